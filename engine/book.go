@@ -11,6 +11,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
@@ -125,6 +126,7 @@ func (e *instance) newAttempt(ctx context.Context, r *BookRequest) (*attempt, er
 		}
 		a.invalid = cmp.Or(a.invalid, orderErr)
 	}
+	a.invalid = cmp.Or(a.invalid, input.CheckRecipient("email", a.order.Email))
 	if a.keyed {
 		a.setFingerprint(&key, r, orderErr == nil)
 	} else {

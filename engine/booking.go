@@ -168,6 +168,9 @@ func (eng *Engine) ChangeBooking(ctx context.Context, r BookingChange) (Booking,
 			if cmd.Key = key; err == nil {
 				c.Order, err = billing.ConvertOrder(ctx, e.catalog, &d, nameable)
 			}
+			if err == nil {
+				err = checkNewEmail(ctx, ref, n, c.Order.Email)
+			}
 			return cmd, err
 		},
 		Rejected: func(_ *catalog.Event, res *shard.Result) error {
@@ -178,6 +181,20 @@ func (eng *Engine) ChangeBooking(ctx context.Context, r BookingChange) (Booking,
 		},
 		ReadBack: bookingAfter(ctx, n),
 	}, n, r.IfRevision))
+}
+
+// checkNewEmail rejects an address to which no mail can be sent, unless booking n has it already: a form sends it back unchanged.
+func checkNewEmail(ctx context.Context, ref *catalog.Event, n uint32, email string) error {
+	invalid := input.CheckRecipient("email", email)
+	if invalid == nil {
+		return nil
+	}
+	return txn.Read(ctx, ref, func(v txn.View) error {
+		if v.Office.Order(v.No, n).Email == email {
+			return nil
+		}
+		return invalid
+	})
 }
 
 // seatsToName returns the places of a hold that can have names, by event.

@@ -107,7 +107,7 @@ func (r *EraseRequest) convert() (to erasures.Request, err error) {
 		to.Subject, err = input.Holder(r.HolderID)
 	case strings.TrimSpace(r.Email) != "":
 		to.Kind = directory.OfEmail
-		to.Subject, err = billing.Email(r.Email)
+		to.Subject, err = billing.StoredEmail(r.Email)
 	case r.Email != "":
 		err = input.Invalid("email", "has only white space")
 	default:

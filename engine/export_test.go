@@ -19,6 +19,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine/faulty"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -260,4 +261,17 @@ func (eng *Engine) DuringMailReads(f func()) {
 		f()
 		return e.mailOrder(ctx, b, signed)
 	}
+}
+
+// StoreEmail gives a booking an address without any check, as an earlier release may have.
+func (eng *Engine) StoreEmail(ctx context.Context, bookingID, email string) error {
+	e := instanceOf(eng)
+	ref, n, err := e.find(ctx, catalog.BookingID(bookingID))
+	if err != nil {
+		return err
+	}
+	cmd := &boxoffice.ChangeOrder{Event: ref.No, Booking: n}
+	cmd.Change.SetEmail, cmd.Change.Order.Email = true, email
+	_, err = e.replicas.Commit(ctx, ref.Group, cmd)
+	return err
 }

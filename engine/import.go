@@ -5,7 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
@@ -28,6 +30,8 @@ const (
 	MaxImport = 1000
 	// importedBy is the payment method of imported bookings.
 	importedBy = "imported"
+	// invalidEmailKey is the field of the metadata that has an imported order's invalid address.
+	invalidEmailKey = "invalid_email"
 	// maxImported is the most that a booking's seats can cost. Moves add to it, and the sum must stay exact in JSON.
 	maxImported = pricing.MaxAmount * MaxSeatsPerHold
 	// importBytes is how much of a command's size a batch uses, so that it always fits.
@@ -81,7 +85,7 @@ type ImportResult struct {
 	Status    ImportStatus
 	BookingID string // empty if Status is ImportValid or ImportFailed
 	Err       error  // nil unless Status is ImportFailed
-	Warning   string // set if a new booking's currency is not its event's
+	Warning   string // set if a new booking's currency is not its event's, or if its e-mail address is invalid and was left out
 }
 
 // ImportBookings imports bookings from another system, and returns one result for each, in order. Each succeeds or
@@ -127,19 +131,27 @@ func (eng *Engine) ImportBookings(ctx context.Context, r ImportRequest) ([]Impor
 		if err != nil {
 			return nil, err
 		}
-		m.checkCurrencies(b)
+		m.warn(b, r.Items)
 	}
 	return m.results, nil
 }
 
-// checkCurrencies warns of the new bookings of a batch that are not in the event's currency.
-func (m *importer) checkCurrencies(b *importBatch) {
+// warn sets the warnings for the new bookings of a batch. items are those of the request.
+func (m *importer) warn(b *importBatch, items []ImportItem) {
 	own := b.ref.Prices.Currency
-	for i := range b.items {
-		r, currency := &m.results[b.indexes[i]], string(b.items[i].Sale.Currency[:])
-		if (r.Status == ImportDone || r.Status == ImportValid) && own != "" && payment.IsCurrency(currency) && currency != own {
-			r.Warning = fmt.Sprintf("the order is in %s, but the event's currency is %s: the amount is not converted", currency, own)
+	for i, index := range b.indexes {
+		r, currency := &m.results[index], string(b.items[i].Sale.Currency[:])
+		if r.Status != ImportDone && r.Status != ImportValid {
+			continue
 		}
+		var warnings []string
+		if own != "" && payment.IsCurrency(currency) && currency != own {
+			warnings = append(warnings, fmt.Sprintf("the order is in %s, but the event's currency is %s: the amount is not converted", currency, own))
+		}
+		if items[index].hasInvalidEmail() {
+			warnings = append(warnings, "its email is not an e-mail address: the order is imported without one")
+		}
+		r.Warning = strings.Join(warnings, "; ")
 	}
 }
 
@@ -210,7 +222,7 @@ func (m *importer) prepare(ctx context.Context, i int, it *ImportItem) (*catalog
 		return nil, nil, err
 	}
 	b := &boxoffice.ImportedBooking{Import: shard.Import{Seats: seats}, BookedAt: it.BookedAt.UnixMilli()}
-	if b.Order, err = billing.ConvertOrder(ctx, m.e.catalog, (*billing.OrderDetails)(&it.OrderDetails), seatsToName(HoldItem{EventID: ref.ID, SeatIDs: it.SeatIDs}, nil)); err != nil {
+	if b.Order, err = m.convertOrder(ctx, ref, it); err != nil {
 		return nil, nil, err
 	}
 	if b.Order.Reference == "" {
@@ -234,6 +246,29 @@ func (m *importer) prepare(ctx context.Context, i int, it *ImportItem) (*catalog
 	}
 	b.Holder = []byte(holder)
 	return ref, b, cmp.Or(m.setPayment(ref, it, b), m.checkNotSold(ctx, ref.ID, it))
+}
+
+// hasInvalidEmail reports whether the address of an item is one that a booking would be refused for, such as "N/A".
+func (it *ImportItem) hasInvalidEmail() bool {
+	_, err := billing.Email(it.Email)
+	return err != nil
+}
+
+// convertOrder returns the order of an item. An invalid address moves into the metadata, if that has room for it: the seats are
+// sold whatever the address is.
+func (m *importer) convertOrder(ctx context.Context, ref *catalog.Event, it *ImportItem) (boxoffice.Order, error) {
+	details := billing.OrderDetails(it.OrderDetails)
+	seats := seatsToName(HoldItem{EventID: ref.ID, SeatIDs: it.SeatIDs}, nil)
+	if it.hasInvalidEmail() {
+		details.Email = ""
+		noted := details
+		noted.Metadata = map[string]any{invalidEmailKey: it.Email}
+		maps.Copy(noted.Metadata, details.Metadata)
+		if order, err := billing.ConvertOrder(ctx, m.e.catalog, &noted, seats); err == nil {
+			return order, nil
+		}
+	}
+	return billing.ConvertOrder(ctx, m.e.catalog, &details, seats)
 }
 
 // checkNotSold rejects a booking from Usher's own export that the event still has. Nothing else stops one that has standing

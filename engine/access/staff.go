@@ -139,7 +139,8 @@ func (acc *Access) Staff(ctx context.Context) ([]Staff, error) {
 func (acc *Access) AddStaff(ctx context.Context, n NewStaff) (Staff, error) {
 	a := serviceOf(acc)
 	p := &directory.Staff{Email: n.Email, Name: n.Name, Role: string(n.Role), Venues: n.Venues, Created: a.now().UnixMilli(), Revision: 1}
-	err := cmp.Or(normalizeStaff(p), input.CheckOptionalText("Idempotency-Key", n.IdempotencyKey), checkLength("session_seconds", n.SessionLength, MaxSessionLength))
+	invalid := normalizeStaff(p)
+	err := cmp.Or(invalid, input.CheckRecipient("email", p.Email), input.CheckOptionalText("Idempotency-Key", n.IdempotencyKey), checkLength("session_seconds", n.SessionLength, MaxSessionLength))
 	if err != nil {
 		return Staff{}, err
 	}
@@ -196,6 +197,9 @@ func (a *service) tryStaffChange(ctx context.Context, c StaffChange) (*directory
 		Role: *cmp.Or((*string)(c.Role), &was.Role), Venues: *cmp.Or(c.Venues, &was.Venues),
 	}
 	if err := normalizeStaff(p); err != nil || slices.Equal(staffFields(p), staffFields(was)) {
+		return was, err
+	}
+	if err := input.CheckRecipient("email", p.Email); err != nil && p.Email != was.Email {
 		return was, err
 	}
 	_, err = a.propose(ctx, &directory.PutStaff{Staff: *p, Replaces: was.Revision})

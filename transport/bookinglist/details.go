@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
@@ -59,6 +60,13 @@ func (r *reader) addBuyer(row spreadsheet.Row, b *draft) error {
 		}
 	}
 	return nil
+}
+
+// checkEmail warns of an address that the engine will leave out.
+func (r *reader) checkEmail(b *draft) {
+	if _, ok := mail.ParseAddress(b.Email); !ok && b.Email != "" {
+		r.unmailable.Add(b.row, fmt.Sprintf("%s is not an e-mail address, so order %s is imported without one", spreadsheet.Quote(b.Email), b.OrderReference))
+	}
 }
 
 // addDate takes the earliest date of an order's lines.

@@ -102,9 +102,9 @@ type reader struct {
 	tickets     int
 	problems    []lineProblem
 
-	ended, skipped, extras, cut, reduced, free, foreign, unlisted spreadsheet.Repeated
-	differ                                                        []string // metadata keys whose values differ within an order
-	firstDiffer                                                   int
+	ended, skipped, extras, cut, reduced, free, foreign, unlisted, unmailable spreadsheet.Repeated
+	differ                                                                    []string // metadata keys whose values differ within an order
+	firstDiffer                                                               int
 }
 
 // An order has all lines with one order number.
@@ -368,6 +368,7 @@ func (r *reader) result() (bookings []Booking) {
 			r.reject(b, b.quantityRow, fmt.Errorf("its quantity is %d, but order %s names another number of seats: give each seat a line", b.quantity, b.OrderReference))
 		default:
 			r.checkCurrency(b)
+			r.checkEmail(b)
 			r.listAttendees(b)
 			b.Tickets = slices.Clip(b.Tickets)
 			if !slices.ContainsFunc(b.Tickets, func(t engine.ImportTicket) bool { return t.TicketType+t.Name != "" || t.Amount != nil }) {
@@ -382,7 +383,7 @@ func (r *reader) result() (bookings []Booking) {
 	if r.differ != nil {
 		r.Warn(r.firstDiffer, "the lines of an order differ in %s: the first value is kept", spreadsheet.ListNames(spreadsheet.QuoteAll(r.differ)))
 	}
-	r.Report(r.skipped, r.extras, empty, r.reduced, r.free, r.cut, r.foreign, r.unlisted)
+	r.Report(r.skipped, r.extras, empty, r.reduced, r.free, r.cut, r.foreign, r.unlisted, r.unmailable)
 	r.Report(r.amounts.Notes()...)
 	r.Finish()
 	return bookings

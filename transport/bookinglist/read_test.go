@@ -142,3 +142,10 @@ func TestOpenDocumentKeepsTheTimeOfDay(t *testing.T) {
 		t.Errorf("%+v", l)
 	}
 }
+
+func TestInvalidAddressesAreNoted(t *testing.T) {
+	l := read(t, "Order,Seat ID,Email\n1,A-1,ann@example.org\n2,A-2,N/A\n3,A-3,\"cy@example,org\"\n4,A-4,\n", Options{EventID: night})
+	if notes := fmt.Sprint(l.Warnings); len(l.Bookings) != 4 || !strings.Contains(notes, `"N/A"`) || !strings.Contains(notes, "1 more") {
+		t.Errorf("%d bookings; %s", len(l.Bookings), notes)
+	}
+}

@@ -1,35 +1,9 @@
 package mailer
 
 import (
-	netmail "net/mail"
 	"strings"
 	"unicode"
-
-	"golang.org/x/net/idna"
-	"golang.org/x/text/unicode/norm"
 )
-
-// maxAddress is the limit of RFC 5321, in bytes.
-const maxAddress = 254
-
-// parseAddress returns one plain address, with its domain in ASCII.
-//
-// It rejects the other ways to spell a mailbox: names, comments, quotes, encoded words, source routes, and characters that IDNA
-// maps to others. Limits per recipient would count each spelling as another person.
-func parseAddress(text string) (address string, ok bool) {
-	user, typed, _ := strings.Cut(norm.NFC.String(strings.TrimSpace(text)), "@")
-	typed = strings.ToLower(strings.TrimSuffix(typed, "."))
-	domain, err := idna.Lookup.ToASCII(typed)
-	if readable, _ := idna.Lookup.ToUnicode(domain); err != nil || typed != domain && typed != readable {
-		return "", false
-	}
-	if strings.Contains(user, "=?") || strings.ContainsFunc(user, func(r rune) bool { return r == '%' || r == '!' || !unicode.IsPrint(r) }) {
-		return "", false
-	}
-	address = user + "@" + domain
-	parsed, err := netmail.ParseAddress(address)
-	return address, err == nil && parsed.Address == address && len(address) <= maxAddress
-}
 
 func domainOf(address string) string { return address[strings.LastIndexByte(address, '@')+1:] }
 

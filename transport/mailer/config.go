@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/net/idna"
 
+	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/transport/mailer/internal/letter"
 )
 
@@ -51,7 +52,7 @@ const defaultConnections = 4
 
 func (c *Config) sender() (netmail.Address, error) {
 	if a, err := netmail.ParseAddress(strings.TrimSpace(c.From)); err == nil {
-		if address, ok := parseAddress(a.Address); ok && isASCII(address) {
+		if address, ok := mail.ParseAddress(a.Address); ok && isASCII(address) {
 			return netmail.Address{Name: a.Name, Address: address}, nil
 		}
 	}

@@ -56,7 +56,7 @@ func (m *Mailer) Send(ctx context.Context, msg *mail.Message) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	to, ok := parseAddress(msg.To)
+	to, ok := mail.ParseAddress(msg.To)
 	if !ok {
 		return &mail.RejectedError{Code: codeBadAddress, Reason: "the recipient is not a valid e-mail address"}
 	}

@@ -25,7 +25,7 @@ func (m *Mailer) encode(msg *mail.Message, to string, now time.Time) ([]byte, er
 	out.FromMailAddress(named(cmp.Or(msg.Venue.Name, m.from.Name), m.from.Address))
 	out.ToMailAddress(named(msg.Name, to))
 	// A header with an address in UTF-8 would need SMTPUTF8 at every buyer's provider. The footer has the address too.
-	if contact, ok := parseAddress(msg.Venue.ContactEmail); ok && isASCII(contact) {
+	if contact, ok := mail.ParseAddress(msg.Venue.ContactEmail); ok && isASCII(contact) {
 		out.ReplyToMailAddress(named(msg.Venue.Name, contact))
 	}
 	out.Subject(headerText(l.Subject))

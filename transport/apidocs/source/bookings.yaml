@@ -1214,7 +1214,7 @@ components:
         order_reference: {type: string}
         status: {type: string, enum: [imported, exists, valid, failed], description: '`exists` means that the booking was already imported.'}
         booking_id: {type: string, description: Set for a booking imported by this request or an earlier one.}
-        warning: {type: string, description: 'Set if a new booking''s currency is not its event''s.'}
+        warning: {type: string, description: 'Set if a new booking''s currency is not its event''s, or if its `email` is invalid. The booking then has no `email`, and has the text in the metadata field `invalid_email`, if there is room.'}
         error: {type: object, description: 'Why it failed.', required: [code, detail], properties: {code: {type: string, description: 'One of the [error codes](/docs/api/errors).'}, detail: {type: string, description: Human-readable text.}}}
     PaymentRequest:
       type: object

@@ -80,12 +80,13 @@ func (s *OrderSeats) key(ctx context.Context, c *catalog.Catalog, id string) (ke
 }
 
 // ConvertOrder returns the details in their form in the log. seats are those that can have names, by event.
-// Empty names, and metadata without a value, remove what is there.
+// Empty names, and metadata without a value, remove what is there. If the address is new, the caller must pass it to
+// input.CheckRecipient.
 func ConvertOrder(ctx context.Context, c *catalog.Catalog, d *OrderDetails, seats []OrderSeats) (o boxoffice.Order, err error) {
 	if o.Reference, err = orderText("order_reference", d.OrderReference, boxoffice.MaxOrderReference); err != nil {
 		return o, err
 	}
-	if o.Email, err = Email(d.Email); err != nil {
+	if o.Email, err = StoredEmail(d.Email); err != nil {
 		return o, err
 	}
 	if o.BuyerName, err = orderText("buyer_name", d.BuyerName, boxoffice.MaxOrderName); err != nil {
@@ -116,9 +117,19 @@ func ConvertOrder(ctx context.Context, c *catalog.Catalog, d *OrderDetails, seat
 	return o, nil
 }
 
-// Email returns an e-mail address as it is stored. It may be empty. The error does not quote the text, because a rejection can be
-// stored as the response to an idempotency key, where no erasure finds it.
+// Email returns a new e-mail address as it is stored. It may be empty.
 func Email(text string) (string, error) {
+	email, err := StoredEmail(text)
+	if err != nil {
+		return "", err
+	}
+	return email, input.CheckRecipient("email", email)
+}
+
+// StoredEmail is Email for an address that may be stored already. Earlier releases have taken some to which no mail can be sent.
+// The error does not quote the text, because a rejection can be stored as the response to an idempotency key, where no erasure
+// finds it.
+func StoredEmail(text string) (string, error) {
 	email, err := orderText("email", text, boxoffice.MaxOrderEmail)
 	if user, host, _ := strings.Cut(email, "@"); email != "" && (user == "" || host == "" || strings.Contains(email, " ")) {
 		return "", input.Invalid("email", "is not an e-mail address, such as ann@example.org")

@@ -28,6 +28,7 @@ func encodeDetails(in venue.Profile) (string, error) {
 	var badContact, badLanguage error
 	if strings.TrimSpace(in.ContactEmail) != "" {
 		p.ContactEmail, badContact = input.PlainAddress("contact_email", in.ContactEmail)
+		badContact = cmp.Or(badContact, input.CheckRecipient("contact_email", p.ContactEmail))
 	}
 	p.Language, badLanguage = input.Language(in.Language)
 	err := cmp.Or(checkText("name", p.Name, maxName), checkAddress(p.Address), badContact, checkURL("terms_url", p.TermsURL), checkURL("privacy_url", p.PrivacyURL), badLanguage)

@@ -59,5 +59,5 @@ func PlainAddress(text string) (string, error) {
 	if len(address) > 254 || !plainAddress.MatchString(address) || strings.Contains(address, "=?") {
 		return "", input.Invalid("email", "must be one plain address such as ann@example.org, without a name, quotes or accents; write an international domain as xn--…")
 	}
-	return address, nil
+	return address, input.CheckRecipient("email", address)
 }

@@ -3,6 +3,8 @@ package input
 import (
 	"regexp"
 	"strings"
+
+	"github.com/usherhq/usher/engine/mail"
 )
 
 const (
@@ -19,4 +21,16 @@ func PlainAddress(field, text string) (string, error) {
 		return "", Invalid(field, "must be one e-mail address without a name, such as ann@example.org")
 	}
 	return text, nil
+}
+
+// CheckRecipient returns an error for an address to which no mail can be sent. Every address that the engine takes must pass it,
+// also on a server without mail, which may be turned on later. An empty address passes. The error does not repeat the text.
+func CheckRecipient(field, address string) error {
+	if address == "" {
+		return nil
+	}
+	if _, ok := mail.ParseAddress(address); !ok {
+		return Invalid(field, "is not an e-mail address, such as ann@example.org")
+	}
+	return nil
 }

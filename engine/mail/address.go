@@ -1,0 +1,33 @@
+package mail
+
+import (
+	netmail "net/mail"
+	"strings"
+	"unicode"
+
+	"golang.org/x/net/idna"
+	"golang.org/x/text/unicode/norm"
+)
+
+// maxAddress is the limit of RFC 5321, in bytes.
+const maxAddress = 254
+
+// ParseAddress returns one plain address, with its domain in ASCII, or false if no mail can be sent to the text. The engine takes
+// only addresses that pass, but may have stored others before.
+//
+// It rejects the other ways to spell a mailbox: names, comments, quotes, encoded words, source routes, and characters that IDNA
+// maps to others. Limits per recipient would count each spelling as another person.
+func ParseAddress(text string) (address string, ok bool) {
+	user, typed, _ := strings.Cut(norm.NFC.String(strings.TrimSpace(text)), "@")
+	typed = strings.ToLower(strings.TrimSuffix(typed, "."))
+	domain, err := idna.Lookup.ToASCII(typed)
+	if readable, _ := idna.Lookup.ToUnicode(domain); err != nil || typed != domain && typed != readable {
+		return "", false
+	}
+	if strings.Contains(user, "=?") || strings.ContainsFunc(user, func(r rune) bool { return r == '%' || r == '!' || !unicode.IsPrint(r) }) {
+		return "", false
+	}
+	address = user + "@" + domain
+	parsed, err := netmail.ParseAddress(address)
+	return address, err == nil && parsed.Address == address && len(address) <= maxAddress
+}
