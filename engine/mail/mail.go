@@ -30,6 +30,9 @@ type RejectedError struct {
 	Code int
 	// Reason is for the log.
 	Reason string
+	// Unexplained means that the reply does not blame the recipient, so the sender's account may be at fault. After 20 such
+	// rejections in a row, their messages wait and are retried, whatever their Code.
+	Unexplained bool
 }
 
 func (e *RejectedError) Error() string {

@@ -37,11 +37,15 @@ var (
 	sessionCodes = []int{421, 432, 454, 530, 534, 535, 538}
 
 	// accountFault matches replies about the sender or the account, which many servers delay until RCPT TO or the end of the data.
-	// Each pattern begins the reply or has a space, so an echoed recipient cannot match it and stop everybody's mail.
+	// Each pattern begins the reply, or has a space or a colon, so an echoed recipient cannot match it and stop everybody's mail.
 	accountFault = regexp.MustCompile(`(?i)^[45]\.(1\.[78]|7\.(8|57|60)|2\.252|4\.5) |relay limit exceeded|not authorized to perform|` +
 		`relay(ing)? (access )?(is )?(denied|not (permitted|allowed))|(unable|not (permitted|allowed)) to relay|` +
 		`authentication (is )?required|(sender address|client host|helo command) rejected|sender verify failed|` +
-		`verified sender|sending (limit|quota) exceeded`)
+		`verified sender|sending (limit|quota) exceeded|` +
+		`submission\.exception:\w*quotaexceeded|mailbox full; storedrv\.submission|identities failed the check|sending (paused|suspended)`)
+
+	// recipientFault matches the enhanced status codes for a recipient's address and mailbox (RFC 3463).
+	recipientFault = regexp.MustCompile(`^[45]\.[12]\.\d`)
 
 	anyAddress = regexp.MustCompile(`\S*@\S*`)
 )
@@ -52,7 +56,8 @@ func (c *connection) explain(ctx context.Context, at step, err error, to string)
 	_, garbled := errors.AsType[textproto.ProtocolError](err)
 	switch {
 	case replied && (at == stepRecipient || at == stepData) && isAboutMessage(reply):
-		return &mail.RejectedError{Code: reply.Code, Reason: c.redact(reply.Msg, to)}
+		explained := at == stepRecipient && recipientFault.MatchString(reply.Msg) // after the data, Microsoft 365 means the sender's mailbox
+		return &mail.RejectedError{Code: reply.Code, Reason: c.redact(reply.Msg, to), Unexplained: !explained}
 	case replied:
 		err = fmt.Errorf("%d %s", reply.Code, c.redact(reply.Msg, to))
 	case ctx.Err() != nil:

@@ -129,6 +129,11 @@ func TestReplies(t *testing.T) {
 		{stepRecipient, 550, "relay not permitted", false},
 		{stepRecipient, 553, "5.7.1 <tickets@shop.example>: Sender address rejected: not owned by user", false},
 		{stepData, 554, "5.2.252 SendAsDenied", false},
+		{stepData, 554, "5.2.0 STOREDRV.Submission.Exception:SubmissionQuotaExceededException; Failed to process message", false},
+		{stepData, 554, "5.2.2 mailbox full; STOREDRV.Submission.Exception:QuotaExceededException.MapiExceptionShutoffQuotaExceeded", false},
+		{stepData, 554, "Message rejected: Email address is not verified. The following identities failed the check in region EU-WEST-1: tickets@shop.example", false},
+		{stepData, 554, "Message rejected: Sending paused for this account.", false},
+		{stepRecipient, 552, "5.2.2 mailbox full", true},
 		{stepSender, 550, "no", false},
 		{stepLogin, 535, "wrong: " + testPassword + " AHNob3BAc2hvcC5leGFtcGxlAHBAc3MvdzpyZCMlPw==", false},
 	} {
@@ -151,6 +156,32 @@ func TestReplies(t *testing.T) {
 		}
 		if mustSend(t, m); c.rejected && s.seen().logins != 1 {
 			t.Errorf("%+v: the connection was not reused", c)
+		}
+	}
+}
+
+func TestRejectionsThatMayBeAboutTheAccount(t *testing.T) {
+	for _, c := range []struct {
+		at          step
+		code        int
+		text        string
+		unexplained bool
+	}{
+		{stepRecipient, 550, "5.1.1 User unknown", false},
+		{stepRecipient, 450, "4.1.2 Domain not found", false},
+		{stepRecipient, 554, "5.7.1 Over your plan", true},
+		{stepData, 554, "5.2.0 Something new", true},
+		{stepData, 451, "try later", true},
+	} {
+		s := &testServer{on: func(at step, _ *smtp.Conn) error {
+			if at != c.at {
+				return nil
+			}
+			return &smtp.SMTPError{Code: c.code, EnhancedCode: smtp.NoEnhancedCode, Message: c.text}
+		}}
+		err := send(t, open(t, s.start(t)))
+		if rejected, ok := errors.AsType[*mail.RejectedError](err); !ok || rejected.Unexplained != c.unexplained {
+			t.Errorf("%+v: %#v", c, err)
 		}
 	}
 }
