@@ -127,7 +127,7 @@ func (eng *Engine) SendGuestCode(ctx context.Context, r guest.CodeRequest) (none
 	}
 	expires := now.Add(guests.CodeLife).Truncate(time.Second).UTC()
 	challenge, code := guests.NewCode(secret, ref.Settings.VenueID, mail.Mailbox(address), expires)
-	return guest.Challenge{Challenge: challenge, ExpiresAt: expires}, e.mail.Post(func(ctx context.Context) (*mail.Message, error) {
+	return guest.Challenge{Challenge: challenge, ExpiresAt: expires}, e.mail.Post(ref.Settings.VenueID, func(ctx context.Context) (*mail.Message, error) {
 		m, err := mailing.AboutEvent(ctx, ref, mail.GuestCode)
 		m.To, m.Language, m.Code, m.ExpiresAt = address, language, code, expires.In(m.Event.StartsAt.Location())
 		return m, err

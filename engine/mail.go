@@ -122,7 +122,7 @@ func (eng *Engine) SendOrderLinks(ctx context.Context, q mail.OrderSearch) error
 	if err != nil {
 		return err
 	}
-	return e.mail.Post(func(ctx context.Context) (*mail.Message, error) { return e.mail.OrderLinks(ctx, q, found.Items) })
+	return e.mail.Post(q.VenueID, func(ctx context.Context) (*mail.Message, error) { return e.mail.OrderLinks(ctx, q, found.Items) })
 }
 
 // countMail counts a code or a link that the caller asks for against the caller's network. Staff and shops' keys are not counted.

@@ -14,6 +14,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
 	"github.com/usherhq/usher/engine/internal/boxoffice/erasures"
 	"github.com/usherhq/usher/engine/internal/boxoffice/events"
+	"github.com/usherhq/usher/engine/internal/boxoffice/mailing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/renewals"
 	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
@@ -97,7 +98,7 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 	})
 	e.mail = e.newMailing()
 	if cfg.Mail != nil {
-		e.access.UseMail(e.mail.Post)
+		e.access.UseMail(func(compose mailing.Compose) error { return e.mail.Post("", compose) })
 		e.access.CountMail(e.countMail)
 	}
 	if t := e.replicas.Tracer; t != nil {
@@ -154,7 +155,7 @@ func (e *instance) open(ctx context.Context) error {
 		Logger: e.cfg.Logger, Wall: e.cfg.Clock.Wall, Message: e.hookMessage,
 	}
 	if e.cfg.Mail != nil {
-		outbox.Mail = e.mail.Message
+		outbox.Mail, outbox.RankMail = e.mail.Message, e.mail.Rank
 	}
 	e.isolation.silence(&outbox)
 	if e.outbox, err = webhooks.NewOutbox(outbox, add); err != nil {

@@ -14,6 +14,8 @@ tags:
     | `everyone` | Also those who have bought at the counter or through a shop, including earlier buyers when you switch it on. An imported booking gets mail only about later changes |
     | `nobody` | Nobody |
 
+    An `email` to which no mail can be sent, such as `ann@example,org`, is rejected with 400, before any payment, even if mail is off.
+
     Staff can [send the tickets](#send-the-tickets-again) of any booking. Its buyer then also hears of later changes, unless
     `mail_to` is `nobody`.
 
@@ -39,23 +41,30 @@ tags:
 
     ## Delivery
 
-    Mail follows [the feed](/docs/reference/feed), like a webhook. Each group's leader sends up to four messages at a time, in about
-    the order of their changes. Waiting list offers overtake a backlog, also that of a ballot. A booking that is queued for a resend or for news of its event appears there as `booking.changed`.
+    Mail follows [the feed](/docs/reference/feed), like a webhook. A booking that is queued for a resend or for news of its event
+    appears there as `booking.changed`. Each group's leader sends up to four messages at a time. The group's venues take turns, and
+    each sends in this order:
+
+    1. Waiting list offers.
+    2. Paid tickets, also after a correction of the address or a resend.
+    3. Free tickets, and changes of single orders.
+    4. Bulk news: renewals, turns in a ballot, and news of an event.
 
     | what happens | result |
     |---|---|
-    | The mail server is down, or rejects the password or the sender | All mail waits, and is retried with a backoff of up to 5 min |
+    | The mail server is down, or rejects the password, the sender or the account | All mail waits, and is retried with a backoff of up to 5 min |
+    | It rejects 20 messages in a row without blaming their recipients | The account may be at fault, so these messages are `deferred`, with the code 451 in place of a 5xx. They wait until the server accepts a message, and are then retried. Each new message is still tried, so wrong addresses stop nobody's mail |
     | It rejects one message with 4xx | The message is dead-lettered as `deferred`, and retried with a backoff of up to an hour. Others do not wait |
     | It rejects one message with 5xx | The message is dead-lettered as `rejected`, for 7 days. Any change of its booking tries it again |
-    | A group has 1,000 dead letters | The oldest that was rejected, or deferred for over a day, is dropped, and its booking's log still shows it. If there is none, later mail waits |
+    | A group has 1,000 dead letters | The venue that has the most loses one: first those that were rejected or deferred for over a day, then offers, turns and renewals, and paid tickets last. A booking's log still shows the message. Paid tickets that were deferred for less than a day are never dropped: if the venue has only those, later failures are retried without being listed. New mail does not wait |
     | A booking has had 12 messages within a day | Further `order_changed` messages are deferred, unless staff send one |
-    | A leader fails | No message is lost. One that the mail server has accepted just before can be sent twice, with the same `Message-ID`. In a ballot, that can be about 100 messages |
+    | A leader fails | No message is lost. One that the mail server has accepted just before can be sent twice, with the same `Message-ID`. Amazon SES replaces that header, so its recipients see both copies. In a ballot or a renewal, that can be about 20 messages, or all of a venue's since one that was deferred behind a backlog |
     | A backup is restored | Only what was still queued in the backup is sent |
 
-    `sent` means that your mail server has accepted a message. Later bounces go to the address of `--mail-from`.
+    `sent` means that your mail server has accepted a message. Look for later bounces [at your provider](/docs/operations/mail#set-it-up).
 
-    Confirmation codes and links that people ask for are not logged. The node that gets the request tries three times, and loses
-    them if it crashes. These requests are [rate-limited](/docs/operations/rate-limits).
+    Confirmation codes and links that people ask for are not logged, and wait for no backlog of other mail. The node that gets the
+    request sends them for the venues in turn, tries three times, and loses them if it crashes. These requests are [rate-limited](/docs/operations/rate-limits).
 
 paths:
   /v1/mail:

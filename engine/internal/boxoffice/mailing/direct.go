@@ -19,7 +19,9 @@ import (
 )
 
 const (
-	maxDirect     = 10_000 // messages that wait on one node
+	maxDirect = 10_000 // messages that wait on one node
+	// Beyond maxDirect, there is as much room again for the venues that have fewer than directReserve messages.
+	directReserve = 100
 	directSenders = 8
 	directTries   = 3
 	directBackoff = 2 * time.Second
@@ -32,7 +34,7 @@ type Compose = func(context.Context) (*mail.Message, error)
 // directQueue has the messages that people have just asked this node for. A crash loses them.
 type directQueue struct {
 	mu      sync.Mutex
-	waiting []directMessage
+	waiting webhooks.Turns[directMessage]
 	senders int
 }
 
@@ -41,35 +43,40 @@ type directMessage struct {
 	deadline time.Duration // by Jobs.Now
 }
 
-// Post sends a message in the background, so that neither the response nor its delay tells whether there was one to send. Errors:
-// mail.ErrOff, outcome.ErrOverload.
-func (s *Service) Post(compose Compose) error {
+// Post sends a message in the background, so that neither the response nor its delay tells whether there was one to send. Venues
+// take turns; staff links have no venue. Errors: mail.ErrOff, outcome.ErrOverload.
+func (s *Service) Post(venue string, compose Compose) error {
 	if s.Send == nil {
 		return mail.ErrOff
 	}
 	q := &s.direct
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if len(q.waiting) >= maxDirect {
+	if !q.hasRoomFor(venue) {
 		return fmt.Errorf("%w: too many messages are waiting for the mail server", outcome.ErrOverload)
 	}
-	if q.waiting = append(q.waiting, directMessage{compose, s.Jobs.Now() + directLife}); q.senders < directSenders {
+	q.waiting.Push(venue, webhooks.RankExpiring, directMessage{compose, s.Jobs.Now() + directLife})
+	if q.senders < directSenders {
 		q.senders++
 		s.Jobs.Go(s.sendWaiting)
 	}
 	return nil
 }
 
+// hasRoomFor reports whether a venue may add a message. The caller holds mu.
+func (q *directQueue) hasRoomFor(venue string) bool {
+	return q.waiting.Len() < maxDirect || q.waiting.Len() < 2*maxDirect && q.waiting.LenOf(venue) < directReserve
+}
+
 // next returns false if the sender must end.
 func (q *directQueue) next() (m directMessage, ok bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if len(q.waiting) == 0 {
-		q.waiting, q.senders = nil, q.senders-1
-		return m, false
+	m, ok = q.waiting.Pop()
+	if !ok {
+		q.senders--
 	}
-	m, q.waiting = q.waiting[0], q.waiting[1:]
-	return m, true
+	return m, ok
 }
 
 func (s *Service) sendWaiting() {

@@ -53,6 +53,7 @@ type Service struct {
 	Renewal func(ctx context.Context, ref *catalog.Event, n uint32) (*mail.Message, error)
 
 	direct directQueue
+	runs   webhooks.RejectionRuns
 }
 
 // Message is webhooks.Config.Mail.
@@ -134,7 +135,11 @@ func (s *Service) aboutBooking(ctx context.Context, ref records.Ref, f *webhooks
 func (s *Service) send(ctx context.Context, m *mail.Message) error {
 	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
 	defer cancel()
-	return s.Send(ctx, m)
+	becameLong, err := s.runs.Note(s.Send(ctx, m))
+	if becameLong {
+		s.Logger.Warn("usher: the mail server rejects one message after the other, perhaps because of the account: they wait, and are retried", "err", err)
+	}
+	return err
 }
 
 // note adds a message to a booking's mail log. It retries until ctx ends, and tries once even then, because the message would

@@ -72,19 +72,20 @@ func (r *receiver) countDeadLetters(set *replicas.Set) (n int) {
 }
 
 // canDeadLetter reports whether the log can dead-letter a change that the receiver refuses. All nodes must support this,
-// and the list must have room. again says that the change was sent again, so it is already in the list.
+// and the list must have room. again says that the change was sent again, so it is already in the list. For
+// mail, deadLetter makes room.
 func (d *delivery) canDeadLetter(ctx context.Context, again bool) bool {
 	ctx, cancel := context.WithTimeout(ctx, logTimeout)
 	defer cancel()
 	if version, err := d.outbox.Replicas.Version(ctx, raftfsm.AsideVersion); err != nil || version < raftfsm.AsideVersion {
 		return false
 	}
-	if again {
+	if again || d.to.isMail() {
 		return true
 	}
 	n := shard.MaxAside
 	_ = d.outbox.Replicas.Reader(d.group).View(func(s *shard.State) { n = s.AsideCount(d.to.id) })
-	if n < shard.MaxAside || d.to.isMail() && d.dropHopelessMail(ctx) {
+	if n < shard.MaxAside {
 		return true
 	}
 	if !d.to.reportedFull[d.group].Swap(true) {
@@ -98,11 +99,24 @@ func (d *delivery) deadLetter(ctx context.Context, item *Message, out *outgoing,
 	if !d.canDeadLetter(ctx, out.again) {
 		return false
 	}
+	status, run := a.status, runOf(a.err)
+	if run.isLong() && !RetriesMail(int(status)) {
+		status = codeInLongRun
+	}
+	if d.to.isMail() && !out.again {
+		room, dropped := d.makeRoomForMail(ctx, out.change, status)
+		if !room {
+			return dropped
+		}
+	}
 	before := d.to.countDeadLetters(d.outbox.Replicas)
-	_, err := d.writeToLog(ctx, &shard.SetAside{Subscriber: d.to.id, Seq: out.change.Seq, Step: shard.AsideSet, Status: a.status})
+	_, err := d.writeToLog(ctx, &shard.SetAside{Subscriber: d.to.id, Seq: out.change.Seq, Step: shard.AsideSet, Status: status})
 	if err != nil {
 		d.to.log.Debug("usher: could not dead-letter a rejected webhook message; retrying", "group", d.group, "err", err)
 		return false
+	}
+	if run != nil && !RetriesMail(int(status)) {
+		d.mail.doubtful.add(out.change.Seq, run)
 	}
 	d.to.noteDeadLetter(d.outbox.Jobs.Now(), d.to.setAsideAfter)
 	d.to.reportedFull[d.group].Store(false)

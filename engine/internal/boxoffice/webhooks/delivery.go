@@ -37,10 +37,7 @@ type delivery struct {
 	storedAt time.Duration
 	buf      []inventory.FeedEntry
 	probed   map[uint64]bool // by Seq, the changes that were sent before their turn; true if the receiver accepted them
-
-	// Only for mail:
-	mailing    []sync.Mutex // by Booking or About, so that the retry of a dead letter cannot race with the booking's next message
-	offersSeen uint64       // Seq up to which the feed was searched for offers
+	mail     *mailQueue      // nil for a webhook
 }
 
 func (o *Outbox) newDelivery(to *receiver, group int) *delivery {
@@ -75,10 +72,21 @@ func (d *delivery) run(ctx context.Context) {
 	})
 	defer resending.Wait()
 	defer stop() // the receiver may be gone
+	if d.mail != nil {
+		d.mail.run(ctx)
+	} else {
+		d.deliverInOrder(ctx)
+	}
+	// Otherwise the next leader would send these messages again. That may be this process after a
+	// restart.
+	d.storeProgress(context.WithoutCancel(ctx))
+}
+
+// deliverInOrder sends one change after the other, until ctx ends or the receiver is gone.
+func (d *delivery) deliverInOrder(ctx context.Context) {
 	for ctx.Err() == nil && !d.to.gone.Load() {
 		changed := d.changed()
-		feed := d.readNext()
-		d.sendMailAhead(ctx, feed)
+		feed := d.readNext(d.at)
 		for i := range d.buf {
 			if !d.deliver(ctx, feed, &d.buf[i]) {
 				break
@@ -86,12 +94,9 @@ func (d *delivery) run(ctx context.Context) {
 		}
 		if len(d.buf) == 0 {
 			d.to.lastSeq[d.group].Store(max(d.at, d.view.scanned))
-			d.awaitChange(ctx, changed)
+			d.awaitChange(ctx, changed, jobs.Never)
 		}
 	}
-	// Otherwise the next leader would send these messages again. That may be this process after a
-	// restart.
-	d.storeProgress(context.WithoutCancel(ctx))
 }
 
 // findPosition reads the receiver's position from the log. It catches up first: a new leader, or a
@@ -113,11 +118,11 @@ func (d *delivery) findPosition(ctx context.Context) bool {
 	return false
 }
 
-// readNext reads the next changes into buf. It reads nothing if the replica has halted.
-func (d *delivery) readNext() (feed Feed) {
+// readNext reads the changes after seq into buf. It reads nothing if the replica has halted.
+func (d *delivery) readNext(seq uint64) (feed Feed) {
 	d.buf = d.buf[:0]
-	_ = d.view.lockNext(d.outbox.Replicas.Reader(d.group), d.at, pageSize, func(s *shard.State) {
-		feed, d.buf = feedOf(d.group, s), d.view.next(s, d.at, pageSize, d.buf)
+	_ = d.view.lockNext(d.outbox.Replicas.Reader(d.group), seq, pageSize, func(s *shard.State) {
+		feed, d.buf = feedOf(d.group, s), d.view.next(s, seq, pageSize, d.buf)
 	})
 	return feed
 }
@@ -143,21 +148,24 @@ func (d *delivery) deliver(ctx context.Context, feed Feed, f *inventory.FeedEntr
 	}
 	d.at = f.Seq
 	d.to.lastSeq[d.group].Store(d.at)
-	// Only the position records that these were mailed. Bulk news is sent a page at a time, so one write covers it.
-	unlogged := f.Kind == inventory.NewsOffered || isBulkNews(f.Kind) && f.Seq == d.buf[len(d.buf)-1].Seq
-	if d.to.isMail() && unlogged || d.since >= progressMessages || d.outbox.Jobs.Now()-d.storedAt >= progressEvery {
+	if d.isProgressDue() {
 		d.storeProgress(ctx)
 	}
 	return true
 }
 
-// awaitChange waits until the group changes, and writes the progress to the log when that is due.
-func (d *delivery) awaitChange(ctx context.Context, changed <-chan struct{}) {
+func (d *delivery) isProgressDue() bool {
+	return d.since >= progressMessages || d.outbox.Jobs.Now()-d.storedAt >= progressEvery
+}
+
+// awaitChange waits until the group changes, at most until a time by Jobs.Now, and writes the progress to the log when that is due.
+func (d *delivery) awaitChange(ctx context.Context, changed <-chan struct{}, until time.Duration) {
 	due := jobs.Never
 	if d.at > d.stored {
 		due = d.storedAt + progressEvery
 	}
-	if d.idle.Wait(ctx, changed, due); ctx.Err() == nil && d.outbox.Jobs.Now() >= due {
+	d.idle.Wait(ctx, changed, min(due, until))
+	if ctx.Err() == nil && d.outbox.Jobs.Now() >= due {
 		d.storeProgress(ctx)
 	}
 }

@@ -117,10 +117,14 @@ func (f *fanout) deliveryTo(r *receiver) *delivery {
 // forgetInterval is how often a group's leader looks for the positions of deleted webhooks.
 const forgetInterval = 10 * time.Second
 
-// forgetDeleted removes the positions and dead letters of deleted webhooks from a group. It reports whether there were any.
+// forgetDeleted removes the positions and dead letters of deleted webhooks from a group, and the marks that mail no longer needs.
+// It reports whether there were any.
 func (o *Outbox) forgetDeleted(ctx context.Context, group int) (forgot bool) {
 	ids, running := o.subscribers(group), o.venues.Load()
-	ids = slices.DeleteFunc(ids, func(id [16]byte) bool { return !shard.IsVenueSubscriber(id) || running.byID[id] != nil })
+	marks := o.marksInUse(group)
+	ids = slices.DeleteFunc(ids, func(id [16]byte) bool {
+		return !shard.IsVenueSubscriber(id) || running.byID[id] != nil || slices.Contains(marks, id)
+	})
 	// This replica of the directory may be behind the node that has stored a position.
 	if len(ids) == 0 || o.Replicas.CatchUp(ctx, 0, replicas.Linearizable) != nil {
 		return false

@@ -87,6 +87,13 @@ func (g *Gate) EnterIfUp() (Pass, bool) {
 	return Pass{gate: g, fresh: true, since: g.changes}, g.failed == 0
 }
 
+// IsUp reports whether all messages may be sent now.
+func (g *Gate) IsUp() bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.failed == 0
+}
+
 // Up tells the gate that the receiver responded as one that is up, whether it accepted the message or not. back is true
 // if a warning had said that it was down.
 func (p Pass) Up() (back bool) {

@@ -18,6 +18,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -54,6 +55,8 @@ type Config struct {
 	Message func(ctx context.Context, e *Entry, scope *access.Identity) (*Message, error)
 	// Mail returns the mail that a change makes due, or nil. It is nil if the engine sends no mail.
 	Mail func(ctx context.Context, e *Entry) (*Message, error)
+	// RankMail says how urgent the mail for a change is. It is called under the lock of the group's replica, and needed with Mail.
+	RankMail func(o *boxoffice.Office, f *inventory.FeedEntry) MailRank
 }
 
 const (

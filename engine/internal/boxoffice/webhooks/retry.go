@@ -19,6 +19,7 @@ const (
 	resultOpen         result = iota
 	resultAccepted            // the receiver has it, or no longer needs it
 	resultDeadLettered        // it was dead-lettered
+	resultRejected            // the mail server has rejected it, and its mailQueue decides what follows
 )
 
 // enoughTries is how often a change must fail, while the receiver accepts others, before the change
@@ -34,6 +35,7 @@ type outgoing struct {
 	again         bool          // it was dead-lettered, and an operator wants it sent again
 
 	result         result
+	rejection      *rejection    // with resultRejected
 	failed         int           // number of failed attempts
 	unreadable     int           // how often its message could not be written
 	began          time.Duration // time of the first failed try
@@ -68,6 +70,8 @@ func (out *outgoing) try(ctx context.Context) {
 		d.outbox.Jobs.Sleep(ctx, retryBackoff.Min)
 	case item == nil, got.accepted:
 		out.result = resultAccepted
+	case got.refused && d.mail != nil && !out.again:
+		out.result, out.rejection = resultRejected, d.newRejection(item, &got)
 	case !got.gone && ctx.Err() == nil:
 		out.fail(ctx, item, acceptedBefore, &got)
 	}
@@ -140,7 +144,7 @@ type sendResult struct {
 // attempt writes the message for a change, and sends it once. item is nil if the receiver needs none, or with the error of a read.
 func (d *delivery) attempt(ctx context.Context, pass Pass, feed Feed, change *inventory.FeedEntry) (item *Message, res sendResult, err error) {
 	if entry := (&Entry{feed, *change}); d.to.isMail() {
-		one := &d.mailing[(change.Booking+change.About)%uint32(len(d.mailing))]
+		one := &d.mail.sending[(change.Booking+change.About)%uint32(len(d.mail.sending))]
 		one.Lock()
 		defer one.Unlock()
 		item, err = d.outbox.Mail(ctx, entry)

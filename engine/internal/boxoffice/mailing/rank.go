@@ -1,0 +1,36 @@
+package mailing
+
+import (
+	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Rank is webhooks.Config.RankMail. The kind of a change does not tell who waits for its message: a later change replaces the
+// sale in the feed, and news of an event appears there as a change of each booking's details. So it asks the mail log.
+func (s *Service) Rank(o *boxoffice.Office, f *inventory.FeedEntry) webhooks.MailRank {
+	switch {
+	case f.Kind == inventory.NewsOffered:
+		return webhooks.RankExpiring
+	case f.Kind.IsNews() || f.Kind == inventory.ChangeImported || o.Seats().Archived(f.Event) || o.IsCancelled(f.Event):
+		return webhooks.RankBulk
+	}
+	b, log := o.Seats().Event(f.Event).Booking(f.Booking), o.MailLog(f.Event, f.Booking)
+	order := o.Order(f.Event, f.Booking)
+	told, before := log.Told()
+	asked := log.Resends > told.Resends || before && f.Kind == inventory.ChangeDetails && s.hasOtherAddress(o, f, told.Address)
+	lacksTickets := order.Email != "" && b.State == inventory.BookingBooked && (!before && !order.Imported || asked)
+	switch {
+	case lacksTickets && b.Amount > 0:
+		return webhooks.RankPaid
+	case lacksTickets || f.Kind != inventory.ChangeDetails:
+		return webhooks.RankOrder
+	}
+	return webhooks.RankBulk
+}
+
+// hasOtherAddress reports whether a booking's address was corrected since a message went to the address with the given hash.
+func (s *Service) hasOtherAddress(o *boxoffice.Office, f *inventory.FeedEntry, told uint64) bool {
+	ref := s.Catalog.Cached(o.Seats().Facts(f.Event).ID) // loading an event would take the lock again
+	return ref != nil && addressHash(ref.BookingID(f.Booking), o.Order(f.Event, f.Booking).Email) != told
+}

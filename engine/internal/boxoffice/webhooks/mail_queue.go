@@ -1,0 +1,196 @@
+package webhooks
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Mail is not sent in the order of the feed. The queue reads the feed ahead, and sends in rounds, in which venues take turns and
+// urgent messages come first. The receiver's position follows in the feed's order, and dead-letters what was rejected on its way.
+// The queue is only in memory: the next leader builds it again from the position.
+
+const (
+	// mailAtOnce is how many messages of one group are sent at a time.
+	mailAtOnce = 4
+	// Between two rounds, the queue reads up to roundPages pages of the feed, and writes up to roundMessages dead letters. A round
+	// ends after roundMessages messages, or after roundChanges changes, since most changes may need no message.
+	roundMessages, roundChanges, roundPages = 20, 1000, 100
+	// maxBacklog is how many changes the queue has in memory, at about 100 bytes each. Later ones wait in the feed.
+	maxBacklog = 250_000
+)
+
+// letter is a change of the feed that the position has not passed yet.
+type letter struct {
+	inventory.FeedEntry
+	venue string
+	rank  MailRank
+
+	queued     bool       // it is in mailQueue.turns
+	done       bool       // it was accepted or dead-lettered, or needs no message
+	secondTurn bool       // it was queued again after the server had rejected it, and had then accepted another message
+	attempts   int        // in rounds
+	rejection  *rejection // the result of its last attempt; nil: it was no rejection
+}
+
+// mailQueue sends the mail of one group. Its fields belong to the goroutine of its delivery, but for those that say otherwise.
+type mailQueue struct {
+	d       *delivery
+	feed    Feed
+	readTo  uint64    // Seq of the last change that was read
+	letters []*letter // in the order of the feed
+	turns   Turns[*letter]
+	first   *outgoing // the retries of letters[0], once it is tried alone
+	stall   stall
+	marks   newsMarks
+
+	sending  [pageSize]sync.Mutex // by Booking or About, so that the retry of a dead letter cannot race with the booking's next message
+	doubtful doubtfulLetters      // safe for concurrent use
+}
+
+// run sends until ctx ends.
+func (q *mailQueue) run(ctx context.Context) {
+	d := q.d
+	q.readTo = d.at
+	for ctx.Err() == nil {
+		changed := d.changed()
+		more := q.readFeed()
+		q.retryStalled()
+		sends := q.turns.Len() > 0
+		q.sendRound(ctx)
+		advanced := q.advance(ctx)
+		q.marks.store(ctx, d)
+		if !more && !sends && !advanced {
+			d.awaitChange(ctx, changed, q.stall.due())
+		}
+	}
+}
+
+// readFeed queues the next changes. It reports whether the feed may have more.
+func (q *mailQueue) readFeed() (more bool) {
+	if len(q.letters) >= maxBacklog {
+		q.letters = slices.DeleteFunc(q.letters, func(l *letter) bool { return l.done })
+	}
+	for range roundPages {
+		if len(q.letters) >= maxBacklog {
+			return false
+		}
+		feed := q.d.readNext(q.readTo)
+		if len(q.d.buf) == 0 {
+			return false
+		}
+		q.feed = feed
+		halted := q.d.outbox.Replicas.Reader(q.d.group).ViewOffice(func(o *boxoffice.Office) {
+			for i := range q.d.buf {
+				q.add(o, &q.d.buf[i])
+			}
+		})
+		if halted != nil {
+			return false
+		}
+	}
+	return true
+}
+
+func (q *mailQueue) add(o *boxoffice.Office, f *inventory.FeedEntry) {
+	l := &letter{FeedEntry: *f, venue: access.VenueOf(o.Seats().Facts(f.Event).ID), rank: q.d.outbox.RankMail(o, f)}
+	q.readTo = f.Seq
+	q.letters = append(q.letters, l)
+	if q.marks.covers(o.Seats(), l) {
+		q.finish(l)
+		return
+	}
+	q.marks.follow(o.Seats(), l)
+	q.enqueue(l)
+}
+
+func (q *mailQueue) enqueue(l *letter) {
+	l.queued = true
+	q.turns.Push(l.venue, l.rank, l)
+}
+
+// finish records that a letter needs nothing more, so that no probe sends it again either.
+func (q *mailQueue) finish(l *letter) {
+	l.done = true
+	l.rejection = nil
+	q.d.probed[l.Seq] = true
+}
+
+// advance moves the position past the letters that are settled. It reports whether it has done anything.
+func (q *mailQueue) advance(ctx context.Context) (busy bool) {
+	d := q.d
+	unlogged := false
+	for efforts := 0; len(q.letters) > 0 && efforts < roundMessages && ctx.Err() == nil; {
+		l := q.letters[0]
+		if !d.probed[l.Seq] {
+			efforts++
+			settled, tried := q.settleFirst(ctx)
+			if !settled {
+				busy = busy || tried
+				break
+			}
+		}
+		busy = true
+		unlogged = unlogged || isUnlogged(l.Kind)
+		q.pass()
+	}
+	if len(q.letters) == 0 {
+		q.stall = stall{}
+		d.at = q.readTo
+		d.to.lastSeq[d.group].Store(max(d.at, d.view.scanned))
+		maps.DeleteFunc(d.probed, func(seq uint64, _ bool) bool { return seq <= d.at })
+	}
+	if unlogged || d.isProgressDue() {
+		d.storeProgress(ctx)
+	}
+	return busy
+}
+
+// pass moves the position past the first letter.
+func (q *mailQueue) pass() {
+	d, l := q.d, q.letters[0]
+	l.done = true
+	q.letters[0] = nil
+	q.letters = q.letters[1:]
+	q.first = nil
+	q.stall.active, q.stall.noRoom = false, false
+	if l.attempts > 0 {
+		d.since++
+	}
+	d.at = l.Seq
+	delete(d.probed, l.Seq)
+	d.to.lastSeq[d.group].Store(d.at)
+}
+
+// settleFirst dead-letters the first letter, or tries it alone, unless it must wait for a round or for a retry.
+func (q *mailQueue) settleFirst(ctx context.Context) (settled, tried bool) {
+	l := q.letters[0]
+	rejected := l.rejection != nil && !l.queued
+	if rejected && q.deadLetterOrStall(ctx, l) {
+		return true, true
+	}
+	if (rejected || l.queued) && q.d.to.gate.IsUp() {
+		return false, false
+	}
+	return q.tryAlone(ctx, l), true
+}
+
+// tryAlone tries the first letter once, as a webhook's message is tried. That waits while the server is down, and finds out
+// whether the letter itself makes it fail. It reports whether the letter is settled.
+func (q *mailQueue) tryAlone(ctx context.Context, l *letter) bool {
+	if q.first == nil {
+		q.first = &outgoing{d: q.d, feed: q.feed, change: &l.FeedEntry}
+	}
+	out := q.first
+	out.try(ctx)
+	if out.result == resultRejected {
+		l.rejection = out.rejection
+		q.first = nil
+	}
+	return out.result == resultAccepted || out.result == resultDeadLettered
+}

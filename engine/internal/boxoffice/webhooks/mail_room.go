@@ -1,0 +1,92 @@
+package webhooks
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// The venues of a group share one list of dead letters. When it is full, the venue that has the most loses one.
+
+// worth says how much a dead letter would be missed.
+type worth uint8
+
+const (
+	worthHopeless     worth = iota // it was rejected, or deferred for long
+	worthNews                      // it is in no mail log
+	worthOrder                     // it is about a booking
+	worthHopelessPaid              // staff can still correct the address
+	worthPaid                      // paid tickets that may still be delivered; they are never dropped
+)
+
+// makeRoomForMail drops a dead letter from a full list, or else the new one, whose last attempt had the given status. It returns
+// dropped if that was the new one, and room false if nothing could be dropped.
+func (d *delivery) makeRoomForMail(ctx context.Context, change *inventory.FeedEntry, status uint16) (room, dropped bool) {
+	var victim uint64
+	reader := d.outbox.Replicas.Reader(d.group)
+	incoming := shard.AsideInfo{FeedEntry: *change, Since: reader.Now(), Status: status}
+	_ = reader.ViewOffice(func(o *boxoffice.Office) { // a halted replica has no room
+		room = o.Seats().AsideCount(MailSubscriber) < shard.MaxAside
+		if !room {
+			victim = d.leastMissed(o, append(slices.Collect(o.Seats().AsideChanges(MailSubscriber)), incoming))
+		}
+	})
+	if room {
+		return true, false
+	}
+	switch victim {
+	case 0:
+		if !d.to.reportedFull[d.group].Swap(true) {
+			d.to.alert("usher: the dead-letter list of mail is full of deferred tickets, so later failures wait unlisted.", d.to.remedy(), "group", d.group)
+		}
+		return false, false
+	case change.Seq:
+		_, err := d.writeToLog(ctx, &shard.Deliver{Subscriber: MailSubscriber, Seq: victim})
+		return false, err == nil
+	}
+	_, err := d.writeToLog(ctx, &shard.SetAside{Subscriber: MailSubscriber, Seq: victim, Step: shard.AsideDrop})
+	return err == nil, false
+}
+
+// leastMissed returns the Seq of the oldest letter of the least worth among those of the venue that has the most. It returns 0 if
+// they are all worthPaid.
+func (d *delivery) leastMissed(o *boxoffice.Office, letters []shard.AsideInfo) (seq uint64) {
+	byVenue := make(map[string][]*shard.AsideInfo)
+	for i := range letters {
+		venue := access.VenueOf(o.Seats().Facts(letters[i].Event).ID)
+		byVenue[venue] = append(byVenue[venue], &letters[i])
+	}
+	largest := slices.MaxFunc(slices.Sorted(maps.Keys(byVenue)), func(a, b string) int { return cmp.Compare(len(byVenue[a]), len(byVenue[b])) })
+	least := worthPaid
+	for _, a := range byVenue[largest] {
+		if w := d.worthOf(o, a); w < least {
+			least, seq = w, a.Seq
+		}
+		if least == worthHopeless {
+			break
+		}
+	}
+	return seq
+}
+
+func (d *delivery) worthOf(o *boxoffice.Office, a *shard.AsideInfo) worth {
+	paid := d.outbox.RankMail(o, &a.FeedEntry) == RankPaid
+	hopeless := !RetriesMail(int(a.Status)) && !a.Retry || ageAtFailure(a) > mailHopelessAfter
+	switch {
+	case paid && hopeless:
+		return worthHopelessPaid
+	case paid:
+		return worthPaid
+	case hopeless:
+		return worthHopeless
+	case isUnlogged(a.Kind):
+		return worthNews
+	}
+	return worthOrder
+}

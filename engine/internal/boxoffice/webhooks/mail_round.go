@@ -1,0 +1,103 @@
+package webhooks
+
+import (
+	"context"
+	"sync"
+)
+
+// round sends the next few messages of a queue, several at a time.
+type round struct {
+	q *mailQueue
+
+	mu       sync.Mutex // guards the queue's letters and turns too
+	messages int        // that were sent, or are in flight
+	changes  int        // that were taken from the queue
+	failed   []*letter  // that could not be written, or met an outage
+}
+
+// sendRound sends the messages whose turn it is, while the server is up. A letter that keeps failing without a rejection leaves
+// the rounds, and is tried alone once it is the first.
+func (q *mailQueue) sendRound(ctx context.Context) {
+	r := &round{q: q}
+	var senders sync.WaitGroup
+	for range min(mailAtOnce, q.turns.Len()) {
+		senders.Go(func() { r.send(ctx) })
+	}
+	senders.Wait()
+	for _, l := range r.failed {
+		if l.attempts < enoughTries {
+			q.enqueue(l)
+		}
+	}
+}
+
+func (r *round) send(ctx context.Context) {
+	var unused *letter
+	for ctx.Err() == nil {
+		pass, up := r.q.d.to.gate.EnterIfUp()
+		if !up {
+			return
+		}
+		l := r.take(unused)
+		if l == nil {
+			pass.Drop()
+			return
+		}
+		item, res, err := r.q.d.attempt(ctx, pass, r.q.feed, &l.FeedEntry)
+		r.record(l, item, &res, err)
+		unused = nil
+		if item == nil {
+			unused = l
+		}
+	}
+}
+
+// take returns the next letter, or nil at the end of the round. unused is the sender's last letter if that had no message. Its
+// venue then keeps the turn, so that its tickets do not wait behind thousands of check-ins.
+func (r *round) take(unused *letter) *letter {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if unused != nil {
+		r.messages--
+	}
+	for r.messages < roundMessages && r.changes < roundChanges {
+		l, ok := r.pop(unused)
+		if !ok {
+			break
+		}
+		l.queued = false
+		if l.done || r.q.d.probed[l.Seq] { // it was sent alone, or as a probe
+			l.done = true
+			continue
+		}
+		r.messages++
+		r.changes++
+		return l
+	}
+	return nil
+}
+
+func (r *round) pop(unused *letter) (*letter, bool) {
+	if unused != nil && r.q.turns.LenOf(unused.venue) > 0 {
+		return r.q.turns.PopOf(unused.venue)
+	}
+	return r.q.turns.Pop()
+}
+
+// record stores the result of an attempt.
+func (r *round) record(l *letter, item *Message, res *sendResult, unreadable error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if item != nil || unreadable != nil {
+		l.attempts++
+	}
+	switch {
+	case unreadable == nil && item == nil, res.accepted:
+		r.q.finish(l)
+	case res.refused:
+		l.rejection = r.q.d.newRejection(item, res)
+	default:
+		l.rejection = nil
+		r.failed = append(r.failed, l)
+	}
+}

@@ -1,0 +1,142 @@
+package webhooks
+
+import (
+	"context"
+	"time"
+
+	"github.com/usherhq/usher/raftfsm/jobs"
+)
+
+// A rejected letter waits in the queue if a dead letter could get it lost: while the server may be rejecting the account, or while
+// the list is full of paid tickets. The position then stalls before it. New mail is sent all the same, and the queue itself
+// retries the letters that have failed behind the position.
+
+// rejection is the mail server's reply to a letter.
+type rejection struct {
+	item     Message // without SendMail, which would keep the whole message in memory
+	result   sendResult
+	accepted uint64 // how many messages the server had accepted by then
+}
+
+func (d *delivery) newRejection(item *Message, res *sendResult) *rejection {
+	r := &rejection{item: *item, result: *res, accepted: d.to.accepted.Load()}
+	r.item.SendMail = nil
+	return r
+}
+
+func (r *rejection) isInLongRun() bool { return runOf(r.result.err).isLong() }
+
+// isFinal reports whether only a change of the booking, or an operator, makes the queue try the letter again.
+func (r *rejection) isFinal() bool { return !RetriesMail(int(r.result.status)) && !r.isInLongRun() }
+
+// stall is the state of a position that waits before a rejected letter.
+type stall struct {
+	active   bool
+	noRoom   bool          // the letter could not be dead-lettered, which is not tried again before retryAt
+	retryAt  time.Duration // by Jobs.Now
+	retries  int           // since the queue was last empty
+	probing  bool          // the next message that the server accepts ends the wait for retryAt
+	accepted uint64        // how many messages the server had accepted when the probing began
+}
+
+// due returns when the letters must be retried.
+func (s *stall) due() time.Duration {
+	if !s.active {
+		return jobs.Never
+	}
+	return s.retryAt
+}
+
+func (s *stall) backOff(now time.Duration) {
+	s.retryAt = now + retryBackoff.Next(s.retries)
+	s.retries++
+}
+
+// deadLetterOrStall dead-letters the first letter, which was rejected. If the letter must wait instead, it returns false.
+func (q *mailQueue) deadLetterOrStall(ctx context.Context, l *letter) bool {
+	d, r := q.d, l.rejection
+	if !q.mustWait(l) && !q.stall.noRoom {
+		if d.deadLetter(ctx, &r.item, &outgoing{change: &l.FeedEntry}, &r.result) {
+			return true
+		}
+		q.stall.noRoom = true
+	}
+	if !q.stall.active {
+		q.stall.active = true
+		q.stall.probing = q.stall.probing || q.stall.retries == 0
+		q.stall.accepted = r.accepted
+		q.stall.backOff(d.outbox.Jobs.Now())
+	}
+	return false
+}
+
+// mustWait reports whether a rejection may be the account's fault. Once the server has accepted another message and rejected the
+// letter again, it is not. But a sending quota may have let just one message through, so paid tickets wait for longer.
+func (q *mailQueue) mustWait(l *letter) bool {
+	if !l.rejection.isInLongRun() {
+		return false
+	}
+	age := time.Duration(q.d.outbox.Replicas.Reader(q.d.group).Now()-l.At) * time.Millisecond
+	return !l.secondTurn || l.rank == RankPaid && age < mailHopelessAfter
+}
+
+// retryStalled queues failed letters again when that is due: all that have failed before the server accepted a message, and else
+// the first letter and one for each venue, to find out whether the server is back.
+func (q *mailQueue) retryStalled() {
+	s := &q.stall
+	now, accepted := q.d.outbox.Jobs.Now(), q.d.to.accepted.Load()
+	recovered := s.probing && accepted > s.accepted
+	if !s.active || now < s.retryAt && !recovered {
+		return
+	}
+	released := q.releaseOutlasted(accepted)
+	if !released {
+		q.queueProbes()
+	}
+	s.noRoom = false
+	s.probing = !released
+	s.accepted = accepted
+	s.backOff(now)
+}
+
+// hasFailed reports whether a letter waits for a retry.
+func (l *letter) hasFailed() bool {
+	return !l.done && !l.queued && (l.rejection == nil || !l.rejection.isFinal())
+}
+
+// releaseOutlasted queues the failed letters since whose rejection the server has accepted a message. It reports whether there
+// were any.
+func (q *mailQueue) releaseOutlasted(accepted uint64) (released bool) {
+	for _, l := range q.letters {
+		if l.hasFailed() && l.rejection != nil && l.rejection.accepted < accepted {
+			l.secondTurn = true
+			q.enqueue(l)
+			released = true
+		}
+	}
+	return released
+}
+
+// queueProbes queues the first letter, and for each venue the failed letter with the fewest attempts.
+func (q *mailQueue) queueProbes() {
+	if first := q.letters[0]; first.hasFailed() {
+		q.enqueue(first)
+	}
+	var venues []string
+	chosen := make(map[string]*letter)
+	for _, l := range q.letters {
+		if !l.hasFailed() {
+			continue
+		}
+		best := chosen[l.venue]
+		if best == nil {
+			venues = append(venues, l.venue)
+		}
+		if best == nil || l.attempts < best.attempts || l.attempts == best.attempts && l.rank < best.rank {
+			chosen[l.venue] = l
+		}
+	}
+	for _, venue := range venues {
+		q.enqueue(chosen[venue])
+	}
+}

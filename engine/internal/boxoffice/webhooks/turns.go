@@ -1,0 +1,89 @@
+package webhooks
+
+// MailRank says how urgent a message is among those of its venue. Lower ranks are sent first.
+type MailRank uint8
+
+// The ranks.
+const (
+	RankExpiring MailRank = iota // codes, links and offers of a waiting list, which last only minutes
+	RankPaid                     // paid tickets that their buyer does not have yet
+	RankOrder                    // other messages about one order
+	RankBulk                     // news that goes to thousands at once
+	mailRanks
+)
+
+// Turns is a queue in which venues take turns. A venue's items leave by rank, and then in the order in which they came. The zero
+// value is empty. It is not safe for concurrent use.
+type Turns[T any] struct {
+	byVenue map[string]*venueLine[T]
+	order   []*venueLine[T] // the first has the next turn; PopOf may have emptied some
+	count   int
+}
+
+// venueLine has the items of one venue.
+type venueLine[T any] struct {
+	venue  string
+	byRank [mailRanks][]T
+	count  int
+}
+
+// Len returns the number of items.
+func (t *Turns[T]) Len() int { return t.count }
+
+// LenOf returns the number of a venue's items.
+func (t *Turns[T]) LenOf(venue string) int {
+	if line := t.byVenue[venue]; line != nil {
+		return line.count
+	}
+	return 0
+}
+
+// Push adds an item.
+func (t *Turns[T]) Push(venue string, rank MailRank, item T) {
+	if t.byVenue == nil {
+		t.byVenue = make(map[string]*venueLine[T])
+	}
+	line := t.byVenue[venue]
+	if line == nil {
+		line = &venueLine[T]{venue: venue}
+		t.byVenue[venue] = line
+		t.order = append(t.order, line)
+	}
+	line.byRank[rank] = append(line.byRank[rank], item)
+	line.count++
+	t.count++
+}
+
+// Pop removes the next item of the venue whose turn it is. It returns false if the queue is empty.
+func (t *Turns[T]) Pop() (item T, ok bool) {
+	for len(t.order) > 0 {
+		line := t.order[0]
+		t.order = t.order[1:]
+		if line.count > 0 {
+			t.order = append(t.order, line)
+			return t.PopOf(line.venue)
+		}
+		delete(t.byVenue, line.venue)
+	}
+	return item, false
+}
+
+// PopOf removes a venue's next item, out of turn. It returns false if the venue has none.
+func (t *Turns[T]) PopOf(venue string) (item T, ok bool) {
+	line := t.byVenue[venue]
+	if line == nil {
+		return item, false
+	}
+	for rank, items := range line.byRank {
+		if len(items) == 0 {
+			continue
+		}
+		item = items[0]
+		clear(items[:1])
+		line.byRank[rank] = items[1:]
+		line.count--
+		t.count--
+		return item, true
+	}
+	return item, false
+}
