@@ -58,6 +58,7 @@ test('the guide leads from an empty server to a guest who is checked in with the
   const kim = await Person.arrive(t, server, { role: null, device: phone });
   const camera = await Camera.of(kim);
   await kim.page.goto(linkIn(await mailpit.receives('kim@example.org'), '/console/'));
+  await kim.press(next());
   await kim.page.getByRole('heading', { name: next(), exact: true }).waitFor();
   await kim.sees('Little Theatre');
 

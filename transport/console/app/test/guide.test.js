@@ -15,6 +15,7 @@ test('the guide leads from an empty server to the first scanned ticket', async (
   const { page } = organiser;
   await page.addInitScript(() => (window.print = () => {}));
   await page.goto(server.usher('console').trim());
+  await organiser.press(next());
   await organiser.sees('First draw a chart');
   await organiser.inspect('events-empty');
   await organiser.follow(next());
@@ -59,6 +60,7 @@ test('the guide leads from an empty server to the first scanned ticket', async (
   const phone = await Person.arrive(t, server, { role: null, device: PHONE });
   const camera = await Camera.of(phone);
   await phone.page.goto(readQrCode(await page.getByRole('img', { name: /QR code/ }).screenshot()));
+  await phone.press(next());
   await phone.page.getByRole('heading', { name: next(), exact: true }).waitFor();
   await organiser.press('Done');
 

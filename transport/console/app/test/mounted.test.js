@@ -70,7 +70,7 @@ test('the page, the docs and the console work below a path, and request nothing 
 
   // A link, and a door that reloads and scans while the server is down.
   const door = await Person.arrive(t, server, { role: null, device: PHONE });
-  await door.page.goto(await page.getByLabel('Link', { exact: true }).inputValue());
+  await door.signInWithLink(await page.getByLabel('Link', { exact: true }).inputValue());
   await door.fill({ 'Name of this door': 'North' });
   await door.follow('Hamlet');
   await door.sees('ready to work offline');

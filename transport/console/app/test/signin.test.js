@@ -50,17 +50,16 @@ test('usher console prints a link that works once, and the session survives a re
   const server = await Server.start(t);
   const link = server.usher('console', '--name', 'Ada').trim();
   const ada = await Person.arrive(t, server, { role: null });
-  await ada.page.goto(link);
+  await ada.signInWithLink(link);
   await isSignedIn(ada, 'Ada');
   assert.doesNotMatch(ada.page.url(), /usl_/);
-  await ada.page.goto(link);
-  await ada.press('Sign in with the link');
+  await ada.signInWithLink(link);
   await ada.sees('The link was already used');
   await ada.inspect('signin-used-link');
   await ada.press('Continue as Ada');
 
   const second = await Server.start(t); // cookies ignore ports
-  await ada.page.goto(second.usher('console', '--name', 'Bob').trim());
+  await ada.signInWithLink(second.usher('console', '--name', 'Bob').trim());
   await isSignedIn(ada, 'Bob');
   await ada.press('Sign out');
   await atSignIn(ada);
@@ -77,6 +76,20 @@ test('usher console prints a link that works once, and the session survives a re
   await isSignedIn(ada, 'Ada');
   await ada.press('Sign out');
   await ada.sees('You are still signed in');
+});
+
+test('a mail scanner that opens a link does not use it up', async (t) => {
+  const server = await Server.start(t);
+  const link = server.usher('console', '--name', 'Ada').trim();
+  const scanner = await Person.arrive(t, server, { role: null, device: PHONE });
+  await scanner.page.goto(link);
+  await scanner.sees('This link works once');
+  await scanner.inspect('signin-link');
+  assert.deepEqual((await sessionsOf(server)).map((session) => session.status), ['unused']);
+
+  const ada = await Person.arrive(t, server, { role: null });
+  await ada.signInWithLink(link);
+  await isSignedIn(ada, 'Ada');
 });
 
 test('a link replaces a session only after a click', async (t) => {
@@ -108,7 +121,7 @@ test('an admin signs a door phone in with a QR code, and revokes it', async (t) 
   await admin.inspect('sessions-link');
 
   const phone = await Person.arrive(t, server, { role: null, device: PHONE });
-  await phone.page.goto(scanned);
+  await phone.signInWithLink(scanned);
   await phone.page.waitForURL(/\/console\/door/);
   await admin.sees(`${MARKUP} has signed in.`);
   await admin.press('Done');
@@ -175,7 +188,7 @@ test('a server without keys needs no sign-in and says so, and an idle screen not
   await anyone.sees('Anyone who can reach this server can do everything');
   await anyone.inspect('signin-without-keys');
 
-  await anyone.page.goto(server.usher('console', '--session-length', '4s').trim());
+  await anyone.signInWithLink(server.usher('console', '--session-length', '4s').trim());
   await anyone.sees('Your session has ended.');
   await anyone.press('Continue without signing in');
   await anyone.sees('Anyone who can reach this server can do everything');

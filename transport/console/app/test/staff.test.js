@@ -20,7 +20,7 @@ test('a member of staff signs in by mail, again after a change, and is signed ou
   await admin.inspectAlsoNarrow('staff');
 
   const kim = await Person.arrive(t, server, { role: null });
-  await kim.page.goto(linkIn(await mailpit.receives('kim@example.org'), '/console/sign-in#'));
+  await kim.signInWithLink(linkIn(await mailpit.receives('kim@example.org'), '/console/sign-in#'));
   await kim.sees('Door · Little Theatre');
   await admin.openDialog('Edit');
   await admin.fill({ Role: 'Box office' });
@@ -31,7 +31,7 @@ test('a member of staff signs in by mail, again after a change, and is signed ou
   await kim.press('E-mail me a link');
   await kim.sees('a link is on its way');
   await kim.inspectAlsoNarrow('signin-mail');
-  await kim.page.goto(linkIn(await mailpit.receives('kim@example.org', 2), '/console/sign-in#'));
+  await kim.signInWithLink(linkIn(await mailpit.receives('kim@example.org', 2), '/console/sign-in#'));
   await kim.sees('Box office · Little Theatre');
 
   await admin.follow('Audit log');

@@ -48,7 +48,7 @@ export function SignIn({ options, ended, error, link }: Prompt & { options: Api[
     return (
       <Entrance title={t('Sign in')}>
         <Form submit={t('Sign in with the link')} onSubmit={() => signIn({ link }).catch(show)}>
-          <Notice tone="warn">{t('This link replaces your session in all tabs. Use it only if you expected it.')}</Notice>
+          {who?.session_id ? <Notice tone="warn">{t('This link replaces your session in all tabs. Use it only if you expected it.')}</Notice> : <p>{t('This link works once. Use it on the device that you want to sign in.')}</p>}
         </Form>
         {stay || <Button onClick={goOn}>{t('Cancel')}</Button>}
       </Entrance>

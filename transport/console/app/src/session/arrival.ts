@@ -2,7 +2,6 @@
 // it there too, so the address alone must never replace a session.
 import { BASE } from '../api/base';
 import { call } from '../api/client';
-import { credentials } from '../api/credentials';
 import { t } from '../text/t';
 import { prompt, refresh, resume, signIn, watchSession, type Prompt } from './state';
 
@@ -28,8 +27,7 @@ async function takeAddress(): Promise<void> {
   const begun = sessionStorage.getItem(BEGUN);
   for (const key of [RETURN_TO, BEGUN]) sessionStorage.removeItem(key);
   try {
-    if (link && credentials.sessionId) await ask({ link });
-    else if (link) await signIn({ link });
+    if (link) await ask({ link }); // a mail scanner runs the page's scripts too, and would use the link up
     else if (code && state && (begun === state || begun === '')) await signIn({ code, state });
     else if (code) throw new Error(t('This sign-in did not begin in this tab, so it was ignored.'));
     // Anybody can write this address, so it must not put words on the screen.

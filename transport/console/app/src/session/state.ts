@@ -13,7 +13,7 @@ export const options = signal<Api['SignInOptions'] | undefined>(undefined);
 export interface Prompt {
   ended?: boolean;
   error?: unknown;
-  /** The token of a link that would replace the browser's session. */
+  /** The token of a link that waits for a click. */
   link?: string;
 }
 

@@ -71,6 +71,12 @@ export class Person extends Visitor {
     await this.finds('.session-account');
   }
 
+  /** Opens a one-time link, and agrees to use it. @param {string} link */
+  async signInWithLink(link) {
+    await this.page.goto(link);
+    await this.press('Sign in with the link');
+  }
+
   /** Opens a screen. @param {string} path  below /console */
   async open(path) {
     await this.page.goto(`${this.server.base}/console${path}`);
