@@ -77,6 +77,7 @@ test('a guest buys on a phone, and shows the ticket while the server is gone', a
   assert.match(holder_id, /^usher-guest-/);
   assert.equal(language, 'en-GB');
   await ada.reads('.mailed', /ada@example\.org/);
+  await ada.reads('.keep-mail', /Keep that e-mail/);
   await ada.reads('.ticket .venue', /12 Quay Street/);
   await inspect(ada, 'booked');
   const code = await ada.scan(ticket_id);

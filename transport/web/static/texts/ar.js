@@ -384,6 +384,7 @@ export default {
   'booking.booked': 'تم الشراء: {what}.',
   'booking.enjoy': 'نتمنى لك وقتًا ممتعًا.',
   'booking.mailed': 'نرسل تذاكرك الآن إلى {email}.',
+  'booking.keep_mail': 'احتفظ بتلك الرسالة، فقد لا يحتفظ هذا المتصفح بتذاكرك حتى موعد الفعالية.',
   'booking.paid': 'المبلغ المدفوع',
   'booking.refunded': 'المبلغ المسترد',
   'booking.reference': 'رقم الحجز {id}',

@@ -384,6 +384,7 @@ export default {
   'booking.booked': 'Gebucht: {what}.',
   'booking.enjoy': 'Viel Vergnügen!',
   'booking.mailed': 'Wir senden Ihre Tickets an {email}.',
+  'booking.keep_mail': 'Bewahren Sie diese E-Mail auf: Dieser Browser kann Ihre Tickets bis zur Veranstaltung vergessen.',
   'booking.paid': 'Bezahlt',
   'booking.refunded': 'Erstattet',
   'booking.reference': 'Buchung {id}',

@@ -404,6 +404,7 @@ export default {
   'booking.booked': 'Booked: {what}.',
   'booking.enjoy': 'Enjoy the show.',
   'booking.mailed': 'We are sending your tickets to {email}.',
+  'booking.keep_mail': 'Keep that e-mail: this browser may forget your tickets before the event.',
   'booking.paid': 'Paid',
   'booking.refunded': 'Refunded',
   'booking.reference': 'Booking {id}',

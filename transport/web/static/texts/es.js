@@ -384,6 +384,7 @@ export default {
   'booking.booked': 'Ha comprado {what}.',
   'booking.enjoy': '¡Que lo disfrute!',
   'booking.mailed': 'Estamos enviando sus entradas a {email}.',
+  'booking.keep_mail': 'Conserve ese correo: este navegador podría olvidar sus entradas antes del evento.',
   'booking.paid': 'Pagado',
   'booking.refunded': 'Reembolsado',
   'booking.reference': 'Localizador {id}',

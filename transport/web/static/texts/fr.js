@@ -384,6 +384,7 @@ export default {
   'booking.booked': 'Vous avez acheté {what}.',
   'booking.enjoy': 'Bon spectacle\u00a0!',
   'booking.mailed': 'Nous envoyons vos billets à {email}.',
+  'booking.keep_mail': 'Conservez cet e-mail : ce navigateur peut oublier vos billets avant l’événement.',
   'booking.paid': 'Payé',
   'booking.refunded': 'Remboursé',
   'booking.reference': 'Commande {id}',
