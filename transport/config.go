@@ -144,7 +144,7 @@ func DefaultLimits() Limits {
 // Fixed limits.
 const (
 	readHeaderTimeout = 3 * time.Second
-	idleTimeout       = 620 * time.Second // a load balancer must close first, and Google's do so after a fixed 600 s
+	idleTimeout       = 920 * time.Second // a proxy must close first: Google's do so after a fixed 600 s, and Cloudflare after 900 s
 	writeTimeout      = 60 * time.Second  // for a whole answer, of which a checkout may take 10 s
 	maxHeaderBytes    = 16 << 10
 	maxIdleConns      = 20_000    // with more HTTP connections than this, idle ones are closed
