@@ -15,7 +15,7 @@ import (
 // MailFlags say how mail is sent.
 type MailFlags struct {
 	Mail             string `placeholder:"URL" help:"Send tickets, notices, codes and sign-in links through smtps://USER@HOST (TLS, port 465) or smtp://USER@HOST (STARTTLS, port 587), or write them as files to file://DIR. Give every node the same mail flags. Default: no mail."`
-	MailFrom         string `placeholder:"ADDRESS" help:"The sender's address, which also gets bounces. Required with --mail."`
+	MailFrom         string `placeholder:"ADDRESS" help:"The sender's address. Required with --mail."`
 	MailPasswordFile string `placeholder:"FILE" help:"File with the password of the user in --mail. It is reloaded without a restart."`
 	MailCA           string `name:"mail-ca" placeholder:"FILE" help:"The CA of the mail server's certificate, if this machine does not trust it."`
 	MailConnections  int    `placeholder:"N" help:"How many connections this node may open to the mail server (4)."`
