@@ -4104,7 +4104,7 @@ type ImportedItem struct {
 	// Status `exists` means that the booking was already imported.
 	Status ImportedItemStatus `json:"status"`
 
-	// Warning Set if a new booking's currency is not its event's.
+	// Warning Set if a new booking's currency is not its event's, or if its `email` is invalid. The booking then has no `email`, and has the text in the metadata field `invalid_email`, if there is room.
 	Warning string `json:"warning,omitzero"`
 }
 

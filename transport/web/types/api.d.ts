@@ -4374,7 +4374,7 @@ export interface components {
             status: "imported" | "exists" | "valid" | "failed";
             /** Set for a booking imported by this request or an earlier one. */
             booking_id?: string;
-            /** Set if a new booking's currency is not its event's. */
+            /** Set if a new booking's currency is not its event's, or if its `email` is invalid. The booking then has no `email`, and has the text in the metadata field `invalid_email`, if there is room. */
             warning?: string;
             /** Why it failed. */
             error?: {

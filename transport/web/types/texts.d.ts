@@ -359,6 +359,7 @@ export type TextKey =
   | 'booking.booked'
   | 'booking.enjoy'
   | 'booking.mailed'
+  | 'booking.keep_mail'
   | 'booking.paid'
   | 'booking.refunded'
   | 'booking.reference'
