@@ -106,8 +106,8 @@ func TestTicketsOvertakeRenewals(t *testing.T) {
 	c.plan(nil)
 	own, other := c.arena("hall"), c.arena("club")
 	c.box.Fail(mailServerDown)
-	request := c.request(10)
-	must(c.e.StartRenewals(t.Context(), request))(t)
+	must(c.e.StartRenewals(t.Context(), c.request(10)))(t)
+	c.sentAfter(time.Minute) // the renewals are held in the background
 	c.sellPlaces(own, "own", 1)
 	c.sellPlaces(other, "other", 1)
 	c.want()
