@@ -115,9 +115,9 @@ func (e *Event) FreeIn(buf seating.SeatSet, r Reach) seating.SeatSet {
 	if r.Channel == 0 {
 		return buf
 	}
-	for seat := range e.seatsOfChannel(r.Channel) {
-		if e.Status(seat) == Blocked {
-			buf.Add(seat)
+	for i, p := range e.seatPages {
+		if p.channel != nil {
+			p.addFreeOfChannel(buf[i*seatsInPage/64:], r.Channel)
 		}
 	}
 	return buf

@@ -146,6 +146,28 @@ func (p *seatPage) free(m seating.SeatSet) {
 	}
 }
 
+// addFreeOfChannel adds the page's free seats of a channel to m, which may end before the page does.
+func (p *seatPage) addFreeOfChannel(m seating.SeatSet, channel uint8) {
+	for w := range min(seatsInPage/64, len(m)) {
+		var allotted uint64
+		for i := range 8 {
+			allotted |= equalBytes(binary.LittleEndian.Uint64(p.channel[64*w+8*i:]), channel) << (8 * i)
+		}
+		lo := binary.LittleEndian.Uint64(p.packed[16*w:])
+		hi := binary.LittleEndian.Uint64(p.packed[16*w+8:])
+		blocked := zeroPairs(^lo) | zeroPairs(^hi)<<32 // both bits of Blocked are set
+		m[w] |= allotted & blocked
+	}
+}
+
+// equalBytes returns a word whose bit i is set if byte i of v is b; i < 8.
+func equalBytes(v uint64, b uint8) uint64 {
+	const ones, lowBits = 0x0101010101010101, 0x7f7f7f7f7f7f7f7f
+	v ^= ones * uint64(b)
+	highBitIfZero := ^(v&lowBits + lowBits | v | lowBits)
+	return highBitIfZero >> 7 * 0x0102040810204080 >> 56 // the product gathers the lowest bit of each byte
+}
+
 // zeroPairs returns a word whose bit i is set if bits 2i and 2i+1 of v are 0, which is [Available]; i < 32.
 func zeroPairs(v uint64) uint64 {
 	v = ^(v | v>>1) & 0x5555555555555555

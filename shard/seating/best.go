@@ -42,6 +42,9 @@ type Buffers struct {
 	spare  SeatSet  // for intermediate steps
 	taken  []uint32 // the result
 	border []uint32 // free seats beside a party, or seats that it would leave as orphans
+
+	// plainSearches is how many searches must do without a new ranking before the next one is built, in any finder.
+	plainSearches int
 }
 
 // FindBest returns the best of the free seats, in ascending order. It returns false if there are none, if a
@@ -60,9 +63,9 @@ func (p *Plan) FindBest(q *Best, free SeatSet, o Orphans, s *Buffers) ([]uint32,
 // findBest is FindBest for a request that fits.
 func (p *Plan) findBest(q *Best, free SeatSet, o Orphans, s *Buffers) ([]uint32, bool) {
 	f := p.search(q, free, o, s)
-	p.removeWhole(f.free, uint32(q.Quantity))
+	f.removeUnfilled(uint32(q.Quantity))
 	if !f.takeGroup(q.Quantity, q.Accessible, q.Companion) {
-		if p.removeWhole(f.free, 0); !q.Apart || !f.takePieces() { // a piece is never a part of a table
+		if !q.Apart || !f.takePieces() {
 			return nil, false
 		}
 	}

@@ -12,6 +12,7 @@ const (
 	maxRankings     = 1024    // enough for each party size in each section of a stadium
 	maxRankingBytes = 4 << 20 // of all rankings together
 	maxCounted      = 2048    // criteria whose searches are counted
+	maxFailures     = 64      // failed searches that are remembered
 
 	// maxRankedApart is the largest party that may be split up with the help of rankings. It needs one for each size of a piece,
 	// and all of them must fit into maxRankingBytes, even for MaxSeats.
@@ -21,6 +22,9 @@ const (
 	// as one near a certain seat. In a plan of up to smallPlan seats either takes only microseconds.
 	searchesBeforeRanking = 3
 	smallPlan             = 1024
+
+	// searchesBetweenRankings keeps requests that become frequent together from building all their rankings in one log entry.
+	searchesBetweenRankings = 12
 )
 
 // Finder searches a set of free seats that changes little from one search to the next. Its results are exactly those of
@@ -43,6 +47,12 @@ type Finder struct {
 	searches   uint64             // the clock for ranking.used
 	freed      uint64             // 1 + how often seats have become free
 	taken      []uint32           // the result
+	failures   []failure          // of plain searches, since the last change of a seat
+}
+
+type failure struct {
+	criteria
+	apart bool
 }
 
 // NewFinder returns a finder in which no seat is free.
@@ -57,12 +67,15 @@ func (p *Plan) NewFinder() *Finder {
 func (f *Finder) Plan() *Plan { return f.plan }
 
 // Bytes estimates the finder's memory. Read-only.
-func (f *Finder) Bytes() int { return 512 + 8*len(f.free) + 64*len(f.counted) + f.bytes }
+func (f *Finder) Bytes() int {
+	return 512 + 8*len(f.free) + 64*len(f.counted) + 48*cap(f.failures) + f.bytes
+}
 
 // Set says whether a seat is free.
 func (f *Finder) Set(seat uint32, free bool) {
 	if place, ok := f.plan.placeOf(seat); ok && f.free.Has(place) != free {
 		f.flip(place)
+		f.failures = f.failures[:0] // with orphans forbidden, even a sale can make room for a party
 		if free {
 			f.freed++
 		}
@@ -77,6 +90,7 @@ func (f *Finder) SetAll(free SeatSet) {
 		}
 		if now != f.free[w] {
 			f.flipInWord(w, now^f.free[w])
+			f.failures = f.failures[:0]
 		}
 	}
 }
@@ -114,19 +128,34 @@ func (f *Finder) FindBest(q *Best, o Orphans, s *Buffers) ([]uint32, bool) {
 		return nil, false
 	}
 	c := f.plan.criteriaOf(q, o)
-	if !f.worthRanking(c, q.Apart) {
-		return f.plan.findBestInPlaces(q, f.free, o, s)
+	if !f.worthRanking(c, q.Apart, s) {
+		return f.searchPlainly(q, c, s)
 	}
 	f.taken = f.taken[:0]
 	switch {
 	case f.takeGroup(c, s):
 	case q.Apart && !f.rankPieces(c, s):
-		return f.plan.findBestInPlaces(q, f.free, o, s)
+		return f.searchPlainly(q, c, s)
 	case !q.Apart || !f.takePieces(c, s):
 		return nil, false
 	}
 	f.plan.toNumbers(f.taken)
 	return f.taken, true
+}
+
+// searchPlainly searches without rankings, unless the same search has failed and no seat has changed since. A line with a fragmented
+// house has many requests that fail in the same way.
+func (f *Finder) searchPlainly(q *Best, c criteria, s *Buffers) ([]uint32, bool) {
+	s.plainSearches = max(s.plainSearches-1, 0)
+	search := failure{c, q.Apart}
+	if slices.Contains(f.failures, search) {
+		return nil, false
+	}
+	seats, ok := f.plan.findBestInPlaces(q, f.free, c.orphans, s)
+	if !ok && len(f.failures) < maxFailures {
+		f.failures = append(f.failures, search)
+	}
+	return seats, ok
 }
 
 // Exhausted reports whether earlier searches show that FindBest would fail, and will go on failing until a seat becomes free.
@@ -158,12 +187,14 @@ func (f *Finder) takeGroup(c criteria, s *Buffers) bool {
 	return true
 }
 
-// rankPieces reports whether takePieces has the rankings that it may need, and otherwise builds one more. An offer may search 64 times,
+// rankPieces reports whether takePieces has the rankings that it may need, and otherwise may build one more. An offer may search 64 times,
 // and building all of them at once would make it several times as long.
 func (f *Finder) rankPieces(c criteria, s *Buffers) bool {
 	for size := uint16(1); f.plan.Seats() > smallPlan && size <= c.size-c.accessible-c.companion; size++ {
 		if piece := f.plan.piece(c, size, 0, 0); f.byCriteria[piece] == nil {
-			f.ranking(piece, s).best(f.plan, f.free)
+			if s.plainSearches == 0 {
+				f.ranking(piece, s).best(f.plan, f.free)
+			}
 			return false
 		}
 	}
@@ -196,12 +227,14 @@ func (f *Finder) takePieces(c criteria, s *Buffers) bool {
 }
 
 // worthRanking counts a search, and reports whether it should use a ranking.
-func (f *Finder) worthRanking(c criteria, apart bool) bool {
+func (f *Finder) worthRanking(c criteria, apart bool, s *Buffers) bool {
 	switch {
 	case c.size > maxRankedSize || apart && c.size > maxRankedApart:
 		return false
 	case f.plan.Seats() <= smallPlan || f.byCriteria[c] != nil:
 		return true
+	case f.counted[c] == searchesBeforeRanking && s.plainSearches > 0:
+		return false
 	case f.counted[c] == searchesBeforeRanking:
 		delete(f.counted, c)
 		return true
@@ -217,6 +250,9 @@ func (f *Finder) ranking(c criteria, s *Buffers) *ranking {
 	r := f.byCriteria[c]
 	if r == nil {
 		r = newRanking(f.plan, c, s)
+		if f.plan.Seats() > smallPlan {
+			s.plainSearches = searchesBetweenRankings
+		}
 		for f.bytes += r.bytes(); len(f.rankings) == maxRankings || f.bytes > maxRankingBytes; {
 			f.evict(slices.MinFunc(f.rankings, func(a, b *ranking) int { return cmp.Compare(a.used, b.used) }))
 		}

@@ -15,6 +15,7 @@ func finderOf(p *Plan, free SeatSet) *Finder {
 
 // rank searches until the request has a ranking.
 func (f *Finder) rank(q *Best, o Orphans, s *Buffers) (seats []uint32) {
+	s.plainSearches = 0
 	for range searchesBeforeRanking + 1 {
 		seats, _ = f.FindBest(q, o, s)
 	}
@@ -36,6 +37,7 @@ func TestFinderIsAsThePlainSearch(t *testing.T) {
 			q, o := requests[r.IntN(len(requests))], Orphans(r.IntN(3))
 			exhausted := f.Exhausted(q, o)
 			want, _ := p.FindBest(q, free, o, &s)
+			s.plainSearches = r.IntN(2) // so that most requests soon have their rankings
 			got, ok := f.FindBest(q, o, &s)
 			if !slices.Equal(got, want) || ok != (want != nil) || exhausted && ok {
 				t.Fatalf("seed %d: %+v, policy %d: got %v (exhausted: %v), want %v", seed, q, o, got, exhausted, want)
@@ -47,6 +49,36 @@ func TestFinderIsAsThePlainSearch(t *testing.T) {
 			if err := f.Check(free, NewSeatSet(p.Count())); err != nil {
 				t.Fatalf("seed %d: %v", seed, err)
 			}
+		}
+	}
+}
+
+func TestRankingsAreNotBuiltAllAtOnce(t *testing.T) {
+	p := planFrom(t, &PlanSpec{Categories: 1, Sections: 1, Seats: make([]PlanSeat, 2*smallPlan)})
+	f := finderOf(p, fullSet(nil, p.Seats()))
+	var s Buffers
+	for range searchesBeforeRanking + 1 {
+		for size := range uint16(searchesBetweenRankings) {
+			f.FindBest(&Best{Quantity: 1 + size}, OrphansAllow, &s)
+		}
+	}
+	if len(f.rankings) != 1 {
+		t.Errorf("%d searches in a row have built %d rankings", searchesBetweenRankings, len(f.rankings))
+	}
+}
+
+func TestFinderForgetsAFailureWhenASeatChanges(t *testing.T) {
+	p := planFrom(t, &PlanSpec{Categories: 1, Sections: 1, Seats: make([]PlanSeat, 2*smallPlan)})
+	pair, one := NewSeatSet(p.Seats()), NewSeatSet(p.Seats())
+	pair[0], one[0] = 0b11, 0b01
+	for name, sell := range map[string]func(*Finder){"Set": func(f *Finder) { f.Set(1, false) }, "SetAll": func(f *Finder) { f.SetAll(one) }} {
+		f, q := finderOf(p, pair), &Best{Quantity: 1}
+		if _, ok := f.FindBest(q, OrphansForbid, &Buffers{}); ok || len(f.failures) != 1 {
+			t.Fatalf("one seat of a pair: %t, with %d failures", ok, len(f.failures))
+		}
+		sell(f)
+		if _, ok := f.FindBest(q, OrphansForbid, &Buffers{}); !ok {
+			t.Errorf("after %s, the last seat is not found", name)
 		}
 	}
 }

@@ -18,15 +18,19 @@ func (f *search) qualify(accessible, companion uint16) {
 	} else {
 		copy(f.fit, from)
 	}
-	for w := range f.fit {
-		kinds := p.plain[w]
+	fit, plain := f.fit, p.plain[:len(f.fit)]
+	if accessible == 0 && companion == 0 {
+		fit.And(plain)
+		return
+	}
+	for w, kinds := range plain {
 		if accessible > 0 {
 			kinds |= p.accessible.SeatSet[w]
 		}
 		if companion > 0 {
 			kinds |= p.companion.SeatSet[w]
 		}
-		f.fit[w] &= kinds
+		fit[w] &= kinds
 	}
 }
 
@@ -47,16 +51,15 @@ func (w window) reach(n uint32, words int) int { return min(w.to+int(n>>6)+1, wo
 // findGroups finds the first seats of all groups of n within the window: qualifying seats, followed by n−1 others
 // that begin no span. It reports whether there are any, inside or outside the window.
 func (f *search) findGroups(n uint32, in window) bool {
-	follow := f.spare[in.from:in.reach(n, len(f.fit))]
-	for i := range follow {
-		follow[i] = f.fit[in.from+i] &^ f.spans.starts[in.from+i]
-	}
-	follow.erode(n - 1)
-	for w := in.from; w < in.to; w++ {
-		f.groups[w] = f.fit[w]
-		if n > 1 {
-			f.groups[w] &= follow.ahead(w-in.from, 1)
+	groups := f.groups[in.from:in.to]
+	copy(groups, f.fit[in.from:])
+	if n > 1 {
+		follow, fit, starts := f.spare[in.from:in.reach(n, len(f.fit))], f.fit[in.from:], f.spans.starts[in.from:]
+		for w := range follow {
+			follow[w] = fit[w] &^ starts[w]
 		}
+		follow.erode(n - 1)
+		groups.keepFollowed(follow, 1)
 	}
 	return f.groups.notEmpty()
 }
@@ -95,14 +98,12 @@ func (f *search) keepTouching(set SeatSet, n uint32) {
 // leave only two: the free seat before it, if that is the first of its run, and the free seat after it, if that is the last.
 // findClean reports whether there are any such groups, inside or outside the window.
 func (f *search) findClean(n uint32, in window) bool {
-	free, starts := f.free, f.plan.stretches.starts
-	last := f.spare // free seats with a neighbour before them and no free neighbour after them: the last of a run
-	for w := in.from; w < in.reach(n, len(free)); w++ {
-		last[w] = free[w] &^ starts[w] &^ (free.ahead(w, 1) &^ starts.ahead(w, 1))
-	}
-	for w := in.from; w < in.to; w++ {
-		second := free.back(w, 1) &^ starts[w] &^ (free.back(w, 2) &^ starts.back(w, 1))
-		f.clean[w] = f.groups[w] &^ second &^ last.ahead(w, n)
+	clean := f.clean[in.from:in.to]
+	for i, groups := range f.groups[in.from:in.to] {
+		if groups != 0 {
+			groups &^= f.plan.leaveOrphan(f.free, in.from+i, n)
+		}
+		clean[i] = groups
 	}
 	return f.clean.notEmpty()
 }

@@ -85,9 +85,9 @@ func (p *Plan) possibleGroups(c criteria, s *Buffers) SeatSet {
 	f := p.search(&Best{Category: c.category, Among: c.among, Section: c.section, AcrossAisle: c.acrossAisle}, s.free, c.orphans, s)
 	n := uint32(c.size)
 	if c.noWhole {
-		p.removeWhole(f.free, 0)
+		p.removeWhole(f.free)
 	} else {
-		p.removeWhole(f.free, n)
+		f.removeUnfilled(n)
 	}
 	f.qualify(c.accessible, c.companion)
 	f.findGroups(n, f.wholePlan())

@@ -15,6 +15,7 @@ type search struct {
 	spans   *spans // rows, or their parts between aisles; a group must be within one
 	near    centre
 
+	longest uint32 // no further piece can be larger, because taking seats only shortens groups
 	last    uint32 // size of the last piece, if groups and clean are about that size; else 0
 	changed window // if last is not 0: where groups and clean may have changed since
 }
@@ -51,18 +52,16 @@ func (f *search) takeGroup(size, accessible, companion uint16) bool {
 
 // takePieces seats a party in several smaller groups, for Best.Apart.
 func (f *search) takePieces() bool {
-	f.plan.removeWhole(f.free, 0)
+	f.plan.removeWhole(f.free) // a piece is never a part of a table
 	special := f.request.Accessible + f.request.Companion
 	if special > 0 && !f.takeGroup(special, f.request.Accessible, f.request.Companion) {
 		return false
 	}
 	f.qualify(0, 0)
 	left := uint32(f.request.Quantity - special)
-	// No later group can be longer than this, because taking seats only shortens groups.
-	longest := uint32(sort.Search(int(left), func(n int) bool { return !f.findGroups(uint32(n)+1, f.wholePlan()) }))
+	f.longest = uint32(sort.Search(int(left), func(n int) bool { return !f.findGroups(uint32(n)+1, f.wholePlan()) }))
 	for left > 0 {
-		longest = min(longest, left)
-		size := f.takeLargest(longest)
+		size := f.takeLargest(min(f.longest, left))
 		if size == 0 {
 			return false
 		}
@@ -80,7 +79,9 @@ func (f *search) takeLargest(size uint32) uint32 {
 		if size == f.last {
 			in = f.changed
 		}
-		if f.findGroups(size, in) && f.takeBest(size, in) {
+		if !f.findGroups(size, in) {
+			f.longest = size - 1
+		} else if f.takeBest(size, in) {
 			f.last = size
 			return size
 		}
@@ -148,9 +149,14 @@ func (f *search) nearest(groups SeatSet, n uint32) (first uint32, ok bool) {
 
 // compareInTract compares the groups in those spans of a tract that may have a better one than b.
 func (f *search) compareInTract(groups SeatSet, t int, n uint32, b *closest) {
-	for s := t * tractSpans; s < min((t+1)*tractSpans, len(f.spans.box)); s++ {
-		if b.mayLoseTo(f.spans.box[s].distance(f.near), f.spans.first[s]) {
-			f.compareGroups(groups, f.spans.first[s], f.spans.first[s+1], n, b)
+	from, to := f.spans.tract(t)
+	first := f.spans.first
+	for s, group := t*tractSpans, groups.next(from, to); group < to; group = groups.next(first[s+1], to) {
+		for first[s+1] <= group { // in a fragmented house most spans have no group
+			s++
+		}
+		if b.mayLoseTo(f.spans.box[s].distance(f.near), first[s]) {
+			f.compareGroups(groups, group, first[s+1], n, b)
 		}
 	}
 }

@@ -90,13 +90,27 @@ func (m SeatSet) next(from, to uint32) uint32 {
 
 // erode keeps the seats i for which all of i…i+n−1 are in the set.
 func (m SeatSet) erode(n uint32) {
-	for have := uint32(1); have < n; {
-		step := min(have, n-have)
-		for w := range m { // ascending, because ahead must read words that have not changed yet
-			m[w] &= m.ahead(w, step)
-		}
+	for have, left := uint32(1), true; have < n && left; {
+		step := min(have, n-have, 63)
+		left = m.keepFollowed(m, step)
 		have += step
 	}
+}
+
+// keepFollowed keeps the seats i for which i+by is in the other set, and reports whether any are left. 0 < by < 64. The other set
+// has at least as many words, and may be m itself. Failing searches spend most of their time here.
+func (m SeatSet) keepFollowed(other SeatSet, by uint32) bool {
+	if len(m) == 0 {
+		return false
+	}
+	last, left := len(m)-1, uint64(0)
+	word, down, up := other[0], by&63, (64-by)&63
+	for w, next := range other[1:len(m)] {
+		kept := m[w] & (word>>down | next<<up)
+		m[w], left, word = kept, left|kept, next
+	}
+	m[last] &= other.ahead(last, by)
+	return left|m[last] != 0
 }
 
 // dilate adds the seats i for which any of i…i+n−1 is in the set.

@@ -49,7 +49,7 @@ func (p *Plan) replaceTaken(wanted []uint32, free SeatSet, o Orphans, s *Buffers
 	if slices.ContainsFunc(wanted, func(seat uint32) bool { _, whole := p.wholeWith(seat); return whole }) {
 		return nil, false // the rest of a table cannot be sold
 	}
-	p.removeWhole(s.free, 0)
+	p.removeWhole(s.free)
 	d.findBorder()
 	for _, seat := range wanted {
 		if !free.Has(seat) && !d.replace(seat) {

@@ -57,23 +57,29 @@ func (p *Plan) wholeWith(place uint32) (Run, bool) {
 	return p.whole[i], true
 }
 
-// removeWhole removes the rows that are sold whole from free, except entirely free rows with exactly size seats; 0 removes all.
-func (p *Plan) removeWhole(free SeatSet, size uint32) {
-	if size == 0 {
-		for w, seats := range p.inWhole {
-			free[w] &^= seats
-		}
-		return
+// removeWhole removes the rows that are sold whole from free.
+func (p *Plan) removeWhole(free SeatSet) {
+	for w, seats := range p.inWhole {
+		free[w] &^= seats
 	}
-	for _, row := range p.whole {
+}
+
+// removeUnfilled is removeWhole, except for the rows that a party fills: those that are entirely free, and have exactly size seats.
+func (f *search) removeUnfilled(size uint32) {
+	unfilled := f.spare[:len(f.plan.inWhole)]
+	copy(unfilled, f.plan.inWhole)
+	for _, row := range f.plan.whole {
 		from, to := row.First, row.First+row.Seats
-		keep := row.Seats == size
-		for at := from; keep && at < to; at = at&^63 + 64 {
-			keep = bitsUpTo(at, to)&^free[at>>6] == 0
+		fills := row.Seats == size
+		for at := from; fills && at < to; at = at&^63 + 64 {
+			fills = bitsUpTo(at, to)&^f.free[at>>6] == 0
 		}
-		for at := from; !keep && at < to; at = at&^63 + 64 {
-			free[at>>6] &^= bitsUpTo(at, to)
+		for at := from; fills && at < to; at = at&^63 + 64 {
+			unfilled[at>>6] &^= bitsUpTo(at, to)
 		}
+	}
+	for w, seats := range unfilled {
+		f.free[w] &^= seats
 	}
 }
 
