@@ -46,6 +46,17 @@ const KeptDeclineVersion = 18
 // HistoryVersion is the cluster version in which snapshots have evicted events as compressed blocks.
 const HistoryVersion = 18
 
+// PartialSearchVersion is the cluster version in which the search for a request's offer stops between two nights when the budget of
+// its log entry is spent.
+const PartialSearchVersion = 18
+
+// LiveVouchersVersion is the cluster version in which only the live counts decide whether a voucher of a series is used up.
+const LiveVouchersVersion = 18
+
+// EndedLinksVersion is the cluster version in which a booking counts its reissues, and a queue ticket keeps its contact if a hold
+// outlasts its session. Mailed links depend on both.
+const EndedLinksVersion = 18
+
 // Upgrade makes a group follow the rules of a cluster version from this entry on. Replicas of two releases apply one log, and
 // old logs are replayed, so a change to what an existing command does must depend on [State.Version]. The version never falls.
 type Upgrade struct{ Version uint32 }

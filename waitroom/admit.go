@@ -44,7 +44,11 @@ func (r *Room) admit(now int64, limit int) uint32 {
 		if r.lanes[lane].quantity(slot) > 0 && rs.worked >= budget {
 			break // nobody overtakes it, and the room stays due
 		}
-		if left = r.admitTicket(now, lane, slot, left); left != p.left {
+		offer, complete := r.searchOffer(now, r.lanes[lane].ticket(slot), left, budget)
+		if !complete {
+			break
+		}
+		if left = r.admitTicket(now, lane, slot, left, offer); left != p.left {
 			p, n = r.pick(left), min(n, done+1+r.notePossible(left))
 		}
 		done++
@@ -81,7 +85,7 @@ func (r *Room) barIfExcluded(now int64, lane uint8, slot uint32) bool {
 }
 
 // admitTicket returns what remains of left, the set of events with seats.
-func (r *Room) admitTicket(now int64, lane uint8, slot uint32, left uint64) uint64 {
+func (r *Room) admitTicket(now int64, lane uint8, slot uint32, left uint64, offer Offer) uint64 {
 	l := &r.lanes[lane]
 	n := l.ticket(slot)
 	r.advanceClock(lane)
@@ -91,7 +95,7 @@ func (r *Room) admitTicket(now int64, lane uint8, slot uint32, left uint64) uint
 	r.countSet(r.wanted(n).Set(), -1)
 	r.sum += r.active.put(r.rooms.gen, n, now+r.cfg.FirstUse)
 	if t.quantity() > 0 {
-		left = r.offer(now, n, left)
+		left = r.offer(now, n, left, offer)
 	}
 	r.announce(now, n, left)
 	return left
@@ -102,11 +106,14 @@ func (r *Room) due(now int64) bool {
 	if r.phase == Before && now >= r.cfg.OpensAt || r.phase == Drawing || r.active.dueBy(now) {
 		return true
 	}
-	return r.states[Waiting]+r.states[Deferred] > 0 && r.allowed(now) > 0 && r.hasNext(now)
+	return r.partial.ticket != 0 || r.mayAdmit(now)
 }
 
-// hasNext reports whether there is a ticket to admit, if the room's limits allow it.
-func (r *Room) hasNext(now int64) bool {
+// mayAdmit reports whether a ticket can have its turn at now.
+func (r *Room) mayAdmit(now int64) bool {
+	if r.states[Waiting]+r.states[Deferred] == 0 || r.allowed(now) == 0 {
+		return false
+	}
 	left := r.eventsWithSeats(now)
 	return r.states[Waiting] > 0 && r.anyPossible(left) || r.spare() > 0 && r.deferred.sets.anyWithin(left)
 }

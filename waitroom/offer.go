@@ -39,6 +39,10 @@ type Turn struct {
 	MaxSeats uint32 // as Rooms.SeatsAllowed
 	Mark     network.Mark
 	TTL      int64 // ms
+	Budget   int   // in the unit of offerWork
+
+	// Postponed is set by Seller.Offer to the Events that it has not tried, if it has spent the Budget on at least one other.
+	Postponed []uint32
 }
 
 // Offer is the result of a Turn.
@@ -79,7 +83,7 @@ func (o *Offer) read(f *frame.Reader) {
 // Work is counted in units of roughly a microsecond. These numbers decide where admissions are interrupted, so a change needs a new
 // cluster version.
 const (
-	offerWork   = 4000 // budget of all offers in one log entry; one offer may exceed it
+	offerWork   = 4000 // budget of all offers in one log entry; the search at one event may exceed it
 	releaseWork = 4    // cost of ending a pending offer
 )
 
@@ -96,14 +100,8 @@ func (r *Room) wantedEvents(n uint32, left uint64) (events []uint32) {
 	return events
 }
 
-// offer makes the offer to ticket n, which has just been admitted. It returns what remains of left, the set of events with seats.
-func (r *Room) offer(now int64, n uint32, left uint64) uint64 {
-	request, id := r.request(n), r.ticket(n).id
-	o, work := r.rooms.seller.Offer(now, &Turn{
-		Request: request.Unpack(), Names: r.names, Events: r.wantedEvents(n, left), Channel: r.channel, Entrant: id, Key: &r.entrantKey,
-		MaxSeats: r.general().guests.byEntrant[id].limit(), Mark: r.mark(n), TTL: r.cfg.FirstUse,
-	})
-	r.rooms.worked += work
+// offer stores the offer to ticket n, which has just been admitted. It returns what remains of left, the set of events with seats.
+func (r *Room) offer(now int64, n uint32, left uint64, o Offer) uint64 {
 	r.sum += r.active.change(r.rooms.gen, n, func(a *active) { a.offer = o })
 	if o.Hold != 0 {
 		r.rooms.NoteHold(Pass{r.no, n}, o.Event, o.Hold)

@@ -223,12 +223,15 @@ func requestSum(n uint32, q *PackedRequest) uint64 {
 	return frame.Mix(uint64(n)<<16|uint64(q.head()), q.rest()^frame.K3)
 }
 
-// changeRequest returns false, and changes nothing, if ticket n no longer waits.
+// changeRequest returns false, and changes nothing, if ticket n no longer waits, or the search for its offer has begun.
 func (r *Room) changeRequest(n uint32, to *PackedRequest) bool {
 	t, was := *r.ticket(n), r.request(n)
 	changeable := t.current().waits() || t.current() == Deferred
 	if !changeable || was == *to {
 		return changeable
+	}
+	if r.partial.ticket == n {
+		return false
 	}
 	page, i := r.ownPage(n)
 	page.setRequest(i, to)

@@ -87,6 +87,7 @@ type extras struct {
 	generalNo     uint32 // with a channel: the number of the general room
 	takesRequests bool
 	names         Names
+	partial       partialSearch // needs cluster version 18
 }
 
 // Fields lists the fields of the extras.
@@ -95,6 +96,7 @@ func (x *extras) Fields(f *fields.Fields) {
 	f.U32(&x.generalNo)
 	f.Bool(&x.takesRequests)
 	x.names.Fields(f)
+	x.partial.list(f)
 }
 
 func newRoom(rs *Rooms, no uint32, c *OpenRoom, now int64) *Room {

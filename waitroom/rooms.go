@@ -237,6 +237,7 @@ func (rs *Rooms) step(now int64, limit int, draws uint32) (admitted uint32, more
 		r.openIfDue(now)
 		r.expire(now, limit)
 		r.continueDraw(draws)
+		r.dropStalledSearch(now)
 		r.promoteToSpare(now, limit)
 		admitted += r.admit(now, limit)
 		more = more || r.due(now)

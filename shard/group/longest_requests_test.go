@@ -16,14 +16,17 @@ import (
 
 func init() { maps.Copy(jobs, requestJobs) }
 
-// requestJobs serve the requests of a waiting room with 16 nights. Each night has a tenth of n seats.
+// requestJobs serve the requests of a waiting room with 16 nights. Each night has a tenth of n seats, unless the job says otherwise.
 var requestJobs = map[string]func(r *run, n int){
 	"requests/usual": func(r *run, n int) {
 		r.tour(striped(n/10, n/50), waitroom.NarrowNights, inventory.Rules{PerHolder: 8, Orphans: seating.OrphansAvoid})
 		r.serve(0, n/50, func(i int) waitroom.Request { return ranked(1+i%6, i%2) })
 	},
 	// All 64 searches of a request fail at the last piece. Each kind comes just often enough to get rankings, which evict the others.
-	"requests/fragmented": func(r *run, n int) { serveFragmented(r, n, 50, "", oddParty) },
+	"requests/fragmented":    func(r *run, n int) { serveFragmented(r, n, 50, "", oddParty) },
+	"requests/many_nights":   func(r *run, n int) { serveFragmentedTour(r, 40_000, min(n/1000, waitroom.MaxNights), 50, "", oddParty) },
+	"requests/large_house":   func(r *run, n int) { serveFragmentedTour(r, n, 2, 1, "", oddParty) },
+	"requests/large_channel": func(r *run, n int) { serveFragmentedTour(r, n, 2, 50, "club", oddParty) },
 	"requests/price_sets": func(r *run, n int) {
 		serveFragmented(r, n, 1, "", func(i int) waitroom.Request {
 			q := oddParty(i)
@@ -31,10 +34,12 @@ var requestJobs = map[string]func(r *run, n int){
 			return q
 		})
 	},
-	"requests/new_rankings":            func(r *run, n int) { serveManyKinds(r, n, 1600) },
-	"requests/new_rankings_mixed_rows": func(r *run, n int) { serveManyKinds(r, n, 1) },
-	"requests/channel":                 func(r *run, n int) { serveFragmented(r, n, 50, "club", oddParty) },
+	"requests/new_rankings":             func(r *run, n int) { serveManyKinds(r, n/10, waitroom.NarrowNights, 1600) },
+	"requests/new_rankings_mixed_rows":  func(r *run, n int) { serveManyKinds(r, n/10, waitroom.NarrowNights, 1) },
+	"requests/new_rankings_large_house": func(r *run, n int) { serveManyKinds(r, n, 1, 1600) },
+	"requests/channel":                  func(r *run, n int) { serveFragmented(r, n, 50, "club", oddParty) },
 	"requests/tables": func(r *run, n int) {
+		r.must(&shard.Upgrade{Version: shard.PartialSearchVersion})
 		spec := striped(n/10, 50)
 		for i := range spec.Seats {
 			spec.Seats[i].Row, spec.Seats[i].Whole = i%10 == 0, i%10 == 0
@@ -181,9 +186,19 @@ func oddParty(i int) waitroom.Request {
 
 // serveFragmented leaves only pairs of free seats, and forbids orphans.
 func serveFragmented(r *run, n, stripe int, channel string, request func(i int) waitroom.Request) {
-	r.tour(striped(n/10, stripe), waitroom.NarrowNights, inventory.Rules{Orphans: seating.OrphansForbid})
-	gaps := slices.DeleteFunc(seats(0, n/10), func(seat uint32) bool { return seat%50%3 != 2 })
-	for event := range uint32(waitroom.NarrowNights) {
+	serveFragmentedTour(r, n/10, waitroom.NarrowNights, stripe, channel, request)
+}
+
+func serveFragmentedTour(r *run, size, nights, stripe int, channel string, request func(i int) waitroom.Request) {
+	r.must(&shard.Upgrade{Version: shard.PartialSearchVersion})
+	r.fragmentedTour(size, nights, stripe, channel)
+	r.serve(r.line(channel), 48, request)
+}
+
+func (r *run) fragmentedTour(size, nights, stripe int, channel string) {
+	r.tour(striped(size, stripe), nights, inventory.Rules{Orphans: seating.OrphansForbid})
+	gaps := slices.DeleteFunc(seats(0, size), func(seat uint32) bool { return seat%50%3 != 2 })
+	for event := range uint32(nights) {
 		for part := range slices.Chunk(gaps, inventory.MaxBlockSeats) {
 			r.must(&shard.Block{Event: event, Seats: part})
 		}
@@ -191,12 +206,11 @@ func serveFragmented(r *run, n, stripe int, channel string, request func(i int) 
 			r.allot(event, channel)
 		}
 	}
-	r.serve(r.line(channel), 48, request)
 }
 
 // serveManyKinds grants 140 kinds of requests in turn, so that all get their rankings at once.
-func serveManyKinds(r *run, n, stripe int) {
-	r.tour(striped(n/10, stripe), waitroom.NarrowNights, inventory.Rules{Orphans: seating.OrphansForbid})
+func serveManyKinds(r *run, size, nights, stripe int) {
+	r.tour(striped(size, stripe), nights, inventory.Rules{Orphans: seating.OrphansForbid})
 	r.serve(0, 1000, func(i int) waitroom.Request {
 		return waitroom.Request{Quantity: uint8(1 + i%7), HasMaxPrice: true, MaxPrice: int64(61 - i%20)}
 	})

@@ -31,6 +31,7 @@ func TestLongestCommandDoesNotGrow(t *testing.T) {
 		{"block/with_reasons", 20_000, allocatedBytes},
 		{"expiry/single_seats", 2_000, changes},
 		{"requests/usual", 20_000, offers},
+		{"requests/many_nights", 6_000, allocations}, // each search allocates
 		{"requests/expiries", 40_000, changes},
 		{"requests/after_outage", 4_000, changes},
 	} {

@@ -51,7 +51,11 @@ const (
 
 func (s seller) Offer(now int64, t *waitroom.Turn) (o waitroom.Offer, work int) {
 	o.Miss = waitroom.MissNotOnSale
-	for _, event := range t.Events {
+	for i, event := range t.Events {
+		if i > 0 && work >= t.Budget && s.state.Version() >= shard.PartialSearchVersion {
+			t.Postponed = t.Events[i:]
+			break
+		}
 		q := boxoffice.QueueOffer{Event: event, Channel: t.Channel, Holder: PendingHolder(t.Entrant), Mark: t.Mark, TTL: t.TTL}
 		miss := s.offerAt(now, t, &q)
 		if t.Request.Types[0].Count > 0 {
