@@ -251,6 +251,7 @@ func (s *State) reload(no uint32) *inventory.Event {
 	e := s.load(no)
 	s.events[no] = e
 	e.WatchHolds(s.holdEnded)
+	e.WatchBookings(s.bookingAmended)
 	if _, ok := s.archive.watched[no]; ok {
 		e.WatchFreed(&s.freed)
 	}

@@ -124,6 +124,7 @@ func (c *CreateEvent) apply(s *State, now int64, out *Result) {
 func (s *State) addEvent(e *inventory.Event) {
 	s.events = append(s.events, e)
 	e.WatchHolds(s.holdEnded)
+	e.WatchBookings(s.bookingAmended)
 	s.writes.Note(e.No())
 	if e.Deleted() {
 		s.indexTombstone(e)

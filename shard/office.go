@@ -35,7 +35,7 @@ type Office interface {
 type Caps interface {
 	// TypesAreGone reports whether too few tickets are left of the ticket types that an ended hold had.
 	TypesAreGone(event, hold uint32) bool
-	// HoldEnded is called when a hold of an event with inventory.TypeLimits is booked, released or has expired.
+	// HoldEnded is called when a hold is booked, released or has expired.
 	HoldEnded(event, hold uint32)
 	// BookingChanged is called when a booking is made or cancelled.
 	BookingChanged(event, booking uint32)
@@ -66,6 +66,15 @@ func (s *State) SetOffice(o Office) { s.office, s.watchSales = o, true }
 func (s *State) SetCaps(c Caps) { s.caps = c }
 
 func (s *State) holdEnded(event, hold uint32) { s.caps.HoldEnded(event, hold) }
+
+// WatchBookings makes the state call amended after each change of a booking's record or of its seats.
+func (s *State) WatchBookings(amended func(event, booking uint32)) { s.amended = amended }
+
+func (s *State) bookingAmended(event, booking uint32) {
+	if s.amended != nil {
+		s.amended(event, booking)
+	}
+}
 
 // Once runs a command about an event, unless the event already has a result for its idempotency key. do gets the event
 // for writing, and writes the result to out. A result without an error is remembered.

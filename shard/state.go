@@ -26,9 +26,10 @@ type State struct {
 	allowances Allowances // nil: there are none
 	office     Office
 	caps       Caps
-	watchSales bool     // the box office wants to know of sales
-	sales      []Sale   // since TakeSales
-	freed      []uint32 // watched events with seats that have come back on sale since TakeFreed
+	amended    func(event, booking uint32) // see WatchBookings; may be nil
+	watchSales bool                        // the box office wants to know of sales
+	sales      []Sale                      // since TakeSales
+	freed      []uint32                    // watched events with seats that have come back on sale since TakeFreed
 
 	bundles   bundles // reservations over several events
 	checkouts checkouts

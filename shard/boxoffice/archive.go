@@ -187,7 +187,7 @@ func (o *Office) Evict(list []Eviction) (done int) {
 			into := l.into // a copy, which does not keep the frozen file in memory
 			into.fileSummary = o.summarize(f)
 			into.linked, into.rareSummary = o.seats.IsLinked(f.event), into.shared()
-			o.slots[f.event] = slot{archived: &into}
+			o.setSlot(f.event, slot{archived: &into})
 			done++
 		}
 	}

@@ -79,7 +79,7 @@ type storedUses struct {
 type storedVoucher struct {
 	seriesVoucher
 	mostUses, mostTickets uint64
-	uses                  []seriesUse
+	uses                  []voucherUse
 }
 
 func listStoredUses(f *fields.Fields, v *storedVoucher) {
@@ -87,7 +87,7 @@ func listStoredUses(f *fields.Fields, v *storedVoucher) {
 	f.Text(&v.code, maxRecord)
 	f.U64(&v.mostUses)
 	f.U64(&v.mostTickets)
-	fields.List(f, &v.uses, maxFrame, func(f *fields.Fields, u *seriesUse) {
+	fields.List(f, &v.uses, maxFrame, func(f *fields.Fields, u *voucherUse) {
 		f.U32(&u.hold)
 		f.U32(&u.bundle)
 		f.U32(&u.tickets)
@@ -110,7 +110,7 @@ func (a *archivedUses) stored() (s storedUses) {
 }
 
 func (s *storedUses) archived() *archivedUses {
-	a := &archivedUses{make(map[seriesVoucher]seriesBound), make(map[seriesVoucher][]seriesUse), s.digest}
+	a := &archivedUses{make(map[seriesVoucher]seriesBound), make(map[seriesVoucher][]voucherUse), s.digest}
 	for _, v := range s.vouchers {
 		a.bounds[v.seriesVoucher], a.uses[v.seriesVoucher] = seriesBound{int(v.mostUses), int(v.mostTickets)}, v.uses
 	}
@@ -169,7 +169,7 @@ func (o *Office) checkArchived(f *file, a *archivedFile) error {
 	want := o.summarize(f)
 	want.issued = o.countIssued(f).totals()
 	if o.hasStaleUses(f.event, a) && want.inSeries != nil {
-		want.inSeries.uses, want.inSeries.digest = a.inSeries.uses, a.inSeries.digest // nothing reads a stale list
+		want.inSeries.digest = a.inSeries.digest // a change of the uses would have brought the file back into memory
 	}
 	switch {
 	case f.isBusy():

@@ -200,6 +200,7 @@ func (o *Office) HoldEnded(event, hold uint32) {
 	if f := o.counting(event); f != nil {
 		f.issued.add(f.terms.typesOf(hold), -1)
 	}
+	o.recountHoldsUse(event, hold) // last, because it may load the file, whose counts then lack the hold already
 }
 
 // BookingChanged implements shard.Caps.
@@ -222,6 +223,7 @@ func (o *Office) counting(event uint32) *file {
 
 // recount must be called when the tickets of a booking have changed.
 func (f *file) recount(booking uint32) {
+	f.recountUsesOf(booking)
 	if c := f.issued; c != nil {
 		c.recount(c.office.seats.Event(f.event), booking)
 	}

@@ -62,7 +62,7 @@ func (c *DeleteEvent) apply(o *Office, now int64, out *shard.Result) {
 // dropFile removes an event's file. It trims empty slots from the end,
 // so that o.slots is the same as on a replica that was restored from a snapshot.
 func (o *Office) dropFile(event uint32) {
-	o.slots[event] = slot{}
+	o.setSlot(event, slot{})
 	for n := len(o.slots); n > 0 && o.slots[n-1] == (slot{}); n-- {
 		o.slots = o.slots[:n-1]
 	}

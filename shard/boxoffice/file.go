@@ -27,8 +27,10 @@ type file struct {
 	mail     mailLogs
 	ledgers  []anyLedger // the ledgers of those above, in the order of their frames
 
-	issued *issued // derived; nil unless the file is in memory, and its event limits ticket types
-	linked bool    // set only when it is read from the archive
+	office *Office        // nil unless the file is in memory
+	used   *voucherCounts // derived; nil unless the file is in memory, and a voucher was used
+	issued *issued        // derived; nil unless the file is in memory, and its event limits ticket types
+	linked bool           // set only when it is read from the archive
 }
 
 // header is what a file says about the event itself. Its slices are replaced, never changed in place, because snapshots share
@@ -46,7 +48,7 @@ func (c *header) Fields(f *fields.Fields) {
 
 func newFile(event uint32) *file {
 	f := &file{event: event}
-	f.terms.init()
+	f.terms.init(f.recountUse)
 	f.orders.init()
 	f.paid.init(f.recount)
 	f.waitlist.init()
@@ -126,7 +128,7 @@ func (o *Office) checkFile(f *file) error {
 	err := errors.Join(
 		checkAll(f.ledgers), f.header.settings.check(e), f.header.cancellation.check(e), f.terms.check(e), f.orders.check(e), f.paid.check(e),
 		f.waitlist.check(e), f.resale.check(e, &f.paid), o.checkAwaiting(f, e), f.checkins.check(e), f.vouchers.check(),
-		f.journal.check(o.seats, e), f.sellers.check(e), f.mail.check(e), f.issued.check(),
+		f.journal.check(o.seats, e), f.sellers.check(e), f.mail.check(e), f.issued.check(), f.checkVoucherCounts(),
 	)
 	if err != nil {
 		return fmt.Errorf("the file of event %s: %w", e.ID(), err)

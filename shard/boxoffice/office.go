@@ -27,6 +27,7 @@ type Office struct {
 
 	renewals renewals
 	mailed   mailCounts
+	series   seriesCounts // derived from the slots
 
 	changed []uint32               // events whose settings changed since TakeChanged
 	taken   *table.Changes[uint32] // what TakeChanged has returned
@@ -43,13 +44,14 @@ type slot struct {
 
 // New returns the office of a group in which nothing was written yet.
 func New(seats *shard.State) *Office {
-	o := &Office{gen: 1, seats: seats, queues: noQueues{}, taken: new(table.Changes[uint32])}
+	o := &Office{gen: 1, seats: seats, queues: noQueues{}, taken: new(table.Changes[uint32]), series: newSeriesCounts()}
 	o.unpaid.init()
 	o.moves.init(seats)
 	o.renewals.init()
 	o.mailed.init()
 	seats.SetOffice(o)
 	seats.SetCaps(renewalWatcher{o})
+	seats.WatchBookings(o.recountBookingsUse)
 	return o
 }
 
@@ -75,6 +77,8 @@ func (o *Office) setSlot(event uint32, s slot) {
 	if more := int(event) + 1 - len(o.slots); more > 0 {
 		o.slots = append(o.slots, make([]slot, more)...)
 	}
+	o.series.addSlot(o.slots[event], -1)
+	o.series.addSlot(s, 1)
 	o.slots[event] = s
 }
 
@@ -108,6 +112,7 @@ func (o *Office) write(event uint32) *file {
 
 // install makes a file the one of its event, in memory.
 func (o *Office) install(f *file) {
+	f.office, f.used = o, o.countVouchers(f)
 	o.setSlot(f.event, slot{file: f})
 	f.issued = o.countIssued(f)
 	for _, buyer := range slices.Sorted(maps.Keys(f.resale.awaiting)) {

@@ -200,5 +200,5 @@ func (o *Office) checkInMemory(withHistory bool) error {
 }
 
 func (o *Office) checkGroup(withHistory bool) error {
-	return errors.Join(checkAll(o.ofGroup()), o.unpaid.check(), o.checkMoves(withHistory), o.checkRenewals())
+	return errors.Join(checkAll(o.ofGroup()), o.unpaid.check(), o.checkMoves(withHistory), o.checkRenewals(), o.checkSeriesCounts())
 }

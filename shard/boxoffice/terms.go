@@ -345,5 +345,5 @@ func (o *Office) PriceTerms(event, hold uint32) PriceTerms {
 
 // VoucherUsage returns how much of a voucher the holds and bookings of an event use now. Read-only.
 func (o *Office) VoucherUsage(event uint32, code string) Usage {
-	return o.read(event).usage(o.seats.Event(event), code, 0)
+	return o.usage(event, code, 0)
 }

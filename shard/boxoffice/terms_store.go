@@ -104,17 +104,17 @@ type terms struct {
 	ledger[termsRecord]
 	byHold    table.DenseMap                // record numbers
 	byVoucher map[string][]uint32           // record numbers, ascending
-	claimed   map[string]claimed            // by voucher
 	inSeries  map[seriesVoucher]seriesBound // nil in most events
 	rechecks  rechecks
 }
 
-// claimed counts a voucher's records that have Tickets set, and sums those. It is an upper bound: none of them gains tickets later.
-type claimed struct{ records, tickets int }
-
-func (t *terms) init() {
-	t.byVoucher, t.claimed = make(map[string][]uint32), make(map[string]claimed)
-	t.ledger = newLedger(frameTerms, t.note, nil)
+// init takes the function to call for each record that is stored or read.
+func (t *terms) init(changed func(n uint32, r *termsRecord)) {
+	t.byVoucher = make(map[string][]uint32)
+	t.ledger = newLedger(frameTerms, func(n uint32, r *termsRecord) {
+		t.note(n, r)
+		changed(n, r)
+	}, nil)
 }
 
 // note adds a record to the indexes.
@@ -127,8 +127,8 @@ func (t *terms) note(n uint32, r *termsRecord) {
 		heap.Fix(&t.rechecks, len(t.rechecks)-1)
 	}
 	m := r.more()
-	if m.Tickets > 0 && t.byHold.Get(uint64(r.Hold)) != n {
-		t.count(m, 1)
+	if t.byHold.Get(uint64(r.Hold)) != n {
+		t.countInSeries(m, 1)
 	}
 	if t.byHold.Set(uint64(r.Hold), n); m.Voucher != "" {
 		addTo(t.byVoucher, m.Voucher, n)
@@ -158,49 +158,13 @@ func (t *terms) noteSale(gen uint64, e *inventory.Event, sale shard.Sale) {
 	t.put(gen, n, r)
 }
 
-// Usage is how much of a voucher is in use.
-type Usage struct {
-	Uses    uint32 // holds and bookings
-	Tickets uint32 // their seats and places, with those that are for resale and can still be taken back
-}
-
-// usage counts what uses a voucher, except for one hold; 0: none.
-func (f *file) usage(e *inventory.Event, code string, except uint32) (u Usage) {
-	for _, n := range f.terms.byVoucher[code] {
-		if r := f.terms.get(n); r.Hold != except {
-			one, _ := f.usageOf(e, r)
-			u.add(one)
-		}
-	}
-	return u
-}
-
-func (u *Usage) add(more Usage) { u.Uses, u.Tickets = u.Uses+more.Uses, u.Tickets+more.Tickets }
-
-// usageOf returns how much of its voucher a hold or its booking uses, and its bundle.
-func (f *file) usageOf(e *inventory.Event, r *termsRecord) (_ Usage, bundle uint32) {
-	if r.Booking != 0 {
-		if b := e.Booking(r.Booking); b.State == inventory.BookingBooked {
-			tickets := inventory.People(e.BookingSeats(r.Booking)) + uint32(len(f.resale.openOf(r.Booking)))
-			if b.Bundle != 0 { // tickets from other nights only take the place of those that have left
-				tickets = min(tickets, inventory.People(r.more().Seats))
-			}
-			return Usage{1, tickets}, b.Bundle
-		}
-	} else if h, ok := e.Hold(r.Hold); ok && h.State() == inventory.HoldHeld {
-		return Usage{1, inventory.People(h.Seats())}, h.Bundle()
-	}
-	return Usage{}, 0
-}
-
 // refuseUse returns why too little is left of a voucher for a claim with these terms, or nil. The other values are as for
-// Office.refuseVoucher. It scans the voucher's records only if a limit may have been reached.
+// Office.refuseVoucher.
 func (o *Office) refuseUse(t *EventTerms, replaced uint32) (covered uint32, _ error) {
 	var used Usage
-	f := o.read(t.Event)
-	records, most := uint32(len(f.terms.byVoucher[t.Voucher])), t.Limits.Tickets
-	if t.VoucherUses > 0 && records >= t.VoucherUses || most > 0 && f.terms.mayExceed(t.Voucher, t.Tickets, most) {
-		used = f.usage(o.seats.Event(t.Event), t.Voucher, replaced)
+	most := t.Limits.Tickets
+	if t.VoucherUses > 0 || most > 0 {
+		used = o.usage(t.Event, t.Voucher, replaced)
 	}
 	if t.Limits.Series != 0 && !t.Package.isLater() { // the first night checks for all
 		if covered, err := o.refuseSeriesUse(t, replaced); err != nil {
@@ -218,27 +182,6 @@ func (o *Office) refuseUse(t *EventTerms, replaced uint32) (covered uint32, _ er
 		return covered, ErrVoucherTooSmall
 	}
 	return 0, nil
-}
-
-// mayExceed returns false only if a voucher stays within its limit with so many more tickets.
-func (t *terms) mayExceed(code string, more, limit uint32) bool {
-	claimed := t.claimed[code]
-	return claimed.records < len(t.byVoucher[code]) || claimed.tickets+int(more) > int(limit)
-}
-
-// count adds a record to claimed (sign 1), or takes it away (sign -1).
-func (t *terms) count(r *moreTerms, sign int) {
-	if r.Tickets == 0 {
-		return
-	}
-	if r.Series != 0 {
-		t.countInSeries(r, sign)
-	}
-	c := t.claimed[r.Voucher]
-	t.claimed[r.Voucher] = claimed{c.records + sign, c.tickets + sign*int(r.Tickets)}
-	if c.records+sign == 0 {
-		delete(t.claimed, r.Voucher)
-	}
 }
 
 // recheck is a time at which to check a record.
@@ -288,7 +231,7 @@ func (t *terms) forgetEnded(gen uint64, e *inventory.Event, now int64, limit int
 		}
 		t.byHold.Set(uint64(r.Hold), 0)
 		removeFrom(t.byVoucher, r.more().Voucher, next.n)
-		t.count(r.more(), -1)
+		t.countInSeries(r.more(), -1)
 		t.put(gen, next.n, termsRecord{})
 	}
 	return done

@@ -1,13 +1,15 @@
 package boxoffice
 
 import (
+	"errors"
 	"maps"
 
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
 // This file counts a voucher's uses over a series. The state does not know which events form one, so each use carries
-// VoucherLimits.Series, and a count visits all files of the group.
+// VoucherLimits.Series, and the office adds up the uses in all its files.
 
 // seriesVoucher identifies a voucher of a series.
 type seriesVoucher struct {
@@ -15,11 +17,77 @@ type seriesVoucher struct {
 	code   string
 }
 
+func (r *termsRecord) seriesVoucher() seriesVoucher {
+	return seriesVoucher{r.more().Series, r.more().Voucher}
+}
+
+// seriesCounts has the uses of the group's vouchers of series, in memory and in the archive.
+type seriesCounts struct {
+	total    map[seriesVoucher]Usage // a bundle is one use
+	byBundle map[bundleVoucher]Usage // each of the bundle's events is one use
+}
+
+type bundleVoucher struct {
+	seriesVoucher
+	bundle uint32
+}
+
+func newSeriesCounts() seriesCounts {
+	return seriesCounts{make(map[seriesVoucher]Usage), make(map[bundleVoucher]Usage)}
+}
+
+// add adds a use (sign 1), or takes it away (sign -1).
+func (c seriesCounts) add(v seriesVoucher, u voucherUse, sign int) {
+	if u.hold == 0 {
+		return
+	}
+	uses, tickets := sign, sign*int(u.tickets)
+	if u.bundle != 0 {
+		nights := addUsage(c.byBundle, bundleVoucher{v, u.bundle}, sign, tickets).Uses
+		if sign > 0 && nights > 1 || sign < 0 && nights > 0 { // another night stands for the bundle
+			uses = 0
+		}
+	}
+	addUsage(c.total, v, uses, tickets)
+}
+
+// addSlot is add for all uses in an event's file.
+func (c seriesCounts) addSlot(s slot, sign int) {
+	switch {
+	case s.file != nil && s.file.used != nil:
+		for n, u := range s.file.used.byRecord {
+			if v := s.file.terms.get(n).seriesVoucher(); v.series != 0 {
+				c.add(v, u, sign)
+			}
+		}
+	case s.archived != nil && s.archived.inSeries != nil:
+		for v, uses := range s.archived.inSeries.uses {
+			for _, u := range uses {
+				c.add(v, u, sign)
+			}
+		}
+	}
+}
+
+func (o *Office) checkSeriesCounts() error {
+	want := newSeriesCounts()
+	for _, s := range o.slots {
+		want.addSlot(s, 1)
+	}
+	if !maps.Equal(o.series.total, want.total) || !maps.Equal(o.series.byBundle, want.byBundle) {
+		return errors.New("the counts of the vouchers of series differ from their uses")
+	}
+	return nil
+}
+
 // seriesBound is an upper bound of what one event adds to a voucher's usage. It includes holds that have ended.
 type seriesBound struct{ uses, tickets int }
 
 // countInSeries adds a record to inSeries (sign 1), or takes it away (sign -1).
 func (t *terms) countInSeries(r *moreTerms, sign int) {
+	if r.Series == 0 || r.Tickets == 0 {
+		return
+	}
 	if t.inSeries == nil {
 		t.inSeries = make(map[seriesVoucher]seriesBound)
 	}
@@ -33,13 +101,10 @@ func (t *terms) countInSeries(r *moreTerms, sign int) {
 	}
 }
 
-// seriesUse is a hold or a booking of one event that uses a voucher of its series.
-type seriesUse struct{ hold, bundle, tickets uint32 }
-
 // archivedUses has the uses in an archived file, so that a claim does not load the nights that have passed.
 type archivedUses struct {
 	bounds map[seriesVoucher]seriesBound
-	uses   map[seriesVoucher][]seriesUse
+	uses   map[seriesVoucher][]voucherUse
 	digest uint64 // of the event, whose bookings can be cancelled while its file stays in the archive
 }
 
@@ -48,7 +113,7 @@ func (o *Office) archiveUses(f *file) *archivedUses {
 	if len(f.terms.inSeries) == 0 {
 		return nil
 	}
-	a := &archivedUses{maps.Clone(f.terms.inSeries), make(map[seriesVoucher][]seriesUse), o.seats.DigestOf(f.event)}
+	a := &archivedUses{maps.Clone(f.terms.inSeries), make(map[seriesVoucher][]voucherUse), o.seats.DigestOf(f.event)}
 	for v := range a.bounds {
 		a.uses[v] = f.usesOf(o.seats.Event(f.event), v)
 	}
@@ -64,22 +129,11 @@ func (s slot) seriesBound(v seriesVoucher) (b seriesBound) {
 	return b
 }
 
-// seriesUses returns the uses of a voucher in one event.
-func (o *Office) seriesUses(event uint32, v seriesVoucher) []seriesUse {
-	switch s := o.slots[event]; {
-	case s.seriesBound(v).tickets == 0:
-		return nil
-	case s.archived != nil && !o.hasStaleUses(event, s.archived):
-		return s.archived.inSeries.uses[v]
-	}
-	return o.read(event).usesOf(o.seats.Event(event), v)
-}
-
-func (f *file) usesOf(e *inventory.Event, v seriesVoucher) (uses []seriesUse) {
+func (f *file) usesOf(e *inventory.Event, v seriesVoucher) (uses []voucherUse) {
 	for _, n := range f.terms.byVoucher[v.code] {
 		r := f.terms.get(n)
-		if u, bundle := f.usageOf(e, r); u.Uses > 0 && r.more().Series == v.series {
-			uses = append(uses, seriesUse{r.Hold, bundle, u.Tickets})
+		if u := f.useOf(e, r); u.hold != 0 && r.more().Series == v.series {
+			uses = append(uses, u)
 		}
 	}
 	return uses
@@ -87,23 +141,36 @@ func (f *file) usesOf(e *inventory.Event, v seriesVoucher) (uses []seriesUse) {
 
 // SeriesUsage returns how much of a voucher all events of a series use now. A bundle is one use. Read-only.
 func (o *Office) SeriesUsage(series uint64, code string) Usage {
-	return o.seriesUsage(seriesVoucher{series, code}, func(uint32, seriesUse) bool { return false })
+	return o.series.total[seriesVoucher{series, code}]
 }
 
-func (o *Office) seriesUsage(v seriesVoucher, skip func(event uint32, u seriesUse) bool) (used Usage) {
-	counted := make(map[uint32]bool) // by bundle
-	for event := range uint32(len(o.slots)) {
-		for _, u := range o.seriesUses(event, v) {
-			if skip(event, u) {
-				continue
-			}
-			if used.Tickets += u.tickets; !counted[u.bundle] {
-				used.Uses++
-				counted[u.bundle] = u.bundle != 0
-			}
+// seriesUsageWithout is SeriesUsage without a hold of an event, and without the rest of its bundle; 0: none.
+func (o *Office) seriesUsageWithout(v seriesVoucher, event, hold uint32) Usage {
+	used, e, f := o.series.total[v], o.seats.Event(event), o.read(event)
+	_, bundle, _ := e.HoldState(hold)
+	if ofBundle, uses := o.series.byBundle[bundleVoucher{v, bundle}]; uses {
+		used = Usage{used.Uses - 1, used.Tickets - ofBundle.Tickets}
+	}
+	r := f.terms.of(hold)
+	if r == nil || r.seriesVoucher() != v {
+		return used
+	}
+	if own := f.useOf(e, r); own.hold != 0 && (bundle == 0 || own.bundle != bundle) {
+		used.Tickets -= own.tickets
+		if o.series.byBundle[bundleVoucher{v, own.bundle}].Uses <= 1 {
+			used.Uses--
 		}
 	}
 	return used
+}
+
+// sumOfBounds adds up the seriesBound of all events.
+func (o *Office) sumOfBounds(v seriesVoucher) (most seriesBound) {
+	for _, s := range o.slots {
+		b := s.seriesBound(v)
+		most = seriesBound{most.uses + b.uses, most.tickets + b.tickets}
+	}
+	return most
 }
 
 // refuseSeriesUse is refuseUse for the whole series. covered is the share of t.Event in the tickets that are left.
@@ -111,18 +178,12 @@ func (o *Office) refuseSeriesUse(t *EventTerms, replaced uint32) (covered uint32
 	v, wanted := seriesVoucher{t.Limits.Series, t.Voucher}, int(t.Tickets)+int(t.OtherNights)
 	noUseLeft := func(uses int) bool { return t.VoucherUses > 0 && uses >= int(t.VoucherUses) }
 	tooFewTickets := func(used int) bool { return t.Limits.Tickets > 0 && used+max(wanted, 1) > int(t.Limits.Tickets) }
-	var most seriesBound
-	for _, s := range o.slots {
-		b := s.seriesBound(v)
-		most = seriesBound{most.uses + b.uses, most.tickets + b.tickets}
+	if o.seats.Version() < shard.LiveVouchersVersion { // the bounds lack a package whose first night was deleted
+		if most := o.sumOfBounds(v); !noUseLeft(most.uses) && !tooFewTickets(most.tickets) {
+			return 0, nil
+		}
 	}
-	if !noUseLeft(most.uses) && !tooFewTickets(most.tickets) {
-		return 0, nil
-	}
-	_, bundle, _ := o.seats.Event(t.Event).HoldState(replaced)
-	used := o.seriesUsage(v, func(event uint32, u seriesUse) bool {
-		return event == t.Event && u.hold == replaced || bundle != 0 && u.bundle == bundle
-	})
+	used := o.seriesUsageWithout(v, t.Event, replaced)
 	switch share := (int(t.Limits.Tickets) - int(used.Tickets)) * int(t.Tickets) / max(wanted, 1); {
 	case noUseLeft(int(used.Uses)):
 	case !tooFewTickets(int(used.Tickets)):

@@ -27,7 +27,7 @@ const (
 	piecesInSearch = 4      // pieces of a split party that cost as much as one search
 	talliedInWork  = 256    // free seats or areas counted per unit
 	linesInWork    = 8      // lines scanned per unit
-	usesInWork     = 32     // uses of a voucher counted per unit
+	usesInWork     = 32     // records with a party's voucher that count as one unit
 	linesToTally   = 16     // up to this many lines, searches cost no more than a tally of the free seats
 )
 

@@ -227,7 +227,13 @@ func (e *Event) Amend(n uint32, change func(*Booking)) {
 	e.sum -= p.sum(i, n)
 	change(&p.recs[i])
 	e.sum += p.sum(i, n)
+	if e.bookingAmended != nil {
+		e.bookingAmended(e.no, n)
+	}
 }
+
+// WatchBookings makes the event call amended after each change of a booking's record or of its seats.
+func (e *Event) WatchBookings(amended func(event, booking uint32)) { e.bookingAmended = amended }
 
 // ownBooking returns a booking's page for writing, and the index of its record. For the newest booking it
 // adds a page if needed.

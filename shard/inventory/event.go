@@ -39,25 +39,26 @@ type Event struct {
 	renewalsDue int64  // see RenewalsDue; 0: never
 	sum         uint64 // additive digest of seats, areas, channels, holds, bookings, keys and reasons
 
-	areas        []area    // standing areas, numbered as in the plan; clone copies them
-	channels     []channel // numbers 1…len; clone copies them
-	seatPages    []*seatPage
-	holdBlocks   []*holdBlock
-	bookingPages []*bookingPage
-	keys         keyTable
-	reasons      map[uint32]*reasonPage      // by the number of the page of seats; clone copies the map
-	lots         Lots                        // the places of areas that are off general sale; clone copies them
-	nextEnd      int64                       // derived, unix ms: no block or allotment ends earlier
-	ring         []uint32                    // the seat that version v changed is at v % len(ring); derived, see recordChange
-	ringFrom     uint64                      // the ring holds versions above this one
-	history      *history                    // derived; replaced to invalidate cached searches, see search.go
-	holders      *holderCounts               // derived; nil without Rules.PerHolder
-	allotted     *[MaxChannels + 1]allotment // derived, by channel; may be nil if no seat has one
-	buyerSeats   tally                       // derived: the seats and places of holds with HoldBuyer that are held, by holderID
-	networkSeats tally                       // derived: the seats and places of holds with a mark that are held, by network
-	ended        endedHolds                  // ended holds that the group has yet to handle; empty between commands
-	freed        *[]uint32                   // where to note that seats have come back on sale; nil: nowhere
-	holdEnded    func(event, hold uint32)    // see WatchHolds; may be nil
+	areas          []area    // standing areas, numbered as in the plan; clone copies them
+	channels       []channel // numbers 1…len; clone copies them
+	seatPages      []*seatPage
+	holdBlocks     []*holdBlock
+	bookingPages   []*bookingPage
+	keys           keyTable
+	reasons        map[uint32]*reasonPage      // by the number of the page of seats; clone copies the map
+	lots           Lots                        // the places of areas that are off general sale; clone copies them
+	nextEnd        int64                       // derived, unix ms: no block or allotment ends earlier
+	ring           []uint32                    // the seat that version v changed is at v % len(ring); derived, see recordChange
+	ringFrom       uint64                      // the ring holds versions above this one
+	history        *history                    // derived; replaced to invalidate cached searches, see search.go
+	holders        *holderCounts               // derived; nil without Rules.PerHolder
+	allotted       *[MaxChannels + 1]allotment // derived, by channel; may be nil if no seat has one
+	buyerSeats     tally                       // derived: the seats and places of holds with HoldBuyer that are held, by holderID
+	networkSeats   tally                       // derived: the seats and places of holds with a mark that are held, by network
+	ended          endedHolds                  // ended holds that the group has yet to handle; empty between commands
+	freed          *[]uint32                   // where to note that seats have come back on sale; nil: nowhere
+	bookingAmended func(event, booking uint32) // see WatchBookings; may be nil
+	holdEnded      func(event, hold uint32)    // see WatchHolds; may be nil
 }
 
 // Spec is what New makes an event from.

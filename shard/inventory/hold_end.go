@@ -123,7 +123,7 @@ func (e *Event) finishHold(now int64, n uint32, end HoldState, endOrBooking int6
 	if p.active == 0 {
 		e.lowerDue(n, now+Retention)
 	}
-	if (e.limits.Types != nil || p.flags[i]&HoldRenewal != 0) && e.holdEnded != nil {
+	if e.holdEnded != nil {
 		e.holdEnded(e.no, n)
 	}
 }

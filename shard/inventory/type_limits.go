@@ -49,6 +49,6 @@ func (l TypeLimits) Index(name string) int {
 // TypeLimits returns the limits of the event's ticket types. Callers must not change them.
 func (e *Event) TypeLimits() TypeLimits { return e.limits.types() }
 
-// WatchHolds makes the event call ended whenever a hold leaves the state HoldHeld, as long as it has TypeLimits. The copies that
+// WatchHolds makes the event call ended whenever a hold leaves the state HoldHeld. The copies that
 // Event.Own makes do so too.
 func (e *Event) WatchHolds(ended func(event, hold uint32)) { e.holdEnded = ended }

@@ -1,0 +1,182 @@
+package boxoffice
+
+import (
+	"errors"
+	"maps"
+
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// This file counts the uses of vouchers in one event. The counts are derived from the records. They are kept up to date, because
+// anybody can repeat a claim with a used-up voucher at no cost.
+
+// Usage is how much of a voucher is in use.
+type Usage struct {
+	Uses    uint32 // holds and bookings
+	Tickets uint32 // their seats and places, with those that are for resale and can still be taken back
+}
+
+// addUsage adds uses and tickets to one element of a map, or takes them away if they are negative. It returns the new value.
+func addUsage[K comparable](counts map[K]Usage, k K, uses, tickets int) Usage {
+	u := Usage{counts[k].Uses + uint32(uses), counts[k].Tickets + uint32(tickets)}
+	if u == (Usage{}) {
+		delete(counts, k)
+	} else {
+		counts[k] = u
+	}
+	return u
+}
+
+// voucherUse is a hold or a booking that uses a voucher. The zero value is no use.
+type voucherUse struct{ hold, bundle, tickets uint32 }
+
+// useOf returns how the hold or the booking of a record uses its voucher now.
+func (f *file) useOf(e *inventory.Event, r *termsRecord) voucherUse {
+	if r.Booking != 0 {
+		if b := e.Booking(r.Booking); b.State == inventory.BookingBooked {
+			tickets := inventory.People(e.BookingSeats(r.Booking)) + uint32(len(f.resale.openOf(r.Booking)))
+			if b.Bundle != 0 { // tickets from other nights only take the place of those that have left
+				tickets = min(tickets, inventory.People(r.more().Seats))
+			}
+			return voucherUse{r.Hold, b.Bundle, tickets}
+		}
+	} else if h, ok := e.Hold(r.Hold); ok && h.State() == inventory.HoldHeld {
+		return voucherUse{r.Hold, h.Bundle(), inventory.People(h.Seats())}
+	}
+	return voucherUse{}
+}
+
+// voucherCounts has the uses of an event's vouchers.
+type voucherCounts struct {
+	byCode    map[string]Usage
+	byRecord  map[uint32]voucherUse // what each record of terms has added to byCode
+	byBooking map[uint32][]uint32   // numbers of the records with a voucher
+}
+
+func newVoucherCounts() *voucherCounts {
+	return &voucherCounts{make(map[string]Usage), make(map[uint32]voucherUse), make(map[uint32][]uint32)}
+}
+
+// countVouchers counts from scratch. It returns nil if no record has a voucher. Read-only.
+func (o *Office) countVouchers(f *file) *voucherCounts {
+	if len(f.terms.byVoucher) == 0 {
+		return nil
+	}
+	c, e := newVoucherCounts(), o.seats.Event(f.event)
+	for _, records := range f.terms.byVoucher {
+		for _, n := range records {
+			r := f.terms.get(n)
+			c.set(n, r, f.useOf(e, r))
+		}
+	}
+	return c
+}
+
+// set replaces what record n has added, and returns that.
+func (c *voucherCounts) set(n uint32, r *termsRecord, use voucherUse) (was voucherUse) {
+	if r.Booking != 0 {
+		addTo(c.byBooking, r.Booking, n)
+	}
+	was = c.byRecord[n]
+	if was.hold != 0 {
+		addUsage(c.byCode, r.more().Voucher, -1, -int(was.tickets))
+		delete(c.byRecord, n)
+	}
+	if use.hold != 0 {
+		addUsage(c.byCode, r.more().Voucher, 1, int(use.tickets))
+		c.byRecord[n] = use
+	}
+	return was
+}
+
+// recountUse must be called when record n of the terms has changed, or its hold or its booking. It is idempotent.
+func (f *file) recountUse(n uint32, r *termsRecord) {
+	if f.office == nil || r == nil || r.more().Voucher == "" {
+		return
+	}
+	if f.used == nil {
+		f.used = newVoucherCounts()
+	}
+	use := f.useOf(f.office.seats.Event(f.event), r)
+	was := f.used.set(n, r, use)
+	if v := r.seriesVoucher(); v.series != 0 && use != was {
+		f.office.series.add(v, was, -1)
+		f.office.series.add(v, use, 1)
+	}
+}
+
+// recountUsesOf is recountUse for the records of a booking.
+func (f *file) recountUsesOf(booking uint32) {
+	if f.used == nil {
+		return
+	}
+	for _, n := range f.used.byBooking[booking] {
+		f.recountUse(n, f.terms.get(n))
+	}
+}
+
+// countingVouchers is Office.counting for the uses of vouchers.
+func (o *Office) countingVouchers(event uint32) *file {
+	switch s := o.slot(event); {
+	case s.file != nil && s.file.used != nil:
+		return s.file
+	case s.archived != nil && s.archived.inSeries != nil:
+		o.write(event) // counts from scratch
+	}
+	return nil
+}
+
+func (o *Office) recountHoldsUse(event, hold uint32) {
+	if f := o.countingVouchers(event); f != nil {
+		n := f.terms.byHold.Get(uint64(hold))
+		f.recountUse(n, f.terms.get(n))
+	}
+}
+
+func (o *Office) recountBookingsUse(event, booking uint32) {
+	if f := o.countingVouchers(event); f != nil {
+		f.recountUsesOf(booking)
+	}
+}
+
+// usage returns what uses a voucher in an event, except for one hold; 0: none. Only an archived file is counted for it.
+func (o *Office) usage(event uint32, code string, except uint32) Usage {
+	f := o.read(event)
+	if len(f.terms.byVoucher[code]) == 0 {
+		return Usage{}
+	}
+	var u Usage
+	if f.used != nil {
+		u = f.used.byCode[code]
+	} else {
+		for _, n := range f.terms.byVoucher[code] {
+			if use := f.useOf(o.seats.Event(event), f.terms.get(n)); use.hold != 0 {
+				u = Usage{u.Uses + 1, u.Tickets + use.tickets}
+			}
+		}
+	}
+	if r := f.terms.of(except); r != nil && r.more().Voucher == code {
+		if own := f.useOf(o.seats.Event(event), r); own.hold != 0 {
+			u = Usage{u.Uses - 1, u.Tickets - own.tickets}
+		}
+	}
+	return u
+}
+
+// checkVoucherCounts verifies the counts of a file, which has none unless it is in memory.
+func (f *file) checkVoucherCounts() error {
+	if f.office == nil {
+		return nil
+	}
+	orEmpty := func(c *voucherCounts) *voucherCounts {
+		if c == nil {
+			return new(voucherCounts)
+		}
+		return c
+	}
+	got, want := orEmpty(f.used), orEmpty(f.office.countVouchers(f))
+	if !maps.Equal(got.byCode, want.byCode) || !maps.Equal(got.byRecord, want.byRecord) {
+		return errors.New("the counts of its vouchers differ from their uses")
+	}
+	return nil
+}
