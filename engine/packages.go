@@ -142,6 +142,29 @@ func (eng *Engine) Packages(ctx context.Context, eventID string) (PackageList, e
 	return list, nil
 }
 
+// PackageNights returns Package.Nights of one package, without the cost of its prices. Errors: ErrUnknownEvent, ErrUnknownPackage, read
+// errors.
+func (eng *Engine) PackageNights(ctx context.Context, id PackageID) ([]PackageNight, error) {
+	e := instanceOf(eng)
+	if err := e.check(ctx); err != nil {
+		return nil, err
+	}
+	s, err := e.catalog.Season(ctx, id.EventID)
+	if err != nil {
+		return nil, err
+	}
+	p, err := s.Package(ctx, id.Name)
+	if err != nil {
+		return nil, err
+	}
+	return convert(p.Nights, describeNight), nil
+}
+
+func describeNight(ref *catalog.Event) PackageNight {
+	set := &ref.Settings
+	return PackageNight{ref.ID, set.Name, set.EventDate, set.ShowTime, set.StartsAt}
+}
+
 func describePackage(ctx context.Context, s *catalog.Season, name string) (Package, error) {
 	p, err := s.Package(ctx, name)
 	if err != nil {
@@ -150,7 +173,7 @@ func describePackage(ctx context.Context, s *catalog.Season, name string) (Packa
 	out := Package{Name: name, Status: PackageOpen, Nights: []PackageNight{}, Offers: []PackageOffer{}}
 	for _, ref := range p.Nights {
 		set := &ref.Settings
-		out.Nights = append(out.Nights, PackageNight{ref.ID, set.Name, set.EventDate, set.ShowTime, set.StartsAt})
+		out.Nights = append(out.Nights, describeNight(ref))
 		if set.OnsaleAt != nil && (out.OnsaleAt == nil || set.OnsaleAt.After(*out.OnsaleAt)) {
 			out.OnsaleAt = new(*set.OnsaleAt)
 		}
@@ -176,42 +199,70 @@ func describePackage(ctx context.Context, s *catalog.Season, name string) (Packa
 // commonTypes returns the ticket types that a caller may have on all nights, in order.
 func commonTypes(caller *access.Identity, nights []*catalog.Event) (types []string) {
 	for i, ref := range nights {
-		visible, _ := pricesFor(caller, ref)
+		visible := typesFor(caller, ref)
 		if i == 0 {
-			types = input.SortedKeys(visible.TicketTypes)
+			types = input.SortedKeys(visible)
 		}
 		types = slices.DeleteFunc(types, func(name string) bool {
-			_, has := visible.TicketTypes[name]
+			_, has := visible[name]
 			return !has
 		})
 	}
 	return types
 }
 
+// typesFor returns the ticket types of pricesFor, without a copy of all prices. Callers must not change them.
+func typesFor(i *access.Identity, ref *catalog.Event) map[string]map[string]Money {
+	switch s := &ref.Settings; {
+	case len(s.ReservedTypes) == 0 || i.IsStaffOf(ref.ID):
+		return s.TicketTypes
+	case i.Reaches(ref.ID):
+		return s.TypesFor(i.Channels).TicketTypes
+	default:
+		return s.TypesFor(nil).TicketTypes
+	}
+}
+
+// packageOffers returns the offers without a ticket type, and those with one of some types, which are in order.
 func packageOffers(p *catalog.Package, types []string) []PackageOffer {
-	offers := []PackageOffer{}
-	for _, c := range p.Nights[0].Chart.Shown().Chart().Categories {
-		if categories := p.Categories(c.Name); categories != nil {
-			for _, ticketType := range append([]string{""}, types...) {
-				offers = append(offers, packageOffer(p, categories, ticketType))
-			}
+	prices := p.Prices(pricePackagePlaces)
+	offers := make([]PackageOffer, 0, len(prices))
+	money := func(amount int64) Money { return Money{Amount: amount, Currency: p.Nights[0].Prices.Currency} }
+	for _, one := range prices {
+		if _, visible := slices.BinarySearch(types, one.TicketType); visible || one.TicketType == "" {
+			first := one.Price + one.Fees
+			offers = append(offers, PackageOffer{one.Category, one.TicketType, money(one.Price), money(first), money(one.PerOrder), one.Gross > first})
 		}
 	}
 	return offers
 }
 
-// packageOffer prices one place. categories has its category on each night.
-func packageOffer(p *catalog.Package, categories []string, ticketType string) PackageOffer {
-	var price, fees, perOrder, gross int64
-	for i, ref := range p.Nights {
-		bill := billing.PriceOn(ref.Prices, []pricing.Place{{Category: categories[i], Type: ticketType}}, &boxoffice.HoldTerms{Package: p.Share(i)})
-		price, gross = price+bill.Places[0].Price.Amount, gross+bill.Amount.Amount
-		for _, fee := range bill.Fees {
-			if fees += fee.Amount.Amount; ref.Prices.Fees[fee.Name].Per == PerBooking {
-				perOrder += fee.Amount.Amount
+// pricePackagePlaces prices each category with each ticket type, including the reserved ones.
+func pricePackagePlaces(p *catalog.Package) (prices []catalog.PackagePrice) {
+	types := append([]string{""}, commonTypes(nil, p.Nights)...)
+	for _, c := range p.Nights[0].Chart.Shown().Chart().Categories {
+		if categories := p.Categories(c.Name); categories != nil {
+			for _, ticketType := range types {
+				prices = append(prices, pricePackagePlace(p, categories, ticketType))
 			}
 		}
 	}
-	money := func(amount int64) Money { return Money{Amount: amount, Currency: p.Nights[0].Prices.Currency} }
-	return PackageOffer{categories[0], ticketType, money(price), money(price + fees), money(perOrder), gross > price+fees}
+	return prices
+}
+
+// pricePackagePlace prices one place. categories has its category on each night.
+func pricePackagePlace(p *catalog.Package, categories []string, ticketType string) catalog.PackagePrice {
+	sum := catalog.PackagePrice{Category: categories[0], TicketType: ticketType}
+	for i, ref := range p.Nights {
+		bill := billing.PriceOn(ref.Prices, []pricing.Place{{Category: categories[i], Type: ticketType}}, &boxoffice.HoldTerms{Package: p.Share(i)})
+		sum.Price += bill.Places[0].Price.Amount
+		sum.Gross += bill.Amount.Amount
+		for _, fee := range bill.Fees {
+			sum.Fees += fee.Amount.Amount
+			if ref.Prices.Fees[fee.Name].Per == PerBooking {
+				sum.PerOrder += fee.Amount.Amount
+			}
+		}
+	}
+	return sum
 }

@@ -42,6 +42,7 @@ const (
 // TestEveryCallPaysForItsCost makes each call of the table of rights, which has all routes, in three worlds: with little data, with ten
 // times as much of the caller's organizer, and with ten times as much of another one. A route that takes a turn or a slot declares
 // a cost in proportion to its organizer's data, and any other route a constant one. With -v, the test prints all costs.
+// Admissions are no calls, so TestLongestCommandDoesNotGrow in shard/group measures them.
 func TestEveryCallPaysForItsCost(t *testing.T) {
 	var worlds [3]map[string]cost
 	for i, sizes := range [][2]int{{1, 1}, {growthFactor, 1}, {1, growthFactor}} {

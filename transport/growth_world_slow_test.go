@@ -21,6 +21,7 @@ const growthSales = 300
 func newGrowthWorld(t *testing.T, own, other int) *rightsWorld {
 	w := newRightsWorldOf(t, 2000*own)
 	w.fill("hall", own, w.event, w.queued, w.invited, w.full)
+	w.fillSeries(own)
 
 	at := func(showTime, chartID string, room *engine.WaitingRoom) string {
 		return w.create(engine.EventSpec{VenueID: "arena", ShowTime: showTime, ChartID: chartID, WaitingRoom: room})
@@ -86,6 +87,49 @@ func (w *rightsWorld) fill(venue string, size int, event, queued, invited, full 
 	must(w.e.Invite(ctx, invitations))
 }
 
+// These events of hall are the first nights of the series that fillSeries makes.
+const (
+	longSeries    = "hall:2060-01-01"
+	wideSeries    = "hall:2061-01-01"
+	voucherSeries = "hall:2062-01-01"
+)
+
+// fillSeries gives hall three series. Two have the package "all", whose categories are in proportion to size, and in the long one its
+// nights too. The third has a voucher that is used up, after a number of uses in proportion to size.
+func (w *rightsWorld) fillSeries(size int) {
+	nights := func(year, count int, spec engine.EventSpec) (ids []string) {
+		for i := range count {
+			spec.VenueID, spec.Series, spec.EventDate = "hall", fmt.Sprint("of-", year), time.Date(year, 1, 1+i, 0, 0, 0, 0, time.UTC).Format(time.DateOnly)
+			ids = append(ids, w.create(spec))
+		}
+		return ids
+	}
+
+	chart, prices := "seat_id,section,row,number,category\n", map[string]engine.Money{}
+	for i := range 3 * size {
+		prices[fmt.Sprint("c", i)] = engine.Money{Amount: 6000, Currency: "EUR"}
+	}
+	for i := range 300 {
+		chart += fmt.Sprintf("s%d,A,%d,1,c%d\n", i, i, i%len(prices))
+	}
+	w.overHTTP(w.as("admin"), "PUT", asked{path: "/v1/charts/categories", body: chart, headers: []string{"Content-Type: text/csv"}}).is(201)
+	priced := engine.EventSpec{ChartID: "categories", Prices: prices}
+	priced.TicketTypes = map[string]map[string]engine.Money{}
+	for i := range 10 {
+		priced.TicketTypes[fmt.Sprint("t", i)] = map[string]engine.Money{}
+	}
+	for _, ids := range [][]string{nights(2060, 3*size, priced), nights(2061, 2, priced)} {
+		must(w.e.PutPackage(w.Context(), engine.PackageChange{EventID: ids[0], Name: "all", PackageSpec: engine.PackageSpec{EventIDs: ids, Prices: prices}}))
+	}
+
+	discounted := engine.EventSpec{Prices: map[string]engine.Money{"gold": {Amount: 5000, Currency: "EUR"}}}
+	discounted.Vouchers = map[string]engine.Voucher{"FRIENDS": {Percent: 10_00, Uses: growthSales * size, Scope: "series"}}
+	ids := nights(2062, 2, discounted)
+	for i := range growthSales * size {
+		must(w.e.Hold(w.Context(), engine.HoldRequest{EventID: ids[i%2], SeatIDs: []string{fmt.Sprint("s", 1+i)}, HolderID: fmt.Sprint("friend", i), Voucher: "FRIENDS"}))
+	}
+}
+
 // outdateCaches changes the seats and the settings of the main event.
 func (w *rightsWorld) outdateCaches() {
 	for _, unblock := range []bool{false, true} {
@@ -97,6 +141,15 @@ func (w *rightsWorld) outdateCaches() {
 // largeCalls are calls that reach more of that data than their rows in the table of rights.
 var largeCalls = []right{
 	{call: "GET /v1/charts/{chart_id}/draft", about: "a large one", ask: path("/v1/charts/hall/draft")},
+	{call: "GET /v1/events/{event_id}/series", about: "a long one", ask: path("/v1/events/" + longSeries + "/series")},
+	{call: "GET /v1/events/{event_id}/packages", about: "of a long series", ask: path("/v1/events/" + longSeries + "/packages")},
+	{call: "POST /v1/reservations", about: "of a package with ticket types", want: fmt.Sprintf(venueShops, 201), ask: func(w *rightsWorld) asked {
+		return asked{path: "/v1/reservations", body: fmt.Sprintf(
+			`{"event_id":%q,"package":"all","seats":[{"seat_id":"s%d","ticket_type":"t0"}],"holder_id":%q}`, wideSeries, w.made%300, w.holder)}
+	}},
+	{call: "POST /v1/reservations", about: "with a used-up voucher", want: fmt.Sprintf(venueShops, 409), ask: func(w *rightsWorld) asked {
+		return asked{path: "/v1/reservations", body: fmt.Sprintf(`{"event_id":%q,"seat_ids":["s0"],"voucher":"FRIENDS","holder_id":%q}`, voucherSeries, w.holder)}
+	}},
 	{call: "GET /v1/drafts", about: "all", ask: path("/v1/drafts")},
 	{call: "GET /v1/bookings", about: "by a name", ask: path("/v1/bookings?name=guest")},
 	{call: "GET /v1/bookings", about: "without a match", ask: path("/v1/bookings?q=nobody")},

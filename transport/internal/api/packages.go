@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -129,9 +128,6 @@ func channelSeatsReply(m *engine.SeatMap) Response {
 
 // packageNights returns the nights of a package that are still to come; none if it cannot be read, which its claim reports.
 func packageNights(c *Request, eventID, name string) []engine.PackageNight {
-	list, _ := c.Backend.Core.Packages(engine.WithConsistency(c.Context(), engine.Local), eventID)
-	if i := slices.IndexFunc(list.Items, func(p engine.Package) bool { return p.Name == name }); i >= 0 {
-		return list.Items[i].Nights
-	}
-	return nil
+	nights, _ := c.Backend.Core.PackageNights(engine.WithConsistency(c.Context(), engine.Local), engine.PackageID{EventID: eventID, Name: name})
+	return nights
 }

@@ -153,6 +153,22 @@ type Package struct {
 	revision uint64
 	sold     uint64 // boxoffice.PackageShare.Nights
 	seats    func() *packageSeats
+
+	pricing sync.Once
+	prices  []PackagePrice
+}
+
+// PackagePrice is what one place costs on all nights of a package, in minor units.
+type PackagePrice struct {
+	Category, TicketType         string
+	Price, Fees, PerOrder, Gross int64 // Fees includes PerOrder, and Gross includes Price, Fees and taxes
+}
+
+// Prices returns the result of price, which it calls only once. A change of any night makes another Package, so the prices are never
+// out of date. Callers must not change them.
+func (p *Package) Prices(price func(*Package) []PackagePrice) []PackagePrice {
+	p.pricing.Do(func() { p.prices = price(p) })
+	return p.prices
 }
 
 // Package returns one of the packages, even if it is not on sale. Error: ErrUnknownPackage.
