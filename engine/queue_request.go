@@ -107,7 +107,7 @@ type AcceptRequest struct {
 // Errors: ErrUnknownHold, also for another holder; ErrHoldExpired; ErrHoldReleased; *LimitError if the holder has got too many other
 // seats meanwhile, which releases the hold; *InvalidError; consensus errors.
 func (eng *Engine) AcceptHold(ctx context.Context, r AcceptRequest) (Hold, error) {
-	holder, err := input.Holder(r.HolderID)
+	holder, err := input.Claimant(r.HolderID)
 	ref, n, err := instanceOf(eng).find(ctx, catalog.HoldID(r.HoldID), err)
 	if err == nil {
 		err = acceptHold(ctx, ref, n, holder)

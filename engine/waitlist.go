@@ -184,7 +184,7 @@ func (eng *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEnt
 	if err != nil {
 		return WaitlistEntry{}, err
 	}
-	holder, err := input.Holder(r.HolderID)
+	holder, err := input.Claimant(r.HolderID)
 	if err != nil {
 		return WaitlistEntry{}, err
 	}

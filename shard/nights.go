@@ -160,12 +160,15 @@ func (s *State) NoteSeats(now int64, event, booking uint32, kind inventory.Chang
 	s.NoteChange(now, event, booking, kind, nil)
 }
 
+// ExchangeHolder is the holder of the seats that HoldAside holds.
+const ExchangeHolder = "usher-exchange"
+
 // HoldAside holds seats that a paid change is to give to a booking, until a time in unix ms. The caller has checked them, as for
 // HoldAndPayIn. The hold is not the buyer's, who could otherwise book or release it.
 func (s *State) HoldAside(now int64, event uint32, seats []uint32, channel string, until int64) uint32 {
 	var hold inventory.Outcome
 	e := s.own(event)
-	e.Grant(now, seats, &inventory.Terms{TTL: until - now, Holder: []byte("usher-exchange")}, 0, &hold)
+	e.Grant(now, seats, &inventory.Terms{TTL: until - now, Holder: []byte(ExchangeHolder)}, 0, &hold)
 	e.TakePlaces(channel, hold.Number, seats)
 	return hold.Number
 }

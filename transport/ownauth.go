@@ -56,11 +56,16 @@ func (c *callers) narrowed(caller, given engine.Caller) (engine.Caller, error) {
 
 var errTwoHolders = errors.New("a buyer's Caller.Holder and Identity.Holder differ: use engine.BuyerCaller")
 
-// accepted is canonical, but rejects a caller that contradicts itself.
+var errReservedHolder = errors.New("a buyer's holder is reserved for Usher's own use")
+
+// accepted is canonical, but rejects a caller that contradicts itself, or is a buyer with a reserved holder id.
 func accepted(caller engine.Caller) (engine.Caller, error) {
 	caller = canonical(caller)
 	if !caller.Identity.ActsFor(caller.Holder) {
 		return caller, errTwoHolders
+	}
+	if i := caller.Identity; i != nil && i.Role == access.Buyer && access.IsReservedHolder(i.Holder) {
+		return caller, errReservedHolder
 	}
 	return caller, nil
 }

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/engine/internal/core/guests"
+	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/raftfsm/directory"
-	"github.com/usherhq/usher/shard/group"
 )
 
 // IsGuestToken reports whether a bearer token looks like one that the cluster has issued, to a guest or for a mailed link. It
@@ -21,18 +21,22 @@ func (i *Identity) IsGuest() bool { return i != nil && i.Role == Buyer && guests
 // IsRenewalLink reports whether the caller has the token of a renewal's link. It reaches only the hold and the booking of that renewal.
 func (i *Identity) IsRenewalLink() bool { return i != nil && strings.HasPrefix(i.Booking, "hold_") }
 
-var errPendingSubject = errors.New("the token's sub begins with " + group.PendingPrefix + ", which is reserved for waiting rooms")
+// IsReservedHolder reports whether a holder id is one that the engine uses itself. No buyer may have it.
+func IsReservedHolder(id string) bool { return input.IsReservedHolder(id) }
+
+var errReservedSubject = errors.New("the token's sub is reserved for Usher's own use")
 
 var errGuestSubject = errors.New("the token's sub begins with " + guests.HolderPrefix + ", which is reserved for guests")
 
-// applyIssuer completes the identity of a token that the cluster has signed, and keeps a shop's token out of the guests' namespace.
+// applyIssuer completes the identity of a token that the cluster has signed, and keeps a shop's token from the holder ids of guests and of
+// the engine.
 func (r *ring) applyIssuer(i *Identity, booking string) error {
 	if !strings.HasPrefix(i.KeyID, guests.KeyPrefix) {
 		if guests.IsHolder(i.Holder) {
 			return errGuestSubject
 		}
-		if strings.HasPrefix(i.Holder, group.PendingPrefix) {
-			return errPendingSubject
+		if IsReservedHolder(i.Holder) {
+			return errReservedSubject
 		}
 		return nil
 	}

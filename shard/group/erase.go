@@ -3,6 +3,7 @@ package group
 import (
 	"encoding/hex"
 	"slices"
+	"strings"
 
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
@@ -62,6 +63,15 @@ func PseudonymOf(holder []byte) (p Pseudonym, ok bool) {
 	}
 	_, err := hex.Decode(p[:], holder[len(pseudonymPrefix):])
 	return p, err == nil
+}
+
+// IsPseudonym reports whether a holder id is that of a Pseudonym.
+func IsPseudonym(holder string) bool {
+	if !strings.HasPrefix(holder, pseudonymPrefix) { // spares each claim a copy of its holder
+		return false
+	}
+	_, ok := PseudonymOf([]byte(holder))
+	return ok
 }
 
 var opErase = opcode.Define[Erase](opcode.Op{Number: 105, Since: shard.RecoveryVersion})

@@ -23,7 +23,7 @@ tags:
 
     | claim | value |
     |---|---|
-    | `sub` | the buyer's [`holder_id`](/docs/api/#holder-ids). A whole number stands for its digits, so `4711` is the holder `"4711"`. It must not begin with `usher-guest-`, which is for [guests](/docs/api/guests) |
+    | `sub` | the buyer's [`holder_id`](/docs/api/#holder-ids). A whole number stands for its digits, so `4711` is the holder `"4711"`. It must not begin with `usher-guest-`, which is for [guests](/docs/api/guests), or be a reserved id |
     | `exp` | the expiry time, at most 24 hours ahead. From this moment on the token is rejected, without leeway |
     | `nbf` | the time from which the token is valid. It is accepted a minute earlier, in case the shop's clock is ahead. Optional |
     | `aud` | must include the server's `--token-audience`. Ignored if the server has none |

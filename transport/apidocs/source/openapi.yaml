@@ -153,6 +153,9 @@ info:
     | private-use and unassigned code points | other systems, or a later Unicode version, could interpret them differently |
     | U+FFFD, unpaired surrogates, invalid UTF-8 | a character has been lost, so two ids could collide |
 
+    These ids are reserved: `usher-exchange`, those that begin with `usher-queue-`, and the pseudonyms of [erasures](/docs/api/erasures).
+    No buyer can have one, and they cannot claim seats, accept an offer or join a waiting list.
+
     Headers are limited to ASCII. In a header, use RFC 8187 encoding for an id that has non-ASCII characters, has leading or
     trailing spaces, or begins with `UTF-8'`:
 

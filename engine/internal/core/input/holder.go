@@ -1,11 +1,14 @@
 package input
 
 import (
+	"strings"
 	"unicode"
 	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/group"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -18,6 +21,26 @@ var _ [inventory.MaxHolderLen - MaxHolder*utf8.UTFMax]struct{} // compiles only 
 func Holder(id string) (string, error) {
 	id = NFC(id)
 	return id, CheckHolder(id)
+}
+
+// IsReservedHolder reports whether the engine itself gives a holder_id to holds or bookings: those of an exchange, an offer that
+// is not accepted yet, or an erased buyer. Whoever had such an id would own other people's seats.
+func IsReservedHolder(id string) bool {
+	return id == shard.ExchangeHolder || strings.HasPrefix(id, group.PendingPrefix) || group.IsPseudonym(id)
+}
+
+// Claimant is Holder for a holder who is to get seats.
+func Claimant(id string) (string, error) {
+	id = NFC(id)
+	return id, CheckClaimant(id)
+}
+
+// CheckClaimant is CheckHolder for a holder who is to get seats.
+func CheckClaimant(v string) error {
+	if IsReservedHolder(v) {
+		return Invalid("holder_id", "is reserved for Usher's own use")
+	}
+	return CheckHolder(v)
 }
 
 // NFC returns v in normal form C. ASCII, the common case, costs no conversion.
