@@ -16,9 +16,11 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/publicid"
 	"github.com/usherhq/usher/engine/internal/core/queue"
+	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -115,15 +117,43 @@ func (e *instance) reachedOrders(ctx context.Context, t *linkTarget) (all []Book
 	return all, nil
 }
 
+// checkNotReissued ends a link that was mailed before a booking was made, once tickets of that booking have been reissued. The buyer
+// then gets a link to the order.
+func (e *instance) checkNotReissued(ctx context.Context, bookingID string) error {
+	ctx = WithCaller(ctx, Caller{})
+	ref, n, err := e.find(ctx, catalog.BookingID(bookingID))
+	if err != nil {
+		return err
+	}
+	reissues, err := records.Reissues(ctx, records.Ref{Event: ref, Number: n})
+	if reissues > 0 {
+		return guest.ErrLinkInvalid
+	}
+	return err
+}
+
+// checkNoneReissued is checkNotReissued for all orders that a link reaches, which it returns.
+func (e *instance) checkNoneReissued(ctx context.Context, t *linkTarget) ([]Booking, error) {
+	own, err := e.reachedOrders(ctx, t)
+	for i := 0; err == nil && i < len(own); i++ {
+		err = e.checkNotReissued(ctx, own[i].BookingID)
+	}
+	return own, err
+}
+
 func orderLinkTarget(ctx context.Context, ref *catalog.Event, n uint32) (linkTarget, error) {
 	b, err := readBooking(ctx, ref, n, txn.Fresh, false)
+	if err != nil {
+		return linkTarget{}, err
+	}
+	reissues, err := records.Reissues(ctx, records.Ref{Event: ref, Number: n})
 	scope := guests.Claims{Booking: b.BookingID, Venues: []string{ref.Settings.VenueID}}
 	for _, it := range b.Items {
 		if venue := access.VenueOf(it.EventID); !slices.Contains(scope.Venues, venue) {
 			scope.Venues = append(scope.Venues, venue)
 		}
 	}
-	return linkTarget{guest.LinkToken{HolderID: b.HolderID, EventID: ref.ID, BookingID: b.BookingID}, b.Email, scope, ""}, err
+	return linkTarget{guest.LinkToken{HolderID: b.HolderID, EventID: ref.ID, BookingID: b.BookingID}, guests.OrderSubject(b.Email, reissues), scope, ""}, err
 }
 
 func (e *instance) offerLinkTarget(ctx context.Context, ref *catalog.Event, n uint32) (linkTarget, error) {
@@ -138,10 +168,14 @@ func (e *instance) offerLinkTarget(ctx context.Context, ref *catalog.Event, n ui
 		err = guest.ErrLinkInvalid
 	}
 	scope := guests.Claims{Venues: []string{ref.Settings.VenueID}, Events: []string{ref.ID}}
-	return linkTarget{guest.LinkToken{HolderID: w.HolderID, EventID: ref.ID, EntryID: w.EntryID}, w.Email, scope, w.BookingID}, err
+	t := linkTarget{guest.LinkToken{HolderID: w.HolderID, EventID: ref.ID, EntryID: w.EntryID}, w.Email, scope, w.BookingID}
+	if err == nil && w.Status == WaitBooked {
+		_, err = e.checkNoneReissued(ctx, &t)
+	}
+	return t, err
 }
 
-// turnLinkTarget returns a target without an address if the admission has ended, unless the guest still has a hold or has just
+// turnLinkTarget rejects the link if the admission has ended, unless the guest still has a hold or has just
 // booked. email is what the link says, and is not verified yet.
 func (e *instance) turnLinkTarget(ctx context.Context, room *queue.Room, n uint32, holder, email string) (t linkTarget, _ error) {
 	if err := e.replicas.AwaitFreshness(ctx, room.Group); err != nil {
@@ -162,30 +196,55 @@ func (e *instance) turnLinkTarget(ctx context.Context, room *queue.Room, n uint3
 	if p.Channel != "" { // its key is on the device with which the guest has joined
 		t.scope.Channels = []string{p.Channel}
 	}
-	if p.State != QueueAdmitted { // the room has forgotten the address
-		if t.EventID, err = e.eventOfPurchase(ctx, &t); t.EventID != "" {
-			t.email = email
-		}
-		return t, err
-	}
-	err = room.View(func(r *waitroom.Room, _ int64) {
-		if _, exists := r.Admission(n); exists && r.Contact(n) != nil {
+
+	var state waitroom.TicketState
+	var newest bool
+	if err := room.View(func(r *waitroom.Room, _ int64) {
+		a, exists := r.Admission(n)
+		if exists && r.Contact(n) != nil {
 			t.email = r.Contact(n).Email
 		}
-	})
+		last, _ := r.Find(a.Entrant)
+		state, newest = a.State, last == n
+	}); err != nil || p.State == QueueAdmitted {
+		return t, err
+	}
+
+	// The admission has ended. If a hold has outlasted it, the ticket still has the present address, unless the guest has joined
+	// again. If it has ended with a booking, checkOwnOrders compares the link's address with that of the order.
+	opensHolds := newest && t.email != ""
+	switch {
+	case !e.replicas.Supports(shard.EndedLinksVersion): // no ended ticket has an address
+		t.email, opensHolds = email, true
+	case state == waitroom.Finished:
+		t.email = email
+	case !opensHolds:
+		return t, guest.ErrLinkInvalid
+	}
+	t.EventID, err = e.eventOfPurchase(ctx, &t, opensHolds)
 	return t, err
 }
 
-// eventOfPurchase returns one of a link's events at which the guest has a hold or has just booked, or "".
-func (e *instance) eventOfPurchase(ctx context.Context, t *linkTarget) (string, error) {
-	for _, id := range t.scope.Events { // holds first, since one may become a booking meanwhile
-		if held, err := e.Holds(WithCaller(ctx, Caller{}), HoldQuery{EventID: id, HolderID: t.HolderID}); err != nil || len(held.Items) > 0 {
-			return id, err
+// eventOfPurchase returns one of a link's events at which the guest has just booked or, with opensHolds, has a hold. If there is
+// none, or tickets have been reissued, the error is guest.ErrLinkInvalid.
+func (e *instance) eventOfPurchase(ctx context.Context, t *linkTarget, opensHolds bool) (event string, _ error) {
+	for i := 0; opensHolds && event == "" && i < len(t.scope.Events); i++ { // holds first, since one may become a booking meanwhile
+		held, err := e.Holds(WithCaller(ctx, Caller{}), HoldQuery{EventID: t.scope.Events[i], HolderID: t.HolderID})
+		if err != nil {
+			return "", err
+		}
+		if len(held.Items) > 0 {
+			event = t.scope.Events[i]
 		}
 	}
-	own, err := e.reachedOrders(ctx, t)
-	if i := slices.IndexFunc(own, func(b Booking) bool { return e.cfg.Clock.Wall().Before(b.BookedAt.Add(bookedOfferLife)) }); i >= 0 {
-		return own[i].EventID, nil
+	own, err := e.checkNoneReissued(ctx, t)
+	if err != nil || event != "" {
+		return event, err
 	}
-	return "", err
+	for _, b := range own {
+		if e.cfg.Clock.Wall().Before(b.BookedAt.Add(bookedOfferLife)) {
+			return b.EventID, nil
+		}
+	}
+	return "", guest.ErrLinkInvalid
 }

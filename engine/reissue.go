@@ -24,7 +24,9 @@ type ReissueRequest struct {
 }
 
 // ReissueTickets gives tickets new ids and codes, and ends the old ones: a phone was lost, or a ticket has a new owner. Seats, names
-// and check-ins stay. The events of a multi-event booking are changed one after the other, so retry after an error.
+// and check-ins stay. The links that were mailed for the booking end, and the message about the change has a new one.
+//
+// The events of a multi-event booking are changed one after the other, so retry after an error.
 //
 // The nights of a series change atomically. A request that names no tickets and no events also replaces the season passes.
 // Any other takes the tickets off their passes.

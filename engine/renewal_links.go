@@ -70,14 +70,17 @@ func (e *instance) renewalLinkTarget(ctx context.Context, ref *catalog.Event, ho
 	return t, err
 }
 
-// checkStillOwn ends the link of a renewal whose booking was erased, or has another address than the link was sent to.
+// checkStillOwn ends the link of a renewal whose booking was erased or reissued, or has another address than the link was sent to.
 func (e *instance) checkStillOwn(ctx context.Context, bookingID string, p *renewals.Person) error {
 	b, err := e.BookingByID(ctx, bookingID)
 	moved := b.Email != "" && mail.Mailbox(b.Email) != mail.Mailbox(p.Email) && e.cfg.Clock.Wall().After(b.BookedAt.Add(bookedOfferLife))
-	if err == nil && (moved || b.HolderID != p.Holder) {
+	switch {
+	case err != nil:
+		return err
+	case moved || b.HolderID != p.Holder:
 		return guest.ErrLinkInvalid
 	}
-	return err
+	return e.checkNotReissued(ctx, bookingID)
 }
 
 // mailRenewal is mailing.Service.Renewal.

@@ -116,7 +116,7 @@ func (r *Room) checkTicket(c *recount, n uint32) error {
 	state, slot := t.current(), t.slot
 	c.states[state]++
 	c.sum += r.pages[(n-1)>>ticketShift].sum(n)
-	if q := r.request(n); !r.allows(&q) || !state.live() && r.Contact(n) != nil {
+	if q := r.request(n); !r.allows(&q) || (state == Lapsed || state == Finished) && r.Contact(n) != nil {
 		return fmt.Errorf("in state %d it has an invalid request, or a contact", state)
 	} else if state.waits() {
 		c.demand.add(r.wanted(n), &q, 1)

@@ -9,7 +9,7 @@ import (
 )
 
 // Contact says whom to tell when a ticket is admitted. It is for ballots, whose entrants do not watch the line. It takes several times
-// the memory of a ticket, and is removed when the ticket ends.
+// the memory of a ticket, and is removed when the ticket ends, except as in Room.lastingContact.
 type Contact struct{ Holder, Email, Language string }
 
 // Limits of a Contact, in bytes.
@@ -34,7 +34,8 @@ func (c *Contact) sum(n uint32) uint64 {
 	return frame.MixBytes(uint64(n)^frame.K2, fields.Append(nil, c))
 }
 
-// SetContact replaces the contact of a ticket, or removes it if Contact is zero. It ignores a ticket that has ended, and is idempotent.
+// SetContact replaces the contact of a ticket, or removes it if Contact is zero. A ticket that has ended gets no new contact.
+// It is idempotent.
 type SetContact struct {
 	Pass
 	Contact Contact
@@ -57,7 +58,7 @@ func (c *SetContact) apply(rs *Rooms, now int64) Result {
 	}
 	was, state := r.Contact(c.Ticket), r.ticket(c.Ticket).current()
 	switch {
-	case !state.live(), was != nil && *was == c.Contact:
+	case !state.live() && (was == nil || c.Contact != Contact{}), was != nil && *was == c.Contact:
 		return Result{}
 	case c.Contact == Contact{}:
 		r.setContact(c.Ticket, nil)
@@ -96,6 +97,22 @@ func (r *Room) setContact(n uint32, c *Contact) {
 		page.setContact(i, c)
 		r.sum += c.sum(n) - was.sum(n)
 	}
+}
+
+// endedLinksSince is shard.EndedLinksVersion.
+const endedLinksSince = 18
+
+// lastingContact returns the contact that ticket n keeps when its admission ends, or nil. A contact outlasts a session that leaves a
+// hold behind. The mailed link still opens that hold, so a correction or an erasure of the address must still be able to end the link.
+func (r *Room) lastingContact(n uint32) *Contact {
+	c := r.Contact(n)
+	if c == nil || r.ticket(n).current() != InShop || r.rooms.version() < endedLinksSince {
+		return nil
+	}
+	if !slices.ContainsFunc(r.active.get(n).holds, func(h holdRef) bool { return r.rooms.inv.Held(h.event, h.hold) }) {
+		return nil
+	}
+	return c
 }
 
 // announced is set in a TicketSubject, which must differ from the numbers of a waiting list's parties.

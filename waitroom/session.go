@@ -199,8 +199,10 @@ func (r *Room) endAdmission(now int64, n uint32, as TicketState) {
 	if o := r.active.get(n).offer; o.Pending {
 		r.rooms.seller.EndOffer(now, o)
 	}
+	contact := r.lastingContact(n)
 	r.sum -= r.active.remove(r.rooms.gen, n)
 	r.endTicket(now, n, as)
+	r.setContact(n, contact)
 	r.version++
 }
 

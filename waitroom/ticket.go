@@ -37,7 +37,7 @@ type TicketInfo struct {
 	Over     bool   // the sales of all those events have ended
 	Request  PackedRequest
 	Offer    Offer        // while it is admitted
-	Mailed   bool         // it has a Contact
+	Mailed   bool         // it has a Contact, and has not ended
 	Mark     network.Mark // that of a guest, while the ticket is live
 }
 
@@ -184,7 +184,7 @@ func (r *Room) Ticket(n uint32, now int64) (TicketInfo, bool) {
 	}
 	t, nights := r.ticket(n), r.wanted(n)
 	info := TicketInfo{State: t.current(), Lane: t.lane, Wanted: nights, Nights: Narrow(nights.Low), Entrant: t.id, Possible: nights.within(r.eventsWithSeats(now)), Over: r.SalesOver(nights, now)}
-	info.Request, info.Mailed = r.request(n), r.Contact(n) != nil
+	info.Request, info.Mailed = r.request(n), info.State.live() && r.Contact(n) != nil
 	info.Mark = r.mark(n)
 	if t.slot != noSlot {
 		info.Place = t.slot + 1

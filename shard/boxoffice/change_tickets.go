@@ -160,6 +160,9 @@ func (c *ChangeTickets) carryOut(o *Office, now int64, before Tickets) {
 		c.take(o, now, after, take)
 	}
 	o.write(c.Event).paid.setTickets(o.gen, c.Booking, before.next(after))
+	if c.Action == ActionReissue {
+		o.countReissue(c.Event, c.Booking)
+	}
 }
 
 // take gives the booking the places of its new tickets. take has those that it lacked.

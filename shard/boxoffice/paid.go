@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/seating"
@@ -31,6 +32,22 @@ func (t Tickets) next(list TicketList) Tickets { return Tickets{t.Revision + 1, 
 // Tickets returns the listed tickets of a booking. Callers must not change them. Read-only.
 func (o *Office) Tickets(event, booking uint32) Tickets {
 	return o.read(event).paid.of(booking).Tickets
+}
+
+// Reissues returns how often tickets of a booking record were reissued. Mailed links depend on it. Reissues from before
+// shard.EndedLinksVersion do not count, because the links that were mailed after them must go on working. Read-only.
+func (o *Office) Reissues(event, booking uint32) uint32 {
+	return o.read(event).paid.of(booking).Reissues
+}
+
+func (o *Office) countReissue(event, booking uint32) {
+	if o.seats.Version() < shard.EndedLinksVersion {
+		return
+	}
+	paid := &o.write(event).paid
+	r := paid.of(booking)
+	r.Reissues++
+	paid.store(o.gen, r)
 }
 
 // SoldAs returns the hold whose terms a booking was sold on. It may scan all terms of the event. Read-only.
@@ -98,6 +115,7 @@ type paidRecord struct {
 	Payments []uint32 // the extra payments, see shard.State.ExtraPayments
 	Tickets  Tickets  // in place of Places, once they are listed
 	Unspent  []uint32 // those of Payments that have no seats, and whose exchange was not made
+	Reissues uint32   // how often some of its tickets were reissued, since shard.EndedLinksVersion
 }
 
 // Fields lists the fields of the record.
@@ -108,6 +126,7 @@ func (r *paidRecord) Fields(f *fields.Fields) {
 	f.U32s(&r.Payments, maxExtraPayments)
 	r.Tickets.list(f)
 	f.U32s(&r.Unspent, maxExtraPayments)
+	f.U32(&r.Reissues)
 }
 
 func (r *paidRecord) keptUntil() int64 { return never }

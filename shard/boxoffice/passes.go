@@ -108,6 +108,7 @@ func (c *ReissueSeason) apply(o *Office, now int64, out *shard.Result) {
 				t.Code, t.Revoked, t.Reissue, t.ReissuedAt = codeOf(index, issue), t.Reissue, issue, now
 			}
 			o.write(n.Event).paid.setTickets(o.gen, n.Booking, before[i].next(after))
+			o.countReissue(n.Event, n.Booking)
 			o.seats.NoteSeats(now, n.Event, n.Booking, inventory.ChangeDetails)
 		}
 		e.AnswerBooking(c.Booking, &out.Outcome)

@@ -151,7 +151,7 @@ link_invalid:
   status: 403
   title: The link is not valid
   group: Callers
-  cause: 'The link is incomplete, its address was corrected or erased, its offer has ended, or its secret was replaced.'
+  cause: 'The link is incomplete, its address was corrected or erased, its tickets were reissued, its offer has ended, or its secret was replaced.'
   do: 'Ask for a new link with [Find my tickets](/docs/api/mail#find-my-tickets).'
 check_required:
   status: 403

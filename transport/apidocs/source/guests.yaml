@@ -113,9 +113,9 @@ paths:
 
         | link | works | its token reaches |
         |---|---|---|
-        | To an order, also one from the counter or a shop | Until the booking's `email` is corrected or erased | `GET /v1/bookings/{booking_id}` with its `/tickets` and `/resale`, and what is public. Everything else is `forbidden` |
-        | To an offer from the waiting list | While the offer is open, and for an hour after it was booked. Never if the guest has another booking there without that address | All that the guest may do at that event |
-        | To a turn in a [ballot](/docs/guides/ballot) | While the admission lasts and has that address, then while the guest has a hold there, and for an hour after a booking. Never if the guest has a booking there without that address, unless they have confirmed it | All that the guest may do at the venue's nights that they wait for, with the channel of their line |
+        | To an order, also one from the counter or a shop | Until the booking's `email` is corrected or erased, or any of its tickets is [reissued](/docs/api/bookings#reissue-tickets) | `GET /v1/bookings/{booking_id}` with its `/tickets` and `/resale`, and what is public. Everything else is `forbidden` |
+        | To an offer from the waiting list | While the offer is open, and for an hour after it was booked, unless the guest's tickets there were reissued. Never if the guest has another booking there without that address | All that the guest may do at that event |
+        | To a turn in a [ballot](/docs/guides/ballot) | While the admission lasts and has that address. Then while the guest has a hold there, and for an hour after a booking, unless the address was corrected or erased, or the guest's tickets there were reissued. Never if the guest has a booking there without that address, unless they have confirmed it | All that the guest may do at the venue's nights that they wait for, with the channel of their line |
       requestBody:
         required: true
         content:

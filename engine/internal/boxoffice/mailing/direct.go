@@ -125,7 +125,7 @@ func (s *Service) OrderLinks(ctx context.Context, q mail.OrderSearch, found []re
 		if b == nil || b.over || b.content.Tickets == 0 || b.content.Address != addressHash(b.order.BookingID, q.Email) {
 			continue
 		}
-		if b.order.Link, err = s.Link(ctx, b.order.BookingID, q.Email); err != nil {
+		if b.order.Link, err = s.Link(ctx, b.order.BookingID, b.linkSubject()); err != nil {
 			return nil, err
 		}
 		m.To, m.Language, m.Orders = b.stored.Email, cmp.Or(m.Language, b.stored.Language), append(m.Orders, b.order)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/eventspec"
+	"github.com/usherhq/usher/engine/internal/core/guests"
 	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
@@ -47,7 +48,11 @@ type booking struct {
 	first   mail.Kind               // of its first message, if it has valid tickets then
 	nights  []boxoffice.MailedNight // as content, for each event; nil unless they are in one series
 	news    *nightNews              // nil: the nights cannot be compared
+
+	reissues uint32 // as records.Reissues, at the moment at which the order was read
 }
+
+func (b *booking) linkSubject() string { return guests.OrderSubject(b.stored.Email, b.reissues) }
 
 // isFollowed reports whether the buyer of booking n gets mail. One who has had some, or has renewed, is kept informed, unless nobody is.
 func isFollowed(v txn.View, n uint32) bool {

@@ -112,7 +112,7 @@ func (s *Service) aboutBooking(ctx context.Context, ref records.Ref, f *webhooks
 		return nil, s.note(ctx, b, kind, 0)
 	}
 	m := &mail.Message{ID: b.messageID(), Kind: kind, To: b.stored.Email, Name: b.stored.BuyerName, Language: b.stored.Language, Orders: []mail.Order{b.order}}
-	if m.Orders[0].Link, err = s.Link(ctx, b.order.BookingID, m.To); err != nil {
+	if m.Orders[0].Link, err = s.Link(ctx, b.order.BookingID, b.linkSubject()); err != nil {
 		return nil, err
 	}
 	if m.Venue, m.Logo, err = venues.Read(s.Catalog.Replicas, ref.Event.Settings.VenueID); err != nil {

@@ -22,7 +22,7 @@ import (
 type part struct {
 	forResale                            int
 	resold, exchanged, endsAll, inSeries bool
-	stamp                                uint32
+	stamp, reissues                      uint32
 	change                               uint64 // the position of its last change in the feed
 }
 
@@ -32,7 +32,7 @@ func readParts(ctx context.Context, whole records.Ref) (map[string]part, error) 
 	return parts, records.EachPart(ctx, whole, func(v txn.View, n uint32) error {
 		bundle, end := v.Seats().BundleOf(v.No, n), v.Seats().NightOf(v.No, n).End
 		p := part{exchanged: end == shard.NightExchanged, endsAll: v.Office.CancelsWhole(v.No, &bundle), inSeries: v.SameSeries(whole.Event), stamp: stampOf(v)}
-		p.change = v.Inventory().Booking(n).Seq
+		p.change, p.reissues = v.Inventory().Booking(n).Seq, v.Office.Reissues(v.No, n)
 		// A cancellation leaves the records of its listings open.
 		booked := end == 0 && v.Inventory().Booking(n).State == inventory.BookingBooked
 		for _, r := range v.Office.Resales(v.No, n) {
@@ -66,11 +66,12 @@ func knowsNight(ctx context.Context, ref *catalog.Event, n uint32) bool {
 	return knows
 }
 
-// addParts completes the order, and sets b.nights.
+// addParts completes the order, and sets b.nights and b.reissues.
 func (b *booking) addParts(parts map[string]part) {
 	endsAll, inSeries := false, true
 	for _, p := range parts {
 		endsAll, inSeries = endsAll || p.endsAll, inSeries && p.inSeries
+		b.reissues += p.reissues
 	}
 	var passes []string
 	for _, p := range b.order.Passes {

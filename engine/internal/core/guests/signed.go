@@ -66,6 +66,14 @@ func Link(key *[32]byte, id, email string) string {
 	return id + "." + signature(key, "link", id, strings.ToLower(email))
 }
 
+// OrderSubject returns what takes the place of the address in the Link to a booking, so that a reissue of its tickets ends the link too.
+func OrderSubject(email string, reissues uint32) string {
+	if email == "" || reissues == 0 {
+		return email
+	}
+	return email + "\x00" + strconv.FormatUint(uint64(reissues), 10)
+}
+
 // IsLink reports whether link is a valid Link for the id and the address.
 func IsLink(s *directory.GuestSecret, now time.Time, link, id, email string) bool {
 	return email != "" && anyKey(s, now, func(key *[32]byte) bool { return equal(link, Link(key, id, email)) })

@@ -155,6 +155,15 @@ func wholeHold(set *replicas.Set, at position) (whole position, ok bool, err err
 	return position{home, bundle.Parts[0].Event, bundle.Parts[0].Hold}, true, nil
 }
 
+// Reissues returns how often tickets of a whole booking were reissued, summed over its events.
+func Reissues(ctx context.Context, whole Ref) (count uint32, err error) {
+	err = EachPart(ctx, whole, func(v txn.View, booking uint32) error {
+		count += v.Office.Reissues(v.No, booking)
+		return nil
+	})
+	return count, err
+}
+
 // EachPart calls fn with each event of a whole booking, and the booking's number there. The caller must have awaited freshness.
 func EachPart(ctx context.Context, whole Ref, fn func(v txn.View, booking uint32) error) error {
 	var bundle shard.BundleInfo
