@@ -17,8 +17,12 @@ func TestReservedHoldersCannotBeClaimed(t *testing.T) {
 		shard.ExchangeHolder: true, string(group.PendingHolder([16]byte{1})): true, string(group.Pseudonym{1}.Holder()): true,
 		"usher-exchanger": false, "erased-ann": false,
 	} {
-		want := map[bool]int{false: 200, true: 401}[reserved]
-		w.overHTTP(bearer(key.KeyID, key.SigningKey, holder, nil), "GET", asked{path: "/v1/reservations"}).is(want)
+		listed := w.overHTTP(bearer(key.KeyID, key.SigningKey, holder, nil), "GET", asked{path: "/v1/reservations"})
+		if reserved {
+			listed.fails(401, "unauthenticated")
+		} else {
+			listed.is(200)
+		}
 
 		if _, err := accepted(engine.Caller{Holder: holder}); (err != nil) != reserved {
 			t.Errorf("an application's buyer %s: %v", holder, err)
