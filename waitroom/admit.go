@@ -111,9 +111,11 @@ func (r *Room) due(now int64) bool {
 
 // mayAdmit reports whether a ticket can have its turn at now.
 func (r *Room) mayAdmit(now int64) bool {
-	if r.states[Waiting]+r.states[Deferred] == 0 || r.allowed(now) == 0 {
-		return false
-	}
+	return r.states[Waiting]+r.states[Deferred] > 0 && r.allowed(now) > 0 && r.hasNext(now)
+}
+
+// hasNext reports whether there is a ticket to admit, if the room's limits allow it.
+func (r *Room) hasNext(now int64) bool {
 	left := r.eventsWithSeats(now)
 	return r.states[Waiting] > 0 && r.anyPossible(left) || r.spare() > 0 && r.deferred.sets.anyWithin(left)
 }
