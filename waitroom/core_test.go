@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	_ "github.com/usherhq/usher/shard/ballast" // fewer collections
+	"github.com/usherhq/usher/shard/network"
 )
 
 // stock is an inventory. gone has the events that are sold out, held the holds that are held.
@@ -65,6 +66,7 @@ func thaw(t testing.TB, b []byte, inv Inventory) *Rooms {
 // walk runs random commands on a room of three nights, and checks the room after each.
 func walk(t testing.TB, seed uint64, steps int) *Rooms {
 	rng := rand.New(rand.NewPCG(seed, 1))
+	withGuests := seed%3 == 2
 	inv := newStock()
 	rs := New(inv)
 	for night := range uint32(3) {
@@ -85,9 +87,13 @@ func walk(t testing.TB, seed uint64, steps int) *Rooms {
 				if rng.IntN(2) == 0 {
 					n, _ = Prefer(rng.Perm(3)[:1+rng.IntN(3)]...)
 				}
-				e = append(e, Entrant{ID: ident(rng.Uint64N(400)), Lane: uint8(rng.IntN(4))}.Wanting(n))
+				entrant := Entrant{ID: ident(rng.Uint64N(400)), Lane: uint8(rng.IntN(4))}.Wanting(n)
+				if withGuests {
+					entrant.Mark = network.NewMark(network.ID(rng.IntN(4)), rng.IntN(2) == 0)
+				}
+				e = append(e, entrant)
 			}
-			if _, err := rs.Join(now, &Join{Room: 0, Entrants: e}); err != nil {
+			if _, err := rs.Join(now, &Join{Room: 0, Entrants: e, Marked: withGuests}); err != nil {
 				t.Fatal(err)
 			}
 		case k < 11 && r.tickets > 0:

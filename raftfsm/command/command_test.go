@@ -86,6 +86,9 @@ func TestSinceFollowsFieldsAndPrefixes(t *testing.T) {
 		{Envelope{Cmd: &boxoffice.LimitHolds{Limits: capped}}, 17},
 		{Envelope{Cmd: &boxoffice.ChangeTickets{Tax: "[]"}}, 17},
 		{Envelope{Cmd: &shard.Hold{}, Terms: &counter}, 17},
+		{Envelope{Cmd: &shard.Hold{Buyer: true, Mark: marked.Mark}}, 18},
+		{Envelope{Cmd: &shard.Claim{Buyer: true, Mark: marked.Mark}}, 18},
+		{Envelope{Cmd: &boxoffice.JoinWaitlist{Mark: marked.Mark}}, 18},
 		{Envelope{Cmd: &boxoffice.ChangeHold{Terms: counter.Events[1]}}, 17},
 		{Envelope{Cmd: &boxoffice.JoinWaitlist{Terms: counter}}, 17},
 		{Envelope{Cmd: &boxoffice.SetPartyTerms{Terms: counter}}, 17},
@@ -124,7 +127,9 @@ func TestHoldCodecMatchesFields(t *testing.T) {
 				h := shard.Hold{Event: 7, Holder: bytes.Repeat([]byte{'h'}, holder), Seats: slices.Repeat([]uint32{70_000}, seats), TTL: ttl}
 				lease, admitted := h, h
 				lease.Lease, admitted.Admitted, admitted.Key = true, true, inventory.Key{Hash: [16]byte{1}, Print: [32]byte{2}}
-				holds = append(holds, h, lease, admitted)
+				guest, noBuyer := admitted, h
+				guest.Buyer, guest.Mark, noBuyer.Mark = true, marked.Mark, marked.Mark
+				holds = append(holds, h, lease, admitted, guest, noBuyer)
 			}
 		}
 	}

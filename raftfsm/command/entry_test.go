@@ -21,6 +21,7 @@ import (
 	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/group"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/network"
 	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/seating"
 	"github.com/usherhq/usher/waitroom"
@@ -213,8 +214,16 @@ func everyCommand() []Envelope {
 		{Cmd: &waitroom.Join{Room: 1, Wide: true, Entrants: []waitroom.Entrant{wide}}},
 		{Cmd: &waitroom.JoinInvited{Room: 1, Wide: true, Guests: []waitroom.Guest{{Entrant: wide, Code: "season17", Holder: "ada"}}}},
 		{Cmd: &directory.Isolate{}},
+		{Cmd: &shard.Hold{Event: 1, Seats: []uint32{3}, TTL: 1000, Holder: []byte("b"), Buyer: true, Mark: marked.Mark, Key: key}},
+		{Cmd: &shard.Claim{Items: []inventory.Item{{Event: 1, Seats: []uint32{3}}}, TTL: 1000, Holder: []byte("b"), Buyer: true, Mark: marked.Mark}},
+		{Cmd: &shard.CreateEvent{ID: "a", Meta: []byte("{}"), Limits: inventory.HoldLimits{Guests: network.Rules{Percent: 7, NoAnonymous: true}}}},
+		{Cmd: &waitroom.Join{Room: 1, Marked: true, Entrants: []waitroom.Entrant{marked, {ID: [16]byte{6}}}}},
+		{Cmd: &waitroom.JoinInvited{Room: 1, Marked: true, Wide: true, Guests: []waitroom.Guest{{Entrant: marked, Code: "season17", Holder: "ada"}}}},
 	}
 }
+
+// marked is a guest who joins a waiting room.
+var marked = waitroom.Entrant{ID: [16]byte{1}, Mark: network.NewMark(0x1234567, true)}
 
 // design is the content of a draft.
 var design = directory.DraftContent{
@@ -440,6 +449,7 @@ func TestLimitsOfRequests(t *testing.T) {
 		lists := []inventory.OfferList{{Prices: make([]int64, inventory.MaxOfferPrices)}, {Prices: make([]int64, more)}}
 		for _, c := range []Command{
 			&waitroom.Join{Requests: true, Entrants: make([]waitroom.Entrant, waitroom.MaxJoinRequests+more)},
+			&waitroom.Join{Marked: true, Wide: true, Entrants: make([]waitroom.Entrant, waitroom.MaxJoinMarked+more)},
 			&boxoffice.LimitHolds{Limits: inventory.HoldLimits{Offers: &inventory.OfferRules{Lists: lists}}},
 		} {
 			if _, err := readEntry(entryOf(Envelope{Cmd: c})); fits(&Envelope{Cmd: c}) != (more == 0) || (err == nil) != (more == 0) {
