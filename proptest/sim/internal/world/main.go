@@ -111,6 +111,7 @@ func startClients(clients *sync.WaitGroup) {
 	start(script.Gateway, startWatchers)
 	start(script.Cancellation, cancelEvent)
 	start(script.Guests, rotateGuestSecret)
+	start(script.Guests, runGreedyNetwork)
 	start(script.Keys, rotateKeys)
 	start(script.Eviction, changePastBookings)
 	start(script.Eviction && script.Packages, renew)

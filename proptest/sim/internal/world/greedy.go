@@ -1,0 +1,100 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"net/netip"
+	"sync"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/guest"
+)
+
+// The guests of one network claim places of one event and join the lobby of another, each at a random node. They never pay or leave,
+// so the sum of what they were granted must stay within the network's share, whatever happens to the nodes.
+
+const (
+	greedyGuests = 16
+	greedyParty  = 10
+	// The shares of anonymous guests: half of 1 % of the hall, and half of the smallest share of a line.
+	greedyPlaces, greedyEntries = 50, 7
+)
+
+var greedyAddress = netip.MustParseAddr("203.0.113.7")
+
+func runGreedyNetwork() {
+	spec := engine.EventSpec{
+		VenueID: "greedy", EventDate: "2099-12-30", ChartID: "hall", IdempotencyKey: "greedy-hall",
+		GuestCheckout: true, HoldSeconds: 3600, Limits: &engine.Limits{NetworkPercent: 1},
+	}
+	hall := createGreedyEvent(spec)
+	spec.EventDate, spec.IdempotencyKey = "2099-12-31", "greedy-lobby"
+	spec.OnsaleAt = new(time.Date(2099, 1, 1, 0, 0, 0, 0, time.UTC))
+	spec.WaitingRoom = &engine.WaitingRoom{MaxActive: 1, NewPerMinute: 1}
+	lobby := createGreedyEvent(spec)
+
+	var held, inLobby int
+	var guests sync.WaitGroup
+	for i := range greedyGuests {
+		guests.Go(func() {
+			time.Sleep(rand.N(script.Length))
+			name := fmt.Sprint("greedy guest ", i)
+			token, _ := mustCall(name+" gets a token", func(ctx context.Context, e *engine.Engine) (guest.Token, error) {
+				return e.GuestToken(ctx, guest.Request{EventID: hall})
+			})
+			places, entries := claimGreedily(name, token, hall), joinGreedily(name, token, lobby)
+			held += places
+			inLobby += entries
+		})
+	}
+	guests.Wait()
+	if held > greedyPlaces || inLobby != greedyEntries {
+		fail("network share", "one network holds %d places, and has %d entries in the lobby", held, inLobby)
+	}
+	count("network share kept")
+}
+
+func createGreedyEvent(spec engine.EventSpec) (id string) {
+	created, _ := mustCall("create "+spec.IdempotencyKey, func(ctx context.Context, e *engine.Engine) (engine.Event, error) {
+		return e.CreateEvent(ctx, spec)
+	})
+	return created.EventID
+}
+
+// claimGreedily returns how many places the guest was granted.
+func claimGreedily(name string, token guest.Token, eventID string) int {
+	r := engine.HoldRequest{
+		EventID: eventID, HolderID: token.HolderID, IdempotencyKey: "claim", Areas: []engine.AreaRequest{{AreaID: "lawn", Quantity: greedyParty}},
+	}
+	_, _, err := call(name+" claims", fromGreedyAddress(token, func(ctx context.Context, e *engine.Engine) (engine.Hold, error) {
+		return e.Hold(ctx, r)
+	}))
+	expect(name+" claims", err, guest.ErrNetworkLimit)
+	if err != nil {
+		return 0
+	}
+	return greedyParty
+}
+
+// joinGreedily returns 1 if the guest is in the lobby, and 0 if the guest is deferred.
+func joinGreedily(name string, token guest.Token, eventID string) int {
+	place, _ := mustCall(name+" joins", fromGreedyAddress(token, func(ctx context.Context, e *engine.Engine) (engine.Place, error) {
+		return e.Join(ctx, engine.JoinRequest{EventID: eventID, HolderID: token.HolderID})
+	}))
+	if place.Reason == engine.ReasonNetworkLimit {
+		return 0
+	}
+	return 1
+}
+
+func fromGreedyAddress[T any](token guest.Token, f func(context.Context, *engine.Engine) (T, error)) func(context.Context, *engine.Engine) (T, error) {
+	return authenticated(token.Token, func(ctx context.Context, e *engine.Engine) (T, error) {
+		caller := engine.CallerFrom(ctx)
+		caller.Address = greedyAddress
+		return f(engine.WithCaller(ctx, caller), e)
+	})
+}
