@@ -11,7 +11,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/raftfsm/command"
-	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/network"
 	"github.com/usherhq/usher/waitroom"
@@ -50,7 +49,7 @@ type networkRemoval struct {
 	removed guest.RemovedNetwork
 }
 
-// How much a removal scans while the group is locked, and how many of its commands are in flight.
+// How much a removal scans while the group is locked, and how many of its releases are in flight.
 const (
 	ticketsPerScan = 1 << 17
 	holdsPerScan   = 1 << 12
@@ -70,7 +69,7 @@ func (r *networkRemoval) endParties(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	r.removed.Waitlisted, err = r.commitAll(ctx, leaves)
+	r.removed.Waitlisted, err = r.e.replicas.CommitMany(ctx, r.ref.Group, leaves)
 	return err
 }
 
@@ -102,28 +101,8 @@ func (r *networkRemoval) endTickets(ctx context.Context) error {
 		}
 	}
 	var err error
-	r.removed.Queued, err = r.commitAll(ctx, append(deferred, queued...))
+	r.removed.Queued, err = r.e.replicas.CommitMany(ctx, r.ref.Group, append(deferred, queued...))
 	return err
-}
-
-// commitAll proposes commands that are safe to retry, and returns how many of them the log has accepted.
-func (r *networkRemoval) commitAll(ctx context.Context, commands []command.Command) (accepted int, _ error) {
-	for part := range slices.Chunk(commands, removedAtOnce) {
-		requests := convert(part, func(c command.Command) *propose.Request {
-			request := propose.NewRequest()
-			request.Cmd = c
-			return request
-		})
-		proposed := r.e.replicas.ProposeMany(ctx, r.ref.Group, requests)
-		proposed.Wait(ctx, func(*propose.Request) bool { return true })
-		for _, request := range requests {
-			if err := proposed.Err(request); err != nil {
-				return accepted, replicas.MaybeApplied(err)
-			}
-			accepted += countIf(request.Result.Err == nil)
-		}
-	}
-	return accepted, nil
 }
 
 func (r *networkRemoval) endHolds(ctx context.Context) error {

@@ -27,7 +27,9 @@ var layers = map[string]int{
 var forbiddenImports = []string{"context", "crypto/rand", "log", "math/rand", "net", "os", "runtime", "sync", "syscall", "time", "unsafe"}
 
 // commonImports are packages below floor 0, which all others may import.
-var commonImports = []string{module + "/shard/frame", module + "/shard/table", module + "/shard/fields", module + "/shard/opcode"}
+var commonImports = []string{
+	module + "/shard/frame", module + "/shard/table", module + "/shard/fields", module + "/shard/opcode", module + "/shard/network",
+}
 
 // allowedGenerators lists exceptions to forbiddenImports: random generators to which the state machine gives the key.
 // TestGeneratorsAreKeyed checks that nothing else of these packages is used.

@@ -13,7 +13,7 @@ var FlagOf = map[string]string{
 	"Dir": "--data", "Groups": "--groups", "LogStore": "--log-store", "DiskReserve": "--disk-reserve", "ArchiveAfter": "--archive-after", "NodeID": "--node-id",
 	"EraseWithin": "--erase-within", "Payments": "--payments", "PaymentGrace": "--payment-grace", "Hooks": "--hook", "Mail": "--mail",
 	"WebhookNetworks": "--webhook-network", "PauseVenueWebhooks": "--pause-venue-webhooks", "TokenAudience": "--token-audience",
-	"MailLimits": "--mail-per-recipient and --mail-per-network",
+	"MailLimits": "--mail-per-recipient, --mail-per-network",
 
 	"Replace": "--replace", "Isolated": "--isolated", "ErasuresFrom": "--erasures-from",
 

@@ -2,8 +2,10 @@ package replicas
 
 import (
 	"context"
+	"slices"
 	"time"
 
+	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/propose"
 )
 
@@ -95,4 +97,29 @@ func (m *Many) Err(r *propose.Request) error {
 		return NotApplied(ended) // as in proposeOnce
 	}
 	return asNoQuorum(err)
+}
+
+// committedAtOnce is how many commands of a CommitMany are in flight.
+const committedAtOnce = 512
+
+// CommitMany is Commit for a list of commands, which share log entries. It returns how many were accepted; a rejection is no error.
+func (s *Set) CommitMany(ctx context.Context, group int, commands []command.Command) (accepted int, _ error) {
+	for part := range slices.Chunk(commands, committedAtOnce) {
+		requests := make([]*propose.Request, len(part))
+		for i, c := range part {
+			requests[i] = propose.NewRequest()
+			requests[i].Cmd = c
+		}
+		proposed := s.ProposeMany(ctx, group, requests)
+		proposed.Wait(ctx, func(*propose.Request) bool { return true })
+		for _, r := range requests {
+			if err := proposed.Err(r); err != nil {
+				return accepted, MaybeApplied(err)
+			}
+			if r.Result.Err == nil {
+				accepted++
+			}
+		}
+	}
+	return accepted, nil
 }
