@@ -17,6 +17,7 @@
 //	dispute    the chargebacks of a group's payments
 //	apikey     the revoked API keys, whose commands a group rejects
 //	opcode     the registry of commands; package fields encodes them
+//	network    the marks of guests, and the share of their network
 //	table      records in copy-on-write pages; package frame writes them to snapshots
 //	spelling   matches differently spelled names, for searches
 //	ballast    lowers the cost of garbage collection in tests
