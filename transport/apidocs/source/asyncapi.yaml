@@ -731,12 +731,13 @@ components:
       description: |
         | change | is sent |
         |---|---|
-        | a state change, an admission, a pause or resumption, a milestone, a changed `request` or `hold_id` | within a second |
+        | a state change, an admission, a pause or resumption, a milestone, a deferred guest's first `position`, a changed `request` or `hold_id` | within a second |
         | a new position | on every change for the first 100; every second up to 1,000; every 5 s up to 10,000; every 15 s beyond |
         | a new estimate or pace | every 15 s |
 
         Frames are sent only when something has changed. Without a leader, the last known state remains. `expired` and `left` are
-        final. `admission_token` is sent only to subscribers of that ticket.
+        final. `admission_token` is sent only to subscribers of that ticket. A [deferred guest](/docs/api/waiting-room#join-the-queue)
+        is `waiting`, with the `reason` `network_limit` and no `position`.
       payload:
         type: object
         required: [queue]

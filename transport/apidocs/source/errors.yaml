@@ -141,6 +141,13 @@ confirmation_required:
   group: Callers
   cause: 'The guest is anonymous, and the event has `confirm_email`.'
   do: '[Send a code](/docs/api/guests#send-a-confirmation-code), and get a new token with it.'
+network_limit:
+  status: 429
+  title: The caller's network has used its share
+  group: Callers
+  of: write
+  cause: 'The guests at the caller''s IP address have [their network''s share](/docs/api/guests#the-share-of-a-network) of unpaid places, deferred queue tickets, waiting list entries or idempotency keys, or its visitors have caused too much mail. `detail` says which.'
+  do: 'Ask an anonymous guest to [confirm an e-mail address](/docs/api/guests#send-a-confirmation-code), which raises every share but that of mail. Otherwise retry after `Retry-After`, with a new `Idempotency-Key`. Places count until they are paid or released, but keys and mail count for 24 hours.'
 code_invalid:
   status: 403
   title: The code is wrong or has expired

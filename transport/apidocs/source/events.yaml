@@ -72,7 +72,7 @@ paths:
               waiting_room: {max_active: 500, new_per_minute: 3000}
       responses:
         '201':
-          description: The new event. `warnings` lists categories that have no price and are therefore free, voucher codes that are easy to guess, and [doubtful dates](/docs/reference/times-and-names#warnings).
+          description: The new event. `warnings` lists categories that have no price and are therefore free, voucher codes that are easy to guess, `guest_checkout` without `confirm_email`, and [doubtful dates](/docs/reference/times-and-names#warnings).
           headers:
             Location: {$ref: '#/components/headers/Location'}
           content:
@@ -906,6 +906,7 @@ components:
               min_per_claim: {oneOf: [{type: integer, format: int64, minimum: 1, maximum: 1000}, {type: 'null'}]}
               max_per_claim: {oneOf: [{type: integer, format: int64, minimum: 1, maximum: 1000}, {type: 'null'}]}
               max_hold_seconds: {oneOf: [{type: integer, format: int64, minimum: 1, maximum: 3888000}, {type: 'null'}]}
+              network_percent: {oneOf: [{type: integer, format: int64, minimum: 1, maximum: 100}, {type: 'null'}]}
           - {type: 'null'}
         channels:
           description: 'Only the listed channels are changed.'
@@ -1074,6 +1075,7 @@ components:
         min_per_claim: {type: integer, format: int64, minimum: 1, maximum: 1000, description: 'The minimum number of the event''s seats and places per reservation.'}
         max_per_claim: {type: integer, format: int64, minimum: 1, maximum: 1000, description: 'The maximum number per reservation.'}
         max_hold_seconds: {type: integer, format: int64, minimum: 1, maximum: 3888000, description: 'How long a hold can last in all, with extensions and payments. Without it, buyers'' tokens get two hours, and API keys have no limit. See [limits on holds](/docs/api/reservations#limits-on-holds).'}
+        network_percent: {type: integer, format: int64, minimum: 1, maximum: 100, description: 'The [share](/docs/api/guests#the-share-of-a-network) that the guests of one network may have together. Without it, 5. With 100, there is no bound.'}
     WaitingRoom:
       type: object
       description: |
@@ -1198,7 +1200,7 @@ components:
               booked: {type: integer, format: int64}
         warnings:
           type: array
-          description: 'Likely configuration errors. Only in responses to creating the event or changing its [dates](/docs/reference/times-and-names#warnings), prices, vouchers or chart.'
+          description: 'Likely configuration errors. Only in responses to creating the event or changing its [dates](/docs/reference/times-and-names#warnings), prices, vouchers or chart, and to a change that lets [anonymous guests](/docs/api/guests#one-person-one-place) buy. `where` is then `guest_checkout`.'
           items: {$ref: '#/components/schemas/Warning'}
         dry_run: {type: boolean, description: 'True in the response to a dry run, absent otherwise.'}
         cancellation: {$ref: '#/components/schemas/CancellationPreview', description: 'Only after a dry run of [cancelling](#cancel-an-event) the event.'}

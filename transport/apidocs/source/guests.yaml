@@ -2,7 +2,7 @@ tags:
 - name: Guests
   description: |
     With an event's `guest_checkout`, visitors buy without an account at a shop: the cluster issues their
-    [buyer tokens](/docs/api/keys#buyer-tokens). Any node issues and checks tokens, codes and links, and none of that writes to the log.
+    [buyer tokens](/docs/api/keys#buyer-tokens). Any node issues and checks tokens, codes and links, and none of them is stored.
     The buyers' page and the components make these calls by themselves.
 
     ## Where a guest can buy
@@ -16,7 +16,8 @@ tags:
     | `guest_checkout` | buys | buys |
     | `guest_checkout` and `confirm_email` | `confirmation_required` | buys |
 
-    After a change of the settings, guests can still pay for what they hold or are offered, and read their orders.
+    After a change of the settings, guests can still pay for what they hold or are offered, and read their orders. Those who may no
+    longer buy get no new offer, and when their turn in a line comes, the place ends as `expired`, with the reason `not_eligible`.
 
     In a series' waiting room, a guest waits only for the nights that the token can buy. Set `confirm_email` on all of them: anonymous
     guests of one night cannot take the seats of another, but they lengthen the common line.
@@ -31,16 +32,36 @@ tags:
 
     Guests' ids begin with `usher-guest-`. A shop's token with such a `sub` is rejected.
 
+    ## The share of a network
+
+    The guests of one network, which is an IPv4 address or an IPv6 /56, have [a share of an event](/docs/reference/networks) together.
+    Anonymous guests stop at half of it. The event's `limits.network_percent` replaces the 5 % below, and with 100 there is no bound.
+
+    | of | a network's share | past the share |
+    |---|---|---|
+    | Unpaid seats and places | 5 % of the capacity, at least 30. A party that is alone in its network has only the limits of any buyer | Claims and changes of holds get 429 [`network_limit`](/docs/api/errors#network_limit). An admission holds nothing, and has the `no_hold_reason` `network_limit`. A party on the waiting list is passed over |
+    | Places in a line, with its lobby and admissions | 5 % of the people there, at least 14 | The guest is deferred: the place is `waiting`, with the `reason` `network_limit` and no `position` |
+    | Waiting list entries | 5 % of the parties that wait, at least 14 | Joining gets `network_limit` |
+    | [Idempotency keys](/docs/api/#idempotency) | 5 % of the event's keys | Writes with a new key get `network_limit`. Payments and releases still work |
+
+    [Mail](/docs/api/mail#mail-that-visitors-cause) has limits of its own. Buyers with a shop's token, and staff, have no share. Neither
+    have guests with a loopback or private IP address, as behind a proxy that `--trusted-proxies` does not name.
+
+    Staff can [list the networks](#list-the-networks-of-guests) that have the most, and [remove one](#remove-a-network).
+
     ## Can anybody buy?
 
     Once there are keys, a buyer needs a token from a shop or from guest checkout. [`GET /v1/events/{event_id}/sale-check`](#check-that-buyers-can-buy)
-    tells an event's staff of any role whether there is a way to get one, and `usher doctor` checks all events on sale.
+    tells an event's staff of any role whether there is a way to get one, and whether guests are protected from scripts.
+    `warning` is the first of these that applies. `usher doctor` checks all events on sale for the first three.
 
     | `warning` | cause | `can_buy` |
     |---|---|---|
     | `no_sign_in` | Keys are required, the event has no `guest_checkout`, and no valid `shop` key covers its venue | false |
     | `codes_need_mail` | Guests must confirm an address, but the node sends no mail | false, unless a shop can sell |
     | `tickets_not_mailed` | Guests can buy, but the node sends no mail | true |
+    | `unknown_addresses` | Most of the node's latest guests had a loopback or private IP address, so no network's share applies. Before guests have come, the node judges by this request. Name your proxy in `--trusted-proxies` | true |
+    | `anonymous_guests` | The event has `guest_checkout` without `confirm_email`, so a script with many IP addresses can hold the seats or win a draw | true |
 
     Usher cannot tell whether a shop is really running with its key.
 
@@ -82,8 +103,9 @@ paths:
       summary: Send a confirmation code
       description: |
         Mails a code of 6 digits, which is valid with the response's `challenge` for 10 minutes. Requests are
-        [limited](/docs/operations/rate-limits#rate-limits) by recipient and by IP address. If the server has a bot check for joins or
-        holds, each recipient needs a solution.
+        [limited](/docs/operations/rate-limits#rate-limits) by recipient and by IP address, and count as
+        [mail that visitors cause](/docs/api/mail#mail-that-visitors-cause). If the server has a bot check for joins or holds, each
+        recipient needs a solution.
       parameters:
       - {$ref: '#/components/parameters/CheckAnswer'}
       requestBody:
@@ -163,7 +185,7 @@ paths:
       tags: [Guests]
       x-right: read-door
       summary: Check that buyers can buy
-      description: Says whether buyers [can get a token](#can-anybody-buy) for the event. It ignores whether the event is published and on sale.
+      description: Says whether buyers [can get a token](#can-anybody-buy) for the event, and whether its guests are protected from scripts. It ignores whether the event is published and on sale.
       parameters:
       - {$ref: '#/components/parameters/EventID'}
       - {$ref: '#/components/parameters/Consistency'}
@@ -174,6 +196,50 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/SaleCheck'}
               example: {can_buy: false, warning: no_sign_in}
+      x-errors: [unknown_event]
+  /v1/events/{event_id}/networks:
+    get:
+      operationId: listNetworks
+      tags: [Guests]
+      x-right: read
+      summary: List the networks of guests
+      description: |
+        Returns the 20 networks whose guests have the most of the event, and [the share](#the-share-of-a-network) of one network.
+        A network that has only queue tickets is listed once it has 5 in one line. A campus or a mobile carrier can be one network too.
+      parameters:
+      - {$ref: '#/components/parameters/EventID'}
+      responses:
+        '200':
+          description: The networks
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/NetworkList'}
+              example: {network_percent: 5, places_share: 100, queue_share: 14, items: [{network_id: net_1a2b3c4d, held_places: 48, queued: 7, deferred: 1993, waitlisted: 0}]}
+      x-errors: [unknown_event]
+  /v1/events/{event_id}/networks/{network_id}:
+    delete:
+      operationId: removeNetwork
+      tags: [Guests]
+      x-right: run
+      summary: Remove a network
+      description: |
+        Ends what the guests of a network have of the event: their waiting list entries, their queue tickets in all lines of its
+        waiting room, which a series may share, and their unpaid holds. A hold with several events is released as a whole.
+        Bookings stay, and so do holds that are being paid for. The call is recorded in the audit log.
+
+        The network is not banned: its guests can come back, behind everybody who waits. A retry removes, and counts, only what the
+        network has then, with or without an `Idempotency-Key`.
+      parameters:
+      - {$ref: '#/components/parameters/EventID'}
+      - {name: network_id, in: path, required: true, description: 'From the list of networks.', schema: {type: string}, example: net_1a2b3c4d}
+      - {$ref: '#/components/parameters/IdempotencyKey'}
+      responses:
+        '200':
+          description: What has ended, and what was kept
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/RemovedNetwork'}
+              example: {holds: 11, queued: 2000, waitlisted: 0, holds_kept: 1}
       x-errors: [unknown_event]
 
 components:
@@ -247,4 +313,32 @@ components:
       required: [can_buy]
       properties:
         can_buy: {type: boolean}
-        warning: {type: string, enum: [no_sign_in, codes_need_mail, tickets_not_mailed]}
+        warning: {type: string, enum: [no_sign_in, codes_need_mail, tickets_not_mailed, unknown_addresses, anonymous_guests], description: 'The most urgent one.'}
+        unknown_addresses: {type: boolean, description: 'The warning of this name applies, even if `warning` is another. Absent when false.'}
+        anonymous_guests: {type: boolean, description: 'The warning of this name applies, even if `warning` is another. Absent when false.'}
+    NetworkList:
+      type: object
+      required: [network_percent, items]
+      properties:
+        network_percent: {type: integer, description: 'The event''s `limits.network_percent`, or its default.'}
+        places_share: {type: integer, description: 'How many unpaid seats and places one network may hold. Anonymous guests stop at half. Absent if there is no bound.'}
+        queue_share: {type: integer, description: 'How many places one network may now have in the general line. Anonymous guests stop at half. Absent if there is no bound, or no waiting room.'}
+        items: {type: array, maxItems: 20, items: {$ref: '#/components/schemas/Network'}, description: 'By the sum of their counts, the highest first.'}
+    Network:
+      type: object
+      description: What the guests of one network have of an event.
+      required: [network_id, held_places, queued, deferred, waitlisted]
+      properties:
+        network_id: {type: string, description: 'A keyed hash, which does not reveal the IP address.'}
+        held_places: {type: integer, description: 'Seats and places that are not paid yet.'}
+        queued: {type: integer, description: 'Queue tickets in the lobby, in line or admitted, in all lines of the waiting room.'}
+        deferred: {type: integer, description: 'Queue tickets that wait for a place, because the network has its share of a line.'}
+        waitlisted: {type: integer, description: 'Parties that wait on the waiting list.'}
+    RemovedNetwork:
+      type: object
+      required: [holds, queued, waitlisted, holds_kept]
+      properties:
+        holds: {type: integer, description: 'Released holds, without the offers that have ended with their admissions.'}
+        queued: {type: integer, description: 'Ended queue tickets, including deferred ones.'}
+        waitlisted: {type: integer, description: 'Parties that were taken off the waiting list.'}
+        holds_kept: {type: integer, description: 'Holds that stay, because they are being paid for or are not complete yet.'}

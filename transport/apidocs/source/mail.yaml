@@ -66,6 +66,17 @@ tags:
     Confirmation codes and links that people ask for are not logged, and wait for no backlog of other mail. The node that gets the
     request sends them for the venues in turn, tries three times, and loses them if it crashes. These requests are [rate-limited](/docs/operations/rate-limits).
 
+    ## Mail that visitors cause
+
+    Without paying, the visitors of one [network](/docs/reference/networks) can cause 20 messages to one mailbox in 24 hours, and 10,000
+    in all, in the whole cluster. `--mail-per-recipient` and `--mail-per-network` change these limits. Paid tickets, news of a
+    cancelled or postponed event, and what staff send do not count.
+
+    | message | past a limit |
+    |---|---|
+    | A confirmation code, the links to orders, or a sign-in link for staff | The request gets 429 [`network_limit`](/docs/api/errors#network_limit) |
+    | A guest's offer or turn, or a message about a guest's free booking | The message is `deferred`, with the code 450 |
+
 paths:
   /v1/mail:
     get:
@@ -151,7 +162,8 @@ paths:
       summary: Find my tickets
       description: |
         Sends an address the links to its orders for the venue's coming events, up to 50 of those that [get mail](#who-gets-mail).
-        If it has none, nothing is sent. The response is the same either way.
+        If it has none, nothing is sent. The response is the same either way. Each request counts as
+        [mail that visitors cause](#mail-that-visitors-cause).
       parameters:
       - {name: venue_id, in: path, required: true, schema: {type: string}, example: metalist}
       requestBody:

@@ -88,7 +88,8 @@ info:
     An event remembers up to 1,048,576 keys. Buyers' tokens share three quarters of them, so the rest is always there for API keys.
     One buyer may have 1,024 keys in an event, or 32 while buyers together have half of all keys. Beyond that, the buyer's writes
     that need a new key get 429 [`idempotency_share_used`](/docs/api/errors#idempotency_share_used). Retries still get their
-    original responses, and releases still work, but are not remembered.
+    original responses, and releases still work, but are not remembered. The guests of one network also have
+    [a share together](/docs/api/guests#the-share-of-a-network).
 
     The share also bounds what a buyer can leave behind without a result. Each of these counts as one key, with or without an
     `Idempotency-Key`: a payment, each further attempt to pay for the same hold, each full KiB of names and metadata in an order,

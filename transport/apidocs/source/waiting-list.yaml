@@ -79,7 +79,8 @@ paths:
         Adds a party that could not find seats. If matching seats are available, the response is 409
         [`seats_left`](/docs/api/errors#seats_left), and you should claim them instead. A holder can have one entry per event, and
         up to 100,000 parties can wait for an event at once. [Bot protection and the rate limit for joins](/docs/operations/rate-limits)
-        apply, and so do [the rules of the event's waiting room](#events-with-a-waiting-room).
+        apply, and so do [the rules of the event's waiting room](#events-with-a-waiting-room). A guest whose network has
+        [its share](/docs/api/guests#the-share-of-a-network) of the list gets 429 [`network_limit`](/docs/api/errors#network_limit).
       parameters:
       - {$ref: '#/components/parameters/EventID'}
       - {$ref: '#/components/parameters/CheckAnswer'}
@@ -317,7 +318,7 @@ components:
         accessible: {type: integer, format: int64, minimum: 0, maximum: 100, description: How many of the seats must be accessible.}
         companion: {type: integer, format: int64, minimum: 0, maximum: 100, description: How many of the seats must be companion seats.}
         invitation: {type: string, description: 'The buyer''s [invitation](/docs/reference/waiting-room#invitations) code. Required only if the event''s waiting room is `invited_only`, and the holder has not used an invitation yet.'}
-        email: {type: string, maxLength: 254, description: 'Where the offer is sent, if the buyer [gets mail](/docs/api/mail#who-gets-mail).'}
+        email: {type: string, maxLength: 254, description: 'Where the offer is sent, if the buyer [gets mail](/docs/api/mail#who-gets-mail). A guest who has confirmed an address can give no other.'}
         language: {type: string, maxLength: 35, description: 'The language of the buyer''s [mail](/docs/api/mail), such as `de` or `fr-CH`.'}
         ticket_types: {$ref: '#/components/schemas/TicketCounts', description: 'How many of the party are of each [ticket type](#ticket-types-and-vouchers).'}
         voucher: {type: string, minLength: 1, maxLength: 128, description: The code of a voucher for the offer.}

@@ -29,6 +29,11 @@ paths:
         already has a place keeps it: only `request` and `email` replace the earlier ones, if they are given. A holder whose place is
         `left` or `expired` gets a new one.
 
+        A guest whose network has [its share](/docs/api/guests#the-share-of-a-network) of the line is deferred: the place is `waiting`,
+        with the `reason` `network_limit` and no `position`, and takes no part in the draw. It moves to the lobby, or to the end of the
+        line, when the network is below its share or nobody else can be admitted. Once 10,000 anonymous or 10,000 confirmed guests
+        of a network are deferred, the next of that kind gets 429 [`network_limit`](/docs/api/errors#network_limit).
+
         Each channel can have a line of its own, with its own lobby, draw and limits. It admits to the channel's seats, and to all
         seats during a [presale](/docs/api/events#presale) with `all_seats`. `channel_key` or `channel` chooses it. Without them, a buyer
         joins the earliest presale of their token's channels that has not ended, or else the general line. A holder can wait in both.
@@ -577,30 +582,30 @@ components:
         | `state` | the buyer | next |
         |---|---|---|
         | `lobby` | is waiting for the opening and the draw | `waiting` |
-        | `waiting` | is in line | `admitted` |
+        | `waiting` | is in line or, with the `reason` `network_limit`, is a [deferred guest](#join-the-queue) | `admitted`. A deferred guest first gets a place in the `lobby` or in line |
         | `admitted` | may buy, using the `admission_token` | `left`, `expired` |
         | `left` | is done. `reason` is `booked`, or `left` if the buyer gave up | can rejoin at the end of the line |
-        | `expired` | ran out of time. `reason` is `not_used` if the session never started, otherwise `timed_out` | can rejoin at the end of the line |
+        | `expired` | ran out of time. `reason` is `not_used` if the session never started, otherwise `timed_out`. With `not_eligible`, the event [no longer sells to this guest](/docs/api/guests#where-a-guest-can-buy) | can rejoin at the end of the line |
       required: [ticket, event_id, state, rate_per_minute, entrant, phase, server_time]
       properties:
         ticket: {type: string, description: 'The queue ticket, which the buyer must keep secret.'}
         event_id: {$ref: '#/components/schemas/EventID', description: 'The event to buy for: that of `hold_id`, or else the first preferred event that has seats left.'}
         events: {type: array, items: {$ref: '#/components/schemas/EventID'}, description: 'For a series waiting room: all the events that the buyer wants.'}
         state: {type: string, enum: [lobby, waiting, admitted, left, expired]}
-        reason: {type: string, enum: [booked, left, not_used, timed_out], description: Why the state is `left` or `expired`.}
+        reason: {type: string, enum: [booked, left, not_used, timed_out, not_eligible, network_limit], description: 'Why the state is `left` or `expired`, or why a guest is `waiting` without a position.'}
         tier: {type: string, description: The buyer's lane. Absent for the general lane.}
         channel: {type: string, description: 'The channel in whose line the buyer waits. Absent in the general line.'}
         line_id: {type: string, description: 'With `channel`: pass it as `line` to read this line''s progress and draw. Anyone who has it can see the channel''s prices.'}
         request: {$ref: '#/components/schemas/QueueRequest'}
         hold_id: {type: string, description: 'While `admitted`: the hold that was made for the request, which must be [accepted](/docs/api/reservations#accept-a-hold). It follows a change of the hold, and stays if the hold ends.'}
-        no_hold_reason: {type: string, enum: [no_seats, too_expensive, limit, not_on_sale], description: 'While `admitted`: why nothing was held for the request. `limit` means the event''s limits or the invitation. The buyer can still choose seats.'}
+        no_hold_reason: {type: string, enum: [no_seats, too_expensive, limit, not_on_sale, network_limit], description: 'While `admitted`: why nothing was held for the request. `limit` means the event''s limits or the invitation, and `network_limit` the [share of the guest''s network](/docs/api/guests#the-share-of-a-network). The buyer can still choose seats.'}
         types_dropped: {type: boolean, description: 'Some requested ticket types were not available, so those tickets have the standard price.'}
         has_email: {type: boolean, description: 'The buyer has joined with an `email`.'}
-        position: {type: integer, format: int64, description: 'The position in line, starting at 1. It can increase when people join another [tier](/docs/reference/waiting-room#tiers). Only while `waiting`.'}
+        position: {type: integer, format: int64, description: 'The position in line, starting at 1. It can increase when people join another [tier](/docs/reference/waiting-room#tiers). Only while `waiting`, and not for a deferred guest.'}
         ahead: {type: integer, format: int64, description: 'The number of people ahead: `position` minus 1.'}
         eta_seconds:
           type: object
-          description: 'The estimated wait. Absent while `paused` or `nothing_left`, when no estimate is possible.'
+          description: 'The estimated wait. Absent while `paused` or `nothing_left`, and for a deferred guest, when no estimate is possible.'
           required: [low, high]
           properties:
             low: {type: integer, format: int64}
@@ -664,7 +669,8 @@ components:
         first_use_seconds: {type: integer, format: int64}
         joined: {type: integer, format: int64, description: Queue tickets issued so far.}
         in_lobby: {type: integer, format: int64}
-        waiting: {type: integer, format: int64, description: People in line.}
+        waiting: {type: integer, format: int64, description: 'People in line, and deferred guests.'}
+        deferred: {type: integer, format: int64, description: 'Guests in `waiting` who have no place yet, because their networks have [their share](/docs/api/guests#the-share-of-a-network). Absent if there are none.'}
         possible: {type: integer, format: int64, description: 'People in `waiting` whose events still have seats.'}
         admitted: {type: integer, format: int64, description: 'People who are admitted but have not started their session.'}
         in_shop: {type: integer, format: int64, description: Active sessions.}
