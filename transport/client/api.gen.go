@@ -660,6 +660,7 @@ const (
 // Defines values for PlaceNoHoldReason.
 const (
 	PlaceNoHoldReasonLimit        PlaceNoHoldReason = "limit"
+	PlaceNoHoldReasonNetworkLimit PlaceNoHoldReason = "network_limit"
 	PlaceNoHoldReasonNoSeats      PlaceNoHoldReason = "no_seats"
 	PlaceNoHoldReasonNotOnSale    PlaceNoHoldReason = "not_on_sale"
 	PlaceNoHoldReasonTooExpensive PlaceNoHoldReason = "too_expensive"
@@ -674,10 +675,12 @@ const (
 
 // Defines values for PlaceReason.
 const (
-	PlaceReasonBooked   PlaceReason = "booked"
-	PlaceReasonLeft     PlaceReason = "left"
-	PlaceReasonNotUsed  PlaceReason = "not_used"
-	PlaceReasonTimedOut PlaceReason = "timed_out"
+	PlaceReasonBooked       PlaceReason = "booked"
+	PlaceReasonLeft         PlaceReason = "left"
+	PlaceReasonNetworkLimit PlaceReason = "network_limit"
+	PlaceReasonNotEligible  PlaceReason = "not_eligible"
+	PlaceReasonNotUsed      PlaceReason = "not_used"
+	PlaceReasonTimedOut     PlaceReason = "timed_out"
 )
 
 // Defines values for PlaceState.
@@ -712,6 +715,7 @@ const (
 // Defines values for QueueAdmissionNoHoldReason.
 const (
 	QueueAdmissionNoHoldReasonLimit        QueueAdmissionNoHoldReason = "limit"
+	QueueAdmissionNoHoldReasonNetworkLimit QueueAdmissionNoHoldReason = "network_limit"
 	QueueAdmissionNoHoldReasonNoSeats      QueueAdmissionNoHoldReason = "no_seats"
 	QueueAdmissionNoHoldReasonNotOnSale    QueueAdmissionNoHoldReason = "not_on_sale"
 	QueueAdmissionNoHoldReasonTooExpensive QueueAdmissionNoHoldReason = "too_expensive"
@@ -789,9 +793,11 @@ const (
 
 // Defines values for SaleCheckWarning.
 const (
+	SaleCheckWarningAnonymousGuests  SaleCheckWarning = "anonymous_guests"
 	SaleCheckWarningCodesNeedMail    SaleCheckWarning = "codes_need_mail"
 	SaleCheckWarningNoSignIn         SaleCheckWarning = "no_sign_in"
 	SaleCheckWarningTicketsNotMailed SaleCheckWarning = "tickets_not_mailed"
+	SaleCheckWarningUnknownAddresses SaleCheckWarning = "unknown_addresses"
 )
 
 // Defines values for SeatStatus.
@@ -2937,7 +2943,7 @@ type Event struct {
 	// immediately if that is not set.
 	WaitingRoom *WaitingRoom `json:"waiting_room,omitempty"`
 
-	// Warnings Likely configuration errors. Only in responses to creating the event or changing its dates, prices, vouchers or chart.
+	// Warnings Likely configuration errors. Only in responses to creating the event or changing its dates, prices, vouchers or chart, and to a change that lets anonymous guests buy. `where` is then `guest_checkout`.
 	Warnings []Warning `json:"warnings,omitzero"`
 }
 
@@ -3071,6 +3077,7 @@ type EventChangeLimits struct {
 	MaxHoldSeconds nullable.Nullable[int64] `json:"max_hold_seconds,omitempty"`
 	MaxPerClaim    nullable.Nullable[int64] `json:"max_per_claim,omitempty"`
 	MinPerClaim    nullable.Nullable[int64] `json:"min_per_claim,omitempty"`
+	NetworkPercent nullable.Nullable[int64] `json:"network_percent,omitempty"`
 	PerHolder      nullable.Nullable[int64] `json:"per_holder,omitempty"`
 }
 
@@ -4363,6 +4370,9 @@ type Limits struct {
 	// MinPerClaim The minimum number of the event's seats and places per reservation.
 	MinPerClaim int64 `json:"min_per_claim,omitzero"`
 
+	// NetworkPercent The share that the guests of one network may have together. Without it, 5. With 100, there is no bound.
+	NetworkPercent int64 `json:"network_percent,omitzero"`
+
 	// PerHolder The maximum number of seats and places per holder, held and booked combined.
 	PerHolder int64 `json:"per_holder,omitzero"`
 }
@@ -4522,6 +4532,39 @@ type MoveRequest struct {
 
 	// TicketTypes Maps an old seat or a `ticket_id` to the ticket's new type. An empty string removes the type.
 	TicketTypes map[string]string `json:"ticket_types,omitzero"`
+}
+
+// Network What the guests of one network have of an event.
+type Network struct {
+	// Deferred Queue tickets that wait for a place, because the network has its share of a line.
+	Deferred int `json:"deferred"`
+
+	// HeldPlaces Seats and places that are not paid yet.
+	HeldPlaces int `json:"held_places"`
+
+	// NetworkID A keyed hash, which does not reveal the IP address.
+	NetworkID string `json:"network_id"`
+
+	// Queued Queue tickets in the lobby, in line or admitted, in all lines of the waiting room.
+	Queued int `json:"queued"`
+
+	// Waitlisted Parties that wait on the waiting list.
+	Waitlisted int `json:"waitlisted"`
+}
+
+// NetworkList defines model for NetworkList.
+type NetworkList struct {
+	// Items By the sum of their counts, the highest first.
+	Items []Network `json:"items"`
+
+	// NetworkPercent The event's `limits.network_percent`, or its default.
+	NetworkPercent int `json:"network_percent"`
+
+	// PlacesShare How many unpaid seats and places one network may hold. Anonymous guests stop at half. Absent if there is no bound.
+	PlacesShare *int `json:"places_share,omitempty"`
+
+	// QueueShare How many places one network may now have in the general line. Anonymous guests stop at half. Absent if there is no bound, or no waiting room.
+	QueueShare *int `json:"queue_share,omitempty"`
 }
 
 // NewCodes defines model for NewCodes.
@@ -5086,10 +5129,10 @@ type PayoutRequestWith string
 // Place | `state` | the buyer | next |
 // |---|---|---|
 // | `lobby` | is waiting for the opening and the draw | `waiting` |
-// | `waiting` | is in line | `admitted` |
+// | `waiting` | is in line or, with the `reason` `network_limit`, is a deferred guest | `admitted`. A deferred guest first gets a place in the `lobby` or in line |
 // | `admitted` | may buy, using the `admission_token` | `left`, `expired` |
 // | `left` | is done. `reason` is `booked`, or `left` if the buyer gave up | can rejoin at the end of the line |
-// | `expired` | ran out of time. `reason` is `not_used` if the session never started, otherwise `timed_out` | can rejoin at the end of the line |
+// | `expired` | ran out of time. `reason` is `not_used` if the session never started, otherwise `timed_out`. With `not_eligible`, the event no longer sells to this guest | can rejoin at the end of the line |
 type Place struct {
 	// AdmissionToken The token to send in the `Admission-Token` header. Only while `admitted`.
 	AdmissionToken string `json:"admission_token,omitzero"`
@@ -5109,7 +5152,7 @@ type Place struct {
 	// Epoch The epoch of the waiting room, for looking up the drawn place. Only in state `lobby`.
 	Epoch string `json:"epoch,omitzero"`
 
-	// EtaSeconds The estimated wait. Absent while `paused` or `nothing_left`, when no estimate is possible.
+	// EtaSeconds The estimated wait. Absent while `paused` or `nothing_left`, and for a deferred guest, when no estimate is possible.
 	EtaSeconds *PlaceEtaSeconds `json:"eta_seconds,omitempty"`
 
 	// EventID The event to buy for: that of `hold_id`, or else the first preferred event that has seats left.
@@ -5136,7 +5179,7 @@ type Place struct {
 	// Message The message to everybody who waits, as plain text. Only in the states `lobby` and `waiting`.
 	Message string `json:"message,omitzero"`
 
-	// NoHoldReason While `admitted`: why nothing was held for the request. `limit` means the event's limits or the invitation. The buyer can still choose seats.
+	// NoHoldReason While `admitted`: why nothing was held for the request. `limit` means the event's limits or the invitation, and `network_limit` the share of the guest's network. The buyer can still choose seats.
 	NoHoldReason PlaceNoHoldReason `json:"no_hold_reason,omitzero"`
 
 	// NothingLeft The requested events have no free seats. The buyer is skipped but keeps the place, in case seats are freed.
@@ -5154,13 +5197,13 @@ type Place struct {
 	// Phase The waiting room's phase: before the opening, during the draw, or after it.
 	Phase PlacePhase `json:"phase"`
 
-	// Position The position in line, starting at 1. It can increase when people join another tier. Only while `waiting`.
+	// Position The position in line, starting at 1. It can increase when people join another tier. Only while `waiting`, and not for a deferred guest.
 	Position *int64 `json:"position,omitempty"`
 
 	// RatePerMinute The number of admissions per minute.
 	RatePerMinute int64 `json:"rate_per_minute"`
 
-	// Reason Why the state is `left` or `expired`.
+	// Reason Why the state is `left` or `expired`, or why a guest is `waiting` without a position.
 	Reason PlaceReason `json:"reason,omitzero"`
 
 	// RedirectURL Where to redirect the admitted buyer: the request's `return_url`, with `usher_token` and `usher_ticket` added to the query.
@@ -5187,19 +5230,19 @@ type Place struct {
 	TypesDropped bool `json:"types_dropped,omitzero"`
 }
 
-// PlaceEtaSeconds The estimated wait. Absent while `paused` or `nothing_left`, when no estimate is possible.
+// PlaceEtaSeconds The estimated wait. Absent while `paused` or `nothing_left`, and for a deferred guest, when no estimate is possible.
 type PlaceEtaSeconds struct {
 	High int64 `json:"high"`
 	Low  int64 `json:"low"`
 }
 
-// PlaceNoHoldReason While `admitted`: why nothing was held for the request. `limit` means the event's limits or the invitation. The buyer can still choose seats.
+// PlaceNoHoldReason While `admitted`: why nothing was held for the request. `limit` means the event's limits or the invitation, and `network_limit` the share of the guest's network. The buyer can still choose seats.
 type PlaceNoHoldReason string
 
 // PlacePhase The waiting room's phase: before the opening, during the draw, or after it.
 type PlacePhase string
 
-// PlaceReason Why the state is `left` or `expired`.
+// PlaceReason Why the state is `left` or `expired`, or why a guest is `waiting` without a position.
 type PlaceReason string
 
 // PlaceState defines model for Place.State.
@@ -5812,6 +5855,21 @@ type ReissueRequest struct {
 	TicketIDs []string `json:"ticket_ids,omitzero"`
 }
 
+// RemovedNetwork defines model for RemovedNetwork.
+type RemovedNetwork struct {
+	// Holds Released holds, without the offers that have ended with their admissions.
+	Holds int `json:"holds"`
+
+	// HoldsKept Holds that stay, because they are being paid for or are not complete yet.
+	HoldsKept int `json:"holds_kept"`
+
+	// Queued Ended queue tickets, including deferred ones.
+	Queued int `json:"queued"`
+
+	// Waitlisted Parties that were taken off the waiting list.
+	Waitlisted int `json:"waitlisted"`
+}
+
 // RenewalCounts Subscribers by status.
 type RenewalCounts struct {
 	Declined int64 `json:"declined"`
@@ -6133,6 +6191,9 @@ type Room struct {
 	// Channel Only with `line`: the channel of that line.
 	Channel string `json:"channel,omitzero"`
 
+	// Deferred Guests in `waiting` who have no place yet, because their networks have their share. Absent if there are none.
+	Deferred *int64 `json:"deferred,omitempty"`
+
 	// Epoch Changes when the server is restored from a backup.
 	Epoch string `json:"epoch"`
 
@@ -6196,7 +6257,7 @@ type Room struct {
 	// Version Increases with every change to the waiting room.
 	Version int64 `json:"version"`
 
-	// Waiting People in line.
+	// Waiting People in line, and deferred guests.
 	Waiting int64 `json:"waiting"`
 }
 
@@ -6276,11 +6337,18 @@ type RoutingPattern string
 
 // SaleCheck defines model for SaleCheck.
 type SaleCheck struct {
-	CanBuy  bool             `json:"can_buy"`
+	// AnonymousGuests The warning of this name applies, even if `warning` is another. Absent when false.
+	AnonymousGuests bool `json:"anonymous_guests,omitzero"`
+	CanBuy          bool `json:"can_buy"`
+
+	// UnknownAddresses The warning of this name applies, even if `warning` is another. Absent when false.
+	UnknownAddresses bool `json:"unknown_addresses,omitzero"`
+
+	// Warning The most urgent one.
 	Warning SaleCheckWarning `json:"warning,omitzero"`
 }
 
-// SaleCheckWarning defines model for SaleCheck.Warning.
+// SaleCheckWarning The most urgent one.
 type SaleCheckWarning string
 
 // SaleDemand Covers all events that share the waiting room. Absent without one.
@@ -7236,7 +7304,7 @@ type WaitRequest struct {
 	// Companion How many of the seats must be companion seats.
 	Companion *int64 `json:"companion,omitempty"`
 
-	// Email Where the offer is sent, if the buyer gets mail.
+	// Email Where the offer is sent, if the buyer gets mail. A guest who has confirmed an address can give no other.
 	Email string `json:"email,omitzero"`
 
 	// HolderID The shop's id for the buyer. Optional only if a token or header identifies the holder.
@@ -9240,6 +9308,16 @@ func (c *Client) Heat(ctx context.Context, eventID string, options ...Option) (*
 }
 
 func (p HeatParams) apply(c *call) error { return c.addQuery(p) }
+
+// ListNetworks calls GET /v1/events/{event_id}/networks: list the networks of guests.
+func (c *Client) ListNetworks(ctx context.Context, eventID string, options ...Option) (*NetworkList, error) {
+	return answer[NetworkList](ctx, c, call{method: "GET", path: "/v1/events/{event_id}/networks", ids: []string{eventID}}, options)
+}
+
+// RemoveNetwork calls DELETE /v1/events/{event_id}/networks/{network_id}: remove a network.
+func (c *Client) RemoveNetwork(ctx context.Context, eventID string, networkID string, options ...Option) (*RemovedNetwork, error) {
+	return answer[RemovedNetwork](ctx, c, call{method: "DELETE", path: "/v1/events/{event_id}/networks/{network_id}", ids: []string{eventID, networkID}, keyed: true}, options)
+}
 
 // OnSale calls GET /v1/events/{event_id}/onsale: read the live figures of a sale.
 // It takes [OnSaleParams] as an option.

@@ -121,6 +121,8 @@ export class Backend extends Connection {
   async openLink(body, o) { return this.call('POST', '/v1/guests/links', o, { body }); }
   async rotateGuestSecret(body, o) { return this.call('POST', '/v1/guests/secret/rotate', o, { body, keyed: true }); }
   async checkSale(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/sale-check`, o); }
+  async listNetworks(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/networks`, o); }
+  async removeNetwork(event_id, network_id, o) { return this.call('DELETE', `/v1/events/${segment('event_id', event_id)}/networks/${segment('network_id', network_id)}`, o, { keyed: true }); }
   async mailStatus(o) { return this.call('GET', '/v1/mail', o); }
   async bookingMail(booking_id, o) { return this.call('GET', `/v1/bookings/${segment('booking_id', booking_id)}/mail`, o); }
   async resendMail(booking_id, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/mail`, o, { keyed: true }); }

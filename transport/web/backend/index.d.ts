@@ -329,6 +329,10 @@ export class Backend extends Connection {
     rotateGuestSecret(body: GuestSecretRotation, o?: WriteOptions): Promise<GuestSecret>;
     /** Check that buyers can buy: `GET /v1/events/{event_id}/sale-check` */
     checkSale(event_id: string, o?: CallOptions & Query<"checkSale">): Promise<SaleCheck>;
+    /** List the networks of guests: `GET /v1/events/{event_id}/networks` */
+    listNetworks(event_id: string, o?: CallOptions): Promise<NetworkList>;
+    /** Remove a network: `DELETE /v1/events/{event_id}/networks/{network_id}` */
+    removeNetwork(event_id: string, network_id: string, o?: WriteOptions): Promise<RemovedNetwork>;
     /** Check whether mail is on: `GET /v1/mail` */
     mailStatus(o?: CallOptions): Promise<{ enabled: boolean; }>;
     /** List a booking's mail: `GET /v1/bookings/{booking_id}/mail` */
@@ -589,6 +593,8 @@ export type Metadata = Api["Metadata"];
 export type MissedPlace = Api["MissedPlace"];
 export type Money = Api["Money"];
 export type MoveRequest = Api["MoveRequest"];
+export type Network = Api["Network"];
+export type NetworkList = Api["NetworkList"];
 export type NewCodes = Api["NewCodes"];
 export type NewInvitation = Api["NewInvitation"];
 export type NewKey = Api["NewKey"];
@@ -638,6 +644,7 @@ export type QuotaUse = Api["QuotaUse"];
 export type Quote = Api["Quote"];
 export type QuoteRequest = Api["QuoteRequest"];
 export type ReissueRequest = Api["ReissueRequest"];
+export type RemovedNetwork = Api["RemovedNetwork"];
 export type RenewalCounts = Api["RenewalCounts"];
 export type RenewalItem = Api["RenewalItem"];
 export type RenewalOffer = Api["RenewalOffer"];

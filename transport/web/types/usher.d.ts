@@ -916,6 +916,7 @@ export interface components {
 				min_per_claim?: number | null;
 				max_per_claim?: number | null;
 				max_hold_seconds?: number | null;
+				network_percent?: number | null;
 			} | null;
 			/** Only the listed channels are changed. */
 			channels?: {
@@ -1115,6 +1116,8 @@ export interface components {
 			max_per_claim?: number;
 			/** How long a hold can last in all, with extensions and payments. Without it, buyers' tokens get two hours, and API keys have no limit. See limits on holds. */
 			max_hold_seconds?: number;
+			/** The share that the guests of one network may have together. Without it, 5. With 100, there is no bound. */
+			network_percent?: number;
 		};
 		/**
 		 * Admits buyers a few at a time; see how it works. It opens at the event's `onsale_at`, or
@@ -1291,7 +1294,7 @@ export interface components {
 					booked: number;
 				};
 			};
-			/** Likely configuration errors. Only in responses to creating the event or changing its dates, prices, vouchers or chart. */
+			/** Likely configuration errors. Only in responses to creating the event or changing its dates, prices, vouchers or chart, and to a change that lets anonymous guests buy. `where` is then `guest_checkout`. */
 			warnings?: components["schemas"]["Warning"][];
 			/** True in the response to a dry run, absent otherwise. */
 			dry_run?: boolean;
@@ -3077,7 +3080,7 @@ export interface components {
 			companion?: number;
 			/** The buyer's invitation code. Required only if the event's waiting room is `invited_only`, and the holder has not used an invitation yet. */
 			invitation?: string;
-			/** Where the offer is sent, if the buyer gets mail. */
+			/** Where the offer is sent, if the buyer gets mail. A guest who has confirmed an address can give no other. */
 			email?: string;
 			/** The language of the buyer's mail, such as `de` or `fr-CH`. */
 			language?: string;
@@ -3224,10 +3227,10 @@ export interface components {
 		 * | `state` | the buyer | next |
 		 * |---|---|---|
 		 * | `lobby` | is waiting for the opening and the draw | `waiting` |
-		 * | `waiting` | is in line | `admitted` |
+		 * | `waiting` | is in line or, with the `reason` `network_limit`, is a deferred guest | `admitted`. A deferred guest first gets a place in the `lobby` or in line |
 		 * | `admitted` | may buy, using the `admission_token` | `left`, `expired` |
 		 * | `left` | is done. `reason` is `booked`, or `left` if the buyer gave up | can rejoin at the end of the line |
-		 * | `expired` | ran out of time. `reason` is `not_used` if the session never started, otherwise `timed_out` | can rejoin at the end of the line |
+		 * | `expired` | ran out of time. `reason` is `not_used` if the session never started, otherwise `timed_out`. With `not_eligible`, the event no longer sells to this guest | can rejoin at the end of the line |
 		 */
 		Place: {
 			/** The queue ticket, which the buyer must keep secret. */
@@ -3238,9 +3241,9 @@ export interface components {
 			events?: components["schemas"]["EventID"][];
 			state: "lobby" | "waiting" | "admitted" | "left" | "expired";
 			/**
-			 * Why the state is `left` or `expired`.
+			 * Why the state is `left` or `expired`, or why a guest is `waiting` without a position.
 			 */
-			reason?: "booked" | "left" | "not_used" | "timed_out";
+			reason?: "booked" | "left" | "not_used" | "timed_out" | "not_eligible" | "network_limit";
 			/** The buyer's lane. Absent for the general lane. */
 			tier?: string;
 			/** The channel in whose line the buyer waits. Absent in the general line. */
@@ -3251,18 +3254,18 @@ export interface components {
 			/** While `admitted`: the hold that was made for the request, which must be accepted. It follows a change of the hold, and stays if the hold ends. */
 			hold_id?: string;
 			/**
-			 * While `admitted`: why nothing was held for the request. `limit` means the event's limits or the invitation. The buyer can still choose seats.
+			 * While `admitted`: why nothing was held for the request. `limit` means the event's limits or the invitation, and `network_limit` the share of the guest's network. The buyer can still choose seats.
 			 */
-			no_hold_reason?: "no_seats" | "too_expensive" | "limit" | "not_on_sale";
+			no_hold_reason?: "no_seats" | "too_expensive" | "limit" | "not_on_sale" | "network_limit";
 			/** Some requested ticket types were not available, so those tickets have the standard price. */
 			types_dropped?: boolean;
 			/** The buyer has joined with an `email`. */
 			has_email?: boolean;
-			/** The position in line, starting at 1. It can increase when people join another tier. Only while `waiting`. */
+			/** The position in line, starting at 1. It can increase when people join another tier. Only while `waiting`, and not for a deferred guest. */
 			position?: number;
 			/** The number of people ahead: `position` minus 1. */
 			ahead?: number;
-			/** The estimated wait. Absent while `paused` or `nothing_left`, when no estimate is possible. */
+			/** The estimated wait. Absent while `paused` or `nothing_left`, and for a deferred guest, when no estimate is possible. */
 			eta_seconds?: {
 				low: number;
 				high: number;
@@ -3363,8 +3366,10 @@ export interface components {
 			/** Queue tickets issued so far. */
 			joined: number;
 			in_lobby: number;
-			/** People in line. */
+			/** People in line, and deferred guests. */
 			waiting: number;
+			/** Guests in `waiting` who have no place yet, because their networks have their share. Absent if there are none. */
+			deferred?: number;
 			/** People in `waiting` whose events still have seats. */
 			possible: number;
 			/** People who are admitted but have not started their session. */
@@ -3750,7 +3755,7 @@ export interface components {
 			/**
 			 * Why nothing was held for the request.
 			 */
-			no_hold_reason?: "no_seats" | "too_expensive" | "limit" | "not_on_sale";
+			no_hold_reason?: "no_seats" | "too_expensive" | "limit" | "not_on_sale" | "network_limit";
 			/** Some ticket types were not available, so those tickets have the standard price. */
 			types_dropped?: boolean;
 			/** The latest time to begin the session or, once it has begun, its end. */
@@ -3850,7 +3855,47 @@ export interface components {
 		};
 		SaleCheck: {
 			can_buy: boolean;
-			warning?: "no_sign_in" | "codes_need_mail" | "tickets_not_mailed";
+			/**
+			 * The most urgent one.
+			 */
+			warning?: "no_sign_in" | "codes_need_mail" | "tickets_not_mailed" | "unknown_addresses" | "anonymous_guests";
+			/** The warning of this name applies, even if `warning` is another. Absent when false. */
+			unknown_addresses?: boolean;
+			/** The warning of this name applies, even if `warning` is another. Absent when false. */
+			anonymous_guests?: boolean;
+		};
+		NetworkList: {
+			/** The event's `limits.network_percent`, or its default. */
+			network_percent: number;
+			/** How many unpaid seats and places one network may hold. Anonymous guests stop at half. Absent if there is no bound. */
+			places_share?: number;
+			/** How many places one network may now have in the general line. Anonymous guests stop at half. Absent if there is no bound, or no waiting room. */
+			queue_share?: number;
+			/** By the sum of their counts, the highest first. */
+			items: components["schemas"]["Network"][];
+		};
+		/** What the guests of one network have of an event. */
+		Network: {
+			/** A keyed hash, which does not reveal the IP address. */
+			network_id: string;
+			/** Seats and places that are not paid yet. */
+			held_places: number;
+			/** Queue tickets in the lobby, in line or admitted, in all lines of the waiting room. */
+			queued: number;
+			/** Queue tickets that wait for a place, because the network has its share of a line. */
+			deferred: number;
+			/** Parties that wait on the waiting list. */
+			waitlisted: number;
+		};
+		RemovedNetwork: {
+			/** Released holds, without the offers that have ended with their admissions. */
+			holds: number;
+			/** Ended queue tickets, including deferred ones. */
+			queued: number;
+			/** Parties that were taken off the waiting list. */
+			waitlisted: number;
+			/** Holds that stay, because they are being paid for or are not complete yet. */
+			holds_kept: number;
 		};
 		OrderLinksRequest: {
 			email: string;
@@ -7110,6 +7155,35 @@ export interface operations {
 			header?: never;
 			path: {
 				event_id: components["parameters"]["EventID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	listNetworks: {
+		parameters: {
+			query?: never;
+			header?: never;
+			path: {
+				event_id: components["parameters"]["EventID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	removeNetwork: {
+		parameters: {
+			query?: never;
+			header?: {
+				/** Makes the request safe to retry. */
+				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+			};
+			path: {
+				event_id: components["parameters"]["EventID"];
+				/** From the list of networks. */
+				network_id: string;
 			};
 			cookie?: never;
 		};
