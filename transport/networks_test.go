@@ -13,7 +13,7 @@ import (
 
 var atCampus, atHome = fromAddress("203.0.113.7"), fromAddress("198.51.100.9")
 
-const withRoom = `,"waiting_room":{"max_active":40,"new_per_minute":6000}`
+const withIdleRoom = `,"waiting_room":{"max_active":40,"new_per_minute":6000}`
 
 func bestAt(event string, quantity int) string {
 	return fmt.Sprintf(`{"event_id":%q,"best":{"quantity":%d,"adjacent":false}}`, event, quantity)
@@ -106,7 +106,7 @@ func TestCampusCanBuy(t *testing.T) {
 
 func TestDeferredGuestIsToldWhy(t *testing.T) {
 	h := newGuestServer(t)
-	event := h.night("hall", 1, withGuests+withRoom)
+	event := h.night("hall", 1, withGuests+withIdleRoom)
 	path := "/v1/events/" + event
 	h.patch(path+"/room", `{"state":"paused"}`, h.admin).is(200)
 	first, ann := h.byNewGuest(path+"/queue", `{}`, atCampus)
@@ -127,7 +127,7 @@ func TestDeferredGuestIsToldWhy(t *testing.T) {
 
 func TestConfirmEmailReachesThoseWhoWait(t *testing.T) {
 	h := newGuestServer(t)
-	event := h.night("hall", 1, withGuests+withRoom)
+	event := h.night("hall", 1, withGuests+withIdleRoom)
 	path := "/v1/events/" + event
 	const wish = `{"request":{"quantity":4}}`
 	offered, ann := h.byNewGuest(path+"/queue", wish, atHome)
@@ -166,7 +166,7 @@ func TestWaitingListPassesOverExcludedGuests(t *testing.T) {
 
 func TestStaffRemoveANetwork(t *testing.T) {
 	h := newGuestServer(t, seats(100))
-	event, other := h.night("hall", 1, withGuests+greedyPrices+withRoom), h.night("hall", 2, withGuests+greedyPrices)
+	event, other := h.night("hall", 1, withGuests+greedyPrices+withIdleRoom), h.night("hall", 2, withGuests+greedyPrices)
 	path := "/v1/events/" + event
 	enter := func(from string) (ticket, auth string) {
 		got, auth := h.byNewGuest(path+"/queue", `{"request":{"quantity":2}}`, from)
