@@ -6,7 +6,7 @@
 //	elements.js  the web components with everything that they import, for a <script>
 //	package/*.js the web components and those for React, for a shop's bundler. They import the client, so it has only one
 //	texts/*.js   the languages. All but English are loaded on demand
-//	onsale.js    the views of waiting rooms and presales, loaded on demand
+//	onsale.js    waiting rooms and presales, loaded on demand
 //	season.js    a run's calendar, and the sale and tickets of packages, loaded on demand
 //	usher.js     the client with everything that it imports
 //	client/*.js  the client's modules at the URLs that they had before there were bundles. They re-export what

@@ -13,9 +13,8 @@ import { Guest } from '../guests/guest.js';
 import { NO_MAIL, mailAt } from '../guests/mail.js';
 import { guestStore } from '../guests/store.js';
 import { Crowd } from '../queue/crowd.js';
-import { WaitingRoom } from '../queue/waiting.js';
 import { loadWords } from '../texts/words.js';
-import { PackedMap, Usher, UsherError } from '../usher.js';
+import { PackedMap, Queue, Usher, UsherError } from '../usher.js';
 import { browserHolder, claimsIn, forgetOtherBuyer } from './buyer.js';
 import { later } from './dom.js';
 import { Identity } from './identity.js';
@@ -251,7 +250,7 @@ export class Visit extends Topics {
     if (onsale) await this.#retry(() => this.channel.start(guest.hasChannel || claimsIn(this.#token).channels?.length > 0 || (visitor.state === 'buyer' && Boolean(event.presales))));
     this.#reportEvent();
     this.room = event.waiting_room && visitor.mayBuy && !this.season?.closed
-      ? new WaitingRoom({ ...this.#shared(), others, begins: visitor.state === 'free', returnUrl: o.returnUrl, openEvent: o.openEvent, onRefused: () => this.tell('waiting') })
+      ? new onsale.WaitingRoom({ ...this.#shared(), Queue, others, begins: visitor.state === 'free', returnUrl: o.returnUrl, openEvent: o.openEvent, onRefused: () => this.tell('waiting') })
       : null;
     this.roomStarted = this.room?.start().then(() => (this.intent.wish && !signal.aborted ? this.room.join(this.intent.wish) : undefined));
     if (this.confirming?.needed) Promise.resolve(this.#saleLoaded).then(() => later(() => this.confirming.open(), 0, signal)); // once the elements have content

@@ -1,7 +1,7 @@
-import { Queue } from '../client/queue.js';
-import { UsherError } from '../client/errors.js';
 import { later } from '../elements/dom.js';
 import { isOver } from '../event/sale.js';
+
+/** @typedef {import('../client/queue.js').Queue} Queue */
 
 /** The delay before a hold is accepted again after an error, in milliseconds. */
 const RETRY_MS = 3000;
@@ -35,6 +35,7 @@ export class WaitingRoom {
 
   /**
    * @param {object} o
+   * @param {typeof import('../client/queue.js').Queue} o.Queue  the client's own class, and not a copy: see onsale/onsale.js
    * @param {import('../usher.js').Usher} o.usher
    * @param {import('../client/live.js').Live} o.live
    * @param {import('../usher.js').EventInfo} o.event
@@ -79,7 +80,7 @@ export class WaitingRoom {
     /** Whether the buyer can be told of their turn by mail. */
     this.mails = o.mail.toBuyer && o.event.waiting_room.first_use_seconds > BALLOT_ABOVE;
     const room = this.nights.length > 0 ? `series/${o.event.series}` : `event/${o.event.event_id}`;
-    const line = (own) => new Queue({ ...o, eventId: o.event.event_id, room: own ? `${room}/${o.channel.name}` : room, onChange: () => this.#changed() });
+    const line = (own) => new o.Queue({ ...o, eventId: o.event.event_id, room: own ? `${room}/${o.channel.name}` : room, onChange: () => this.#changed() });
     this.queue = line(o.channel.inLine);
     /** A buyer with a channel can wait in two lines, and must not miss their turn in the one that is not shown. */
     this.other = o.channel.name && this.#present ? line(!o.channel.inLine) : null;
@@ -232,7 +233,7 @@ export class WaitingRoom {
       this.draw = await this.usher.draw(this.event.event_id, options);
       this.onChange();
     } catch (error) {
-      if (!(error instanceof UsherError)) throw error; // the page works without the draw's data
+      if (error.name !== 'UsherError') throw error; // the page works without the draw's data
     }
   }
 }
