@@ -64,6 +64,19 @@ test('a confirmation counts at new events, and leaves the others to the anonymou
   assert.deepEqual([await holderAt(), await holderAt(STRICT), await holderAt({ event_id: 'v:3' })], ['guest-1', PROOF.email, PROOF.email]);
 });
 
+test('a guest who has nothing can hand an event over to the confirmed one, in all tabs', async (t) => {
+  const { open, holderAt } = browser();
+  const [guest, otherTab, elsewhere] = [await open(), await open(), await open({ event_id: 'v:3' })];
+  elsewhere.store.setItem(hintKey(elsewhere.event), '1');
+  assert.deepEqual([guest.isReplaceable, elsewhere.isReplaceable], [true, false]);
+  await guest.confirm(PROOF);
+  guest.useConfirmed();
+  const onOther = t.mock.fn();
+  otherTab.watch(onOther, AbortSignal.abort());
+  assert.equal(onOther.mock.callCount(), 1);
+  assert.deepEqual([await holderAt(), await holderAt({ event_id: 'v:3' }), (await open()).isReplaceable], [PROOF.email, 'guest-1', false]);
+});
+
 test('a guest and a shop’s buyer neither see nor delete what the other has stored', async () => {
   const { store, open } = browser();
   const key = 'usher.queue.event/v:1';

@@ -38,6 +38,15 @@ function newBuyer(answers = {}, { store = new Store(), ...o } = {}) {
 }
 const fails = (p) => () => { throw new UsherError(p); };
 
+test('a deferred place has no position, says why, and gets one later', async () => {
+  const { queue, say } = newBuyer({ joinQueue: () => place({ reason: 'network_limit', position: undefined, ahead: undefined }) });
+  await queue.join();
+  assert.deepEqual([queue.waits, queue.deferred, queue.progress], [true, true, 0]);
+  assert.match(spoken(new Words(), queue), /waiting for a place.*your network/);
+  say(place());
+  assert.deepEqual([queue.deferred, queue.place.reason, queue.place.position, queue.progress], [false, undefined, 500, 0]);
+});
+
 test('join, wait, be admitted, begin', async () => {
   const { queue, calls, say, store } = newBuyer({ joinQueue: () => place(), verifyAdmission: () => ({ valid: true, expires_at: '2030-01-01T00:10:00Z' }) });
   await queue.join({ tier: 'gold', nights: ['e2', 'e'] });

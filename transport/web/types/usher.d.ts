@@ -8467,8 +8467,10 @@ export declare class Queue {
 	});
 	/** Where the buyer is: `none` → `lobby` → `waiting` → `admitted` → `left` or `expired`. @returns {"none"|Place["state"]} */
 	get state(): "none" | Place["state"];
-	/** Whether the buyer is in the lobby or in line. */
+	/** Whether the buyer is in the lobby, in line, or `deferred`. */
 	get waits(): boolean;
+	/** Whether the buyer waits without a position, because the guests of their network have their share of the queue. One comes by itself. */
+	get deferred(): boolean;
 	/** The admission token, for the `admissionToken` option of `reserve`; '' until admitted. */
 	get token(): string;
 	/** The organizer's message to everybody who waits, as plain text; '' if there is none, or the buyer does not wait. @returns {string} */

@@ -235,6 +235,10 @@ export class Basket {
 
   #notice() {
     const { checkout: c, words } = this;
+    if (c.notice?.intent && c.confirming?.offered) {
+      return h('div.notice.warn.problem', {}, h('p', {}, words.sentences(c.notice.text, words.text('guest.may_help'))),
+        this.#button('confirm-open', words.text('guest.confirm'), () => c.confirming.open(c.intent), 'link'));
+    }
     if (c.notice && !(c.changing.stuck && c.notice.kind === 'info')) return h(`p.notice.${c.notice.kind}`, {}, c.notice.text);
     return c.choice.lost.size > 0 && this.sheet.docked && h('p.notice.warn.when-closed', {}, words.text('choice.taken', { seats: words.together(c.chart, [...c.choice.lost.keys()]) }));
   }

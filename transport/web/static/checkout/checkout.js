@@ -21,7 +21,8 @@ import { Voucher } from './voucher.js';
 import { changeWords } from '../event/settings.js';
 import { Visitor } from '../event/visitor.js';
 
-/** @typedef {{kind: "info"|"warn", text: string, ifWarned?: Notice|null}} Notice  `ifWarned` takes its place beside the warning of a rise */
+/** @typedef {{kind: "info"|"warn", text: string, ifWarned?: Notice|null, intent?: Intent}} Notice  `ifWarned` takes its place beside the warning of a rise. `intent` is what a network's share has prevented */
+/** @typedef {import('../guests/confirming.js').Intent} Intent */
 
 /** The most seats in one order, unless the event allows fewer, or its smallest claim or a whole table has more. */
 const DEFAULT_MAX_SEATS = 8;
@@ -52,6 +53,8 @@ export class Checkout {
   #holdInDoubt = false;
   /** The lost seats that the current claim for the best seats is to replace. @type {[number, number][]} */
   #lost = [];
+  /** The last claim, or join of the waiting list. @type {Intent} */
+  intent = {};
 
   /**
    * @param {object} o
@@ -285,8 +288,9 @@ export class Checkout {
     this.#lost = wanted.best ? [...this.choice.lost] : [];
     this.choice.forget();
     if (this.voucher.untried) this.voucher.use(this.voucher.text.trim());
-    if (this.confirming?.needed) return void this.confirming.open({ claim: this.choice.withVoucher(wanted) });
-    await this.#reserve(this.memory.record('reserve', { ...this.claimant, ...this.choice.withVoucher(wanted) }));
+    this.intent = { claim: this.choice.withVoucher(wanted) };
+    if (this.confirming?.needed) return void this.confirming.open(this.intent);
+    await this.#reserve(this.memory.record('reserve', { ...this.claimant, ...this.intent.claim }));
   }
 
   async #reserve(pending) {
@@ -534,8 +538,16 @@ export class Checkout {
     if (this.details.rejected(error) || this.types.rejected(error)) return undefined;
     if (byType) return this.say(this.words.sentences(text, this.words.text('choice.type_rest')), 'warn', true);
     if (error.code === 'seats_unavailable') return this.#conflict(error, text);
+    if (error.code === 'network_limit') return this.#pastShare(text);
     if (paying) this.held.failure = text; // the websocket reports the same later, and must not overwrite a newer update
     this.say(text, 'warn', true);
+  }
+
+  /** Says that the guests of the buyer's network have their share. @param {string} text */
+  #pastShare(text) {
+    const listing = this.phase === 'choosing' && this.intent.party;
+    this.notice = { kind: 'warn', text: listing ? this.words.text('waitlist.network_limit') : text, intent: this.intent };
+    this.changed(this.notice.text, true);
   }
 
   #conflict(error, text) {

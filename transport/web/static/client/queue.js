@@ -91,9 +91,14 @@ export class Queue {
     return this.place?.state ?? 'none';
   }
 
-  /** Whether the buyer is in the lobby or in line. */
+  /** Whether the buyer is in the lobby, in line, or `deferred`. */
   get waits() {
     return this.state === 'lobby' || this.state === 'waiting';
+  }
+
+  /** Whether the buyer waits without a position, because the guests of their network have their share of the queue. One comes by itself. */
+  get deferred() {
+    return this.state === 'waiting' && !this.place?.position;
   }
 
   /** The admission token, for the `admissionToken` option of `reserve`; '' until admitted. */

@@ -253,7 +253,7 @@ export class Visit extends Topics {
       ? new onsale.WaitingRoom({ ...this.#shared(), Queue, others, begins: visitor.state === 'free', returnUrl: o.returnUrl, openEvent: o.openEvent, onRefused: () => this.tell('waiting') })
       : null;
     this.roomStarted = this.room?.start().then(() => (this.intent.wish && !signal.aborted ? this.room.join(this.intent.wish) : undefined));
-    if (this.confirming?.needed) Promise.resolve(this.#saleLoaded).then(() => later(() => this.confirming.open(), 0, signal)); // once the elements have content
+    if (this.confirming) Promise.all([this.#saleLoaded, this.roomStarted]).then(() => later(() => this.confirming.open(), 0, signal)); // once the elements have content
     // The user may have logged in or out in another tab.
     document.addEventListener('visibilitychange', () => this.#isLookedAt() && this.identity?.check(), { signal });
     return true;

@@ -11,7 +11,7 @@ import { AddressField, CheckedField, form, withAddress } from './forms.js';
  * @typedef {object} Intent
  * @property {import('../usher.js').HoldRequest} [claim]
  * @property {import('../usher.js').WaitRequest} [party]  to join the waiting list
- * @property {{tier?: string, nights?: string[], invitation?: string}} [wish]  to join the queue
+ * @property {Parameters<import('../client/queue.js').Queue['join']>[0]} [wish]  to join the queue
  */
 
 /** A confirmation that was begun longer ago than this is forgotten, milliseconds. */
@@ -19,7 +19,7 @@ const MAX_AGE_MS = 30 * 60_000;
 
 /** The dialog in which a visitor confirms an address. Its state is stored for the tab, which a phone may reload while they read the mail. */
 export class Confirming {
-  /** `intent` is absent while the dialog is closed. @type {{at?: number, intent?: Intent, email?: string, challenge?: string}} */
+  /** `intent` is absent while the dialog is closed. `optional`: the event does not ask for an address. @type {{at?: number, intent?: Intent, optional?: boolean, email?: string, challenge?: string}} */
   #state = {};
   #body = h('div.stack.confirming');
 
@@ -37,21 +37,51 @@ export class Confirming {
     return this.visit.guest.mustConfirm || this.visit.visitor.state === 'unconfirmed';
   }
 
-  /** Forgets the confirmation, and returns what it was for. @returns {Intent} */
-  finish() {
-    this.session.removeItem(this.key);
-    return this.#state.intent ?? {};
+  /**
+   * Whether the guest may confirm an address that is not needed, to use more of their network's share. That makes them another holder,
+   * so it is not offered to one who would leave seats, tickets or a place in line behind.
+   */
+  get offered() {
+    const { mail, guest, checkout, room } = this.visit;
+    return mail.enabled && guest.isReplaceable && !checkout?.held.hold && !room?.hasPlace;
   }
 
-  /** Opens the dialog. @param {Intent} [intent]  by default, that from before a reload: without one, it stays closed */
+  /** Forgets the confirmation, and returns what it was for. An optional one that a reload has interrupted goes on. @returns {Intent} */
+  finish() {
+    if (this.#state.optional && !this.visit.guest.email) return {};
+    const { intent = {} } = this.#state;
+    this.#state = {};
+    this.session.removeItem(this.key);
+    return intent;
+  }
+
+  /** Opens the dialog, if a confirmation is needed or offered. @param {Intent} [intent]  by default, that from before a reload: without one, it stays closed */
   open(intent = this.#state.intent) {
     const { visit, visit: { words } } = this;
     if (!intent || this.#body.isConnected) return;
-    this.#store({ intent });
+    const optional = !this.needed;
+    if (optional && !this.offered) return this.#store({ intent: undefined });
+    this.#store({ intent: { wish: visit.room?.currentWish, ...intent }, optional });
+    if (optional && visit.guest.kept.get('confirmed')) return void this.#changeGuest(this.#state.intent);
     const box = dialog(visit.o.frame(), words, words.text('guest.confirm'), this.#body);
     box.addEventListener('close', () => this.#store({ intent: undefined }), { signal: visit.signal });
+    if (optional) visit.on('change', () => this.offered || box.close(), visit.signal); // a place has come, and the dialog must not hide the turn
     if (this.#state.challenge) this.#askForCode();
     else this.#askForAddress();
+  }
+
+  /** Begins a visit of the confirmed guest, unless the anonymous one has just got a place. @param {Intent} intent */
+  async #changeGuest(intent) {
+    const { guest, room, channel, o } = this.visit;
+    const optional = !this.needed;
+    if (optional) await room?.queue.ask();
+    if (optional && !this.offered) return this.#store({ intent: undefined });
+    channel?.passOnCode();
+    await room?.abandon();
+    if (!optional) return; // Guest.watch() has begun the visit
+    this.#store({ intent });
+    guest.useConfirmed();
+    o.renew();
   }
 
   #store(change) {
@@ -72,7 +102,7 @@ export class Confirming {
 
   #askForAddress() {
     const { words, venue } = this.visit;
-    const address = new AddressField(words, 'confirm-email', this.#state.email);
+    const address = new AddressField(words, 'confirm-email', this.#state.email ?? this.#state.intent?.party?.email);
     const submit = () => {
       const email = address.read();
       if (email) address.send(() => this.#sendCode(email).then(() => this.#askForCode()));
@@ -91,7 +121,8 @@ export class Confirming {
       const code = codeIn(entry.input.value);
       if (!code) return entry.complain(words.text('guest.code_missing'));
       entry.input.value = code;
-      return entry.send(() => guest.confirm({ email, code, challenge: this.#state.challenge }));
+      const { challenge, intent } = this.#state; // the dialog may be closed meanwhile
+      return entry.send(() => guest.confirm({ email, code, challenge }).then(() => this.#changeGuest(intent)));
     };
     const again = () => entry.send(async () => {
       await this.#sendCode(email);

@@ -49,6 +49,7 @@ export class CheckedField {
   #explain(error) {
     const { words } = this;
     if (error.code === 'bad_request' && error.field === 'email') return words.text('order.email_wrong');
+    if (error.code === 'network_limit') return words.text('guest.mail_limit');
     if (error.status === 0) return words.text('error.network');
     if (error.code !== 'rate_limited' || !error.retryAfter) return words.explain(error);
     return words.text('guest.too_often', { when: new Intl.RelativeTimeFormat([words.lang, 'en']).format(Math.ceil(error.retryAfter / 60_000), 'minute') });

@@ -1,4 +1,4 @@
-import { claimsIn, wasBuyer } from '../elements/buyer.js';
+import { claimsIn, forgetOtherBuyer, wasBuyer } from '../elements/buyer.js';
 import { hintKey } from '../event/mine.js';
 import { KeptGuests } from './keptguests.js';
 import { guestStore } from './store.js';
@@ -51,6 +51,11 @@ export class Guest {
     return Boolean(this.event.confirm_email) && !this.email && !this.offer;
   }
 
+  /** Whether the guest is anonymous, and has no hold, booking or waiting list entry here that another guest could not see. */
+  get isReplaceable() {
+    return !this.email && !this.offer && !this.#hasItems('anonymous');
+  }
+
   /** Gets the first token, unless the event needs a confirmed address that this browser lacks. It may be called again after an error. */
   async start() {
     const granted = (this.offer && (await this.#openOffer())) || (this.possible && (await this.#resumeOrCreate()));
@@ -83,10 +88,16 @@ export class Guest {
     compare();
   }
 
-  /** Makes this browser the guest with this address. @param {{email: string, challenge: string, code: string}} proof */
+  /** Makes this browser the guest with this address, except where it stays anonymous: see #kindForEvent. @param {{email: string, challenge: string, code: string}} proof */
   async confirm(proof) {
     const { refresh_token, holder_id } = await this.usher.guest({ event_id: this.event.event_id, ...proof }, { attempts: 1 });
     this.kept.set('confirmed', { refresh_token, holder_id, email: proof.email });
+  }
+
+  /** Makes the confirmed guest this event's buyer from the next visit on, in all tabs. */
+  useConfirmed() {
+    const confirmed = this.kept.get('confirmed');
+    if (confirmed) forgetOtherBuyer(this.store, this.event, confirmed.holder_id);
   }
 
   async #openOffer() {
@@ -100,7 +111,7 @@ export class Guest {
     return null;
   }
 
-  /** An anonymous guest stays one at the events that they have visited: they may have tickets there, or a place in the queue. */
+  /** An anonymous guest stays one at the events that they have visited, until useConfirmed(): they may have tickets there, or a place in the queue. */
   #kindForEvent() {
     const { confirm_email } = this.event;
     if (this.kept.get('confirmed')) return !confirm_email && this.#hasVisited('anonymous') ? 'anonymous' : 'confirmed';

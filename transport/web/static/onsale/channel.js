@@ -221,6 +221,15 @@ export class Channel {
     else o.renew();
   }
 
+  /** Hands the code to the next visit. That is another holder's after a confirmation, and forgets what this one has stored. */
+  passOnCode() {
+    try {
+      if (this.#code) this.session.setItem(this.#key, this.#code);
+    } catch {
+      // Storage is full: the buyer has to enter the code again.
+    }
+  }
+
   /** @param {string} name @param {string} value @returns {boolean} false if storage is full */
   #store(name, value) {
     try {

@@ -26,6 +26,7 @@ export class QueueView {
    * @param {string} o.entrantsUrl  URL of the list of all who were in the draw
    * @param {(text: string, urgent?: boolean) => void} o.announce
    * @param {import('../guests/confirming.js').Confirming} [o.confirming]
+   * @param {() => Promise<void>|undefined} o.readEvent  brings the event's settings up to date
    * @param {HTMLElement} [o.account]  lets a guest sign out
    * @param {() => void} o.open  opens the sheet
    * @param {() => boolean} o.hasTickets  whether to offer the way to the buyer's tickets
@@ -45,7 +46,8 @@ export class QueueView {
     this.over = () => o.room.isOver();
     this.announce = o.announce;
     this.open = o.open;
-    this.join = (wish) => wish && (o.confirming?.needed ? o.confirming.open({ wish }) : o.room.join(wish));
+    this.confirming = o.confirming;
+    this.readEvent = o.readEvent;
     this.hasTickets = o.hasTickets;
     this.showTickets = o.showTickets;
     this.title = h('h2', { id: 'queue-title' });
@@ -85,7 +87,8 @@ export class QueueView {
     this.form.hidden = !this.#canJoin() || this.over() || !this.wish.asks;
     this.proof.hidden = queue.state !== 'none' && !queue.waits;
     this.#part('facts', this.facts, this.#factsKey(), () => this.#facts());
-    this.#built('news', this.news, !form && stock.odds() && h('p.odds', {}, stock.odds()), !form && stock.news() && h('p.notice.warn', {}, stock.news()), request.outcome(), !form && this.presale());
+    this.#built('news', this.news, !form && this.#barred && (this.#advisesConfirming || queue.state === 'expired') && h('p.notice.warn.must-confirm', {}, this.words.text('queue.must_confirm')),
+      !form && stock.odds() && h('p.odds', {}, stock.odds()), !form && stock.news() && h('p.notice.warn', {}, stock.news()), request.outcome(), !form && this.presale());
     this.#built('wanted', this.wanted, request.view());
     fill(this.limit, form?.currency && form.limit.element);
     this.#built('left', this.left, !form && stock.tables());
@@ -130,15 +133,39 @@ export class QueueView {
     return ['none', 'expired', 'left'].includes(this.queue.state);
   }
 
+  async #join() {
+    const { confirming, queue, room } = this;
+    const wish = this.wish.wish();
+    if (!wish) return;
+    if (!confirming?.needed) {
+      await room.join(wish);
+      if (queue.error?.code !== 'confirmation_required' && queue.error?.code !== 'network_limit') return;
+      await this.readEvent(); // in a crowd, the page does not hear that the event has begun to ask for an address
+    }
+    confirming?.open({ wish });
+  }
+
+  /** Whether the anonymous guest's place ends at its turn, or has ended: none of the queue's events sells to them any more. */
+  get #barred() {
+    const { confirming, room } = this;
+    return Boolean(confirming?.needed) && room.nights.every((night) => night.confirm_email || night.event_id === room.event.event_id);
+  }
+
+  /** Whether a buyer who waits should confirm an address. */
+  get #advisesConfirming() {
+    const { confirming, queue } = this;
+    return queue.waits && !queue.place.sale_over && (this.#barred || (queue.deferred && Boolean(confirming?.offered)));
+  }
+
   #factsKey() {
     const { server_time, admission_token, milestone, ...rest } = this.queue.place ?? {};
-    return [rest, this.over(), this.#early(), this.room.opensAt, this.room.needsTap, this.queue.milestone, this.queue.error?.code, this.queue.error?.message];
+    return [rest, this.#barred, this.#advisesConfirming, this.over(), this.#early(), this.room.opensAt, this.room.needsTap, this.queue.milestone, this.queue.error?.code, this.queue.error?.message];
   }
 
   /** Returns the countdown, the position and any messages. On a phone, these stay visible while the bottom sheet is closed. */
   #facts() {
     const { queue, words } = this;
-    const opens = queue.state === 'lobby' ? queue.place.phase !== 'drawing' : queue.state === 'none' && this.#early() && !this.over();
+    const opens = queue.state === 'lobby' ? queue.place.phase !== 'drawing' : (queue.state === 'none' || queue.deferred) && this.#early() && !this.over();
     const opensAt = queue.place?.opens_at ?? this.room.opensAt;
     this.countdown = opens && opensAt ? untilSalesOpen(words, () => this.clock.left(opensAt)) : turnCountdown(words, queue, this.clock);
     return [this.countdown?.element, ...this.#state(), queue.message && h('p.notice.info.queue-message', { dir: 'auto' }, queue.message), queue.error && h('p.notice.warn', {}, words.explain(queue.error))];
@@ -159,13 +186,16 @@ export class QueueView {
   #line() {
     const { queue, words } = this;
     const { place } = queue;
+    const pause = place.paused && words.sentences(place.paused_reason, queue.deferred ? words.text('queue.title.paused') : !this.#barred && words.text('queue.place_kept'));
+    const paused = pause && h('p.notice.warn', {}, pause);
+    if (queue.deferred) return [!this.#barred && h('p.notice.info.deferred', {}, words.sentences(words.text('queue.deferred'), this.#advisesConfirming && words.text('guest.may_help'))), paused];
     const milestone = milestoneWords(words, queue.milestone);
     return [
       h('div.standing', {},
-        place.position && h('p.position', {}, h('small', {}, words.text('queue.position')), h('strong', {}, words.number(place.position))),
+        h('p.position', {}, h('small', {}, words.text('queue.position')), h('strong', {}, words.number(place.position))),
         h('p.outlook', {}, milestone && h('strong.milestone', {}, milestone), ' ', h('span', {}, words.wait(place.eta_seconds)))),
       h('progress.queue-bar', { max: 1, value: queue.progress, 'aria-label': words.text('queue.progress') }),
-      place.paused && h('p.notice.warn', {}, words.sentences(place.paused_reason, words.text('queue.place_kept'))),
+      paused,
     ];
   }
 
@@ -177,6 +207,7 @@ export class QueueView {
     const mailed = place?.has_email && hint('queue.email_kept');
     if (state === 'lobby') return [mailed, hint(place.phase === 'drawing' ? 'queue.hint.drawing' : 'queue.hint.lobby')];
     if (state !== 'waiting' || place.sale_over) return [];
+    if (this.queue.deferred) return [this.room.draw && this.#early() && hint('queue.hint.deferred'), mailed, hint('queue.hint.kept')];
     const rate = !place.paused && place.rate_per_minute > 0 && words.text('queue.rate', { count: place.rate_per_minute });
     return [h('p.hint', {}, words.sentences(words.text(place.ahead > 0 ? 'queue.ahead' : 'queue.nobody_ahead', { count: place.ahead }), rate)), mailed, place.request ? hint('queue.hint.kept') : hint('choice.wait_for_turn', 'queue.hint.kept')];
   }
@@ -204,13 +235,14 @@ export class QueueView {
   #actions() {
     const { queue, words } = this;
     if (this.room.needsTap) return h('div.actions', {}, button('primary', 'show-seats', words.text('request.show'), () => this.room.tapped()));
-    const asking = this.request.buttons();
+    const confirm = this.#advisesConfirming && !this.request.form && button('primary', 'confirm-open', words.text('guest.confirm'), () => this.confirming.open({}));
+    const asking = [confirm, ...this.request.buttons(confirm ? 'quiet' : 'primary')];
     if (asking.some(Boolean)) return h('div.actions', {}, ...asking);
     const tickets = this.hasTickets() && (this.#canJoin() || this.over()) && button('primary', 'queue-tickets', words.text('sheet.tickets'), this.showTickets);
     if (!this.#canJoin() || this.over()) return tickets && h('div.actions', {}, tickets);
     const text = words.text(queue.state !== 'none' ? 'queue.join_again' : this.#early() ? 'queue.enter_lobby' : 'queue.join');
     const kind = tickets || queue.place?.reason === 'booked' ? 'quiet' : 'primary'; // it must not outshine the tickets
-    const join = (when = '') => button(kind + when, 'join', text, () => this.join(this.wish.wish()), { disabled: queue.busy });
+    const join = (when = '') => button(kind + when, 'join', text, () => this.#join(), { disabled: queue.busy });
     // If there is a form, the closed sheet's button only opens the sheet, so that nobody joins without seeing the form.
     return h('div.actions', {}, ...(this.wish.asks ? [button(`${kind}.when-closed`, 'queue-open', text, this.open), join('.when-open')] : [join()]), tickets);
   }
@@ -233,7 +265,7 @@ export class QueueView {
   /** Announces changes of state, milestones, messages and bad news at once, and positions now and then. */
   #speak() {
     const { queue } = this;
-    const state = [queue.state, queue.place?.phase, Boolean(queue.place?.paused), Boolean(queue.place?.sale_over), queue.milestone].join(' ');
+    const state = [queue.state, queue.deferred, queue.place?.phase, Boolean(queue.place?.paused), Boolean(queue.place?.sale_over), queue.milestone].join(' ');
     if (queue.state === 'none') {
       this.spokenState = state;
       return;

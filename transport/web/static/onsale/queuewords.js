@@ -19,14 +19,18 @@ export function endWords(words, place) {
   return words.text(words.has(key) ? key : 'queue.gone');
 }
 
+/** The headings of places that have ended, by reason, where that of their state would mislead. */
+const END_TITLES = { booked: 'queue.title.booked', not_eligible: 'queue.title.left' };
+
 /** @param {Words} words @param {Queue} queue @returns {string} a heading */
-export function titleWords(words, { state, place }) {
+export function titleWords(words, { state, place, deferred }) {
   if (state === 'lobby') return words.text(place.phase === 'drawing' ? 'queue.title.drawing' : 'queue.title.lobby');
   if (state === 'waiting' && place.sale_over) return words.text('sale.title.over');
+  if (deferred) return words.text('queue.title.deferred');
   if (state === 'waiting') return words.text(place.paused ? 'queue.title.paused' : 'queue.title.waiting');
   if (state === 'admitted') return words.text('queue.title.admitted');
-  if (state === 'expired') return words.text('queue.title.expired');
-  if (state === 'left') return words.text(place.reason === 'booked' ? 'queue.title.booked' : 'queue.title.left');
+  if (state === 'expired') return words.text(END_TITLES[place.reason] ?? 'queue.title.expired');
+  if (state === 'left') return words.text(END_TITLES[place.reason] ?? 'queue.title.left');
   return words.text('queue.title.none');
 }
 
@@ -35,7 +39,8 @@ export function spoken(words, queue) {
   const { state, place } = queue;
   const title = titleWords(words, queue);
   if (state === 'waiting' && place.sale_over) return words.sentences(title, words.text('queue.sale_over'));
-  if (state === 'waiting' && place.position) {
+  if (queue.deferred) return words.sentences(title, words.text('queue.deferred'));
+  if (state === 'waiting') {
     const outlook = place.paused ? [title, place.paused_reason] : [words.wait(place.eta_seconds)];
     return words.sentences(milestoneWords(words, place.milestone), words.text('queue.position_spoken', { position: place.position }), ...outlook);
   }

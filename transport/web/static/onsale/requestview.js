@@ -41,8 +41,8 @@ export class RequestView {
     return this.form?.fields() ?? (request ? this.#summary(request) : !nothing_left && h('p.hint', {}, this.words.text('request.how')));
   }
 
-  /** Returns the buttons for the foot of the panel. */
-  buttons() {
+  /** Returns the buttons for the foot of the panel. @param {string} kind  of the one that is shown while the form is closed */
+  buttons(kind) {
     if (!this.#possible) return [];
     const { request, nothing_left } = this.queue.place;
     if (this.form) {
@@ -52,8 +52,8 @@ export class RequestView {
         this.#button('quiet', 'request-close', 'view.close', () => this.#close()),
       ];
     }
-    if (request) return [this.o.stock.exhausted && listButton(this.visit, 'primary')];
-    return [!nothing_left && this.#button('primary', 'request-open', 'request.ask', () => this.#open())];
+    if (request) return [this.o.stock.exhausted && listButton(this.visit, kind)];
+    return [!nothing_left && this.#button(kind, 'request-open', 'request.ask', () => this.#open())];
   }
 
   /** Returns what has come of the request, or of its move to the waiting list. The basket may be absent or out of sight. */

@@ -39,7 +39,7 @@ export async function queuePanel(element, frame, visit, signal) {
     request: new onsale.RequestView(visit, { stock, show, enabled: requests, newFinder: () => new Finder(visit.checkout, () => {}) }),
     // The button that leads to the checkout's tickets is needed only while the queue is a bottom sheet. Otherwise they are in view.
     hasTickets: () => sheet.docked && visit.has('checkout') && visit.checkout?.tickets.length > 0, showTickets: () => sheet.open(false).then(() => visit.tell('to-tickets')),
-    confirming: visit.confirming, account: visit.guest?.email ? signOut(visit) : undefined,
+    confirming: visit.confirming, readEvent: () => visit.settings?.ask(), account: visit.guest?.email ? signOut(visit) : undefined,
     wish: new onsale.QueueJoin(visit),
     entrantsUrl: `${visit.usher.base}/v1/events/${encodeURIComponent(event.event_id)}/room/entrants`,
   });
@@ -51,7 +51,7 @@ export async function queuePanel(element, frame, visit, signal) {
     view.render();
     sheet.update();
   };
-  visit.on('change', render, signal);
+  for (const topic of ['change', 'event']) visit.on(topic, render, signal);
   visit.on('waiting', () => view.highlight(), signal);
   render();
 }

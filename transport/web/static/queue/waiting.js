@@ -96,12 +96,29 @@ export class WaitingRoom {
   }
 
   /** @param {Parameters<Queue['join']>[0]} wish */
-  async join({ email = this.guest?.email, ...wish }) {
+  async join(wish) {
+    const email = this.guest?.email || wish.email; // the server takes no other than a confirmed one
     this.given = { email, invitation: wish.invitation };
-    const fields = { ...wish, ...this.channel.join(), ...(this.mails && { email, language: this.words.lang }) };
-    const request = this.season ? undefined : this.channel.strandedPlace?.request;
+    const fields = { ...wish, ...this.channel.join(), email: this.mails ? email : '', language: this.words.lang };
+    const request = this.season ? undefined : wish.request ?? this.channel.strandedPlace?.request;
     await this.queue.join({ ...fields, request });
-    if (request && this.queue.error?.status === 400) await this.queue.join(fields); // it may not suit these nights
+    if (request && this.queue.error?.status === 400) await this.queue.join({ ...fields, request: null }); // it may not suit these nights
+  }
+
+  /** What the buyer waits for, as join() takes it; undefined if they do not wait. */
+  get currentWish() {
+    const { waits, place } = this.queue;
+    return waits ? { tier: place.tier, nights: place.events, request: place.request, invitation: this.given.invitation } : undefined;
+  }
+
+  /** Whether the buyer has a turn, or a place in a lobby or a line. */
+  get hasPlace() {
+    return [this.queue, this.other].some((queue) => queue?.token || (queue?.waits && !queue.deferred));
+  }
+
+  /** Leaves the lines in which the buyer waits, because they go on as another holder. If that fails, the place expires at its turn. */
+  abandon() {
+    return Promise.allSettled([this.queue, this.other].map((queue) => queue?.waits && this.usher.leaveQueue(queue.place.ticket)));
   }
 
   /** When the line that is shown opens. */

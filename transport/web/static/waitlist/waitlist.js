@@ -45,7 +45,8 @@ export class Waitlist {
   /** @param {import('../usher.js').WaitRequest} party */
   join(party) {
     const { checkout: c } = this;
-    if (c.confirming?.needed) return c.confirming.open({ party });
+    c.intent = { party };
+    if (c.confirming?.needed) return c.confirming.open(c.intent);
     const invitation = this.invitation?.trim();
     return this.#write(async () => {
       this.mine.note('entries', await c.usher.joinWaitlist(c.event.event_id, { ...party, holder_id: c.holderId, ...(invitation && { invitation }), ...(c.mail.enabled && { language: c.words.lang }) }));
