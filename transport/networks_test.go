@@ -166,7 +166,7 @@ func TestWaitingListPassesOverExcludedGuests(t *testing.T) {
 
 func TestStaffRemoveANetwork(t *testing.T) {
 	h := newGuestServer(t, seats(100))
-	event, other := h.night("hall", 1, withGuests+greedyPrices+withIdleRoom), h.night("hall", 2, withGuests+greedyPrices)
+	event := h.night("hall", 1, withGuests+greedyPrices+withIdleRoom)
 	path := "/v1/events/" + event
 	enter := func(from string) (ticket, auth string) {
 		got, auth := h.byNewGuest(path+"/queue", `{"request":{"quantity":2}}`, from)
@@ -180,7 +180,7 @@ func TestStaffRemoveANetwork(t *testing.T) {
 	enginetest.Drain(t, h.engine)
 	order := h.post("/v1/bookings", annPays(h.get(paid, ann).str("hold_id")), ann, atCampus).is(201)
 	admission := "Admission-Token: " + h.get(both, bob).str("admission_token")
-	h.post("/v1/reservations", `{"items":[`+seatAt(other, "s99")+","+seatAt(event, "s99")+`]}`, bob, atCampus, admission).is(201)
+	h.post("/v1/reservations", seatAt(event, "s99"), bob, atCampus, admission).is(201)
 	h.patch(path+"/room", `{"state":"paused"}`, h.admin).is(200)
 	for range 10 {
 		enter(atCampus)
@@ -197,33 +197,35 @@ func TestStaffRemoveANetwork(t *testing.T) {
 
 	h.get(path+"/networks", h.admin).count("items", 1)
 	h.get(path).fields(fields{"seats.held": 2, "seats.booked": 2})
-	h.get("/v1/events/"+other).field("seats.held", 0)
 	h.get(offered, eve).field("state", "left")
 	h.get(honest, zoe).field("state", "admitted")
-	h.get(order.location(), ann).field("status", "confirmed")
+	h.get(order.location(), ann).field("status", "booked")
 	h.get("/v1/audit", h.admin).has("DELETE " + removal)
 }
 
 func TestStaffRemoveANetworkFromAWaitingList(t *testing.T) {
 	h := newGuestServer(t)
-	h.guestClaims(bestAt(testEventID, 20), atCampus).is(201)
-	for i := range 8 {
-		got, _ := h.byNewGuest(testEvent+"/waitlist", `{"quantity":2}`, atCampus)
-		got.is(map[bool]int{true: 201, false: 429}[i < 7])
+	other := h.night("hall", 1, withGuests+greedyPrices)
+	h.guestClaims(`{"items":[`+seatAt(other, "s0")+","+bestAt(testEventID, 20)+`]}`, atCampus).is(201)
+	for range 7 {
+		h.byNewGuest(testEvent+"/waitlist", `{"quantity":2}`, atCampus)
 	}
+	refused, _ := h.byNewGuest(testEvent+"/waitlist", `{"quantity":2}`, atCampus)
+	refused.fails(429, "network_limit")
 	honest, zoe := h.byNewGuest(testEvent+"/waitlist", `{"quantity":2}`, atHome)
 
 	id := h.get(testEvent+"/networks", h.admin).field("items.0.waitlisted", 7).str("items.0.network_id")
 	h.delete(testEvent+"/networks/"+id, h.admin).is(200).fields(fields{"holds": 1, "waitlisted": 7})
 	enginetest.Drain(t, h.engine)
 	h.get(honest.location(), zoe).field("status", "offered")
+	h.get("/v1/events/"+other).field("seats.held", 0)
 }
 
 func TestOrganizerIsWarned(t *testing.T) {
 	h := newGuestServer(t)
-	const create = `{"venue_id":"hall","event_date":"2030-06-0%d","chart_id":"hall"%s}`
+	const create = `{"venue_id":"hall","event_date":"2030-06-0%d","chart_id":"hall"%s` + greedyPrices + `}`
 	h.post("/v1/events", fmt.Sprintf(create, 1, withGuests), h.admin).is(201).field("warnings.0.where", "guest_checkout")
-	h.post("/v1/events", fmt.Sprintf(create, 2, withConfirmedGuests), h.admin).is(201).field("warnings", nil)
+	h.post("/v1/events", fmt.Sprintf(create, 2, withConfirmedGuests), h.admin).is(201).count("warnings", 0)
 
 	h.guest(testEventID, "", atHome).is(201)
 	h.get(testEvent+"/sale-check", h.admin).fields(fields{"can_buy": true, "warning": "anonymous_guests", "unknown_addresses": nil})
@@ -245,9 +247,9 @@ func TestMailOfANetworkIsCountedForADay(t *testing.T) {
 	}
 	h.askCode(testEventID, stranger, atCampus).fails(429, "network_limit")
 	h.askCode(testEventID, stranger, atHome).is(202)
-	for i, want := range []int{202, 202, 429} {
-		h.askCode(testEventID, fmt.Sprintf("other%d@example.org", i), atCampus).is(want)
-	}
+	h.askCode(testEventID, "ann@example.org", atCampus).is(202)
+	h.askCode(testEventID, "bob@example.org", atCampus).is(202)
+	h.askCode(testEventID, "eve@example.org", atCampus).fails(429, "network_limit")
 	enginetest.Drain(t, h.engine)
 	h.box.Take()
 

@@ -48,7 +48,7 @@ func RarePaths() []string {
 		"event evicted", "refund after eviction", "erasure after eviction", "package", "renewal held", "renewal missed", "ballot result mailed",
 		"cancelled event refunded", "booking outlived a night", "payment met a cancellation", "ticket resold", "resale withdrawn",
 		"waiting party served", "waiting party left", "check-in", "pass scanned", "ended ticket refused", "voucher used up", "any_of retried",
-		"same seats", "guest booking", "guest secret rotated", "revoked key refused", "feed interrupted",
+		"same seats", "guest booking", "guest secret rotated", "network share kept", "revoked key refused", "feed interrupted",
 		"kept money refunded", "ticket type sold out", "tax refunded", "backup gap", "moment in a gap", MeetAtNodes, MeetAtGateway, Rehearsal,
 	}
 	for _, k := range kinds {
