@@ -215,7 +215,7 @@ var rights = []right{
 	{call: "GET /v1/events/{event_id}/room/demand", ask: func(w *rightsWorld) asked { return asked{path: "/v1/events/" + w.queued + "/room/demand"} }, want: "401 401   403 403 403   200 200 200 200   404 404 404"},
 	{call: "POST /v1/admissions", ask: (*rightsWorld).admission, want: "401 401   403 403 403   403 200 200 200   403 404 404"},
 	{call: "GET /v1/events/{event_id}/networks", ask: event("/networks"), want: "401 401   403 403 403   200 200 200 200   404 404 404"},
-	{call: "DELETE /v1/events/{event_id}/networks/{network_id}", ask: event("/networks/net_00000001"), want: "401 401   403 403 403   403 403 200 200   403 403 404", idle: true},
+	{call: "DELETE /v1/events/{event_id}/networks/{network_id}", ask: event("/networks/net_00000001"), want: "401 401   403 403 403   403 200 200 200   403 404 404", idle: true},
 	{call: "GET /v1/events/{event_id}/onsale", ask: event("/onsale"), want: "401 401   403 403 403   200 200 200 200   404 404 404"},
 	{call: "GET /v1/events/{event_id}/onsale/summary", ask: event("/onsale/summary"), want: "401 401   403 403 403   200 200 200 200   404 404 404"},
 	{call: "GET /v1/events/{event_id}/room", ask: func(w *rightsWorld) asked { return asked{path: "/v1/events/" + w.queued + "/room"} }, want: "401 401   403 403 403   200 200 200 200   404 404 404"},

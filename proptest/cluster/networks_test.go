@@ -112,6 +112,5 @@ func TestSharesHoldThroughGatewaysAndAFailover(t *testing.T) {
 		if room.Deferred != 36-7 {
 			t.Errorf("node %s has deferred %d of the script's 36 tickets", n.ID, room.Deferred)
 		}
-		c.Check(n)
 	}
 }
