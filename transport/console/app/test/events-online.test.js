@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { createEvent, HAMLET, Mailpit, Person, PLAYHOUSE, putChart, sell, Server, until } from './support/index.js';
 
 const TERMS = 'https://example.org/terms';
+const ANONYMOUS = 'Guests need not confirm an e-mail address';
 
 /** Returns the settings about guests of all events, by date. */
 async function settingsOf(server) {
@@ -28,8 +29,8 @@ test('events are sold to guests only if the form says so, and then with the venu
   await shop.press('Create event');
 
   await shop.follow('Copy to other dates');
-  await shop.fill({ 'How often': 'Every week', 'First day': '2030-05-02', 'Last day': '2030-05-09', Thu: true, 'Sell online to guests': true, 'Use a waiting room': true });
-  await shop.sees('Confirmation is recommended with a waiting room.');
+  await shop.fill({ 'How often': 'Every week', 'First day': '2030-05-02', 'Last day': '2030-05-09', Thu: true, 'Sell online to guests': true });
+  await shop.sees(ANONYMOUS);
   await showsTerms(TERMS);
   await shop.inspectAlsoNarrow('online-new');
   await shop.fill({ 'Guests must confirm their e-mail address': true });
@@ -91,6 +92,9 @@ test('the first key, the checks and the overview warn that nobody can buy, and o
   await admin.inspectAlsoNarrow('online-nobody');
   await admin.press('Sell online to guests');
   await admin.sees('This server sends no mail');
+  await admin.sees('Confirmation needs mail');
+  assert.equal(await admin.page.getByRole('button', { name: 'Require confirmation' }).count(), 0);
+  await admin.inspectAlsoNarrow('online-without-mail');
   assert.equal(await guestGets(server, hidden.event_id), 201);
 
   await server.call('PATCH', `/v1/events/${HAMLET}`, { confirm_email: true });
@@ -101,4 +105,46 @@ test('the first key, the checks and the overview warn that nobody can buy, and o
   await admin.follow('Settings');
   await admin.sees('This needs mail');
   assert.ok(await admin.page.getByLabel('Guests must confirm').isDisabled());
+});
+
+test('a sale to anonymous guests is warned of, and one click makes them confirm', async (t) => {
+  const server = await Server.start(t, { flags: (await Mailpit.start(t)).flags });
+  await putChart(server, 'playhouse', PLAYHOUSE);
+  const shop = await Person.arrive(t, server, { role: 'shop' });
+  const warnings = shop.page.getByText(ANONYMOUS);
+  await shop.open('/events/new');
+  await shop.fill({ Name: 'Hamlet', Venue: 'playhouse', Date: '2030-05-01', Time: '19:30', Stalls: 40, Balcony: 25, Standing: 15, 'Use a waiting room': true, 'Sell online to guests': true });
+  await shop.fill({ 'Share per network, in percent': 20 });
+  await shop.sees(ANONYMOUS);
+  await shop.press('Create event');
+  await shop.sees('Guests who already wait without it must then join again.');
+  assert.equal(await warnings.count(), 1);
+  const limits = async () => (await server.call('GET', `/v1/events/${HAMLET}`)).limits;
+  assert.deepEqual(await limits(), { network_percent: 20 });
+
+  // A guest at a loopback address is what a server sees behind a proxy that it does not trust.
+  assert.equal(await guestGets(server), 201);
+  await shop.page.reload();
+  await shop.sees('This server does not see the IP addresses of guests');
+  await shop.page.getByText('Details', { exact: true }).click();
+  await shop.sees('--trusted-proxy');
+  await shop.inspectAlsoNarrow('online-unprotected');
+
+  const clerk = await Person.arrive(t, server, { role: 'box-office' });
+  await clerk.open(`/events/${HAMLET}`);
+  await clerk.sees('Guests who already wait without it must then join again.');
+  assert.equal(await clerk.page.getByRole('button', { name: 'Require confirmation' }).count(), 0);
+
+  await shop.press('Require confirmation');
+  await shop.sees('Guests can buy, with a confirmed e-mail address');
+  await warnings.waitFor({ state: 'detached' });
+  assert.equal(await guestGets(server), 403);
+
+  await shop.follow('Settings');
+  await shop.fill({ 'Share per network, in percent': '', 'Guests must confirm their e-mail address': false });
+  await shop.press('Save settings');
+  await shop.sees('Saved.');
+  assert.equal(await warnings.count(), 1);
+  assert.equal(await limits(), undefined);
+  await shop.inspectAlsoNarrow('online-anonymous-settings');
 });

@@ -132,7 +132,7 @@ function PlanForm({ first, venues, firstVenue }: Start) {
         </div>
       </div>
       <div class="columns">
-        <OnlineCard {...editingOf({ plan, change })} venueId={venueId} hasRoom={Boolean(plan.room)} />
+        <OnlineCard {...editingOf({ plan, change })} venueId={venueId} />
         <CheckoutCard {...editingOf({ plan, change })} />
       </div>
       {many && slots.length > 0 && (

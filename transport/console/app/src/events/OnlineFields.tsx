@@ -2,6 +2,7 @@
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { useLoad } from '../api/load';
 import { useMailEnabled } from '../mail/sending';
+import { anonymousGuestsText } from '../text/server';
 import { t } from '../text/t';
 import { Card, CheckField, Notice, SelectField, TextField } from '../ui';
 import { readVenue } from '../venues/known';
@@ -11,7 +12,6 @@ import { apply, diff } from './patch';
 interface Props extends Editing {
   /** Undefined for a venue that does not exist yet. */
   venueId: string | undefined;
-  hasRoom: boolean;
   hasOrders?: boolean;
 }
 
@@ -43,7 +43,7 @@ function useGuestSwitch({ value, set, venueId, hasOrders = false }: Props) {
 }
 
 export function OnlineCard(props: Props) {
-  const { value, set, hasRoom, hasOrders } = props;
+  const { value, set, hasOrders } = props;
   const mail = useMailEnabled();
   const switchGuests = useGuestSwitch(props);
   const mailTo = value.mail_to ?? 'guests';
@@ -65,7 +65,7 @@ export function OnlineCard(props: Props) {
             hint={mail === false ? t('This needs mail, which is not set up.') : t('They enter a code from a message first. Limits per buyer then apply to each address.')}
             value={Boolean(value.confirm_email)} onChange={(on) => set({ confirm_email: on || undefined })}
           />
-          {hasRoom && !value.confirm_email && <Notice>{t('Confirmation is recommended with a waiting room. Without it, one person can take many places in the line and in the draw.')}</Notice>}
+          {!value.confirm_email && <Notice tone="warn">{anonymousGuestsText()}</Notice>}
           {mail === false && <Notice tone="warn">{t('This server sends no mail, so guests have their tickets only in the browser in which they buy. Ask whoever runs it to set up mail.')}</Notice>}
         </>
       )}

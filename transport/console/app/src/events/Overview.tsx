@@ -19,7 +19,7 @@ import { placesOf, soldShare } from './counts';
 import { DeleteDialog, PostponeDialog, TimeZoneDialog } from './dialogs';
 import { saveChange } from './draft';
 import { editable } from './editable';
-import { NobodyCanBuy } from './NobodyCanBuy';
+import { SaleWarnings } from './SaleWarnings';
 import './events.css';
 
 export function Overview(tab: EventTabProps) {
@@ -94,7 +94,7 @@ function Sale(tab: EventTabProps) {
           [t('Chart'), <ChartName key="chart" id={event.chart_id} />],
         ]}
       />
-      <NobodyCanBuy {...tab} />
+      <SaleWarnings {...tab} />
       {!event.unpublished && <PublicLink query={{ event: event.event_id }}>{t('Open the buyers’ page')}</PublicLink>}
     </Card>
   );

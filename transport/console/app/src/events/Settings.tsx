@@ -21,7 +21,7 @@ import './events.css';
 const SHARED = [
   ...['hold_seconds', 'orphans', 'cancel_on_dispute', 'pair_companions', 'keep_after_decline', 'guest_checkout', 'confirm_email', 'mail_to'].map((name) => [name]),
   ...['email', 'name', 'ticket_names', 'terms_url'].map((name) => ['checkout', name]),
-  ...['per_holder', 'max_per_claim', 'min_per_claim'].map((name) => ['limits', name]),
+  ...['per_holder', 'max_per_claim', 'min_per_claim', 'network_percent'].map((name) => ['limits', name]),
 ];
 
 export function Settings(tab: EventTabProps) {
@@ -38,7 +38,7 @@ export function Settings(tab: EventTabProps) {
                 <DateFields {...editing} />
                 <small class="muted">{t('All times are those of {zone}. Tickets stay valid if the date changes.', { zone: event.timezone.replaceAll('_', ' ') })}</small>
               </Card>
-              <OnlineCard {...editing} venueId={event.venue_id} hasRoom={Boolean(event.waiting_room)} hasOrders={placesOf(event).sold > 0} />
+              <OnlineCard {...editing} venueId={event.venue_id} hasOrders={placesOf(event).sold > 0} />
             </div>
             <div class="stack">
               <Sale {...editing} />

@@ -67,7 +67,7 @@ export function SettingsForm({ submit, onSaved, shared, children, ...tab }: Prop
     if (dates.several && clashes) throw new Error(clashText());
     const { text, warnings: found } = dates.several ? await dates.save(attempt) : { text: t('Saved.'), warnings: await saveChange(tab, before, after, attempt) };
     setEdit((latest) => (latest === edit ? undefined : latest)); // the person may have typed on
-    setWarnings(found);
+    setWarnings(found.filter(({ where }) => where !== 'guest_checkout')); // that warning is beside its field
     toast(text);
     onSaved?.(found);
   }

@@ -84,15 +84,24 @@ export function SaleEndsField({ value, set }: Editing) {
   return <TextField label={t('Sale ends')} name="offsale_at" type="datetime-local" hint={t('Empty: at the end of the event’s day.')} value={value.offsale_at ?? ''} onChange={(at) => set({ offsale_at: at || undefined })} />;
 }
 
-export function LimitFields({ value: { limits }, set }: Editing) {
+export function LimitFields({ value: { limits, guest_checkout }, set }: Editing) {
   const field = (key: keyof Api['Limits'], label: string) => (
     <NumberField label={label} name={`limits.${key}`} min={1} max={1000} placeholder={t('No limit')} value={limits[key]} onChange={(n) => set({ limits: { ...limits, [key]: n } })} />
   );
   return (
-    <div class="fields events-narrow">
-      {field('per_holder', t('Most per buyer'))}
-      {field('max_per_claim', t('Most per order'))}
-      {field('min_per_claim', t('Fewest per order'))}
-    </div>
+    <>
+      <div class="fields events-narrow">
+        {field('per_holder', t('Most per buyer'))}
+        {field('max_per_claim', t('Most per order'))}
+        {field('min_per_claim', t('Fewest per order'))}
+      </div>
+      {guest_checkout && (
+        <NumberField
+          label={t('Share per network, in percent')} name="limits.network_percent" min={1} max={100} placeholder="5"
+          hint={t('How much of the unpaid places, the line and the waiting list the guests at one IP address can have. 100 means no limit.')}
+          value={limits.network_percent} onChange={(network_percent) => set({ limits: { ...limits, network_percent } })}
+        />
+      )}
+    </>
   );
 }

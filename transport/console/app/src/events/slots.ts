@@ -4,6 +4,9 @@ import { call, UsherError } from '../api/client';
 import type { Api } from '../api/types';
 import { copyBody, type Plan } from './plan';
 
+/** The warnings that would repeat the form, which asks for the keys of channels and warns of anonymous guests. */
+const SHOWN_IN_FORM = /^(channels\..+\.key|guest_checkout)$/;
+
 /**
  * Creates an event with the first free id. A retry gets the same id. With `many` (several dates at once), it does not reuse a slot
  * freed by an event of the same name, so that adding dates to a production does not recreate its cancelled ones.
@@ -13,9 +16,10 @@ export async function createInSlot(plan: Plan, spec: Api['EventSpec'], idempoten
   for (let n = 1; ; n++) {
     try {
       const body = { ...spec, id_suffix: n > 1 ? n : undefined };
-      if (!plan.source) return await call('POST', '/v1/events', { body, idempotencyKey });
-      const copy = await call('POST', '/v1/events/{event_id}/copy', { path: { event_id: plan.source.event_id }, body: copyBody(plan, body), idempotencyKey, timeout: 120_000 });
-      return { ...copy, warnings: copy.warnings?.filter(({ where }) => !/^channels\..+\.key$/.test(where)) }; // the form has asked for them
+      const event = !plan.source
+        ? await call('POST', '/v1/events', { body, idempotencyKey })
+        : await call('POST', '/v1/events/{event_id}/copy', { path: { event_id: plan.source.event_id }, body: copyBody(plan, body), idempotencyKey, timeout: 120_000 });
+      return { ...event, warnings: event.warnings?.filter(({ where }) => !SHOWN_IN_FORM.test(where)) };
     } catch (error) {
       if (!(error instanceof UsherError) || error.code !== 'event_exists') throw error;
       const other = await call('GET', '/v1/events/{event_id}', { path: { event_id: n > 1 ? `${slot}_${n}` : slot }, query: { consistency: 'leader' } })

@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks';
 import { call } from '../api/client';
 import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
-import { SalesThatWouldStop } from '../events/NobodyCanBuy';
+import { SalesThatWouldStop } from '../events/SaleWarnings';
 import { caller } from '../session/caller';
 import { roles } from '../session/roles';
 import { options, refresh, signIn } from '../session/state';

@@ -81,6 +81,7 @@ function sentenceFor(error: UsherError): string | undefined {
     case 'mail_off': return t('This server sends no mail. Ask whoever runs it to set that up.');
     case 'guest_checkout_off': return t('This event is not sold online to guests.');
     case 'confirmation_required': return t('Guests must confirm their e-mail address for this event.');
+    case 'network_limit': return t('Too much has been requested from this network. Try again later, or from another network.');
     case 'code_invalid': return t('This code is wrong, or has expired.');
     case 'link_invalid': return t('This link no longer works.');
     case 'identity_provider_failed': return t('The identity provider cannot be used at the moment. Try again later, or ask an admin for a sign-in link.');

@@ -9,6 +9,7 @@ function fieldLabels(): Map<string, string> {
     per_holder: t('Most per buyer'), max_per_claim: t('Most per order'), min_per_claim: t('Fewest per order'), valid_until: t('Last day'),
     max_active: t('Most people inside'), new_per_minute: t('Admissions per minute'), order_reference: t('Order number'), display_name: t('Name'),
     guest_checkout: t('Sell online to guests'), confirm_email: t('Guests must confirm their e-mail address'), mail_to: t('Who gets mail'),
+    network_percent: t('Share per network, in percent'),
   }));
 }
 
@@ -52,8 +53,12 @@ export function fieldName(path: string): string {
   return parts[1] && /^(prices|vouchers|fees|taxes|ticket_type_info|ticket_types|channel_prices|seat_prices)$/.test(parts[0]) ? parts[1] : capitalized(inStaffWords(parts.at(-1)!) || inStaffWords(parts[0]));
 }
 
+/** Returns the warning about a sale to guests without confirmation. */
+export const anonymousGuestsText = () => t('Guests need not confirm an e-mail address, so a script with many IP addresses can hold the seats or fill the line. Require confirmation if the event may sell out.');
+
 /** Returns a warning about a setting. Some of the server's leave their subject to `where`. */
 export function warningText({ where, problem }: Api['Warning']): string {
+  if (where === 'guest_checkout') return anonymousGuestsText().replace(/\.$/, ''); // callers join warnings with full stops
   const text = inStaffWords(problem.replace(/^overridden: /, ''));
   if (where === 'waiting_room') return `${t('The waiting room')} ${text}`;
   if (where === 'vouchers' || where === 'blocks') return `${fieldName(where)}: ${text}`;
