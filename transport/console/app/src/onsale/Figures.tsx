@@ -46,7 +46,7 @@ export const soldShare = ({ booked, total }: Api['OnSalePlaces']) => formatPerce
 function People({ room, demand }: { room: Api['Room']; demand?: Wanted }) {
   const inside = room.admitted + room.in_shop;
   const full = inside >= room.max_active && room.waiting > 0;
-  const waiting = room.in_lobby + room.waiting;
+  const waiting = room.in_lobby + room.waiting - (room.deferred ?? 0); // deferred guests have a notice of their own
   const wait = demand?.wait_seconds;
   return (
     <>

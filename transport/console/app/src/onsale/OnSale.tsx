@@ -2,11 +2,12 @@ import { useLayoutEffect, useRef } from 'preact/hooks';
 import { call } from '../api/client';
 import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
+import { SaleWarnings } from '../events/SaleWarnings';
 import { StaffMap } from '../map/StaffMap';
 import { useChoice, useParameter } from '../reports/choice';
 import type { EventTabProps } from '../shell/screens';
-import { t } from '../text/t';
-import { Card, Loaded, Notice, SelectField } from '../ui';
+import { plural, t } from '../text/t';
+import { Button, Card, Loaded, Notice, SelectField } from '../ui';
 import { Categories } from './Categories';
 import { Controls, Message } from './Controls';
 import { Demand } from './Demand';
@@ -14,6 +15,7 @@ import { Figures } from './Figures';
 import { Health } from './Health';
 import { loadRequests, wantedIn } from './line';
 import { Lines } from './Lines';
+import { Networks } from './Networks';
 import { minutesOf, PERIODS, Plots } from './Plots';
 import { stageOf } from './stage';
 import { Outdated, Status } from './Status';
@@ -26,13 +28,16 @@ const SUMMARY_EVERY = 4000;
 const ONE_TRY = { attempts: 1, timeout: 6000 };
 
 /** The screen that a promoter keeps open during a sale. */
-export function OnSale({ event }: EventTabProps) {
+export function OnSale(tab: EventTabProps) {
+  const { event } = tab;
   const path = { event_id: event.event_id };
   const load = useLoad((signal) => call('GET', '/v1/events/{event_id}/onsale', { path, signal, ...ONE_TRY }), [path], { every: POLL_EVERY });
   const [period, setPeriod] = useChoice('period', PERIODS);
   // The summary is a costly read. If it must wait for its turn, the counts and the controls do not.
   const sums = useLoad((signal) => call('GET', '/v1/events/{event_id}/onsale/summary', { path, query: { minutes: minutesOf(period) }, signal, attempts: 1 }), [path, period], { every: SUMMARY_EVERY });
-  const [view, setView] = useChoice('view', ['', 'sales', 'demand']);
+  const views: [string, string][] = [['sales', t('Sales')], ['demand', t('Demand')]];
+  if (event.guest_checkout) views.push(['networks', t('Networks')]);
+  const [view, setView] = useChoice('view', ['', ...views.map(([name]) => name)]);
   const [channel, setChannel] = useParameter('line');
   const line = load.value?.room?.lines?.find((one) => one.channel === channel)?.line_id;
   const ofLine = useLoad(async (signal) => (line ? call('GET', '/v1/events/{event_id}/room', { path, query: { line }, signal, ...ONE_TRY }) : null), [path, line], { every: line ? POLL_EVERY : 0 });
@@ -53,6 +58,7 @@ export function OnSale({ event }: EventTabProps) {
   const error = load.error ?? ofLine.error;
   const outdated = Boolean(error || sale.stale_seconds);
   const wanted = !line ? sums.value?.demand : requests.value ? wantedIn(requests.value) : undefined;
+  const deferred = sale.room?.deferred ?? 0;
   const control = sale.room && {
     eventId: event.event_id,
     room: sale.room,
@@ -69,19 +75,31 @@ export function OnSale({ event }: EventTabProps) {
       {lines}
       <div class="onsale-bar">
         <Status {...{ event, sale, stage, outdated }} />
-        <SelectField label={t('View')} hideLabel value={shown} onChange={setView} options={[['sales', t('Sales')], ['demand', t('Demand')]]} />
+        <SelectField label={t('View')} hideLabel value={shown} onChange={setView} options={views} />
         {control && <Controls {...control} stage={stage} />}
       </div>
       {outdated && <Outdated sale={sale} error={error} timeZone={event.timezone} />}
       {!outdated && Boolean(sums.error) && <Notice tone="warn">{t('Revenue, demand and history are out of date.')} {t('The screen keeps trying.')}</Notice>}
       {control && <Message {...control} />}
+      {deferred > 0 && event.guest_checkout && shown !== 'networks' && (
+        <Notice action={<Button kind="quiet" onClick={() => setView('networks')}>{t('Show networks')}</Button>}>
+          {plural('{n} guest is deferred, and has no place in line yet: their network has used its share.', '{n} guests are deferred, and have no place in line yet: their networks have used their shares.', deferred)}
+        </Notice>
+      )}
       <Figures {...{ event, sale, stage, wanted }} summary={sums.value} />
-      {shown === 'demand' ? (
+      {shown === 'networks' && (
+        <div class="stack">
+          <Networks event={event} />
+          <SaleWarnings {...tab} />
+        </div>
+      )}
+      {shown === 'demand' && (
         <>
           {sale.room && <Loaded load={requests}>{(loaded) => loaded && <Demand event={event} room={sale.room!} requests={loaded} />}</Loaded>}
           {stage !== 'before' && <WaitingList event={event} />}
         </>
-      ) : (
+      )}
+      {shown === 'sales' && (
         <div class="onsale-panels">
           <Plots summary={sums.value} period={period} onPeriod={setPeriod} timeZone={event.timezone} />
           <div class="onsale-heat"><Card title={t('Heat')}><StaffMap eventId={event.event_id} heat height="6rem" /></Card></div>

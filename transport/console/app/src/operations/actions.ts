@@ -35,6 +35,7 @@ const sentences = (): Record<string, string> => ({
   'POST /v1/events/{event_id}/waitlist': t('Put a buyer on the waiting list'),
   'DELETE /v1/waitlist/{entry_id}': t('Took a buyer off the waiting list'),
   'PUT /v1/waitlist/{entry_id}/tickets': t('Changed the tickets that a buyer is waiting for'),
+  'DELETE /v1/events/{event_id}/networks/{network_id}': t('Removed the guests of a network'),
 
   'POST /v1/reservations': t('Held seats'),
   'POST /v1/counter/reservations': t('Held seats at the counter'),
