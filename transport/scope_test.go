@@ -53,7 +53,7 @@ func scopedObjects(t *testing.T, e *engine.Engine, venue string) map[string]stri
 		"venue_id": venue, "chart_id": venue, "event_id": event, "hold_id": hold.HoldID, "booking_id": booking.BookingID,
 		"entry_id": entry.EntryID, "checkin_id": checkin.CheckinID, "code": "SEASON-1", "webhook_id": idleWebhook(t, e, venue),
 		"ticket": place.Ticket, "ticket in a body": tickets[1].Signed, "erasure_id": erasure.ErasureID, "session_id": "ses_aaaaaaaaaaaa", "staff_id": "stf_aaaaaaaaaaaa",
-		"name": "season", "from_event_id": event,
+		"name": "season", "from_event_id": event, "network_id": "net_00000001",
 		"draw_id": strings.Repeat("0", 32), "chunk": "0", // public, as their event is
 	}
 }
