@@ -275,3 +275,16 @@ func (eng *Engine) StoreEmail(ctx context.Context, bookingID, email string) erro
 	_, err = e.replicas.Commit(ctx, ref.Group, cmd)
 	return err
 }
+
+// ReadAdmissionOf reads, without waiting, the admission that another replica may have given to queue ticket n of an event's room.
+func (eng *Engine) ReadAdmissionOf(ctx context.Context, eventID string, n uint32) error {
+	_, room, err := instanceOf(eng).eventRoom(ctx, eventID)
+	if err != nil {
+		return err
+	}
+	a, err := room.AdmissionOf(n)
+	if err == nil {
+		_, err = room.ReadLocal(eventID, "", room.Token(a.KeyNo, n, a.Entrant, a.Now+time.Minute.Milliseconds()))
+	}
+	return err
+}

@@ -4,12 +4,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/netip"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/internal/core/guests"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
 )
 
 // admissionErrors are the errors for refused admissions. No error matches more than one of them.
@@ -290,4 +294,21 @@ func TestOwnAdmissionIsAskedOnce(t *testing.T) {
 	if h.Amount.Amount != 1070 {
 		t.Errorf("the hold costs %v, want the new fee", h.Amount)
 	}
+}
+
+// A deferred ticket can be promoted and admitted in one log entry, which this replica may not have yet.
+func TestAdmissionOfADeferredTicketMayBeAhead(t *testing.T) {
+	t.Parallel()
+	e, ids := openHouse(t, engine.Config{}, engine.EventSpec{GuestCheckout: true, WaitingRoom: waitingRoom(nil)})
+	setRoom(t, e, ids[0], engine.RoomChange{State: new("paused")})
+	var last engine.Place
+	for range 8 {
+		holder := guests.NewHolder()
+		caller := engine.Caller{Identity: &access.Identity{Role: access.Buyer, Holder: holder}, Address: netip.MustParseAddr("203.0.113.7")}
+		last = must(e.Join(engine.WithCaller(t.Context(), caller), engine.JoinRequest{EventID: ids[0], HolderID: holder}))(t)
+	}
+	if last.Reason != engine.ReasonNetworkLimit {
+		t.Fatalf("the last ticket is %+v", last)
+	}
+	wantIs(t, "its admission", e.ReadAdmissionOf(t.Context(), ids[0], 8), replicas.ErrNotHere)
 }

@@ -53,7 +53,7 @@ func (r *Room) ReadLocal(event, holder, token string) (Admission, error) {
 	a, err := r.AdmissionOf(t.ticket.Number)
 	switch {
 	case err != nil:
-	case t.key > a.KeyNo || a.State < waitroom.Admitted: // the token is newer than this replica's state
+	case t.key > a.KeyNo || a.State < waitroom.Admitted || a.State == waitroom.Deferred: // the token is newer than this replica's state
 		err = errBehind
 	case t.key+1 < a.KeyNo: // only the current key and the previous one are valid
 		err = fmt.Errorf("%w: its key %d has been replaced", ErrInvalid, t.key)
