@@ -34,8 +34,11 @@ func (c *CountMail) Fields(f *fields.Fields) {
 	f.U32(&c.PerNetwork)
 }
 
-// Work implements [opcode.Costly]. Few networks have many messages to scan.
-func (c *CountMail) Work() int { return 16 }
+// mailsInWork is how many messages can be scanned at the cost of one hold.
+const mailsInWork = 64
+
+// Work implements [opcode.Costly]. A network at its limit has the most messages to scan, and can ask again and again.
+func (c *CountMail) Work() int { return 16 + int(c.PerNetwork/mailsInWork) }
 
 // apply fails with network.ErrMail.
 func (c *CountMail) apply(o *Office, now int64, out *shard.Result) {
