@@ -261,3 +261,17 @@ func TestMailOfANetworkIsCountedForADay(t *testing.T) {
 	h.clock.Advance(24 * time.Hour)
 	h.askCode(testEventID, stranger, atCampus).is(202)
 }
+
+func TestWaitingListGoesOnWhenANetworkHasPaid(t *testing.T) {
+	h := newGuestServer(t)
+	all := h.claim(testEventID, "sue", `"best":{"quantity":20,"adjacent":false}`, h.admin).is(201)
+	first, ann := h.byNewGuest(testEvent+"/waitlist", `{"quantity":8,"adjacent":false}`, atCampus)
+	second, bob := h.byNewGuest(testEvent+"/waitlist", `{"quantity":8,"adjacent":false}`, atCampus)
+	h.delete(all.location(), h.admin).is(204)
+	enginetest.Drain(t, h.engine)
+	h.get(second.is(201).location(), bob).field("status", "waiting")
+
+	h.post("/v1/bookings", annPays(h.get(first.location(), ann).str("hold_id")), ann, atCampus).is(201)
+	enginetest.Drain(t, h.engine)
+	h.get(second.location(), bob).field("status", "offered")
+}

@@ -169,6 +169,7 @@ func (o *Office) After(now int64) {
 		f.terms.noteSale(o.gen, e, sale)
 		f.recount(sale.Booking)
 		f.waitlist.noteSale(o.gen, paidHold, sale.Booking)
+		f.waitlist.wakeNetworkOf(o.seats, sale)
 		f.cancelToo(sale.Booking)
 		if len(f.header.cancellation.Series) > 0 {
 			tooLate = append(tooLate, sale)

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/network"
 )
@@ -26,6 +27,15 @@ func (w *waitlist) hasShareOf(m network.Mark, e *inventory.Event) bool {
 // caller has ended expired holds.
 func (r *partyRecord) mayBeOffered(e *inventory.Event) bool {
 	return e.HoldLimits().Guests.Allow(r.Mark) && e.RefuseNetwork(&inventory.Terms{Holder: r.Holder, Mark: r.Mark}, r.Wish.Quantity) == nil
+}
+
+// wakeNetworkOf has serveFreed begin a round if parties wait in the network of a hold that was sold. The sale frees no seats, but it
+// frees a part of the share for which they may have been passed over. Holds have no network before network.Since.
+func (w *waitlist) wakeNetworkOf(seats *shard.State, sale shard.Sale) {
+	h, known := seats.Event(sale.Event).Hold(sale.Hold)
+	if known && len(w.byNetwork[h.Mark().Network()]) > 0 {
+		seats.Own(sale.Event).NoteFreed()
+	}
 }
 
 func (w *waitlist) indexNetwork(n uint32, r *partyRecord) {
