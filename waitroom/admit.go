@@ -37,12 +37,14 @@ func (r *Room) admit(now int64, limit int) uint32 {
 		if !ok {
 			break // the next place is not drawn yet
 		}
-		if r.barIfExcluded(now, lane, slot) {
+		excluded := r.isExcluded(now, r.lanes[lane].ticket(slot))
+		if (excluded || r.lanes[lane].quantity(slot) > 0) && rs.worked >= budget {
+			break // nobody overtakes it, and the room stays due
+		}
+		if excluded {
+			r.bar(now, lane, slot)
 			barred++
 			continue
-		}
-		if r.lanes[lane].quantity(slot) > 0 && rs.worked >= budget {
-			break // nobody overtakes it, and the room stays due
 		}
 		offer, complete := r.searchOffer(now, r.lanes[lane].ticket(slot), left, budget)
 		if !complete {
@@ -62,11 +64,8 @@ func (r *Room) admit(now int64, limit int) uint32 {
 	return done
 }
 
-// barIfExcluded ends the ticket at a slot if none of its events sells to its guest any more, and reports whether it did. Its admission
-// would be of no use, and would keep others out.
-func (r *Room) barIfExcluded(now int64, lane uint8, slot uint32) bool {
-	l := &r.lanes[lane]
-	n := l.ticket(slot)
+// isExcluded reports whether none of the events of ticket n sells to its guest any more. Tickets have no guests before network.Since.
+func (r *Room) isExcluded(now int64, n uint32) bool {
 	mark := r.mark(n)
 	if mark == 0 {
 		return false
@@ -77,11 +76,19 @@ func (r *Room) barIfExcluded(now int64, lane uint8, slot uint32) bool {
 			return false
 		}
 	}
-	r.leaveSlot(l, slot)
-	r.countSet(wanted.Set(), -1)
-	r.endTicket(now, n, Barred)
-	r.version++
 	return true
+}
+
+// bar ends the excluded ticket at a slot. Its admission would be of no use, and would keep others out. The pace does not limit this,
+// so it counts as work of the log entry.
+func (r *Room) bar(now int64, lane uint8, slot uint32) {
+	l := &r.lanes[lane]
+	n := l.ticket(slot)
+	r.leaveSlot(l, slot)
+	r.countSet(r.wanted(n).Set(), -1)
+	r.endTicket(now, n, Barred)
+	r.rooms.worked += 1 + len(r.events)/nightsInWork
+	r.version++
 }
 
 // admitTicket returns what remains of left, the set of events with seats.

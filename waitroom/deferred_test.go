@@ -166,3 +166,30 @@ func TestExcludedGuestsAreBarredAtTheirTurn(t *testing.T) {
 	c.want(Barred, 50, anonymous)
 	c.want(Admitted, 4, append(confirmed, ofShop...))
 }
+
+func TestBarringSharesTheBudgetOfALogEntry(t *testing.T) {
+	c := newCrowd(t, longSessions)
+	c.rules.NoAnonymous = true
+	var tickets []uint32
+	for range 4 {
+		tickets = append(tickets, c.join(2000, script)...)
+	}
+	barred := func() uint32 { return c.rs.Room(0).states[Barred] }
+	c.now += 1000
+	before := barred()
+	for _, n := range tickets[len(tickets)-200:] {
+		if err := c.rs.Leave(c.now, &Leave{0, n}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if n := barred() - before; n > offerWork {
+		t.Errorf("one log entry has barred %d tickets", n)
+	}
+
+	for c.rs.Due(c.now) {
+		c.rs.BeginEntry()
+		c.rs.Step(c.now, 4096)
+	}
+	c.reload()
+	c.want(Barred, len(tickets)-200, tickets[:len(tickets)-200])
+}

@@ -83,8 +83,9 @@ func (o *Offer) read(f *frame.Reader) {
 // Work is counted in units of roughly a microsecond. These numbers decide where admissions are interrupted, so a change needs a new
 // cluster version.
 const (
-	offerWork   = 4000 // budget of all offers in one log entry; the search at one event may exceed it
-	releaseWork = 4    // cost of ending a pending offer
+	offerWork    = 4000 // budget of all offers in one log entry; the search at one event may exceed it
+	releaseWork  = 4    // cost of ending a pending offer
+	nightsInWork = 16   // nights whose rules for guests are read per unit, when a ticket is barred
 )
 
 // BeginEntry must be called before the first command of each log entry.
