@@ -275,3 +275,18 @@ func TestWaitingListGoesOnWhenANetworkHasPaid(t *testing.T) {
 	enginetest.Drain(t, h.engine)
 	h.get(second.location(), bob).field("status", "offered")
 }
+
+func TestLiftedBoundPromotesDeferredGuests(t *testing.T) {
+	h := newGuestServer(t)
+	path := "/v1/events/" + h.night("hall", 1, withGuests+withIdleRoom)
+	h.patch(path+"/room", `{"state":"paused"}`, h.admin).is(200)
+	for range 20 {
+		h.byNewGuest(path+"/queue", `{}`, atCampus)
+	}
+	last, ann := h.byNewGuest(path+"/queue", `{}`, atCampus)
+
+	h.patch(path, `{"limits":{"network_percent":100}}`, h.admin).is(200)
+	h.clock.Advance(time.Second)
+	enginetest.Drain(t, h.engine)
+	h.get(last.location(), ann).fields(fields{"position": 21, "reason": nil})
+}

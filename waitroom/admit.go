@@ -113,7 +113,7 @@ func (r *Room) due(now int64) bool {
 	if r.phase == Before && now >= r.cfg.OpensAt || r.phase == Drawing || r.active.dueBy(now) {
 		return true
 	}
-	return r.partial.ticket != 0 || r.mayAdmit(now)
+	return r.partial.ticket != 0 || r.boundIsLifted(now) || r.mayAdmit(now)
 }
 
 // mayAdmit reports whether a ticket can have its turn at now.

@@ -10,7 +10,7 @@ import (
 
 // The guests of one network may have only a share of the tickets that are in the lobby, in line or admitted. A further ticket is
 // deferred: it takes no part in the draw, has no place, and delays nobody. It is promoted to the lobby or to the end of the line when
-// its network is below its share again, or when the room has nobody else to admit.
+// its network is below its share again, when the bound is lifted, or when the room has nobody else to admit.
 
 // MaxDeferred is how many deferred tickets the anonymous guests of one network may have, and how many its confirmed guests.
 const MaxDeferred = 10_000
@@ -64,6 +64,31 @@ func (r *Room) promoteWithin(id network.ID, rules network.Rules) {
 	for _, m := range [...]network.Mark{network.NewMark(id, true), network.NewMark(id, false)} {
 		for ; left > 0 && len(r.deferred.of(m)) > 0 && !r.hasShare(m, rules); left-- {
 			r.promoteTicket(r.deferred.of(m)[0])
+		}
+	}
+}
+
+// boundIsLifted reports whether tickets are still deferred although networks have no share any more.
+func (r *Room) boundIsLifted(now int64) bool {
+	return r.states[Deferred] > 0 && r.share(r.shareRules(now)) == network.Unbounded
+}
+
+// promoteIfLifted promotes up to limit tickets if boundIsLifted. The networks take turns, the one with the oldest ticket first.
+func (r *Room) promoteIfLifted(now int64, limit int) {
+	if !r.boundIsLifted(now) {
+		return
+	}
+	oldest := make([]uint32, 0, len(r.deferred.byMark))
+	for _, list := range r.deferred.byMark {
+		oldest = append(oldest, list[0])
+	}
+	slices.Sort(oldest)
+	for ; len(oldest) > 0 && limit > 0; limit-- {
+		n := oldest[0]
+		oldest = oldest[1:]
+		r.promoteTicket(n)
+		if rest := r.deferred.of(r.mark(n)); len(rest) > 0 {
+			oldest = append(oldest, rest[0])
 		}
 	}
 }

@@ -238,6 +238,7 @@ func (rs *Rooms) step(now int64, limit int, draws uint32) (admitted uint32, more
 		r.expire(now, limit)
 		r.continueDraw(draws)
 		r.dropStalledSearch(now)
+		r.promoteIfLifted(now, limit)
 		r.promoteToSpare(now, limit)
 		admitted += r.admit(now, limit)
 		more = more || r.due(now)
