@@ -122,7 +122,7 @@ var ErrShareUsed = errors.New("usher: the caller's network has used its share")
 // Reasons for refusing a guest.
 var (
 	ErrPlaces  = error(shareUsed("usher: guests at this IP address hold as many unpaid places as one network may: retry when they have paid" + advice))
-	ErrKeys    = error(shareUsed("usher: guests at this IP address have used as many idempotency keys as one network may in 24 hours: claims without a key, releases and payments still work" + advice))
+	ErrKeys    = error(shareUsed("usher: guests at this IP address have used as many idempotency keys as one network may in 24 hours: releases and payments still work" + advice))
 	ErrQueue   = error(shareUsed("usher: too many guests at this IP address wait for a place in the line: retry later" + advice))
 	ErrParties = error(shareUsed("usher: guests at this IP address have as many entries on the waiting list as one network may: retry later" + advice))
 	ErrMail    = error(shareUsed("usher: this IP address has caused as much mail to this recipient, or in all, as one network may in 24 hours"))

@@ -71,7 +71,8 @@ func (s *Service) count(ctx context.Context, id network.ID, to, messageID string
 // was paid for, or the message is the organizer's doing.
 func (b *booking) causedBy(kind mail.Kind) network.Mark {
 	told, _ := b.log.Told()
-	if kind == mail.EventCancelled || kind == mail.EventPostponed || b.content.Resends > told.Resends {
+	paidLater := b.order.Amount != nil && b.order.Amount.Amount > 0 // for a move to better seats
+	if paidLater || kind == mail.EventCancelled || kind == mail.EventPostponed || b.content.Resends > told.Resends {
 		return 0
 	}
 	return b.log.Mark

@@ -99,8 +99,8 @@ func (m *Many) Err(r *propose.Request) error {
 	return asNoQuorum(err)
 }
 
-// committedAtOnce is how many commands of a CommitMany are in flight.
-const committedAtOnce = 512
+// committedAtOnce is how many commands of a CommitMany are in flight, and so the most in one log entry. Each may admit others.
+const committedAtOnce = 128
 
 // CommitMany is Commit for a list of commands, which share log entries. It returns how many were accepted; a rejection is no error.
 func (s *Set) CommitMany(ctx context.Context, group int, commands []command.Command) (accepted int, _ error) {
