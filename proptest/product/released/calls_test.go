@@ -432,7 +432,10 @@ func (p *pair) compare(what string, before, after []byte) {
 }
 
 // growingLists names, by call, the list in its response to which a release may add items.
-var growingLists = map[string]string{"POST /v1/events": "warnings", "GET /v1/audit": "items", "GET /doctor": "findings", "GET /v1/admin/doctor": "findings"}
+var growingLists = map[string]string{
+	"POST /v1/events": "warnings", "POST /v1/events/{night}/copy": "warnings", "POST /v1/events/{next}/copy": "warnings",
+	"GET /v1/audit": "items", "GET /doctor": "findings", "GET /v1/admin/doctor": "findings",
+}
 
 // dropAdded removes the items that a new response has added to a list. All old items must still be there, in their order.
 func dropAdded(list string, old, now any) {
