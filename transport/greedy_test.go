@@ -144,7 +144,9 @@ func newGreedy(t *testing.T, seed uint64) *greedy {
 		g.sell(`"areas":[{"area_id":"pit","quantity":100}]`)
 	}
 
-	g.post("/v1/staff", `{"email":"`+stranger+`","name":"Sam","role":"door"}`, g.admin).is(201)
+	if isServed("POST /v1/staff") {
+		g.post("/v1/staff", `{"email":"`+stranger+`","name":"Sam","role":"door"}`, g.admin).is(201)
+	}
 	g.buyHonestly(g.nights[0], stranger)
 	g.takeMail()
 	g.toStranger = 0
@@ -168,7 +170,10 @@ func playGreedy(t *testing.T, seed uint64, steps int) {
 	g := newGreedy(t, seed)
 	calls := slices.DeleteFunc(slices.Sorted(maps.Keys(greedyMoves)), func(call string) bool { return !isServed(call) })
 	// Taking is more likely than giving up, so that the network reaches its bounds.
-	takes := []string{"POST /v1/reservations", "POST /v1/reservations", "POST /v1/events/{event_id}/queue", "POST /v1/events/{event_id}/waitlist"}
+	takes := []string{
+		"POST /v1/reservations", "POST /v1/reservations", "PATCH /v1/reservations/{hold_id}",
+		"POST /v1/events/{event_id}/queue", "POST /v1/events/{event_id}/waitlist",
+	}
 	weighted := slices.Concat(calls, takes, takes, takes)
 	for step := range steps {
 		call := pickOne(g.rng, weighted)
