@@ -274,7 +274,8 @@ func (c *claim) prepareCommon(ctx context.Context, r *HoldRequest) (err error) {
 	if len(r.Items) == 0 && (r.AnyOf || r.SameSeats) {
 		return input.Invalid("items", "are required with any_of and same_seats")
 	}
-	if err = input.CheckClaimant(c.holder); err == nil && r.Orphans != "" {
+	err = input.CheckClaimant(c.holder)
+	if err == nil && r.Orphans != "" {
 		err = settings.CheckOrphans(r.Orphans)
 	}
 	if err != nil {

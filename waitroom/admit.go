@@ -50,7 +50,8 @@ func (r *Room) admit(now int64, limit int) uint32 {
 		if !complete {
 			break
 		}
-		if left = r.admitTicket(now, lane, slot, left, offer); left != p.left {
+		left = r.admitTicket(now, lane, slot, left, offer)
+		if left != p.left {
 			p, n = r.pick(left), min(n, done+1+r.notePossible(left))
 		}
 		done++

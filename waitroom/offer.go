@@ -75,7 +75,8 @@ func (o *Offer) write(f *frame.Writer) {
 }
 
 func (o *Offer) read(f *frame.Reader) {
-	if *o = (Offer{f.U32(), f.U32(), Miss(f.U8()), f.Flag(), f.Flag()}); o.Miss > MissNetwork {
+	*o = Offer{f.U32(), f.U32(), Miss(f.U8()), f.Flag(), f.Flag()}
+	if o.Miss > MissNetwork {
 		f.Fail("an offer has reason %d", o.Miss)
 	}
 }
