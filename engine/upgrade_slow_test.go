@@ -18,6 +18,7 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/draft"
 	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/tax"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/shard"
 )
@@ -71,6 +72,17 @@ func TestBaseTypeNameWaitsForNewNodes(t *testing.T) {
 	if !errors.Is(err, engine.ErrOldNodes) {
 		t.Errorf("got %v, want ErrOldNodes", err)
 	}
+}
+
+// TestRoundTaxWaitsForNewNodes: an older node would compute another tax for the same sale.
+func TestRoundTaxWaitsForNewNodes(t *testing.T) {
+	t.Parallel()
+	e, event := open(t, newMembers(t).old(shard.RoundTaxVersion-1))
+	err := changeSpec(t, e, event, func(s *engine.EventSpec) {
+		s.GuestCheckout = true
+		s.TicketTypeInfo = map[string]engine.TicketTypeInfo{"": {Taxes: &tax.Rates{"vat": {Percent: 20_0000, Included: true, RoundTax: true}}}}
+	})
+	wantIs(t, "a rate with round_tax", err, engine.ErrOldNodes)
 }
 
 // TestNewSettingsWaitForNewNodes: an older node would sell an event as if it did not have them.

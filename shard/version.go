@@ -57,6 +57,9 @@ const LiveVouchersVersion = 18
 // outlasts its session. Mailed links depend on both.
 const EndedLinksVersion = 18
 
+// RoundTaxVersion is the cluster version with tax rates that round the tax instead of the net amount.
+const RoundTaxVersion = 18
+
 // Upgrade makes a group follow the rules of a cluster version from this entry on. Replicas of two releases apply one log, and
 // old logs are replayed, so a change to what an existing command does must depend on [State.Version]. The version never falls.
 type Upgrade struct{ Version uint32 }

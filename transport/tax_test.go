@@ -74,6 +74,22 @@ func TestTaxOfQuotesAndHolds(t *testing.T) {
 	h.get(h.pay(h.reserve("s0").is(201).lacks(`"tax`).str("hold_id")).is(201).location()).is(200).lacks(`"tax`)
 }
 
+func TestEarlierSalesKeepTheirRounding(t *testing.T) {
+	t.Parallel()
+	const netRounded, taxRounded = "2083 + 416 = 2499, VAT 20% of 2083: 416", "2082 + 417 = 2499, VAT 20% of 2082: 417"
+	h := newServer(t)
+	event := h.event("2030-06-01", `,"prices":{"gold":{"amount":2499,"currency":"GBP"}},"taxes":{"VAT":{"percent":20,"included":true}}`)
+	hold := func(seat string) string {
+		return h.claim(event, "ann", `"seat_ids":["`+seat+`"]`).is(201).str("hold_id")
+	}
+	sold, held := h.pay(hold("s0")).is(201).location(), hold("s2")
+	h.patch("/v1/events/"+event, `{"taxes":{"VAT":{"round_tax":true}}}`).is(200).field("taxes.VAT.round_tax", true)
+
+	h.settled(sold).taxed("tax", netRounded).taxed("ledger.tax", netRounded).taxed("tickets.0.tax", netRounded)
+	h.pay(held).is(201).taxed("tax", netRounded)
+	h.settled(h.pay(hold("s4")).is(201).location()).taxed("tax", taxRounded).taxed("ledger.tax", taxRounded).lacks("round_tax")
+}
+
 func TestRefundsReverseTheTaxThatWasCharged(t *testing.T) {
 	t.Parallel()
 	h := newServer(t)

@@ -19,6 +19,8 @@ func flatPrice(amount int64, currency string, taxes tax.Rates) *pricing.Settings
 
 func included(p tax.Percent) tax.Rate { return tax.Rate{Percent: p, Included: true} }
 
+func roundedTax(p tax.Percent) tax.Rate { return tax.Rate{Percent: p, Included: true, RoundTax: true} }
+
 // totalAndTaxes returns a bill as "total name@percent=tax …".
 func totalAndTaxes(b *pricing.Bill) string {
 	text := fmt.Sprint(b.Amount.Amount)
@@ -56,10 +58,27 @@ func TestTaxIsRoundedPerLine(t *testing.T) {
 	}
 }
 
+func TestRoundTaxCountsAHalfAsTax(t *testing.T) {
+	for want, s := range map[string]*pricing.Settings{
+		"2499 vat@20=417":              flatPrice(2499, "GBP", tax.Rates{"vat": roundedTax(20_0000)}),
+		"2498 vat@20=416":              flatPrice(2498, "GBP", tax.Rates{"vat": roundedTax(20_0000)}),
+		"75 vat@20=13":                 flatPrice(75, "GBP", tax.Rates{"vat": roundedTax(20_0000)}),
+		"24990 vat@20=4170":            flatPrice(24990, "KWD", tax.Rates{"vat": roundedTax(20_0000)}),
+		"2499 city@5=104 state@15=313": flatPrice(2499, "GBP", tax.Rates{"city": included(5_0000), "state": roundedTax(15_0000)}),
+		"2707 levy@10=208 vat@20=417":  flatPrice(2499, "GBP", tax.Rates{"vat": roundedTax(20_0000), "levy": {Percent: 10_0000}}),
+		"2707 levy@10=208 vat@20=416":  flatPrice(2499, "GBP", tax.Rates{"vat": included(20_0000), "levy": {Percent: 10_0000, RoundTax: true}}),
+	} {
+		if got := totalAndTaxes(s.Price(make([]pricing.Place, 1), "")); got != want {
+			t.Errorf("a ticket costs %s, want %s", got, want)
+		}
+	}
+}
+
 // TestTaxAddsUp also checks that a ticket's amount grows strictly with its price, which refunds rely on to find the price again.
 func TestTaxAddsUp(t *testing.T) {
 	rate := rapid.Custom(func(t *rapid.T) tax.Rate {
-		return tax.Rate{Percent: tax.Percent(rapid.IntRange(0, tax.MaxPercent).Draw(t, "percent")), Included: rapid.Bool().Draw(t, "included")}
+		percent := tax.Percent(rapid.IntRange(0, tax.MaxPercent).Draw(t, "percent"))
+		return tax.Rate{Percent: percent, Included: rapid.Bool().Draw(t, "included"), RoundTax: rapid.Bool().Draw(t, "round tax")}
 	})
 	rapid.Check(t, func(t *rapid.T) {
 		rates := tax.Rates(rapid.MapOfN(rapid.StringMatching(`[a-h]`), rate, 1, 5).Draw(t, "rates"))

@@ -44,7 +44,8 @@ type Item struct {
 // Charge adds one ticket or one fee to the breakdown, and returns what the buyer pays for it, and the tax in that.
 //
 // The net amount is price / (1 + the included rates), and the included taxes share the rest of the price. Each added tax is the net
-// amount × its rate. Both are rounded half up to a multiple of step, so gross grows strictly with the price.
+// amount × its rate. Both are rounded half up to a multiple of step, so gross grows strictly with the price. With
+// Rate.RoundTax, the sum of the included taxes is rounded half up instead of the net amount.
 func (b *Breakdown) Charge(price int64, s *Set, step int64) (gross, tax int64) {
 	if s == nil {
 		b.AddUntaxed(price)

@@ -45,6 +45,9 @@ func (p *Percent) UnmarshalJSON(data []byte) (err error) {
 type Rate struct {
 	Percent  Percent `json:"percent"`  // of the net amount; 0 is a rate of its own in reports
 	Included bool    `json:"included"` // prices include the tax; otherwise it is added to them
+	// RoundTax rounds an included tax instead of the net amount, so that half a minor unit counts as tax. If one of several included
+	// taxes has it, their sum is rounded. An added tax is always rounded itself. RoundTax is never set in the Key of an Item.
+	RoundTax bool `json:"round_tax,omitempty"`
 }
 
 // Rates are taxes that apply together, by the name that buyers see. None of them is charged on another.
@@ -62,6 +65,7 @@ func (r Rates) MarshalJSON() ([]byte, error) {
 type Set struct {
 	keys     []Key // sorted
 	included int64 // the sum of the included percentages
+	roundTax bool  // an included rate has RoundTax
 }
 
 // Set returns the rates as a Set.
@@ -71,9 +75,12 @@ func (r Rates) Set() *Set {
 	}
 	s := new(Set)
 	for name, rate := range r {
-		if s.keys = append(s.keys, Key{name, rate}); rate.Included {
+		if rate.Included {
 			s.included += int64(rate.Percent)
+			s.roundTax = s.roundTax || rate.RoundTax
 		}
+		rate.RoundTax = false // sums have one item for a rate, however each sale was rounded
+		s.keys = append(s.keys, Key{name, rate})
 	}
 	slices.SortFunc(s.keys, Key.Compare)
 	return s
@@ -84,7 +91,14 @@ func (s *Set) net(price, step int64) int64 {
 	if s.included == 0 {
 		return price
 	}
-	return min(decimal.Round(price, MaxPercent, MaxPercent+s.included, step), price)
+	whole := (MaxPercent + s.included) * step
+	half := whole / 2
+	if s.roundTax {
+		// Rounding the net amount half down is rounding the tax half up. In this form the net amount never falls when the price
+		// rises, even for a price that is not a multiple of step.
+		half = (whole - 1) / 2
+	}
+	return min(decimal.Share(price, MaxPercent, whole, half)*step, price)
 }
 
 // Gross returns a price with its added taxes, as Breakdown.Charge does.

@@ -16,7 +16,7 @@ test('the page computes what the server does, in currencies of 0, 2 and 3 decima
   let seed = 1;
   const below = (n) => (seed = (seed * 48_271) % 2_147_483_647) % n;
   const pick = (...options) => options[below(options.length)];
-  const taxes = () => pick(undefined, Object.fromEntries(['b', 'C', 'a'].slice(below(4)).map((name) => [name, { percent: pick(0, 5, 8.875, below(30_0000) / 1_0000), included: pick(true, false) }])));
+  const taxes = () => pick(undefined, Object.fromEntries(['b', 'C', 'a'].slice(below(4)).map((name) => [name, { percent: pick(0, 5, 20, 8.875, below(30_0000) / 1_0000), included: pick(true, false), round_tax: pick(true, false) }])));
   for (let round = 0; round < 90; round++) {
     const currency = ['JPY', 'EUR', 'KWD'][round % 3];
     const money = (most) => ({ amount: (most && 1 + below(most)) * (currency === 'KWD' ? 10 : 1), currency });

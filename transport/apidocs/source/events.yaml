@@ -949,6 +949,7 @@ components:
       properties:
         percent: {type: number, minimum: 0, maximum: 100, description: 'A percentage of the net amount, with at most four decimals.'}
         included: {type: boolean, description: 'Prices include the tax. By default, it is added to them.'}
+        round_tax: {type: boolean, description: 'Rounds an included tax instead of the net amount, so that half a minor unit counts as tax: 24.99 with 20 % has 4.17 of tax, not 4.16. If one of several included taxes has it, their sum is rounded. An added tax is always rounded itself.'}
     Voucher:
       type: object
       additionalProperties: false

@@ -79,6 +79,7 @@ func readFee(body *Fields) engine.Fee {
 func readTax(body *Fields) (rate tax.Rate) {
 	readPercent(body, &rate.Percent, "is missing")
 	rate.Included = body.Flag("included", false)
+	rate.RoundTax = body.Flag("round_tax", false)
 	return rate
 }
 

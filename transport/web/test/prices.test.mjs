@@ -4,6 +4,7 @@ import test from 'node:test';
 import { Best } from '../static/checkout/best.js';
 import { HELD } from '../static/client/packed.js';
 import { Prices } from '../static/event/prices.js';
+import { taxesOn } from '../static/event/tax.js';
 import { receipt, refundedTaxes } from '../static/tickets/refund.js';
 import { EVENT, fails, hold, newBuyer } from './purchase.mjs';
 
@@ -124,6 +125,11 @@ test('a new tax is a rise, which one more seat does not accept', () => {
   assert.match(c.rise.text, /€16.50 in total, not €15.00/);
   c.choosing.toggle(1);
   assert.match(c.rise.text, /€33.00 in total, not €31.50/);
+});
+
+test('round_tax counts half a cent as tax', () => {
+  const taxes = (more) => taxesOn(2499, { VAT: { percent: 20, included: true, ...more } }, 1).map((tax) => tax.amount);
+  assert.deepEqual([taxes({}), taxes({ round_tax: true })], [[416], [417]]);
 });
 
 test('a refund names no tax if kept money has a part of it', () => {

@@ -30,6 +30,9 @@ func taxWords(rates tax.Rates) string {
 		how := " added"
 		if rates[name].Included {
 			how = " included"
+			if rates[name].RoundTax {
+				how += " (tax rounded)"
+			}
 		}
 		words = append(words, taxLabel(tax.Key{Name: name, Rate: rates[name]})+how)
 	}

@@ -215,6 +215,11 @@ func (m *Manager) awaitSupport(ctx context.Context, set *settings.Settings) erro
 			return err
 		}
 	}
+	if set.Pricing().RoundsTax() {
+		if err := m.Replicas.AwaitVersion(ctx, shard.RoundTaxVersion, "taxes with round_tax"); err != nil {
+			return err
+		}
+	}
 	if set.GuestCheckout || set.ConfirmEmail || set.MailTo != "" {
 		_, err := guests.EnsureSecret(ctx, m.Replicas, m.Wall()) // now, so that no guest has to write to the log
 		return err

@@ -1,4 +1,4 @@
-import { round } from './prices.js';
+import { round, share } from './prices.js';
 
 /** @typedef {{name: string, percent: number, included: boolean, amount: number}} Tax  `amount` is in minor units */
 
@@ -13,7 +13,10 @@ export function taxesOn(price, taxes, step) {
   const rates = Object.entries((price && taxes) || {}).map(([name, { percent, included = false }]) => ({ name, percent, included })).sort(compare);
   const units = ({ percent }) => Math.round(percent * 1_0000);
   let unitsLeft = rates.reduce((n, rate) => n + (rate.included ? units(rate) : 0), 0);
-  const net = unitsLeft ? Math.min(round(price, WHOLE, WHOLE + unitsLeft, step), price) : price;
+  const roundsTax = Object.values(taxes ?? {}).some((rate) => rate.included && rate.round_tax);
+  const whole = (WHOLE + unitsLeft) * step;
+  const half = Math.floor((roundsTax ? whole - 1 : whole) / 2);
+  const net = unitsLeft ? Math.min(step * share(price, WHOLE, whole, half), price) : price;
   let left = price - net;
   return rates.map((rate) => {
     if (!rate.included) return { ...rate, amount: round(net, units(rate), WHOLE, step) };

@@ -13,10 +13,15 @@ interface Row {
   id: number;
   name: string;
   rate: string;
-  kind: '' | 'included' | 'added';
+  kind: '' | 'included' | 'rounded' | 'added';
 }
 
 const blank = (id: number): Row => ({ id, name: '', rate: '', kind: '' });
+
+function kindOf(rate: Taxes[string]): Row['kind'] {
+  if (!rate.included) return 'added';
+  return rate.round_tax ? 'rounded' : 'included';
+}
 
 function readRows(rows: Row[]): Taxes {
   const plain = (name: string) => name.toLowerCase().replace(/\s/g, '');
@@ -24,14 +29,14 @@ function readRows(rows: Row[]): Taxes {
     const percent = parseRate(rate);
     if (percent === undefined) throw new InputError(`tax-rate-${id}`, t('Enter a rate from 0 to 100 with at most four decimals, such as 7 or 8.875.'));
     if (rows.some((other) => other.id < id && plain(other.name) === plain(name))) throw new InputError(`tax-name-${id}`, t('There is a tax with this name. For a second rate, give a fee or a ticket type its own tax.'));
-    return [name.trim(), { percent, included: kind === 'included' }];
+    return [name.trim(), { percent, included: kind !== 'added', ...(kind === 'rounded' && { round_tax: true }) }];
   }));
 }
 
 /** Returns the fields for a list of taxes, and `read`, which throws an InputError if one is wrong. */
 export function useTaxFields(initial: Taxes = {}, { startBlank = true } = {}) {
   const [rows, setRows] = useState(() => {
-    const given = Object.entries(initial).map(([name, { percent, included }], id): Row => ({ id, name, rate: String(percent), kind: included ? 'included' : 'added' }));
+    const given = Object.entries(initial).map(([name, rate], id): Row => ({ id, name, rate: String(rate.percent), kind: kindOf(rate) }));
     return given.length === 0 && startBlank ? [blank(0)] : given;
   });
   const fields = (
@@ -42,7 +47,7 @@ export function useTaxFields(initial: Taxes = {}, { startBlank = true } = {}) {
           <div key={row.id} class="events-tax" role="group" aria-label={t('Tax {n}', { n: i + 1 })}>
             <TextField label={t('Tax name')} name={`tax-name-${row.id}`} required pattern=".*\S.*" maxLength={64} value={row.name} onChange={(name) => set({ name })} />
             <TextField label={t('Rate in %')} name={`tax-rate-${row.id}`} required inputMode="decimal" value={row.rate} onChange={(rate) => set({ rate })} />
-            <SelectField label={t('The tax is')} required value={row.kind} onChange={(kind) => set({ kind })} options={[['', t('Choose…')], ['included', t('Included')], ['added', t('Added on top')]]} />
+            <SelectField label={t('The tax is')} required value={row.kind} onChange={(kind) => set({ kind })} options={[['', t('Choose…')], ['included', t('Included')], ['rounded', t('Included, half a cent rounds up')], ['added', t('Added on top')]]} />
             <Button kind="quiet" icon={X} aria-label={t('Remove tax {n}', { n: i + 1 })} onClick={() => setRows(rows.filter((one) => one !== row))} />
           </div>
         );
