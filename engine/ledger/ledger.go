@@ -48,6 +48,9 @@ type Entry struct {
 	PaidOutWith string `json:"paid_out_with,omitempty"`
 	// Tax is the tax in Amount; nil if its payment has none. A move to another rate has negative values for the old one.
 	Tax *tax.Breakdown `json:"tax,omitempty"`
+	// Refused marks a pending refund that the provider keeps refusing, or that has failed. The money is not on its way, and staff
+	// must pay it another way.
+	Refused bool `json:"refused,omitempty"`
 }
 
 // Type says what an entry does.
@@ -141,6 +144,16 @@ func (l *Ledger) add(e *Entry) {
 		l.Owed += e.Amount
 	}
 	l.Net = l.Paid - l.Refunded - l.ChargedBack + l.Transferred
+}
+
+// RefusedRefunds returns the part of Refunded whose entries are Refused.
+func (l *Ledger) RefusedRefunds() (sum int64) {
+	for i := range l.Entries {
+		if l.Entries[i].Refused {
+			sum += l.Entries[i].Amount
+		}
+	}
+	return sum
 }
 
 // OfEvent returns one event's share of the ledger.

@@ -1352,6 +1352,7 @@ components:
         paid_out_by: {type: string}
         paid_out_with: {type: string, enum: [cash, card], description: 'How the refund was paid out, if the payout says so. Otherwise it was by `method`.'}
         tax: {$ref: '#/components/schemas/TaxBreakdown', description: 'The tax in `amount`. A refund has the tax that was charged, whatever the rates are today. Absent if the payment had no taxes.'}
+        refused: {type: boolean, description: 'For a `pending` refund: the provider keeps refusing it, or it has failed. The money is not on its way until staff [pay it another way](/docs/operations/payments#refunds).'}
     ChangePreview:
       type: object
       description: 'What a change would add to a booking''s [ledger](#the-ledger). Amounts are in minor units of `currency`.'
