@@ -142,6 +142,8 @@ func (r *checkout) problem(e *inventory.Event) string {
 		return fmt.Sprintf("%d is being refunded, then %d, but it is in state %d", r.refunding, r.next, r.state)
 	case r.taken && r.state != CheckoutUnwinding:
 		return fmt.Sprintf("its captured money must be refunded, but it is in state %d", r.state)
+	case r.refused && r.state != CheckoutUnwinding && r.state != CheckoutRefunding:
+		return fmt.Sprintf("its refund is refused, but it is in state %d", r.state)
 	case isPending != (r.pending != nil) && !r.isKeptDecline():
 		return fmt.Sprintf("its payment is pending: %v, but it is in state %d", r.pending != nil, r.state)
 	case sold && r.booking == 0 || isPending && r.booking != 0:

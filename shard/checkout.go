@@ -52,6 +52,8 @@ type CheckoutInfo struct {
 	Key       inventory.Key  // while the state is CheckoutPaying or CheckoutLapsed
 	Reason    string         // why the payment was declined, failed or is not wanted
 	Disputes  dispute.Totals // see RecordDispute
+	// RefundRefused is set while the provider refuses the current refund: see ReportRefundRefused.
+	RefundRefused bool
 }
 
 // Busy reports whether the provider must still be asked for something.
@@ -79,6 +81,7 @@ type checkout struct {
 	state     CheckoutState
 	taken     bool
 	late      bool
+	refused   bool
 	channel   uint8 // the channel that some of its seats were allotted to; 0: none
 	currency  [3]byte
 	event     uint32
@@ -125,6 +128,9 @@ func (r *checkout) Sum(n uint32) uint64 {
 	if r.late {
 		flags |= 2
 	}
+	if r.refused {
+		flags |= 4
+	}
 	h := frame.Mix(uint64(n)<<32|uint64(r.event), uint64(r.channel)<<40|uint64(r.state)<<32|flags<<24|uint64(r.currency[0])<<16|uint64(r.currency[1])<<8|uint64(r.currency[2]))
 	h = frame.Mix(h, uint64(r.hold)<<32|uint64(r.booking))
 	for _, v := range [...]int64{int64(r.try), r.amount, r.began, r.until, r.endedAt, r.returned, r.refunding, r.next} {
@@ -151,7 +157,7 @@ func (r *checkout) info(n uint32) CheckoutInfo {
 		Number: n, State: r.state, Event: r.event, Hold: r.hold, Booking: r.booking, Try: r.try,
 		Amount: r.amount, Currency: r.currency, Method: r.method, Payment: r.payment, Began: r.began,
 		Until: r.until, EndedAt: r.endedAt, Returned: r.returned, Refunding: r.refunding,
-		Taken: r.taken, Late: r.late, Reason: r.reason,
+		Taken: r.taken, Late: r.late, Reason: r.reason, RefundRefused: r.refused,
 	}
 	if r.pending != nil {
 		c.Parts, c.Options, c.Key = r.pending.parts, r.pending.options, r.pending.key
@@ -216,6 +222,9 @@ func (r *checkout) isKeptDecline() bool {
 // putCheckout replaces checkout n and updates the indexes.
 func (s *State) putCheckout(n uint32, r checkout) {
 	was := s.checkouts.Get(n)
+	if r.refused && (r.state != was.state || r.returned != was.returned) {
+		r.refused = false // the refund that was refused has ended
+	}
 	if was.usesKey() {
 		delete(s.checkouts.keys, was.pending.key.Hash)
 	}

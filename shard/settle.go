@@ -22,6 +22,11 @@ const (
 	ReportRefunded    Report = 6 // the refund is complete
 	ReportUncollected Report = 7 // the reserved money can no longer be captured
 	ReportCovered     Report = 8 // the refund was not made, and a lost dispute can replace it; Amount is Disputes.Covered until now
+
+	ReportRefundRefused  Report = 9  // the provider keeps refusing the refund, or the refund has failed
+	ReportRefundAccepted Report = 10 // a refund that was refused is on its way after all
+
+	lastReport = ReportRefundAccepted
 )
 
 // Settle applies a provider's report to a checkout. Reports may arrive twice, late or out of order. Word, Anew and Gone
@@ -32,7 +37,7 @@ type Settle struct {
 	Payment  []byte  // the provider's id of the payment; required for ReportAuthorized and ReportCaptured
 	Amount   int64   // of ReportAuthorized and ReportCaptured
 	Currency [3]byte // of Amount; zero: no amount
-	Step     int64   // of ReportRefunded and ReportCovered: CheckoutInfo.Returned when the refund was requested
+	Step     int64   // of the reports about a refund: CheckoutInfo.Returned when the refund was requested
 	Reason   []byte  // of a refusal: human-readable text, ≤ MaxReasonLen
 	// Anew and Gone are for money that arrives after the holds of several events have ended. The
 	// seats must then be reserved again before they can be sold. Anew is the hold that has them all now;
@@ -49,8 +54,11 @@ func (c *Settle) Reset()       { *c = Settle{} }
 
 // MinVersion implements [opcode.Versioned].
 func (c *Settle) MinVersion() uint32 {
-	if c.Word == ReportCovered {
+	switch c.Word {
+	case ReportCovered:
 		return TicketsVersion
+	case ReportRefundRefused, ReportRefundAccepted:
+		return RefusedRefundVersion
 	}
 	return opSettle.Since
 }
@@ -66,7 +74,7 @@ func (c *Settle) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Anew)
 	f.Flags(&c.Gone)
 	keyField(f, &c.Key)
-	f.Require(ReportAuthorized <= c.Word && c.Word <= ReportCovered, "the provider's report is unknown")
+	f.Require(ReportAuthorized <= c.Word && c.Word <= lastReport, "the provider's report is unknown")
 }
 
 // step is one provider report for one checkout.
@@ -79,7 +87,7 @@ type step struct {
 
 // effects has the function that applies a report to a checkout in a state; none: the report changes nothing.
 // docs/internals/architecture.md has a diagram.
-var effects = [CheckoutUncollected + 1][ReportCovered + 1]func(*State, *step){
+var effects = [CheckoutUncollected + 1][lastReport + 1]func(*State, *step){
 	CheckoutPaying: {
 		ReportAuthorized: (*State).sellPaid, ReportCaptured: (*State).sellPaid,
 		ReportDeclined: (*State).releaseDeclined, ReportFailed: (*State).keepHold, ReportVoided: (*State).keepHold,
@@ -95,11 +103,15 @@ var effects = [CheckoutUncollected + 1][ReportCovered + 1]func(*State, *step){
 	CheckoutUnwinding: {
 		ReportAuthorized: (*State).noteOwed, ReportCaptured: (*State).noteOwed, ReportRefunded: (*State).finishRefunded,
 		ReportVoided: (*State).finishVoided, ReportCovered: (*State).coverRefund,
+		ReportRefundRefused: (*State).markRefund, ReportRefundAccepted: (*State).markRefund,
 	},
-	CheckoutDeclined:  {ReportAuthorized: (*State).sellLate, ReportCaptured: (*State).sellLate},
-	CheckoutFailed:    {ReportAuthorized: (*State).returnUnwanted, ReportCaptured: (*State).returnUnwanted},
-	CheckoutVoided:    {ReportAuthorized: (*State).returnUnwanted, ReportCaptured: (*State).returnUnwanted},
-	CheckoutRefunding: {ReportRefunded: (*State).noteRefund, ReportCovered: (*State).coverRefund},
+	CheckoutDeclined: {ReportAuthorized: (*State).sellLate, ReportCaptured: (*State).sellLate},
+	CheckoutFailed:   {ReportAuthorized: (*State).returnUnwanted, ReportCaptured: (*State).returnUnwanted},
+	CheckoutVoided:   {ReportAuthorized: (*State).returnUnwanted, ReportCaptured: (*State).returnUnwanted},
+	CheckoutRefunding: {
+		ReportRefunded: (*State).noteRefund, ReportCovered: (*State).coverRefund,
+		ReportRefundRefused: (*State).markRefund, ReportRefundAccepted: (*State).markRefund,
+	},
 	// The money was captured after the booking had been cancelled for lack of it, so the seats are gone.
 	CheckoutUncollected: {ReportCaptured: (*State).returnUnwanted},
 }
@@ -138,7 +150,7 @@ func (c *Settle) apply(s *State, now int64, out *Result) {
 
 func (c *Settle) valid() bool {
 	money := c.Word == ReportAuthorized || c.Word == ReportCaptured
-	return c.Word >= ReportAuthorized && c.Word <= ReportCovered && len(c.Payment) <= MaxPaymentIDLen &&
+	return c.Word >= ReportAuthorized && c.Word <= lastReport && len(c.Payment) <= MaxPaymentIDLen &&
 		(len(c.Payment) > 0 || !money) && c.Amount >= 0 && c.Step >= 0 && len(c.Reason) <= inventory.MaxReasonLen
 }
 
@@ -421,6 +433,15 @@ func (s *State) noteRefund(t *step) {
 	}
 	s.putCheckout(t.n, *r)
 	s.setRefunded(t, money)
+}
+
+// markRefund records whether the provider refuses the current refund. It ignores reports about earlier refunds.
+func (s *State) markRefund(t *step) {
+	refused := t.settle.Word == ReportRefundRefused
+	if t.settle.Step == t.r.returned && t.r.refused != refused {
+		t.r.refused = refused
+		s.putCheckout(t.n, t.r)
+	}
 }
 
 // isStillBooked reports whether the checkout's booking has not been cancelled.

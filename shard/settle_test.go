@@ -96,6 +96,24 @@ func TestOldDeclineLeavesWhatIsReserved(t *testing.T) {
 	w.wantAnswer(ReportVoided, CheckoutVoided)
 }
 
+func TestRefusalLastsAsLongAsItsRefund(t *testing.T) {
+	w := worldIn(t, CheckoutRefunding)
+	wantRefused := func(what string, report Report, step int64, want bool) {
+		t.Helper()
+		w.ok(w.reportWith(Settle{Checkout: 1, Word: report, Step: step}))
+		w.reload()
+		if c, _ := w.s.Checkout(1); c.RefundRefused != want {
+			t.Errorf("after %s the checkout is %+v", what, c)
+		}
+	}
+	wantRefused("the refusal of another refund", ReportRefundRefused, 1, false)
+	wantRefused("a refusal", ReportRefundRefused, 0, true)
+	wantRefused("an acceptance", ReportRefundAccepted, 0, false)
+	wantRefused("another refusal", ReportRefundRefused, 0, true)
+	wantRefused("the refund", ReportRefunded, 0, false)
+	wantRefused("a late refusal", ReportRefundRefused, 0, false)
+}
+
 func TestPayPinsTheHold(t *testing.T) {
 	w := tenSeats(t)
 	h := w.ok(w.hold(0, 1))
@@ -171,7 +189,7 @@ func TestSettleIsRefused(t *testing.T) {
 	w.unchanged(func() {
 		w.wantError(ErrUnknownCheckout, w.report(2, ReportCaptured))
 		w.wantError(inventory.ErrBadRequest, w.report(1, 0))
-		w.wantError(inventory.ErrBadRequest, w.report(1, ReportCovered+1))
+		w.wantError(inventory.ErrBadRequest, w.report(1, lastReport+1))
 		w.wantError(inventory.ErrBadRequest, w.reportWith(Settle{Checkout: 1, Word: ReportCaptured, Payment: []byte{}}))
 		w.wantError(inventory.ErrBadRequest, w.reportWith(Settle{Checkout: 1, Word: ReportCaptured, Payment: make([]byte, MaxPaymentIDLen+1)}))
 		w.wantError(inventory.ErrBadRequest, w.reportWith(Settle{Checkout: 1, Word: ReportDeclined, Reason: make([]byte, inventory.MaxReasonLen+1)}))

@@ -236,14 +236,21 @@ func (s *State) readFeed(f *frame.Reader, kind frame.Kind) frame.Kind {
 	return kind
 }
 
-// checkoutHasSeller is set in the state of a checkout in a snapshot if its seller follows.
-const checkoutHasSeller = 0x80
+// These flags are set in the state of a checkout in a snapshot.
+const (
+	checkoutHasSeller = 0x80 // its seller follows
+	checkoutIsRefused = 0x40 // see CheckoutInfo.RefundRefused
+)
 
 func (r *checkout) Write(f *frame.Writer) {
+	state := r.state
+	if r.refused {
+		state |= checkoutIsRefused
+	}
 	if r.seller == "" {
-		f.U8(uint8(r.state))
+		f.U8(uint8(state))
 	} else {
-		f.U8(uint8(r.state | checkoutHasSeller))
+		f.U8(uint8(state | checkoutHasSeller))
 		f.Str([]byte(r.seller))
 	}
 	f.Flag(r.taken)
@@ -283,8 +290,11 @@ func (s *State) readCheckouts(f *frame.Reader) frame.Kind {
 }
 
 func (r *checkout) read(f *frame.Reader) {
-	if r.state = CheckoutState(f.U8()); r.state&checkoutHasSeller != 0 {
-		r.state, r.seller = r.state&^checkoutHasSeller, string(f.Str(MaxJournalName))
+	state := CheckoutState(f.U8())
+	r.state = state &^ (checkoutHasSeller | checkoutIsRefused)
+	r.refused = state&checkoutIsRefused != 0
+	if state&checkoutHasSeller != 0 {
+		r.seller = string(f.Str(MaxJournalName))
 	}
 	r.taken, r.late, r.channel = f.Flag(), f.Flag(), f.U8()
 	copy(r.currency[:], f.Take(3))

@@ -60,6 +60,9 @@ const EndedLinksVersion = 18
 // RoundTaxVersion is the cluster version with tax rates that round the tax instead of the net amount.
 const RoundTaxVersion = 18
 
+// RefusedRefundVersion is the cluster version in which a checkout records that its provider refuses a refund.
+const RefusedRefundVersion = 18
+
 // Upgrade makes a group follow the rules of a cluster version from this entry on. Replicas of two releases apply one log, and
 // old logs are replayed, so a change to what an existing command does must depend on [State.Version]. The version never falls.
 type Upgrade struct{ Version uint32 }

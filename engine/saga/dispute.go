@@ -16,7 +16,8 @@ func (h *judge) refusedAsDisputed() Verdict {
 	v := h.lookUpLater()
 	v.Alarm, v.Why = "a refund was refused because the payment is disputed; do not refund the buyer another way", h.err
 	if h.c.Disputes.Covered > 0 { // the chargeback has been deducted, so the buyer is owed this amount
-		v.Alarm = "the refund was refused"
+		v.Alarm = refundRefused
+		h.m.refusals++
 	}
 	return v
 }

@@ -334,7 +334,7 @@ func (h *judge) partlyRefunded() Verdict {
 		h.m.Short, h.m.Refused = true, "" // less is left than was requested, which explains the rejection
 		return Verdict{}
 	}
-	return h.tryAgain("the refund was refused")
+	return h.refundAgain()
 }
 
 // noteLeft records how much of the captured amount is neither refunded nor being refunded.
@@ -345,6 +345,7 @@ func (h *judge) noteLeft() {
 // refundPending handles a refund that was issued but has not arrived. A bank may take days.
 func (h *judge) refundPending() Verdict {
 	h.m.Stuck = h.p.Stuck
+	h.m.refusals = 0
 	v := h.lookUpLater()
 	h.m.OnItsWay = true
 	return v
@@ -395,10 +396,12 @@ func (h *judge) unknownPayment(ask Ask) Verdict {
 			return h.whileDisputed()
 		}
 		h.m.Doubt = false
-		return h.tryAgain("the refund was refused")
+		return h.refundAgain()
 	case h.c.State == shard.CheckoutLapsed && ask == Lookup:
 		h.m.Doubt = false
 		return h.tryAgain("")
+	case ask == Refund:
+		return h.countRefusal(h.lostPayment())
 	}
 	return h.lostPayment()
 }

@@ -74,6 +74,7 @@ type Memory struct {
 	Redirected bool
 
 	voidNext, voidTried bool // see judge.cancel
+	refusals            int  // how often in a row the provider has refused the refund
 
 	step  recordStep
 	asked int64 // log time of the last call

@@ -27,11 +27,12 @@ const (
 // Priority says which of the waiting calls go first.
 type Priority uint8
 
-// The priorities, from the lowest.
+// The priorities. Background, Buyer and Paid rise in this order, and Idle is below all of them.
 const (
 	Background Priority = iota // nobody waits for the response
 	Buyer                      // a buyer waits to pay
 	Paid                       // a buyer has paid, and waits for the seats
+	Idle                       // the call will probably fail, so it gets a turn only while no other call waits
 )
 
 // Turns gives out the turns for one provider on one node. Its methods are safe for concurrent use.
@@ -44,7 +45,7 @@ type Turns struct {
 	kinds       map[string]*rate.Limiter
 	current     float64   // the share that the limiters are set to
 	shareReadAt time.Time // when share was last called
-	lines       [Paid + 1]line
+	lines       [Idle + 1]line
 	inFlight    int // turns that have not ended
 	buyerStreak int // turns in a row that went to buyers while others waited
 	arrivals    uint64
@@ -76,7 +77,7 @@ func New(l payment.Limits, share func() float64) *Turns {
 	for _, kinds := range l.Kinds {
 		burst = max(burst, len(kinds))
 	}
-	return &Turns{limits: l, share: share, all: rate.NewLimiter(0, burst), kinds: make(map[string]*rate.Limiter), lines: [...]line{{}, {}, {}}}
+	return &Turns{limits: l, share: share, all: rate.NewLimiter(0, burst), kinds: make(map[string]*rate.Limiter), lines: [...]line{{}, {}, {}, {}}}
 }
 
 // Turn is the permission to make one call. The call counts as in flight until End.
@@ -149,7 +150,7 @@ func (t *Turns) Waiting() int {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.lines[Background].length() + t.lines[Buyer].length() + t.lines[Paid].length()
+	return t.lines[Background].length() + t.lines[Buyer].length() + t.lines[Paid].length() + t.lines[Idle].length()
 }
 
 func (l line) length() (n int) {
@@ -191,6 +192,9 @@ func (t *Turns) dispatch() {
 			if wait = min(wait, delay); wait == 0 || exhausted {
 				break // otherwise only some kinds are at their limit, and a call of another line may still go
 			}
+		}
+		if wait == noCallWaits {
+			wait, _ = t.dispatchFirst(t.lines[Idle], now)
 		}
 		switch {
 		case wait == 0:

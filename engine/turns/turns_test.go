@@ -85,6 +85,32 @@ func TestBuyersFirst(t *testing.T) {
 	})
 }
 
+// TestIdleCallsDelayNoOther: they came first, but get no turn until all captures have had theirs.
+func TestIdleCallsDelayNoOther(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := turns.New(payment.Limits{PerSecond: 10}, whole)
+		var refunds atomic.Int64
+		var idle, captures sync.WaitGroup
+		for range 50 {
+			idle.Go(func() {
+				if _, err := w.Take(t.Context(), "refund", turns.Idle); err == nil {
+					refunds.Add(1)
+				}
+			})
+		}
+		synctest.Wait()
+		before := refunds.Load()
+		for range 50 {
+			captures.Go(func() { _, _ = w.Take(t.Context(), "capture", turns.Background) })
+		}
+		captures.Wait()
+		if n := refunds.Load() - before; n != 0 {
+			t.Errorf("%d idle calls went before a capture", n)
+		}
+		idle.Wait()
+	})
+}
+
 // TestOneKindHoldsUpNoOther: look-ups wait for each other, but a capture does not wait for them.
 func TestOneKindHoldsUpNoOther(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

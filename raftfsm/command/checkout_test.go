@@ -29,7 +29,7 @@ func TestCheckoutCommandsAreStrict(t *testing.T) {
 		"many parts":      AppendCommand(nil, pay(func(p *shard.Pay) { p.Parts = make([]int64, shard.MaxItems+1) })),
 		"a long grace":    AppendCommand(nil, pay(func(p *shard.Pay) { p.Grace = inventory.MaxTTL + 1 })),
 		"no report":       AppendCommand(nil, &Envelope{Cmd: &shard.Settle{}}),
-		"another report":  AppendCommand(nil, &Envelope{Cmd: &shard.Settle{Word: shard.ReportCovered + 1}}),
+		"another report":  AppendCommand(nil, &Envelope{Cmd: &shard.Settle{Word: shard.ReportRefundAccepted + 1}}),
 		"many seats":      AppendCommand(nil, &Envelope{Cmd: &shard.CancelSeats{Seats: make([]uint32, seating.MaxSeatsPerHold+1)}}),
 		"no subscriber":   AppendCommand(nil, &Envelope{Cmd: &shard.Deliver{Seq: 1}}),
 		"ended by nobody": AppendCommand(nil, &Envelope{Cmd: &shard.EndPayment{Reason: []byte("so")}}),

@@ -443,7 +443,7 @@ func TestProposeRefusesWhatDoesNotFit(t *testing.T) {
 		"a grace before now":    {Cmd: &shard.Pay{Method: []byte("m"), Grace: -1}},
 		"a long grace":          {Cmd: &shard.Pay{Method: []byte("m"), Grace: inventory.MaxTTL + 1}},
 		"no word":               {Cmd: &shard.Settle{}},
-		"an unknown word":       {Cmd: &shard.Settle{Word: shard.ReportCovered + 1}},
+		"an unknown word":       {Cmd: &shard.Settle{Word: shard.ReportRefundAccepted + 1}},
 		"a long payment's id":   {Cmd: &shard.Settle{Word: 1, Payment: long}},
 		"a word's long reason":  {Cmd: &shard.Settle{Word: 1, Reason: long}},
 		"1,001 seats back":      {Cmd: &shard.CancelSeats{Seats: make([]uint32, seating.MaxSeatsPerHold+1)}},

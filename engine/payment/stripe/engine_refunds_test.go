@@ -1,14 +1,18 @@
 package stripe_test
 
 import (
+	"context"
+	"fmt"
 	"log/slog"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/payment/stripe"
 	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
 	"github.com/usherhq/usher/raftfsm/testkit"
@@ -55,9 +59,11 @@ func TestRefundsFailOnTheirWay(t *testing.T) {
 		page := openPayments(t, e)
 		return len(page.Items) == 1 && strings.Contains(page.Items[0].Problem, "lost_or_stolen_card") && !page.Items[0].OnItsWay && len(page.FailedRefunds) == 0
 	})
+	awaitRefused(t, e, b, 5000)
 	byHand := must(fake.RefundByHand(b.PaymentID, 5000))(t)
 	noError(t, fake.SetRefund(byHand.ID, "succeeded", ""))
 	awaitMoney(t, e, b.BookingID, engine.PaymentRefunded)
+	awaitRefused(t, e, b, 0)
 	if page := openPayments(t, e); len(page.Items)+len(page.FailedRefunds) > 0 {
 		t.Errorf("%+v", page)
 	}
@@ -97,4 +103,46 @@ func TestRefundsFailAfterAll(t *testing.T) {
 	if page := openPayments(t, e); len(page.FailedRefunds) != 0 {
 		t.Errorf("seen to, and still there: %+v", page)
 	}
+}
+
+// awaitRefused waits until a booking's ledger shows this amount as refused by the provider.
+func awaitRefused(t *testing.T, e *engine.Engine, b engine.Booking, want int64) {
+	t.Helper()
+	enginetest.Eventually(t, fmt.Sprint("the refused refunds are ", want), func() bool {
+		return must(e.BookingByID(t.Context(), b.BookingID))(t).Ledger.RefusedRefunds() == want
+	})
+}
+
+// tooLate is a rate-limited provider whose payments are too old to be refunded.
+type tooLate struct {
+	payment.Provider
+	refunds atomic.Int64
+}
+
+func (*tooLate) Limits() payment.Limits { return payment.Limits{PerSecond: 10_000} }
+
+func (p *tooLate) Refund(context.Context, payment.Call) (payment.Payment, error) {
+	p.refunds.Add(1)
+	return payment.Payment{}, fmt.Errorf("%w: it is older than 180 days", payment.ErrRejected)
+}
+
+// TestRefusedRefundShowsInTheLedger: the ledger says that the money is not on its way until staff have paid it.
+func TestRefusedRefundShowsInTheLedger(t *testing.T) {
+	t.Parallel()
+	p, clock := &tooLate{Provider: payment.NewSandbox(0)}, enginetest.NewRunningClock()
+	e, id := openHall(t, map[string]payment.Provider{"bank": p}, enginetest.WithClock(clock))
+	b := must(e.Book(t.Context(), engine.BookRequest{HoldID: hold(t, e, id, "A-1", "A-2").HoldID, PaymentMethod: "bank"}))(t)
+	awaitMoney(t, e, b.BookingID, engine.PaymentCaptured)
+	cancelSeats(t, e, b, "A-1")
+	awaitRefused(t, e, b, 5000)
+	for range 20 {
+		clock.Advance(30 * time.Second)
+		enginetest.Drain(t, e)
+	}
+	if n := p.refunds.Load(); n < 4 || n > 8 {
+		t.Errorf("%d attempts in ten minutes", n)
+	}
+	must(e.EndPayment(t.Context(), engine.EndPaymentRequest{CheckoutID: openPayments(t, e).Items[0].CheckoutID, By: "ann", Reason: "bank transfer"}))(t)
+	awaitRefused(t, e, b, 0)
+	wantMoney(t, e, b, engine.PaymentCaptured, 5000)
 }

@@ -248,7 +248,7 @@ func (g *gen) illegalReport() Op {
 	c := *g.anyReport().(*shard.Settle)
 	switch g.Roll(6) {
 	case 0:
-		c.Word = property.Pick[shard.Report](g.Dice, 0, shard.ReportCovered+1)
+		c.Word = property.Pick[shard.Report](g.Dice, 0, shard.ReportRefundAccepted+1)
 	case 1:
 		c.Amount = -1
 	case 2:

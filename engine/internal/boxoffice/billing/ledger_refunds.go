@@ -20,6 +20,7 @@ type refunds struct {
 	entries    []ledger.Entry
 	returned   int64 // how much the checkout has refunded
 	unfinished int64 // how much it has yet to refund
+	refused    bool  // the provider refuses the unfinished refunds, and no dispute withholds them
 
 	done, pending int64                // how much of the checkout's totals is not listed yet
 	covered       []shard.JournalEntry // the refunds that chargebacks have replaced, and that are not listed yet
@@ -43,6 +44,8 @@ func newRefunds(v txn.View, p *paymentRecord, journaled, kept int64) refunds {
 	}
 	r.returned, r.unfinished = r.done, r.pending
 	r.covered = coveredRefunds(v, p.number)
+	checkout, _ := v.Seats().Checkout(p.Checkout)
+	r.refused = checkout.RefundRefused && !checkout.Disputes.Withholds()
 	earlier := p.entry
 	earlier.Reason, earlier.At, earlier.Amount = "", time.Time{}, r.done+r.pending-journaled
 	if cancelled && journaled == 0 {
@@ -58,6 +61,7 @@ func (r *refunds) add(e ledger.Entry, byHand bool) {
 	rest := e.Amount
 	appendPart := func(state ledger.State, limit int64) int64 {
 		e.Type, e.State, e.Amount = ledger.Refund, state, max(min(rest, limit), 0)
+		e.Refused = state == ledger.Pending && r.refused
 		if rest -= e.Amount; e.Amount > 0 {
 			r.entries = append(r.entries, e)
 		}

@@ -183,6 +183,10 @@ func (d *driver) step(info *shard.CheckoutInfo) bool {
 	if step.Ask == saga.None {
 		return false
 	}
+	if d.givesWay(info, step.Ask) {
+		d.mem.Postpone(d.now())
+		return false
+	}
 	if !d.takeTurn(info, &step) {
 		return true // the wait took time, so the checkout must be read again
 	}
@@ -212,6 +216,9 @@ func (d *driver) step(info *shard.CheckoutInfo) bool {
 		}
 		d.report.settle = v.Settle
 		d.report.due = d.reserveIfLate(info, &d.report.settle)
+	} else if report, due := saga.RefundReport(info, &d.mem); due && d.w.s.Replicas.Supports(shard.RefusedRefundVersion) {
+		d.report.settle = report
+		d.report.due = true
 	}
 	return true
 }

@@ -51,7 +51,7 @@ func (d *driver) takeTurn(info *shard.CheckoutInfo, step *saga.Step) bool {
 		return true
 	}
 	d.endTurn()
-	p := d.priority(step.Ask)
+	p := d.priority(info, step.Ask)
 	ctx, cancel := context.WithCancel(s.ctx)
 	defer cancel()
 	if !d.noteWait(info.State, cancel, p) {
@@ -67,8 +67,10 @@ func (d *driver) takeTurn(info *shard.CheckoutInfo, step *saga.Step) bool {
 
 // priority returns the priority of the driver's next call. Most polls find that the buyer is still at the bank, so they
 // must not delay the lookup of a payment that is known to have changed.
-func (d *driver) priority(ask saga.Ask) turns.Priority {
+func (d *driver) priority(info *shard.CheckoutInfo, ask saga.Ask) turns.Priority {
 	switch {
+	case saga.RetriesRefund(info, &d.mem) && !d.updated:
+		return turns.Idle
 	case !d.paying:
 		return turns.Background
 	case d.updated:
@@ -77,6 +79,13 @@ func (d *driver) priority(ask saga.Ask) turns.Priority {
 		return turns.Background
 	}
 	return turns.Buyer
+}
+
+// givesWay reports whether the retry of a refused refund must begin later, because other calls wait for their turn. A driver that
+// waits has one of its provider's slots, so thousands of these would leave no slot for the captures of new sales.
+func (d *driver) givesWay(info *shard.CheckoutInfo, ask saga.Ask) bool {
+	begins := ask == saga.Lookup && d.turnFor == ""
+	return begins && d.priority(info, ask) == turns.Idle && d.w.s.turns[d.method].Waiting() > 0
 }
 
 // noteWait stores cancel, so that the worker can interrupt the wait for a turn. It returns false if the checkout has changed.

@@ -1,0 +1,61 @@
+package saga
+
+import (
+	"time"
+
+	"github.com/usherhq/usher/shard"
+)
+
+// This file handles a refund that the provider refuses, for example because the payment is too old. That can last until staff pay
+// the buyer in another way, so such a refund must cost the provider's rate limits almost nothing.
+
+const (
+	refundRefused = "the refund was refused" // the alarm
+	// lastingRefusals is the number of refusals in a row from which a refund is not expected to succeed.
+	lastingRefusals = 3
+	// postponeBy is the longest delay of a refused refund's call while other calls wait for the provider.
+	postponeBy = time.Minute
+)
+
+// refundAgain lets Next make the refund, after a delay if the provider has just refused it.
+func (h *judge) refundAgain() Verdict {
+	wasRefused := h.m.Refused != ""
+	v := h.tryAgain(refundRefused)
+	if wasRefused {
+		return h.countRefusal(v)
+	}
+	return v
+}
+
+// countRefusal notes that the provider has refused the refund, and returns v. Once the refusal lasts, the refund is retried slowly.
+// Each of those attempts begins with a lookup, because staff may have refunded the payment at the provider meanwhile.
+func (h *judge) countRefusal(v Verdict) Verdict {
+	h.m.refusals++
+	h.m.OnItsWay = false
+	if h.m.refusals >= lastingRefusals || h.c.RefundRefused {
+		h.lookUpLater()
+	}
+	return v
+}
+
+// RefundReport returns the report that is due if the checkout's record is wrong about whether the provider refuses its refund. It
+// is apart from the Verdict because the checkout continues without it: a cluster below shard.RefusedRefundVersion cannot store it.
+func RefundReport(c *shard.CheckoutInfo, m *Memory) (report shard.Settle, due bool) {
+	report = shard.Settle{Checkout: c.Number, Step: c.Returned}
+	switch {
+	case Wants(c) != Refund:
+		return report, false
+	case m.OnItsWay:
+		report.Word = shard.ReportRefundAccepted
+		return report, c.RefundRefused
+	}
+	report.Word = shard.ReportRefundRefused
+	return report, !c.RefundRefused && (m.Failed || m.refusals >= lastingRefusals)
+}
+
+// RetriesRefund reports whether the checkout's next call is for a refund that the provider has refused before. Such a call should
+// give way to all others.
+func RetriesRefund(c *shard.CheckoutInfo, m *Memory) bool { return c.RefundRefused || m.refusals > 0 }
+
+// Postpone delays the next call, because more urgent calls wait for the provider.
+func (m *Memory) Postpone(now Times) { m.At = now.Run + spread(postponeBy, postponeBy, now.Jitter) }
