@@ -25,7 +25,7 @@ var redirectMethods = map[string]redirectMethod{
 	"bancontact": {"automatic", "EUR"},
 	"eps":        {"automatic", "EUR"},
 	"ideal":      {"automatic", "EUR"},
-	"klarna":     {"manual", "AUD CAD CHF CZK DKK EUR GBP NOK NZD PLN SEK USD"},
+	"klarna":     {"manual", "AUD CAD CHF CZK DKK EUR GBP NOK NZD PLN RON SEK USD"},
 	"p24":        {"automatic", "EUR PLN"},
 	"paypal":     {"manual", "AUD CAD CHF CZK DKK EUR GBP HKD NOK NZD PLN SEK SGD USD"},
 	"twint":      {"automatic", "CHF"},

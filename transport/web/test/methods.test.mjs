@@ -14,6 +14,7 @@ test('methods are offered once, in their order, and for their currencies', (t) =
   const types = (list, currency) => methodsFor(list, currency).map((m) => m.type).join();
   assert.equal(types(' Klarna, iDEAL card ideal', 'EUR'), 'card,klarna,ideal');
   assert.equal(types('ideal,klarna', 'GBP'), 'card,klarna');
+  assert.equal(types('paypal,klarna', 'RON'), 'card,klarna');
   assert.equal(types('', 'EUR'), 'card');
   assert.equal(types('sepa_debit', 'EUR'), 'card');
   assert.equal(logged.mock.callCount(), 1);

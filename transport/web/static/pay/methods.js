@@ -7,8 +7,8 @@ export const CARD = { type: 'card', capture: 'manual' };
 export const REDIRECTS = [
   { type: 'bancontact', name: 'Bancontact', capture: 'automatic', currencies: 'EUR' },
   { type: 'eps', name: 'EPS', capture: 'automatic', currencies: 'EUR' },
-  { type: 'ideal', name: 'iDEAL', capture: 'automatic', currencies: 'EUR' },
-  { type: 'klarna', name: 'Klarna', capture: 'manual', currencies: 'AUD CAD CHF CZK DKK EUR GBP NOK NZD PLN SEK USD' },
+  { type: 'ideal', name: 'iDEAL | Wero', capture: 'automatic', currencies: 'EUR' },
+  { type: 'klarna', name: 'Klarna', capture: 'manual', currencies: 'AUD CAD CHF CZK DKK EUR GBP NOK NZD PLN RON SEK USD' },
   { type: 'p24', name: 'Przelewy24', capture: 'automatic', currencies: 'EUR PLN' },
   { type: 'paypal', name: 'PayPal', capture: 'manual', currencies: 'AUD CAD CHF CZK DKK EUR GBP HKD NOK NZD PLN SEK SGD USD' },
   { type: 'twint', name: 'TWINT', capture: 'automatic', currencies: 'CHF' },
