@@ -6,10 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"net/http"
 	"os"
 	"path/filepath"
-	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -24,13 +24,14 @@ var ofTheMoment = []string{"server_time", "eta_seconds", "rate_per_minute"}
 
 // answersAsBefore compares a server's responses with those in a file of testdata/released. A line of the file
 // has api or ops, the path, and the JSON. Every field has to exist with its old value, but the value of the
-// named fields may differ. New fields are allowed.
+// named fields may differ. New fields are allowed. So are the differences in FILE.corrected, which must all occur.
 func answersAsBefore(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) < 2 {
 		ts.Fatalf("usage: answers NAME FILE [FIELD…]")
 	}
 	base := map[string]string{"api": ts.Getenv(args[0]), "ops": ts.Getenv(args[0] + "_OPS")}
-	asked := 0
+	corrected, asked := correctionsOf(ts, args[1]), 0
+	var unexpected []string
 	for line := range strings.Lines(ts.ReadFile(args[1])) {
 		var want, got any
 		fields := strings.SplitN(line, " ", 3)
@@ -40,14 +41,37 @@ func answersAsBefore(ts *testscript.TestScript, neg bool, args []string) {
 		if err := json.Unmarshal([]byte(body), &got); status != http.StatusOK || err != nil {
 			ts.Fatalf("%s: %d, %v: %s", fields[1], status, err, body)
 		}
-		if lost := firstLost(want, got, append(args[2:], ofTheMoment...)); lost != "" {
-			ts.Fatalf("%s%s\n%s", fields[1], lost, body)
+		for _, lost := range lostParts(fields[1]+" ", want, got, append(args[2:], ofTheMoment...)) {
+			if !corrected[lost] {
+				unexpected = append(unexpected, lost)
+			}
+			delete(corrected, lost)
 		}
 		asked++
 	}
 	if asked == 0 {
 		ts.Fatalf("%s has no answers", args[1])
 	}
+	if len(unexpected)+len(corrected) > 0 {
+		ts.Fatalf("these parts of %s have changed:\n%s\nand these corrections are not made:\n%s",
+			args[1], strings.Join(unexpected, "\n"), strings.Join(slices.Sorted(maps.Keys(corrected)), "\n"))
+	}
+}
+
+// correctionsOf returns the values in a file of responses that the release had wrong, as lostParts describes them. They are the
+// lines of FILE.corrected, if that exists, where comments name the fault.
+func correctionsOf(ts *testscript.TestScript, file string) map[string]bool {
+	text, err := os.ReadFile(ts.MkAbs(file + ".corrected"))
+	if !errors.Is(err, fs.ErrNotExist) {
+		ts.Check(err)
+	}
+	corrected := make(map[string]bool)
+	for line := range strings.Lines(string(text)) {
+		if strings.HasPrefix(line, "/") {
+			corrected[strings.TrimSpace(line)] = true
+		}
+	}
+	return corrected
 }
 
 // retriesAsBefore retries the claims in a file of testdata/released with their idempotency keys. Each must get the response that
@@ -77,8 +101,8 @@ func retriesAsBefore(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Check(err)
 		var got any
 		ts.Check(errors.Join(json.NewDecoder(res.Body).Decode(&got), res.Body.Close()))
-		if lost := firstLost(first.Response, got, nil); lost != "" {
-			ts.Fatalf("the retry of %s: response%s\n%v", first.Request, lost, got)
+		if lost := lostParts("response", first.Response, got, nil); lost != nil {
+			ts.Fatalf("the retry of %s: %q\n%v", first.Request, lost, got)
 		}
 	}
 }
@@ -105,36 +129,30 @@ func noDowntime(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// firstLost returns the first part of an old response that a new one lacks or changes, or "" if there is none.
-func firstLost(old, now any, but []string) string {
+// lostParts describes each part of an old response that a new one lacks or changes. path says where in the responses old and now are.
+func lostParts(path string, old, now any, but []string) (lost []string) {
 	switch old := old.(type) {
 	case map[string]any:
 		have, _ := now.(map[string]any)
-		for name, value := range old {
-			if slices.Contains(but, name) && have[name] != nil {
-				continue
-			}
-			if lost := firstLost(value, have[name], but); lost != "" {
-				return "." + name + lost
+		for _, name := range slices.Sorted(maps.Keys(old)) {
+			if !slices.Contains(but, name) || have[name] == nil {
+				lost = append(lost, lostParts(path+"."+name, old[name], have[name], but)...)
 			}
 		}
-		return ""
 	case []any:
 		have, _ := now.([]any)
 		if len(have) != len(old) {
-			return fmt.Sprintf(": %d, were %d", len(have), len(old))
+			return []string{fmt.Sprintf("%s: %d, were %d", path, len(have), len(old))}
 		}
 		for i := range old {
-			if lost := firstLost(old[i], have[i], but); lost != "" {
-				return fmt.Sprintf("[%d]%s", i, lost)
-			}
+			lost = append(lost, lostParts(fmt.Sprintf("%s[%d]", path, i), old[i], have[i], but)...)
 		}
-		return ""
+	default:
+		if old != now {
+			return []string{fmt.Sprintf("%s: %v, was %v", path, now, old)}
+		}
 	}
-	if !reflect.DeepEqual(old, now) {
-		return fmt.Sprintf(": %v, was %v", now, old)
-	}
-	return ""
+	return lost
 }
 
 // envFile sets the variables in a file of testdata/released, such as the ids that an earlier release has issued.
