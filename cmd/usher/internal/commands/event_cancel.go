@@ -2,7 +2,6 @@ package commands
 
 import (
 	"context"
-	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/client"
@@ -15,13 +14,10 @@ type eventCancelCmd struct {
 	Event    string `arg:"" placeholder:"ID" help:"The event."`
 	Reason   string `required:"" placeholder:"TEXT" help:"The reason. Everybody who can see the event can read it."`
 	NoRefund bool   `help:"Do not cancel or refund the bookings."`
-	Wait     bool   `help:"Wait until every refund has succeeded, was refused by the provider, or is yours to pay out."`
+	Wait     bool   `help:"Wait until every refund has succeeded, was refused by the provider, or is yours to pay out. It says on stderr what it waits for."`
 	DryRun   bool   `help:"Only show how many bookings would be cancelled, and what would be refunded."`
 	client.ReadFlags
 }
-
-// refundsEvery is how often --wait asks how far the refunds are.
-const refundsEvery = time.Second
 
 // Run cancels the event.
 func (c *eventCancelCmd) Run(ctx context.Context, t *cli.Term) error {
@@ -33,11 +29,9 @@ func (c *eventCancelCmd) Run(ctx context.Context, t *cli.Term) error {
 	}
 	var e engine.Event
 	raw, err := client.Send(ctx, c, client.Post(path+"/cancel", body), &e)
-	for err == nil && c.Wait && e.Refunds != nil && e.Refunds.Done+e.Refunds.Failed < e.Refunds.Total {
-		if !cli.Sleep(ctx, refundsEvery) {
-			return ctx.Err()
-		}
-		raw, err = client.Send(ctx, c, client.Get(path), &e)
+	if err == nil && c.Wait {
+		wait := refundWait{term: t, server: c, said: map[string]bool{}}
+		raw, err = wait.run(ctx, &e, raw)
 	}
 	if err != nil {
 		return err
