@@ -95,8 +95,8 @@ func (e *instance) sharingRoom(ctx context.Context, ref *catalog.Event) (sharing
 	return sharing, nil
 }
 
-// CheckSale reports whether buyers have a way to get a token for an event, and whether its guests are protected from scripts.
-// Errors: ErrUnknownEvent, read errors.
+// CheckSale reports whether buyers have a way to get a token for an event, whether its guests are protected from scripts, and
+// whether its presales use their channels' prices. Errors: ErrUnknownEvent, read errors.
 func (eng *Engine) CheckSale(ctx context.Context, q guest.SaleQuery) (c guest.SaleCheck, _ error) {
 	e := instanceOf(eng)
 	ref, err := read(ctx, e, catalog.EventID(q.EventID), func(v txn.View, _ uint32) (*catalog.Event, error) { return v.Event, nil })
@@ -124,6 +124,10 @@ func (eng *Engine) CheckSale(ctx context.Context, q guest.SaleQuery) (c guest.Sa
 		c.CanBuy, c.Warning = true, guest.AnonymousGuests
 	default:
 		c.CanBuy = true
+	}
+	c.PresalePricesUnused = len(ref.Settings.PresalePriceWarnings(nil, e.cfg.Clock.Wall())) > 0
+	if c.Warning == "" && c.PresalePricesUnused {
+		c.Warning = guest.PresalePricesUnused
 	}
 	return c, nil
 }

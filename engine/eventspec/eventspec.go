@@ -142,7 +142,7 @@ type Presale struct {
 	From string `json:"from"` // the channel's key opens nothing before
 	// Until ends the presale before the general sale begins, from which the key opens the channel's seats again. Empty means OnsaleAt.
 	Until    string `json:"until,omitempty"`
-	AllSeats bool   `json:"all_seats,omitempty"` // the presale also has the seats of the general sale
+	AllSeats bool   `json:"all_seats,omitempty"` // the presale also has the seats of the general sale, at the general prices
 }
 
 // PriceSettings are the settings of an event's prices besides Spec.Prices, which are the prices by category. All of an

@@ -101,8 +101,9 @@ type SaleCheck struct {
 	CanBuy  bool    `json:"can_buy"`
 	Warning Warning `json:"warning,omitempty"` // the most urgent one
 	// These are set whenever the warnings of the same names apply.
-	UnknownAddresses bool `json:"unknown_addresses,omitempty"`
-	AnonymousGuests  bool `json:"anonymous_guests,omitempty"`
+	UnknownAddresses    bool `json:"unknown_addresses,omitempty"`
+	AnonymousGuests     bool `json:"anonymous_guests,omitempty"`
+	PresalePricesUnused bool `json:"presale_prices_unused,omitempty"`
 }
 
 // Warning is a problem with how an event sells online.
@@ -115,4 +116,7 @@ const (
 	TicketsNotMailed Warning = "tickets_not_mailed" // guests can buy, but the engine sends no mail
 	UnknownAddresses Warning = "unknown_addresses"  // the IP addresses of guests are unknown, so no network's share applies
 	AnonymousGuests  Warning = "anonymous_guests"   // guests need not confirm an address, so a script with many IP addresses is unbounded
+	// PresalePricesUnused means that a presale of all seats sells those of the general sale at the general prices, although its
+	// channel has prices.
+	PresalePricesUnused Warning = "presale_prices_unused"
 )

@@ -72,7 +72,7 @@ paths:
               waiting_room: {max_active: 500, new_per_minute: 3000}
       responses:
         '201':
-          description: The new event. `warnings` lists categories that have no price and are therefore free, voucher codes that are easy to guess, `guest_checkout` without `confirm_email`, and [doubtful dates](/docs/reference/times-and-names#warnings).
+          description: The new event. `warnings` lists categories that have no price and are therefore free, voucher codes that are easy to guess, `guest_checkout` without `confirm_email`, [channel prices that a presale does not use](/docs/reference/blocks#presale-prices), and [doubtful dates](/docs/reference/times-and-names#warnings).
           headers:
             Location: {$ref: '#/components/headers/Location'}
           content:
@@ -1067,7 +1067,7 @@ components:
       properties:
         from: {type: string, description: 'The start. The channel''s key opens nothing before it. Required for a new presale.'}
         until: {oneOf: [{type: string}, {type: 'null'}], description: 'The end. Defaults to `onsale_at`, from which the key opens the channel''s seats again.'}
-        all_seats: {type: boolean, description: 'The presale also has the seats of the general sale.'}
+        all_seats: {type: boolean, description: 'The presale also has the seats of the general sale, at [the general prices](/docs/reference/blocks#presale-prices).'}
     Limits:
       type: object
       description: 'Requires at least one field. A claim or waiting list party outside `min_per_claim` and `max_per_claim` gets 409 `claim_size`.'
@@ -1201,7 +1201,7 @@ components:
               booked: {type: integer, format: int64}
         warnings:
           type: array
-          description: 'Likely configuration errors. Only in responses to creating the event or changing its [dates](/docs/reference/times-and-names#warnings), prices, vouchers or chart, and to a change that lets [anonymous guests](/docs/api/guests#one-person-one-place) buy. `where` is then `guest_checkout`.'
+          description: 'Likely configuration errors. Only in responses to creating the event or changing its [dates](/docs/reference/times-and-names#warnings), prices, presales, vouchers or chart, and to a change that lets [anonymous guests](/docs/api/guests#one-person-one-place) buy. `where` is then `guest_checkout`.'
           items: {$ref: '#/components/schemas/Warning'}
         dry_run: {type: boolean, description: 'True in the response to a dry run, absent otherwise.'}
         cancellation: {$ref: '#/components/schemas/CancellationPreview', description: 'Only after a dry run of [cancelling](#cancel-an-event) the event.'}

@@ -62,6 +62,7 @@ tags:
     | `tickets_not_mailed` | Guests can buy, but the node sends no mail | true |
     | `unknown_addresses` | Most of the node's latest guests had a loopback or private IP address, so no network's share applies. Before guests have come, the node judges by this request. Name your proxy in `--trusted-proxy` | true |
     | `anonymous_guests` | The event has `guest_checkout` without `confirm_email`, so a script with many IP addresses can hold the seats or win a draw | true |
+    | `presale_prices_unused` | A presale with `all_seats` has not ended, and [sells at the general prices](/docs/reference/blocks#presale-prices) although its channel has prices | true |
 
     Usher cannot tell whether a shop is really running with its key.
 
@@ -313,9 +314,10 @@ components:
       required: [can_buy]
       properties:
         can_buy: {type: boolean}
-        warning: {type: string, enum: [no_sign_in, codes_need_mail, tickets_not_mailed, unknown_addresses, anonymous_guests], description: 'The most urgent one.'}
+        warning: {type: string, enum: [no_sign_in, codes_need_mail, tickets_not_mailed, unknown_addresses, anonymous_guests, presale_prices_unused], description: 'The most urgent one.'}
         unknown_addresses: {type: boolean, description: 'The warning of this name applies, even if `warning` is another. Absent when false.'}
         anonymous_guests: {type: boolean, description: 'The warning of this name applies, even if `warning` is another. Absent when false.'}
+        presale_prices_unused: {type: boolean, description: 'The warning of this name applies, even if `warning` is another. Absent when false.'}
     NetworkList:
       type: object
       required: [network_percent, items]

@@ -73,6 +73,7 @@ func (m *Manager) plan(ctx context.Context, ref *catalog.Event, named []string, 
 	if !ref.Settings.IsUnprotected() {
 		warnings = append(warnings, next.GuestWarnings()...)
 	}
+	warnings = append(warnings, next.PresalePriceWarnings(&ref.Settings, m.Wall())...)
 	if cmd.Priced {
 		warnings = append(warnings, m.chargeWarnings(next)...)
 	}

@@ -128,7 +128,8 @@ func (m *Manager) create(ctx context.Context, set *settings.Settings, spec *even
 	if place.Create.Plan, err = m.Charts.PutPlan(ctx, x); err != nil {
 		return nil, nil, err
 	}
-	return set, slices.Concat(set.PriceWarnings(x.Chart()), m.chargeWarnings(set), vouchers.WarningsOf(set.Vouchers), set.GuestWarnings()), m.place(ctx, place, key)
+	priceWarnings := slices.Concat(set.PriceWarnings(x.Chart()), set.PresalePriceWarnings(nil, m.Wall()), m.chargeWarnings(set))
+	return set, slices.Concat(priceWarnings, vouchers.WarningsOf(set.Vouchers), set.GuestWarnings()), m.place(ctx, place, key)
 }
 
 // place commits a placement: the directory's record of a new event and its group. It is safe to retry: a second placement with the

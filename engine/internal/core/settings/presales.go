@@ -2,8 +2,11 @@ package settings
 
 import (
 	"cmp"
+	"reflect"
 	"slices"
+	"time"
 
+	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/eventspec"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/shard/inventory"
@@ -71,4 +74,30 @@ func (s *Settings) NextPresale(channels []string, now int64) string {
 		}
 	}
 	return ""
+}
+
+// PresalePriceWarnings warns of each presale of all seats whose channel has prices, because a price follows the channel of the seat,
+// not that of the buyer. old, if not nil, has the settings before a change: only what the change affects is then listed.
+func (s *Settings) PresalePriceWarnings(old *Settings, now time.Time) (all []chart.Problem) {
+	for _, channel := range input.SortedKeys(s.Presales) {
+		known := old != nil && old.skipsChannelPrices(channel, now) && reflect.DeepEqual(old.ChannelPrices[channel], s.ChannelPrices[channel])
+		if s.skipsChannelPrices(channel, now) && !known {
+			all = append(all, chart.Problem{
+				Where: "channel_prices." + channel,
+				Problem: "the presale of " + channel + " sells the seats of the general sale at the general prices, since the channel's prices are only " +
+					"for its own seats: for a presale price, reserve a ticket type for the channel",
+			})
+		}
+	}
+	return all
+}
+
+// skipsChannelPrices reports whether a channel has prices, and a presale of all seats that has not ended.
+func (s *Settings) skipsChannelPrices(channel string, now time.Time) bool {
+	own := s.ChannelPrices[channel]
+	priced := len(own.Prices) > 0
+	for _, prices := range own.TicketTypes {
+		priced = priced || len(prices) > 0
+	}
+	return priced && s.Presales[channel].AllSeats && s.NextPresale([]string{channel}, now.UnixMilli()) != ""
 }
