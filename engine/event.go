@@ -16,6 +16,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/eventspec"
+	"github.com/usherhq/usher/engine/internal/boxoffice/bookings"
 	"github.com/usherhq/usher/engine/internal/boxoffice/events"
 	"github.com/usherhq/usher/engine/internal/boxoffice/vouchers"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
@@ -54,6 +55,8 @@ type (
 	Orphans = eventspec.Orphans
 	// MailTo says which of an event's buyers get mail.
 	MailTo = eventspec.MailTo
+	// ResalePolicy says when an event's tickets can be listed for resale.
+	ResalePolicy = eventspec.ResalePolicy
 )
 
 // The modes.
@@ -78,6 +81,13 @@ const (
 	MailToGuests   = eventspec.MailToGuests
 	MailToEveryone = eventspec.MailToEveryone
 	MailToNobody   = eventspec.MailToNobody
+)
+
+// The values of ResalePolicy.
+const (
+	ResaleAlways      = eventspec.ResaleAlways
+	ResaleWhenSoldOut = eventspec.ResaleWhenSoldOut
+	ResaleOff         = eventspec.ResaleOff
 )
 
 // The values of Ask.
@@ -135,6 +145,8 @@ type Event struct {
 	HasVouchers      bool                  `json:"has_vouchers,omitempty"`       // so a buyer may have a code to enter
 	KeepAfterDecline bool                  `json:"keep_after_decline,omitempty"` // as in EventSpec
 	CancelOnDispute  payment.DisputeStatus `json:"cancel_on_dispute,omitempty"`  // as in EventSpec
+	Resale           ResalePolicy          `json:"resale,omitempty"`             // as in EventSpec
+	ResaleClosed     bool                  `json:"resale_closed,omitempty"`      // Resale allows no listings at the moment
 	Checkout         *Checkout             `json:"checkout,omitempty"`           // nil: buyers are asked nothing
 	GuestCheckout    bool                  `json:"guest_checkout,omitempty"`     // as in EventSpec, like the next two
 	ConfirmEmail     bool                  `json:"confirm_email,omitempty"`
@@ -205,6 +217,7 @@ func (e *instance) describe(ctx context.Context, ref *catalog.Event, reader txn.
 		ev.PriceSettings, ev.Audience = pricesFor(identityFrom(ctx), v.Event)
 		ev.Uniform, ev.TicketTypeStates = isUniform(v.Event), typeStates(v, ev.TicketTypeInfo)
 		ev.Presales = presalesFor(identityFrom(ctx), v.Event)
+		ev.ResaleClosed = bookings.WhyResaleIsClosed(v) != ""
 		if withChannels {
 			ev.Channels = channelCounts(v.Inventory())
 		}
@@ -233,7 +246,7 @@ func eventOf(v txn.View, now time.Time) Event {
 	ev := Event{
 		EventID: v.ID, VenueID: s.VenueID, EventDate: s.EventDate, ShowTime: s.ShowTime, Timezone: s.Timezone,
 		StartsAt: s.StartsAt, ChartID: s.ChartID, ChartSHA256: v.ChartSHA, Name: s.Name, Series: s.Series, OffsaleAt: localtime.Optional(v.Offsale),
-		HoldSeconds: s.HoldSeconds, Prices: maps.Clone(s.Prices), Unpublished: s.Unpublished, HasVouchers: vouchers.Any(v),
+		HoldSeconds: s.HoldSeconds, Prices: maps.Clone(s.Prices), Unpublished: s.Unpublished, HasVouchers: vouchers.Any(v), Resale: s.Resale,
 		KeepAfterDecline: s.KeepAfterDecline, CancelOnDispute: s.CancelOnDispute, Strategy: s.Strategy, Orphans: s.Orphans, WaitingRoom: s.WaitingRoom,
 		GuestCheckout: s.GuestCheckout, ConfirmEmail: s.ConfirmEmail, MailTo: s.MailTo, PairCompanions: s.PairCompanions, PresaleAt: localtime.Optional(s.FirstPresale()),
 		SettingsVersion: v.Version, CreatedAt: unixMilli(v.Created), Epoch: v.Epoch, Status: statusAt(s.StartsAt, v.Offsale, now),

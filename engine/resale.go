@@ -17,6 +17,9 @@ import (
 // ErrNotForResale means that the booking has not listed the seat for resale, or that it has already been sold.
 var ErrNotForResale = boxoffice.ErrNotForResale
 
+// ErrResaleClosed means that an event's EventSpec.Resale allows no listings, or none until the event is sold out.
+var ErrResaleClosed = bookings.ErrResaleClosed
+
 // ResaleRequest names tickets of a booking, as CancelRequest does. If none are given, it means all of them.
 type ResaleRequest struct {
 	BookingID      string
@@ -26,8 +29,8 @@ type ResaleRequest struct {
 	TicketIDs      []string // to take a ticket back, the id that it had: see ResaleItem
 	Tickets        []TicketRequest
 	EventIDs       []string // as in CancelRequest. GiveBack without any ticket or event leaves out the nights whose sale is over
-	// Override lets staff break the event's rules: the holder's limit, the seats of its invitations, ticket rules and whole tables.
-	// Resale.Warnings then says which. It has no effect for a buyer.
+	// Override lets staff break the event's rules: EventSpec.Resale, the holder's limit, the seats of its invitations, ticket rules and
+	// whole tables. Resale.Warnings then says which. It has no effect for a buyer.
 	Override bool
 }
 
@@ -75,7 +78,7 @@ type Resale struct {
 // Errors: *InvalidError, also for a booking over events of different series, and for a part of a table that is sold as a whole; *TicketsMissingError if
 // the remaining tickets would break a ticket rule; *CheckedInError if one of the tickets was checked in; ErrPaymentOpen while a move of
 // the booking is being paid; ErrUnknownBooking, ErrNotOfBooking, ErrTicketEnded, *UnknownSeatError, ErrUnknownArea, ErrSaleOver,
-// idempotency errors, and consensus errors.
+// ErrResaleClosed, idempotency errors, and consensus errors.
 func (eng *Engine) GiveBack(ctx context.Context, r ResaleRequest) (Resale, error) {
 	return instanceOf(eng).changeResale(ctx, &r, "resale", boxoffice.ActionGiveBack)
 }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/usherhq/usher/engine/internal/boxoffice/bookings"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/localtime"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
@@ -58,6 +59,8 @@ type CalendarEntry struct {
 	// Price is the lowest for one ticket with all fees, in the categories that have something left; nil: there is none.
 	Price   *Money `json:"price,omitempty"`
 	PlusTax bool   `json:"plus_tax,omitempty"` // a tax is added to Price
+
+	ResaleClosed bool `json:"resale_closed,omitempty"` // as in Event
 }
 
 // Calendar lists the events of a series with what they have left. Without Unpublished, the result is the same for all callers.
@@ -134,6 +137,7 @@ func (e *instance) calendarEntry(ctx context.Context, n datedNight) (CalendarEnt
 	}
 	if err := txn.Local(ctx, ref, func(v txn.View) error {
 		ref, c.Left, c.Capacity = v.Event, int(v.Inventory().Counts().Available), int(v.Inventory().SeatsInChart())
+		c.ResaleClosed = bookings.WhyResaleIsClosed(v) != ""
 		for _, a := range areaCounts(ref, v.Inventory()) {
 			c.Left, c.Capacity = c.Left+a.Free, c.Capacity+a.Capacity
 		}

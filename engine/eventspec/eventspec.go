@@ -45,6 +45,8 @@ type Spec struct {
 	// CancelOnDispute cancels a booking when a dispute of it is "open", or only when it is "lost", unless the event has begun.
 	// Empty means never.
 	CancelOnDispute payment.DisputeStatus `json:"cancel_on_dispute,omitempty"`
+	// Resale says when buyers can list their tickets for resale; empty means always. Tickets that are listed stay on sale whatever it says.
+	Resale ResalePolicy `json:"resale,omitempty"`
 	// Checkout says what buyers are asked before they pay; nil means nothing.
 	Checkout *Checkout `json:"checkout,omitempty"`
 	// GuestCheckout lets visitors buy without an account at a shop: the cluster issues their tokens.
@@ -201,6 +203,17 @@ const (
 	MailToGuests   MailTo = "guests"
 	MailToEveryone MailTo = "everyone" // also those who have bought at the counter or through a shop
 	MailToNobody   MailTo = "nobody"
+)
+
+// ResalePolicy says when an event's tickets can be listed for resale. Staff can override it.
+type ResalePolicy string
+
+// The values of ResalePolicy.
+const (
+	ResaleAlways ResalePolicy = "always"
+	// ResaleWhenSoldOut allows listings while no seat or place is on general sale or held, other than those that are listed.
+	ResaleWhenSoldOut ResalePolicy = "when_sold_out"
+	ResaleOff         ResalePolicy = "off"
 )
 
 // Mode is an allocation pattern: how a claim gets its seats.

@@ -161,6 +161,7 @@ tags:
     | `limits.per_holder`, and the seats of an invitation | 409 [`limit_exceeded`](/docs/api/errors#limit_exceeded) | These add no tickets |
     | `ticket_rules` | Rejected as for a hold | Allowed, with a warning, because only staff can make them |
     | A table that is sold whole | 400 [`bad_request`](/docs/api/errors#bad_request) | The same |
+    | [`resale`](/docs/api/waiting-list#restrict-resale) | 409 [`resale_closed`](/docs/api/errors#resale_closed), but not for a withdrawal | It does not apply |
     | The dates of a ticket type | These do not apply | 409 [`ticket_type_not_on_sale`](/docs/api/errors#ticket_type_not_on_sale) if the booking gains a ticket of the type |
     | The cap of a ticket type | A listed ticket still counts | 409 [`ticket_type_sold_out`](/docs/api/errors#ticket_type_sold_out), even with `override` |
 

@@ -654,6 +654,12 @@ not_for_resale:
   group: Waiting lists and resale
   cause: 'The booking has not listed this seat for resale, or it has already been sold.'
   do: '[Check](/docs/api/waiting-list#read-the-resale-status) which tickets are still listed for resale.'
+resale_closed:
+  status: 409
+  title: The event allows no resale at the moment
+  group: Waiting lists and resale
+  cause: 'The event''s [`resale`](/docs/api/waiting-list#restrict-resale) is `off`, or it is `when_sold_out` and the event is not sold out.'
+  do: 'Offer resale only while the event does not have `resale_closed`. Staff can make an exception with `override`.'
 
 # The waiting room
 no_waiting_room:

@@ -807,6 +807,7 @@ components:
         keep_after_decline: {type: boolean, default: false, description: 'After a declined card, keeps the seats held until the hold expires, so that the buyer can try again. By default, a decline releases them.'}
         pair_companions: {type: boolean, default: false, description: 'Sells a companion seat only together with an accessible seat. Other claims get 409 `companion_needs_accessible`, except at the counter.'}
         cancel_on_dispute: {type: string, enum: [open, lost], description: 'Cancels a booking as soon as a [chargeback](/docs/operations/payments#chargebacks) of it is `open`, or only once it is `lost`, unless one of the booking''s events has begun. By default, its tickets stay valid.'}
+        resale: {type: string, enum: [always, when_sold_out, 'off'], default: always, description: 'When buyers can [list their tickets for resale](/docs/api/waiting-list#restrict-resale).'}
         guest_checkout: {type: boolean, default: false, description: 'Lets visitors buy as [guests](/docs/api/guests), without an account at a shop.'}
         confirm_email: {type: boolean, default: false, description: 'Guests must confirm an e-mail address before they join the queue or hold seats.'}
         mail_to: {type: string, enum: [guests, everyone, nobody], default: guests, description: 'Which buyers [get mail](/docs/api/mail#who-gets-mail).'}
@@ -893,6 +894,7 @@ components:
         keep_after_decline: {oneOf: [{type: boolean}, {type: 'null'}]}
         pair_companions: {oneOf: [{type: boolean}, {type: 'null'}]}
         cancel_on_dispute: {oneOf: [{type: string, enum: [open, lost]}, {type: 'null'}]}
+        resale: {oneOf: [{type: string, enum: [always, when_sold_out, 'off']}, {type: 'null'}]}
         guest_checkout: {oneOf: [{type: boolean}, {type: 'null'}]}
         confirm_email: {oneOf: [{type: boolean}, {type: 'null'}]}
         mail_to: {oneOf: [{type: string, enum: [guests, everyone, nobody]}, {type: 'null'}]}
@@ -1140,6 +1142,8 @@ components:
         keep_after_decline: {type: boolean}
         pair_companions: {type: boolean}
         cancel_on_dispute: {type: string, enum: [open, lost]}
+        resale: {type: string, enum: [always, when_sold_out, 'off']}
+        resale_closed: {type: boolean, description: 'True while `resale` allows no listings, so that a page need not offer them. Absent when false.'}
         guest_checkout: {type: boolean}
         confirm_email: {type: boolean}
         mail_to: {type: string, enum: [guests, everyone, nobody]}

@@ -68,6 +68,27 @@ tags:
     hours, or if the booking has more than 1,000 of them. Sold tickets always stay.
 
     In a standing area, the organizer's own places are sold first, followed by resale places in the order in which they were listed.
+
+    ## Restrict resale
+
+    A returned seat competes with the organizer's own unsold seats, and is refunded when it is sold. The event's setting `resale`
+    says when tickets can be listed:
+
+    | `resale` | tickets can be listed |
+    |---|---|
+    | `always`, the default | until the sale ends |
+    | `when_sold_out` | while the organizer has no seat or standing place that is on general sale or held, in any category |
+    | `off` | never |
+
+    Blocked seats, free seats of channels and seats that buyers have listed do not keep an event from being sold out. Wheelchair
+    spaces and single seats do, until they are sold or blocked.
+
+    At other times a listing fails with 409 [`resale_closed`](/docs/api/errors#resale_closed), and the event has `resale_closed`. That
+    applies to every caller, but staff can make an exception with `override`. Each night of a booking follows its own event, and a
+    request that includes a closed night lists nothing.
+
+    Listed tickets stay on sale if resale is turned off, or if the organizer gets seats back. They are refunded when they are sold,
+    and can be withdrawn.
 paths:
   /v1/events/{event_id}/waitlist:
     post:
@@ -224,8 +245,8 @@ paths:
         Atomically lists [some tickets](/docs/api/bookings#changing-tickets) of a booking [for resale](#resale), or all of them if you
         name none. A booking with no seats left stays `booked`, and its per-booking fees are not refunded, until it is cancelled.
 
-        You cannot resell a checked-in ticket. In a multi-event booking, `event_ids` selects the
-        [nights](/docs/api/bookings#nights-of-a-booking).
+        You cannot resell a checked-in ticket, and an event can [restrict resale](#restrict-resale). In a multi-event booking,
+        `event_ids` selects the [nights](/docs/api/bookings#nights-of-a-booking).
       parameters:
       - {$ref: '#/components/parameters/BookingID'}
       - {$ref: '#/components/parameters/OfHolder'}
@@ -244,7 +265,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Resale'}
               example: {booking_id: book_9x2m, items: [{seat_id: west-1-1-2, status: on_sale, amount: {amount: 12000, currency: EUR}, given_at: '2030-04-03T18:00:00Z'}]}
-      x-errors: [unknown_booking, unknown_seat, unknown_area, not_on_sale, event_cancelled, already_checked_in, ticket_ended, tickets_missing, payment_in_progress, idempotency_mismatch]
+      x-errors: [unknown_booking, unknown_seat, unknown_area, not_on_sale, resale_closed, event_cancelled, already_checked_in, ticket_ended, tickets_missing, payment_in_progress, idempotency_mismatch]
     get:
       operationId: resale
       tags: [Waiting list]

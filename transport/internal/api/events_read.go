@@ -97,6 +97,9 @@ func settingsTag(e *engine.Event) string {
 	if e.HasVouchers { // adding vouchers is no change of the settings
 		name += ".v"
 	}
+	if e.ResaleClosed { // the cancellation of a booking whose seats are all listed changes it, but no seat
+		name += ".r"
+	}
 	if r := e.Refunds; r != nil {
 		name += fmt.Sprintf(".%d.%d.%d.%d.%d", r.Total, r.Done, r.Failed, r.Owed, r.WithShop)
 	}

@@ -133,6 +133,7 @@ var kinds = []struct {
 	{engine.ErrAlreadyWaiting, Kind{409, "already_waiting", "The holder is already on the waiting list", false}},
 	{engine.ErrWaitlistFull, Kind{409, "waitlist_full", "The waiting list is full", false}},
 	{engine.ErrNotForResale, Kind{409, "not_for_resale", "The booking has no such seat for resale", false}},
+	{engine.ErrResaleClosed, Kind{409, "resale_closed", "The event allows no resale at the moment", false}},
 	{engine.ErrTicketInvalid, Kind{422, "ticket_invalid", "The ticket was not issued by this server", false}},
 	{engine.ErrTicketEnded, Kind{409, "ticket_ended", "The ticket is no longer valid", false}},
 	{engine.ErrTicketForeign, Kind{409, "ticket_foreign", "The ticket is for a different event", false}},

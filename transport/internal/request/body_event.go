@@ -37,6 +37,7 @@ func EventSpec(body *Fields) engine.EventSpec {
 	spec.KeepAfterDecline = body.Flag("keep_after_decline", false)
 	spec.PairCompanions = body.Flag("pair_companions", false)
 	spec.CancelOnDispute = Choice(body, "cancel_on_dispute", payment.DisputeOpen, payment.DisputeLost)
+	spec.Resale = Choice(body, "resale", engine.ResaleAlways, engine.ResaleWhenSoldOut, engine.ResaleOff)
 	spec.GuestCheckout, spec.ConfirmEmail = body.Flag("guest_checkout", false), body.Flag("confirm_email", false)
 	spec.MailTo = Choice(body, "mail_to", engine.MailToGuests, engine.MailToEveryone, engine.MailToNobody)
 	if body.Has("checkout") {

@@ -13,8 +13,8 @@ import (
 
 // settingNames are the fields that EventSpec reads. TestSettingNames compares them with engine.EventSpec.
 var settingNames = strings.Fields(`venue_id event_date show_time timezone chart_id name id_suffix unpublished series onsale_at offsale_at hold_seconds prices
-	ticket_types channel_prices seat_prices fees taxes vouchers ticket_rules reserved_types ticket_type_info keep_after_decline cancel_on_dispute checkout
-	guest_checkout confirm_email mail_to strategy orphans limits pair_companions channels waiting_room`)
+	ticket_types channel_prices seat_prices fees taxes vouchers ticket_rules reserved_types ticket_type_info keep_after_decline cancel_on_dispute resale
+	checkout guest_checkout confirm_email mail_to strategy orphans limits pair_companions channels waiting_room`)
 
 // EventDocument is a JSON object whose numbers are json.Number, so that they stay exact.
 type EventDocument map[string]any

@@ -44,6 +44,7 @@ test('giving back is offered only where the server would allow it', (t) => {
   const [plain, twoNights] = [booking('a', [ticket('1'), ticket('2', { checked_in_at: '2030-01-01T19:00:00Z' })]), booking('b', [ticket('3')], { items: [{}, {}] })];
   const { wallet, visit } = open(t, [plain, twoNights]);
   assert.deepEqual([ids(wallet.returnable('resale', plain)), wallet.returnable('resale', twoNights), wallet.returnable('cancel', plain)], [['1'], [], []]);
+  assert.deepEqual(wallet.returnable('resale', plain, { ...visit.event, resale_closed: true }), []);
   visit.visitor.mayCancel = true;
   visit.event.offsale_at = '2020-01-01T00:00:00Z';
   assert.deepEqual([wallet.returnable('resale', plain), ids(wallet.returnable('cancel', plain))], [[], ['1']]);

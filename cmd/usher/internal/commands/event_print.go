@@ -29,6 +29,9 @@ func printSettings(t *cli.Term, e *engine.Event, prices []string) {
 	if e.PairCompanions {
 		t.Line("companion seats are sold only with an accessible seat")
 	}
+	if words := resaleWords(e); words != "" {
+		t.Line("resale: %s", words)
+	}
 	printWarnings(t, e, prices)
 }
 

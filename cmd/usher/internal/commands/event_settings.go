@@ -27,6 +27,7 @@ type settingFlags struct {
 	MaxPerClaim    int      `placeholder:"N" help:"The most seats and places in one hold, 1 to 1000."`
 	NetworkPercent int      `placeholder:"N" help:"The share of the places and of the line that the guests at one IP address may have, 1 to 100. A new event without it has 5, and 100 sets no bound."`
 	PairCompanions *bool    `help:"Sell companion seats only with an accessible seat, except at the counter. --pair-companions=false turns it off."`
+	Resale         string   `enum:",always,when_sold_out,off" default:"" placeholder:"always|when_sold_out|off" help:"When buyers can list their tickets for resale. A new event without it always allows that."`
 	channelFlags
 	GuestCheckout  *bool    `help:"Let visitors buy as guests, without an account at a shop. --guest-checkout=false turns it off."`
 	ConfirmEmail   *bool    `help:"Have guests confirm an e-mail address before they queue or hold seats. --confirm-email=false turns it off."`
@@ -48,7 +49,7 @@ func (f *settingFlags) addSettings(body object, eventDate string) error {
 	addGiven(body, object{
 		"name": f.Name, "event_date": eventDate, "show_time": f.ShowTime, "onsale_at": f.OnsaleAt, "offsale_at": f.OffsaleAt, "orphans": f.Orphans,
 	})
-	addGiven(body, object{"hold_seconds": f.HoldSeconds, "mail_to": f.MailTo})
+	addGiven(body, object{"hold_seconds": f.HoldSeconds, "mail_to": f.MailTo, "resale": f.Resale})
 	for name, on := range map[string]*bool{"guest_checkout": f.GuestCheckout, "confirm_email": f.ConfirmEmail, "pair_companions": f.PairCompanions} {
 		if on != nil {
 			body[name] = *on
@@ -118,6 +119,19 @@ func guestWords(e *engine.Event) string {
 		return "can buy with a confirmed e-mail address"
 	}
 	return "can buy"
+}
+
+// resaleWords describes how an event restricts resale; empty: it does not.
+func resaleWords(e *engine.Event) string {
+	switch {
+	case e.Resale == engine.ResaleOff:
+		return "off"
+	case e.Resale == engine.ResaleWhenSoldOut && e.ResaleClosed:
+		return "only when sold out, so not now"
+	case e.Resale == engine.ResaleWhenSoldOut:
+		return "only when sold out"
+	}
+	return ""
 }
 
 var (

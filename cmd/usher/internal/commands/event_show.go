@@ -78,6 +78,7 @@ func printEvent(t *cli.Term, e *engine.Event) {
 	if e.PairCompanions {
 		t.Field("companions", "only with an accessible seat")
 	}
+	t.Field("resale", resaleWords(e))
 	t.Field("checkout", checkoutWords(e.Checkout))
 	t.Field("guests", guestWords(e))
 	t.Field("mail to", string(e.MailTo))

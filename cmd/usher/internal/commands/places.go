@@ -34,7 +34,7 @@ type nightFlag struct {
 }
 
 type overrideFlag struct {
-	Override bool `env:"-" help:"Make the change even if it breaks a limit, a ticket rule or a table that is sold whole."`
+	Override bool `env:"-" help:"Make the change even if it breaks a limit, a ticket rule, a table that is sold whole or the event's setting for resale."`
 }
 
 // someSeats names seats and places of a booking.

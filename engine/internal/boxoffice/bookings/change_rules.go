@@ -42,6 +42,9 @@ func (p *planner) checkRules(tickets boxoffice.TicketList) error {
 	if p.overrides() {
 		return nil
 	}
+	if err := checkResalePolicy(p.View, p.Action); err != nil {
+		return err
+	}
 	before, after := violationsOf(p.View, p.tickets.List), violationsOf(p.View, tickets)
 	field, mayHave := "seat_ids", func(uint32) bool { return true }
 	switch p.Action {
@@ -103,6 +106,7 @@ func warningsOf(v txn.View, r *Change) (all []chart.Problem, err error) {
 	if !r.overrides() {
 		return all, nil
 	}
+	all = append(all, resalePolicyWarnings(v, r)...)
 	for _, seat := range b.restOfTables {
 		p := chart.Problem{Where: "seat_ids", Problem: fmt.Sprintf("overridden: %s is only sold whole", tableOf(v.Chart, seat))}
 		if !slices.Contains(all, p) {

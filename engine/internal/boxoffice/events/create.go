@@ -211,8 +211,8 @@ func (m *Manager) checkPossible(ctx context.Context, set *settings.Settings, by 
 
 // awaitSupport waits until all nodes enforce the settings. An older node would ignore some of them.
 func (m *Manager) awaitSupport(ctx context.Context, set *settings.Settings) error {
-	if set.GuestRules().Percent != 0 {
-		if err := m.Replicas.AwaitVersion(ctx, network.Since, "events with network_percent"); err != nil {
+	if what := set.NeedsVersion18(); what != "" {
+		if err := m.Replicas.AwaitVersion(ctx, network.Since, what); err != nil {
 			return err
 		}
 	}

@@ -69,6 +69,7 @@ func fromSpec(spec *eventspec.Spec, old *Settings) (*Settings, error) {
 		CheckOrphans(s.Orphans),
 		input.OneOf("cancel_on_dispute", s.CancelOnDispute, payment.DisputeOpen, payment.DisputeLost),
 		input.OneOf("mail_to", s.MailTo, eventspec.MailToGuests, eventspec.MailToEveryone, eventspec.MailToNobody),
+		input.OneOf("resale", s.Resale, eventspec.ResaleAlways, eventspec.ResaleWhenSoldOut, eventspec.ResaleOff),
 		checkLimits(s.Limits),
 		s.fillRoom(),
 		s.fillCheckout(),
@@ -231,6 +232,17 @@ func (s *Settings) NeedsVersion17() string {
 		return "waiting rooms with first_use_seconds above 300"
 	case len(s.Taxes) > 0:
 		return "taxes"
+	}
+	return ""
+}
+
+// NeedsVersion18 is like NeedsVersion16, for that cluster version.
+func (s *Settings) NeedsVersion18() string {
+	switch {
+	case s.GuestRules().Percent != 0:
+		return "events with network_percent"
+	case s.Resale != "" && s.Resale != eventspec.ResaleAlways:
+		return "events that restrict resale"
 	}
 	return ""
 }

@@ -674,6 +674,7 @@ export default {
   'error.waitlist_full': 'قائمة الانتظار ممتلئة.',
   'error.unknown_entry': 'لم تعد في قائمة الانتظار.',
   'error.not_for_resale': 'لم يعد بالإمكان إرجاع هذه التذاكر أو استعادتها.',
+  'error.resale_closed': 'لا يمكن إرجاع تذاكر هذه الفعالية في الوقت الحالي.',
   'error.ticket_invalid': 'هذه ليست تذكرة.',
   'error.ticket_ended': 'لم تعد هذه التذكرة صالحة.',
   'error.ticket_foreign': 'هذه التذكرة لفعالية أخرى.',

@@ -674,6 +674,7 @@ export default {
   'error.waitlist_full': 'Die Warteliste ist voll.',
   'error.unknown_entry': 'Sie stehen nicht mehr auf der Warteliste.',
   'error.not_for_resale': 'Diese Tickets können nicht mehr zurückgegeben oder zurückgeholt werden.',
+  'error.resale_closed': 'Tickets für diese Veranstaltung können zurzeit nicht zurückgegeben werden.',
   'error.ticket_invalid': 'Das ist kein Ticket.',
   'error.ticket_ended': 'Dieses Ticket ist nicht mehr gültig.',
   'error.ticket_foreign': 'Dieses Ticket gilt für eine andere Veranstaltung.',

@@ -703,6 +703,7 @@ export default {
   'error.waitlist_full': 'The waiting list is full.',
   'error.unknown_entry': 'You are not on the waiting list any more.',
   'error.not_for_resale': 'These tickets can no longer be listed for resale or withdrawn.',
+  'error.resale_closed': 'Tickets for this event cannot be given back at the moment.',
   'error.ticket_invalid': 'This is not a valid ticket.',
   'error.ticket_ended': 'This ticket is no longer valid.',
   'error.ticket_foreign': 'This ticket is for another event.',

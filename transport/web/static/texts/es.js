@@ -674,6 +674,7 @@ export default {
   'error.waitlist_full': 'La lista de espera está llena.',
   'error.unknown_entry': 'Ya no está en la lista de espera.',
   'error.not_for_resale': 'Estas entradas ya no se pueden devolver ni recuperar.',
+  'error.resale_closed': 'Por ahora no se pueden devolver entradas de este evento.',
   'error.ticket_invalid': 'Esto no es una entrada.',
   'error.ticket_ended': 'Esta entrada ya no es válida.',
   'error.ticket_foreign': 'Esta entrada es para otro evento.',

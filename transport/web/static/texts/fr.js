@@ -674,6 +674,7 @@ export default {
   'error.waitlist_full': 'La liste d’attente est complète.',
   'error.unknown_entry': 'Vous n’êtes plus sur la liste d’attente.',
   'error.not_for_resale': 'Ces billets ne peuvent plus être rendus ni repris.',
+  'error.resale_closed': 'Les billets de cet événement ne peuvent pas être rendus pour le moment.',
   'error.ticket_invalid': 'Ceci n’est pas un billet.',
   'error.ticket_ended': 'Ce billet n’est plus valable.',
   'error.ticket_foreign': 'Ce billet concerne un autre événement.',

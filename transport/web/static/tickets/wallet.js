@@ -109,7 +109,7 @@ export class Wallet {
   /** Returns a booking's tickets for an event that the buyer may give back, or cancel. @param {Way} way @param {Booking} booking */
   returnable(way, booking, event = this.visit.event) {
     const { visitor } = this.visit;
-    const may = way === 'cancel' ? visitor.mayCancel && event.status !== 'cancelled' : visitor.mayBuy && !this.saleOver(event) && (booking.series || !(booking.items?.length > 1));
+    const may = way === 'cancel' ? visitor.mayCancel && event.status !== 'cancelled' : visitor.mayBuy && !this.saleOver(event) && !event.resale_closed && (booking.series || !(booking.items?.length > 1));
     return may ? this.ticketsOf(booking, event).filter((t) => !t.checked_in_at) : [];
   }
 
