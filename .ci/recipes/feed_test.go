@@ -31,7 +31,7 @@ func TestFeedInPostgreSQL(t *testing.T) {
 	m.run(psql + "--file tables.sql")
 	field := func(path string) string { return "(:'page'::jsonb #>> '{items,-1," + path + "}')" }
 	m.write("store.sql", with(t, transaction, "$1", field("data,booking_id"), "$2", field("id"), "$3", field("data,event_id"), "$4", field("data,holder_id"),
-		"$5", field("data,status"), "$6", field("data,payment,status"), "$7", field("data")+"::jsonb", "$8", ":'page'::jsonb ->> 'next'"))
+		"$5", field("data,status"), "$6", field("data,payment_status"), "$7", field("data")+"::jsonb", "$8", ":'page'::jsonb ->> 'next'"))
 	for _, step := range [][2]string{{older, "booked"}, {newer, "cancelled"}, {older, "cancelled"}} {
 		m.write("page.json", step[0])
 		m.run(psql+`--set "page=$(cat page.json)" --file store.sql --command 'SELECT booking_id, status FROM usher_bookings'`, booked.ID+"|"+step[1])

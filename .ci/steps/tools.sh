@@ -56,6 +56,7 @@ tools() {
 	have gcc || missing+=(gcc libc6-dev) # for the race detector
 	have chromium || missing+=(chromium) # for diagrams
 	have xz || missing+=(xz-utils)       # for the sources of releases
+	have sqlite3 || missing+=(sqlite3)   # for the SQL in the manual
 	have node || missing+=(nodejs)
 	have npm || missing+=(npm)
 	[ "${#missing[@]}" = 0 ] || apt_install "${missing[@]}"
