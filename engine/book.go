@@ -40,14 +40,27 @@ type BookRequest struct {
 //
 // A caller with a buyer's token must give the order details that the Checkout of each of the hold's events requires.
 //
+// A payment that the caller has taken itself is identified by its method and its reference. If it has already bought the hold, Book
+// returns that booking, however old it is, and whatever the request's idempotency key and order details are.
+//
 // Errors: *PaymentDeclinedError (the hold is then released, unless the event has KeepAfterDecline); *PaymentFailedError
 // (the hold stays held, and can be paid by another method or with the correct amount); *PaymentPendingError if the
 // buyer must do something, or the provider has not responded within 10 s (the checkout continues, see HoldByID);
 // ErrPaymentOpen if another payment of the hold is in flight; ErrHoldExpired, ErrHoldReleased, ErrStaleFencingToken,
-// ErrTokenRequired (for a lease), ErrAlreadyBooked, ErrUnknownHold, *InvalidError, idempotency errors, and consensus
+// ErrTokenRequired (for a lease), *AlreadyBookedError, ErrUnknownHold, *InvalidError, idempotency errors, and consensus
 // errors. See ErrRemembered for payments that the caller has taken itself.
 func (eng *Engine) Book(ctx context.Context, r BookRequest) (Booking, error) {
-	a, err := instanceOf(eng).newAttempt(ctx, &r)
+	e := instanceOf(eng)
+	b, err := e.book(ctx, &r)
+	if replicas.IsRejection(err) {
+		return e.bookedBefore(ctx, &r, err)
+	}
+	return b, err
+}
+
+// book is Book for a request that is new, or that its idempotency key identifies.
+func (e *instance) book(ctx context.Context, r *BookRequest) (Booking, error) {
+	a, err := e.newAttempt(ctx, r)
 	if err != nil {
 		return Booking{}, err
 	}

@@ -223,6 +223,20 @@ type InvalidError = invalid.FieldError
 // UnknownSeatError lists, in SeatIDs, the requested seats that the event's chart does not have. It matches ErrUnknownSeat.
 type UnknownSeatError = invalid.UnknownSeatError
 
+// AlreadyBookedError is the ErrAlreadyBooked of Book for a caller who may read the booking: the hold was booked with another
+// payment, or for another amount.
+type AlreadyBookedError struct {
+	BookingID  string
+	remembered bool
+}
+
+func (e *AlreadyBookedError) Error() string { return ErrAlreadyBooked.Error() }
+
+// Is makes errors.Is(err, ErrAlreadyBooked) true, and errors.Is(err, ErrRemembered) if the log has the rejection.
+func (e *AlreadyBookedError) Is(target error) bool {
+	return target == ErrAlreadyBooked || e.remembered && target == ErrRemembered
+}
+
 // PaymentDeclinedError has the provider's reason. payment.DeclineCode tells the common ones apart.
 type PaymentDeclinedError struct {
 	Reason string

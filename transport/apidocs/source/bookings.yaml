@@ -23,8 +23,9 @@ tags:
     ### External payments
 
     With `external`, the shop collects the payment first, and then books with its own payment `reference`. Send an
-    `Idempotency-Key`, and retry after 401, 429 and 5xx, which tell nothing about earlier attempts. Refund the buyer after a
-    [final rejection](/docs/api/#prepaid-requests), or if the payment ends as `returned`. After a cancellation, the booking's
+    `Idempotency-Key`, and retry after 401, 429 and 5xx, which tell nothing about earlier attempts. A retry with the same
+    hold and `reference` returns the booking, also after its key has expired. Refund the buyer after a
+    [final rejection](/docs/api/#prepaid-requests) other than `already_booked` and `idempotency_mismatch`, or if the payment ends as `returned`. After a cancellation, the booking's
     [ledger](#the-ledger) says what you owe. Usher trusts this request, so allow
     [only your own servers](/docs/operations/payments#payment-providers) to send it.
 

@@ -8,6 +8,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/request"
 	"github.com/usherhq/usher/transport/internal/response"
@@ -48,7 +49,24 @@ func holdToBook(c *Request, r bookRequest) error {
 			return err
 		}
 	}
-	return scope.HoldByID(c, r.HoldID)
+	err := scope.HoldByID(c, r.HoldID)
+	if !errors.Is(err, engine.ErrUnknownHold) {
+		return err
+	}
+	b, err := bookingOfHold(c.Context(), c.Backend, r.HoldID)
+	if err == nil && !scope.Covers(c.Caller.Identity, b.HolderID, b.EventID, b.Items) {
+		return engine.ErrUnknownHold
+	}
+	return err
+}
+
+// bookingOfHold returns the booking of a hold that cannot be read. Holds are forgotten after a day, but a shop may retry its booking
+// later, and the booking then tells whose hold it was.
+func bookingOfHold(ctx context.Context, b *backend.Backend, holdID string) (engine.Booking, error) {
+	if b.BookingOfHold == nil {
+		return engine.Booking{}, engine.ErrUnknownHold
+	}
+	return b.BookingOfHold(ctx, holdID)
 }
 
 // bookReader returns readBook, with an entry in the audit log if the payment method trusts the caller that the money was paid.
@@ -113,7 +131,15 @@ func (a *API) acceptFor(ctx context.Context, holderID, holdID string) error {
 	if err != nil {
 		return err
 	}
-	if h, err := a.Engine.HoldByID(ctx, holdID); err != nil || h.HolderID == holderID {
+	h, err := a.Engine.HoldByID(ctx, holdID)
+	if errors.Is(err, engine.ErrUnknownHold) {
+		b, err := bookingOfHold(ctx, a.Backend, holdID)
+		if err == nil && b.HolderID != holderID {
+			return engine.ErrUnknownHold
+		}
+		return err
+	}
+	if err != nil || h.HolderID == holderID {
 		return err
 	}
 	if a.Backend.AcceptHold == nil {

@@ -87,6 +87,7 @@ type Optional struct {
 	ChangeHold    func(context.Context, engine.HoldChange) (engine.Hold, error)
 	CancelPayment func(ctx context.Context, holdID string) error
 	AcceptHold    func(context.Context, engine.AcceptRequest) (engine.Hold, error)
+	BookingOfHold func(ctx context.Context, holdID string) (engine.Booking, error)
 	WatchHolders  func(eventID string) *engine.HolderWatcher
 
 	// Waiting rooms

@@ -254,6 +254,11 @@ func (o *Optional) bind(from any) {
 		o.AcceptHold = has.AcceptHold
 	}
 	if has, ok := from.(interface {
+		BookingOfHold(ctx context.Context, holdID string) (engine.Booking, error)
+	}); ok {
+		o.BookingOfHold = has.BookingOfHold
+	}
+	if has, ok := from.(interface {
 		WatchHolders(eventID string) *engine.HolderWatcher
 	}); ok {
 		o.WatchHolders = has.WatchHolders

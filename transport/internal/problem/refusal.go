@@ -32,6 +32,7 @@ func withExtra(p *Problem) *Problem {
 	var checkedIn *engine.CheckedInError
 	var pass *engine.PassError
 	var exceeded *quota.Error
+	var booked *engine.AlreadyBookedError
 	switch err := p.Cause; {
 	case errors.Is(err, engine.ErrTicketLost):
 		p.Title, p.Extra = "The ticket was lost in a restore", map[string]any{"lost": true}
@@ -39,6 +40,8 @@ func withExtra(p *Problem) *Problem {
 		p.Title = "This node has yielded to another cluster"
 	case errors.Is(err, engine.ErrHoldNotAccepted):
 		p.Detail += ": send holder_id to POST /v1/reservations/{hold_id}/accept, or with the booking"
+	case errors.As(err, &booked):
+		p.Extra = map[string]any{"booking_id": booked.BookingID}
 	case errors.As(err, &pass):
 		p.Extra = map[string]any{"reason": pass.Reason}
 	case errors.As(err, &checkedIn):

@@ -52,11 +52,45 @@ func (s *Service) Prepaid(caller *access.Identity, method string, options json.R
 
 // Collected returns the amount that a prepaid payment says was taken. It is zero for other payments, and if none is given.
 func (s *Service) Collected(caller *access.Identity, method string, options json.RawMessage) payment.Money {
-	var reported struct{ Amount payment.Money }
-	if !s.Prepaid(caller, method, options) || json.Unmarshal(options, &reported) != nil {
-		return payment.Money{}
+	return s.Receipt(caller, method, options).Amount
+}
+
+// Receipt is what a prepaid payment says about the money that was taken.
+type Receipt struct {
+	Reference string        // the caller's id of the payment; empty: none is given
+	Amount    payment.Money // zero: none is given
+	method    string
+}
+
+// Receipt returns the receipt of a prepaid payment. It is zero for other payments.
+func (s *Service) Receipt(caller *access.Identity, method string, options json.RawMessage) Receipt {
+	if !s.Prepaid(caller, method, options) {
+		return Receipt{}
 	}
-	return reported.Amount
+	return readReceipt(method, options)
+}
+
+func readReceipt(method string, options json.RawMessage) Receipt {
+	r := Receipt{method: method}
+	if json.Unmarshal(options, &r) != nil {
+		return Receipt{}
+	}
+	return r
+}
+
+// Matches reports whether the receipt is that of a recorded payment. A receipt without a reference matches none.
+func (r *Receipt) Matches(method, paymentID string, amount payment.Money) bool {
+	return r.names(method, paymentID) && (r.Amount == payment.Money{} || r.Amount.Matches(amount))
+}
+
+// IsPaying reports whether a checkout may still buy its seats with the receipt's payment.
+func (r *Receipt) IsPaying(c *shard.CheckoutInfo) bool {
+	undecided := c.State == shard.CheckoutPaying || c.State == shard.CheckoutLapsed
+	return undecided && r.names(c.Method, readReceipt(c.Method, c.Options).Reference)
+}
+
+func (r *Receipt) names(method, paymentID string) bool {
+	return r.Reference != "" && r.Reference == paymentID && r.method == method
 }
 
 // badPayment turns a provider's rejection of the payment object into an *InvalidError, with the field if the

@@ -1,0 +1,113 @@
+package transport
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/payment"
+)
+
+func externalPayment(reference string, cents any) string {
+	return fmt.Sprintf(`{"method":"external","reference":%q,"amount":{"amount":%v,"currency":"EUR"}}`, reference, cents)
+}
+
+// forgetHolds lets a day pass after which an event has forgotten its holds, which it drops only in full pages.
+func (h *testServer) forgetHolds(event string) {
+	h.Helper()
+	for range 64 {
+		hold := must(h.engine.Hold(h.Context(), engine.HoldRequest{EventID: event, SeatIDs: []string{"s19"}, HolderID: "zoe"}))
+		check(h.engine.Release(h.Context(), engine.ReleaseRequest{HoldID: hold.HoldID}))
+	}
+	h.clock.Advance(25 * time.Hour)
+	enginetest.Drain(h, h.engine)
+}
+
+// TestPrepaidRetryGetsItsBooking: after a rejection, the shop would refund a buyer who keeps the seats.
+func TestPrepaidRetryGetsItsBooking(t *testing.T) {
+	t.Parallel()
+	oneSeat := func(h *testServer, nights []string) reply { return h.claim(nights[0], "ann", `"seat_ids":["s0"]`) }
+	for name, tt := range map[string]struct {
+		claim  func(h *testServer, nights []string) reply
+		change func(h *testServer, booking string, nights []string)
+	}{
+		"unchanged": {claim: oneSeat},
+		"cancelled": {oneSeat, func(h *testServer, booking string, _ []string) { h.delete(booking).is(200) }},
+		"moved": {oneSeat, func(h *testServer, booking string, _ []string) {
+			h.post(booking+"/move", `{"seats":{"s0":"s1"}}`).is(200)
+		}},
+		"exchanged": {oneSeat, func(h *testServer, booking string, nights []string) {
+			h.post(booking+"/move", fmt.Sprintf(`{"event_id":%q,"seats":{"s0":"s2"}}`, nights[1])).is(200)
+		}},
+		"a package without its first night": {
+			func(h *testServer, nights []string) reply { return h.claim(nights[0], "ann", seasonSeat("s0")) },
+			func(h *testServer, booking string, nights []string) {
+				h.post(booking+"/cancel", fmt.Sprintf(`{"event_ids":[%q]}`, nights[0])).is(200)
+			},
+		},
+		"events of two groups": {claim: func(h *testServer, nights []string) reply {
+			return h.post("/v1/reservations", ofItems(seatAt(nights[0], "s0")+","+seatAt(testEventID, "s0")))
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			h := newServer(t, withClock, provider("external", must(payment.NewExternal())), engineConfig(func(c *engine.Config) { c.Groups = 2 }))
+			nights, _ := h.season(2040, "hall", "hall")
+			held := tt.claim(h, nights).is(201)
+			hold, cents := held.str("hold_id"), held.shown("amount.amount")
+			pay := func(reference string, cents any, key string) reply {
+				return h.payWith(hold, externalPayment(reference, cents), "Idempotency-Key: "+key)
+			}
+			first := pay("order-1", cents, "first").is(201)
+			if tt.change != nil {
+				tt.change(h, first.location(), nights)
+			}
+			replay, ledger := pay("order-1", cents, "first").is(201), h.settled(first.location()).shown("ledger")
+			retry := func(key string) {
+				t.Helper()
+				again := pay("order-1", cents, key).is(201)
+				for _, path := range []string{"booking_id", "hold_id", "event_id", "seat_ids", "status", "amount", "payment_id", "payment_status", "tickets", "ledger"} {
+					again.require(again.shown(path) == replay.shown(path), "with the key %s, want %s %s", key, path, replay.shown(path))
+				}
+				pay("order-2", cents, key+" reference").fails(409, "already_booked").field("booking_id", first.str("booking_id"))
+				pay("order-1", 1, key+" amount").fails(409, "already_booked").field("booking_id", first.str("booking_id"))
+			}
+			retry("second")
+			h.pay(hold).fails(409, "already_booked").field("booking_id", first.str("booking_id"))
+			h.clock.Advance(25 * time.Hour)
+			retry("first")
+			h.forgetHolds(held.str("event_id"))
+			h.get("/v1/reservations/"+hold).fails(404, "unknown_hold")
+			retry("first")
+			retry("first") // the log now has a rejection for this key
+			now := h.settled(first.location())
+			now.require(now.shown("ledger") == ledger, "want the ledger %s", ledger)
+		})
+	}
+}
+
+// TestForgottenHoldKeepsItsScope: only its booking tells whose hold it was.
+func TestForgottenHoldKeepsItsScope(t *testing.T) {
+	t.Parallel()
+	h := newServer(t, withClock, provider("external", must(payment.NewExternal())))
+	hold, unpaid := h.hold("s0"), h.hold("s2")
+	payment := externalPayment("order-1", 5000)
+	booking := h.payWith(hold, payment).is(201).str("booking_id")
+	h.forgetHolds(testEventID)
+	h.clock.Advance(25 * time.Hour) // the unpaid hold has ended only now
+	h.settled("/v1/bookings/" + booking)
+	h.get("/v1/reservations/"+hold).fails(404, "unknown_hold")
+
+	own, other := h.keyOf("box-office", "hall"), h.keyOf("box-office", "club")
+	as := func(holder, key string) reply {
+		return h.post("/v1/bookings", fmt.Sprintf(`{"hold_id":%q,"holder_id":%q,"payment":%s,"names":{"s0":"Ann"}}`, hold, holder, payment), key)
+	}
+	h.payWith(hold, payment, own).is(201).field("booking_id", booking)
+	as("ann", own).is(201).field("booking_id", booking)
+	h.payWith(unpaid, payment, own).fails(404, "unknown_hold")
+	for _, denied := range []reply{as("bob", own), as("ann", other), h.payWith(hold, payment, other), h.payWith(hold, externalPayment("order-2", 5000), other)} {
+		denied.fails(404, "unknown_hold").lacks(booking)
+	}
+}
