@@ -21,6 +21,9 @@ type Ledger struct {
 	ForResale   int64   `json:"for_resale,omitempty"` // the part of Net that is refunded once tickets are resold
 	Entries     []Entry `json:"entries"`              // the oldest first
 
+	// Refunds divides the part of Refunded that is not Owed.
+	Refunds Refunds `json:"refunds,omitzero"`
+
 	// Transferred is what exchanges have moved to an event's share, less what they have moved away. It is 0 for a whole booking.
 	Transferred int64 `json:"transferred,omitempty"`
 
@@ -131,6 +134,7 @@ func (l *Ledger) add(e *Entry) {
 		l.Paid += e.Amount
 	case Refund:
 		l.Refunded += e.Amount
+		l.Refunds.add(e)
 	case Kept:
 		l.Kept += e.Amount
 	case Chargeback:
@@ -144,16 +148,6 @@ func (l *Ledger) add(e *Entry) {
 		l.Owed += e.Amount
 	}
 	l.Net = l.Paid - l.Refunded - l.ChargedBack + l.Transferred
-}
-
-// RefusedRefunds returns the part of Refunded whose entries are Refused.
-func (l *Ledger) RefusedRefunds() (sum int64) {
-	for i := range l.Entries {
-		if l.Entries[i].Refused {
-			sum += l.Entries[i].Amount
-		}
-	}
-	return sum
 }
 
 // OfEvent returns one event's share of the ledger.

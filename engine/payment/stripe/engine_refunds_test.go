@@ -109,7 +109,7 @@ func TestRefundsFailAfterAll(t *testing.T) {
 func awaitRefused(t *testing.T, e *engine.Engine, b engine.Booking, want int64) {
 	t.Helper()
 	enginetest.Eventually(t, fmt.Sprint("the refused refunds are ", want), func() bool {
-		return must(e.BookingByID(t.Context(), b.BookingID))(t).Ledger.RefusedRefunds() == want
+		return must(e.BookingByID(t.Context(), b.BookingID))(t).Ledger.Refunds.Refused == want
 	})
 }
 

@@ -206,8 +206,8 @@ tags:
     - **Seller.** This is the name of the key that made the sale or signed the buyer's token, unless staff state a `seller`. A refund
       has the method and the seller of the payment that it returns. The newest payment is refunded first. Buyers see no sellers.
     - **Owed.** Usher cannot refund `external`, `cash`, `card` and imported payments. Their refunds are `owed` until you
-      [record the payout](#record-a-payout). List these bookings with `owed=true`. `refunded` includes what is owed, so subtract
-      the ledger's `owed` before you show its `refunded` to a person.
+      [record the payout](#record-a-payout). List these bookings with `owed=true`. `refunded` includes what is owed or pending.
+      `refunds.succeeded` is what the buyer has received.
     - **Kept.** A cancellation can [keep money](#cancel-some-seats). No later cancellation refunds it, not even that of the event.
       Its entry becomes `cancelled` as far as you [refund it](#refund-kept-money), or a chargeback leaves less of its payment. A chargeback
       counts against the valid tickets first, since it will replace their refund.
@@ -1329,6 +1329,7 @@ components:
         currency: {type: string}
         paid: {type: integer, format: int64}
         refunded: {type: integer, format: int64, description: 'Includes refunds that are `pending` or `owed`.'}
+        refunds: {$ref: '#/components/schemas/LedgerRefunds'}
         charged_back: {type: integer, format: int64, description: What the buyer's bank has taken back.}
         net: {type: integer, format: int64, description: '`paid` minus `refunded` and `charged_back`.'}
         owed: {type: integer, format: int64, description: 'The part of `refunded` that you or an earlier system have yet to pay out.'}
@@ -1336,6 +1337,13 @@ components:
         for_resale: {type: integer, format: int64, description: 'The part of `net` that is refunded once listed tickets are resold. Absent if it is 0.'}
         entries: {type: array, items: {$ref: '#/components/schemas/LedgerEntry'}, description: Oldest first.}
         tax: {$ref: '#/components/schemas/TaxBreakdown', description: 'The tax in the ledger''s `net`. Absent if no entry has `tax`.'}
+    LedgerRefunds:
+      type: object
+      description: 'How far the refunds of a ledger have come. With its `owed`, they add up to its `refunded`. An amount of 0 is absent, and so is the object if all are 0.'
+      properties:
+        succeeded: {type: integer, format: int64, description: 'Refunded by the provider, or paid out.'}
+        pending: {type: integer, format: int64, description: 'Waits for the provider, or for the outcome of a dispute.'}
+        refused: {type: integer, format: int64, description: The provider keeps refusing it.}
     LedgerEntry:
       type: object
       required: [type, state, amount, event_id, method]
