@@ -177,6 +177,10 @@ func (e *instance) mailOrder(ctx context.Context, ref records.Ref, signed bool) 
 	if err != nil {
 		return o, err
 	}
+	resale, err := readResale(ctx, ref.Event, ref.Number, txn.AsIs)
+	if err != nil {
+		return o, err
+	}
 	for _, id := range slices.Compact(append([]string{ref.Event.ID}, convert(b.Items, func(it HoldItem) string { return it.EventID })...)) {
 		event, err := e.catalog.Event(ctx, id)
 		if errors.Is(err, ErrUnknownEvent) && id != ref.Event.ID && b.Status == BookingCancelled {
@@ -196,9 +200,32 @@ func (e *instance) mailOrder(ctx context.Context, ref records.Ref, signed bool) 
 				ev.Tickets = append(ev.Tickets, out)
 			}
 		}
+		for _, it := range resale.Items {
+			if cmp.Or(it.EventID, ref.Event.ID) == id {
+				addMailResale(&ev, event, &it)
+			}
+		}
 		o.Events = append(o.Events, ev)
 	}
+	if b.Ledger != nil {
+		mailing.SetRefunds(&o, b.Ledger, b.PaymentStatus == PaymentDisputed)
+	}
 	return o, nil
+}
+
+// addMailResale adds the place of a ticket to its event, if the ticket is for resale or was resold.
+func addMailResale(ev *mail.Event, ref *catalog.Event, it *ResaleItem) {
+	place := Ticket{SeatID: it.SeatID, AreaID: it.AreaID}
+	if seat, ok := ref.Chart.Find(it.SeatID); ok {
+		place = ticketForPlace(ref, seat)
+	}
+	named := mailTicket(ref, &SignedTicket{Ticket: place})
+	switch {
+	case it.Status == ResaleSold:
+		ev.ResoldPlaces = append(ev.ResoldPlaces, named)
+	case it.Status == ResaleOnSale && !ev.Cancelled:
+		ev.ListedPlaces = append(ev.ListedPlaces, named)
+	}
 }
 
 // addMailPasses adds a booking's season passes to its order, and returns the ids of the tickets that they stand for.

@@ -106,10 +106,25 @@ type Order struct {
 	Passes   []Ticket // the season passes of a package, with their ids in TicketID
 
 	Amount   *payment.Money // what was paid; nil: nothing
-	Refunded *payment.Money // what has been paid back, or is on its way through the payment provider; nil: nothing
+	Refunded *payment.Money // what has been paid back, or is due through the payment provider: see Refunds; nil: nothing
 	Owed     *payment.Money // what the venue has yet to pay back itself, as at its counter; nil: nothing
 	// The tax in Amount, Refunded and Owed; nil: none. After a move to another rate, some values may be negative.
 	Tax, RefundedTax, OwedTax *tax.Breakdown
+
+	Refunds     Refunds
+	ChargedBack *payment.Money // what the buyer's bank has taken back; nil: nothing
+	// Net is Amount less Refunded, Owed and ChargedBack, and may be negative. It is nil if those three are.
+	Net    *payment.Money
+	NetTax *tax.Breakdown // the tax in Net; nil: none
+	Kept   *payment.Money // the part of Net that was paid for cancelled tickets; nil: nothing
+}
+
+// Refunds divides Order.Refunded by how far the money has come. An amount of 0 is nil.
+type Refunds struct {
+	Made      *payment.Money
+	Requested *payment.Money // the provider has yet to make it, and may still refuse
+	OnHold    *payment.Money // it waits for the outcome of a dispute
+	Refused   *payment.Money // the provider keeps refusing it
 }
 
 // Event is an event that a message is about.
@@ -124,6 +139,12 @@ type Event struct {
 	Cancelled    bool
 	CancelReason string
 	Refunds      bool // the cancellation refunds all orders
+
+	Refunded   *payment.Money // its share of Order.Refunds.Made; nil: nothing
+	Refundable bool           // some of what was paid for it is neither refunded, owed, kept nor charged back
+
+	// The places of the tickets that are offered for resale, and of those that were resold, without ids and prices.
+	ListedPlaces, ResoldPlaces []Ticket
 
 	ForResale         int  // its share of Order.ForResale
 	Resold, Exchanged bool // why it has no tickets, if they were not cancelled

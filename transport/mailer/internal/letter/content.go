@@ -44,7 +44,8 @@ type summaryRow struct {
 
 type eventCard struct {
 	Name, When, Where string
-	Status            string // if the reader has no tickets for it any more
+	Status            string   // if the reader has no tickets for it any more
+	GivenBack         []string // what has become of each place that was listed for resale
 	Note              string
 	Link              *link
 	Tickets           []ticketCard

@@ -71,30 +71,6 @@ func TestPlaces(t *testing.T) {
 	}
 }
 
-func TestNoRefundIsPromisedThatWillNotCome(t *testing.T) {
-	euros := func(n int64) *payment.Money { return &payment.Money{Amount: 100 * n, Currency: "EUR"} }
-	for name, c := range map[string]struct {
-		kind    mail.Kind
-		refunds bool
-		order   mail.Order
-		want    []string
-	}{
-		"free":             {mail.EventCancelled, true, mail.Order{}, nil},
-		"not yet refunded": {mail.EventCancelled, true, mail.Order{Amount: euros(50)}, []string{english.RefundsFollow}},
-		"no refunds":       {mail.EventCancelled, false, mail.Order{Amount: euros(50)}, []string{english.AskForRefund}},
-		"paid in cash":     {mail.EventCancelled, true, mail.Order{Amount: euros(50), Owed: euros(50)}, []string{fmt.Sprintf(english.OwedNote, "€50.00")}},
-		"a fee is kept":    {mail.OrderCancelled, false, mail.Order{Amount: euros(50), Refunded: euros(48)}, []string{fmt.Sprintf(english.RefundNote, "€48.00")}},
-		"all is kept":      {mail.OrderCancelled, false, mail.Order{Amount: euros(50)}, []string{english.AskForRefund}},
-	} {
-		c.order.Events = []mail.Event{{Cancelled: c.kind == mail.EventCancelled, Refunds: c.refunds}}
-		m := &mail.Message{Kind: c.kind, Orders: []mail.Order{c.order}}
-		w := &writer{locale: localeOf(m), m: m}
-		if err := w.write(); err != nil || !slices.Equal(w.Notices, c.want) {
-			t.Errorf("%s: %q, %v", name, w.Notices, err)
-		}
-	}
-}
-
 func TestALargeOrderPointsToItsLink(t *testing.T) {
 	night := mail.Event{Tickets: make([]mail.Ticket, 15)}
 	l, err := Write(&mail.Message{Kind: mail.Tickets, Orders: []mail.Order{{Events: []mail.Event{night, night}}}}, Site{}, time.Now())

@@ -9,8 +9,6 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/engine/mail"
-	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/engine/tax"
 )
 
 type ticketCard struct {
@@ -28,7 +26,8 @@ func (w *writer) order(whole *mail.Order) error {
 	valid, codes := countTickets(o)
 	all, _ := countTickets(whole)
 	w.introduce(o, valid, all+whole.ForResale > valid+o.ForResale)
-	w.account(o)
+	w.receipt(o)
+	w.refunds(o, len(o.Events) < len(whole.Events))
 	if codes > w.ticketsLeft {
 		w.Notices = append(w.Notices, w.fill(w.t.MoreTickets, strconv.Itoa(w.ticketsLeft), strconv.Itoa(codes)))
 	}
@@ -81,17 +80,23 @@ func (w *writer) night(o *mail.Order, ev *mail.Event) eventCard {
 		card.Where = ""
 	}
 	switch {
+	case ev.Exchanged && len(ev.Tickets) == 0:
+		card.Status = w.t.Exchanged
 	case ev.Cancelled:
 		card.Status, card.Note = w.t.EventIsOff, unlimitedLine(ev.CancelReason)
 	case len(ev.Tickets) > 0:
 	case ev.ForResale > 0, len(o.Events) == 1 && o.ForResale > 0:
 		card.Status = w.t.ForResale
-	case ev.Exchanged:
-		card.Status = w.t.Exchanged
 	case ev.Resold:
 		card.Status = w.t.Resold
 	default:
 		card.Status = w.t.TicketsAreVoid
+	}
+	for _, place := range w.places(ev.ResoldPlaces, false) {
+		card.GivenBack = append(card.GivenBack, w.t.Resold+w.t.Colon+place)
+	}
+	for _, place := range w.places(ev.ListedPlaces, false) {
+		card.GivenBack = append(card.GivenBack, w.t.ForResale+w.t.Colon+place)
 	}
 	if places := w.places(ev.Tickets, true); len(places) > 0 && !slices.Equal(places, w.places(o.Passes, false)) {
 		card.Note, card.Held = w.t.OnPass, places
@@ -127,7 +132,7 @@ func (w *writer) addCard(card eventCard, tickets []mail.Ticket, total int) error
 }
 
 func topicOf(o *mail.Order) string {
-	return cmp.Or(Line(o.Package.DisplayName), eventName(mainEvent(o))+others(len(o.Events)))
+	return cmp.Or(Line(o.Package.DisplayName), eventName(mainEvent(o))+others(len(currentEvents(o))))
 }
 
 // introduce begins a message about some nights of an order. hasOthers says whether it has tickets for more.
@@ -173,60 +178,6 @@ func (w *writer) forResale(o *mail.Order) string {
 	return w.fill(w.t.ForResaleNote, strconv.Itoa(o.ForResale))
 }
 
-// account says what was paid, and what comes back. It names only refunds that are recorded: an event's cancellation may be sent
-// before they are, and need not have any.
-func (w *writer) account(o *mail.Order) {
-	w.Summary = []summaryRow{{Label: w.t.Booking, Value: reference(o)}}
-	if o.Amount != nil {
-		w.Summary = append(w.Summary, w.withTax(w.t.Paid, o.Amount, o.Tax))
-	}
-	if o.Refunded != nil {
-		w.Summary = append(w.Summary, w.withTax(w.t.Refund, o.Refunded, o.RefundedTax))
-		if w.m.Kind != mail.Tickets && w.m.Kind != mail.EventPostponed {
-			w.Notices = append(w.Notices, w.fill(w.t.RefundNote, w.money(o.Refunded)))
-		}
-	}
-	if o.Owed != nil {
-		w.Summary = append(w.Summary, w.withTax(w.t.Owed, o.Owed, o.OwedTax))
-		w.Notices = append(w.Notices, w.fill(w.t.OwedNote, w.money(o.Owed)))
-	}
-	if slices.ContainsFunc(w.Summary, func(row summaryRow) bool { return len(row.Parts) > 0 }) {
-		w.Notes = append(w.Notes, w.t.NoInvoice)
-	}
-	switch returned := amount(o.Refunded) + amount(o.Owed); {
-	case returned >= amount(o.Amount):
-	case w.m.Kind == mail.EventCancelled && !slices.ContainsFunc(cancelledEvents(o), func(ev mail.Event) bool { return !ev.Refunds }):
-		w.Notices = append(w.Notices, w.t.RefundsFollow)
-	case w.m.Kind == mail.EventCancelled, w.m.Kind == mail.OrderCancelled && returned == 0:
-		w.Notices = append(w.Notices, w.t.AskForRefund)
-	}
-}
-
-// withTax splits an amount into net and taxes. Included and added taxes look alike, since all prices in a message contain both.
-func (w *writer) withTax(label string, total *payment.Money, b *tax.Breakdown) summaryRow {
-	row := summaryRow{Label: label, Value: w.money(total)}
-	if b == nil || len(b.Rates) == 0 {
-		return row
-	}
-	money := func(amount int64) string { return w.money(&payment.Money{Amount: amount, Currency: total.Currency}) }
-	row.Parts = []fact{{w.t.Net, money(b.Net)}}
-	for _, r := range b.Rates {
-		name := w.isolate(Line(r.Name)) + " " + w.isolate(w.percent(r.Percent))
-		if r.Base != b.Net {
-			name += " " + w.fill(w.t.TaxBase, money(r.Base))
-		}
-		row.Parts = append(row.Parts, fact{name, money(r.Amount)})
-	}
-	return row
-}
-
-func amount(m *payment.Money) int64 {
-	if m == nil {
-		return 0
-	}
-	return m.Amount
-}
-
 func (w *writer) ticket(t *mail.Ticket, number, total int) (card ticketCard, err error) {
 	card = ticketCard{
 		Position: w.fill(w.t.Nth, strconv.Itoa(number), strconv.Itoa(total)), Place: w.place(t),
@@ -266,13 +217,31 @@ func (w *writer) orderLink(o *mail.Order) *link {
 
 func reference(o *mail.Order) string { return Line(cmp.Or(o.Code, o.BookingID)) }
 
-// mainEvent returns the first event for which an order has tickets, or else its first.
-func mainEvent(o *mail.Order) *mail.Event {
-	return &o.Events[max(0, slices.IndexFunc(o.Events, func(ev mail.Event) bool { return len(ev.Tickets) > 0 }))]
+// currentEvents returns the events that an order is named after: those for which it has tickets, valid or for resale. Without any,
+// they are those that were not exchanged, or else all.
+func currentEvents(o *mail.Order) []mail.Event {
+	if current := eventsWhere(o, func(ev mail.Event) bool { return len(ev.Tickets) > 0 || ev.ForResale > 0 }); len(current) > 0 {
+		return current
+	}
+	if last := eventsWhere(o, func(ev mail.Event) bool { return !ev.Exchanged }); len(last) > 0 {
+		return last
+	}
+	return o.Events
 }
 
+// mainEvent returns the first event for which an order has valid tickets, or else the first that it is named after.
+func mainEvent(o *mail.Order) *mail.Event {
+	current := currentEvents(o)
+	return &current[max(0, slices.IndexFunc(current, func(ev mail.Event) bool { return len(ev.Tickets) > 0 }))]
+}
+
+// cancelledEvents leaves out the nights that the buyer has exchanged for others.
 func cancelledEvents(o *mail.Order) []mail.Event {
-	return slices.DeleteFunc(slices.Clone(o.Events), func(ev mail.Event) bool { return !ev.Cancelled })
+	return eventsWhere(o, func(ev mail.Event) bool { return ev.Cancelled && !ev.Exchanged })
+}
+
+func eventsWhere(o *mail.Order, wanted func(mail.Event) bool) []mail.Event {
+	return slices.DeleteFunc(slices.Clone(o.Events), func(ev mail.Event) bool { return !wanted(ev) })
 }
 
 // others follows the name of one of so many events.

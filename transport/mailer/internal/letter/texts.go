@@ -22,6 +22,7 @@ type texts struct {
 	EventIsOff, TicketsAreVoid, ShowTickets, MoreTickets, Nth, Section, Row, Seat, Standing, QRCode string
 	Booking, Paid, Refund, Owed, RefundNote, OwedNote, RefundsFollow, AskForRefund                  string
 	Table, Booth, Box, ForResale, ForResaleNote                                                     string
+	NightRefundNote, RequestedNote, OnHoldNote, RefusedNote, ChargedBack, ChargedBackNote, Kept     string
 	Net, TaxBase, NoInvoice                                                                         string
 
 	Offer, OfferIntro, OfferEnds, OfferInShop, TypesDropped, Quantity, BookNow string

@@ -1,0 +1,33 @@
+package mailing
+
+import (
+	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/engine/mail"
+	"github.com/usherhq/usher/engine/payment"
+)
+
+// SetRefunds copies from a ledger what has become of the money of an order and of each of its events. disputed says whether a
+// chargeback is open.
+func SetRefunds(o *mail.Order, l *ledger.Ledger, disputed bool) {
+	unlessZero := func(amount int64) *payment.Money {
+		if amount == 0 {
+			return nil
+		}
+		return &payment.Money{Amount: amount, Currency: l.Currency}
+	}
+	o.Refunds = mail.Refunds{Made: unlessZero(l.Refunds.Succeeded), Refused: unlessZero(l.Refunds.Refused)}
+	if disputed {
+		o.Refunds.OnHold = unlessZero(l.Refunds.Pending)
+	} else {
+		o.Refunds.Requested = unlessZero(l.Refunds.Pending)
+	}
+	o.ChargedBack, o.Kept = unlessZero(l.ChargedBack), unlessZero(l.Kept)
+	if l.Net != l.Paid {
+		o.Net, o.NetTax = &payment.Money{Amount: l.Net, Currency: l.Currency}, l.Tax
+	}
+	for i := range o.Events {
+		ev := &o.Events[i]
+		share := l.OfEvent(ev.EventID)
+		ev.Refunded, ev.Refundable = unlessZero(share.Refunds.Succeeded), share.Refundable() > 0
+	}
+}

@@ -1,0 +1,100 @@
+package letter
+
+import (
+	"slices"
+
+	"github.com/usherhq/usher/engine/mail"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/tax"
+)
+
+// This file presents the money of an order. The engine has computed every amount.
+
+// receipt lists what was paid, what comes back, and what remains.
+func (w *writer) receipt(o *mail.Order) {
+	w.Summary = []summaryRow{{Label: w.t.Booking, Value: reference(o)}}
+	add := func(label string, amount *payment.Money, b *tax.Breakdown) {
+		if amount != nil {
+			w.Summary = append(w.Summary, w.withTax(label, amount, b))
+		}
+	}
+	add(w.t.Paid, o.Amount, o.Tax)
+	add(w.t.Refund, o.Refunded, o.RefundedTax)
+	add(w.t.Owed, o.Owed, o.OwedTax)
+	add(w.t.ChargedBack, o.ChargedBack, nil)
+	add(w.t.Total, o.Net, o.NetTax)
+	add(w.t.Kept, o.Kept, nil)
+	if slices.ContainsFunc(w.Summary, func(row summaryRow) bool { return len(row.Parts) > 0 }) {
+		w.Notes = append(w.Notes, w.t.NoInvoice)
+	}
+}
+
+// withTax splits an amount into net and taxes. Included and added taxes look alike, since all prices in a message contain both.
+func (w *writer) withTax(label string, total *payment.Money, b *tax.Breakdown) summaryRow {
+	row := summaryRow{Label: label, Value: w.money(total)}
+	if b == nil || len(b.Rates) == 0 || total.Amount == 0 {
+		return row
+	}
+	money := func(amount int64) string { return w.money(&payment.Money{Amount: amount, Currency: total.Currency}) }
+	row.Parts = []fact{{w.t.Net, money(b.Net)}}
+	for _, r := range b.Rates {
+		name := w.isolate(Line(r.Name)) + " " + w.isolate(w.percent(r.Percent))
+		if r.Base != b.Net {
+			name += " " + w.fill(w.t.TaxBase, money(r.Base))
+		}
+		row.Parts = append(row.Parts, fact{name, money(r.Amount)})
+	}
+	return row
+}
+
+// refunds says what has become of the money that goes back. someNights means that o has only the nights that the message is about.
+func (w *writer) refunds(o *mail.Order, someNights bool) {
+	note := func(text string, amount *payment.Money) {
+		if amount != nil {
+			w.Notices = append(w.Notices, w.fill(text, w.money(amount)))
+		}
+	}
+	if w.m.Kind != mail.Tickets && w.m.Kind != mail.EventPostponed {
+		if someNights {
+			w.refundsOfNights(o)
+		} else if o.Refunds == (mail.Refunds{}) { // an application has made the message, and has not divided its refunds
+			note(w.t.RefundNote, o.Refunded)
+		} else {
+			note(w.t.RefundNote, o.Refunds.Made)
+		}
+		note(w.t.RequestedNote, o.Refunds.Requested)
+		note(w.t.ChargedBackNote, o.ChargedBack)
+		note(w.t.OnHoldNote, o.Refunds.OnHold)
+	}
+	note(w.t.RefusedNote, o.Refunds.Refused)
+	note(w.t.OwedNote, o.Owed)
+	if outlook := w.refundOutlook(o); outlook != "" {
+		w.Notices = append(w.Notices, outlook)
+	}
+}
+
+// refundsOfNights names each night's own refund, which is what the buyer finds on their bank statement.
+func (w *writer) refundsOfNights(o *mail.Order) {
+	for i := range o.Events {
+		if ev := &o.Events[i]; ev.Refunded != nil {
+			w.Notices = append(w.Notices, w.fill(w.t.NightRefundNote, w.when(ev), w.money(ev.Refunded)))
+		}
+	}
+}
+
+// refundOutlook returns what a cancellation means for money that has no refund so far, or "". The cancellation of an event may
+// be sent before its refunds are recorded, and need not have any.
+func (w *writer) refundOutlook(o *mail.Order) string {
+	if w.m.Kind == mail.OrderCancelled && o.Amount != nil && o.Refunded == nil && o.Owed == nil && o.ChargedBack == nil {
+		return w.t.AskForRefund
+	}
+	unrefunded := slices.DeleteFunc(cancelledEvents(o), func(ev mail.Event) bool { return !ev.Refundable })
+	if w.m.Kind != mail.EventCancelled || len(unrefunded) == 0 {
+		return ""
+	}
+	// A chargeback may replace the refund, and a provider that has refused one refund is likely to refuse the next.
+	if o.ChargedBack != nil || o.Refunds.Refused != nil || slices.ContainsFunc(unrefunded, func(ev mail.Event) bool { return !ev.Refunds }) {
+		return w.t.AskForRefund
+	}
+	return w.t.RefundsFollow
+}
