@@ -71,6 +71,7 @@ test('on a phone, a party of four gets the last two early birds, and sees added 
   await ada.sees(ada.page.locator('.cheapest'), /€22\.00.*plus tax/s);
   await ada.reads('#legend', /€32\.00Early bird until [12] Jun/);
   await ada.inspect('page-prices-first');
+  await ada.page.clock.setFixedTime(Date.now()); // the warning is still new when Hold is pressed
   await ada.reveal('best');
   for (let k = 0; k < 2; k++) await ada.press('best-quantity-more');
   await ada.press('best');

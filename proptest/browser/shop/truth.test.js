@@ -71,6 +71,7 @@ test('a buyer confirms a price that has risen since the seat was chosen', async 
   const ada = await arrive(t, 'ada', event);
   await ada.mapIsReady();
   await ada.choose('A-1');
+  await ada.page.clock.setFixedTime(Date.now()); // a warning is still new when Hold is pressed
   await usher.changeEvent(event, { prices: { cat1: eur(60) } });
   await ada.press('hold');
   await ada.reaches('held');

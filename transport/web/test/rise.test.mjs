@@ -11,9 +11,9 @@ function buyer(each, stores = {}, fee = 0) {
   const event = { ...EVENT, settings_version: 1, prices: { Gold: EUR(4000) } };
   const priced = (seat_ids) => hold({ seat_ids }, { amount: EUR(each * seat_ids.length + fee), price: { places: seat_ids.map((seat_id) => ({ seat_id, price: EUR(each) })) } });
   const s = newBuyer({ reserve: (body) => priced(body.seat_ids ?? ['s4']), reservation: () => priced(['s0', 's1']), book: () => ({ booking_id: 'book_1', seat_ids: ['s0'] }) }, { event, ...stores });
-  const learn = () => {
+  const learn = (listed = each) => {
     const before = { ...event };
-    Object.assign(event, { settings_version: 2, prices: { Gold: EUR(each) } });
+    Object.assign(event, { settings_version: 2, prices: { Gold: EUR(listed) } });
     s.c.eventChanged(before);
   };
   return { ...s, learn, paid: () => s.calls.some(([method]) => method === 'book') };
@@ -33,6 +33,20 @@ for (const when of ['before', 'after']) {
     c.rise.accept();
     await c.book(SANDBOX);
     assert.deepEqual([c.phase, c.rise.text], ['booked', '']);
+  });
+}
+
+for (const [shownMs, heldAt, asksAgain] of [[1500, 6000, false], [1499, 6000, true], [1500, 7000, true]]) {
+  test(`Hold after ${shownMs} ms of a warning about €60 ${asksAgain ? 'does not accept' : 'accepts'} a hold at €${heldAt / 100}`, async (t) => {
+    let now = Date.now();
+    t.mock.method(Date, 'now', () => now);
+    const { c, learn } = buyer(heldAt);
+    c.choosing.choose([0, 1]);
+    learn(6000);
+    now += shownMs;
+    c.rise.acceptIfRead();
+    await c.holdSeats();
+    assert.deepEqual([c.phase, c.rise.blocks()], ['held', asksAgain]);
   });
 }
 

@@ -20,6 +20,10 @@ export function actions(basket) {
     c.rise.accept();
     if (sheet.docked) basket.showPayment();
   };
+  const hold = () => {
+    c.rise.acceptIfRead();
+    c.holdSeats();
+  };
   if (!c.visitor.mayBuy) return row(!c.sale.over && signIn(visit));
   switch (c.phase) {
     case 'holding': return row(waiting('basket.holding'));
@@ -50,7 +54,7 @@ export function actions(basket) {
       const optional = (type) => !c.prices.isPreselected(type);
       const hasTypes = [...c.choice.selection].some((i) => c.prices.typesOfSeat(i).some(optional)) || [...c.choice.standing.chosen.keys()].some((k) => c.prices.typesOfArea(k).some(optional));
       const unseen = hasTypes || c.choice.lost.size > 0; // the buyer should see these before holding
-      return row(unseen && opener(hasTypes ? 'sheet.types' : 'sheet.continue'), make(unseen ? 'primary.when-open' : 'primary', 'hold', words.text('basket.hold', { what: c.choosing.word() }), () => c.holdSeats()), clear);
+      return row(unseen && opener(hasTypes ? 'sheet.types' : 'sheet.continue'), make(unseen ? 'primary.when-open' : 'primary', 'hold', words.text('basket.hold', { what: c.choosing.word() }), hold), clear);
     }
   }
 }

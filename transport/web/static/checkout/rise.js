@@ -3,6 +3,9 @@ import { estimate } from './bill.js';
 
 /** @typedef {import('./bill.js').Bill & {terms?: Partial<import('../usher.js').EventInfo>}} Bill  an agreed one has `terms`: the event's fees and taxes at that time */
 
+/** A warning that has stood for this long counts as read, in milliseconds. */
+const READ_MS = 1500;
+
 const nameOf = (/** @type {import('./bill.js').Place} */ p) => `${p.seat_id ?? p.area_id} ${p.ticket_type ?? ''}`;
 const vouchersOf = (/** @type {Bill} */ bill) => bill.discounts.map((d) => d.voucher).join();
 /** Returns a text that is the same for bills of the same tickets and voucher. @param {Bill} bill */
@@ -12,7 +15,8 @@ const extrasOf = (bill) => bill?.places.reduce((rest, p) => rest - (p.price?.amo
 
 /**
  * Notices when the same tickets cost more than the buyer was first shown, and keeps them from paying until they have accepted that. The
- * page learns of new prices within a second, so a buyer who is about to press Hold may not have seen the change.
+ * page learns of new prices within a second, so a buyer who is about to press Hold may not have seen the change. Pressing Hold
+ * therefore accepts only a warning that they have had time to read.
  */
 export class Rise {
   /** What the buyer has agreed to pay for the tickets in the basket. @type {Bill|null} */
@@ -26,6 +30,8 @@ export class Rise {
   #restored = false;
   /** Why tickets have lost their type, for the warning. */
   #reason = '';
+  /** When the warning got its text, in unix milliseconds. */
+  #warnedAt = 0;
   /** For each ticket of a claim for the best seats: its type, and the type whose price the buyer was shown. @type {[string, string][]} */
   shown = [];
 
@@ -88,7 +94,10 @@ export class Rise {
     const { fees = {}, taxes = {}, ticket_type_info = {} } = c.event;
     this.#agreed &&= { ...this.#agreed, terms: (warning && this.#agreed.terms) || { fees, taxes, ticket_type_info } };
     this.text = c.words.sentences(this.#reason, warning);
-    if (this.text && this.text !== before) c.announce(this.text, true);
+    if (this.text && this.text !== before) {
+      this.#warnedAt = Date.now();
+      c.announce(this.text, true);
+    }
     if (this.text && c.notice?.ifWarned !== undefined) c.notice = c.notice.ifWarned;
     if (this.text && c.held.hold) c.memory.agreed = this.#agreed;
     else if (before && this.#held) c.memory.agreed = null;
@@ -147,6 +156,11 @@ export class Rise {
   blocks() {
     if (this.text) this.checkout.announce(this.text, true);
     return Boolean(this.text);
+  }
+
+  /** Accepts the price in the warning, unless the warning is too new to have been read. */
+  acceptIfRead() {
+    if (this.text && Date.now() - this.#warnedAt >= READ_MS) this.#agreed = this.#currentBill;
   }
 
   accept() {
