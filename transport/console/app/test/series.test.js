@@ -226,6 +226,7 @@ test('a package is set up and sold, and its dates change one by one', async (t) 
   await change(0, 'Resell', { 'Wed, 15 May 2030, 19:30': true }, 'List for resale');
   await shop.press(/^Withdraw .* seat 1$/);
   await shop.sees('Withdrawn');
+  await shop.sees('For resale Stalls, row B, seat 2');
   const before = await read('/tickets');
   await change(22, 'Reissue', {}, 'Reissue');
   const after = await read('/tickets');

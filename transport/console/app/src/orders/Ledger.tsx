@@ -22,6 +22,7 @@ export function entryName({ type, reason }: Entry): string {
 }
 
 function EntryState({ entry }: { entry: Entry }) {
+  if (entry.refused) return <Badge tone="bad">{t('Refund refused')}</Badge>;
   if (entry.state === 'succeeded') return entry.paid_out_at ? <Badge tone="good">{t('Paid out')}</Badge> : null;
   return { pending: <Badge tone="info">{t('In progress')}</Badge>, owed: <Badge tone="warn">{t('To pay out')}</Badge>, cancelled: <Badge>{entry.type === 'kept' ? t('No longer kept') : t('Not made')}</Badge> }[entry.state];
 }
@@ -36,7 +37,7 @@ function amountOf(entry: Entry, currency: string) {
 
 /** Adds up the shares that the dates of a series have in one payment or refund. */
 function summed(entries: Entry[]): Entry[] {
-  return grouped(entries, (e) => [e.type, e.reason, e.state, e.at, e.payment_id, e.paid_out_at]).flatMap((shares) => {
+  return grouped(entries, (e) => [e.type, e.reason, e.state, e.refused, e.at, e.payment_id, e.paid_out_at]).flatMap((shares) => {
     const dates = new Set(shares.map((share) => share.event_id)).size;
     return dates === 1 ? shares : { ...shares[0], dates, tax: undefined, amount: shares.reduce((sum, share) => sum + share.amount, 0) };
   });

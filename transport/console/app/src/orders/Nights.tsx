@@ -3,22 +3,23 @@ import type { ComponentChildren } from 'preact';
 import { eventName, eventStart, formatMoney } from '../text/format';
 import { t } from '../text/t';
 import { Badge, Card, Table } from '../ui';
-import { namesDiffer, nightOf, type Order } from './order';
+import { namesDiffer, nightOf, placeIn, type Order } from './order';
 import { shortPlaces } from './words';
 
-function NightStatus({ night: { booking, event, tickets, resale } }: { night: Order }) {
+function NightStatus({ night: { booking, event, tickets } }: { night: Order }) {
   const ended = booking.items?.find((item) => item.event_id === event.event_id)?.status;
   const inside = tickets.filter((ticket) => ticket.checked_in_at).length;
   if (ended === 'exchanged') return <Badge>{t('Exchanged')}</Badge>;
   if (event.status === 'cancelled') return <Badge tone="bad">{t('Event cancelled')}</Badge>;
   if (ended || booking.status === 'cancelled') return <Badge>{t('Cancelled')}</Badge>;
-  return (
-    <>
-      {inside > 0 && <Badge tone="info">{inside === tickets.length ? t('Checked in') : t('{n} of {count} checked in', { n: inside, count: tickets.length })}</Badge>}
-      {resale.some((item) => item.status === 'on_sale') && <Badge tone="info">{t('For resale')}</Badge>}
-      {resale.some((item) => item.status === 'sold') && <Badge tone="good">{t('Resold')}</Badge>}
-    </>
-  );
+  return inside > 0 ? <Badge tone="info">{inside === tickets.length ? t('Checked in') : t('{n} of {count} checked in', { n: inside, count: tickets.length })}</Badge> : null;
+}
+
+/** Names the places of a date that were resold or are for resale, on a line of their own: they are not among its valid tickets. */
+function GivenBack({ night, status }: { night: Order; status: 'sold' | 'on_sale' }) {
+  const places = night.resale.filter((item) => item.status === status).map((item) => placeIn(night, item));
+  if (places.length === 0) return null;
+  return <small class="orders-line">{status === 'sold' ? <Badge tone="good">{t('Resold')}</Badge> : <Badge tone="info">{t('For resale')}</Badge>} {places.join(' · ')}</small>;
 }
 
 const priceOf = ({ tickets }: Order) => tickets[0]?.price && formatMoney({ ...tickets[0].price, amount: tickets.reduce((sum, { price }) => sum + (price?.amount ?? 0), 0) });
@@ -27,7 +28,7 @@ const priceOf = ({ tickets }: Order) => tickets[0]?.price && formatMoney({ ...ti
 export function Nights({ order, action }: { order: Order; action: (night: Order) => ComponentChildren }) {
   const nights = [...order.parts.keys()].map((id) => nightOf(order, id));
   const named = namesDiffer(order);
-  const places = (night: Order) => <>{shortPlaces(night.tickets)} <NightStatus night={night} /></>;
+  const places = (night: Order) => <>{shortPlaces(night.tickets)} <NightStatus night={night} /><GivenBack night={night} status="sold" /><GivenBack night={night} status="on_sale" /></>;
   return (
     <Card title={t('Dates')}>
       <div class="orders-nights">

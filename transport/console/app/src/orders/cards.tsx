@@ -8,7 +8,7 @@ import { formatDateTime, formatMoney } from '../text/format';
 import { t } from '../text/t';
 import { ActionButton, Badge, Card, Details, Facts, Table, toast } from '../ui';
 import { eventIn, placeIn, type Order } from './order';
-import { isGuest, methodName, money, reasonText, refundsIn, sellerName } from './words';
+import { isGuest, methodName, money, reasonText, sellerName } from './words';
 
 export function Tickets({ order }: { order: Order }) {
   const partOf = (ticket: Api['Ticket']) => order.parts.get(ticket.event_id) ?? order;
@@ -51,7 +51,7 @@ export function Buyer({ order: { booking, event } }: { order: Order }) {
 export function Payment({ order: { booking, event } }: { order: Order }) {
   const { ledger } = booking;
   const states = {
-    authorized: t('Being collected'), captured: t('Collected'), refunding: t('Refund in progress'), refunded: t('Refunded'), uncollected: t('Could not be collected'),
+    authorized: t('Being collected'), captured: t('Collected'), refunding: ledger?.refunds?.refused ? t('Refund refused') : t('Refund in progress'), refunded: t('Refunded'), uncollected: t('Could not be collected'),
     elsewhere: '', disputed: t('Disputed'), charged_back: t('Charged back'),
   };
   const reference = !booking.payment_id.startsWith('hold_') && booking.payment_id; // a counter payment without a receipt number has the hold's id
@@ -62,8 +62,8 @@ export function Payment({ order: { booking, event } }: { order: Order }) {
         items={[
           [t('Ordered'), formatDateTime(booking.booked_at, event.timezone)], [t('Sold by'), sellerName(booking.seller)], [t('Method'), methodName(booking.imported ? 'imported' : booking.payment_method)],
           [t('Status'), ledger?.owed ? t('To pay out') : booking.payment_status && states[booking.payment_status]],
-          [t('Voucher'), ledger?.entries.find((e) => e.voucher)?.voucher], [t('Paid'), ledger && money(ledger.paid, ledger.currency)], [t('Refunded'), unlessZero(refundsIn(booking, 'succeeded'))],
-          [t('Being refunded'), unlessZero(refundsIn(booking, 'pending'))], [t('Still to pay out'), unlessZero(ledger?.owed)],
+          [t('Voucher'), ledger?.entries.find((e) => e.voucher)?.voucher], [t('Paid'), ledger && money(ledger.paid, ledger.currency)], [t('Refunded'), unlessZero(ledger?.refunds?.succeeded)],
+          [t('Being refunded'), unlessZero(ledger?.refunds?.pending)], [t('Refund refused'), unlessZero(ledger?.refunds?.refused)], [t('Still to pay out'), unlessZero(ledger?.owed)],
           [t('Charged back'), unlessZero(ledger?.charged_back)], [t('Kept'), unlessZero(ledger?.kept)], [t('Refunded if resold'), unlessZero(ledger?.for_resale)],
           [t('Receipt number'), booking.payment_method === 'card' && reference],
         ]}

@@ -33,9 +33,6 @@ export const methodsOf = ({ ledger }: Api['Booking']) => [...new Set(ledger?.ent
 /** A provider's reason is a code such as product_not_received, and one that staff have recorded is text. */
 export const reasonText = (reason = '') => (/^[a-z_]+$/.test(reason) ? reason.replaceAll('_', ' ') : reason);
 
-/** Adds up the refunds in one state. What is still owed at the counter has not been refunded. */
-export const refundsIn = ({ ledger }: Api['Booking'], state: Api['LedgerEntry']['state']) => ledger?.entries.reduce((sum, e) => sum + (e.type === 'refund' && e.state === state ? e.amount : 0), 0);
-
 const MOST_ROWS = 2;
 
 const seatsText = (numbers: string[]) => plural('seat {numbers}', 'seats {numbers}', numbers.length, { numbers: numbers.sort((a, b) => a.localeCompare(b, undefined, { numeric: true })).join(', ') });
@@ -56,6 +53,7 @@ export function shortPlaces(tickets: Api['Ticket'][]): string {
 export function OrderStatus({ booking }: { booking: Api['Booking'] }) {
   const { status, payment_status: payment, ledger, tickets = [] } = booking;
   const inside = tickets.filter((ticket) => ticket.checked_in_at).length;
+  const refused = Boolean(ledger?.refunds?.refused);
   const partly = ledger?.entries.some((e) => e.reason === 'cancellation' || e.reason === 'resale');
   return (
     <span class="row orders-badges">
@@ -63,7 +61,8 @@ export function OrderStatus({ booking }: { booking: Api['Booking'] }) {
       {payment === 'disputed' && <Badge tone="bad">{t('Disputed')}</Badge>}
       {payment === 'charged_back' && <Badge tone="bad">{t('Charged back')}</Badge>}
       {payment === 'uncollected' && <Badge tone="bad">{t('Payment failed')}</Badge>}
-      {ledger?.owed ? <Badge tone="warn">{t('To pay out')}</Badge> : payment === 'refunding' && <Badge tone="info">{t('Refund in progress')}</Badge>}
+      {refused && <Badge tone="bad">{t('Refund refused')}</Badge>}
+      {ledger?.owed ? <Badge tone="warn">{t('To pay out')}</Badge> : payment === 'refunding' && !refused && <Badge tone="info">{t('Refund in progress')}</Badge>}
       {Boolean(ledger?.for_resale) && <Badge tone="info">{t('For resale')}</Badge>}
       {inside > 0 && <Badge tone="info">{inside === tickets.length ? t('Checked in') : t('{n} of {count} checked in', { n: inside, count: tickets.length })}</Badge>}
     </span>
