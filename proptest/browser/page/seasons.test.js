@@ -175,7 +175,7 @@ test('a season has one code, and each night can be resold, cancelled or exchange
   await ada.page.reload();
   await nightsAre(ada, 'cancelled', 'valid', 'exchanged', 'own');
   await ada.readsAll('.ticket h3', ['Season 2040', 'Cup']);
-  await ada.reads('.season > .hint', /refund/);
+  await ada.reads('[data-status=cancelled] .refund', /has been refunded/);
   await ada.counts('svg.qr', 2);
   await ada.screenshot('season-tickets', { fullPage: true });
 
@@ -217,7 +217,7 @@ test('subscribers renew with other seats, decline, or come too late', async (t) 
 
   await open('loyal');
   await ada.reaches('held');
-  await mapShows(ada, '22002202');
+  await mapShows(ada, '11002202');
   await ada.fits('renewal-map');
   await ada.map.choose('A-3');
   await ada.reads('.problem', /remove the seat/);

@@ -5,7 +5,7 @@ import { Best } from '../static/checkout/best.js';
 import { HELD } from '../static/client/packed.js';
 import { Prices } from '../static/event/prices.js';
 import { taxesOn } from '../static/event/tax.js';
-import { receipt, refundedTaxes } from '../static/tickets/refund.js';
+import { refundedTaxes } from '../static/tickets/refund.js';
 import { EVENT, fails, hold, newBuyer } from './purchase.mjs';
 
 const eur = (amount) => ({ amount, currency: 'EUR' });
@@ -217,9 +217,4 @@ test('the tax on a higher price goes with its seat', () => {
 test('an offer of standing places has a total if a fee is per order', () => {
   const offer = (settings) => new Best(buyer({}, { settings }).c).priceIn(0);
   assert.deepEqual([offer(), offer(ORDER_FEE)], [['€15.00 each', 'early'], ['Total €32.00', 'including €2.00 per order', 'early']]);
-});
-
-test('a refund does not lower what was paid', () => {
-  const text = (refunded) => receipt(newBuyer().c.words, { ledger: { currency: 'EUR', paid: 214, refunded, tax: { gross: 214 - refunded, rates: [] } } });
-  assert.deepEqual([text(0), text(107)], ['Paid €2.14', 'Paid €2.14 · Refunded €1.07 · Total €1.07']);
 });

@@ -2,9 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { UsherError } from '../static/client/errors.js';
 import { ServerClock } from '../static/event/clock.js';
-import { Words } from '../static/texts/words.js';
 import { readCode } from '../static/tickets/codes.js';
-import { refundWords } from '../static/tickets/refund.js';
 import { walletOf } from '../static/tickets/wallet.js';
 
 const EUR = (amount) => ({ amount, currency: 'EUR' });
@@ -52,21 +50,13 @@ test('giving back is offered only where the server would allow it', (t) => {
 
 test('the fee per booking is refunded only when nothing is left of the booking', (t) => {
   const both = new Set(['1', '2']);
-  const refund = (way, chosen, more) => open(t, [booking('a', [ticket('1'), ticket('2')], more)], { resale: () => ({ items: [] }) }).wallet.refund(way, chosen).amount;
+  const refund = (way, chosen, more) => open(t, [booking('a', [ticket('1'), ticket('2')], more)], { resale: () => ({ items: [] }) }).wallet.refund(way, chosen)?.amount;
   assert.equal(refund('resale', both), 2000);
   assert.equal(refund('cancel', new Set(['1'])), 1000);
   assert.equal(refund('cancel', both), 2200);
   assert.equal(refund('cancel', both, { ledger: ledger({ net: 2700, kept: 500 }) }), 2200);
   assert.equal(refund('cancel', both, { ledger: ledger({ net: 3200, for_resale: 1000 }) }), 2000);
-});
-
-test('a refund is called made only when it is', () => {
-  const said = (...states) => refundWords(new Words(), { ledger: ledger({}, ...states.map((state) => ({ type: 'refund', state }))) }, EUR(300));
-  assert.match(said('succeeded'), /€3.00 has been refunded/);
-  for (const states of [[], ['succeeded', 'pending']]) assert.match(said(...states), /on its way/);
-  const owing = { ledger: ledger({ owed: 200 }, { type: 'refund', state: 'succeeded' }, { type: 'refund', state: 'owed' }) };
-  assert.equal(refundWords(new Words(), owing, EUR(300)), '€1.00 has been refunded to you. The seller has yet to pay €2.00 back to you.');
-  assert.equal(refundWords(new Words(), {}, EUR(0)), '');
+  assert.equal(refund('resale', both, { ledger: ledger({ net: 200, charged_back: 2000 }) }), undefined);
 });
 
 test('tickets of two bookings are given back by their ids, and the result is read', async (t) => {

@@ -1,5 +1,6 @@
 import { h } from '../elements/dom.js';
 import { withAddress } from '../guests/forms.js';
+import { receipt } from '../tickets/receipt.js';
 import { placesOf } from './standing.js';
 
 /** Safari deletes a site's storage after this long without a visit, and with it the saved tickets and the guest's identity. */
@@ -10,7 +11,7 @@ export function confirmation({ booking, chart, event, words, mail }, lines, tick
   const { code } = booking;
   const mailed = mail.toBuyer && booking.email;
   const isDistant = Date.parse(event.starts_at) - Date.now() > STORAGE_LASTS_MS;
-  const sum = (kind, key, money) => money && h(`p.${kind}`, {}, h('span', {}, words.text(key)), h('strong', {}, words.money(money)));
+  const money = receipt(words, booking);
   return h('div.confirmation', {},
     mailed && h('p.notice.good.mailed', {}, ...withAddress(words, 'booking.mailed', booking.email)),
     tickets,
@@ -18,15 +19,7 @@ export function confirmation({ booking, chart, event, words, mail }, lines, tick
     code && h('p.reference', {}, ...words.marked('booking.reference', { id: code }, (id) => h('code', { dir: 'ltr', translate: false }, id))),
     booking.tickets?.length > 0 && !booking.package && h('h3', {}, words.text('booking.tickets', { count: booking.tickets.length })),
     lines.list(chart.seatsOf(booking.seat_ids), placesOf(chart, booking.areas), false),
-    sum('total', 'booking.paid', booking.amount),
-    ...words.taxes(booking.tax?.rates, booking.amount).map((text) => h('p.part', {}, h('span', {}, text))),
-    sum('total.back', 'booking.refunded', refundedOf(booking)),
-    booking.owed && h('p.hint', {}, words.text('cancel.owed', { amount: words.money(booking.owed) })),
+    ...money.lines.map(([label, amount], k) => h(k === 0 ? 'p.total' : 'p.total.back', {}, h('span', {}, label), h('strong', {}, amount))),
+    ...money.taxes.map((text) => h('p.part', {}, h('span', {}, text))),
   );
-}
-
-/** Returns the refunds that have reached the buyer; undefined if none. @param {import('../usher.js').Booking} booking */
-function refundedOf({ ledger }) {
-  const amount = ledger?.entries.reduce((all, e) => all + (e.type === 'refund' && e.state === 'succeeded' ? e.amount : 0), 0);
-  return amount ? { amount, currency: ledger.currency } : undefined;
 }

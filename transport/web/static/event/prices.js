@@ -70,6 +70,11 @@ export class Prices {
     return price && { amount: price.amount, currency: price.currency };
   }
 
+  /** Whether these are the prices of a package: see season/prices.js. */
+  get isPackage() {
+    return Boolean(this.event.fees?.['']);
+  }
+
   /** Returns ticket() for a category. @param {string} category @param {string} [type] */
   category(category, type) {
     return this.ticket({ category }, type);
@@ -132,7 +137,7 @@ export class Prices {
   /** A spot without a price is free, but still has the fixed fees. @param {Spot} spot @param {string} type @param {Prices['fees']} fees */
   #withFees(spot, type, fees) {
     const { amount = 0, currency = fees.find(([, fee]) => fee.amount)?.[1].amount.currency } = this.#beforeFees(spot, type) ?? {};
-    if (!currency || (this.event.fees?.[''] && !this.#beforeFees(spot, type))) return undefined; // a package does not sell what it has no price for
+    if (!currency || (this.isPackage && !this.#beforeFees(spot, type))) return undefined; // a package does not sell what it has no price for
     const adds = (taxes) => Object.values(taxes ?? {}).some((tax) => !tax.included && tax.percent > 0);
     const price = { amount, currency, type, fees: 0, perOrder: 0, plusTax: amount > 0 && adds(this.taxesOf(type)) };
     for (const [, fee] of fees) {

@@ -7,6 +7,17 @@ export function isOver(event, now) {
 }
 
 /**
+ * Says why an event is cancelled, and what becomes of the money. It promises no refund to a buyer with a chargeback, or with a refund
+ * that the provider refuses.
+ *
+ * @param {import('../texts/words.js').Words} words @param {import('../usher.js').EventInfo} event @param {import('../usher.js').Booking[]} [bookings]  the buyer's
+ */
+export function cancellationWords(words, event, bookings = []) {
+  const automatic = event.refunds && !bookings.some(({ ledger }) => ledger?.charged_back || ledger?.refunds?.refused);
+  return words.sentences(event.cancel_reason, words.text(automatic ? 'sale.hint.refunds' : 'sale.hint.cancelled'));
+}
+
+/**
  * What can be bought at an event now, and the texts about it for buyers.
  *
  *     before   sales have not opened
@@ -26,11 +37,13 @@ export class Sale {
    * @param {import('./seats.js').Seats} o.seats
    * @param {import('./clock.js').ServerClock} o.clock
    * @param {import('../texts/words.js').Words} o.words
+   * @param {import('./mine.js').Mine} [o.mine]
    * @param {Visitor} [o.visitor]  default: one who may do everything
    * @param {import('../onsale/channel.js').Channel} [o.channel]
    * @param {import('../season/season.js').PackageSale} [o.season]
    */
-  constructor({ event, chart, seats, clock, words, channel, season, visitor = new Visitor() }) {
+  constructor({ event, chart, seats, clock, words, channel, season, mine, visitor = new Visitor() }) {
+    this.mine = mine;
     this.season = season;
     this.channel = channel;
     this.words = words;
@@ -80,7 +93,7 @@ export class Sale {
     if (state === 'open') return '';
     if (this.season?.hint) return this.season.hint;
     if (state === 'guest' && this.visitor.refusal) return this.visitor.refusal;
-    if (state === 'cancelled') return words.sentences(event.cancel_reason, words.text(event.refunds ? 'sale.hint.refunds' : 'sale.hint.cancelled'));
+    if (state === 'cancelled') return cancellationWords(words, event, this.mine?.bookings);
     return words.text(state === 'out' && this.seats.total[HELD] > 0 ? 'sale.hint.held' : `sale.hint.${state}`);
   }
 }

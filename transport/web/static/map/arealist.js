@@ -41,7 +41,8 @@ export class AreaList {
       const left = standing.left(k);
       const n = standing.chosen.get(k) ?? 0;
       const price = this.checkout.prices.first({ area: k });
-      line.left.textContent = this.words.facts([...this.words.priceNotes(price), (this.sale.counts || left === 0) && this.words.left(left), !this.range.hasArea(k) && this.words.text('filter.outside')]);
+      const omitted = this.range.omitsArea(k);
+      line.left.textContent = this.words.facts([...this.words.priceNotes(price), (this.sale.counts || left === 0) && this.words.left(left, omitted), !omitted && !this.range.hasArea(k) && this.words.text('filter.outside')]);
       line.price.textContent = this.words.money(price);
       const count = this.words.number(n);
       if (line.wanted.textContent !== count) line.wanted.textContent = count; // screen readers announce whatever is written there

@@ -98,7 +98,8 @@ export class Labels {
     const [count, other] = kind === 'area' ? [seats.free[of] ?? chart.areas[of].capacity, !range.hasArea(of)] : [range.left(of), range.excludes(of)];
     const room = (box.right - box.left) * view.scale;
     g.font = `400 ${SMALL}px ${FONT}`;
-    const lines = other ? [words.text('filter.outside')] : [this.#availabilityText(count, kind === 'area'), this.#availabilityText(count, false)];
+    const omitted = kind === 'area' ? range.omitsArea(of) : range.omitsRows(chart.sections[of].rows);
+    const lines = omitted ? [words.left(0, true), words.text('map.omitted_short')] : other ? [words.text('filter.outside')] : [this.#availabilityText(count, kind === 'area'), this.#availabilityText(count, false)];
     g.fillText(lines.find((line) => g.measureText(line).width <= room) ?? '', x, y + size * 0.5 + 1.5);
   }
 

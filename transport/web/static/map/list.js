@@ -93,8 +93,8 @@ export class SeatList {
 
   #count(s, { left, fill, details }) {
     const n = this.range.left(s);
-    const total = this.chart.sections[s].seats;
-    left.textContent = this.range.excludes(s) ? this.words.text('filter.outside') : this.sale.counts || n === 0 ? this.words.left(n) : '';
+    const { seats: total, rows } = this.chart.sections[s];
+    left.textContent = this.range.excludes(s) ? this.words.text('filter.outside') : this.sale.counts || n === 0 ? this.words.left(n, this.range.omitsRows(rows)) : '';
     fill.style.width = `${total ? (100 * n) / total : 0}%`;
     details.classList.toggle('none-left', n === 0);
   }
@@ -125,7 +125,8 @@ export class SeatList {
     const { first, count } = this.chart.rows[r];
     const free = this.range.leftInRow(r);
     const others = this.seats.state.subarray(first, first + count).includes(AVAILABLE);
-    left.textContent = free && !this.sale.counts ? '' : this.words.text(free ? 'map.left_of' : others ? 'filter.outside' : 'map.sold_out', { count: free, total: count });
+    const none = others ? 'filter.outside' : this.range.omitsRows([r]) ? 'map.omitted' : 'map.sold_out';
+    left.textContent = free && !this.sale.counts ? '' : this.words.text(free ? 'map.left_of' : none, { count: free, total: count });
   }
 
   #openRow(r, open, body) {

@@ -1,4 +1,4 @@
-import { AVAILABLE } from '../client/packed.js';
+import { AVAILABLE, BLOCKED } from '../client/packed.js';
 import { entry } from '../event/prices.js';
 
 /** The largest number of prices to choose from. An event that prices each seat has thousands. */
@@ -6,7 +6,7 @@ const MOST_STEPS = 24;
 
 /**
  * The prices that the buyer looks for, from `low` to `high` in minor units, and the seats outside that range. These are only dimmed;
- * they can still be chosen. What has no price counts as free of charge.
+ * they can still be chosen. What has no price counts as free of charge, unless a package leaves it out.
  */
 export class PriceRange {
   low = -Infinity;
@@ -38,6 +38,7 @@ export class PriceRange {
     /** The prices of each category that has seats or places. @type {({low: number, high: number, priced: boolean, lowest?: import('../event/prices.js').FirstPrice}|undefined)[]} */
     this.ofCategory = [];
     const note = (price, category) => {
+      if (!price && prices.isPackage) return 0;
       const amount = price?.amount ?? 0;
       const { low = amount, high = amount, priced = false, lowest } = this.ofCategory[category] ?? {};
       this.ofCategory[category] = { low: Math.min(low, amount), high: Math.max(high, amount), priced: priced || Boolean(price), lowest: amount <= low ? price : lowest };
@@ -76,6 +77,17 @@ export class PriceRange {
   /** @param {number} k an area */
   hasArea(k) {
     return this.#has(this.prices.first({ area: k })?.amount ?? 0);
+  }
+
+  /** Reports whether a package leaves an area out. It is not sold out then. @param {number} k */
+  omitsArea(k) {
+    return this.prices.isPackage && !this.prices.first({ area: k });
+  }
+
+  /** Reports whether a package leaves out all seats of some rows. Its map has no other seats as blocked. @param {number[]} rows */
+  omitsRows(rows) {
+    const isBlocked = ({ first, count }) => this.seats.state.subarray(first, first + count).every((state) => state === BLOCKED);
+    return this.prices.isPackage && rows.every((r) => isBlocked(this.chart.rows[r]));
   }
 
   /** @param {number} r a row @returns {number} its free seats in the range */

@@ -61,14 +61,14 @@ export class Tooltip {
     const { chart, seats, range, words, counts } = this.sale;
     const { label, category, capacity } = chart.areas[k];
     const free = seats.free[k] ?? capacity;
-    return [h('strong', {}, label), ...this.#price(category, range.prices.first({ area: k })), h('em', {}, words.facts([words.text('area.title'), (counts || free === 0) && words.left(free)]))];
+    return [h('strong', {}, label), ...this.#price(category, range.prices.first({ area: k })), h('em', {}, words.facts([words.text('area.title'), (counts || free === 0) && words.left(free, range.omitsArea(k))]))];
   }
 
   #section(s) {
     const { chart, range, words, counts } = this.sale;
-    const { seats: total, category } = chart.sections[s];
+    const { seats: total, category, rows } = chart.sections[s];
     const count = range.left(s);
-    const left = range.excludes(s) ? words.text('filter.outside') : count === 0 ? words.left(0) : counts && words.text('map.left_of', { count, total });
+    const left = range.excludes(s) ? words.text('filter.outside') : count === 0 ? words.left(0, range.omitsRows(rows)) : counts && words.text('map.left_of', { count, total });
     const cheapest = range.cheapestIn(s);
     return [
       h('strong', {}, this.#name(s)),

@@ -1,4 +1,5 @@
 import { pollDelay } from '../client/backoff.js';
+import { BOOKED, HELD, PackedMap } from '../client/packed.js';
 import { later } from '../elements/dom.js';
 
 /** The polling interval for a buyer who can choose seats, and for any other, in milliseconds. */
@@ -22,11 +23,13 @@ export function packageFeed(visit, o) {
         ? await usher.packageSeats(event.event_id, season.claim.package, { attempts: 1, signal, channel: channel?.access || guest?.hasChannel ? { ...channel?.claim } : undefined })
         : { packed: new Uint8Array(visit.chart.n).fill(0xff), version: 0, etag: 'blocked', stale: 0, areas: visit.chart.areas.map(() => 0) };
       if (number !== polls) return;
-      if (!seats.etag || seats.etag !== shown) {
-        o.onMap(seats.packed, seats.version);
+      const { seats: held } = checkout.held;
+      const key = `${seats.etag} ${held}`;
+      if (!seats.etag || key !== shown) {
+        o.onMap(withHeld(seats.packed, held), seats.version);
         o.onAreas(seats.areas);
       }
-      shown = seats.etag;
+      shown = key;
       o.onDelayed(seats.stale > 0);
     } catch (error) {
       if (number !== polls || signal.aborted) return;
@@ -44,4 +47,11 @@ export function packageFeed(visit, o) {
   };
   document.addEventListener('visibilitychange', follow, { signal });
   return { rest: follow };
+}
+
+/** Returns a package's map with the buyer's own seats as held. The server has every seat that is taken as booked. @param {Uint8Array} packed @param {number[]} held */
+function withHeld(packed, held) {
+  const map = new PackedMap(packed.length * 4, packed.slice());
+  for (const i of held) if (map.get(i) === BOOKED) map.set(i, HELD);
+  return map.bytes;
 }

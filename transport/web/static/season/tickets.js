@@ -2,7 +2,7 @@ import { h } from '../elements/dom.js';
 import { fateWords } from '../event/settings.js';
 import { isComing } from '../page/programme.js';
 import { whereIs } from '../tickets/card.js';
-import { refundWords } from '../tickets/refund.js';
+import { refundsOf, refundWords } from '../tickets/receipt.js';
 import { addStyles, readNights, spanOf } from './shared.js';
 
 /**
@@ -75,11 +75,9 @@ export class SeasonTickets {
   nights(view, booking) {
     const { words } = this.visit;
     const season = this.#seasons.get(booking.booking_id);
-    const { ledger } = booking;
     addStyles(view.frame);
     return season && h('div.season', {}, h('h3', {}, words.facts([words.text('run.dates'), this.#seasons.size > 1 && booking.code])),
-      h('ul.season-nights', {}, ...season.nights.map((night) => this.#night(view, booking, season, night))),
-      ledger?.refunded > 0 && h('p.hint', {}, refundWords(words, booking, { amount: ledger.refunded, currency: ledger.currency })));
+      h('ul.season-nights', {}, ...season.nights.map((night) => this.#night(view, booking, season, night))));
   }
 
   /** @param {import('../tickets/view.js').TicketsView} view @param {Booking} booking @param {Season} season @param {SeasonNight} night */
@@ -88,6 +86,8 @@ export class SeasonTickets {
     const tickets = wallet.ticketsOf(booking, night);
     const listed = view.resaleRows(booking, night);
     const status = this.#statusOf(booking, passes, night);
+    // The row of a resold ticket has its own refund.
+    const refunds = refundsOf(booking, night.event_id).filter((entry) => entry.reason !== 'resale' || !listed.length).map((entry) => refundWords(words, booking, entry));
     const asSold = tickets.length === passes.length && tickets.every((t) => passOf(passes, t)?.seat_id === t.seat_id && passOf(passes, t)?.area_id === t.area_id);
     return h('li', { 'data-night': night.event_id, 'data-status': status },
       h('div.spread', {},
@@ -95,7 +95,8 @@ export class SeasonTickets {
           h('strong', {}, words.when(night)),
           h('small', {}, words.facts([night.name, night.status !== 'cancelled' && fateWords(words, night)])),
           !asSold && status !== 'cancelled' && h('small', {}, words.groups(tickets.map((ticket) => whereIs(visit, ticket)))),
-          h(`span.badge.${{ valid: 'good', own: 'info', cancelled: 'warn', listed: 'warn' }[status] ?? 'plain'}`, {}, words.text(status === 'listed' ? 'resale.list' : `season.night.${status}`))),
+          h(`span.badge.${{ valid: 'good', own: 'info', cancelled: 'warn', listed: 'warn' }[status] ?? 'plain'}`, {}, words.text(status === 'listed' ? 'resale.list' : `season.night.${status}`)),
+          ...refunds.map((text) => text && h('small.refund', {}, text))),
         status !== 'past' && view.opener('resale', `give-back-${booking.booking_id}-${night.event_id}`, night)),
       listed.length > 0 && h('ul.given-back', {}, ...listed));
   }

@@ -318,9 +318,9 @@ export class Words {
     return seats ? this.text('count.both', both) : both.places;
   }
 
-  /** @param {number} count  of free seats or places @returns {string} e.g. `5 left`, `sold out` */
-  left(count) {
-    return this.text(count ? 'map.left' : 'map.sold_out', { count });
+  /** @param {number} count  of free seats or places @param {boolean} [omitted]  by a package @returns {string} e.g. `5 left`, `sold out` */
+  left(count, omitted) {
+    return this.text(omitted ? 'map.omitted' : count ? 'map.left' : 'map.sold_out', { count });
   }
 
   /** @param {number} flags  of a seat @returns {string[]} */

@@ -1,13 +1,14 @@
 import { button } from '../elements/controls.js';
 import { fill, focusAgain, focusedKey, h, later, watchPress } from '../elements/dom.js';
 import { signIn } from '../elements/signin.js';
+import { cancellationWords } from '../event/sale.js';
 import { findTickets } from '../guests/find.js';
 import { signOut } from '../guests/signout.js';
 import { TicketsView } from './view.js';
 
-/** Says that an event is cancelled, and what becomes of the money. @param {import('../texts/words.js').Words} words @param {import('../usher.js').EventInfo} [event] */
-export function cancelledNotice(words, event) {
-  return event?.status === 'cancelled' && h('p.notice.warn', {}, words.sentences(words.text('sale.title.cancelled'), event.cancel_reason, words.text(event.refunds ? 'sale.hint.refunds' : 'sale.hint.cancelled')));
+/** Says that an event is cancelled, and what becomes of the money. @param {import('../texts/words.js').Words} words @param {import('../usher.js').EventInfo} [event] @param {import('../usher.js').Booking[]} [bookings] */
+export function cancelledNotice(words, event, bookings) {
+  return event?.status === 'cancelled' && h('p.notice.warn', {}, words.sentences(words.text('sale.title.cancelled'), cancellationWords(words, event, bookings)));
 }
 
 /** The inside of <usher-tickets>. It follows no seats, and loads the chart only once there are tickets, for its display names. */
@@ -48,7 +49,7 @@ export class TicketsPanel {
     const [state, ...content] = this.#content();
     const focused = focusedKey(box);
     const isNew = this.#notice && !this.#notice.isConnected;
-    fill(box, h('h2', { id: 'tickets-title', tabIndex: -1 }, visit.words.text('basket.title.tickets')), cancelledNotice(visit.words, visit.event), ...content, this.#notice, this.find, view && signOut(visit));
+    fill(box, h('h2', { id: 'tickets-title', tabIndex: -1 }, visit.words.text('basket.title.tickets')), cancelledNotice(visit.words, visit.event, visit.mine?.bookings), ...content, this.#notice, this.find, view && signOut(visit));
     Object.assign(element.dataset, { state, count: view?.wallet.cards.length ?? 0 });
     focusAgain(box, focused);
     if (isNew) this.#notice.scrollIntoView({ block: 'nearest' });

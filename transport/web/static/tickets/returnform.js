@@ -1,7 +1,7 @@
 import { button, checkbox, dialog } from '../elements/controls.js';
 import { focusAgain, focusedKey, h } from '../elements/dom.js';
 import { whereIs } from './card.js';
-import { refundWords } from './refund.js';
+import { refundsOf, refundWords } from './receipt.js';
 
 /** The dialog that asks which tickets to give back or to cancel, and says what that means for the buyer's money. */
 export class ReturnForm {
@@ -95,8 +95,8 @@ export class ReturnForm {
     event.preventDefault();
     const { wallet, words, way, chosen } = this;
     if (wallet.busy) return;
-    const [what, refund] = [this.#what(), wallet.refund(way, chosen)];
-    const [[{ booking_id }]] = wallet.byBooking(chosen);
+    const what = this.#what();
+    const earlier = wallet.bookings.flatMap((booking) => refundsOf(booking)).map((entry) => entry.at);
     const error = await wallet.giveUp(way, chosen);
     if (error) this.#error = words.explain(error);
     if (error && this.dialog.open) {
@@ -104,8 +104,8 @@ export class ReturnForm {
       return focusAgain(this.#body, 'return-not');
     }
     this.dialog.close();
-    const booking = wallet.bookings.find((b) => b.booking_id === booking_id);
     if (error) return this.view.say(this.#error, 'warn');
-    return this.view.say(way === 'cancel' ? words.sentences(words.text('cancel.done', { what }), refundWords(words, booking, refund)) : words.text('resale.done', { what }), 'info');
+    const refunds = wallet.bookings.flatMap((booking) => refundsOf(booking).filter((entry) => !earlier.includes(entry.at)).map((entry) => refundWords(words, booking, entry)));
+    return this.view.say(way === 'cancel' ? words.sentences(words.text('cancel.done', { what }), ...refunds) : words.text('resale.done', { what }), 'info');
   }
 }

@@ -2,7 +2,7 @@ import { button, iconButton } from '../elements/controls.js';
 import { focusAgain, h } from '../elements/dom.js';
 import { card, whereIs } from './card.js';
 import { printAlone } from './print.js';
-import { refundWords } from './refund.js';
+import { refundsOf, refundWords, resoldWords, returnedWords } from './receipt.js';
 import { ReturnForm } from './returnform.js';
 import { isSeason, walletOf } from './wallet.js';
 
@@ -50,7 +50,7 @@ export class TicketsView {
 
   /** Whether there is nothing to show. */
   get empty() {
-    return this.count === 0 && !this.#bookings.some((booking) => booking.status === 'cancelled' || isSeason(booking) || this.wallet.listedOf(booking).length > 0);
+    return this.count === 0 && !this.#bookings.some((booking) => this.#hasEnded(booking) || isSeason(booking) || this.wallet.listedOf(booking).length > 0);
   }
 
   /** @param {import('./wallet.js').Way} way @param {SeasonNight} [night]  without it, the tickets of all bookings but seasons */
@@ -80,7 +80,7 @@ export class TicketsView {
         this.opener('cancel', 'cancel')),
       ...this.#bookings.filter(isSeason).map((booking) => (wallet.cardsOf(booking) ? wallet.seasons?.nights(this, booking) : h('p.hint', {}, words.text('tickets.loading')))),
       listed.length > 0 && h('div.given-back', {}, h('h3', {}, words.text('resale.list')), h('ul', {}, ...listed)),
-      ...this.#bookings.filter((booking) => booking.status === 'cancelled').map((booking) => this.#cancelled(booking)))));
+      ...this.#bookings.filter((booking) => this.#hasEnded(booking)).map((booking) => this.#cancelled(booking)))));
   }
 
   /**
@@ -150,8 +150,8 @@ export class TicketsView {
     const sold = item.status === 'sold';
     const cancelled = event.status === 'cancelled';
     const held = !cancelled && event.event_id === visit.event.event_id && wallet.isHeld(item);
-    const waiting = words.sentences(words.text('resale.on_sale'), item.amount?.amount > 0 && words.text('resale.when_sold', { amount: words.money(item.amount) }));
-    const status = sold ? words.sentences(words.text('resale.sold'), refundWords(words, booking, item.amount)) : held ? words.text('resale.held') : wallet.saleOver(event) ? words.text('resale.unsold') : waiting;
+    const waiting = words.sentences(words.text('resale.on_sale'), item.amount?.amount > 0 && !booking.ledger?.charged_back && words.text('resale.when_sold', { amount: words.money(item.amount) }));
+    const status = sold ? words.sentences(words.text('resale.sold'), resoldWords(words, booking, event.event_id, item.amount?.amount)) : held ? words.text('resale.held') : wallet.saleOver(event) ? words.text('resale.unsold') : waiting;
     const takeBack = async () => {
       const error = await wallet.takeBack(booking, item);
       if (error) this.say(error.code === 'seats_unavailable' ? words.sentences(seat, words.text('resale.held')) : words.explain(error), 'warn');
@@ -162,10 +162,16 @@ export class TicketsView {
       !sold && !held && !cancelled && visit.visitor.mayBuy && button('chip', `take-back-${item.ticket_id ?? item.seat_id ?? item.area_id}`, words.text('resale.take_back'), takeBack, { disabled: wallet.busy, 'aria-description': seat }));
   }
 
-  /** @param {Booking} booking */
+  /** Reports whether a booking is cancelled, or its part in this event is. A season lists its nights itself. @param {Booking} booking */
+  #hasEnded(booking) {
+    return booking.status === 'cancelled' || (!isSeason(booking) && booking.items?.some(({ event_id, status }) => status && event_id === this.visit.event.event_id));
+  }
+
+  /** Says what has become of the money of a booking that #hasEnded. @param {Booking} booking */
   #cancelled(booking) {
-    const { words } = this.visit;
-    const { ledger, code, booking_id } = booking;
-    return h('p.hint', {}, words.sentences(words.text('tickets.cancelled', { id: code ?? booking_id }), ledger && refundWords(words, booking, { amount: ledger.refunded, currency: ledger.currency })));
+    const { words, event } = this.visit;
+    const { code, booking_id } = booking;
+    if (booking.status === 'booked') return h('p.hint.refund', {}, words.sentences(words.text('tickets.none'), ...refundsOf(booking, event.event_id).map((entry) => refundWords(words, booking, entry))));
+    return h('p.hint', {}, words.sentences(words.text('tickets.cancelled', { id: code ?? booking_id }), returnedWords(words, booking)));
   }
 }

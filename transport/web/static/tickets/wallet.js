@@ -113,7 +113,7 @@ export class Wallet {
     return may ? this.ticketsOf(booking, event).filter((t) => !t.checked_in_at) : [];
   }
 
-  /** Returns what the buyer would get back; undefined if the tickets have no price. @param {Way} way @param {Set<string>} ticketIds */
+  /** Returns what the buyer would get back; undefined if that is unknown, or the tickets have no price. @param {Way} way @param {Set<string>} ticketIds */
   refund(way, ticketIds) {
     return sum(this.byBooking(ticketIds).map(([booking, tickets]) => refundOf(way, booking, tickets)))?.[0];
   }

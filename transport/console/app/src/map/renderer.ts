@@ -23,7 +23,7 @@ const MAX_ANIMATED_PER_SECOND = 20;
 
 /** Returns what the renderer needs to know of a sale. Staff have no price filter, and the console has texts of its own. */
 export function saleOf({ chart, seats, heat }: House): Sale {
-  const range = { outside: new Uint8Array(chart.n), left: (section: number) => seats.left(section), excludes: () => false, hasArea: () => true };
+  const range = { outside: new Uint8Array(chart.n), left: (section: number) => seats.left(section), excludes: () => false, hasArea: () => true, omitsArea: () => false, omitsRows: () => false };
   const texts: Record<string, (values: { what: string }) => string> = {
     'map.stage': () => t('Stage'),
     'area.title': () => t('Standing'),

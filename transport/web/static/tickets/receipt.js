@@ -1,0 +1,59 @@
+/** Presents a booking's ledger. Every amount is the server's own. */
+
+/**
+ * @typedef {import('../usher.js').Booking} Booking
+ * @typedef {import('../texts/words.js').Words} Words
+ * @typedef {Booking['ledger']['entries'][number]} Entry
+ */
+
+/** Returns the name that the texts have for a pending refund. @param {Booking} booking */
+const pendingName = (booking) => (booking.payment_status === 'disputed' ? 'on_hold' : 'refunding');
+
+/** Returns the name that the texts have for the state of a refund; undefined if it is not made. @param {Booking} booking @param {Entry} entry */
+const nameOf = (booking, { state, refused }) => ({ succeeded: 'refunded', owed: 'owed', pending: refused ? 'refused' : pendingName(booking) })[state];
+
+/** @param {Words} words @param {Booking} booking @param {string|undefined} name @param {number} amount */
+const sentence = (words, { ledger: { currency } }, name, amount) => name && amount > 0 && words.text(`cancel.${name}`, { amount: words.money({ amount, currency }) });
+
+/** Returns the amounts that have gone back to the buyer or are due to them, each with its name. @param {Booking} booking @returns {[string, number][]} */
+function returned(booking) {
+  const { refunded, owed, charged_back } = booking.ledger;
+  const { succeeded, pending, refused } = booking.ledger.refunds ?? { succeeded: refunded - owed }; // an older server does not divide them
+  return Object.entries({ refunded: succeeded, [pendingName(booking)]: pending, refused, owed, charged_back }).filter(([, amount]) => amount > 0);
+}
+
+/** Returns the refunds in a booking's ledger, or those of one event. @param {Booking} booking @param {string} [eventId] */
+export const refundsOf = ({ ledger }, eventId) => ledger?.entries.filter((entry) => entry.type === 'refund' && (!eventId || entry.event_id === eventId)) ?? [];
+
+/** Says what has become of one refund; falsy if a chargeback has replaced it. @param {Words} words @param {Booking} booking @param {Entry} entry */
+export const refundWords = (words, booking, entry) => sentence(words, booking, nameOf(booking, entry), entry.amount);
+
+/** Says what has become of all money that goes back. @param {Words} words @param {Booking} booking */
+export const returnedWords = (words, booking) => booking.ledger && words.sentences(...returned(booking).map(([name, amount]) => sentence(words, booking, name, amount)));
+
+/**
+ * Says what has become of the refund for a resold ticket. The ledger does not say which entry is whose, so the result is falsy unless
+ * all resales of the event are in the same state.
+ *
+ * @param {Words} words @param {Booking} booking @param {string} eventId @param {number} amount
+ */
+export function resoldWords(words, booking, eventId, amount) {
+  const names = refundsOf(booking, eventId).filter((entry) => entry.reason === 'resale').map((entry) => nameOf(booking, entry));
+  return new Set(names).size === 1 && sentence(words, booking, names[0], amount);
+}
+
+/**
+ * Returns a booking's receipt. Its lines are what was paid, what goes back, the total that remains, and the part of that total which
+ * was kept. Its taxes are those in the total.
+ *
+ * @param {Words} words @param {Booking} [booking]
+ * @returns {{lines: [label: string, amount: string][], taxes: string[]}}
+ */
+export function receipt(words, booking) {
+  const { ledger, amount, tax } = booking ?? {};
+  const { currency, paid = amount?.amount, kept } = { ...amount, ...ledger }; // the response to a sale has no ledger
+  const line = (key, value) => /** @type {[string, string]} */ ([words.text(key), words.money({ amount: value, currency })]);
+  const back = ledger ? returned(booking).map(([name, value]) => line(`booking.${name}`, value)) : [];
+  const lines = [currency && line('booking.paid', paid), ...back, back.length > 0 && line('basket.total', ledger.net), kept > 0 && line('booking.kept', kept)];
+  return { lines: lines.filter(Boolean), taxes: words.taxes(ledger ? ledger.tax?.rates : tax?.rates, { currency }) };
+}
