@@ -85,6 +85,14 @@ func TestRoundTaxWaitsForNewNodes(t *testing.T) {
 	wantIs(t, "a rate with round_tax", err, engine.ErrOldNodes)
 }
 
+// TestResaleSettingWaitsForNewNodes: an older node would list tickets whatever the setting says, and drop it in a change.
+func TestResaleSettingWaitsForNewNodes(t *testing.T) {
+	t.Parallel()
+	e, event := open(t, newMembers(t).old(17))
+	wantIs(t, "resale off", changeSpec(t, e, event, func(s *engine.EventSpec) { s.Resale = engine.ResaleOff }), engine.ErrOldNodes)
+	wantIs(t, "the default", changeSpec(t, e, event, func(s *engine.EventSpec) { s.Resale = engine.ResaleAlways }), nil)
+}
+
 // TestNewSettingsWaitForNewNodes: an older node would sell an event as if it did not have them.
 func TestNewSettingsWaitForNewNodes(t *testing.T) {
 	t.Parallel()

@@ -102,7 +102,6 @@ func TestClusterHalfUpgradedWaitingRoom(t *testing.T) {
 		join(`"holder_id":"cy","request":{"quantity":1}`),
 		patch(`{"channels":{"fans":{"presale":{"from":` + in(0) + `}}}}`),
 		patch(`{"pair_companions":true}`),
-		patch(`{"resale":"off"}`),
 		process.Post("/v1/events", newEvent(3, `,"waiting_room":{"max_active":10,"new_per_minute":600,"first_use_seconds":86400}`)),
 		fan,
 	}
