@@ -19,6 +19,7 @@ import { placesOf, soldShare } from './counts';
 import { DeleteDialog, PostponeDialog, TimeZoneDialog } from './dialogs';
 import { saveChange } from './draft';
 import { editable } from './editable';
+import { resaleLabels } from './fields';
 import { SaleWarnings } from './SaleWarnings';
 import './events.css';
 
@@ -90,6 +91,7 @@ function Sale(tab: EventTabProps) {
           [t('Prices'), prices.length === 0 ? t('Free') : [...new Set([prices[0], prices.at(-1)])].join(' – ')],
           [t('Online'), event.guest_checkout && (event.confirm_email ? t('Guests can buy, with a confirmed e-mail address') : t('Guests can buy'))],
           [t('Limit'), limit && plural('{n} ticket per buyer', '{n} tickets per buyer', limit)],
+          [t('Resale'), resaleLabels()[event.resale ?? 'always']],
           [t('Waiting room'), event.waiting_room ? <Link href={eventPath(event.event_id, 'onsale')}>{t('Watch the on-sale')}</Link> : t('None')],
           [t('Chart'), <ChartName key="chart" id={event.chart_id} />],
         ]}

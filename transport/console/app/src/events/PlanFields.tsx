@@ -15,7 +15,7 @@ import { Badge, CheckField, Facts, NumberField, SelectField, TextField } from '.
 import { channelsOf } from './channels';
 import type { Slot } from './dates';
 import { currencyIn, inCurrency, type Editing } from './editable';
-import { CurrencyField, LimitFields, MoneyField, SaleBeginsField, usualCurrency } from './fields';
+import { CurrencyField, LimitFields, MoneyField, ResaleField, SaleBeginsField, usualCurrency } from './fields';
 import { entry, withEntry } from './patch';
 import { typeInfoOf, type Plan } from './plan';
 import { periodText } from './typeStates';
@@ -114,6 +114,7 @@ export function SaleFields({ plan, change }: Props) {
         {plan.saleEnd === 'fixed' && <TextField label={t('End of the sale')} name="offsale_at" type="datetime-local" required value={value.offsale_at ?? ''} onChange={(offsale_at) => set({ offsale_at })} />}
       </div>
       <LimitFields {...{ value, set }} />
+      <ResaleField {...{ value, set }} />
       <CheckField label={t('Keep unpublished for now')} hint={t('Only staff see it, so you can block seats before anybody buys.')} value={Boolean(value.unpublished)} onChange={(on) => set({ unpublished: on || undefined })} />
     </>
   );

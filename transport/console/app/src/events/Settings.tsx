@@ -11,7 +11,7 @@ import { Button, Card, CheckField, Facts, LinkButton, Loaded, Notice, NumberFiel
 import { placesOf } from './counts';
 import { SettingsForm } from './draft';
 import type { Editing } from './editable';
-import { DateFields, LimitFields, SaleBeginsField, SaleEndsField } from './fields';
+import { DateFields, LimitFields, ResaleField, SaleBeginsField, SaleEndsField } from './fields';
 import { MoveDialog } from './MoveDialog';
 import { CheckoutCard, OnlineCard } from './OnlineFields';
 import { Presales } from './Presales';
@@ -19,7 +19,7 @@ import './events.css';
 
 /** All of the form but the name and the times. */
 const SHARED = [
-  ...['hold_seconds', 'orphans', 'cancel_on_dispute', 'pair_companions', 'keep_after_decline', 'guest_checkout', 'confirm_email', 'mail_to'].map((name) => [name]),
+  ...['hold_seconds', 'orphans', 'cancel_on_dispute', 'resale', 'pair_companions', 'keep_after_decline', 'guest_checkout', 'confirm_email', 'mail_to'].map((name) => [name]),
   ...['email', 'name', 'ticket_names', 'terms_url'].map((name) => ['checkout', name]),
   ...['per_holder', 'max_per_claim', 'min_per_claim', 'network_percent'].map((name) => ['limits', name]),
 ];
@@ -67,6 +67,7 @@ function Sale({ value, set }: Editing) {
         <SaleEndsField {...{ value, set }} />
       </div>
       <LimitFields {...{ value, set }} />
+      <ResaleField {...{ value, set }} />
       <NumberField
         label={t('Minutes to pay')} name="hold_seconds" hint={t('How long tickets stay in a basket.')} required min={0.01} max={60} step="any"
         value={minutes} onChange={(n) => set({ hold_seconds: n === undefined ? undefined : Math.round(n * 60) })}

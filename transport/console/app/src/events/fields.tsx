@@ -84,6 +84,24 @@ export function SaleEndsField({ value, set }: Editing) {
   return <TextField label={t('Sale ends')} name="offsale_at" type="datetime-local" hint={t('Empty: at the end of the event’s day.')} value={value.offsale_at ?? ''} onChange={(at) => set({ offsale_at: at || undefined })} />;
 }
 
+type ResalePolicy = NonNullable<Api['Event']['resale']>;
+
+export const resaleLabels = (): Record<ResalePolicy, string> => ({ always: t('Always'), when_sold_out: t('Only when sold out'), off: t('Off') });
+
+export function ResaleField({ value: { resale = 'always' }, set }: Editing) {
+  const hints = {
+    always: t('Buyers can give tickets back, and are refunded when somebody else buys them, even while your own seats are unsold.'),
+    when_sold_out: t('Buyers can give tickets back while all your own places are sold, blocked or in channels. Tickets that are listed already stay on sale.'),
+    off: t('Tickets cannot be given back. Those that are listed already stay on sale.'),
+  };
+  return (
+    <SelectField
+      label={t('Resale')} name="resale" hint={hints[resale]} options={Object.entries(resaleLabels()) as [ResalePolicy, string][]}
+      value={resale} onChange={(policy) => set({ resale: policy === 'always' ? undefined : policy })}
+    />
+  );
+}
+
 export function LimitFields({ value: { limits, guest_checkout }, set }: Editing) {
   const field = (key: keyof Api['Limits'], label: string) => (
     <NumberField label={label} name={`limits.${key}`} min={1} max={1000} placeholder={t('No limit')} value={limits[key]} onChange={(n) => set({ limits: { ...limits, [key]: n } })} />

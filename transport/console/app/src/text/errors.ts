@@ -69,6 +69,7 @@ function sentenceFor(error: UsherError): string | undefined {
     case 'unknown_booking': return t('This order does not exist, or it is not at one of your venues.');
     case 'booking_changed': return t('Somebody else has changed this order in the meantime, so nothing was done.');
     case 'ticket_ended': return t('The ticket was cancelled, returned or replaced by a newer one.');
+    case 'resale_closed': return t('The event’s setting “Resale” does not allow this at the moment.');
     case 'payment_required': return t('The new tickets cost {amount} more. Check the amount, and try again.', { amount: money(error.amount) });
     case 'amount_mismatch': return t('The amount due is {amount}, so nothing was charged. Check it, and try again.', { amount: money(error.due) });
     case 'payment_in_progress': return t('Another payment for these seats is in progress. Wait a moment, and try again.');
