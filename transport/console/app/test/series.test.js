@@ -122,6 +122,32 @@ test('a change reaches only the chosen dates, keeps their own prices, and names 
   assert.deepEqual(await each(({ checkout }) => checkout), ids.map(() => ({ name: 'required', email: 'required' })));
 });
 
+test('a cap counts for each date, the preview names the dates, and resale is restricted for all', async (t) => {
+  const server = await Server.start(t);
+  const ids = await createRun(server, MAY.slice(0, 2));
+  const shop = await Person.arrive(t, server, { role: 'shop' });
+  await shop.open(`/events/${HAMLET}/prices`);
+  await shop.openDialog('Add a ticket type');
+  await shop.sees('For each date, including');
+  await shop.fill({ Name: 'Early bird', 'Number of tickets': 3, 'Apply to': 'All coming dates' });
+  await shop.sees('Changes 2 dates.');
+  const preview = shop.page.locator('dialog .series-lines');
+  assert.equal(await preview.innerText(), 'Early bird: added; Early bird: 3 tickets for each date\nWed, 1 May 2030, 19:30; Wed, 8 May 2030, 19:30');
+  await preview.scrollIntoViewIfNeeded();
+  await shop.inspect('series-cap');
+  await shop.press('Save ticket type for 2 dates');
+  await closed(shop);
+
+  await shop.follow('Settings');
+  await shop.fill({ Resale: 'Only when sold out' });
+  await shop.sees('Resale: when sold out');
+  await shop.inspect('series-resale');
+  await shop.press('Save settings for 2 dates');
+  await shop.sees('Saved for 2 dates.');
+  await shop.page.getByText('Your changes are not saved yet.').waitFor({ state: 'detached' });
+  for (const id of ids) assert.equal((await server.call('GET', `/v1/events/${id}`)).resale, 'when_sold_out');
+});
+
 test('taxes, lists of vouchers and channels reach all dates, and a package sells a channel’s seats', async (t) => {
   const server = await Server.start(t);
   const ids = await createRun(server, MAY.slice(0, 2), { fees: { Service: { per: 'ticket', amount: euros(1) } } });

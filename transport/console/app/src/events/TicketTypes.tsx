@@ -104,8 +104,8 @@ function TypeDialog({ type, channels, ...dialog }: Props & { type: string; onClo
   const shared = ['ticket_types', 'ticket_type_info', 'reserved_types', 'ticket_rules'].map((map) => [map, type]);
   return (
     <EntryDialog {...dialog} title={type ? typeName(settings, type) : t('New ticket type')} submit={t('Save ticket type')} changed={changed} {...(type && { removal, shared })}>
-      <TextField label={t('Name')} name="type" hint={type ? t('As buyers see it.') : t('As buyers see it. It has the prices of the first type until you enter its own.')} required pattern=".*\S.*" maxLength={type ? 128 : 64} value={name} onChange={setName} />
-      <AvailabilityFields timezone={dialog.event.timezone} value={info} onChange={setInfo} />
+      <TextField label={t('Name')} name="type" hint={type ? t('As buyers see it.') : t('As buyers see it. It has the prices of the first type until you enter its own.')} required format="filled" maxLength={type ? 128 : 64} value={name} onChange={setName} />
+      <AvailabilityFields event={dialog.event} value={info} onChange={setInfo} />
       <CheckField label={t('Only staff can sell it')} value={Boolean(reserved)} onChange={(on) => setReserved(on ? {} : undefined)} />
       {reserved && <CheckboxGroup legend={t('Buyers of these channels can have it too')} options={channels} label={channelName} value={reserved.channels} onChange={(list) => setReserved({ channels: list })} />}
       <CheckField label={t('Only together with another ticket')} hint={t('Such as a child with an adult.')} value={Boolean(rule)} onChange={(on) => setRule(on ? {} : undefined)} />
@@ -120,7 +120,7 @@ function TypeDialog({ type, channels, ...dialog }: Props & { type: string; onClo
   );
 }
 
-function AvailabilityFields({ timezone, value, onChange }: { timezone: string; value: TypeInfo; onChange: (value: TypeInfo) => void }) {
+function AvailabilityFields({ event: { timezone, series }, value, onChange }: { event: Api['Event']; value: TypeInfo; onChange: (value: TypeInfo) => void }) {
   const time = (key: 'from' | 'until', label: string) => (
     <TextField
       label={label} name={key} type="datetime-local" min="2000-01-01T00:00" max="9999-12-31T23:59" hint={t('Optional. {zone} time.', { zone: timezone.replaceAll('_', ' ') })}
@@ -130,7 +130,7 @@ function AvailabilityFields({ timezone, value, onChange }: { timezone: string; v
   return (
     <>
       <div class="fields">{time('from', t('On sale from'))}{time('until', t('On sale until'))}</div>
-      <NumberField label={t('Number of tickets')} hint={t('In total, including those that are sold or in baskets.')} min={1} max={100_000_000} placeholder={t('No limit')} value={value.tickets} onChange={(tickets) => onChange({ ...value, tickets })} />
+      <NumberField label={t('Number of tickets')} hint={series ? t('For each date, including those that are sold or in baskets.') : t('In total, including those that are sold or in baskets.')} min={1} max={100_000_000} placeholder={t('No limit')} value={value.tickets} onChange={(tickets) => onChange({ ...value, tickets })} />
       <CheckField label={t('Preselect it while it is on sale')} hint={t('For an early bird: buyers get it in place of the regular ticket, wherever you have entered a price for it.')} value={Boolean(value.preselect)} onChange={(on) => onChange({ ...value, preselect: on || undefined })} />
     </>
   );
