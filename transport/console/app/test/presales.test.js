@@ -23,7 +23,11 @@ test('presales outlast other changes, their channels outlast them, and a copy ha
   await shop.fill({ 'Presale begins': '2030-01-01T10:00' });
   await submit(shop, 'Save presale');
   await shop.openDialog('Add a presale');
-  await shop.fill({ 'Channel name': 'fans', Key: KEY, 'Presale begins': '2030-02-01T10:00', 'Presale ends': '2030-02-03T10:00' });
+  await shop.fill({ 'Channel name': 'fans', 'Presale code': 'FRIENDS', 'Presale begins': '2030-02-01T10:00', 'Presale ends': '2030-02-03T10:00' });
+  assert.match(await shop.page.getByLabel('Presale code').evaluate((/** @type {HTMLInputElement} */ field) => field.validationMessage), /at least 8 characters/);
+  await shop.fill({ 'Presale code': KEY });
+  const link = new URL(await shop.page.getByLabel('Link to send').inputValue());
+  assert.deepEqual([link.searchParams.get('event'), new URLSearchParams(link.hash.slice(1)).get('presale')], [HAMLET, KEY]);
   await shop.inspect('presale-new');
   const { presales } = await submit(shop, 'Save presale');
   assert.deepEqual([presales.crew.all_seats, presales.fans.all_seats], [undefined, true]);
@@ -51,6 +55,21 @@ test('presales outlast other changes, their channels outlast them, and a copy ha
   await shop.sees('The event is created.');
   const copy = await server.call('GET', '/v1/events/playhouse:2030-06-01:19:30');
   assert.deepEqual([copy.presales, copy.pair_companions, copy.waiting_room.first_use_seconds], [undefined, true, 604_800]);
+});
+
+test('a presale of all seats warns that it does not use its channel’s prices', async (t) => {
+  const server = await Server.start(t);
+  await createEvent(server, { onsale_at: GENERAL, channels: { fans: { key: KEY, seat_ids: ['B-1'] } }, channel_prices: { fans: { prices: { Stalls: euros(30) } } } });
+  const shop = await Person.arrive(t, server, { role: 'shop' });
+  const warning = 'its channel’s prices are only for the channel’s own seats';
+  await shop.open(`/events/${HAMLET}/settings`);
+  await shop.openDialog('Add a presale');
+  await shop.fill({ 'Presale begins': '2030-01-01T10:00', Seats: 'The channel’s, and those of the general sale' });
+  await shop.sees(warning);
+  await shop.inspect('presale-prices');
+  await submit(shop, 'Save presale');
+  await shop.follow('Overview');
+  await shop.sees(warning);
 });
 
 test('a promoter sees the demand of each line, and pauses only the presale', async (t) => {

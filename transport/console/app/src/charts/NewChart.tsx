@@ -28,7 +28,7 @@ export function NewChart() {
       <Form submit={t('Start drawing')} onSubmit={create}>
         <Card title={t('Your venue')}>
           <div class="fields">
-            <TextField label={t('Name')} name="name" required autoFocus pattern=".*\S.*" maxLength={128} value={name} onChange={setName} />
+            <TextField label={t('Name')} name="name" required autoFocus format="filled" maxLength={128} value={name} onChange={setName} />
             <ShortNameField value={chartId} onChange={setTypedId} />
           </div>
         </Card>

@@ -5,9 +5,7 @@ import { t } from '../text/t';
 import { InputError, TextField } from '../ui';
 import { findEntry } from './lists';
 
-const ID = '[A-Za-z0-9._\\-]{1,64}';
-
-export const isChartId = (text: string) => new RegExp(`^${ID}$`).test(text);
+export const isChartId = (text: string) => /^[\w.-]{1,64}$/.test(text);
 
 /** A key for some venues can only store charts whose ids begin with one of them. */
 const ownVenues = () => caller.value?.venues ?? [];
@@ -24,7 +22,7 @@ const venueRule = () => t('It must be your venue, or begin with it and a dot: {e
 
 export function ShortNameField({ value, onChange }: { value: string; onChange: (chartId: string) => void }) {
   const hint = ownVenues().length > 0 ? venueRule() : t('Without spaces, such as town-hall.');
-  return <TextField label={t('Short name')} name="chart_id" required pattern={ID} maxLength={64} {...{ value, onChange, hint }} />;
+  return <TextField label={t('Short name')} name="chart_id" required format="id" maxLength={64} {...{ value, onChange, hint }} />;
 }
 
 /**

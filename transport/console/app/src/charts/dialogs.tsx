@@ -38,7 +38,7 @@ export function CopyDialog({ entry, onClose }: Props) {
     <Dialog title={t('Copy the chart')} onClose={onClose}>
       <Form submit={t('Copy chart')} onSubmit={submit}>
         {entry.chart && entry.draft?.edited && <p>{t('This copies the published version, without the unpublished changes.')}</p>}
-        <TextField label={t('Name')} name="name" required pattern=".*\S.*" maxLength={128} value={name} onChange={setName} />
+        <TextField label={t('Name')} name="name" required format="filled" maxLength={128} value={name} onChange={setName} />
         <ShortNameField value={chartId} onChange={setChartId} />
       </Form>
     </Dialog>

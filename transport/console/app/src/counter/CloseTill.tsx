@@ -74,7 +74,7 @@ function Counts({ report, onClosed, onOutdated }: { report: Api['TillReport']; o
       <p>{spanText(report)}. {t('Later sales belong to the next closing. A closing cannot be undone.')}</p>
       {lines.length === 0 && <p class="muted">{t('No money has moved, so there is nothing to count.')}</p>}
       {lines.map((line, i) => <Count key={i} line={line} onChange={(changed) => setLines(lines.map((one) => (one === line ? changed : one)))} />)}
-      <TextField label={t('Reason')} name="reason" hint={t('Needed for a difference. It is recorded in the audit log.')} required={differs} pattern=".*\S.*" maxLength={200} value={reason} onChange={setReason} />
+      <TextField label={t('Reason')} name="reason" hint={t('Needed for a difference. It is recorded in the audit log.')} required={differs} format="filled" maxLength={200} value={reason} onChange={setReason} />
     </Form>
   );
 }

@@ -45,7 +45,7 @@ interface Props {
 export function Customer({ event, chart, hold, value, onChange }: Props) {
   const asked = event.checkout ?? {};
   const needed = neededAtCounter(event);
-  const need = (setting?: string) => (setting === 'required' ? { required: true, pattern: '.*\\S.*' } : { placeholder: t('Optional') });
+  const need = (setting?: string) => (setting === 'required' ? { required: true, format: 'filled' as const } : { placeholder: t('Optional') });
   const places = !asked.ticket_names ? [] : [
     ...hold.seat_ids.map((id) => [id, chart.label(id)]),
     ...(hold.areas ?? []).flatMap(({ area_id, quantity }) => Array.from({ length: quantity }, (_, i) => [`${area_id}#${i + 1}`, `${chart.areaLabel(area_id)} ${i + 1}`])),

@@ -103,7 +103,7 @@ export function Pay({ event, chart, sale, hold, endsAt, tenders }: Props) {
             )}
             {due && chosen === 'card' && (
               <TextField
-                label={t('Receipt number')} name="reference" placeholder={t('Optional')} maxLength={64} pattern="[ -~]*" value={reference} onChange={setReference}
+                label={t('Receipt number')} name="reference" placeholder={t('Optional')} maxLength={64} format="ascii" value={reference} onChange={setReference}
                 hint={t('Charge the card on your terminal first, and complete the sale once it is approved.')}
               />
             )}

@@ -47,7 +47,7 @@ export function CopyFields({ plan, change, source }: Props & { source: Api['Even
       {blocks.length > 0 && <CheckField label={t('Copy its blocks and its channels’ seats')} value={!plan.withoutBlocks} onChange={(on) => change({ withoutBlocks: !on })} />}
       {channels.map((name) => (
         <TextField
-          key={name} label={t('Key of the channel {name}', { name })} name={`channels.${name}`} hint={t('Keys cannot be copied. Enter the same or a new one, of at least 8 characters, unless only the counter uses the channel.')} pattern="[ -~]{8,}" maxLength={128}
+          key={name} label={t('Key of the channel {name}', { name })} name={`channels.${name}`} hint={t('Keys cannot be copied. Enter the same or a new one, of at least 8 characters, unless only the counter uses the channel.')} format="channelKey" maxLength={128}
           value={entry(plan.keys, name) ?? ''} onChange={(key) => change({ keys: withEntry(plan.keys, name, key || undefined) })}
         />
       ))}

@@ -1,5 +1,5 @@
-// On a server with keys, a buyer needs a token from a shop or from guest checkout. These components warn where there is neither, and
-// where guests are not protected from scripts.
+// On a server with keys, a buyer needs a token from a shop or from guest checkout. These components warn where there is neither,
+// where guests are not protected from scripts, and where a presale does not use its channel's prices.
 import type { ComponentChildren } from 'preact';
 import { useAction, type Attempt } from '../api/action';
 import { call } from '../api/client';
@@ -9,7 +9,7 @@ import { useMailEnabled } from '../mail/sending';
 import { may } from '../session/caller';
 import type { EventTabProps } from '../shell/screens';
 import { eventName, eventStart } from '../text/format';
-import { anonymousGuestsText } from '../text/server';
+import { anonymousGuestsText, presalePricesText } from '../text/server';
 import { plural, t } from '../text/t';
 import { ActionButton, Button, Details, Loaded, Notice, Problem, toast } from '../ui';
 import { readVenue } from '../venues/known';
@@ -36,10 +36,11 @@ function setConfirmation(tab: EventTabProps, on: boolean, attempt: Attempt) {
 type Warning = NonNullable<Api['SaleCheck']['warning']>;
 
 /** Returns all warnings that apply, the most urgent first. */
-function warningsOf({ warning, unknown_addresses, anonymous_guests }: Api['SaleCheck']): Warning[] {
+function warningsOf({ warning, unknown_addresses, anonymous_guests, presale_prices_unused }: Api['SaleCheck']): Warning[] {
   const all = new Set(warning && [warning]);
   if (unknown_addresses) all.add('unknown_addresses');
   if (anonymous_guests) all.add('anonymous_guests');
+  if (presale_prices_unused) all.add('presale_prices_unused');
   return [...all];
 }
 
@@ -73,6 +74,7 @@ export function SaleWarnings(tab: EventTabProps) {
       fix: <Details items={[[t('What to do'), t('Start the server with {flag} and the proxy’s address.', { flag: '--trusted-proxy' })]]} />,
     },
     anonymous_guests: { cause: anonymousGuestsText(), fix: confirmation },
+    presale_prices_unused: { cause: presalePricesText() },
   };
   return (
     <>

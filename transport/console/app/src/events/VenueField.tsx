@@ -26,7 +26,7 @@ export function VenueField({ venues, value, onChange }: { venues: Named[]; value
   const isNew = value.trim() && meantBy(value, venues).length === 0;
   return (
     <>
-      <TextField {...field} list={list} pattern=".*\S.*" maxLength={120} hint={isNew ? t('This creates a new venue. Add its address and logo under Venues.') : t('Choose one, or type the name of a new one.')} />
+      <TextField {...field} list={list} format="filled" maxLength={120} hint={isNew ? t('This creates a new venue. Add its address and logo under Venues.') : t('Choose one, or type the name of a new one.')} />
       <datalist id={list}>{labels.map((label) => <option key={label} value={label} />)}</datalist>
     </>
   );

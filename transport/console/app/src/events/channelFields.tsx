@@ -12,8 +12,8 @@ function newChannelKey(): string {
   return letters.join('').replace(/(.{4})(?=.)/g, '$1-');
 }
 
-/** The fields that choose one of the `offered` channels, or make one that is not among the `existing`. */
-export function useChannelFields(existing: string[], offered = existing) {
+/** The fields that choose one of the `offered` channels, or make one that is not among the `existing`. `keyLabel` is what the form calls its key. */
+export function useChannelFields(existing: string[], offered = existing, keyLabel = t('Key')) {
   const [chosen, setChosen] = useState(offered[0] ?? NEW);
   const [name, setName] = useState('');
   const [key, setKey] = useState(newChannelKey);
@@ -28,13 +28,13 @@ export function useChannelFields(existing: string[], offered = existing) {
       {offered.length > 0 && <SelectField label={t('Channel')} value={chosen} onChange={setChosen} options={[...offered.map((one): [string, string] => [one, channelName(one)]), [NEW, t('New channel')]]} />}
       {isNew && (
         <div class="fields">
-          <TextField label={t('Channel name')} name="channel" hint={t('Letters, digits, dots and dashes, such as fan-club.')} required pattern="[A-Za-z0-9._\-]+" maxLength={64} value={name} onChange={setName} />
-          <TextField label={t('Key')} name="channel_key" hint={t('Note it down: it cannot be shown again.')} required pattern="[ -~]{8,}" maxLength={128} value={key} onChange={setKey} />
+          <TextField label={t('Channel name')} name="channel" hint={t('Who it is for, such as fan-club. Letters, digits, dots and dashes.')} required format="id" maxLength={64} value={name} onChange={setName} />
+          <TextField label={keyLabel} name="channel_key" hint={t('At least 8 characters, and capitals matter. Note it down: it cannot be shown again.')} required format="channelKey" maxLength={128} value={key} onChange={setKey} />
         </div>
       )}
     </>
   );
-  return { fields, isNew, read, inputs: [chosen, name, key] };
+  return { fields, isNew, channel: isNew ? name : chosen, key, read, inputs: [chosen, name, key] };
 }
 
 /** Chooses the channel that keeps seats for a package. */

@@ -30,7 +30,7 @@ export function SendDialog({ order: { booking }, onDone, onClose }: Props) {
     <Dialog title={booking.status === 'cancelled' ? t('E-mail the cancellation') : t('E-mail the tickets')} onClose={onClose}>
       <Form submit={t('Send')} onSubmit={send} onCancel={onClose}>
         <TextField
-          label={t('E-mail')} name="email" inputMode="email" required pattern=".*\S.*" maxLength={254} value={typed} onChange={setTyped}
+          label={t('E-mail')} name="email" inputMode="email" required format="filled" maxLength={254} value={typed} onChange={setTyped}
           hint={stored && t('A corrected address is saved in the order. If a stranger has received the tickets, reissue them afterwards.')}
         />
       </Form>

@@ -1,7 +1,5 @@
-import { Copy } from 'lucide-preact';
-import { useRef, useState } from 'preact/hooks';
 import { t } from '../text/t';
-import { Button, Dialog, Notice, TextField } from '../ui';
+import { Button, Copyable, Dialog, Notice } from '../ui';
 
 export type Secret = [label: string, value: string | undefined];
 
@@ -13,20 +11,5 @@ export function Secrets({ title, secrets, onClose }: { title: string; secrets: S
       {secrets.map(([label, value]) => value && <Copyable key={label} label={label} value={value} />)}
       <div class="row"><Button kind="primary" onClick={onClose}>{t('Done')}</Button></div>
     </Dialog>
-  );
-}
-
-function Copyable({ label, value }: { label: string; value: string }) {
-  const input = useRef<HTMLInputElement>(null);
-  const [copied, setCopied] = useState(false);
-  function copy() {
-    input.current?.select(); // without HTTPS there is no clipboard, and the person copies the selection
-    navigator.clipboard?.writeText(value).then(() => setCopied(true), () => {});
-  }
-  return (
-    <div class="operations-secret">
-      <TextField label={label} readOnly inputRef={input} value={value} onChange={() => {}} />
-      <Button icon={Copy} onClick={copy}>{copied ? t('Copied') : t('Copy')}</Button>
-    </div>
   );
 }

@@ -101,7 +101,7 @@ function KeyForm({ autoFocus }: { autoFocus?: boolean }) {
   const submit = () => signIn({ key: key.trim() }).catch((error: unknown) => Promise.reject(new Error(explainSignInError(error))));
   return (
     <Form submit={t('Sign in')} onSubmit={submit}>
-      <TextField label={t('Key')} name="key" type="password" hint={t('It begins with usk_. The console does not store it.')} required pattern=".*\S.*" autoFocus={autoFocus} value={key} onChange={setKey} />
+      <TextField label={t('Key')} name="key" type="password" hint={t('It begins with usk_. The console does not store it.')} required format="filled" autoFocus={autoFocus} value={key} onChange={setKey} />
     </Form>
   );
 }

@@ -80,7 +80,7 @@ function MemberDialog({ member, onSaved, onClose }: { member?: Member; onSaved: 
   return (
     <Dialog title={member ? t('Edit {name}', { name: member.name }) : t('Add a person')} onClose={onClose}>
       <Form submit={member ? t('Save') : t('Add person')} onSubmit={save} onCancel={onClose}>
-        <TextField label={t('Name')} name="name" hint={t('The audit log and the till show this name.')} required pattern=".*\S.*" maxLength={64} value={name} onChange={setName} />
+        <TextField label={t('Name')} name="name" hint={t('The audit log and the till show this name.')} required format="filled" maxLength={64} value={name} onChange={setName} />
         <TextField label={t('E-mail')} name="email" inputMode="email" hint={t('Whoever can read this mailbox can sign in.')} required maxLength={254} value={email} onChange={setEmail} />
         <AccessFields value={access} onChange={setAccess} />
         {member && <p class="muted">{t('A change of the address, the role or the venues ends their sessions.')}</p>}

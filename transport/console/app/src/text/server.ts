@@ -56,9 +56,13 @@ export function fieldName(path: string): string {
 /** Returns the warning about a sale to guests without confirmation. */
 export const anonymousGuestsText = () => t('Guests need not confirm an e-mail address, so a script with many IP addresses can hold the seats or fill the line. Require confirmation if the event may sell out.');
 
+/** Returns the warning about a presale of all seats whose channel has prices. */
+export const presalePricesText = () => t('A presale of all seats sells those of the general sale at the general prices: its channel’s prices are only for the channel’s own seats. For a presale price, add a ticket type that only staff and the channel’s buyers can have.');
+
 /** Returns a warning about a setting. Some of the server's leave their subject to `where`. */
 export function warningText({ where, problem }: Api['Warning']): string {
   if (where === 'guest_checkout') return anonymousGuestsText().replace(/\.$/, ''); // callers join warnings with full stops
+  if (where.startsWith('channel_prices.') && problem.startsWith('the presale ')) return presalePricesText().replace(/\.$/, '');
   const text = inStaffWords(problem.replace(/^overridden: /, ''));
   if (where === 'waiting_room') return `${t('The waiting room')} ${text}`;
   if (where === 'vouchers' || where === 'blocks') return `${fieldName(where)}: ${text}`;

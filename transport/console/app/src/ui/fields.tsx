@@ -1,9 +1,10 @@
 // Form fields. `name` is the field's path in the API's request, so that the form can mark the one that an error is about.
-import type { ComponentChildren, InputHTMLAttributes, Ref } from 'preact';
+import type { ComponentChildren, InputHTMLAttributes, RefObject } from 'preact';
 import { useContext, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { amountText, parseAmount } from '../text/format';
 import { t } from '../text/t';
 import { FaultyField } from './Form';
+import { brokenRule, type Format } from './formats';
 import { useId } from './id';
 import { useEdited } from './unsaved';
 import './fields.css';
@@ -21,8 +22,8 @@ interface Controlled<T> extends Labelled {
   onChange: (value: T) => void;
 }
 
-type InputProps = Pick<InputHTMLAttributes<HTMLInputElement>, 'required' | 'disabled' | 'readOnly' | 'placeholder' | 'autoFocus' | 'autocomplete' | 'maxLength' | 'pattern' | 'min' | 'max' | 'step' | 'list' | 'inputMode' | 'onKeyDown'> & {
-  inputRef?: Ref<HTMLInputElement>;
+type InputProps = Pick<InputHTMLAttributes<HTMLInputElement>, 'required' | 'disabled' | 'readOnly' | 'placeholder' | 'autoFocus' | 'autocomplete' | 'maxLength' | 'min' | 'max' | 'step' | 'list' | 'inputMode' | 'onKeyDown'> & {
+  inputRef?: RefObject<HTMLInputElement>;
 };
 
 interface ControlProps {
@@ -48,15 +49,19 @@ export function Field({ label, hideLabel, name, hint, unsaved, children }: Label
 
 type TextType = 'text' | 'email' | 'url' | 'password' | 'search' | 'date' | 'time' | 'datetime-local';
 
-/** With `rows`, it is a text area. */
-export function TextField({ label, hideLabel, name, hint, value, onChange, type = 'text', rows, inputRef, ...input }: Controlled<string> & InputProps & { type?: TextType; rows?: number }) {
+/** With `rows`, it is a text area. A single line that does not have its `format` keeps the form from being sent. */
+export function TextField({ label, hideLabel, name, hint, value, onChange, type = 'text', rows, format, inputRef, ...input }: Controlled<string> & InputProps & { type?: TextType; rows?: number; format?: Format }) {
   const { required, disabled, readOnly, placeholder, maxLength, autoFocus } = input;
   const [unsaved, change] = useEdited(value, onChange, type !== 'search' && type !== 'password');
+  const ownRef = useRef<HTMLInputElement>(null);
+  const ref = inputRef ?? ownRef;
+  const problem = brokenRule(value, format);
+  useLayoutEffect(() => ref.current?.setCustomValidity(problem), [ref, problem]);
   return (
     <Field {...{ label, hideLabel, name, hint, unsaved }}>
       {(control) => rows
         ? <textarea {...control} {...{ rows, value, required, disabled, readOnly, placeholder, maxLength, autoFocus }} onInput={(e) => change(e.currentTarget.value)} />
-        : <input autocomplete="off" {...control} {...input} ref={inputRef} type={type as 'text'} value={value} onInput={(e) => change(e.currentTarget.value)} />}
+        : <input autocomplete="off" {...control} {...input} ref={ref} type={type as 'text'} value={value} onInput={(e) => change(e.currentTarget.value)} />}
     </Field>
   );
 }

@@ -1,6 +1,7 @@
 // The controls that all screens share. theme.css has their colours, and classes for layout.
 export { ActionButton } from './ActionButton';
 export { Button } from './Button';
+export { Copyable } from './Copyable';
 export { Confirm, Dialog } from './Dialog';
 export { Badge, Card, Details, Empty, Facts, Meter, Notice, Stat } from './display';
 export { AmountField, CheckField, Field, FileField, NumberField, SearchField, SelectField, TextField } from './fields';

@@ -56,11 +56,11 @@ export function VenueForm({ venue, onSaved }: { venue: Profile; onSaved: (venueI
     <Form submit={isNew ? t('Create venue') : t('Save venue')} onSubmit={save}>
       <div class="columns">
         <Card title={t('On tickets, pages and mail')}>
-          <TextField label={t('Name')} required pattern=".*\S.*" maxLength={120} {...field('name')} />
+          <TextField label={t('Name')} required format="filled" maxLength={120} {...field('name')} />
           <TextField label={t('Address')} rows={3} maxLength={500} {...field('address')} />
           <LogoField venue={venue} value={logo} onChange={setLogo} />
           {isNew
-            ? <TextField label={t('Short name')} placeholder={t('Made from the name')} hint={t('For links and programs, without spaces. It cannot be changed later.')} pattern="[A-Za-z0-9._\-]+" maxLength={64} {...field('venue_id')} />
+            ? <TextField label={t('Short name')} placeholder={t('Made from the name')} hint={t('For links and programs, without spaces. It cannot be changed later.')} format="id" maxLength={64} {...field('venue_id')} />
             : <Details items={[[t('Short name'), venue.venue_id]]} />}
         </Card>
         <Card title={t('For buyers')}>

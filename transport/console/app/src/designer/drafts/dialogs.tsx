@@ -38,7 +38,7 @@ export function CopyDialog({ chart, onClose, onSaved }: Props & { onSaved: (char
     <Dialog title={t('Save as a copy')} onClose={onClose}>
       <Form submit={t('Save the copy')} onSubmit={save} onCancel={onClose}>
         <p>{t('What you see now becomes the draft of a new chart.')}</p>
-        <TextField label={t('Short name')} name="chart_id" hint={t('Letters, digits, dots, hyphens and underscores.')} required pattern="[A-Za-z0-9._\-]+" maxLength={64} value={id} onChange={setId} />
+        <TextField label={t('Short name')} name="chart_id" hint={t('Letters, digits, dots, hyphens and underscores.')} required format="id" maxLength={64} value={id} onChange={setId} />
       </Form>
     </Dialog>
   );
