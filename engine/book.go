@@ -39,6 +39,7 @@ type BookRequest struct {
 // not beyond Hold.ExtendableUntil unless it is an offer or a long hold.
 //
 // A caller with a buyer's token must give the order details that the Checkout of each of the hold's events requires.
+// The booking of a renewal gets the subscriber's name, address and language, unless the request has others.
 //
 // A payment that the caller has taken itself is identified by its method and its reference. If it has already bought the hold, Book
 // returns that booking, however old it is, and whatever the request's idempotency key and order details are.
@@ -210,6 +211,11 @@ func (a *attempt) checkHold(ctx context.Context) error {
 		})
 		if err != nil || a.stored.Replayed {
 			return err
+		}
+		if info.Renewal {
+			if err := addSubscriber(ctx, a.ref, a.cmd.Hold, &a.order); err != nil {
+				return err
+			}
 		}
 		if err := a.checkOrder(ctx, info.Seats, &bundle); err != nil {
 			return err

@@ -135,3 +135,26 @@ func (e *instance) addRenewalHold(ctx context.Context, it *renewal.Item, g int, 
 	}
 	return err
 }
+
+// addSubscriber completes the order for a renewal's hold with the details of last season's booking. It reads that booking from a
+// current replica, because a lagging one may still have details that were erased.
+func addSubscriber(ctx context.Context, ref *catalog.Event, hold uint32, order *boxoffice.Order) error {
+	from, err := txn.Get(ctx, ref, func(v txn.View) (*boxoffice.Subscription, error) {
+		if r := v.Office.RenewalOfHold(v.No, hold); r != nil {
+			return new(r.From), nil
+		}
+		return nil, nil
+	})
+	if from == nil {
+		return err
+	}
+	person, err := renewals.PersonOf(replicas.WithLevel(ctx, replicas.Linearizable), ref.Catalog, *from)
+	switch {
+	case errors.Is(err, ErrUnknownEvent), errors.Is(err, ErrUnknownBooking): // last season's event was deleted
+		return nil
+	case err != nil:
+		return err
+	}
+	person.Complete(order)
+	return nil
+}

@@ -201,9 +201,10 @@ func TestRenewalsReportWhatTheyMiss(t *testing.T) {
 	c.renew(c.request(3), erased, ada, "bob held B-1"+rest)
 
 	b := book(t, c.e, must(c.e.HoldByID(ctx, c.items["bob"].HoldID))(t))
+	must(c.e.ChangeBooking(ctx, engine.BookingChange{BookingID: b.BookingID, Email: new("")}))(t)
 	must(c.e.Erase(ctx, engine.EraseRequest{Email: "bob@example.org"}))(t)
 	if must(c.e.BookingByID(ctx, b.BookingID))(t).HolderID == b.HolderID {
-		t.Error("a renewal that was paid without an address is not erased")
+		t.Error("a renewed booking without an address is not erased")
 	}
 	must(c.e.Erase(ctx, engine.EraseRequest{Email: "ada@example.org"}))(t)
 	wantIs(t, "an erased subscriber's link", errOf(c.e.OpenLink(ctx, c.items["ada"].Link)), guest.ErrLinkInvalid)

@@ -32,7 +32,7 @@ func (f *findings) inRunningSeason(o *boxoffice.Office, bundle uint32) bool {
 }
 
 // eraseRenewals erases the renewals of the bookings that a search has found. They have the bookings' holders,
-// but may have no address by which a search could find them.
+// but may have no address by which a search could find them, or may have got last season's address since the erasure began.
 func (f *findings) eraseRenewals(ctx context.Context) error {
 	for g := 1; f.Kind == directory.OfEmail && len(f.linkedBookings) > 0 && g < len(f.Until); g++ {
 		var holds []*findings
@@ -56,8 +56,12 @@ func (r *run) appendRenewal(holds []*findings, o *boxoffice.Office, g int, of *b
 	if of == nil {
 		return holds
 	}
-	unaddressed := of.Booking != 0 && o.Order(of.Event, of.Booking).Email == ""
-	if at := (eventRef{g, of.Event}); unaddressed && r.events[at] != "" {
+	ownsBooking := false
+	if of.Booking != 0 {
+		email := o.Order(of.Event, of.Booking).Email
+		ownsBooking = email == "" || r.is([]byte(email))
+	}
+	if at := (eventRef{g, of.Event}); ownsBooking && r.events[at] != "" {
 		f := r.newFindings(at)
 		f.addPart(o, shard.Part{Event: of.Event, Booking: of.Booking})
 		if b := o.Seats().BundleOf(of.Event, of.Booking); b.Number != 0 {
@@ -66,7 +70,7 @@ func (r *run) appendRenewal(holds []*findings, o *boxoffice.Office, g int, of *b
 		holds = append(holds, f)
 	}
 	for event, n := range o.HoldsOfRenewal(of) {
-		if h, ok := o.Seats().Event(event).Hold(n); ok && (unaddressed || h.State() != inventory.HoldBooked) && r.events[eventRef{g, event}] != "" {
+		if h, ok := o.Seats().Event(event).Hold(n); ok && (ownsBooking || h.State() != inventory.HoldBooked) && r.events[eventRef{g, event}] != "" {
 			f := r.newFindings(eventRef{g, event})
 			if f.addHold(h, n); h.Bundle() != 0 {
 				f.bundles = append(f.bundles, h.Bundle())

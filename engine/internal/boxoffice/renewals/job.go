@@ -150,12 +150,12 @@ func (r *round) step(ctx context.Context, p *catalog.Package, left []*Subscriber
 func (r *round) plan(ctx context.Context, p *catalog.Package, sub *Subscriber) (boxoffice.Subscriber, error) {
 	person, err := PersonOf(ctx, r.catalog, sub.from)
 	s := boxoffice.Subscriber{From: sub.from, Holder: []byte(person.Holder)}
-	for i, had := range sub.places() {
+	for i, had := range sub.places {
 		w := resolve(p, had.place)
 		switch {
 		case person.Erased:
 			w.Reason = boxoffice.MissErased
-		case slices.Contains(sub.lost, had.id):
+		case had.lost:
 			w.Reason, w.Event = boxoffice.MissTaken, p.Nights[0].No
 		case (i+1)*len(p.Nights) > seating.MaxSeatsPerHold:
 			w.Reason = boxoffice.MissTooMany

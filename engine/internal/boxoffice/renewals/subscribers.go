@@ -1,5 +1,5 @@
-// Package renewals holds last season's seats for its subscribers. subscribers.go finds them and their seats, job.go makes the holds
-// in small steps, and report.go reads what has become of them.
+// Package renewals holds last season's seats for its subscribers. subscribers.go finds the subscribers, places.go decides who gets
+// which seat, job.go makes the holds in small steps, and report.go reads what has become of them.
 package renewals
 
 import (
@@ -16,56 +16,17 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
-	"github.com/usherhq/usher/shard/group"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
 // scanAtOnce is how many of last season's bookings are read under one lock. That takes about a millisecond.
 const scanAtOnce = 256
 
-// place is a seat or a place in an area, by id, since the new season may have another chart.
-type place struct {
-	id, ticketType string
-	inArea         bool
-}
-
-// stay counts the nights on which a ticket had one place.
-type stay struct {
-	place
-	nights, last int // last is an index into the season's nights
-}
-
 // Subscriber is one of last season's bookings.
 type Subscriber struct {
 	from    boxoffice.Subscription
-	tickets [][]stay // by their index, which is the same on all nights
-	lost    []string // seats that another subscriber had later
-}
-
-func (s *Subscriber) note(ticket, night int, p place) {
-	for len(s.tickets) <= ticket {
-		s.tickets = append(s.tickets, nil)
-	}
-	stays := &s.tickets[ticket]
-	if i := slices.IndexFunc(*stays, func(t stay) bool { return t.place == p }); i >= 0 {
-		(*stays)[i] = stay{p, (*stays)[i].nights + 1, night}
-	} else {
-		*stays = append(*stays, stay{p, 1, night})
-	}
-}
-
-// places returns for each ticket the place that it had on most nights. The later one wins a tie.
-func (s *Subscriber) places() (all []stay) {
-	for _, stays := range s.tickets {
-		if len(stays) == 0 {
-			continue
-		}
-		most := slices.MaxFunc(stays, func(a, b stay) int { return cmp.Or(a.nights-b.nights, a.last-b.last) })
-		if most.inArea || !slices.ContainsFunc(all, func(t stay) bool { return t.id == most.id && !t.inArea }) {
-			all = append(all, most)
-		}
-	}
-	return all
+	tickets [][]stay      // by their index, which is the same on all nights
+	places  []placeToHold // set by assignPlaces
 }
 
 // Season is last season.
@@ -120,7 +81,7 @@ func (s *Season) Subscribers(ctx context.Context) (all []*Subscriber, _ error) {
 	return s.complete(ctx, all)
 }
 
-// visit notes the places of booking record n, if it is a subscriber's. A ticket that was offered for resale still counts.
+// visit notes the places of booking record n, if it is a subscriber's. It includes the tickets that were offered for resale.
 func (s *Season) visit(v txn.View, night int, n uint32, of func(boxoffice.Subscription) *Subscriber) error {
 	first, ok := s.firstRecord(v, n)
 	if !ok {
@@ -128,12 +89,22 @@ func (s *Season) visit(v txn.View, night int, n uint32, of func(boxoffice.Subscr
 	}
 	tickets, err := billing.Tickets(v, n)
 	for i, t := range tickets.List {
-		isResale := func(r boxoffice.Listing) bool { return boxoffice.TicketPlace(r.Seat) == t.Seat }
-		if !t.Arrived() && (!t.Ended || slices.ContainsFunc(v.Office.Resales(v.No, n), isResale)) {
-			of(boxoffice.Subscription{Group: uint32(v.Group), Event: first.Event, Booking: first.Booking}).note(i, night, place{v.PlaceID(t.Seat), t.Type, t.InArea()})
+		if t.Arrived() || t.Ended && !isResale(v.Office.Resales(v.No, n), i, t.Seat) {
+			continue
 		}
+		subscriber := of(boxoffice.Subscription{Group: uint32(v.Group), Event: first.Event, Booking: first.Booking})
+		subscriber.note(i, night, place{v.PlaceID(t.Seat), t.Type, t.InArea()}, !t.Ended)
 	}
 	return err
+}
+
+// isResale reports whether the ticket with an index and a place is on resale, or was resold. The listings of early releases name
+// only the place.
+func isResale(listings []boxoffice.Listing, index int, place uint32) bool {
+	return slices.ContainsFunc(listings, func(l boxoffice.Listing) bool {
+		ofTicket := int(l.Ticket) == index+1 || l.Ticket == 0 && boxoffice.TicketPlace(l.Seat) == place
+		return ofTicket && l.Status != boxoffice.ResaleTakenBack
+	})
 }
 
 // firstRecord returns the first record that a booking has in this group, and whether the booking is a subscriber's.
@@ -166,25 +137,8 @@ func (s *Season) complete(ctx context.Context, found []*Subscriber) (all []*Subs
 			sub.from, all = boxoffice.Subscription{Group: uint32(ref.Group), Event: ref.No, Booking: whole.Number}, append(all, sub)
 		}
 	}
-	markLostSeats(all)
+	assignPlaces(all)
 	return all, nil
-}
-
-// markLostSeats gives a seat that has changed hands in mid-season to its later owner.
-func markLostSeats(all []*Subscriber) {
-	last := make(map[string]int)
-	for _, sub := range all {
-		for _, p := range sub.places() {
-			last[p.id] = max(last[p.id], p.last)
-		}
-	}
-	for _, sub := range all {
-		for _, p := range sub.places() {
-			if !p.inArea && p.last < last[p.id] {
-				sub.lost = append(sub.lost, p.id)
-			}
-		}
-	}
 }
 
 func recordOf(ctx context.Context, c *catalog.Catalog, from boxoffice.Subscription) (records.Ref, error) {
@@ -192,31 +146,3 @@ func recordOf(ctx context.Context, c *catalog.Catalog, from boxoffice.Subscripti
 	ref, err := c.ByNumber(ctx, int(from.Group), from.Event)
 	return records.Ref{Event: ref, Number: from.Booking}, err
 }
-
-// Person is a subscriber as last season's booking has them now.
-type Person struct {
-	records.Ref
-	boxoffice.Order
-	Holder string
-	Erased bool
-}
-
-// PersonOf reads last season's booking.
-func PersonOf(ctx context.Context, c *catalog.Catalog, from boxoffice.Subscription) (p Person, err error) {
-	if p.Ref, err = recordOf(ctx, c, from); err != nil {
-		return p, err
-	}
-	err = txn.Read(ctx, p.Event, func(v txn.View) error {
-		b, ok := v.Inventory().BookingInfo(p.Number)
-		if !ok {
-			return inventory.ErrUnknownBooking
-		}
-		p.Holder, p.Order = b.Holder, v.Office.Order(v.No, p.Number).Order
-		_, p.Erased = group.PseudonymOf([]byte(p.Holder))
-		return nil
-	})
-	return p, err
-}
-
-// LinkSubject returns what the person's link depends on, so that it stops working when the address is corrected or erased.
-func (p *Person) LinkSubject() string { return p.Holder + "\x00" + p.Email }

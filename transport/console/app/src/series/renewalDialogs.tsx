@@ -66,11 +66,11 @@ export function StartDialog({ event, of, report, onDone, onClose }: { event: Api
 }
 
 /** The children name the places. */
-export function PayDialog({ item: { hold_id, amount, buyer_name, email, from_code }, onClose, children }: { item: Subscriber; onClose: () => void; children: ComponentChildren }) {
+export function PayDialog({ item: { hold_id, amount, buyer_name, from_code }, onClose, children }: { item: Subscriber; onClose: () => void; children: ComponentChildren }) {
   const [, navigate] = useLocation();
   const { tender, choice } = useTender();
   async function pay(attempt: Attempt) {
-    const sold = await call('POST', '/v1/bookings', { ...attempt, body: { hold_id: hold_id!, payment: paymentOf(tender!, amount), seller: tillName(), buyer_name, email } });
+    const sold = await call('POST', '/v1/bookings', { ...attempt, body: { hold_id: hold_id!, payment: paymentOf(tender!, amount), seller: tillName() } });
     if (!('booked_at' in sold)) throw new UsherError({ code: 'payment_pending', outcome: 'unknown' });
     toast(t('The season ticket is renewed.'));
     navigate(orderPath(sold.booking_id));

@@ -1,0 +1,57 @@
+package renewals
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/records"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/mail"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/group"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Person is a subscriber as last season's booking has them now.
+type Person struct {
+	records.Ref
+	boxoffice.Order
+	Holder string
+	Erased bool
+}
+
+// PersonOf reads last season's booking.
+func PersonOf(ctx context.Context, c *catalog.Catalog, from boxoffice.Subscription) (p Person, err error) {
+	if p.Ref, err = recordOf(ctx, c, from); err != nil {
+		return p, err
+	}
+	err = txn.Read(ctx, p.Event, func(v txn.View) error {
+		b, ok := v.Inventory().BookingInfo(p.Number)
+		if !ok {
+			return inventory.ErrUnknownBooking
+		}
+		p.Holder, p.Order = b.Holder, v.Office.Order(v.No, p.Number).Order
+		_, p.Erased = group.PseudonymOf([]byte(p.Holder))
+		return nil
+	})
+	return p, err
+}
+
+// LinkSubject returns what the person's link depends on, so that it stops working when the address is corrected or erased.
+func (p *Person) LinkSubject() string { return p.Holder + "\x00" + p.Email }
+
+// Complete gives the order of a renewed booking the person's name, address and language, where the order has none. An order with
+// another address gets nothing: it may be somebody else's, and an erasure of the person would not find it.
+func (p *Person) Complete(o *boxoffice.Order) {
+	otherAddress := o.Email != "" && p.Email != "" && mail.Mailbox(o.Email) != mail.Mailbox(p.Email)
+	if p.Erased || otherAddress {
+		return
+	}
+	o.BuyerName = cmp.Or(o.BuyerName, p.BuyerName)
+	o.Language = cmp.Or(o.Language, p.Language)
+	if input.CheckRecipient("email", p.Email) == nil { // earlier releases have stored addresses to which no mail can be sent
+		o.Email = cmp.Or(o.Email, p.Email)
+	}
+}

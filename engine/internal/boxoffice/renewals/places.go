@@ -1,0 +1,108 @@
+package renewals
+
+import (
+	"cmp"
+	"slices"
+)
+
+// place is a seat or a place in an area, by id, since the new season may have another chart.
+type place struct {
+	id, ticketType string
+	inArea         bool
+}
+
+// stay has the nights on which a ticket had one place. Nights are indexes into the season's nights.
+type stay struct {
+	place
+	nights, last int // both include the nights that were offered for resale
+	// until is the last moment at which the subscriber is known to have had the place: 2n+1 is during night n, and 2n is before it.
+	// A subscriber who has resold every night still had the place before the first of them.
+	until int
+}
+
+// note adds a night to a ticket's stays. kept is false if the subscriber has offered that night for resale.
+func (s *Subscriber) note(ticket, night int, p place, kept bool) {
+	for len(s.tickets) <= ticket {
+		s.tickets = append(s.tickets, nil)
+	}
+	i := slices.IndexFunc(s.tickets[ticket], func(t stay) bool { return t.place == p })
+	if i < 0 {
+		i = len(s.tickets[ticket])
+		s.tickets[ticket] = append(s.tickets[ticket], stay{place: p, until: 2 * night})
+	}
+	t := &s.tickets[ticket][i]
+	t.nights++
+	t.last = night
+	if kept {
+		t.until = 2*night + 1
+	}
+}
+
+// placeToHold is the place that a renewal has for one of last season's tickets.
+type placeToHold struct {
+	place
+	lost bool // another subscriber had the seat later
+}
+
+// candidate is a ticket that asks for a place.
+type candidate struct {
+	subscriber int    // an index into the subscribers, who are in the order of their first nights, and then of their sales
+	favorite   place  // the ticket's place on most nights
+	choices    []stay // the places that it has not lost yet, the preferred one first
+}
+
+// newCandidate prefers the place of most nights, or the later one of a tie. The second choice is the ticket's last place.
+func newCandidate(subscriber int, stays []stay) *candidate {
+	most := slices.MaxFunc(stays, func(a, b stay) int { return cmp.Or(a.nights-b.nights, a.last-b.last) })
+	latest := slices.MaxFunc(stays, func(a, b stay) int { return a.last - b.last })
+	return &candidate{subscriber, most.place, slices.Compact([]stay{most, latest})}
+}
+
+// hadItAfter reports whether the candidate had its preferred seat later than another candidate that prefers the same seat.
+func (c *candidate) hadItAfter(other *candidate) bool {
+	return cmp.Or(c.choices[0].until-other.choices[0].until, c.subscriber-other.subscriber) > 0
+}
+
+// seatOwners has the candidate that each seat goes to, by the seat's id.
+type seatOwners map[string]*candidate
+
+// add gives a candidate its preferred seat, unless another one had that seat later. The loser of the two goes on to its next choice.
+// Nobody competes for an area.
+func (owners seatOwners) add(c *candidate) {
+	if len(c.choices) == 0 || c.choices[0].inArea {
+		return
+	}
+	seat, loser := c.choices[0].id, c
+	if owner := owners[seat]; owner == nil || c.hadItAfter(owner) {
+		owners[seat] = c
+		loser = owner
+	}
+	if loser != nil {
+		loser.choices = loser.choices[1:]
+		owners.add(loser)
+	}
+}
+
+// assignPlaces sets each subscriber's places. A seat that several subscribers want goes to the last one who had it.
+func assignPlaces(all []*Subscriber) {
+	var candidates []*candidate
+	owners := make(seatOwners)
+	for i, s := range all {
+		for _, stays := range s.tickets {
+			if len(stays) > 0 {
+				c := newCandidate(i, stays)
+				candidates = append(candidates, c)
+				owners.add(c)
+			}
+		}
+	}
+	for _, c := range candidates {
+		s, lost := all[c.subscriber], placeToHold{place: c.favorite, lost: true}
+		switch {
+		case len(c.choices) > 0:
+			s.places = append(s.places, placeToHold{place: c.choices[0].place})
+		case owners[lost.id].subscriber != c.subscriber && !slices.Contains(s.places, lost): // a subscriber has each seat once
+			s.places = append(s.places, lost)
+		}
+	}
+}
