@@ -7,6 +7,7 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/boxoffice/mailing"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/shard/network"
 	"github.com/usherhq/usher/waitroom"
@@ -65,7 +66,22 @@ func (e *instance) announced(ctx context.Context, ref *catalog.Event, about uint
 	if a.hold != 0 {
 		a.HoldID = ref.HoldID(a.hold)
 	}
-	return a, nil
+	return a, txn.Local(ctx, ref, func(v txn.View) error {
+		if end := a.saleEnd(v); end != 0 && end < t.Deadline {
+			a.ExpiresAt = unixMilli(end)
+		}
+		return nil
+	})
+}
+
+// saleEnd returns when the admission stops being of use for an event, in unix ms; 0: never. A hold outlasts the end of a presale.
+func (a *announcedAdmission) saleEnd(v txn.View) int64 {
+	for _, p := range v.Settings.StoredPresales() {
+		if p.Channel == a.Channel && a.hold == 0 && v.Now < p.Until && p.Until < v.Settings.Onsale() {
+			return p.Until
+		}
+	}
+	return v.Head().OffsaleAt()
 }
 
 // mailTurn is mailing.Service.Turn.

@@ -88,6 +88,29 @@ func TestBallotMailsTurns(t *testing.T) {
 	dead("after the admission", sent[3].Link)
 }
 
+func TestBallotDeadlineIsWithinTheSale(t *testing.T) {
+	r := newMailroom(t)
+	presaleEnd, saleEnd := onsaleIn(r.clock, 71*time.Hour+30*time.Minute).Truncate(time.Second), onsaleIn(r.clock, 80*time.Hour).Truncate(time.Second)
+	event := r.ballot(10, func(s *engine.EventSpec) {
+		s.OffsaleAt = &saleEnd
+		s.Channels["fans"].Presale.Until = presaleEnd.Format(time.RFC3339)
+	})
+	r.enterBallot(event, "ada", engine.JoinRequest{})
+	r.enterBallot(event, "bob", engine.JoinRequest{Request: &engine.SeatRequest{Quantity: 1}})
+	r.enterBallot(event, "fan", engine.JoinRequest{ChannelKey: "fans-only"})
+	r.want()
+	r.drawBallot()
+	for _, m := range r.want("ada queue_admitted 0", "bob queue_admitted 0", "fan queue_admitted 0") {
+		want := saleEnd
+		if m.To == "fan@example.org" {
+			want = presaleEnd
+		}
+		if !m.ExpiresAt.Equal(want) {
+			t.Errorf("%s has until %v, want %v", m.To, m.ExpiresAt, want)
+		}
+	}
+}
+
 func TestBallotLinkOutlastsItsSession(t *testing.T) {
 	for name, afterBooking := range map[string]error{"confirmed": nil, "anonymous": guest.ErrLinkInvalid} {
 		t.Run(name, func(t *testing.T) {

@@ -214,7 +214,7 @@ components:
         hold_id: {type: string, description: 'The hold that was made for the request. Read it with your key for its seats, price and status: that does not accept it.'}
         no_hold_reason: {type: string, enum: [no_seats, too_expensive, limit, not_on_sale, network_limit], description: Why nothing was held for the request.}
         types_dropped: {type: boolean, description: 'Some ticket types were not available, so those tickets have the standard price.'}
-        expires_at: {type: string, format: date-time, description: 'The latest time to begin the session or, once it has begun, its end.'}
+        expires_at: {type: string, format: date-time, description: 'The latest time to begin the session or, once it has begun, its end. It is never after the end of the event''s sale or, without a hold, of the channel''s presale.'}
     DeletionItem:
       type: object
       description: A notification that an event was deleted, for readers that have opted in.
