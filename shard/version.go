@@ -57,6 +57,9 @@ const LiveVouchersVersion = 18
 // outlasts its session. Mailed links depend on both.
 const EndedLinksVersion = 18
 
+// LocalDatesVersion is the cluster version in which a mail log tells a corrected time zone from a postponement.
+const LocalDatesVersion = 18
+
 // RoundTaxVersion is the cluster version with tax rates that round the tax instead of the net amount.
 const RoundTaxVersion = 18
 

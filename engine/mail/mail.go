@@ -70,6 +70,8 @@ type Message struct {
 	Logo     venue.Logo
 
 	Orders []Order
+	// ZoneCorrected means that Tickets are sent again because an event's time zone was corrected. Its local date and time are as before.
+	ZoneCorrected bool
 
 	Event    *Event // of the offer, the admission or the code
 	Quantity int    // tickets in the offer

@@ -73,6 +73,8 @@ type MailLog struct {
 	Mails    []Mail        // oldest first, never with two rejections in a row; replaced, never changed in place
 	Nights   []MailedNight // of the last message that was accepted
 	Mark     network.Mark  // that of a guest who has paid nothing for the booking, and against whose network its mail counts
+	// LocalDates is a hash of the local dates and show times in the last message that was accepted; 0: they are unknown.
+	LocalDates uint64
 }
 
 // Fields lists the fields of the record.
@@ -83,6 +85,7 @@ func (r *MailLog) Fields(f *fields.Fields) {
 	fields.List(f, &r.Mails, MaxMailLog, func(f *fields.Fields, m *Mail) { m.list(f) })
 	listMailedNights(f, &r.Nights)
 	r.Mark.List(f)
+	f.U64(&r.LocalDates)
 }
 
 func (r *MailLog) keptUntil() int64 { return never }
@@ -113,6 +116,7 @@ type NoteMail struct {
 	Event, Booking uint32
 	Mail           Mail
 	Nights         []MailedNight
+	LocalDates     uint64 // as in MailLog
 }
 
 var opNoteMail = opcode.Define[NoteMail](opcode.Op{Number: 211, Since: shard.GuestVersion, Office: true})
@@ -124,6 +128,15 @@ func (c *NoteMail) Fields(f *fields.Fields) {
 	f.U32(&c.Booking)
 	c.Mail.list(f)
 	listMailedNights(f, &c.Nights)
+	f.U64(&c.LocalDates)
+}
+
+// MinVersion implements [opcode.Versioned].
+func (c *NoteMail) MinVersion() uint32 {
+	if c.LocalDates != 0 {
+		return shard.LocalDatesVersion
+	}
+	return opNoteMail.Since
 }
 
 // apply stores nothing for an order without an address: it may have been erased while the message was on its way.
@@ -138,6 +151,7 @@ func (c *NoteMail) apply(o *Office, now int64, out *shard.Result) {
 		}
 		if m.At = now; m.Reply == 0 {
 			r.Accepted, r.Nights = r.Accepted+1, c.Nights
+			r.LocalDates = c.LocalDates
 		}
 		r.Mails = slices.Concat(r.Mails[max(len(r.Mails)-MaxMailLog+1, 0):], []Mail{m})
 		o.write(c.Event).mail.store(o.gen, r)

@@ -327,6 +327,14 @@ func TestPreviewIncludesTheImages(t *testing.T) {
 	}
 }
 
+func TestCorrectedTimeZoneIsNeitherANewDateNorASale(t *testing.T) {
+	m := sample(mail.Tickets)
+	m.ZoneCorrected = true
+	if p := written(m); !strings.Contains(p.text, "time zone") || strings.Contains(p.text, "moved") || strings.Contains(p.text, "Thank you") {
+		t.Errorf("%s:\n%s", p.subject, p.text)
+	}
+}
+
 func TestMessagesAboutASeason(t *testing.T) {
 	for kind, c := range map[mail.Kind]struct {
 		night func(*mail.Event) // changes the one that the message is about

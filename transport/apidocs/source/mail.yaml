@@ -23,13 +23,13 @@ tags:
 
     | `kind` | when |
     |---|---|
-    | `tickets` | A booking is made, its `email` is [corrected](/docs/api/bookings#update-order-details), or staff send it again |
+    | `tickets` | A booking is made, its `email` is [corrected](/docs/api/bookings#update-order-details), staff send it again, or the [time zone](/docs/reference/times-and-names#correcting-the-time-zone) of its event is corrected |
     | `order_changed` | Its tickets, their seats or the names on them have changed, also by resale |
     | `order_cancelled` | It has no tickets left |
-    | `event_postponed` | An event has another date or time |
+    | `event_postponed` | An event has another local date or time |
     | `event_cancelled` | An event is cancelled |
     | `waitlist_offer` | Seats are held for a party of the waiting list |
-    | `queue_admitted` | It is an entrant's turn in a [ballot](/docs/guides/ballot). It has the deadline, and the held seats with their price or the reason why there are none. It is not sent once the admission or the sale has ended |
+    | `queue_admitted` | It is an entrant's turn in a [ballot](/docs/guides/ballot). It has the deadline, which is never after the end of the sale, and the held seats with their price or the reason why there are none. It is not sent once the admission or the sale has ended |
     | `renewal_offer` | A [renewal](/docs/reference/renewals) is held, or gets another deadline. Unless `mail_to` is `nobody`, every subscriber gets it, and the mail of the booking that follows |
 
     A message is written when it is sent, and has all tickets that are valid then. So several changes in quick succession, or during

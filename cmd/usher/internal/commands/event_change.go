@@ -34,13 +34,36 @@ func (c *eventChangeCmd) Run(ctx context.Context, t *cli.Term) error {
 	if c.several() {
 		printWarnings(t, new(engine.Event), c.Price)
 	}
-	return showChange(ctx, t, c, c.seriesFlags, c.Event, client.Patch(client.EventPath(c.Event), change), func(t *cli.Term, e *engine.Event) {
+	var mailTo engine.MailTo
+	err = showChange(ctx, t, c, c.seriesFlags, c.Event, client.Patch(client.EventPath(c.Event), change), func(t *cli.Term, e *engine.Event) {
 		t.Printf("event %s changed: settings_version %d\n", e.EventID, e.SettingsVersion)
 		if c.EventDate+c.ShowTime+c.Timezone != "" {
 			t.Printf("starts %s\n", cli.Time(e.Local(e.StartsAt)))
 		}
 		printSettings(t, e, c.Price)
+		mailTo = e.MailTo
 	})
+	if err == nil && mailTo != engine.MailToNobody && !c.JSON {
+		c.noteMail(ctx, t, change)
+	}
+	return err
+}
+
+// noteMail says that a change of the event's start is mailed to its buyers, if the server sends mail.
+func (c *eventChangeCmd) noteMail(ctx context.Context, t *cli.Term, change object) {
+	var news string
+	switch {
+	case change["event_date"] != nil || change["show_time"] != nil:
+		news = "the new date and time"
+	case change["timezone"] != nil:
+		news = "a corrected calendar entry, unless the event has no show time"
+	default:
+		return
+	}
+	var mail struct{ Enabled bool }
+	if _, err := client.Send(ctx, c, client.Get("/v1/mail"), &mail); err == nil && mail.Enabled { // the change is made in any case
+		t.Notef("buyers who get mail (see mail_to) are sent %s", news)
+	}
 }
 
 // change returns the body of the request. It checks only what the server cannot check.

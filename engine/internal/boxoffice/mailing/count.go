@@ -72,7 +72,7 @@ func (s *Service) count(ctx context.Context, id network.ID, to, messageID string
 func (b *booking) causedBy(kind mail.Kind) network.Mark {
 	told, _ := b.log.Told()
 	paidLater := b.order.Amount != nil && b.order.Amount.Amount > 0 // for a move to better seats
-	if paidLater || kind == mail.EventCancelled || kind == mail.EventPostponed || b.content.Resends > told.Resends {
+	if paidLater || kind == mail.EventCancelled || kind == mail.EventPostponed || b.onlyZoneChanged() || b.content.Resends > told.Resends {
 		return 0
 	}
 	return b.log.Mark

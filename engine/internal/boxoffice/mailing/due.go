@@ -151,6 +151,22 @@ func contentOf(o *mail.Order, email string, resends uint32) boxoffice.MailConten
 	return c
 }
 
+// localDatesOf hashes the dates and show times of an order as its messages state them, without their time zones. The hash is stored,
+// so what goes into it never changes.
+func localDatesOf(o *mail.Order) uint64 {
+	var dates []string
+	for _, ev := range o.Events {
+		layout := time.DateTime
+		if ev.AllDay {
+			layout = time.DateOnly
+		}
+		if len(ev.Tickets) > 0 || ev.ForResale > 0 {
+			dates = append(dates, ev.EventID, ev.StartsAt.Format(layout))
+		}
+	}
+	return hash(dates...)
+}
+
 func addressHash(bookingID, email string) uint64 { return hash(bookingID, strings.ToLower(email)) }
 
 // hash never returns 0.
@@ -181,8 +197,25 @@ func (b *booking) floods(now int64) bool {
 	return len(b.log.Mails) == boxoffice.MaxMailLog && now-b.log.Mails[0].At < (24*time.Hour).Milliseconds() && told.Resends == b.content.Resends
 }
 
-// kind returns the kind of the message that is due.
+// kind returns the kind of the message that is due. After a correction of the time zone, the tickets are sent again for their
+// calendar entries. The entry of an event without a show time has no time zone, and needs no message.
 func (b *booking) kind() mail.Kind {
+	switch {
+	case !b.onlyZoneChanged():
+		return b.kindOfChange()
+	case slices.ContainsFunc(b.order.Events, func(ev mail.Event) bool { return !ev.AllDay && !ev.Unchanged }):
+		return mail.Tickets
+	}
+	return baseline
+}
+
+// onlyZoneChanged reports whether an event starts at another instant, but still at the local date and time that the buyer was told.
+func (b *booking) onlyZoneChanged() bool {
+	return b.kindOfChange() == mail.EventPostponed && b.log.LocalDates == localDatesOf(&b.order)
+}
+
+// kindOfChange returns the kind that follows from the hashes of the tickets and of the instants at which the events start.
+func (b *booking) kindOfChange() mail.Kind {
 	now := b.content
 	told, before := b.log.Told()
 	cancelled := slices.ContainsFunc(b.order.Events, func(ev mail.Event) bool { return ev.Cancelled })

@@ -112,6 +112,7 @@ func (s *Service) aboutBooking(ctx context.Context, ref records.Ref, f *webhooks
 		return nil, s.note(ctx, b, kind, 0)
 	}
 	m := &mail.Message{ID: b.messageID(), Kind: kind, To: b.stored.Email, Name: b.stored.BuyerName, Language: b.stored.Language, Orders: []mail.Order{b.order}}
+	m.ZoneCorrected = b.onlyZoneChanged()
 	if m.Orders[0].Link, err = s.Link(ctx, b.order.BookingID, b.linkSubject()); err != nil {
 		return nil, err
 	}
@@ -146,6 +147,9 @@ func (s *Service) send(ctx context.Context, m *mail.Message) error {
 // otherwise be sent again.
 func (s *Service) note(ctx context.Context, b *booking, kind mail.Kind, reply int) error {
 	cmd := &boxoffice.NoteMail{Event: b.Event.No, Booking: b.Number, Nights: b.nights, Mail: boxoffice.Mail{Kind: kindNumber(kind), Content: b.content, Reply: uint32(reply)}}
+	if s.Catalog.Replicas.Supports(shard.LocalDatesVersion) {
+		cmd.LocalDates = localDatesOf(&b.order)
+	}
 	for {
 		attempt, cancel := context.WithTimeout(context.WithoutCancel(ctx), noteTimeout)
 		_, err := s.Catalog.Replicas.Commit(attempt, b.Event.Group, cmd)

@@ -141,6 +141,10 @@ func (w *writer) introduce(o *mail.Order, tickets int, hasOthers bool) {
 	if hasOthers && w.m.Kind != mail.EventCancelled {
 		w.Notices, changed = append(w.Notices, w.t.OthersStay), w.t.NightsIntro
 	}
+	if w.m.ZoneCorrected {
+		w.begin(w.t.Zone, topic, w.t.ZoneIntro)
+		return
+	}
 	if tickets == 0 && o.ForResale > 0 && w.m.Kind != mail.EventPostponed && w.m.Kind != mail.EventCancelled {
 		w.begin(w.t.Changed, topic, w.forResale(o))
 		return

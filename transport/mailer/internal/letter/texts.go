@@ -17,6 +17,7 @@ type texts struct {
 	Changed, ChangedIntro                     string
 	Cancelled, CancelledIntro                 string
 	Moved, MovedIntro, MovedOneOf             string
+	Zone, ZoneIntro                           string
 	CalledOff, CalledOffIntro, CalledOffOneOf string
 
 	EventIsOff, TicketsAreVoid, ShowTickets, MoreTickets, Nth, Section, Row, Seat, Standing, QRCode string

@@ -26,6 +26,8 @@ var german = texts{
 	Moved:          "Neuer Termin",
 	MovedIntro:     "Diese Veranstaltung wurde auf %s verlegt. Ihre Tickets bleiben gültig.",
 	MovedOneOf:     "Mindestens eine Veranstaltung Ihrer Buchung wurde verlegt. Bitte prüfen Sie die Termine unten. Ihre Tickets bleiben gültig.",
+	Zone:           "Kalendereintrag korrigiert",
+	ZoneIntro:      "Wir haben eine Zeitzone korrigiert. Ihre Tickets gelten weiterhin für dasselbe Datum und dieselbe Ortszeit. Wenn Sie den Termin in Ihrem Kalender gespeichert haben, verwenden Sie bitte stattdessen den angehängten Eintrag.",
 	CalledOff:      "Veranstaltung abgesagt",
 	CalledOffIntro: "Diese Veranstaltung findet leider nicht statt. Ihre Tickets gelten nicht mehr.",
 	CalledOffOneOf: "Leider finden nicht alle Veranstaltungen Ihrer Buchung statt. Ihre Tickets für die übrigen bleiben gültig.",

@@ -25,6 +25,8 @@ var english = texts{
 	Moved:          "Event rescheduled",
 	MovedIntro:     "This event has been moved to %s. Your tickets stay valid.",
 	MovedOneOf:     "At least one event in your booking has been moved. Please check the dates and times below. Your tickets stay valid.",
+	Zone:           "Calendar entry corrected",
+	ZoneIntro:      "We have corrected a time zone. Your tickets stay valid for the same date and local time. If you have saved the event in your calendar, please use the attached entry instead.",
 	CalledOff:      "Event cancelled",
 	CalledOffIntro: "We are sorry: this event will not take place. Your tickets are no longer valid.",
 	CalledOffOneOf: "We are sorry: not all events in your booking will take place. Your tickets for the others stay valid.",

@@ -26,6 +26,8 @@ var spanish = texts{
 	Moved:          "Evento reprogramado",
 	MovedIntro:     "Este evento se ha trasladado al %s. Sus entradas siguen siendo válidas.",
 	MovedOneOf:     "Al menos un evento de su compra se ha trasladado. Revise las fechas y horas a continuación. Sus entradas siguen siendo válidas.",
+	Zone:           "Cita de calendario corregida",
+	ZoneIntro:      "Hemos corregido una zona horaria. Sus entradas siguen siendo válidas para la misma fecha y hora local. Si guardó el evento en su calendario, sustitúyalo por el archivo adjunto.",
 	CalledOff:      "Evento cancelado",
 	CalledOffIntro: "Lo sentimos: este evento no se celebrará. Sus entradas ya no son válidas.",
 	CalledOffOneOf: "Lo sentimos: no se celebrarán todos los eventos de su compra. Sus entradas para los demás siguen siendo válidas.",

@@ -26,6 +26,8 @@ var french = texts{
 	Moved:          "Événement déplacé",
 	MovedIntro:     "Cet événement a été déplacé au %s. Vos billets restent valables.",
 	MovedOneOf:     "Au moins un événement de votre commande a été déplacé. Vérifiez les dates et horaires ci-dessous. Vos billets restent valables.",
+	Zone:           "Entrée d’agenda corrigée",
+	ZoneIntro:      "Nous avons corrigé un fuseau horaire. Vos billets restent valables pour la même date et la même heure locale. Si vous avez enregistré l’événement dans votre agenda, remplacez-le par le fichier joint.",
 	CalledOff:      "Événement annulé",
 	CalledOffIntro: "Nous sommes désolés\u00a0: cet événement n’aura pas lieu. Vos billets ne sont plus valables.",
 	CalledOffOneOf: "Nous sommes désolés\u00a0: une partie des événements de votre commande n’aura pas lieu. Vos billets pour les autres restent valables.",

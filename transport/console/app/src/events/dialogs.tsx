@@ -80,6 +80,7 @@ export function TimeZoneDialog({ event, onChange, onClose }: EventTabProps & { o
       {warnings ? <NewStart {...{ event, warnings, onClose }} /> : (
         <Form submit={t('Save time zone')} onSubmit={save} onCancel={onClose}>
           <p>{t('The event still begins on {when}, but in the new time zone. Tickets stay valid.', { when: eventStart(event) })}</p>
+          {event.show_time && placesOf(event).sold > 0 && <WhoIsTold event={event} />}
           <TimeZoneField value={timezone} onChange={setTimezone} />
           {(sale.onsale_at ?? sale.offsale_at) && <CheckField label={t('Keep the local times at which the sale begins and ends')} value={withSale} onChange={setWithSale} />}
         </Form>

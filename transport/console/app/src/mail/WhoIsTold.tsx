@@ -2,7 +2,7 @@ import type { Api } from '../api/types';
 import { t } from '../text/t';
 import { useMailEnabled } from './sending';
 
-/** Says which buyers hear of a postponement or a cancellation. */
+/** Says which buyers hear of a postponement, a corrected time zone or a cancellation. */
 export function WhoIsTold({ event }: { event: Api['Event'] }) {
   const mail = useMailEnabled();
   if (mail === undefined) return null;
