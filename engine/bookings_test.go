@@ -281,6 +281,25 @@ func TestLateMoneyKeepsTheOrder(t *testing.T) {
 	}
 }
 
+func TestImportDryRunCountsItsEarlierItems(t *testing.T) {
+	t.Parallel()
+	e := start(t, engine.Config{})
+	event := enginetest.Hall(t, e)
+	var items []engine.ImportItem
+	for i, places := range []int{60, 50, 40, 1} {
+		items = append(items, engine.ImportItem{
+			EventID: event, SeatIDs: []string{fmt.Sprint("A-", 1+i%3)}, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: places}},
+			OrderDetails: engine.OrderDetails{OrderReference: fmt.Sprint(i)},
+		})
+	}
+	dry := must(e.ImportBookings(t.Context(), engine.ImportRequest{Items: items, DryRun: true}))(t)
+	for i, done := range must(e.ImportBookings(t.Context(), engine.ImportRequest{Items: items}))(t) {
+		if fmt.Sprint(dry[i].Err) != fmt.Sprint(done.Err) || (done.Err != nil) != (i%2 == 1) {
+			t.Errorf("item %d: the dry run has %v, and the import %v", i, dry[i].Err, done.Err)
+		}
+	}
+}
+
 func TestImportBookings(t *testing.T) {
 	t.Parallel()
 	p := newProvider()
@@ -305,7 +324,7 @@ func TestImportBookings(t *testing.T) {
 		return all
 	}
 	const ok, known, valid, failed = engine.ImportDone, engine.ImportKnown, engine.ImportValid, engine.ImportFailed
-	if got := statuses(true, items...); !slices.Equal(got, []engine.ImportStatus{valid, valid, failed, failed, failed, failed, valid}) {
+	if got := statuses(true, items...); !slices.Equal(got, []engine.ImportStatus{valid, valid, failed, failed, failed, failed, failed}) {
 		t.Errorf("a dry run: %v", got)
 	}
 	if got := statuses(false, items...); !slices.Equal(got, []engine.ImportStatus{ok, ok, failed, failed, failed, failed, failed}) {

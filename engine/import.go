@@ -110,6 +110,7 @@ func (eng *Engine) ImportBookings(ctx context.Context, r ImportRequest) ([]Impor
 		return nil, err
 	}
 	m := importer{e: e, results: make([]ImportResult, len(r.Items)), seen: make(map[[2]string]int), events: make(map[string]*catalog.Event)}
+	m.planned = make(map[plannedPlace]uint32)
 	for i := range r.Items {
 		ref, b, err := m.prepare(ctx, i, &r.Items[i])
 		switch {
@@ -161,6 +162,13 @@ type importer struct {
 	batches []*importBatch
 	seen    map[[2]string]int         // items by event and order reference
 	events  map[string]*catalog.Event // by id, as their leaders had them when the import began
+	planned map[plannedPlace]uint32   // how many tickets the earlier items of a dry run would have taken
+}
+
+// plannedPlace is a seat or an area of an event, as boxoffice.TicketPlace returns it.
+type plannedPlace struct {
+	eventID string
+	place   uint32
 }
 
 // importBatch has items of one event that the log takes together.
@@ -355,12 +363,15 @@ func (m *importer) run(ctx context.Context, b *importBatch) error {
 
 // dryRun finds out what run would do with a batch.
 func (m *importer) dryRun(ctx context.Context, b *importBatch) error {
-	return txn.Read(ctx, b.ref, func(v txn.View) error {
+	return txn.Read(ctx, b.ref, func(v txn.View) error { // which runs once, since it rejects nothing
 		for i := range b.items {
 			existing, match := v.Office.Known(b.ref.No, &b.items[i])
 			var out shard.Result
 			if existing == 0 {
 				out.Err = v.Seats().RefuseImport(v.Now, b.ref.No, &b.items[i].Import, &out)
+			}
+			if existing == 0 && out.Err == nil {
+				out.Conflicts = m.plan(v, b.items[i].Seats)
 			}
 			if m.setResult(b, i, existing, match, out.Conflicts, out.Version); existing == 0 && len(out.Conflicts) == 0 {
 				m.results[b.indexes[i]] = ImportResult{Status: ImportValid}
@@ -371,6 +382,30 @@ func (m *importer) dryRun(ctx context.Context, b *importBatch) error {
 		}
 		return nil
 	})
+}
+
+// plan takes the seats and places of an item in a dry run. If earlier items have taken some, it returns those, and takes nothing.
+func (m *importer) plan(v txn.View, seats []uint32) (conflicts []inventory.Conflict) {
+	ev := v.Inventory()
+	terms := inventory.Terms{Channel: ev.ChannelIn(seats)}
+	for _, code := range seats {
+		taken := m.planned[plannedPlace{v.ID, boxoffice.TicketPlace(code)}]
+		if area, wanted, inArea := inventory.SplitCode(code); inArea {
+			free := ev.PlacesIn(area, terms.Reach())
+			if left := free - min(taken, free); left < wanted {
+				conflicts = append(conflicts, inventory.Conflict{Seat: inventory.AreaCode(area, left), Status: inventory.Held})
+			}
+		} else if taken > 0 {
+			conflicts = append(conflicts, inventory.Conflict{Seat: code, Status: inventory.Booked})
+		}
+	}
+	if len(conflicts) > 0 {
+		return conflicts
+	}
+	for i, code := range seats {
+		m.planned[plannedPlace{v.ID, boxoffice.TicketPlace(code)}] += inventory.People(seats[i : i+1])
+	}
+	return nil
 }
 
 // setResult stores the result of item i of a batch. booking is 0 if there is none. match says how the item compares with an earlier

@@ -344,6 +344,18 @@ func (eng *Engine) AddVouchers(ctx context.Context, r VoucherAddition) (AddedVou
 	return AddedVouchers{added, len(r.List) - added, append([]CodedVoucher{}, made...), append([]chart.Problem{}, vouchers.Warnings(r.List)...)}, nil
 }
 
+// PreviewVouchers returns the warnings or the error that AddVouchers would, and adds nothing. It does not check quotas.
+func (eng *Engine) PreviewVouchers(ctx context.Context, r VoucherAddition) ([]chart.Problem, error) {
+	ref, _, err := instanceOf(eng).find(ctx, catalog.EventID(r.EventID))
+	if err == nil {
+		_, err = vouchers.PreviewAdd(ctx, ref, r.List)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return vouchers.Warnings(r.List), nil
+}
+
 // VoucherWithdrawal withdraws vouchers of an event.
 type VoucherWithdrawal struct {
 	EventID        string

@@ -73,12 +73,29 @@ func TestImportsAreInTheEventsCurrency(t *testing.T) {
 	path = "/v1/events/" + event + "/vouchers"
 	const gifts = "voucher_code,amount\nGIFT-K7Q4-XM2P,20.00\nGIFT-T9W3-HC4N,¥35\n"
 	h.post(path+"?dry_run=true&decimal=point", gifts, asFile).is(200).field("read", 2).field("preview.1.amount.amount", 3500).field("guessed.currency", "CNY").field("columns.0.field", "code")
-	h.post(path+"?dry_run=true", gifts+"GIFT,\n", asFile).is(200).field("without_discount", 1)
+	h.post(path+"?dry_run=true&unchecked=true", gifts+"GIFT,\n", asFile).is(200).field("without_discount", 1)
 	h.get(path).count("items", 0)
 	h.post(path, "code,amount\n"+strings.Repeat("GIFT,€5\n", 300), asFile).invalid("body").count("questions", 1).has("299 more").count("columns", 2)
 	h.post(path, gifts, asFile).is(200).field("added", 2)
 	h.get(path).field("items.0.amount.amount", 2000).field("items.0.amount.currency", "CNY")
 	h.post(path+"/withdraw", "code,amount,expires\nGIFT-K7Q4-XM2P,1.200,03/04/2030\n", asFile).is(200).field("withdrawn", 1)
+}
+
+func TestVoucherDryRunRejectsWhatTheImportRejects(t *testing.T) {
+	h := newServer(t)
+	path := "/v1/events/" + h.yuanEvent() + "/vouchers"
+	for _, file := range []string{
+		"code,description\nK7QD2MXW9T,Five off\n",
+		"code,percent\nK7QD2MXW9T,10%\nk7qd2mxw9t,20%\n",
+		"code,amount,currency\nK7QD2MXW9T,5.00,EUR\n",
+		"code,percent\n" + strings.Repeat("K", 65) + ",10%\n",
+	} {
+		rejection := h.post(path, file, asFile).invalid("body").str("detail")
+		h.post(path+"?dry_run=true", file, asFile).invalid("body").field("detail", rejection)
+	}
+	h.post(path+"?dry_run=true", "code,percent\nABC,10%\n", asFile).is(200).has("easy to guess")
+	h.post(path+"?unchecked=true", "code,percent\nABC,10%\n", asFile).invalid("unchecked")
+	h.get(path).count("items", 0)
 }
 
 // Only the first line's cells become metadata, so the later attendees need entries of their own.

@@ -238,6 +238,8 @@ tags:
     `--erase-within`, 24 hours by default. The same goes for values that you replace. An [erasure](/docs/api/erasures) also removes
     the `holder_id`, covers all records of a person, and is applied again after a restore. Details sent with a payment that did not result in a booking are removed after 30 days.
 
+    The booking of a [renewal](/docs/reference/renewals#personal-data) gets last season's `buyer_name`, `email` and `language` by default.
+
     ## What the checkout asks for
 
     An event's [`checkout`](/docs/api/events#checkoutsettings) says which order details buyers are asked for, and
@@ -1131,7 +1133,7 @@ components:
       required: [items]
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/ImportItem'}, minItems: 1, maxItems: 1000}
-        dry_run: {type: boolean, default: false, description: Validate the items without importing them. Importable items are reported as `valid`.}
+        dry_run: {type: boolean, default: false, description: Validate the items without importing them. Items that could be imported after the earlier ones of the same request are reported as `valid`.}
     ImportItem:
       type: object
       description: 'All of an order''s seats for one event. Requires `seat_ids`, `areas` or both.'

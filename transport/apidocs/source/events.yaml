@@ -231,7 +231,7 @@ paths:
         - **To postpone** an event, change `event_date` or `show_time`. The `event_id` does not change. An explicit `offsale_at` is
           kept, and a default one moves to the end of the new day. If the venue already has an event at the new date and time, the
           response is 409 `event_exists`. Check the response's [`warnings`](/docs/reference/times-and-names#warnings).
-        - **To correct the time zone**, change `timezone`. The date and show time stay, so `starts_at` moves, as in a postponement.
+        - **To correct the time zone**, change `timezone`. The date and show time stay, so `starts_at` moves. Buyers are [mailed](/docs/api/mail) a corrected calendar entry.
           Local times in the same request are in the new zone.
         - **Limits** apply to new claims. Holders keep the seats they already have, and those count towards the limit.
         - **[Channels](#channel)** are updated by name: `{"channels":{"fanclub":{"key":"a new secret"}}}` replaces a key, and
@@ -594,7 +594,8 @@ paths:
       - {name: tickets, in: query, description: 'The `tickets` for rows that have none.', schema: {type: integer, format: int64, minimum: 1, maximum: 10000}}
       - {name: tickets_per_use, in: query, description: 'The `tickets_per_use` for rows that have none.', schema: {type: integer, format: int64, minimum: 1, maximum: 1000}}
       - {name: scope, in: query, description: 'The `scope` for rows that have none.', schema: {$ref: '#/components/schemas/VoucherScope'}}
-      - {name: dry_run, in: query, description: 'Only reads the list, and shows how. Its codes and the event''s limits are not checked.', schema: {type: boolean, default: false}}
+      - {name: dry_run, in: query, description: 'Stores nothing. The response is the error that the list would get now, or shows how it was read. Quotas are not checked.', schema: {type: boolean, default: false}}
+      - {name: unchecked, in: query, description: 'With `dry_run`: only reads the list, for a form that asks for the missing discounts afterwards.', schema: {type: boolean, default: false}}
       - {$ref: '#/components/parameters/DecimalMark'}
       - {$ref: '#/components/parameters/DateOrder'}
       - {$ref: '#/components/parameters/Column'}
@@ -627,7 +628,7 @@ paths:
                   columns: {type: array, items: {$ref: '#/components/schemas/FileColumn'}, description: 'For a spreadsheet: how its columns were read.'}
                   guessed: {$ref: '#/components/schemas/Guessed'}
                   read: {type: integer, format: int64, description: 'With `dry_run`: how many vouchers the list has.'}
-                  without_discount: {type: integer, format: int64, description: 'With `dry_run`: how many of them still need a `percent` or an `amount`.'}
+                  without_discount: {type: integer, format: int64, description: 'With `unchecked`: how many of them still need a `percent` or an `amount`.'}
                   preview: {type: array, description: 'With `dry_run`: the first five.', items: {$ref: '#/components/schemas/CodedVoucher'}}
               example: {added: 1, changed: 0, made: [], warnings: []}
       x-errors: [unknown_event, too_many_vouchers, quota_exceeded, too_large, unsupported_media_type]

@@ -49,12 +49,16 @@ type voucherList = codeListUpload[engine.CodedVoucher]
 
 type newVouchers struct {
 	voucherList
-	dryRun bool
+	dryRun    bool
+	unchecked bool // the dry run only reads the list, which may still lack its discounts
 }
 
 func (a *API) readNewVouchers(c *Request) newVouchers {
 	q := c.Query()
-	dryRun := q.Flag("dry_run")
+	dryRun, unchecked := q.Flag("dry_run"), q.Flag("unchecked")
+	if unchecked && !dryRun {
+		q.Refuse("unchecked", "needs dry_run=true")
+	}
 	if dryRun {
 		c.SkipAudit() // a person who maps columns sends many
 	}
@@ -70,7 +74,7 @@ func (a *API) readNewVouchers(c *Request) newVouchers {
 	return newVouchers{readCodeList(c, codelist.Vouchers(codelist.VoucherDefaults{
 		Percent: q.Text("percent"), Amount: q.Text("amount"), Currency: q.Text("currency"), Uses: q.Text("uses"), Decimal: readDecimalMark(c),
 		ValidUntil: q.Text("valid_until"), Tickets: q.Text("tickets"), TicketsPerUse: q.Text("tickets_per_use"), Scope: q.Text("scope"), Dates: readDateOrder(c),
-	}, currency)), dryRun}
+	}, currency)), dryRun, unchecked}
 }
 
 func readOldVouchers(c *Request) voucherList { return readCodeList(c, codelist.VoucherCodes()) }
@@ -89,19 +93,28 @@ const maxPreview = 5
 
 func (a *API) addVouchers(ctx context.Context, r newVouchers) (addedVouchers, error) {
 	if r.dryRun {
-		_, err := a.Backend.Event(ctx, r.EventID)
-		none := engine.AddedVouchers{Made: []engine.CodedVoucher{}, Warnings: response.NeverNull(r.Warnings)}
-		without := 0
-		for i := range r.Items {
-			if r.Items[i].Amount == nil && r.Items[i].Percent == 0 {
-				without++
-			}
-		}
-		return addedVouchers{none, r.Reading, len(r.Items), without, r.Items[:min(len(r.Items), maxPreview)]}, err
+		return a.previewVouchers(ctx, r)
 	}
 	got, err := a.Backend.AddVouchers(ctx, engine.VoucherAddition{EventID: r.EventID, List: r.Items, IdempotencyKey: r.Key})
 	got.Warnings = append(got.Warnings, r.Warnings...)
 	return addedVouchers{AddedVouchers: got, Reading: r.Reading}, r.Explain(err)
+}
+
+// previewVouchers responds to a dry run. If an application's own engine has no preview, the list is only read.
+func (a *API) previewVouchers(ctx context.Context, r newVouchers) (out addedVouchers, err error) {
+	if r.unchecked || a.Backend.PreviewVouchers == nil {
+		_, err = a.Backend.Event(ctx, r.EventID)
+	} else {
+		out.Warnings, err = a.Backend.PreviewVouchers(ctx, engine.VoucherAddition{EventID: r.EventID, List: r.Items})
+	}
+	out.Made, out.Warnings = []engine.CodedVoucher{}, response.NeverNull(append(out.Warnings, r.Warnings...))
+	out.Reading, out.Read, out.Preview = r.Reading, len(r.Items), r.Items[:min(len(r.Items), maxPreview)]
+	for i := range r.Items {
+		if r.Items[i].Amount == nil && r.Items[i].Percent == 0 {
+			out.WithoutDiscount++
+		}
+	}
+	return out, r.Explain(err)
 }
 
 // withdrawn is the response to a list of vouchers to withdraw.

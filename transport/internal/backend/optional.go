@@ -123,6 +123,7 @@ type Optional struct {
 	Reports           func() *report.Service
 
 	// Vouchers
+	PreviewVouchers  func(context.Context, engine.VoucherAddition) ([]chart.Problem, error)
 	AddVouchers      func(context.Context, engine.VoucherAddition) (engine.AddedVouchers, error)
 	ListVouchers     func(context.Context, engine.VoucherQuery) (engine.VoucherPage, error)
 	Vouchers         func(ctx context.Context, eventID string) ([]engine.VoucherUse, error)

@@ -390,6 +390,11 @@ func (o *Optional) bind(from any) {
 		o.Reports = has.Reports
 	}
 	if has, ok := from.(interface {
+		PreviewVouchers(context.Context, engine.VoucherAddition) ([]chart.Problem, error)
+	}); ok {
+		o.PreviewVouchers = has.PreviewVouchers
+	}
+	if has, ok := from.(interface {
 		AddVouchers(context.Context, engine.VoucherAddition) (engine.AddedVouchers, error)
 	}); ok {
 		o.AddVouchers = has.AddVouchers

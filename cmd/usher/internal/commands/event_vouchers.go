@@ -79,7 +79,7 @@ type addVouchersCmd struct {
 	TicketsPerUse int    `env:"-" placeholder:"N" help:"How many tickets one hold with the voucher may have, unless the file specifies it. Default: any number."`
 	Scope         string `env:"-" enum:",event,series" default:"" placeholder:"event|series" help:"Whether uses and tickets count for each event, or for the whole series. Default: the series with a choice of nights, else the event."`
 	Dates         string `env:"-" enum:",day,month" default:"" placeholder:"day|month" help:"What comes first in the file's dates, such as 03/04/2029. Default: inferred from its other dates."`
-	DryRun        bool   `env:"-" help:"Only show how the file is read, with its first vouchers, and store nothing. With a choice of nights: what would change on each."`
+	DryRun        bool   `env:"-" help:"Only check the file and show its first vouchers, and store nothing. With a choice of nights: what would change on each."`
 	nightsFlags
 	cli.AmountFlags
 	cli.SheetFlags

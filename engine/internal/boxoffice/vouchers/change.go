@@ -36,45 +36,77 @@ type Reserve func(ctx context.Context, ref *catalog.Event, n int) error
 // Add adds vouchers, and replaces those whose codes the event has. It returns how many are new, and those that got a
 // generated code. Nothing is added unless all are valid and fit. reserve takes room for the new ones from the venue's quota.
 func Add(ctx context.Context, ref *catalog.Event, list []pricing.CodedVoucher, key txn.Key, reserve Reserve) (added int, made []pricing.CodedVoucher, err error) {
-	if len(list) > Max {
-		return 0, nil, errTooMany
-	}
-	if ref, err = ref.Catalog.Current(ctx, ref); err != nil {
-		return 0, nil, err
-	}
-	fresh, err := makeCodes(ctx, ref, list, key)
+	a, err := planAddition(ctx, ref, list, key)
 	if err != nil {
 		return 0, nil, err
 	}
-	entries, known := make([]boxoffice.Voucher, len(list)), make(map[string]bool, len(list))
-	var validationErr error // reported only if this is no retry, since the event's currency may have changed
+	added, err = commit(ctx, a.ref, a.entries, key, sync.OnceValue(func() error { return a.check(ctx, reserve) }))
+	return added, a.made, err
+}
+
+// PreviewAdd returns how many vouchers Add would add or give other values, or its error. It does not check quotas.
+func PreviewAdd(ctx context.Context, ref *catalog.Event, list []pricing.CodedVoucher) (int, error) {
+	a, err := planAddition(ctx, ref, list, txn.Key{})
+	if err == nil {
+		err = a.check(ctx, func(context.Context, *catalog.Event, int) error { return nil })
+	}
+	if err != nil {
+		return 0, err
+	}
+	return countWhere(ctx, a.ref, a.entries, func(v txn.View, entry boxoffice.Voucher) bool {
+		old, has := Find(v, entry.Code)
+		return !has || entryOf(a.ref, entry.Code, old) != entry
+	})
+}
+
+// addition is a list of vouchers in its form in the log.
+type addition struct {
+	ref     *catalog.Event
+	entries []boxoffice.Voucher
+	made    []pricing.CodedVoucher // the vouchers that got a generated code
+	invalid error                  // reported only if the request is no retry, since the event's currency may have changed
+}
+
+func planAddition(ctx context.Context, ref *catalog.Event, list []pricing.CodedVoucher, key txn.Key) (*addition, error) {
+	if len(list) > Max {
+		return nil, errTooMany
+	}
+	ref, err := ref.Catalog.Current(ctx, ref)
+	if err != nil {
+		return nil, err
+	}
+	fresh, err := makeCodes(ctx, ref, list, key)
+	if err != nil {
+		return nil, err
+	}
+	a, known := &addition{ref: ref, entries: make([]boxoffice.Voucher, len(list))}, make(map[string]bool, len(list))
 	for i, v := range list {
 		if err := ref.Settings.NormalizeVoucher(&v.Voucher, ""); err != nil {
-			return 0, nil, input.WithPath(fmt.Sprintf("items[%d].", i), err)
+			return nil, input.WithPath(fmt.Sprintf("items[%d].", i), err)
 		}
 		if v.Code == "" {
-			v.Code = fresh[len(made)]
-			made = append(made, v)
+			v.Code = fresh[len(a.made)]
+			a.made = append(a.made, v)
 		}
 		v.Code = pricing.Code(v.Code)
-		if err := check(&v, ref.Prices.Currency, known[v.Code]); err != nil && validationErr == nil {
-			validationErr = input.WithPath(fmt.Sprintf("items[%d].", i), err)
+		if err := check(&v, ref.Prices.Currency, known[v.Code]); err != nil && a.invalid == nil {
+			a.invalid = input.WithPath(fmt.Sprintf("items[%d].", i), err)
 		}
-		known[v.Code], entries[i] = true, entryOf(ref, v.Code, v.Voucher)
+		known[v.Code], a.entries[i] = true, entryOf(ref, v.Code, v.Voucher)
 	}
 	// Wait before the first batch is added, even if only a later one needs the cluster version.
-	if since := opcode.Since(&boxoffice.ChangeVouchers{List: entries}); since > raftfsm.FloorsVersion {
-		if err := ref.Replicas.AwaitVersion(ctx, since, settings.LimitedVouchers); err != nil {
-			return 0, nil, err
-		}
+	if since := opcode.Since(&boxoffice.ChangeVouchers{List: a.entries}); since > raftfsm.FloorsVersion {
+		return a, ref.Replicas.AwaitVersion(ctx, since, settings.LimitedVouchers)
 	}
-	added, err = commit(ctx, ref, entries, key, sync.OnceValue(func() error {
-		if validationErr != nil {
-			return validationErr
-		}
-		return makeRoom(ctx, ref, entries, reserve)
-	}))
-	return added, made, err
+	return a, nil
+}
+
+// check rejects a list that has an invalid voucher, or does not fit.
+func (a *addition) check(ctx context.Context, reserve Reserve) error {
+	if a.invalid != nil {
+		return a.invalid
+	}
+	return makeRoom(ctx, a.ref, a.entries, reserve)
 }
 
 // makeRoom rejects a list that is too long before any part of it is added.

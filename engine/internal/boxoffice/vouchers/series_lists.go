@@ -2,14 +2,11 @@ package vouchers
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/usherhq/usher/engine/internal/core/catalog"
-	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/pricing"
-	"github.com/usherhq/usher/shard/boxoffice"
 )
 
 // This file has what a list of vouchers for several events needs besides Add and Withdraw.
@@ -26,29 +23,6 @@ func WithCodes(ctx context.Context, ref *catalog.Event, list []pricing.CodedVouc
 		}
 	}
 	return all, made, err
-}
-
-// PreviewAdd returns how many vouchers Add would add or give other values, or its error. It does not check quotas.
-func PreviewAdd(ctx context.Context, ref *catalog.Event, list []pricing.CodedVoucher) (int, error) {
-	entries, known := make([]boxoffice.Voucher, len(list)), make(map[string]bool, len(list))
-	for i, v := range list {
-		v.Code = pricing.Code(v.Code)
-		err := ref.Settings.NormalizeVoucher(&v.Voucher, "")
-		if err == nil {
-			err = check(&v, ref.Prices.Currency, known[v.Code])
-		}
-		if err != nil {
-			return 0, input.WithPath(fmt.Sprintf("items[%d].", i), err)
-		}
-		known[v.Code], entries[i] = true, entryOf(ref, v.Code, v.Voucher)
-	}
-	if err := makeRoom(ctx, ref, entries, func(context.Context, *catalog.Event, int) error { return nil }); err != nil {
-		return 0, err
-	}
-	return countWhere(ctx, ref, entries, func(v txn.View, entry boxoffice.Voucher) bool {
-		old, has := Find(v, entry.Code)
-		return !has || entryOf(ref, entry.Code, old) != entry
-	})
 }
 
 // PreviewWithdraw returns what Withdraw would.

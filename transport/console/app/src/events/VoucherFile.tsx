@@ -32,7 +32,7 @@ export function usePreview(event_id: string, chosen: Chosen | undefined) {
   if (count.chosen !== chosen) Object.assign(count, { chosen, n: count.n + 1 });
   const load = useLoad(async (signal): Promise<Preview | undefined> => {
     try {
-      return chosen && await call('POST', '/v1/events/{event_id}/vouchers', { path: { event_id }, signal, timeout: 120_000, ...await requestOf(chosen, { dry_run: true }) });
+      return chosen && await call('POST', '/v1/events/{event_id}/vouchers', { path: { event_id }, signal, timeout: 120_000, ...await requestOf(chosen, { dry_run: true, unchecked: true }) });
     } catch (error) {
       if (error instanceof UsherError && error.questions) return error as Preview;
       throw error;
