@@ -65,31 +65,40 @@ func packageSeatMap(ctx context.Context, p *catalog.Package, q *PackageSeatsQuer
 	return m, nil
 }
 
-func fillPackageSeats(ctx context.Context, p *catalog.Package, reaches []inventory.Reach, m *SeatMap) error {
-	first, sold, free := p.Nights[0], p.Seats(), p.Seats()
-	for _, a := range m.Chart.Areas() {
+// freeInPackage returns the package's seats that are free on all nights, and the counts of the areas in the first night's chart.
+// reaches has the caller's reach on each night.
+func freeInPackage(ctx context.Context, p *catalog.Package, reaches []inventory.Reach) (free seating.SeatSet, areas []AreaCount, _ error) {
+	free = p.Seats()
+	for _, a := range p.Nights[0].Chart.Shown().Areas() {
 		count := AreaCount{AreaID: a.AreaID, Capacity: a.Capacity, Blocked: a.Capacity}
 		if p.Sells("", a.AreaID) {
 			count.Free, count.Blocked = a.Capacity, 0
 		}
-		m.Areas = append(m.Areas, count)
+		areas = append(areas, count)
 	}
 	var ofNight seating.SeatSet
-	if err := eachPackageNight(ctx, p, func(i int, v txn.View) error {
+	return free, areas, eachPackageNight(ctx, p, func(i int, v txn.View) error {
 		ofNight = v.Inventory().FreeIn(ofNight, reaches[i])
 		p.Intersect(free, i, ofNight)
 		places := v.Inventory().PlacesByArea(reaches[i])
-		for k := range m.Areas {
-			a := &m.Areas[k]
+		for k := range areas {
+			a := &areas[k]
 			if no, found := v.Chart.FindArea(a.AreaID); found && no < len(places) {
 				a.Free = min(a.Free, int(places[no]))
 			}
 			a.Booked = a.Capacity - a.Blocked - a.Free
 		}
 		return nil
-	}); err != nil {
+	})
+}
+
+func fillPackageSeats(ctx context.Context, p *catalog.Package, reaches []inventory.Reach, m *SeatMap) error {
+	free, areas, err := freeInPackage(ctx, p, reaches)
+	if err != nil {
 		return err
 	}
+	first, sold := p.Nights[0], p.Seats()
+	m.Areas = areas
 	m.Packed = make([]byte, (m.Seats+3)/4)
 	for place := range uint32(m.Seats) {
 		if seat := first.Chart.Number(place); !sold.Has(seat) {

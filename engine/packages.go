@@ -65,6 +65,11 @@ type PackageOffer struct {
 	FirstPrice Money  `json:"first_price"`        // with all fees of an online order of only this place
 	PerOrder   Money  `json:"per_order"`          // the fees per booking in FirstPrice
 	PlusTax    bool   `json:"plus_tax,omitempty"` // a tax is added to FirstPrice
+
+	// TicketTypeStatus is set if some night does not sell the ticket type now. It is never TypeOnSale.
+	TicketTypeStatus TicketTypeStatus `json:"ticket_type_status,omitempty"`
+	// SoldOut means that no seat or place of the category is on general sale on all nights. A channel may still have some.
+	SoldOut bool `json:"sold_out,omitempty"`
 }
 
 // PackageList has the packages of a series.
@@ -186,6 +191,9 @@ func describePackage(ctx context.Context, s *catalog.Season, name string) (Packa
 		out.Status = PackageIncomplete
 	default:
 		spec, out.Offers = p.Nights[0].Settings.Packages[name], packageOffers(p, types) // its categories may have been renamed
+		if err := markUnavailable(ctx, p, out.Offers); err != nil {
+			return Package{}, err
+		}
 	}
 	out.PackageSpec = PackageSpec{DisplayName: spec.DisplayName, EventIDs: slices.Clone(spec.EventIDs), Prices: maps.Clone(spec.Prices), TicketTypes: maps.Clone(spec.TicketTypes)}
 	for name, prices := range out.TicketTypes {
@@ -231,7 +239,10 @@ func packageOffers(p *catalog.Package, types []string) []PackageOffer {
 	for _, one := range prices {
 		if _, visible := slices.BinarySearch(types, one.TicketType); visible || one.TicketType == "" {
 			first := one.Price + one.Fees
-			offers = append(offers, PackageOffer{one.Category, one.TicketType, money(one.Price), money(first), money(one.PerOrder), one.Gross > first})
+			offers = append(offers, PackageOffer{
+				Category: one.Category, TicketType: one.TicketType,
+				Price: money(one.Price), FirstPrice: money(first), PerOrder: money(one.PerOrder), PlusTax: one.Gross > first,
+			})
 		}
 	}
 	return offers

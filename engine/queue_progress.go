@@ -10,9 +10,11 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/queue"
+	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/progress"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/seating"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -51,19 +53,16 @@ func stockOf(ctx context.Context, ref *catalog.Event, channel string, at int64) 
 	if ref.Offsale != 0 && at >= ref.Offsale { // it may be archived
 		return nil, nil
 	}
-	var left []uint32
+	var pools []freePool
 	var types map[string]TicketTypeState
 	if err := txn.Local(ctx, ref, func(v txn.View) error {
-		var reach inventory.Reach
 		ev := v.Inventory()
-		if channel != "" {
-			reach, _ = ev.ReachOf(at, ev.KeyOf(channel), true)
-		}
-		if ref, v.Now = v.Event, at; ev.Plan() != nil && !ev.SaleOver(at) && (channel == "" || !ev.SaleOf(channel, at).Over) {
-			left, types = ev.LeftByCategory(reach), typeStates(v, v.Settings.TicketTypeInfo)
+		ref, v.Now = v.Event, at
+		if ev.Plan() != nil && !ev.SaleOver(at) && (channel == "" || !ev.SaleOf(channel, at).Over) {
+			pools, types = poolsOf(v, channel), typeStates(v, v.Settings.TicketTypeInfo)
 		}
 		return nil
-	}); err != nil || left == nil {
+	}); err != nil || pools == nil {
 		return nil, err
 	}
 	var preselected []string
@@ -74,20 +73,56 @@ func stockOf(ctx context.Context, ref *catalog.Event, channel string, at int64) 
 	}
 	stock := &progress.Stock{Currency: ref.Prices.Currency, Categories: []progress.Category{}}
 	for i, c := range ref.Chart.Chart().Categories {
-		if stock.Left += int(left[i]); i < inventory.MaxOfferCategories && ref.Prices.ByCategory().Has(c.Name) {
-			stock.Categories = append(stock.Categories, categoryInStock(ref, c.Name, int(left[i]), channel, preselected))
+		free, left := make([]settings.FreePlaces, len(pools)), 0
+		for k, pool := range pools {
+			free[k] = settings.FreePlaces{Channel: pool.channel, Count: pool.left[i], Seats: pool.seats}
+			left += int(pool.left[i])
+		}
+		stock.Left += left
+		if i < inventory.MaxOfferCategories && ref.Prices.ByCategory().Has(c.Name) {
+			category := pricedCategory(ref, c.Name, channel, preselected, free)
+			category.Left = left
+			stock.Categories = append(stock.Categories, category)
 		}
 	}
 	return stock, nil
 }
 
-// categoryInStock has the prices of the cheapest preselected type with a price for the category, as pages do.
-func categoryInStock(ref *catalog.Event, name string, left int, channel string, preselected []string) progress.Category {
+// freePool has what is free on general sale, or among the seats and places of one channel. The two may have different prices.
+type freePool struct {
+	channel string
+	left    []uint32        // by category
+	seats   seating.SeatSet // nil unless some seat has a price of its own
+}
+
+// poolsOf returns the pools that the line of a channel ("": the general one) buys from at v.Now. There is at least one.
+func poolsOf(v txn.View, channel string) (pools []freePool) {
+	ev := v.Inventory()
+	add := func(channel string, reach inventory.Reach) {
+		pool := freePool{channel: channel, left: ev.LeftByCategory(reach)}
+		if len(v.Settings.SeatPrices) > 0 {
+			pool.seats = ev.FreeIn(nil, reach)
+		}
+		pools = append(pools, pool)
+	}
+	var reach inventory.Reach
+	if channel != "" {
+		reach, _ = ev.ReachOf(v.Now, ev.KeyOf(channel), true)
+		add(channel, inventory.Reach{Channel: reach.Channel, Only: true})
+	}
+	if !reach.Only {
+		add("", inventory.Reach{})
+	}
+	return pools
+}
+
+// pricedCategory has the prices of the cheapest preselected type with a price for the category, as pages do.
+func pricedCategory(ref *catalog.Event, name, channel string, preselected []string, free []settings.FreePlaces) progress.Category {
 	prices := ref.Prices.ByCategory()
-	c, shown := progress.Category{Name: name, Left: left}, prices.Range(name, channel, "")
+	c, shown := progress.Category{Name: name}, prices.Range(name, channel, "", free...)
 	for _, t := range preselected {
 		if _, priced := ref.Settings.TicketTypes[t][name]; priced {
-			if r := prices.Range(name, channel, t); c.TicketType == "" || r.Low < shown.Low {
+			if r := prices.Range(name, channel, t, free...); c.TicketType == "" || r.Low < shown.Low {
 				c.TicketType, shown = t, r
 			}
 		}

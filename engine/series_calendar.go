@@ -56,7 +56,7 @@ type CalendarEntry struct {
 	Left        int            `json:"left"`                // seats and places on general sale
 	Capacity    int            `json:"capacity,omitempty"`  // all seats and places
 	OnsaleAt    *time.Time     `json:"onsale_at,omitempty"` // nil: on sale since it was created
-	// Price is the lowest for one ticket with all fees, in the categories that have something left; nil: there is none.
+	// Price is the lowest for one ticket with all fees, among the seats and places that are left; nil: there is none.
 	Price   *Money `json:"price,omitempty"`
 	PlusTax bool   `json:"plus_tax,omitempty"` // a tax is added to Price
 

@@ -11,8 +11,8 @@ type Stock struct {
 type Category struct {
 	Name       string `json:"name"`
 	Left       int    `json:"left"`
-	Price      int64  `json:"price"`                 // the lowest
-	MaxPrice   int64  `json:"max_price,omitempty"`   // the highest, if that differs
+	Price      int64  `json:"price"`                 // the lowest of what is left, or of the category if nothing is
+	MaxPrice   int64  `json:"max_price,omitempty"`   // the highest of the category, if that differs
 	PlusTax    bool   `json:"plus_tax,omitempty"`    // a tax is added
 	TicketType string `json:"ticket_type,omitempty"` // the preselected type that has these prices; empty: the base type
 }

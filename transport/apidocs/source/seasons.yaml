@@ -250,7 +250,7 @@ components:
         status: {type: string, enum: [open, ended, incomplete], description: '`ended` means that no night is left, and `incomplete` that a change was interrupted.'}
         onsale_at: {type: string, format: date-time, description: 'The latest `onsale_at` of its nights.'}
         nights: {type: array, items: {$ref: '#/components/schemas/PackageNight'}, description: 'The nights that a buyer gets now, by date. Use the first one''s chart and waiting room.'}
-        offers: {type: array, items: {$ref: '#/components/schemas/PackageOffer'}, description: 'What `nights` cost, for each category and ticket type.'}
+        offers: {type: array, items: {$ref: '#/components/schemas/PackageOffer'}, description: 'What `nights` cost, for each category and ticket type. Do not advertise an offer that has `ticket_type_status` or `sold_out`.'}
     PackageNight:
       type: object
       required: [event_id, event_date, starts_at]
@@ -270,6 +270,8 @@ components:
         first_price: {$ref: '#/components/schemas/Money', description: 'What one place costs online, with all fees.'}
         per_order: {$ref: '#/components/schemas/Money', description: 'The fees per booking in `first_price`.'}
         plus_tax: {type: boolean, description: 'Tax is added to `first_price`.'}
+        ticket_type_status: {type: string, enum: [upcoming, sold_out, ended], description: 'Why at least one night does not sell the ticket type now. Absent if all do.'}
+        sold_out: {type: boolean, description: 'No seat or place of the category is on general sale on all nights. A channel may still have some, and held ones may come back.'}
     PackageChannelRequest:
       type: object
       additionalProperties: false

@@ -264,7 +264,7 @@ components:
         capacity: {type: integer, format: int64, description: All seats and places.}
         name: {type: string}
         onsale_at: {type: string, format: date-time}
-        price: {$ref: '#/components/schemas/Money', description: 'The lowest price of one ticket with all fees, in the categories that have something left.'}
+        price: {$ref: '#/components/schemas/Money', description: 'The lowest price of one ticket with all fees, among the seats and places that are left.'}
         plus_tax: {type: boolean, description: A tax is added to `price`.}
         resale_closed: {type: boolean, description: 'The night [allows no listings for resale](/docs/api/waiting-list#restrict-resale) at the moment. Absent when false.'}
     SeriesResult:

@@ -906,8 +906,8 @@ components:
       properties:
         name: {type: string}
         left: {type: integer, format: int64}
-        price: {type: integer, format: int64, description: 'The lowest price of an order of one ticket with all fees, in minor units.'}
-        max_price: {type: integer, format: int64, description: 'The highest, if it differs.'}
+        price: {type: integer, format: int64, description: 'The lowest price of an order of one ticket with all fees, in minor units: of what is left, or of the whole category if nothing is.'}
+        max_price: {type: integer, format: int64, description: 'The highest price of the whole category, if it differs. A request gets the category only if its `max_price` covers that.'}
         plus_tax: {type: boolean, description: A tax is added to these prices.}
         ticket_type: {type: string, description: 'The preselected ticket type that has these prices. Absent for the standard price.'}
     ProgressLane:

@@ -57,3 +57,13 @@ test('seats without a price are free of charge, and of many prices only some are
   const { steps, currency } = rangeOf({ sections: [{ name: 'S', rows: [{ name: 'A', seats }] }] }, { seat_prices }).range;
   assert.deepEqual([steps.length, steps[0], steps.at(-1), currency], [24, 0, 499, 'EUR']);
 });
+
+test('the lowest price of a category is that of a free seat', () => {
+  const { range, seats } = rangeOf(house(), { prices: { Gold: euros(5000) }, seat_prices: { C1: euros(1000) } });
+  const gold = () => [range.followSeats(), range.ofCategory[0].low];
+  assert.deepEqual(gold(), [false, 1000]);
+  seats.apply([[3, 2]], 1);
+  assert.deepEqual(gold(), [true, 5000]);
+  seats.apply([[3, 0]], 2);
+  assert.deepEqual(gold(), [true, 1000]);
+});

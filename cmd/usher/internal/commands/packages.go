@@ -101,9 +101,20 @@ func printPackage(t *cli.Term, p *engine.Package) {
 	t.Field("name", p.DisplayName)
 	table := cli.Table{Indent: "  ", Empty: "  It is not on sale.", Header: "CATEGORY\tTYPE\tPRICE\tWITH FEES"}
 	for _, o := range p.Offers {
-		table.Add(o.Category, o.TicketType, o.Price.String(), firstPriceText(&o.FirstPrice, o.PlusTax))
+		table.Add(o.Category, o.TicketType, o.Price.String(), firstPriceText(&o.FirstPrice, o.PlusTax)+offerNote(&o))
 	}
 	table.Print(t)
+}
+
+// offerNote says why the public cannot get an offer now; empty if it can.
+func offerNote(o *engine.PackageOffer) string {
+	switch {
+	case o.TicketTypeStatus != "":
+		return " (" + strings.ReplaceAll(string(o.TicketTypeStatus), "_", " ") + ")"
+	case o.SoldOut:
+		return " (none on general sale)"
+	}
+	return ""
 }
 
 // printPackageOf prints the package of a hold or a quote, if it has one.

@@ -1,7 +1,6 @@
 package settings
 
 import (
-	"math"
 	"slices"
 
 	"github.com/usherhq/usher/engine/chart"
@@ -10,61 +9,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/waitroom"
 )
-
-// CategoryPrices finds out what the tickets of an event's categories cost those who wait in one of its lines.
-type CategoryPrices struct {
-	settings *Settings
-	list     *pricing.List
-	ownPrice map[string][]string // by category: its seats that have a price of their own
-	plain    map[string]bool     // the categories that have other seats, or an area
-}
-
-// CategoryPrices takes a scan of the chart, which is indexed by the log's numbers.
-func (s *Settings) CategoryPrices(x *chart.Index) *CategoryPrices {
-	c, shown := &CategoryPrices{s, s.Pricing().List(), map[string][]string{}, map[string]bool{}}, x.Shown()
-	last := ""
-	for i := range uint32(shown.Len()) {
-		seat := shown.Seat(i)
-		if _, own := s.SeatPrices[seat.SeatID]; own {
-			c.ownPrice[seat.Category] = append(c.ownPrice[seat.Category], seat.SeatID)
-		} else if i == 0 || seat.Category != last {
-			c.plain[seat.Category], last = true, seat.Category
-		}
-	}
-	for _, a := range shown.Areas() {
-		c.plain[a.Category] = true
-	}
-	return c
-}
-
-// Has reports whether a category has seats or places.
-func (c *CategoryPrices) Has(category string) bool {
-	return c.plain[category] || len(c.ownPrice[category]) > 0
-}
-
-// PriceRange has the lowest and the highest pricing.List.FirstPrice of some places.
-type PriceRange struct {
-	Low, High int64
-	PlusTax   bool
-}
-
-// Range returns the prices of a ticket type in a category that has seats or places, in the line of a channel ("": the general one).
-func (c *CategoryPrices) Range(category, channel, ticketType string) PriceRange {
-	r := PriceRange{Low: math.MaxInt64}
-	add := func(seatID, channel string) {
-		price, plusTax := c.list.FirstPrice(pricing.Place{SeatID: seatID, Category: category, Channel: channel, Type: ticketType})
-		r = PriceRange{min(r.Low, price), max(r.High, price), r.PlusTax || plusTax}
-	}
-	if c.plain[category] {
-		if add("", channel); c.settings.Presales[channel].AllSeats {
-			add("", "")
-		}
-	}
-	for _, id := range c.ownPrice[category] {
-		add(id, "")
-	}
-	return r
-}
 
 // OfferRules returns what the log needs to serve requests. The chart is indexed by the log's numbers.
 func (s *Settings) OfferRules(x *chart.Index) *inventory.OfferRules {

@@ -289,6 +289,7 @@ export class MapPanel {
       this.map.flash(indexes.filter((i) => !this.visit.checkout.isOwn(i)));
     }
     this.list?.update(indexes);
+    if (this.range.followSeats()) this.#showLegend();
     this.tooltip.refresh();
     this.status.show();
     this.hall.classList.toggle('none-blocked', this.sale.seats.total[BLOCKED] === 0);
@@ -305,15 +306,20 @@ export class MapPanel {
   #areasChanged() {
     this.areas.render();
     this.map.showPlaces();
+    if (this.range.followSeats()) this.#showLegend();
     this.tooltip.refresh();
     this.status.show();
   }
 
-  #eventChanged() {
+  #showLegend() {
     const focused = focusedKey(this.key);
-    this.range.readPrices();
     legend(this.key, this.sale, () => this.#findWheelchair());
     focusAgain(this.key, focused);
+  }
+
+  #eventChanged() {
+    this.range.readPrices();
+    this.#showLegend();
     this.filter.render();
     this.readSwitches();
     this.map.readLook();

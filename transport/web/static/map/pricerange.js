@@ -56,6 +56,26 @@ export class PriceRange {
     /** The amounts to choose from, ascending, with the lowest and the highest. @type {number[]} */
     this.steps = Array.from({ length: count }, (_, k) => sorted[k && Math.round((k * (sorted.length - 1)) / (count - 1))]);
     this.set(this.low, this.high);
+    this.followSeats();
+  }
+
+  /** Gives each category that has something free the lowest price of what is free. @returns {boolean} whether a price has changed */
+  followSeats() {
+    const { chart, seats, prices, amounts } = this;
+    if (!prices.event.seat_prices) return false;
+    /** The cheapest free seat of each category. @type {number[]} */
+    const cheapest = [];
+    for (let i = 0; i < chart.n; i++) {
+      const best = cheapest[chart.category[i]];
+      if (seats.state[i] === AVAILABLE && (best === undefined || amounts[i] < amounts[best])) cheapest[chart.category[i]] = i;
+    }
+    const before = this.ofCategory.map((span) => span.low).join();
+    this.ofCategory.forEach((span, c) => {
+      const free = chart.areas.map(({ category }, area) => category === c && seats.free[area] !== 0 && prices.first({ area }));
+      const [lowest] = [...free, c in cheapest && prices.first({ seat: cheapest[c] })].filter(Boolean).sort((a, b) => a.amount - b.amount);
+      if (lowest) Object.assign(span, { low: lowest.amount, lowest });
+    });
+    return before !== this.ofCategory.map((span) => span.low).join();
   }
 
   /** Returns the notes that hold for all categories that cost something. @param {import('../texts/words.js').Words} words */

@@ -27,7 +27,8 @@ export class StockView {
     return [...new Set(all.map((c) => c.name))].map((name) => {
       const same = all.filter((c) => c.name === name);
       const priced = same.filter((c) => c.currency === same[0].currency);
-      return { ...same[0], left: same.reduce((n, c) => n + c.left, 0), price: Math.min(...priced.map((c) => c.price)), max_price: Math.max(...priced.map((c) => c.max_price ?? c.price)) };
+      const onSale = priced.some((c) => c.left > 0) ? priced.filter((c) => c.left > 0) : priced;
+      return { ...same[0], left: same.reduce((n, c) => n + c.left, 0), price: Math.min(...onSale.map((c) => c.price)), max_price: Math.max(...priced.map((c) => c.max_price ?? c.price)) };
     });
   }
 

@@ -55,7 +55,7 @@ function from({ words }, price, plusTax) {
 /** @param {Page} page @param {import('../usher.js').Package} offered */
 function packageRow(page, { name, display_name, nights, offers }) {
   const { words } = page;
-  const [lowest] = offers.filter((offer) => !offer.ticket_type).sort((a, b) => a.first_price.amount - b.first_price.amount);
+  const [lowest] = offers.filter((offer) => !offer.ticket_type && !offer.sold_out).sort((a, b) => a.first_price.amount - b.first_price.amount);
   return h('li', {}, h('a', linkTo(page, { event: nights[0].event_id, package: name }),
     h('strong', {}, h('bdi', {}, display_name || name)), h('b', {}, from(page, lowest?.first_price, lowest?.plus_tax)),
     h('span', {}, spanOf(words, nights)), h('span', {}, words.text('season.pass'))));

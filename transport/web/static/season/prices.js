@@ -1,5 +1,5 @@
 import { stepOf } from '../event/money.js';
-import { feeOn } from '../event/prices.js';
+import { entry, feeOn } from '../event/prices.js';
 
 /**
  * Returns the settings with which a package's next night has the package's prices, so that the map and the basket need know no others.
@@ -11,7 +11,9 @@ import { feeOn } from '../event/prices.js';
  */
 export function pricesOf(event, { nights, offers, ticket_types: own = {} }) {
   const listOf = (some) => Object.fromEntries(some.map(({ category, price }) => [category, price]));
-  const types = [...new Set(offers.map((offer) => offer.ticket_type).filter(Boolean))];
+  // The page follows the states of this night's types by itself. It leaves out a type that only a later night does not sell.
+  const offLater = (/** @type {typeof offers[0]} */ { ticket_type, ticket_type_status }) => ticket_type_status && (entry(event.ticket_type_states, ticket_type)?.status ?? 'on_sale') === 'on_sale';
+  const types = [...new Set(offers.map((offer) => (offLater(offer) ? '' : offer.ticket_type)).filter(Boolean))];
   const needed = Object.values(event.ticket_rules ?? {}).flatMap((rule) => rule.needs ?? []);
   // A concession that the package lacks would be offered at the full price.
   const isOffered = (type) => Object.hasOwn(own, type) || needed.includes(type) || Object.keys(event.ticket_types?.[type] ?? {}).length === 0;

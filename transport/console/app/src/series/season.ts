@@ -32,9 +32,11 @@ export type Product = Api['Event'] & { package?: { name: string; channel?: strin
 export function asProduct(first: Api['Event'], { name, offers, nights, onsale_at }: Package, channel?: string): Product {
   const pricesOf = (type: string) => Object.fromEntries(offers.filter(({ ticket_type = '' }) => ticket_type === type).map(({ category, price }) => [category, price]));
   const types = offers.flatMap((offer) => offer.ticket_type || []);
+  const offSale = offers.flatMap(({ ticket_type, ticket_type_status: status }) => (ticket_type && status ? [[ticket_type, { status }] as const] : []));
   return {
     ...first, onsale_at, package: { name, channel }, seat_prices: {}, prices: pricesOf(''),
     ticket_types: Object.fromEntries(types.map((type) => [type, pricesOf(type)])),
+    ticket_type_states: offSale.length > 0 ? { ...first.ticket_type_states, ...Object.fromEntries(offSale) } : first.ticket_type_states,
     fees: mapValues(first.fees, (fee) => (fee.per === 'ticket' && fee.amount ? { ...fee, amount: { ...fee.amount, amount: fee.amount.amount * nights.length } } : fee)),
   };
 }

@@ -1,0 +1,97 @@
+package settings
+
+import (
+	"math"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/shard/seating"
+)
+
+// CategoryPrices finds out what the tickets of an event's categories cost those who wait in one of its lines.
+type CategoryPrices struct {
+	settings *Settings
+	list     *pricing.List
+	ownPrice map[string][]numberedSeat // by category: its seats that have a price of their own
+	plain    map[string]bool           // the categories that have other seats, or an area
+}
+
+type numberedSeat struct {
+	id     string
+	number uint32 // in the log
+}
+
+// CategoryPrices takes a scan of the chart, which is indexed by the log's numbers.
+func (s *Settings) CategoryPrices(x *chart.Index) *CategoryPrices {
+	c, shown := &CategoryPrices{s, s.Pricing().List(), map[string][]numberedSeat{}, map[string]bool{}}, x.Shown()
+	last := ""
+	for i := range uint32(shown.Len()) {
+		seat := shown.Seat(i)
+		if _, own := s.SeatPrices[seat.SeatID]; own {
+			c.ownPrice[seat.Category] = append(c.ownPrice[seat.Category], numberedSeat{seat.SeatID, x.Number(i)})
+		} else if i == 0 || seat.Category != last {
+			c.plain[seat.Category], last = true, seat.Category
+		}
+	}
+	for _, a := range shown.Areas() {
+		c.plain[a.Category] = true
+	}
+	return c
+}
+
+// Has reports whether a category has seats or places.
+func (c *CategoryPrices) Has(category string) bool {
+	return c.plain[category] || len(c.ownPrice[category]) > 0
+}
+
+// FreePlaces are the free seats and places of a category, either on general sale or kept for one channel.
+type FreePlaces struct {
+	Channel string
+	Count   uint32
+	Seats   seating.SeatSet // of all categories; it may be nil if no seat has a price of its own
+}
+
+// PriceRange has the lowest and the highest pricing.List.FirstPrice of some places.
+type PriceRange struct {
+	Low, High int64
+	PlusTax   bool
+}
+
+// Range returns the prices of a ticket type in a category that has seats or places, in the line of a channel ("": the general one).
+//
+// Low is the price of the cheapest of the free places, or of all places if none is free. High is always that of all places, because
+// the log compares a request's maximum price with it.
+func (c *CategoryPrices) Range(category, channel, ticketType string, free ...FreePlaces) PriceRange {
+	r, lowestFree := PriceRange{Low: math.MaxInt64}, int64(math.MaxInt64)
+	add := func(seatID, channel string) int64 {
+		price, plusTax := c.list.FirstPrice(pricing.Place{SeatID: seatID, Category: category, Channel: channel, Type: ticketType})
+		r = PriceRange{min(r.Low, price), max(r.High, price), r.PlusTax || plusTax}
+		return price
+	}
+	// The free places that remain after the seats with a price of their own have the price of the category.
+	withOwnPrice := make([]uint32, len(free))
+	for _, seat := range c.ownPrice[category] {
+		price := add(seat.id, "")
+		for i := range free {
+			if free[i].Seats.Has(seat.number) {
+				withOwnPrice[i]++
+				lowestFree = min(lowestFree, price)
+			}
+		}
+	}
+	for i := range free {
+		if free[i].Count > withOwnPrice[i] {
+			lowestFree = min(lowestFree, add("", free[i].Channel))
+		}
+	}
+	if c.plain[category] {
+		add("", channel)
+		if c.settings.Presales[channel].AllSeats {
+			add("", "")
+		}
+	}
+	if lowestFree != math.MaxInt64 {
+		r.Low = lowestFree
+	}
+	return r
+}
