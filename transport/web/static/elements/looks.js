@@ -15,6 +15,11 @@ function sheetOf(text) {
   return sheets.get(text);
 }
 
+/** Adds the styles of a bundle that is loaded on demand to an element. @param {HTMLElement} element @param {string} text */
+export function addStyle({ shadowRoot }, text) {
+  shadowRoot.adoptedStyleSheets = [...new Set([...shadowRoot.adoptedStyleSheets, sheetOf(text)])];
+}
+
 /**
  * Gives an element its styles, light or dark, and sends `change` when its colours may have changed, because a canvas must then be
  * redrawn.

@@ -10,3 +10,4 @@ export { QueueJoin } from './queuejoin.js';
 export { QueueView } from './queueview.js';
 export { RequestView } from './requestview.js';
 export { StockView } from './stockview.js';
+export { default as viewStyle } from './views.css';

@@ -1,5 +1,6 @@
 import { Finder } from '../checkout/finder.js';
 import { focusAgain, h } from '../elements/dom.js';
+import { addStyle } from '../elements/looks.js';
 import { signOut } from '../guests/signout.js';
 import { Sheet } from '../sheet/sheet.js';
 
@@ -25,6 +26,7 @@ export async function queuePanel(element, frame, visit, signal) {
 
   const { room, event, visitor, clock, onsale } = visit;
   if (!room) return say(!visit.has('checkout') && { title: words.text(`sale.title.${visitor.state}`), text: visitor.refusal || words.text('queue.sign_in') });
+  addStyle(element, onsale.viewStyle);
   // A page with a checkout of its own would not know of the hold, so it has to opt in.
   const requests = () => !room.returnUrl && !visit.season && (element.getAttribute('requests')?.trim().toLowerCase() ?? (visit.has('checkout') && 'on')) === 'on';
   const stock = new onsale.StockView(visit);
