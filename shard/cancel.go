@@ -17,14 +17,20 @@ type CancelSeats struct {
 	Refund  int64    // minor units, at most what can still be refunded; without Seats ignored: all but Keep is refunded
 	Keep    int64    // how much of the price of these seats is not refunded, see State.Keep
 	Key     inventory.Key
+	// KeepByNight divides Keep among the parts of a bundle that is cancelled as a whole. Without it, they give the money in their order.
+	KeepByNight []int64
 }
 
 var (
 	opCancelSeats   = opcode.Define[CancelSeats](opcode.Op{Number: 30, Since: 4})
 	opCancelAndKeep = opcode.Define[CancelSeats](opcode.Op{Number: 145, Since: TicketsVersion}) // with Keep
+	opCancelNights  = opcode.Define[CancelSeats](opcode.Op{Number: 250, Since: OriginsVersion}) // with KeepByNight too
 )
 
 func (c *CancelSeats) Op() *opcode.Op {
+	if len(c.KeepByNight) > 0 {
+		return opCancelNights
+	}
 	if c.Keep != 0 {
 		return opCancelAndKeep
 	}
@@ -38,9 +44,13 @@ func (c *CancelSeats) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Booking)
 	f.Seats(&c.Seats, seating.MaxSeatsPerHold)
 	fields.Fixed64(f, &c.Refund)
-	if f.Variant() == opCancelAndKeep.Number {
+	if f.Variant() == opCancelAndKeep.Number || f.Variant() == opCancelNights.Number {
 		fields.Fixed64(f, &c.Keep)
 		f.Require(c.Keep > 0, "the amount to keep is not positive")
+	}
+	if f.Variant() == opCancelNights.Number {
+		fields.FixedList(f, fields.Len8, &c.KeepByNight, MaxItems, fields.Fixed64)
+		f.Require(len(c.KeepByNight) > 0, "no night keeps money")
 	}
 	keyField(f, &c.Key)
 	f.Require(len(c.Seats) <= seating.MaxSeatsPerHold, "the cancellation has too many seats")
@@ -82,7 +92,8 @@ func (c *CancelSeats) apply(s *State, now int64, out *Result) {
 // outlasts its last seat, because they are refunded only when they are sold.
 func (s *State) cancelSeats(now int64, c *CancelSeats, left []uint32) {
 	e := s.own(c.Event)
-	s.keep(now, Night{Event: c.Event, Booking: c.Booking, Index: everyNight}, c.Keep)
+	undivided := c.Keep - s.keepByNight(now, c)
+	s.keep(now, Night{Event: c.Event, Booking: c.Booking, Index: everyNight}, undivided)
 	if len(left) == 0 && (len(c.Seats) == 0 || !s.office.Resells(c.Event, c.Booking)) {
 		s.cancelAndRefund(now, e, c.Booking)
 		return

@@ -121,6 +121,9 @@ func (s *State) Refundable(event, booking uint32) int64 {
 	return left
 }
 
+// RefundableOf is Refundable for one payment of a booking. Read-only.
+func (s *State) RefundableOf(event, payment uint32) int64 { return s.refundable(s.at(event), payment) }
+
 // Refund refunds an amount of one night of a booking, at most RefundableFor.
 func (s *State) Refund(now int64, event, booking uint32, amount int64, why RefundReason) {
 	s.beginFeed()

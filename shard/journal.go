@@ -13,7 +13,7 @@ import (
 // ordinary sale has no entry. Entries are never changed or removed.
 //
 // This package writes entries wherever it moves money, package boxoffice stores them with their event, and package
-// engine/internal/boxoffice/billing combines them with the records into the ledger that callers see.
+// engine/internal/boxoffice/account combines them with the records into the ledger that callers see.
 
 // MaxJournalName is the maximum size in bytes of the name of a seller, or of whoever pays a refund out.
 const MaxJournalName = 128

@@ -56,6 +56,24 @@ func (s *State) RefundableFor(event, booking uint32) int64 {
 	}
 }
 
+// keepByNight keeps the amounts of CancelSeats.KeepByNight, and returns their sum. No night gives more than it has, because the
+// booking may have changed since the command was made.
+func (s *State) keepByNight(now int64, c *CancelSeats) (kept int64) {
+	r := s.bundles.Get(s.at(c.Event).Booking(c.Booking).Bundle)
+	if r == nil || len(c.KeepByNight) == 0 {
+		return 0
+	}
+	for night, balance := range s.balances(r) {
+		if night == len(c.KeepByNight) {
+			break
+		}
+		amount := max(min(c.KeepByNight[night], balance, c.Keep-kept), 0)
+		s.keep(now, Night{Event: c.Event, Booking: c.Booking, Index: uint8(night)}, amount)
+		kept += amount
+	}
+	return kept
+}
+
 // paysFor reports whether an extra payment was made for a night. One without shares is from before the split.
 func (s *State) paysFor(event, extra uint32, night uint8) bool {
 	shared := false
@@ -134,9 +152,11 @@ func (s *State) setRefunded(t *step, money inventory.MoneyState) {
 // CheckNights verifies that the journal of a booking names only its nights, and that no night has given out more money than it got.
 func (s *State) CheckNights(event, booking uint32) error {
 	r := s.splitOf(s.at(event).Booking(booking))
+	nights := len(s.BundleOf(event, booking).Parts)
 	for _, n := range append([]uint32{booking}, s.office.PaymentsOf(event, booking)...) {
 		for e := range s.office.Journal(event, n) {
-			if e.Night > 0 && (r == nil || int(e.Night) >= len(r.parts)) {
+			mayNameNight := r != nil || e.Kind == JournalKept // see CancelSeats.KeepByNight
+			if e.Night > 0 && (!mayNameNight || int(e.Night) >= nights) {
 				return fmt.Errorf("booking %d has no night %d", booking, e.Night)
 			}
 		}

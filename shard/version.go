@@ -66,6 +66,10 @@ const RoundTaxVersion = 18
 // RefusedRefundVersion is the cluster version in which a checkout records that its provider refuses a refund.
 const RefusedRefundVersion = 18
 
+// OriginsVersion is the cluster version in which an exchange records the sale of its tickets, and the cancellation of a whole booking
+// says which nights keep money.
+const OriginsVersion = 18
+
 // Upgrade makes a group follow the rules of a cluster version from this entry on. Replicas of two releases apply one log, and
 // old logs are replayed, so a change to what an existing command does must depend on [State.Version]. The version never falls.
 type Upgrade struct{ Version uint32 }

@@ -219,6 +219,7 @@ func everyCommand() []Envelope {
 		{Cmd: &shard.CreateEvent{ID: "a", Meta: []byte("{}"), Limits: inventory.HoldLimits{Guests: network.Rules{Percent: 7, NoAnonymous: true}}}},
 		{Cmd: &waitroom.Join{Room: 1, Marked: true, Entrants: []waitroom.Entrant{marked, {ID: [16]byte{6}}}}},
 		{Cmd: &waitroom.JoinInvited{Room: 1, Marked: true, Wide: true, Guests: []waitroom.Guest{{Entrant: marked, Code: "season17", Holder: "ada"}}}},
+		{Cmd: &shard.CancelSeats{Event: 1, Booking: 2, Keep: 3, KeepByNight: []int64{1, 0, 2}, Key: key}},
 	}
 }
 

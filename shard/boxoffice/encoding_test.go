@@ -88,6 +88,9 @@ var encodings = []struct {
 		Event: 1, Booking: 2, Nights: []ChangeTickets{{Event: 3, Action: ActionCancel}}, Keep: 4, Payment: Payment{Amount: 5},
 		To: &Arrival{Night: ChangeTickets{Event: 6, Action: ActionExchange}, Transfer: 7, Tax: "[]", Counter: &CounterSale{}},
 	}, "01020103000000030001080a" + strings.Repeat("00", 56) + "01030000000600020e025b5d01"},
+	{&ChangeNights{To: &Arrival{
+		Night: ChangeTickets{Action: ActionExchange}, Origins: []Origin{{Night: 1, Voucher: "v", Channel: "c", Fees: "{}", Tickets: []Descent{{Index: 2, Sold: 3}}}},
+	}}, strings.Repeat("00", 61) + "0103000000000002000000010101760163027b7d00010203"},
 	{&ChangePackageHold{Event: 1, Hold: 2, Token: 3, Nights: []ChangeHold{{Hold: 4, Terms: EventTerms{
 		HoldTerms: HoldTerms{Package: &PackageShare{Name: "p", Nights: 5, First: true}}, Limits: VoucherLimits{Series: 6}, OtherNights: 7,
 	}}}}, "010203" + strings.Repeat("00", 48) + "015c0000000004" + strings.Repeat("00", 83) + "06017005010607"},

@@ -32,6 +32,14 @@ func (*ChangeNights) Op() *opcode.Op { return opChangeNights }
 // RequestKey implements [shard.Keyed].
 func (c *ChangeNights) RequestKey() (uint32, *inventory.Key) { return c.Event, &c.Key }
 
+// MinVersion implements [opcode.Versioned].
+func (c *ChangeNights) MinVersion() uint32 {
+	if c.To != nil && len(c.To.Origins) > 0 {
+		return shard.OriginsVersion
+	}
+	return 0
+}
+
 // Work implements [opcode.Costly].
 func (c *ChangeNights) Work() int { return 8 * (1 + len(c.Nights)) }
 
@@ -202,6 +210,7 @@ func (c *ChangeTickets) cancel(o *Office, now int64) {
 	}
 	o.seats.Refund(now, c.Event, c.Booking, c.Refund, shard.RefundForCancellation)
 	o.seats.Shrink(now, c.Event, c.Booking, after.Seats(), inventory.ChangeTrimmed)
+	o.countArrivals(c.Event, c.Booking)
 }
 
 // endNight cancels a night of a split booking, and refunds its balance.
@@ -229,6 +238,7 @@ func (o *Office) endNight(now int64, event, booking uint32) {
 		f.paid.setTickets(o.gen, booking, tickets.next(ended))
 	}
 	f.recount(booking)
+	o.countArrivals(event, booking)
 }
 
 // cancelIfEmpty cancels a split booking that has no night left, which refunds its fees.

@@ -18,6 +18,7 @@ type Arrival struct {
 	Transfer int64        // the money of the old tickets that pays for the new ones
 	Tax      string       // in Transfer, at the rates of the new night
 	Counter  *CounterSale // the fees of a new record
+	Origins  []Origin     // the sales of the new tickets; none before shard.OriginsVersion
 }
 
 func (a *Arrival) list(f *fields.Fields) {
@@ -25,6 +26,7 @@ func (a *Arrival) list(f *fields.Fields) {
 	f.I64(&a.Transfer)
 	f.Text(&a.Tax, maxTaxNote)
 	listRare(f, &a.Counter, new(*PackageShare), new(uint64), new(uint32))
+	listOrigins(f, &a.Origins)
 }
 
 // tickets returns those of the new night before and after the exchange.
@@ -58,6 +60,10 @@ func (a *Arrival) refuse(o *Office, now int64, from *ChangeTickets, out *shard.R
 	case after.CodesUsedUp(), e.HoldsUsedUp():
 		return inventory.ErrTooManyHolds
 	case c.Action != ActionExchange, len(c.Changes) == 0, len(c.Changes) != len(from.Changes), a.Transfer < 0, after.Check() != nil:
+		return inventory.ErrBadRequest
+	}
+	nights := max(len(o.seats.BundleOf(from.Event, from.Booking).Parts), 1)
+	if checkOrigins(a.Origins, len(before.List), len(after), nights) != nil {
 		return inventory.ErrBadRequest
 	}
 	if err := e.CheckSeats(after.Seats(), seating.MaxSeatsPerHold); err != nil {
@@ -108,6 +114,9 @@ func (c *ChangeNights) exchange(o *Office, now int64, extra, aside uint32) {
 	_, take := TicketDifference(before.List, after)
 	to.take(o, now, after, take)
 	o.write(to.Event).paid.setTickets(o.gen, to.Booking, before.next(after))
+	o.recordOrigins(from, &to, c.To.Origins)
+	o.countArrivals(from.Event, from.Booking)
+	o.countArrivals(to.Event, to.Booking)
 
 	r := o.read(c.Event).orders.of(c.Booking)
 	if len(r.Order.Names) == 0 {

@@ -116,6 +116,11 @@ type paidRecord struct {
 	Tickets  Tickets  // in place of Places, once they are listed
 	Unspent  []uint32 // those of Payments that have no seats, and whose exchange was not made
 	Reissues uint32   // how often some of its tickets were reissued, since shard.EndedLinksVersion
+
+	// These follow tickets through exchanges for other nights: see origins.go.
+	Origins  []Origin // of the tickets that have arrived
+	Departed []uint32 // the indexes of the tickets that have left
+	Away     uint32   // how many tickets with the voucher of this record's sale are live as arrivals, here or on other nights
 }
 
 // Fields lists the fields of the record.
@@ -127,6 +132,9 @@ func (r *paidRecord) Fields(f *fields.Fields) {
 	r.Tickets.list(f)
 	f.U32s(&r.Unspent, maxExtraPayments)
 	f.U32(&r.Reissues)
+	listOrigins(f, &r.Origins)
+	f.U32s(&r.Departed, MaxTickets)
+	f.U32(&r.Away)
 }
 
 func (r *paidRecord) keptUntil() int64 { return never }
@@ -248,6 +256,9 @@ func (m *paid) check(e *inventory.Event) error {
 			return fmt.Errorf("booking %d has the seats %v, and has paid for %v", r.Booking, e.BookingSeats(r.Booking), r.Places)
 		}
 		if err := r.Tickets.List.Check(); err != nil {
+			return fmt.Errorf("booking %d: %w", r.Booking, err)
+		}
+		if err := checkOrigins(r.Origins, 0, len(r.Tickets.List), shard.MaxItems); err != nil {
 			return fmt.Errorf("booking %d: %w", r.Booking, err)
 		}
 		if seats := r.Tickets.List.Seats(); r.Tickets.Revision != 0 && !slices.Equal(seats, e.BookingSeats(r.Booking)) {

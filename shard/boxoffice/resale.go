@@ -66,6 +66,7 @@ func (o *Office) resell(now int64, f *file, n uint32) {
 	}
 	f.resale.put(o.gen, n, r)
 	f.recount(r.Booking) // every other change of a listing also stores the booking's tickets
+	o.countArrivals(f.event, r.Booking)
 }
 
 // ResaleStatus says what has become of a seat that was given back for resale.

@@ -35,8 +35,10 @@ func (f *file) useOf(e *inventory.Event, r *termsRecord) voucherUse {
 	if r.Booking != 0 {
 		if b := e.Booking(r.Booking); b.State == inventory.BookingBooked {
 			tickets := inventory.People(e.BookingSeats(r.Booking)) + uint32(len(f.resale.openOf(r.Booking)))
-			if b.Bundle != 0 { // tickets from other nights only take the place of those that have left
-				tickets = min(tickets, inventory.People(r.more().Seats))
+			if b.Bundle != 0 {
+				// A ticket counts on the night of its sale, wherever it is. Arrivals without an origin fill the gaps that others have left.
+				paid := f.paid.of(r.Booking)
+				tickets = min(paid.ticketsOfSale(tickets), inventory.People(r.more().Seats))
 			}
 			return voucherUse{r.Hold, b.Bundle, tickets}
 		}

@@ -1,0 +1,143 @@
+package boxoffice
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// An exchange for another night ends a ticket, and makes a new ticket in that night's event. This file records which sale the new
+// ticket belongs to, so that the sale's voucher, channel and fees follow it. The record is stored with the new night, which can
+// therefore be read while the night of the sale is evicted. Exchanges from before shard.OriginsVersion have no such record.
+
+// maxFeesNote is the maximum size in bytes of Origin.Fees.
+const maxFeesNote = 32 << 10
+
+// Origin describes the sale of some tickets that have come from another night.
+type Origin struct {
+	Night   uint8  // the index of the night that sold the tickets, among the parts of the booking
+	Voucher string // empty: none
+	Channel string // empty: general sale
+	// Fees lists the sale's fees per ticket. It is opaque to the state machine, and empty if the new night charges the same fees.
+	Fees    string
+	Tickets []Descent
+
+	// Live counts those of Tickets that are valid or for resale. The state machine sets it, and commands leave it 0.
+	Live uint32
+}
+
+// Descent links a ticket to the ticket that was sold.
+type Descent struct {
+	Index uint32 // in the TicketList of the new night
+	Sold  uint32 // 1 + the index in the TicketList of Origin.Night; 0 if an earlier exchange has not recorded it
+}
+
+func listOrigins(f *fields.Fields, origins *[]Origin) {
+	fields.List(f, origins, MaxTickets, func(f *fields.Fields, o *Origin) {
+		fields.Enum(f, &o.Night, shard.MaxItems)
+		f.Text(&o.Voucher, MaxVoucher)
+		f.Text(&o.Channel, inventory.MaxChannelName)
+		f.Text(&o.Fees, maxFeesNote)
+		f.U32(&o.Live)
+		fields.List(f, &o.Tickets, MaxTickets, func(f *fields.Fields, d *Descent) {
+			f.U32(&d.Index)
+			f.U32(&d.Sold)
+		})
+	})
+}
+
+// Origins returns the sales of the tickets that a booking record has received from other nights, and the indexes of the tickets
+// that it has given up for other nights. Callers must not change the results. Read-only.
+func (o *Office) Origins(event, booking uint32) (received []Origin, departed []uint32) {
+	r := o.read(event).paid.of(booking)
+	return r.Origins, r.Departed
+}
+
+// checkOrigins verifies that origins name only the tickets with the indexes from first until before end, and only nights that exist.
+func checkOrigins(origins []Origin, first, end, nights int) error {
+	for _, origin := range origins {
+		if int(origin.Night) >= nights || int(origin.Live) > len(origin.Tickets) {
+			return fmt.Errorf("%d of %d tickets from night %d are live", origin.Live, len(origin.Tickets), origin.Night)
+		}
+		for _, d := range origin.Tickets {
+			if int(d.Index) < first || int(d.Index) >= end {
+				return fmt.Errorf("ticket %d has an origin, but has not arrived", d.Index)
+			}
+		}
+	}
+	return nil
+}
+
+// recordOrigins stores where the new tickets of an exchange come from. from ends the old tickets, and to names the new night's record.
+func (o *Office) recordOrigins(from, to *ChangeTickets, origins []Origin) {
+	if len(origins) == 0 {
+		return
+	}
+	source := &o.write(from.Event).paid
+	left := source.of(from.Booking)
+	left.Departed = slices.Clip(left.Departed)
+	for _, change := range from.Changes {
+		left.Departed = append(left.Departed, change.Index)
+	}
+	source.store(o.gen, left)
+
+	target := &o.write(to.Event).paid
+	arrived := target.of(to.Booking)
+	arrived.Origins = slices.Clip(arrived.Origins)
+	for _, origin := range origins {
+		origin.Live = 0
+		arrived.Origins = append(arrived.Origins, origin)
+	}
+	target.store(o.gen, arrived)
+}
+
+// countArrivals must be called when tickets that a record has received from other nights may have ended. A voucher's tickets are
+// counted in the night of the sale, so it tells that night how many of them are still in use here. It is idempotent.
+func (o *Office) countArrivals(event, booking uint32) {
+	f := o.read(event)
+	r := f.paid.of(booking)
+	if len(r.Origins) == 0 {
+		return
+	}
+	listed := make(map[uint32]bool) // by the index of the ticket
+	for _, n := range f.resale.openOf(booking) {
+		listed[f.resale.get(n).Ticket-1] = true
+	}
+
+	before := r.Origins
+	r.Origins = slices.Clone(before)
+	for i := range r.Origins {
+		origin := &r.Origins[i]
+		origin.Live = 0
+		for _, d := range origin.Tickets {
+			if !r.Tickets.List[d.Index].Ended || listed[d.Index] {
+				origin.Live++
+			}
+		}
+	}
+	o.write(event).paid.store(o.gen, r)
+
+	nights := o.seats.BundleOf(event, booking).Parts
+	for i, origin := range r.Origins {
+		if origin.Voucher == "" || origin.Live == before[i].Live || int(origin.Night) >= len(nights) {
+			continue
+		}
+		night := nights[origin.Night]
+		sales := &o.write(night.Event).paid
+		sale := sales.of(night.Booking)
+		sale.Away = sale.Away + origin.Live - before[i].Live
+		sales.store(o.gen, sale)
+	}
+}
+
+// ticketsOfSale returns how many tickets of a record's own sale are valid or for resale, on any night. here is the number of such
+// tickets that the record has itself, whichever night has sold them.
+func (r *paidRecord) ticketsOfSale(here uint32) uint32 {
+	for _, origin := range r.Origins {
+		here -= min(origin.Live, here)
+	}
+	return here + r.Away
+}
