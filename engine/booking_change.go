@@ -12,7 +12,6 @@ import (
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/history"
-	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/bookings"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/txn"
@@ -83,18 +82,22 @@ func (eng *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking,
 	}
 	op.Idempotent, op.Optimistic = true, keepsMoney
 	op.Command = func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
-		return cancelWhole(ctx, ref, change, key)
+		return e.cancelWhole(ctx, ref, change, key)
 	}
 	return commit(ctx, ifRevision(ctx, op, n, r.IfRevision))
 }
 
 // cancelWhole returns the command that cancels a whole booking.
-func cancelWhole(ctx context.Context, ref *catalog.Event, r *bookings.Change, key inventory.Key) (command.Command, error) {
-	whole := &shard.CancelSeats{Event: ref.No, Booking: r.Booking, Key: key}
-	return whole, txn.Local(ctx, ref, func(v txn.View) (err error) {
-		whole.Keep, err = billing.ToKeep(v, r.Booking, billing.WholeBooking, r.Keep, r.KeepAll)
-		return err
-	})
+func (e *instance) cancelWhole(ctx context.Context, ref *catalog.Event, r *bookings.Change, key inventory.Key) (command.Command, error) {
+	if r.Keep == nil && !r.KeepAll { // the log refunds all that is left, so the booking need not be read
+		return &shard.CancelSeats{Event: ref.No, Booking: r.Booking, Key: key}, nil
+	}
+	r.Version18 = e.replicas.Supports(shard.OriginsVersion)
+	plan, err := bookings.PlanCancellation(ctx, ref, txn.AsIs, r, key)
+	if err != nil {
+		return nil, err
+	}
+	return plan.Command, nil
 }
 
 // findCancellation returns the booking's event, and the request as a change of its tickets.
@@ -120,16 +123,21 @@ func (eng *Engine) PreviewCancel(ctx context.Context, r CancelRequest) (ledger.P
 			return p, err
 		}
 	}
-	p, err := bookings.PreviewWhole(ctx, ref, change)
+	change.Version18 = e.replicas.Supports(shard.OriginsVersion)
+	plan, err := bookings.PlanCancellation(ctx, ref, txn.Fresh, change, inventory.Key{})
 	if err == nil {
 		err = txn.Confirm(ctx, ref, func(ref *catalog.Event) error { return checkRevision(ctx, ref, change.Booking, r.IfRevision) })
 	}
-	return p, err
+	if err != nil {
+		return ledger.Preview{}, err
+	}
+	return plan.Preview(), nil
 }
 
 // previewChange is changeTickets without the commit.
 func previewChange(ctx context.Context, e *instance, ref *catalog.Event, r *bookings.Change) (p ledger.Preview, err error) {
 	r.Buyer = buyerOf(identityFrom(ctx)) != ""
+	r.Version18 = e.replicas.Supports(shard.OriginsVersion)
 	if err := e.replicas.AwaitFreshness(ctx, ref.Group); err != nil {
 		return p, err
 	}
@@ -139,7 +147,7 @@ func previewChange(ctx context.Context, e *instance, ref *catalog.Event, r *book
 			plan, err := planIn(v, r, inventory.Key{})
 			if ref = v.Event; err == nil {
 				rejected = plan.Refuse(v)
-				p, err = bookings.Preview(v, plan)
+				p = plan.Preview()
 			}
 			return err
 		})
@@ -280,6 +288,7 @@ func planIn(v txn.View, r *bookings.Change, key inventory.Key) (*bookings.Planne
 // planChange returns the command for a change, once it is known that its payment can be made.
 func (e *instance) planChange(ctx context.Context, ref *catalog.Event, r *bookings.Change, key inventory.Key) (command.Command, error) {
 	r.Mixed = !e.replicas.Supports(raftfsm.Version16) // the cluster has nodes of an earlier release
+	r.Version18 = e.replicas.Supports(shard.OriginsVersion)
 	var rejected shard.Result
 	var plan *bookings.PlannedChange
 	err := txn.WithNights(ctx, ref, r.Booking, r.To, func(v txn.View) (err error) {
@@ -296,7 +305,7 @@ func (e *instance) planChange(ctx context.Context, ref *catalog.Event, r *bookin
 	}
 	switch {
 	case err == bookings.ErrWholeBooking:
-		return cancelWhole(ctx, ref, r, key)
+		return e.cancelWhole(ctx, ref, r, key)
 	case err != nil:
 		return nil, err
 	case plan.Payment.Amount == 0:

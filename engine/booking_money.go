@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/usherhq/usher/engine/internal/boxoffice/account"
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
@@ -32,7 +33,7 @@ type PayoutRequest struct {
 // errors, and consensus errors.
 func (eng *Engine) PayOut(ctx context.Context, r PayoutRequest) (Booking, error) {
 	e := instanceOf(eng)
-	tender, err := billing.Tender(r.With)
+	tender, err := account.Tender(r.With)
 	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID), err)
 	if err != nil {
 		return Booking{}, err
@@ -49,7 +50,10 @@ func (eng *Engine) PayOut(ctx context.Context, r PayoutRequest) (Booking, error)
 		Event: ref, Key: idempotencyKey(ctx, "payout", r.IdempotencyKey), Fields: fields, Optimistic: true,
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 			cmd := &boxoffice.PayOut{Event: ref.No, Booking: n, Key: key}
-			return cmd, txn.Local(ctx, ref, func(v txn.View) error { return billing.PlanPayout(v, cmd, r.Method, r.Amount, by, tender) })
+			return cmd, withMoney(ctx, ref, n, func(_ txn.View, b *account.Booking) (err error) {
+				cmd.Payouts, err = b.PlanPayout(r.Method, r.Amount, by, tender)
+				return err
+			})
 		},
 		ReadBack: bookingAfter(ctx, n),
 	})
@@ -70,7 +74,12 @@ func (eng *Engine) CorrectTender(ctx context.Context, r ledger.TenderCorrection)
 	}
 	return commit(ctx, txn.Op[Booking]{
 		Event: ref, Key: idempotencyKey(ctx, "correct tender", r.IdempotencyKey), Fields: []string{r.BookingID, r.Method, r.PaymentID}, Optimistic: true,
-		Command:  correctLedger(ctx, n, func(v txn.View) ([]shard.JournalEntry, error) { return billing.PlanTender(v, n, &r, by) }),
+		Command: correctLedger(ctx, n, func(v txn.View, b *account.Booking) ([]shard.JournalEntry, error) {
+			if !v.Catalog.CollectedByShop(r.Method) {
+				return nil, input.Invalid("method", "%q is not cash or card", r.Method)
+			}
+			return b.PlanTender(&r, by)
+		}),
 		ReadBack: bookingAfter(ctx, n),
 	})
 }
@@ -86,7 +95,13 @@ func (eng *Engine) RefundKept(ctx context.Context, r ledger.KeptRefund) (Booking
 	}
 	return commit(ctx, ifRevision(ctx, txn.Op[Booking]{
 		Event: ref, Key: idempotencyKey(ctx, "refund kept", r.IdempotencyKey), Fields: []string{r.BookingID, fmt.Sprint(r.Amount)}, Optimistic: true,
-		Command: correctLedger(ctx, n, func(v txn.View) ([]shard.JournalEntry, error) { return billing.PlanKeptRefund(v, n, r.Amount) }),
+		Command: correctLedger(ctx, n, func(v txn.View, b *account.Booking) ([]shard.JournalEntry, error) {
+			refunds, err := b.PlanKeptRefund(r.Amount)
+			for i := range refunds {
+				refunds[i].From = v.Seats().Kept(v.No, refunds[i].Payment) // the log rejects the command if this has changed
+			}
+			return refunds, err
+		}),
 		ReadBack: func(ref *catalog.Event, res *shard.Result) (Booking, error) {
 			if err := e.payments.AwaitRefund(ctx, ref, n); err != nil {
 				return Booking{}, err
@@ -97,17 +112,28 @@ func (eng *Engine) RefundKept(ctx context.Context, r ledger.KeptRefund) (Booking
 }
 
 // correctLedger returns a txn.Op.Command that adds the entries from plan to a booking's ledger.
-func correctLedger(ctx context.Context, booking uint32, plan func(txn.View) ([]shard.JournalEntry, error)) func(*catalog.Event, inventory.Key) (command.Command, error) {
+func correctLedger(ctx context.Context, booking uint32, plan func(txn.View, *account.Booking) ([]shard.JournalEntry, error)) func(*catalog.Event, inventory.Key) (command.Command, error) {
 	return func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 		cmd := &boxoffice.CorrectLedger{Event: ref.No, Booking: booking, Key: key}
-		return cmd, txn.Local(ctx, ref, func(v txn.View) (err error) {
-			if !v.Seats().BookingIsShown(v.No, booking) {
-				return ErrUnknownBooking
-			}
-			cmd.Entries, err = plan(v)
+		return cmd, withMoney(ctx, ref, booking, func(v txn.View, b *account.Booking) (err error) {
+			cmd.Entries, err = plan(v, b)
 			return err
 		})
 	}
+}
+
+// withMoney calls fn with a booking's payments and journal, as this replica has them.
+func withMoney(ctx context.Context, ref *catalog.Event, booking uint32, fn func(txn.View, *account.Booking) error) error {
+	return txn.Local(ctx, ref, func(v txn.View) error {
+		if !v.Seats().BookingIsShown(v.No, booking) {
+			return ErrUnknownBooking
+		}
+		b, err := billing.LoadMoney(v, booking)
+		if err != nil {
+			return err
+		}
+		return fn(v, b)
+	})
 }
 
 // RecordDispute records a dispute or changes it, and returns the booking. A closed dispute does not reopen, but its outcome

@@ -1,18 +1,17 @@
 package engine
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
 
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/boxoffice/account"
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/txn"
-	"github.com/usherhq/usher/engine/tax"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/dispute"
@@ -21,87 +20,51 @@ import (
 
 // readBooking returns a booking's current state. With sold, it returns the booking as it was sold: with its tickets even if it
 // was cancelled since, and with the sale's amount in place of the ledger.
-func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.Reader, sold bool) (b Booking, err error) {
-	var bundle shard.BundleInfo // links the parts of a multi-event booking; zero for a booking of one event
+func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.Reader, sold bool) (Booking, error) {
+	var b Booking
 	var order boxoffice.OrderInfo
-	var account *billing.Account
+	var first *catalog.Event
 	caller := identityFrom(ctx)
-	forBuyer := caller != nil && caller.Role == access.Buyer
-	withNights := false
-	read := func(v txn.View) (err error) {
-		s := v.Seats()
-		info, found := v.Inventory().BookingInfo(n)
-		bundle, _ = s.Bundle(info.Bundle)
-		if !found || s.PaidFor(v.No, n) != 0 || info.Bundle != 0 && (bundle.Home != 0 || len(bundle.Parts) == 0) {
-			return ErrUnknownBooking // also for the record of an extra payment, and for a part outside the first event's group
-		}
-		if records.HidesBooking(caller, v, n) {
-			return ErrUnknownBooking
-		}
-		if bundle.InOneGroup() && !withNights {
-			return nil
-		}
-		if sold && bundle.Split.Sold == 1 { // it was sold with one night
-			bundle, info.Bundle = shard.BundleInfo{}, 0
-		}
-		order = v.Office.Order(v.No, n)
-		if b = bookingOf(v.Event, &info); !forBuyer {
-			b.Seller = v.Office.Seller(v.No, n)
-		}
-		if sold {
-			b.Amount = billing.Money(s.PaidAmount(v.Inventory().Booking(n)), info.Currency)
-		} else if account, err = billing.TaxedAccountOf(v, n); err != nil {
-			return err
-		} else if forBuyer {
-			account.HideStaff()
-		}
-		if info.Bundle == 0 && sold {
-			b.Tax, err = billing.TaxOfSale(v, n)
-		}
-		if info.Bundle == 0 && err == nil {
-			err = addTickets(&b, v, n, 0, &order.Order, sold || b.Status == BookingBooked)
-		}
-		if bundle.InOneGroup() && err == nil {
-			err = addNights(&b, v, bundle, &order.Order, account)
-		}
-		if info.Bundle == 0 || v.InOneSeries(&bundle) {
-			b.Series = v.Settings.Series
-		}
-		if b.Series != "" {
-			if share := v.Office.PriceTerms(v.No, cmp.Or(v.Office.Tickets(v.No, n).SoldAs, info.Hold)).Package; share != nil {
-				b.Package = share.Name
+	whole, err := billing.Read(ctx, ref, n, reader, func(v txn.View, money *account.Booking, i int) error {
+		night := &money.Nights[i]
+		if i == 0 {
+			if records.HidesBooking(caller, v, night.Record) {
+				return ErrUnknownBooking
 			}
+			first = v.Event
+			order = v.Office.Order(v.No, night.Record)
+			b = bookingOf(v, night.Record)
+		} else if v.Group != first.Group || !first.SameSeries(v.Event) {
+			b.Series = ""
+			b.Package = ""
 		}
-		return err
-	}
-	if err = reader.View(ctx, ref, read); err == nil && bundle.InOneGroup() {
-		withNights = true // again, and all at one moment: an exchange changes two nights
-		err = txn.WithNights(ctx, ref, n, nil, read)
-	} else if err == nil && bundle.Number != 0 {
-		err = addBookingParts(ctx, &b, ref, &bundle, &order.Order, account)
-		if err == nil && wasCancelledSince(ref, &bundle) {
-			return readBooking(ctx, ref, n, txn.AsIs, sold) // some of its parts may show the cancellation already
+		if night.Sold || !sold {
+			addTickets(&b, v, money, i, &order.Order, sold || b.Status == BookingBooked)
 		}
-	}
+		return nil
+	})
 	if err != nil {
 		return Booking{}, err
 	}
-	addOrder(&b, ref.Catalog, &order)
-	if account != nil {
-		account.HideVouchers(caller)
-		setMoney(&b, account)
-		addDisputes(&b, ref, n, account.Disputes)
-	}
-	return b, nil
-}
 
-// wasCancelledSince reports whether this replica has cancelled a booked bundle since it was read.
-func wasCancelledSince(home *catalog.Event, read *shard.BundleInfo) (cancelled bool) {
-	_ = txn.Group(home.Replicas, home.Group, func(s *shard.State) { // a replica that has stopped cancels nothing
-		current, _ := s.Bundle(read.Number)
-		cancelled = current.State != read.State
-	})
-	return cancelled
+	addOrder(&b, ref.Catalog, &order)
+	sale := whole.Sale()
+	if caller == nil || caller.Role != access.Buyer {
+		b.Seller = sale.Entry.Seller
+	}
+	if sold {
+		addItems(&b, whole.Booking, whole.ItemsAsSold)
+		b.Amount = billing.Money(sale.Entry.Amount, sale.Currency)
+		b.Tax = whole.TaxOfSale()
+		return b, nil
+	}
+	addItems(&b, whole.Booking, whole.Items)
+	statement := whole.Statement()
+	billing.HideInLedger(statement.Ledger, caller)
+	b.PaymentMethod = sale.Entry.Method
+	setMoney(&b, &statement)
+	addDisputes(&b, first, sale.Number, statement.Disputes)
+	return b, nil
 }
 
 // bookingAfter returns the ReadBack of an operation that changes booking n.
@@ -121,18 +84,23 @@ func setVersion(b *Booking, first uint64) {
 	}
 }
 
-func setMoney(b *Booking, a *billing.Account) {
-	b.Ledger, b.PaymentStatus, b.Amount = a.Ledger, paymentStatus[a.State], billing.Money(a.Amount, a.Currency)
-	b.Tax = a.Tax()
-	if b.PaymentMethod = a.Method; a.Ledger != nil && a.Ledger.Owed > 0 {
-		b.Owed = billing.Money(a.Ledger.Owed, a.Currency)
+func setMoney(b *Booking, s *account.Statement) {
+	b.PaymentStatus = paymentStatus[s.State]
+	if s.Ledger == nil {
+		return
 	}
-	if a.Refunded > 0 {
-		b.Refunded = billing.Money(a.Refunded, a.Currency)
+	unlessZero := func(amount int64) *Money {
+		if amount <= 0 {
+			return nil
+		}
+		return &Money{Amount: amount, Currency: s.Ledger.Currency}
 	}
-	if a.ToReturn > 0 {
-		b.ToReturn = billing.Money(a.ToReturn, a.Currency)
-	}
+	b.Ledger = s.Ledger
+	b.Amount = &Money{Amount: s.Amount, Currency: s.Ledger.Currency}
+	b.Tax = s.Tax()
+	b.Owed = unlessZero(s.Ledger.Owed)
+	b.Refunded = unlessZero(s.Refunded)
+	b.ToReturn = unlessZero(s.ToReturn)
 }
 
 // addDisputes adds the disputes of booking n, and shows them in its payment status.
@@ -148,8 +116,10 @@ func addDisputes(b *Booking, ref *catalog.Event, n uint32, all []dispute.Record)
 	}
 }
 
-// bookingOf converts the record of one event's booking, without its money.
-func bookingOf(ref *catalog.Event, info *inventory.BookingInfo) Booking {
+// bookingOf converts the first record of a booking, without its money and its other events.
+func bookingOf(v txn.View, n uint32) Booking {
+	ref := v.Event
+	info, _ := v.Inventory().BookingInfo(n)
 	seats, areas := placesOf(ref, info.Seats)
 	b := Booking{
 		BookingID: ref.BookingID(info.Number), Code: ref.BookingCode(info.Number), HoldID: ref.HoldID(info.Hold), EventID: ref.ID,
@@ -158,6 +128,12 @@ func bookingOf(ref *catalog.Event, info *inventory.BookingInfo) Booking {
 	b.PaymentMethod, b.PaymentID, _ = strings.Cut(info.Payment, ":")
 	if info.State == inventory.BookingCancelled {
 		b.Status, b.CancelledAt = BookingCancelled, new(unixMilli(info.CancelledAt))
+	}
+	b.Series = v.Settings.Series
+	if b.Series != "" {
+		if share := billing.TermsOfSale(v, n).Package; share != nil {
+			b.Package = share.Name
+		}
 	}
 	return b
 }
@@ -170,64 +146,20 @@ var paymentStatus = map[inventory.MoneyState]PaymentStatus{
 
 var itemStatus = map[shard.NightEnd]ItemStatus{shard.NightCancelled: ItemCancelled, shard.NightCalledOff: ItemCancelled, shard.NightExchanged: ItemExchanged}
 
-// addNights is addBookingParts for a booking whose events are all in the view.
-func addNights(b *Booking, v txn.View, bundle shard.BundleInfo, order *boxoffice.Order, account *billing.Account) error {
-	if account == nil {
-		bundle = bundle.AsSold()
-	} else {
-		account.SplitByEvent(&bundle, func(part int) string { return v.At(bundle.Parts[part].Event).ID })
-	}
-	for i, p := range bundle.Parts {
-		night := v.At(p.Event)
-		ev := night.Inventory()
-		it := holdItem(records.Part{Event: night.Event, Seats: ev.BookingSeats(p.Booking), Token: ev.Token(ev.Booking(p.Booking).Hold), Version: ev.Version()})
-		it.Status = itemStatus[p.End]
-		b.Items = append(b.Items, it)
-		if err := cmp.Or(addTickets(b, night, p.Booking, i, order, account == nil || b.Status == BookingBooked), addTaxOfPart(b, night, p.Booking, account)); err != nil {
-			return err
-		}
+// addItems lists the events of a booking that has several. The booking's own event is the first that has not ended.
+func addItems(b *Booking, money *account.Booking, parts []records.Part) {
+	for i, part := range parts {
+		item := holdItem(part)
+		item.Status = itemStatus[money.Nights[i].End]
+		b.Items = append(b.Items, item)
 	}
 	for _, status := range []ItemStatus{"", ItemCancelled} {
-		if i := slices.IndexFunc(b.Items, func(it HoldItem) bool { return it.Status == status }); i >= 0 {
-			b.EventID, b.SeatIDs, b.Areas = b.Items[i].EventID, b.Items[i].SeatIDs, b.Items[i].Areas
-			break
+		i := slices.IndexFunc(b.Items, func(it HoldItem) bool { return it.Status == status })
+		if i >= 0 {
+			b.EventID = b.Items[i].EventID
+			b.SeatIDs = b.Items[i].SeatIDs
+			b.Areas = b.Items[i].Areas
+			return
 		}
 	}
-	return nil
-}
-
-// addBookingParts adds the items and tickets of all events to a multi-event booking. account is nil for a booking as it was sold.
-func addBookingParts(ctx context.Context, b *Booking, ref *catalog.Event, bundle *shard.BundleInfo, order *boxoffice.Order, account *billing.Account) error {
-	parts, err := records.BookedParts(ctx, ref, bundle)
-	if err != nil {
-		return err
-	}
-	if account != nil {
-		account.SplitByEvent(bundle, func(part int) string { return parts[part].Event.ID })
-	}
-	for i, p := range parts {
-		b.Items = append(b.Items, holdItem(p))
-		if p.Booking != 0 {
-			if err := txn.Local(ctx, p.Event, func(v txn.View) error {
-				return cmp.Or(addTickets(b, v, p.Booking, i, order, account == nil || b.Status == BookingBooked), addTaxOfPart(b, v, p.Booking, account))
-			}); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}
-
-// addTaxOfPart adds the tax of one event to a multi-event booking, or to its account if it has one.
-func addTaxOfPart(b *Booking, v txn.View, booking uint32, account *billing.Account) error {
-	if account != nil {
-		part, err := billing.TaxOfPart(v, booking)
-		account.AddTaxOfPart(part)
-		return err
-	}
-	part, err := billing.TaxOfSale(v, booking)
-	if b.Amount != nil {
-		b.Tax = tax.Sum(b.Amount.Amount, b.Tax, part)
-	}
-	return err
 }

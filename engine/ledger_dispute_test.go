@@ -92,7 +92,7 @@ func TestChargebacksAreSplitByEvent(t *testing.T) {
 	o.cancel(id)
 	wantNets(0, 0)
 	o.dispute(id, "case-3", payment.DisputeLost, 1000)
-	wantNets(0, -1000)
+	wantNets(-1000, 0) // money that the buyer gets twice uses the shares up again, in their order
 }
 
 // TestMoneyThatIsNotDueIsRejected: the shop learns that it must return it.

@@ -50,7 +50,7 @@ type MoveRequest struct {
 	IdempotencyKey string
 	// TicketTypes has the new types of tickets, by old seat_id or by ticket_id. The empty type means none.
 	TicketTypes map[string]string
-	// Override allows splitting a table that is sold whole. Booking.Warnings then says so.
+	// Override allows splitting a table that is sold whole, and an exchange for a night that is over. Booking.Warnings then says so.
 	Override   bool
 	IfRevision string // as in CancelRequest
 	// Channel is the name of a channel whose free seats and places the tickets may take, at its prices. Tickets need not name the
@@ -120,8 +120,8 @@ type AreaMove struct {
 // current price, with the fees and the voucher of the sale. The buyer pays the difference, or is refunded it. If the old and the new
 // place have the same current price, nothing is charged or refunded. An old seat or place returns to its channel, if it has one.
 //
-// In an exchange for another night, the new tickets have that night's fees per ticket and taxes, and count against its limit per
-// holder. The booking gains an item. Tickets that are checked in give a *CheckedInError.
+// In an exchange for another night, the new tickets keep the voucher, the channel and the fees of their sale. They have that night's
+// taxes, and count against its limit per holder. The booking gains an item. Tickets that are checked in give a *CheckedInError.
 //
 // The orphan policy and the sale period do not apply. If the tickets then break a ticket rule, Booking.Warnings says so.
 //

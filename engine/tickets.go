@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 	"time"
 
+	"github.com/usherhq/usher/engine/internal/boxoffice/account"
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/tickets"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
@@ -59,40 +59,24 @@ type TicketKey struct {
 	Use       string `json:"use"` // sig
 }
 
-// addTickets adds the attendees' names of one event to a booking and, if listed is true, its tickets. part is the event's index in
-// a multi-event booking.
-func addTickets(b *Booking, v txn.View, booking uint32, part int, order *boxoffice.Order, listed bool) error {
+// addTickets adds the attendees' names of one night to a booking and, if listed is true, its tickets. v is the view of that night.
+func addTickets(b *Booking, v txn.View, money *account.Booking, index int, order *boxoffice.Order, listed bool) {
 	if !listed && len(order.Names) == 0 {
-		return nil
+		return
 	}
-	all, err := billing.Tickets(v, booking)
-	if err != nil {
-		return err
-	}
-	record := v.Inventory().Booking(booking)
-	list, err := v.PricesAt(v.Office.PriceTerms(v.No, record.Hold).Hold)
-	if err != nil {
-		return err
-	}
-	charges, err := billing.ChargesOf(v, booking, new(v.Office.PriceTerms(v.No, cmp.Or(all.SoldAs, record.Hold))))
-	if err != nil {
-		return err
-	}
-	valid, currency := all.List.Valid(), list.Currency
-	if record.Money == inventory.MoneyElsewhere { // an imported booking has its own currency, and may have no prices
-		if currency = ""; slices.ContainsFunc(valid, func(t boxoffice.Ticket) bool { return t.Amount > 0 }) {
-			currency = cmp.Or(strings.TrimRight(string(record.Currency[:]), "\x00"), list.Currency)
-		}
-	}
+	night := &money.Nights[index]
+	valid := night.Valid()
 	if listed {
 		b.Tickets = slices.Grow(b.Tickets, len(valid))
 	}
-	for i := range valid {
-		t := ticketOf(v, booking, &valid[i])
-		if currency != "" {
-			t.Price, t.Tax = &Money{Amount: valid[i].Amount, Currency: currency}, charges.TaxOf(&valid[i])
+	for _, from := range valid {
+		t := ticketOf(v, night.Record, &from.Ticket)
+		if night.Currency != "" {
+			t.Price = &Money{Amount: from.Amount, Currency: night.Currency}
+			t.Tax = from.Tax()
 		}
-		if t.Name = order.NameOn(part, valid[i].Key); t.Name != "" {
+		t.Name = order.NameOn(index, from.Key)
+		if t.Name != "" {
 			if b.Names == nil {
 				b.Names = make(map[string]string)
 			}
@@ -102,7 +86,6 @@ func addTickets(b *Booking, v txn.View, booking uint32, part int, order *boxoffi
 			b.Tickets = append(b.Tickets, t)
 		}
 	}
-	return nil
 }
 
 // ticketOf returns a ticket without its name and price.

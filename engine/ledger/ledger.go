@@ -3,6 +3,7 @@
 package ledger
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -31,6 +32,27 @@ type Ledger struct {
 	ForResaleByEvent map[string]int64 `json:"-"`
 	// Tax is the tax in Net; nil if no entry has any.
 	Tax *tax.Breakdown `json:"tax,omitempty"`
+	// Terms has an element for each event with a voucher or fees per booking. Only the ledger of a whole booking has it.
+	Terms []Terms `json:"-"`
+}
+
+// Terms is what the entries do not tell about one event's share of a booking.
+type Terms struct {
+	EventID     string
+	Voucher     string // that the event's tickets were sold with, even if on another night
+	BookingFees int64  // the money that belongs to no ticket, and is neither refunded nor kept
+}
+
+// TermsOf returns the terms of one event. For the empty id it returns the first voucher, and the sum of all fees.
+func (l *Ledger) TermsOf(eventID string) Terms {
+	sum := Terms{EventID: eventID}
+	for _, t := range l.Terms {
+		if eventID == "" || t.EventID == eventID {
+			sum.Voucher = cmp.Or(sum.Voucher, t.Voucher)
+			sum.BookingFees += t.BookingFees
+		}
+	}
+	return sum
 }
 
 // Entry is one line of a ledger. A booking over several events has entries for each event's share.

@@ -46,6 +46,27 @@ func (s *List) AtCounter(waived []string) *List {
 	return &l
 }
 
+// TicketFees returns what the list charges for each ticket, by the fee's name. It leaves out fees that are waived or for another kind
+// of sale, and the fields that do not affect an amount.
+func (s *List) TicketFees() map[string]Fee {
+	fees := make(map[string]Fee)
+	for _, fee := range s.fees {
+		if fee.Per != PerBooking && !fee.waived {
+			fees[fee.name] = Fee{Per: fee.Per, Amount: fee.Amount, Percent: fee.Percent, SkipFree: fee.SkipFree, Taxes: fee.Taxes}
+		}
+	}
+	return fees
+}
+
+// WithFees returns the list with other fees, such as the TicketFees of a sale on another night.
+func (s *List) WithFees(fees map[string]Fee) *List {
+	l := *s
+	l.Settings = new(*s.Settings)
+	l.Fees = fees
+	l.fees = l.feesOf(Online, nil)
+	return &l
+}
+
 func (s *List) feesOf(kind SaleKind, waived []string) (fees []namedFee) {
 	for _, name := range sorted(s.Fees) {
 		fee := namedFee{name, s.Fees[name], s.taxes, slices.Contains(waived, name)}

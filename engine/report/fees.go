@@ -3,11 +3,10 @@ package report
 import (
 	"context"
 
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
-	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
-	"github.com/usherhq/usher/shard/inventory"
 )
 
 // Fees returns what a booking adds to Figures.Fees of each of its events, by event id and in minor units. Errors:
@@ -22,22 +21,18 @@ func (svc *Service) Fees(ctx context.Context, bookingID string) (map[string]int6
 	if err != nil {
 		return nil, err
 	}
-	if err := txn.Read(ctx, ref, func(v txn.View) error {
-		if !v.Seats().BookingIsShown(v.No, n) {
-			return inventory.ErrUnknownBooking
-		}
-		return nil
-	}); err != nil {
+	whole, err := billing.Read(ctx, ref, n, txn.Fresh, nil)
+	if err != nil {
 		return nil, err
 	}
 	fees := map[string]int64{}
-	return fees, records.EachPart(ctx, records.Ref{Event: ref, Number: n}, func(v txn.View, n uint32) error {
-		b, err := readBooking(v, n)
-		var sum int64
-		for i := range b.tickets {
-			sum += b.tickets[i].fees
+	for i, night := range whole.Nights {
+		if night.Detail == nil {
+			continue
 		}
-		fees[v.ID] = sum
-		return err
-	})
+		for _, ticket := range whole.TicketFigures(i, nil) {
+			fees[night.EventID] += ticket.Fees
+		}
+	}
+	return fees, nil
 }

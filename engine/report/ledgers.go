@@ -59,7 +59,7 @@ func (s *service) sharesOf(ctx context.Context, t *tally, block int, since int64
 	}
 	list, err := txn.Get(ctx, ref, func(v txn.View) ([]booking, error) { return readBlock(v, block, t.records) })
 	if err == nil {
-		list, err = s.readParts(ctx, ref, list, make(sources))
+		list, err = s.complete(ctx, ref, list, make(sources))
 	}
 	if err != nil {
 		return err
@@ -68,12 +68,10 @@ func (s *service) sharesOf(ctx context.Context, t *tally, block int, since int64
 		if b.ledger == nil || lastMovement(b.ledger) < since {
 			continue
 		}
-		share := Share{EventID: ref.ID, BookingID: ref.BookingID(b.number), Sold: b.sold(), Ledger: b.ledger}
-		if b.part != nil {
-			share.BookingID = b.part.bookingID
-		}
-		for i := range b.tickets {
-			share.Tickets += int(b.tickets[i].tickets)
+		share := Share{EventID: ref.ID, BookingID: ref.BookingID(b.number), Ledger: b.ledger}
+		share.Sold, share.Tickets = b.count()
+		if b.Link != nil {
+			share.BookingID = b.Link.BookingID
 		}
 		fn(share)
 	}

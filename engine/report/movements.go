@@ -50,12 +50,12 @@ func movementsOf(list []booking) (all []Movement) {
 	for i := range list {
 		b := &list[i]
 		l := cmp.Or(b.ledger, &ledger.Ledger{})
-		if sold := b.sold(); sold > 0 && !b.imported && b.sale.State != ledger.Cancelled {
-			m := at(b.sale.At, l.Currency)
+		if sold, _ := b.count(); sold > 0 && !b.Booking.Imported() && b.sale().State != ledger.Cancelled {
+			m := at(b.sale().At, l.Currency)
 			m.Tickets, m.Bookings = m.Tickets+int32(sold), m.Bookings+1
 		}
 		for j := range l.Entries {
-			at(cmp.Or(l.Entries[j].At, b.sale.At), l.Currency).Net.Amount += l.Entries[j].Sign() * l.Entries[j].Amount
+			at(cmp.Or(l.Entries[j].At, b.sale().At), l.Currency).Net.Amount += l.Entries[j].Sign() * l.Entries[j].Amount
 		}
 	}
 	return all

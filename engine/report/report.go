@@ -3,7 +3,7 @@
 // Every amount comes from the bookings' ledgers, so a report's total is their sum, and its items add up to its total.
 // docs/reference/reports.md has the rules by which money is divided among the items.
 //
-// For developers of this package: booking.go reads what one booking adds, and split.go divides its money among its tickets.
+// For developers of this package: booking.go files the figures that package account gives a booking under the items.
 // tally.go keeps the sums of one event up to date without holding its group's lock for long, and cache.go remembers them.
 // service.go and sheet.go turn tallies into reports, and tax.go adds their tax.
 package report
@@ -99,7 +99,8 @@ type Figures struct {
 	Tickets   int `json:"tickets"`            // that are valid now; a cancelled event has none
 	CheckedIn int `json:"checked_in"`         // of Tickets
 	Capacity  int `json:"capacity,omitempty"` // seats and standing places; only in totals, categories, sections and events
-	// Bookings counts those that are not cancelled. One whose tickets are in several items counts with its first valid ticket.
+	// Bookings counts those that are not cancelled. One whose tickets are in several items counts with its first valid ticket. A
+	// venue's report counts a booking over several events once, except in the items of ByEvent.
 	Bookings int `json:"bookings"`
 
 	Paid        payment.Money `json:"paid"`

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/tax"
 	"github.com/usherhq/usher/shard/spelling"
 )
@@ -113,7 +114,7 @@ func (s *sheet) sorted() []*row {
 // cut removes all but the top rows by net, and then by tickets. It returns the sums of the others.
 func (s *sheet) cut(top int) (rest row) {
 	ranked := slices.SortedStableFunc(slices.Values(s.sorted()), func(a, b *row) int {
-		return cmp.Or(cmp.Compare(b.net(), a.net()), cmp.Compare(b.tickets, a.tickets))
+		return cmp.Or(cmp.Compare(b.Net(), a.Net()), cmp.Compare(b.tickets, a.tickets))
 	})
 	for _, r := range ranked[top:] {
 		rest.add(&r.sums)
@@ -170,6 +171,17 @@ func newReport(by By, top int, tallies []*tally) Report {
 			// A currency has no sheet if all its bookings came to nothing, such as those whose payment failed.
 			if s := sheets[h.currency]; s != nil {
 				s.addTax(t, h, sum)
+			}
+		}
+	}
+	events := make(map[catalog.Key]bool, len(tallies))
+	for _, t := range tallies {
+		events[t.key] = true
+	}
+	for _, t := range tallies {
+		for r, bookings := range t.repeats {
+			if (r.by == "" || r.by == by) && r.earlier.hasAnyOf(events) {
+				in(r.currency).subtractRepeats(r, bookings)
 			}
 		}
 	}

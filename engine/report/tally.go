@@ -48,11 +48,13 @@ func stampOf(o *boxoffice.Office, event uint32) stamp {
 
 // tally has the sums of one event. It never changes.
 type tally struct {
+	key                 catalog.Key
 	id, title, currency string
 	layout              *layout
 	types               map[string]eventspec.TicketTypeInfo
 	cells               []cell
 	taxes               taxSums
+	repeats             repeats
 	lastMovedAt         int64 // when money last moved, unix ms
 
 	movements [][]Movement // by block
@@ -71,6 +73,7 @@ type tally struct {
 type block struct {
 	cells       []cell
 	taxes       taxSums
+	repeats     repeats
 	lastMovedAt int64
 	hasParts    bool
 
@@ -256,24 +259,24 @@ func readBlock(v txn.View, block int, last uint32) ([]booking, error) {
 
 // addUp replaces the sums of block i. It needs no lock, except for short ones to read the ledgers of other events.
 func (w *walk) addUp(ctx context.Context, s *service, i int, list []booking) (err error) {
-	hasParts := slices.ContainsFunc(list, func(b booking) bool { return b.part != nil })
-	if hasParts {
-		if list, err = s.readParts(ctx, w.ref, list, w.sources); err != nil {
-			return err
-		}
+	hasParts := slices.ContainsFunc(list, func(b booking) bool { return b.Link != nil })
+	list, err = s.complete(ctx, w.ref, list, w.sources)
+	if err != nil {
+		return err
 	}
 	a := &w.adder
-	*a = adder{cells: a.cells, taxKeys: a.taxKeys, zone: localtime.Zone(w.ref.Settings.Timezone), currency: w.ref.Prices.Currency}
+	*a = adder{cells: a.cells, taxKeys: a.taxKeys, tickets: a.tickets, zone: localtime.Zone(w.ref.Settings.Timezone), currency: w.ref.Prices.Currency}
 	for i := range list {
 		a.addBooking(&list[i])
 	}
-	w.blocks[i] = block{a.take(), a.taxes, a.lastMovedAt, hasParts, movementsOf(list)}
+	w.blocks[i] = block{a.take(), a.taxes, a.repeats, a.lastMovedAt, hasParts, movementsOf(list)}
 	return nil
 }
 
 func (w *walk) finish(c *cache) *tally {
 	t := w.tally
 	t.id, t.title, t.currency, t.layout = w.ref.ID, w.ref.Settings.Title(), w.ref.Prices.Currency, c.layoutOf(w.ref)
+	t.key = catalog.Key{Group: w.ref.Group, No: w.ref.No}
 	t.types = w.ref.Settings.TicketTypeInfo
 	for _, b := range t.blocks {
 		for i := range b.cells {
@@ -281,6 +284,9 @@ func (w *walk) finish(c *cache) *tally {
 		}
 		for h, sum := range b.taxes {
 			t.taxes.add(h, sum, 1)
+		}
+		for r, bookings := range b.repeats {
+			t.repeats.add(r, bookings)
 		}
 		t.lastMovedAt = max(t.lastMovedAt, b.lastMovedAt)
 		t.movements = append(t.movements, b.movements)
@@ -293,9 +299,9 @@ func (w *walk) finish(c *cache) *tally {
 
 // size returns about how much memory the tally takes, in cells.
 func (t *tally) size() int {
-	n := 4 + len(t.cells) + t.taxes.size()
+	n := 4 + len(t.cells) + t.taxes.size() + len(t.repeats)
 	for _, b := range t.blocks {
-		n += len(b.cells) + b.taxes.size()
+		n += len(b.cells) + b.taxes.size() + len(b.repeats)
 	}
 	for _, list := range t.movements {
 		n += cap(list) / movementsPerCell

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/usherhq/usher/engine/internal/boxoffice/account"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/tax"
 )
@@ -46,35 +47,47 @@ func (all taxSums) size() (n int) {
 func (a *adder) addTax(b *booking) {
 	l := b.ledger
 	a.taxes.add(heading{"", "", l.Currency}, l.Tax, 1)
-	a.taxes.add(heading{ByVoucher, b.voucher, l.Currency}, l.Tax, 1)
 	for i := range l.Entries {
 		if e := &l.Entries[i]; e.Tax != nil {
 			a.taxes.add(heading{ByPaymentMethod, e.Method, l.Currency}, e.Tax, e.Sign())
 			a.taxes.add(heading{BySeller, e.Seller, l.Currency}, e.Tax, e.Sign())
-			a.taxes.add(heading{ByDay, a.dayOf(cmp.Or(e.At, b.sale.At)), l.Currency}, e.Tax, e.Sign())
+			a.taxes.add(heading{ByDay, a.dayOf(cmp.Or(e.At, b.sale().At)), l.Currency}, e.Tax, e.Sign())
 			a.addMoneyByRate(e, l.Currency)
 		}
 	}
 	var rates []tax.Item
-	for i := range b.tickets {
-		t := &b.tickets[i]
-		if i == 0 || t.kind != b.tickets[i-1].kind {
-			rates = b.charges.Total(b.charges.TicketLines(nil, 1, t.kind)[0]).Rates // any price but 0 lists the type's rates
+	charges := b.Detail.Charges
+	for i, counts := range a.tickets {
+		t, _ := b.ticket(i)
+		if i == 0 || t.Type != b.Detail.Tickets[i-1].Type {
+			rates = charges.Total(charges.TicketLines(nil, 1, t.Type)[0]).Rates // any price but 0 lists the type's rates
 		}
-		if counts := t.sums; len(rates) > 0 {
-			counts.setMoney(&ledger.Ledger{})
-			a.add(heading{ByTax, a.taxKey(rates[0].Key), l.Currency}, &counts)
+		if len(rates) > 0 {
+			counts.Figures = account.Figures{}
+			a.addItem(heading{ByTax, a.taxKey(rates[0].Key), l.Currency}, &counts)
 		}
+	}
+}
+
+// addTaxByVoucher adds a booking's tax to the item of its voucher, or divides it among the vouchers of its tickets.
+func (a *adder) addTaxByVoucher(b *booking, figures []account.TicketFigures, hasOneVoucher bool) {
+	l := b.ledger
+	if hasOneVoucher {
+		a.taxes.add(heading{ByVoucher, b.Detail.Voucher, l.Currency}, l.Tax, 1)
+		return
+	}
+	for i, part := range account.DivideTax(l.Tax, figures) {
+		a.taxes.add(heading{ByVoucher, b.Detail.Tickets[i].Voucher, l.Currency}, &part, 1)
 	}
 }
 
 func (a *adder) addMoneyByRate(e *ledger.Entry, currency string) {
 	overlap := e.Tax.Net - e.Tax.Untaxed
 	for _, it := range e.Tax.Rates {
-		a.add(heading{ByTax, a.taxKey(it.Key), currency}, new(moneyOf(e, it.Base+it.Amount)))
+		a.add(heading{ByTax, a.taxKey(it.Key), currency}, &sums{Figures: account.FiguresOfEntry(e, it.Base+it.Amount)})
 		overlap -= it.Base
 	}
-	a.add(heading{ByTax, TaxOverlap, currency}, new(moneyOf(e, overlap)))
+	a.add(heading{ByTax, TaxOverlap, currency}, &sums{Figures: account.FiguresOfEntry(e, overlap)})
 }
 
 func (a *adder) taxKey(k tax.Key) string {
@@ -116,7 +129,7 @@ func (s *sheet) completeRates() {
 		s.row(TaxKey(it.Key)).tax = &tax.Breakdown{Net: it.Base, Amount: it.Amount, Gross: it.Base + it.Amount, Rates: []tax.Item{it}}
 	}
 	if r := s.byKey[TaxOverlap]; r != nil {
-		r.name, r.tax = "Counted under several taxes", &tax.Breakdown{Net: r.net(), Gross: r.net()}
+		r.name, r.tax = "Counted under several taxes", &tax.Breakdown{Net: r.Net(), Gross: r.Net()}
 	}
 	untaxed := s.total.sums
 	for _, r := range s.rows {
@@ -132,5 +145,5 @@ func (s *sheet) taxOf(r *row) *tax.Breakdown {
 	if s.total.tax == nil || r != &s.total && slices.Contains([]By{ByCategory, BySection, ByTicketType, ByChannel}, s.by) {
 		return nil
 	}
-	return tax.Sum(r.net(), cmp.Or(r.tax, &tax.Breakdown{}))
+	return tax.Sum(r.Net(), cmp.Or(r.tax, &tax.Breakdown{}))
 }

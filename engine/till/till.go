@@ -10,6 +10,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -17,6 +18,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/boxoffice/account"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/localtime"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
@@ -80,7 +82,11 @@ type Entry struct {
 	Tax *tax.Breakdown `json:"tax,omitempty"`
 }
 
-const payout = "payout"
+// The types of entries that are no payments.
+const (
+	payout        = "payout"
+	taxAdjustment = string(ledger.TaxAdjustment)
+)
 
 // Report returns the payments that a seller has taken in a span, and the refunds that they have paid out, whoever made those sales.
 // Errors: *engine.InvalidError, read errors.
@@ -160,10 +166,11 @@ func (s *Service) sum(ctx context.Context, q Span, closings []record, limit int)
 	r, begins := Report{Span: q, Items: []Item{}, Entries: []Entry{}}, spanStartsOf(q.From, closings)
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
+	exchanges := make(map[exchange]Entry)
 	var memoryErr error
 	counted := 0 // the entries that were charged to the caller's memory budget
 	err := s.reports.Ledgers(ctx, report.LedgerQuery{Since: begins.earliest(venuesOf(ctx))}, func(share report.Share) {
-		r.addShare(share, Span{q.Seller, begins.in(access.VenueOf(share.EventID)), q.To})
+		r.addShare(share, Span{q.Seller, begins.in(access.VenueOf(share.EventID)), q.To}, exchanges)
 		if len(r.Entries)/2 > limit {
 			r.keepNewest(limit)
 		}
@@ -176,6 +183,7 @@ func (s *Service) sum(ctx context.Context, q Span, closings []record, limit int)
 	if err := cmp.Or(memoryErr, err); err != nil {
 		return Report{}, err
 	}
+	r.addExchanges(exchanges)
 	r.keepNewest(limit)
 	slices.Reverse(r.Entries)
 	slices.SortFunc(r.Items, func(a, b Item) int { return compareKinds(a.Currency, a.Method, b.Currency, b.Method) })
@@ -193,29 +201,52 @@ func compareKinds(currencyA, methodA, currencyB, methodB string) int {
 	return cmp.Or(cmp.Compare(currencyA, currencyB), cmp.Compare(strings.TrimPrefix(methodA, cash), strings.TrimPrefix(methodB, cash)))
 }
 
-func (r *Report) addShare(s report.Share, span Span) {
-	for i := range s.Entries {
-		e := &s.Entries[i]
-		one := Entry{BookingID: s.BookingID, EventID: s.EventID, Currency: s.Currency}
-		switch {
-		case e.State == ledger.Cancelled:
+// exchange identifies an exchange for another night. Each of its two nights has one of its transfers.
+type exchange struct {
+	bookingID string
+	at        int64 // unix ms
+}
+
+// addShare adds what a span's seller has taken and paid out of one event's share of a booking. It collects transfers in exchanges.
+func (r *Report) addShare(s report.Share, span Span, exchanges map[exchange]Entry) {
+	for t := range account.Takings(s.Ledger) {
+		if !span.has(t.Person, t.When) {
 			continue
-		case e.Type == ledger.Payment && span.has(e.Seller, e.At):
-			if one.At, one.Type, one.Method, one.Amount = e.At, string(e.Reason), e.Method, e.Amount; e.Reason == ledger.Sale {
-				one.Tickets = s.Sold
+		}
+		e := Entry{At: t.When, BookingID: s.BookingID, EventID: s.EventID, Method: t.With, Currency: s.Currency, Amount: t.Sum.Amount, Tax: t.Sum.Tax}
+		switch t.Type {
+		case ledger.Payment:
+			e.Type = string(t.Reason)
+			if t.Reason == ledger.Sale {
+				e.Tickets = s.Sold
 			}
-		case e.Type == ledger.Refund && !e.PaidOutAt.IsZero() && span.has(e.PaidOutBy, e.PaidOutAt):
-			one.At, one.Type, one.Method, one.Amount = e.PaidOutAt, payout, cmp.Or(e.PaidOutWith, e.Method), -e.Amount
-		case e.Type == ledger.TaxAdjustment && span.has(e.Seller, e.At): // or a later payout would reverse a tax that no till has taken
-			one.At, one.Type, one.Method = e.At, string(e.Type), e.Method
+			r.add(e)
+		case ledger.Refund:
+			e.Type = payout
+			r.add(e)
+		case ledger.TaxAdjustment:
+			e.Type = taxAdjustment
+			r.add(e)
 		default:
-			continue
+			key := exchange{s.BookingID, t.When.UnixMilli()}
+			other, hasOther := exchanges[key]
+			if hasOther && t.Type == ledger.TransferOut { // the entry names the new night
+				e.EventID = other.EventID
+			}
+			e.Type = taxAdjustment
+			e.Tax = tax.Sum(0, other.Tax, e.Tax)
+			exchanges[key] = e
 		}
-		if e.Tax != nil {
-			one.Tax = new(tax.Breakdown)
-			one.Tax.Add(e.Tax, e.Sign())
+	}
+}
+
+// addExchanges adds the exchanges whose transfers differ in their tax.
+func (r *Report) addExchanges(exchanges map[exchange]Entry) {
+	byTime := func(a, b Entry) int { return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.BookingID, b.BookingID)) }
+	for _, e := range slices.SortedFunc(maps.Values(exchanges), byTime) {
+		if len(e.Tax.Rates) > 0 {
+			r.add(e)
 		}
-		r.add(one)
 	}
 }
 

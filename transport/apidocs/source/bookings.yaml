@@ -184,6 +184,7 @@ tags:
 
     An exchange takes the tickets that the request names. If it names none, it takes all of that night's tickets, and they keep their
     `seat_id`s. Checked-in tickets cannot be exchanged. The old tickets admit until any difference is paid, and never afterwards.
+    The new ones [keep the voucher, the channel and the fees](/docs/reference/nights#exchange-for-another-night) of the sale. A night that is over needs `override`.
 
     A night that has ended stays in `items`, with a `status` and no seats. Only a key or token that has all `items` in its scope
     finds the booking, so do not limit a buyer's token to one event of a series. A package's fees per booking are refunded with the last night.
@@ -1336,7 +1337,7 @@ components:
         net: {type: integer, format: int64, description: '`paid` minus `refunded` and `charged_back`.'}
         owed: {type: integer, format: int64, description: 'The part of `refunded` that you or an earlier system have yet to pay out.'}
         kept: {type: integer, format: int64, description: 'The part of `net` that was paid for cancelled tickets.'}
-        for_resale: {type: integer, format: int64, description: 'The part of `net` that is refunded once listed tickets are resold. Absent if it is 0.'}
+        for_resale: {type: integer, format: int64, description: 'The part of `net` that is refunded once listed tickets are resold, less what chargebacks have returned already. Absent if it is 0.'}
         entries: {type: array, items: {$ref: '#/components/schemas/LedgerEntry'}, description: Oldest first.}
         tax: {$ref: '#/components/schemas/TaxBreakdown', description: 'The tax in the ledger''s `net`. Absent if no entry has `tax`.'}
     LedgerRefunds:
@@ -1448,7 +1449,7 @@ components:
         event_ids: {type: array, items: {$ref: '#/components/schemas/EventID'}, minItems: 1, maxItems: 64, description: 'The [nights](#nights-of-a-booking) whose tickets are meant. An exchange takes one.'}
         seats: {type: object, additionalProperties: {type: string}, description: 'Maps each old seat, or a `ticket_id`, to the new seat. Either side can be an area, meaning one place in that area.'}
         ticket_types: {type: object, additionalProperties: {type: string}, description: 'Maps an old seat or a `ticket_id` to the ticket''s new type. An empty string removes the type.'}
-        override: {type: boolean, default: false, description: 'Allows splitting a table that is sold whole, and a ticket type outside its dates.'}
+        override: {type: boolean, default: false, description: 'Allows splitting a table that is sold whole, a ticket type outside its dates, and an exchange for a night that is over.'}
         if_revision: {type: string, minLength: 1, description: 'The `revision` that the booking [must have](#conditional-changes).'}
         areas: {type: array, items: {$ref: '#/components/schemas/AreaMove'}, description: 'Moves any number of places from one area to another.'}
         best: {$ref: '#/components/schemas/BestRequest', description: 'Finds the best available seats for the tickets in `best_for`. Its `quantity` must be their number, and it cannot have `ticket_types`.'}

@@ -195,7 +195,7 @@ components:
         tickets: {type: integer, format: int64, description: 'Tickets that are valid now. A cancelled event has none.'}
         checked_in: {type: integer, format: int64, description: How many of them are checked in.}
         capacity: {type: integer, format: int64, description: 'Seats and standing places, including blocked ones, but not those of cancelled events. Only totals, categories, sections and events have it.'}
-        bookings: {type: integer, format: int64, description: 'Bookings that are not cancelled. One whose tickets are in several items counts with its first valid ticket.'}
+        bookings: {type: integer, format: int64, description: 'Bookings that are not cancelled. One whose tickets are in several items counts with its first valid ticket. A venue counts a multi-event booking once, except in its items by event.'}
         paid: {$ref: '#/components/schemas/Money', description: 'Payments, including those that were refunded later.'}
         refunded: {$ref: '#/components/schemas/Money', description: 'Refunds, including those that are pending or owed.'}
         charged_back: {$ref: '#/components/schemas/Money', description: 'Chargebacks that are open or lost.'}
@@ -216,7 +216,7 @@ components:
         tickets: {type: integer, format: int64, description: 'Tickets that are valid now. A cancelled event has none.'}
         checked_in: {type: integer, format: int64, description: How many of them are checked in.}
         capacity: {type: integer, format: int64, description: 'Seats and standing places, including blocked ones, but not those of cancelled events. Only totals, categories, sections and events have it.'}
-        bookings: {type: integer, format: int64, description: 'Bookings that are not cancelled. One whose tickets are in several items counts with its first valid ticket.'}
+        bookings: {type: integer, format: int64, description: 'Bookings that are not cancelled. One whose tickets are in several items counts with its first valid ticket. A venue counts a multi-event booking once, except in its items by event.'}
         paid: {$ref: '#/components/schemas/Money', description: 'Payments, including those that were refunded later.'}
         refunded: {$ref: '#/components/schemas/Money', description: 'Refunds, including those that are pending or owed.'}
         charged_back: {$ref: '#/components/schemas/Money', description: 'Chargebacks that are open or lost.'}

@@ -2,8 +2,8 @@
 // (ticket types, voucher and channel), so both are computed from the price list that the hold was made with. Package pricing has
 // the arithmetic. A code is a seat's number, or an area with a count: see inventory.SplitCode.
 //
-// account.go builds the ledger of a booking, and tax_ledger.go adds its tax. reprice.go prices an exchange, and orders.go validates
-// what a shop stores with a booking. The amount of a refund is computed in bookings/refund.go.
+// load.go reads a booking from the state, for package account to work out its money. reprice.go prices a move, reprice_night.go an
+// exchange for another night, and orders.go validates what a shop stores with a booking.
 package billing
 
 import (

@@ -2,6 +2,7 @@ package billing
 
 import (
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/pricing"
 )
 
@@ -11,11 +12,25 @@ const hiddenCode = "(hidden)"
 // maySeeCodes reports whether a caller gets the voucher's code of a hold or a booking. A buyer can read only its own.
 func maySeeCodes(i *access.Identity) bool { return i.May(access.Run) || i.Role == access.Buyer }
 
-// HideVouchers masks the codes in the ledger, unless the caller may see them.
-func (a *Account) HideVouchers(caller *access.Identity) {
-	for i := 0; a.Ledger != nil && i < len(a.Ledger.Entries); i++ {
-		if e := &a.Ledger.Entries[i]; e.Voucher != "" && !maySeeCodes(caller) {
+// HideInLedger removes from a ledger, which may be nil, what the caller may not see: the codes of vouchers, and for a buyer the names
+// of staff.
+func HideInLedger(l *ledger.Ledger, caller *access.Identity) {
+	if l == nil {
+		return
+	}
+	for i := range l.Terms {
+		if l.Terms[i].Voucher != "" && !maySeeCodes(caller) {
+			l.Terms[i].Voucher = hiddenCode
+		}
+	}
+	for i := range l.Entries {
+		e := &l.Entries[i]
+		if e.Voucher != "" && !maySeeCodes(caller) {
 			e.Voucher = hiddenCode
+		}
+		if caller != nil && caller.Role == access.Buyer {
+			e.Seller = ""
+			e.PaidOutBy = ""
 		}
 	}
 }

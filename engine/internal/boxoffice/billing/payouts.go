@@ -2,37 +2,15 @@ package billing
 
 import (
 	"bytes"
-	"fmt"
 
-	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/boxoffice/account"
 	"github.com/usherhq/usher/engine/internal/core/txn"
-	"github.com/usherhq/usher/engine/ledger"
-	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/shard"
-	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file handles the refunds that a shop or its staff pay out by hand, because no provider has the money.
-
-// tenders names the ways of paying at the counter. The journal stores them in an entry's Reason field.
-var tenders = map[shard.RefundReason]string{shard.TenderCash: "cash", shard.TenderCard: "card"}
-
-func isTender(method string) bool { return method == "cash" || method == "card" }
-
-// Tender returns how the journal records a way of paying out; 0 for the empty name.
-func Tender(name string) (shard.RefundReason, error) {
-	for reason, known := range tenders {
-		if known == name {
-			return reason, nil
-		}
-	}
-	if name != "" {
-		return 0, input.Invalid("with", "%q is not cash or card", name)
-	}
-	return 0, nil
-}
+// This file answers two questions about a payment's record without loading its booking, for scans of all bookings of an event.
 
 // Refunder says who makes the refunds of a payment.
 type Refunder uint8
@@ -51,37 +29,35 @@ func RefunderOf(v txn.View, n uint32) Refunder {
 		return ByStaff
 	case !v.Catalog.CollectedByShop(string(method)):
 		return ByProvider
-	case isTender(string(method)):
+	case account.IsTender(string(method)):
 		return ByStaff
 	}
 	return ByShop
 }
 
-// Owes reports whether a payment that is refunded by hand has a refund still to be paid out. In the common cases it builds no
-// ledger.
+// Owes reports whether a payment that is refunded by hand has a refund still to be paid out. A booking that cannot be read counts as
+// owing.
 func Owes(v txn.View, n uint32) bool {
-	entries, b := v.Office.Journal(v.No, n), v.Inventory().Booking(n)
+	journal, record := v.Office.Journal(v.No, n), v.Inventory().Booking(n)
+	refunds := shard.JournalSum(journal, shard.JournalRefund)
 	undisputed := v.Seats().Disputes().Totals(dispute.Payment{Event: v.No, Booking: n}) == dispute.Totals{}
-	if refunds := shard.JournalSum(entries, shard.JournalRefund); undisputed && refunds > 0 && (refunds == v.Seats().Refunded(b) || b.Money == inventory.MoneyElsewhere && refunds == b.Amount) {
-		return refunds > shard.JournalSum(entries, shard.JournalPayout) // the journal has every refund, and no chargeback replaces one
+	hasAllRefunds := refunds == v.Seats().Refunded(record) || record.Money == inventory.MoneyElsewhere && refunds == record.Amount
+	if undisputed && refunds > 0 && hasAllRefunds { // the common case needs no ledger
+		return refunds > shard.JournalSum(journal, shard.JournalPayout)
 	}
-	return ledgerOf(v, new(paymentOf(v, n, ledger.Sale))).Owed > 0
-}
 
-// PlanPayout fills in the command that settles what is owed for payments by a method; empty: by any. amount may be nil.
-func PlanPayout(v txn.View, cmd *boxoffice.PayOut, method string, amount *payment.Money, by string, with shard.RefundReason) error {
-	if !v.Seats().BookingIsShown(v.No, cmd.Booking) {
-		return inventory.ErrUnknownBooking
+	booking := n
+	if paidFor := v.Seats().PaidFor(v.No, n); paidFor != 0 {
+		booking = paidFor
 	}
-	a := AccountOf(v, cmd.Booking)
-	var owed payment.Money
-	for _, d := range a.Debts {
-		if d.Payout.By, d.Payout.Reason = by, with; method == "" || method == d.Method {
-			cmd.Payouts, owed = append(cmd.Payouts, d.Payout), *Money(owed.Amount+d.Payout.Amount, a.Currency)
+	b, err := LoadMoney(v, booking)
+	if err != nil {
+		return true
+	}
+	for _, debt := range b.Statement().Debts {
+		if debt.Payout.Payment == n {
+			return true
 		}
 	}
-	if amount != nil && !amount.Matches(owed) {
-		return fmt.Errorf("%w: %v is owed, not %v", boxoffice.ErrBookingChanged, owed, *amount)
-	}
-	return nil
+	return false
 }

@@ -4,90 +4,143 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/boxoffice/account"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/shard/boxoffice"
-	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Pricer works out what the tickets of a booking would cost with other places or types: at today's prices, with the fees, the
-// taxes and the voucher of its sale.
-type Pricer struct {
-	today *pricing.List
-	list  Charges // those of the sale, or today's if foreign
-	chart *chart.Index
-	terms boxoffice.PriceTerms
+// pricer works out what the tickets of one night would cost with other places or types: at today's prices, with the fees, the taxes
+// and the voucher of their sale.
+type pricer struct {
+	txn.View // of the night's event, from txn.WithNights
+	booking  *account.Booking
+	night    int
+	tickets  []account.Ticket
+	charges  account.Charges // those of the sale, or today's if foreign
+	terms    boxoffice.PriceTerms
 	// foreign means that the tickets were not sold at this event's prices: they were imported, or the event had no prices then.
-	foreign  bool
-	channels []ticketChannels // by index: see SetChannels
+	foreign   bool
+	inPackage bool             // the booking was sold as a package, whose prices do not depend on channels
+	channels  []ticketChannels // by the index of the ticket
+	others    map[int]*pricer  // by night: see pricerOf
 }
 
-// NewPricer returns the pricer of a booking. soldAs is the hold of its sale: see boxoffice.Office.SoldAs.
-func NewPricer(v txn.View, booking, soldAs uint32) (*Pricer, error) {
-	terms := v.Office.PriceTerms(v.No, soldAs)
-	pricesAtSale, err := v.PricesAt(terms.Hold)
+// newPricer returns the pricer of one of a booking's nights. v is the view of any of them.
+func newPricer(v txn.View, b *account.Booking, night int) (*pricer, error) {
+	n := &b.Nights[night]
+	v = v.At(n.Event)
+	p := &pricer{View: v, booking: b, night: night, tickets: n.Tickets, charges: n.Charges, terms: *TermsOfSale(v, n.Record), others: make(map[int]*pricer)}
+	pricesAtSale, err := v.PricesAt(p.terms.Hold)
 	if err != nil {
 		return nil, err
 	}
-	p := &Pricer{today: v.Prices.List, list: Charges{v.Prices.List}, chart: v.Chart, terms: terms}
-	p.foreign = v.Inventory().Booking(booking).Money == inventory.MoneyElsewhere || pricesAtSale.Currency != v.Prices.Currency
-	if !p.foreign {
-		p.list = chargesOfSale(pricesAtSale, &terms)
+	p.foreign = b.Imported() || pricesAtSale.Currency != v.Prices.Currency
+	if p.foreign {
+		p.charges = account.Charges{List: v.Prices.List}
+		p.tickets = slices.Clone(n.Tickets)
+		for i := range p.tickets {
+			p.tickets[i].Charges = p.charges
+		}
 	}
+	p.inPackage = TermsOfSale(v.At(b.Nights[0].Event), b.Nights[0].Record).Package != nil
+	p.findChannels()
 	return p, nil
 }
 
-// CheckTypes rejects an exchange to a ticket type whose taxes the booking cannot have, because they were unknown at its sale.
-func (p *Pricer) CheckTypes(before, after boxoffice.TicketList) error {
-	for i, t := range after {
-		_, ownTaxes := p.today.TypeTaxes[t.Type]
-		if _, known := p.list.TicketTypes[t.Type]; ownTaxes && !known && t.Type != "" && t.Type != before[i].Type && p.list.Taxed() {
-			return input.Invalid("ticket_types", "%s has taxes of its own, and was added after this sale, whose rates the booking keeps. Cancel the ticket and sell it again", t.Type)
+// PriceMove completes a command that changes places or types within one night. It sets the amounts of its Changes, and its Tax.
+// taken has the seats and places that come from cmd.Channel. The result is how much more the booking then costs, which may be
+// negative.
+func PriceMove(v txn.View, b *account.Booking, night int, cmd *boxoffice.ChangeTickets, taken []uint32) (more int64, err error) {
+	p, err := newPricer(v, b, night)
+	if err != nil {
+		return 0, err
+	}
+	after := slices.Clone(p.tickets)
+	for _, change := range cmd.Changes {
+		t := &after[change.Index]
+		if change.Type != t.Type {
+			if err := p.checkNewType(change.Type); err != nil {
+				return 0, err
+			}
 		}
+		t.Seat = change.Seat
+		t.Type = change.Type
+	}
+	p.followChannels(after, cmd.Channel, taken)
+	more, err = p.reprice(after)
+	if err != nil {
+		return 0, err
+	}
+	cmd.Changes = boxoffice.ChangedTickets(storedForm(p.tickets), storedForm(after), cmd.Changes)
+	cmd.Tax = p.taxNote(after, more)
+	return more, nil
+}
+
+func storedForm(tickets []account.Ticket) boxoffice.TicketList {
+	list := make(boxoffice.TicketList, len(tickets))
+	for i := range tickets {
+		list[i] = tickets[i].Ticket
+	}
+	return list
+}
+
+// checkNewType rejects a ticket type whose taxes the night cannot have, because they were unknown at its sale.
+func (p *pricer) checkNewType(name string) error {
+	_, hasOwnTaxes := p.Prices.TypeTaxes[name]
+	_, wasKnown := p.charges.TicketTypes[name]
+	if hasOwnTaxes && !wasKnown && name != "" && p.charges.Taxed() {
+		return input.Invalid("ticket_types", "%s has taxes of its own, and was added after this sale, whose rates the booking keeps. Cancel the ticket and sell it again", name)
 	}
 	return nil
 }
 
-// Reprice returns the tickets after an exchange with their new amounts, and how much more the booking then costs, which may be
-// negative. feesPaid is what [FeesPaid] returns: older releases did not charge the fees per booking on a move, so a fee may fall by
-// more than was paid. Call SetChannels first.
-func (p *Pricer) Reprice(before, after boxoffice.TicketList, feesPaid int64) (_ boxoffice.TicketList, more int64) {
-	after = slices.Clone(after)
-	prices := make(map[int]int64) // of the tickets whose price changes, by index
+// reprice gives the tickets in after, which have their new places and types, their new amounts. It returns how much more the booking
+// then costs.
+func (p *pricer) reprice(after []account.Ticket) (more int64, err error) {
+	prices := make(map[int]int64) // today's prices of the tickets whose price changes, by index
 	for i := range after {
-		if price, differs := p.newPrice(&before[i], &after[i], p.channels[i]); differs {
+		old, t := &p.tickets[i], &after[i]
+		if price, differs := p.newPrice(old, t, p.channels[i]); differs {
 			prices[i] = price
-		} else if old, t := &before[i], &after[i]; t.Type != old.Type && !p.foreign && p.list.Taxed() { // the type may have other taxes
-			t.Amount = p.list.amountOf(p.list.priceIn(old.Amount, old.Type), t.Type)
-			t.Off = p.list.amountOf(p.usualPrice(old), t.Type) - t.Amount
+		} else if t.Type != old.Type && !p.foreign && p.charges.Taxed() { // the new type may have other taxes
+			t.SetPrice(old.FullPrice(), old.Discount())
 		}
 	}
+
 	switch {
 	case len(prices) == 0:
-	case p.foreign: // such a booking paid no fees per booking, so none may be refunded
-		p.keepDiscounts(before, after, prices)
+	case p.foreign: // such a booking has paid no fees per booking, so none may be refunded
+		p.keepDiscounts(after, prices)
 	default:
-		p.applyVoucher(after, prices, p.voucherLeft(before))
-		p.priceArrived(before, after, prices)
-		more = max(p.bookingFees(after)-p.bookingFees(before), -feesPaid)
+		if err := p.priceArrivals(after, prices); err != nil {
+			return 0, err
+		}
+		p.applyVoucher(after, prices)
+		// Earlier releases did not charge the fees per booking on a move, so a fee may fall by more than was paid.
+		more = max(p.charges.BookingFees(after)-p.charges.BookingFees(p.tickets), -p.booking.OwnFees(p.night))
 	}
 	for i := range after {
-		more += after[i].Amount - before[i].Amount
+		more += after[i].Amount - p.tickets[i].Amount
 	}
-	return after, more
+	return more, nil
 }
+
+// hasSold reports whether a ticket is known to belong to the sale of the pricer's night, wherever it is now.
+func (p *pricer) hasSold(t *account.Ticket) bool { return t.SoldOn == p.night && t.SoldAs >= 0 }
 
 // newPrice returns today's price of a changed ticket before discount and fees, and whether it differs from today's price of the
 // old ticket. If not, the ticket keeps the price that it was bought at. It also keeps that price if it leaves the channel of its
 // sale for a place with the same general price.
-func (p *Pricer) newPrice(old, changed *boxoffice.Ticket, channels ticketChannels) (price int64, differs bool) {
+func (p *pricer) newPrice(old, changed *account.Ticket, channels ticketChannels) (price int64, differs bool) {
 	if p.terms.Package != nil && !old.Arrived() {
 		return p.newShare(old, changed)
 	}
-	price, general := p.priceOf(changed, channels.after), p.priceOf(changed, "")
-	if old.Type == changed.Type && (old.Seat == changed.Seat || !channels.joined && p.priceOf(old, "") == general && (!channels.takes || price == general)) {
+	price = p.priceOf(changed, channels.after)
+	general := p.priceOf(changed, "")
+	isEqualPlace := !channels.joined && p.priceOf(old, "") == general && (!channels.takes || price == general)
+	if old.Type == changed.Type && (old.Seat == changed.Seat || isEqualPlace) {
 		return 0, false
 	}
 	return price, price != p.priceOf(old, channels.before)
@@ -95,124 +148,144 @@ func (p *Pricer) newPrice(old, changed *boxoffice.Ticket, channels ticketChannel
 
 // newShare is newPrice for a ticket of a package. In a category that the package does not sell, the price changes by as much as that
 // of a single ticket would, but does not fall below that.
-func (p *Pricer) newShare(old, changed *boxoffice.Ticket) (price int64, differs bool) {
-	pkg, stillSold := p.today.Packages[p.terms.Package.Name]
+func (p *pricer) newShare(old, changed *account.Ticket) (price int64, differs bool) {
+	pkg, stillSold := p.Prices.Packages[p.terms.Package.Name]
 	if !stillSold {
-		pkg = p.list.Packages[p.terms.Package.Name]
+		pkg = p.charges.Packages[p.terms.Package.Name]
 	}
-	places := AppendPlaces(nil, p.chart, []uint32{old.Seat, changed.Seat})
+	places := AppendPlaces(nil, p.Chart, []uint32{old.Seat, changed.Seat})
 	if price, sold := pkg.Share(places[1].Category, changed.Type); sold {
 		was, wasSold := pkg.Share(places[0].Category, old.Type)
 		return price, !wasSold || price != was
 	}
-	more := p.priceOf(changed, "") - p.priceOf(old, "")
-	return max(p.usualPrice(old)+more, min(p.usualPrice(old), p.priceOf(changed, ""))), more != 0
+	single := p.priceOf(changed, "")
+	more := single - p.priceOf(old, "")
+	return max(old.FullPrice()+more, min(old.FullPrice(), single)), more != 0
 }
 
-// priceArrived gives new prices to tickets that came from another night. They keep their discounts, whose voucher this night's
-// terms may lack.
-func (p *Pricer) priceArrived(before, after boxoffice.TicketList, prices map[int]int64) {
-	for i, price := range prices {
-		if old, t := &before[i], &after[i]; t.Arrived() {
-			discount := p.usualPrice(old) - p.list.priceIn(old.Amount, old.Type)
-			t.Amount = p.list.amountOf(max(price-discount, 0), t.Type)
-			t.Off = p.list.amountOf(price, t.Type) - t.Amount
-		}
+// priceOf returns today's price of a ticket's place and type, in a channel or on general sale.
+func (p *pricer) priceOf(t *account.Ticket, channel string) int64 {
+	places := AppendPlaces(nil, p.Chart, []uint32{t.Seat})
+	places[0].Type = t.Type
+	if !p.inPackage {
+		places[0].Channel = channel
 	}
+	return p.Prices.Price(places, "").Places[0].Price.Amount
 }
 
-func (p *Pricer) priceOf(t *boxoffice.Ticket, channel string) int64 {
-	places := AppendPlaces(nil, p.chart, []uint32{t.Seat})
-	places[0].Type, places[0].Channel = t.Type, channel
-	return p.today.Price(places, "").Places[0].Price.Amount
-}
-
-// keepDiscounts prices foreign tickets. Their voucher is unknown, so each keeps the discount that it seems to have had, even
-// while its price is lower than that.
-func (p *Pricer) keepDiscounts(before, after boxoffice.TicketList, prices map[int]int64) {
+// keepDiscounts prices foreign tickets. Their voucher is unknown, so each keeps the discount that it seems to have had, even while
+// its price is lower than that.
+func (p *pricer) keepDiscounts(after []account.Ticket, prices map[int]int64) {
 	for i, price := range prices {
 		t := &after[i]
-		t.Off = max(t.Off, p.list.amountOf(p.priceOf(&before[i], ""), before[i].Type)-t.Amount)
-		t.Amount = max(p.list.amountOf(price, t.Type)-t.Off, 0)
+		t.Off = p.seemingDiscount(&p.tickets[i])
+		t.Amount = max(p.charges.AmountOf(price, t.Type)-t.Off, 0)
 	}
 }
 
-// applyVoucher gives some tickets new prices, less their share of the sale's voucher. A voucher for a fixed amount is spread
-// over all valid tickets of the sale again.
-func (p *Pricer) applyVoucher(tickets boxoffice.TicketList, prices map[int]int64, voucher pricing.Voucher) {
-	var valid []int // in the order of a sale, which decides how a discount is rounded
-	for i := range tickets {
-		if !tickets[i].Ended && !tickets[i].Arrived() {
+// seemingDiscount returns how much less was paid for a foreign ticket than it would cost today.
+func (p *pricer) seemingDiscount(t *account.Ticket) int64 {
+	return max(t.Off, p.charges.AmountOf(p.priceOf(t, ""), t.Type)-t.Amount)
+}
+
+// applyVoucher gives new prices to tickets that have never left the night, less their share of its voucher. A voucher for a fixed
+// amount is spread over all such tickets again. The other tickets in after must have their new amounts.
+func (p *pricer) applyVoucher(after []account.Ticket, prices map[int]int64) {
+	var valid []int            // in the order of a sale, which decides how a discount is rounded
+	usedByReturned := int64(0) // how much more of the voucher the tickets use that have left and come back
+	for i := range after {
+		switch t := &after[i]; {
+		case t.Ended:
+		case !t.Arrived():
 			valid = append(valid, i)
+		case p.hasSold(t):
+			usedByReturned += t.Discount() - p.tickets[i].Discount()
 		}
 	}
-	slices.SortStableFunc(valid, func(a, b int) int { return cmp.Compare(tickets[a].Seat, tickets[b].Seat) })
-	usual := make([]int64, len(valid))
+	slices.SortStableFunc(valid, func(a, b int) int { return cmp.Compare(after[a].Seat, after[b].Seat) })
+
+	full := make([]int64, len(valid))
 	for n, i := range valid {
 		price, isNew := prices[i]
-		if usual[n] = price; !isNew {
-			usual[n] = p.usualPrice(&tickets[i])
+		if !isNew {
+			price = after[i].FullPrice()
 		}
+		full[n] = price
 	}
-	discounted := slices.Clone(usual)
-	p.list.Deduct(&voucher, discounted)
+	voucher := p.voucherLeft(p.night, valid)
+	if voucher.Amount != nil {
+		voucher.Amount.Amount = max(voucher.Amount.Amount-usedByReturned, 0)
+	}
+	discounted := slices.Clone(full)
+	p.charges.Deduct(&voucher, discounted)
 	for n, i := range valid {
 		if _, isNew := prices[i]; isNew || voucher.Amount != nil {
-			tickets[i].Amount = p.list.amountOf(discounted[n], tickets[i].Type)
-			tickets[i].Off = p.list.amountOf(usual[n], tickets[i].Type) - tickets[i].Amount
+			after[i].SetPrice(full[n], full[n]-discounted[n])
 		}
 	}
 }
 
-// voucherLeft returns the sale's voucher. One for a fixed amount lacks the shares of ended tickets, so that they are not granted again.
-func (p *Pricer) voucherLeft(tickets boxoffice.TicketList) pricing.Voucher {
-	v := VoucherOf(p.list.Settings, &p.terms.HoldTerms).Voucher
-	if v.Amount == nil {
-		return v
-	}
-	if p.terms.Package != nil { // the other nights have the rest
-		v.Amount = &pricing.Money{Amount: p.list.PackageDiscount()}
-	}
-	tickets = ofSale(tickets)
-	var ofValid, ofEnded int64
-	for _, t := range tickets {
-		if share := p.usualPrice(&t) - p.list.priceIn(t.Amount, t.Type); t.Ended {
-			ofEnded += share
-		} else {
-			ofValid += share
+// priceArrivals gives new prices to tickets that have come from another night.
+func (p *pricer) priceArrivals(after []account.Ticket, prices map[int]int64) error {
+	var journeys []journey
+	for i := range after {
+		if price, isNew := prices[i]; isNew && after[i].Arrived() {
+			journeys = append(journeys, journey{index: i, to: &after[i], today: price})
 		}
 	}
-	left := max(v.Amount.Amount-ofEnded, 0)
-	if len(tickets) < int(inventory.People(p.terms.Seats)) { // the commands of older releases drop ended tickets from the list
-		left = min(left, ofValid)
+	return p.priceJourneys(journeys)
+}
+
+// voucherLeft returns the voucher of the night's sale, for the tickets with some indexes in a night. A fixed amount lacks what the
+// sale's other tickets have used, on any night. That includes tickets that were cancelled, so that their share is not granted again.
+func (p *pricer) voucherLeft(night int, tickets []int) pricing.Voucher {
+	voucher := VoucherOf(p.charges.Settings, &p.terms.HoldTerms).Voucher
+	if voucher.Amount == nil {
+		return voucher
+	}
+	total := voucher.Amount.Amount
+	if p.terms.Package != nil { // the other nights have the rest
+		total = p.charges.PackageDiscount()
+	}
+
+	var ofThese, ofOthers int64
+	known := 0
+	for i, n := range p.booking.Nights {
+		for j := range n.Tickets {
+			t := &n.Tickets[j]
+			if !p.hasSold(t) || t.Departed {
+				continue
+			}
+			known++
+			if i == night && slices.Contains(tickets, j) {
+				ofThese += t.Discount()
+			} else {
+				ofOthers += t.Discount()
+			}
+		}
+	}
+	left := max(total-ofOthers, 0)
+	if known < len(eachPlace(p.terms.Seats)) { // the commands of older releases drop ended tickets from the list
+		left = min(left, ofThese)
 	}
 	return pricing.Voucher{Amount: &pricing.Money{Amount: left}}
 }
 
-// bookingFees returns the fees per booking on some tickets, with their taxes.
-func (p *Pricer) bookingFees(tickets boxoffice.TicketList) int64 {
-	return p.list.Gross(p.list.bookingLines(tickets)...)
-}
-
-// usualPrice returns a ticket's price before its discount.
-func (p *Pricer) usualPrice(t *boxoffice.Ticket) int64 { return p.list.priceIn(t.Amount+t.Off, t.Type) }
-
-// TaxNote returns ChangeTickets.Tax for the results of Reprice. The tax of foreign tickets is unknown, so only a surcharge has one,
-// in the proportion of the new tickets.
-func (p *Pricer) TaxNote(before, after boxoffice.TicketList, more int64) string {
-	var change pool
-	switch {
-	case !p.list.Taxed():
-	case !p.foreign:
-		change = p.list.poolOf(after, true)
-		change.add(p.list.poolOf(before, true), -1)
-	case more > 0:
-		for i := range after {
-			if after[i].Amount > before[i].Amount {
-				change.add(p.list.poolOf(after[i:i+1], false), 1)
-			}
-		}
-		change = change.take(more)
+// taxNote returns ChangeTickets.Tax for the results of reprice. The tax of foreign tickets is unknown, so only a surcharge has one,
+// in the proportion of the dearer tickets.
+func (p *pricer) taxNote(after []account.Ticket, more int64) string {
+	if !p.charges.Taxed() {
+		return ""
 	}
-	return change.note()
+	if !p.foreign {
+		return account.NoteOfMove(p.charges, p.tickets, after)
+	}
+	var dearer []account.Ticket
+	for i := range after {
+		if after[i].Amount > p.tickets[i].Amount {
+			dearer = append(dearer, after[i])
+		}
+	}
+	_, note := account.NotesOfPurchase(dearer, 0, more)
+	return note
 }

@@ -1,103 +1,279 @@
 package billing
 
 import (
+	"cmp"
+	"encoding/json"
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/boxoffice/account"
 	"github.com/usherhq/usher/engine/internal/core/decimal"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/shard/boxoffice"
-	"github.com/usherhq/usher/shard/inventory"
 )
 
-// PriceArrival completes an exchange for another night: it prices the new tickets, and divides the old ones' money into the transfer
-// and a refund. leave ends the tickets old in from, and channels has the channel that each new one takes its seat from.
-//
-// A new ticket has the fees per ticket and the taxes of its night. The fees per booking do not change.
-func PriceArrival(from, to txn.View, leave *boxoffice.ChangeTickets, a *boxoffice.Arrival, old boxoffice.TicketList, channels []string) error {
-	source, err := NewPricer(from, leave.Booking, from.Office.SoldAs(from.No, leave.Booking))
+// This file prices tickets on other nights than that of their sale. A ticket keeps the voucher, the package and the fees of its
+// sale, and has the prices and the taxes of the night that it is for. Each price is derived from the ticket that was sold, and not
+// from the last exchange, so the way that a ticket has taken does not matter.
+
+// Exchange is an exchange of one night's tickets for another night.
+type Exchange struct {
+	Leave    *boxoffice.ChangeTickets // ends the old tickets
+	Arrival  *boxoffice.Arrival       // has the new places and types, in the order of the old tickets
+	Channels []string                 // for each new ticket, the channel that it takes its place from
+	// WithOrigins means that the cluster can record where tickets come from. If not, they get the fees of the new night.
+	WithOrigins bool
+}
+
+// PriceExchange completes the two commands of an exchange. It prices the new tickets, and divides the old tickets' money into a
+// transfer and a refund. The fees per booking do not change. to is the view of the new night.
+func PriceExchange(to txn.View, b *account.Booking, x Exchange) error {
+	if paid := b.Currency(); paid != "" && to.Prices.Currency != "" && paid != to.Prices.Currency {
+		return input.Invalid("event_id", "%s costs %s, and the booking was paid in %s. Cancel it and book again", to.ID, to.Prices.Currency, paid)
+	}
+	source, err := newPricer(to, b, b.NightOf(x.Leave.Event))
 	if err != nil {
 		return err
 	}
-	a.Counter = source.terms.Counter
-	target := &Pricer{today: to.Prices.List, list: Charges{to.Prices.For(&boxoffice.HoldTerms{Counter: a.Counter})}, chart: to.Chart}
-	if n := a.Night.Booking; n != 0 {
-		if target, err = NewPricer(to, n, to.Office.SoldAs(to.No, n)); err != nil {
+	x.Arrival.Counter = source.terms.Counter
+	target, err := source.pricerOfTarget(to)
+	if err != nil {
+		return err
+	}
+
+	// Each new ticket gets its fees, and keeps its price if the new place costs what the old one does.
+	changes := x.Arrival.Night.Changes
+	old, arrived := make([]account.Ticket, len(changes)), make([]account.Ticket, len(changes))
+	var journeys []journey
+	for i, change := range changes {
+		if err := target.checkNewType(change.Type); err != nil {
 			return err
 		}
+		index := int(x.Leave.Changes[i].Index)
+		was, t := &source.tickets[index], &arrived[i]
+		old[i] = b.Nights[source.night].Tickets[index]
+		*t = account.Ticket{Ticket: boxoffice.Ticket{Seat: change.Seat, Type: change.Type}, Charges: target.charges}
+		if x.WithOrigins {
+			if err := source.passOnTerms(index, t, target, uint32(len(target.tickets)+i), x.Arrival); err != nil {
+				return err
+			}
+		}
+		switch today := target.priceOf(t, x.Channels[i]); {
+		case b.Imported():
+			if err := source.priceImported(index, t, target); err != nil {
+				return err
+			}
+		case source.costsAsMuch(index, today):
+			t.SetPrice(was.FullPrice(), was.Discount())
+		default:
+			journeys = append(journeys, journey{index: index, to: t, today: today})
+		}
 	}
-	first, n := from.First(leave.Booking)
-	sale, err := NewPricer(first, n, first.Office.SoldAs(first.No, n))
+	if err := source.priceJourneys(journeys); err != nil {
+		return err
+	}
+
+	// The old tickets pay for the new ones as far as they reach.
+	var had, costs int64
+	for i := range changes {
+		changes[i].Amount = arrived[i].Amount
+		changes[i].Off = arrived[i].Off
+		had += old[i].Amount
+		costs += arrived[i].Amount
+	}
+	transfer := min(had, costs)
+	x.Arrival.Transfer = transfer
+	x.Arrival.Night.Payment.Amount = costs - transfer
+	x.Leave.Refund = had - transfer
+	x.Leave.Tax = b.Nights[source.night].NoteOfEnd(old)
+	if target.charges.Taxed() {
+		x.Arrival.Tax, x.Arrival.Night.Tax = account.NotesOfPurchase(arrived, transfer, costs-transfer)
+	}
+	if b.Imported() { // the other system has accounted for the tax in its money
+		x.Arrival.Tax = ""
+	}
+	return nil
+}
+
+// pricerOfTarget returns the pricer of the night that an exchange leads to. The booking may not have that night yet.
+func (p *pricer) pricerOfTarget(to txn.View) (*pricer, error) {
+	if night := p.booking.NightOf(to.No); night >= 0 {
+		return p.pricerOf(night)
+	}
+	charges := account.Charges{List: to.Prices.For(&boxoffice.HoldTerms{Counter: p.terms.Counter})}
+	return &pricer{View: to, charges: charges, inPackage: p.inPackage}, nil
+}
+
+// saleOf returns the pricer of the night that has sold the ticket with an index, and where to find the ticket as it was sold: its
+// pricer and its index. If an earlier release has not recorded that ticket, the present one stands in for it.
+func (p *pricer) saleOf(index int) (sale, soldIn *pricer, soldAs int, err error) {
+	t := &p.tickets[index]
+	sale = p
+	if t.SoldOn != p.night {
+		sale, err = p.pricerOf(t.SoldOn)
+	}
+	if t.SoldAs < 0 {
+		return sale, p, index, err
+	}
+	return sale, sale, t.SoldAs, err
+}
+
+// pricerOf returns the pricer of another night of the booking.
+func (p *pricer) pricerOf(night int) (other *pricer, err error) {
+	if p.others[night] == nil {
+		p.others[night], err = newPricer(p.View, p.booking, night)
+	}
+	return p.others[night], err
+}
+
+// passOnTerms gives the new ticket t the fees of the sale of the old ticket with an index, and records that sale in the arrival.
+// newIndex is the index that t will have in the target's list.
+func (p *pricer) passOnTerms(index int, t *account.Ticket, target *pricer, newIndex uint32, arrival *boxoffice.Arrival) error {
+	_, soldIn, soldAs, err := p.saleOf(index)
 	if err != nil {
 		return err
 	}
-	if paid := Money(0, AccountOf(first, n).Currency); paid != nil && to.Prices.Currency != "" && paid.Currency != to.Prices.Currency {
-		return input.Invalid("event_id", "%s costs %s, and the booking was paid in %s. Cancel it and book again", to.ID, to.Prices.Currency, paid.Currency)
+	was, sold := &p.tickets[index], &soldIn.tickets[soldAs]
+	origin := boxoffice.Origin{Night: uint8(was.SoldOn), Voucher: was.Voucher, Channel: was.Channel}
+	if !soldIn.foreign && !target.foreign { // the fees of a foreign ticket are unknown
+		fees := target.withOwnTaxes(sold.Charges.TicketFees())
+		if note := feesNote(fees); note != feesNote(target.charges.TicketFees()) {
+			origin.Fees = note
+			t.Charges = account.Charges{List: target.charges.WithFees(fees)}
+		}
 	}
 
-	imported := from.Inventory().Booking(leave.Booking).Money == inventory.MoneyElsewhere
-	tickets := boxoffice.TicketList(nil).Receive(a.Night.Changes, 1)
-	var had, costs int64
-	for i := range tickets {
-		was, t := &old[i], &tickets[i]
-		soldBy := source
-		if was.Arrived() {
-			soldBy = sale
-		}
-		if imported { // its fees are unknown, so only today's difference counts
-			today := target.today.Gross(target.today.TicketLines(nil, target.priceOf(t, ""), t.Type)...)
-			t.Off = max(was.Off, source.list.amountOf(source.priceOf(was, ""), was.Type)-was.Amount)
-			if t.Amount = max(today-t.Off, 0); target.priceOf(t, "") == source.priceOf(was, "") {
-				t.Amount = was.Amount
-			}
-		} else {
-			price, usual := source.priceElsewhere(was, target.priceOf(t, channels[i]), soldBy)
-			t.Amount = target.list.amountOf(price, t.Type)
-			t.Off = max(target.list.amountOf(usual, t.Type)-t.Amount, 0)
-		}
-		a.Night.Changes[i].Amount, a.Night.Changes[i].Off = t.Amount, t.Off
-		had, costs = had+was.Amount, costs+t.Amount
+	at := slices.IndexFunc(arrival.Origins, func(o boxoffice.Origin) bool {
+		return o.Night == origin.Night && o.Voucher == origin.Voucher && o.Channel == origin.Channel && o.Fees == origin.Fees
+	})
+	if at < 0 {
+		at = len(arrival.Origins)
+		arrival.Origins = append(arrival.Origins, origin)
 	}
-	a.Transfer = min(had, costs)
-	leave.Refund, a.Night.Payment.Amount = had-a.Transfer, costs-a.Transfer
-	if target.list.Taxed() {
-		rest := target.list.poolOf(tickets, false)
-		if transferred := rest.take(a.Transfer); !imported && a.Transfer > 0 {
-			a.Tax = transferred.note()
+	arrival.Origins[at].Tickets = append(arrival.Origins[at].Tickets, boxoffice.Descent{Index: newIndex, Sold: uint32(was.SoldAs + 1)})
+	return nil
+}
+
+// withOwnTaxes gives fees of another night the taxes that they have on this one: those of its fee with the same name, and none if
+// the night has no taxes at all.
+func (p *pricer) withOwnTaxes(fees map[string]pricing.Fee) map[string]pricing.Fee {
+	for name, fee := range fees {
+		if own, exists := p.charges.Fees[name]; exists {
+			fee.Taxes = own.Taxes
+		} else if !p.charges.Taxed() {
+			fee.Taxes = nil
 		}
-		if a.Night.Payment.Amount > 0 {
-			a.Night.Tax = rest.take(a.Night.Payment.Amount).note()
-		}
+		fees[name] = fee
 	}
-	if leave.Tax, err = TaxNote(from, leave.Booking, old); err != nil {
+	return fees
+}
+
+// feesNote returns boxoffice.Origin.Fees. Equal fees have equal notes, because the keys of a map are sorted.
+func feesNote(fees map[string]pricing.Fee) string {
+	text, _ := json.Marshal(fees) // it cannot fail for an event's settings
+	return string(text)
+}
+
+// priceImported prices the successor t of an imported ticket. Its fees are unknown, so only today's difference counts.
+func (p *pricer) priceImported(index int, t *account.Ticket, target *pricer) error {
+	_, soldIn, soldAs, err := p.saleOf(index)
+	if err != nil {
 		return err
 	}
-	return target.CheckTypes(make(boxoffice.TicketList, len(tickets)), tickets)
-}
-
-// priceElsewhere returns the price of a ticket in a place whose price is today, with and without its discount. soldBy is the pricer
-// of its sale. A ticket keeps its price if both places cost the same today, as in a move.
-func (p *Pricer) priceElsewhere(t *boxoffice.Ticket, today int64, soldBy *Pricer) (price, usual int64) {
-	price, usual = p.list.priceIn(t.Amount, t.Type), p.usualPrice(t)
-	here := p.priceOf(t, "")
-	switch voucher := soldBy.voucherLeft(nil); {
-	case soldBy.terms.Package != nil && price < here && today != here: // with a fixed discount, a cheaper night could become free
-		return decimal.Round(today, price, here, payment.Step(p.today.Currency())), today
-	case p.foreign || soldBy.terms.Package != nil:
-		return max(price+today-here, 0), today
-	case today == here:
-		return price, usual
-	case voucher.Percent > 0:
-		prices := []int64{today}
-		p.list.Deduct(&voucher, prices)
-		return prices[0], today
+	was, sold := &p.tickets[index], &soldIn.tickets[soldAs]
+	today := target.priceOf(t, "")
+	t.Off = p.seemingDiscount(was)
+	switch today {
+	case p.priceOf(was, ""):
+		t.Amount = was.Amount
+	case soldIn.priceOf(sold, ""):
+		t.Amount = sold.Amount
+	default:
+		t.Amount = max(account.Charges{List: target.Prices.List}.AmountOf(today, t.Type)-t.Off, 0)
 	}
-	return max(today-(usual-price), 0), today
+	return nil
 }
 
-// NoteAfterTransfer returns the part of the old tickets' tax note that is about their refund.
-func NoteAfterTransfer(note string, transfer int64) string {
-	ended, _ := readNote(note) // PriceArrival has just written it
-	rest := ended.times(-1)
-	rest.take(transfer)
-	return rest.times(-1).note()
+// journey is a ticket that gets a new price away from the night of its sale, or on its way back.
+type journey struct {
+	index int             // of the old ticket, in the pricer's night
+	to    *account.Ticket // the new ticket, with its place, type and charges
+	today int64           // the price of its new place
+
+	full         int64 // its new price before the discount
+	discountSold int64 // the discount that it was sold with
+}
+
+// priceJourneys sets the amounts of the new tickets.
+func (p *pricer) priceJourneys(journeys []journey) error {
+	sharing := make(map[*pricer][]journey) // the tickets that share a voucher for a fixed amount, by their sale
+	for _, j := range journeys {
+		sale, soldIn, soldAs, err := p.saleOf(j.index)
+		if err != nil {
+			return err
+		}
+		sold := &soldIn.tickets[soldAs]
+		isEqualPlace := soldIn.costsAsMuch(soldAs, j.today)
+		j.discountSold = sold.Discount()
+		j.full = sold.FullPrice()
+		if !isEqualPlace {
+			j.full = sale.fullPriceElsewhere(j.full, soldIn.priceOf(sold, ""), j.today)
+		}
+
+		// An earlier release has not recorded how much of a fixed amount is left, and has folded a package's voucher into its price.
+		voucher := VoucherOf(sale.charges.Settings, &sale.terms.HoldTerms).Voucher
+		isLost := sold.SoldAs < 0 && (voucher.Amount != nil || sale.terms.Package != nil)
+		switch {
+		case sold.Voucher == "" || sale.foreign || isLost || isEqualPlace && voucher.Amount == nil:
+			j.to.SetPrice(j.full, min(j.discountSold, j.full))
+		case voucher.Amount == nil:
+			discounted := []int64{j.full}
+			sale.charges.Deduct(&voucher, discounted)
+			j.to.SetPrice(j.full, j.full-discounted[0])
+		default:
+			sharing[sale] = append(sharing[sale], j)
+		}
+	}
+	for sale, group := range sharing {
+		sale.shareVoucher(p.night, group)
+	}
+	return nil
+}
+
+// fullPriceElsewhere returns the price of one of the night's tickets, before its discount, in a place that costs today. paid is that
+// price in the ticket's own place, where a single ticket now costs single.
+func (p *pricer) fullPriceElsewhere(paid, single, today int64) int64 {
+	switch {
+	case p.terms.Package != nil && paid < single: // a percentage, since a fixed saving could make a cheaper night free
+		return decimal.Round(today, paid, single, payment.Step(p.Prices.Currency))
+	case p.terms.Package != nil || p.foreign:
+		return max(paid+today-single, 0)
+	}
+	return today
+}
+
+// shareVoucher divides what is left of the night's voucher for a fixed amount among some of its tickets, which are now on night. They
+// get the shares of their sale if those fit, so that an exchange there and back changes nothing.
+func (p *pricer) shareVoucher(night int, group []journey) {
+	slices.SortStableFunc(group, func(a, b journey) int { return cmp.Compare(a.to.Seat, b.to.Seat) })
+	var indexes []int
+	var discounted []int64
+	sumSold, allFit := int64(0), true
+	for _, j := range group {
+		indexes = append(indexes, j.index)
+		discounted = append(discounted, j.full)
+		sumSold += j.discountSold
+		allFit = allFit && j.discountSold <= j.full
+	}
+	voucher := p.voucherLeft(night, indexes)
+	p.charges.Deduct(&voucher, discounted)
+	for i, j := range group {
+		if allFit && sumSold == voucher.Amount.Amount {
+			j.to.SetPrice(j.full, j.discountSold)
+		} else {
+			j.to.SetPrice(j.full, j.full-discounted[i])
+		}
+	}
 }

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/engine/internal/core/txn"
-	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -82,21 +81,4 @@ func ticketsAsSold(v txn.View, b *inventory.Booking, seats []uint32, withOff boo
 		}
 	}
 	return append(valid, ended...), nil
-}
-
-// Exchanged reports for each ticket whether it was sold with another place or type. Its code cannot tell, since a reissue changes
-// that too. terms are those of the sale. The first types of imported tickets are unknown.
-func Exchanged(b *inventory.Booking, tickets boxoffice.TicketList, terms *boxoffice.PriceTerms) []bool {
-	codes := eachPlace(terms.Seats)
-	sold := make([]pricing.Place, len(codes))
-	assignTypes(sold, codes, terms.Types)
-	exchanged := make([]bool, len(tickets))
-	for i, t := range tickets {
-		soldAs := ""
-		if at, found := slices.BinarySearch(codes, t.Key); found {
-			soldAs = sold[at].Type
-		}
-		exchanged[i] = t.Seat != boxoffice.TicketPlace(t.Key) || t.Type != soldAs && b.Money != inventory.MoneyElsewhere
-	}
-	return exchanged
 }

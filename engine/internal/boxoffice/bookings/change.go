@@ -2,8 +2,8 @@
 // change it.
 //
 // A change cancels some tickets, moves them, changes their types, lists them for resale, takes them back, or reissues them.
-// All take the same steps, in [PlanChange]: select the tickets (change_pick.go), compute the refund or the extra payment
-// (refund.go), and check the event's rules (change_rules.go). The result is one boxoffice.ChangeTickets. A booking of
+// All take the same steps, in [PlanChange]: select the tickets (change_pick.go), have the refund or the surcharge
+// computed (change_money.go), and check the event's rules (change_rules.go). The result is one boxoffice.ChangeTickets. A booking of
 // several nights takes these steps for each of them (change_nights.go).
 package bookings
 
@@ -12,10 +12,12 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/usherhq/usher/engine/internal/boxoffice/account"
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
@@ -60,6 +62,10 @@ type Change struct {
 	Override bool // the caller accepts that the change breaks the event's rules; buyers cannot
 	// Mixed means that the cluster may have older nodes, which know only positional commands: see change_positional.go.
 	Mixed bool
+	// Version18 means that the cluster has shard.OriginsVersion.
+	Version18 bool
+
+	booking *account.Booking // set by PlanChange, unless the change moves no money
 }
 
 // AreaMove moves places from one area to another.
@@ -74,8 +80,20 @@ type PlannedChange struct {
 	// Nights is set if the change takes that command. ChangeTickets then has only the booking, the action and the payment.
 	Nights *boxoffice.ChangeNights
 
-	// Command is one of the two, or what stands for them.
+	// Command is one of the two, what stands for them, or the cancellation of a whole booking.
 	Command command.Command
+
+	booking  *account.Booking
+	currency string // of the event that the change is about
+	fees     int64  // see ledger.Preview
+}
+
+// Preview returns what a planned cancellation or exchange would add to the booking's ledger. The plan must not be for a Mixed cluster.
+func (c *PlannedChange) Preview() ledger.Preview {
+	p := c.booking.Preview(c.Command)
+	p.Currency = cmp.Or(p.Currency, c.currency)
+	p.Fees = c.fees
+	return p
 }
 
 // Refuse returns the log's rejection of the change, whose Err may be nil.
@@ -114,20 +132,37 @@ func PlanChange(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error
 	if err := cmp.Or(r.resolve(v), RefuseBooking(v, r)); err != nil {
 		return nil, err
 	}
+	if err := r.load(v); err != nil {
+		return nil, err
+	}
 	p, cmd, err := newPlanner(v, r)
 	if err != nil {
 		return nil, err
 	}
 	p.positional = r.Mixed && p.tickets.Revision == 0 && r.isPositional() // revision 0: no ticket list is stored yet
-	out := &PlannedChange{ChangeTickets: cmd}
-	out.Key, out.Command = key, &out.ChangeTickets
+	out := &PlannedChange{ChangeTickets: cmd, booking: r.booking, currency: v.Prices.Currency}
+	out.Key = key
+	out.Command = &out.ChangeTickets
 	if err := p.plan(&out.ChangeTickets); err != nil {
 		return nil, err
+	}
+	if r.Action == boxoffice.ActionCancel {
+		if err := r.refundTickets(out); err != nil {
+			return nil, err
+		}
 	}
 	if p.positional && out.Tax == "" {
 		out.Command = p.asPositional(&out.ChangeTickets)
 	}
 	return out, nil
+}
+
+// load reads the booking's money, if the change needs it.
+func (r *Change) load(v txn.View) (err error) {
+	if r.Action != boxoffice.ActionReissue {
+		r.booking, err = billing.Load(v, r.Booking)
+	}
+	return err
 }
 
 // newPlanner returns the planner for the record r.Booking, and a command that changes nothing yet. The record 0 has no tickets.
@@ -144,7 +179,7 @@ func newPlanner(v txn.View, r *Change) (p *planner, cmd boxoffice.ChangeTickets,
 	return p, cmd, err
 }
 
-// plan completes the command for a change within one night.
+// plan completes the command for a change within one night, but for the money of a cancellation.
 func (p *planner) plan(cmd *boxoffice.ChangeTickets) error {
 	if err := p.pick(cmd); err != nil {
 		return err

@@ -6,9 +6,11 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/core/guests"
 	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
@@ -37,6 +39,9 @@ func (r *Change) planArrival(cmd *boxoffice.ChangeNights, s selected, nights []N
 	if r.Night = to.Event; s.Office.IsCancelled(to.No) {
 		return boxoffice.ErrEventCancelled
 	}
+	if isOver(to.View) && !r.overrides() {
+		return input.Invalid("event_id", "%s is over, so its tickets admit nobody. Check the date, or use override", to.ID)
+	}
 	there := *one
 	there.Booking = to.Booking
 	source, leave, errSource := newPlanner(s.View, one)
@@ -51,7 +56,11 @@ func (r *Change) planArrival(cmd *boxoffice.ChangeNights, s selected, nights []N
 	for _, c := range arrive.Changes {
 		leave.Changes = append(leave.Changes, boxoffice.TicketChange{Index: c.Index, Unused: c.Unused})
 	}
-	old, after := changedBy(&leave, source.tickets.List), target.tickets.List.Receive(arrive.Changes, 1)
+	var old boxoffice.TicketList
+	for _, c := range leave.Changes {
+		old = append(old, source.tickets.List[c.Index])
+	}
+	after := target.tickets.List.Receive(arrive.Changes, 1)
 	if err := cmp.Or(target.checkDistinct(after), source.checkRules(source.tickets.List.End(leave.Changes)), target.checkRules(after)); err != nil {
 		return err
 	}
@@ -67,9 +76,30 @@ func (r *Change) planArrival(cmd *boxoffice.ChangeNights, s selected, nights []N
 		}
 	}
 	cmd.To = &boxoffice.Arrival{Night: arrive}
-	err = billing.PriceArrival(s.View, to.View, &leave, cmd.To, old, channels)
-	cmd.Nights, cmd.Payment.Amount = append(cmd.Nights, leave), cmd.To.Night.Payment.Amount
+	err = billing.PriceExchange(to.View, r.booking, billing.Exchange{Leave: &leave, Arrival: cmd.To, Channels: channels, WithOrigins: r.Version18})
+	cmd.Nights = append(cmd.Nights, leave)
+	cmd.Payment.Amount = cmd.To.Night.Payment.Amount
 	return err
+}
+
+// isOver reports whether both the day and the sale of an event have ended. An event whose sale has no end is never over.
+func isOver(v txn.View) bool {
+	return v.Offsale != 0 && max(v.Offsale, v.Settings.EndOfDay().UnixMilli()) <= v.Now
+}
+
+// lateExchange returns the warning for an exchange to a night that has begun; none if the night is still to come.
+func (r *Change) lateExchange(v txn.View) []chart.Problem {
+	if r.To == nil {
+		return nil
+	}
+	switch to := v.At(r.To.No); {
+	case !v.Loaded(r.To.No), to.Offsale == 0:
+	case isOver(to):
+		return []chart.Problem{{Where: "event_id", Problem: fmt.Sprintf("overridden: %s is over", to.ID)}}
+	case to.Settings.ShowTime != "" && to.Settings.StartsAt.UnixMilli() <= v.Now:
+		return []chart.Problem{{Where: "event_id", Problem: fmt.Sprintf("%s has already begun", to.ID)}}
+	}
+	return nil
 }
 
 // departures returns the tickets that go to another night, with their places and types there. If the request gives no ticket a

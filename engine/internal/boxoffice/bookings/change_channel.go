@@ -1,6 +1,8 @@
 package bookings
 
 import (
+	"slices"
+
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
@@ -20,9 +22,20 @@ func (p *planner) channelsFor(vacated []uint32) []string {
 	case p.Channel != "":
 		return []string{p.Channel}
 	case p.OwnChannels && !p.Buyer:
-		return ev.ChannelsOf(ev.Booking(p.Booking).Hold, vacated)
+		return p.withChannelsOfSales(ev.ChannelsOf(ev.Booking(p.Booking).Hold, vacated), vacated)
 	}
 	return nil
+}
+
+// withChannelsOfSales adds the channels that tickets from other nights were sold through, if they vacate their places.
+func (p *planner) withChannelsOfSales(channels []string, vacated []uint32) []string {
+	for _, t := range p.booking.Nights[p.booking.NightOf(p.No)].Tickets {
+		vacates := !t.Ended && slices.ContainsFunc(vacated, func(code uint32) bool { return boxoffice.TicketPlace(code) == t.Seat })
+		if vacates && t.Arrived() && t.Channel != "" && !slices.Contains(channels, t.Channel) {
+			channels = append(channels, t.Channel)
+		}
+	}
+	return channels
 }
 
 // openChannel sets the channel whose seats an exchange needs, if the request may use it. It returns the seats and places that

@@ -18,7 +18,7 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file works out the new seats, areas and ticket types of an exchange. refund.go prices them.
+// This file works out the new seats, areas and ticket types of an exchange. change_money.go prices them.
 
 // exchanged has the changes of an exchange, by the indexes of their tickets.
 type exchanged map[uint32]*boxoffice.TicketChange

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/publicid"
 	"github.com/usherhq/usher/engine/internal/core/txn"
@@ -174,27 +173,38 @@ func (r *Change) only(s selected, seatsIn txn.View) (*Change, error) {
 func planNights(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error) {
 	nights := NightsOf(v, r.Booking)
 	all, err := r.selectNights(nights)
-	cmd := &boxoffice.ChangeNights{Event: v.No, Booking: r.Booking, Key: key}
-	for i := 0; err == nil && i < len(all); i++ {
-		if r.To != nil && r.To.No != all[i].No {
-			err = r.planArrival(cmd, all[i], nights)
-		} else {
-			err = r.planNight(cmd, all[i])
-		}
-	}
-	if err == nil && r.Action == boxoffice.ActionCancel && len(cmd.Nights) > 0 {
-		err = r.divideKept(v, cmd)
-	}
 	if err != nil {
 		return nil, err
 	}
+	if err := r.load(v); err != nil {
+		return nil, err
+	}
+	cmd := &boxoffice.ChangeNights{Event: v.No, Booking: r.Booking, Key: key}
+	for _, night := range all {
+		if r.To != nil && r.To.No != night.No {
+			err = r.planArrival(cmd, night, nights)
+		} else {
+			err = r.planNight(cmd, night)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+
+	plan := &PlannedChange{Nights: cmd, Command: cmd, booking: r.booking, currency: cmp.Or(v.Prices.Currency, r.Night.Prices.Currency)}
+	if r.Action == boxoffice.ActionCancel && len(cmd.Nights) > 0 {
+		if err := r.refundNights(plan); err != nil {
+			return nil, err
+		}
+	}
 	if due := cmd.Payment.Amount; due > 0 {
 		cmd.Payment = r.Payment
-		cmd.Payment.Amount, cmd.Payment.TTL = due, int64(r.Night.Settings.HoldSeconds)*1000
+		cmd.Payment.Amount = due
+		cmd.Payment.TTL = int64(r.Night.Settings.HoldSeconds) * 1000
 	}
-	copy(cmd.Payment.Currency[:], cmp.Or(r.Night.Prices.Currency, currencyOf(v, r.Booking)))
-	summary := boxoffice.ChangeTickets{Event: v.No, Booking: r.Booking, Action: r.Action, Payment: cmd.Payment}
-	return &PlannedChange{ChangeTickets: summary, Nights: cmd, Command: cmd}, nil
+	copy(cmd.Payment.Currency[:], cmp.Or(r.Night.Prices.Currency, r.booking.Currency(), v.Prices.Currency))
+	plan.ChangeTickets = boxoffice.ChangeTickets{Event: v.No, Booking: r.Booking, Action: r.Action, Payment: cmd.Payment}
+	return plan, nil
 }
 
 // planNight adds a change within one night to the command.
@@ -213,35 +223,9 @@ func (r *Change) planNight(cmd *boxoffice.ChangeNights, s selected) error {
 	if err != nil || r.Action == boxoffice.ActionTakeBack && len(night.Resales) == 0 {
 		return err
 	}
-	if r.cancelsNights() || r.Action == boxoffice.ActionCancel && endsBooking(s.View, s.Booking, p.tickets.List, len(night.Changes)) {
-		night.Changes, night.Refund = nil, billing.WholeBooking
-	}
-	night.Refund = min(night.Refund, s.Seats().RefundableFor(s.No, s.Booking))
+	night.Refund = min(night.Refund, s.Seats().RefundableFor(s.No, s.Booking)) // imported tickets may be worth more than was paid
 	night.Payment = boxoffice.Payment{Amount: night.Payment.Amount}
-	cmd.Nights, cmd.Payment.Amount = append(cmd.Nights, night), cmd.Payment.Amount+night.Payment.Amount
+	cmd.Nights = append(cmd.Nights, night)
+	cmd.Payment.Amount += night.Payment.Amount
 	return nil
-}
-
-// cancelsAll reports whether a cancellation leaves its booking without a night.
-func cancelsAll(v txn.View, cmd *boxoffice.ChangeNights) bool {
-	b := v.Bundle(cmd.Booking)
-	return len(cmd.Nights) == max(b.NightsLeft(), 1) && !slices.ContainsFunc(cmd.Nights, func(c boxoffice.ChangeTickets) bool { return len(c.Changes) > 0 })
-}
-
-// divideKept takes what a cancellation keeps from the refunds of its nights, in their order.
-func (r *Change) divideKept(v txn.View, cmd *boxoffice.ChangeNights) (err error) {
-	refund := int64(0)
-	for _, night := range cmd.Nights {
-		refund += night.Refund
-	}
-	if cancelsAll(v, cmd) {
-		refund = billing.WholeBooking
-	}
-	cmd.Keep, err = billing.ToKeep(v, r.Booking, refund, r.Keep, r.KeepAll)
-	for i := range cmd.Nights {
-		night := &cmd.Nights[i]
-		night.Keep = min(cmd.Keep, night.Refund)
-		night.Refund, cmd.Keep = night.Refund-night.Keep, cmd.Keep-night.Keep
-	}
-	return err
 }

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/usherhq/usher/engine/history"
+	"github.com/usherhq/usher/engine/internal/boxoffice/account"
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/localtime"
@@ -43,8 +43,11 @@ func History(ctx context.Context, ref *catalog.Event, booking uint32) (history.H
 			return inventory.ErrUnknownBooking
 		}
 		t.History, t.index = history.History{BookingID: v.BookingID(booking), EventID: v.ID, Ended: []history.Place{}}, map[itemKey]int{}
-		t.addSale(v, booking)
-		return nil
+		money, err := billing.LoadMoney(v, booking)
+		if err == nil {
+			t.addSale(v, booking, money)
+		}
+		return err
 	}); err != nil {
 		return history.History{}, err
 	}
@@ -74,7 +77,7 @@ func (t *timeline) logged(kind history.Type, at int64) *history.Item {
 }
 
 // addSale adds what belongs to the booking as a whole.
-func (t *timeline) addSale(v txn.View, booking uint32) {
+func (t *timeline) addSale(v txn.View, booking uint32, money *account.Booking) {
 	b, order := v.Inventory().Booking(booking), v.Office.Order(v.No, booking)
 	if order.Imported {
 		t.logged(history.Booked, order.BookedAt)
@@ -82,31 +85,33 @@ func (t *timeline) addSale(v txn.View, booking uint32) {
 	} else {
 		t.logged(history.Booked, b.BookedAt).By = v.Office.Seller(v.No, booking)
 	}
-	account := billing.AccountOf(v, booking)
-	if account.Ledger != nil {
-		t.addLedger(v, booking, account.Ledger)
+	statement := money.Statement()
+	if statement.Ledger != nil {
+		t.addLedger(money, statement.Ledger)
 	}
 	if b.State == inventory.BookingCancelled {
 		t.logged(history.Cancelled, b.CancelledAt)
 	}
-	for _, n := range billing.Payments(v, booking) {
-		for _, c := range billing.Corrections(v, n) {
+	for i := range money.Payments {
+		for _, c := range money.Corrections(&money.Payments[i]) {
 			it := t.logged(history.TenderCorrected, c.At)
 			it.Method, it.By = c.Method, c.By
 		}
 	}
-	for _, d := range account.Disputes {
+	for _, d := range statement.Disputes {
+		disputed := payment.Money{Amount: d.Amount, Currency: money.Currency()}
 		opened := t.logged(history.Disputed, d.OpenedAt)
-		opened.Reason, opened.Disputed = d.Reason, billing.Money(d.Amount, account.Currency)
+		opened.Reason = d.Reason
+		opened.Disputed = new(disputed)
 		if outcome, closed := typeByDisputeStatus[d.Status]; closed {
-			t.logged(outcome, d.ClosedAt).Disputed = billing.Money(d.Amount, account.Currency)
+			t.logged(outcome, d.ClosedAt).Disputed = new(disputed)
 		}
 	}
 }
 
 var typeByDisputeStatus = map[dispute.Status]history.Type{dispute.Won: history.DisputeWon, dispute.Lost: history.DisputeLost}
 
-func (t *timeline) addLedger(v txn.View, booking uint32, l *ledger.Ledger) {
+func (t *timeline) addLedger(money *account.Booking, l *ledger.Ledger) {
 	add := func(it *history.Item, sum **payment.Money, e *ledger.Entry) {
 		if first := it.Paid == nil && it.Refunded == nil && it.Owed == nil && it.Kept == nil; first {
 			it.Method = e.Method
@@ -115,7 +120,7 @@ func (t *timeline) addLedger(v txn.View, booking uint32, l *ledger.Ledger) {
 		}
 		*sum = &payment.Money{Amount: cmp.Or(*sum, &payment.Money{}).Amount + e.Amount, Currency: l.Currency}
 	}
-	b, unspent := v.Inventory().Booking(booking), unspentPayments(v, booking)
+	sale, unspent := money.Sale(), unspentPayments(money)
 	for _, e := range l.Entries {
 		kind := typeByReason[e.Reason]
 		switch {
@@ -125,7 +130,7 @@ func (t *timeline) addLedger(v txn.View, booking uint32, l *ledger.Ledger) {
 			if kind = history.Returned; e.Type == ledger.Payment {
 				continue
 			}
-		case kind == history.TicketsCancelled && b.State == inventory.BookingCancelled && e.At.UnixMilli() == b.CancelledAt:
+		case kind == history.TicketsCancelled && sale.Cancelled && e.At.UnixMilli() == sale.CancelledAt:
 			kind = history.Cancelled
 		}
 		switch it := t.item(kind, e.At, ""); {
@@ -155,11 +160,10 @@ var typeByReason = map[ledger.Reason]history.Type{
 }
 
 // unspentPayments returns the ids of the payments for moves that were not made.
-func unspentPayments(v txn.View, booking uint32) (ids []string) {
-	spent := v.Seats().ExtraPayments(v.No, booking)
-	for _, n := range v.Office.PaymentsOf(v.No, booking) {
-		if _, id, _ := strings.Cut(string(v.Inventory().BookingPayment(n)), ":"); id != "" && !slices.Contains(spent, n) {
-			ids = append(ids, id)
+func unspentPayments(money *account.Booking) (ids []string) {
+	for _, p := range money.Payments {
+		if !p.Spent && p.Entry.PaymentID != "" {
+			ids = append(ids, p.Entry.PaymentID)
 		}
 	}
 	return ids

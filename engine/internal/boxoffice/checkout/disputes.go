@@ -104,20 +104,23 @@ func checkStatus(s payment.DisputeStatus) error {
 
 // DisputeReport returns what a request says about a booking's dispute. Fields that it omits keep their values.
 func DisputeReport(v txn.View, booking uint32, q *ledger.DisputeRequest) (r dispute.Report, err error) {
-	st, e := v.Seats(), v.Inventory()
+	st := v.Seats()
 	if !st.BookingIsShown(v.No, booking) {
 		return r, inventory.ErrUnknownBooking
 	}
-	for _, n := range billing.Payments(v, booking) {
-		p := dispute.Payment{Event: v.No, Booking: n}
-		paid := billing.SaleOf(v, n)
+	money, err := billing.LoadMoney(v, booking)
+	if err != nil {
+		return r, err
+	}
+	for _, one := range money.Payments {
+		p, paid := dispute.Payment{Event: v.No, Booking: one.Number}, one.Entry
 		if q.PaymentID != "" && q.PaymentID != paid.PaymentID {
 			continue
 		}
 		if at, recorded := st.Disputes().Find(p, q.DisputeID); at != 0 {
 			r = recorded.Report
 		} else if r.ID == "" {
-			r = dispute.Report{Payment: p, ID: q.DisputeID, Amount: paid.Amount, Currency: e.Booking(n).Currency, Method: paid.Method, PaymentID: paid.PaymentID}
+			r = dispute.Report{Payment: p, ID: q.DisputeID, Amount: paid.Amount, Currency: one.Currency, Method: paid.Method, PaymentID: paid.PaymentID}
 		}
 	}
 	switch {

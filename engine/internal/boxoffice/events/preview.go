@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/boxoffice/account"
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
@@ -48,7 +49,9 @@ func PreviewCancellation(ctx context.Context, ref *catalog.Event) (preview.Cance
 		err = txn.Local(ctx, ref, func(v txn.View) error {
 			last = v.Inventory().Bookings()
 			for end := min(last, next+previewedAtOnce-1); next <= end; next++ {
-				c.addRecord(v, next)
+				if err := c.addRecord(v, next); err != nil {
+					return err
+				}
 			}
 			return nil
 		})
@@ -63,25 +66,34 @@ func PreviewCancellation(ctx context.Context, ref *catalog.Event) (preview.Cance
 	return c.Cancellation, nil
 }
 
-func (c *cancellation) addRecord(v txn.View, n uint32) {
-	b := v.Inventory().Booking(n)
-	if b.State != inventory.BookingBooked || v.Seats().PaidFor(v.No, n) != 0 {
-		return // cancelled, or only the payment for a move
+func (c *cancellation) addRecord(v txn.View, n uint32) error {
+	record := v.Inventory().Booking(n)
+	if record.State != inventory.BookingBooked || v.Seats().PaidFor(v.No, n) != 0 {
+		return nil // cancelled, or only the payment for a move
 	}
 	tickets := int(inventory.People(v.Inventory().BookingSeats(n)))
-	switch bundle, ok := v.Seats().Bundle(b.Bundle); {
-	case !ok:
-		c.add(tickets, billing.RemainingOf(v, n))
-	case v.Seats().NightOf(v.No, n).End != 0:
-	case boxoffice.KeepsOtherNights(c.series, &bundle):
-		if c.add(tickets, billing.RemainingOfNight(v, n)); bundle.NightsLeft() > 1 {
-			c.SeriesBookings++
+	if bundle, ok := v.Seats().Bundle(record.Bundle); ok && !boxoffice.KeepsOtherNights(c.series, &bundle) {
+		home := bundleAt{v.Group, bundle.Number}
+		if bundle.Home != 0 {
+			home = bundleAt{int(bundle.Home), bundle.At}
 		}
-	case bundle.Home == 0: // this group is its home
-		c.bundles[bundleAt{v.Group, bundle.Number}] += tickets
-	default:
-		c.bundles[bundleAt{int(bundle.Home), bundle.At}] += tickets
+		c.bundles[home] += tickets
+		return nil
 	}
+
+	b, err := billing.LoadMoney(v, n)
+	if err != nil {
+		return err
+	}
+	night := b.NightOf(v.No)
+	if b.Nights[night].End != 0 {
+		return nil
+	}
+	c.add(tickets, b.RefundsOfNight(night))
+	if b.NightsLeft() > 1 {
+		c.SeriesBookings++
+	}
+	return nil
 }
 
 // addBundles adds the multi-event bookings. Their money is recorded with their first parts.
@@ -106,8 +118,11 @@ func (c *cancellation) addBundles(ctx context.Context, ref *catalog.Event) error
 			return err
 		}
 		if err := txn.Local(ctx, first, func(v txn.View) error {
-			c.add(tickets, billing.RemainingOfParts(v, &bundle, inScope))
-			return nil
+			b, err := billing.LoadMoney(v, bundle.Parts[0].Booking)
+			if err == nil {
+				c.add(tickets, b.RefundsOfAll(inScope))
+			}
+			return err
 		}); err != nil {
 			return err
 		}
@@ -131,7 +146,7 @@ func partsInScope(ctx context.Context, first *catalog.Event, bundle *shard.Bundl
 	return inScope, nil
 }
 
-func (c *cancellation) add(tickets int, left billing.Remaining) {
+func (c *cancellation) add(tickets int, left account.Refunds) {
 	c.Bookings++
 	c.Tickets += tickets
 	if left.ByProvider+left.ByHand == 0 {

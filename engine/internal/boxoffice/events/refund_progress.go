@@ -102,13 +102,13 @@ func (c *Refunds) add(v txn.View, n uint32, at int64, bundles []bundleRefund) []
 
 // addNight counts a night of a split booking, by its share of the ledger.
 func (c *Refunds) addNight(v txn.View, n uint32, at int64) {
-	first, sale := v.First(n)
-	imported, l := first.Inventory().Booking(sale).Money == inventory.MoneyElsewhere, billing.AccountOf(first, sale).Ledger
-	if l == nil {
-		return
+	b, err := billing.LoadMoney(v, n)
+	if err != nil || b.Currency() == "" {
+		return // a read of the booking reports the damage
 	}
-	l = l.OfEvent(v.ID)
-	open := v.Inventory().Booking(n).State == inventory.BookingBooked && v.Seats().NightOf(v.No, n).End == 0
+	night := b.NightOf(v.No)
+	imported, l := b.Imported(), b.LedgerOf(night)
+	open := !b.Sale().Cancelled && b.Nights[night].End == 0
 	r, pending := refundStatus{ofEvent: open && l.Net > l.Kept && !imported}, open
 	for _, e := range l.Entries {
 		if e.Type == ledger.Refund && e.Reason == ledger.Cancellation && e.At.UnixMilli() >= at && !imported {
@@ -116,8 +116,8 @@ func (c *Refunds) addNight(v txn.View, n uint32, at int64) {
 		}
 	}
 	if l.Owed > 0 && !open {
-		for _, payment := range billing.Payments(first, sale) {
-			r.owedBy = max(r.owedBy, billing.RefunderOf(first, payment))
+		for _, payment := range b.Payments {
+			r.owedBy = max(r.owedBy, billing.RefunderOf(v.At(b.Nights[0].Event), payment.Number))
 		}
 	}
 	if r.ofEvent && pending {

@@ -42,7 +42,7 @@ func ticketRows(b *engine.Booking, event string, times venueTimes) (all [][]any,
 	l := ledgerOf(b, event)
 	money, currency := make([]any, len(totalColumns)+3), ""
 	if l != nil {
-		money, currency = moneyCells(b, l, tickets), l.Currency
+		money, currency = moneyCells(l, b.Ledger.TermsOf(event)), l.Currency
 	}
 	if len(tickets) == 0 {
 		tickets = []engine.Ticket{{EventID: cmp.Or(event, b.EventID)}}
@@ -89,24 +89,9 @@ func nightStatus(b *engine.Booking, eventID string) engine.ItemStatus {
 	return ""
 }
 
-// moneyCells returns the cells for totalColumns, for_resale, booking_fee and voucher. The fee is computed as the part of the
-// payments that tickets, resale, refunds and kept money do not account for.
-func moneyCells(b *engine.Booking, l *ledger.Ledger, tickets []engine.Ticket) []any {
-	fee, voucher := l.Paid+l.Transferred-l.ForResale, ""
-	for _, e := range l.Entries {
-		if voucher = cmp.Or(voucher, e.Voucher); e.Type == ledger.Kept || e.Type == ledger.Refund && e.Reason != ledger.Waived { // in any state
-			fee -= e.Amount
-		}
-	}
-	for _, t := range tickets {
-		if t.Price != nil {
-			fee -= t.Price.Amount
-		}
-	}
-	if b.Status != engine.BookingBooked || len(tickets) > 0 && tickets[0].Price == nil {
-		fee = 0
-	}
-	return append(totals(l), engine.Money{Amount: l.ForResale, Currency: l.Currency}, engine.Money{Amount: fee, Currency: l.Currency}, voucher)
+// moneyCells returns the cells for totalColumns, for_resale, booking_fee and voucher.
+func moneyCells(l *ledger.Ledger, terms ledger.Terms) []any {
+	return append(totals(l), engine.Money{Amount: l.ForResale, Currency: l.Currency}, engine.Money{Amount: terms.BookingFees, Currency: l.Currency}, terms.Voucher)
 }
 
 func metadataCell(fields map[string]any) string {

@@ -50,13 +50,13 @@ func (n *Names) Orders(f Format, to io.Writer, eventID string) (Writer[engine.Bo
 // orderRows returns a booking's rows in one event. Only the first has the money, so that the columns can be added up.
 func (n *Names) orderRows(b *engine.Booking, eventID string, fees map[string]int64) (all [][]any) {
 	e, l := n.event(eventID), cmp.Or(ledgerOf(b, eventID), &ledger.Ledger{})
-	money, voucher := append(readableMoney(l), nil), ""
+	money, voucher := append(readableMoney(l), nil), cmp.Or(b.Ledger, l).TermsOf(eventID).Voucher
 	if fee, known := fees[eventID]; known {
 		money[len(money)-1] = engine.Money{Amount: fee, Currency: l.Currency}
 	}
 	var methods []string
 	for _, entry := range l.Entries {
-		if voucher = cmp.Or(voucher, entry.Voucher); entry.Type == ledger.Payment && !slices.Contains(methods, methodName(entry.Method)) {
+		if entry.Type == ledger.Payment && !slices.Contains(methods, methodName(entry.Method)) {
 			methods = append(methods, methodName(entry.Method))
 		}
 	}
@@ -115,6 +115,9 @@ func (n *Names) Ledgers(f Format, to io.Writer, eventID string) (Writer[engine.B
 			}
 			if entry.State == ledger.Succeeded && !entry.PaidOutAt.IsZero() {
 				state = "Paid out"
+			}
+			if entry.Refused {
+				state = "Refused"
 			}
 			one := ledger.New(l.Currency, l.Entries[i:i+1])
 			all = append(all, slices.Concat([]any{

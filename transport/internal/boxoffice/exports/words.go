@@ -64,7 +64,9 @@ func orderStatus(b *engine.Booking, eventID string, e *namedEvent, l *ledger.Led
 	if l.Owed > 0 {
 		status += ", to pay out"
 	}
-	if has(func(e ledger.Entry) bool { return e.Type == ledger.Refund && e.State == ledger.Pending }) {
+	if l.Refunds.Refused > 0 {
+		status += ", refund refused"
+	} else if l.Refunds.Pending > 0 {
 		status += ", refund in progress"
 	}
 	if l.ForResale > 0 {

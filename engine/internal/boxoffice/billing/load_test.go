@@ -8,6 +8,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/usherhq/usher/engine/internal/boxoffice/account"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/shard"
@@ -58,10 +59,14 @@ func (s *sale) do(commands ...shard.Command) {
 }
 
 // want compares the booking's entries, each as "type reason amount state".
-func (s *sale) want(entries ...string) *Account {
+func (s *sale) want(entries ...string) account.Statement {
 	s.Helper()
 	c := &catalog.Catalog{CollectedByShop: func(method string) bool { return method == "cash" }}
-	a := AccountOf(txn.View{Event: &catalog.Event{Catalog: c}, Office: s.office}, 1)
+	b, err := LoadMoney(txn.View{Event: &catalog.Event{Catalog: c}, Office: s.office}, 1)
+	if err != nil {
+		s.Fatal(err)
+	}
+	a := b.Statement()
 	var got []string
 	for _, e := range a.Ledger.Entries {
 		got = append(got, fmt.Sprint(e.Type, " ", e.Reason, " ", e.Amount, " ", e.State))

@@ -1,0 +1,184 @@
+// Package account works out the money of a booking: what was paid, is owed, was refunded and was kept, for the whole booking, for
+// each night and for each ticket.
+//
+// Everything here is a pure function of one value, a [Booking], which package billing loads from the state. Ledgers, previews,
+// tills, reports, exports and mail only present the results.
+//
+//   - statement.go builds the ledger. refund_states.go, disputes.go and nights.go are its steps, and the tax_ files add its tax.
+//   - refund.go has the rules that decide what a cancellation refunds and keeps.
+//   - preview.go applies a planned command to a copy of the booking, and compares the two ledgers.
+//   - ticket_figures.go divides a night's money among its tickets, and receipt.go sums a ledger up for buyers and tills.
+//
+// All amounts are in minor units, and all times in unix ms.
+package account
+
+import (
+	"iter"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/dispute"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Booking has the facts about a booking's money at one moment. It shares no memory that the state changes, so it can be used after
+// the group's lock is released.
+type Booking struct {
+	Nights   []Night   // an ordinary booking has one. Those of the sale come first, and then those that exchanges have added
+	Payments []Payment // the sale, and then the surcharges of moves
+	Journal  []Record  // what has become of all payments, the oldest record first
+
+	// Pooled means that the booking has several nights, and that its journal does not say which night a refund is for. That is so
+	// until the first night changes alone.
+	Pooled bool
+}
+
+// Night is a booking's share in one event.
+type Night struct {
+	EventID string // empty if the event is in another group, and the night was not loaded
+	Group   int
+	Event   uint32 // the event's number in its group
+	Record  uint32 // the number of the booking's record in that event
+
+	Sold  bool  // the night was part of the sale, and not added by an exchange
+	Share int64 // of the sale's payment
+	// PackageFees is the part of Share that is refunded only with the whole booking: the fees per booking of a package.
+	PackageFees int64
+	End         shard.NightEnd
+
+	// Detail is nil if the night was not loaded, so that a reader of one night need not load an evicted event. The night's ledger
+	// entries then have no tax.
+	*Detail
+}
+
+// Detail is the part of a Night that only its own event knows.
+type Detail struct {
+	Currency  string   // of the tickets; empty if they have no prices
+	Charges   Charges  // the fees and taxes of the night's sale
+	Voucher   string   // the code that the night was sold with, or else the code that its first ticket has brought along
+	Tickets   []Ticket // all that the night has or had, in the order of boxoffice.Tickets
+	AsSold    []Ticket // the types and amounts of the sale. It is set only if Charges are taxed
+	ForResale []Ticket // the unsold listings. Those of early releases have no counterpart in Tickets
+
+	Cancelled      bool // the night's record was cancelled with the whole booking
+	EventCancelled bool
+}
+
+// Payment is the payment for the sale, or for a move to dearer tickets.
+type Payment struct {
+	Number    uint32       // of its booking record, by which the journal names it
+	Entry     ledger.Entry // without a voucher and tax
+	Currency  [3]byte      // zero: nothing has a price
+	Money     inventory.MoneyState
+	EnteredAs string // the method before staff have corrected it
+	Voucher   string // of the sale's first night
+	ByShop    bool   // a shop or its counter has collected the money, and so makes the refunds
+	Spent     bool   // the payment has bought something. A surcharge has not if its move was not made
+
+	Cancelled   bool
+	CancelledAt int64
+
+	Refunded   int64 // by the provider, or handed to the shop or the earlier system to pay out
+	Refunding  int64 // what the provider has yet to refund
+	Refused    bool  // the provider keeps refusing these refunds
+	Refundable int64 // neither refunded, kept, nor replaced by a chargeback
+	Disputes   []dispute.Record
+}
+
+// Record is an entry of the journal.
+type Record struct {
+	shard.JournalEntry
+	Tax    Pool   // what a change adds to the booking's money, which is negative for tickets that end
+	Resold uint32 // in place of Tax: 1 + the index of a ticket that was resold
+}
+
+// Sale returns the payment for the sale. It also tells when, how and by whom a booking was sold that has no price.
+func (b *Booking) Sale() *Payment { return &b.Payments[0] }
+
+// Imported reports whether another system has sold the booking, and has its money.
+func (b *Booking) Imported() bool { return b.Sale().imported() }
+
+// Currency returns the currency that the booking was paid in; empty if nothing has a price. A free booking gets one with its first
+// surcharge.
+func (b *Booking) Currency() string {
+	currency := b.Sale().Currency
+	for p := range b.spentPayments() {
+		currency = p.Currency
+	}
+	return strings.TrimRight(string(currency[:]), "\x00")
+}
+
+// NightOf returns the index of the night with an event's number; -1 if there is none. All nights must be in one group.
+func (b *Booking) NightOf(event uint32) int {
+	return slices.IndexFunc(b.Nights, func(n Night) bool { return n.Event == event })
+}
+
+// NightsLeft counts the nights that have not ended.
+func (b *Booking) NightsLeft() (left int) {
+	for i := range b.Nights {
+		if b.Nights[i].End == 0 {
+			left++
+		}
+	}
+	return left
+}
+
+// namesNights reports whether the booking has several nights, and its journal says whose money each record is about.
+func (b *Booking) namesNights() bool { return len(b.Nights) > 1 && !b.Pooled }
+
+// spentPayments yields the sale, and the surcharges of the moves that were made.
+func (b *Booking) spentPayments() iter.Seq[*Payment] {
+	return func(yield func(*Payment) bool) {
+		for i := range b.Payments {
+			if b.Payments[i].Spent && !yield(&b.Payments[i]) {
+				return
+			}
+		}
+	}
+}
+
+// isSpent reports whether the payment with a number has bought something.
+func (b *Booking) isSpent(payment uint32) bool {
+	return slices.ContainsFunc(b.Payments, func(p Payment) bool { return p.Number == payment && p.Spent })
+}
+
+// journalOf yields the records about one payment, with their indexes in the Journal.
+func (b *Booking) journalOf(p *Payment) iter.Seq2[int, *Record] {
+	return func(yield func(int, *Record) bool) {
+		for i := range b.Journal {
+			if b.Journal[i].Payment == p.Number && !yield(i, &b.Journal[i]) {
+				return
+			}
+		}
+	}
+}
+
+// Journaled returns how much of a payment the journal has as refunded, and as kept. Money that was kept and then refunded counts
+// only as refunded.
+func (b *Booking) Journaled(p *Payment) (refunded, kept int64) {
+	for _, r := range b.journalOf(p) {
+		switch r.Kind {
+		case shard.JournalKept:
+			kept += r.Amount
+		case shard.JournalRefund:
+			refunded += r.Amount
+			if r.Reason == shard.RefundOfKept {
+				kept -= r.Amount
+			}
+		}
+	}
+	return refunded, kept
+}
+
+func (p *Payment) imported() bool { return p.Money == inventory.MoneyElsewhere }
+
+// byHand reports whether staff or a shop must pay the payment's refunds out, because no provider has the money.
+func (p *Payment) byHand() bool { return p.ByShop || p.imported() }
+
+// IsBooked reports whether the night still belongs to a booking that is not cancelled. The night must be loaded.
+func (n *Night) IsBooked() bool { return n.End == 0 && !n.Cancelled }
+
+// Admits reports whether the night's tickets that have not ended are valid. The night must be loaded.
+func (n *Night) Admits() bool { return n.IsBooked() && !n.EventCancelled }

@@ -1,0 +1,147 @@
+package account
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/engine/tax"
+	"github.com/usherhq/usher/shard/boxoffice"
+)
+
+// Charges are fees and taxes. They convert between a ticket's price, after its discount, and its amount, which includes its fees
+// and taxes. A ticket keeps the charges of its sale, so the log need only store amounts.
+type Charges struct{ *pricing.List }
+
+// NoCharges are those of an imported booking, whose fees and taxes are unknown.
+var NoCharges = Charges{new(pricing.Settings).List()}
+
+// AmountOf returns the amount of a ticket with a price.
+func (c Charges) AmountOf(price int64, ticketType string) int64 {
+	return c.Gross(c.TicketLines(make([]pricing.Line, 0, 4), price, ticketType)...)
+}
+
+// priceIn is the inverse of AmountOf. An amount grows at least as fast as its price, so each guess bounds the result from both sides.
+func (c Charges) priceIn(amount int64, ticketType string) int64 {
+	low, high := int64(0), amount
+	for low < high {
+		middle := low + (high-low)/2
+		lacking := amount - c.AmountOf(middle, ticketType)
+		if lacking > 0 {
+			low = middle + 1
+			high = min(high, middle+lacking)
+		} else {
+			low = max(low, middle+lacking)
+			high = middle
+		}
+	}
+	return low
+}
+
+// bookingLines returns the fees per booking on a night's tickets. Tickets that have ended count, because these fees were not
+// refunded with them. Tickets from other nights do not, because they count on the night of their sale.
+func (c Charges) bookingLines(tickets []Ticket) []pricing.Line {
+	sum := int64(0)
+	for i := range tickets {
+		if !tickets[i].Arrived() {
+			sum += tickets[i].Price()
+		}
+	}
+	return c.BookingLines(nil, sum)
+}
+
+// BookingFees returns the fees per booking on a night's tickets, with their taxes.
+func (c Charges) BookingFees(tickets []Ticket) int64 { return c.Gross(c.bookingLines(tickets)...) }
+
+// Ticket is a ticket that a booking has or had, with the terms of its sale.
+type Ticket struct {
+	boxoffice.Ticket
+
+	// These three belong to the sale, and follow the ticket through exchanges. Only the taxes in Charges are those of its present night.
+	Charges Charges
+	Voucher string // empty: none
+	Channel string // empty: general sale
+
+	// SoldOn is the index of the night that has sold the ticket, and SoldAs the ticket's index in that night. SoldAs is -1 if an
+	// exchange of an earlier release has not recorded it.
+	SoldOn, SoldAs int
+
+	Moved    bool // the ticket has another place or type than it first had on this night
+	Departed bool // it has ended in an exchange, and another night has its successor
+	Resale   ResaleState
+}
+
+// ResaleState says whether a ticket was given back for resale.
+type ResaleState uint8
+
+// The states. A ticket that was taken back is NotListed.
+const (
+	NotListed ResaleState = iota
+	Listed
+	Resold
+)
+
+// Price returns the ticket's price after its discount, without fees and added taxes.
+func (t *Ticket) Price() int64 { return t.Charges.priceIn(t.Amount, t.Type) }
+
+// FullPrice returns the ticket's price before its discount.
+func (t *Ticket) FullPrice() int64 { return t.Charges.priceIn(t.Amount+t.Off, t.Type) }
+
+// Discount returns what a voucher has taken off the ticket's price.
+func (t *Ticket) Discount() int64 { return t.FullPrice() - t.Price() }
+
+// SetPrice gives the ticket the amount that follows from a full price and a discount.
+func (t *Ticket) SetPrice(full, discount int64) {
+	t.Amount = t.Charges.AmountOf(full-discount, t.Type)
+	t.Off = t.Charges.AmountOf(full, t.Type) - t.Amount
+}
+
+// lines returns the line of the ticket itself, and then those of its fees.
+func (t *Ticket) lines() []pricing.Line { return t.Charges.TicketLines(nil, t.Price(), t.Type) }
+
+// Fees returns the part of the ticket's amount that was paid as fees, with their taxes.
+func (t *Ticket) Fees() int64 {
+	if len(t.Charges.Fees) == 0 {
+		return 0
+	}
+	return t.Amount - t.Charges.Gross(t.lines()[0])
+}
+
+// Tax returns the tax in the ticket's amount; nil if no tax applies to its sale.
+func (t *Ticket) Tax() *tax.Breakdown {
+	if !t.Charges.Taxed() {
+		return nil
+	}
+	return new(t.Charges.Total(t.lines()...))
+}
+
+// amountOfAll adds up the amounts of some tickets.
+func amountOfAll(tickets []Ticket) (sum int64) {
+	for i := range tickets {
+		sum += tickets[i].Amount
+	}
+	return sum
+}
+
+// unrefunded returns the night's tickets that are valid or for resale.
+func (d *Detail) unrefunded() []Ticket {
+	tickets := make([]Ticket, 0, len(d.Tickets))
+	for _, t := range d.Tickets {
+		if !t.Ended {
+			tickets = append(tickets, t)
+		}
+	}
+	return append(tickets, d.ForResale...)
+}
+
+// Valid returns the tickets that have not ended: seats in the order of their numbers, and then places in areas.
+func (d *Detail) Valid() []*Ticket {
+	valid := make([]*Ticket, 0, len(d.Tickets))
+	for i := range d.Tickets {
+		if !d.Tickets[i].Ended {
+			valid = append(valid, &d.Tickets[i])
+		}
+	}
+	slices.SortStableFunc(valid, func(a, b *Ticket) int { return cmp.Compare(a.Seat, b.Seat) })
+	return valid
+}

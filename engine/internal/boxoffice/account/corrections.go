@@ -1,0 +1,142 @@
+package account
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/dispute"
+)
+
+// This file plans the records that staff add to a journal by hand: a payout of refunds that no provider makes, a correction of a
+// payment's tender (cash or card), and a refund of money that was kept.
+
+// tenders names the ways of paying at the counter. The journal stores them in a record's Reason.
+var tenders = map[shard.RefundReason]string{shard.TenderCash: "cash", shard.TenderCard: "card"}
+
+// IsTender reports whether a payment method is a way of paying at the counter.
+func IsTender(method string) bool { return method == "cash" || method == "card" }
+
+// Tender returns how the journal records a way of paying; 0 for the empty name.
+func Tender(name string) (shard.RefundReason, error) {
+	for reason, known := range tenders {
+		if known == name {
+			return reason, nil
+		}
+	}
+	if name != "" {
+		return 0, input.Invalid("with", "%q is not cash or card", name)
+	}
+	return 0, nil
+}
+
+// PlanPayout returns the records that settle what is owed for payments by a method; empty: by any. amount is what the caller pays
+// out, or nil. by and with say who pays it out, and how.
+func (b *Booking) PlanPayout(method string, amount *payment.Money, by string, with shard.RefundReason) ([]shard.JournalEntry, error) {
+	var payouts []shard.JournalEntry
+	var owed payment.Money
+	for _, debt := range b.keepBooks().Debts {
+		if method != "" && method != debt.Method {
+			continue
+		}
+		debt.Payout.By = by
+		debt.Payout.Reason = with
+		payouts = append(payouts, debt.Payout)
+		owed = payment.Money{Amount: owed.Amount + debt.Payout.Amount, Currency: b.Currency()}
+	}
+	if amount != nil && !amount.Matches(owed) {
+		return nil, fmt.Errorf("%w: %v is owed, not %v", boxoffice.ErrBookingChanged, owed, *amount)
+	}
+	return payouts, nil
+}
+
+// maxCorrections limits the corrections of one payment's method, since each stays in memory.
+const maxCorrections = 20
+
+// Correction is a change of a payment's method.
+type Correction struct {
+	Method, By string
+	At         int64
+}
+
+// Corrections returns the corrections of a payment, the oldest first.
+func (b *Booking) Corrections(p *Payment) (all []Correction) {
+	for _, r := range b.journalOf(p) {
+		if r.Kind == shard.JournalTender {
+			all = append(all, Correction{tenders[r.Reason], r.By, r.At})
+		}
+	}
+	return all
+}
+
+// PlanTender returns the records that give a payment another method; none if it has that method.
+func (b *Booking) PlanTender(r *ledger.TenderCorrection, by string) ([]shard.JournalEntry, error) {
+	tender, err := Tender(r.Method)
+	if err != nil || tender == 0 {
+		return nil, input.Invalid("method", "%q is not cash or card", r.Method)
+	}
+	for i := range b.Payments {
+		switch p := &b.Payments[i]; {
+		case r.PaymentID != "" && r.PaymentID != p.Entry.PaymentID:
+		case !p.ByShop || !IsTender(p.EnteredAs) || p.Entry.Amount == 0:
+			return nil, input.Invalid("method", "can be corrected only for money that was taken at the counter")
+		case p.Entry.Method == r.Method:
+			return nil, nil
+		case len(b.Corrections(p)) >= maxCorrections:
+			return nil, input.Invalid("method", "was corrected %d times, which is the limit", maxCorrections)
+		default:
+			return []shard.JournalEntry{{Payment: p.Number, Kind: shard.JournalTender, Reason: tender, Amount: p.Entry.Amount, By: by}}, nil
+		}
+	}
+	return nil, input.Invalid("payment_id", "%q is not a payment of this booking", r.PaymentID)
+}
+
+// PlanKeptRefund returns the records that refund kept money, from the last payment on. amount is nil for all of it. Their From is
+// left to the caller.
+func (b *Booking) PlanKeptRefund(amount *payment.Money) ([]shard.JournalEntry, error) {
+	k := b.keepBooks()
+	if slices.ContainsFunc(k.Disputes, func(d dispute.Record) bool { return d.Status == dispute.Open }) {
+		return nil, input.Invalid("amount", "cannot be refunded while a chargeback is open")
+	}
+	kept := payment.Money{Amount: figuresOfLines(k.lines).Kept, Currency: b.Currency()}
+	left := kept.Amount
+	if amount != nil {
+		if amount.Amount <= 0 || amount.Amount > kept.Amount || amount.Currency != kept.Currency {
+			return nil, input.Invalid("amount", "%v must be more than 0, and at most the %v that is kept", *amount, kept)
+		}
+		left = amount.Amount
+	}
+
+	var refunds []shard.JournalEntry
+	for i := range slices.Backward(b.Payments) {
+		p := &b.Payments[i]
+		sums, lines := b.figuresOfPayment(p)
+		part := min(left, sums.Kept)
+		if part == 0 {
+			continue
+		}
+		if sums.ChargedBack > replacedRefunds(lines) {
+			return nil, input.Invalid("amount", "cannot be refunded, because a lost chargeback would replace the refund")
+		}
+		if err := checkRefundable("amount", part, payment.Money{Amount: sums.Kept, Currency: kept.Currency}); err != nil && !p.byHand() {
+			return nil, err
+		}
+		refunds = slices.Insert(refunds, 0, shard.JournalEntry{Payment: p.Number, Kind: shard.JournalRefund, Reason: shard.RefundOfKept, Amount: part})
+		left -= part
+	}
+	return refunds, nil
+}
+
+// replacedRefunds adds up the refunds that chargebacks have replaced.
+func replacedRefunds(lines []line) (sum int64) {
+	for i := range lines {
+		if lines[i].Type == ledger.Refund && lines[i].State == ledger.Cancelled {
+			sum += lines[i].Amount
+		}
+	}
+	return sum
+}

@@ -1,0 +1,163 @@
+package account
+
+import (
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/core/localtime"
+	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/shard/dispute"
+)
+
+// This file lists chargebacks. A chargeback has already returned money to the buyer, so it replaces refunds that are still to be made.
+
+// addDisputes lists the chargebacks of a payment, and offsets them against its outstanding refunds. template is a line of the
+// payment. The result is what the bank has taken.
+func (k *books) addDisputes(template line, r *refunds) (chargedBack int64) {
+	p := template.payment
+	toOffset := int64(0) // what the bank has taken, less the refunds that the log has replaced already
+	isOpen := false
+	for _, d := range p.Disputes {
+		k.Disputes = append(k.Disputes, d)
+		l := template
+		l.Type = ledger.Chargeback
+		l.Reason = ""
+		l.State = ledger.Succeeded
+		l.Amount = d.Amount
+		l.At = localtime.FromLog(d.OpenedAt)
+		k.lines = append(k.lines, l)
+
+		if d.Status == dispute.Won {
+			l.Type = ledger.ChargebackReversal
+			l.At = localtime.FromLog(d.ClosedAt)
+			k.lines = append(k.lines, l)
+			continue
+		}
+		chargedBack += d.Amount
+		toOffset += d.Amount - d.Covered
+		isOpen = isOpen || d.Status == dispute.Open
+	}
+
+	// The last refunds are replaced first. While a dispute is open, nothing is owed, because all refunds wait for its outcome.
+	replaced := int64(0)
+	for i := len(r.lines) - 1; i >= 0 && (toOffset > 0 || isOpen); i-- {
+		l := &r.lines[i]
+		isOutstanding := l.Type == ledger.Refund && (l.State == ledger.Owed || l.State == ledger.Pending)
+		if !isOutstanding {
+			continue
+		}
+		if isOpen {
+			l.State = ledger.Pending
+		}
+		if part := min(toOffset, l.Amount); part > 0 {
+			toOffset -= part
+			replaced += part
+			last := r.split(i, l.Amount-part)
+			r.lines[last].State = ledger.Cancelled
+		}
+	}
+	r.returned -= max(replaced-p.Refunding, 0) // a shop's refund is complete for the checkout before the shop has paid it
+	return chargedBack
+}
+
+// limitKeptToNet cancels kept money that the organizer no longer has, because a chargeback exceeds what was left of its own payment.
+func (k *books) limitKeptToNet() {
+	sums := figuresOfLines(k.lines)
+	if sums.Kept > max(sums.Net(), 0) {
+		all := refunds{lines: k.lines}
+		all.limitKept(sums.Kept, sums.Paid-sums.ChargedBack)
+		k.lines = all.lines
+	}
+}
+
+// divideChargebacks gives each night its share of the chargebacks. A chargeback that was reversed stays with the first night, like
+// its reversal.
+func (k *books) divideChargebacks() {
+	if !k.namesNights() {
+		return
+	}
+	limits := k.chargebackLimits()
+	reversed := k.reversedChargebacks()
+	taken := make([]int64, len(k.Nights))
+	var divided []line
+	for i, l := range k.lines {
+		if _, isReversed := reversed[i]; l.Type != ledger.Chargeback || isReversed {
+			divided = append(divided, l)
+			continue
+		}
+		before := slices.Clone(taken)
+		rest := l.Amount
+		for _, limit := range limits {
+			rest = fill(taken, limit, rest)
+		}
+		taken[len(taken)-1] += rest // the bank has taken more than was paid
+
+		for night := range k.Nights {
+			l.night = night
+			l.Amount = taken[night] - before[night]
+			l.source = k.taxes.ofShare(night)
+			if l.Amount > 0 {
+				divided = append(divided, l)
+			}
+		}
+	}
+	k.lines = divided
+}
+
+// chargebackLimits returns rising limits for each night's share of the chargebacks. All nights reach one limit before any night
+// exceeds it. So a chargeback takes the refunds that it has replaced, then the money for valid tickets, then what was kept, and
+// last what was refunded: the buyer has got that money twice.
+func (k *books) chargebackLimits() [][]int64 {
+	n := len(k.Nights)
+	replaced, unkept, net, paid := make([]int64, n), make([]int64, n), make([]int64, n), make([]int64, n)
+	for i := range k.lines {
+		l := &k.lines[i]
+		if l.Type == ledger.Refund && l.State == ledger.Cancelled {
+			replaced[l.night] += l.Amount
+		}
+		sums := FiguresOfEntry(&l.Entry, l.Amount)
+		paid[l.night] += sums.Paid + sums.Transferred
+		net[l.night] += sums.Paid + sums.Transferred - sums.Refunded
+		unkept[l.night] += sums.Paid + sums.Transferred - sums.Refunded - sums.Kept
+	}
+	return [][]int64{replaced, unkept, net, paid}
+}
+
+// fill adds an amount to shares, in their order, without raising a share above its limit. It returns what does not fit.
+func fill(shares, limits []int64, amount int64) (rest int64) {
+	for i := range shares {
+		more := max(min(amount, limits[i]-shares[i]), 0)
+		shares[i] += more
+		amount -= more
+	}
+	return amount
+}
+
+// reversedChargebacks is pairReversals for all lines.
+func (k *books) reversedChargebacks() map[int]int {
+	lines := make([]*line, len(k.lines))
+	for i := range k.lines {
+		lines[i] = &k.lines[i]
+	}
+	return pairReversals(lines)
+}
+
+// pairReversals maps the index of each chargeback that was reversed to the index of its reversal.
+func pairReversals(lines []*line) (pairs map[int]int) {
+	for j, reversal := range lines {
+		if reversal.Type != ledger.ChargebackReversal {
+			continue
+		}
+		if pairs == nil {
+			pairs = make(map[int]int)
+		}
+		for i, l := range lines {
+			_, isPaired := pairs[i]
+			matches := l.Type == ledger.Chargeback && l.Amount == reversal.Amount && l.PaymentID == reversal.PaymentID
+			if matches && !isPaired {
+				pairs[i] = j
+				break
+			}
+		}
+	}
+	return pairs
+}

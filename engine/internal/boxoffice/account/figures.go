@@ -1,0 +1,51 @@
+package account
+
+import "github.com/usherhq/usher/engine/ledger"
+
+// Figures are the totals of a ledger, or a share of them. The fields are as in ledger.Ledger.
+type Figures struct {
+	Paid, Refunded, ChargedBack, Owed, Kept, Transferred int64
+}
+
+// FiguresOf returns the totals of a ledger.
+func FiguresOf(l *ledger.Ledger) Figures {
+	return Figures{Paid: l.Paid, Refunded: l.Refunded, ChargedBack: l.ChargedBack, Owed: l.Owed, Kept: l.Kept, Transferred: l.Transferred}
+}
+
+// FiguresOfEntry returns what an entry's amount, or a part of it, adds to the totals of its ledger.
+func FiguresOfEntry(e *ledger.Entry, amount int64) (f Figures) {
+	if e.State == ledger.Cancelled {
+		return f
+	}
+	switch e.Type {
+	case ledger.Payment, ledger.TaxAdjustment: // the parts of an adjustment move a payment from one rate to another
+		f.Paid = amount
+	case ledger.Refund:
+		f.Refunded = amount
+	case ledger.Kept:
+		f.Kept = amount
+	case ledger.Chargeback:
+		f.ChargedBack = amount
+	case ledger.ChargebackReversal:
+		f.ChargedBack = -amount
+	case ledger.TransferIn, ledger.TransferOut:
+		f.Transferred = e.Sign() * amount
+	}
+	if e.State == ledger.Owed {
+		f.Owed = amount
+	}
+	return f
+}
+
+// Add adds other figures (sign 1), or subtracts them (sign -1).
+func (f *Figures) Add(more Figures, sign int64) {
+	f.Paid += sign * more.Paid
+	f.Refunded += sign * more.Refunded
+	f.ChargedBack += sign * more.ChargedBack
+	f.Owed += sign * more.Owed
+	f.Kept += sign * more.Kept
+	f.Transferred += sign * more.Transferred
+}
+
+// Net returns the money that the organizer has.
+func (f *Figures) Net() int64 { return f.Paid - f.Refunded - f.ChargedBack + f.Transferred }

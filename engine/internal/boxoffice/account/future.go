@@ -1,0 +1,307 @@
+package account
+
+import (
+	"math"
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/core/localtime"
+	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/dispute"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// This file writes the journal records that the log will write for a command. Each method names its counterpart in package shard or
+// boxoffice. It decides no amounts: the command has them.
+
+const (
+	later       = 1 << 46        // the time of a planned change, which is after that of any real record
+	nextPayment = math.MaxUint32 // the number of a planned surcharge
+	everyNight  = -1             // in place of a night: the money is that of the whole booking
+)
+
+// future is a copy of a booking to which a planned change is applied.
+type future struct {
+	Booking
+	due       int64 // what the change charges
+	givenBack int64 // what it refunds or keeps, before chargebacks replace any of that
+}
+
+func (b *Booking) future() *future {
+	f := &future{Booking: Booking{slices.Clone(b.Nights), slices.Clone(b.Payments), slices.Clip(b.Journal), b.Pooled}}
+	for i := range f.Payments {
+		f.Payments[i].Disputes = slices.Clone(f.Payments[i].Disputes)
+	}
+	return f
+}
+
+// settle lets lost disputes replace the refunds that wait, as the checkout's driver will, and returns the lines of the ledger.
+func (f *future) settle() []line {
+	for p := range f.spentPayments() {
+		if slices.ContainsFunc(p.Disputes, func(d dispute.Record) bool { return d.Status == dispute.Open }) {
+			continue
+		}
+		for i := range p.Disputes {
+			d := &p.Disputes[i]
+			amount := min(d.Lost()-d.Covered, p.Refunding)
+			if amount > 0 {
+				d.Covered += amount
+				p.Refunding -= amount
+				f.record(Record{JournalEntry: shard.JournalEntry{Payment: p.Number, Kind: shard.JournalCovered, Amount: amount, From: p.Refunded}})
+			}
+		}
+	}
+	return f.keepBooks().lines
+}
+
+// changeTickets follows boxoffice.ChangeTickets.carryOut.
+func (f *future) changeTickets(c *boxoffice.ChangeTickets) {
+	switch {
+	case c.Payment.Amount > 0:
+		f.pay(&c.Payment)
+		f.noteTax(nextPayment, 0, c.Tax)
+	case c.Action == boxoffice.ActionCancel && f.endsNight(0, c):
+		f.cancelAll(c.Keep, nil)
+	case c.Action == boxoffice.ActionCancel:
+		f.noteTax(f.Sale().Number, 0, c.Tax)
+		f.keep(0, c.Keep)
+		f.refund(0, c.Refund, shard.RefundForCancellation)
+	case c.Action == boxoffice.ActionExchange:
+		f.noteTax(f.Sale().Number, 0, c.Tax)
+		f.refund(0, c.Refund, shard.RefundForMove)
+	}
+}
+
+// changeNights follows boxoffice.ChangeNights.carryOut.
+func (f *future) changeNights(c *boxoffice.ChangeNights) {
+	if len(c.Nights) == 0 || f.Sale().Cancelled {
+		return
+	}
+	f.splitNights()
+	if c.Payment.Amount > 0 {
+		f.pay(&c.Payment)
+	}
+	if c.To != nil {
+		f.exchange(&c.Nights[0], c.To)
+		return
+	}
+	for _, change := range c.Nights {
+		f.credit(shard.JournalShare, nextPayment, f.NightOf(change.Event), change.Payment.Amount, change.Tax)
+	}
+	for i := range c.Nights {
+		change := &c.Nights[i]
+		night := f.NightOf(change.Event)
+		if change.Payment.Amount > 0 || change.Action != boxoffice.ActionCancel && change.Action != boxoffice.ActionExchange {
+			continue
+		}
+		f.noteTax(f.Sale().Number, night, change.Tax)
+		f.keep(night, min(change.Keep, f.refundableFor(night)))
+		switch {
+		case change.Action == boxoffice.ActionExchange:
+			f.refund(night, change.Refund, shard.RefundForMove)
+		case f.endsNight(night, change):
+			f.endNight(night)
+		default:
+			f.refund(night, change.Refund, shard.RefundForCancellation)
+		}
+	}
+	f.cancelIfEmpty(c.Keep)
+}
+
+// exchange follows boxoffice.ChangeNights.exchange.
+func (f *future) exchange(leave *boxoffice.ChangeTickets, to *boxoffice.Arrival) {
+	source, target := f.NightOf(leave.Event), f.NightOf(to.Night.Event)
+	if target < 0 {
+		target = len(f.Nights)
+		f.Nights = append(f.Nights, Night{Event: to.Night.Event, Detail: &Detail{Charges: NoCharges}})
+	}
+	sale := f.Sale().Number
+	f.credit(shard.JournalShare, nextPayment, target, to.Night.Payment.Amount, to.Night.Tax)
+	transfer := min(to.Transfer, f.refundableFor(source))
+	f.noteTax(sale, source, leave.Tax)
+	f.credit(shard.JournalTransferOut, sale, source, transfer, "")
+	f.credit(shard.JournalTransferIn, sale, target, transfer, to.Tax)
+	f.refund(source, leave.Refund, shard.RefundForExchange)
+}
+
+// endsNight reports whether a cancellation leaves a night without tickets, valid or for resale.
+func (f *future) endsNight(night int, c *boxoffice.ChangeTickets) bool {
+	return len(c.Changes) == 0 || len(c.Changes) == len(f.Nights[night].unrefunded())
+}
+
+// splitNights follows shard.State.SplitBooking.
+func (f *future) splitNights() { f.Pooled = false }
+
+// endNight follows boxoffice.Office.endNight.
+func (f *future) endNight(night int) {
+	f.refund(night, f.refundableFor(night), shard.RefundForCancellation)
+	f.Nights[night].End = shard.NightCancelled
+}
+
+func (f *future) cancelIfEmpty(keep int64) {
+	if f.NightsLeft() == 0 {
+		f.cancelAll(keep, nil)
+	}
+}
+
+// cancelAll follows shard.State.cancelSeats for a whole booking.
+func (f *future) cancelAll(keep int64, keepByNight []int64) {
+	sale := f.Sale()
+	if sale.Cancelled {
+		return
+	}
+	for night, amount := range keepByNight {
+		f.keep(night, amount)
+		keep -= amount
+	}
+	f.keep(everyNight, keep)
+
+	payments := slices.Collect(f.spentPayments())
+	if f.namesNights() { // the surcharges go first, so that each refunds the night that it was paid for
+		payments = append(payments[1:], sale)
+	}
+	for _, p := range payments {
+		f.giveBack(p, shard.JournalRefund, shard.RefundForCancellation, everyNight, p.Refundable)
+	}
+	sale.Cancelled = true
+	sale.CancelledAt = later
+}
+
+// pay adds a surcharge.
+func (f *future) pay(surcharge *boxoffice.Payment) {
+	entry := ledger.Entry{Type: ledger.Payment, Reason: ledger.Move, State: ledger.Succeeded, Amount: surcharge.Amount, At: localtime.FromLog(later)}
+	f.Payments = append(f.Payments, Payment{
+		Number: nextPayment, Entry: entry, Currency: surcharge.Currency, Money: inventory.MoneyTaken, Spent: true, Refundable: surcharge.Amount,
+	})
+	f.due = surcharge.Amount
+}
+
+// refund follows shard.State.Refund. Disputed money goes first, because the buyer already has it back. Then the night's last
+// payment is refunded first.
+func (f *future) refund(night int, amount int64, why shard.RefundReason) {
+	own, others := f.paymentsFor(night)
+	payments := append(others, own...)
+	slices.Reverse(payments)
+	for i, part := range apportion(payments, min(amount, f.refundableFor(night)), true) {
+		f.giveBack(payments[i], shard.JournalRefund, why, night, part)
+	}
+}
+
+// keep follows shard.State.keep. Undisputed money is kept first, from the first payment on.
+func (f *future) keep(night int, amount int64) {
+	payments := slices.Concat(f.paymentsFor(night))
+	for i, part := range apportion(payments, amount, false) {
+		f.giveBack(payments[i], shard.JournalKept, shard.RefundForCancellation, night, part)
+	}
+}
+
+// paymentsFor returns the sale and a night's own surcharges, and apart from them the surcharges of other nights.
+func (f *future) paymentsFor(night int) (own, others []*Payment) {
+	for p := range f.spentPayments() {
+		hasShares, paysForNight := false, false
+		for _, r := range f.journalOf(p) {
+			if r.Kind == shard.JournalShare {
+				hasShares = true
+				paysForNight = paysForNight || int(r.Night) == night
+			}
+		}
+		if p == f.Sale() || night == everyNight || paysForNight || !hasShares && night == 0 {
+			own = append(own, p)
+		} else {
+			others = append(others, p)
+		}
+	}
+	return own, others
+}
+
+// apportion divides an amount among the refundable money of some payments, in their order. It takes either the disputed money of
+// all payments first, or the undisputed.
+func apportion(payments []*Payment, amount int64, disputedFirst bool) []int64 {
+	first, all := make([]int64, len(payments)), make([]int64, len(payments))
+	for i, p := range payments {
+		disputed := -p.Refunding
+		for _, d := range p.Disputes {
+			if d.Status != dispute.Won {
+				disputed += d.Amount - d.Covered
+			}
+		}
+		all[i] = p.Refundable
+		first[i] = min(max(disputed, 0), p.Refundable)
+		if !disputedFirst {
+			first[i] = p.Refundable - first[i]
+		}
+	}
+	parts := make([]int64, len(payments))
+	rest := fill(parts, first, amount)
+	fill(parts, all, rest)
+	return parts
+}
+
+// giveBack refunds or keeps an amount of one payment.
+func (f *future) giveBack(p *Payment, kind shard.JournalKind, why shard.RefundReason, night int, amount int64) {
+	for i, share := range f.sharesOf(p, night, amount) {
+		if share > 0 {
+			f.record(Record{JournalEntry: shard.JournalEntry{Payment: p.Number, Kind: kind, Reason: why, Night: uint8(i), Amount: share}})
+		}
+	}
+	f.givenBack += amount
+	p.Refundable -= amount
+	switch {
+	case kind == shard.JournalKept:
+	case p.imported():
+		p.Refunded += amount
+	default:
+		p.Refunding += amount
+	}
+}
+
+// sharesOf returns how much of an amount each night gives. For everyNight it follows shard.State.divide: first the nights that the
+// payment was made for, and then all nights in order, as far as they have money.
+func (f *future) sharesOf(p *Payment, night int, amount int64) []int64 {
+	shares := make([]int64, len(f.Nights))
+	if night != everyNight || !f.namesNights() {
+		shares[max(night, 0)] = amount
+		return shares
+	}
+	own, balances := make([]int64, len(f.Nights)), f.balances()
+	for _, r := range f.journalOf(p) {
+		isRefund := r.Kind == shard.JournalRefund && r.Reason != shard.RefundOfKept
+		if r.Kind == shard.JournalShare {
+			own[r.Night] += r.Amount
+		} else if isRefund || r.Kind == shard.JournalKept {
+			own[r.Night] -= r.Amount
+		}
+	}
+	for i := range own {
+		own[i] = min(own[i], balances[i])
+	}
+	amount = fill(shares, own, amount)
+	amount = fill(shares, balances, amount)
+	shares[0] += amount
+	return shares
+}
+
+// credit follows boxoffice.Office.recordForNight.
+func (f *future) credit(kind shard.JournalKind, payment uint32, night int, amount int64, note string) {
+	if amount > 0 {
+		f.record(Record{JournalEntry: shard.JournalEntry{Payment: payment, Kind: kind, Night: uint8(night), Amount: amount}, Tax: plannedNote(note)})
+	}
+}
+
+// noteTax follows boxoffice.Office.recordTax.
+func (f *future) noteTax(payment uint32, night int, note string) {
+	if note != "" {
+		f.record(Record{JournalEntry: shard.JournalEntry{Payment: payment, Kind: shard.JournalTax, Night: uint8(night)}, Tax: plannedNote(note)})
+	}
+}
+
+func (f *future) record(r Record) {
+	r.At = later
+	f.Journal = append(f.Journal, r)
+}
+
+func plannedNote(note string) Pool {
+	p, _ := ParseNote(note) // this package has just written it
+	return p
+}

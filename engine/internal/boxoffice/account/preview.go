@@ -1,0 +1,131 @@
+package account
+
+import (
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/core/localtime"
+	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/engine/tax"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+)
+
+// A preview has no rules of its own. It applies the planned command to a copy of the booking (see future.go), builds the ledger of
+// that copy, and reports how it differs from today's.
+
+// Preview returns what a command would add to the ledger, without its Fees. The command is a *shard.CancelSeats for the whole
+// booking, a *boxoffice.ChangeTickets or a *boxoffice.ChangeNights.
+func (b *Booking) Preview(command any) ledger.Preview {
+	f := b.future()
+	switch c := command.(type) {
+	case *shard.CancelSeats:
+		f.cancelAll(c.Keep, c.KeepByNight)
+	case *boxoffice.ChangeTickets:
+		f.changeTickets(c)
+	case *boxoffice.ChangeNights:
+		f.changeNights(c)
+	}
+	before, after := b.keepBooks().lines, f.settle()
+	was, is := figuresOfLines(before), figuresOfLines(after)
+
+	p := ledger.Preview{Currency: b.Currency(), Due: f.due, Refund: max(is.Refunded-was.Refunded, 0), Kept: max(is.Kept-was.Kept, 0)}
+	p.Covered = max(f.givenBack-p.Refund-p.Kept, 0)
+	if p.Due > 0 { // one night may be refunded while another is paid for
+		p.Tax = addedTax(before, after, ledger.Payment, p.Due)
+	} else if p.Refund > 0 {
+		p.Tax = addedTax(before, after, ledger.Refund, p.Refund)
+	}
+	return p
+}
+
+// addedTax returns the tax in an amount that a change adds to the lines of one type; nil if the new lines have no tax.
+func addedTax(before, after []line, kind ledger.Type, amount int64) *tax.Breakdown {
+	then := localtime.FromLog(later)
+	isNewAndTaxed := func(l line) bool { return l.Type == kind && l.Tax != nil && l.At.Equal(then) }
+	if !slices.ContainsFunc(after, isNewAndTaxed) {
+		return nil
+	}
+	added := new(tax.Breakdown)
+	add := func(lines []line, sign int64) {
+		for i := range lines {
+			if l := &lines[i]; l.counts(kind) && l.Tax != nil {
+				added.Add(l.Tax, sign)
+			}
+		}
+	}
+	add(after, 1)
+	add(before, -1)
+	return tax.Sum(amount, added)
+}
+
+// Refunds is what the cancellation of an event would add to the refunds of a booking.
+type Refunds struct {
+	Currency           string
+	ByProvider, ByHand int64
+}
+
+// RefundsOfNight returns the refunds if one night were called off. The last night takes the whole booking with it.
+func (b *Booking) RefundsOfNight(night int) Refunds {
+	f := b.future()
+	f.splitNights()
+	f.endNight(night)
+	f.cancelIfEmpty(0)
+	return b.addedRefunds(f, nil)
+}
+
+// RefundsOfAll returns the refunds if the whole booking were cancelled. counted says for each night whether to add its share; nil
+// means all nights.
+func (b *Booking) RefundsOfAll(counted []bool) Refunds {
+	f := b.future()
+	f.cancelAll(0, nil)
+	return b.addedRefunds(f, counted)
+}
+
+func (b *Booking) addedRefunds(f *future, counted []bool) Refunds {
+	r := Refunds{Currency: b.Currency()}
+	add := func(lines []line, sign int64) {
+		for i := range lines {
+			switch l := &lines[i]; {
+			case !l.counts(ledger.Refund), counted != nil && !counted[l.night]:
+			case l.payment.byHand():
+				r.ByHand += sign * l.Amount
+			default:
+				r.ByProvider += sign * l.Amount
+			}
+		}
+	}
+	add(f.settle(), 1)
+	add(b.keepBooks().lines, -1)
+	r.ByHand = max(r.ByHand, 0)
+	r.ByProvider = max(r.ByProvider, 0)
+	return r
+}
+
+// forResale returns for each night what is refunded once its listed tickets are resold; nil if no loaded night has any. That is
+// less than their amounts if a chargeback has returned some of the money already.
+func (b *Booking) forResale() (byNight []int64) {
+	for night := range b.Nights {
+		n := &b.Nights[night]
+		if n.Detail == nil || len(n.ForResale) == 0 || b.Sale().Cancelled {
+			continue
+		}
+		if byNight == nil {
+			byNight = make([]int64, len(b.Nights))
+		}
+		byNight[night] = amountOfAll(n.ForResale)
+	}
+	if byNight == nil || !slices.ContainsFunc(b.Payments, func(p Payment) bool { return len(p.Disputes) > 0 }) {
+		return byNight
+	}
+
+	for night, listed := range byNight {
+		if listed > 0 {
+			f := b.future()
+			f.refund(night, listed, shard.RefundForResale)
+			added := figuresOfLines(f.settle()).Refunded - figuresOfLines(b.keepBooks().lines).Refunded
+			byNight[night] = max(added, 0)
+			b = &f.Booking // the next night's resale finds the chargebacks used up
+		}
+	}
+	return byNight
+}

@@ -1,0 +1,115 @@
+package account
+
+import (
+	"cmp"
+	"iter"
+	"time"
+
+	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/engine/tax"
+)
+
+// This file sums a ledger up for those who have handed its money over: the buyer, and the staff at a till.
+
+// Receipt is what a buyer has paid and gets back. Paid less the other two is the ledger's net before chargebacks, and so is its tax.
+type Receipt struct {
+	Paid     Sum
+	Refunded Sum // including refunds that a provider has yet to make
+	Owed     Sum // refunds that are yet to be paid out by hand
+}
+
+// Sum is an amount with its tax.
+type Sum struct {
+	Amount int64
+	Tax    *tax.Breakdown // nil if there is none
+}
+
+// ReceiptOf sums up the ledger of a whole booking. A move to another tax rate, within a night or between nights, changes the tax of
+// money that was paid earlier.
+func ReceiptOf(l *ledger.Ledger) Receipt {
+	var r Receipt
+	for i := range l.Entries {
+		switch e := &l.Entries[i]; {
+		case e.State == ledger.Cancelled:
+		case e.Type == ledger.Payment || onlyMovesTax(e):
+			r.Paid.add(e, e.Sign())
+		case e.Type == ledger.Refund && e.State == ledger.Owed:
+			r.Owed.add(e, 1)
+		case e.Type == ledger.Refund:
+			r.Refunded.add(e, 1)
+		}
+	}
+	return r
+}
+
+func (s *Sum) add(e *ledger.Entry, sign int64) {
+	s.Amount += sign * e.Amount
+	s.Tax = tax.Sum(s.Amount, s.Tax, signedTax(e, sign))
+}
+
+// onlyMovesTax reports whether an entry moves no money to or from the buyer, but may change the booking's tax.
+func onlyMovesTax(e *ledger.Entry) bool {
+	return e.Type == ledger.TaxAdjustment || e.Type == ledger.TransferIn || e.Type == ledger.TransferOut
+}
+
+// signedTax returns a copy of an entry's tax (sign 1), or its negative (sign -1); nil if the entry has none.
+func signedTax(e *ledger.Entry, sign int64) *tax.Breakdown {
+	if e.Tax == nil {
+		return nil
+	}
+	signed := new(tax.Breakdown)
+	signed.Add(e.Tax, sign)
+	return signed
+}
+
+// Tax returns the tax in Amount; nil if there is none.
+func (s *Statement) Tax() *tax.Breakdown {
+	if s.Ledger == nil {
+		return nil
+	}
+	var paid Sum
+	for i := range s.Ledger.Entries {
+		// Amount includes a sale that was never collected, and so does its tax.
+		if e := &s.Ledger.Entries[i]; e.Type == ledger.TransferOut {
+			paid.add(e, -1)
+		} else if e.Type == ledger.Payment || onlyMovesTax(e) {
+			paid.add(e, 1)
+		}
+	}
+	return tax.Sum(s.Amount, paid.Tax)
+}
+
+// Taking is an entry of a ledger as the till of one person sees it.
+type Taking struct {
+	*ledger.Entry
+	Person string    // who has taken the payment, or paid the refund out
+	When   time.Time // of that
+	With   string    // the method by which the money has changed hands
+	Sum              // negative for a payout. The Amount is 0 if only tax has moved
+}
+
+// Takings yields the entries of a ledger that concern a till: payments, refunds that were paid out by hand, and changes of tax. The
+// till of the sale gets the latter, or else a later payout would reverse a tax that no till has taken.
+func Takings(l *ledger.Ledger) iter.Seq[Taking] {
+	return func(yield func(Taking) bool) {
+		for i := range l.Entries {
+			e := &l.Entries[i]
+			t := Taking{Entry: e, Person: e.Seller, When: e.At, With: e.Method}
+			switch {
+			case e.State == ledger.Cancelled:
+				continue
+			case e.Type == ledger.Payment:
+				t.Sum = Sum{e.Amount, signedTax(e, 1)}
+			case e.Type == ledger.Refund && !e.PaidOutAt.IsZero():
+				t = Taking{e, e.PaidOutBy, e.PaidOutAt, cmp.Or(e.PaidOutWith, e.Method), Sum{-e.Amount, signedTax(e, -1)}}
+			case onlyMovesTax(e) && e.Tax != nil:
+				t.Sum = Sum{0, tax.Sum(0, signedTax(e, e.Sign()))}
+			default:
+				continue
+			}
+			if !yield(t) {
+				return
+			}
+		}
+	}
+}

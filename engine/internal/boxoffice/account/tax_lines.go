@@ -1,0 +1,142 @@
+package account
+
+import (
+	"github.com/usherhq/usher/engine/ledger"
+)
+
+// This file gives the lines of a ledger their tax. A line first gets a source, because it may yet be split by its states. Once all
+// lines are complete, each takes its amount from its source.
+
+// ofPayment returns the source for a night's share of a payment.
+func (x *taxes) ofPayment(night int, p *Payment) *Pool {
+	if x.trails == nil {
+		return nil
+	}
+	return x.trailOf(night).payments[p.Number]
+}
+
+// ofRecord returns the source for the record with an index in the journal.
+func (x *taxes) ofRecord(i int) *Pool {
+	if x.byRecord == nil {
+		return nil
+	}
+	return x.byRecord[i]
+}
+
+// ofUnjournaled returns the source for a payment's chargebacks, and for its refunds that the journal lacks.
+func (x *taxes) ofUnjournaled(p *Payment) *Pool {
+	if x.ofPayment(0, p) == nil {
+		return nil
+	}
+	return new(Pool)
+}
+
+// ofShare returns the source for a line that takes a share of whatever tax a night has.
+func (x *taxes) ofShare(night int) *Pool {
+	if x.trails == nil || x.trailOf(night).payments == nil {
+		return nil
+	}
+	return new(Pool)
+}
+
+// forgetJournal leaves the lines that are yet to be listed without tax.
+func (x *taxes) forgetJournal() {
+	x.byRecord = nil
+	for i := range x.trails {
+		clear(x.trails[i].payments)
+	}
+}
+
+// addTax sets the Tax of all lines that have a source.
+func (k *books) addTax() {
+	if k.taxes.trails == nil {
+		return
+	}
+	if k.Pooled {
+		k.followPooled()
+	}
+	var lines []*line
+	for night := range k.taxes.trails {
+		t := &k.taxes.trails[night]
+		if t.payments == nil {
+			continue
+		}
+		lines = lines[:0]
+		for i := range k.lines {
+			l := &k.lines[i]
+			if l.source == nil || l.night != night && !k.taxes.oneTrail {
+				continue
+			}
+			// The ledger cancels the last lines of kept money, whichever money was refunded. So the others share what is left.
+			if t.waived && l.counts(ledger.Kept) {
+				l.source = &t.kept
+			}
+			lines = append(lines, l)
+		}
+		takeTax(lines)
+	}
+}
+
+// followPooled gives sources to the lines of a pooled booking. Its journal names no nights, so each night's trail follows the lines.
+func (k *books) followPooled() {
+	for i := range k.lines {
+		l := &k.lines[i]
+		t := k.taxes.trailOf(l.night)
+		switch {
+		case l.Type == ledger.Payment:
+		case t.payments == nil, l.State == ledger.Cancelled: // the night of a cancelled line is arbitrary
+			l.source = nil
+		case l.Type == ledger.Kept:
+			l.source = new(t.keep(l.Amount))
+		case l.Type == ledger.Refund:
+			l.source = new(t.open.take(l.Amount))
+		default:
+			l.source = new(Pool)
+		}
+	}
+}
+
+// takeTax sets the Tax of the lines of one trail, which are in the order of their times.
+func takeTax(lines []*line) {
+	taken := make([]Pool, len(lines))
+	reversalOf := pairReversals(lines)
+
+	// Each line takes from its own source. A chargeback that was reversed has the tax of its reversal, so the two change nothing.
+	var left Pool     // the total of the lines so far
+	var replaced Pool // the refunds that chargebacks have replaced
+	for i, l := range lines {
+		if reversal, isReversed := reversalOf[i]; isReversed {
+			taken[i] = new(left.times(1)).take(l.Amount)
+			taken[reversal] = taken[i]
+			continue
+		}
+		if l.Type == ledger.ChargebackReversal {
+			continue
+		}
+		taken[i] = l.source.take(l.Amount)
+		left.add(taken[i], l.Sign())
+		if l.Type == ledger.Refund && l.State == ledger.Cancelled {
+			replaced.add(taken[i], 1)
+		}
+	}
+
+	// Chargebacks have empty sources. They take the tax of the refunds that they have replaced, and then a share of what is left.
+	rest := trail{open: left, ending: replaced}
+	lastOutflow := -1
+	for i, l := range lines {
+		if _, isReversed := reversalOf[i]; l.Sign() >= 0 || isReversed {
+			continue
+		}
+		lastOutflow = i
+		if lacking := l.Amount - taken[i].gross(); lacking > 0 {
+			taken[i].add(rest.end(lacking, (*Pool).take), 1)
+		}
+	}
+	if lastOutflow >= 0 && rest.open.gross() == 0 { // no tax may outlast the money, as it would if a sale was voided after a move
+		taken[lastOutflow].add(rest.open, 1)
+	}
+
+	for i, l := range lines {
+		l.Tax = taken[i].breakdown(l.Amount)
+	}
+}

@@ -1,0 +1,32 @@
+package account
+
+// A command that changes some tickets carries a note of their tax, which the log copies into the journal. This file writes these
+// notes, and tax_trail.go reads them.
+
+// NoteOfEnd returns the note for tickets of the night that are cancelled, given back or exchanged for another night.
+func (d *Detail) NoteOfEnd(tickets []Ticket) string {
+	if !d.Charges.Taxed() {
+		return ""
+	}
+	return poolOf(tickets).times(-1).note()
+}
+
+// NoteOfMove returns the note for a change within a night that has these charges. before and after are all the night's tickets.
+func NoteOfMove(c Charges, before, after []Ticket) string {
+	change := poolOfNight(c, after)
+	change.add(poolOfNight(c, before), -1)
+	return change.note()
+}
+
+// NotesOfPurchase returns the notes for tickets that are paid with a transfer from another night, and with a surcharge. Each of the
+// two has its share of the tickets' tax.
+func NotesOfPurchase(tickets []Ticket, transfer, surcharge int64) (ofTransfer, ofSurcharge string) {
+	rest := poolOf(tickets)
+	if transfer > 0 {
+		ofTransfer = rest.take(transfer).note()
+	}
+	if surcharge > 0 {
+		ofSurcharge = rest.take(surcharge).note()
+	}
+	return ofTransfer, ofSurcharge
+}

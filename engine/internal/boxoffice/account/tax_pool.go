@@ -1,0 +1,157 @@
+package account
+
+import (
+	"encoding/json"
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/core/decimal"
+	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/engine/tax"
+)
+
+// Pool is money with the tax that was charged on it. What is taken from a pool carries its share of that tax, so that a refund
+// never computes tax from a rate, and an empty pool has none left. Its JSON is stored in the log.
+type Pool []bucket
+
+// bucket sums up the tickets, or the fees, that have the same taxes. So each of its rates has the base Net.
+type bucket struct {
+	Fee bool `json:"fee,omitempty"`
+	tax.Breakdown
+}
+
+func (b *bucket) isLike(other *bucket) bool {
+	return b.Fee == other.Fee && slices.EqualFunc(b.Rates, other.Rates, func(x, y tax.Item) bool { return x.Key == y.Key })
+}
+
+// addLines adds lines of a price list.
+func (p *Pool) addLines(c Charges, lines []pricing.Line) {
+	for _, line := range lines {
+		p.add(Pool{{line.IsFee(), c.Total(line)}}, 1)
+	}
+}
+
+// addTickets adds the amounts of some tickets.
+func (p *Pool) addTickets(tickets []Ticket) {
+	for i := range tickets {
+		p.addLines(tickets[i].Charges, tickets[i].lines())
+	}
+}
+
+// poolOf returns the amounts of some tickets.
+func poolOf(tickets []Ticket) (p Pool) {
+	p.addTickets(tickets)
+	return p
+}
+
+// poolOfNight returns the amounts of a night's tickets, and the fees per booking on them.
+func poolOfNight(c Charges, tickets []Ticket) (p Pool) {
+	p.addLines(c, c.bookingLines(tickets))
+	p.addTickets(tickets)
+	return p
+}
+
+// add adds another pool (sign 1), or subtracts it (sign -1).
+func (p *Pool) add(other Pool, sign int64) {
+	for _, from := range other {
+		i := slices.IndexFunc(*p, func(b bucket) bool { return b.isLike(&from) })
+		if i < 0 {
+			i = len(*p)
+			*p = append(*p, bucket{Fee: from.Fee})
+		}
+		(*p)[i].Add(&from.Breakdown, sign)
+	}
+	*p = slices.DeleteFunc(*p, func(b bucket) bool { return b.Gross == 0 && len(b.Rates) == 0 })
+}
+
+// times returns a copy of the pool (sign 1), or its negative (sign -1).
+func (p Pool) times(sign int64) (out Pool) {
+	out.add(p, sign)
+	return out
+}
+
+func (p Pool) gross() (sum int64) {
+	for i := range p {
+		sum += p[i].Gross
+	}
+	return sum
+}
+
+// take removes up to amount, from all buckets in proportion, and returns it. It rounds running totals, so that no minor unit is lost.
+func (p *Pool) take(amount int64) (taken Pool) {
+	whole := p.gross()
+	if amount >= whole {
+		taken = *p
+		*p = nil
+		return taken
+	}
+	var seen, given int64
+	shareOf := func(value int64) int64 {
+		seen += value
+		share := decimal.Round(seen, amount, whole, 1) - given
+		given += share
+		return share
+	}
+	for _, from := range *p {
+		b := bucket{Fee: from.Fee}
+		for _, rate := range from.Rates {
+			rate.Amount = shareOf(rate.Amount)
+			b.Rates = append(b.Rates, rate)
+			b.Amount += rate.Amount
+		}
+		b.Net = shareOf(from.Net)
+		b.Gross = b.Net + b.Amount
+		if len(b.Rates) == 0 {
+			b.Untaxed = b.Net
+		}
+		for i := range b.Rates {
+			b.Rates[i].Base = b.Net
+		}
+		taken = append(taken, b)
+	}
+	p.add(taken, -1)
+	return taken
+}
+
+// takeFeesFirst is take for money that the organizer keeps: it takes from the tickets only what exceeds the fees.
+func (p *Pool) takeFeesFirst(amount int64) Pool {
+	fees := slices.DeleteFunc(slices.Clone(*p), func(b bucket) bool { return !b.Fee || b.Gross <= 0 }).times(1)
+	taken := fees.take(min(amount, max(p.gross(), 0)))
+	p.add(taken, -1)
+	if rest := amount - taken.gross(); rest > 0 {
+		taken.add(p.take(rest), 1)
+	}
+	return taken
+}
+
+// breakdown returns the tax in an amount that consists of the pool, and of untaxed money if it is more.
+func (p Pool) breakdown(amount int64) *tax.Breakdown {
+	sum := new(tax.Breakdown)
+	for i := range p {
+		sum.Add(&p[i].Breakdown, 1)
+	}
+	sum.AddUntaxed(amount - sum.Gross)
+	return sum
+}
+
+// hasRatesOf reports whether two pools have the same tax rates, and any at all.
+func (p Pool) hasRatesOf(other Pool) bool {
+	own, others := p.breakdown(0).Rates, other.breakdown(0).Rates
+	return len(own) > 0 && slices.EqualFunc(own, others, func(x, y tax.Item) bool { return x.Key == y.Key })
+}
+
+// note returns the pool as boxoffice.ChangeTickets.Tax: what a change adds to its booking, which is negative for a refund.
+func (p Pool) note() string {
+	if len(p) == 0 {
+		return ""
+	}
+	text, _ := json.Marshal(p) // it cannot fail for numbers and strings
+	return string(text)
+}
+
+// ParseNote reads the tax note of a command or of a journal record.
+func ParseNote(note string) (p Pool, err error) {
+	if note != "" {
+		err = json.Unmarshal([]byte(note), &p)
+	}
+	return p, err
+}

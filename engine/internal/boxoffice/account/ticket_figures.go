@@ -1,0 +1,231 @@
+package account
+
+import (
+	"math/bits"
+
+	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/engine/tax"
+	"github.com/usherhq/usher/shard"
+)
+
+// This file divides a night's money among its tickets. A ledger does not say which ticket an entry is for, so the shares are
+// inferred from each ticket's amount and state, and from each refund's reason. docs/reference/reports.md lists these rules.
+
+// TicketFigures is one ticket's share of its night's money.
+type TicketFigures struct {
+	Figures
+	Valid     bool
+	Cancelled bool  // it has ended, and its refund does not depend on a resale
+	Fees      int64 // its own fees if it is valid, and its share of the fees per booking
+	Discount  int64 // how much more it would have cost without its voucher, if it is valid
+
+	ticket   *Ticket
+	forMoves int64 // the part of Refunded that is for moves to a cheaper seat
+	weight   int64 // in the division that is in progress
+}
+
+// noTicket stands in for the tickets of a night that has lost its list, so that the night's money has a place.
+var noTicket = Ticket{Charges: NoCharges}
+
+// TicketFigures returns the figures of a night's tickets, in their order, and at least one element. They add up to the totals of
+// share, which is the result of LedgerOf. The night must be loaded.
+func (b *Booking) TicketFigures(night int, share *ledger.Ledger) []TicketFigures {
+	n := &b.Nights[night]
+	all := make(division, max(len(n.Tickets), 1))
+	all[0].ticket = &noTicket
+	for i := range n.Tickets {
+		t, f := &n.Tickets[i], &all[i]
+		awaitsResale := t.Resale == Listed && n.IsBooked()
+		f.ticket = t
+		f.Cancelled = (t.Ended || !n.IsBooked()) && t.Resale != Resold && !awaitsResale
+		f.Valid = !t.Ended && n.Admits()
+		if !f.Valid {
+			continue
+		}
+		f.Fees = t.Fees()
+		if t.Voucher != "" {
+			f.Discount = t.Off
+		}
+	}
+	all.divide(b.feesPerBooking(night), byAmount, func(f *TicketFigures, part int64) { f.Fees += part })
+	if share != nil {
+		all.divideLedger(share, b.refundedByExchanges(night))
+	}
+	return all
+}
+
+// feesPerBooking returns the fees per booking that a night has, and has neither refunded nor kept. They belong to the sale, so they
+// count as long as the booking goes on, even if the night's tickets were cancelled or have left for another night.
+func (b *Booking) feesPerBooking(night int) int64 {
+	n := &b.Nights[night]
+	switch {
+	case n.Cancelled || len(n.Charges.Fees) == 0:
+		return 0
+	case n.Admits() || n.End != 0:
+		return b.OwnFees(night) + n.PackageFees
+	case b.NightsLeft() > 1: // only this night's event is cancelled, and has kept its bookings
+		return n.PackageFees
+	}
+	return 0
+}
+
+// refundedByExchanges returns what a night has refunded for tickets that went to cheaper nights. Its ledger has that as moves.
+func (b *Booking) refundedByExchanges(night int) (sum int64) {
+	for i := range b.Journal {
+		if r := &b.Journal[i]; r.Reason == shard.RefundForExchange && int(r.Night) == night {
+			sum += r.Amount
+		}
+	}
+	return sum
+}
+
+// division has the tickets among which amounts are divided, in proportion to weights.
+type division []TicketFigures
+
+type (
+	weigher func(*TicketFigures) int64
+	giver   func(f *TicketFigures, part int64)
+)
+
+func byAmount(f *TicketFigures) int64 { return f.ticket.Amount }
+func byPaid(f *TicketFigures) int64   { return f.Paid }
+
+// onlyIf returns a weight if a condition holds, and otherwise 0.
+func onlyIf(applies bool, weight int64) int64 {
+	if applies {
+		return weight
+	}
+	return 0
+}
+
+// divideLedger gives each ticket its share of a night's totals. forExchanges is the result of refundedByExchanges.
+func (d division) divideLedger(l *ledger.Ledger, forExchanges int64) {
+	if len(d) == 1 {
+		d[0].Figures = FiguresOf(l)
+		return
+	}
+	var transferredIn, transferredOut, forMoves, forResales int64
+	for i := range l.Entries {
+		e := &l.Entries[i]
+		isRefund := e.Type == ledger.Refund && e.State != ledger.Cancelled
+		transferredIn += onlyIf(e.Type == ledger.TransferIn, e.Amount)
+		transferredOut += onlyIf(e.Type == ledger.TransferOut, e.Amount)
+		forMoves += onlyIf(isRefund && e.Reason == ledger.Move, e.Amount)
+		forResales += onlyIf(isRefund && e.Reason == ledger.Resale, e.Amount)
+	}
+	// An exchange for another night ends its old tickets with their amounts, so its refund counts like that of a cancellation.
+	forMoves = max(forMoves-forExchanges, 0)
+
+	// The tickets' amounts do not include what moves have refunded, so the tickets that have moved share that money. The rest of what
+	// came in, which includes the fees per booking, is divided in proportion to the amounts.
+	d.divide(l.Paid+transferredIn-forMoves, byAmount, func(f *TicketFigures, part int64) { f.Paid += part })
+	d.divide(forMoves, func(f *TicketFigures) int64 { return onlyIf(f.ticket.Moved, 1) }, func(f *TicketFigures, part int64) {
+		f.Paid += part
+		f.Refunded = part
+		f.forMoves = part
+	})
+
+	// A resale refunds its own ticket. All other money that has left the night is taken back from the tickets that have ended.
+	refund := func(f *TicketFigures, part int64) { f.Refunded += part }
+	excess := d.divideUpTo(forResales, func(f *TicketFigures) int64 { return onlyIf(f.ticket.Resale == Resold, f.ticket.Amount) }, refund)
+	d.takeBack(l.Refunded-forMoves-forResales+excess, refund)
+	d.takeBack(transferredOut, func(f *TicketFigures, part int64) { f.Transferred -= part })
+	d.takeBack(l.Kept, func(f *TicketFigures, part int64) { f.Kept += part })
+	d.takeBack(l.ChargedBack, func(f *TicketFigures, part int64) { f.ChargedBack += part })
+	d.divide(l.Owed, func(f *TicketFigures) int64 { return f.Refunded }, func(f *TicketFigures, part int64) { f.Owed += part })
+
+	// So far, money from other nights has counted as paid. It belongs to the tickets that have arrived with it.
+	transfer := func(f *TicketFigures, part int64) {
+		f.Paid -= part
+		f.Transferred += part
+	}
+	excess = d.divideUpTo(transferredIn, func(f *TicketFigures) int64 { return onlyIf(f.ticket.Arrived(), f.Paid) }, transfer)
+	d.divide(excess, byPaid, transfer)
+}
+
+// takeBack divides money that was refunded, kept or charged back. It draws on the cancelled tickets first, and then on what is left
+// of each ticket's payment. Only a chargeback can exceed that: it then draws on what was kept, and last on all that was paid.
+func (d division) takeBack(amount int64, give giver) {
+	amount = d.divideUpTo(amount, func(f *TicketFigures) int64 {
+		gone := f.Refunded - f.forMoves + f.Kept + f.ChargedBack - f.Transferred
+		return onlyIf(f.Cancelled, f.ticket.Amount-gone)
+	}, give)
+	amount = d.divideUpTo(amount, func(f *TicketFigures) int64 { return f.Net() - f.Kept }, give)
+	amount = d.divideUpTo(amount, func(f *TicketFigures) int64 { return f.Net() }, give)
+	d.divide(amount, byPaid, give)
+}
+
+// divideUpTo gives no ticket more than its weight, and returns what is left of the amount.
+func (d division) divideUpTo(amount int64, weight weigher, give giver) (rest int64) {
+	if amount == 0 {
+		return 0
+	}
+	sum := d.weigh(weight)
+	part := max(min(amount, sum), 0)
+	d.spread(part, sum, give)
+	return amount - part
+}
+
+// divide divides the whole amount: evenly, if no ticket has a weight.
+func (d division) divide(amount int64, weight weigher, give giver) {
+	if amount == 0 {
+		return
+	}
+	sum := d.weigh(weight)
+	if sum == 0 {
+		sum = d.weigh(func(*TicketFigures) int64 { return 1 })
+	}
+	d.spread(amount, sum, give)
+}
+
+func (d division) weigh(weight weigher) (sum int64) {
+	for i := range d {
+		d[i].weight = max(weight(&d[i]), 0)
+		sum += d[i].weight
+	}
+	return sum
+}
+
+// spread rounds the running total, and not each share, so that no minor unit is lost. sum is that of the weights.
+func (d division) spread(amount, sum int64, give giver) {
+	if amount == 0 {
+		return
+	}
+	sign := int64(1)
+	if amount < 0 {
+		sign = -1
+	}
+	var weighed, given int64
+	for i := range d {
+		weighed += d[i].weight
+		high, low := bits.Mul64(uint64(weighed), uint64(sign*amount)) // two large amounts overflow 64 bits
+		until, _ := bits.Div64(high, low, uint64(sum))
+		give(&d[i], sign*(int64(until)-given))
+		given = int64(until)
+	}
+}
+
+// DivideTax divides a night's tax among its tickets, in proportion to their net money. The result has an element for each ticket.
+func DivideTax(whole *tax.Breakdown, tickets []TicketFigures) []tax.Breakdown {
+	d := division(tickets)
+	parts := make([]tax.Breakdown, len(d))
+	// each divides one value of the breakdown, and calls set with each ticket's breakdown and its share of the value.
+	each := func(value int64, set func(part *tax.Breakdown, share int64)) {
+		i := 0
+		d.divide(value, func(f *TicketFigures) int64 { return f.Net() }, func(_ *TicketFigures, share int64) {
+			set(&parts[i], share)
+			i++
+		})
+	}
+	each(whole.Net, func(part *tax.Breakdown, share int64) { part.Add(&tax.Breakdown{Net: share, Gross: share}, 1) })
+	each(whole.Untaxed, func(part *tax.Breakdown, share int64) { part.Untaxed += share })
+	for _, rate := range whole.Rates {
+		each(rate.Base, func(part *tax.Breakdown, share int64) {
+			part.Add(&tax.Breakdown{Rates: []tax.Item{{Key: rate.Key, Base: share}}}, 1)
+		})
+		each(rate.Amount, func(part *tax.Breakdown, share int64) {
+			part.Add(&tax.Breakdown{Amount: share, Gross: share, Rates: []tax.Item{{Key: rate.Key, Amount: share}}}, 1)
+		})
+	}
+	return parts
+}

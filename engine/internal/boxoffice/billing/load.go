@@ -1,0 +1,164 @@
+package billing
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine/internal/boxoffice/account"
+	"github.com/usherhq/usher/engine/internal/core/localtime"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/raftfsm/disk"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/dispute"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// The state stores a booking in one of three shapes:
+//
+//   - A record, in one event.
+//   - A bundle: one record in each of several events, which may be in several groups. The first record has the payment.
+//   - A split bundle, whose nights change alone and whose journal names them: see shard/nights.go.
+//
+// The load_ files turn each shape into an account.Booking, so that no other code for money needs to know them.
+
+// Load returns the booking that record n belongs to, with the details of the nights that v has loaded: its own event, or all events
+// if it is from txn.WithNights. The booking's payments must be in v's group.
+func Load(v txn.View, n uint32) (*account.Booking, error) {
+	b, err := LoadMoney(v, n)
+	if err != nil {
+		return nil, err
+	}
+	for i := range b.Nights {
+		night := &b.Nights[i]
+		if night.Group != v.Group || !v.Loaded(night.Event) {
+			continue
+		}
+		night.Detail, err = loadDetail(v.At(night.Event), night.Record)
+		if err != nil {
+			return nil, err
+		}
+	}
+	return b, nil
+}
+
+// LoadMoney is Load without the details of any night. The booking then has no tickets and no tax.
+func LoadMoney(v txn.View, n uint32) (*account.Booking, error) {
+	v, n = v.First(n)
+	b := newBooking()
+	bundle := v.Bundle(n)
+
+	surcharges := v.Office.PaymentsOf(v.No, n)
+	for _, r := range v.Office.JournalOfAll(v.No, append([]uint32{n}, surcharges...)) {
+		note, err := account.ParseNote(r.Tax)
+		if err != nil {
+			return nil, fmt.Errorf("%w: the tax of booking %s: %w", disk.ErrDamaged, v.BookingID(n), err)
+		}
+		b.Journal = append(b.Journal, account.Record{JournalEntry: r.JournalEntry, Tax: note, Resold: r.Resold})
+	}
+
+	b.Payments = append(b.Payments, loadPayment(v, b, n, &bundle))
+	sale := b.Sale()
+	sale.Entry.Reason = ledger.Sale
+	sale.Voucher = v.Office.PriceTerms(v.No, v.Office.SoldAs(v.No, n)).Voucher
+	sale.Spent = true
+	spent := v.Seats().ExtraPayments(v.No, n)
+	for _, number := range surcharges {
+		surcharge := loadPayment(v, b, number, new(shard.BundleInfo))
+		surcharge.Entry.Reason = ledger.Move
+		surcharge.Spent = slices.Contains(spent, number)
+		b.Payments = append(b.Payments, surcharge)
+	}
+
+	addNights(v, b, &bundle)
+	return b, nil
+}
+
+// newBooking returns an empty booking with room for one night and one payment, which saves reports two allocations for each.
+func newBooking() *account.Booking {
+	memory := new(struct {
+		account.Booking
+		night   [1]account.Night
+		payment [1]account.Payment
+	})
+	memory.Nights = memory.night[:0]
+	memory.Payments = memory.payment[:0]
+	return &memory.Booking
+}
+
+// addNights lists the nights of a booking whose first event is that of v.
+func addNights(v txn.View, b *account.Booking, bundle *shard.BundleInfo) {
+	if bundle.Number == 0 {
+		sale := b.Sale()
+		b.Nights = append(b.Nights, account.Night{EventID: v.ID, Group: v.Group, Event: v.No, Record: sale.Number, Sold: true, Share: sale.Entry.Amount})
+		return
+	}
+	sold := len(bundle.AsSold().Parts)
+	b.Nights = make([]account.Night, len(bundle.Parts))
+	for i, p := range bundle.Parts {
+		night := &b.Nights[i]
+		*night = account.Night{Group: int(p.Group), Event: p.Event, Record: p.Booking, Sold: i < sold, Share: p.Amount, End: p.End}
+		if p.Group == 0 { // the group that stores the bundle
+			night.Group = v.Group
+			night.EventID = v.Seats().Facts(p.Event).ID
+		}
+	}
+	b.Nights[0].PackageFees = bundle.Split.Fees
+	b.Pooled = !bundle.IsSplit()
+}
+
+// loadPayment reads the record of a sale or a surcharge. b must have its journal. bundle is that of the record.
+func loadPayment(v txn.View, b *account.Booking, n uint32, bundle *shard.BundleInfo) account.Payment {
+	s, record := v.Seats(), v.Inventory().Booking(n)
+	p := account.Payment{
+		Number: n, Currency: record.Currency, Money: record.Money,
+		Cancelled: record.State == inventory.BookingCancelled, CancelledAt: record.CancelledAt,
+		Refunding: s.Refunding(record), Refundable: s.RefundableOf(v.No, n),
+	}
+	disputes := s.Disputes().Totals(dispute.Payment{Event: v.No, Booking: n})
+	for _, d := range s.Disputes().Of(dispute.Payment{Event: v.No, Booking: n}) {
+		p.Disputes = append(p.Disputes, *d)
+	}
+	checkout, _ := s.Checkout(record.Checkout)
+	p.Refused = checkout.RefundRefused && !disputes.Withholds()
+
+	p.Entry = ledger.Entry{
+		Type: ledger.Payment, State: ledger.Succeeded, Amount: s.PaidAmount(record), At: localtime.FromLog(record.BookedAt),
+		EventID: v.ID, Seller: v.Office.Seller(v.No, n),
+	}
+	p.EnteredAs, p.Entry.PaymentID, _ = strings.Cut(string(v.Inventory().BookingPayment(n)), ":")
+	p.ByShop = v.Catalog.CollectedByShop(p.EnteredAs)
+	p.Entry.Method = p.EnteredAs
+	for _, correction := range b.Corrections(&p) {
+		p.Entry.Method = correction.Method
+	}
+
+	wasVoided := record.Money == inventory.MoneyReturned && s.Refunded(record) == 0 && record.Amount > 0 && disputes.Covered == 0
+	awaitsVoid := checkout.State == shard.CheckoutUnwinding && !checkout.Taken
+	switch {
+	case record.Money == inventory.MoneyElsewhere:
+		p.Entry.At = localtime.FromLog(v.Office.Order(v.No, n).BookedAt)
+	case record.Money == inventory.MoneyUncollected || wasVoided:
+		p.Entry.State = ledger.Cancelled
+	case record.Money == inventory.MoneyReserved || awaitsVoid:
+		p.Entry.State = ledger.Pending
+	}
+
+	// The record's own total is exact for most payments. An import has none, and that of a bundle stops at the first night's share.
+	journaled, kept := b.Journaled(&p)
+	isCapped := bundle.Number != 0 && !bundle.IsSplit()
+	switch {
+	case record.Money == inventory.MoneyElsewhere && p.Cancelled:
+		p.Refunded = p.Entry.Amount - kept
+	case record.Money == inventory.MoneyElsewhere:
+		p.Refunded = journaled
+	case isCapped && record.Money == inventory.MoneyReturned:
+		p.Refunded = max(p.Entry.Amount-disputes.Covered, 0)
+	case isCapped && record.Refunded == record.Amount:
+		p.Refunded = max(journaled-p.Refunding-disputes.Covered, 0)
+	default:
+		p.Refunded = s.Refunded(record)
+	}
+	return p
+}

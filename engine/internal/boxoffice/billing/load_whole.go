@@ -1,0 +1,131 @@
+package billing
+
+import (
+	"context"
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/boxoffice/account"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/records"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// Whole is a booking with all its nights loaded.
+type Whole struct {
+	*account.Booking
+	// Items has an element for each night if callers see the booking as a list of events, and is otherwise nil. ItemsAsSold is the
+	// same for the booking as it was sold.
+	Items, ItemsAsSold []records.Part
+}
+
+// Visitor reads more of a night of b, under the lock in which the night was loaded. v is the view of the night's event. The nights
+// come in their order. If the booking changes during the read, the visits begin again with night 0.
+type Visitor func(v txn.View, b *account.Booking, night int) error
+
+// Read loads a booking with all its nights, in whichever groups they are. Nights of one group are read at one moment. A night that
+// was never booked, because its group has failed, has no Detail and is not visited. visit may be nil.
+//
+// The error is inventory.ErrUnknownBooking, that of visit, or that of a read.
+func Read(ctx context.Context, ref *catalog.Event, n uint32, reader txn.Reader, visit Visitor) (Whole, error) {
+	if visit == nil {
+		visit = func(txn.View, *account.Booking, int) error { return nil }
+	}
+	var w Whole
+	var bundle shard.BundleInfo
+	withNights := false
+	read := func(v txn.View) (err error) {
+		if n == 0 || n > v.Inventory().Bookings() || v.Seats().PaidFor(v.No, n) != 0 {
+			return inventory.ErrUnknownBooking // also for the record of a surcharge
+		}
+		bundle = v.Bundle(n)
+		if v.Inventory().Booking(n).Bundle != 0 && (bundle.Home != 0 || len(bundle.Parts) == 0) {
+			return inventory.ErrUnknownBooking // a part outside the first event's group
+		}
+		if bundle.InOneGroup() && !withNights {
+			return nil
+		}
+		w, err = readGroup(v, n, &bundle, visit)
+		return err
+	}
+	err := reader.View(ctx, ref, read)
+	switch {
+	case err != nil || bundle.Number == 0:
+	case bundle.InOneGroup():
+		withNights = true // again, now that it is known which events to load
+		err = txn.WithNights(ctx, ref, n, nil, read)
+	default:
+		err = w.readOtherGroups(ctx, ref, &bundle, visit)
+		if err == nil && wasCancelledSince(ref, &bundle) { // some of its parts may show the cancellation already
+			return Read(ctx, ref, n, txn.AsIs, visit)
+		}
+	}
+	if err != nil {
+		return Whole{}, err
+	}
+	if bundle.Split.Sold != 1 {
+		w.ItemsAsSold = w.Items[:len(bundle.AsSold().Parts)]
+	}
+	return w, nil
+}
+
+// readGroup loads and visits the nights that v has.
+func readGroup(v txn.View, n uint32, bundle *shard.BundleInfo, visit Visitor) (Whole, error) {
+	b, err := Load(v, n)
+	if err != nil {
+		return Whole{}, err
+	}
+	w := Whole{Booking: b}
+	for i, night := range b.Nights {
+		if night.Detail == nil {
+			continue
+		}
+		at := v.At(night.Event)
+		if bundle.InOneGroup() {
+			ev := at.Inventory()
+			seats, token := slices.Clone(ev.BookingSeats(night.Record)), ev.Token(ev.Booking(night.Record).Hold)
+			w.Items = append(w.Items, records.Part{Event: at.Event, Booking: night.Record, Seats: seats, Token: token, Version: ev.Version()})
+		}
+		if err := visit(at, b, i); err != nil {
+			return Whole{}, err
+		}
+	}
+	return w, nil
+}
+
+// readOtherGroups loads and visits the remaining nights of a booking over several groups, one after the other.
+func (w *Whole) readOtherGroups(ctx context.Context, home *catalog.Event, bundle *shard.BundleInfo, visit Visitor) (err error) {
+	w.Items, err = records.BookedParts(ctx, home, bundle)
+	if err != nil {
+		return err
+	}
+	for i, part := range w.Items {
+		night := &w.Nights[i]
+		night.EventID = part.Event.ID
+		night.Record = part.Booking
+		if night.Detail != nil || part.Booking == 0 {
+			continue
+		}
+		err := txn.Local(ctx, part.Event, func(v txn.View) (err error) {
+			night.Detail, err = loadDetail(v, part.Booking)
+			if err != nil {
+				return err
+			}
+			return visit(v, w.Booking, i)
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// wasCancelledSince reports whether this replica has cancelled a booked bundle since it was read.
+func wasCancelledSince(home *catalog.Event, read *shard.BundleInfo) (cancelled bool) {
+	_ = txn.Group(home.Replicas, home.Group, func(s *shard.State) { // a replica that has stopped cancels nothing
+		current, _ := s.Bundle(read.Number)
+		cancelled = current.State != read.State
+	})
+	return cancelled
+}

@@ -1,0 +1,122 @@
+package bookings
+
+import (
+	"context"
+
+	"github.com/usherhq/usher/engine/internal/boxoffice/account"
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// This file puts the money of a change into its command. The state machine knows no prices, so that happens before the change is
+// proposed. The rules are elsewhere: account/refund.go decides what a cancellation refunds, and package billing prices new places.
+
+// price sets the money of an exchange, and the tax note of tickets that are given back.
+func (p *planner) price(cmd *boxoffice.ChangeTickets) error {
+	switch p.Action {
+	case boxoffice.ActionExchange:
+		return p.priceMove(cmd)
+	case boxoffice.ActionGiveBack:
+		night := &p.booking.Nights[p.booking.NightOf(p.No)]
+		var listed []account.Ticket
+		for _, change := range cmd.Changes {
+			listed = append(listed, night.Tickets[change.Index])
+		}
+		cmd.Tax = night.NoteOfEnd(listed)
+	}
+	return nil
+}
+
+// priceMove refunds the difference if the changed tickets cost less, and asks for a payment if they cost more.
+func (p *planner) priceMove(cmd *boxoffice.ChangeTickets) error {
+	before := p.tickets.List
+	free, take := boxoffice.TicketDifference(before, cmd.After(p.Office, p.Now, before))
+	taken := p.openChannel(cmd, free, take)
+	more, err := billing.PriceMove(p.View, p.booking, p.booking.NightOf(p.No), cmd, taken)
+	if err != nil {
+		return err
+	}
+	if paid := p.booking.Currency(); more != 0 && paid != "" && paid != p.Prices.Currency {
+		return input.Invalid("seats", "have another price, and the booking was paid in %s, not in %s. Cancel it and book again", paid, p.Prices.Currency)
+	}
+	cmd.Refund = max(-more, 0)
+	if more > 0 {
+		cmd.Payment = p.Payment
+		cmd.Payment.Amount = more
+		cmd.Payment.TTL = int64(p.Settings.HoldSeconds) * 1000
+		copy(cmd.Payment.Currency[:], p.Prices.Currency)
+	}
+	return nil
+}
+
+// cancel works out the money of the commands that cancel tickets, one for each night, and puts it into them. Without commands it is
+// about the whole booking.
+func (r *Change) cancel(nights ...*boxoffice.ChangeTickets) (account.Refund, error) {
+	c := account.Cancellation{Keep: r.Keep, KeepAll: r.KeepAll}
+	for _, cmd := range nights {
+		ending := account.Ending{Night: r.booking.NightOf(cmd.Event)}
+		for _, change := range cmd.Changes {
+			ending.Tickets = append(ending.Tickets, int(change.Index))
+		}
+		c.Endings = append(c.Endings, ending)
+	}
+	refund, err := r.booking.Cancel(c)
+	for i, part := range refund.Nights {
+		nights[i].Refund = part.Refund
+		nights[i].Keep = part.Keep
+		nights[i].Tax = part.Tax
+	}
+	return refund, err
+}
+
+// refundTickets completes the plan that cancels tickets of a booking with one night.
+func (r *Change) refundTickets(plan *PlannedChange) error {
+	refund, err := r.cancel(&plan.ChangeTickets)
+	keptOfRest, _ := refund.KeptOfRest()
+	plan.Keep += keptOfRest
+	plan.fees = refund.Fees()
+	return err
+}
+
+// refundNights completes the plan that cancels some nights of a booking, or tickets of them.
+func (r *Change) refundNights(plan *PlannedChange) error {
+	var nights []*boxoffice.ChangeTickets
+	for i := range plan.Nights.Nights {
+		nights = append(nights, &plan.Nights.Nights[i])
+	}
+	refund, err := r.cancel(nights...)
+	for i, part := range refund.Nights {
+		if part.EndsNight {
+			nights[i].Changes = nil // the command then also ends what the night has for resale
+		}
+	}
+	plan.Nights.Keep, _ = refund.KeptOfRest()
+	plan.fees = refund.Fees()
+	return err
+}
+
+// PlanCancellation works out the cancellation of a whole booking, whose nights may be in several groups. It uses only r.Booking,
+// r.Keep, r.KeepAll and r.Version18. The errors are ErrUnknownBooking, *engine.InvalidError, and those of a read.
+func PlanCancellation(ctx context.Context, ref *catalog.Event, reader txn.Reader, r *Change, key inventory.Key) (*PlannedChange, error) {
+	whole, err := billing.Read(ctx, ref, r.Booking, reader, nil)
+	if err != nil {
+		return nil, err
+	}
+	r.booking = whole.Booking
+	refund, err := r.cancel()
+	if err != nil {
+		return nil, err
+	}
+	cmd := &shard.CancelSeats{Event: ref.No, Booking: r.Booking, Key: key}
+	kept, byNight := refund.KeptOfRest()
+	cmd.Keep = kept
+	if kept > 0 && len(byNight) > 1 && r.Version18 {
+		cmd.KeepByNight = byNight
+	}
+	return &PlannedChange{Command: cmd, booking: r.booking, currency: ref.Prices.Currency, fees: refund.Fees()}, nil
+}

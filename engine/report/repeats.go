@@ -1,0 +1,68 @@
+package report
+
+import (
+	"encoding/binary"
+
+	"github.com/usherhq/usher/engine/internal/boxoffice/account"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+)
+
+// A booking over several events counts in the tally of each. A report on several events counts it only with the first of them, and
+// which that is depends on the report's dates and on its caller. So a tally also notes which earlier nights its bookings have.
+
+// eventList is a list of events that can be a map's key. Each takes keySize bytes.
+type eventList string
+
+const keySize = 2 + 4 // a group and an event's number
+
+// earlierNights lists those of some nights that have not ended.
+func earlierNights(nights []account.Night) eventList {
+	if len(nights) == 0 {
+		return ""
+	}
+	list := make([]byte, 0, keySize*len(nights))
+	for i := range nights {
+		if nights[i].End == 0 {
+			list = binary.BigEndian.AppendUint16(list, uint16(nights[i].Group))
+			list = binary.BigEndian.AppendUint32(list, nights[i].Event)
+		}
+	}
+	return eventList(list)
+}
+
+// hasAnyOf reports whether one of the events is in a set.
+func (l eventList) hasAnyOf(events map[catalog.Key]bool) bool {
+	for rest := []byte(l); len(rest) > 0; rest = rest[keySize:] {
+		if events[catalog.Key{Group: int(binary.BigEndian.Uint16(rest)), No: binary.BigEndian.Uint32(rest[2:])}] {
+			return true
+		}
+	}
+	return false
+}
+
+// repeat stands for the bookings of one cell that have the same earlier nights.
+type repeat struct {
+	heading
+	earlier eventList
+}
+
+// repeats counts such bookings. The zero value is empty.
+type repeats map[repeat]int32
+
+func (all *repeats) add(r repeat, bookings int32) {
+	if *all == nil {
+		*all = make(repeats)
+	}
+	(*all)[r] += bookings
+}
+
+// subtractRepeats removes the bookings that another event of the report has counted already. The items of ByEvent keep them, so
+// that each equals its event's own report.
+func (s *sheet) subtractRepeats(r repeat, bookings int32) {
+	switch r.by {
+	case "":
+		s.total.bookings -= bookings
+	case s.by:
+		s.row(r.key).bookings -= bookings
+	}
+}
