@@ -25,6 +25,18 @@ type pricer struct {
 	inPackage bool             // the booking was sold as a package, whose prices do not depend on channels
 	channels  []ticketChannels // by the index of the ticket
 	others    map[int]*pricer  // by night: see pricerOf
+	granted   Granted          // nil in an exchange, which prices all its tickets at once
+}
+
+// Granted is how much more discount the tickets have that a request has priced so far, by the night of their sale. One request can
+// move tickets that share a voucher on several nights, and the later nights must not grant the same money again.
+type Granted map[int]int64
+
+// add notes the new discount of a ticket.
+func (g Granted) add(old, changed *account.Ticket) {
+	if changed.SoldAs >= 0 {
+		g[changed.SoldOn] += changed.Discount() - old.Discount()
+	}
 }
 
 // newPricer returns the pricer of one of a booking's nights. v is the view of any of them.
@@ -50,13 +62,14 @@ func newPricer(v txn.View, b *account.Booking, night int) (*pricer, error) {
 }
 
 // PriceMove completes a command that changes places or types within one night. It sets the amounts of its Changes, and its Tax.
-// taken has the seats and places that come from cmd.Channel. The result is how much more the booking then costs, which may be
-// negative.
-func PriceMove(v txn.View, b *account.Booking, night int, cmd *boxoffice.ChangeTickets, taken []uint32) (more int64, err error) {
+// taken has the seats and places that come from cmd.Channel. All nights of a request share granted. The result is how much more
+// the booking then costs, which may be negative.
+func PriceMove(v txn.View, b *account.Booking, night int, cmd *boxoffice.ChangeTickets, taken []uint32, granted Granted) (more int64, err error) {
 	p, err := newPricer(v, b, night)
 	if err != nil {
 		return 0, err
 	}
+	p.granted = granted
 	after := slices.Clone(p.tickets)
 	for _, change := range cmd.Changes {
 		t := &after[change.Index]
@@ -189,17 +202,12 @@ func (p *pricer) seemingDiscount(t *account.Ticket) int64 {
 }
 
 // applyVoucher gives new prices to tickets that have never left the night, less their share of its voucher. A voucher for a fixed
-// amount is spread over all such tickets again. The other tickets in after must have their new amounts.
+// amount is spread over all such tickets again.
 func (p *pricer) applyVoucher(after []account.Ticket, prices map[int]int64) {
-	var valid []int            // in the order of a sale, which decides how a discount is rounded
-	usedByReturned := int64(0) // how much more of the voucher the tickets use that have left and come back
+	var valid []int // in the order of a sale, which decides how a discount is rounded
 	for i := range after {
-		switch t := &after[i]; {
-		case t.Ended:
-		case !t.Arrived():
+		if !after[i].Ended && !after[i].Arrived() {
 			valid = append(valid, i)
-		case p.hasSold(t):
-			usedByReturned += t.Discount() - p.tickets[i].Discount()
 		}
 	}
 	slices.SortStableFunc(valid, func(a, b int) int { return cmp.Compare(after[a].Seat, after[b].Seat) })
@@ -213,14 +221,12 @@ func (p *pricer) applyVoucher(after []account.Ticket, prices map[int]int64) {
 		full[n] = price
 	}
 	voucher := p.voucherLeft(p.night, valid)
-	if voucher.Amount != nil {
-		voucher.Amount.Amount = max(voucher.Amount.Amount-usedByReturned, 0)
-	}
 	discounted := slices.Clone(full)
 	p.charges.Deduct(&voucher, discounted)
 	for n, i := range valid {
 		if _, isNew := prices[i]; isNew || voucher.Amount != nil {
 			after[i].SetPrice(full[n], full[n]-discounted[n])
+			p.granted.add(&p.tickets[i], &after[i])
 		}
 	}
 }
@@ -233,7 +239,13 @@ func (p *pricer) priceArrivals(after []account.Ticket, prices map[int]int64) err
 			journeys = append(journeys, journey{index: i, to: &after[i], today: price})
 		}
 	}
-	return p.priceJourneys(journeys)
+	if err := p.priceJourneys(journeys); err != nil {
+		return err
+	}
+	for _, j := range journeys {
+		p.granted.add(&p.tickets[j.index], j.to)
+	}
+	return nil
 }
 
 // voucherLeft returns the voucher of the night's sale, for the tickets with some indexes in a night. A fixed amount lacks what the
@@ -264,7 +276,7 @@ func (p *pricer) voucherLeft(night int, tickets []int) pricing.Voucher {
 			}
 		}
 	}
-	left := max(total-ofOthers, 0)
+	left := max(total-ofOthers-p.granted[p.night], 0)
 	if known < len(eachPlace(p.terms.Seats)) { // the commands of older releases drop ended tickets from the list
 		left = min(left, ofThese)
 	}

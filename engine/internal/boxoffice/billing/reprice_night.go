@@ -122,10 +122,16 @@ func (p *pricer) saleOf(index int) (sale, soldIn *pricer, soldAs int, err error)
 
 // pricerOf returns the pricer of another night of the booking.
 func (p *pricer) pricerOf(night int) (other *pricer, err error) {
-	if p.others[night] == nil {
-		p.others[night], err = newPricer(p.View, p.booking, night)
+	if known := p.others[night]; known != nil {
+		return known, nil
 	}
-	return p.others[night], err
+	other, err = newPricer(p.View, p.booking, night)
+	if err != nil {
+		return nil, err
+	}
+	other.granted = p.granted
+	p.others[night] = other
+	return other, nil
 }
 
 // passOnTerms gives the new ticket t the fees of the sale of the old ticket with an index, and records that sale in the arrival.

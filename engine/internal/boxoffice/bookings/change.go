@@ -66,6 +66,7 @@ type Change struct {
 	Version18 bool
 
 	booking *account.Booking // set by PlanChange, unless the change moves no money
+	granted billing.Granted  // likewise; the plans of all nights share it
 }
 
 // AreaMove moves places from one area to another.
@@ -161,6 +162,7 @@ func PlanChange(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error
 func (r *Change) load(v txn.View) (err error) {
 	if r.Action != boxoffice.ActionReissue {
 		r.booking, err = billing.Load(v, r.Booking)
+		r.granted = billing.Granted{}
 	}
 	return err
 }

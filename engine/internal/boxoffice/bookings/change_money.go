@@ -37,7 +37,7 @@ func (p *planner) priceMove(cmd *boxoffice.ChangeTickets) error {
 	before := p.tickets.List
 	free, take := boxoffice.TicketDifference(before, cmd.After(p.Office, p.Now, before))
 	taken := p.openChannel(cmd, free, take)
-	more, err := billing.PriceMove(p.View, p.booking, p.booking.NightOf(p.No), cmd, taken)
+	more, err := billing.PriceMove(p.View, p.booking, p.booking.NightOf(p.No), cmd, taken, p.granted)
 	if err != nil {
 		return err
 	}
