@@ -161,6 +161,30 @@ func TestGiftVoucherKeepsItsValueInExchanges(t *testing.T) {
 	n.move(pair, 2, 15_00, "A-3", "B-3")
 }
 
+func TestMoveOnSeveralNightsGrantsAVoucherOnce(t *testing.T) {
+	n := newThreeNights(t, func(_ int, s *engine.EventSpec) { s.Prices["circle"] = euros(10_00) })
+	id := n.sell(engine.HoldRequest{Voucher: "GIFT-CARD"}, "B-1", "B-2", "B-3") // 20.00 of the voucher are left
+	n.move(id, 1, 0, "B-2", "B-2")
+	r := engine.MoveRequest{BookingID: id, Seats: map[string]string{}, PaymentMethod: "sandbox"}
+	for _, ticket := range n.move(id, 2, 0, "B-3", "B-3").Tickets {
+		r.Seats[ticket.TicketID] = "A-1"
+	}
+	must(n.e.MoveBooking(t.Context(), r))(t)
+	n.wantItem(report.ByVoucher, "GIFT-CARD", 3, 250_00, 50_00)
+}
+
+func TestExchangeLeavesTheFeePerBookingWithItsChannel(t *testing.T) {
+	n := newThreeNights(t, func(_ int, s *engine.EventSpec) {
+		s.Fees = map[string]pricing.Fee{"order": {Per: pricing.PerBooking, Amount: new(euros(6_00))}}
+		s.Channels = map[string]engine.Channel{"fans": {Key: "fans-2099", SeatIDs: []string{"A-1"}}}
+	})
+	id := n.sell(engine.HoldRequest{ChannelKey: "fans-2099"}, "A-1", "A-2")
+	n.wantItem(report.ByChannel, "fans", 1, 103_00, 0)
+	n.move(id, 1, 206_00, "A-1", "A-1")
+	n.move(id, 0, 206_00, "A-1", "A-1")
+	n.wantItem(report.ByChannel, "fans", 1, 103_00, 0)
+}
+
 func TestExchangeThereAndBackKeepsAnEarlierPrice(t *testing.T) {
 	n := newThreeNights(t, nil)
 	single, season := n.sell(engine.HoldRequest{}, "A-1"), n.sell(engine.HoldRequest{Package: "season"}, "A-2")

@@ -2,6 +2,7 @@ package account
 
 import (
 	"math/bits"
+	"slices"
 
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/tax"
@@ -47,7 +48,7 @@ func (b *Booking) TicketFigures(night int, share *ledger.Ledger) []TicketFigures
 			f.Discount = t.Off
 		}
 	}
-	all.divide(b.feesPerBooking(night), byAmount, func(f *TicketFigures, part int64) { f.Fees += part })
+	all.ofSale().divide(b.feesPerBooking(night), byAmount, func(f *TicketFigures, part int64) { f.Fees += part })
 	if share != nil {
 		all.divideLedger(share, b.refundedByExchanges(night))
 	}
@@ -90,6 +91,15 @@ type (
 func byAmount(f *TicketFigures) int64 { return f.ticket.Amount }
 func byPaid(f *TicketFigures) int64   { return f.Paid }
 
+// ofSale returns the tickets that the night has sold, which come first in its list, or all tickets if it has sold none. Only these
+// share the fees per booking: a ticket that has left and come back would otherwise count twice.
+func (d division) ofSale() division {
+	if first := slices.IndexFunc(d, func(f TicketFigures) bool { return f.ticket.Arrived() }); first > 0 {
+		return d[:first]
+	}
+	return d
+}
+
 // onlyIf returns a weight if a condition holds, and otherwise 0.
 func onlyIf(applies bool, weight int64) int64 {
 	if applies {
@@ -116,9 +126,12 @@ func (d division) divideLedger(l *ledger.Ledger, forExchanges int64) {
 	// An exchange for another night ends its old tickets with their amounts, so its refund counts like that of a cancellation.
 	forMoves = max(forMoves-forExchanges, 0)
 
-	// The tickets' amounts do not include what moves have refunded, so the tickets that have moved share that money. The rest of what
-	// came in, which includes the fees per booking, is divided in proportion to the amounts.
-	d.divide(l.Paid+transferredIn-forMoves, byAmount, func(f *TicketFigures, part int64) { f.Paid += part })
+	// The tickets' amounts do not include what moves have refunded, so the tickets that have moved share that money. Tickets from other
+	// nights get their amounts. The rest of what came in, which includes the fees per booking, goes to the sale's tickets in proportion.
+	pay := func(f *TicketFigures, part int64) { f.Paid += part }
+	sold := d.ofSale()
+	rest := d[len(sold):].divideUpTo(l.Paid+transferredIn-forMoves, byAmount, pay)
+	sold.divide(rest, byAmount, pay)
 	d.divide(forMoves, func(f *TicketFigures) int64 { return onlyIf(f.ticket.Moved, 1) }, func(f *TicketFigures, part int64) {
 		f.Paid += part
 		f.Refunded = part
