@@ -243,6 +243,13 @@ const (
 	EventOrphansForbid EventOrphans = "forbid"
 )
 
+// Defines values for EventResale.
+const (
+	EventResaleAlways      EventResale = "always"
+	EventResaleOff         EventResale = "off"
+	EventResaleWhenSoldOut EventResale = "when_sold_out"
+)
+
 // Defines values for EventStatus.
 const (
 	EventStatusCancelled EventStatus = "cancelled"
@@ -298,6 +305,13 @@ const (
 	EventChangeOrphansForbid EventChangeOrphans = "forbid"
 )
 
+// Defines values for EventChangeResale.
+const (
+	EventChangeResaleAlways      EventChangeResale = "always"
+	EventChangeResaleOff         EventChangeResale = "off"
+	EventChangeResaleWhenSoldOut EventChangeResale = "when_sold_out"
+)
+
 // Defines values for EventMovePreviewConflictsStatus.
 const (
 	EventMovePreviewConflictsStatusAvailable EventMovePreviewConflictsStatus = "available"
@@ -324,6 +338,13 @@ const (
 	EventSpecOrphansAllow  EventSpecOrphans = "allow"
 	EventSpecOrphansAvoid  EventSpecOrphans = "avoid"
 	EventSpecOrphansForbid EventSpecOrphans = "forbid"
+)
+
+// Defines values for EventSpecResale.
+const (
+	EventSpecResaleAlways      EventSpecResale = "always"
+	EventSpecResaleOff         EventSpecResale = "off"
+	EventSpecResaleWhenSoldOut EventSpecResale = "when_sold_out"
 )
 
 // Defines values for EventSpecStrategy.
@@ -625,6 +646,13 @@ const (
 	PackageStatusOpen       PackageStatus = "open"
 )
 
+// Defines values for PackageOfferTicketTypeStatus.
+const (
+	PackageOfferTicketTypeStatusEnded    PackageOfferTicketTypeStatus = "ended"
+	PackageOfferTicketTypeStatusSoldOut  PackageOfferTicketTypeStatus = "sold_out"
+	PackageOfferTicketTypeStatusUpcoming PackageOfferTicketTypeStatus = "upcoming"
+)
+
 // Defines values for PaymentState.
 const (
 	PaymentStateBooked      PaymentState = "booked"
@@ -793,11 +821,12 @@ const (
 
 // Defines values for SaleCheckWarning.
 const (
-	SaleCheckWarningAnonymousGuests  SaleCheckWarning = "anonymous_guests"
-	SaleCheckWarningCodesNeedMail    SaleCheckWarning = "codes_need_mail"
-	SaleCheckWarningNoSignIn         SaleCheckWarning = "no_sign_in"
-	SaleCheckWarningTicketsNotMailed SaleCheckWarning = "tickets_not_mailed"
-	SaleCheckWarningUnknownAddresses SaleCheckWarning = "unknown_addresses"
+	SaleCheckWarningAnonymousGuests     SaleCheckWarning = "anonymous_guests"
+	SaleCheckWarningCodesNeedMail       SaleCheckWarning = "codes_need_mail"
+	SaleCheckWarningNoSignIn            SaleCheckWarning = "no_sign_in"
+	SaleCheckWarningPresalePricesUnused SaleCheckWarning = "presale_prices_unused"
+	SaleCheckWarningTicketsNotMailed    SaleCheckWarning = "tickets_not_mailed"
+	SaleCheckWarningUnknownAddresses    SaleCheckWarning = "unknown_addresses"
 )
 
 // Defines values for SeatStatus.
@@ -1090,7 +1119,7 @@ type AddVouchersResult struct {
 	Read     *int64    `json:"read,omitempty"`
 	Warnings []Warning `json:"warnings"`
 
-	// WithoutDiscount With `dry_run`: how many of them still need a `percent` or an `amount`.
+	// WithoutDiscount With `unchecked`: how many of them still need a `percent` or an `amount`.
 	WithoutDiscount *int64 `json:"without_discount,omitempty"`
 }
 
@@ -1593,10 +1622,13 @@ type CalendarEntry struct {
 	// PlusTax A tax is added to `price`.
 	PlusTax bool `json:"plus_tax,omitzero"`
 
-	// Price The lowest price of one ticket with all fees, in the categories that have something left.
-	Price    *Money    `json:"price,omitempty"`
-	ShowTime string    `json:"show_time,omitzero"`
-	StartsAt time.Time `json:"starts_at"`
+	// Price The lowest price of one ticket with all fees, among the seats and places that are left.
+	Price *Money `json:"price,omitempty"`
+
+	// ResaleClosed The night allows no listings for resale at the moment. Absent when false.
+	ResaleClosed bool      `json:"resale_closed,omitzero"`
+	ShowTime     string    `json:"show_time,omitzero"`
+	StartsAt     time.Time `json:"starts_at"`
 
 	// Status `upcoming` is before `onsale_at`.
 	Status      CalendarEntryStatus `json:"status"`
@@ -2903,6 +2935,10 @@ type Event struct {
 
 	// Refunds Refund progress for a cancelled event, counting one refund per priced booking. Absent if there is nothing to refund.
 	Refunds *EventRefunds `json:"refunds,omitempty"`
+	Resale  EventResale   `json:"resale,omitzero"`
+
+	// ResaleClosed True while `resale` allows no listings, so that a page need not offer them. Absent when false.
+	ResaleClosed bool `json:"resale_closed,omitzero"`
 
 	// ReservedTypes Only for keys.
 	ReservedTypes map[string]ReservedType `json:"reserved_types,omitzero"`
@@ -2943,7 +2979,7 @@ type Event struct {
 	// immediately if that is not set.
 	WaitingRoom *WaitingRoom `json:"waiting_room,omitempty"`
 
-	// Warnings Likely configuration errors. Only in responses to creating the event or changing its dates, prices, vouchers or chart, and to a change that lets anonymous guests buy. `where` is then `guest_checkout`.
+	// Warnings Likely configuration errors. Only in responses to creating the event or changing its dates, prices, presales, vouchers or chart, and to a change that lets anonymous guests buy. `where` is then `guest_checkout`.
 	Warnings []Warning `json:"warnings,omitzero"`
 }
 
@@ -2994,6 +3030,9 @@ type EventRefunds struct {
 	WithShop *int64 `json:"with_shop,omitempty"`
 }
 
+// EventResale defines model for Event.Resale.
+type EventResale string
+
 // EventSeats Seat counts by status.
 type EventSeats struct {
 	Available int64 `json:"available"`
@@ -3038,6 +3077,7 @@ type EventChange struct {
 
 	// Prices Only the listed categories are changed.
 	Prices         nullable.Nullable[map[string]*Money]          `json:"prices,omitempty"`
+	Resale         nullable.Nullable[EventChangeResale]          `json:"resale,omitempty"`
 	ReservedTypes  nullable.Nullable[map[string]*map[string]any] `json:"reserved_types,omitempty"`
 	SeatPrices     nullable.Nullable[map[string]*map[string]any] `json:"seat_prices,omitempty"`
 	ShowTime       nullable.Nullable[string]                     `json:"show_time,omitempty"`
@@ -3086,6 +3126,9 @@ type EventChangeMailTo string
 
 // EventChangeOrphans defines model for EventChange.Orphans.
 type EventChangeOrphans string
+
+// EventChangeResale defines model for EventChange.Resale.
+type EventChangeResale string
 
 // EventCopy All other fields are a merge patch on the source's settings. It can have any setting of a new event.
 type EventCopy struct {
@@ -3219,6 +3262,9 @@ type EventSpec struct {
 	// Prices Prices by chart category: `{"Stalls":{"amount":2500,"currency":"EUR"}}` is 25.00 EUR. An event has a single currency. A category without a price is free and produces a warning; set its price to 0 to avoid the warning. A price below the minimum charge of every payment method is rejected.
 	Prices map[string]Money `json:"prices,omitzero"`
 
+	// Resale When buyers can list their tickets for resale.
+	Resale EventSpecResale `json:"resale,omitzero"`
+
 	// ReservedTypes Ticket types that only staff may have, or also the buyers of some channels, keyed by type: `{"crew":{},"member":{"channels":["fanclub"]}}`.
 	ReservedTypes map[string]ReservedType `json:"reserved_types,omitzero"`
 
@@ -3270,6 +3316,9 @@ type EventSpecMailTo string
 
 // EventSpecOrphans Whether a reservation may leave an isolated single seat. `avoid` allows it only if there is no alternative.
 type EventSpecOrphans string
+
+// EventSpecResale When buyers can list their tickets for resale.
+type EventSpecResale string
 
 // EventSpecStrategy The default `mode` for reservations.
 type EventSpecStrategy string
@@ -4022,7 +4071,7 @@ type ImportItem struct {
 
 // ImportRequest defines model for ImportRequest.
 type ImportRequest struct {
-	// DryRun Validate the items without importing them. Importable items are reported as `valid`.
+	// DryRun Validate the items without importing them. Items that could be imported after the earlier ones of the same request are reported as `valid`.
 	DryRun bool         `json:"dry_run,omitzero"`
 	Items  []ImportItem `json:"items"`
 }
@@ -4289,7 +4338,7 @@ type Ledger struct {
 	// Entries Oldest first.
 	Entries []LedgerEntry `json:"entries"`
 
-	// ForResale The part of `net` that is refunded once listed tickets are resold. Absent if it is 0.
+	// ForResale The part of `net` that is refunded once listed tickets are resold, less what chargebacks have returned already. Absent if it is 0.
 	ForResale *int64 `json:"for_resale,omitempty"`
 
 	// Kept The part of `net` that was paid for cancelled tickets.
@@ -4304,6 +4353,9 @@ type Ledger struct {
 
 	// Refunded Includes refunds that are `pending` or `owed`.
 	Refunded int64 `json:"refunded"`
+
+	// Refunds How far the refunds of a ledger have come. With its `owed`, they add up to its `refunded`. An amount of 0 is absent, and so is the object if all are 0.
+	Refunds *LedgerRefunds `json:"refunds,omitempty"`
 
 	// Tax The tax in the ledger's `net`. Absent if no entry has `tax`.
 	Tax *TaxBreakdown `json:"tax,omitempty"`
@@ -4332,7 +4384,10 @@ type LedgerEntry struct {
 
 	// Reason `waived` is a refund of money that was kept.
 	Reason LedgerEntryReason `json:"reason,omitzero"`
-	Seller string            `json:"seller,omitzero"`
+
+	// Refused For a `pending` refund: the provider keeps refusing it, or it has failed. The money is not on its way until staff pay it another way.
+	Refused bool   `json:"refused,omitzero"`
+	Seller  string `json:"seller,omitzero"`
 
 	// State `pending` waits for the provider, and `owed` for your payout. `cancelled` has moved no money, like a payment that was never captured, and is not in the totals.
 	State LedgerEntryState `json:"state"`
@@ -4358,6 +4413,18 @@ type LedgerEntryState string
 
 // LedgerEntryType `kept` moves no money, and transfers move it only between nights. `tax_adjustment` has the amount 0: a move has changed the tax, but not the total.
 type LedgerEntryType string
+
+// LedgerRefunds How far the refunds of a ledger have come. With its `owed`, they add up to its `refunded`. An amount of 0 is absent, and so is the object if all are 0.
+type LedgerRefunds struct {
+	// Pending Waits for the provider, or for the outcome of a dispute.
+	Pending *int64 `json:"pending,omitempty"`
+
+	// Refused The provider keeps refusing it.
+	Refused *int64 `json:"refused,omitempty"`
+
+	// Succeeded Refunded by the provider, or paid out.
+	Succeeded *int64 `json:"succeeded,omitempty"`
+}
 
 // Limits Requires at least one field. A claim or waiting list party outside `min_per_claim` and `max_per_claim` gets 409 `claim_size`.
 type Limits struct {
@@ -4518,7 +4585,7 @@ type MoveRequest struct {
 	// IfRevision The `revision` that the booking must have.
 	IfRevision string `json:"if_revision,omitzero"`
 
-	// Override Allows splitting a table that is sold whole, and a ticket type outside its dates.
+	// Override Allows splitting a table that is sold whole, a ticket type outside its dates, and an exchange for a night that is over.
 	Override bool `json:"override,omitzero"`
 
 	// Payment Pays the price difference. If nothing is due it is ignored, unless it says that you have collected an `amount`: that is an `amount_mismatch`.
@@ -4924,7 +4991,7 @@ type Package struct {
 	// Nights The nights that a buyer gets now, by date. Use the first one's chart and waiting room.
 	Nights []PackageNight `json:"nights"`
 
-	// Offers What `nights` cost, for each category and ticket type.
+	// Offers What `nights` cost, for each category and ticket type. Do not advertise an offer that has `ticket_type_status` or `sold_out`.
 	Offers []PackageOffer `json:"offers"`
 
 	// OnsaleAt The latest `onsale_at` of its nights.
@@ -4986,9 +5053,18 @@ type PackageOffer struct {
 	PlusTax bool `json:"plus_tax,omitzero"`
 
 	// Price The sum of the remaining nights' shares, before fees.
-	Price      Money  `json:"price"`
+	Price Money `json:"price"`
+
+	// SoldOut No seat or place of the category is on general sale on all nights. A channel may still have some, and held ones may come back.
+	SoldOut    bool   `json:"sold_out,omitzero"`
 	TicketType string `json:"ticket_type,omitzero"`
+
+	// TicketTypeStatus Why at least one night does not sell the ticket type now. Absent if all do.
+	TicketTypeStatus PackageOfferTicketTypeStatus `json:"ticket_type_status,omitzero"`
 }
+
+// PackageOfferTicketTypeStatus Why at least one night does not sell the ticket type now. Absent if all do.
+type PackageOfferTicketTypeStatus string
 
 // PackageSeats defines model for PackageSeats.
 type PackageSeats struct {
@@ -5256,7 +5332,7 @@ type Point struct {
 
 // Presale Opens seats to a channel's buyers before `onsale_at`. With a waiting room, they have their own lobby and draw. An event can have 8 presales. A time without an offset is in the event's time zone.
 type Presale struct {
-	// AllSeats The presale also has the seats of the general sale.
+	// AllSeats The presale also has the seats of the general sale, at the general prices.
 	AllSeats bool `json:"all_seats,omitzero"`
 
 	// From The start. The channel's key opens nothing before it. Required for a new presale.
@@ -5336,6 +5412,9 @@ type Problem struct {
 
 	// AtATime With `limit_exceeded`: the limit is on what a buyer's token may hold at a time, so booked seats do not count.
 	AtATime bool `json:"at_a_time,omitzero"`
+
+	// BookingID With `already_booked` for a payment: the hold's booking.
+	BookingID string `json:"booking_id,omitzero"`
 
 	// Check With `check_required`: the challenge to solve.
 	Check *Check `json:"check,omitempty"`
@@ -5616,14 +5695,14 @@ type Progress struct {
 type ProgressCategory struct {
 	Left int64 `json:"left"`
 
-	// MaxPrice The highest, if it differs.
+	// MaxPrice The highest price of the whole category, if it differs. A request gets the category only if its `max_price` covers that.
 	MaxPrice *int64 `json:"max_price,omitempty"`
 	Name     string `json:"name"`
 
 	// PlusTax A tax is added to these prices.
 	PlusTax bool `json:"plus_tax,omitzero"`
 
-	// Price The lowest price of an order of one ticket with all fees, in minor units.
+	// Price The lowest price of an order of one ticket with all fees, in minor units: of what is left, or of the whole category if nothing is.
 	Price int64 `json:"price"`
 
 	// TicketType The preselected ticket type that has these prices. Absent for the standard price.
@@ -5716,7 +5795,7 @@ type QueueAdmission struct {
 	// EventID The event of the hold, or else the first wanted one that had something left.
 	EventID EventID `json:"event_id"`
 
-	// ExpiresAt The latest time to begin the session or, once it has begun, its end.
+	// ExpiresAt The latest time to begin the session or, once it has begun, its end. It is never after the end of the event's sale or, without a hold, of the channel's presale.
 	ExpiresAt time.Time `json:"expires_at"`
 
 	// HoldID The hold that was made for the request. Read it with your key for its seats, price and status: that does not accept it.
@@ -6024,7 +6103,7 @@ type ReportInCurrency struct {
 
 // ReportItem defines model for ReportItem.
 type ReportItem struct {
-	// Bookings Bookings that are not cancelled. One whose tickets are in several items counts with its first valid ticket.
+	// Bookings Bookings that are not cancelled. One whose tickets are in several items counts with its first valid ticket. A venue counts a multi-event booking once, except in its items by event.
 	Bookings int64 `json:"bookings"`
 
 	// Capacity Seats and standing places, including blocked ones, but not those of cancelled events. Only totals, categories, sections and events have it.
@@ -6075,7 +6154,7 @@ type ReportItem struct {
 
 // ReportTotal All amounts are in one currency. If nothing has a price, it is `XXX`.
 type ReportTotal struct {
-	// Bookings Bookings that are not cancelled. One whose tickets are in several items counts with its first valid ticket.
+	// Bookings Bookings that are not cancelled. One whose tickets are in several items counts with its first valid ticket. A venue counts a multi-event booking once, except in its items by event.
 	Bookings int64 `json:"bookings"`
 
 	// Capacity Seats and standing places, including blocked ones, but not those of cancelled events. Only totals, categories, sections and events have it.
@@ -6340,6 +6419,9 @@ type SaleCheck struct {
 	// AnonymousGuests The warning of this name applies, even if `warning` is another. Absent when false.
 	AnonymousGuests bool `json:"anonymous_guests,omitzero"`
 	CanBuy          bool `json:"can_buy"`
+
+	// PresalePricesUnused The warning of this name applies, even if `warning` is another. Absent when false.
+	PresalePricesUnused bool `json:"presale_prices_unused,omitzero"`
 
 	// UnknownAddresses The warning of this name applies, even if `warning` is another. Absent when false.
 	UnknownAddresses bool `json:"unknown_addresses,omitzero"`
@@ -6792,6 +6874,9 @@ type TaxRate struct {
 
 	// Percent A percentage of the net amount, with at most four decimals.
 	Percent float64 `json:"percent"`
+
+	// RoundTax Rounds an included tax instead of the net amount, so that half a minor unit counts as tax: 24.99 with 20 % has 4.17 of tax, not 4.16. If one of several included taxes has it, their sum is rounded. An added tax is always rounded itself.
+	RoundTax bool `json:"round_tax,omitzero"`
 }
 
 // TenderRequest defines model for TenderRequest.
@@ -8321,8 +8406,11 @@ type AddVouchersParams struct {
 	// Scope The `scope` for rows that have none.
 	Scope VoucherScope `form:"scope" json:"scope,omitzero"`
 
-	// DryRun Only reads the list, and shows how. Its codes and the event's limits are not checked.
+	// DryRun Stores nothing. The response is the error that the list would get now, or shows how it was read. Quotas are not checked.
 	DryRun bool `form:"dry_run" json:"dry_run,omitzero"`
+
+	// Unchecked With `dry_run`: only reads the list, for a form that asks for the missing discounts afterwards.
+	Unchecked bool `form:"unchecked" json:"unchecked,omitzero"`
 
 	// Decimal The decimal mark of the file's amounts: `point` or `comma`. By default, its other amounts and their currency decide.
 	Decimal string `form:"decimal" json:"decimal,omitzero"`

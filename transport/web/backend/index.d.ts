@@ -582,6 +582,7 @@ export type Key = Api["Key"];
 export type KeyRequest = Api["KeyRequest"];
 export type Ledger = Api["Ledger"];
 export type LedgerEntry = Api["LedgerEntry"];
+export type LedgerRefunds = Api["LedgerRefunds"];
 export type Limits = Api["Limits"];
 export type LinkToken = Api["LinkToken"];
 export type ListedChart = Api["ListedChart"];

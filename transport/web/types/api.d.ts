@@ -2606,6 +2606,8 @@ export interface components {
             due?: components["schemas"]["Money"];
             /** With `ticket_invalid` or `ticket_ended`: the ticket is genuine, but a restore has lost its sale, or the move or reissue that made it. */
             lost?: boolean;
+            /** With `already_booked` for a payment: the hold's booking. */
+            booking_id?: string;
             /** With `already_checked_in`: the ticket's existing check-in. */
             checkin_id?: string;
             /** When the ticket was checked in. */
@@ -3192,6 +3194,11 @@ export interface components {
              */
             cancel_on_dispute?: "open" | "lost";
             /**
+             * When buyers can list their tickets for resale.
+             * @default always
+             */
+            resale?: "always" | "when_sold_out" | "off";
+            /**
              * Lets visitors buy as guests, without an account at a shop.
              * @default false
              */
@@ -3295,6 +3302,7 @@ export interface components {
             keep_after_decline?: boolean | null;
             pair_companions?: boolean | null;
             cancel_on_dispute?: ("open" | "lost") | null;
+            resale?: ("always" | "when_sold_out" | "off") | null;
             guest_checkout?: boolean | null;
             confirm_email?: boolean | null;
             mail_to?: ("guests" | "everyone" | "nobody") | null;
@@ -3359,6 +3367,8 @@ export interface components {
             percent: number;
             /** Prices include the tax. By default, it is added to them. */
             included?: boolean;
+            /** Rounds an included tax instead of the net amount, so that half a minor unit counts as tax: 24.99 with 20 % has 4.17 of tax, not 4.16. If one of several included taxes has it, their sum is rounded. An added tax is always rounded itself. */
+            round_tax?: boolean;
         };
         /** Requires either `amount` or `percent`. The discount is capped at the price of the places, and does not apply to fees. */
         Voucher: {
@@ -3491,7 +3501,7 @@ export interface components {
             from?: string;
             /** The end. Defaults to `onsale_at`, from which the key opens the channel's seats again. */
             until?: string | null;
-            /** The presale also has the seats of the general sale. */
+            /** The presale also has the seats of the general sale, at the general prices. */
             all_seats?: boolean;
         };
         /** Requires at least one field. A claim or waiting list party outside `min_per_claim` and `max_per_claim` gets 409 `claim_size`. */
@@ -3620,6 +3630,9 @@ export interface components {
             keep_after_decline?: boolean;
             pair_companions?: boolean;
             cancel_on_dispute?: "open" | "lost";
+            resale?: "always" | "when_sold_out" | "off";
+            /** True while `resale` allows no listings, so that a page need not offer them. Absent when false. */
+            resale_closed?: boolean;
             guest_checkout?: boolean;
             confirm_email?: boolean;
             mail_to?: "guests" | "everyone" | "nobody";
@@ -3682,7 +3695,7 @@ export interface components {
                     booked: number;
                 };
             };
-            /** Likely configuration errors. Only in responses to creating the event or changing its dates, prices, vouchers or chart, and to a change that lets anonymous guests buy. `where` is then `guest_checkout`. */
+            /** Likely configuration errors. Only in responses to creating the event or changing its dates, prices, presales, vouchers or chart, and to a change that lets anonymous guests buy. `where` is then `guest_checkout`. */
             warnings?: components["schemas"]["Warning"][];
             /** True in the response to a dry run, absent otherwise. */
             dry_run?: boolean;
@@ -3857,10 +3870,12 @@ export interface components {
             capacity?: number;
             name?: string;
             onsale_at?: string;
-            /** The lowest price of one ticket with all fees, in the categories that have something left. */
+            /** The lowest price of one ticket with all fees, among the seats and places that are left. */
             price?: components["schemas"]["Money"];
             /** A tax is added to `price`. */
             plus_tax?: boolean;
+            /** The night allows no listings for resale at the moment. Absent when false. */
+            resale_closed?: boolean;
         };
         SeriesResult: {
             series: string;
@@ -4306,7 +4321,7 @@ export interface components {
         ImportRequest: {
             items: components["schemas"]["ImportItem"][];
             /**
-             * Validate the items without importing them. Importable items are reported as `valid`.
+             * Validate the items without importing them. Items that could be imported after the earlier ones of the same request are reported as `valid`.
              * @default false
              */
             dry_run?: boolean;
@@ -4572,6 +4587,7 @@ export interface components {
             paid: number;
             /** Includes refunds that are `pending` or `owed`. */
             refunded: number;
+            refunds?: components["schemas"]["LedgerRefunds"];
             /** What the buyer's bank has taken back. */
             charged_back: number;
             /** `paid` minus `refunded` and `charged_back`. */
@@ -4580,12 +4596,21 @@ export interface components {
             owed: number;
             /** The part of `net` that was paid for cancelled tickets. */
             kept: number;
-            /** The part of `net` that is refunded once listed tickets are resold. Absent if it is 0. */
+            /** The part of `net` that is refunded once listed tickets are resold, less what chargebacks have returned already. Absent if it is 0. */
             for_resale?: number;
             /** Oldest first. */
             entries: components["schemas"]["LedgerEntry"][];
             /** The tax in the ledger's `net`. Absent if no entry has `tax`. */
             tax?: components["schemas"]["TaxBreakdown"];
+        };
+        /** How far the refunds of a ledger have come. With its `owed`, they add up to its `refunded`. An amount of 0 is absent, and so is the object if all are 0. */
+        LedgerRefunds: {
+            /** Refunded by the provider, or paid out. */
+            succeeded?: number;
+            /** Waits for the provider, or for the outcome of a dispute. */
+            pending?: number;
+            /** The provider keeps refusing it. */
+            refused?: number;
         };
         LedgerEntry: {
             /**
@@ -4619,6 +4644,8 @@ export interface components {
             paid_out_with?: "cash" | "card";
             /** The tax in `amount`. A refund has the tax that was charged, whatever the rates are today. Absent if the payment had no taxes. */
             tax?: components["schemas"]["TaxBreakdown"];
+            /** For a `pending` refund: the provider keeps refusing it, or it has failed. The money is not on its way until staff pay it another way. */
+            refused?: boolean;
         };
         /** What a change would add to a booking's ledger. Amounts are in minor units of `currency`. */
         ChangePreview: {
@@ -4721,7 +4748,7 @@ export interface components {
                 [key: string]: string;
             };
             /**
-             * Allows splitting a table that is sold whole, and a ticket type outside its dates.
+             * Allows splitting a table that is sold whole, a ticket type outside its dates, and an exchange for a night that is over.
              * @default false
              */
             override?: boolean;
@@ -4859,7 +4886,7 @@ export interface components {
             onsale_at?: string;
             /** The nights that a buyer gets now, by date. Use the first one's chart and waiting room. */
             nights: components["schemas"]["PackageNight"][];
-            /** What `nights` cost, for each category and ticket type. */
+            /** What `nights` cost, for each category and ticket type. Do not advertise an offer that has `ticket_type_status` or `sold_out`. */
             offers: components["schemas"]["PackageOffer"][];
         };
         PackageNight: {
@@ -4880,6 +4907,12 @@ export interface components {
             per_order: components["schemas"]["Money"];
             /** Tax is added to `first_price`. */
             plus_tax?: boolean;
+            /**
+             * Why at least one night does not sell the ticket type now. Absent if all do.
+             */
+            ticket_type_status?: "upcoming" | "sold_out" | "ended";
+            /** No seat or place of the category is on general sale on all nights. A channel may still have some, and held ones may come back. */
+            sold_out?: boolean;
         };
         PackageChannelRequest: {
             channel_key?: string;
@@ -5360,7 +5393,7 @@ export interface components {
             checked_in: number;
             /** Seats and standing places, including blocked ones, but not those of cancelled events. Only totals, categories, sections and events have it. */
             capacity?: number;
-            /** Bookings that are not cancelled. One whose tickets are in several items counts with its first valid ticket. */
+            /** Bookings that are not cancelled. One whose tickets are in several items counts with its first valid ticket. A venue counts a multi-event booking once, except in its items by event. */
             bookings: number;
             /** Payments, including those that were refunded later. */
             paid: components["schemas"]["Money"];
@@ -5394,7 +5427,7 @@ export interface components {
             checked_in: number;
             /** Seats and standing places, including blocked ones, but not those of cancelled events. Only totals, categories, sections and events have it. */
             capacity?: number;
-            /** Bookings that are not cancelled. One whose tickets are in several items counts with its first valid ticket. */
+            /** Bookings that are not cancelled. One whose tickets are in several items counts with its first valid ticket. A venue counts a multi-event booking once, except in its items by event. */
             bookings: number;
             /** Payments, including those that were refunded later. */
             paid: components["schemas"]["Money"];
@@ -6042,9 +6075,9 @@ export interface components {
         ProgressCategory: {
             name: string;
             left: number;
-            /** The lowest price of an order of one ticket with all fees, in minor units. */
+            /** The lowest price of an order of one ticket with all fees, in minor units: of what is left, or of the whole category if nothing is. */
             price: number;
-            /** The highest, if it differs. */
+            /** The highest price of the whole category, if it differs. A request gets the category only if its `max_price` covers that. */
             max_price?: number;
             /** A tax is added to these prices. */
             plus_tax?: boolean;
@@ -6146,7 +6179,7 @@ export interface components {
             no_hold_reason?: "no_seats" | "too_expensive" | "limit" | "not_on_sale" | "network_limit";
             /** Some ticket types were not available, so those tickets have the standard price. */
             types_dropped?: boolean;
-            /** The latest time to begin the session or, once it has begun, its end. */
+            /** The latest time to begin the session or, once it has begun, its end. It is never after the end of the event's sale or, without a hold, of the channel's presale. */
             expires_at: string;
         };
         /** A notification that an event was deleted, for readers that have opted in. */
@@ -6246,11 +6279,13 @@ export interface components {
             /**
              * The most urgent one.
              */
-            warning?: "no_sign_in" | "codes_need_mail" | "tickets_not_mailed" | "unknown_addresses" | "anonymous_guests";
+            warning?: "no_sign_in" | "codes_need_mail" | "tickets_not_mailed" | "unknown_addresses" | "anonymous_guests" | "presale_prices_unused";
             /** The warning of this name applies, even if `warning` is another. Absent when false. */
             unknown_addresses?: boolean;
             /** The warning of this name applies, even if `warning` is another. Absent when false. */
             anonymous_guests?: boolean;
+            /** The warning of this name applies, even if `warning` is another. Absent when false. */
+            presale_prices_unused?: boolean;
         };
         NetworkList: {
             /** The event's `limits.network_percent`, or its default. */
@@ -7691,8 +7726,10 @@ export interface operations {
                 tickets_per_use?: number;
                 /** The `scope` for rows that have none. */
                 scope?: components["schemas"]["VoucherScope"];
-                /** Only reads the list, and shows how. Its codes and the event's limits are not checked. */
+                /** Stores nothing. The response is the error that the list would get now, or shows how it was read. Quotas are not checked. */
                 dry_run?: boolean;
+                /** With `dry_run`: only reads the list, for a form that asks for the missing discounts afterwards. */
+                unchecked?: boolean;
                 /** The decimal mark of the file's amounts: `point` or `comma`. By default, its other amounts and their currency decide. */
                 decimal?: components["parameters"]["DecimalMark"];
                 /** What comes first in a date such as `03/04/2029`: `day` or `month`. By default, the other dates of the file decide. */
