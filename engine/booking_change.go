@@ -12,6 +12,7 @@ import (
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/history"
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/bookings"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/txn"
@@ -241,7 +242,7 @@ func changeTickets[T any](ctx context.Context, e *instance, r *bookings.Change, 
 				return fields, nil
 			}
 			return op.Fields, txn.WithNights(ctx, ref, r.Booking, nil, func(v txn.View) error { // the seat may be of another event of the booking
-				if b := v.Bundle(r.Booking); v.InOneSeries(&b) {
+				if billing.ExtentOf(v, r.Booking) == billing.OneSeries {
 					return nil
 				}
 				return cmp.Or(bookings.RefuseBooking(v, r), err)

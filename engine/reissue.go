@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/bookings"
 	"github.com/usherhq/usher/engine/internal/boxoffice/tickets"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
@@ -45,7 +46,7 @@ func (eng *Engine) ReissueTickets(ctx context.Context, r ReissueRequest) (Bookin
 	if err == nil && !atOnce && ref.Settings.Series != "" && e.replicas.Supports(shard.SeasonsVersion) {
 		// Night by night, a retry would also reissue what an exchange has added since.
 		err = txn.WithNights(WithConsistency(ctx, Linearizable), ref, n, nil, func(v txn.View) error {
-			atOnce = v.InOneSeries(new(v.Bundle(n)))
+			atOnce = billing.ExtentOf(v, n) == billing.OneSeries
 			return nil
 		})
 	}

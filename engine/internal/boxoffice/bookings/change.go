@@ -124,9 +124,12 @@ var ErrWholeBooking = errors.New("usher: the whole booking is meant")
 func PlanChange(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error) {
 	r.Night = v.Event
 	if r.Action != boxoffice.ActionReissue && v.Seats().BookingIsShown(v.No, r.Booking) {
-		if b := v.Bundle(r.Booking); v.InOneSeries(&b) || b.Number == 0 && v.Settings.Series != "" && (r.cancelsNights() || r.To != nil && r.To.No != v.No) {
+		extent := billing.ExtentOf(v, r.Booking)
+		isAboutNights := r.cancelsNights() || r.To != nil && r.To.No != v.No
+		if extent == billing.OneSeries || extent == billing.OneEvent && v.Settings.Series != "" && isAboutNights {
 			return planNights(v, r, key)
-		} else if err := r.checkOnlyNight(v, &b); err != nil {
+		}
+		if err := r.checkOnlyNight(v, extent); err != nil {
 			return nil, err
 		}
 	}
@@ -206,8 +209,8 @@ func RefuseBooking(v txn.View, r *Change) error {
 	if !v.Office.Seats().BookingIsShown(v.No, r.Booking) && r.Action != boxoffice.ActionReissue { // each event has its own tickets
 		return inventory.ErrUnknownBooking
 	}
-	switch b := v.Bundle(r.Booking); {
-	case b.Number == 0 || r.Action == boxoffice.ActionReissue || r.Action == boxoffice.ActionExchange && v.Office.IsCancelled(v.No):
+	switch {
+	case r.Action == boxoffice.ActionReissue || billing.ExtentOf(v, r.Booking) == billing.OneEvent || r.Action == boxoffice.ActionExchange && v.Office.IsCancelled(v.No):
 		return refuseNight(v, r)
 	case r.Action == boxoffice.ActionCancel:
 		return input.Invalid("seat_ids", "cannot be used: a booking over several events can only be cancelled as a whole, unless they are in one series")

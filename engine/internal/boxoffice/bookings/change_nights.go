@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/publicid"
 	"github.com/usherhq/usher/engine/internal/core/txn"
@@ -25,22 +26,18 @@ type Night struct {
 
 // NightsOf returns the records of a booking, or only the first if others are in other groups. v must be from txn.WithNights.
 func NightsOf(v txn.View, booking uint32) (all []Night) {
-	b := v.Bundle(booking)
-	if !b.InOneGroup() {
-		return []Night{{View: v, Booking: booking}}
-	}
-	for _, p := range b.Parts {
+	for _, p := range billing.RecordsOf(v, booking) {
 		all = append(all, Night{v.At(p.Event), p.Booking, p.End})
 	}
 	return all
 }
 
 // checkOnlyNight checks EventIDs for a booking whose nights do not change alone.
-func (r *Change) checkOnlyNight(v txn.View, b *shard.BundleInfo) error {
+func (r *Change) checkOnlyNight(v txn.View, extent billing.Extent) error {
 	switch {
 	case len(r.EventIDs) == 0:
 		return nil
-	case b.Number != 0:
+	case extent != billing.OneEvent:
 		return input.Invalid("event_ids", "cannot be used, because the booking's events are not in one series. It can only be cancelled as a whole")
 	}
 	if err := r.checkEventIDs([]Night{{View: v}}); err != nil || !r.cancelsNights() {

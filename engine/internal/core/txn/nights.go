@@ -80,12 +80,3 @@ func (v View) First(booking uint32) (View, uint32) {
 	at := v.Seats().NightOf(v.No, booking)
 	return v.At(at.Event), at.Booking
 }
-
-// InOneSeries reports whether all events of a bundle are in the view's series. The view must be from WithNights.
-func (v View) InOneSeries(b *shard.BundleInfo) bool {
-	one := b.InOneGroup()
-	for _, p := range b.Parts {
-		one = one && v.SameSeries(v.At(p.Event).Event)
-	}
-	return one
-}

@@ -1,0 +1,43 @@
+package billing
+
+import (
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/shard"
+)
+
+// This file tells which events a booking has, for callers that do not need its money.
+
+// Extent says which events a booking has, and so whether its nights can change alone.
+type Extent uint8
+
+// The extents.
+const (
+	OneEvent        Extent = iota // it has never had another event
+	OneSeries                     // its events are in one series, so each night can change alone
+	UnrelatedEvents               // it can only be cancelled as a whole
+)
+
+// ExtentOf returns the extent of the booking that record n belongs to. For OneSeries, v must be from txn.WithNights.
+func ExtentOf(v txn.View, n uint32) Extent {
+	bundle := v.Bundle(n)
+	if bundle.Number == 0 {
+		return OneEvent
+	}
+	if !bundle.InOneGroup() {
+		return UnrelatedEvents
+	}
+	for _, part := range bundle.Parts {
+		if !v.Loaded(part.Event) || !v.SameSeries(v.At(part.Event).Event) {
+			return UnrelatedEvents
+		}
+	}
+	return OneSeries
+}
+
+// RecordsOf returns the records of a booking, or only record n if others are in other groups.
+func RecordsOf(v txn.View, n uint32) []shard.Part {
+	if bundle := v.Bundle(n); bundle.InOneGroup() {
+		return bundle.Parts
+	}
+	return []shard.Part{{Event: v.No, Booking: n}}
+}
