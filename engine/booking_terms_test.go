@@ -25,12 +25,18 @@ import (
 type threeNights struct {
 	*testing.T
 	e     *engine.Engine
+	cfg   engine.Config
 	clock *enginetest.Clock
 	ids   []string
 }
 
 func newThreeNights(t *testing.T, change func(night int, s *engine.EventSpec)) *threeNights {
 	t.Parallel()
+	return openThreeNights(t, engine.Config{}, change)
+}
+
+// openThreeNights is newThreeNights with a data directory or a cluster.
+func openThreeNights(t *testing.T, cfg engine.Config, change func(night int, s *engine.EventSpec)) *threeNights {
 	specs := make([]engine.EventSpec, 3)
 	for i := range specs {
 		specs[i] = engine.EventSpec{Series: "run", Prices: categoryPrices{"stalls": euros(100_00), "circle": euros(40_00)}}
@@ -41,9 +47,11 @@ func newThreeNights(t *testing.T, change func(night int, s *engine.EventSpec)) *
 			change(i, &specs[i])
 		}
 	}
-	n := &threeNights{T: t, clock: enginetest.NewClock(time.Date(2099, 5, 1, 12, 0, 0, 0, time.UTC))}
-	methods := map[string]payment.Provider{"sandbox": payment.NewSandbox(0), "cash": payment.NewCounter("cash"), "card": payment.NewCounter("card")}
-	n.e, n.ids = openHouse(t, engine.Config{Groups: 1, Clock: n.clock, Payments: methods}, specs...)
+	n := &threeNights{T: t, cfg: cfg, clock: enginetest.NewClock(time.Date(2099, 5, 1, 12, 0, 0, 0, time.UTC))}
+	n.cfg.Groups = 1
+	n.cfg.Clock = n.clock
+	n.cfg.Payments = map[string]payment.Provider{"sandbox": payment.NewSandbox(0), "cash": payment.NewCounter("cash"), "card": payment.NewCounter("card")}
+	n.e, n.ids = openHouse(t, n.cfg, specs...)
 	season := engine.PackageSpec{EventIDs: n.ids, Prices: categoryPrices{"stalls": euros(180_00)}}
 	must(n.e.PutPackage(t.Context(), engine.PackageChange{EventID: n.ids[0], Name: "season", PackageSpec: season}))(t)
 	return n
@@ -130,6 +138,15 @@ func (n *threeNights) wantItem(by report.By, key string, tickets int, net, disco
 	i := slices.IndexFunc(items, func(it report.Item) bool { return it.Key == key })
 	if i < 0 || items[i].Tickets != tickets || items[i].Net.Amount != net || items[i].Discounts.Amount != discounts {
 		n.Errorf("by %s: want %q with %d tickets, a net of %d and discounts of %d, in %+v", by, key, tickets, net, discounts, items)
+	}
+}
+
+// wantTicketsUsed compares how many tickets count against a voucher of the first night.
+func (n *threeNights) wantTicketsUsed(when, code string, want int) {
+	n.Helper()
+	page := must(n.e.ListVouchers(n.Context(), engine.VoucherQuery{EventID: n.ids[0], Code: code}))(n)
+	if got := page.Items[0].TicketsUsed; got != want {
+		n.Errorf("%s, %d tickets count against %s, want %d", when, got, code, want)
 	}
 }
 
@@ -238,6 +255,45 @@ func TestExchangeDoesNotGiveAVoucherBack(t *testing.T) {
 	book(t, n.e, hold(t, n.e, n.ids[2], "A-2"))
 	n.read(id)
 	claim(t, n.e, another)
+}
+
+func TestVoucherCountsExchangedTicketsAfterEvictionAndRestart(t *testing.T) {
+	for _, scope := range []string{"event", "series"} {
+		t.Run(scope, func(t *testing.T) {
+			t.Parallel()
+			n := openThreeNights(t, engine.Config{Dir: t.TempDir()}, func(night int, s *engine.EventSpec) {
+				s.EventDate = []string{"2099-06-01", "2101-06-02", "2101-06-03"}[night]
+				s.Vouchers["PRESS-GUEST"] = pricing.Voucher{Percent: 100_00, Tickets: 3, Scope: scope}
+			})
+			evict := func() {
+				eventually(t, "the first night's eviction", func() bool {
+					n.clock.Advance(10 * 24 * time.Hour)
+					return n.e.IsArchived(n.ids[0])
+				})
+			}
+			id := n.sell(engine.HoldRequest{Voucher: "PRESS-GUEST"}, "A-1", "A-2", "A-3")
+			n.move(id, 1, 0)
+			evict()
+			n.wantTicketsUsed("after the eviction", "PRESS-GUEST", 3)
+			n.e = reopen(t, n.e, n.cfg)
+			n.wantTicketsUsed("after the log was replayed", "PRESS-GUEST", 3)
+
+			evict()
+			must(n.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: id, SeatIDs: []string{"A-1"}}))(t)
+			must(n.e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: id, SeatIDs: []string{"A-2"}}))(t)
+			evict()
+			noError(t, enginetest.Snapshot(n.e))
+			n.e = reopen(t, n.e, n.cfg)
+			n.wantTicketsUsed("after a cancellation and a snapshot", "PRESS-GUEST", 2)
+
+			evict()
+			book(t, n.e, hold(t, n.e, n.ids[1], "A-2"))
+			n.read(id)
+			n.wantTicketsUsed("after a resale", "PRESS-GUEST", 1)
+			n.e, _ = restore(t, backupOf(t, n.e), engine.RestoreOptions{})
+			n.wantTicketsUsed("after a restore", "PRESS-GUEST", 1)
+		})
+	}
 }
 
 func TestExchangeForANightThatIsOver(t *testing.T) {
