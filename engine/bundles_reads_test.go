@@ -50,6 +50,26 @@ func TestEveryViewOfABookingHasAllGroups(t *testing.T) {
 	}
 }
 
+// TestBookingByTheIDOfALaterEvent: a check-in has the id of the booking's record in its own event.
+func TestBookingByTheIDOfALaterEvent(t *testing.T) {
+	t.Parallel()
+	for name, nights := range map[string]int{"one group": 2, "two groups": 3} {
+		t.Run(name, func(t *testing.T) {
+			e, ids := openHouse(t, engine.Config{Groups: 3}, engine.EventSpec{Series: "run"}, engine.EventSpec{Series: "run"}, engine.EventSpec{})
+			if refOf(t, e, ids[0]).Group == refOf(t, e, ids[2]).Group {
+				t.Fatal("the last event is in the group of the series")
+			}
+			b := book(t, e, claim(t, e, engine.HoldRequest{Items: items(ids[:nights], "A-1")}))
+			later := must(e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: b.Tickets[1].TicketID}))(t).BookingID
+			if got := must(e.BookingByID(t.Context(), later))(t); got.BookingID != b.BookingID || len(got.Tickets) != nights {
+				t.Errorf("the booking is %+v", got)
+			}
+			cancel := engine.CancelRequest{BookingID: later, KeepAll: true}
+			wantIs(t, "the preview", errOf(e.PreviewCancel(t.Context(), cancel)), errOf(e.CancelBooking(t.Context(), cancel)))
+		})
+	}
+}
+
 func TestWebhookHasTheTicketsOfAllGroups(t *testing.T) {
 	x := newHookRig(t, 3)
 	shop := x.addHook(0)

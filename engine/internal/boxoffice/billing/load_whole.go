@@ -25,7 +25,8 @@ type Whole struct {
 type Visitor func(v txn.View, b *account.Booking, night int) error
 
 // Read loads a booking with all its nights, in whichever groups they are. Nights of one group are read at one moment. A night that
-// was never booked, because its group has failed, has no Detail and is not visited. visit may be nil.
+// was never booked, because its group has failed, has no Detail and is not visited. visit may be nil. n may be any record of the
+// booking in the group of its first event.
 //
 // The error is inventory.ErrUnknownBooking, that of visit, or that of a read.
 func Read(ctx context.Context, ref *catalog.Event, n uint32, reader txn.Reader, visit Visitor) (Whole, error) {
@@ -34,7 +35,7 @@ func Read(ctx context.Context, ref *catalog.Event, n uint32, reader txn.Reader, 
 	}
 	var w Whole
 	var bundle shard.BundleInfo
-	withNights := false
+	var isLaterNight, withNights bool
 	read := func(v txn.View) (err error) {
 		if n == 0 || n > v.Inventory().Bookings() || v.Seats().PaidFor(v.No, n) != 0 {
 			return inventory.ErrUnknownBooking // also for the record of a surcharge
@@ -43,7 +44,8 @@ func Read(ctx context.Context, ref *catalog.Event, n uint32, reader txn.Reader, 
 		if v.Inventory().Booking(n).Bundle != 0 && (bundle.Home != 0 || len(bundle.Parts) == 0) {
 			return inventory.ErrUnknownBooking // a part outside the first event's group
 		}
-		if bundle.InOneGroup() && !withNights {
+		isLaterNight = bundle.Number != 0 && bundle.Parts[0].Event != v.No
+		if isLaterNight || bundle.InOneGroup() && !withNights {
 			return nil
 		}
 		w, err = readGroup(v, n, &bundle, visit)
@@ -52,6 +54,12 @@ func Read(ctx context.Context, ref *catalog.Event, n uint32, reader txn.Reader, 
 	err := reader.View(ctx, ref, read)
 	switch {
 	case err != nil || bundle.Number == 0:
+	case isLaterNight:
+		first, err := ref.Catalog.ByNumber(ctx, ref.Group, bundle.Parts[0].Event)
+		if err != nil {
+			return Whole{}, err
+		}
+		return Read(ctx, first, bundle.Parts[0].Booking, reader, visit)
 	case bundle.InOneGroup():
 		withNights = true // again, now that it is known which events to load
 		err = txn.WithNights(ctx, ref, n, nil, read)

@@ -107,6 +107,9 @@ func PlanCancellation(ctx context.Context, ref *catalog.Event, reader txn.Reader
 	if err != nil {
 		return nil, err
 	}
+	if whole.Nights[0].Event != ref.No { // the log cancels a booking only by its first record
+		return nil, inventory.ErrUnknownBooking
+	}
 	r.booking = whole.Booking
 	refund, err := r.cancel()
 	if err != nil {
