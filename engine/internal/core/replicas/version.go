@@ -95,15 +95,16 @@ func (s *Set) Supports(want uint32) bool {
 	return true
 }
 
-// Upgrade makes a shard group follow the rules of this release, if all nodes support them: see [shard.Upgrade]. It does
-// nothing while the cluster has older nodes.
+// Upgrade makes a shard group follow the newest rules that all nodes support: see [shard.Upgrade]. During a rolling upgrade those
+// are the old release's, which a group lacks if it had no events until then. Nodes before raftfsm.Version16 log no rules.
 func (s *Set) Upgrade(ctx context.Context, group int) error {
 	var current uint32
-	want := raftfsm.ClusterVersion
-	if err := s.Reader(group).View(func(st *shard.State) { current = st.Version() }); err != nil || current >= want {
+	if err := s.Reader(group).View(func(st *shard.State) { current = st.Version() }); err != nil || current >= raftfsm.ClusterVersion {
 		return err
 	}
-	if version, err := s.Version(ctx, want); err != nil || version < want {
+	supported, err := s.Version(ctx, raftfsm.ClusterVersion)
+	want := min(supported, raftfsm.ClusterVersion)
+	if err != nil || want <= current || want < raftfsm.Version16 {
 		return err
 	}
 	var key shard.KeyFeed
@@ -111,7 +112,7 @@ func (s *Set) Upgrade(ctx context.Context, group int) error {
 	if _, err := s.Commit(ctx, group, &key); err != nil { // first, so that every upgraded group has its feed's secret
 		return err
 	}
-	_, err := s.Commit(ctx, group, &shard.Upgrade{Version: want})
+	_, err = s.Commit(ctx, group, &shard.Upgrade{Version: want})
 	return err
 }
 
