@@ -50,6 +50,15 @@ func TestExchangedTicketsKeepTheirDiscountsAcrossTheUpgrade(t *testing.T) {
 	n.move(season, 0, 180_00, "B-4", "A-4")
 }
 
+func TestExchangesBesideOldNodesGrantAVoucherOnce(t *testing.T) {
+	n := newNightsBesideOldNodes(t, func(_ int, s *engine.EventSpec) { s.Prices["circle"] = euros(10_00) })
+	id := n.sell(engine.HoldRequest{Voucher: "GIFT-CARD"}, "B-1", "B-2", "B-3") // 20.00 of the voucher are left
+	n.move(id, 1, 90_00, "B-1", "A-1")
+	n.move(id, 2, 180_00, "B-2", "A-2")
+	n.upgrade()
+	n.move(id, 0, 250_00, "B-3", "A-3")
+}
+
 func TestCancellationKeepsMoneyBesideOldNodes(t *testing.T) {
 	n := newNightsBesideOldNodes(t, withTaxedFees)
 	cancel := func(id string, keptOfFirstNight int64) {

@@ -23,7 +23,8 @@ type Exchange struct {
 	Leave    *boxoffice.ChangeTickets // ends the old tickets
 	Arrival  *boxoffice.Arrival       // has the new places and types, in the order of the old tickets
 	Channels []string                 // for each new ticket, the channel that it takes its place from
-	// WithOrigins means that the cluster can record where tickets come from. If not, they get the fees of the new night.
+	// WithOrigins means that the cluster can record where tickets come from. If not, they get the fees of the new night, and no
+	// more of a voucher's amount than they have.
 	WithOrigins bool
 }
 
@@ -68,7 +69,7 @@ func PriceExchange(to txn.View, b *account.Booking, x Exchange) error {
 		case source.costsAsMuch(index, today):
 			t.SetPrice(was.FullPrice(), was.Discount())
 		default:
-			journeys = append(journeys, journey{index: index, to: t, today: today})
+			journeys = append(journeys, journey{index: index, to: t, today: today, unrecorded: !x.WithOrigins})
 		}
 	}
 	if err := source.priceJourneys(journeys); err != nil {
@@ -207,6 +208,8 @@ type journey struct {
 	index int             // of the old ticket, in the pricer's night
 	to    *account.Ticket // the new ticket, with its place, type and charges
 	today int64           // the price of its new place
+	// unrecorded means that the new ticket gets no origin, so no later change could tell how much of a voucher it has taken.
+	unrecorded bool
 
 	full         int64 // its new price before the discount
 	discountSold int64 // the discount that it was sold with
@@ -228,11 +231,12 @@ func (p *pricer) priceJourneys(journeys []journey) error {
 			j.full = sale.fullPriceElsewhere(j.full, soldIn.priceOf(sold, ""), j.today)
 		}
 
-		// An earlier release has not recorded how much of a fixed amount is left, and has folded a package's voucher into its price.
+		// Without an origin, a ticket keeps the part of a fixed amount that it has, and a package's voucher is folded into its price.
 		voucher := VoucherOf(sale.charges.Settings, &sale.terms.HoldTerms).Voucher
-		isLost := sold.SoldAs < 0 && (voucher.Amount != nil || sale.terms.Package != nil)
+		lacksOrigin := sold.SoldAs < 0
+		keepsDiscount := voucher.Amount != nil && (lacksOrigin || j.unrecorded) || sale.terms.Package != nil && lacksOrigin
 		switch {
-		case sold.Voucher == "" || sale.foreign || isLost || isEqualPlace && voucher.Amount == nil:
+		case sold.Voucher == "" || sale.foreign || keepsDiscount || isEqualPlace && voucher.Amount == nil:
 			j.to.SetPrice(j.full, min(j.discountSold, j.full))
 		case voucher.Amount == nil:
 			discounted := []int64{j.full}
