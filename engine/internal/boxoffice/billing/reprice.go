@@ -20,6 +20,7 @@ type pricer struct {
 	tickets  []account.Ticket
 	charges  account.Charges // those of the sale, or today's if foreign
 	terms    boxoffice.PriceTerms
+	atSale   *pricing.List // the event's prices at the time of the sale
 	// foreign means that the tickets were not sold at this event's prices: they were imported, or the event had no prices then.
 	foreign   bool
 	inPackage bool             // the booking was sold as a package, whose prices do not depend on channels
@@ -48,6 +49,7 @@ func newPricer(v txn.View, b *account.Booking, night int) (*pricer, error) {
 	if err != nil {
 		return nil, err
 	}
+	p.atSale = pricesAtSale.List
 	p.foreign = b.Imported() || pricesAtSale.Currency != v.Prices.Currency
 	if p.foreign {
 		p.charges = account.Charges{List: v.Prices.List}

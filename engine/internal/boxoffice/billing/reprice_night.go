@@ -228,7 +228,7 @@ func (p *pricer) priceJourneys(journeys []journey) error {
 		j.discountSold = sold.Discount()
 		j.full = sold.FullPrice()
 		if !isEqualPlace {
-			j.full = sale.fullPriceElsewhere(j.full, soldIn.priceOf(sold, ""), j.today)
+			j.full = sale.fullPriceElsewhere(j.full, soldIn.singlePriceOf(sold), j.today)
 		}
 
 		// Without an origin, a ticket keeps the part of a fixed amount that it has, and a package's voucher is folded into its price.
@@ -250,6 +250,14 @@ func (p *pricer) priceJourneys(journeys []journey) error {
 		sale.shareVoucher(p.night, group)
 	}
 	return nil
+}
+
+// singlePriceOf returns today's general price of a ticket's place. If the place has none any more, as after its section was closed,
+// the price at the time of the sale stands in for it.
+func (p *pricer) singlePriceOf(t *account.Ticket) int64 {
+	places := AppendPlaces(nil, p.Chart, []uint32{t.Seat})
+	places[0].Type = t.Type
+	return cmp.Or(p.priceOf(t, ""), p.atSale.Price(places, "").Places[0].Price.Amount)
 }
 
 // fullPriceElsewhere returns the price of one of the night's tickets, before its discount, in a place that costs today. paid is that
