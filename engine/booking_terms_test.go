@@ -468,6 +468,20 @@ func TestVenueCountsABookingOnce(t *testing.T) {
 	}
 }
 
+func TestTicketOnAFreeNightShowsTheFeeOfItsSale(t *testing.T) {
+	n := newThreeNights(t, func(_ int, s *engine.EventSpec) {
+		s.Fees = map[string]pricing.Fee{"service": {Per: pricing.PerTicket, Amount: new(euros(1_00))}}
+	})
+	free := engine.EventSpec{VenueID: "house", EventDate: "2099-06-04", ChartID: "house", Series: "run"}
+	n.ids = append(n.ids, must(n.e.CreateEvent(t.Context(), free))(t).EventID)
+	id := n.sell(engine.HoldRequest{}, "A-1")
+	if price := n.move(id, 3, 1_00).Tickets[0].Price; price == nil || *price != euros(1_00) {
+		t.Errorf("the ticket costs %v", price)
+	}
+	n.move(id, 3, 1_00, "A-1", "B-1")
+	n.move(id, 0, 101_00, "B-1", "A-1")
+}
+
 func TestPackageKeepsItsSavingWhenItsFirstPlaceLosesItsPrice(t *testing.T) {
 	n := newThreeNights(t, nil)
 	id := n.sell(engine.HoldRequest{Package: "season"}, "A-1")

@@ -65,13 +65,13 @@ func loadDetail(v txn.View, n uint32) (*account.Detail, error) {
 }
 
 // currencyOfTickets returns Detail.Currency. A move gives a record a new hold, with the prices of that time. An imported booking has
-// a currency of its own, and may have no prices.
+// a currency of its own, and may have no prices. A night without prices can have tickets with the fees of another night's sale.
 func currencyOfTickets(v txn.View, record *inventory.Booking, tickets boxoffice.TicketList) (string, error) {
 	prices, err := v.PricesAt(v.Office.PriceTerms(v.No, record.Hold).Hold)
 	switch {
 	case err != nil:
 		return "", err
-	case record.Money != inventory.MoneyElsewhere:
+	case record.Money != inventory.MoneyElsewhere && prices.Currency != "":
 		return prices.Currency, nil
 	case !slices.ContainsFunc(tickets, func(t boxoffice.Ticket) bool { return !t.Ended && t.Amount > 0 }):
 		return "", nil
