@@ -468,6 +468,15 @@ func TestVenueCountsABookingOnce(t *testing.T) {
 	}
 }
 
+func TestMoveWithinANightThatIsOverOverridesNothing(t *testing.T) {
+	n := newThreeNights(t, nil)
+	id := n.sell(engine.HoldRequest{}, "A-1")
+	n.clock.Advance(33 * 24 * time.Hour)
+	if b := must(n.e.MoveBooking(t.Context(), engine.MoveRequest{BookingID: id, EventID: n.ids[0], Seats: map[string]string{"A-1": "A-2"}}))(t); len(b.Warnings) > 0 {
+		t.Errorf("the warnings are %+v", b.Warnings)
+	}
+}
+
 func TestTicketOnAFreeNightShowsTheFeeOfItsSale(t *testing.T) {
 	n := newThreeNights(t, func(_ int, s *engine.EventSpec) {
 		s.Fees = map[string]pricing.Fee{"service": {Per: pricing.PerTicket, Amount: new(euros(1_00))}}

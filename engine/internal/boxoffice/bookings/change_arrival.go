@@ -94,7 +94,7 @@ func (r *Change) lateExchange(v txn.View) []chart.Problem {
 	}
 	switch to := v.At(r.To.No); {
 	case !v.Loaded(r.To.No), to.Offsale == 0:
-	case isOver(to):
+	case isOver(to) && r.overrides():
 		return []chart.Problem{{Where: "event_id", Problem: fmt.Sprintf("overridden: %s is over", to.ID)}}
 	case to.Settings.ShowTime != "" && to.Settings.StartsAt.UnixMilli() <= v.Now:
 		return []chart.Problem{{Where: "event_id", Problem: fmt.Sprintf("%s has already begun", to.ID)}}
