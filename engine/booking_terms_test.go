@@ -1,6 +1,8 @@
 package engine_test
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"testing"
@@ -8,7 +10,9 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/internal/boxoffice/bookings"
 	"github.com/usherhq/usher/engine/internal/boxoffice/mailing"
+	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/engine/payment"
@@ -16,6 +20,8 @@ import (
 	"github.com/usherhq/usher/engine/report"
 	"github.com/usherhq/usher/engine/tax"
 	"github.com/usherhq/usher/engine/till"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
 )
 
 // These tests follow the terms of a sale, and its money, through exchanges and over several nights.
@@ -497,4 +503,27 @@ func TestPackageKeepsItsSavingWhenItsFirstPlaceLosesItsPrice(t *testing.T) {
 	n.move(id, 1, 180_00, n.read(id).Tickets[0].TicketID, "A-2")
 	mustChange(t, n.e, n.ids[0], func(s *engine.EventSpec) { delete(s.Prices, "stalls") })
 	n.move(id, 1, 144_00, "A-2", "B-2") // 60.00 of 100.00 is 24.00 of 40.00
+}
+
+// TestConcurrentMovesGrantAVoucherOnce plans a move on one night, and commits it after a move on another night.
+func TestConcurrentMovesGrantAVoucherOnce(t *testing.T) {
+	n := newThreeNights(t, func(_ int, s *engine.EventSpec) {
+		s.Prices = categoryPrices{"stalls": euros(40_00), "circle": euros(10_00)}
+	})
+	id := n.sell(engine.HoldRequest{Voucher: "GIFT-CARD"}, "B-1", "B-2") // 30.00 of the voucher are left
+	n.move(id, 1, 0, "B-2", "B-2")
+
+	first := refOf(t, n.e, n.ids[0])
+	move := &bookings.Change{Action: boxoffice.ActionExchange, Booking: 1, Seats: map[string]string{"B-1": "A-1"}, Version18: true}
+	var plan *bookings.PlannedChange
+	noError(t, txn.WithNights(t.Context(), first, 1, nil, func(v txn.View) (err error) {
+		plan, err = bookings.PlanChange(v, move, inventory.Key{})
+		return err
+	}))
+	n.move(id, 1, 0, "B-2", "A-2")
+	res, err := n.e.Parts().Replicas.Commit(t.Context(), first.Group, plan.Command)
+	if err := cmp.Or(err, res.Err); !errors.Is(err, engine.ErrBookingChanged) {
+		t.Fatalf("the outdated move: %v", err)
+	}
+	n.move(id, 0, 30_00, "B-1", "A-1")
 }

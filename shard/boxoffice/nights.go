@@ -23,6 +23,10 @@ type ChangeNights struct {
 	Keep    int64   // if no night is left: how much to keep of the booking's remaining money
 	Payment Payment // of all nights
 	Key     inventory.Key
+
+	// Revisions has, by the index of a night, the Tickets.Revision that the change was priced with; 0: any. It is for nights whose
+	// tickets share a voucher with those that change, and needs shard.OriginsVersion.
+	Revisions []uint32
 }
 
 var opChangeNights = opcode.Define[ChangeNights](opcode.Op{Number: 228, Since: shard.SeasonsVersion, Office: true})
@@ -34,7 +38,7 @@ func (c *ChangeNights) RequestKey() (uint32, *inventory.Key) { return c.Event, &
 
 // MinVersion implements [opcode.Versioned].
 func (c *ChangeNights) MinVersion() uint32 {
-	if c.To != nil && len(c.To.Origins) > 0 {
+	if len(c.Revisions) > 0 || c.To != nil && len(c.To.Origins) > 0 {
 		return shard.OriginsVersion
 	}
 	return 0
@@ -57,6 +61,7 @@ func (c *ChangeNights) Fields(f *fields.Fields) {
 		}
 		c.To.list(f)
 	}
+	f.U32s(&c.Revisions, shard.MaxItems)
 }
 
 // listNight lists a change with its length, so that it can get further fields.
@@ -106,6 +111,12 @@ func (c *ChangeNights) apply(o *Office, now int64, out *shard.Result) {
 func (o *Office) RefuseNights(now int64, c *ChangeNights, out *shard.Result) error {
 	if out.Event = c.Event; !o.seats.BookingIsShown(c.Event, c.Booking) {
 		return inventory.ErrUnknownBooking
+	}
+	// This is not checked again after a payment. Until then tickets can only be cancelled, which changes no ticket's discount.
+	for i, night := range o.seats.BundleOf(c.Event, c.Booking).Parts {
+		if i < len(c.Revisions) && c.Revisions[i] != 0 && c.Revisions[i] != o.Tickets(night.Event, night.Booking).Revision {
+			return ErrBookingChanged
+		}
 	}
 	return c.refuse(o, now, o.isPaying(c.Event, c.Booking), out)
 }

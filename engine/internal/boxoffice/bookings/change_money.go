@@ -2,6 +2,7 @@ package bookings
 
 import (
 	"context"
+	"slices"
 
 	"github.com/usherhq/usher/engine/internal/boxoffice/account"
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
@@ -52,6 +53,23 @@ func (p *planner) priceMove(cmd *boxoffice.ChangeTickets) error {
 		copy(cmd.Payment.Currency[:], p.Prices.Currency)
 	}
 	return nil
+}
+
+// revisionsOfVoucherNights returns boxoffice.ChangeNights.Revisions. Exchanges spread the tickets of one voucher over several nights,
+// and two concurrent moves on different nights would each grant what is left of its amount.
+func (r *Change) revisionsOfVoucherNights(v txn.View) (revisions []uint32) {
+	wasExchanged := func(t account.Ticket) bool { return t.Departed || t.Arrived() }
+	usesVoucher := func(t account.Ticket) bool { return t.Voucher != "" && (!t.Ended || t.Resale == account.Listed) }
+	for i, night := range r.booking.Nights {
+		if !slices.ContainsFunc(night.Tickets, wasExchanged) || !slices.ContainsFunc(night.Tickets, usesVoucher) {
+			continue
+		}
+		if revisions == nil {
+			revisions = make([]uint32, len(r.booking.Nights))
+		}
+		revisions[i] = v.Office.Tickets(night.Event, night.Record).Revision
+	}
+	return revisions
 }
 
 // cancel works out the money of the commands that cancel tickets, one for each night, and puts it into them. Without commands it is

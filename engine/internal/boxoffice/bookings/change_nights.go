@@ -194,6 +194,9 @@ func planNights(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error
 			return nil, err
 		}
 	}
+	if r.Action == boxoffice.ActionExchange && r.Version18 {
+		cmd.Revisions = r.revisionsOfVoucherNights(v)
+	}
 	if due := cmd.Payment.Amount; due > 0 {
 		cmd.Payment = r.Payment
 		cmd.Payment.Amount = due
