@@ -9,6 +9,9 @@
 //   - preview.go applies a planned command to a copy of the booking, and compares the two ledgers.
 //   - ticket_figures.go divides a night's money among its tickets, and receipt.go sums a ledger up for buyers and tills.
 //
+// Three lists are easily confused. The journal is what the state stores: a [Record] for each refund, transfer or tax note. The ledger
+// is what callers see, and is derived from the payments, the journal and the disputes. A line is a ledger entry while it is being built.
+//
 // All amounts are in minor units, and all times in unix ms.
 package account
 

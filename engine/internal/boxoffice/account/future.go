@@ -13,7 +13,7 @@ import (
 )
 
 // This file writes the journal records that the log will write for a command. Each method names its counterpart in package shard or
-// boxoffice. It decides no amounts: the command has them.
+// boxoffice, and must change with it. It decides no amounts: the command has them.
 
 const (
 	later       = 1 << 46        // the time of a planned change, which is after that of any real record

@@ -17,7 +17,8 @@ type taxes struct {
 	byRecord []*Pool // by the index in the journal; nil for a record without tax
 }
 
-// trail is the tax of one night.
+// trail is the tax of one night while its journal is replayed. Payments and transfers add money to open, and refunds and kept money
+// take it out again, with the tax that it was charged.
 type trail struct {
 	payments    map[uint32]*Pool // the night's share of each payment that has tax; nil if the night has none
 	adjustments []adjustment

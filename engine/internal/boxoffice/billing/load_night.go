@@ -120,12 +120,17 @@ func addChannels(ev *inventory.Event, hold uint32, terms *boxoffice.PriceTerms, 
 	var counted map[uint32]uint32 // by area
 	for i := range tickets {
 		t := &tickets[i]
-		area, _, inArea := inventory.SplitCode(t.Seat)
-		switch _, isOfChannel := slices.BinarySearch(terms.Channel.Seats, t.Key); {
-		case isOfChannel:
+		if _, isOfChannel := slices.BinarySearch(terms.Channel.Seats, t.Key); isOfChannel {
 			t.Channel = terms.Channel.Name
-		case terms.Seats != nil || t.Arrived():
+			continue
+		}
+		if terms.Seats != nil || t.Arrived() { // the terms say that it is of the general sale, or addOrigins knows its channel
+			continue
+		}
+
 		// The sale has stored no terms. A seat remembers its channel even after that has ended, but an area only counts present places.
+		area, _, inArea := inventory.SplitCode(t.Seat)
+		switch {
 		case t.Key < ev.Seats():
 			t.Channel = ev.Channel(t.Key)
 		case inArea && !t.Ended:

@@ -107,8 +107,9 @@ func (p *pricer) pricerOfTarget(to txn.View) (*pricer, error) {
 	return &pricer{View: to, charges: charges, inPackage: p.inPackage}, nil
 }
 
-// saleOf returns the pricer of the night that has sold the ticket with an index, and where to find the ticket as it was sold: its
-// pricer and its index. If an earlier release has not recorded that ticket, the present one stands in for it.
+// saleOf follows the ticket with an index back to its sale. sale is the pricer of the night that has sold it, which has its voucher
+// and its package. soldIn.tickets[soldAs] is the ticket as it was when it left that night, so soldIn is usually sale. If an earlier
+// release has not recorded that ticket, the present ticket stands in for it, and soldIn is p.
 func (p *pricer) saleOf(index int) (sale, soldIn *pricer, soldAs int, err error) {
 	t := &p.tickets[index]
 	sale = p
@@ -203,7 +204,7 @@ func (p *pricer) priceImported(index int, t *account.Ticket, target *pricer) err
 	return nil
 }
 
-// journey is a ticket that gets a new price away from the night of its sale, or on its way back.
+// journey is a ticket that needs a new price because it is exchanged for another night, or because it moves after such an exchange.
 type journey struct {
 	index int             // of the old ticket, in the pricer's night
 	to    *account.Ticket // the new ticket, with its place, type and charges

@@ -62,7 +62,8 @@ type Change struct {
 	Override bool // the caller accepts that the change breaks the event's rules; buyers cannot
 	// Mixed means that the cluster may have older nodes, which know only positional commands: see change_positional.go.
 	Mixed bool
-	// Version18 means that the cluster has shard.OriginsVersion.
+	// Version18 means that the cluster has shard.OriginsVersion: an exchange can record the sale of its tickets, and the cancellation
+	// of a whole booking can say which nights keep money.
 	Version18 bool
 
 	booking *account.Booking // set by PlanChange, unless the change moves no money
