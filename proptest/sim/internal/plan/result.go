@@ -41,7 +41,7 @@ func RarePaths() []string {
 		// the workloads
 		"unknown outcome", "late retry", "seat contested", "area sold out", "limit enforced", "hold expired", "multi-group booking",
 		"multi-group rejection", "payment declined", "capture failed", "provider response lost", "move", "partial refund", "draw verified",
-		"exchange", "exchange paid", "exchange declined", "exchange contested", "exchange retried", "night cancelled",
+		"exchange", "exchange paid", "exchange declined", "exchange contested", "exchange retried", "exchange with a voucher", "night cancelled",
 		"admission", "webhook repeated", "claim through gateway", "watcher resumed", "watcher stale", "restore to a moment", "erasure verified",
 		"mail deferred", "mail repeated after a lost reply", "mail repeated after a failover", "postponement mailed",
 		"request changed", "nothing fitted", "offer in a presale", "offer after a failover", "offer accepted", "offer booked", "offer expired",

@@ -124,7 +124,7 @@ func randomClaim(ev *event, manyNights bool) engine.HoldRequest {
 			r.Tickets[0].Type = earlyBird
 		}
 	}
-	if script.Vouchers && r.EventID != "" && !slices.Contains(series, ev) && kernel.OneIn(2) {
+	if script.Vouchers && r.EventID != "" && kernel.OneIn(2) {
 		r.Voucher = halfPrice
 	}
 	if kernel.OneIn(10) {
@@ -272,6 +272,9 @@ func (b *buyer) countTaken(sign int) {
 		ev := eventByID(p.EventID)
 		ev.inPit += sign * places(p.Areas)
 		ev.earlyBirds += sign * b.earlyBirdsIn(ev)
+	}
+	if b.request.Voucher != "" { // the use stays with the night of the sale
+		ev := eventByID(b.request.EventID)
 		ev.vouchers += sign * b.vouchersIn(ev)
 	}
 }

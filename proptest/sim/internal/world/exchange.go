@@ -86,6 +86,9 @@ func (b *buyer) exchanged(moved engine.Booking, to *event, seats []string, s spa
 	b.parts = slices.DeleteFunc([]engine.HoldItem{b.parts[0], there}, func(p engine.HoldItem) bool { return len(p.SeatIDs) == 0 })
 	to.sold(b, seats...)
 	count("exchange")
+	if b.request.Voucher != "" {
+		count("exchange with a voucher")
+	}
 	if b.cost(moved.Tickets...) > b.cost(b.booking.Tickets...) {
 		count("exchange paid")
 	}

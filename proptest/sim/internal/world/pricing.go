@@ -108,12 +108,17 @@ func (ev *event) checkVoucher(ctx context.Context, e *engine.Engine) error {
 	if err != nil {
 		return err
 	}
-	want := 0
+	uses, tickets := 0, 0
 	for _, b := range buyers {
-		want += b.vouchersIn(ev)
+		uses += b.vouchersIn(ev)
+		tickets += b.vouchersIn(ev) * len(placeNames(b.parts))
 	}
-	if got[0].Used != want {
-		return fmt.Errorf("%d buyers use the voucher, but it counts %d", want, got[0].Used)
+	if got[0].Used != uses {
+		return fmt.Errorf("%d buyers use the voucher, but it counts %d", uses, got[0].Used)
+	}
+	// A ticket counts on the night of its sale, wherever it is. Listed tickets count too, but buyers do not have them in their parts.
+	if slices.Contains(series, ev) && !script.Resale && got[0].TicketsUsed != tickets {
+		return fmt.Errorf("%d tickets have the voucher, but it counts %d", tickets, got[0].TicketsUsed)
 	}
 	return nil
 }
