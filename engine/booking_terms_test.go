@@ -208,6 +208,15 @@ func TestExchangeLeavesTheFeePerBookingWithItsChannel(t *testing.T) {
 	n.wantItem(report.ByChannel, "fans", 1, 103_00, 0)
 }
 
+func TestExchangedTicketHasNoShareOfKeptMoney(t *testing.T) {
+	n := newThreeNights(t, nil)
+	id := n.sell(engine.HoldRequest{}, "A-1", "B-1")
+	must(n.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: id, SeatIDs: []string{"B-1"}, KeepAll: true}))(t)
+	n.move(id, 1, 140_00)
+	n.wantItem(report.ByCategory, "stalls", 1, 100_00, 0)
+	n.wantItem(report.ByCategory, "circle", 0, 40_00, 0)
+}
+
 func TestExchangeThereAndBackKeepsAnEarlierPrice(t *testing.T) {
 	n := newThreeNights(t, nil)
 	single, season := n.sell(engine.HoldRequest{}, "A-1"), n.sell(engine.HoldRequest{Package: "season"}, "A-2")

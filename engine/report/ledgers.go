@@ -20,7 +20,8 @@ type LedgerQuery struct {
 	Since   time.Time // only ledgers with an entry or a payout at this time or later; zero: all
 }
 
-// Share is one event's share of a booking's ledger. Most bookings have one event, and so one share.
+// Share is one event's share of a booking's ledger. Most bookings have one event, and so one share. A share is read without the
+// tickets of the other events, so its ForResale is too low if their listings would use up a chargeback first.
 type Share struct {
 	EventID, BookingID string
 	Tickets            int // the booking's valid tickets for this event

@@ -25,6 +25,11 @@ type TicketFigures struct {
 	weight   int64 // in the division that is in progress
 }
 
+// amountLeft returns how much of the ticket's amount has not been taken back so far.
+func (f *TicketFigures) amountLeft() int64 {
+	return f.ticket.Amount - (f.Refunded - f.forMoves) - f.Kept - f.ChargedBack + f.Transferred
+}
+
 // noTicket stands in for the tickets of a night that has lost its list, so that the night's money has a place.
 var noTicket = Ticket{Charges: NoCharges}
 
@@ -124,7 +129,8 @@ func (d division) divideLedger(l *ledger.Ledger, forExchanges int64) {
 		forResales += onlyIf(isRefund && e.Reason == ledger.Resale, e.Amount)
 	}
 	// An exchange for another night ends its old tickets with their amounts, so its refund counts like that of a cancellation.
-	forMoves = max(forMoves-forExchanges, 0)
+	forExchanges = min(forExchanges, forMoves)
+	forMoves -= forExchanges
 
 	// The tickets' amounts do not include what moves have refunded, so the tickets that have moved share that money. Tickets from other
 	// nights get their amounts. The rest of what came in, which includes the fees per booking, goes to the sale's tickets in proportion.
@@ -138,11 +144,16 @@ func (d division) divideLedger(l *ledger.Ledger, forExchanges int64) {
 		f.forMoves = part
 	})
 
-	// A resale refunds its own ticket. All other money that has left the night is taken back from the tickets that have ended.
+	// A resale refunds its own ticket, and an exchange takes the money of the tickets that it has ended. All other money that has left
+	// the night is taken back from any tickets that have ended.
 	refund := func(f *TicketFigures, part int64) { f.Refunded += part }
 	excess := d.divideUpTo(forResales, func(f *TicketFigures) int64 { return onlyIf(f.ticket.Resale == Resold, f.ticket.Amount) }, refund)
-	d.takeBack(l.Refunded-forMoves-forResales+excess, refund)
-	d.takeBack(transferredOut, func(f *TicketFigures, part int64) { f.Transferred -= part })
+	transferOut := func(f *TicketFigures, part int64) { f.Transferred -= part }
+	departed := func(f *TicketFigures) int64 { return onlyIf(f.ticket.Departed, f.amountLeft()) }
+	transferredOut = d.divideUpTo(transferredOut, departed, transferOut)
+	excess += d.divideUpTo(forExchanges, departed, refund)
+	d.takeBack(l.Refunded-forMoves-forExchanges-forResales+excess, refund)
+	d.takeBack(transferredOut, transferOut)
 	d.takeBack(l.Kept, func(f *TicketFigures, part int64) { f.Kept += part })
 	d.takeBack(l.ChargedBack, func(f *TicketFigures, part int64) { f.ChargedBack += part })
 	d.divide(l.Owed, func(f *TicketFigures) int64 { return f.Refunded }, func(f *TicketFigures, part int64) { f.Owed += part })
@@ -159,10 +170,7 @@ func (d division) divideLedger(l *ledger.Ledger, forExchanges int64) {
 // takeBack divides money that was refunded, kept or charged back. It draws on the cancelled tickets first, and then on what is left
 // of each ticket's payment. Only a chargeback can exceed that: it then draws on what was kept, and last on all that was paid.
 func (d division) takeBack(amount int64, give giver) {
-	amount = d.divideUpTo(amount, func(f *TicketFigures) int64 {
-		gone := f.Refunded - f.forMoves + f.Kept + f.ChargedBack - f.Transferred
-		return onlyIf(f.Cancelled, f.ticket.Amount-gone)
-	}, give)
+	amount = d.divideUpTo(amount, func(f *TicketFigures) int64 { return onlyIf(f.Cancelled, f.amountLeft()) }, give)
 	amount = d.divideUpTo(amount, func(f *TicketFigures) int64 { return f.Net() - f.Kept }, give)
 	amount = d.divideUpTo(amount, func(f *TicketFigures) int64 { return f.Net() }, give)
 	d.divide(amount, byPaid, give)
