@@ -536,3 +536,16 @@ func TestConcurrentMovesGrantAVoucherOnce(t *testing.T) {
 	}
 	n.move(id, 0, 30_00, "B-1", "A-1")
 }
+
+func TestChargebackLowersTheResalesOfSeveralNightsOnce(t *testing.T) {
+	n := newThreeNights(t, withTaxedFees)
+	id := n.sellAtTill(engine.HoldRequest{Package: "season"}, "card", "A-1")
+	must(n.e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: id}))(t)
+	n.loseDispute(id, 70_00)
+	l := n.read(id).Ledger
+	for i, want := range []int64{0, 52_38, 61_19} {
+		if got := l.OfEvent(n.ids[i]).ForResale; got != want {
+			t.Errorf("night %d has %d for resale, want %d", i, got, want)
+		}
+	}
+}

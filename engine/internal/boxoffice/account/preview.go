@@ -118,13 +118,19 @@ func (b *Booking) forResale() (byNight []int64) {
 		return byNight
 	}
 
+	// The nights are resold one after the other, so that each finds the chargebacks that the earlier ones have left. That takes a
+	// ledger for each night. Without details those have no tax, which is most of their cost.
+	f := b.future()
+	for night := range f.Nights {
+		f.Nights[night].Detail = nil
+	}
+	before := figuresOfLines(f.keepBooks().lines).Refunded
 	for night, listed := range byNight {
 		if listed > 0 {
-			f := b.future()
 			f.refund(night, listed, shard.RefundForResale)
-			added := figuresOfLines(f.settle()).Refunded - figuresOfLines(b.keepBooks().lines).Refunded
-			byNight[night] = max(added, 0)
-			b = &f.Booking // the next night's resale finds the chargebacks used up
+			after := figuresOfLines(f.settle()).Refunded
+			byNight[night] = max(after-before, 0)
+			before = after
 		}
 	}
 	return byNight
