@@ -321,7 +321,10 @@ func (e *instance) planChange(ctx context.Context, ref *catalog.Event, r *bookin
 	case len(r.Payment.Method) == 0:
 		return nil, &PaymentRequiredError{Money{Amount: plan.Payment.Amount, Currency: r.Night.Prices.Currency}}
 	}
-	return plan.Command, e.payments.Check(identityFrom(ctx), string(r.Payment.Method), r.Payment.Options)
+	if err := e.payments.Check(identityFrom(ctx), string(r.Payment.Method), r.Payment.Options); err != nil {
+		return nil, err
+	}
+	return plan.Command, e.refuseReusedPayment(ctx, ref, r)
 }
 
 // overriddenRules returns the warnings for a change that was made.

@@ -125,6 +125,10 @@ type AreaMove struct {
 //
 // The orphan policy and the sale period do not apply. If the tickets then break a ticket rule, Booking.Warnings says so.
 //
+// A surcharge that the caller has taken itself is identified by its method and its reference. If it has already bought this move,
+// MoveBooking returns the booking, whatever the request's idempotency key is. If it has bought a move, but the booking has other
+// tickets now or the amount differs, every rejection is an *AlreadyBookedError.
+//
 // Errors: *SeatsUnavailableError; *PaymentRequiredError if the new seats cost more and the request has no payment;
 // *PaymentDeclinedError, *PaymentFailedError and *PaymentPendingError as in Book (retry the request with its
 // idempotency key for the result of a pending one); ErrPaymentOpen while another move of the booking is being paid;
@@ -149,6 +153,9 @@ func (eng *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, err
 		ReadBack: func(_ *catalog.Event, res *shard.Result) (shard.Result, error) { return *res, nil },
 	}
 	res, err := retrySearch(r.Best, func() (shard.Result, error) { return changeTickets(ctx, e, change, nil, op) })
+	if replicas.IsRejection(err) {
+		return e.movedBefore(ctx, ref, change, err)
+	}
 	if move := res.PendingMove(); err == nil && move != 0 {
 		res.Version, err = 0, e.awaitMovePayment(ctx, ref, move)
 	}

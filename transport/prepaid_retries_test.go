@@ -2,6 +2,7 @@ package transport
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -109,5 +110,46 @@ func TestForgottenHoldKeepsItsScope(t *testing.T) {
 	h.payWith(unpaid, payment, own).fails(404, "unknown_hold")
 	for _, denied := range []reply{as("bob", own), as("ann", other), h.payWith(hold, payment, other), h.payWith(hold, externalPayment("order-2", 5000), other)} {
 		denied.fails(404, "unknown_hold").lacks(booking)
+	}
+}
+
+// TestPrepaidMoveRetryGetsItsBooking: after a rejection, the shop would refund a surcharge that has bought the seats.
+func TestPrepaidMoveRetryGetsItsBooking(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct{ claim, move string }{
+		"another seat":      {`"seat_ids":["s1"]`, `"seats":{"s1":"s2"}`},
+		"another night":     {`"seat_ids":["s1"]`, `"event_id":"NIGHT","seats":{"s1":"s2"}`},
+		"the best seat":     {`"seat_ids":["s1"]`, `"best":{"quantity":1,"category":"gold"},"best_for":["s1"]`},
+		"one of two places": {`"areas":[{"area_id":"hill","quantity":2}]`, `"seats":{"hill":"pit"}`},
+		"counted places":    {`"areas":[{"area_id":"hill","quantity":2}]`, `"areas":[{"area_id":"hill","to_area_id":"pit","quantity":1}]`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			h := newServer(t, withClock, withAreas, provider("external", must(payment.NewExternal())))
+			nights, _ := h.season(2040, "hall", "hall")
+			booking := h.pay(h.claim(nights[0], "ann", tt.claim).is(201).str("hold_id")).is(201).location()
+			wish := strings.Replace(tt.move, "NIGHT", nights[1], 1)
+			due := h.post(booking+"/move/preview", "{"+wish+"}").is(200).shown("due")
+			move := func(reference string, cents any, key string) reply {
+				return h.post(booking+"/move", "{"+wish+`,"payment":`+externalPayment(reference, cents)+"}", "Idempotency-Key: "+key)
+			}
+			first := move("extra-1", due, "first").is(200)
+			ledger := h.settled(booking).shown("ledger")
+			retry := func(key string) {
+				t.Helper()
+				again := move("extra-1", due, key).is(200)
+				again.require(again.shown("tickets") == first.shown("tickets") && again.shown("ledger") == ledger, "with the key %s, want the ledger %s", key, ledger)
+			}
+			retry("second")
+			retry("second") // the log now has a rejection for this key
+			h.clock.Advance(72 * time.Hour)
+			enginetest.Drain(t, h.engine)
+			retry("first")
+
+			h.delete(booking).is(200)
+			move("extra-1", due, "cancelled").fails(409, "already_booked").field("booking_id", first.str("booking_id"))
+			move("extra-1", 1, "amount").fails(409, "already_booked")
+			move("extra-2", due, "reference").fails(409, "booking_changed")
+		})
 	}
 }

@@ -164,9 +164,12 @@ func (m *moves) init(seats *shard.State) {
 }
 
 // isPaying reports whether a change of any night of a booking is being paid.
-func (o *Office) isPaying(event, booking uint32) bool {
+func (o *Office) isPaying(event, booking uint32) bool { return o.OpenMove(event, booking) != 0 }
+
+// OpenMove returns the move of any night of a booking that is being paid; 0: there is none. Read-only.
+func (o *Office) OpenMove(event, booking uint32) uint32 {
 	at := o.seats.NightOf(event, booking)
-	return o.moves.open[bookingRef{at.Event, at.Booking}] != 0
+	return o.moves.open[bookingRef{at.Event, at.Booking}]
 }
 
 // followPayments continues the resales and the moves whose payments have changed.

@@ -1040,6 +1040,7 @@ paths:
       - unknown_event
       - unknown_seat
       - unknown_area
+      - already_booked
       - idempotency_mismatch
   /v1/bookings/{booking_id}/move/preview:
     post:

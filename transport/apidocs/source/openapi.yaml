@@ -106,13 +106,15 @@ info:
     If the earlier request is still in flight, it waits for the result. It changes nothing, even if its order details differ. As with
     every retry, `status` is `booked`, so read the booking to learn whether it was cancelled since.
 
+    Likewise, a move whose method and `reference` have already bought it gets the booking, as long as that has the new tickets. If the
+    first attempt was paid but could not be made, the ledger has its refund, and a retry is rejected too. Give each surcharge its own `reference`.
+
     After a rejection it is safe to refund the buyer, except in these cases:
 
     | Rejection | First |
     |---|---|
-    | [`already_booked`](/docs/api/errors#already_booked) | Read the booking in `booking_id`. The hold was paid with another reference or another `amount`, and the buyer has the seats. Refund only a second payment |
+    | [`already_booked`](/docs/api/errors#already_booked) | Read the booking in `booking_id`. The hold was paid with another reference or another `amount`, and the buyer has the seats. Or the reference has bought a move, but with another `amount` or to other tickets than the booking has now. Refund only a second payment |
     | [`idempotency_mismatch`](/docs/api/errors#idempotency_mismatch) | Send the request with a new key |
-    | Of a move whose first attempt had another key, or is over 24 hours old | Look for your reference among the `payment_id`s in the booking's [ledger](/docs/api/bookings#the-ledger) |
     | Of a booking that got 202 more than 24 hours ago | Search the [holder's bookings](/docs/api/bookings#list-bookings) for your reference, since a late payment books a new hold |
 
     A malformed payment or order, and a booking's wrong `amount`, are rejected at every attempt. They are not logged, so you can correct them
@@ -365,7 +367,7 @@ components:
         paid: {$ref: '#/components/schemas/Money', description: 'With `amount_mismatch`: the amount of the payment.'}
         due: {$ref: '#/components/schemas/Money', description: The amount due for the seats.}
         lost: {type: boolean, description: 'With `ticket_invalid` or `ticket_ended`: the ticket is genuine, but a restore has lost its sale, or the move or reissue that made it.'}
-        booking_id: {type: string, description: 'With `already_booked` for a payment: the hold''s booking.'}
+        booking_id: {type: string, description: 'With `already_booked` for a payment: the booking that is already paid.'}
         checkin_id: {type: string, description: 'With `already_checked_in`: the ticket''s existing check-in.'}
         checked_in_at: {type: string, format: date-time, description: When the ticket was checked in.}
         door: {type: string, description: Where the ticket was checked in.}

@@ -80,16 +80,17 @@ func readReceipt(method string, options json.RawMessage) Receipt {
 
 // Matches reports whether the receipt is that of a recorded payment. A receipt without a reference matches none.
 func (r *Receipt) Matches(method, paymentID string, amount payment.Money) bool {
-	return r.names(method, paymentID) && (r.Amount == payment.Money{} || r.Amount.Matches(amount))
+	return r.Names(method, paymentID) && (r.Amount == payment.Money{} || r.Amount.Matches(amount))
 }
 
 // IsPaying reports whether a checkout may still buy its seats with the receipt's payment.
 func (r *Receipt) IsPaying(c *shard.CheckoutInfo) bool {
 	undecided := c.State == shard.CheckoutPaying || c.State == shard.CheckoutLapsed
-	return undecided && r.names(c.Method, readReceipt(c.Method, c.Options).Reference)
+	return undecided && r.Names(c.Method, readReceipt(c.Method, c.Options).Reference)
 }
 
-func (r *Receipt) names(method, paymentID string) bool {
+// Names reports whether the receipt has the method and the id of a recorded payment, whatever its amount.
+func (r *Receipt) Names(method, paymentID string) bool {
 	return r.Reference != "" && r.Reference == paymentID && r.method == method
 }
 
