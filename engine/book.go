@@ -108,6 +108,8 @@ type attempt struct {
 	order   boxoffice.Order
 	keyed   bool // the caller gave an idempotency key, so the log may know the request
 	bundle  bool // the hold spans several events, which the log calls a bundle
+
+	subscriber string // the hold's holder, if addSubscriber has completed the order
 }
 
 func (e *instance) newAttempt(ctx context.Context, r *BookRequest) (*attempt, error) {
@@ -213,7 +215,7 @@ func (a *attempt) checkHold(ctx context.Context) error {
 			return err
 		}
 		if info.Renewal {
-			if err := addSubscriber(ctx, a.ref, a.cmd.Hold, &a.order); err != nil {
+			if err := a.addSubscriber(ctx, info.Holder); err != nil {
 				return err
 			}
 		}
@@ -288,7 +290,7 @@ func (a *attempt) rejected(ctx context.Context, cause error) (_ Booking, err err
 // propose writes the checkout to the log. The key makes retries one checkout.
 func (a *attempt) propose(ctx context.Context) (shard.Result, error) {
 	if !a.order.IsZero() { // needs no txn.Request.Former: orders were introduced after API keys
-		return a.e.replicas.Commit(ctx, a.ref.Group, &boxoffice.PayOrder{Pay: a.cmd, Order: a.order})
+		return a.e.replicas.Commit(ctx, a.ref.Group, &boxoffice.PayOrder{Pay: a.cmd, Order: a.order, CopiedFrom: a.subscriber})
 	}
 	res, err := a.request.Propose(ctx, new(a.cmd), true)
 	return res, cmp.Or(err, res.Err)

@@ -106,6 +106,23 @@ func (eng *Engine) BookOver(ctx context.Context, r BookRequest, happens func()) 
 	return a.rejected(ctx, err)
 }
 
+// BookAround is a first Book, with a call of happens just before its payment begins.
+func (eng *Engine) BookAround(ctx context.Context, r BookRequest, happens func()) (Booking, error) {
+	a, err := instanceOf(eng).newAttempt(ctx, &r)
+	if err != nil {
+		return Booking{}, err
+	}
+	if err := a.checkHold(ctx); err != nil {
+		return Booking{}, err
+	}
+	happens()
+	res, err := a.propose(ctx)
+	if err != nil {
+		return Booking{}, err
+	}
+	return a.awaitOutcome(ctx, res.Number)
+}
+
 // NewReports returns a service like that of Reports, with a cache of its own.
 func (eng *Engine) NewReports() *report.Service {
 	e := instanceOf(eng)

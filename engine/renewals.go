@@ -16,6 +16,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/group"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -138,7 +139,13 @@ func (e *instance) addRenewalHold(ctx context.Context, it *renewal.Item, g int, 
 
 // addSubscriber completes the order for a renewal's hold with the details of last season's booking. It reads that booking from a
 // current replica, because a lagging one may still have details that were erased.
-func addSubscriber(ctx context.Context, ref *catalog.Event, hold uint32, order *boxoffice.Order) error {
+//
+// An erasure may still come between that read and the payment. Only cluster version 18 can tell, so nothing is copied before it.
+func (a *attempt) addSubscriber(ctx context.Context, holder string) error {
+	ref, hold := a.ref, a.cmd.Hold
+	if group.IsPseudonym(holder) || !a.e.replicas.Supports(shard.OriginsVersion) {
+		return nil
+	}
 	from, err := txn.Get(ctx, ref, func(v txn.View) (*boxoffice.Subscription, error) {
 		if r := v.Office.RenewalOfHold(v.No, hold); r != nil {
 			return new(r.From), nil
@@ -155,6 +162,8 @@ func addSubscriber(ctx context.Context, ref *catalog.Event, hold uint32, order *
 	case err != nil:
 		return err
 	}
-	person.Complete(order)
+	if person.Complete(&a.order) {
+		a.subscriber = holder
+	}
 	return nil
 }

@@ -1,12 +1,14 @@
 package engine_test
 
 import (
+	"sync"
 	"testing"
 	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/eventspec"
+	"github.com/usherhq/usher/engine/payment"
 )
 
 // before lets time pass until an hour before one of last season's nights, so that a season ticket has only the nights from that one.
@@ -136,5 +138,50 @@ func TestRenewedBookingHasTheSubscribersDetails(t *testing.T) {
 	c.renew(c.request(3), " not_held A-5:erased", "ada held A-1", "bob held A-2", "cyd held A-3", "heir held A-4")
 	if name := c.items["ada"].BuyerName; name != "Dr ada" {
 		t.Errorf("a year later, the subscriber is %q", name)
+	}
+}
+
+// TestRenewalPaidDuringItsErasure: the details that a payment has copied must not outlast the erasure.
+func TestRenewalPaidDuringItsErasure(t *testing.T) {
+	for name, erasure := range map[string]engine.EraseRequest{"by address": {Email: "ada@example.org"}, "by holder": {HolderID: "counter"}} {
+		for _, when := range []string{"after the read", "during the payment"} {
+			t.Run(name+", "+when, func(t *testing.T) {
+				t.Parallel()
+				shop := slowShop{must(payment.NewExternal())(t), nil, make(chan struct{})}
+				asked := make(chan struct{})
+				shop.asked = sync.OnceFunc(func() { close(asked) })
+				c := &renewalClub{mailroom: &mailroom{T: t, clock: enginetest.NewClock(time.Now())}}
+				c.e = start(t, engine.Config{Groups: 2, Clock: c.clock, Payments: map[string]payment.Provider{"external": shop, "sandbox": payment.NewSandbox(0)}})
+				c.last = renewalSeason(t, c.e, "last", c.clock.Now().Add(2*renewalDay), 4, nil)
+				last := c.subscribe("ada", "A-1")
+				setEmail := func(email string) {
+					must(c.e.ChangeBooking(t.Context(), engine.BookingChange{BookingID: last.BookingID, BuyerName: new("Ada"), Email: &email}))(t)
+				}
+				c.plan(nil)
+				c.renew(c.request(3), "ada held A-1")
+				pay, erase := paidToTheShop(c.items["ada"].HoldID, "order-1", "k"), func() { must(c.e.Erase(t.Context(), erasure))(t) }
+
+				var b engine.Booking
+				var err error
+				if when == "after the read" {
+					setEmail("ada@example.org")
+					close(shop.proceed)
+					b, err = c.e.BookAround(t.Context(), pay, erase)
+				} else {
+					setEmail("") // so the search for checkouts misses the order, as it does if the payment begins after it
+					var paying sync.WaitGroup
+					paying.Go(func() { b, err = c.e.Book(t.Context(), pay) })
+					<-asked
+					setEmail("ada@example.org")
+					erase()
+					close(shop.proceed)
+					paying.Wait()
+				}
+				noError(t, err)
+				if b.BuyerName != "" || b.Email != "" || b.HolderID == last.HolderID {
+					t.Errorf("the new booking is of %q, %q, %q", b.BuyerName, b.Email, b.HolderID)
+				}
+			})
+		}
 	}
 }

@@ -15,6 +15,9 @@ import (
 type PayOrder struct {
 	Pay   shard.Pay
 	Order Order
+	// CopiedFrom is the hold's holder if Order has details from that holder's earlier booking. If an erasure has replaced the holder
+	// since those were read, the order is stored without personal data.
+	CopiedFrom string
 }
 
 var opPayOrder = opcode.Define[PayOrder](opcode.Op{Number: 20, Since: 8, Office: true})
@@ -38,10 +41,16 @@ func (c *PayOrder) Fields(f *fields.Fields) {
 	f.Text(&p.Seller, shard.MaxJournalName)
 	c.Order.listLater(f)
 	f.Text(&c.Order.Language, MaxLanguage)
+	f.Text(&c.CopiedFrom, inventory.MaxHolderLen)
 }
 
 // MinVersion implements [opcode.Versioned].
-func (c *PayOrder) MinVersion() uint32 { return max(c.Pay.Op().Since, c.Order.MinVersion()) }
+func (c *PayOrder) MinVersion() uint32 {
+	if c.CopiedFrom != "" {
+		return shard.OriginsVersion
+	}
+	return max(c.Pay.Op().Since, c.Order.MinVersion())
+}
 
 // orderBytesPerKey is how many bytes of an order count as one of a buyer's idempotency keys, see inventory.Event.Charge. This
 // bounds what a buyer can store: an order is kept for a month even if it is never paid.
@@ -57,6 +66,9 @@ func (c *PayOrder) apply(o *Office, now int64, out *shard.Result) {
 		o.unpaid.add(o.gen, unpaidOrder{Checkout: out.Number, Until: endOfDay(now + unpaidKept), Order: c.Order.acceptedAt(now)})
 		for range c.Order.size() / orderBytesPerKey {
 			o.seats.Own(c.Pay.Event).Charge(now, &c.Pay.Key)
+		}
+		if h, ok := o.seats.Event(c.Pay.Event).Hold(c.Pay.Hold); ok && c.CopiedFrom != "" && c.CopiedFrom != string(h.Holder()) {
+			o.EraseUnpaidOrder(out.Number, true)
 		}
 	}
 }

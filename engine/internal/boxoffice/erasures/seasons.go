@@ -8,6 +8,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/group"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -32,35 +33,80 @@ func (f *findings) inRunningSeason(o *boxoffice.Office, bundle uint32) bool {
 }
 
 // eraseRenewals erases the renewals of the bookings that a search has found. They have the bookings' holders,
-// but may have no address by which a search could find them, or may have got last season's address since the erasure began.
+// but may have no address by which a search could find them, or may have got last season's details since the erasure began.
+//
+// The order of the steps leaves no gap for a payment. Once a hold is erased, no new order gets those details (see
+// boxoffice.PayOrder.CopiedFrom). An earlier order then waits for its payment, or else it has become a booking.
 func (f *findings) eraseRenewals(ctx context.Context) error {
-	for g := 1; f.Kind == directory.OfEmail && len(f.linkedBookings) > 0 && g < len(f.Until); g++ {
-		var holds []*findings
-		_ = f.viewOffice(g, func(o *boxoffice.Office) { // a halted group fails its own search, so the erasure is retried
-			for campaign := range o.Campaigns() {
-				for _, n := range slices.Sorted(maps.Keys(f.linkedBookings)) {
-					holds = f.appendRenewal(holds, o, g, o.RenewalFor(campaign, boxoffice.Subscription{Group: uint32(f.at.group), Event: f.at.event, Booking: n}))
-				}
-			}
-		})
-		for _, h := range holds {
-			if err := h.commitAll(ctx); err != nil {
-				return err
-			}
+	for g := 1; f.Kind != directory.OfEvent && len(f.linkedBookings) > 0 && g < len(f.Until); g++ {
+		found, err := f.eraseRenewalsIn(ctx, g)
+		if err != nil {
+			return err
+		}
+		if !found {
+			continue
+		}
+		if err := f.eraseOrdersOfRenewals(ctx, g); err != nil {
+			return err
+		}
+		if _, err := f.eraseRenewalsIn(ctx, g); err != nil {
+			return err
 		}
 	}
 	return nil
+}
+
+// eraseRenewalsIn erases the holds and bookings of the renewals in one group, and reports whether it has any.
+func (f *findings) eraseRenewalsIn(ctx context.Context, g int) (found bool, _ error) {
+	var holds []*findings
+	_ = f.viewOffice(g, func(o *boxoffice.Office) { // a halted group fails its own search, so the erasure is retried
+		for campaign := range o.Campaigns() {
+			for _, n := range slices.Sorted(maps.Keys(f.linkedBookings)) {
+				holds = f.appendRenewal(holds, o, g, o.RenewalFor(campaign, f.subscription(n)))
+			}
+		}
+	})
+	for _, h := range holds {
+		if err := h.commitAll(ctx); err != nil {
+			return true, err
+		}
+	}
+	return len(holds) > 0, nil
+}
+
+// eraseOrdersOfRenewals erases the orders that wait for the payment of a renewal in one group.
+func (f *findings) eraseOrdersOfRenewals(ctx context.Context, g int) error {
+	var items []group.EraseItem
+	if err := f.viewOffice(g, func(o *boxoffice.Office) {
+		for _, n := range slices.Sorted(slices.Values(o.UnpaidCheckouts())) {
+			c, known := o.Seats().Checkout(n)
+			if !known || f.events[eventRef{g, c.Event}] == "" || !f.ownsRenewed(o.UnpaidOrder(n).Email) {
+				continue
+			}
+			if of := o.RenewalOfHold(c.Event, c.Hold); of != nil && f.linkedBookings[of.From.Booking] && of.From == f.subscription(of.From.Booking) {
+				items = append(items, group.EraseItem{Kind: group.EraseUnpaidDetails, Number: n})
+			}
+		}
+	}); err != nil {
+		return err
+	}
+	return f.erase(ctx, eventRef{group: g}, items)
+}
+
+func (f *findings) subscription(booking uint32) boxoffice.Subscription {
+	return boxoffice.Subscription{Group: uint32(f.at.group), Event: f.at.event, Booking: booking}
+}
+
+// ownsRenewed reports whether the order of a renewal is the subscriber's. With another address, it may be an heir's.
+func (r *run) ownsRenewed(email string) bool {
+	return r.Kind == directory.OfHolder || email == "" || r.is([]byte(email))
 }
 
 func (r *run) appendRenewal(holds []*findings, o *boxoffice.Office, g int, of *boxoffice.Renewal) []*findings {
 	if of == nil {
 		return holds
 	}
-	ownsBooking := false
-	if of.Booking != 0 {
-		email := o.Order(of.Event, of.Booking).Email
-		ownsBooking = email == "" || r.is([]byte(email))
-	}
+	ownsBooking := of.Booking != 0 && r.ownsRenewed(o.Order(of.Event, of.Booking).Email)
 	if at := (eventRef{g, of.Event}); ownsBooking && r.events[at] != "" {
 		f := r.newFindings(at)
 		f.addPart(o, shard.Part{Event: of.Event, Booking: of.Booking})

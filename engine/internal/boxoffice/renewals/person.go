@@ -43,15 +43,17 @@ func PersonOf(ctx context.Context, c *catalog.Catalog, from boxoffice.Subscripti
 func (p *Person) LinkSubject() string { return p.Holder + "\x00" + p.Email }
 
 // Complete gives the order of a renewed booking the person's name, address and language, where the order has none. An order with
-// another address gets nothing: it may be somebody else's, and an erasure of the person would not find it.
-func (p *Person) Complete(o *boxoffice.Order) {
+// another address gets nothing: it may be somebody else's, and an erasure of the person would not find it. The result is
+// false if the order cannot have got anything.
+func (p *Person) Complete(o *boxoffice.Order) bool {
 	otherAddress := o.Email != "" && p.Email != "" && mail.Mailbox(o.Email) != mail.Mailbox(p.Email)
 	if p.Erased || otherAddress {
-		return
+		return false
 	}
 	o.BuyerName = cmp.Or(o.BuyerName, p.BuyerName)
 	o.Language = cmp.Or(o.Language, p.Language)
 	if input.CheckRecipient("email", p.Email) == nil { // earlier releases have stored addresses to which no mail can be sent
 		o.Email = cmp.Or(o.Email, p.Email)
 	}
+	return true
 }
