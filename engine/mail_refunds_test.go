@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/internal/boxoffice/mailing"
 	"github.com/usherhq/usher/engine/internal/core/guests"
 	"github.com/usherhq/usher/engine/ledger"
@@ -87,5 +88,32 @@ func TestMailedRefundsByStateAndNight(t *testing.T) {
 	got := []string{centsOf(o.Refunds.Made, o.Refunds.Requested, o.Refunds.Refused, o.Net, o.Kept), centsOf(o.Events[0].Refunded, o.Events[1].Refunded)}
 	if !slices.Equal(got, []string{"[3 4 8 131 32]", "[1 2]"}) || !o.Events[0].Refundable || o.Events[1].Refundable {
 		t.Errorf("%v: %+v", got, o.Events)
+	}
+}
+
+// TestMailOfACancelledNight: the message may be composed before or after the night's refund is recorded. Its receipt adds up at both
+// moments, and it announces a refund only if one is still to come.
+func TestMailOfACancelledNight(t *testing.T) {
+	r := newMailroom(t)
+	nights := renewalSeason(t, r.e, "run", r.clock.Now().Add(2*renewalDay), 2, withPackageFees)
+	b := r.pay("ada", engine.HoldRequest{EventID: nights[0], Package: "all", HolderID: "ada", SeatIDs: []string{"A-1"}})
+	compose := func() mail.Order {
+		enginetest.Drain(t, r.e)
+		o := mail.Order{Events: []mail.Event{{EventID: nights[0]}, {EventID: nights[1]}}}
+		l := must(r.e.BookingByID(t.Context(), b.BookingID))(t).Ledger
+		mailing.SetReceipt(&o, l)
+		mailing.SetRefunds(&o, l, false)
+		return o
+	}
+	if o := compose(); *o.Amount != *b.Amount || centsOf(o.Refunded, o.Net, o.Events[0].Refunded) != "[0 0 0]" || !o.Events[0].Refundable {
+		t.Errorf("before the refund: %+v", o)
+	}
+	must(r.e.CancelEvent(t.Context(), engine.EventCancellation{EventID: nights[0], Reason: "storm"}))(t)
+	o := compose()
+	if *o.Amount != *b.Amount || o.Amount.Amount-o.Refunded.Amount != o.Net.Amount || *o.Events[0].Refunded != *o.Refunded {
+		t.Errorf("paid, refunded and total are %s", centsOf(o.Amount, o.Refunded, o.Net))
+	}
+	if o.Events[0].Refundable || !o.Events[1].Refundable {
+		t.Errorf("the fee per booking stays with the other night: %+v", o.Events)
 	}
 }

@@ -143,7 +143,7 @@ type Event struct {
 	Refunds      bool // the cancellation refunds all orders
 
 	Refunded   *payment.Money // its share of Order.Refunds.Made; nil: nothing
-	Refundable bool           // some of what was paid for it is neither refunded, owed, kept nor charged back
+	Refundable bool           // some of what was paid for its tickets is neither refunded, owed, kept nor charged back
 
 	// The places of the tickets that are offered for resale, and of those that were resold, without ids and prices.
 	ListedPlaces, ResoldPlaces []Ticket

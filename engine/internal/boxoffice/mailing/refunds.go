@@ -28,6 +28,10 @@ func SetRefunds(o *mail.Order, l *ledger.Ledger, disputed bool) {
 	for i := range o.Events {
 		ev := &o.Events[i]
 		share := l.OfEvent(ev.EventID)
-		ev.Refunded, ev.Refundable = unlessZero(share.Refunds.Succeeded), share.Refundable() > 0
+		left := share.Refundable()
+		if len(o.Events) > 1 { // a package's fees per booking outlast the refund of the night that has them
+			left -= l.TermsOf(ev.EventID).BookingFees
+		}
+		ev.Refunded, ev.Refundable = unlessZero(share.Refunds.Succeeded), left > 0
 	}
 }
