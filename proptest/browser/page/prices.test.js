@@ -62,6 +62,7 @@ test('the first price has all fees, and included tax is shown from the basket to
   await ada.reads('.terms', /€26\.50.*€1\.64.*€0\.24/);
   await ada.press('return-all');
   await ada.reads('.terms', /€81\.50.*€4\.92.*€1\.04/);
+  await ada.inspect('page-prices-cancel');
 });
 
 test('on a phone, a party of four gets the last two early birds, and sees added tax before it pays', async (t) => {

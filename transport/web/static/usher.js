@@ -680,6 +680,19 @@ export class Usher {
   }
 
   /**
+   * Returns what `cancel` would refund and keep, and changes nothing.
+   *
+   * @param {string} bookingId
+   * @param {WriteOptions & {seatIds?: string[], areas?: {area_id: string, quantity: number}[], ticketIds?: string[], eventIds?: string[], holderId?: string}} [o]  as for `cancel`
+   * @returns {Promise<Api['ChangePreview']>}
+   */
+  async previewCancel(bookingId, o = {}) {
+    check('previewCancel(bookingId, o)', [bookingId, BOOKING_ID], [o, OPTIONS]);
+    const { seatIds, areas, ticketIds, eventIds, holderId, ...rest } = o;
+    return this.#http.json('POST', `/v1/bookings/${segment(bookingId)}/cancel/preview`, { ...rest, query: { holder_id: holderId }, body: partOf(seatIds, areas, ticketIds, eventIds) });
+  }
+
+  /**
    * Updates a booking's order details. Omitted fields are unchanged, and `null` removes a field. For operators.
    *
    * @param {string} bookingId

@@ -38,6 +38,7 @@ const WRONG = {
   book: [['hold_1', /order/], [{ hold_id: 'hold_1' }, /payment/]],
   booking: [[undefined, /bookingId is missing/]],
   cancel: [[['book_1'], /bookingId is an array of 1/], ['book_1', 'too late', /o is the string/]],
+  previewCancel: [['book_1', ['A-1'], /o is an array/]],
   bookings: [[undefined, /query is missing/]],
   feed: [['after', /query/]],
   changeEvent: [['e', 'Hamlet', /change is the string/]],

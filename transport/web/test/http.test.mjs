@@ -249,6 +249,7 @@ test('the calls of the box office', async () => {
     [(u) => u.giveBack('b', { seatIds: ['a'], holderId }), 'POST /v1/bookings/b/resale?holder_id=ann', { seat_ids: ['a'] }],
     [(u) => u.giveBack('b'), 'POST /v1/bookings/b/resale', {}],
     [(u) => u.resale('b'), 'GET /v1/bookings/b/resale'],
+    [(u) => u.previewCancel('b', { ticketIds: ['t'] }), 'POST /v1/bookings/b/cancel/preview', { ticket_ids: ['t'] }],
     [(u) => u.takeBack('b', { seatId: 'a' }), 'DELETE /v1/bookings/b/resale?seat_id=a'],
     [(u) => u.giveBack('b', { ticketIds: ['t'] }), 'POST /v1/bookings/b/resale', { ticket_ids: ['t'] }],
     [(u) => u.cancel('b', { ticketIds: ['t'] }), 'POST /v1/bookings/b/cancel', { ticket_ids: ['t'] }],

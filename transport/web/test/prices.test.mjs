@@ -5,7 +5,6 @@ import { Best } from '../static/checkout/best.js';
 import { HELD } from '../static/client/packed.js';
 import { Prices } from '../static/event/prices.js';
 import { taxesOn } from '../static/event/tax.js';
-import { refundedTaxes } from '../static/tickets/refund.js';
 import { EVENT, fails, hold, newBuyer } from './purchase.mjs';
 
 const eur = (amount) => ({ amount, currency: 'EUR' });
@@ -130,12 +129,6 @@ test('a new tax is a rise, which one more seat does not accept', () => {
 test('round_tax counts half a cent as tax', () => {
   const taxes = (more) => taxesOn(2499, { VAT: { percent: 20, included: true, ...more } }, 1).map((tax) => tax.amount);
   assert.deepEqual([taxes({}), taxes({ round_tax: true })], [[416], [417]]);
-});
-
-test('a refund names no tax if kept money has a part of it', () => {
-  const rates = [{ name: 'VAT', amount: 7 }];
-  const taxes = (kept) => refundedTaxes('cancel', { amount: eur(107), tickets: [{}], ledger: { net: 107, kept, tax: { gross: 107, rates } } }, [{}]);
-  assert.deepEqual([taxes(0), taxes(50)], [rates, undefined]);
 });
 
 test('a selection gains the early birds that are left when their sale starts, also after a reload', async () => {

@@ -7,6 +7,8 @@ import { refundsOf, refundWords } from './receipt.js';
 export class ReturnForm {
   #body = h('form.stack.return-form', { onsubmit: (e) => this.#submit(e) });
   #error = '';
+  /** The server's preview of a cancellation, once it has arrived. `of` stands for the tickets and their bookings. @type {{of?: string} & Partial<Awaited<ReturnType<import('./wallet.js').Wallet['previewCancel']>>>} */
+  #preview = {};
 
   /**
    * @param {import('./view.js').TicketsView} view
@@ -55,8 +57,6 @@ export class ReturnForm {
     };
     const line = (t) => checkbox(`return-${t.ticket_id}`, h('span.spread', {}, h('span.where', {}, whereIs(view.visit, t), h('small', {}, words.facts([t.name, words.name('type', t.ticket_type)]))), h('span.price', {}, words.money(t.price))), chosen.has(t.ticket_id), choose([t]));
     const [terms, submit] = way === 'cancel' ? this.#cancelWords() : this.#resaleWords(tickets);
-    const [refund, taxes] = [wallet.refund(way, chosen), wallet.refundedTaxes(way, chosen)];
-    if (refund && taxes.length > 0) terms.push(words.facts([words.money(refund), ...words.taxes(taxes, refund)]));
     const focused = focusedKey(this.#body);
     this.#body.replaceChildren(...[
       h('fieldset', {}, h('legend', {}, words.text(way === 'cancel' ? 'cancel.which' : 'resale.which')), ...tickets.map(line),
@@ -73,15 +73,28 @@ export class ReturnForm {
   /** @returns {[terms: string[], button: string]} */
   #cancelWords() {
     const { words, chosen } = this;
-    const refund = this.wallet.refund('cancel', chosen);
-    const key = chosen.size === 0 ? 'cancel.submit' : refund?.amount > 0 ? 'cancel.submit_refund' : 'cancel.submit_some';
-    return [[words.text('cancel.final')], words.text(key, { what: this.#what(), amount: words.money(refund) })];
+    this.#updatePreview();
+    const { refund, taxes } = this.#preview;
+    const key = chosen.size === 0 ? 'cancel.submit' : refund ? 'cancel.submit_refund' : 'cancel.submit_some';
+    const taxed = refund && taxes.length > 0 && words.facts([words.money(refund), ...words.taxes(taxes, refund)]);
+    return [[words.text('cancel.final'), taxed], words.text(key, { what: this.#what(), amount: words.money(refund) })];
+  }
+
+  /** Asks for a new preview if the choice or a booking has changed. Without a preview the form names no amount, and still works. */
+  async #updatePreview() {
+    const of = JSON.stringify(this.wallet.byBooking(this.chosen));
+    if (of === this.#preview.of) return;
+    this.#preview = { of };
+    const preview = await this.wallet.previewCancel(this.chosen).catch(() => null);
+    if (of !== this.#preview.of || !preview?.refund || !this.dialog.open) return;
+    this.#preview = { of, ...preview };
+    this.#render();
   }
 
   /** @param {import('../usher.js').Ticket[]} tickets @returns {[terms: string[], button: string]} */
   #resaleWords(tickets) {
     const { words, chosen, wallet } = this;
-    const refund = wallet.refund('resale', chosen);
+    const refund = wallet.resaleRefund(chosen);
     const paid = tickets.some((t) => t.price?.amount > 0);
     const fees = paid && Object.values(wallet.visit.event.fees ?? {}).some((fee) => fee.per === 'booking');
     return [

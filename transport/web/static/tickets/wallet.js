@@ -7,7 +7,6 @@ import { sum } from '../event/money.js';
 import { byRate } from '../event/tax.js';
 import { isOver } from '../event/sale.js';
 import { Codes } from './codes.js';
-import { refundedTaxes, refundOf } from './refund.js';
 
 /**
  * @typedef {import('../usher.js').Booking} Booking
@@ -113,15 +112,17 @@ export class Wallet {
     return may ? this.ticketsOf(booking, event).filter((t) => !t.checked_in_at) : [];
   }
 
-  /** Returns what the buyer would get back; undefined if that is unknown, or the tickets have no price. @param {Way} way @param {Set<string>} ticketIds */
-  refund(way, ticketIds) {
-    return sum(this.byBooking(ticketIds).map(([booking, tickets]) => refundOf(way, booking, tickets)))?.[0];
+  /** Returns the prices of some tickets together; undefined without any, or if a chargeback may replace their refund. @param {Set<string>} ticketIds */
+  resaleRefund(ticketIds) {
+    return sum(this.byBooking(ticketIds).flatMap(([{ ledger }, tickets]) => tickets.map((t) => (ledger?.charged_back ? undefined : t.price))))?.[0];
   }
 
-  /** Returns the taxes in refund(); none unless all are known. @param {Way} way @param {Set<string>} ticketIds */
-  refundedTaxes(way, ticketIds) {
-    const taxes = this.byBooking(ticketIds).flatMap(([booking, tickets]) => refundedTaxes(way, booking, tickets));
-    return taxes.every(Boolean) ? byRate(taxes) : [];
+  /** Asks the server what cancelling some tickets would refund, and which taxes are in that. @param {Set<string>} ticketIds */
+  async previewCancel(ticketIds) {
+    const { usher, holderId, signal } = this.visit;
+    const previews = await Promise.all(this.byBooking(ticketIds).map(([{ booking_id }, tickets]) => usher.previewCancel(booking_id, { ticketIds: tickets.map((t) => t.ticket_id), holderId, signal })));
+    const [refund] = sum(previews.filter((p) => p.refund > 0).map((p) => ({ amount: p.refund, currency: p.currency })));
+    return { refund, taxes: byRate(previews.flatMap((p) => p.tax?.rates ?? [])) };
   }
 
   /** Lists tickets for resale, or cancels them. It stops at the first booking that fails. @param {Way} way @param {Set<string>} ticketIds */
