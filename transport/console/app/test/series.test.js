@@ -337,3 +337,31 @@ test('renewals are started, followed, paid at the counter and downloaded', async
   const { text } = await clerk.download('Download CSV');
   assert.deepEqual(text.trim().split('\n').slice(1).map((line) => /\b(renewed|held|not_held)\b/.exec(line)[1]).sort(), ['held', 'not_held', 'renewed']);
 });
+
+test('staff override a closed resale, and exchange a ticket for a date that is over', async (t) => {
+  const server = await Server.start(t);
+  const daysAgo = (/** @type {number} */ days) => new Date(Date.now() - days * 86_400_000).toISOString().slice(0, 10);
+  await createRun(server, [MAY[0]], { resale: 'off' });
+  const [past] = await createRun(server, [daysAgo(3)], { offsale_at: `${daysAgo(3)}T22:00:00Z` });
+  const { booking_id } = await sell(server, { event_id: HAMLET, seat_ids: ['A-1'] });
+  const clerk = await Person.arrive(t, server, { role: 'box-office' });
+  await clerk.open(`/orders/${booking_id}`);
+  await clerk.openDialog('Resell');
+  await clerk.fill({ Reason: 'Is ill', 'Resell anyway, although the event’s setting “Resale” does not allow it now': true });
+  await clerk.inspect('series-resale-override');
+  await clerk.press('List for resale');
+  await clerk.sees('allows no resale');
+  await clerk.press(/^Withdraw/);
+  await clerk.sees('Withdrawn');
+
+  await clerk.openDialog('Exchange for another date');
+  await clerk.page.getByLabel('New date').selectOption(past);
+  await clerk.sees('This date is over, so its tickets admit nobody.');
+  await clerk.inspect('series-exchange-over');
+  await clerk.fill({ 'Exchange for a date that is over': true });
+  await clerk.sees('The price stays the same.');
+  await clerk.press('Exchange tickets');
+  await closed(clerk);
+  const { tickets } = await server.call('GET', `/v1/bookings/${booking_id}`);
+  assert.deepEqual(tickets.map((ticket) => ticket.event_id), [past]);
+});

@@ -55,16 +55,33 @@ export function MoveDialog(props: ChangeProps) {
   return <Dialog wide title={t('Move or change tickets')} onClose={props.onClose}><WhichNight order={props.order} /><MoveForm {...props} to={props.order} /></Dialog>;
 }
 
+/** How far back the dates of an exchange go, as for a guest who has come on the wrong day. */
+const PAST_MS = 7 * 86_400_000;
+
+/** Rethrows an error. If the new date is over, the error gets a message for staff. */
+function explainPastDate(error: unknown): never {
+  if (!hasCode(error, 'bad_request') || !error.detail.includes(' is over, ')) throw error;
+  throw new UsherError({ ...error, code: 'date_over', detail: t('This date is over, so its tickets admit nobody. Check that it is the right one.') });
+}
+
+/** Returns the label of the box that overrides a rejection; empty if staff cannot override it. */
+function exceptionFor(error: unknown): string {
+  if (splitsTable(error)) return t('Split the table anyway');
+  if (hasCode(error, 'date_over')) return t('Exchange for a date that is over');
+  return hasCode(error, 'ticket_type_not_on_sale') ? t('Use the ticket type outside its dates') : '';
+}
+
 export function OtherDateDialog(props: ChangeProps) {
   const { order } = props;
   const [event_id, choose] = useState('');
-  const nights = useNights(order.event);
-  const others = nights.value?.filter((night) => !['cancelled', 'sale_over'].includes(night.status) && night.event_id !== order.event.event_id) ?? [];
+  const nights = useNights(order.event, new Date(Date.now() - PAST_MS).toISOString().slice(0, 10));
+  const others = nights.value?.filter((night) => night.status !== 'cancelled' && night.event_id !== order.event.event_id) ?? [];
+  others.sort((a, b) => Number(a.status === 'sale_over') - Number(b.status === 'sale_over'));
   const target = useLoad(async (signal) => {
     const event = event_id && await call('GET', '/v1/events/{event_id}', { path: { event_id }, signal });
     return event ? { event, chart: await loadChart(event) } : null;
   }, [event_id]);
-  const options = others.map((night): [string, string] => [night.event_id, `${nightLabel(night, others)} · ${t('{n} available', { n: night.left })}`]);
+  const options = others.map((night): [string, string] => [night.event_id, `${nightLabel(night, others)} · ${night.status === 'sale_over' ? t('Sale ended') : t('{n} available', { n: night.left })}`]);
   return (
     <Dialog wide title={t('Exchange for another date')} onClose={props.onClose}>
       <WhichNight order={order} />
@@ -94,10 +111,10 @@ function MoveForm({ order, to, onDone, onClose }: ChangeProps & { to: Venue }) {
   const { move, taken, count } = moveOf(order, to, targets);
   const source = useSource(to.event.event_id, taken);
   const request = { ...move, channel: source.channel, override, if_revision: booking.revision };
-  const explained = <T,>(response: Promise<T>) => response.catch(explainTaken(to)).catch(explainConflict);
+  const explained = <T,>(response: Promise<T>) => response.catch(explainPastDate).catch(explainTaken(to)).catch(explainConflict);
   const preview = useLoad(async (signal) => (count > 0 && source.ready ? explained(call('POST', '/v1/bookings/{booking_id}/move/preview', { path, body: request, signal })) : null), [request, count, source.ready]);
   const { due = 0, currency = '' } = preview.value ?? {};
-  const exception = splitsTable(preview.error) ? t('Split the table anyway') : hasCode(preview.error, 'ticket_type_not_on_sale') ? t('Use the ticket type outside its dates') : '';
+  const exception = exceptionFor(preview.error);
   const overridden = useRef(''); // the box keeps its label once it has removed the error
   if (exception) overridden.current = exception;
 

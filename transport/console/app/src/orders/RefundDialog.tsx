@@ -102,6 +102,6 @@ export function refundRoute(booking: Api['Booking']): string {
 }
 
 /** Tells of the event's rules that a change by staff has broken. */
-export function warnOfRules({ warnings = [] }: Api['Booking']): void {
+export function warnOfRules({ warnings = [] }: Pick<Api['Booking'], 'warnings'>): void {
   for (const warning of warnings) toast(t('The order now breaks a rule of the event: {rule}', { rule: warningText(warning) }), 'warn');
 }
