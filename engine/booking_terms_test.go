@@ -208,6 +208,17 @@ func TestExchangeLeavesTheFeePerBookingWithItsChannel(t *testing.T) {
 	n.wantItem(report.ByChannel, "fans", 1, 103_00, 0)
 }
 
+func TestRefundedFeePerBookingIsNotTakenFromAnArrival(t *testing.T) {
+	n := newThreeNights(t, func(_ int, s *engine.EventSpec) {
+		s.Fees = map[string]pricing.Fee{"order": {Per: pricing.PerBooking, Amount: new(euros(6_00))}}
+	})
+	id := n.sell(engine.HoldRequest{}, "A-1", "B-1")
+	n.move(id, 1, 146_00, "B-1", "B-1")
+	must(n.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: id, EventIDs: n.ids[:1]}))(t)
+	n.move(id, 0, 40_00, "B-1", "B-2")
+	n.wantItem(report.ByCategory, "circle", 1, 40_00, 0)
+}
+
 func TestExchangedTicketHasNoShareOfKeptMoney(t *testing.T) {
 	n := newThreeNights(t, nil)
 	id := n.sell(engine.HoldRequest{}, "A-1", "B-1")

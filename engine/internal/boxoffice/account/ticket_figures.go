@@ -171,7 +171,11 @@ func (d division) divideLedger(l *ledger.Ledger, forExchanges int64) {
 // of each ticket's payment. Only a chargeback can exceed that: it then draws on what was kept, and last on all that was paid.
 func (d division) takeBack(amount int64, give giver) {
 	amount = d.divideUpTo(amount, func(f *TicketFigures) int64 { return onlyIf(f.Cancelled, f.amountLeft()) }, give)
-	amount = d.divideUpTo(amount, func(f *TicketFigures) int64 { return f.Net() - f.Kept }, give)
+	unkept := func(f *TicketFigures) int64 { return f.Net() - f.Kept }
+	if sold := d.ofSale(); !slices.ContainsFunc(sold, func(f TicketFigures) bool { return f.Valid }) {
+		amount = sold.divideUpTo(amount, unkept, give) // the fees per booking have ended with them, whatever has arrived since
+	}
+	amount = d.divideUpTo(amount, unkept, give)
 	amount = d.divideUpTo(amount, func(f *TicketFigures) int64 { return f.Net() }, give)
 	d.divide(amount, byPaid, give)
 }
