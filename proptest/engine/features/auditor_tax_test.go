@@ -38,7 +38,7 @@ func (k *accounts) enterTax(currency string, e ledger.Entry, keys map[report.By]
 }
 
 func (k *accounts) compareTax(at item, f report.Figures) error {
-	if slices.Contains(byTicket, at.by) { // such an item shows no tax
+	if slices.Contains(byTicket, at.by) || at.by == report.ByVoucher && k.mixedVouchers { // the former show no tax
 		return nil
 	}
 	return attempt(func() { same(costOf(f.Tax, f.Net.Amount), k.taxes[at], "the tax") })

@@ -75,6 +75,9 @@ type accounts struct {
 	// what the bookings have paid for no valid ticket (surplus), or have failed to pay (deficit).
 	prices           map[item]int64
 	surplus, deficit map[string]int64 // by currency
+
+	ofVenue       bool // a booking counts only with its first night, except by event
+	mixedVouchers bool // a night has tickets of one booking with different vouchers, which share its money like categories
 }
 
 var (
@@ -84,7 +87,7 @@ var (
 )
 
 func newAccounts() *accounts {
-	return &accounts{map[item]line{}, map[item]cost{}, map[item]int64{}, map[string]int64{}, map[string]int64{}}
+	return &accounts{lines: map[item]line{}, taxes: map[item]cost{}, prices: map[item]int64{}, surplus: map[string]int64{}, deficit: map[string]int64{}}
 }
 
 // enter adds an event's share of a booking. currency is for a booking without a price.
@@ -102,11 +105,20 @@ func (k *accounts) enter(w *world, n *night, currency string, b *engine.Booking)
 		add(report.BySeller, seller, l)
 		add(report.ByDay, at.In(newYork).Format(time.DateOnly), l)
 	}
-	bought := w.termsOf(b.BookingID, n)
-	code := cmp.Or(bought.voucher, new(voucher)).code
+	o := w.orderOf(b.BookingID)
+	used := o.terms[n].voucher
+	if all := n.of(o.tickets); all != nil {
+		used = all[0].voucher()
+		k.mixedVouchers = k.mixedVouchers || slices.ContainsFunc(all, func(t *ticket) bool { return t.voucher() != used })
+	}
+	code := cmp.Or(used, new(voucher)).code
 	var whole line
 	var prices int64
-	if b.Status == engine.BookingBooked && statusOn(n, b) == "" {
+	switch {
+	case b.Status != engine.BookingBooked || statusOn(n, b) != "":
+	case k.ofVenue && b.EventID != n.id:
+		add(report.ByEvent, n.id, line{bookings: 1})
+	default:
 		whole[bookings] = 1
 	}
 	for _, t := range b.Tickets {
@@ -119,6 +131,10 @@ func (k *accounts) enter(w *world, n *night, currency string, b *engine.Booking)
 		}
 		if known := w.codes[t.TicketID]; known != nil {
 			channel = known.channel
+			if known.arrived() { // it may have another voucher than the night's other tickets
+				add(report.ByVoucher, code, line{tickets: -1})
+				add(report.ByVoucher, cmp.Or(known.voucher(), new(voucher)).code, line{tickets: 1})
+			}
 		}
 		price := cents(t.Price)
 		for i, key := range []string{t.Category, cmp.Or(t.AreaID, t.Section), t.TicketType, channel} {
@@ -143,18 +159,16 @@ func (k *accounts) enter(w *world, n *night, currency string, b *engine.Booking)
 	add(report.ByEvent, n.id, whole)
 	add(report.ByVoucher, code, whole)
 	rest := whole[paid] + whole[transferred] - whole[refunded] - whole[kept] - prices
-	// A report divides the fees of a cancelled night among all its tickets, also those that have arrived since.
-	fees := min(whole[tickets], 1) * bought.endedFees
-	k.surplus[currency] += max(rest, 0) + fees
-	k.deficit[currency] += max(-rest, 0) + fees
+	k.surplus[currency] += max(rest, 0)
+	k.deficit[currency] += max(-rest, 0)
 }
 
-// termsOf returns the zero terms for a booking that the model does not know.
-func (w *world) termsOf(bookingID string, n *night) (bought terms) {
+// orderOf returns an empty order for a booking that the model does not know.
+func (w *world) orderOf(bookingID string) *order {
 	if i := slices.IndexFunc(w.orders, func(o *order) bool { return o.bookingID == bookingID }); i >= 0 {
-		bought = w.orders[i].terms[n]
+		return w.orders[i]
 	}
-	return bought
+	return new(order)
 }
 
 // compare checks one report.
@@ -178,11 +192,17 @@ func (k *accounts) compare(w *world, r *report.Report) error {
 			delete(unlisted, at)
 			sum, fees, discounts = sum.plus(lineOf(it.Figures)), fees+it.Fees.Amount, discounts+it.Discounts.Amount
 		}
+		if r.By == report.ByEvent {
+			sum[bookings] = int64(sales.Total.Bookings)
+		}
 		if sum != lineOf(sales.Total) || fees != sales.Total.Fees.Amount || discounts != sales.Total.Discounts.Amount {
 			return fmt.Errorf("the items add up to %v, %d and %d, and the total is %+v", sum, fees, discounts, sales.Total)
 		}
 	}
 	for at, l := range unlisted {
+		if at.by == report.ByVoucher && k.mixedVouchers && l[tickets] == 0 {
+			continue
+		}
 		if (at.by == r.By || at.by == "") && (l != line{} || k.taxes[at] != cost{}) {
 			return fmt.Errorf("%v with %v is missing", at, l)
 		}
@@ -199,6 +219,9 @@ func (k *accounts) compareItem(w *world, at item, f report.Figures) error {
 	negative := slices.Min(got[:transferred]) < 0 && at.by != report.ByDay && at.by != report.ByTax
 	if f.Net.Amount != got[paid]+got[transferred]-got[refunded]-got[chargedBack] || f.Net.Currency != at.currency || negative {
 		return fmt.Errorf("it is %+v", f)
+	}
+	if at.by == report.ByVoucher && k.mixedVouchers {
+		got, want = line{tickets: got[tickets]}, line{tickets: want[tickets]}
 	}
 	if !slices.Contains(byTicket, at.by) {
 		if got != want {
@@ -237,6 +260,7 @@ func (w *world) audit(spoil func(reports)) error {
 		return nil
 	}
 	ofVenue, main := newAccounts(), must(w.e.Reports().Venue(staff, report.VenueQuery{VenueID: "hall"})).Total.Paid.Currency
+	ofVenue.ofVenue = true
 	for _, n := range w.nights {
 		listed, ofEvent := must(w.e.Bookings(staff, engine.BookingQuery{EventID: n.id, Limit: 1000})).Items, newAccounts()
 		currency := must(w.e.Event(staff, n.id)).Prices[n.names.of("stalls")].Currency

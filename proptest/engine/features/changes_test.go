@@ -95,7 +95,8 @@ func (w *world) splitTables(before, after []*ticket, lost ...*place) (why reason
 func (w *world) warned(warnings int, broken reasons, o *order) {
 	inOrder := !slices.ContainsFunc(o.nights, func(n *night) bool {
 		tickets := n.of(o.with(valid))
-		return n.childrenAlone(tickets) > 0 || restOfTables(tickets) != nil || n.limits(o.holder, 0) != nil
+		return n.childrenAlone(tickets) > 0 || restOfTables(tickets) != nil || n.limits(o.holder, 0) != nil ||
+			n.refusesListings() && n.of(o.with(listed)) != nil
 	})
 	need(warnings > 0 || broken == nil, "there is no warning about %v", broken)
 	need(warnings == 0 || !inOrder, "there are warnings about %s, which breaks no rule", o.bookingID)

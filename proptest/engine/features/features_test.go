@@ -168,7 +168,7 @@ func reach() property.Tally {
 		"no change of hold": {"taken", "table", "ticket rule", "limit", "prices", "two nights", "no admission", "type sold_out"},
 		"smaller hold":      {"area", "type", "voucher", "fees", "old prices", "waiver"},
 		"move to channel":   {"area", "voucher", "fees"},
-		"no give back":      {"ticket rule", "table", "inside"},
+		"no give back":      {"ticket rule", "table", "inside", "resale off", "resale when_sold_out"},
 		"no take back":      {"limit", "taken"},
 		"no move":           {"type sold_out", "type ended"},
 		"late sale":         {"old rates", "waiver", "two nights", "cap", "ended type"},

@@ -53,10 +53,18 @@ type desk struct {
 	waived  []string // ascending
 }
 
-// recorded returns what a sale remembers of its desk: only what has made a difference to its own fees.
-func (s terms) recorded() desk {
-	waived := where(s.waived, s.prices.hasFee)
-	return desk{s.counter && (waived != nil || slices.ContainsFunc(s.prices.fees, func(f fee) bool { return f.only != "" })), waived}
+// on returns the terms that a ticket of this sale has on another night: its own fees, and the taxes in that night's list.
+func (s terms) on(there *priceList) terms {
+	l := *there
+	l.fees = slices.Clone(s.prices.fees)
+	for i, f := range l.fees {
+		if like := slices.IndexFunc(there.fees, func(other fee) bool { return other.name == f.name }); like >= 0 {
+			l.fees[i].taxes = there.fees[like].taxes
+		} else if !there.isTaxed() {
+			l.fees[i].taxes = nil
+		}
+	}
+	return terms{prices: &l, desk: s.desk}
 }
 
 // pickWaivers picks some of a night's fees, or none.
@@ -71,23 +79,25 @@ func (w *world) pickWaivers(n *night) (waived []string) {
 }
 
 // feesOn returns the fees on the discounted price of a ticket, or of all tickets of a booking.
-func (s terms) feesOn(price int64, per pricing.Per) (sum cost) {
+func (s terms) feesOn(price int64, per pricing.Per) (sum pool) {
 	for _, f := range s.prices.fees {
 		elsewhere := f.only != "" && s.counter != (f.only == pricing.Counter)
 		if f.per == per && !elsewhere && !slices.Contains(s.waived, f.name) && !(f.skipFree && price == 0) {
-			sum = sum.plus(s.prices.line(f.amount+s.prices.divide(price*f.percent, 100), f.taxes))
+			sum = sum.plus(poolOf(s.prices.line(f.amount+s.prices.divide(price*f.percent, 100), f.taxes), true))
 		}
 	}
 	return sum
 }
 
 // withFees returns what a ticket costs with this price after its discount.
-func (s terms) withFees(price int64, kind string) cost {
-	return s.prices.line(price, s.prices.typeTaxes[kind]).plus(s.feesOn(price, engine.PerTicket))
+func (s terms) withFees(price int64, kind string) cost { return s.partsOf(price, kind).sum() }
+
+func (s terms) partsOf(price int64, kind string) pool {
+	return poolOf(s.prices.line(price, s.prices.typeTaxes[kind]), false).plus(s.feesOn(price, engine.PerTicket))
 }
 
 // bookingFees returns the money of some nights that belongs to none of an order's tickets. Those that have ended count.
-func (o *order) bookingFees(tickets []*ticket, nights ...*night) (fees cost) {
+func (o *order) bookingFees(tickets []*ticket, nights ...*night) (fees pool) {
 	for _, n := range nights {
 		sum := int64(0)
 		for _, t := range where(n.of(tickets), wasSold) {
@@ -96,7 +106,7 @@ func (o *order) bookingFees(tickets []*ticket, nights ...*night) (fees cost) {
 		switch bought := o.terms[n]; {
 		case bought.feeless:
 		case o.imported:
-			fees = fees.plus(untaxed(o.surplus))
+			fees = fees.plus(poolOf(untaxed(o.surplus), true))
 		case bought.share != nil:
 			fees = fees.plus(bought.feesOn(bought.share.total, engine.PerBooking))
 		default:
@@ -106,21 +116,22 @@ func (o *order) bookingFees(tickets []*ticket, nights ...*night) (fees cost) {
 	return fees
 }
 
-func (t *ticket) cost() cost {
+func (t *ticket) cost() cost { return t.parts().sum() }
+
+func (t *ticket) parts() pool {
 	if t.order.imported {
-		return untaxed(t.amount)
+		return poolOf(untaxed(t.amount), false)
 	}
-	return t.order.terms[t.night].withFees(t.price-t.off, t.kind)
+	return t.terms().partsOf(t.price-t.off, t.kind)
 }
 
-// worth returns what some of an order's tickets cost, with the fees per booking of some nights, and how much of that is fees.
-func (o *order) worth(tickets []*ticket, nights ...*night) (all, fees cost) {
-	fees = o.bookingFees(o.tickets, nights...)
-	all = fees
+// worth returns what some of an order's tickets cost, with the fees per booking of some nights.
+func (o *order) worth(tickets []*ticket, nights ...*night) pool {
+	all := o.bookingFees(o.tickets, nights...)
 	for _, t := range tickets {
-		all, fees = all.plus(t.cost()), fees.plus(o.terms[t.night].feesOn(t.price-t.off, engine.PerTicket))
+		all = all.plus(t.parts())
 	}
-	return all, fees
+	return all
 }
 
 // cost returns the money of an order that is neither refunded nor kept.
@@ -134,7 +145,7 @@ func (o *order) cost() (sum cost) {
 // costOn returns a night's share of cost.
 func (o *order) costOn(n *night) (share cost) {
 	if !o.cancelled {
-		share, _ = o.worth(n.of(o.with(held, valid, listed)), n)
+		share = o.worth(n.of(o.with(held, valid, listed)), n).sum()
 	}
 	return share
 }

@@ -1,6 +1,7 @@
 package features
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -22,8 +23,9 @@ type night struct {
 	cancelled bool
 	changes   int // of its settings and its chart
 
-	onDispute  payment.DisputeStatus // cancel_on_dispute
-	typeLimits map[string]typeLimit
+	resalePolicy engine.ResalePolicy
+	onDispute    payment.DisputeStatus // cancel_on_dispute
+	typeLimits   map[string]typeLimit
 
 	tickets []*ticket // all that were ever held or imported
 	resale  []*ticket // those that are listed, in the order in which they are sold
@@ -51,9 +53,28 @@ type ticket struct {
 	checkin string // the id of the check-in that counts
 	door    string // of that check-in
 	channel string // of the place that it was sold with
-	arrived bool   // from another night
 	pass    *pass  // nil unless it was sold in a package
 	offPass bool   // it was reissued alone
+
+	// An exchange for another night ends a ticket, and makes a new one.
+	sold     *ticket // the ticket that has left the night of the sale; nil: this one has not come from another night
+	charges  terms   // the fees and taxes of a ticket that has come from another night
+	departed bool    // another ticket has taken its place
+}
+
+func (t *ticket) arrived() bool { return t.sold != nil }
+
+// saleNight returns the night that has sold the ticket, whose voucher and fees it has on any night.
+func (t *ticket) saleNight() *night { return cmp.Or(t.sold, t).night }
+
+func (t *ticket) voucher() *voucher { return t.order.terms[t.saleNight()].voucher }
+
+// terms returns the fees and taxes of a ticket.
+func (t *ticket) terms() terms {
+	if t.arrived() {
+		return t.charges
+	}
+	return t.order.terms[t.night]
 }
 
 type ticketState string
@@ -102,9 +123,9 @@ type order struct {
 	surplus   int64 // what an import has paid beyond its tickets
 	cancelled bool
 	payments  []*charge
-	charged   cost  // the sum of the payments, and of the moves that have changed only the tax
-	keptFees  cost  // the fees in the money that is kept
-	paidOut   int64 // of the refunds that Usher cannot make itself
+	charged   cost   // the sum of the payments, and of the moves that have changed only the tax
+	keptParts []pool // what the money that is kept may consist of: see sameShare
+	paidOut   int64  // of the refunds that Usher cannot make itself
 }
 
 // terms are what an order's tickets for one night were bought with.
@@ -112,9 +133,8 @@ type terms struct {
 	prices  *priceList
 	voucher *voucher
 	desk
-	share     *packageShare // nil: single tickets
-	feeless   bool          // the night has no fees per booking, or they have been refunded
-	endedFees int64         // those that went with the cancellation of the night
+	share   *packageShare // nil: single tickets
+	feeless bool          // the night has no fees per booking, or they have been refunded
 }
 
 func (o *order) with(states ...ticketState) []*ticket { return where(o.tickets, is(states...)) }
@@ -145,6 +165,14 @@ func (n *night) free(p *place) int { return p.capacity - n.taken(p, held, valid)
 // isSoldOut reports whether nothing is free outside the channels.
 func (n *night) isSoldOut() bool {
 	return !slices.ContainsFunc(n.layout.places(), func(p *place) bool { return p.channel == "" && n.free(p) > 0 })
+}
+
+// refusesListings reports whether the setting resale forbids to list tickets now.
+func (n *night) refusesListings() bool {
+	hasOwnUnsold := slices.ContainsFunc(n.layout.places(), func(p *place) bool {
+		return n.taken(p, valid, listed) < p.capacity && (p.channel == "" || n.taken(p, held) > 0)
+	})
+	return n.resalePolicy == engine.ResaleOff || n.resalePolicy == engine.ResaleWhenSoldOut && hasOwnUnsold
 }
 
 // lacks reports whether there is no room for more tickets, once those in leaving are gone.
@@ -187,16 +215,14 @@ func (w *world) usage(n *night, v *voucher) (uses, tickets int) {
 	for _, o := range where(w.orders, func(o *order) bool { return o.hold == engine.HoldHeld || o.isBooked() }) {
 		all := o.discounted(n, v)
 		uses += min(len(all), 1)
-		for _, each := range nightsOf(all) { // tickets from other nights only take the place of those that have left
-			tickets += min(len(where(each.of(all), is(held, valid, listed))), len(where(each.of(all), wasSold)))
-		}
+		tickets += len(where(all, is(held, valid, listed)))
 	}
 	return uses, tickets
 }
 
-// discounted returns the tickets of an order that count against a night's voucher until they end.
+// discounted returns the tickets of an order that count against a night's voucher until they end, on whichever night they are.
 func (o *order) discounted(n *night, v *voucher) []*ticket {
-	return where(o.tickets, func(t *ticket) bool { return o.terms[t.night].voucher == v && (t.night == n || v.spans(n)) })
+	return where(o.tickets, func(t *ticket) bool { return o.terms[t.saleNight()].voucher == v && (t.saleNight() == n || v.spans(n)) })
 }
 
 // unusableFor returns why a new order cannot have its vouchers.
@@ -287,7 +313,7 @@ func (w *world) saw(step string, o *order, tickets ...*ticket) {
 		"renewal":        o.renewal,
 		"later night":    some(func(t *ticket) bool { return t.night != n }),
 		"several nights": len(nightsOf(tickets)) > 1,
-		"arrived":        some(func(t *ticket) bool { return t.arrived }),
+		"arrived":        some((*ticket).arrived),
 		"series voucher": bought.voucher.spans(n),
 		"two methods":    slices.ContainsFunc(o.payments, func(c *charge) bool { return c.method != o.payments[0].method }),
 		"chargeback":     o.total().chargedBack > 0,

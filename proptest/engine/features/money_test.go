@@ -53,6 +53,15 @@ func (o *order) pay(method string, amount int64, nights ...*night) {
 
 func (c *charge) refundable() int64 { return c.paid - c.refunded - c.kept }
 
+// trial returns an order with copies of the payments, to try out a refund.
+func (o *order) trial() *order {
+	copied := &order{bookingID: o.bookingID}
+	for _, c := range o.payments {
+		copied.payments = append(copied.payments, new(*c))
+	}
+	return copied
+}
+
 // paymentsFor returns the sale and a night's surcharges, and apart from them those of other nights. nil means all nights.
 func (o *order) paymentsFor(n *night) (own, others []*charge) {
 	own = where(o.payments, func(c *charge) bool { return n == nil || c.nights == nil || slices.Contains(c.nights, n) })
@@ -139,6 +148,8 @@ func (w *world) tender(amount int64) tender {
 	}
 	return tender{method: sandbox, options: []byte(`{"method":"sandbox"}`)}
 }
+
+func (w *world) anyMethod() string { return property.Pick(w, sandbox, sandbox, cash, card) }
 
 // prepaid is money that the shop has taken. It names the amount, so the engine rejects any other price.
 func (w *world) prepaid(amount int64) tender {

@@ -30,7 +30,7 @@ func idsOf(nights []*night) (ids []string) {
 	return ids
 }
 
-func wasSold(t *ticket) bool { return !t.arrived }
+func wasSold(t *ticket) bool { return !t.arrived() }
 
 // isFrozen reports whether a booking changes only as a whole.
 func (o *order) isFrozen() bool { return len(o.nights) > 1 && o.night().series == "" }
@@ -68,32 +68,48 @@ func (c cancellation) endsFees(n *night) bool {
 	return slices.Contains(c.emptied, n) && c.terms[n].share == nil
 }
 
-// released returns the money that is refunded or kept, and how much of it is fees.
-func (c cancellation) released() (all, fees cost) {
+// released returns the money that is refunded or kept.
+func (c cancellation) released() pool {
 	if c.isLast() {
 		return c.worth(c.gone, c.nights...)
 	}
 	return c.worth(c.gone, where(c.nights, c.endsFees)...)
 }
 
-// carryOut takes what it keeps from the nights in their order.
+// keeps divides what a cancellation keeps among the nights, where nil stands for the fees that go with the last night. It takes all
+// fees first, and then the tickets of the nights in their order. endsFees says which nights have their own fees per booking.
+func (c cancellation) keeps(kept int64, endsFees func(*night) bool) map[*night]int64 {
+	parts, each := map[*night]pool{nil: c.released()}, make(map[*night]int64)
+	for _, n := range c.nights {
+		parts[n] = c.worth(n.of(c.gone), where([]*night{n}, endsFees)...)
+		parts[nil] = parts[nil].minus(parts[n])
+	}
+	for _, limit := range []func(pool) pool{pool.fees, slices.Clone[pool]} {
+		for _, n := range append(slices.Clone(c.nights), nil) {
+			more := min(kept, limit(parts[n]).sum().gross-each[n])
+			each[n], kept = each[n]+more, kept-more
+		}
+	}
+	return each
+}
+
 func (c cancellation) carryOut(kept int64) {
+	keeps := c.keeps(kept, c.endsFees)
 	for _, n := range c.nights {
 		amount := amountOf(n.of(c.gone))
 		if bought := c.terms[n]; c.endsFees(n) {
-			fees := c.bookingFees(c.tickets, n).gross
-			amount, bought.feeless, bought.endedFees = amount+fees, true, bought.endedFees+fees
+			amount += c.bookingFees(c.tickets, n).sum().gross
+			bought.feeless = true
 			c.terms[n] = bought
 		}
-		part := min(kept, amount)
-		c.keep(n, part)
-		c.refund(n, amount-part)
-		if kept -= part; slices.Contains(c.emptied, n) {
+		c.keep(n, keeps[n])
+		c.refund(n, amount-keeps[n])
+		if slices.Contains(c.emptied, n) {
 			c.ends[n] = engine.ItemCancelled
 		}
 	}
 	if end(c.gone); c.nightsLeft() == nil {
-		c.keep(nil, kept)
+		c.keep(nil, keeps[nil])
 		c.cancel()
 	}
 }
@@ -104,11 +120,14 @@ func verifyNights(o *order, b *engine.Booking, source string) {
 		return
 	}
 	same(len(b.Items), len(o.nights), "the items of", source, o.bookingID)
+	resold := o.trial() // as if all that is listed were resold, night by night
 	for _, n := range o.nights {
 		share := *b
 		if b.Ledger != nil {
 			share.Ledger = b.Ledger.OfEvent(n.id)
-			same(share.Ledger.ForResale, amountOf(n.of(o.with(listed))), "what is for resale on", n.id, "in", source, o.bookingID)
+			before := resold.total().refunded
+			resold.refund(n, amountOf(n.of(o.with(listed))))
+			same(share.Ledger.ForResale, resold.total().refunded-before, "what is for resale on", n.id, "in", source, o.bookingID)
 		}
 		switch l := cmp.Or(share.Ledger, new(ledger.Ledger)); {
 		case o.total().chargedBack > 0:

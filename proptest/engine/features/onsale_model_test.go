@@ -174,17 +174,22 @@ func (s *onsale) affordable(choices [][]string, l *priceList, channel string, r 
 	return left
 }
 
-// firstPrices returns what an order of one ticket can cost in a line, with its fees and before any tax is added.
-func (s *onsale) firstPrices(l *priceList, category, channel, kind string) (prices []int64) {
+// firstPrice returns what an order of one ticket costs, with its fees and before any tax is added.
+func (l *priceList) firstPrice(p *place, kind string) int64 {
 	online := terms{prices: &priceList{currency: l.currency}}
 	for _, f := range l.fees {
 		f.taxes = nil
 		online.prices.fees = append(online.prices.fees, f)
 	}
+	price := l.of(&ticket{order: new(order), place: p, kind: kind})
+	return online.withFees(price, kind).gross + online.feesOn(price, engine.PerBooking).sum().gross
+}
+
+// firstPrices returns the first prices of all places of a category in a line.
+func (s *onsale) firstPrices(l *priceList, category, channel, kind string) (prices []int64) {
 	for _, p := range where(hall, func(p *place) bool { return p.category == category }) {
 		if p.channel == channel || p.channel == "" && (s.allSeats || category != "stalls") {
-			price := l.of(&ticket{order: new(order), place: p, kind: kind})
-			prices = append(prices, online.withFees(price, kind).gross+online.feesOn(price, engine.PerBooking).gross)
+			prices = append(prices, l.firstPrice(p, kind))
 		}
 	}
 	return prices

@@ -103,15 +103,22 @@ func (s *onsale) reopen() {
 			ahead += cmp.Or(v.request, new(engine.SeatRequest)).Quantity
 		}
 		for i, n := range s.shows {
-			left := map[string]int{}
+			left, ofFree := map[string]int{}, map[string][]int64{}
 			for _, p := range s.reach(n, channel).open {
 				left[p.category] += n.free(p)
+				if n.free(p) > 0 {
+					ofFree[p.category] = append(ofFree[p.category], n.prices.firstPrice(p, ""))
+				}
 			}
 			for _, c := range d.Nights[i].Stock.Categories {
 				category := n.meaning[c.Name]
 				prices := s.firstPrices(n.prices, category, channel, "")
+				lowest := slices.Min(prices)
+				if ofFree[category] != nil {
+					lowest = slices.Min(ofFree[category])
+				}
 				same(c.Left, left[category], "what is left of", c.Name, "at", n.id, "in line", channel)
-				same([2]int64{c.Price, max(c.Price, c.MaxPrice)}, [2]int64{slices.Min(prices), slices.Max(prices)}, "the prices of", c.Name, "in line", channel)
+				same([2]int64{c.Price, max(c.Price, c.MaxPrice)}, [2]int64{lowest, slices.Max(prices)}, "the prices of", c.Name, "in line", channel)
 				delete(left, category)
 			}
 			need(len(left) == 0, "the stock of %s lacks %v", n.id, left)

@@ -39,7 +39,7 @@ func (w *world) verifyPasses(o *order) {
 			got[id] = p.PassID
 		}
 	}
-	for _, t := range where(o.with(valid), func(t *ticket) bool { return o.terms[t.night].share != nil && !t.arrived && !t.offPass }) {
+	for _, t := range where(o.with(valid), func(t *ticket) bool { return o.terms[t.night].share != nil && !t.arrived() && !t.offPass }) {
 		need(t.pass != nil, "%s was sold without a pass", t.id())
 		want[t.id()] = t.pass.id()
 	}

@@ -31,6 +31,7 @@ func (w *world) changeSettings() {
 		n.limit = property.Pick(w, 0, 3, 5)
 	case 1:
 		n.childRule = !n.childRule
+		n.resalePolicy = engine.ResalePolicy(w.inTurn("", "always", "when_sold_out", "off"))
 	default:
 		n.prices = w.randomPrices()
 	}
@@ -61,7 +62,7 @@ func (w *world) chargeFeesEverywhere(n *night) {
 }
 
 func (w *world) sendSettings(n *night) {
-	w.log("settings", fmt.Sprintf("%s: limit %d, ticket rule %t, prices %+v, types %v", n.id, n.limit, n.childRule, *n.prices, n.typeLimits))
+	w.log("settings", fmt.Sprintf("%s: limit %d, ticket rule %t, resale %q, prices %+v, types %v", n.id, n.limit, n.childRule, n.resalePolicy, *n.prices, n.typeLimits))
 	w.changeEvent(n, n.apply)
 }
 

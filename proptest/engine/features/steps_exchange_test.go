@@ -1,6 +1,7 @@
 package features
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"time"
@@ -44,16 +45,14 @@ func (w *world) planExchange(o *order, old []*ticket) *exchange {
 	to := property.Pick(w, without(w.nights, []*night{from})...)
 	x := &exchange{order: o, r: w.moveRequest(o), from: from, to: to, old: old, bought: o.terms[to]}
 	if x.r.EventID = to.id; !slices.Contains(o.nights, to) {
-		x.bought = terms{prices: to.prices, desk: o.terms[from].desk, feeless: true}
-		if slices.ContainsFunc(from.of(o.tickets), wasSold) {
-			x.bought.desk = o.terms[from].recorded()
-		}
+		x.bought = terms{prices: to.prices, feeless: true}
 	}
 	lacksID := func(t *ticket) bool { return to.layout.lookup(from.layout[t.place]) == nil }
 	sameIDs := len(old) == len(from.of(before)) && !slices.ContainsFunc(old, lacksID) && property.OneIn(w, 3)
 	for _, was := range old {
 		key := was.id()
-		t := &ticket{order: o, night: to, state: valid, arrived: true, place: to.layout.lookup(from.layout[was.place]), kind: was.kind, name: was.name}
+		t := &ticket{order: o, night: to, state: valid, place: to.layout.lookup(from.layout[was.place]), kind: was.kind, name: was.name, channel: was.channel}
+		t.sold, t.charges = cmp.Or(was.sold, was), o.terms[was.saleNight()].on(x.bought.prices)
 		if sameIDs {
 			x.r.EventIDs = w.nameNight(was)
 		} else {
@@ -67,15 +66,15 @@ func (w *world) planExchange(o *order, old []*ticket) *exchange {
 			t.kind, x.r.TicketTypes[key] = kind, kind
 		}
 		x.why.add(!t.place.isArea() && countPlaces(append(to.of(before), x.next...))[t.place] > 0, "seat twice", errInvalid)
-		x.price(was, t)
 		x.next = append(x.next, t)
 	}
+	x.price()
 	x.why = append(x.why, w.againstMove(&x.r, before, append(without(before, old), x.next...), to)...)
 	x.why.add(from.series == "", "no series", errInvalid)
 	x.why.add(slices.ContainsFunc(old, isInside), "inside", engine.ErrAlreadyCheckedIn)
 	if slices.ContainsFunc(x.next, isInChannel) {
 		x.r.Channel = property.Pick(w, fanClub, fanClub, "")
-		x.why.add(x.r.Channel == "" && !slices.ContainsFunc(old, isInChannel), "channel", engine.ErrSeatsUnavailable)
+		x.why.add(x.r.Channel == "" && !slices.ContainsFunc(old, opensChannel), "channel", engine.ErrSeatsUnavailable)
 	}
 	if !x.r.Override {
 		x.why = append(x.why, to.limits(o.holder, len(old))...)
@@ -83,30 +82,91 @@ func (w *world) planExchange(o *order, old []*ticket) *exchange {
 	return x
 }
 
-// price follows the table in docs/reference/nights.md.
-func (x *exchange) price(old, t *ticket) {
-	here, there, sale := x.from.prices.general(old), x.to.prices.of(t), x.terms[x.from]
-	if old.arrived {
-		sale = x.terms[x.night()]
-	}
-	switch t.price = there; {
-	case x.imported:
-		if t.keepDiscount(old); here == there {
-			t.amount = old.amount
+// opensChannel reports whether a ticket may take the channel's seats without naming it.
+func opensChannel(t *ticket) bool { return isInChannel(t) || t.arrived() && t.channel != "" }
+
+// price follows the tables in docs/reference/nights.md.
+func (x *exchange) price() {
+	var old, repriced []*ticket
+	for i, t := range x.next {
+		switch was := x.old[i]; {
+		case x.imported:
+			if t.keepDiscount(was); was.costsToday(t.today()) {
+				t.amount = was.amount
+			} else if t.sold.costsToday(t.today()) {
+				t.amount = t.sold.amount
+			}
+		case was.costsToday(t.today()):
+			t.price, t.off = was.price, was.off
+			t.amount = t.cost().gross
+		default:
+			old, repriced = append(old, was), append(repriced, t)
 		}
-		return
-	case sale.share != nil && old.price-old.off < here:
-		t.off = there - x.to.prices.divide(there*(old.price-old.off), here)
-	case sale.share != nil:
-		t.price += old.price - old.off - here
-	case here == there:
-		t.price, t.off = old.price, old.off
-	case sale.voucher != nil && sale.voucher.percent > 0:
-		t.off = sale.voucher.off(there, x.to.prices.currency)
-	default:
-		t.off = min(old.off, there)
 	}
-	t.amount = x.bought.withFees(t.price-t.off, t.kind).gross
+	priceArrivals(repriced, without(x.tickets, old))
+}
+
+// today returns what a ticket's place costs now, before fees and discounts. The prices of a package do not depend on channels.
+func (t *ticket) today() int64 {
+	if t.order.terms[t.order.night()].share != nil {
+		return t.night.prices.general(t)
+	}
+	return t.night.prices.of(t)
+}
+
+// costsToday reports whether a ticket's place has this price now. If it was sold from the channel, the general price counts too.
+func (t *ticket) costsToday(price int64) bool {
+	return price == t.today() || t.channel != "" && price == t.night.prices.general(t)
+}
+
+// priceArrivals prices tickets that have come from other nights, by those that were sold. others are the order's other tickets.
+func priceArrivals(tickets, others []*ticket) {
+	sharing := make(map[*night][]*ticket) // those with a voucher for an amount, by the night of their sale
+	for _, t := range tickets {
+		sold, today, v := t.sold, t.today(), t.voucher()
+		single, isPackage := sold.night.prices.general(sold), t.order.terms[sold.night].share != nil
+		switch {
+		case sold.costsToday(today):
+			t.price = sold.price
+		case isPackage && sold.price < single:
+			t.price = t.night.prices.divide(today*sold.price, single)
+		case isPackage:
+			t.price = sold.price + today - single
+		default:
+			t.price = today
+		}
+		if t.off = v.off(t.price, t.night.prices.currency); sold.costsToday(today) {
+			t.off = sold.off
+		}
+		if v != nil && v.amount > 0 {
+			sharing[sold.night] = append(sharing[sold.night], t)
+		}
+	}
+	for n, group := range sharing {
+		left := voucherLeft(group[0].order, n, others)
+		each, asSold := n.prices.shares(group, left), int64(0)
+		for _, t := range group {
+			asSold += t.sold.off
+		}
+		fits := asSold == left.amount && !slices.ContainsFunc(group, func(t *ticket) bool { return t.sold.off > t.price })
+		for _, t := range group {
+			if t.off = each[t]; fits {
+				t.off = t.sold.off
+			}
+		}
+	}
+	for _, t := range tickets {
+		t.amount = t.cost().gross
+	}
+}
+
+// voucherLeft returns what some tickets have left of a night's voucher for an amount. Those that have ended keep their shares.
+func voucherLeft(o *order, n *night, tickets []*ticket) *voucher {
+	left := o.terms[n].discount().amount
+	for _, t := range where(tickets, func(t *ticket) bool { return t.saleNight() == n && !t.departed }) {
+		left -= t.off
+	}
+	return &voucher{amount: max(left, 0)}
 }
 
 func (w *world) noteExchange(x *exchange, b *engine.Booking) {
@@ -117,6 +177,9 @@ func (w *world) noteExchange(x *exchange, b *engine.Booking) {
 		o.nights = append(o.nights, x.to)
 	}
 	end(x.old)
+	for _, t := range x.old {
+		t.departed = true
+	}
 	if delete(o.ends, x.to); x.from.of(o.with(valid, listed)) == nil {
 		o.ends[x.from] = engine.ItemExchanged
 	}
@@ -130,13 +193,18 @@ func (w *world) noteExchange(x *exchange, b *engine.Booking) {
 	w.settleResale(x.to)
 	w.warned(len(b.Warnings), w.broken(before, o.with(valid)), o)
 
-	// The booking's amount loses the tax of the money that is transferred, and gains that of the new tickets.
-	had, _ := o.worth(x.old)
-	has, _ := o.worth(x.next)
-	want := o.charged.plus(has).minus(had.share(min(had.gross, has.gross)))
-	if o.charged = costOf(b.Tax, want.gross); !o.imported {
-		near(o.charged, want, "the amount of", o.bookingID, "after an exchange")
+	// The booking's amount loses the tax of the money that is transferred, and gains that of the new tickets. At the same rates, the
+	// two cancel out.
+	has, charged := o.worth(x.next).sum(), costOf(b.Tax, o.charged.gross+max(x.due(), 0))
+	switch {
+	case o.imported:
+	case x.due() < 0 && o.worth(x.old).sum().applied() == has.applied():
+		same(charged, o.charged, "the amount of", o.bookingID, "after an exchange at the same rates")
+	default:
+		transfer := func(had pool) pool { return had.share(has.gross) }
+		sameShare(o.charged.plus(has).minus(charged), []pool{o.worth(x.old)}, transfer, "what an exchange takes from the amount of", o.bookingID)
 	}
+	o.charged = charged
 }
 
 // exchangeSlowly lets something happen while the buyer is on the bank's site. A retry then tells how the exchange has ended.

@@ -71,8 +71,12 @@ func (w *world) cancelBooking() {
 		return
 	}
 	r := engine.CancelRequest{BookingID: o.bookingID, IdempotencyKey: w.unique("key")}
-	_, kept, _ := w.sendCancel(o.cancellingNights(o.nights...), r, nil)
-	o.keep(nil, kept)
+	c := o.cancellingNights(o.nights...)
+	_, kept, _ := w.sendCancel(c, r, nil)
+	keeps := c.keeps(kept, func(*night) bool { return true })
+	for _, n := range o.nights {
+		o.keep(n, keeps[n])
+	}
 	w.saw("cancel", o, o.with(valid)...)
 	o.cancel()
 }
@@ -141,11 +145,10 @@ func (w *world) refundKept() {
 		left = min(left, 300)
 		r.Amount = new(w.money(left))
 	}
-	before, stays := w.flows(o).kept, o.kept()-left
+	stays := o.kept() - left
 	b, _ := send(staff, w, "refund kept", (*engine.Engine).RefundKept, r, nil)
 	if len(o.terms) == 1 && !o.imported && o.payments[0].dispute == "" {
-		near(flowsOf(&b).kept, before.keeping(stays, o.keptFees), "what stays kept of", o.bookingID)
-		o.keptFees = o.keptFees.share(min(stays, o.keptFees.gross))
+		o.keptParts = sameShare(flowsOf(&b).kept, o.keptParts, func(kept pool) pool { return kept.keeping(stays) }, "what stays kept of", o.bookingID)
 	}
 	w.saw("refund kept", o)
 	for _, c := range slices.Backward(o.payments) {

@@ -32,7 +32,9 @@ func (w *world) move() {
 		moved.tickets = next
 		more[n] = moved.costOn(n).minus(o.costOn(n))
 		due += max(more[n].gross, 0)
-		why.add(r.Channel == "" && takesChannelSeat(n.of(before), n.of(after)) && !takesChannelSeat(n.of(after), n.of(before)), "channel", engine.ErrSeatsUnavailable)
+		had, has := countPlaces(n.of(before)), countPlaces(n.of(after))
+		vacating := where(n.of(before), func(t *ticket) bool { return has[t.place] < had[t.place] })
+		why.add(r.Channel == "" && takesChannelSeat(n.of(before), n.of(after)) && !slices.ContainsFunc(vacating, opensChannel), "channel", engine.ErrSeatsUnavailable)
 	}
 	why = w.payFor(&r, due, why)
 	b, preview, ok := w.sendMove("move", o, r, why)
@@ -157,36 +159,32 @@ func (w *world) replace(o *order, some []*ticket, r *engine.MoveRequest) (next, 
 // reprice gives the changed ones in the next version of a night's tickets what they would cost today, with the fees, the taxes and
 // the voucher of the sale. Tickets that have ended keep their share of the voucher.
 func (w *world) reprice(o *order, n *night, next []*ticket) {
-	today, sale, next := n.prices, o.terms[n], n.of(next)
-	var repriced []*ticket
-	anyPrice := false
-	for i, old := range n.of(o.tickets) {
-		t := next[i]
-		price, differs := w.priceAfterMove(old, t)
-		switch anyPrice = anyPrice || differs; {
+	var repriced, arrivals []*ticket
+	for i, t := range n.of(next) {
+		old := n.of(o.tickets)[i]
+		switch price, differs := w.priceAfterMove(old, t); {
 		case !differs:
 		case o.imported:
 			t.keepDiscount(old)
-		case t.arrived:
-			t.price, t.off = price, min(t.off, price)
+		case t.arrived():
+			arrivals = append(arrivals, t)
 		default:
 			t.price, repriced = price, append(repriced, t)
 		}
 		t.amount = t.cost().gross // another type may have other taxes
 	}
-	if !anyPrice {
+	if repriced == nil && arrivals == nil {
 		return
 	}
-	v, next := sale.voucher, where(next, wasSold)
+	priceArrivals(arrivals, without(next, arrivals))
+	v, stayed := o.terms[n].voucher, where(where(n.of(next), wasSold), is(valid))
 	if v != nil && v.amount > 0 {
-		v, repriced = &voucher{amount: sale.discount().amount}, where(next, is(valid))
-		for _, t := range where(next, is(listed, ended)) {
-			v.amount -= t.off
-		}
+		v, repriced = voucherLeft(o, n, without(next, stayed)), stayed
 	}
-	each := today.shares(where(next, is(valid)), v)
+	each := n.prices.shares(stayed, v)
 	for _, t := range repriced {
-		t.off, t.amount = each[t], sale.withFees(t.price-each[t], t.kind).gross
+		t.off = each[t]
+		t.amount = t.cost().gross
 	}
 }
 
@@ -201,7 +199,7 @@ func (w *world) priceAfterMove(old, t *ticket) (price int64, differs bool) {
 	}
 	enters := t.place != old.place && takesChannelSeat(n.of(t.order.with(valid)), []*ticket{t})
 	joined := old.place.channel != "" && old.channel == ""
-	return today.of(t), today.of(t) != today.of(old) && (enters || joined || t.kind != old.kind || today.general(t) != today.general(old))
+	return t.today(), t.today() != old.today() && (enters || joined || t.kind != old.kind || today.general(t) != today.general(old))
 }
 
 // keepDiscount prices the next version of an imported ticket.

@@ -34,11 +34,13 @@ func (w *world) giveBack() {
 	}
 	s, tickets := w.choose(o, tickets)
 	var why reasons
+	broken := w.broken(o.with(valid), without(o.with(valid), tickets))
 	for _, n := range nightsOf(tickets) {
 		why = append(why, w.closed(n)...)
+		broken.add(n.refusesListings(), "resale "+string(n.resalePolicy), engine.ErrResaleClosed)
 	}
 	why.add(slices.ContainsFunc(tickets, isInside), "inside", engine.ErrAlreadyCheckedIn)
-	w.resell("give back", (*engine.Engine).GiveBack, o, s, why, w.broken(o.with(valid), without(o.with(valid), tickets)), func() {
+	w.resell("give back", (*engine.Engine).GiveBack, o, s, why, broken, func() {
 		w.saw("give back", o, tickets...)
 		for _, t := range o.tickets {
 			if slices.Contains(tickets, t) {

@@ -197,7 +197,9 @@ func (o *order) add(n *night, bought terms, tickets []*ticket) {
 }
 
 // due returns what a hold costs.
-func (o *order) due() int64 { return amountOf(o.tickets) + o.bookingFees(o.tickets, o.nights...).gross }
+func (o *order) due() int64 {
+	return amountOf(o.tickets) + o.bookingFees(o.tickets, o.nights...).sum().gross
+}
 
 func (w *world) noteHold(o *order, h *engine.Hold) {
 	o.holdID, o.hold, o.expires = h.HoldID, engine.HoldHeld, h.ExpiresAt
@@ -208,13 +210,13 @@ func (w *world) noteHold(o *order, h *engine.Hold) {
 }
 
 func (w *world) noteOrder(o *order) {
-	w.orders, o.ends = append(w.orders, o), make(map[*night]engine.ItemStatus)
+	w.orders, o.ends, o.keptParts = append(w.orders, o), make(map[*night]engine.ItemStatus), []pool{nil}
 	noteTickets(o.tickets)
 }
 
 func noteTickets(tickets []*ticket) {
 	for _, t := range tickets {
-		if t.night.tickets = append(t.night.tickets, t); !t.arrived {
+		if t.night.tickets = append(t.night.tickets, t); !t.arrived() {
 			t.channel = t.place.channel
 		}
 	}

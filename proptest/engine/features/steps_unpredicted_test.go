@@ -61,8 +61,6 @@ func withBooking(take func(*world, engine.Booking) error) func(*world, *night) e
 	}
 }
 
-func (w *world) anyMethod() string { return property.Pick(w, sandbox, sandbox, "cash", "card") }
-
 // sellAny sells places for up to three nights, also at a counter, or with a payment whose capture fails.
 func (w *world) sellAny(n *night) error {
 	o, r := &order{terms: map[*night]terms{}}, engine.HoldRequest{HolderID: w.unique("buyer")}

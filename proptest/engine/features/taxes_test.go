@@ -3,6 +3,7 @@ package features
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/tax"
@@ -36,6 +37,8 @@ type rate struct {
 	included   bool
 }
 
+func (r rate) String() string { return r.key() }
+
 // The indexes in rates.
 const (
 	city = iota
@@ -58,6 +61,14 @@ type taxes []int
 
 var taxChoices = []taxes{
 	{lowVAT}, {highVAT}, {}, {zeroVAT}, {addedVAT}, {city, state}, {culture, highVAT}, {city, culture, lowVAT},
+}
+
+func (t taxes) String() string {
+	var keys []string
+	for _, i := range t {
+		keys = append(keys, rates[i].key())
+	}
+	return fmt.Sprintf("%q", keys)
 }
 
 func (t taxes) setting() *tax.Rates {
@@ -117,15 +128,12 @@ func (c cost) combine(other cost, f func(a, b int64) int64) cost {
 func (c cost) plus(d cost) cost  { return c.combine(d, func(a, b int64) int64 { return a + b }) }
 func (c cost) minus(d cost) cost { return c.combine(d, func(a, b int64) int64 { return a - b }) }
 
-// share returns the proportional part of c that has this gross amount, rounded toward zero.
-func (c cost) share(gross int64) cost {
-	return c.combine(c, func(a, _ int64) int64 { return a * gross / max(c.gross, 1) })
-}
-
-// keeping returns what the organizer keeps of c, which includes fees: these first, and then the tickets.
-func (c cost) keeping(amount int64, fees cost) cost {
-	ofFees := min(amount, fees.gross)
-	return fees.share(ofFees).plus(c.minus(fees).share(amount - ofFees))
+// applied reports for each rate whether some of the money has it.
+func (c cost) applied() (has [len(rates)]bool) {
+	for i := range rates {
+		has[i] = c.base[i] != 0
+	}
+	return has
 }
 
 func (c cost) allTax() (sum int64) {
@@ -136,23 +144,16 @@ func (c cost) allTax() (sum int64) {
 }
 
 func (c cost) String() string {
-	text := fmt.Sprintf("%d (%d untaxed", c.gross, c.untaxed)
+	var parts []string
+	if c.untaxed != 0 {
+		parts = append(parts, fmt.Sprint(c.untaxed, " untaxed"))
+	}
 	for i, r := range rates {
 		if c.base[i] != 0 || c.tax[i] != 0 {
-			text += fmt.Sprintf(", %v: %d on %d", r, c.tax[i], c.base[i])
+			parts = append(parts, fmt.Sprintf("%v: %d on %d", r, c.tax[i], c.base[i]))
 		}
 	}
-	return text + ")"
-}
-
-// slack is how many minor units the figures of a share may be off. The engine rounds it for each payment and each set of taxes.
-const slack = 4
-
-// near is same for a share, whose rounding the model leaves to the engine.
-func near(got, want cost, what ...any) {
-	if off := got.combine(want, func(a, b int64) int64 { return (a - b) / (slack + 1) }); off != (cost{}) || got.gross != want.gross {
-		same(got, want, what...)
-	}
+	return fmt.Sprintf("%d (%s)", c.gross, strings.Join(parts, ", "))
 }
 
 // costOf converts the engine's breakdown of an amount, which may be nil, and checks that it adds up.

@@ -9,7 +9,8 @@ import (
 
 // verifyPrice compares the price of a quote or a new hold.
 func verifyPrice(o *order, amount int64, p *engine.Price, of string) {
-	all, fees := o.worth(o.tickets, o.nights...)
+	worth := o.worth(o.tickets, o.nights...)
+	all, fees := worth.sum(), worth.fees().sum()
 	if p == nil {
 		p = new(engine.Price)
 	}
@@ -90,7 +91,12 @@ func (w *world) verifyTax(o *order, b *engine.Booking, source string) {
 	case o.total().chargedBack == 0:
 		same(f.net.minus(f.kept), o.cost(), "what is neither refunded nor kept of", source, o.bookingID)
 	case len(o.nights) == 1 && !slices.ContainsFunc(o.payments, func(c *charge) bool { return c.kept > 0 }):
-		near(f.net, o.cost().share(f.net.gross), "what a chargeback leaves of", source, o.bookingID)
+		var open pool
+		if !o.cancelled {
+			open = o.worth(o.with(valid, listed), o.night())
+		}
+		leaves := func(p pool) pool { return p.minus(p.share(p.sum().gross - f.net.gross)) }
+		sameShare(f.net, []pool{open}, leaves, "what a chargeback leaves of", source, o.bookingID)
 	}
 }
 
@@ -100,21 +106,13 @@ func verifyPreview(o *order, p ledger.Preview, before, after flows) {
 	if same([2]int64{p.Due, p.Refund}, [2]int64{paid.gross, made.gross}, "the preview for", o.bookingID); p.Due > 0 {
 		made = paid
 	}
-	switch got, disputed := costOf(p.Tax, made.gross), o.total().chargedBack > 0; {
-	case len(o.nights) > 1 && p.Due == 0 && (o.imported || disputed): // the tax is an estimate
-		need(made.gross > 0 || got == cost{}, "the preview for %s has the tax %v", o.bookingID, got)
-	case disputed:
-		near(got, made, "the preview for", o.bookingID)
-	default:
-		same(got, made, "the preview for", o.bookingID)
-	}
+	same(costOf(p.Tax, made.gross), made, "the preview for", o.bookingID)
 }
 
 // sendCancel sends a cancellation that may keep money, and checks its preview and the tax of what it keeps.
 func (w *world) sendCancel(c cancellation, r engine.CancelRequest, why reasons) (_ engine.Booking, kept int64, ok bool) {
 	o, before := c.order, w.flows(c.order)
-	all, fees := c.released()
-	kept = w.keep(&r, all.gross)
+	kept = w.keep(&r, c.released().sum().gross)
 	preview, err := w.e.PreviewCancel(staff, r)
 	b, ok := send(staff, w, "cancel", (*engine.Engine).CancelBooking, r, why)
 	if !ok {
@@ -123,17 +121,37 @@ func (w *world) sendCancel(c cancellation, r engine.CancelRequest, why reasons) 
 	after := flowsOf(&b)
 	verifyPreview(o, must(preview, err), before, after)
 	if !o.imported && o.total().chargedBack == 0 {
-		if same(preview.Fees, fees.gross, "the fees in the preview for", o.bookingID); len(o.nights) == 1 || len(nightsOf(c.gone)) == 1 && !c.isLast() && without(c.emptied, nightsOf(c.gone)) == nil {
-			near(after.kept.minus(before.kept), all.keeping(kept, fees), "what is kept of", o.bookingID)
-			o.keptFees = o.keptFees.plus(fees.share(min(kept, fees.gross)))
+		same(preview.Fees, c.released().fees().sum().gross, "the fees in the preview for", o.bookingID)
+		if len(o.nights) == 1 || len(nightsOf(c.gone)) == 1 && !c.isLast() && without(c.emptied, nightsOf(c.gone)) == nil {
+			c.verifyKept(after.kept.minus(before.kept), kept)
 		}
 	}
 	return b, kept, true
 }
 
+// verifyKept compares the tax in what the cancellation of tickets of one night has kept.
+func (c cancellation) verifyKept(got cost, amount int64) {
+	if amount == 0 {
+		return
+	}
+	trial := c.trial()
+	trial.keep(append(nightsOf(c.gone), nil)[0], amount)
+	var amounts []int64
+	for i, paid := range c.payments {
+		amounts = append(amounts, trial.payments[i].kept-paid.kept)
+	}
+	var all []pool
+	for _, more := range sameShare(got, []pool{c.released()}, func(p pool) pool { return p.keeping(amounts...) }, "what is kept of", c.bookingID) {
+		for _, earlier := range c.keptParts {
+			all = append(all, earlier.plus(more))
+		}
+	}
+	c.keptParts = all
+}
+
 // verifySurcharge checks that the payment for moving imported tickets has today's tax, in the proportion of the more expensive tickets.
 func (w *world) verifySurcharge(o *order, next []*ticket, got cost) {
-	var upgraded cost
+	var upgraded pool
 	for i, t := range next {
 		if t.amount <= o.tickets[i].amount {
 			continue
@@ -148,8 +166,8 @@ func (w *world) verifySurcharge(o *order, next []*ticket, got cost) {
 		if price%w.step != 0 {
 			return
 		}
-		upgraded = upgraded.plus(today.withFees(price, t.kind))
+		upgraded = upgraded.plus(today.partsOf(price, t.kind))
 	}
-	near(got, upgraded.share(got.gross), "the surcharge for", o.bookingID)
+	sameShare(got, []pool{upgraded}, func(p pool) pool { return p.share(got.gross) }, "the surcharge for", o.bookingID)
 	w.sawIf(got.allTax() > 0, "taxed surcharge of an import")
 }

@@ -27,6 +27,8 @@ type world struct {
 	bank  *bank
 	dir   string // empty while the engine is in memory
 
+	mailbox *enginetest.Mailbox // nil: the engine sends no mail
+
 	currency
 	plainOdds   int  // one in so many price lists has no fees, and one in so many no taxes
 	counterOdds int  // one in so many holds is made at the counter
@@ -82,7 +84,11 @@ func (w *world) options() []enginetest.Option {
 	providers := map[string]payment.Provider{
 		sandbox: w.bank, external: must(payment.NewExternal()), "cash": payment.NewCounter("cash"), "card": payment.NewCounter("card"),
 	}
-	return []enginetest.Option{enginetest.WithConfig(engine.Config{Dir: w.dir, Groups: 2, Payments: providers}), enginetest.WithClock(w.clock)}
+	config := engine.Config{Dir: w.dir, Groups: 2, Payments: providers}
+	if w.mailbox != nil {
+		config.Mail = w.mailbox
+	}
+	return []enginetest.Option{enginetest.WithConfig(config), enginetest.WithClock(w.clock)}
 }
 
 // open creates the nights. Those of a series are in one group, and share a waiting room and a package; others are in two groups.
@@ -158,7 +164,7 @@ func (n *night) apply(s *engine.EventSpec) {
 			s.TicketTypeInfo[kind] = info
 		}
 	}
-	s.Limits, s.TicketRules = nil, nil
+	s.Limits, s.TicketRules, s.Resale = nil, nil, n.resalePolicy
 	if n.limit > 0 {
 		s.Limits = &engine.Limits{PerHolder: n.limit}
 	}

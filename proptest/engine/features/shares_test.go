@@ -1,0 +1,116 @@
+package features
+
+import "slices"
+
+// This file has the model's arithmetic for a share of some money, such as what a cancellation keeps. Each figure of a share is
+// rounded as a running total, so that they add up. The order in which tickets and fees take their turns is left to the engine.
+
+// part sums up the tickets, or the fees, that have the same taxes.
+type part struct {
+	isFee bool
+	taxed [len(rates)]bool
+	cost
+}
+
+// pool is money that consists of parts.
+type pool []part
+
+// poolOf returns the pool of one ticket or one fee.
+func poolOf(line cost, isFee bool) pool {
+	return pool{}.plus(pool{{isFee, line.applied(), line}})
+}
+
+func (p pool) combine(other pool, f func(a, b cost) cost) pool {
+	p = slices.Clone(p)
+	for _, from := range other {
+		i := slices.IndexFunc(p, func(to part) bool { return to.isFee == from.isFee && to.taxed == from.taxed })
+		if i < 0 {
+			i, p = len(p), append(p, part{isFee: from.isFee, taxed: from.taxed})
+		}
+		p[i].cost = f(p[i].cost, from.cost)
+	}
+	return slices.DeleteFunc(p, func(one part) bool { return one.cost == cost{} })
+}
+
+func (p pool) plus(other pool) pool  { return p.combine(other, cost.plus) }
+func (p pool) minus(other pool) pool { return p.combine(other, cost.minus) }
+
+func (p pool) fees() pool { return where(p, func(one part) bool { return one.isFee }) }
+
+func (p pool) sum() (sum cost) {
+	for _, one := range p {
+		sum = sum.plus(one.cost)
+	}
+	return sum
+}
+
+// share returns an amount of the pool, from all parts in proportion.
+func (p pool) share(amount int64) (taken pool) {
+	whole := p.sum().gross
+	if amount >= whole {
+		return p
+	}
+	var seen, given int64
+	next := func(figure int64) int64 {
+		seen += figure
+		share := (2*seen*amount+whole)/(2*whole) - given
+		given += share
+		return share
+	}
+	for _, from := range p {
+		one := part{isFee: from.isFee, taxed: from.taxed}
+		for i := range rates {
+			one.tax[i] = next(from.tax[i])
+		}
+		net := next(from.gross - from.allTax())
+		one.gross, one.untaxed = net+one.allTax(), net
+		for i := range rates {
+			if one.taxed[i] {
+				one.base[i], one.untaxed = net, 0
+			}
+		}
+		taken = append(taken, one)
+	}
+	return taken
+}
+
+// keeping returns what the organizer keeps of the pool: the fees first, and then the tickets. Each amount is that of one payment.
+func (p pool) keeping(amounts ...int64) (kept pool) {
+	for _, amount := range amounts {
+		fees := p.minus(kept).fees().share(amount)
+		kept = kept.plus(fees)
+		kept = kept.plus(p.minus(kept).share(amount - fees.sum().gross))
+	}
+	return kept
+}
+
+// orders calls yield with the pool's parts in each order.
+func (p pool) orders(yield func(pool) bool) {
+	var arrange func(first, rest pool) bool
+	arrange = func(first, rest pool) bool {
+		for i := range rest {
+			if !arrange(slices.Concat(first, rest[i:i+1]), slices.Concat(rest[:i], rest[i+1:])) {
+				return false
+			}
+		}
+		return len(rest) > 0 || yield(first)
+	}
+	arrange(nil, p)
+}
+
+// sameShare ends the run unless got is exactly what take returns for one of some pools, in some order of its parts. It returns all
+// such results, which differ at most in whether a minor unit belongs to a ticket or to a fee.
+func sameShare(got cost, from []pool, take func(pool) pool, what ...any) (matches []pool) {
+	for _, p := range from {
+		for ordered := range p.orders {
+			taken := take(ordered)
+			if taken.sum() == got && !slices.ContainsFunc(matches, func(known pool) bool { return len(known.minus(taken)) == 0 }) {
+				matches = append(matches, taken)
+			}
+		}
+	}
+	if matches == nil {
+		same(got, take(from[0]).sum(), what...)
+	}
+	return matches
+}
