@@ -3,8 +3,8 @@
 // Each run opens a small theater for two nights, in a currency with 0, 2 or 3 decimals. Limits, a waiting room, invitations, ticket
 // rules, fees, taxes, and caps and dates of ticket types are switched on at random. Buyers and staff then take random steps. The
 // model keeps its own record of every ticket and every cent, and computes its own prices and taxes. It predicts whether a request
-// is rejected, and why. It only leaves to the engine when a waiting party gets an offer, and for which seats, and how the tax in a
-// part of an amount is rounded.
+// is rejected, and why. It only leaves to the engine when a waiting party gets an offer, and for which seats, and in which order
+// tickets and fees are rounded when a part of an amount takes its share of the tax.
 //
 // After each step the bookings, their ledgers, the feed, the seat maps, the door lists and the providers' books must agree with
 // the model, every id that was ever issued must resolve, and the engine's own invariants must hold. Some steps retry an earlier
@@ -15,6 +15,9 @@
 //
 // If the nights are a series, they have a package, change alone, and exchange tickets. TestSeasonsFromSeeds has four of them, and
 // renewals. Each night's share of a booking and of its tax must be what the model's tickets for that night cost: see nights_test.go.
+//
+// TestViewsAgree and TestViewsFromSeeds predict nothing. They compare each view of a booking with the others, from its ledger to its
+// mail, also after partial and late chargebacks: see views_test.go.
 //
 // TestRequestsFromSeeds plays an on-sale with requests, a presale and a waiting list: see onsale_test.go. There the model also
 // predicts who is admitted when, and the seats of every offer.
