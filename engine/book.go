@@ -53,7 +53,7 @@ type BookRequest struct {
 func (eng *Engine) Book(ctx context.Context, r BookRequest) (Booking, error) {
 	e := instanceOf(eng)
 	b, err := e.book(ctx, &r)
-	if replicas.IsRejection(err) {
+	if replicas.IsRejection(err) && e.check(ctx) == nil { // a closed engine or a nil context cannot read
 		return e.bookedBefore(ctx, &r, err)
 	}
 	return b, err

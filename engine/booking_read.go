@@ -47,6 +47,10 @@ func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.R
 		return Booking{}, err
 	}
 
+	if slices.ContainsFunc(whole.Nights, func(n account.Night) bool { return n.Detail == nil }) { // another group never booked the night
+		b.Series = ""
+		b.Package = ""
+	}
 	addOrder(&b, ref.Catalog, &order)
 	sale := whole.Sale()
 	if caller == nil || caller.Role != access.Buyer {

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/payment"
@@ -46,6 +47,17 @@ func TestLatePayment(t *testing.T) {
 		c := h.dial(live.ProtocolJSON)
 		c.follow(1, "hold_id", hold).field("status", "paying")
 		c.skipTo("hold.status", "booked")
+	})
+}
+
+func TestRefusedRefundIsMarkedInTheLedger(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := newServer(t, provider("sandbox", rejectsRefunds{payment.NewSandbox(0)}))
+		booking := h.pay(h.hold("s0")).is(201).location()
+		synctest.Wait() // for the capture, since a payment that is not captured is voided
+		amount := h.post(booking+"/cancel", `{}`).is(200).at("amount.amount")
+		time.Sleep(10 * time.Minute)
+		h.get(booking).is(200).fields(fields{"ledger.entries.1.refused": true, "ledger.refunds.refused": amount})
 	})
 }
 

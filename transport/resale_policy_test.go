@@ -24,3 +24,9 @@ func TestResaleIsASetting(t *testing.T) {
 	h.patch(path, `{"resale":null}`).is(200).lacks("resale")
 	h.post(resale, `{}`).is(200).count("items", 2)
 }
+
+func TestCalendarSaysWhereResaleIsClosed(t *testing.T) {
+	h := newRun(t)
+	h.patch(runNightPath(29), `{"resale":"off"}`).is(200)
+	h.get(runPath).is(200).fields(fields{"items.0.resale_closed": true, "items.1.resale_closed": nil})
+}

@@ -86,6 +86,18 @@ func TestPackageIsDefinedAndSold(t *testing.T) {
 	h.get(season+"/seats").fails(404, "unknown_package")
 }
 
+func TestPackageMarksOffersThatNobodyCanGet(t *testing.T) {
+	t.Parallel()
+	h := newServer(t, withAreas)
+	nights, season := h.season(2040, "hall", "hall")
+	first := "/v1/events/" + nights[0]
+	h.put(season, `{"ticket_types":{"child":{"gold":{"amount":4000,"currency":"EUR"}}},`+packageBody(100_00, nights...)[1:]).is(200)
+	h.patch(first, `{"ticket_type_info":{"child":{"from":"2039-01-01"}}}`).is(200)
+	h.get(first + "/packages").is(200).fields(fields{"items.0.offers.0.sold_out": nil, "items.0.offers.1.ticket_type_status": "upcoming"})
+	h.claim(nights[1], "ann", `"seat_ids":["s0","s2","s4","s6","s8","s10","s12","s14","s16","s18"],"areas":[{"area_id":"pit","quantity":100}]`).is(201)
+	h.get(first+"/packages").is(200).field("items.0.offers.0.sold_out", true)
+}
+
 func TestNightsChangeAlone(t *testing.T) {
 	t.Parallel()
 	h := newServer(t)

@@ -113,6 +113,9 @@ func appendTax(to []byte, b *tax.Breakdown) []byte {
 		it := &b.Rates[i]
 		to = it.Percent.Append(append(AppendString(to, `{"name":`, it.Name), `,"percent":`...))
 		to = strconv.AppendBool(append(to, `,"included":`...), it.Included)
+		if it.RoundTax {
+			to = append(to, `,"round_tax":true`...)
+		}
 		to = append(AppendInt(AppendInt(to, `,"base":`, it.Base), `,"amount":`, it.Amount), "},"...)
 	}
 	return append(CloseList(to), '}')

@@ -23,10 +23,12 @@ func sales() []engine.Booking {
 		return ledger.Entry{Type: kind, State: state, Amount: amount, EventID: "e", Method: method, At: at}
 	}
 	price := &engine.Money{Amount: 2000, Currency: "EUR"}
+	withFee := ledger.New("EUR", []ledger.Entry{entry(ledger.Payment, ledger.Succeeded, 4250, "stripe")})
+	withFee.Terms = []ledger.Terms{{EventID: "e", BookingFees: 250}}
 	return []engine.Booking{{
 		BookingID: "1", EventID: "e", Status: engine.BookingBooked, BookedAt: at, OrderDetails: engine.OrderDetails{OrderReference: "007"},
 		Tickets: []engine.Ticket{{EventID: "e", Price: price, Name: "Zoë <Müller>"}, {EventID: "e", Price: price, Name: "=1+1"}},
-		Ledger:  ledger.New("EUR", []ledger.Entry{entry(ledger.Payment, ledger.Succeeded, 4250, "stripe")}),
+		Ledger:  withFee,
 	}, {
 		BookingID: "2", EventID: "e", Status: engine.BookingCancelled,
 		Ledger: ledger.New("EUR", []ledger.Entry{
