@@ -5413,7 +5413,7 @@ type Problem struct {
 	// AtATime With `limit_exceeded`: the limit is on what a buyer's token may hold at a time, so booked seats do not count.
 	AtATime bool `json:"at_a_time,omitzero"`
 
-	// BookingID With `already_booked` for a payment: the hold's booking.
+	// BookingID With `already_booked` for a payment: the booking that is already paid.
 	BookingID string `json:"booking_id,omitzero"`
 
 	// Check With `check_required`: the challenge to solve.

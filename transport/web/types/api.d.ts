@@ -2606,7 +2606,7 @@ export interface components {
             due?: components["schemas"]["Money"];
             /** With `ticket_invalid` or `ticket_ended`: the ticket is genuine, but a restore has lost its sale, or the move or reissue that made it. */
             lost?: boolean;
-            /** With `already_booked` for a payment: the hold's booking. */
+            /** With `already_booked` for a payment: the booking that is already paid. */
             booking_id?: string;
             /** With `already_checked_in`: the ticket's existing check-in. */
             checkin_id?: string;

@@ -218,7 +218,7 @@ export interface components {
 			due?: components["schemas"]["Money"];
 			/** With `ticket_invalid` or `ticket_ended`: the ticket is genuine, but a restore has lost its sale, or the move or reissue that made it. */
 			lost?: boolean;
-			/** With `already_booked` for a payment: the hold's booking. */
+			/** With `already_booked` for a payment: the booking that is already paid. */
 			booking_id?: string;
 			/** With `already_checked_in`: the ticket's existing check-in. */
 			checkin_id?: string;
@@ -9533,6 +9533,23 @@ export declare class Usher {
 		eventIds?: string[];
 		holderId?: string;
 	}): Promise<Booking>;
+	/**
+	 * Returns what `cancel` would refund and keep, and changes nothing.
+	 *
+	 * @param {string} bookingId
+	 * @param {WriteOptions & {seatIds?: string[], areas?: {area_id: string, quantity: number}[], ticketIds?: string[], eventIds?: string[], holderId?: string}} [o]  as for `cancel`
+	 * @returns {Promise<Api['ChangePreview']>}
+	 */
+	previewCancel(bookingId: string, o?: WriteOptions & {
+		seatIds?: string[];
+		areas?: {
+			area_id: string;
+			quantity: number;
+		}[];
+		ticketIds?: string[];
+		eventIds?: string[];
+		holderId?: string;
+	}): Promise<Api["ChangePreview"]>;
 	/**
 	 * Updates a booking's order details. Omitted fields are unchanged, and `null` removes a field. For operators.
 	 *
