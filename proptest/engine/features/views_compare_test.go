@@ -241,7 +241,8 @@ func (o *office) comparePreview(s *sale, what string, p ledger.Preview, before *
 	}
 	o.compare("preview: "+what, func() {
 		was, is := flowsOf(before), flowsOf(&s.now)
-		paid, refunded := is.paid.minus(was.paid), is.refunded.minus(was.refunded)
+		// The refunds of earlier resales count too, since a chargeback that has covered them may now cover this refund.
+		paid, refunded := is.paid.minus(was.paid), sumEntries(ledgerOf(before), ledger.Refund).minus(sumEntries(ledgerOf(&s.now), ledger.Refund))
 		agree("due, refund and kept in the preview", [3]int64{p.Due, p.Refund, p.Kept}, "in the ledger", [3]int64{paid.gross, refunded.gross, is.kept.gross - was.kept.gross})
 		if p.Due > 0 {
 			agree("due in the preview", costOf(p.Tax, p.Due), "in the ledger", paid)
