@@ -72,8 +72,9 @@ func stockOf(ctx context.Context, ref *catalog.Event, channel string, at int64) 
 		}
 	}
 	stock := &progress.Stock{Currency: ref.Prices.Currency, Categories: []progress.Category{}}
+	free := make([]settings.FreePlaces, len(pools)) // of one category after the other
 	for i, c := range ref.Chart.Chart().Categories {
-		free, left := make([]settings.FreePlaces, len(pools)), 0
+		left := 0
 		for k, pool := range pools {
 			free[k] = settings.FreePlaces{Channel: pool.channel, Count: pool.left[i], Seats: pool.seats}
 			left += int(pool.left[i])

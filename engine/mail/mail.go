@@ -123,7 +123,7 @@ type Order struct {
 
 // Refunds divides Order.Refunded by how far the money has come. An amount of 0 is nil.
 type Refunds struct {
-	Made      *payment.Money
+	Made      *payment.Money // by a provider, or paid out by staff
 	Requested *payment.Money // the provider has yet to make it, and may still refuse
 	OnHold    *payment.Money // it waits for the outcome of a dispute
 	Refused   *payment.Money // the provider keeps refusing it

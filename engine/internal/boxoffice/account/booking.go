@@ -69,7 +69,7 @@ type Detail struct {
 	EventCancelled bool
 }
 
-// Payment is the payment for the sale, or for a move to dearer tickets.
+// Payment is the payment for the sale, or for a move to more expensive tickets.
 type Payment struct {
 	Number    uint32       // of its booking record, by which the journal names it
 	Entry     ledger.Entry // without a voucher and tax

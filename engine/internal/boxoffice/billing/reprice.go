@@ -286,7 +286,7 @@ func (p *pricer) voucherLeft(night int, tickets []int) pricing.Voucher {
 }
 
 // taxNote returns ChangeTickets.Tax for the results of reprice. The tax of foreign tickets is unknown, so only a surcharge has one,
-// in the proportion of the dearer tickets.
+// in the proportion of the tickets that cost more.
 func (p *pricer) taxNote(after []account.Ticket, more int64) string {
 	if !p.charges.Taxed() {
 		return ""
@@ -294,12 +294,12 @@ func (p *pricer) taxNote(after []account.Ticket, more int64) string {
 	if !p.foreign {
 		return account.NoteOfMove(p.charges, p.tickets, after)
 	}
-	var dearer []account.Ticket
+	var upgraded []account.Ticket
 	for i := range after {
 		if after[i].Amount > p.tickets[i].Amount {
-			dearer = append(dearer, after[i])
+			upgraded = append(upgraded, after[i])
 		}
 	}
-	_, note := account.NotesOfPurchase(dearer, 0, more)
+	_, note := account.NotesOfPurchase(upgraded, 0, more)
 	return note
 }
