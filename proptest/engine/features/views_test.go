@@ -160,12 +160,20 @@ func (o *office) taxedPrices() *priceList {
 	return l
 }
 
+// rapidSteps is how many of rapid's steps a run takes. Tills and reports read all bookings, so later steps get ever slower.
+const rapidSteps = 30
+
 // Actions implements property.Run.
 func (o *office) Actions() map[string]func() error {
 	actions := make(map[string]func() error)
 	for _, s := range o.steps() {
 		for i := range s.weight {
-			actions[fmt.Sprintf("%s (%d)", s.name, i+1)] = func() error { return attempt(func() { o.take(s) }) }
+			actions[fmt.Sprintf("%s (%d)", s.name, i+1)] = func() error {
+				if o.verified >= rapidSteps {
+					return nil
+				}
+				return attempt(func() { o.take(s) })
+			}
 		}
 	}
 	return actions
