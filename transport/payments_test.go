@@ -56,7 +56,7 @@ func TestRefusedRefundIsMarkedInTheLedger(t *testing.T) {
 		booking := h.pay(h.hold("s0")).is(201).location()
 		synctest.Wait() // for the capture, since a payment that is not captured is voided
 		amount := h.post(booking+"/cancel", `{}`).is(200).at("amount.amount")
-		time.Sleep(10 * time.Minute)
+		time.Sleep(10 * time.Minute) // of virtual time, in which the provider refuses several attempts
 		h.get(booking).is(200).fields(fields{"ledger.entries.1.refused": true, "ledger.refunds.refused": amount})
 	})
 }

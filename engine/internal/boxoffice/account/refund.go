@@ -43,7 +43,7 @@ type NightRefund struct {
 // Cancel works out a cancellation. The nights that it is about must be loaded. The error is an *invalid.FieldError.
 //
 //   - A ticket gives back its amount, which includes its fees and taxes.
-//   - A night's fees per booking go back with its last ticket, and those of a package with the booking's last night.
+//   - A night's fees per booking are refunded with its last ticket, and those of a package with the booking's last night.
 //   - What the organizer keeps counts as the fees of all nights first, and then as the tickets of the nights in their order.
 func (b *Booking) Cancel(c Cancellation) (Refund, error) {
 	var r Refund

@@ -47,7 +47,7 @@ func (w *writer) withTax(label string, total *payment.Money, b *tax.Breakdown) s
 	return row
 }
 
-// refunds says what has become of the money that goes back. someNights means that o has only the nights that the message is about.
+// refunds says how far each refund has come. someNights means that o has only the nights that the message is about.
 func (w *writer) refunds(o *mail.Order, someNights bool) {
 	note := func(text string, amount *payment.Money) {
 		if amount != nil {

@@ -28,7 +28,7 @@ export const refundsOf = ({ ledger }, eventId) => ledger?.entries.filter((entry)
 /** Says what has become of one refund; falsy if a chargeback has replaced it. @param {Words} words @param {Booking} booking @param {Entry} entry */
 export const refundWords = (words, booking, entry) => sentence(words, booking, nameOf(booking, entry), entry.amount);
 
-/** Says what has become of all money that goes back. @param {Words} words @param {Booking} booking */
+/** Says how far each refund has come. @param {Words} words @param {Booking} booking */
 export const returnedWords = (words, booking) => booking.ledger && words.sentences(...returned(booking).map(([name, amount]) => sentence(words, booking, name, amount)));
 
 /**
@@ -43,7 +43,7 @@ export function resoldWords(words, booking, eventId, amount) {
 }
 
 /**
- * Returns a booking's receipt. Its lines are what was paid, what goes back, the total that remains, and the part of that total which
+ * Returns a booking's receipt. Its lines are what was paid, what is refunded, the total that remains, and the part of that total which
  * was kept. Its taxes are those in the total.
  *
  * @param {Words} words @param {Booking} [booking]
