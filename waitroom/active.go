@@ -27,6 +27,19 @@ type active struct {
 	deadline int64     // unix ms when the session must have begun or, once it has, when it ends
 	holds    []holdRef // replaced, never written in place; incomplete if more than maxHolds
 	offer    Offer
+	activeExtras
+}
+
+// activeExtras are the parts of an admission that need OptionsVersion. Snapshots and digests leave them out while they are zero.
+type activeExtras struct {
+	session uint64 // the Visit.Session that the admission is bound to; 0: none
+	lastEnd int64  // unix ms beyond which a Visit cannot move the deadline; 0: the session has no idle timeout
+}
+
+// Fields implements fields.Value.
+func (x *activeExtras) Fields(f *fields.Fields) {
+	f.U64(&x.session)
+	f.I64(&x.lastEnd)
 }
 
 func (a *active) sum() uint64 {
@@ -36,6 +49,9 @@ func (a *active) sum() uint64 {
 	}
 	if o := &a.offer; *o != (Offer{}) {
 		h = frame.Mix(h+uint64(o.Miss)<<8+uint64(fields.Pack(o.Pending, o.TypesLost)), holdRef{o.Event, o.Hold}.key()^frame.K3)
+	}
+	if a.activeExtras != (activeExtras{}) {
+		h = frame.Mix(frame.Mix(h, a.session^frame.K2), uint64(a.lastEnd)^frame.K3)
 	}
 	return h
 }

@@ -20,7 +20,7 @@ type Result struct {
 	Room    uint32   // OpenRoom: the room's number
 	Count   uint32   // Admit: the tickets that were admitted; Invite: the invitations that are new
 	More    bool     // Admit: the limit was reached, and there may be more to do
-	Expires int64    // Enter: when the session ends, unix ms
+	Expires int64    // Enter, Visit: when the session ends, unix ms
 	Joined  []Joined // Join, JoinInvited: one for each entrant, in order
 }
 
@@ -38,11 +38,22 @@ type OpenRoom struct {
 	Epoch  [16]byte // a token is valid in one epoch only
 }
 
-var opOpenRoom = opcode.Define[OpenRoom](opcode.Op{Number: 21, Since: 3})
+var (
+	opOpenRoom        = opcode.Define[OpenRoom](opcode.Op{Number: 21, Since: 3})
+	opOpenWithOptions = opcode.Define[OpenRoom](opcode.Op{Number: 245, Since: OptionsVersion})
+)
 
-func (*OpenRoom) Op() *opcode.Op { return opOpenRoom }
+func (c *OpenRoom) Op() *opcode.Op {
+	if c.Config.hasOptions() {
+		return opOpenWithOptions
+	}
+	return opOpenRoom
+}
 
-func (c *OpenRoom) Fields(f *fields.Fields) {
+func (c *OpenRoom) Fields(f *fields.Fields) { c.List(f, f.Variant() == opOpenWithOptions.Number) }
+
+// List lists the command's fields, with or without the options of its Config.
+func (c *OpenRoom) List(f *fields.Fields, withOptions bool) {
 	fields.Blob(f, fields.Len8, &c.ID, MaxID)
 	fields.Fixed32(f, &c.Event)
 	fields.Fixed32(f, &c.Config.MaxActive)
@@ -59,6 +70,9 @@ func (c *OpenRoom) Fields(f *fields.Fields) {
 	f.Array(c.Secret[:])
 	f.Array(c.Seed[:])
 	f.Array(c.Epoch[:])
+	if withOptions {
+		c.Config.listOptions(f)
+	}
 }
 
 func (c *OpenRoom) MinVersion() uint32 {

@@ -1,5 +1,10 @@
 package waitroom
 
+import "github.com/usherhq/usher/shard/fields"
+
+// OptionsVersion is the cluster version that has the options of Config, bound sessions, and rooms that are added or reconfigured.
+const OptionsVersion = 18
+
 // Limits of a room.
 const (
 	MaxNights  = 64 // events of a room
@@ -26,6 +31,19 @@ type Config struct {
 	Auto         bool   // the engine adapts the pace to measurements, see Set.Pace
 	Invited      bool   // joining needs an invitation code, see JoinInvited
 	Tiers        []Tier // tier i has lane i+1; lane 0 is the general lane
+
+	// The options need OptionsVersion, and never change.
+	Standalone bool   // the room has no stock, and admits until the sales of its events end
+	PerHolder  uint32 // most places that one holder may have in all events of the room; 0: no limit
+	Guarantee  bool   // a ticket is admitted only while the free places cover everybody inside
+}
+
+func (c *Config) hasOptions() bool { return c.Standalone || c.PerHolder != 0 || c.Guarantee }
+
+func (c *Config) listOptions(f *fields.Fields) {
+	f.Bool(&c.Standalone)
+	f.U32(&c.PerHolder)
+	f.Bool(&c.Guarantee)
 }
 
 // Tier is a priority lane: a separate queue beside the general one. For every General admissions from the general lane there are

@@ -14,6 +14,7 @@ var (
 	ErrNotAdmitted   = errors.New("usher: not admitted yet")
 	ErrLapsed        = errors.New("usher: the admission was not used in time")
 	ErrSessionOver   = errors.New("usher: the session is over")
+	ErrInUse         = errors.New("usher: the admission is in use by another session")
 	ErrOtherEvent    = errors.New("usher: the admission is for other events")
 	ErrNotWaiting    = errors.New("usher: the queue ticket no longer waits")
 	// ErrTooManyChannels means that a family would have more than MaxChannelRooms.

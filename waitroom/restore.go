@@ -72,8 +72,8 @@ func (rs *Rooms) read(f *frame.Reader, no uint32) (*Room, frame.Kind) {
 		r.lanes[i].schedule = schedule{f.U64(), f.U64()}
 	}
 	if f.More() {
-		if err := readTrimmed(f.Str(maxFrame), &r.extras); err != nil || r.channel == "" && !r.takesRequests {
-			f.Fail("the channel and the names of room %s are empty or corrupt: %v", r.id, err)
+		if err := readTrimmed(f.Str(maxFrame), headExtras{&r.head}); err != nil || !r.hasExtras() {
+			f.Fail("the optional fields of room %s are empty or corrupt: %v", r.id, err)
 		}
 	}
 	f.Done()
@@ -320,6 +320,26 @@ func (r *Room) readActive(f *frame.Reader) {
 	}
 	for i := 0; r.takesRequests && i < len(tickets); i++ {
 		r.active.change(r.rooms.gen, tickets[i], func(a *active) { a.offer.read(f) })
+	}
+	if f.More() {
+		r.readActiveExtras(f, tickets)
+	}
+}
+
+// readActiveExtras reads the list that ends a frame of admissions if one of them has extras.
+func (r *Room) readActiveExtras(f *frame.Reader, tickets []uint32) {
+	empty := true
+	for _, ticket := range tickets {
+		var x activeExtras
+		if err := readTrimmed(f.Str(maxFrame), &x); err != nil {
+			f.Fail("the admission of ticket %d in room %s: %v", ticket, r.id, err)
+			return
+		}
+		r.active.change(r.rooms.gen, ticket, func(a *active) { a.activeExtras = x })
+		empty = empty && x == activeExtras{}
+	}
+	if empty {
+		f.Fail("room %s has an empty list of sessions", r.id)
 	}
 }
 

@@ -90,13 +90,20 @@ type extras struct {
 	partial       partialSearch // needs cluster version 18
 }
 
-// Fields lists the fields of the extras.
-func (x *extras) Fields(f *fields.Fields) {
+// hasExtras reports whether snapshots and digests have the headExtras.
+func (h *head) hasExtras() bool { return h.channel != "" || h.takesRequests || h.cfg.hasOptions() }
+
+// headExtras encodes the extras of a head together with the options of its Config.
+type headExtras struct{ *head }
+
+// Fields implements fields.Value.
+func (x headExtras) Fields(f *fields.Fields) {
 	f.Text(&x.channel, maxChannelName)
 	f.U32(&x.generalNo)
 	f.Bool(&x.takesRequests)
 	x.names.Fields(f)
 	x.partial.list(f)
+	x.cfg.listOptions(f)
 }
 
 func newRoom(rs *Rooms, no uint32, c *OpenRoom, now int64) *Room {
@@ -169,6 +176,9 @@ func (r *Room) eventsWithSeats(now int64) (set uint64) {
 }
 
 func (r *Room) hasSeats(event uint32, now int64) bool {
+	if r.cfg.Standalone {
+		return !r.rooms.inv.Over(event, now)
+	}
 	if r.channel == "" {
 		return r.rooms.inv.Left(event, now)
 	}

@@ -134,7 +134,7 @@ func (z *frozenRoom) write(f *frame.Writer) uint64 {
 		f.U64(s.base)
 		f.U64(s.served)
 	}
-	z.extras.write(f)
+	z.writeExtras(f)
 	f.End()
 	if z.message != "" {
 		f.Begin(frameMessage)
@@ -191,9 +191,9 @@ func (h *head) write(f *frame.Writer) {
 	h.gaveUpNear.write(f)
 }
 
-func (x *extras) write(f *frame.Writer) {
-	if x.channel != "" || x.takesRequests {
-		f.Str(fields.Append(nil, x))
+func (h *head) writeExtras(f *frame.Writer) {
+	if h.hasExtras() {
+		f.Str(fields.Append(nil, headExtras{h}))
 	}
 }
 
@@ -303,6 +303,11 @@ func (z *frozenRoom) writeActive(f *frame.Writer) (sum uint64) {
 		for i := 0; z.takesRequests && i < len(part); i++ {
 			part[i].offer.write(f)
 		}
+		if slices.ContainsFunc(part, func(a active) bool { return a.activeExtras != activeExtras{} }) {
+			for i := range part {
+				f.Str(fields.Append(nil, &part[i].activeExtras))
+			}
+		}
 		f.End()
 		no++
 	}
@@ -374,7 +379,7 @@ func (h *head) headSum(sched []schedule) uint64 {
 	if h.message != "" {
 		f.Str([]byte(h.message))
 	}
-	h.extras.write(f)
+	h.writeExtras(f)
 	return frame.MixBytes(frame.K2, f.Frame())
 }
 

@@ -108,6 +108,14 @@ type WaitingRoom struct {
 	ReturnURLs []string `json:"return_urls,omitempty"`
 	// InvitedOnly admits only holders with an invitation code; see Engine.Invite.
 	InvitedOnly bool `json:"invited_only,omitempty"`
+	// Standalone makes the event only a queue, in front of a shop that has its own inventory. It has no chart, no stock and no default
+	// end, and takes guests. A MaxActive of 0 then means 500, and a NewPerMinute of 0 means 600.
+	Standalone bool `json:"standalone,omitempty"`
+	// PerHolder limits the held and booked places of one holder in all events of the room together: 1…1,000; 0 means no limit.
+	PerHolder int `json:"per_holder,omitempty"`
+	// Guarantee admits a buyer only while the free places cover what everybody inside may still take. It needs PerHolder or
+	// Limits.PerHolder, and a room of one event.
+	Guarantee bool `json:"guarantee,omitempty"`
 }
 
 // The values of WaitingRoom.Scope.

@@ -89,9 +89,17 @@ func readChannel(body *Fields) engine.Channel {
 }
 
 func readRoom(body *Fields) *engine.WaitingRoom {
+	standalone := body.Flag("standalone", false)
+	limit := body.Integer
+	if standalone {
+		limit = body.OptionalInteger
+	}
 	room := &engine.WaitingRoom{
-		MaxActive:       int(body.Integer("max_active", 1, MaxRoom)),
-		NewPerMinute:    int(body.Integer("new_per_minute", 1, MaxRoom)),
+		Standalone:      standalone,
+		MaxActive:       int(limit("max_active", 1, MaxRoom)),
+		NewPerMinute:    int(limit("new_per_minute", 1, MaxRoom)),
+		PerHolder:       int(body.OptionalInteger("per_holder", 1, maxPerHolder)),
+		Guarantee:       body.Flag("guarantee", false),
 		SessionSeconds:  int(body.OptionalInteger("session_seconds", 1, maxSession)),
 		FirstUseSeconds: int(body.OptionalInteger("first_use_seconds", 1, maxFirstUse)),
 		Pace:            Choice(body, "pace", "fixed", "auto"),

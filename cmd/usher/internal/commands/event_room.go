@@ -25,6 +25,9 @@ type roomFlags struct {
 	NoLobby     bool     `help:"No draw: people who come before sales open stand in line by arrival."`
 	InvitedOnly bool     `help:"Only people with an invitation code may join. See usher event invite."`
 	ReturnURL   []string `sep:"none" placeholder:"URL" help:"URL to which people may be sent back with their admission. Repeatable."`
+	PerHolder   int      `placeholder:"N" help:"Most places that one buyer may have in all events of the waiting room together."`
+	Guarantee   bool     `help:"Admit a buyer only while the free places cover everybody inside. Needs a limit per holder, and a room of one event."`
+	Standalone  bool     `help:"The event is only a queue for another shop: it has no chart, no stock and no default end."`
 }
 
 // tierStart matches the beginning of a value of --room-tier.
@@ -42,6 +45,9 @@ func (f *roomFlags) fill(room *engine.WaitingRoom) error {
 	}
 	room.Scope, room.SessionSeconds, room.FirstUseSeconds, room.Pace, room.ReturnURLs = f.Scope, f.Session, f.FirstUse, f.Pace, cli.URLList(f.ReturnURL)
 	room.InvitedOnly = f.InvitedOnly
+	room.PerHolder = f.PerHolder
+	room.Guarantee = f.Guarantee
+	room.Standalone = f.Standalone
 	if f.NoLobby {
 		room.Lobby = new(bool)
 	}

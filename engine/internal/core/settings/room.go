@@ -46,6 +46,7 @@ func (s *Settings) fillRoom() error {
 		input.InRange("new_per_minute", w.NewPerMinute, 1, MaxRoomLimit),
 		input.InRange("session_seconds", w.SessionSeconds, 1, 86_400),
 		input.InRange("first_use_seconds", w.FirstUseSeconds, 1, maxFirstUseSeconds),
+		input.InRange("per_holder", cmp.Or(w.PerHolder, 1), 1, maxPerHolder),
 		input.OneOf("pace", w.Pace, "fixed", "auto"),
 		w.checkScope(s.Series),
 		w.checkTiers(),
@@ -108,6 +109,7 @@ func (s *Settings) RoomConfig() waitroom.Config {
 		MaxActive: uint32(w.MaxActive), NewPerMinute: uint32(w.NewPerMinute),
 		FirstUse: int64(w.FirstUseSeconds) * 1000, Session: int64(w.SessionSeconds) * 1000,
 		Lobby: w.Lobby == nil || *w.Lobby, Auto: w.Pace == "auto", Invited: w.InvitedOnly, OpensAt: s.Onsale(),
+		Standalone: w.Standalone, PerHolder: uint32(w.PerHolder), Guarantee: w.Guarantee,
 	}
 	for _, name := range input.SortedKeys(w.Tiers) {
 		general, lane, _ := parseRatio(w.Tiers[name]) // checked when the event was created

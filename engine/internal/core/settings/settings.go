@@ -243,6 +243,8 @@ func (s *Settings) NeedsVersion18() string {
 		return "events with network_percent"
 	case s.Resale != "" && s.Resale != eventspec.ResaleAlways:
 		return "events that restrict resale"
+	case s.WaitingRoom != nil && (s.WaitingRoom.Standalone || s.WaitingRoom.PerHolder != 0 || s.WaitingRoom.Guarantee):
+		return "waiting rooms with standalone, per_holder or guarantee"
 	}
 	return ""
 }
