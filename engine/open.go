@@ -110,6 +110,7 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 	e.integrations = integration.New(e.outbox, e.checkReady)
 	e.reports = report.New(e.catalog, e.checkReady)
 	e.payments.Open()
+	e.queues.ReceiveHealth()
 	close(e.opened)
 	e.startJobs()
 	return &e.Engine, nil
@@ -190,7 +191,7 @@ func (e *instance) startJobs() {
 		e.replicas.KeepUpgraded(term, g)
 		events.LogInvalidValues(term, e.cfg.Logger, e.replicas, g.No())
 		e.bundles.Start(term, g)
-		e.queues.StartPacing(term, g)
+		e.queues.StartPacing(term, g, e.payments.TakeWaits)
 		e.events.Watch(term, g.No())
 		e.erasures.ExpireContacts(term, g.No())
 		bookings.SettleResales(term, e.catalog, g.No())

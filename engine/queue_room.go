@@ -65,6 +65,12 @@ type Room struct {
 	SessionSeconds  int    `json:"session_seconds"` // this and FirstUseSeconds are as in WaitingRoom
 	FirstUseSeconds int    `json:"first_use_seconds"`
 
+	// LimitedBy says what holds the line back: max_active, new_per_minute or guarantee; with pace auto also usher, payments, shop, or
+	// ramp_up while none of those is slow. Empty: nothing does, or the room does not admit.
+	LimitedBy string `json:"limited_by,omitempty"`
+	// HealthReports is arriving or stopped, once a room with pace auto has had a HealthReport. While stopped, the pace does not rise.
+	HealthReports string `json:"health_reports,omitempty"`
+
 	Joined         int               `json:"joined"`                // all queue tickets ever given
 	InLobby        int               `json:"in_lobby"`              // wait for the draw
 	Waiting        int               `json:"waiting"`               // in line, or deferred
@@ -124,6 +130,7 @@ func (eng *Engine) Room(ctx context.Context, eventID string) (Room, error) {
 		RoomID: room.ID, State: roomStates[info.State], Reason: info.Reason, Message: info.Message, Phase: queue.PhaseNames[info.Phase], Opens: localtime.Optional(info.Config.OpensAt),
 		MaxActive: int(info.Config.MaxActive), NewPerMinute: int(info.Config.NewPerMinute), Pace: int(info.Pace), PaceMode: "fixed",
 		SessionSeconds: int(info.Config.Session / 1000), FirstUseSeconds: int(info.Config.FirstUse / 1000),
+		LimitedBy: queue.LimitedBy(&info), HealthReports: queue.ReportsNames[info.Pacing.Reports],
 		Joined: int(info.Joined), InLobby: int(info.InLobby), Waiting: int(info.Waiting + info.Deferred), Deferred: int(info.Deferred), Possible: int(info.Possible),
 		Admitted: int(info.Admitted), InShop: int(info.InShop), Over: int(info.Over),
 		AdmittedMinute: int(info.AdmittedMinute), GaveUpMinute: int(info.GaveUpMinute), RatePerMinute: queue.PerMinute(&info),

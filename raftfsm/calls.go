@@ -21,9 +21,9 @@ const (
 	callQuarantine = 21
 	callPause      = 22
 	callHealth     = 23 // a health check; see health.go
-	callLeader     = 24
-	callFailover   = 25
-	callLoad       = 41 // see PreloadAtLeader
+	// 24 and 42 are the topics of AskLeader.
+	callFailover = 25
+	callLoad     = 41 // see PreloadAtLeader
 )
 
 // ask calls a node with a request and decodes its response, both as JSON. With a nil request the body is empty; with a
@@ -70,16 +70,25 @@ func (n *Node) groupByNumber(no int) (*Group, error) {
 	return n.groups[no], nil
 }
 
-// leaderCall is the body of callLeader: a request for state that only a group's leader has, because it is not replicated.
+// Topic selects the handler of an AskLeader call. It is the call's kind.
+type Topic uint8
+
+// The topics.
+const (
+	TopicCheckouts  Topic = 24
+	TopicShopHealth Topic = 42 // since cluster version 18
+)
+
+// leaderCall is the body of AskLeader: a request for state that only a group's leader has, because it is not replicated.
 type leaderCall struct {
 	Group    int             `json:"group"`
 	Question json.RawMessage `json:"question"`
 }
 
-// AnswerAsLeader sets the handler for AskLeader calls of other nodes. Call it once. h gets only requests about
+// AnswerAsLeader sets the handler for AskLeader calls of other nodes. Call it once for a topic. h gets only requests about
 // groups that this node leads.
-func (n *Node) AnswerAsLeader(h func(ctx context.Context, group int, request []byte) (response any, err error)) {
-	n.calls.Handle(callLeader, false, jsonHandler(func(ctx context.Context, _ string, c leaderCall) (any, error) {
+func (n *Node) AnswerAsLeader(topic Topic, h func(ctx context.Context, group int, request []byte) (response any, err error)) {
+	n.calls.Handle(uint8(topic), false, jsonHandler(func(ctx context.Context, _ string, c leaderCall) (any, error) {
 		if _, err := n.groupByNumber(c.Group); err != nil {
 			return nil, err
 		}
@@ -92,7 +101,7 @@ func (n *Node) AnswerAsLeader(h func(ctx context.Context, group int, request []b
 
 // AskLeader asks the leader of a group, which must be another node, for something that only the leader knows. It
 // returns ErrNotLeader if no leader is known or this node leads. Nodes of earlier versions return an error.
-func (n *Node) AskLeader(ctx context.Context, group int, request, response any) error {
+func (n *Node) AskLeader(ctx context.Context, topic Topic, group int, request, response any) error {
 	leader := n.Group(group).Leader()
 	if leader == "" || leader == n.cfg.NodeID {
 		return &outcome.Error{Outcome: outcome.NotApplied, Err: outcome.ErrNotLeader}
@@ -101,5 +110,5 @@ func (n *Node) AskLeader(ctx context.Context, group int, request, response any) 
 	if err != nil {
 		return err
 	}
-	return n.ask(ctx, leader, callLeader, leaderCall{group, raw}, response)
+	return n.ask(ctx, leader, uint8(topic), leaderCall{group, raw}, response)
 }

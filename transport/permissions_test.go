@@ -219,6 +219,7 @@ var rights = []right{
 	{call: "GET /v1/events/{event_id}/onsale", ask: event("/onsale"), want: "401 401   403 403 403   200 200 200 200   404 404 404"},
 	{call: "GET /v1/events/{event_id}/onsale/summary", ask: event("/onsale/summary"), want: "401 401   403 403 403   200 200 200 200   404 404 404"},
 	{call: "GET /v1/events/{event_id}/room", ask: func(w *rightsWorld) asked { return asked{path: "/v1/events/" + w.queued + "/room"} }, want: "401 401   403 403 403   200 200 200 200   404 404 404"},
+	{call: "POST /v1/events/{event_id}/room/health", ask: (*rightsWorld).healthReport, want: "401 401   403 403 403   403 204 204 204   403 404 404", idle: true},
 	{call: "PATCH /v1/events/{event_id}/room", ask: (*rightsWorld).changeRoom, want: "401 401   403 403 403   403 200 200 200   403 404 404"},
 	{call: "POST /v1/events/{event_id}/room/invitations", ask: (*rightsWorld).invite, want: "401 401   403 403 403   403 200 200 200   403 404 404", only: "http"},
 	{call: "GET /v1/events/{event_id}/room/invitations", ask: func(w *rightsWorld) asked { return asked{path: "/v1/events/" + w.invited + "/room/invitations"} }, want: "401 401   403 403 403   403 200 200 200   403 404 404", only: "http"},
@@ -299,7 +300,8 @@ func TestEveryCallHasItsRights(t *testing.T) {
 // needsOperator reports whether a call that the row's buyer may not make changes something. The audit log must have it.
 func (r right) needsOperator() bool {
 	buyer := strings.Fields(r.want)[slices.Index(rightsColumns, "buyer")]
-	onlyReads := r.call == "POST /v1/admissions" || r.call == "POST /v1/counter/quotes" || strings.HasSuffix(r.call, "/preview")
+	onlyReads := r.call == "POST /v1/admissions" || r.call == "POST /v1/counter/quotes" || strings.HasSuffix(r.call, "/preview") ||
+		strings.HasSuffix(r.call, "/room/health")
 	return (buyer == "400" || buyer == "403" || r.call == "POST /v1/sign-in") && !onlyReads
 }
 

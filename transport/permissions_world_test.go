@@ -526,6 +526,10 @@ func (w *rightsWorld) changeRoom() asked {
 	return asked{path: "/v1/events/" + w.queued + "/room", body: fmt.Sprintf(`{"new_per_minute":%d}`, w.made)}
 }
 
+func (w *rightsWorld) healthReport() asked {
+	return asked{path: "/v1/events/" + w.queued + "/room/health", body: `{"requests":10,"slow":1}`}
+}
+
 func (w *rightsWorld) invite() asked {
 	w.made++
 	return asked{path: "/v1/events/" + w.invited + "/room/invitations", body: fmt.Sprintf(`[{"code":"season %d"}]`, w.made)}

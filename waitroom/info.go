@@ -13,6 +13,7 @@ type RoomInfo struct {
 	Message string // to everybody who waits
 	Phase   Phase
 	Pace    uint32 // admissions a minute that the room aims at: NewPerMinute, or less with Auto
+	Pacing  Pacing
 	Version uint64 // number of changes of the room and its tickets
 	KeyNo   uint32 // number of the key that signs tokens, from 1; those of KeyNo-1 are still valid
 	Epoch   [16]byte
@@ -58,7 +59,7 @@ func (r *Room) Info(now int64) RoomInfo {
 	i := RoomInfo{
 		Channel: r.channel, General: general.no, Left: left, TakesRequests: r.takesRequests, Names: r.names, Requests: r.demand.requests,
 		No: r.no, ID: r.id, Events: slices.Clone(r.events), Config: r.cfg, State: r.state, Reason: r.reason, Message: r.message, Phase: r.phase,
-		Pace: r.pace, Version: r.version, KeyNo: r.keyNo, Epoch: r.epoch, Secret: r.secret, Eras: slices.Clone(r.eras),
+		Pace: r.pace, Pacing: r.pacing, Version: r.version, KeyNo: r.keyNo, Epoch: r.epoch, Secret: r.secret, Eras: slices.Clone(r.eras),
 		Joined: r.tickets, InLobby: r.states[InLobby], Waiting: r.states[Waiting], Possible: r.countPossible(left),
 		Deferred: r.states[Deferred], Admitted: r.states[Admitted], InShop: r.states[InShop],
 		Invitations: uint32(len(general.guests.byCode)), Invited: general.guests.used,
@@ -71,12 +72,6 @@ func (r *Room) Info(now int64) RoomInfo {
 		i.WindowMS = min(max(now-r.since, 0), minuteMS)
 	}
 	return i
-}
-
-// AutoPace returns the room's pace and its limit, in admissions a minute. ok is false unless the room has Config.Auto, and admits.
-// It costs less than Info.
-func (r *Room) AutoPace() (pace, limit uint32, ok bool) {
-	return r.pace, r.cfg.NewPerMinute, r.cfg.Auto && r.phase != Before && r.state != Paused && r.state != Closed
 }
 
 // Version returns the number of changes of the room and its tickets.

@@ -88,10 +88,13 @@ type extras struct {
 	takesRequests bool
 	names         Names
 	partial       partialSearch // needs cluster version 18
+	pacing        Pacing        // likewise
 }
 
 // hasExtras reports whether snapshots and digests have the headExtras.
-func (h *head) hasExtras() bool { return h.channel != "" || h.takesRequests || h.cfg.hasOptions() }
+func (h *head) hasExtras() bool {
+	return h.channel != "" || h.takesRequests || h.cfg.hasOptions() || h.pacing != Pacing{}
+}
 
 // headExtras encodes the extras of a head together with the options of its Config.
 type headExtras struct{ *head }
@@ -104,14 +107,16 @@ func (x headExtras) Fields(f *fields.Fields) {
 	x.names.Fields(f)
 	x.partial.list(f)
 	x.cfg.listOptions(f)
+	x.pacing.list(f)
 }
 
 func newRoom(rs *Rooms, no uint32, c *OpenRoom, now int64) *Room {
 	r := &Room{rooms: rs, head: head{
 		no: no, id: c.ID, events: []uint32{c.Event}, cfg: c.Config, secret: c.Secret, seed: c.Seed, epoch: c.Epoch,
-		eras: []Era{{}}, pace: c.Config.NewPerMinute, keyNo: 1, version: 1, creditAt: now, credit: creditCap(c.Config.NewPerMinute),
+		eras: []Era{{}}, keyNo: 1, version: 1, creditAt: now, credit: creditCap(c.Config.NewPerMinute),
 	}}
 	r.cfg.Tiers = append([]Tier(nil), c.Config.Tiers...)
+	r.restartPace()
 	r.init()
 	r.openIfDue(now)
 	return r

@@ -91,6 +91,9 @@ func newModelRoom(g *group, c *waitroom.OpenRoom) *Model {
 		group: g, No: no, General: no, ID: c.ID, Events: []uint32{c.Event}, Cfg: c.Config, Seed: c.Seed, Pace: c.Config.NewPerMinute, KeyNo: 1,
 		Eras: []uint32{0}, CreditAt: now, Lanes: []*Lane{{}},
 	}
+	if c.Config.Auto {
+		m.Pace = min(m.Pace, 600)
+	}
 	m.Credit = m.creditCap()
 	for _, t := range c.Config.Tiers {
 		m.Lanes = append(m.Lanes, &Lane{General: uint64(t.General), Lane: uint64(t.Lane)})

@@ -219,6 +219,31 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Room'}
       x-errors: [unknown_event, no_waiting_room]
+  /v1/events/{event_id}/room/health:
+    post:
+      operationId: reportHealth
+      tags: [Waiting room]
+      x-right: run
+      summary: Report the shop's health
+      description: |
+        Tells a room with [an automatic pace](/docs/reference/pace) how its shop is doing. Each of the shop's servers can report, to any
+        node or gateway, at a steady interval of 1 to 10 seconds. A report applies to all lines and events of the room. A room with a
+        fixed pace ignores it.
+
+        Drop a report that fails. A retry would distort the shop's request rate.
+      parameters:
+      - {$ref: '#/components/parameters/RoomEventID'}
+      - {$ref: '#/components/parameters/IdempotencyKey'}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/HealthReport'}
+            example: {requests: 1000, slow: 10}
+      responses:
+        '204':
+          description: The leader has the report
+      x-errors: [unknown_event, no_waiting_room]
   /v1/events/{event_id}/room/demand:
     get:
       operationId: roomDemand
@@ -649,6 +674,13 @@ components:
         session_started: {type: boolean}
         expires_at: {type: string, format: date-time, description: 'When the session ends, or the deadline for starting it.'}
         server_time: {type: string, format: date-time}
+    HealthReport:
+      type: object
+      additionalProperties: false
+      required: [requests, slow]
+      properties:
+        requests: {type: integer, format: int64, minimum: 0, maximum: 1000000000, description: Requests since this reporter's last report.}
+        slow: {type: integer, format: int64, minimum: 0, maximum: 1000000000, description: Those of `requests` that were slow or failed.}
     Room:
       type: object
       description: '`in_lobby`, `waiting`, `admitted`, `in_shop` and `over` add up to `joined`.'
@@ -667,6 +699,8 @@ components:
         pace_mode: {type: string, enum: [fixed, auto]}
         session_seconds: {type: integer, format: int64}
         first_use_seconds: {type: integer, format: int64}
+        limited_by: {type: string, enum: [max_active, new_per_minute, guarantee, ramp_up, usher, payments, shop], description: '[What holds the line back](/docs/reference/pace#what-limits-a-line). Absent if nothing does, or the room does not admit.'}
+        health_reports: {type: string, enum: [arriving, stopped], description: 'Present once the shop has reported its health to a room with an automatic pace. It is `stopped` after 30 seconds without a report, and the pace then does not rise.'}
         joined: {type: integer, format: int64, description: Queue tickets issued so far.}
         in_lobby: {type: integer, format: int64}
         waiting: {type: integer, format: int64, description: 'People in line, and deferred guests.'}

@@ -38,7 +38,20 @@ func (a *API) roomRoutes() []Route {
 	if read := a.Backend.DrawChunk; read != nil {
 		routes = append(routes, drawChunkRoute(read))
 	}
+	if a.Backend.Pacing != nil {
+		report := dispatch.WithoutResult(a.Backend.Pacing().ReportHealth)
+		routes = append(routes, dispatch.Define("POST", path+"/health", access.Run, scope.Event, readHealthReport, report, dispatch.NoContent).Unaudited())
+	}
 	return routes
+}
+
+func readHealthReport(c *Request) engine.HealthReport {
+	body := c.Body()
+	return engine.HealthReport{
+		EventID:  c.Path("event_id"),
+		Requests: int(body.Integer("requests", 0, engine.MaxReportedRequests)),
+		Slow:     int(body.Integer("slow", 0, engine.MaxReportedRequests)),
+	}
 }
 
 // readLine reads a request about one line of a waiting room, and returns the event's id.

@@ -91,6 +91,7 @@ type Optional struct {
 	WatchHolders  func(eventID string) *engine.HolderWatcher
 
 	// Waiting rooms
+	Pacing             func() *engine.Pacing
 	Progress           func(ctx context.Context, eventID string) (*progress.Document, error)
 	DrawChunk          func(ctx context.Context, eventID, drawID string, chunk int) ([]byte, error)
 	SetRequest         func(context.Context, engine.RequestChange) (engine.Place, error)

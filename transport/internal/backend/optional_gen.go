@@ -263,6 +263,9 @@ func (o *Optional) bind(from any) {
 	}); ok {
 		o.WatchHolders = has.WatchHolders
 	}
+	if has, ok := from.(interface{ Pacing() *engine.Pacing }); ok {
+		o.Pacing = has.Pacing
+	}
 	if has, ok := from.(interface {
 		Progress(ctx context.Context, eventID string) (*progress.Document, error)
 	}); ok {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/shard"
 )
 
@@ -34,7 +35,7 @@ type leaderResponse struct {
 // serveOtherNodes installs the handler for requests from other nodes.
 func (s *Service) serveOtherNodes() {
 	for _, n := range s.Replicas.Nodes() {
-		n.AnswerAsLeader(func(_ context.Context, group int, raw []byte) (any, error) {
+		n.AnswerAsLeader(raftfsm.TopicCheckouts, func(_ context.Context, group int, raw []byte) (any, error) {
 			var q leaderRequest
 			if err := json.Unmarshal(raw, &q); err != nil {
 				return nil, err
@@ -52,7 +53,7 @@ func (s *Service) askLeader(ctx context.Context, group int, q leaderRequest) (a 
 	if s.Replicas.Leader(group) != nil {
 		return s.workers[group].respond(q), nil
 	}
-	err = s.Replicas.Node().AskLeader(ctx, group, q, &a)
+	err = s.Replicas.Node().AskLeader(ctx, raftfsm.TopicCheckouts, group, q, &a)
 	return a, err
 }
 

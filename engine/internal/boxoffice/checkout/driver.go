@@ -26,6 +26,7 @@ import (
 type driver struct {
 	w      *worker
 	number uint32
+	event  uint32
 	method string
 	began  int64
 
@@ -196,6 +197,7 @@ func (d *driver) step(info *shard.CheckoutInfo) bool {
 		d.mem.Later(d.now())
 		return false
 	}
+	d.w.noteResponse(d.number, answer.Err)
 	if answer.Err == nil {
 		d.inherited, d.updated = false, false
 	}

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/usherhq/usher/engine/internal/core/pace"
 	"github.com/usherhq/usher/engine/saga"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/jobs"
@@ -38,6 +39,9 @@ type worker struct {
 	waiting  map[uint32][]*waiter // by checkout
 	toInform []uint32             // checkouts whose waiters need the present state
 
+	waits      map[uint32]providerWait // by checkout
+	waitCounts map[uint32]pace.Counts  // by event, since TakeWaits
+
 	oldest int64 // since when the oldest busy checkout has waited, unix ms, as of the last scan; 0: there is none
 
 	last pollState // used only by the worker's goroutine
@@ -68,6 +72,7 @@ func newWorker(s *Service, group int) *worker {
 	w := &worker{
 		s: s, group: group, sleep: s.Jobs.NewWaiter(),
 		drivers: make(map[uint32]*driver), waiting: make(map[uint32][]*waiter),
+		waits: make(map[uint32]providerWait), waitCounts: make(map[uint32]pace.Counts),
 		last: pollState{seen: make(map[*raftfsm.Group]uint64)},
 	}
 	w.runners.jobs, w.recorder.w = s.Jobs, w
@@ -247,9 +252,10 @@ func (w *worker) drive(infos []shard.CheckoutInfo, changed bool) {
 		case d != nil && changed:
 			w.notifyDriver(d, info)
 		case d == nil && info.Busy():
-			d = &driver{w: w, number: info.Number, method: info.Method, began: info.Began, heapIndex: -1, mem: saga.New(), paying: info.State == shard.CheckoutPaying}
+			d = &driver{w: w, number: info.Number, event: info.Event, method: info.Method, began: info.Began, heapIndex: -1, mem: saga.New(), paying: info.State == shard.CheckoutPaying}
 			if info.State == shard.CheckoutPaying && (info.Number > inherited || info.Began > w.last.since) {
 				d.mem = saga.Fresh()
+				w.beginWait(d)
 			} else if d.paying && w.s.hasLimits(d.method) {
 				// Stagger the lookups, newest first. An older payment probably waits for its buyer, and the provider reports its update.
 				age := time.Duration(w.last.since-info.Began) * time.Millisecond
@@ -263,6 +269,9 @@ func (w *worker) drive(infos []shard.CheckoutInfo, changed bool) {
 
 // notifyDriver tells a driver that its checkout has changed. The caller holds mu.
 func (w *worker) notifyDriver(d *driver, info *shard.CheckoutInfo) {
+	if info.State != shard.CheckoutPaying {
+		delete(w.waits, d.number)
+	}
 	if d.heapIndex >= 0 {
 		d.mem.Wake()
 		d.paying = info.State == shard.CheckoutPaying
@@ -281,6 +290,9 @@ type update struct{ paymentID string }
 // noteUpdate makes a driver look its payment up as soon as it may. The caller holds mu.
 func (w *worker) noteUpdate(d *driver, paymentID string) {
 	d.update, d.changed = &update{paymentID}, true
+	if len(d.buyer) > 0 {
+		w.beginWait(d)
+	}
 	switch {
 	case d.heapIndex >= 0:
 		w.resume(d)

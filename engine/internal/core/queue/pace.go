@@ -4,65 +4,127 @@ import (
 	"context"
 	"time"
 
+	"github.com/usherhq/usher/engine/internal/core/pace"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file adjusts the admission rate of rooms with an automatic pace to the latency of claims.
+// This file gives measurements to the controllers of package pace, and writes their decisions to the log.
 
-const (
-	paceEvery = time.Second
-	// paceTarget is the highest 99th percentile of the claims' latency at which the pace still
-	// rises.
-	paceTarget = 250 * time.Millisecond
-	// paceWait bounds the time for one room, so that it does not delay the others.
-	paceWait = 2 * time.Second
-)
+// paceWait bounds the time for one room, so that it does not delay the others.
+const paceWait = 2 * time.Second
 
-// nextPace returns the next pace, in admissions a minute: a little more while claims are fast, and
-// much less as soon as they are slow. It stays between a twentieth of limit (at least 1) and limit.
-func nextPace(pace, limit uint32, p99 time.Duration) uint32 {
-	step := max(limit/20, 1)
-	if p99 > paceTarget {
-		return max(uint32(float64(pace)*0.7), step)
-	}
-	return max(min(pace+step, limit), step)
+// PaymentWaits returns, by event, the waits for payment providers in a group since the last call.
+type PaymentWaits func(group int) map[uint32]pace.Counts
+
+// pacer adjusts the automatic paces of a group during one term of its leader.
+type pacer struct {
+	q        *Queues
+	g        *raftfsm.Group
+	payments PaymentWaits
+	lines    map[uint32]*pacedLine // by room number
+	lastRun  int64                 // log time, unix ms
+}
+
+// pacedLine is a general line or that of a channel. The lines of a room get the same measurements, since they load the same shop.
+type pacedLine struct {
+	controller *pace.Controller
+	// The room has one of these, depending on whether the last write has succeeded. Anything else is an operator's change.
+	read, decided pace.Decision
+}
+
+// lineState is what the pacer reads of a line.
+type lineState struct {
+	waitroom.RoomInfo
+	newlyAdmitted uint32
 }
 
 // StartPacing starts the job that adjusts the pace of the rooms with waitroom.Config.Auto, in a group that this process
 // leads.
-func (q *Queues) StartPacing(term *jobs.Runner, g *raftfsm.Group) {
-	term.Every(paceEvery, func() { q.setPaces(term.Context(), g) })
+func (q *Queues) StartPacing(term *jobs.Runner, g *raftfsm.Group, payments PaymentWaits) {
+	q.health.take(g.No()) // drops the reports of an earlier term
+	p := &pacer{q: q, g: g, payments: payments, lastRun: g.Now()}
+	term.Every(pace.Interval, func() { p.run(term.Context()) })
 }
 
-func (q *Queues) setPaces(ctx context.Context, g *raftfsm.Group) {
-	group := g.No()
-	for _, s := range pacesToChange(g, g.ClaimLatency()) {
-		ctx, cancel := context.WithTimeout(ctx, paceWait)
-		_, err := q.Replicas.Commit(ctx, group, &s)
-		cancel()
-		if err != nil {
-			q.Logger.Debug("usher: the pace of a waiting room could not be set", "group", group, "room", s.Room, "pace", s.Pace, "err", err)
+func (p *pacer) run(ctx context.Context) {
+	now := p.g.Now()
+	states := p.readLines(now)
+	reports := p.q.health.take(p.g.No())
+	payments := p.payments(p.g.No())
+	latency := p.g.ClaimLatency()
+	p.lastRun = now
+
+	lines := make(map[uint32]*pacedLine, len(states))
+	for i := range states {
+		s := &states[i]
+		in := pace.Input{
+			Now: time.UnixMilli(now), Limit: s.Config.NewPerMinute, Admitted: s.newlyAdmitted,
+			Admitting: isAdmitting(&s.RoomInfo), Binding: waitsForPace(&s.RoomInfo),
+			Shop: reports[s.General].counts, ReportedAt: reports[s.General].at,
 		}
+		if s.AdmittedMinute+s.Admitted+s.InShop > 0 { // latency is measured per group, and an idle room adds nothing to it
+			in.ClaimLatency = latency
+		}
+		for _, event := range s.Events {
+			in.Payments = in.Payments.Plus(payments[event])
+		}
+		line := p.lineOf(s, in.Now)
+		line.decided = line.controller.Step(in)
+		p.write(ctx, s, line)
+		lines[s.No] = line
 	}
+	p.lines = lines
 }
 
-// pacesToChange returns the rooms whose pace must change.
-func pacesToChange(g *raftfsm.Group, p99 time.Duration) (due []waitroom.Set) {
-	err := g.ViewRooms(func(rs *waitroom.Rooms) {
+// readLines returns the lines in memory that have an automatic pace.
+func (p *pacer) readLines(now int64) (states []lineState) {
+	_ = p.g.ViewRooms(func(rs *waitroom.Rooms) { // if the replica has halted, the next leader continues
 		for no := range uint32(rs.Len()) {
 			if _, archived := rs.Archived(no); archived {
 				continue
 			}
-			was, limit, auto := rs.Room(no).AutoPace()
-			if pace := nextPace(was, limit, p99); auto && pace != was {
-				due = append(due, waitroom.Set{Room: no, Mask: waitroom.SetPace, Pace: pace})
+			if room := rs.Room(no); room.HasAutoPace() {
+				states = append(states, lineState{room.Info(now), room.AdmittedBetween(p.lastRun, now)})
 			}
 		}
 	})
-	if err != nil {
-		return nil // the replica has halted; the next leader continues
+	return states
+}
+
+// lineOf returns a line with its controller, which is new at the beginning of a term and after an operator's change.
+func (p *pacer) lineOf(s *lineState, now time.Time) *pacedLine {
+	stored := pace.Decision{Pace: s.Pace, Pacing: s.Pacing}
+	line := p.lines[s.No]
+	if line == nil || stored != line.read && stored != line.decided {
+		line = &pacedLine{controller: pace.New(now, stored)}
 	}
-	return due
+	line.read = stored
+	return line
+}
+
+// write commits a line's decision, if it changes anything.
+func (p *pacer) write(ctx context.Context, s *lineState, line *pacedLine) {
+	adjust := &waitroom.AdjustPace{Room: s.No, From: s.Pace, To: line.decided.Pace, Pacing: line.decided.Pacing}
+	var command waitroom.Command = adjust
+	if !p.q.Replicas.Supports(waitroom.OptionsVersion) {
+		command = adjust.AsSet()
+		line.decided.Pacing = s.Pacing
+	}
+	if line.decided == line.read {
+		return
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, paceWait)
+	defer cancel()
+	if _, err := p.q.Replicas.Commit(ctx, p.g.No(), command); err != nil {
+		p.q.Logger.Debug("usher: the pace of a waiting room could not be set", "room", s.ID, "pace", adjust.To, "err", err)
+		return
+	}
+	justStopped := line.decided.Reports == waitroom.ReportsStopped && line.read.Reports != waitroom.ReportsStopped
+	if justStopped && waitsForPace(&s.RoomInfo) {
+		p.q.Logger.Warn("usher: the shop has stopped reporting its health, so the pace of its waiting room does not rise", "room", s.ID, "pace", adjust.To)
+	}
+	line.read = line.decided
 }

@@ -28,9 +28,10 @@ type Config struct {
 // Queues holds the waiting rooms that this process knows.
 type Queues struct {
 	Config
-	ctx   context.Context // ends when the engine is closed
-	rooms sync.Map        // roomKey → *Room
-	joins joinSenders
+	ctx    context.Context // ends when the engine is closed
+	rooms  sync.Map        // roomKey → *Room
+	joins  joinSenders
+	health healthInbox
 }
 
 type roomKey struct {
@@ -41,7 +42,7 @@ type roomKey struct {
 // New returns a Queues. ctx must end when the engine is closed.
 func New(ctx context.Context, cfg Config) *Queues {
 	cfg.MaxWaiting = cmp.Or(cfg.MaxWaiting, defaultWaiting)
-	return &Queues{Config: cfg, ctx: ctx}
+	return &Queues{Config: cfg, ctx: ctx, health: healthInbox{groups: make(map[int]map[uint32]reported)}}
 }
 
 // AwaitEnd prevents new goroutines, and waits until those that send joins have ended.

@@ -1,0 +1,132 @@
+// Package pace computes the automatic pace of a waiting room. Usher's claims, the payment provider and the shop each allow some pace,
+// and the lowest applies. The package is pure: times and measurements are arguments.
+//
+// All paces are admissions a minute. Start reading at Controller.Step.
+package pace
+
+import (
+	"time"
+
+	"github.com/usherhq/usher/waitroom"
+)
+
+const (
+	// Interval is the time between two calls of Controller.Step.
+	Interval = time.Second
+	// SlowClaim is the highest 99th percentile of the claims' latency that is healthy.
+	SlowClaim = 250 * time.Millisecond
+	// SlowPayment is the longest wait for a payment provider that is healthy.
+	SlowPayment = 3 * time.Second
+	// Window is the period over which payments and the shop are judged, because their load lags behind admissions.
+	Window = 10 * time.Second
+
+	cut  = 0.7 // what remains of a pace after a slow period
+	step = 30  // by how much a low pace rises after a healthy period
+
+	// Payments are slow if more than this share and at least this number of them are.
+	slowPaymentShare = 0.2
+	minSlowPayments  = 3
+)
+
+// Counts says how many requests there were, and how many of them were slow or failed.
+type Counts struct {
+	Requests int64 `json:"requests"`
+	Slow     int64 `json:"slow"`
+}
+
+// Plus returns the sum of both.
+func (c Counts) Plus(other Counts) Counts {
+	return Counts{c.Requests + other.Requests, c.Slow + other.Slow}
+}
+
+func (c Counts) slowShare() float64 { return float64(c.Slow) / float64(max(c.Requests, 1)) }
+
+// Input has the state of a line, and what was measured since the last step.
+type Input struct {
+	Now       time.Time
+	Limit     uint32 // new_per_minute
+	Admitting bool   // the line has opened, and is not paused
+	Binding   bool   // people wait, and only because of the pace
+	Admitted  uint32
+
+	ClaimLatency time.Duration
+	Payments     Counts
+	Shop         Counts    // the sum of the shop's reports
+	ReportedAt   time.Time // when the last of these arrived; zero: there was none
+}
+
+// Decision is a pace with its explanation.
+type Decision struct {
+	Pace uint32
+	waitroom.Pacing
+}
+
+// Controller decides the pace of one line.
+type Controller struct {
+	last     Decision
+	claims   brake
+	payments brake
+	shop     shop
+
+	paymentsSince time.Time // the beginning of the window that paymentCounts covers
+	paymentCounts Counts
+}
+
+// New returns a controller that continues from a decision of another leader or of an operator.
+func New(now time.Time, from Decision) *Controller {
+	c := &Controller{last: from, shop: newShop(now, from), paymentsSince: now}
+	switch from.Bottleneck {
+	case waitroom.SlowClaims:
+		c.claims.pace = float64(from.Pace)
+	case waitroom.SlowPayments:
+		c.payments.pace = float64(from.Pace)
+	}
+	return c
+}
+
+// Step returns the pace for the next Interval.
+func (c *Controller) Step(in Input) Decision {
+	c.shop.step(in, c.last)
+	c.last.Reports = c.shop.reports
+	if !in.Admitting {
+		return c.last
+	}
+	c.judgeClaims(in)
+	c.judgePayments(in)
+
+	lowest := c.shop.pace
+	c.last.Bottleneck = c.shop.bottleneck(in)
+	if c.payments.holdsBelow(lowest) {
+		lowest = c.payments.pace
+		c.last.Bottleneck = waitroom.SlowPayments
+	}
+	if c.claims.holdsBelow(lowest) {
+		lowest = c.claims.pace
+		c.last.Bottleneck = waitroom.SlowClaims
+	}
+	c.last.Pace = min(uint32(lowest+1e-6), in.Limit) // 420 × 0.7 must not be rounded down to 293
+	return c.last
+}
+
+func (c *Controller) judgeClaims(in Input) {
+	if in.ClaimLatency > SlowClaim {
+		c.claims.tighten(c.last.Pace, in.Limit)
+	} else {
+		c.claims.loosen(c.shop.pace)
+	}
+}
+
+func (c *Controller) judgePayments(in Input) {
+	c.paymentCounts = c.paymentCounts.Plus(in.Payments)
+	if in.Now.Sub(c.paymentsSince) < Window {
+		return
+	}
+	switch {
+	case c.paymentCounts.slowShare() <= slowPaymentShare:
+		c.payments.loosen(c.shop.pace)
+	case c.paymentCounts.Slow >= minSlowPayments:
+		c.payments.tighten(c.last.Pace, in.Limit)
+	}
+	c.paymentsSince = in.Now
+	c.paymentCounts = Counts{}
+}

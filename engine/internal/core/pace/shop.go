@@ -1,0 +1,102 @@
+package pace
+
+import (
+	"time"
+
+	"github.com/usherhq/usher/waitroom"
+)
+
+const (
+	// Silence is the time without a report after which reports count as stopped.
+	Silence = 30 * time.Second
+	// firstReportSteps is for how many steps people wait at the starting pace before the room concludes that its shop does not report.
+	firstReportSteps = 15
+	// jitter is how much earlier than after a Window a report may arrive and still end that window.
+	jitter = 500 * time.Millisecond
+
+	// A shop is slow if more than this share and at least this number of its responses are.
+	slowShopShare    = 0.02
+	minSlowResponses = 5
+
+	// shopFloor lets one visitor in for each Window, whose requests show when the shop has recovered.
+	shopFloor = 6
+)
+
+// shop has the pace that the shop allows. It collects reports into windows, and has the regulator judge each.
+type shop struct {
+	regulator
+	reports    waitroom.Reports
+	lastReport time.Time
+	unreported int // steps in which people have waited while there were no reports
+
+	// A window begins and ends with a report, so that its request rate is right at any interval of the reports.
+	began    time.Time // zero: the next report begins a window
+	counts   Counts
+	admitted uint32
+}
+
+func newShop(now time.Time, from Decision) shop {
+	r := regulator{pace: float64(from.Pace), wasSlow: from.Bottleneck == waitroom.SlowShop}
+	return shop{regulator: r, reports: from.Reports, lastReport: now}
+}
+
+func (s *shop) bottleneck(in Input) waitroom.Bottleneck {
+	if s.wasSlow && s.pace < float64(in.Limit) {
+		return waitroom.SlowShop
+	}
+	return waitroom.NothingSlow
+}
+
+func (s *shop) step(in Input, last Decision) {
+	reported := !in.ReportedAt.IsZero()
+	if reported {
+		s.reports = waitroom.ReportsArriving
+		s.lastReport = in.ReportedAt
+	} else if s.reports == waitroom.ReportsArriving && in.Now.Sub(s.lastReport) > Silence {
+		s.reports = waitroom.ReportsStopped
+	}
+	s.counts = s.counts.Plus(in.Shop)
+	s.admitted += in.Admitted
+
+	braked := last.Bottleneck == waitroom.SlowClaims || last.Bottleneck == waitroom.SlowPayments
+	binding := in.Binding && !braked
+	switch {
+	case !in.Admitting || s.reports == waitroom.ReportsStopped:
+		s.beginWindow(time.Time{})
+	case s.reports == waitroom.NoReports:
+		s.rampUp(binding)
+	case reported && in.ReportedAt.Sub(s.began) >= Window-jitter:
+		s.judge(s.measure(binding))
+		s.beginWindow(in.ReportedAt)
+	}
+	s.pace = min(s.pace, float64(in.Limit))
+}
+
+// rampUp raises the pace of a room whose shop has never reported.
+func (s *shop) rampUp(binding bool) {
+	if binding {
+		s.unreported++
+	}
+	if binding && s.unreported > firstReportSteps {
+		s.pace *= 1.5
+	} else if s.pace < waitroom.StartPace {
+		s.pace = min(s.pace+step, waitroom.StartPace)
+	}
+}
+
+func (s *shop) beginWindow(at time.Time) {
+	s.began = at
+	s.counts = Counts{}
+	s.admitted = 0
+}
+
+func (s *shop) measure(binding bool) measurement {
+	m := measurement{Counts: s.counts, binding: binding}
+	if !s.began.IsZero() {
+		minutes := s.lastReport.Sub(s.began).Minutes()
+		m.timed = true
+		m.load = float64(s.counts.Requests) / minutes
+		m.admissions = float64(s.admitted) / minutes
+	}
+	return m
+}

@@ -1,0 +1,47 @@
+package queue
+
+import "github.com/usherhq/usher/waitroom"
+
+// This file says what holds a line back, in the words of the API.
+
+var bottleneckNames = [...]string{
+	waitroom.NothingSlow: "ramp_up", waitroom.SlowClaims: "usher", waitroom.SlowPayments: "payments", waitroom.SlowShop: "shop",
+}
+
+// ReportsNames has the names of waitroom.Reports.
+var ReportsNames = [...]string{waitroom.NoReports: "", waitroom.ReportsArriving: "arriving", waitroom.ReportsStopped: "stopped"}
+
+// LimitedBy returns what limits a line's admissions, or "". Whatever has lowered an automatic pace is named even if nobody waits.
+func LimitedBy(info *waitroom.RoomInfo) string {
+	if !isAdmitting(info) {
+		return ""
+	}
+	waiting := info.Possible > 0
+	if reason := lackOfSpace(info); waiting && reason != "" {
+		return reason
+	}
+	switch {
+	case info.Pace < info.Config.NewPerMinute && (waiting || info.Pacing.Bottleneck != waitroom.NothingSlow):
+		return bottleneckNames[info.Pacing.Bottleneck]
+	case waiting:
+		return "new_per_minute"
+	}
+	return ""
+}
+
+// lackOfSpace returns why a line would admit nobody at any pace, or "".
+func lackOfSpace(info *waitroom.RoomInfo) string {
+	if info.Admitted+info.InShop >= info.Config.MaxActive {
+		return "max_active"
+	}
+	return ""
+}
+
+// waitsForPace reports whether a higher pace would admit more people.
+func waitsForPace(info *waitroom.RoomInfo) bool {
+	return isAdmitting(info) && info.Possible+info.Deferred > 0 && info.Left != 0 && lackOfSpace(info) == ""
+}
+
+func isAdmitting(info *waitroom.RoomInfo) bool {
+	return info.Phase != waitroom.Before && !IsPaused(info)
+}
