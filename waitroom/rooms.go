@@ -120,7 +120,7 @@ func (rs *Rooms) Open(now int64, c *OpenRoom) (no uint32, err error) {
 		rs.onWrite(c.Event)
 		return no, nil
 	}
-	if c.ID == "" || len(c.ID) > MaxID || len(rs.list) >= maxRooms || !c.Config.valid() {
+	if !c.valid() || len(rs.list) >= maxRooms {
 		return 0, ErrBadRequest
 	}
 	no = uint32(len(rs.list))

@@ -75,7 +75,7 @@ var Numbered = map[uint16]error{
 	420: inventory.ErrRemembered, 421: boxoffice.ErrBookingCancelled,
 	510: directory.ErrUnknownStaff, 511: directory.ErrStaffExists, 512: directory.ErrTooManyStaff,
 	520: boxoffice.ErrTypeNotOnSale, 521: boxoffice.ErrTypeSoldOut,
-	530: inventory.ErrNotAccepted, 531: waitroom.ErrNotWaiting, 532: waitroom.ErrTooManyChannels,
+	530: inventory.ErrNotAccepted, 531: waitroom.ErrNotWaiting, 532: waitroom.ErrTooManyChannels, 533: waitroom.ErrInUse,
 	560: network.ErrPlaces, 561: network.ErrKeys, 562: network.ErrParties, 563: network.ErrMail,
 }
 

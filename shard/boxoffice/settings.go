@@ -10,6 +10,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/seating"
+	"github.com/usherhq/usher/waitroom"
 )
 
 // An event's settings are its Meta, a document that is opaque to the state machine. The event has the current settings. The office
@@ -42,7 +43,8 @@ type ChangeEvent struct {
 	// DropOverrides removes the entries with InSettings from the voucher list, because Meta now has what they said. From
 	// shard.TicketsVersion on it is set whenever Meta changes or drops a voucher.
 	DropOverrides bool
-	Vouchers      []Voucher // changes of the voucher list, made after that
+	Vouchers      []Voucher   // changes of the voucher list, made after that
+	Room          *RoomChange // nil: the waiting room stays as it is, and so must Rules.Gated
 }
 
 var opChangeEvent = opcode.Define[ChangeEvent](opcode.Op{Number: 2, Since: 8, Office: true})
@@ -65,11 +67,15 @@ func (c *ChangeEvent) Fields(f *fields.Fields) {
 	f.U32(&c.Limits.BuyerSeats)
 	f.Bool(&c.DropOverrides)
 	listVouchers(f, &c.Vouchers)
-	c.Limits.ListNewer(f) // last, since released logs have the fields above
+	c.Limits.ListNewer(f) // here, since released logs have the fields above
+	listRoomChange(f, &c.Room)
 }
 
 // MinVersion implements [opcode.Versioned].
 func (c *ChangeEvent) MinVersion() uint32 {
+	if c.Room != nil {
+		return waitroom.OptionsVersion
+	}
 	if c.Limits.NeedVersion17() {
 		return c.Limits.MinVersion()
 	}
@@ -88,7 +94,7 @@ func (c *ChangeEvent) apply(o *Office, now int64, out *shard.Result) {
 		switch {
 		case o.IsCancelled(c.Event):
 			out.Err = ErrEventCancelled
-		case !c.Rules.Valid() || c.Rules.Gated != e.Rules().Gated || c.OffsaleAt < 0:
+		case !c.Rules.Valid() || c.Rules.Gated != (e.Rules().Gated || c.Room != nil) || c.OffsaleAt < 0:
 			out.Err = inventory.ErrBadRequest
 		case c.IfVersion != 0 && c.IfVersion != r.version():
 			out.Err = ErrSettingsChanged

@@ -119,6 +119,10 @@ func (g *Group) applyToOffice(now int64, c boxoffice.Command, out *shard.Result)
 		return
 	}
 	g.Rooms.Reload(change.Event)
+	if change.Room != nil {
+		g.changeWithRoom(now, change, out)
+		return
+	}
 	before := g.State.Event(change.Event).OnsaleAt()
 	if g.Office.Apply(now, c, out); g.State.Event(change.Event).OnsaleAt() != before {
 		g.Rooms.MoveOpening(now, change.Event, g.firstSale(g.Rooms.EventsWith(change.Event)))

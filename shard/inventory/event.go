@@ -201,7 +201,6 @@ func orNever(at int64) int64 {
 func (e *Event) LastHold() uint32 { return e.lastHold }
 
 // ChangeSettings replaces the event's metadata, sale period and rules, which are as in Spec. The caller has validated them.
-// Rules.Gated must not change.
 func (e *Event) ChangeSettings(meta []byte, onsaleAt, offsaleAt int64, rules Rules) {
 	e.meta, e.onsale, e.offsale = append([]byte(nil), meta...), onsaleAt, orNever(offsaleAt)
 	counted := e.rules.PerHolder > 0

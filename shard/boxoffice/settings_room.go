@@ -1,0 +1,98 @@
+package boxoffice
+
+import (
+	"slices"
+
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// RoomChange is the part of a ChangeEvent that adds a waiting room, or changes one. It applies to all events of the room in the same
+// command, so no night of a series is ever gated without a room, or left open beside one.
+//
+// The settings of 64 events do not fit into a command. So it has the room's part of them once, and says where that goes in each.
+type RoomChange struct {
+	Open   waitroom.OpenRoom // its Event is ignored. Package group applies it
+	Others []RoomEvent       // the room's other events
+	Text   []byte            // the room's part of an event's Meta
+}
+
+// RoomEvent is the change to one of a room's other events.
+type RoomEvent struct {
+	Event     uint32
+	IfVersion uint32 // the version that its settings must have
+	From, To  uint32 // the bytes of its Meta that RoomChange.Text replaces
+	PerHolder uint32 // as in inventory.Rules
+}
+
+func listRoomChange(f *fields.Fields, change **RoomChange) {
+	present := *change != nil
+	f.Bool(&present)
+	if !present {
+		return
+	}
+	if f.Reading() {
+		*change = new(RoomChange)
+	}
+	c := *change
+	c.Open.List(f, true)
+	fields.List(f, &c.Others, waitroom.MaxNights-1, func(f *fields.Fields, e *RoomEvent) {
+		f.U32(&e.Event)
+		f.U32(&e.IfVersion)
+		f.U32(&e.From)
+		f.U32(&e.To)
+		f.U32(&e.PerHolder)
+	})
+	f.Bytes(&c.Text, inventory.MaxMetaLen)
+	// Zeros at the end of a command are left out, and the fixed-width fields of Open could not be read without theirs.
+	f.Require(len(c.Text) > 0, "a waiting room has no settings")
+}
+
+// RoomEvents returns all events of the command's Room.
+func (c *ChangeEvent) RoomEvents() []uint32 {
+	events := []uint32{c.Event}
+	for _, other := range c.Room.Others {
+		events = append(events, other.Event)
+	}
+	return events
+}
+
+// RefuseOthers returns why the other events cannot be changed, or nil. Errors: ErrSettingsChanged, inventory.ErrBadRequest. Read-only.
+func (c *RoomChange) RefuseOthers(o *Office) error {
+	for _, other := range c.Others {
+		e := o.seats.Live(other.Event)
+		if e == nil || o.SettingsVersion(other.Event) != other.IfVersion {
+			return ErrSettingsChanged
+		}
+		if other.From > other.To || int(other.To) > len(e.Meta()) {
+			return inventory.ErrBadRequest
+		}
+		rules := other.rules(e)
+		if len(other.Meta(e.Meta(), c.Text)) > inventory.MaxMetaLen || !rules.Valid() {
+			return inventory.ErrBadRequest
+		}
+	}
+	return nil
+}
+
+// ChangeOthers gates the other events, and changes their settings. RefuseOthers has accepted that.
+func (c *RoomChange) ChangeOthers(o *Office, now int64) {
+	for _, other := range c.Others {
+		e := o.seats.Own(other.Event)
+		e.ChangeSettings(other.Meta(e.Meta(), c.Text), e.OnsaleAt(), e.OffsaleAt(), other.rules(e))
+		o.noteNewSettings(now, other.Event, o.read(other.Event).header.settings)
+	}
+}
+
+// Meta returns the event's new settings, given its present ones and RoomChange.Text.
+func (c *RoomEvent) Meta(present, text []byte) []byte {
+	return slices.Concat(present[:c.From], text, present[c.To:])
+}
+
+func (c *RoomEvent) rules(e *inventory.Event) inventory.Rules {
+	rules := e.Rules()
+	rules.Gated = true
+	rules.PerHolder = c.PerHolder
+	return rules
+}

@@ -1,0 +1,45 @@
+package waitroom
+
+import "slices"
+
+// RefuseEvents returns why Open would fail for one of the events, if they were all to share the room of c; nil: it would not. The
+// events include those that the room has already, except deleted ones. Errors: ErrBadRequest, ErrTooManyNights. Read-only.
+func (rs *Rooms) RefuseEvents(c *OpenRoom, events []uint32) error {
+	no, exists := rs.byID[c.ID]
+	hasOtherRoom := func(event uint32) bool {
+		other, has := rs.byEvent[event]
+		return has && (!exists || other != no)
+	}
+	switch {
+	case len(events) > MaxNights:
+		return ErrTooManyNights
+	case !c.valid() || slices.ContainsFunc(events, hasOtherRoom):
+		return ErrBadRequest
+	case exists && rs.Room(no).channel != "", !exists && len(rs.list) >= maxRooms:
+		return ErrBadRequest
+	}
+	return nil
+}
+
+// EventsOf returns the events of the room with that id; nil: there is no such room. Callers must not change them. Read-only.
+func (rs *Rooms) EventsOf(id string) []uint32 {
+	no, exists := rs.byID[id]
+	if !exists {
+		return nil
+	}
+	return rs.Room(no).events
+}
+
+// Reconfigure gives the rooms of an event the Session and Auto of a valid Config. Sessions that have begun keep their end.
+func (rs *Rooms) Reconfigure(now int64, event uint32, c *Config) {
+	for _, no := range rs.Family(event) {
+		r := rs.own(no)
+		r.openIfDue(now)
+		r.cfg.Session = c.Session
+		r.cfg.Auto = c.Auto
+		// Setting the limit again returns a pace that has become fixed to that limit.
+		r.set(now, &Set{Mask: SetNewPerMinute, NewPerMinute: r.cfg.NewPerMinute})
+	}
+}
+
+func (c *OpenRoom) valid() bool { return c.ID != "" && len(c.ID) <= MaxID && c.Config.valid() }
