@@ -137,6 +137,7 @@ var (
 	ErrAdmissionInvalid  = queue.ErrInvalid               // malformed, forged, or signed with a key from before the last two rotations
 	ErrAdmissionForeign  = waitroom.ErrOtherEvent         // for another waiting room, or another holder
 	ErrAdmissionExpired  = waitroom.ErrLapsed             // not used in time
+	ErrAdmissionInUse    = waitroom.ErrInUse              // it is bound to another VerifyRequest.Session
 	ErrAdmissionReplayed = waitroom.ErrSessionOver        // the session that it began is over
 )
 

@@ -35,7 +35,7 @@ import (
 // The settings of an event. Package [eventspec] documents their fields.
 type (
 	// EventSpec describes a new event: a venue, a date and, if the venue has several events a day, a time. The
-	// event's id is venue_id:event_date[:show_time]. VenueID, EventDate and ChartID are required.
+	// event's id is venue_id:event_date[:show_time]. VenueID and EventDate are required, and ChartID unless it is standalone.
 	EventSpec = eventspec.Spec
 	// Limits restrict how many seats and places of an event one holder may have, and how many one claim may request.
 	Limits = eventspec.Limits

@@ -78,8 +78,10 @@ var ErrTooManyChanges = boxoffice.ErrTooManySettings
 type EventChange struct {
 	EventID   string
 	IfVersion uint32 // the Event.SettingsVersion that the change is for; 0: any
-	// Change gets the current settings and changes them. VenueID, ChartID, IDSuffix, Series, Strategy and WaitingRoom must
-	// not change. Channels is never nil, and has each one of the event, with only its Presale: deleting an entry removes the
+	// Change gets the current settings and changes them. VenueID, ChartID, IDSuffix, Series and Strategy must not change.
+	// A WaitingRoom can be added, and its Pace, SessionSeconds and ReturnURLs can be changed. With the scope series, it is added to all
+	// nights that have none and whose sale has not ended, and changed for all that share it.
+	// Channels is never nil, and has each one of the event, with only its Presale: deleting an entry removes the
 	// channel. It may be called several times, if others change the event at the same moment. Its error is returned
 	// unchanged.
 	Change         func(*EventSpec) error
@@ -96,7 +98,11 @@ type EventChange struct {
 // event has the new date and time, *UnknownSeatError and *SeatsUnavailableError for the seats of channels, idempotency
 // errors, and consensus errors.
 func (eng *Engine) ChangeEvent(ctx context.Context, r EventChange) (Event, error) {
-	e := instanceOf(eng)
+	return instanceOf(eng).changeEvent(ctx, r, nil)
+}
+
+// changeEvent is ChangeEvent. nights are as in events.Change.
+func (e *instance) changeEvent(ctx context.Context, r EventChange, nights []string) (Event, error) {
 	ref, _, err := e.find(ctx, catalog.EventID(r.EventID), input.Required("change", r.Change != nil))
 	if err != nil {
 		return Event{}, err
@@ -106,7 +112,7 @@ func (eng *Engine) ChangeEvent(ctx context.Context, r EventChange) (Event, error
 		Event: ref, Key: idempotencyKey(ctx, "change", r.IdempotencyKey), Fields: []string{r.Fingerprint, fmt.Sprint(r.IfVersion)},
 		Optimistic: true, IfVersion: r.IfVersion,
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
-			cmd, found, err := e.events.PlanChange(ctx, ref, r.Vouchers, r.Change)
+			cmd, found, err := e.events.PlanChange(ctx, ref, events.Change{Apply: r.Change, Vouchers: r.Vouchers, Nights: nights})
 			if err == nil {
 				cmd.Key, warnings = key, found
 			}

@@ -116,7 +116,7 @@ func (eng *Engine) CheckSale(ctx context.Context, q guest.SaleQuery) (c guest.Sa
 		}
 	case e.cfg.Mail == nil && ref.Settings.ConfirmEmail:
 		c.Warning = guest.CodesNeedMail
-	case e.cfg.Mail == nil && ref.Settings.MailTo != MailToNobody:
+	case e.cfg.Mail == nil && ref.Settings.MailTo != MailToNobody && !ref.Settings.IsStandalone():
 		c.CanBuy, c.Warning = true, guest.TicketsNotMailed
 	case c.UnknownAddresses:
 		c.CanBuy, c.Warning = true, guest.UnknownAddresses

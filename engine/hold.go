@@ -102,8 +102,13 @@ var errCaughtUp = errors.New("usher: the claim must be checked again")
 
 // isFinal reports whether an error of prepare is the response as it is: neither a newer replica nor an earlier attempt can change it.
 func (c *claim) isFinal(ctx context.Context, r *HoldRequest, err error) bool {
-	if c.stage == claimUnchecked || errors.Is(err, ErrAdmissionRequired) {
+	if c.stage == claimUnchecked {
 		return true
+	}
+	if errors.Is(err, ErrAdmissionRequired) {
+		// An earlier attempt may have been granted before a change added the waiting room.
+		changed := slices.ContainsFunc(c.parts, func(p claimPart) bool { return p.ref.Version > 1 })
+		return r.IdempotencyKey == "" || !changed
 	}
 	return r.IdempotencyKey == "" && (c.stage == claimNotAdmitted || !c.e.replicas.MayBeBehind(ctx, err))
 }
@@ -153,7 +158,7 @@ func (c *claim) catchUp(ctx context.Context) error {
 }
 
 // catchUpIfStale catches up and returns errCaughtUp if the log may have rejected the claim because this node built it from stale
-// state: old price settings, or an old key of one of the caller's channels. Otherwise it returns err.
+// state: old price settings, an old key of one of the caller's channels, or an event that had no waiting room yet. Otherwise it returns err.
 func (c *claim) catchUpIfStale(ctx context.Context, r *HoldRequest, err error) error {
 	byChannel := len(r.Channels) > 0 && !c.confirmed
 	if _, ok := err.(*SeatsUnavailableError); ok { // most errors of a rush
@@ -161,6 +166,8 @@ func (c *claim) catchUpIfStale(ctx context.Context, r *HoldRequest, err error) e
 			return c.catchUp(ctx)
 		}
 	} else if errors.Is(err, ErrSettingsChanged) || byChannel && errors.Is(err, ErrUnknownChannel) {
+		return c.catchUp(ctx)
+	} else if err == ErrAdmissionRequired && (r.AdmissionToken != "" || r.AtCounter) { // only the log's error is not wrapped
 		return c.catchUp(ctx)
 	}
 	return err

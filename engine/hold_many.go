@@ -271,7 +271,7 @@ func (c *claim) Done(res *shard.Result, err error) {
 	case err != nil:
 		c.shared = true
 		c.deliver(nil, err)
-	case res.Err == ErrSettingsChanged || res.Err == boxoffice.ErrOffering: // Hold retries both
+	case res.Err == ErrSettingsChanged || res.Err == boxoffice.ErrOffering || res.Err == ErrAdmissionRequired: // Hold may retry these
 		c.slab.call.alone(int(c.index))
 		c.slab.release()
 	case res.Replayed || res.Err == ErrSaleOver || res.Err != nil && c.admission.mayBeginSession(): // respond may wait

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/queue"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/waitroom"
@@ -20,6 +22,19 @@ type VerifyRequest struct {
 	HolderID string // as in JoinRequest; empty: do not check the holder
 	Token    string // Place.AdmissionToken
 	Start    bool   // also begin the session, if it has not begun
+	// Session is the shop's id for one browser, of up to 128 bytes. The first one begins the session and binds the admission, and
+	// any other then gets ErrAdmissionInUse. Empty: do not check it.
+	Session string
+	// Idle begins the session, and ends it after this time, 1 s…24 h, unless another call with Idle comes. The session never lasts
+	// longer than WaitingRoom.SessionSeconds. 0: its end stays as it is.
+	Idle time.Duration
+}
+
+func (r *VerifyRequest) check() error {
+	if r.Idle != 0 && (r.Idle < time.Second || r.Idle > 24*time.Hour) {
+		return input.Invalid("idle_seconds", "%v is not between 1 second and 24 hours", r.Idle)
+	}
+	return input.CheckPrintable("session", r.Session, 128)
 }
 
 // VerifiedAdmission describes a valid admission.
@@ -30,16 +45,17 @@ type VerifiedAdmission struct {
 	Tier           string    `json:"tier,omitempty"`
 	Channel        string    `json:"channel,omitempty"` // whose presale has admitted the holder
 	SessionStarted bool      `json:"session_started"`
-	ExpiresAt      time.Time `json:"expires_at"` // the end of the session or, before it has begun, the latest time to begin it
+	ExpiresAt      time.Time `json:"expires_at"`               // the end of the session or, before it has begun, the latest time to begin it
+	SessionEndsAt  time.Time `json:"session_ends_at,omitzero"` // with Session or Idle: the latest that ExpiresAt can become
 	ServerTime     time.Time `json:"server_time"`
 }
 
 // VerifyAdmission checks whether an admission token is valid now. Errors: ErrAdmissionRequired, ErrAdmissionInvalid,
-// ErrAdmissionForeign, ErrAdmissionExpired, ErrAdmissionReplayed, ErrNoWaitingRoom, ErrUnknownEvent, and read errors;
-// with Start also consensus errors.
+// ErrAdmissionForeign, ErrAdmissionExpired, ErrAdmissionReplayed, ErrAdmissionInUse, ErrNoWaitingRoom, ErrUnknownEvent,
+// *InvalidError, and read errors; with Start, Session or Idle also consensus errors.
 func (eng *Engine) VerifyAdmission(ctx context.Context, r VerifyRequest) (VerifiedAdmission, error) {
 	e := instanceOf(eng)
-	if err := e.check(ctx); err != nil {
+	if err := cmp.Or(e.check(ctx), r.check()); err != nil {
 		return VerifiedAdmission{}, err
 	}
 	v, err := e.verifyAdmission(ctx, &r)
@@ -75,7 +91,16 @@ func (e *instance) verifyAdmission(ctx context.Context, r *VerifyRequest) (v Ver
 		return v, err
 	}
 	until, started := s.Deadline, s.State == waitroom.InShop
+	var sessionEnd time.Time
 	switch {
+	case r.Session != "" || r.Idle != 0:
+		var lastEnd int64
+		until, lastEnd, err = room.Visit(ctx, &s, ref.No, r.Session, r.Idle.Milliseconds())
+		if err != nil {
+			return v, err
+		}
+		started = true
+		sessionEnd = unixMilli(lastEnd)
 	case r.Start && !s.InSession():
 		if until, err = room.Enter(ctx, s.Ticket, ref.No); err != nil {
 			return v, err
@@ -88,7 +113,7 @@ func (e *instance) verifyAdmission(ctx context.Context, r *VerifyRequest) (v Ver
 	}
 	return VerifiedAdmission{
 		Ticket: room.TicketID(s.Ticket), EventID: ref.ID, Entrant: hex.EncodeToString(s.Entrant[:]), Tier: room.Tier(s.Lane), Channel: room.Channel,
-		SessionStarted: started, ExpiresAt: unixMilli(until), ServerTime: unixMilli(s.Now),
+		SessionStarted: started, ExpiresAt: unixMilli(until), SessionEndsAt: sessionEnd, ServerTime: unixMilli(s.Now),
 	}, nil
 }
 

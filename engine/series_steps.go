@@ -5,6 +5,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/usherhq/usher/engine/internal/boxoffice/events"
 	"github.com/usherhq/usher/engine/internal/boxoffice/vouchers"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/localtime"
@@ -20,7 +21,7 @@ type seriesStep func(*catalog.Event, *NightResult) error
 func stepOfSeries(ctx context.Context, eng *Engine, ref *catalog.Event, r *SeriesChange, out *SeriesResult) (seriesStep, error) {
 	switch {
 	case r.Settings != nil:
-		return settingsStep(ctx, eng, *r.Settings, r.DryRun), nil
+		return settingsStep(ctx, eng, *r.Settings, out.Items, r.DryRun), nil
 	case r.Block != nil:
 		return blockStep(ctx, eng, ref, r)
 	case r.WithdrawVouchers != nil:
@@ -53,15 +54,21 @@ func withdrawalStep(ctx context.Context, eng *Engine, r VoucherWithdrawal, dryRu
 	}
 }
 
-func settingsStep(ctx context.Context, eng *Engine, r EventChange, dryRun bool) seriesStep {
+func settingsStep(ctx context.Context, eng *Engine, r EventChange, selected []NightResult, dryRun bool) seriesStep {
+	var nights []string
+	for _, n := range selected {
+		if n.Status != ChangeSkipped {
+			nights = append(nights, n.EventID)
+		}
+	}
 	return func(night *catalog.Event, n *NightResult) (err error) {
 		if r.EventID = night.ID; !dryRun {
-			ev, err := eng.ChangeEvent(ctx, r)
+			ev, err := instanceOf(eng).changeEvent(ctx, r, nights)
 			n.Warnings = ev.Warnings
 			return err
 		}
 		var res shard.Result
-		n.Changes, n.Warnings, err = instanceOf(eng).events.PreviewChange(ctx, night, r.Vouchers, r.Change, &res)
+		n.Changes, n.Warnings, err = instanceOf(eng).events.PreviewChange(ctx, night, events.Change{Apply: r.Change, Vouchers: r.Vouchers, Nights: nights}, &res)
 		if n.Changed = len(n.Changes); res.Err != nil {
 			return cmp.Or(changeRejected(night, &res), rejection(night, &res, nil))
 		}

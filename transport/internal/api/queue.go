@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
@@ -204,6 +205,8 @@ func readAdmission(c *Request) engine.VerifyRequest {
 		HolderID: body.OptionalText("holder_id"),
 		Token:    body.Text("admission_token"),
 		Start:    body.Flag("start", false),
+		Session:  body.OptionalText("session"),
+		Idle:     time.Duration(body.OptionalInteger("idle_seconds", 1, 86_400)) * time.Second,
 	}
 }
 
@@ -222,6 +225,7 @@ type verified struct {
 func (a *API) verifyAdmission(ctx context.Context, r engine.VerifyRequest) (verified, error) {
 	v, err := a.Engine.VerifyAdmission(ctx, r)
 	v.ExpiresAt, v.ServerTime = v.ExpiresAt.UTC(), v.ServerTime.UTC()
+	v.SessionEndsAt = v.SessionEndsAt.UTC()
 	return verified{true, v}, err
 }
 
@@ -230,8 +234,12 @@ func (a *API) checkReturn(ctx context.Context, eventID, returnURL string) error 
 	if returnURL == "" {
 		return nil
 	}
-	level := min(engine.ConsistencyFrom(ctx), engine.Stale) // the allowed URLs never change
+	// The allowed URLs rarely change, so only a rejection needs a fresh read.
+	level := min(engine.ConsistencyFrom(ctx), engine.Stale)
 	event, err := a.Backend.Event(engine.WithConsistency(ctx, level), eventID)
+	if err == nil && !event.WaitingRoom.AllowsReturn(returnURL) {
+		event, err = a.Backend.Event(engine.WithConsistency(ctx, engine.Linearizable), eventID)
+	}
 	if err != nil {
 		return err
 	}

@@ -115,6 +115,7 @@ var kinds = []struct {
 	{engine.ErrAdmissionInvalid, Kind{403, "admission_invalid", "The admission token is not valid", false}},
 	{engine.ErrAdmissionForeign, Kind{403, "admission_foreign", "The admission is for a different event or holder", false}},
 	{engine.ErrAdmissionExpired, Kind{403, "admission_expired", "The admission was not used in time", false}},
+	{engine.ErrAdmissionInUse, Kind{403, "admission_in_use", "Another session uses the admission", false}},
 	{engine.ErrAdmissionReplayed, Kind{403, "admission_replayed", "The admission's session has ended", false}},
 	{engine.ErrNoWaitingRoom, Kind{404, "no_waiting_room", "The event has no waiting room", false}},
 	{engine.ErrUnknownTicket, Kind{404, "unknown_ticket", "No such ticket", false}},

@@ -20,7 +20,7 @@ func EventSpec(body *Fields) engine.EventSpec {
 		EventDate:   body.Text("event_date"),
 		ShowTime:    body.OptionalText("show_time"),
 		Timezone:    body.OptionalText("timezone"),
-		ChartID:     body.Text("chart_id"),
+		ChartID:     readChartID(body),
 		Name:        body.TextOrEmpty("name"),
 		IDSuffix:    int(body.OptionalInteger("id_suffix", 2, 99)),
 		Unpublished: body.Flag("unpublished", false),
@@ -51,6 +51,14 @@ func EventSpec(body *Fields) engine.EventSpec {
 		spec.WaitingRoom = readRoom(body.Object("waiting_room"))
 	}
 	return spec
+}
+
+// readChartID leaves it to the engine whether an event with a waiting room needs a chart. A standalone one does not.
+func readChartID(body *Fields) string {
+	if body.Has("waiting_room") {
+		return body.TextOrEmpty("chart_id")
+	}
+	return body.Text("chart_id")
 }
 
 func readCheckout(body *Fields) *engine.Checkout {

@@ -74,6 +74,9 @@ func (d EventDocument) Apply(spec *engine.EventSpec) error {
 		return err
 	}
 	named := EventDocument{"venue_id": spec.VenueID, "event_date": spec.EventDate, "chart_id": spec.ChartID, "timezone": spec.Timezone}
+	if spec.ChartID == "" {
+		named["waiting_room"] = all["waiting_room"] // it says that the event needs no chart
+	}
 	for name := range d {
 		if value, has := all[name]; has {
 			named[name] = value

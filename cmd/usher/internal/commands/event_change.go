@@ -1,6 +1,7 @@
 package commands
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"strings"
@@ -16,10 +17,12 @@ type eventChangeCmd struct {
 	EventDate string `placeholder:"YYYY-MM-DD" help:"Postpone it to this date. Its id stays."`
 	Timezone  string `env:"-" placeholder:"ZONE" help:"Correct its time zone, e.g. Europe/Berlin. Its date and show time stay."`
 	settingFlags
-	Publish   bool     `env:"-" xor:"published" help:"Show an unpublished event to everybody."`
-	Unpublish bool     `env:"-" xor:"published" help:"Hide the event from everybody without a key for it. Buyers keep their holds and bookings."`
-	Remove    []string `sep:"none" placeholder:"SETTING" help:"Remove a setting, e.g. onsale_at, or one entry of it: vouchers.SUMMER. Repeatable."`
-	IfVersion uint32   `placeholder:"N" help:"Change nothing unless the event's settings_version is N."`
+	Publish     bool     `env:"-" xor:"published" help:"Show an unpublished event to everybody."`
+	Unpublish   bool     `env:"-" xor:"published" help:"Hide the event from everybody without a key for it. Buyers keep their holds and bookings."`
+	Remove      []string `sep:"none" placeholder:"SETTING" help:"Remove a setting, e.g. onsale_at, or one entry of it: vouchers.SUMMER. Repeatable."`
+	IfVersion   uint32   `placeholder:"N" help:"Change nothing unless the event's settings_version is N."`
+	WaitingRoom string   `env:"-" placeholder:"MAX,PER-MINUTE" help:"Add a waiting room, also during the sale, e.g. 5000,1200. Of the --room-… flags, pace, session and return-url can also change one that exists."`
+	roomFlags   `embed:"" prefix:"room-"`
 	seriesFlags
 	client.WriteFlags
 }
@@ -41,6 +44,9 @@ func (c *eventChangeCmd) Run(ctx context.Context, t *cli.Term) error {
 			t.Printf("starts %s\n", cli.Time(e.Local(e.StartsAt)))
 		}
 		printSettings(t, e, c.Price)
+		if change["waiting_room"] != nil && e.WaitingRoom != nil {
+			printRoomSettings(t, e)
+		}
 		mailTo = e.MailTo
 	})
 	if err == nil && mailTo != engine.MailToNobody && !c.JSON {
@@ -84,7 +90,7 @@ func (c *eventChangeCmd) change() (object, error) {
 		change["unpublished"] = c.Unpublish
 	}
 	addGiven(change, object{"timezone": c.Timezone, "if_version": c.IfVersion})
-	if err := c.addSettings(change, c.EventDate); err != nil {
+	if err := cmp.Or(c.addSettings(change, c.EventDate), c.addRoom(change, c.WaitingRoom)); err != nil {
 		return nil, err
 	}
 	if len(change) == 0 {

@@ -3,7 +3,7 @@ package commands
 import (
 	"cmp"
 	"context"
-	"encoding/json"
+	"errors"
 	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
@@ -16,7 +16,7 @@ type eventCreateCmd struct {
 	VenueID     string `required:"" placeholder:"ID" help:"The venue, e.g. wembley."`
 	EventDate   string `required:"" placeholder:"YYYY-MM-DD" help:"The date at the venue."`
 	Timezone    string `placeholder:"ZONE" help:"IANA name of the venue's time zone (UTC)."`
-	ChartID     string `required:"" placeholder:"ID" help:"Id of the seat map. See usher chart import."`
+	ChartID     string `placeholder:"ID" help:"Id of the seat map. See usher chart import. Required, except with --room-standalone."`
 	Series      string `placeholder:"ID" help:"Id that joins events to a series, e.g. the nights of a tour."`
 	Strategy    string `placeholder:"NAME" help:"Allocation pattern for claims that do not name one: direct, skip_locked, optimistic, lease, queue or auto (direct)."`
 	IDSuffix    int    `env:"-" placeholder:"N" help:"Append _N to the event's id, 2 to 99. Needed at the old date and time of a postponed or cancelled event."`
@@ -26,6 +26,14 @@ type eventCreateCmd struct {
 	roomFlags   `embed:"" prefix:"room-"`
 	cli.JSONFlag
 	client.ServerChange
+}
+
+// Validate checks the flags. kong calls it after parsing.
+func (c *eventCreateCmd) Validate() error {
+	if c.ChartID == "" && c.VenueID != "" && !c.Standalone && c.Settings == "" {
+		return errors.New("missing flags: --chart-id=ID")
+	}
+	return nil
 }
 
 // Run creates the event.
@@ -39,6 +47,12 @@ func (c *eventCreateCmd) Run(ctx context.Context, t *cli.Term) error {
 		return err
 	}
 	return client.Show(ctx, t, c, client.Post("/v1/events", body), func(t *cli.Term, e *engine.Event) {
+		if e.WaitingRoom != nil && e.WaitingRoom.Standalone {
+			t.Printf("event %s created: a waiting room without seats\n", e.EventID)
+			printRoomSettings(t, e)
+			t.Printf("queue %s/?event=%s\n", server.Name(), e.EventID)
+			return
+		}
 		// The event is shown as the server understood it, so that an error is noticed before anybody buys.
 		t.Printf("event %s created: %d seats, starts %s, %s\n", e.EventID, e.Seats.Total, cli.Time(e.Local(e.StartsAt)), saleWords(e, time.Now()))
 		printSettings(t, e, c.Price)
@@ -55,21 +69,8 @@ func (c *eventCreateCmd) body() (object, error) {
 	}
 	addGiven(body, object{"venue_id": c.VenueID, "timezone": c.Timezone, "chart_id": c.ChartID, "series": c.Series, "strategy": c.Strategy})
 	addGiven(body, object{"id_suffix": c.IDSuffix, "unpublished": c.Unpublished})
-	return body, cmp.Or(c.addSettings(body, c.EventDate), c.addRoom(body))
-}
-
-// addRoom adds the waiting room to the body of the request, if the flags ask for one.
-func (c *eventCreateCmd) addRoom(body object) error {
-	if c.WaitingRoom == "" {
-		return c.roomFlags.fill(nil)
+	if c.WaitingRoom == "" && !c.Standalone && c.roomFlags.isGiven() {
+		return nil, errors.New("--room-… needs --waiting-room")
 	}
-	room, err := parseRoom(c.WaitingRoom)
-	if err != nil {
-		return err
-	}
-	if err := c.roomFlags.fill(room); err != nil {
-		return err
-	}
-	flags, err := json.Marshal(room)
-	return cmp.Or(err, client.Decode(flags, new(nestedObject(body, "waiting_room"))))
+	return body, cmp.Or(c.addSettings(body, c.EventDate), c.addRoom(body, c.WaitingRoom))
 }

@@ -1,9 +1,12 @@
 package commands
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"reflect"
 	"regexp"
 	"slices"
@@ -33,16 +36,47 @@ type roomFlags struct {
 // tierStart matches the beginning of a value of --room-tier.
 var tierStart = regexp.MustCompile(`^[^,=]+=[0-9]+:[0-9]`)
 
-var errNoRoom = errors.New("--room-… needs --waiting-room")
+func (f *roomFlags) isGiven() bool { return !reflect.ValueOf(*f).IsZero() }
 
-// fill copies the flags into room, which is nil if the event has no waiting room.
-func (f *roomFlags) fill(room *engine.WaitingRoom) error {
-	if room == nil {
-		if !reflect.ValueOf(*f).IsZero() {
-			return errNoRoom
-		}
+// addRoom adds the flags that are given to the body of a request. size is the value of --waiting-room, and may be empty.
+func (f *roomFlags) addRoom(body object, size string) (err error) {
+	if size == "" && !f.isGiven() {
 		return nil
 	}
+	room := new(engine.WaitingRoom)
+	if size != "" {
+		room, err = parseRoom(size)
+		if err != nil {
+			return err
+		}
+	}
+	if err := f.fill(room); err != nil {
+		return err
+	}
+	var given object
+	text, err := json.Marshal(room)
+	if err := cmp.Or(err, client.Decode(text, &given)); err != nil {
+		return err
+	}
+	if size == "" {
+		delete(given, "max_active")
+		delete(given, "new_per_minute")
+	}
+	maps.Copy(nestedObject(body, "waiting_room"), given)
+	return nil
+}
+
+// printRoomSettings prints the settings of an event's waiting room that usher event change can change.
+func printRoomSettings(t *cli.Term, e *engine.Event) {
+	room := e.WaitingRoom
+	t.Printf("waiting room of the %s: pace %s, sessions of %d s\n", room.Scope, room.Pace, room.SessionSeconds)
+	for _, url := range room.ReturnURLs {
+		t.Printf("returns to %s\n", url)
+	}
+}
+
+// fill copies the flags into room.
+func (f *roomFlags) fill(room *engine.WaitingRoom) error {
 	room.Scope, room.SessionSeconds, room.FirstUseSeconds, room.Pace, room.ReturnURLs = f.Scope, f.Session, f.FirstUse, f.Pace, cli.URLList(f.ReturnURL)
 	room.InvitedOnly = f.InvitedOnly
 	room.PerHolder = f.PerHolder

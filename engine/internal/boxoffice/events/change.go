@@ -20,11 +20,21 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// Change is a change of an event's settings.
+type Change struct {
+	Apply    func(*eventspec.Spec) error
+	Vouchers []string // the codes of listed vouchers that Apply gets too
+	Nights   []string // the events that a new waiting room of the series is for; empty: all whose sale has not ended
+}
+
 // PlanChange returns the command that applies change to an event's settings, and warnings about prices, vouchers, channels and dates.
-// change also gets the vouchers with the named codes. The caller sets the command's key.
-func (m *Manager) PlanChange(ctx context.Context, ref *catalog.Event, named []string, change func(*eventspec.Spec) error) (*boxoffice.ChangeEvent, []chart.Problem, error) {
-	p, err := m.plan(ctx, ref, named, change)
+// The caller sets the command's key.
+func (m *Manager) PlanChange(ctx context.Context, ref *catalog.Event, change Change) (*boxoffice.ChangeEvent, []chart.Problem, error) {
+	p, err := m.plan(ctx, ref, change)
 	if err != nil {
+		return nil, nil, err
+	}
+	if err := m.reserveRoom(ctx, &p.room); err != nil {
 		return nil, nil, err
 	}
 	return p.cmd, p.warnings, m.reserve(ctx, ref, p.cmd.Meta, p.cmd.Priced, directory.Footprint{})
@@ -34,18 +44,19 @@ type plannedChange struct {
 	cmd      *boxoffice.ChangeEvent
 	next     *settings.Settings // with the vouchers as the change has left them, wherever they are stored
 	warnings []chart.Problem
+	room     plannedRoom
 }
 
 // plan is PlanChange without the reservation of quota.
-func (m *Manager) plan(ctx context.Context, ref *catalog.Event, named []string, change func(*eventspec.Spec) error) (*plannedChange, error) {
-	edit, shown, err := vouchers.Begin(ctx, ref, named)
+func (m *Manager) plan(ctx context.Context, ref *catalog.Event, change Change) (*plannedChange, error) {
+	edit, shown, err := vouchers.Begin(ctx, ref, change.Vouchers)
 	if err != nil {
 		return nil, err
 	}
 	cmd := &boxoffice.ChangeEvent{Event: ref.No, IfVersion: ref.Version}
 	next, err := m.changed(ctx, ref, func(spec *eventspec.Spec) error {
 		spec.Vouchers = shown
-		return change(spec)
+		return change.Apply(spec)
 	}, &cmd.Channels)
 	if err != nil {
 		return nil, err
@@ -56,6 +67,11 @@ func (m *Manager) plan(ctx context.Context, ref *catalog.Event, named []string, 
 	cmd.OnsaleAt, cmd.Rules, cmd.Priced = next.Onsale(), next.Rules(), !ref.Settings.SamePrices(next)
 	cmd.Limits = m.holdLimits(next)
 	cmd.Limits.Offers = m.offerRules(next, ref.Chart)
+	room, err := m.planRoom(ctx, ref, next, change.Nights)
+	if err != nil {
+		return nil, err
+	}
+	cmd.Room = room.cmd
 	warnings, err := m.scheduleWarnings(ctx, ref, next, cmd.OffsaleAt)
 	if err != nil {
 		return nil, err
@@ -80,7 +96,7 @@ func (m *Manager) plan(ctx context.Context, ref *catalog.Event, named []string, 
 	if !maps.Equal(next.Prices, ref.Settings.Prices) {
 		warnings = append(warnings, next.PriceWarnings(ref.Chart.Shown().Chart())...)
 	}
-	return &plannedChange{cmd, next, slices.Concat(warnings, taken, edit.Warnings(next))}, nil
+	return &plannedChange{cmd, next, slices.Concat(warnings, taken, edit.Warnings(next)), room}, nil
 }
 
 // SpecOf returns a copy of an event's settings for a change. It has each channel, with only its presale.

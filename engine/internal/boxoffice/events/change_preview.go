@@ -22,13 +22,13 @@ import (
 
 // PreviewChange checks a change as PlanChange and the log would, except for quotas, and returns its differences and warnings. It
 // sets res.Err to the log's reason to reject it.
-func (m *Manager) PreviewChange(ctx context.Context, ref *catalog.Event, named []string, change func(*eventspec.Spec) error, res *shard.Result) ([]preview.Difference, []chart.Problem, error) {
-	p, err := m.plan(ctx, ref, named, change)
+func (m *Manager) PreviewChange(ctx context.Context, ref *catalog.Event, change Change, res *shard.Result) ([]preview.Difference, []chart.Problem, error) {
+	p, err := m.plan(ctx, ref, change)
 	if err != nil {
 		return nil, nil, err
 	}
 	was := ref.Settings
-	if _, was.Vouchers, err = vouchers.Begin(ctx, ref, named); err != nil {
+	if _, was.Vouchers, err = vouchers.Begin(ctx, ref, change.Vouchers); err != nil {
 		return nil, nil, err
 	}
 	from, fromErr := documentOf(&was)

@@ -63,6 +63,9 @@ func (m *Manager) Create(ctx context.Context, spec *eventspec.Spec, key txn.Key)
 		return nil, nil, err
 	}
 	created, warnings, err := m.create(ctx, set, spec, key)
+	if set.IsStandalone() && errors.Is(err, directory.ErrUnknownChart) { // a deletion has dropped the empty chart as unused
+		created, warnings, err = m.create(ctx, set, spec, key)
+	}
 	if key.Value == "" || !replicas.IsRejection(err) {
 		return created, warnings, err
 	}
@@ -101,7 +104,7 @@ func (m *Manager) createdBefore(ctx context.Context, set *settings.Settings, key
 
 // create is Create for settings that are valid by themselves.
 func (m *Manager) create(ctx context.Context, set *settings.Settings, spec *eventspec.Spec, key txn.Key) (*settings.Settings, []chart.Problem, error) {
-	sum, err := m.Catalog.ChartForEvent(ctx, spec.ChartID, "")
+	sum, err := m.chartOf(ctx, set)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -130,6 +133,22 @@ func (m *Manager) create(ctx context.Context, set *settings.Settings, spec *even
 	}
 	priceWarnings := slices.Concat(set.PriceWarnings(x.Chart()), set.PresalePriceWarnings(nil, m.Wall()), m.chargeWarnings(set))
 	return set, slices.Concat(priceWarnings, vouchers.WarningsOf(set.Vouchers), set.GuestWarnings()), m.place(ctx, place, key)
+}
+
+// chartOf returns the chart of a new event. A standalone event gets an empty one, so that nothing else needs a case for it.
+func (m *Manager) chartOf(ctx context.Context, set *settings.Settings) (catalog.ChartSum, error) {
+	if !set.IsStandalone() {
+		return m.Catalog.ChartForEvent(ctx, set.ChartID, "")
+	}
+	canonical := new(chart.Chart).Encode()
+	empty := m.Charts.Pack(chart.Sum(canonical), 0, canonical)
+	if err := m.Replicas.CatchUp(ctx, 0, replicas.Linearizable); err != nil {
+		return empty.Sum, err
+	}
+	if err := m.Charts.Send(ctx, 0, empty); err != nil {
+		return empty.Sum, err
+	}
+	return empty.Sum, m.Replicas.AwaitWrites(ctx, 0)
 }
 
 // place commits a placement: the directory's record of a new event and its group. It is safe to retry: a second placement with the

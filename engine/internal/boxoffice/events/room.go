@@ -56,19 +56,30 @@ func (m *Manager) openRoom(ctx context.Context, group int, event uint32, id stri
 	if version < raftfsm.RoomsVersion {
 		return fmt.Errorf("%w: the cluster's version is %d, waiting rooms need %d: some nodes run an older version of usher", ErrNoWaitingRoom, version, raftfsm.RoomsVersion)
 	}
-	room := &waitroom.OpenRoom{ID: "event/" + id, Event: event, Config: s.RoomConfig()}
-	if s.WaitingRoom.Scope == eventspec.ScopeSeries {
-		if room.ID = "series/" + s.Series; seriesNo > 0 {
-			room.ID += fmt.Sprint("/", seriesNo)
-		}
-	}
-	rand.Read(room.Secret[:])
-	rand.Read(room.Seed[:])
-	rand.Read(room.Epoch[:])
+	room := newRoom(event, id, seriesNo, s)
 	if _, err := m.Replicas.Commit(ctx, group, room); err != nil {
 		return fmt.Errorf("usher: cannot open waiting room %s in group %d: %w", room.ID, group, err)
 	}
 	return nil
+}
+
+// newRoom returns the command that opens the waiting room of an event with the settings s.
+func newRoom(event uint32, id string, seriesNo uint32, s *settings.Settings) *waitroom.OpenRoom {
+	room := &waitroom.OpenRoom{ID: "event/" + id, Event: event, Config: s.RoomConfig()}
+	if s.WaitingRoom.Scope == eventspec.ScopeSeries {
+		room.ID = seriesRoomID(s.Series, seriesNo)
+	}
+	rand.Read(room.Secret[:])
+	rand.Read(room.Seed[:])
+	rand.Read(room.Epoch[:])
+	return room
+}
+
+func seriesRoomID(series string, no uint32) string {
+	if no == 0 {
+		return "series/" + series
+	}
+	return fmt.Sprint("series/", series, "/", no)
 }
 
 // checkRoom rejects a new event whose waiting room differs from that of its series, because the events of a
@@ -95,33 +106,40 @@ func (m *Manager) checkRoom(ctx context.Context, set *settings.Settings, by dire
 	if err := m.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { series, _ = d.Series(set.Series, set.VenueID, by) }); err != nil {
 		return err
 	}
-	sharingEvents := 0
+	if len(series) == 0 {
+		return nil
+	}
+	// An event whose creation was interrupted is not in the room yet. Looking it up completes it.
 	for _, p := range series {
-		if p.ID == set.EventID() {
-			continue
-		}
-		created, err := m.Replicas.Placement(p)
-		if err != nil {
-			return err
-		}
-		other, err := settings.Read(p.ID, created.Create.Meta)
-		switch {
-		case err != nil:
-			return err
-		case other.WaitingRoom == nil || other.WaitingRoom.Scope != eventspec.ScopeSeries:
-			continue
-		case !settings.SameRoom(other.WaitingRoom, set.WaitingRoom):
-			name := "another event"
-			if m.Catalog.Identity(ctx).Reaches(p.ID) {
-				name = p.ID
+		if !p.Active && p.ID != set.EventID() {
+			if _, err := m.Catalog.Event(ctx, p.ID); err != nil && !errors.Is(err, shard.ErrUnknownEvent) {
+				return err
 			}
-			return input.Invalid("waiting_room", "differs from that of %s: the events of series %s share one", name, set.Series)
-		}
-		if sharingEvents++; sharingEvents >= waitroom.MaxNights {
-			return input.Invalid("waiting_room.scope", "series %s already has %d events that share a waiting room, which is the maximum", set.Series, sharingEvents)
 		}
 	}
-	if sharingEvents >= waitroom.NarrowNights {
+	group := int(series[0].Group)
+	if err := m.Replicas.CatchUp(ctx, group, replicas.Linearizable); err != nil {
+		return err
+	}
+	sharing, err := m.eventsOfRoom(ctx, group, seriesRoomID(set.Series, series[0].SeriesNo), set.EventID())
+	if err != nil {
+		return err
+	}
+	return m.checkSharing(ctx, set, sharing)
+}
+
+// checkSharing rejects an event with the settings set that cannot share the waiting room of other events.
+func (m *Manager) checkSharing(ctx context.Context, set *settings.Settings, sharing []*catalog.Event) error {
+	switch {
+	case len(sharing) > 0 && !settings.SameRoom(sharing[0].Settings.WaitingRoom, set.WaitingRoom):
+		name := "another event"
+		if m.Catalog.Identity(ctx).Reaches(sharing[0].ID) {
+			name = sharing[0].ID
+		}
+		return input.Invalid("waiting_room", "differs from that of %s: the events of series %s share one", name, set.Series)
+	case len(sharing) >= waitroom.MaxNights:
+		return input.Invalid("waiting_room.scope", "series %s already has %d events that share a waiting room, which is the maximum", set.Series, len(sharing))
+	case len(sharing) >= waitroom.NarrowNights:
 		return m.Replicas.AwaitVersion(ctx, shard.SeasonsVersion, "waiting rooms with more than 16 events")
 	}
 	return nil

@@ -1,7 +1,9 @@
 package queue
 
 import (
+	"cmp"
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 
@@ -117,4 +119,39 @@ func AdmissionError(err error) error {
 		}
 	}
 	return err
+}
+
+// Visit is Enter for a shop that names its visitor's session, or an idle timeout in ms: see waitroom.Visit. It also returns the
+// latest end that the session can get. A call that would change nothing stays out of the log.
+func (r *Room) Visit(ctx context.Context, a *Admission, event uint32, session string, idle int64) (until, lastEnd int64, err error) {
+	cmd := &waitroom.Visit{Pass: r.Pass(a.Ticket), Event: event, Idle: idle}
+	if session != "" {
+		hash := r.derive("session " + session)
+		cmd.Session = binary.LittleEndian.Uint64(hash[:]) | 1 // 0 would mean none
+	}
+	var bound uint64
+	readSession := func(room *waitroom.Room, _ int64) { bound, lastEnd = room.Session(a.Ticket) }
+	if err := r.View(readSession); err != nil {
+		return 0, 0, err
+	}
+	if a.InSession() && bound != 0 && session != "" {
+		if bound != cmd.Session {
+			return 0, 0, waitroom.ErrInUse
+		}
+		if idle == 0 {
+			return a.Deadline, lastEnd, nil
+		}
+	}
+
+	if err := r.q.Replicas.AwaitVersion(ctx, waitroom.OptionsVersion, "admissions with session or idle_seconds"); err != nil {
+		return 0, 0, err
+	}
+	res, err := r.q.Replicas.Commit(ctx, r.Group, cmd)
+	if err != nil {
+		return 0, 0, AdmissionError(err)
+	}
+	if err := cmp.Or(r.q.Replicas.AwaitWrites(ctx, r.Group), r.View(readSession)); err != nil {
+		return 0, 0, replicas.Applied(err)
+	}
+	return res.Expires, max(lastEnd, res.Expires), nil // lastEnd is 0 if the visitor has left meanwhile
 }

@@ -89,7 +89,7 @@ func (s *Settings) IsUnprotected() bool { return s.GuestCheckout && !s.ConfirmEm
 
 // GuestWarnings warns of a sale that IsUnprotected.
 func (s *Settings) GuestWarnings() []chart.Problem {
-	if !s.IsUnprotected() {
+	if !s.IsUnprotected() || s.IsStandalone() {
 		return nil
 	}
 	return []chart.Problem{{

@@ -108,6 +108,9 @@ func (s *Settings) EndOfDay() time.Time {
 // DefaultOffsale returns the end of the sale for an event without OffsaleAt, in unix ms: the end of the event's day. It returns 0,
 // for never, if that day is over when the event is created or when its sale begins.
 func (s *Settings) DefaultOffsale(created time.Time) (int64, error) {
+	if s.IsStandalone() {
+		return 0, nil
+	}
 	end := s.EndOfDay()
 	if !localtime.InRange(end) {
 		return 0, input.Invalid("event_date", "the sale would end with %s, which is after the year 9999 in UTC: use an earlier date, or set offsale_at", s.EventDate)

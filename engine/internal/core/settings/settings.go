@@ -53,7 +53,7 @@ func fromSpec(spec *eventspec.Spec, old *Settings) (*Settings, error) {
 		s.Packages = old.Packages
 	}
 	s.Timezone, s.HoldSeconds, s.Strategy = cmp.Or(s.Timezone, "UTC"), cmp.Or(s.HoldSeconds, defaultHoldSeconds), cmp.Or(s.Strategy, eventspec.ModeDirect)
-	if err := cmp.Or(input.CheckID("venue_id", s.VenueID), input.CheckID("chart_id", s.ChartID), input.CheckOptionalID("series", s.Series)); err != nil {
+	if err := cmp.Or(input.CheckID("venue_id", s.VenueID), s.fillStandalone(old == nil), input.CheckOptionalID("series", s.Series)); err != nil {
 		return nil, err
 	}
 	if err := s.setStart(old); err != nil {
@@ -152,13 +152,13 @@ func (s *Settings) CheckImmutable(next *Settings) error {
 		same bool
 	}{
 		{"venue_id", s.VenueID == next.VenueID}, {"chart_id", s.ChartID == next.ChartID}, {"id_suffix", s.IDSuffix == next.IDSuffix},
-		{"series", s.Series == next.Series}, {"strategy", s.Strategy == next.Strategy}, {"waiting_room", SameRoom(s.WaitingRoom, next.WaitingRoom)},
+		{"series", s.Series == next.Series}, {"strategy", s.Strategy == next.Strategy},
 	} {
 		if !f.same {
 			return input.Invalid(f.name, "cannot be changed")
 		}
 	}
-	return nil
+	return checkRoomChange(s.WaitingRoom, next.WaitingRoom)
 }
 
 // NeedsBoxOffice names a setting that nodes before raftfsm.BoxOfficeVersion would ignore; empty: there is none.
