@@ -36,13 +36,16 @@ type BlockRequest struct {
 	// Until is when the seats and places go on general sale by themselves, as [ParseTime] reads it in the event's time zone. Empty
 	// means never. What a channel's buyers have at that time stays theirs, and goes on general sale if it comes back.
 	Until string
+	// Override takes the seats and places even if WaitingRoom.Guarantee keeps them for admitted buyers.
+	Override bool
 }
 
 // BlockResult says how many seats and places have left general sale, or returned to it.
 type BlockResult struct {
 	EventID string `json:"event_id"`
-	Changed int    `json:"changed"` // seats and places
-	Version uint64 `json:"version"` // the event's version after this change
+	Changed int    `json:"changed"`           // seats and places
+	Version uint64 `json:"version"`           // the event's version after this change
+	Warning string `json:"warning,omitempty"` // set if Override has left too few places for admitted buyers
 }
 
 // Block takes seats and standing places off sale, reserves them for a channel, or puts them back on sale, atomically. If one of
@@ -50,7 +53,8 @@ type BlockResult struct {
 //
 // Areas, Until, and a Channel without a key need cluster version 16.
 func (eng *Engine) Block(ctx context.Context, r BlockRequest) (BlockResult, error) {
-	ref, _, err := instanceOf(eng).find(ctx, catalog.EventID(r.EventID))
+	e := instanceOf(eng)
+	ref, _, err := e.find(ctx, catalog.EventID(r.EventID))
 	if err = cmp.Or(err, r.check()); err != nil {
 		return BlockResult{}, err
 	}
@@ -62,7 +66,11 @@ func (eng *Engine) Block(ctx context.Context, r BlockRequest) (BlockResult, erro
 		},
 		Rejected: func(ref *catalog.Event, res *shard.Result) error { return blockRejected(&r, ref, res) },
 		Result: func(res *shard.Result) BlockResult {
-			return BlockResult{EventID: ref.ID, Changed: res.Changed(), Version: res.Version}
+			done := BlockResult{EventID: ref.ID, Changed: res.Changed(), Version: res.Version}
+			if warnings := e.overrideWarnings(ctx, ref.ID, r.Override); len(warnings) > 0 {
+				done.Warning = warnings[0].Problem
+			}
+			return done
 		},
 	})
 }
@@ -100,6 +108,7 @@ func (r *BlockRequest) fields() []string {
 // restriction returns the request as a command, without its idempotency key.
 func restriction(r *BlockRequest, ref *catalog.Event) (_ *shard.Restrict, err error) {
 	c := &shard.Restrict{Event: ref.No, Unblock: r.Unblock, Label: inventory.Label{Channel: r.Channel, Reason: r.Reason}}
+	c.Override = r.Override && ref.Settings.Guarantees()
 	if len(r.SeatIDs) > 0 || len(r.Areas) == 0 {
 		if c.Seats, err = ref.Resolve(r.SeatIDs, inventory.MaxBlockSeats); err != nil {
 			return nil, err
@@ -124,7 +133,7 @@ func blockCommand(r *BlockRequest, ref *catalog.Event, key inventory.Key) (comma
 		return nil, err
 	}
 	switch c.Key = key; {
-	case len(c.Places) > 0 || c.Label.Until != 0 || r.Channel != "" && r.ChannelKey == "":
+	case c.Override || len(c.Places) > 0 || c.Label.Until != 0 || r.Channel != "" && r.ChannelKey == "":
 		return c, nil
 	case r.Channel == "":
 		return &shard.Block{Event: ref.No, Seats: c.Seats, Unblock: r.Unblock, Reason: []byte(r.Reason), Key: key}, nil

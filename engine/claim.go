@@ -54,6 +54,7 @@ type claim struct {
 	anyOf, sameSeats bool      // as in HoldRequest
 	searched         bool      // its seats are those that claimSameSeats has found
 	buyer            bool      // see limitsCaller
+	override         bool      // staff take places that are promised to others
 	renewal          bool      // it changes the hold of a renewal
 	approved         bool      // Config.Admission has admitted an earlier attempt, and may accept a token only once
 	confirmed        bool      // this node has caught up with the leader since the request came
@@ -352,7 +353,7 @@ func (c *claim) Command(cmd *command.Buffer) {
 		cmd.APIKey = c.slab.call.caller(int(c.index)).key
 	}
 	if it := &c.parts[0].item; len(c.parts) == 1 && it.Best == nil && it.IfGone == inventory.GoneRefuse && it.Versions == nil && !it.IfSince &&
-		it.Orphans == seating.OrphansAllow && it.Channel == [16]byte{} {
+		it.Orphans == seating.OrphansAllow && it.Channel == [16]byte{} && !c.override {
 		h := cmd.SetHold()
 		h.Event, h.Seats, h.TTL, h.Holder, h.Key = it.Event, it.Seats, c.ttl.Milliseconds(), c.holderBytes(), c.key
 		h.Lease, h.Admitted, h.Buyer = c.mode == ModeLease, c.admission.ok, c.buyer
@@ -374,7 +375,7 @@ func (c *claim) claimOf(items []inventory.Item) *shard.Claim {
 	c.memory().command = shard.Claim{
 		Items: items, Any: c.anyOf && len(items) > 1, Same: c.sameSeats && len(items) > 1, Lease: c.mode == ModeLease,
 		Admitted: c.admission.ok, Buyer: c.buyer, Mark: c.mark, ByLine: c.admission.line() != "", TTL: c.ttl.Milliseconds(),
-		Holder: c.holderBytes(),
+		Holder: c.holderBytes(), Override: c.override,
 	}
 	return &c.more.command
 }

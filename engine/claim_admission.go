@@ -57,6 +57,7 @@ func (c *claim) admit(ctx context.Context, ref *catalog.Event, r *HoldRequest) (
 		err = errMustWait // ctx is not the caller's
 	case r.AtCounter && identityFrom(ctx).May(access.Run):
 		a.shown = false
+		c.override = c.override || r.Override && ref.Settings.Guarantees()
 	case token == "":
 		err = fmt.Errorf("%w: %s", ErrAdmissionRequired, ref.ID)
 	case c.slab != nil && (c.e.cfg.Admission != nil || ref.Room.Load() == nil):

@@ -111,9 +111,14 @@ type LimitError struct {
 	Limit, Has int // seats and places: the limit per holder, and how many this holder has
 	// AtATime means that the limit is on what a buyer holds at a time, and that Has does not count booked seats.
 	AtATime bool
+	// AllNights means that the limit is WaitingRoom.PerHolder, and that Has counts all events of the waiting room.
+	AllNights bool
 }
 
 func (e *LimitError) Error() string {
+	if e.AllNights {
+		return fmt.Sprintf("usher: the limit for each holder is %d over all events that share the waiting room of %s, and this holder has %d", e.Limit, e.EventID, e.Has)
+	}
 	if e.AtATime {
 		return fmt.Sprintf("usher: a buyer may hold %d seats of %s at a time, and this one holds %d", e.Limit, e.EventID, e.Has)
 	}
@@ -303,6 +308,10 @@ func rejection(ref *catalog.Event, res *shard.Result, ids []string) error {
 		return unavailable(ref, res, ids)
 	case errors.Is(res.Err, ErrVersionConflict):
 		return versionConflict(ref, res)
+	case errors.Is(res.Err, ErrPlacesPromised):
+		return &PromisedError{EventID: ref.ID, Available: int(res.Count)}
+	case errors.Is(res.Err, inventory.ErrTourLimit):
+		return &LimitError{EventID: ref.ID, Limit: int(res.Number), Has: res.HolderSeats(), AllNights: true}
 	case errors.Is(res.Err, ErrLimitExceeded):
 		limit := int(res.Number) // Number is the limit of an invitation or of buyers here; 0 means Limits.PerHolder
 		if limit == 0 && ref.Settings.Limits != nil {

@@ -89,6 +89,8 @@ type EventChange struct {
 	Fingerprint    string // describes the change, so that a different change with the same IdempotencyKey is rejected
 	// Vouchers are codes of vouchers from AddVouchers that Change is to get in EventSpec.Vouchers too, to change or delete them.
 	Vouchers []string
+	// Override gives seats to channels even if WaitingRoom.Guarantee keeps them for admitted buyers.
+	Override bool
 }
 
 // ChangeEvent changes an event's settings. Holds and bookings keep the prices they were created with. A new EventDate
@@ -114,6 +116,7 @@ func (e *instance) changeEvent(ctx context.Context, r EventChange, nights []stri
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 			cmd, found, err := e.events.PlanChange(ctx, ref, events.Change{Apply: r.Change, Vouchers: r.Vouchers, Nights: nights})
 			if err == nil {
+				cmd.Override = r.Override && ref.Settings.Guarantees()
 				cmd.Key, warnings = key, found
 			}
 			return cmd, err
@@ -121,7 +124,7 @@ func (e *instance) changeEvent(ctx context.Context, r EventChange, nights []stri
 		Rejected: changeRejected,
 		ReadBack: func(ref *catalog.Event, _ *shard.Result) (Event, error) {
 			ev, err := e.describe(ctx, ref, txn.Fresh, true)
-			ev.Warnings = warnings
+			ev.Warnings = append(warnings, e.overrideWarnings(ctx, ref.ID, r.Override)...)
 			return ev, err
 		},
 	})
@@ -150,6 +153,8 @@ type ChartChange struct {
 	// price and its prices for ticket types and channels, in place of its own. Prices then overrides the first of these. Parties
 	// who wait for the old name then wait for the new one.
 	RenamedCategories map[string]string
+	// Override removes places even if WaitingRoom.Guarantee keeps them for admitted buyers.
+	Override bool
 }
 
 // fingerprint returns the fields that a retry must repeat. Those that are not set add nothing to the first four.
@@ -188,6 +193,7 @@ func (eng *Engine) ChangeChart(ctx context.Context, r ChartChange) (Event, error
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 			cmd, found, err := e.events.PlanChart(ctx, ref, r.move())
 			if err == nil {
+				cmd.Override = r.Override && ref.Settings.Guarantees()
 				cmd.Key, warnings = key, found
 			}
 			return cmd, err
@@ -195,7 +201,7 @@ func (eng *Engine) ChangeChart(ctx context.Context, r ChartChange) (Event, error
 		ReadBack: func(ref *catalog.Event, _ *shard.Result) (Event, error) {
 			ev, err := e.describe(ctx, ref, txn.Fresh, false)
 			e.events.LeaveChart(ctx, ref)
-			ev.Warnings = warnings
+			ev.Warnings = append(warnings, e.overrideWarnings(ctx, ref.ID, r.Override)...)
 			return ev, err
 		},
 	})

@@ -25,6 +25,8 @@ func (eng *Engine) Hold(ctx context.Context, r HoldRequest) (h Hold, err error) 
 	c := singleClaims.Get().(*claim)
 	if err = c.hold(ctx, e, &r, &h); err != nil {
 		h = Hold{Routing: c.routing} // a rejected claim says how it was routed, too
+	} else if c.override {
+		e.warnOfOverride(ctx, &h)
 	}
 	if !c.shared {
 		singleClaims.Put(c)

@@ -179,12 +179,14 @@ func (eng *Engine) ChangeHold(ctx context.Context, r HoldChange) (Hold, error) {
 		return Hold{}, input.Invalid("best.near", "is not a finite point")
 	}
 	r.AtCounter = r.AtCounter && identityFrom(ctx).May(access.Run)
+	r.Override = r.Override && r.AtCounter && e.replicas.Supports(shard.GuaranteeVersion)
 	c := &claim{e: e, buyer: limitsCaller(ctx, e.replicas)}
 	op := txn.Op[Hold]{
 		Event: ref, Key: idempotencyKey(ctx, "change hold", r.IdempotencyKey), Optimistic: true,
 		Fields: []string{r.HoldID, strconv.FormatUint(r.FencingToken, 10), string(asked)},
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 			cmd := &boxoffice.ChangeHold{Hold: n, Token: r.FencingToken, Buyer: c.buyer, Long: identityFrom(ctx).May(access.Run), Key: key}
+			cmd.Override = r.Override
 			return c.changeCommand(ctx, ref, &r, cmd)
 		},
 		Rejected: func(ref *catalog.Event, res *shard.Result) error {
@@ -192,7 +194,11 @@ func (eng *Engine) ChangeHold(ctx context.Context, r HoldChange) (Hold, error) {
 		},
 		ReadBack: func(ref *catalog.Event, res *shard.Result) (Hold, error) { return readChangedHold(ctx, ref, n, res) },
 	}
-	return retrySearch(r.Best, func() (Hold, error) { return commit(ctx, op) })
+	h, err := retrySearch(r.Best, func() (Hold, error) { return commit(ctx, op) })
+	if err == nil && r.Override {
+		e.warnOfOverride(ctx, &h)
+	}
+	return h, err
 }
 
 // changeCommand completes the command, or returns that for a package in its place.

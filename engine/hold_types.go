@@ -67,6 +67,8 @@ type HoldRequest struct {
 	// AtCounter is for staff who serve a customer in person: the claim needs no admission to a waiting room, and has the fees of
 	// the counter. It needs the permission to run sales.
 	AtCounter bool
+	// Override, with AtCounter, takes places even if WaitingRoom.Guarantee keeps them for admitted buyers.
+	Override bool
 	// WaiveFees are the names of fees that are not charged. It needs AtCounter.
 	WaiveFees []string
 
@@ -180,7 +182,7 @@ type Hold struct {
 	Package         string         `json:"package,omitempty"`     // as in HoldRequest
 	Substituted     []Substitution `json:"substituted,omitempty"` // only in the response to a claim
 	Routing         *Routing       `json:"routing,omitempty"`     // only in the response to a claim
-	// Warnings names each event that the hold outlasts, if it has more than an hour left.
+	// Warnings names each event that the hold outlasts, if it has more than an hour left, and each guarantee that Override has broken.
 	Warnings []chart.Problem `json:"warnings,omitempty"`
 	Renewal  bool            `json:"renewal,omitempty"` // it keeps a subscriber's seats until a deadline: see Engine.StartRenewals
 	parts    holdParts
@@ -225,6 +227,7 @@ type HoldChange struct {
 	// ticket rules, the minimum size of a claim, and orphans. A change without it has the fees of an online sale, unless it only
 	// gives seats back.
 	AtCounter bool
+	Override  bool      // as in HoldRequest
 	WaiveFees *[]string // all fees that are to be waived, as in HoldRequest
 
 	IdempotencyKey string // as in HoldRequest

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
@@ -42,6 +43,8 @@ const (
 type ImportRequest struct {
 	Items  []ImportItem // 1…MaxImport
 	DryRun bool         // validate the items without importing them
+	// Override imports bookings even if WaitingRoom.Guarantee keeps their places for admitted buyers. ImportResult.Warning then says so.
+	Override bool
 }
 
 // ImportItem is a booking as another system knows it. OrderReference is required: together with the event, it
@@ -115,6 +118,7 @@ func (eng *Engine) ImportBookings(ctx context.Context, r ImportRequest) ([]Impor
 		ref, b, err := m.prepare(ctx, i, &r.Items[i])
 		switch {
 		case err == nil:
+			b.Override = r.Override && ref.Settings.Guarantees()
 			m.add(ref, i, b)
 		case OutcomeOf(err) == OutcomeUnknown || errors.Is(err, ErrStarting) || errors.Is(err, ErrNoQuorum) || ctx.Err() != nil:
 			return nil, err
@@ -132,13 +136,13 @@ func (eng *Engine) ImportBookings(ctx context.Context, r ImportRequest) ([]Impor
 		if err != nil {
 			return nil, err
 		}
-		m.warn(b, r.Items)
+		m.warn(b, r.Items, e.overrideWarnings(ctx, b.ref.ID, r.Override && !r.DryRun))
 	}
 	return m.results, nil
 }
 
 // warn sets the warnings for the new bookings of a batch. items are those of the request.
-func (m *importer) warn(b *importBatch, items []ImportItem) {
+func (m *importer) warn(b *importBatch, items []ImportItem, ofEvent []chart.Problem) {
 	own := b.ref.Prices.Currency
 	for i, index := range b.indexes {
 		r, currency := &m.results[index], string(b.items[i].Sale.Currency[:])
@@ -151,6 +155,9 @@ func (m *importer) warn(b *importBatch, items []ImportItem) {
 		}
 		if items[index].hasInvalidEmail() {
 			warnings = append(warnings, "its email is not an e-mail address: the order is imported without one")
+		}
+		for _, w := range ofEvent {
+			warnings = append(warnings, w.Problem)
 		}
 		r.Warning = strings.Join(warnings, "; ")
 	}
@@ -350,6 +357,10 @@ func (m *importer) run(ctx context.Context, b *importBatch) error {
 		return err
 	}
 	for i, g := range res.Granted {
+		if g.Token == boxoffice.ImportPromised {
+			m.results[b.indexes[i]] = ImportResult{Status: ImportFailed, Err: &PromisedError{EventID: b.ref.ID, Available: int(g.Version)}}
+			continue
+		}
 		conflicts := slices.DeleteFunc(slices.Clone(res.Conflicts), func(c inventory.Conflict) bool { return int(c.Item) != i })
 		m.setResult(b, i, g.Hold, g.Token, conflicts, res.Version) // for an import, Hold is the booking and Token the match
 	}
@@ -376,7 +387,7 @@ func (m *importer) dryRun(ctx context.Context, b *importBatch) error {
 			if m.setResult(b, i, existing, match, out.Conflicts, out.Version); existing == 0 && len(out.Conflicts) == 0 {
 				m.results[b.indexes[i]] = ImportResult{Status: ImportValid}
 				if out.Err != nil {
-					m.results[b.indexes[i]] = ImportResult{Status: ImportFailed, Err: out.Err}
+					m.results[b.indexes[i]] = ImportResult{Status: ImportFailed, Err: rejection(b.ref, &out, nil)}
 				}
 			}
 		}

@@ -50,7 +50,8 @@ type MoveRequest struct {
 	IdempotencyKey string
 	// TicketTypes has the new types of tickets, by old seat_id or by ticket_id. The empty type means none.
 	TicketTypes map[string]string
-	// Override allows splitting a table that is sold whole, and an exchange for a night that is over. Booking.Warnings then says so.
+	// Override allows splitting a table that is sold whole, an exchange for a night that is over or beyond a limit per holder, and
+	// taking places that WaitingRoom.Guarantee keeps. Booking.Warnings then says so.
 	Override   bool
 	IfRevision string // as in CancelRequest
 	// Channel is the name of a channel whose free seats and places the tickets may take, at its prices. Tickets need not name the

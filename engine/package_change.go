@@ -79,7 +79,7 @@ func (c *packageChange) read(ctx context.Context, first *heldNight, held []shard
 		hold := held[slices.IndexFunc(held, func(p shard.Part) bool { return p.Event == v.No })].Hold
 		old, err := readHeldNight(v, hold, c.r)
 		c.old, waived = append(c.old, old), append(waived, old.waived...)
-		c.nights = append(c.nights, boxoffice.ChangeHold{Hold: hold, Buyer: base.Buyer, Long: base.Long})
+		c.nights = append(c.nights, boxoffice.ChangeHold{Hold: hold, Buyer: base.Buyer, Long: base.Long, Override: base.Override})
 		return err
 	})); err != nil {
 		return err

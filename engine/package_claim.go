@@ -87,6 +87,9 @@ func (e *instance) holdPackage(ctx context.Context, r HoldRequest) (h Hold, _ er
 	if err != nil {
 		return Hold{Routing: c.routing}, err
 	}
+	if c.override {
+		e.warnOfOverride(ctx, &h)
+	}
 	return h, nil
 }
 

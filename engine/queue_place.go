@@ -41,7 +41,7 @@ type Place struct {
 	// Events are the wanted events in order of preference. Only for the waiting room of a series.
 	Events []string   `json:"events,omitempty"`
 	State  QueueState `json:"state"`
-	Reason string     `json:"reason,omitempty"` // why the state is expired or left, or ReasonNetworkLimit
+	Reason string     `json:"reason,omitempty"` // why the state is expired or left, or ReasonNetworkLimit or ReasonGuarantee
 	Tier   string     `json:"tier,omitempty"`
 	// Channel and LineID are set in the line of a channel. See WithLine.
 	Channel string `json:"channel,omitempty"`
@@ -78,7 +78,9 @@ type Place struct {
 	AdmissionToken string     `json:"admission_token,omitempty"` // for HoldRequest; empty until the holder is admitted
 	ExpiresAt      *time.Time `json:"expires_at,omitempty"`      // the end of the session or, before it has begun, the latest time to begin it
 	SessionStarted bool       `json:"session_started,omitempty"`
-	ServerTime     time.Time  `json:"server_time"`
+	// Guaranteed is how many more places are kept for an admitted holder. It is nil without WaitingRoom.Guarantee, and in the line of a channel.
+	Guaranteed *int      `json:"guaranteed,omitempty"`
+	ServerTime time.Time `json:"server_time"`
 
 	New bool `json:"-"` // set by Join: the holder had no place before
 }
@@ -183,6 +185,9 @@ func setQueueTicket(p *Place, room *queue.Room, s *queue.TicketView, n uint32) {
 		p.Message = info.Message
 		if t.State != waitroom.Deferred {
 			p.Ahead, p.Position = new(int(t.Position)-1), new(int(t.Position))
+			if info.HeldByGuarantee {
+				p.Reason = ReasonGuarantee
+			}
 		}
 	default:
 		p.NothingLeft, p.SaleOver = false, false
@@ -191,6 +196,9 @@ func setQueueTicket(p *Place, room *queue.Room, s *queue.TicketView, n uint32) {
 	if p.State == QueueAdmitted {
 		p.ExpiresAt, p.SessionStarted = new(unixMilli(t.Deadline)), t.State == waitroom.InShop
 		p.AdmissionToken = room.Token(info.KeyNo, n, t.Entrant, t.Deadline)
+		if info.Config.Guarantee && info.Channel == "" {
+			p.Guaranteed = new(int(t.Guaranteed))
+		}
 	}
 }
 

@@ -123,7 +123,7 @@ func (c *requestCodec) addNight(night uint64, ref *catalog.Event, rules *invento
 		c.public |= night
 	}
 	for size := range c.sizes {
-		if l := ref.Settings.Limits; settings.AllowsClaim(l, size) && (l == nil || l.PerHolder == 0 || size <= l.PerHolder) {
+		if most := ref.Settings.MostPerHolder(); settings.AllowsClaim(ref.Settings.Limits, size) && (most == 0 || size <= most) {
 			c.sizes[size] |= night
 		}
 	}
@@ -277,7 +277,7 @@ func (c *requestCodec) checkParty(wanted uint64, r *SeatRequest) error {
 		return err
 	}
 	ref := c.first(wanted)
-	return cmp.Or(checkClaimSize(ref, r.Quantity), input.Invalid("quantity", "is %d, but %s allows %d for each holder", r.Quantity, ref.ID, ref.Settings.Limits.PerHolder))
+	return cmp.Or(checkClaimSize(ref, r.Quantity), input.Invalid("quantity", "is %d, but %s allows %d for each holder", r.Quantity, ref.ID, ref.Settings.MostPerHolder()))
 }
 
 func (c *requestCodec) checkSpecialSeats(wanted uint64, r *SeatRequest) (alone error) {

@@ -79,6 +79,7 @@ type Room struct {
 	Admitted       int               `json:"admitted"`              // but have not begun their session
 	InShop         int               `json:"in_shop"`               // with an active session
 	Over           int               `json:"over"`                  // have left, or have used up their time
+	Promised       *int              `json:"promised,omitempty"`    // free places that are kept for those inside; nil without WaitingRoom.Guarantee
 	Invitations    *InvitationCounts `json:"invitations,omitempty"` // nil unless the waiting room is invitation-only
 	AdmittedMinute int               `json:"admitted_last_minute"`  // admissions of the last 60 s
 	GaveUpMinute   int               `json:"gave_up_last_minute"`   // left while waiting
@@ -138,6 +139,9 @@ func (eng *Engine) Room(ctx context.Context, eventID string) (Room, error) {
 	}
 	if info.Config.Auto {
 		out.PaceMode = "auto"
+	}
+	if info.Config.Guarantee && info.Channel == "" {
+		out.Promised = new(int(info.Promised))
 	}
 	if info.Config.Invited {
 		out.Invitations = &InvitationCounts{Total: int(info.Invitations), Used: int(info.Invited)}

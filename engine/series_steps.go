@@ -5,6 +5,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/boxoffice/events"
 	"github.com/usherhq/usher/engine/internal/boxoffice/vouchers"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
@@ -88,6 +89,9 @@ func blockStep(ctx context.Context, eng *Engine, ref *catalog.Event, r *SeriesCh
 		}
 		res, err := eng.Block(ctx, b)
 		n.Changed = res.Changed
+		if res.Warning != "" {
+			n.Warnings = []chart.Problem{{Where: "waiting_room.guarantee", Problem: res.Warning}}
+		}
 		return err
 	}, err
 }

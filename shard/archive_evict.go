@@ -29,7 +29,7 @@ func (s *State) EvictableEvents(endedBefore int64, limit int) (list []Eviction) 
 		if len(list) == limit || bookings >= bookingsAtOnce {
 			break
 		}
-		if e != nil && evictable(e, endedBefore) {
+		if e != nil && evictable(e, endedBefore) && !s.tourIsOnSale(e.No()) {
 			list = append(list, Eviction{was: e})
 			bookings += e.Bookings()
 		}

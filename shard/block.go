@@ -45,6 +45,11 @@ func (c *Block) apply(s *State, now int64, out *Result) {
 	if out.Err = e.RefuseBlock(now, c.Seats, &out.Outcome); out.Err != nil {
 		return
 	}
+	if !c.Unblock {
+		if out.Err = s.refuseOffSale(now, e, c.Seats, out); out.Err != nil {
+			return
+		}
+	}
 	e = s.own(c.Event)
 	s.endExpiredOn(e, now, c.Seats)
 	if c.Unblock {
@@ -55,6 +60,15 @@ func (c *Block) apply(s *State, now int64, out *Result) {
 	}
 	out.Version = e.Version()
 	e.Remember(now, &c.Key, &out.Outcome)
+}
+
+// refuseOffSale returns inventory.ErrPromised if the promises of a waiting room need some seats to stay on general sale.
+func (s *State) refuseOffSale(now int64, e *inventory.Event, seats []uint32, out *Result) error {
+	if !e.Guarantees(now) {
+		return nil
+	}
+	e = s.endAllExpired(now, e)
+	return e.RefusePromised(now, nil, e.GeneralAmong(seats, ""), &out.Outcome)
 }
 
 // Allot gives seats to a channel: all of them or none. It creates the channel if there is none with this
@@ -96,6 +110,9 @@ func (c *Allot) apply(s *State, now int64, out *Result) {
 	if out.Err = e.RefuseBlock(now, c.Seats, &out.Outcome); out.Err != nil {
 		return
 	}
+	if out.Err = s.refuseOffSale(now, e, c.Seats, out); out.Err != nil {
+		return
+	}
 	e = s.own(c.Event)
 	s.endExpiredOn(e, now, c.Seats)
 	out.Count = e.Allot(c.Seats, c.Name, c.Hash, c.Reason)
@@ -114,14 +131,28 @@ type Restrict struct {
 	Label inventory.Label
 	Hash  [16]byte // of the channel's new key; zero: the channel exists, and keeps its key
 	Key   inventory.Key
+
+	Override bool // as in inventory.Terms
 }
 
-var opRestrict = opcode.Define[Restrict](opcode.Op{Number: 180, Since: ConsoleVersion})
+var (
+	opRestrict         = opcode.Define[Restrict](opcode.Op{Number: 180, Since: ConsoleVersion})
+	opRestrictOverride = opcode.Define[Restrict](opcode.Op{Number: 252, Since: GuaranteeVersion})
+)
 
-func (*Restrict) Op() *opcode.Op                         { return opRestrict }
+func (c *Restrict) Op() *opcode.Op {
+	if c.Override {
+		return opRestrictOverride
+	}
+	return opRestrict
+}
+
 func (c *Restrict) RequestKey() (uint32, *inventory.Key) { return c.Event, &c.Key }
 
 func (c *Restrict) Fields(f *fields.Fields) {
+	if f.Reading() {
+		c.Override = f.Variant() == opRestrictOverride.Number
+	}
 	fields.Fixed32(f, &c.Event)
 	f.Flags(&c.Unblock)
 	f.Seats(&c.Seats, inventory.MaxBlockSeats)
@@ -178,7 +209,13 @@ func (c *Restrict) refuse(e *inventory.Event, now int64, hash [16]byte, out *Res
 			return err
 		}
 	}
-	return e.RefusePlaces(c.Places, c.Unblock, &out.Outcome)
+	if err := e.RefusePlaces(c.Places, c.Unblock, &out.Outcome); err != nil {
+		return err
+	}
+	if c.Unblock || c.Override {
+		return nil
+	}
+	return e.RefusePromised(now, nil, e.GeneralAmong(c.Seats, "")+e.GeneralAmong(c.Places, ""), &out.Outcome)
 }
 
 // Preview sets out as applying the command would, and reports whether it would change anything, if only a reason. Read-only.

@@ -201,6 +201,8 @@ type Import struct {
 	Seats  []uint32 // as in Hold
 	Holder []byte   // 1…MaxHolderLen
 	Sale   inventory.Sale
+
+	Override bool // as in inventory.Terms
 }
 
 // Valid reports whether everything but the seats is within its limits.
@@ -213,7 +215,10 @@ func (c *Import) Valid() bool {
 // of sale count: the seats are sold. If they are not free here, the error is ErrSeatsUnavailable, and out.Conflicts has them.
 func (s *State) Import(now int64, event uint32, c *Import, out *Result) (uint32, error) {
 	e := s.at(event)
-	t := inventory.Terms{TTL: inventory.MinTTL, Holder: c.Holder, Channel: e.ChannelIn(c.Seats)}
+	if e.Guarantees(now) {
+		e = s.endAllExpired(now, e)
+	}
+	t := inventory.Terms{TTL: inventory.MinTTL, Holder: c.Holder, Channel: e.ChannelIn(c.Seats), Override: c.Override}
 	if err := e.RefuseSold(now, c.Seats, &t, &out.Outcome); err != nil {
 		return 0, err
 	}
@@ -230,6 +235,6 @@ func (s *State) Import(now int64, event uint32, c *Import, out *Result) (uint32,
 // RefuseImport returns why Import would refuse a booking, or nil. Read-only.
 func (s *State) RefuseImport(now int64, event uint32, c *Import, out *Result) error {
 	e := s.Event(event)
-	t := inventory.Terms{Channel: e.ChannelIn(c.Seats)}
+	t := inventory.Terms{Holder: c.Holder, Channel: e.ChannelIn(c.Seats), Override: c.Override}
 	return e.RefuseSold(now, c.Seats, &t, &out.Outcome)
 }

@@ -19,6 +19,7 @@ type Claim struct {
 	Admitted bool             // as in Hold
 	Buyer    bool             // as in Hold
 	ByLine   bool             // as in inventory.Terms
+	Override bool             // as in inventory.Terms
 	Mark     network.Mark     // as in Hold
 	TTL      int64            // milliseconds, MinTTL…MaxTTL
 	Holder   []byte           // 1…MaxHolderLen
@@ -30,12 +31,24 @@ type Claim struct {
 
 var _ [64 - MaxItems]struct{} // fails to compile if Claim.Skip is too small
 
-var opClaim = opcode.Define[Claim](opcode.Op{Number: 12, Since: 1})
+var (
+	opClaim         = opcode.Define[Claim](opcode.Op{Number: 12, Since: 1})
+	opClaimOverride = opcode.Define[Claim](opcode.Op{Number: 251, Since: GuaranteeVersion})
+)
 
-func (*Claim) Op() *opcode.Op { return opClaim }
-func (c *Claim) Reset()       { *c = Claim{Items: c.Items[:0]} }
+func (c *Claim) Op() *opcode.Op {
+	if c.Override {
+		return opClaimOverride
+	}
+	return opClaim
+}
+
+func (c *Claim) Reset() { *c = Claim{Items: c.Items[:0]} }
 
 func (c *Claim) Fields(f *fields.Fields) {
+	if f.Reading() {
+		c.Override = f.Variant() == opClaimOverride.Number
+	}
 	inTxn := c.Txn != Txn{}
 	marked := c.Mark != 0
 	f.Flags(&c.Any, &c.Same, &c.Lease, &c.Admitted, &inTxn, &c.Buyer, &c.ByLine, &marked)
@@ -158,12 +171,19 @@ func (s *State) RefuseClaim(now int64, c *Claim, out *Result) bool {
 		if e := s.at(c.Items[i].Event); e.Due() <= now && (c.Buyer || e.MustSweepFirstFor(&c.Items[i])) {
 			return false // expired holds must end first, here and in other events
 		}
+		if e := s.at(c.Items[i].Event); e.InTour(now) && s.tourIsDue(now, e.No()) {
+			return false
+		}
 	}
 	for i := range c.Items {
 		e, it := s.at(c.Items[i].Event), &c.Items[i]
 		t, from := c.terms(it), len(out.Conflicts)
 		t.MaxSeats = s.allowed(e, c.Holder)
-		if err := e.RefuseItem(now, it, &t, &s.scratch, &out.Outcome); err != nil {
+		err := e.RefuseItem(now, it, &t, &s.scratch, &out.Outcome)
+		if err == nil && e.InTour(now) && !e.MayRefuseLater(it) {
+			err = s.refuseItemInTour(c, i, &out.Outcome)
+		}
+		if err != nil {
 			out.Err, out.Event, out.Version = err, e.No(), e.Version()
 			markItem(out.Conflicts[from:], i)
 			s.markUndecided(c, out)
@@ -190,6 +210,7 @@ func (s *State) replayClaim(now int64, c *Claim, out *Result) bool {
 func (c *Claim) terms(it *inventory.Item) inventory.Terms {
 	return inventory.Terms{
 		TTL: c.TTL, Holder: c.Holder, Admitted: c.Admitted, Lease: c.Lease, Buyer: c.Buyer, Mark: c.Mark, ByLine: c.ByLine, Orphans: it.Orphans,
+		Override: c.Override,
 	}
 }
 
@@ -310,6 +331,7 @@ func (s *State) chooseSeats(now int64, c *Claim, out *Result) {
 		}
 	}
 	var firstErr error
+	var firstCount, firstNumber uint32 // the details of firstErr
 	for i := range c.Items {
 		if c.Skip>>i&1 != 0 {
 			continue
@@ -319,6 +341,9 @@ func (s *State) chooseSeats(now int64, c *Claim, out *Result) {
 		t := c.terms(it)
 		t.MaxSeats = s.allowed(s.at(it.Event), c.Holder)
 		seats, err := s.at(it.Event).ChooseItem(now, it, &t, together, &s.scratch, &out.Outcome)
+		if err == nil && s.at(it.Event).InTour(now) {
+			err = s.refuseItemInTour(c, i, &out.Outcome)
+		}
 		markItem(out.Conflicts[from:], i)
 		switch {
 		case err == nil:
@@ -333,10 +358,14 @@ func (s *State) chooseSeats(now int64, c *Claim, out *Result) {
 			return
 		case firstErr == nil:
 			firstErr, out.Event, out.Version = err, it.Event, s.at(it.Event).Version()
+			firstCount, firstNumber = out.Count, out.Number
 		}
 	}
 	if c.Any {
 		out.Err = firstErr
+	}
+	if out.Err == inventory.ErrTourLimit || out.Err == inventory.ErrPromised {
+		out.Count, out.Number = firstCount, firstNumber
 	}
 }
 

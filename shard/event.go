@@ -218,6 +218,11 @@ func (s *State) ChangeChart(now int64, event uint32, c *inventory.ChartChange, f
 	if err := s.RefuseChart(event, plan, forResale, out); err != nil {
 		return err
 	}
+	if e := s.at(event); e.Guarantees(now) && !c.Override {
+		if err := e.RefusePromised(now, nil, e.GeneralLostToChart(plan), &out.Outcome); err != nil {
+			return err
+		}
+	}
 	c.Plan = plan
 	s.own(event).ChangeChart(c)
 	return nil

@@ -69,8 +69,12 @@ func (c *Expire) apply(s *State, now int64, out *Result) {
 }
 
 // endAllExpired ends all expired holds of an event, so that the stored state is the current one. It visits only what is
-// due, and each hold expires once.
+// due, and each hold expires once. The limit of a tour depends on all its nights, so it ends their holds too.
 func (s *State) endAllExpired(now int64, e *inventory.Event) *inventory.Event {
+	if e.InTour(now) {
+		s.endExpiredInTour(now, e.No())
+		return s.at(e.No())
+	}
 	if e.Due() > now {
 		return e
 	}

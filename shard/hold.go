@@ -104,6 +104,11 @@ func (c *Hold) apply(s *State, now int64, out *Result) {
 		s.markUndecided(nil, out)
 		return
 	}
+	if e.InTour(now) {
+		if out.Err = s.refuseSeatsInTour(c.Event, c.Holder, c.Seats, &out.Outcome); out.Err != nil {
+			return
+		}
+	}
 	e = s.own(c.Event)
 	if e.Due() <= now {
 		s.endExpiredOn(e, now, c.Seats)
@@ -129,10 +134,16 @@ func (s *State) RefuseHold(now int64, c *Hold, out *Result) bool {
 	if e.Due() <= now && (c.Buyer || e.MustSweepFirst(c.Seats)) {
 		return false // expired holds must end first, which is a write
 	}
+	if e.InTour(now) && s.tourIsDue(now, c.Event) {
+		return false
+	}
 	t := c.terms()
 	t.MaxSeats = s.allowed(e, c.Holder)
 	if out.Err = e.Refuse(now, c.Seats, &t, &c.Key, nil, &out.Outcome); out.Err != nil {
 		s.markUndecided(nil, out)
+	}
+	if out.Err == nil && e.InTour(now) && e.Rules().Orphans == seating.OrphansAllow { // ErrOrphanSeats would come first
+		out.Err = s.refuseSeatsInTour(c.Event, c.Holder, c.Seats, &out.Outcome)
 	}
 	return out.Err != nil
 }

@@ -63,6 +63,9 @@ func (s *State) grantAgain(t *step) (hold uint32, why string) {
 	if err := e.RefuseAgain(t.now, seats, &again); err != nil && (!forChange || e.HoldsUsedUp()) {
 		return 0, whyNotGranted[err]
 	}
+	if s.refuseSeatsInTour(e.No(), again.Holder, seats, new(inventory.Outcome)) != nil {
+		return 0, whyNotGranted[inventory.ErrLimitExceeded]
+	}
 	if s.office.VoucherIsGone(e.No(), t.r.hold) {
 		return 0, "paid after the hold had ended, and others have used up its voucher"
 	}
@@ -81,6 +84,7 @@ var whyNotGranted = map[error]string{
 	inventory.ErrSaleOver:         "paid after the hold had ended, and the event's sale is over",
 	inventory.ErrTooManyHolds:     "paid after the event's hold numbers were used up",
 	inventory.ErrSeatsUnavailable: "paid after the hold had ended, and others have its seats",
+	inventory.ErrPromised:         "paid after the hold had ended, and the free places are promised to other buyers",
 	inventory.ErrLimitExceeded:    "paid after the hold had ended, and the holder has as many seats as is allowed",
 }
 

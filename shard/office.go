@@ -102,7 +102,7 @@ func (s *State) Offer(now int64, it inventory.Item, holder []byte, ttl int64, ou
 		Items: []inventory.Item{it}, Admitted: true, Buyer: s.version >= IsolationVersion, Holder: holder,
 		TTL: min(max(ttl, inventory.MinTTL), inventory.MaxLongTTL),
 	}
-	if c.apply(s, now, out); out.Err == inventory.ErrHeldLimit {
+	if c.apply(s, now, out); out.Err == inventory.ErrHeldLimit || out.Err == inventory.ErrTourLimit {
 		out.Err = inventory.ErrLimitExceeded // a waiting list passes over the party, whichever limit it has reached
 	}
 	if out.Err == nil && c.Buyer {
@@ -113,6 +113,10 @@ func (s *State) Offer(now int64, it inventory.Item, holder []byte, ttl int64, ou
 // Accept gives a hold with inventory.HoldPending to its holder, if the holder's limits allow that. The caller has ended expired holds.
 func (s *State) Accept(now int64, event, hold uint32, holder []byte, out *inventory.Outcome) error {
 	e := s.own(event)
+	h, _ := e.Hold(hold)
+	if err := s.refuseSeatsInTour(event, holder, h.Seats(), out); err != nil {
+		return err
+	}
 	return e.Accept(now, hold, &inventory.Terms{Holder: holder, MaxSeats: s.allowed(e, holder)}, out)
 }
 

@@ -24,6 +24,7 @@ type State struct {
 	archive archive // evicted events: they are nil in events
 
 	allowances Allowances // nil: there are none
+	tours      Tours      // nil: there are none
 	office     Office
 	caps       Caps
 	amended    func(event, booking uint32) // see WatchBookings; may be nil

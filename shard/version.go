@@ -43,6 +43,9 @@ const AcrossGroupsVersion = 18
 // KeptDeclineVersion is the cluster version in which a decline that keeps its hold is replayed to a retry.
 const KeptDeclineVersion = 18
 
+// GuaranteeVersion is the cluster version in which commands can override the guarantee of a waiting room.
+const GuaranteeVersion = 18
+
 // HistoryVersion is the cluster version in which snapshots have evicted events as compressed blocks.
 const HistoryVersion = 18
 

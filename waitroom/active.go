@@ -32,14 +32,16 @@ type active struct {
 
 // activeExtras are the parts of an admission that need OptionsVersion. Snapshots and digests leave them out while they are zero.
 type activeExtras struct {
-	session uint64 // the Visit.Session that the admission is bound to; 0: none
-	lastEnd int64  // unix ms beyond which a Visit cannot move the deadline; 0: the session has no idle timeout
+	session uint64  // the Visit.Session that the admission is bound to; 0: none
+	lastEnd int64   // unix ms beyond which a Visit cannot move the deadline; 0: the session has no idle timeout
+	promise promise // see guarantee.go
 }
 
 // Fields implements fields.Value.
 func (x *activeExtras) Fields(f *fields.Fields) {
 	f.U64(&x.session)
 	f.I64(&x.lastEnd)
+	x.promise.list(f)
 }
 
 func (a *active) sum() uint64 {
@@ -52,6 +54,7 @@ func (a *active) sum() uint64 {
 	}
 	if a.activeExtras != (activeExtras{}) {
 		h = frame.Mix(frame.Mix(h, a.session^frame.K2), uint64(a.lastEnd)^frame.K3)
+		h = frame.Mix(h, a.promise.sum())
 	}
 	return h
 }

@@ -2,7 +2,7 @@ package waitroom
 
 import "math"
 
-// allowed returns how many queue tickets may be admitted at now, by the pace (see pace.go), NewPerMinute and MaxActive.
+// allowed returns how many queue tickets may be admitted at now, by the pace (see pace.go), NewPerMinute, MaxActive and the guarantee.
 func (r *Room) allowed(now int64) uint32 {
 	if r.phase == Before || r.state == Paused || r.state == Closed {
 		return 0
@@ -11,7 +11,7 @@ func (r *Room) allowed(now int64) uint32 {
 	if lastMinute >= r.cfg.NewPerMinute || active >= r.cfg.MaxActive {
 		return 0
 	}
-	return uint32(min(r.creditNow(now)/creditPerAdmission, int64(r.cfg.NewPerMinute-lastMinute), int64(r.cfg.MaxActive-active)))
+	return uint32(min(r.creditNow(now)/creditPerAdmission, int64(r.cfg.NewPerMinute-lastMinute), int64(r.cfg.MaxActive-active), int64(r.covered(now))))
 }
 
 // countInside returns how many tickets are admitted or in session.
@@ -26,6 +26,12 @@ func (r *Room) admit(now int64, limit int) uint32 {
 	rs := r.rooms
 	if n == 0 || r.demand.requests > 0 && !rs.seller.BeforeOffers(now, r.events) {
 		return 0
+	}
+	if r.Guarantees() { // the waiting list would never find places if they were promised again at once
+		if !rs.seller.BeforeOffers(now, r.events) {
+			return 0
+		}
+		n = min(n, r.covered(now))
 	}
 	left := r.eventsWithSeats(now)
 	if n = min(n, r.notePossible(left)); n == 0 { // only tickets that want an event with seats left
@@ -105,6 +111,9 @@ func (r *Room) admitTicket(now int64, lane uint8, slot uint32, left uint64, offe
 	if t.quantity() > 0 {
 		left = r.offer(now, n, left, offer)
 	}
+	if r.Guarantees() {
+		r.makePromise(now, n, offer)
+	}
 	r.announce(now, n, left)
 	return left
 }
@@ -142,7 +151,7 @@ func (r *Room) nextDue(now int64) int64 {
 		next = min(next, r.supply(r.events[i], now).ChangesAt)
 	}
 	admits := r.phase != Before && r.state != Paused && r.state != Closed && r.countInside() < r.cfg.MaxActive
-	if r.due(now) || admits && r.states[Waiting]+r.states[Deferred] > 0 && r.hasNext(now) {
+	if r.due(now) || admits && r.states[Waiting]+r.states[Deferred] > 0 && r.hasNext(now) && r.covered(now) > 0 {
 		return now
 	}
 	return next

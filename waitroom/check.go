@@ -78,6 +78,9 @@ func (r *Room) check() error {
 	if err := r.checkActive(&c); err != nil {
 		return err
 	}
+	if err := r.checkPromises(); err != nil {
+		return err
+	}
 	if err := r.checkGuests(&c); err != nil {
 		return err
 	}

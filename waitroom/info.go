@@ -36,6 +36,10 @@ type RoomInfo struct {
 	InShop   uint32
 	Over     uint32 // the rest: expired, timed out, left, finished, barred
 
+	Promised        uint32 // free places that a guarantee keeps for those inside
+	Covered         uint32 // with Config.Guarantee: how many more tickets the free places allow inside
+	HeldByGuarantee bool   // places are free, but too few for another promise
+
 	Invitations uint32 // not withdrawn
 	Invited     uint32 // those of Invitations that have a holder
 
@@ -65,6 +69,11 @@ func (r *Room) Info(now int64) RoomInfo {
 		Invitations: uint32(len(general.guests.byCode)), Invited: general.guests.used,
 		AdmittedMinute: r.admissions.count(now), GaveUpMinute: r.gaveUp.count(now),
 		Near: r.countNear(), GaveUpNear: r.gaveUpNear.count(now),
+	}
+	i.Promised = r.promised.all
+	if r.cfg.Guarantee {
+		i.Covered = r.covered(now)
+		i.HeldByGuarantee = left != 0 && i.Covered == 0
 	}
 	i.Config.Tiers = slices.Clone(r.cfg.Tiers)
 	i.Over = i.Joined - i.InLobby - i.Waiting - i.Deferred - i.Admitted - i.InShop

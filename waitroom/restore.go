@@ -336,6 +336,7 @@ func (r *Room) readActiveExtras(f *frame.Reader, tickets []uint32) {
 			return
 		}
 		r.active.change(r.rooms.gen, ticket, func(a *active) { a.activeExtras = x })
+		r.promised.add(x.promise, 1)
 		empty = empty && x == activeExtras{}
 	}
 	if empty {

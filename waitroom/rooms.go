@@ -14,6 +14,7 @@ import (
 type Rooms struct {
 	inv        Inventory
 	seller     Seller
+	stock      Stock
 	gen        uint64          // a Frozen may read pages of a lower generation: copy them before writing
 	list       []*Room         // nil: it is in archived
 	archived   []*archivedRoom // like list
@@ -68,6 +69,19 @@ func (rs *Rooms) ForEvent(event uint32) (no uint32, ok bool) {
 	return no, ok
 }
 
+// SharedLimit returns the Config.PerHolder of an event's room, and the events that it spans, which callers must not change. Without
+// such a limit there are none. Read-only.
+func (rs *Rooms) SharedLimit(event uint32) (limit uint32, events []uint32) {
+	no, ok := rs.byEvent[event]
+	if !ok {
+		return 0, nil
+	}
+	if r := rs.Room(no); r.cfg.PerHolder != 0 {
+		return r.cfg.PerHolder, r.events
+	}
+	return 0, nil
+}
+
 // Room returns the room with that number for reading, or nil.
 func (rs *Rooms) Room(no uint32) *Room {
 	if int(no) >= len(rs.list) {
@@ -109,7 +123,7 @@ func (rs *Rooms) Open(now int64, c *OpenRoom) (no uint32, err error) {
 		if len(r.events) >= MaxNights || len(r.events) >= NarrowNights && rs.version() < seasonsSince {
 			return 0, ErrTooManyNights
 		}
-		if r.channel != "" {
+		if r.channel != "" || r.cfg.Guarantee {
 			return 0, ErrBadRequest
 		}
 		for _, r := range append(rs.channelRooms(r.events[0]), r) {

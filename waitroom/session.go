@@ -199,6 +199,7 @@ func (r *Room) endAdmission(now int64, n uint32, as TicketState) {
 	if o := r.active.get(n).offer; o.Pending {
 		r.rooms.seller.EndOffer(now, o)
 	}
+	r.endPromise(now, n)
 	contact := r.lastingContact(n)
 	r.sum -= r.active.remove(r.rooms.gen, n)
 	r.endTicket(now, n, as)

@@ -39,6 +39,8 @@ type TicketInfo struct {
 	Offer    Offer        // while it is admitted
 	Mailed   bool         // it has a Contact, and has not ended
 	Mark     network.Mark // that of a guest, while the ticket is live
+
+	Guaranteed uint32 // while it is admitted to a room that Guarantees: how many more places its holder can count on
 }
 
 const (
@@ -195,6 +197,7 @@ func (r *Room) Ticket(n uint32, now int64) (TicketInfo, bool) {
 	case Admitted, InShop:
 		if a := r.active.get(n); a != nil {
 			info.Deadline, info.Offer = a.deadline, a.offer
+			info.Guaranteed = r.guaranteed(now, a)
 		}
 	}
 	return info, true

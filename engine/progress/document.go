@@ -28,6 +28,8 @@ type Document struct {
 	Waiting       int        `json:"waiting"`           // how many wait in line
 	RatePerMinute int        `json:"rate_per_minute"`   // how many are admitted in a minute
 
+	HeldByGuarantee bool `json:"held_by_guarantee,omitempty"` // the free places are kept for the buyers inside
+
 	DrawID string `json:"draw_id,omitempty"` // names the result of the draw once it is complete; see ChunkPath
 
 	FirstUseSeconds int `json:"first_use_seconds"` // how long an admission waits for its holder

@@ -20,6 +20,8 @@ const (
 	opRelease   = 3
 	opHoldFlags = 11 // a hold with the flags Lease, Buyer and Admitted, or a mark
 	opClaim     = 12
+
+	opClaimOverride = 251
 )
 
 func holdFits(h *shard.Hold) bool {

@@ -42,7 +42,7 @@ type ChangeTickets struct {
 	Refund  int64          // minor units
 	Keep    int64          // ActionCancel: as in shard.CancelSeats
 	Payment Payment        // ActionExchange
-	// Override lets the holder exceed its limit, and lifts the dates of ticket types. Only the log can check these.
+	// Override lets the holder exceed its limits and take promised places, and lifts the dates of ticket types. Only the log can check these.
 	Override bool
 	Key      inventory.Key
 	// Channel is the name of a channel whose seats and places an exchange may take. FromChannel is how many of them it was priced with.
@@ -187,7 +187,7 @@ func (o *Office) reseat(now int64, event, booking uint32, tickets TicketList) {
 //
 // Errors: ErrBookingChanged and ErrSettingsChanged if the change must be worked out again; inventory.ErrNotOfBooking if the booking
 // is cancelled; ErrEventCancelled; inventory.ErrSaleOver; inventory.ErrSeatsUnavailable with out.Conflicts;
-// inventory.ErrLimitExceeded, ErrTypeSoldOut and ErrTypeNotOnSale as for a claim;
+// inventory.ErrLimitExceeded, inventory.ErrPromised, ErrTypeSoldOut and ErrTypeNotOnSale as for a claim;
 // ErrAlreadyCheckedIn, with the check-in as out.Number; shard.ErrPaymentOpen while an
 // exchange is being paid; shard.ErrRefundTooHigh.
 func (o *Office) RefuseChange(now int64, c *ChangeTickets, out *shard.Result) error {
@@ -199,7 +199,10 @@ func (o *Office) RefuseChange(now int64, c *ChangeTickets, out *shard.Result) er
 		if err := c.refuseBooking(o, now, o.isPaying(c.Event, c.Booking)); err != nil {
 			return err
 		}
-		return c.refuseTickets(o, now, out)
+		if err := c.refuseTickets(o, now, out); err != nil {
+			return err
+		}
+		return o.refuseByRooms(now, []placeChange{c.placeChange(o, now)}, c.Payment.Amount > 0, out)
 	case b.IsSplit(): // it takes a ChangeNights now
 		return ErrBookingChanged
 	}

@@ -37,6 +37,8 @@ type ChangeChart struct {
 	Merged []MergedCategory
 	// Offers replace those of the event's inventory.HoldLimits.
 	Offers *inventory.OfferRules
+	// Override is as in inventory.ChartChange.
+	Override bool
 }
 
 // MergedCategory has the numbers of a category before and after a chart change, as in Wish.
@@ -107,10 +109,14 @@ func (c *ChangeChart) Fields(f *fields.Fields) {
 		f.U32(&m.Into)
 	})
 	inventory.ListOfferRules(f, &c.Offers)
+	f.Bool(&c.Override)
 }
 
 // MinVersion implements [opcode.Versioned].
 func (c *ChangeChart) MinVersion() uint32 {
+	if c.Override {
+		return shard.GuaranteeVersion
+	}
 	if c.Offers != nil {
 		return shard.RequestsVersion
 	}
@@ -159,7 +165,7 @@ func (c *ChangeChart) apply(o *Office, now int64, out *shard.Result) {
 		case c.Priced && !r.keep(e):
 			out.Err = ErrTooManySettings
 		default:
-			to := &inventory.ChartChange{Chart: c.Chart, Epoch: c.Epoch, Sum: c.Plan}
+			to := &inventory.ChartChange{Chart: c.Chart, Epoch: c.Epoch, Sum: c.Plan, Override: c.Override}
 			out.Err = o.seats.ChangeChart(now, c.Event, to, f.resale.unsold(e), out)
 		}
 		if out.Err != nil {

@@ -47,6 +47,7 @@ type ChangeHold struct {
 	Shrink       bool
 	AllowOrphans bool // with Shrink
 	ByLine       bool // as in inventory.Terms
+	Override     bool // as in inventory.Terms
 }
 
 var opChangeHold = opcode.Define[ChangeHold](opcode.Op{Number: 170, Since: shard.CheckoutVersion, Office: true})
@@ -74,10 +75,14 @@ func (c *ChangeHold) Fields(f *fields.Fields) {
 	f.Bool(&c.AllowOrphans)
 	c.Terms.listRare(f)
 	f.Bool(&c.ByLine)
+	f.Bool(&c.Override)
 }
 
 // MinVersion implements [opcode.Versioned].
 func (c *ChangeHold) MinVersion() uint32 {
+	if c.Override {
+		return shard.GuaranteeVersion
+	}
 	if c.Shrink || c.AllowOrphans || c.Terms.hasRare() || c.ByLine {
 		return shard.LineageVersion
 	}
@@ -92,7 +97,10 @@ func (c *ChangeHold) apply(o *Office, now int64, out *shard.Result) {
 		if out.Err = o.RefuseHoldChange(now, event, c.Hold, c.Token); out.Err != nil {
 			return
 		}
-		if out.Err = c.refuse(o, now, out); out.Err == nil {
+		if out.Err = c.refuse(o, now, out); out.Err != nil {
+			return
+		}
+		if out.Err = o.refuseGrowthInTours(event, c.Hold, []ChangeHold{*c}, out); out.Err == nil {
 			c.replace(o, now, 0, &out.Outcome)
 		}
 	})
@@ -178,6 +186,7 @@ func (c *ChangeHold) refuse(o *Office, now int64, out *shard.Result) (err error)
 		return err
 	}
 	terms := inventory.Terms{TTL: inventory.MinTTL, Holder: []byte(h.Holder), Admitted: c.Admitted || len(added) == 0, Buyer: c.Buyer, ByLine: c.ByLine}
+	terms.Override = c.Override
 	err = o.seats.RefuseReplacement(now, c.Hold, &inventory.Item{Event: t.Event, Seats: c.Seats, Channel: c.Channel}, &terms, out)
 	if err == inventory.ErrTwoChannels {
 		return ErrChangeOfChannel

@@ -34,6 +34,14 @@ func (c *ChangePackageHold) Fields(f *fields.Fields) {
 	})
 }
 
+// MinVersion implements [opcode.Versioned].
+func (c *ChangePackageHold) MinVersion() (version uint32) {
+	for i := range c.Nights {
+		version = max(version, c.Nights[i].MinVersion())
+	}
+	return version
+}
+
 // Work implements [opcode.Costly].
 func (c *ChangePackageHold) Work() int { return 1 + 2*len(c.Nights) }
 
@@ -79,6 +87,9 @@ func (c *ChangePackageHold) refuse(o *Office, now int64, out *shard.Result) erro
 		if err := night.refuse(o, now, out); err != nil {
 			return err
 		}
+	}
+	if err := o.refuseGrowthInTours(c.Event, c.Hold, c.Nights, out); err != nil {
+		return err
 	}
 	// Only the first night checks a series' voucher, and a later night's waiting list may have used it meanwhile.
 	first := &c.Nights[0]

@@ -54,10 +54,16 @@ func (c *ImportBookings) Fields(f *fields.Fields) {
 	for i := range c.Items {
 		f.Text(&c.Items[i].Order.Language, MaxLanguage)
 	}
+	for i := range c.Items {
+		f.Bool(&c.Items[i].Override)
+	}
 }
 
 // MinVersion implements [opcode.Versioned].
 func (c *ImportBookings) MinVersion() uint32 {
+	if slices.ContainsFunc(c.Items, func(b ImportedBooking) bool { return b.Override }) {
+		return shard.GuaranteeVersion
+	}
 	if slices.ContainsFunc(c.Items, func(b ImportedBooking) bool { return b.Order.Language != "" }) {
 		return shard.GuestVersion
 	}
@@ -86,6 +92,8 @@ const (
 	ImportNew   = 0
 	ImportKnown = 1 // the booking had been imported before
 	ImportOther = 2 // it had been imported before, but with other seats
+
+	ImportPromised = 3 // its places are promised to buyers of a waiting room; Version is then how many it could have had
 )
 
 // apply sets out.Granted to one entry for each item, and reuses its fields: Token is one of the values above, and Hold is the
@@ -118,6 +126,9 @@ func (c *ImportBookings) apply(o *Office, now int64, out *shard.Result) {
 			for at := before; at < len(out.Conflicts); at++ {
 				out.Conflicts[at].Item = uint16(i)
 			}
+		case errors.Is(err, inventory.ErrPromised):
+			g.Token = ImportPromised
+			g.Version = uint64(out.Count)
 		case err != nil:
 			out.Err = err // also for all later ones; a retried import resumes here
 			return

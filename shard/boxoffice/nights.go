@@ -118,7 +118,10 @@ func (o *Office) RefuseNights(now int64, c *ChangeNights, out *shard.Result) err
 			return ErrBookingChanged
 		}
 	}
-	return c.refuse(o, now, o.isPaying(c.Event, c.Booking), out)
+	if err := c.refuse(o, now, o.isPaying(c.Event, c.Booking), out); err != nil {
+		return err
+	}
+	return o.refuseByRooms(now, c.placeChanges(o, now), c.Payment.Amount > 0, out)
 }
 
 // refuse is RefuseNights for a booking that exists. paying says whether another change is being paid.

@@ -81,11 +81,12 @@ func (o *Office) completeNights(now int64, r *moveRecord, paid *shard.CheckoutIn
 		o.keepAsideUntil(now, r, now+inventory.MaxLongTTL)
 		return
 	}
+	keptAside := o.keepsAside(r)
 	o.keepAsideUntil(now, r, now)
 	for _, night := range c.all() {
 		o.seats.EndExpired(now, night.Event)
 	}
-	if r.EndedAt = now; !wanted || c.refuse(o, now, false, new(shard.Result)) != nil {
+	if r.EndedAt = now; !wanted || c.refuse(o, now, false, new(shard.Result)) != nil || !o.roomsAllowPaid(now, r, keptAside) {
 		r.State = MoveNotNeeded
 		o.seats.CancelRecord(now, r.Event, paid.Booking)
 		return

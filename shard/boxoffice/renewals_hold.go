@@ -220,6 +220,9 @@ func whyMissed(e *inventory.Event, now int64, channel string, seats []uint32) Mi
 	case e.CheckSeats(seats, seating.MaxSeatsPerHold) != nil:
 		return MissNotInChart
 	case e.UnavailableIn(channel, now, seats, &out) == nil:
+		if e.Guarantees(now) && e.RefusePromised(now, nil, e.GeneralAmong(seats, channel), &out) != nil {
+			return MissTaken
+		}
 		return 0
 	case out.Conflicts[0].Status != inventory.Blocked:
 		return MissTaken

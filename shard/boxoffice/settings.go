@@ -44,6 +44,7 @@ type ChangeEvent struct {
 	// shard.TicketsVersion on it is set whenever Meta changes or drops a voucher.
 	DropOverrides bool
 	Vouchers      []Voucher   // changes of the voucher list, made after that
+	Override      bool        // Channels may take places that a waiting room has promised
 	Room          *RoomChange // nil: the waiting room stays as it is, and so must Rules.Gated
 }
 
@@ -69,10 +70,14 @@ func (c *ChangeEvent) Fields(f *fields.Fields) {
 	listVouchers(f, &c.Vouchers)
 	c.Limits.ListNewer(f) // here, since released logs have the fields above
 	listRoomChange(f, &c.Room)
+	f.Bool(&c.Override)
 }
 
 // MinVersion implements [opcode.Versioned].
 func (c *ChangeEvent) MinVersion() uint32 {
+	if c.Override {
+		return shard.GuaranteeVersion
+	}
 	if c.Room != nil {
 		return waitroom.OptionsVersion
 	}
@@ -250,6 +255,10 @@ func (o *Office) refusesChannels(now int64, c *ChangeEvent, out *shard.Result) b
 		return false
 	}
 	o.seats.EndExpired(now, c.Event)
-	out.Err = o.seats.Event(c.Event).RefuseChannels(c.Channels, &out.Outcome)
+	e := o.seats.Event(c.Event)
+	out.Err = e.RefuseChannels(c.Channels, &out.Outcome)
+	if out.Err == nil && e.Guarantees(now) && !c.Override {
+		out.Err = e.RefusePromised(now, nil, e.GeneralLostToChannels(c.Channels), &out.Outcome)
+	}
 	return out.Err != nil
 }

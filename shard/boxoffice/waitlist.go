@@ -165,7 +165,7 @@ func (c *JoinWaitlist) refuseHolder(o *Office, e *inventory.Event, out *shard.Re
 	case invited > 0 && invited < limit && current+c.Wish.Quantity > invited:
 		out.Number = invited
 	case limit == 0 || current+c.Wish.Quantity <= limit:
-		return nil
+		return o.seats.RefuseTour(c.Event, c.Holder, &out.Outcome, shard.Gain{Event: c.Event, Places: int(c.Wish.Quantity)})
 	}
 	out.Count = current
 	return inventory.ErrLimitExceeded

@@ -35,6 +35,8 @@ func New() Group {
 // seats an invited holder may have, and the office asks them who comes before a waiting list.
 func join(s *shard.State, rooms *waitroom.Rooms, office *boxoffice.Office) Group {
 	s.SetAllowances(rooms)
+	s.SetTours(tours{office, rooms})
+	rooms.SetStock(stock{seatsView{s}})
 	rooms.OnWrite(s.Writes().Note)
 	rooms.FollowVersion(s.Version)
 	rooms.FollowGuestRules(seatsView{s}.guestRules)
@@ -74,7 +76,7 @@ func (g *Group) Check() error {
 	if err := g.Office.Check(); err != nil {
 		return err
 	}
-	return cmp.Or(g.checkEvents(), g.checkOffers())
+	return cmp.Or(g.checkEvents(), g.checkOffers(), g.checkRoomRules())
 }
 
 // CheckLive is Check without what is archived.
@@ -88,7 +90,7 @@ func (g *Group) CheckLive() error {
 	if err := g.Office.CheckLive(); err != nil {
 		return err
 	}
-	return cmp.Or(g.checkEvents(), g.checkOffers())
+	return cmp.Or(g.checkEvents(), g.checkOffers(), g.checkRoomRules())
 }
 
 // checkEvents returns an error if a room belongs to an event that the group does not have.

@@ -49,7 +49,8 @@ func (g *Group) indexHolders(room uint32, limit int) (more bool) {
 	}
 	info := r.Info(g.Now())
 	for _, event := range info.Events {
-		if !(seatsView{g.State}).Over(event, g.Now()) {
+		inTour := info.Config.PerHolder != 0 && !g.State.Archived(event) // its past nights count too
+		if inTour || !(seatsView{g.State}).Over(event, g.Now()) {
 			limit -= g.State.Event(event).HashHolders(entrantOf(waitroom.NewEntrantKey(info.Secret)), limit)
 		}
 	}

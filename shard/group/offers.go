@@ -76,7 +76,7 @@ func (s seller) offerAt(now int64, t *waitroom.Turn, q *boxoffice.QueueOffer) wa
 	switch _, begun := e.ReachOf(now, e.KeyOf(t.Channel), false); {
 	case !begun || rules == nil || rules.Hidden || e.Plan() == nil || !e.HoldLimits().Guests.Allow(t.Mark):
 		return waitroom.MissNotOnSale
-	case !withinLimits(e, rules, t):
+	case !withinLimits(e, rules, t) || !s.withinTour(q.Event, t):
 		return waitroom.MissLimit
 	case e.RefuseNetwork(&inventory.Terms{Holder: q.Holder, Mark: t.Mark}, uint32(t.Request.Quantity)) != nil:
 		return waitroom.MissNetwork

@@ -22,7 +22,7 @@ func (v seatsView) Left(event uint32, now int64) bool {
 		return false
 	}
 	e := v.state.Event(event)
-	return e != nil && !e.SaleOver(now) && e.HasSeatsLeft()
+	return e != nil && !e.SaleOver(now) && e.HasSeatsLeft() && !tooFewToPromise(e, now)
 }
 
 // Over reports whether an event's sale has ended.
@@ -138,6 +138,7 @@ func (g *Group) followEvent(now int64, event uint32) {
 	}
 	g.Rooms.FollowChannels(now, event)
 	for _, no := range g.Rooms.Family(event) {
+		g.followRoom(no)
 		g.keepIndexed(no)
 	}
 }

@@ -80,6 +80,7 @@ func (g *Group) Restore(r io.Reader, archive frame.Archive, archiveAfter int64) 
 		return fmt.Errorf("%w: %w", waitroom.ErrBadSnapshot, err)
 	}
 	for no := range uint32(rooms.Len()) {
+		next.followRoom(no)
 		next.keepIndexed(no)
 	}
 	*g = next

@@ -224,7 +224,7 @@ func (e *Event) refuseExactly(now int64, seats []uint32, t *Terms, s *Scratch, o
 	if err := e.conflicts(now, seats, t.Reach(), out); err != nil {
 		return err
 	}
-	return e.refuseRules(t, seats, s, out)
+	return e.refuseRules(now, t, seats, s, out)
 }
 
 // refuseChanged adds to out the seats that are not at the version that the claim requires. If there

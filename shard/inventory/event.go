@@ -31,7 +31,8 @@ type Event struct {
 	plan        *seating.Plan // shared by all events of the chart; nil for events older than plans
 	rules       Rules
 	limits      HoldLimits
-	version     uint64 // number of seat changes so far
+	room        RoomRules // derived
+	version     uint64    // number of seat changes so far
 	counts      Counts
 	lastHold    uint32 // number of the newest hold; numbers start at 1
 	lastBooking uint32 // number of the newest booking; numbers start at 1

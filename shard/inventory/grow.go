@@ -12,6 +12,8 @@ type ChartChange struct {
 	Epoch [16]byte      // the event's new epoch, because clients number its seats in another way
 	Sum   [32]byte      // hash of the plan
 	Plan  *seating.Plan // with Numbers that continue those of the event's present plan
+
+	Override bool // the change may remove places that are promised, see promises.go
 }
 
 // ChartHasChanged reports whether the event was created with another chart.

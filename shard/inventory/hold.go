@@ -178,6 +178,8 @@ type Terms struct {
 	// ByLine means that a channel's line has admitted the holder. It must not be a way past the general line, so the claim gets seats of
 	// the general sale only in a presale that opens them.
 	ByLine      bool
+	Override    bool // staff may take places that are promised to others, see promises.go
+	Replaces    bool // the hold takes the place of other seats, so Grant does not deduct it from its holder's promise
 	channelOnly bool // as Reach.Only
 	early       bool // the claim need not wait for the event's sale
 	renewal     bool // a presale does not limit the claim to its channel
@@ -201,7 +203,7 @@ func (e *Event) Refuse(now int64, seats []uint32, t *Terms, key *Key, s *Scratch
 		return err
 	}
 	if e.rules.needWholeEvent() || e.hasWhole() || t.Buyer {
-		if err := e.refuseRules(t, seats, s, out); err != nil {
+		if err := e.refuseRules(now, t, seats, s, out); err != nil {
 			return err
 		}
 		if s == nil && e.rules.Orphans != seating.OrphansAllow {
@@ -304,6 +306,9 @@ func (e *Event) statusAt(now int64, seat uint32) Status {
 // Grant makes a hold of the seats, in a bundle (0: none). The caller has checked the claim, and ended expired holds on
 // the seats. For a hold of an undecided bundle, the caller passes a TTL that never ends.
 func (e *Event) Grant(now int64, seats []uint32, t *Terms, bundle uint32, out *Outcome) {
+	if e.Guarantees(now) && !t.Replaces {
+		defer e.noteTaken(t.Holder, e.FreePlaces())
+	}
 	e.lastHold++
 	n := e.lastHold
 	p, i := e.newHold(n)
@@ -358,5 +363,8 @@ func (e *Event) RefuseSold(now int64, seats []uint32, t *Terms, out *Outcome) er
 	if e.holdsUsedUp() {
 		return ErrTooManyHolds
 	}
-	return e.conflicts(now, seats, t.Reach(), out)
+	if err := e.conflicts(now, seats, t.Reach(), out); err != nil {
+		return err
+	}
+	return e.refusePromisedSeats(now, seats, t, out)
 }

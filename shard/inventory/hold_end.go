@@ -41,6 +41,8 @@ func (e *Event) RefuseAgain(now int64, seats []uint32, t *Terms) error {
 		return ErrTooManyHolds
 	case e.conflicts(now, seats, t.Reach(), &out) != nil:
 		return ErrSeatsUnavailable
+	case e.refusePromisedSeats(now, seats, t, &out) != nil:
+		return ErrPromised
 	}
 	return e.RefuseLimit(t, countPeople(seats), &out)
 }
@@ -84,6 +86,9 @@ func (e *Event) EndExpiredOn(now int64, seats []uint32) {
 // EndHold ends a hold as released or expired, and frees its seats. The hold must be in state HoldHeld.
 func (e *Event) EndHold(now int64, n uint32, end HoldState) {
 	p, i := e.hold(n)
+	if e.Guarantees(now) {
+		defer e.noteTaken(p.holder(i), e.FreePlaces())
+	}
 	seats := p.seatsOf(i)
 	for _, seat := range seats {
 		if seat >= areaBit {

@@ -118,6 +118,9 @@ func (e *Event) takeFromHolder(holder []byte, seats []uint32) {
 // HolderSeats returns how many seats and places a holder has, held plus booked; 0 if there is no limit.
 func (e *Event) HolderSeats(holder string) uint32 { return e.holders.of([]byte(holder)) }
 
+// PlacesOf is HolderSeats for a holder as commands have it.
+func (e *Event) PlacesOf(holder []byte) uint32 { return e.holders.of(holder) }
+
 // HashHolders prepares SeatsByHash for up to limit more holders, at about 0.6 µs each, and returns for how many. Once it has had all, the
 // event keeps the counts up to date. So it counts as a write, and hash must always be the same.
 func (e *Event) HashHolders(hash func(holder []byte) [16]byte, limit int) (done int) {
@@ -134,8 +137,11 @@ func (e *Event) HashHolders(hash func(holder []byte) [16]byte, limit int) (done 
 	return done
 }
 
-// SeatsByHash adds up HolderSeats for the holders whose hash is id. It first completes HashHolders. The event must have Rules.PerHolder.
+// SeatsByHash adds up HolderSeats for the holders whose hash is id. It first completes HashHolders.
 func (e *Event) SeatsByHash(hash func(holder []byte) [16]byte, id [16]byte) uint32 {
+	if e.holders == nil {
+		return 0
+	}
 	e.HashHolders(hash, math.MaxInt)
 	return e.holders.byHash[id]
 }

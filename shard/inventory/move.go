@@ -181,6 +181,12 @@ func (e *Event) RefuseReplacement(now int64, n uint32, it *Item, t *Terms, out *
 	if err := e.refuseGrowth(h, countPeople(it.Seats), t, out); err != nil {
 		return err
 	}
+	if e.Guarantees(now) && !t.Override {
+		more := e.generalAmong(added, t.Channel) - e.GeneralOnReturn(n, held, dropped)
+		if err := e.RefusePromised(now, t.Holder, more, out); err != nil {
+			return err
+		}
+	}
 	return e.refuseNewOrphans(held, it.Seats, t, out)
 }
 
@@ -283,6 +289,9 @@ func (e *Event) refuseNewOrphans(held, wanted []uint32, t *Terms, out *Outcome) 
 func (e *Event) ReplaceIn(now int64, n uint32, it *Item, buyer bool, bundle uint32, out *Outcome) {
 	seats := it.Seats
 	old, _ := e.HoldInfo(n)
+	if e.Guarantees(now) {
+		defer e.noteTaken([]byte(old.Holder), e.FreePlaces())
+	}
 	p, i := e.hold(n)
 	flags := p.flags[i]
 	mark := p.mark(i)
@@ -299,6 +308,7 @@ func (e *Event) ReplaceIn(now int64, n uint32, it *Item, buyer bool, bundle uint
 	}
 	e.finishHold(now, n, HoldReleased, now)
 	t := Terms{TTL: old.Expires - old.HeldAt, Holder: []byte(old.Holder), Lease: old.Lease, Buyer: buyer || flags&HoldBuyer != 0, Mark: mark}
+	t.Replaces = true
 	e.Grant(old.HeldAt, seats, &t, bundle, out)
 	if e.lots.Any() {
 		e.lots.Move(n, out.Number)

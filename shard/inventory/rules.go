@@ -35,7 +35,7 @@ func (e *Event) MustSweepFirst(seats []uint32) bool {
 
 // refuseRules returns why the rules forbid a claim of exactly these seats, which are free, or nil. The caller has ended
 // expired holds, see MustSweepFirst. Without a scratch the call is read-only, and does not check for orphans.
-func (e *Event) refuseRules(t *Terms, seats []uint32, s *Scratch, out *Outcome) error {
+func (e *Event) refuseRules(now int64, t *Terms, seats []uint32, s *Scratch, out *Outcome) error {
 	if err := e.refusePart(seats, out); err != nil {
 		return err
 	}
@@ -51,6 +51,9 @@ func (e *Event) refuseRules(t *Terms, seats []uint32, s *Scratch, out *Outcome) 
 		if err := e.RefuseNetwork(t, countPeople(seats)); err != nil {
 			return err
 		}
+	}
+	if err := e.refusePromisedSeats(now, seats, t, out); err != nil {
+		return err
 	}
 	policy := max(e.rules.Orphans, t.Orphans)
 	seats = seatsOnly(seats)

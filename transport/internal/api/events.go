@@ -67,6 +67,7 @@ func readChange(c *Request) engine.EventChange {
 	body := c.BodyOf(request.MaxList)
 	r := engine.EventChange{EventID: c.Path("event_id"), IdempotencyKey: c.IdempotencyKey()}
 	r.IfVersion = uint32(body.OptionalInteger("if_version", 1, math.MaxUint32))
+	r.Override = readOverride(c, body.Flag("override", false))
 	patch := request.EventPatch(body)
 	r.Fingerprint, r.Vouchers = string(patch.Text()), patch.VoucherCodes()
 	// The engine calls Change again if the settings change meanwhile, and not at all for a retry that has its result.
@@ -124,6 +125,7 @@ func readChartChange(c *Request) dryRunnable[engine.ChartChange] {
 		EventID: c.Path("event_id"), ChartID: body.Text("chart_id"), ChartSHA256: body.OptionalText("chart_sha256"),
 		IfVersion: uint32(body.OptionalInteger("if_version", 1, math.MaxUint32)), IdempotencyKey: c.IdempotencyKey(),
 	}
+	r.Override = readOverride(c, body.Flag("override", false))
 	renames := func(field string) map[string]string {
 		if !body.Has(field) {
 			return nil

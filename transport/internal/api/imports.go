@@ -34,6 +34,7 @@ func readImport(c *Request) engine.ImportRequest {
 	body := c.BodyOf(maxImportBody)
 	body.AtMost("items", engine.MaxImport)
 	r := engine.ImportRequest{DryRun: body.Flag("dry_run", false), Items: request.Objects(body, "items", readImportItem)}
+	r.Override = readOverride(c, body.Flag("override", false))
 	_ = c.IdempotencyKey() // the order references make an import safe to retry
 	return r
 }
@@ -120,12 +121,13 @@ const maxFileTickets = 120_000
 // bookingFile is a request with a file of bookings as its body.
 type bookingFile struct {
 	*bookinglist.List
-	dryRun bool
+	dryRun   bool
+	override bool
 }
 
 func (a *API) readBookingFile(c *Request) bookingFile {
 	q := c.Query()
-	r := bookingFile{dryRun: q.Flag("dry_run")}
+	r := bookingFile{dryRun: q.Flag("dry_run"), override: readOverride(c, q.Flag("override"))}
 	o := bookinglist.Options{
 		EventID: q.Text("event_id"), Currency: q.Text("currency"), Decimal: readDecimalMark(c), Dates: readDateOrder(c), AreaID: q.Text("area"), MaxTickets: maxFileTickets,
 		Statuses: readMapping(c, "status"), Products: readMapping(c, "product"), Performances: readMapping(c, "performance"),
@@ -213,7 +215,7 @@ func (a *API) importFile(ctx context.Context, r bookingFile) (*importedFile, err
 		out.Problems = append(out.Problems, chart.Problem{Where: q.Where, Problem: q.Problem})
 	}
 	for some := range slices.Chunk(r.Bookings, engine.MaxImport) {
-		call := engine.ImportRequest{DryRun: r.dryRun, Items: make([]engine.ImportItem, len(some))}
+		call := engine.ImportRequest{DryRun: r.dryRun, Override: r.override, Items: make([]engine.ImportItem, len(some))}
 		for i := range some {
 			call.Items[i] = some[i].ImportItem
 		}
@@ -225,7 +227,9 @@ func (a *API) importFile(ctx context.Context, r bookingFile) (*importedFile, err
 		}
 		for i, it := range results {
 			b := &some[i]
-			it.Warning = "" // the file's warnings have it, once
+			if !r.override {
+				it.Warning = "" // the file's warnings have it, once
+			}
 			out.Items = append(out.Items, importedLine{b.Where, b.EventID, b.SeatIDs, b.Areas, b.Amount, it})
 		}
 	}

@@ -112,6 +112,7 @@ func readCounterClaim(c *Request) engine.HoldRequest {
 	c.Uses(dispatch.Override)
 	channels := c.Query().Texts("channel") // before the body
 	r := readClaim(c)
+	r.Override = c.Body().Flag("override", false)
 	r.AtCounter, r.Channels, r.WaiveFees = true, channels, readWaivedFees(c)
 	return r
 }
@@ -120,6 +121,7 @@ func readCounterChange(c *Request) engine.HoldChange {
 	c.Uses(dispatch.Override)
 	channels := c.Query().Texts("channel")
 	r := readHoldChange(c)
+	r.Override = c.Body().Flag("override", false)
 	if r.AtCounter, r.Channels = true, channels; c.Body().Has("waive_fees") {
 		r.WaiveFees = new(readWaivedFees(c))
 	}

@@ -101,6 +101,7 @@ func readSeriesSettings(c *Request, r *seriesChange) {
 	body := c.BodyOf(request.MaxList)
 	body.Forbid(why, "event_date", "show_time", "if_version")
 	change, patch := readPatch(c, body)
+	change.Override = readOverride(c, body.Flag("override", false))
 	if r.Settings = &change; patch["offsale_at"] != nil {
 		body.Refuse("offsale_at", why)
 	}

@@ -45,6 +45,7 @@ type ticketFollow struct {
 	eventID        string
 	state          engine.QueueState
 	position       int
+	guaranteed     uint16 // at most the highest limit per holder
 	sessionStarted bool
 	expires        time.Time
 	token          string
@@ -128,6 +129,9 @@ func (f *ticketFollow) noteSent(p engine.Place) (milestone string) {
 	}
 	f.eventID, f.state, f.position, f.holdID = p.EventID, p.State, position, p.HoldID
 	f.sessionStarted, f.token, f.expires = p.SessionStarted, p.AdmissionToken, time.Time{}
+	if p.Guaranteed != nil {
+		f.guaranteed = uint16(*p.Guaranteed)
+	}
 	if p.ExpiresAt != nil {
 		f.expires = *p.ExpiresAt
 	}
@@ -137,7 +141,7 @@ func (f *ticketFollow) noteSent(p engine.Place) (milestone string) {
 // differs reports whether p has something that an admitted client was not sent yet.
 func (f *ticketFollow) differs(p engine.Place) bool {
 	return p.State != f.state || p.SessionStarted != f.sessionStarted || p.AdmissionToken != f.token || p.HoldID != f.holdID ||
-		p.ExpiresAt != nil && !p.ExpiresAt.Equal(f.expires)
+		p.ExpiresAt != nil && !p.ExpiresAt.Equal(f.expires) || p.Guaranteed != nil && *p.Guaranteed != int(f.guaranteed)
 }
 
 // ended reports whether a ticket in this state can never change again.

@@ -91,6 +91,7 @@ var kinds = []struct {
 	{engine.ErrTooManyChanges, Kind{409, "too_many_changes", "The event's prices were changed too often", false}},
 	{engine.ErrSeatsUnavailable, SeatsTaken},
 	{engine.ErrVersionConflict, Kind{409, "version_conflict", "The seats have changed since they were read", false}},
+	{engine.ErrPlacesPromised, Kind{409, "places_promised", "The free places are promised to other buyers", false}},
 	{engine.ErrLimitExceeded, Kind{409, "limit_exceeded", "The holder would exceed the limit", false}},
 	{engine.ErrNotExtendable, Kind{409, "not_extendable", "The hold cannot be extended any further", false}},
 	{engine.ErrNotChangeable, Kind{409, "not_changeable", "The hold cannot be changed in this way", false}},

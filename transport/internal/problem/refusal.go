@@ -15,6 +15,7 @@ func withExtra(p *Problem) *Problem {
 	var unknownSeat *engine.UnknownSeatError
 	var changed *engine.VersionConflictError
 	var limit *engine.LimitError
+	var promised *engine.PromisedError
 	var notExtendable *engine.NotExtendableError
 	var pricesChanged *engine.PricesChangedError
 	var size *engine.ClaimSizeError
@@ -57,6 +58,11 @@ func withExtra(p *Problem) *Problem {
 		if limit.AtATime {
 			p.Extra["at_a_time"] = true
 		}
+		if limit.AllNights {
+			p.Extra["all_nights"] = true
+		}
+	case errors.As(err, &promised):
+		p.Extra = map[string]any{"event_id": promised.EventID, "available": promised.Available}
 	case errors.As(err, &notExtendable):
 		p.Extra = map[string]any{"expires_at": notExtendable.ExpiresAt.UTC()}
 		if notExtendable.MaxHoldSeconds > 0 {

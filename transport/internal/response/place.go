@@ -52,6 +52,9 @@ func AppendPlace(to []byte, p *engine.Place) []byte {
 		to = appendTime(to, `,"expires_at":`, *p.ExpiresAt)
 	}
 	to = optionalFlag(to, `,"session_started":`, p.SessionStarted)
+	if p.Guaranteed != nil {
+		to = AppendInt(to, `,"guaranteed":`, *p.Guaranteed)
+	}
 	return append(appendTime(to, `,"server_time":`, p.ServerTime), '}')
 }
 

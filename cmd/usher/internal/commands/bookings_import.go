@@ -32,6 +32,7 @@ type bookingsImportCmd struct {
 	Product     []string `env:"-" sep:"none" placeholder:"NAME=AREA|extra|skip" help:"Say what lines without a seat sell: places in a standing area, or an extra that admits nobody. Repeat it for each ticket type."`
 	Performance []string `env:"-" sep:"none" placeholder:"NAME=ID|skip" help:"Say which event a name or date in the file stands for. Repeat it for each."`
 	Area        string   `env:"-" placeholder:"ID" help:"The standing area for lines that have no seat and name no area."`
+	guaranteeFlag
 	client.ServerChange
 }
 
@@ -69,6 +70,7 @@ type importedItem struct {
 	OrderReference string              `json:"order_reference"`
 	Status         engine.ImportStatus `json:"status"`
 	BookingID      string              `json:"booking_id,omitempty"`
+	Warning        string              `json:"warning,omitempty"`
 	Error          *struct {
 		Code   string `json:"code"`
 		Detail string `json:"detail"`
@@ -185,8 +187,9 @@ func (c *bookingsImportCmd) send(ctx context.Context, t *cli.Term, server *clien
 			items[i].BookedAt = &b.BookedAt
 		}
 	}
+	body := addGiven(object{"items": items, "dry_run": c.DryRun}, object{"override": c.Override})
 	var response struct{ Items []importedItem }
-	if _, err := server.Do(ctx, client.Post("/v1/bookings/import", object{"items": items, "dry_run": c.DryRun}), &response); err != nil {
+	if _, err := server.Do(ctx, client.Post("/v1/bookings/import", body), &response); err != nil {
 		return err
 	}
 	if len(response.Items) != len(batch) {
@@ -196,6 +199,9 @@ func (c *bookingsImportCmd) send(ctx context.Context, t *cli.Term, server *clien
 		it := &response.Items[i]
 		it.Where = batch[i].Where
 		counts[it.Status]++
+		if c.Override && it.Warning != "" && !c.JSON {
+			t.Warn([]chart.Problem{{Where: it.Where, Problem: it.Warning}})
+		}
 		switch {
 		case c.JSON:
 			if err := t.JSON(it); err != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/client"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
 )
 
 // seatsAndPlaces names what to block or unblock.
@@ -34,6 +35,7 @@ func (s *seatsAndPlaces) request(fields object) (client.Request, error) {
 // eventBlockCmd calls POST /v1/events/{event_id}/seats to block or allot.
 type eventBlockCmd struct {
 	seatsAndPlaces
+	guaranteeFlag
 	Channel    string `env:"-" placeholder:"NAME" help:"Keep them for the buyers of this channel, in place of blocking them for everybody."`
 	ChannelKey string `env:"-" placeholder:"KEY" help:"The key that the channel's buyers must send. Required for a new channel."`
 	Until      string `env:"-" placeholder:"TIME" help:"When they go on general sale by themselves, at the venue, e.g. '2030-04-24 12:00'. Default: never."`
@@ -46,12 +48,17 @@ func (c *eventBlockCmd) Run(ctx context.Context, t *cli.Term) error {
 	if c.Channel+c.ChannelKey != "" {
 		action = "allot"
 	}
-	r, err := c.request(object{"action": action, "channel": c.Channel, "channel_key": c.ChannelKey, "until": c.Until, "reason": c.Reason})
+	r, err := c.request(object{"action": action, "channel": c.Channel, "channel_key": c.ChannelKey, "until": c.Until, "override": c.Override, "reason": c.Reason})
 	if err != nil {
 		return err
 	}
 	r.Path = client.Query{"shift_until": client.IfSet(c.ShiftUntil && c.several())}.On(r.Path)
-	return showChange(ctx, t, c, c.seriesFlags, c.Event, r, func(t *cli.Term, res *engine.BlockResult) { t.Line("%d taken off general sale", res.Changed) })
+	return showChange(ctx, t, c, c.seriesFlags, c.Event, r, func(t *cli.Term, res *engine.BlockResult) {
+		t.Line("%d taken off general sale", res.Changed)
+		if res.Warning != "" {
+			t.Warn([]chart.Problem{{Where: "waiting_room.guarantee", Problem: res.Warning}})
+		}
+	})
 }
 
 // eventUnblockCmd calls POST /v1/events/{event_id}/seats to unblock.

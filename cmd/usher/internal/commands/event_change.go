@@ -23,6 +23,7 @@ type eventChangeCmd struct {
 	IfVersion   uint32   `placeholder:"N" help:"Change nothing unless the event's settings_version is N."`
 	WaitingRoom string   `env:"-" placeholder:"MAX,PER-MINUTE" help:"Add a waiting room, also during the sale, e.g. 5000,1200. Of the --room-… flags, pace, session and return-url can also change one that exists."`
 	roomFlags   `embed:"" prefix:"room-"`
+	guaranteeFlag
 	seriesFlags
 	client.WriteFlags
 }
@@ -89,7 +90,7 @@ func (c *eventChangeCmd) change() (object, error) {
 	if c.Publish || c.Unpublish {
 		change["unpublished"] = c.Unpublish
 	}
-	addGiven(change, object{"timezone": c.Timezone, "if_version": c.IfVersion})
+	addGiven(change, object{"timezone": c.Timezone, "if_version": c.IfVersion, "override": c.Override})
 	if err := cmp.Or(c.addSettings(change, c.EventDate), c.addRoom(change, c.WaitingRoom)); err != nil {
 		return nil, err
 	}

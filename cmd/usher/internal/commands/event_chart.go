@@ -19,6 +19,7 @@ type eventChartCmd struct {
 	Price          []string `sep:"none" placeholder:"CATEGORY=AMOUNT" help:"Price of a new category, e.g. 'Box=60.00 EUR'. Repeatable. Other categories keep theirs."`
 	IfVersion      uint32   `placeholder:"N" help:"Change nothing unless the event's settings_version is N."`
 	DryRun         bool     `help:"Only check the move, and show what it would change."`
+	guaranteeFlag
 	client.WriteFlags
 }
 
@@ -32,7 +33,8 @@ func (c *eventChartCmd) Run(ctx context.Context, t *cli.Term) (err error) {
 		Prices            map[string]engine.Money `json:"prices,omitempty"`
 		IfVersion         uint32                  `json:"if_version,omitempty"`
 		DryRun            bool                    `json:"dry_run,omitempty"`
-	}{ChartID: c.ChartID, ChartSHA256: c.ChartSHA256, IfVersion: c.IfVersion, DryRun: c.DryRun}
+		Override          bool                    `json:"override,omitempty"`
+	}{ChartID: c.ChartID, ChartSHA256: c.ChartSHA256, IfVersion: c.IfVersion, DryRun: c.DryRun, Override: c.Override}
 	if body.Renamed, err = cli.Pairs(c.Rename, "--rename OLD=NEW, e.g. A-1=A-101"); err != nil {
 		return err
 	}

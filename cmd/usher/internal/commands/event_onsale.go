@@ -158,6 +158,9 @@ func printRoom(t *cli.Term, eventID string, r *engine.Room) {
 	}
 	t.Field("people", fmt.Sprintf("%d in the lobby, %d in line, %d inside", r.InLobby, r.Waiting, r.Admitted+r.InShop))
 	t.Field("pace", fmt.Sprintf("%d a minute, at most %d inside; %d admitted in the last minute", r.Pace, r.MaxActive, r.AdmittedMinute))
+	if r.Promised != nil {
+		t.Field("promised", cli.Counted(*r.Promised, "place"))
+	}
 	t.Field("message", r.Message)
 	for _, l := range r.Lines {
 		opens := ""

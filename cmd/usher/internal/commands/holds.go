@@ -59,6 +59,7 @@ type holdsCreateCmd struct {
 	Holder string     `required:"" placeholder:"ID" help:"Whom the seats are for."`
 	For    cli.Period `placeholder:"TIME" help:"How long the hold lasts, e.g. 30m or 14d, at most 45d. Default: the event's setting."`
 	counterFlags
+	guaranteeFlag
 	client.WriteFlags
 }
 
@@ -84,6 +85,7 @@ type holdRequest struct {
 	TicketTypes map[string]int       `json:"ticket_types,omitempty"`
 	Voucher     string               `json:"voucher,omitempty"`
 	ChannelKey  string               `json:"channel_key,omitempty"`
+	Override    bool                 `json:"override,omitempty"`
 	WaiveFees   []string             `json:"waive_fees,omitempty"`
 	TTLSeconds  int                  `json:"ttl_seconds,omitempty"`
 }
@@ -94,6 +96,8 @@ func (c *holdsCreateCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err != nil {
 		return err
 	}
+	body.Override = c.Override
+	c.Counter = c.Counter || c.Override
 	body.HolderID, body.TTLSeconds, body.WaiveFees = c.Holder, c.For.Seconds(), c.WaiveFee
 	return client.Show(ctx, t, c, client.Post(c.path("/reservations"), body), printPricedHold)
 }

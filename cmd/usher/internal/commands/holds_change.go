@@ -26,6 +26,7 @@ type holdsChangeCmd struct {
 	Reprice    bool     `help:"Take the current prices, even if they have risen. Giving seats back does not need this."`
 	ChannelKey string   `placeholder:"KEY" help:"The key of a channel, for the seats that are added."`
 	counterFlags
+	guaranteeFlag
 	AllFees bool `env:"-" help:"Charge the fees that were waived. Implies --counter. --waive-fee also charges all that it does not name."`
 	client.WriteFlags
 }
@@ -43,7 +44,7 @@ func (c *holdsChangeCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err := c.keepTypes(body, &h); err != nil {
 		return err
 	}
-	c.Counter = c.Counter || c.AllFees
+	c.Counter = c.Counter || c.AllFees || c.Override
 	body["fencing_token"] = h.FencingToken
 	return client.Show(ctx, t, c, client.Patch(c.path("/reservations/"+url.PathEscape(c.Hold)), body), printPricedHold)
 }
@@ -79,6 +80,7 @@ func (c *holdsChangeCmd) request() (object, error) {
 	if c.Voucher != "" || c.NoVoucher {
 		body["voucher"] = c.Voucher
 	}
+	addGiven(body, object{"override": c.Override})
 	if len(c.WaiveFee) > 0 || c.AllFees {
 		body["waive_fees"] = append([]string{}, c.WaiveFee...)
 	}

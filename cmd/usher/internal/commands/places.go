@@ -34,7 +34,7 @@ type nightFlag struct {
 }
 
 type overrideFlag struct {
-	Override bool `env:"-" help:"Make the change even if it breaks a limit, a ticket rule, a table that is sold whole or the event's setting for resale, or is for a night that is over."`
+	Override bool `env:"-" help:"Make the change even if it breaks a limit, a waiting room's guarantee, a ticket rule, a table that is sold whole or the event's setting for resale, or is for a night that is over."`
 }
 
 // someSeats names seats and places of a booking.

@@ -91,6 +91,16 @@ func Warnings(v txn.View, r *Change) (all []chart.Problem, _ error) {
 	return all, nil
 }
 
+// tourWarnings warns of a holder who has more places than the event's waiting room allows.
+func tourWarnings(v txn.View, holder []byte) []chart.Problem {
+	tour := v.Seats().TourOf(v.No)
+	has := v.Seats().CountInTour(tour, func(night *inventory.Event) uint32 { return night.PlacesOf(holder) })
+	if has <= tour.Limit {
+		return nil
+	}
+	return []chart.Problem{{Where: "waiting_room.per_holder", Problem: fmt.Sprintf("overridden: the holder has %d seats over all nights, and may have %d", has, tour.Limit)}}
+}
+
 func warningsOf(v txn.View, r *Change) (all []chart.Problem, err error) {
 	ev := v.Inventory()
 	if !r.overrides() && !r.isStaffOnly() || ev.Booking(r.Booking).State != inventory.BookingBooked {
@@ -113,6 +123,9 @@ func warningsOf(v txn.View, r *Change) (all []chart.Problem, err error) {
 		if !slices.Contains(all, p) {
 			all = append(all, p)
 		}
+	}
+	if r.Action == boxoffice.ActionTakeBack || r.Action == boxoffice.ActionExchange {
+		all = slices.Concat(all, v.BrokenPromises(), tourWarnings(v, ev.BookingHolder(r.Booking)))
 	}
 	var over inventory.Outcome
 	if r.Action == boxoffice.ActionTakeBack && v.Seats().RefuseMore(v.No, ev.BookingHolder(r.Booking), 0, &over) != nil {

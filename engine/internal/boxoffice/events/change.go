@@ -86,6 +86,9 @@ func (m *Manager) plan(ctx context.Context, ref *catalog.Event, change Change) (
 	if len(fields.Append(nil, cmd)) > boxoffice.MaxCommand {
 		return nil, settings.ErrChannelsTooLarge
 	}
+	if !ref.Settings.Guarantees() {
+		warnings = append(warnings, next.GuaranteeWarnings(ref.Chart.Shown())...)
+	}
 	if !ref.Settings.IsUnprotected() {
 		warnings = append(warnings, next.GuestWarnings()...)
 	}
@@ -134,7 +137,7 @@ func (m *Manager) changed(ctx context.Context, ref *catalog.Event, change func(*
 	if err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(ref.Settings.CheckImmutable(next), next.CheckPrices(ref.Chart.Shown()), m.setRounding(ctx, next)); err != nil {
+	if err := cmp.Or(ref.Settings.CheckImmutable(next), next.CheckPrices(ref.Chart.Shown()), next.CheckGuarantee(ref.Chart.Shown()), m.setRounding(ctx, next)); err != nil {
 		return nil, err
 	}
 	if *channels, err = settings.ChannelChanges(ref.ID, ref.Chart, existingChannels, spec.Channels); err != nil {

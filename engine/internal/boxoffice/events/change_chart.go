@@ -109,7 +109,7 @@ func (m *Manager) checkChart(ctx context.Context, ref *catalog.Event, to Move) (
 		return nil, input.Invalid("renamed_categories", "has %d new names that the event has or once had, at most %d are allowed", len(merged), boxoffice.MaxMerged)
 	}
 	next := ref.Settings.OnChart(to.ChartID, x, to.Renamed, to.RenamedCategories, to.Prices)
-	if err := cmp.Or(next.CheckPrices(x.Shown()), m.setRounding(ctx, next)); err != nil {
+	if err := cmp.Or(next.CheckPrices(x.Shown()), next.CheckGuarantee(x.Shown()), m.setRounding(ctx, next)); err != nil {
 		return nil, err
 	}
 	if err := m.checkCharges(next.Pricing()); err != nil {

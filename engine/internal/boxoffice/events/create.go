@@ -112,7 +112,7 @@ func (m *Manager) create(ctx context.Context, set *settings.Settings, spec *even
 	if err != nil {
 		return nil, nil, err
 	}
-	if err := cmp.Or(set.CheckPrices(x), set.SetInitialChannels(spec.Channels, x), m.setRounding(ctx, set)); err != nil {
+	if err := cmp.Or(set.CheckPrices(x), set.CheckGuarantee(x), set.SetInitialChannels(spec.Channels, x), m.setRounding(ctx, set)); err != nil {
 		return nil, nil, err
 	}
 	place, err := newPlacement(set, sum, key)
@@ -132,7 +132,7 @@ func (m *Manager) create(ctx context.Context, set *settings.Settings, spec *even
 		return nil, nil, err
 	}
 	priceWarnings := slices.Concat(set.PriceWarnings(x.Chart()), set.PresalePriceWarnings(nil, m.Wall()), m.chargeWarnings(set))
-	return set, slices.Concat(priceWarnings, vouchers.WarningsOf(set.Vouchers), set.GuestWarnings()), m.place(ctx, place, key)
+	return set, slices.Concat(priceWarnings, vouchers.WarningsOf(set.Vouchers), set.GuestWarnings(), set.GuaranteeWarnings(x)), m.place(ctx, place, key)
 }
 
 // chartOf returns the chart of a new event. A standalone event gets an empty one, so that nothing else needs a case for it.

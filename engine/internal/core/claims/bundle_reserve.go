@@ -228,6 +228,7 @@ func IsRefusal(err error) bool {
 		inventory.ErrSeatsUnavailable, inventory.ErrVersionConflict, inventory.ErrLimitExceeded, inventory.ErrOrphanSeats, inventory.ErrNotOnSale,
 		inventory.ErrPartOfWhole, inventory.ErrUnknownChannel, inventory.ErrTooManyHolds, boxoffice.ErrSettingsChanged, boxoffice.ErrVoucherUsedUp,
 		boxoffice.ErrVoucherExpired, boxoffice.ErrVoucherTooSmall, boxoffice.ErrTypeNotOnSale, boxoffice.ErrTypeSoldOut, network.ErrPlaces,
+		inventory.ErrPromised,
 	} {
 		if errors.Is(err, refusal) {
 			return true

@@ -43,11 +43,25 @@ func (f *estimateInput) rate() (perSecond float64, measured bool) {
 }
 
 func inputOf(info *waitroom.RoomInfo) estimateInput {
-	return estimateInput{
+	f := estimateInput{
 		Waiting: int(info.Waiting), Possible: int(info.Possible), Admitted: int(info.AdmittedMinute), Near: int(info.Near), GaveUp: int(info.GaveUpNear),
 		Measured: time.Duration(info.WindowMS) * time.Millisecond, PerMin: float64(info.Pace), Turnover: turnover(&info.Config),
 		InBursts: isBallot(&info.Config), Free: max(int(info.Config.MaxActive)-int(info.Admitted)-int(info.InShop), 0),
 	}
+	if info.Config.Guarantee && int64(info.Covered) < int64(f.Free) {
+		f.followGuarantee(info)
+	}
+	return f
+}
+
+// followGuarantee shrinks the shop to as many buyers as the free places cover. The rate at which it has filled says nothing about
+// the rate at which they leave.
+func (f *estimateInput) followGuarantee(info *waitroom.RoomInfo) {
+	shop := info.Config
+	shop.MaxActive = info.Admitted + info.InShop + info.Covered
+	f.Free = int(info.Covered)
+	f.Turnover = turnover(&shop)
+	f.InBursts = f.InBursts || f.Measured < steadyAfter || f.Admitted <= int(info.Admitted+info.InShop)
 }
 
 // pace returns how fast the line moves. If the rate was not measured, it uses the settings: free places are filled at the

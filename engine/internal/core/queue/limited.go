@@ -34,6 +34,9 @@ func lackOfSpace(info *waitroom.RoomInfo) string {
 	if info.Admitted+info.InShop >= info.Config.MaxActive {
 		return "max_active"
 	}
+	if info.HeldByGuarantee {
+		return "guarantee"
+	}
 	return ""
 }
 

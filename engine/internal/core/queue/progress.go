@@ -128,6 +128,7 @@ func newDocument(info *waitroom.RoomInfo, now int64) *progress.Document {
 		SpreadSeconds:   max(min(int(info.InLobby+info.Waiting)/placesPerSecond, firstUse/2), 1),
 		Near:            max(min(int(info.Pace), f.Free+rate), minNear),
 	}
+	d.HeldByGuarantee = info.HeldByGuarantee
 	if IsPaused(info) {
 		d.Paused, d.PausedReason = true, info.Reason
 	}

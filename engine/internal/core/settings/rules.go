@@ -44,8 +44,8 @@ func (s *Settings) Rules() inventory.Rules {
 	r := inventory.Rules{Orphans: OrphanPolicies[s.Orphans], Gated: s.WaitingRoom != nil || s.Strategy == eventspec.ModeQueue}
 	if s.Limits != nil && s.Limits.PerHolder > 0 {
 		r.PerHolder = uint32(s.Limits.PerHolder)
-	} else if s.WaitingRoom != nil && s.WaitingRoom.InvitedOnly {
-		r.PerHolder = inventory.CountHolders // invitations may limit the seats of their holders
+	} else if s.WaitingRoom != nil && (s.WaitingRoom.InvitedOnly || s.WaitingRoom.PerHolder != 0) {
+		r.PerHolder = inventory.CountHolders // the room or its invitations limit the seats of holders
 	}
 	return r
 }
@@ -53,12 +53,15 @@ func (s *Settings) Rules() inventory.Rules {
 // HoldLimits returns the event's limits on holds in the log's form. If the event allows claims above a buyer's default limit of
 // held seats, that limit is raised to match.
 func (s *Settings) HoldLimits() (l inventory.HoldLimits) {
+	if n := s.tourLimit(); n > inventory.DefaultBuyerSeats {
+		l.BuyerSeats = uint32(n)
+	}
 	if s.Limits == nil {
 		return l
 	}
 	l.Life = uint32(s.Limits.MaxHoldSeconds)
 	if n := max(s.Limits.MinPerClaim, s.Limits.MaxPerClaim); n > inventory.DefaultBuyerSeats {
-		l.BuyerSeats = uint32(n)
+		l.BuyerSeats = max(l.BuyerSeats, uint32(n))
 	}
 	return l
 }

@@ -72,6 +72,7 @@ func fromSpec(spec *eventspec.Spec, old *Settings) (*Settings, error) {
 		input.OneOf("resale", s.Resale, eventspec.ResaleAlways, eventspec.ResaleWhenSoldOut, eventspec.ResaleOff),
 		checkLimits(s.Limits),
 		s.fillRoom(),
+		s.checkRoomLimits(),
 		s.fillCheckout(),
 		s.fillTypeLimits(),
 		s.fillPresales(spec.Channels, old),

@@ -105,6 +105,9 @@ func (f *ticketFollower) compute(d *progress.Document, lobby int) engine.Place {
 	case f.state == engine.QueueWaiting:
 		position := d.Position(f.place)
 		p.Position, p.Ahead = &position, new(position-1)
+		if d.HeldByGuarantee {
+			p.Reason = engine.ReasonGuarantee
+		}
 	case d.Phase == "line": // for this holder the draw lasts until the place is fetched
 		p.Phase, p.InLobby, p.ETA = "drawing", lobby, nil
 	default:

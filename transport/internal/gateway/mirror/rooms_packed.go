@@ -80,6 +80,9 @@ func (f *FoundPlace) fields(c *link.Packer, ticket string, last *FoundPlace) {
 	c.Text(&p.HoldID, (*string)(&p.NoHold))
 	c.Flags(&p.TypesDropped)
 	wishFields(c, p)
+	if link.PackPresent(c, &p.Guaranteed) {
+		link.PackNumber(c, p.Guaranteed)
+	}
 }
 
 // wishFields encodes or decodes what a holder can change while waiting. Equal values have equal bytes.

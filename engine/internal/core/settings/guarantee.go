@@ -1,0 +1,84 @@
+package settings
+
+import (
+	"fmt"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/eventspec"
+	"github.com/usherhq/usher/engine/internal/core/input"
+)
+
+// Guarantees reports whether the event's waiting room promises places to those whom it admits.
+func (s *Settings) Guarantees() bool { return s.WaitingRoom != nil && s.WaitingRoom.Guarantee }
+
+// tourLimit returns the limit per holder over all events of the waiting room; 0: there is none.
+func (s *Settings) tourLimit() int {
+	if s.WaitingRoom == nil {
+		return 0
+	}
+	return s.WaitingRoom.PerHolder
+}
+
+// MostPerHolder returns the stricter of the event's and its waiting room's limits per holder; 0: there is neither.
+func (s *Settings) MostPerHolder() int {
+	tour := s.tourLimit()
+	switch {
+	case s.Limits == nil || s.Limits.PerHolder == 0:
+		return tour
+	case tour == 0:
+		return s.Limits.PerHolder
+	}
+	return min(tour, s.Limits.PerHolder)
+}
+
+// checkRoomLimits rejects a waiting room's limit per holder that allows no claim, and a guarantee that could not be kept. The room has
+// its defaults.
+func (s *Settings) checkRoomLimits() error {
+	if tour := s.tourLimit(); tour != 0 && s.Limits != nil && tour < s.Limits.MinPerClaim {
+		return input.Invalid("limits.min_per_claim", "%d is more than waiting_room.per_holder, %d: nothing could be sold", s.Limits.MinPerClaim, tour)
+	}
+	const field = "waiting_room.guarantee"
+	switch {
+	case !s.Guarantees():
+		return nil
+	case s.WaitingRoom.Scope == eventspec.ScopeSeries:
+		return input.Invalid(field, `needs a waiting room of one event: set its scope to "event"`)
+	case s.MostPerHolder() == 0:
+		return input.Invalid(field, "needs limits.per_holder or waiting_room.per_holder, which says how many places a turn promises")
+	case s.Orphans == eventspec.OrphansForbid:
+		return input.Invalid(field, `cannot be combined with orphans "forbid", which can refuse the last free seats: use "avoid"`)
+	}
+	return nil
+}
+
+// CheckGuarantee rejects a chart on which a guarantee could not be kept.
+func (s *Settings) CheckGuarantee(x *chart.Index) error {
+	if s.Guarantees() && x.Chart().HasWhole() {
+		return input.Invalid("waiting_room.guarantee", "cannot be kept on a chart with tables or boxes that are sold whole, since their seats cannot be promised one by one")
+	}
+	return nil
+}
+
+// GuaranteeWarnings warns of seats that a guarantee counts although they do not suit every buyer.
+func (s *Settings) GuaranteeWarnings(x *chart.Index) []chart.Problem {
+	if !s.Guarantees() {
+		return nil
+	}
+	special := 0
+	for _, section := range x.Chart().Sections {
+		for _, row := range section.Rows {
+			for _, seat := range row.Seats {
+				if seat.Accessible || seat.Companion {
+					special++
+				}
+			}
+		}
+	}
+	if special == 0 {
+		return nil
+	}
+	return []chart.Problem{{
+		Where:   "waiting_room.guarantee",
+		Problem: fmt.Sprintf("the chart's wheelchair spaces and companion seats (%d) can be promised to any buyer while they are on general sale: keep them in a channel", special),
+	}}
+}

@@ -1,0 +1,121 @@
+package boxoffice
+
+import (
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// This file applies two rules of waiting rooms to changes of holds and bookings: the limit of a tour (shard/tour.go), and the promises of a
+// guarantee (shard/inventory/promises.go). The changes have passed all other checks.
+
+// refuseGrowthInTours returns inventory.ErrTourLimit if a hold, with the others of its bundle, may not be replaced by those of nights.
+func (o *Office) refuseGrowthInTours(event, hold uint32, nights []ChangeHold, out *shard.Result) error {
+	var gains []shard.Gain
+	for _, part := range o.seats.HoldParts(event, hold) {
+		if old, known := o.seats.Event(part.Event).Hold(part.Hold); known && old.State() == inventory.HoldHeld {
+			gains = append(gains, shard.Gain{Event: part.Event, Places: -int(inventory.People(old.Seats()))})
+		}
+	}
+	for i := range nights {
+		gains = append(gains, shard.Gain{Event: nights[i].Terms.Event, Places: int(inventory.People(nights[i].Seats))})
+	}
+	h, _ := o.seats.Event(event).Hold(hold)
+	for i := range nights {
+		if err := o.seats.RefuseTour(nights[i].Terms.Event, h.Holder(), &out.Outcome, gains...); err != nil {
+			out.Event = nights[i].Terms.Event
+			return err
+		}
+	}
+	return nil
+}
+
+// placeChange is what a change does to a booking's places at one night.
+type placeChange struct {
+	*ChangeTickets
+	free, take []uint32
+}
+
+func (c *ChangeTickets) placeChange(o *Office, now int64) placeChange {
+	before := c.before(o).List
+	free, take := TicketDifference(before, c.After(o, now, before))
+	return placeChange{c, free, take}
+}
+
+func (c *ChangeNights) placeChanges(o *Office, now int64) (changes []placeChange) {
+	for i := range c.Nights {
+		changes = append(changes, c.Nights[i].placeChange(o, now))
+	}
+	if c.To != nil {
+		before, after := c.To.tickets(o)
+		_, take := TicketDifference(before.List, after)
+		changes = append(changes, placeChange{ChangeTickets: &c.To.Night, take: take})
+	}
+	return changes
+}
+
+// refuseByRooms returns inventory.ErrTourLimit, inventory.ErrPromised or nil. mustPay means that the booking keeps its old places
+// beside the new ones until a payment succeeds.
+func (o *Office) refuseByRooms(now int64, changes []placeChange, mustPay bool, out *shard.Result) error {
+	if err := o.refuseByTours(changes, out); err != nil {
+		return err
+	}
+	for _, c := range changes {
+		if err := c.refusePromised(o, now, mustPay, out); err != nil {
+			out.Event = c.Event
+			return err
+		}
+	}
+	return nil
+}
+
+func (o *Office) refuseByTours(changes []placeChange, out *shard.Result) error {
+	var gains []shard.Gain
+	for _, c := range changes {
+		gains = append(gains, shard.Gain{Event: c.Event, Places: int(inventory.People(c.take)) - int(inventory.People(c.free))})
+	}
+	for i, c := range changes {
+		if c.Override || gains[i].Places <= 0 {
+			continue
+		}
+		holder := o.seats.Event(changes[0].Event).BookingHolder(changes[0].Booking) // a new night has no record yet
+		if err := o.seats.RefuseTour(c.Event, holder, &out.Outcome, gains...); err != nil {
+			out.Event = c.Event
+			return err
+		}
+	}
+	return nil
+}
+
+func (c placeChange) refusePromised(o *Office, now int64, mustPay bool, out *shard.Result) error {
+	e := o.seats.Event(c.Event)
+	if c.Override || !e.Guarantees(now) {
+		return nil
+	}
+	places := e.GeneralAmong(c.take, c.Channel)
+	if !mustPay && len(c.free) > 0 {
+		places -= e.GeneralOnReturn(e.Booking(c.Booking).Hold, e.BookingSeats(c.Booking), c.free)
+	}
+	return e.RefusePromised(now, nil, places, &out.Outcome)
+}
+
+// keepsAside reports whether the holds of a move still keep its new places from being promised.
+func (o *Office) keepsAside(r *moveRecord) bool {
+	for i, night := range r.Nights.all() {
+		if r.Holds[i] == 0 {
+			continue
+		}
+		if state, _, _ := o.seats.Event(night.Event).HoldState(r.Holds[i]); state != inventory.HoldHeld {
+			return false
+		}
+	}
+	return true
+}
+
+// roomsAllowPaid checks a move again when it has been paid. Places that were kept aside have not counted for their holder meanwhile.
+func (o *Office) roomsAllowPaid(now int64, r *moveRecord, keptAside bool) bool {
+	changes := r.Nights.placeChanges(o, now)
+	if keptAside {
+		return o.refuseByTours(changes, new(shard.Result)) == nil
+	}
+	return o.refuseByRooms(now, changes, false, new(shard.Result)) == nil
+}

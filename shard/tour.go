@@ -1,0 +1,121 @@
+package shard
+
+import (
+	"slices"
+
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// A tour is the events of a waiting room that has one limit per holder for all of them. It has no counts of its own: a check adds up
+// those of its nights, which follow from their holds and bookings. So it does not matter when the room was added, or whether a
+// night is evicted.
+
+// Tour describes such a limit. The zero value means that there is none.
+type Tour struct {
+	Limit  uint32   // most seats and places that one holder may have, held plus booked
+	Nights []uint32 // events; callers must not change them
+}
+
+// Tours says which events share a limit. It is replicated by the same log as the state, and locked with it. Commands and reads call it.
+type Tours interface {
+	// TourOf returns the tour of an event.
+	TourOf(event uint32) Tour
+	// IsCancelled reports whether an event was cancelled. Its places do not count, so that their holders can buy another night.
+	IsCancelled(event uint32) bool
+}
+
+// SetTours sets the source of tours. Without one, there are none.
+func (s *State) SetTours(t Tours) { s.tours = t }
+
+// TourOf returns the tour of an event. Read-only.
+func (s *State) TourOf(event uint32) Tour {
+	if s.tours == nil {
+		return Tour{}
+	}
+	return s.tours.TourOf(event)
+}
+
+// Gain is a change in the number of a holder's seats and places at one event.
+type Gain struct {
+	Event  uint32
+	Places int // negative for a loss
+}
+
+// RefuseTour returns inventory.ErrTourLimit if the gains of one command would take a holder beyond the limit of an event's tour.
+// out.Count is then what the holder has, and out.Number the limit. A change that adds nothing to the tour is always allowed. The
+// caller has ended expired holds. Read-only.
+func (s *State) RefuseTour(event uint32, holder []byte, out *inventory.Outcome, gains ...Gain) error {
+	tour := s.TourOf(event)
+	more := 0
+	for _, g := range gains {
+		if slices.Contains(tour.Nights, g.Event) && !s.tours.IsCancelled(g.Event) {
+			more += g.Places
+		}
+	}
+	if more <= 0 {
+		return nil
+	}
+	has := s.CountInTour(tour, func(night *inventory.Event) uint32 { return night.PlacesOf(holder) })
+	if has+uint32(more) <= tour.Limit {
+		return nil
+	}
+	out.Count = has
+	out.Number = tour.Limit
+	return inventory.ErrTourLimit
+}
+
+// CountInTour adds up a holder's places at the nights that count towards a tour's limit.
+func (s *State) CountInTour(tour Tour, placesAt func(night *inventory.Event) uint32) (places uint32) {
+	for _, no := range tour.Nights {
+		if !s.tours.IsCancelled(no) {
+			places += placesAt(s.at(no))
+		}
+	}
+	return places
+}
+
+// refuseSeatsInTour is RefuseTour for a new hold of one event.
+func (s *State) refuseSeatsInTour(event uint32, holder []byte, seats []uint32, out *inventory.Outcome) error {
+	return s.RefuseTour(event, holder, out, Gain{event, int(inventory.People(seats))})
+}
+
+// refuseItemInTour is RefuseTour for item i of a claim, together with the items that the claim takes before it.
+func (s *State) refuseItemInTour(c *Claim, i int, out *inventory.Outcome) error {
+	items := c.Items[:i+1]
+	if c.Any {
+		items = items[i:]
+	}
+	gains := make([]Gain, 0, MaxItems)
+	for k := range items {
+		people, _ := items[k].Check() // checkClaim has reported the error
+		gains = append(gains, Gain{items[k].Event, int(people)})
+	}
+	return s.RefuseTour(c.Items[i].Event, c.Holder, out, gains...)
+}
+
+// endExpiredInTour ends the expired holds of all nights of an event's tour, so that they no longer count.
+func (s *State) endExpiredInTour(now int64, event uint32) {
+	for _, no := range s.TourOf(event).Nights {
+		s.Sweep(now, no, int(never))
+	}
+}
+
+// tourIsDue reports whether endExpiredInTour may have something to do. Read-only.
+func (s *State) tourIsDue(now int64, event uint32) bool {
+	return slices.ContainsFunc(s.TourOf(event).Nights, func(no uint32) bool { return s.events[no] != nil && s.events[no].Due() <= now })
+}
+
+// tourIsOnSale reports whether claims still read an event's counts. The event then stays in memory, since each of them would load it.
+func (s *State) tourIsOnSale(event uint32) bool {
+	return slices.ContainsFunc(s.TourOf(event).Nights, func(no uint32) bool { return s.events[no] != nil && !s.events[no].SaleOver(s.now) })
+}
+
+// FollowRoom gives an event the rules of its waiting room. It changes no replicated state.
+func (s *State) FollowRoom(event uint32, rules inventory.RoomRules) {
+	if s.Archived(event) && s.tourIsOnSale(event) {
+		s.reload(event)
+	}
+	if e := s.events[event]; e != nil {
+		e.FollowRoom(rules)
+	}
+}
