@@ -2,6 +2,7 @@ package engine
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/core/catalog"
@@ -20,7 +21,7 @@ type Capacity struct {
 	// Evicted counts the events that this node has evicted from memory: see Config.ArchiveAfter.
 	Evicted int
 	// NeverEnding has the ids of the events that took place more than 30 days ago, but whose sale has not ended. They stay in
-	// memory until it has.
+	// memory until it has. Standalone waiting rooms are left out, since they are meant to stay open.
 	NeverEnding []string
 }
 
@@ -52,7 +53,8 @@ func (eng *Engine) Capacity(ctx context.Context) (c Capacity, _ error) {
 	}
 	caller := identityFrom(ctx)
 	for l := range past {
-		if !l.Halted && l.Active && (l.Offsale == 0 || l.Offsale > now.UnixMilli()) && caller.IsStaffOf(l.ID) {
+		isStandalone := !slices.ContainsFunc(l.Charts, func(u directory.ChartUse) bool { return u.ChartID != "" })
+		if !l.Halted && l.Active && !isStandalone && (l.Offsale == 0 || l.Offsale > now.UnixMilli()) && caller.IsStaffOf(l.ID) {
 			c.NeverEnding = append(c.NeverEnding, l.ID)
 		}
 	}

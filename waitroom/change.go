@@ -36,9 +36,11 @@ func (rs *Rooms) Reconfigure(now int64, event uint32, c *Config) {
 		r := rs.own(no)
 		r.openIfDue(now)
 		r.cfg.Session = c.Session
-		r.cfg.Auto = c.Auto
-		// Setting the limit again returns a pace that has become fixed to that limit.
-		r.set(now, &Set{Mask: SetNewPerMinute, NewPerMinute: r.cfg.NewPerMinute})
+		if r.cfg.Auto != c.Auto {
+			r.cfg.Auto = c.Auto
+			r.restartPace()
+		}
+		r.version++
 	}
 }
 

@@ -10,9 +10,10 @@
 //
 //  1. queue, if the event has a waiting room and there is a flood: the event has very many
 //     attempts a second, or it has a fair number of which most are lost (a crush), or
-//     booking has become slow. Holders in priority tiers are queued only at
-//     priority_factor times as many attempts, or when booking is slow. They do not wait
-//     because of a crush.
+//     booking has become slow. The claim then gets exactly the seats that it asks for. Holders in
+//     priority tiers keep the patterns below until there are priority_factor times as many
+//     attempts, or booking is slow. This sends nobody to the waiting room, and lets nobody
+//     past it: an event that has one requires an admission with every pattern.
 //  2. lease, for contested requests for several nights: one lost night makes the others
 //     worthless, so all are claimed at once for a short time and then renewed. A series of
 //     shows (a residency) counts as contested early, and also when few seats are left. A
@@ -27,8 +28,8 @@
 //  5. direct: exactly the seats asked for, all or none.
 //
 // The router never changes the seats of a request that does not accept this. For a request
-// that accepts "suggest", skip_locked only proposes other seats. The router never asks for
-// an admission where there is no waiting room; in a flood, the patterns after queue are then used.
+// that accepts "suggest", skip_locked only proposes other seats. The router never adds
+// a waiting room. In a flood without one it uses the patterns after queue, and its reason names the flood.
 //
 // # Thresholds of the default table
 //
@@ -37,8 +38,8 @@
 // [Table] explains each signal, and [DefaultTable] has the values.
 //
 // Rationale: A thousand attempts a second on one event is far below what the log can carry, and far above what a page
-// full of people causes by itself. It is the opening of a sale, or a bot. When four of five attempts fail, waiting in
-// line costs a buyer less than trying again. Where a quarter of attempts is lost, a request for three equally contested
+// full of people causes by itself. It is the opening of a sale, or a bot. When four of five attempts fail, the event
+// needs a waiting room. Where a quarter of attempts is lost, a request for three equally contested
 // nights fails more often than not (0.75³ = 42 % succeed), and the nights of a residency cannot be exchanged. A hotel
 // has other rooms for the same nights, so a stay may be optimistic for longer. Replacing seats costs nobody anything,
 // so skip_locked begins early. These values come from reasoning, not from measurements, and can be configured: see

@@ -11,14 +11,14 @@ type Table struct {
 	SkipLocked SkipLockedTable `json:"skip_locked"`
 }
 
-// QueueTable determines when there is a flood: so much load that buyers must go through the waiting room.
+// QueueTable determines when there is a flood: so much load that the event needs a waiting room.
 type QueueTable struct {
 	Rate      Band `json:"rate"`       // attempts a second
 	Crush     Band `json:"crush"`      // share of attempts lost; needs CrushRate as well
 	CrushRate Band `json:"crush_rate"` // attempts a second
 	Latency   Band `json:"latency_ms"` // p99 of booking, milliseconds
-	// PriorityTiers are queued later: at PriorityFactor (at least 1) times Rate, or when
-	// booking is slow.
+	// PriorityTiers get the pattern queue later: at PriorityFactor (at least 1) times Rate, or when
+	// booking is slow. They need an admission like everybody else.
 	PriorityTiers  []string `json:"priority_tiers"`
 	PriorityFactor float64  `json:"priority_factor"`
 }

@@ -220,6 +220,11 @@ func everyCommand() []Envelope {
 		{Cmd: &waitroom.Join{Room: 1, Marked: true, Entrants: []waitroom.Entrant{marked, {ID: [16]byte{6}}}}},
 		{Cmd: &waitroom.JoinInvited{Room: 1, Marked: true, Wide: true, Guests: []waitroom.Guest{{Entrant: marked, Code: "season17", Holder: "ada"}}}},
 		{Cmd: &shard.CancelSeats{Event: 1, Booking: 2, Keep: 3, KeepByNight: []int64{1, 0, 2}, Key: key}},
+		{Cmd: &waitroom.OpenRoom{ID: "a", Event: 1, Config: waitroom.Config{Standalone: true, PerHolder: 2, Guarantee: true}}},
+		{Cmd: &waitroom.Visit{Pass: waitroom.Pass{Room: 1, Ticket: 2}, Event: 3, Session: 4, Idle: 5}},
+		{Cmd: &boxoffice.ChangeEvent{Event: 1, Room: &boxoffice.RoomChange{
+			Open: waitroom.OpenRoom{ID: "a"}, Others: []boxoffice.RoomEvent{{Event: 2, IfVersion: 3, From: 4, To: 5, PerHolder: 6}}, Text: []byte("b"),
+		}}},
 	}
 }
 

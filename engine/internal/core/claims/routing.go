@@ -49,7 +49,11 @@ func (m *Router) Choose(events iter.Seq[*catalog.Event], request router.Inputs) 
 	}
 	in.WaitingRoom = in.WaitingRoom || gated
 	in.Tier, in.Accept, in.Nights, in.Party, in.NamedSeats = request.Tier, request.Accept, request.Nights, request.Party, request.NamedSeats
-	return router.Choose(&in, state, m.Table), nil
+	d := router.Choose(&in, state, m.Table)
+	if gated {
+		d.Because += "; every claim of this event needs an admission, whatever the load and the tier"
+	}
+	return d, nil
 }
 
 // Observe records how long a routed claim took.

@@ -33,7 +33,7 @@ type admissionResult struct {
 // admissionResults are the names of the rejections. The other results are granted and failed.
 var admissionResults = []admissionResult{
 	{"required", inventory.ErrAdmissionRequired}, {"invalid", queue.ErrInvalid}, {"foreign", waitroom.ErrOtherEvent},
-	{"expired", waitroom.ErrLapsed}, {"replayed", waitroom.ErrSessionOver},
+	{"expired", waitroom.ErrLapsed}, {"replayed", waitroom.ErrSessionOver}, {"in_use", waitroom.ErrInUse},
 }
 
 // NewCounts registers the metrics. patterns are the names of the allocation patterns, by number.
@@ -51,7 +51,7 @@ func NewCounts(reg *Registry, patterns []string) (*Counts, error) {
 	}, []string{"result"})
 	shown := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Namespace: "usher", Name: "admissions_shown_total",
-		Help: "Admission checks by result: granted, required (the request had no admission), invalid, foreign, expired, replayed, failed.",
+		Help: "Admission checks by result: granted, required (the request had no admission), invalid, foreign, expired, replayed, in_use, failed.",
 	}, []string{"result"})
 	if err := reg.Add(claims, routed, joins, shown); err != nil {
 		return nil, err
