@@ -699,6 +699,12 @@ admission_replayed:
   group: The waiting room
   cause: 'The admission''s session has ended because everything was booked, the buyer left, or it timed out.'
   do: 'Join the queue again.'
+admission_in_use:
+  status: 403
+  title: Another session uses the admission
+  group: The waiting room
+  cause: 'The admission was first verified with another `session`, usually because its link was shared.'
+  do: 'Send this visitor to the queue.'
 unknown_ticket:
   status: 404
   title: No such ticket

@@ -237,8 +237,10 @@ paths:
         - **[Channels](#channel)** are updated by name: `{"channels":{"fanclub":{"key":"a new secret"}}}` replaces a key, and
           `{"channels":{"fanclub":null}}` removes a channel. Seats removed from a channel go on general sale. If they are held or
           booked, they keep their price, and go on general sale if they are freed.
-        - `venue_id`, `chart_id`, `id_suffix`, `series`, `strategy` and `waiting_room` cannot be changed here. The
-          [waiting room's settings](/docs/api/waiting-room#change-the-settings) have their own operation.
+        - **A `waiting_room`** can be [added during the sale](/docs/reference/waiting-room#adding-and-changing-a-room), by default to
+          all nights of the event's series. Its `pace`, `session_seconds` and `return_urls` can be changed later. Its limits and its
+          state have [their own operation](/docs/api/waiting-room#change-the-settings).
+        - `venue_id`, `chart_id`, `id_suffix`, `series` and `strategy` cannot be changed here.
       parameters:
       - {$ref: '#/components/parameters/EventID'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
@@ -750,14 +752,14 @@ components:
     EventSpec:
       type: object
       additionalProperties: false
-      required: [venue_id, event_date, chart_id]
+      required: [venue_id, event_date]
       properties:
         venue_id: {type: string, description: 'Your own id for the venue: 1 to 64 characters from `A-Z a-z 0-9 . _ -`.'}
         event_date: {type: string, format: date, description: 'For example, `2030-05-01`.'}
         show_time: {type: string, description: 'The start time, such as `19:30`. It is part of the id, so a venue can have several events per day. Omit it for a hotel night.'}
         timezone: {type: string, default: UTC, description: 'The time zone of `event_date` and `show_time`, such as `Europe/Berlin`. See [when clocks change](/docs/reference/times-and-names#when-clocks-change).'}
         id_suffix: {type: integer, format: int64, minimum: 2, maximum: 99, description: 'Is appended to the id, as in `hall:2030-05-01:19:30_2`. A postponed or cancelled event keeps its id, so another event at its old date and time needs a suffix.'}
-        chart_id: {type: string, description: The seat map.}
+        chart_id: {type: string, description: 'The seat map. Required, except with `waiting_room.standalone`.'}
         name: {type: string, description: 'The display name, at most 200 bytes.'}
         unpublished: {type: boolean, default: false, description: 'Hides the event from everybody without a key for it.'}
         series: {type: string, description: 'Groups related events, such as the nights of a tour, so that they can share a waiting room. Each [organizer](/docs/operations/organizers#series) has its own series of a name. Same format as `venue_id`.'}
@@ -835,6 +837,7 @@ components:
       properties:
         event_date: {type: string, format: date, description: The new date of a postponed event.}
         timezone: {type: string, description: The corrected time zone.}
+        waiting_room: {type: object, additionalProperties: true, description: 'A [WaitingRoom](#waitingroom) for an event that has none, or else the fields to change.'}
         show_time: {oneOf: [{type: string}, {type: 'null'}]}
         name: {oneOf: [{type: string}, {type: 'null'}]}
         unpublished: {oneOf: [{type: boolean}, {type: 'null'}]}
@@ -1101,6 +1104,7 @@ components:
           additionalProperties: {type: string}
         pace: {type: string, enum: [fixed, auto], default: fixed, description: '`auto` lowers the admission rate below `new_per_minute` while claims are slow (p99 above 250 ms), and raises it when they recover.'}
         scope: {type: string, enum: [event, series], description: 'With `series`, up to 64 events of a series share one waiting room, with one place and one admission per buyer. Their `waiting_room` settings must be identical. Defaults to `series` if the event belongs to one.'}
+        standalone: {type: boolean, default: false, description: 'Makes the event [only a queue](/docs/reference/waiting-room#standalone-waiting-room), without a chart, stock or default end, and turns `guest_checkout` on. A request may then leave out `max_active` (500) and `new_per_minute` (600).'}
         invited_only: {type: boolean, default: false, description: 'Only people with an [invitation](/docs/reference/waiting-room#invitations) code may join.'}
         return_urls:
           type: array
@@ -1118,7 +1122,7 @@ components:
         show_time: {type: string}
         timezone: {type: string}
         starts_at: {type: string, format: date-time, description: 'The beginning of `event_date` in `timezone` if the event has no `show_time`.'}
-        chart_id: {type: string}
+        chart_id: {type: string, description: Empty for a standalone waiting room.}
         chart_sha256: {type: string, description: 'Identifies the event''s chart, for [`GET /v1/charts/{chart_id}?sha256=`](/docs/api/charts#read-a-chart).'}
         name: {type: string}
         unpublished: {type: boolean}

@@ -143,6 +143,9 @@ tags:
     `routing` in the response says which mode was chosen and why. A claim on several contested events becomes a lease, and the
     response has `mode` set to `lease`. This lease lasts as long as a normal hold, but requires its token at every later step.
 
+    `auto` sends nobody to a waiting room, and lets nobody past one. In a flood, it chooses `queue` for an event that has a room,
+    and the claim gets exactly its seats. Without a room, `routing` names the flood, and you can [add one](/docs/guides/rush).
+
     ## Limits on holds
 
     | | a buyer's token | an API key |
@@ -581,7 +584,7 @@ components:
         orphans: {type: string, enum: [allow, avoid, forbid], description: 'Whether the claim may leave isolated single seats. It can tighten the event''s rule but not relax it.'}
         channel_key: {type: string, minLength: 1, maxLength: 128, description: 'Unlocks the seats of a [channel](/docs/api/events#block-seats). The claim can include other seats too.'}
         package: {type: string, minLength: 1, description: 'Holds the seats on all remaining nights of this [package](/docs/api/seasons#sell-a-package) of the event''s series. Cannot be combined with `items`, `expected` or `if_version`.'}
-        tier: {type: string, description: 'The holder''s tier, for mode `auto`. Under heavy demand, `gold` and `platinum` holders are sent to the waiting room later than others.'}
+        tier: {type: string, description: 'The holder''s tier, for mode `auto`. In a flood at an event with a waiting room, `gold` and `platinum` holders get substitutes and leases for longer than others. It never replaces an admission. For priority in the line, join with a [tier](/docs/reference/waiting-room#tiers).'}
         items: {type: array, items: {$ref: '#/components/schemas/ItemRequest'}, minItems: 1, maxItems: 64, description: 'One item per event, for a multi-event claim. All events must use the same currency.'}
         any_of: {type: boolean, default: false, description: 'Hold only the first available entry of `items`.'}
         same_seats: {type: boolean, default: false, description: 'Hold the same seats for all `items`. The items must have the same `best`, and their events the same chart.'}
