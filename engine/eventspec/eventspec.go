@@ -104,7 +104,7 @@ type WaitingRoom struct {
 	Scope string `json:"scope,omitempty"`
 	// ReturnURLs are where the queue page may send holders after admission, at most 16 of 500 bytes each:
 	// absolute https URLs (http on loopback only) without a query. Each also allows all paths below its
-	// own; see AllowsReturn.
+	// own; see AllowsReturn. A standalone room also accepts http, and a bare path for the page's own origin.
 	ReturnURLs []string `json:"return_urls,omitempty"`
 	// InvitedOnly admits only holders with an invitation code; see Engine.Invite.
 	InvitedOnly bool `json:"invited_only,omitempty"`
@@ -127,7 +127,7 @@ const (
 // AllowsReturn reports whether an admitted holder may be sent to the address raw: its scheme, host and port
 // must be those of one of ReturnURLs, and its path must be equal to that URL's or below it.
 func (w *WaitingRoom) AllowsReturn(raw string) bool {
-	return w != nil && input.AllowsReturn(w.ReturnURLs, raw)
+	return w != nil && input.AllowsReturn(w.ReturnURLs, raw, w.Standalone)
 }
 
 // Channel reserves seats for buyers who know its key. A new channel needs Key, and SeatIDs, Sections or a Presale of all seats.

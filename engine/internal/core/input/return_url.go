@@ -15,7 +15,10 @@ import (
 const maxReturnURLLen = 500 // bytes
 
 // ParseReturnURL parses an address to which an admitted holder may be sent. The error says what is wrong with it.
-func ParseReturnURL(raw string) (*url.URL, error) {
+//
+// A standalone room guards a site as it is, and its admissions claim nothing. So it also accepts plain HTTP, and a bare path, which leads
+// to the queue page's own origin.
+func ParseReturnURL(raw string, standalone bool) (*url.URL, error) {
 	if len(raw) > maxReturnURLLen {
 		return nil, fmt.Errorf("has %d bytes; at most %d are allowed", len(raw), maxReturnURLLen)
 	}
@@ -24,13 +27,14 @@ func ParseReturnURL(raw string) (*url.URL, error) {
 		return nil, errors.New("contains characters that are not allowed in a URL")
 	}
 	u, err := url.Parse(raw)
+	barePath := standalone && strings.HasPrefix(raw, "/") && !strings.HasPrefix(raw, "//")
 	switch {
 	case err != nil:
 		return nil, errors.New("is not a URL")
-	case u.Hostname() == "" || u.Opaque != "" || u.User != nil || strings.Contains(raw, "#"):
+	case u.Hostname() == "" && !barePath || u.Opaque != "" || u.User != nil || strings.Contains(raw, "#"):
 		return nil, errors.New("must be an absolute URL with a host, and without user or fragment")
-	case u.Scheme != "https" && !(u.Scheme == "http" && isLoopback(u.Hostname())):
-		return nil, errors.New("is not https; http is allowed only for localhost")
+	case !barePath && u.Scheme != "https" && !(u.Scheme == "http" && (standalone || isLoopback(u.Hostname()))):
+		return nil, errors.New("is not https; http is allowed only for localhost, and in a standalone room")
 	case u.Path != "" && strings.TrimSuffix(path.Clean(u.Path), "/") != strings.TrimSuffix(u.Path, "/") || u.RawPath != "":
 		return nil, errors.New("has a path with escapes, empty segments or dot segments")
 	}
@@ -39,13 +43,13 @@ func ParseReturnURL(raw string) (*url.URL, error) {
 
 // AllowsReturn reports whether an admitted holder may be sent to the address raw: its scheme, host and port must be those
 // of an allowed one, and its path must be equal to that one's or below it.
-func AllowsReturn(allowed []string, raw string) bool {
-	u, err := ParseReturnURL(raw)
+func AllowsReturn(allowed []string, raw string, standalone bool) bool {
+	u, err := ParseReturnURL(raw, standalone)
 	if err != nil {
 		return false
 	}
 	return slices.ContainsFunc(allowed, func(text string) bool {
-		a, err := ParseReturnURL(text)
+		a, err := ParseReturnURL(text, standalone)
 		return err == nil && origin(a) == origin(u) && isBelow(u.Path, a.Path)
 	})
 }

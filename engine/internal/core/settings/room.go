@@ -126,7 +126,7 @@ func (w *room) checkReturnURLs() error {
 		return input.Invalid("return_urls", "%d URLs, at most %d are allowed", len(w.ReturnURLs), maxReturnURLs)
 	}
 	for i, raw := range w.ReturnURLs {
-		u, err := input.ParseReturnURL(raw)
+		u, err := input.ParseReturnURL(raw, w.Standalone)
 		if err == nil && (u.RawQuery != "" || u.ForceQuery) {
 			err = errors.New("has a query; only scheme, host, port and the beginning of the path are allowed")
 		}
