@@ -62,6 +62,9 @@ func (eng *Engine) QueuePlaces(ctx context.Context, tickets []string, answer fun
 
 // cachedRoom returns the waiting room of an event that everybody may see, or nil if the request might have to wait for more than its join.
 func (e *instance) cachedRoom(r *JoinRequest) *catalog.Room {
+	if r.VisitorAddress.IsValid() {
+		return nil
+	}
 	if ref := e.catalog.Cached(r.EventID); ref != nil && !ref.Settings.Unpublished && !mayJoinChannel(ref, r) && r.Email == "" {
 		return ref.Room.Load()
 	}

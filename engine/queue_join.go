@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 
@@ -42,6 +43,9 @@ type JoinRequest struct {
 	// Email is told of the admission, if the holder gets mail: see EventSpec.MailTo. It needs WaitingRoom.FirstUseSeconds above 300.
 	// A guest who has confirmed an address can give no other. Language is as in OrderDetails.
 	Email, Language string
+	// VisitorAddress is the IP address of a visitor for whom a backend joins. If it is set, the holder counts as an anonymous guest of
+	// that address's network, so the event must accept such guests. A guest's own join ignores it.
+	VisitorAddress netip.Addr
 }
 
 // Join gives the holder a place in the event's waiting room, or returns the place that the holder has. It is safe to
@@ -53,6 +57,8 @@ func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 	ref, room, err := e.eventRoom(ctx, r.EventID)
 	if err == nil && identityFrom(ctx).IsGuest() {
 		r.Nights, err = e.guestNights(ctx, ref, identityFrom(ctx).Holder, r.Nights)
+	} else if err == nil && r.VisitorAddress.IsValid() {
+		r.Nights, err = e.guestNights(ctx, ref, "", r.Nights)
 	} else if err == nil && len(r.Nights) == 0 && identityFrom(ctx).Limited() {
 		var sharing []*catalog.Event
 		sharing, err = e.sharingRoom(ctx, ref)
@@ -73,6 +79,9 @@ func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 		return Place{}, err
 	}
 	entrant.Mark = markOf(ctx, e.replicas)
+	if entrant.Mark == 0 && r.VisitorAddress.IsValid() {
+		entrant.Mark = guests.VisitorMark(e.replicas, r.VisitorAddress)
+	}
 	var got waitroom.Joined
 	guest, err := checkedGuest(ctx, room, entrant, &r)
 	if err == nil {

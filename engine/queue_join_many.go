@@ -33,7 +33,7 @@ type Joined struct {
 }
 
 // JoinMany joins many holders at once, at most 1,048,576. It is meant for imports and benchmarks. The
-// EventID of each request must be empty or eventID, and it can have no channel and no Email.
+// EventID of each request must be empty or eventID, and it can have no channel, no Email and no VisitorAddress.
 // Results are in the order of rs; the order of these
 // holders in the line is not defined.
 //
@@ -106,6 +106,9 @@ func (m *manyJoins) check() error {
 		r := &m.rs[i]
 		if r.EventID != "" && r.EventID != m.eventID {
 			return input.Invalid(fmt.Sprintf("entrants[%d].event_id", i), "%q is not the event %s", r.EventID, m.eventID)
+		}
+		if r.VisitorAddress.IsValid() {
+			return input.Invalid(fmt.Sprintf("entrants[%d].visitor_address", i), "is accepted only by Join and JoinEach")
 		}
 		if r.ChannelKey != "" || r.Channel != "" || len(r.Channels) > 0 || r.Email != "" {
 			return input.Invalid(fmt.Sprintf("entrants[%d]", i), "has a channel or an e-mail address, which need Join or JoinEach")

@@ -565,8 +565,9 @@ components:
           items: {$ref: '#/components/schemas/EventID'}
           description: 'For a series waiting room: the events that the buyer wants, in order of preference. Only the first four are ranked. Defaults to all events that the token or key is for.'
         invitation: {type: string, description: 'The buyer''s [invitation](/docs/reference/waiting-room#invitations) code. Required only if the waiting room is `invited_only`. Case, spaces and dashes are ignored.'}
-        return_url: {type: string, format: uri, description: 'Where to redirect the buyer on admission. It must match the event''s `return_urls`. It can have a query, but not the parameters `usher_token` or `usher_ticket`.'}
+        return_url: {type: string, format: uri-reference, description: 'Where to redirect the buyer on admission. It must match the event''s `return_urls`. It can have a query, but not the parameters `usher_token` or `usher_ticket`.'}
         request: {$ref: '#/components/schemas/QueueRequest'}
+        visitor_address: {type: string, description: 'The IP address of a visitor for whom a backend joins. The holder then counts as an anonymous guest of that [network](/docs/reference/networks), with its share, its rate limits of joins and the bot check. The event needs `guest_checkout`. A buyer''s token cannot send it.'}
         channel_key: {type: string, minLength: 1, description: 'Joins the line of the channel with this key. Claims with its admission need the key too. Wrong keys count against the same rate limit as in claims.'}
         channel: {type: string, description: 'Joins the line of the channel with this name. A buyer''s token must name it. An API key can name any, so a shop must not pass this field on from its buyers. `""` joins the general line, whatever the token names.'}
         email: {type: string, maxLength: 254, description: 'Where to announce the admission, if the buyer [gets mail](/docs/api/mail#who-gets-mail). Only if `first_use_seconds` is above 300. A guest who has confirmed an address can give no other.'}
@@ -651,7 +652,7 @@ components:
         expires_at: {type: string, format: date-time, description: 'While `admitted`: the deadline for starting the session or, if `session_started`, when it ends.'}
         session_started: {type: boolean, description: 'The session was started by the first hold or by [`start`](/docs/api/waiting-room#verify-an-admission).'}
         server_time: {type: string, format: date-time}
-        redirect_url: {type: string, format: uri, description: 'Where to redirect the admitted buyer: the request''s `return_url`, with `usher_token` and `usher_ticket` added to the query.'}
+        redirect_url: {type: string, format: uri-reference, description: 'Where to redirect the admitted buyer: the request''s `return_url`, with `usher_token` and `usher_ticket` added to the query.'}
     VerifyRequest:
       type: object
       additionalProperties: false

@@ -68,6 +68,9 @@ func readJoin(c *Request) joinRequest {
 		r.Nights = body.Texts("nights")
 	}
 	r.returnURL = body.OptionalText("return_url")
+	if body.Has("visitor_address") {
+		r.VisitorAddress = readVisitorAddress(c)
+	}
 	if body.Has("request") {
 		r.Request = request.SeatRequest(body.Object("request"))
 	}
@@ -90,6 +93,9 @@ func readJoin(c *Request) joinRequest {
 
 func joinInScope(c *Request, r joinRequest) error {
 	i := c.Caller.Identity
+	if r.VisitorAddress.IsValid() && i != nil && !i.May(access.Run) {
+		return errVisitorAddress
+	}
 	return cmp.Or(scope.CheckEvents(i, r.EventID), scope.CheckEvents(i, r.Nights...), scope.CheckHolder(i, r.HolderID),
 		scope.CheckTier(i, r.Tier), scope.CheckChannel(i, r.Channel))
 }
@@ -108,6 +114,9 @@ func (a *API) join(ctx context.Context, r joinRequest) (placed, error) {
 func (a *API) checkJoin(ctx context.Context, r *joinRequest) (err error) {
 	if err := a.checkReturn(ctx, r.EventID, r.returnURL); err != nil {
 		return err
+	}
+	if r.VisitorAddress.IsValid() {
+		ctx = asVisitor(ctx, r.HolderID, r.VisitorAddress)
 	}
 	action := botcheck.Join
 	if r.Request != nil || r.ChannelKey != "" { // otherwise these would hold seats and try keys without the check of claims

@@ -73,7 +73,9 @@ func (a *API) isPublicHere(ctx context.Context, eventID string) bool {
 
 // readQuickJoin decodes and checks a join for a published event in the caller's scope.
 func (a *API) readQuickJoin(c *Request) (r joinRequest, _ error) {
-	solution, challenged := request.First(c.Header.Values(botcheck.Header)), a.People.Asks(c.Caller, botcheck.Join) || a.People.Asks(c.Caller, botcheck.Hold)
+	solution := request.First(c.Header.Values(botcheck.Header))
+	// A backend is not challenged itself, but it can pass on the solution of a visitor.
+	challenged := solution != "" || a.People.Asks(c.Caller, botcheck.Join) || a.People.Asks(c.Caller, botcheck.Hold)
 	if challenged && !botcheck.IsQuick(solution) {
 		return r, ErrNotAsync
 	}

@@ -22,6 +22,11 @@ func Mark(set *replicas.Set, holder string, from netip.Addr) network.Mark {
 	return network.NewMark(NetworkID(secret, from), IsConfirmed(holder))
 }
 
+// VisitorMark returns the mark of an anonymous guest at an address.
+func VisitorMark(set *replicas.Set, from netip.Addr) network.Mark {
+	return Mark(set, anonymousPrefix, from)
+}
+
 // NetworkID returns the keyed hash of an address's network; 0 if the network is unknown or s is nil. Ids are stored, so what goes
 // into them never changes. The input is one block of SHA-256, which HMAC would make four.
 func NetworkID(s *directory.GuestSecret, a netip.Addr) network.ID {

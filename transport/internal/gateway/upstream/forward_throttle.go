@@ -62,6 +62,9 @@ func (t *throttle) note(c *link.Client, class Class, res link.Response) {
 	if res.Status != http.StatusTooManyRequests {
 		return
 	}
+	if access.IsSecret(request.BearerToken(c.Authorization)) {
+		return // a backend has met the limit of one visitor, which must not stop its other visitors
+	}
 	var doc struct{ Detail string }
 	_ = json.Unmarshal(res.Body, &doc)
 	who := throttleKey{class: class}
