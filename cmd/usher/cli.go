@@ -8,6 +8,7 @@ import (
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/commands"
+	"github.com/usherhq/usher/cmd/usher/internal/protect"
 	"github.com/usherhq/usher/cmd/usher/internal/server"
 	"github.com/usherhq/usher/cmd/usher/internal/tools/bench"
 	"github.com/usherhq/usher/cmd/usher/internal/tools/crowd"
@@ -36,6 +37,7 @@ type eventReader interface {
 type rootCmd struct {
 	Serve    serveCmd             `cmd:"" help:"Run a node, which keeps its data on disk and serves the API, the web page, and the operations listener."`
 	Gateway  gatewayCmd           `cmd:"" help:"Run a gateway, which serves the crowd in front of the nodes and keeps no data."`
+	Protect  protect.Cmd          `cmd:"" help:"Put a waiting room in front of any website, as a reverse proxy or as forward auth."`
 	Config   configCmd            `cmd:"" help:"Check and print the configuration of a node or a gateway."`
 	Demo     demo.Cmd             `cmd:"" help:"Try Usher: a stadium and a theatre on sale, with three replicas in this process and simulated buyers."`
 	Chart    commands.ChartCmd    `cmd:"" help:"Seat maps."`

@@ -32,7 +32,7 @@ func (f *LogFlags) Logger(w io.Writer) *slog.Logger {
 // LogsJSON reports whether a command line asks for logs as JSON. It reads the arguments before they
 // are parsed, so that errors in them are written as JSON too. inFile is the format in the configuration file, as far as it is known.
 func LogsJSON(args []string, inFile string) bool {
-	if len(args) == 0 || args[0] != "serve" && args[0] != "gateway" { // the only commands with LogFlags
+	if len(args) == 0 || args[0] != "serve" && args[0] != "gateway" && args[0] != "protect" { // the only commands with LogFlags
 		return false
 	}
 	const flag = "--log-format"

@@ -1,0 +1,62 @@
+package protect
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/cmd/usher/internal/protect/gate"
+	"github.com/usherhq/usher/engine"
+)
+
+const checkTimeout = 3 * time.Second
+
+// useCluster points the gate at --event.
+func (c *Cmd) useCluster(ctx context.Context, config *gate.Config) error {
+	api, err := c.API()
+	if err != nil {
+		return err
+	}
+	config.Server = api.Name()
+	config.EventID = c.Event
+	config.QueueURL = c.QueueURL
+	if c.KeyFile != "" {
+		if config.Key, err = client.ReadKey(c.KeyFile); err != nil {
+			return err
+		}
+	}
+
+	// A wrong event or key stops the start. An outage does not, because the site would then be down with the cluster.
+	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
+	defer cancel()
+	var event engine.Event
+	err = c.ReadEvent(ctx, c.Event, &event)
+	if err == nil {
+		if err := checkEvent(&event); err != nil {
+			return err
+		}
+		// An empty report needs the same permission as the gate's other calls.
+		_, err = client.Send(ctx, c.ServerFlag, client.Post(client.EventPath(c.Event)+"/room/health", map[string]int{"requests": 0, "slow": 0}), nil)
+	}
+	problem, refused := errors.AsType[*client.Problem](err)
+	if refused && problem.Status < 500 && problem.Status != http.StatusTooManyRequests {
+		return err
+	}
+	if err != nil {
+		config.Logger.Warn("usher: the cluster is unavailable; starting without it", "error", err)
+	}
+	return nil
+}
+
+func checkEvent(e *engine.Event) error {
+	switch {
+	case e.WaitingRoom == nil || !e.WaitingRoom.Standalone:
+		return fmt.Errorf("--event %s has no standalone waiting room: create one with usher event create --room-standalone", e.EventID)
+	case len(e.WaitingRoom.ReturnURLs) == 0:
+		return fmt.Errorf("--event %s cannot send visitors back: run usher event change %[1]s --room-return-url https://YOUR-SITE%s", e.EventID, gate.Prefix)
+	}
+	return nil
+}

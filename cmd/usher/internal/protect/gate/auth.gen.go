@@ -1,0 +1,100 @@
+// Code generated from transport/client/gate by go generate. DO NOT EDIT.
+
+package gate
+
+import (
+	"cmp"
+	"net/http"
+	"net/url"
+	"strings"
+)
+
+// Each kind of proxy has its own paths and headers. A proxy overwrites only the headers that it knows, so with one path for all, a
+// visitor could describe another request in the headers of another proxy.
+const (
+	authPath = Prefix + "auth"
+
+	// nginx turns a redirect from auth_request into a 500. So it gets only a status, and fetches the response as an error page.
+	nginxCheckPath = Prefix + "nginx/check"
+	nginxReplyPath = Prefix + "nginx/reply"
+	nginxHeader    = "Usher-Request" // "$scheme $request"
+)
+
+// ForwardAuth returns a handler for a proxy that asks before each request whether to pass it on. The proxy must also route the paths
+// below [Prefix] to it. The handler does not see the site's responses, so it reports no health.
+func (g *Gate) ForwardAuth() http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Cache-Control", "no-store")
+		switch r.URL.Path {
+		case authPath:
+			g.serveAuth(w, r)
+		case nginxCheckPath, nginxReplyPath:
+			g.serveNginx(w, r)
+		default:
+			g.serveOwn(w, r)
+		}
+	})
+}
+
+// serveAuth is for Caddy and Traefik, which send any response but a 2xx on to the visitor.
+func (g *Gate) serveAuth(w http.ResponseWriter, r *http.Request) {
+	original := describedRequest(r, r.Header.Get("X-Forwarded-Method"), r.Header.Get("X-Forwarded-Uri"))
+	if original == nil {
+		http.Error(w, "the proxy must send X-Forwarded-Method and X-Forwarded-Uri", http.StatusBadRequest)
+		return
+	}
+	original.Host = cmp.Or(r.Header.Get("X-Forwarded-Host"), r.Host)
+	if !g.authorize(w, original) {
+		g.turnAway(w, original)
+	}
+}
+
+func (g *Gate) serveNginx(w http.ResponseWriter, r *http.Request) {
+	if r.ContentLength != 0 {
+		w.Header().Set("Connection", "close") // auth_request announces the body but sends none, and net/http must not wait for it
+	}
+	var original *http.Request
+	words := strings.FieldsFunc(r.Header.Get(nginxHeader), func(c rune) bool { return c == ' ' })
+	if len(words) == 4 { // scheme, method, target and protocol
+		original = describedRequest(r, words[1], words[2])
+	}
+	if original == nil {
+		http.Error(w, `nginx must send the header `+nginxHeader+` "$scheme $request"`, http.StatusBadRequest)
+		return
+	}
+
+	allowed := g.authorize(w, original)
+	switch {
+	case r.URL.Path == nginxCheckPath && allowed:
+		w.WriteHeader(http.StatusOK)
+	case r.URL.Path == nginxReplyPath && !allowed:
+		g.turnAway(w, original)
+	default: // the check has failed, or nginx wants the error page for a 401 of its own, as from auth_basic
+		w.WriteHeader(http.StatusUnauthorized)
+	}
+}
+
+// describedRequest returns the visitor's request that a proxy asks about, or nil if the description is malformed.
+func describedRequest(r *http.Request, method, target string) *http.Request {
+	u, err := url.ParseRequestURI(target)
+	if err != nil || method == "" {
+		return nil
+	}
+	original := r.WithContext(r.Context())
+	original.Method = method
+	original.RequestURI = target
+	original.URL = u
+	return original
+}
+
+// authorize reports whether a request may reach the site. A path of Config.Done ends the turn at once.
+func (g *Gate) authorize(w http.ResponseWriter, r *http.Request) bool {
+	kind := g.paths.classify(r.URL)
+	if kind.guarded && !g.admits(r) {
+		return false
+	}
+	if kind.done {
+		g.Done(w, r)
+	}
+	return true
+}

@@ -1,0 +1,100 @@
+// Code generated from transport/client/gate by go generate. DO NOT EDIT.
+
+package gate
+
+import (
+	"cmp"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"net/netip"
+	"net/url"
+	"strings"
+	"time"
+)
+
+// Config configures a [Gate]. Server and EventID are required.
+type Config struct {
+	Server  string // a node or a gateway, such as https://tickets.example.com
+	Key     string // the secret of an API key with the role box-office or shop; not needed for a server without keys
+	EventID string // an event with a standalone waiting room, whose return_urls have the site's origin followed by Prefix
+
+	// QueueURL is where browsers reach Usher's page; Server if empty. It is a path if the site serves that page itself, and the event's
+	// return_urls then need only Prefix.
+	QueueURL string
+	// Secret signs the passes. It has at least 16 bytes, and is the same for all gates of a site. The default is Key, or else a random
+	// secret. After a change, visitors get a new pass with their next page, and keep their turn.
+	Secret string
+
+	// Each of these paths also stands for the paths below it. There are no wildcards.
+	Guard    []string // need a pass, in any letter case; all paths if empty
+	Except   []string // need none, unless a longer path of Guard matches too
+	Done     []string // end the visitor's turn, unless the site responds with an error
+	LongPoll []string // are slow on purpose, and so are not measured
+
+	// Idle is how long a visitor keeps their place without a request for a guarded path: 1 s to 12 h; 5 min if 0.
+	Idle time.Duration
+	// Slow is the time to the first byte from which a response counts as slow; 2 s if 0.
+	Slow time.Duration
+	// FailOpen lets new visitors in while Usher is unavailable. Without it, they get a 503. Visitors who are inside stay in either case.
+	FailOpen bool
+	// TrustedProxies are the networks whose X-Forwarded-For header tells the visitor's address.
+	TrustedProxies []netip.Prefix
+
+	Timeout   time.Duration     // of a call to Usher; 3 s if 0
+	Transport http.RoundTripper // for calls to Usher; a copy of http.DefaultTransport if nil
+	Logger    *slog.Logger      // slog.Default() if nil
+}
+
+func (c Config) withDefaults() Config {
+	c.Server = strings.TrimRight(strings.TrimSpace(c.Server), "/")
+	c.Key = strings.TrimSpace(c.Key)
+	c.QueueURL = strings.TrimRight(cmp.Or(c.QueueURL, c.Server), "/") + "/"
+	c.Secret = cmp.Or(c.Secret, c.Key, rand.Text())
+	c.Idle = cmp.Or(c.Idle, 5*time.Minute)
+	c.Slow = cmp.Or(c.Slow, 2*time.Second)
+	c.Timeout = cmp.Or(c.Timeout, 3*time.Second)
+	c.Logger = cmp.Or(c.Logger, slog.Default())
+	if len(c.Guard) == 0 {
+		c.Guard = []string{"/"}
+	}
+	return c
+}
+
+func (c Config) validate() error {
+	switch {
+	case !isBaseURL(c.Server):
+		return errors.New("gate: Config.Server must be a URL such as https://tickets.example.com")
+	case !isBaseURL(c.QueueURL) && isAmbiguous(c.QueueURL):
+		return errors.New("gate: Config.QueueURL must be a URL or a path, without a query")
+	case c.EventID == "":
+		return errors.New("gate: Config.EventID is missing")
+	case strings.ContainsFunc(c.Key, func(r rune) bool { return r <= ' ' || r > '~' }):
+		return errors.New("gate: Config.Key must be an API key's secret without spaces, such as usk_…")
+	case len(c.Secret) < 16:
+		return errors.New("gate: Config.Secret must have at least 16 bytes")
+	case c.Idle < time.Second || c.Idle > 12*time.Hour:
+		return fmt.Errorf("gate: Config.Idle %v: want 1s to 12h", c.Idle)
+	case c.Slow < 0:
+		return fmt.Errorf("gate: Config.Slow %v is negative", c.Slow)
+	case c.Timeout < 0:
+		return fmt.Errorf("gate: Config.Timeout %v is negative", c.Timeout)
+	}
+	return cmp.Or(checkPaths("Guard", c.Guard), checkPaths("Except", c.Except), checkPaths("Done", c.Done), checkPaths("LongPoll", c.LongPoll))
+}
+
+func isBaseURL(text string) bool {
+	u, err := url.Parse(text)
+	return err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != "" && u.User == nil && !strings.ContainsAny(text, "?#")
+}
+
+func checkPaths(field string, list []string) error {
+	for _, path := range list {
+		if isAmbiguous(path) || strings.Contains(path, "*") {
+			return fmt.Errorf("gate: Config.%s %q: want a path such as /shop, without wildcards, escapes or a query", field, path)
+		}
+	}
+	return nil
+}

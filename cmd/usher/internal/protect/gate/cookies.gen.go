@@ -1,0 +1,123 @@
+// Code generated from transport/client/gate by go generate. DO NOT EDIT.
+
+package gate
+
+import (
+	"crypto/hmac"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/json"
+	"net/http"
+	"strings"
+	"time"
+)
+
+const (
+	visitorCookie = "usher_visitor"
+	passCookie    = "usher_pass"
+
+	// visitorLifetime covers a long wait in a lobby. Each entry renews it.
+	visitorLifetime = 7 * 24 * time.Hour
+)
+
+var encoding = base64.RawURLEncoding
+
+func sign(key []byte, text string) []byte {
+	mac := hmac.New(sha256.New, key)
+	mac.Write([]byte(text))
+	return mac.Sum(nil)
+}
+
+// visitor is the random id of a browser. It is not signed, since anybody can get a new one.
+type visitor string
+
+func newVisitor() visitor { return visitor(rand.Text()) }
+
+// visitorOf returns "" for a request without the cookie.
+func visitorOf(r *http.Request) visitor {
+	id := cookieValue(r, visitorCookie)
+	if len(id) < 16 || len(id) > 64 {
+		return ""
+	}
+	return visitor(id)
+}
+
+// holder returns the visitor's name at Usher, as a holder and as a session. It is a hash, so that Usher's logs do not reveal the cookie.
+func (v visitor) holder() string {
+	return "gate-" + encoding.EncodeToString(sign([]byte(v), "holder")[:18])
+}
+
+func (v visitor) set(w http.ResponseWriter, r *http.Request) {
+	setCookie(w, r, visitorCookie, string(v), "/", visitorLifetime)
+}
+
+// pass is the content of an admitted visitor's cookie: all that any gate needs to renew or end the session. It never changes, because
+// forward auth cannot set a cookie on a request that it allows.
+type pass struct {
+	Ticket  string    `json:"-"` // "" for a provisional pass, which is given while Usher is unavailable
+	Token   string    `json:"t"`
+	Session string    `json:"s"`
+	Lease   time.Time `json:"l"` // the end of the first lease
+	Ends    time.Time `json:"e"` // the latest end of the session
+
+	cookie string // ticket.payload.mac
+}
+
+func (p *pass) isProvisional() bool { return p.Ticket == "" }
+
+// issue signs a pass, and gives it to the request's visitor.
+func (g *Gate) issue(w http.ResponseWriter, r *http.Request, p *pass) {
+	payload, _ := json.Marshal(p) // it has only text and times of this century
+	p.cookie = g.withMAC(p.Ticket + "." + encoding.EncodeToString(payload))
+	setCookie(w, r, passCookie, p.cookie, "/", time.Until(p.Ends)+time.Second)
+}
+
+func (g *Gate) withMAC(text string) string {
+	return text + "." + encoding.EncodeToString(sign(g.passKey, text))
+}
+
+// passOf returns the request's pass if it is genuine, or else nil. The pass may have expired.
+func (g *Gate) passOf(r *http.Request) *pass {
+	cookie := cookieValue(r, passCookie)
+	if cookie == "" {
+		return nil
+	}
+	ticket, rest, _ := strings.Cut(cookie, ".")
+	known := g.sessions.passOf(ticket)
+	if known != nil && hmac.Equal([]byte(known.cookie), []byte(cookie)) {
+		return known
+	}
+
+	payload, _, _ := strings.Cut(rest, ".")
+	genuine := g.withMAC(ticket + "." + payload)
+	if !hmac.Equal([]byte(genuine), []byte(cookie)) {
+		return nil
+	}
+	// The pass must not point into the request's header, which it would keep in memory.
+	p := &pass{Ticket: genuine[:len(ticket)], cookie: genuine}
+	text, err := encoding.DecodeString(payload)
+	if err != nil || json.Unmarshal(text, p) != nil {
+		return nil
+	}
+	return p
+}
+
+func cookieValue(r *http.Request, name string) string {
+	cookie, err := r.Cookie(name)
+	if err != nil {
+		return ""
+	}
+	return cookie.Value
+}
+
+// setCookie sets a cookie for this host only. Over HTTPS, browsers also send it with the POST that comes back from a payment page. That
+// is safe, because a pass authorizes nothing at the site.
+func setCookie(w http.ResponseWriter, r *http.Request, name, value, path string, lifetime time.Duration) {
+	cookie := http.Cookie{Name: name, Value: value, Path: path, MaxAge: int(lifetime.Seconds()), HttpOnly: true, SameSite: http.SameSiteLaxMode}
+	if isHTTPS(r) {
+		cookie.Secure = true
+		cookie.SameSite = http.SameSiteNoneMode
+	}
+	http.SetCookie(w, &cookie)
+}

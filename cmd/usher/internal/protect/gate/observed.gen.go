@@ -1,0 +1,73 @@
+// Code generated from transport/client/gate by go generate. DO NOT EDIT.
+
+package gate
+
+import (
+	"bufio"
+	"net"
+	"net/http"
+)
+
+// observedResponse notices when the site begins its response.
+type observedResponse struct {
+	http.ResponseWriter
+	probe     *probe // nil: the request is not measured
+	onSuccess func() // unless nil, it runs before a status below 400 is written
+	begun     bool
+}
+
+func (o *observedResponse) serve(site http.Handler, r *http.Request) {
+	if o.probe != nil && r.Body != nil && r.ContentLength != 0 {
+		// net/http inspects the body of its own request, and removes the files of only that request's form.
+		original := r
+		r = r.WithContext(r.Context())
+		r.Body = upload{r.Body, o.probe}
+		defer func() { original.MultipartForm = r.MultipartForm }()
+	}
+	defer o.begin(http.StatusInternalServerError) // takes effect only after a panic
+	site.ServeHTTP(o, r)
+	o.begin(http.StatusOK)
+}
+
+func (o *observedResponse) begin(status int) {
+	if o.begun {
+		return
+	}
+	o.begun = true
+	if o.probe != nil {
+		o.probe.end(status)
+	}
+	if o.onSuccess != nil && status < 400 {
+		o.onSuccess()
+	}
+}
+
+func (o *observedResponse) WriteHeader(status int) {
+	if status >= 200 || status == http.StatusSwitchingProtocols {
+		o.begin(status)
+	}
+	o.ResponseWriter.WriteHeader(status)
+}
+
+func (o *observedResponse) Write(data []byte) (int, error) {
+	o.begin(http.StatusOK)
+	return o.ResponseWriter.Write(data)
+}
+
+// Flush implements [http.Flusher], which has no way to report an error.
+func (o *observedResponse) Flush() { _ = o.FlushError() }
+
+// FlushError is called by [http.ResponseController].
+func (o *observedResponse) FlushError() error {
+	o.begin(http.StatusOK)
+	return http.NewResponseController(o.ResponseWriter).Flush()
+}
+
+// Hijack implements [http.Hijacker].
+func (o *observedResponse) Hijack() (net.Conn, *bufio.ReadWriter, error) {
+	o.begin(http.StatusSwitchingProtocols)
+	return http.NewResponseController(o.ResponseWriter).Hijack()
+}
+
+// Unwrap is called by [http.ResponseController].
+func (o *observedResponse) Unwrap() http.ResponseWriter { return o.ResponseWriter }

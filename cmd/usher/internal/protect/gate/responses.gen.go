@@ -1,0 +1,97 @@
+// Code generated from transport/client/gate by go generate. DO NOT EDIT.
+
+package gate
+
+import (
+	"encoding/json"
+	"fmt"
+	"html"
+	"net/http"
+	"strconv"
+)
+
+// QueueHeader is a header of the gate's 401. It has the address to which a script should send the browser.
+const QueueHeader = "Usher-Queue"
+
+// redirect does not use [http.Redirect], which would change the address's bytes.
+func redirect(w http.ResponseWriter, r *http.Request, address string) {
+	w.Header().Set("Cache-Control", "no-store")
+	w.Header().Set("Location", address)
+	if isRead(r) {
+		w.WriteHeader(http.StatusFound)
+	} else {
+		w.WriteHeader(http.StatusTemporaryRedirect)
+	}
+}
+
+// requireAdmission responds to a request that cannot wait in the queue. The address leads through the queue to the page that has made
+// the request.
+func requireAdmission(w http.ResponseWriter, r *http.Request) {
+	address := originOf(r) + entranceTo(w, r, referringTarget(r))
+	w.Header().Set(QueueHeader, address)
+	w.Header().Set("WWW-Authenticate", "Usher")
+	if isNavigation(r) {
+		notAdmitted.write(w, address)
+		return
+	}
+	w.Header().Set("Cache-Control", "no-store")
+	w.Header().Set("Content-Type", "application/problem+json")
+	w.WriteHeader(notAdmitted.status)
+	problem := map[string]any{"status": notAdmitted.status, "code": "admission_required", "title": notAdmitted.title, "queue_url": address}
+	_ = json.NewEncoder(w).Encode(problem) // fails only if the client is gone
+}
+
+// notice is a small page that tells a visitor why they are not let in.
+type notice struct {
+	status       int
+	title, text  string
+	retrySeconds int // when the page reloads itself; 0: never
+}
+
+var (
+	notAdmitted   = notice{http.StatusUnauthorized, "Please join the queue first", "This site has a waiting room, so your request was not sent.", 0}
+	cookiesNeeded = notice{http.StatusForbidden, "Please allow cookies", "This site has a waiting room, which needs a cookie to keep your place.", 0}
+	turnInUse     = notice{http.StatusForbidden, "This turn is in use", "Another browser has entered with this link. Continue there, or join the queue.", 0}
+	tooLong       = notice{http.StatusRequestURITooLong, "This address is too long", "Enter through the start page, and then open the address again.", 0}
+	tooManyJoins  = notice{http.StatusTooManyRequests, "Too many attempts", "There were too many attempts from you or your network. This page retries in a minute.", 60}
+	roomClosed    = notice{http.StatusServiceUnavailable, "The waiting room is closed", "It takes no new visitors at the moment. This page retries in a minute.", 60}
+	unavailable   = notice{http.StatusServiceUnavailable, "Please wait a moment", "The waiting room is unavailable. This page retries by itself.", 10}
+)
+
+// noticeOf returns the notice for a failed call to Usher.
+func noticeOf(err error) notice {
+	switch codeOf(err) {
+	case "admission_in_use":
+		return turnInUse
+	case "rate_limited", "network_limit":
+		return tooManyJoins
+	case "room_closed", "room_full", "not_on_sale":
+		return roomClosed
+	default:
+		return unavailable
+	}
+}
+
+const noticePage = `<!doctype html>
+<html lang="en">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="color-scheme" content="light dark">
+<title>%[1]s</title>
+<main style="font: 1.1rem/1.5 system-ui; max-width: 32rem; margin: 15vh auto; padding: 1rem">
+<h1>%[1]s</h1>
+<p>%[2]s</p>
+<p><a href="%[3]s">Continue</a></p>
+</main>
+`
+
+func (n notice) write(w http.ResponseWriter, link string) {
+	h := w.Header()
+	h.Set("Cache-Control", "no-store")
+	h.Set("Content-Type", "text/html; charset=utf-8")
+	if n.retrySeconds > 0 {
+		h.Set("Retry-After", strconv.Itoa(n.retrySeconds))
+		h.Set("Refresh", strconv.Itoa(n.retrySeconds))
+	}
+	w.WriteHeader(n.status)
+	fmt.Fprintf(w, noticePage, n.title, n.text, html.EscapeString(link))
+}

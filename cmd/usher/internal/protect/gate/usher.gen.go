@@ -1,0 +1,205 @@
+// Code generated from transport/client/gate by go generate. DO NOT EDIT.
+
+package gate
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/netip"
+	"net/url"
+	"strings"
+	"sync/atomic"
+	"time"
+)
+
+const (
+	maxConnections = 512
+	maxResponse    = 1 << 20
+	logInterval    = 10 * time.Second
+)
+
+// usher makes the gate's calls. It never retries, since either a visitor waits or a background job runs again.
+type usher struct {
+	config Config
+	http   *http.Client
+	down   atomic.Bool  // the latest call has ended in errOutage
+	logged atomic.Int64 // when a failure was last logged, in Unix nanoseconds
+}
+
+func newUsher(config Config) *usher {
+	client := &http.Client{
+		Transport:     config.Transport,
+		Timeout:       config.Timeout,
+		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+	}
+	standard, isStandard := http.DefaultTransport.(*http.Transport)
+	if client.Transport == nil && isStandard {
+		pooled := standard.Clone()
+		pooled.MaxConnsPerHost = maxConnections
+		pooled.MaxIdleConnsPerHost = maxConnections
+		pooled.MaxIdleConns = maxConnections
+		client.Transport = pooled
+	}
+	return &usher{config: config, http: client}
+}
+
+// errOutage means that Usher has not responded in time, has failed or is overloaded.
+var errOutage = errors.New("the waiting room is unavailable")
+
+// refusal is any other error response.
+type refusal struct {
+	Status int    `json:"-"`
+	Code   string `json:"code"`
+	Detail string `json:"detail"`
+}
+
+func (r *refusal) Error() string { return fmt.Sprintf("%d %s: %s", r.Status, r.Code, r.Detail) }
+
+// isOutage excludes the limits of one visitor or network. Otherwise a flood would open a gate that fails open.
+func (r *refusal) isOutage() bool {
+	limit, _, _ := strings.Cut(r.Detail, ":")
+	ofVisitor := r.Code == "network_limit" || limit == "holder-joins" || limit == "address-joins"
+	return r.Status >= 500 || r.Status == http.StatusTooManyRequests && !ofVisitor
+}
+
+// codeOf returns the code of a refusal, and "" for any other error.
+func codeOf(err error) string {
+	var r *refusal
+	if errors.As(err, &r) {
+		return r.Code
+	}
+	return ""
+}
+
+// isOver reports whether Usher has refused an admission or its ticket for good.
+func isOver(err error) bool {
+	code := codeOf(err)
+	return strings.HasPrefix(code, "admission_") || code == "unknown_ticket"
+}
+
+type place struct {
+	Ticket        string `json:"ticket"`
+	State         string `json:"state"`
+	Phase         string `json:"phase"`
+	Paused        bool   `json:"paused"`
+	Position      int    `json:"position"`
+	RatePerMinute int    `json:"rate_per_minute"`
+	Token         string `json:"admission_token"`
+}
+
+// join sends the return URL although the gate does not need the redirect. So a wrong return_urls shows with the first visitor, and not
+// with the first rush.
+func (u *usher) join(ctx context.Context, holder string, from netip.Addr, returnURL string) (p place, err error) {
+	body := map[string]any{"holder_id": holder, "visitor_address": from, "return_url": returnURL}
+	err = u.call(ctx, http.MethodPost, u.eventPath()+"/queue", body, &p)
+	return p, err
+}
+
+func (u *usher) place(ctx context.Context, ticket string) (p place, err error) {
+	err = u.call(ctx, http.MethodGet, "/v1/queue/"+url.PathEscape(ticket), nil, &p)
+	return p, err
+}
+
+func (u *usher) leave(ctx context.Context, ticket string) error {
+	return u.call(ctx, http.MethodDelete, "/v1/queue/"+url.PathEscape(ticket), nil, nil)
+}
+
+// admission is what a visitor shows to begin or continue a session.
+type admission struct {
+	Token, Session string
+	Holder         string // "" accepts the token of any holder
+}
+
+// verify begins a session or renews its lease. The pass has times of this machine's clock, and is not signed yet.
+func (u *usher) verify(ctx context.Context, a admission, lease time.Duration) (*pass, error) {
+	body := map[string]any{"event_id": u.config.EventID, "admission_token": a.Token, "session": a.Session, "idle_seconds": int(lease.Seconds())}
+	if a.Holder != "" {
+		body["holder_id"] = a.Holder
+	}
+	var verified struct {
+		Ticket string    `json:"ticket"`
+		Lease  time.Time `json:"expires_at"`
+		Ends   time.Time `json:"session_ends_at"`
+		Now    time.Time `json:"server_time"`
+	}
+	if err := u.call(ctx, http.MethodPost, "/v1/admissions", body, &verified); err != nil {
+		return nil, err
+	}
+	skew := time.Since(verified.Now)
+	return &pass{Ticket: verified.Ticket, Token: a.Token, Session: a.Session, Lease: verified.Lease.Add(skew), Ends: verified.Ends.Add(skew)}, nil
+}
+
+func (u *usher) report(ctx context.Context, c counts) error {
+	return u.call(ctx, http.MethodPost, u.eventPath()+"/room/health", c, nil)
+}
+
+func (u *usher) eventPath() string { return "/v1/events/" + url.PathEscape(u.config.EventID) }
+
+// call returns errOutage, a *refusal, or the error of ctx. body and result may be nil.
+func (u *usher) call(ctx context.Context, method, path string, body, result any) error {
+	err := u.send(ctx, method, path, body, result)
+	if err != nil && ctx.Err() != nil {
+		return ctx.Err() // a visitor who hangs up causes no outage
+	}
+	var refused *refusal
+	if err != nil && (!errors.As(err, &refused) || refused.isOutage()) {
+		err = fmt.Errorf("%w: %v", errOutage, err)
+	}
+	u.down.Store(errors.Is(err, errOutage))
+	if err != nil {
+		u.logFailure(err)
+	}
+	return err
+}
+
+func (u *usher) send(ctx context.Context, method, path string, body, result any) error {
+	var sent bytes.Buffer
+	if body != nil {
+		if err := json.NewEncoder(&sent).Encode(body); err != nil {
+			return err
+		}
+	}
+	request, err := http.NewRequestWithContext(ctx, method, u.config.Server+path, &sent)
+	if err != nil {
+		return err
+	}
+	request.Header.Set("Content-Type", "application/json")
+	if u.config.Key != "" {
+		request.Header.Set("Authorization", "Bearer "+u.config.Key)
+	}
+	request.Header["Idempotency-Key"] = nil // is not sent, but lets net/http resend on a connection that was closed while idle
+
+	response, err := u.http.Do(request)
+	if err != nil {
+		return errors.Unwrap(err) // without the URL, which can contain a ticket
+	}
+	defer response.Body.Close()
+	received, err := io.ReadAll(io.LimitReader(response.Body, maxResponse))
+	if response.StatusCode/100 != 2 {
+		refused := &refusal{Status: response.StatusCode}
+		_ = json.Unmarshal(received, refused) // the error of a proxy has only a status
+		return refused
+	}
+	if err != nil || result == nil {
+		return err
+	}
+	return json.Unmarshal(received, result)
+}
+
+// logFailure logs the errors that an operator must look into, at most one in each logInterval.
+func (u *usher) logFailure(err error) {
+	switch codeOf(err) {
+	case "check_required", "invitation_required", "rate_limited", "network_limit", "room_closed":
+		return
+	}
+	now := time.Now().UnixNano()
+	last := u.logged.Load()
+	if !isOver(err) && now-last >= int64(logInterval) && u.logged.CompareAndSwap(last, now) {
+		u.config.Logger.Error("usher: a call of the gate has failed", "server", u.config.Server, "event", u.config.EventID, "error", err)
+	}
+}

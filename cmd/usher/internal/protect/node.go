@@ -1,0 +1,198 @@
+package protect
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/cmd/usher/internal/protect/gate"
+	"github.com/usherhq/usher/cmd/usher/internal/server"
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/raftfsm/disk"
+	"github.com/usherhq/usher/transport"
+)
+
+// The embedded node has one event. The date of a standalone event is only a part of its name.
+const (
+	venueID   = "site"
+	eventDate = "2099-01-01"
+	eventID   = venueID + ":" + eventDate
+)
+
+const (
+	defaultNodeListen = "127.0.0.1:8001"
+	adminKeyFile      = "admin.key"
+	gateKeyFile       = "gate.key"
+)
+
+// nodeFlags are the settings of the embedded node. They have no defaults for kong, so that a restart does not undo what an operator
+// has changed since the first start.
+type nodeFlags struct {
+	MaxActive     *int          `placeholder:"N" help:"Let at most N visitors be inside at once (1000)."`
+	PerMinute     *int          `placeholder:"N" help:"Admit at most N visitors a minute (600)."`
+	Pace          string        `enum:",auto,fixed" default:"" placeholder:"auto|fixed" help:"With auto, fewer visitors are admitted while the site is slow (auto)."`
+	Session       time.Duration `placeholder:"D" help:"The longest turn of a visitor, up to 24h (1h)."`
+	Name          string        `placeholder:"NAME" help:"The site's name on the queue page."`
+	Logo          string        `placeholder:"FILE" help:"Its logo: a PNG or JPEG file of at most 60 KiB."`
+	BotCheck      bool          `help:"Require a proof of work from each new visitor's browser. It needs HTTPS, and must be given at each start."`
+	NodeListen    string        `placeholder:"ADDR" help:"Loopback address of the node's API and console, for operators (127.0.0.1:8001)."`
+	MonitorListen string        `placeholder:"ADDR" help:"Address for the node's /livez, /readyz and /metrics. Default: none."`
+}
+
+// node is the embedded node. It requires keys from its first moment, and has no operations listener, which would trust the site's machine.
+type node struct {
+	*server.Node
+	flags  *nodeFlags
+	dir    string
+	stop   context.CancelFunc
+	served chan error
+}
+
+// startNode starts a node that serves until it is closed. It calls stopped when the node has stopped, also by itself.
+func (f *nodeFlags) startNode(ctx context.Context, dir string, log *slog.Logger, stopped func()) (*node, error) {
+	address := cmp.Or(f.NodeListen, defaultNodeListen)
+	local, err := server.IsLoopback(address)
+	if err != nil || !local {
+		return nil, fmt.Errorf("--node-listen %s: want a loopback address such as %s, because it has no HTTPS", address, defaultNodeListen)
+	}
+	listener, err := server.ListenNear("--node-listen", address, defaultNodeListen, func(what string) { log.Warn("usher: " + what) })
+	if err != nil {
+		return nil, err
+	}
+	site, err := server.NewSite(log, listener, f.MonitorListen)
+	if err != nil {
+		return nil, err
+	}
+	// NoCalls keeps visitors from reaching other routes through the websocket than withQueue allows.
+	site.Config = transport.Config{ClosedWithoutKeys: true, NoCalls: true, People: transport.PeopleCheck{Join: f.BotCheck}}
+	n := &node{Node: &server.Node{Site: site}, flags: f, dir: dir, served: make(chan error, 1)}
+	if err := n.Open(ctx, engine.Config{Dir: filepath.Join(dir, "node"), Groups: 1, Logger: log}); err != nil {
+		return nil, server.InFlags(err)
+	}
+
+	ctx, n.stop = context.WithCancel(context.WithoutCancel(ctx))
+	go func() {
+		n.served <- n.Serve(ctx)
+		stopped()
+	}()
+	return n, nil
+}
+
+func (n *node) close() error {
+	n.stop()
+	err := <-n.served
+	return errors.Join(err, n.Close())
+}
+
+// prepare creates what the node lacks, applies the flags, and points the gate at the node. Each step can run again after a crash.
+func (n *node) prepare(ctx context.Context, config *gate.Config) (err error) {
+	if err := n.Engine.WaitReady(ctx); err != nil {
+		return err
+	}
+	if _, err := n.key(ctx, adminKeyFile, access.NewKey{Name: "admin", Role: access.Admin}); err != nil {
+		return err
+	}
+	if config.Key, err = n.key(ctx, gateKeyFile, access.NewKey{Name: "gate", Role: access.BoxOffice}); err != nil {
+		return err
+	}
+	config.Server = n.URL()
+	config.EventID = eventID
+	config.QueueURL = queuePath
+
+	if err := n.createRoom(ctx); err != nil {
+		return err
+	}
+	if err := n.changeRoom(ctx); err != nil {
+		return err
+	}
+	return n.changeProfile(ctx)
+}
+
+// key returns the secret in a file. If the file is missing or its key is no longer valid, it creates a key and saves it there.
+func (n *node) key(ctx context.Context, file string, wanted access.NewKey) (string, error) {
+	path := filepath.Join(n.dir, file)
+	secret, err := client.ReadKey(path)
+	if err == nil {
+		_, err = n.Engine.Access().Recognise(ctx, secret)
+	}
+	if !errors.Is(err, os.ErrNotExist) && !errors.Is(err, access.ErrUnauthenticated) {
+		return secret, err
+	}
+	created, err := n.Engine.Access().Create(ctx, wanted)
+	if err != nil {
+		return "", err
+	}
+	return created.Secret, disk.ReplaceFile(path, []byte(created.Secret+"\n"), true)
+}
+
+func (n *node) createRoom(ctx context.Context) error {
+	_, err := n.Engine.CreateEvent(ctx, engine.EventSpec{VenueID: venueID, EventDate: eventDate, WaitingRoom: &engine.WaitingRoom{
+		Standalone: true, MaxActive: 1000, NewPerMinute: 600, Pace: "auto", SessionSeconds: 3600, ReturnURLs: []string{gate.Prefix},
+	}})
+	if errors.Is(err, engine.ErrEventExists) {
+		return nil
+	}
+	return err
+}
+
+func (n *node) changeRoom(ctx context.Context) error {
+	f := n.flags
+	if f.MaxActive != nil || f.PerMinute != nil {
+		if _, err := n.Engine.SetRoom(ctx, eventID, engine.RoomChange{MaxActive: f.MaxActive, NewPerMinute: f.PerMinute}); err != nil {
+			return fmt.Errorf("--max-active, --per-minute: %w", err)
+		}
+	}
+	if f.Session != 0 && (f.Session < time.Second || f.Session > 24*time.Hour) {
+		return fmt.Errorf("--session %v: want 1s to 24h", f.Session)
+	}
+	if f.Pace == "" && f.Session == 0 {
+		return nil
+	}
+	_, err := n.Engine.ChangeEvent(ctx, engine.EventChange{EventID: eventID, Change: func(spec *engine.EventSpec) error {
+		room := spec.WaitingRoom
+		room.Pace = cmp.Or(f.Pace, room.Pace)
+		room.SessionSeconds = cmp.Or(int(f.Session.Seconds()), room.SessionSeconds)
+		return nil
+	}})
+	return err
+}
+
+func (n *node) changeProfile(ctx context.Context) error {
+	if n.flags.Name != "" {
+		profile, err := n.Engine.VenueProfile(ctx, venueID)
+		if err != nil {
+			return err
+		}
+		profile.Name = n.flags.Name
+		if _, err := n.Engine.SetVenueProfile(ctx, profile); err != nil {
+			return fmt.Errorf("--name: %w", err)
+		}
+	}
+	if n.flags.Logo != "" {
+		logo, err := os.ReadFile(n.flags.Logo)
+		if err == nil {
+			_, err = n.Engine.SetVenueLogo(ctx, venueID, logo)
+		}
+		if err != nil {
+			return fmt.Errorf("--logo: %w", err)
+		}
+	}
+	return nil
+}
+
+// announce tells the operator how to reach the room.
+func (n *node) announce(t *cli.Term) {
+	address := strings.TrimSuffix(n.URL(), "/")
+	keyFile := cli.ShellQuoted(filepath.Join(n.dir, adminKeyFile))
+	t.Printf("usher: console at %s/console/, with the key in %s\n", address, keyFile)
+	t.Printf("usher: to see the room: usher event onsale %s --server %s --key-file %s\n", eventID, address, keyFile)
+}

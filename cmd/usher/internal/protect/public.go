@@ -1,0 +1,72 @@
+package protect
+
+import (
+	"net/http"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/cmd/usher/internal/protect/gate"
+	"github.com/usherhq/usher/engine/access"
+)
+
+// queuePath is where visitors reach the embedded node.
+const queuePath = gate.Prefix + "queue"
+
+// publicRoutes are what the queue page needs, as patterns of [http.ServeMux] below queuePath.
+var publicRoutes = []string{
+	"GET /{$}", "GET /{file}", "GET /client/{file}", "GET /texts/{file}",
+	"GET /v1/live",
+	"GET /v1/events",
+	"GET /v1/events/{event}",
+	"GET /v1/events/{event}/room",
+	"GET /v1/events/{event}/room/progress",
+	"GET /v1/events/{event}/room/draw/{draw}/{chunk}",
+	"GET /v1/venues/{venue}",
+	"GET /v1/venues/{venue}/logo",
+	"GET /v1/queue/{ticket}",
+	"DELETE /v1/queue/{ticket}",
+	"POST /v1/guests",
+	"POST /v1/events/{event}/queue",
+}
+
+// privateFiles match "GET /{file}", but are no part of the page.
+var privateFiles = []string{"console", "docs", "openapi.json", "asyncapi.json"}
+
+// withheldHeaders do not reach the node. They have the site's cookies and the console's, or would make the node doubt the address.
+var withheldHeaders = []string{"Cookie", "Forwarded", "Via", "X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Real-Ip"}
+
+// withQueue serves the queue page from the embedded node, and leaves all other paths to next.
+func withQueue(next, node http.Handler, g *gate.Gate) http.Handler {
+	node = http.StripPrefix(queuePath, node)
+	asVisitor := func(w http.ResponseWriter, r *http.Request) {
+		// A wildcard also matches an escaped slash, behind which the node would find another route.
+		hidesSlash := strings.Contains(strings.ToLower(r.URL.RawPath), "%2f")
+		if hidesSlash || slices.Contains(privateFiles, r.PathValue("file")) {
+			http.NotFound(w, r)
+			return
+		}
+		r = r.Clone(r.Context())
+		r.RemoteAddr = netip.AddrPortFrom(g.VisitorAddress(r), 0).String()
+		for _, name := range withheldHeaders {
+			r.Header.Del(name)
+		}
+		if !access.IsGuestToken(strings.TrimPrefix(r.Header.Get("Authorization"), "Bearer ")) {
+			r.Header.Del("Authorization")
+		}
+		node.ServeHTTP(w, r)
+	}
+	public := http.NewServeMux()
+	for _, route := range publicRoutes {
+		public.HandleFunc(strings.Replace(route, " ", " "+queuePath, 1), asVisitor)
+	}
+
+	// The mux would clean the paths of the site, so it gets only those of the queue.
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if strings.HasPrefix(r.URL.Path, queuePath) {
+			public.ServeHTTP(w, r)
+		} else {
+			next.ServeHTTP(w, r)
+		}
+	})
+}

@@ -1,0 +1,69 @@
+package server
+
+import (
+	"context"
+	"log/slog"
+	"net"
+	"net/http"
+	"sync"
+	"time"
+
+	"golang.org/x/net/netutil"
+
+	"github.com/usherhq/usher/transport"
+)
+
+// This file is for usher protect, which serves a handler of its own to visitors, and mounts a part of a node there.
+
+// NewSite is Listen for a main listener that is open already. It closes that listener after an error.
+func NewSite(log *slog.Logger, main net.Listener, monitoring string) (*Site, error) {
+	monitor, err := openMonitor(monitoring, log)
+	if err != nil {
+		CloseListeners(main)
+		return nil, err
+	}
+	return &Site{Log: log, Listener: main, monitor: monitor}, nil
+}
+
+// Handler returns the API and the page of a node that is open.
+func (n *Node) Handler() http.Handler { return n.server.Handler() }
+
+// ServeHandler serves h on the main listener until ctx ends, and then waits for the requests in flight. Bodies have no deadlines,
+// because the uploads and streams of another site may take any time.
+func (s *Site) ServeHandler(ctx context.Context, h http.Handler) error {
+	server := &http.Server{
+		Handler:           h,
+		TLSConfig:         s.tls(),
+		ReadHeaderTimeout: 10 * time.Second,
+		IdleTimeout:       75 * time.Second,
+		MaxHeaderBytes:    64 << 10,
+		ErrorLog:          slog.NewLogLogger(s.Log.Handler(), slog.LevelDebug),
+	}
+	// A proxied request needs a second socket, and a node in this process must still be able to open its files.
+	sockets := boundConnections(s.Log, transport.Limits{}).OpenFiles
+	listener := netutil.LimitListener(retrying(s.Listener, s.Log), sockets/2)
+
+	var running sync.WaitGroup
+	defer running.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	failed := make(chan error, 1)
+	if s.HTTPS == nil {
+		running.Go(func() { failed <- server.Serve(listener) })
+	} else {
+		running.Go(func() { s.HTTPS.Run(ctx, func(string) {}) }) // Run also logs its warnings
+		running.Go(func() { failed <- server.ServeTLS(listener, "", "") })
+	}
+	select {
+	case err := <-failed:
+		return err
+	case <-ctx.Done():
+	}
+
+	draining, stopDraining := context.WithTimeout(context.Background(), transport.DefaultLimits().Drain)
+	defer stopDraining()
+	if server.Shutdown(draining) != nil {
+		return server.Close()
+	}
+	return nil
+}

@@ -1,0 +1,158 @@
+// Package gate puts Usher's waiting room in front of a website. It is the code of `usher protect`, as net/http middleware.
+//
+// A visitor without a pass is redirected to /.usher/enter, where the gate joins the queue for them. If the room has space, they return
+// at once. Otherwise they wait on Usher's queue page. An admitted visitor gets a pass: a signed cookie that the gate checks by itself.
+//
+//	gate      decides whether a request passes; start reading here
+//	paths     which paths are guarded
+//	enter     takes a visitor through the queue
+//	target    carries the visitor's URL on that way
+//	cookies   the visitor's id, and the pass
+//	sessions  who is inside, and whose lease must be renewed
+//	health    measures the site for the room's pace
+//	auth      forward auth for nginx, Caddy and Traefik
+//
+// The package imports only the standard library, because the binary contains a generated copy of it: `go install` would not work if
+// the main module depended on this one through a replace directive.
+package gate
+
+import (
+	"context"
+	"net/http"
+	"strings"
+	"sync"
+	"time"
+)
+
+// Prefix begins the paths that the gate serves itself. It belongs in the event's return_urls, after the site's origin.
+const Prefix = "/.usher/"
+
+// Gate guards one site with one waiting room. It is safe for concurrent use.
+type Gate struct {
+	config   Config
+	paths    paths
+	usher    *usher
+	passKey  []byte
+	sessions *sessions
+	health   *health
+	polling  chan struct{} // has an element for each visitor in awaitTurn
+
+	proxyWarning sync.Once
+	stop         context.CancelFunc
+	background   sync.WaitGroup
+}
+
+// New returns a gate, which must be closed. It does not call Usher. The error names an invalid field of the configuration.
+func New(config Config) (*Gate, error) {
+	config = config.withDefaults()
+	if err := config.validate(); err != nil {
+		return nil, err
+	}
+	ctx, stop := context.WithCancel(context.Background())
+	usher := newUsher(config)
+	g := &Gate{
+		config:   config,
+		paths:    newPaths(config),
+		usher:    usher,
+		passKey:  sign([]byte(config.Secret), "usher gate pass 1 "+config.EventID),
+		sessions: newSessions(usher, config.Idle),
+		health:   &health{usher: usher, threshold: config.Slow, waiting: map[*probe]struct{}{}},
+		polling:  make(chan struct{}, maxPolling),
+		stop:     stop,
+	}
+	g.every(ctx, flushInterval, g.sessions.flush)
+	g.every(ctx, time.Minute, func(context.Context) { g.sessions.prune() })
+	g.every(ctx, reportInterval, g.health.report)
+	return g, nil
+}
+
+func (g *Gate) every(ctx context.Context, interval time.Duration, job func(context.Context)) {
+	g.background.Add(1)
+	go func() {
+		defer g.background.Done()
+		ticker := time.NewTicker(interval)
+		defer ticker.Stop()
+		for {
+			select {
+			case <-ticker.C:
+				job(ctx)
+			case <-ctx.Done():
+				return
+			}
+		}
+	}()
+}
+
+// Close stops the background work, and sends the pending renewals and departures within Config.Timeout. Passes stay valid.
+func (g *Gate) Close() {
+	g.stop()
+	g.background.Wait()
+	ctx, cancel := context.WithTimeout(context.Background(), g.config.Timeout)
+	defer cancel()
+	g.sessions.flush(ctx)
+	g.usher.http.CloseIdleConnections()
+}
+
+// Wrap returns a handler that lets only admitted visitors reach the guarded paths of site. Wrap the whole site, since the handler also
+// serves the paths below [Prefix].
+func (g *Gate) Wrap(site http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if strings.HasPrefix(r.URL.Path, Prefix) {
+			g.serveOwn(w, r)
+			return
+		}
+		kind := g.paths.classify(r.URL)
+		if kind.guarded && !g.admits(r) {
+			g.turnAway(w, r)
+			return
+		}
+		if !kind.measured && !kind.done {
+			site.ServeHTTP(w, r)
+			return
+		}
+
+		observed := &observedResponse{ResponseWriter: w}
+		if kind.done {
+			observed.onSuccess = func() { g.Done(w, r) }
+		}
+		if kind.measured {
+			observed.probe = g.health.begin(r.Context())
+		}
+		observed.serve(site, r)
+	})
+}
+
+// Done ends the turn of the request's visitor, and frees their place in the background. Call it before the response's header is
+// written. The page can still load its images and scripts for ten seconds. Done does nothing for a request without a pass.
+func (g *Gate) Done(w http.ResponseWriter, r *http.Request) {
+	p := g.passOf(r)
+	if p == nil || p.isProvisional() {
+		return
+	}
+	g.sessions.finish(p)
+	setCookie(w, r, passCookie, p.cookie, "/", doneGrace)
+	w.Header().Set("Cache-Control", "no-store")
+}
+
+// admits reports whether a request has a valid pass, and notes that its visitor is active.
+func (g *Gate) admits(r *http.Request) bool {
+	p := g.passOf(r)
+	now := time.Now()
+	switch {
+	case p == nil || !now.Before(p.Ends):
+		return false
+	case p.isProvisional():
+		return g.config.FailOpen && (now.Before(p.Lease) || g.usher.down.Load())
+	default:
+		return g.sessions.admits(r, p, now)
+	}
+}
+
+func (g *Gate) serveOwn(w http.ResponseWriter, r *http.Request) {
+	if isBelow(r.URL.Path, enterPath) {
+		g.enter(w, r)
+		return
+	}
+	w.Header().Set("Cache-Control", "no-store")
+	http.NotFound(w, r)
+}

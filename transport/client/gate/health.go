@@ -1,0 +1,120 @@
+package gate
+
+import (
+	"context"
+	"io"
+	"net/http"
+	"sync"
+	"time"
+)
+
+const reportInterval = 2 * time.Second
+
+// counts is a report of the site's health. Slow includes the requests that have failed.
+type counts struct {
+	Requests int `json:"requests"`
+	Slow     int `json:"slow"`
+}
+
+// health measures how long the site takes to begin its responses.
+type health struct {
+	usher     *usher
+	threshold time.Duration
+
+	mu      sync.Mutex
+	counts  counts              // since the last report
+	waiting map[*probe]struct{} // the requests that have not been counted yet
+}
+
+// probe times one request. Its clock stands still while the site waits for the visitor's upload.
+type probe struct {
+	health  *health
+	request context.Context
+
+	// These are guarded by health.mu.
+	began       time.Time // moved forward by each pause
+	pausedAt    time.Time // zero: the clock runs
+	uploadError bool
+}
+
+func (h *health) begin(request context.Context) *probe {
+	p := &probe{health: h, request: request, began: time.Now()}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.waiting[p] = struct{}{}
+	return p
+}
+
+// isSlow reports whether the request has passed the threshold. The caller holds health.mu.
+func (p *probe) isSlow() bool {
+	if p.pausedAt.IsZero() {
+		return time.Since(p.began) >= p.health.threshold
+	}
+	return p.pausedAt.Sub(p.began) >= p.health.threshold
+}
+
+// end counts the request, unless it was counted while it hung, or the visitor has broken it off before it was slow.
+func (p *probe) end(status int) {
+	h := p.health
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	_, uncounted := h.waiting[p]
+	delete(h.waiting, p)
+	slow := p.isSlow()
+	brokenOff := p.uploadError || p.request.Err() == context.Canceled
+	if !uncounted || brokenOff && !slow {
+		return
+	}
+	h.counts.Requests++
+	if slow || status >= 500 && status != http.StatusNotImplemented { // any visitor can send an unknown method
+		h.counts.Slow++
+	}
+}
+
+// take returns the counts since its last call. They include the requests that still hang, or a site that has stopped responding
+// would look idle.
+func (h *health) take() counts {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	taken := h.counts
+	h.counts = counts{}
+	for p := range h.waiting {
+		if p.isSlow() {
+			delete(h.waiting, p)
+			taken.Requests++
+			taken.Slow++
+		}
+	}
+	return taken
+}
+
+func (h *health) report(ctx context.Context) {
+	taken := h.take()
+	if taken.Requests > 0 {
+		_ = h.usher.report(ctx, taken) // a failure is logged, and old counts would only mislead the pace
+	}
+}
+
+// upload is a request's body that pauses its probe during each read.
+type upload struct {
+	io.ReadCloser
+	probe *probe
+}
+
+func (u upload) Read(into []byte) (int, error) {
+	p := u.probe
+	p.health.mu.Lock()
+	p.pausedAt = time.Now()
+	p.health.mu.Unlock()
+
+	n, err := u.ReadCloser.Read(into)
+
+	p.health.mu.Lock()
+	defer p.health.mu.Unlock()
+	p.began = p.began.Add(time.Since(p.pausedAt))
+	p.pausedAt = time.Time{}
+	if err != nil && err != io.EOF {
+		p.uploadError = true
+	}
+	return n, err
+}

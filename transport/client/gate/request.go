@@ -1,0 +1,81 @@
+package gate
+
+import (
+	"net/http"
+	"net/netip"
+	"slices"
+	"strings"
+)
+
+// VisitorAddress returns the IP address of a request's visitor: that of the peer or, if the peer is one of Config.TrustedProxies, the
+// last address in X-Forwarded-For that is not. A peer on a Unix socket counts as 127.0.0.1.
+func (g *Gate) VisitorAddress(r *http.Request) netip.Addr {
+	address := parseAddress(r.RemoteAddr)
+	if !address.IsValid() {
+		address = netip.AddrFrom4([4]byte{127, 0, 0, 1})
+	}
+	forwarded := r.Header["X-Forwarded-For"]
+	if forwarded == nil {
+		return address
+	}
+	if !g.trusts(address) {
+		g.proxyWarning.Do(func() {
+			g.config.Logger.Warn("usher: a request came through an untrusted proxy, or claims so: all its visitors count as one address", "proxy", address)
+		})
+		return address
+	}
+	for _, entry := range slices.Backward(strings.Split(strings.Join(forwarded, ","), ",")) {
+		before := parseAddress(strings.TrimSpace(entry))
+		if !g.trusts(address) || !before.IsValid() {
+			break
+		}
+		address = before
+	}
+	return address
+}
+
+func (g *Gate) trusts(address netip.Addr) bool {
+	return slices.ContainsFunc(g.config.TrustedProxies, func(network netip.Prefix) bool { return network.Contains(address) })
+}
+
+// parseAddress reads an address with or without a port. The result is invalid for any other text.
+func parseAddress(text string) netip.Addr {
+	withPort, err := netip.ParseAddrPort(text)
+	address := withPort.Addr()
+	if err != nil {
+		address, _ = netip.ParseAddr(strings.Trim(text, "[]"))
+	}
+	return address.Unmap().WithZone("")
+}
+
+// isHTTPS believes the headers of any peer, because a forged scheme spoils only the forger's own redirects and cookies.
+func isHTTPS(r *http.Request) bool {
+	return r.TLS != nil || strings.HasPrefix(r.Header.Get("X-Forwarded-Proto"), "https") || strings.HasPrefix(r.Header.Get(nginxHeader), "https ")
+}
+
+// originOf returns the site's origin. Redirects begin with it, because a browser would take the path //buy for a host, and Traefik
+// resolves a relative redirect against the gate's own address.
+func originOf(r *http.Request) string {
+	if isHTTPS(r) {
+		return "https://" + r.Host
+	}
+	return "http://" + r.Host
+}
+
+func isRead(r *http.Request) bool { return r.Method == http.MethodGet || r.Method == http.MethodHead }
+
+// isNavigation reports whether a request is for a page, as opposed to one of a script, an image or a prefetch.
+func isNavigation(r *http.Request) bool {
+	h := r.Header
+	accept := h.Get("Accept")
+	switch {
+	case h.Get("Sec-Purpose") != "" || h.Get("Sec-Websocket-Key") != "" || h.Get("X-Requested-With") == "XMLHttpRequest":
+		return false
+	case h.Get("Sec-Fetch-Mode") != "": // browsers send it only over HTTPS and to localhost
+		return h.Get("Sec-Fetch-Mode") == "navigate"
+	case accept == "" || accept == "*/*": // a script has a Referer, and curl has none
+		return isRead(r) && h.Get("Referer") == ""
+	default:
+		return strings.Contains(accept, "text/html")
+	}
+}

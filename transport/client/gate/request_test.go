@@ -1,0 +1,71 @@
+//go:build go1.25
+
+package gate
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"net/netip"
+	"strings"
+	"testing"
+)
+
+// TestPaths asks as middleware, and as each kind of proxy. The headers of the other kind are forged.
+func TestPaths(t *testing.T) {
+	const guarded = `/buy /buy/ /buy/9 /BUY //buy /./buy /static/../buy /%62uy /%2562uy /static/%2e%2e/buy /static%2f..%2fbuy /static/..%5cbuy
+		/static\..\buy /static/..;/buy /buy;a=1 /;a/buy /buy.json /buy. /buy%20 /buy%00.css /buy%3f /buy#a /buy::$DATA /buy?/static/a.css
+		/static/%c0%ae%c0%ae/buy /buy/static /buy/images2 /buy/IMAGES/a /buy%2fimages /buy/images/../pay /static/orders/1
+		/static/order%C5%BF http://shop.test/buy`
+	const open = `/buyers /about?next=/buy /static/a.css /static/a%20b.css /buy/images/a.png /.well-known/a /robots.txt`
+	lists := map[int]string{401: guarded, 200: open}
+	for _, guard := range []string{"/Buy/", "/buy"} {
+		inWorld(t, Config{Guard: []string{guard, "/static/orders"}, Except: []string{"/static/", "/buy/images"}}, func(w *world) {
+			ada := w.browser()
+			ask := func(path, nginxTarget, otherTarget string) int {
+				got := httptest.NewRecorder()
+				r := ada.request("GET", path, nginxHeader, "http POST "+nginxTarget+" HTTP/1.1", "X-Forwarded-Method", "POST", "X-Forwarded-Uri", otherTarget)
+				w.gate.ForwardAuth().ServeHTTP(got, r)
+				return got.Code
+			}
+			for want, list := range lists {
+				for _, target := range strings.Fields(list) {
+					w.equal(target, ada.send(ada.request("POST", target)).Code, want)
+					w.equal("nginx: "+target, ask(nginxCheckPath, target, "/about"), want)
+					w.equal("Caddy: "+target, ask(authPath, "/about", target), want)
+				}
+			}
+			w.equal("through the gate's prefix", ask(nginxCheckPath, "/.usher/../buy", ""), 401)
+			w.equal("nginx without a target", ask(nginxCheckPath, "", "/about"), 400)
+			w.equal("Caddy without a target", ask(authPath, "/about", ""), 400)
+		})
+	}
+}
+
+func TestVisitorAddress(t *testing.T) {
+	inWorld(t, Config{TrustedProxies: []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8")}}, func(w *world) {
+		for _, c := range []struct{ peer, forwarded, want string }{
+			{"203.0.113.7:1", "198.51.100.9", "203.0.113.7"},
+			{"10.0.0.1:1", "192.0.2.1, 198.51.100.9, 10.0.0.2", "198.51.100.9"},
+			{"10.0.0.1:1", "192.0.2.1\n198.51.100.9:80", "198.51.100.9"},
+			{"[::ffff:10.0.0.1]:1", "[2001:db8::1]", "2001:db8::1"},
+			{"10.0.0.1:1", "192.0.2.1, unknown", "10.0.0.1"},
+			{"@", "192.0.2.1", "127.0.0.1"},
+		} {
+			r := &http.Request{RemoteAddr: c.peer, Header: http.Header{"X-Forwarded-For": strings.Split(c.forwarded, "\n")}}
+			w.equal(c.forwarded, w.gate.VisitorAddress(r).String(), c.want)
+		}
+	})
+}
+
+func TestInvalidConfig(t *testing.T) {
+	for field, config := range map[string]Config{
+		"Guard": {Guard: []string{"/buy/*"}}, "Except": {Except: []string{""}}, "Done": {Done: []string{"thanks"}},
+		"Secret": {Secret: "short"}, "Idle": {Idle: -1}, "QueueURL": {QueueURL: "//other.test"},
+	} {
+		config.Server = queueURL
+		config.EventID = "shop:2030-01-01"
+		if _, err := New(config); err == nil || !strings.Contains(err.Error(), "Config."+field) {
+			t.Errorf("%s: %v", field, err)
+		}
+	}
+}

@@ -1,0 +1,99 @@
+package gate
+
+import (
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+)
+
+// A target is the path and query that a visitor has asked for, byte for byte. The gate stores none. A short target travels in the query
+// of the entrance, which is the address at which the visitor enters. A long one would exceed the 500 bytes of a return_url, and travels in
+// cookies. Their path is that of their own entrance, so tabs do not overwrite each other, and no other request carries them.
+
+const (
+	enterPath = Prefix + "enter"
+
+	maxShortTarget = 200
+	cookieBytes    = 3800 // browsers keep 4,096, with the name and the attributes
+	targetLifetime = 24 * time.Hour
+)
+
+var targetCookies = [...]string{"usher_target1", "usher_target2"}
+
+// targetOf returns the target of a request for the site.
+func targetOf(r *http.Request) string {
+	if strings.HasPrefix(r.RequestURI, "/") {
+		return r.RequestURI
+	}
+	return r.URL.RequestURI()
+}
+
+// referringTarget returns the target of the site's page that has made a request, or "/".
+func referringTarget(r *http.Request) string {
+	rest, found := strings.CutPrefix(r.Referer(), originOf(r)+"/")
+	if !found || len(escapeTarget(rest)) >= len(targetCookies)*cookieBytes {
+		return "/"
+	}
+	return "/" + rest
+}
+
+// entranceTo returns the path and query of a target's entrance, and sets the cookies that it needs. It returns "" if the target is
+// too long.
+func entranceTo(w http.ResponseWriter, r *http.Request, target string) string {
+	if len(target) <= maxShortTarget {
+		return enterPath + "?to=" + encoding.EncodeToString([]byte(target))
+	}
+	parts := slices.Collect(slices.Chunk(escapeTarget(target), cookieBytes))
+	if len(parts) > len(targetCookies) {
+		return ""
+	}
+	path := longEntrance(target)
+	for i, part := range parts {
+		setCookie(w, r, targetCookies[i], string(part), path, targetLifetime)
+	}
+	return path + "?to="
+}
+
+func longEntrance(target string) string {
+	return enterPath + "/" + encoding.EncodeToString(sign(nil, target)[:9])
+}
+
+// enteredTarget returns the target of a request for an entrance, or "/" if it has no valid one. The target begins with a slash, so
+// that it cannot lead away from the origin that is put before it.
+func enteredTarget(r *http.Request) string {
+	short, err := encoding.DecodeString(r.URL.Query().Get("to"))
+	target := string(short)
+	complete := err == nil && len(target) <= maxShortTarget
+	if r.URL.Path != enterPath {
+		target = unescapeTarget(cookieValue(r, targetCookies[0]) + cookieValue(r, targetCookies[1]))
+		complete = r.URL.Path == longEntrance(target)
+	}
+	if !complete || !strings.HasPrefix(target, "/") || strings.ContainsFunc(target, func(c rune) bool { return c <= ' ' || c == 0x7f }) {
+		return "/"
+	}
+	return target
+}
+
+// escapeTarget writes the bytes that a cookie cannot hold as # and two hex digits. Base64 would add a third to a header that proxies
+// limit to 8 KB.
+func escapeTarget(target string) (escaped []byte) {
+	for _, c := range []byte(target) {
+		if c <= ' ' || c > '~' || strings.IndexByte(`",;\#`, c) >= 0 {
+			escaped = fmt.Appendf(escaped, "#%02x", c)
+		} else {
+			escaped = append(escaped, c)
+		}
+	}
+	return escaped
+}
+
+var toPercentEncoding = strings.NewReplacer("%", "%25", "#", "%")
+
+// unescapeTarget returns "" for malformed text.
+func unescapeTarget(escaped string) string {
+	target, _ := url.PathUnescape(toPercentEncoding.Replace(escaped))
+	return target
+}
