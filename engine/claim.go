@@ -356,7 +356,7 @@ func (c *claim) Command(cmd *command.Buffer) {
 		it.Orphans == seating.OrphansAllow && it.Channel == [16]byte{} && !c.override {
 		h := cmd.SetHold()
 		h.Event, h.Seats, h.TTL, h.Holder, h.Key = it.Event, it.Seats, c.ttl.Milliseconds(), c.holderBytes(), c.key
-		h.Lease, h.Admitted, h.Buyer = c.mode == ModeLease, c.admission.ok, c.buyer
+		h.Lease, h.Admitted, h.Buyer = c.mode == ModeLease, c.admission.covers(c.group()), c.buyer
 		h.Mark = c.mark
 		return
 	}
@@ -364,17 +364,17 @@ func (c *claim) Command(cmd *command.Buffer) {
 	for i := range c.parts {
 		items = append(items, c.parts[i].item)
 	}
-	claim := c.claimOf(items)
+	claim := c.claimOf(c.group(), items)
 	claim.Key, cmd.Cmd = c.key, claim
 }
 
 func (c *claim) holderBytes() []byte { return append(c.shortHolder[:0], c.holder...) }
 
-// claimOf returns the log's claim for some of the items. It is valid until the next call.
-func (c *claim) claimOf(items []inventory.Item) *shard.Claim {
+// claimOf returns the log's claim for some of the items, all of one group. It is valid until the next call.
+func (c *claim) claimOf(group int, items []inventory.Item) *shard.Claim {
 	c.memory().command = shard.Claim{
 		Items: items, Any: c.anyOf && len(items) > 1, Same: c.sameSeats && len(items) > 1, Lease: c.mode == ModeLease,
-		Admitted: c.admission.ok, Buyer: c.buyer, Mark: c.mark, ByLine: c.admission.line() != "", TTL: c.ttl.Milliseconds(),
+		Admitted: c.admission.covers(group), Buyer: c.buyer, Mark: c.mark, ByLine: c.admission.line() != "", TTL: c.ttl.Milliseconds(),
 		Holder: c.holderBytes(), Override: c.override,
 	}
 	return &c.more.command

@@ -45,6 +45,12 @@ func (a *claimAdmission) passFor(group int) waitroom.Pass {
 	return a.room.Pass(a.ticket)
 }
 
+// covers reports whether the claim counts as admitted in a group. An event in another group than the waiting room's may have got a
+// room of its own that this node does not know of yet.
+func (a *claimAdmission) covers(group int) bool {
+	return a.ok && (a.room == nil || a.room.Group == group)
+}
+
 // admit checks the claim's admission token for an event, if the event or the mode needs one. It does not begin the session: the
 // log does, when it decides the claim.
 func (c *claim) admit(ctx context.Context, ref *catalog.Event, r *HoldRequest) (err error) {
@@ -66,7 +72,7 @@ func (c *claim) admit(ctx context.Context, ref *catalog.Event, r *HoldRequest) (
 	case c.e.cfg.Admission != nil:
 		err = c.e.cfg.Admission.Admitted(ctx, ref.ID, c.holder, token)
 	case ref.Settings.WaitingRoom == nil:
-		err = fmt.Errorf("%w: %s has no waiting room", ErrAdmissionInvalid, ref.ID)
+		a, err = c.readAtAddedRoom(ctx, ref, r)
 	default:
 		a, err = c.readAdmission(ctx, ref, r)
 	}
@@ -76,6 +82,18 @@ func (c *claim) admit(ctx context.Context, ref *catalog.Event, r *HoldRequest) (
 		c.e.metrics.Admission(err)
 	}
 	return err
+}
+
+// readAtAddedRoom is readAdmission for an event that has no waiting room as far as this node knows.
+func (c *claim) readAtAddedRoom(ctx context.Context, ref *catalog.Event, r *HoldRequest) (a claimAdmission, _ error) {
+	err := txn.Confirm(ctx, ref, func(ref *catalog.Event) (err error) {
+		if ref.Settings.WaitingRoom == nil {
+			return fmt.Errorf("%w: %s has no waiting room", ErrAdmissionInvalid, ref.ID)
+		}
+		a, err = c.readAdmission(ctx, ref, r)
+		return err
+	})
+	return a, err
 }
 
 // readAdmission checks a token of the event's own waiting room. The log checks the ticket again when it decides the claim.

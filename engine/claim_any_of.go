@@ -123,7 +123,7 @@ func (c *claim) mayGetLaterItem(ctx context.Context, round int) (bool, error) {
 		if err := c.e.replicas.CatchUpToReject(ctx, ref.Group); err != nil {
 			return false, err
 		}
-		cmd := c.claimOf([]inventory.Item{c.parts[i].item})
+		cmd := c.claimOf(ref.Group, []inventory.Item{c.parts[i].item})
 		now := c.e.replicas.Reader(ref.Group).Now()
 		refused := false
 		if err := txn.Group(c.e.replicas, ref.Group, func(s *shard.State) {

@@ -62,7 +62,8 @@ func (c *claim) hold(ctx context.Context, e *instance, r *HoldRequest, h *Hold) 
 		}
 		switch {
 		case err == errCaughtUp:
-			approved, confirmed = approved || c.stage >= claimAdmitted, true
+			approved = approved || c.stage >= claimAdmitted && c.admission.ok
+			confirmed = true
 		case prepared:
 			return c.count(err)
 		default:

@@ -314,7 +314,9 @@ func (c *claim) admitChange(ctx context.Context, ref *catalog.Event, wanted *Hol
 		return err
 	}
 	pass := c.admission.passFor(ref.Group)
-	c.approved, cmd.Admitted, cmd.Room, cmd.Ticket = true, c.admission.ok, pass.Room, pass.Ticket
+	c.approved = c.admission.ok
+	cmd.Admitted = c.admission.ok
+	cmd.Room, cmd.Ticket = pass.Room, pass.Ticket
 	cmd.ByLine = c.admission.line() != ""
 	return nil
 }

@@ -49,7 +49,7 @@ type HoldRequest struct {
 	Tickets        []TicketRequest // which places are of which ticket type; the others are of none
 	Voucher        string          // the code of one of the event's vouchers, case-insensitive; empty: none
 	AdmissionToken string          // needed for an event with a waiting room, and in ModeQueue
-	Tier           string          // the holder's tier, for the router
+	Tier           string          // the holder's tier, for ModeAuto; it never replaces an admission
 
 	// Package is the name of a package of EventID's series. The hold then has these seats on each of its nights that is still to
 	// come. It takes no substitutes, and cannot be combined with Items, Expected or IfVersion.

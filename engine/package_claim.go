@@ -154,7 +154,8 @@ func (c *claim) admitPackage(ctx context.Context, r *HoldRequest) error {
 			return err
 		}
 	}
-	c.stage, c.approved = claimAdmitted, true
+	c.stage = claimAdmitted
+	c.approved = c.admission.ok
 	return c.checkOneRoom()
 }
 

@@ -168,6 +168,9 @@ func (e *instance) readyCodec(ctx context.Context, room *queue.Room) (*requestCo
 	if err != nil || c.ready() {
 		return c, err
 	}
+	if i := slices.IndexFunc(c.nights, func(ref *catalog.Event) bool { return ref != nil && ref.Settings.IsStandalone() }); i >= 0 {
+		return nil, c.nights[i].Settings.NeedSeats("quantity")
+	}
 	if err := e.replicas.AwaitVersion(ctx, shard.RequestsVersion, "requests in waiting rooms"); err != nil {
 		return nil, err
 	}

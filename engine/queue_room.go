@@ -28,7 +28,13 @@ func (e *instance) eventRoom(ctx context.Context, eventID string) (*catalog.Even
 	if err != nil {
 		return nil, nil, err
 	}
-	room, err := e.events.Room(ctx, ref)
+	// The room may have been added since this replica's last entry.
+	var room *catalog.Room
+	err = txn.Confirm(ctx, ref, func(current *catalog.Event) (err error) {
+		ref = current
+		room, err = e.events.Room(ctx, ref)
+		return err
+	})
 	return ref, room, err
 }
 

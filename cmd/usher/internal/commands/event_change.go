@@ -4,7 +4,10 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"strings"
+
+	"github.com/alecthomas/kong"
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/client"
@@ -26,6 +29,16 @@ type eventChangeCmd struct {
 	guaranteeFlag
 	seriesFlags
 	client.WriteFlags
+}
+
+// AfterApply ignores the variables USHER_ROOM_… unless the command line is about the waiting room, because scripts export them for
+// usher event create. kong calls it after parsing.
+func (c *eventChangeCmd) AfterApply(k *kong.Context) error {
+	isRoomFlag := func(p *kong.Path) bool { return p.Flag != nil && strings.HasPrefix(p.Flag.Name, "room-") }
+	if c.WaitingRoom == "" && !slices.ContainsFunc(k.Path, isRoomFlag) {
+		c.roomFlags = roomFlags{}
+	}
+	return nil
 }
 
 // Run changes the event.

@@ -86,6 +86,9 @@ type chartMove struct {
 
 // checkChart works out a move, and checks all that does not depend on the event's sales. It writes nothing.
 func (m *Manager) checkChart(ctx context.Context, ref *catalog.Event, to Move) (*chartMove, error) {
+	if err := ref.Settings.NeedSeats("chart_id"); err != nil {
+		return nil, err
+	}
 	sum, shown, err := m.destination(ctx, to)
 	if err != nil {
 		return nil, err

@@ -69,8 +69,10 @@ func (p *plannedRoom) addEvent(ctx context.Context, ref *catalog.Event, room *ev
 	if err != nil {
 		return err
 	}
-	next := ref.Settings
-	next.WaitingRoom = room
+	next, err := ref.Settings.WithRoom(room)
+	if err != nil {
+		return fmt.Errorf("%w (at %s)", err, ref.ID)
+	}
 	edit := boxoffice.RoomEvent{Event: ref.No, IfVersion: ref.Version, PerHolder: next.Rules().PerHolder}
 	edit.From, edit.To, err = settings.FindRoomText(present)
 	if err != nil {

@@ -60,7 +60,7 @@ type Bundle struct {
 	FormerKey *[16]byte
 
 	// Command returns the claim for some of the items, all of one group.
-	Command func(items []inventory.Item) *shard.Claim
+	Command func(group int, items []inventory.Item) *shard.Claim
 	// Terms returns the terms of the claim in a group; nil: it has none.
 	Terms func(group int) *boxoffice.Terms
 	// Pass returns the admission for the claim in a group.
@@ -148,7 +148,7 @@ func (c *Coordinator) Prepare(ctx context.Context, r *Bundle, group int) error {
 			at, items = append(at, i), append(items, r.Items[i].Item)
 		}
 	}
-	cmd := r.Command(items)
+	cmd := r.Command(group, items)
 	cmd.Any, cmd.Same = false, false
 	cmd.Txn = shard.Txn{Home: uint16(r.Home()), Bundle: r.bundle}
 	if group == r.Home() {

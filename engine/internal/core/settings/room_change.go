@@ -28,6 +28,13 @@ func checkRoomChange(was, next *eventspec.WaitingRoom) error {
 	return nil
 }
 
+// WithRoom returns the settings with the waiting room of another night, which has its defaults.
+func (s *Settings) WithRoom(room *eventspec.WaitingRoom) (*Settings, error) {
+	next := *s
+	next.WaitingRoom = room
+	return &next, next.checkRoomLimits()
+}
+
 const roomMember = "waiting_room"
 
 // RoomText returns a waiting room as a member of encoded settings, with the comma before it.

@@ -1,0 +1,73 @@
+//go:build slow
+
+package engine_test
+
+import (
+	"slices"
+	"sync"
+	"testing"
+
+	"github.com/usherhq/usher/engine"
+)
+
+// TestAddedRoomAtALaggingNode: a node that has not heard of the room grants nothing without an admission, and refuses nothing with one.
+func TestAddedRoomAtALaggingNode(t *testing.T) {
+	t.Parallel()
+	ctx, nodes := t.Context(), openCluster(t, 2)
+	event, gated := newEvent(t, nodes[0], "2099-05-01"), newEvent(t, nodes[0], "2099-05-02") // in groups 1 and 2
+	must(nodes[0].ChangeEvent(ctx, addRoom(gated, nil)))(t)
+	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Status()[1].State == "Follower" })
+	lagging, other := nodes[at], nodes[(at+1)%len(nodes)]
+	hold(t, lagging, event, "A-1")
+	foreign := admittedTo(t, lagging, gated, "eve").AdmissionToken
+
+	resume := sync.OnceFunc(lagging.StallReplica(1))
+	defer resume()
+	must(other.ChangeEvent(ctx, addRoom(event, nil)))(t)
+	token := admittedTo(t, other, event, "ada").AdmissionToken
+	admitted := func(seat string, mode engine.Mode) engine.HoldRequest {
+		return engine.HoldRequest{EventID: event, SeatIDs: []string{seat}, HolderID: "ada", AdmissionToken: token, Mode: mode}
+	}
+	var calls sync.WaitGroup
+	calls.Go(func() {
+		_, err := lagging.Hold(ctx, engine.HoldRequest{EventID: event, SeatIDs: []string{"A-2"}, HolderID: "bob"})
+		wantIs(t, "no admission", err, engine.ErrAdmissionRequired)
+	})
+	calls.Go(func() { wantIs(t, "a claim", errOf(lagging.Hold(ctx, admitted("A-3", ""))), nil) })
+	calls.Go(func() { wantIs(t, "mode queue", errOf(lagging.Hold(ctx, admitted("A-4", engine.ModeQueue))), nil) })
+	calls.Go(func() {
+		wantIs(t, "a batch", lagging.HoldMany(ctx, []engine.HoldRequest{admitted("A-5", "")})[0].Err, nil)
+	})
+	calls.Go(func() {
+		wantIs(t, "a join", errOf(lagging.Join(ctx, engine.JoinRequest{EventID: event, HolderID: "cyd"})), nil)
+	})
+	calls.Go(func() {
+		_, err := lagging.Hold(ctx, engine.HoldRequest{Items: items([]string{gated, event}, "B-1"), HolderID: "eve", AdmissionToken: foreign})
+		wantIs(t, "the admission of another event", err, engine.ErrAdmissionForeign)
+	})
+	newEvent(t, other, "2099-05-03") // the calls get as far as they can meanwhile
+	resume()
+	calls.Wait()
+}
+
+// TestOwnAdmissionAtALaggingNode: the first attempt has needed no admission, which does not approve the second.
+func TestOwnAdmissionAtALaggingNode(t *testing.T) {
+	t.Parallel()
+	nodes := openCluster(t, 2, func(c *engine.Config) { c.Admission = admitsNobody{} })
+	event := newEvent(t, nodes[0], "2099-05-01")
+	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Status()[1].State == "Follower" })
+	lagging, other := nodes[at], nodes[(at+1)%len(nodes)]
+	hold(t, lagging, event, "A-1")
+
+	resume := sync.OnceFunc(lagging.StallReplica(1))
+	defer resume()
+	must(other.ChangeEvent(t.Context(), addRoom(event, nil)))(t)
+	var call sync.WaitGroup
+	call.Go(func() {
+		_, err := lagging.Hold(t.Context(), engine.HoldRequest{EventID: event, SeatIDs: []string{"A-2"}, HolderID: "bob", AdmissionToken: "forged"})
+		wantIs(t, "a forged token", err, engine.ErrAdmissionInvalid)
+	})
+	newEvent(t, other, "2099-05-02") // the call gets as far as it can meanwhile
+	resume()
+	call.Wait()
+}
