@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/core/catalog"
@@ -81,8 +82,10 @@ func stockOf(ctx context.Context, ref *catalog.Event, channel string, at int64) 
 		}
 		stock.Left += left
 		if i < inventory.MaxOfferCategories && ref.Prices.ByCategory().Has(c.Name) {
-			category := pricedCategory(ref, c.Name, channel, preselected, free)
+			priced := func(offered []string) progress.Category { return pricedCategory(ref, c.Name, channel, offered, free) }
+			category := priced(preselected)
 			category.Left = left
+			addLaterPrices(&category, preselected, types, priced)
 			stock.Categories = append(stock.Categories, category)
 		}
 	}
@@ -132,6 +135,30 @@ func pricedCategory(ref *catalog.Event, name, channel string, preselected []stri
 		c.MaxPrice = shown.High
 	}
 	return c
+}
+
+// addLaterPrices says what a category costs once the cap of its ticket type is reached, if that comes before its last place is sold.
+// priced returns the category's prices while only some of the preselected types are on sale.
+func addLaterPrices(c *progress.Category, preselected []string, states map[string]TicketTypeState, priced func([]string) progress.Category) {
+	capLeft := states[c.TicketType].Left
+	if capLeft == nil || *capLeft >= c.Left {
+		return
+	}
+	c.TypeLeft = *capLeft
+
+	// The next type may have a cap too, which other categories can use up. So the range reaches to the first type without one.
+	var prices []int64
+	offered := slices.Clone(preselected)
+	for soldOut := c.TicketType; states[soldOut].Left != nil; {
+		offered = slices.DeleteFunc(offered, func(name string) bool { return name == soldOut })
+		next := priced(offered)
+		prices = append(prices, next.Price, max(next.Price, next.MaxPrice))
+		soldOut = next.TicketType
+	}
+	c.LaterPrice = slices.Min(prices)
+	if highest := slices.Max(prices); highest > c.LaterPrice {
+		c.LaterMaxPrice = highest
+	}
 }
 
 // LineUpdate lets another process keep copies of places current without reading each of them again.

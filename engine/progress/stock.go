@@ -15,6 +15,12 @@ type Category struct {
 	MaxPrice   int64  `json:"max_price,omitempty"`   // the highest of the category, if that differs
 	PlusTax    bool   `json:"plus_tax,omitempty"`    // a tax is added
 	TicketType string `json:"ticket_type,omitempty"` // the preselected type that has these prices; empty: the base type
+
+	// TypeLeft is how many tickets TicketType's cap still allows, in all categories together. It is 0 unless that is below Left.
+	TypeLeft int `json:"type_left,omitempty"`
+	// LaterPrice and LaterMaxPrice are Price and MaxPrice for the tickets after those of TypeLeft.
+	LaterPrice    int64 `json:"later_price,omitempty"`
+	LaterMaxPrice int64 `json:"later_max_price,omitempty"`
 }
 
 // RequestedAhead returns how many tickets those ahead of a waiting ticket have requested, for any night. It interpolates between the
