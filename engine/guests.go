@@ -36,11 +36,12 @@ func (eng *Engine) GuestToken(ctx context.Context, r guest.Request) (t guest.Tok
 		return t, err
 	}
 	venue, now := ref.Settings.VenueID, e.cfg.Clock.Wall()
+	var address string
 	switch {
 	case r.Confirms():
-		t.HolderID, err = e.confirmedGuest(ctx, venue, &r)
+		t.HolderID, address, err = e.confirmedGuest(ctx, venue, &r)
 	case r.RefreshToken != "":
-		t.HolderID, err = e.returningGuest(ctx, venue, strings.TrimSpace(r.RefreshToken))
+		t.HolderID, address, err = e.returningGuest(ctx, venue, strings.TrimSpace(r.RefreshToken))
 	default:
 		t.HolderID = guests.NewHolder()
 		err = txn.Confirm(ctx, ref, func(ref *catalog.Event) error { return checkSellsToGuests(ref, false) })
@@ -53,39 +54,50 @@ func (eng *Engine) GuestToken(ctx context.Context, r guest.Request) (t guest.Tok
 		return guest.Token{}, err
 	}
 	e.guestAddresses.Note(CallerFrom(ctx).Address)
-	t.Confirmed, t.RefreshToken = guests.IsConfirmed(t.HolderID), guests.RefreshToken(secret, now, venue, t.HolderID)
-	t.Token, t.ExpiresAt, err = e.signBuyerToken(secret, t.HolderID, guestTokenLife, guests.Claims{Venues: []string{venue}})
+	t.Confirmed = guests.IsConfirmed(t.HolderID)
+	t.RefreshToken = guests.RefreshToken(secret, now, venue, t.HolderID)
+	if !r.Confirms() || e.acceptsAddresses(ctx) { // a returning guest has an address only if all nodes accept one
+		t.RefreshToken = guests.WithAddress(t.RefreshToken, address)
+	}
+	t.Token, t.ExpiresAt, err = e.signBuyerToken(secret, t.HolderID, guestTokenLife, guests.Claims{Venues: []string{venue}, Email: address})
 	return t, err
 }
 
-func (e *instance) confirmedGuest(ctx context.Context, venue string, r *guest.Request) (holder string, _ error) {
+// acceptsAddresses reports whether all nodes are known to accept a refresh token with an address.
+func (e *instance) acceptsAddresses(ctx context.Context) bool {
+	version, err := e.replicas.Version(ctx, guests.AddressVersion)
+	return err == nil && version >= guests.AddressVersion
+}
+
+func (e *instance) confirmedGuest(ctx context.Context, venue string, r *guest.Request) (holder, address string, _ error) {
 	address, badAddress := guests.PlainAddress(r.Email)
 	code, badCode := guests.CleanCode(r.Code)
 	if err := cmp.Or(badAddress, input.Required("challenge", r.Challenge != ""), badCode); err != nil {
-		return "", err
+		return "", "", err
 	}
 	mailbox := mail.Mailbox(address)
 	secret, err := guests.Verify(ctx, e.replicas, guest.ErrCodeInvalid, func(s *directory.GuestSecret) bool {
 		return guests.IsCode(s, e.cfg.Clock.Wall(), venue, mailbox, r.Challenge, code)
 	})
 	if err != nil {
-		return "", err
+		return "", "", err
 	}
-	return guests.ConfirmedHolder(secret, venue, mailbox), nil
+	return guests.ConfirmedHolder(secret, venue, mailbox), address, nil
 }
 
 // errRefreshToken does not wrap ErrUnauthenticated, for which a lagging node would not catch up.
 var errRefreshToken = errors.New("the refresh_token is invalid, has expired, or is for another venue")
 
-func (e *instance) returningGuest(ctx context.Context, venue, refreshToken string) (holder string, _ error) {
+func (e *instance) returningGuest(ctx context.Context, venue, text string) (holder, address string, _ error) {
+	refreshToken, address, wellFormed := guests.CutAddress(text)
 	_, err := guests.Verify(ctx, e.replicas, errRefreshToken, func(s *directory.GuestSecret) (ok bool) {
 		holder, ok = guests.RefreshedHolder(s, e.cfg.Clock.Wall(), venue, refreshToken)
-		return ok
+		return ok && wellFormed && (address == "" || holder == guests.ConfirmedHolder(s, venue, mail.Mailbox(address)))
 	})
 	if err == errRefreshToken {
 		err = fmt.Errorf("%w: %w", access.ErrUnauthenticated, err)
 	}
-	return holder, err
+	return holder, address, err
 }
 
 // signBuyerToken completes claims that have only a scope, and signs them.

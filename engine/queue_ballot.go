@@ -7,6 +7,7 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/boxoffice/mailing"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/guests"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/shard/network"
@@ -28,6 +29,19 @@ type QueueAdmission struct {
 	NoHold       NoHoldReason `json:"no_hold_reason,omitempty"`
 	TypesDropped bool         `json:"types_dropped,omitempty"`
 	ExpiresAt    time.Time    `json:"expires_at"`
+}
+
+// confirmedAddress returns where to announce the turn of a guest who joins without an address: the one in their token. It returns ""
+// if no mail would be sent, so that no address is stored without need. The mail is about tickets, which a standalone room lacks.
+func (e *instance) confirmedAddress(ctx context.Context, ref *catalog.Event, holder string) string {
+	set := ref.Settings
+	if !guests.IsConfirmed(holder) || !set.IsBallot() || set.WaitingRoom.Standalone || set.MailTo == MailToNobody || e.cfg.Mail == nil {
+		return ""
+	}
+	if caller := identityFrom(ctx); caller.IsGuest() && caller.Holder == holder {
+		return caller.Email
+	}
+	return ""
 }
 
 type announcedAdmission struct {

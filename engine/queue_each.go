@@ -31,7 +31,7 @@ func (eng *Engine) JoinEach(ctx context.Context, callers []context.Context, rs [
 	for i := range rs {
 		if err != nil {
 			c.deliver(i, Place{}, err)
-		} else if room := e.cachedRoom(&rs[i]); room != nil {
+		} else if room := e.cachedRoom(callers[i], &rs[i]); room != nil {
 			rooms.add(room, i)
 		} else {
 			c.alone(i)
@@ -61,12 +61,14 @@ func (eng *Engine) QueuePlaces(ctx context.Context, tickets []string, answer fun
 }
 
 // cachedRoom returns the waiting room of an event that everybody may see, or nil if the request might have to wait for more than its join.
-func (e *instance) cachedRoom(r *JoinRequest) *catalog.Room {
+func (e *instance) cachedRoom(caller context.Context, r *JoinRequest) *catalog.Room {
 	if r.VisitorAddress.IsValid() {
 		return nil
 	}
 	if ref := e.catalog.Cached(r.EventID); ref != nil && !ref.Settings.Unpublished && !mayJoinChannel(ref, r) && r.Email == "" {
-		return ref.Room.Load()
+		if e.confirmedAddress(caller, ref, r.HolderID) == "" {
+			return ref.Room.Load()
+		}
 	}
 	return nil
 }

@@ -41,7 +41,7 @@ type JoinRequest struct {
 	// Channels, without those two, joins the line of the one whose presale is the earliest that has not ended, if there is one.
 	Channels []string
 	// Email is told of the admission, if the holder gets mail: see EventSpec.MailTo. It needs WaitingRoom.FirstUseSeconds above 300.
-	// A guest who has confirmed an address can give no other. Language is as in OrderDetails.
+	// A guest who has confirmed an address can give no other, and with their own token need not give it. Language is as in OrderDetails.
 	Email, Language string
 	// VisitorAddress is the IP address of a visitor for whom a backend joins. If it is set, the holder counts as an anonymous guest of
 	// that address's network, so the event must accept such guests. A guest's own join ignores it.
@@ -69,6 +69,9 @@ func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 	}
 	if err != nil {
 		return Place{}, err
+	}
+	if r.Email == "" {
+		r.Email = e.confirmedAddress(ctx, ref, r.HolderID)
 	}
 	contact, err := e.contactOf(ctx, ref, &r)
 	if err != nil {

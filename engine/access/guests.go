@@ -30,7 +30,7 @@ var errGuestSubject = errors.New("the token's sub begins with " + guests.HolderP
 
 // applyIssuer completes the identity of a token that the cluster has signed, and keeps a shop's token from the holder ids of guests and of
 // the engine.
-func (r *ring) applyIssuer(i *Identity, booking string) error {
+func (r *ring) applyIssuer(i *Identity, booking, email string) error {
 	if !strings.HasPrefix(i.KeyID, guests.KeyPrefix) {
 		if guests.IsHolder(i.Holder) {
 			return errGuestSubject
@@ -43,6 +43,7 @@ func (r *ring) applyIssuer(i *Identity, booking string) error {
 	if len(i.Venues) > 0 {
 		i.Organizer = cmp.Or(r.shops[i.Venues[0]].organizer, i.Venues[0])
 	}
+	i.Email = email
 	if i.Booking = booking; booking != "" {
 		i.Name = "link to " + booking // for its own rate limits and idempotency keys: sales at the counter may share a holder
 	}

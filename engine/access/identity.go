@@ -32,6 +32,8 @@ type Identity struct {
 	// Booking is set for the token of an order link. It has only a visitor's permissions, and package transport lets it read and
 	// resell this booking. For the link of a renewal, it is the id of the renewal's first hold.
 	Booking string
+	// Email is the address that a guest has confirmed, if their token has it.
+	Email string
 
 	// Expires is when the caller's credential expires; zero: never.
 	Expires time.Time

@@ -25,6 +25,7 @@ type claims struct {
 	Channels texts   `json:"channels"`
 	Origin   string  `json:"origin"`
 	Booking  string  `json:"usher_booking"` // ignored in a shop's token
+	Email    string  `json:"usher_email"`   // likewise
 }
 
 // subject is a string, or the digits of a whole number in its place: many shops number their customers.
@@ -97,7 +98,7 @@ func (c *claims) identity(r *ring, k *directory.Key, audience string, now time.T
 			return nil, errors.New("the token names venues outside its key's scope")
 		}
 	}
-	if err := r.applyIssuer(i, c.Booking); err != nil {
+	if err := r.applyIssuer(i, c.Booking, c.Email); err != nil {
 		return nil, err
 	}
 	return i, nil

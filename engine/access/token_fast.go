@@ -140,6 +140,8 @@ func (p *payload) read(c *claims) (exp, nbf time.Time, ok bool) {
 			c.Origin = p.stringOr(c.Origin)
 		case "usher_booking":
 			c.Booking = p.stringOr(c.Booking)
+		case "usher_email":
+			c.Email = p.stringOr(c.Email)
 		case "exp":
 			exp = p.time()
 		case "nbf":

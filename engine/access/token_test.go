@@ -72,7 +72,7 @@ func FuzzFastPath(f *testing.F) {
 	for _, more := range append([]string{
 		at("nbf", 61*time.Second), at("exp", -time.Minute), at("exp", 24*time.Hour+61*time.Second), at("EXP", -time.Hour), at("exp", time.Hour) + ".5",
 		`"exp":0`, `"exp":null`, `"exp":"1"`, `"exp":1e10`, `"iat":01`, `"iat":-1`, `"iat":"x"`, `"iat":`, `"nbf":99999999999999999999`, `"sub":""`, `"sub":null`,
-		`"sub":"usher-guest-c1"`, `"sub":"usher-queue-00"`, `"usher_booking":"book_1"`, `"usher_booking":1`,
+		`"sub":"usher-guest-c1"`, `"sub":"usher-queue-00"`, `"usher_booking":"book_1"`, `"usher_booking":1`, `"usher_email":"a@example.org"`, `"usher_email":1`,
 		`"sub":07`, `"sub":-7`, `"sub":7.0`, `"sub":7e1`, `"sub":0`, `"venues":null`, `"events":[null]`, `"events":nulls`, `"aud":"usher"`, `"aud":"usher","aud":null`, at("exp", 0),
 		`"Sub":"bob"`, `"ſub":"bob"`, `"\u0073ub":"bob"`, `"sub":"a\nb"`, "\"sub\":\"a\tb\"", "\"sub\":\"\xff\"", `"iss":1`, `"aud":[1]`, `"aud":null`, `"events":null`,
 		`"events":["a",]`, `"events":["a","b"],"events":["c"]`, `"events":["a"],"events":[]`, `"venues":"o2"`, `"venues":[]`, `"x":{"sub":"bob"}`, `"x":truefalse`, ``, `"x":1}`,

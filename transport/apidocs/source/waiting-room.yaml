@@ -73,7 +73,7 @@ paths:
       summary: Read a place
       description: |
         Poll every few seconds, or [subscribe to the ticket](/docs/api/live#subscribe-to-a-waiting-room-place) over a websocket to
-        receive only changes. Polling is not needed to keep a place, so a buyer can close the page and come back.
+        receive only changes. Polling is not needed to keep a place, but a buyer who is away at their turn loses it after `first_use_seconds`.
       parameters:
       - {$ref: '#/components/parameters/QueueTicket'}
       - name: return_url
@@ -570,7 +570,7 @@ components:
         visitor_address: {type: string, description: 'The IP address of a visitor for whom a backend joins. The holder then counts as an anonymous guest of that [network](/docs/reference/networks), with its share, its rate limits of joins and the bot check. The event needs `guest_checkout`. A buyer''s token cannot send it.'}
         channel_key: {type: string, minLength: 1, description: 'Joins the line of the channel with this key. Claims with its admission need the key too. Wrong keys count against the same rate limit as in claims.'}
         channel: {type: string, description: 'Joins the line of the channel with this name. A buyer''s token must name it. An API key can name any, so a shop must not pass this field on from its buyers. `""` joins the general line, whatever the token names.'}
-        email: {type: string, maxLength: 254, description: 'Where to announce the admission, if the buyer [gets mail](/docs/api/mail#who-gets-mail). Only if `first_use_seconds` is above 300. A guest who has confirmed an address can give no other.'}
+        email: {type: string, maxLength: 254, description: 'Where to announce the admission, if the buyer [gets mail](/docs/api/mail#who-gets-mail). Only if `first_use_seconds` is above 300. A guest who has confirmed an address can give no other, and with their own token need not give it.'}
         language: {type: string, maxLength: 35, description: 'The language of that mail, such as `de` or `fr-CH`.'}
     QueueRequest:
       type: object
@@ -626,7 +626,7 @@ components:
         hold_id: {type: string, description: 'While `admitted`: the hold that was made for the request, which must be [accepted](/docs/api/reservations#accept-a-hold). It follows a change of the hold, and stays if the hold ends.'}
         no_hold_reason: {type: string, enum: [no_seats, too_expensive, limit, not_on_sale, network_limit], description: 'While `admitted`: why nothing was held for the request. `limit` means the event''s limits or the invitation, and `network_limit` the [share of the guest''s network](/docs/api/guests#the-share-of-a-network). The buyer can still choose seats.'}
         types_dropped: {type: boolean, description: 'Some requested ticket types were not available, so those tickets have the standard price.'}
-        has_email: {type: boolean, description: 'The buyer has joined with an `email`.'}
+        has_email: {type: boolean, description: 'The place has an address: the join''s `email`, or the one that its guest has confirmed.'}
         position: {type: integer, format: int64, description: 'The position in line, starting at 1. It can increase when people join another [tier](/docs/reference/waiting-room#tiers). Only while `waiting`, and not for a deferred guest.'}
         ahead: {type: integer, format: int64, description: 'The number of people ahead: `position` minus 1.'}
         eta_seconds:
@@ -945,6 +945,9 @@ components:
         max_price: {type: integer, format: int64, description: 'The highest price of the whole category, if it differs. A request gets the category only if its `max_price` covers that.'}
         plus_tax: {type: boolean, description: A tax is added to these prices.}
         ticket_type: {type: string, description: 'The preselected ticket type that has these prices. Absent for the standard price.'}
+        type_left: {type: integer, format: int64, description: 'How many more tickets the cap of `ticket_type` allows, in all categories together. Only if that is below `left`.'}
+        later_price: {type: integer, format: int64, description: 'With `type_left`: the lowest price of the tickets after those. Absent if they are free of charge.'}
+        later_max_price: {type: integer, format: int64, description: 'The highest price of those later tickets, if it differs.'}
     ProgressLane:
       type: object
       required: [waiting, runs, fronts]

@@ -74,7 +74,9 @@ func readJoin(c *Request) joinRequest {
 	if body.Has("request") {
 		r.Request = request.SeatRequest(body.Object("request"))
 	}
-	if r.Email, r.Language = body.TextOrEmpty("email"), body.TextOrEmpty("language"); r.Email != "" {
+	r.Email = body.TextOrEmpty("email")
+	r.Language = body.TextOrEmpty("language")
+	if i := c.Caller.Identity; r.Email != "" || i != nil && i.Email != "" {
 		r.Language = guestLanguage(c, r.Language)
 	}
 	switch i := c.Caller.Identity; {

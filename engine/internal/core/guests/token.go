@@ -41,6 +41,7 @@ type Claims struct {
 	Events   []string `json:"events,omitempty"`
 	Channels []string `json:"channels,omitempty"`
 	Booking  string   `json:"usher_booking,omitempty"`
+	Email    string   `json:"usher_email,omitempty"` // the address that the guest has confirmed
 }
 
 // Sign returns a buyer's token.

@@ -46,7 +46,7 @@ func callerFields(c *Packer, caller *engine.Caller) {
 	c.Texts(&i.Events)
 	c.Texts(&i.Channels)
 	c.Time(&i.Expires)
-	c.Text(&i.Booking)
+	c.Text(&i.Booking, &i.Email)
 }
 
 // TunnelRequest is what a gateway sends into a tunnel. The first one has all fields.

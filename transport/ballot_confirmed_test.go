@@ -1,0 +1,52 @@
+package transport
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+)
+
+func roomWithTurnsOf(seconds int) string {
+	return fmt.Sprintf(`,"waiting_room":{"max_active":10,"new_per_minute":6000,"first_use_seconds":%d}`, seconds)
+}
+
+func TestConfirmedGuestIsMailedWithoutAsking(t *testing.T) {
+	h := newGuestServer(t)
+	first := h.confirmed(testEventID, "ann@example.org")
+	refreshed := h.guest(testEventID, h.guest(testEventID, first.refresh()).refresh())
+	for i, c := range []struct{ auth, body string }{
+		{first.auth(), `{}`},
+		{refreshed.auth(), `{"request":{"quantity":1}}`},
+	} {
+		event := h.night("hall", 1+i, withGuests+roomWithTurnsOf(301))
+		ticket := h.post("/v1/events/"+event+"/queue", c.body, c.auth, "Accept-Language: de").is(201).field("has_email", true).str("ticket")
+		h.clock.Advance(time.Second)
+		m := h.mailed()
+		if m.To != "ann@example.org" || m.Language != "de" {
+			t.Errorf("the message goes to %q in %q", m.To, m.Language)
+		}
+		h.openLink(m.Link).field("ticket", ticket)
+	}
+}
+
+func TestConfirmedAddressIsStoredOnlyForMail(t *testing.T) {
+	h := newGuestServer(t)
+	ann := h.confirmed(testEventID, "ann@example.org").auth()
+	for i, settings := range []string{roomWithTurnsOf(300), roomWithTurnsOf(301) + `,"mail_to":"nobody"`} {
+		h.post("/v1/events/"+h.night("hall", 1+i, withGuests+settings)+"/queue", `{}`, ann).is(201).field("has_email", nil)
+	}
+}
+
+func TestRefreshTokenCarriesOnlyItsOwnAddress(t *testing.T) {
+	h := newGuestServer(t)
+	ann := h.confirmed(testEventID, "ann@example.org")
+	released, _, _ := strings.Cut(ann.str("refresh_token"), "~")
+	_, bobsAddress, _ := strings.Cut(h.confirmed(testEventID, "bob@example.org").str("refresh_token"), "~")
+	refresh := func(token string) reply { return h.guest(testEventID, fmt.Sprintf(`,"refresh_token":%q`, token)) }
+
+	refresh(released).is(201).field("holder_id", ann.str("holder_id"))
+	for _, address := range []string{bobsAddress, "", "!"} {
+		refresh(released+"~"+address).fails(401, "unauthenticated")
+	}
+}
