@@ -71,7 +71,7 @@ func (s *Server) announceReadURL(w http.ResponseWriter, r *http.Request) {
 // nearEvents is how many coming events are searched for the one that the page shows.
 const nearEvents = 10
 
-// shownEvent returns the event that the page will show: the one in the page's URL, otherwise the next one whose sale
+// shownEvent returns the event that the page will show: the one in the page's URL, otherwise the next one with seats whose sale
 // has not ended, otherwise the first one. A venue's page shows none.
 func (s *Server) shownEvent(r *http.Request) (ev engine.Event, ok bool) {
 	if id := r.URL.Query().Get("event"); id != "" {
@@ -87,7 +87,7 @@ func (s *Server) shownEvent(r *http.Request) (ev engine.Event, ok bool) {
 		return ev, false
 	}
 	for i := range near.Items {
-		if !isPast(&near.Items[i], now) {
+		if near.Items[i].ChartID != "" && !isPast(&near.Items[i], now) {
 			return near.Items[i], true
 		}
 	}

@@ -89,6 +89,9 @@ func HandlerWithStripeMethods(key string, methods []string) (http.Handler, error
 // and elements/visit.js.
 func (page) First(eventID, chartID, chartSHA256 string) []string {
 	event := "/v1/events/" + eventID
+	if chartID == "" { // a standalone waiting room
+		return []string{"/v1/events?limit=100", event}
+	}
 	return []string{
 		"/v1/charts/" + chartID + "?sha256=" + chartSHA256 + "&format=compact",
 		"/v1/events?limit=100", event, event + "/seats?format=packed",

@@ -4,7 +4,7 @@ import { pollDelay } from './client/backoff.js';
 import { browserStorage } from './client/kept.js';
 import { button, dialog } from './elements/controls.js';
 import { focusAgain, focusedKey, h } from './elements/dom.js';
-import { isOver } from './event/sale.js';
+import { isOver, isStandalone } from './event/sale.js';
 import { fateWords } from './event/settings.js';
 import { takeToken } from './event/visitor.js';
 import { Copies, covers } from './page/copies.js';
@@ -12,6 +12,7 @@ import { $, addressOf, parameters, showDates, showTitle, showVenue } from './pag
 import { keepPage } from './page/offline.js';
 import { OrderPage } from './page/orderpage.js';
 import { DAY, earliestDate } from './page/programme.js';
+import { keepOnlyQueue, showShop } from './page/queuepage.js';
 import { venuePage } from './page/venuepage.js';
 import { chooseLanguage, loadWords } from './texts/words.js';
 import { walletOf } from './tickets/wallet.js';
@@ -115,7 +116,7 @@ async function keepOffer(visit) {
 
 /** Keeps copies of a guest's tickets. Those of a shop's buyer are never stored. @param {import('./elements/visit.js').Visit} visit */
 async function saveTickets(visit) {
-  if (!(await visit.whenOpen) || !visit.guest || !(await visit.openMine())) return;
+  if (!(await visit.whenOpen) || !visit.guest || isStandalone(visit.event) || !(await visit.openMine())) return;
   const { event, mine, signal } = visit;
   const wallet = walletOf(visit);
   let signedOut = false;
@@ -186,16 +187,23 @@ async function start() {
 
 /** @param {Words} words @param {EventInfo[]} others @param {string} token */
 function showSale(words, others, token) {
-  const eventId = parameters.get('event') || (others.find((e) => !isPast(e)) ?? others[0]).event_id;
+  const listed = others.filter((e) => !isStandalone(e));
+  const eventId = parameters.get('event') || (listed.find((e) => !isPast(e)) ?? others[0]).event_id;
+  if (isStandalone(others.find((e) => e.event_id === eventId))) keepOnlyQueue(); // before the map begins to load
 
   const pageOf = (event, name) => addressOf({ event, ...(name && { package: name }) });
   let shown = pageOf(eventId, parameters.get('package'));
   document.addEventListener('usher-event', ({ detail: event }) => {
+    if (isStandalone(event)) {
+      keepOnlyQueue();
+      showShop(current);
+      return;
+    }
     // The waiting room may admit the buyer to another event of the series, and a package is sold at its next night.
     const now = pageOf(event.event_id, current.o.package);
     if (now !== shown) history.replaceState(null, '', now);
     shown = now;
-    showHead(words, event, others);
+    showHead(words, event, listed);
   });
   /** @type {import('./elements/visit.js').OwnPage} */
   const ownPage = {
@@ -205,6 +213,7 @@ function showSale(words, others, token) {
       current = visit;
       visit.on('seats', () => visit.openVenue(), visit.signal); // not before: the map must not wait for it
       visit.on('venue', () => {
+        if (isStandalone(visit.event)) return showShop(visit);
         showVenue(usher, visit.venue);
         showTitle(titleOf(visit.event));
       }, visit.signal);
@@ -214,7 +223,7 @@ function showSale(words, others, token) {
   };
   const queue = document.querySelector('usher-queue');
   if (parameters.get('return_url')) queue.setAttribute('return-url', parameters.get('return_url'));
-  for (const element of [document.querySelector('usher-seat-map'), queue, document.querySelector('usher-checkout')]) {
+  for (const element of document.querySelectorAll('usher-seat-map, usher-queue, usher-checkout')) {
     Object.assign(element, { server, token, options: { reads: usher.reads || undefined, ownPage }, event: eventId, package: parameters.get('package') });
   }
 }

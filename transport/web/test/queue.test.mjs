@@ -3,7 +3,7 @@ import test from 'node:test';
 import { UsherError } from '../static/client/errors.js';
 import { Live } from '../static/client/live.js';
 import { Queue } from '../static/client/queue.js';
-import { endWords, milestoneWords, spoken } from '../static/onsale/queuewords.js';
+import { endWords, milestoneWords, spoken, waitWords } from '../static/onsale/queuewords.js';
 import { nightsOf } from '../static/queue/waiting.js';
 import { Words } from '../static/texts/words.js';
 import { Socket, later, until } from './encode.mjs';
@@ -178,12 +178,12 @@ test('one connection, several tickets: each hears its own, and the lobby’s fac
 
 test('waits and countdowns as people say them', () => {
   const words = new Words();
-  assert.equal(words.wait(undefined), '');
-  assert.equal(words.wait({ low: 5, high: 40 }), 'Your wait: less than a minute.');
-  assert.equal(words.wait({ low: 250, high: 300 }), 'Your wait: about 4 to 5 minutes.');
-  assert.equal(words.wait({ low: 40, high: 90 }), 'Your wait: about 1 to 2 minutes.');
-  assert.equal(words.wait({ low: 120, high: 120 }), 'Your wait: about 2 minutes.');
-  assert.equal(words.wait({ low: 7200, high: 10_800 }), 'Your wait: about 2 to 3 hours.');
+  assert.equal(waitWords(words, undefined), '');
+  assert.equal(waitWords(words, { low: 5, high: 40 }), 'Your wait: less than a minute.');
+  assert.equal(waitWords(words, { low: 250, high: 300 }), 'Your wait: about 4 to 5 minutes.');
+  assert.equal(waitWords(words, { low: 40, high: 90 }), 'Your wait: about 1 to 2 minutes.');
+  assert.equal(waitWords(words, { low: 120, high: 120 }), 'Your wait: about 2 minutes.');
+  assert.equal(waitWords(words, { low: 7200, high: 10_800 }), 'Your wait: about 2 to 3 hours.');
   assert.equal(words.countdown(65_000), '1:05');
   assert.equal(words.countdown(3_600_000), '1:00:00');
   assert.equal(words.countdown(90_061_000), 'one day 1:01:01');

@@ -3,7 +3,6 @@ import { Countdown, HURRY, untilSalesOpen } from '../elements/countdown.js';
 import { every, fill, focusAgain, focusedKey, h, watchPress } from '../elements/dom.js';
 import { venueFacts } from '../elements/venue.js';
 import { signOut } from '../guests/signout.js';
-import { Leave, missWords, turnCountdown } from '../queue/turn.js';
 import { HOUR } from '../texts/words.js';
 import { BasketTickets } from '../tickets/inbasket.js';
 import { WaitlistView } from '../waitlist/view.js';
@@ -25,6 +24,8 @@ const PAYMENT_PEEK_PX = 120;
 export class Basket {
   /** @type {Countdown|null} */
   #countdown = null;
+  /** @type {import('../queue/turn.js').Leave|undefined} */
+  #leave;
   /** The phase and the notice at the last render, and whether a request or a claim has run since the one before. */
   #lastRender = { phase: '', notice: null, busy: false, holding: false };
 
@@ -51,7 +52,6 @@ export class Basket {
     this.finder = new Finder(checkout, (seats) => this.#show(seats));
     this.tickets = new BasketTickets(this, element, signal);
     this.waitlist = new WaitlistView(this, element, signal);
-    this.endTurn = visit.room && new Leave(this.words, visit.room.queue, visit.announce, 'turn-');
     this.voucher = new VoucherField(checkout);
     this.head = h('div.head');
     this.above = h('div.piece');
@@ -81,9 +81,9 @@ export class Basket {
     this.saleState = c.sale.state;
     this.saleShown = this.#saleKey();
     this.#countdown = this.#newCountdown();
-    fill(this.head, this.#title(), this.#countdown?.element ?? this.waitlist.position(), this.#notice(), this.#miss(), this.#presale(), this.waitlist.droppedTypes(), c.rise.text && h('p.notice.warn.rise', {}, c.rise.text), problemView(c));
+    fill(this.head, this.#title(), this.#countdown?.element ?? this.waitlist.position(), this.#notice(), ...(this.visit.onsale?.turnNotices(this) ?? []), this.#presale(), this.waitlist.droppedTypes(), c.rise.text && h('p.notice.warn.rise', {}, c.rise.text), problemView(c));
     fill(this.above, c.season?.summary(this), c.phase === 'held' && c.requested && h('p.hint', {}, this.words.text('request.held')), this.#substitutions(), this.#seats(), this.#lost(), this.#alternatives(), this.lines.parts(), this.voucher.view());
-    fill(this.below, this.tickets.earlier(), this.waitlist.entry(), this.finder.offered && !this.waitlist.asks && this.finder.form(), this.waitlist.form(), this.waitlist.address(), this.#showsTurn() && this.endTurn.render(), ...this.#forGuests());
+    fill(this.below, this.tickets.earlier(), this.waitlist.entry(), this.finder.offered && !this.waitlist.asks && this.finder.form(), this.waitlist.form(), this.waitlist.address(), this.#showsTurn() && this.#endTurn(), ...this.#forGuests());
     fill(this.foot, this.lines.total() || this.#cheapest(), c.season?.renewal.actions(this) || actions(this));
     this.sheet.update();
     focusAgain(this.host, focused, !nextStep || this.sheet.docked);
@@ -91,13 +91,11 @@ export class Basket {
     this.#tick();
   }
 
-  /** Returns why the buyer's turn has come without seats for their request. */
-  #miss() {
-    const { checkout: c, visit: { room }, waitlist, words } = this;
-    const why = room?.isOpen() && c.phase === 'choosing' && c.choice.total === 0 && missWords(words, room.queue.place);
-    return why && h('div.notice.warn.problem.miss', {},
-      h('p', {}, words.sentences(why, waitlist.list.waits && words.text('waitlist.waiting'), c.sale.state === 'open' && words.text('request.choose_yourself'))),
-      room.queue.place.no_hold_reason === 'no_seats' && this.visit.onsale.listButton(this.visit, 'link'));
+  /** Returns the link that ends the buyer's turn. */
+  #endTurn() {
+    const { onsale, room, announce } = this.visit;
+    this.#leave ??= new onsale.Leave(this.words, room.queue, announce, 'turn-');
+    return this.#leave.render();
   }
 
   /** Returns the notice about presales, unless the queue has it. */
@@ -155,7 +153,7 @@ export class Basket {
     const { checkout: c, words } = this;
     if (this.#hasHoldCountdown()) return words.facts([(c.offer || c.requested) && words.text('waitlist.offer_tab'), this.#countdown?.status]);
     const turn = c.phase !== 'booked' && this.visit.room?.queue.state === 'admitted';
-    return turn ? words.facts([words.text('queue.title.admitted'), turnCountdown(words, this.visit.room.queue, c.clock)?.time]) : '';
+    return turn ? words.facts([words.text('queue.title.admitted'), this.visit.onsale.turnCountdown(words, this.visit.room.queue, c.clock)?.time]) : '';
   }
 
   #title() {
@@ -205,7 +203,7 @@ export class Basket {
   #newCountdown() {
     const { checkout: c, words } = this;
     if (c.phase === 'choosing' && c.isOpen() && c.sale.state === 'before') return untilSalesOpen(words, () => c.sale.opensIn);
-    if (!this.#hasHoldCountdown()) return this.#showsTurn() ? turnCountdown(words, this.visit.room.queue, c.clock, true) : null;
+    if (!this.#hasHoldCountdown()) return this.#showsTurn() ? this.visit.onsale.turnCountdown(words, this.visit.room.queue, c.clock, true) : null;
     const paying = c.phase === 'paying';
     const { expires_at } = c.held.hold;
     return new Countdown(words, {

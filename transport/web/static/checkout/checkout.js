@@ -32,7 +32,7 @@ const MAX_HOLD_SECONDS = 3600;
 /** Errors after which the hold does not exist any more. */
 const HOLD_ENDED_ERRORS = new Set(['hold_expired', 'unknown_hold', 'stale_fencing_token', 'payment_declined']);
 /** Errors that the page could have foreseen, if it had the event's current settings. */
-const STALE_SETTINGS_ERRORS = new Set(['event_cancelled', 'not_on_sale', 'unknown_package', 'claim_size', 'limit_exceeded', 'confirmation_required']);
+const STALE_SETTINGS_ERRORS = new Set(['event_cancelled', 'not_on_sale', 'unknown_package', 'claim_size', 'limit_exceeded', 'confirmation_required', 'admission_required']);
 
 /**
  * One buyer's purchase, from choosing seats to the booking. Draws nothing.
@@ -80,7 +80,7 @@ export class Checkout {
    * @param {() => void} o.onChange
    * @param {(name: string, detail: unknown, identity?: string) => void} [o.report]  tells the shop's page: see Group
    * @param {AbortSignal} [o.signal]  ends all timers and listeners
-   * @param {() => void} [o.onDoubt]  called after something that a change of the event would explain
+   * @param {(code?: string) => void} [o.onDoubt]  called after something that a change of the event would explain, with the code if that is an error
    * @param {(text: string, urgent?: boolean) => void} o.announce
    * @param {import('../queue/waiting.js').WaitingRoom|null} [o.admission]  only for an event with a waiting room
    */
@@ -146,7 +146,13 @@ export class Checkout {
   /** The most seats and places in one order. */
   get most() {
     const { per_holder = Infinity, max_per_claim = Infinity } = this.event.limits ?? {};
-    return Math.min(per_holder, max_per_claim, this.chart.rows.reduce((n, row) => Math.max(n, row.whole ? row.count : 0), Math.max(DEFAULT_MAX_SEATS, this.least)));
+    return Math.min(per_holder, max_per_claim, this.mostOfTour, this.chart.rows.reduce((n, row) => Math.max(n, row.whole ? row.count : 0), Math.max(DEFAULT_MAX_SEATS, this.least)));
+  }
+
+  /** The most seats that the waiting room's limit allows. A package's seat counts for each night. If none fits, the claim's error says why. */
+  get mostOfTour() {
+    const limit = this.event.waiting_room?.per_holder || Infinity;
+    return Math.max(1, Math.floor(limit / (this.season?.offered?.nights.length ?? 1)));
   }
 
   /** The fields that every claim and quote has. */
@@ -528,8 +534,9 @@ export class Checkout {
     const text = this.words.explain(error, paying);
     const over = HOLD_ENDED_ERRORS.has(error.code) && !error.still_held;
     if (error.code === 'already_booked' || error.outcome === 'unknown') this.#holdInDoubt = true;
-    if (STALE_SETTINGS_ERRORS.has(error.code)) this.onDoubt();
+    if (STALE_SETTINGS_ERRORS.has(error.code)) this.onDoubt(error.code);
     if (error.code.startsWith('admission_')) this.admission?.refused();
+    if (error.code === 'admission_required' && this.admission && !this.held.hold) return this.changed(text, true); // a notice would still be there at the turn
     if (over && this.held.hold) return this.ended(text, error.code === 'payment_declined');
     if (error.code === 'payment_in_progress' && this.held.hold) return this.paying.wait(); // by another tab, or by this one before a reload
     if (this.phase === 'holding' && this.voucher.rejected(error)) return this.onChange();

@@ -78,7 +78,10 @@ export class Choosing {
 
   #hasRoom(more = 1) {
     if (this.choice.total + more <= this.choice.most) return true;
-    this.checkout.say(this.words.text('choice.most', { count: this.choice.most }), 'info');
+    const { checkout: c, words, choice: { most } } = this;
+    const room = c.event.waiting_room;
+    const tour = room?.scope === 'series' && most === c.mostOfTour && words.text('error.limit_exceeded.tour', { count: room.per_holder });
+    c.say(words.sentences(words.text('choice.most', { count: most }), tour), 'info');
     return false;
   }
 

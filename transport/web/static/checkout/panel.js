@@ -12,6 +12,7 @@ export class CheckoutPanel {
     this.element = element;
     this.frame = frame;
     this.visit = visit;
+    this.signal = signal;
     this.box = frame.appendChild(h('section.panel.basket', { id: 'basket', 'aria-labelledby': 'basket-title' }));
     this.payment = h('div.payment');
     this.methods = h('slot', { name: 'payment-methods' });
@@ -70,6 +71,7 @@ export class CheckoutPanel {
     const { checkout: c } = this.visit;
     const payable = (c.phase === 'held' || c.phase === 'paying') && c.visitor.mayBuy;
     this.element.dataset.phase = c.phase;
+    if (this.#waitsForTurn()) this.visit.onsale.ensureQueue(this.visit, this.element, this.signal);
     this.element.toggleAttribute('data-empty', this.#waitsForTurn() && !this.basket.tickets.any && !this.basket.waitlist.matters);
     this.payment.hidden = !payable || (c.phase === 'paying' && !c.busy);
     this.form.show?.(payable ? c.held.hold : null); // it stays while a payment is in progress, for another attempt

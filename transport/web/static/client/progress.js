@@ -120,7 +120,7 @@ export function estimate(doc, place, { night, position, eta }, now) {
   const { opens_at, paused, paused_reason, message, rate_per_minute } = doc;
   const before = doc.phase === 'before' && !(now >= Date.parse(opens_at ?? ''));
   const own = position
-    ? { phase: doc.phase, position, ahead: position - 1, eta_seconds: eta }
+    ? { phase: doc.phase, position, ahead: position - 1, eta_seconds: eta, reason: doc.held_by_guarantee && 'guarantee' }
     : { phase: before ? 'before' : 'drawing', in_lobby: doc.in_lobby || undefined, eta_seconds: before && eta };
   const fields = { ...place, ...night, ...own, opens_at, paused, paused_reason, message, rate_per_minute, milestone: undefined, server_time: new Date(now).toISOString() };
   const made = /** @type {any} */ (Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined && value !== false)));

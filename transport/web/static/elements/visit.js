@@ -5,6 +5,7 @@ import { readChart } from '../event/chart.js';
 import { ServerClock } from '../event/clock.js';
 import { feed } from '../event/feed.js';
 import { Mine } from '../event/mine.js';
+import { isStandalone } from '../event/sale.js';
 import { Seats } from '../event/seats.js';
 import { Settings } from '../event/settings.js';
 import { Visitor } from '../event/visitor.js';
@@ -12,10 +13,9 @@ import { Confirming } from '../guests/confirming.js';
 import { Guest } from '../guests/guest.js';
 import { NO_MAIL, mailAt } from '../guests/mail.js';
 import { guestStore } from '../guests/store.js';
-import { Crowd } from '../queue/crowd.js';
 import { loadWords } from '../texts/words.js';
 import { PackedMap, Queue, Usher, UsherError } from '../usher.js';
-import { browserHolder, claimsIn, forgetOtherBuyer } from './buyer.js';
+import { browserHolder, forgetOtherBuyer } from './buyer.js';
 import { later } from './dom.js';
 import { Identity } from './identity.js';
 import { loadOnsale, loadSeason } from './lazy.js';
@@ -53,6 +53,7 @@ const pageStorage = (name) => (storages[name] ??= browserStorage(name));
  * | seats      | seats have another state: their indexes, and whether first seen   |
  * | areas      | standing areas have more or fewer places                          |
  * | event      | the event's settings have changed                                 |
+ * | room       | a waiting room has been added, and `knowsRoom` is set             |
  * | reach      | the buyer's channel opens other seats, as when its presale ends   |
  * | mine       | the buyer's holds, bookings or waiting list entry have changed    |
  * | tickets    | what a view of the tickets shows has changed                      |
@@ -73,6 +74,14 @@ export class Visit extends Topics {
   /** @type {Promise<void>|undefined} */
   #chartLoaded;
   #askedForVenue = false;
+  /** Whether the event has a waiting room, and `room` is set for a visitor who may join it. */
+  knowsRoom = false;
+  /** @type {import('../queue/waiting.js').WaitingRoom|null} */
+  room = null;
+  /** @type {Promise<void>|undefined} */
+  roomStarted;
+  /** @type {import('../queue/crowd.js').Crowd|undefined} */
+  crowd;
   /** The shop's last token. */
   #token = '';
   #mapWanted = false;
@@ -172,6 +181,14 @@ export class Visit extends Topics {
     return (this.#mineLoaded ??= this.#loadStep(() => this.#openMine()));
   }
 
+  /** Keeps `event` up to date from now on. */
+  followSettings() {
+    if (this.settings) return;
+    const { usher, event, signal } = this;
+    this.settings = new Settings({ usher, event, signal, onChange: (before) => this.#eventChanged(before), onEpoch: () => this.#loadAnew() });
+    this.settings.follow(this.live, () => this.#isLookedAt());
+  }
+
   /** Loads `venue`. Everything works without it, and an older server has none. */
   openVenue() {
     if (this.#askedForVenue) return;
@@ -226,11 +243,10 @@ export class Visit extends Topics {
   async #open() {
     const { usher, visitor, store, o, signal } = this;
     const [event] = await Promise.all([this.whenLoaded, this.#retry(() => visitor.learn(usher, o.eventId, () => Boolean(this.identity?.holder))), this.whenWorded]);
-    const series = event.waiting_room?.scope === 'series' && event.series;
     const guest = new Guest({ usher, event, store, offer: o.options?.ownPage?.offer(o.eventId) });
     if (this.#mayBeGuest && guest.possible) this.guest = guest;
     const [others, mail, onsale, season] = await Promise.all([
-      series ? this.#retry(() => usher.events({ series, limit: 100 }, { signal })).then(({ items }) => items) : [],
+      this.#readSeries(event),
       mailAt(usher, event, Boolean(this.guest)),
       event.waiting_room || event.presale_at ? loadOnsale() : undefined,
       o.package ? Promise.all([loadSeason(), this.#retry(() => usher.packages(o.eventId, { signal }))]) : undefined,
@@ -241,21 +257,37 @@ export class Visit extends Topics {
     this.mail = mail;
     this.season = season && new season[0].PackageSale(this, season[1].items, (before) => this.#eventChanged(before));
     if (this.season?.leaves()) return false;
-    if (this.guest) this.openVenue();
+    if (this.guest || isStandalone(event)) this.openVenue();
     this.live = this.usher.live();
     if (visitor.holderId) forgetOtherBuyer(this.store, event, visitor.holderId);
     this.holderId = visitor.holderId || browserHolder(store);
-    this.onsale = onsale;
-    this.channel = onsale && new onsale.Channel(this, pageStorage('sessionStorage'));
-    if (onsale) await this.#retry(() => this.channel.start(guest.hasChannel || claimsIn(this.#token).channels?.length > 0 || (visitor.state === 'buyer' && Boolean(event.presales))));
+    if (onsale) await this.#openChannel(onsale);
     this.#reportEvent();
-    this.room = event.waiting_room && visitor.mayBuy && !this.season?.closed
-      ? new onsale.WaitingRoom({ ...this.#shared(), Queue, others, begins: visitor.state === 'free', returnUrl: o.returnUrl, openEvent: o.openEvent, onRefused: () => this.tell('waiting') })
-      : null;
-    this.roomStarted = this.room?.start().then(() => (this.intent.wish && !signal.aborted ? this.room.join(this.intent.wish) : undefined));
+    if (event.waiting_room) onsale.openRoom(this, Queue, others);
     if (this.confirming) Promise.all([this.#saleLoaded, this.roomStarted]).then(() => later(() => this.confirming.open(), 0, signal)); // once the elements have content
     // The user may have logged in or out in another tab.
     document.addEventListener('visibilitychange', () => this.#isLookedAt() && this.identity?.check(), { signal });
+    return true;
+  }
+
+  /** Returns the events that may share an event's waiting room. @param {import('../usher.js').EventInfo} event */
+  async #readSeries({ waiting_room, series }) {
+    if (waiting_room?.scope !== 'series' || !series) return [];
+    const { items } = await this.#retry(() => this.usher.events({ series, limit: 100 }, { signal: this.signal }));
+    return items;
+  }
+
+  /** @param {Visit['onsale']} onsale */
+  #openChannel(onsale) {
+    this.onsale = onsale;
+    return this.#retry(() => onsale.openChannel(this, pageStorage('sessionStorage'), this.#token));
+  }
+
+  /** Takes in a waiting room that was added during the sale. A new visit would empty a payment form, and make a whole rush reconnect. */
+  async #addRoom() {
+    const [onsale, others] = await Promise.all([loadOnsale(), this.#readSeries(this.event)]);
+    if (!this.channel) await this.#openChannel(onsale);
+    onsale.addRoom(this, Queue, others);
     return true;
   }
 
@@ -295,12 +327,11 @@ export class Visit extends Topics {
 
   async #openMine() {
     if (!(await this.whenOpen)) return false;
-    const { usher, live, event, visitor, signal, o } = this;
+    const { visitor, signal, o } = this;
     signal.throwIfAborted();
-    if (event.waiting_room) this.crowd = new Crowd({ live, eventId: o.eventId, queue: this.room?.queue, signal });
-    this.settings = new Settings({ usher, event, signal, onChange: (before) => this.#eventChanged(before), onEpoch: () => this.#loadAnew() });
-    this.settings.follow(live, () => this.#isLookedAt());
-    this.mine = new Mine({ ...this.#shared(), onChange: () => this.#mineChanged() });
+    this.onsale?.watchCrowd(this);
+    this.followSettings();
+    this.mine = new Mine({ ...this.shared(), onChange: () => this.#mineChanged() });
     if (!visitor.isHolder) return true;
     this.mine.follow(() => visitor.isHolder);
     if (this.guest?.offer || !['map', 'queue', 'checkout'].some(o.has)) this.mine.refresh(); // the page is about the offer or the tickets, so it must not wait for a websocket
@@ -325,12 +356,13 @@ export class Visit extends Topics {
   async #openSale() {
     const { usher, signal, o } = this;
     const first = !o.package && usher.seats(o.eventId, { attempts: 1, signal }).catch(() => null); // arrives before a websocket could connect
+    if (isStandalone(await this.whenLoaded)) return false;
     await this.openChart();
     if (!(await this.openMine())) return false;
     signal.throwIfAborted();
     this.seats = new Seats(this.chart);
     if (this.channel?.access) this.seats.setReach(this.channel.reach());
-    this.checkout = new Checkout({ ...this.#shared(), chart: this.chart, seats: this.seats, session: this.#session, admission: this.room, visitor: this.visitor, confirming: this.confirming, mine: this.mine, onDoubt: () => [this.settings, this.season].forEach((part) => part?.ask()), asks: () => o.has('checkout'), confirmBuyer: () => this.identity?.beforeWrite('POST', '/v1/bookings') });
+    this.checkout = new Checkout({ ...this.shared(), chart: this.chart, seats: this.seats, session: this.#session, admission: this.room, visitor: this.visitor, confirming: this.confirming, mine: this.mine, onDoubt: (code) => this.#readAgain(code), asks: () => o.has('checkout'), confirmBuyer: () => this.identity?.beforeWrite('POST', '/v1/bookings') });
     if (o.before?.holderId === this.holderId) this.checkout.resume(o.before.choice, o.before.booking);
     if (this.guest?.offerEnded) this.checkout.say(this.words.text('error.link_invalid'), 'warn');
     this.#followSeats(first);
@@ -339,8 +371,15 @@ export class Visit extends Topics {
     return true;
   }
 
+  /** Reads the event and the package after a sign that they have changed. @param {string} [code]  of an error */
+  #readAgain(code) {
+    if (code === 'admission_required') this.settings.awaitRoom();
+    else this.settings.ask();
+    this.season?.ask();
+  }
+
   /** What the waiting room and the checkout both need. */
-  #shared() {
+  shared() {
     const { usher, live, event, words, holderId, store, clock, signal, guest, mail, channel, season, o: { announce, report } } = this;
     return { usher, live, event, words, holderId, store, clock, signal, guest, mail, channel, season, announce, report, onChange: () => this.#changed() };
   }
@@ -364,6 +403,7 @@ export class Visit extends Topics {
     this.#reportEvent();
     this.tell('event');
     this.checkout?.eventChanged(before);
+    if (this.event.waiting_room && !before.waiting_room) this.#loadStep(() => this.#addRoom());
     // A guest who has a token may be paying, and keeps it.
     const differs = before.guest_checkout !== this.event.guest_checkout || before.confirm_email !== this.event.confirm_email;
     if ((differs && this.#mayBeGuest && !this.guest?.holderId) || (this.event.presale_at && !this.channel)) this.#loadAnew();

@@ -6,6 +6,9 @@ export function isOver(event, now) {
   return event.status === 'cancelled' || (event.offsale_at !== undefined && Date.parse(event.offsale_at) <= now);
 }
 
+/** Reports whether an event is only a queue: it has no seats, and its date means nothing. @param {import('../usher.js').EventInfo} [event] */
+export const isStandalone = (event) => Boolean(event?.waiting_room?.standalone);
+
 /**
  * Says why an event is cancelled, and what becomes of the money. It promises no refund to a buyer with a chargeback, or with a refund
  * that the provider refuses.

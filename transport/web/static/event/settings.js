@@ -59,6 +59,14 @@ export class Settings {
     }, delay, this.o.signal);
   }
 
+  /** Reads the event until it has a waiting room, which a claim has met. A cache may still have the event from before. @param {number} [backoff]  milliseconds */
+  async awaitRoom(backoff = STALE_RETRY_MS) {
+    const { event, signal } = this.o;
+    if (!event.waiting_room) await this.ask();
+    // An application's own admission has the same error, and no room ever comes.
+    if (!event.waiting_room && backoff < POLL_INTERVAL_MS) later(() => this.awaitRoom(2 * backoff), pollDelay(backoff), signal);
+  }
+
   /** Reads the event now. Without a response, the page continues with what it has, since the server decides every purchase anyway. */
   async ask() {
     const now = await this.o.usher.event(this.o.event.event_id, { attempts: 1 }).catch(() => null);

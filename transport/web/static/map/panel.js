@@ -1,6 +1,7 @@
 import { AVAILABLE, BLOCKED } from '../client/packed.js';
 import { button, iconButton } from '../elements/controls.js';
 import { focusAgain, focusedKey, h } from '../elements/dom.js';
+import { isStandalone } from '../event/sale.js';
 import { ACCESSIBLE } from '../event/chart.js';
 import { AreaList } from './arealist.js';
 import { Focus } from './focus.js';
@@ -36,6 +37,7 @@ export class MapPanel {
     frame.append(this.#layOut());
     visit.on('link', () => this.#showLink(), signal);
     this.#showLink();
+    visit.whenOpen.then(() => signal.aborted || element.toggleAttribute('data-empty', isStandalone(visit.event)));
     visit.openSale().then((open) => open && !signal.aborted && this.#open());
   }
 

@@ -52,10 +52,16 @@ export class Channel {
     signal.throwIfAborted();
     if (this.#code) this.#store(`name.${event.event_id}`, this.name);
     this.#lastName = store.getItem(`${this.#key}.name.${event.event_id}`) ?? '';
+    this.chooseLine();
+    this.#follow();
+  }
+
+  /** Sets `inLine`. Call it again when the event gets a waiting room. */
+  chooseLine() {
+    const { store, guest, event } = this.visit;
     const line = this.name && store.getItem(`${this.#key}.line.${this.name}`);
     // The token of a mailed turn names the channel of its line.
     this.inLine = Boolean(event.waiting_room) && (guest?.ticket ? guest.hasChannel : line ? line === 'own' : this.early);
-    this.#follow();
   }
 
   /** Returns what a code opens, or without one the token; undefined if nothing. @param {string} code */

@@ -26,7 +26,7 @@ export class QueueJoin {
     // The event of this page comes first.
     this.nights = [...nights].sort((a, b) => Number(b.event_id === eventId) - Number(a.event_id === eventId)).map((night) => ({ ...night, wanted: true }));
     this.code = invited && h('input', { id: 'queue-invitation', type: 'text', value: invitationIn(location.hash), autocomplete: 'off', autocapitalize: 'characters', spellcheck: false, maxlength: 80 });
-    this.email = room.mails && !confirming?.needed && !guest?.email && new AddressField(words, 'queue-email', guest?.mailedTo, false);
+    this.email = room.mails && !confirming?.needed && !room.confirmedEmail && new AddressField(words, 'queue-email', guest?.mailedTo, false);
     if (this.email) this.email.element.append(h('p.hint', {}, words.text('queue.email_hint')));
     this.list = h('ol.nights');
     this.#renderNights();

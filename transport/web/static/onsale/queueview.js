@@ -2,7 +2,8 @@ import { button, fold } from '../elements/controls.js';
 import { HURRY, untilSalesOpen } from '../elements/countdown.js';
 import { every, fill, focusAgain, focusedKey, h, watchPress } from '../elements/dom.js';
 import { Leave, turnCountdown } from '../queue/turn.js';
-import { endWords, milestoneWords, spoken, statusWords, titleWords } from './queuewords.js';
+import { guaranteeWords, limitWords, turnAdvice } from './advice.js';
+import { endWords, milestoneWords, spoken, statusWords, titleWords, waitWords } from './queuewords.js';
 
 /** A new position is announced at most this often, milliseconds. */
 const SPEAK_EVERY = 15_000;
@@ -31,6 +32,8 @@ export class QueueView {
    * @param {() => void} o.open  opens the sheet
    * @param {() => boolean} o.hasTickets  whether to offer the way to the buyer's tickets
    * @param {() => void} o.showTickets
+   * @param {() => boolean} o.hasHold
+   * @param {() => boolean} o.isDocked  whether the panel is a bottom sheet
    */
   constructor(host, o) {
     this.host = host;
@@ -49,6 +52,8 @@ export class QueueView {
     this.confirming = o.confirming;
     this.readEvent = o.readEvent;
     this.hasTickets = o.hasTickets;
+    this.isDocked = o.isDocked;
+    this.hasHold = o.hasHold;
     this.showTickets = o.showTickets;
     this.title = h('h2', { id: 'queue-title' });
     this.facts = h('div.piece.queue-facts');
@@ -71,7 +76,8 @@ export class QueueView {
     this.spokenMessage = '';
     this.spokenNews = '';
     this.isPressed = watchPress(host);
-    host.replaceChildren(h('div.head', {}, this.title, this.facts, this.news), h('div.details', {}, this.wanted, this.limit, this.left, this.notes, this.form, this.proof, this.leave.element, o.account), this.foot);
+    this.details = h('div.details', {}, this.wanted, this.limit, this.left, this.notes, this.form, this.proof, this.leave.element, o.account);
+    host.replaceChildren(h('div.head', {}, this.title, this.facts, this.news), this.details, this.foot);
     every(() => this.#tick(), 500, o.signal);
   }
 
@@ -83,19 +89,20 @@ export class QueueView {
     this.host.dataset.state = queue.state;
     this.host.dataset.phase = queue.place?.phase ?? '';
     this.host.setAttribute('aria-busy', String(queue.busy));
-    this.title.textContent = queue.state === 'none' && this.over() ? this.words.text('sale.title.over') : titleWords(this.words, queue);
-    this.form.hidden = !this.#canJoin() || this.over() || !this.wish.asks;
+    this.title.textContent = this.#title();
+    this.form.hidden = !this.#canJoin() || this.over() || !this.wish.asks || this.room.joinsAtShop;
     this.proof.hidden = queue.state !== 'none' && !queue.waits;
     this.#part('facts', this.facts, this.#factsKey(), () => this.#facts());
     this.#built('news', this.news, !form && this.#barred && (this.#advisesConfirming || queue.state === 'expired') && h('p.notice.warn.must-confirm', {}, this.words.text('queue.must_confirm')),
-      !form && stock.odds() && h('p.odds', {}, stock.odds()), !form && stock.news() && h('p.notice.warn', {}, stock.news()), request.outcome(), !form && this.presale());
-    this.#built('wanted', this.wanted, request.view());
+      !form && this.#advice(), !form && stock.odds() && h('p.odds', {}, stock.odds()), !form && stock.news() && h('p.notice.warn', {}, stock.news()), request.outcome(), !form && this.presale());
+    this.#built('wanted', this.wanted, !form && this.#terms(), request.view());
     fill(this.limit, form?.currency && form.limit.element);
     this.#built('left', this.left, !form && stock.tables());
     this.#built('notes', this.notes, ...(form ? [] : this.#notes()));
     this.#part('proof', this.proof, [queue.place?.entrant, queue.place?.drawn_place, draw?.commitment, draw?.seed], () => [this.#proof()]);
     this.#built('foot', this.foot, this.#actions());
     this.leave.render();
+    this.#placeButtons();
     this.#speak();
     this.#countDown();
   }
@@ -111,6 +118,16 @@ export class QueueView {
     this.host.classList.add('highlighted');
     clearTimeout(this.highlightTimer);
     this.highlightTimer = setTimeout(() => this.host.classList.remove('highlighted'), 800);
+  }
+
+  /** Puts a waiting buyer's buttons above the details, which can be longer than the window. A sheet keeps its foot in sight anyway. */
+  #placeButtons() {
+    const comeFirst = this.queue.waits && !this.request.form && !this.isDocked();
+    if (comeFirst === (this.foot.nextSibling === this.details)) return;
+    const focused = focusedKey(this.foot);
+    if (comeFirst) this.details.before(this.foot);
+    else this.details.after(this.foot);
+    focusAgain(this.foot, focused);
   }
 
   /** Rebuilds a part if its content has changed. The keyboard's focus stays where it was. */
@@ -129,8 +146,36 @@ export class QueueView {
     else this.#part(name, host, nodes.map((node) => node && [node.textContent, ...[...node.querySelectorAll('button')].map((b) => b.className + b.disabled)]), () => nodes);
   }
 
+  /** Whether the page is still getting a place that needs no button. */
+  get #arriving() {
+    const { room } = this;
+    return room.restoring && (room.standalone || room.joinsAtShop) && !this.queue.waits;
+  }
+
+  #title() {
+    const { queue, words } = this;
+    if (this.#arriving) return words.text('choice.busy');
+    return queue.state === 'none' && this.over() ? words.text('sale.title.over') : titleWords(words, queue);
+  }
+
+  /** Returns what must be in sight even while the sheet is closed: how not to miss the turn, or what the turn guarantees. */
+  #advice() {
+    const { queue, room } = this;
+    if (queue.waits) return !queue.place.sale_over && !this.#barred && h('p.advice', {}, turnAdvice(room));
+    const promise = queue.state === 'admitted' && !this.hasHold() && !room.expectsHold && guaranteeWords(room);
+    return promise && h('p.hint.guarantee', {}, promise);
+  }
+
+  /** Returns the room's guarantee and limit, for a buyer whose turn may yet come. */
+  #terms() {
+    const { queue, room, words } = this;
+    const matters = queue.waits ? !queue.place.sale_over : queue.state === 'none' && !this.over();
+    const text = matters && words.sentences(guaranteeWords(room), limitWords(room));
+    return text && h('p.hint.terms', {}, text);
+  }
+
   #canJoin() {
-    return ['none', 'expired', 'left'].includes(this.queue.state);
+    return !this.#arriving && ['none', 'expired', 'left'].includes(this.queue.state);
   }
 
   async #join() {
@@ -159,7 +204,7 @@ export class QueueView {
 
   #factsKey() {
     const { server_time, admission_token, milestone, ...rest } = this.queue.place ?? {};
-    return [rest, this.#barred, this.#advisesConfirming, this.over(), this.#early(), this.room.opensAt, this.room.needsTap, this.queue.milestone, this.queue.error?.code, this.queue.error?.message];
+    return [rest, this.#arriving, this.#barred, this.#advisesConfirming, this.over(), this.#early(), this.room.opensAt, this.room.needsTap, this.queue.milestone, this.queue.error?.code, this.queue.error?.message];
   }
 
   /** Returns the countdown, the position and any messages. On a phone, these stay visible while the bottom sheet is closed. */
@@ -174,11 +219,17 @@ export class QueueView {
   #state() {
     const { queue: { state, place }, words } = this;
     const notice = (text) => [h('p.notice.info', {}, text)];
+    if (this.#arriving) return [];
     switch (state) {
       case 'lobby': return [place.in_lobby > 0 && h('p.outlook', {}, ...words.marked(place.in_lobby === 1 ? 'queue.alone' : 'queue.in_lobby', { count: place.in_lobby }, (n) => h('strong', {}, n)))];
       case 'waiting': return place.sale_over ? notice(words.text('queue.sale_over')) : this.#line();
-      case 'admitted': return this.room.needsTap && place.hold_id ? notice(words.text('request.ready')) : [];
-      case 'none': return this.over() ? notice(words.text('queue.sale_over')) : [];
+      case 'admitted':
+        if (this.room.standalone && !this.room.returnUrl) return [h('p', {}, words.text('queue.go_on'))];
+        return this.room.needsTap && place.hold_id ? notice(words.text('request.ready')) : [];
+      case 'none':
+        if (this.over()) return notice(words.text('queue.sale_over'));
+        if (!this.room.joinsAtShop || this.queue.error) return [];
+        return notice(words.text(this.room.shopUrl ? 'queue.gone' : 'error.bad_request.return_url'));
       default: return notice(endWords(words, place));
     }
   }
@@ -193,9 +244,9 @@ export class QueueView {
     return [
       h('div.standing', {},
         h('p.position', {}, h('small', {}, words.text('queue.position')), h('strong', {}, words.number(place.position))),
-        h('p.outlook', {}, milestone && h('strong.milestone', {}, milestone), ' ', h('span', {}, words.wait(place.eta_seconds)))),
+        h('p.outlook', {}, milestone && h('strong.milestone', {}, milestone), ' ', h('span', {}, waitWords(words, place.eta_seconds)))),
       h('progress.queue-bar', { max: 1, value: queue.progress, 'aria-label': words.text('queue.progress') }),
-      paused,
+      paused || (place.reason === 'guarantee' && h('p.notice.info', {}, words.text('queue.all_promised'))),
     ];
   }
 
@@ -203,13 +254,13 @@ export class QueueView {
   #notes() {
     const { queue: { state, place }, words } = this;
     const hint = (...keys) => h('p.hint', {}, words.sentences(...keys.map((key) => words.text(key))));
-    if (state === 'none' && !this.over()) return [hint(this.#early() ? 'queue.hint.before' : 'queue.hint.open', 'queue.hint.kept')];
-    const mailed = place?.has_email && hint('queue.email_kept');
-    if (state === 'lobby') return [mailed, hint(place.phase === 'drawing' ? 'queue.hint.drawing' : 'queue.hint.lobby')];
+    if (state === 'none' && (this.#arriving || this.room.joinsAtShop || this.over())) return [];
+    if (state === 'none') return [h('p.hint', {}, words.sentences(words.text(this.#early() ? 'queue.hint.before' : 'queue.hint.open'), turnAdvice(this.room)))];
+    if (state === 'lobby') return [hint(place.phase === 'drawing' ? 'queue.hint.drawing' : 'queue.hint.lobby')];
     if (state !== 'waiting' || place.sale_over) return [];
-    if (this.queue.deferred) return [this.room.draw && this.#early() && hint('queue.hint.deferred'), mailed, hint('queue.hint.kept')];
+    if (this.queue.deferred) return [this.room.draw && this.#early() && hint('queue.hint.deferred'), hint('queue.hint.kept')];
     const rate = !place.paused && place.rate_per_minute > 0 && words.text('queue.rate', { count: place.rate_per_minute });
-    return [h('p.hint', {}, words.sentences(words.text(place.ahead > 0 ? 'queue.ahead' : 'queue.nobody_ahead', { count: place.ahead }), rate)), mailed, place.request ? hint('queue.hint.kept') : hint('choice.wait_for_turn', 'queue.hint.kept')];
+    return [h('p.hint', {}, words.sentences(words.text(place.ahead > 0 ? 'queue.ahead' : 'queue.nobody_ahead', { count: place.ahead }), rate)), place.request || this.room.standalone ? hint('queue.hint.kept') : hint('choice.wait_for_turn', 'queue.hint.kept')];
   }
 
   /** Reports whether sales have yet to open. */
@@ -240,11 +291,18 @@ export class QueueView {
     if (asking.some(Boolean)) return h('div.actions', {}, ...asking);
     const tickets = this.hasTickets() && (this.#canJoin() || this.over()) && button('primary', 'queue-tickets', words.text('sheet.tickets'), this.showTickets);
     if (!this.#canJoin() || this.over()) return tickets && h('div.actions', {}, tickets);
+    if (this.room.joinsAtShop) return this.#backToShop();
     const text = words.text(queue.state !== 'none' ? 'queue.join_again' : this.#early() ? 'queue.enter_lobby' : 'queue.join');
     const kind = tickets || queue.place?.reason === 'booked' ? 'quiet' : 'primary'; // it must not outshine the tickets
     const join = (when = '') => button(kind + when, 'join', text, () => this.#join(), { disabled: queue.busy });
     // If there is a form, the closed sheet's button only opens the sheet, so that nobody joins without seeing the form.
     return h('div.actions', {}, ...(this.wish.asks ? [button(`${kind}.when-closed`, 'queue-open', text, this.open), join('.when-open')] : [join()]), tickets);
+  }
+
+  /** Returns the link to the shop that gave the visitor their place. */
+  #backToShop() {
+    const { shopUrl, handover } = this.room;
+    return shopUrl && h('div.actions', {}, h('a.primary', { href: shopUrl, 'data-key': 'to-shop', onclick: () => handover.forget() }, this.words.text('queue.to_shop')));
   }
 
   #tick() {
@@ -277,7 +335,7 @@ export class QueueView {
     this.spokenMessage = queue.message;
     const same = state === this.spokenState && !message;
     if (same && (queue.state !== 'waiting' || now - this.spokenAt < SPEAK_EVERY)) return;
-    const text = spoken(this.words, queue);
+    const text = this.words.sentences(spoken(this.words, queue), queue.state === 'lobby' && turnAdvice(this.room));
     this.spokenAt = now;
     if (same && text === this.spokenText) return;
     this.spokenState = state;

@@ -13,6 +13,16 @@ export function milestoneWords(words, milestone) {
   return words.has(key) ? words.text(key) : '';
 }
 
+/** Returns the wait in a queue as a sentence: in whole minutes, from two hours on in hours. @param {Words} words @param {{low: number, high: number}|undefined} eta  seconds @returns {string} '' if it is not known */
+export function waitWords(words, eta) {
+  if (!eta) return '';
+  if (eta.high <= 60) return words.text('queue.wait.short');
+  const [unit, about, between] = eta.low >= 7200 ? [3600, 'queue.wait.hours', 'queue.wait.hours_between'] : [60, 'queue.wait.minutes', 'queue.wait.minutes_between'];
+  const least = Math.max(1, Math.floor(eta.low / unit));
+  const count = Math.max(least, Math.ceil(eta.high / unit));
+  return words.text(least === count ? about : between, { least, count });
+}
+
 /** Returns the reason why a place is over, as a sentence. @param {Words} words @param {import('../client/queue.js').Place} place */
 export function endWords(words, place) {
   const key = `queue.end.${place.reason}`;
@@ -41,7 +51,7 @@ export function spoken(words, queue) {
   if (state === 'waiting' && place.sale_over) return words.sentences(title, words.text('queue.sale_over'));
   if (queue.deferred) return words.sentences(title, words.text('queue.deferred'));
   if (state === 'waiting') {
-    const outlook = place.paused ? [title, place.paused_reason] : [words.wait(place.eta_seconds)];
+    const outlook = place.paused ? [title, place.paused_reason] : [waitWords(words, place.eta_seconds)];
     return words.sentences(milestoneWords(words, place.milestone), words.text('queue.position_spoken', { position: place.position }), ...outlook);
   }
   if (state === 'admitted') return place.hold_id ? words.sentences(title, words.text('request.ready')) : words.sentences(words.text('queue.admitted'), missWords(words, place));

@@ -14,7 +14,7 @@ export class StockView {
 
   /** The stock of the nights that the buyer waits for. It says nothing about a package's seats or prices. */
   get nights() {
-    if (this.visit.season) return [];
+    if (this.visit.season || this.visit.room.standalone) return [];
     const { stock, place } = this.queue;
     const nights = stock?.nights.filter((night) => !place.events?.length || place.events.includes(night.event_id)) ?? [];
     // The place says that nothing is left some seconds before the stock does.
@@ -28,7 +28,10 @@ export class StockView {
       const same = all.filter((c) => c.name === name);
       const priced = same.filter((c) => c.currency === same[0].currency);
       const onSale = priced.some((c) => c.left > 0) ? priced.filter((c) => c.left > 0) : priced;
-      return { ...same[0], left: same.reduce((n, c) => n + c.left, 0), price: Math.min(...onSale.map((c) => c.price)), max_price: Math.max(...priced.map((c) => c.max_price ?? c.price)) };
+      if (same.length === 1) return same[0];
+      // Each night has its own cap, so the prices after a cap become a part of the range.
+      const highest = priced.flatMap((c) => [c.max_price ?? c.price, c.later_max_price ?? c.later_price ?? 0]);
+      return { ...same[0], type_left: undefined, left: same.reduce((n, c) => n + c.left, 0), price: Math.min(...onSale.map((c) => c.price)), max_price: Math.max(...highest) };
     });
   }
 
@@ -37,13 +40,16 @@ export class StockView {
     return this.visit.chart?.categories.find((c) => c.name === name)?.label ?? name;
   }
 
-  /** @param {{price: number, max_price?: number, currency?: string, plus_tax?: boolean, ticket_type?: string}} category */
-  price({ price, max_price, currency, plus_tax, ticket_type }) {
+  /** @param {Partial<import('../../types/api').components['schemas']['ProgressCategory']> & {currency?: string}} category */
+  price({ price, max_price, currency, plus_tax, ticket_type, type_left, later_price = 0, later_max_price }) {
     if (!currency) return '';
     const { words } = this;
-    const low = words.money({ amount: price, currency });
-    const range = max_price > price ? words.text('filter.between', { low, high: words.money({ amount: max_price, currency }) }) : low;
-    return words.list([range, ...words.priceNotes({ amount: price, currency, plusTax: plus_tax, type: ticket_type })]);
+    const money = (amount) => words.money({ amount, currency });
+    const range = (low, high) => (high > low ? words.text('filter.between', { low: money(low), high: money(high) }) : money(low));
+    const notes = words.priceNotes({ amount: price, currency, plusTax: plus_tax, type: ticket_type }, !type_left);
+    if (!type_left) return words.list([range(price, max_price), ...notes]);
+    const type = words.typeUntil(ticket_type) || words.name('type', ticket_type);
+    return words.list([words.text('stock.capped', { type, price: range(price, max_price), count: type_left, later: range(later_price, later_max_price) }), ...notes]);
   }
 
   /** Whether nothing is left that the buyer's request accepts. */
@@ -71,6 +77,11 @@ export class StockView {
     return words.text('stock.ahead', { count: stock.requestedAhead, left: words.text('stock.left', { count: stock.left }) });
   }
 
+  /** Whether several rows of a table count the same capped tickets. */
+  get #sharesCap() {
+    return this.nights.some(({ categories }) => categories.some((c) => c.type_left && categories.some((other) => other !== c && other.ticket_type === c.ticket_type)));
+  }
+
   /** Returns a table for each night. */
   tables() {
     const { words, visit: { room }, queue: { stock } } = this;
@@ -80,6 +91,6 @@ export class StockView {
       return h('table', {}, night && h('caption', {}, words.when(night)), h('tbody', {}, ...categories.map((c) => row({ ...c, currency }))));
     });
     return tables.length > 0 && h('div.stock', {}, h('h3', {}, words.text('stock.title')), ...tables,
-      h('p.hint', {}, words.sentences(words.text('stock.hint'), this.odds() && words.text(stock.nights.length > 1 ? 'stock.counted_nights' : 'stock.counted'))));
+      h('p.hint', {}, words.sentences(words.text('stock.hint'), this.#sharesCap && words.text('stock.shared_cap'), this.odds() && words.text(stock.nights.length > 1 ? 'stock.counted_nights' : 'stock.counted'))));
   }
 }

@@ -1,5 +1,5 @@
 /** Which events a list shows, and what it says about their sale. */
-import { isOver } from '../event/sale.js';
+import { isOver, isStandalone } from '../event/sale.js';
 
 /** @typedef {import('../usher.js').EventInfo} EventInfo */
 
@@ -12,7 +12,7 @@ export const earliestDate = () => new Date(Date.now() - 2 * DAY).toISOString().s
 
 /** Staff who are signed in get unpublished events too, but must see what the public sees. @param {EventInfo} event @param {number} now  unix milliseconds */
 export function isComing(event, now) {
-  return !event.unpublished && Date.parse(event.starts_at) + (event.show_time ? RUNNING_MS : DAY) > now;
+  return !event.unpublished && !isStandalone(event) && Date.parse(event.starts_at) + (event.show_time ? RUNNING_MS : DAY) > now;
 }
 
 /** Returns the state of a sale as Sale names it, from the event alone. @param {EventInfo} event @param {number} now */

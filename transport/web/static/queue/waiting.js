@@ -1,5 +1,6 @@
 import { later } from '../elements/dom.js';
-import { isOver } from '../event/sale.js';
+import { isOver, isStandalone } from '../event/sale.js';
+import { Handover, allowsReturn } from '../onsale/handover.js';
 
 /** @typedef {import('../client/queue.js').Queue} Queue */
 
@@ -32,6 +33,10 @@ export class WaitingRoom {
   #accepted = '';
   /** Whether a person is known to be there. Mail scanners open links too, and must not use up a turn. */
   #present;
+  #store;
+  #mail;
+  /** The ticket to which this visit has tried to add the confirmed address. */
+  #addressed = '';
 
   /**
    * @param {object} o
@@ -44,6 +49,7 @@ export class WaitingRoom {
    * @param {Storage} o.store
    * @param {import('../event/clock.js').ServerClock} o.clock
    * @param {string} [o.returnUrl]
+   * @param {boolean} o.isOwnPage  whether the page is Usher's, and not a shop's
    * @param {import('../texts/words.js').Words} o.words
    * @param {import('../onsale/channel.js').Channel} o.channel
    * @param {import('../guests/guest.js').Guest} [o.guest]
@@ -60,7 +66,13 @@ export class WaitingRoom {
     this.usher = o.usher;
     this.event = o.event;
     this.clock = o.clock;
-    this.returnUrl = o.returnUrl;
+    this.holderId = o.holderId;
+    this.#store = o.store;
+    this.#mail = o.mail;
+    this.standalone = isStandalone(o.event);
+    // Usher's own page has nothing to show after a standalone queue, so it leads to the shop even if the link names none.
+    this.returnUrl = o.returnUrl || (this.standalone && o.isOwnPage ? o.event.waiting_room.return_urls?.find((url) => url.startsWith('http')) : undefined);
+    this.handover = this.returnUrl || this.standalone ? new Handover(o.store, o.event.event_id) : undefined;
     this.begins = o.begins;
     this.signal = o.signal;
     this.report = o.report;
@@ -77,27 +89,80 @@ export class WaitingRoom {
     /** What the waiting list need not ask for again. @type {{email?: string, invitation?: string}} */
     this.given = { email: o.guest?.email || o.guest?.mailedTo };
     this.#present = !o.guest?.ticket;
-    /** Whether the buyer can be told of their turn by mail. */
-    this.mails = o.mail.toBuyer && o.event.waiting_room.first_use_seconds > BALLOT_ABOVE;
     const room = this.nights.length > 0 ? `series/${o.event.series}` : `event/${o.event.event_id}`;
-    const line = (own) => new o.Queue({ ...o, eventId: o.event.event_id, room: own ? `${room}/${o.channel.name}` : room, onChange: () => this.#changed() });
+    const line = (own) => new o.Queue({ ...o, returnUrl: this.returnUrl, eventId: o.event.event_id, room: own ? `${room}/${o.channel.name}` : room, onChange: () => this.#changed() });
     this.queue = line(o.channel.inLine);
     /** A buyer with a channel can wait in two lines, and must not miss their turn in the one that is not shown. */
     this.other = o.channel.name && this.#present ? line(!o.channel.inLine) : null;
     document.addEventListener('visibilitychange', () => this.#enter(), { signal: o.signal });
+    o.guest?.kept.watch(() => this.#addAddress(), o.signal);
     o.signal.addEventListener('abort', () => this.#changed());
   }
 
-  async start() {
-    const mailed = this.guest?.ticket;
-    await Promise.all([mailed ? this.queue.ask(mailed) : this.queue.restore(), this.other?.restore(), this.#fetchDraw()]);
+  /** Finds the buyer's place, or joins for them. @param {Parameters<Queue['join']>[0]} [wish]  of a guest who had to confirm an address first */
+  async start(wish) {
+    const given = this.guest?.ticket || this.handover?.ticket;
+    await Promise.all([given ? this.queue.ask(given) : this.queue.restore(), this.other?.restore(), this.#fetchDraw()]);
+    if (!this.signal.aborted && (wish || this.#joinsByItself)) await this.join(wish ?? {});
     this.restoring = false;
     this.#changed();
   }
 
+  /** A visitor of a standalone queue has nothing else to do, unless a form is needed or they must be told of a missed turn. */
+  get #joinsByItself() {
+    const { queue, event, guest } = this;
+    if (!this.standalone || this.handover.ticket || event.waiting_room.invited_only || guest?.mustConfirm || this.isOver()) return false;
+    return !queue.error && !queue.waits && queue.state !== 'admitted' && queue.place?.reason !== 'not_used';
+  }
+
+  /** Whether only the shop can give the visitor another place. */
+  get joinsAtShop() {
+    return Boolean(this.handover?.ticket && this.returnUrl);
+  }
+
+  /** The address at which the shop does that; '' if the event does not allow it, since anybody can write one into a link. */
+  get shopUrl() {
+    return allowsReturn(this.returnUrl, this.event.waiting_room.return_urls) ? this.returnUrl : '';
+  }
+
+  /** Whether the buyer can be told of their turn by mail. */
+  get mails() {
+    const { mail_to, waiting_room } = this.event;
+    const isRecipient = mail_to === 'everyone' || (Boolean(this.guest) && mail_to !== 'nobody');
+    return this.#mail.enabled && isRecipient && waiting_room.first_use_seconds > BALLOT_ABOVE && !this.handover?.ticket;
+  }
+
+  /** The address that this browser has confirmed at the venue, even if its guest stays anonymous at this event; '' without one. */
+  get confirmedEmail() {
+    const { guest } = this;
+    return guest?.email || (!guest?.offer && guest?.kept.get('confirmed')?.email) || '';
+  }
+
+  /** Gives a place the address that was confirmed after the join. Joining again keeps the place. */
+  async #addAddress() {
+    const { queue, queue: { place } } = this;
+    if (!queue.waits || !this.mails || this.#addressed === place.ticket) return;
+    // A place that has had an address loses it only by an erasure, which must not be undone.
+    const key = `${queue.key}.addressed`;
+    try {
+      if (place.has_email) this.#store.setItem(key, place.ticket);
+      if (!this.confirmedEmail || this.#store.getItem(key) === place.ticket) return;
+      this.#addressed = place.ticket;
+      const { channel, channelKey } = this.channel.join();
+      await this.usher.joinQueue(this.event.event_id, {
+        holder_id: this.holderId, tier: place.tier, nights: place.events, invitation: this.given.invitation, email: this.confirmedEmail, language: this.words.lang,
+        ...(channelKey ? { channel_key: channelKey } : { channel }),
+      });
+      await queue.ask();
+    } catch {
+      // The page promises no mail then, and the next visit tries again.
+    }
+  }
+
   /** @param {Parameters<Queue['join']>[0]} wish */
   async join(wish) {
-    const email = this.guest?.email || wish.email; // the server takes no other than a confirmed one
+    this.handover?.forget();
+    const email = this.confirmedEmail || wish.email; // the server takes no other from a confirmed guest
     this.given = { email, invitation: wish.invitation };
     const fields = { ...wish, ...this.channel.join(), email: this.mails ? email : '', language: this.words.lang };
     const request = this.season ? undefined : wish.request ?? this.channel.strandedPlace?.request;
@@ -167,6 +232,7 @@ export class WaitingRoom {
   #changed() {
     if (this.signal.aborted) return [this.queue, this.other].forEach((queue) => queue?.close()); // a late response would otherwise be tracked
     this.#syncClock();
+    this.#addAddress();
     if (this.queue.token) this.report('admit', this.queue.place, this.queue.place.ticket);
     if (this.queue.place && this.queue.place.phase !== this.phase) {
       this.phase = this.queue.place.phase;
@@ -234,6 +300,8 @@ export class WaitingRoom {
     const { place } = this.queue;
     if (place.redirect_url) {
       this.gone = true;
+      // Such a page would send the visitor forward again, so Back must skip it.
+      if (this.standalone || this.handover.ticket) return location.replace(place.redirect_url);
       return location.assign(place.redirect_url);
     }
     if (this.asked === place.ticket) return;

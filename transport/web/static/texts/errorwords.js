@@ -17,7 +17,7 @@ const PAGE_FAULTS = new Set([
 ]);
 
 /** Errors that are a normal part of buying, and are not logged. */
-const ORDINARY = new Set(['seats_unavailable', 'limit_exceeded', 'not_extendable', 'prices_changed', 'tickets_missing', 'ticket_type_sold_out', 'ticket_type_not_on_sale', 'unknown_voucher', 'voucher_used_up', 'voucher_expired', 'voucher_too_small', 'claim_size', 'sold_whole', 'companion_needs_accessible', 'not_waiting', 'event_cancelled', 'orphan_seats', 'not_on_sale', 'hold_expired', 'payment_declined', 'payment_failed', 'amount_mismatch', 'payment_in_progress', 'network', 'timeout', 'room_full', 'room_closed', 'network_limit', 'invitation_required', 'invitation_invalid', 'invitation_used', 'code_invalid']);
+const ORDINARY = new Set(['seats_unavailable', 'limit_exceeded', 'places_promised', 'not_extendable', 'prices_changed', 'tickets_missing', 'ticket_type_sold_out', 'ticket_type_not_on_sale', 'unknown_voucher', 'voucher_used_up', 'voucher_expired', 'voucher_too_small', 'claim_size', 'sold_whole', 'companion_needs_accessible', 'not_waiting', 'event_cancelled', 'orphan_seats', 'not_on_sale', 'hold_expired', 'payment_declined', 'payment_failed', 'amount_mismatch', 'payment_in_progress', 'network', 'timeout', 'room_full', 'room_closed', 'network_limit', 'invitation_required', 'invitation_invalid', 'invitation_used', 'code_invalid']);
 
 /** @type {WeakSet<UsherError>} */
 const logged = new WeakSet();
@@ -26,11 +26,13 @@ const logged = new WeakSet();
  * Returns the text for an error's code, as exact as the error's fields allow; null for a code that this page does not know.
  *
  * @param {Words} words
- * @param {Partial<UsherError> & {limit?: number, has?: number, field?: string, sale_over?: boolean, still_held?: boolean}} error
+ * @param {Partial<UsherError> & {limit?: number, has?: number, all_nights?: boolean, available?: number, field?: string, sale_over?: boolean, still_held?: boolean}} error
  * @returns {string|null}
  */
 function textOfCode(words, error) {
   const { code, limit, has, quantity = 0, min_per_claim: least = 0, max_per_claim: most } = error;
+  if (code === 'limit_exceeded' && error.all_nights) return words.text(has ? 'error.limit_exceeded.tour_has' : 'error.limit_exceeded.tour', { count: limit, has });
+  if (code === 'places_promised' && error.available) return words.sentences(words.text('error.places_promised'), words.text('choice.most', { count: error.available }));
   if (code === 'limit_exceeded' && limit) return words.text(has ? 'error.limit_exceeded.has' : 'error.limit_exceeded.limit', { count: limit, has });
   if (code === 'claim_size' && quantity < least) return words.text('error.claim_size.least', { count: least });
   if (code === 'claim_size' && most) return words.text('error.claim_size.most', { count: most });

@@ -1,5 +1,6 @@
 import { ACCESSIBLE, COMPANION, RESTRICTED } from '../event/chart.js';
 import { decimalsOf } from '../event/money.js';
+import { isStandalone } from '../event/sale.js';
 import ENGLISH from './en.js';
 import { explain } from './errorwords.js';
 
@@ -103,6 +104,7 @@ export class Words {
    * @returns {(string|T)[]}
    */
   marked(key, values, mark) {
+    if (isStandalone(this.#event?.()) && this.has(`standalone.${key}`)) return this.marked(`standalone.${key}`, values, mark);
     const own = this.#texts[key];
     const text = own ?? ENGLISH[key] ?? key;
     // An English text needs English rules: in Russian, 21 has the form `one`.
@@ -180,7 +182,8 @@ export class Words {
   /** Returns what must stand beside a first price. @param {ShownPrice} [price] @param {boolean} [typed]  whether to name its ticket type @returns {string[]} */
   priceNotes(price, typed = true) {
     const { perOrder, currency, plusTax, type } = price ?? {};
-    return [perOrder > 0 && this.text('price.per_order', { amount: this.money({ amount: perOrder, currency }) }), plusTax && this.text('price.plus_tax'), typed && type && (this.typeUntil(type) || this.name('type', type))].filter(Boolean);
+    const cap = typed && this.#event?.()?.ticket_type_info?.[type]?.tickets; // a count of free seats may stand beside the price
+    return [perOrder > 0 && this.text('price.per_order', { amount: this.money({ amount: perOrder, currency }) }), plusTax && this.text('price.plus_tax'), typed && type && (this.typeUntil(type) || this.name('type', type)), cap && this.text('price.capped', { count: cap })].filter(Boolean);
   }
 
   /** Returns a ticket type's name and the last minute of its sale, in the device's time zone; '' if it has no end. @param {string} type */
@@ -227,16 +230,6 @@ export class Words {
     if (ms > HOUR) return `${this.deadline(ms)} ${this.text('hold.timer')}`;
     if (s < 90) return this.text('hold.seconds_left', { count: s });
     return this.text('hold.minutes_left', { count: Math.floor((s + 1) / 60) }); // +1: a hold of 8 minutes has a little less left when its response arrives
-  }
-
-  /** Returns the wait in a queue as a sentence: in whole minutes, from two hours on in hours. @param {{low: number, high: number}|undefined} eta  seconds @returns {string} '' if it is not known */
-  wait(eta) {
-    if (!eta) return '';
-    if (eta.high <= 60) return this.text('queue.wait.short');
-    const [unit, about, between] = eta.low >= 7200 ? [3600, 'queue.wait.hours', 'queue.wait.hours_between'] : [60, 'queue.wait.minutes', 'queue.wait.minutes_between'];
-    const least = Math.max(1, Math.floor(eta.low / unit));
-    const count = Math.max(least, Math.ceil(eta.high / unit));
-    return this.text(least === count ? about : between, { least, count });
   }
 
   // ---- events

@@ -23,9 +23,9 @@ export class Waitlist {
 
   /** The most seats that the buyer may wait for: those that they have count against the limit per holder. */
   get most() {
-    const { most, event } = this.checkout;
+    const { most, mostOfTour, event } = this.checkout;
     const has = this.mine.bookings.flatMap((b) => (b.status === 'booked' && b.tickets) || []).filter((t) => t.event_id === event.event_id).length;
-    return Math.min(most, (event.limits?.per_holder ?? Infinity) - has);
+    return Math.min(most, mostOfTour - has, (event.limits?.per_holder ?? Infinity) - has);
   }
 
   /** Whether the server would take an entry of this buyer, if it has no seats for them. */
