@@ -114,9 +114,8 @@ func (e *instance) changeEvent(ctx context.Context, r EventChange, nights []stri
 		Event: ref, Key: idempotencyKey(ctx, "change", r.IdempotencyKey), Fields: []string{r.Fingerprint, fmt.Sprint(r.IfVersion)},
 		Optimistic: true, IfVersion: r.IfVersion,
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
-			cmd, found, err := e.events.PlanChange(ctx, ref, events.Change{Apply: r.Change, Vouchers: r.Vouchers, Nights: nights})
+			cmd, found, err := e.events.PlanChange(ctx, ref, events.Change{Apply: r.Change, Vouchers: r.Vouchers, Nights: nights, Override: r.Override})
 			if err == nil {
-				cmd.Override = r.Override && ref.Settings.Guarantees()
 				cmd.Key, warnings = key, found
 			}
 			return cmd, err
@@ -168,7 +167,7 @@ func (r *ChartChange) fingerprint() (string, error) {
 }
 
 func (r *ChartChange) move() events.Move {
-	return events.Move{ChartID: r.ChartID, SHA256: r.ChartSHA256, Renamed: r.Renamed, RenamedCategories: r.RenamedCategories, Prices: r.Prices}
+	return events.Move{ChartID: r.ChartID, SHA256: r.ChartSHA256, Renamed: r.Renamed, RenamedCategories: r.RenamedCategories, Prices: r.Prices, Override: r.Override}
 }
 
 // ChangeChart moves an event to another chart, even during a sale. Holds and bookings keep their seats and prices. The
@@ -193,7 +192,6 @@ func (eng *Engine) ChangeChart(ctx context.Context, r ChartChange) (Event, error
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 			cmd, found, err := e.events.PlanChart(ctx, ref, r.move())
 			if err == nil {
-				cmd.Override = r.Override && ref.Settings.Guarantees()
 				cmd.Key, warnings = key, found
 			}
 			return cmd, err

@@ -69,7 +69,7 @@ func settingsStep(ctx context.Context, eng *Engine, r EventChange, selected []Ni
 			return err
 		}
 		var res shard.Result
-		n.Changes, n.Warnings, err = instanceOf(eng).events.PreviewChange(ctx, night, events.Change{Apply: r.Change, Vouchers: r.Vouchers, Nights: nights}, &res)
+		n.Changes, n.Warnings, err = instanceOf(eng).events.PreviewChange(ctx, night, events.Change{Apply: r.Change, Vouchers: r.Vouchers, Nights: nights, Override: r.Override}, &res)
 		if n.Changed = len(n.Changes); res.Err != nil {
 			return cmp.Or(changeRejected(night, &res), rejection(night, &res, nil))
 		}

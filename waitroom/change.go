@@ -13,7 +13,7 @@ func (rs *Rooms) RefuseEvents(c *OpenRoom, events []uint32) error {
 	switch {
 	case len(events) > MaxNights:
 		return ErrTooManyNights
-	case !c.valid() || slices.ContainsFunc(events, hasOtherRoom):
+	case !c.valid() || c.Config.Guarantee && len(events) > 1 || slices.ContainsFunc(events, hasOtherRoom):
 		return ErrBadRequest
 	case exists && rs.Room(no).channel != "", !exists && len(rs.list) >= maxRooms:
 		return ErrBadRequest

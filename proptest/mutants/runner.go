@@ -30,6 +30,8 @@ var suites = []suite{
 	{"venues", "model/boxoffice", "VenuesFromSeeds", 200, 20},
 	{"blocks", "model/boxoffice", "BlocksFromSeeds", 400, 20},
 	{"caps", "model/boxoffice", "CapsFromSeeds", 200, 10},
+	{"tour", "model/boxoffice", "TourFromSeeds", 200, 10},
+	{"guarantee", "model/boxoffice", "GuaranteeFromSeeds", 200, 10},
 	{"features", "engine/features", "FeaturesFromSeeds|TaxesFromSeeds|FeaturesWhileAnEventIsCancelled", 60, 1},
 	{"requests", "engine/features", "RequestsFromSeeds", 60, 1},
 	{"seasons", "engine/features", "SeasonsFromSeeds", 60, 1},

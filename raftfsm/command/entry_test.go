@@ -225,6 +225,8 @@ func everyCommand() []Envelope {
 		{Cmd: &boxoffice.ChangeEvent{Event: 1, Room: &boxoffice.RoomChange{
 			Open: waitroom.OpenRoom{ID: "a"}, Others: []boxoffice.RoomEvent{{Event: 2, IfVersion: 3, From: 4, To: 5, PerHolder: 6}}, Text: []byte("b"),
 		}}},
+		{Cmd: &shard.Claim{Items: []inventory.Item{{Event: 1, Seats: []uint32{3}}}, TTL: 1000, Holder: []byte("b"), Override: true}},
+		{Cmd: &shard.Restrict{Event: 1, Seats: []uint32{2}, Override: true}},
 	}
 }
 

@@ -255,10 +255,17 @@ func (o *Office) refusesChannels(now int64, c *ChangeEvent, out *shard.Result) b
 		return false
 	}
 	o.seats.EndExpired(now, c.Event)
-	e := o.seats.Event(c.Event)
-	out.Err = e.RefuseChannels(c.Channels, &out.Outcome)
-	if out.Err == nil && e.Guarantees(now) && !c.Override {
-		out.Err = e.RefusePromised(now, nil, e.GeneralLostToChannels(c.Channels), &out.Outcome)
-	}
+	out.Err = c.refuseChannels(o.seats.Event(c.Event), now, out)
 	return out.Err != nil
+}
+
+// refuseChannels is the read-only part of refusesChannels.
+func (c *ChangeEvent) refuseChannels(e *inventory.Event, now int64, out *shard.Result) error {
+	if err := e.RefuseChannels(c.Channels, &out.Outcome); err != nil {
+		return err
+	}
+	if c.Override || !e.Guarantees(now) {
+		return nil
+	}
+	return e.RefusePromised(now, nil, e.GeneralLostToChannels(c.Channels), &out.Outcome)
 }

@@ -71,6 +71,9 @@ func (s seller) Offer(now int64, t *waitroom.Turn) (o waitroom.Offer, work int) 
 
 // offerAt completes q, and makes the offer. It returns 0 if there is a hold.
 func (s seller) offerAt(now int64, t *waitroom.Turn, q *boxoffice.QueueOffer) waitroom.Miss {
+	if s.state.Event(q.Event).InTour(now) {
+		s.state.EndExpired(now, q.Event) // BeforeOffers has skipped the nights whose sale is over
+	}
 	e := s.state.Event(q.Event)
 	rules := e.HoldLimits().Offers
 	switch _, begun := e.ReachOf(now, e.KeyOf(t.Channel), false); {

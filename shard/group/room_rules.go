@@ -59,7 +59,7 @@ func (p *promises) NoteTaken(holder []byte, places int) {
 type stock struct{ seatsView }
 
 func (s stock) Places(event uint32, now int64) (free, limit uint32) {
-	if s.Over(event, now) {
+	if s.Over(event, max(now, s.state.Now())) { // a reader's clock may be behind the log
 		return 0, 0
 	}
 	e := s.state.Event(event)

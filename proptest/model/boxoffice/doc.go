@@ -1,4 +1,4 @@
-// Package boxoffice compares what a box office does with four models: of an event's sales, blocks and caps, and of venues.
+// Package boxoffice compares what a box office does with models of an event's sales, blocks and caps, of its waiting room's limits, and of venues.
 //
 // Each applies its commands to two replicas, as a log would (twins.go). The model says beforehand what each command will return, and
 // after each step both replicas must agree with it.
@@ -25,6 +25,12 @@
 //
 // A [CapHouse] has ticket types whose dates and caps change. The model knows the type of each ticket, through claims, changes of holds,
 // late payments, offers, imports, exchanges and resale. It predicts each rejection, and how many tickets are left. Begin with caps.go.
+//
+// # Limits of waiting rooms
+//
+// A [TourHouse] predicts which claims, changes, requests and late payments the limit of a tour refuses, while nights are added, ended
+// and cancelled. A [GuaranteeHouse] keeps its own account of a room's promises: without an override, the free places always cover
+// them. Begin with rooms.go.
 //
 // # Venues
 //

@@ -22,6 +22,7 @@ import (
 
 // Change is a change of an event's settings.
 type Change struct {
+	Override bool // as in engine.EventChange
 	Apply    func(*eventspec.Spec) error
 	Vouchers []string // the codes of listed vouchers that Apply gets too
 	Nights   []string // the events that a new waiting room of the series is for; empty: all whose sale has not ended
@@ -53,7 +54,7 @@ func (m *Manager) plan(ctx context.Context, ref *catalog.Event, change Change) (
 	if err != nil {
 		return nil, err
 	}
-	cmd := &boxoffice.ChangeEvent{Event: ref.No, IfVersion: ref.Version}
+	cmd := &boxoffice.ChangeEvent{Event: ref.No, IfVersion: ref.Version, Override: change.Override && ref.Settings.Guarantees()}
 	next, err := m.changed(ctx, ref, func(spec *eventspec.Spec) error {
 		spec.Vouchers = shown
 		return change.Apply(spec)

@@ -25,6 +25,7 @@ type Move struct {
 	ChartID, SHA256            string
 	Renamed, RenamedCategories map[string]string
 	Prices                     map[string]payment.Money
+	Override                   bool
 	// Upload is a chart that is not stored, in place of that with ChartID. Only a preview can have it.
 	Upload *chart.Index
 }
@@ -36,7 +37,7 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, to Move) (_
 	if err := m.Replicas.AwaitVersion(ctx, raftfsm.BoxOfficeVersion, "chart changes"); err != nil {
 		return nil, nil, err
 	}
-	cmd := &boxoffice.ChangeChart{Event: ref.No, IfVersion: ref.Version, From: ref.PlanSum}
+	cmd := &boxoffice.ChangeChart{Event: ref.No, IfVersion: ref.Version, From: ref.PlanSum, Override: to.Override && ref.Settings.Guarantees()}
 	rand.Read(cmd.Epoch[:])
 	done, err := m.lockPlanning(ctx)
 	if err != nil {

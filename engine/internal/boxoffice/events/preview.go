@@ -204,6 +204,9 @@ func (m *Manager) PreviewChart(ctx context.Context, ref *catalog.Event, to Move)
 			return nil
 		}
 		res.Err = v.Office.RefuseChart(v.No, plan, &res)
+		if ev := v.Inventory(); res.Err == nil && ev.Guarantees(v.Now) && !to.Override {
+			res.Err = ev.RefusePromised(v.Now, nil, ev.GeneralLostToChart(plan), &res.Outcome)
+		}
 		res.Version = v.Inventory().Version()
 		forResale := v.Office.ForResale(v.No) // their tickets can be taken back
 		for _, seat := range relabeled {

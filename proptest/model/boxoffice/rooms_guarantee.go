@@ -1,0 +1,190 @@
+package boxoffice
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/usherhq/usher/proptest/internal/property"
+	"github.com/usherhq/usher/shard/group"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/waitroom"
+)
+
+const guaranteeSeats = 8
+
+var guaranteeBuyers = []string{"ada", "bob", "cy", "dee", "eve", "flo", "gus", "hal"}
+
+// GuaranteeHouse tests the promises of a waiting room. Its model reads from the replica which places are free and who is inside. It
+// keeps its own account of the promises, and predicts each admission and each rejection from that.
+type GuaranteeHouse struct {
+	*roomHouse
+	limit      int
+	turns      map[string]*turn      // of the holders who are inside
+	held       map[uint32]generalUse // by the number of a hold that has not ended
+	overridden bool                  // since the free places last covered all promises
+}
+
+// turn is an admission, with the places that it was promised and those that are left of them.
+type turn struct {
+	ticket       uint32
+	places, left int
+}
+
+// generalUse says how many places a hold has from the general sale.
+type generalUse struct {
+	holder string
+	places int
+}
+
+// NewGuaranteeHouse returns a house in which nobody waits yet.
+func NewGuaranteeHouse(d property.Dice) (*GuaranteeHouse, error) {
+	const limit = 4
+	base, err := newRoomHouse(d, 1, guaranteeSeats, 8, limit)
+	h := &GuaranteeHouse{roomHouse: base, limit: limit, turns: map[string]*turn{}, held: map[uint32]generalUse{}}
+	return h, errors.Join(err, h.addToRoom(0, waitroom.Config{Guarantee: true}))
+}
+
+func (h *GuaranteeHouse) event() *inventory.Event { return h.First.State.Event(0) }
+
+// free counts the places on general sale one by one.
+func (h *GuaranteeHouse) free() int {
+	return len(h.seatsIn("")) + int(h.event().Area(0).Free())
+}
+
+// seatsIn returns the free seats of a channel, or those on general sale.
+func (h *GuaranteeHouse) seatsIn(channel string) (list []uint32) {
+	for seat := range uint32(guaranteeSeats) {
+		status := h.event().Status(seat)
+		if channel == "" && status == inventory.Available || channel != "" && status == inventory.Blocked && h.event().KeptFor(seat) == channel {
+			list = append(list, seat)
+		}
+	}
+	return list
+}
+
+func (h *GuaranteeHouse) promised() (places int) {
+	for _, t := range h.turns {
+		places += t.left
+	}
+	return places
+}
+
+func (h *GuaranteeHouse) spare() int { return max(h.free()-h.promised(), 0) }
+
+// predict returns why a holder, or staff, cannot take places from the general sale, or nil. It notes an override that was needed.
+func (h *GuaranteeHouse) predict(holder string, places int, override bool) error {
+	own := cmp.Or(h.turns[holder], new(turn)).left
+	if places <= own+h.spare() {
+		return nil
+	}
+	if !override {
+		return inventory.ErrPromised
+	}
+	h.overridden = true
+	h.Seen["overridden"]++
+	return nil
+}
+
+// predictHold is predict for a hold that gives its holder more places, of which some are from the general sale.
+func (h *GuaranteeHouse) predictHold(holder string, more, general int, override bool) error {
+	if more > 0 && int(h.placesOf(0, holder))+more > h.limit {
+		return inventory.ErrLimitExceeded
+	}
+	return h.predict(holder, general, override)
+}
+
+// take uses up a holder's promise, or restores it.
+func (h *GuaranteeHouse) take(holder string, places int) {
+	if t := h.turns[holder]; t != nil {
+		t.left = min(max(t.left-places, 0), t.places)
+		if places < 0 {
+			h.Seen["promise restored"]++
+		}
+	}
+}
+
+// Verify follows the holds and admissions that the last step has ended or begun, and compares the replicas with the model.
+func (h *GuaranteeHouse) Verify() error {
+	h.followEnds()
+	if err := errors.Join(h.followAdmissions(), h.Check(), h.Second.Check()); err != nil {
+		return err
+	}
+	if h.free() >= h.promised() {
+		h.overridden = false
+	} else if !h.overridden {
+		return fmt.Errorf("%d places are promised, and %d are free", h.promised(), h.free())
+	}
+	for holder, t := range h.turns {
+		want := min(t.left, h.free(), max(h.limit-h.withOffer(holder), 0))
+		if _, got := h.ticketOf(holder); int(got.Guaranteed) != want {
+			return fmt.Errorf("%s is guaranteed %d, want %d of %+v", holder, got.Guaranteed, want, *t)
+		}
+	}
+	if got := h.Second.Rooms.Room(0).Promised(); int(got) != h.promised() {
+		return fmt.Errorf("%d places are promised, want %d", got, h.promised())
+	}
+	return nil
+}
+
+// withOffer counts a holder's places, including those of an offer that is not accepted yet.
+func (h *GuaranteeHouse) withOffer(holder string) int {
+	return int(h.placesOf(0, holder) + h.placesOf(0, string(group.PendingHolder(waitroom.HashHolder(&roomKey, holder)))))
+}
+
+func (h *GuaranteeHouse) followEnds() {
+	for n, use := range h.held {
+		state, _, _ := h.event().HoldState(n)
+		if state == inventory.HoldReleased || state == inventory.HoldExpired {
+			h.take(use.holder, -use.places)
+		}
+		if state != inventory.HoldHeld {
+			delete(h.held, n)
+		}
+	}
+	maps.DeleteFunc(h.turns, func(holder string, t *turn) bool {
+		n, info := h.ticketOf(holder)
+		return n != t.ticket || info.Deadline == 0
+	})
+}
+
+// followAdmissions checks that the free places have covered each new admission, in the order of the line.
+func (h *GuaranteeHouse) followAdmissions() error {
+	admitted := map[uint32]string{}
+	offered := map[string]int{}
+	free := h.free() // before the offers of these admissions
+	for _, holder := range guaranteeBuyers {
+		n, t := h.ticketOf(holder)
+		if t.Deadline == 0 || h.turns[holder] != nil {
+			continue
+		}
+		admitted[n] = holder
+		if t.Offer.Hold != 0 {
+			offered[holder] = int(t.Request.Quantity())
+			free += offered[holder]
+			h.held[t.Offer.Hold] = generalUse{holder, offered[holder]}
+			h.Seen["offered"]++
+		}
+	}
+	for _, n := range slices.Sorted(maps.Keys(admitted)) {
+		holder := admitted[n]
+		spare := free - h.promised()
+		if !h.covers(spare) {
+			return fmt.Errorf("%s is admitted to %d spare places, with %d inside", holder, spare, len(h.turns))
+		}
+		if spare < h.limit {
+			h.Seen["admitted to the last places"]++
+		}
+		places := min(spare, max(h.limit-int(h.placesOf(0, holder)), 0))
+		h.turns[holder] = &turn{ticket: n, places: places, left: places - offered[holder]}
+		free -= offered[holder]
+	}
+	return nil
+}
+
+// covers reports whether so many spare places are enough for the next in line.
+func (h *GuaranteeHouse) covers(spare int) bool {
+	return spare >= h.limit || spare > 0 && len(h.turns) == 0
+}
