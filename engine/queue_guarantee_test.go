@@ -250,14 +250,19 @@ func TestAddedGuaranteeCountsEarlierSalesAndInvitations(t *testing.T) {
 	s.wantInside(map[string]int{"ada": 3, "bob": 2})
 }
 
+// A night of a package can get a room of its own once the others are no longer on sale.
 func TestRenewalsLeavePromisedPlaces(t *testing.T) {
 	c := newRenewalClub(t)
 	c.subscribe("ada", "A-1", "A-2")
-	c.plan(func(e *engine.EventSpec) {
+	c.plan(func(e *engine.EventSpec) { e.OnsaleAt, e.WaitingRoom = nil, nil })
+	for _, id := range []string{c.next[0], c.next[2]} {
+		must(c.e.CancelEvent(t.Context(), engine.EventCancellation{EventID: id, Reason: "rain"}))(t)
+	}
+	must(c.e.ChangeEvent(t.Context(), engine.EventChange{EventID: c.next[1], Change: func(e *engine.EventSpec) error {
 		guaranteeFour(e)
-		e.OnsaleAt = nil
 		e.Limits.PerHolder = 129 // all places but one
-	})
+		return nil
+	}}))(t)
 	admittedTo(t, c.e, c.next[1], "bob")
 	c.renew(c.request(10), "ada held A-1 A-2:taken")
 }
@@ -286,4 +291,18 @@ func TestGuaranteeThatCannotBeKept(t *testing.T) {
 	ev := must(create(func(*engine.EventSpec) {}))(t)
 	wantWarningAbout(t, ev.Warnings, "waiting_room.guarantee")
 	wantInvalid(t, "a later chart", errOf(s.ChangeChart(t.Context(), engine.ChartChange{EventID: ev.EventID, ChartID: "tables"})), "waiting_room.guarantee")
+}
+
+func TestGuaranteeRefundsAnExchangeThatIsPaidLate(t *testing.T) {
+	t.Parallel()
+	s := newGuaranteedSale(t, func(e *engine.EventSpec) {
+		e.Series = "tour"
+		e.Limits.PerHolder = 5
+	})
+	b := s.sell(counterClaim(enginetest.Hall(t, s.Engine, cheaperNight), "zed", "C-1"))
+	s.exchangeSlowly(b, s.id, func() {
+		s.clock.Advance(time.Hour)
+		s.queue("ada", "bob")
+	})
+	s.wantInside(map[string]int{"ada": 5, "bob": 5})
 }

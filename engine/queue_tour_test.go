@@ -1,6 +1,7 @@
 package engine_test
 
 import (
+	"context"
 	"errors"
 	"slices"
 	"testing"
@@ -9,6 +10,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/payment"
 )
 
 // limitedSale is an engine for the tests of a waiting room's limits. It is checked at the end.
@@ -16,11 +18,12 @@ type limitedSale struct {
 	*engine.Engine
 	t     *testing.T
 	clock *enginetest.Clock
+	bank  *provider
 }
 
 func newLimitedSale(t *testing.T) limitedSale {
-	s := limitedSale{t: t, clock: enginetest.NewClock(firstNight)}
-	s.Engine = enginetest.Open(t, enginetest.WithClock(s.clock))
+	s := limitedSale{t: t, clock: enginetest.NewClock(firstNight), bank: newProvider()}
+	s.Engine = enginetest.Open(t, enginetest.WithClock(s.clock), enginetest.WithConfig(engine.Config{Payments: sandbox(s.bank)}))
 	t.Cleanup(func() { noError(t, enginetest.Check(s.Engine)) })
 	return s
 }
@@ -172,4 +175,35 @@ func TestAddedTourCountsEarlierSales(t *testing.T) {
 	wantTourLimit(t, "long after the first night", errOf(s.Hold(ctx, three)), 2)
 	must(s.CancelEvent(ctx, engine.EventCancellation{EventID: nights[0], Reason: "rain", KeepBookings: true}))(t)
 	claim(t, s.Engine, three)
+}
+
+// The seat of a paid exchange counts for nobody until the payment succeeds.
+func TestTourChecksAPaidExchangeAgain(t *testing.T) {
+	t.Parallel()
+	s := newLimitedSale(t)
+	nights := s.tour(fourForTheTour)
+	matinee := enginetest.Hall(t, s.Engine, cheaperNight)
+	b := s.sell(counterClaim(matinee, "ada", "C-1"))
+	s.exchangeSlowly(b, nights[0], func() { claim(t, s.Engine, counterClaim(nights[1], "ada", "A-1", "A-2", "A-3", "A-4")) })
+}
+
+func cheaperNight(e *engine.EventSpec) {
+	e.Series = "tour"
+	e.ShowTime = "15:00"
+	e.Prices["seated"] = euros(1000)
+}
+
+// exchangeSlowly exchanges seat C-1 for A-9 of another night. What happens during the payment must prevent that.
+func (s limitedSale) exchangeSlowly(b engine.Booking, night string, meanwhile func()) {
+	s.t.Helper()
+	s.bank.authorize = func(ctx context.Context, c payment.Charge) (payment.Payment, error) {
+		paid, err := s.bank.Sandbox.Authorize(ctx, c)
+		meanwhile()
+		return paid, err
+	}
+	_, err := s.MoveBooking(s.t.Context(), engine.MoveRequest{BookingID: b.BookingID, Seats: map[string]string{"C-1": "A-9"}, EventID: night, PaymentMethod: "sandbox"})
+	s.pass(time.Minute)
+	if seats := readCounts(s.t, s.Engine, night).Seats; seats.Booked != 0 || s.bank.count("refund")+s.bank.count("void") != 1 {
+		s.t.Errorf("the new night has %+v, and the bank was told %v: %v", seats, s.bank.callList(), err)
+	}
 }

@@ -159,7 +159,7 @@ tags:
 
     | Rule | Resale and withdrawal from it | Cancellation, move and change of type |
     |---|---|---|
-    | `limits.per_holder`, and the seats of an invitation | 409 [`limit_exceeded`](/docs/api/errors#limit_exceeded) | These add no tickets |
+    | `limits.per_holder`, `waiting_room.per_holder`, and the seats of an invitation | 409 [`limit_exceeded`](/docs/api/errors#limit_exceeded) | These add no tickets |
     | `ticket_rules` | Rejected as for a hold | Allowed, with a warning, because only staff can make them |
     | A table that is sold whole | 400 [`bad_request`](/docs/api/errors#bad_request) | The same |
     | [`resale`](/docs/api/waiting-list#restrict-resale) | 409 [`resale_closed`](/docs/api/errors#resale_closed), but not for a withdrawal | It does not apply |
@@ -545,6 +545,7 @@ paths:
         response is a preview, and nothing is recorded in the audit log.
       parameters:
       - {name: event_id, in: query, description: The event for lines that do not name one by its id., schema: {type: string}, example: 'metalist:2030-05-01:19:30'}
+      - {name: override, in: query, description: 'Also imports places that the waiting room has [promised](/docs/reference/room-limits#what-respects-a-promise).', schema: {type: boolean, default: false}}
       - {name: dry_run, in: query, description: Validates the bookings without importing them., schema: {type: boolean, default: false}}
       - {name: currency, in: query, description: 'The currency of amounts without one, and of shared signs such as `kr`. By default, the event''s.', schema: {type: string}}
       - {name: timezone, in: query, description: 'The time zone for times without one. By default, the one that the file names, or else the event''s.', schema: {type: string}}
@@ -1135,6 +1136,7 @@ components:
       required: [items]
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/ImportItem'}, minItems: 1, maxItems: 1000}
+        override: {type: boolean, default: false, description: 'Also imports places that the waiting room has [promised](/docs/reference/room-limits#what-respects-a-promise).'}
         dry_run: {type: boolean, default: false, description: Validate the items without importing them. Items that could be imported after the earlier ones of the same request are reported as `valid`.}
     ImportItem:
       type: object
@@ -1223,7 +1225,7 @@ components:
         order_reference: {type: string}
         status: {type: string, enum: [imported, exists, valid, failed], description: '`exists` means that the booking was already imported.'}
         booking_id: {type: string, description: Set for a booking imported by this request or an earlier one.}
-        warning: {type: string, description: 'Set if a new booking''s currency is not its event''s, or if its `email` is invalid. The booking then has no `email`, and has the text in the metadata field `invalid_email`, if there is room.'}
+        warning: {type: string, description: 'Set if a new booking''s currency is not its event''s, or if its `email` is invalid. The booking then has no `email`, and has the text in the metadata field `invalid_email`, if there is room. Also set if `override` has left too few places for admitted buyers.'}
         error: {type: object, description: 'Why it failed.', required: [code, detail], properties: {code: {type: string, description: 'One of the [error codes](/docs/api/errors).'}, detail: {type: string, description: Human-readable text.}}}
     PaymentRequest:
       type: object
@@ -1450,7 +1452,7 @@ components:
         event_ids: {type: array, items: {$ref: '#/components/schemas/EventID'}, minItems: 1, maxItems: 64, description: 'The [nights](#nights-of-a-booking) whose tickets are meant. An exchange takes one.'}
         seats: {type: object, additionalProperties: {type: string}, description: 'Maps each old seat, or a `ticket_id`, to the new seat. Either side can be an area, meaning one place in that area.'}
         ticket_types: {type: object, additionalProperties: {type: string}, description: 'Maps an old seat or a `ticket_id` to the ticket''s new type. An empty string removes the type.'}
-        override: {type: boolean, default: false, description: 'Allows splitting a table that is sold whole, a ticket type outside its dates, and an exchange for a night that is over.'}
+        override: {type: boolean, default: false, description: 'Allows splitting a table that is sold whole, a ticket type outside its dates, taking [promised places](/docs/reference/room-limits#what-respects-a-promise), and an exchange for a night that is over or beyond a limit per holder.'}
         if_revision: {type: string, minLength: 1, description: 'The `revision` that the booking [must have](#conditional-changes).'}
         areas: {type: array, items: {$ref: '#/components/schemas/AreaMove'}, description: 'Moves any number of places from one area to another.'}
         best: {$ref: '#/components/schemas/BestRequest', description: 'Finds the best available seats for the tickets in `best_for`. Its `quantity` must be their number, and it cannot have `ticket_types`.'}

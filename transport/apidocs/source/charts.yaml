@@ -405,6 +405,7 @@ components:
           type: object
           description: 'Prices for categories of the new chart. Other categories keep their prices.'
           additionalProperties: {$ref: '#/components/schemas/Money'}
+        override: {type: boolean, default: false, description: 'Lets the new chart remove places that the waiting room has [promised](/docs/reference/room-limits#what-respects-a-promise).'}
         if_version: {type: integer, format: int64, minimum: 1, description: 'The expected `settings_version`. If it does not match, nothing changes and the response is 409 `settings_changed`.'}
         dry_run: {type: boolean, default: false, description: 'Changes nothing. The response is the error that the move would get now, or the unchanged event with `chart_move` and `warnings`. Quotas are not checked.'}
     Chart:

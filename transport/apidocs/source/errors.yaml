@@ -380,9 +380,16 @@ limit_exceeded:
   status: 409
   title: The holder would exceed the limit
   group: Seats
-  cause: 'The holder would exceed the seat limit set by the event''s `per_holder` or by the holder''s [invitation](/docs/reference/waiting-room#invitations). `has` counts the seats already held and booked. With `at_a_time`, the limit is on what a [buyer''s token may hold at a time](/docs/api/reservations#limits-on-holds), and `has` counts only those seats.'
+  cause: 'The holder would exceed the seat limit set by the event''s `per_holder` or by the holder''s [invitation](/docs/reference/waiting-room#invitations). `has` counts the seats already held and booked. With `at_a_time`, the limit is on what a [buyer''s token may hold at a time](/docs/api/reservations#limits-on-holds), and `has` counts only those seats. With `all_nights`, it is the [limit of a tour](/docs/reference/room-limits#one-limit-for-a-tour), and `has` counts all its nights.'
   do: 'Request fewer seats, or release some.'
   fields: {event_id: 'metalist:2030-05-01:19:30', limit: 6, has: 5}
+places_promised:
+  status: 409
+  title: The free places are promised to other buyers
+  group: Seats
+  cause: 'The request would leave too few places for the buyers whom a waiting room has admitted with a [guarantee](/docs/reference/room-limits#what-respects-a-promise).'
+  do: 'Take at most `available` places, or wait until a turn has ended. Staff can take more with `override`.'
+  fields: {event_id: 'metalist:2030-05-01:19:30', available: 2}
 not_extendable:
   status: 409
   title: The hold cannot be extended any further

@@ -919,6 +919,7 @@ components:
           oneOf:
           - {type: object, additionalProperties: {oneOf: [{$ref: '#/components/schemas/Channel'}, {type: 'null'}]}}
           - {type: 'null'}
+        override: {type: boolean, default: false, description: 'Lets `channels` take places that the waiting room has [promised](/docs/reference/room-limits#what-respects-a-promise).'}
         if_version: {type: integer, format: int64, minimum: 1, description: 'The expected `settings_version`. If it does not match, nothing changes and the response is 409 `settings_changed`.'}
     Prices: {type: object, description: Keyed by category., additionalProperties: {$ref: '#/components/schemas/Money'}}
     ChannelPrices:
@@ -1105,6 +1106,8 @@ components:
         pace: {type: string, enum: [fixed, auto], default: fixed, description: '`auto` lowers the admission rate below `new_per_minute` while claims are slow (p99 above 250 ms), and raises it when they recover.'}
         scope: {type: string, enum: [event, series], description: 'With `series`, up to 64 events of a series share one waiting room, with one place and one admission per buyer. Their `waiting_room` settings must be identical. Defaults to `series` if the event belongs to one.'}
         standalone: {type: boolean, default: false, description: 'Makes the event [only a queue](/docs/reference/waiting-room#standalone-waiting-room), without a chart, stock or default end, and turns `guest_checkout` on. A request may then leave out `max_active` (500) and `new_per_minute` (600).'}
+        per_holder: {type: integer, format: int64, minimum: 1, maximum: 1000, description: 'The most places that one holder may have [in all events of the room](/docs/reference/room-limits#one-limit-for-a-tour), held and booked combined.'}
+        guarantee: {type: boolean, default: false, description: 'Admits a buyer only while [the free places cover everybody inside](/docs/reference/room-limits#a-turn-that-guarantees-tickets). Needs a limit per holder, and a room of one event.'}
         invited_only: {type: boolean, default: false, description: 'Only people with an [invitation](/docs/reference/waiting-room#invitations) code may join.'}
         return_urls:
           type: array
@@ -1306,6 +1309,7 @@ components:
             properties:
               area_id: {type: string}
               quantity: {type: integer, format: int64, minimum: 1, maximum: 1000000}
+        override: {type: boolean, default: false, description: 'Also takes places that the waiting room has [promised](/docs/reference/room-limits#what-respects-a-promise).'}
         reason: {type: string, description: 'A note for operators, at most 255 bytes.'}
         until: {type: string, description: 'When the block or allotment ends: a future time with an offset, or without one in the event''s time zone. By default it does not end.'}
         channel: {type: string, description: 'With `allot`: the channel name, using `A-Z a-z 0-9 . _ -`. An event can have at most 255 channels.'}
@@ -1316,6 +1320,7 @@ components:
       properties:
         event_id: {$ref: '#/components/schemas/EventID'}
         changed: {type: integer, format: int64, description: How many seats changed state.}
+        warning: {type: string, description: 'Set if `override` has left too few places for admitted buyers.'}
         version: {type: integer, format: int64}
     BlockList:
       type: object

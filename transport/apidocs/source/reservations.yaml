@@ -588,6 +588,7 @@ components:
         items: {type: array, items: {$ref: '#/components/schemas/ItemRequest'}, minItems: 1, maxItems: 64, description: 'One item per event, for a multi-event claim. All events must use the same currency.'}
         any_of: {type: boolean, default: false, description: 'Hold only the first available entry of `items`.'}
         same_seats: {type: boolean, default: false, description: 'Hold the same seats for all `items`. The items must have the same `best`, and their events the same chart.'}
+        override: {type: boolean, default: false, description: 'Only at the counter: also takes places that the waiting room has [promised](/docs/reference/room-limits#what-respects-a-promise).'}
         waive_fees: {type: array, items: {type: string}, maxItems: 20, description: 'Only [at the counter](/docs/api/counter#hold-seats-at-the-counter): the names of fees that are not charged.'}
     ItemRequest:
       type: object
@@ -753,6 +754,7 @@ components:
         areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}, description: 'All standing places that the hold is to have, with their ticket types.'}
         voucher: {type: string, maxLength: 128, description: 'The code of a voucher. An empty string removes the hold''s voucher.'}
         reprice: {type: boolean, default: false, description: 'Takes the current prices, even if they have risen since the hold was made.'}
+        override: {type: boolean, default: false, description: 'Only at the counter: also takes places that the waiting room has [promised](/docs/reference/room-limits#what-respects-a-promise).'}
         waive_fees: {type: array, items: {type: string}, maxItems: 20, description: 'Only [at the counter](/docs/api/counter#hold-seats-at-the-counter): all fees that are to be waived. Without it, the hold keeps its waivers. `[]` charges the fees again.'}
         channel_key: {type: string, minLength: 1, maxLength: 128, description: 'Unlocks the seats of a channel that the change adds. A hold has seats of at most one channel.'}
         fencing_token: {type: integer, format: int64, minimum: 1, description: 'The hold''s fencing token. Required only for leases.'}

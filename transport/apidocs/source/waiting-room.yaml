@@ -618,7 +618,7 @@ components:
         event_id: {$ref: '#/components/schemas/EventID', description: 'The event to buy for: that of `hold_id`, or else the first preferred event that has seats left.'}
         events: {type: array, items: {$ref: '#/components/schemas/EventID'}, description: 'For a series waiting room: all the events that the buyer wants.'}
         state: {type: string, enum: [lobby, waiting, admitted, left, expired]}
-        reason: {type: string, enum: [booked, left, not_used, timed_out, not_eligible, network_limit], description: 'Why the state is `left` or `expired`, or why a guest is `waiting` without a position.'}
+        reason: {type: string, enum: [booked, left, not_used, timed_out, not_eligible, network_limit, guarantee], description: 'Why the state is `left` or `expired`, or why a guest is `waiting` without a position. With `guarantee`, the free places are kept for the buyers inside.'}
         tier: {type: string, description: The buyer's lane. Absent for the general lane.}
         channel: {type: string, description: 'The channel in whose line the buyer waits. Absent in the general line.'}
         line_id: {type: string, description: 'With `channel`: pass it as `line` to read this line''s progress and draw. Anyone who has it can see the channel''s prices.'}
@@ -650,6 +650,7 @@ components:
         epoch: {type: string, description: 'The epoch of the waiting room, for [looking up the drawn place](/docs/reference/waiting-room#drawn-places). Only in state `lobby`.'}
         admission_token: {type: string, description: 'The token to send in the `Admission-Token` header. Only while `admitted`.'}
         expires_at: {type: string, format: date-time, description: 'While `admitted`: the deadline for starting the session or, if `session_started`, when it ends.'}
+        guaranteed: {type: integer, format: int64, description: 'While `admitted` to the general line of a room with a [guarantee](/docs/reference/room-limits#a-turn-that-guarantees-tickets): how many more places are kept for this buyer.'}
         session_started: {type: boolean, description: 'The session was started by the first hold or by [`start`](/docs/api/waiting-room#verify-an-admission).'}
         server_time: {type: string, format: date-time}
         redirect_url: {type: string, format: uri-reference, description: 'Where to redirect the admitted buyer: the request''s `return_url`, with `usher_token` and `usher_ticket` added to the query.'}
@@ -709,6 +710,7 @@ components:
         possible: {type: integer, format: int64, description: 'People in `waiting` whose events still have seats.'}
         admitted: {type: integer, format: int64, description: 'People who are admitted but have not started their session.'}
         in_shop: {type: integer, format: int64, description: Active sessions.}
+        promised: {type: integer, format: int64, description: 'With a guarantee: the free places that are kept for those inside.'}
         over: {type: integer, format: int64, description: Queue tickets that have ended.}
         invitations:
           type: object
@@ -897,6 +899,7 @@ components:
         in_lobby: {type: integer, format: int64, description: 'The number of people who wait for the draw.'}
         waiting: {type: integer, format: int64, description: 'The number of people in line.'}
         rate_per_minute: {type: integer, format: int64, description: 'Admissions per minute.'}
+        held_by_guarantee: {type: boolean, description: 'The free places are kept for the buyers inside. A place in line then has the `reason` `guarantee`.'}
         draw_id: {type: string, description: 'Names the [chunks with the drawn places](/docs/reference/waiting-room#drawn-places). Absent until the draw is complete.'}
         first_use_seconds: {type: integer, format: int64, description: 'How long an admitted buyer has to start the session.'}
         poll_seconds: {type: integer, format: int64, description: 'The longest safe interval between two reads of this document.'}
