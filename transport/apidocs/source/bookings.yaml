@@ -1032,6 +1032,7 @@ paths:
       - ticket_type_sold_out
       - ticket_type_not_on_sale
       - seats_unavailable
+      - places_promised
       - booking_changed
       - ticket_ended
       - already_checked_in
@@ -1069,7 +1070,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/ChangePreview'}
               example: {currency: EUR, due: 0, refund: 0, kept: 0, fees: 0}
-      x-errors: [payment_in_progress, seats_unavailable, booking_changed, ticket_type_sold_out, ticket_type_not_on_sale, ticket_ended, already_checked_in, limit_exceeded, event_cancelled, unknown_booking, unknown_event, unknown_seat, unknown_area]
+      x-errors: [payment_in_progress, seats_unavailable, places_promised, booking_changed, ticket_type_sold_out, ticket_type_not_on_sale, ticket_ended, already_checked_in, limit_exceeded, event_cancelled, unknown_booking, unknown_event, unknown_seat, unknown_area]
 components:
   parameters:
     BookingID:
@@ -1205,6 +1206,7 @@ components:
       required: [where, event_id, order_reference, status]
       properties:
         where: {type: string, description: 'The booking''s first line.'}
+        warning: {type: string, description: 'Only with `override`: as for an item that is imported as JSON.'}
         event_id: {type: string}
         seat_ids: {type: array, items: {type: string}}
         areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}}

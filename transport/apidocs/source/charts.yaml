@@ -298,7 +298,7 @@ paths:
                 version: 31
                 seats: {total: 39616, available: 39590, held: 4, booked: 21, blocked: 1}
                 status: open
-      x-errors: [unknown_event, unknown_chart, seats_unavailable, settings_changed, too_many_changes, quota_exceeded, idempotency_mismatch]
+      x-errors: [unknown_event, unknown_chart, seats_unavailable, places_promised, settings_changed, too_many_changes, quota_exceeded, idempotency_mismatch]
 components:
   schemas:
     ChartPage:

@@ -282,7 +282,7 @@ paths:
                 version: 31
                 seats: {total: 39616, available: 39590, held: 4, booked: 21, blocked: 1}
                 status: open
-      x-errors: [unknown_event, unknown_seat, settings_changed, too_many_changes, event_cancelled, event_exists, seats_unavailable, quota_exceeded, idempotency_mismatch]
+      x-errors: [unknown_event, unknown_seat, settings_changed, too_many_changes, event_cancelled, event_exists, seats_unavailable, places_promised, quota_exceeded, idempotency_mismatch]
     delete:
       operationId: deleteEvent
       tags: [Events]
@@ -461,7 +461,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/BlockResult'}
               example: {event_id: 'metalist:2030-05-01:19:30', changed: 2, version: 32}
-      x-errors: [unknown_event, unknown_seat, unknown_area, seats_unavailable, idempotency_mismatch]
+      x-errors: [unknown_event, unknown_seat, unknown_area, seats_unavailable, places_promised, idempotency_mismatch]
   /v1/events/{event_id}/channel:
     post:
       operationId: channelAccess

@@ -311,7 +311,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Resale'}
               example: {booking_id: book_9x2m, items: [{seat_id: west-1-1-2, status: taken_back, amount: {amount: 12000, currency: EUR}, given_at: '2030-04-03T18:00:00Z', ended_at: '2030-04-03T18:05:00Z'}]}
-      x-errors: [unknown_booking, unknown_seat, unknown_area, seats_unavailable, limit_exceeded, tickets_missing, not_for_resale, payment_in_progress, idempotency_mismatch]
+      x-errors: [unknown_booking, unknown_seat, unknown_area, seats_unavailable, places_promised, limit_exceeded, tickets_missing, not_for_resale, payment_in_progress, idempotency_mismatch]
 components:
   parameters:
     EntryID:
