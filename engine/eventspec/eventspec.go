@@ -97,7 +97,7 @@ type WaitingRoom struct {
 	FirstUseSeconds int               `json:"first_use_seconds,omitempty"` // how long an admitted holder has to begin the session: 1…604,800; 0 means 120
 	Lobby           *bool             `json:"lobby,omitempty"`             // nil means true: those who join before OnsaleAt wait for a draw; false: they queue in order of arrival
 	Tiers           map[string]string `json:"tiers,omitempty"`             // general admissions to admissions of the tier, e.g. "platinum": "3:1"
-	Pace            string            `json:"pace,omitempty"`              // fixed: as NewPerMinute says; auto: slower while claims take long. Empty means fixed
+	Pace            string            `json:"pace,omitempty"`              // fixed: as NewPerMinute says; auto: as fast as Usher, payments and the shop allow. Empty means fixed
 	// Scope is "event" for a waiting room of this event alone, or "series" for one room that all events of
 	// the series with this scope share; their settings must then be equal. Empty means series if the event
 	// has one, else event.

@@ -150,6 +150,17 @@ func placesWords(p onsale.Places) string {
 	return fmt.Sprintf("%d of %d free, %d held, %d booked, %d blocked", p.Free, p.Total, p.Held, p.Booked, p.Blocked)
 }
 
+// limitWords explains engine.Room.LimitedBy.
+var limitWords = map[string]string{
+	"max_active":     "the most people inside (--max-active)",
+	"new_per_minute": "the most admissions a minute (--per-minute)",
+	"guarantee":      "the guarantee: the free places are promised to those inside",
+	"ramp_up":        "the automatic pace, which is still rising",
+	"usher":          "slow claims in Usher",
+	"payments":       "slow payments",
+	"shop":           "the shop's capacity, according to its health reports",
+}
+
 func printRoom(t *cli.Term, eventID string, r *engine.Room) {
 	t.Field("line", r.Channel)
 	t.Field("room", strings.TrimSuffix(r.State+": "+r.Reason, ": "))
@@ -160,6 +171,10 @@ func printRoom(t *cli.Term, eventID string, r *engine.Room) {
 	t.Field("pace", fmt.Sprintf("%d a minute, at most %d inside; %d admitted in the last minute", r.Pace, r.MaxActive, r.AdmittedMinute))
 	if r.Promised != nil {
 		t.Field("promised", cli.Counted(*r.Promised, "place"))
+	}
+	t.Field("limited by", cmp.Or(limitWords[r.LimitedBy], r.LimitedBy))
+	if r.HealthReports == "stopped" {
+		t.Field("warning", "the shop has stopped reporting its health, so the pace does not rise")
 	}
 	t.Field("message", r.Message)
 	for _, l := range r.Lines {

@@ -24,7 +24,7 @@ type roomFlags struct {
 	Session     int      `placeholder:"SECONDS" help:"How long people may shop once they are admitted, 1 to 86400 (600)."`
 	FirstUse    int      `placeholder:"SECONDS" help:"How soon people must start shopping once they are admitted, 1 to 604800 (120). Above 300, they can be told by mail, as in a ballot."`
 	Tier        []string `sep:"none" placeholder:"NAME=A:B" help:"A priority tier with its own line: B of its people are admitted for every A others, e.g. gold=3:1. Repeatable."`
-	Pace        string   `placeholder:"PACE" help:"Pace of admissions: fixed, or auto, which admits fewer people while claims are slow (fixed)."`
+	Pace        string   `placeholder:"PACE" help:"Pace of admissions: fixed, or auto, which admits fewer people while Usher, payments or the shop are slow (fixed)."`
 	NoLobby     bool     `help:"No draw: people who come before sales open stand in line by arrival."`
 	InvitedOnly bool     `help:"Only people with an invitation code may join. See usher event invite."`
 	ReturnURL   []string `sep:"none" placeholder:"URL" help:"URL to which people may be sent back with their admission. Repeatable."`

@@ -68,13 +68,19 @@ type Controller struct {
 	payments brake
 	shop     shop
 
-	paymentsSince time.Time // the beginning of the window that paymentCounts covers
-	paymentCounts Counts
+	window paymentWindow
+}
+
+// paymentWindow has what was measured since payments were last judged.
+type paymentWindow struct {
+	Counts
+	began    time.Time
+	admitted uint32
 }
 
 // New returns a controller that continues from a decision of another leader or of an operator.
 func New(now time.Time, from Decision) *Controller {
-	c := &Controller{last: from, shop: newShop(now, from), paymentsSince: now}
+	c := &Controller{last: from, shop: newShop(now, from), window: paymentWindow{began: now}}
 	switch from.Bottleneck {
 	case waitroom.SlowClaims:
 		c.claims.pace = float64(from.Pace)
@@ -117,16 +123,20 @@ func (c *Controller) judgeClaims(in Input) {
 }
 
 func (c *Controller) judgePayments(in Input) {
-	c.paymentCounts = c.paymentCounts.Plus(in.Payments)
-	if in.Now.Sub(c.paymentsSince) < Window {
+	w := &c.window
+	w.Counts = w.Plus(in.Payments)
+	w.admitted += in.Admitted
+	period := in.Now.Sub(w.began)
+	if period < Window {
 		return
 	}
 	switch {
-	case c.paymentCounts.slowShare() <= slowPaymentShare:
+	case w.slowShare() <= slowPaymentShare:
 		c.payments.loosen(c.shop.pace)
-	case c.paymentCounts.Slow >= minSlowPayments:
-		c.payments.tighten(c.last.Pace, in.Limit)
+	case w.Slow >= minSlowPayments:
+		// A pace far above the actual admissions would take minutes of cuts to have any effect.
+		used := max(float64(w.admitted)/period.Minutes(), waitroom.StartPace)
+		c.payments.tighten(min(c.last.Pace, uint32(used)), in.Limit)
 	}
-	c.paymentsSince = in.Now
-	c.paymentCounts = Counts{}
+	c.window = paymentWindow{began: in.Now}
 }

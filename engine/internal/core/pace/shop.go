@@ -11,28 +11,32 @@ const (
 	Silence = 30 * time.Second
 	// firstReportSteps is for how many steps people wait at the starting pace before the room concludes that its shop does not report.
 	firstReportSteps = 15
+	// sustainedSteps is most of a Window.
+	sustainedSteps = 8
 	// jitter is how much earlier than after a Window a report may arrive and still end that window.
 	jitter = 500 * time.Millisecond
 
 	// A shop is slow if more than this share and at least this number of its responses are.
 	slowShopShare    = 0.02
 	minSlowResponses = 5
-
-	// shopFloor lets one visitor in for each Window, whose requests show when the shop has recovered.
-	shopFloor = 6
+	// alarmShare is the share of slow responses in the latest reports at which a slow shop cannot wait for the window's end.
+	alarmShare = 0.25
 )
+
+func (c Counts) isHealthy() bool { return c.slowShare() <= slowShopShare }
+func (c Counts) isSlow() bool    { return !c.isHealthy() && c.Slow >= minSlowResponses }
 
 // shop has the pace that the shop allows. It collects reports into windows, and has the regulator judge each.
 type shop struct {
 	regulator
 	reports    waitroom.Reports
 	lastReport time.Time
-	unreported int // steps in which people have waited while there were no reports
 
 	// A window begins and ends with a report, so that its request rate is right at any interval of the reports.
-	began    time.Time // zero: the next report begins a window
-	counts   Counts
-	admitted uint32
+	began        time.Time // zero: the next report begins a window
+	counts       Counts
+	admitted     uint32
+	bindingSteps int
 }
 
 func newShop(now time.Time, from Decision) shop {
@@ -60,6 +64,12 @@ func (s *shop) step(in Input, last Decision) {
 
 	braked := last.Bottleneck == waitroom.SlowClaims || last.Bottleneck == waitroom.SlowPayments
 	binding := in.Binding && !braked
+	if binding {
+		s.bindingSteps++
+	}
+	if in.Admitting && s.counts.isSlow() && in.Shop.slowShare() > alarmShare {
+		s.alarm(binding)
+	}
 	switch {
 	case !in.Admitting || s.reports == waitroom.ReportsStopped:
 		s.beginWindow(time.Time{})
@@ -74,11 +84,8 @@ func (s *shop) step(in Input, last Decision) {
 
 // rampUp raises the pace of a room whose shop has never reported.
 func (s *shop) rampUp(binding bool) {
-	if binding {
-		s.unreported++
-	}
-	if binding && s.unreported > firstReportSteps {
-		s.pace *= 1.5
+	if binding && s.bindingSteps > firstReportSteps {
+		s.pace *= growth
 	} else if s.pace < waitroom.StartPace {
 		s.pace = min(s.pace+step, waitroom.StartPace)
 	}
@@ -88,15 +95,20 @@ func (s *shop) beginWindow(at time.Time) {
 	s.began = at
 	s.counts = Counts{}
 	s.admitted = 0
+	s.bindingSteps = 0
 }
 
 func (s *shop) measure(binding bool) measurement {
-	m := measurement{Counts: s.counts, binding: binding}
-	if !s.began.IsZero() {
-		minutes := s.lastReport.Sub(s.began).Minutes()
-		m.timed = true
-		m.load = float64(s.counts.Requests) / minutes
-		m.admissions = float64(s.admitted) / minutes
+	m := measurement{Counts: s.counts, binding: binding, timed: !s.began.IsZero()}
+	m.sustained = s.bindingSteps >= sustainedSteps
+	period := Window
+	if m.timed {
+		period = s.lastReport.Sub(s.began)
+	}
+	m.load = float64(s.counts.Requests) / period.Minutes()
+	m.admissions = float64(s.admitted) / period.Minutes()
+	if !m.timed { // the admissions may be those of hours
+		m.admissions = min(m.admissions, s.pace)
 	}
 	return m
 }
