@@ -70,7 +70,8 @@ func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 	if err != nil {
 		return Place{}, err
 	}
-	if r.Email == "" {
+	emailGiven := r.Email != ""
+	if !emailGiven {
 		r.Email = e.confirmedAddress(ctx, ref, r.HolderID)
 	}
 	contact, err := e.contactOf(ctx, ref, &r)
@@ -96,6 +97,11 @@ func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 	e.metrics.Joins(1, countIf(got.New), err)
 	if err != nil {
 		return Place{}, err
+	}
+	if contact.Email != "" && !emailGiven && !got.New { // the token's address must not replace a contact that the guest has given
+		if p, err := e.placeAfterWrite(ctx, room.Room, got.Ticket); err != nil || p.HasEmail {
+			return p, err
+		}
 	}
 	if contact.Email != "" {
 		if _, err := e.replicas.Commit(ctx, room.Group, &waitroom.SetContact{Pass: room.Pass(got.Ticket), Contact: contact}); err != nil {
