@@ -51,7 +51,7 @@ for (const [way, base] of Object.entries({ 'at a node': venue.server.base, 'thro
       const codeOf = (call) => call.then(() => 'ok', (error) => error.code);
       const claim = (admissionToken) => codeOf(usher.reserve({ event_id, seat_ids: ['A-1'] }, { admissionToken }));
       const codes = [await codeOf(usher.joinQueue(event_id, {}))];
-      await new Promise((resolve) => usher.live().watchSettings(event_id, ({ event }) => (event?.waiting_room ? resolve() : window['setRoom'](room))));
+      await new Promise((resolve) => usher.live().watchSettings(event_id, ({ event }) => (event?.waiting_room ? resolve(event) : window['setRoom'](room))));
       codes.push(await claim(), await codeOf(usher.joinQueue(event_id, { return_url: back })));
       await window['setRoom']({ return_urls: [back] });
       const token = await new Promise((resolve, reject) => {

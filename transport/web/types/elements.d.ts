@@ -161,8 +161,8 @@ export interface UsherSeatMap extends UsherElement {
 }
 
 /**
- * `<usher-queue>` shows the waiting room: the lobby, the buyer's position, and the time left to buy. It is empty if the event has no waiting
- * room. Used on its own, it does not load the chart.
+ * `<usher-queue>` shows the waiting room: the lobby, the buyer's position, and the time left to buy. It is empty while the event has no waiting
+ * room. Used on its own, it does not load the chart. In a standalone room it joins by itself.
  *
  * @attr return-url - Where to send an admitted buyer, if the event's `return_urls` allow it.
  * @attr requests - `on` or `off`: whether buyers can request seats while they wait. Default: on if the page has a checkout. Always off with `return-url`.

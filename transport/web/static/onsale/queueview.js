@@ -161,7 +161,7 @@ export class QueueView {
   /** Returns what must be in sight even while the sheet is closed: how not to miss the turn, or what the turn guarantees. */
   #advice() {
     const { queue, room } = this;
-    if (queue.waits) return !queue.place.sale_over && !this.#barred && h('p.advice', {}, turnAdvice(room));
+    if (queue.waits) return !queue.place.sale_over && !this.#barred && h('p.turn-advice', {}, turnAdvice(room));
     const promise = queue.state === 'admitted' && !this.hasHold() && !room.expectsHold && guaranteeWords(room);
     return promise && h('p.hint.guarantee', {}, promise);
   }
