@@ -140,6 +140,9 @@ func (rs *Rooms) SettleOffer(pass Pass, miss Miss, until int64) {
 		if a.offer.Pending = false; miss != 0 {
 			a.offer = Offer{Miss: miss}
 		}
+		if a.lastEnd != 0 { // otherwise the next Visit would take the time back
+			a.lastEnd = max(a.lastEnd, until)
+		}
 		if until > a.deadline {
 			a.deadline = until
 			r.active.deadlines.add(until, pass.Ticket)
