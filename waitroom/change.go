@@ -10,10 +10,11 @@ func (rs *Rooms) RefuseEvents(c *OpenRoom, events []uint32) error {
 		other, has := rs.byEvent[event]
 		return has && (!exists || other != no)
 	}
+	guarantee := c.Config.Guarantee || exists && rs.Room(no).cfg.Guarantee
 	switch {
 	case len(events) > MaxNights:
 		return ErrTooManyNights
-	case !c.valid() || c.Config.Guarantee && len(events) > 1 || slices.ContainsFunc(events, hasOtherRoom):
+	case !c.valid() || guarantee && len(events) > 1 || slices.ContainsFunc(events, hasOtherRoom):
 		return ErrBadRequest
 	case exists && rs.Room(no).channel != "", !exists && len(rs.list) >= maxRooms:
 		return ErrBadRequest
@@ -37,6 +38,7 @@ func (rs *Rooms) Reconfigure(now int64, event uint32, c *Config) {
 		r.openIfDue(now)
 		r.cfg.Session = c.Session
 		if r.cfg.Auto != c.Auto {
+			r.addCredit(now)
 			r.cfg.Auto = c.Auto
 			r.restartPace()
 		}

@@ -65,3 +65,9 @@ func (m *minute) add(now int64, n uint32) {
 	m.counts[m.newest%buckets] += n
 	m.sum += n
 }
+
+// addCredit stores the credit that the time until now has earned. Call it before the pace changes.
+func (h *head) addCredit(now int64) {
+	h.credit = h.creditNow(now)
+	h.creditAt = now
+}

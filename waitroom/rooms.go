@@ -283,7 +283,7 @@ func (rs *Rooms) Set(now int64, c *Set) error {
 }
 
 func (r *Room) set(now int64, c *Set) {
-	r.credit, r.creditAt = r.creditNow(now), now
+	r.addCredit(now)
 	if c.Mask&SetMaxActive != 0 {
 		r.cfg.MaxActive = c.MaxActive
 	}
