@@ -32,6 +32,7 @@ var suites = []suite{
 	{"caps", "model/boxoffice", "CapsFromSeeds", 200, 10},
 	{"tour", "model/boxoffice", "TourFromSeeds", 200, 10},
 	{"guarantee", "model/boxoffice", "GuaranteeFromSeeds", 200, 10},
+	{"added", "model/boxoffice", "AddedRoomsFromSeeds", 200, 20},
 	{"features", "engine/features", "FeaturesFromSeeds|TaxesFromSeeds|FeaturesWhileAnEventIsCancelled", 60, 1},
 	{"requests", "engine/features", "RequestsFromSeeds", 60, 1},
 	{"seasons", "engine/features", "SeasonsFromSeeds", 60, 1},

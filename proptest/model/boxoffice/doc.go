@@ -32,6 +32,11 @@
 // and cancelled. A [GuaranteeHouse] keeps its own account of a room's promises: without an override, the free places always cover
 // them. Begin with rooms.go.
 //
+// # Added rooms
+//
+// A [Rush] has nights that get a waiting room during their sale. Changes are planned at one time and reach the log at another, or twice,
+// while nights are created, changed, cancelled and deleted. Each must apply to all its nights or to none. Begin with added_room.go.
+//
 // # Venues
 //
 // [Venues] tests who owns charts, drafts and series, what quotas allow, and what deletions leave behind. Several organizers store and

@@ -13,13 +13,13 @@ import (
 // Actions returns all possible actions by name.
 func (x *Run) Actions() map[string]func() error {
 	return map[string]func() error{
-		"join": x.join, "join again": x.join, "join many": x.joinMany, "leave": x.leave, "enter": x.enter, "enter more": x.enter,
+		"join": x.join, "join again": x.join, "join many": x.joinMany, "leave": x.leave, "enter": x.enter, "visit": x.visit,
 		"take": x.grantHold, "take many": x.grantMany, "book": x.book, "book more": x.book, "holds end": x.holdsEnd, "sell": x.sell,
 		"set": x.set, "set state": x.setState, "announce": x.announce, "open more": x.openMore, "time": x.wait, "time more": x.wait,
 		"step": x.step, "step more": x.step, "settle": x.runUntilIdle, "crash": x.crash, "crash in the draw": x.crashInDraw,
 		"invite": x.invite, "withdraw": x.withdraw, "party": x.party, "freeze": x.freeze, "thaw": x.Thaw, "restore": x.restore,
 		"allow requests": func() error { return x.allowRequests(x.room()) }, "request": x.setRequest, "contact": x.setContact,
-		"use an offer": x.useOffer, "presale": x.presale, "rush": x.rush,
+		"use an offer": x.useOffer, "presale": x.presale, "rush": x.rush, "reconfigure": x.reconfigure, "adjust the pace": x.adjustPace,
 	}
 }
 

@@ -81,6 +81,11 @@ func (x *Run) useOffer() error {
 		return nil
 	}
 	pass, until, miss := waitroom.Pass{Room: m.No, Ticket: t.No}, t.Deadline, property.Pick(x.Dice, 0, 0, 0, waitroom.MissLimit)
+	if property.OneIn(x.Dice, 4) { // a gate has let the buyer into the shop
+		if err := x.applyVisit(m, &waitroom.Visit{Pass: pass, Event: h.Event, Idle: 300}); err != nil {
+			return err
+		}
+	}
 	a, b := both(x, func(rs *waitroom.Rooms) error {
 		_, err := rs.Enter(x.now, pass, h.Event)
 		rs.SettleOffer(pass, miss, until)
@@ -88,6 +93,8 @@ func (x *Run) useOffer() error {
 	})
 	session, want := m.Enter(x.now, t.No, h.Event)
 	x.sawIf(until > session, "offer extends the session")
+	m.sawIf(session < t.SessionEnd && t.SessionEnd < until, "offer extends an idle session")
+	t.SessionEnd = max(t.SessionEnd, until)
 	if t.Deadline, t.Offer.Pending = max(session, until), false; miss != 0 {
 		t.Offer = waitroom.Offer{Miss: miss}
 		x.stock.release(h)

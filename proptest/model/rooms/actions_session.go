@@ -9,13 +9,18 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// event returns an event, mostly one of the room's.
+func (x *Run) event(m *Model) uint32 {
+	if m != nil && x.Roll(8) > 0 {
+		return property.Pick(x.Dice, m.Events...)
+	}
+	return uint32(x.Roll(seriesNights))
+}
+
 func (x *Run) enter() error {
 	no, m := x.room()
 	pass := waitroom.Pass{Room: no, Ticket: x.ticket(m, waitroom.Admitted, waitroom.InShop)}
-	event := uint32(x.Roll(seriesNights))
-	if m != nil && x.Roll(8) > 0 {
-		event = property.Pick(x.Dice, m.Events...)
-	}
+	event := x.event(m)
 	type result struct {
 		until int64
 		err   error

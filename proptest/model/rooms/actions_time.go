@@ -140,6 +140,7 @@ func (x *Run) crash() error {
 	(*at).SetSeller(x.stock)
 	x.beginEntry()
 	x.sawIf(slices.ContainsFunc(x.models[0].Tickets, func(t *Ticket) bool { return t.Offer.Pending }), "snapshot with an offer")
+	x.sawIf(slices.ContainsFunc(x.models[0].Tickets, func(t *Ticket) bool { return t.Session != 0 }), "snapshot with a bound session")
 	again, err := snapshotOf(*at)
 	if err == nil && (!bytes.Equal(again, b) || (*at).Digest() != sum || in.Len() != len("behind it")) {
 		err = fmt.Errorf("a restored snapshot differs: %d bytes instead of %d, or %d bytes after it were left instead of 9", len(again), len(b), in.Len())

@@ -23,7 +23,11 @@ func (m *Model) channelLines() []*Model {
 
 // supply returns what the room's buyers can have of an event, now or at the opening.
 func (m *Model) supply(event uint32) waitroom.Supply {
-	return m.stock.Supply(event, m.Channel, max(m.now, m.Cfg.OpensAt))
+	supply := m.stock.Supply(event, m.Channel, max(m.now, m.Cfg.OpensAt))
+	if m.Cfg.Standalone {
+		supply.Left = !supply.Over
+	}
+	return supply
 }
 
 // presale sets the start of a channel's sale at one event, and tells the rooms as the group does. The line opens with the first sale.

@@ -26,7 +26,7 @@ func (x *Run) compare(rs *waitroom.Rooms) error {
 				return fmt.Errorf("looking up the room of event %d returned room %d", e, no)
 			}
 		}
-		for _, step := range []func(*waitroom.Room, int64) error{m.compareInfo, m.compareTickets, m.compareDraw, m.compareDemand} {
+		for _, step := range []func(*waitroom.Room, int64) error{m.compareInfo, m.compareTickets, m.compareSessions, m.compareDraw, m.compareDemand} {
 			if err := step(r, x.now); err != nil {
 				return fmt.Errorf("room %s: %w", m.ID, err)
 			}
@@ -54,7 +54,7 @@ func (m *Model) compareInfo(r *waitroom.Room, now int64) error {
 		Over:           uint32(m.count(waitroom.Lapsed, waitroom.TimedOut, waitroom.GaveUp, waitroom.Finished)),
 		AdmittedMinute: uint32(lastMinute(m.Admissions, now)), GaveUpMinute: uint32(lastMinute(m.GaveUp, now)),
 		Invitations: uint32(len(invitations)), Invited: uint32(len(slices.DeleteFunc(slices.Clone(invitations), func(v *Invitation) bool { return v.Holder == "" }))),
-		Near: uint32(m.near()), GaveUpNear: uint32(lastMinute(m.GaveUpNear, now)),
+		Near: uint32(m.near()), GaveUpNear: uint32(lastMinute(m.GaveUpNear, now)), Pacing: m.Pacing,
 		General: m.General, Channel: m.Channel, TakesRequests: m.TakesRequests, Names: m.Names, Requests: uint32(len(m.requests())),
 	}
 	for i, e := range m.Events {

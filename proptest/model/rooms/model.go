@@ -40,6 +40,7 @@ type Model struct {
 	Message     string
 	Phase       waitroom.Phase
 	Pace, KeyNo uint32
+	Pacing      waitroom.Pacing
 	Eras        []uint32 // the first ticket of each era; a restore from a backup begins a new era
 	Since       int64    // since when it has admitted without interruption; 0: it does not admit
 
@@ -76,6 +77,9 @@ type Ticket struct {
 	Request  waitroom.Request
 	Offer    waitroom.Offer
 	Mailed   bool
+
+	Session    uint64 // the browser that its admission is bound to; 0: none
+	SessionEnd int64  // once the session has begun: the latest that Deadline can become
 }
 
 // Lane has a lane's places and its share of the admissions.
@@ -88,12 +92,10 @@ type Lane struct {
 func newModelRoom(g *group, c *waitroom.OpenRoom) *Model {
 	no, now := uint32(len(g.models)), g.now
 	m := &Model{
-		group: g, No: no, General: no, ID: c.ID, Events: []uint32{c.Event}, Cfg: c.Config, Seed: c.Seed, Pace: c.Config.NewPerMinute, KeyNo: 1,
+		group: g, No: no, General: no, ID: c.ID, Events: []uint32{c.Event}, Cfg: c.Config, Seed: c.Seed, KeyNo: 1,
 		Eras: []uint32{0}, CreditAt: now, Lanes: []*Lane{{}},
 	}
-	if c.Config.Auto {
-		m.Pace = min(m.Pace, 600)
-	}
+	m.restartPace()
 	m.Credit = m.creditCap()
 	for _, t := range c.Config.Tiers {
 		m.Lanes = append(m.Lanes, &Lane{General: uint64(t.General), Lane: uint64(t.Lane)})
@@ -192,4 +194,6 @@ func (m *Model) end(t *Ticket, as waitroom.TicketState) {
 		m.stock.EndOffer(m.now, t.Offer)
 	}
 	t.State, t.Deadline, t.Holds, t.Offer, t.Mailed = as, 0, nil, waitroom.Offer{}, false
+	t.Session = 0
+	t.SessionEnd = 0
 }

@@ -116,6 +116,7 @@ func (m *Model) Enter(now int64, n, event uint32) (int64, error) {
 		return 0, waitroom.ErrSessionOver
 	case waitroom.Admitted:
 		t.State, t.Deadline = waitroom.InShop, now+m.Cfg.Session
+		t.SessionEnd = t.Deadline
 	}
 	return t.Deadline, nil
 }

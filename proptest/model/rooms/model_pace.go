@@ -74,6 +74,7 @@ func (m *Model) admit(now int64, limit int) (done int) {
 		m.Admissions = append(m.Admissions, now)
 		m.Credit -= creditPerAdmission
 		m.sawIf(done > 0 && t.Request.Quantity > 0, "offer later in an entry")
+		m.sawIf(m.Cfg.Standalone && !m.stock.Left(m.Events[0], now), "admission without stock")
 		m.serve(t)
 	}
 	return done
@@ -106,6 +107,7 @@ func (m *Model) endExpired(t *Ticket) {
 	if t.State == waitroom.Admitted {
 		m.end(t, waitroom.Lapsed)
 	} else {
+		m.sawIf(t.Deadline < t.SessionEnd, "idle session ends")
 		m.end(t, waitroom.TimedOut)
 	}
 }

@@ -78,6 +78,7 @@ func (x *Run) randomRoom(id string, event uint32) *waitroom.OpenRoom {
 		FirstUse: property.Pick[int64](x.Dice, 1, 900, 5_000, 120_000), Session: property.Pick[int64](x.Dice, 1, 2_000, 20_000, 600_000),
 		OpensAt: property.Pick[int64](x.Dice, 0, startTime, startTime+500, startTime+20_000), Lobby: x.Roll(4) > 0, Auto: x.Roll(2) == 0, Invited: x.Roll(4) == 3,
 	}
+	c.Config.Standalone = !x.presales && property.OneIn(x.Dice, 5) // an event without seats has no channels
 	for _, name := range []string{"gold", "platinum", "vip"}[:x.Roll(4)] {
 		ratio := property.Pick(x.Dice, [2]uint16{1, 1}, [2]uint16{3, 1}, [2]uint16{2, 3}, [2]uint16{7, 5}, [2]uint16{13, 4}, [2]uint16{1000, 1}, [2]uint16{1, 1000})
 		c.Config.Tiers = append(c.Config.Tiers, waitroom.Tier{Name: name, General: ratio[0], Lane: ratio[1]})

@@ -25,6 +25,8 @@ func TestRoomsFromSeeds(t *testing.T) {
 		"offer expires", "holder leaves an offer", "offer extends the session", "offer replaced", "snapshot with an offer",
 		"budget is used up", "share of the budget is used up", "expiry waits for the next entry",
 		"waiting list comes first", "presale moved", "uninvited in a channel's line",
+		"admission in use", "idle session ends", "visit reaches the session's end", "snapshot with a bound session",
+		"offer extends an idle session", "admission without stock", "slowed pace becomes fixed",
 	)
 	property.Seeds(t, 2, 100, reach, func(d property.Dice) (property.Tally, error) { return Play(d, 350) })
 }

@@ -78,7 +78,8 @@ func (w *watchedRoom) checkVersion(was *watchedRoom) error {
 	changed := len(w.tickets) != len(was.tickets) || w.info.State != was.info.State || w.info.Phase != was.info.Phase ||
 		w.info.Pace != was.info.Pace || w.info.KeyNo != was.info.KeyNo || len(w.info.Events) != len(was.info.Events) ||
 		w.info.Channel == "" && (w.info.Invitations != was.info.Invitations || w.info.Invited != was.info.Invited) ||
-		w.info.Config.MaxActive != was.info.Config.MaxActive || w.info.Config.NewPerMinute != was.info.Config.NewPerMinute
+		w.info.Config.MaxActive != was.info.Config.MaxActive || w.info.Config.NewPerMinute != was.info.Config.NewPerMinute ||
+		w.info.Config.Session != was.info.Config.Session || w.info.Config.Auto != was.info.Config.Auto || w.info.Pacing != was.info.Pacing
 	for i := range min(len(w.tickets), len(was.tickets)) {
 		a, b := w.tickets[i], was.tickets[i]
 		a.Possible, b.Possible, a.Over, b.Over = false, false, false, false // these depend on the seats, not on the room
