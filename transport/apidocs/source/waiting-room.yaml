@@ -173,7 +173,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/VerifiedAdmission'}
               example: {valid: true, ticket: tick_04q7, event_id: 'metalist:2030-06-01', entrant: 40572ba07ae29491e7c95d55dc20d447, session_started: true, expires_at: '2030-03-01T10:10:41Z', server_time: '2030-03-01T10:00:41Z'}
-      x-errors: [unknown_event, no_waiting_room, admission_required, admission_invalid, admission_foreign, admission_expired, admission_replayed]
+      x-errors: [unknown_event, no_waiting_room, admission_required, admission_invalid, admission_foreign, admission_expired, admission_replayed, admission_in_use]
   /v1/events/{event_id}/room:
     get:
       operationId: room
@@ -663,6 +663,8 @@ components:
         admission_token: {type: string, description: 'The `usher_token` parameter from the buyer''s redirect URL.'}
         holder_id: {type: string, minLength: 1, maxLength: 128, description: 'Rejects a token issued to a different holder. By default, any holder''s token is accepted.'}
         start: {type: boolean, default: false, description: 'Starts the session if it has not started. Set this when the buyer arrives, because an admission expires unless its session starts within `first_use_seconds`.'}
+        session: {type: string, minLength: 1, maxLength: 128, description: 'Your ID for the visitor''s browser, such as a random cookie. The first one starts the session and binds the admission. The same admission with another one gets `admission_in_use`. A call without it is not checked.'}
+        idle_seconds: {type: integer, format: int64, minimum: 1, maximum: 86400, description: 'Starts the session, and ends it after this time unless another call with `idle_seconds` comes. The session never lasts longer than `session_seconds`. Each such call is a write.'}
     VerifiedAdmission:
       type: object
       required: [valid, ticket, event_id, entrant, session_started, expires_at, server_time]
@@ -675,6 +677,7 @@ components:
         channel: {type: string, description: 'The channel whose presale has admitted the buyer. Outside its presale, an admission from a channel''s line gets `admission_foreign`.'}
         session_started: {type: boolean}
         expires_at: {type: string, format: date-time, description: 'When the session ends, or the deadline for starting it.'}
+        session_ends_at: {type: string, format: date-time, description: 'With `session` or `idle_seconds`: the latest that `expires_at` can become.'}
         server_time: {type: string, format: date-time}
     HealthReport:
       type: object
