@@ -20,6 +20,9 @@ const (
 	shortWait    = 3 * time.Second
 	pollInterval = 250 * time.Millisecond
 	maxPolling   = 256
+	nearPosition = 100
+	// A line that stands still for this long waits for visitors to leave, and not for the pace.
+	standstill = 1250 * time.Millisecond
 
 	// A provisional pass lasts for provisionalLease, and then as long as the outage, up to provisionalSession.
 	provisionalLease   = time.Minute
@@ -39,11 +42,7 @@ func (g *Gate) turnAway(w http.ResponseWriter, r *http.Request) {
 	if v == "" {
 		newVisitor().set(w, r)
 	}
-	sendToEntrance(w, r, targetOf(r))
-}
-
-func sendToEntrance(w http.ResponseWriter, r *http.Request, target string) {
-	entrance := entranceTo(w, r, target)
+	entrance := entranceTo(w, r, targetOf(r))
 	if entrance == "" {
 		tooLong.write(w, originOf(r)+"/")
 		return
@@ -62,9 +61,9 @@ func (g *Gate) enter(w http.ResponseWriter, r *http.Request) {
 		redirect(w, r, originOf(r)+target)
 	case v == "" && r.URL.Query().Has(cookieSent):
 		cookiesNeeded.write(w, originOf(r)+target)
-	case v == "": // the link is that of another browser
+	case v == "": // the browser has followed a link, and has not been at the site
 		newVisitor().set(w, r)
-		sendToEntrance(w, r, target)
+		redirect(w, r, originOf(r)+r.URL.EscapedPath()+"?"+cookieSent+"&"+r.URL.RawQuery)
 	default:
 		g.enterVisitor(w, r, v, target)
 	}
@@ -153,7 +152,8 @@ func (g *Gate) awaitTurn(ctx context.Context, at place) place {
 	}
 	ctx, cancel := context.WithTimeout(ctx, shortWait)
 	defer cancel()
-	for at.isNear() {
+	moved := time.Now()
+	for at.isNear() && time.Since(moved) < standstill {
 		select {
 		case <-time.After(pollInterval):
 		case <-ctx.Done():
@@ -163,13 +163,16 @@ func (g *Gate) awaitTurn(ctx context.Context, at place) place {
 		if err != nil {
 			break // the queue page retries
 		}
+		if latest.Position != at.Position || latest.Position == 0 {
+			moved = time.Now()
+		}
 		at = latest
 	}
 	return at
 }
 
-// isNear reports whether the room's pace would reach a place within shortWait. That includes a deferred ticket, which has no position,
-// and is admitted soon if nobody else waits.
+// isNear reports whether a place may be reached within shortWait. That includes a deferred ticket, which has no position, and is
+// admitted soon if nobody else waits.
 func (p place) isNear() bool {
-	return p.State == "waiting" && p.Phase == "line" && !p.Paused && float64(p.Position) <= float64(p.RatePerMinute)*shortWait.Minutes()
+	return p.State == "waiting" && p.Phase == "line" && !p.Paused && p.Position <= nearPosition
 }

@@ -77,6 +77,15 @@ func TestBotCheckIsLeftToThePage(t *testing.T) {
 	})
 }
 
+func TestVisitorWhoBeganAtTheQueuePage(t *testing.T) {
+	inWorld(t, Config{}, func(w *world) {
+		w.room.tickets = []*ticket{{id: "tick_guest", holder: "guest"}}
+		const link = Prefix + "?usher_token=tick_guest"
+		w.equal("the page", w.browser().navigate("GET", link).Body.String(), "GET /")
+		w.equal("a second browser", w.browser().navigate("GET", link).Code, 403)
+	})
+}
+
 func TestScriptsGetTheQueuesAddress(t *testing.T) {
 	inWorld(t, Config{}, func(w *world) {
 		ada := w.browser()

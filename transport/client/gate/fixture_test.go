@@ -94,7 +94,7 @@ func (m *room) serve(w http.ResponseWriter, r *http.Request) {
 	case name != "admissions" && k.admitted:
 		respond(w, place{Ticket: k.id, State: "admitted", Token: k.id})
 	case name != "admissions":
-		respond(w, place{Ticket: k.id, State: "waiting", Phase: "line", Position: 1, RatePerMinute: 600})
+		respond(w, place{Ticket: k.id, State: "waiting", Phase: "line", Position: 1})
 	case k == nil || !k.admitted || !k.isLive() || body.Holder != "" && body.Holder != k.holder:
 		refuse(403, "admission_invalid", "")(w, r)
 	case k.session != "" && k.session != body.Session:

@@ -81,13 +81,12 @@ func isOver(err error) bool {
 }
 
 type place struct {
-	Ticket        string `json:"ticket"`
-	State         string `json:"state"`
-	Phase         string `json:"phase"`
-	Paused        bool   `json:"paused"`
-	Position      int    `json:"position"`
-	RatePerMinute int    `json:"rate_per_minute"`
-	Token         string `json:"admission_token"`
+	Ticket   string `json:"ticket"`
+	State    string `json:"state"`
+	Phase    string `json:"phase"`
+	Paused   bool   `json:"paused"`
+	Position int    `json:"position"`
+	Token    string `json:"admission_token"`
 }
 
 // join sends the return URL although the gate does not need the redirect. So a wrong return_urls shows with the first visitor, and not

@@ -17,6 +17,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/server"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/transport"
 )
@@ -75,7 +76,11 @@ func (f *nodeFlags) startNode(ctx context.Context, dir string, log *slog.Logger,
 	// NoCalls keeps visitors from reaching other routes through the websocket than withQueue allows.
 	site.Config = transport.Config{ClosedWithoutKeys: true, NoCalls: true, People: transport.PeopleCheck{Join: f.BotCheck}}
 	n := &node{Node: &server.Node{Site: site}, flags: f, dir: dir, served: make(chan error, 1)}
-	if err := n.Open(ctx, engine.Config{Dir: filepath.Join(dir, "node"), Groups: 1, Logger: log}); err != nil {
+	site.Config.Limits.Connections = server.HandlerConnections(log) / 2 // further visitors poll, so that those inside can still connect
+	// The node sells nothing. Naming the sandbox avoids the warning that seats are free.
+	payments := map[string]payment.Provider{"sandbox": payment.NewSandbox(0)}
+	config := engine.Config{Dir: filepath.Join(dir, "node"), Groups: 1, Logger: log, Payments: payments}
+	if err := n.Open(ctx, config); err != nil {
 		return nil, server.InFlags(err)
 	}
 

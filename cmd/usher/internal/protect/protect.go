@@ -30,8 +30,8 @@ const defaultData = "usher-protect"
 
 // Cmd is usher protect.
 type Cmd struct {
-	Site        string `group:"Site" xor:"mode" required:"" placeholder:"URL" help:"Be a reverse proxy for the site at this address, e.g. http://127.0.0.1:3000."`
-	ForwardAuth bool   `group:"Site" xor:"mode" required:"" help:"Instead, tell nginx, Caddy or Traefik which requests may pass."`
+	Site        string `group:"Site" xor:"mode" placeholder:"URL" help:"Be a reverse proxy for the site at this address, e.g. http://127.0.0.1:3000."`
+	ForwardAuth bool   `group:"Site" xor:"mode" help:"Instead, tell nginx, Caddy or Traefik which requests may pass."`
 	Listen      string `group:"Site" default:"127.0.0.1:8000" placeholder:"ADDR" help:"Address for visitors, or for their proxy (127.0.0.1:8000); port 0 chooses one."`
 
 	Guard    []string `group:"Paths" placeholder:"PATH" help:"Guard this path and those below it. Repeatable. Default: all paths."`
@@ -64,6 +64,9 @@ The embedded node keeps its settings, so a flag such as --max-active that is omi
 
 // Validate checks the flags. kong calls it after parsing.
 func (c *Cmd) Validate() error {
+	if c.Site == "" && !c.ForwardAuth {
+		return errors.New("give --site URL, or --forward-auth")
+	}
 	if c.Event != "" && !reflect.ValueOf(c.nodeFlags).IsZero() {
 		return errors.New("--event uses a cluster, so the flags of the embedded node do not apply: use usher event room and usher venue set")
 	}

@@ -17,6 +17,7 @@ const queuePath = gate.Prefix + "queue"
 var publicRoutes = []string{
 	"GET /{$}", "GET /{file}", "GET /client/{file}", "GET /texts/{file}",
 	"GET /v1/live",
+	"GET /v1/caller",
 	"GET /v1/events",
 	"GET /v1/events/{event}",
 	"GET /v1/events/{event}/room",

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"log/slog"
 	"net"
 
@@ -40,7 +41,7 @@ func boundConnections(log *slog.Logger, l transport.Limits) transport.Limits {
 // the sockets, which leaves room for HTTP. By default, one address gets at most half of the websockets.
 func limitsWithin(files int, l transport.Limits) transport.Limits {
 	l.OpenFiles = files - min(files/2, filesKept)
-	l.Connections = min(transport.DefaultLimits().Connections, l.OpenFiles-l.OpenFiles/8)
+	l.Connections = min(cmp.Or(l.Connections, transport.DefaultLimits().Connections), l.OpenFiles-l.OpenFiles/8)
 	if l.Callers.AddressSockets == 0 && l.Connections/2 < addressSockets {
 		l.Callers.AddressSockets = l.Connections / 2
 	}

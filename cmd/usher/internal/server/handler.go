@@ -28,6 +28,35 @@ func NewSite(log *slog.Logger, main net.Listener, monitoring string) (*Site, err
 // Handler returns the API and the page of a node that is open.
 func (n *Node) Handler() http.Handler { return n.server.Handler() }
 
+// HandlerConnections returns how many connections ServeHandler accepts. A proxied request needs a second socket, and a node in this
+// process must still be able to open its files.
+func HandlerConnections(log *slog.Logger) int {
+	return boundConnections(log, transport.Limits{}).OpenFiles / 2
+}
+
+// shedIdle turns keep-alive off while a server has many connections, so that the idle connections of a crowd keep nobody out.
+func shedIdle(server *http.Server, many int) {
+	var mu sync.Mutex
+	open := 0
+	shedding := false
+	server.ConnState = func(_ net.Conn, state http.ConnState) {
+		if state == http.StateActive || state == http.StateIdle {
+			return
+		}
+		mu.Lock()
+		defer mu.Unlock()
+		if state == http.StateNew {
+			open++
+		} else {
+			open--
+		}
+		if !shedding && open >= many || shedding && open < many/2 {
+			shedding = !shedding
+			server.SetKeepAlivesEnabled(!shedding)
+		}
+	}
+}
+
 // ServeHandler serves h on the main listener until ctx ends, and then waits for the requests in flight. Bodies have no deadlines,
 // because the uploads and streams of another site may take any time.
 func (s *Site) ServeHandler(ctx context.Context, h http.Handler) error {
@@ -39,9 +68,9 @@ func (s *Site) ServeHandler(ctx context.Context, h http.Handler) error {
 		MaxHeaderBytes:    64 << 10,
 		ErrorLog:          slog.NewLogLogger(s.Log.Handler(), slog.LevelDebug),
 	}
-	// A proxied request needs a second socket, and a node in this process must still be able to open its files.
-	sockets := boundConnections(s.Log, transport.Limits{}).OpenFiles
-	listener := netutil.LimitListener(retrying(s.Listener, s.Log), sockets/2)
+	most := HandlerConnections(s.Log)
+	listener := netutil.LimitListener(retrying(s.Listener, s.Log), most)
+	shedIdle(server, most/3) // the others are for websockets and for requests in flight
 
 	var running sync.WaitGroup
 	defer running.Wait()

@@ -135,10 +135,13 @@ func (g *Gate) admits(r *http.Request) bool {
 }
 
 func (g *Gate) serveOwn(w http.ResponseWriter, r *http.Request) {
-	if isBelow(r.URL.Path, enterPath) {
+	switch {
+	case isBelow(r.URL.Path, enterPath):
 		g.enter(w, r)
-		return
+	case r.URL.Path == Prefix: // a queue page that was opened without a return_url uses the event's
+		redirect(w, r, originOf(r)+enterPath+"?"+asGuest+"&"+r.URL.RawQuery)
+	default:
+		w.Header().Set("Cache-Control", "no-store")
+		http.NotFound(w, r)
 	}
-	w.Header().Set("Cache-Control", "no-store")
-	http.NotFound(w, r)
 }

@@ -1,0 +1,185 @@
+// Package gate tests usher protect as a process, between a site and its visitors. [CheckVisits] has what must hold with every proxy,
+// and .ci/proxies runs it with nginx, Caddy and Traefik.
+package gate
+
+import (
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/http/cookiejar"
+	"net/http/httptest"
+	"os/exec"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/gorilla/websocket"
+
+	"github.com/usherhq/usher/proptest/process"
+	"github.com/usherhq/usher/raftfsm/testkit"
+)
+
+// Server is a process that serves HTTP until the test ends.
+type Server struct {
+	URL  string
+	PID  int
+	Kill func() // with SIGKILL; it returns when the process has ended
+}
+
+// Start starts a process, and waits until it listens at the address.
+func Start(t testing.TB, address string, c *exec.Cmd) Server {
+	t.Helper()
+	printed := new(testkit.Text)
+	c.Stdout = printed
+	c.Stderr = printed
+	process.Tie(c)
+	check(t, c.Start())
+	ended := make(chan error, 1)
+	go func() { ended <- c.Wait() }()
+	s := Server{URL: "http://" + address, PID: c.Process.Pid, Kill: sync.OnceFunc(func() {
+		_ = c.Process.Kill() // fails only if it has ended
+		<-ended
+	})}
+	t.Cleanup(func() {
+		s.Kill()
+		if t.Failed() {
+			t.Logf("%v printed:\n%s", c.Args, printed)
+		}
+	})
+	process.Eventually(t, func() error {
+		if len(ended) > 0 {
+			t.Fatal("the process has ended")
+		}
+		conn, err := net.Dial("tcp", address)
+		if err != nil {
+			return err
+		}
+		return conn.Close()
+	})
+	return s
+}
+
+// Protect starts usher protect.
+func Protect(t testing.TB, address string, flags ...string) Server {
+	t.Helper()
+	return Start(t, address, exec.Command(process.Binary(t), append([]string{"protect", "--listen", address}, flags...)...))
+}
+
+// Embedded returns the flags for a new embedded node, followed by more.
+func Embedded(t testing.TB, more ...string) []string {
+	return append([]string{"--data", t.TempDir(), "--node-listen", "127.0.0.1:0"}, more...)
+}
+
+// StartSite returns the URL of a site that responds with the method, target and body of each request.
+func StartSite(t testing.TB) string {
+	site := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch r.URL.Path {
+		case "/socket":
+			greet(w, r)
+		case "/stream":
+			fmt.Fprintln(w, "begun")
+			w.(http.Flusher).Flush()
+			<-r.Context().Done()
+		case "/broken":
+			w.WriteHeader(http.StatusInternalServerError)
+		case "/who":
+			fmt.Fprint(w, r.Host, " ", r.Header.Get("X-Forwarded-For"))
+		default:
+			body, _ := io.ReadAll(r.Body) // the test notices a short one
+			fmt.Fprintf(w, "%s %s%s", r.Method, r.RequestURI, body)
+		}
+	}))
+	t.Cleanup(site.Close)
+	return site.URL
+}
+
+func greet(w http.ResponseWriter, r *http.Request) {
+	socket, err := new(websocket.Upgrader).Upgrade(w, r, nil)
+	if err != nil {
+		return
+	}
+	defer socket.Close()
+	var name string
+	if socket.ReadJSON(&name) == nil {
+		_ = socket.WriteJSON("hello " + name) // the test notices a failure
+	}
+}
+
+// browser keeps cookies and follows redirects.
+type browser struct {
+	*http.Client
+	t      testing.TB
+	origin string
+	header http.Header
+}
+
+func newBrowser(t testing.TB, origin string) *browser {
+	jar, err := cookiejar.New(nil)
+	check(t, err)
+	return &browser{&http.Client{Jar: jar, Timeout: process.RequestTimeout}, t, origin, http.Header{"Accept": {"text/html"}}}
+}
+
+type page struct {
+	*http.Response
+	text string
+}
+
+func (b *browser) send(method, target, body string) page {
+	b.t.Helper()
+	r, err := http.NewRequest(method, b.origin+target, strings.NewReader(body))
+	check(b.t, err)
+	r.Header = b.header.Clone()
+	response, err := b.Do(r)
+	check(b.t, err)
+	defer response.Body.Close()
+	text, err := io.ReadAll(response.Body)
+	check(b.t, err)
+	return page{response, string(text)}
+}
+
+func (b *browser) get(target string) page {
+	b.t.Helper()
+	return b.send("GET", target, "")
+}
+
+func (b *browser) reaches(target string) {
+	b.t.Helper()
+	equal(b.t, "the page", b.get(target).text, "GET "+target)
+}
+
+// waits returns the browser's queue ticket, and the target at which it comes back.
+func (b *browser) waits(target string) (ticket, back string) {
+	b.t.Helper()
+	got := b.get(target)
+	ticket, queued := strings.CutPrefix(got.Request.URL.Fragment, "ticket=")
+	if !queued || got.StatusCode != http.StatusOK {
+		b.t.Fatalf("%.100s does not lead to the queue: %s %.200s", target, got.Status, got.text)
+	}
+	return ticket, strings.TrimPrefix(got.Request.URL.Query().Get("return_url"), b.origin)
+}
+
+// comesBack reloads an entrance until it leads to the target.
+func (b *browser) comesBack(back, target string) {
+	b.t.Helper()
+	var got page
+	process.Eventually(b.t, func() error {
+		got = b.get(back)
+		return process.Unless(got.Request.URL.Fragment == "", "still waiting")
+	})
+	equal(b.t, "the page", got.text, "GET "+target)
+}
+
+func check(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func equal[T comparable](t testing.TB, what string, got, want T) {
+	t.Helper()
+	if got != want {
+		t.Fatalf("%s: got %.300s, want %.300s", what, fmt.Sprint(got), fmt.Sprint(want))
+	}
+}

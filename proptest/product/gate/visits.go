@@ -1,0 +1,48 @@
+package gate
+
+import (
+	"strings"
+	"testing"
+)
+
+// VisitFlags are the flags that CheckVisits expects of the gate.
+var VisitFlags = []string{"--guard", "/buy", "--except", "/static", "--done", "/buy/thanks"}
+
+// CheckVisits takes visitors through a gate whose room has one place, to the site of StartSite.
+func CheckVisits(t *testing.T, origin string) {
+	const target = "/buy?size=9&size=10&q=a%2Bb"
+	long := "/buy?q=" + strings.Repeat("%2Bb", 1700)
+
+	// A client without cookies reaches nothing guarded, whatever it says about its request.
+	crawler := newBrowser(t, origin)
+	crawler.Jar = nil
+	crawler.reaches("/static/a.css")
+	crawler.header.Set("X-Forwarded-Uri", "/static/a.css")
+	crawler.header.Set("Usher-Request", "http GET /static/a.css HTTP/1.1")
+	for _, path := range []string{"/buy", "/BUY", "//buy", "/static/../buy", "/static/%2e%2e/buy", "/%62uy", "/buy;a", "/static/..;/buy", "/static/..%5cbuy"} {
+		equal(t, path, crawler.get(path).StatusCode, 403)
+	}
+	equal(t, "through the gate's prefix", crawler.get("/.usher/../buy").StatusCode/100, 4)
+	refused := crawler.send("POST", "/buy", "size=9")
+	equal(t, "a POST", refused.StatusCode, 401)
+	equal(t, "the queue", refused.Header.Get("Usher-Queue"), origin+"/.usher/enter?to=Lw")
+	equal(t, "caching", refused.Header.Get("Cache-Control"), "no-store")
+
+	ada := newBrowser(t, origin)
+	ada.reaches(target)
+	for _, size := range []int{5, 500_000} {
+		body := strings.Repeat("x", size)
+		equal(t, "a POST", ada.send("POST", "/buy", body).text, "POST /buy"+body)
+	}
+
+	// Bob waits in two tabs, and Eve opens his link.
+	bob := newBrowser(t, origin)
+	ticket, back := bob.waits(target)
+	again, backToLong := bob.waits(long)
+	equal(t, "the second tab's ticket", again, ticket)
+	ada.reaches("/buy/thanks")
+	bob.comesBack(back, target)
+	bob.comesBack(backToLong, long)
+	newBrowser(t, origin).waits(back)
+	ada.waits(target)
+}
