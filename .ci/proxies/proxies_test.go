@@ -32,7 +32,9 @@ http {
     server {
         listen %s;
         %s
-        location / { proxy_pass %s; }
+        # After an internal redirect, as most PHP sites have, nginx asks the gate again.
+        location / { try_files /missing @site; }
+        location @site { proxy_pass %s; }
     }
 }
 `

@@ -102,7 +102,8 @@ func (g *Gate) Wrap(site http.Handler) http.Handler {
 			return
 		}
 		kind := g.paths.classify(r.URL)
-		if kind.guarded && !g.admits(r) {
+		lastPage := kind.done && isRead(r) && g.isJustDone(r) // as after a redirect from /thanks to /thanks/
+		if kind.guarded && !lastPage && !g.admits(r) {
 			g.turnAway(w, r)
 			return
 		}
@@ -132,6 +133,12 @@ func (g *Gate) Done(w http.ResponseWriter, r *http.Request) {
 	g.sessions.finish(p)
 	setCookie(w, r, passCookie, p.cookie, "/", doneGrace)
 	w.Header().Set("Cache-Control", "no-store")
+}
+
+// isJustDone reports whether the turn of a request's visitor has ended within doneGrace.
+func (g *Gate) isJustDone(r *http.Request) bool {
+	p := g.passOf(r)
+	return p != nil && time.Since(g.sessions.doneAt(p.Ticket)) < doneGrace
 }
 
 // admits reports whether a request has a valid pass, and notes that its visitor is active.

@@ -54,7 +54,7 @@ func newSessions(u *usher, idle time.Duration) *sessions {
 // start binds an admission to a visitor, and returns its pass, which is not signed yet.
 func (all *sessions) start(ctx context.Context, a admission) (*pass, error) {
 	p, err := all.usher.verify(ctx, a, all.lease)
-	if err != nil || !all.isDone(p.Ticket) {
+	if err != nil || all.doneAt(p.Ticket).IsZero() {
 		return p, err
 	}
 	// The visitor is back before their departure has reached Usher.
@@ -64,11 +64,15 @@ func (all *sessions) start(ctx context.Context, a admission) (*pass, error) {
 	return nil, &refusal{Code: "admission_replayed"}
 }
 
-func (all *sessions) isDone(ticket string) bool {
+// doneAt returns when a visitor was done, or the zero time.
+func (all *sessions) doneAt(ticket string) time.Time {
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	s := all.byTicket[ticket]
-	return s != nil && !s.doneAt.IsZero()
+	if s == nil {
+		return time.Time{}
+	}
+	return s.doneAt
 }
 
 // add records a pass that this gate has just issued.

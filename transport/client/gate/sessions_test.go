@@ -95,10 +95,12 @@ func TestDone(t *testing.T) {
 
 		w.fail(hang)
 		ada.reaches("/thanks")
+		ada.reaches("/thanks/")
 		w.equal("when done", ada.call(), 401)
 		w.equal("the page's image", image(), 200)
 		w.sleep(doneGrace)
 		w.equal("a late image", image(), 401)
+		w.equal("a late reload", ada.send(ada.request("GET", "/thanks")).Code, 302)
 		w.fail(nil)
 		w.sleep(5 * time.Second)
 		w.equal("inside", w.state().inside, 0)
