@@ -56,7 +56,18 @@ recipes() {
 	go_test "$RAN" ./.ci/recipes -parallel 4 -timeout 60m -exec "$as 'PATH=$WORK/conda/bin:$PATH'" -tools "$WORK"
 }
 
+# proxies runs the gate behind nginx, Caddy and Traefik. See .ci/proxies.
+proxies() {
+	need_usher
+	have nginx || unpack nginx
+	have caddy && have traefik || conda_install caddy=2 traefik=3
+	PATH=$PATH:$WORK/conda/bin USHER_PROPTEST_BINARY=$WORK/usher go_test "$RAN" ./.ci/proxies
+}
+
 # The checks below are modules of their own, so that programs that embed the engine do not depend on their libraries.
+
+# middleware runs the fast tests of the gate, which is in the Go client's module.
+middleware() { cd transport/client && go_test "$RAN" ./gate; }
 
 # stripemock checks the requests to Stripe against Stripe's description of its API.
 stripemock() { cd engine/payment/stripe/mocktest && go_test "$RAN" ./...; }

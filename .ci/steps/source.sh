@@ -20,7 +20,7 @@ on_packages() {
 	local packages=(./...)
 	[ -n "$(go list -e ./... 2>/dev/null)" ] || return 0 # a module that only pins a tool
 	# ./... leaves out directories that begin with a dot. .ci/stalls is a part of Go's runtime, and no package.
-	[ "$PWD" != "$ROOT" ] || packages+=(./.ci/testreport ./.ci/recipes ./.ci/platforms ./.ci/release ./.ci/shop/stripe/api)
+	[ "$PWD" != "$ROOT" ] || packages+=(./.ci/testreport ./.ci/recipes ./.ci/proxies ./.ci/platforms ./.ci/release ./.ci/shop/stripe/api)
 	"$@" -tags slow "${packages[@]}"
 }
 

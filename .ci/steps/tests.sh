@@ -7,7 +7,7 @@
 MODELS="^$MODULE/proptest/(model/|internal/|mutants |engine/features |engine/highdemand TestStripe)"
 
 # The tests of the tier packaging. All others belong to the tier all.
-PACKAGING="^$MODULE/(\.ci/(recipes|platforms|release)|deploylint|crossvet|deploy/package/licenses|cmd/compare)[/ ]"
+PACKAGING="^$MODULE/(\.ci/(recipes|proxies|platforms|release)|deploylint|crossvet|deploy/package/licenses|cmd/compare)[/ ]"
 
 # Packages without goroutines. They cannot race, and are the slowest with the detector. TestNoGoroutines checks that they have none.
 SEQUENTIAL="^$MODULE/(shard|waitroom|engine/chart|transport/(charts|bookinglist))(/| |\$)"
@@ -143,6 +143,7 @@ race() {
 race_rest() {
 	use_race_detector
 	go_test /dev/null -race -parallel 2 $(raced_packages transport) $(raced_packages engine) $(raced_packages cmd)
+	(cd transport/client && go_test /dev/null -race ./gate)
 }
 
 # benchmarks runs one iteration of each benchmark, to check that it works, not how fast it is.

@@ -3,7 +3,8 @@
 //
 // [New] returns a [Client], which has a method for each API operation. Failed calls are retried when that is safe and
 // could help, and then return an [*Error]. [BuyerToken] signs the token that a buyer's browser uses to call Usher, and
-// [VerifyWebhook] verifies the webhooks that Usher sends to the shop.
+// [VerifyWebhook] verifies the webhooks that Usher sends to the shop. Package gate, in this module, puts a waiting room in
+// front of a website.
 //
 // An optional field is omitted when it has its zero value. Where the zero value is meaningful, the field is a pointer.
 // In an update, such as [EventChange], null removes a setting, so those fields use package nullable.

@@ -1112,8 +1112,8 @@ components:
         return_urls:
           type: array
           maxItems: 16
-          description: 'URLs of [your own shop](/docs/reference/waiting-room#standalone-waiting-room) that buyers may be redirected to. Each is an absolute https URL (http only for localhost) of at most 500 bytes, without a query. A redirect must have the same scheme, host and port, and the same path or one below it.'
-          items: {type: string, format: uri}
+          description: 'URLs of [your own shop](/docs/reference/waiting-room#standalone-waiting-room) that buyers may be redirected to. Each is an absolute https URL (http only for localhost) of at most 500 bytes, without a query. A redirect must have the same scheme, host and port, and the same path or one below it. A standalone room also accepts http for any host, and a bare path, which leads to the origin of the queue page.'
+          items: {type: string, format: uri-reference}
     Event:
       type: object
       description: 'Settings are returned [as they were given](#create-an-event). Omitted settings have their default value or are absent.'
