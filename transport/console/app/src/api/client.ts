@@ -2,8 +2,10 @@
 import { BASE } from './base';
 import { connect } from './connect';
 import { fetchInSession } from './credentials';
+import { askingToOverride } from './override';
 
 export { saveAs, UsherError, type Client } from './connect';
 
-export const client = connect({ base: BASE, fetch: fetchInSession });
+const connection = connect({ base: BASE, fetch: fetchInSession });
+export const client = { ...connection, call: askingToOverride(connection.call) };
 export const { call, send } = client;

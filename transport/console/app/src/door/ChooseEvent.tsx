@@ -5,6 +5,7 @@ import { Link } from 'wouter-preact';
 import { call } from '../api/client';
 import { useLoad, useSettled } from '../api/load';
 import type { Api } from '../api/types';
+import { isStandalone } from '../events/room';
 import { caller } from '../session/caller';
 import { doorPath } from '../shell/paths';
 import { eventName, eventStart } from '../text/format';
@@ -28,7 +29,7 @@ async function nextEvents(q: string, signal: AbortSignal): Promise<Event[]> {
     ...(venues.length + events.length === 0 ? [undefined] : venues).map(async (venue_id) => (await call('GET', '/v1/events', { query: { venue_id, from, q, limit: MAX_EVENTS }, signal })).items),
     ...events.map(async (event_id) => (await call('GET', '/v1/events', { query: { q: event_id, limit: MAX_EVENTS }, signal })).items.filter((event) => event.event_id === event_id && eventName(event).toLowerCase().includes(q.toLowerCase()))),
   ]);
-  const byId = new Map(lists.flat().filter(({ status }) => status !== 'cancelled').map((event) => [event.event_id, event]));
+  const byId = new Map(lists.flat().filter((event) => event.status !== 'cancelled' && !isStandalone(event)).map((event) => [event.event_id, event]));
   return [...byId.values()].sort((a, b) => Date.parse(a.starts_at) - Date.parse(b.starts_at));
 }
 

@@ -14,6 +14,7 @@ import { useVenues, venueName } from '../venues/known';
 import { placesOf, soldShare } from './counts';
 import { EventStatus } from './EventStatus';
 import { listEvents, type Period } from './lists';
+import { isStandalone } from './room';
 
 const UNFILTERED = { search: '', venue: '', period: 'upcoming' as Period, status: '' as '' | 'open' | 'unpublished' | 'cancelled' | 'ended' };
 
@@ -53,6 +54,7 @@ export function EventList() {
 }
 
 function Sold({ event }: { event: Api['Event'] }) {
+  if (isStandalone(event)) return <span class="muted">{t('No seats')}</span>;
   const places = placesOf(event);
   return (
     <span class="events-sold">

@@ -3,6 +3,7 @@ import { t } from '../text/t';
 import { Badge } from '../ui';
 import { runningPresales } from './channels';
 import { placesOf } from './counts';
+import { isStandalone } from './room';
 
 export function EventStatus({ event }: { event: Api['Event'] }) {
   const { sold, held, free } = placesOf(event);
@@ -12,5 +13,5 @@ export function EventStatus({ event }: { event: Api['Event'] }) {
   if (runningPresales(event).length > 0) return <Badge tone="good">{t('Presale')}</Badge>;
   if (Date.parse(event.onsale_at ?? '') > Date.now()) return <Badge tone="info">{t('Scheduled')}</Badge>;
   if (sold > 0 && held + free === 0) return <Badge tone="info">{t('Sold out')}</Badge>;
-  return <Badge tone="good">{t('On sale')}</Badge>;
+  return <Badge tone="good">{isStandalone(event) ? t('Waiting room') : t('On sale')}</Badge>;
 }

@@ -22,6 +22,7 @@ import { TimeZoneField } from './fields';
 import { CheckoutCard, OnlineCard } from './OnlineFields';
 import { copyOf, newPlan, specOf, type Plan } from './plan';
 import { BasicFields, CopyFields, editingOf, PriceFields, RoomFields, SaleFields, SeriesField, TypeDateFields } from './PlanFields';
+import { isStandalone } from './room';
 import { useTaxFields } from './taxFields';
 import { labelOf, VenueField, venueOfChart } from './VenueField';
 import { warningText } from './Warnings';
@@ -57,6 +58,7 @@ async function startOf(copy: string | null, chartId: string | null, signal: Abor
   const listed = hasWholeVenues() ? listVenues(signal) : (caller.value?.venues ?? []).map((venue_id) => ({ venue_id }));
   if (copy) {
     const [source, venues] = await Promise.all([call('GET', '/v1/events/{event_id}', { path: { event_id: copy }, signal }), listed]);
+    if (isStandalone(source)) throw new Error(t('A waiting room without seats cannot be copied here.'));
     const first = copyOf(source, (await findChart(source.chart_id, signal)) ?? { chart_id: source.chart_id, sha256: source.chart_sha256 }); // the chart may be another venue's
     return { first, venues, firstVenue: labelOf(source.venue_id, venues) };
   }

@@ -20,6 +20,8 @@ import { DeleteDialog, PostponeDialog, TimeZoneDialog } from './dialogs';
 import { saveChange } from './draft';
 import { editable } from './editable';
 import { resaleLabels } from './fields';
+import { isStandalone } from './room';
+import { RoomCard } from './RoomCard';
 import { SaleWarnings } from './SaleWarnings';
 import './events.css';
 
@@ -34,9 +36,9 @@ export function Overview(tab: EventTabProps) {
           {t('Only staff can see this event. Buyers find it once it is published.')}
         </Notice>
       )}
-      <Figures event={event} />
+      {isStandalone(event) ? <Notice>{t('This is a waiting room for another site. It has no seats, and sells no tickets.')}</Notice> : <Figures event={event} />}
       <div class="columns">
-        <Sale {...tab} />
+        {isStandalone(event) ? <RoomCard {...tab} /> : <Sale {...tab} />}
         {may('make') && <Manage {...tab} />}
       </div>
     </div>
@@ -106,17 +108,18 @@ function Manage(tab: EventTabProps) {
   const { event } = tab;
   const [dialog, setDialog] = useState<'postpone' | 'zone' | 'cancel' | 'delete'>();
   const onClose = () => setDialog(undefined);
-  const open = event.status !== 'cancelled';
+  const sells = !isStandalone(event);
+  const open = sells && event.status !== 'cancelled';
   return (
     <Card title={t('Manage')}>
       <div class="events-actions">
-        <LinkButton icon={Copy} href={`/events/new?${new URLSearchParams({ copy: event.event_id })}`}>{t('Copy to other dates')}</LinkButton>
-        <small>{t('With its prices, settings, blocks and vouchers.')}</small>
+        {sells && <LinkButton icon={Copy} href={`/events/new?${new URLSearchParams({ copy: event.event_id })}`}>{t('Copy to other dates')}</LinkButton>}
+        {sells && <small>{t('With its prices, settings, blocks and vouchers.')}</small>}
         {open && <><Button icon={CalendarClock} onClick={() => setDialog('postpone')}>{t('Postpone')}</Button><small>{t('Tickets stay valid.')}</small></>}
         {open && <><Button icon={Globe} onClick={() => setDialog('zone')}>{t('Correct the time zone…')}</Button><small>{t('The date and time stay.')}</small></>}
         {open && !event.unpublished && <><ActionButton icon={EyeOff} action={(attempt) => publish(tab, false, attempt)}>{t('Unpublish')}</ActionButton><small>{t('Buyers keep their tickets, but cannot buy more.')}</small></>}
         {open && <><Button icon={XCircle} onClick={() => setDialog('cancel')}>{t('Cancel event…')}</Button><small>{t('Shows the refunds before you decide.')}</small></>}
-        {placesOf(event).sold === 0 && !event.refunds?.total && <><Button icon={Trash2} onClick={() => setDialog('delete')}>{t('Delete event…')}</Button><small>{t('Only if it has never had an order.')}</small></>}
+        {placesOf(event).sold === 0 && !event.refunds?.total && <><Button icon={Trash2} onClick={() => setDialog('delete')}>{t('Delete event…')}</Button><small>{sells ? t('Only if it has never had an order.') : t('The site loses its waiting room.')}</small></>}
       </div>
       {dialog === 'postpone' && <PostponeDialog {...tab} onClose={onClose} />}
       {dialog === 'zone' && <TimeZoneDialog {...tab} onClose={onClose} />}

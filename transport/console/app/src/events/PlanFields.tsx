@@ -18,6 +18,8 @@ import { currencyIn, inCurrency, type Editing } from './editable';
 import { CurrencyField, LimitFields, MoneyField, ResaleField, SaleBeginsField, usualCurrency } from './fields';
 import { entry, withEntry } from './patch';
 import { typeInfoOf, type Plan } from './plan';
+import { FIRST_ROOM } from './room';
+import { AllowanceFields, AutoPaceField, RoomLimitFields } from './roomFields';
 import { periodText } from './typeStates';
 
 interface Props {
@@ -120,30 +122,26 @@ export function SaleFields({ plan, change }: Props) {
   );
 }
 
-/** A starting point that suits a hall. The on-sale room changes both while the sale runs. */
-const FIRST_ROOM = { max_active: 200, new_per_minute: 100 };
-
 /** In seconds: the server's default, and the choices up to its limit. */
 const FIRST_USE = 120;
 const FIRST_USES = [60, FIRST_USE, 300, 900, ...[1, 6, 12, 24, 48, 72, 168].map((hours) => 3600 * hours)];
 
-export function RoomFields({ plan: { room, source }, change }: Props) {
+export function RoomFields({ plan: { room, source, settings }, change }: Props) {
   const set = (more: Partial<Api['WaitingRoom']>) => change({ room: { ...room, ...more } });
   const firstUses = [...new Set([...FIRST_USES, source?.waiting_room?.first_use_seconds ?? FIRST_USE])].sort((a, b) => a - b);
   return (
     <>
-      <CheckField label={t('Use a waiting room')} hint={t('It lets buyers in a few at a time. It cannot be added later.')} value={Boolean(room)} onChange={(on) => change({ room: on ? (source?.waiting_room ?? FIRST_ROOM) : undefined })} />
+      <CheckField label={t('Use a waiting room')} hint={t('It lets buyers in a few at a time.')} value={Boolean(room)} onChange={(on) => change({ room: on ? (source?.waiting_room ?? FIRST_ROOM) : undefined })} />
       {room && (
         <>
-          <div class="fields">
-            <NumberField label={t('Most people inside')} name="waiting_room.max_active" required min={1} max={10_000_000} value={room.max_active} onChange={(max_active) => set({ max_active })} />
-            <NumberField label={t('Admissions per minute')} name="waiting_room.new_per_minute" required min={1} max={10_000_000} value={room.new_per_minute} onChange={(new_per_minute) => set({ new_per_minute })} />
-          </div>
+          <RoomLimitFields {...{ room, set }} />
+          <AutoPaceField {...{ room, set }} />
           <SelectField
             label={t('Turn is kept for')} name="waiting_room.first_use_seconds" hint={t('How soon an admitted buyer must begin. Above 5 minutes, buyers can be told by mail, as in a ballot.')}
             options={firstUses.map((seconds) => [String(seconds), formatDuration(seconds)])} value={String(room.first_use_seconds ?? FIRST_USE)} onChange={(seconds) => set({ first_use_seconds: Number(seconds) })}
           />
           <CheckField label={t('Draw lots among those who arrive before the sale begins')} value={room.lobby !== false} onChange={(lobby) => set({ lobby })} />
+          <AllowanceFields {...{ room, set }} eventLimit={settings.limits.per_holder} />
         </>
       )}
     </>

@@ -17,10 +17,11 @@ import { placesOf } from './counts';
 import { saveChange } from './draft';
 import { editable, forGuests } from './editable';
 import { listEvents } from './lists';
+import { isStandalone } from './room';
 import './events.css';
 
 /** A sale that is yet to begin counts: that is the time to fix it. */
-const isForSale = (event: Api['Event']) => event.status === 'open' && !event.unpublished && !(Date.parse(event.offsale_at ?? '') <= Date.now());
+const isForSale = (event: Api['Event']) => event.status === 'open' && !event.unpublished && !isStandalone(event) && !(Date.parse(event.offsale_at ?? '') <= Date.now());
 
 async function sellToGuests(tab: EventTabProps, attempt: Attempt) {
   const before = editable(tab.event);

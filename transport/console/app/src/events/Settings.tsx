@@ -1,13 +1,9 @@
 import { useState } from 'preact/hooks';
-import { call } from '../api/client';
-import { useLoad } from '../api/load';
-import type { Api } from '../api/types';
 import { ChartName } from '../shell/names';
-import { eventPath } from '../shell/paths';
 import type { EventTabProps } from '../shell/screens';
-import { formatDuration, formatNumber } from '../text/format';
+import { formatNumber } from '../text/format';
 import { t } from '../text/t';
-import { Button, Card, CheckField, Facts, LinkButton, Loaded, Notice, NumberField, SelectField, TextField } from '../ui';
+import { Button, Card, CheckField, Facts, Notice, NumberField, SelectField, TextField } from '../ui';
 import { placesOf } from './counts';
 import { SettingsForm } from './draft';
 import type { Editing } from './editable';
@@ -15,6 +11,8 @@ import { DateFields, LimitFields, ResaleField, SaleBeginsField, SaleEndsField } 
 import { MoveDialog } from './MoveDialog';
 import { CheckoutCard, OnlineCard } from './OnlineFields';
 import { Presales } from './Presales';
+import { isStandalone } from './room';
+import { RoomCard } from './RoomCard';
 import './events.css';
 
 /** All of the form but the name and the times. */
@@ -27,6 +25,7 @@ const SHARED = [
 export function Settings(tab: EventTabProps) {
   const { event } = tab;
   if (event.status === 'cancelled') return <Notice>{t('A cancelled event cannot be changed.')}</Notice>;
+  if (isStandalone(event)) return <StandaloneSettings {...tab} />;
   return (
     <div class="stack">
       <SettingsForm {...tab} submit={t('Save settings')} shared={SHARED}>
@@ -34,7 +33,7 @@ export function Settings(tab: EventTabProps) {
           <div class="columns">
             <div class="stack">
               <Card title={t('Event')}>
-                <TextField label={t('Name')} name="name" maxLength={200} value={editing.value.name ?? ''} onChange={(name) => editing.set({ name: name || undefined })} />
+                <NameField {...editing} />
                 <DateFields {...editing} />
                 <small class="muted">{t('All times are those of {zone}. Tickets stay valid if the date changes.', { zone: event.timezone.replaceAll('_', ' ') })}</small>
               </Card>
@@ -50,9 +49,7 @@ export function Settings(tab: EventTabProps) {
       <Presales {...tab} />
       <div class="columns">
         <ChartCard {...tab} />
-        <Card title={t('Waiting room')}>
-          {event.waiting_room ? <Room event={event} /> : <p class="muted">{t('This event has none. A waiting room can only be chosen when an event is created or copied.')}</p>}
-        </Card>
+        <RoomCard {...tab} />
       </div>
     </div>
   );
@@ -86,26 +83,28 @@ function Sale({ value, set }: Editing) {
   );
 }
 
-/** The room has the current numbers. The event keeps those that it was created with. */
-function Room({ event }: { event: Api['Event'] }) {
-  const load = useLoad((signal) => call('GET', '/v1/events/{event_id}/room', { path: { event_id: event.event_id }, signal }), [event.event_id]);
+/** An event without seats has only a name, opening hours and its waiting room. */
+function StandaloneSettings(tab: EventTabProps) {
   return (
-    <>
-      <Loaded load={load}>
-        {(room) => (
-          <Facts
-            items={[
-              [t('Most people inside'), formatNumber(room.max_active)],
-              [t('Admissions per minute'), formatNumber(room.new_per_minute)],
-              [t('Turn is kept for'), formatDuration(room.first_use_seconds)],
-              [t('Early arrivals'), event.waiting_room?.lobby === false ? t('Queue in order') : t('Draw lots')],
-            ]}
-          />
+    <div class="columns">
+      <SettingsForm {...tab} submit={t('Save settings')}>
+        {(editing) => (
+          <Card title={t('Event')}>
+            <NameField {...editing} />
+            <div class="fields">
+              <SaleBeginsField {...editing} />
+              <SaleEndsField {...editing} hint={t('Empty: never.')} />
+            </div>
+          </Card>
         )}
-      </Loaded>
-      <div><LinkButton href={eventPath(event.event_id, 'onsale')}>{t('Change the pace')}</LinkButton></div>
-    </>
+      </SettingsForm>
+      <RoomCard {...tab} />
+    </div>
   );
+}
+
+function NameField({ value, set }: Editing) {
+  return <TextField label={t('Name')} name="name" maxLength={200} value={value.name ?? ''} onChange={(name) => set({ name: name || undefined })} />;
 }
 
 function ChartCard(tab: EventTabProps) {

@@ -80,8 +80,8 @@ export function SaleBeginsField({ value, set }: Editing) {
   return <TextField label={t('Sale begins')} name="onsale_at" type="datetime-local" hint={t('Empty: at once.')} value={value.onsale_at ?? ''} onChange={(at) => set({ onsale_at: at || undefined })} />;
 }
 
-export function SaleEndsField({ value, set }: Editing) {
-  return <TextField label={t('Sale ends')} name="offsale_at" type="datetime-local" hint={t('Empty: at the end of the event’s day.')} value={value.offsale_at ?? ''} onChange={(at) => set({ offsale_at: at || undefined })} />;
+export function SaleEndsField({ value, set, hint = t('Empty: at the end of the event’s day.') }: Editing & { hint?: string }) {
+  return <TextField label={t('Sale ends')} name="offsale_at" type="datetime-local" hint={hint} value={value.offsale_at ?? ''} onChange={(at) => set({ offsale_at: at || undefined })} />;
 }
 
 type ResalePolicy = NonNullable<Api['Event']['resale']>;

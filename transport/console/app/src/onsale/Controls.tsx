@@ -89,7 +89,7 @@ function PaceDialog(props: DialogProps) {
     onClose();
   }
   const limits = { required: true, min: 1, max: MAX.people };
-  const auto = room.pace_mode === 'auto' && t('The waiting room admits fewer by itself while the server is slow.');
+  const auto = room.pace_mode === 'auto' && t('The waiting room admits fewer by itself while this server, payments or your shop are slow.');
   const lasts = Boolean(perMinute) && room.waiting > 0 && t('The present line would take at least {n} min.', { n: Math.ceil(room.waiting / perMinute!) });
   return (
     <Dialog title={t('Change pace')} onClose={onClose}>

@@ -1,5 +1,6 @@
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { Api } from '../api/types';
+import { isStandalone } from '../events/room';
 import { formatDateTime, formatMoney, formatNumber, formatPercent, formatTime } from '../text/format';
 import { plural, t } from '../text/t';
 import { Stat } from '../ui';
@@ -22,9 +23,12 @@ const DAY = 24 * HOUR;
 export function Figures(props: Props) {
   const { sale: { room, places }, summary } = props;
   const [revenue, ...inOtherCurrencies] = summary?.revenue ?? [];
+  const people = room && <People room={room} demand={props.wanted} />;
+  if (isStandalone(props.event)) return <dl class="stats onsale-figures">{people}{props.stage === 'before' && <Outlook {...props} />}</dl>;
   return (
     <dl class="stats onsale-figures">
-      {room ? <People room={room} demand={props.wanted} /> : (
+      {people}
+      {room ? <TicketsWanted room={room} demand={props.wanted} /> : (
         <>
           <Stat label={t('Available')} value={formatNumber(places.free)} note={plural('of {n} place', 'of {n} places', places.total)} />
           <Stat label={t('Held')} value={formatNumber(places.held)} note={t('being bought right now')} />
@@ -58,11 +62,16 @@ function People({ room, demand }: { room: Api['Room']; demand?: Wanted }) {
         note={waiting > 0 && (room.state === 'paused' || room.state === 'closed') ? t('nobody is admitted') : room.phase === 'before' ? t('after the opening') : t('{n} admitted in 60 s', { n: room.admitted_last_minute })}
       />
       <Stat label={t('Inside')} value={formatNumber(inside)} note={full ? t('full, so the line waits') : t('of at most {n}', { n: room.max_active })} tone={full ? 'warn' : undefined} />
-      <Stat
-        label={t('Tickets wanted')} value={demand ? `${demand.tickets ? '~' : ''}${formatNumber(demand.tickets)}` : '…'} tone={demand && demand.tickets > demand.places_left ? 'warn' : undefined}
-        note={demand && leftWords(demand, room.events.length > 1)}
-      />
     </>
+  );
+}
+
+function TicketsWanted({ room, demand }: { room: Api['Room']; demand?: Wanted }) {
+  return (
+    <Stat
+      label={t('Tickets wanted')} value={demand ? `${demand.tickets ? '~' : ''}${formatNumber(demand.tickets)}` : '…'} tone={demand && demand.tickets > demand.places_left ? 'warn' : undefined}
+      note={demand && leftWords(demand, room.events.length > 1)}
+    />
   );
 }
 

@@ -2,6 +2,8 @@ import { useLayoutEffect, useRef } from 'preact/hooks';
 import { call } from '../api/client';
 import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
+import { isStandalone } from '../events/room';
+import { AddRoomButton } from '../events/roomDialogs';
 import { SaleWarnings } from '../events/SaleWarnings';
 import { StaffMap } from '../map/StaffMap';
 import { useChoice, useParameter } from '../reports/choice';
@@ -17,7 +19,7 @@ import { loadRequests, wantedIn } from './line';
 import { Lines } from './Lines';
 import { Networks } from './Networks';
 import { minutesOf, PERIODS, Plots } from './Plots';
-import { stageOf } from './stage';
+import { isOver, stageOf } from './stage';
 import { Outdated, Status } from './Status';
 import { WaitingList } from './WaitingList';
 import './onsale.css';
@@ -35,7 +37,8 @@ export function OnSale(tab: EventTabProps) {
   const [period, setPeriod] = useChoice('period', PERIODS);
   // The summary is a costly read. If it must wait for its turn, the counts and the controls do not.
   const sums = useLoad((signal) => call('GET', '/v1/events/{event_id}/onsale/summary', { path, query: { minutes: minutesOf(period) }, signal, attempts: 1 }), [path, period], { every: SUMMARY_EVERY });
-  const views: [string, string][] = [['sales', t('Sales')], ['demand', t('Demand')]];
+  const standalone = isStandalone(event);
+  const views: [string, string][] = standalone ? [['visitors', t('Visitors')]] : [['sales', t('Sales')], ['demand', t('Demand')]];
   if (event.guest_checkout) views.push(['networks', t('Networks')]);
   const [view, setView] = useChoice('view', ['', ...views.map(([name]) => name)]);
   const [channel, setChannel] = useParameter('line');
@@ -54,7 +57,7 @@ export function OnSale(tab: EventTabProps) {
 
   const sale = { ...general, room: ofLine.value ?? general.room };
   const stage = stageOf(event, sale);
-  const shown = view || (stage === 'before' && hadRequests.current ? 'demand' : 'sales');
+  const shown = view || (stage === 'before' && hadRequests.current ? 'demand' : views[0][0]);
   const error = load.error ?? ofLine.error;
   const outdated = Boolean(error || sale.stale_seconds);
   const wanted = !line ? sums.value?.demand : requests.value ? wantedIn(requests.value) : undefined;
@@ -77,9 +80,13 @@ export function OnSale(tab: EventTabProps) {
         <Status {...{ event, sale, stage, outdated }} />
         <SelectField label={t('View')} hideLabel value={shown} onChange={setView} options={views} />
         {control && <Controls {...control} stage={stage} />}
+        {!control && !isOver(stage) && <AddRoomButton {...tab} />}
       </div>
       {outdated && <Outdated sale={sale} error={error} timeZone={event.timezone} />}
       {!outdated && Boolean(sums.error) && <Notice tone="warn">{t('Revenue, demand and history are out of date.')} {t('The screen keeps trying.')}</Notice>}
+      {sale.room?.health_reports === 'stopped' && !isOver(stage) && (
+        <Notice tone="warn">{t('Your shop has stopped reporting its health. The pace does not rise until it reports again.')}</Notice>
+      )}
       {control && <Message {...control} />}
       {deferred > 0 && event.guest_checkout && shown !== 'networks' && (
         <Notice action={<Button kind="quiet" onClick={() => setView('networks')}>{t('Show networks')}</Button>}>
@@ -99,6 +106,7 @@ export function OnSale(tab: EventTabProps) {
           {stage !== 'before' && <WaitingList event={event} />}
         </>
       )}
+      {shown === 'visitors' && <Plots summary={sums.value} period={period} onPeriod={setPeriod} timeZone={event.timezone} onlyPeople />}
       {shown === 'sales' && (
         <div class="onsale-panels">
           <Plots summary={sums.value} period={period} onPeriod={setPeriod} timeZone={event.timezone} />

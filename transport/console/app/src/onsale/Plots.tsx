@@ -18,6 +18,8 @@ interface Props {
   summary?: Api['SaleSummary'];
   period: Period;
   timeZone?: string;
+  /** The event sells nothing. */
+  onlyPeople?: boolean;
 }
 
 export function Plots({ summary, onPeriod, ...props }: Props & { onPeriod: (period: Period) => void }) {
@@ -33,7 +35,7 @@ export function Plots({ summary, onPeriod, ...props }: Props & { onPeriod: (peri
 
 const compact = new Intl.NumberFormat(undefined, { notation: 'compact', maximumFractionDigits: 2 });
 
-function Curves({ summary: { history, step_seconds, revenue, demand }, period, timeZone }: Props & { summary: Api['SaleSummary'] }) {
+function Curves({ summary: { history, step_seconds, revenue, demand }, period, timeZone, onlyPeople }: Props & { summary: Api['SaleSummary'] }) {
   const first = period === 'all' ? 0 : history.findIndex((point) => secondOf(point) >= secondOf(history.at(-1)!) - 60 * Number(period));
   const points = history.slice(first);
   const shared = { x: points.map(secondOf), timeZone };
@@ -41,13 +43,22 @@ function Curves({ summary: { history, step_seconds, revenue, demand }, period, t
   const rate = (label: string, field: 'tickets' | 'bookings') => ({ label, values: rates(history, field, unit).slice(first) });
   const line = (label: string, field: 'waiting' | 'inside' | 'admitted_last_minute') => ({ label, values: points.map((point) => point.line?.[field] ?? null) });
   const currency = revenue.at(0)?.currency;
+  const people = <FillingPlot {...shared} label={t('People')} series={[line(t('Waiting'), 'waiting'), line(t('Inside'), 'inside')]} />;
+  if (onlyPeople) {
+    return (
+      <div class="onsale-plots">
+        {people}
+        <FillingPlot {...shared} label={t('Per minute')} series={[line(t('Admissions'), 'admitted_last_minute')]} />
+      </div>
+    );
+  }
   return (
     <div class="onsale-plots">
       <FillingPlot
         {...shared} label={{ 60: t('Per minute'), 3600: t('Per hour'), 86_400: t('Per day') }[unit]} format={(n) => formatNumber(n, n < 10 && n % 1 ? 1 : 0)}
         series={[rate(t('Tickets'), 'tickets'), rate(t('Orders'), 'bookings'), ...(demand && step_seconds <= 60 ? [line(t('Admissions'), 'admitted_last_minute')] : [])]}
       />
-      {demand && <FillingPlot {...shared} label={t('People')} series={[line(t('Waiting'), 'waiting'), line(t('Inside'), 'inside')]} />}
+      {demand && people}
       {currency
         ? (
           <FillingPlot

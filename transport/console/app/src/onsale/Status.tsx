@@ -4,7 +4,7 @@ import { runningPresales } from '../events/channels';
 import { formatDateTime } from '../text/format';
 import { plural, t } from '../text/t';
 import { Badge, explain, Notice } from '../ui';
-import type { Stage } from './stage';
+import { isOver, type Stage } from './stage';
 
 interface Props {
   event: Api['Event'];
@@ -21,9 +21,23 @@ export function Status({ event, sale: { room, server_time }, stage, outdated }: 
       {outdated ? <Badge tone="bad">{t('Out of date')}</Badge> : <Badge tone="good"><i class="onsale-dot" aria-hidden />{t('Live')}</Badge>}
       <strong data-halted={room?.state === 'paused' || room?.state === 'closed' || undefined}>{headline}</strong>
       <span class="muted">{detail}</span>
+      {room?.limited_by && !isOver(stage) && <LimitedBy cause={room.limited_by} />}
       {room && room.events.length > 1 && <Badge tone="info">{plural('One queue for {n} date', 'One queue for {n} dates', room.events.length)}</Badge>}
     </p>
   );
+}
+
+function LimitedBy({ cause }: { cause: NonNullable<Api['Room']['limited_by']> }) {
+  const words = {
+    max_active: t('Limited by the people inside'),
+    new_per_minute: t('Limited by admissions per minute'),
+    guarantee: t('Limited by the guarantee'),
+    ramp_up: t('Speeding up'),
+    usher: t('Limited by this server'),
+    payments: t('Limited by slow payments'),
+    shop: t('Limited by your shop'),
+  };
+  return <Badge tone={['usher', 'payments', 'shop'].includes(cause) ? 'warn' : 'info'}>{words[cause]}</Badge>;
 }
 
 function wordsOf(event: Api['Event'], room: Api['Room'] | undefined, stage: Stage, presales: string[]): [headline: string, detail?: string] {
@@ -39,7 +53,7 @@ function wordsOf(event: Api['Event'], room: Api['Room'] | undefined, stage: Stag
   if (room.state === 'closed') return [t('The waiting room is closed'), told];
   const values = { pace: room.pace, most: room.new_per_minute, inside: room.max_active };
   const pace = room.pace < room.new_per_minute
-    ? t('Slowed automatically to {pace} of {most} a minute, at most {inside} inside', values)
+    ? t('Automatically {pace} of {most} a minute, at most {inside} inside', values)
     : t('Up to {pace} a minute, at most {inside} inside', values);
   if (presale && room.phase === 'before' && room.state === 'open') return [presale, t('This line waits for the general sale.')];
   if (room.phase === 'before') return [room.state === 'draining' ? t('Nobody new can join') : t('Waiting for the sale to open'), pace];

@@ -1,4 +1,5 @@
 import type { Api } from '../api/types';
+import { isStandalone } from '../events/room';
 
 /** How far a sale is. `all-held`: nothing is free, but holds may still expire. */
 export type Stage = 'before' | 'selling' | 'all-held' | 'sold-out' | 'ended' | 'cancelled';
@@ -8,7 +9,7 @@ export function stageOf(event: Api['Event'], { server_time, places }: Api['OnSal
   if (event.status === 'cancelled') return 'cancelled';
   if (event.status === 'ended' || now >= Date.parse(event.offsale_at ?? '')) return 'ended';
   if (now < Date.parse(event.onsale_at ?? '')) return 'before';
-  if (places.free > 0) return 'selling';
+  if (places.free > 0 || isStandalone(event)) return 'selling';
   return places.held > 0 ? 'all-held' : 'sold-out';
 }
 

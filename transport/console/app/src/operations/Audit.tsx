@@ -41,7 +41,7 @@ export function Audit() {
     <>
       <div class="toolbar">
         <SearchField label={t('Order code, or text from the details')} value={search} onChange={find} />
-        <EventPicker label={t('Changes to an event')} value={event} onChange={(chosen) => find('', chosen)} />
+        <EventPicker label={t('Changes to an event')} withStandalone value={event} onChange={(chosen) => find('', chosen)} />
         <SelectField label={t('Key')} options={[['', t('All keys')], ...keyOptions]} value={keyId} onChange={setKeyId} />
         <TextField label={t('Since')} type="date" value={day} onChange={setDay} />
       </div>

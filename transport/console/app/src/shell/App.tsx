@@ -8,6 +8,7 @@ import { Page, Problem, Toasts } from '../ui';
 import { EventPage } from './EventPage';
 import { Navigation } from './Navigation';
 import { NotFound } from './NotFound';
+import { OverrideDialog } from './OverrideDialog';
 import { sections } from './screens';
 import './shell.css';
 
@@ -21,6 +22,7 @@ export function App() {
           <main id="screen" tabIndex={-1}>
             <ServerNotice />
             <Screen />
+            <OverrideDialog />
             <Toasts />
           </main>
         </div>

@@ -9,6 +9,7 @@ import { Door } from '../door/Door';
 import { Events } from '../events/Events';
 import { Overview } from '../events/Overview';
 import { Prices } from '../events/Prices';
+import { isStandalone } from '../events/room';
 import { Settings } from '../events/Settings';
 import { LiveMap } from '../map/LiveMap';
 import { OnSale } from '../onsale/OnSale';
@@ -61,6 +62,9 @@ interface EventTab {
   Screen: ComponentType<EventTabProps>;
 }
 
+/** The tabs of an event without seats. */
+const STANDALONE_TABS = ['', 'onsale', 'settings'];
+
 export function eventTabs(event?: Api['Event']): EventTab[] {
   const all: EventTab[] = [
     { tab: '', label: t('Overview'), needs: 'read', Screen: Overview },
@@ -73,5 +77,6 @@ export function eventTabs(event?: Api['Event']): EventTab[] {
     { tab: 'prices', label: t('Prices'), needs: 'make', Screen: Prices },
     { tab: 'settings', label: t('Settings'), needs: 'make', Screen: Settings },
   ];
-  return all.filter((tab) => may(tab.needs) && (tab.Screen !== Series || event?.series));
+  const fitting = isStandalone(event) ? all.filter(({ tab }) => STANDALONE_TABS.includes(tab)) : all;
+  return fitting.filter((tab) => may(tab.needs) && (tab.Screen !== Series || event?.series));
 }

@@ -42,7 +42,9 @@ function sentenceFor(error: UsherError): string | undefined {
 
     case 'seats_unavailable': return t('Some of these places are not available.');
     case 'no_seating_plan': return t('This chart cannot be searched for the best seats. Name the seats instead.');
-    case 'limit_exceeded': return plural('A buyer can have at most {n} ticket for this event.', 'A buyer can have at most {n} tickets for this event.', limit);
+    case 'limit_exceeded':
+      if ('all_nights' in error && error.all_nights) return plural('A buyer can have at most {n} ticket for all dates of the queue.', 'A buyer can have at most {n} tickets for all dates of the queue.', limit);
+      return plural('A buyer can have at most {n} ticket for this event.', 'A buyer can have at most {n} tickets for this event.', limit);
     case 'claim_size': return quantity < fewest ? t('An order needs at least {n} tickets.', { n: fewest }) : plural('An order can have at most {n} ticket.', 'An order can have at most {n} tickets.', most);
     case 'sold_whole': return t('This table or box is only sold as a whole. Add its other seats.');
     case 'companion_needs_accessible': return t('A companion seat is only sold with a wheelchair place.');
@@ -56,6 +58,7 @@ function sentenceFor(error: UsherError): string | undefined {
       : t('The ticket type {type} is sold out. Choose another type.', { type });
     case 'ticket_type_not_on_sale': return t('The ticket type {type} is not on sale now. Choose another type.', { type });
     case 'channel_key_refused': return t('The event has no such channel.');
+    case 'places_promised': return t('These places are promised to buyers from the waiting room.');
     case 'admission_required': return t('This event sells through its waiting room.');
     case 'unknown_voucher': return t('This event has no such voucher.');
     case 'voucher_used_up': return t('This voucher is used up.');

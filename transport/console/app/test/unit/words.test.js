@@ -28,7 +28,7 @@ test('the console’s manual says "booking" only in the names of calls and comma
 });
 
 test('every route that can be in the audit log has a sentence', () => {
-  const never = ['POST /v1/batch', 'POST /v1/admissions', 'POST /v1/counter/quotes', 'POST /v1/events/{event_id}/channel', 'POST /v1/events/{event_id}/packages/{name}/seats', 'POST /v1/bookings/{booking_id}/move/preview', 'POST /v1/webhooks/{method}', 'POST /v1/sign-in/oidc', 'POST /v1/guests', 'POST /v1/guests/codes', 'POST /v1/guests/links'];
+  const never = ['POST /v1/batch', 'POST /v1/admissions', 'POST /v1/events/{event_id}/room/health', 'POST /v1/counter/quotes', 'POST /v1/events/{event_id}/channel', 'POST /v1/events/{event_id}/packages/{name}/seats', 'POST /v1/bookings/{booking_id}/move/preview', 'POST /v1/webhooks/{method}', 'POST /v1/sign-in/oidc', 'POST /v1/guests', 'POST /v1/guests/codes', 'POST /v1/guests/links'];
   const { paths } = JSON.parse(read('transport/apidocs/openapi.json'));
   const writes = Object.entries(paths).flatMap(([path, item]) => ['post', 'put', 'patch', 'delete'].filter((method) => item[method]).map((method) => `${method.toUpperCase()} ${path}`));
   const without = [...writes, 'GET /backup', 'GET /v1/admin/backup'].filter((route) => !actionText(`${route.replace(/\{\w+\}/g, 'x')}?a=/b`));
