@@ -80,6 +80,7 @@ import (
 //
 //	claims     takes claims to their group's log, alone, in batches or over several groups
 //	queue      the waiting rooms
+//	pace       their automatic pace
 //	guests     the credentials of buyers without an account
 //	watch      live changes of seats and holdings
 //	guests     the ids, tokens, codes and links of buyers without an account

@@ -34,6 +34,7 @@
 // The rest helps these:
 //
 //	mutants            a program that checks that the models can fail
+//	rush               a program that measures the automatic pace, with the real binary before a small shop
 //	process            starts the real binary as nodes, kills them, and sends requests; the tests in .ci use it too
 //	internal/property  random numbers, and how many rounds a test runs
 //	internal/mutation  applies mutants to the source

@@ -227,6 +227,7 @@ func everyCommand() []Envelope {
 		}}},
 		{Cmd: &shard.Claim{Items: []inventory.Item{{Event: 1, Seats: []uint32{3}}}, TTL: 1000, Holder: []byte("b"), Override: true}},
 		{Cmd: &shard.Restrict{Event: 1, Seats: []uint32{2}, Override: true}},
+		{Cmd: &waitroom.AdjustPace{Room: 1, From: 2, To: 3, Pacing: waitroom.Pacing{Bottleneck: waitroom.SlowShop, Reports: waitroom.ReportsStopped}}},
 	}
 }
 

@@ -1103,7 +1103,7 @@ components:
           type: object
           description: 'Up to 16 priority [lanes](/docs/reference/waiting-room#tiers) for groups of buyers. `{"gold":"3:1"}` admits one gold buyer for every three others. Both numbers range from 1 to 1,000.'
           additionalProperties: {type: string}
-        pace: {type: string, enum: [fixed, auto], default: fixed, description: '`auto` lowers the admission rate below `new_per_minute` while claims are slow (p99 above 250 ms), and raises it when they recover.'}
+        pace: {type: string, enum: [fixed, auto], default: fixed, description: '`auto` starts at no more than 600 a minute, and then [follows the slowest](/docs/reference/pace) of Usher, the payment provider and the shop''s health reports, up to `new_per_minute`.'}
         scope: {type: string, enum: [event, series], description: 'With `series`, up to 64 events of a series share one waiting room, with one place and one admission per buyer. Their `waiting_room` settings must be identical. Defaults to `series` if the event belongs to one.'}
         standalone: {type: boolean, default: false, description: 'Makes the event [only a queue](/docs/reference/waiting-room#standalone-waiting-room), without a chart, stock or default end, and turns `guest_checkout` on. A request may then leave out `max_active` (500) and `new_per_minute` (600).'}
         per_holder: {type: integer, format: int64, minimum: 1, maximum: 1000, description: 'The most places that one holder may have [in all events of the room](/docs/reference/room-limits#one-limit-for-a-tour), held and booked combined.'}

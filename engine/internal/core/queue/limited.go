@@ -16,7 +16,7 @@ func LimitedBy(info *waitroom.RoomInfo) string {
 	if !isAdmitting(info) {
 		return ""
 	}
-	waiting := info.Possible > 0
+	waiting := anybodyWaits(info)
 	if reason := lackOfSpace(info); waiting && reason != "" {
 		return reason
 	}
@@ -42,7 +42,12 @@ func lackOfSpace(info *waitroom.RoomInfo) string {
 
 // waitsForPace reports whether a higher pace would admit more people.
 func waitsForPace(info *waitroom.RoomInfo) bool {
-	return isAdmitting(info) && info.Possible+info.Deferred > 0 && info.Left != 0 && lackOfSpace(info) == ""
+	return isAdmitting(info) && anybodyWaits(info) && lackOfSpace(info) == ""
+}
+
+// anybodyWaits leaves out those who wait only for seats to come back.
+func anybodyWaits(info *waitroom.RoomInfo) bool {
+	return info.Possible > 0 || info.Deferred > 0 && info.Left != 0
 }
 
 func isAdmitting(info *waitroom.RoomInfo) bool {
