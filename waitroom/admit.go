@@ -24,15 +24,11 @@ func (r *Room) admit(now int64, limit int) uint32 {
 	}
 	n := min(r.allowed(now), uint32(limit))
 	rs := r.rooms
-	if n == 0 || r.demand.requests > 0 && !rs.seller.BeforeOffers(now, r.events) {
+	takesPlaces := r.demand.requests > 0 || r.Guarantees() // the waiting lists then come first
+	if n == 0 || takesPlaces && !rs.seller.BeforeOffers(now, r.events) {
 		return 0
 	}
-	if r.Guarantees() { // the waiting list would never find places if they were promised again at once
-		if !rs.seller.BeforeOffers(now, r.events) {
-			return 0
-		}
-		n = min(n, r.covered(now))
-	}
+	n = min(n, r.covered(now)) // a waiting list may just have taken places
 	left := r.eventsWithSeats(now)
 	if n = min(n, r.notePossible(left)); n == 0 { // only tickets that want an event with seats left
 		return 0
