@@ -76,7 +76,7 @@ func codeOf(err error) string {
 	return ""
 }
 
-// isOver reports whether Usher has refused an admission or its ticket for good.
+// isOver reports whether Usher has refused an admission or its ticket permanently.
 func isOver(err error) bool {
 	code := codeOf(err)
 	return strings.HasPrefix(code, "admission_") || code == "unknown_ticket"
