@@ -87,7 +87,10 @@ func (s *Server) shownEvent(r *http.Request) (ev engine.Event, ok bool) {
 		return ev, false
 	}
 	for i := range near.Items {
-		if near.Items[i].ChartID != "" && !isPast(&near.Items[i], now) {
+		if room := near.Items[i].WaitingRoom; room != nil && room.Standalone {
+			continue
+		}
+		if !isPast(&near.Items[i], now) {
 			return near.Items[i], true
 		}
 	}
