@@ -48,6 +48,12 @@ type Plan struct {
 	Eviction bool
 	// Cancellation adds an event that is cancelled during the sale.
 	Cancellation bool
+	// AddedRoom adds an event and a series that get a waiting room during the sale, each around one of the faults.
+	AddedRoom bool
+	// Tour adds a series whose waiting room has one limit per holder for all nights.
+	Tour bool
+	// Guarantee adds a small event whose waiting room promises seats.
+	Guarantee bool
 	// Choices adds claims with any_of and same_seats.
 	Choices bool
 	// Keys gives a venue to a second organizer, whose keys are replaced and revoked.
@@ -141,6 +147,7 @@ func (p *Plan) features() map[string]*bool {
 		"pricing": &p.Pricing, "requests": &p.Requests, "exchanges": &p.Exchanges, "ballot": &p.Ballot, "packages": &p.Packages,
 		"eviction": &p.Eviction, "cancellation": &p.Cancellation, "choices": &p.Choices, "keys": &p.Keys, "feed": &p.Feed,
 		"guests": &p.Guests, "vouchers": &p.Vouchers, "resale": &p.Resale, "waitlist": &p.Waitlist, "door": &p.Door,
+		"added-room": &p.AddedRoom, "tour": &p.Tour, "guarantee": &p.Guarantee,
 	}
 }
 

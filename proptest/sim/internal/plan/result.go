@@ -49,6 +49,9 @@ func RarePaths() []string {
 		"cancelled event refunded", "booking outlived a night", "payment met a cancellation", "ticket resold", "resale withdrawn",
 		"waiting party served", "waiting party left", "check-in", "pass scanned", "ended ticket refused", "voucher used up", "any_of retried",
 		"same seats", "guest booking", "guest secret rotated", "network share kept", "revoked key refused", "feed interrupted",
+		"added room retried", "admitted by an added room", "hold paid after a room was added", "second session refused",
+		"tour's limit enforced", "tour's limit added", "claim in a tour retried",
+		"line held by a guarantee", "promised seat refused", "last seats promised", "promise kept after a retry",
 		"kept money refunded", "ticket type sold out", "tax refunded", "backup gap", "moment in a gap", MeetAtNodes, MeetAtGateway, Rehearsal,
 	}
 	for _, k := range kinds {

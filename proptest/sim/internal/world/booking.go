@@ -18,8 +18,10 @@ import (
 var paymentOutcomes = append(make([]string, 8), "decline", "capture_fail", "pending", "late")
 
 // pay books the hold, and reports whether the buyer has a booking to keep.
-func (b *buyer) pay() bool {
-	outcome := oneOf(paymentOutcomes)
+func (b *buyer) pay() bool { return b.payWith(oneOf(paymentOutcomes)) }
+
+// payWith is pay with one of paymentOutcomes.
+func (b *buyer) payWith(outcome string) bool {
 	b.countTaken(-1)
 	booking, s, err := b.sendPayment(outcome)
 	switch outcome {

@@ -335,7 +335,9 @@ func (b *buyer) release() {
 // hold that an earlier attempt has won, a new one, or a rejection.
 func (b *buyer) resolveClaim() {
 	h, _, err := b.send(b.request)
-	if expect(b.holder+"'s claim", err, engine.ErrSeatsUnavailable, engine.ErrTicketTypeSoldOut, engine.ErrVoucherUsedUp, engine.ErrAdmissionReplayed, engine.ErrAdmissionExpired); err != nil {
+	expect(b.holder+"'s claim", err, engine.ErrSeatsUnavailable, engine.ErrTicketTypeSoldOut, engine.ErrVoucherUsedUp,
+		engine.ErrAdmissionReplayed, engine.ErrAdmissionExpired, engine.ErrAdmissionRequired)
+	if err != nil {
 		return
 	}
 	if b.got(h, b.unsureClaim, never); b.request.TTL == shortTTL {

@@ -135,6 +135,12 @@ func createEvents() {
 	if script.Cancellation {
 		cancelledEvent = createSeries("run", "2099-12-28")[0]
 	}
+	if script.AddedRoom {
+		createRushes()
+	}
+	if script.Tour {
+		createTour()
+	}
 }
 
 func createEvent(change func(*engine.EventSpec)) *event {
@@ -161,6 +167,14 @@ func createEvent(change func(*engine.EventSpec)) *event {
 	created, _ := mustCall("create "+spec.VenueID, func(ctx context.Context, e *engine.Engine) (engine.Event, error) { return e.CreateEvent(ctx, spec) })
 	events = append(events, &event{id: created.EventID, maps: map[uint64]string{}})
 	return events[len(events)-1]
+}
+
+// createUnaudited creates an event that its workload checks itself. It must get no bookings.
+func createUnaudited(spec engine.EventSpec) (id string) {
+	created, _ := mustCall("create "+spec.IdempotencyKey, func(ctx context.Context, e *engine.Engine) (engine.Event, error) {
+		return e.CreateEvent(ctx, spec)
+	})
+	return created.EventID
 }
 
 var probes int

@@ -49,6 +49,8 @@ var rejections = map[string]error{
 	"voucher_used_up":      engine.ErrVoucherUsedUp,
 	"admission_replayed":   engine.ErrAdmissionReplayed,
 	"admission_expired":    engine.ErrAdmissionExpired,
+	"admission_required":   engine.ErrAdmissionRequired,
+	"limit_exceeded":       engine.ErrLimitExceeded,
 	"unauthenticated":      access.ErrUnauthenticated,
 }
 
@@ -58,7 +60,11 @@ func holdAtGateway(r engine.HoldRequest, secret string) (h engine.Hold, err erro
 	if len(r.Areas) > 0 {
 		fields["areas"] = r.Areas
 	} else {
-		fields["seats"] = []map[string]string{{"seat_id": r.SeatIDs[0]}, {"seat_id": r.SeatIDs[1], "ticket_type": r.Tickets[0].Type}}
+		seats := []map[string]string{{"seat_id": r.SeatIDs[0]}, {"seat_id": r.SeatIDs[1]}}
+		if len(r.Tickets) > 0 {
+			seats[1]["ticket_type"] = r.Tickets[0].Type
+		}
+		fields["seats"] = seats
 	}
 	if r.Voucher != "" {
 		fields["voucher"] = r.Voucher

@@ -31,11 +31,11 @@ func runGreedyNetwork() {
 		VenueID: "greedy", EventDate: "2099-12-30", ChartID: "hall", IdempotencyKey: "greedy-hall",
 		GuestCheckout: true, HoldSeconds: 3600, Limits: &engine.Limits{NetworkPercent: 1},
 	}
-	hall := createGreedyEvent(spec)
+	hall := createUnaudited(spec)
 	spec.EventDate, spec.IdempotencyKey = "2099-12-31", "greedy-lobby"
 	spec.OnsaleAt = new(time.Date(2099, 1, 1, 0, 0, 0, 0, time.UTC))
 	spec.WaitingRoom = &engine.WaitingRoom{MaxActive: 1, NewPerMinute: 1}
-	lobby := createGreedyEvent(spec)
+	lobby := createUnaudited(spec)
 
 	var held, inLobby int
 	var guests sync.WaitGroup
@@ -56,13 +56,6 @@ func runGreedyNetwork() {
 		fail("network share", "one network holds %d places, and has %d entries in the lobby", held, inLobby)
 	}
 	count("network share kept")
-}
-
-func createGreedyEvent(spec engine.EventSpec) (id string) {
-	created, _ := mustCall("create "+spec.IdempotencyKey, func(ctx context.Context, e *engine.Engine) (engine.Event, error) {
-		return e.CreateEvent(ctx, spec)
-	})
-	return created.EventID
 }
 
 // claimGreedily returns how many places the guest was granted.

@@ -1,0 +1,107 @@
+//go:build linux
+
+package main
+
+import (
+	"cmp"
+	"context"
+	"math/rand/v2"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/eventspec"
+	"github.com/usherhq/usher/proptest/sim/internal/kernel"
+)
+
+// This file has the steps that the workloads of added rooms, tours and guarantees share.
+
+// firstOwnSeat begins the seats that a workload divides among its buyers.
+const firstOwnSeat = 20
+
+// nearFault returns a time from the start of the sale, at which a write is interrupted by a fault or runs during one.
+func nearFault() time.Duration {
+	if len(script.Faults) == 0 {
+		return script.Length / 2
+	}
+	f := oneOf(script.Faults)
+	if kernel.OneIn(2) {
+		return f.At - rand.N(2*(script.SyncTime+script.Latency+time.Millisecond))
+	}
+	return f.At + rand.N(f.For/2+1)
+}
+
+// createNights creates a series of two nights, at a venue of the same name.
+func createNights(name string, change func(*engine.EventSpec)) (created []*event) {
+	for _, date := range []string{"2099-11-01", "2099-11-02"} {
+		created = append(created, createEvent(func(spec *engine.EventSpec) {
+			spec.VenueID = name
+			spec.Series = name
+			spec.EventDate = date
+			change(spec)
+		}))
+	}
+	return created
+}
+
+// wideRoom returns a room for so many nights whose limits keep nobody waiting. Its admissions outlast the run, and any jump of a clock.
+func wideRoom(nights int) engine.WaitingRoom {
+	room := engine.WaitingRoom{MaxActive: 1000, NewPerMinute: 6000, FirstUseSeconds: 3600, SessionSeconds: 3600}
+	if nights > 1 {
+		room.Scope = eventspec.ScopeSeries
+	}
+	return room
+}
+
+func readEvent(id string) engine.Event {
+	return read("read "+id, func(ctx context.Context, e *engine.Engine) (engine.Event, error) { return e.Event(ctx, id) })
+}
+
+// awaitTurn joins a queue, and returns the holder's place when it no longer waits, or at the deadline.
+func awaitTurn(holder, eventID string, deadline time.Duration) engine.Place {
+	place, _ := mustCall(holder+" joins", func(ctx context.Context, e *engine.Engine) (engine.Place, error) {
+		return e.Join(ctx, engine.JoinRequest{EventID: eventID, HolderID: holder})
+	})
+	ticket := place.Ticket
+	for place.State == engine.QueueWaiting && kernel.Now() < deadline {
+		if place.Reason == engine.ReasonGuarantee {
+			count("line held by a guarantee")
+		}
+		time.Sleep(kernel.Between(time.Second/2, time.Second))
+		place = read(holder+" polls", func(ctx context.Context, e *engine.Engine) (engine.Place, error) { return e.QueuePlace(ctx, ticket) })
+	}
+	return place
+}
+
+// admit returns an admission token of an event's wideRoom.
+func admit(holder string, ev *event) string {
+	place := awaitTurn(holder, ev.id, never)
+	if place.State != engine.QueueAdmitted {
+		fail("waiting room", "%s has joined the queue of %s, and is %s: %s", holder, ev.id, place.State, place.Reason)
+	}
+	return place.AdmissionToken
+}
+
+func claimOfPair(ev *event, firstSeat int) engine.HoldRequest {
+	return engine.HoldRequest{EventID: ev.id, SeatIDs: pair(firstSeat)}
+}
+
+func claimOfNights(nights []*event, seat int) (r engine.HoldRequest) {
+	for _, ev := range nights {
+		r.Items = append(r.Items, engine.ItemRequest{EventID: ev.id, SeatIDs: []string{seatID(seat)}})
+	}
+	return r
+}
+
+// claimOwnSeats claims seats that nobody else wants, and records the hold. It leaves a rejection to the caller.
+func (b *buyer) claimOwnSeats(r engine.HoldRequest) (span, error) {
+	r.HolderID = cmp.Or(r.HolderID, b.holder)
+	r.IdempotencyKey = b.holder
+	r.TTL = time.Hour
+	b.request = r
+	h, s, err := b.send(r)
+	if err == nil {
+		b.hold = h
+		b.got(h, s.start, s.end)
+	}
+	return s, err
+}

@@ -1,0 +1,107 @@
+//go:build linux
+
+package main
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"sync"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/proptest/sim/internal/kernel"
+)
+
+// This workload sells two nights with one limit per holder. Each holder gets two seats, and later makes three claims of two more at
+// once. Nobody gives seats back, so exactly one of the three must win, even if attempts are delayed.
+
+const (
+	tourLimit   = 4
+	tourHolders = 6
+	// tourSeats is how many seats of each night only one holder wants.
+	tourSeats = 6
+)
+
+var (
+	tour []*event
+	// tourRoomIsLate means that the room is added after each holder's first claim, which must count all the same.
+	tourRoomIsLate bool
+)
+
+func tourRoom() engine.WaitingRoom {
+	room := wideRoom(2)
+	room.PerHolder = tourLimit
+	return room
+}
+
+func createTour() {
+	tourRoomIsLate = kernel.OneIn(2)
+	tour = createNights("tour", func(spec *engine.EventSpec) {
+		spec.Limits = nil
+		if !tourRoomIsLate {
+			spec.WaitingRoom = new(tourRoom())
+		}
+	})
+}
+
+// runTour returns when all holders have reached the limit.
+func runTour() {
+	eachTourHolder(claimFirstPair)
+	if tourRoomIsLate {
+		addRoom(tour, tourRoom())
+		count("tour's limit added")
+	}
+	eachTourHolder(raceForLastPair)
+}
+
+func eachTourHolder(step func(holder string, firstSeat int)) {
+	var wg sync.WaitGroup
+	for i := range tourHolders {
+		wg.Go(func() { step(fmt.Sprint("tourist", i), firstOwnSeat+i*tourSeats) })
+	}
+	wg.Wait()
+}
+
+// claimFirstPair leaves the holder with two seats, held or booked. A booking ends the admission.
+func claimFirstPair(holder string, firstSeat int) {
+	time.Sleep(rand.N(script.Length / 8))
+	r := claimOfPair(oneOf(tour), firstSeat)
+	r.HolderID = holder
+	if !tourRoomIsLate {
+		r.AdmissionToken = admit(holder, oneOf(tour))
+	}
+	b := newBuyer()
+	_, err := b.claimOwnSeats(r)
+	expect(holder+"'s first claim", err)
+	if kernel.OneIn(2) {
+		b.payWith("")
+	}
+}
+
+func raceForLastPair(holder string, firstSeat int) {
+	token := admit(holder, oneOf(tour))
+	saleStart := saleEnd - script.Length
+	time.Sleep(saleStart + nearFault() - kernel.Now())
+
+	has := 2
+	var wg sync.WaitGroup
+	for _, r := range []engine.HoldRequest{claimOfPair(tour[0], firstSeat+2), claimOfPair(tour[1], firstSeat+2), claimOfNights(tour, firstSeat+4)} {
+		r.HolderID = holder
+		r.AdmissionToken = token
+		wg.Go(func() {
+			s, err := newBuyer().claimOwnSeats(r)
+			expect(holder+"'s claim", err, engine.ErrLimitExceeded)
+			if err == nil {
+				has += 2
+			}
+			if s.unsure {
+				count("claim in a tour retried")
+			}
+		})
+	}
+	wg.Wait()
+	if has != tourLimit {
+		fail("tour's limit", "%s has asked for more than the limit of %d, and has %d seats", holder, tourLimit, has)
+	}
+	count("tour's limit enforced")
+}
