@@ -67,6 +67,7 @@ function explainPastDate(error: unknown): never {
 /** Returns the label of the box that overrides a rejection; empty if staff cannot override it. */
 function exceptionFor(error: unknown): string {
   if (splitsTable(error)) return t('Split the table anyway');
+  if (hasCode(error, 'places_promised')) return t('Take places that are promised to other buyers');
   if (hasCode(error, 'date_over')) return t('Exchange for a date that is over');
   return hasCode(error, 'ticket_type_not_on_sale') ? t('Use the ticket type outside its dates') : '';
 }
