@@ -157,3 +157,6 @@ func (s *State) readRemovals(f *frame.Reader) frame.Kind {
 	}
 	return f.Read()
 }
+
+// AddedRoomsVersion is the cluster version from which a change of an event can add or change its waiting room.
+const AddedRoomsVersion = 18

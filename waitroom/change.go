@@ -1,6 +1,28 @@
 package waitroom
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/usherhq/usher/shard/fields"
+)
+
+// Pack encodes the command, so that a command of another package can carry it. It returns nil if a field exceeds its limit.
+func (c *OpenRoom) Pack() []byte {
+	packed, err := new(fields.Fields).Encode(nil, c, opOpenWithOptions.Number)
+	if err != nil {
+		return nil
+	}
+	return packed
+}
+
+// UnpackRoom reverses OpenRoom.Pack. For other data it returns the zero value, which RefuseEvents rejects.
+func UnpackRoom(packed []byte) (c OpenRoom) {
+	rest, err := new(fields.Fields).Decode(packed, &c, opOpenWithOptions.Number)
+	if err != nil || len(rest) > 0 {
+		return OpenRoom{}
+	}
+	return c
+}
 
 // RefuseEvents returns why Open would fail for one of the events, if they were all to share the room of c; nil: it would not. The
 // events include those that the room has already, except deleted ones. Errors: ErrBadRequest, ErrTooManyNights. Read-only.

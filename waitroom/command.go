@@ -50,10 +50,7 @@ func (c *OpenRoom) Op() *opcode.Op {
 	return opOpenRoom
 }
 
-func (c *OpenRoom) Fields(f *fields.Fields) { c.List(f, f.Variant() == opOpenWithOptions.Number) }
-
-// List lists the command's fields, with or without the options of its Config.
-func (c *OpenRoom) List(f *fields.Fields, withOptions bool) {
+func (c *OpenRoom) Fields(f *fields.Fields) {
 	fields.Blob(f, fields.Len8, &c.ID, MaxID)
 	fields.Fixed32(f, &c.Event)
 	fields.Fixed32(f, &c.Config.MaxActive)
@@ -70,7 +67,7 @@ func (c *OpenRoom) List(f *fields.Fields, withOptions bool) {
 	f.Array(c.Secret[:])
 	f.Array(c.Seed[:])
 	f.Array(c.Epoch[:])
-	if withOptions {
+	if f.Variant() == opOpenWithOptions.Number {
 		c.Config.listOptions(f)
 	}
 }

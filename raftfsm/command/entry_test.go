@@ -223,7 +223,7 @@ func everyCommand() []Envelope {
 		{Cmd: &waitroom.OpenRoom{ID: "a", Event: 1, Config: waitroom.Config{Standalone: true, PerHolder: 2, Guarantee: true}}},
 		{Cmd: &waitroom.Visit{Pass: waitroom.Pass{Room: 1, Ticket: 2}, Event: 3, Session: 4, Idle: 5}},
 		{Cmd: &boxoffice.ChangeEvent{Event: 1, Room: &boxoffice.RoomChange{
-			Open: waitroom.OpenRoom{ID: "a"}, Others: []boxoffice.RoomEvent{{Event: 2, IfVersion: 3, From: 4, To: 5, PerHolder: 6}}, Text: []byte("b"),
+			Open: []byte("a"), Others: []boxoffice.RoomEvent{{Event: 2, IfVersion: 3, From: 4, To: 5, PerHolder: 6}}, Text: []byte("b"),
 		}}},
 		{Cmd: &shard.Claim{Items: []inventory.Item{{Event: 1, Seats: []uint32{3}}}, TTL: 1000, Holder: []byte("b"), Override: true}},
 		{Cmd: &shard.Restrict{Event: 1, Seats: []uint32{2}, Override: true}},

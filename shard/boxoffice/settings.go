@@ -10,7 +10,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/seating"
-	"github.com/usherhq/usher/waitroom"
 )
 
 // An event's settings are its Meta, a document that is opaque to the state machine. The event has the current settings. The office
@@ -79,7 +78,7 @@ func (c *ChangeEvent) MinVersion() uint32 {
 		return shard.GuaranteeVersion
 	}
 	if c.Room != nil {
-		return waitroom.OptionsVersion
+		return shard.AddedRoomsVersion
 	}
 	if c.Limits.NeedVersion17() {
 		return c.Limits.MinVersion()

@@ -3,9 +3,9 @@ package boxoffice
 import (
 	"slices"
 
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/waitroom"
 )
 
 // RoomChange is the part of a ChangeEvent that adds a waiting room, or changes one. It applies to all events of the room in the same
@@ -13,9 +13,9 @@ import (
 //
 // The settings of 64 events do not fit into a command. So it has the room's part of them once, and says where that goes in each.
 type RoomChange struct {
-	Open   waitroom.OpenRoom // its Event is ignored. Package group applies it
-	Others []RoomEvent       // the room's other events
-	Text   []byte            // the room's part of an event's Meta
+	Open   []byte      // a packed waitroom.OpenRoom, which package group applies to each event
+	Others []RoomEvent // the room's other events
+	Text   []byte      // the room's part of an event's Meta
 }
 
 // RoomEvent is the change to one of a room's other events.
@@ -36,8 +36,8 @@ func listRoomChange(f *fields.Fields, change **RoomChange) {
 		*change = new(RoomChange)
 	}
 	c := *change
-	c.Open.List(f, true)
-	fields.List(f, &c.Others, waitroom.MaxNights-1, func(f *fields.Fields, e *RoomEvent) {
+	f.Bytes(&c.Open, MaxCommand)
+	fields.List(f, &c.Others, shard.MaxItems-1, func(f *fields.Fields, e *RoomEvent) {
 		f.U32(&e.Event)
 		f.U32(&e.IfVersion)
 		f.U32(&e.From)
@@ -45,8 +45,6 @@ func listRoomChange(f *fields.Fields, change **RoomChange) {
 		f.U32(&e.PerHolder)
 	})
 	f.Bytes(&c.Text, inventory.MaxMetaLen)
-	// Zeros at the end of a command are left out, and the fixed-width fields of Open could not be read without theirs.
-	f.Require(len(c.Text) > 0, "a waiting room has no settings")
 }
 
 // RoomEvents returns all events of the command's Room.

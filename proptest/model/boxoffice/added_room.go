@@ -83,8 +83,9 @@ func (r *Rush) liveNights() []*rushNight {
 // predict returns why a change that has not succeeded yet is rejected, and its error. Both are zero if it succeeds.
 func (r *Rush) predict(c *boxoffice.ChangeEvent) (why string, _ error) {
 	events := c.RoomEvents()
-	room := r.rooms[c.Room.Open.ID]
-	guarantee := c.Room.Open.Config.Guarantee || room != nil && room.config.Guarantee
+	open := waitroom.UnpackRoom(c.Room.Open)
+	room := r.rooms[open.ID]
+	guarantee := open.Config.Guarantee || room != nil && room.config.Guarantee
 	isStale := func(e boxoffice.RoomEvent) bool {
 		return r.nights[e.Event].deleted || r.nights[e.Event].version != e.IfVersion
 	}
@@ -101,7 +102,7 @@ func (r *Rush) predict(c *boxoffice.ChangeEvent) (why string, _ error) {
 		return "night left out", boxoffice.ErrSettingsChanged
 	case slices.ContainsFunc(events, hasOtherRoom):
 		return "night of another room", waitroom.ErrBadRequest
-	case c.Room.Open.Config.MaxActive == 0:
+	case open.Config.MaxActive == 0:
 		return "invalid room", waitroom.ErrBadRequest
 	case guarantee && len(events) > 1:
 		return "guarantee for several nights", waitroom.ErrBadRequest
@@ -113,7 +114,7 @@ func (r *Rush) predict(c *boxoffice.ChangeEvent) (why string, _ error) {
 
 // noteChange updates the model after a change has succeeded. A room that exists takes only two of its settings.
 func (r *Rush) noteChange(c *boxoffice.ChangeEvent) {
-	open := c.Room.Open
+	open := waitroom.UnpackRoom(c.Room.Open)
 	room, exists := r.rooms[open.ID]
 	if !exists {
 		room = &rushRoom{id: open.ID, config: open.Config}

@@ -94,13 +94,15 @@ func (r *Rush) endNight() error {
 // planChange builds a command as a node does, from what it knows now. A few of the commands are invalid.
 func (r *Rush) planChange() error {
 	n := r.anyNight()
-	room := &boxoffice.RoomChange{Open: r.randomRoom(), Text: fmt.Append(nil, ", room ", r.Roll(200))}
+	open := r.randomRoom()
+	room := &boxoffice.RoomChange{Text: fmt.Append(nil, ", room ", r.Roll(200))}
 	if n.room != nil {
-		room.Open.ID = n.room.id
+		open.ID = n.room.id
 	}
+	room.Open = open.Pack()
 	rules := inventory.Rules{Gated: true, PerHolder: uint32(2 + r.Roll(3))}
 	for _, other := range r.liveNights() {
-		shares := other.room != nil && other.room.id == room.Open.ID
+		shares := other.room != nil && other.room.id == open.ID
 		isAdded := other.room == nil && property.OneIn(r.Dice, 3)
 		if other != n && (shares || isAdded) || property.OneIn(r.Dice, 40) {
 			room.Others = append(room.Others, boxoffice.RoomEvent{

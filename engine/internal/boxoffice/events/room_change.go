@@ -33,13 +33,14 @@ func (m *Manager) planRoom(ctx context.Context, ref *catalog.Event, next *settin
 	if settings.SameRoom(ref.Settings.WaitingRoom, room) {
 		return p, nil
 	}
-	if err := m.Replicas.AwaitVersion(ctx, waitroom.OptionsVersion, "waiting rooms that are added or changed"); err != nil {
+	if err := m.Replicas.AwaitVersion(ctx, shard.AddedRoomsVersion, "waiting rooms that are added or changed"); err != nil {
 		return p, err
 	}
-	p.cmd = &boxoffice.RoomChange{Open: *newRoom(ref.No, ref.ID, ref.SeriesNo, next), Text: settings.RoomText(room)}
+	open := newRoom(ref.No, ref.ID, ref.SeriesNo, next)
+	p.cmd = &boxoffice.RoomChange{Open: open.Pack(), Text: settings.RoomText(room)}
 
 	// Find the events that have the room already, and those that get it now.
-	p.others, err = m.eventsOfRoom(ctx, ref.Group, p.cmd.Open.ID, ref.ID)
+	p.others, err = m.eventsOfRoom(ctx, ref.Group, open.ID, ref.ID)
 	if err != nil {
 		return p, err
 	}

@@ -1,0 +1,41 @@
+package transport
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/usherhq/usher/engine/access"
+)
+
+func TestRoomIsAddedAndChangedByPatch(t *testing.T) {
+	t.Parallel()
+	h := newServer(t)
+	event := h.event("2030-06-01", "")
+	path := "/v1/events/" + event
+	h.patch(path, `{"waiting_room":{"max_active":2,"new_per_minute":600}}`).is(200).field("waiting_room.max_active", 2)
+	h.claim(event, "bob", `"seat_ids":["s0"]`).fails(403, "admission_required")
+
+	const join = `{"holder_id":"bob","return_url":"https://shop.example/a"}`
+	h.post(path+"/queue", join).fails(400, "bad_request")
+	h.patch(path, `{"waiting_room":{"return_urls":["https://shop.example/"]}}`).is(200)
+	h.post(path+"/queue", join).is(201)
+	h.patch(path, `{"waiting_room":{"return_urls":null}}`).is(200)
+	h.post(path+"/queue", join).fails(400, "bad_request")
+	h.patch(path, `{"waiting_room":null}`).fails(400, "bad_request")
+}
+
+func TestStandaloneRoomAdmitsOneBrowser(t *testing.T) {
+	t.Parallel()
+	h := newServer(t)
+	event := h.unchecked().post("/v1/events", `{"venue_id":"kicks","event_date":"2030-03-01","waiting_room":{"standalone":true}}`).is(201).str("event_id")
+	shop := h.keyOf(access.Admin)
+	visitor := "Authorization: Bearer " + h.post("/v1/guests", `{"event_id":"`+event+`"}`, noKey).is(201).str("token")
+	token := h.post("/v1/events/"+event+"/queue", `{}`, visitor).is(201).str("admission_token")
+
+	verify := func(session string) reply {
+		return h.post("/v1/admissions", fmt.Sprintf(`{"event_id":%q,"admission_token":%q,"session":%q}`, event, token, session), shop)
+	}
+	verify("laptop").is(200).field("session_started", true)
+	verify("phone").fails(403, "admission_in_use")
+	verify("laptop").is(200)
+}
