@@ -42,7 +42,7 @@ function ask(available: number): Promise<boolean> {
 
 /** Makes a client's calls ask the person whether to take promised places. If they decline, the call fails as before. */
 export function askingToOverride(typed: Client['call']): Client['call'] {
-  const call = typed as Call;
+  const call = typed as unknown as Call;
   const asking: Call = async (method, pattern, options = {}) => {
     if (!OVERRIDABLE.has(`${method} ${pattern}`)) return call(method, pattern, options);
     const key = options.idempotencyKey;
@@ -58,5 +58,5 @@ export function askingToOverride(typed: Client['call']): Client['call'] {
     if (key) overridden.add(key);
     return call(method, pattern, insisting);
   };
-  return asking as Client['call'];
+  return asking as unknown as Client['call'];
 }
