@@ -704,6 +704,7 @@ const (
 // Defines values for PlaceReason.
 const (
 	PlaceReasonBooked       PlaceReason = "booked"
+	PlaceReasonGuarantee    PlaceReason = "guarantee"
 	PlaceReasonLeft         PlaceReason = "left"
 	PlaceReasonNetworkLimit PlaceReason = "network_limit"
 	PlaceReasonNotEligible  PlaceReason = "not_eligible"
@@ -779,6 +780,23 @@ const (
 	ResaleItemStatusOnSale    ResaleItemStatus = "on_sale"
 	ResaleItemStatusSold      ResaleItemStatus = "sold"
 	ResaleItemStatusTakenBack ResaleItemStatus = "taken_back"
+)
+
+// Defines values for RoomHealthReports.
+const (
+	RoomHealthReportsArriving RoomHealthReports = "arriving"
+	RoomHealthReportsStopped  RoomHealthReports = "stopped"
+)
+
+// Defines values for RoomLimitedBy.
+const (
+	RoomLimitedByGuarantee    RoomLimitedBy = "guarantee"
+	RoomLimitedByMaxActive    RoomLimitedBy = "max_active"
+	RoomLimitedByNewPerMinute RoomLimitedBy = "new_per_minute"
+	RoomLimitedByPayments     RoomLimitedBy = "payments"
+	RoomLimitedByRampUp       RoomLimitedBy = "ramp_up"
+	RoomLimitedByShop         RoomLimitedBy = "shop"
+	RoomLimitedByUsher        RoomLimitedBy = "usher"
 )
 
 // Defines values for RoomPaceMode.
@@ -1398,6 +1416,9 @@ type BlockRequest struct {
 	// ChannelKey With `allot`: the key that buyers must send, in printable ASCII. It is required for a new channel, and replaces the key of an existing one. The log stores only its hash.
 	ChannelKey string `json:"channel_key,omitzero"`
 
+	// Override Also takes places that the waiting room has promised.
+	Override bool `json:"override,omitzero"`
+
 	// Reason A note for operators, at most 255 bytes.
 	Reason string `json:"reason,omitzero"`
 
@@ -1425,6 +1446,9 @@ type BlockResult struct {
 	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 	Version int64   `json:"version"`
+
+	// Warning Set if `override` has left too few places for admitted buyers.
+	Warning string `json:"warning,omitzero"`
 }
 
 // BookRequest defines model for BookRequest.
@@ -2071,6 +2095,9 @@ type ChartMove struct {
 
 	// IfVersion The expected `settings_version`. If it does not match, nothing changes and the response is 409 `settings_changed`.
 	IfVersion int64 `json:"if_version,omitzero"`
+
+	// Override Lets the new chart remove places that the waiting room has promised.
+	Override bool `json:"override,omitzero"`
 
 	// Prices Prices for categories of the new chart. Other categories keep their prices.
 	Prices map[string]Money `json:"prices,omitzero"`
@@ -2883,7 +2910,9 @@ type Event struct {
 
 	// Channels Each channel's seats, keyed by name. Because events are public, this appears only in responses to creating or updating the event.
 	Channels map[string]EventChannels `json:"channels,omitzero"`
-	ChartID  string                   `json:"chart_id"`
+
+	// ChartID Empty for a standalone waiting room.
+	ChartID string `json:"chart_id"`
 
 	// ChartMove Only after a dry run of a move to another chart.
 	ChartMove *ChartMovePreview `json:"chart_move,omitempty"`
@@ -3073,7 +3102,10 @@ type EventChange struct {
 	OffsaleAt        nullable.Nullable[string]             `json:"offsale_at,omitempty"`
 	OnsaleAt         nullable.Nullable[string]             `json:"onsale_at,omitempty"`
 	Orphans          nullable.Nullable[EventChangeOrphans] `json:"orphans,omitempty"`
-	PairCompanions   nullable.Nullable[bool]               `json:"pair_companions,omitempty"`
+
+	// Override Lets `channels` take places that the waiting room has promised.
+	Override       bool                    `json:"override,omitzero"`
+	PairCompanions nullable.Nullable[bool] `json:"pair_companions,omitempty"`
 
 	// Prices Only the listed categories are changed.
 	Prices         nullable.Nullable[map[string]*Money]          `json:"prices,omitempty"`
@@ -3090,6 +3122,9 @@ type EventChange struct {
 	Timezone    string                                        `json:"timezone,omitzero"`
 	Unpublished nullable.Nullable[bool]                       `json:"unpublished,omitempty"`
 	Vouchers    nullable.Nullable[map[string]*map[string]any] `json:"vouchers,omitempty"`
+
+	// WaitingRoom A WaitingRoom for an event that has none, or else the fields to change.
+	WaitingRoom map[string]any `json:"waiting_room,omitzero"`
 }
 
 // EventChangeCancelOnDispute defines model for EventChange.CancelOnDispute.
@@ -3211,8 +3246,8 @@ type EventSpec struct {
 	// Channels Up to 255 sets of seats reserved for buyers who know a key, keyed by name: `{"fanclub":{"key":"open sesame","sections":["west-1"]}}`. A name is 1 to 64 characters from `A-Z a-z 0-9 . _ -`. Channels are in place before the event goes on sale.
 	Channels map[string]Channel `json:"channels,omitzero"`
 
-	// ChartID The seat map.
-	ChartID string `json:"chart_id"`
+	// ChartID The seat map. Required, except with `waiting_room.standalone`.
+	ChartID string `json:"chart_id,omitzero"`
 
 	// Checkout What buyers are asked before they pay. They are not asked for what is absent.
 	Checkout *CheckoutSettings `json:"checkout,omitempty"`
@@ -3706,6 +3741,15 @@ type GuestsResult struct {
 	Next string `json:"next,omitzero"`
 }
 
+// HealthReport defines model for HealthReport.
+type HealthReport struct {
+	// Requests Requests since this reporter's last report.
+	Requests int64 `json:"requests"`
+
+	// Slow Those of `requests` that were slow or failed.
+	Slow int64 `json:"slow"`
+}
+
 // HeatReport defines model for HeatReport.
 type HeatReport struct {
 	// Attempts The sum of `won` and `lost`.
@@ -3884,6 +3928,9 @@ type HoldChange struct {
 	// FencingToken The hold's fencing token. Required only for leases.
 	FencingToken int64 `json:"fencing_token,omitzero"`
 
+	// Override Only at the counter: also takes places that the waiting room has promised.
+	Override bool `json:"override,omitzero"`
+
 	// Reprice Takes the current prices, even if they have risen since the hold was made.
 	Reprice bool `json:"reprice,omitzero"`
 
@@ -3992,6 +4039,9 @@ type HoldRequest struct {
 	// Orphans Whether the claim may leave isolated single seats. It can tighten the event's rule but not relax it.
 	Orphans HoldRequestOrphans `json:"orphans,omitzero"`
 
+	// Override Only at the counter: also takes places that the waiting room has promised.
+	Override bool `json:"override,omitzero"`
+
 	// Package Holds the seats on all remaining nights of this package of the event's series. Cannot be combined with `items`, `expected` or `if_version`.
 	Package string `json:"package,omitzero"`
 
@@ -4007,7 +4057,7 @@ type HoldRequest struct {
 	// TicketTypes Applies to `best` or, if there is no `best`, to the single entry in `areas`.
 	TicketTypes TicketCounts `json:"ticket_types,omitzero"`
 
-	// Tier The holder's tier, for mode `auto`. Under heavy demand, `gold` and `platinum` holders are sent to the waiting room later than others.
+	// Tier The holder's tier, for mode `auto`. In a flood at an event with a waiting room, `gold` and `platinum` holders get substitutes and leases for longer than others. It never replaces an admission. For priority in the line, join with a tier.
 	Tier string `json:"tier,omitzero"`
 
 	// TTLSeconds How long the hold lasts. Defaults to the event's `hold_seconds`, or 30 for a lease. Values above 3,600, as for an order paid by invoice, require permission to run sales. Limits may shorten the hold.
@@ -4074,6 +4124,9 @@ type ImportRequest struct {
 	// DryRun Validate the items without importing them. Items that could be imported after the earlier ones of the same request are reported as `valid`.
 	DryRun bool         `json:"dry_run,omitzero"`
 	Items  []ImportItem `json:"items"`
+
+	// Override Also imports places that the waiting room has promised.
+	Override bool `json:"override,omitzero"`
 }
 
 // ImportTicket Requires `seat_id` or `area_id`.
@@ -4138,6 +4191,9 @@ type ImportedFileItem struct {
 	// Status `imported`, `exists`, `valid` or `failed`, as in Import bookings.
 	Status string `json:"status"`
 
+	// Warning Only with `override`: as for an item that is imported as JSON.
+	Warning string `json:"warning,omitzero"`
+
 	// Where The booking's first line.
 	Where string `json:"where"`
 }
@@ -4160,7 +4216,7 @@ type ImportedItem struct {
 	// Status `exists` means that the booking was already imported.
 	Status ImportedItemStatus `json:"status"`
 
-	// Warning Set if a new booking's currency is not its event's, or if its `email` is invalid. The booking then has no `email`, and has the text in the metadata field `invalid_email`, if there is room.
+	// Warning Set if a new booking's currency is not its event's, or if its `email` is invalid. The booking then has no `email`, and has the text in the metadata field `invalid_email`, if there is room. Also set if `override` has left too few places for admitted buyers.
 	Warning string `json:"warning,omitzero"`
 }
 
@@ -4250,7 +4306,7 @@ type JoinRequest struct {
 	// ChannelKey Joins the line of the channel with this key. Claims with its admission need the key too. Wrong keys count against the same rate limit as in claims.
 	ChannelKey string `json:"channel_key,omitzero"`
 
-	// Email Where to announce the admission, if the buyer gets mail. Only if `first_use_seconds` is above 300. A guest who has confirmed an address can give no other.
+	// Email Where to announce the admission, if the buyer gets mail. Only if `first_use_seconds` is above 300. A guest who has confirmed an address can give no other, and with their own token need not give it.
 	Email string `json:"email,omitzero"`
 
 	// HolderID The shop's id for the buyer. Optional only if a token or header identifies the holder. Seats must be held under the same id.
@@ -4273,6 +4329,9 @@ type JoinRequest struct {
 
 	// Tier One of the room's tiers. The tier in a buyer's token is applied automatically.
 	Tier string `json:"tier,omitzero"`
+
+	// VisitorAddress The IP address of a visitor for whom a backend joins. The holder then counts as an anonymous guest of that network, with its share, its rate limits of joins and the bot check. The event needs `guest_checkout`. A buyer's token cannot send it.
+	VisitorAddress string `json:"visitor_address,omitzero"`
 }
 
 // KeptRefundRequest defines model for KeptRefundRequest.
@@ -4585,7 +4644,7 @@ type MoveRequest struct {
 	// IfRevision The `revision` that the booking must have.
 	IfRevision string `json:"if_revision,omitzero"`
 
-	// Override Allows splitting a table that is sold whole, a ticket type outside its dates, and an exchange for a night that is over.
+	// Override Allows splitting a table that is sold whole, a ticket type outside its dates, taking promised places, and an exchange for a night that is over or beyond a limit per holder.
 	Override bool `json:"override,omitzero"`
 
 	// Payment Pays the price difference. If nothing is due it is ignored, unless it says that you have collected an `amount`: that is an `amount_mismatch`.
@@ -5240,7 +5299,10 @@ type Place struct {
 	// ExpiresAt While `admitted`: the deadline for starting the session or, if `session_started`, when it ends.
 	ExpiresAt time.Time `json:"expires_at,omitzero"`
 
-	// HasEmail The buyer has joined with an `email`.
+	// Guaranteed While `admitted` to the general line of a room with a guarantee: how many more places are kept for this buyer.
+	Guaranteed *int64 `json:"guaranteed,omitempty"`
+
+	// HasEmail The place has an address: the join's `email`, or the one that its guest has confirmed.
 	HasEmail bool `json:"has_email,omitzero"`
 
 	// HoldID While `admitted`: the hold that was made for the request, which must be accepted. It follows a change of the hold, and stays if the hold ends.
@@ -5279,7 +5341,7 @@ type Place struct {
 	// RatePerMinute The number of admissions per minute.
 	RatePerMinute int64 `json:"rate_per_minute"`
 
-	// Reason Why the state is `left` or `expired`, or why a guest is `waiting` without a position.
+	// Reason Why the state is `left` or `expired`, or why a guest is `waiting` without a position. With `guarantee`, the free places are kept for the buyers inside.
 	Reason PlaceReason `json:"reason,omitzero"`
 
 	// RedirectURL Where to redirect the admitted buyer: the request's `return_url`, with `usher_token` and `usher_ticket` added to the query.
@@ -5318,7 +5380,7 @@ type PlaceNoHoldReason string
 // PlacePhase The waiting room's phase: before the opening, during the draw, or after it.
 type PlacePhase string
 
-// PlaceReason Why the state is `left` or `expired`, or why a guest is `waiting` without a position.
+// PlaceReason Why the state is `left` or `expired`, or why a guest is `waiting` without a position. With `guarantee`, the free places are kept for the buyers inside.
 type PlaceReason string
 
 // PlaceState defines model for Place.State.
@@ -5401,6 +5463,9 @@ type Prices map[string]Money
 // `detail` to people. Each operation lists its own codes, but not those that any request can return. A 503 includes a
 // `Retry-After` header, in seconds. For writes, `outcome` says whether the write took effect:
 type Problem struct {
+	// AllNights With `limit_exceeded`: `limit` and `has` count all events of the waiting room.
+	AllNights bool `json:"all_nights,omitzero"`
+
 	// Alternatives Groups of the same number of adjacent seats in the same category, nearest first. They are not held for you.
 	Alternatives [][]string `json:"alternatives,omitzero"`
 
@@ -5412,6 +5477,9 @@ type Problem struct {
 
 	// AtATime With `limit_exceeded`: the limit is on what a buyer's token may hold at a time, so booked seats do not count.
 	AtATime bool `json:"at_a_time,omitzero"`
+
+	// Available With `places_promised`: how many places the request could have taken from general sale.
+	Available *int64 `json:"available,omitempty"`
 
 	// BookingID With `already_booked` for a payment: the booking that is already paid.
 	BookingID string `json:"booking_id,omitzero"`
@@ -5636,6 +5704,9 @@ type Progress struct {
 	// FirstUseSeconds How long an admitted buyer has to start the session.
 	FirstUseSeconds int64 `json:"first_use_seconds"`
 
+	// HeldByGuarantee The free places are kept for the buyers inside. A place in line then has the `reason` `guarantee`.
+	HeldByGuarantee bool `json:"held_by_guarantee,omitzero"`
+
 	// InLobby The number of people who wait for the draw.
 	InLobby int64 `json:"in_lobby"`
 
@@ -5693,7 +5764,12 @@ type Progress struct {
 
 // ProgressCategory defines model for ProgressCategory.
 type ProgressCategory struct {
-	Left int64 `json:"left"`
+	// LaterMaxPrice The highest price of those later tickets, if it differs.
+	LaterMaxPrice *int64 `json:"later_max_price,omitempty"`
+
+	// LaterPrice With `type_left`: the lowest price of the tickets after those. Absent if they are free of charge.
+	LaterPrice *int64 `json:"later_price,omitempty"`
+	Left       int64  `json:"left"`
 
 	// MaxPrice The highest price of the whole category, if it differs. A request gets the category only if its `max_price` covers that.
 	MaxPrice *int64 `json:"max_price,omitempty"`
@@ -5707,6 +5783,9 @@ type ProgressCategory struct {
 
 	// TicketType The preselected ticket type that has these prices. Absent for the standard price.
 	TicketType string `json:"ticket_type,omitzero"`
+
+	// TypeLeft How many more tickets the cap of `ticket_type` allows, in all categories together. Only if that is below `left`.
+	TypeLeft *int64 `json:"type_left,omitempty"`
 }
 
 // ProgressLane defines model for ProgressLane.
@@ -6282,7 +6361,10 @@ type Room struct {
 
 	// GaveUpLastMinute People who left the line.
 	GaveUpLastMinute int64 `json:"gave_up_last_minute"`
-	InLobby          int64 `json:"in_lobby"`
+
+	// HealthReports Present once the shop has reported its health to a room with an automatic pace. It is `stopped` after 30 seconds without a report, and the pace then does not rise.
+	HealthReports RoomHealthReports `json:"health_reports,omitzero"`
+	InLobby       int64             `json:"in_lobby"`
 
 	// InShop Active sessions.
 	InShop int64 `json:"in_shop"`
@@ -6294,8 +6376,11 @@ type Room struct {
 	Joined int64 `json:"joined"`
 
 	// KeyNo The number of the key that currently signs tokens.
-	KeyNo  int64  `json:"key_no"`
-	LineID string `json:"line_id,omitzero"`
+	KeyNo int64 `json:"key_no"`
+
+	// LimitedBy What holds the line back. Absent if nothing does, or the room does not admit.
+	LimitedBy RoomLimitedBy `json:"limited_by,omitzero"`
+	LineID    string        `json:"line_id,omitzero"`
 
 	// Lines Only without `line`: the lines of channels. The other fields do not count their people.
 	Lines     []ChannelLine `json:"lines,omitzero"`
@@ -6319,6 +6404,9 @@ type Room struct {
 	// Possible People in `waiting` whose events still have seats.
 	Possible int64 `json:"possible"`
 
+	// Promised With a guarantee: the free places that are kept for those inside.
+	Promised *int64 `json:"promised,omitempty"`
+
 	// RatePerMinute How fast the line moves.
 	RatePerMinute int64 `json:"rate_per_minute"`
 
@@ -6340,6 +6428,9 @@ type Room struct {
 	Waiting int64 `json:"waiting"`
 }
 
+// RoomHealthReports Present once the shop has reported its health to a room with an automatic pace. It is `stopped` after 30 seconds without a report, and the pace then does not rise.
+type RoomHealthReports string
+
 // RoomInvitations Only for an `invited_only` waiting room.
 type RoomInvitations struct {
 	// Total The number of invitations, at most 500,000.
@@ -6348,6 +6439,9 @@ type RoomInvitations struct {
 	// Used The number that have been used to join.
 	Used int64 `json:"used"`
 }
+
+// RoomLimitedBy What holds the line back. Absent if nothing does, or the room does not admit.
+type RoomLimitedBy string
 
 // RoomPaceMode defines model for Room.PaceMode.
 type RoomPaceMode string
@@ -7277,8 +7371,11 @@ type VerifiedAdmission struct {
 	EventID EventID `json:"event_id"`
 
 	// ExpiresAt When the session ends, or the deadline for starting it.
-	ExpiresAt      time.Time `json:"expires_at"`
-	ServerTime     time.Time `json:"server_time"`
+	ExpiresAt  time.Time `json:"expires_at"`
+	ServerTime time.Time `json:"server_time"`
+
+	// SessionEndsAt With `session` or `idle_seconds`: the latest that `expires_at` can become.
+	SessionEndsAt  time.Time `json:"session_ends_at,omitzero"`
 	SessionStarted bool      `json:"session_started"`
 
 	// Ticket The queue ticket. Use it to leave the queue when the buyer is done.
@@ -7302,6 +7399,12 @@ type VerifyRequest struct {
 
 	// HolderID Rejects a token issued to a different holder. By default, any holder's token is accepted.
 	HolderID string `json:"holder_id,omitzero"`
+
+	// IdleSeconds Starts the session, and ends it after this time unless another call with `idle_seconds` comes. The session never lasts longer than `session_seconds`. Each such call is a write.
+	IdleSeconds int64 `json:"idle_seconds,omitzero"`
+
+	// Session Your ID for the visitor's browser, such as a random cookie. The first one starts the session and binds the admission. The same admission with another one gets `admission_in_use`. A call without it is not checked.
+	Session string `json:"session,omitzero"`
 
 	// Start Starts the session if it has not started. Set this when the buyer arrives, because an admission expires unless its session starts within `first_use_seconds`.
 	Start bool `json:"start,omitzero"`
@@ -7423,6 +7526,9 @@ type WaitingRoom struct {
 	// FirstUseSeconds How long an admitted buyer has to start the session. Above 300, buyers can join with an `email`, to be told of their admission.
 	FirstUseSeconds int64 `json:"first_use_seconds,omitzero"`
 
+	// Guarantee Admits a buyer only while the free places cover everybody inside. Needs a limit per holder, and a room of one event.
+	Guarantee bool `json:"guarantee,omitzero"`
+
 	// InvitedOnly Only people with an invitation code may join.
 	InvitedOnly bool `json:"invited_only,omitzero"`
 
@@ -7435,10 +7541,13 @@ type WaitingRoom struct {
 	// NewPerMinute The maximum number of admissions in any 60 seconds.
 	NewPerMinute int64 `json:"new_per_minute"`
 
-	// Pace `auto` lowers the admission rate below `new_per_minute` while claims are slow (p99 above 250 ms), and raises it when they recover.
+	// Pace `auto` starts at no more than 600 a minute, and then follows the slowest of Usher, the payment provider and the shop's health reports, up to `new_per_minute`.
 	Pace WaitingRoomPace `json:"pace,omitzero"`
 
-	// ReturnUrls URLs of your own shop that buyers may be redirected to. Each is an absolute https URL (http only for localhost) of at most 500 bytes, without a query. A redirect must have the same scheme, host and port, and the same path or one below it.
+	// PerHolder The most places that one holder may have in all events of the room, held and booked combined.
+	PerHolder int64 `json:"per_holder,omitzero"`
+
+	// ReturnUrls URLs of your own shop that buyers may be redirected to. Each is an absolute https URL (http only for localhost) of at most 500 bytes, without a query. A redirect must have the same scheme, host and port, and the same path or one below it. A standalone room also accepts http for any host, and a bare path, which leads to the origin of the queue page.
 	ReturnUrls []string `json:"return_urls,omitzero"`
 
 	// Scope With `series`, up to 64 events of a series share one waiting room, with one place and one admission per buyer. Their `waiting_room` settings must be identical. Defaults to `series` if the event belongs to one.
@@ -7447,11 +7556,14 @@ type WaitingRoom struct {
 	// SessionSeconds The length of a buyer's session, from the first reservation.
 	SessionSeconds int64 `json:"session_seconds,omitzero"`
 
+	// Standalone Makes the event only a queue, without a chart, stock or default end, and turns `guest_checkout` on. A request may then leave out `max_active` (500) and `new_per_minute` (600).
+	Standalone bool `json:"standalone,omitzero"`
+
 	// Tiers Up to 16 priority lanes for groups of buyers. `{"gold":"3:1"}` admits one gold buyer for every three others. Both numbers range from 1 to 1,000.
 	Tiers map[string]string `json:"tiers,omitzero"`
 }
 
-// WaitingRoomPace `auto` lowers the admission rate below `new_per_minute` while claims are slow (p99 above 250 ms), and raises it when they recover.
+// WaitingRoomPace `auto` starts at no more than 600 a minute, and then follows the slowest of Usher, the payment provider and the shop's health reports, up to `new_per_minute`.
 type WaitingRoomPace string
 
 // WaitingRoomScope With `series`, up to 64 events of a series share one waiting room, with one place and one admission per buyer. Their `waiting_room` settings must be identical. Defaults to `series` if the event belongs to one.
@@ -7643,6 +7755,9 @@ type BookingsParamsStatus string
 type ImportBookingFileParams struct {
 	// EventID The event for lines that do not name one by its id.
 	EventID string `form:"event_id" json:"event_id,omitzero"`
+
+	// Override Also imports places that the waiting room has promised.
+	Override bool `form:"override" json:"override,omitzero"`
 
 	// DryRun Validates the bookings without importing them.
 	DryRun bool `form:"dry_run" json:"dry_run,omitzero"`
@@ -9526,6 +9641,11 @@ func (c *Client) Entrants(ctx context.Context, eventID string, options ...Option
 }
 
 func (p EntrantsParams) apply(c *call) error { return c.addQuery(p) }
+
+// ReportHealth calls POST /v1/events/{event_id}/room/health: report the shop's health.
+func (c *Client) ReportHealth(ctx context.Context, eventID string, body HealthReport, options ...Option) error {
+	return noAnswer(ctx, c, call{method: "POST", path: "/v1/events/{event_id}/room/health", ids: []string{eventID}, keyed: true, body: body}, options)
+}
 
 // Invitations calls GET /v1/events/{event_id}/room/invitations: list the invitations.
 // It takes [InvitationsParams] as an option.

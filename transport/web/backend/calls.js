@@ -105,6 +105,7 @@ export class Backend extends Connection {
   async verifyAdmission(body, o) { return this.call('POST', '/v1/admissions', o, { body, keyed: true }); }
   async room(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/room`, o); }
   async setRoom(event_id, body, o) { return this.call('PATCH', `/v1/events/${segment('event_id', event_id)}/room`, o, { body, keyed: true }); }
+  async reportHealth(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/room/health`, o, { body, keyed: true }); }
   async roomDemand(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/room/demand`, o); }
   async onSale(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/onsale`, o); }
   async saleSummary(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/onsale/summary`, o); }

@@ -297,6 +297,8 @@ export class Backend extends Connection {
     room(event_id: string, o?: CallOptions & Query<"room">): Promise<Room>;
     /** Change the settings: `PATCH /v1/events/{event_id}/room` */
     setRoom(event_id: string, body: RoomChange, o?: WriteOptions & Query<"setRoom">): Promise<Room>;
+    /** Report the shop's health: `POST /v1/events/{event_id}/room/health` */
+    reportHealth(event_id: string, body: HealthReport, o?: WriteOptions): Promise<void>;
     /** Read the requested tickets: `GET /v1/events/{event_id}/room/demand` */
     roomDemand(event_id: string, o?: CallOptions & Query<"roomDemand">): Promise<RoomDemand>;
     /** Read the live figures of a sale: `GET /v1/events/{event_id}/onsale` */
@@ -556,6 +558,7 @@ export type GuestRequest = Api["GuestRequest"];
 export type GuestSecret = Api["GuestSecret"];
 export type GuestSecretRotation = Api["GuestSecretRotation"];
 export type GuestToken = Api["GuestToken"];
+export type HealthReport = Api["HealthReport"];
 export type HeatReport = Api["HeatReport"];
 export type HistoryItem = Api["HistoryItem"];
 export type HistoryPlace = Api["HistoryPlace"];

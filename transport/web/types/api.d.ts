@@ -1217,6 +1217,22 @@ export interface paths {
         patch: operations["setRoom"];
         trace?: never;
     };
+    "/v1/events/{event_id}/room/health": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post: operations["reportHealth"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/events/{event_id}/room/demand": {
         parameters: {
             query?: never;
@@ -2558,6 +2574,10 @@ export interface components {
             seat_ids?: string[];
             /** With `limit_exceeded`: how many seats and places the holder already has. */
             has?: number;
+            /** With `limit_exceeded`: `limit` and `has` count all events of the waiting room. */
+            all_nights?: boolean;
+            /** With `places_promised`: how many places the request could have taken from general sale. */
+            available?: number;
             /** With `limit_exceeded`: the limit is on what a buyer's token may hold at a time, so booked seats do not count. */
             at_a_time?: boolean;
             /** With `not_extendable`: when the hold expires. */
@@ -2759,6 +2779,11 @@ export interface components {
             prices?: {
                 [key: string]: components["schemas"]["Money"];
             };
+            /**
+             * Lets the new chart remove places that the waiting room has promised.
+             * @default false
+             */
+            override?: boolean;
             /** The expected `settings_version`. If it does not match, nothing changes and the response is 409 `settings_changed`. */
             if_version?: number;
             /**
@@ -3118,8 +3143,8 @@ export interface components {
             timezone?: string;
             /** Is appended to the id, as in `hall:2030-05-01:19:30_2`. A postponed or cancelled event keeps its id, so another event at its old date and time needs a suffix. */
             id_suffix?: number;
-            /** The seat map. */
-            chart_id: string;
+            /** The seat map. Required, except with `waiting_room.standalone`. */
+            chart_id?: string;
             /** The display name, at most 200 bytes. */
             name?: string;
             /**
@@ -3238,6 +3263,10 @@ export interface components {
             event_date?: string;
             /** The corrected time zone. */
             timezone?: string;
+            /** A WaitingRoom for an event that has none, or else the fields to change. */
+            waiting_room?: {
+                [key: string]: unknown;
+            };
             show_time?: string | null;
             name?: string | null;
             unpublished?: boolean | null;
@@ -3318,6 +3347,11 @@ export interface components {
             channels?: {
                 [key: string]: components["schemas"]["Channel"] | null;
             } | null;
+            /**
+             * Lets `channels` take places that the waiting room has promised.
+             * @default false
+             */
+            override?: boolean;
             /** The expected `settings_version`. If it does not match, nothing changes and the response is 409 `settings_changed`. */
             if_version?: number;
         };
@@ -3549,7 +3583,7 @@ export interface components {
                 [key: string]: string;
             };
             /**
-             * `auto` lowers the admission rate below `new_per_minute` while claims are slow (p99 above 250 ms), and raises it when they recover.
+             * `auto` starts at no more than 600 a minute, and then follows the slowest of Usher, the payment provider and the shop's health reports, up to `new_per_minute`.
              * @default fixed
              */
             pace?: "fixed" | "auto";
@@ -3558,11 +3592,23 @@ export interface components {
              */
             scope?: "event" | "series";
             /**
+             * Makes the event only a queue, without a chart, stock or default end, and turns `guest_checkout` on. A request may then leave out `max_active` (500) and `new_per_minute` (600).
+             * @default false
+             */
+            standalone?: boolean;
+            /** The most places that one holder may have in all events of the room, held and booked combined. */
+            per_holder?: number;
+            /**
+             * Admits a buyer only while the free places cover everybody inside. Needs a limit per holder, and a room of one event.
+             * @default false
+             */
+            guarantee?: boolean;
+            /**
              * Only people with an invitation code may join.
              * @default false
              */
             invited_only?: boolean;
-            /** URLs of your own shop that buyers may be redirected to. Each is an absolute https URL (http only for localhost) of at most 500 bytes, without a query. A redirect must have the same scheme, host and port, and the same path or one below it. */
+            /** URLs of your own shop that buyers may be redirected to. Each is an absolute https URL (http only for localhost) of at most 500 bytes, without a query. A redirect must have the same scheme, host and port, and the same path or one below it. A standalone room also accepts http for any host, and a bare path, which leads to the origin of the queue page. */
             return_urls?: string[];
         };
         /** Settings are returned as they were given. Omitted settings have their default value or are absent. */
@@ -3574,6 +3620,7 @@ export interface components {
             timezone: string;
             /** The beginning of `event_date` in `timezone` if the event has no `show_time`. */
             starts_at: string;
+            /** Empty for a standalone waiting room. */
             chart_id: string;
             /** Identifies the event's chart, for `GET /v1/charts/{chart_id}?sha256=`. */
             chart_sha256: string;
@@ -3784,6 +3831,11 @@ export interface components {
                 area_id: string;
                 quantity: number;
             }[];
+            /**
+             * Also takes places that the waiting room has promised.
+             * @default false
+             */
+            override?: boolean;
             /** A note for operators, at most 255 bytes. */
             reason?: string;
             /** When the block or allotment ends: a future time with an offset, or without one in the event's time zone. By default it does not end. */
@@ -3797,6 +3849,8 @@ export interface components {
             event_id: components["schemas"]["EventID"];
             /** How many seats changed state. */
             changed: number;
+            /** Set if `override` has left too few places for admitted buyers. */
+            warning?: string;
             version: number;
         };
         BlockList: {
@@ -3976,7 +4030,7 @@ export interface components {
             channel_key?: string;
             /** Holds the seats on all remaining nights of this package of the event's series. Cannot be combined with `items`, `expected` or `if_version`. */
             package?: string;
-            /** The holder's tier, for mode `auto`. Under heavy demand, `gold` and `platinum` holders are sent to the waiting room later than others. */
+            /** The holder's tier, for mode `auto`. In a flood at an event with a waiting room, `gold` and `platinum` holders get substitutes and leases for longer than others. It never replaces an admission. For priority in the line, join with a tier. */
             tier?: string;
             /** One item per event, for a multi-event claim. All events must use the same currency. */
             items?: components["schemas"]["ItemRequest"][];
@@ -3990,6 +4044,11 @@ export interface components {
              * @default false
              */
             same_seats?: boolean;
+            /**
+             * Only at the counter: also takes places that the waiting room has promised.
+             * @default false
+             */
+            override?: boolean;
             /** Only at the counter: the names of fees that are not charged. */
             waive_fees?: string[];
         };
@@ -4165,6 +4224,11 @@ export interface components {
              * @default false
              */
             reprice?: boolean;
+            /**
+             * Only at the counter: also takes places that the waiting room has promised.
+             * @default false
+             */
+            override?: boolean;
             /** Only at the counter: all fees that are to be waived. Without it, the hold keeps its waivers. `[]` charges the fees again. */
             waive_fees?: string[];
             /** Unlocks the seats of a channel that the change adds. A hold has seats of at most one channel. */
@@ -4321,6 +4385,11 @@ export interface components {
         ImportRequest: {
             items: components["schemas"]["ImportItem"][];
             /**
+             * Also imports places that the waiting room has promised.
+             * @default false
+             */
+            override?: boolean;
+            /**
              * Validate the items without importing them. Items that could be imported after the earlier ones of the same request are reported as `valid`.
              * @default false
              */
@@ -4399,6 +4468,8 @@ export interface components {
         ImportedFileItem: {
             /** The booking's first line. */
             where: string;
+            /** Only with `override`: as for an item that is imported as JSON. */
+            warning?: string;
             event_id: string;
             seat_ids?: string[];
             areas?: components["schemas"]["AreaRequest"][];
@@ -4424,7 +4495,7 @@ export interface components {
             status: "imported" | "exists" | "valid" | "failed";
             /** Set for a booking imported by this request or an earlier one. */
             booking_id?: string;
-            /** Set if a new booking's currency is not its event's, or if its `email` is invalid. The booking then has no `email`, and has the text in the metadata field `invalid_email`, if there is room. */
+            /** Set if a new booking's currency is not its event's, or if its `email` is invalid. The booking then has no `email`, and has the text in the metadata field `invalid_email`, if there is room. Also set if `override` has left too few places for admitted buyers. */
             warning?: string;
             /** Why it failed. */
             error?: {
@@ -4748,7 +4819,7 @@ export interface components {
                 [key: string]: string;
             };
             /**
-             * Allows splitting a table that is sold whole, a ticket type outside its dates, and an exchange for a night that is over.
+             * Allows splitting a table that is sold whole, a ticket type outside its dates, taking promised places, and an exchange for a night that is over or beyond a limit per holder.
              * @default false
              */
             override?: boolean;
@@ -5595,11 +5666,13 @@ export interface components {
             /** Where to redirect the buyer on admission. It must match the event's `return_urls`. It can have a query, but not the parameters `usher_token` or `usher_ticket`. */
             return_url?: string;
             request?: components["schemas"]["QueueRequest"];
+            /** The IP address of a visitor for whom a backend joins. The holder then counts as an anonymous guest of that network, with its share, its rate limits of joins and the bot check. The event needs `guest_checkout`. A buyer's token cannot send it. */
+            visitor_address?: string;
             /** Joins the line of the channel with this key. Claims with its admission need the key too. Wrong keys count against the same rate limit as in claims. */
             channel_key?: string;
             /** Joins the line of the channel with this name. A buyer's token must name it. An API key can name any, so a shop must not pass this field on from its buyers. `""` joins the general line, whatever the token names. */
             channel?: string;
-            /** Where to announce the admission, if the buyer gets mail. Only if `first_use_seconds` is above 300. A guest who has confirmed an address can give no other. */
+            /** Where to announce the admission, if the buyer gets mail. Only if `first_use_seconds` is above 300. A guest who has confirmed an address can give no other, and with their own token need not give it. */
             email?: string;
             /** The language of that mail, such as `de` or `fr-CH`. */
             language?: string;
@@ -5662,9 +5735,9 @@ export interface components {
             events?: components["schemas"]["EventID"][];
             state: "lobby" | "waiting" | "admitted" | "left" | "expired";
             /**
-             * Why the state is `left` or `expired`, or why a guest is `waiting` without a position.
+             * Why the state is `left` or `expired`, or why a guest is `waiting` without a position. With `guarantee`, the free places are kept for the buyers inside.
              */
-            reason?: "booked" | "left" | "not_used" | "timed_out" | "not_eligible" | "network_limit";
+            reason?: "booked" | "left" | "not_used" | "timed_out" | "not_eligible" | "network_limit" | "guarantee";
             /** The buyer's lane. Absent for the general lane. */
             tier?: string;
             /** The channel in whose line the buyer waits. Absent in the general line. */
@@ -5680,7 +5753,7 @@ export interface components {
             no_hold_reason?: "no_seats" | "too_expensive" | "limit" | "not_on_sale" | "network_limit";
             /** Some requested ticket types were not available, so those tickets have the standard price. */
             types_dropped?: boolean;
-            /** The buyer has joined with an `email`. */
+            /** The place has an address: the join's `email`, or the one that its guest has confirmed. */
             has_email?: boolean;
             /** The position in line, starting at 1. It can increase when people join another tier. Only while `waiting`, and not for a deferred guest. */
             position?: number;
@@ -5721,6 +5794,8 @@ export interface components {
             admission_token?: string;
             /** While `admitted`: the deadline for starting the session or, if `session_started`, when it ends. */
             expires_at?: string;
+            /** While `admitted` to the general line of a room with a guarantee: how many more places are kept for this buyer. */
+            guaranteed?: number;
             /** The session was started by the first hold or by `start`. */
             session_started?: boolean;
             server_time: string;
@@ -5738,6 +5813,10 @@ export interface components {
              * @default false
              */
             start?: boolean;
+            /** Your ID for the visitor's browser, such as a random cookie. The first one starts the session and binds the admission. The same admission with another one gets `admission_in_use`. A call without it is not checked. */
+            session?: string;
+            /** Starts the session, and ends it after this time unless another call with `idle_seconds` comes. The session never lasts longer than `session_seconds`. Each such call is a write. */
+            idle_seconds?: number;
         };
         VerifiedAdmission: {
             /**
@@ -5756,7 +5835,15 @@ export interface components {
             session_started: boolean;
             /** When the session ends, or the deadline for starting it. */
             expires_at: string;
+            /** With `session` or `idle_seconds`: the latest that `expires_at` can become. */
+            session_ends_at?: string;
             server_time: string;
+        };
+        HealthReport: {
+            /** Requests since this reporter's last report. */
+            requests: number;
+            /** Those of `requests` that were slow or failed. */
+            slow: number;
         };
         /** `in_lobby`, `waiting`, `admitted`, `in_shop` and `over` add up to `joined`. */
         Room: {
@@ -5784,6 +5871,14 @@ export interface components {
             pace_mode: "fixed" | "auto";
             session_seconds: number;
             first_use_seconds: number;
+            /**
+             * What holds the line back. Absent if nothing does, or the room does not admit.
+             */
+            limited_by?: "max_active" | "new_per_minute" | "guarantee" | "ramp_up" | "usher" | "payments" | "shop";
+            /**
+             * Present once the shop has reported its health to a room with an automatic pace. It is `stopped` after 30 seconds without a report, and the pace then does not rise.
+             */
+            health_reports?: "arriving" | "stopped";
             /** Queue tickets issued so far. */
             joined: number;
             in_lobby: number;
@@ -5797,6 +5892,8 @@ export interface components {
             admitted: number;
             /** Active sessions. */
             in_shop: number;
+            /** With a guarantee: the free places that are kept for those inside. */
+            promised?: number;
             /** Queue tickets that have ended. */
             over: number;
             /** Only for an `invited_only` waiting room. */
@@ -6019,6 +6116,8 @@ export interface components {
             waiting: number;
             /** Admissions per minute. */
             rate_per_minute: number;
+            /** The free places are kept for the buyers inside. A place in line then has the `reason` `guarantee`. */
+            held_by_guarantee?: boolean;
             /** Names the chunks with the drawn places. Absent until the draw is complete. */
             draw_id?: string;
             /** How long an admitted buyer has to start the session. */
@@ -6083,6 +6182,12 @@ export interface components {
             plus_tax?: boolean;
             /** The preselected ticket type that has these prices. Absent for the standard price. */
             ticket_type?: string;
+            /** How many more tickets the cap of `ticket_type` allows, in all categories together. Only if that is below `left`. */
+            type_left?: number;
+            /** With `type_left`: the lowest price of the tickets after those. Absent if they are free of charge. */
+            later_price?: number;
+            /** The highest price of those later tickets, if it differs. */
+            later_max_price?: number;
         };
         ProgressLane: {
             /** Absent for the general lane. */
@@ -8231,6 +8336,8 @@ export interface operations {
             query?: {
                 /** The event for lines that do not name one by its id. */
                 event_id?: string;
+                /** Also imports places that the waiting room has promised. */
+                override?: boolean;
                 /** Validates the bookings without importing them. */
                 dry_run?: boolean;
                 /** The currency of amounts without one, and of shared signs such as `kr`. By default, the event's. */
@@ -9298,6 +9405,22 @@ export interface operations {
                 /** The `line_id` of a channel's line, from a place or from the `lines` of the waiting room. Defaults to the general line. */
                 line?: components["parameters"]["Line"];
             };
+            header?: {
+                /** Makes the request safe to retry. */
+                "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+            };
+            path: {
+                /** The event, or any event in a series that shares the waiting room. */
+                event_id: components["parameters"]["RoomEventID"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    reportHealth: {
+        parameters: {
+            query?: never;
             header?: {
                 /** Makes the request safe to retry. */
                 "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
