@@ -18,7 +18,8 @@
 //
 // A ticket can have a request (request.go), for which its admission holds seats (offer.go), and a
 // contact (contact.go). The buyers of a channel can have a room of their own (channel.go). The guests of one network get only a
-// share of the places (deferred.go).
+// share of the places (deferred.go). An admission can promise places (guarantee.go), and a shop with its own inventory can bind
+// it to one browser (visit.go). A room can be added or reconfigured during a sale (change.go), and its pace adjusted (autopace.go).
 //
 // The state consists of head, tickets with their requests, contacts and marks, schedules, admissions and invitations, which are in
 // snapshots and digests. All else is derived from them (restore_derived.go), and Check recomputes all of it.
