@@ -82,6 +82,10 @@ func TestProxyIsTransparent(t *testing.T) {
 	check(t, socket.WriteJSON("Ada"))
 	check(t, socket.ReadJSON(&line))
 	equal(t, "the websocket", line, "hello Ada")
+
+	ada.header.Set("Connection", "upgrade")
+	ada.header.Set("Upgrade", "é")
+	equal(t, "an invalid protocol", ada.get("/socket").StatusCode, 400)
 }
 
 // TestBurstSeesNoQueue has more visitors than the default pace admits at once, and than the share of their network.
@@ -150,8 +154,10 @@ func TestFailingSiteLowersThePace(t *testing.T) {
 	t.Parallel()
 	g := startEmbedded(t)
 	ada := newBrowser(t, g.URL)
+	bob := newBrowser(t, g.URL)
 	process.Eventually(t, func() error {
-		equal(t, "status", ada.get("/broken").StatusCode, 500)
+		equal(t, "Ada's status", ada.get("/broken").StatusCode, 500)
+		equal(t, "Bob's status", bob.get("/broken").StatusCode, 500)
 		var room struct{ Pace *int }
 		check(t, g.operator.Read(embeddedEvent+"/room", &room))
 		return process.Unless(*room.Pace < 600, "the pace is %d", *room.Pace)
@@ -237,6 +243,13 @@ func TestInvalidFlags(t *testing.T) {
 	for flag, value := range map[string]string{"--guard": "/buy/*", "--idle": "1ms", "--max-active": "0", "--session": "48h", "--logo": "missing.png"} {
 		refusesToStart(t, flag, Embedded(t, "--site", site, flag, value)...)
 	}
+	for flag, value := range map[string]string{"--except": "/", "--done": "/", "--idle": "0"} {
+		refusesToStart(t, flag, Embedded(t, "--site", site, flag, value)...)
+	}
+	own := process.FreeAddress(t)
+	ownByName := "http://" + strings.Replace(own, "127.0.0.1", "localhost", 1)
+	refusesToStart(t, "--listen another port", Embedded(t, "--site", ownByName, "--listen", own)...)
+	refusesToStart(t, "--node-listen another port", "--site", ownByName, "--node-listen", own, "--data", t.TempDir())
 }
 
 func refusesToStart(t *testing.T, mention string, flags ...string) {

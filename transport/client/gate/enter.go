@@ -57,7 +57,7 @@ func (g *Gate) enter(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case !isNavigation(r):
 		requireAdmission(w, r)
-	case g.admits(r):
+	case g.admits(r, g.passOf(r)):
 		redirect(w, r, originOf(r)+target)
 	case v == "" && r.URL.Query().Has(cookieSent):
 		cookiesNeeded.write(w, originOf(r)+target)
@@ -76,8 +76,9 @@ func (g *Gate) enterVisitor(w http.ResponseWriter, r *http.Request, v visitor, t
 		returnURL = originOf(r) + returnURL
 	}
 	p, ticket, err := g.takeTurn(r, v, returnURL)
-	if codeOf(err) == "admission_in_use" {
-		v = newVisitor() // who can have a new place
+	if codeOf(err) == "admission_in_use" && !r.URL.Query().Has(asGuest) {
+		// Another browser has taken this visitor's own turn, and only a new holder gets a new place. A guest's link may be anybody's.
+		v = newVisitor()
 	}
 	v.set(w, r)
 

@@ -181,3 +181,44 @@ func TestCookiesOverHTTPS(t *testing.T) {
 		w.equal("redirect", got.Get("Location"), "https://shop.test/.usher/enter?to=Lw&new")
 	})
 }
+
+func TestUsedLinkCostsNoPlace(t *testing.T) {
+	inWorld(t, Config{}, func(w *world) {
+		w.room.tickets = []*ticket{{id: "tick_guest", holder: "guest"}}
+		const link = Prefix + "?usher_token=tick_guest"
+		w.browser().navigate("GET", link)
+		bob := w.browser()
+		before := bob.waits("/buy")
+		w.equal("a friend's link", bob.navigate("GET", link).Code, 403)
+		w.equal("Bob's place", bob.waits("/buy"), before)
+	})
+}
+
+func TestVisitorWhoseTurnWasTakenCanQueueAgain(t *testing.T) {
+	inWorld(t, Config{}, func(w *world) {
+		w.admitted()
+		bob := w.browser()
+		link := bob.waits("/buy")
+		w.sleep(7 * time.Minute)
+		w.browser().navigate("GET", link+"&"+asGuest)
+		w.equal("Bob's link", bob.navigate("GET", link).Code, 403)
+		bob.waits("/buy")
+	})
+}
+
+func TestPagesOfOtherClients(t *testing.T) {
+	for client, headers := range map[string][]string{
+		"Go, after a redirect": {"Referer", origin + "/buy"},
+		"a service worker":     {"Accept", "text/html,*/*;q=0.8", "Sec-Fetch-Mode", "same-origin"},
+	} {
+		inWorld(t, Config{}, func(w *world) {
+			ada := w.browser()
+			address := "/buy"
+			for _, want := range []int{302, 302, 200} {
+				got := ada.send(ada.request("GET", address, headers...))
+				w.equal(client, got.Code, want)
+				address = strings.TrimPrefix(got.Header().Get("Location"), origin)
+			}
+		})
+	}
+}

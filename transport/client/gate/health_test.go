@@ -84,3 +84,24 @@ func TestHangingRequestIsReported(t *testing.T) {
 		w.equal("reported", w.state().reported, counts{Requests: 2, Slow: 1})
 	})
 }
+
+func TestOneVisitorCannotMakeTheSiteLookSlow(t *testing.T) {
+	inWorld(t, Config{}, func(w *world) {
+		w.room.size = 2
+		ada := w.admitted()
+		eve := w.admitted()
+		w.site = func(out http.ResponseWriter, _ *http.Request) { out.WriteHeader(500) }
+		failFor := func(visitors ...*browser) {
+			for range 60 {
+				for _, b := range visitors {
+					b.call()
+				}
+				w.sleep(time.Second)
+			}
+		}
+		failFor(eve)
+		w.equal("for one visitor", w.state().reported, counts{Requests: 62, Slow: 1})
+		failFor(ada, eve)
+		w.equal("for all", w.state().reported, counts{Requests: 182, Slow: 121})
+	})
+}

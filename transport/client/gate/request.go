@@ -68,12 +68,17 @@ func isRead(r *http.Request) bool { return r.Method == http.MethodGet || r.Metho
 func isNavigation(r *http.Request) bool {
 	h := r.Header
 	accept := h.Get("Accept")
+	mode := h.Get("Sec-Fetch-Mode") // browsers send it only over HTTPS and to localhost
 	switch {
 	case h.Get("Sec-Purpose") != "" || h.Get("Sec-Websocket-Key") != "" || h.Get("X-Requested-With") == "XMLHttpRequest":
 		return false
-	case h.Get("Sec-Fetch-Mode") != "": // browsers send it only over HTTPS and to localhost
-		return h.Get("Sec-Fetch-Mode") == "navigate"
-	case accept == "" || accept == "*/*": // a script has a Referer, and curl has none
+	case mode == "same-origin": // a service worker that passes a navigation on can change its mode to this
+		return strings.Contains(accept, "text/html")
+	case mode != "":
+		return mode == "navigate"
+	case accept == "": // no browser omits it, but Go's client does, and adds a Referer to each redirect
+		return isRead(r)
+	case accept == "*/*": // a script has a Referer, and curl has none
 		return isRead(r) && h.Get("Referer") == ""
 	default:
 		return strings.Contains(accept, "text/html")

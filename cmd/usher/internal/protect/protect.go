@@ -8,10 +8,12 @@
 package protect
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"log/slog"
+	"net"
 	"net/http"
 	"net/netip"
 	"net/url"
@@ -70,6 +72,9 @@ func (c *Cmd) Validate() error {
 	if c.Event != "" && !reflect.ValueOf(c.nodeFlags).IsZero() {
 		return errors.New("--event uses a cluster, so the flags of the embedded node do not apply: use usher event room and usher venue set")
 	}
+	if c.Idle == 0 || c.Slow == 0 { // the gate would take 0 for its default
+		return errors.New("--idle and --slow cannot be turned off with 0: give a long time, such as 1h")
+	}
 	// With --data, the server and the key may just be variables that are exported for other commands.
 	namesCluster := c.Data == "" && (c.Server != client.DefaultServer || c.KeyFile != "")
 	if c.Event == "" && (namesCluster || c.QueueURL != "") {
@@ -97,7 +102,7 @@ func (c *Cmd) Run(ctx context.Context, t *cli.Term) (err error) {
 		return err
 	}
 	defer server.CloseListeners(front.Listener)
-	if site != nil && site.String()+"/" == server.URLOf(front.Listener) {
+	if leadsTo(site, front.Listener) {
 		return fmt.Errorf("--site %s is the gate's own address: give --listen another port", site)
 	}
 	if front.HTTPS, err = c.Certificates(c.Data, log); err != nil {
@@ -113,6 +118,9 @@ func (c *Cmd) Run(ctx context.Context, t *cli.Term) (err error) {
 			return err
 		}
 		defer func() { err = errors.Join(err, embedded.close()) }()
+		if leadsTo(site, embedded.Listener) {
+			return fmt.Errorf("--site %s is the embedded node's address: give --node-listen another port", site)
+		}
 		err = embedded.prepare(ctx, &config)
 	} else {
 		err = c.useCluster(ctx, &config)
@@ -162,6 +170,23 @@ func (c *Cmd) siteURL() (*url.URL, error) {
 		return nil, fmt.Errorf("--site %s: want no path and no user; to guard only a path, use --guard", site.Name())
 	}
 	return site.Base, nil
+}
+
+// leadsTo reports whether the site, which may be nil, is evidently at a listener of this process. It resolves no names.
+func leadsTo(site *url.URL, listener net.Listener) bool {
+	if site == nil {
+		return false
+	}
+	host := site.Hostname()
+	if host == "localhost" {
+		host = "127.0.0.1"
+	}
+	defaultPort := "80"
+	if site.Scheme == "https" {
+		defaultPort = "443"
+	}
+	address := net.JoinHostPort(host, cmp.Or(site.Port(), defaultPort))
+	return "http://"+address+"/" == server.URLOf(listener)
 }
 
 var loopback = []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8"), netip.MustParsePrefix("::1/128")}

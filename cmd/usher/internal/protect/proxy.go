@@ -26,13 +26,22 @@ func newProxy(site *url.URL, g *gate.Gate, log *slog.Logger) *httputil.ReversePr
 		BufferPool: new(buffers),
 		ErrorLog:   slog.NewLogLogger(log.Handler(), slog.LevelDebug),
 		ErrorHandler: func(w http.ResponseWriter, r *http.Request, err error) {
+			w.Header().Set("Cache-Control", "no-store")
+			if hasInvalidUpgrade(r) { // a 502 would count against the site's health
+				http.Error(w, "The Upgrade header is invalid.", http.StatusBadRequest)
+				return
+			}
 			if r.Context().Err() == nil {
 				log.Error("usher: the site did not respond", "site", site.String(), "error", err)
 			}
-			w.Header().Set("Cache-Control", "no-store")
 			http.Error(w, "The site did not respond. Please try again.", http.StatusBadGateway)
 		},
 	}
+}
+
+// hasInvalidUpgrade reports whether a request names a protocol that [httputil.ReverseProxy] refuses without calling the site.
+func hasInvalidUpgrade(r *http.Request) bool {
+	return strings.ContainsFunc(r.Header.Get("Upgrade"), func(c rune) bool { return c < ' ' || c > '~' })
 }
 
 // describeVisitor sets the headers from which the site learns who calls, in place of any that the visitor has sent.

@@ -90,10 +90,11 @@ func describedRequest(r *http.Request, method, target string) *http.Request {
 // authorize reports whether a request may reach the site. A path of Config.Done ends the turn at once.
 func (g *Gate) authorize(w http.ResponseWriter, r *http.Request) bool {
 	kind := g.paths.classify(r.URL)
-	if kind.done && g.isJustDone(r) {
+	p := g.passOf(r)
+	if kind.done && g.isJustDone(p) {
 		return true // nginx asks about the same request again after an internal redirect
 	}
-	if kind.guarded && !g.admits(r) {
+	if kind.guarded && !g.admits(r, p) {
 		return false
 	}
 	if kind.done {

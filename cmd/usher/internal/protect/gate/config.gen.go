@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"net/netip"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 )
@@ -81,6 +82,10 @@ func (c Config) validate() error {
 		return fmt.Errorf("gate: Config.Slow %v is negative", c.Slow)
 	case c.Timeout < 0:
 		return fmt.Errorf("gate: Config.Timeout %v is negative", c.Timeout)
+	case slices.Contains(c.Except, "/"):
+		return errors.New(`gate: Config.Except "/" stands for all paths: to leave the start page open, name the paths to guard`)
+	case slices.Contains(c.Done, "/"):
+		return errors.New(`gate: Config.Done "/" stands for all paths, so each page would end a turn`)
 	}
 	return cmp.Or(checkPaths("Guard", c.Guard), checkPaths("Except", c.Except), checkPaths("Done", c.Done), checkPaths("LongPoll", c.LongPoll))
 }

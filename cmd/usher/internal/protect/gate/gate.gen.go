@@ -42,7 +42,7 @@ func New(config Config) (*Gate, error) {
 		usher:    usher,
 		passKey:  sign([]byte(config.Secret), "usher gate pass 1 "+config.EventID),
 		sessions: newSessions(usher, config.Idle),
-		health:   &health{usher: usher, threshold: config.Slow, waiting: map[*probe]struct{}{}},
+		health:   &health{usher: usher, threshold: config.Slow, slow: map[string]int{}, waiting: map[*probe]struct{}{}},
 		polling:  make(chan struct{}, maxPolling),
 		stop:     stop,
 	}
@@ -88,8 +88,9 @@ func (g *Gate) Wrap(site http.Handler) http.Handler {
 			return
 		}
 		kind := g.paths.classify(r.URL)
-		lastPage := kind.done && isRead(r) && g.isJustDone(r) // as after a redirect from /thanks to /thanks/
-		if kind.guarded && !lastPage && !g.admits(r) {
+		p := g.passOf(r)
+		lastPage := kind.done && isRead(r) && g.isJustDone(p) // as after a redirect from /thanks to /thanks/
+		if kind.guarded && !lastPage && !g.admits(r, p) {
 			g.turnAway(w, r)
 			return
 		}
@@ -103,7 +104,7 @@ func (g *Gate) Wrap(site http.Handler) http.Handler {
 			observed.onSuccess = func() { g.Done(w, r) }
 		}
 		if kind.measured {
-			observed.probe = g.health.begin(r.Context())
+			observed.probe = g.health.begin(r.Context(), p.Ticket)
 		}
 		observed.serve(site, r)
 	})
@@ -121,15 +122,13 @@ func (g *Gate) Done(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Cache-Control", "no-store")
 }
 
-// isJustDone reports whether the turn of a request's visitor has ended within doneGrace.
-func (g *Gate) isJustDone(r *http.Request) bool {
-	p := g.passOf(r)
+// isJustDone reports whether the turn of a pass, which may be nil, has ended within doneGrace.
+func (g *Gate) isJustDone(p *pass) bool {
 	return p != nil && time.Since(g.sessions.doneAt(p.Ticket)) < doneGrace
 }
 
-// admits reports whether a request has a valid pass, and notes that its visitor is active.
-func (g *Gate) admits(r *http.Request) bool {
-	p := g.passOf(r)
+// admits reports whether a request's pass, which may be nil, is valid, and notes that its visitor is active.
+func (g *Gate) admits(r *http.Request, p *pass) bool {
 	now := time.Now()
 	switch {
 	case p == nil || !now.Before(p.Ends):

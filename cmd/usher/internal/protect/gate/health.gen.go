@@ -23,15 +23,18 @@ type health struct {
 	usher     *usher
 	threshold time.Duration
 
-	mu      sync.Mutex
-	counts  counts              // since the last report
-	waiting map[*probe]struct{} // the requests that have not been counted yet
+	mu       sync.Mutex
+	requests int                 // since the last report
+	slow     map[string]int      // the slow ones among them, by the visitor's ticket
+	worst    string              // the ticket with the most slow requests, in the latest report that had any
+	waiting  map[*probe]struct{} // the requests that have not been counted yet
 }
 
 // probe times one request. Its clock stands still while the site waits for the visitor's upload.
 type probe struct {
 	health  *health
 	request context.Context
+	ticket  string
 
 	// These are guarded by health.mu.
 	began       time.Time // moved forward by each pause
@@ -39,8 +42,8 @@ type probe struct {
 	uploadError bool
 }
 
-func (h *health) begin(request context.Context) *probe {
-	p := &probe{health: h, request: request, began: time.Now()}
+func (h *health) begin(request context.Context, ticket string) *probe {
+	p := &probe{health: h, request: request, ticket: ticket, began: time.Now()}
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.waiting[p] = struct{}{}
@@ -67,9 +70,9 @@ func (p *probe) end(status int) {
 	if !uncounted || brokenOff && !slow {
 		return
 	}
-	h.counts.Requests++
+	h.requests++
 	if slow || status >= 500 && status != http.StatusNotImplemented { // any visitor can send an unknown method
-		h.counts.Slow++
+		h.slow[p.ticket]++
 	}
 }
 
@@ -78,16 +81,46 @@ func (p *probe) end(status int) {
 func (h *health) take() counts {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	taken := h.counts
-	h.counts = counts{}
 	for p := range h.waiting {
 		if p.isSlow() {
 			delete(h.waiting, p)
-			taken.Requests++
-			taken.Slow++
+			h.requests++
+			h.slow[p.ticket]++
 		}
 	}
+	h.capWorstVisitor()
+
+	taken := counts{Requests: h.requests}
+	for _, n := range h.slow {
+		taken.Slow += n
+	}
+	h.requests = 0
+	clear(h.slow)
 	return taken
+}
+
+// capWorstVisitor lets the visitor with the most slow requests count only as much as the next one. An overloaded site is slow for
+// many, and one visitor who keeps calling a broken page must not stop the line. The caller holds mu.
+func (h *health) capWorstVisitor() {
+	if len(h.slow) == 0 {
+		return
+	}
+	previous := h.worst
+	for ticket, n := range h.slow {
+		if n > h.slow[h.worst] {
+			h.worst = ticket
+		}
+	}
+	limit := 0
+	if h.worst != previous {
+		limit = 1 // a quiet site may be slow for a different visitor in each report
+	}
+	for ticket, n := range h.slow {
+		if ticket != h.worst {
+			limit = max(limit, n)
+		}
+	}
+	h.slow[h.worst] = limit
 }
 
 func (h *health) report(ctx context.Context) {
