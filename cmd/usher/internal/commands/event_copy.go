@@ -47,7 +47,11 @@ func (c *eventCopyCmd) Run(ctx context.Context, t *cli.Term) error {
 	for _, date := range dates {
 		body["event_date"] = date
 		if err := client.Show(ctx, t, c, client.Post(client.EventPath(c.Event)+"/copy", body), func(t *cli.Term, e *engine.Event) {
-			t.Line("event %s created: %d seats, %d of them blocked, %s", e.EventID, e.Seats.Total, e.Seats.Blocked, saleWords(e, time.Now()))
+			if isStandalone(e) {
+				t.Line("event %s created: %s", e.EventID, standaloneWords)
+			} else {
+				t.Line("event %s created: %d seats, %d of them blocked, %s", e.EventID, e.Seats.Total, e.Seats.Blocked, saleWords(e, time.Now()))
+			}
 			warnings = withNewWarnings(warnings, e.Warnings)
 		}); err != nil {
 			return err

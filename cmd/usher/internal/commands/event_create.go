@@ -47,8 +47,8 @@ func (c *eventCreateCmd) Run(ctx context.Context, t *cli.Term) error {
 		return err
 	}
 	return client.Show(ctx, t, c, client.Post("/v1/events", body), func(t *cli.Term, e *engine.Event) {
-		if e.WaitingRoom != nil && e.WaitingRoom.Standalone {
-			t.Printf("event %s created: a waiting room without seats\n", e.EventID)
+		if isStandalone(e) {
+			t.Printf("event %s created: %s\n", e.EventID, standaloneWords)
 			printRoomSettings(t, e)
 			t.Printf("queue %s/?event=%s\n", server.Name(), e.EventID)
 			return

@@ -26,18 +26,26 @@ type eventOnsaleCmd struct {
 // Run prints the figures once.
 func (c *eventOnsaleCmd) Run(ctx context.Context, t *cli.Term) error {
 	path := client.EventPath(c.Event) + "/onsale"
+	printHistory := c.printHistory
+	printFigures := c.printOnSale
+	printSummary := printSaleSummary
+	if !c.WantsJSON() && c.isStandalone(ctx) {
+		printHistory = c.printLineHistory
+		printFigures = c.printQueue
+		printSummary = printWait
+	}
 	if c.History {
-		return client.Show(ctx, t, c, client.Get(path+"/summary"), c.printHistory)
+		return client.Show(ctx, t, c, client.Get(path+"/summary"), printHistory)
 	}
 	if c.Line != "" {
 		return c.showLine(ctx, t)
 	}
-	sale, err := client.ShowAndReturn(ctx, t, c, client.Get(path), c.printOnSale)
+	sale, err := client.ShowAndReturn(ctx, t, c, client.Get(path), printFigures)
 	if err != nil || c.WantsJSON() {
 		return err
 	}
 	// A busy server may refuse this costly read, and an earlier release lacks it.
-	if err := client.Show(ctx, t, c, client.Get(path+"/summary"), printSaleSummary); err != nil {
+	if err := client.Show(ctx, t, c, client.Get(path+"/summary"), printSummary); err != nil {
 		t.Notef("warning: revenue and demand could not be read: %v", err)
 	}
 	if sale.Room != nil {
@@ -90,18 +98,23 @@ func printRequests(t *cli.Term, d *onsale.Requests, byNight bool) {
 	t.Field("parties", cli.Joined(sizes...))
 }
 
+func seconds(n int) time.Duration { return time.Duration(n) * time.Second }
+
+func printWait(t *cli.Term, s *onsale.Summary) {
+	if s.Demand != nil && s.Demand.Wait != nil {
+		t.Field("wait", fmt.Sprintf("%v to %v at the back of the line", seconds(s.Demand.Wait.Low), seconds(s.Demand.Wait.High)))
+	}
+}
+
 func printSaleSummary(t *cli.Term, s *onsale.Summary) {
-	seconds := func(n int) time.Duration { return time.Duration(n) * time.Second }
 	t.Field("tickets", fmt.Sprintf("%d sold, %d in the last minute", s.Tickets, s.TicketsLastMinute))
 	for _, net := range s.Revenue {
 		t.Field("revenue", net.String())
 	}
 	if d := s.Demand; d != nil {
 		t.Field("demand", fmt.Sprintf("about %s for %s left", cli.Counted(d.Tickets, "ticket"), cli.Counted(d.PlacesLeft, "place")))
-		if d.Wait != nil {
-			t.Field("wait", fmt.Sprintf("%v to %v at the back of the line", seconds(d.Wait.Low), seconds(d.Wait.High)))
-		}
 	}
+	printWait(t, s)
 	if s.SellOutSeconds > 0 {
 		t.Field("sell-out", fmt.Sprintf("in %v at this pace", seconds(s.SellOutSeconds)))
 	}
@@ -127,13 +140,17 @@ type onSale struct {
 	StaleSeconds int `json:"stale_seconds"`
 }
 
-func (c *eventOnsaleCmd) printOnSale(t *cli.Term, s *onSale) {
+func (c *eventOnsaleCmd) printQueue(t *cli.Term, s *onSale) {
 	if s.StaleSeconds > 0 {
 		t.Notef("warning: the figures may be old: this node has had no contact with the leader for %d s", s.StaleSeconds)
 	}
 	if s.Room != nil {
 		printRoom(t, c.Event, s.Room)
 	}
+}
+
+func (c *eventOnsaleCmd) printOnSale(t *cli.Term, s *onSale) {
+	c.printQueue(t, s)
 	t.Field("bookings", fmt.Sprintf("%d, %d in the last minute", s.Bookings, s.BookingsLastMinute))
 	t.Field("places", placesWords(s.Places))
 	for _, c := range s.Categories {

@@ -23,7 +23,7 @@ func printSettings(t *cli.Term, e *engine.Event, prices []string) {
 	if e.Checkout != nil {
 		t.Line("checkout: %s", checkoutWords(e.Checkout))
 	}
-	if e.GuestCheckout {
+	if e.GuestCheckout && !isStandalone(e) {
 		t.Line("guests %s", guestWords(e))
 	}
 	if e.PairCompanions {

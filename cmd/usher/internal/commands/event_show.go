@@ -70,6 +70,10 @@ func (c *eventShowCmd) Run(ctx context.Context, t *cli.Term) error {
 func printEvent(t *cli.Term, e *engine.Event) {
 	printEventStatus(t, e)
 	t.Field("name", e.Name)
+	if isStandalone(e) {
+		printStandaloneEvent(t, e)
+		return
+	}
 	t.Field("date", cli.When(e)+" in "+e.Timezone)
 	t.Field("sale", saleWords(e, time.Now()))
 	for _, words := range presaleWords(e) {
