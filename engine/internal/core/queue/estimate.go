@@ -13,6 +13,10 @@ const (
 	// until it was measured for steadyAfter.
 	minMeasured = 5 * time.Second
 	steadyAfter = 60 * time.Second
+
+	// typicalVisit is how long the visitors of a standalone room are assumed to stay until its rate is measured. Its sessions are
+	// only an upper bound, since the shop ends them when a visitor is done or idle.
+	typicalVisit = 10 * time.Minute
 )
 
 // Span is a range for a time from now, in whole seconds; Low <= High.
@@ -50,6 +54,13 @@ func inputOf(info *waitroom.RoomInfo) estimateInput {
 	}
 	if info.Config.Guarantee && int64(info.Covered) < int64(f.Free) {
 		f.followGuarantee(info)
+	}
+	if info.Config.Standalone {
+		// Admissions show how fast the line moves only if they replace visitors who have left. Otherwise they show how fast visitors
+		// have arrived.
+		hasSpaceForAll := f.Free > f.Waiting
+		isFilling := info.Over < info.AdmittedMinute
+		f.InBursts = f.InBursts || hasSpaceForAll || isFilling
 	}
 	return f
 }
@@ -122,6 +133,9 @@ func isBallot(c *waitroom.Config) bool { return c.FirstUse >= time.Hour.Millisec
 // turnover returns how many sessions a minute end while the shop is full.
 func turnover(c *waitroom.Config) float64 {
 	stay := max(c.Session, 1)
+	if c.Standalone {
+		stay = min(stay, typicalVisit.Milliseconds())
+	}
 	if isBallot(c) { // most of it is the wait for the buyer
 		stay += c.FirstUse / 2
 	}
@@ -131,6 +145,13 @@ func turnover(c *waitroom.Config) float64 {
 // PerMinute returns the room's pace as shown to buyers: the measured one, or else the one from the settings.
 func PerMinute(info *waitroom.RoomInfo) int {
 	f := inputOf(info)
-	rate, _ := f.rate()
-	return int(math.Ceil(rate * 60)) // rounded up, so that a line that moves never shows 0
+	rate, measured := f.rate()
+	switch {
+	case measured || !info.Config.Standalone:
+		return int(math.Ceil(rate * 60)) // rounded up, so that a line that moves never shows 0
+	case f.Free > 0:
+		return int(info.Pace)
+	default:
+		return int(math.Round(rate * 60)) // the page omits a rate of 0, whereas 1 would contradict the wait in a small room
+	}
 }

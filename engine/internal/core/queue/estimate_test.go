@@ -89,3 +89,29 @@ func TestETAOfTicket(t *testing.T) {
 		t.Errorf("lobby: %v, want 30 s until it opens and up to 90 s more", got)
 	}
 }
+
+func TestETAOfStandaloneRoom(t *testing.T) {
+	for name, c := range map[string]struct {
+		size, inside, waiting, over, admitted uint32
+		perMinute                             int
+		wait                                  Span // of the last in line
+	}{
+		"empty":                {size: 1000, perMinute: 600},
+		"quiet, then a burst":  {size: 1000, inside: 20, over: 500, admitted: 3, waiting: 100, perMinute: 600, wait: Span{Low: 7, High: 30}},
+		"filling":              {size: 1200, inside: 600, admitted: 600, waiting: 720, perMinute: 600, wait: Span{Low: 90, High: 195}},
+		"just filled":          {size: 600, inside: 600, admitted: 600, waiting: 600, perMinute: 60, wait: Span{Low: 450, High: 915}},
+		"one place":            {size: 1, inside: 1, waiting: 1, wait: Span{Low: 450, High: 915}},
+		"visitors come and go": {size: 1000, inside: 1000, over: 500, admitted: 300, waiting: 300, perMinute: 300, wait: Span{Low: 54, High: 71}},
+	} {
+		info := waitroom.RoomInfo{
+			Config: waitroom.Config{Standalone: true, MaxActive: c.size, Session: time.Hour.Milliseconds()},
+			Phase:  waitroom.Line, Pace: 600, WindowMS: 60_000,
+			InShop: c.inside, Waiting: c.waiting, Possible: c.waiting, Over: c.over, AdmittedMinute: c.admitted,
+		}
+		perMinute := PerMinute(&info)
+		wait := LongestWait(&info)
+		if perMinute != c.perMinute || c.waiting > 0 && *wait != c.wait {
+			t.Errorf("%s: %d a minute and a wait of %v, want %d and %v", name, perMinute, wait, c.perMinute, c.wait)
+		}
+	}
+}
