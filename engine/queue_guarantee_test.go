@@ -306,3 +306,40 @@ func TestGuaranteeRefundsAnExchangeThatIsPaidLate(t *testing.T) {
 	})
 	s.wantInside(map[string]int{"ada": 5, "bob": 5})
 }
+
+func TestGuaranteeKeepsThePlacesOfAnEarlierHold(t *testing.T) {
+	t.Parallel()
+	s := newGuaranteedSale(t, func(e *engine.EventSpec) { e.HoldSeconds = 30 })
+	claim(t, s.Engine, counterClaim(s.id, "ada", "A-1", "A-2", "A-3", "A-4"))
+	s.queue("ada", "bob", "cy")
+	s.wantInside(map[string]int{"ada": 0, "bob": 4})
+	s.pass(31 * time.Second)
+	s.wantInside(map[string]int{"ada": 4, "bob": 4})
+}
+
+// A presale meets promises only if the sale was put off after the general line had opened.
+func TestPresaleWaitsForPlacesThatAreNotPromised(t *testing.T) {
+	t.Parallel()
+	s := newGuaranteedSale(t, func(e *engine.EventSpec) { e.Limits.PerHolder = 5 })
+	s.queue("ada", "bob")
+	mustChange(t, s.Engine, s.id, func(e *engine.EventSpec) {
+		e.OnsaleAt = new(s.clock.Wall().Add(time.Hour))
+		e.Channels["fans"] = engine.Channel{Key: "fan-club-key", Presale: &engine.Presale{From: s.clock.Wall().Format(time.RFC3339), AllSeats: true}}
+	})
+	s.tickets["fan"] = joinWith(t, s.Engine, engine.JoinRequest{EventID: s.id, HolderID: "fan", ChannelKey: "fan-club-key"}).Ticket
+	s.pass(time.Second)
+	if p := s.placeOf("fan"); p.State != engine.QueueWaiting || p.Channel != "fans" {
+		t.Fatalf("while all places are promised: %+v", p)
+	}
+
+	noError(t, s.LeaveQueue(t.Context(), s.tickets["ada"]))
+	s.pass(time.Second)
+	if p := s.placeOf("fan"); p.State != engine.QueueAdmitted || p.Guaranteed != nil {
+		t.Fatalf("with spare places: %+v", p)
+	}
+	block := engine.BlockRequest{EventID: s.id, SeatIDs: []string{"A-1"}}
+	must(s.Block(t.Context(), block))(t)
+	five := s.best("fan", 5)
+	five.ChannelKey = "fan-club-key"
+	wantPromised(t, errOf(s.Hold(t.Context(), five)), 4)
+}

@@ -168,10 +168,11 @@ func (s *State) RefuseClaim(now int64, c *Claim, out *Result) bool {
 		return false
 	}
 	for i := range c.Items {
-		if e := s.at(c.Items[i].Event); e.Due() <= now && (c.Buyer || e.MustSweepFirstFor(&c.Items[i])) {
+		e := s.at(c.Items[i].Event)
+		if e.Due() <= now && (c.Buyer || e.MustSweepFirstFor(&c.Items[i])) {
 			return false // expired holds must end first, here and in other events
 		}
-		if e := s.at(c.Items[i].Event); e.InTour(now) && s.tourIsDue(now, e.No()) {
+		if e.InTour(now) && s.tourIsDue(now, e.No()) {
 			return false
 		}
 	}

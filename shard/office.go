@@ -102,7 +102,8 @@ func (s *State) Offer(now int64, it inventory.Item, holder []byte, ttl int64, ou
 		Items: []inventory.Item{it}, Admitted: true, Buyer: s.version >= IsolationVersion, Holder: holder,
 		TTL: min(max(ttl, inventory.MinTTL), inventory.MaxLongTTL),
 	}
-	if c.apply(s, now, out); out.Err == inventory.ErrHeldLimit || out.Err == inventory.ErrTourLimit {
+	c.apply(s, now, out)
+	if out.Err == inventory.ErrHeldLimit || out.Err == inventory.ErrTourLimit {
 		out.Err = inventory.ErrLimitExceeded // a waiting list passes over the party, whichever limit it has reached
 	}
 	if out.Err == nil && c.Buyer {

@@ -54,7 +54,7 @@ func (a *active) sum() uint64 {
 	}
 	if a.activeExtras != (activeExtras{}) {
 		h = frame.Mix(frame.Mix(h, a.session^frame.K2), uint64(a.lastEnd)^frame.K3)
-		h = frame.Mix(h, a.promise.sum())
+		h = frame.Mix(h, a.promise.sum()^frame.K2)
 	}
 	return h
 }

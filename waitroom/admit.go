@@ -108,7 +108,7 @@ func (r *Room) admitTicket(now int64, lane uint8, slot uint32, left uint64, offe
 		left = r.offer(now, n, left, offer)
 	}
 	if r.Guarantees() {
-		r.makePromise(now, n, offer)
+		r.makePromise(now, n)
 	}
 	r.announce(now, n, left)
 	return left
@@ -130,7 +130,7 @@ func (r *Room) mayAdmit(now int64) bool {
 // hasNext reports whether there is a ticket to admit, if the room's limits allow it.
 func (r *Room) hasNext(now int64) bool {
 	left := r.eventsWithSeats(now)
-	return r.states[Waiting] > 0 && r.anyPossible(left) || r.spare() > 0 && r.deferred.sets.anyWithin(left)
+	return r.states[Waiting] > 0 && r.anyPossible(left) || r.spare(now) > 0 && r.deferred.sets.anyWithin(left)
 }
 
 // nextDue returns a time before which due stays false if no command comes. It returns now while only the pace holds tickets back,

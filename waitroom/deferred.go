@@ -93,19 +93,19 @@ func (r *Room) promoteIfLifted(now int64, limit int) {
 	}
 }
 
-// spare returns for how many deferred tickets the room has space beyond their shares. They may fill half of MaxActive, so that the
-// buyers of other networks are still admitted when they come.
-func (r *Room) spare() uint32 {
+// spare returns for how many deferred tickets the room has space beyond their shares. They may fill half of MaxActive, and be
+// promised half of the free places, so that the buyers of other networks are still admitted when they come.
+func (r *Room) spare(now int64) uint32 {
 	half := (r.cfg.MaxActive + 1) / 2
 	if r.phase != Line || r.states[Deferred] == 0 || r.countInside() >= half {
 		return 0
 	}
-	return half - r.countInside()
+	return min(half-r.countInside(), r.coveredByHalf(now))
 }
 
 // promoteToSpare promotes as many deferred tickets as can be admitted at once, if nobody in line can. The networks take turns.
 func (r *Room) promoteToSpare(now int64, limit int) {
-	spare := r.spare()
+	spare := r.spare(now)
 	if spare == 0 {
 		return
 	}

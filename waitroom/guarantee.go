@@ -2,12 +2,9 @@ package waitroom
 
 import (
 	"fmt"
-	"maps"
 	"math"
 
 	"github.com/usherhq/usher/shard/fields"
-	"github.com/usherhq/usher/shard/frame"
-	"github.com/usherhq/usher/shard/network"
 )
 
 // A room with Config.Guarantee has one event, and promises each ticket that it admits a number of that event's free places. The room
@@ -20,8 +17,6 @@ type Stock interface {
 	Places(event uint32, now int64) (free, limit uint32)
 	// PlacesOf returns an entrant's held and booked places at an event that is on sale. Read-only.
 	PlacesOf(event uint32, key *EntrantKey, entrant [16]byte) uint32
-	// Network returns what the guests of a network hold of an event that is on sale, and their share of it. Read-only.
-	Network(event uint32, m network.Mark) (held, share uint32)
 	// NoteSpare is called when free places are no longer promised.
 	NoteSpare(event uint32, now int64)
 }
@@ -31,42 +26,16 @@ func (rs *Rooms) SetStock(s Stock) { rs.stock = s }
 
 // promise is what an admission guarantees. Invariant: left ≤ places.
 type promise struct {
-	places  uint32 // as promised at the admission
-	left    uint32 // those that no hold has taken
-	network uint32 // the network.ID of a guest
+	places uint32 // the most that left can become when holds end unsold
+	left   uint32 // the free places that are kept
 }
 
 func (p *promise) list(f *fields.Fields) {
 	f.U32(&p.places)
 	f.U32(&p.left)
-	f.U32(&p.network)
 }
 
-func (p *promise) sum() uint64 {
-	return frame.Mix(uint64(p.places)<<32|uint64(p.left), uint64(p.network)^frame.K3)
-}
-
-// promisedPlaces adds up what is left of a room's promises. It is derived.
-type promisedPlaces struct {
-	all       uint32
-	byNetwork map[uint32]uint32 // has no zeros
-}
-
-// add counts a promise (sign 1), or stops counting it (sign -1).
-func (c *promisedPlaces) add(p promise, sign int) {
-	places := uint32(sign * int(p.left))
-	c.all += places
-	if p.network == 0 {
-		return
-	}
-	if c.byNetwork == nil {
-		c.byNetwork = make(map[uint32]uint32)
-	}
-	c.byNetwork[p.network] += places
-	if c.byNetwork[p.network] == 0 {
-		delete(c.byNetwork, p.network)
-	}
-}
+func (p *promise) sum() uint64 { return uint64(p.places)<<32 | uint64(p.left) }
 
 // Guarantees reports whether the room's admissions promise places.
 func (r *Room) Guarantees() bool { return r.cfg.Guarantee && r.channel == "" }
@@ -77,7 +46,7 @@ func (r *Room) unpromised(now int64) (spare, limit uint32) {
 	if r.cfg.PerHolder != 0 {
 		limit = min(limit, r.cfg.PerHolder)
 	}
-	return free - min(free, r.promised.all), limit
+	return free - min(free, r.promised), limit
 }
 
 // covered returns how many more tickets the guarantee allows inside.
@@ -95,6 +64,19 @@ func (r *Room) covered(now int64) uint32 {
 	return spare / limit
 }
 
+// coveredByHalf returns how many more tickets can be inside before half of the free places are promised.
+func (r *Room) coveredByHalf(now int64) uint32 {
+	if !r.Guarantees() {
+		return math.MaxUint32
+	}
+	spare, limit := r.unpromised(now)
+	half := (spare + r.promised) / 2
+	if limit == 0 || r.promised >= half {
+		return 0
+	}
+	return (half - r.promised) / limit
+}
+
 // unusedAllowance returns how many more places the holder of ticket n may get, under the event's limit and their invitations.
 func (r *Room) unusedAllowance(n, limit uint32) uint32 {
 	entrant := r.ticket(n).id
@@ -105,32 +87,19 @@ func (r *Room) unusedAllowance(n, limit uint32) uint32 {
 	return limit - min(limit, has)
 }
 
-// makePromise gives ticket n, which has just been admitted, its promise. The places of its offer are the first part of that.
-func (r *Room) makePromise(now int64, n uint32, offer Offer) {
+// makePromise gives ticket n, which has just been admitted, its promise. If its offer or an earlier hold of its holder ends unsold,
+// those places are kept too.
+func (r *Room) makePromise(now int64, n uint32) {
 	spare, limit := r.unpromised(now)
-	mark := r.mark(n)
-	p := promise{left: min(spare, r.unusedAllowance(n, limit)), network: uint32(mark.Network())}
-
-	// A claim within a promise is exempt from its network's share, so the promise must keep to it. As with claims, a party that is
-	// alone in its network has no such bound.
-	if p.network != 0 {
-		held, share := r.rooms.stock.Network(r.events[0], mark)
-		if used := held + r.promised.byNetwork[p.network]; used > 0 {
-			p.left = min(p.left, share-min(share, used))
-		}
-	}
-
-	p.places = p.left
-	if offer.Hold != 0 {
-		p.places += uint32(r.ticket(n).quantity())
-	}
-	r.setPromise(n, p)
+	left := min(spare, r.unusedAllowance(n, limit))
+	has := r.rooms.stock.PlacesOf(r.events[0], &r.entrantKey, r.ticket(n).id)
+	r.setPromise(n, promise{places: min(left+has, limit), left: left})
 }
 
 func (r *Room) setPromise(n uint32, p promise) {
-	r.promised.add(r.active.get(n).promise, -1)
+	r.promised -= r.active.get(n).promise.left
 	r.sum += r.active.change(r.rooms.gen, n, func(a *active) { a.promise = p })
-	r.promised.add(p, 1)
+	r.promised += p.left
 }
 
 // endPromise is called before the admission of ticket n is removed.
@@ -156,7 +125,7 @@ func (r *Room) guaranteed(now int64, a *active) uint32 {
 }
 
 // Promised returns the places that are kept for all admissions together.
-func (r *Room) Promised() uint32 { return r.promised.all }
+func (r *Room) Promised() uint32 { return r.promised }
 
 // PromisedTo returns the places that are kept for an entrant.
 func (r *Room) PromisedTo(entrant [16]byte) uint32 {
@@ -187,20 +156,20 @@ func (rs *Rooms) NoteTaken(room uint32, entrant [16]byte, places int) {
 	r.version++
 }
 
-// checkPromises compares the sums of the promises with the admissions.
+// checkPromises compares the sum of the promises with the admissions.
 func (r *Room) checkPromises() error {
 	if r.cfg.Guarantee && len(r.events) != 1 {
 		return fmt.Errorf("it has a guarantee and %d events", len(r.events))
 	}
-	var want promisedPlaces
+	var want uint32
 	for ticket := range r.active.byTicket.Keys() {
 		p := r.active.get(uint32(ticket)).promise
 		if p.left > p.places || p != (promise{}) && !r.Guarantees() {
 			return fmt.Errorf("the admission of ticket %d has the promise %+v", ticket, p)
 		}
-		want.add(p, 1)
+		want += p.left
 	}
-	if want.all != r.promised.all || !maps.Equal(want.byNetwork, r.promised.byNetwork) {
+	if want != r.promised {
 		return fmt.Errorf("the promised places are counted as %v, recomputed %v", r.promised, want)
 	}
 	return nil

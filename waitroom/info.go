@@ -70,7 +70,7 @@ func (r *Room) Info(now int64) RoomInfo {
 		AdmittedMinute: r.admissions.count(now), GaveUpMinute: r.gaveUp.count(now),
 		Near: r.countNear(), GaveUpNear: r.gaveUpNear.count(now),
 	}
-	i.Promised = r.promised.all
+	i.Promised = r.promised
 	if r.cfg.Guarantee {
 		i.Covered = r.covered(now)
 		i.HeldByGuarantee = left != 0 && i.Covered == 0

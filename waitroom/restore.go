@@ -336,7 +336,7 @@ func (r *Room) readActiveExtras(f *frame.Reader, tickets []uint32) {
 			return
 		}
 		r.active.change(r.rooms.gen, ticket, func(a *active) { a.activeExtras = x })
-		r.promised.add(x.promise, 1)
+		r.promised += x.promise.left
 		empty = empty && x == activeExtras{}
 	}
 	if empty {

@@ -36,7 +36,7 @@ type Room struct {
 	deferred deferredTickets
 
 	entrantKey EntrantKey
-	promised   promisedPlaces // see guarantee.go
+	promised   uint32 // the sum of promise.left over all admissions
 
 	// For waiting lists, see party.go. Tickets that have ended stay so, and the search for live ones only moves forward.
 	front    [MaxNights][2]uint32 // by night: no ticket below the first number is live, and at most one below the second

@@ -86,7 +86,8 @@ func (o *Office) completeNights(now int64, r *moveRecord, paid *shard.CheckoutIn
 	for _, night := range c.all() {
 		o.seats.EndExpired(now, night.Event)
 	}
-	if r.EndedAt = now; !wanted || c.refuse(o, now, false, new(shard.Result)) != nil || !o.roomsAllowPaid(now, r, keptAside) {
+	r.EndedAt = now
+	if !wanted || c.refuse(o, now, false, new(shard.Result)) != nil || !o.roomsAllowPaid(now, r, keptAside) {
 		r.State = MoveNotNeeded
 		o.seats.CancelRecord(now, r.Event, paid.Booking)
 		return

@@ -7,7 +7,6 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/shard/network"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -69,11 +68,6 @@ func (s stock) Places(event uint32, now int64) (free, limit uint32) {
 // PlacesOf writes nothing, because followRoom has completed the index of holders.
 func (s stock) PlacesOf(event uint32, key *waitroom.EntrantKey, entrant [16]byte) uint32 {
 	return s.state.Event(event).SeatsByHash(entrantOf(*key), entrant)
-}
-
-func (s stock) Network(event uint32, m network.Mark) (held, share uint32) {
-	e := s.state.Event(event)
-	return e.HeldByNetwork(m.Network()), e.NetworkShare().For(m)
 }
 
 // NoteSpare gives the event's waiting list its turn.

@@ -29,14 +29,11 @@ func (e *Event) RefuseNetwork(t *Terms, more uint32) error {
 	if held == 0 || held <= e.buyerSeats[e.holderID(t.Holder)] {
 		return nil
 	}
-	if held+more > e.NetworkShare().For(t.Mark) && !e.isPromised(t.Holder, more) {
+	if held+more > e.NetworkShare().For(t.Mark) {
 		return network.ErrPlaces
 	}
 	return nil
 }
-
-// HeldByNetwork returns how many seats and places the guests of a network hold.
-func (e *Event) HeldByNetwork(id network.ID) uint32 { return e.networkSeats[uint64(id)] }
 
 // MarkHold gives a hold that the current command has granted without a mark the mark of its guest.
 func (e *Event) MarkHold(n uint32, m network.Mark) {

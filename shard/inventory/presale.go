@@ -82,7 +82,7 @@ func (e *Event) SaleOf(channel string, now int64) ChannelSale {
 	}
 	reach, begun := e.reachAt(now, no, true)
 	s := ChannelSale{OpensAt: p.From, ChangesAt: never, Over: e.SaleOver(now) || own.all == 0 && now >= min(e.onsale, orNever(p.Until))}
-	s.Left = begun && !s.Over && (own.free > 0 || !reach.Only && e.HasSeatsLeft())
+	s.Left = begun && !s.Over && (own.free > 0 || !reach.Only && e.hasUnpromised(now))
 	if now < p.From {
 		s.ChangesAt = p.From
 	} else if now < e.onsale {

@@ -72,13 +72,13 @@ func (e *Event) refusePromisedSeats(now int64, seats []uint32, t *Terms, out *Ou
 	return e.RefusePromised(now, t.Holder, e.generalAmong(seats, t.Channel), out)
 }
 
-// isPromised reports whether a holder's own promise covers so many places.
-func (e *Event) isPromised(holder []byte, places uint32) bool {
-	if e.room.Promises == nil {
-		return false
+// hasUnpromised reports whether a place on general sale is free, and promised to nobody.
+func (e *Event) hasUnpromised(now int64) bool {
+	if !e.Guarantees(now) {
+		return e.HasSeatsLeft()
 	}
-	_, own := e.room.Promises.Promised(holder)
-	return places <= own
+	all, _ := e.room.Promises.Promised(nil)
+	return e.FreePlaces() > all
 }
 
 // noteTaken tells the waiting room what a change of a holder's hold has made of the places that were free before it.

@@ -27,7 +27,7 @@ type GuaranteeHouse struct {
 	overridden bool                  // since the free places last covered all promises
 }
 
-// turn is an admission, with the places that it was promised and those that are left of them.
+// turn is an admission, with the most places that can be kept for it, and those that are.
 type turn struct {
 	ticket       uint32
 	places, left int
@@ -177,8 +177,9 @@ func (h *GuaranteeHouse) followAdmissions() error {
 		if spare < h.limit {
 			h.Seen["admitted to the last places"]++
 		}
-		places := min(spare, max(h.limit-int(h.placesOf(0, holder)), 0))
-		h.turns[holder] = &turn{ticket: n, places: places, left: places - offered[holder]}
+		has := int(h.placesOf(0, holder))
+		places := min(spare, max(h.limit-has, 0))
+		h.turns[holder] = &turn{ticket: n, places: min(places+has, h.limit), left: places - offered[holder]}
 		free -= offered[holder]
 	}
 	return nil
