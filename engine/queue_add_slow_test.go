@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/enginetest"
 )
 
 // TestAddedRoomAtALaggingNode: a node that has not heard of the room grants nothing without an admission, and refuses nothing with one.
@@ -70,4 +71,52 @@ func TestOwnAdmissionAtALaggingNode(t *testing.T) {
 	newEvent(t, other, "2099-05-02") // the call gets as far as it can meanwhile
 	resume()
 	call.Wait()
+}
+
+// TestAddedNightAtALaggingNode: the node knows the room, but not that a second night has got it too.
+func TestAddedNightAtALaggingNode(t *testing.T) {
+	t.Parallel()
+	ctx, nodes := t.Context(), openCluster(t, 1)
+	byInvitation := func(w *engine.WaitingRoom) { w.InvitedOnly = true }
+	first := enginetest.Hall(t, nodes[0], func(s *engine.EventSpec) {
+		s.Series = "tour"
+		s.WaitingRoom = waitingRoom(byInvitation)
+	})
+	second := enginetest.Hall(t, nodes[0], func(s *engine.EventSpec) {
+		s.Series = "tour"
+		s.ShowTime = "15:00"
+	})
+	invite(t, nodes[0], first, engine.Invitation{Code: "code-of-ada"}, engine.Invitation{Code: "code-of-bob"}, engine.Invitation{Code: "code-of-cyd"})
+	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Status()[1].State == "Follower" })
+	lagging, other := nodes[at], nodes[(at+1)%len(nodes)]
+	hold(t, lagging, second, "A-1")
+	roomOf(t, lagging, first)
+
+	resume := sync.OnceFunc(lagging.StallReplica(1))
+	defer resume()
+	must(other.ChangeEvent(ctx, addRoom(second, byInvitation)))(t)
+	forSecond := func(holder string) engine.JoinRequest {
+		return engine.JoinRequest{EventID: first, HolderID: holder, Nights: []string{second}, Invitation: "code-of-" + holder}
+	}
+	asking := forSecond("cyd")
+	asking.Request = &engine.SeatRequest{Quantity: 1}
+	ticket := joinWith(t, other, asking).Ticket
+	eventually(t, "the request is served", func() bool { return place(t, other, ticket).HoldID != "" })
+	offer := place(t, other, ticket).HoldID
+
+	var calls sync.WaitGroup
+	calls.Go(func() { wantIs(t, "a join for the night", errOf(lagging.Join(ctx, forSecond("ada"))), nil) })
+	calls.Go(func() {
+		_, err := lagging.JoinWaitlist(ctx, engine.WaitRequest{EventID: second, HolderID: "bob", Quantity: 1, Invitation: "code-of-bob"})
+		wantIs(t, "the waiting list accepts the invitation", err, engine.ErrSeatsLeft)
+	})
+	calls.Go(func() {
+		h, err := lagging.HoldByID(engine.WithCaller(ctx, engine.BuyerCaller("cyd")), offer)
+		if err != nil || h.HolderID != "cyd" {
+			t.Errorf("the offer belongs to %q: %v", h.HolderID, err)
+		}
+	})
+	newEvent(t, other, "2099-05-03") // the calls get as far as they can meanwhile
+	resume()
+	calls.Wait()
 }

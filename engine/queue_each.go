@@ -62,15 +62,14 @@ func (eng *Engine) QueuePlaces(ctx context.Context, tickets []string, answer fun
 
 // cachedRoom returns the waiting room of an event that everybody may see, or nil if the request might have to wait for more than its join.
 func (e *instance) cachedRoom(caller context.Context, r *JoinRequest) *catalog.Room {
-	if r.VisitorAddress.IsValid() {
+	if r.VisitorAddress.IsValid() || r.Email != "" {
 		return nil
 	}
-	if ref := e.catalog.Cached(r.EventID); ref != nil && !ref.Settings.Unpublished && !mayJoinChannel(ref, r) && r.Email == "" {
-		if e.confirmedAddress(caller, ref, r.HolderID) == "" {
-			return ref.Room.Load()
-		}
+	ref := e.catalog.Cached(r.EventID)
+	if ref == nil || ref.Settings.Unpublished || mayJoinChannel(ref, r) || e.confirmedAddress(caller, ref, r.HolderID) != "" {
+		return nil
 	}
-	return nil
+	return ref.Room.Load()
 }
 
 // byRoom groups a call's items by waiting room. A call has few rooms.

@@ -240,11 +240,10 @@ func (e *instance) nights(ctx context.Context, room *catalog.Room, ids []string)
 		if err != nil {
 			return none, err
 		}
-		if ref.Settings.WaitingRoom == nil {
-			return none, input.Invalid(field(), "%s has no waiting room", id)
-		}
-		other, err := e.events.Room(ctx, ref)
+		_, other, err := e.confirmedRoom(ctx, ref)
 		switch {
+		case errors.Is(err, ErrNoWaitingRoom):
+			return none, input.Invalid(field(), "%s has no waiting room", id)
 		case err != nil:
 			return none, err
 		case other.Group != room.Group || other.No != room.General:

@@ -143,18 +143,21 @@ func offeredBeforeChange(ctx context.Context, ref *catalog.Event, n uint32) bool
 // findHold is find for a hold. It accepts one that a waiting room has offered to the calling buyer, and reports whether it was such a
 // hold. One that has ended stays without its holder.
 func (e *instance) findHold(ctx context.Context, holdID string, invalid ...error) (ref *catalog.Event, n uint32, offered bool, err error) {
-	if ref, n, err = e.find(ctx, catalog.HoldID(holdID), invalid...); err != nil || ref.Settings.WaitingRoom == nil {
+	ref, n, err = e.find(ctx, catalog.HoldID(holdID), invalid...)
+	if err != nil {
 		return ref, n, false, err
 	}
 	caller := identityFrom(ctx)
 	if caller == nil || caller.Holder == "" || !caller.Reaches(ref.ID) { // another organizer may have a holder of the same name
 		return ref, n, false, nil
 	}
+	// The settings cannot rule out an offer: this replica may not know yet that a waiting room was added.
 	var pending inventory.HoldInfo
-	if err = txn.Confirm(ctx, ref, func(ref *catalog.Event) error {
-		return txn.Local(ctx, ref, func(v txn.View) error {
+	if err = txn.Confirm(ctx, ref, func(current *catalog.Event) error {
+		return txn.Local(ctx, current, func(v txn.View) error {
 			if h, ok := v.Inventory().Hold(n); ok && h.Pending() {
 				pending, _ = v.Inventory().HoldInfo(n)
+				ref = v.Event
 			} else if n > v.Inventory().LastHold() {
 				return ErrUnknownHold
 			}

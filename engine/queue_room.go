@@ -28,9 +28,16 @@ func (e *instance) eventRoom(ctx context.Context, eventID string) (*catalog.Even
 	if err != nil {
 		return nil, nil, err
 	}
-	// The room may have been added since this replica's last entry.
-	var room *catalog.Room
-	err = txn.Confirm(ctx, ref, func(current *catalog.Event) (err error) {
+	return e.confirmedRoom(ctx, ref)
+}
+
+// confirmedRoom returns an event's waiting room, even if that was added since this replica's last entry, and the event that has it.
+func (e *instance) confirmedRoom(ctx context.Context, ref *catalog.Event) (*catalog.Event, *catalog.Room, error) {
+	room := ref.Room.Load()
+	if room != nil {
+		return ref, room, nil
+	}
+	err := txn.Confirm(ctx, ref, func(current *catalog.Event) (err error) {
 		ref = current
 		room, err = e.events.Room(ctx, ref)
 		return err

@@ -318,6 +318,13 @@ func withoutBest(err error) error {
 // joinThroughRoom adds to cmd what the event's waiting room must know of the party, and returns the room. That is nil if there
 // is none, or if some node of the cluster is too old to apply its rules to waiting lists.
 func (e *instance) joinThroughRoom(ctx context.Context, ref *catalog.Event, r *WaitRequest, cmd *boxoffice.JoinWaitlist) (*catalog.Room, error) {
+	if ref.Settings.WaitingRoom == nil { // one may have been added since this replica's last entry
+		current, err := e.catalog.Current(ctx, ref)
+		if err != nil {
+			return nil, err
+		}
+		ref = current
+	}
 	if ref.Settings.WaitingRoom == nil || !e.replicas.Supports(raftfsm.Version16) {
 		return nil, nil
 	}

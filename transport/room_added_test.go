@@ -39,3 +39,31 @@ func TestStandaloneRoomAdmitsOneBrowser(t *testing.T) {
 	verify("phone").fails(403, "admission_in_use")
 	verify("laptop").is(200)
 }
+
+func TestRoomOfASeriesKeepsToTheScopeOfAKey(t *testing.T) {
+	t.Parallel()
+	h := newServer(t)
+	first := "/v1/events/" + h.event("2080-06-01", `,"series":"tour"`)
+	h.event("2080-06-02", `,"series":"tour"`)
+	away := h.post("/v1/events", `{"venue_id":"arena","event_date":"2080-06-03","chart_id":"hall","series":"tour"}`).is(201).location()
+	admin := h.keyOf(access.Admin)
+	hall := h.keyOf(access.Shop, "hall")
+
+	const add = `{"waiting_room":{"max_active":2,"new_per_minute":600,"per_holder":4}}`
+	h.patch(first, add, hall).fails(403, "forbidden")
+	addAtHall := func() {
+		h.patch(first+"/series", add, hall, "Idempotency-Key: rush").is(200).fields(fields{"items.0.status": "applied", "items.1.status": "applied"})
+	}
+	addAtHall()
+	addAtHall()
+	h.get(first+"/room", admin).is(200).count("events", 2)
+	h.get(away+"/room", admin).fails(404, "no_waiting_room")
+
+	// Once the other venue shares the room, only a key for both can change it. A late retry changes nothing.
+	h.patch(away, add, admin).is(200)
+	const shorten = `{"waiting_room":{"session_seconds":60}}`
+	h.patch(first+"/series", shorten, hall).is(200).field("items.0.status", "rejected")
+	h.patch(first+"/series", shorten, admin).is(200).field("items.2.status", "applied")
+	addAtHall()
+	h.get(first+"/room", admin).is(200).count("events", 3).field("session_seconds", 60)
+}
