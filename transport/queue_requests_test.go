@@ -43,7 +43,8 @@ func TestARequestChangesUntilItsTurn(t *testing.T) {
 		h.get(event + "/room/demand?consistency=linearizable").is(200).fields(fields{"people": 2, "tickets": 4, "items.1.event_id": id, "items.1.category": "grey"})
 		time.Sleep(2 * time.Second)
 		h.get(event + "/room/progress").is(200).fields(fields{"requested": "[1 3 2 4]", "nights.0.stock.left": 20,
-			"nights.0.stock.categories": "[map[left:10 name:gold plus_tax:true price:1000 ticket_type:child] map[left:10 max_price:3000 name:grey plus_tax:true price:2000]]"})
+			"nights.0.stock.categories": "[map[later_price:5000 left:10 name:gold plus_tax:true price:1000 ticket_type:child type_left:1] " +
+				"map[left:10 max_price:3000 name:grey plus_tax:true price:2000]]"})
 
 		const children = `{"quantity":2,"apart":true,"categories":["gold"],"ticket_types":{"child":2}}`
 		h.put(request, children, "Idempotency-Key: b").is(200)

@@ -8,16 +8,31 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/core/pace"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/outcome"
+	"github.com/usherhq/usher/shard/apikey"
 )
 
 // This file takes a shop's health reports to the leader of the room's group, which keeps them in memory until its pacer runs.
 
 // healthReport is a report on its way to the leader.
 type healthReport struct {
-	Room uint32 `json:"room"`
+	Room uint32    `json:"room"`
+	Key  apikey.ID `json:"key"` // the reporter's; 0: none
 	pace.Counts
+}
+
+// healthReceipt is the leader's response to a healthReport.
+type healthReceipt struct {
+	Revoked bool `json:"revoked"`
+}
+
+func (r healthReceipt) err() error {
+	if r.Revoked {
+		return replicas.NotApplied(apikey.ErrRevoked)
+	}
+	return nil
 }
 
 // reported is the sum of a room's reports.
@@ -32,7 +47,11 @@ type healthInbox struct {
 	groups map[int]map[uint32]reported // by group and general room
 }
 
-func (b *healthInbox) add(leader *raftfsm.Group, r healthReport) {
+// add stores a report unless its key is revoked. The log checks that for other writes, because the reporter's node may lag.
+func (b *healthInbox) add(leader *raftfsm.Group, r healthReport) healthReceipt {
+	if leader.HasRevocation(&apikey.Revoke{Key: r.Key}) {
+		return healthReceipt{Revoked: true}
+	}
 	now := time.UnixMilli(leader.Now())
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -42,6 +61,7 @@ func (b *healthInbox) add(leader *raftfsm.Group, r healthReport) {
 		b.groups[leader.No()] = rooms
 	}
 	rooms[r.Room] = reported{rooms[r.Room].counts.Plus(r.Counts), now}
+	return healthReceipt{}
 }
 
 func (b *healthInbox) take(group int) map[uint32]reported {
@@ -60,8 +80,7 @@ func (q *Queues) ReceiveHealth() {
 			if err := json.Unmarshal(raw, &report); err != nil {
 				return nil, err
 			}
-			q.health.add(n.Group(group), report)
-			return nil, nil
+			return q.health.add(n.Group(group), report), nil
 		})
 	}
 }
@@ -69,15 +88,15 @@ func (q *Queues) ReceiveHealth() {
 // ReportHealth sends a shop's report to the leader. It does not retry, because a late or doubled report would distort the shop's
 // request rate.
 func (r *Room) ReportHealth(ctx context.Context, counts pace.Counts) error {
-	report := healthReport{r.General, counts}
+	report := healthReport{Room: r.General, Key: r.q.Replicas.APIKey(ctx), Counts: counts}
 	if leader := r.q.Replicas.Leader(r.Group); leader != nil {
-		r.q.health.add(leader, report)
-		return nil
+		return r.q.health.add(leader, report).err()
 	}
 	ctx, cancel := context.WithTimeout(ctx, paceWait)
 	defer cancel()
-	if err := r.q.Replicas.Node().AskLeader(ctx, raftfsm.TopicShopHealth, r.Group, report, nil); err != nil {
+	var receipt healthReceipt
+	if err := r.q.Replicas.Node().AskLeader(ctx, raftfsm.TopicShopHealth, r.Group, report, &receipt); err != nil {
 		return &outcome.Error{Outcome: outcome.Unknown, Err: fmt.Errorf("%w: the leader has not confirmed the report: %v", outcome.ErrNoQuorum, err)}
 	}
-	return nil
+	return receipt.err()
 }
