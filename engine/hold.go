@@ -135,7 +135,9 @@ func (c *claim) rejectUnprepared(ctx context.Context, r *HoldRequest, cause erro
 // reject ends a claim that this node has rejected without the log: with the earlier hold if its idempotency key was granted one,
 // else with cause. It may return errCaughtUp.
 func (c *claim) reject(ctx context.Context, cause error, h *Hold) error {
-	if !c.confirmed && c.e.replicas.MayBeBehind(ctx, cause) {
+	// A replica that has an event's waiting room also has every hold that was granted without it.
+	upToDate := c.confirmed || len(c.parts) == 1 && errors.Is(cause, ErrAdmissionRequired)
+	if !upToDate && c.e.replicas.MayBeBehind(ctx, cause) {
 		// An admission is not checked again, since Config.Admission may accept a token only once.
 		if err := c.catchUp(ctx); err != errCaughtUp || c.stage != claimNotAdmitted {
 			return err
