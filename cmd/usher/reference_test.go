@@ -211,7 +211,7 @@ var (
 	figureNamed = regexp.MustCompile(`\busher_[a-z0-9_]+[a-z0-9](?:\{[^}]*\})?`)
 	labelNamed  = regexp.MustCompile(`([a-z_]+)(?:(?:!=|[=!]~?)"[^"]*")?`)
 	// noFigures look like metrics, but are names in the data of shops and other services.
-	noFigures = []string{"usher_charge", "usher_seen_to", "usher_token", "usher_ticket", "usher_bookings", "usher_place"}
+	noFigures = []string{"usher_charge", "usher_seen_to", "usher_token", "usher_ticket", "usher_bookings", "usher_place", "usher_visitor", "usher_pass"}
 )
 
 // figure returns the name and the labels in a mention. The series of a histogram count as the histogram.
