@@ -117,7 +117,7 @@ func TestCancelIsRetried(t *testing.T) {
 }
 
 // TestRefusedRefundIsOneAlarm: a refused refund is retried until it succeeds and raises one alarm, although
-// each refusal has another text.
+// each refusal has another text. A third refusal would begin the slow retries, for which CancelBooking does not wait.
 func TestRefusedRefundIsOneAlarm(t *testing.T) {
 	t.Parallel()
 	p, reg := newProvider(), prometheus.NewRegistry()
@@ -126,7 +126,7 @@ func TestRefusedRefundIsOneAlarm(t *testing.T) {
 	b := book(t, e, h)
 	awaitMoney(t, e, b.BookingID, engine.PaymentCaptured)
 	p.refund = func(ctx context.Context, c payment.Call) (payment.Payment, error) {
-		if n := p.count("refund"); n < 4 {
+		if n := p.count("refund"); n < 3 {
 			return payment.Payment{}, fmt.Errorf("%w: no balance (request req_%d)", payment.ErrRejected, n)
 		}
 		return p.Sandbox.Refund(ctx, c)
@@ -134,7 +134,7 @@ func TestRefusedRefundIsOneAlarm(t *testing.T) {
 	if got, err := e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID}); err != nil || got.PaymentStatus != engine.PaymentRefunded {
 		t.Fatalf("%+v, %v; provider was told %v", got, err, p.callList())
 	}
-	if n := metric(t, reg, "usher_checkout_alarms_total", ""); n != 1 || p.count("refund") != 4 {
+	if n := metric(t, reg, "usher_checkout_alarms_total", ""); n != 1 || p.count("refund") != 3 {
 		t.Errorf("%v alarms, provider was told %v", n, p.callList())
 	}
 }

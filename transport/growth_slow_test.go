@@ -48,11 +48,10 @@ func TestEveryCallPaysForItsCost(t *testing.T) {
 	for i, sizes := range [][2]int{{1, 1}, {growthFactor, 1}, {1, growthFactor}} {
 		t.Run(fmt.Sprintf("own=%d,other=%d", sizes[0], sizes[1]), func(t *testing.T) { worlds[i] = newGrowthWorld(t, sizes[0], sizes[1]).costs() })
 	}
+	var table strings.Builder
 	for _, call := range slices.Sorted(maps.Keys(worlds[0])) {
 		small, large, beside := worlds[0][call], worlds[1][call], worlds[2][call]
-		if testing.Verbose() {
-			t.Logf("%6d %6d %6d KiB, %5d unpaid, %5d charged, %5d sent: %s", small.allocated>>10, large.allocated>>10, beside.allocated>>10, large.unpaid>>10, large.charged>>10, large.sent>>10, call)
-		}
+		fmt.Fprintf(&table, "\n%6d %6d %6d KiB, %5d unpaid, %5d charged, %5d sent: %s", small.allocated>>10, large.allocated>>10, beside.allocated>>10, large.unpaid>>10, large.charged>>10, large.sent>>10, call)
 		atMost := func(got, limit int, what string) {
 			if got > limit {
 				t.Errorf("%s %s: %d KiB, want at most %d", call, what, got>>10, limit>>10)
@@ -78,6 +77,9 @@ func TestEveryCallPaysForItsCost(t *testing.T) {
 		if !small.ofAdmin { // a public list has the events of all
 			atMost(beside.allocated, withNoise(small.allocated)+perCharged*max(beside.sent-small.sent, 0), "grows with another organizer's data")
 		}
+	}
+	if testing.Verbose() {
+		t.Log(table.String()) // after the errors, because a report leaves out the middle of a long output
 	}
 }
 

@@ -50,5 +50,23 @@ func TestOnlyStaffOverrideAGuarantee(t *testing.T) {
 		needsOverride(h.post, event+"/seats", `"action":"block","seat_ids":["s3"]`)
 		needsOverride(h.patch, event, `"channels":{"fans":{"key":"fan-club-key","seat_ids":["s4"]}}`)
 		needsOverride(h.post, "/v1/bookings/import", `"items":[{"event_id":"`+id+`","seat_ids":["s5"],"order_reference":"17"}]`)
+		h.putChart("smaller", hallChart(19))
+		needsOverride(h.post, event+"/chart", `"chart_id":"smaller"`)
+
+		const file, asCSV = "order_reference,seat_id\n18,s6\n", "Content-Type: text/csv"
+		h.post("/v1/bookings/import-file?event_id="+id, file, asCSV).has("places_promised")
+		h.post("/v1/bookings/import-file?override=true&event_id="+id, file, asCSV).has("overridden")
 	})
+}
+
+func TestLimitOfATourSaysThatItCountsAllNights(t *testing.T) {
+	t.Parallel()
+	h := newServer(t)
+	const series, room = `,"series":"tour"`, `{"max_active":10,"new_per_minute":6000,"per_holder":4}`
+	friday, path := h.roomEvent("2030-06-07", series, room)
+	saturday, _ := h.roomEvent("2030-06-08", series, room)
+	token := "Admission-Token: " + h.post(path+"/queue", `{"holder_id":"ada"}`).is(201).str("admission_token")
+	h.claim(friday, "ada", `"seat_ids":["s0","s1","s2"]`, token).is(201)
+	h.claim(saturday, "ada", `"seat_ids":["s0","s1"]`, token).fails(409, "limit_exceeded").fields(fields{"all_nights": true, "limit": 4, "has": 3})
+	h.claim(saturday, "ada", `"seat_ids":["s0"]`, token).is(201)
 }

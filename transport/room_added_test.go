@@ -28,12 +28,13 @@ func TestStandaloneRoomAdmitsOneBrowser(t *testing.T) {
 	t.Parallel()
 	h := newServer(t)
 	event := h.unchecked().post("/v1/events", `{"venue_id":"kicks","event_date":"2030-03-01","waiting_room":{"standalone":true}}`).is(201).str("event_id")
+	h.get("/v1/events/" + event).fields(fields{"waiting_room.standalone": true, "waiting_room.max_active": 500, "offsale_at": nil})
 	shop := h.keyOf(access.Admin)
 	visitor := "Authorization: Bearer " + h.post("/v1/guests", `{"event_id":"`+event+`"}`, noKey).is(201).str("token")
 	token := h.post("/v1/events/"+event+"/queue", `{}`, visitor).is(201).str("admission_token")
 
 	verify := func(session string) reply {
-		return h.post("/v1/admissions", fmt.Sprintf(`{"event_id":%q,"admission_token":%q,"session":%q}`, event, token, session), shop)
+		return h.post("/v1/admissions", fmt.Sprintf(`{"event_id":%q,"admission_token":%q,"session":%q,"idle_seconds":60}`, event, token, session), shop)
 	}
 	verify("laptop").is(200).field("session_started", true)
 	verify("phone").fails(403, "admission_in_use")
