@@ -51,6 +51,16 @@ func (l *roomLine) report(ctx context.Context, maxAge time.Duration) (queue.Repo
 // stockOf returns what an event has for the line of a channel ("": the general one), with the prices of a time in unix ms; nil: it
 // sells nothing to that line.
 func stockOf(ctx context.Context, ref *catalog.Event, channel string, at int64) (*progress.Stock, error) {
+	categories := []progress.Category{}
+	stock, err := scanStock(ctx, ref, channel, at, func(c progress.Category) { categories = append(categories, c) })
+	if stock != nil {
+		stock.Categories = categories
+	}
+	return stock, err
+}
+
+// scanStock is stockOf for a caller that does not keep the categories. It passes each to visit, and leaves them out of the result.
+func scanStock(ctx context.Context, ref *catalog.Event, channel string, at int64, visit func(progress.Category)) (*progress.Stock, error) {
 	if ref.Offsale != 0 && at >= ref.Offsale { // it may be archived
 		return nil, nil
 	}
@@ -72,7 +82,7 @@ func stockOf(ctx context.Context, ref *catalog.Event, channel string, at int64) 
 			preselected = append(preselected, name)
 		}
 	}
-	stock := &progress.Stock{Currency: ref.Prices.Currency, Categories: []progress.Category{}}
+	stock := &progress.Stock{Currency: ref.Prices.Currency}
 	free := make([]settings.FreePlaces, len(pools)) // of one category after the other
 	for i, c := range ref.Chart.Chart().Categories {
 		left := 0
@@ -86,7 +96,7 @@ func stockOf(ctx context.Context, ref *catalog.Event, channel string, at int64) 
 			category := priced(preselected)
 			category.Left = left
 			addLaterPrices(&category, preselected, types, priced)
-			stock.Categories = append(stock.Categories, category)
+			visit(category)
 		}
 	}
 	return stock, nil

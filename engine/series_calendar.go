@@ -12,6 +12,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/localtime"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/progress"
 )
 
 // CalendarQuery selects a page of the events of a series.
@@ -152,14 +153,15 @@ func (e *instance) calendarEntry(ctx context.Context, n datedNight) (CalendarEnt
 	} else if c.Left == 0 {
 		c.Status = CalendarSoldOut
 	}
-	stock, err := stockOf(ctx, ref, "", max(now, onsale))
-	if stock == nil || stock.Currency == "" {
-		return c, err
-	}
-	for _, category := range stock.Categories {
-		if category.Left > 0 && (c.Price == nil || category.Price < c.Price.Amount) {
-			c.Price, c.PlusTax = &Money{Amount: category.Price, Currency: stock.Currency}, category.PlusTax
+	var cheapest progress.Category
+	stock, err := scanStock(ctx, ref, "", max(now, onsale), func(category progress.Category) {
+		if category.Left > 0 && (cheapest.Left == 0 || category.Price < cheapest.Price) {
+			cheapest = category
 		}
+	})
+	if stock != nil && stock.Currency != "" && cheapest.Left > 0 {
+		c.Price = &Money{Amount: cheapest.Price, Currency: stock.Currency}
+		c.PlusTax = cheapest.PlusTax
 	}
-	return c, nil
+	return c, err
 }
