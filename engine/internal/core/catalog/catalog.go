@@ -188,6 +188,10 @@ func (c *Catalog) loadPlaced(ctx context.Context, id string) (*Event, error) {
 		} else if err != nil {
 			return nil, err
 		}
+		// The commits have given up the call's turn, and loading takes work for each seat.
+		if err := replicas.Resume(ctx); err != nil {
+			return nil, err
+		}
 	}
 	return c.load(ctx, p)
 }
