@@ -61,5 +61,5 @@ function visitTo(json: Api['Chart'], onChoice: (chosen: Chosen[]) => void, signa
   };
   const live = { state: 'idle', focus: () => {}, onState: () => () => {} };
   const on = (topic: string, listener: () => void) => topics.addEventListener(topic, listener, { signal });
-  return { chart, seats, words, event, checkout, live, signal, on, link: 'live', covered: 0, visitor: { mayBuy: true }, has: () => true, announce: () => {}, openSale: async () => true } as unknown as Visit;
+  return { chart, seats, words, event, checkout, live, signal, on, link: 'live', covered: 0, visitor: { mayBuy: true }, has: () => true, announce: () => {}, whenOpen: Promise.resolve(true), openSale: async () => true } as unknown as Visit;
 }
