@@ -46,9 +46,10 @@ func (e *instance) confirmedAddress(ctx context.Context, ref *catalog.Event, hol
 
 type announcedAdmission struct {
 	QueueAdmission
-	ticket string
-	hold   uint32 // 0: none
-	mark   network.Mark
+	ticket     string
+	hold       uint32 // 0: none
+	guaranteed uint32
+	mark       network.Mark
 }
 
 // announced returns the admission that an entry of the feed is about, as this replica has it. It returns nil if the admission has
@@ -73,7 +74,7 @@ func (e *instance) announced(ctx context.Context, ref *catalog.Event, about uint
 	if err != nil {
 		return nil, err
 	}
-	a := &announcedAdmission{ticket: room.TicketID(pass.Ticket), hold: t.Offer.Hold, mark: t.Mark, QueueAdmission: QueueAdmission{
+	a := &announcedAdmission{ticket: room.TicketID(pass.Ticket), hold: t.Offer.Hold, guaranteed: t.Guaranteed, mark: t.Mark, QueueAdmission: QueueAdmission{
 		EventID: ref.ID, HolderID: contact.Holder, Email: contact.Email, Language: contact.Language,
 		Channel: room.Channel, NoHold: noHoldReasons[t.Offer.Miss], TypesDropped: t.Offer.TypesLost, ExpiresAt: unixMilli(t.Deadline),
 	}}
@@ -109,6 +110,7 @@ func (e *instance) mailTurn(ctx context.Context, ref *catalog.Event, about uint3
 		return nil, err
 	}
 	m.To, m.Language, m.NoHoldReason, m.ExpiresAt = a.Email, a.Language, string(a.NoHold), a.ExpiresAt
+	m.Guaranteed = int(a.guaranteed)
 	if a.hold != 0 {
 		err = addHeldPlaces(ctx, m, ref, a)
 	}

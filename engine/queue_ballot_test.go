@@ -88,6 +88,17 @@ func TestBallotMailsTurns(t *testing.T) {
 	dead("after the admission", sent[3].Link)
 }
 
+func TestBallotMailsWhatIsGuaranteed(t *testing.T) {
+	r := newMailroom(t)
+	event := r.ballot(10, func(s *engine.EventSpec) { s.WaitingRoom.Guarantee, s.WaitingRoom.PerHolder = true, 2 })
+	r.enterBallot(event, "ada", engine.JoinRequest{})
+	r.want()
+	r.drawBallot()
+	if m := r.want("ada queue_admitted 0")[0]; m.Guaranteed != 2 {
+		t.Errorf("the mail guarantees %d places, want 2", m.Guaranteed)
+	}
+}
+
 func TestBallotDeadlineIsWithinTheSale(t *testing.T) {
 	r := newMailroom(t)
 	presaleEnd, saleEnd := onsaleIn(r.clock, 71*time.Hour+30*time.Minute).Truncate(time.Second), onsaleIn(r.clock, 80*time.Hour).Truncate(time.Second)

@@ -85,6 +85,7 @@ type Message struct {
 	Amount *payment.Money
 	// NoHoldReason is the engine.NoHoldReason of an admission for whose request nothing fitted.
 	NoHoldReason string
+	Guaranteed   int     // how many places the waiting room keeps for an admitted buyer, without a hold
 	Package      Package // of a renewal
 	Missed       int     // how many of last season's places a renewal could not hold
 }

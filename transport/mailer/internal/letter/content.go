@@ -135,7 +135,11 @@ func (w *writer) turn() {
 		return
 	}
 	why := map[string]string{"no_seats": w.t.NoSeats, "too_expensive": w.t.TooExpensive, "limit": w.t.OverLimit, "not_on_sale": w.t.NotOnSale}
-	w.begin(w.t.Turn, eventName(m.Event), strings.TrimSpace(why[m.NoHoldReason]+" "+w.t.TurnChoose))
+	choose := w.t.TurnChoose
+	if m.Guaranteed > 0 {
+		choose = w.fill(w.t.TurnKept, strconv.Itoa(m.Guaranteed))
+	}
+	w.begin(w.t.Turn, eventName(m.Event), strings.TrimSpace(why[m.NoHoldReason]+" "+choose))
 	w.Notices, w.Events = []string{w.fill(w.t.TurnEnds, w.deadline())}, []eventCard{w.event(m.Event)}
 	w.leadBack(w.t.Choose, w.t.TurnInShop)
 }

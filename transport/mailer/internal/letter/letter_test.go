@@ -144,3 +144,13 @@ func TestTurnWithoutAHoldSaysWhy(t *testing.T) {
 		}
 	}
 }
+
+func TestTurnUnderAGuaranteeSaysWhatIsKept(t *testing.T) {
+	l, err := Write(&mail.Message{Kind: mail.QueueAdmitted, Event: new(mail.Event), Guaranteed: 4}, Site{}, time.Now())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if text := unlimitedLine(l.Text); !strings.Contains(text, "We keep 4 for you") || strings.Contains(text, "None are held") {
+		t.Error(text)
+	}
+}

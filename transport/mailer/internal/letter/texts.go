@@ -27,7 +27,7 @@ type texts struct {
 	Net, TaxBase, NoInvoice                                                                         string
 
 	Offer, OfferIntro, OfferEnds, OfferInShop, TypesDropped, Quantity, BookNow string
-	Turn, TurnHeld, TurnChoose, TurnEnds, TurnInShop, Choose, Total            string
+	Turn, TurnHeld, TurnChoose, TurnKept, TurnEnds, TurnInShop, Choose, Total  string
 	NoSeats, TooExpensive, OverLimit, NotOnSale                                string
 	Pass, PassIntro, OnPass, NightsIntro, OthersStay, Exchanged, Resold        string
 	FirstDate, Renew, RenewIntro, RenewEnds, RenewMissed, RenewTypes, RenewNow string

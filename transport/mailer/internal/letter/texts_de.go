@@ -79,6 +79,7 @@ var german = texts{
 	Turn:         "Sie sind an der Reihe",
 	TurnHeld:     "Wir haben Tickets für Sie reserviert, die zu Ihrem Wunsch passen. Sie müssen sie nicht kaufen.",
 	TurnChoose:   "Sie können jetzt aus den verbliebenen Tickets wählen. Für Sie ist nichts reserviert.",
+	TurnKept:     "Sie können jetzt Tickets wählen. Solange Sie an der Reihe sind, halten wir %s für Sie zurück, aber keine bestimmten oder benachbarten Plätze.",
 	TurnEnds:     "Beginnen Sie bis %s. Sobald Sie begonnen haben, ist die Zeit zum Buchen begrenzt.",
 	TurnInShop:   "Buchen Sie dort, wo Sie sich in die Warteschlange eingereiht haben.",
 	Choose:       "Tickets wählen",

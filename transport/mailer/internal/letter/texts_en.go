@@ -78,6 +78,7 @@ var english = texts{
 	Turn:         "It is your turn",
 	TurnHeld:     "We are holding tickets that fit your request. You do not have to buy them.",
 	TurnChoose:   "You can now choose from the tickets that are left. None are held for you.",
+	TurnKept:     "You can now choose your tickets. We keep %s for you during your turn, but do not promise which seats or that they are side by side.",
 	TurnEnds:     "Start by %s. Once you have started, your time to book is limited.",
 	TurnInShop:   "To book, go back to where you joined the queue.",
 	Choose:       "Choose tickets",

@@ -79,6 +79,7 @@ var spanish = texts{
 	Turn:         "Es su turno",
 	TurnHeld:     "Le hemos reservado entradas que se ajustan a su solicitud. No tiene obligación de comprarlas.",
 	TurnChoose:   "Ya puede elegir entre las entradas que quedan. No tiene ninguna reservada.",
+	TurnKept:     "Ya puede elegir sus entradas. Le garantizamos %s durante su turno, pero no asientos concretos ni contiguos.",
 	TurnEnds:     "Empiece antes del %s. Cuando empiece, tendrá un tiempo limitado para comprar.",
 	TurnInShop:   "Para comprar, vuelva al sitio donde se unió a la cola.",
 	Choose:       "Elegir entradas",

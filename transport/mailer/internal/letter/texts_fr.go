@@ -79,6 +79,7 @@ var french = texts{
 	Turn:         "C’est votre tour",
 	TurnHeld:     "Des billets correspondant à votre demande vous sont réservés, sans obligation d’achat.",
 	TurnChoose:   "Vous pouvez maintenant choisir parmi les billets restants. Aucun ne vous est réservé.",
+	TurnKept:     "Vous pouvez maintenant choisir vos billets. Nous vous en garantissons %s pendant votre tour, mais pas des places précises ni côte à côte.",
 	TurnEnds:     "Commencez avant le %s. Une fois que vous aurez commencé, le temps pour commander sera limité.",
 	TurnInShop:   "Pour commander, retournez là où vous avez rejoint la file d’attente.",
 	Choose:       "Choisir des billets",
