@@ -48,7 +48,7 @@ test('staff are asked before they sell or block promised places', async (t) => {
   await person.sees('68 tickets per buyer in this queue');
   for (const holder_id of ['ada', 'bob', 'cy']) await server.call('POST', `/v1/events/${event_id}/queue`, { holder_id });
   await person.follow('On-sale');
-  await person.sees('Limited by the guarantee');
+  await person.sees('Limited by the guarantee: 136 promised');
 
   await person.follow('Map');
   await person.fill({ 'Places to select in Pit': 10 });
@@ -91,6 +91,7 @@ test('an event without seats breaks no screen', async (t) => {
   await person.inspect('standalone-overview');
   await person.follow('On-sale');
   await person.sees('Limited by the people inside');
+  await person.page.locator('.onsale-plot canvas').first().waitFor();
   await person.inspectAlsoNarrow('standalone-onsale');
   await person.fill({ View: 'Networks' });
   await person.inspect('standalone-networks');

@@ -40,7 +40,7 @@ function AddRoomDialog(props: DialogProps) {
   return (
     <Dialog title={t('Add a waiting room')} onClose={onClose}>
       <Form submit={t('Add now')} onSubmit={(attempt) => saveRoom(props, room, attempt, t('The waiting room is added.'))} onCancel={onClose}>
-        <p>{t('New buyers queue from now on. Those with tickets in their basket can still pay. A waiting room cannot be removed, but nobody waits while it has space.')}</p>
+        <p>{t('New buyers queue from now on. Those who already hold seats can still pay. A waiting room cannot be removed, but nobody waits while it is below its limits.')}</p>
         {!event.guest_checkout && <Notice>{t('If your own shop reserves the seats, it must be able to send its buyers through the queue.')}</Notice>}
         {event.series && <CheckField label={t('One queue for all dates of the series')} value={shared} onChange={(on) => set({ scope: on ? 'series' : 'event', guarantee: undefined })} />}
         <RoomLimitFields {...{ room, set }} />

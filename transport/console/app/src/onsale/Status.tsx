@@ -21,17 +21,17 @@ export function Status({ event, sale: { room, server_time }, stage, outdated }: 
       {outdated ? <Badge tone="bad">{t('Out of date')}</Badge> : <Badge tone="good"><i class="onsale-dot" aria-hidden />{t('Live')}</Badge>}
       <strong data-halted={room?.state === 'paused' || room?.state === 'closed' || undefined}>{headline}</strong>
       <span class="muted">{detail}</span>
-      {room?.limited_by && !isOver(stage) && <LimitedBy cause={room.limited_by} />}
+      {room?.limited_by && !isOver(stage) && <LimitedBy cause={room.limited_by} promised={room.promised} />}
       {room && room.events.length > 1 && <Badge tone="info">{plural('One queue for {n} date', 'One queue for {n} dates', room.events.length)}</Badge>}
     </p>
   );
 }
 
-function LimitedBy({ cause }: { cause: NonNullable<Api['Room']['limited_by']> }) {
+function LimitedBy({ cause, promised = 0 }: { cause: NonNullable<Api['Room']['limited_by']>; promised?: number }) {
   const words = {
     max_active: t('Limited by the people inside'),
     new_per_minute: t('Limited by admissions per minute'),
-    guarantee: t('Limited by the guarantee'),
+    guarantee: t('Limited by the guarantee: {n} promised', { n: promised }),
     ramp_up: t('Speeding up'),
     usher: t('Limited by this server'),
     payments: t('Limited by slow payments'),
