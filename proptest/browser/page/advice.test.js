@@ -36,13 +36,19 @@ for (const [name, device] of Object.entries(DEVICES)) {
     const first = await night.call('POST', '/queue', { holder_id: 'first' });
     const ada = await visit(t, night, device);
     await ada.press('join');
-    await ada.reads('.queue-facts', /kept for other buyers/);
+    await ada.reads('.queue-facts', /kept for earlier buyers\. The queue moves when they finish, if any are left/);
     await ada.reads('.terms', /tickets are kept for you\. We promise their number, not which seats/);
     await venue.call('DELETE', `/v1/queue/${first.ticket}`);
     await ada.sees(ada.page.locator('.guarantee'), /^10 tickets are kept for you/);
     await ada.fits(`guarantee-${name}`);
   });
 }
+
+test('a queue that keeps the order of arrival promises no draw', async (t) => {
+  const ada = await visit(t, await sale({ onsale_at: soon(), waiting_room: { ...OPEN_ROOM, lobby: false } }));
+  await ada.reads('#queue', /until sales open.*one after the other/);
+  assert.doesNotMatch(await ada.page.textContent('#queue'), /lobby|by lot|same chance/);
+});
 
 test('a confirmed address is mailed at a long turn, also for a place from before the confirmation', async (t) => {
   const ballot = { onsale_at: soon(), waiting_room: { ...OPEN_ROOM, first_use_seconds: 900 } };
@@ -79,7 +85,7 @@ test('the page offers no more than a tour’s limit, and explains it', async (t)
   const saturday = await sale(tour);
   const ada = await visit(t, friday);
   ada.expected.push(/status of 409/);
-  await ada.reads('.terms', 'One person may have 3 for all dates together.');
+  await ada.reads('.terms', 'The ticket limit per person is 3 for all dates together.');
   await ada.passQueue();
   await ada.reads('#basket', /up to 3 seats/);
   await ada.hold('A-1', 'A-2');

@@ -40,7 +40,7 @@ for (const [name, device] of Object.entries({ phone: phone(390, 780), laptop: { 
     const ada = await ProbingBuyer.start(t, device);
     await ada.page.goto(`${venue.server.base}/?event=${room.id}`);
     await ada.sees(ada.page.locator('.position strong'), /^1$/);
-    await ada.sees(ada.page.locator('.turn-advice'), /Stay on this page.*2 minutes to begin/);
+    await ada.sees(ada.page.locator('.turn-advice'), /Keep this page in view.*2 minutes to begin/);
     await ada.sees(ada.page.locator('h1'), /^Sole Mates$/);
     await ada.sees(ada.page.locator('.logo'));
     assert.doesNotMatch(await ada.page.locator('body').ariaSnapshot() + await ada.page.title(), /seat|ticket|event|left|2039|Usher/i);

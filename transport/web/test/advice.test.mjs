@@ -18,7 +18,7 @@ function advice(first_use_seconds, place, more) {
 test('the lobby says when to be there, with the day unless it is today', () => {
   assert.equal(advice(120, { opens_at: localTime(1, 18, 48), request: {} }), 'Be here by 18:48. When it is your turn, you have 2 minutes to begin.');
   assert.equal(advice(120, { opens_at: localTime(2, 18, 48) }), 'Be here by 2 May, 18:48. When it is your turn, you have 2 minutes to choose and hold your seats.');
-  assert.match(advice(120, { opens_at: localTime(1, 11, 0) }), /^Stay on this page\./);
+  assert.match(advice(120, { opens_at: localTime(1, 11, 0) }), /^Keep this page in view\./);
 });
 
 test('the length of a turn is never overstated', () => {
@@ -29,7 +29,7 @@ test('the length of a turn is never overstated', () => {
 
 test('mail is promised only if it is sent, and replaces the page only for a long turn', () => {
   assert.match(advice(86_400, { has_email: true }, { mails: true }), /^When it is your turn.*We write/);
-  assert.match(advice(301, { has_email: true }, { mails: true }), /^Stay on this page.*We write/);
+  assert.match(advice(301, { has_email: true }, { mails: true }), /^Keep this page in view.*We write/);
   assert.match(advice(86_400, { has_email: true }, { mails: false }), /^Check this page regularly(?!.*We write)/);
   assert.match(advice(86_400, {}, { mails: true }), /^Check this page regularly(?!.*We write)/);
 });

@@ -255,7 +255,7 @@ export class QueueView {
     const { queue: { state, place }, words } = this;
     const hint = (...keys) => h('p.hint', {}, words.sentences(...keys.map((key) => words.text(key))));
     if (state === 'none' && (this.#arriving || this.room.joinsAtShop || this.over())) return [];
-    if (state === 'none') return [h('p.hint', {}, words.sentences(words.text(this.#early() ? 'queue.hint.before' : 'queue.hint.open'), turnAdvice(this.room)))];
+    if (state === 'none') return [h('p.hint', {}, words.sentences(words.text(this.#joinsLobby ? 'queue.hint.before' : 'queue.hint.open'), turnAdvice(this.room)))];
     if (state === 'lobby') return [hint(place.phase === 'drawing' ? 'queue.hint.drawing' : 'queue.hint.lobby')];
     if (state !== 'waiting' || place.sale_over) return [];
     if (this.queue.deferred) return [this.room.draw && this.#early() && hint('queue.hint.deferred'), hint('queue.hint.kept')];
@@ -266,6 +266,11 @@ export class QueueView {
   /** Reports whether sales have yet to open. */
   #early() {
     return Boolean(this.room.opensAt) && this.clock.left(this.room.opensAt) > 0;
+  }
+
+  /** Whether a buyer who joins now is in the draw. Without a lobby, those who come early queue in their order of arrival. */
+  get #joinsLobby() {
+    return this.#early() && Boolean(this.room.event.waiting_room.lobby);
   }
 
   /** Returns what anyone needs to check the draw; null if there was none. */
@@ -292,7 +297,7 @@ export class QueueView {
     const tickets = this.hasTickets() && (this.#canJoin() || this.over()) && button('primary', 'queue-tickets', words.text('sheet.tickets'), this.showTickets);
     if (!this.#canJoin() || this.over()) return tickets && h('div.actions', {}, tickets);
     if (this.room.joinsAtShop) return this.#backToShop();
-    const text = words.text(queue.state !== 'none' ? 'queue.join_again' : this.#early() ? 'queue.enter_lobby' : 'queue.join');
+    const text = words.text(queue.state !== 'none' ? 'queue.join_again' : this.#joinsLobby ? 'queue.enter_lobby' : 'queue.join');
     const kind = tickets || queue.place?.reason === 'booked' ? 'quiet' : 'primary'; // it must not outshine the tickets
     const join = (when = '') => button(kind + when, 'join', text, () => this.#join(), { disabled: queue.busy });
     // If there is a form, the closed sheet's button only opens the sheet, so that nobody joins without seeing the form.
