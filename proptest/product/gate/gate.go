@@ -3,6 +3,7 @@
 package gate
 
 import (
+	"bufio"
 	"fmt"
 	"io"
 	"net"
@@ -81,6 +82,8 @@ func StartSite(t testing.TB) string {
 			fmt.Fprintln(w, "begun")
 			w.(http.Flusher).Flush()
 			<-r.Context().Done()
+		case "/echo":
+			echoLines(w, r)
 		case "/broken":
 			w.WriteHeader(http.StatusInternalServerError)
 		case "/who":
@@ -92,6 +95,15 @@ func StartSite(t testing.TB) string {
 	}))
 	t.Cleanup(site.Close)
 	return site.URL
+}
+
+// echoLines begins its response before the upload has ended.
+func echoLines(w http.ResponseWriter, r *http.Request) {
+	_ = http.NewResponseController(w).EnableFullDuplex() // the test notices a failure
+	for lines := bufio.NewScanner(r.Body); lines.Scan(); {
+		fmt.Fprintln(w, lines.Text())
+		w.(http.Flusher).Flush()
+	}
 }
 
 func greet(w http.ResponseWriter, r *http.Request) {

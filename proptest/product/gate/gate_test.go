@@ -6,7 +6,9 @@ import (
 	"bufio"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"os"
 	"os/exec"
@@ -86,6 +88,45 @@ func TestProxyIsTransparent(t *testing.T) {
 	ada.header.Set("Connection", "upgrade")
 	ada.header.Set("Upgrade", "é")
 	equal(t, "an invalid protocol", ada.get("/socket").StatusCode, 400)
+}
+
+// TestProxyKeepsThePath has characters that Go would escape, and that some browsers send as they are.
+func TestProxyKeepsThePath(t *testing.T) {
+	t.Parallel()
+	g := startEmbedded(t)
+	ada := newBrowser(t, g.URL)
+	ada.reaches("/buy")
+	for _, path := range []string{"/a%2Fb|c", "/a^b/%41", "/größe"} {
+		r, err := http.NewRequest("GET", g.URL, nil)
+		check(t, err)
+		r.URL.Opaque = path
+		response, err := ada.Do(r)
+		check(t, err)
+		text, err := io.ReadAll(response.Body)
+		check(t, errors.Join(err, response.Body.Close()))
+		equal(t, "the page", string(text), "GET "+path)
+	}
+}
+
+func TestUploadOutlastsTheResponsesStart(t *testing.T) {
+	t.Parallel()
+	g := startEmbedded(t)
+	ada := newBrowser(t, g.URL)
+	ada.reaches("/buy")
+	equal(t, "a complete upload closes the connection", ada.send("POST", "/buy", "size=9").Close, false)
+
+	ctx, cancel := context.WithTimeout(t.Context(), process.RequestTimeout)
+	defer cancel()
+	rest, upload := io.Pipe()
+	context.AfterFunc(ctx, func() { upload.Close() }) // the client's timeout does not end a read of the body
+	response, err := ada.Post(g.URL+"/echo", "text/plain", io.MultiReader(strings.NewReader("first\n"), rest))
+	check(t, err)
+	defer response.Body.Close()
+	_, err = io.WriteString(upload, "second\n")
+	check(t, errors.Join(err, upload.Close()))
+	text, err := io.ReadAll(response.Body)
+	check(t, err)
+	equal(t, "the echo", string(text), "first\nsecond\n")
 }
 
 // TestBurstSeesNoQueue has more visitors than the default pace admits at once, and than the share of their network.
@@ -231,6 +272,17 @@ func TestGatesOfACluster(t *testing.T) {
 	closed.Kill()
 	Protect(t, addresses[0], flags...)
 	ada.reaches("/buy")
+}
+
+func TestRoomWithoutGuestsStopsTheStart(t *testing.T) {
+	t.Parallel()
+	c := process.Start(t, process.Config{Alone: true})
+	server := c.Nodes[0].API
+	_, err := c.Usher("event", "create", "--server", server, "--venue-id", "shop", "--event-date", "2030-01-01", "--room-standalone", "--room-return-url", "http://shop.test/.usher/")
+	check(t, err)
+	_, err = c.Usher("event", "change", "shop:2030-01-01", "--server", server, "--guest-checkout=false")
+	check(t, err)
+	refusesToStart(t, "--guest-checkout", "--forward-auth", "--server", server, "--event", "shop:2030-01-01")
 }
 
 func TestInvalidFlags(t *testing.T) {

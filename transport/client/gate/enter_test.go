@@ -66,15 +66,17 @@ func TestLinkAdmitsOnlyItsBrowser(t *testing.T) {
 	})
 }
 
-func TestBotCheckIsLeftToThePage(t *testing.T) {
-	inWorld(t, Config{FailOpen: true}, func(w *world) {
-		w.room.tickets = []*ticket{{id: "tick_guest", holder: "guest"}}
-		w.fail(func(out http.ResponseWriter, r *http.Request) bool {
-			return strings.HasSuffix(r.URL.Path, "/queue") && refuse(403, "check_required", "")(out, r)
+func TestChecksAreLeftToThePage(t *testing.T) {
+	for _, code := range []string{"check_required", "invitation_required", "confirmation_required"} {
+		inWorld(t, Config{FailOpen: true}, func(w *world) {
+			w.room.tickets = []*ticket{{id: "tick_guest", holder: "guest"}}
+			w.fail(func(out http.ResponseWriter, r *http.Request) bool {
+				return strings.HasSuffix(r.URL.Path, "/queue") && refuse(403, code, "")(out, r)
+			})
+			ada := w.browser()
+			w.equal(code, ada.navigate("GET", ada.waits("/buy")+"tick_guest").Body.String(), "GET /buy")
 		})
-		ada := w.browser()
-		w.equal("the page", ada.navigate("GET", ada.waits("/buy")+"tick_guest").Body.String(), "GET /buy")
-	})
+	}
 }
 
 func TestVisitorWhoBeganAtTheQueuePage(t *testing.T) {

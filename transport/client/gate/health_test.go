@@ -105,3 +105,14 @@ func TestOneVisitorCannotMakeTheSiteLookSlow(t *testing.T) {
 		w.equal("for all", w.state().reported, counts{Requests: 182, Slow: 121})
 	})
 }
+
+func TestStaticFilesDoNotHideSlowPages(t *testing.T) {
+	inWorld(t, Config{}, func(w *world) {
+		ada := w.admitted()
+		for _, kind := range []string{"image", "style", "script", "font", "document", "iframe", "empty"} {
+			w.equal(kind, ada.send(ada.request("GET", "/file", "Sec-Fetch-Dest", kind)).Code, 200)
+		}
+		w.sleep(reportInterval)
+		w.equal("the first page, two more, and a script's call", w.state().reported, counts{Requests: 4})
+	})
+}

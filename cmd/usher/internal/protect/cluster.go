@@ -55,6 +55,8 @@ func checkEvent(e *engine.Event) error {
 	switch {
 	case e.WaitingRoom == nil || !e.WaitingRoom.Standalone:
 		return fmt.Errorf("--event %s has no standalone waiting room: create one with usher event create --room-standalone", e.EventID)
+	case !e.GuestCheckout:
+		return fmt.Errorf("--event %s takes no guests, and visitors are guests: run usher event change %[1]s --guest-checkout", e.EventID)
 	case len(e.WaitingRoom.ReturnURLs) == 0:
 		return fmt.Errorf("--event %s cannot send visitors back: run usher event change %[1]s --room-return-url https://YOUR-SITE%s", e.EventID, gate.Prefix)
 	}

@@ -1,6 +1,7 @@
 package protect
 
 import (
+	"io"
 	"log/slog"
 	"net"
 	"net/http"
@@ -8,23 +9,28 @@ import (
 	"net/url"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/protect/gate"
 )
 
-// newProxy returns a reverse proxy that keeps the visitor's Host header and query.
+// newProxy returns a reverse proxy that keeps the visitor's Host header, path and query.
 func newProxy(site *url.URL, g *gate.Gate, log *slog.Logger) *httputil.ReverseProxy {
 	return &httputil.ReverseProxy{
 		Rewrite: func(r *httputil.ProxyRequest) {
 			r.Out.URL.Scheme = site.Scheme
 			r.Out.URL.Host = site.Host
-			r.Out.URL.RawQuery = r.In.URL.RawQuery // ReverseProxy drops the parameters that it cannot parse
+			keepTarget(r.Out.URL, r.In.URL)
 			describeVisitor(r.Out.Header, r.In, g)
+			if r.Out.Body != nil && r.In.ProtoMajor == 1 {
+				r.Out.Body = &upload{ReadCloser: r.Out.Body}
+			}
 		},
-		Transport:  newSiteTransport(),
-		BufferPool: new(buffers),
-		ErrorLog:   slog.NewLogLogger(log.Handler(), slog.LevelDebug),
+		ModifyResponse: letUploadContinue,
+		Transport:      newSiteTransport(),
+		BufferPool:     new(buffers),
+		ErrorLog:       slog.NewLogLogger(log.Handler(), slog.LevelDebug),
 		ErrorHandler: func(w http.ResponseWriter, r *http.Request, err error) {
 			w.Header().Set("Cache-Control", "no-store")
 			if hasInvalidUpgrade(r) { // a 502 would count against the site's health
@@ -37,6 +43,41 @@ func newProxy(site *url.URL, g *gate.Gate, log *slog.Logger) *httputil.ReversePr
 			http.Error(w, "The site did not respond. Please try again.", http.StatusBadGateway)
 		},
 	}
+}
+
+// keepTarget passes on a path and a query byte for byte. net/http would escape a path with a character such as | anew, which turns its
+// %2F into a slash. And ReverseProxy drops the parameters that it cannot parse.
+func keepTarget(out, in *url.URL) {
+	if !strings.HasPrefix(in.RawPath, "//") { // Opaque would then name a host
+		out.Opaque = in.RawPath
+	}
+	out.RawQuery = in.RawQuery
+}
+
+// upload is the body of an HTTP/1 request. When a response begins, net/http discards the rest of such a body and closes it, although
+// the site may still want that rest.
+type upload struct {
+	io.ReadCloser
+	complete atomic.Bool
+}
+
+func (u *upload) Read(into []byte) (int, error) {
+	if u.complete.Load() { // the transport reads once more, and would break off the response if the body were closed by then
+		return 0, io.EOF
+	}
+	n, err := u.ReadCloser.Read(into)
+	u.complete.Store(err == io.EOF)
+	return n, err
+}
+
+// letUploadContinue closes the visitor's connection after a response that begins during the upload, because net/http then leaves the
+// body alone. EnableFullDuplex would keep the connection, but net/http panics on it if the site ends its response before the upload.
+func letUploadContinue(response *http.Response) error {
+	body, isUpload := response.Request.Body.(*upload)
+	if isUpload && !body.complete.Load() && response.StatusCode != http.StatusSwitchingProtocols {
+		response.Header.Set("Connection", "close")
+	}
+	return nil
 }
 
 // hasInvalidUpgrade reports whether a request names a protocol that [httputil.ReverseProxy] refuses without calling the site.

@@ -96,7 +96,7 @@ func (g *Gate) enterVisitor(w http.ResponseWriter, r *http.Request, v visitor, t
 		requireAdmission(w, r)
 	case err == nil:
 		redirect(w, r, g.queuePage(returnURL)+"#ticket="+url.QueryEscape(ticket))
-	case codeOf(err) == "check_required" || codeOf(err) == "invitation_required":
+	case needsPage(err):
 		redirect(w, r, g.queuePage(returnURL+"&"+asGuest))
 	default:
 		noticeOf(err).write(w, destination)

@@ -94,7 +94,8 @@ func (g *Gate) Wrap(site http.Handler) http.Handler {
 			g.turnAway(w, r)
 			return
 		}
-		if !kind.measured && !kind.done {
+		measured := kind.measured && !isStaticFile(r)
+		if !measured && !kind.done {
 			site.ServeHTTP(w, r)
 			return
 		}
@@ -103,7 +104,7 @@ func (g *Gate) Wrap(site http.Handler) http.Handler {
 		if kind.done {
 			observed.onSuccess = func() { g.Done(w, r) }
 		}
-		if kind.measured {
+		if measured {
 			observed.probe = g.health.begin(r.Context(), p.Ticket)
 		}
 		observed.serve(site, r)

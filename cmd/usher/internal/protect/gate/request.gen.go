@@ -86,3 +86,14 @@ func isNavigation(r *http.Request) bool {
 		return strings.Contains(accept, "text/html")
 	}
 }
+
+// isStaticFile reports whether a browser loads a part of a page. A page can have a hundred such parts, whose fast responses would hide
+// that every page is slow.
+func isStaticFile(r *http.Request) bool {
+	switch r.Header.Get("Sec-Fetch-Dest") { // browsers send it only over HTTPS and to localhost
+	case "image", "style", "script", "font", "audio", "video":
+		return true
+	default:
+		return false
+	}
+}

@@ -82,6 +82,12 @@ func isOver(err error) bool {
 	return strings.HasPrefix(code, "admission_") || code == "unknown_ticket"
 }
 
+// needsPage reports whether a join needs something that only the queue page can get from the visitor.
+func needsPage(err error) bool {
+	code := codeOf(err)
+	return code == "check_required" || code == "invitation_required" || code == "confirmation_required"
+}
+
 type place struct {
 	Ticket   string `json:"ticket"`
 	State    string `json:"state"`
@@ -192,13 +198,13 @@ func (u *usher) send(ctx context.Context, method, path string, body, result any)
 
 // logFailure logs the errors that an operator must look into, at most one in each logInterval.
 func (u *usher) logFailure(err error) {
-	switch codeOf(err) {
-	case "check_required", "invitation_required", "rate_limited", "network_limit", "room_closed":
+	code := codeOf(err)
+	if isOver(err) || needsPage(err) || code == "rate_limited" || code == "network_limit" || code == "room_closed" {
 		return
 	}
 	now := time.Now().UnixNano()
 	last := u.logged.Load()
-	if !isOver(err) && now-last >= int64(logInterval) && u.logged.CompareAndSwap(last, now) {
+	if now-last >= int64(logInterval) && u.logged.CompareAndSwap(last, now) {
 		u.config.Logger.Error("usher: a call of the gate has failed", "server", u.config.Server, "event", u.config.EventID, "error", err)
 	}
 }
