@@ -207,3 +207,16 @@ func (s limitedSale) exchangeSlowly(b engine.Booking, night string, meanwhile fu
 		s.t.Errorf("the new night has %+v, and the bank was told %v: %v", seats, s.bank.callList(), err)
 	}
 }
+
+// The second night fails at the tour's limit. The error is that of the first night, which has a lower limit of its own.
+func TestAnyOfReportsTheLimitOfItsFirstNight(t *testing.T) {
+	t.Parallel()
+	s := newLimitedSale(t)
+	nights := s.tour(fourForTheTour)
+	mustChange(t, s.Engine, nights[1], func(e *engine.EventSpec) { e.Limits = &engine.Limits{PerHolder: 1} })
+	s.sell(counterClaim(nights[0], "ada", "A-1", "A-2", "A-3"))
+	_, err := s.Hold(t.Context(), engine.HoldRequest{HolderID: "ada", AtCounter: true, AnyOf: true, Items: items(nights[1:], "B-1", "B-2")})
+	if got, ok := errors.AsType[*engine.LimitError](err); !ok || *got != (engine.LimitError{EventID: nights[1], Limit: 1}) {
+		t.Errorf("%v, want the limit of 1 at %s, where Ada has nothing", err, nights[1])
+	}
+}

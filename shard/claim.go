@@ -364,8 +364,6 @@ func (s *State) chooseSeats(now int64, c *Claim, out *Result) {
 	}
 	if c.Any {
 		out.Err = firstErr
-	}
-	if out.Err == inventory.ErrTourLimit || out.Err == inventory.ErrPromised {
 		out.Count, out.Number = firstCount, firstNumber
 	}
 }

@@ -104,6 +104,7 @@ func (m *Model) choose(now int64, c *shard.Claim, out *shard.Result) (picks []it
 		}
 	}
 	var first error
+	var details inventory.Outcome // of the first error
 	for i := range c.Items {
 		e := m.Events[c.Items[i].Event]
 		before := len(out.Conflicts)
@@ -123,7 +124,11 @@ func (m *Model) choose(now int64, c *shard.Claim, out *shard.Result) (picks []it
 			return nil
 		case first == nil:
 			first = err
+			details = out.Outcome
 		}
+	}
+	if first != nil {
+		out.Count, out.Number = details.Count, details.Number
 	}
 	out.Err = first
 	return picks
