@@ -271,7 +271,9 @@ func changeRejection(ctx context.Context, ref *catalog.Event, res *shard.Result)
 }
 
 // aboutOneNight has the rejections whose details need their event.
-var aboutOneNight = []error{ErrSeatsUnavailable, ErrLimitExceeded, ErrTicketTypeSoldOut, ErrTicketTypeNotOnSale, ErrSaleOver, ErrAlreadyCheckedIn}
+var aboutOneNight = []error{
+	ErrSeatsUnavailable, ErrLimitExceeded, ErrPlacesPromised, ErrTicketTypeSoldOut, ErrTicketTypeNotOnSale, ErrSaleOver, ErrAlreadyCheckedIn,
+}
 
 // planIn is bookings.PlanChange with the engine's errors.
 func planIn(v txn.View, r *bookings.Change, key inventory.Key) (*bookings.PlannedChange, error) {

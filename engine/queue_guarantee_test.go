@@ -63,10 +63,10 @@ func (s *guaranteedSale) wantInside(want map[string]int) {
 	}
 }
 
-func wantPromised(t *testing.T, err error, available int) {
-	t.Helper()
-	if got, ok := errors.AsType[*engine.PromisedError](err); !ok || got.Available != available {
-		t.Fatalf("%v, want that all but %d places are promised", err, available)
+func (s *guaranteedSale) wantPromised(err error, available int) {
+	s.t.Helper()
+	if got, ok := errors.AsType[*engine.PromisedError](err); !ok || got.Available != available || got.EventID != s.id {
+		s.t.Fatalf("%v, want that all but %d places of %s are promised", err, available, s.id)
 	}
 }
 
@@ -167,7 +167,7 @@ func TestGuaranteeNeedsAnOverride(t *testing.T) {
 			}
 			must(s.GiveBack(ctx, engine.ResaleRequest{BookingID: ids.booking, SeatIDs: []string{"A-3"}}))(t)
 			s.queue("ada", "bob")
-			wantPromised(t, errOf(step(s, ids, false)), 0)
+			s.wantPromised(errOf(step(s, ids, false)), 0)
 			wantWarningAbout(t, must(step(s, ids, true))(t), "waiting_room.guarantee")
 		})
 	}
@@ -181,7 +181,7 @@ func TestGuaranteeAllowsFreeMoves(t *testing.T) {
 	b := s.sell(counterClaim(s.id, "zed", "A-1", "A-2", "A-3"))
 	s.queue("ada", "bob")
 	must(s.MoveBooking(t.Context(), engine.MoveRequest{BookingID: b.BookingID, Seats: map[string]string{"A-1": "A-9"}}))(t)
-	wantPromised(t, errOf(s.MoveBooking(t.Context(), engine.MoveRequest{BookingID: b.BookingID, Seats: map[string]string{"A-2": "pit"}, PaymentMethod: "sandbox"})), 0)
+	s.wantPromised(errOf(s.MoveBooking(t.Context(), engine.MoveRequest{BookingID: b.BookingID, Seats: map[string]string{"A-2": "pit"}, PaymentMethod: "sandbox"})), 0)
 }
 
 func TestGuaranteeSurvivesAHigherLimit(t *testing.T) {
@@ -198,7 +198,7 @@ func TestGuaranteeSurvivesAHigherLimit(t *testing.T) {
 	noError(t, setLimit(8))
 	greedy := s.best("ada", 7)
 	greedy.Override = true // which only the counter has
-	wantPromised(t, errOf(s.Hold(t.Context(), greedy)), 6)
+	s.wantPromised(errOf(s.Hold(t.Context(), greedy)), 6)
 	s.sell(s.best("ada", 6))
 	s.sell(s.best("bob", 4))
 }
@@ -341,5 +341,5 @@ func TestPresaleWaitsForPlacesThatAreNotPromised(t *testing.T) {
 	must(s.Block(t.Context(), block))(t)
 	five := s.best("fan", 5)
 	five.ChannelKey = "fan-club-key"
-	wantPromised(t, errOf(s.Hold(t.Context(), five)), 4)
+	s.wantPromised(errOf(s.Hold(t.Context(), five)), 4)
 }
