@@ -111,6 +111,29 @@ func TestRoomAddedToSomeNights(t *testing.T) {
 	}
 }
 
+// Two nights join the room of a sold-out one. The change names the first of them, which is sold out too.
+func TestAddedNightServesThoseWhoWait(t *testing.T) {
+	t.Parallel()
+	s, ctx := newLimitedSale(t), t.Context()
+	night := func(showTime string, room *engine.WaitingRoom) string {
+		return enginetest.Hall(t, s.Engine, func(e *engine.EventSpec) {
+			e.Series = "tour"
+			e.ShowTime = showTime
+			e.WaitingRoom = room
+		})
+	}
+	first, second, third := night("15:00", waitingRoom(nil)), night("17:00", nil), night("19:00", nil)
+	for _, id := range []string{first, second} {
+		must(s.Block(ctx, engine.BlockRequest{EventID: id, SeatIDs: seatIDs(3, 10), Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 100}}}))(t)
+	}
+	asking := joinWith(t, s.Engine, engine.JoinRequest{EventID: first, HolderID: "ada", Request: &engine.SeatRequest{Quantity: 2}})
+	must(s.ChangeEvent(ctx, addRoom(second, nil)))(t)
+	s.pass(time.Second)
+	if p := place(t, s.Engine, asking.Ticket); p.HoldID == "" {
+		t.Errorf("no hold at %s: %+v", third, p)
+	}
+}
+
 func TestRoomIsChanged(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()

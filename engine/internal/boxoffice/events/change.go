@@ -38,6 +38,9 @@ func (m *Manager) PlanChange(ctx context.Context, ref *catalog.Event, change Cha
 	if err := m.reserveRoom(ctx, &p.room); err != nil {
 		return nil, nil, err
 	}
+	if err := m.storeRoomRules(ctx, &p.room); err != nil {
+		return nil, nil, err
+	}
 	return p.cmd, p.warnings, m.reserve(ctx, ref, p.cmd.Meta, p.cmd.Priced, directory.Footprint{})
 }
 
@@ -48,7 +51,7 @@ type plannedChange struct {
 	room     plannedRoom
 }
 
-// plan is PlanChange without the reservation of quota.
+// plan is PlanChange without its writes, such as the reservation of quota.
 func (m *Manager) plan(ctx context.Context, ref *catalog.Event, change Change) (*plannedChange, error) {
 	edit, shown, err := vouchers.Begin(ctx, ref, change.Vouchers)
 	if err != nil {

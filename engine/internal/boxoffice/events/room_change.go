@@ -25,6 +25,8 @@ type plannedRoom struct {
 	cmd    *boxoffice.RoomChange // nil: the room stays as it is
 	others []*catalog.Event
 	metas  [][]byte // the new settings of others
+	// joining are those of others that get a room in which buyers may wait already.
+	joining []*catalog.Event
 }
 
 // planRoom plans the waiting room of an event that is to have the settings next. selected is Change.Nights.
@@ -48,6 +50,9 @@ func (m *Manager) planRoom(ctx context.Context, ref *catalog.Event, next *settin
 		added, err := m.nightsToAdd(ctx, ref, next, p.others, selected)
 		if err != nil {
 			return p, err
+		}
+		if len(p.others) > 0 {
+			p.joining = added
 		}
 		p.others = append(p.others, added...)
 	}
@@ -93,6 +98,22 @@ func (m *Manager) reserveRoom(ctx context.Context, p *plannedRoom) error {
 	for i, other := range p.others {
 		if err := m.reserve(ctx, other, p.metas[i], false, directory.Footprint{}); err != nil {
 			return err
+		}
+	}
+	return nil
+}
+
+// storeRoomRules stores the rules for requests and for guests with the events that are about to join a room. The command has no space
+// for these rules, and those who wait in the room may be admitted to the events at once. Without a room the rules have no effect.
+func (m *Manager) storeRoomRules(ctx context.Context, p *plannedRoom) error {
+	for _, ref := range p.joining {
+		cmd := &boxoffice.LimitHolds{Event: ref.No, IfVersion: ref.Version, Limits: m.holdLimits(&ref.Settings)}
+		cmd.Limits.Offers = ref.Prices.OfferRules()
+
+		// If the event has changed meanwhile, the log rejects the room's command too, and it is planned again.
+		_, err := m.Replicas.Commit(ctx, ref.Group, cmd)
+		if err != nil && !errors.Is(err, boxoffice.ErrSettingsChanged) && !errors.Is(err, shard.ErrUnknownEvent) {
+			return replicas.NotApplied(err) // whatever became of this command, the change was not made
 		}
 	}
 	return nil
