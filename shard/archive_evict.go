@@ -73,14 +73,14 @@ func encodeFrames(write func(*frame.Writer)) []byte {
 	})
 }
 
-// Evict removes stored events from memory, except for those that have changed since EvictableEvents returned them. It returns how many
-// it removed.
+// Evict removes stored events from memory, except for those that have changed since EvictableEvents returned them, or whose tour is on
+// sale again. It returns how many it removed.
 func (s *State) Evict(list []Eviction) (done int) {
 	a := &s.archive
 	a.events = slices.Clone(a.events) // a Frozen may still read them
 	a.grow(len(s.events))
 	for _, l := range list {
-		if no := l.was.No(); l.into != nil && int(no) < len(s.events) && s.events[no] == l.was {
+		if no := l.was.No(); l.into != nil && int(no) < len(s.events) && s.events[no] == l.was && !s.tourIsOnSale(no) {
 			s.evict(no, l.into)
 			done++
 		}
