@@ -1,22 +1,6 @@
 // A buyer's way from the lobby to a hold, with the JavaScript client of any release. proptest/product/released runs it.
 import assert from 'node:assert/strict';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { pathToFileURL } from 'node:url';
-
-const [client, node, base, event_id, secret, token] = process.argv.slice(2);
-/** @type {typeof import('../../../transport/web/static/usher.js')} */
-const { Queue, Usher } = await import(pathToFileURL(client).href);
-const shop = new Usher({ base: node, token: secret });
-const ada = new Usher({ base, token });
-
-/** Waits until the test ends this process. @param {string} what @param {() => unknown} done */
-async function until(what, done) {
-  console.log(`waiting for ${what}`);
-  while (!(await done())) await sleep(20);
-}
-
-/** @param {object} error */
-const fail = (error) => assert.fail(JSON.stringify(error));
+import { ada, base, event_id, fail, Queue, secret, shop, token, until, Usher } from './mix.js';
 
 const { ticket, state } = await ada.joinQueue(event_id, { holder_id: 'ada' });
 assert.equal(state, 'lobby');
