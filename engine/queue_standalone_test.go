@@ -28,6 +28,7 @@ func TestStandaloneRoom(t *testing.T) {
 
 	wantInvalid(t, "a chart", errOf(e.ChangeChart(ctx, engine.ChartChange{EventID: ev.EventID, ChartID: "small"})), "chart_id")
 	wantInvalid(t, "an event with seats", errOf(e.ChangeEvent(ctx, addRoom(seated, func(w *engine.WaitingRoom) { w.Standalone = true }))), "chart_id")
+	wantInvalid(t, "a room that is to have seats", errOf(e.ChangeEvent(ctx, editRoom(ev.EventID, func(w *engine.WaitingRoom) { w.Standalone = false }))), "waiting_room")
 	asking := engine.JoinRequest{EventID: ev.EventID, HolderID: "ada", Request: &engine.SeatRequest{Quantity: 1}}
 	wantInvalid(t, "a request", errOf(e.Join(ctx, asking)), "request.quantity")
 

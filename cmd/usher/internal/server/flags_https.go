@@ -20,7 +20,7 @@ type HTTPSFlags struct {
 	ACMEEmail     string   `name:"acme-email" placeholder:"ADDRESS" help:"Your contact address for the certificate authority."`
 	ACMECA        string   `name:"acme-ca" placeholder:"FILE" help:"The CA of --acme-directory's own certificate, if this machine does not trust it."`
 	HTTPSByProxy  bool     `name:"https-by-proxy" help:"A proxy in front of this server terminates TLS, so it serves plain HTTP."`
-	TrustedProxy  []string `name:"trusted-proxy" placeholder:"CIDR" help:"Address or network of proxies in front of this server, e.g. 10.0.0.0/8. The client address is taken from their X-Forwarded-For or Forwarded header. Repeatable. Default: these headers are ignored."`
+	TrustedProxy  []string `name:"trusted-proxy" placeholder:"CIDR" help:"Address or network of proxies in front of this server, e.g. 10.0.0.0/8. The client address is taken from their X-Forwarded-For or, except in usher protect, Forwarded header. Repeatable. Default: these headers are ignored."`
 }
 
 // Certificates returns those for the API, nil for plain HTTP. Those from ACME are kept below dir.

@@ -53,7 +53,7 @@ func fromSpec(spec *eventspec.Spec, old *Settings) (*Settings, error) {
 		s.Packages = old.Packages
 	}
 	s.Timezone, s.HoldSeconds, s.Strategy = cmp.Or(s.Timezone, "UTC"), cmp.Or(s.HoldSeconds, defaultHoldSeconds), cmp.Or(s.Strategy, eventspec.ModeDirect)
-	if err := cmp.Or(input.CheckID("venue_id", s.VenueID), s.fillStandalone(old == nil), input.CheckOptionalID("series", s.Series)); err != nil {
+	if err := cmp.Or(input.CheckID("venue_id", s.VenueID), s.fillStandalone(old), input.CheckOptionalID("series", s.Series)); err != nil {
 		return nil, err
 	}
 	if err := s.setStart(old); err != nil {

@@ -24,8 +24,11 @@ func (s *Settings) NeedSeats(field string) error {
 }
 
 // fillStandalone fills in the defaults of a standalone event, and rejects settings about seats. Any other event must have a chart.
-func (s *Settings) fillStandalone(isNew bool) error {
+// old is nil for a new event.
+func (s *Settings) fillStandalone(old *Settings) error {
 	switch {
+	case !s.IsStandalone() && old != nil && old.IsStandalone():
+		return checkRoomChange(old.WaitingRoom, s.WaitingRoom) // the cause is the room, and not the missing chart
 	case !s.IsStandalone():
 		return input.CheckID("chart_id", s.ChartID)
 	case s.ChartID != "":
@@ -41,7 +44,7 @@ func (s *Settings) fillStandalone(isNew bool) error {
 	room.MaxActive = cmp.Or(room.MaxActive, standaloneMaxActive)
 	room.NewPerMinute = cmp.Or(room.NewPerMinute, standaloneNewPerMinute)
 	s.WaitingRoom = &room
-	if isNew {
+	if old == nil {
 		s.GuestCheckout = true // a shop that signs its own tokens can turn it off again
 	}
 	return nil
