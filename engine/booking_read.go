@@ -137,6 +137,9 @@ func bookingOf(v txn.View, n uint32) Booking {
 	if b.Series != "" {
 		if share := billing.TermsOfSale(v, n).Package; share != nil {
 			b.Package = share.Name
+			if share.IsSpan() {
+				b.Through = ref.ID // addItems finds the last event
+			}
 		}
 	}
 	return b
@@ -156,6 +159,9 @@ func addItems(b *Booking, money *account.Booking, parts []records.Part) {
 		item := holdItem(part)
 		item.Status = itemStatus[money.Nights[i].End]
 		b.Items = append(b.Items, item)
+	}
+	if b.Through != "" {
+		b.Through = lastEventOf(b.Through, b.Items)
 	}
 	for _, status := range []ItemStatus{"", ItemCancelled} {
 		i := slices.IndexFunc(b.Items, func(it HoldItem) bool { return it.Status == status })

@@ -44,6 +44,7 @@ type claim struct {
 	holder           string     // in normal form C
 	mode             Mode
 	routing          *Routing
+	pkg              *catalog.Package // the package or span whose nights are the parts; nil: the request has neither
 	ttl              time.Duration
 	parts            []claimPart // one for each event; the first event's group decides the claim
 	asAsked          []string    // the request's seats, if the hold lists them in this order and not in chart order
@@ -96,6 +97,7 @@ type claimMemory struct {
 	allTerms boxoffice.Terms
 	fewTerms [1]boxoffice.EventTerms
 	command  shard.Claim
+	adjacent []uint32 // with claim.pkg: as in shard.Claim
 	routedAt time.Time
 }
 
@@ -138,6 +140,9 @@ func (c *claim) findEvent(ctx context.Context, id string) (*catalog.Event, error
 
 // findEvents makes a part for each event of the request, and finds the seats of a request without items.
 func (c *claim) findEvents(ctx context.Context, r *HoldRequest) error {
+	if r.hasNights() {
+		return c.findNights(ctx, r)
+	}
 	if len(r.Items) == 0 {
 		ref, err := c.findEvent(ctx, r.EventID)
 		if err != nil {
@@ -191,6 +196,9 @@ func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
 		}
 		c.mark = markOf(ctx, c.e.replicas)
 	}
+	if c.pkg != nil {
+		return c.prepareNights(ctx, r)
+	}
 	items, people := r.items(), 0
 	for i := range items {
 		p := &c.parts[i]
@@ -205,14 +213,7 @@ func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
 		}
 		p.byChannel = len(r.Channels) > 0 && items[i].ChannelKey == ""
 	}
-	for i := range c.parts {
-		if err := c.admit(ctx, c.parts[i].ref, r); err != nil {
-			c.stage = claimNotAdmitted
-			return err
-		}
-	}
-	c.stage = claimAdmitted
-	if err := c.checkOneRoom(); err != nil {
+	if err := c.admitParts(ctx, r); err != nil {
 		return err
 	}
 	if r.SameSeats && !c.sameBest() {
@@ -230,10 +231,8 @@ func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
 		if err := c.pairCompanions(ctx, c.parts[i].ref, &c.parts[i].item, nil, r.AtCounter); err != nil {
 			return err
 		}
-		if ref := c.parts[i].ref; c.buyer && ref.Settings.HoldLimits().BuyerSeats != 0 {
-			if err := c.upgradeLimits(ctx, ref); err != nil {
-				return err
-			}
+		if err := c.upgradeLimits(ctx, c.parts[i].ref); err != nil {
+			return err
 		}
 	}
 	if len(items) > 1 && !r.AnyOf {
@@ -245,6 +244,18 @@ func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
 		}
 	}
 	return nil
+}
+
+// admitParts checks the claim's admission to each of its events.
+func (c *claim) admitParts(ctx context.Context, r *HoldRequest) error {
+	for i := range c.parts {
+		if err := c.admit(ctx, c.parts[i].ref, r); err != nil {
+			c.stage = claimNotAdmitted
+			return err
+		}
+	}
+	c.stage = claimAdmitted
+	return c.checkOneRoom()
 }
 
 // items returns the request's items, or the only one of a request without any. It is inlined, so that one needs no allocation.
@@ -303,6 +314,9 @@ func (c *claim) prepareCommon(ctx context.Context, r *HoldRequest) (err error) {
 // upgradeLimits tells the log that an event allows large claims, if the event's settings are from before cluster version 16. Its buyers
 // would otherwise have the default limit.
 func (c *claim) upgradeLimits(ctx context.Context, ref *catalog.Event) error {
+	if !c.buyer || ref.Settings.HoldLimits().BuyerSeats == 0 {
+		return nil
+	}
 	known := false
 	if err := txn.Group(c.e.replicas, ref.Group, func(s *shard.State) { known = s.Event(ref.No).HoldLimits().BuyerSeats != 0 }); err != nil || known {
 		return err
@@ -376,6 +390,10 @@ func (c *claim) claimOf(group int, items []inventory.Item) *shard.Claim {
 		Items: items, Any: c.anyOf && len(items) > 1, Same: c.sameSeats && len(items) > 1, Lease: c.mode == ModeLease,
 		Admitted: c.admission.covers(group), Buyer: c.buyer, Mark: c.mark, ByLine: c.admission.line() != "", TTL: c.ttl.Milliseconds(),
 		Holder: c.holderBytes(), Override: c.override,
+	}
+	if c.pkg != nil && len(c.more.adjacent) > 0 {
+		c.more.command.Adjacent = c.more.adjacent
+		c.more.command.Same = true // also for a span of one event
 	}
 	return &c.more.command
 }

@@ -48,6 +48,9 @@ func (c *claim) oneCurrency() error {
 		if own == "" {
 			continue
 		}
+		if currency != "" && own != currency && c.pkg != nil {
+			return input.Invalid("through", "%s costs %s, an earlier night %s", ref.ID, own, currency)
+		}
 		if currency != "" && own != currency {
 			return input.Invalid(fmt.Sprintf("items[%d].event_id", i), "%s costs %s, another item %s", ref.ID, own, currency)
 		}

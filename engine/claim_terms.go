@@ -17,7 +17,7 @@ import (
 // not allow. oldBill is the bill of the hold that is being changed, or nil.
 func (c *claim) makeTerms(ctx context.Context, i int, in *ItemRequest, r *HoldRequest, oldBill *pricing.Bill) error {
 	p := &c.parts[i]
-	if err := checkClaimSize(p.ref, int(p.people)); err != nil || !p.ref.Prices.NeedsTerms && len(in.Tickets) == 0 && in.Voucher == "" && len(r.WaiveFees) == 0 && r.Package == "" {
+	if err := checkClaimSize(p.ref, int(p.people)); err != nil || !p.ref.Prices.NeedsTerms && len(in.Tickets) == 0 && in.Voucher == "" && len(r.WaiveFees) == 0 && c.pkg == nil {
 		return err
 	}
 	if m := c.memory(); i == 0 {

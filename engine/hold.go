@@ -13,18 +13,21 @@ import (
 // Errors: *InvalidError, *UnknownSeatError, *SeatsUnavailableError (with the unavailable seats), *VersionConflictError,
 // *LimitError, *ClaimSizeError, *OrphanError, *PartOfWholeError, *TicketTypeError, ErrUnknownEvent, ErrUnknownArea, ErrNotOnSale,
 // ErrAdmissionRequired, ErrAdmissionInvalid, ErrAdmissionForeign, ErrAdmissionExpired, ErrAdmissionReplayed,
-// ErrUnknownChannel, ErrNoPlan, ErrUnknownPackage, ErrNotInPackage, idempotency errors, and consensus errors.
+// ErrUnknownChannel, ErrNoPlan, ErrUnknownPackage, ErrNotInPackage, *SpanUnavailableError, idempotency errors, and consensus errors.
 func (eng *Engine) Hold(ctx context.Context, r HoldRequest) (h Hold, err error) {
 	e := instanceOf(eng)
 	if err := e.check(ctx); err != nil {
 		return h, err
 	}
-	if r.Package != "" {
-		return e.holdPackage(ctx, r)
+	if r.hasNights() {
+		r.Accept = AcceptExact
 	}
 	c := singleClaims.Get().(*claim)
 	if err = c.hold(ctx, e, &r, &h); err != nil {
 		h = Hold{Routing: c.routing} // a rejected claim says how it was routed, too
+		if r.Through != "" {
+			err = c.nameNightsInTheWay(ctx, &r, err)
+		}
 	} else if c.override {
 		e.warnOfOverride(ctx, &h)
 	}
@@ -42,7 +45,7 @@ func (c *claim) hold(ctx context.Context, e *instance, r *HoldRequest, h *Hold) 
 		c.reset(e)
 		c.approved, c.confirmed, c.buyer = approved, confirmed, limitsCaller(ctx, e.replicas)
 		err := c.findEvents(ctx, r)
-		if hiddenErr := c.checkVisible(ctx); hiddenErr != nil {
+		if hiddenErr := c.checkVisible(ctx, r); hiddenErr != nil {
 			return c.replayHidden(ctx, r, h, err == nil, hiddenErr)
 		}
 		if err == nil {
@@ -52,10 +55,13 @@ func (c *claim) hold(ctx context.Context, e *instance, r *HoldRequest, h *Hold) 
 			err = c.openChannels(ctx, r.Channels)
 		}
 		prepared := err == nil
-		if prepared {
-			err = c.run(ctx, h)
-		} else {
+		switch {
+		case !prepared:
 			err = c.rejectUnprepared(ctx, r, err, h)
+		case c.pkg != nil:
+			err = c.runNights(ctx, r, h)
+		default:
+			err = c.run(ctx, h)
 		}
 		if err != nil && try < txn.MaxTries {
 			err = c.catchUpIfStale(ctx, r, err)
@@ -73,7 +79,10 @@ func (c *claim) hold(ctx context.Context, e *instance, r *HoldRequest, h *Hold) 
 }
 
 // checkVisible returns the error for an unknown event if the caller may not see one of the events that were found.
-func (c *claim) checkVisible(ctx context.Context) error {
+func (c *claim) checkVisible(ctx context.Context, r *HoldRequest) error {
+	if r.hasNights() { // the catalog has checked them
+		return nil
+	}
 	for i := range c.parts {
 		if err := c.e.catalog.CheckVisible(ctx, c.parts[i].ref); err != nil {
 			return err
@@ -121,7 +130,7 @@ func (c *claim) rejectUnprepared(ctx context.Context, r *HoldRequest, cause erro
 	if c.isFinal(ctx, r, cause) {
 		return cause
 	}
-	if r.IdempotencyKey != "" {
+	if r.IdempotencyKey != "" && !r.hasNights() { // findNights has made the key
 		if err := c.makeKey(ctx, r, r.items()); err != nil {
 			return err
 		}
@@ -155,6 +164,9 @@ func (c *claim) catchUp(ctx context.Context) error {
 				return err
 			}
 		}
+		if c.pkg != nil { // findNights reads the series again, and some of these nights may no longer be in it
+			break
+		}
 		if _, err := c.e.catalog.Local(ctx, ref); err != nil {
 			return err
 		}
@@ -163,7 +175,8 @@ func (c *claim) catchUp(ctx context.Context) error {
 }
 
 // catchUpIfStale catches up and returns errCaughtUp if the log may have rejected the claim because this node built it from stale
-// state: old price settings, an old key of one of the caller's channels, or an event that had no waiting room yet. Otherwise it returns err.
+// state: old price settings, an old key of one of the caller's channels, an event that had no waiting room yet, or a night that its
+// package or span has lost. Otherwise it returns err.
 func (c *claim) catchUpIfStale(ctx context.Context, r *HoldRequest, err error) error {
 	byChannel := len(r.Channels) > 0 && !c.confirmed
 	if _, ok := err.(*SeatsUnavailableError); ok { // most errors of a rush
@@ -174,6 +187,21 @@ func (c *claim) catchUpIfStale(ctx context.Context, r *HoldRequest, err error) e
 		return c.catchUp(ctx)
 	} else if err == ErrAdmissionRequired && (r.AdmissionToken != "" || r.AtCounter) { // only the log's error is not wrapped
 		return c.catchUp(ctx)
+	} else if c.pkg != nil && c.mayHaveLostNight(err) {
+		return c.catchUp(ctx)
 	}
 	return err
+}
+
+// mayHaveLostNight reports whether err may be about a night that is no longer in the claim's package or span. Both lose a night that
+// is deleted. Only a package also loses one whose sale ends.
+func (c *claim) mayHaveLostNight(err error) bool {
+	hasEnded := !c.pkg.IsSpan() && errors.Is(err, ErrSaleOver)
+	return OutcomeOf(err) == OutcomeNotApplied && (hasEnded || errors.Is(err, ErrUnknownEvent))
+}
+
+// isLost reports whether the log has found a seat held or booked, and not just in a channel. A fresher replica cannot change that.
+func isLost(err error) bool {
+	taken, ok := err.(*SeatsUnavailableError)
+	return ok && slices.ContainsFunc(taken.Conflicts, func(k SeatConflict) bool { return k.Status != SeatBlocked })
 }

@@ -155,6 +155,7 @@ func (eng *Engine) Extend(ctx context.Context, r ExtendRequest) (Hold, error) {
 // event need not be on sale.
 //
 // The hold of a package changes on all its nights. It loses those that are no longer to come, so its EventID may change.
+// The hold of a span changes on all its events, and keeps them all.
 //
 // Errors: those of Hold; *PricesChangedError; ErrNotChangeable for a hold with Items, for the seats of a waiting list's offer, and
 // for adding to a hold with more than an hour left without the permission to run sales; ErrPaymentOpen while the hold is being

@@ -29,8 +29,8 @@ type HoldResult struct {
 // want the same seat, either may get it.
 //
 // Requests are batched regardless of their event's settings, and fastest if those of one event are adjacent. A few
-// kinds are no faster than with Hold: those with Items, Package, Channels, AtCounter or a TTL of more than an hour, and those that
-// Config.Admission must admit. A call may have any number of requests, but those beyond Config.MaxInFlight are rejected
+// kinds are no faster than with Hold: those with Items, Package, Through, Channels, AtCounter or a TTL of more than an hour, and
+// those that Config.Admission must admit. A call may have any number of requests, but those beyond Config.MaxInFlight are rejected
 // with ErrOverloaded; a few hundred are enough for the full speed.
 //
 // Up to 32 holds of a call are allocated together, so one that is kept for long keeps the memory of the others.
@@ -225,7 +225,7 @@ func (call *holdCall) prepare(s *claimSlab, block []claim, first int) {
 		c.slab, c.index, seats = s, int32(first+i), seats[copy(c.setEvent(ref, &rs[i]), seats):]
 		c.buyer = caller.buyer
 		err := errMustWait
-		if len(rs[i].Items) == 0 && rs[i].Package == "" {
+		if len(rs[i].Items) == 0 && !rs[i].hasNights() {
 			err = c.prepare(caller, &rs[i])
 		}
 		switch {

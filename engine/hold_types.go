@@ -54,6 +54,11 @@ type HoldRequest struct {
 	// Package is the name of a package of EventID's series. The hold then has these seats on each of its nights that is still to
 	// come. It takes no substitutes, and cannot be combined with Items, Expected or IfVersion.
 	Package string
+	// Through is the last event of a span, which has every event of the series from EventID through this one, at most MaxSpan. The
+	// hold then has these seats on each of them, at their usual prices. Fees per booking and a voucher with a fixed amount count once.
+	// Best prefers seats that are taken just before or after the span, unless it names a place to be near. Otherwise Through is like
+	// Package, and excludes it. See Engine.Spans.
+	Through string
 
 	// Items are the parts of a multi-event hold, 1…MaxItems, each for a different event. They replace EventID, SeatIDs,
 	// Areas, Best, Expected, IfVersion, ChannelKey, Tickets and Voucher.
@@ -180,6 +185,7 @@ type Hold struct {
 	Mode            Mode           `json:"mode,omitempty"`        // lease, or empty
 	Items           []HoldItem     `json:"items,omitempty"`       // one for each event, if there are several
 	Package         string         `json:"package,omitempty"`     // as in HoldRequest
+	Through         string         `json:"through,omitempty"`     // as in HoldRequest
 	Substituted     []Substitution `json:"substituted,omitempty"` // only in the response to a claim
 	Routing         *Routing       `json:"routing,omitempty"`     // only in the response to a claim
 	// Warnings names each event that the hold outlasts, if it has more than an hour left, and each guarantee that Override has broken.
@@ -275,7 +281,7 @@ type holdParts struct {
 }
 
 // Price returns the breakdown of the hold's Amount; nil if none of its events has prices. The hold's SeatIDs must be as
-// the engine returned them. The lines of a package are sums over its nights.
+// the engine returned them. The lines of a package or a span are sums over its nights.
 func (h *Hold) Price() *Price {
 	ref, _ := h.parts.usual.(*catalog.Event)
 	if h.parts.known != nil || ref == nil {
@@ -328,6 +334,7 @@ type HoldPayment struct {
 // Limits on requests.
 const (
 	MaxSeatsPerHold = seating.MaxSeatsPerHold                 // 1,000, with places in areas
+	MaxSpan         = catalog.MaxSpan                         // 64 events
 	MaxKeyLen       = input.MaxKeyLen                         // 128 characters of an IdempotencyKey
 	MaxLongHold     = inventory.MaxLongTTL * time.Millisecond // 45 days
 )

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"math"
+	"slices"
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
@@ -44,6 +45,7 @@ func readHold(ctx context.Context, ref *catalog.Event, n uint32) (Hold, []uint32
 func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard.Result) (h Hold, seats []uint32, err error) {
 	var bundle shard.BundleInfo
 	var next shard.Part // the hold that has replaced it
+	isSpan := false
 	buyer := limitsCaller(ctx, ref.Replicas)
 	err = txn.Read(ctx, ref, func(v txn.View) error {
 		s, ev := v.Seats(), v.Inventory()
@@ -66,6 +68,7 @@ func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard
 		h, seats = Hold{HoldID: v.HoldID(n), Renewal: info.Renewal, offer: record.Offer()}, info.Seats
 		if share := v.Office.PriceTerms(v.No, n).Package; share != nil {
 			h.Package = share.Name
+			isSpan = share.IsSpan()
 		}
 		if setHold(&h, v.Event, &info, ev.Token(n), ev.Version(), v.Now); hasCheckout {
 			addHoldPayment(&h, v.Event, &paid)
@@ -95,8 +98,21 @@ func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard
 	if err != nil {
 		return Hold{}, nil, err
 	}
+	if isSpan {
+		h.Through = lastEventOf(h.EventID, h.Items)
+	}
 	billing.HideVouchers(h.parts.known, identityFrom(ctx))
 	return h, seats, nil
+}
+
+// lastEventOf returns the last of a span's events that has not ended. If there is none, or the span has no items, that is first.
+func lastEventOf(first string, items []HoldItem) string {
+	for _, it := range slices.Backward(items) {
+		if it.Status == "" {
+			return it.EventID
+		}
+	}
+	return first
 }
 
 // addHoldPrice sets a hold's price from what the log has, and the items of a bundle.

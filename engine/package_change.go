@@ -14,47 +14,81 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// packageChange is a change of a package's hold that is being planned. Its slices are by index in pkg.Nights.
+// packageChange is a planned change of the hold of a package or a span. Its slices are by index in pkg.Nights, which are those of the
+// hold's nights that stay.
 type packageChange struct {
 	*claim
 	r      *HoldChange
-	pkg    *catalog.Package // with those of the hold's nights that are still to come
 	old    []heldNight
 	wanted HoldRequest
 	nights []boxoffice.ChangeHold
 }
 
-// preparePackageChange is prepareChange for the hold of a package. first is its first night.
+// preparePackageChange is prepareChange for the hold of a package or a span. first is its first night.
 func (c *claim) preparePackageChange(ctx context.Context, r *HoldChange, first *heldNight, base *boxoffice.ChangeHold) (*boxoffice.ChangePackageHold, error) {
 	cmd := &boxoffice.ChangePackageHold{Event: first.ref.No, Hold: base.Hold, Token: base.Token, Key: base.Key}
 	held, err := txn.Get(ctx, first.ref, func(v txn.View) ([]shard.Part, error) { return v.Seats().HoldParts(v.No, base.Hold), nil })
 	if err != nil {
 		return nil, err
 	}
-	return cmd, c.e.withSeason(ctx, first.ref.ID, func(s *catalog.Season) error {
-		p, err := s.ToSell(ctx, first.terms.Package.Name)
-		if err != nil {
-			return err
-		}
-		if c.renewal = first.Renewal; !c.renewal {
-			if err := checkSameNights(p, first); err != nil {
-				return err
-			}
-		}
-		change := packageChange{claim: c, r: r, pkg: p.Only(convert(held, func(p shard.Part) uint32 { return p.Event }))}
+	c.renewal = first.Renewal
+	find := func() (*catalog.Package, error) { return c.nightsOfHold(ctx, first, held) }
+	return cmd, c.e.readNights(ctx, find, func(p *catalog.Package) error {
+		c.setNights(p)
+		change := packageChange{claim: c, r: r}
 		if err := change.read(ctx, first, held, base); err != nil {
 			return err
 		}
 		if cmd.Nights = change.nights; r.Best == nil && len(change.wanted.SeatIDs)+len(change.wanted.Areas) == 0 {
 			return errNoSeatsLeft
 		}
-		if len(change.nights) == len(held) && r.Best == nil {
+		if len(change.nights) == len(held) && r.Best == nil && !change.sharesPrice() {
 			if done, err := change.shrink(ctx); done {
 				return err
 			}
 		}
 		return change.plan(ctx)
 	})
+}
+
+// nightsOfHold returns the nights that a hold keeps in a change: all of a span, and those of a package that are still to come.
+func (c *claim) nightsOfHold(ctx context.Context, first *heldNight, held []shard.Part) (*catalog.Package, error) {
+	if first.terms.Package.IsSpan() {
+		return spanOfParts(ctx, first.ref, held)
+	}
+	p, err := c.e.nightsToSell(ctx, first.ref.ID, first.terms.Package.Name, "")
+	if err != nil {
+		return nil, err
+	}
+	if !first.Renewal {
+		if err := checkSameNights(p, first); err != nil {
+			return nil, err
+		}
+	}
+	p = p.Only(convert(held, func(p shard.Part) uint32 { return p.Event }))
+	return p, p.CheckOnSale()
+}
+
+// spanOfParts returns the span with the events of a hold's parts, which are in first's group.
+func spanOfParts(ctx context.Context, first *catalog.Event, parts []shard.Part) (*catalog.Package, error) {
+	nights := make([]*catalog.Event, len(parts))
+	for i, part := range parts {
+		ref, err := first.Catalog.ByNumber(ctx, first.Group, part.Event)
+		if err != nil {
+			return nil, err
+		}
+		if nights[i], err = first.Catalog.Local(ctx, ref); err != nil {
+			return nil, err
+		}
+	}
+	span := catalog.SpanOf(nights)
+	return span, span.CheckScope(ctx)
+}
+
+// sharesPrice reports whether the nights of a span have amounts in their terms that depend on all its seats. Giving seats back must
+// then work these amounts out again.
+func (c *packageChange) sharesPrice() bool {
+	return slices.ContainsFunc(c.old, func(night heldNight) bool { return night.terms.Package.Off != 0 || night.terms.Package.Total != 0 })
 }
 
 // checkSameNights rejects the change of a hold whose package has gained or lost nights. It would buy a part of the package.
@@ -75,20 +109,21 @@ func checkSameNights(p *catalog.Package, first *heldNight) error {
 // read reads what the hold has on each night, and works out what it is to have.
 func (c *packageChange) read(ctx context.Context, first *heldNight, held []shard.Part, base *boxoffice.ChangeHold) error {
 	var waived []string // the nights may have different fees
-	if err := cmp.Or(c.pkg.CheckOnSale(), eachPackageNight(ctx, c.pkg, func(_ int, v txn.View) error {
+	if err := eachPackageNight(ctx, c.pkg, func(_ int, v txn.View) error {
 		hold := held[slices.IndexFunc(held, func(p shard.Part) bool { return p.Event == v.No })].Hold
 		old, err := readHeldNight(v, hold, c.r)
 		c.old, waived = append(c.old, old), append(waived, old.waived...)
 		c.nights = append(c.nights, boxoffice.ChangeHold{Hold: hold, Buyer: base.Buyer, Long: base.Long, Override: base.Override})
 		return err
-	})); err != nil {
+	}); err != nil {
 		return err
 	}
 	waived = slices.Compact(slices.Sorted(slices.Values(waived)))
 	for i := range c.old {
 		c.old[i].waived, c.old[i].channels = waived, first.channels
 	}
-	c.holder, c.parts, c.wanted = first.Holder, c.e.packageClaim(c.pkg).parts, c.old[0].after(c.r)
+	c.holder = first.Holder
+	c.wanted = c.old[0].after(c.r)
 	return nil
 }
 
@@ -122,10 +157,16 @@ func (c *packageChange) plan(ctx context.Context) error {
 		}
 	}
 	if c.wanted.Best = c.r.Best; err == nil && c.r.Best != nil {
-		err = c.addPackageBest(ctx, c.pkg, &c.wanted, c.old)
+		err = c.addBestOfNights(ctx, &c.wanted, c.old)
 	}
 	if err == nil {
-		err = cmp.Or(c.planPackage(ctx, c.pkg, &c.wanted, c.old), c.checkChannelKeys(ctx))
+		err = cmp.Or(c.planNights(ctx, &c.wanted, c.old), c.checkChannelKeys(ctx))
+	}
+	if err == nil {
+		err = c.openChannelsOfNewSeats(ctx)
+	}
+	if err == nil {
+		err = c.shareSpanPrice(ctx, c.old)
 	}
 	if err == nil && !c.r.Reprice {
 		err = c.refuseRise(ctx)
@@ -135,12 +176,23 @@ func (c *packageChange) plan(ctx context.Context) error {
 	}
 	for i := range c.parts {
 		p := &c.parts[i]
-		c.nights[i].Seats, c.nights[i].Terms = p.item.Seats, p.termsOrUsual()
-		_, p.item.Seats = inventory.Difference(c.old[i].Seats, p.item.Seats) // only these need a channel's key
+		c.nights[i].Terms = p.termsOrUsual()
+		c.nights[i].Channel = p.item.Channel
 	}
-	err = c.openChannels(ctx, c.wanted.Channels)
+	return nil
+}
+
+// openChannelsOfNewSeats puts the planned seats into the commands, and gives each part the channel of those that its night gains. The
+// seats that the hold has already need no channel's key.
+func (c *packageChange) openChannelsOfNewSeats(ctx context.Context) error {
 	for i := range c.parts {
-		c.nights[i].Channel = c.parts[i].item.Channel
+		item := &c.parts[i].item
+		c.nights[i].Seats = item.Seats
+		_, item.Seats = inventory.Difference(c.old[i].Seats, item.Seats)
+	}
+	err := c.openChannels(ctx, c.wanted.Channels)
+	for i := range c.parts {
+		c.parts[i].item.Seats = c.nights[i].Seats
 	}
 	return err
 }
@@ -155,7 +207,7 @@ func (c *packageChange) refuseRise(ctx context.Context) error {
 	}); err != nil || !risen {
 		return err
 	}
-	amount, _, err := c.packagePrice(ctx, c.pkg)
+	amount, _, err := c.priceOfParts(ctx, c.old)
 	return cmp.Or[error](err, &PricesChangedError{EventID: c.pkg.Nights[0].ID, Amount: amount})
 }
 

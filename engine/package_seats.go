@@ -8,7 +8,6 @@ import (
 	"fmt"
 
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
@@ -34,14 +33,9 @@ func (eng *Engine) PackageSeats(ctx context.Context, q PackageSeatsQuery) (m *Se
 	if err := e.check(ctx); err != nil {
 		return nil, err
 	}
-	err := e.withSeason(ctx, q.EventID, func(s *catalog.Season) error {
-		p, err := s.Package(ctx, q.Name)
-		if err == nil {
-			err = p.CheckOnSale()
-		}
-		if err == nil {
-			m, err = packageSeatMap(ctx, p, &q)
-		}
+	find := func() (*catalog.Package, error) { return e.catalog.Package(ctx, q.EventID, q.Name) }
+	err := e.readNights(ctx, find, func(p *catalog.Package) (err error) {
+		m, err = packageSeatMap(ctx, p, &q)
 		return err
 	})
 	return m, err
@@ -123,67 +117,4 @@ func packageReach(q *PackageSeatsQuery, caller *access.Identity, v txn.View) (in
 		}
 	}
 	return new(claim).reach(v, &it), nil
-}
-
-// eachPackageNight calls fn with a view of each night. The error is ErrSettingsChanged if p is out of date.
-func eachPackageNight(ctx context.Context, p *catalog.Package, fn func(i int, v txn.View) error) error {
-	for i, ref := range p.Nights {
-		if err := txn.Local(ctx, ref, func(v txn.View) error {
-			if v.Version != ref.Version {
-				return ErrSettingsChanged
-			}
-			return fn(i, v)
-		}); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// addPackageBest replaces a request's Best by the best seats that are free on all nights. held has the nights of the hold that
-// is being changed; nil: there is none.
-func (c *claim) addPackageBest(ctx context.Context, p *catalog.Package, r *HoldRequest, held []heldNight) error {
-	first, policy := p.Nights[0], settings.OrphanPolicies[r.Orphans]
-	best, err := (&itemBuilder{ref: first, in: ItemRequest{Best: r.Best}}).best()
-	if err != nil {
-		return err
-	}
-	for i, ref := range p.Nights { // only for openChannels
-		c.parts[i] = claimPart{ref: ref, item: inventory.Item{Best: best}, byChannel: len(r.Channels) > 0 && r.ChannelKey == ""}
-		if !ref.NumbersSeatsLike(first) {
-			c.parts[i].item.Best = &seating.Best{Quantity: best.Quantity}
-		}
-		if r.ChannelKey != "" {
-			c.parts[i].item.Channel = settings.ChannelHash(ref.ID, r.ChannelKey)
-		}
-	}
-	named, err := resolvePlaces(first, r.SeatIDs, nil)
-	if err := cmp.Or(err, c.checkChannelKeys(ctx), c.openChannels(ctx, r.Channels)); err != nil {
-		return err
-	}
-	var plan *seating.Plan
-	free := p.Seats()
-	if err := eachPackageNight(ctx, p, func(i int, v txn.View) error {
-		ofNight := v.Inventory().FreeIn(nil, c.reach(v, &c.parts[i].item))
-		if held != nil {
-			for _, seat := range billing.SeatsOf(held[i].Seats) {
-				ofNight.Add(seat)
-			}
-		}
-		p.Intersect(free, i, ofNight)
-		if policy = max(policy, v.Inventory().Rules().Orphans); i == 0 {
-			plan = v.Inventory().Plan()
-		}
-		return nil
-	}); err != nil || plan == nil {
-		return cmp.Or(err, ErrNoPlan)
-	}
-	for _, seat := range named {
-		free.Remove(seat)
-	}
-	seats, found := plan.FindBest(best, free, policy, nil)
-	if r.Best = nil; !found {
-		return &SeatsUnavailableError{EventID: first.ID}
-	}
-	return r.addSeats(first.SeatIDs(seats))
 }

@@ -19,7 +19,7 @@ type Pass struct {
 	PassID string `json:"pass_id"` // unguessable
 	// Signed is the text for the pass's QR code. It changes only when the whole booking is reissued.
 	Signed    string   `json:"ticket"`
-	Package   string   `json:"package"`    // its name
+	Package   string   `json:"package"`    // its name; empty for a span
 	EventIDs  []string `json:"event_ids"`  // the nights that the pass admits to
 	TicketIDs []string `json:"ticket_ids"` // its tickets on these nights
 
@@ -84,7 +84,8 @@ func doorPasses(v txn.View, booking uint32) (all []DoorPass, _ error) {
 	return all, err
 }
 
-// Passes returns the season passes of a booking that admit to some night; none unless it is of a package. Errors: as BookingByID.
+// Passes returns the season passes of a booking that admit to some night; none unless it is of a package or a span. Errors: as
+// BookingByID.
 func (eng *Engine) Passes(ctx context.Context, bookingID string) ([]Pass, error) {
 	e := instanceOf(eng)
 	ref, n, err := e.find(ctx, catalog.BookingID(bookingID))
@@ -131,8 +132,8 @@ type passTicket struct {
 }
 
 func (e *instance) passes(ctx context.Context, first *catalog.Event, booking uint32, wanted func(boxoffice.Pass) bool) (all []Pass, _ error) {
-	name, err := tickets.PackageOf(ctx, first, booking)
-	if name == "" {
+	share, err := tickets.PackageOf(ctx, first, booking)
+	if share == nil {
 		return nil, err
 	}
 	byPlace := make(map[int][]passTicket)
@@ -171,7 +172,7 @@ func (e *instance) passes(ctx context.Context, first *catalog.Event, booking uin
 			continue
 		}
 		p := passFor(byPlace[place])
-		p.PassID, p.Package, p.BookingCode = first.Ciphers.Pass(first.Group, first.No, booking, pass.Code()), name, first.BookingCode(booking)
+		p.PassID, p.Package, p.BookingCode = first.Ciphers.Pass(first.Group, first.No, booking, pass.Code()), share.Name, first.BookingCode(booking)
 		if p.Signed, err = key.Sign(tickets.Payload{TicketID: p.PassID, EventID: tickets.PassAudience}); err != nil {
 			return nil, err
 		}

@@ -50,7 +50,7 @@ type (
 // The values of Fee.Per.
 const (
 	PerTicket  = pricing.PerTicket  // per place; refunded with it
-	PerBooking = pricing.PerBooking // once per booking; refunded with the last place
+	PerBooking = pricing.PerBooking // once for each event of a booking, but once for a package or a span; refunded with the last place
 )
 
 // The parts of a hold's amount.
@@ -77,6 +77,7 @@ type QuoteRequest struct {
 	ChannelKey string
 	Channels   []string
 	Package    string
+	Through    string
 
 	HolderID       string // optional; AdmissionToken must then be theirs
 	AdmissionToken string // needed for an event with a waiting room, if NeedsAdmission
@@ -98,7 +99,8 @@ type Quote struct {
 	Amount   Money         `json:"amount,omitzero"`     // as in Hold
 	Price    *Price        `json:"price,omitempty"`     // as Hold.Price returns it
 	Package  string        `json:"package,omitempty"`   // as in HoldRequest; EventID is then its first night
-	EventIDs []string      `json:"event_ids,omitempty"` // the nights that the package has now
+	Through  string        `json:"through,omitempty"`   // as in HoldRequest
+	EventIDs []string      `json:"event_ids,omitempty"` // the nights that the package or span has now
 }
 
 // Quote prices a selection and checks its ticket types and voucher as Hold does, but holds nothing. It finds the seats for Best,
@@ -113,11 +115,11 @@ func (eng *Engine) Quote(ctx context.Context, r QuoteRequest) (q Quote, err erro
 	if r.HolderID != "" {
 		c.holder, err = input.Holder(r.HolderID)
 	}
-	if r.Package != "" {
+	if r.Package != "" || r.Through != "" {
 		if err := cmp.Or(e.check(ctx), err, settings.CheckOrphans(r.Orphans)); err != nil {
 			return q, err
 		}
-		return e.quotePackage(ctx, c.holder, &r)
+		return e.quoteNights(ctx, c.holder, &r)
 	}
 	ref, _, err := e.find(ctx, catalog.EventID(r.EventID), err, settings.CheckOrphans(r.Orphans))
 	if err != nil {
@@ -150,6 +152,7 @@ func (r *QuoteRequest) claim() HoldRequest {
 	return HoldRequest{
 		EventID: r.EventID, SeatIDs: r.SeatIDs, Areas: r.Areas, Best: r.Best, Orphans: r.Orphans, Tickets: r.Tickets, Voucher: r.Voucher,
 		ChannelKey: r.ChannelKey, Channels: r.Channels, AdmissionToken: r.AdmissionToken, AtCounter: r.AtCounter, WaiveFees: r.WaiveFees,
+		Package: r.Package, Through: r.Through,
 	}
 }
 

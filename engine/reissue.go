@@ -41,8 +41,8 @@ func (eng *Engine) ReissueTickets(ctx context.Context, r ReissueRequest) (Bookin
 	if err != nil {
 		return Booking{}, err
 	}
-	name, err := tickets.PackageOf(ctx, ref, n)
-	atOnce := name != ""
+	share, err := tickets.PackageOf(ctx, ref, n)
+	atOnce := share != nil
 	if err == nil && !atOnce && ref.Settings.Series != "" && e.replicas.Supports(shard.SeasonsVersion) {
 		// Night by night, a retry would also reissue what an exchange has added since.
 		err = txn.WithNights(WithConsistency(ctx, Linearizable), ref, n, nil, func(v txn.View) error {

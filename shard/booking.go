@@ -116,7 +116,7 @@ func (c *Book) valid() bool {
 			return false
 		}
 	}
-	return len(c.Payment) <= inventory.MaxPaymentLen && c.Amount >= 0 && len(c.Parts) <= MaxItems
+	return len(c.Payment) <= inventory.MaxPaymentLen && c.Amount >= 0 && len(c.Parts) <= MaxAmounts
 }
 
 // apply frees the booking's seats. It is idempotent. It refunds the money only if a checkout sold the booking, as

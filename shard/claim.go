@@ -25,6 +25,9 @@ type Claim struct {
 	Holder   []byte           // 1…MaxHolderLen
 	Txn      Txn              // set if the claim is this group's part of a reservation over several groups
 	Key      inventory.Key
+	// Adjacent, with Same, has the events just before and just after a span. The search prefers seats that are taken in these
+	// events. It needs SpansVersion.
+	Adjacent []uint32
 	// Skip has a bit for each item that a claim with Any leaves out, but not for all. It is not in the log: each replica derives it.
 	Skip uint64
 }
@@ -34,9 +37,16 @@ var _ [64 - MaxItems]struct{} // fails to compile if Claim.Skip is too small
 var (
 	opClaim         = opcode.Define[Claim](opcode.Op{Number: 12, Since: 1})
 	opClaimOverride = opcode.Define[Claim](opcode.Op{Number: 251, Since: GuaranteeVersion})
+	opClaimAdjacent = opcode.Define[Claim](opcode.Op{Number: 253, Since: SpansVersion})
 )
 
+// maxAdjacent is the maximum length of Claim.Adjacent.
+const maxAdjacent = 2
+
 func (c *Claim) Op() *opcode.Op {
+	if len(c.Adjacent) > 0 {
+		return opClaimAdjacent
+	}
 	if c.Override {
 		return opClaimOverride
 	}
@@ -48,6 +58,11 @@ func (c *Claim) Reset() { *c = Claim{Items: c.Items[:0]} }
 func (c *Claim) Fields(f *fields.Fields) {
 	if f.Reading() {
 		c.Override = f.Variant() == opClaimOverride.Number
+	}
+	if f.Variant() == opClaimAdjacent.Number {
+		f.Flags(&c.Override)
+		fields.FixedList(f, fields.Len8, &c.Adjacent, maxAdjacent, fields.Fixed32)
+		f.Require(len(c.Adjacent) > 0, "the list of adjacent events is empty")
 	}
 	inTxn := c.Txn != Txn{}
 	marked := c.Mark != 0
@@ -218,6 +233,9 @@ func (c *Claim) terms(it *inventory.Item) inventory.Terms {
 // checkClaim returns an error if the claim is malformed.
 func (s *State) checkClaim(c *Claim) error {
 	if len(c.Items) == 0 || len(c.Items) > MaxItems || c.Any && c.Same || c.Same && c.Items[0].Best == nil {
+		return inventory.ErrBadRequest
+	}
+	if len(c.Adjacent) > maxAdjacent || len(c.Adjacent) > 0 && !c.Same {
 		return inventory.ErrBadRequest
 	}
 	if c.Txn != (Txn{}) && (c.Any || !c.Key.IsZero() || c.Txn.Bundle == 0 || c.Txn.Home > MaxGroups) {
@@ -400,9 +418,20 @@ func (s *State) findSameSeats(now int64, c *Claim, out *Result) ([]uint32, error
 		}
 	}
 	out.Event, out.Version = first.No(), first.Version()
-	seats, ok := first.Plan().FindBest(c.Items[0].Best, s.freeOnAll, policy, &s.search)
+	seats, ok := first.Plan().FindBestInSpan(c.Items[0].Best, s.freeOnAll, s.freeOnAdjacent(c, first), policy, &s.search)
 	if !ok {
 		return nil, inventory.ErrSeatsUnavailable
 	}
 	return seats, nil
+}
+
+// freeOnAdjacent returns the free seats of each of the claim's adjacent events. It leaves out an event that was deleted, or that
+// numbers its seats differently than the claim's first event.
+func (s *State) freeOnAdjacent(c *Claim, first *inventory.Event) (sets []seating.SeatSet) {
+	for _, no := range c.Adjacent {
+		if e := s.Live(no); e != nil && e.PlanSum() == first.PlanSum() {
+			sets = append(sets, e.FreeIn(nil, inventory.Reach{}))
+		}
+	}
+	return sets
 }

@@ -25,6 +25,10 @@ type Pay struct {
 	Key      inventory.Key // remembered by the event once the checkout has sold the seats or was declined
 }
 
+// MaxAmounts is the maximum length of Pay.Parts: one amount for each event, and the fees per booking. Only a span of MaxItems
+// events has so many, so older nodes never get more than MaxItems.
+const MaxAmounts = MaxItems + 1
+
 var (
 	opPay       = opcode.Define[Pay](opcode.Op{Number: 28, Since: 4})
 	opPaySeller = opcode.Define[Pay](opcode.Op{Number: 146, Since: TicketsVersion}) // with Seller
@@ -46,7 +50,7 @@ func (c *Pay) Fields(f *fields.Fields) {
 	fields.Fixed64(f, &c.Token)
 	fields.Fixed64(f, &c.Amount)
 	f.Array(c.Currency[:])
-	fields.FixedList(f, fields.Len8, &c.Parts, MaxItems, fields.Fixed64)
+	fields.FixedList(f, fields.Len8, &c.Parts, MaxAmounts, fields.Fixed64)
 	fields.Blob(f, fields.Len8, &c.Method, MaxMethodLen)
 	fields.Blob(f, fields.Len16, &c.Options, MaxOptionsLen)
 	fields.Fixed32(f, &c.Grace)
@@ -114,7 +118,7 @@ func (c *Pay) valid() bool {
 		total += part
 	}
 	return len(c.Method) > 0 && len(c.Method) <= MaxMethodLen && !bytes.ContainsRune(c.Method, ':') &&
-		len(c.Options) <= MaxOptionsLen && len(c.Seller) <= MaxJournalName && len(c.Parts) <= MaxItems && (len(c.Parts) == 0 || total == c.Amount) &&
+		len(c.Options) <= MaxOptionsLen && len(c.Seller) <= MaxJournalName && len(c.Parts) <= MaxAmounts && (len(c.Parts) == 0 || total == c.Amount) &&
 		c.Amount >= 0 && (c.Amount == 0 || c.Currency != [3]byte{}) && c.Grace >= 0 && c.Grace <= inventory.MaxTTL
 }
 

@@ -312,7 +312,7 @@ func (r *checkout) read(f *frame.Reader) {
 	copy(p.key.Hash[:], f.Take(16))
 	copy(p.key.Print[:], f.Take(32))
 	n := f.U32()
-	if n > MaxItems {
+	if n > MaxAmounts {
 		f.Fail("a checkout of %d holds", n)
 		return
 	}

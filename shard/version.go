@@ -160,3 +160,6 @@ func (s *State) readRemovals(f *frame.Reader) frame.Kind {
 
 // AddedRoomsVersion is the cluster version from which a change of an event can add or change its waiting room.
 const AddedRoomsVersion = 18
+
+// SpansVersion is the cluster version with spans: consecutive events of a series that are sold together, such as a stay.
+const SpansVersion = 18

@@ -105,7 +105,7 @@ func (s *List) TicketLines(lines []Line, price int64, ticketType string) []Line 
 }
 
 // BookingLines appends the fees per booking, for tickets whose discounted prices add up to sum.
-// A package has the fees on the total of its sale, whatever sum is.
+// A package or a span has the fees on the total of its sale, whatever sum is.
 func (s *List) BookingLines(lines []Line, sum int64) []Line {
 	if s.share != nil {
 		sum = s.share.total

@@ -47,17 +47,40 @@ type PackageSale struct {
 	Voucher Voucher // zero: none
 }
 
-// share is one night's part in a PackageSale.
+// share is one night's part in the sale of a package or a span.
 type share struct {
-	Package
-	total int64 // the discounted prices of all nights
-	off   int64 // this night's part of the discount
+	Package       // zero for a span
+	isSpan  bool  // the places have their usual prices
+	total   int64 // the discounted prices of all nights
+	off     int64 // this night's part of the discount
+}
+
+// discount returns what a voucher takes off a night whose places cost sum. The share may be nil.
+func (s *share) discount(v *Voucher, sum, step int64) int64 {
+	switch {
+	case s == nil, s.isSpan && v.Amount == nil:
+		return v.off(sum, step)
+	case s.isSpan:
+		return min(s.off, sum) // the log may have found the seats in a cheaper channel than the claim expected
+	}
+	return s.off
+}
+
+// withShare returns the list for one night of a sale. Only the first night keeps the fees per booking.
+func (s *List) withShare(night *share, first bool) *List {
+	l := *s
+	l.share = night
+	isPerBooking := func(fee namedFee) bool { return fee.Per == PerBooking }
+	if !first && slices.ContainsFunc(l.fees, isPerBooking) {
+		l.fees = slices.DeleteFunc(slices.Clone(l.fees), isPerBooking)
+	}
+	return &l
 }
 
 // InPackage returns the list that prices this night's part of a sale. A place costs the same on all nights of a package, so each
 // night can compute the whole sale from its own settings.
 func (s *List) InPackage(sale PackageSale) *List {
-	l, p := *s, s.Packages[sale.Name]
+	p := s.Packages[sale.Name]
 	byNight, total := make([]int64, max(p.Nights, 1)), int64(0)
 	for _, place := range sale.Places {
 		price, _ := p.Price(place.Category, place.Type)
@@ -72,13 +95,10 @@ func (s *List) InPackage(sale PackageSale) *List {
 	step := payment.Step(s.currency)
 	own, off := byNight[p.Night], sale.Voucher.off(total, step)
 	spread(byNight, total, off, step)
-	if l.share = (&share{p, total - off, own - byNight[p.Night]}); !sale.First {
-		l.fees = slices.DeleteFunc(slices.Clone(l.fees), func(fee namedFee) bool { return fee.Per == PerBooking })
-	}
-	return &l
+	return s.withShare(&share{Package: p, total: total - off, off: own - byNight[p.Night]}, sale.First)
 }
 
-// PackageDiscount returns this night's part of the discount, if the list is from InPackage, and otherwise 0.
+// PackageDiscount returns this night's part of the discount, if the list is from InPackage or InSpan, and otherwise 0.
 func (s *List) PackageDiscount() int64 {
 	if s.share == nil {
 		return 0

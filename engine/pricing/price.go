@@ -79,7 +79,7 @@ func (s *List) PriceWith(places []Place, v CodedVoucher) *Bill {
 	sum := int64(0)
 	for i := range places {
 		p := &places[i]
-		if s.share == nil {
+		if s.share == nil || s.share.isSpan {
 			b.Paid[i] = s.of(p)
 		} else {
 			b.Paid[i], _ = s.share.Share(p.Category, p.Type)
@@ -89,10 +89,7 @@ func (s *List) PriceWith(places []Place, v CodedVoucher) *Bill {
 	}
 	if v.Code != "" {
 		step := max(s.step, 1) // step is 0 in a List that Settings.List did not make
-		off := v.off(sum, step)
-		if s.share != nil {
-			off = s.share.off
-		}
+		off := s.share.discount(&v.Voucher, sum, step)
 		b.Discounts = []Discount{{Voucher: v.Code, Amount: money(off)}}
 		spread(b.Paid, sum, off, step)
 		sum -= off

@@ -26,7 +26,7 @@ func TestCheckoutCommandsAreStrict(t *testing.T) {
 		"no method":       AppendCommand(nil, pay(func(p *shard.Pay) { p.Method = nil })),
 		"a long method":   AppendCommand(nil, pay(func(p *shard.Pay) { p.Method = long })),
 		"long options":    AppendCommand(nil, pay(func(p *shard.Pay) { p.Options = make([]byte, shard.MaxOptionsLen+1) })),
-		"many parts":      AppendCommand(nil, pay(func(p *shard.Pay) { p.Parts = make([]int64, shard.MaxItems+1) })),
+		"many parts":      AppendCommand(nil, pay(func(p *shard.Pay) { p.Parts = make([]int64, shard.MaxAmounts+1) })),
 		"a long grace":    AppendCommand(nil, pay(func(p *shard.Pay) { p.Grace = inventory.MaxTTL + 1 })),
 		"no report":       AppendCommand(nil, &Envelope{Cmd: &shard.Settle{}}),
 		"another report":  AppendCommand(nil, &Envelope{Cmd: &shard.Settle{Word: shard.ReportRefundAccepted + 1}}),

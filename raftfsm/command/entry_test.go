@@ -228,6 +228,10 @@ func everyCommand() []Envelope {
 		{Cmd: &shard.Claim{Items: []inventory.Item{{Event: 1, Seats: []uint32{3}}}, TTL: 1000, Holder: []byte("b"), Override: true}},
 		{Cmd: &shard.Restrict{Event: 1, Seats: []uint32{2}, Override: true}},
 		{Cmd: &waitroom.AdjustPace{Room: 1, From: 2, To: 3, Pacing: waitroom.Pacing{Bottleneck: waitroom.SlowShop, Reports: waitroom.ReportsStopped}}},
+		{
+			Cmd:   &shard.Claim{Items: []inventory.Item{{Event: 1, Best: &seating.Best{Quantity: 1}}}, TTL: 1000, Holder: []byte("b"), Same: true, Adjacent: []uint32{2, 3}},
+			Terms: &boxoffice.Terms{Events: []boxoffice.EventTerms{{Event: 1, HoldTerms: boxoffice.HoldTerms{Package: &boxoffice.PackageShare{First: true, Off: 4, Total: 5}}}}},
+		},
 	}
 }
 

@@ -22,7 +22,13 @@ const (
 	opClaim     = 12
 
 	opClaimOverride = 251
+	opClaimAdjacent = 253
 )
+
+// isClaimOp reports whether an op is one of those of shard.Claim.
+func isClaimOp(number uint8) bool {
+	return number == opClaim || number == opClaimOverride || number == opClaimAdjacent
+}
 
 func holdFits(h *shard.Hold) bool {
 	return len(h.Seats) <= seating.MaxSeatsPerHold && len(h.Holder) <= inventory.MaxHolderLen && 0 <= h.TTL && h.TTL <= math.MaxUint32 &&

@@ -167,11 +167,11 @@ func (r *Reader) prefixes(e *Envelope, claim *claimMemory) (number uint8) {
 	}
 	if number == opcode.PrefixAdmission {
 		e.Admission, number = waitroom.Pass{Room: r.U32(), Ticket: r.U32()}, r.U8()
-		if !e.HasAdmission() || number != opHoldFlags && number != opClaim && number != opClaimOverride {
+		if !e.HasAdmission() || number != opHoldFlags && !isClaimOp(number) {
 			r.Fail("the admission is all zeros, or command %d cannot have one", number)
 		}
 	}
-	if e.Terms != nil && number != opHold && number != opHoldFlags && number != opClaim && number != opClaimOverride {
+	if e.Terms != nil && number != opHold && number != opHoldFlags && !isClaimOp(number) {
 		r.Fail("command %d cannot have terms", number)
 	}
 	return number

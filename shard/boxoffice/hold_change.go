@@ -83,10 +83,10 @@ func (c *ChangeHold) MinVersion() uint32 {
 	if c.Override {
 		return shard.GuaranteeVersion
 	}
-	if c.Shrink || c.AllowOrphans || c.Terms.hasRare() || c.ByLine {
-		return shard.LineageVersion
+	if c.Shrink || c.AllowOrphans || c.ByLine {
+		return max(shard.LineageVersion, c.Terms.minVersion())
 	}
-	return 0
+	return c.Terms.minVersion()
 }
 
 // apply sets out as a shard.Hold does. The errors are those of a claim and of an extension, and ErrNotChangeable.

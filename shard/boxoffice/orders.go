@@ -32,7 +32,7 @@ func (c *PayOrder) Fields(f *fields.Fields) {
 	f.U64(&p.Token)
 	f.I64(&p.Amount)
 	f.Raw(p.Currency[:])
-	fields.List(f, &p.Parts, shard.MaxItems, (*fields.Fields).I64)
+	fields.List(f, &p.Parts, shard.MaxAmounts, (*fields.Fields).I64)
 	f.Bytes(&p.Method, shard.MaxMethodLen)
 	f.Bytes(&p.Options, shard.MaxOptionsLen)
 	f.I64(&p.Grace)

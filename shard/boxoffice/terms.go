@@ -61,15 +61,34 @@ type HoldTerms struct {
 	Package  *PackageShare // nil: the hold has the prices of single tickets
 }
 
-// PackageShare says that a hold is one night of a package. It needs shard.SeasonsVersion, and never changes. The prices are in the
-// event's settings.
+// PackageShare says that a hold is one night of a package or of a span. It never changes.
+//
+// A package needs shard.SeasonsVersion, and has its prices in the event's settings. A span needs shard.SpansVersion, and has the
+// usual prices of each night. Its share also has the two amounts that depend on the other nights, which may be evicted.
 type PackageShare struct {
-	Name   string
-	Nights uint64 // a bit for each of the package's nights that is sold with it
+	Name   string // empty: a span
+	Nights uint64 // of a package: a bit for each of its nights that is sold with it
 	First  bool   // this night has the fees per booking
+
+	Off   int64 // of a span: this night's part of a voucher with a fixed amount, in minor units
+	Total int64 // of a span's first night: the discounted prices of all nights; 0 unless a fee per booking depends on it
 }
 
-// isLater reports whether a hold is of a package, and not its first night. p may be nil.
+// IsSpan reports whether a hold is one night of a span. p may be nil.
+func (p *PackageShare) IsSpan() bool { return p != nil && p.Name == "" }
+
+func (p *PackageShare) list(f *fields.Fields) {
+	f.Text(&p.Name, MaxPackageName)
+	f.U64(&p.Nights)
+	f.Bool(&p.First)
+	if p.IsSpan() {
+		f.I64(&p.Off)
+		f.I64(&p.Total)
+		f.Require(p.Off >= 0 && p.Total >= 0, "an amount of a span is negative")
+	}
+}
+
+// isLater reports whether a hold is of a package or a span, and not its first night. p may be nil.
 func (p *PackageShare) isLater() bool { return p != nil && !p.First }
 
 // CounterSale says that a hold has the fees of a sale at the counter. It needs shard.TaxVersion, and never changes.
@@ -101,9 +120,7 @@ func listRare(f *fields.Fields, sale **CounterSale, share **PackageShare, series
 		if f.Reading() {
 			*share = new(PackageShare)
 		}
-		f.Text(&(*share).Name, MaxPackageName)
-		f.U64(&(*share).Nights)
-		f.Bool(&(*share).First)
+		(*share).list(f)
 	}
 	if flags&hasSeries != 0 {
 		f.U64(series)
@@ -156,11 +173,19 @@ func (t *Terms) Fields(f *fields.Fields) {
 }
 
 // MinVersion returns the cluster version that the terms need; 0: that of their command.
-func (t *Terms) MinVersion() uint32 {
+func (t *Terms) MinVersion() (version uint32) {
 	for i := range t.Events {
-		if t.Events[i].hasRare() {
-			return shard.TaxVersion
-		}
+		version = max(version, t.Events[i].minVersion())
+	}
+	return version
+}
+
+func (t *EventTerms) minVersion() uint32 {
+	switch {
+	case t.Package.IsSpan():
+		return shard.SpansVersion
+	case t.hasRare():
+		return shard.TaxVersion
 	}
 	return 0
 }

@@ -53,6 +53,11 @@ func (e *Event) UnavailableIn(channel string, now int64, seats []uint32, out *Ou
 	return e.conflicts(now, seats, Reach{Channel: e.channelNamed(channel)}, out)
 }
 
+// HasFree reports whether a claim with this reach may have all of some seats and places. Read-only.
+func (e *Event) HasFree(now int64, seats []uint32, r Reach) bool {
+	return e.conflicts(now, seats, r, new(Outcome)) == nil
+}
+
 // FromChannel returns those of some free seats and places that would come from the channel with this name. Read-only.
 func (e *Event) FromChannel(channel string, seats []uint32) (from []uint32) {
 	for _, code := range seats {

@@ -43,6 +43,9 @@ type Buffers struct {
 	taken  []uint32 // the result
 	border []uint32 // free seats beside a party, or seats that it would leave as orphans
 
+	// preferred has sets of seats, the most preferred first. It is empty except during FindBestInSpan.
+	preferred []SeatSet
+
 	// plainSearches is how many searches must do without a new ranking before the next one is built, in any finder.
 	plainSearches int
 }

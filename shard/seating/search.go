@@ -100,7 +100,7 @@ func (f *search) takeBest(n uint32, in window) bool {
 			return false
 		}
 	}
-	first, ok := f.nearest(groups, n)
+	first, ok := f.nearest(f.mostPreferred(groups, n), n)
 	if !ok {
 		return false
 	}

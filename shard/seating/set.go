@@ -14,6 +14,9 @@ type SeatSet []uint64
 // NewSeatSet returns an empty set for this number of seats.
 func NewSeatSet(seats uint32) SeatSet { return make(SeatSet, wordsOf(seats)) }
 
+// AllSeats returns the set that has all of this number of seats.
+func AllSeats(seats uint32) SeatSet { return fullSet(nil, seats) }
+
 func wordsOf(seats uint32) int { return int(seats+63) >> 6 }
 
 // Sized returns a set of this many words with undefined content, in the memory of m if that is large enough.

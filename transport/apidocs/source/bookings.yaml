@@ -1279,6 +1279,7 @@ components:
         items: {type: array, items: {$ref: '#/components/schemas/HoldItem'}, description: 'The per-event parts of a multi-event booking. Also present for a single event if the request used `fencing_tokens`.'}
         series: {type: string, description: 'Set if the booking''s [nights](#nights-of-a-booking) can change alone, or be exchanged.'}
         package: {type: string, description: 'The [package](/docs/api/seasons) that was sold.'}
+        through: {$ref: '#/components/schemas/EventID', description: 'Of a [span](/docs/reference/spans): its last event that has not ended.'}
         holder_id: {type: string}
         payment_id: {type: string, description: 'The provider''s payment id. For `external`, the shop''s `reference`.'}
         payment_method: {type: string, description: 'As in the [request](#paymentrequest).'}

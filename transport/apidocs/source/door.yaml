@@ -333,7 +333,7 @@ components:
       properties:
         pass_id: {type: string}
         ticket: {type: string, description: The signed text to encode in the QR code. It changes only when the whole booking is reissued.}
-        package: {type: string, description: The name of the package.}
+        package: {type: string, description: The name of the package. Empty for a span.}
         event_ids: {type: array, description: The nights that the pass admits to., items: {$ref: '#/components/schemas/EventID'}}
         ticket_ids: {type: array, description: Its tickets on these nights. Any other ticket admits only with its own code., items: {type: string}}
         seat_id: {type: string, description: Set for a seat.}

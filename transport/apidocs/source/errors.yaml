@@ -366,7 +366,7 @@ seats_unavailable:
   status: 409
   title: Seats are not available
   group: Seats
-  cause: 'A seat is taken or is not for sale. `conflicts` lists the unavailable seats; it is empty if no seats match `best`.'
+  cause: 'A seat is taken or is not for sale. `conflicts` lists the unavailable seats; it is empty if no seats match `best`. For a span, `event_ids` lists the [events that are in the way](/docs/reference/spans#refusals).'
   do: 'Offer the buyer the seats in `alternatives`, or let Usher choose by using `"mode":"skip_locked"` or `best`. If `retryable` is true, a multi-event reservation may still release a seat, so retry immediately.'
   fields: {event_id: 'metalist:2030-05-01:19:30', version: 31, conflicts: [{seat_id: west-1-1-1, status: held}], alternatives: [[west-1-1-3, west-1-1-4]]}
 version_conflict:

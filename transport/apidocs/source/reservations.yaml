@@ -585,6 +585,7 @@ components:
         orphans: {type: string, enum: [allow, avoid, forbid], description: 'Whether the claim may leave isolated single seats. It can tighten the event''s rule but not relax it.'}
         channel_key: {type: string, minLength: 1, maxLength: 128, description: 'Unlocks the seats of a [channel](/docs/api/events#block-seats). The claim can include other seats too.'}
         package: {type: string, minLength: 1, description: 'Holds the seats on all remaining nights of this [package](/docs/api/seasons#sell-a-package) of the event''s series. Cannot be combined with `items`, `expected` or `if_version`.'}
+        through: {$ref: '#/components/schemas/EventID', description: 'Holds the seats on every event of the series from `event_id` through this one: a [span](/docs/reference/spans) of up to 64 events. Cannot be combined with `package`, `items`, `expected` or `if_version`.'}
         tier: {type: string, description: 'The holder''s tier, for mode `auto`. In a flood at an event with a waiting room, `gold` and `platinum` holders get substitutes and leases for longer than others. It never replaces an admission. For priority in the line, join with a [tier](/docs/reference/waiting-room#tiers).'}
         items: {type: array, items: {$ref: '#/components/schemas/ItemRequest'}, minItems: 1, maxItems: 64, description: 'One item per event, for a multi-event claim. All events must use the same currency.'}
         any_of: {type: boolean, default: false, description: 'Hold only the first available entry of `items`.'}
@@ -731,6 +732,7 @@ components:
         orphans: {type: string, enum: [allow, avoid, forbid], description: 'For `best`.'}
         channel_key: {type: string, minLength: 1, maxLength: 128, description: 'Without it, seats of a channel are quoted at the general prices.'}
         package: {type: string, minLength: 1}
+        through: {$ref: '#/components/schemas/EventID'}
         holder_id: {type: string, minLength: 1, maxLength: 128, description: 'Optional. The `Admission-Token` must then be this holder''s.'}
         waive_fees: {type: array, items: {type: string}, maxItems: 20, description: 'Only [at the counter](/docs/api/counter#hold-seats-at-the-counter): the names of fees that are not charged.'}
     Quote:
@@ -740,7 +742,8 @@ components:
         event_id: {$ref: '#/components/schemas/EventID'}
         seat_ids: {type: array, items: {type: string}, description: In the order of the chart.}
         package: {type: string}
-        event_ids: {type: array, items: {$ref: '#/components/schemas/EventID'}, description: 'For a package: the nights that are priced.'}
+        event_ids: {type: array, items: {$ref: '#/components/schemas/EventID'}, description: 'For a package or a span: the nights that are priced.'}
+        through: {$ref: '#/components/schemas/EventID'}
         areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}}
         amount: {$ref: '#/components/schemas/Money', description: 'The total, with all fees, taxes and the discount. Absent if the event has no prices, or the request no places.'}
         price: {$ref: '#/components/schemas/Price'}
@@ -800,6 +803,7 @@ components:
         booking_id: {type: string, description: Set once the hold is booked.}
         replaced_by: {type: string, description: 'Of a released hold: the `hold_id` of the hold that a [change](#change-a-hold) has put in its place.'}
         package: {type: string, description: 'The [package](/docs/api/seasons) that is held. Its `price` is summed over the nights.'}
+        through: {$ref: '#/components/schemas/EventID', description: 'The last event of the [span](/docs/reference/spans) that is held. Its `price` is summed over the events.'}
         renewal: {type: boolean, description: 'The hold keeps a subscriber''s seats for a [renewal](/docs/api/seasons#start-renewals).'}
         payment: {$ref: '#/components/schemas/HoldPayment', description: 'The hold''s [latest payment](/docs/api/bookings#track-a-payment), included until 24 hours after that payment ended.'}
         items: {type: array, items: {$ref: '#/components/schemas/HoldItem'}, description: 'The per-event parts of a multi-event hold. Also present for a single event if the request used `items` or `fencing_tokens`.'}

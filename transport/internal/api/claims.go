@@ -83,7 +83,7 @@ func mayTakeReservedTypes(c *Request, eventID string, tickets []engine.TicketReq
 	return len(tickets) > 0 && c.Backend.Core != nil && c.Caller.Identity.IsStaffOf(eventID)
 }
 
-// claimInScope checks the holder, the events and the tier of a claim. The engine checks the nights of a package.
+// claimInScope checks the holder, the events and the tier of a claim. The engine checks the nights of a package or a span.
 func claimInScope(c *Request, r engine.HoldRequest) error {
 	i := c.Caller.Identity
 	if i == nil {
@@ -262,10 +262,11 @@ const (
 )
 
 // MaySearch reports whether a claim that was refused with err gets alternatives in its response. A search waits for the
-// engine. Each call that returns true counts as a search. A package gets none: they would be free on only one night.
+// engine. Each call that returns true counts as a search. A package or a span gets none: they would be free on
+// only one night.
 func (a *API) MaySearch(r engine.HoldRequest, err error) bool {
 	var taken *engine.SeatsUnavailableError
-	return len(r.SeatIDs) > 0 && r.Package == "" && errors.As(err, &taken) && len(taken.Conflicts) > 0 && a.alternatives.Allow()
+	return len(r.SeatIDs) > 0 && r.Package == "" && r.Through == "" && errors.As(err, &taken) && len(taken.Conflicts) > 0 && a.alternatives.Allow()
 }
 
 // Refusal returns the error for a rejected claim. To the error about taken seats it adds the groups of seats that could

@@ -49,6 +49,9 @@ func withExtra(p *Problem) *Problem {
 		p.Extra = map[string]any{"checkin_id": checkedIn.Checkin.CheckinID, "event_id": checkedIn.Checkin.EventID, "checked_in_at": checkedIn.Checkin.CheckedInAt.UTC(), "door": checkedIn.Checkin.Door}
 	case errors.As(err, &taken):
 		p.Extra, p.Retryable = unavailable(taken), taken.Undecided
+		if span, ok := errors.AsType[*engine.SpanUnavailableError](err); ok {
+			p.Extra["event_ids"] = span.EventIDs
+		}
 	case errors.As(err, &changed):
 		p.Extra = versionsOf(changed)
 	case errors.As(err, &unknownSeat):

@@ -25,7 +25,7 @@ func Reservation(body *Fields, claimant func() string) engine.HoldRequest {
 	var req engine.HoldRequest
 	if body.Has("items") {
 		body.Forbid("must be in each of items instead", ofOneEvent...)
-		body.Forbid("cannot be combined with items", "package")
+		body.Forbid("cannot be combined with items", "package", "through")
 		req.Items = Objects(body, "items", readItem)
 		req.AnyOf = body.Flag("any_of", false)
 		req.SameSeats = body.Flag("same_seats", false)
@@ -35,6 +35,7 @@ func Reservation(body *Fields, claimant func() string) engine.HoldRequest {
 		req.EventID, req.SeatIDs, req.Areas, req.Best = it.EventID, it.SeatIDs, it.Areas, it.Best
 		req.Expected, req.IfVersion, req.ChannelKey = it.Expected, it.IfVersion, it.ChannelKey
 		req.Tickets, req.Voucher, req.Package = it.Tickets, it.Voucher, body.OptionalText("package")
+		req.Through = body.OptionalText("through")
 	}
 	req.HolderID = claimant()
 	req.TTL = time.Duration(body.OptionalInteger("ttl_seconds", 1, MaxTTLSeconds)) * time.Second
@@ -45,9 +46,9 @@ func Reservation(body *Fields, claimant func() string) engine.HoldRequest {
 	return req
 }
 
-// Quote reads a claim for one event that is only to be priced. A voucher may come alone.
+// Quote reads a claim for one event, a package or a span that is only to be priced. A voucher may come alone.
 func Quote(body *Fields) engine.QuoteRequest {
-	body.Forbid("is not for a quote, which prices the places of one event", "items", "expected", "if_version")
+	body.Forbid("is not for a quote, which prices the places of one event, a package or a span", "items", "expected", "if_version")
 	var it engine.ItemRequest
 	if body.Has("voucher") && !slices.ContainsFunc([]string{"seat_ids", "seats", "best", "areas"}, body.Has) {
 		it.EventID, it.Voucher = body.Text("event_id"), body.Text("voucher")
@@ -56,7 +57,7 @@ func Quote(body *Fields) engine.QuoteRequest {
 	}
 	return engine.QuoteRequest{
 		EventID: it.EventID, SeatIDs: it.SeatIDs, Areas: it.Areas, Best: it.Best, Tickets: it.Tickets, Voucher: it.Voucher, ChannelKey: it.ChannelKey,
-		Orphans: Choice(body, "orphans", orphanPolicies...), Package: body.OptionalText("package"),
+		Orphans: Choice(body, "orphans", orphanPolicies...), Package: body.OptionalText("package"), Through: body.OptionalText("through"),
 	}
 }
 

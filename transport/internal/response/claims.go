@@ -52,6 +52,9 @@ func appendGranted(to []byte, h *engine.Hold, price *engine.Price) []byte {
 	if h.Package != "" {
 		to = AppendString(to, `,"package":`, h.Package)
 	}
+	if h.Through != "" {
+		to = AppendString(to, `,"through":`, h.Through)
+	}
 	if len(h.Items) > 0 {
 		to = AppendValue(to, `,"items":`, Hold(*h).Items)
 	}

@@ -29,6 +29,7 @@ type granted struct {
 	Price           *engine.Price         `json:"price,omitempty"`
 	Mode            engine.Mode           `json:"mode,omitempty"`
 	Package         string                `json:"package,omitempty"`
+	Through         string                `json:"through,omitempty"`
 	Items           []engine.HoldItem     `json:"items,omitempty"`
 	Substituted     []engine.Substitution `json:"substituted,omitempty"`
 	Routing         *engine.Routing       `json:"routing,omitempty"`

@@ -62,18 +62,16 @@ func saleTerms(v txn.View, booking uint32) boxoffice.PriceTerms {
 	return v.Office.PriceTerms(v.No, cmp.Or(v.Office.Tickets(v.No, booking).SoldAs, v.Inventory().Booking(booking).Hold))
 }
 
-// PackageOf returns the name of the package that a booking was sold in, or "".
-func PackageOf(ctx context.Context, first *catalog.Event, booking uint32) (name string, _ error) {
+// PackageOf returns the package or span that a booking was sold in; nil: it has no passes.
+func PackageOf(ctx context.Context, first *catalog.Event, booking uint32) (share *boxoffice.PackageShare, _ error) {
 	err := txn.Read(ctx, first, func(v txn.View) error {
 		if !v.Seats().BookingIsShown(v.No, booking) {
 			return inventory.ErrUnknownBooking
 		}
-		if p := saleTerms(v, booking).Package; p != nil {
-			name = p.Name
-		}
+		share = saleTerms(v, booking).Package
 		return nil
 	})
-	return name, err
+	return share, err
 }
 
 // LongOver reports whether an event's day and its sale ended over a week ago. Replacing passes leaves the tickets of such nights

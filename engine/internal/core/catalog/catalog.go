@@ -44,6 +44,8 @@ type Catalog struct {
 	events sync.Map // event id → *Event
 	byNo   sync.Map // Key → *Event
 
+	searchLocks sync.Map // by series: see Package.LockSearch
+
 	listed  atomic.Pointer[index] // nil until the first list
 	indexer indexer
 }

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"context"
 	"encoding/json"
 	"strings"
 	"sync/atomic"
@@ -65,6 +66,20 @@ func (c *Catalog) setKey(l *Listing) error {
 func (l *Listing) date() string {
 	date, _, _ := strings.Cut(l.Key, "!")
 	return date
+}
+
+// sells reports whether an event is not cancelled, and its sale has not ended at now, in unix ms.
+func (l *Listing) sells(now int64) bool {
+	return !l.Cancelled && (l.Offsale == 0 || l.Offsale > now)
+}
+
+// eventOf returns the event of a listing, with settings that are at least as new.
+func (c *Catalog) eventOf(ctx context.Context, l *Listing) (*Event, error) {
+	ref, err := c.Event(ctx, l.ID)
+	if err == nil && ref.Version != l.version {
+		return c.Local(ctx, ref)
+	}
+	return ref, err
 }
 
 // IsAt reports whether an event takes place at a date and show time.

@@ -18,8 +18,18 @@ type packageSeats struct {
 	offered, gaps map[string]bool
 }
 
+func (p *Package) seats() *packageSeats {
+	p.matching.Do(func() { p.matched = p.matchSeats() })
+	return p.matched
+}
+
 func (p *Package) matchSeats() *packageSeats {
 	first := p.Nights[0].Chart
+	isUnlike := func(ref *Event) bool { return !ref.NumbersSeatsLike(p.Nights[0]) }
+	if p.IsSpan() && !slices.ContainsFunc(p.Nights, isUnlike) { // each claim has a span of its own, so it must not scan the chart
+		areas := slices.Repeat([]bool{true}, len(first.Areas()))
+		return &packageSeats{seats: seating.AllSeats(uint32(first.Len())), areas: areas, numbers: make([][]uint32, len(p.Nights))}
+	}
 	m := &packageSeats{seats: seating.NewSeatSet(uint32(first.Len())), numbers: make([][]uint32, len(p.Nights)), offered: map[string]bool{}, gaps: map[string]bool{}}
 	distinct := []int{0} // most nights are like the first, and need no scan
 	for i, ref := range p.Nights {
@@ -56,8 +66,11 @@ func (p *Package) matchSeats() *packageSeats {
 }
 
 // samePrice reports whether a category of the first night and one of Nights[i] are both sold, and cost
-// the same for all ticket types.
+// the same for all ticket types. A span sells any pair, because each of its nights has its own prices.
 func (p *Package) samePrice(i int, category, other string) bool {
+	if p.IsSpan() {
+		return true
+	}
 	a, b := p.Nights[0].Prices.Packages[p.Name], p.Nights[i].Prices.Packages[p.Name]
 	price, same := a.Prices[category]
 	if same = same && price == b.Prices[other]; i == 0 {
@@ -85,6 +98,7 @@ func (p *Package) Sells(seatID, areaID string) bool {
 func (p *Package) Seats() seating.SeatSet { return slices.Clone(p.seats().seats) }
 
 // Categories returns, for a category of the first night, one with the same prices on each night; nil: nothing of it is sold.
+// It is only for named packages.
 func (p *Package) Categories(category string) (names []string) {
 	for i := 0; i < len(p.Nights) && p.seats().offered[category]; i++ {
 		name := category

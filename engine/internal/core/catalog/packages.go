@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
@@ -123,13 +124,10 @@ func (c *Catalog) readSeason(ctx context.Context, eventID string) (*Season, erro
 func (s *Season) ToCome(ctx context.Context, ids []string) (nights []*Event, _ error) {
 	now := s.catalog.Replicas.Reader(s.Group).Now()
 	for _, l := range s.Listings {
-		if l.Cancelled || l.Offsale != 0 && l.Offsale <= now || !slices.Contains(ids, l.ID) {
+		if !l.sells(now) || !slices.Contains(ids, l.ID) {
 			continue
 		}
-		ref, err := s.catalog.Event(ctx, l.ID)
-		if err == nil && ref.Version != l.version {
-			ref, err = s.catalog.Local(ctx, ref)
-		}
+		ref, err := s.catalog.eventOf(ctx, l)
 		switch {
 		case errors.Is(err, shard.ErrUnknownEvent): // it has just been deleted
 		case err != nil:
@@ -141,18 +139,18 @@ func (s *Season) ToCome(ctx context.Context, ids []string) (nights []*Event, _ e
 	return nights, nil
 }
 
-// Package is a package as it is sold at one moment. It is shared, and immutable.
+// Package is a package or a span as it is sold at one moment. It is shared, and immutable.
 type Package struct {
-	Name     string
-	Nights   []*Event // those to come, by date
+	Name     string   // empty: a span
+	Nights   []*Event // by date; of a named package only those to come
 	Complete bool     // they all have the newest definition
-	// Searching is a lock for a claim that searches the best seats on this node, until it has them. Otherwise all buyers of a rush
-	// would find the same ones.
-	Searching chan struct{}
+	Closed   *Event   // of a span: its first event that is cancelled or whose sale is over; nil: there is none
 
 	revision uint64
 	sold     uint64 // boxoffice.PackageShare.Nights
-	seats    func() *packageSeats
+
+	matching sync.Once
+	matched  *packageSeats
 
 	pricing sync.Once
 	prices  []PackagePrice
@@ -194,43 +192,77 @@ func (s *Season) Package(ctx context.Context, name string) (*Package, error) {
 }
 
 func newPackage(name string, revision uint64, nights []*Event) *Package {
-	p := &Package{Name: name, Nights: nights, Complete: true, Searching: make(chan struct{}, 1), revision: revision}
+	p := &Package{Name: name, Nights: nights, Complete: true, revision: revision}
+	if p.IsSpan() {
+		return p
+	}
 	for _, ref := range nights {
 		own := ref.Settings.Packages[name]
 		p.Complete, p.sold = p.Complete && own.Revision == revision, p.sold|1<<own.Night
 	}
-	p.seats = sync.OnceValue(p.matchSeats)
 	return p
 }
 
-// Package returns a package that is on sale, and whose nights are in the caller's scope. eventID is any event of its series. Errors:
-// shard.ErrUnknownEvent, ErrUnknownPackage, inventory.ErrNotOnSale, access.ErrForbidden.
+// maxIncompleteWaits is how often Catalog.Package waits for a package that is being saved.
+const maxIncompleteWaits = 15
+
+// Package returns a package that is on sale. eventID is any event of its series. Errors: shard.ErrUnknownEvent, ErrUnknownPackage,
+// inventory.ErrNotOnSale, and read errors.
 func (c *Catalog) Package(ctx context.Context, eventID, name string) (*Package, error) {
-	s, err := c.Season(ctx, eventID)
-	if err != nil {
-		return nil, err
+	caughtUp := false
+	for waits := 1; ; waits++ {
+		s, err := c.Season(ctx, eventID)
+		if err != nil {
+			return nil, err
+		}
+		p, err := s.Package(ctx, name)
+		if err == nil {
+			err = p.CheckOnSale()
+		}
+		switch {
+		case err == nil:
+			return p, nil
+		case err == ErrPackageIncomplete && waits <= maxIncompleteWaits:
+			// Saving takes a few milliseconds for each night. The rest arrives without asking the leader, whom a package that was
+			// left incomplete would otherwise burden.
+			time.Sleep(time.Duration(waits) * 2 * time.Millisecond)
+		case err == ErrPackageIncomplete, caughtUp, !c.Replicas.MayBeBehind(ctx, err):
+			return nil, err
+		default:
+			if err := c.Replicas.CatchUpToReject(ctx, s.Group); err != nil {
+				return nil, err
+			}
+			caughtUp = true
+		}
 	}
-	return s.ToSell(ctx, name)
 }
 
-// ToSell is Catalog.Package for a series that has been read.
-func (s *Season) ToSell(ctx context.Context, name string) (*Package, error) {
-	p, err := s.Package(ctx, name)
-	for i := 0; err == nil && i < len(p.Nights); i++ {
-		err = s.CheckScope(ctx, p.Nights[i].ID)
-	}
-	if err != nil {
-		return nil, err
-	}
-	return p, p.CheckOnSale()
-}
+var errNightOutOfScope = fmt.Errorf("%w: the package has a night outside of the caller's scope", access.ErrForbidden)
 
 // CheckScope rejects a caller who does not reach one of a package's nights.
 func (s *Season) CheckScope(ctx context.Context, eventID string) error {
 	if !s.catalog.Identity(ctx).Reaches(eventID) {
-		return fmt.Errorf("%w: the package has a night outside of the caller's scope", access.ErrForbidden)
+		return errNightOutOfScope
 	}
 	return nil
+}
+
+// LockSearch waits until no other claim on this node searches the best seats of the series. A claim keeps the lock until it has the
+// seats. Otherwise all buyers of a rush would find the same ones.
+func (p *Package) LockSearch(ctx context.Context) (unlock func(), _ error) {
+	type series struct {
+		name string
+		no   uint32
+	}
+	first := p.Nights[0]
+	entry, _ := first.Catalog.searchLocks.LoadOrStore(series{first.Settings.Series, first.SeriesNo}, make(chan struct{}, 1))
+	lock := entry.(chan struct{})
+	select {
+	case lock <- struct{}{}:
+		return func() { <-lock }, nil
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
 }
 
 // CheckOnSale returns an inventory.ErrNotOnSale unless the package is complete, and has a night left.
@@ -258,7 +290,7 @@ func (p *Package) Only(events []uint32) *Package {
 	return newPackage(p.Name, p.revision, nights)
 }
 
-// Share returns the package's part of the terms of Nights[i].
+// Share returns the part of the terms of Nights[i] that says what it is sold with. For a span it lacks the amounts.
 func (p *Package) Share(i int) *boxoffice.PackageShare {
 	return &boxoffice.PackageShare{Name: p.Name, Nights: p.sold, First: i == 0}
 }

@@ -1,0 +1,208 @@
+package catalog
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// A span is the consecutive events of a series from a first one through a last one: the nights of a stay, or the legs of a journey.
+// It is sold like a package that has no name and no prices of its own, so its value is a Package.
+
+// MaxSpan is the maximum number of events in a span.
+const MaxSpan = shard.MaxItems
+
+// errUnlisted means that this node's list of a series lacks an event of a span, or has it as still being created.
+var errUnlisted = errors.New("usher: an event of the span is not listed yet")
+
+// Span returns the span between two events that the caller may see. It does not check that the span is on sale, and loads no
+// evicted event. Errors: shard.ErrUnknownEvent, *invalid.Error about the field "through", inventory.ErrNotOnSale if an event
+// between the two is unpublished, and read errors.
+func (c *Catalog) Span(ctx context.Context, firstID, lastID string) (*Package, error) {
+	first, err := c.Visible(ctx, firstID)
+	if err != nil {
+		return nil, err
+	}
+	if err := c.Replicas.AwaitFreshness(ctx, 0); err != nil {
+		return nil, err
+	}
+	p, err := c.readSpan(ctx, first, lastID, false)
+	if err != errUnlisted && !c.Replicas.MayBeBehind(ctx, err) {
+		return p, err
+	}
+
+	// The events may just have been created, moved or published through another node.
+	if err := c.Replicas.CatchUp(ctx, 0, replicas.Linearizable); err != nil {
+		return nil, err
+	}
+	if first, err = c.Current(ctx, first); err != nil {
+		return nil, err
+	}
+	p, err = c.readSpan(ctx, first, lastID, true)
+	if err == errUnlisted { // one of the two events has been moved or deleted since
+		return nil, boxoffice.ErrSettingsChanged
+	}
+	return p, err
+}
+
+// readSpan returns a span as this node's replicas have it. caughtUp means that they have what their leaders have.
+func (c *Catalog) readSpan(ctx context.Context, first *Event, lastID string, caughtUp bool) (*Package, error) {
+	last, err := c.Visible(ctx, lastID)
+	if err == nil && caughtUp {
+		last, err = c.Local(ctx, last)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if err := checkEnds(first, last); err != nil {
+		return nil, err
+	}
+	listings, err := c.listSpan(first, last, caughtUp)
+	if err != nil {
+		return nil, err
+	}
+
+	nights := make([]*Event, len(listings))
+	var closed *Event
+	now := c.Replicas.Reader(first.Group).Now()
+	for i, l := range listings {
+		ref, err := c.eventOf(ctx, l)
+		if err != nil {
+			return nil, err
+		}
+		if ref.Settings.Unpublished && !c.Identity(ctx).IsStaffOf(ref.ID) {
+			return nil, fmt.Errorf("%w: an event of the span is not published", inventory.ErrNotOnSale)
+		}
+		if closed == nil && !l.sells(now) {
+			closed = ref
+		}
+		nights[i] = ref
+	}
+	p := SpanOf(nights)
+	p.Closed = closed
+	return p, nil
+}
+
+// checkEnds rejects two events that cannot be the first and the last of a span.
+func checkEnds(first, last *Event) error {
+	switch {
+	case first.Settings.Series == "":
+		return input.Invalid("through", "needs events of a series, and %s is in none", first.ID)
+	case !first.SameSeries(last):
+		return input.Invalid("through", "%s is not in one series with %s", last.ID, first.ID)
+	case last.timeKey()+last.ID < first.timeKey()+first.ID:
+		return input.Invalid("through", "%s is before %s", last.ID, first.ID)
+	}
+	return nil
+}
+
+// listSpan returns the listings from first through last.
+func (c *Catalog) listSpan(first, last *Event, caughtUp bool) (span []*Listing, _ error) {
+	series, err := c.List(Filter{Series: first.Settings.Series, After: first.timeKey(), To: last.Settings.EventDate})
+	if err != nil {
+		return nil, err
+	}
+	for l := range series {
+		beforeFirst := len(span) == 0 && l.ID != first.ID
+		switch {
+		case l.SeriesNo != first.SeriesNo, l.Halted, beforeFirst:
+			continue
+		case !l.Active && !caughtUp:
+			return nil, errUnlisted
+		case !l.Active && l.ID != first.ID && l.ID != last.ID: // nobody has been told yet that it exists
+			continue
+		case len(span) == MaxSpan:
+			return nil, input.Invalid("through", "makes a span of more than %d events, which is the limit", MaxSpan)
+		}
+		span = append(span, l)
+		if l.ID == last.ID {
+			return span, nil
+		}
+	}
+	return nil, errUnlisted
+}
+
+// timeKey returns the beginning of the event's Listing.Key, which sorts before all events at the same time.
+func (ref *Event) timeKey() string {
+	return ref.Settings.EventDate + "!" + ref.Settings.ShowTime + "!"
+}
+
+// SpanOf returns the span with exactly these events of one series. There must be at least one.
+func SpanOf(nights []*Event) *Package { return newPackage("", 0, nights) }
+
+// IsSpan reports whether the nights are a span, and not a named package.
+func (p *Package) IsSpan() bool { return p.Name == "" }
+
+// Through returns the id of a span's last event; empty for a named package.
+func (p *Package) Through() string {
+	if !p.IsSpan() {
+		return ""
+	}
+	return p.Nights[len(p.Nights)-1].ID
+}
+
+// CheckScope rejects a caller who does not reach all nights.
+func (p *Package) CheckScope(ctx context.Context) error {
+	for _, ref := range p.Nights {
+		if ref.Catalog.Identity(ctx).Reaches(ref.ID) {
+			continue
+		}
+		if p.IsSpan() {
+			return fmt.Errorf("%w: the span has an event outside of the caller's scope", access.ErrForbidden)
+		}
+		return errNightOutOfScope
+	}
+	return nil
+}
+
+// Adjacent returns the events just before and just after a span, if they still sell and number their seats like its first event.
+// A named package has none.
+func (p *Package) Adjacent(ctx context.Context) (adjacent []*Event, _ error) {
+	if !p.IsSpan() {
+		return nil, nil
+	}
+	first, last := p.Nights[0], p.Nights[len(p.Nights)-1]
+	before, err := first.neighbour(ctx, true)
+	if err != nil {
+		return nil, err
+	}
+	after, err := last.neighbour(ctx, false)
+	if err != nil {
+		return nil, err
+	}
+	for _, ref := range [...]*Event{before, after} {
+		if ref != nil && ref.NumbersSeatsLike(first) {
+			adjacent = append(adjacent, ref)
+		}
+	}
+	return adjacent, nil
+}
+
+// neighbour returns the next or the previous event of the series; nil if there is none, or if it sells no more.
+func (ref *Event) neighbour(ctx context.Context, previous bool) (*Event, error) {
+	series, err := ref.Catalog.List(Filter{Series: ref.Settings.Series, After: ref.timeKey() + ref.ID, Descending: previous})
+	if err != nil {
+		return nil, err
+	}
+	for l := range series {
+		if l.SeriesNo != ref.SeriesNo || l.Halted || !l.Active {
+			continue
+		}
+		if !l.sells(ref.Replicas.Reader(ref.Group).Now()) {
+			break
+		}
+		next, err := ref.Catalog.Event(ctx, l.ID)
+		if errors.Is(err, shard.ErrUnknownEvent) { // it has just been deleted
+			break
+		}
+		return next, err
+	}
+	return nil, nil
+}

@@ -1,0 +1,241 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/seating"
+)
+
+// This file searches the nights of a package or a span on this replica: for the best seats, and for the nights that a refusal names.
+
+// addBestOfNights replaces a request's Best by the best seats that are free on all nights. held has the nights of the hold that
+// is being changed; nil: there is none.
+func (c *claim) addBestOfNights(ctx context.Context, r *HoldRequest, held []heldNight) error {
+	first := c.pkg.Nights[0]
+	named, err := resolvePlaces(first, r.SeatIDs, nil)
+	if err != nil {
+		return err
+	}
+	search, err := c.readSearch(ctx, r, held)
+	if err != nil {
+		return err
+	}
+	free := c.pkg.Seats()
+	for _, ofNight := range search.free {
+		free.And(ofNight)
+	}
+	for _, seat := range named {
+		free.Remove(seat)
+	}
+	adjacent, err := c.freeOnAdjacent(ctx)
+	if err != nil {
+		return err
+	}
+	seats, found := search.plan.FindBestInSpan(search.best, free, adjacent, search.policy, nil)
+	if !found {
+		return &SeatsUnavailableError{EventID: first.ID}
+	}
+	r.Best = nil
+	return r.addSeats(first.SeatIDs(seats))
+}
+
+// nightsSearch has what a search over several nights needs. Seats are numbered as on the first night.
+type nightsSearch struct {
+	plan   *seating.Plan
+	best   *seating.Best
+	policy seating.Orphans   // the strictest of the request and the nights
+	free   []seating.SeatSet // by night: the seats that the caller may have
+}
+
+// askForBest gives each part the request's search and its channel, which is enough for openChannels. It returns the search in the
+// numbers of the first night.
+func (c *claim) askForBest(r *HoldRequest) (*seating.Best, error) {
+	first := c.pkg.Nights[0]
+	best, err := (&itemBuilder{ref: first, in: ItemRequest{Best: r.Best}}).best()
+	if err != nil {
+		return nil, err
+	}
+	for i, ref := range c.pkg.Nights {
+		c.parts[i] = claimPart{ref: ref, item: inventory.Item{Best: best}, byChannel: len(r.Channels) > 0 && r.ChannelKey == ""}
+		if !ref.NumbersSeatsLike(first) {
+			c.parts[i].item.Best = &seating.Best{Quantity: best.Quantity}
+		}
+		if r.ChannelKey != "" {
+			c.parts[i].item.Channel = settings.ChannelHash(ref.ID, r.ChannelKey)
+		}
+	}
+	return best, nil
+}
+
+// readSearch reads the free seats of each night for a request with Best. The seats in held count as free.
+func (c *claim) readSearch(ctx context.Context, r *HoldRequest, held []heldNight) (*nightsSearch, error) {
+	best, err := c.askForBest(r)
+	if err != nil {
+		return nil, err
+	}
+	if err := cmp.Or(c.checkChannelKeys(ctx), c.openChannels(ctx, r.Channels)); err != nil {
+		return nil, err
+	}
+	search := &nightsSearch{best: best, policy: settings.OrphanPolicies[r.Orphans]}
+	if err := eachPackageNight(ctx, c.pkg, func(i int, v txn.View) error {
+		ofNight := v.Inventory().FreeIn(nil, c.reach(v, &c.parts[i].item))
+		if held != nil {
+			for _, seat := range billing.SeatsOf(held[i].Seats) {
+				ofNight.Add(seat)
+			}
+		}
+		free := c.pkg.Seats()
+		c.pkg.Intersect(free, i, ofNight)
+		search.free = append(search.free, free)
+		search.policy = max(search.policy, v.Inventory().Rules().Orphans)
+		if i == 0 {
+			search.plan = v.Inventory().Plan()
+		}
+		return nil
+	}); err != nil {
+		return nil, err
+	}
+	if search.plan == nil {
+		return nil, ErrNoPlan
+	}
+	return search, nil
+}
+
+// freeOnAdjacent returns the free seats of the events just before and just after a span, as the log would use them.
+func (c *claim) freeOnAdjacent(ctx context.Context) (sets []seating.SeatSet, _ error) {
+	adjacent, err := c.pkg.Adjacent(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, ref := range adjacent {
+		if err := txn.Local(ctx, ref, func(v txn.View) error {
+			if v.NumbersSeatsLike(c.pkg.Nights[0]) {
+				sets = append(sets, v.Inventory().FreeIn(nil, inventory.Reach{}))
+			}
+			return nil
+		}); err != nil {
+			return nil, err
+		}
+	}
+	return sets, nil
+}
+
+// SpanUnavailableError says which events keep a span from being sold; no seat was taken.
+type SpanUnavailableError struct {
+	// EventIDs are the events that are in the way, by date. For named seats and areas, these are the events that lack any of them. For
+	// the best seats, they are the events that have no such seats left. If each event has some, but not the same ones, they are
+	// events that together leave none, and no event can be left out of the list.
+	EventIDs []string
+	// Cause has the seats and areas that one of these events lacks.
+	Cause *SeatsUnavailableError
+}
+
+func (e *SpanUnavailableError) Error() string {
+	events := strings.Join(e.EventIDs, ", ")
+	switch {
+	case len(e.Cause.Conflicts) > 0:
+		return fmt.Sprintf("usher: not all of the seats are available on %s", events)
+	case len(e.Cause.Areas) > 0:
+		return fmt.Sprintf("usher: too few places are free on %s", events)
+	}
+	return fmt.Sprintf("usher: no matching seats are available throughout, because of %s", events)
+}
+
+// Unwrap makes errors.Is(err, ErrSeatsUnavailable) true, and lets errors.As find the Cause.
+func (e *SpanUnavailableError) Unwrap() error { return e.Cause }
+
+// nameNightsInTheWay turns the refusal of a span's seats into a *SpanUnavailableError. It returns any other error unchanged.
+func (c *claim) nameNightsInTheWay(ctx context.Context, r *HoldRequest, err error) error {
+	taken, isRefusal := errors.AsType[*SeatsUnavailableError](err)
+	if !isRefusal || c.pkg == nil || !c.pkg.IsSpan() {
+		return err
+	}
+
+	// The refusal stands whatever this replica finds, so an error here only leaves the list shorter.
+	_ = c.e.replicas.AwaitWrites(ctx, c.group())
+	inTheWay := c.nightsLackingPlaces(ctx, r)
+	searchHasFailed := r.Best != nil && len(taken.Areas) == 0
+	if searchHasFailed {
+		if search, err := c.readSearch(ctx, r, nil); err == nil {
+			inTheWay = append(inTheWay, search.nightsInTheWay()...)
+		}
+	}
+
+	refusal := &SpanUnavailableError{Cause: taken}
+	namesItsNight := len(taken.Conflicts)+len(taken.Areas) > 0 || len(inTheWay) == 0
+	for i, ref := range c.pkg.Nights {
+		if slices.Contains(inTheWay, i) || namesItsNight && ref.ID == taken.EventID {
+			refusal.EventIDs = append(refusal.EventIDs, ref.ID)
+		}
+	}
+	if !namesItsNight && refusal.EventIDs[0] != taken.EventID {
+		taken.EventID = refusal.EventIDs[0]
+		taken.Version = 0 // it was that of the span's first event
+	}
+	return refusal
+}
+
+// nightsLackingPlaces returns the indexes of the nights on which some seat or area that the request names is not available.
+func (c *claim) nightsLackingPlaces(ctx context.Context, r *HoldRequest) (nights []int) {
+	if len(r.SeatIDs)+len(r.Areas) == 0 {
+		return nil
+	}
+	_ = eachPackageNight(ctx, c.pkg, func(i int, v txn.View) error {
+		places, err := resolvePlaces(v.Event, r.SeatIDs, r.Areas)
+		if err == nil && !v.Inventory().HasFree(v.Now, places, c.reach(v, &c.parts[i].item)) {
+			nights = append(nights, i)
+		}
+		return err
+	})
+	return nights
+}
+
+// nightsInTheWay returns the indexes of the nights that make the search fail, as SpanUnavailableError.EventIDs describes them. There
+// are none if the search succeeds.
+func (s *nightsSearch) nightsInTheWay() (nights []int) {
+	var buffers seating.Buffers
+	hasSeats := func(free seating.SeatSet) bool {
+		_, found := s.plan.FindBest(s.best, free, s.policy, &buffers)
+		return found
+	}
+	for i, free := range s.free {
+		if !hasSeats(free) {
+			nights = append(nights, i)
+		}
+	}
+	if len(nights) > 0 {
+		return nights
+	}
+
+	// freeFrom[i] has the seats that are free on night i and on all later nights.
+	freeFrom := make([]seating.SeatSet, len(s.free)+1)
+	freeFrom[len(s.free)] = seating.AllSeats(s.plan.Count())
+	for i, free := range slices.Backward(s.free) {
+		freeFrom[i] = slices.Clone(free)
+		freeFrom[i].And(freeFrom[i+1])
+	}
+	if hasSeats(freeFrom[0]) {
+		return nil
+	}
+
+	// A night is in the way if the search would succeed without it, given the earlier nights in the list and all later nights.
+	freeOnListed := seating.AllSeats(s.plan.Count())
+	for i, free := range s.free {
+		without := freeFrom[i+1]
+		without.And(freeOnListed)
+		if hasSeats(without) {
+			nights = append(nights, i)
+			freeOnListed.And(free)
+		}
+	}
+	return nights
+}

@@ -1,0 +1,177 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/shard/seating"
+)
+
+// This file prices a package or a span before it is claimed: for a quote, and for the terms of a span.
+
+// quoteNights is Quote for a package or a span.
+func (e *instance) quoteNights(ctx context.Context, holder string, r *QuoteRequest) (q Quote, _ error) {
+	wanted := r.claim()
+	if err := wanted.checkNights(); err != nil {
+		return Quote{}, err
+	}
+	var c *claim
+	find := func() (*catalog.Package, error) { return e.nightsToSell(ctx, r.EventID, r.Package, r.Through) }
+	err := e.readNights(ctx, find, func(p *catalog.Package) error {
+		c = &claim{e: e, holder: holder}
+		c.setNights(p)
+		q = Quote{EventID: p.Nights[0].ID, SeatIDs: []string{}, Package: p.Name, Through: p.Through()}
+		for _, ref := range p.Nights {
+			q.EventIDs = append(q.EventIDs, ref.ID)
+			if err := c.admitQuote(ctx, ref, r); err != nil {
+				return err
+			}
+			if r.onlyChecksVoucher() {
+				if err := checkVoucher(ctx, ref, r.Voucher); err != nil {
+					return err
+				}
+			}
+		}
+		if r.onlyChecksVoucher() {
+			return nil
+		}
+		return c.priceNights(ctx, wanted, &q)
+	})
+	if err != nil && c != nil {
+		err = c.nameNightsInTheWay(ctx, &wanted, err)
+	}
+	if err != nil {
+		return Quote{}, err
+	}
+	return q, nil
+}
+
+// priceNights adds the seats and the price to a quote.
+func (c *claim) priceNights(ctx context.Context, r HoldRequest, q *Quote) (err error) {
+	if err := c.oneCurrency(); err != nil {
+		return err
+	}
+	if r.Best != nil {
+		if err := c.addBestOfNights(ctx, &r, nil); err != nil {
+			return err
+		}
+	}
+	if err := c.planNights(ctx, &r, nil); err != nil {
+		return err
+	}
+	if err := c.openChannels(ctx, r.Channels); err != nil {
+		return err
+	}
+	for i := range c.parts {
+		part := &c.parts[i]
+		if err := checkTerms(ctx, part.ref, part.terms, part.item.Channel); err != nil {
+			return err
+		}
+	}
+	if err := c.shareSpanPrice(ctx, nil); err != nil {
+		return err
+	}
+	q.SeatIDs, q.Areas = placesOf(c.parts[0].ref, c.parts[0].item.Seats)
+	q.Amount, q.Price, err = c.priceOfParts(ctx, nil)
+	return err
+}
+
+// priceOfParts returns what the planned parts cost. old is as in planNights.
+func (c *claim) priceOfParts(ctx context.Context, old []heldNight) (amount Money, price *Price, _ error) {
+	err := eachPackageNight(ctx, c.pkg, func(i int, v txn.View) error {
+		sale, err := c.quotePart(v, i, old)
+		if sale.Bill != nil {
+			amount, price = billing.Add(amount, price, v.ID, sale)
+		}
+		return err
+	})
+	return amount, price, err
+}
+
+// quotePart returns what one part would cost now. If the log is to search its seats, it prices others of their category.
+func (c *claim) quotePart(v txn.View, i int, old []heldNight) (billing.Sale, error) {
+	part := &c.parts[i]
+	seats := part.item.Seats
+	if best := part.item.Best; best != nil {
+		seats = slices.Concat(sampleOfBest(part.ref, best), seats)
+	}
+	channel := v.Inventory().ChannelWithKey(part.item.Channel)
+	var replaced uint32
+	if old != nil {
+		replaced = old[i].Number
+		channel = cmp.Or(channel, v.Office.PriceTerms(v.No, replaced).Channel.Name)
+	}
+	return billing.Quote(v, seats, part.terms.HoldTerms, channel, replaced)
+}
+
+// sampleOfBest returns seats that cost what the result of a search will, provided that canPriceBest holds. They are copies of one seat
+// of the category. There are none if the category has no seats, and the search then fails.
+func sampleOfBest(ref *catalog.Event, best *seating.Best) []uint32 {
+	category := ref.Chart.Chart().Categories[max(best.Category, 1)-1].Name
+	for seat := range uint32(ref.Chart.Len()) {
+		if ref.Chart.Category(seat) == category {
+			return slices.Repeat([]uint32{seat}, int(best.Quantity))
+		}
+	}
+	return nil
+}
+
+// needsSpanTotal reports whether the price of one night of a span depends on what the other nights cost. It does with a voucher of a
+// fixed amount, which is spread over all nights, and with a fee per booking on the total. The parts have been planned.
+func (c *claim) needsSpanTotal() bool {
+	if !c.pkg.IsSpan() {
+		return false
+	}
+	first := &c.parts[0]
+	terms := &first.terms.HoldTerms
+	return billing.VoucherOf(first.ref.Prices.Settings, terms).Amount != nil || first.ref.Prices.For(terms).BookingFeesVary()
+}
+
+// canPriceBest reports whether the terms of the planned parts can be completed before the seats are known.
+func (c *claim) canPriceBest(best *BestRequest) bool {
+	if !c.needsSpanTotal() {
+		return true
+	}
+	if best.Category == "" && len(c.parts[0].ref.Chart.Chart().Categories) != 1 {
+		return false
+	}
+	return !slices.ContainsFunc(c.parts, func(p claimPart) bool {
+		mayHaveChannelPrices := p.item.Channel != [16]byte{} && len(p.ref.Prices.ChannelPrices) > 0
+		return mayHaveChannelPrices || len(p.ref.Prices.SeatPrices) > 0
+	})
+}
+
+// shareSpanPrice writes into the terms of a span's nights the amounts that depend on the other nights. Each night can then be priced
+// by itself, even when the others are evicted. old is as in planNights.
+func (c *claim) shareSpanPrice(ctx context.Context, old []heldNight) error {
+	if !c.needsSpanTotal() {
+		return nil
+	}
+	sums := make([]int64, len(c.parts))
+	currency := ""
+	if err := eachPackageNight(ctx, c.pkg, func(i int, v txn.View) error {
+		sale, err := c.quotePart(v, i, old)
+		if sale.Bill == nil {
+			return err
+		}
+		currency = cmp.Or(currency, v.Prices.Currency)
+		for _, place := range sale.Places {
+			sums[i] += place.Price.Amount
+		}
+		return nil
+	}); err != nil {
+		return err
+	}
+	first := &c.parts[0]
+	voucher := billing.VoucherOf(first.ref.Prices.Settings, &first.terms.HoldTerms).Voucher
+	for i, share := range pricing.ShareSpan(sums, voucher, currency) {
+		c.parts[i].terms.Package.Off = share.Off
+		c.parts[i].terms.Package.Total = share.Total
+	}
+	return nil
+}

@@ -1,0 +1,55 @@
+package pricing
+
+import (
+	"slices"
+
+	"github.com/usherhq/usher/engine/payment"
+)
+
+// SpanShare is one night's part in the sale of a span, such as a stay. Each night has its usual prices, but the fees per booking
+// and a voucher with a fixed amount count once for all nights. Amounts are in minor units.
+type SpanShare struct {
+	First bool  // this night has the fees per booking
+	Off   int64 // this night's part of a voucher with a fixed amount
+	Total int64 // the discounted prices of all nights, on which the fees per booking are charged
+}
+
+// InSpan returns the list that prices one night of a span.
+func (s *List) InSpan(night SpanShare) *List {
+	return s.withShare(&share{isSpan: true, total: night.Total, off: night.Off}, night.First)
+}
+
+// BookingFeesVary reports whether some fee per booking depends on what the places cost.
+func (s *List) BookingFeesVary() bool {
+	return slices.ContainsFunc(s.fees, func(fee namedFee) bool {
+		return fee.Per == PerBooking && !fee.waived && (fee.Amount == nil || fee.SkipFree)
+	})
+}
+
+// ShareSpan divides a sale among the nights of a span. sums has what the places of each night cost before the discount and the fees,
+// in a currency. The zero Voucher means none.
+func ShareSpan(sums []int64, voucher Voucher, currency string) []SpanShare {
+	step := payment.Step(currency)
+	var sum int64
+	for _, ofNight := range sums {
+		sum += ofNight
+	}
+	discounted := slices.Clone(sums)
+	if voucher.Amount != nil {
+		spread(discounted, sum, voucher.off(sum, step), step)
+	} else {
+		for i, ofNight := range sums {
+			discounted[i] -= voucher.off(ofNight, step)
+		}
+	}
+
+	shares := make([]SpanShare, len(sums))
+	shares[0].First = true
+	for i := range sums {
+		shares[0].Total += discounted[i]
+		if voucher.Amount != nil {
+			shares[i].Off = sums[i] - discounted[i]
+		}
+	}
+	return shares
+}
