@@ -233,3 +233,22 @@ func TestBlocksReuseTheMemoryOfPrefixes(t *testing.T) {
 		}
 	}
 }
+
+// TestClaimsOfABlockShareNoMemory reads each claim before another one with the same op, which must not overwrite it.
+func TestClaimsOfABlockShareNoMemory(t *testing.T) {
+	for _, first := range everyCommand() {
+		claim, ok := first.Cmd.(*shard.Claim)
+		if !ok {
+			continue
+		}
+		second := *claim
+		second.Holder = []byte("somebody else")
+		var r Reader
+		if err := r.Open(entryOf(first, Envelope{Cmd: &second})); err != nil {
+			t.Fatal(err)
+		}
+		if got := r.NextBlock()[0].Envelope; !bytes.Equal(entryOf(got), entryOf(first)) {
+			t.Errorf("op %d: %+v is read as %+v", claim.Op().Number, claim, got.Cmd)
+		}
+	}
+}

@@ -213,7 +213,7 @@ func (r *Reader) empty(number uint8, office bool, claim *claimMemory) Command {
 		return nil
 	case claim == nil:
 		return op.New()
-	case number == opClaim && !office:
+	case isClaimOp(number) && !office:
 		claim.Reset()
 		return &claim.Claim
 	}
