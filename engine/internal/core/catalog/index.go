@@ -3,6 +3,7 @@ package catalog
 import (
 	"cmp"
 	"errors"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -21,6 +22,9 @@ import (
 type index struct {
 	stamps []stamp // by group, including the directory: the state that the index has, at least
 	groups []int   // that have events
+	// seen has the newest stamp of each replica that this index or an earlier one was made from. A process may have several replicas
+	// of a group, and reads whichever is ahead.
+	seen map[*raftfsm.Group]stamp
 
 	byKey    *listings
 	byVenue  *listings  // by venue, and then by Key
@@ -49,9 +53,6 @@ type indexer struct {
 	// of the memory of a map.
 	byID *listings
 	last *index // nil: the next index must be built from all events
-	// seen has the newest stamp of each replica that an index was made from. A process may have several replicas of a group, and reads
-	// whichever is ahead.
-	seen map[*raftfsm.Group]stamp
 }
 
 // index returns the index of what this process's replicas have now.
@@ -63,9 +64,6 @@ func (c *Catalog) index() (*index, error) {
 	}
 	c.indexer.Lock()
 	defer c.indexer.Unlock()
-	if c.indexer.seen == nil {
-		c.indexer.seen = make(map[*raftfsm.Group]stamp)
-	}
 	now, err := c.stamps()
 	old := c.indexer.last
 	if err != nil || old != nil && slices.Equal(old.stamps, now) {
@@ -77,10 +75,26 @@ func (c *Catalog) index() (*index, error) {
 		return nil, err
 	}
 	c.indexer.last = x
-	for _, s := range now {
-		c.indexer.seen[s.replica] = s
-	}
 	c.listed.Store(x)
+	return x, nil
+}
+
+// indexOfGroup is index for a caller that lists only the events of one group. It does not wait for the locks of the other groups,
+// whose events may be out of date in the result.
+func (c *Catalog) indexOfGroup(group int) (*index, error) {
+	x := c.listed.Load()
+	if x == nil {
+		return c.index()
+	}
+	for _, no := range [...]int{0, group} {
+		now, err := c.stampOf(no)
+		if err != nil {
+			return nil, err
+		}
+		if x.seen[now.replica] != now || x.stamps[no].halted != now.halted {
+			return c.index()
+		}
+	}
 	return x, nil
 }
 
@@ -88,22 +102,27 @@ func (c *Catalog) index() (*index, error) {
 func (c *Catalog) forgetIndex() {
 	c.indexer.Lock()
 	defer c.indexer.Unlock()
-	c.indexer.byID, c.indexer.last, c.indexer.seen = nil, nil, nil
+	c.indexer.byID, c.indexer.last = nil, nil
 	c.listed.Store(nil)
 }
 
-func (c *Catalog) stamps() ([]stamp, error) {
+func (c *Catalog) stamps() (_ []stamp, err error) {
 	stamps := make([]stamp, c.Replicas.Groups())
-	for group := range stamps {
-		stamps[group].replica = c.Replicas.Reader(group)
-	}
-	err := stamps[0].replica.ViewDirectory(func(d *directory.Directory) { stamps[0].changes = d.Changes().End() })
-	for group := 1; group < len(stamps) && err == nil; group++ {
-		s := &stamps[group]
-		err = s.replica.ViewOffice(func(o *boxoffice.Office) { s.events, s.changes = o.Seats().Events(), o.Changes().End() })
-		err = replicas.SkipHalted(err, &s.halted)
+	for group := 0; group < len(stamps) && err == nil; group++ {
+		stamps[group], err = c.stampOf(group)
 	}
 	return stamps, err
+}
+
+func (c *Catalog) stampOf(group int) (stamp, error) {
+	s := stamp{replica: c.Replicas.Reader(group)}
+	if group == 0 {
+		err := s.replica.ViewDirectory(func(d *directory.Directory) { s.changes = d.Changes().End() })
+		return s, err
+	}
+	err := s.replica.ViewOffice(func(o *boxoffice.Office) { s.events, s.changes = o.Seats().Events(), o.Changes().End() })
+	err = replicas.SkipHalted(err, &s.halted)
+	return s, err
 }
 
 // errChangesUnknown means that the replicas cannot tell which events have changed since an index was made.
@@ -116,7 +135,13 @@ func (c *Catalog) nextIndex(old *index, now []stamp) (*index, error) {
 	if err != nil && !rebuild {
 		return nil, err
 	}
-	x := &index{stamps: now}
+	x := &index{stamps: now, seen: make(map[*raftfsm.Group]stamp)}
+	if old != nil {
+		maps.Copy(x.seen, old.seen)
+	}
+	for _, s := range now {
+		x.seen[s.replica] = s
+	}
 	var placed []*directory.Listed
 	if err := c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
 		x.groups = groupsWithEvents(d, now)
@@ -171,7 +196,7 @@ func (c *Catalog) changedSince(old *index, now []stamp) (ids []string, _ error) 
 		return nil, errChangesUnknown
 	}
 	known := false
-	seen := c.indexer.seen
+	seen := old.seen
 	err := now[0].replica.ViewDirectory(func(d *directory.Directory) { ids, known = d.Changes().Since(seen[now[0].replica].changes) })
 	ids = slices.Clone(ids)
 	for group := 1; group < len(now) && known && err == nil; group++ {

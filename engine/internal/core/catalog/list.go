@@ -36,6 +36,11 @@ func (c *Catalog) List(f Filter) (iter.Seq[*Listing], error) {
 	if err != nil {
 		return nil, err
 	}
+	return x.list(f), nil
+}
+
+// list is Catalog.List for this index.
+func (x *index) list(f Filter) iter.Seq[*Listing] {
 	tree, prefix := x.byKey, noPrefix
 	switch {
 	case f.Series != "":
@@ -60,7 +65,7 @@ func (c *Catalog) List(f Filter) (iter.Seq[*Listing], error) {
 			}
 			return l.Key == f.After || !f.matchesSeriesAndVenue(l.Series, l.Venue()) || yield(l)
 		})
-	}, nil
+	}
 }
 
 // firstKey returns the key at which a list begins, in its direction.

@@ -19,6 +19,9 @@ import (
 // MaxSpan is the maximum number of events in a span.
 const MaxSpan = shard.MaxItems
 
+// usualSpan is a length that few spans exceed.
+const usualSpan = 16
+
 // errUnlisted means that this node's list of a series lacks an event of a span, or has it as still being created.
 var errUnlisted = errors.New("usher: an event of the span is not listed yet")
 
@@ -105,11 +108,12 @@ func checkEnds(first, last *Event) error {
 
 // listSpan returns the listings from first through last.
 func (c *Catalog) listSpan(first, last *Event, caughtUp bool) (span []*Listing, _ error) {
-	series, err := c.List(Filter{Series: first.Settings.Series, After: first.timeKey(), To: last.Settings.EventDate})
+	x, err := c.indexOfGroup(first.Group)
 	if err != nil {
 		return nil, err
 	}
-	for l := range series {
+	span = make([]*Listing, 0, usualSpan)
+	for l := range x.list(Filter{Series: first.Settings.Series, After: first.timeKey(), To: last.Settings.EventDate}) {
 		beforeFirst := len(span) == 0 && l.ID != first.ID
 		switch {
 		case l.SeriesNo != first.SeriesNo, l.Halted, beforeFirst:
@@ -169,11 +173,15 @@ func (p *Package) Adjacent(ctx context.Context) (adjacent []*Event, _ error) {
 		return nil, nil
 	}
 	first, last := p.Nights[0], p.Nights[len(p.Nights)-1]
-	before, err := first.neighbour(ctx, true)
+	x, err := first.Catalog.indexOfGroup(first.Group)
 	if err != nil {
 		return nil, err
 	}
-	after, err := last.neighbour(ctx, false)
+	before, err := first.neighbour(ctx, x, true)
+	if err != nil {
+		return nil, err
+	}
+	after, err := last.neighbour(ctx, x, false)
 	if err != nil {
 		return nil, err
 	}
@@ -186,12 +194,8 @@ func (p *Package) Adjacent(ctx context.Context) (adjacent []*Event, _ error) {
 }
 
 // neighbour returns the next or the previous event of the series; nil if there is none, or if it sells no more.
-func (ref *Event) neighbour(ctx context.Context, previous bool) (*Event, error) {
-	series, err := ref.Catalog.List(Filter{Series: ref.Settings.Series, After: ref.timeKey() + ref.ID, Descending: previous})
-	if err != nil {
-		return nil, err
-	}
-	for l := range series {
+func (ref *Event) neighbour(ctx context.Context, x *index, previous bool) (*Event, error) {
+	for l := range x.list(Filter{Series: ref.Settings.Series, After: ref.timeKey() + ref.ID, Descending: previous}) {
 		if l.SeriesNo != ref.SeriesNo || l.Halted || !l.Active {
 			continue
 		}
