@@ -11,12 +11,13 @@ import (
 // slowHouse is a simple model of FindBest, Substitute and NewOrphans. It tries every seat, and shares no code
 // with what it tests.
 type slowHouse struct {
-	spec *PlanSpec
-	free []bool
+	spec     *PlanSpec
+	free     []bool
+	adjacent []*slowHouse // as in FindBestInSpan
 }
 
 func slow(s *PlanSpec, free SeatSet) *slowHouse {
-	h := &slowHouse{s, make([]bool, len(s.Seats))}
+	h := &slowHouse{spec: s, free: make([]bool, len(s.Seats))}
 	for i := range h.free {
 		h.free[i] = free[i/64]>>(i%64)&1 == 1
 	}
@@ -37,7 +38,7 @@ func (h *slowHouse) orphan(i int) bool {
 }
 
 func (h *slowHouse) without(seats ...int) *slowHouse {
-	n := &slowHouse{h.spec, slices.Clone(h.free)}
+	n := &slowHouse{h.spec, slices.Clone(h.free), h.adjacent}
 	for _, i := range seats {
 		n.free[i] = false
 	}
@@ -92,6 +93,13 @@ func (h *slowHouse) away(q *Best, first, last int) int {
 	return dx*dx + dy*dy
 }
 
+func (h *slowHouse) isBetter(q *Best, a, b []int) bool {
+	if h.rank(q, a) != h.rank(q, b) {
+		return h.rank(q, a) < h.rank(q, b)
+	}
+	return h.away(q, a[0], a[len(a)-1]) < h.away(q, b[0], b[len(b)-1])
+}
+
 // group returns the best group of n, or nil.
 func (h *slowHouse) group(q *Best, n, accessible, companion int, o Orphans) []int {
 	for _, clean := range []bool{true, false} {
@@ -102,7 +110,7 @@ func (h *slowHouse) group(q *Best, n, accessible, companion int, o Orphans) []in
 		for i := 0; i+n <= len(h.free); i++ {
 			seats := seatsFrom(i, n)
 			if h.isGroup(q, seats, accessible, companion) && !(clean && len(h.newOrphans(seats...)) > 0) &&
-				(best == nil || h.away(q, i, i+n-1) < h.away(q, best[0], best[n-1])) {
+				(best == nil || h.isBetter(q, seats, best)) {
 				best = seats
 			}
 		}
