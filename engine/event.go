@@ -90,6 +90,12 @@ const (
 	ResaleOff         = eventspec.ResaleOff
 )
 
+// The range of EventSpec.OffsaleBeforeSeconds.
+const (
+	MinOffsaleBeforeSeconds = eventspec.MinOffsaleBeforeSeconds
+	MaxOffsaleBeforeSeconds = eventspec.MaxOffsaleBeforeSeconds
+)
+
 // The values of Ask.
 const (
 	Optional = eventspec.Optional
@@ -157,6 +163,8 @@ type Event struct {
 	PairCompanions   bool                  `json:"pair_companions,omitempty"` // as in EventSpec
 	WaitingRoom      *WaitingRoom          `json:"waiting_room,omitempty"`    // nil: none
 	CreatedAt        time.Time             `json:"created_at"`
+	// OffsaleBeforeSeconds is as in EventSpec. OffsaleAt is then the end that follows from it.
+	OffsaleBeforeSeconds *int `json:"offsale_before_seconds,omitempty"`
 	// SettingsVersion is 1 for a new event, and grows with each change of its settings, but not of its seats.
 	SettingsVersion uint32      `json:"settings_version"`
 	Epoch           string      `json:"epoch"`   // 32 hex digits; changes only when the event is restored from a backup
@@ -261,6 +269,9 @@ func eventOf(v txn.View, now time.Time) Event {
 	}
 	if s.OnsaleAt != nil {
 		ev.OnsaleAt = new(*s.OnsaleAt)
+	}
+	if s.OffsaleBeforeSeconds != nil {
+		ev.OffsaleBeforeSeconds = new(*s.OffsaleBeforeSeconds)
 	}
 	return ev
 }

@@ -94,7 +94,7 @@ type EventChange struct {
 }
 
 // ChangeEvent changes an event's settings. Holds and bookings keep the prices they were created with. A new EventDate
-// or ShowTime postpones the event: its id stays, and a default end of sale moves with it. So does a new Timezone, which keeps
+// or ShowTime postpones the event: its id stays, and an end of sale other than OffsaleAt moves with it. So does a new Timezone, which keeps
 // the date and show time. Other times stay, such as the ends of blocks, and Event.Warnings names them. The change is atomic. Errors:
 // ErrUnknownEvent, *InvalidError, ErrSettingsChanged, ErrTooManyChanges, ErrEventCancelled, *quota.Error, ErrEventExists if another
 // event has the new date and time, *UnknownSeatError and *SeatsUnavailableError for the seats of channels, idempotency

@@ -32,8 +32,12 @@ type Spec struct {
 	// OnsaleAt is when the sale begins; nil or a past time means immediately.
 	OnsaleAt *time.Time `json:"onsale_at,omitempty"`
 	// OffsaleAt is when the sale ends; seats held by then can still be paid. Nil means the end of EventDate
-	// in Timezone, or no end if that has already passed.
+	// in Timezone, or no end if that has already passed, unless OffsaleBeforeSeconds is set.
 	OffsaleAt *time.Time `json:"offsale_at,omitempty"`
+	// OffsaleBeforeSeconds ends the sale so long before the start, and moves with it. 0 is the start itself, and a negative value is
+	// after it. Without a ShowTime it counts from midnight on the venue's clock: -28 hours is always 04:00 the next morning.
+	// OffsaleAt must then be nil.
+	OffsaleBeforeSeconds *int `json:"offsale_before_seconds,omitempty"`
 	// HoldSeconds is how long a hold without a TTL lasts, 1…3600; 0 means 480. It is also the longest TTL that a buyer's token gets.
 	HoldSeconds int `json:"hold_seconds,omitempty"`
 	// Prices are by category name of the chart; a category without a price is free.
@@ -71,6 +75,12 @@ type Spec struct {
 	// event that the first request created. With another key the error is ErrEventExists.
 	IdempotencyKey string `json:"-"`
 }
+
+// The range of Spec.OffsaleBeforeSeconds.
+const (
+	MinOffsaleBeforeSeconds = -7 * 24 * 60 * 60
+	MaxOffsaleBeforeSeconds = 365 * 24 * 60 * 60
+)
 
 // Limits restrict how many seats and places of an event one holder may have, and how many one claim may request. Each
 // is 1…1000, or 0 for no limit. They also restrict how long a hold can last. A new event's Limits must set at least one.

@@ -19,7 +19,9 @@ paths:
 
         - After `offsale_at`, no new holds of any kind are granted. Existing holds can still be extended, released and paid for, and
           bookings can be cancelled. A payment that arrives after its hold has expired is refunded.
-        - Without `offsale_at`, the sale ends at the end of `event_date` in `timezone`. A show that begins at 23:30 is therefore on
+        - `offsale_before_seconds` ends the sale relative to the start, in place of `offsale_at`. The response has the resulting time
+          in `offsale_at`. See [the end of a sale](/docs/reference/runs#the-end-of-each-sale).
+        - Without either, the sale ends at the end of `event_date` in `timezone`. A show that begins at 23:30 is therefore on
           sale until midnight.
         - If that day has already passed when the event is created, or if the sale begins after it, the sale never ends.
         - These are rejected with `bad_request`: a local time that daylight saving skips or makes ambiguous, an `offsale_at` that is
@@ -229,7 +231,7 @@ paths:
           can keep what was public until it expires: the event for 1 s, a seat map for 6 s, a draw for an hour, and its chunks or
           a chart for a year.
         - **To postpone** an event, change `event_date` or `show_time`. The `event_id` does not change. An explicit `offsale_at` is
-          kept, and a default one moves to the end of the new day. If the venue already has an event at the new date and time, the
+          kept, and any other end of sale moves with the event. If the venue already has an event at the new date and time, the
           response is 409 `event_exists`. Check the response's [`warnings`](/docs/reference/times-and-names#warnings).
         - **To correct the time zone**, change `timezone`. The date and show time stay, so `starts_at` moves. Buyers are [mailed](/docs/api/mail) a corrected calendar entry.
           Local times in the same request are in the new zone.
@@ -765,6 +767,7 @@ components:
         series: {type: string, description: 'Groups related events, such as the nights of a tour, so that they can share a waiting room. Each [organizer](/docs/operations/organizers#series) has its own series of a name. Same format as `venue_id`.'}
         onsale_at: {type: string, description: 'When the sale begins: `2026-12-01T09:00:00Z`, or a local time in `timezone` such as `2026-12-01 10:00`. Defaults to immediately.'}
         offsale_at: {type: string, description: 'When the sale ends, in the same formats. Defaults to the end of `event_date`.'}
+        offsale_before_seconds: {type: integer, format: int64, minimum: -604800, maximum: 31536000, description: 'Ends the sale so long before the start, in place of `offsale_at`. 0 is the start itself, and a negative value is after it. Without `show_time` it counts from midnight on the venue''s clock, so -100800 is 04:00 the next morning.'}
         hold_seconds: {type: integer, format: int64, minimum: 1, maximum: 3600, default: 480, description: 'The default duration of a hold, and the longest that a buyer''s token gets from one reservation or extension.'}
         prices:
           type: object
@@ -842,7 +845,8 @@ components:
         name: {oneOf: [{type: string}, {type: 'null'}]}
         unpublished: {oneOf: [{type: boolean}, {type: 'null'}]}
         onsale_at: {oneOf: [{type: string}, {type: 'null'}]}
-        offsale_at: {oneOf: [{type: string}, {type: 'null'}]}
+        offsale_at: {oneOf: [{type: string}, {type: 'null'}], description: 'A time replaces the event''s `offsale_before_seconds`.'}
+        offsale_before_seconds: {oneOf: [{type: integer, format: int64, minimum: -604800, maximum: 31536000}, {type: 'null'}], description: 'A number replaces the event''s `offsale_at`.'}
         hold_seconds: {oneOf: [{type: integer, format: int64, minimum: 1, maximum: 3600}, {type: 'null'}]}
         prices:
           description: 'Only the listed categories are changed.'
@@ -1131,7 +1135,8 @@ components:
         unpublished: {type: boolean}
         series: {type: string}
         onsale_at: {type: string, format: date-time}
-        offsale_at: {type: string, format: date-time, description: Absent if the sale has no end.}
+        offsale_at: {type: string, format: date-time, description: 'When the sale ends, however that was set. Absent if the sale has no end.'}
+        offsale_before_seconds: {type: integer, format: int64, description: 'Present if `offsale_at` follows from the start.'}
         presale_at: {type: string, format: date-time, description: 'When the first presale begins. Absent if none begins before `onsale_at`.'}
         presales: {type: object, description: 'Keyed by channel. Only for keys, and for buyers whose token names the channel.', additionalProperties: {$ref: '#/components/schemas/Presale'}}
         hold_seconds: {type: integer, format: int64}

@@ -39,6 +39,7 @@ paths:
       description: |
         Applies a [merge patch](/docs/api/events#change-an-event) to each night's own settings, so what it does not name stays as that
         night has it. It cannot have `event_date`, `show_time` or `if_version`, and `offsale_at` can only be removed.
+        `offsale_before_seconds` ends each night's sale relative to its own start.
       parameters:
       - {$ref: '#/components/parameters/EventID'}
       - {$ref: '#/components/parameters/Nights'}

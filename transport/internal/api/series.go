@@ -103,7 +103,7 @@ func readSeriesSettings(c *Request, r *seriesChange) {
 	change, patch := readPatch(c, body)
 	change.Override = readOverride(c, body.Flag("override", false))
 	if r.Settings = &change; patch["offsale_at"] != nil {
-		body.Refuse("offsale_at", why)
+		body.Refuse("offsale_at", why+", or set offsale_before_seconds")
 	}
 }
 

@@ -30,6 +30,9 @@ func EventSpec(body *Fields) engine.EventSpec {
 		Orphans:     Choice(body, "orphans", orphanPolicies...),
 	}
 	spec.OnsaleAt, spec.OffsaleAt = body.TimeIn("onsale_at", spec.Timezone), body.TimeIn("offsale_at", spec.Timezone)
+	if body.Has("offsale_before_seconds") {
+		spec.OffsaleBeforeSeconds = new(int(body.Integer("offsale_before_seconds", engine.MinOffsaleBeforeSeconds, engine.MaxOffsaleBeforeSeconds)))
+	}
 	if body.Has("prices") {
 		spec.Prices = Prices(body.Object("prices"))
 	}

@@ -12,7 +12,8 @@ import (
 )
 
 // settingNames are the fields that EventSpec reads. TestSettingNames compares them with engine.EventSpec.
-var settingNames = strings.Fields(`venue_id event_date show_time timezone chart_id name id_suffix unpublished series onsale_at offsale_at hold_seconds prices
+var settingNames = strings.Fields(`venue_id event_date show_time timezone chart_id name id_suffix unpublished series onsale_at offsale_at
+	offsale_before_seconds hold_seconds prices
 	ticket_types channel_prices seat_prices fees taxes vouchers ticket_rules reserved_types ticket_type_info keep_after_decline cancel_on_dispute resale
 	checkout guest_checkout confirm_email mail_to strategy orphans limits pair_companions channels waiting_room`)
 
@@ -99,7 +100,19 @@ func (d EventDocument) Apply(spec *engine.EventSpec) error {
 		return err
 	}
 	d.removePresales(spec)
+	d.replaceSaleEnd(spec)
 	return nil
+}
+
+// replaceSaleEnd removes the event's other kind of end of sale if the patch sets one kind. The engine rejects a patch that sets both.
+func (d EventDocument) replaceSaleEnd(spec *engine.EventSpec) {
+	fixed, relative := d["offsale_at"] != nil, d["offsale_before_seconds"] != nil
+	switch {
+	case fixed && !relative:
+		spec.OffsaleBeforeSeconds = nil
+	case relative && !fixed:
+		spec.OffsaleAt = nil
+	}
 }
 
 // removePresales gives the zero presale to the channels whose presale is null. The engine keeps one that is only left out.

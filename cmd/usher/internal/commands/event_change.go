@@ -94,7 +94,11 @@ func (c *eventChangeCmd) change() (object, error) {
 	}
 	for _, text := range c.Remove {
 		name, entry, nested := strings.Cut(text, ".")
-		if name = strings.ReplaceAll(name, "-", "_"); nested {
+		name = strings.ReplaceAll(name, "-", "_")
+		if name == "offsale_before" || name == "offsale_after" { // both flags are for one setting
+			name = "offsale_before_seconds"
+		}
+		if nested {
 			nestedObject(change, name)[entry] = nil
 		} else {
 			change[name] = nil

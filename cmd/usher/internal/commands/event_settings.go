@@ -14,20 +14,22 @@ import (
 
 // settingFlags are the settings that both a new event and a change can have.
 type settingFlags struct {
-	Name           string   `help:"Name of the event, as buyers see it."`
-	ShowTime       string   `placeholder:"HH:MM" help:"The time of the show at the venue. Needed if the venue has several on that day."`
-	OnsaleAt       string   `placeholder:"TIME" help:"When sales begin, e.g. '2026-12-01 10:00' in the event's time zone, or 2026-12-01T09:00:00Z. A new event without it is on sale at once."`
-	OffsaleAt      string   `placeholder:"TIME" help:"When sales end, in the same form. Seats held at that time can still be paid. Without it, sales end with the event's day."`
-	HoldSeconds    int      `placeholder:"N" help:"How long a hold lasts, 1 to 3600. A new event without it has 480."`
-	Price          []string `sep:"none" placeholder:"CATEGORY=AMOUNT" help:"Price of a category, e.g. 'Stalls=25.00 EUR'. A whole number is in minor units: 2500EUR. Repeatable. A category that never got a price is free."`
-	Orphans        string   `placeholder:"POLICY" help:"Whether a claim may leave a single free seat between others: allow, avoid or forbid. A new event without it allows that."`
-	PerHolder      int      `placeholder:"N" help:"How many seats and standing places one holder may have, 1 to 1000."`
-	MaxHoldSeconds int      `placeholder:"N" help:"How long a hold can last in all, with extensions and payments. Without it: two hours for buyers' tokens, and no limit for keys."`
-	MinPerClaim    int      `placeholder:"N" help:"The fewest seats and places in one hold, 1 to 1000."`
-	MaxPerClaim    int      `placeholder:"N" help:"The most seats and places in one hold, 1 to 1000."`
-	NetworkPercent int      `placeholder:"N" help:"The share of the places and of the line that the guests at one IP address may have, 1 to 100. A new event without it has 5, and 100 sets no bound."`
-	PairCompanions *bool    `help:"Sell companion seats only with an accessible seat, except at the counter. --pair-companions=false turns it off."`
-	Resale         string   `enum:",always,when_sold_out,off" default:"" placeholder:"always|when_sold_out|off" help:"When buyers can list their tickets for resale. A new event without it always allows that."`
+	Name           string      `help:"Name of the event, as buyers see it."`
+	ShowTime       string      `placeholder:"HH:MM" help:"The time of the show at the venue. Needed if the venue has several on that day."`
+	OnsaleAt       string      `placeholder:"TIME" help:"When sales begin, e.g. '2026-12-01 10:00' in the event's time zone, or 2026-12-01T09:00:00Z. A new event without it is on sale at once."`
+	OffsaleAt      string      `placeholder:"TIME" help:"When sales end, in the same form. Seats held at that time can still be paid. Without it, sales end with the event's day."`
+	OffsaleBefore  *cli.Period `env:"-" placeholder:"DURATION" help:"End sales so long before the start, also if that moves: 15m, 2h or 1d. 0 is the start itself."`
+	OffsaleAfter   *cli.Period `env:"-" placeholder:"DURATION" help:"End sales so long after the start. A night without a show time starts at midnight, so 28h is 04:00 the next morning."`
+	HoldSeconds    int         `placeholder:"N" help:"How long a hold lasts, 1 to 3600. A new event without it has 480."`
+	Price          []string    `sep:"none" placeholder:"CATEGORY=AMOUNT" help:"Price of a category, e.g. 'Stalls=25.00 EUR'. A whole number is in minor units: 2500EUR. Repeatable. A category that never got a price is free."`
+	Orphans        string      `placeholder:"POLICY" help:"Whether a claim may leave a single free seat between others: allow, avoid or forbid. A new event without it allows that."`
+	PerHolder      int         `placeholder:"N" help:"How many seats and standing places one holder may have, 1 to 1000."`
+	MaxHoldSeconds int         `placeholder:"N" help:"How long a hold can last in all, with extensions and payments. Without it: two hours for buyers' tokens, and no limit for keys."`
+	MinPerClaim    int         `placeholder:"N" help:"The fewest seats and places in one hold, 1 to 1000."`
+	MaxPerClaim    int         `placeholder:"N" help:"The most seats and places in one hold, 1 to 1000."`
+	NetworkPercent int         `placeholder:"N" help:"The share of the places and of the line that the guests at one IP address may have, 1 to 100. A new event without it has 5, and 100 sets no bound."`
+	PairCompanions *bool       `help:"Sell companion seats only with an accessible seat, except at the counter. --pair-companions=false turns it off."`
+	Resale         string      `enum:",always,when_sold_out,off" default:"" placeholder:"always|when_sold_out|off" help:"When buyers can list their tickets for resale. A new event without it always allows that."`
 	channelFlags
 	GuestCheckout  *bool    `help:"Let visitors buy as guests, without an account at a shop. --guest-checkout=false turns it off."`
 	ConfirmEmail   *bool    `help:"Have guests confirm an e-mail address before they queue or hold seats. --confirm-email=false turns it off."`
@@ -79,9 +81,24 @@ func (f *settingFlags) addSettings(body object, eventDate string) error {
 	return cmp.Or(
 		addDisplayNames(body, "ticket_type_info", f.TypeName, "--type-name TYPE=NAME, e.g. 'child=Child under 14'"),
 		addDisplayNames(body, "fees", f.FeeName, "--fee-name FEE=NAME, e.g. 'service=Service fee'"),
+		f.addRelativeOffsale(body),
 		f.addChannels(body),
 		f.addPresales(body),
 	)
+}
+
+// addRelativeOffsale adds --offsale-before or --offsale-after.
+func (f *settingFlags) addRelativeOffsale(body object) error {
+	switch {
+	case f.OffsaleBefore == nil && f.OffsaleAfter == nil:
+	case f.OffsaleAt != "" || f.OffsaleBefore != nil && f.OffsaleAfter != nil:
+		return errors.New("a sale has one end: give only one of --offsale-at, --offsale-before and --offsale-after")
+	case f.OffsaleBefore != nil:
+		body["offsale_before_seconds"] = f.OffsaleBefore.Seconds()
+	default:
+		body["offsale_before_seconds"] = -f.OffsaleAfter.Seconds()
+	}
+	return nil
 }
 
 // addDisplayNames gives entries of a setting their display names. An empty one becomes null, which removes it in a change.

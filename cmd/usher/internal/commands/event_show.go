@@ -76,6 +76,9 @@ func printEvent(t *cli.Term, e *engine.Event) {
 	}
 	t.Field("date", cli.When(e)+" in "+e.Timezone)
 	t.Field("sale", saleWords(e, time.Now()))
+	if e.OffsaleBeforeSeconds != nil && e.OffsaleAt != nil {
+		t.Field("sale ends", cli.Time(e.Local(*e.OffsaleAt))+", which moves with the start")
+	}
 	for _, words := range presaleWords(e) {
 		t.Field("presale", words)
 	}

@@ -379,11 +379,12 @@ func (m *Manager) sendCharts(ctx context.Context, group int, create *shard.Creat
 	return cmp.Or(err, m.Replicas.AwaitWrites(ctx, 0), m.Charts.Copy(ctx, group, create.Plan))
 }
 
-// saleEnd returns when a new event's sale ends, in unix ms; 0 means never. Without OffsaleAt it is the end
+// saleEnd returns when a new event's sale ends, in unix ms; 0 means never. If the settings have none, it is the end
 // of the event's day, unless that has passed or the sale begins only after it.
 func (m *Manager) saleEnd(ctx context.Context, set *settings.Settings) (int64, error) {
 	now := time.UnixMilli(m.Replicas.Reader(0).Now())
-	if set.OffsaleAt == nil {
+	chosenEnd, chosen := set.ChosenOffsale()
+	if !chosen {
 		end, err := set.DefaultOffsale(now)
 		if err != nil || end == 0 {
 			return 0, err
@@ -393,7 +394,8 @@ func (m *Manager) saleEnd(ctx context.Context, set *settings.Settings) (int64, e
 		}
 		return end, nil
 	}
-	if now.Before(set.EndOfDay()) && !now.Before(*set.OffsaleAt) {
+	// A relative end may have passed, so that a whole day's slots can be created at noon.
+	if set.OffsaleAt != nil && now.Before(set.EndOfDay()) && !now.Before(chosenEnd) {
 		placed, err := m.isPlaced(ctx, set.EventID()) // if so, this may be a retry
 		if err == nil && !placed {
 			err = input.Invalid("offsale_at", "%s has passed, and event_date %s has not: nothing could be sold", set.Format(*set.OffsaleAt), set.EventDate)
@@ -402,7 +404,7 @@ func (m *Manager) saleEnd(ctx context.Context, set *settings.Settings) (int64, e
 			return 0, err
 		}
 	}
-	return max(set.OffsaleAt.UnixMilli(), 1), m.Replicas.AwaitVersion(ctx, raftfsm.SaleEndsVersion, "events with offsale_at")
+	return max(chosenEnd.UnixMilli(), 1), m.Replicas.AwaitVersion(ctx, raftfsm.SaleEndsVersion, "events with offsale_at")
 }
 
 // clusterSupports reports whether all nodes support a cluster version. A cluster that was just bootstrapped has no

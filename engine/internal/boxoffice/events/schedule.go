@@ -20,13 +20,14 @@ import (
 // This file checks an event's date and sale times: it warns about changes, and rejects two events at one venue and time. Unique
 // ids do not ensure that, because a postponed event keeps the id with its original date.
 
-// saleEndAfter returns when the event's sale ends once it has the settings next, in unix ms; 0: never. Without OffsaleAt it is
-// the end that the event would have had if it had been created with them.
+// saleEndAfter returns when the event's sale ends once it has the settings next, in unix ms; 0: never. If they set no end, it
+// is the end that the event would have had if it had been created with them.
 func saleEndAfter(ref *catalog.Event, next *settings.Settings) (int64, error) {
-	if next.OffsaleAt != nil {
-		return max(next.OffsaleAt.UnixMilli(), 1), nil
+	if end, chosen := next.ChosenOffsale(); chosen {
+		return max(end.UnixMilli(), 1), nil
 	}
-	if was := &ref.Settings; was.OffsaleAt == nil && was.EventDate == next.EventDate && was.Timezone == next.Timezone && sameTime(was.OnsaleAt, next.OnsaleAt) {
+	was := &ref.Settings
+	if _, wasChosen := was.ChosenOffsale(); !wasChosen && was.EventDate == next.EventDate && was.Timezone == next.Timezone && sameTime(was.OnsaleAt, next.OnsaleAt) {
 		return ref.Offsale, nil // events of earlier releases have no end, and an unrelated change gives them none
 	}
 	return next.DefaultOffsale(time.UnixMilli(ref.Created))

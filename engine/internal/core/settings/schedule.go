@@ -79,7 +79,7 @@ func (s *Settings) correctStart() {
 	}
 }
 
-// checkSale checks onsale_at and offsale_at, and rounds them to milliseconds.
+// checkSale checks when the sale begins and ends, and rounds these times to milliseconds.
 func (s *Settings) checkSale() error {
 	for _, f := range []struct {
 		name string
@@ -96,7 +96,7 @@ func (s *Settings) checkSale() error {
 	if s.OnsaleAt != nil && s.OffsaleAt != nil && !s.OffsaleAt.After(*s.OnsaleAt) {
 		return input.Invalid("offsale_at", "%s is not after onsale_at, %s", s.Format(*s.OffsaleAt), s.Format(*s.OnsaleAt))
 	}
-	return nil
+	return s.checkRelativeOffsale()
 }
 
 // EndOfDay returns the end of the event's day in its time zone.
@@ -105,7 +105,7 @@ func (s *Settings) EndOfDay() time.Time {
 	return localtime.NextDay(day, localtime.Zone(s.Timezone))
 }
 
-// DefaultOffsale returns the end of the sale for an event without OffsaleAt, in unix ms: the end of the event's day. It returns 0,
+// DefaultOffsale returns the end of the sale for an event that sets none, in unix ms: the end of the event's day. It returns 0,
 // for never, if that day is over when the event is created or when its sale begins.
 func (s *Settings) DefaultOffsale(created time.Time) (int64, error) {
 	if s.IsStandalone() {
@@ -121,12 +121,20 @@ func (s *Settings) DefaultOffsale(created time.Time) (int64, error) {
 	return end.UnixMilli(), nil
 }
 
-// missedAt returns from when a seat is of no use any more: the show time, or else the end of the event's day.
+// missedAt returns from when a seat is of no use any more: the show time, or else the end of the event's day. A later end of sale
+// that is relative to the start counts instead, because it says that late guests are expected.
 func (s *Settings) missedAt() time.Time {
+	missed := s.StartsAt
 	if s.ShowTime == "" {
-		return s.EndOfDay()
+		missed = s.EndOfDay()
 	}
-	return s.StartsAt
+	if s.OffsaleBeforeSeconds == nil {
+		return missed
+	}
+	if end := s.relativeOffsale(); end.After(missed) {
+		return end
+	}
+	return missed
 }
 
 // Outlasts returns a function that reports whether a hold keeps its seats from others until it is too late to sell them. Times are

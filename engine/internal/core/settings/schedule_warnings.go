@@ -47,7 +47,11 @@ func (s Schedule) Warnings(old Schedule, now time.Time) (all []chart.Problem) {
 		}
 	}
 	if moved || s.Offsale != old.Offsale {
-		warn("offsale_at", s.offsaleWarning(old, now))
+		field := "offsale_at"
+		if s.OffsaleBeforeSeconds != nil {
+			field = "offsale_before_seconds"
+		}
+		warn(field, s.offsaleWarning(old, now))
 	}
 	return all
 }
@@ -88,18 +92,23 @@ func (s Schedule) onsaleWarning(old Schedule, now time.Time) string {
 
 func (s Schedule) offsaleWarning(old Schedule, now time.Time) string {
 	changed := old.Settings != nil
-	if s.OffsaleAt == nil {
-		if changed && old.saleOver(now) && !s.saleOver(now) && s.MovedFrom(old.Settings) {
-			return "the sale had ended, and opens again because its end moves with the date: set an end of sale to keep it closed"
-		}
+	if s.OffsaleAt == nil && changed && old.saleOver(now) && !s.saleOver(now) && s.MovedFrom(old.Settings) {
+		return "the sale had ended, and opens again because its end moves with the date: set an end of sale to keep it closed"
+	}
+	end, chosen := s.ChosenOffsale()
+	if !chosen {
 		return ""
 	}
-	end, verb := *s.OffsaleAt, "ends"
+	verb := "ends"
 	if s.saleOver(now) {
 		verb = "ended"
 	}
 	ends := "the sale " + verb + " " + s.Relative(end)
 	switch {
+	case s.OffsaleAt == nil && s.saleOver(now) && now.Before(s.missedAt()):
+		return ends
+	case s.OffsaleAt == nil: // a distance is not mistyped as easily as a date, and a warning would be repeated for each event
+		return ""
 	case changed && s.Offsale == old.Offsale:
 		return ends + ": an end that was set does not move with the event"
 	case end.Before(s.StartsAt.Add(-earliestOffsale)), end.After(s.EndOfDay().Add(latestOffsale)):

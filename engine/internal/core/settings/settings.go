@@ -242,6 +242,8 @@ func (s *Settings) NeedsVersion18() string {
 	switch {
 	case s.GuestRules().Percent != 0:
 		return "events with network_percent"
+	case s.OffsaleBeforeSeconds != nil:
+		return "events with offsale_before_seconds"
 	case s.Resale != "" && s.Resale != eventspec.ResaleAlways:
 		return "events that restrict resale"
 	case s.WaitingRoom != nil && (s.WaitingRoom.Standalone || s.WaitingRoom.PerHolder != 0 || s.WaitingRoom.Guarantee):

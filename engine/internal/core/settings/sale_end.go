@@ -1,0 +1,63 @@
+package settings
+
+import (
+	"time"
+
+	"github.com/usherhq/usher/engine/eventspec"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/localtime"
+)
+
+// ChosenOffsale returns the end of the sale that OffsaleAt or OffsaleBeforeSeconds sets. ok is false if the event has neither.
+func (s *Settings) ChosenOffsale() (end time.Time, ok bool) {
+	switch {
+	case s.OffsaleAt != nil:
+		return *s.OffsaleAt, true
+	case s.OffsaleBeforeSeconds != nil:
+		return s.relativeOffsale(), true
+	}
+	return time.Time{}, false
+}
+
+// relativeOffsale returns the end of the sale that OffsaleBeforeSeconds sets. Without a show time the seconds count on the venue's
+// clock, so that a hotel's sale ends at the same hour on the nights when clocks change.
+func (s *Settings) relativeOffsale() time.Time {
+	before := time.Duration(*s.OffsaleBeforeSeconds) * time.Second
+	if s.ShowTime != "" {
+		return s.StartsAt.Add(-before)
+	}
+	day, _ := time.Parse(time.DateOnly, s.EventDate) // New has checked it
+	clock := day.Add(-before)
+	zone := localtime.Zone(s.Timezone)
+	if found := localtime.Occurrences(clock, zone); len(found) > 0 {
+		return found[0]
+	}
+
+	// Clocks skip that time, so the sale ends when a clock that was not put forward shows it.
+	_, offset := clock.Add(-24 * time.Hour).In(zone).Zone()
+	return clock.Add(-time.Duration(offset) * time.Second)
+}
+
+// checkRelativeOffsale checks offsale_before_seconds.
+func (s *Settings) checkRelativeOffsale() error {
+	const field = "offsale_before_seconds"
+	switch {
+	case s.OffsaleBeforeSeconds == nil:
+		return nil
+	case s.OffsaleAt != nil:
+		return input.Invalid(field, "cannot be combined with offsale_at: set only one of them")
+	case s.IsStandalone():
+		return input.Invalid(field, "is not possible with waiting_room.standalone, whose date only names the room: set offsale_at")
+	}
+	if err := input.InRange(field, *s.OffsaleBeforeSeconds, eventspec.MinOffsaleBeforeSeconds, eventspec.MaxOffsaleBeforeSeconds); err != nil {
+		return err
+	}
+	end := s.relativeOffsale()
+	if !localtime.InRange(end) {
+		return input.Invalid(field, "ends the sale at a time that %v", localtime.ErrRange)
+	}
+	if s.OnsaleAt != nil && !end.After(*s.OnsaleAt) {
+		return input.Invalid(field, "ends the sale %s, which is not after onsale_at, %s", s.Format(end), s.Format(*s.OnsaleAt))
+	}
+	return nil
+}
