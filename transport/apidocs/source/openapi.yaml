@@ -309,6 +309,7 @@ components:
         field: {type: string, description: 'The invalid field, parameter or header.'}
         limit: {type: integer, format: int64, description: 'The maximum body size in bytes, the maximum number of seats and places per holder or with a voucher, or the limit of a quota.'}
         event_id: {$ref: '#/components/schemas/EventID', description: The conflicting event.}
+        event_ids: {type: array, items: {$ref: '#/components/schemas/EventID'}, description: 'For a [span](/docs/reference/spans#refusals): the events that are in the way, by date.'}
         version: {type: integer, format: int64, description: "That event's version."}
         conflicts:
           type: array
