@@ -162,7 +162,8 @@ func (e *instance) mailOrder(ctx context.Context, ref records.Ref, signed bool) 
 	if err != nil {
 		return o, err
 	}
-	if o = (mail.Order{BookingID: b.BookingID, Code: b.Code, Package: mailPackage(ref.Event, b.Package)}); b.Ledger != nil {
+	o = mail.Order{BookingID: b.BookingID, Code: b.Code, Package: mailPackage(ref.Event, b.Package), IsSpan: b.Through != ""}
+	if b.Ledger != nil {
 		mailing.SetReceipt(&o, b.Ledger)
 	}
 	onPass, err := e.addMailPasses(ctx, &o, ref)
@@ -228,9 +229,9 @@ func addMailResale(ev *mail.Event, ref *catalog.Event, it *ResaleItem) {
 	}
 }
 
-// addMailPasses adds a booking's season passes to its order, and returns the ids of the tickets that they stand for.
+// addMailPasses adds a booking's passes to its order, and returns the ids of the tickets that they stand for.
 func (e *instance) addMailPasses(ctx context.Context, o *mail.Order, ref records.Ref) (map[string]bool, error) {
-	if o.Package.Name == "" {
+	if o.Package.Name == "" && !o.IsSpan {
 		return nil, nil
 	}
 	onPass := make(map[string]bool)

@@ -212,6 +212,24 @@ func TestMailAboutSeveralNights(t *testing.T) {
 	r.want("ada event_cancelled 0")
 }
 
+func TestMailHasThePassOfASpan(t *testing.T) {
+	r := newMailroom(t)
+	var nights []string
+	for _, at := range []string{"08:00", "09:00", "10:00"} {
+		nights = append(nights, enginetest.Hall(r, r.e, func(s *engine.EventSpec) {
+			s.ShowTime = at
+			s.GuestCheckout = true
+			s.Series = "bus"
+		}))
+	}
+	r.pay("ada", engine.HoldRequest{EventID: nights[0], Through: nights[2], HolderID: guests.HolderPrefix + "ada", Best: &engine.BestRequest{Quantity: 2}})
+
+	o := r.want("ada tickets 6")[0].Orders[0]
+	if !o.IsSpan || len(o.Passes) != 2 || o.Passes[0].QRCode == "" || !o.Events[2].Tickets[1].OnPass {
+		t.Errorf("the order is %+v, want a span with two passes", o)
+	}
+}
+
 func TestRejectedMailBlocksNoOther(t *testing.T) {
 	r, ctx := newMailroom(t), t.Context()
 	r.box.Fail(rejectMail(map[string]int{"typo": 550, "full": 552, "grey": 451}))

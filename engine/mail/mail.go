@@ -106,7 +106,10 @@ type Order struct {
 	// Sequence counts the earlier messages about the order, so that calendars can replace their entries.
 	Sequence int
 	Package  Package
-	Passes   []Ticket // the season passes of a package, with their ids in TicketID
+	Passes   []Ticket // the passes of a package or a span, with their ids in TicketID
+	// IsSpan means that the order was sold as consecutive events, such as a stay or a journey. After a change, Events also has the
+	// nights that have ended, and is not by date.
+	IsSpan bool
 
 	Amount   *payment.Money // what was paid; nil: nothing
 	Refunded *payment.Money // what has been paid back, or is due through the payment provider: see Refunds; nil: nothing

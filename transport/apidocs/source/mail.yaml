@@ -38,6 +38,8 @@ tags:
 
     If a booking's events are in one series, a message about a change shows only the nights that have changed. A night that was
     cancelled, resold or exchanged gets no further notices. A season ticket has its passes instead of a QR code for each night.
+    A [span](/docs/reference/spans) is always shown whole, with its first and last date and a pass for each place. It is one entry in
+    the attached calendar file.
 
     ## Delivery
 

@@ -60,6 +60,8 @@ type writer struct {
 	site Site
 	now  time.Time
 
+	isSpan bool // the message is about the order of a span
+
 	ticketsLeft  int // that may still be shown
 	ticketsShown int
 	images       []*Image
@@ -184,10 +186,11 @@ func (w *writer) orderLinks() {
 	w.begin(w.t.Links, w.Sender, w.t.LinksIntro)
 	for i := range w.m.Orders {
 		o := &w.m.Orders[i]
-		ev := mainEvent(o)
-		w.Events = append(w.Events, eventCard{
-			Name: topicOf(o), When: w.when(ev), Note: w.t.Booking + " " + w.isolate(reference(o)), Link: w.orderLink(o),
-		})
+		card := eventCard{Name: topicOf(o), When: w.when(mainEvent(o)), Note: w.t.Booking + " " + w.isolate(reference(o)), Link: w.orderLink(o)}
+		if o.IsSpan {
+			card.Name, card.When = w.stayTopic(o)
+		}
+		w.Events = append(w.Events, card)
 	}
 	w.Notes = []string{w.t.KeepPrivate, w.t.NotAsked}
 }

@@ -75,11 +75,14 @@ func (l locale) date(at time.Time) string {
 }
 
 func (l locale) dateAndTime(at time.Time) string {
-	layout := "15:04"
+	return fmt.Sprintf(l.t.DateAndTime, l.date(at), l.time(at))
+}
+
+func (l locale) time(at time.Time) string {
 	if l.american() {
-		layout = "3:04\u00a0PM"
+		return at.Format("3:04\u00a0PM")
 	}
-	return fmt.Sprintf(l.t.DateAndTime, l.date(at), at.Format(layout))
+	return at.Format("15:04")
 }
 
 // money returns "" for nil. Package currency has the symbols, but does not know where a language puts them.

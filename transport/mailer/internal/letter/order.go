@@ -23,6 +23,10 @@ func isAboutOrder(m *mail.Message) bool { return slices.Contains(orderKinds, m.K
 
 func (w *writer) order(whole *mail.Order) error {
 	o := newsOf(whole)
+	if whole.IsSpan {
+		o = whole
+		w.isSpan = true
+	}
 	valid, codes := countTickets(o)
 	all, _ := countTickets(whole)
 	w.introduce(o, valid, all+whole.ForResale > valid+o.ForResale)
@@ -36,6 +40,9 @@ func (w *writer) order(whole *mail.Order) error {
 	}
 	if all+whole.ForResale > 0 {
 		w.Button, w.Notes = w.orderLink(whole), append(w.Notes, w.t.KeepPrivate)
+	}
+	if o.IsSpan {
+		return w.stay(o, codes)
 	}
 	var err error
 	if len(o.Passes) > 0 {
@@ -99,7 +106,10 @@ func (w *writer) night(o *mail.Order, ev *mail.Event) eventCard {
 		card.GivenBack = append(card.GivenBack, w.t.ForResale+w.t.Colon+place)
 	}
 	if places := w.places(ev.Tickets, true); len(places) > 0 && !slices.Equal(places, w.places(o.Passes, false)) {
-		card.Note, card.Held = w.t.OnPass, places
+		card.Held = places
+		if !o.IsSpan { // the note speaks of a season pass
+			card.Note = w.t.OnPass
+		}
 	}
 	return card
 }
@@ -138,6 +148,9 @@ func topicOf(o *mail.Order) string {
 // introduce begins a message about some nights of an order. hasOthers says whether it has tickets for more.
 func (w *writer) introduce(o *mail.Order, tickets int, hasOthers bool) {
 	topic, changed := topicOf(o), w.t.ChangedIntro
+	if o.IsSpan {
+		topic = w.facts(w.stayTopic(o))
+	}
 	if hasOthers && w.m.Kind != mail.EventCancelled {
 		w.Notices, changed = append(w.Notices, w.t.OthersStay), w.t.NightsIntro
 	}
@@ -161,7 +174,7 @@ func (w *writer) introduce(o *mail.Order, tickets int, hasOthers bool) {
 		}
 		w.begin(w.t.Moved, topic, intro)
 	case mail.EventCancelled:
-		if off := cancelledEvents(o); len(off) > 0 {
+		if off := cancelledEvents(newsOf(o)); len(off) > 0 {
 			topic = eventName(&off[0]) + others(len(off))
 		}
 		if tickets > 0 || hasOthers {
@@ -171,7 +184,7 @@ func (w *writer) introduce(o *mail.Order, tickets int, hasOthers bool) {
 		}
 	default:
 		intro := w.t.TicketsIntro
-		if len(o.Passes) > 0 {
+		if len(o.Passes) > 0 && !o.IsSpan {
 			intro = w.t.PassIntro
 		}
 		w.begin(w.t.Tickets, topic, intro)
@@ -200,6 +213,9 @@ var hasWord = regexp.MustCompile(`\pL{4}`)
 var saysItsKind = regexp.MustCompile(`\pL{3}`)
 
 func (w *writer) place(t *mail.Ticket) string {
+	if t.Area != "" && w.isSpan { // the area is a type of room, or a class
+		return w.facts(Line(t.Area))
+	}
 	if t.Area != "" {
 		return w.facts(w.t.Standing, Line(t.Area))
 	}

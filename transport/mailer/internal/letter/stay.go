@@ -1,0 +1,156 @@
+package letter
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine/mail"
+)
+
+// This file presents a span, such as a stay or a journey, as one card with its first and last date.
+
+// stay adds the card that has a span's passes, and a card for each night that needs more words. codes counts the order's
+// QR codes.
+func (w *writer) stay(whole *mail.Order, codes int) error {
+	if len(whole.Passes) > 0 {
+		if err := w.addCard(w.passCard(whole), whole.Passes, codes); err != nil {
+			return err
+		}
+	} else if void := voidNights(whole); len(void) > 0 {
+		card := eventCard{Name: stayName(slices.Concat(void...)), When: w.whenOfAll(void), Where: where(mainEvent(whole)), Status: w.t.TicketsAreVoid}
+		w.Events = append(w.Events, card)
+	}
+
+	for _, ev := range byDate(whole) {
+		if !w.needsOwnCard(&ev) {
+			continue
+		}
+		if err := w.addCard(w.night(whole, &ev), ev.Tickets, codes); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// passCard returns the card of a span's passes, without QR codes. It lists the places by date if they are not the same throughout.
+func (w *writer) passCard(o *mail.Order) eventCard {
+	runs := runsOf(o, isOnPass)
+	card := eventCard{Name: stayName(slices.Concat(runs...)), When: w.whenOfAll(runs), Where: where(mainEvent(o))}
+
+	placesOf := func(ev *mail.Event) string { return strings.Join(w.places(ev.Tickets, true), "; ") }
+	ofPasses := strings.Join(w.places(o.Passes, false), "; ")
+	if !slices.ContainsFunc(o.Events, func(ev mail.Event) bool { return isOnPass(&ev) && placesOf(&ev) != ofPasses }) {
+		return card
+	}
+	for _, same := range stretchesOf(o, placesOf) {
+		card.Held = append(card.Held, w.whenOf(same)+w.t.Colon+placesOf(&same[0]))
+	}
+	return card
+}
+
+// needsOwnCard reports whether a night has tickets with their own codes, or news that the card of the passes does not tell.
+func (w *writer) needsOwnCard(ev *mail.Event) bool {
+	if hasOwnCodes(ev) {
+		return true
+	}
+	isMoved := w.m.Kind == mail.EventPostponed && len(ev.Tickets) > 0
+	return !ev.Unchanged && !ev.Exchanged && (isMoved || ev.Cancelled || isGivenBack(ev))
+}
+
+// voidNights returns the runs of nights whose tickets a message reports as cancelled.
+func voidNights(whole *mail.Order) [][]mail.Event {
+	news := newsOf(whole)
+	return runsOf(whole, func(ev *mail.Event) bool {
+		isNews := slices.ContainsFunc(news.Events, func(other mail.Event) bool { return other.EventID == ev.EventID })
+		return isNews && len(ev.Tickets) == 0 && !ev.Exchanged && !ev.Cancelled && !isGivenBack(ev)
+	})
+}
+
+// stayTopic returns the name of a span and its dates. A span without passes has the dates that it has just lost.
+func (w *writer) stayTopic(whole *mail.Order) (name, when string) {
+	runs := runsOf(whole, isOnPass)
+	if len(runs) == 0 {
+		runs = voidNights(whole)
+	}
+	if len(runs) == 0 {
+		return topicOf(whole), w.when(mainEvent(whole))
+	}
+	return stayName(slices.Concat(runs...)), w.whenOfAll(runs)
+}
+
+func isOnPass(ev *mail.Event) bool {
+	return slices.ContainsFunc(ev.Tickets, func(t mail.Ticket) bool { return t.OnPass })
+}
+
+func hasOwnCodes(ev *mail.Event) bool {
+	return slices.ContainsFunc(ev.Tickets, func(t mail.Ticket) bool { return !t.OnPass })
+}
+
+func isGivenBack(ev *mail.Event) bool {
+	return ev.ForResale > 0 || ev.Resold || len(ev.ListedPlaces)+len(ev.ResoldPlaces) > 0
+}
+
+// byDate returns an order's events, the earliest first. A change adds its nights at the end, whatever their dates.
+func byDate(o *mail.Order) []mail.Event {
+	return slices.SortedStableFunc(slices.Values(o.Events), func(a, b mail.Event) int { return a.StartsAt.Compare(b.StartsAt) })
+}
+
+// stretchesOf groups the consecutive nights of an order that have the same key. It leaves out the nights whose key is empty.
+func stretchesOf(o *mail.Order, keyOf func(*mail.Event) string) (all [][]mail.Event) {
+	previous := ""
+	for _, ev := range byDate(o) {
+		key := keyOf(&ev)
+		if key != "" && key != previous {
+			all = append(all, nil)
+		}
+		if key != "" {
+			all[len(all)-1] = append(all[len(all)-1], ev)
+		}
+		previous = key
+	}
+	return all
+}
+
+// runsOf groups the consecutive nights of an order that are wanted.
+func runsOf(o *mail.Order, wanted func(*mail.Event) bool) [][]mail.Event {
+	return stretchesOf(o, func(ev *mail.Event) string {
+		if wanted(ev) {
+			return "wanted"
+		}
+		return ""
+	})
+}
+
+// stayName returns the name that some nights share. The legs of a journey are named after the first and the last.
+func stayName(nights []mail.Event) string {
+	first := eventName(&nights[0])
+	last := eventName(&nights[len(nights)-1])
+	if first == last {
+		return first
+	}
+	return first + " … " + last
+}
+
+func (w *writer) whenOfAll(runs [][]mail.Event) string {
+	var texts []string
+	for _, run := range runs {
+		texts = append(texts, w.whenOf(run))
+	}
+	return w.facts(texts...)
+}
+
+// whenOf returns the first and the last date of consecutive nights. It leaves out a time that both have: that is a hotel's
+// check-in, and would read as the end of the stay.
+func (w *writer) whenOf(run []mail.Event) string {
+	first := &run[0]
+	last := &run[len(run)-1]
+	switch {
+	case len(run) == 1:
+		return w.when(first)
+	case w.time(first.StartsAt) == w.time(last.StartsAt):
+		return w.date(first.StartsAt) + " – " + w.date(last.StartsAt)
+	case w.date(first.StartsAt) == w.date(last.StartsAt):
+		return w.when(first) + " – " + w.time(last.StartsAt)
+	}
+	return w.when(first) + " – " + w.when(last)
+}
