@@ -52,7 +52,7 @@ var passRefusals = map[string]string{
 }
 
 func (e *PassError) Error() string {
-	return "usher: the season pass does not admit: " + passRefusals[e.Reason]
+	return "usher: the pass does not admit: " + passRefusals[e.Reason]
 }
 
 // Is makes errors.Is(err, ErrTicketEnded) true.

@@ -175,7 +175,8 @@ func (c *bookingsListCmd) Run(ctx context.Context, t *cli.Term) error {
 func printBookings(t *cli.Term, page *engine.BookingPage) {
 	table := cli.Table{Next: page.Next, Incomplete: page.Incomplete, Empty: "No bookings found.", Header: "BOOKING\tEVENT\tORDER\tHOLDER\tSTATUS\tAMOUNT\tSEATS\tCODE"}
 	for _, b := range page.Items {
-		table.Add(b.BookingID, b.EventID, b.OrderReference, b.HolderID, b.Status, cli.MoneyText(b.Amount), placesText(b.SeatIDs, b.Areas), b.Code)
+		events, places := eventsAndPlaces(&b)
+		table.Add(b.BookingID, events, b.OrderReference, b.HolderID, b.Status, cli.MoneyText(b.Amount), places, b.Code)
 	}
 	table.Print(t)
 }
@@ -255,7 +256,7 @@ func (c *bookingsCancelCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/cancel", body), printBooking)
 }
 
-// printBooking prints a line for each thing that is known of a booking, and one for each ticket.
+// printBooking prints a line for each thing that is known of a booking, and one for each ticket. A span has one for all its tickets.
 func printBooking(t *cli.Term, b *engine.Booking) {
 	t.Warn(b.Warnings)
 	t.Line("%s is %s", b.BookingID, b.Status)
@@ -281,6 +282,10 @@ func printBooking(t *cli.Term, b *engine.Booking) {
 	printMoney(t, b)
 	for _, d := range b.Disputes {
 		t.Field("dispute", cli.Joined(d.DisputeID, string(d.Status), cli.MoneyText(&d.Amount), d.Reason))
+	}
+	if b.Through != "" {
+		printStay(t, b)
+		return
 	}
 	for _, ticket := range b.Tickets {
 		event, in := "", ""

@@ -184,7 +184,7 @@ func (s *offlineScanner) CheckIn(text, door string, exit bool) (*engine.Checkin,
 func (s *offlineScanner) admit(text, door string, exit bool) (*engine.Guest, error) {
 	if pass, ok := engine.PassID(text); ok { // the scan is stored as its ticket's, since the pass would admit to other nights too
 		if text = s.passes[engine.PassHash(pass)]; text == "" {
-			return nil, &refusedScanError{"the season pass is not in the list: it does not include this event, or no longer, or was issued after the list was made"}
+			return nil, &refusedScanError{"the pass is not in the list: it does not include this event, or no longer, or was issued after the list was made"}
 		}
 	}
 	id, err := s.idIn(text)

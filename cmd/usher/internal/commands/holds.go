@@ -34,6 +34,7 @@ type selectionFlags struct {
 	Voucher    string   `placeholder:"CODE" help:"The code of a voucher."`
 	ChannelKey string   `placeholder:"KEY" help:"The key of a channel, for its seats."`
 	Package    string   `env:"-" placeholder:"NAME" help:"Take the places on all remaining nights of this package of the event's series."`
+	Through    string   `env:"-" placeholder:"ID" help:"Take the places on every event of the series from the first through this one, as for a stay or a journey."`
 }
 
 // counterFlags select the routes below /v1/counter, which are for sales by box office staff.
@@ -79,6 +80,7 @@ type holdRequest struct {
 	EventID     string               `json:"event_id"`
 	HolderID    string               `json:"holder_id,omitempty"`
 	Package     string               `json:"package,omitempty"`
+	Through     string               `json:"through,omitempty"`
 	Seats       []seatRequest        `json:"seats,omitempty"`
 	Best        bestRequest          `json:"best,omitzero"`
 	Areas       []engine.AreaRequest `json:"areas,omitempty"`
@@ -123,6 +125,7 @@ func (c *selectionFlags) request() (r holdRequest, err error) {
 		return r, errors.New("--category needs --best")
 	}
 	r = holdRequest{EventID: c.Event, Package: c.Package, Seats: seatRequests(c.Seats), Best: bestRequest{Quantity: c.Best, Category: c.Category}, Voucher: c.Voucher, ChannelKey: c.ChannelKey}
+	r.Through = c.Through
 	if r.Areas, err = c.areas(); err != nil {
 		return r, err
 	}
@@ -155,6 +158,7 @@ func (c *holdsQuoteCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Post(c.path("/quotes"), body), func(t *cli.Term, q *engine.Quote) {
 		t.Line("a quote for %s; nothing is held", placesText(q.SeatIDs, q.Areas))
 		printPackageOf(t, q.Package, len(q.EventIDs))
+		printSpanOf(t, q.EventID, q.Through, len(q.EventIDs))
 		printBill(t, q.Price, q.Amount)
 	})
 }
@@ -162,6 +166,7 @@ func (c *holdsQuoteCmd) Run(ctx context.Context, t *cli.Term) error {
 func printHold(t *cli.Term, h *engine.Hold) {
 	t.Line("%s has %s until %s", h.HoldID, placesText(h.SeatIDs, h.Areas), t.Time(h.EventID, h.ExpiresAt))
 	printPackageOf(t, h.Package, max(len(h.Items), 1))
+	printSpanOf(t, h.EventID, h.Through, max(len(h.Items), 1))
 	t.Warn(h.Warnings)
 }
 
@@ -211,7 +216,7 @@ func (c *holdsListCmd) Run(ctx context.Context, t *cli.Term) error {
 func printHolds(t *cli.Term, page *engine.HoldPage) {
 	table := cli.Table{Next: page.Next, Incomplete: page.Incomplete, Empty: "This holder has no holds.", Header: "HOLD\tEVENT\tSTATUS\tUNTIL\tAMOUNT\tSEATS"}
 	for _, h := range page.Items {
-		table.Add(h.HoldID, h.EventID, h.Status, t.Time(h.EventID, h.ExpiresAt), cli.MoneyText(&h.Amount), placesText(h.SeatIDs, h.Areas))
+		table.Add(h.HoldID, spanText(h.EventID, h.Through), h.Status, t.Time(h.EventID, h.ExpiresAt), cli.MoneyText(&h.Amount), placesText(h.SeatIDs, h.Areas))
 		t.Warn(h.Warnings)
 	}
 	table.Print(t)

@@ -31,7 +31,7 @@ type ticketsShowCmd struct {
 	client.ServerFlag
 }
 
-// Run prints a line for each season pass and ticket: its place and its signed text.
+// Run prints a line for each pass and ticket: its place and its signed text. A span's pass is printed in place of its tickets.
 func (c *ticketsShowCmd) Run(ctx context.Context, t *cli.Term) error {
 	server, err := c.API()
 	if err != nil {
@@ -45,7 +45,12 @@ func (c *ticketsShowCmd) Run(ctx context.Context, t *cli.Term) error {
 		return err
 	}
 	var all []engine.SignedTicket
+	spans := make(map[string]string) // the events of each pass of a span, by its id
 	for _, p := range list.Passes {
+		if p.Package == "" {
+			spans[p.PassID] = passSpanText(p.EventIDs)
+			list.Items = slices.DeleteFunc(list.Items, func(ticket engine.SignedTicket) bool { return slices.Contains(p.TicketIDs, ticket.TicketID) })
+		}
 		all = append(all, engine.SignedTicket{Signed: p.Signed, Ticket: engine.Ticket{
 			TicketID: p.PassID, SeatID: p.SeatID, AreaID: p.AreaID, Section: p.Section, Row: p.Row, Number: p.Number, TicketType: p.TicketType, Name: p.Name,
 		}})
@@ -54,8 +59,8 @@ func (c *ticketsShowCmd) Run(ctx context.Context, t *cli.Term) error {
 	severalNights := slices.ContainsFunc(all, func(other engine.SignedTicket) bool { return other.EventID != all[0].EventID })
 	for _, ticket := range all {
 		place := placeOf(&ticket.Ticket)
-		if severalNights {
-			place += "  " + cmp.Or(ticket.EventID, "season pass")
+		if severalNights || len(spans) > 0 {
+			place += "  " + cmp.Or(ticket.EventID, spans[ticket.TicketID], "season pass")
 		}
 		text := ticket.Signed
 		if c.IDs {

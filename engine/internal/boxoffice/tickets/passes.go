@@ -37,7 +37,7 @@ const (
 	PassReplaced  = "replaced"
 )
 
-var errOtherNight = fmt.Errorf("%w: the season pass does not include this one", ErrForeign)
+var errOtherNight = fmt.Errorf("%w: the pass does not include this one", ErrForeign)
 
 // PassID is engine.PassID.
 func PassID(text string) (id string, ok bool) {
@@ -249,13 +249,13 @@ func nightOfDay(ctx context.Context, first *catalog.Event, pass boxoffice.Ticket
 		case err != nil:
 			return nil, err
 		case included && found != nil:
-			return nil, input.Invalid("event_id", "is required, because the season pass includes both %s and %s", found.ID, ref.ID)
+			return nil, input.Invalid("event_id", "is required, because the pass includes both %s and %s", found.ID, ref.ID)
 		case included:
 			found = ref
 		}
 	}
 	if found == nil {
-		return nil, fmt.Errorf("%w: the season pass includes none on %s", ErrForeign, day(0))
+		return nil, fmt.Errorf("%w: the pass includes none on %s", ErrForeign, day(0))
 	}
 	return found, nil
 }

@@ -1,0 +1,107 @@
+package commands
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/engine"
+)
+
+// spanText names consecutive events by the first and the last. last is empty for anything but a span.
+func spanText(first, last string) string {
+	if last == "" || last == first {
+		return first
+	}
+	return first + " through " + last
+}
+
+// passSpanText names the events that the pass of a span admits to. Their number shows if any between the two are missing.
+func passSpanText(eventIDs []string) string {
+	return cli.Joined(spanText(slices.Min(eventIDs), slices.Max(eventIDs)), cli.Counted(len(eventIDs), "event"))
+}
+
+// printSpanOf prints the events of a hold or a quote, if it is a span.
+func printSpanOf(t *cli.Term, first, last string, events int) {
+	if last != "" {
+		t.Line("  %s, %s", spanText(first, last), cli.Counted(events, "event"))
+	}
+}
+
+// stretch is a run of consecutive events on which a booking has the same places.
+type stretch struct {
+	first, last string
+	places      string
+}
+
+// stretchesOf returns what the booking of a span has, by date. That is one stretch, unless single nights were changed.
+func stretchesOf(b *engine.Booking) (all []stretch) {
+	places := map[string]string{b.EventID: placesText(b.SeatIDs, b.Areas)}
+	ended := make(map[string]bool)
+	exchanged := false
+	for _, night := range b.Items {
+		places[night.EventID] = placesText(night.SeatIDs, night.Areas)
+		ended[night.EventID] = night.Status != ""
+		exchanged = exchanged || night.Status == engine.ItemExchanged
+	}
+
+	previous := ""
+	for _, id := range slices.Sorted(maps.Keys(places)) {
+		switch {
+		case ended[id]:
+		case previous == "" || ended[previous] || places[id] != places[previous] || exchanged && !isDayAfter(previous, id):
+			all = append(all, stretch{id, id, places[id]})
+		default:
+			all[len(all)-1].last = id
+		}
+		previous = id
+	}
+	return all
+}
+
+// isDayAfter reports whether the id of an event is that of an earlier one with the next date. An exchange may lead to any event of
+// the series, so only this shows that two events of such a booking are consecutive.
+func isDayAfter(earlier, id string) bool {
+	date := strings.Split(earlier, ":")[1]
+	day, err := time.Parse(time.DateOnly, date)
+	return err == nil && id == strings.Replace(earlier, ":"+date, ":"+day.AddDate(0, 0, 1).Format(time.DateOnly), 1)
+}
+
+// eventsAndPlaces returns the cells of a booking in a list.
+func eventsAndPlaces(b *engine.Booking) (events, places string) {
+	var spans, rooms []string
+	if b.Through != "" {
+		for _, s := range stretchesOf(b) {
+			spans = append(spans, spanText(s.first, s.last))
+			rooms = append(rooms, s.places)
+		}
+	}
+	return cmp.Or(strings.Join(spans, "; "), b.EventID), cmp.Or(strings.Join(slices.Compact(rooms), "; "), placesText(b.SeatIDs, b.Areas))
+}
+
+// printStay prints a line for each stretch of a span, with its places, their price, the guests and the first check-in.
+func printStay(t *cli.Term, b *engine.Booking) {
+	for _, s := range stretchesOf(b) {
+		var price engine.Money
+		var names []string
+		in := ""
+		for _, ticket := range b.Tickets {
+			if ticket.EventID < s.first || ticket.EventID > s.last {
+				continue
+			}
+			if ticket.Price != nil {
+				price = engine.Money{Amount: price.Amount + ticket.Price.Amount, Currency: ticket.Price.Currency}
+			}
+			if ticket.Name != "" && !slices.Contains(names, ticket.Name) {
+				names = append(names, ticket.Name)
+			}
+			if ticket.CheckedInAt != nil && in == "" {
+				in = "checked in " + t.Time(ticket.EventID, *ticket.CheckedInAt)
+			}
+		}
+		t.Field("span", cli.Joined(spanText(s.first, s.last), s.places, cli.MoneyText(&price), strings.Join(names, ", "), in))
+	}
+}
