@@ -43,9 +43,10 @@ type booking struct {
 	tickets  []ticket // seats ascending, then places in the order of their ordinals
 	voucher  bool
 	discount boxoffice.Discount
-	order    string   // its reference; empty: it has no order
-	buyer    string   // the buyer's name in its order
-	terms    []string // that its buyer has accepted
+	order    string                 // its reference; empty: it has no order
+	buyer    string                 // the buyer's name in its order
+	share    boxoffice.PackageShare // of a span; zero: none
+	terms    []string               // that its buyer has accepted
 	mail     mailLog
 
 	takenBack map[uint32]int // how many entries its resale may list as taken back, by seat or place

@@ -65,6 +65,9 @@ func (h *House) claim() (uint32, error) {
 		c.Terms, want = h.voucherTerms(len(b.tickets), 0)
 		b.discount = c.Terms.Events[0].Discount
 	}
+	if h.Keys%4 == 0 {
+		h.claimAsSpan(b, &c)
+	}
 	switch {
 	case want != nil:
 		h.Seen[want.Error()]++
@@ -86,6 +89,16 @@ func (h *House) claim() (uint32, error) {
 	}
 	h.holds[out.Number] = b
 	return out.Number, h.follow()
+}
+
+// claimAsSpan gives a claim the terms of a span's first night. The log only keeps their amounts, so these are arbitrary.
+func (h *House) claimAsSpan(b *booking, c *command.Envelope) {
+	if c.Terms == nil {
+		c.Terms = &boxoffice.Terms{Events: []boxoffice.EventTerms{{Settings: h.settings}}}
+	}
+	b.share = boxoffice.PackageShare{First: true, Off: int64(h.Keys % 3), Total: total(b.tickets)}
+	c.Terms.Events[0].Package = new(b.share)
+	h.Seen["claimed as a span"]++
 }
 
 // someHold returns a hold that is neither being paid nor ended; 0: there is none.

@@ -1,6 +1,7 @@
 package boxoffice
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -174,7 +175,7 @@ func (h *House) offerOf(codes []uint32, source partyVoucher) *booking {
 	return b
 }
 
-// compareVouchers checks the voucher list, the voucher's usage, and that each hold keeps the discount that it was made with.
+// compareVouchers checks the voucher list, the voucher's usage, and that each hold keeps its discount and its share of a span.
 func (h *House) compareVouchers(o *boxoffice.Office) error {
 	got := map[string]boxoffice.Voucher{}
 	for _, v := range o.Vouchers(0, 0) {
@@ -189,6 +190,9 @@ func (h *House) compareVouchers(o *boxoffice.Office) error {
 	for n, b := range h.holds {
 		if d := o.PriceTerms(0, n).Discount; h.isHeld(n) && d != b.discount {
 			return fmt.Errorf("hold %d has the discount %+v, want %+v", n, d, b.discount)
+		}
+		if share := cmp.Or(o.PriceTerms(0, n).Package, new(boxoffice.PackageShare)); h.isHeld(n) && *share != b.share {
+			return fmt.Errorf("hold %d has the share %+v, want %+v", n, *share, b.share)
 		}
 	}
 	return nil

@@ -75,6 +75,9 @@ func (g *gen) sameOnAll(c *shard.Claim) {
 	if g.Roll(4) > 0 {
 		c.Items = []inventory.Item{{Event: 0}, {Event: uint32(min(1, len(g.m.Events)-1))}}
 	}
+	if property.OneIn(g.Dice, 2) {
+		g.asSpan(c)
+	}
 	for i := range c.Items {
 		it := &c.Items[i]
 		e := g.m.Events[it.Event]
@@ -82,6 +85,17 @@ func (g *gen) sameOnAll(c *shard.Claim) {
 		if e.areas() > 0 && property.OneIn(g.Dice, 4) {
 			it.Seats = g.placesInAreas(e)
 		}
+	}
+}
+
+// asSpan makes the last of several events an adjacent one. It may add another, which can have any plan, or be unknown.
+func (g *gen) asSpan(c *shard.Claim) {
+	if last := len(c.Items) - 1; last > 0 {
+		c.Adjacent = []uint32{c.Items[last].Event}
+		c.Items = c.Items[:last]
+	}
+	if c.Adjacent == nil || property.OneIn(g.Dice, 2) {
+		c.Adjacent = append(c.Adjacent, uint32(g.Roll(len(g.m.Events)+1)))
 	}
 }
 

@@ -118,6 +118,9 @@ func (g *gen) illegalClaim() Op {
 		c.Txn, c.Key = shard.Txn{Home: property.Pick[uint16](g.Dice, 0, 65, 3), Bundle: uint32(g.Roll(2))}, property.Pick(g.Dice, inventory.Key{}, inventory.Key{Hash: [16]byte{9}})
 	case 9:
 		c.TTL = g.badTTL()
+	case 10:
+		c.Same = false
+		c.Adjacent = []uint32{0}
 	default:
 		it.Best = nil
 		it.Seats = g.badSeats(min(it.Event, uint32(len(g.m.Events)-1)), []uint32{0})

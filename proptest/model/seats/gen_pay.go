@@ -233,7 +233,7 @@ func (g *gen) illegalPay() Op {
 	case 3:
 		c.Grace = property.Pick[int64](g.Dice, -1, inventory.MaxTTL+1)
 	case 4:
-		c.Parts = property.Pick(g.Dice, []int64{c.Amount, -1}, []int64{c.Amount + 1}, make([]int64, shard.MaxItems+1))
+		c.Parts = property.Pick(g.Dice, []int64{c.Amount, -1}, []int64{c.Amount + 1}, make([]int64, shard.MaxAmounts+1))
 	case 5:
 		c.Amount, c.Currency, c.Parts = 5, [3]byte{}, nil
 	case 6:

@@ -30,7 +30,7 @@ func (m *Model) book(now int64, c *shard.Book, out *shard.Result) {
 	if e == nil {
 		return
 	}
-	if len(c.Payment) > inventory.MaxPaymentLen || c.Amount < 0 || len(c.Parts) > shard.MaxItems || slices.ContainsFunc(c.Parts, negative) {
+	if len(c.Payment) > inventory.MaxPaymentLen || c.Amount < 0 || len(c.Parts) > shard.MaxAmounts || slices.ContainsFunc(c.Parts, negative) {
 		out.Err = inventory.ErrBadRequest
 		return
 	}

@@ -106,7 +106,7 @@ func isBadPay(c *shard.Pay) bool {
 		sum += p
 	}
 	return len(c.Method) < 1 || len(c.Method) > shard.MaxMethodLen || bytes.Contains(c.Method, []byte(":")) ||
-		len(c.Options) > shard.MaxOptionsLen || len(c.Parts) > shard.MaxItems || len(c.Parts) > 0 && sum != c.Amount ||
+		len(c.Options) > shard.MaxOptionsLen || len(c.Parts) > shard.MaxAmounts || len(c.Parts) > 0 && sum != c.Amount ||
 		c.Amount < 0 || c.Amount > 0 && c.Currency == [3]byte{} || c.Grace < 0 || c.Grace > inventory.MaxTTL
 }
 

@@ -56,6 +56,8 @@ func (m *Model) checkClaim(c *shard.Claim) error {
 	switch {
 	case len(c.Items) < 1 || len(c.Items) > shard.MaxItems, c.Any && c.Same, c.Same && c.Items[0].Best == nil:
 		return inventory.ErrBadRequest
+	case len(c.Adjacent) > 0 && !c.Same:
+		return inventory.ErrBadRequest
 	case c.Txn != shard.Txn{} && (c.Any || !c.Key.IsZero() || c.Txn.Bundle == 0 || c.Txn.Home > shard.MaxGroups):
 		return inventory.ErrBadRequest
 	}
@@ -260,6 +262,11 @@ func (m *Model) sameSeats(now int64, c *shard.Claim, out *shard.Result) []uint32
 		nights = h
 	}
 	m.event(first.No, out)
+	for _, no := range c.Adjacent {
+		if int(no) < len(m.Events) && m.Events[no].Create.Plan == first.Create.Plan {
+			nights.adjacent = append(nights.adjacent, m.Events[no].house(0))
+		}
+	}
 	seats := nights.best(c.Items[0].Best, policy)
 	if seats == nil {
 		out.Err = inventory.ErrSeatsUnavailable
@@ -269,7 +276,7 @@ func (m *Model) sameSeats(now int64, c *shard.Claim, out *shard.Result) []uint32
 
 // house returns the seats that a claim with this channel can have.
 func (e *ModelEvent) house(channel int) *house {
-	h := &house{e.Plan, make([]bool, len(e.Seats))}
+	h := &house{spec: e.Plan, free: make([]bool, len(e.Seats))}
 	for i, s := range e.Seats {
 		h.free[i] = s.Status == inventory.Available || channel != 0 && s.Channel == channel && s.Status == inventory.Blocked
 	}

@@ -11,6 +11,8 @@ import (
 type house struct {
 	spec *seating.PlanSpec
 	free []bool
+	// adjacent has the houses of the events just before and just after a span.
+	adjacent []*house
 }
 
 // beside reports whether seats i and i+1 are neighbours.
@@ -27,7 +29,7 @@ func (h *house) orphan(i int) bool {
 }
 
 func (h *house) without(seats []uint32) *house {
-	n := &house{h.spec, slices.Clone(h.free)}
+	n := &house{h.spec, slices.Clone(h.free), h.adjacent}
 	for _, i := range seats {
 		n.free[i] = false
 	}
@@ -117,6 +119,32 @@ func (h *house) distance(q *seating.Best, first, last int) int64 {
 	return dx*dx + dy*dy
 }
 
+// sidesTaken returns in how many adjacent events each of n seats is taken, at least. It is 0 for a request to be near something.
+func (h *house) sidesTaken(q *seating.Best, first, n int) int {
+	if q.NearSeat > 0 || q.NearPoint {
+		return 0
+	}
+	least := len(h.adjacent)
+	for seat := first; seat < first+n; seat++ {
+		sides := 0
+		for _, there := range h.adjacent {
+			if !there.free[seat] {
+				sides++
+			}
+		}
+		least = min(least, sides)
+	}
+	return least
+}
+
+// isBetter compares the groups of n seats that begin at a and b.
+func (h *house) isBetter(q *seating.Best, a, b, n int) bool {
+	if ofA, ofB := h.sidesTaken(q, a, n), h.sidesTaken(q, b, n); ofA != ofB {
+		return ofA > ofB
+	}
+	return h.distance(q, a, a+n-1) < h.distance(q, b, b+n-1)
+}
+
 // group returns the best group of n seats, or nil.
 func (h *house) group(q *seating.Best, n, accessible, companion int, o seating.Orphans) []uint32 {
 	for _, clean := range []bool{true, false} {
@@ -128,7 +156,7 @@ func (h *house) group(q *seating.Best, n, accessible, companion int, o seating.O
 			if !h.isGroup(q, i, n, accessible, companion) || clean && len(h.newOrphans(seatsFrom(i, n))) > 0 {
 				continue
 			}
-			if best < 0 || h.distance(q, i, i+n-1) < h.distance(q, best, best+n-1) {
+			if best < 0 || h.isBetter(q, i, best, n) {
 				best = i
 			}
 		}

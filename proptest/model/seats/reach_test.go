@@ -62,7 +62,7 @@ var outcomes = []string{
 	"granted: for a bundle here", "granted: for a bundle elsewhere", "suggested", "undecided conflicts", "a bundle's claim again",
 	"bundle open", "bundle held", "bundle ended", "bundle booked", "bundle cancelled", "guest held", "guest booked", "guest cancelled",
 	"forgotten bundles", "acknowledged", "old news", "granted after a restore", "used over a restore",
-	"answered under the former key", "answered by a link",
+	"answered under the former key", "answered by a link", "granted: a span",
 }
 
 // reach returns how often each of them must occur.
@@ -204,6 +204,7 @@ func countClaim(c *shard.Claim, out shard.Result, counts map[string]int) {
 	counts["granted: several events"] += one(len(out.Granted) > 1)
 	counts["granted: any, not the first"] += one(c.Any && out.Count > 0)
 	counts["granted: the same on all"] += one(c.Same && len(out.Granted) > 1)
+	counts["granted: a span"] += one(len(c.Adjacent) > 0)
 	counts["granted: a lease"] += one(c.Lease)
 	counts["granted: for a bundle here"] += one(c.Txn != shard.Txn{} && c.Txn.Home == 0)
 	counts["granted: for a bundle elsewhere"] += one(c.Txn.Home != 0)
