@@ -26,95 +26,82 @@ type PackageSeatsQuery struct {
 
 // PackageSeats returns a map on the chart of a package's first night to come. A seat is available if it is free on all these
 // nights, blocked if the package does not sell it, and otherwise booked. An area has the fewest free places of any night. The Epoch or
-// the Version changes whenever the map does, but Changes and Watch do not know them. Errors: ErrUnknownEvent, ErrUnknownPackage,
+// the Version changes whenever the map does, and [Spans.WatchPackage] follows it. Errors: ErrUnknownEvent, ErrUnknownPackage,
 // ErrNotOnSale unless the package is open, ErrUnknownChannel, read errors.
-func (eng *Engine) PackageSeats(ctx context.Context, q PackageSeatsQuery) (m *SeatMap, _ error) {
+func (eng *Engine) PackageSeats(ctx context.Context, q PackageSeatsQuery) (*SeatMap, error) {
 	e := instanceOf(eng)
 	if err := e.check(ctx); err != nil {
 		return nil, err
 	}
 	find := func() (*catalog.Package, error) { return e.catalog.Package(ctx, q.EventID, q.Name) }
-	err := e.readNights(ctx, find, func(p *catalog.Package) (err error) {
-		m, err = packageSeatMap(ctx, p, &q)
-		return err
+	return e.nightsSeatMap(ctx, find, channelChoice{q.ChannelKey, q.Channels}, q.VersionOnly)
+}
+
+// nightsSeatMap returns the map of a package or a span.
+func (e *instance) nightsSeatMap(ctx context.Context, find func() (*catalog.Package, error), channel channelChoice, versionOnly bool) (m *SeatMap, _ error) {
+	err := e.readNights(ctx, find, func(p *catalog.Package) error {
+		stock, err := readNightsStock(ctx, p, channel, versionOnly)
+		if err != nil {
+			return err
+		}
+		first := p.Nights[0]
+		m = &SeatMap{
+			EventID: first.ID, Epoch: nightsEpoch(p, stock.reaches), Version: stock.version,
+			Chart: first.Chart.Shown(), Seats: first.Chart.Shown().Len(), Areas: stock.areas, Stale: first.Replicas.StaleFor(first.Group),
+		}
+		if !versionOnly {
+			m.Packed = packNights(p, stock.seats)
+		}
+		return nil
 	})
 	return m, err
 }
 
-func packageSeatMap(ctx context.Context, p *catalog.Package, q *PackageSeatsQuery) (*SeatMap, error) {
-	first, epoch, reaches := p.Nights[0], sha256.New(), make([]inventory.Reach, len(p.Nights))
-	m := &SeatMap{EventID: first.ID, Chart: first.Chart.Shown(), Seats: first.Chart.Shown().Len(), Stale: first.Replicas.StaleFor(first.Group)}
-	err := eachPackageNight(ctx, p, func(i int, v txn.View) (err error) {
-		reaches[i], err = packageReach(q, identityFrom(ctx), v)
-		m.Version += v.Inventory().Version()
-		fmt.Fprintln(epoch, v.Epoch, v.Version, reaches[i].Channel, reaches[i].Only)
-		return err
-	})
-	if m.Epoch = hex.EncodeToString(epoch.Sum(nil)[:16]); err == nil && !q.VersionOnly {
-		err = fillPackageSeats(ctx, p, reaches, m) // afterwards, so that the seats are never older than the version
+// nightsEpoch returns an epoch that changes with all that a map depends on, besides the versions of the nights' seats.
+func nightsEpoch(p *catalog.Package, reaches []inventory.Reach) string {
+	epoch := sha256.New()
+	for i, ref := range p.Nights {
+		fmt.Fprintln(epoch, ref.Epoch, ref.Version, reaches[i].Channel, reaches[i].Only)
 	}
-	if err != nil {
-		return nil, err
-	}
-	return m, nil
+	return hex.EncodeToString(epoch.Sum(nil)[:16])
 }
 
-// freeInPackage returns the package's seats that are free on all nights, and the counts of the areas in the first night's chart.
-// reaches has the caller's reach on each night.
-func freeInPackage(ctx context.Context, p *catalog.Package, reaches []inventory.Reach) (free seating.SeatSet, areas []AreaCount, _ error) {
-	free = p.Seats()
-	for _, a := range p.Nights[0].Chart.Shown().Areas() {
-		count := AreaCount{AreaID: a.AreaID, Capacity: a.Capacity, Blocked: a.Capacity}
-		if p.Sells("", a.AreaID) {
-			count.Free, count.Blocked = a.Capacity, 0
-		}
-		areas = append(areas, count)
-	}
-	var ofNight seating.SeatSet
-	return free, areas, eachPackageNight(ctx, p, func(i int, v txn.View) error {
-		ofNight = v.Inventory().FreeIn(ofNight, reaches[i])
-		p.Intersect(free, i, ofNight)
-		places := v.Inventory().PlacesByArea(reaches[i])
-		for k := range areas {
-			a := &areas[k]
-			if no, found := v.Chart.FindArea(a.AreaID); found && no < len(places) {
-				a.Free = min(a.Free, int(places[no]))
-			}
-			a.Booked = a.Capacity - a.Blocked - a.Free
-		}
-		return nil
-	})
-}
-
-func fillPackageSeats(ctx context.Context, p *catalog.Package, reaches []inventory.Reach, m *SeatMap) error {
-	free, areas, err := freeInPackage(ctx, p, reaches)
-	if err != nil {
-		return err
-	}
-	first, sold := p.Nights[0], p.Seats()
-	m.Areas = areas
-	m.Packed = make([]byte, (m.Seats+3)/4)
-	for place := range uint32(m.Seats) {
-		if seat := first.Chart.Number(place); !sold.Has(seat) {
-			m.Packed[place>>2] |= byte(SeatBlocked) << (2 * (place & 3))
+// packNights returns SeatMap.Packed for the seats that are free on all nights.
+func packNights(p *catalog.Package, free seating.SeatSet) []byte {
+	first := p.Nights[0].Chart
+	sold := p.Seats()
+	packed := make([]byte, (first.Shown().Len()+3)/4)
+	for place := range uint32(first.Shown().Len()) {
+		if seat := first.Number(place); !sold.Has(seat) {
+			packed[place>>2] |= byte(SeatBlocked) << (2 * (place & 3))
 		} else if !free.Has(seat) {
-			m.Packed[place>>2] |= byte(SeatBooked) << (2 * (place & 3))
+			packed[place>>2] |= byte(SeatBooked) << (2 * (place & 3))
 		}
 	}
-	return nil
+	return packed
 }
 
-// packageReach returns which seats of a night the caller may have. It chooses among channels as Engine.ChannelAccess does.
-func packageReach(q *PackageSeatsQuery, caller *access.Identity, v txn.View) (inventory.Reach, error) {
+// channelChoice has HoldRequest.ChannelKey and HoldRequest.Channels. The zero value is the general sale.
+type channelChoice struct {
+	key   string
+	names []string
+}
+
+// reach returns which seats of a night the caller may have. It chooses among channels as Engine.ChannelAccess does.
+func (c channelChoice) reach(caller *access.Identity, v txn.View) (inventory.Reach, error) {
 	var it inventory.Item
-	if q.ChannelKey != "" {
-		if it.Channel = settings.ChannelHash(v.ID, q.ChannelKey); v.Inventory().ChannelWithKey(it.Channel) == "" {
+	switch {
+	case c.key != "":
+		it.Channel = settings.ChannelHash(v.ID, c.key)
+		if v.Inventory().ChannelWithKey(it.Channel) == "" {
 			return inventory.Reach{}, ErrUnknownChannel
 		}
-	} else if len(q.Channels) > 0 && caller.Reaches(v.ID) { // other organizers may have channels of the same names
-		for _, name := range append([]string{v.Settings.NextPresale(q.Channels, v.Now)}, q.Channels...) {
+	case len(c.names) > 0 && caller.Reaches(v.ID): // other organizers may have channels of the same names
+		for _, name := range append([]string{v.Settings.NextPresale(c.names, v.Now)}, c.names...) {
 			it.Channel = cmp.Or(it.Channel, v.Inventory().KeyOf(name))
 		}
+	default:
+		return inventory.Reach{}, nil
 	}
 	return new(claim).reach(v, &it), nil
 }

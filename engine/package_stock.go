@@ -11,6 +11,83 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// nightsStock is what is free on all nights of a package or a span at one moment. Seats and areas are those of the first night.
+type nightsStock struct {
+	now     int64             // log time, in unix ms
+	version uint64            // the sum of the versions of the nights' seats
+	reaches []inventory.Reach // the caller's, by night
+	plan    *seating.Plan
+	seats   seating.SeatSet
+	areas   []AreaCount // in chart order
+}
+
+// readNightsStock reads all nights with one lock of their group. versionOnly leaves out the seats and areas. The error is
+// ErrSettingsChanged if p is out of date.
+func readNightsStock(ctx context.Context, p *catalog.Package, channel channelChoice, versionOnly bool) (*nightsStock, error) {
+	stock := &nightsStock{reaches: make([]inventory.Reach, len(p.Nights))}
+	seats := make([]seating.SeatSet, len(p.Nights))
+	places := make([][]uint32, len(p.Nights))
+	caller := identityFrom(ctx)
+	var closed *catalog.Event // the list of the series may not know yet that it was cancelled
+	err := txn.Local(ctx, p.Nights[0], func(v txn.View) (err error) {
+		stock.now = v.Now
+		stock.plan = v.Inventory().Plan()
+		for i, ref := range p.Nights {
+			if v.Office.SettingsVersion(ref.No) != ref.Version {
+				return ErrSettingsChanged
+			}
+			if p.IsSpan() && v.Office.IsCancelled(ref.No) {
+				closed = ref
+				return nil
+			}
+			v.Event = ref
+			if stock.reaches[i], err = channel.reach(caller, v); err != nil {
+				return err
+			}
+			night := v.Inventory()
+			stock.version += night.Version()
+			if !versionOnly {
+				seats[i] = night.FreeIn(nil, stock.reaches[i])
+				places[i] = night.PlacesByArea(stock.reaches[i])
+			}
+		}
+		return nil
+	})
+	if closed != nil {
+		return nil, saleOver(closed, stock.now)
+	}
+	if err != nil || versionOnly {
+		return stock, err
+	}
+
+	// Nights with other charts take a scan, so they are combined without the lock.
+	stock.seats = p.Seats()
+	for i := range p.Nights {
+		p.Intersect(stock.seats, i, seats[i])
+	}
+	stock.areas = fewestPlaces(p, places)
+	return stock, nil
+}
+
+// fewestPlaces returns the areas of the first night, each with the fewest free places of any night. places is by night, and then by the
+// area's number there.
+func fewestPlaces(p *catalog.Package, places [][]uint32) (areas []AreaCount) {
+	for _, a := range p.Nights[0].Chart.Shown().Areas() {
+		if !p.Sells("", a.AreaID) {
+			areas = append(areas, AreaCount{AreaID: a.AreaID, Capacity: a.Capacity, Blocked: a.Capacity})
+			continue
+		}
+		free := a.Capacity
+		for i, ref := range p.Nights {
+			if no, found := ref.Chart.FindArea(a.AreaID); found && no < len(places[i]) {
+				free = min(free, int(places[i][no]))
+			}
+		}
+		areas = append(areas, AreaCount{AreaID: a.AreaID, Capacity: a.Capacity, Free: free, Booked: a.Capacity - free})
+	}
+	return areas
+}
+
 // markUnavailable marks those of a package's offers that the public cannot get now. They stay in the list, because a hold or a
 // channel may still have such places. If a night has just been changed or deleted, it marks nothing.
 func markUnavailable(ctx context.Context, p *catalog.Package, offers []PackageOffer) error {
@@ -49,25 +126,19 @@ func typesOffSale(ctx context.Context, p *catalog.Package) (map[string]TicketTyp
 // categoriesLeft returns the categories of a package's first night that have a seat or a place on general sale on all nights.
 func categoriesLeft(ctx context.Context, p *catalog.Package) (map[string]bool, error) {
 	first := p.Nights[0].Chart
-	free, areas, err := freeInPackage(ctx, p, make([]inventory.Reach, len(p.Nights)))
+	stock, err := readNightsStock(ctx, p, channelChoice{}, false)
 	if err != nil {
 		return nil, err
 	}
-	plan, err := txn.Get(ctx, p.Nights[0], func(v txn.View) (*seating.Plan, error) {
-		if v.Version != p.Nights[0].Version || v.Inventory().Plan() == nil {
-			return nil, ErrSettingsChanged
-		}
-		return v.Inventory().Plan(), nil
-	})
-	if err != nil {
-		return nil, err
+	if stock.plan == nil {
+		return nil, ErrSettingsChanged
 	}
-	left, seats := make(map[string]bool), plan.CountByCategory(free)
+	left, seats := make(map[string]bool), stock.plan.CountByCategory(stock.seats)
 	for i, c := range first.Chart().Categories {
 		left[c.Name] = seats[i] > 0
 	}
 	for i, a := range first.Shown().Areas() {
-		left[a.Category] = left[a.Category] || areas[i].Free > 0
+		left[a.Category] = left[a.Category] || stock.areas[i].Free > 0
 	}
 	return left, nil
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/progress"
+	"github.com/usherhq/usher/shard/inventory"
 )
 
 // CalendarQuery selects a page of the events of a series.
@@ -60,9 +61,15 @@ type CalendarEntry struct {
 	// Price is the lowest for one ticket with all fees, among the seats and places that are left; nil: there is none.
 	Price   *Money `json:"price,omitempty"`
 	PlusTax bool   `json:"plus_tax,omitempty"` // a tax is added to Price
+	// Categories divides Left. They need not be the same seats on two nights: see [Spans.Availability]. It is a pointer so that entries
+	// can be compared with ==.
+	Categories *CategoryCounts `json:"categories,omitempty"`
 
 	ResaleClosed bool `json:"resale_closed,omitempty"` // as in Event
 }
+
+// CategoryCounts has the seats and places on general sale, by the name of each category that has seats or places.
+type CategoryCounts map[string]int
 
 // Calendar lists the events of a series with what they have left. Without Unpublished, the result is the same for all callers.
 // Errors: ErrUnknownEvent, *InvalidError, read errors.
@@ -136,9 +143,13 @@ func (e *instance) calendarEntry(ctx context.Context, n datedNight) (CalendarEnt
 	if err != nil {
 		return c, err
 	}
+	var byCategory []uint32
 	if err := txn.Local(ctx, ref, func(v txn.View) error {
 		ref, c.Left, c.Capacity = v.Event, int(v.Inventory().Counts().Available), int(v.Inventory().SeatsInChart())
 		c.ResaleClosed = bookings.WhyResaleIsClosed(v) != ""
+		if v.Inventory().Plan() != nil {
+			byCategory = v.Inventory().LeftByCategory(inventory.Reach{})
+		}
 		for _, a := range areaCounts(ref, v.Inventory()) {
 			c.Left, c.Capacity = c.Left+a.Free, c.Capacity+a.Capacity
 		}
@@ -146,6 +157,7 @@ func (e *instance) calendarEntry(ctx context.Context, n datedNight) (CalendarEnt
 	}); err != nil {
 		return c, err
 	}
+	c.Categories = nameCategories(ref, byCategory)
 	onsale := ref.Settings.Onsale()
 	c.Name, c.OnsaleAt, c.Status = ref.Settings.Name, localtime.Optional(onsale), CalendarOnSale
 	if now < onsale {
@@ -164,4 +176,18 @@ func (e *instance) calendarEntry(ctx context.Context, n datedNight) (CalendarEnt
 		c.PlusTax = cheapest.PlusTax
 	}
 	return c, err
+}
+
+// nameCategories converts counts by the category's index. The result is nil if there are none.
+func nameCategories(ref *catalog.Event, counts []uint32) *CategoryCounts {
+	if counts == nil {
+		return nil
+	}
+	named := make(CategoryCounts)
+	for i, c := range ref.Chart.Chart().Categories {
+		if ref.Prices.ByCategory().Has(c.Name) {
+			named[c.Name] = int(counts[i])
+		}
+	}
+	return &named
 }

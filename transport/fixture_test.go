@@ -73,6 +73,7 @@ type setup struct {
 	wrap     func(Engine) Engine
 	config   Config
 	onlyNode bool // also in TestSuitesThroughGateway
+	gateway  bool // also outside of it
 }
 
 type option func(*setup)
@@ -145,7 +146,7 @@ func newServer(t *testing.T, options ...option) *testServer {
 	}
 	h.clock, _ = s.engine.Clock.(*enginetest.Clock)
 	h.faults, _ = s.config.Engine.(*faultyEngine)
-	if throughGateway && !s.onlyNode && !s.config.NoCalls {
+	if (throughGateway || s.gateway) && !s.onlyNode && !s.config.NoCalls {
 		h.startBehindGateway(s.config)
 	} else {
 		h.server = must(New(s.config))

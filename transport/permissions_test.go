@@ -125,6 +125,7 @@ var rights = []right{
 	{call: "DELETE /v1/events/{event_id}/vouchers/{code}", ask: (*rightsWorld).oldVoucher, want: "401 401   403 403 403   403 403 204 204   403 403 404"},
 	{call: "GET /v1/events/{event_id}/blocks", ask: event("/blocks"), want: "401 401   403 403 403   200 200 200 200   404 404 404"},
 	{call: "GET /v1/events/{event_id}/series", ask: event("/series"), want: everybody},
+	{call: "GET /v1/events/{event_id}/series/availability", ask: (*rightsWorld).availability, want: everybody},
 	{call: "PATCH /v1/events/{event_id}/series", ask: forTheRun((*rightsWorld).changeEvent), want: "401 401   403 403 403   403 403 200 200   403 403 404"},
 	{call: "POST /v1/events/{event_id}/series/seats", ask: forTheRun((*rightsWorld).block), want: "401 401   403 403 403   403 200 200 200   403 404 404"},
 	{call: "POST /v1/events/{event_id}/series/vouchers", ask: forTheRun((*rightsWorld).newVoucher), want: "401 401   403 403 403   403 403 200 200   403 403 404", only: "http"},

@@ -19,6 +19,24 @@ func (s *List) InSpan(night SpanShare) *List {
 	return s.withShare(&share{isSpan: true, total: night.Total, off: night.Off}, night.First)
 }
 
+// SpanAmount returns what one place costs on all nights of a span, without a voucher: the sum of the bills that the nights' InSpan
+// lists would make. It does not allocate. Both slices are by night.
+func SpanAmount(nights []*List, places []Place) (amount int64) {
+	var prices int64
+	lines := make([]Line, 0, 8)
+	for i, list := range nights {
+		if list.currency != "" {
+			price := list.of(&places[i])
+			prices += price
+			amount += list.Gross(list.TicketLines(lines, price, places[i].Type)...)
+		}
+	}
+	if first := nights[0]; first.currency != "" {
+		amount += first.Gross(first.BookingLines(lines, prices)...)
+	}
+	return amount
+}
+
 // BookingFeesVary reports whether some fee per booking depends on what the places cost.
 func (s *List) BookingFeesVary() bool {
 	return slices.ContainsFunc(s.fees, func(fee namedFee) bool {

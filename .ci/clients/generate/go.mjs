@@ -69,6 +69,7 @@ for (const name of ['FeedItem', 'NewsItem', 'OfferItem', 'CompactChart', 'Compac
 
 // These structs were released without maps, and pointers keep them comparable.
 for (const name of ['Fee', 'TicketTypeInfo']) schemas[name].properties.taxes['x-go-type-skip-optional-pointer'] = false;
+schemas.CalendarEntry.properties.categories['x-go-type-skip-optional-pointer'] = false;
 
 description.components = { schemas };
 writeFileSync(process.argv[2], JSON.stringify(description));

@@ -384,8 +384,13 @@ paths:
 
         **The packed format** uses [two bits per seat](/docs/api/live#seat-maps), as raw bytes rather than base64. The version and
         epoch are only in the headers. Request it with `format=packed` or `Accept: application/vnd.usher.seats`.
+
+        **With `through`**, the map shows what is free throughout a span, on the chart of its first event. A seat is `available` if it is
+        free on all events, `blocked` if some event's chart lacks it, and otherwise `booked`. An area has the fewest free places of any
+        event. The span has an epoch and a version of its own. If one of its events sells no more, the response is 409.
       parameters:
       - {$ref: '#/components/parameters/EventID'}
+      - {name: through, in: query, description: 'The last event of a span that begins with this event. Not supported with `min_version` or `versions`.', schema: {type: string}}
       - {name: section, in: query, description: 'Returns only this section''s seats, and no areas. Not supported in the packed format.', schema: {type: string}, example: west-1}
       - name: min_version
         in: query
@@ -406,6 +411,7 @@ paths:
             Usher-Version: {$ref: '#/components/headers/Version'}
             Usher-Epoch: {$ref: '#/components/headers/Epoch'}
             Usher-Stale: {$ref: '#/components/headers/Stale'}
+            Usher-Areas: &spanAreas {description: 'In the packed map of a span: the free places of each area in chart order, separated by commas. Absent with more than 500 areas.', schema: {type: string}}
           content:
             application/json:
               schema: {$ref: '#/components/schemas/SeatList'}
@@ -424,7 +430,8 @@ paths:
             Usher-Version: {$ref: '#/components/headers/Version'}
             Usher-Epoch: {$ref: '#/components/headers/Epoch'}
             Usher-Stale: {$ref: '#/components/headers/Stale'}
-      x-errors: [unknown_event, unknown_section, not_acceptable, version_not_reached]
+            Usher-Areas: *spanAreas
+      x-errors: [unknown_event, unknown_section, not_acceptable, version_not_reached, not_on_sale, event_cancelled]
     post:
       operationId: block
       tags: [Events]

@@ -63,6 +63,34 @@ paths:
               schema: {$ref: '#/components/schemas/SeriesResult'}
               example: {series: tour, rejected: 0, items: [{event_id: 'metalist:2030-05-01:19:30', event_date: '2030-05-01', show_time: '19:30', status: applied}]}
       x-errors: [unknown_event, idempotency_mismatch]
+  /v1/events/{event_id}/series/availability:
+    get:
+      operationId: availability
+      tags: [Series]
+      x-right: see
+      summary: Read what is free throughout a span
+      description: |
+        Returns how many seats and places on general sale are free on all events from this one through `through`, and what one costs for
+        the whole span. A seat counts only if that same seat is free throughout. If one of the events sells no more, the response is 409.
+        Shared caches can keep a visitor's response for a second.
+      parameters:
+      - {$ref: '#/components/parameters/EventID'}
+      - {name: through, in: query, required: true, description: 'The last event of the span, which may be the first.', schema: {type: string}, example: 'metalist:2030-05-01:19:30'}
+      - {$ref: '#/components/parameters/Consistency'}
+      responses:
+        '200':
+          description: What is left.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Availability'}
+              example:
+                event_id: 'metalist:2030-05-01:19:30'
+                through: 'metalist:2030-05-01:19:30'
+                events: 1
+                status: on_sale
+                categories: {premium: {left: 10, amount: {amount: 12000, currency: EUR}}}
+                areas: {}
+      x-errors: [unknown_event, not_on_sale, event_cancelled]
   /v1/events/{event_id}/series/seats:
     post:
       operationId: blockInSeries
@@ -267,7 +295,26 @@ components:
         onsale_at: {type: string, format: date-time}
         price: {$ref: '#/components/schemas/Money', description: 'The lowest price of one ticket with all fees, among the seats and places that are left.'}
         plus_tax: {type: boolean, description: A tax is added to `price`.}
+        categories: {type: object, description: '`left` by category. They need not be the same seats on two nights, so read [a span](#read-what-is-free-throughout-a-span) for a stay.', additionalProperties: {type: integer, format: int64}}
         resale_closed: {type: boolean, description: 'The night [allows no listings for resale](/docs/api/waiting-list#restrict-resale) at the moment. Absent when false.'}
+    Availability:
+      type: object
+      required: [event_id, through, events, status, categories, areas]
+      properties:
+        event_id: {type: string}
+        through: {type: string}
+        events: {type: integer, format: int64, description: How many events the span has.}
+        status: {type: string, enum: [upcoming, on_sale, sold_out], description: 'A span is `upcoming`, and has nothing left, until the general sale of all its events has begun.'}
+        onsale_at: {type: string, format: date-time, description: When an `upcoming` span goes on sale.}
+        categories: {type: object, description: 'By the name of a category of the first event. Each counts its seats, and the places of its areas.', additionalProperties: {$ref: '#/components/schemas/SpanOffer'}}
+        areas: {type: object, description: By `area_id`., additionalProperties: {$ref: '#/components/schemas/SpanOffer'}}
+    SpanOffer:
+      type: object
+      required: [left]
+      properties:
+        left: {type: integer, format: int64, description: The seats and places that are free throughout.}
+        amount: {$ref: '#/components/schemas/Money', description: 'What a quote for the cheapest of them would say, with all fees and taxes, and without a ticket type. Absent if none is left, or if no event has prices.'}
+        max_amount: {$ref: '#/components/schemas/Money', description: 'The same for the most expensive of them. Absent if all cost the same.'}
     SeriesResult:
       type: object
       required: [series, rejected, items]

@@ -45,9 +45,9 @@ func readClaim(c *Request) engine.HoldRequest {
 	r.AdmissionToken = admissionToken(c)
 	auditLongHold(c, r.TTL)
 	auditReservedTypes(c, r.EventID, r.Tickets)
-	if r.Package != "" && mayTakeReservedTypes(c, r.EventID, r.Tickets) {
-		for _, night := range packageNights(c, r.EventID, r.Package) {
-			auditReservedTypes(c, night.EventID, r.Tickets)
+	if (r.Package != "" || r.Through != "") && mayTakeReservedTypes(c, r.EventID, r.Tickets) {
+		for _, night := range claimedNights(c, engine.SpanQuery{EventID: r.EventID, Through: r.Through}, r.Package) {
+			auditReservedTypes(c, night, r.Tickets)
 		}
 	}
 	for i := range r.Items {

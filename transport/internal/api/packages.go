@@ -21,7 +21,7 @@ const packagePath = "/v1/events/{event_id}/packages/{name}"
 func (a *API) packageRoutes() []Route {
 	b := a.Backend
 	return []Route{
-		dispatch.Define("GET", "/v1/events/{event_id}/packages", access.See, scope.None, dispatch.ReadID("event_id"), b.Packages, dispatch.OK).Costly().Then(sharePackages).If(b.Packages != nil),
+		dispatch.Define("GET", "/v1/events/{event_id}/packages", access.See, scope.None, dispatch.ReadID("event_id"), b.Packages, dispatch.OK).Costly().Then(shareWithVisitors).If(b.Packages != nil),
 		dispatch.Define("PUT", packagePath, access.Make, scope.Event, readPackage, b.PutPackage, dispatch.OK).Costly(),
 		dispatch.Define("DELETE", packagePath, access.Make, scope.Event, readPackageID, dispatch.WithoutResult(b.DeletePackage), dispatch.NoContent).Costly(),
 		a.cached(packagePath+"/seats", a.wantPackageSeats).If(b.PackageSeats != nil),
@@ -29,8 +29,8 @@ func (a *API) packageRoutes() []Route {
 	}
 }
 
-// sharePackages lets caches keep only a visitor's list. Credentials can show more packages and ticket types.
-func sharePackages(c *Request, res Response) (Response, error) {
+// shareWithVisitors lets caches keep only a visitor's response. Credentials can show more nights, packages and ticket types.
+func shareWithVisitors(c *Request, res Response) (Response, error) {
 	if i := c.Caller.Identity; i == nil || i.Role != access.Nobody || engine.ConsistencyFrom(c.Context()) != engine.Stale {
 		return private(res), nil
 	}
@@ -51,34 +51,43 @@ func readPackage(c *Request) engine.PackageChange {
 func (a *API) wantPackageSeats(c *Request) *response.Wanted {
 	q := engine.PackageSeatsQuery{EventID: dispatch.ReadID("event_id")(c), Name: c.Path("name")}
 	req := seatsRequest{packed: readSeatsFormat(c.Query()) == "packed", level: engine.ConsistencyFrom(c.Context())}
-	want := req.wanted(fmt.Sprintf("package %q %q", q.EventID, q.Name))
+	return a.wantNightsSeats(&req, fmt.Sprintf("package %q %q", q.EventID, q.Name), func(ctx context.Context, versionOnly bool) (*engine.SeatMap, error) {
+		return a.Backend.PackageSeats(ctx, engine.PackageSeatsQuery{EventID: q.EventID, Name: q.Name, VersionOnly: versionOnly})
+	})
+}
+
+// nightsReader reads the map of a package or a span, as the caller in ctx.
+type nightsReader func(ctx context.Context, versionOnly bool) (*engine.SeatMap, error)
+
+// wantNightsSeats returns the representation of the map of a package or a span. subject names the map in the cache.
+func (a *API) wantNightsSeats(req *seatsRequest, subject string, read nightsReader) *response.Wanted {
+	want := req.wanted(subject)
 	want.Now = func(ctx context.Context) (response.State, error) {
-		_, at, err := a.packageSeats(engine.WithConsistency(ctx, req.level), engine.PackageSeatsQuery{EventID: q.EventID, Name: q.Name, VersionOnly: true})
+		_, at, err := a.nightsSeats(engine.WithConsistency(ctx, req.level), read, true)
 		return at, err
 	}
 	want.Read = func(ctx context.Context) ([]byte, response.State, error) {
-		m, at, err := a.packageSeats(ctx, q)
-		switch {
-		case err != nil:
+		m, at, err := a.nightsSeats(ctx, read, false)
+		if err != nil {
 			return nil, at, err
-		case req.packed:
-			at.Areas = freePlaces(m.Areas)
-			return m.Packed, at, nil
 		}
-		return a.texts.Render(m, 0, uint32(m.Seats), true), at, nil
+		if req.packed {
+			at.Areas = freePlaces(m.Areas)
+		}
+		body, err := a.renderSeats(req, m)
+		return body, at, err
 	}
 	return want
 }
 
-// packageSeats reads a map and its state, which is private if visitors cannot read it: any of the nights may be unpublished.
-func (a *API) packageSeats(ctx context.Context, q engine.PackageSeatsQuery) (*engine.SeatMap, response.State, error) {
-	m, err := a.Backend.PackageSeats(ctx, q)
+// nightsSeats reads a map and its state, which is private if visitors cannot read it: any of the nights may be unpublished.
+func (a *API) nightsSeats(ctx context.Context, read nightsReader, versionOnly bool) (*engine.SeatMap, response.State, error) {
+	m, err := read(ctx, versionOnly)
 	if err != nil {
 		return nil, response.State{}, err
 	}
 	if i := scope.Of(ctx); i == nil || i.Role != access.Nobody {
-		q.VersionOnly = true
-		_, err = a.Backend.PackageSeats(engine.WithCaller(ctx, engine.Caller{Identity: &access.Identity{Role: access.Nobody}}), q)
+		_, err = read(engine.WithCaller(ctx, engine.Caller{Identity: &access.Identity{Role: access.Nobody}}), true)
 	}
 	at, err := a.withStale(ctx, m.EventID, response.State{Name: m.Epoch, Version: m.Version, Private: err != nil})
 	m.Stale = at.Stale
@@ -124,10 +133,4 @@ func channelSeatsReply(m *engine.SeatMap) Response {
 		areas[i] = map[string]any{"area_id": area.AreaID, "free": area.Free}
 	}
 	return dispatch.OK(map[string]any{"event_id": m.EventID, "epoch": m.Epoch, "version": m.Version, "packed": m.Packed, "areas": areas})
-}
-
-// packageNights returns the nights of a package that are still to come; none if it cannot be read, which its claim reports.
-func packageNights(c *Request, eventID, name string) []engine.PackageNight {
-	nights, _ := c.Backend.Core.PackageNights(engine.WithConsistency(c.Context(), engine.Local), engine.PackageID{EventID: eventID, Name: name})
-	return nights
 }

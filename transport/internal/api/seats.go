@@ -22,6 +22,7 @@ func (a *API) seatRoutes() []Route { return []Route{a.cached(SeatsPath, a.wantSe
 // seatsRequest is a request for an event's seats.
 type seatsRequest struct {
 	eventID    string
+	through    string // the last event of a span; "" for one event
 	section    string // "" for all
 	minVersion uint64
 	packed     bool
@@ -35,6 +36,9 @@ type seatsRequest struct {
 // would give JSON to a page, and released pages draw whatever bytes they get.
 func (a *API) wantSeats(c *Request) *response.Wanted {
 	req := readSeatsRequest(c)
+	if req.through != "" {
+		return a.wantSpanSeats(c, &req)
+	}
 	want := req.wanted("event " + req.eventID)
 	want.Now = func(ctx context.Context) (response.State, error) { return a.seatsState(ctx, &req) }
 	want.Read = func(ctx context.Context) ([]byte, response.State, error) { return a.readSeats(ctx, &req) }
@@ -80,6 +84,7 @@ func readSeatsRequest(c *Request) seatsRequest {
 	q := c.Query()
 	req := seatsRequest{
 		eventID:    c.Path("event_id"),
+		through:    q.Text("through"),
 		section:    q.Text("section"),
 		minVersion: q.Integer("min_version", 0, request.MaxExact),
 		versions:   q.Integer("versions", 1, 1) == 1,
@@ -152,17 +157,26 @@ func (a *API) readSeats(ctx context.Context, req *seatsRequest) ([]byte, respons
 	if err != nil {
 		return nil, response.State{}, err
 	}
-	from, to := uint32(0), uint32(m.Seats)
-	if req.section != "" {
-		var ok bool
-		if from, to, ok = m.Chart.SectionRange(req.section); !ok {
-			return nil, response.State{}, &problem.Problem{Kind: problem.UnknownSection, Detail: fmt.Sprintf("the event's chart has no section %q", req.section)}
-		}
-	}
 	at, err := a.withStale(ctx, req.eventID, response.State{Name: m.Epoch, Version: m.Version})
-	if err != nil || req.packed {
-		return m.Packed, at, err
+	if err != nil {
+		return nil, at, err
 	}
 	m.Stale = at.Stale
-	return a.texts.Render(m, from, to, req.section == ""), at, nil
+	body, err := a.renderSeats(req, m)
+	return body, at, err
+}
+
+// renderSeats returns a map in the format of the request.
+func (a *API) renderSeats(req *seatsRequest, m *engine.SeatMap) ([]byte, error) {
+	switch {
+	case req.packed:
+		return m.Packed, nil
+	case req.section == "":
+		return a.texts.Render(m, 0, uint32(m.Seats), true), nil
+	}
+	from, to, found := m.Chart.SectionRange(req.section)
+	if !found {
+		return nil, &problem.Problem{Kind: problem.UnknownSection, Detail: fmt.Sprintf("the event's chart has no section %q", req.section)}
+	}
+	return a.texts.Render(m, from, to, false), nil
 }

@@ -65,6 +65,9 @@ type Optional struct {
 	StartRenewals func(context.Context, renewal.Request) (renewal.Report, error)
 	Renewals      func(context.Context, renewal.Query) (renewal.Report, error)
 
+	// Spans
+	Spans func() *engine.Spans
+
 	// Mail
 	SendsMail      func() bool
 	MailLog        func(ctx context.Context, bookingID string) (mail.Log, error)

@@ -172,6 +172,9 @@ func (o *Optional) bind(from any) {
 	}); ok {
 		o.Renewals = has.Renewals
 	}
+	if has, ok := from.(interface{ Spans() *engine.Spans }); ok {
+		o.Spans = has.Spans
+	}
 	if has, ok := from.(interface{ SendsMail() bool }); ok {
 		o.SendsMail = has.SendsMail
 	}

@@ -70,14 +70,26 @@ func (f *Forwarder) handlerOf(t dispatch.Route) handler {
 	return f.call
 }
 
-// seats serves a seat map from the mirror. That has only published events, and does not know each seat's exact version.
+// seats serves a seat map from the mirror. That has only single, published events, and does not know each seat's exact version.
 func (f *Forwarder) seats(r *dispatch.Request) (dispatch.Response, error) {
+	if asksForSpan(r) {
+		return f.shared(r)
+	}
 	if !needsNode(r) {
 		if res, err := f.Seats.Handle(r); !errors.Is(err, engine.ErrUnknownEvent) {
 			return res, err
 		}
 	}
 	return f.call(r)
+}
+
+func asksForSpan(r *dispatch.Request) bool {
+	q := r.URL.RawQuery
+	if !strings.Contains(q, "through") && !strings.Contains(q, "%") {
+		return false // as for nearly all reads, without parsing
+	}
+	values, _ := url.ParseQuery(q)
+	return values.Has("through")
 }
 
 // needsNode reports whether a public read must not be served from memory.

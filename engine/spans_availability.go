@@ -1,0 +1,217 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/localtime"
+	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/shard/seating"
+)
+
+// Availability is what the public can buy of a span.
+type Availability struct {
+	EventID string `json:"event_id"`
+	Through string `json:"through"`
+	Events  int    `json:"events"` // how many the span has
+	// Status is CalendarOnSale, CalendarSoldOut, or CalendarUpcoming until the general sale of all events has begun. An upcoming span
+	// has nothing left.
+	Status   CalendarStatus `json:"status"`
+	OnsaleAt *time.Time     `json:"onsale_at,omitempty"` // only if the span is upcoming
+	// Categories has the categories of the first event by name. Each counts its seats, and the places of its areas.
+	Categories map[string]SpanOffer `json:"categories"`
+	Areas      map[string]SpanOffer `json:"areas"` // by area_id
+}
+
+// SpanOffer says how many places of a category or an area are free throughout a span, and what they cost.
+type SpanOffer struct {
+	Left int `json:"left"`
+	// Amount is what a quote for the cheapest of these places would say, with all fees and taxes, and without a ticket type. It is
+	// zero if no place is left, or if no event has prices.
+	Amount Money `json:"amount,omitzero"`
+	// MaxAmount is the same for the most expensive of these places. It is zero if all cost the same.
+	MaxAmount Money `json:"max_amount,omitzero"`
+}
+
+// add counts some places that each cost amount.
+func (o *SpanOffer) add(places int, amount Money) {
+	highest := cmp.Or(o.MaxAmount, o.Amount)
+	switch {
+	case o.Left == 0:
+		o.Amount = amount
+	case amount.Amount < o.Amount.Amount:
+		o.MaxAmount = highest
+		o.Amount = amount
+	case amount.Amount > highest.Amount:
+		o.MaxAmount = amount
+	}
+	o.Left += places
+}
+
+// Availability returns how many seats and places on general sale are free throughout a span, and what one costs for the whole span.
+// A seat counts only if that same seat is free on all events.
+//
+// Further errors: *SaleOverError or *EventCancelledError if one of the events sells no more, and *InvalidError if their currencies differ.
+func (s *Spans) Availability(ctx context.Context, span SpanQuery) (a Availability, _ error) {
+	e := instanceOf(s.eng)
+	find := func() (*catalog.Package, error) { return e.findSpan(ctx, span) }
+	err := e.readNights(ctx, find, func(p *catalog.Package) (err error) {
+		a, err = spanAvailability(ctx, p)
+		return err
+	})
+	return a, err
+}
+
+func spanAvailability(ctx context.Context, p *catalog.Package) (Availability, error) {
+	pricer, err := newSpanPricer(p)
+	if err != nil {
+		return Availability{}, err
+	}
+	stock, err := readNightsStock(ctx, p, channelChoice{}, false)
+	if err != nil {
+		return Availability{}, err
+	}
+	if stock.plan == nil {
+		return Availability{}, ErrNoPlan
+	}
+
+	a := emptyAvailability(p)
+	var onsale int64
+	for _, ref := range p.Nights {
+		onsale = max(onsale, ref.Settings.Onsale())
+	}
+	if stock.now < onsale {
+		a.Status = CalendarUpcoming
+		a.OnsaleAt = localtime.Optional(onsale)
+		return a, nil
+	}
+
+	offer := func(offers map[string]SpanOffer, name string, places int, amount Money) {
+		o := offers[name]
+		o.add(places, amount)
+		offers[name] = o
+		a.Status = CalendarOnSale
+	}
+	first := p.Nights[0].Chart
+	for _, seat := range takeIrregularSeats(p, stock.seats) {
+		offer(a.Categories, first.Category(seat), 1, pricer.seat(seat))
+	}
+	for i, left := range stock.plan.CountByCategory(stock.seats) {
+		if left > 0 {
+			name := first.Chart().Categories[i].Name
+			offer(a.Categories, name, int(left), pricer.category(name))
+		}
+	}
+	for i, area := range first.Shown().Areas() {
+		if left := stock.areas[i].Free; left > 0 {
+			amount := pricer.area(area.AreaID)
+			offer(a.Areas, area.AreaID, left, amount)
+			offer(a.Categories, area.Category, left, amount)
+		}
+	}
+	return a, nil
+}
+
+// emptyAvailability lists the categories and areas of a span, with nothing left.
+func emptyAvailability(p *catalog.Package) Availability {
+	first := p.Nights[0]
+	a := Availability{
+		EventID: first.ID, Through: p.Through(), Events: len(p.Nights), Status: CalendarSoldOut,
+		Categories: make(map[string]SpanOffer), Areas: make(map[string]SpanOffer),
+	}
+	for _, c := range first.Chart.Chart().Categories {
+		if first.Prices.ByCategory().Has(c.Name) {
+			a.Categories[c.Name] = SpanOffer{}
+		}
+	}
+	for _, area := range first.Chart.Shown().Areas() {
+		a.Areas[area.AreaID] = SpanOffer{}
+	}
+	return a
+}
+
+// takeIrregularSeats removes from free, and returns, the seats that may not cost what their category does. On some night, they have a
+// price of their own or another category. Only a night with another chart takes a scan.
+func takeIrregularSeats(p *catalog.Package, free seating.SeatSet) (irregular []uint32) {
+	first := p.Nights[0]
+	take := func(seat uint32) {
+		free.Remove(seat)
+		irregular = append(irregular, seat)
+	}
+	for _, ref := range p.Nights {
+		for id := range ref.Prices.SeatPrices {
+			if seat, found := first.Chart.Find(id); found && free.Has(seat) {
+				take(seat)
+			}
+		}
+		if ref.NumbersSeatsLike(first) {
+			continue
+		}
+		for seat := range uint32(first.Chart.Len()) {
+			if free.Has(seat) && categoryOfSeat(ref, first.Chart.ID(seat)) != first.Chart.Category(seat) {
+				take(seat)
+			}
+		}
+	}
+	return irregular
+}
+
+// categoryOfSeat returns the category of a seat that the event has.
+func categoryOfSeat(ref *catalog.Event, seatID string) string {
+	seat, _ := ref.Chart.Find(seatID)
+	return ref.Chart.Category(seat)
+}
+
+// spanPricer prices one place at a time on all nights of a span.
+type spanPricer struct {
+	nights   []*catalog.Event
+	lists    []*pricing.List // by night
+	places   []pricing.Place // by night: the place that is being priced
+	currency string
+}
+
+func newSpanPricer(p *catalog.Package) (*spanPricer, error) {
+	s := &spanPricer{nights: p.Nights, lists: make([]*pricing.List, len(p.Nights)), places: make([]pricing.Place, len(p.Nights))}
+	for i, ref := range p.Nights {
+		own := ref.Prices.Currency
+		s.currency = cmp.Or(s.currency, own)
+		if own != "" && own != s.currency {
+			return nil, input.Invalid("through", "%s costs %s, an earlier night %s", ref.ID, own, s.currency)
+		}
+		s.lists[i] = ref.Prices.List
+	}
+	return s, nil
+}
+
+// category prices a seat that has the same category on all nights, and no price of its own.
+func (s *spanPricer) category(name string) Money {
+	for i := range s.nights {
+		s.places[i] = pricing.Place{Category: name}
+	}
+	return s.total()
+}
+
+// seat prices a seat that all nights have, by its number on the first night.
+func (s *spanPricer) seat(seat uint32) Money {
+	id := s.nights[0].Chart.ID(seat)
+	for i, ref := range s.nights {
+		s.places[i] = pricing.Place{SeatID: id, Category: categoryOfSeat(ref, id)}
+	}
+	return s.total()
+}
+
+// area prices a place in an area that all nights have.
+func (s *spanPricer) area(id string) Money {
+	for i, ref := range s.nights {
+		no, _ := ref.Chart.FindArea(id)
+		s.places[i] = pricing.Place{AreaID: id, Category: ref.Chart.Areas()[no].Category}
+	}
+	return s.total()
+}
+
+func (s *spanPricer) total() Money {
+	return Money{Amount: pricing.SpanAmount(s.lists, s.places), Currency: s.currency}
+}

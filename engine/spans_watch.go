@@ -1,0 +1,185 @@
+package engine
+
+import (
+	"bytes"
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/watch"
+)
+
+// recheckNightsEvery is how often a SpanWatcher looks for what changes no seat: a new night, and the end of a sale.
+const recheckNightsEvery = 2 * time.Second
+
+// SpanWatcher follows the map of a span or a package on the local replica. It has no queue: a slow reader skips maps. It notices a
+// change of seats at once, and within two seconds that an event was added or that its sale has ended. It must not be used concurrently,
+// except for Close.
+type SpanWatcher struct {
+	impl any // *nightsWatcher, hidden to keep builds fast: see instance.go
+}
+
+type nightsWatcher struct {
+	e       *instance
+	find    func(context.Context) (*catalog.Package, error)
+	channel channelChoice
+	signal  chan struct{}
+	closed  chan struct{}
+
+	nights   *catalog.Package // of the last read
+	read     *SeatMap         // the result of the last read
+	returned *SeatMap         // the last result of Next
+
+	mu       sync.Mutex
+	followed []*watch.One
+	recheck  *time.Timer
+	isClosed bool
+}
+
+// Watch follows the map that Seats returns, and has its errors. It ignores VersionOnly. The caller must close the watcher.
+func (s *Spans) Watch(ctx context.Context, q SpanSeatsQuery) (*SpanWatcher, error) {
+	e := instanceOf(s.eng)
+	find := func(ctx context.Context) (*catalog.Package, error) {
+		return e.findSpan(ctx, SpanQuery{q.EventID, q.Through})
+	}
+	return e.watchNights(ctx, find, channelChoice{q.ChannelKey, q.Channels})
+}
+
+// WatchPackage is Watch for the map that [Engine.PackageSeats] returns.
+func (s *Spans) WatchPackage(ctx context.Context, q PackageSeatsQuery) (*SpanWatcher, error) {
+	e := instanceOf(s.eng)
+	find := func(ctx context.Context) (*catalog.Package, error) { return e.catalog.Package(ctx, q.EventID, q.Name) }
+	return e.watchNights(ctx, find, channelChoice{q.ChannelKey, q.Channels})
+}
+
+func (e *instance) watchNights(ctx context.Context, find func(context.Context) (*catalog.Package, error), channel channelChoice) (*SpanWatcher, error) {
+	w := &nightsWatcher{e: e, find: find, channel: channel, signal: make(chan struct{}, 1), closed: make(chan struct{})}
+	w.recheck = time.AfterFunc(recheckNightsEvery, w.wake)
+	if _, err := w.poll(ctx); err != nil {
+		w.close()
+		return nil, err
+	}
+	return &SpanWatcher{w}, nil
+}
+
+// Next returns the current map at the first call. Later calls wait until the seats, the areas or the Epoch differ from the last result.
+// The caller must not change a map. The errors are those of the read, such as a *SaleOverError, that of ctx, and ErrClosed.
+func (watcher *SpanWatcher) Next(ctx context.Context) (*SeatMap, error) {
+	w := watcher.impl.(*nightsWatcher)
+	for {
+		m, err := w.poll(ctx)
+		if err != nil {
+			return nil, err
+		}
+		last := w.returned
+		if last == nil || m.Epoch != last.Epoch || !bytes.Equal(m.Packed, last.Packed) || !slices.Equal(m.Areas, last.Areas) {
+			w.returned = m
+			return m, nil
+		}
+		if err := w.e.awaitChange(ctx, w.signal, w.closed); err != nil {
+			return nil, err
+		}
+	}
+}
+
+// Signal is for callers that wait for other things too. The channel gets a value when the map may have changed since the last Poll.
+//
+//go:noinline
+func (watcher *SpanWatcher) Signal() <-chan struct{} { return watcher.impl.(*nightsWatcher).signal }
+
+// Poll is Next without the wait. While no event has changed, it returns the same pointer.
+//
+//go:noinline
+func (watcher *SpanWatcher) Poll(ctx context.Context) (*SeatMap, error) {
+	return watcher.impl.(*nightsWatcher).poll(ctx)
+}
+
+// Close stops the watcher.
+//
+//go:noinline
+func (watcher *SpanWatcher) Close() { watcher.impl.(*nightsWatcher).close() }
+
+func (w *nightsWatcher) poll(ctx context.Context) (*SeatMap, error) {
+	if err := w.e.check(ctx); err != nil {
+		return nil, err
+	}
+	if !w.scheduleRecheck() {
+		return nil, ErrClosed
+	}
+	find := func() (*catalog.Package, error) { return w.findAndFollow(ctx) }
+	if last := w.read; last != nil {
+		now, err := w.e.nightsSeatMap(ctx, find, w.channel, true)
+		if err != nil {
+			return nil, err
+		}
+		if now.Epoch == last.Epoch && now.Version == last.Version {
+			return last, nil
+		}
+	}
+	m, err := w.e.nightsSeatMap(ctx, find, w.channel, false)
+	if err == nil {
+		w.read = m
+	}
+	return m, err
+}
+
+// findAndFollow finds the nights, and follows them before their seats are read, so that no change is missed.
+func (w *nightsWatcher) findAndFollow(ctx context.Context) (*catalog.Package, error) {
+	p, err := w.find(ctx)
+	if err != nil || p.Closed != nil {
+		return p, err
+	}
+	if w.nights != nil && slices.Equal(p.Nights, w.nights.Nights) {
+		return w.nights, nil // it has matched the nights' charts already
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.isClosed {
+		return nil, ErrClosed
+	}
+	w.unfollow()
+	for _, ref := range p.Nights {
+		w.followed = append(w.followed, w.e.watchers.FollowWith(watch.Event{Group: ref.Group, No: ref.No}, w.signal))
+	}
+	w.nights = p
+	return p, nil
+}
+
+// scheduleRecheck returns false if the watcher is closed.
+func (w *nightsWatcher) scheduleRecheck() bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if !w.isClosed {
+		w.recheck.Reset(recheckNightsEvery)
+	}
+	return !w.isClosed
+}
+
+func (w *nightsWatcher) wake() {
+	select {
+	case w.signal <- struct{}{}:
+	default:
+	}
+}
+
+// unfollow stops following all nights. The caller holds mu.
+func (w *nightsWatcher) unfollow() {
+	for _, one := range w.followed {
+		w.e.watchers.Drop(one)
+	}
+	w.followed = nil
+}
+
+func (w *nightsWatcher) close() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.isClosed {
+		return
+	}
+	w.isClosed = true
+	w.recheck.Stop()
+	w.unfollow()
+	close(w.closed)
+}

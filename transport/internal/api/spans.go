@@ -1,0 +1,60 @@
+package api
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/response"
+	"github.com/usherhq/usher/transport/internal/scope"
+)
+
+func (a *API) spanRoutes() []Route {
+	const path = "/v1/events/{event_id}/series/availability"
+	return []Route{
+		dispatch.Define("GET", path, access.See, scope.None, readSpan, a.availability, dispatch.OK).Costly().Then(shareWithVisitors).If(a.Backend.Spans != nil),
+	}
+}
+
+func readSpan(c *Request) engine.SpanQuery {
+	c.Consistency()
+	return engine.SpanQuery{EventID: c.Path("event_id"), Through: c.Query().Text("through")}
+}
+
+func (a *API) availability(ctx context.Context, span engine.SpanQuery) (engine.Availability, error) {
+	return a.Backend.Spans().Availability(ctx, span)
+}
+
+// wantSpanSeats is wantSeats for a request with "through".
+func (a *API) wantSpanSeats(c *Request, req *seatsRequest) *response.Wanted {
+	switch q := c.Query(); {
+	case a.Backend.Spans == nil:
+		q.Refuse("through", "is not supported by this server")
+	case req.versions:
+		q.Refuse("versions", "cannot be combined with through: a seat has a version on each event")
+	case req.minVersion > 0:
+		q.Refuse("min_version", "cannot be combined with through: use consistency to read a write")
+	}
+	want := a.wantNightsSeats(req, fmt.Sprintf("span %q %q", req.eventID, req.through), func(ctx context.Context, versionOnly bool) (*engine.SeatMap, error) {
+		return a.Backend.Spans().Seats(ctx, engine.SpanSeatsQuery{EventID: req.eventID, Through: req.through, VersionOnly: versionOnly})
+	})
+	want.Long = true // a series has more spans than the cache can keep, so each caller pays for what is rendered
+	return want
+}
+
+// claimedNights returns the events of a claim for a span or, if the span has no end, for a package. It returns none if they cannot be
+// read, which the claim reports.
+func claimedNights(c *Request, span engine.SpanQuery, packageName string) (ids []string) {
+	ctx := engine.WithConsistency(c.Context(), engine.Local)
+	if span.Through != "" {
+		ids, _ = c.Backend.Core.Spans().Events(ctx, span)
+		return ids
+	}
+	nights, _ := c.Backend.Core.PackageNights(ctx, engine.PackageID{EventID: span.EventID, Name: packageName})
+	for _, night := range nights {
+		ids = append(ids, night.EventID)
+	}
+	return ids
+}
