@@ -89,7 +89,8 @@ type Booking struct {
 	Series string `json:"series,omitempty"`
 	// Package is the name of the package that it was sold as; empty: none.
 	Package string `json:"package,omitempty"`
-	// Through is the last event of a span that has not ended; empty: the booking was not sold as a span.
+	// Through is the last event of a span that has not ended; empty: the booking was neither sold as a span nor extended to one.
+	// The Items and Tickets of a span are ordered by date.
 	Through string `json:"through,omitempty"`
 
 	// Tax is the tax in Amount; nil if there is none. Ledger.Tax is what refunds have left of it.

@@ -144,7 +144,7 @@ func previewChange(ctx context.Context, e *instance, ref *catalog.Event, r *book
 	}
 	err = txn.Confirm(ctx, ref, func(ref *catalog.Event) (err error) {
 		var rejected shard.Result
-		err = txn.WithNights(ctx, ref, r.Booking, r.To, func(v txn.View) error {
+		err = r.WithNights(ctx, ref, func(v txn.View) error {
 			plan, err := planIn(v, r, inventory.Key{})
 			if ref = v.Event; err == nil {
 				rejected = plan.Refuse(v)
@@ -294,7 +294,7 @@ func (e *instance) planChange(ctx context.Context, ref *catalog.Event, r *bookin
 	r.Version18 = e.replicas.Supports(shard.OriginsVersion)
 	var rejected shard.Result
 	var plan *bookings.PlannedChange
-	err := txn.WithNights(ctx, ref, r.Booking, r.To, func(v txn.View) (err error) {
+	err := r.WithNights(ctx, ref, func(v txn.View) (err error) {
 		ref = v.Event
 		if plan, err = planIn(v, r, key); err == nil && plan.Payment.Amount > 0 && len(r.Payment.Method) == 0 {
 			rejected = plan.Refuse(v)
@@ -321,7 +321,7 @@ func (e *instance) planChange(ctx context.Context, ref *catalog.Event, r *bookin
 	case rejected.Err != nil: // taken seats are a more useful error than the missing payment
 		return nil, changeRejection(ctx, ref, &rejected)
 	case len(r.Payment.Method) == 0:
-		return nil, &PaymentRequiredError{Money{Amount: plan.Payment.Amount, Currency: r.Night.Prices.Currency}}
+		return nil, &PaymentRequiredError{Money{Amount: plan.Payment.Amount, Currency: string(plan.Payment.Currency[:])}}
 	}
 	if err := e.payments.Check(identityFrom(ctx), string(r.Payment.Method), r.Payment.Options); err != nil {
 		return nil, err

@@ -62,6 +62,9 @@ func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.R
 		b.Tax = whole.TaxOfSale()
 		return b, nil
 	}
+	if whole.IsStay() && b.Series != "" {
+		b.Through = first.ID // also for a single night that has been extended
+	}
 	addItems(&b, whole.Booking, whole.Items)
 	statement := whole.Statement()
 	billing.HideInLedger(statement.Ledger, caller)
@@ -83,7 +86,8 @@ func bookingAfter(ctx context.Context, n uint32) func(*catalog.Event, *shard.Res
 // setVersion sets the version of a booking's EventID after a change. first is that of its first event.
 func setVersion(b *Booking, first uint64) {
 	b.Version = first
-	if i := slices.IndexFunc(b.Items, func(it HoldItem) bool { return it.EventID == b.EventID }); i > 0 {
+	i := slices.IndexFunc(b.Items, func(it HoldItem) bool { return it.EventID == b.EventID })
+	if i > 0 || i == 0 && b.Through != "" { // the first item of a stay may have been added later
 		b.Version = b.Items[i].Version
 	}
 }
@@ -161,6 +165,7 @@ func addItems(b *Booking, money *account.Booking, parts []records.Part) {
 		b.Items = append(b.Items, item)
 	}
 	if b.Through != "" {
+		sortByDate(b, parts)
 		b.Through = lastEventOf(b.Through, b.Items)
 	}
 	for _, status := range []ItemStatus{"", ItemCancelled} {
@@ -171,5 +176,17 @@ func addItems(b *Booking, money *account.Booking, parts []records.Part) {
 			b.Areas = b.Items[i].Areas
 			return
 		}
+	}
+}
+
+// sortByDate orders the items and the tickets of a stay, which may have gained earlier nights than it was sold with.
+func sortByDate(b *Booking, parts []records.Part) {
+	events := make(map[string]*catalog.Event, len(parts))
+	for _, part := range parts {
+		events[part.Event.ID] = part.Event
+	}
+	if len(events) > 1 {
+		slices.SortFunc(b.Items, func(x, y HoldItem) int { return catalog.ByTime(events[x.EventID], events[y.EventID]) })
+		slices.SortStableFunc(b.Tickets, func(x, y Ticket) int { return catalog.ByTime(events[x.EventID], events[y.EventID]) })
 	}
 }

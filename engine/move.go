@@ -36,7 +36,8 @@ func (e *PaymentRequiredError) Error() string {
 // Is makes errors.Is(err, ErrPaymentRequired) true.
 func (e *PaymentRequiredError) Is(target error) bool { return target == ErrPaymentRequired }
 
-// MoveRequest gives tickets of a booking other seats, other types, another night, or all of these.
+// MoveRequest gives tickets of a booking other seats, other types, another night, or all of these. With Through it changes the
+// nights of a stay.
 type MoveRequest struct {
 	BookingID string
 	// Seats maps each old seat_id, or a ticket_id, to the new seat. An area_id on either side means one place in that area.
@@ -66,6 +67,10 @@ type MoveRequest struct {
 	EventID string
 	// EventIDs names the nights whose tickets move, as in CancelRequest. With EventID or Best it can name only one.
 	EventIDs []string
+
+	// Through extends, shortens or shifts a stay: it is the new last night. EventID is then the new first night, and without it the first
+	// night stays. Seats, Areas and TicketTypes apply only to the added nights. Best and EventIDs cannot be used.
+	Through string
 }
 
 // findMove returns the booking's first event, and the request as a change of its tickets.
@@ -85,6 +90,10 @@ func (e *instance) findMove(ctx context.Context, r *MoveRequest) (*catalog.Event
 			change.Best, err = b.best()
 			return err
 		}
+	}
+	if r.Through != "" {
+		change.Stay = &bookings.Stay{FirstID: r.EventID, LastID: r.Through}
+		return ref, change, e.checkStayRequest(ctx, r)
 	}
 	if r.EventID == "" {
 		return ref, change, nil
@@ -106,7 +115,8 @@ func (eng *Engine) PreviewMove(ctx context.Context, r MoveRequest) (ledger.Previ
 	if err != nil {
 		return ledger.Preview{}, err
 	}
-	return previewChange(ctx, e, ref, change)
+	preview, err := previewChange(ctx, e, ref, change)
+	return preview, e.nameAddedNightsInTheWay(ctx, ref, change, err)
 }
 
 // AreaMove moves places of a booking from one area to another.
@@ -124,7 +134,13 @@ type AreaMove struct {
 // In an exchange for another night, the new tickets keep the voucher, the channel and the fees of their sale. They have that night's
 // taxes, and count against its limit per holder. The booking gains an item. Tickets that are checked in give a *CheckedInError.
 //
-// The orphan policy and the sale period do not apply. If the tickets then break a ticket rule, Booking.Warnings says so.
+// With Through, the nights that stay keep their tickets. Added nights get the places and types of the nearest night that stays, at their
+// current prices, and dropped nights give back what they have cost. Only the difference is charged or refunded. The fees per booking do
+// not change, and a voucher for a fixed amount still counts once. The added nights must be on sale, and a *SpanUnavailableError names
+// those whose places are taken. The booking must be of a span, or of one event of a series.
+//
+// The orphan policy does not apply, and without Through neither does the sale period.
+// If the tickets then break a ticket rule, Booking.Warnings says so.
 //
 // A surcharge that the caller has taken itself is identified by its method and its reference. If it has already bought this move,
 // MoveBooking returns the booking, whatever the request's idempotency key is. If it has bought a move, but the booking has other
@@ -155,7 +171,7 @@ func (eng *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, err
 	}
 	res, err := retrySearch(r.Best, func() (shard.Result, error) { return changeTickets(ctx, e, change, nil, op) })
 	if replicas.IsRejection(err) {
-		return e.movedBefore(ctx, ref, change, err)
+		return e.movedBefore(ctx, ref, change, e.nameAddedNightsInTheWay(ctx, ref, change, err))
 	}
 	if move := res.PendingMove(); err == nil && move != 0 {
 		res.Version, err = 0, e.awaitMovePayment(ctx, ref, move)
@@ -220,6 +236,9 @@ func (r *MoveRequest) fields() []string {
 	}
 	if r.EventID != "" || len(r.EventIDs) > 0 {
 		out = append(append(out, "night "+r.EventID), slices.Sorted(slices.Values(r.EventIDs))...)
+	}
+	if r.Through != "" {
+		out = append(out, "through "+r.Through)
 	}
 	if r.Channel != "" {
 		out = append(out, "channel "+r.Channel)

@@ -45,7 +45,7 @@ func (e *instance) movedBefore(ctx context.Context, ref *catalog.Event, r *booki
 		return Booking{}, rejection
 	case err != nil:
 		return Booking{}, err
-	case earlier.bought && hasMoved(b.Tickets, r):
+	case earlier.bought && hasMoved(&b, r):
 		b, err = e.afterChange(ctx, ref, r, 0)
 		return b, replicas.Applied(err)
 	case earlier.used:
@@ -66,7 +66,7 @@ func (e *instance) refuseReusedPayment(ctx context.Context, ref *catalog.Event, 
 	switch {
 	case err != nil:
 		return err
-	case earlier.bought && takesFromArea(b.Tickets, r) && hasMoved(b.Tickets, r): // the retry would move another place of the area
+	case earlier.bought && takesFromArea(b.Tickets, r) && hasMoved(&b, r): // the retry would move another place of the area
 		return ErrAlreadyBooked
 	case earlier.refunded && !earlier.bought:
 		return errSurchargeRefunded
@@ -126,13 +126,16 @@ func readSurcharges(ctx context.Context, ref *catalog.Event, n uint32, paid *che
 }
 
 // hasMoved reports whether a booking's tickets have the night, the places and the types that a move asks for.
-func hasMoved(tickets []Ticket, r *bookings.Change) bool {
+func hasMoved(b *Booking, r *bookings.Change) bool {
+	if stay := r.Stay; stay != nil && (b.Through != stay.LastID || stay.FirstID != "" && b.EventID != stay.FirstID) {
+		return false
+	}
 	nights := r.EventIDs
 	if r.To != nil {
 		nights = []string{r.To.ID}
 	}
 	places, types, present := make(map[string]bool), make(map[string]bool), make(map[string]bool)
-	for _, t := range tickets {
+	for _, t := range b.Tickets {
 		present[t.TicketID] = true
 		if len(nights) == 0 || slices.Contains(nights, t.EventID) {
 			places[t.SeatID+t.AreaID] = true // a ticket has one of the two

@@ -128,6 +128,7 @@ func (e *instance) pass(text string, t *boxoffice.TicketRef) catalog.Target {
 // passTicket is a pass's ticket on one night.
 type passTicket struct {
 	Ticket
+	event  *catalog.Event
 	weight int // in the choice of the place that the pass shows
 }
 
@@ -140,13 +141,8 @@ func (e *instance) passes(ctx context.Context, first *catalog.Event, booking uin
 	var issue uint32 // the newest: nights that are long over may have an earlier one
 	if err := records.EachPart(ctx, records.Ref{Event: first, Number: booking}, func(v txn.View, n uint32) error {
 		night, err := tickets.NightOf(v, n)
-		for place, i := range night.Places {
-			t := &night.List[i]
-			for _, known := range [...]uint32{t.Revoked, t.Reissue} {
-				if boxoffice.IsPassIssue(known) {
-					issue = max(issue, known)
-				}
-			}
+		issue = max(issue, night.Issue())
+		for place, t := range night.Tickets {
 			if p := (boxoffice.Pass{Place: place, Issue: t.Reissue}); boxoffice.IsPassIssue(p.Issue) && night.Refusal(p) == "" {
 				weight := 0
 				if t.Seat == boxoffice.TicketPlace(t.Key) { // the place that was sold wins a tie
@@ -155,7 +151,7 @@ func (e *instance) passes(ctx context.Context, first *catalog.Event, booking uin
 				if !v.Inventory().SaleOver(v.Now) {
 					weight += MaxItems
 				}
-				byPlace[place] = append(byPlace[place], passTicket{ticketAtDoor(v, n, t), weight})
+				byPlace[place] = append(byPlace[place], passTicket{ticketAtDoor(v, n, t), v.Event, weight})
 			}
 		}
 		return err
@@ -170,6 +166,9 @@ func (e *instance) passes(ctx context.Context, first *catalog.Event, booking uin
 		pass := boxoffice.Pass{Place: place, Issue: issue}
 		if !wanted(pass) {
 			continue
+		}
+		if share.IsSpan() { // a stay may have gained earlier nights
+			slices.SortFunc(byPlace[place], func(a, b passTicket) int { return catalog.ByTime(a.event, b.event) })
 		}
 		p := passFor(byPlace[place])
 		p.PassID, p.Package, p.BookingCode = first.Ciphers.Pass(first.Group, first.No, booking, pass.Code()), share.Name, first.BookingCode(booking)

@@ -40,8 +40,13 @@ func innChart() *chart.Chart {
 
 // openInn opens an inn. change may alter the settings of each night.
 func openInn(t *testing.T, nights int, change func(night int, s *engine.EventSpec)) *inn {
-	n := &inn{t: t, clock: enginetest.NewClock(firstNight)}
-	n.Engine, _ = open(t, engine.Config{Clock: n.clock})
+	return openInnWith(t, engine.Config{Clock: enginetest.NewClock(firstNight)}, nights, change)
+}
+
+// openInnWith is openInn with a configuration, whose clock must be an *enginetest.Clock.
+func openInnWith(t *testing.T, cfg engine.Config, nights int, change func(night int, s *engine.EventSpec)) *inn {
+	n := &inn{t: t, clock: cfg.Clock.(*enginetest.Clock)}
+	n.Engine, _ = open(t, cfg)
 	putChart(t, n.Engine, "inn", innChart())
 	for night := range nights {
 		s := engine.EventSpec{

@@ -119,6 +119,13 @@ func (s *State) SplitBooking(event, booking uint32) {
 	}
 }
 
+// AddSplitFees makes more of the first night's money Split.Fees. The booking must be split.
+func (s *State) AddSplitFees(event, booking uint32, fees int64) {
+	if fees > 0 {
+		s.changeBundle(s.at(event).Booking(booking).Bundle, func(r *bundle) { r.split.Fees += fees })
+	}
+}
+
 // AddNight gives a split booking a record without seats in another event, and returns its number.
 func (s *State) AddNight(now int64, first Night, event uint32, currency [3]byte) uint32 {
 	home, e := s.at(first.Event), s.own(event)

@@ -202,7 +202,8 @@ func (o *Office) RefuseChange(now int64, c *ChangeTickets, out *shard.Result) er
 		if err := c.refuseTickets(o, now, out); err != nil {
 			return err
 		}
-		return o.refuseByRooms(now, []placeChange{c.placeChange(o, now)}, c.Payment.Amount > 0, out)
+		holder := o.seats.Event(c.Event).BookingHolder(c.Booking)
+		return o.refuseByRooms(now, holder, []placeChange{c.placeChange(o, now)}, c.Payment.Amount > 0, out)
 	case b.IsSplit(): // it takes a ChangeNights now
 		return ErrBookingChanged
 	}

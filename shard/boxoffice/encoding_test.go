@@ -92,6 +92,10 @@ var encodings = []struct {
 		Night: ChangeTickets{Action: ActionExchange}, Origins: []Origin{{Night: 1, Voucher: "v", Channel: "c", Fees: "{}", Tickets: []Descent{{Index: 2, Sold: 3}}}},
 	}}, strings.Repeat("00", 61) + "0103000000000002000000010101760163027b7d00010203"},
 	{&ChangeNights{Revisions: []uint32{0, 7}}, strings.Repeat("00", 62) + "020007"},
+	{&ChangeNights{Revision: 1, Stay: &Stay{
+		Added:     []AddedNight{{Arrival: Arrival{Night: ChangeTickets{Action: ActionExchange}}, Model: 2, Copies: []Model{{Key: 3, Pass: 4}}}},
+		Transfers: []int64{5}, Fees: 6, Issue: 8,
+	}}, strings.Repeat("00", 63) + "010101" + "03000000000002" + "00000000" + "02010304" + "010a0c08"},
 	{&ChangePackageHold{Event: 1, Hold: 2, Token: 3, Nights: []ChangeHold{{Hold: 4, Terms: EventTerms{
 		HoldTerms: HoldTerms{Package: &PackageShare{Name: "p", Nights: 5, First: true}}, Limits: VoucherLimits{Series: 6}, OtherNights: 7,
 	}}}}, "010203" + strings.Repeat("00", 48) + "015c0000000004" + strings.Repeat("00", 83) + "06017005010607"},

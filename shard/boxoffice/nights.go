@@ -27,6 +27,10 @@ type ChangeNights struct {
 	// Revisions has, by the index of a night, the Tickets.Revision that the change was priced with; 0: any. It is for nights whose
 	// tickets share a voucher with those that change, and needs shard.OriginsVersion.
 	Revisions []uint32
+
+	// Revision is the Office.RevisionOfNights that the change was worked out with; 0: any. It needs shard.SpansVersion.
+	Revision uint32
+	Stay     *Stay // set if a span is extended, shortened or shifted
 }
 
 var opChangeNights = opcode.Define[ChangeNights](opcode.Op{Number: 228, Since: shard.SeasonsVersion, Office: true})
@@ -38,6 +42,9 @@ func (c *ChangeNights) RequestKey() (uint32, *inventory.Key) { return c.Event, &
 
 // MinVersion implements [opcode.Versioned].
 func (c *ChangeNights) MinVersion() uint32 {
+	if c.Revision != 0 || c.Stay != nil {
+		return shard.SpansVersion
+	}
 	if len(c.Revisions) > 0 || c.To != nil && len(c.To.Origins) > 0 {
 		return shard.OriginsVersion
 	}
@@ -45,7 +52,7 @@ func (c *ChangeNights) MinVersion() uint32 {
 }
 
 // Work implements [opcode.Costly].
-func (c *ChangeNights) Work() int { return 8 * (1 + len(c.Nights)) }
+func (c *ChangeNights) Work() int { return 8 * (1 + len(c.all())) }
 
 func (c *ChangeNights) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
@@ -62,6 +69,15 @@ func (c *ChangeNights) Fields(f *fields.Fields) {
 		c.To.list(f)
 	}
 	f.U32s(&c.Revisions, shard.MaxItems)
+	f.U32(&c.Revision)
+	changesStay := c.Stay != nil
+	f.Bool(&changesStay)
+	if changesStay {
+		if f.Reading() {
+			c.Stay = new(Stay)
+		}
+		c.Stay.list(f)
+	}
 }
 
 // listNight lists a change with its length, so that it can get further fields.
@@ -70,13 +86,26 @@ func listNight(f *fields.Fields, c *ChangeTickets) {
 	f.Nested(c, opcode.MaxBytes)
 }
 
-// all returns the changes of all nights, and last that of To.
+// arrivals returns To, or the nights that Stay adds.
+func (c *ChangeNights) arrivals() (all []*Arrival) {
+	if c.To != nil {
+		all = append(all, c.To)
+	}
+	if c.Stay != nil {
+		for i := range c.Stay.Added {
+			all = append(all, &c.Stay.Added[i].Arrival)
+		}
+	}
+	return all
+}
+
+// all returns the changes of all nights, and last those of the arrivals.
 func (c *ChangeNights) all() (all []*ChangeTickets) {
 	for i := range c.Nights {
 		all = append(all, &c.Nights[i])
 	}
-	if c.To != nil {
-		all = append(all, &c.To.Night)
+	for _, arrival := range c.arrivals() {
+		all = append(all, &arrival.Night)
 	}
 	return all
 }
@@ -101,7 +130,7 @@ func (c *ChangeNights) apply(o *Office, now int64, out *shard.Result) {
 		case c.Payment.Amount > 0:
 			c.beginPayment(o, now, out)
 		default:
-			c.carryOut(o, now, 0, 0)
+			c.carryOut(o, now, 0, make([]uint32, len(c.all())))
 			o.seats.Event(c.Event).AnswerBooking(c.Booking, &out.Outcome)
 		}
 	})
@@ -118,10 +147,23 @@ func (o *Office) RefuseNights(now int64, c *ChangeNights, out *shard.Result) err
 			return ErrBookingChanged
 		}
 	}
+	if c.isOutdated(o) {
+		return ErrBookingChanged
+	}
 	if err := c.refuse(o, now, o.isPaying(c.Event, c.Booking), out); err != nil {
 		return err
 	}
-	return o.refuseByRooms(now, c.placeChanges(o, now), c.Payment.Amount > 0, out)
+	holder := o.seats.Event(c.Event).BookingHolder(c.Booking)
+	return o.refuseByRooms(now, holder, c.placeChanges(o, now), c.Payment.Amount > 0, out)
+}
+
+// isOutdated reports whether the booking has another revision than the command requires.
+func (c *ChangeNights) isOutdated(o *Office) bool {
+	if c.Revision == 0 {
+		return false
+	}
+	b := o.seats.BundleOf(c.Event, c.Booking)
+	return b.Number != 0 && !b.InOneGroup() || c.Revision != o.RevisionOfNights(c.Event, c.Booking)
 }
 
 // refuse is RefuseNights for a booking that exists. paying says whether another change is being paid.
@@ -145,16 +187,19 @@ func (c *ChangeNights) refuse(o *Office, now int64, paying bool, out *shard.Resu
 			return err
 		}
 	}
-	if c.To != nil {
-		if paying {
-			return shard.ErrPaymentOpen
-		}
-		if err := c.To.refuse(o, now, &c.Nights[0], out); err != nil {
-			return err
-		}
+	var err error
+	switch {
+	case paying && (c.To != nil || c.Stay != nil):
+		err = shard.ErrPaymentOpen
+	case c.Stay != nil:
+		err = c.refuseStay(o, now, out)
+	case c.To != nil:
+		err = c.refuseExchange(o, now, out)
 	}
-	out.Event = c.Event
-	return nil
+	if err == nil {
+		out.Event = c.Event
+	}
+	return err
 }
 
 func (c *ChangeTickets) cancelsNight() bool { return c.Action == ActionCancel && len(c.Changes) == 0 }
@@ -166,12 +211,17 @@ func (c *ChangeNights) refuseMalformed(o *Office) error {
 		b.Parts = []shard.Part{{Event: c.Event, Booking: c.Booking}}
 	}
 	due, all := c.Payment.Amount, c.all()
+	records := len(b.Parts)
 	for i, night := range all {
 		at := slices.IndexFunc(b.Parts, func(p shard.Part) bool { return p.Event == night.Event })
-		switch isNew := i == len(c.Nights) && night.Booking == 0; {
+		isNew := i >= len(c.Nights) && night.Booking == 0
+		if isNew {
+			records++
+		}
+		switch {
 		case o.seats.Live(night.Event) == nil:
 			return shard.ErrUnknownEvent
-		case isNew && (at >= 0 || len(b.Parts) == shard.MaxItems):
+		case isNew && (at >= 0 || records > shard.MaxItems):
 			return ErrBookingChanged
 		case !isNew && (at < 0 || b.Parts[at].Booking != night.Booking), night.Payment.Amount < 0, night.Payment.Amount > due,
 			slices.ContainsFunc(all[:i], func(other *ChangeTickets) bool { return other.Event == night.Event }):
@@ -185,14 +235,19 @@ func (c *ChangeNights) refuseMalformed(o *Office) error {
 	return nil
 }
 
-// carryOut makes a change that was accepted. If it had to be paid, extra is the record of its payment, and aside the hold that has
-// kept the seats of To.
-func (c *ChangeNights) carryOut(o *Office, now int64, extra, aside uint32) {
-	if len(c.Nights) == 0 || o.seats.Event(c.Event).Booking(c.Booking).State != inventory.BookingBooked {
+// carryOut makes a change that was accepted. If it had to be paid, extra is the record of its payment, and aside has the holds that
+// have kept the new seats, in the order of the method all.
+func (c *ChangeNights) carryOut(o *Office, now int64, extra uint32, aside []uint32) {
+	if len(c.all()) == 0 || o.seats.Event(c.Event).Booking(c.Booking).State != inventory.BookingBooked {
 		return // there is nothing to cancel or to take back
 	}
-	if o.seats.SplitBooking(c.Event, c.Booking); c.To != nil {
-		c.exchange(o, now, extra, aside)
+	o.seats.SplitBooking(c.Event, c.Booking)
+	if c.To != nil {
+		c.exchange(o, now, extra, aside[len(c.Nights)])
+		return
+	}
+	if c.Stay != nil {
+		c.changeStay(o, now, extra, aside)
 		return
 	}
 	for _, night := range c.Nights {

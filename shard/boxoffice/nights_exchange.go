@@ -37,17 +37,34 @@ func (a *Arrival) tickets(o *Office) (before Tickets, after TicketList) {
 	return before, before.List.Receive(a.Night.Changes, issueStepFor(o.seats.Event(a.Night.Event).Salt()))
 }
 
-// refuse returns why the tickets that from ends cannot go to the new night, or nil.
-func (a *Arrival) refuse(o *Office, now int64, from *ChangeTickets, out *shard.Result) error {
-	if o.Cancellation(from.Event).Refund {
+// refuseExchange returns why the tickets that the command ends cannot go to the night of To, or nil.
+func (c *ChangeNights) refuseExchange(o *Office, now int64, out *shard.Result) error {
+	from := &c.Nights[0]
+	if err := from.refuseToLeave(o, out); err != nil {
+		return err
+	}
+	if len(c.To.Night.Changes) != len(from.Changes) {
+		return inventory.ErrBadRequest
+	}
+	return c.To.refuse(o, now, c, out)
+}
+
+// refuseToLeave returns why the tickets that the command ends cannot make way for those of another night, or nil.
+func (c *ChangeTickets) refuseToLeave(o *Office, out *shard.Result) error {
+	if o.Cancellation(c.Event).Refund {
 		return ErrEventCancelled
 	}
-	for _, change := range from.Changes {
-		if n := o.read(from.Event).checkins.byTicket[TicketRef{from.Event, from.Booking, from.before(o).List[change.Index].Key}]; n != 0 {
+	for _, change := range c.Changes {
+		if n := o.read(c.Event).checkins.byTicket[TicketRef{c.Event, c.Booking, c.before(o).List[change.Index].Key}]; n != 0 {
 			out.Number = n
 			return ErrAlreadyCheckedIn
 		}
 	}
+	return nil
+}
+
+// refuse returns why the booking of a command cannot get the new tickets, or nil.
+func (a *Arrival) refuse(o *Office, now int64, whole *ChangeNights, out *shard.Result) error {
 	c, e := &a.Night, o.seats.Event(a.Night.Event)
 	before, after := a.tickets(o)
 	switch out.Event = c.Event; {
@@ -59,10 +76,10 @@ func (a *Arrival) refuse(o *Office, now int64, from *ChangeTickets, out *shard.R
 		return ErrBookingChanged
 	case after.CodesUsedUp(), e.HoldsUsedUp():
 		return inventory.ErrTooManyHolds
-	case c.Action != ActionExchange, len(c.Changes) == 0, len(c.Changes) != len(from.Changes), a.Transfer < 0, after.Check() != nil:
+	case c.Action != ActionExchange, len(c.Changes) == 0, a.Transfer < 0, after.Check() != nil:
 		return inventory.ErrBadRequest
 	}
-	nights := max(len(o.seats.BundleOf(from.Event, from.Booking).Parts), 1)
+	nights := max(len(o.seats.BundleOf(whole.Event, whole.Booking).Parts), 1)
 	if checkOrigins(a.Origins, len(before.List), len(after), nights) != nil {
 		return inventory.ErrBadRequest
 	}
@@ -79,21 +96,14 @@ func (a *Arrival) refuse(o *Office, now int64, from *ChangeTickets, out *shard.R
 	if err := o.refuseTypes(now, c.Event, after.types(), before.List.types(), !c.Override, &out.Outcome); err != nil || c.Override {
 		return err
 	}
-	return o.seats.RefuseMore(c.Event, o.seats.Event(from.Event).BookingHolder(from.Booking), inventory.People(take), &out.Outcome)
+	return o.seats.RefuseMore(c.Event, o.seats.Event(whole.Event).BookingHolder(whole.Booking), inventory.People(take), &out.Outcome)
 }
 
 // exchange is carryOut with To.
 func (c *ChangeNights) exchange(o *Office, now int64, extra, aside uint32) {
-	from, to := &c.Nights[0], c.To.Night
+	from := &c.Nights[0]
 	old, source := from.before(o), o.seats.NightOf(from.Event, from.Booking)
-	before, after := c.To.tickets(o)
-	if to.Booking == 0 {
-		to.Booking = o.seats.AddNight(now, source, to.Event, c.Payment.Currency)
-		before.SoldAs = o.seats.Event(to.Event).Booking(to.Booking).Hold
-		// The record has the fees and taxes that its tickets were priced with, even if the settings have changed during the payment.
-		o.storeTerms(now, before.SoldAs, &EventTerms{Event: to.Event, HoldTerms: HoldTerms{Counter: c.To.Counter}, Instead: aside})
-		o.write(to.Event).terms.noteSale(o.gen, o.seats.Event(to.Event), shard.Sale{Event: to.Event, Hold: before.SoldAs, Booking: to.Booking})
-	}
+	to := c.recordFor(o, now, c.To, aside)
 	target := o.seats.NightOf(to.Event, to.Booking)
 
 	o.recordForNight(now, target, extra, shard.JournalShare, to.Payment.Amount, to.Tax)
@@ -101,22 +111,14 @@ func (c *ChangeNights) exchange(o *Office, now int64, extra, aside uint32) {
 	o.recordTax(now, from.Event, from.Booking, JournalRecord{Tax: from.Tax})
 	o.recordForNight(now, source, c.Booking, shard.JournalTransferOut, transfer, "")
 	o.recordForNight(now, target, c.Booking, shard.JournalTransferIn, transfer, c.To.Tax)
-	o.seats.Refund(now, from.Event, from.Booking, from.Refund, shard.RefundForExchange)
 
-	left := old.List.End(from.Changes)
-	o.write(from.Event).paid.setTickets(o.gen, from.Booking, old.next(left))
-	o.seats.Shrink(now, from.Event, from.Booking, left.Seats(), inventory.ChangeMoved)
-	if len(left.Valid()) == 0 && !o.Resells(from.Event, from.Booking) {
-		o.seats.SetNightEnd(from.Event, from.Booking, shard.NightExchanged)
+	from.leave(o, now, shard.NightExchanged)
+	if len(c.To.Origins) > 0 {
+		o.recordDepartures(from)
 	}
-
-	o.seats.SetNightEnd(to.Event, to.Booking, 0)
-	_, take := TicketDifference(before.List, after)
-	to.take(o, now, after, take)
-	o.write(to.Event).paid.setTickets(o.gen, to.Booking, before.next(after))
-	o.recordOrigins(from, &to, c.To.Origins)
 	o.countArrivals(from.Event, from.Booking)
-	o.countArrivals(to.Event, to.Booking)
+	first := c.To.arrive(o, now, &to)
+	arrived := o.Tickets(to.Event, to.Booking).List[first:]
 
 	r := o.read(c.Event).orders.of(c.Booking)
 	if len(r.Order.Names) == 0 {
@@ -126,9 +128,54 @@ func (c *ChangeNights) exchange(o *Office, now int64, extra, aside uint32) {
 	for i, change := range from.Changes {
 		isOld := func(n SeatName) bool { return n.Part == uint32(source.Index) && n.Seat == old.List[change.Index].Key }
 		if at := slices.IndexFunc(r.Order.Names, isOld); at >= 0 {
-			r.Order.Names[at].Part, r.Order.Names[at].Seat = uint32(target.Index), after[len(before.List)+i].Key
+			r.Order.Names[at].Part, r.Order.Names[at].Seat = uint32(target.Index), arrived[i].Key
 		}
 	}
 	slices.SortFunc(r.Order.Names, CompareSeats)
 	o.write(c.Event).orders.store(o.gen, r)
+}
+
+// recordFor returns an arrival's Night with the booking's record in that event, which it adds if there is none. aside is the hold that
+// has kept the new seats during a payment; 0: none.
+func (c *ChangeNights) recordFor(o *Office, now int64, a *Arrival, aside uint32) ChangeTickets {
+	to := a.Night
+	if to.Booking != 0 {
+		return to
+	}
+	to.Booking = o.seats.AddNight(now, shard.Night{Event: c.Event, Booking: c.Booking}, to.Event, c.Payment.Currency)
+	to.From = Tickets{SoldAs: o.seats.Event(to.Event).Booking(to.Booking).Hold}
+
+	// The record has the fees and taxes that its tickets were priced with, even if the settings have changed during the payment.
+	terms := EventTerms{Event: to.Event, HoldTerms: HoldTerms{Counter: a.Counter}, Instead: aside}
+	if c.Stay != nil {
+		terms.Package = new(PackageShare) // a later night of a span
+	}
+	o.storeTerms(now, to.From.SoldAs, &terms)
+	o.write(to.Event).terms.noteSale(o.gen, o.seats.Event(to.Event), shard.Sale{Event: to.Event, Hold: to.From.SoldAs, Booking: to.Booking})
+	return to
+}
+
+// leave refunds and ends tickets that make way for those of another night. With the last of them, the night ends for a reason.
+func (c *ChangeTickets) leave(o *Office, now int64, end shard.NightEnd) {
+	old := c.before(o)
+	left := old.List.End(c.Changes)
+	o.seats.Refund(now, c.Event, c.Booking, c.Refund, shard.RefundForExchange)
+	o.write(c.Event).paid.setTickets(o.gen, c.Booking, old.next(left))
+	o.seats.Shrink(now, c.Event, c.Booking, left.Seats(), inventory.ChangeMoved)
+	if len(left.Valid()) == 0 && !o.Resells(c.Event, c.Booking) {
+		o.seats.SetNightEnd(c.Event, c.Booking, end)
+	}
+}
+
+// arrive gives the new tickets to the record that recordFor has returned. The result is the index of the first of them.
+func (a *Arrival) arrive(o *Office, now int64, to *ChangeTickets) (first int) {
+	before := to.before(o)
+	_, after := a.tickets(o)
+	_, take := TicketDifference(before.List, after)
+	o.seats.SetNightEnd(to.Event, to.Booking, 0)
+	to.take(o, now, after, take)
+	o.write(to.Event).paid.setTickets(o.gen, to.Booking, before.next(after))
+	o.recordOrigins(to, a.Origins)
+	o.countArrivals(to.Event, to.Booking)
+	return len(before.List)
 }

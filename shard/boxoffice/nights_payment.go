@@ -16,6 +16,10 @@ func (c *ChangeNights) clone() *ChangeNights {
 	if d.Nights = slices.Clone(c.Nights); c.To != nil {
 		d.To = new(*c.To)
 	}
+	if c.Stay != nil {
+		d.Stay = new(*c.Stay)
+		d.Stay.Added = slices.Clone(c.Stay.Added)
+	}
 	return &d
 }
 
@@ -36,9 +40,9 @@ func (c *ChangeNights) beginPayment(o *Office, now int64, out *shard.Result) {
 		before := night.before(o).List
 		r.Holds = append(r.Holds, night.holdAside(o, now, before, night.After(o, now, before), paid.Until))
 	}
-	if c.To != nil {
-		before, after := c.To.tickets(o)
-		r.Holds = append(r.Holds, c.To.Night.holdAside(o, now, before.List, after, paid.Until))
+	for _, arrival := range c.arrivals() {
+		before, after := arrival.tickets(o)
+		r.Holds = append(r.Holds, arrival.Night.holdAside(o, now, before.List, after, paid.Until))
 	}
 	o.moves.put(o.gen, out.PendingMove(), r)
 }
@@ -72,7 +76,8 @@ func (o *Office) keepAsideUntil(now int64, r *moveRecord, until int64) {
 func (o *Office) completeNights(now int64, r *moveRecord, paid *shard.CheckoutInfo) {
 	wanted := r.State == MovePaying && o.seats.Event(r.Event).Booking(r.Booking).State == inventory.BookingBooked
 	c := r.Nights.clone()
-	for _, night := range c.all() { // prices, dates and the holder's limit count as they were when the payment began
+	wanted = wanted && (c.Stay == nil || !c.isOutdated(o)) // a stay depends on the nights that it leaves as they are
+	for _, night := range c.all() {                        // prices, dates and the holder's limit count as they were when the payment began
 		night.Settings, night.Override = o.SettingsVersion(night.Event), true
 		e := o.seats.Live(night.Event)
 		wanted = wanted && e != nil && (night.Booking == 0 || night.refuseOutdated(o, e, night.before(o).List) == nil)
@@ -94,5 +99,5 @@ func (o *Office) completeNights(now int64, r *moveRecord, paid *shard.CheckoutIn
 	}
 	r.State = MoveDone
 	o.write(r.Event).paid.spend(o.gen, r.Booking, paid.Booking)
-	c.carryOut(o, now, paid.Booking, r.Holds[len(r.Holds)-1])
+	c.carryOut(o, now, paid.Booking, r.Holds)
 }

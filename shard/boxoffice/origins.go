@@ -32,7 +32,7 @@ type Origin struct {
 // Descent links a ticket to the ticket that was sold.
 type Descent struct {
 	Index uint32 // in the TicketList of the new night
-	Sold  uint32 // 1 + the index in the TicketList of Origin.Night; 0 if an earlier exchange has not recorded it
+	Sold  uint32 // 1 + the index in the TicketList of Origin.Night; 0 if a stay has added the ticket, or an earlier exchange has not recorded it
 }
 
 func listOrigins(f *fields.Fields, origins *[]Origin) {
@@ -71,11 +71,8 @@ func checkOrigins(origins []Origin, first, end, nights int) error {
 	return nil
 }
 
-// recordOrigins stores where the new tickets of an exchange come from. from ends the old tickets, and to names the new night's record.
-func (o *Office) recordOrigins(from, to *ChangeTickets, origins []Origin) {
-	if len(origins) == 0 {
-		return
-	}
+// recordDepartures stores that the tickets which from ends have made way for tickets of other nights.
+func (o *Office) recordDepartures(from *ChangeTickets) {
 	source := &o.write(from.Event).paid
 	left := source.of(from.Booking)
 	left.Departed = slices.Clip(left.Departed)
@@ -83,7 +80,13 @@ func (o *Office) recordOrigins(from, to *ChangeTickets, origins []Origin) {
 		left.Departed = append(left.Departed, change.Index)
 	}
 	source.store(o.gen, left)
+}
 
+// recordOrigins stores where the new tickets of the record that to names come from.
+func (o *Office) recordOrigins(to *ChangeTickets, origins []Origin) {
+	if len(origins) == 0 {
+		return
+	}
 	target := &o.write(to.Event).paid
 	arrived := target.of(to.Booking)
 	arrived.Origins = slices.Clip(arrived.Origins)

@@ -121,6 +121,8 @@ type paidRecord struct {
 	Origins  []Origin // of the tickets that have arrived
 	Departed []uint32 // the indexes of the tickets that have left
 	Away     uint32   // how many tickets with the voucher of this record's sale are live as arrivals, here or on other nights
+
+	OnPasses []uint32 // see Office.OnPasses
 }
 
 // Fields lists the fields of the record.
@@ -135,6 +137,7 @@ func (r *paidRecord) Fields(f *fields.Fields) {
 	listOrigins(f, &r.Origins)
 	f.U32s(&r.Departed, MaxTickets)
 	f.U32(&r.Away)
+	f.U32s(&r.OnPasses, seating.MaxSeatsPerHold)
 }
 
 func (r *paidRecord) keptUntil() int64 { return never }
@@ -260,6 +263,9 @@ func (m *paid) check(e *inventory.Event) error {
 		}
 		if err := checkOrigins(r.Origins, 0, len(r.Tickets.List), shard.MaxItems); err != nil {
 			return fmt.Errorf("booking %d: %w", r.Booking, err)
+		}
+		if len(r.OnPasses) > 0 && int(slices.Max(r.OnPasses)) > len(r.Tickets.List) {
+			return fmt.Errorf("the passes of booking %d stand for the tickets %v of %d", r.Booking, r.OnPasses, len(r.Tickets.List))
 		}
 		if seats := r.Tickets.List.Seats(); r.Tickets.Revision != 0 && !slices.Equal(seats, e.BookingSeats(r.Booking)) {
 			return fmt.Errorf("booking %d has the seats %v, and tickets for %v", r.Booking, e.BookingSeats(r.Booking), seats)

@@ -45,18 +45,18 @@ func (c *ChangeNights) placeChanges(o *Office, now int64) (changes []placeChange
 	for i := range c.Nights {
 		changes = append(changes, c.Nights[i].placeChange(o, now))
 	}
-	if c.To != nil {
-		before, after := c.To.tickets(o)
+	for _, arrival := range c.arrivals() {
+		before, after := arrival.tickets(o)
 		_, take := TicketDifference(before.List, after)
-		changes = append(changes, placeChange{ChangeTickets: &c.To.Night, take: take})
+		changes = append(changes, placeChange{ChangeTickets: &arrival.Night, take: take})
 	}
 	return changes
 }
 
 // refuseByRooms returns inventory.ErrTourLimit, inventory.ErrPromised or nil. mustPay means that the booking keeps its old places
 // beside the new ones until a payment succeeds.
-func (o *Office) refuseByRooms(now int64, changes []placeChange, mustPay bool, out *shard.Result) error {
-	if err := o.refuseByTours(changes, out); err != nil {
+func (o *Office) refuseByRooms(now int64, holder []byte, changes []placeChange, mustPay bool, out *shard.Result) error {
+	if err := o.refuseByTours(holder, changes, out); err != nil {
 		return err
 	}
 	for _, c := range changes {
@@ -68,7 +68,7 @@ func (o *Office) refuseByRooms(now int64, changes []placeChange, mustPay bool, o
 	return nil
 }
 
-func (o *Office) refuseByTours(changes []placeChange, out *shard.Result) error {
+func (o *Office) refuseByTours(holder []byte, changes []placeChange, out *shard.Result) error {
 	var gains []shard.Gain
 	for _, c := range changes {
 		gains = append(gains, shard.Gain{Event: c.Event, Places: int(inventory.People(c.take)) - int(inventory.People(c.free))})
@@ -77,7 +77,6 @@ func (o *Office) refuseByTours(changes []placeChange, out *shard.Result) error {
 		if c.Override || gains[i].Places <= 0 {
 			continue
 		}
-		holder := o.seats.Event(changes[0].Event).BookingHolder(changes[0].Booking) // a new night has no record yet
 		if err := o.seats.RefuseTour(c.Event, holder, &out.Outcome, gains...); err != nil {
 			out.Event = c.Event
 			return err
@@ -114,8 +113,9 @@ func (o *Office) keepsAside(r *moveRecord) bool {
 // roomsAllowPaid checks a move again when it has been paid. Places that were kept aside have not counted for their holder meanwhile.
 func (o *Office) roomsAllowPaid(now int64, r *moveRecord, keptAside bool) bool {
 	changes := r.Nights.placeChanges(o, now)
+	holder := o.seats.Event(r.Event).BookingHolder(r.Booking)
 	if keptAside {
-		return o.refuseByTours(changes, new(shard.Result)) == nil
+		return o.refuseByTours(holder, changes, new(shard.Result)) == nil
 	}
-	return o.refuseByRooms(now, changes, false, new(shard.Result)) == nil
+	return o.refuseByRooms(now, holder, changes, false, new(shard.Result)) == nil
 }

@@ -77,6 +77,9 @@ type PackageShare struct {
 // IsSpan reports whether a hold is one night of a span. p may be nil.
 func (p *PackageShare) IsSpan() bool { return p != nil && p.Name == "" }
 
+// IsNamed reports whether a hold is one night of a package, which has prices of its own. p may be nil.
+func (p *PackageShare) IsNamed() bool { return p != nil && p.Name != "" }
+
 func (p *PackageShare) list(f *fields.Fields) {
 	f.Text(&p.Name, MaxPackageName)
 	f.U64(&p.Nights)

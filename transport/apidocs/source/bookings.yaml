@@ -982,6 +982,10 @@ paths:
         swap their seats. Single-seat rules and the sale period do not apply. With `event_id`, the tickets are
         [exchanged for another night](#nights-of-a-booking).
 
+        With `through`, the call [extends, shortens or shifts a stay](/docs/reference/spans#changing-a-stay), and `event_id` is its new first
+        night. Only the difference is charged or refunded. The added nights must be on sale, and `seats_unavailable` lists those that are
+        in the way as `event_ids`.
+
         Tickets can take free seats and places of the channel that they are in, or of the one that `channel` names. They then have that
         channel's prices, unless they were imported. One move takes seats of at most one channel. An old seat returns to its own channel, or
         else to general sale. To move to a blocked seat, [allot](/docs/api/events#block-seats) it to a channel first.
@@ -1451,11 +1455,12 @@ components:
       type: object
       additionalProperties: false
       properties:
-        event_id: {$ref: '#/components/schemas/EventID', description: 'The night of the series to [exchange](#nights-of-a-booking) the tickets for.'}
+        event_id: {$ref: '#/components/schemas/EventID', description: 'The night of the series to [exchange](#nights-of-a-booking) the tickets for. With `through`, the new first night of the stay.'}
+        through: {$ref: '#/components/schemas/EventID', description: 'The new last night of a stay, which is [extended, shortened or shifted](/docs/reference/spans#changing-a-stay). `seats`, `areas` and `ticket_types` then apply to the added nights. It cannot be combined with `best` or `event_ids`.'}
         event_ids: {type: array, items: {$ref: '#/components/schemas/EventID'}, minItems: 1, maxItems: 64, description: 'The [nights](#nights-of-a-booking) whose tickets are meant. An exchange takes one.'}
         seats: {type: object, additionalProperties: {type: string}, description: 'Maps each old seat, or a `ticket_id`, to the new seat. Either side can be an area, meaning one place in that area.'}
         ticket_types: {type: object, additionalProperties: {type: string}, description: 'Maps an old seat or a `ticket_id` to the ticket''s new type. An empty string removes the type.'}
-        override: {type: boolean, default: false, description: 'Allows splitting a table that is sold whole, a ticket type outside its dates, taking [promised places](/docs/reference/room-limits#what-respects-a-promise), and an exchange for a night that is over or beyond a limit per holder.'}
+        override: {type: boolean, default: false, description: 'Allows splitting a table that is sold whole, a ticket type outside its dates, taking [promised places](/docs/reference/room-limits#what-respects-a-promise), an exchange for a night that is over or beyond a limit per holder, and adding such nights, or nights that are not on sale, to a stay.'}
         if_revision: {type: string, minLength: 1, description: 'The `revision` that the booking [must have](#conditional-changes).'}
         areas: {type: array, items: {$ref: '#/components/schemas/AreaMove'}, description: 'Moves any number of places from one area to another.'}
         best: {$ref: '#/components/schemas/BestRequest', description: 'Finds the best available seats for the tickets in `best_for`. Its `quantity` must be their number, and it cannot have `ticket_types`.'}

@@ -32,9 +32,9 @@ func (a *API) moveRoutes() []Route {
 	}
 }
 
-// moveInScope also checks the target of an exchange. EventIDs needs no check: it can only select nights of the booking.
+// moveInScope also checks the target of an exchange, and the new ends of a stay. EventIDs needs no check: it can only select nights of the booking.
 func moveInScope(c *Request, r engine.MoveRequest) error {
-	return cmp.Or(scope.Booking(c, r), scope.CheckFilter(c.Caller.Identity, r.EventID))
+	return cmp.Or(scope.Booking(c, r), scope.CheckFilter(c.Caller.Identity, r.EventID), scope.CheckFilter(c.Caller.Identity, r.Through))
 }
 
 // unaudited reads a preview of a change, which is left out of the audit log even if the change would override a rule.
@@ -50,6 +50,7 @@ func readMove(c *Request) engine.MoveRequest {
 	body := c.Body()
 	r := engine.MoveRequest{BookingID: c.Path("booking_id"), IdempotencyKey: c.IdempotencyKey()}
 	r.EventID, r.EventIDs = body.OptionalText("event_id"), readNights(body)
+	r.Through = body.OptionalText("through")
 	r.Seats, r.TicketTypes = readTexts(body, "seats", (*request.Fields).Text), readTexts(body, "ticket_types", (*request.Fields).TextOrEmpty)
 	r.Override = readOverride(c, body.Flag("override", false))
 	r.Areas = request.OptionalObjects(body, "areas", readAreaMove)

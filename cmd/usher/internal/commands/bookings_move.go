@@ -18,7 +18,8 @@ type bookingsMoveCmd struct {
 	BestFor    []string `env:"-" sep:"none" placeholder:"SEAT" help:"A seat, area or ticket of the booking that gets one of the best available seats. Repeatable: they are side by side."`
 	Category   string   `env:"-" placeholder:"NAME" help:"The category of the best seats. Default: any."`
 	Channel    string   `env:"-" placeholder:"NAME" help:"A channel whose seats the tickets may take, at its prices. Default: the one that they are in."`
-	ToNight    string   `env:"-" placeholder:"ID" help:"Exchange the tickets for this event of the series. If none is named, all are exchanged, and keep their seats."`
+	ToNight    string   `env:"-" placeholder:"ID" help:"Exchange the tickets for this event of the series. If none is named, all are exchanged, and keep their seats. With --through, it is the new first night."`
+	Through    string   `env:"-" placeholder:"ID" help:"Extend, shorten or shift a stay, so that this event is its last night. FROM=TO then applies to the added nights."`
 	nightFlag
 	overrideFlag
 	paymentFlags
@@ -36,11 +37,11 @@ func (c *bookingsMoveCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err != nil {
 		return err
 	}
-	if len(seats)+len(types)+len(c.BestFor) == 0 && c.ToNight == "" {
-		return errors.New("nothing to change: give FROM=TO, --best-for or --ticket-type, or else --to-night")
+	if len(seats)+len(types)+len(c.BestFor) == 0 && c.ToNight == "" && c.Through == "" {
+		return errors.New("nothing to change: give FROM=TO, --best-for or --ticket-type, or else --to-night or --through")
 	}
 	body := object{"seats": seats}
-	addGiven(body, object{"override": c.Override, "ticket_types": types, "channel": c.Channel, "event_id": c.ToNight, "event_ids": c.Night})
+	addGiven(body, object{"override": c.Override, "ticket_types": types, "channel": c.Channel, "event_id": c.ToNight, "event_ids": c.Night, "through": c.Through})
 	if len(c.BestFor) > 0 {
 		body["best"], body["best_for"] = bestRequest{Quantity: len(c.BestFor), Category: c.Category}, c.BestFor
 	} else if c.Category != "" {

@@ -65,6 +65,7 @@ type Detail struct {
 	AsSold    []Ticket // the types and amounts of the sale. It is set only if Charges are taxed
 	ForResale []Ticket // the unsold listings. Those of early releases have no counterpart in Tickets
 
+	InSpan         bool // the night was sold in a span, or a change of a stay has added it
 	Cancelled      bool // the night's record was cancelled with the whole booking
 	EventCancelled bool
 }
@@ -126,6 +127,11 @@ func (b *Booking) NightsLeft() (left int) {
 		}
 	}
 	return left
+}
+
+// IsStay reports whether the booking was sold as a span, or has been extended to one. Only the nights that are loaded count.
+func (b *Booking) IsStay() bool {
+	return slices.ContainsFunc(b.Nights, func(n Night) bool { return n.Detail != nil && n.InSpan })
 }
 
 // namesNights reports whether the booking has several nights, and its journal says whose money each record is about.

@@ -62,8 +62,8 @@ type Ticket struct {
 	Voucher string // empty: none
 	Channel string // empty: general sale
 
-	// SoldOn is the index of the night that has sold the ticket, and SoldAs the ticket's index in that night. SoldAs is -1 if an
-	// exchange of an earlier release has not recorded it.
+	// SoldOn is the index of the night that has sold the ticket, and SoldAs the ticket's index in that night. SoldAs is -1 if a
+	// change of a stay has added the ticket, or if an exchange of an earlier release has not recorded it.
 	SoldOn, SoldAs int
 
 	Moved    bool // the ticket has another place or type than it first had on this night

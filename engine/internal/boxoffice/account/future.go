@@ -75,7 +75,7 @@ func (f *future) changeTickets(c *boxoffice.ChangeTickets) {
 
 // changeNights follows boxoffice.ChangeNights.carryOut.
 func (f *future) changeNights(c *boxoffice.ChangeNights) {
-	if len(c.Nights) == 0 || f.Sale().Cancelled {
+	if len(c.Nights) == 0 && c.Stay == nil || f.Sale().Cancelled {
 		return
 	}
 	f.splitNights()
@@ -84,6 +84,10 @@ func (f *future) changeNights(c *boxoffice.ChangeNights) {
 	}
 	if c.To != nil {
 		f.exchange(&c.Nights[0], c.To)
+		return
+	}
+	if c.Stay != nil {
+		f.changeStay(c)
 		return
 	}
 	for _, change := range c.Nights {
@@ -111,11 +115,8 @@ func (f *future) changeNights(c *boxoffice.ChangeNights) {
 
 // exchange follows boxoffice.ChangeNights.exchange.
 func (f *future) exchange(leave *boxoffice.ChangeTickets, to *boxoffice.Arrival) {
-	source, target := f.NightOf(leave.Event), f.NightOf(to.Night.Event)
-	if target < 0 {
-		target = len(f.Nights)
-		f.Nights = append(f.Nights, Night{Event: to.Night.Event, Detail: &Detail{Charges: NoCharges}})
-	}
+	source := f.NightOf(leave.Event)
+	target := f.nightFor(to)
 	sale := f.Sale().Number
 	f.credit(shard.JournalShare, nextPayment, target, to.Night.Payment.Amount, to.Night.Tax)
 	transfer := min(to.Transfer, f.refundableFor(source))
@@ -123,6 +124,39 @@ func (f *future) exchange(leave *boxoffice.ChangeTickets, to *boxoffice.Arrival)
 	f.credit(shard.JournalTransferOut, sale, source, transfer, "")
 	f.credit(shard.JournalTransferIn, sale, target, transfer, to.Tax)
 	f.refund(source, leave.Refund, shard.RefundForExchange)
+}
+
+// changeStay follows boxoffice.ChangeNights.changeStay.
+func (f *future) changeStay(c *boxoffice.ChangeNights) {
+	sale := f.Sale().Number
+	f.Nights[0].PackageFees += c.Stay.Fees
+	for i, change := range c.Nights {
+		if night := f.NightOf(change.Event); change.Action == boxoffice.ActionCancel {
+			f.noteTax(sale, night, change.Tax)
+			f.credit(shard.JournalTransferOut, sale, night, c.Stay.Transfers[i], "")
+			f.refund(night, change.Refund, shard.RefundForExchange)
+		}
+	}
+	for i := range c.Stay.Added {
+		to := &c.Stay.Added[i].Arrival
+		night := f.nightFor(to)
+		f.credit(shard.JournalTransferIn, sale, night, to.Transfer, to.Tax)
+		f.credit(shard.JournalShare, nextPayment, night, to.Night.Payment.Amount, to.Night.Tax)
+	}
+	for _, change := range c.Nights {
+		if night := f.NightOf(change.Event); change.Action == boxoffice.ActionExchange {
+			f.noteTax(sale, night, change.Tax)
+			f.refund(night, change.Refund, shard.RefundForMove)
+		}
+	}
+}
+
+// nightFor follows boxoffice.ChangeNights.recordFor, and returns the index of the night.
+func (f *future) nightFor(to *boxoffice.Arrival) int {
+	if f.NightOf(to.Night.Event) < 0 {
+		f.Nights = append(f.Nights, Night{Event: to.Night.Event, Detail: &Detail{Charges: NoCharges}})
+	}
+	return f.NightOf(to.Night.Event)
 }
 
 // endsNight reports whether a cancellation leaves a night without tickets, valid or for resale.

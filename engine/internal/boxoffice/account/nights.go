@@ -91,6 +91,27 @@ func (b *Booking) refundableFor(night int) int64 {
 	return max(b.balances()[night]-b.Nights[night].PackageFees, 0)
 }
 
+// WorthOf returns what a night gives back for its valid tickets. The night must be loaded.
+func (b *Booking) WorthOf(night int) (amount int64) {
+	for _, t := range b.Nights[night].Valid() {
+		amount += t.Amount
+	}
+	return min(amount, b.refundableFor(night))
+}
+
+// Discounts returns what the voucher has taken off the prices on all nights, which must be loaded. Cancelled tickets count, so that
+// their share is not granted again. Tickets that have made way for other nights do not.
+func (b *Booking) Discounts() (sum int64) {
+	for _, night := range b.Nights {
+		for i := range night.Tickets {
+			if t := &night.Tickets[i]; t.Off > 0 && !t.Departed {
+				sum += t.Discount()
+			}
+		}
+	}
+	return sum
+}
+
 // OwnFees returns the part of a night's refundable money that belongs to none of its tickets: the fees per booking that it was
 // sold with, other than those of a package. The night must be loaded.
 func (b *Booking) OwnFees(night int) int64 {

@@ -18,6 +18,16 @@ func NoteOfMove(c Charges, before, after []Ticket) string {
 	return change.note()
 }
 
+// NoteOfPrices returns the note for new amounts of the night's tickets, which leave the fees per booking as they are.
+func (d *Detail) NoteOfPrices(after []Ticket) string {
+	if !d.Charges.Taxed() {
+		return ""
+	}
+	change := poolOf(after)
+	change.add(poolOf(d.Tickets), -1)
+	return change.note()
+}
+
 // NotesOfPurchase returns the notes for tickets that are paid with a transfer from another night, and with a surcharge. Each of the
 // two has its share of the tickets' tax.
 func NotesOfPurchase(tickets []Ticket, transfer, surcharge int64) (ofTransfer, ofSurcharge string) {

@@ -23,7 +23,7 @@ func loadDetail(v txn.View, n uint32) (*account.Detail, error) {
 	record, terms := v.Inventory().Booking(n), v.Office.PriceTerms(v.No, stored.SoldAs)
 	d := &account.Detail{
 		Charges: account.NoCharges, Voucher: terms.Voucher, Tickets: make([]account.Ticket, len(stored.List)),
-		Cancelled: record.State == inventory.BookingCancelled, EventCancelled: v.Office.IsCancelled(v.No),
+		Cancelled: record.State == inventory.BookingCancelled, EventCancelled: v.Office.IsCancelled(v.No), InSpan: terms.Package.IsSpan(),
 	}
 	prices, err := v.PricesAt(terms.Hold)
 	if err != nil {
@@ -84,7 +84,7 @@ func currencyOfTickets(v txn.View, record *inventory.Booking, tickets boxoffice.
 // chargesOfSale returns the fees and taxes of a sale with these terms. list has the prices of its hold.
 func chargesOfSale(list *catalog.PriceList, terms *boxoffice.PriceTerms) account.Charges {
 	var places []pricing.Place
-	if terms.Package != nil { // its fees per booking follow from all that was sold
+	if terms.Package.IsNamed() { // its fees per booking follow from all that was sold
 		codes := eachPlace(terms.Seats)
 		places = AppendPlaces(nil, list.Chart, codes)
 		assignTypes(places, codes, terms.Types)

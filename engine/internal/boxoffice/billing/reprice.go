@@ -58,7 +58,7 @@ func newPricer(v txn.View, b *account.Booking, night int) (*pricer, error) {
 			p.tickets[i].Charges = p.charges
 		}
 	}
-	p.inPackage = TermsOfSale(v.At(b.Nights[0].Event), b.Nights[0].Record).Package != nil
+	p.inPackage = TermsOfSale(v.At(b.Nights[0].Event), b.Nights[0].Record).Package.IsNamed()
 	p.findChannels()
 	return p, nil
 }
@@ -149,7 +149,7 @@ func (p *pricer) hasSold(t *account.Ticket) bool { return t.SoldOn == p.night &&
 // old ticket. If not, the ticket keeps the price that it was bought at. It also keeps that price if it leaves the channel of its
 // sale for a place with the same general price.
 func (p *pricer) newPrice(old, changed *account.Ticket, channels ticketChannels) (price int64, differs bool) {
-	if p.terms.Package != nil && !old.Arrived() {
+	if p.terms.Package.IsNamed() && !old.Arrived() {
 		return p.newShare(old, changed)
 	}
 	price = p.priceOf(changed, channels.after)
@@ -258,6 +258,16 @@ func (p *pricer) voucherLeft(night int, tickets []int) pricing.Voucher {
 		return voucher
 	}
 	total := voucher.Amount.Amount
+	if p.booking.IsStay() { // all nights share the amount
+		left := total - p.booking.Discounts()
+		for _, i := range tickets {
+			left += p.booking.Nights[night].Tickets[i].Discount()
+		}
+		for _, more := range p.granted {
+			left -= more
+		}
+		return pricing.Voucher{Amount: &pricing.Money{Amount: max(left, 0)}}
+	}
 	if p.terms.Package != nil { // the other nights have the rest
 		total = p.charges.PackageDiscount()
 	}

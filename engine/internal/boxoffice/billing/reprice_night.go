@@ -152,7 +152,12 @@ func (p *pricer) passOnTerms(index int, t *account.Ticket, target *pricer, newIn
 			t.Charges = account.Charges{List: target.charges.WithFees(fees)}
 		}
 	}
+	addOrigin(arrival, origin, boxoffice.Descent{Index: newIndex, Sold: uint32(was.SoldAs + 1)})
+	return nil
+}
 
+// addOrigin records the sale of one new ticket. Tickets with the same terms share an element of the arrival's Origins.
+func addOrigin(arrival *boxoffice.Arrival, origin boxoffice.Origin, ticket boxoffice.Descent) {
 	at := slices.IndexFunc(arrival.Origins, func(o boxoffice.Origin) bool {
 		return o.Night == origin.Night && o.Voucher == origin.Voucher && o.Channel == origin.Channel && o.Fees == origin.Fees
 	})
@@ -160,8 +165,7 @@ func (p *pricer) passOnTerms(index int, t *account.Ticket, target *pricer, newIn
 		at = len(arrival.Origins)
 		arrival.Origins = append(arrival.Origins, origin)
 	}
-	arrival.Origins[at].Tickets = append(arrival.Origins[at].Tickets, boxoffice.Descent{Index: newIndex, Sold: uint32(was.SoldAs + 1)})
-	return nil
+	arrival.Origins[at].Tickets = append(arrival.Origins[at].Tickets, ticket)
 }
 
 // withOwnTaxes gives fees of another night the taxes that they have on this one: those of its fee with the same name, and none if
@@ -235,7 +239,7 @@ func (p *pricer) priceJourneys(journeys []journey) error {
 		// Without an origin, a ticket keeps the part of a fixed amount that it has, and a package's voucher is folded into its price.
 		voucher := VoucherOf(sale.charges.Settings, &sale.terms.HoldTerms).Voucher
 		lacksOrigin := sold.SoldAs < 0
-		keepsDiscount := voucher.Amount != nil && (lacksOrigin || j.unrecorded) || sale.terms.Package != nil && lacksOrigin
+		keepsDiscount := voucher.Amount != nil && (lacksOrigin || j.unrecorded) || sale.terms.Package.IsNamed() && lacksOrigin
 		switch {
 		case sold.Voucher == "" || sale.foreign || keepsDiscount || isEqualPlace && voucher.Amount == nil:
 			j.to.SetPrice(j.full, min(j.discountSold, j.full))
@@ -265,9 +269,9 @@ func (p *pricer) singlePriceOf(t *account.Ticket) int64 {
 // price in the ticket's own place, where a single ticket now costs single.
 func (p *pricer) fullPriceElsewhere(paid, single, today int64) int64 {
 	switch {
-	case p.terms.Package != nil && paid < single: // a percentage, since a fixed saving could make a cheaper night free
+	case p.terms.Package.IsNamed() && paid < single: // a percentage, since a fixed saving could make a cheaper night free
 		return decimal.Round(today, paid, single, payment.Step(p.Prices.Currency))
-	case p.terms.Package != nil || p.foreign:
+	case p.terms.Package.IsNamed() || p.foreign:
 		return max(paid+today-single, 0)
 	}
 	return today

@@ -53,6 +53,7 @@ type Change struct {
 	To      *catalog.Event    // the night of the new seats; nil: that of the old ones
 	Best    *seating.Best     // the new seats of the tickets in BestFor
 	BestFor []string
+	Stay    *Stay // the new ends of a span. Seats, Areas and Types are then about the nights that it gains
 	// Channel is the name of a channel whose seats the tickets may take. With OwnChannels they may also take those of the channels that
 	// they are in.
 	Channel     string
@@ -120,10 +121,13 @@ type planner struct {
 // ErrWholeBooking means that a cancellation names the only event of its booking, which has no series.
 var ErrWholeBooking = errors.New("usher: the whole booking is meant")
 
-// PlanChange works out a change. Except for a reissue, v must be from txn.WithNights. The errors are those that the log would give,
+// PlanChange works out a change. Except for a reissue, v must be from Change.WithNights. The errors are those that the log would give,
 // *engine.InvalidError, *pricing.Missing, and ErrWholeBooking.
 func PlanChange(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error) {
 	r.Night = v.Event
+	if r.Stay != nil {
+		return planStay(v, r, key)
+	}
 	if r.Action != boxoffice.ActionReissue && v.Seats().BookingIsShown(v.No, r.Booking) {
 		extent := billing.ExtentOf(v, r.Booking)
 		isAboutNights := r.cancelsNights() || r.To != nil && r.To.No != v.No

@@ -29,15 +29,14 @@ func (r *Change) planArrival(cmd *boxoffice.ChangeNights, s selected, nights []N
 	switch {
 	case err != nil:
 		return err
-	case to.Settings.VenueID != s.Settings.VenueID && guests.IsHolder(string(s.Inventory().BookingHolder(s.Booking))):
-		return input.Invalid("event_id", "is at another venue, where this guest could not open the tickets. Cancel the booking and book again")
 	case s.Office.Cancellation(s.No).Refund: // without refunds, another night is what buyers are offered
 		return boxoffice.ErrEventCancelled
 	case s.Inventory().Booking(s.Booking).State != inventory.BookingBooked:
 		return boxoffice.ErrBookingCancelled
 	}
-	if r.Night = to.Event; s.Office.IsCancelled(to.No) {
-		return boxoffice.ErrEventCancelled
+	r.Night = to.Event
+	if err := checkOtherNight(s.Night, to); err != nil {
+		return err
 	}
 	if isOver(to.View) && !r.overrides() {
 		return input.Invalid("event_id", "%s is over, so its tickets admit nobody. Check the date, or use override", to.ID)
@@ -65,21 +64,39 @@ func (r *Change) planArrival(cmd *boxoffice.ChangeNights, s selected, nights []N
 		return err
 	}
 	_, take := boxoffice.TicketDifference(target.tickets.List, after)
-	left := make(map[uint32]uint32) // by place: how many tickets get theirs from the channel
-	for _, code := range source.openChannel(&arrive, old.Seats(), take) {
-		left[boxoffice.TicketPlace(code)] = inventory.People([]uint32{code})
-	}
-	channels := make([]string, len(old))
-	for i, c := range arrive.Changes {
-		if left[c.Seat] > 0 {
-			channels[i], left[c.Seat] = arrive.Channel, left[c.Seat]-1
-		}
-	}
+	channels := source.channelsOfArrivals(&arrive, old.Seats(), take)
 	cmd.To = &boxoffice.Arrival{Night: arrive}
 	err = billing.PriceExchange(to.View, r.booking, billing.Exchange{Leave: &leave, Arrival: cmd.To, Channels: channels, WithOrigins: r.Version18})
 	cmd.Nights = append(cmd.Nights, leave)
 	cmd.Payment.Amount = cmd.To.Night.Payment.Amount
 	return err
+}
+
+// checkOtherNight rejects a night for which the booking of from can have no tickets.
+func checkOtherNight(from, to Night) error {
+	switch {
+	case to.Settings.VenueID != from.Settings.VenueID && guests.IsHolder(string(from.Inventory().BookingHolder(from.Booking))):
+		return input.Invalid("event_id", "is at another venue, where this guest could not open the tickets. Cancel the booking and book again")
+	case to.Office.IsCancelled(to.No):
+		return boxoffice.ErrEventCancelled
+	}
+	return nil
+}
+
+// channelsOfArrivals is openChannel for new tickets on another night. It returns the channel that each of them takes its place from.
+func (p *planner) channelsOfArrivals(arrive *boxoffice.ChangeTickets, old, take []uint32) []string {
+	left := make(map[uint32]uint32) // by place: how many tickets get theirs from the channel
+	for _, code := range p.openChannel(arrive, old, take) {
+		left[boxoffice.TicketPlace(code)] = inventory.People([]uint32{code})
+	}
+	channels := make([]string, len(arrive.Changes))
+	for i, c := range arrive.Changes {
+		if left[c.Seat] > 0 {
+			channels[i] = arrive.Channel
+			left[c.Seat]--
+		}
+	}
+	return channels
 }
 
 // isOver reports whether both the day and the sale of an event have ended. An event whose sale has no end is never over.
@@ -103,7 +120,7 @@ func (r *Change) lateExchange(v txn.View) []chart.Problem {
 }
 
 // departures returns the tickets that go to another night, with their places and types there. If the request gives no ticket a
-// place, all of them go. One without a new place gets that with the same id.
+// place, or changes a stay, all of them go. One without a new place gets that with the same id.
 func (c *candidates) departures() (changes []boxoffice.TicketChange, _ error) {
 	if max(len(c.Change.Seats), len(c.Areas), len(c.Types)) > seating.MaxSeatsPerHold {
 		return nil, input.Invalid("seats", "must name at most %d seats and places", seating.MaxSeatsPerHold)
@@ -116,7 +133,7 @@ func (c *candidates) departures() (changes []boxoffice.TicketChange, _ error) {
 		return nil, err
 	}
 	placed := maps.Clone(x)
-	for i := 0; len(placed) == 0 && i < len(c.list); i++ {
+	for i := 0; (len(placed) == 0 || c.Stay != nil) && i < len(c.list); i++ {
 		x.of(&c.list[i])
 	}
 	if err := c.changeTypes(x); err != nil {

@@ -197,14 +197,23 @@ func planNights(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error
 	if r.Action == boxoffice.ActionExchange && r.Version18 {
 		cmd.Revisions = r.revisionsOfVoucherNights(v)
 	}
+	if r.Action == boxoffice.ActionExchange && r.booking.IsStay() && r.booking.Sale().Voucher != "" { // all nights may share its amount
+		cmd.Revision = v.Office.RevisionOfNights(v.No, r.Booking)
+	}
+	r.setPayment(plan, cmp.Or(r.Night.Prices.Currency, r.booking.Currency(), v.Prices.Currency))
+	return plan, nil
+}
+
+// setPayment completes the payment of a plan with Nights, whose amount is known.
+func (r *Change) setPayment(plan *PlannedChange, currency string) {
+	cmd := plan.Nights
 	if due := cmd.Payment.Amount; due > 0 {
 		cmd.Payment = r.Payment
 		cmd.Payment.Amount = due
 		cmd.Payment.TTL = int64(r.Night.Settings.HoldSeconds) * 1000
 	}
-	copy(cmd.Payment.Currency[:], cmp.Or(r.Night.Prices.Currency, r.booking.Currency(), v.Prices.Currency))
-	plan.ChangeTickets = boxoffice.ChangeTickets{Event: v.No, Booking: r.Booking, Action: r.Action, Payment: cmd.Payment}
-	return plan, nil
+	copy(cmd.Payment.Currency[:], currency)
+	plan.ChangeTickets = boxoffice.ChangeTickets{Event: cmd.Event, Booking: r.Booking, Action: r.Action, Payment: cmd.Payment}
 }
 
 // planNight adds a change within one night to the command.

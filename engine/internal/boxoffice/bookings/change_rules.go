@@ -78,7 +78,7 @@ func tableOf(x *chart.Index, seat uint32) string { return x.Section(seat) + " " 
 // Warnings lists the rules that a booking breaks after a change by staff, whom those rules did not stop.
 // v must be from txn.WithNights.
 func Warnings(v txn.View, r *Change) (all []chart.Problem, _ error) {
-	all = r.lateExchange(v)
+	all = append(r.lateExchange(v), r.offSaleWarnings(v)...)
 	for _, n := range NightsOf(v, r.Booking) {
 		one := *r
 		one.Booking = n.Booking

@@ -84,16 +84,17 @@ func LongOver(v txn.View) bool {
 // Night has the tickets of a package's booking on one of its nights. It is valid as long as its view.
 type Night struct {
 	List   boxoffice.TicketList
-	Places []int // for each boxoffice.Pass.Place, the index in List
+	Places []int // for each boxoffice.Pass.Place, the index in List; -1: the night has no ticket for that pass
 
 	v       txn.View
 	booking uint32
 }
 
-// NightOf reads a booking's record. The result has no places unless the record was sold in a package.
+// NightOf reads a booking's record. The result has no places unless the record was sold in a package or a span, or was added to a span.
 func NightOf(v txn.View, booking uint32) (Night, error) {
 	terms := saleTerms(v, booking)
-	if terms.Package == nil {
+	added := v.Office.OnPasses(v.No, booking)
+	if terms.Package == nil && len(added) == 0 {
 		return Night{}, nil
 	}
 	all, err := billing.Tickets(v, booking)
@@ -122,7 +123,41 @@ func NightOf(v txn.View, booking uint32) (Night, error) {
 		b, nthB := soldAs(j)
 		return cmp.Or(strings.Compare(a, b), cmp.Compare(nthA, nthB))
 	})
+
+	// A change of the stay may have given the passes new tickets.
+	for place, ticket := range added {
+		if place == len(n.Places) {
+			n.Places = append(n.Places, -1)
+		}
+		if ticket != 0 {
+			n.Places[place] = int(ticket) - 1
+		}
+	}
 	return n, nil
+}
+
+// Tickets yields each boxoffice.Pass.Place that has a ticket on the night, with that ticket.
+func (n *Night) Tickets(yield func(place int, t *boxoffice.Ticket) bool) {
+	for place, i := range n.Places {
+		if i >= 0 && !yield(place, &n.List[i]) {
+			return
+		}
+	}
+}
+
+// PlaceOf returns the boxoffice.Pass.Place of the ticket with an index; -1: it is on no pass.
+func (n *Night) PlaceOf(index int) int { return slices.Index(n.Places, index) }
+
+// Issue returns the newest issue of the passes that the night's tickets know of.
+func (n *Night) Issue() (issue uint32) {
+	for _, t := range n.Tickets {
+		for _, known := range [...]uint32{t.Revoked, t.Reissue} {
+			if boxoffice.IsPassIssue(known) {
+				issue = max(issue, known)
+			}
+		}
+	}
+	return issue
 }
 
 // Ticket returns the ticket of a pass's place.
@@ -173,8 +208,8 @@ func (n *Night) Passes(yield func(id string, p boxoffice.Pass) bool) {
 	first := orderRecordOf(n.v, n.booking)
 	e := n.v.Seats().Event(first.Event)
 	ciphers, _ := publicid.NewCiphers(e.Secret(), e.Eras()) // the keys have a valid size
-	for place, i := range n.Places {
-		for _, issue := range slices.Compact([]uint32{n.List[i].Reissue, n.List[i].Revoked}) {
+	for place, t := range n.Tickets {
+		for _, issue := range slices.Compact([]uint32{t.Reissue, t.Revoked}) {
 			p := boxoffice.Pass{Place: place, Issue: issue}
 			if boxoffice.IsPassIssue(issue) && !yield(ciphers.Pass(n.v.Group, first.Event, first.Booking, p.Code()), p) {
 				return
@@ -200,7 +235,7 @@ func ResolvePass(v txn.View, pass boxoffice.TicketRef) (t boxoffice.TicketRef, r
 	}
 	n, err := NightOf(v, booking)
 	p := boxoffice.PassWith(pass.Code)
-	if p.Place >= len(n.Places) {
+	if p.Place >= len(n.Places) || n.Places[p.Place] < 0 {
 		return t, "", cmp.Or(err, errOtherNight)
 	}
 	if refusal = n.Refusal(p); refusal == "" && p.Issue > n.Ticket(p).Reissue && v.Inventory().WasRestored() && !LongOver(v) {
@@ -241,7 +276,7 @@ func nightOfDay(ctx context.Context, first *catalog.Event, pass boxoffice.Ticket
 		if err == nil && isDayOf(ref, at) {
 			err = txn.Read(ctx, ref, func(v txn.View) error {
 				booking, err := recordOfPass(v, pass)
-				included = booking != 0 && saleTerms(v, booking).Package != nil
+				included = booking != 0 && (saleTerms(v, booking).Package != nil || len(v.Office.OnPasses(v.No, booking)) > 0)
 				return err
 			})
 		}

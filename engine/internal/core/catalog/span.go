@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/core/input"
@@ -100,7 +101,7 @@ func checkEnds(first, last *Event) error {
 		return input.Invalid("through", "needs events of a series, and %s is in none", first.ID)
 	case !first.SameSeries(last):
 		return input.Invalid("through", "%s is not in one series with %s", last.ID, first.ID)
-	case last.timeKey()+last.ID < first.timeKey()+first.ID:
+	case ByTime(last, first) < 0:
 		return input.Invalid("through", "%s is before %s", last.ID, first.ID)
 	}
 	return nil
@@ -137,6 +138,9 @@ func (c *Catalog) listSpan(first, last *Event, caughtUp bool) (span []*Listing, 
 func (ref *Event) timeKey() string {
 	return ref.Settings.EventDate + "!" + ref.Settings.ShowTime + "!"
 }
+
+// ByTime compares two events as a series orders them.
+func ByTime(a, b *Event) int { return strings.Compare(a.timeKey()+a.ID, b.timeKey()+b.ID) }
 
 // SpanOf returns the span with exactly these events of one series. There must be at least one.
 func SpanOf(nights []*Event) *Package { return newPackage("", 0, nights) }

@@ -10,6 +10,14 @@ import (
 // WithNights is Local with a view that also has the other events of a booking, if they are all in its group, and the event also,
 // which may be nil. So fn sees all of them at one moment: see View.At.
 func WithNights(ctx context.Context, ref *catalog.Event, booking uint32, also *catalog.Event, fn func(View) error) error {
+	if also == nil {
+		return WithNightsAnd(ctx, ref, booking, nil, fn)
+	}
+	return WithNightsAnd(ctx, ref, booking, []*catalog.Event{also}, fn)
+}
+
+// WithNightsAnd is WithNights with any number of further events of the group.
+func WithNightsAnd(ctx context.Context, ref *catalog.Event, booking uint32, also []*catalog.Event, fn func(View) error) error {
 	others := make(map[uint32]*catalog.Event)
 	var pins []func()
 	defer func() {
@@ -31,8 +39,8 @@ func WithNights(ctx context.Context, ref *catalog.Event, booking uint32, also *c
 					need(p.Event)
 				}
 			}
-			if also != nil {
-				need(also.No)
+			for _, event := range also {
+				need(event.No)
 			}
 			if len(missing) > 0 {
 				return nil

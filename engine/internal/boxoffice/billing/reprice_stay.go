@@ -1,0 +1,230 @@
+package billing
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/boxoffice/account"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/shard/boxoffice"
+)
+
+// This file prices a change of a stay. An added night costs what it does today, less the voucher of the sale. A dropped night gives
+// back what its tickets have cost. The fees per booking do not change, and a voucher for a fixed amount counts once for all nights.
+
+// StayChange is a change of a stay without its money.
+type StayChange struct {
+	// Command has the dropped nights, and the places and types on the added nights.
+	Command  *boxoffice.ChangeNights
+	Channels [][]string                // by added night and by ticket: the channel that the ticket takes its place from
+	Sold     [][]string                // likewise: the channel of the sale
+	Kept     []boxoffice.ChangeTickets // for each night that stays, a command that changes nothing yet
+}
+
+// stayPricer has what the steps of PriceStay share.
+type stayPricer struct {
+	StayChange
+	first   *pricer // of the night that has the booking's voucher
+	voucher pricing.CodedVoucher
+	added   [][]account.Ticket // by added night
+}
+
+// PriceStay completes the command that changes a stay, and returns the currency of its amounts. v is from txn.WithNights.
+func PriceStay(v txn.View, b *account.Booking, x StayChange) (currency string, err error) {
+	s := stayPricer{StayChange: x}
+	if s.first, err = newPricer(v, b, 0); err != nil {
+		return "", err
+	}
+	s.voucher = VoucherOf(b.Nights[0].Charges.Settings, &s.first.terms.HoldTerms)
+
+	currency = b.Currency()
+	for i := range x.Command.Stay.Added {
+		to := v.At(x.Command.Stay.Added[i].Night.Event)
+		currency = cmp.Or(currency, to.Prices.Currency)
+		if to.Prices.Currency != "" && to.Prices.Currency != currency {
+			return "", input.Invalid("through", "%s costs %s, and the stay is paid in %s", to.ID, to.Prices.Currency, currency)
+		}
+		if err := s.priceAdded(i, to); err != nil {
+			return "", err
+		}
+	}
+
+	if s.voucher.Amount == nil {
+		for _, tickets := range s.added {
+			s.deduct(s.voucher.Voucher, tickets)
+		}
+	} else {
+		left := s.spread(s.voucherLeft(), s.added)
+		s.discountKept(left)
+	}
+	s.settle()
+	if b.Nights[0].PackageFees == 0 {
+		x.Command.Stay.Fees = b.OwnFees(0)
+	}
+	return currency, nil
+}
+
+// priceAdded gives the tickets of the added night with an index today's prices and fees, without a discount, and records their sale.
+func (s *stayPricer) priceAdded(index int, to txn.View) error {
+	arrival := &s.Command.Stay.Added[index].Arrival
+	arrival.Counter = s.first.terms.Counter
+	target, err := s.first.pricerOfTarget(to)
+	if err != nil {
+		return err
+	}
+
+	// A night that the booking has had before still has the fees of that time.
+	charges := target.charges
+	origin := boxoffice.Origin{Night: s.nightOfVoucher(index), Voucher: s.voucher.Code}
+	fees := target.withOwnTaxes(to.Prices.For(&boxoffice.HoldTerms{Counter: arrival.Counter}).TicketFees())
+	if note := feesNote(fees); note != feesNote(charges.TicketFees()) && !target.foreign {
+		origin.Fees = note
+		charges = account.Charges{List: charges.WithFees(fees)}
+	}
+
+	tickets := make([]account.Ticket, len(arrival.Night.Changes))
+	for i, change := range arrival.Night.Changes {
+		if err := target.checkNewType(change.Type); err != nil {
+			return err
+		}
+		t := &tickets[i]
+		*t = account.Ticket{Ticket: boxoffice.Ticket{Seat: change.Seat, Type: change.Type}, Charges: charges}
+		t.SetPrice(target.priceOf(t, s.Channels[index][i]), 0)
+
+		origin.Channel = cmp.Or(s.Channels[index][i], s.Sold[index][i])
+		addOrigin(arrival, origin, boxoffice.Descent{Index: uint32(len(target.tickets) + i)})
+	}
+	s.added = append(s.added, tickets)
+	return nil
+}
+
+// nightOfVoucher returns the sold night on which the tickets of the added night with an index count as uses of the voucher. They take
+// the place of a dropped night's tickets if there is one, so that a shift frees no uses.
+func (s *stayPricer) nightOfVoucher(index int) uint8 {
+	dropped := s.Command.Nights
+	if index >= len(dropped) || len(dropped[index].Changes) == 0 {
+		return 0
+	}
+	b := s.first.booking
+	return uint8(b.Nights[b.NightOf(dropped[index].Event)].Tickets[dropped[index].Changes[0].Index].SoldOn)
+}
+
+// voucherLeft returns how much of the voucher's fixed amount no ticket uses once the nights are dropped.
+func (s *stayPricer) voucherLeft() int64 {
+	b := s.first.booking
+	left := s.voucher.Amount.Amount - b.Discounts()
+	for _, dropped := range s.Command.Nights {
+		for _, t := range b.Nights[b.NightOf(dropped.Event)].Valid() {
+			left += t.Discount()
+		}
+	}
+	return max(left, 0)
+}
+
+// spread divides a discount among the valid tickets of some nights as the sale of a span does. It returns what they cannot take.
+func (s *stayPricer) spread(discount int64, nights [][]account.Ticket) (left int64) {
+	sums := make([]int64, len(nights))
+	for night, tickets := range nights {
+		for _, t := range (&account.Detail{Tickets: tickets}).Valid() {
+			sums[night] += t.Price()
+		}
+	}
+	left = discount
+	discounted := slices.Clone(sums)
+	s.first.charges.Deduct(&pricing.Voucher{Amount: &pricing.Money{Amount: discount}}, discounted)
+	for night, tickets := range nights {
+		share := sums[night] - discounted[night]
+		s.deduct(pricing.Voucher{Amount: &pricing.Money{Amount: share}}, tickets)
+		left -= share
+	}
+	return max(left, 0)
+}
+
+// deduct takes a voucher off the prices of one night's valid tickets, on top of the discounts that they have.
+func (s *stayPricer) deduct(voucher pricing.Voucher, tickets []account.Ticket) {
+	valid := (&account.Detail{Tickets: tickets}).Valid()
+	prices := make([]int64, len(valid))
+	for i, t := range valid {
+		prices[i] = t.Price()
+	}
+	s.first.charges.Deduct(&voucher, prices)
+	for i, t := range valid {
+		if full := t.FullPrice(); prices[i] != t.Price() {
+			t.SetPrice(full, full-prices[i])
+		}
+	}
+}
+
+// discountKept gives a discount to the nights that stay, and adds the commands that refund it.
+func (s *stayPricer) discountKept(discount int64) {
+	b := s.first.booking
+	after := make([][]account.Ticket, len(s.Kept))
+	for i, cmd := range s.Kept {
+		after[i] = slices.Clone(b.Nights[b.NightOf(cmd.Event)].Tickets)
+	}
+	s.spread(discount, after)
+	for i, cmd := range s.Kept {
+		index := b.NightOf(cmd.Event)
+		night := &b.Nights[index]
+		cmd.Changes = boxoffice.ChangedTickets(storedForm(night.Tickets), storedForm(after[i]), nil)
+		if len(cmd.Changes) == 0 {
+			continue
+		}
+		for _, change := range cmd.Changes {
+			cmd.Refund += night.Tickets[change.Index].Amount - change.Amount
+		}
+		cmd.Refund = min(cmd.Refund, b.WorthOf(index))
+		cmd.Tax = night.NoteOfPrices(after[i])
+		s.Command.Nights = append(s.Command.Nights, cmd)
+	}
+}
+
+// settle lets the dropped nights pay for the added nights as far as their money reaches. The rest is charged or refunded.
+func (s *stayPricer) settle() {
+	b, cmd := s.first.booking, s.Command
+	var pool int64
+	for _, dropped := range cmd.Nights {
+		if dropped.Action == boxoffice.ActionCancel {
+			pool += b.WorthOf(b.NightOf(dropped.Event))
+		}
+	}
+
+	var transferred int64
+	for i, tickets := range s.added {
+		arrival := &cmd.Stay.Added[i].Arrival
+		var costs int64
+		for j := range tickets {
+			arrival.Night.Changes[j].Amount = tickets[j].Amount
+			arrival.Night.Changes[j].Off = tickets[j].Off
+			costs += tickets[j].Amount
+		}
+		arrival.Transfer = min(costs, pool-transferred)
+		arrival.Night.Payment.Amount = costs - arrival.Transfer
+		if tickets[0].Charges.Taxed() {
+			arrival.Tax, arrival.Night.Tax = account.NotesOfPurchase(tickets, arrival.Transfer, arrival.Night.Payment.Amount)
+		}
+		transferred += arrival.Transfer
+		cmd.Payment.Amount += arrival.Night.Payment.Amount
+	}
+
+	cmd.Stay.Transfers = make([]int64, len(cmd.Nights))
+	for i := range cmd.Nights {
+		dropped := &cmd.Nights[i]
+		if dropped.Action != boxoffice.ActionCancel {
+			continue
+		}
+		index := b.NightOf(dropped.Event)
+		worth := b.WorthOf(index)
+		cmd.Stay.Transfers[i] = min(worth, transferred)
+		dropped.Refund = worth - cmd.Stay.Transfers[i]
+		transferred -= cmd.Stay.Transfers[i]
+
+		var tickets []account.Ticket
+		for _, change := range dropped.Changes {
+			tickets = append(tickets, b.Nights[index].Tickets[change.Index])
+		}
+		dropped.Tax = b.Nights[index].NoteOfEnd(tickets)
+	}
+}

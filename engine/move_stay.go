@@ -1,0 +1,53 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/boxoffice/bookings"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// This file has the steps of a move that differ if it changes the nights of a stay.
+
+// checkStayRequest rejects a request with Through that no booking could accept.
+func (e *instance) checkStayRequest(ctx context.Context, r *MoveRequest) error {
+	switch {
+	case buyerOf(identityFrom(ctx)) != "": // a buyer would get past waiting rooms and the refund policy
+		return fmt.Errorf("%w: only staff can change the nights of a stay", ErrForbidden)
+	case len(r.EventIDs) > 0:
+		return input.Invalid("event_ids", "cannot be combined with through, which is about all nights")
+	case r.Best != nil || len(r.BestFor) > 0:
+		return input.Invalid("best", "cannot be combined with through. Get a quote for the new nights, and name its seats")
+	}
+	return e.replicas.AwaitVersion(ctx, shard.SpansVersion, "changes of stays")
+}
+
+// nameAddedNightsInTheWay turns the refusal of a stay's new places into a *SpanUnavailableError. It returns any other error unchanged.
+func (e *instance) nameAddedNightsInTheWay(ctx context.Context, ref *catalog.Event, r *bookings.Change, err error) error {
+	taken, isRefusal := errors.AsType[*SeatsUnavailableError](err)
+	if !isRefusal || r.Stay == nil {
+		return err
+	}
+
+	// The refusal stands whatever this replica finds, so an error here only leaves the list shorter.
+	refusal := &SpanUnavailableError{EventIDs: []string{taken.EventID}, Cause: taken}
+	_ = e.replicas.AwaitWrites(ctx, ref.Group)
+	_ = r.WithNights(ctx, ref, func(v txn.View) error {
+		plan, err := bookings.PlanChange(v, r, inventory.Key{})
+		if err != nil {
+			return err
+		}
+		if ids := plan.NightsInTheWay(v); slices.Contains(ids, taken.EventID) {
+			refusal.EventIDs = ids
+		}
+		return nil
+	})
+	return refusal
+}

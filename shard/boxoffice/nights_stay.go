@@ -1,0 +1,236 @@
+package boxoffice
+
+import (
+	"slices"
+
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/seating"
+)
+
+// A change of a stay is an exchange with any number of nights on each side. The nights that it drops put their money into one pool,
+// from which the nights that it adds take theirs. A surcharge pays what the pool lacks, and what the pool does not need is refunded.
+
+// Stay is the part of a ChangeNights that extends, shortens or shifts a span. It needs shard.SpansVersion.
+//
+// ChangeNights.Nights then has an ActionCancel with all valid tickets for each night that is dropped. It has an ActionExchange for each
+// night that stays and takes over a part of a voucher.
+type Stay struct {
+	Added     []AddedNight
+	Transfers []int64 // for each of ChangeNights.Nights: how much of its money pays for added nights
+	Fees      int64   // the first night's fees per booking, if they are not shard.Split.Fees yet
+	Issue     uint32  // of the booking's passes
+}
+
+// AddedNight is a night that a stay gains.
+type AddedNight struct {
+	Arrival
+	Model  uint8   // the index of the booking's night whose tickets the new tickets are modelled on
+	Copies []Model // one for each new ticket
+}
+
+// Model says what a new ticket has in common with a ticket of AddedNight.Model.
+type Model struct {
+	Key  uint32 // of that ticket, whose name the new ticket gets
+	Pass uint32 // 1 + the Pass.Place that stands for the new ticket; 0: no pass does
+}
+
+func (s *Stay) list(f *fields.Fields) {
+	fields.List(f, &s.Added, shard.MaxItems, func(f *fields.Fields, a *AddedNight) {
+		a.Arrival.list(f)
+		fields.Enum(f, &a.Model, shard.MaxItems)
+		fields.List(f, &a.Copies, seating.MaxSeatsPerHold, func(f *fields.Fields, m *Model) {
+			f.U32(&m.Key)
+			f.U32(&m.Pass)
+		})
+	})
+	fields.List(f, &s.Transfers, shard.MaxItems, (*fields.Fields).I64)
+	f.I64(&s.Fees)
+	f.U32(&s.Issue)
+}
+
+// RevisionOfNights returns a number above 0 that grows whenever a ticket of a booking changes, or a night ends. The booking must be
+// all in this group. Read-only.
+func (o *Office) RevisionOfNights(event, booking uint32) uint32 {
+	nights := o.seats.BundleOf(event, booking).Parts
+	if len(nights) == 0 {
+		nights = []shard.Part{{Event: event, Booking: booking}}
+	}
+	revision := uint32(1)
+	for _, night := range nights {
+		revision += 2 * o.Tickets(night.Event, night.Booking).Revision // a night that has tickets again still makes the sum grow
+		if night.End != 0 {
+			revision++
+		}
+	}
+	return revision
+}
+
+// refuseStay returns why a stay cannot change, or nil. The elements of Nights have passed their own checks.
+func (c *ChangeNights) refuseStay(o *Office, now int64, out *shard.Result) error {
+	out.Event = c.Event
+	if o.seats.Event(c.Event).Booking(c.Booking).State != inventory.BookingBooked {
+		return ErrBookingCancelled
+	}
+	if !c.stayIsWellFormed() {
+		return inventory.ErrBadRequest
+	}
+	if c.Stay.Fees > o.seats.RefundableFor(c.Event, c.Booking) {
+		return shard.ErrRefundTooHigh
+	}
+	for i := range c.Nights {
+		night := &c.Nights[i]
+		if night.Action != ActionCancel {
+			continue
+		}
+		out.Event = night.Event
+		if err := night.refuseToLeave(o, out); err != nil {
+			return err
+		}
+		if c.Stay.Transfers[i] > o.seats.RefundableFor(night.Event, night.Booking)-night.Refund {
+			return shard.ErrRefundTooHigh
+		}
+		if len(night.before(o).List.End(night.Changes).Valid()) > 0 || o.Resells(night.Event, night.Booking) {
+			return ErrBookingChanged
+		}
+	}
+	for i := range c.Stay.Added {
+		added := &c.Stay.Added[i]
+		out.Event = added.Night.Event
+		if err := added.refuseByDates(o, now); err != nil {
+			return err
+		}
+		if err := added.refuse(o, now, c, out); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// stayIsWellFormed reports whether the lists of Stay fit together, and whether the added nights get what the dropped nights give.
+func (c *ChangeNights) stayIsWellFormed() bool {
+	s := c.Stay
+	if c.To != nil || len(s.Transfers) != len(c.Nights) || s.Fees < 0 || s.Issue >= maxIssue || !IsPassIssue(s.Issue) {
+		return false
+	}
+	var pool int64
+	for i, transfer := range s.Transfers {
+		night := &c.Nights[i]
+		isDropped := night.Action == ActionCancel
+		isRepriced := night.Action == ActionExchange && transfer == 0
+		if transfer < 0 || night.Keep != 0 || night.Payment.Amount != 0 || !isDropped && !isRepriced {
+			return false
+		}
+		pool += transfer
+	}
+	for i := range s.Added {
+		added := &s.Added[i]
+		hasUnknownPass := slices.ContainsFunc(added.Copies, func(m Model) bool { return m.Pass > seating.MaxSeatsPerHold })
+		if len(added.Copies) != len(added.Night.Changes) || hasUnknownPass || added.Transfer > pool {
+			return false
+		}
+		pool -= added.Transfer
+	}
+	return pool == 0
+}
+
+// refuseByDates rejects a night that is not on sale. Unlike an exchange, a longer stay sells something.
+func (a *AddedNight) refuseByDates(o *Office, now int64) error {
+	switch e := o.seats.Event(a.Night.Event); {
+	case a.Night.Override, o.IsCancelled(a.Night.Event): // a cancellation has an error of its own
+	case now < e.OnsaleAt():
+		return inventory.ErrNotOnSale
+	case e.SaleOver(now):
+		return inventory.ErrSaleOver
+	}
+	return nil
+}
+
+// changeStay is carryOut with Stay.
+func (c *ChangeNights) changeStay(o *Office, now int64, extra uint32, aside []uint32) {
+	o.seats.AddSplitFees(c.Event, c.Booking, c.Stay.Fees)
+	end := shard.NightExchanged
+	if len(c.Stay.Added) == 0 {
+		end = shard.NightCancelled
+	}
+
+	// The dropped nights fill the pool.
+	for i := range c.Nights {
+		night := &c.Nights[i]
+		if night.Action != ActionCancel {
+			continue
+		}
+		o.recordTax(now, night.Event, night.Booking, JournalRecord{Tax: night.Tax})
+		o.recordForNight(now, o.seats.NightOf(night.Event, night.Booking), c.Booking, shard.JournalTransferOut, c.Stay.Transfers[i], "")
+		night.leave(o, now, end)
+		o.recordDepartures(night)
+		o.countArrivals(night.Event, night.Booking)
+	}
+
+	// The added nights empty it.
+	for i := range c.Stay.Added {
+		added := &c.Stay.Added[i]
+		to := c.recordFor(o, now, &added.Arrival, aside[len(c.Nights)+i])
+		target := o.seats.NightOf(to.Event, to.Booking)
+		o.recordForNight(now, target, c.Booking, shard.JournalTransferIn, added.Transfer, added.Tax)
+		o.recordForNight(now, target, extra, shard.JournalShare, to.Payment.Amount, to.Tax)
+		first := added.arrive(o, now, &to)
+		o.putOnPasses(now, &to, first, added.Copies, c.Stay.Issue)
+		c.copyNames(o, added, target, o.Tickets(to.Event, to.Booking).List[first:])
+	}
+
+	for i := range c.Nights {
+		if night := &c.Nights[i]; night.Action == ActionExchange {
+			night.carryOut(o, now, night.before(o))
+		}
+	}
+}
+
+// putOnPasses makes the booking's passes stand for a record's new tickets, which begin at the index first.
+func (o *Office) putOnPasses(now int64, to *ChangeTickets, first int, copies []Model, issue uint32) {
+	paid := &o.write(to.Event).paid
+	r := paid.of(to.Booking)
+	r.OnPasses = slices.Clone(r.OnPasses)
+	r.Tickets.List = slices.Clone(r.Tickets.List)
+	for i, model := range copies {
+		if model.Pass == 0 {
+			continue
+		}
+		index := first + i
+		for len(r.OnPasses) < int(model.Pass) {
+			r.OnPasses = append(r.OnPasses, 0)
+		}
+		r.OnPasses[model.Pass-1] = uint32(index) + 1
+
+		if t := &r.Tickets.List[index]; issue > 0 { // the passes that were replaced must not admit
+			t.Code = codeOf(index, max(issue, issueOf(t.Key)+1))
+			t.Revoked = issue
+			t.Reissue = issue
+			t.ReissuedAt = now
+		}
+	}
+	paid.store(o.gen, r)
+}
+
+// OnPasses returns, by Pass.Place, 1 + the index of the ticket that a change of the stay has given a record for that pass; 0: none.
+// Callers must not change the result. Read-only.
+func (o *Office) OnPasses(event, booking uint32) []uint32 {
+	return o.read(event).paid.of(booking).OnPasses
+}
+
+// copyNames gives the new tickets of a night the names on their models, unless the order would become too large.
+func (c *ChangeNights) copyNames(o *Office, added *AddedNight, target shard.Night, tickets TicketList) {
+	r := o.read(c.Event).orders.of(c.Booking)
+	var names []SeatName
+	for i, model := range added.Copies {
+		if name := r.Order.NameOn(int(added.Model), model.Key); name != "" {
+			names = append(names, SeatName{Part: uint32(target.Index), Seat: tickets[i].Key, Name: name})
+		}
+	}
+	r.Order.Names = slices.Concat(r.Order.Names, names)
+	if len(names) > 0 && r.Order.Fits() {
+		slices.SortFunc(r.Order.Names, CompareSeats)
+		o.write(c.Event).orders.store(o.gen, r)
+	}
+}
