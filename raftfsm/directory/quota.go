@@ -167,10 +167,16 @@ func (d *Directory) refuseGrowth(venue string, by Scope, g growth) error {
 	return nil
 }
 
-// mayAddCharts reports whether a growth can raise Charts or ChartBytes. A new event on a chart that has an id cannot.
+// mayAddCharts reports whether a growth can raise Charts or ChartBytes. A new event on a chart that has an id cannot, and
+// neither can a change of an event that has never left its chart.
 func (d *Directory) mayAddCharts(g growth) bool {
-	return g.event == nil || d.Listed(g.event.ID) != nil ||
-		slices.ContainsFunc(g.event.Charts, func(u ChartUse) bool { return u.Changed || !d.named[u.Sum] })
+	if g.event == nil {
+		return true
+	}
+	if old := d.Listed(g.event.ID); old != nil {
+		return !slices.Equal(old.Charts, g.event.Charts) || slices.ContainsFunc(old.Charts, func(u ChartUse) bool { return u.Changed })
+	}
+	return slices.ContainsFunc(g.event.Charts, func(u ChartUse) bool { return u.Changed || !d.named[u.Sum] })
 }
 
 // count adds an event to its venue's totals, or with the sign −1 removes it.
