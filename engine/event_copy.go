@@ -223,7 +223,7 @@ func (c *eventCopier) copyBlocks(ctx context.Context, ref *catalog.Event) error 
 		}
 	}
 	if len(missing) > 0 {
-		c.warn("blocks", "the chart lacks %d of the seats and areas that are off general sale in the source: %s", len(missing), strings.Join(firstOfNight(missing), ", "))
+		c.warn("blocks", "the chart lacks %d of the seats and areas that are off general sale in the source: %s", len(missing), strings.Join(firstOf(missing, maxPerNight), ", "))
 	}
 	return err
 }

@@ -57,3 +57,17 @@ func TestLateGuestIsSoldUntilTheRelativeEnd(t *testing.T) {
 	}
 	must(n.Hold(t.Context(), n.stay(1, 2, "102")))(t)
 }
+
+// The calendar skips the past of a series, but not an old night whose sale goes on.
+func TestCalendarKeepsAnOldNightThatIsOnSale(t *testing.T) {
+	n := openInn(t, 12, func(night int, s *engine.EventSpec) {
+		if night == 1 {
+			s.OffsaleAt = new(firstNight.AddDate(1, 0, 0))
+		}
+	})
+	n.clock.Advance(12 * 24 * time.Hour)
+	items := must(n.Calendar(t.Context(), engine.CalendarQuery{EventID: n.ids[0]}))(t).Items
+	if len(items) != 2 || items[0].EventID != n.ids[1] || items[1].EventID != n.ids[11] {
+		t.Errorf("the calendar has %+v", items)
+	}
+}

@@ -79,7 +79,7 @@ func (eng *Engine) Calendar(ctx context.Context, q CalendarQuery) (Calendar, err
 	if err != nil {
 		return Calendar{}, err
 	}
-	all, err := e.datedNights(ctx, ref)
+	all, err := e.datedNights(ctx, ref, catalog.Period{From: f.From, To: f.To, WithoutPast: f.From == ""})
 	if err != nil {
 		return Calendar{}, err
 	}
@@ -113,9 +113,9 @@ func (n datedNight) between(from, to string) bool {
 	return n.EventDate >= from && (to == "" || n.EventDate <= to)
 }
 
-// datedNights returns the events of ref's series that the caller may see.
-func (e *instance) datedNights(ctx context.Context, ref *catalog.Event) (all []datedNight, _ error) {
-	listings, err := ref.SeriesListings(ctx)
+// datedNights returns the events of ref's series in a period that the caller may see.
+func (e *instance) datedNights(ctx context.Context, ref *catalog.Event, period catalog.Period) (all []datedNight, _ error) {
+	listings, err := ref.SeriesListingsIn(ctx, period)
 	caller, now := identityFrom(ctx), e.cfg.Clock.Wall()
 	for _, l := range listings {
 		s, err := e.catalog.Summary(l)

@@ -15,8 +15,13 @@ import (
 	"github.com/usherhq/usher/engine/preview"
 )
 
-// MaxSeriesChange is how many events one SeriesChange may select.
-const MaxSeriesChange = 1000
+const (
+	// MaxChangedNights is how many events one SeriesChange may select, besides those that it skips.
+	MaxChangedNights = 20_000
+	// MaxSeriesChange is how many events a SeriesChange can select and still report 50 differences and warnings for each. With more
+	// events, these lists are shorter.
+	MaxSeriesChange = 1000
+)
 
 // SeriesChange applies one operation to several events of a series, its nights.
 type SeriesChange struct {
@@ -97,9 +102,14 @@ func (eng *Engine) ChangeSeries(ctx context.Context, r SeriesChange) (SeriesResu
 	if out.Items, err = e.selectNights(ctx, ref, &r.Nights); err != nil {
 		return SeriesResult{}, err
 	}
-	if codes*len(out.Items) > MaxVouchers {
-		return SeriesResult{}, fmt.Errorf("%w: %d codes on %d nights are more than %d in one request", ErrTooManyVouchers, codes, len(out.Items), MaxVouchers)
+	nights := len(nightsToChange(out.Items))
+	if nights > MaxChangedNights {
+		return SeriesResult{}, input.Invalid("to", "%d nights are selected, at most %d are allowed: choose a shorter period", nights, MaxChangedNights)
 	}
+	if codes*nights > MaxVouchers {
+		return SeriesResult{}, fmt.Errorf("%w: %d codes on %d nights are more than %d in one request", ErrTooManyVouchers, codes, nights, MaxVouchers)
+	}
+	listed := maxPerNight * MaxSeriesChange / max(nights, MaxSeriesChange) // the length of each night's lists
 	step, err := stepOfSeries(ctx, eng, ref, &r, &out)
 	if err != nil {
 		return SeriesResult{}, err
@@ -114,12 +124,12 @@ func (eng *Engine) ChangeSeries(ctx context.Context, r SeriesChange) (SeriesResu
 		if err := cmp.Or(replicas.Resume(ctx), ctx.Err()); err != nil {
 			return SeriesResult{}, replicas.AfterSteps(applied, err)
 		}
-		switch err := e.changeOneNight(ctx, n, step, r.DryRun); {
+		switch err := e.changeOneNight(ctx, n, step, r.DryRun, listed); {
 		case err == nil && !r.DryRun:
 			applied++
 		case err == nil:
 		case replicas.IsRejection(err) && (applied > 0 || !errors.Is(err, ErrIdempotencyMismatch)):
-			n.reject(err)
+			n.reject(err, listed)
 			out.Rejected++
 		case OutcomeOf(err) == OutcomeApplied: // to this night, but not to the later ones
 			return SeriesResult{}, replicas.MaybeApplied(err)
@@ -161,7 +171,12 @@ func (e *instance) selectNights(ctx context.Context, ref *catalog.Event, f *Nigh
 	if ref.Settings.Series == "" {
 		return nil, input.Invalid("event_id", "%s is not in a series", ref.ID)
 	}
-	all, err := e.datedNights(WithConsistency(ctx, Linearizable), ref) // a night may just have been created through another node
+	// A night may just have been created through another node. A named night must be found even if the dates leave it out.
+	period := catalog.Period{From: f.From, To: f.To, WithoutPast: f.From == ""}
+	if len(f.EventIDs) > 0 {
+		period = catalog.Period{}
+	}
+	all, err := e.datedNights(WithConsistency(ctx, Linearizable), ref, period)
 	if err != nil {
 		return nil, err
 	}
@@ -195,13 +210,22 @@ func (e *instance) selectNights(ctx context.Context, ref *catalog.Event, f *Nigh
 		return nil, fmt.Errorf("%w: the series %s has no night %s", ErrUnknownEvent, ref.Settings.Series, f.EventIDs[missing])
 	case len(selected) == 0:
 		return nil, input.Invalid("night", "no night of the series %s matches, except for past ones", ref.Settings.Series)
-	case len(selected) > MaxSeriesChange:
-		return nil, input.Invalid("to", "%d nights are selected, at most %d are allowed: choose a shorter period", len(selected), MaxSeriesChange)
 	}
 	return selected, nil
 }
 
-func (e *instance) changeOneNight(ctx context.Context, n *NightResult, step seriesStep, dryRun bool) error {
+// nightsToChange returns the ids of the selected nights that are not skipped.
+func nightsToChange(selected []NightResult) (ids []string) {
+	for _, n := range selected {
+		if n.Status != ChangeSkipped {
+			ids = append(ids, n.EventID)
+		}
+	}
+	return ids
+}
+
+// changeOneNight runs the step, and keeps the first listed differences and warnings.
+func (e *instance) changeOneNight(ctx context.Context, n *NightResult, step seriesStep, dryRun bool, listed int) error {
 	ref, err := e.catalog.Event(ctx, n.EventID)
 	if err == nil {
 		ref, err = e.catalog.Local(ctx, ref)
@@ -215,18 +239,18 @@ func (e *instance) changeOneNight(ctx context.Context, n *NightResult, step seri
 	} else if n.Changed > 0 {
 		n.Status = ChangePossible
 	}
-	n.Changes, n.Warnings = firstOfNight(n.Changes), firstOfNight(n.Warnings)
+	n.Changes, n.Warnings = firstOf(n.Changes, listed), firstOf(n.Warnings, listed)
 	return err
 }
 
-func (n *NightResult) reject(err error) {
+func (n *NightResult) reject(err error, listed int) {
 	if taken, ok := errors.AsType[*SeatsUnavailableError](err); ok {
-		taken.Conflicts = firstOfNight(taken.Conflicts)
+		taken.Conflicts = firstOf(taken.Conflicts, listed)
 	} else if unknown, ok := errors.AsType[*UnknownSeatError](err); ok {
-		err = &UnknownSeatError{SeatIDs: firstOfNight(unknown.SeatIDs)}
+		err = &UnknownSeatError{SeatIDs: firstOf(unknown.SeatIDs, listed)}
 	}
 	n.Status, n.Err, n.Changed, n.Changes, n.Warnings = ChangeRejected, err, 0, nil, nil
 }
 
-// firstOfNight returns a copy, so that the rest of the list is freed.
-func firstOfNight[T any](list []T) []T { return slices.Clone(list[:min(len(list), maxPerNight)]) }
+// firstOf returns a copy of up to n elements, so that the rest of the list is freed.
+func firstOf[T any](list []T, n int) []T { return slices.Clone(list[:min(len(list), n)]) }

@@ -56,12 +56,7 @@ func withdrawalStep(ctx context.Context, eng *Engine, r VoucherWithdrawal, dryRu
 }
 
 func settingsStep(ctx context.Context, eng *Engine, r EventChange, selected []NightResult, dryRun bool) seriesStep {
-	var nights []string
-	for _, n := range selected {
-		if n.Status != ChangeSkipped {
-			nights = append(nights, n.EventID)
-		}
-	}
+	nights := nightsToChange(selected)
 	return func(night *catalog.Event, n *NightResult) (err error) {
 		if r.EventID = night.ID; !dryRun {
 			ev, err := instanceOf(eng).changeEvent(ctx, r, nights)

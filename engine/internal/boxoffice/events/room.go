@@ -138,7 +138,7 @@ func (m *Manager) checkSharing(ctx context.Context, set *settings.Settings, shar
 		}
 		return input.Invalid("waiting_room", "differs from that of %s: the events of series %s share one", name, set.Series)
 	case len(sharing) >= waitroom.MaxNights:
-		return input.Invalid("waiting_room.scope", "series %s already has %d events that share a waiting room, which is the maximum", set.Series, len(sharing))
+		return input.Invalid("waiting_room.scope", "series %s already has %d events that share a waiting room, which is the maximum: leave the room out, or use the scope event", set.Series, len(sharing))
 	case len(sharing) >= waitroom.NarrowNights:
 		return m.Replicas.AwaitVersion(ctx, shard.SeasonsVersion, "waiting rooms with more than 16 events")
 	}

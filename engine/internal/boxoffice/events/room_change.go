@@ -153,7 +153,8 @@ func (m *Manager) nightsToAdd(ctx context.Context, ref *catalog.Event, next *set
 
 // nightsOnSale returns the ids of the events in the series of ref whose sale has not ended. It may not have begun.
 func (m *Manager) nightsOnSale(ctx context.Context, ref *catalog.Event) (ids []string, _ error) {
-	listings, err := ref.SeriesListings(replicas.WithLevel(ctx, replicas.Linearizable)) // a night may just have been created
+	ctx = replicas.WithLevel(ctx, replicas.Linearizable) // a night may just have been created
+	listings, err := ref.SeriesListingsIn(ctx, catalog.Period{WithoutPast: true})
 	now := m.Replicas.Reader(ref.Group).Now()
 	for _, l := range listings {
 		if !l.Cancelled && (l.Offsale == 0 || now < l.Offsale) {

@@ -31,6 +31,8 @@ type index struct {
 	bySeries *listings  // likewise; only events in a series
 	halted   []*Listing // the events of groups that have halted, which are in no tree
 	charts   sync.Map   // chart id → *chartUsers
+
+	currentFrom sync.Map // name of a series → the result of firstCurrentDate
 }
 
 type listings = btree.BTreeG[*Listing]

@@ -101,7 +101,7 @@ func (c *Catalog) readSeason(ctx context.Context, eventID string) (*Season, erro
 		}
 		named = &directory.Listed{Group: uint16(ref.Group), Series: ref.Settings.Series, SeriesNo: ref.SeriesNo}
 	}
-	listings, err := c.seriesListings(ctx, int(named.Group), named.Series, named.SeriesNo)
+	listings, err := c.seriesListings(ctx, int(named.Group), named.Series, named.SeriesNo, Period{})
 	s := &Season{int(named.Group), listings, make(map[string]settings.Package), c}
 	for _, l := range listings {
 		summary, err := c.Summary(l)

@@ -3,7 +3,9 @@ package catalog
 import (
 	"context"
 	"errors"
+	"time"
 
+	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard"
 )
 
@@ -14,10 +16,22 @@ func (ref *Event) SameSeries(other *Event) bool {
 
 // SeriesListings returns the events of ref's series in the order of their dates, without loading them; none if it has no series.
 func (ref *Event) SeriesListings(ctx context.Context) ([]*Listing, error) {
-	return ref.Catalog.seriesListings(ctx, ref.Group, ref.Settings.Series, ref.SeriesNo)
+	return ref.SeriesListingsIn(ctx, Period{})
 }
 
-func (c *Catalog) seriesListings(ctx context.Context, group int, series string, no uint32) (all []*Listing, _ error) {
+// Period selects events of a series by their dates. The zero value selects all.
+type Period struct {
+	From, To string // YYYY-MM-DD, inclusive
+	// WithoutPast leaves out most events that have begun and sell no more, so that the age of a series costs nothing. Some may remain.
+	WithoutPast bool
+}
+
+// SeriesListingsIn is SeriesListings for a period.
+func (ref *Event) SeriesListingsIn(ctx context.Context, p Period) ([]*Listing, error) {
+	return ref.Catalog.seriesListings(ctx, ref.Group, ref.Settings.Series, ref.SeriesNo, p)
+}
+
+func (c *Catalog) seriesListings(ctx context.Context, group int, series string, no uint32, p Period) (all []*Listing, _ error) {
 	if series == "" {
 		return nil, nil
 	}
@@ -26,7 +40,14 @@ func (c *Catalog) seriesListings(ctx context.Context, group int, series string, 
 			return nil, err
 		}
 	}
-	list, err := c.List(Filter{Series: series})
+	if p.WithoutPast {
+		first, err := c.firstCurrentDate(series, c.Replicas.Reader(group).Now())
+		if err != nil {
+			return nil, err
+		}
+		p.From = max(p.From, first)
+	}
+	list, err := c.List(Filter{Series: series, From: p.From, To: p.To})
 	if err != nil {
 		return nil, err
 	}
@@ -36,6 +57,31 @@ func (c *Catalog) seriesListings(ctx context.Context, group int, series string, 
 		}
 	}
 	return all, nil
+}
+
+// firstCurrentDate returns a date before which all events of the series of this name had begun and sold no more at now, in unix ms.
+// Time only adds such events, so the result is kept for as long as the index is.
+func (c *Catalog) firstCurrentDate(series string, now int64) (string, error) {
+	x, err := c.index()
+	if err != nil {
+		return "", err
+	}
+	if known, ok := x.currentFrom.Load(series); ok {
+		return known.(string), nil
+	}
+	first := time.UnixMilli(now).UTC().AddDate(0, 0, -2).Format(time.DateOnly) // earlier days are over in every time zone
+	x.bySeries.Ascend(&Listing{Listed: &directory.Listed{Series: series}}, func(l *Listing) (more bool) {
+		if l.Series != series || l.date() >= first {
+			return false
+		}
+		saleIsOver := l.Offsale != 0 && l.Offsale <= now
+		if !saleIsOver {
+			first = l.date()
+		}
+		return saleIsOver
+	})
+	x.currentFrom.Store(series, first)
+	return first, nil
 }
 
 // SeriesEvents loads the events of SeriesListings.
