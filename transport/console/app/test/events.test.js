@@ -67,6 +67,18 @@ test('copies for many dates skip those that exist, and can be retried', async (t
   assert.deepEqual({ ...copy, ...extras, offsale_at: '2030-05-08T12:00:00Z' }, copy);
 });
 
+test('the end of a sale follows the start', async (t) => {
+  const server = await Server.start(t);
+  await createEvent(server, { offsale_at: '2030-05-01 18:30' });
+  const admin = await Person.arrive(t, server);
+  await admin.open(`/events/${HAMLET}/settings`);
+  await admin.fill({ 'Or minutes before the start': -15, Time: '20:00' });
+  await admin.press('Save settings');
+  await admin.sees('Saved.');
+  const { offsale_at, offsale_before_seconds } = await server.call('GET', `/v1/events/${HAMLET}`);
+  assert.deepEqual([offsale_at, offsale_before_seconds], ['2030-05-01T18:15:00Z', -900]);
+});
+
 test('a cancellation states its refunds first', async (t) => {
   const server = await Server.start(t);
   await createEvent(server);

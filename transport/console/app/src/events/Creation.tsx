@@ -20,7 +20,7 @@ export interface Result {
 
 /** Errors that are about one date. Any other would repeat for all of them. */
 function concernsDate(error: unknown): boolean {
-  return error instanceof UsherError && (['event_exists', 'idempotency_mismatch'].includes(error.code) || /^(event_date|show_time|offsale_at|ticket_type_info\..+\.(from|until))$/.test(error.field ?? ''));
+  return error instanceof UsherError && (['event_exists', 'idempotency_mismatch'].includes(error.code) || /^(event_date|show_time|offsale_at|offsale_before_seconds|ticket_type_info\..+\.(from|until))$/.test(error.field ?? ''));
 }
 
 /**

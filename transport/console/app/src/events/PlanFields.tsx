@@ -110,9 +110,15 @@ export function SaleFields({ plan, change }: Props) {
         <SaleBeginsField {...{ value, set }} />
         <SelectField
           label={t('Sale ends')} value={plan.saleEnd} onChange={(saleEnd) => change({ saleEnd })}
-          options={[['day', t('At the end of the day')], ['before', t('Before the event')], ['fixed', t('At a fixed time')]]}
+          options={[['day', t('At the end of the day')], ['before', t('Before the event')], ['after', t('After the start')], ['fixed', t('At a fixed time')]]}
         />
-        {plan.saleEnd === 'before' && <NumberField label={t('Minutes before')} name="offsale_at" required max={100_000} value={plan.minutes} onChange={(minutes) => change({ minutes })} />}
+        {plan.saleEnd === 'before' && <NumberField label={t('Minutes before')} name="offsale_before_seconds" required max={525_600} step="any" value={plan.minutes} onChange={(minutes) => change({ minutes })} />}
+        {plan.saleEnd === 'after' && (
+          <NumberField
+            label={t('Minutes after')} name="offsale_before_seconds" hint={t('Without a time, the event starts at midnight: 1680 is 04:00 the next morning.')} required max={10_080} step="any"
+            value={plan.minutes} onChange={(minutes) => change({ minutes })}
+          />
+        )}
         {plan.saleEnd === 'fixed' && <TextField label={t('End of the sale')} name="offsale_at" type="datetime-local" required value={value.offsale_at ?? ''} onChange={(offsale_at) => set({ offsale_at })} />}
       </div>
       <LimitFields {...{ value, set }} />

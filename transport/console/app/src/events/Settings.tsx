@@ -7,7 +7,7 @@ import { Button, Card, CheckField, Facts, Notice, NumberField, SelectField, Text
 import { placesOf } from './counts';
 import { SettingsForm } from './draft';
 import type { Editing } from './editable';
-import { DateFields, LimitFields, ResaleField, SaleBeginsField, SaleEndsField } from './fields';
+import { DateFields, LimitFields, ResaleField, SaleBeginsField, SaleEndFields, SaleEndsField } from './fields';
 import { MoveDialog } from './MoveDialog';
 import { CheckoutCard, OnlineCard } from './OnlineFields';
 import { Presales } from './Presales';
@@ -61,7 +61,7 @@ function Sale({ value, set }: Editing) {
     <Card title={t('Sale')}>
       <div class="fields">
         <SaleBeginsField {...{ value, set }} />
-        <SaleEndsField {...{ value, set }} />
+        <SaleEndFields {...{ value, set }} />
       </div>
       <LimitFields {...{ value, set }} />
       <ResaleField {...{ value, set }} />

@@ -13,7 +13,7 @@ import { placesOf } from './counts';
 import { addDays } from './dates';
 import { SettingsForm } from './draft';
 import { editable, eventPatch } from './editable';
-import { DateFields, SaleEndsField, TimeZoneField } from './fields';
+import { DateFields, SaleEndFields, TimeZoneField } from './fields';
 import { mapValues } from './patch';
 import { Warnings } from './Warnings';
 
@@ -41,7 +41,7 @@ export function PostponeDialog({ onClose, ...tab }: EventTabProps & { onClose: (
               {sold > 0 && <p>{plural('{n} ticket stays valid for the new date.', '{n} tickets stay valid for the new date.', sold)}</p>}
               {sold > 0 && <WhoIsTold event={tab.event} />}
               <DateFields {...editing} />
-              {!endsWithDay(tab.event) && <SaleEndsField {...editing} />}
+              {!endsWithDay(tab.event) && <SaleEndFields {...editing} />}
               {Object.values(editing.value.ticket_type_info).some((info) => info.from ?? info.until) && <p class="muted">{t('The dates of ticket types do not move. Change them in the tab Prices.')}</p>}
             </>
           )}
@@ -55,7 +55,8 @@ export function PostponeDialog({ onClose, ...tab }: EventTabProps & { onClose: (
 function comingSaleTimes(event: Api['Event']) {
   const coming = (moment = '') => (Date.parse(moment) > Date.now() ? localTimeOf(moment, event.timezone) : undefined);
   const presales = mapValues(event.presales, ({ from, until }) => ({ from: coming(from), until: coming(until ?? '') }));
-  return { onsale_at: coming(event.onsale_at), offsale_at: endsWithDay(event) ? undefined : coming(event.offsale_at), presales };
+  const followsEvent = endsWithDay(event) || event.offsale_before_seconds !== undefined;
+  return { onsale_at: coming(event.onsale_at), offsale_at: followsEvent ? undefined : coming(event.offsale_at), presales };
 }
 
 export function TimeZoneDialog({ event, onChange, onClose }: EventTabProps & { onClose: () => void }) {

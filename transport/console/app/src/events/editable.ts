@@ -29,7 +29,8 @@ export function editable(event: Partial<Api['Event']>) {
     prices, ticket_types, channel_prices, seat_prices, fees, taxes, ticket_rules, reserved_types, limits, checkout,
     ticket_type_info: mapTypeDates(ticket_type_info, local),
     presales: mapValues(event.presales, ({ from, until, all_seats }): Presale => ({ from: local(from)!, until: local(until ?? undefined), all_seats: all_seats ?? undefined })),
-    onsale_at: local(event.onsale_at), offsale_at: local(event.offsale_at),
+    onsale_at: local(event.onsale_at), offsale_before_seconds: event.offsale_before_seconds,
+    offsale_at: event.offsale_before_seconds === undefined ? local(event.offsale_at) : undefined, // otherwise it is only a result
   };
 }
 

@@ -81,7 +81,22 @@ export function SaleBeginsField({ value, set }: Editing) {
 }
 
 export function SaleEndsField({ value, set, hint = t('Empty: at the end of the event’s day.') }: Editing & { hint?: string }) {
-  return <TextField label={t('Sale ends')} name="offsale_at" type="datetime-local" hint={hint} value={value.offsale_at ?? ''} onChange={(at) => set({ offsale_at: at || undefined })} />;
+  return <TextField label={t('Sale ends')} name="offsale_at" type="datetime-local" hint={hint} value={value.offsale_at ?? ''} onChange={(at) => set({ offsale_at: at || undefined, ...(at && { offsale_before_seconds: undefined }) })} />;
+}
+
+/** The end of the sale as a time or as a distance from the start. Filling in one of them empties the other. */
+export function SaleEndFields({ value, set }: Editing) {
+  const seconds = value.offsale_before_seconds;
+  const setMinutes = (minutes?: number) => set(minutes === undefined ? { offsale_before_seconds: undefined } : { offsale_before_seconds: Math.round(minutes * 60), offsale_at: undefined });
+  return (
+    <>
+      <SaleEndsField {...{ value, set }} hint={seconds === undefined ? undefined : t('It moves with the start.')} />
+      <NumberField
+        label={t('Or minutes before the start')} name="offsale_before_seconds" hint={t('A negative number is after the start.')} min={-10_080} max={525_600} step="any"
+        value={seconds === undefined ? undefined : Math.round(seconds / 0.6) / 100} onChange={setMinutes}
+      />
+    </>
+  );
 }
 
 type ResalePolicy = NonNullable<Api['Event']['resale']>;

@@ -1,6 +1,6 @@
 // What the form for new events holds, and the request that it makes for each date.
 import type { Api } from '../api/types';
-import { addDays, before, moveWith, type Slot } from './dates';
+import { addDays, moveWith, type Slot } from './dates';
 import { editable, mapTypeDates, onlyCategories, type Editable } from './editable';
 import { diff, isEmpty, mapValues, merged } from './patch';
 
@@ -10,8 +10,8 @@ export interface Plan {
   timezone: string;
   chart?: ChosenChart;
   settings: Editable;
-  /** When each sale ends: with its day, `minutes` before its event, or at `settings.offsale_at`. */
-  saleEnd: 'day' | 'before' | 'fixed';
+  /** When each sale ends: with its day, `minutes` before or after its start, or at `settings.offsale_at`. */
+  saleEnd: 'day' | 'before' | 'after' | 'fixed';
   minutes?: number;
   room?: Partial<Api['WaitingRoom']>;
   /** The event that is copied. */
@@ -33,12 +33,14 @@ export function newPlan(timezone: string, chart?: ChosenChart): Plan {
 /** Copies an event's settings, except for its dates. A sale that ends on the event's day ends as long before each copy. */
 export function copyOf(source: Api['Event'], chart?: ChosenChart): Plan {
   const settings = editable(source);
+  const seconds = source.offsale_before_seconds;
   const minutes = Math.round((Date.parse(source.starts_at) - Date.parse(source.offsale_at ?? '')) / 60_000);
   const relative = minutes >= 0 && minutes <= 24 * 60 && settings.offsale_at !== `${addDays(source.event_date, 1)}T00:00`;
   return {
     ...newPlan(source.timezone, chart),
     ...(relative && { saleEnd: 'before', minutes }),
-    settings: { ...settings, onsale_at: undefined, offsale_at: undefined, presales: {} },
+    ...(seconds !== undefined && { saleEnd: seconds < 0 ? 'after' : 'before', minutes: Math.abs(seconds) / 60 }),
+    settings: { ...settings, onsale_at: undefined, offsale_at: undefined, offsale_before_seconds: undefined, presales: {} },
     room: source.waiting_room,
     source,
   };
@@ -61,7 +63,8 @@ export function specOf(plan: Plan, venue: string, categories: string[], slot: Sl
     timezone,
     event_date: slot.day,
     show_time: slot.time || undefined,
-    offsale_at: { day: undefined, before: saleEnd === 'before' ? before(slot, minutes) : undefined, fixed: settings.offsale_at }[saleEnd],
+    offsale_at: saleEnd === 'fixed' ? settings.offsale_at : undefined,
+    offsale_before_seconds: { day: undefined, before: Math.round(minutes * 60), after: -Math.round(minutes * 60), fixed: undefined }[saleEnd],
     series,
     strategy: source?.strategy === 'queue' && !room ? undefined : source?.strategy,
     waiting_room: room && ({ ...room, scope: 'event' } as Api['WaitingRoom']), // a copy must not join a queue that has opened

@@ -11,6 +11,7 @@ import { savedText, useApplyTo } from './applyTo';
 
 function patchOf(before: Editable, after: Editable, copied: string[][]): Patch {
   const patch = [...copied.map((path) => patchAt(after, path)), diff(before, after)].reduce(merged);
+  if (typeof patch.offsale_before_seconds === 'number') delete patch.offsale_at; // the server replaces each night's own end
   const own = ['event_date', 'show_time', 'offsale_at'].find((name) => name in patch);
   if (own) throw new InputError(own, t('The date, the time and the end of the sale can be changed for only one date at a time.'));
   // A price creates its type on a night that lacks it. Without its restrictions, everybody could buy a complimentary ticket there.

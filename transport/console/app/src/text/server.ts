@@ -5,7 +5,7 @@ import { t } from './t';
 /** The labels of the API's fields, as the forms have them. */
 function fieldLabels(): Map<string, string> {
   return new Map(Object.entries({
-    event_date: t('Date'), show_time: t('Time'), onsale_at: t('Sale begins'), offsale_at: t('Sale ends'), hold_seconds: t('Minutes to pay'),
+    event_date: t('Date'), show_time: t('Time'), onsale_at: t('Sale begins'), offsale_at: t('Sale ends'), offsale_before_seconds: t('Sale ends'), hold_seconds: t('Minutes to pay'),
     per_holder: t('Most per buyer'), max_per_claim: t('Most per order'), min_per_claim: t('Fewest per order'), valid_until: t('Last day'),
     max_active: t('Most people inside'), new_per_minute: t('Admissions per minute'), order_reference: t('Order number'), display_name: t('Name'),
     guest_checkout: t('Sell online to guests'), confirm_email: t('Guests must confirm their e-mail address'), mail_to: t('Who gets mail'),
