@@ -1,11 +1,12 @@
 package commands
 
 import (
+	"cmp"
 	"context"
+	"crypto/rand"
+	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
@@ -14,12 +15,14 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// eventCopyCmd calls POST /v1/events/{event_id}/copy for each date.
+// eventCopyCmd calls POST /v1/events/{event_id}/copy for each new event.
 type eventCopyCmd struct {
-	Event   string   `arg:"" placeholder:"ID" help:"The event. Settings without a flag are copied."`
-	Dates   []string `arg:"" placeholder:"DATE" help:"The dates of the copies: YYYY-MM-DD, or FIRST..LAST for each day of a period."`
-	Weekday []string `env:"-" enum:"mon,tue,wed,thu,fri,sat,sun" placeholder:"DAY" help:"Only the dates on these days, e.g. fri,sat."`
-	Series  string   `env:"-" placeholder:"ID" help:"Put the copies into another series."`
+	Event       string   `arg:"" placeholder:"ID" help:"The event. Settings without a flag are copied."`
+	Dates       []string `arg:"" placeholder:"DATE" help:"The dates of the copies: YYYY-MM-DD, or FIRST..LAST for each day of a period. Events that exist are skipped."`
+	Weekday     []string `env:"-" enum:"mon,tue,wed,thu,fri,sat,sun" placeholder:"DAY" help:"Only the dates on these days, e.g. fri,sat."`
+	Times       []string `env:"-" placeholder:"TIME" help:"A copy at each of these times on each date, e.g. 14:30,7pm. FIRST..LAST/STEP is a range: 09:00..16:45/15m."`
+	Series      string   `env:"-" placeholder:"ID" help:"Put the copies into another series."`
+	WholeSeries bool     `env:"-" help:"Copy all events of the series, such as the legs of a trip, into a new series for each date and time. Its id is that of the series, or --series, with the date."`
 	settingFlags
 	Unpublished bool `env:"-" help:"Hide the copies from everybody without a key for them."`
 	NoBlocks    bool `env:"-" help:"Leave out the blocks, and the seats of channels."`
@@ -27,61 +30,170 @@ type eventCopyCmd struct {
 	client.WriteFlags
 }
 
-// Run stops at the first date that fails. With an idempotency key, it can then be run again.
+// copyKey is the idempotency key of copies without --idempotency-key. It is always the same, so that a second run completes the copy
+// at which the first was interrupted.
+const copyKey = "usher event copy"
+
+// Run creates the copies one by one in the order of their starts, and stops at the first that fails. A gap in a series would let
+// a stay be sold without one of its nights.
 func (c *eventCopyCmd) Run(ctx context.Context, t *cli.Term) error {
-	dates, err := c.dates()
+	body, err := c.body(ctx)
 	if err != nil {
 		return err
 	}
-	body, err := parseSettings(c.Settings)
+	copies, err := c.plan(ctx, body)
 	if err != nil {
 		return err
 	}
-	c.Price = client.InCurrencyOf(ctx, c, client.EventPath(c.Event)).Prices(c.Price)
-	if err := c.addSettings(addGiven(body, object{"series": c.Series, "unpublished": c.Unpublished}), ""); err != nil {
+	existing, err := c.existingEvents(ctx, copies)
+	if err != nil {
 		return err
 	}
-	body["copy_blocks"], body["copy_vouchers"] = !c.NoBlocks, !c.NoVouchers
+	if err := c.checkSeriesOf(copies, existing); err != nil {
+		return err
+	}
+
 	var warnings []chart.Problem
 	defer func() { printWarnings(t, &engine.Event{Warnings: warnings}, c.Price) }()
-	for _, date := range dates {
-		body["event_date"] = date
-		if err := client.Show(ctx, t, c, client.Post(client.EventPath(c.Event)+"/copy", body), func(t *cli.Term, e *engine.Event) {
-			if isStandalone(e) {
-				t.Line("event %s created: %s", e.EventID, standaloneWords)
-			} else {
-				t.Line("event %s created: %d seats, %d of them blocked, %s", e.EventID, e.Seats.Total, e.Seats.Blocked, saleWords(e, time.Now()))
-			}
-			warnings = withNewWarnings(warnings, e.Warnings)
-		}); err != nil {
-			return err
+	skipped := 0
+	for _, next := range copies {
+		found, exists := existing[next.slot()]
+		mayBeIncomplete := exists && found.Unpublished && found.SettingsVersion == 1
+		if exists && !mayBeIncomplete {
+			skipped++
+			continue
 		}
+		var created engine.Event
+		raw, err := c.send(ctx, next, body, &created)
+		switch {
+		case err == nil && (created.Status == engine.EventCancelled || slotOf(&created) != next.slot()):
+			skipped++ // an earlier run has created the event, and it was cancelled or postponed since
+		case err == nil:
+			warnings = withNewWarnings(warnings, created.Warnings)
+			if err := c.print(t, &created, raw); err != nil {
+				return err
+			}
+		case hasCode(err, "event_exists") && (exists || !c.WholeSeries):
+			t.Notef("skipped %s: %v", next.slot(), err)
+		default:
+			return fmt.Errorf("%s: %w", next.slot(), err)
+		}
+	}
+	if skipped > 0 {
+		t.Notef("skipped %s that existed already", cli.Counted(skipped, "event"))
 	}
 	return nil
 }
 
-// maxCopies guards against a mistyped year.
-const maxCopies = 400
+// body returns what the requests for all copies have in common.
+func (c *eventCopyCmd) body(ctx context.Context) (object, error) {
+	body, err := parseSettings(c.Settings)
+	if err != nil {
+		return nil, err
+	}
+	c.Price = client.InCurrencyOf(ctx, c, client.EventPath(c.Event)).Prices(c.Price)
+	body["copy_blocks"] = !c.NoBlocks
+	body["copy_vouchers"] = !c.NoVouchers
+	return body, c.addSettings(addGiven(body, object{"series": c.Series, "unpublished": c.Unpublished}), "")
+}
 
-func (c *eventCopyCmd) dates() (dates []string, _ error) {
-	for _, text := range c.Dates {
-		ends := strings.SplitN(text, "..", 2)
-		day, err := time.Parse(time.DateOnly, ends[0])
-		last, lastErr := time.Parse(time.DateOnly, ends[len(ends)-1])
-		if err != nil || lastErr != nil || last.Before(day) {
-			return nil, fmt.Errorf("%q: want a date such as 2030-05-31, or a period such as 2030-05-01..2030-05-31", text)
+// existingEvents returns the events on the venues and dates of the copies, by their slots. An event that is cancelled has none.
+func (c *eventCopyCmd) existingEvents(ctx context.Context, copies []plannedCopy) (map[string]*engine.Event, error) {
+	existing := make(map[string]*engine.Event)
+	listed := make(map[string]bool)
+	for _, next := range copies {
+		if listed[next.venue] {
+			continue
 		}
-		for ; !day.After(last) && len(dates) <= maxCopies; day = day.AddDate(0, 0, 1) {
-			if len(c.Weekday) == 0 || slices.Contains(c.Weekday, strings.ToLower(day.Format("Mon"))) {
-				dates = append(dates, day.Format(time.DateOnly))
+		listed[next.venue] = true
+		events, err := c.listEvents(ctx, client.Query{"venue_id": next.venue, "from": next.date, "to": copies[len(copies)-1].date})
+		if err != nil {
+			return nil, err
+		}
+		for i, e := range events {
+			if e.Status != engine.EventCancelled {
+				existing[slotOf(&e)] = &events[i]
 			}
 		}
 	}
-	switch {
-	case len(dates) == 0:
-		return nil, errors.New("none of the dates is on a day of --weekday")
-	case len(dates) > maxCopies:
-		return nil, fmt.Errorf("these are more than %d dates: choose a shorter period", maxCopies)
+	return existing, nil
+}
+
+// checkSeriesOf rejects a copy of a whole series that would lack an event, because another series has its date and time.
+func (c *eventCopyCmd) checkSeriesOf(copies []plannedCopy, existing map[string]*engine.Event) error {
+	if !c.WholeSeries {
+		return nil
 	}
-	return dates, nil
+	seriesAt := make(map[string]string)
+	for slot, e := range existing {
+		seriesAt[slot] = e.Series
+	}
+	for _, next := range copies {
+		if other, taken := seriesAt[next.slot()]; taken && other != next.series {
+			return fmt.Errorf("the series %s needs %s, which belongs to %s: a venue has one event at a time, so give each vehicle its own venue id",
+				next.series, next.slot(), cmp.Or(other, "no series"))
+		}
+		seriesAt[next.slot()] = next.series
+	}
+	return nil
+}
+
+// listEvents returns all pages of GET /v1/events.
+func (c *eventCopyCmd) listEvents(ctx context.Context, q client.Query) (all []engine.Event, _ error) {
+	q["limit"] = "200" // so that large settings fit into a response
+	q["consistency"] = "leader"
+	for {
+		var page engine.EventPage
+		if _, err := client.Send(ctx, c.ServerFlag, client.Get(q.On("/v1/events")), &page); err != nil {
+			return nil, err
+		}
+		all = append(all, page.Items...)
+		if page.Next == "" {
+			return all, nil
+		}
+		q["after"] = page.Next
+	}
+}
+
+// send requests one copy, and decodes the response into created.
+func (c *eventCopyCmd) send(ctx context.Context, next plannedCopy, body object, created *engine.Event) (json.RawMessage, error) {
+	body["event_date"] = next.date
+	if c.WholeSeries || len(c.Times) > 0 {
+		delete(body, "show_time")
+		addGiven(body, object{"show_time": next.showTime, "series": next.series})
+	}
+	request := client.Post(client.EventPath(next.source)+"/copy", body)
+	flags := c.WriteFlags
+	flags.IdempotencyKey = cmp.Or(c.IdempotencyKey, copyKey)
+	raw, err := client.Send(ctx, flags, request, created)
+	if c.IdempotencyKey == "" && hasCode(err, "event_deleted") { // an earlier run has used the key for an event that is gone
+		flags.IdempotencyKey = rand.Text()
+		return client.Send(ctx, flags, request, created)
+	}
+	return raw, err
+}
+
+func (c *eventCopyCmd) print(t *cli.Term, e *engine.Event, raw json.RawMessage) error {
+	created := "created"
+	if c.WholeSeries {
+		created += " in series " + e.Series
+	}
+	switch {
+	case c.WantsJSON():
+		return t.RawJSON(raw)
+	case isStandalone(e):
+		t.Line("event %s %s: %s", e.EventID, created, standaloneWords)
+	default:
+		t.Line("event %s %s: %d seats, %d of them blocked, %s", e.EventID, created, e.Seats.Total, e.Seats.Blocked, saleWords(e, time.Now()))
+	}
+	return nil
+}
+
+func slotOf(e *engine.Event) string {
+	return plannedCopy{venue: e.VenueID, date: e.EventDate, showTime: e.ShowTime}.slot()
+}
+
+func hasCode(err error, code string) bool {
+	p, ok := errors.AsType[*client.Problem](err)
+	return ok && p.Code == code
 }

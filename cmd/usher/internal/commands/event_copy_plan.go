@@ -1,0 +1,225 @@
+package commands
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/engine"
+)
+
+// This file works out which events usher event copy creates.
+
+// These limits guard against a mistyped year or step.
+const (
+	maxDates  = 1100
+	maxCopies = 20_000
+)
+
+// plannedCopy is an event to create.
+type plannedCopy struct {
+	source                string // the id of the event that it copies
+	venue, date, showTime string
+	series                string // empty: as the flags or the source say
+}
+
+// slot returns the venue, date and time in the form of an event's id.
+func (p plannedCopy) slot() string {
+	return strings.TrimSuffix(p.venue+":"+p.date+":"+p.showTime, ":")
+}
+
+// plan returns the copies in the order of their starts. body has the settings that they all get.
+func (c *eventCopyCmd) plan(ctx context.Context, body object) (copies []plannedCopy, _ error) {
+	dates, err := c.dates()
+	if err != nil {
+		return nil, err
+	}
+	times, err := parseTimes(c.Times)
+	if err != nil {
+		return nil, err
+	}
+	if len(times) > 0 && c.ShowTime != "" {
+		return nil, errors.New("give either --times or --show-time")
+	}
+	var named engine.Event
+	if err := c.ReadEvent(ctx, c.Event, &named); err != nil {
+		return nil, err
+	}
+	if len(times) == 0 {
+		times = []string{settingOr(body, "show_time", named.ShowTime)}
+	}
+	sources, err := c.sources(ctx, &named, times)
+	if err != nil {
+		return nil, err
+	}
+	if n := len(dates) * len(times) * len(sources); n > maxCopies {
+		return nil, fmt.Errorf("these are %d events, and one command creates at most %d: choose a shorter period", n, maxCopies)
+	}
+
+	for _, date := range dates {
+		for _, showTime := range times {
+			for _, source := range sources {
+				next := plannedCopy{source: source.EventID, venue: settingOr(body, "venue_id", source.VenueID), date: date, showTime: showTime}
+				if c.WholeSeries {
+					next.series = c.seriesAt(&named, date, showTime)
+					next.moveBy(clockOf(source.EventDate, source.ShowTime).Sub(clockOf(named.EventDate, named.ShowTime)), source.ShowTime != "")
+				}
+				copies = append(copies, next)
+			}
+		}
+	}
+	slices.SortStableFunc(copies, func(a, b plannedCopy) int { return strings.Compare(a.date+a.showTime, b.date+b.showTime) })
+	return copies, nil
+}
+
+// settingOr returns a text in the body of a request, or otherwise the source's value. A null removes the value.
+func settingOr(body object, name, ofSource string) string {
+	value, given := body[name]
+	if !given {
+		return ofSource
+	}
+	text, _ := value.(string)
+	return text
+}
+
+// sources returns the events that are copied for each date and time.
+func (c *eventCopyCmd) sources(ctx context.Context, named *engine.Event, times []string) ([]engine.Event, error) {
+	switch {
+	case !c.WholeSeries:
+		return []engine.Event{*named}, nil
+	case named.Series == "":
+		return nil, fmt.Errorf("--whole-series: %s is not in a series", named.EventID)
+	case named.ShowTime == "" && times[0] != "":
+		return nil, fmt.Errorf("--whole-series: %s has no show time that could be moved", named.EventID)
+	}
+
+	// The calendar has exactly the events of this series. The list of events would also have other organizers' series of its name.
+	var page engine.Calendar
+	q := client.Query{"from": "0001-01-01", "unpublished": "true", "limit": "1000", "consistency": "leader"}
+	if _, err := client.Send(ctx, c.ServerFlag, client.Get(q.On(client.EventPath(c.Event)+"/series")), &page); err != nil {
+		return nil, err
+	}
+	if page.Next != "" {
+		return nil, fmt.Errorf("--whole-series: %s has more than %d events", named.Series, len(page.Items))
+	}
+	var sources []engine.Event
+	for _, n := range page.Items {
+		sources = append(sources, engine.Event{EventID: n.EventID, VenueID: n.VenueID, EventDate: n.EventDate, ShowTime: n.ShowTime})
+	}
+	return sources, nil
+}
+
+// startInSeriesID matches the end that seriesAt gives to an id.
+var startInSeriesID = regexp.MustCompile(`-\d{4}-\d\d-\d\d(-\d{4})?$`)
+
+// seriesAt returns the id of the series whose copy of the named event has this date and time, e.g. line7-2030-05-04-0800.
+func (c *eventCopyCmd) seriesAt(named *engine.Event, date, showTime string) string {
+	if date == named.EventDate && showTime == named.ShowTime && c.Series == "" {
+		return named.Series // a period may include the source, which is then skipped
+	}
+	stem := cmp.Or(c.Series, startInSeriesID.ReplaceAllString(named.Series, ""))
+	return strings.TrimSuffix(stem+"-"+date+"-"+strings.ReplaceAll(showTime, ":", ""), "-")
+}
+
+// clockOf returns a date and a time, which may be empty, as the same reading of a clock in UTC.
+func clockOf(date, showTime string) time.Time {
+	clock, _ := time.Parse(time.DateOnly+"15:04", date+cmp.Or(showTime, "00:00")) // both have been checked
+	return clock
+}
+
+// moveBy moves the copy's start on the venue's clock.
+func (p *plannedCopy) moveBy(d time.Duration, withShowTime bool) {
+	start := clockOf(p.date, p.showTime).Add(d)
+	p.date = start.Format(time.DateOnly)
+	p.showTime = ""
+	if withShowTime {
+		p.showTime = start.Format("15:04")
+	}
+}
+
+// dates returns the dates of the arguments, sorted and without repetitions.
+func (c *eventCopyCmd) dates() (dates []string, _ error) {
+	for _, text := range c.Dates {
+		ends := strings.SplitN(text, "..", 2)
+		day, err := time.Parse(time.DateOnly, ends[0])
+		last, lastErr := time.Parse(time.DateOnly, ends[len(ends)-1])
+		if err != nil || lastErr != nil || last.Before(day) {
+			return nil, fmt.Errorf("%q: want a date such as 2030-05-31, or a period such as 2030-05-01..2030-05-31", text)
+		}
+		for ; !day.After(last) && len(dates) <= maxDates; day = day.AddDate(0, 0, 1) {
+			if len(c.Weekday) == 0 || slices.Contains(c.Weekday, strings.ToLower(day.Format("Mon"))) {
+				dates = append(dates, day.Format(time.DateOnly))
+			}
+		}
+	}
+	switch {
+	case len(dates) == 0:
+		return nil, errors.New("none of the dates is on a day of --weekday")
+	case len(dates) > maxDates:
+		return nil, fmt.Errorf("these are more than %d dates: choose a shorter period", maxDates)
+	}
+	slices.Sort(dates)
+	return slices.Compact(dates), nil
+}
+
+// parseTimes returns the times of --times as HH:MM, sorted and without repetitions.
+func parseTimes(texts []string) (times []string, _ error) {
+	for _, text := range texts {
+		first, last, step, ok := parseTimeRange(strings.ToLower(strings.ReplaceAll(text, " ", "")))
+		if !ok {
+			return nil, fmt.Errorf("--times %q: want a time such as 09:30 or 7pm, or a range within one day and its step, such as 09:00..16:45/15m", text)
+		}
+		for minute := first; minute <= last; minute += step {
+			times = append(times, fmt.Sprintf("%02d:%02d", minute/60, minute%60))
+		}
+	}
+	slices.Sort(times)
+	return slices.Compact(times), nil
+}
+
+// timeRangeForm matches FIRST..LAST/STEP, also with a dash.
+var timeRangeForm = regexp.MustCompile(`^(.+?)(?:\.\.|-|–)(.+)/(.+)$`)
+
+// parseTimeRange reads a time, or a range with its step. The results are in minutes.
+func parseTimeRange(text string) (first, last, step int, ok bool) {
+	parts := timeRangeForm.FindStringSubmatch(text)
+	if parts == nil {
+		first, ok = parseTimeOfDay(text)
+		return first, first, 1, ok
+	}
+	first, firstOK := parseTimeOfDay(parts[1])
+	last, lastOK := parseTimeOfDay(parts[2])
+	every, err := time.ParseDuration(strings.Replace(parts[3], "min", "m", 1))
+	wholeMinutes := err == nil && every > 0 && every%time.Minute == 0
+	return first, last, int(every / time.Minute), firstOK && lastOK && first <= last && wholeMinutes
+}
+
+// timeOfDayForm matches 9, 9:30, 09.30, 9h30, 0930 and 9:30pm.
+var timeOfDayForm = regexp.MustCompile(`^(\d{1,2})(?:[:.h]?(\d\d)|h)?(am|pm)?$`)
+
+// parseTimeOfDay returns the minutes since midnight.
+func parseTimeOfDay(text string) (minutes int, ok bool) {
+	parts := timeOfDayForm.FindStringSubmatch(text)
+	if parts == nil {
+		return 0, false
+	}
+	hour, _ := strconv.Atoi(parts[1])
+	minute, _ := strconv.Atoi(parts[2]) // 0 if it is empty
+	if half := parts[3]; half != "" {
+		if hour < 1 || hour > 12 {
+			return 0, false
+		}
+		hour %= 12
+		if half == "pm" {
+			hour += 12
+		}
+	}
+	return hour*60 + minute, hour < 24 && minute < 60
+}
