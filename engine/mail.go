@@ -182,7 +182,11 @@ func (e *instance) mailOrder(ctx context.Context, ref records.Ref, signed bool) 
 	if err != nil {
 		return o, err
 	}
-	for _, id := range slices.Compact(append([]string{ref.Event.ID}, convert(b.Items, func(it HoldItem) string { return it.EventID })...)) {
+	eventIDs, err := mailedEventIDs(ctx, ref, &b)
+	if err != nil {
+		return o, err
+	}
+	for _, id := range eventIDs {
 		event, err := e.catalog.Event(ctx, id)
 		if errors.Is(err, ErrUnknownEvent) && id != ref.Event.ID && b.Status == BookingCancelled {
 			continue // its part was never booked, so the event could be deleted
@@ -212,6 +216,18 @@ func (e *instance) mailOrder(ctx context.Context, ref records.Ref, signed bool) 
 		mailing.SetRefunds(&o, b.Ledger, b.PaymentStatus == PaymentDisputed)
 	}
 	return o, nil
+}
+
+// mailedEventIDs returns the events of a booking in the order of its records, which is that of its mail log.
+func mailedEventIDs(ctx context.Context, ref records.Ref, b *Booking) (ids []string, _ error) {
+	if b.Through == "" {
+		return slices.Compact(append([]string{ref.Event.ID}, convert(b.Items, func(it HoldItem) string { return it.EventID })...)), nil
+	}
+	err := records.EachPart(ctx, ref, func(v txn.View, _ uint32) error { // the items of a stay are ordered by date
+		ids = append(ids, v.ID)
+		return nil
+	})
+	return ids, err
 }
 
 // addMailResale adds the place of a ticket to its event, if the ticket is for resale or was resold.

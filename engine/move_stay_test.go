@@ -13,6 +13,8 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/internal/core/guests"
+	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/report"
 	"github.com/usherhq/usher/engine/tax"
@@ -366,6 +368,11 @@ func TestStayThatChangesDuringItsPaymentIsNotExtended(t *testing.T) {
 	t.Parallel()
 	n, p, _ := openPaidInn(t, 6)
 	s := n.sell(n.stay(0, 1, "101"))
+	declined := s.nights(1, 3)
+	declined.PaymentOptions = json.RawMessage(`{"method":"sandbox","outcome":"decline"}`)
+	wantIs(t, "a declined card", errOf(n.MoveBooking(t.Context(), declined)), engine.ErrPaymentDeclined)
+	s.has("0:101 1:101", 205_00)
+
 	once := s.nights(-1, 2)
 	once.IdempotencyKey = "once"
 	for range 2 {
@@ -382,4 +389,70 @@ func TestStayThatChangesDuringItsPaymentIsNotExtended(t *testing.T) {
 	wantIs(t, "the extension", errOf(n.MoveBooking(t.Context(), s.nights(-1, 4))), engine.ErrBookingChanged)
 	s.has("0:101 1:101", 205_00)
 	n.take(n.stay(2, 4, "101"), 305_00)
+}
+
+func TestStayCountsInItsTour(t *testing.T) {
+	t.Parallel()
+	s := newLimitedSale(t)
+	nights := s.tour(fourForTheTour)
+	r := counterClaim(nights[0], "ada", "A-1", "A-2")
+	r.Through = nights[1]
+	id := s.sell(r).BookingID
+	wantTourLimit(t, "a third night", errOf(s.MoveBooking(t.Context(), engine.MoveRequest{BookingID: id, Through: nights[2], PaymentMethod: "sandbox"})), 4)
+	must(s.MoveBooking(t.Context(), engine.MoveRequest{BookingID: id, EventID: nights[1], Through: nights[2]}))(t)
+}
+
+func TestAddedNightsHaveTypesAndResales(t *testing.T) {
+	t.Parallel()
+	n := openInn(t, 4, func(_ int, s *engine.EventSpec) {
+		s.TicketTypes = map[string]map[string]engine.Money{"single": {"double": euros(70_00)}}
+		s.TicketTypeInfo = map[string]engine.TicketTypeInfo{"single": {Tickets: 1}}
+	})
+	s, other := n.sell(n.stay(0, 1, "101")), n.sell(n.stay(3, 3, "102"))
+	s.move(engine.MoveRequest{TicketTypes: map[string]string{"101": "single"}, EventIDs: n.ids[:2]}, -60_00)
+	other.move(engine.MoveRequest{TicketTypes: map[string]string{"102": "single"}}, -30_00)
+	wantIs(t, "a type that is sold out", s.refuses(s.nights(-1, 3)), engine.ErrTicketTypeSoldOut)
+	s.move(s.nights(-1, 2), 70_00)
+
+	must(n.GiveBack(t.Context(), engine.ResaleRequest{BookingID: s.id, EventIDs: n.ids[2:3]}))(t)
+	wantInvalid(t, "dropping a night that is for resale", s.refuses(s.nights(-1, 1)), "through")
+	n.sell(n.stay(2, 2, "101"))
+	n.same("what the resale leaves", s.read().Ledger.Net, 145_00)
+	s.move(s.nights(-1, 0), -70_00)
+	s.has("0:101", 75_00)
+}
+
+func TestShiftedStayIsInTheFeedAtTheDoorAndErased(t *testing.T) {
+	t.Parallel()
+	n := openInn(t, 4, nil)
+	s := n.sell(n.stay(2, 3, "101"))
+	pass := must(n.Passes(t.Context(), s.id))(t)[0]
+	s.read()
+	seen := must(n.Feed(t.Context(), engine.FeedQuery{}))(t).Next
+	s.move(s.nights(0, 1), 0)
+	news := must(n.Feed(t.Context(), engine.FeedQuery{After: seen}))(t).Items
+	n.same("the feed", []any{len(news), news[0].Booking.BookingID, news[0].Booking.EventID, news[0].Booking.Through}, []any{1, s.id, n.ids[0], n.ids[1]})
+
+	list := must(json.Marshal(must(n.DoorList(t.Context(), engine.DoorListQuery{EventID: n.ids[0]}))(t)))(t)
+	n.same("the door's list has the pass", strings.Contains(string(list), engine.PassHash(pass.PassID)), true)
+	noError(t, errOf(n.CheckIn(t.Context(), engine.CheckinRequest{Ticket: pass.Signed, EventID: n.ids[0]})))
+
+	must(n.Erase(t.Context(), engine.EraseRequest{HolderID: "ada"}))(t)
+	eventually(t, "the erasure of the added night", func() bool {
+		return must(n.Guests(t.Context(), engine.GuestQuery{EventID: n.ids[1]}))(t).Items[0].HolderID != "ada"
+	})
+}
+
+func TestMailOfAStayThatGainsAnEarlierNight(t *testing.T) {
+	r := newMailroom(t)
+	nights := renewalSeason(t, r.e, "inn", r.clock.Now().Add(2*renewalDay), 3, func(s *engine.EventSpec) { s.GuestCheckout = true })
+	b := r.pay("ada", engine.HoldRequest{EventID: nights[1], Through: nights[2], HolderID: guests.HolderPrefix + "ada", SeatIDs: []string{"A-1"}})
+	r.want("ada tickets 2")
+	must(r.e.MoveBooking(t.Context(), engine.MoveRequest{BookingID: b.BookingID, EventID: nights[0], Through: nights[2], PaymentMethod: "sandbox"}))(t)
+
+	events := r.want("ada order_changed 3")[0].Orders[0].Events
+	news := slices.DeleteFunc(events, func(ev mail.Event) bool { return ev.Unchanged })
+	if len(news) != 1 || news[0].EventID != nights[0] {
+		t.Errorf("the news are %+v, want only the added night", news)
+	}
 }
