@@ -32,6 +32,25 @@ info:
     event's subscribers once; new subscribers are notified after their snapshot. The response to a subscription is current unless a
     `stale` frame immediately follows it.
 
+    ## Spans and packages
+
+    With `through` or `package`, you get the map of what is free on all events of a span or a package, as over
+    [HTTP](/docs/api/events#read-the-seats). The frames are those of an event, but their `event_id` is the map's name:
+    `{event_id}/through/{through}` or `{event_id}/packages/{package}`. Use that name in `priority` too.
+
+    ```text
+    → {"id":1,"subscribe":{"event_id":"inn:2030-05-03","through":"inn:2030-05-05"}}
+    ← {"id":1,"snapshot":{"event_id":"inn:2030-05-03/through/inn:2030-05-05","epoch":"…","version":6,"seats":"…","n":20}}
+    ← {"delta":{"event_id":"inn:2030-05-03/through/inn:2030-05-05","from":6,"to":9,"seats":[[17,2]]}}
+    ```
+
+    The response is always a snapshot, even with `since`. Another follows when an event's settings change, or when the list of events
+    does, which can take two seconds. An `error` with the subscription's `id` ends it if an event of a span is cancelled, goes off sale
+    or is unpublished, or if a package is deleted or has no nights left. There is no heat. Older releases respond with `bad_request`.
+
+    A server follows up to 4,096 different maps of this kind, and responds with `overloaded` beyond that. Each counts as one
+    subscription of its websocket.
+
     ## Update rate
 
     You get up to 20 deltas a second. When a server has more subscribers than its [budget for frames](/docs/reference/limits#live-maps)
@@ -328,6 +347,8 @@ components:
             required: [event_id]
             properties:
               event_id: {$ref: 'openapi.yaml#/components/schemas/EventID'}
+              through: {type: string, description: 'The last event of a [span](#spans-and-packages) that begins with `event_id`.'}
+              package: {type: string, description: 'The name of a [package](#spans-and-packages) of the event''s series.'}
               since:
                 type: object
                 description: Your last known state, when resuming after a disconnect or a gap.
@@ -422,6 +443,8 @@ components:
               event_id: {$ref: 'openapi.yaml#/components/schemas/EventID', description: The event to unsubscribe from.}
               topic: {type: string, enum: [settings, holder], description: 'With `event_id`. Without it, the subscription to the seats ends.'}
               holder_id: {type: string, description: As in the subscription.}
+              through: {type: string, description: As in the subscription.}
+              package: {type: string, description: As in the subscription.}
               hold_id: {type: string}
               entry_id: {type: string}
               ticket: {type: string}
@@ -467,7 +490,7 @@ components:
             additionalProperties: false
             required: [event_id, level]
             properties:
-              event_id: {$ref: 'openapi.yaml#/components/schemas/EventID'}
+              event_id: {type: string, description: 'An event''s id, or the name of the map of [a span or a package](#spans-and-packages).'}
               level: {type: string, enum: [normal, low]}
       examples: [{name: low, payload: {id: 8, priority: {event_id: 'metalist:2030-05-01:19:30', level: low}}}]
     auth:
@@ -585,6 +608,7 @@ components:
               epoch: {type: string, description: 'The epoch of the version, for use in `since`.'}
               version: {type: integer, format: int64}
               seats: {type: string, description: 'Base64, two bits per seat.'}
+              'n': {type: integer, description: 'The number of seats. Only for a span or a package.'}
               areas: {$ref: '#/components/schemas/FreePlaces', description: 'All standing areas, as pairs of chart index and free places. Absent if there are none.'}
       examples: [{name: hall, payload: {id: 1, snapshot: {event_id: 'hall:2030-05-01', epoch: 0b2c63ec5ad843c7a2ddc4f6a4d7b4a1, version: 6, seats: AAQAAA==, areas: [[0, 120]]}}}]
     recovered:

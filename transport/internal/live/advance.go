@@ -20,11 +20,13 @@ type newcomers struct {
 // The snapshot is read before the changes. The changes since the snapshot's version are then read too, so a newcomer
 // misses nothing that happens in between and is sent nothing twice.
 func (h *hub) advance() error {
-	cursor, err := h.server.backend.SeatVersion(h.ctx, h.eventID)
+	cursor, err := h.seats.SeatVersion(h.ctx, h.eventID)
 	if err != nil {
 		return err
 	}
-	if cursor.Epoch != h.epoch {
+	if cursor.Epoch != h.epoch && h.nights != nil {
+		h.restart(cursor)
+	} else if cursor.Epoch != h.epoch {
 		w, err := h.server.backend.Watch(h.ctx, h.eventID, cursor) // the id may be a new event's, after a deletion
 		if err != nil {
 			return err
@@ -46,12 +48,12 @@ func (h *hub) advance() error {
 	sinceVersions := append([]uint64{h.version}, n.versions...)
 	var snapshot *engine.SeatMap
 	if len(n.fresh) > 0 || len(n.versions) > 0 && h.areas == nil {
-		if snapshot, err = h.server.backend.SeatMap(h.ctx, h.eventID, 0); err != nil {
+		if snapshot, err = h.seats.SeatMap(h.ctx, h.eventID, 0); err != nil {
 			return err
 		}
 		sinceVersions = append(sinceVersions, snapshot.Version)
 	}
-	changes, err := h.server.backend.Changes(h.ctx, h.eventID, sinceVersions...)
+	changes, err := h.seats.Changes(h.ctx, h.eventID, sinceVersions...)
 	if err != nil {
 		return err
 	}
@@ -175,6 +177,9 @@ func (h *hub) sendSince(subs []*sub, d engine.Delta) {
 // sendSnapshots sends newcomers the whole seat map and the changes since it was read, and makes them followers.
 func (h *hub) sendSnapshots(subs []*sub, m *engine.SeatMap, since engine.Delta) {
 	snapshot, delta := newSnapshot(m), newDelta(h.eventID, since)
+	if h.nights != nil {
+		snapshot.text = func(id uint64) []byte { return appendCountedSnapshot(nil, id, m) }
+	}
 	for _, s := range subs {
 		snapshot.send(s)
 		if !delta.empty() {

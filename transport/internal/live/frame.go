@@ -137,6 +137,11 @@ func errorBody(err error) ErrorBody {
 	return ErrorBody{p.Code, p.Detail}
 }
 
+// problem undoes errorBody, for an error of the upstream.
+func (e *ErrorBody) problem() error {
+	return &problem.Problem{Kind: problem.Kind{Code: e.Code}, Detail: e.Message, Cause: problem.Sentinel(e.Code)}
+}
+
 func authFrame(a AuthBody) frame { return jsonFrame("auth", authMessage{a}) }
 
 func holdFrame(id *uint64, h engine.Hold) frame {

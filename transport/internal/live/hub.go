@@ -33,12 +33,22 @@ const reasonDeleted = "the event was deleted"
 // errEpochMoved means that the event was restored while the hub read it. The hub then reads it again.
 var errEpochMoved = errors.New("live: the event has another epoch now")
 
+// seatSource is where a hub reads seats: the backend, or a nightsMap.
+type seatSource interface {
+	SeatVersion(ctx context.Context, eventID string) (engine.Cursor, error)
+	SeatMap(ctx context.Context, eventID string, minVersion uint64) (*engine.SeatMap, error)
+	Changes(ctx context.Context, eventID string, since ...uint64) (engine.Changes, error)
+	Stale(ctx context.Context, eventID string) (time.Duration, error)
+}
+
 // hub sends an event's changes to all its followers (subscriptions that are up to date). One goroutine reads each change once.
 // Invariant between ticks: every follower has been sent the event up to exactly its own version of epoch, and the backlog has all
 // changes from there to version.
 type hub struct {
 	server  *Server
-	eventID string
+	eventID string // or the name of a span or a package
+	seats   seatSource
+	nights  *nightsMap // nil for an event
 	watcher backend.Watcher
 	ctx     context.Context
 	stop    context.CancelFunc
@@ -88,6 +98,7 @@ func newHub(l *Server, eventID string, cursor engine.Cursor, w backend.Watcher) 
 	h := &hub{
 		server:  l,
 		eventID: eventID,
+		seats:   l.backend,
 		watcher: w,
 		inbox:   newInbox[op](),
 		epoch:   cursor.Epoch,
@@ -167,6 +178,9 @@ func (h *hub) closeAll(reason string) {
 
 // tick reads the event's current version, and sends what is due.
 func (h *hub) tick() error {
+	if h.nights != nil {
+		return h.tickNights()
+	}
 	h.handleOps()
 	if err := h.stale.look(h); err != nil { // first, because the reads that follow may fail
 		return err

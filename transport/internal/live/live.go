@@ -12,6 +12,7 @@
 //	calls      the calls of the API that come over it
 //	subscribe  reads the client's other requests; focus: the request that says what the client looks at
 //	hub        one goroutine for each event: reads each change once (advance) and sends it to all followers
+//	nights     the hubs of spans and packages, which compare maps (nightsmap); on a gateway, those of its upstream (nightsupstream)
 //	turns      which followers get a delta in a tick, by their priority and the event's share of the framebudget
 //	own        lets a buyer's own changes skip the wait for a turn
 //	heatfeed   sends how contested the seats are, once a second; its frames are dropped first when a queue is full
@@ -90,6 +91,7 @@ type Server struct {
 	tokens  tokenWatch
 
 	frames   frameBudget
+	nights   *nightsBudget
 	watchers watchers
 	timeouts timeouts
 
@@ -133,6 +135,7 @@ func New(e *backend.Backend, answers *calls.Server, callers Callers, limits Limi
 		limits:  limits,
 		log:     log,
 		metrics: m,
+		nights:  newNightsBudget(),
 		Timing:  timing{pingEvery, pongWithin, frameTimeout, time.Second, time.Minute, heatEvery, staleEvery, roomEvery, crowdEvery, time.Second, behindTicks, tokensEvery},
 		conns:   map[*conn]struct{}{},
 		events:  map[string]*hub{},

@@ -43,7 +43,7 @@ func (f *staleFeed) look(h *hub) error {
 	if !f.due {
 		return nil
 	}
-	stale, err := h.server.backend.Stale(h.ctx, h.eventID)
+	stale, err := h.seats.Stale(h.ctx, h.eventID)
 	if err != nil {
 		return err
 	}

@@ -29,6 +29,7 @@ type clientFrame struct {
 	id         uint64
 	subscribe  bool // false: unsubscribe, or a focus if sight is set
 	eventID    string
+	nights     *nights // nil unless the request is about a span or a package, whose name eventID then is
 	topic      topic
 	holderID   string // of topicHolder, as the client wrote it
 	holdID     string
@@ -103,6 +104,9 @@ func (req *clientFrame) readSubject(body *request.Fields, verb string) {
 	}
 	if req.eventID != "" {
 		req.readTopic(subject)
+	}
+	if req.eventID != "" && req.topic == topicSeats {
+		req.readNights(subject)
 	}
 	if req.subscribe && req.eventID != "" && req.topic == topicSeats {
 		if subject.Has("since") {
@@ -201,6 +205,9 @@ func (c *conn) subscribe(req clientFrame) error {
 		return err
 	}
 	ctx := c.withAskTimeout(c.ctx)
+	if req.nights != nil {
+		return c.subscribeNights(ctx, req)
+	}
 	s := &sub{conn: c, caller: c.ctx, id: req.id, holdID: req.holdID, entryID: req.entryID, topic: req.topic, since: req.since, heat: c.heatOf(req)}
 	var err error
 	if s.topic == topicHolder {

@@ -9,7 +9,6 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
@@ -18,8 +17,8 @@ import (
 
 // Tunnels opens subscriptions upstream.
 type Tunnels interface {
-	// OpenTunnel sends a client's frame, as the caller in ctx. toHolder says that it subscribes to a holder. receive and ended are
-	// called one at a time, and must neither block nor keep the payload.
+	// OpenTunnel sends a client's frame, as the caller in ctx, or as a visitor if there is none. toHolder says that it subscribes to a
+	// holder. receive and ended are called one at a time, and must neither block nor keep the payload.
 	OpenTunnel(ctx context.Context, frame []byte, binary, toHolder bool, receive func(TunnelFrame), ended func(error)) (Tunnel, error)
 }
 
@@ -138,8 +137,7 @@ func (t *tunnel) receive(from TunnelFrame) {
 	}
 	var failure errorMessage
 	if from.Label == "error" && json.Unmarshal(from.Payload, &failure) == nil && failure.ID != nil && *failure.ID == t.sub.id {
-		e := failure.Error
-		t.end(&problem.Problem{Kind: problem.Kind{Code: e.Code}, Detail: e.Message, Cause: problem.Sentinel(e.Code)}, false)
+		t.end(failure.Error.problem(), false)
 		return
 	}
 	build := textFrame

@@ -1,6 +1,7 @@
 package live
 
 import (
+	"bytes"
 	"encoding/base64"
 	"encoding/binary"
 	"encoding/hex"
@@ -29,6 +30,12 @@ func AppendJSONSnapshot(b []byte, id uint64, m *engine.SeatMap) []byte {
 	b = base64.StdEncoding.AppendEncode(b, m.Packed)
 	b = append(b, '"')
 	return append(appendAreasFree(b, AllAreas(m)), `}}`...)
+}
+
+// appendCountedSnapshot is AppendJSONSnapshot with the number of seats, which a gateway needs for its binary frames.
+func appendCountedSnapshot(b []byte, id uint64, m *engine.SeatMap) []byte {
+	b = bytes.TrimSuffix(AppendJSONSnapshot(b, id, m), []byte(`}}`))
+	return append(response.AppendInt(b, `,"n":`, m.Seats), `}}`...)
 }
 
 // AppendJSONDelta appends the text frame of a delta. It is the same for all followers of the event.

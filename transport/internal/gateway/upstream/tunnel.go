@@ -1,6 +1,7 @@
 package upstream
 
 import (
+	"cmp"
 	"context"
 	"sync"
 
@@ -80,7 +81,7 @@ func (u *Upstream) OpenTunnel(ctx context.Context, frame []byte, binary, toHolde
 		return nil, err
 	}
 	t := tunnel{release: release}
-	first := link.TunnelRequest{Client: []byte(engine.CallerFrom(ctx).Name), Frame: frame, Binary: binary}
+	first := link.TunnelRequest{Client: []byte(cmp.Or(engine.CallerFrom(ctx).Name, anonymous)), Frame: frame, Binary: binary}
 	err = u.attempt(ctx, false, func(s *session) (err error) {
 		t.session = s
 		t.id, err = s.begin(link.KindTunnel, link.EncodeTunnel(&first, s.firstPolicy.Packed), func(r link.Record) {
