@@ -11,7 +11,7 @@
  */
 import { ADMISSION, BOOKING_ID, CHART, CHART_ID, CHECKIN_ID, CLIENT, ENTRY_ID, EVENT_ID, HOLD, HOLD_ID, HOLDER, LINK, OBJECT, OPTIONS, ORDER, PACKAGE, PARTY, SCAN, SEAT_IDS, SECONDS, TEXT, TICKET, TICKET_ID, TOKEN, VENUE_ID, check, maybe } from './client/check.js';
 import { expandChart } from './client/chart.js';
-import { Http, noAddress, segment } from './client/http.js';
+import { Http, PACKED, noAddress, seatsIn, segment } from './client/http.js';
 import { Live } from './client/live.js';
 import { Polls } from './client/polls.js';
 import { Token } from './client/token.js';
@@ -22,6 +22,7 @@ export { UsherError } from './client/errors.js';
 export { Live } from './client/live.js';
 export { HeatMap, MAX_CLASS } from './client/heat.js';
 export { KeptHolds } from './client/kept.js';
+export { Spans } from './client/spans.js';
 export { Queue } from './client/queue.js';
 export { PackedMap, STATES, AVAILABLE, HELD, BOOKED, BLOCKED } from './client/packed.js';
 export { decodeFrame } from './client/frames.js';
@@ -136,7 +137,6 @@ export { newKey } from './client/backoff.js';
  */
 
 const TOKENLESS = { tokenless: true, overHttp: true };
-const PACKED = 'application/vnd.usher.seats';
 /** Errors that the API calls retryable, but that `book` and `move` do not retry: only the buyer may decide to pay again. */
 const NOT_RETRIED_BY_BOOK = new Set(['payment_failed', 'payment_in_progress']);
 const mayPayAgain = (/** @type {UsherError} */ error) => !NOT_RETRIED_BY_BOOK.has(error.code);
@@ -452,7 +452,7 @@ export class Usher {
   }
 
   /**
-   * Like `seats`, but a seat is available only if it is free on all remaining nights of a package. There are no live updates, so poll it.
+   * Like `seats`, but a seat is available only if it is free on all remaining nights of a package. `Spans.watch` has live updates.
    *
    * @param {string} eventId  any night
    * @param {string} name
@@ -1172,21 +1172,6 @@ function addressOf(url) {
   } catch (cause) {
     throw noAddress(url, cause);
   }
-}
-
-/** @param {Awaited<ReturnType<Http['send']>>} response @returns {Promise<PackedSeats|null>} */
-async function seatsIn(response) {
-  if (response.status === 304) return null;
-  if (!response.headers.get('Content-Type')?.startsWith(PACKED)) { // any bytes would decode as seats
-    throw new UsherError({ code: 'bad_answer', status: response.status, retryable: true, detail: 'the response was not a packed seat map' });
-  }
-  return {
-    version: Number(response.headers.get('Usher-Version')),
-    epoch: response.headers.get('Usher-Epoch') ?? '',
-    etag: response.headers.get('ETag') ?? '',
-    stale: Number(response.headers.get('Usher-Stale') ?? 0),
-    packed: new Uint8Array(await response.arrayBuffer()),
-  };
 }
 
 /** @param {Pick<Response, 'json'|'status'>} response  to a write that has succeeded @returns {Promise<Booking>} */

@@ -237,3 +237,21 @@ function queryString(query) {
   if (pairs.length === 0) return '';
   return '?' + new URLSearchParams(pairs.map(([k, v]) => [k, String(v)]));
 }
+
+/** The media type of a packed seat map. */
+export const PACKED = 'application/vnd.usher.seats';
+
+/** @param {Awaited<ReturnType<Http['send']>>} response @returns {Promise<import('../usher.js').PackedSeats|null>} */
+export async function seatsIn(response) {
+  if (response.status === 304) return null;
+  if (!response.headers.get('Content-Type')?.startsWith(PACKED)) { // any bytes would decode as seats
+    throw new UsherError({ code: 'bad_answer', status: response.status, retryable: true, detail: 'the response was not a packed seat map' });
+  }
+  return {
+    version: Number(response.headers.get('Usher-Version')),
+    epoch: response.headers.get('Usher-Epoch') ?? '',
+    etag: response.headers.get('ETag') ?? '',
+    stale: Number(response.headers.get('Usher-Stale') ?? 0),
+    packed: new Uint8Array(await response.arrayBuffer()),
+  };
+}

@@ -6,7 +6,7 @@ import { later } from '../elements/dom.js';
 const [CHOOSING_MS, WATCHING_MS] = [2500, 45_000];
 
 /**
- * Keeps a package's map current, in place of event/feed.js. It polls, because the map of many nights has no stream.
+ * Keeps a package's map current, in place of event/feed.js. It polls, because the stream lacks the seats of a buyer's channels.
  *
  * @param {import('../elements/visit.js').Visit} visit @param {Parameters<typeof import('../event/feed.js').feed>[0]} o
  */
