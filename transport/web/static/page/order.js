@@ -65,7 +65,7 @@ export class Order {
     const { booking_id, holder_id, event_id } = (this.#granted = await usher.openLink(this.link));
     if (!booking_id) throw new UsherError({ code: 'link_invalid' });
     const booking = await usher.booking(booking_id);
-    const items = booking.package || isSeason(booking) ? [this.nights[0]?.event ?? booking] : booking.items ?? [{ event_id }]; // one view has all nights of a season
+    const items = booking.package || booking.through || isSeason(booking) ? [this.nights[0]?.event ?? booking] : booking.items ?? [{ event_id }]; // one view has all nights of a season
     const events = await Promise.all(items.map((item) => this.#readEvent(item.event_id)));
     if (this.#closed) return;
     this.#readAt = Date.now();

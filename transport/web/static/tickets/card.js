@@ -22,11 +22,11 @@ export function whereIs(visit, ticket) {
   return names.area || (names.number ? visit.words.seat(names) : ticket.seat_id);
 }
 
-/** Returns the section, row and seat, or the area, each under the word for it. @param {Visit['words']} words @param {ReturnType<typeof namesOf>} names */
-function cells(words, { area, section, row, kind, number }) {
+/** Returns the section, row and seat, or the area, each under the word for it. @param {Visit['words']} words @param {ReturnType<typeof namesOf>} names @param {string} [through] */
+function cells(words, { area, section, row, kind, number }, through) {
   const big = (name) => h('b', { dir: 'auto' }, name);
   const cell = (key, values) => h('p', {}, ...words.marked(key, values, big));
-  if (area) return [h('p', {}, words.text('area.title'), big(area))];
+  if (area) return [h('p', {}, !through && words.text('area.title'), big(area))]; // the area of a span is a type of room, or a class
   return [
     section && (words.sectionName(section) === section ? h('p', {}, big(section)) : cell('seat.section', { section })),
     words.rowName({ name: row, kind }) === row ? h('p', {}, big(row)) : cell(`seat.${kind ?? 'row'}`, { row }),
@@ -44,7 +44,7 @@ export function card(wallet, booking, ticket) {
   const [title, when] = ticket.heading ?? [event.name, words.facts([words.when(event), fateWords(words, event)])];
   return h('li.ticket', { 'data-ticket': ticket.ticket_id },
     h('div.ticket-head', {}, h('h3', {}, h('bdi', {}, title || venue?.name || event.event_id)), h('p', {}, when)),
-    h('div.ticket-place', {}, ...cells(words, names)),
+    h('div.ticket-place', {}, ...cells(words, names, ticket.through)),
     h('div.ticket-facts', {},
       name && h('strong', { dir: 'auto' }, name),
       h('p', {}, words.facts([names.category, words.name('type', ticket.ticket_type), words.money(ticket.price), ...words.flags(names.flags)])),

@@ -13,15 +13,15 @@ import { Codes } from './codes.js';
  * @typedef {import('../usher.js').Ticket} Ticket
  * @typedef {import('../usher.js').Resale['items'][number]} Listed  a ticket that was given back
  * @typedef {"resale"|"cancel"} Way  to get rid of tickets
- * @typedef {Ticket & {heading?: string[]}} Card  what is shown as a ticket. With a `heading`, its title and dates, it is not bound to the visit's event
+ * @typedef {Ticket & {heading?: string[], through?: string}} Card  what is shown as a ticket. With a `heading`, its title and dates, it is not bound to the visit's event. `through` is its booking's
  * @typedef {import('../usher.js').EventInfo} EventInfo
  */
 
 /** The delay before a booking's resale status is read again after a failure, in milliseconds. */
 const RETRY_MS = 3000;
 
-/** Reports whether a booking is shown with all its nights: a package, or one that was exchanged. @param {Booking} booking */
-export const isSeason = (booking) => booking.status === 'booked' && Boolean(booking.package || booking.items?.some((item) => item.status === 'exchanged'));
+/** Reports whether a booking is shown with all its nights: a package, a span, or one that was exchanged. @param {Booking} booking */
+export const isSeason = (booking) => booking.status === 'booked' && Boolean(booking.package || booking.through || booking.items?.some((item) => item.status === 'exchanged'));
 
 /** @type {WeakMap<object, Wallet>} by visit */
 const wallets = new WeakMap();

@@ -42,14 +42,14 @@ export interface Words {
 }
 
 function passWords(reason: Api['DoorPass']['reason']): Words {
-  if (!reason) return { signal: 'wait', word: t('Cannot check'), detail: t('This phone cannot find the season pass in its list. Find the guest by name.') };
-  if (reason === 'replaced') return { signal: 'stop', word: t('Not valid'), detail: t('A newer season pass has replaced this one.') };
+  if (!reason) return { signal: 'wait', word: t('Cannot check'), detail: t('This phone cannot find the pass in its list. Find the guest by name.') };
+  if (reason === 'replaced') return { signal: 'stop', word: t('Not valid'), detail: t('A newer pass has replaced this one.') };
   const details = {
-    listed: t('The season pass’s ticket for this event is listed for resale.'),
-    resold: t('The season pass’s ticket for this event was resold.'),
-    exchanged: t('The season pass’s ticket for this event was exchanged for another date.'),
-    cancelled: t('The season pass’s ticket for this event was cancelled.'),
-    reissued: t('The season pass’s ticket for this event was reissued with a code of its own.'),
+    listed: t('The pass’s ticket for this event is listed for resale.'),
+    resold: t('The pass’s ticket for this event was resold.'),
+    exchanged: t('The pass’s ticket for this event was exchanged for another date.'),
+    cancelled: t('The pass’s ticket for this event was cancelled.'),
+    reissued: t('The pass’s ticket for this event was reissued with a code of its own.'),
   };
   return { signal: 'stop', word: t('Not valid today'), detail: details[reason] };
 }

@@ -11,7 +11,8 @@ import { methodName, sellerName } from './words';
 
 type Item = Api['HistoryItem'];
 
-function titleOf({ type, door, at }: Item, { ledger }: Api['Booking']): string {
+function titleOf({ type, door, at }: Item, { ledger, through }: Api['Booking']): string {
+  if (type === 'moved' && through) return t('Dates or places changed');
   if (type === 'moved' && ledger?.entries.some((entry) => entry.type === 'transfer_in' && entry.at === at)) return t('Exchanged for another date');
   const titles: Record<Item['type'], string> = {
     booked: t('Sold'), imported: t('Imported'), changed: t('Details changed'), moved: t('Seats or types changed'), reissued: t('Reissued'),

@@ -148,7 +148,8 @@ function MoveForm({ order, to, onDone, onClose }: ChangeProps & { to: Venue }) {
   );
 }
 
-function Difference({ booking, count, preview: { due, refund, currency, tax } }: { booking: Api['Booking']; count: number; preview: Api['ChangePreview'] }) {
+/** `count` is how many tickets get new codes. */
+export function Difference({ booking, count, preview: { due, refund, currency, tax } }: { booking: Api['Booking']; count: number; preview: Api['ChangePreview'] }) {
   return (
     <Notice>
       <p>
@@ -156,7 +157,7 @@ function Difference({ booking, count, preview: { due, refund, currency, tax } }:
         {refund > 0 && ` ${refundRoute(booking)}`}
       </p>
       {tax?.rates && <p>{t('The order’s tax changes by {taxes}', { taxes: taxAmounts(tax, currency, refund > 0 ? -1 : 1) })}</p>}
-      <p>{plural('{n} ticket gets a new code, and its old code no longer admits.', '{n} tickets get new codes, and their old codes no longer admit.', count)}</p>
+      {count > 0 && <p>{plural('{n} ticket gets a new code, and its old code no longer admits.', '{n} tickets get new codes, and their old codes no longer admit.', count)}</p>}
     </Notice>
   );
 }

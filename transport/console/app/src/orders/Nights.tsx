@@ -24,26 +24,25 @@ function GivenBack({ night, status }: { night: Order; status: 'sold' | 'on_sale'
 
 const priceOf = ({ tickets }: Order) => tickets[0]?.price && formatMoney({ ...tickets[0].price, amount: tickets.reduce((sum, { price }) => sum + (price?.amount ?? 0), 0) });
 
-/** One line for each date. `action` returns the button that opens it. */
+/** One line for each date. `action` returns the button that opens it. A span has its dates in one line above, so its list is closed. */
 export function Nights({ order, action }: { order: Order; action: (night: Order) => ComponentChildren }) {
   const nights = [...order.parts.keys()].map((id) => nightOf(order, id));
   const named = namesDiffer(order);
   const places = (night: Order) => <>{shortPlaces(night.tickets)} <NightStatus night={night} /><GivenBack night={night} status="sold" /><GivenBack night={night} status="on_sale" /></>;
-  return (
-    <Card title={t('Dates')}>
-      <div class="orders-nights">
-        <Table
-          label={t('Dates of this order')} rows={nights} rowKey={(night) => night.event.event_id}
-          columns={[
-            { title: t('Date'), cell: (night) => <><span class="nowrap">{eventStart(night.event)}</span>{named && <small class="orders-line">{eventName(night.event)}</small>}<small class="orders-line orders-phone">{places(night)}</small></> },
-            { title: t('Tickets'), minor: true, cell: places },
-            { title: t('Price'), end: true, minor: true, cell: priceOf },
-            ...(nights.some(action) ? [{ title: t('Action'), end: true, cell: action }] : []),
-          ]}
-        />
-      </div>
-    </Card>
+  const table = (
+    <div class="orders-nights">
+      <Table
+        label={t('Dates of this order')} rows={nights} rowKey={(night) => night.event.event_id}
+        columns={[
+          { title: t('Date'), cell: (night) => <><span class="nowrap">{eventStart(night.event)}</span>{named && <small class="orders-line">{eventName(night.event)}</small>}<small class="orders-line orders-phone">{places(night)}</small></> },
+          { title: t('Tickets'), minor: true, cell: places },
+          { title: t('Price'), end: true, minor: true, cell: priceOf },
+          ...(nights.some(action) ? [{ title: t('Action'), end: true, cell: action }] : []),
+        ]}
+      />
+    </div>
   );
+  return <Card title={t('Dates')}>{order.booking.through ? <details><summary>{t('Show each date')}</summary>{table}</details> : table}</Card>;
 }
 
 /** Says in a dialog that it changes only one date. */

@@ -11,6 +11,7 @@ import { orderPath } from '../shell/paths';
 import { eventName, eventStart, formatDateTime, formatMoney, startInId } from '../text/format';
 import { plural, t } from '../text/t';
 import { ActionButton, Empty, Notice, PagedTable, SearchField, SelectField, type Column } from '../ui';
+import { StayOf, stayPlaces } from './stay';
 import { buyerOf, isGuest, OrderStatus, shortPlaces, validEventIds } from './words';
 
 const FILTERS = { all: {}, valid: { status: 'booked' }, cancelled: { status: 'cancelled' }, owed: { owed: true } } satisfies Record<string, Query<'GET', '/v1/bookings'>>;
@@ -98,12 +99,13 @@ export function OrderList({ event, children }: { event?: Api['Event']; children?
 }
 
 function columnsFor(event: Api['Event'] | undefined): Column<Api['Booking']>[] {
-  const places = (b: Api['Booking']) => shortPlaces(b.tickets?.filter((ticket) => (!event && !b.package) || ticket.event_id === (event ?? b).event_id) ?? []);
+  const places = (b: Api['Booking']) => (b.through ? stayPlaces(b, event?.event_id) : shortPlaces(b.tickets?.filter((ticket) => (!event && !b.package) || ticket.event_id === (event ?? b).event_id) ?? []));
+  const eventOf = (b: Api['Booking']) => (b.through ? <StayOf booking={b} datesOnly={Boolean(event)} /> : !event && <EventOf booking={b} />);
   return [
     { title: t('Order'), cell: (b) => <><Link className="orders-code" href={orderPath(b.booking_id)}>{b.code}</Link><small class="orders-line">{b.order_reference}</small></> },
-    { title: t('Buyer'), cell: (b) => <BuyerOf booking={b}>{!event && <EventOf booking={b} />}<small class="orders-line">{places(b)}</small></BuyerOf> },
-    ...(event ? [] : [{ title: t('Event'), minor: true, cell: (b: Api['Booking']) => <EventOf booking={b} /> }]),
-    { title: t('Tickets'), minor: true, cell: (b) => <>{places(b)}{!event && <small class="orders-line nowrap">{formatDateTime(b.booked_at)}</small>}</> },
+    { title: t('Buyer'), cell: (b) => <BuyerOf booking={b}>{eventOf(b)}<small class="orders-line">{places(b)}</small></BuyerOf> },
+    ...(event ? [] : [{ title: t('Event'), minor: true, cell: eventOf }]),
+    { title: t('Tickets'), minor: true, cell: (b) => <>{places(b)}{event ? eventOf(b) : <small class="orders-line nowrap">{formatDateTime(b.booked_at)}</small>}</> },
     ...(event ? [{ title: t('Ordered'), minor: true, cell: (b: Api['Booking']) => formatDateTime(b.booked_at, event.timezone) }] : []),
     { title: t('Status'), minor: true, cell: (b) => <OrderStatus booking={b} /> },
     { title: t('Total'), end: true, minor: true, cell: (b) => b.amount && formatMoney(b.amount) },

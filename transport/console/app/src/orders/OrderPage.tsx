@@ -27,6 +27,8 @@ import { PayoutDialog } from './PayoutDialog';
 import { RefundDialog } from './RefundDialog';
 import { reissuable, ReissueDialog } from './ReissueDialog';
 import { ResaleDialog, resellable } from './ResaleDialog';
+import { runsOf, StayTickets, stayWords } from './stay';
+import { StayDialog } from './StayDialog';
 import { money, OrderStatus, validEventIds } from './words';
 
 interface Open {
@@ -71,10 +73,11 @@ export function OrderPage({ bookingId }: { bookingId: string }) {
     setOutdated(order);
     load.reload();
   }
+  const stay = booking.through ? stayWords(runsOf(order), (id) => order.parts.get(id)!.event) : undefined;
   const subtitle = (
     <>
-      <Link href={eventPath(event.event_id, 'orders')}>{booking.package ? <PackageName event={event} name={booking.package} /> : eventName(event)}</Link>
-      <span aria-hidden>·</span><span>{byNight ? plural('{n} date', '{n} dates', valid.length) : eventStart(event)}</span><OrderStatus booking={booking} />
+      <Link href={eventPath(event.event_id, 'orders')}>{booking.package ? <PackageName event={event} name={booking.package} /> : stay?.name ?? eventName(event)}</Link>
+      <span aria-hidden>·</span><span>{stay?.when ?? (byNight ? plural('{n} date', '{n} dates', valid.length) : eventStart(event))}</span><OrderStatus booking={booking} />
     </>
   );
   return (
@@ -95,7 +98,7 @@ export function OrderPage({ bookingId }: { bookingId: string }) {
           <Payment order={order} />
         </div>
         <div class="stack orders-main">
-          {!byNight && <Tickets order={current} />}
+          {stay ? <StayTickets order={order} /> : !byNight && <Tickets order={current} />}
           {booking.series && order.parts.size > 1 && <Nights order={order} action={nightButton} />}
           <OrderMail order={order} sender={opener(SendDialog)} />
           <Resale order={order} onChange={close} />
@@ -132,12 +135,15 @@ function Actions({ order, opener }: ActionsProps) {
   if (order.booking.status !== 'booked') return null;
   const single = order.parts.size === 1 && order.tickets.length > 0;
   const admits = reissuable(order).length > 0;
+  // An exchange would take a date out of its span, and off its pass.
+  const exchanges = single && !order.booking.through;
   return (
     <>
       {admits && !order.oneNight && <PrintButton bookingId={order.booking.booking_id} />}
       {single && admits && <Button icon={ArrowLeftRight} {...opener(MoveDialog, order)}>{t('Move or change')}</Button>}
-      {single && admits && order.booking.series && <Button icon={CalendarDays} {...opener(OtherDateDialog, order)}>{t('Exchange for another date')}</Button>}
-      {single && !order.oneNight && <Button icon={CalendarSync} {...opener(ExchangeDialog, order)}>{t('Another event')}</Button>}
+      {admits && order.booking.through && !order.oneNight && <Button icon={CalendarDays} {...opener(StayDialog, order)}>{t('Change dates')}</Button>}
+      {exchanges && admits && order.booking.series && <Button icon={CalendarDays} {...opener(OtherDateDialog, order)}>{t('Exchange for another date')}</Button>}
+      {exchanges && !order.oneNight && <Button icon={CalendarSync} {...opener(ExchangeDialog, order)}>{t('Another event')}</Button>}
       {admits && <Button icon={RefreshCcw} {...opener(ReissueDialog, order)}>{t('Reissue')}</Button>}
       {(single || order.booking.series) && resellable(order).length > 0 && <Button icon={Tag} {...opener(ResaleDialog, order)}>{t('Resell')}</Button>}
       <Button icon={Undo2} {...opener(RefundDialog, order)}>{t('Refund')}</Button>

@@ -14,8 +14,9 @@ export function ReissueDialog({ order, onDone, onClose }: ChangeProps) {
   const tickets = reissuable(order);
   const [chosen, setChosen] = useState(tickets.map((ticket) => ticket.ticket_id));
 
-  // Only a request without tickets replaces a season pass.
-  const wholePass = Boolean(order.booking.package) && !order.oneNight && chosen.length === tickets.length;
+  // Only a request without tickets replaces a pass.
+  const hasPasses = Boolean(order.booking.package || order.booking.through);
+  const wholePass = hasPasses && !order.oneNight && chosen.length === tickets.length;
 
   // If a colleague has reissued the tickets meanwhile, these ids are no longer valid, and the request fails.
   async function reissue(attempt: Attempt) {
@@ -28,7 +29,7 @@ export function ReissueDialog({ order, onDone, onClose }: ChangeProps) {
       <TicketChoice order={order} tickets={tickets} value={chosen} onChange={setChosen} />
       <Notice tone="warn">
         {plural('{n} ticket gets a new code, and its old code no longer admits.', '{n} tickets get new codes, and their old codes no longer admit.', chosen.length)} {t('Seats, names and check-ins stay.')}
-        {order.booking.package && <p>{wholePass ? t('The season passes are replaced too.') : t('The season pass no longer admits for these tickets. To replace a lost pass, reissue the whole order.')}</p>}
+        {hasPasses && <p>{wholePass ? t('The passes are replaced too.') : t('The pass no longer admits for these tickets. To replace a lost pass, reissue the whole order.')}</p>}
       </Notice>
     </Confirm>
   );

@@ -22,8 +22,23 @@ export interface Order extends Venue {
   resale: Api['ResaleItem'][];
   /** All its events, by id, in the order of their dates. */
   parts: Map<string, Venue>;
+  /** See `readTimeline`. */
+  timeline: string[];
   /** Set by `nightOf`. */
   oneNight?: true;
+}
+
+/**
+ * Returns the ids of a booking's events by date. After an exchange, a span may lack events that lie between its own, so the list then
+ * has those too.
+ */
+export async function readTimeline(booking: Api['Booking']): Promise<string[]> {
+  const ids = eventIdsOf(booking).sort();
+  if (!booking.through || !booking.items?.some((item) => item.status === 'exchanged')) return ids;
+  const query = { from: ids[0].split(':')[1], to: ids.at(-1)!.split(':')[1], unpublished: true, limit: 1000 };
+  const read = () => call('GET', '/v1/events/{event_id}/series', { path: { event_id: booking.event_id }, query });
+  const { items } = await recently(`series ${ids[0]} ${query.to}`, read);
+  return [...new Set([...ids, ...items.map((night) => night.event_id)])].sort();
 }
 
 async function loadOrder(booking_id: string, signal: AbortSignal): Promise<Order> {
@@ -31,11 +46,12 @@ async function loadOrder(booking_id: string, signal: AbortSignal): Promise<Order
   const [booking, resale] = await Promise.all([call('GET', '/v1/bookings/{booking_id}', options), call('GET', '/v1/bookings/{booking_id}/resale', options)]);
   const parts = await Promise.all(eventIdsOf(booking).map(async (event_id) => {
     const read = () => call('GET', '/v1/events/{event_id}', { path: { event_id } });
-    const event = await (booking.package ? recently(`event ${event_id} ${booking_id} ${booking.revision}`, read) : read()); // up to 60 for each poll
+    const event = await (booking.package || booking.through ? recently(`event ${event_id} ${booking_id} ${booking.revision}`, read) : read()); // up to 64 for each poll
     return { event, chart: await loadChart(event) };
   }));
   parts.sort((a, b) => Date.parse(a.event.starts_at) - Date.parse(b.event.starts_at));
-  return { ...parts.find((part) => part.event.event_id === booking.event_id)!, booking, tickets: booking.tickets ?? [], resale: resale.items, parts: new Map(parts.map((part) => [part.event.event_id, part])) };
+  const timeline = await readTimeline(booking);
+  return { ...parts.find((part) => part.event.event_id === booking.event_id)!, booking, timeline, tickets: booking.tickets ?? [], resale: resale.items, parts: new Map(parts.map((part) => [part.event.event_id, part])) };
 }
 
 /** Reloads the order, so that it shows a colleague's changes and the progress of refunds. */

@@ -50,8 +50,15 @@ export function shortPlaces(tickets: Api['Ticket'][]): string {
   return [...seats, ...(standing > 0 ? [t('{n} standing', { n: standing })] : [])].join(' · ');
 }
 
+/** Returns the tickets that count as a booking's guests. Those of a span have one on each event, so only the last with a check-in counts. */
+function ticketsAtDoor({ through, tickets = [] }: Api['Booking']): Api['Ticket'][] {
+  const last = tickets.filter((ticket) => ticket.checked_in_at).map((ticket) => ticket.event_id).sort().at(-1);
+  return through ? tickets.filter((ticket) => ticket.event_id === last) : tickets;
+}
+
 export function OrderStatus({ booking }: { booking: Api['Booking'] }) {
-  const { status, payment_status: payment, ledger, tickets = [] } = booking;
+  const { status, payment_status: payment, ledger } = booking;
+  const tickets = ticketsAtDoor(booking);
   const inside = tickets.filter((ticket) => ticket.checked_in_at).length;
   const refused = Boolean(ledger?.refunds?.refused);
   const partly = ledger?.entries.some((e) => e.reason === 'cancellation' || e.reason === 'resale');
