@@ -95,9 +95,11 @@ type claimMemory struct {
 	terms    boxoffice.EventTerms // of the first part
 	fewTypes [2]boxoffice.TicketType
 	allTerms boxoffice.Terms
-	fewTerms [1]boxoffice.EventTerms
+	fewTerms [1]boxoffice.EventTerms // the first memory of allTerms
 	command  shard.Claim
-	adjacent []uint32 // with claim.pkg: as in shard.Claim
+	nights   []claimPart            // with claim.pkg: for claim.parts
+	others   []boxoffice.EventTerms // the terms of the parts after the first
+	adjacent []uint32               // with claim.pkg: as in shard.Claim
 	routedAt time.Time
 }
 

@@ -114,7 +114,11 @@ func (c *claim) findKeyedNight(ctx context.Context, r *HoldRequest) (*catalog.Ev
 // setNights gives the claim an empty part for each night.
 func (c *claim) setNights(p *catalog.Package) {
 	c.pkg = p
-	c.parts = convert(p.Nights, func(ref *catalog.Event) claimPart { return claimPart{ref: ref} })
+	c.parts = slices.Grow(c.memory().nights[:0], len(p.Nights))
+	for _, ref := range p.Nights {
+		c.parts = append(c.parts, claimPart{ref: ref})
+	}
+	c.more.nights = c.parts
 }
 
 // prepareNights is the rest of prepare for a package or a span. The admission comes first, because this node may have to search the

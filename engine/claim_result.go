@@ -97,6 +97,7 @@ func (c *claim) grant(ctx context.Context, res *shard.Result, granted []inventor
 		return c.setPrice(ctx, primary, res, g, h)
 	}
 	h.setExtendable(lifeOf(c.parts...).End(res.Now, c.buyer), res.Expires)
+	h.Items = slices.Grow(h.Items, len(granted))
 	for i := range granted {
 		p, g := &c.parts[i], &granted[i]
 		it := HoldItem{EventID: p.ref.ID, FencingToken: g.Token, Version: g.Version, Substituted: p.substituted(g.Seats)}

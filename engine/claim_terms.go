@@ -24,7 +24,9 @@ func (c *claim) makeTerms(ctx context.Context, i int, in *ItemRequest, r *HoldRe
 		m.terms = boxoffice.EventTerms{HoldTerms: boxoffice.HoldTerms{Types: m.fewTypes[:0]}}
 		p.terms = &m.terms
 	} else {
-		p.terms = new(boxoffice.EventTerms)
+		m.others = slices.Grow(m.others[:0], len(c.parts)-1)[:len(c.parts)-1]
+		m.others[i-1] = boxoffice.EventTerms{}
+		p.terms = &m.others[i-1]
 	}
 	p.terms.Event, p.terms.Settings = p.ref.No, p.ref.Version
 	if r.AtCounter || len(r.WaiveFees) > 0 {
@@ -61,7 +63,10 @@ func (c *claim) termsIn(group int) (t *boxoffice.Terms) {
 		if p := &c.parts[i]; p.terms != nil && p.ref.Group == group {
 			if t == nil {
 				t = &c.memory().allTerms
-				t.Events = c.more.fewTerms[:0]
+				if t.Events == nil {
+					t.Events = c.more.fewTerms[:]
+				}
+				t.Events = t.Events[:0]
 			}
 			t.Events = append(t.Events, *p.terms)
 		}

@@ -426,12 +426,14 @@ func (s *State) findSameSeats(now int64, c *Claim, out *Result) ([]uint32, error
 }
 
 // freeOnAdjacent returns the free seats of each of the claim's adjacent events. It leaves out an event that was deleted, or that
-// numbers its seats differently than the claim's first event.
-func (s *State) freeOnAdjacent(c *Claim, first *inventory.Event) (sets []seating.SeatSet) {
+// numbers its seats differently than the claim's first event. The result is valid until the next call.
+func (s *State) freeOnAdjacent(c *Claim, first *inventory.Event) []seating.SeatSet {
+	n := 0
 	for _, no := range c.Adjacent {
 		if e := s.Live(no); e != nil && e.PlanSum() == first.PlanSum() {
-			sets = append(sets, e.FreeIn(nil, inventory.Reach{}))
+			s.freeBeside[n] = e.FreeIn(s.freeBeside[n], inventory.Reach{})
+			n++
 		}
 	}
-	return sets
+	return s.freeBeside[:n]
 }

@@ -32,19 +32,20 @@ type State struct {
 	sales      []Sale                      // since TakeSales
 	freed      []uint32                    // watched events with seats that have come back on sale since TakeFreed
 
-	bundles   bundles // reservations over several events
-	checkouts checkouts
-	extra     extraPayments
-	endings   endingTable // audit records of EndPayment
-	disputes  dispute.Table
-	feed      feed
-	changes   changeLog                  // of this replica only: in no snapshot and no digest
-	plans     map[[32]byte]*seating.Plan // decoded plans by their checksums; derived
-	scratch   inventory.Scratch          // what searches keep for the next ones; derived
-	search    seating.Buffers            // used only while a command runs, like the fields below
-	freeOnOne seating.SeatSet            // seats that are free on one event
-	freeOnAll seating.SeatSet            // seats that are free on all events of a claim with Same
-	picks     []pick
+	bundles    bundles // reservations over several events
+	checkouts  checkouts
+	extra      extraPayments
+	endings    endingTable // audit records of EndPayment
+	disputes   dispute.Table
+	feed       feed
+	changes    changeLog                    // of this replica only: in no snapshot and no digest
+	plans      map[[32]byte]*seating.Plan   // decoded plans by their checksums; derived
+	scratch    inventory.Scratch            // what searches keep for the next ones; derived
+	search     seating.Buffers              // used only while a command runs, like the fields below
+	freeOnOne  seating.SeatSet              // seats that are free on one event
+	freeBeside [maxAdjacent]seating.SeatSet // seats that are free on the events beside a span
+	freeOnAll  seating.SeatSet              // seats that are free on all events of a claim with Same
+	picks      []pick
 
 	grants       slab[inventory.Granted]
 	grantedSeats slab[uint32]

@@ -44,7 +44,9 @@ type Buffers struct {
 	border []uint32 // free seats beside a party, or seats that it would leave as orphans
 
 	// preferred has sets of seats, the most preferred first. It is empty except during FindBestInSpan.
-	preferred []SeatSet
+	preferred  []SeatSet
+	takenInAll SeatSet // seats that are taken in all events beside a span
+	takenInOne SeatSet // seats that are taken in some event beside a span
 
 	// plainSearches is how many searches must do without a new ranking before the next one is built, in any finder.
 	plainSearches int

@@ -13,15 +13,16 @@ func (p *Plan) FindBestInSpan(q *Best, free SeatSet, adjacent []SeatSet, o Orpha
 	if s == nil {
 		s = &Buffers{}
 	}
-	takenInAll := fullSet(nil, p.Seats())
-	takenInOne := NewSeatSet(p.Seats())
+	s.takenInAll = fullSet(s.takenInAll, p.Seats())
+	s.takenInOne = s.takenInOne.Sized(len(s.takenInAll))
+	clear(s.takenInOne)
 	for _, freeThere := range adjacent {
 		for w, word := range p.placeSet(freeThere) {
-			takenInAll[w] &^= word
-			takenInOne[w] |= ^word
+			s.takenInAll[w] &^= word
+			s.takenInOne[w] |= ^word
 		}
 	}
-	s.preferred = append(s.preferred, takenInAll, takenInOne)
+	s.preferred = append(s.preferred, s.takenInAll, s.takenInOne)
 	seats, found := p.FindBest(q, free, o, s)
 	s.preferred = s.preferred[:0]
 	return seats, found

@@ -18,19 +18,7 @@ func AppendGranted(to []byte, h *engine.Hold) []byte { return appendGranted(to, 
 func appendGranted(to []byte, h *engine.Hold, price *engine.Price) []byte {
 	to = AppendString(to, `{"hold_id":`, h.HoldID)
 	to = AppendString(to, `,"event_id":`, h.EventID)
-	to = append(to, `,"seat_ids":[`...)
-	for _, id := range h.SeatIDs {
-		to = append(AppendString(to, "", id), ',')
-	}
-	to = CloseList(to)
-	if len(h.Areas) > 0 {
-		to = append(to, `,"areas":[`...)
-		for _, a := range h.Areas {
-			to = AppendString(to, `{"area_id":`, a.AreaID)
-			to = append(AppendInt(to, `,"quantity":`, a.Quantity), "},"...)
-		}
-		to = CloseList(to)
-	}
+	to = appendPlaces(to, h.SeatIDs, h.Areas)
 	to = AppendString(to, `,"holder_id":`, h.HolderID)
 	to = AppendString(to, `,"status":`, string(h.Status))
 	to = AppendUint(to, `,"fencing_token":`, h.FencingToken)
@@ -56,7 +44,7 @@ func appendGranted(to []byte, h *engine.Hold, price *engine.Price) []byte {
 		to = AppendString(to, `,"through":`, h.Through)
 	}
 	if len(h.Items) > 0 {
-		to = AppendValue(to, `,"items":`, Hold(*h).Items)
+		to = appendItems(append(to, `,"items":`...), h.Items)
 	}
 	if len(h.Substituted) > 0 {
 		to = AppendValue(to, `,"substituted":`, h.Substituted)
@@ -69,6 +57,43 @@ func appendGranted(to []byte, h *engine.Hold, price *engine.Price) []byte {
 		to = AppendValue(to, `,"warnings":`, h.Warnings)
 	}
 	return append(to, '}')
+}
+
+// appendPlaces appends the fields seat_ids and areas.
+func appendPlaces(to []byte, seatIDs []string, areas []engine.AreaRequest) []byte {
+	to = append(to, `,"seat_ids":[`...)
+	for _, id := range seatIDs {
+		to = append(AppendString(to, "", id), ',')
+	}
+	to = CloseList(to)
+	if len(areas) > 0 {
+		to = append(to, `,"areas":[`...)
+		for _, a := range areas {
+			to = AppendString(to, `{"area_id":`, a.AreaID)
+			to = append(AppendInt(to, `,"quantity":`, a.Quantity), "},"...)
+		}
+		to = CloseList(to)
+	}
+	return to
+}
+
+func appendItems(to []byte, items []engine.HoldItem) []byte {
+	to = append(to, '[')
+	for i := range items {
+		it := &items[i]
+		to = AppendString(to, `{"event_id":`, it.EventID)
+		to = appendPlaces(to, it.SeatIDs, it.Areas)
+		to = AppendUint(to, `,"fencing_token":`, it.FencingToken)
+		to = AppendUint(to, `,"version":`, it.Version)
+		if len(it.Substituted) > 0 {
+			to = AppendValue(to, `,"substituted":`, it.Substituted)
+		}
+		if it.Status != "" {
+			to = AppendString(to, `,"status":`, string(it.Status))
+		}
+		to = append(to, "},"...)
+	}
+	return CloseList(to)
 }
 
 func appendPrice(to []byte, price *engine.Price) []byte {
