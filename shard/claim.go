@@ -116,6 +116,8 @@ func (c *Claim) Work() int {
 		n++
 		switch b := it.Best; {
 		case b == nil:
+		case c.Same && i > 0: // the first item's search covers all events, and this one only adds its free seats
+			n += cachedSearchWork
 		case b.Apart:
 			n += searchWork * (1 + int(b.Quantity))
 		case b.NearSeat != 0 || b.NearPoint || c.Same:
