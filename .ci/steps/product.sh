@@ -90,7 +90,7 @@ compare() {
 	need_postgres
 	cd cmd/compare
 	go_test "$RAN" ./... -tags slow
-	go run . --quick --usher "$WORK/usher" --only socket-many,real-many,claims,http,map --out "$WORK/compare"
+	go run . --quick --usher "$WORK/usher" --only socket-many,real-many,stays-best,stays-many,stays-http,claims,http,map --out "$WORK/compare"
 }
 
 # clients checks the descriptions of the API and the clients for backends. See .ci/clients/run.

@@ -11,7 +11,7 @@
 //
 // It needs Linux. The other programs must be installed. Without them it says how to get them.
 //
-// plan.go, real.go and release.go list what is measured.
+// plan.go, real.go, stays.go and release.go list what is measured.
 // Package load has a file for each system, and in real.lua and real.sql the real claim
 // for Redis and PostgreSQL. Package process starts and ends programs, report makes tables and pictures.
 package main

@@ -108,7 +108,7 @@ func newPlan(size size) *plan {
 	redis := redisCallers(4096)
 	http := usherAPI("http", "Usher, HTTP, 64 connections, 1 replica")
 	return &plan{
-		rows: append(realRows(), []row{
+		rows: slices.Concat(realRows(), stayRows(), []row{
 			{
 				id: "claims", work: "library: claims of 4,096 callers", usher: usherCallers(4096, 3),
 				rivals: []rival{{name: "Redis, pipelined by 128", load: redis, goal: 2}},
@@ -156,7 +156,7 @@ func newPlan(size size) *plan {
 				rivals: []rival{{name: "Redis, pipelined by 128", load: redisHot(500), goal: 10}},
 			},
 			fanOutRow(),
-		}...),
+		}),
 		pictures: []picture{
 			{
 				id: "callers", title: "Claims by callers, with Usher as a library", work: "claims", x: "callers, each with one claim at a time",

@@ -79,7 +79,7 @@ func (p *Process) get(ctx context.Context, path string) ([]byte, error) {
 	return Call(ctx, http.MethodGet, "http://"+p.Admin+path, "", "")
 }
 
-// Call makes a request that must get 200, and returns the response's body. The key's secret and the JSON body may be "".
+// Call makes a request that must get 200 or 201, and returns the response's body. The key's secret and the JSON body may be "".
 func Call(ctx context.Context, method, url, secret, body string) ([]byte, error) {
 	req, err := http.NewRequestWithContext(ctx, method, url, strings.NewReader(body))
 	if err != nil {
@@ -95,7 +95,7 @@ func Call(ctx context.Context, method, url, secret, body string) ([]byte, error)
 	}
 	defer res.Body.Close()
 	text, err := io.ReadAll(res.Body)
-	if res.StatusCode != http.StatusOK {
+	if res.StatusCode != http.StatusOK && res.StatusCode != http.StatusCreated {
 		return nil, fmt.Errorf("%s %s: %s: %.300s", method, url, res.Status, text)
 	}
 	return text, err

@@ -4,12 +4,9 @@ package load
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
-	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/usherhq/usher/cmd/internal/buyer"
@@ -96,7 +93,7 @@ func (r Real) sell(ctx context.Context, inv inventory, d time.Duration) (Figures
 			return Figures{}, err
 		}
 		start := time.Now()
-		responses, took, err := r.send(ctx, inv, claims, start.Add(d-elapsed))
+		responses, took, err := send(ctx, r.Connections, r.Batch, inv.claim, claims, start.Add(d-elapsed))
 		if err != nil {
 			return Figures{}, err
 		}
@@ -127,34 +124,6 @@ func (r Real) claims(event int) []claim {
 		}
 	}
 	return claims
-}
-
-// send makes the claims in their order, and begins none after the deadline. It returns the response and the latency of each
-// claim that was made.
-func (r Real) send(ctx context.Context, inv inventory, claims []claim, deadline time.Time) ([]response, []time.Duration, error) {
-	responses, took := make([]response, len(claims)), make([]time.Duration, len(claims))
-	errs := make([]error, r.Connections)
-	var next atomic.Int64
-	var wg sync.WaitGroup
-	for c := range r.Connections {
-		wg.Go(func() {
-			for start := time.Now(); start.Before(deadline) && errs[c] == nil; start = time.Now() {
-				from := int(next.Add(int64(r.Batch))) - r.Batch
-				if from >= len(claims) {
-					return
-				}
-				var got []response
-				got, errs[c] = inv.claim(ctx, c, claims[from:min(from+r.Batch, len(claims))])
-				latency := time.Since(start)
-				for i := range got {
-					responses[from+i], took[from+i] = got[i], latency
-				}
-			}
-		})
-	}
-	wg.Wait()
-	n := min(int(next.Load()), len(claims))
-	return responses[:n], took[:n], errors.Join(errs...)
 }
 
 // audit checks that each claim got what it asked for, and that each seat is either free or in exactly one response.

@@ -28,22 +28,37 @@ type postgresInventory struct {
 	conns []*pgx.Conn
 }
 
-func realPostgres(ctx context.Context, lab *process.Lab, r Real, use func(inventory) (Figures, error)) (Figures, error) {
+// tunedPostgres starts a server, and connects to it. The caller closes the connections, also after an error.
+func tunedPostgres(ctx context.Context, lab *process.Lab, connections int) (conns []*pgx.Conn, _ error) {
 	// All data stays in memory, no checkpoint falls into a run, and each statement is planned once, for its index.
 	port, err := startPostgres(ctx, lab, "shared_buffers=512MB", "max_wal_size=8GB", "checkpoint_timeout=30min", "jit=off",
 		"plan_cache_mode=force_generic_plan", "random_page_cost=1.1", "enable_seqscan=off", "enable_bitmapscan=off")
 	if err != nil {
-		return Figures{}, err
+		return nil, err
 	}
-	inv := &postgresInventory{Real: r}
-	for range r.Connections {
+	for range connections {
 		conn, err := pgx.Connect(ctx, fmt.Sprintf("host=127.0.0.1 port=%d user=postgres dbname=postgres sslmode=disable", port))
 		if err != nil {
-			return Figures{}, err
+			return conns, err
 		}
-		defer conn.Close(ctx)
-		inv.conns = append(inv.conns, conn)
+		conns = append(conns, conn)
 	}
+	return conns, nil
+}
+
+func closeAll(ctx context.Context, conns []*pgx.Conn) {
+	for _, conn := range conns {
+		conn.Close(ctx)
+	}
+}
+
+func realPostgres(ctx context.Context, lab *process.Lab, r Real, use func(inventory) (Figures, error)) (Figures, error) {
+	conns, err := tunedPostgres(ctx, lab, r.Connections)
+	defer closeAll(ctx, conns)
+	if err != nil {
+		return Figures{}, err
+	}
+	inv := &postgresInventory{Real: r, conns: conns}
 	if _, err := inv.conns[0].Exec(ctx, realSQL); err != nil {
 		return Figures{}, err
 	}

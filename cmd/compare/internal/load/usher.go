@@ -137,17 +137,23 @@ func startGateway(ctx context.Context, lab *process.Lab, node *process.Process, 
 	return lab.Gateways(ctx, "usher", 1, process.Tier{node}, append(flags, "--key-file", gatewayKey)...)
 }
 
-// createEvent puts an event with so many seats on sale, and returns its id.
-func createEvent(ctx context.Context, lab *process.Lab, server string, seats int) (string, error) {
+// importChart stores a chart of so many seats, whose ids are their numbers from 0. Their category is "seat".
+func importChart(ctx context.Context, lab *process.Lab, server, id string, seats int) error {
 	sheet := bytes.NewBufferString("seat_id,section,row,number,category\n")
 	for i := range seats {
 		fmt.Fprintf(sheet, "%d,s%d,%d,%d,seat\n", i, i/10_000, i/100%100, i%100)
 	}
 	file := filepath.Join(lab.Dir, "chart.csv")
 	if err := os.WriteFile(file, sheet.Bytes(), 0o644); err != nil {
-		return "", err
+		return err
 	}
-	if _, err := lab.Output(ctx, "usher", "chart", "import", file, "--chart-id", "arena", "--server", server); err != nil {
+	_, err := lab.Output(ctx, "usher", "chart", "import", file, "--chart-id", id, "--server", server)
+	return err
+}
+
+// createEvent puts an event with so many seats on sale, and returns its id.
+func createEvent(ctx context.Context, lab *process.Lab, server string, seats int) (string, error) {
+	if err := importChart(ctx, lab, server, "arena", seats); err != nil {
 		return "", err
 	}
 	out, err := lab.Output(ctx, "usher", "event", "create", "--chart-id", "arena", "--venue-id", "arena", "--event-date", "2099-05-01", "--json", "--server", server)

@@ -1,0 +1,42 @@
+//go:build linux
+
+package load
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+// send makes the claims in their order, and begins none after the deadline. Each connection sends a batch of claims at once, and
+// waits for the responses. send returns the response and the latency of each claim that was made.
+func send[Claim, Response any](
+	ctx context.Context, connections, batch int, claim func(ctx context.Context, connection int, claims []Claim) ([]Response, error),
+	claims []Claim, deadline time.Time,
+) ([]Response, []time.Duration, error) {
+	responses, took := make([]Response, len(claims)), make([]time.Duration, len(claims))
+	errs := make([]error, connections)
+	var next atomic.Int64
+	var wg sync.WaitGroup
+	for c := range connections {
+		wg.Go(func() {
+			for start := time.Now(); start.Before(deadline) && errs[c] == nil; start = time.Now() {
+				from := int(next.Add(int64(batch))) - batch
+				if from >= len(claims) {
+					return
+				}
+				var got []Response
+				got, errs[c] = claim(ctx, c, claims[from:min(from+batch, len(claims))])
+				latency := time.Since(start)
+				for i := range got {
+					responses[from+i], took[from+i] = got[i], latency
+				}
+			}
+		})
+	}
+	wg.Wait()
+	n := min(int(next.Load()), len(claims))
+	return responses[:n], took[:n], errors.Join(errs...)
+}

@@ -1,0 +1,174 @@
+//go:build linux
+
+package load
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/cmd/internal/buyer"
+)
+
+// Stays is a load of random stays of 1 to 7 nights in a hotel. Every system gets the same stays in the same order. They fill four
+// fifths of a hotel's room nights; then the next hotel opens, which is not measured. Only claims that win are counted. The load
+// fails if the audit of a hotel does.
+type Stays struct {
+	Rooms, Nights int
+	// Search asks for any room that is free on all nights, instead of naming one.
+	Search bool
+	// Connections each send Batch claims at once, and wait for the responses. Batch is 1 or a multiple of rivalEvery.
+	Connections, Batch int
+}
+
+// By returns the load with so many connections and claims in a batch.
+func (s Stays) By(connections, batch int) Stays {
+	s.Connections = connections
+	s.Batch = batch
+	return s
+}
+
+const (
+	longestStay = 7 // nights
+	// One claim in rivalEvery wants the room of the claim before it, on some of the same nights, so that a double booking could
+	// happen. Both are in one batch, because two transactions that wait for each other would stall PostgreSQL for a second.
+	rivalEvery = 16
+	// noRoom is the room of a claim that names none, and of a refusal.
+	noRoom = -1
+)
+
+// stay is one guest's claim. Rooms and nights are numbered from 0.
+type stay struct {
+	holder      string
+	room        int
+	first, last int // nights
+}
+
+// roomNight is one room on one night.
+type roomNight struct{ room, night int }
+
+// hotel is a system that decides stays.
+type hotel interface {
+	// open replaces the hotel by one whose rooms are all free.
+	open(ctx context.Context) error
+	// claim sends the stays at once over a connection that no other call uses, and returns the room that each has got. The stays
+	// are on disk when it returns.
+	claim(ctx context.Context, connection int, stays []stay) (rooms []int, _ error)
+	// taken returns what the system itself has stored as taken, in any order.
+	taken(ctx context.Context) ([]roomNight, error)
+}
+
+// sell fills one hotel after the other, until the claims have taken d.
+func (s Stays) sell(ctx context.Context, h hotel, d time.Duration) (Figures, error) {
+	var elapsed time.Duration
+	var wins []time.Duration
+	for seed := uint64(0); elapsed < d; seed++ {
+		stays := s.stays(seed)
+		if err := h.open(ctx); err != nil {
+			return Figures{}, err
+		}
+		start := time.Now()
+		rooms, took, err := send(ctx, s.Connections, s.Batch, h.claim, stays, start.Add(d-elapsed))
+		if err != nil {
+			return Figures{}, err
+		}
+		elapsed += time.Since(start)
+		for i, room := range rooms {
+			if room != noRoom {
+				wins = append(wins, took[i])
+			}
+		}
+		taken, err := h.taken(ctx)
+		if err != nil {
+			return Figures{}, err
+		}
+		if err := s.audit(stays, rooms, taken); err != nil {
+			return Figures{}, err
+		}
+	}
+	f := Figures{PerSecond: float64(len(wins)) / elapsed.Seconds()}
+	f.latencies(wins)
+	return f, nil
+}
+
+// stays returns the claims for one hotel.
+func (s Stays) stays(seed uint64) (stays []stay) {
+	// Each room's nights are cut into stays of random lengths. Four fifths of these are wanted, in a random order.
+	r := rand.New(rand.NewPCG(seed, 0))
+	var possible []stay
+	for room := range s.Rooms {
+		for first := 0; first < s.Nights; {
+			last := min(first+r.IntN(longestStay), s.Nights-1)
+			possible = append(possible, stay{room: room, first: first, last: last})
+			first = last + 1
+		}
+	}
+	r.Shuffle(len(possible), func(i, j int) { possible[i], possible[j] = possible[j], possible[i] })
+	for _, wanted := range possible[:len(possible)*4/5] {
+		stays = append(stays, wanted)
+		if len(stays)%rivalEvery == rivalEvery-1 {
+			rival := wanted
+			rival.first += r.IntN(wanted.last - wanted.first + 1)
+			stays = append(stays, rival)
+		}
+	}
+
+	for i := range stays {
+		stays[i].holder, _ = buyer.Names(i)
+		if s.Search {
+			stays[i].room = noRoom
+		}
+	}
+	return stays
+}
+
+// audit checks the rooms that the clients were told, which may be those of only the first stays. No room may have two guests on
+// a night, no stay that still fits may have been refused, and the system must have stored exactly what it has granted.
+func (s Stays) audit(stays []stay, rooms []int, taken []roomNight) error {
+	guests := make(map[roomNight]string)
+	for i, room := range rooms {
+		wanted := stays[i]
+		if room == noRoom {
+			continue
+		}
+		if room < 0 || room >= s.Rooms || wanted.room != noRoom && wanted.room != room {
+			return fmt.Errorf("%s got the wrong room: %d", wanted.holder, room)
+		}
+		for night := wanted.first; night <= wanted.last; night++ {
+			if other, booked := guests[roomNight{room, night}]; booked {
+				return fmt.Errorf("room %d was booked twice on night %d: by %s and %s", room, night, other, wanted.holder)
+			}
+			guests[roomNight{room, night}] = wanted.holder
+		}
+	}
+
+	for i, room := range rooms {
+		if room == noRoom && s.fits(stays[i], guests) {
+			return fmt.Errorf("%s was refused, although a room is free", stays[i].holder)
+		}
+	}
+
+	if i := slices.IndexFunc(taken, func(at roomNight) bool { return guests[at] == "" }); i >= 0 {
+		return fmt.Errorf("room %d is taken on night %d, but no guest has got it", taken[i].room, taken[i].night)
+	}
+	if len(taken) != len(guests) {
+		return fmt.Errorf("guests have got %d room nights, but %d are taken", len(guests), len(taken))
+	}
+	return nil
+}
+
+// fits reports whether a room that the stay accepts has no guest on its nights.
+func (s Stays) fits(wanted stay, guests map[roomNight]string) bool {
+	for room := range s.Rooms {
+		free := wanted.room == noRoom || wanted.room == room
+		for night := wanted.first; free && night <= wanted.last; night++ {
+			free = guests[roomNight{room, night}] == ""
+		}
+		if free {
+			return true
+		}
+	}
+	return false
+}

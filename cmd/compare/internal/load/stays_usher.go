@@ -1,0 +1,174 @@
+//go:build linux
+
+package load
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"strconv"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/usherhq/usher/cmd/internal/buyer"
+	"github.com/usherhq/usher/cmd/internal/process"
+)
+
+// Usher returns the measurement of a cluster of three processes. The clients call the node that leads the hotel's group.
+func (s Stays) Usher(name string, over Transport) *Load {
+	measure := func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
+		nodes, err := lab.Nodes(ctx, "usher", 3)
+		if err != nil {
+			return Figures{}, err
+		}
+		if err := importChart(ctx, lab, "http://"+nodes[0].Addr, "hotel", s.Rooms); err != nil {
+			return Figures{}, err
+		}
+		leader, err := findLeader(ctx, nodes)
+		if err != nil {
+			return Figures{}, err
+		}
+		h := &usherHotel{Stays: s, addr: leader.Addr, over: over}
+		defer h.disconnect()
+		return s.sell(ctx, h, d)
+	}
+	return &Load{Name: name, Programs: []string{"usher"}, measure: measure}
+}
+
+// findLeader returns the node that leads the only group of events.
+func findLeader(ctx context.Context, nodes process.Tier) (leader *process.Process, _ error) {
+	err := process.Await(ctx, "a leader", func(ctx context.Context) error {
+		text, err := process.Call(ctx, http.MethodGet, "http://"+nodes[0].Admin+"/cluster", "", "")
+		if err != nil {
+			return err
+		}
+		var cluster struct{ Groups []struct{ Leader string } }
+		if err := json.Unmarshal(text, &cluster); err != nil {
+			return err
+		}
+		for _, leader = range nodes {
+			if len(cluster.Groups) == 2 && cluster.Groups[1].Leader == leader.Name {
+				return nil
+			}
+		}
+		return fmt.Errorf("no node leads group 1: %s", text)
+	})
+	return leader, err
+}
+
+type usherHotel struct {
+	Stays
+	addr   string
+	over   Transport
+	conns  []*usherConn
+	opened int      // hotels so far
+	nights []string // the ids of the current hotel's events
+}
+
+// createdAtOnce is how many nights are created concurrently, so that they share the cluster's disk writes.
+const createdAtOnce = 64
+
+func (u *usherHotel) open(ctx context.Context) error {
+	u.opened++
+	u.nights = make([]string, u.Nights)
+	var creating errgroup.Group
+	creating.SetLimit(createdAtOnce)
+	for night := range u.Nights {
+		creating.Go(func() (err error) {
+			u.nights[night], err = u.createNight(ctx, night)
+			return err
+		})
+	}
+	if err := creating.Wait(); err != nil {
+		return err
+	}
+
+	// The node may have closed connections that were idle in the meantime.
+	u.disconnect()
+	for range u.Connections {
+		c, err := dialUsher(ctx, u.addr, u.over)
+		if err != nil {
+			return err
+		}
+		u.conns = append(u.conns, c)
+	}
+	return nil
+}
+
+func (u *usherHotel) disconnect() {
+	for _, c := range u.conns {
+		c.Close()
+	}
+	u.conns = nil
+}
+
+// createNight puts a night on sale, and returns its event's id.
+func (u *usherHotel) createNight(ctx context.Context, night int) (string, error) {
+	date := time.Date(2099, time.January, 1+night, 0, 0, 0, 0, time.UTC).Format(time.DateOnly)
+	spec := fmt.Sprintf(`{"venue_id":"hotel-%d","series":"hotel-%[1]d","event_date":%q,"chart_id":"hotel",`+
+		`"prices":{"seat":{"amount":10000,"currency":"EUR"}}}`, u.opened, date)
+	text, err := process.Call(ctx, http.MethodPost, "http://"+u.addr+"/v1/events", "", spec)
+	if err != nil {
+		return "", err
+	}
+	var event struct {
+		EventID string `json:"event_id"`
+	}
+	err = json.Unmarshal(text, &event)
+	return event.EventID, err
+}
+
+func (u *usherHotel) claim(_ context.Context, connection int, stays []stay) ([]int, error) {
+	rooms := make([]int, len(stays))
+	request := func(to []byte, i int) []byte { return u.appendClaim(to, stays[i]) }
+	err := u.conns[connection].post("/v1/reservations", len(stays), request, func(i, status int, body []byte) (err error) {
+		rooms[i], err = roomIn(status, body)
+		return err
+	})
+	return rooms, err
+}
+
+func (u *usherHotel) appendClaim(to []byte, s stay) []byte {
+	to = fmt.Appendf(to, `{"event_id":"%s","through":"%s","holder_id":"%s","ttl_seconds":%d,`,
+		u.nights[s.first], u.nights[s.last], s.holder, int(buyer.HoldTTL.Seconds()))
+	if u.Search {
+		return append(to, `"best":{"quantity":1}}`...)
+	}
+	return fmt.Appendf(to, `"seat_ids":["%d"]}`, s.room)
+}
+
+// roomIn returns the room in the response to a claim, or noRoom if the claim has lost.
+func roomIn(status int, body []byte) (int, error) {
+	if status == http.StatusConflict && bytes.Contains(body, []byte(`"seats_unavailable"`)) {
+		return noRoom, nil
+	}
+	_, rest, _ := bytes.Cut(body, []byte(`"seat_ids":["`))
+	id, _, _ := bytes.Cut(rest, []byte(`"]`))
+	room, err := strconv.Atoi(string(id))
+	if err != nil || status != http.StatusCreated {
+		return 0, fmt.Errorf("a claim got %d: %.300s", status, body)
+	}
+	return room, nil
+}
+
+// taken reads each night's packed map, which has two bits for each room. They are 0 if the room is free.
+func (u *usherHotel) taken(ctx context.Context) (taken []roomNight, _ error) {
+	for night, id := range u.nights {
+		packed, err := process.Call(ctx, http.MethodGet, "http://"+u.addr+"/v1/events/"+id+"/seats?format=packed&consistency=leader", "", "")
+		if err != nil {
+			return nil, err
+		}
+		if len(packed) != packedBytes(u.Rooms) {
+			return nil, fmt.Errorf("the map of %s has %d bytes", id, len(packed))
+		}
+		for room := range u.Rooms {
+			if packed[room/4]>>(2*(room%4))&3 != 0 {
+				taken = append(taken, roomNight{room, night})
+			}
+		}
+	}
+	return taken, nil
+}

@@ -1,0 +1,39 @@
+//go:build linux
+
+package main
+
+import (
+	"fmt"
+
+	"github.com/usherhq/usher/cmd/compare/internal/load"
+)
+
+// stayRows compare claims of 1 to 7 nights in a hotel of 500 rooms with a year on sale. Only claims that win are counted. As with
+// real claims, PostgreSQL has many claims in a transaction only where Usher has batches.
+func stayRows() []row {
+	named := load.Stays{Rooms: 500, Nights: 365}
+	searched := named
+	searched.Search = true
+	return []row{
+		stayRow("stays", "one per call", load.OverWebsocket, named.By(8, 256), named.By(64, 1), 5),
+		stayRow("stays-best", "one per call", load.OverWebsocket, searched.By(8, 256), searched.By(64, 1), 5),
+		stayRow("stays-many", "batched", load.InBatches, named.By(8, 256), named.By(4, 256), 0),
+		stayRow("stays-http", "one per round trip", load.OverHTTP, named.By(64, 1), named.By(64, 1), 0),
+	}
+}
+
+func stayRow(id, how string, over load.Transport, usher, postgres load.Stays, goal float64) row {
+	what := "stays in a named room"
+	if usher.Search {
+		what = "stays in any free room"
+	}
+	rivalName := fmt.Sprintf("PostgreSQL, %d clients", postgres.Connections)
+	if postgres.Batch > 1 {
+		rivalName = fmt.Sprintf("PostgreSQL, %d in a transaction", postgres.Batch)
+	}
+	work := what + ", " + how
+	return row{
+		id: id, work: work, headline: true, usher: usher.Usher("Usher, "+work, over),
+		rivals: []rival{{name: rivalName, load: postgres.Postgres(rivalName + ", " + what), goal: goal}},
+	}
+}
