@@ -234,7 +234,9 @@ func (e *instance) afterChange(ctx context.Context, ref *catalog.Event, r *booki
 func changeTickets[T any](ctx context.Context, e *instance, r *bookings.Change, prepare func(*catalog.Event) error, op txn.Op[T]) (T, error) {
 	r.Buyer = buyerOf(identityFrom(ctx)) != ""
 	op.Optimistic, op.MaxTries = true, MaxSeatsPerHold // each ticket may be changed by a request of its own, all at once
-	op.Rejected = func(ref *catalog.Event, res *shard.Result) error { return changeRejection(ctx, ref, res) }
+	op.Rejected = func(ref *catalog.Event, res *shard.Result) error {
+		return e.nameAddedNightsInTheWay(ctx, ref, r, changeRejection(ctx, ref, res))
+	}
 	if numbered := op.NumberedFields; numbered != nil {
 		op.NumberedFields = func(ref *catalog.Event) ([]string, error) {
 			fields, err := numbered(ref)
@@ -319,7 +321,7 @@ func (e *instance) planChange(ctx context.Context, ref *catalog.Event, r *bookin
 		}
 		return plan.Command, nil
 	case rejected.Err != nil: // taken seats are a more useful error than the missing payment
-		return nil, changeRejection(ctx, ref, &rejected)
+		return nil, e.nameAddedNightsInTheWay(ctx, ref, r, changeRejection(ctx, ref, &rejected))
 	case len(r.Payment.Method) == 0:
 		return nil, &PaymentRequiredError{Money{Amount: plan.Payment.Amount, Currency: string(plan.Payment.Currency[:])}}
 	}

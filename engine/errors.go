@@ -67,6 +67,7 @@ var (
 // A rejection that the log stores for an idempotency key (see ErrRemembered) keeps its fields if it is of one of these types.
 func init() {
 	txn.RegisterRejections(
+		new(SpanUnavailableError), // before its cause, because the first type that fits is stored
 		new(SeatsUnavailableError), new(LimitError), new(OrphanError), new(PartOfWholeError), new(SaleOverError), new(EventCancelledError),
 		new(ClaimSizeError), new(TicketsMissingError), new(CheckedInError), new(PaymentRequiredError), new(PaymentFailedError),
 		new(TicketTypeError),

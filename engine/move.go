@@ -171,7 +171,7 @@ func (eng *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, err
 	}
 	res, err := retrySearch(r.Best, func() (shard.Result, error) { return changeTickets(ctx, e, change, nil, op) })
 	if replicas.IsRejection(err) {
-		return e.movedBefore(ctx, ref, change, e.nameAddedNightsInTheWay(ctx, ref, change, err))
+		return e.movedBefore(ctx, ref, change, err)
 	}
 	if move := res.PendingMove(); err == nil && move != 0 {
 		res.Version, err = 0, e.awaitMovePayment(ctx, ref, move)

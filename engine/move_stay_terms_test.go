@@ -1,0 +1,35 @@
+package engine_test
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/payment"
+)
+
+func TestPrepaidRefusalOfAStayIsFinal(t *testing.T) {
+	t.Parallel()
+	providers := map[string]payment.Provider{"sandbox": payment.NewSandbox(0), "external": must(payment.NewExternal())(t)}
+	n := openInnWith(t, engine.Config{Payments: providers, Clock: enginetest.NewClock(firstNight)}, 4, nil)
+	s := n.sell(n.stay(0, 0, "101"))
+	rival := n.sell(n.stay(2, 3, "101"))
+
+	r := s.nights(-1, 3)
+	r.IdempotencyKey = "longer"
+	r.PaymentMethod = "external"
+	r.PaymentOptions = []byte(`{"method":"external","reference":"receipt","amount":{"amount":30000,"currency":"EUR"}}`)
+	isRefused := func(what string) {
+		_, err := n.MoveBooking(t.Context(), r)
+		wantIs(t, what, err, engine.ErrRemembered)
+		span, ok := errors.AsType[*engine.SpanUnavailableError](err)
+		if !ok {
+			t.Fatalf("%s names no nights: %v", what, err)
+		}
+		n.same("the nights in the way of "+what, span.EventIDs, n.ids[2:])
+	}
+	isRefused("the extension")
+	rival.cancel()
+	isRefused("its retry")
+}
