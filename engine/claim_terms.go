@@ -75,7 +75,7 @@ func (c *claim) termsIn(group int) (t *boxoffice.Terms) {
 }
 
 // setCounterFees gives a part the fees of a sale at the counter. If they are those of an online sale, the terms stay as nodes before
-// shard.TaxVersion know them.
+// shard.TaxVersion know them. A span always notes the counter, since a night that it gains later may have such fees.
 func (c *claim) setCounterFees(ctx context.Context, p *claimPart, r *HoldRequest) error {
 	if c.slab != nil {
 		return errMustWait // ctx is not the caller's
@@ -98,7 +98,8 @@ func (c *claim) setCounterFees(ctx context.Context, p *claimPart, r *HoldRequest
 			sale.Waived, differs = append(sale.Waived, name), true
 		}
 	}
-	if !differs {
+	isSpan := c.pkg != nil && c.pkg.IsSpan()
+	if !differs && !isSpan {
 		return nil
 	}
 	p.terms.Counter = sale

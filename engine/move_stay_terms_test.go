@@ -7,6 +7,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/pricing"
 )
 
 func TestPrepaidRefusalOfAStayIsFinal(t *testing.T) {
@@ -32,4 +33,17 @@ func TestPrepaidRefusalOfAStayIsFinal(t *testing.T) {
 	isRefused("the extension")
 	rival.cancel()
 	isRefused("its retry")
+}
+
+func TestStayFromTheCounterIsExtendedWithItsFees(t *testing.T) {
+	t.Parallel()
+	n := openInn(t, 2, func(night int, s *engine.EventSpec) {
+		if night == 1 {
+			s.Fees["card"] = engine.Fee{Per: engine.PerTicket, Amount: new(euros(3_00)), Only: pricing.Online}
+		}
+	})
+	r := n.stay(0, 0, "101")
+	r.AtCounter = true
+	s := n.sell(r)
+	s.move(s.nights(-1, 1), 100_00)
 }
