@@ -47,3 +47,26 @@ func TestStayFromTheCounterIsExtendedWithItsFees(t *testing.T) {
 	s := n.sell(r)
 	s.move(s.nights(-1, 1), 100_00)
 }
+
+func TestAddedNightKeepsItsVoucherInAnExchange(t *testing.T) {
+	t.Parallel()
+	n := openInn(t, 3, withStayVouchers)
+	r := n.stay(0, 0, "101")
+	r.Voucher = "GIFT"
+	s := n.sell(r)
+	s.move(s.nights(-1, 1), 50_00)
+	s.move(engine.MoveRequest{EventIDs: n.ids[1:2], EventID: n.ids[2], Seats: map[string]string{"101": "dorm"}}, -50_00)
+	s.move(engine.MoveRequest{EventIDs: n.ids[2:], EventID: n.ids[1], Seats: map[string]string{"dorm": "101"}}, 50_00)
+}
+
+// Tickets that were sold on two nights can meet on one. What is left of the voucher must not go to both.
+func TestTicketsOfTwoNightsShareWhatIsLeftOfAVoucher(t *testing.T) {
+	t.Parallel()
+	n := openInn(t, 2, withStayVouchers)
+	s := n.sell(engine.HoldRequest{
+		EventID: n.ids[0], Through: n.ids[1], Areas: []engine.AreaRequest{{AreaID: "dorm", Quantity: 1}}, Voucher: "GIFT", HolderID: "ada",
+	})
+	s.move(engine.MoveRequest{EventIDs: n.ids[1:], EventID: n.ids[0]}, 0)
+	beds := s.read().Tickets
+	s.move(engine.MoveRequest{EventID: n.ids[1], Seats: map[string]string{beds[0].TicketID: "101", beds[1].TicketID: "102"}}, 50_00)
+}

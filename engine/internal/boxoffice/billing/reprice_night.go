@@ -223,6 +223,8 @@ type journey struct {
 // priceJourneys sets the amounts of the new tickets.
 func (p *pricer) priceJourneys(journeys []journey) error {
 	sharing := make(map[*pricer][]journey) // the tickets that share a voucher for a fixed amount, by their sale
+	isStay := p.booking.IsStay()
+	var firstSharer *pricer
 	for _, j := range journeys {
 		sale, soldIn, soldAs, err := p.saleOf(j.index)
 		if err != nil {
@@ -237,9 +239,10 @@ func (p *pricer) priceJourneys(journeys []journey) error {
 		}
 
 		// Without an origin, a ticket keeps the part of a fixed amount that it has, and a package's voucher is folded into its price.
+		// A stay needs no origins, because all its tickets share one amount.
 		voucher := VoucherOf(sale.charges.Settings, &sale.terms.HoldTerms).Voucher
 		lacksOrigin := sold.SoldAs < 0
-		keepsDiscount := voucher.Amount != nil && (lacksOrigin || j.unrecorded) || sale.terms.Package.IsNamed() && lacksOrigin
+		keepsDiscount := voucher.Amount != nil && (lacksOrigin && !isStay || j.unrecorded) || sale.terms.Package.IsNamed() && lacksOrigin
 		switch {
 		case sold.Voucher == "" || sale.foreign || keepsDiscount || isEqualPlace && voucher.Amount == nil:
 			j.to.SetPrice(j.full, min(j.discountSold, j.full))
@@ -247,6 +250,9 @@ func (p *pricer) priceJourneys(journeys []journey) error {
 			discounted := []int64{j.full}
 			sale.charges.Deduct(&voucher, discounted)
 			j.to.SetPrice(j.full, j.full-discounted[0])
+		case isStay: // whichever nights have sold the tickets, what is left is divided once
+			firstSharer = cmp.Or(firstSharer, sale)
+			sharing[firstSharer] = append(sharing[firstSharer], j)
 		default:
 			sharing[sale] = append(sharing[sale], j)
 		}
