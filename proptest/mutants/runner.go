@@ -36,6 +36,7 @@ var suites = []suite{
 	{"features", "engine/features", "FeaturesFromSeeds|TaxesFromSeeds|FeaturesWhileAnEventIsCancelled", 60, 1},
 	{"requests", "engine/features", "RequestsFromSeeds", 60, 1},
 	{"seasons", "engine/features", "SeasonsFromSeeds", 60, 1},
+	{"spans", "engine/features", "SpansFromSeeds", 60, 1},
 	{"views", "engine/features", "ViewsFromSeeds", 40, 1},
 	{"claims", "engine/claims", "ClaimsAgainstModel|LostClaimsStayOutOfTheLog", 60, 4},
 }

@@ -16,6 +16,9 @@
 // If the nights are a series, they have a package, change alone, and exchange tickets. TestSeasonsFromSeeds has four of them, and
 // renewals. Each night's share of a booking and of its tax must be what the model's tickets for that night cost: see nights_test.go.
 //
+// TestSpansFromSeeds has six nights that are also sold in spans (spans_test.go), whose ends change (steps_stay_test.go). The model
+// predicts the best seats, the nights that a refusal names, and what is free throughout. Two of the nights pass and are evicted.
+//
 // TestViewsAgree and TestViewsFromSeeds predict nothing. They compare each view of a booking with the others, from its ledger to its
 // mail, also after partial and late chargebacks: see views_test.go.
 //

@@ -105,6 +105,31 @@ func TestSeasonsFromSeeds(t *testing.T) {
 	}))
 }
 
+// TestSpansFromSeeds plays a series of six nights that is sold in spans, as a package and night by night, and whose stays change. In
+// the middle of a run, two nights pass and are evicted.
+func TestSpansFromSeeds(t *testing.T) {
+	t.Parallel()
+	property.Seeds(t, 1, 60, spanReach(), inWorld(t, func(w *world) error {
+		w.longRun, w.sellsSpans, w.surveyed = true, true, true
+		w.plainOdds = 4
+		w.open()
+		for range 5 {
+			w.buy()
+		}
+		for i := range 70 {
+			switch i {
+			case 30:
+				w.nearEndOfFirstSale()
+			case 42, 58:
+				w.evictEarlyNights()
+			}
+			w.pickStep(slices.Concat(steps, spanSteps)).take(w)
+			w.verify()
+		}
+		return w.Thaw()
+	}))
+}
+
 // inWorld returns a function that calls play with a new world.
 func inWorld(t *testing.T, play func(*world) error) func(property.Dice) (property.Tally, error) {
 	return func(d property.Dice) (_ property.Tally, err error) {
@@ -198,6 +223,31 @@ func seasonReach() property.Tally {
 		"pass":             {"area", "later night"},
 		"no pass":          {"ended", "inside"},
 		"retry":            {"exchange", "pass"},
+	})
+}
+
+func spanReach() property.Tally {
+	cases := property.Once(
+		"restart", "restore", "sale: package", "the best seats keep a gap whole", "the best seats fill a gap", "some nights are in the way",
+		"nights are in the way together", "retry: hold", "retry: change of stay", "a single night becomes a stay", "no night of a stay stays",
+		"a stay gets a night back", "a stay that has begun gains a night", "a night that stays takes over a voucher",
+		"several added nights are in the way",
+	)
+	prices := []string{"area", "channel", "type", "amount off", "percent off", "booking fee", "percent fee", "tax"}
+	return withPairs(cases, map[string][]string{
+		"sale of a span":           append(prices, "table", "series voucher", "waiver", "waiting room"),
+		"change of hold of a span": prices,
+		"smaller hold of a span":   {"amount off", "percent fee"},
+		"late sale of a span":      {"amount off", "percent fee"},
+		"move of a span":           append(prices, "evicted"),
+		"cancel a night of a span": {"amount off", "booking fee", "evicted"},
+		"pass of a span":           {"area", "arrived", "later night", "evicted"},
+		"extension":                append(prices, "table", "waiver", "inside", "old prices", "evicted", "chargeback"),
+		"shortening":               append(prices, "evicted"),
+		"shift":                    append(prices, "arrived", "evicted"),
+		"pending stay":             {"paid", "another change", "new prices", "reopen", "check-in", "cancelled night", "cancelled event"},
+		"no change of stay":        {"taken", "declined", "unpaid", "inside", "limit", "sale over", "resale", "no stay", "same nights", "overtaken"},
+		"no hold":                  {"no seats throughout", "unknown place", "sale over", "limit"},
 	})
 }
 

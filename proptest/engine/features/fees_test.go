@@ -47,6 +47,10 @@ func (l *priceList) hasFee(name string) bool {
 	return slices.ContainsFunc(l.fees, func(f fee) bool { return f.name == name })
 }
 
+func (s terms) hasBookingFee(suits func(fee) bool) bool {
+	return slices.ContainsFunc(s.prices.fees, func(f fee) bool { return f.per == engine.PerBooking && suits(f) })
+}
+
 // desk says where a sale is made. The zero value is online.
 type desk struct {
 	counter bool

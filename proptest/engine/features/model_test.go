@@ -19,9 +19,13 @@ type night struct {
 	childRule bool // a child needs company
 	room      *room
 	series    string // the nights of a series are in one group
+	starts    time.Time
 	offsale   time.Time
 	cancelled bool
 	changes   int // of its settings and its chart
+
+	expectsLateGuests bool // its sale ends a set time after its start, and a package includes it until then
+	wasEvicted        bool // at least once
 
 	resalePolicy engine.ResalePolicy
 	onDispute    payment.DisputeStatus // cancel_on_dispute
@@ -60,9 +64,16 @@ type ticket struct {
 	sold     *ticket // the ticket that has left the night of the sale; nil: this one has not come from another night
 	charges  terms   // the fees and taxes of a ticket that has come from another night
 	departed bool    // another ticket has taken its place
+
+	// A change of a stay adds tickets that no night has sold. Their sold has only the night whose voucher they use.
+	added    bool
+	previous *ticket // an added ticket as it was before its last move or exchange, which stands in for the ticket that was sold
 }
 
 func (t *ticket) arrived() bool { return t.sold != nil }
+
+// asSold returns the ticket from which the price of one that has arrived is derived.
+func (t *ticket) asSold() *ticket { return cmp.Or(t.previous, t.sold) }
 
 // saleNight returns the night that has sold the ticket, whose voucher and fees it has on any night.
 func (t *ticket) saleNight() *night { return cmp.Or(t.sold, t).night }
@@ -111,6 +122,7 @@ type order struct {
 	terms   map[*night]terms
 	nights  []*night                     // in the order of its items
 	ends    map[*night]engine.ItemStatus // of the nights that have ended alone
+	span    span                         // as it was sold or last changed; nil: the order is not of a span
 
 	holdID  string
 	hold    engine.HoldStatus
@@ -122,6 +134,7 @@ type order struct {
 	imported  bool
 	surplus   int64 // what an import has paid beyond its tickets
 	cancelled bool
+	feesWait  bool // a change of the stay has made the fees per booking wait for the last night
 	payments  []*charge
 	charged   cost   // the sum of the payments, and of the moves that have changed only the tax
 	keptParts []pool // what the money that is kept may consist of: see sameShare
@@ -136,6 +149,9 @@ type terms struct {
 	share   *packageShare // nil: single tickets
 	feeless bool          // the night has no fees per booking, or they have been refunded
 }
+
+// isPackage reports whether the tickets have the prices of a package. Those of a span have the usual ones.
+func (s terms) isPackage() bool { return s.share != nil && s.share.season != nil }
 
 func (o *order) with(states ...ticketState) []*ticket { return where(o.tickets, is(states...)) }
 
@@ -215,7 +231,10 @@ func (w *world) usage(n *night, v *voucher) (uses, tickets int) {
 	for _, o := range where(w.orders, func(o *order) bool { return o.hold == engine.HoldHeld || o.isBooked() }) {
 		all := o.discounted(n, v)
 		uses += min(len(all), 1)
-		tickets += len(where(all, is(held, valid, listed)))
+		for _, sold := range o.nights { // a longer stay uses no more of a voucher than its sale has
+			ofNight := where(all, func(t *ticket) bool { return t.saleNight() == sold })
+			tickets += min(len(where(ofNight, is(held, valid, listed))), len(where(ofNight, wasSold)))
+		}
 	}
 	return uses, tickets
 }
@@ -294,6 +313,11 @@ func (w *world) saw(step string, o *order, tickets ...*ticket) {
 		"inside":           slices.ContainsFunc(o.tickets, isInside),
 		"resale":           len(o.with(listed)) > 0,
 		"voucher":          bought.voucher != nil,
+		"amount off":       bought.voucher != nil && bought.voucher.amount > 0,
+		"percent off":      bought.voucher != nil && bought.voucher.percent > 0,
+		"booking fee":      bought.hasBookingFee(func(f fee) bool { return f.amount > 0 }),
+		"percent fee":      bought.hasBookingFee(func(f fee) bool { return f.percent > 0 }),
+		"evicted":          slices.ContainsFunc(o.nights, func(n *night) bool { return n.wasEvicted }),
 		"fees":             len(bought.prices.fees) > 0,
 		"tax":              o.isTaxed(),
 		"tax in " + w.code: o.isTaxed(),
@@ -309,7 +333,8 @@ func (w *world) saw(step string, o *order, tickets ...*ticket) {
 		"old prices":     bought.prices != n.prices,
 		"import":         o.imported,
 		"two nights":     len(o.terms) > 1,
-		"package":        bought.share != nil,
+		"package":        bought.isPackage(),
+		"span":           len(o.span) > 1,
 		"renewal":        o.renewal,
 		"later night":    some(func(t *ticket) bool { return t.night != n }),
 		"several nights": len(nightsOf(tickets)) > 1,
@@ -322,6 +347,7 @@ func (w *world) saw(step string, o *order, tickets ...*ticket) {
 		"offer":          slices.ContainsFunc(n.parties, func(p *party) bool { return p.offer == o }),
 	} {
 		w.sawIf(present, step+": "+feature)
+		w.sawIf(present && len(o.span) > 1, step+" of a span: "+feature)
 	}
 }
 

@@ -63,9 +63,9 @@ func (o *order) cancellingNights(nights ...*night) cancellation {
 
 func (c cancellation) isLast() bool { return len(c.emptied) == len(c.nightsLeft()) }
 
-// endsFees reports whether a night's fees per booking are refunded with it. Those of a package wait for the last night.
+// endsFees reports whether a night's fees per booking are refunded with it. Those of a package or a stay wait for the last night.
 func (c cancellation) endsFees(n *night) bool {
-	return slices.Contains(c.emptied, n) && c.terms[n].share == nil
+	return slices.Contains(c.emptied, n) && c.terms[n].share == nil && !c.feesWait
 }
 
 // released returns the money that is refunded or kept.
@@ -139,9 +139,6 @@ func verifyNights(o *order, b *engine.Booking, source string) {
 			same(f.net.minus(f.kept), o.costOn(n), "the share of", n.id, "in", source, o.bookingID)
 		}
 		same(statusOn(n, b), o.ends[n], "the status of", n.id, "in", source, o.bookingID)
-	}
-	if o.isBooked() {
-		same(b.EventID, o.nightsLeft()[0].id, "the event of", source, o.bookingID)
 	}
 }
 

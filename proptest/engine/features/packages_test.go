@@ -1,6 +1,7 @@
 package features
 
 import (
+	"context"
 	"slices"
 
 	"github.com/usherhq/usher/engine"
@@ -16,11 +17,11 @@ type season struct {
 	child  int64
 }
 
-// packageShare is a night's part in the sale of a package.
+// packageShare is a night's part in the sale of a package or a span.
 type packageShare struct {
-	*season
-	off   int64 // its share of the voucher
-	total int64 // the discounted prices of all nights
+	*season       // nil for a span
+	off     int64 // its share of the voucher
+	total   int64 // the discounted prices of all nights
 }
 
 // putPackage offers up to three nights at prices that mostly cannot be divided evenly. Later calls change the prices.
@@ -57,7 +58,7 @@ func (s *season) share(t *ticket) (share int64) {
 
 // discount returns what is spread over the night's tickets at the sale.
 func (s terms) discount() *voucher {
-	if s.share != nil {
+	if s.isPackage() || s.share != nil && s.voucher != nil && s.voucher.amount > 0 {
 		return &voucher{amount: s.share.off}
 	}
 	return s.voucher
@@ -68,7 +69,7 @@ func (w *world) toCome() []*night {
 	if w.season == nil {
 		return nil
 	}
-	return where(w.season.nights, func(n *night) bool { return w.closed(n) == nil })
+	return where(w.season.nights, func(n *night) bool { return w.isOpen(n) && (!w.hasBegun(n) || n.expectsLateGuests) })
 }
 
 // addPackage gives an order the places of some tickets on all nights to come, and returns the reasons against that.
@@ -106,32 +107,49 @@ func (w *world) claimPackage(o *order, n *night, at desk) (engine.ItemRequest, r
 	return item, why
 }
 
-// replacePackageHold is replaceHold for a package. Staff accept today's prices. Nights that are no longer to come are dropped.
+// replacePackageHold is replaceHold for a package or a span. Staff accept today's prices. A package drops the nights that are no
+// longer to come.
 func (w *world) replacePackageHold(old *order) {
-	if w.toCome() == nil {
+	nights := w.toCome()
+	if old.span != nil {
+		nights = old.span
+	}
+	if nights == nil {
 		return
 	}
-	n, next := w.toCome()[0], &order{holder: old.holder, renewal: old.renewal, terms: make(map[*night]terms)}
+	n, next := nights[0], &order{holder: old.holder, renewal: old.renewal, terms: make(map[*night]terms)}
 	first := w.changedTickets(next, n, n.of(old.tickets))
 	item, v, _ := w.itemFor(first)
 	r := engine.HoldChange{
 		HoldID: old.holdID, SeatIDs: &item.SeatIDs, Areas: &item.Areas, Tickets: allTypesOf(first), Voucher: &item.Voucher, ChannelKey: fanClubKey,
 		AtCounter: true, WaiveFees: new(w.pickWaivers(n)), Reprice: true, IdempotencyKey: w.unique("key"),
 	}
-	why := w.addPackage(next, first, v, desk{true, *r.WaiveFees})
+	var why reasons
+	if at := (desk{true, *r.WaiveFees}); old.span != nil {
+		why = w.addSpan(next, old.span, first, v, at)
+	} else {
+		why = w.addPackage(next, first, v, at)
+	}
 	for _, n := range next.nights {
 		why = append(why, w.againstClaim(next, n, n.of(old.tickets))...)
 	}
 	old.hold = engine.HoldReleased // so that its use of the voucher does not count
 	why = append(why, w.unusableFor(next, w.clock.Now())...)
 	old.hold = engine.HoldHeld
-	if h, ok := send(staff, w, "change of hold", (*engine.Engine).ChangeHold, r, why); ok {
+	w.sendChangeOfNights(staff, old, next, r, why)
+}
+
+// sendChangeOfNights reports whether next has replaced the hold of a package or a span.
+func (w *world) sendChangeOfNights(by context.Context, old, next *order, r engine.HoldChange, why reasons) bool {
+	h, ok := send(by, w, "change of hold", (*engine.Engine).ChangeHold, r, why)
+	if ok {
 		need(h.ExpiresAt.Equal(old.expires), "%s ends at %v, and its replacement at %v", old.holdID, old.expires, h.ExpiresAt)
 		old.endHold(engine.HoldReleased, w.clock.Now())
 		w.noteHold(next, &h)
 		w.saw("change of hold", next, next.tickets...)
 		w.catchUp()
 	}
+	return ok
 }
 
 // freeInPackage returns how many places of a seat or an area are on general sale on all nights to come.

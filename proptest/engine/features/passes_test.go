@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// pass is the season pass for one place of a package.
+// pass is the season pass for one place of a package or a span.
 type pass struct {
 	ids []string // all that it ever had; the last one is the current one
 }
@@ -31,7 +31,7 @@ func (w *world) notePasses(o *order) {
 	}
 }
 
-// verifyPasses checks which tickets the passes of a package's booking stand for.
+// verifyPasses checks which tickets the passes of a booking stand for.
 func (w *world) verifyPasses(o *order) {
 	got, want := make(map[string]string), make(map[string]string)
 	for _, p := range must(w.e.Passes(staff, o.bookingID)) {
@@ -39,9 +39,11 @@ func (w *world) verifyPasses(o *order) {
 			got[id] = p.PassID
 		}
 	}
-	for _, t := range where(o.with(valid), func(t *ticket) bool { return o.terms[t.night].share != nil && !t.arrived() && !t.offPass }) {
-		need(t.pass != nil, "%s was sold without a pass", t.id())
-		want[t.id()] = t.pass.id()
+	for _, t := range o.with(valid) {
+		need(t.pass != nil || t.arrived() || t.terms().share == nil, "%s was sold without a pass", t.id())
+		if t.pass != nil && !t.offPass {
+			want[t.id()] = t.pass.id()
+		}
 	}
 	same(fmt.Sprint(got), fmt.Sprint(want), "the passes of", o.bookingID)
 }

@@ -61,6 +61,7 @@ type request struct {
 func send[R, T any](ctx context.Context, w *world, what string, method func(*engine.Engine, context.Context, R) (T, error), r R, why reasons) (T, bool) {
 	w.log(what+" by "+engine.CallerFrom(ctx).Name, r)
 	first, err := method(w.e, ctx, r)
+	w.refusal = err
 	if err != nil {
 		w.log("  rejected", err.Error())
 	}

@@ -9,13 +9,18 @@ import (
 	"github.com/usherhq/usher/proptest/internal/property"
 )
 
-// quote asks for the price of a claim for one night or a package, which the engine is about to grant.
+// quote asks for the price of a claim for one night, a span or a package, which the engine is about to grant.
 func (w *world) quote(by context.Context, o *order, r *engine.HoldRequest) {
 	q := must(w.e.Quote(by, engine.QuoteRequest{
 		EventID: r.EventID, SeatIDs: r.SeatIDs, Areas: r.Areas, Tickets: r.Tickets, Voucher: r.Voucher, ChannelKey: r.ChannelKey,
 		HolderID: r.HolderID, AdmissionToken: r.AdmissionToken, AtCounter: r.AtCounter, WaiveFees: r.WaiveFees, Package: r.Package,
+		Through: r.Through, Best: r.Best,
 	}))
 	verifyPrice(o, q.Amount.Amount, q.Price, "a quote")
+	if r.Best != nil {
+		seats, _ := o.night().layout.request(o.night().of(o.tickets))
+		same(sorted(q.SeatIDs), sorted(seats), "the best seats of a quote")
+	}
 }
 
 // changeHold gives a hold other places, ticket types or another voucher. Mostly it makes the hold first, since few are left unpaid.

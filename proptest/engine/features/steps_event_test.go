@@ -134,10 +134,42 @@ func (w *world) endNight() {
 func (w *world) endSale(n *night) {
 	at := w.clock.Now().Add(time.Minute).Truncate(time.Second)
 	w.log("the sale ends in a minute", n.id)
-	w.changeEvent(n, func(s *engine.EventSpec) { s.OffsaleAt = &at })
+	w.changeEvent(n, func(s *engine.EventSpec) {
+		s.OffsaleAt = &at
+		s.OffsaleBeforeSeconds = nil
+	})
 	n.offsale = at
+	n.expectsLateGuests = false
 	w.seen["sale ends while a party waits"] += len(where(w.active(n), func(p *party) bool { return p.offer == nil }))
 	w.pass(time.Minute)
+}
+
+// nearEndOfFirstSale lets time pass until the sale of the first night has just ended, or is about to.
+func (w *world) nearEndOfFirstSale() {
+	at := w.nights[0].offsale.Add(property.Pick(w, 0, -time.Minute))
+	w.pass(max(at.Sub(w.clock.Now()), 0))
+}
+
+// evictEarlyNights lets the first two nights of a run with spans pass. The engine evicts them unless it has work left for them.
+func (w *world) evictEarlyNights() {
+	early := w.nights[:2]
+	for range 2 {
+		w.pass(3 * retention)
+		if n, ok := pick(w, where(w.nights, w.isOpen)); ok { // only a command advances the time of the log
+			w.changeEvent(n, func(s *engine.EventSpec) { s.Name = w.unique("name") })
+		}
+	}
+	w.pass(time.Minute)
+	for _, n := range early {
+		n.wasEvicted = n.wasEvicted || must(w.e.Capacity(staff)).Evicted >= len(early)
+	}
+}
+
+func (w *world) hasBegun(n *night) bool { return w.isPast(n.starts) }
+
+// isOver reports whether a night's day and its sale have both ended.
+func (w *world) isOver(n *night) bool {
+	return w.isPast(n.starts.Add(4*time.Hour)) && w.isPast(n.offsale)
 }
 
 // cancelEvent cancels a night with its holds. Bookings lose their other nights too, unless these are of its series.

@@ -53,6 +53,11 @@ func (w *world) planExchange(o *order, old []*ticket) *exchange {
 		key := was.id()
 		t := &ticket{order: o, night: to, state: valid, place: to.layout.lookup(from.layout[was.place]), kind: was.kind, name: was.name, channel: was.channel}
 		t.sold, t.charges = cmp.Or(was.sold, was), o.terms[was.saleNight()].on(x.bought.prices)
+		if was.added {
+			t.added = true
+			t.previous = was
+			t.charges = was.charges.on(x.bought.prices)
+		}
 		if sameIDs {
 			x.r.EventIDs = w.nameNight(was)
 		} else {
@@ -78,6 +83,7 @@ func (w *world) planExchange(o *order, old []*ticket) *exchange {
 	}
 	if !x.r.Override {
 		x.why = append(x.why, to.limits(o.holder, len(old))...)
+		x.why.add(w.isOver(to), "night over", errInvalid)
 	}
 	return x
 }
@@ -108,7 +114,7 @@ func (x *exchange) price() {
 
 // today returns what a ticket's place costs now, before fees and discounts. The prices of a package do not depend on channels.
 func (t *ticket) today() int64 {
-	if t.order.terms[t.order.night()].share != nil {
+	if t.order.terms[t.order.night()].isPackage() {
 		return t.night.prices.general(t)
 	}
 	return t.night.prices.of(t)
@@ -123,8 +129,8 @@ func (t *ticket) costsToday(price int64) bool {
 func priceArrivals(tickets, others []*ticket) {
 	sharing := make(map[*night][]*ticket) // those with a voucher for an amount, by the night of their sale
 	for _, t := range tickets {
-		sold, today, v := t.sold, t.today(), t.voucher()
-		single, isPackage := sold.night.prices.general(sold), t.order.terms[sold.night].share != nil
+		sold, today, v := t.asSold(), t.today(), t.voucher()
+		single, isPackage := sold.night.prices.general(sold), t.order.terms[sold.night].isPackage()
 		switch {
 		case sold.costsToday(today):
 			t.price = sold.price
@@ -138,7 +144,13 @@ func priceArrivals(tickets, others []*ticket) {
 		if t.off = v.off(t.price, t.night.prices.currency); sold.costsToday(today) {
 			t.off = sold.off
 		}
-		if v != nil && v.amount > 0 {
+		switch {
+		case v == nil || v.amount == 0:
+		case t.order.span != nil:
+			sharing[t.order.night()] = append(sharing[t.order.night()], t)
+		case t.added:
+			t.off = min(sold.off, t.price)
+		default:
 			sharing[sold.night] = append(sharing[sold.night], t)
 		}
 	}
@@ -146,12 +158,12 @@ func priceArrivals(tickets, others []*ticket) {
 		left := voucherLeft(group[0].order, n, others)
 		each, asSold := n.prices.shares(group, left), int64(0)
 		for _, t := range group {
-			asSold += t.sold.off
+			asSold += t.asSold().off
 		}
-		fits := asSold == left.amount && !slices.ContainsFunc(group, func(t *ticket) bool { return t.sold.off > t.price })
+		fits := asSold == left.amount && !slices.ContainsFunc(group, func(t *ticket) bool { return t.asSold().off > t.price })
 		for _, t := range group {
 			if t.off = each[t]; fits {
-				t.off = t.sold.off
+				t.off = t.asSold().off
 			}
 		}
 	}
@@ -160,10 +172,14 @@ func priceArrivals(tickets, others []*ticket) {
 	}
 }
 
-// voucherLeft returns what some tickets have left of a night's voucher for an amount. Those that have ended keep their shares.
+// voucherLeft returns what some tickets have left of a night's voucher for an amount. Those that have ended keep their shares. All
+// nights of a stay share one amount.
 func voucherLeft(o *order, n *night, tickets []*ticket) *voucher {
 	left := o.terms[n].discount().amount
-	for _, t := range where(tickets, func(t *ticket) bool { return t.saleNight() == n && !t.departed }) {
+	if o.span != nil {
+		left = o.terms[n].voucher.amount
+	}
+	for _, t := range where(tickets, func(t *ticket) bool { return (t.saleNight() == n || o.span != nil) && !t.departed }) {
 		left -= t.off
 	}
 	return &voucher{amount: max(left, 0)}
@@ -191,7 +207,11 @@ func (w *world) noteExchange(x *exchange, b *engine.Booking) {
 	}
 	o.refund(x.from, max(-x.due(), 0))
 	w.settleResale(x.to)
-	w.warned(len(b.Warnings), w.broken(before, o.with(valid)), o)
+	if w.hasBegun(x.to) {
+		need(len(b.Warnings) > 0, "there is no warning about a night that has begun")
+	} else {
+		w.warned(len(b.Warnings), w.broken(before, o.with(valid)), o)
+	}
 
 	// The booking's amount loses the tax of the money that is transferred, and gains that of the new tickets. At the same rates, the
 	// two cancel out.
@@ -209,41 +229,57 @@ func (w *world) noteExchange(x *exchange, b *engine.Booking) {
 
 // exchangeSlowly lets something happen while the buyer is on the bank's site. A retry then tells how the exchange has ended.
 func (w *world) exchangeSlowly(x *exchange) {
-	x.r.PaymentMethod = sandbox
-	w.log("begin to exchange", x.r)
-	w.bank.redirects.Store(true)
-	_, err := w.e.MoveBooking(staff, x.r)
-	need(errors.Is(err, engine.ErrPaymentPending), "an exchange that waits for its buyer returns %v", err)
-	aside := new(order)
-	for _, t := range x.next {
-		aside.tickets = append(aside.tickets, &ticket{order: aside, night: x.to, state: held, place: t.place, kind: t.kind})
-	}
-	noteTickets(aside.tickets)
-	w.verify()
+	aside := w.beginToPay(&x.r, x.next)
 	w.interrupt(x, aside)
+	x.why.add(x.to.cancelled || slices.ContainsFunc(x.old, isInside) || slices.ContainsFunc(x.old, is(ended)), "overtaken", engine.ErrBookingChanged)
+	if b, ok := w.finishPaying("exchange", x.order, x.r, aside, x.due(), x.why); ok {
+		w.noteExchange(x, &b)
+	}
+}
 
-	w.log("the money arrives", x.bookingID)
+// beginToPay sends a change whose payment waits for its buyer. It returns held tickets for the places of next, which are kept aside.
+func (w *world) beginToPay(r *engine.MoveRequest, next []*ticket) (aside []*ticket) {
+	r.PaymentMethod = sandbox
+	w.log("begin to pay for", r)
+	w.bank.redirects.Store(true)
+	_, err := w.e.MoveBooking(staff, *r)
+	need(errors.Is(err, engine.ErrPaymentPending), "a change that waits for its buyer returns %v", err)
+	nobody := new(order)
+	for _, t := range next {
+		aside = append(aside, &ticket{order: nobody, night: t.night, state: held, place: t.place, kind: t.kind})
+	}
+	noteTickets(aside)
+	w.verify()
+	return aside
+}
+
+// finishPaying lets the money arrive, and retries the change. If that was overtaken, the money goes back.
+func (w *world) finishPaying(what string, o *order, r engine.MoveRequest, aside []*ticket, due int64, why reasons) (engine.Booking, bool) {
+	w.log("the money arrives", o.bookingID)
 	captured := w.bank.total().paid
 	w.bank.redirects.Store(false)
 	w.clock.Advance(time.Minute)
 	enginetest.Drain(w.t, w.e)
-	end(aside.tickets)
-	x.why.add(x.to.cancelled || slices.ContainsFunc(x.old, isInside) || slices.ContainsFunc(x.old, is(ended)), "overtaken", engine.ErrBookingChanged)
-	if b, ok := send(staff, w, "exchange", (*engine.Engine).MoveBooking, x.r, x.why); ok {
-		w.noteExchange(x, &b)
-	} else if w.bank.total().paid > captured { // otherwise it was voided
-		x.payments = append(x.payments, &charge{method: sandbox, paid: x.due(), refunded: x.due()})
+	end(aside)
+	b, ok := send(staff, w, what, (*engine.Engine).MoveBooking, r, why)
+	if !ok && w.bank.total().paid > captured { // otherwise it was voided
+		o.payments = append(o.payments, &charge{method: sandbox, paid: due, refunded: due})
 	}
+	return b, ok
+}
+
+// sendSecondChange repeats a change that is being paid, with another key.
+func (w *world) sendSecondChange(r engine.MoveRequest) {
+	r.IdempotencyKey = w.unique("key")
+	send(staff, w, "exchange", (*engine.Engine).MoveBooking, r, reasons{{"payment open", engine.ErrPaymentOpen}})
 }
 
 // interrupt does something that concerns an exchange that is being paid. aside has the new places.
-func (w *world) interrupt(x *exchange, aside *order) {
+func (w *world) interrupt(x *exchange, aside []*ticket) {
 	what := property.Pick(w, "another exchange", "new prices", "reopen", "check-in", "cancelled night", "cancelled event")
 	switch w.seen["pending exchange: "+what]++; what {
 	case "another exchange":
-		r := x.r
-		r.IdempotencyKey = w.unique("key")
-		send(staff, w, "exchange", (*engine.Engine).MoveBooking, r, reasons{{"payment open", engine.ErrPaymentOpen}})
+		w.sendSecondChange(x.r)
 	case "new prices":
 		x.to.prices = w.randomPrices()
 		w.sendSettings(x.to)
@@ -255,9 +291,7 @@ func (w *world) interrupt(x *exchange, aside *order) {
 		w.cancelNightsOf(x.order, property.Pick(w, without(x.nights, []*night{x.to})...))
 	case "cancelled event":
 		n := property.Pick(w, where(w.nights, func(n *night) bool { return !n.cancelled })...)
-		if n == x.to {
-			end(aside.tickets)
-		}
+		end(n.of(aside))
 		w.cancelEvent(n)
 	}
 	w.catchUp()

@@ -126,7 +126,7 @@ func (w *world) recordDispute(o *order, status payment.DisputeStatus) {
 	cancels := func(n *night) bool {
 		return n.onDispute == status || n.onDispute != "" && status == payment.DisputeLost
 	}
-	if o.isBooked() && slices.ContainsFunc(o.nightsLeft(), cancels) {
+	if o.isBooked() && slices.ContainsFunc(o.nightsLeft(), cancels) && !slices.ContainsFunc(o.nightsLeft(), w.hasBegun) {
 		if !cancels(o.night()) {
 			w.seen["the second night cancels on a dispute"]++
 		}

@@ -162,6 +162,9 @@ func (w *world) reprice(o *order, n *night, next []*ticket) {
 	var repriced, arrivals []*ticket
 	for i, t := range n.of(next) {
 		old := n.of(o.tickets)[i]
+		if t.added {
+			t.previous = new(*old)
+		}
 		switch price, differs := w.priceAfterMove(old, t); {
 		case !differs:
 		case o.imported:
@@ -191,10 +194,10 @@ func (w *world) reprice(o *order, n *night, next []*ticket) {
 // priceAfterMove returns the price of a changed ticket before its discount; false: it keeps the one that it has.
 func (w *world) priceAfterMove(old, t *ticket) (price int64, differs bool) {
 	n, today := t.night, t.night.prices
-	switch {
-	case t.pass != nil && w.season.sells(t):
+	switch inPackage := t.pass != nil && t.terms().isPackage(); {
+	case inPackage && w.season.sells(t):
 		return w.season.share(t), !w.season.sells(old) || w.season.share(t) != w.season.share(old)
-	case t.pass != nil:
+	case inPackage:
 		return max(old.price+today.general(t)-today.general(old), min(old.price, today.general(t))), today.general(t) != today.general(old)
 	}
 	enters := t.place != old.place && takesChannelSeat(n.of(t.order.with(valid)), []*ticket{t})

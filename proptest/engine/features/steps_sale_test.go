@@ -99,14 +99,20 @@ func (w *world) admit(n *night, holder string) engine.Place {
 	return p
 }
 
-// hold claims places for one night, for two, or as a package. It returns nil if the claim is rejected.
+// hold claims places for one night, for two, for a span, or as a package. It returns nil if the claim is rejected.
 func (w *world) hold() *order {
 	o := &order{holder: property.Pick(w, holders...), terms: make(map[*night]terms)}
 	nights := []*night{w.pickNight()}
-	asPackage := w.toCome() != nil && (property.OneIn(w, 6) || w.longRun && property.OneIn(w, 2))
-	if asPackage {
+	asSpan := w.sellsSpans && !property.OneIn(w, 3)
+	asPackage := !asSpan && w.toCome() != nil && (property.OneIn(w, 6) || w.longRun && property.OneIn(w, 2))
+	stay := &spanClaim{world: w}
+	switch {
+	case asSpan:
+		stay.span = w.pickSpan()
+		nights = stay.span[:1]
+	case asPackage:
 		nights = w.toCome()[:1]
-	} else if property.OneIn(w, 7) {
+	case property.OneIn(w, 7):
 		nights = w.nights[len(w.nights)-2:]
 	}
 	admission := w.admit(nights[0], o.holder)
@@ -119,6 +125,9 @@ func (w *world) hold() *order {
 	if asPackage {
 		claim, r.Package = w.claimPackage, packageName
 	}
+	if asSpan {
+		claim, r.Through = stay.claim, stay.last().id
+	}
 	var why reasons
 	for _, n := range nights {
 		item, against := claim(o, n, desk{r.AtCounter, r.WaiveFees})
@@ -128,6 +137,7 @@ func (w *world) hold() *order {
 	if why = append(why, w.unusableFor(o, w.clock.Now())...); len(nights) == 1 {
 		it := r.Items[0]
 		r.Items, r.EventID, r.SeatIDs, r.Areas, r.Tickets, r.Voucher, r.ChannelKey = nil, it.EventID, it.SeatIDs, it.Areas, it.Tickets, it.Voucher, it.ChannelKey
+		r.Best = it.Best
 		if len(why) == 0 {
 			w.quote(by, o, &r)
 		}
@@ -135,6 +145,8 @@ func (w *world) hold() *order {
 	h, ok := send(by, w, "hold", (*engine.Engine).Hold, r, why)
 	if ok {
 		w.noteHold(o, &h)
+	} else if asSpan {
+		stay.verifyRefusal(o, w.refusal)
 	}
 	if admission.Ticket != "" { // whoever stays in the room holds up the waiting list
 		check(w.e.LeaveQueue(buyer(o.holder), admission.Ticket))
@@ -186,7 +198,7 @@ func (w *world) againstClaim(o *order, n *night, has []*ticket) reasons {
 // add prices the tickets of an order for one night.
 func (o *order) add(n *night, bought terms, tickets []*ticket) {
 	for _, t := range tickets {
-		if t.price = bought.prices.of(t); bought.share != nil {
+		if t.price = bought.prices.of(t); bought.isPackage() {
 			t.price = bought.share.share(t)
 		}
 	}
@@ -203,6 +215,9 @@ func (o *order) due() int64 {
 
 func (w *world) noteHold(o *order, h *engine.Hold) {
 	o.holdID, o.hold, o.expires = h.HoldID, engine.HoldHeld, h.ExpiresAt
+	if o.span != nil {
+		verifySpanHold(o, h)
+	}
 	if same(h.Amount.Amount, o.due(), "the amount of", h.HoldID); h.Status == engine.HoldHeld {
 		verifyPrice(o, h.Amount.Amount, h.Price(), h.HoldID)
 	}

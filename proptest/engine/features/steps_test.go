@@ -77,6 +77,17 @@ var nightSteps = []step{
 	{"change the package", 1, (*world).putPackage},
 }
 
+// spanSteps are what a run with spans has more of.
+var spanSteps = []step{
+	{"buy", 12, (*world).buy},
+	{"change a stay", 24, (*world).changeStay},
+	{"shrink a span", 4, (*world).shrinkNewSpan},
+	{"change a hold", 2, (*world).changeHold},
+	{"cancel a booking", 3, (*world).cancelBooking},
+	{"cancel nights", 2, (*world).cancelNights},
+	{"scan", 3, (*world).scan},
+}
+
 func (w *world) pickStep(from []step) step {
 	var weighted []step
 	for _, s := range from {

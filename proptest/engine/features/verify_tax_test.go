@@ -79,6 +79,7 @@ func (w *world) flows(o *order) flows { return flowsOf(new(must(w.e.BookingByID(
 // verifyTax compares the tax that a booking was charged, and what is left of it.
 func (w *world) verifyTax(o *order, b *engine.Booking, source string) {
 	f := flowsOf(b)
+	verifyEnds(o, b, source)
 	verifyNights(o, b, source)
 	same(costOf(b.Tax, cents(b.Amount)), o.charged, "the amount of", source, o.bookingID)
 	if b.Ledger != nil {

@@ -40,6 +40,9 @@ func (w *world) verify() {
 	}
 	same(w.bank.total(), atBank(w.orders), "the provider's books")
 	w.verifyPackageSeats()
+	if w.sellsSpans {
+		w.verifySpanReads()
+	}
 	for _, n := range w.nights {
 		w.verifySeats(n)
 		w.verifyDoor(n)

@@ -25,6 +25,7 @@ var bookingViews = map[string]func(*office, *sale){
 	"report: tickets + fees + kept = net":          (*office).compareFees,
 	"report: has the ledger of each night":         (*office).compareShares,
 	"till: has the money and tax of the ledger":    (*office).compareTills,
+	"stay: has the nights of its tickets":          (*office).compareStay,
 	"feed: has the booking":                        (*office).compareFeed,
 	"mail: has the money and tax of the booking":   (*office).compareMail,
 }

@@ -38,6 +38,8 @@ func (o *office) steps() []step {
 		{"move", 5, with(inSeries, o.moveSome)},
 		{"exchange", 8, with(inSeries, o.exchangeSome)},
 		{"there and back", 5, with(func(s *sale) bool { return inSeries(s) && s.now.Disputes == nil && !s.repriced }, o.thereAndBack)},
+		{"change a stay", 6, with((*sale).canBeStay, o.changeSomeStay)},
+		{"longer and back", 2, with(func(s *sale) bool { return s.canBeStay() && s.now.Disputes == nil }, o.extendAndShorten)},
 		{"cancel", 4, with(hasTickets, o.cancelSome)},
 		{"cancel a night", 2, with(func(s *sale) bool { return inSeries(s) && len(s.now.Items) > 1 }, o.cancelNight)},
 		{"resell", 3, with(inSeries, o.resellOne)},
@@ -71,6 +73,7 @@ func (o *office) count(step string, s *sale) {
 		"percent off": v.percent > 0, "amount off": v.amount > 0, "free": v.percent == 100, "limited voucher": v.tickets > 0,
 		"channel":    slices.ContainsFunc(s.now.Tickets, func(t engine.Ticket) bool { return t.Name == fanClub }),
 		"package":    s.now.Package != "",
+		"span":       s.now.Through != "",
 		"fees":       len(prices.fees) > 0,
 		"added tax":  !rates[prices.taxes[0]].included,
 		"no series":  len(s.now.Items) > 1 && s.now.Series == "",
@@ -106,16 +109,21 @@ func (o *office) listings(s *sale) []engine.ResaleItem {
 	return where(must(o.e.Resale(staff, s.bookingID)).Items, func(it engine.ResaleItem) bool { return it.Status == engine.ResaleOnSale })
 }
 
-// sellSome sells one night, two, a package, or a night of the series together with the other night.
+// sellSome sells one night, two, a package, a span, or a night of the series together with the other night.
 func (o *office) sellSome() {
 	open := o.openNights()
-	nights, asPackage := []*night{property.Pick(o, open...)}, property.OneIn(o, 4)
+	nights := []*night{property.Pick(o, open...)}
+	var r engine.HoldRequest
 	switch {
-	case asPackage:
+	case property.OneIn(o, 4):
 		nights = o.toCome()
-	case property.OneIn(o, 8):
+		r.Package = packageName
+	case property.OneIn(o, 2):
+		nights = o.pickRun()
+		r.Through = span(nights).last().id
+	case property.OneIn(o, 4):
 		nights = open[:2]
-	case property.OneIn(o, 8):
+	case property.OneIn(o, 4):
 		nights = append(nights, o.nights[len(o.run)])
 	}
 	var places []*place
@@ -127,11 +135,11 @@ func (o *office) sellSome() {
 			places = append(places, p)
 		}
 	}
-	o.sell(nights, asPackage, places)
+	o.sell(r, nights, places)
 }
 
-// sell reports whether the engine has sold the places.
-func (o *office) sell(nights []*night, asPackage bool, places []*place) bool {
+// sell reports whether the engine has sold the places. r has the package or the last night of a span, if any.
+func (o *office) sell(r engine.HoldRequest, nights []*night, places []*place) bool {
 	s := &sale{order: &order{nights: nights, terms: make(map[*night]terms)}, places: len(places)}
 	if property.OneIn(o, 2) {
 		s.voucher = property.Pick(o, vouchers...)
@@ -149,14 +157,12 @@ func (o *office) sell(nights []*night, asPackage bool, places []*place) bool {
 	if item.SeatIDs, item.Areas = nights[0].layout.request(tickets); len(pay.Names) > 0 {
 		item.ChannelKey = fanClubKey
 	}
-	r := engine.HoldRequest{HolderID: o.unique("buyer"), AtCounter: pay.PaymentMethod != sandbox}
+	r.HolderID = o.unique("buyer")
+	r.AtCounter = pay.PaymentMethod != sandbox
 	if r.AtCounter {
 		r.WaiveFees = o.pickWaivers(nights[0])
 	}
-	if asPackage {
-		r.Package = packageName
-	}
-	if asPackage || len(nights) == 1 {
+	if r.Package != "" || r.Through != "" || len(nights) == 1 {
 		r.EventID, r.SeatIDs, r.Areas, r.Tickets, r.Voucher, r.ChannelKey = nights[0].id, item.SeatIDs, item.Areas, item.Tickets, item.Voucher, item.ChannelKey
 	} else {
 		for _, n := range nights {
@@ -175,8 +181,8 @@ func (o *office) sell(nights []*night, asPackage bool, places []*place) bool {
 	}
 	o.sales, o.orders = append(o.sales, s), append(o.orders, s.order)
 	o.settle()
-	s.tell("sell by %s at the till %s, package %q, voucher %q, waived %v: %s",
-		pay.PaymentMethod, pay.Seller, r.Package, item.Voucher, r.WaiveFees, strings.Join(describeTickets(s.now.Tickets), "; "))
+	s.tell("sell by %s at the till %s, package %q, through %q, voucher %q, waived %v: %s",
+		pay.PaymentMethod, pay.Seller, r.Package, r.Through, item.Voucher, r.WaiveFees, strings.Join(describeTickets(s.now.Tickets), "; "))
 	o.count("sell", s)
 	o.compare("hold: its price is the sale", func() {
 		agree("the hold", costOf(h.Price().Tax, h.Amount.Amount), "the ledger", flowsOf(&s.now).paid)
@@ -277,7 +283,7 @@ func (o *office) thereAndBack(s *sale) {
 	if first.AreaID != "" && !slices.Contains(o.freePlaces(home), home.layout.find(first.AreaID)) { // it might buy a listed place
 		return
 	}
-	price, isShared := priceOfTickets(s.now.Tickets).gross, s.voucher != nil && s.voucher.amount > 0 && s.places > 1 && s.relocated
+	price, isShared := priceOfTickets(s.now.Tickets).gross, s.voucher != nil && s.voucher.amount > 0 && (s.places > 1 || s.now.Through != "") && s.relocated
 	before, tickets, kind := o.standing(s), []engine.Ticket{first}, "there and back"
 	for hop := range 1 + o.Roll(2) {
 		to := o.otherNight(home.id)
@@ -360,7 +366,7 @@ func (o *office) resellOne(s *sale) {
 	o.settle()
 	o.compareBookings()
 	n, before, isOnly := o.night(t.EventID), ledgerOf(&s.now), len(o.listings(s)) == 1
-	if t.SeatID == "" || property.OneIn(o, 3) || !o.sell([]*night{n}, false, []*place{n.layout.find(t.SeatID)}) {
+	if t.SeatID == "" || property.OneIn(o, 3) || !o.sell(engine.HoldRequest{}, []*night{n}, []*place{n.layout.find(t.SeatID)}) {
 		return
 	}
 	s.tell("its seat is sold")

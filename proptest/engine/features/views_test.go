@@ -62,17 +62,22 @@ func viewsReach() property.Tally {
 		"an exchange changes the rates", "an exchange at the same rates has a refund", "an exchange at the same rates has a surcharge",
 		"only the fees of several nights are kept", "a cancelled event refunds a disputed booking",
 	)
-	sales := []string{"online", "cash", "card", "percent off", "amount off", "free", "limited voucher", "channel", "package", "fees", "added tax"}
+	stays := []string{"online", "cash", "card", "percent off", "amount off", "channel", "span", "fees", "added tax", "exchanged", "disputed"}
+	sales := []string{"online", "cash", "card", "percent off", "amount off", "free", "limited voucher", "channel", "package", "span", "fees", "added tax"}
 	return withPairs(cases, map[string][]string{
-		"sell":           append(sales, "no series"),
-		"move":           append(sales, "exchanged", "disputed", "listed"),
-		"exchange":       append(sales, "exchanged", "disputed", "listed", "kept money"),
-		"there and back": append(sales, "exchanged"),
-		"cancel":         append(sales, "exchanged", "disputed", "listed", "no series"),
-		"cancel a night": {"package", "exchanged", "disputed"},
-		"resold":         {"package", "exchanged", "disputed", "cash"},
-		"dispute":        {"package", "exchanged", "listed", "kept money", "no series"},
-		"event ends":     {"package", "exchanged", "disputed", "listed", "no series"},
+		"sell":            append(sales, "no series"),
+		"move":            append(sales, "exchanged", "disputed", "listed"),
+		"exchange":        append(sales, "exchanged", "disputed", "listed", "kept money"),
+		"there and back":  append(sales, "exchanged"),
+		"cancel":          append(sales, "exchanged", "disputed", "listed", "no series"),
+		"extension":       stays,
+		"shortening":      stays,
+		"shift":           stays,
+		"longer and back": {"span", "fees", "amount off", "percent off"},
+		"cancel a night":  {"package", "span", "exchanged", "disputed"},
+		"resold":          {"package", "span", "exchanged", "disputed", "cash"},
+		"dispute":         {"package", "span", "exchanged", "listed", "kept money", "no series"},
+		"event ends":      {"package", "span", "exchanged", "disputed", "listed", "no series"},
 	})
 }
 

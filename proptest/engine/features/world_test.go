@@ -33,6 +33,7 @@ type world struct {
 	plainOdds   int  // one in so many price lists has no fees, and one in so many no taxes
 	counterOdds int  // one in so many holds is made at the counter
 	longRun     bool // the nights are a series of four
+	sellsSpans  bool // the nights are a series of six, two of which are soon over
 	inBubble    bool // of synctest, so the engine must stay in memory
 
 	nights   []*night
@@ -41,6 +42,7 @@ type world struct {
 	codes    map[string]*ticket // by every ticket_id that was ever issued
 	checkins []*checkin
 	requests []*request
+	refusal  error // of the last request
 	feed     feedCopy
 
 	field    int  // the capacity of an area that the model does not know; 0: there is none
@@ -85,6 +87,9 @@ func (w *world) options() []enginetest.Option {
 		sandbox: w.bank, external: must(payment.NewExternal()), "cash": payment.NewCounter("cash"), "card": payment.NewCounter("card"),
 	}
 	config := engine.Config{Dir: w.dir, Groups: 2, Payments: providers}
+	if w.sellsSpans {
+		config.ArchiveAfter = time.Hour
+	}
 	if w.mailbox != nil {
 		config.Mail = w.mailbox
 	}
@@ -98,6 +103,9 @@ func (w *world) open() {
 	series, dates := property.Pick(w, "", "run"), []string{"2030-05-20", "2030-05-21"}
 	if w.longRun {
 		series, dates = "run", append(dates, "2030-05-27", "2030-05-28")
+	}
+	if w.sellsSpans {
+		dates = append([]string{"2030-03-12", "2030-03-13"}, dates...)
 	}
 	var shared *room
 	if property.OneIn(w, 2) {
@@ -146,10 +154,18 @@ func (w *world) create(n *night, s engine.EventSpec, change func(*engine.EventSp
 	if n.room != nil {
 		s.WaitingRoom = &engine.WaitingRoom{MaxActive: 100, NewPerMinute: 60_000, InvitedOnly: n.room.invited != nil}
 	}
+	if w.sellsSpans {
+		s.OffsaleBeforeSeconds = property.Pick(w, nil, new(0), new(2*3600), new(-8*3600))
+	}
 	change(&s)
 	w.log("create", s)
 	ev := must(w.e.CreateEvent(staff, s))
 	n.id, n.offsale = ev.EventID, *ev.OffsaleAt
+	n.starts = must(time.ParseInLocation("2006-01-02 15:04", s.EventDate+" "+s.ShowTime, newYork))
+	if before := s.OffsaleBeforeSeconds; before != nil {
+		same(n.offsale.Unix(), n.starts.Unix()-int64(*before), "the end of the sale of", n.id)
+		n.expectsLateGuests = *before < 0
+	}
 	w.nights = append(w.nights, n)
 }
 
