@@ -44,6 +44,8 @@ type Plan struct {
 	Ballot bool
 	// Packages sells a series of two nights as a package too. With Eviction, last season's packages are renewed.
 	Packages bool
+	// Spans adds a series of five nights that is sold in spans too. Their buyers extend, shorten and shift them.
+	Spans bool
 	// Eviction adds past events, which each node evicts at another time, and late refunds. It cannot be combined with EarlyFaults.
 	Eviction bool
 	// Cancellation adds an event that is cancelled during the sale.
@@ -147,7 +149,7 @@ func (p *Plan) features() map[string]*bool {
 		"pricing": &p.Pricing, "requests": &p.Requests, "exchanges": &p.Exchanges, "ballot": &p.Ballot, "packages": &p.Packages,
 		"eviction": &p.Eviction, "cancellation": &p.Cancellation, "choices": &p.Choices, "keys": &p.Keys, "feed": &p.Feed,
 		"guests": &p.Guests, "vouchers": &p.Vouchers, "resale": &p.Resale, "waitlist": &p.Waitlist, "door": &p.Door,
-		"added-room": &p.AddedRoom, "tour": &p.Tour, "guarantee": &p.Guarantee,
+		"added-room": &p.AddedRoom, "tour": &p.Tour, "guarantee": &p.Guarantee, "spans": &p.Spans,
 	}
 }
 

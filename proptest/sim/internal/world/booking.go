@@ -49,6 +49,9 @@ func (b *buyer) payWith(outcome string) bool {
 	for _, p := range b.parts {
 		eventByID(p.EventID).sold(b, p.SeatIDs...)
 	}
+	if b.isStay() {
+		count("span sold")
+	}
 	if b.guestToken != "" {
 		count("guest booking")
 	}
@@ -107,8 +110,12 @@ func (b *buyer) changeBooking() {
 	}
 }
 
-// changeTickets may resell, exchange, move or cancel a ticket of a pair or a package.
+// changeTickets may resell, exchange, move or cancel a ticket of a pair or a package. A stay gets other nights.
 func (b *buyer) changeTickets() {
+	if b.isStay() {
+		b.changeStays()
+		return
+	}
 	isPackage := b.hold.Package != ""
 	if !isPackage && len(b.booking.SeatIDs) != 2 {
 		return

@@ -47,10 +47,11 @@ type buyer struct {
 	tryMove                 func() (span, error) // sends the move, and records its result
 	resolve                 func()               // if not nil, the audit first calls it to undo what a delayed attempt may have done
 
-	erasure     string // its id
-	usedTicket  string // the id of the ticket that was checked in
-	takesBack   bool   // has tried to withdraw a ticket from resale
-	changedLate bool   // has begun to change a booking of a past event
+	stays       [][]string // the places that the buyer has had before each change of a stay, and has asked for in it
+	erasure     string     // its id
+	usedTicket  string     // the id of the ticket that was checked in
+	takesBack   bool       // has tried to withdraw a ticket from resale
+	changedLate bool       // has begun to change a booking of a past event
 }
 
 var buyers []*buyer
@@ -90,6 +91,8 @@ func (b *buyer) shop(ev *event) {
 		held = b.claimAnyOf()
 	case script.Choices && kernel.OneIn(10):
 		held = b.claimSameSeats()
+	case slices.Contains(inn, ev) && !kernel.OneIn(4):
+		held = b.visitInn()
 	case script.Packages && slices.Contains(series, ev) && kernel.OneIn(3):
 		held = b.claimPackage(series, rand.N(seatCount))
 	default:
@@ -136,7 +139,7 @@ func randomClaim(ev *event, manyNights bool) engine.HoldRequest {
 // send makes a claim, through the gateway or at the nodes.
 func (b *buyer) send(r engine.HoldRequest) (engine.Hold, span, error) {
 	what := fmt.Sprint(r.IdempotencyKey, " claims ", r.EventID, r.SeatIDs)
-	if script.Gateway && len(r.Items) == 0 && r.Best == nil && r.Package == "" && kernel.OneIn(3) {
+	if script.Gateway && len(r.Items) == 0 && r.Best == nil && r.Package == "" && r.Through == "" && kernel.OneIn(3) {
 		return retry(what, func() (engine.Hold, string, error) {
 			h, err := withSecret(b, func(secret string) (engine.Hold, error) { return holdAtGateway(r, secret) })
 			return h, gateway.Name, err
@@ -187,6 +190,12 @@ func (b *buyer) claim(r engine.HoldRequest) bool {
 func (b *buyer) rejected(taken *engine.SeatsUnavailableError, s span) {
 	if b.request.AnyOf || b.request.SameSeats { // the rejection is about several events
 		return
+	}
+	if b.request.Through != "" {
+		count("span contested")
+		if b.request.Best != nil { // likewise
+			return
+		}
 	}
 	ev := eventByID(taken.EventID)
 	ev.checkFresh("the rejection of "+b.holder, taken.Version, s.lastAttempt)
@@ -254,7 +263,7 @@ func (b *buyer) got(h engine.Hold, start, end time.Duration) {
 // recordOp records an operation in the history of each of the buyer's seats. For a hold over unrelated events it has no end, because some groups may
 // apply it after the response.
 func (b *buyer) recordOp(v verb, start, end time.Duration) {
-	if len(b.parts) > 1 && !b.inSeries() {
+	if len(b.parts) > 1 && !b.inSeries() && !b.isStay() {
 		end = never
 	}
 	for _, p := range b.parts {
@@ -288,7 +297,7 @@ func (b *buyer) proceed() {
 	if len(b.parts) == 1 && len(placeNames(b.parts)) == 2 && b.request.AdmissionToken == "" && kernel.OneIn(12) {
 		b.exceedLimit()
 	}
-	if (b.inSeries() || kernel.OneIn(2)) && b.pay() {
+	if (b.inSeries() || b.isStay() || kernel.OneIn(2)) && b.pay() {
 		b.changeBooking()
 		return
 	}

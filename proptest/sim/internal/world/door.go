@@ -13,11 +13,11 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
-// checkIn presents a ticket at two doors at once. Exactly one door must admit it. A subscriber shows the pass at the second door.
+// checkIn presents a ticket at two doors at once. Exactly one door must admit it. A buyer with a pass shows it at the second door.
 func (b *buyer) checkIn() {
 	ticket := oneOf(b.tickets())
 	codes := []string{ticket.TicketID, ticket.TicketID}
-	if b.hold.Package != "" {
+	if b.hold.Package != "" || b.isStay() {
 		passes := read(b.holder+"'s pass", func(ctx context.Context, e *engine.Engine) ([]engine.Pass, error) {
 			return e.Passes(ctx, b.booking.BookingID)
 		})

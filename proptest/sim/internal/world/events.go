@@ -74,7 +74,7 @@ func eventByID(id string) *event {
 }
 
 // onSale returns the events of the ordinary buyers.
-func onSale() []*event { return slices.Concat(nights, series) }
+func onSale() []*event { return slices.Concat(nights, series, inn) }
 
 // categoryOf returns a seat's category. Only premium seats have another price than the rest.
 func categoryOf(no int) string {
@@ -116,6 +116,9 @@ func createEvents() {
 	}
 	if script.Keys {
 		createOrganizer()
+	}
+	if script.Spans {
+		createInn()
 	}
 	if script.Eviction {
 		sellPastEvents()

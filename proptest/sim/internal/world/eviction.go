@@ -69,6 +69,9 @@ func sellPastEvents() {
 	for i := range pastBuyers {
 		wg.Go(func() { newBuyer().buyPastEvent(gala, i) })
 	}
+	for i := range pastStays * len(innPast) {
+		wg.Go(func() { newBuyer().buyPastStay(seatCount - 1 - i) })
+	}
 	wg.Wait()
 	skipHoliday()
 }
@@ -84,6 +87,10 @@ func (b *buyer) buyPastEvent(gala *event, i int) {
 	default:
 		b.claimPackage(lastSeason, i-2) // the first subscriber has a hot seat
 	}
+	b.payBeforeHoliday()
+}
+
+func (b *buyer) payBeforeHoliday() {
 	if b.pay() {
 		pastCustomers = append(pastCustomers, b)
 		if b.hold.Package != "" {
@@ -118,11 +125,11 @@ func awaitReady() {
 	}
 }
 
-// changePastBookings returns when some of the past customers have been refunded or erased.
+// changePastBookings returns when some of the past customers have been refunded or erased, or have changed their stays.
 func changePastBookings() {
 	var wg sync.WaitGroup
 	for _, b := range pastCustomers {
-		if kernel.OneIn(2) {
+		if b.isStay() || kernel.OneIn(2) {
 			wg.Go(b.changeLate)
 		}
 	}
@@ -135,6 +142,9 @@ func (b *buyer) changeLate() {
 	wasEvicted := isEvicted(b.booking.EventID)
 	counter := "refund after eviction"
 	switch {
+	case b.isStay():
+		b.changeStays()
+		counter = "stay changed after eviction"
 	case script.Erasure && kernel.OneIn(2):
 		b.erase()
 		counter = "erasure after eviction"

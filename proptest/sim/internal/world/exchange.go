@@ -47,7 +47,7 @@ func (b *buyer) exchange(key string) {
 		}
 	}
 	b.tryMove = func() (span, error) {
-		defer b.watchTickets()()
+		defer b.watchBooking(b.checkHasTwoTickets)()
 		moved, s, err := call(key, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.MoveBooking(ctx, r) })
 		if isAny(err, engine.ErrSeatsUnavailable, engine.ErrTicketTypeSoldOut) {
 			count("exchange contested")
@@ -99,17 +99,24 @@ func (b *buyer) exchanged(moved engine.Booking, to *event, seats []string, s spa
 	eventByID(moved.EventID).acknowledge(moved.Version)
 }
 
-// watchTickets reads the booking at random nodes until stop is called. However far a node lags, it must not show a ticket on both
-// nights, or on neither.
-func (b *buyer) watchTickets() (stop func()) {
+// checkHasTwoTickets checks a booking during an exchange. However far a node lags, it must not show a ticket on both nights, or on
+// neither.
+func (b *buyer) checkHasTwoTickets(got engine.Booking) {
+	if len(got.Tickets) != 2 {
+		fail("exchange", "%s has bought 2 tickets, and has %d during an exchange: %v", b.holder, len(got.Tickets), got.Items)
+	}
+}
+
+// watchBooking reads the booking at random nodes, and checks it, until stop is called.
+func (b *buyer) watchBooking(check func(engine.Booking)) (stop func()) {
 	stopped := false
 	go func() {
 		for delay := 10 * time.Millisecond; !stopped; delay = min(2*delay, time.Second) {
 			got, err := attempt(anyNode(), func(ctx context.Context, e *engine.Engine) (engine.Booking, error) {
 				return e.BookingByID(engine.WithConsistency(ctx, engine.Stale), b.booking.BookingID)
 			})
-			if err == nil && !stopped && len(got.Tickets) != 2 {
-				fail("exchange", "%s has bought 2 tickets, and has %d during an exchange: %v", b.holder, len(got.Tickets), got.Items)
+			if err == nil && !stopped {
+				check(got)
 			}
 			time.Sleep(rand.N(delay))
 		}

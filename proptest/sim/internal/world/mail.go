@@ -107,6 +107,7 @@ func checkRepeat(to string, l *letter) {
 		case first.forResale > l.forResale && addressee(to).takesBack: // the order may be as it was before the resale
 		case first.postponed != l.postponed || first.cancelled != l.cancelled || first.forResale != l.forResale || !slices.Equal(first.tickets, l.tickets):
 			continue
+		case len(addressee(to).stays) > 2: // the second change of a stay may have undone the first
 		case first.replyLost:
 			count("mail repeated after a lost reply")
 		case (first.from != l.from || first.elections != l.elections) && first.atWrongMoment():

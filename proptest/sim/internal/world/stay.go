@@ -1,0 +1,232 @@
+//go:build linux
+
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/proptest/sim/internal/kernel"
+)
+
+// This workload sells spans of a series, and extends, shortens and shifts them. The ordinary buyers take single nights and a package
+// of the same series.
+
+const (
+	innNights = 5
+	// firstRoom is the first of the seats that guests compete for. Half of them are premium seats.
+	firstRoom = firstPremium - rooms/2
+	rooms     = 6
+	pastStays = 3
+)
+
+var (
+	inn     []*event // the nights that are on sale
+	innPast []*event // with eviction, one night before them
+)
+
+func createInn() {
+	create := func(date string) *event {
+		return createEvent(func(s *engine.EventSpec) {
+			s.VenueID = "inn"
+			s.Series = "inn"
+			s.EventDate = date
+		})
+	}
+	if script.Eviction {
+		innPast = append(innPast, create("2026-12-29"))
+	}
+	for i := range innNights {
+		inn = append(inn, create(fmt.Sprint("2099-12-", 20+i)))
+	}
+	if script.Packages {
+		putPackage(inn[:2])
+	}
+}
+
+func (b *buyer) isStay() bool { return b.hold.Through != "" }
+
+// visitInn claims a package, or one place for up to three nights.
+func (b *buyer) visitInn() bool {
+	if script.Packages && kernel.OneIn(6) {
+		return b.claimPackage(inn[:2], firstRoom+rand.N(rooms))
+	}
+	first := rand.N(len(inn))
+	nights := inn[first:min(first+1+rand.N(3), len(inn))]
+	r := engine.HoldRequest{TTL: time.Hour}
+	switch rand.N(6) {
+	case 0:
+		r.Areas = []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}
+	case 1, 2:
+		r.Best = &engine.BestRequest{Quantity: 1, Category: oneOf([]string{"front", "premium"})}
+	default:
+		r.SeatIDs = []string{seatID(firstRoom + rand.N(rooms))}
+	}
+	if r.SeatIDs != nil && kernel.OneIn(3) {
+		b.readSpan(nights, seatNumber(r.SeatIDs[0]))
+	}
+	return b.claimSpan(nights, r)
+}
+
+// readSpan reads the map of a span. A seat that it offers must have been free on each night.
+func (b *buyer) readSpan(nights []*event, seat int) {
+	q := engine.SpanSeatsQuery{EventID: nights[0].id, Through: nights[len(nights)-1].id}
+	m, s := mustCall(b.holder+" reads a span", linearizable(func(ctx context.Context, e *engine.Engine) (*engine.SeatMap, error) {
+		return e.Spans().Seats(ctx, q)
+	}))
+	if m.Status(seat) != engine.SeatAvailable {
+		return
+	}
+	for _, ev := range nights {
+		ev.saw(b.holder, seat, engine.SeatAvailable, s.lastAttempt, s.end)
+	}
+}
+
+// claimSpan reports whether the buyer has got the request's place on all of some nights.
+func (b *buyer) claimSpan(nights []*event, r engine.HoldRequest) bool {
+	r.EventID = nights[0].id
+	r.Through = nights[len(nights)-1].id
+	if !b.claim(r) {
+		return false
+	}
+	if got, want := placeNames(b.parts), placeNames(b.samePlaceOn(nights)); !slices.Equal(got, want) || len(got) != len(nights) {
+		fail("span", "%s has asked for one place from %s through %s, and got %v", b.holder, r.EventID, r.Through, got)
+	}
+	return true
+}
+
+// samePlaceOn returns parts with the buyer's place on some nights.
+func (b *buyer) samePlaceOn(nights []*event) (parts []engine.HoldItem) {
+	for _, ev := range nights {
+		parts = append(parts, engine.HoldItem{EventID: ev.id, SeatIDs: b.parts[0].SeatIDs, Areas: b.parts[0].Areas})
+	}
+	return parts
+}
+
+// buyPastStay books a stay whose first night is evicted during the sale.
+func (b *buyer) buyPastStay(seat int) {
+	b.claimSpan([]*event{innPast[0], inn[0]}, engine.HoldRequest{SeatIDs: []string{seatID(seat)}})
+	b.payBeforeHoliday()
+}
+
+// changeStays changes the ends of the buyer's stay a few times.
+func (b *buyer) changeStays() {
+	for i := range 1 + rand.N(3) {
+		b.changeStay(fmt.Sprint(b.holder, "-stay-", i))
+		if b.unsureMove != 0 {
+			return
+		}
+		think()
+	}
+}
+
+// stayChange is the difference between a stay's nights and those that it is to have.
+type stayChange struct {
+	wanted, added, dropped []*event
+}
+
+// pickStayChange moves one end of the stay, or both. It adds no night that is over.
+func (b *buyer) pickStayChange() (c stayChange) {
+	all := slices.Concat(innPast, inn)
+	from := slices.Index(all, eventByID(b.parts[0].EventID))
+	has := all[from : from+len(b.parts)]
+	for len(c.added)+len(c.dropped) == 0 {
+		first := from
+		if kernel.OneIn(2) {
+			first = len(innPast) + rand.N(len(inn))
+		}
+		c.wanted = all[first:min(first+1+rand.N(4), len(all))]
+		c.added = slices.DeleteFunc(slices.Clone(c.wanted), func(ev *event) bool { return slices.Contains(has, ev) })
+		c.dropped = slices.DeleteFunc(slices.Clone(has), func(ev *event) bool { return slices.Contains(c.wanted, ev) })
+	}
+	return c
+}
+
+func (c *stayChange) counter() string {
+	switch {
+	case len(c.dropped) == 0:
+		return "stay extended"
+	case len(c.added) == 0:
+		return "stay shortened"
+	}
+	return "stay shifted"
+}
+
+func (b *buyer) changeStay(key string) {
+	c := b.pickStayChange()
+	r := engine.MoveRequest{
+		BookingID: b.booking.BookingID, Through: c.wanted[len(c.wanted)-1].id, IdempotencyKey: key,
+		PaymentMethod: "bank", PaymentOptions: paymentOptions(oneOf(paymentOutcomes)),
+	}
+	if c.wanted[0].id != b.parts[0].EventID || kernel.OneIn(2) {
+		r.EventID = c.wanted[0].id
+	}
+	b.stays = append(b.stays, placeNames(b.parts), placeNames(b.samePlaceOn(c.wanted)))
+	b.tryMove = func() (span, error) {
+		defer b.watchBooking(b.checkStayIsWhole)()
+		moved, s, err := call(key, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.MoveBooking(ctx, r) })
+		if errors.Is(err, engine.ErrSeatsUnavailable) {
+			count("stay contested")
+			return s, err
+		}
+		expect(key, err, engine.ErrPaymentDeclined)
+		s.start = cmp.Or(b.unsureMove, s.start)
+		b.recordOn(c.added, hold, s)
+		if err != nil {
+			b.recordOn(c.added, free, s)
+			count("stay's payment declined")
+			return s, nil
+		}
+		b.stayChanged(c, moved, s)
+		return s, nil
+	}
+	b.countTaken(-1)
+	if s, err := b.tryMove(); err != nil && s.unsure {
+		b.unsureMove = s.start
+	} else {
+		b.countTaken(1)
+	}
+}
+
+// recordOn records an operation on the buyer's seat, on some nights.
+func (b *buyer) recordOn(nights []*event, v verb, s span) {
+	for _, ev := range nights {
+		ev.record(b.parts[0].SeatIDs, operation{holder: b.holder, verb: v, start: s.start, end: s.end})
+	}
+}
+
+// stayChanged records a change that has succeeded. The nights that stay must have kept their tickets.
+func (b *buyer) stayChanged(c stayChange, moved engine.Booking, s span) {
+	before := b.tickets()
+	b.recordOn(c.added, book, s)
+	b.recordOn(c.dropped, free, s)
+	b.parts = b.samePlaceOn(c.wanted)
+	for _, ev := range c.added {
+		ev.sold(b, b.parts[0].SeatIDs...)
+	}
+	b.update(moved)
+	for _, old := range before {
+		if now := eventByID(old.EventID).filter(moved.Tickets); len(now) > 0 && now[0].TicketID != old.TicketID {
+			fail("tickets", "%s keeps %s, but has another ticket for it", b.holder, placeOf(old))
+		}
+	}
+	eventByID(moved.EventID).acknowledge(moved.Version)
+	count(c.counter())
+	if s.unsure {
+		count("stay's change retried")
+	}
+}
+
+// checkStayIsWhole checks that a booking has all nights that its buyer has had or asked for at one time, and no others.
+func (b *buyer) checkStayIsWhole(got engine.Booking) {
+	has := describe(got.Tickets, placeOf)
+	if !slices.ContainsFunc(b.stays, func(stay []string) bool { return slices.Equal(stay, has) }) {
+		fail("span", "%s has had or asked for %v, and has %v during a change", b.holder, b.stays, has)
+	}
+}
