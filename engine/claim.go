@@ -483,7 +483,7 @@ func (c *claim) route(r *HoldRequest) error {
 		}
 	}
 	request := router.Inputs{Tier: r.Tier, Accept: string(r.Accept)}
-	if request.Accept == "" || r.hasVersions() {
+	if request.Accept == "" || r.hasVersions() || r.hasNights() {
 		request.Accept = string(AcceptExact)
 	}
 	request.Nights, request.Party, request.NamedSeats = r.shape()

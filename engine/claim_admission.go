@@ -76,9 +76,10 @@ func (c *claim) admit(ctx context.Context, ref *catalog.Event, r *HoldRequest) (
 	default:
 		a, err = c.readAdmission(ctx, ref, r)
 	}
+	holdChecksAgain := c.slab != nil && (c.pkg != nil || token != "" && r.IdempotencyKey != "")
 	if err == nil && c.admission.room == nil {
 		c.admission = a
-	} else if err != nil && err != errMustWait && (c.slab == nil || token == "" || r.IdempotencyKey == "") { // else Hold checks it again
+	} else if err != nil && err != errMustWait && !holdChecksAgain {
 		c.e.metrics.Admission(err)
 	}
 	return err

@@ -35,7 +35,7 @@ func finishBlock(block []claims.Claim, results []command.Result) {
 	wins := make([]win, 0, claims.BlockSize)
 	for i := range block {
 		c, res := block[i].(*claim), &results[i].Result
-		if res.Err == nil && !res.Replayed && c.parts[0].item.IfGone != inventory.GoneReplace {
+		if res.Err == nil && !res.Replayed && c.parts[0].item.IfGone != inventory.GoneReplace && c.pkg == nil {
 			wins = append(wins, win{c, res})
 		} else {
 			c.Done(res, nil)

@@ -71,7 +71,9 @@ func nightsKey(ctx context.Context, e *instance, r *HoldRequest) (inventory.Key,
 	if r.IdempotencyKey == "" {
 		return inventory.Key{}, nil
 	}
-	text, err := appendRequest(make([]byte, 0, 512), r, r.items(), input.NFC(r.HolderID))
+	exact := *r
+	exact.Accept = AcceptExact // these claims ignore the field
+	text, err := appendRequest(make([]byte, 0, 512), &exact, r.items(), input.NFC(r.HolderID))
 	if err != nil {
 		return inventory.Key{}, input.Invalid("best.near", "is not a finite point")
 	}
@@ -208,8 +210,6 @@ func (c *claim) runNights(ctx context.Context, r *HoldRequest, h *Hold) (err err
 	} else {
 		_, err = retrySearch(r.Best, func() (none struct{}, _ error) { return none, c.searchAndClaimNights(ctx, *r, h) })
 	}
-	h.Package = c.pkg.Name
-	h.Through = c.pkg.Through()
 	return err
 }
 
@@ -218,15 +218,52 @@ func (c *claim) claimNights(ctx context.Context, h *Hold) error {
 	if err := c.shareSpanPrice(ctx, nil); err != nil {
 		return err
 	}
-	c.memory().adjacent = nil
+	var adjacent []*catalog.Event
 	if c.sameSeats {
-		adjacent, err := c.pkg.Adjacent(ctx)
-		if err != nil {
+		var err error
+		if adjacent, err = c.pkg.Adjacent(ctx); err != nil {
 			return err
 		}
-		c.more.adjacent = convert(adjacent, func(ref *catalog.Event) uint32 { return ref.No })
 	}
+	c.setAdjacent(adjacent)
 	return c.runInGroup(ctx, h)
+}
+
+func (c *claim) setAdjacent(events []*catalog.Event) {
+	m := c.memory()
+	m.adjacent = m.adjacent[:0]
+	for _, ref := range events {
+		m.adjacent = append(m.adjacent, ref.No)
+	}
+}
+
+// prepareBatchedSpan is findNights and prepare for a span in a batch. It returns errMustWait for everything but a claim that is
+// ready for the log, so Hold then deals with all errors, and with searches and prices that need this replica's seats.
+func (c *claim) prepareBatchedSpan(ctx context.Context, r *HoldRequest) (err error) {
+	if r.checkNights() != nil || !c.e.replicas.Supports(shard.SpansVersion) {
+		return errMustWait
+	}
+	span := c.e.catalog.CachedSpan(c.parts[0].ref, r.Through)
+	if span == nil || span.CheckScope(ctx) != nil {
+		return errMustWait
+	}
+	c.setNights(span)
+	if c.key, err = nightsKey(ctx, c.e, r); err != nil {
+		return errMustWait
+	}
+	if c.prepare(ctx, r) != nil || r.Best != nil && !c.sameSeats || c.needsSpanTotal() {
+		return errMustWait
+	}
+	var adjacent []*catalog.Event
+	if c.sameSeats {
+		var cached bool
+		adjacent, cached = span.CachedAdjacent()
+		if !cached {
+			return errMustWait
+		}
+	}
+	c.setAdjacent(adjacent)
+	return nil
 }
 
 // searchAndClaimNights finds the best seats on this replica, and claims exactly these.

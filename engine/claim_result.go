@@ -91,6 +91,10 @@ func (c *claim) grant(ctx context.Context, res *shard.Result, granted []inventor
 		State: inventory.HoldHeld, HeldAt: res.Now, Expires: res.Expires, Lease: c.mode == ModeLease, Holder: c.holder, Seats: g.Seats,
 	}, res.Token, g.Version, res.Now)
 	h.Substituted, h.Routing = primary.substituted(g.Seats), c.routing
+	if c.pkg != nil {
+		h.Package = c.pkg.Name
+		h.Through = c.pkg.Through()
+	}
 	addHoldWarnings(h, ref, res.Now, res.Expires)
 	if len(granted) == 1 {
 		h.setExtendable(ref.Settings.HoldLimits().HoldLife().End(res.Now, c.buyer), res.Expires)

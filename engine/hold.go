@@ -19,9 +19,6 @@ func (eng *Engine) Hold(ctx context.Context, r HoldRequest) (h Hold, err error) 
 	if err := e.check(ctx); err != nil {
 		return h, err
 	}
-	if r.hasNights() {
-		r.Accept = AcceptExact
-	}
 	c := singleClaims.Get().(*claim)
 	if err = c.hold(ctx, e, &r, &h); err != nil {
 		h = Hold{Routing: c.routing} // a rejected claim says how it was routed, too

@@ -29,7 +29,7 @@ type HoldResult struct {
 // want the same seat, either may get it.
 //
 // Requests are batched regardless of their event's settings, and fastest if those of one event are adjacent. A few
-// kinds are no faster than with Hold: those with Items, Package, Through, Channels, AtCounter or a TTL of more than an hour, and
+// kinds are no faster than with Hold: those with Items, Package, Channels, AtCounter or a TTL of more than an hour, and
 // those that Config.Admission must admit. A call may have any number of requests, but those beyond Config.MaxInFlight are rejected
 // with ErrOverloaded; a few hundred are enough for the full speed.
 //
@@ -225,7 +225,9 @@ func (call *holdCall) prepare(s *claimSlab, block []claim, first int) {
 		c.slab, c.index, seats = s, int32(first+i), seats[copy(c.setEvent(ref, &rs[i]), seats):]
 		c.buyer = caller.buyer
 		err := errMustWait
-		if len(rs[i].Items) == 0 && !rs[i].hasNights() {
+		if rs[i].Through != "" {
+			err = c.prepareBatchedSpan(caller, &rs[i])
+		} else if len(rs[i].Items) == 0 && rs[i].Package == "" {
 			err = c.prepare(caller, &rs[i])
 		}
 		switch {
@@ -271,10 +273,10 @@ func (c *claim) Done(res *shard.Result, err error) {
 	case err != nil:
 		c.shared = true
 		c.deliver(nil, err)
-	case res.Err == ErrSettingsChanged || res.Err == boxoffice.ErrOffering || res.Err == ErrAdmissionRequired: // Hold may retry these
+	case c.pkg != nil && res.Err == ErrUnknownEvent, res.Err == ErrSettingsChanged || res.Err == boxoffice.ErrOffering || res.Err == ErrAdmissionRequired: // Hold may retry these
 		c.slab.call.alone(int(c.index))
 		c.slab.release()
-	case res.Replayed || res.Err == ErrSaleOver || res.Err != nil && c.admission.mayBeginSession(): // respond may wait
+	case res.Replayed || res.Err == ErrSaleOver || res.Err != nil && (c.admission.mayBeginSession() || c.pkg != nil): // respond may wait
 		kept := *res
 		kept.Conflicts = slices.Clone(res.Conflicts)
 		c.slab.call.later(func() { c.finish(&kept) })
@@ -288,7 +290,12 @@ func (c *claim) finish(res *shard.Result) {
 	if res.Err == nil {
 		h = new(Hold)
 	}
-	c.deliver(h, c.respond(c.slab.call.caller(int(c.index)), res, h))
+	ctx := c.slab.call.caller(int(c.index))
+	err := c.respond(ctx, res, h)
+	if err != nil && c.pkg != nil {
+		err = c.nameNightsInTheWay(ctx, &c.slab.call.rs[c.index], err)
+	}
+	c.deliver(h, err)
 }
 
 func (c *claim) deliver(h *Hold, err error) {

@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/seating"
 )
 
@@ -170,8 +171,7 @@ func (c *claim) shareSpanPrice(ctx context.Context, old []heldNight) error {
 	first := &c.parts[0]
 	voucher := billing.VoucherOf(first.ref.Prices.Settings, &first.terms.HoldTerms).Voucher
 	for i, share := range pricing.ShareSpan(sums, voucher, currency) {
-		c.parts[i].terms.Package.Off = share.Off
-		c.parts[i].terms.Package.Total = share.Total
+		c.parts[i].terms.Package = &boxoffice.PackageShare{First: share.First, Off: share.Off, Total: share.Total}
 	}
 	return nil
 }

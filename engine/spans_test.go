@@ -253,3 +253,34 @@ func TestSpanIsNotSoldAfterItsFirstNightButIsReplayed(t *testing.T) {
 	over, _ := errors.AsType[*engine.SaleOverError](refused(t, n.Engine, n.stay(0, 2), engine.ErrSaleOver))
 	n.same("the night that is over", over.EventID, n.ids[0])
 }
+
+func TestSpansInABatchAreAsAlone(t *testing.T) {
+	t.Parallel()
+	gift := func(_ int, s *engine.EventSpec) {
+		s.Vouchers = map[string]engine.Voucher{"GIFT": {Amount: new(euros(150_00))}}
+	}
+	alone, batched := openInn(t, 6, gift), openInn(t, 6, gift)
+	withGift := alone.stay(4, 5, "201")
+	withGift.Voucher = "GIFT"
+	keyed := alone.stay(3, 3, "103")
+	keyed.IdempotencyKey = "once"
+	keyed.Accept = engine.AcceptSubstitute
+	rounds := [][]engine.HoldRequest{
+		{alone.stay(0, 0, "102", "103"), keyed, withGift, alone.stay(2, 1)},
+		{alone.stay(1, 2), keyed, alone.stay(0, 3, "201", "404")},
+		{alone.stay(1, 1), alone.stay(0, 4, "103")},
+	}
+	describe := func(h *engine.Hold, err error) string {
+		if err != nil {
+			return fmt.Sprintf("%T %[1]v", err)
+		}
+		return fmt.Sprint(h.SeatIDs, h.Through, h.Amount, h.Price(), h.Items)
+	}
+	for _, round := range rounds {
+		for i, got := range batched.HoldMany(t.Context(), round) {
+			want, err := alone.Hold(t.Context(), round[i])
+			alone.same(fmt.Sprintf("%+v", round[i]), describe(got.Hold, got.Err), describe(&want, err))
+		}
+	}
+	must(batched.Hold(t.Context(), keyed))(t) // both paths give a request the same fingerprint
+}

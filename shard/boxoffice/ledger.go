@@ -105,13 +105,16 @@ func (c *cell[R, P]) KeptUntil() int64 { return P(&c.r).keptUntil() }
 // Write writes the record to a snapshot.
 func (c *cell[R, P]) Write(f *frame.Writer) { f.Str(fields.Append(nil, P(&c.r))) }
 
-// cell makes a cell. Only a ledger with more than a page of records keeps its hasher, since most ledgers of most events are nearly empty.
+// fewRecords is how many records a ledger can have without keeping its hasher. Most ledgers of most events are nearly empty.
+const fewRecords = 16
+
+// cell makes a cell.
 func (l *pagedLedger[R, P]) cell(n uint32, r R) cell[R, P] {
 	h := l.hasher
 	if h == nil {
 		h = new(hasher[R, P])
 	}
-	if l.table.Last > table.RecordsInPage {
+	if l.table.Last > fewRecords {
 		l.hasher = h
 	}
 	return h.cell(n, r)

@@ -74,6 +74,21 @@ type PackageShare struct {
 	Total int64 // of a span's first night: the discounted prices of all nights; 0 unless a fee per booking depends on it
 }
 
+// Most nights of spans have no amounts in their shares. They all point to these two values, which saves an allocation for each night on
+// each replica.
+var plainFirstNight, plainLaterNight = PackageShare{First: true}, PackageShare{}
+
+// PlainSpanShare returns the share of a span's night that has no amounts. Callers must not change it.
+func PlainSpanShare(first bool) *PackageShare {
+	if first {
+		return &plainFirstNight
+	}
+	return &plainLaterNight
+}
+
+// IsPlainSpan reports whether a hold is a night of a span, and its share has no amounts. p may be nil.
+func (p *PackageShare) IsPlainSpan() bool { return p != nil && *p == *PlainSpanShare(p.First) }
+
 // IsSpan reports whether a hold is one night of a span. p may be nil.
 func (p *PackageShare) IsSpan() bool { return p != nil && p.Name == "" }
 
@@ -89,6 +104,15 @@ func (p *PackageShare) list(f *fields.Fields) {
 		f.I64(&p.Total)
 		f.Require(p.Off >= 0 && p.Total >= 0, "an amount of a span is negative")
 	}
+}
+
+func readShare(f *fields.Fields) *PackageShare {
+	var p PackageShare
+	p.list(f)
+	if p.IsPlainSpan() {
+		return PlainSpanShare(p.First)
+	}
+	return new(p)
 }
 
 // isLater reports whether a hold is of a package or a span, and not its first night. p may be nil.
@@ -119,10 +143,9 @@ func listRare(f *fields.Fields, sale **CounterSale, share **PackageShare, series
 		}
 		fields.List(f, &(*sale).Waived, MaxFees, func(f *fields.Fields, name *string) { f.Text(name, MaxTypeName) })
 	}
-	if flags&hasShare != 0 {
-		if f.Reading() {
-			*share = new(PackageShare)
-		}
+	if flags&hasShare != 0 && f.Reading() {
+		*share = readShare(f)
+	} else if flags&hasShare != 0 {
 		(*share).list(f)
 	}
 	if flags&hasSeries != 0 {
@@ -296,7 +319,11 @@ func (o *Office) NoteTerms(t *Terms, out *shard.Result) {
 func (o *Office) storeTerms(now int64, hold uint32, t *EventTerms) {
 	f := o.write(t.Event)
 	r := termsRecord{Hold: hold, Types: t.Types, RecheckAt: now + recheckDelay}
-	if t.Voucher != "" || t.Discount != (Discount{}) || t.hasRare() || t.Instead|t.VoucherUses|t.Limits.Tickets|t.Tickets != 0 {
+	hasVoucherOrInstead := t.Voucher != "" || t.Discount != (Discount{}) || t.Instead|t.VoucherUses|t.Limits.Tickets|t.Tickets != 0
+	switch {
+	case !hasVoucherOrInstead && t.Package.IsPlainSpan() && t.Counter == nil && t.Limits.Series == 0 && t.OtherNights == 0:
+		r.rest = plainSpanTerms(t.Package.First)
+	case hasVoucherOrInstead || t.hasRare():
 		r.rest = &moreTerms{
 			Voucher: t.Voucher, Discount: t.Discount, Instead: t.Instead, VoucherUses: t.VoucherUses, VoucherTickets: t.Limits.Tickets, Tickets: t.Tickets,
 			Counter: t.Counter, Package: t.Package, Series: t.Limits.Series, OtherNights: t.OtherNights,

@@ -44,7 +44,20 @@ type moreTerms struct {
 	Series         uint64 // EventTerms.Limits.Series
 }
 
-var noMoreTerms moreTerms
+// Records share these values, since change makes a copy.
+var (
+	noMoreTerms     moreTerms
+	firstNightTerms = moreTerms{Package: PlainSpanShare(true)}
+	laterNightTerms = moreTerms{Package: PlainSpanShare(false)}
+)
+
+// plainSpanTerms returns the rest of a record that says only that its hold is a night of a span.
+func plainSpanTerms(first bool) *moreTerms {
+	if first {
+		return &firstNightTerms
+	}
+	return &laterNightTerms
+}
 
 // more returns the rest of the record for reading.
 func (r *termsRecord) more() *moreTerms {

@@ -65,8 +65,8 @@ func PriceOn(list *catalog.PriceList, places []pricing.Place, t *boxoffice.HoldT
 
 // listFor returns the list with the fees of a hold of these places, and with its share of a package or a span.
 func listFor(list *catalog.PriceList, places []pricing.Place, t *boxoffice.HoldTerms) *pricing.List {
-	if p := t.Package; p.IsSpan() {
-		return list.For(t).InSpan(pricing.SpanShare{First: p.First, Off: p.Off, Total: p.Total})
+	if t.Package.IsSpan() {
+		return list.ForSpan(t)
 	}
 	if p := t.Package; p != nil {
 		return list.For(t).InPackage(pricing.PackageSale{Name: p.Name, Nights: p.Nights, First: p.First, Places: slices.Clone(places), Voucher: VoucherOf(list.Settings, t).Voucher})

@@ -291,6 +291,10 @@ func (p *Package) Only(events []uint32) *Package {
 }
 
 // Share returns the part of the terms of Nights[i] that says what it is sold with. For a span it lacks the amounts.
+// Callers must not change it.
 func (p *Package) Share(i int) *boxoffice.PackageShare {
+	if p.IsSpan() {
+		return boxoffice.PlainSpanShare(i == 0)
+	}
 	return &boxoffice.PackageShare{Name: p.Name, Nights: p.sold, First: i == 0}
 }

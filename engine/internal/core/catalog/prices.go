@@ -23,15 +23,18 @@ type PriceList struct {
 	NeedsTerms bool
 	Seats      []int64 // prices by seat, in minor units, of claims without terms; nil if nothing costs anything, or with NeedsTerms
 	TypeLimits inventory.TypeLimits
-	// These two are computed on first use.
-	ByCategory func() *settings.CategoryPrices
-	OfferRules func() *inventory.OfferRules
+	// The rest is computed on first use.
+	firstNight, laterNight func() *pricing.List // of an online sale of a span whose shares have no amounts
+	ByCategory             func() *settings.CategoryPrices
+	OfferRules             func() *inventory.OfferRules
 }
 
 func newPriceList(s *settings.Settings, c *chart.Index) *PriceList {
 	p := &PriceList{List: s.Pricing().List(), ForBuyers: s.TypesFor(nil), Chart: c, TypeLimits: s.TypeLimits()}
 	p.ByCategory = sync.OnceValue(func() *settings.CategoryPrices { return s.CategoryPrices(c) })
 	p.OfferRules = sync.OnceValue(func() *inventory.OfferRules { return s.OfferRules(c) })
+	p.firstNight = sync.OnceValue(func() *pricing.List { return p.InSpan(pricing.SpanShare{First: true}) })
+	p.laterNight = sync.OnceValue(func() *pricing.List { return p.InSpan(pricing.SpanShare{}) })
 	p.Currency, p.NeedsTerms = p.List.Currency(), !p.OnlyByPlace()
 	if p.Currency == "" || p.NeedsTerms {
 		return p
@@ -54,6 +57,18 @@ func (p *PriceList) For(t *boxoffice.HoldTerms) *pricing.List {
 		return p.List
 	}
 	return p.AtCounter(t.Counter.Waived)
+}
+
+// ForSpan returns the list for a hold that is a night of a span.
+func (p *PriceList) ForSpan(t *boxoffice.HoldTerms) *pricing.List {
+	share := t.Package
+	switch {
+	case t.Counter != nil || !share.IsPlainSpan():
+		return p.For(t).InSpan(pricing.SpanShare{First: share.First, Off: share.Off, Total: share.Total})
+	case share.First:
+		return p.firstNight()
+	}
+	return p.laterNight()
 }
 
 // pastPrices caches the price lists of an event's earlier settings. Each is built on first use.

@@ -94,6 +94,28 @@ func (c *Catalog) readSpan(ctx context.Context, first *Event, lastID string, cau
 	return p, nil
 }
 
+// CachedSpan is Span for a caller that must not wait. It returns nil unless all events are in the cache, published and on sale.
+func (c *Catalog) CachedSpan(first *Event, lastID string) *Package {
+	last := c.Cached(lastID)
+	if last == nil || checkEnds(first, last) != nil {
+		return nil
+	}
+	listings, err := c.listSpan(first, last, false)
+	if err != nil {
+		return nil
+	}
+	nights := make([]*Event, len(listings))
+	now := c.Replicas.Reader(first.Group).Now()
+	for i, l := range listings {
+		ref := c.Cached(l.ID)
+		if ref == nil || ref.Version != l.version || ref.Settings.Unpublished || !l.sells(now) {
+			return nil
+		}
+		nights[i] = ref
+	}
+	return SpanOf(nights)
+}
+
 // checkEnds rejects two events that cannot be the first and the last of a span.
 func checkEnds(first, last *Event) error {
 	switch {
@@ -172,7 +194,22 @@ func (p *Package) CheckScope(ctx context.Context) error {
 
 // Adjacent returns the events just before and just after a span, if they still sell and number their seats like its first event.
 // A named package has none.
-func (p *Package) Adjacent(ctx context.Context) (adjacent []*Event, _ error) {
+func (p *Package) Adjacent(ctx context.Context) ([]*Event, error) {
+	return p.adjacent(func(id string) (*Event, error) { return p.Nights[0].Catalog.Event(ctx, id) })
+}
+
+// CachedAdjacent is Adjacent for a caller that must not wait. It returns false if one of the events is not in the cache.
+func (p *Package) CachedAdjacent() ([]*Event, bool) {
+	adjacent, err := p.adjacent(func(id string) (*Event, error) {
+		if ref := p.Nights[0].Catalog.Cached(id); ref != nil {
+			return ref, nil
+		}
+		return nil, errUnlisted
+	})
+	return adjacent, err == nil
+}
+
+func (p *Package) adjacent(find func(id string) (*Event, error)) (adjacent []*Event, _ error) {
 	if !p.IsSpan() {
 		return nil, nil
 	}
@@ -181,36 +218,31 @@ func (p *Package) Adjacent(ctx context.Context) (adjacent []*Event, _ error) {
 	if err != nil {
 		return nil, err
 	}
-	before, err := first.neighbour(ctx, x, true)
-	if err != nil {
-		return nil, err
-	}
-	after, err := last.neighbour(ctx, x, false)
-	if err != nil {
-		return nil, err
-	}
-	for _, ref := range [...]*Event{before, after} {
-		if ref != nil && ref.NumbersSeatsLike(first) {
+	now := first.Replicas.Reader(first.Group).Now()
+	for _, l := range [...]*Listing{x.neighbour(first, true), x.neighbour(last, false)} {
+		if l == nil || !l.sells(now) {
+			continue
+		}
+		ref, err := find(l.ID)
+		if errors.Is(err, shard.ErrUnknownEvent) { // it has just been deleted
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+		if ref.NumbersSeatsLike(first) {
 			adjacent = append(adjacent, ref)
 		}
 	}
 	return adjacent, nil
 }
 
-// neighbour returns the next or the previous event of the series; nil if there is none, or if it sells no more.
-func (ref *Event) neighbour(ctx context.Context, x *index, previous bool) (*Event, error) {
+// neighbour returns the next or the previous event of a series, or nil.
+func (x *index) neighbour(ref *Event, previous bool) *Listing {
 	for l := range x.list(Filter{Series: ref.Settings.Series, After: ref.timeKey() + ref.ID, Descending: previous}) {
-		if l.SeriesNo != ref.SeriesNo || l.Halted || !l.Active {
-			continue
+		if l.SeriesNo == ref.SeriesNo && !l.Halted && l.Active {
+			return l
 		}
-		if !l.sells(ref.Replicas.Reader(ref.Group).Now()) {
-			break
-		}
-		next, err := ref.Catalog.Event(ctx, l.ID)
-		if errors.Is(err, shard.ErrUnknownEvent) { // it has just been deleted
-			break
-		}
-		return next, err
 	}
-	return nil, nil
+	return nil
 }
