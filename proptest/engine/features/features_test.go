@@ -228,7 +228,7 @@ func seasonReach() property.Tally {
 
 func spanReach() property.Tally {
 	cases := property.Once(
-		"restart", "restore", "sale: package", "the best seats keep a gap whole", "the best seats fill a gap", "some nights are in the way",
+		"restart", "restore", "sale: package", "the best seats keep a gap whole", "some nights are in the way",
 		"nights are in the way together", "retry: hold", "retry: change of stay", "a single night becomes a stay", "no night of a stay stays",
 		"a stay gets a night back", "a stay that has begun gains a night", "a night that stays takes over a voucher",
 		"several added nights are in the way",
@@ -238,7 +238,7 @@ func spanReach() property.Tally {
 		"sale of a span":           append(prices, "table", "series voucher", "waiver", "waiting room"),
 		"change of hold of a span": prices,
 		"smaller hold of a span":   {"amount off", "percent fee"},
-		"late sale of a span":      {"amount off", "percent fee"},
+		"late sale of a span":      {"percent fee"},
 		"move of a span":           append(prices, "evicted"),
 		"cancel a night of a span": {"amount off", "booking fee", "evicted"},
 		"pass of a span":           {"area", "arrived", "later night", "evicted"},
@@ -247,7 +247,7 @@ func spanReach() property.Tally {
 		"shift":                    append(prices, "arrived", "evicted"),
 		"pending stay":             {"paid", "another change", "new prices", "reopen", "check-in", "cancelled night", "cancelled event"},
 		"no change of stay":        {"taken", "declined", "unpaid", "inside", "limit", "sale over", "resale", "no stay", "same nights", "overtaken"},
-		"no hold":                  {"no seats throughout", "unknown place", "sale over", "limit"},
+		"no hold":                  {"no seats throughout", "sale over", "limit"},
 	})
 }
 

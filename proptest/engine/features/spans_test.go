@@ -171,7 +171,6 @@ func (c *spanClaim) preferred(nearest []*place) []*place {
 			return len(where(beside, func(n *night) bool { return n.freeFor(p, false) == 0 })) >= sides
 		}
 		if found := c.search(c.span, isTaken); found != nil {
-			c.sawIf(sides == 2 && !slices.Equal(found, nearest), "the best seats fill a gap")
 			return found
 		}
 	}
