@@ -265,7 +265,9 @@ func (o *office) compareExchange(s *sale, before *engine.Booking, old, arrived [
 			return sumEntries(ledgerOf(&s.now), direction).minus(sumEntries(ledgerOf(before), direction))
 		}
 		in, out := moved(ledger.TransferIn), cost{}.minus(moved(ledger.TransferOut))
-		if agree("transferred in", in.gross, "out", out.gross); sameRates {
+		agree("transferred in", in.gross, "out", out.gross)
+		// Equal prices may consist of other parts, and then there is no surcharge or refund that could have the difference in tax.
+		if sameRates && (had.gross != has.gross || had == has) {
 			agree("transferred in", in, "out", out)
 		}
 	}, s)
