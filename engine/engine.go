@@ -27,6 +27,7 @@
 //   - Show seats: [Engine.SeatMap], and [Engine.Watch] for each change since; [Engine.WatchAll] follows all events.
 //   - Sell: [Engine.Hold], or [Engine.HoldMany] for many claims at once; [Engine.Extend], [Engine.Release], [Engine.Book],
 //     [Engine.CancelBooking]. [Config.Payments] has the payment providers; pass their webhooks to [Engine.PaymentNotice].
+//   - Sell stays and journeys: [Engine.Spans] says what is free throughout, and [HoldRequest.Through] claims it.
 //   - Change what is on sale: [Engine.ChangeEvent], [Engine.ChangeChart], [Engine.CancelEvent]. Package pricing has ticket
 //     types, fees and vouchers.
 //   - Edit charts: [Engine.Drafts], [Engine.PreviewUpload], [WithChartCondition], [Engine.ChartVersions].

@@ -33,6 +33,7 @@ func TestGuides(t *testing.T) {
 		"payments.md":     {"--stripe-key-file", "--stripe-url " + stripe.URL + " --stripe-key-file"},
 	}
 	instead["go-production.md"] = instead["go.md"]
+	instead["bus.md"] = instead["go.md"]
 	elsewhere := httptest.NewServer(http.HandlerFunc(answerCharts))
 	t.Cleanup(elsewhere.Close)
 	instead["charts.md"] = []string{"https://api-eu.seatsio.net", elsewhere.URL, "https://pretix.eu", elsewhere.URL,
