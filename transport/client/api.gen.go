@@ -17,6 +17,13 @@ const (
 	AdmissionItemTypeQueueAdmitted AdmissionItemType = "queue.admitted"
 )
 
+// Defines values for AvailabilityStatus.
+const (
+	AvailabilityStatusOnSale   AvailabilityStatus = "on_sale"
+	AvailabilityStatusSoldOut  AvailabilityStatus = "sold_out"
+	AvailabilityStatusUpcoming AvailabilityStatus = "upcoming"
+)
+
 // Defines values for BlockRequestAction.
 const (
 	BlockRequestActionAllot   BlockRequestAction = "allot"
@@ -1280,6 +1287,29 @@ type AuditPageItems struct {
 	Status *int `json:"status,omitempty"`
 }
 
+// Availability defines model for Availability.
+type Availability struct {
+	// Areas By `area_id`.
+	Areas map[string]SpanOffer `json:"areas"`
+
+	// Categories By the name of a category of the first event. Each counts its seats, and the places of its areas.
+	Categories map[string]SpanOffer `json:"categories"`
+	EventID    string               `json:"event_id"`
+
+	// Events How many events the span has.
+	Events int64 `json:"events"`
+
+	// OnsaleAt When an `upcoming` span goes on sale.
+	OnsaleAt time.Time `json:"onsale_at,omitzero"`
+
+	// Status A span is `upcoming`, and has nothing left, until the general sale of all its events has begun.
+	Status  AvailabilityStatus `json:"status"`
+	Through string             `json:"through"`
+}
+
+// AvailabilityStatus A span is `upcoming`, and has nothing left, until the general sale of all its events has begun.
+type AvailabilityStatus string
+
 // BackupGap defines model for BackupGap.
 type BackupGap struct {
 	// From No moment from here to `to` can be restored.
@@ -1577,6 +1607,9 @@ type Booking struct {
 	// TermsAcceptedAt When the payment with `accepted_terms` began.
 	TermsAcceptedAt time.Time `json:"terms_accepted_at,omitzero"`
 
+	// Through Of a span: its last event that has not ended.
+	Through EventID `json:"through,omitzero"`
+
 	// Tickets One ticket per remaining seat and place. Absent once the booking is fully cancelled.
 	Tickets []Ticket `json:"tickets,omitzero"`
 
@@ -1634,9 +1667,12 @@ type Calendar struct {
 // CalendarEntry A night that is cancelled, or whose sale is over, has nothing left, and none of the fields after `left`.
 type CalendarEntry struct {
 	// Capacity All seats and places.
-	Capacity  *int64 `json:"capacity,omitempty"`
-	EventDate string `json:"event_date"`
-	EventID   string `json:"event_id"`
+	Capacity *int64 `json:"capacity,omitempty"`
+
+	// Categories `left` by category. They need not be the same seats on two nights, so read a span for a stay.
+	Categories *map[string]int64 `json:"categories,omitzero"`
+	EventDate  string            `json:"event_date"`
+	EventID    string            `json:"event_id"`
 
 	// Left The free seats and places of the general sale.
 	Left     int64     `json:"left"`
@@ -2947,11 +2983,14 @@ type Event struct {
 	MailTo EventMailTo `json:"mail_to,omitzero"`
 	Name   string      `json:"name,omitzero"`
 
-	// OffsaleAt Absent if the sale has no end.
-	OffsaleAt      time.Time    `json:"offsale_at,omitzero"`
-	OnsaleAt       time.Time    `json:"onsale_at,omitzero"`
-	Orphans        EventOrphans `json:"orphans,omitzero"`
-	PairCompanions bool         `json:"pair_companions,omitzero"`
+	// OffsaleAt When the sale ends, however that was set. Absent if the sale has no end.
+	OffsaleAt time.Time `json:"offsale_at,omitzero"`
+
+	// OffsaleBeforeSeconds Present if `offsale_at` follows from the start.
+	OffsaleBeforeSeconds *int64       `json:"offsale_before_seconds,omitempty"`
+	OnsaleAt             time.Time    `json:"onsale_at,omitzero"`
+	Orphans              EventOrphans `json:"orphans,omitzero"`
+	PairCompanions       bool         `json:"pair_companions,omitzero"`
 
 	// PresaleAt When the first presale begins. Absent if none begins before `onsale_at`.
 	PresaleAt time.Time `json:"presale_at,omitzero"`
@@ -3094,14 +3133,19 @@ type EventChange struct {
 	HoldSeconds   nullable.Nullable[int64]                      `json:"hold_seconds,omitempty"`
 
 	// IfVersion The expected `settings_version`. If it does not match, nothing changes and the response is 409 `settings_changed`.
-	IfVersion        int64                                 `json:"if_version,omitzero"`
-	KeepAfterDecline nullable.Nullable[bool]               `json:"keep_after_decline,omitempty"`
-	Limits           nullable.Nullable[EventChangeLimits]  `json:"limits,omitempty"`
-	MailTo           nullable.Nullable[EventChangeMailTo]  `json:"mail_to,omitempty"`
-	Name             nullable.Nullable[string]             `json:"name,omitempty"`
-	OffsaleAt        nullable.Nullable[string]             `json:"offsale_at,omitempty"`
-	OnsaleAt         nullable.Nullable[string]             `json:"onsale_at,omitempty"`
-	Orphans          nullable.Nullable[EventChangeOrphans] `json:"orphans,omitempty"`
+	IfVersion        int64                                `json:"if_version,omitzero"`
+	KeepAfterDecline nullable.Nullable[bool]              `json:"keep_after_decline,omitempty"`
+	Limits           nullable.Nullable[EventChangeLimits] `json:"limits,omitempty"`
+	MailTo           nullable.Nullable[EventChangeMailTo] `json:"mail_to,omitempty"`
+	Name             nullable.Nullable[string]            `json:"name,omitempty"`
+
+	// OffsaleAt A time replaces the event's `offsale_before_seconds`.
+	OffsaleAt nullable.Nullable[string] `json:"offsale_at,omitempty"`
+
+	// OffsaleBeforeSeconds A number replaces the event's `offsale_at`.
+	OffsaleBeforeSeconds nullable.Nullable[int64]              `json:"offsale_before_seconds,omitempty"`
+	OnsaleAt             nullable.Nullable[string]             `json:"onsale_at,omitempty"`
+	Orphans              nullable.Nullable[EventChangeOrphans] `json:"orphans,omitempty"`
 
 	// Override Lets `channels` take places that the waiting room has promised.
 	Override       bool                    `json:"override,omitzero"`
@@ -3284,6 +3328,9 @@ type EventSpec struct {
 
 	// OffsaleAt When the sale ends, in the same formats. Defaults to the end of `event_date`.
 	OffsaleAt string `json:"offsale_at,omitzero"`
+
+	// OffsaleBeforeSeconds Ends the sale so long before the start, in place of `offsale_at`. 0 is the start itself, and a negative value is after it. Without `show_time` it counts from midnight on the venue's clock, so -100800 is 04:00 the next morning.
+	OffsaleBeforeSeconds *int64 `json:"offsale_before_seconds,omitempty"`
 
 	// OnsaleAt When the sale begins: `2026-12-01T09:00:00Z`, or a local time in `timezone` such as `2026-12-01 10:00`. Defaults to immediately.
 	OnsaleAt string `json:"onsale_at,omitzero"`
@@ -3901,6 +3948,9 @@ type Hold struct {
 	// Substituted Substitutes for seats that were unavailable. Only in the response to a reservation.
 	Substituted []Substitution `json:"substituted,omitzero"`
 
+	// Through The last event of the span that is held. Its `price` is summed over the events.
+	Through EventID `json:"through,omitzero"`
+
 	// Version The event's version after this change.
 	Version int64 `json:"version"`
 
@@ -4053,6 +4103,9 @@ type HoldRequest struct {
 
 	// Seats Use instead of `seat_ids` to give seats a ticket type.
 	Seats []SeatRequest `json:"seats,omitzero"`
+
+	// Through Holds the seats on every event of the series from `event_id` through this one: a span of up to 64 events. Cannot be combined with `package`, `items`, `expected` or `if_version`.
+	Through EventID `json:"through,omitzero"`
 
 	// TicketTypes Applies to `best` or, if there is no `best`, to the single entry in `areas`.
 	TicketTypes TicketCounts `json:"ticket_types,omitzero"`
@@ -4635,7 +4688,7 @@ type MoveRequest struct {
 	// Channel The name of a channel whose seats and places the tickets may take. Defaults to the channel that they are in.
 	Channel string `json:"channel,omitzero"`
 
-	// EventID The night of the series to exchange the tickets for.
+	// EventID The night of the series to exchange the tickets for. With `through`, the new first night of the stay.
 	EventID EventID `json:"event_id,omitzero"`
 
 	// EventIDs The nights whose tickets are meant. An exchange takes one.
@@ -4644,7 +4697,7 @@ type MoveRequest struct {
 	// IfRevision The `revision` that the booking must have.
 	IfRevision string `json:"if_revision,omitzero"`
 
-	// Override Allows splitting a table that is sold whole, a ticket type outside its dates, taking promised places, and an exchange for a night that is over or beyond a limit per holder.
+	// Override Allows splitting a table that is sold whole, a ticket type outside its dates, taking promised places, an exchange for a night that is over or beyond a limit per holder, and adding such nights, or nights that are not on sale, to a stay.
 	Override bool `json:"override,omitzero"`
 
 	// Payment Pays the price difference. If nothing is due it is ignored, unless it says that you have collected an `amount`: that is an `amount_mismatch`.
@@ -4655,6 +4708,9 @@ type MoveRequest struct {
 
 	// Seller Who takes that payment, for the ledger. Defaults to the name of your key.
 	Seller string `json:"seller,omitzero"`
+
+	// Through The new last night of a stay, which is extended, shortened or shifted. `seats`, `areas` and `ticket_types` then apply to the added nights. It cannot be combined with `best` or `event_ids`.
+	Through EventID `json:"through,omitzero"`
 
 	// TicketTypes Maps an old seat or a `ticket_id` to the ticket's new type. An empty string removes the type.
 	TicketTypes map[string]string `json:"ticket_types,omitzero"`
@@ -5169,7 +5225,7 @@ type Pass struct {
 	Name   string `json:"name,omitzero"`
 	Number string `json:"number,omitzero"`
 
-	// Package The name of the package.
+	// Package The name of the package. Empty for a span.
 	Package string `json:"package"`
 	PassID  string `json:"pass_id"`
 	Row     string `json:"row,omitzero"`
@@ -5519,6 +5575,9 @@ type Problem struct {
 
 	// EventID The conflicting event.
 	EventID EventID `json:"event_id,omitzero"`
+
+	// EventIDs For a span: the events that are in the way, by date.
+	EventIDs []EventID `json:"event_ids,omitzero"`
 
 	// ExpiresAt With `not_extendable`: when the hold expires.
 	ExpiresAt time.Time `json:"expires_at,omitzero"`
@@ -5962,7 +6021,7 @@ type Quote struct {
 	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 
-	// EventIDs For a package: the nights that are priced.
+	// EventIDs For a package or a span: the nights that are priced.
 	EventIDs []EventID `json:"event_ids,omitzero"`
 	Package  string    `json:"package,omitzero"`
 
@@ -5971,6 +6030,9 @@ type Quote struct {
 
 	// SeatIDs In the order of the chart.
 	SeatIDs []string `json:"seat_ids"`
+
+	// Through The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	Through EventID `json:"through,omitzero"`
 }
 
 // QuoteRequest The fields mean what they do in a reservation.
@@ -5992,6 +6054,9 @@ type QuoteRequest struct {
 	Package string              `json:"package,omitzero"`
 	SeatIDs []string            `json:"seat_ids,omitzero"`
 	Seats   []SeatRequest       `json:"seats,omitzero"`
+
+	// Through The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	Through EventID `json:"through,omitzero"`
 
 	// TicketTypes The number of places per ticket type: `{"child":1}`. The rest have no type.
 	TicketTypes TicketCounts `json:"ticket_types,omitzero"`
@@ -6865,6 +6930,18 @@ type SignedTicket struct {
 
 	// TicketType For example, `child`. Absent if the ticket has no type.
 	TicketType string `json:"ticket_type,omitzero"`
+}
+
+// SpanOffer defines model for SpanOffer.
+type SpanOffer struct {
+	// Amount What a quote for the cheapest of them would say, with all fees and taxes, and without a ticket type. Absent if none is left, or if no event has prices.
+	Amount *Money `json:"amount,omitempty"`
+
+	// Left The seats and places that are free throughout.
+	Left int64 `json:"left"`
+
+	// MaxAmount The same for the most expensive of them. Absent if all cost the same.
+	MaxAmount *Money `json:"max_amount,omitempty"`
 }
 
 // StaffChange defines model for StaffChange.
@@ -8293,6 +8370,9 @@ type CheckSaleParams struct {
 
 // SeatListParams defines parameters for SeatList.
 type SeatListParams struct {
+	// Through The last event of a span that begins with this event. Not supported with `min_version` or `versions`.
+	Through string `form:"through" json:"through,omitzero"`
+
 	// Section Returns only this section's seats, and no areas. Not supported in the packed format.
 	Section string `form:"section" json:"section,omitzero"`
 
@@ -8349,6 +8429,15 @@ type ChangeSeriesParams struct {
 
 	// DryRun Changes nothing, and shows what would happen. Quotas are not checked.
 	DryRun bool `form:"dry_run" json:"dry_run,omitzero"`
+}
+
+// AvailabilityParams defines parameters for Availability.
+type AvailabilityParams struct {
+	// Through The last event of the span, which may be the first.
+	Through string `form:"through" json:"through"`
+
+	// Consistency The consistency level of the read.
+	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
 }
 
 // BlockInSeriesParams defines parameters for BlockInSeries.
@@ -9717,6 +9806,14 @@ func (c *Client) ChangeSeries(ctx context.Context, eventID string, body EventCha
 }
 
 func (p ChangeSeriesParams) apply(c *call) error { return c.addQuery(p) }
+
+// Availability calls GET /v1/events/{event_id}/series/availability: read what is free throughout a span.
+// It takes [AvailabilityParams] as an option.
+func (c *Client) Availability(ctx context.Context, eventID string, options ...Option) (*Availability, error) {
+	return answer[Availability](ctx, c, call{method: "GET", path: "/v1/events/{event_id}/series/availability", ids: []string{eventID}}, options)
+}
+
+func (p AvailabilityParams) apply(c *call) error { return c.addQuery(p) }
 
 // BlockInSeries calls POST /v1/events/{event_id}/series/seats: block seats on several nights.
 // It takes [BlockInSeriesParams] as an option.

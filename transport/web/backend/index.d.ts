@@ -147,6 +147,8 @@ export class Backend extends Connection {
     calendar(event_id: string, o?: CallOptions & Query<"calendar">): Promise<Calendar>;
     /** Change several nights: `PATCH /v1/events/{event_id}/series` */
     changeSeries(event_id: string, body: EventChange, o?: WriteOptions & Query<"changeSeries">): Promise<SeriesResult>;
+    /** Read what is free throughout a span: `GET /v1/events/{event_id}/series/availability` */
+    availability(event_id: string, o: CallOptions & Query<"availability">): Promise<Availability>;
     /** Block seats on several nights: `POST /v1/events/{event_id}/series/seats` */
     blockInSeries(event_id: string, body: BlockRequest, o?: WriteOptions & Query<"blockInSeries">): Promise<SeriesResult>;
     /** Add vouchers to several nights: `POST /v1/events/{event_id}/series/vouchers` */
@@ -455,6 +457,7 @@ export type Attendance = Api["Attendance"];
 export type AttendanceItem = Api["AttendanceItem"];
 export type AttendanceTotal = Api["AttendanceTotal"];
 export type AuditPage = Api["AuditPage"];
+export type Availability = Api["Availability"];
 export type BackupGap = Api["BackupGap"];
 export type BackupStatus = Api["BackupStatus"];
 export type Batch = Api["Batch"];
@@ -685,6 +688,7 @@ export type SignInMailRequest = Api["SignInMailRequest"];
 export type SignInOptions = Api["SignInOptions"];
 export type SignInRequest = Api["SignInRequest"];
 export type SignedTicket = Api["SignedTicket"];
+export type SpanOffer = Api["SpanOffer"];
 export type StaffChange = Api["StaffChange"];
 export type StaffMember = Api["StaffMember"];
 export type StaffRequest = Api["StaffRequest"];

@@ -142,6 +142,8 @@ export interface components {
 			limit?: number;
 			/** The conflicting event. */
 			event_id?: components["schemas"]["EventID"];
+			/** For a span: the events that are in the way, by date. */
+			event_ids?: components["schemas"]["EventID"][];
 			/** That event's version. */
 			version?: number;
 			/** The conflicting seats. */
@@ -754,6 +756,8 @@ export interface components {
 			onsale_at?: string;
 			/** When the sale ends, in the same formats. Defaults to the end of `event_date`. */
 			offsale_at?: string;
+			/** Ends the sale so long before the start, in place of `offsale_at`. 0 is the start itself, and a negative value is after it. Without `show_time` it counts from midnight on the venue's clock, so -100800 is 04:00 the next morning. */
+			offsale_before_seconds?: number;
 			/**
 			 * The default duration of a hold, and the longest that a buyer's token gets from one reservation or extension.
 			 * @default 480
@@ -867,7 +871,10 @@ export interface components {
 			name?: string | null;
 			unpublished?: boolean | null;
 			onsale_at?: string | null;
+			/** A time replaces the event's `offsale_before_seconds`. */
 			offsale_at?: string | null;
+			/** A number replaces the event's `offsale_at`. */
+			offsale_before_seconds?: number | null;
 			hold_seconds?: number | null;
 			/** Only the listed categories are changed. */
 			prices?: {
@@ -1224,8 +1231,10 @@ export interface components {
 			unpublished?: boolean;
 			series?: string;
 			onsale_at?: string;
-			/** Absent if the sale has no end. */
+			/** When the sale ends, however that was set. Absent if the sale has no end. */
 			offsale_at?: string;
+			/** Present if `offsale_at` follows from the start. */
+			offsale_before_seconds?: number;
 			/** When the first presale begins. Absent if none begins before `onsale_at`. */
 			presale_at?: string;
 			/** Keyed by channel. Only for keys, and for buyers whose token names the channel. */
@@ -1524,8 +1533,40 @@ export interface components {
 			price?: components["schemas"]["Money"];
 			/** A tax is added to `price`. */
 			plus_tax?: boolean;
+			/** `left` by category. They need not be the same seats on two nights, so read a span for a stay. */
+			categories?: {
+				[key: string]: number;
+			};
 			/** The night allows no listings for resale at the moment. Absent when false. */
 			resale_closed?: boolean;
+		};
+		Availability: {
+			event_id: string;
+			through: string;
+			/** How many events the span has. */
+			events: number;
+			/**
+			 * A span is `upcoming`, and has nothing left, until the general sale of all its events has begun.
+			 */
+			status: "upcoming" | "on_sale" | "sold_out";
+			/** When an `upcoming` span goes on sale. */
+			onsale_at?: string;
+			/** By the name of a category of the first event. Each counts its seats, and the places of its areas. */
+			categories: {
+				[key: string]: components["schemas"]["SpanOffer"];
+			};
+			/** By `area_id`. */
+			areas: {
+				[key: string]: components["schemas"]["SpanOffer"];
+			};
+		};
+		SpanOffer: {
+			/** The seats and places that are free throughout. */
+			left: number;
+			/** What a quote for the cheapest of them would say, with all fees and taxes, and without a ticket type. Absent if none is left, or if no event has prices. */
+			amount?: components["schemas"]["Money"];
+			/** The same for the most expensive of them. Absent if all cost the same. */
+			max_amount?: components["schemas"]["Money"];
 		};
 		SeriesResult: {
 			series: string;
@@ -1626,6 +1667,8 @@ export interface components {
 			channel_key?: string;
 			/** Holds the seats on all remaining nights of this package of the event's series. Cannot be combined with `items`, `expected` or `if_version`. */
 			package?: string;
+			/** Holds the seats on every event of the series from `event_id` through this one: a span of up to 64 events. Cannot be combined with `package`, `items`, `expected` or `if_version`. */
+			through?: components["schemas"]["EventID"];
 			/** The holder's tier, for mode `auto`. In a flood at an event with a waiting room, `gold` and `platinum` holders get substitutes and leases for longer than others. It never replaces an admission. For priority in the line, join with a tier. */
 			tier?: string;
 			/** One item per event, for a multi-event claim. All events must use the same currency. */
@@ -1786,6 +1829,7 @@ export interface components {
 			/** Without it, seats of a channel are quoted at the general prices. */
 			channel_key?: string;
 			package?: string;
+			through?: components["schemas"]["EventID"];
 			/** Optional. The `Admission-Token` must then be this holder's. */
 			holder_id?: string;
 			/** Only at the counter: the names of fees that are not charged. */
@@ -1796,8 +1840,9 @@ export interface components {
 			/** In the order of the chart. */
 			seat_ids: string[];
 			package?: string;
-			/** For a package: the nights that are priced. */
+			/** For a package or a span: the nights that are priced. */
 			event_ids?: components["schemas"]["EventID"][];
+			through?: components["schemas"]["EventID"];
 			areas?: components["schemas"]["AreaRequest"][];
 			/** The total, with all fees, taxes and the discount. Absent if the event has no prices, or the request no places. */
 			amount?: components["schemas"]["Money"];
@@ -1884,6 +1929,8 @@ export interface components {
 			replaced_by?: string;
 			/** The package that is held. Its `price` is summed over the nights. */
 			package?: string;
+			/** The last event of the span that is held. Its `price` is summed over the events. */
+			through?: components["schemas"]["EventID"];
 			/** The hold keeps a subscriber's seats for a renewal. */
 			renewal?: boolean;
 			/** The hold's latest payment, included until 24 hours after that payment ended. */
@@ -2170,6 +2217,8 @@ export interface components {
 			series?: string;
 			/** The package that was sold. */
 			package?: string;
+			/** Of a span: its last event that has not ended. */
+			through?: components["schemas"]["EventID"];
 			holder_id: string;
 			/** The provider's payment id. For `external`, the shop's `reference`. */
 			payment_id: string;
@@ -2402,8 +2451,10 @@ export interface components {
 			incomplete?: boolean;
 		};
 		MoveRequest: {
-			/** The night of the series to exchange the tickets for. */
+			/** The night of the series to exchange the tickets for. With `through`, the new first night of the stay. */
 			event_id?: components["schemas"]["EventID"];
+			/** The new last night of a stay, which is extended, shortened or shifted. `seats`, `areas` and `ticket_types` then apply to the added nights. It cannot be combined with `best` or `event_ids`. */
+			through?: components["schemas"]["EventID"];
 			/** The nights whose tickets are meant. An exchange takes one. */
 			event_ids?: components["schemas"]["EventID"][];
 			/** Maps each old seat, or a `ticket_id`, to the new seat. Either side can be an area, meaning one place in that area. */
@@ -2415,7 +2466,7 @@ export interface components {
 				[key: string]: string;
 			};
 			/**
-			 * Allows splitting a table that is sold whole, a ticket type outside its dates, taking promised places, and an exchange for a night that is over or beyond a limit per holder.
+			 * Allows splitting a table that is sold whole, a ticket type outside its dates, taking promised places, an exchange for a night that is over or beyond a limit per holder, and adding such nights, or nights that are not on sale, to a stay.
 			 * @default false
 			 */
 			override?: boolean;
@@ -2826,7 +2877,7 @@ export interface components {
 			pass_id: string;
 			/** The signed text to encode in the QR code. It changes only when the whole booking is reissued. */
 			ticket: string;
-			/** The name of the package. */
+			/** The name of the package. Empty for a span. */
 			package: string;
 			/** The nights that the pass admits to. */
 			event_ids: components["schemas"]["EventID"][];
@@ -5320,6 +5371,8 @@ export interface operations {
 	seatList: {
 		parameters: {
 			query?: {
+				/** The last event of a span that begins with this event. Not supported with `min_version` or `versions`. */
+				through?: string;
 				/** Returns only this section's seats, and no areas. Not supported in the packed format. */
 				section?: string;
 				/** Waits up to 8 s for the node to reach this event version, then fails with 503 `version_not_reached`. */
@@ -5548,6 +5601,23 @@ export interface operations {
 				/** Makes the request safe to retry. */
 				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
 			};
+			path: {
+				event_id: components["parameters"]["EventID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	availability: {
+		parameters: {
+			query: {
+				/** The last event of the span, which may be the first. */
+				through: string;
+				/** The consistency level of the read. */
+				consistency?: components["parameters"]["Consistency"];
+			};
+			header?: never;
 			path: {
 				event_id: components["parameters"]["EventID"];
 			};
@@ -9029,6 +9099,54 @@ export declare class Live {
 	/** Permanently closes the connection and ends all subscriptions. The next `usher.live()` creates a new one. */
 	close(): void;
 }
+export type Span = {
+	event_id: string;
+	through: string;
+};
+export type NamedPackage = {
+	event_id: string;
+	package: string;
+};
+/**
+ * Reads spans: the consecutive events of a series, such as the nights of a stay. To price, hold or change one, pass `through` to
+ * `quote`, `reserve` or `move`.
+ *
+ *     const stay = { event_id: 'inn:2030-05-03', through: 'inn:2030-05-05' };
+ *     const { categories } = await new Spans(usher).availability(stay);
+ *     if (categories.double.left) await usher.reserve({ ...stay, best: { quantity: 1, category: 'double' }, holder_id });
+ */
+export declare class Spans {
+	#private;
+	/** @param {import('../usher.js').Usher} usher */
+	constructor(usher: Usher);
+	/**
+	 * Returns how many seats and places of each category and area are free throughout a span, and what one costs for the whole span.
+	 *
+	 * @param {Span} span
+	 * @param {import('../usher.js').ReadOptions} [o]
+	 * @returns {Promise<import('../usher.js').Api['Availability']>}
+	 */
+	availability(span: Span, o?: ReadOptions): Promise<Api["Availability"]>;
+	/**
+	 * Like `Usher.seats`, but a seat is available only if it is free on all events of a span.
+	 *
+	 * @param {Span} span
+	 * @param {import('../usher.js').ReadOptions} [o]
+	 * @returns {Promise<import('../usher.js').PackedSeats & {areas: number[]}>} `areas`: the free places of each standing area, in the chart's order
+	 */
+	seats(span: Span, o?: ReadOptions): Promise<PackedSeats & {
+		areas: number[];
+	}>;
+	/**
+	 * Like `Live.watchEvent`, for the map of a span or a package, and without heat. The handlers get the map's name as `event_id`.
+	 * `onError` is called when the sale ends, and with `bad_request` by an older server.
+	 *
+	 * @param {Span|NamedPackage} nights
+	 * @param {import('./live.js').EventHandlers} handlers
+	 * @returns {import('./live.js').Watch}
+	 */
+	watch(nights: Span | NamedPackage, handlers: EventHandlers): Watch;
+}
 /**
  * The binary frames of subprotocol usher.v1.bin.
  *
@@ -9474,7 +9592,7 @@ export declare class Usher {
 		items: Package[];
 	}>;
 	/**
-	 * Like `seats`, but a seat is available only if it is free on all remaining nights of a package. There are no live updates, so poll it.
+	 * Like `seats`, but a seat is available only if it is free on all remaining nights of a package. `Spans.watch` has live updates.
 	 *
 	 * @param {string} eventId  any night
 	 * @param {string} name

@@ -1,0 +1,1 @@
+export { $spans_Spans as Spans } from '../usher.js';
