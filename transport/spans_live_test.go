@@ -2,10 +2,13 @@ package transport
 
 import (
 	"fmt"
+	"net/netip"
 	"testing"
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/internal/limits"
 	"github.com/usherhq/usher/transport/internal/live"
 )
 
@@ -142,4 +145,40 @@ func TestLiveSpanEndsForThoseWhoMayNotSeeIt(t *testing.T) {
 		h.clock.Advance(2 * time.Minute)
 		staff.untilError(1, "not_on_sale")
 	}, withAreas, withClock)
+}
+
+// TestOneAddressCannotTakeAllLiveSpans has maps of six slots each, of which the share of an address has room for 75.
+func TestOneAddressCannotTakeAllLiveSpans(t *testing.T) {
+	onNodeAndGateway(t, func(t *testing.T, h *testServer) {
+		var nights []string
+		for day := 10; day < 22; day++ {
+			nights = append(nights, h.event(fmt.Sprint("2040-06-", day), `,"series":"june"`))
+		}
+		shop := h.keyOf(access.Shop, "hall") // from now on, callers without a key are visitors
+		ask := func(c *client, first, last int) reply {
+			c.send(`{"id":1,"subscribe":{"event_id":%q,%s}}`, nights[first], endingWith(nights[last]))
+			return c.read()
+		}
+		const greedy = "X-Forwarded-For: 203.0.113.9"
+		opened := 0
+		for first := range nights {
+			c := h.dial(live.ProtocolJSON, greedy)
+			for last := first; last < len(nights) && opened < 75; last++ {
+				ask(c, first, last).present("snapshot")
+				opened++
+			}
+		}
+		c := h.dial(live.ProtocolJSON, greedy)
+		ask(c, 11, 11).field("error.code", "overloaded").has("span-maps")
+		ask(h.dial(live.ProtocolJSON, "X-Forwarded-For: 198.51.100.1"), 11, 11).present("snapshot")
+		ask(c, 11, 11).present("snapshot") // it is open now
+
+		// Visitors have used up their share of the node, which a gateway's own subscriptions count for.
+		all := h.budget().SpanMaps.Open(limits.VisitorParty(netip.Addr{}))
+		defer all.Release()
+		for all.Grow(1) == nil {
+		}
+		ask(h.dial(live.ProtocolJSON, "X-Forwarded-For: 198.51.100.1"), 10, 11).field("error.code", "overloaded")
+		ask(h.dial(live.ProtocolJSON, shop), 10, 11).present("snapshot")
+	}, seats(20_500), config(func(c *Config) { c.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")} }))
 }

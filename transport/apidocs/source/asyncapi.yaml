@@ -48,8 +48,8 @@ info:
     does, which can take two seconds. An `error` with the subscription's `id` ends it if an event of a span is cancelled, goes off sale
     or is unpublished, or if a package is deleted or has no nights left. There is no heat. Older releases respond with `bad_request`.
 
-    A server follows up to 4,096 different maps of this kind, and responds with `overloaded` beyond that. Each counts as one
-    subscription of its websocket.
+    Each map counts as one subscription of its websocket. One that nobody follows yet also needs room in your share of a
+    [budget](/docs/reference/limits#live-maps), or the response is `overloaded`.
 
     ## Update rate
 

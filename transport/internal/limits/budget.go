@@ -38,10 +38,14 @@ type Budget struct {
 	Downloads *Pool // lists that are streamed to buyers and visitors
 	FeedWaits *Pool // callers who wait for the feed
 	Sockets   *Pool // open websockets
+	SpanMaps  *Pool // different maps of spans and packages that websockets follow; a large map takes several slots
 }
 
 // downloadsPerExport sizes the pool of buyers and visitors. They are many, and their lists are short.
 const downloadsPerExport = 4
+
+// spanMapSlots sizes the pool of live maps of spans and packages, so that all of them can be read in about a second.
+const spanMapSlots = 4096
 
 // reservePart reserves 1/25 of the websockets for queue tickets near the front. That is less than the 1/20 that visitors must
 // leave free (see wideShare), so shops can still connect when visitors have all of theirs.
@@ -66,6 +70,7 @@ func NewBudget(s BudgetSizes, log *slog.Logger, r prometheus.Registerer) (Budget
 		Downloads: pool("downloads", "slots for the downloads of buyers and visitors", downloadsPerExport*s.Exports),
 		FeedWaits: pool("feed-waits", "slots for waiting for the feed", s.FeedWaits),
 		Sockets:   pool("websockets", "slots for websockets", s.Sockets),
+		SpanMaps:  pool("span-maps", "slots for live maps of spans and packages", spanMapSlots),
 	}
 	b.Requests.sharing, b.Responses.sharing, b.Sockets.sharing = strict, strict, wide
 	b.Turns.sharing, b.Writes.sharing, b.Oversized.sharing = soft, soft, soft

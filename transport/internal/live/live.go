@@ -36,6 +36,7 @@ import (
 
 	"github.com/gorilla/websocket"
 	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/time/rate"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/guard"
@@ -62,7 +63,7 @@ type Limits struct {
 	Tick          time.Duration // the minimum interval between two frames about the same event
 	Frames        int           // updates of seat maps a second, for all websockets together
 	Drain         time.Duration // how long Close waits for calls in flight
-	Budget        limits.Budget // for websockets, long frames, calls and their responses
+	Budget        limits.Budget // for websockets, maps of spans, long frames, calls and their responses
 }
 
 const (
@@ -90,10 +91,10 @@ type Server struct {
 	poller  poller
 	tokens  tokenWatch
 
-	frames   frameBudget
-	nights   *nightsBudget
-	watchers watchers
-	timeouts timeouts
+	frames      frameBudget
+	nightsReads *rate.Limiter
+	watchers    watchers
+	timeouts    timeouts
 
 	ctx     context.Context // Close ends it
 	cancel  context.CancelFunc
@@ -135,12 +136,12 @@ func New(e *backend.Backend, answers *calls.Server, callers Callers, limits Limi
 		limits:  limits,
 		log:     log,
 		metrics: m,
-		nights:  newNightsBudget(),
 		Timing:  timing{pingEvery, pongWithin, frameTimeout, time.Second, time.Minute, heatEvery, staleEvery, roomEvery, crowdEvery, time.Second, behindTicks, tokensEvery},
 		conns:   map[*conn]struct{}{},
 		events:  map[string]*hub{},
 		rooms:   map[backend.Line]*roomHub{},
 	}
+	l.nightsReads = rate.NewLimiter(nightsReadsPerSecond, nightsReadsBurst)
 	l.slots = newSlots(limits.Budget.Sockets, l.lookUpTicket)
 	l.ctx, l.cancel = context.WithCancel(context.Background())
 	return l, nil

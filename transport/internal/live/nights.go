@@ -4,13 +4,11 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"sync"
-	"sync/atomic"
-
-	"golang.org/x/time/rate"
+	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/internal/limits"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 )
@@ -18,36 +16,32 @@ import (
 // The map of a span or a package has a hub like that of an event, with the same frames. In place of the event's id, the hub and its
 // frames have the map's name. The engine keeps no history of such a map, so the hub finds the changes by comparing two reads.
 
-// A series has thousands of spans, and one sale changes many of their maps. These limits bound that work for a whole server.
+// A series has thousands of spans, and one sale changes many of their maps. So each map takes slots of limits.Budget.SpanMaps, from
+// the share of the caller who follows it first. Later followers share the map, and take none.
 const (
-	maxNightsMaps        = 4096 // different maps that are followed at once
-	nightsOpensPerSecond = 500  // maps that nobody followed before
-	nightsReadsPerSecond = 4000 // beyond this, maps take turns
-	seatsPerRead         = 4096 // a larger map counts as several reads
-	nightsBurst          = 1000 // of both rates
+	seatsPerSlot         = 4096 // a larger map takes more slots, and counts as that many reads
+	nightsReadsPerSecond = 4000 // for a whole server; beyond this, maps take turns
+	nightsReadsBurst     = 1000
+	// minSlotTime is how long a map keeps its slots at least. A caller's share thus also bounds how often it can open maps.
+	minSlotTime = 8 * time.Second
 )
 
-var errTooManyMaps = &problem.Problem{Kind: problem.Overloaded, Detail: "this server follows too many spans and packages; try again, or poll the map"}
+// slotsOf returns how many slots a map with so many seats takes.
+func slotsOf(seats int) int { return 1 + seats/seatsPerSlot }
 
-// nightsBudget has what is left of the limits.
-type nightsBudget struct {
-	maps         atomic.Int64
-	opens, reads *rate.Limiter
+// mapSlots is what one map has of the budget.
+type mapSlots struct {
+	grant *limits.Grant
+	taken time.Time
 }
 
-func newNightsBudget() *nightsBudget {
-	return &nightsBudget{opens: rate.NewLimiter(nightsOpensPerSecond, nightsBurst), reads: rate.NewLimiter(nightsReadsPerSecond, nightsBurst)}
+// takeMapSlot takes the first slot of a map for the caller in ctx.
+func takeMapSlot(ctx context.Context, pool *limits.Pool) (mapSlots, error) {
+	grant, err := pool.Take(limits.PartyOf(engine.CallerFrom(ctx)), 1)
+	return mapSlots{grant, time.Now()}, err
 }
 
-// takeMap counts a map until release is called.
-func (b *nightsBudget) takeMap() (release func(), _ error) {
-	release = sync.OnceFunc(func() { b.maps.Add(-1) })
-	if b.maps.Add(1) > maxNightsMaps || !b.opens.Allow() {
-		release()
-		return nil, errTooManyMaps
-	}
-	return release, nil
-}
+func (s mapSlots) release() { time.AfterFunc(minSlotTime-time.Since(s.taken), s.grant.Release) }
 
 // nights is the subject of a subscription to a span or a package, as a frame has it.
 type nights struct {
@@ -89,7 +83,7 @@ func (c *conn) subscribeNights(ctx context.Context, req clientFrame) error {
 		}
 	}
 	h, err := l.attachNights(ctx, req.nights)
-	if err != nil && l.maySeeMoreUpstream(ctx) && isRefusal(err) {
+	if err != nil && l.maySeeMoreUpstream(ctx) && isRefusal(err) { // also if the upstream has no slots left for visitors
 		return c.subscribeUpstream(ctx, req)
 	}
 	if err != nil {
@@ -130,13 +124,24 @@ func (l *Server) attachNights(ctx context.Context, n *nights) (*hub, error) {
 	if h := l.join(n.name(), nil); h != nil {
 		return h, nil
 	}
-	release, err := l.nights.takeMap()
+	slots, err := takeMapSlot(ctx, l.limits.Budget.SpanMaps)
 	if err != nil {
 		return nil, err
 	}
-	m := &nightsMap{subject: n, release: release}
-	if err := l.openFeed(engine.WithCaller(ctx, engine.Caller{}), m); err != nil {
-		release()
+	m := &nightsMap{subject: n, slots: slots}
+	ctx = engine.WithCaller(ctx, engine.Caller{})
+	if err := l.openFeed(ctx, m); err != nil {
+		slots.release()
+		return nil, err
+	}
+
+	// Only the feed knows how large the map is.
+	first, err := m.feed.Poll(ctx)
+	if err == nil {
+		err = slots.grant.Grow(slotsOf(first.Seats) - 1)
+	}
+	if err != nil {
+		m.Close()
 		return nil, err
 	}
 	h := newHub(l, n.name(), engine.Cursor{}, m)
@@ -174,7 +179,7 @@ func (l *Server) openFeed(ctx context.Context, m *nightsMap) (err error) {
 
 // tickNights is tick for a span or a package. If the map is gone, it ends all subscriptions, and the last of them ends the hub.
 func (h *hub) tickNights() error {
-	if err := h.server.nights.reads.WaitN(h.ctx, min(1+h.nights.current.Seats/seatsPerRead, nightsBurst)); err != nil {
+	if err := h.server.nightsReads.WaitN(h.ctx, min(slotsOf(h.nights.current.Seats), nightsReadsBurst)); err != nil {
 		return err
 	}
 	h.handleOps()

@@ -1,25 +1,29 @@
 package live
 
 import (
+	"log/slog"
 	"testing"
+	"testing/synctest"
+	"time"
 
-	"golang.org/x/time/rate"
+	"github.com/usherhq/usher/transport/internal/limits"
 )
 
-func TestMapsOfNightsAreBounded(t *testing.T) {
-	b := newNightsBudget()
-	b.opens.SetLimit(rate.Inf)
-	var release func()
-	for range maxNightsMaps {
-		release = must(b.takeMap())
-	}
-	if _, err := b.takeMap(); err != errTooManyMaps {
-		t.Fatalf("one map too many: %v", err)
-	}
-	release()
-	release() // it counts once
-	must(b.takeMap())
-	if _, err := b.takeMap(); err != errTooManyMaps {
-		t.Fatalf("one map too many, after a release: %v", err)
-	}
+func TestMapThatIsClosedAtOnceKeepsItsSlotForAWhile(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		pool := must(limits.NewBudget(limits.BudgetSizes{}, slog.New(slog.DiscardHandler), nil)).SpanMaps
+		check := func(when string, want int) {
+			synctest.Wait()
+			if used, _ := pool.Stats(); used != want {
+				t.Errorf("%s, %d slots are in use, want %d", when, used, want)
+			}
+		}
+		kept := must(takeMapSlot(t.Context(), pool))
+		must(takeMapSlot(t.Context(), pool)).release()
+		check("at first", 2)
+		time.Sleep(minSlotTime)
+		check("later", 1)
+		kept.release()
+		check("in the end", 0)
+	})
 }

@@ -12,7 +12,7 @@ import (
 type nightsMap struct {
 	subject     *nights
 	feed        nightsFeed
-	release     func()                                               // returns the map to the budget
+	slots       mapSlots
 	stale       func(context.Context, string) (time.Duration, error) // by the id of an event
 	publicEpoch string                                               // visitors may see the map at this epoch
 
@@ -85,5 +85,5 @@ func (n *nightsMap) Signal() <-chan struct{} { return n.feed.Signal() }
 
 func (n *nightsMap) Close() {
 	n.feed.Close()
-	n.release()
+	n.slots.release()
 }
