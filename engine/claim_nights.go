@@ -89,28 +89,45 @@ func nightsKey(ctx context.Context, e *instance, r *HoldRequest) (inventory.Key,
 // findKeyedNight returns the night that remembers the claim's idempotency key, or nil. That is the night which was first at the
 // earlier attempt. The log would only ask the one that is first now, and a package loses its nights as they pass.
 func (c *claim) findKeyedNight(ctx context.Context, r *HoldRequest) (*catalog.Event, error) {
-	s, err := c.e.catalog.Season(ctx, r.EventID)
+	group, ids, err := c.possibleFirstNights(ctx, r)
 	if err != nil {
 		return nil, err
 	}
 	if !c.e.replicas.Alone() {
-		if err := c.e.replicas.CatchUpToReject(ctx, s.Group); err != nil {
+		if err := c.e.replicas.CatchUpToReject(ctx, group); err != nil {
 			return nil, err
 		}
 	}
 	var home uint32
 	found := false
-	now := c.e.replicas.Reader(s.Group).Now()
-	if err := txn.Group(c.e.replicas, s.Group, func(state *shard.State) {
+	now := c.e.replicas.Reader(group).Now()
+	if err := txn.Group(c.e.replicas, group, func(state *shard.State) {
 		var res shard.Result
-		found = slices.ContainsFunc(s.Listings, func(l *catalog.Listing) (exists bool) {
-			home, exists = state.Find(l.ID)
+		found = slices.ContainsFunc(ids, func(id string) (exists bool) {
+			home, exists = state.Find(id)
 			return exists && !state.Archived(home) && state.Replay(now, home, &c.key, &res) // an evicted event has no keys
 		})
 	}); err != nil || !found {
 		return nil, err
 	}
-	return c.e.catalog.ByNumber(ctx, s.Group, home)
+	return c.e.catalog.ByNumber(ctx, group, home)
+}
+
+// possibleFirstNights returns the events that may have been first at an earlier attempt of a claim, and their group. A span always
+// begins with the event that its request names, so the length of its series costs nothing.
+func (c *claim) possibleFirstNights(ctx context.Context, r *HoldRequest) (group int, ids []string, _ error) {
+	if r.Through != "" {
+		first, err := c.e.catalog.Visible(ctx, r.EventID)
+		if err != nil {
+			return 0, nil, err
+		}
+		return first.Group, []string{first.ID}, nil
+	}
+	s, err := c.e.catalog.Season(ctx, r.EventID)
+	if err != nil {
+		return 0, nil, err
+	}
+	return s.Group, convert(s.Listings, func(l *catalog.Listing) string { return l.ID }), nil
 }
 
 // setNights gives the claim an empty part for each night.
