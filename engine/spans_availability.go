@@ -3,6 +3,7 @@ package engine
 import (
 	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/core/catalog"
@@ -134,20 +135,20 @@ func emptyAvailability(p *catalog.Package) Availability {
 }
 
 // takeIrregularSeats removes from free, and returns, the seats that may not cost what their category does. On some night, they have a
-// price of their own or another category. Only a night with another chart takes a scan.
+// price of their own or another category. Each other chart takes one scan.
 func takeIrregularSeats(p *catalog.Package, free seating.SeatSet) (irregular []uint32) {
 	first := p.Nights[0]
 	take := func(seat uint32) {
 		free.Remove(seat)
 		irregular = append(irregular, seat)
 	}
-	for _, ref := range p.Nights {
+	for i, ref := range p.Nights {
 		for id := range ref.Prices.SeatPrices {
 			if seat, found := first.Chart.Find(id); found && free.Has(seat) {
 				take(seat)
 			}
 		}
-		if ref.NumbersSeatsLike(first) {
+		if i == 0 || slices.ContainsFunc(p.Nights[:i], ref.NumbersSeatsLike) {
 			continue
 		}
 		for seat := range uint32(first.Chart.Len()) {

@@ -99,10 +99,13 @@ func TestAvailabilityCostsWhatQuotesSay(t *testing.T) {
 	rebuilt.Sections[0].Rows[0].Seats[1].Category = "suite"
 	rebuilt.Sections[0].Rows[0].Seats = rebuilt.Sections[0].Rows[0].Seats[1:]
 	putChart(t, n.Engine, "rebuilt", rebuilt)
-	n.ids = append(n.ids, must(n.CreateEvent(t.Context(), engine.EventSpec{
-		VenueID: "inn", ChartID: "rebuilt", Series: "inn", EventDate: "2030-01-20",
-		Prices: categoryPrices{"double": euros(90_00), "suite": euros(210_00), "bed": euros(31_00)},
-	}))(t).EventID)
+	for i, date := range []string{"2030-01-20", "2030-01-21"} {
+		n.ids = append(n.ids, must(n.CreateEvent(t.Context(), engine.EventSpec{
+			VenueID: "inn", ChartID: "rebuilt", Series: "inn", EventDate: date,
+			Prices: categoryPrices{"double": euros(90_00), "suite": euros(210_00 + int64(i)), "bed": euros(31_00)},
+		}))(t).EventID)
+	}
+	claim(t, n.Engine, n.stay(5, 5, "201"))
 	claim(t, n.Engine, n.stay(2, 2, "103"))
 
 	for first := range n.ids {
@@ -250,4 +253,38 @@ func BenchmarkSpanAvailability(b *testing.B) {
 			b.Fatal(err)
 		}
 	}
+}
+
+func TestSpansAreReadBesideAnEvictedNight(t *testing.T) {
+	t.Parallel()
+	n := openInn(t, 1, nil)
+	for _, date := range []string{"2031-01-20", "2031-01-21"} {
+		spec := engine.EventSpec{VenueID: "inn", ChartID: "inn", Series: "inn", EventDate: date}
+		n.ids = append(n.ids, must(n.CreateEvent(t.Context(), spec))(t).EventID)
+	}
+	n.clock.Advance(5 * 24 * time.Hour)
+	n.clock.Advance(32 * 24 * time.Hour)
+	eventually(t, "the first night is evicted", func() bool { return n.IsArchived(n.ids[0]) })
+
+	_, err := n.Spans().Watch(t.Context(), n.seatsQuery(0, 2))
+	n.same("a watch of the past night is refused", errors.Is(err, engine.ErrSaleOver), true)
+	past := n.stay(0, 2)
+	past.IdempotencyKey = "late"
+	refused(t, n.Engine, past, engine.ErrSaleOver)
+	n.same("the doubles that are left later", n.availability(1, 2).Categories["double"].Left, 3)
+	n.same("the first night is still evicted", n.IsArchived(n.ids[0]), true)
+}
+
+func TestSpanIsReplayedAfterANightIsUnpublished(t *testing.T) {
+	t.Parallel()
+	n := openInn(t, 3, nil)
+	ctx := asBuyer(t, "ada")
+	r := n.stay(0, 2)
+	r.IdempotencyKey = "once"
+	first := must(n.Hold(ctx, r))(t)
+	must(n.ChangeEvent(t.Context(), engine.EventChange{EventID: n.ids[1], Change: func(s *engine.EventSpec) error {
+		s.Unpublished = true
+		return nil
+	}}))(t)
+	n.same("the retry", must(n.Hold(ctx, r))(t).HoldID, first.HoldID)
 }

@@ -33,7 +33,9 @@ func (p *Package) matchSeats() *packageSeats {
 	m := &packageSeats{seats: seating.NewSeatSet(uint32(first.Len())), numbers: make([][]uint32, len(p.Nights)), offered: map[string]bool{}, gaps: map[string]bool{}}
 	distinct := []int{0} // most nights are like the first, and need no scan
 	for i, ref := range p.Nights {
-		if !ref.NumbersSeatsLike(p.Nights[0]) {
+		if twin := slices.IndexFunc(p.Nights, ref.NumbersSeatsLike); p.IsSpan() && twin < i {
+			m.numbers[i] = m.numbers[twin] // a span matches no prices, so one scan for each chart is enough
+		} else if !ref.NumbersSeatsLike(p.Nights[0]) {
 			distinct, m.numbers[i] = append(distinct, i), make([]uint32, first.Len())
 		} else if slices.ContainsFunc(first.Chart().Categories, func(c chart.Category) bool { return p.samePrice(i, c.Name, c.Name) != p.samePrice(0, c.Name, c.Name) }) {
 			distinct = append(distinct, i)
