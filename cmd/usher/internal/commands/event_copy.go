@@ -73,7 +73,7 @@ func (c *eventCopyCmd) Run(ctx context.Context, t *cli.Term) error {
 			if err := c.print(t, &created, raw); err != nil {
 				return err
 			}
-		case hasCode(err, "event_exists") && (exists || !c.WholeSeries):
+		case hasCode(err, "event_exists") && (exists || !c.WholeSeries || c.seriesHasIDOf(ctx, next)):
 			t.Notef("skipped %s: %v", next.slot(), err)
 		default:
 			return fmt.Errorf("%s: %w", next.slot(), err)
@@ -136,6 +136,13 @@ func (c *eventCopyCmd) checkSeriesOf(copies []plannedCopy, existing map[string]*
 		seriesAt[next.slot()] = next.series
 	}
 	return nil
+}
+
+// seriesHasIDOf reports whether the event with a copy's id is in the copy's series. It has then been cancelled or postponed.
+func (c *eventCopyCmd) seriesHasIDOf(ctx context.Context, next plannedCopy) bool {
+	var earlier engine.Event
+	err := c.ReadEvent(ctx, next.slot(), &earlier)
+	return err == nil && earlier.Series == next.series
 }
 
 // listEvents returns all pages of GET /v1/events.
