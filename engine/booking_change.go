@@ -269,12 +269,15 @@ func changeRejection(ctx context.Context, ref *catalog.Event, res *shard.Result)
 			return err
 		}
 	}
+	if res.Err == ErrNotOnSale { // only a night that a stay adds must be on sale
+		return notOnSaleYet(ref)
+	}
 	return cmp.Or(checkedInError(ctx, ref, res), rejection(ref, res, nil))
 }
 
 // aboutOneNight has the rejections whose details need their event.
 var aboutOneNight = []error{
-	ErrSeatsUnavailable, ErrLimitExceeded, ErrPlacesPromised, ErrTicketTypeSoldOut, ErrTicketTypeNotOnSale, ErrSaleOver, ErrAlreadyCheckedIn,
+	ErrSeatsUnavailable, ErrLimitExceeded, ErrPlacesPromised, ErrTicketTypeSoldOut, ErrTicketTypeNotOnSale, ErrNotOnSale, ErrAlreadyCheckedIn,
 }
 
 // planIn is bookings.PlanChange with the engine's errors.

@@ -334,6 +334,9 @@ func rejection(ref *catalog.Event, res *shard.Result, ids []string) error {
 	return queue.AdmissionError(res.Err)
 }
 
+// notOnSaleYet is ErrNotOnSale for a request about several nights, which must say which of them is in the way.
+func notOnSaleYet(ref *catalog.Event) error { return fmt.Errorf("%w: %s", ErrNotOnSale, ref.ID) }
+
 // saleOver says why the log found the sale over at now, in unix ms. If this replica cannot tell, the error is retryable.
 func saleOver(ref *catalog.Event, now int64) error {
 	c, err := ref.Cancellation()

@@ -168,6 +168,9 @@ func (c *claim) replayOr(ctx context.Context, cause error, h *Hold) error {
 // rejection converts a group's rejection to an error with seat ids and suggested seats. It returns nil for a grant.
 func (c *claim) rejection(group int, res *shard.Result) error {
 	p := c.partOf(group, res.Event)
+	if res.Err == ErrNotOnSale && c.pkg != nil && c.pkg.IsSpan() {
+		return notOnSaleYet(p.ref)
+	}
 	if res.Err != ErrSeatsUnavailable || len(res.Granted) == 0 {
 		return rejection(p.ref, res, c.asAsked)
 	}

@@ -68,7 +68,8 @@ tags:
     new seat.
 
     Send `event_id` to name the night. Without it, Usher takes the only event in the key's scope, or else the pass's night on the day of
-    the scan. If there are two, the response is 400. A night outside the package gets `ticket_foreign`, even if the booking has
+    the scan. A night that `offsale_before_seconds` keeps on sale after midnight counts until that sale ends.
+    If there are two, the response is 400. A night outside the package gets `ticket_foreign`, even if the booking has
     exchanged a ticket for it.
 
     If the pass does not admit to one of its nights, the response is `ticket_ended` with a `reason`:

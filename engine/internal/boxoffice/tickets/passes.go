@@ -260,44 +260,54 @@ func NightAt(ctx context.Context, first *catalog.Event, pass boxoffice.TicketRef
 	return ref, err
 }
 
-// nightOfDay does not guess between two nights, since a wrong guess would use up the other night's ticket.
+// nightOfDay does not guess between two nights, since a wrong guess would use up the other night's ticket. A night that
+// a stay has given up counts only if there is no other.
 func nightOfDay(ctx context.Context, first *catalog.Event, pass boxoffice.TicketRef, at time.Time) (found *catalog.Event, _ error) {
 	day := func(offset int) string { return first.Settings.Local(at).AddDate(0, 0, offset).Format(time.DateOnly) }
 	near, err := first.Catalog.List(catalog.Filter{Series: first.Settings.Series, From: day(-1), To: day(1)})
 	if err != nil {
 		return nil, err
 	}
+	var givenUp *catalog.Event
 	for l := range near {
 		if !l.Active || l.SeriesNo != first.SeriesNo || !first.Catalog.Identity(ctx).Reaches(l.ID) {
 			continue
 		}
 		ref, err := first.Catalog.Event(ctx, l.ID)
-		included := false
+		var included, isGivenUp bool
 		if err == nil && isDayOf(ref, at) {
 			err = txn.Read(ctx, ref, func(v txn.View) error {
 				booking, err := recordOfPass(v, pass)
 				included = booking != 0 && (saleTerms(v, booking).Package != nil || len(v.Office.OnPasses(v.No, booking)) > 0)
+				isGivenUp = included && !saleTerms(v, booking).Package.IsNamed() && v.Seats().NightOf(v.No, booking).End != 0
 				return err
 			})
 		}
 		switch {
 		case err != nil:
 			return nil, err
+		case isGivenUp:
+			givenUp = ref
 		case included && found != nil:
 			return nil, input.Invalid("event_id", "is required, because the pass includes both %s and %s", found.ID, ref.ID)
 		case included:
 			found = ref
 		}
 	}
+	found = cmp.Or(found, givenUp)
 	if found == nil {
 		return nil, fmt.Errorf("%w: the pass includes none on %s", ErrForeign, day(0))
 	}
 	return found, nil
 }
 
-// isDayOf reports whether a time is on an event's date, or so near its start that only midnight lies between.
+// isDayOf reports whether a time is on an event's date, or so near its start that only midnight lies between. A night that
+// is sold to late guests lasts until its sale ends.
 func isDayOf(ref *catalog.Event, at time.Time) bool {
 	s := &ref.Settings
 	since := at.Sub(s.StartsAt)
+	if end, _ := s.ChosenOffsale(); s.OffsaleBeforeSeconds != nil && since >= 0 && at.Before(end) {
+		return true
+	}
 	return s.Local(at).Format(time.DateOnly) == s.EventDate || s.ShowTime != "" && since > -3*time.Hour && since < 10*time.Hour
 }
