@@ -136,7 +136,8 @@ type AreaMove struct {
 //
 // With Through, the nights that stay keep their tickets. Added nights get the places and types of the nearest night that stays, at their
 // current prices, and dropped nights give back what they have cost. Only the difference is charged or refunded. The fees per booking do
-// not change, and a voucher for a fixed amount still counts once. The added nights must be on sale, and a *SpanUnavailableError names
+// not change, and a voucher for a fixed amount still counts once. A percentage applies to tickets that replace dropped ones, and to
+// more only within the voucher's limits on their night. The added nights must be on sale, and a *SpanUnavailableError names
 // those whose places are taken. The booking must be of a span, or of one event of a series.
 //
 // The orphan policy does not apply, and without Through neither does the sale period.

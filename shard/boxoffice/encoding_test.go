@@ -96,6 +96,8 @@ var encodings = []struct {
 		Added:     []AddedNight{{Arrival: Arrival{Night: ChangeTickets{Action: ActionExchange}}, Model: 2, Copies: []Model{{Key: 3, Pass: 4}}}},
 		Transfers: []int64{5}, Fees: 6, Issue: 8,
 	}}, strings.Repeat("00", 63) + "010101" + "03000000000002" + "00000000" + "02010304" + "010a0c08"},
+	{&ChangeNights{Stay: &Stay{Vouchers: []StayVoucher{{Event: 1, Booking: 2, Tickets: 3, Voucher: Voucher{Code: "v"}}}}},
+		strings.Repeat("00", 64) + "01" + "00000000" + "01010203" + "020000000176"},
 	{&ChangePackageHold{Event: 1, Hold: 2, Token: 3, Nights: []ChangeHold{{Hold: 4, Terms: EventTerms{
 		HoldTerms: HoldTerms{Package: &PackageShare{Name: "p", Nights: 5, First: true}}, Limits: VoucherLimits{Series: 6}, OtherNights: 7,
 	}}}}, "010203" + strings.Repeat("00", 48) + "015c0000000004" + strings.Repeat("00", 83) + "06017005010607"},

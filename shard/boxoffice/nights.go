@@ -153,6 +153,9 @@ func (o *Office) RefuseNights(now int64, c *ChangeNights, out *shard.Result) err
 	if err := c.refuse(o, now, o.isPaying(c.Event, c.Booking), out); err != nil {
 		return err
 	}
+	if c.Stay != nil && !o.GrantsVouchers(now, c.Stay.Vouchers) { // after a payment, only what is left of them is checked again
+		return ErrBookingChanged
+	}
 	holder := o.seats.Event(c.Event).BookingHolder(c.Booking)
 	return o.refuseByRooms(now, holder, c.placeChanges(o, now), c.Payment.Amount > 0, out)
 }

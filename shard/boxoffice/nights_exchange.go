@@ -80,6 +80,9 @@ func (a *Arrival) refuse(o *Office, now int64, whole *ChangeNights, out *shard.R
 		return inventory.ErrBadRequest
 	}
 	nights := max(len(o.seats.BundleOf(whole.Event, whole.Booking).Parts), 1)
+	if whole.Stay != nil { // a ticket with a voucher can have its origin on the night that is added for it
+		nights += whole.Stay.NewRecordsThrough(c.Event)
+	}
 	if checkOrigins(a.Origins, len(before.List), len(after), nights) != nil {
 		return inventory.ErrBadRequest
 	}

@@ -21,6 +21,8 @@ type Stay struct {
 	Transfers []int64 // for each of ChangeNights.Nights: how much of its money pays for added nights
 	Fees      int64   // the first night's fees per booking, if they are not shard.Split.Fees yet
 	Issue     uint32  // of the booking's passes
+
+	Vouchers []StayVoucher // in the order of Added
 }
 
 // AddedNight is a night that a stay gains.
@@ -48,6 +50,7 @@ func (s *Stay) list(f *fields.Fields) {
 	fields.List(f, &s.Transfers, shard.MaxItems, (*fields.Fields).I64)
 	f.I64(&s.Fees)
 	f.U32(&s.Issue)
+	listStayVouchers(f, &s.Vouchers)
 }
 
 // RevisionOfNights returns a number above 0 that grows whenever a ticket of a booking changes, or a night ends. The booking must be
@@ -73,7 +76,7 @@ func (c *ChangeNights) refuseStay(o *Office, now int64, out *shard.Result) error
 	if o.seats.Event(c.Event).Booking(c.Booking).State != inventory.BookingBooked {
 		return ErrBookingCancelled
 	}
-	if !c.stayIsWellFormed() {
+	if !c.stayIsWellFormed() || !c.Stay.vouchersAreWellFormed() {
 		return inventory.ErrBadRequest
 	}
 	if c.Stay.Fees > o.seats.RefundableFor(c.Event, c.Booking) {
@@ -105,6 +108,9 @@ func (c *ChangeNights) refuseStay(o *Office, now int64, out *shard.Result) error
 			return err
 		}
 	}
+	if !o.vouchersCover(c.Stay.Vouchers) {
+		return ErrBookingChanged // the change is priced again
+	}
 	return nil
 }
 
@@ -133,6 +139,20 @@ func (c *ChangeNights) stayIsWellFormed() bool {
 		pool -= added.Transfer
 	}
 	return pool == 0
+}
+
+// NewRecordsThrough returns how many records the booking gains for the added nights up to that of an event.
+func (s *Stay) NewRecordsThrough(event uint32) (records int) {
+	for i := range s.Added {
+		night := &s.Added[i].Night
+		if night.Booking == 0 {
+			records++
+		}
+		if night.Event == event {
+			break
+		}
+	}
+	return records
 }
 
 // refuseByDates rejects a night that is not on sale. Unlike an exchange, a longer stay sells something.
@@ -176,6 +196,7 @@ func (c *ChangeNights) changeStay(o *Office, now int64, extra uint32, aside []ui
 		o.recordForNight(now, target, c.Booking, shard.JournalTransferIn, added.Transfer, added.Tax)
 		o.recordForNight(now, target, extra, shard.JournalShare, to.Payment.Amount, to.Tax)
 		first := added.arrive(o, now, &to)
+		c.Stay.useVoucher(o, &to)
 		o.putOnPasses(now, &to, first, added.Copies, c.Stay.Issue)
 		c.copyNames(o, added, target, o.Tickets(to.Event, to.Booking).List[first:])
 	}

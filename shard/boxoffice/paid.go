@@ -123,6 +123,7 @@ type paidRecord struct {
 	Away     uint32   // how many tickets with the voucher of this record's sale are live as arrivals, here or on other nights
 
 	OnPasses []uint32 // see Office.OnPasses
+	Granted  uint32   // how many tickets changes of the stay have given this night's voucher, see StayVoucher
 }
 
 // Fields lists the fields of the record.
@@ -138,6 +139,7 @@ func (r *paidRecord) Fields(f *fields.Fields) {
 	f.U32s(&r.Departed, MaxTickets)
 	f.U32(&r.Away)
 	f.U32s(&r.OnPasses, seating.MaxSeatsPerHold)
+	f.U32(&r.Granted)
 }
 
 func (r *paidRecord) keptUntil() int64 { return never }

@@ -38,7 +38,7 @@ func (f *file) useOf(e *inventory.Event, r *termsRecord) voucherUse {
 			if b.Bundle != 0 {
 				// A ticket counts on the night of its sale, wherever it is. Arrivals without an origin fill the gaps that others have left.
 				paid := f.paid.of(r.Booking)
-				tickets = min(paid.ticketsOfSale(tickets), inventory.People(r.more().Seats))
+				tickets = min(paid.ticketsOfSale(tickets), inventory.People(r.more().Seats)+paid.Granted)
 			}
 			return voucherUse{r.Hold, b.Bundle, tickets}
 		}

@@ -29,6 +29,7 @@ type stayPricer struct {
 	first   *pricer // of the night that has the booking's voucher
 	voucher pricing.CodedVoucher
 	added   [][]account.Ticket // by added night
+	freed   []uint8            // those of droppedUses that no new ticket has taken yet
 }
 
 // PriceStay completes the command that changes a stay, and returns the currency of its amounts. v is from txn.WithNights.
@@ -38,6 +39,7 @@ func PriceStay(v txn.View, b *account.Booking, x StayChange) (currency string, e
 		return "", err
 	}
 	s.voucher = VoucherOf(b.Nights[0].Charges.Settings, &s.first.terms.HoldTerms)
+	s.freed = s.droppedUses()
 
 	currency = b.Currency()
 	for i := range x.Command.Stay.Added {
@@ -53,7 +55,7 @@ func PriceStay(v txn.View, b *account.Booking, x StayChange) (currency string, e
 
 	if s.voucher.Amount == nil {
 		for _, tickets := range s.added {
-			s.deduct(s.voucher.Voucher, tickets)
+			s.deduct(s.voucher.Voucher, withVoucher(tickets))
 		}
 	} else {
 		left := s.spread(s.voucherLeft(), s.added)
@@ -77,13 +79,14 @@ func (s *stayPricer) priceAdded(index int, to txn.View) error {
 
 	// A night that the booking has had before still has the fees of that time.
 	charges := target.charges
-	origin := boxoffice.Origin{Night: s.nightOfVoucher(index), Voucher: s.voucher.Code}
+	var feesOfOrigin string
 	fees := target.withOwnTaxes(to.Prices.For(&boxoffice.HoldTerms{Counter: arrival.Counter}).TicketFees())
 	if note := feesNote(fees); note != feesNote(charges.TicketFees()) && !target.foreign {
-		origin.Fees = note
+		feesOfOrigin = note
 		charges = account.Charges{List: charges.WithFees(fees)}
 	}
 
+	voucherNights := s.voucherNights(index, to)
 	tickets := make([]account.Ticket, len(arrival.Night.Changes))
 	for i, change := range arrival.Night.Changes {
 		if err := target.checkNewType(change.Type); err != nil {
@@ -93,22 +96,24 @@ func (s *stayPricer) priceAdded(index int, to txn.View) error {
 		*t = account.Ticket{Ticket: boxoffice.Ticket{Seat: change.Seat, Type: change.Type}, Charges: charges}
 		t.SetPrice(target.priceOf(t, s.Channels[index][i]), 0)
 
-		origin.Channel = cmp.Or(s.Channels[index][i], s.Sold[index][i])
+		origin := boxoffice.Origin{Channel: cmp.Or(s.Channels[index][i], s.Sold[index][i]), Fees: feesOfOrigin}
+		if i < len(voucherNights) {
+			t.Voucher = s.voucher.Code
+			origin.Voucher = s.voucher.Code
+			origin.Night = voucherNights[i]
+		}
 		addOrigin(arrival, origin, boxoffice.Descent{Index: uint32(len(target.tickets) + i)})
 	}
 	s.added = append(s.added, tickets)
 	return nil
 }
 
-// nightOfVoucher returns the sold night on which the tickets of the added night with an index count as uses of the voucher. They take
-// the place of a dropped night's tickets if there is one, so that a shift frees no uses.
-func (s *stayPricer) nightOfVoucher(index int) uint8 {
-	dropped := s.Command.Nights
-	if index >= len(dropped) || len(dropped[index].Changes) == 0 {
-		return 0
+// withVoucher returns those of an added night's tickets that have the voucher. They come first.
+func withVoucher(tickets []account.Ticket) []account.Ticket {
+	if end := slices.IndexFunc(tickets, func(t account.Ticket) bool { return t.Voucher == "" }); end >= 0 {
+		return tickets[:end]
 	}
-	b := s.first.booking
-	return uint8(b.Nights[b.NightOf(dropped[index].Event)].Tickets[dropped[index].Changes[0].Index].SoldOn)
+	return tickets
 }
 
 // voucherLeft returns how much of the voucher's fixed amount no ticket uses once the nights are dropped.

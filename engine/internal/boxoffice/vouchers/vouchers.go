@@ -56,6 +56,17 @@ func Find(v txn.View, code string) (pricing.Voucher, bool) {
 	return own, found
 }
 
+// Entry is Find in the form of the log.
+func Entry(v txn.View, code string) (boxoffice.Voucher, bool) {
+	if entry, listed := v.Office.Voucher(v.No, code); listed {
+		return entry, !entry.Withdrawn
+	}
+	own, found := v.Settings.Vouchers[code]
+	entry := entryOf(v.Event, code, own)
+	entry.InSettings = true
+	return entry, found
+}
+
 // Any reports whether the event has a voucher that was not withdrawn.
 func Any(v txn.View) bool {
 	if len(v.Settings.Vouchers) > 0 && !v.OverridesVouchers {

@@ -1,0 +1,72 @@
+package billing
+
+import (
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/boxoffice/vouchers"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/shard/boxoffice"
+)
+
+// This file decides which tickets of a stay's added nights have the voucher of its sale, and on which nights they count as its uses.
+
+// droppedUses returns, for each dropped ticket with the voucher, the index of the night on which it counts.
+func (s *stayPricer) droppedUses() (nights []uint8) {
+	b := s.first.booking
+	for _, dropped := range s.Command.Nights {
+		for _, t := range b.Nights[b.NightOf(dropped.Event)].Valid() {
+			if t.Voucher != "" {
+				nights = append(nights, uint8(t.SoldOn))
+			}
+		}
+	}
+	return nights
+}
+
+// voucherNights returns, for the first tickets of the added night with an index, the nights on which they count as uses of the voucher.
+// The other tickets do not get the voucher.
+//
+// A new ticket takes the place of a dropped one if it can, so that a shift keeps the voucher and frees no uses. Beyond that, a fixed
+// amount still counts only for the sale. A percentage gives more with each ticket, so the added night's own voucher must cover them.
+func (s *stayPricer) voucherNights(index int, to txn.View) []uint8 {
+	if s.voucher.Code == "" {
+		return nil
+	}
+	night := &s.Command.Stay.Added[index].Night
+	replaced := min(len(night.Changes), len(s.freed))
+	nights := s.freed[:replaced]
+	s.freed = s.freed[replaced:]
+
+	more := len(night.Changes) - replaced
+	switch {
+	case s.voucher.Amount != nil:
+		return slices.Concat(nights, make([]uint8, more))
+	case more > 0 && s.takeVoucher(to, night.Booking, more):
+		return slices.Concat(nights, slices.Repeat([]uint8{s.recordIndex(to.No)}, more))
+	}
+	return nights
+}
+
+// takeVoucher adds a use of an added night's voucher for some tickets to the command, if it is the same voucher and covers them all.
+func (s *stayPricer) takeVoucher(to txn.View, record uint32, tickets int) bool {
+	voucher, found := vouchers.Entry(to, s.voucher.Code)
+	if !found || voucher.Percent != uint32(s.voucher.Percent) {
+		return false
+	}
+	stay := s.Command.Stay
+	uses := append(stay.Vouchers, boxoffice.StayVoucher{Event: to.No, Booking: record, Tickets: uint32(tickets), Voucher: voucher})
+	if !to.Office.GrantsVouchers(to.Now, uses) {
+		return false
+	}
+	stay.Vouchers = uses
+	return true
+}
+
+// recordIndex returns the index that an added event has among the booking's nights after the change.
+func (s *stayPricer) recordIndex(event uint32) uint8 {
+	b := s.first.booking
+	if known := b.NightOf(event); known >= 0 {
+		return uint8(known)
+	}
+	return uint8(len(b.Nights) + s.Command.Stay.NewRecordsThrough(event) - 1)
+}
