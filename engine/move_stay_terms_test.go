@@ -70,3 +70,16 @@ func TestTicketsOfTwoNightsShareWhatIsLeftOfAVoucher(t *testing.T) {
 	beds := s.read().Tickets
 	s.move(engine.MoveRequest{EventID: n.ids[1], Seats: map[string]string{beds[0].TicketID: "101", beds[1].TicketID: "102"}}, 50_00)
 }
+
+func TestAddedNightKeepsItsPriceThroughAnExchangeAndBack(t *testing.T) {
+	t.Parallel()
+	n := openInn(t, 3, nil)
+	s := n.sell(n.stay(0, 0, "101"))
+	s.move(s.nights(-1, 1), 100_00)
+	must(n.ChangeEvent(t.Context(), engine.EventChange{EventID: n.ids[1], Change: func(s *engine.EventSpec) error {
+		s.Prices["double"] = euros(150_00)
+		return nil
+	}}))(t)
+	s.move(engine.MoveRequest{EventIDs: n.ids[1:2], EventID: n.ids[2], Seats: map[string]string{"101": "dorm"}}, -70_00)
+	s.move(engine.MoveRequest{EventIDs: n.ids[2:], EventID: n.ids[1], Seats: map[string]string{"dorm": "101"}}, 70_00)
+}

@@ -32,7 +32,20 @@ type Origin struct {
 // Descent links a ticket to the ticket that was sold.
 type Descent struct {
 	Index uint32 // in the TicketList of the new night
-	Sold  uint32 // 1 + the index in the TicketList of Origin.Night; 0 if a stay has added the ticket, or an earlier exchange has not recorded it
+	Sold  uint32 // 1 + the index in the TicketList of Origin.Night; 0 if a stay has added the ticket, or an earlier exchange has not recorded it, or no night has sold it
+
+	// A change of a stay adds tickets that no night has sold. Once such a ticket is exchanged, these fields name the ticket that was added.
+	AddedOn uint8  // the index of its night among the parts of the booking
+	AddedAs uint32 // 1 + its index in that night's TicketList; 0: there is no such ticket
+}
+
+func (d *Descent) list(f *fields.Fields) {
+	f.U32(&d.Index)
+	f.U32(&d.Sold)
+	if d.Sold == 0 {
+		fields.Enum(f, &d.AddedOn, shard.MaxItems)
+		f.U32(&d.AddedAs)
+	}
 }
 
 func listOrigins(f *fields.Fields, origins *[]Origin) {
@@ -42,10 +55,7 @@ func listOrigins(f *fields.Fields, origins *[]Origin) {
 		f.Text(&o.Channel, inventory.MaxChannelName)
 		f.Text(&o.Fees, maxFeesNote)
 		f.U32(&o.Live)
-		fields.List(f, &o.Tickets, MaxTickets, func(f *fields.Fields, d *Descent) {
-			f.U32(&d.Index)
-			f.U32(&d.Sold)
-		})
+		fields.List(f, &o.Tickets, MaxTickets, func(f *fields.Fields, d *Descent) { d.list(f) })
 	})
 }
 
@@ -65,6 +75,9 @@ func checkOrigins(origins []Origin, first, end, nights int) error {
 		for _, d := range origin.Tickets {
 			if int(d.Index) < first || int(d.Index) >= end {
 				return fmt.Errorf("ticket %d has an origin, but has not arrived", d.Index)
+			}
+			if int(d.AddedOn) >= nights {
+				return fmt.Errorf("ticket %d was added on night %d of %d", d.Index, d.AddedOn, nights)
 			}
 		}
 	}

@@ -67,18 +67,25 @@ type ticket struct {
 
 	// A change of a stay adds tickets that no night has sold. Their sold has only the night whose voucher they use.
 	added    bool
-	previous *ticket // an added ticket as it was before its last move or exchange, which stands in for the ticket that was sold
+	full     bool    // of such a sold: the ticket has not got the voucher
+	previous *ticket // an added ticket as it was before its last move, which stands in for the ticket that was sold
+	first    *ticket // an added ticket as it was when it left the night on which it was added; it then stands in instead
 }
 
 func (t *ticket) arrived() bool { return t.sold != nil }
 
 // asSold returns the ticket from which the price of one that has arrived is derived.
-func (t *ticket) asSold() *ticket { return cmp.Or(t.previous, t.sold) }
+func (t *ticket) asSold() *ticket { return cmp.Or(t.first, t.previous, t.sold) }
 
 // saleNight returns the night that has sold the ticket, whose voucher and fees it has on any night.
 func (t *ticket) saleNight() *night { return cmp.Or(t.sold, t).night }
 
-func (t *ticket) voucher() *voucher { return t.order.terms[t.saleNight()].voucher }
+func (t *ticket) voucher() *voucher {
+	if t.arrived() && t.sold.full {
+		return nil
+	}
+	return t.order.terms[t.saleNight()].voucher
+}
 
 // terms returns the fees and taxes of a ticket.
 func (t *ticket) terms() terms {
@@ -231,9 +238,13 @@ func (w *world) usage(n *night, v *voucher) (uses, tickets int) {
 	for _, o := range where(w.orders, func(o *order) bool { return o.hold == engine.HoldHeld || o.isBooked() }) {
 		all := o.discounted(n, v)
 		uses += min(len(all), 1)
-		for _, sold := range o.nights { // a longer stay uses no more of a voucher than its sale has
+		for _, sold := range o.nights {
 			ofNight := where(all, func(t *ticket) bool { return t.saleNight() == sold })
-			tickets += min(len(where(ofNight, is(held, valid, listed))), len(where(ofNight, wasSold)))
+			live := len(where(ofNight, is(held, valid, listed)))
+			if v.amount > 0 { // a longer stay uses no more of an amount than its sale has
+				live = min(live, len(where(ofNight, wasSold)))
+			}
+			tickets += live
 		}
 	}
 	return uses, tickets
@@ -241,7 +252,7 @@ func (w *world) usage(n *night, v *voucher) (uses, tickets int) {
 
 // discounted returns the tickets of an order that count against a night's voucher until they end, on whichever night they are.
 func (o *order) discounted(n *night, v *voucher) []*ticket {
-	return where(o.tickets, func(t *ticket) bool { return o.terms[t.saleNight()].voucher == v && (t.saleNight() == n || v.spans(n)) })
+	return where(o.tickets, func(t *ticket) bool { return t.voucher() == v && (t.saleNight() == n || v.spans(n)) })
 }
 
 // unusableFor returns why a new order cannot have its vouchers.

@@ -55,8 +55,8 @@ func (w *world) planExchange(o *order, old []*ticket) *exchange {
 		t.sold, t.charges = cmp.Or(was.sold, was), o.terms[was.saleNight()].on(x.bought.prices)
 		if was.added {
 			t.added = true
-			t.previous = was
-			t.charges = was.charges.on(x.bought.prices)
+			t.first = cmp.Or(was.first, was)
+			t.charges = t.first.charges.on(x.bought.prices)
 		}
 		if sameIDs {
 			x.r.EventIDs = w.nameNight(was)
@@ -253,7 +253,7 @@ func (w *world) beginToPay(r *engine.MoveRequest, next []*ticket) (aside []*tick
 	return aside
 }
 
-// finishPaying lets the money arrive, and retries the change. If that was overtaken, the money goes back.
+// finishPaying lets the money arrive, and retries the change. If that was overtaken, the payment is refunded.
 func (w *world) finishPaying(what string, o *order, r engine.MoveRequest, aside []*ticket, due int64, why reasons) (engine.Booking, bool) {
 	w.log("the money arrives", o.bookingID)
 	captured := w.bank.total().paid

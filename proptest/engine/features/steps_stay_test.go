@@ -114,6 +114,7 @@ func (w *world) planStay(o *order) *stayChange {
 	}
 	x.why.add(slices.ContainsFunc(x.old, isInside), "inside", engine.ErrAlreadyCheckedIn)
 	w.addNights(x, open)
+	w.grantVoucher(x)
 	x.shareVoucher(w.currency)
 	return x
 }
@@ -146,9 +147,9 @@ func (w *world) addNights(x *stayChange, open []*night) {
 		w.varyTicket(x, property.Pick(w, pattern...))
 	}
 	x.r.Channel = property.Pick(w, "", fanClub)
-	for i, n := range x.added {
+	for _, n := range x.added {
 		pattern := x.patternFor(n, open)
-		tickets := x.copyTickets(pattern, n, x.nightOfVoucher(i))
+		tickets := x.copyTickets(pattern, n)
 		x.next = append(x.next, tickets...)
 		x.why.add(x.lacksChannel(tickets, pattern), "channel", engine.ErrSeatsUnavailable)
 		if !x.r.Override {
@@ -173,24 +174,57 @@ func (w *world) varyTicket(x *stayChange, t *ticket) {
 	}
 }
 
-// nightOfVoucher returns the night against whose voucher the added night with an index counts: that of the dropped night which it
-// replaces, or else the first night of the sale.
-func (x *stayChange) nightOfVoucher(i int) *night {
-	if i < len(x.dropped) && x.dropped[i].of(x.old) != nil {
-		return x.dropped[i].of(x.old)[0].saleNight()
+// grantVoucher decides on which nights the new tickets count against the voucher. They replace dropped tickets as far as those reach.
+// Further tickets get a percentage only if their own night's voucher covers them.
+func (w *world) grantVoucher(x *stayChange) {
+	v := x.terms[x.night()].voucher
+	if v == nil {
+		return
 	}
-	return x.night()
+	freed := where(x.old, func(t *ticket) bool { return t.voucher() != nil })
+	granted := 0
+	for _, n := range x.added {
+		more := n.of(x.next)
+		for len(more) > 0 && len(freed) > 0 {
+			more[0].sold.night = freed[0].saleNight()
+			more = more[1:]
+			freed = freed[1:]
+		}
+		if v.amount > 0 || len(more) == 0 {
+			continue
+		}
+		uses, tickets := w.usage(n, v)
+		if v.spans(n) {
+			tickets += granted
+		} else if x.terms[n].voucher == nil {
+			uses++
+		}
+		isCovered := (v.uses == 0 || uses <= v.uses) && (v.tickets == 0 || tickets+len(more) <= v.tickets) && (v.perUse == 0 || len(more) <= v.perUse)
+		if !isCovered {
+			for _, t := range more {
+				t.sold.full = true
+			}
+			continue
+		}
+		for _, t := range more {
+			t.sold.night = n
+		}
+		granted += len(more)
+		bought := x.bought[n]
+		bought.voucher = v
+		x.bought[n] = bought
+	}
 }
 
 // copyTickets returns the tickets of an added night, without a discount. They have its present fees, and the waivers of the sale.
-func (x *stayChange) copyTickets(pattern []*ticket, n, voucherNight *night) (tickets []*ticket) {
+func (x *stayChange) copyTickets(pattern []*ticket, n *night) (tickets []*ticket) {
 	bought, hadNight := x.terms[n]
 	if !hadNight {
 		bought = terms{prices: n.prices, feeless: true}
 	}
 	x.bought[n] = bought
 	for _, like := range pattern {
-		t := &ticket{order: x.order, night: n, state: valid, kind: like.kind, name: like.name, added: true, sold: &ticket{night: voucherNight}}
+		t := &ticket{order: x.order, night: n, state: valid, kind: like.kind, name: like.name, added: true, sold: &ticket{night: x.night()}}
 		t.place = n.layout.lookup(cmp.Or(x.r.Seats[like.id()], like.night.layout[like.place]))
 		if t.place == nil {
 			x.why.add(true, "unknown place", errInvalid)
@@ -234,7 +268,7 @@ func (x *stayChange) shareVoucher(c currency) {
 		x.moreOff = c.spreadOverNights(left, x.kept, x.with(valid))
 	} else {
 		for _, n := range x.added {
-			c.spreadOverTickets(v, n.of(x.next), off)
+			c.spreadOverTickets(v, where(n.of(x.next), func(t *ticket) bool { return !t.sold.full }), off)
 		}
 	}
 	for _, t := range x.next {

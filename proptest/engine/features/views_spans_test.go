@@ -36,6 +36,9 @@ func (o *office) changeSomeStay(s *sale) {
 
 // changeStayTo reports whether the engine has given a stay these ends.
 func (o *office) changeStayTo(s *sale, wanted span) bool {
+	if v := s.voucher; v != nil && v.percent > 0 && v.uses+v.tickets > 0 { // added nights may lack it, and the views expect one voucher
+		return false
+	}
 	r := o.moveRequest(s.order)
 	r.EventID = wanted[0].id
 	r.Through = wanted.last().id
@@ -72,10 +75,13 @@ func (o *office) extendAndShorten(s *sale) {
 	} else {
 		first = max(first-1, 0)
 	}
-	// A listed place would be sold for good, and a voucher's amount that is left over goes to the nights that stay.
+	// A listed place would be sold permanently, and a voucher's amount that is left over goes to the nights that stay.
 	mayChangeForGood := slices.ContainsFunc(o.sales, func(other *sale) bool { return ledgerOf(&other.now).ForResale > 0 }) ||
 		s.voucher != nil && s.voucher.amount > 0 && s.relocated
 	before := o.standing(s)
+	if s.voucher != nil && s.voucher.percent > 0 { // the added night's use lasts as long as the booking
+		delete(before, "voucher uses")
+	}
 	if !o.changeStayTo(s, o.run[first:last+1]) {
 		return
 	}

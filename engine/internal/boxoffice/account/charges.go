@@ -65,6 +65,8 @@ type Ticket struct {
 	// SoldOn is the index of the night that has sold the ticket, and SoldAs the ticket's index in that night. SoldAs is -1 if a
 	// change of a stay has added the ticket, or if an exchange of an earlier release has not recorded it.
 	SoldOn, SoldAs int
+	// AddedOn and AddedAs are as in boxoffice.Descent.
+	AddedOn, AddedAs int
 
 	Moved    bool // the ticket has another place or type than it first had on this night
 	Departed bool // it has ended in an exchange, and another night has its successor

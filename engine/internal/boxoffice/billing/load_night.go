@@ -205,6 +205,8 @@ func addOrigins(v txn.View, n uint32, d *account.Detail) error {
 			t.Channel = origin.Channel
 			t.SoldOn = int(origin.Night)
 			t.SoldAs = int(descent.Sold) - 1
+			t.AddedOn = int(descent.AddedOn)
+			t.AddedAs = int(descent.AddedAs)
 			isKnown[int(descent.Index)] = true
 		}
 	}

@@ -109,17 +109,24 @@ func (p *pricer) pricerOfTarget(to txn.View) (*pricer, error) {
 
 // saleOf follows the ticket with an index back to its sale. sale is the pricer of the night that has sold it, which has its voucher
 // and its package. soldIn.tickets[soldAs] is the ticket as it was when it left that night, so soldIn is usually sale. If an earlier
-// release has not recorded that ticket, the present ticket stands in for it, and soldIn is p.
+// release has not recorded that ticket, the present ticket stands in for it, and soldIn is p. For a ticket that a change of a stay has
+// added, soldIn is the night on which it was added.
 func (p *pricer) saleOf(index int) (sale, soldIn *pricer, soldAs int, err error) {
 	t := &p.tickets[index]
 	sale = p
 	if t.SoldOn != p.night {
 		sale, err = p.pricerOf(t.SoldOn)
 	}
-	if t.SoldAs < 0 {
-		return sale, p, index, err
+	switch {
+	case err != nil, t.SoldAs >= 0:
+		return sale, sale, t.SoldAs, err
+	case t.AddedAs == 0:
+		return sale, p, index, nil
+	case t.AddedOn == p.night:
+		return sale, p, t.AddedAs - 1, nil
 	}
-	return sale, sale, t.SoldAs, err
+	soldIn, err = p.pricerOf(t.AddedOn)
+	return sale, soldIn, t.AddedAs - 1, err
 }
 
 // pricerOf returns the pricer of another night of the booking.
@@ -152,7 +159,12 @@ func (p *pricer) passOnTerms(index int, t *account.Ticket, target *pricer, newIn
 			t.Charges = account.Charges{List: target.charges.WithFees(fees)}
 		}
 	}
-	addOrigin(arrival, origin, boxoffice.Descent{Index: newIndex, Sold: uint32(was.SoldAs + 1)})
+	descent := boxoffice.Descent{Index: newIndex, Sold: uint32(was.SoldAs + 1)}
+	if was.SoldAs < 0 && p.booking.IsStay() {
+		descent.AddedOn = uint8(soldIn.night)
+		descent.AddedAs = uint32(soldAs + 1)
+	}
+	addOrigin(arrival, origin, descent)
 	return nil
 }
 
