@@ -439,7 +439,7 @@ func TestProposeRefusesWhatDoesNotFit(t *testing.T) {
 		"no method":             {Cmd: &shard.Pay{}},
 		"a long method":         {Cmd: &shard.Pay{Method: make([]byte, shard.MaxMethodLen+1)}},
 		"long options":          {Cmd: &shard.Pay{Method: []byte("m"), Options: make([]byte, shard.MaxOptionsLen+1)}},
-		"many parts":            {Cmd: &shard.Pay{Method: []byte("m"), Parts: make([]int64, shard.MaxItems+1)}},
+		"many parts":            {Cmd: &shard.Pay{Method: []byte("m"), Parts: make([]int64, shard.MaxAmounts+1)}},
 		"a grace before now":    {Cmd: &shard.Pay{Method: []byte("m"), Grace: -1}},
 		"a long grace":          {Cmd: &shard.Pay{Method: []byte("m"), Grace: inventory.MaxTTL + 1}},
 		"no word":               {Cmd: &shard.Settle{}},
