@@ -61,15 +61,18 @@ type CalendarEntry struct {
 	// Price is the lowest for one ticket with all fees, among the seats and places that are left; nil: there is none.
 	Price   *Money `json:"price,omitempty"`
 	PlusTax bool   `json:"plus_tax,omitempty"` // a tax is added to Price
-	// Categories divides Left. They need not be the same seats on two nights: see [Spans.Availability]. It is a pointer so that entries
-	// can be compared with ==.
-	Categories *CategoryCounts `json:"categories,omitempty"`
+	// Categories divides Left, in the order of the chart. They need not be the same seats on two nights: see [Spans.Availability].
+	// It is a pointer so that entries can be compared with ==.
+	Categories *[]CategoryCount `json:"categories,omitempty"`
 
 	ResaleClosed bool `json:"resale_closed,omitempty"` // as in Event
 }
 
-// CategoryCounts has the seats and places on general sale, by the name of each category that has seats or places.
-type CategoryCounts map[string]int
+// CategoryCount says how many seats and places of a category are on general sale.
+type CategoryCount struct {
+	Name string `json:"name"`
+	Left int    `json:"left"`
+}
 
 // Calendar lists the events of a series with what they have left. Without Unpublished, the result is the same for all callers.
 // Errors: ErrUnknownEvent, *InvalidError, read errors.
@@ -178,15 +181,15 @@ func (e *instance) calendarEntry(ctx context.Context, n datedNight) (CalendarEnt
 	return c, err
 }
 
-// nameCategories converts counts by the category's index. The result is nil if there are none.
-func nameCategories(ref *catalog.Event, counts []uint32) *CategoryCounts {
+// nameCategories converts counts by the category's index, and leaves out categories without seats or places. The result is nil if there are none.
+func nameCategories(ref *catalog.Event, counts []uint32) *[]CategoryCount {
 	if counts == nil {
 		return nil
 	}
-	named := make(CategoryCounts)
+	named := make([]CategoryCount, 0, len(counts))
 	for i, c := range ref.Chart.Chart().Categories {
 		if ref.Prices.ByCategory().Has(c.Name) {
-			named[c.Name] = int(counts[i])
+			named = append(named, CategoryCount{Name: c.Name, Left: int(counts[i])})
 		}
 	}
 	return &named

@@ -68,7 +68,7 @@ func TestSpanHasWhatIsFreeThroughout(t *testing.T) {
 	n.same("areas", a.Areas, map[string]engine.SpanOffer{"dorm": bed})
 	n.same("status", a.Status, engine.CalendarOnSale)
 	for _, night := range must(n.Calendar(ctx, engine.CalendarQuery{EventID: n.ids[0], Limit: 2}))(t).Items {
-		n.same("doubles in the calendar", (*night.Categories)["double"], 1)
+		n.same("doubles in the calendar", (*night.Categories)[0], engine.CategoryCount{Name: "double", Left: 1})
 	}
 
 	rest := n.stay(0, 1, "201")

@@ -47,7 +47,7 @@ func TestSpanIsRead(t *testing.T) {
 		h.get(availability + "&consistency=leader").is(200).fields(fields{
 			"status": "on_sale", "events": 3, "areas.pit.left": 97, "categories.gold.amount.amount": 152_00, "categories.gold.max_amount.amount": 162_00,
 		})
-		h.get("/v1/events/" + nights[0] + "/series").is(200).present("items.0.categories.gold")
+		h.get("/v1/events/" + nights[0] + "/series").is(200).present("items.0.categories.0.name")
 		h.patch("/v1/events/"+nights[2], `{"onsale_at":"2039-01-01T00:00:00Z"}`).is(200)
 		h.get(availability).fields(fields{"status": "upcoming", "onsale_at": "2039-01-01T00:00:00Z", "categories.gold.left": 0})
 		h.post("/v1/events/"+nights[1]+"/cancel", `{"reason":"flood"}`).is(202)

@@ -1669,10 +1669,10 @@ type CalendarEntry struct {
 	// Capacity All seats and places.
 	Capacity *int64 `json:"capacity,omitempty"`
 
-	// Categories `left` by category. They need not be the same seats on two nights, so read a span for a stay.
-	Categories *map[string]int64 `json:"categories,omitzero"`
-	EventDate  string            `json:"event_date"`
-	EventID    string            `json:"event_id"`
+	// Categories `left` by category, in the order of the chart. They need not be the same seats on two nights, so read a span for a stay.
+	Categories *[]CategoryCount `json:"categories,omitzero"`
+	EventDate  string           `json:"event_date"`
+	EventID    string           `json:"event_id"`
 
 	// Left The free seats and places of the general sale.
 	Left     int64     `json:"left"`
@@ -1828,6 +1828,13 @@ type CancellationPreviewRefunds struct {
 	// ByStaff What the shop, the box office or an earlier system has collected, and would have to pay out.
 	ByStaff  int64  `json:"by_staff"`
 	Currency string `json:"currency"`
+}
+
+// CategoryCount defines model for CategoryCount.
+type CategoryCount struct {
+	// Left The seats and places on general sale.
+	Left int64  `json:"left"`
+	Name string `json:"name"`
 }
 
 // Certificate The certificate that the node presents to its peers.

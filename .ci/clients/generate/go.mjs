@@ -67,7 +67,7 @@ for (const name of ['FeedItem', 'NewsItem', 'OfferItem', 'CompactChart', 'Compac
   for (const inner of Object.values(part)) if (inner && typeof inner === 'object') walk(inner);
 })(schemas);
 
-// These structs were released without maps, and pointers keep them comparable.
+// These structs were released without maps and slices, and pointers keep them comparable.
 for (const name of ['Fee', 'TicketTypeInfo']) schemas[name].properties.taxes['x-go-type-skip-optional-pointer'] = false;
 schemas.CalendarEntry.properties.categories['x-go-type-skip-optional-pointer'] = false;
 

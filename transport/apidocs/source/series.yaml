@@ -295,8 +295,14 @@ components:
         onsale_at: {type: string, format: date-time}
         price: {$ref: '#/components/schemas/Money', description: 'The lowest price of one ticket with all fees, among the seats and places that are left.'}
         plus_tax: {type: boolean, description: A tax is added to `price`.}
-        categories: {type: object, description: '`left` by category. They need not be the same seats on two nights, so read [a span](#read-what-is-free-throughout-a-span) for a stay.', additionalProperties: {type: integer, format: int64}}
+        categories: {type: array, description: '`left` by category, in the order of the chart. They need not be the same seats on two nights, so read [a span](#read-what-is-free-throughout-a-span) for a stay.', items: {$ref: '#/components/schemas/CategoryCount'}}
         resale_closed: {type: boolean, description: 'The night [allows no listings for resale](/docs/api/waiting-list#restrict-resale) at the moment. Absent when false.'}
+    CategoryCount:
+      type: object
+      required: [name, left]
+      properties:
+        name: {type: string}
+        left: {type: integer, format: int64, description: The seats and places on general sale.}
     Availability:
       type: object
       required: [event_id, through, events, status, categories, areas]

@@ -476,6 +476,7 @@ export type Call = Api["Call"];
 export type Caller = Api["Caller"];
 export type CancelRequest = Api["CancelRequest"];
 export type CancellationPreview = Api["CancellationPreview"];
+export type CategoryCount = Api["CategoryCount"];
 export type Certificate = Api["Certificate"];
 export type ChangePreview = Api["ChangePreview"];
 export type Channel = Api["Channel"];

@@ -1533,12 +1533,15 @@ export interface components {
 			price?: components["schemas"]["Money"];
 			/** A tax is added to `price`. */
 			plus_tax?: boolean;
-			/** `left` by category. They need not be the same seats on two nights, so read a span for a stay. */
-			categories?: {
-				[key: string]: number;
-			};
+			/** `left` by category, in the order of the chart. They need not be the same seats on two nights, so read a span for a stay. */
+			categories?: components["schemas"]["CategoryCount"][];
 			/** The night allows no listings for resale at the moment. Absent when false. */
 			resale_closed?: boolean;
+		};
+		CategoryCount: {
+			name: string;
+			/** The seats and places on general sale. */
+			left: number;
 		};
 		Availability: {
 			event_id: string;
