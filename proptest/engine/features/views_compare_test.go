@@ -244,7 +244,12 @@ func (o *office) comparePreview(s *sale, what string, p ledger.Preview, before *
 		was, is := flowsOf(before), flowsOf(&s.now)
 		// The refunds of earlier resales count too, since a chargeback that has covered them may now cover this refund.
 		paid, refunded := is.paid.minus(was.paid), sumEntries(ledgerOf(before), ledger.Refund).minus(sumEntries(ledgerOf(&s.now), ledger.Refund))
-		agree("due, refund and kept in the preview", [3]int64{p.Due, p.Refund, p.Kept}, "in the ledger", [3]int64{paid.gross, refunded.gross, is.kept.gross - was.kept.gross})
+		kept := is.kept.gross - was.kept.gross
+		if kept < 0 && before.Disputes != nil { // a chargeback beyond its own payment takes what earlier changes have kept
+			agree("kept after the chargeback", is.kept.gross, "the net", max(is.net.gross, 0))
+			kept = 0
+		}
+		agree("due, refund and kept in the preview", [3]int64{p.Due, p.Refund, p.Kept}, "in the ledger", [3]int64{paid.gross, refunded.gross, kept})
 		if p.Due > 0 {
 			agree("due in the preview", costOf(p.Tax, p.Due), "in the ledger", paid)
 		} else {
