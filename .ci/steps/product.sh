@@ -87,10 +87,12 @@ compare() {
 	have redis-server || ln -s "$(command -v redis-check-rdb)" "$WORK/debian/usr/bin/redis-server" # one binary in Debian
 	have nginx || unpack nginx
 	have etcd || unpack etcd-server
+	have valkey-server || conda_install valkey-server=9
+	local PATH=$PATH:$WORK/conda/bin # last, because Valkey also installs programs with the names of Redis
 	need_postgres
 	cd cmd/compare
 	go_test "$RAN" ./... -tags slow
-	go run . --quick --usher "$WORK/usher" --only socket-many,real-many,stays-best,stays-many,stays-http,claims,http,map --out "$WORK/compare"
+	go run . --quick --usher "$WORK/usher" --only socket-many,real-many,replicated-spread,one-node,p99,stays-best,stays-many,stays-http,claims,http,map --out "$WORK/compare"
 }
 
 # clients checks the descriptions of the API and the clients for backends. See .ci/clients/run.

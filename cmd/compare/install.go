@@ -16,7 +16,7 @@ var packages = map[string]struct{ debian, conda string }{
 	"redis-server": {"redis-server", "redis-server"}, "redis-cli": {"redis-tools", "redis-server"}, "redis-benchmark": {"redis-tools", "redis-server"},
 	"initdb": {"postgresql", "postgresql"}, "postgres": {"postgresql", "postgresql"}, "pg_isready": {"postgresql", "postgresql"},
 	"psql": {"postgresql", "postgresql"}, "pgbench": {"postgresql", "postgresql"},
-	"etcd": {"etcd-server", "etcd"}, "nginx": {"nginx", "nginx"}, "wrk": {"wrk", "wrk"},
+	"etcd": {"etcd-server", "etcd"}, "nginx": {"nginx", "nginx"}, "wrk": {"wrk", "wrk"}, "valkey-server": {"valkey-server", "valkey-server"},
 }
 
 // missingPrograms returns the programs that the loads need and that are not installed.
@@ -49,7 +49,7 @@ func installHelp(missing []string) error {
   Debian, Ubuntu:  apt install ` + names(debian) + `
                    (this also starts servers as services: stop them before you measure)
   conda-forge:     conda create -p DIR -c conda-forge ` + names(conda) + `
-                   then add --programs DIR/bin
+                   then add --programs DIR/bin (Valkey and Redis each need their own DIR)
   or leave out what needs them: --skip-missing`)
 }
 
@@ -58,7 +58,8 @@ func versions(lab *process.Lab) map[string]string {
 	number := regexp.MustCompile(`\d+\.\d+(\.\d+)?`)
 	found := map[string]string{}
 	for _, p := range []struct{ system, program, flag string }{
-		{"Redis", "redis-server", "--version"}, {"PostgreSQL", "postgres", "--version"}, {"etcd", "etcd", "--version"}, {"nginx", "nginx", "-v"},
+		{"Redis", "redis-server", "--version"}, {"Valkey", "valkey-server", "--version"},
+		{"PostgreSQL", "postgres", "--version"}, {"etcd", "etcd", "--version"}, {"nginx", "nginx", "-v"},
 	} {
 		if out, err := lab.Version(p.program, p.flag); err == nil {
 			found[p.system] = number.FindString(out)

@@ -1,9 +1,9 @@
 //go:build linux
 
-// Command compare measures Usher beside Redis, PostgreSQL, etcd, nginx and centrifuge, in turns on the same machine, and writes tables and
+// Command compare measures Usher beside Redis, Valkey, PostgreSQL, etcd, nginx and centrifuge, in turns on the same machine, and writes tables and
 // pictures. It is a module of its own, so that applications that embed the engine inherit none of its libraries. From a checkout:
 //
-//	go -C cmd/compare run .                      # everything, three rounds, in about fifteen minutes
+//	go -C cmd/compare run .                      # everything, three rounds, in about twenty minutes
 //	go -C cmd/compare run . --quick              # one short round
 //	go -C cmd/compare run . --only real,map      # two rows
 //	go -C cmd/compare run . --only readme        # the table of the README
@@ -11,7 +11,7 @@
 //
 // It needs Linux. The other programs must be installed. Without them it says how to get them.
 //
-// plan.go, real.go, stays.go and release.go list what is measured.
+// plan.go, real.go, trips.go, stays.go and release.go list what is measured.
 // Package load has a file for each system, and in real.lua and real.sql the real claim
 // for Redis and PostgreSQL. Package process starts and ends programs, report makes tables and pictures.
 package main
@@ -54,7 +54,7 @@ func main() {
 	// A second signal ends this process at once, and with it all that it started.
 	context.AfterFunc(ctx, stop)
 	var f flags
-	kong.Parse(&f, kong.Description("Measure Usher beside Redis, PostgreSQL, etcd, nginx and centrifuge."), kong.Vars{"ids": newPlan(normal).ids(), "benchmarks": benchmarkIDs(benchmarks(normal))})
+	kong.Parse(&f, kong.Description("Measure Usher beside Redis, Valkey, PostgreSQL, etcd, nginx and centrifuge."), kong.Vars{"ids": newPlan(normal).ids(), "benchmarks": benchmarkIDs(benchmarks(normal))})
 	if err := f.run(ctx, os.Stdout, os.Stderr); err != nil {
 		fmt.Fprintln(os.Stderr, "compare:", err)
 		os.Exit(1)

@@ -37,8 +37,9 @@ type row struct {
 type value int
 
 const (
-	rate    value = iota // work a second: more is better
-	latency              // the median in milliseconds: less is better
+	rate        value = iota // work a second: more is better
+	latency                  // the median in milliseconds: less is better
+	tailLatency              // the 99th percentile in milliseconds
 )
 
 // rival is what Usher is compared with: a load that is measured in the same rounds, a fixed rate, or the limit that
@@ -57,6 +58,8 @@ type picture struct {
 	work      string // what is counted each second
 	x         string // with its unit
 	lines     []line
+	// The points of a headline picture are measured as long as headline rows.
+	headline bool
 }
 
 type line struct {
@@ -108,7 +111,7 @@ func newPlan(size size) *plan {
 	redis := redisCallers(4096)
 	http := usherAPI("http", "Usher, HTTP, 64 connections, 1 replica")
 	return &plan{
-		rows: slices.Concat(realRows(), stayRows(), []row{
+		rows: slices.Concat(realRows(), tripRows(), stayRows(), []row{
 			{
 				id: "claims", work: "library: claims of 4,096 callers", usher: usherCallers(4096, 3),
 				rivals: []rival{{name: "Redis, pipelined by 128", load: redis, goal: 2}},
@@ -186,6 +189,7 @@ func newPlan(size size) *plan {
 					series("etcd, 512 callers", ofEtcd, func(n int) *load.Load { return etcdNodes(n, 512) }, 1, 3, 5),
 				},
 			},
+			latencyPicture(),
 		},
 	}
 }
@@ -251,9 +255,13 @@ func (p *plan) loads(size size) (all []timedLoad) {
 		}
 	}
 	for _, p := range p.pictures {
+		d := forPicture
+		if p.headline {
+			d = forHeadline
+		}
 		for _, l := range p.lines {
 			for _, at := range l.points {
-				add(at.load, forPicture)
+				add(at.load, d)
 			}
 		}
 	}

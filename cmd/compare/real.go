@@ -38,7 +38,7 @@ func realRows() []row {
 	return []row{
 		batch.row("socket-many", named, 2), batch.row("socket-best-many", best, 0),
 		websocket.row("socket", named, 0), websocket.row("socket-best", best, 0),
-		http.row("socket-http", named, 0),
+		http.row("socket-http", named, 0.7),
 		holdMany.row("real-many", named, 3), holdMany.row("best-many", best, 0),
 		hold.row("real", named, 0), hold.row("best", best, 0),
 	}

@@ -40,7 +40,7 @@ func benchmarks(size size) []benchmark {
 	api := func(over, nodes string) load.UsherBench {
 		return load.UsherBench{Args: []string{"api", "--real", "--over", over, "--nodes", nodes}, Timed: true, Part: over, Rate: "claims_per_second"}
 	}
-	return []benchmark{
+	return append([]benchmark{
 		crowdBenchmark("crowd", size, false),
 		crowdBenchmark("crowd-tls", size, true),
 		claimsBenchmark("socket-http", "A real claim over HTTP, with the client, 1 replica", api("http", "1")),
@@ -49,7 +49,11 @@ func benchmarks(size size) []benchmark {
 		claimsBenchmark("real", "Real claims, one per call", asLibrary("--real")),
 		claimsBenchmark("many", "Plain claims in batches", asLibrary("--batch", "256")),
 		claimsBenchmark("claims", "Plain claims, one per call", asLibrary()),
-	}
+		{
+			id: "idle", time: 3 * time.Second, extra: true, load: load.UsherIdle,
+			metrics: []metric{{"Three idle nodes with 8 groups", " cores", cost(load.CPU), false}},
+		},
+	}, tripBenchmarks()...)
 }
 
 func claimsBenchmark(id, work string, bench load.UsherBench) benchmark {

@@ -32,14 +32,17 @@ func memory(f load.Figures) float64    { return f.Bytes }
 
 // of returns the compared number, and its unit.
 func (v value) of(f load.Figures) float64 {
-	if v == latency {
+	switch v {
+	case latency:
 		return f.P50
+	case tailLatency:
+		return f.P99
 	}
 	return f.PerSecond
 }
 
 func (v value) unit() string {
-	if v == latency {
+	if v != rate {
 		return " ms"
 	}
 	return " /s"
@@ -72,7 +75,8 @@ func (r *results) markdown(p *plan) string {
 	var b strings.Builder
 	b.WriteString(r.heading(r.systems()))
 	b.WriteString("Redis and PostgreSQL are single nodes without replicas, behind a loopback socket. Usher commits on three replicas unless a row " +
-		"says otherwise. As a library, it has no socket between itself and its callers.\n\n")
+		"says otherwise. As a library, it has no socket between itself and its callers. In the rows that name a number of nodes, every " +
+		"server is a process of its own, and the CPU time is that of all servers. Elsewhere it includes Usher's clients.\n\n")
 	b.WriteString(r.realTable(p))
 	if rows := r.compared(p); len(rows) > 0 {
 		b.WriteString(report.Table([]string{"work", "Usher", "beside it", "ratio", "goal"}, rows))
@@ -81,18 +85,21 @@ func (r *results) markdown(p *plan) string {
 	var rows [][]string
 	for _, l := range p.loads(normal) {
 		if s := r.spread(l.Load, perSecond); s.Median > 0 {
-			rows = append(rows, []string{l.Name, s.Text(" /s"), latencyText(r.spread(l.Load, p50)), latencyText(r.spread(l.Load, p99))})
+			rows = append(rows, []string{
+				l.Name, s.Text(" /s"), optionalText(r.spread(l.Load, p50), " ms"), optionalText(r.spread(l.Load, p99), " ms"),
+				optionalText(r.spread(l.Load, cost(load.CPU)), " µs"),
+			})
 		}
 	}
-	b.WriteString(report.Table([]string{"measured", "a second", "p50", "p99"}, rows))
+	b.WriteString(report.Table([]string{"measured", "a second", "p50", "p99", "CPU time of a claim"}, rows))
 	return b.String()
 }
 
-func latencyText(s report.Spread) string {
+func optionalText(s report.Spread, unit string) string {
 	if s.Median == 0 {
 		return ""
 	}
-	return s.Text(" ms")
+	return s.Text(unit)
 }
 
 // systems names the other systems with their versions.
@@ -145,7 +152,7 @@ func (o rival) verdict(r row, ratio float64) string {
 		return ""
 	}
 	sign, met := "≥", ratio >= o.goal
-	if r.value == latency {
+	if r.value != rate {
 		sign, met = "≤", ratio <= o.goal
 	}
 	text := fmt.Sprintf("%s %s ×", sign, report.Number(o.goal))
@@ -187,7 +194,7 @@ func (r *results) ratios(p *plan) (all []report.Ratio) {
 				continue
 			}
 			ratio := report.Ratio{Name: row.work + ": " + o.name, Times: s, Goal: o.goal}
-			if row.value == latency {
+			if row.value != rate {
 				ratio.Times = report.Spread{Median: 1 / s.Median, Low: 1 / s.High, High: 1 / s.Low}
 				if o.goal > 0 {
 					ratio.Goal = 1 / o.goal

@@ -53,7 +53,7 @@ func (r *runner) round(ctx context.Context, n int) (map[string]load.Figures, err
 			r.loads = slices.DeleteFunc(r.loads, func(o timedLoad) bool { return o.Name == l.Name })
 			continue
 		}
-		fmt.Fprintf(r.progress, "%s %s /s, p50 %s ms\n", took, report.Number(f.PerSecond), report.Number(f.P50))
+		fmt.Fprintf(r.progress, "%s %s /s, p50 %s ms, p99 %s ms\n", took, report.Number(f.PerSecond), report.Number(f.P50), report.Number(f.P99))
 		found[l.Name] = f
 	}
 	return found, nil

@@ -15,6 +15,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 )
 
 // Lab is where programs are found, and where they keep their data and logs. It is not safe for concurrent use.
@@ -85,7 +86,7 @@ func (l *Lab) Find(program string) (string, error) {
 		return filepath.Abs(program)
 	}
 	for _, dir := range l.Folders {
-		if path, err := exec.LookPath(filepath.Join(dir, program)); err == nil {
+		if path, err := exec.LookPath(filepath.Join(dir, program)); err == nil && !isValkeyAsRedis(path) {
 			return filepath.Abs(path)
 		}
 	}
@@ -99,6 +100,12 @@ func (l *Lab) Find(program string) (string, error) {
 		}
 	}
 	return "", fmt.Errorf("%s: %w", program, exec.ErrNotFound)
+}
+
+// isValkeyAsRedis reports whether path is one of the links with the names of Redis that Valkey installs beside its programs.
+func isValkeyAsRedis(path string) bool {
+	target, _ := os.Readlink(path)
+	return strings.HasPrefix(filepath.Base(path), "redis-") && strings.HasPrefix(filepath.Base(target), "valkey-")
 }
 
 // Version returns what a program prints about its version.

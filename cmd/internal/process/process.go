@@ -66,7 +66,7 @@ type Options struct {
 // Process is a program that runs until it is stopped.
 type Process struct {
 	Name        string
-	Addr, Admin string // HOST:PORT of the listeners of a node or a gateway
+	Addr, Admin string // HOST:PORT of the listeners of a server
 
 	cmd     *exec.Cmd
 	signal  context.CancelFunc // sends Options.Stop

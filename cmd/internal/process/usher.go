@@ -34,10 +34,17 @@ func (l *Lab) Nodes(ctx context.Context, binary string, n int, flags ...string) 
 	if err != nil {
 		return nil, err
 	}
+	return l.NodesAt(ctx, binary, peers, peers, flags...)
+}
+
+// NodesAt is Nodes for a cluster whose nodes listen at peers, and reach each other at the advertised addresses.
+func (l *Lab) NodesAt(ctx context.Context, binary string, peers, advertised []string, flags ...string) (Tier, error) {
+	n := len(peers)
 	return l.Servers(ctx, binary, "node", n, func(i int, name string) []string {
 		return append([]string{
-			"serve", "--data", filepath.Join(l.Dir, name), "--groups", "1", "--node-id", name, "--raft-listen", peers[i],
-			"--bootstrap-expect", fmt.Sprint(n), "--voters", fmt.Sprint(n), "--join", strings.Join(peers, ","), "--insecure-peers",
+			"serve", "--data", filepath.Join(l.Dir, name), "--groups", "1", "--node-id", name,
+			"--raft-listen", peers[i], "--raft-advertise", advertised[i],
+			"--bootstrap-expect", fmt.Sprint(n), "--voters", fmt.Sprint(n), "--join", strings.Join(advertised, ","), "--insecure-peers",
 		}, flags...)
 	})
 }

@@ -1,6 +1,6 @@
 //go:build linux
 
-// Package load measures one system under one load: Usher, Redis, PostgreSQL, etcd, nginx or centrifuge. Each has a file. Every
+// Package load measures one system under one load: Usher, Redis, Valkey, PostgreSQL, etcd, nginx or centrifuge. Each has a file. Every
 // measurement starts its server with empty data on a free port of the loopback interface, and ends it, so that nothing
 // else runs while it is measured.
 package load

@@ -29,28 +29,49 @@ type redisInventory struct {
 }
 
 func realRedis(ctx context.Context, lab *process.Lab, r Real, use func(inventory) (Figures, error)) (Figures, error) {
-	// Without rewrites of the AOF, which a team would put off until after the on-sale.
-	port, err := startRedis(ctx, lab, "--auto-aof-rewrite-percentage", "0", "--latency-tracking", "no")
+	_, inv, err := startRedisInventory(ctx, lab, "redis-server", r)
 	if err != nil {
 		return Figures{}, err
 	}
+	defer inv.disconnect()
+	return use(inv)
+}
+
+// startRedisInventory starts a server with the script, and connects to it.
+func startRedisInventory(ctx context.Context, lab *process.Lab, program string, r Real, flags ...string) (*process.Process, *redisInventory, error) {
+	// Without rewrites of the AOF, which a team would put off until after the on-sale.
+	server, _, err := startRedis(ctx, lab, program, append(flags, "--auto-aof-rewrite-percentage", "0", "--latency-tracking", "no")...)
+	if err != nil {
+		return nil, nil, err
+	}
 	inv := &redisInventory{Real: r}
+	if err := inv.connect(ctx, server.Addr); err != nil {
+		inv.disconnect()
+		return nil, nil, err
+	}
+	return server, inv, nil
+}
+
+func (r *redisInventory) connect(ctx context.Context, addr string) (err error) {
 	for range r.Connections {
 		c, err := rueidis.NewClient(rueidis.ClientOption{
-			InitAddress: []string{fmt.Sprintf("127.0.0.1:%d", port)}, ForceSingleClient: true, PipelineMultiplex: -1,
+			InitAddress: []string{addr}, ForceSingleClient: true, PipelineMultiplex: -1,
 			DisableCache: true, DisableRetry: true, DisableAutoPipelining: true, BlockingPoolSize: 1,
 		})
 		if err != nil {
-			return Figures{}, err
+			return err
 		}
-		defer c.Close()
-		inv.clients = append(inv.clients, c)
+		r.clients = append(r.clients, c)
 	}
-	c := inv.clients[0]
-	if inv.script, err = c.Do(ctx, c.B().ScriptLoad().Script(realLua).Build()).ToString(); err != nil {
-		return Figures{}, err
+	c := r.clients[0]
+	r.script, err = c.Do(ctx, c.B().ScriptLoad().Script(realLua).Build()).ToString()
+	return err
+}
+
+func (r *redisInventory) disconnect() {
+	for _, c := range r.clients {
+		c.Close()
 	}
-	return use(inv)
 }
 
 func freeKey(event int) string       { return "free:" + strconv.Itoa(event) }
@@ -89,17 +110,7 @@ func (r *redisInventory) claim(ctx context.Context, connection int, claims []cla
 	now, expires := millis(time.Now()), millis(time.Now().Add(buyer.HoldTTL))
 	commands := make([]rueidis.Completed, len(claims))
 	for i := range claims {
-		c := &claims[i]
-		keys := append(make([]string, 0, 4+c.quantity), "k:"+c.key, buyerKey(c), "hold", "holds")
-		if c.seats == nil {
-			keys = append(keys, freeKey(c.event))
-		}
-		seats := make([]string, len(c.seats))
-		for k, seat := range c.seats {
-			keys, seats[k] = append(keys, seatKey(c.event, seat)), strconv.Itoa(seat)
-		}
-		commands[i] = client.B().Evalsha().Sha1(r.script).Numkeys(int64(len(keys))).Key(keys...).
-			Arg(c.request(), c.admission, now, expires, strconv.Itoa(c.quantity), strings.Join(seats, " ")).Build()
+		commands[i] = r.command(client, &claims[i], now, expires)
 	}
 	responses := make([]response, len(claims))
 	for i, result := range client.DoMulti(ctx, commands...) {
@@ -110,6 +121,20 @@ func (r *redisInventory) claim(ctx context.Context, connection int, claims []cla
 		responses[i] = parseResponse(text)
 	}
 	return responses, nil
+}
+
+// command returns the call of the script for a claim. The times are Unix milliseconds.
+func (r *redisInventory) command(client rueidis.Client, c *claim, now, expires string) rueidis.Completed {
+	keys := append(make([]string, 0, 4+c.quantity), "k:"+c.key, buyerKey(c), "hold", "holds")
+	if c.seats == nil {
+		keys = append(keys, freeKey(c.event))
+	}
+	seats := make([]string, len(c.seats))
+	for k, seat := range c.seats {
+		keys, seats[k] = append(keys, seatKey(c.event, seat)), strconv.Itoa(seat)
+	}
+	return client.B().Evalsha().Sha1(r.script).Numkeys(int64(len(keys))).Key(keys...).
+		Arg(c.request(), c.admission, now, expires, strconv.Itoa(c.quantity), strings.Join(seats, " ")).Build()
 }
 
 // parseResponse reads what the script returns. Anything but a hold is a refusal.

@@ -38,22 +38,26 @@ func (r RedisLease) Load(name string) *Load {
 	return &Load{Name: name, Programs: []string{"redis-server", "redis-cli", "redis-benchmark"}, measure: r.measure}
 }
 
-// startRedis starts a server that has every write on disk before it responds.
-func startRedis(ctx context.Context, lab *process.Lab, flags ...string) (port int, err error) {
+// startRedis starts redis-server or valkey-server, which has every write on disk before it responds.
+func startRedis(ctx context.Context, lab *process.Lab, program string, flags ...string) (server *process.Process, port int, err error) {
 	dir, err := lab.Folder("redis")
 	if err != nil {
-		return 0, err
+		return nil, 0, err
 	}
 	if port, err = lab.Port(); err != nil {
-		return 0, err
+		return nil, 0, err
 	}
 	args := []string{"--port", strconv.Itoa(port), "--bind", "127.0.0.1", "--dir", dir, "--save", "", "--appendonly", "yes", "--appendfsync", "always"}
-	_, err = lab.Start(ctx, process.Options{Ready: process.Listening(port)}, "redis-server", append(args, flags...)...)
-	return port, err
+	options := process.Options{Name: fmt.Sprint(program, "-", port), Ready: process.Listening(port)}
+	if server, err = lab.Start(ctx, options, program, append(args, flags...)...); err != nil {
+		return nil, 0, err
+	}
+	server.Addr = fmt.Sprint("127.0.0.1:", port)
+	return server, port, nil
 }
 
 func (r RedisLease) measure(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
-	port, err := startRedis(ctx, lab)
+	_, port, err := startRedis(ctx, lab, "redis-server")
 	if err != nil {
 		return Figures{}, err
 	}

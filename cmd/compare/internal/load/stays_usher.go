@@ -110,7 +110,12 @@ func (u *usherHotel) createNight(ctx context.Context, night int) (string, error)
 	date := time.Date(2099, time.January, 1+night, 0, 0, 0, 0, time.UTC).Format(time.DateOnly)
 	spec := fmt.Sprintf(`{"venue_id":"hotel-%d","series":"hotel-%[1]d","event_date":%q,"chart_id":"hotel",`+
 		`"prices":{"seat":{"amount":10000,"currency":"EUR"}}}`, u.opened, date)
-	text, err := process.Call(ctx, http.MethodPost, "http://"+u.addr+"/v1/events", "", spec)
+	return postEvent(ctx, u.addr, spec)
+}
+
+// postEvent creates an event at a node without keys, and returns its id.
+func postEvent(ctx context.Context, addr, spec string) (string, error) {
+	text, err := process.Call(ctx, http.MethodPost, "http://"+addr+"/v1/events", "", spec)
 	if err != nil {
 		return "", err
 	}
@@ -145,30 +150,40 @@ func roomIn(status int, body []byte) (int, error) {
 	if status == http.StatusConflict && bytes.Contains(body, []byte(`"seats_unavailable"`)) {
 		return noRoom, nil
 	}
-	_, rest, _ := bytes.Cut(body, []byte(`"seat_ids":["`))
-	id, _, _ := bytes.Cut(rest, []byte(`"]`))
-	room, err := strconv.Atoi(string(id))
+	room, err := strconv.Atoi(string(between(body, `"seat_ids":["`, `"]`)))
 	if err != nil || status != http.StatusCreated {
 		return 0, fmt.Errorf("a claim got %d: %.300s", status, body)
 	}
 	return room, nil
 }
 
-// taken reads each night's packed map, which has two bits for each room. They are 0 if the room is free.
 func (u *usherHotel) taken(ctx context.Context) (taken []roomNight, _ error) {
 	for night, id := range u.nights {
-		packed, err := process.Call(ctx, http.MethodGet, "http://"+u.addr+"/v1/events/"+id+"/seats?format=packed&consistency=leader", "", "")
+		rooms, err := takenSeats(ctx, "http://"+u.addr+"/v1/events/"+id+"/seats?format=packed&consistency=leader", "", u.Rooms)
 		if err != nil {
 			return nil, err
 		}
-		if len(packed) != packedBytes(u.Rooms) {
-			return nil, fmt.Errorf("the map of %s has %d bytes", id, len(packed))
-		}
-		for room := range u.Rooms {
-			if packed[room/4]>>(2*(room%4))&3 != 0 {
+		for room := range rooms {
+			if rooms[room] {
 				taken = append(taken, roomNight{room, night})
 			}
 		}
+	}
+	return taken, nil
+}
+
+// takenSeats reads a packed map, which has two bits for each seat. They are 0 if the seat is free.
+func takenSeats(ctx context.Context, url, secret string, seats int) ([]bool, error) {
+	packed, err := process.Call(ctx, http.MethodGet, url, secret, "")
+	if err != nil {
+		return nil, err
+	}
+	if len(packed) != packedBytes(seats) {
+		return nil, fmt.Errorf("%s has %d bytes", url, len(packed))
+	}
+	taken := make([]bool, seats)
+	for seat := range taken {
+		taken[seat] = packed[seat/4]>>(2*(seat%4))&3 != 0
 	}
 	return taken, nil
 }

@@ -32,6 +32,8 @@ func TestSystems(t *testing.T) {
 		Real{Seats: 600, Connections: 4, Batch: 16, Best: true}.Redis("Redis, best"),
 		Real{Seats: 600, Connections: 4, Batch: 16}.Postgres("PostgreSQL, real"),
 		Real{Seats: 600, Connections: 4, Batch: 1, Best: true}.Postgres("PostgreSQL, best"),
+		RoundTrips{Seats: 600, Servers: 1, Clients: 4}.Redis("Redis, round trips", "redis-server"),
+		RoundTrips{Seats: 600, Servers: 3, Clients: 4, Rate: 500}.Redis("Valkey, replicated, at a fixed rate", "valkey-server"),
 		Stays{Rooms: 10, Nights: 30, Connections: 4, Batch: 2 * rivalEvery}.Postgres("PostgreSQL, stays"),
 		Stays{Rooms: 10, Nights: 30, Connections: 4, Batch: 1, Search: true}.Postgres("PostgreSQL, stays in any room"),
 		EtcdClaims("etcd", 1, 4),

@@ -30,7 +30,7 @@ type UsherBench struct {
 	Binary string
 }
 
-// CPU names the cost of a claim, in microseconds of the whole process.
+// CPU names the cost of a claim, in microseconds of all servers. A benchmark of the usher binary includes its clients.
 const CPU = "cpu"
 
 // Load returns the measurement.

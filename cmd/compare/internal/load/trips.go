@@ -1,0 +1,194 @@
+//go:build linux
+
+package load
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"net"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/cmd/internal/process"
+)
+
+// RoundTrips has buyers who each send one real claim for named seats, and wait for the response. The servers are processes of their
+// own, and the same client calls every system: it writes bytes that were prepared before the clock started, and reads no more of
+// a response than the seats. The load fails unless every claim wins, and every server has sold exactly the seats that buyers got.
+type RoundTrips struct {
+	// Seats is the size of the event. The measurement ends early if four fifths of them are sold.
+	Seats int
+	// Servers is how many processes store each claim.
+	Servers int
+	// Clients is the number of connections. Each has one claim at a time.
+	Clients int
+	// Rate is how many claims a second become due, at random times. Each is timed from when it was due, even if no connection
+	// was free then. 0: a client sends its next claim as soon as it has a response.
+	Rate int
+}
+
+// seller is a system whose buyers are admitted, and whose requests are ready.
+type seller struct {
+	servers  process.Tier
+	addrs    []string // the clients are spread over these
+	requests [][]byte // one for each claim
+	// read takes the response to one request.
+	read func(*bufio.Reader) (response, error)
+	// free returns the seats that are free in one server's copy, in any order.
+	free func(ctx context.Context, server int) ([]int, error)
+}
+
+// warmUp is how many claims each client makes before the clock starts.
+const warmUp = 2
+
+func (t RoundTrips) real() Real { return Real{Seats: t.Seats, Connections: 1} }
+
+// claims returns the claims for a measurement of d. At a fixed rate, it leaves out buyers whose turn would never come, since
+// admitting them takes time.
+func (t RoundTrips) claims(d time.Duration) []claim {
+	all := t.real().claims(0)
+	if t.Rate == 0 {
+		return all
+	}
+	return all[:min(len(all), warmUp*t.Clients+int(float64(t.Rate)*d.Seconds()))]
+}
+
+// sell makes the claims, and checks what the servers have afterwards.
+func (t RoundTrips) sell(ctx context.Context, s seller, claims []claim, d time.Duration) (Figures, error) {
+	ctx, disconnect := context.WithCancel(ctx)
+	defer disconnect()
+	clients, err := s.connect(ctx, t.Clients)
+	if err != nil {
+		return Figures{}, err
+	}
+	first, rest := s.requests[:warmUp*t.Clients], s.requests[warmUp*t.Clients:]
+	early, _, err := clients.run(ctx, first, 0, time.Minute)
+	if err != nil {
+		return Figures{}, err
+	}
+
+	cpuBefore, start := s.servers.CPU(), time.Now()
+	responses, latencies, err := clients.run(ctx, rest, t.Rate, d)
+	if err != nil {
+		return Figures{}, err
+	}
+	elapsed, cpu, n := time.Since(start), s.servers.CPU()-cpuBefore, float64(len(responses))
+	f := Figures{PerSecond: n / elapsed.Seconds(), Costs: map[string]float64{CPU: float64(cpu.Microseconds()) / n}}
+	f.latencies(latencies)
+	return f, t.audit(ctx, s, claims, slices.Concat(early, responses))
+}
+
+// audit waits until each server agrees with the responses. A replica may be a moment behind.
+func (t RoundTrips) audit(ctx context.Context, s seller, claims []claim, responses []response) error {
+	for i, server := range s.servers {
+		err := process.Await(ctx, server.Name, func(ctx context.Context) error {
+			free, err := s.free(ctx, i)
+			if err != nil {
+				return err
+			}
+			return t.real().audit(claims, responses, free)
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// tripClient is one connection to a seller.
+type tripClient struct {
+	conn  net.Conn
+	in    *bufio.Reader
+	read  func(*bufio.Reader) (response, error)
+	alarm *alarm
+}
+
+type tripClients []tripClient
+
+// connect returns n clients, which are closed when ctx ends.
+func (s seller) connect(ctx context.Context, n int) (clients tripClients, _ error) {
+	for i := range n {
+		conn, err := new(net.Dialer).DialContext(ctx, "tcp", s.addrs[i%len(s.addrs)])
+		if err != nil {
+			return nil, err
+		}
+		context.AfterFunc(ctx, func() { conn.Close() })
+		alarm, err := newAlarm(ctx)
+		if err != nil {
+			return nil, err
+		}
+		clients = append(clients, tripClient{conn: conn, in: bufio.NewReader(conn), read: s.read, alarm: alarm})
+	}
+	return clients, nil
+}
+
+// trip is a request, and the time before which it must not be sent.
+type trip struct {
+	request  []byte
+	due      time.Time // zero: at once
+	answered time.Time
+}
+
+// run sends the requests in their order, and returns the response and the latency of each that was sent. Without a rate, it stops
+// after d. With a rate it sends all, so that a server that falls behind cannot escape its slowest responses.
+func (cs tripClients) run(ctx context.Context, requests [][]byte, rate int, d time.Duration) ([]response, []time.Duration, error) {
+	trips := schedule(requests, rate)
+	if rate > 0 {
+		d = time.Hour
+	}
+	exchange := func(_ context.Context, client int, one []trip) ([]response, error) {
+		got, err := cs[client].exchange(&one[0])
+		return []response{got}, err
+	}
+	responses, latencies, err := send(ctx, len(cs), 1, exchange, trips, time.Now().Add(d))
+	if rate > 0 {
+		for i := range latencies {
+			latencies[i] = trips[i].answered.Sub(trips[i].due)
+		}
+	}
+	return responses, latencies, err
+}
+
+// schedule lets the requests arrive independently of each other, rate a second on average. Every system gets the same arrivals.
+func schedule(requests [][]byte, rate int) []trip {
+	const headStart = 10 * time.Millisecond // for the clients to begin waiting
+	trips := make([]trip, len(requests))
+	random := rand.New(rand.NewPCG(1, 1))
+	due := time.Now().Add(headStart)
+	for i, request := range requests {
+		trips[i].request = request
+		if rate > 0 {
+			due = due.Add(time.Duration(random.ExpFloat64() / float64(rate) * float64(time.Second)))
+			trips[i].due = due
+		}
+	}
+	return trips
+}
+
+// exchange sends a request when it is due, and waits for the response, which must be a hold.
+func (c *tripClient) exchange(t *trip) (response, error) {
+	if err := c.alarm.sleepUntil(t.due); err != nil {
+		return response{}, err
+	}
+	if _, err := c.conn.Write(t.request); err != nil {
+		return response{}, err
+	}
+	got, err := c.read(c.in)
+	t.answered = time.Now()
+	if err == nil && got.refused != "" {
+		err = fmt.Errorf("a claim was refused: %s", got.refused)
+	}
+	return got, err
+}
+
+// take returns the next n bytes, which are valid until the next read.
+func take(in *bufio.Reader, n int) ([]byte, error) {
+	b, err := in.Peek(n)
+	if err != nil {
+		return nil, err
+	}
+	_, err = in.Discard(n)
+	return b, err
+}

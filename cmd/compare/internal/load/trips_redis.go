@@ -1,0 +1,181 @@
+//go:build linux
+
+package load
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/redis/rueidis"
+
+	"github.com/usherhq/usher/cmd/internal/buyer"
+	"github.com/usherhq/usher/cmd/internal/process"
+)
+
+// Redis returns the measurement of real.lua in program, which is redis-server or valkey-server. Every server has an fsync before it
+// acknowledges a write. If there are replicas, each claim is followed by WAIT 1 in the same round trip, so that it is on two disks
+// like a claim of Usher's.
+func (t RoundTrips) Redis(name, program string) *Load {
+	measure := func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
+		var group redisGroup
+		defer group.disconnect()
+		for range t.Servers {
+			if err := group.add(ctx, lab, program, t.real()); err != nil {
+				return Figures{}, err
+			}
+		}
+		claims := t.claims(d)
+		s, err := group.prepare(ctx, claims)
+		if err != nil {
+			return Figures{}, err
+		}
+		return t.sell(ctx, s, claims, d)
+	}
+	return &Load{Name: name, Programs: []string{program}, measure: measure}
+}
+
+// redisGroup is a primary, followed by its replicas.
+type redisGroup struct {
+	servers process.Tier
+	copies  []*redisInventory
+}
+
+// add starts the primary, or a further replica.
+func (g *redisGroup) add(ctx context.Context, lab *process.Lab, program string, r Real) error {
+	flags := []string{"--repl-diskless-sync-delay", "0"}
+	if len(g.servers) > 0 {
+		host, port, _ := strings.Cut(g.servers[0].Addr, ":")
+		flags = append(flags, "--replicaof", host, port)
+	}
+	server, inv, err := startRedisInventory(ctx, lab, program, r, flags...)
+	if err != nil {
+		return err
+	}
+	g.servers, g.copies = append(g.servers, server), append(g.copies, inv)
+	return nil
+}
+
+func (g *redisGroup) disconnect() {
+	for _, inv := range g.copies {
+		inv.disconnect()
+	}
+}
+
+// prepare admits the buyers, and encodes their claims.
+func (g *redisGroup) prepare(ctx context.Context, claims []claim) (seller, error) {
+	primary, replicated := g.copies[0], len(g.copies) > 1
+	for _, replica := range g.copies[1:] {
+		if err := process.Await(ctx, "a replica", replica.following); err != nil {
+			return seller{}, err
+		}
+	}
+	if err := primary.admit(ctx, claims, time.Now().Add(buyer.AdmissionTime)); err != nil {
+		return seller{}, err
+	}
+	if err := process.Await(ctx, "the replicas", g.caughtUp); err != nil {
+		return seller{}, err
+	}
+
+	s := seller{
+		servers: g.servers, addrs: g.servers[:1].Addrs(), read: readScriptReply,
+		free: func(ctx context.Context, server int) ([]int, error) { return g.copies[server].free(ctx, 0) },
+	}
+	if replicated {
+		s.read = readReplicatedReply
+	}
+	now, expires := millis(time.Now()), millis(time.Now().Add(buyer.HoldTTL))
+	for i := range claims {
+		command := primary.command(primary.clients[0], &claims[i], now, expires)
+		request := appendCommand(nil, command.Commands()...)
+		if replicated {
+			request = appendCommand(request, "WAIT", "1", "0")
+		}
+		s.requests = append(s.requests, request)
+	}
+	return s, nil
+}
+
+// following returns nil once a replica has its first copy, and appends to its own AOF.
+func (r *redisInventory) following(ctx context.Context) error {
+	c := r.clients[0]
+	info, err := c.Do(ctx, c.B().Info().Build()).ToString()
+	if err != nil {
+		return err
+	}
+	for _, want := range []string{"master_link_status:up", "aof_enabled:1", "aof_rewrite_in_progress:0", "aof_rewrite_scheduled:0"} {
+		if !strings.Contains(info, want) {
+			return fmt.Errorf("INFO has no %s", want)
+		}
+	}
+	return nil
+}
+
+// caughtUp returns nil once all servers have the same number of keys.
+func (g *redisGroup) caughtUp(ctx context.Context) error {
+	keys := map[int64]bool{}
+	for _, inv := range g.copies {
+		n, err := countKeys(ctx, inv.clients[0])
+		if err != nil {
+			return err
+		}
+		keys[n] = true
+	}
+	if len(keys) > 1 {
+		return fmt.Errorf("the numbers of keys differ: %v", keys)
+	}
+	return nil
+}
+
+func countKeys(ctx context.Context, c rueidis.Client) (int64, error) {
+	return c.Do(ctx, c.B().Dbsize().Build()).AsInt64()
+}
+
+// appendCommand appends a command in the protocol of Redis.
+func appendCommand(to []byte, words ...string) []byte {
+	to = fmt.Appendf(to, "*%d\r\n", len(words))
+	for _, word := range words {
+		to = fmt.Appendf(to, "$%d\r\n%s\r\n", len(word), word)
+	}
+	return to
+}
+
+// readScriptReply reads the string that real.lua returns.
+func readScriptReply(in *bufio.Reader) (response, error) {
+	size, err := readNumber(in, "$")
+	if err != nil {
+		return response{}, err
+	}
+	text, err := take(in, size+len("\r\n"))
+	return parseResponse(string(text)), err
+}
+
+// readReplicatedReply also reads the reply to WAIT.
+func readReplicatedReply(in *bufio.Reader) (response, error) {
+	got, err := readScriptReply(in)
+	if err != nil {
+		return response{}, err
+	}
+	replicas, err := readNumber(in, ":")
+	if replicas == 0 {
+		got.refused = "no replica has the claim"
+	}
+	return got, err
+}
+
+// readNumber reads a line with the mark of a type and a number.
+func readNumber(in *bufio.Reader, mark string) (int, error) {
+	line, err := in.ReadSlice('\n')
+	if err != nil {
+		return 0, err
+	}
+	n, err := strconv.Atoi(string(bytes.TrimSpace(bytes.TrimPrefix(line, []byte(mark)))))
+	if err != nil {
+		return 0, fmt.Errorf("a claim got %q", line)
+	}
+	return n, nil
+}

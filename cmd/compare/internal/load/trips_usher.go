@@ -1,0 +1,208 @@
+//go:build linux
+
+package load
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/usherhq/usher/cmd/internal/buyer"
+	"github.com/usherhq/usher/cmd/internal/process"
+)
+
+// Cluster says how Usher's nodes run, and which of them the clients call.
+type Cluster struct {
+	// Binary is another usher than the lab's, by its absolute path.
+	Binary string
+	// Spread lets the clients call all nodes. Otherwise they call the leader of the event's group.
+	Spread bool
+	// Delay is added to each round trip between two nodes.
+	Delay time.Duration
+}
+
+// noAddressLimits is needed because all buyers share one address. The limits for each buyer stay.
+const noAddressLimits = "--limit=address-calls=off,address-holds=off,address-joins=off"
+
+// Usher returns the measurement of usher serve. Each claim has its buyer's token, an admission and an idempotency key.
+func (t RoundTrips) Usher(name string, c Cluster) *Load {
+	measure := func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
+		nodes, err := c.start(ctx, lab, t.Servers)
+		if err != nil {
+			return Figures{}, err
+		}
+		sale := usherSale{nodes: nodes, seats: t.Seats}
+		claims := t.claims(d)
+		if err := sale.open(ctx, lab, claims); err != nil {
+			return Figures{}, err
+		}
+		s := seller{servers: nodes, addrs: nodes.Addrs(), requests: sale.requests(claims), read: readHold, free: sale.free}
+		// A node can show its map only once it knows the shop's key.
+		if err := t.audit(ctx, s, nil, nil); err != nil {
+			return Figures{}, err
+		}
+		if !c.Spread {
+			leader, err := findLeader(ctx, nodes)
+			if err != nil {
+				return Figures{}, err
+			}
+			s.addrs = []string{leader.Addr}
+		}
+		return t.sell(ctx, s, claims, d)
+	}
+	return &Load{Name: name, Programs: []string{"usher"}, measure: measure}
+}
+
+func (c Cluster) start(ctx context.Context, lab *process.Lab, n int) (process.Tier, error) {
+	peers, err := lab.Addresses(n)
+	if err != nil {
+		return nil, err
+	}
+	advertised := slices.Clone(peers)
+	if c.Delay > 0 {
+		for i, peer := range peers {
+			if advertised[i], err = startRelay(ctx, peer, c.Delay/2); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return lab.NodesAt(ctx, cmp.Or(c.Binary, "usher"), peers, advertised, noAddressLimits)
+}
+
+// usherSale is one event with the rules of a real on-sale.
+type usherSale struct {
+	nodes process.Tier
+	seats int
+	event string
+	shop  usherKey
+}
+
+// realEvent has a waiting room that admits everybody at once.
+var realEvent = fmt.Sprintf(`{"venue_id":"stadium","event_date":"2099-01-01","chart_id":"stadium","hold_seconds":%[1]d,"orphans":"avoid",
+	"limits":{"per_holder":%[2]d},"prices":{"seat":{"amount":8000,"currency":"EUR"}},
+	"ticket_types":{%[3]q:{"seat":{"amount":4000,"currency":"EUR"}}},
+	"fees":{"service":{"per":"ticket","amount":{"amount":250,"currency":"EUR"}}},
+	"waiting_room":{"scope":"event","max_active":10000000,"new_per_minute":10000000,"first_use_seconds":%[4]d,"session_seconds":%[1]d}}`,
+	int(buyer.HoldTTL.Seconds()), buyer.PerHolder, buyer.ChildTicket, int(buyer.AdmissionTime.Seconds()))
+
+// open puts the event on sale, and gives each claim its admission. The shop's key comes last, because all calls need a key from then on.
+func (u *usherSale) open(ctx context.Context, lab *process.Lab, claims []claim) error {
+	leader, err := findLeader(ctx, u.nodes)
+	if err != nil {
+		return err
+	}
+	if err := importChart(ctx, lab, "http://"+leader.Addr, "stadium", u.seats); err != nil {
+		return err
+	}
+	if u.event, err = postEvent(ctx, leader.Addr, realEvent); err != nil {
+		return err
+	}
+	if err := u.admit(ctx, leader.Addr, claims); err != nil {
+		return err
+	}
+	u.shop, err = createKey(ctx, lab, leader, "shop")
+	return err
+}
+
+// admit lets the claims' holders join the queue until all are admitted. Joining again returns a holder's place.
+func (u *usherSale) admit(ctx context.Context, addr string, claims []claim) error {
+	conn, err := dialUsher(ctx, addr, InBatches)
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	var waiting []*claim
+	for i := range claims {
+		waiting = append(waiting, &claims[i])
+	}
+	return process.Await(ctx, "the waiting room", func(context.Context) error {
+		const maxBatch = 1000
+		for batch := range slices.Chunk(waiting, maxBatch) {
+			if err := u.join(conn, batch); err != nil {
+				return err
+			}
+		}
+		waiting = slices.DeleteFunc(waiting, func(c *claim) bool { return c.admission != "" })
+		if len(waiting) > 0 {
+			return fmt.Errorf("%d buyers are not admitted", len(waiting))
+		}
+		return nil
+	})
+}
+
+// join sets the admission of each claim, to "" if its holder must still wait.
+func (u *usherSale) join(conn *usherConn, claims []*claim) error {
+	request := func(to []byte, i int) []byte { return fmt.Appendf(to, `{"holder_id":%q}`, claims[i].holder) }
+	return conn.post("/v1/events/"+u.event+"/queue", len(claims), request, func(i, status int, body []byte) error {
+		if status >= http.StatusMultipleChoices {
+			return fmt.Errorf("a join got %d: %.300s", status, body)
+		}
+		claims[i].admission = string(between(body, `"admission_token":"`, `"`))
+		return nil
+	})
+}
+
+func (u *usherSale) requests(claims []claim) (all [][]byte) {
+	const form = "POST /v1/reservations HTTP/1.1\r\nHost: 127.0.0.1\r\nAuthorization: Bearer %s\r\nIdempotency-Key: %s\r\n" +
+		"Admission-Token: %s\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s"
+	for _, c := range claims {
+		token := buyer.Token(u.shop.ID, u.shop.SigningKey, c.holder, u.event)
+		body := buyer.ClaimBody(u.event, c.holder, strconv.Itoa(c.seats[0]), strconv.Itoa(c.seats[1]))
+		all = append(all, fmt.Appendf(nil, form, token, c.key, c.admission, len(body), body))
+	}
+	return all
+}
+
+// free reads the map of one node's own replica.
+func (u *usherSale) free(ctx context.Context, node int) (free []int, _ error) {
+	taken, err := takenSeats(ctx, "http://"+u.nodes[node].Addr+"/v1/events/"+u.event+"/seats?format=packed", u.shop.Secret, u.seats)
+	for seat := range taken {
+		if !taken[seat] {
+			free = append(free, seat)
+		}
+	}
+	return free, err
+}
+
+// readHold reads the HTTP response to a claim.
+func readHold(in *bufio.Reader) (got response, _ error) {
+	created, size := false, 0
+	for {
+		line, err := in.ReadSlice('\n')
+		if err != nil {
+			return response{}, err
+		}
+		if len(line) == len("\r\n") {
+			break
+		}
+		created = created || bytes.HasPrefix(line, []byte("HTTP/1.1 201"))
+		if value, ok := bytes.CutPrefix(line, []byte("Content-Length:")); ok {
+			size, _ = strconv.Atoi(string(bytes.TrimSpace(value))) // without a size, the response has no seats
+		}
+	}
+	body, err := take(in, size)
+	if err != nil {
+		return response{}, err
+	}
+	for id := range bytes.SplitSeq(between(body, `"seat_ids":["`, `"]`), []byte(`","`)) {
+		seat, err := strconv.Atoi(string(id))
+		if err != nil || !created {
+			return response{refused: fmt.Sprintf("%.300q", body)}, nil
+		}
+		got.seats = append(got.seats, seat)
+	}
+	return got, nil
+}
+
+// between returns the text from the first start to the next end. It is empty if there is no start.
+func between(text []byte, start, end string) []byte {
+	_, rest, _ := bytes.Cut(text, []byte(start))
+	found, _, _ := bytes.Cut(rest, []byte(end))
+	return found
+}

@@ -1,0 +1,91 @@
+//go:build linux
+
+package main
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/usherhq/usher/cmd/compare/internal/load"
+	"github.com/usherhq/usher/cmd/compare/internal/report"
+)
+
+const (
+	replicatedValkey = "Valkey, 2 replicas, WAIT 1"
+	// steadyRate is the claims a second at which the rows compare latencies.
+	steadyRate = 2000
+)
+
+// tripRows compare real claims, one per round trip, between processes with the same durability.
+func tripRows() []row {
+	three := load.RoundTrips{Seats: seats, Servers: 3, Clients: 64}
+	one := load.RoundTrips{Seats: seats, Servers: 1, Clients: 64}
+	valkey := three.Redis(replicatedValkey+", 64 clients", "valkey-server")
+	steady := func(id, work string, v value, goal float64) row {
+		return row{
+			id: id, work: fmt.Sprintf("3 nodes: %s real claims a second, %s", report.Number(steadyRate), work), headline: true, value: v,
+			usher: usherOffered(steadyRate), rivals: []rival{{name: replicatedValkey, load: valkeyOffered(steadyRate), goal: goal}},
+		}
+	}
+	return []row{
+		{
+			id: "replicated", work: "3 nodes: real claims of 64 clients at the leader", headline: true,
+			usher:  three.Usher("Usher, 3 nodes, 64 clients at the leader", load.Cluster{}),
+			rivals: []rival{{name: replicatedValkey, load: valkey, goal: 1.2}},
+		}, {
+			id: "replicated-spread", work: "3 nodes: real claims of 64 clients at all nodes", headline: true,
+			usher:  three.Usher("Usher, 3 nodes, 64 clients at all nodes", load.Cluster{Spread: true}),
+			rivals: []rival{{name: replicatedValkey, load: valkey}},
+		}, {
+			id: "one-node", work: "1 node: real claims of 64 clients", headline: true,
+			usher:  one.Usher("Usher, 1 node, 64 clients", load.Cluster{}),
+			rivals: []rival{{name: "Redis alone", load: one.Redis("Redis alone, 64 clients", "redis-server"), goal: 1.1}},
+		},
+		steady("p50", "median", latency, 1.1),
+		steady("p99", "99th percentile", tailLatency, 2),
+	}
+}
+
+// latencyPicture raises the offered load until both systems fall behind.
+func latencyPicture() picture {
+	rates := []int{500, 1000, steadyRate, 4000, 8000, 16_000}
+	return picture{
+		id: "latency", title: "Real claims that arrive at random, timed from when each was due", work: "claims", x: "claims offered a second",
+		headline: true,
+		lines:    []line{series("Usher, 3 nodes", ofUsher, usherOffered, rates...), series(replicatedValkey, ofRedis, valkeyOffered, rates...)},
+	}
+}
+
+// offered has enough connections that a claim waits for one only if the servers have fallen far behind.
+func offered(rate int) load.RoundTrips {
+	return load.RoundTrips{Seats: seats, Servers: 3, Clients: 256, Rate: rate}
+}
+
+func usherOffered(rate int) *load.Load {
+	return offered(rate).Usher(fmt.Sprintf("Usher, 3 nodes, offered a second: %d", rate), load.Cluster{})
+}
+
+func valkeyOffered(rate int) *load.Load {
+	return offered(rate).Redis(fmt.Sprintf("%s, offered a second: %d", replicatedValkey, rate), "valkey-server")
+}
+
+// tripBenchmarks compare two binaries as three nodes, by the milliseconds of a round trip between nodes and the number of clients.
+func tripBenchmarks() (all []benchmark) {
+	for _, ms := range []int{0, 1, 10} {
+		for _, clients := range []int{1, 8, 64, 512} {
+			trips := load.RoundTrips{Seats: seats, Servers: 3, Clients: clients}
+			work := fmt.Sprintf("Nodes %d ms apart, clients: %d", ms, clients)
+			all = append(all, benchmark{
+				id: fmt.Sprintf("%dms-%d", ms, clients), time: 2 * time.Second, extra: true,
+				metrics: []metric{
+					{work + ": CPU", " µs", cost(load.CPU), false}, {work + ": rate", " /s", perSecond, false},
+					{work + ": p50", " ms", p50, false}, {work + ": p99", " ms", p99, false},
+				},
+				load: func(name, binary string) *load.Load {
+					return trips.Usher(name, load.Cluster{Binary: binary, Delay: time.Duration(ms) * time.Millisecond})
+				},
+			})
+		}
+	}
+	return all
+}
