@@ -38,7 +38,8 @@ func (s Stays) Usher(name string, over Transport) *Load {
 	return &Load{Name: name, Programs: []string{"usher"}, measure: measure}
 }
 
-// findLeader returns the node that leads the only group of events.
+// findLeader returns the node that leads the only group of events. It waits while one of several nodes leads both groups, because
+// that node is about to hand one over.
 func findLeader(ctx context.Context, nodes process.Tier) (leader *process.Process, _ error) {
 	err := process.Await(ctx, "a leader", func(ctx context.Context) error {
 		text, err := process.Call(ctx, http.MethodGet, "http://"+nodes[0].Admin+"/cluster", "", "")
@@ -49,8 +50,12 @@ func findLeader(ctx context.Context, nodes process.Tier) (leader *process.Proces
 		if err := json.Unmarshal(text, &cluster); err != nil {
 			return err
 		}
+		groups := cluster.Groups
+		if len(groups) != 2 || groups[0].Leader == "" || len(nodes) > 1 && groups[0].Leader == groups[1].Leader {
+			return fmt.Errorf("the leaders are not spread: %s", text)
+		}
 		for _, leader = range nodes {
-			if len(cluster.Groups) == 2 && cluster.Groups[1].Leader == leader.Name {
+			if groups[1].Leader == leader.Name {
 				return nil
 			}
 		}
