@@ -39,6 +39,10 @@ func (t RoundTrips) Usher(name string, c Cluster) *Load {
 		}
 		sale := usherSale{nodes: nodes, seats: t.Seats}
 		claims := t.claims(d)
+		if c.Delay > 0 {
+			// Each claim takes at least the delay, so further buyers would be admitted in vain.
+			claims = claims[:min(len(claims), t.Clients*(warmUp+int(d/c.Delay)))]
+		}
 		if err := sale.open(ctx, lab, claims); err != nil {
 			return Figures{}, err
 		}
