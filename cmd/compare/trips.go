@@ -48,7 +48,7 @@ func tripRows() []row {
 
 // latencyPicture raises the offered load until both systems fall behind.
 func latencyPicture() picture {
-	rates := []int{500, 1000, steadyRate, 4000, 8000, 16_000}
+	rates := []int{1000, steadyRate, 4000, 8000, 16_000, 32_000}
 	return picture{
 		id: "latency", title: "Real claims that arrive at random, timed from when each was due", work: "claims", x: "claims offered a second",
 		headline: true,
