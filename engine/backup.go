@@ -93,7 +93,7 @@ func (eng *Engine) Backup(ctx context.Context, w io.Writer) error {
 	if w == nil {
 		return input.Invalid("w", "is nil")
 	}
-	if err := e.Ready(); err != nil {
+	if err := e.caughtUp(); err != nil {
 		return err
 	}
 	if !e.backups.TryLock() {

@@ -35,7 +35,7 @@ func (e *instance) find(ctx context.Context, target catalog.Target, invalid ...e
 
 // checkReady is the first step of an operation on all events, as find is for one.
 func (e *instance) checkReady(ctx context.Context, invalid ...error) error {
-	return cmp.Or(e.check(ctx), cmp.Or(invalid...), e.Ready())
+	return cmp.Or(e.check(ctx), cmp.Or(invalid...), e.caughtUp())
 }
 
 // read is an operation that reads an event: see txn.Read. fn gets the number of the record that the target names.

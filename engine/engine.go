@@ -138,10 +138,23 @@ func (eng *Engine) Err() error {
 	return nil
 }
 
-// Ready returns nil once every group has applied all entries that were committed when the engine started.
-// Before that it returns ErrStarting, and after the engine's end the reason.
+// Ready returns nil once every group has applied all entries that were committed when the engine started, and the large charts of
+// events that are on sale, or about to be, are indexed. Before that it returns ErrStarting, and after the engine's end the reason.
 func (eng *Engine) Ready() error {
 	e := instanceOf(eng)
+	if err := e.caughtUp(); err != nil {
+		return err
+	}
+	if !e.warmer.Ready() {
+		return errWarming
+	}
+	return nil
+}
+
+var errWarming = fmt.Errorf("%w: the charts of events on sale are being indexed", ErrStarting)
+
+// caughtUp is Ready without the wait for charts. Calls need no more than this, so that a stadium does not delay other events.
+func (e *instance) caughtUp() error {
 	if e.wasOpened() && e.closed.Load() {
 		return ErrClosed
 	}

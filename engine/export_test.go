@@ -305,3 +305,16 @@ func (eng *Engine) ReadAdmissionOf(ctx context.Context, eventID string, n uint32
 	}
 	return err
 }
+
+// HasBuilt prunes the caches, and reports whether the current version of a chart is still built.
+func (eng *Engine) HasBuilt(ctx context.Context, chartID string) bool {
+	e := instanceOf(eng)
+	e.catalog.Prune()
+	sum, err := e.charts.Find(ctx, chartID, "")
+	return err == nil && e.charts.IsBuilt(sum)
+}
+
+// HasLoaded reports whether an event is in the catalog's cache.
+func (eng *Engine) HasLoaded(eventID string) bool {
+	return instanceOf(eng).catalog.Cached(eventID) != nil
+}

@@ -353,7 +353,7 @@ func (e *instance) changeFailedMessages(ctx context.Context, which *FailedMessag
 		hooks = hooks[*n : *n+1]
 	}
 	chosen, err := e.outbox.Choose(which.MessageIDs, which.All)
-	if err := cmp.Or(err, e.Ready()); err != nil {
+	if err := cmp.Or(err, e.caughtUp()); err != nil {
 		return 0, err
 	}
 	return e.outbox.ResendOrDrop(ctx, hooks, chosen, step)

@@ -46,6 +46,7 @@ type instance struct {
 	bundles    *claims.Coordinator // for holds that span several groups
 	charts     *catalog.ChartStore
 	catalog    *catalog.Catalog
+	warmer     *catalog.Warmer
 	access     *access.Access
 	events     *events.Manager
 	erasures   *erasures.Service

@@ -82,8 +82,9 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 	e.heat = newHeat()
 	e.router = &claims.Router{Clock: cfg.Clock, Table: cfg.Router}
 	e.charts = catalog.NewChartStore(e.replicas)
-	e.queues = queue.New(e.ctx, queue.Config{Replicas: e.replicas, Ready: e.Ready, Logger: cfg.Logger, MaxWaiting: cfg.MaxInFlight})
-	e.catalog = &catalog.Catalog{Replicas: e.replicas, Charts: e.charts, Heat: e.heat, Logger: cfg.Logger, Ready: e.Ready, Identity: identityFrom}
+	e.queues = queue.New(e.ctx, queue.Config{Replicas: e.replicas, Ready: e.caughtUp, Logger: cfg.Logger, MaxWaiting: cfg.MaxInFlight})
+	e.catalog = &catalog.Catalog{Replicas: e.replicas, Charts: e.charts, Heat: e.heat, Logger: cfg.Logger, Ready: e.caughtUp, Identity: identityFrom}
+	e.warmer = catalog.NewWarmer(e.catalog, e.jobs, cfg.Clock.Wall)
 	e.catalog.CollectedByShop = func(method string) bool { return checkout.CollectedByShop(cfg.Payments, method) }
 	e.events = &events.Manager{
 		Venues:   callerVenues,
@@ -121,8 +122,9 @@ func (e *instance) open(ctx context.Context) error {
 	node := raftfsm.Config{
 		Dir: e.cfg.Dir, InMemory: e.cfg.inMemory, Groups: e.cfg.Groups, LogStore: store.Kind(e.cfg.LogStore),
 		Logger: e.cfg.Logger, Clock: e.cfg.Clock, Jobs: e.jobs.Scheduler, Tracer: e.replicas.Tracer, OnSuspend: e.forgetEvents,
-		OnSeatsChanged: e.watchers.Changed, OnSettingsChanged: e.catalog.SettingsChanged, OnCheckoutsChanged: e.replicas.Changes.Raise,
-		MaxPending: e.cfg.MaxInFlight, DiskReserve: e.cfg.DiskReserve, ArchiveAfter: e.cfg.ArchiveAfter, EraseWithin: e.cfg.EraseWithin,
+		OnSeatsChanged: e.watchers.Changed, OnSettingsChanged: e.settingsChanged, OnEvicted: e.catalog.SettingsChanged,
+		OnCheckoutsChanged: e.replicas.Changes.Raise,
+		MaxPending:         e.cfg.MaxInFlight, DiskReserve: e.cfg.DiskReserve, ArchiveAfter: e.cfg.ArchiveAfter, EraseWithin: e.cfg.EraseWithin,
 	}
 	if e.cfg.tuning != nil {
 		node.Tuning = *e.cfg.tuning
@@ -165,8 +167,15 @@ func (e *instance) open(ctx context.Context) error {
 	return e.openShipper()
 }
 
+// settingsChanged is raftfsm.Config.OnSettingsChanged.
+func (e *instance) settingsChanged(group int, events []uint32) {
+	e.catalog.SettingsChanged(group, events)
+	e.warmer.Changed(group, events)
+}
+
 // startJobs starts all background work.
 func (e *instance) startJobs() {
+	e.warmer.Start()
 	for _, n := range e.replicas.Nodes() {
 		e.wg.Go(func() { e.endIfStopped(n) })
 	}

@@ -49,9 +49,11 @@ type Config struct {
 	// OnSeatsChanged is called after entries were applied, with the events of a group that they touched. nil events means
 	// all: a snapshot was installed. The group's state machine goroutine calls it, so it must not block.
 	OnSeatsChanged func(group int, events []uint32)
-	// OnSettingsChanged is called, under the same rules, when the settings of a group's events have changed. nil events means
+	// OnSettingsChanged is called, under the same rules, when a group's events were created, or their settings changed. nil events means
 	// that any may have.
 	OnSettingsChanged func(group int, events []uint32)
+	// OnEvicted is called regularly, under the same rules, with all evicted events of a group. If it is nil, OnSettingsChanged is called instead.
+	OnEvicted func(group int, events []uint32)
 	// OnCheckoutsChanged is called, under the same rules, when shard.State.ChangeCount of a group has grown or its state was
 	// replaced: checkouts or the feed have changed.
 	OnCheckoutsChanged func(group int)

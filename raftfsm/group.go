@@ -172,6 +172,9 @@ func (g *Group) open(dir string) error {
 	if cfg.OnSeatsChanged != nil {
 		fc.OnSeatsChanged = func(events []uint32) { cfg.OnSeatsChanged(g.no, events) }
 	}
+	if cfg.OnEvicted != nil {
+		fc.OnEvicted = func(events []uint32) { cfg.OnEvicted(g.no, events) }
+	}
 	if cfg.OnSettingsChanged != nil {
 		fc.OnSettingsChanged = func(events []uint32) { cfg.OnSettingsChanged(g.no, events) }
 	}

@@ -107,8 +107,8 @@ func (f *FSM) ArchiveEnded(now int64) (done int, err error) {
 			archived = s.State.ArchivedEvents()
 		}
 	})
-	if len(archived) > 0 && f.onSettingsChanged != nil {
-		f.onSettingsChanged(archived) // the engine then drops what it has cached about these events
+	if len(archived) > 0 && f.onEvicted != nil {
+		f.onEvicted(archived) // the engine then drops what it has cached about these events
 	}
 	return done, cmp.Or(eventsErr, filesErr, roomsErr, viewErr)
 }

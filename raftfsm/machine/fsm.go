@@ -36,9 +36,11 @@ type FSMConfig struct {
 	// OnSeatsChanged is called after a batch, with the numbers of the events that changed, and after a restore, with nil. The FSM's lock is
 	// free then. It must not block. It may be nil.
 	OnSeatsChanged func(events []uint32)
-	// OnSettingsChanged is called after a batch that changed settings, with the numbers of the events, and after a restore, with nil. The
+	// OnSettingsChanged is called after a batch that created events or changed settings, with the numbers of the events, and after a restore, with nil. The
 	// rules of OnSeatsChanged hold for it.
 	OnSettingsChanged func(events []uint32)
+	// OnEvicted is called by each ArchiveEnded, with the numbers of all evicted events. If it is nil, OnSettingsChanged is called instead.
+	OnEvicted func(events []uint32)
 	// OnCheckoutsChanged is called after a batch that changed the result of Machine.changeCount, and after a restore. The rules of OnSeatsChanged hold for it.
 	OnCheckoutsChanged func()
 	// OnSnapshot is called after each written snapshot, with the time it took and its size in bytes. It may be nil.
@@ -49,9 +51,13 @@ type FSMConfig struct {
 
 // NewFSM returns the state machine of a replica.
 func NewFSM(c FSMConfig) *FSM {
+	if c.OnEvicted == nil {
+		c.OnEvicted = c.OnSettingsChanged
+	}
 	return &FSM{
 		group: c.Group, clock: c.Clock, results: c.Results, machine: c.Machine, recovery: c.Recovery, skips: c.Skips, onHalt: c.OnHalt, onApplied: c.OnApplied,
 		onSeatsChanged: c.OnSeatsChanged, onSettingsChanged: c.OnSettingsChanged, onCheckoutsChanged: c.OnCheckoutsChanged, onSnapshot: c.OnSnapshot,
+		onEvicted: c.OnEvicted,
 	}
 }
 
@@ -66,6 +72,7 @@ type FSM struct {
 	skips              Skips
 	onSeatsChanged     func([]uint32)
 	onSettingsChanged  func([]uint32)
+	onEvicted          func([]uint32)
 	onCheckoutsChanged func()
 	onHalt             func(error)
 	onSnapshot         func(time.Duration, int64)

@@ -31,7 +31,7 @@ type Machine interface {
 	SetArchiving(Archiving)
 	// takeDirty appends to buf the numbers of the events that changed since the last call.
 	takeDirty(buf []uint32) []uint32
-	// takeChanged appends to buf the numbers of the events whose settings changed since the last call.
+	// takeChanged appends to buf the numbers of the events that were created, or whose settings changed, since the last call.
 	takeChanged(buf []uint32) []uint32
 	// changeCount returns a count that grows with every change of a checkout, of the feed, or of a venue's integrations. After a restore it may have any value.
 	changeCount() uint64

@@ -30,7 +30,8 @@ type Office struct {
 	series   seriesCounts // derived from the slots
 
 	changed []uint32               // events whose settings changed since TakeChanged
-	taken   *table.Changes[uint32] // what TakeChanged has returned
+	taken   *table.Changes[uint32] // the changes of settings that TakeChanged has returned
+	created int                    // how many events there were at the last TakeChanged
 	worked  int                    // work spent on waiting lists since BeginEntry, see entryWork
 	swept   int                    // what BeforeQueueOffers has ended or forgotten since BeginEntry
 	scratch inventory.Scratch
@@ -44,7 +45,7 @@ type slot struct {
 
 // New returns the office of a group in which nothing was written yet.
 func New(seats *shard.State) *Office {
-	o := &Office{gen: 1, seats: seats, queues: noQueues{}, taken: new(table.Changes[uint32]), series: newSeriesCounts()}
+	o := &Office{gen: 1, seats: seats, queues: noQueues{}, taken: new(table.Changes[uint32]), created: seats.Events(), series: newSeriesCounts()}
 	o.unpaid.init()
 	o.moves.init(seats)
 	o.renewals.init()
@@ -134,17 +135,20 @@ func (o *Office) inMemory() iter.Seq[*file] {
 	}
 }
 
-// TakeChanged appends the events whose settings changed since the last call.
+// TakeChanged appends the events that were created, or whose settings changed, since the last call.
 func (o *Office) TakeChanged(buf []uint32) []uint32 {
 	buf = append(buf, o.changed...)
 	for _, event := range o.changed {
 		o.taken.Add(event)
 	}
 	o.changed = o.changed[:0]
+	for ; o.created < o.seats.Events(); o.created++ {
+		buf = append(buf, uint32(o.created))
+	}
 	return buf
 }
 
-// Changes lists the events that TakeChanged has returned. It is for caches. Read-only.
+// Changes lists the events whose changed settings TakeChanged has returned. It is for caches. Read-only.
 func (o *Office) Changes() *table.Changes[uint32] { return o.taken }
 
 // After reacts to what a command has done to the seats: it records sales, completes paid moves, and serves waiting lists. It must

@@ -126,7 +126,7 @@ func TestHoldsKeepTheSettingsTheyWereMadeWith(t *testing.T) {
 	if len(past) != 1 || past[0].LastHold != first || string(past[0].Meta) != "old" || string(w.s.Event(0).Meta()) != "newest" {
 		t.Errorf("%+v, now %s", past, w.s.Event(0).Meta())
 	}
-	if changed := w.o.TakeChanged(nil); len(changed) != 2 || len(w.o.TakeChanged(nil)) != 0 {
+	if changed := w.o.TakeChanged(nil); len(changed) != 3 || len(w.o.TakeChanged(nil)) != 0 { // the creation and two changes
 		t.Errorf("changed: %v", changed)
 	}
 }

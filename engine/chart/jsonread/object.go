@@ -26,7 +26,7 @@ func Object[T any](r *Reader, fields []Field[T], into *T) {
 	}
 	var seen, present uint32
 	for r.more('}') {
-		key := r.quoted()
+		key := r.borrowed()
 		r.colon()
 		i := find(fields, key)
 		if i < 0 && r.lenient {

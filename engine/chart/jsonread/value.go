@@ -134,11 +134,14 @@ func (r *Reader) literal(want string) (string, bool) {
 }
 
 // quoted reads the next string and resolves its escapes.
-func (r *Reader) quoted() string {
+func (r *Reader) quoted() string { return strings.Clone(r.borrowed()) }
+
+// borrowed is quoted for a string that is not kept: the result may share the document's memory.
+func (r *Reader) borrowed() string {
 	r.next()
 	start := r.at
 	r.at = scan.String(r.text(), start)
-	return strings.Clone(scan.Unquote(r.text()[start:r.at]))
+	return scan.Unquote(r.text()[start:r.at])
 }
 
 // wrong notes that the next value does not have the wanted type, and skips it.

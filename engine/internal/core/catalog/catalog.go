@@ -1,7 +1,8 @@
 // Package catalog finds events, and caches what follows from their settings: chart, prices and the keys of their ids.
 // Every operation on an event begins here, with a [Target], and continues with numbers in place of names.
 //
-// A [ChartStore] keeps the charts in the log, and [FloorPlan] derives from a chart what the log needs to search for seats.
+// A [ChartStore] keeps the charts in the log, and [FloorPlan] derives from a chart what the log needs to search for seats. A
+// [Warmer] builds large charts before their sales open.
 package catalog
 
 import (
@@ -32,7 +33,7 @@ type Catalog struct {
 	Charts   *ChartStore
 	Heat     *heat.Heat
 	Logger   *slog.Logger
-	Ready    func() error                                      // returns nil once the engine is ready
+	Ready    func() error                                      // returns nil once the replicas have caught up
 	Finish   func(context.Context, *directory.Placement) error // completes an event whose creation was interrupted
 	Identity func(context.Context) *access.Identity            // of the caller
 

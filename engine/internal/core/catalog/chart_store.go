@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 
 	"github.com/klauspost/compress/zstd"
 	"golang.org/x/sync/singleflight"
@@ -44,6 +45,9 @@ type ChartStore struct {
 	shapes   sync.Map // *chart.Index → *heat.Shape
 	numbered sync.Map // numberedBy → *grown
 
+	wanted atomic.Pointer[[]warmChart] // see warm
+	warmed sync.Map                    // the ChartSum of each chart that warm has built
+
 	names     sync.Map // ChartSum → string
 	summaries sync.Map // ChartSum → ChartSummary
 
@@ -56,13 +60,14 @@ func NewChartStore(set *replicas.Set) *ChartStore { return &ChartStore{replicas:
 
 // Forget clears the cache.
 func (s *ChartStore) Forget() {
-	for _, m := range []*sync.Map{&s.charts, &s.plans, &s.scales, &s.aisles, &s.shapes, &s.numbered, &s.names, &s.summaries} {
+	for _, m := range []*sync.Map{&s.charts, &s.plans, &s.scales, &s.aisles, &s.shapes, &s.numbered, &s.warmed, &s.names, &s.summaries} {
 		m.Clear()
 	}
 }
 
-// Prune removes from the cache the charts that the directory no longer has, and the numberings that are not in use.
+// Prune removes from the cache the charts that the directory no longer has, and the numberings that are neither in use nor warm.
 func (s *ChartStore) Prune(inUse map[*chart.Index]bool) {
+	s.pruneWarm(inUse)
 	kept := make(map[any]bool)
 	for sum, x := range s.charts.Range {
 		if kept[x] = s.hasDocument(0, sum.(ChartSum)); !kept[x] {

@@ -1,0 +1,232 @@
+package catalog
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"math"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/raftfsm/jobs"
+	"github.com/usherhq/usher/shard/boxoffice"
+)
+
+const (
+	// warmAhead is how long before a sale or a presale opens its chart is built.
+	warmAhead = 10 * time.Minute
+	// warmSeats bounds the seats of all warm charts, and so their memory and the time that they add to a start. The largest chart fits.
+	warmSeats = 1_000_000
+
+	// A chart is retried if this replica of the directory does not have it yet.
+	minWarmBackoff, maxWarmBackoff = 50 * time.Millisecond, 5 * time.Minute
+)
+
+// Warmer builds the large charts of events that are on sale or about to be, so that the first claim does not wait for that. It
+// loads no event: with its chart built, an event loads in a few milliseconds. It sleeps until an event changes or a time is due.
+type Warmer struct {
+	catalog *Catalog
+	wall    func() time.Time
+	runner  *jobs.Runner
+	waiter  *jobs.Waiter
+	ready   atomic.Bool
+
+	mu      sync.Mutex
+	changed map[Key]struct{} // events to read again
+	reset   map[int]bool     // groups whose events must all be read again
+	busy    bool             // a round is running, or the last one has failed
+
+	sales map[Key]sale // of events with large charts; only the job uses it
+}
+
+// sale says when an event needs which charts.
+type sale struct {
+	opens, ends int64        // unix ms; opens is the start of the first presale, if there is one
+	seats       int          // of its chart
+	charts      []numberedBy // its own, and those of earlier holds, which the event is loaded with
+}
+
+// NewWarmer returns a Warmer that notes changes, and acts on them after Start.
+func NewWarmer(c *Catalog, runner *jobs.Runner, wall func() time.Time) *Warmer {
+	return &Warmer{
+		catalog: c, wall: wall, runner: runner, waiter: runner.NewWaiter(), busy: true,
+		changed: make(map[Key]struct{}), reset: make(map[int]bool), sales: make(map[Key]sale),
+	}
+}
+
+// Start starts the job. The replicas must be open.
+func (w *Warmer) Start() {
+	for group := 1; group < w.catalog.Replicas.Groups(); group++ {
+		w.Changed(group, nil)
+	}
+	w.runner.Go(func() { w.run(w.runner.Context()) })
+}
+
+// Changed notes that events of a group were created, changed or deleted; nil: all of them. It does not block.
+func (w *Warmer) Changed(group int, events []uint32) {
+	if group == 0 {
+		return
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if events == nil {
+		w.reset[group] = true
+	}
+	for _, no := range events {
+		w.changed[Key{group, no}] = struct{}{}
+	}
+	w.waiter.Wake()
+}
+
+// Ready reports whether the charts that were needed at the start are built, or have failed to build. The replicas must have
+// caught up. Once true, it stays so.
+func (w *Warmer) Ready() bool {
+	if w.ready.Load() {
+		return true
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.busy || len(w.changed) > 0 || len(w.reset) > 0 {
+		w.waiter.Wake() // a round that begins now is the last one to wait for
+		return false
+	}
+	w.ready.Store(true)
+	return true
+}
+
+func (w *Warmer) run(ctx context.Context) {
+	for backoff := minWarmBackoff; ctx.Err() == nil; {
+		caughtUp := w.ready.Load() || w.catalog.Ready() == nil
+		w.readChanges()
+		wanted, due := w.choose(w.wall().UnixMilli())
+		err := w.catalog.Charts.warm(ctx, wanted)
+
+		w.mu.Lock()
+		w.busy = err != nil
+		w.mu.Unlock()
+		if caughtUp {
+			w.ready.Store(true) // even after an error, which the events' own calls report
+		}
+
+		// The wait is monotonic, so it is limited in case the wall clock is set forward.
+		until := jobs.Never
+		if due != math.MaxInt64 {
+			until = w.runner.Now() + time.Duration(min(due-w.wall().UnixMilli(), warmAhead.Milliseconds()/2))*time.Millisecond
+		}
+		if err != nil {
+			w.catalog.Logger.Debug("usher: a chart could not be prepared for its sale; retrying", "err", err)
+			until = min(until, w.runner.Now()+backoff)
+			backoff = min(2*backoff, maxWarmBackoff)
+		} else {
+			backoff = minWarmBackoff
+		}
+		w.waiter.Wait(ctx, nil, until)
+	}
+}
+
+// readChanges brings sales up to date. It skips a group that has halted, which reports all its events when it resumes.
+func (w *Warmer) readChanges() {
+	w.mu.Lock()
+	changed, reset := w.changed, w.reset
+	w.changed, w.reset, w.busy = make(map[Key]struct{}), make(map[int]bool), true
+	w.mu.Unlock()
+
+	for group := range reset {
+		maps.DeleteFunc(w.sales, func(k Key, _ sale) bool { return k.Group == group })
+		_ = w.catalog.Replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) {
+			for no := range uint32(o.Seats().Events()) {
+				if hasLargeChart(o, no) {
+					changed[Key{group, no}] = struct{}{}
+				}
+			}
+		})
+	}
+	for event := range changed {
+		if s, ok := w.readSale(event); ok {
+			w.sales[event] = s
+		} else {
+			delete(w.sales, event)
+		}
+	}
+}
+
+// hasLargeChart reports whether an event is in memory, and has a chart that is worth warming. It never reads the archive.
+func hasLargeChart(o *boxoffice.Office, no uint32) bool {
+	s := o.Seats()
+	return int(no) < s.Events() && !s.Archived(no) && !s.Deleted(no) && s.Event(no).Seats() > smallChart
+}
+
+// readSale returns false for an event that needs no warming.
+func (w *Warmer) readSale(event Key) (s sale, ok bool) {
+	var id string
+	var meta []byte
+	_ = w.catalog.Replicas.Reader(event.Group).ViewOffice(func(o *boxoffice.Office) {
+		if ok = hasLargeChart(o, event.No) && !o.IsCancelled(event.No); !ok {
+			return
+		}
+		ev := o.Seats().Event(event.No)
+		id, meta = ev.ID(), ev.Meta()
+		s = sale{opens: ev.OnsaleAt(), ends: ev.OffsaleAt(), seats: int(ev.Seats()), charts: []numberedBy{{ev.Chart(), ev.PlanSum()}}}
+		for _, presale := range ev.Presales() {
+			s.opens = min(s.opens, presale.From)
+		}
+		s.opens = max(s.opens, ev.CreatedAt())
+		for _, past := range o.PastSettings(event.No) {
+			s.charts = append(s.charts, numberedBy{past.Chart, past.Plan})
+		}
+	})
+	if !ok || s.ends != 0 {
+		return s, ok
+	}
+	// A sale without an end counts as over when the event begins.
+	set, err := settings.Read(id, meta)
+	s.ends = set.StartsAt.UnixMilli()
+	return s, err == nil
+}
+
+// choose returns the charts to keep warm, and the time at which that changes next, or math.MaxInt64. If not all fit, the sales that
+// open last win, because the crowd comes at the opening. That order does not depend on now, so charts do not take turns.
+func (w *Warmer) choose(now int64) (wanted []warmChart, due int64) {
+	due = math.MaxInt64
+	needed := make(map[numberedBy]warmChart)
+	for event, s := range w.sales {
+		switch from := s.opens - warmAhead.Milliseconds(); {
+		case s.ends <= now:
+			delete(w.sales, event)
+		case now < from:
+			due = min(due, from)
+		default:
+			due = min(due, s.ends)
+			for _, c := range s.charts {
+				if other, found := needed[c]; !found || other.opens < s.opens {
+					needed[c] = warmChart{c, event.Group, s.seats, s.opens}
+				}
+			}
+		}
+	}
+
+	left := warmSeats
+	for _, c := range slices.SortedFunc(maps.Values(needed), warmChart.compare) {
+		if c.seats <= left {
+			wanted = append(wanted, c)
+			left -= c.seats
+		}
+	}
+	return wanted, due
+}
+
+// warmChart is a chart to keep warm.
+type warmChart struct {
+	numberedBy
+	group int // one that has the plan
+	seats int
+	opens int64 // the latest opening of its events
+}
+
+// compare puts the latest opening first.
+func (c warmChart) compare(d warmChart) int {
+	return cmp.Or(cmp.Compare(d.opens, c.opens), slices.Compare(c.chart[:], d.chart[:]), slices.Compare(c.plan[:], d.plan[:]))
+}
