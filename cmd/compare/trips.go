@@ -48,11 +48,13 @@ func tripRows() []row {
 
 // latencyPicture raises the offered load until both systems fall behind.
 func latencyPicture() picture {
-	rates := []int{1000, steadyRate, 4000, 8000, 16_000, 32_000}
+	offers := func(name string, system int, at func(rate int) *load.Load) line {
+		return series(name, system, func(thousands int) *load.Load { return at(1000 * thousands) }, 1, 2, 4, 8, 16, 32)
+	}
 	return picture{
-		id: "latency", title: "Real claims that arrive at random, timed from when each was due", work: "claims", x: "claims offered a second",
+		id: "latency", title: "Real claims that arrive at random, timed from when each was due", work: "claims", x: "thousands of claims offered a second",
 		headline: true,
-		lines:    []line{series("Usher, 3 nodes", ofUsher, usherOffered, rates...), series(replicatedValkey, ofRedis, valkeyOffered, rates...)},
+		lines:    []line{offers("Usher, 3 nodes", ofUsher, usherOffered), offers(replicatedValkey, ofRedis, valkeyOffered)},
 	}
 }
 
