@@ -12,6 +12,9 @@ import (
 
 const (
 	replicatedValkey = "Valkey, 2 replicas, WAIT 1"
+	// The replicas of Valkey 9.1 leave Nagle's algorithm on, which can hold back an acknowledgement. Redis is measured too, so that
+	// no ratio depends on that.
+	replicatedRedis = "Redis, 2 replicas, WAIT 1"
 	// steadyRate is the claims a second at which the rows compare latencies.
 	steadyRate = 2000
 )
@@ -21,17 +24,20 @@ func tripRows() []row {
 	three := load.RoundTrips{Seats: seats, Servers: 3, Clients: 64}
 	one := load.RoundTrips{Seats: seats, Servers: 1, Clients: 64}
 	valkey := three.Redis(replicatedValkey+", 64 clients", "valkey-server")
+	redis := three.Redis(replicatedRedis+", 64 clients", "redis-server")
+	steadyRedis := offered(steadyRate).Redis(fmt.Sprintf("%s, offered a second: %d", replicatedRedis, steadyRate), "redis-server")
 	steady := func(id, work string, v value, goal float64) row {
 		return row{
 			id: id, work: fmt.Sprintf("3 nodes: %s real claims a second, %s", report.Number(steadyRate), work), headline: true, value: v,
-			usher: usherOffered(steadyRate), rivals: []rival{{name: replicatedValkey, load: valkeyOffered(steadyRate), goal: goal}},
+			usher:  usherOffered(steadyRate),
+			rivals: []rival{{name: replicatedValkey, load: valkeyOffered(steadyRate), goal: goal}, {name: replicatedRedis, load: steadyRedis}},
 		}
 	}
 	return []row{
 		{
 			id: "replicated", work: "3 nodes: real claims of 64 clients at the leader", headline: true,
 			usher:  three.Usher("Usher, 3 nodes, 64 clients at the leader", load.Cluster{}),
-			rivals: []rival{{name: replicatedValkey, load: valkey, goal: 1.2}},
+			rivals: []rival{{name: replicatedValkey, load: valkey, goal: 1.2}, {name: replicatedRedis, load: redis}},
 		}, {
 			id: "replicated-spread", work: "3 nodes: real claims of 64 clients at all nodes", headline: true,
 			usher:  three.Usher("Usher, 3 nodes, 64 clients at all nodes", load.Cluster{Spread: true}),
