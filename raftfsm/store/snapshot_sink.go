@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"hash"
 	"hash/crc64"
+	"io"
 	"os"
 	"path/filepath"
 	"time"
@@ -14,6 +15,9 @@ import (
 
 	"github.com/usherhq/usher/raftfsm/disk"
 )
+
+// syncEvery is how many bytes of a snapshot are synced at a time. The log shares the disk, and its next fsync waits for them.
+const syncEvery = 512 << 10
 
 // snapshotSink is a snapshot that is being written. Its directory gets its final name only when everything in it is on the disk, so
 // no later process finds a snapshot whose write or fsync has failed.
@@ -49,7 +53,7 @@ func (s *snapshotSink) open() error {
 		return errors.Join(err, os.RemoveAll(s.snapshot.dir))
 	}
 	s.file = f
-	s.buffer = bufio.NewWriter(f)
+	s.buffer = bufio.NewWriter(&syncingWriter{file: f})
 	return nil
 }
 
@@ -105,4 +109,23 @@ func (s *snapshotSink) Cancel() error {
 	s.ended = true
 	_ = s.file.Close() // its content is discarded
 	return os.RemoveAll(s.snapshot.dir)
+}
+
+// syncingWriter syncs a file whenever syncEvery more bytes have been written.
+type syncingWriter struct {
+	file interface {
+		io.Writer
+		Sync() error
+	}
+	unsynced int
+}
+
+func (w *syncingWriter) Write(b []byte) (int, error) {
+	n, err := w.file.Write(b)
+	w.unsynced += n
+	if err != nil || w.unsynced < syncEvery {
+		return n, err
+	}
+	w.unsynced = 0
+	return n, w.file.Sync()
 }

@@ -35,7 +35,7 @@ func (s *Stores) openWAL(dir string, segmentBytes int, readOnly bool, logger hcl
 		return err
 	}
 	meta.files = files
-	filer := &walFiler{Filer: segment.NewFiler(dir, files), failed: &meta.failed}
+	filer := &walFiler{Filer: segment.NewFiler(dir, files), failed: &meta.failed, logger: logger}
 	w, err := wal.Open(dir, wal.WithMetaStore(meta), wal.WithSegmentFiler(filer), wal.WithSegmentSize(segmentBytes), wal.WithLogger(logger))
 	files.endTracking(err != nil)
 	if err != nil {
@@ -252,19 +252,12 @@ func (l *walLog) StoreLogs(logs []*raft.Log) error {
 	return err
 }
 
-// walFiler remembers why a segment could not be created, and lets Boundary end a segment early.
-type walFiler struct {
-	*segment.Filer
-	failed    *firstError
-	sealBelow atomic.Uint64 // a segment with a lower id is sealed by its next append
-}
-
-func (f *walFiler) Create(info types.SegmentInfo) (types.SegmentWriter, error) {
-	w, err := f.Filer.Create(info)
-	if f.failed.set(err) != nil {
-		return nil, err
-	}
-	return &sealingWriter{w, info.ID, &f.sealBelow}, nil
+// DeleteRange deletes entries. raft-wal would remove their files under the lock that appends need, and removing one can take tens of
+// milliseconds. So they are removed when it has released the lock.
+func (l *walLog) DeleteRange(minIndex, maxIndex uint64) error {
+	l.filer.postponeDeletes()
+	defer l.filer.deletePostponed()
+	return l.WAL.DeleteRange(minIndex, maxIndex)
 }
 
 // firstError keeps the first error that it is given. It is safe for concurrent use.

@@ -1,0 +1,67 @@
+package store
+
+import (
+	"sync"
+	"sync/atomic"
+
+	"github.com/hashicorp/go-hclog"
+	"github.com/hashicorp/raft-wal/segment"
+	"github.com/hashicorp/raft-wal/types"
+)
+
+// walFiler creates and deletes raft-wal's segments. It remembers why one could not be created, lets Boundary end one early, and lets
+// walLog.DeleteRange choose when they are deleted.
+type walFiler struct {
+	*segment.Filer
+	logger    hclog.Logger
+	failed    *firstError
+	sealBelow atomic.Uint64 // a segment with a lower id is sealed by its next append
+
+	mu         sync.Mutex
+	postponing int // calls of postponeDeletes without their deletePostponed
+	postponed  []segmentName
+}
+
+type segmentName struct{ baseIndex, id uint64 }
+
+func (f *walFiler) Create(info types.SegmentInfo) (types.SegmentWriter, error) {
+	w, err := f.Filer.Create(info)
+	if f.failed.set(err) != nil {
+		return nil, err
+	}
+	return &sealingWriter{w, info.ID, &f.sealBelow}, nil
+}
+
+// Delete removes the file of a segment that the log no longer lists, now or in deletePostponed.
+func (f *walFiler) Delete(baseIndex, id uint64) error {
+	f.mu.Lock()
+	postpone := f.postponing > 0
+	if postpone {
+		f.postponed = append(f.postponed, segmentName{baseIndex, id})
+	}
+	f.mu.Unlock()
+	if postpone {
+		return nil
+	}
+	return f.Filer.Delete(baseIndex, id)
+}
+
+func (f *walFiler) postponeDeletes() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.postponing++
+}
+
+// deletePostponed ends postponeDeletes. Like raft-wal it only logs a failure: the file is removed when the log is next opened.
+func (f *walFiler) deletePostponed() {
+	f.mu.Lock()
+	segments := f.postponed
+	f.postponed = nil
+	f.postponing--
+	f.mu.Unlock()
+	for _, s := range segments {
+		if err := f.Filer.Delete(s.baseIndex, s.id); err != nil {
+			f.logger.Error("failed to delete old segment", "baseIndex", s.baseIndex, "id", s.id, "err", err)
+		}
+	}
+}
