@@ -204,7 +204,10 @@ func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
 	items, people := r.items(), 0
 	for i := range items {
 		p := &c.parts[i]
-		b := itemBuilder{ref: p.ref, in: items[i], found: p.item.Seats, mode: c.mode, routed: c.routing != nil, accept: r.Accept, orphans: r.Orphans, path: r.pathOf(i)}
+		var b itemBuilder // a literal of this size would be copied twice
+		b.ref, b.found, b.path = p.ref, p.item.Seats, r.pathOf(i)
+		b.mode, b.routed, b.accept, b.orphans = c.mode, c.routing != nil, r.Accept, r.Orphans
+		b.in = items[i]
 		n, err := b.build(&p.item)
 		if err != nil {
 			return err
@@ -342,7 +345,7 @@ func buyerTTL(ref *catalog.Event) time.Duration {
 // lifeOf returns the maximum lifetime of a hold with these parts, including extensions: the strictest limit of their events.
 func lifeOf(parts ...claimPart) (life inventory.Life) {
 	for i := range parts {
-		life = life.And(parts[i].ref.Settings.HoldLimits().HoldLife())
+		life = life.And(parts[i].ref.Settings.HoldLife())
 	}
 	return life
 }

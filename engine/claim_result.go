@@ -97,7 +97,7 @@ func (c *claim) grant(ctx context.Context, res *shard.Result, granted []inventor
 	}
 	addHoldWarnings(h, ref, res.Now, res.Expires)
 	if len(granted) == 1 {
-		h.setExtendable(ref.Settings.HoldLimits().HoldLife().End(res.Now, c.buyer), res.Expires)
+		h.setExtendable(ref.Settings.HoldLife().End(res.Now, c.buyer), res.Expires)
 		return c.setPrice(ctx, primary, res, g, h)
 	}
 	h.setExtendable(lifeOf(c.parts...).End(res.Now, c.buyer), res.Expires)

@@ -270,7 +270,7 @@ func (s *State) checkClaim(c *Claim) error {
 func (s *State) grantAll(now int64, c *Claim, out *Result) {
 	t := c.terms(&c.Items[0])
 	for i := range s.picks {
-		t.TTL = s.at(c.Items[s.picks[i].item].Event).HoldLimits().HoldLife().Cut(t.TTL)
+		t.TTL = s.at(c.Items[s.picks[i].item].Event).HoldLife().Cut(t.TTL)
 	}
 	bundleNo := uint32(0)
 	if c.Txn != (Txn{}) {

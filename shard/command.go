@@ -76,7 +76,9 @@ func (r *Result) PendingMove() uint32 { return r.Count }
 
 // Reset makes r the empty result of a command at the time now. It keeps the memory of Conflicts.
 func (r *Result) Reset(now int64) {
-	*r = Result{Outcome: inventory.Outcome{Now: now, Conflicts: r.Conflicts[:0]}}
+	conflicts := r.Conflicts[:0]
+	*r = Result{} // in place: a literal with fields would be built elsewhere, and copied
+	r.Now, r.Conflicts = now, conflicts
 }
 
 // Errors of a group's commands, besides those of package inventory. Higher packages export both under the

@@ -96,12 +96,12 @@ func (s *State) Sweep(now int64, event uint32, limit int) int {
 // lifeOf returns a hold's maximum lifetime, which limits ordinary extensions and a payment's grace period. For a hold over
 // several events it is the shortest that any of them sets.
 func (s *State) lifeOf(e *inventory.Event, h inventory.Hold) inventory.Life {
-	life := e.HoldLimits().HoldLife()
+	life := e.HoldLife()
 	if r := s.bundles.Get(h.Bundle()); r != nil {
 		life = life.And(r.life) // the limit of the events in other groups
 		for _, p := range r.parts {
 			if p.Group == 0 { // an event of this group
-				life = life.And(s.at(p.Event).HoldLimits().HoldLife())
+				life = life.And(s.at(p.Event).HoldLife())
 			}
 		}
 	}

@@ -78,7 +78,7 @@ func (s *State) HoldAndPayIn(now int64, c *Pay, seats []uint32, channel string, 
 		return
 	}
 	s.beginFeed()
-	ttl = e.HoldLimits().HoldLife().Cut(ttl)
+	ttl = e.HoldLife().Cut(ttl)
 	e.Grant(now, seats, &inventory.Terms{TTL: ttl, Holder: bytes.Clone(holder), Replaces: true}, 0, &out.Outcome)
 	e.TakePlaces(channel, out.Number, seats)
 	h, _ := e.Hold(out.Number)

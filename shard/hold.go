@@ -80,8 +80,10 @@ func holdVersion(holder []byte, ttl int64, buyer bool) uint32 {
 	return 0
 }
 
-func (c *Hold) terms() inventory.Terms {
-	return inventory.Terms{TTL: c.TTL, Holder: c.Holder, Admitted: c.Admitted, Lease: c.Lease, Buyer: c.Buyer, Mark: c.Mark}
+// fillTerms sets the fields of empty terms. Returning them would make the CPU wait to copy what it has just written field by field.
+func (c *Hold) fillTerms(t *inventory.Terms) {
+	t.TTL, t.Holder, t.Mark = c.TTL, c.Holder, c.Mark
+	t.Admitted, t.Lease, t.Buyer = c.Admitted, c.Lease, c.Buyer
 }
 
 // apply grants the seats. If it cannot, out says which seats were in the way, and nothing changes.
@@ -98,7 +100,8 @@ func (c *Hold) apply(s *State, now int64, out *Result) {
 	if c.Buyer || e.MustSweepFirst(c.Seats) {
 		e = s.endAllExpired(now, e)
 	}
-	t := c.terms()
+	var t inventory.Terms
+	c.fillTerms(&t)
 	t.MaxSeats = s.allowed(e, c.Holder)
 	if out.Err = e.Refuse(now, c.Seats, &t, &c.Key, &s.scratch, &out.Outcome); out.Err != nil {
 		s.markUndecided(nil, out)
@@ -113,7 +116,7 @@ func (c *Hold) apply(s *State, now int64, out *Result) {
 	if e.Due() <= now {
 		s.endExpiredOn(e, now, c.Seats)
 	}
-	t.TTL = e.HoldLimits().HoldLife().Cut(t.TTL)
+	t.TTL = e.HoldLife().Cut(t.TTL)
 	e.Grant(now, c.Seats, &t, 0, &out.Outcome)
 	e.Remember(now, &c.Key, &out.Outcome)
 }
@@ -137,7 +140,8 @@ func (s *State) RefuseHold(now int64, c *Hold, out *Result) bool {
 	if e.InTour(now) && s.tourIsDue(now, c.Event) {
 		return false
 	}
-	t := c.terms()
+	var t inventory.Terms
+	c.fillTerms(&t)
 	t.MaxSeats = s.allowed(e, c.Holder)
 	if out.Err = e.Refuse(now, c.Seats, &t, &c.Key, nil, &out.Outcome); out.Err != nil {
 		s.markUndecided(nil, out)

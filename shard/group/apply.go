@@ -27,7 +27,7 @@ func Applies(c opcode.Command) bool {
 // Apply applies a command at the time now, and writes the result to out. It returns false unless Applies(e.Cmd).
 func (g *Group) Apply(now int64, e *Envelope, out *Result) (known bool) {
 	out.Joined = nil
-	if g.isRevoked(now, e, &out.Result) {
+	if e.APIKey != 0 && g.isRevoked(now, e, &out.Result) {
 		return Applies(e.Cmd)
 	}
 	if e.FormerKey == nil {

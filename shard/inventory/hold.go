@@ -311,7 +311,7 @@ func (e *Event) Grant(now int64, seats []uint32, t *Terms, bundle uint32, out *O
 	}
 	e.lastHold++
 	n := e.lastHold
-	p, i := e.newHold(n)
+	k, p, i := e.newHold(n)
 	p.state[i] = HoldHeld
 	if t.Lease {
 		p.flags[i] = HoldLease
@@ -342,7 +342,7 @@ func (e *Event) Grant(now int64, seats []uint32, t *Terms, bundle uint32, out *O
 	}
 	e.addToHolder(t.Holder, seats)
 	e.sum += p.sum(i, n)
-	e.lowerDue(n, now+t.TTL)
+	e.lowerDueOf(k, p, now+t.TTL)
 	out.Event, out.Number, out.Token, out.Version, out.Expires = e.no, n, e.Token(n), e.version, now+t.TTL
 }
 

@@ -250,7 +250,11 @@ func (p *holdPage) exactDue() int64 {
 func (e *Event) lowerDue(n uint32, at int64) {
 	b, pg, _ := locateHold(n)
 	k := e.ownBlock(b)
-	p := k.pages[pg]
+	e.lowerDueOf(k, k.pages[pg], at)
+}
+
+// lowerDueOf is lowerDue for a caller that has the hold's block and page.
+func (e *Event) lowerDueOf(k *holdBlock, p *holdPage, at int64) {
 	p.due = min(p.due, at)
 	k.due = min(k.due, p.due)
 	e.due = min(e.due, k.due)

@@ -86,7 +86,18 @@ func (e *Event) SetHoldLimits(l HoldLimits) { e.limits = l }
 type Life struct{ Buyer, Others uint32 }
 
 // HoldLife returns the life of holds under these limits.
-func (l HoldLimits) HoldLife() Life { return Life{cmp.Or(l.Life, DefaultBuyerLife), l.Life} }
+func (l HoldLimits) HoldLife() Life { return LifeOf(l.Life) }
+
+// HoldLife returns the life of the event's holds.
+func (e *Event) HoldLife() Life { return LifeOf(e.limits.Life) }
+
+// LifeOf returns the life of holds if HoldLimits.Life has this value.
+func LifeOf(seconds uint32) Life {
+	if seconds == 0 {
+		return Life{Buyer: DefaultBuyerLife}
+	}
+	return Life{Buyer: seconds, Others: seconds}
+}
 
 // And returns the stricter of two lifetimes, field by field.
 func (l Life) And(m Life) Life { return Life{stricter(l.Buyer, m.Buyer), stricter(l.Others, m.Others)} }

@@ -58,30 +58,35 @@ func (e *Event) ownBlock(b uint32) *holdBlock {
 // and text with the original: both slices only grow, and only the newest page appends.
 func (e *Event) ownHold(n uint32) (*holdPage, uint32) {
 	b, pg, i := locateHold(n)
-	k := e.ownBlock(b)
+	return e.ownBlock(b).ownPage(pg), i
+}
+
+// ownPage returns an existing page for writing. The block must be its event's own.
+func (k *holdBlock) ownPage(pg uint32) *holdPage {
 	p := k.pages[pg]
-	if p.gen != e.gen {
+	if p.gen != k.gen {
 		c := *p
-		c.gen = e.gen
+		c.gen = k.gen
 		p = &c
 		k.pages[pg] = p
 	}
-	return p, i
+	return p
 }
 
-// newHold makes room for the newest hold, and returns its page and slot.
-func (e *Event) newHold(n uint32) (*holdPage, uint32) {
-	b, pg, _ := locateHold(n)
+// newHold makes room for the newest hold, and returns its block, page and slot.
+func (e *Event) newHold(n uint32) (*holdBlock, *holdPage, uint32) {
+	b, pg, i := locateHold(n)
 	if int(b) == len(e.holdBlocks) {
 		e.holdBlocks = append(e.holdBlocks, &holdBlock{gen: e.gen, due: never})
 	}
-	if k := e.ownBlock(b); k.pages[pg] == nil {
+	k := e.ownBlock(b)
+	if k.pages[pg] == nil {
 		before, _ := e.hold(n - 1)
 		k.pages[pg] = newHoldPage(e.gen, before)
 	}
-	p, i := e.ownHold(n)
+	p := k.ownPage(pg)
 	p.used++
-	return p, i
+	return k, p, i
 }
 
 // newHoldPage returns an empty page. It has room for as many seats and as much text as the page before it, which may be nil.

@@ -18,7 +18,7 @@ func (e *Event) Rebook(now int64, booking uint32, seats []uint32) uint32 {
 	holder := e.BookingHolder(booking)
 	e.lastHold++
 	n := e.lastHold
-	p, i := e.newHold(n)
+	_, p, i := e.newHold(n)
 	p.state[i], p.heldAt[i], p.expires[i] = HoldBooked, now, int64(booking) // a booked hold has its booking's number in expires
 	p.putSeats(i, seats)
 	p.putHolder(i, holder)

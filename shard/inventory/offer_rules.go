@@ -177,7 +177,7 @@ func (e *Event) Accept(now int64, n uint32, t *Terms, out *Outcome) error {
 	if r := e.limits.Offers; r != nil {
 		until := now + 1000*int64(r.HoldSeconds)
 		if !IsLong(h.Expires - h.HeldAt) { // a ballot's offer may be older than any Life
-			until = min(until, e.limits.HoldLife().End(h.HeldAt, false))
+			until = min(until, e.HoldLife().End(h.HeldAt, false))
 		}
 		e.SetExpiry(n, max(h.Expires, until))
 	}

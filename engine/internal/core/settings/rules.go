@@ -50,6 +50,14 @@ func (s *Settings) Rules() inventory.Rules {
 	return r
 }
 
+// HoldLife returns how long the event's holds can last.
+func (s *Settings) HoldLife() inventory.Life {
+	if s.Limits == nil {
+		return inventory.LifeOf(0)
+	}
+	return inventory.LifeOf(uint32(s.Limits.MaxHoldSeconds))
+}
+
 // HoldLimits returns the event's limits on holds in the log's form. If the event allows claims above a buyer's default limit of
 // held seats, that limit is raised to match.
 func (s *Settings) HoldLimits() (l inventory.HoldLimits) {
