@@ -22,6 +22,7 @@ func (g *Group) WaitApplied(ctx context.Context, index uint64) error {
 	if g.Applied() >= index {
 		return nil
 	}
+	g.askForCommit(index)
 	watch, unwatch := g.fsm.Watch()
 	defer unwatch()
 	poll := time.NewTicker(appliedCheck)
@@ -45,6 +46,13 @@ func (g *Group) WaitApplied(ctx context.Context, index uint64) error {
 		case <-ctx.Done():
 			return fmt.Errorf("usher: group %d has applied entry %d, but not yet entry %d: %w", g.no, g.Applied(), index, ctx.Err())
 		}
+	}
+}
+
+// askForCommit makes the leader tell this replica at once that an entry is committed. In a quiet group, Raft would take up to 100 ms.
+func (g *Group) askForCommit(index uint64) {
+	if leader := g.Leader(); g.raft.CommitIndex() < index && leader != "" && leader != g.node.cfg.NodeID {
+		g.node.forwards.AskForCommit(leader, g.no)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/hashicorp/raft"
 	"go.opentelemetry.io/otel/attribute"
 	"go.opentelemetry.io/otel/trace"
 
@@ -141,7 +142,9 @@ func (g *Group) lastCommitted() uint64 {
 // adds at an election does not reach the state machine and does not count.
 func (g *Group) appliedInOwnTerm() bool { return g.fsm.AppliedTerm() == g.Term() }
 
-func (n *Node) serveReadIndex(ctx context.Context, _ string, body []byte) ([]byte, error) {
+// serveReadIndex responds to another node's ReadIndex. That node is about to wait for the entry, so its replica is told that the
+// entry is committed.
+func (n *Node) serveReadIndex(ctx context.Context, from string, body []byte) ([]byte, error) {
 	group, linearizable, err := forward.ReadIndexRequest(body)
 	if err != nil {
 		return nil, err
@@ -154,6 +157,7 @@ func (n *Node) serveReadIndex(ctx context.Context, _ string, body []byte) ([]byt
 	if err != nil {
 		return nil, forward.RemoteError(err)
 	}
+	g.trans.AnnounceCommit(raft.ServerID(from))
 	return wire.PutU64(nil, index), nil
 }
 

@@ -113,6 +113,7 @@ func (g *Group) followLeader() {
 		g.node.forwards.Redirect(g.no, leader)
 	}
 	g.updateLag()
+	g.proposer.SetNetworkDelay(g.trans.NetworkDelay(raftnet.Voters(g.raft)))
 }
 
 // leaderTerm returns the term in which this replica leads; 0 if it does not, has panicked, or if the node has stopped.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/outcome"
+	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
@@ -87,20 +88,30 @@ func TestFailedWriteOfOnlyVoter(t *testing.T) {
 // TestHungWriteEndsLeadership: raft's main loop waits for the disk, so raft cannot end its heartbeats.
 func TestHungWriteEndsLeadership(t *testing.T) {
 	t.Parallel()
-	c, ev, inject := newFaultyCluster(t, 3)
+	const claimsInEntry = 128 // enough to follow an entry in flight
+	c, _, inject := newFaultyCluster(t, 3)
+	ev := c.event(1, "b:2026-01-01", 3*claimsInEntry)
 	g := c.leader(1)
 	release := make(chan struct{})
 	defer close(release)
 	inject(g.node, func() error { <-release; return errDisk })
 	var callers sync.WaitGroup
-	for seat := range uint32(3) { // one entry is being written, raft waits with the second, and the proposer with the third
+	for entry := range uint32(3) { // one entry is being written, raft waits with the second, and the proposer with the third
+		var claims []*propose.Request
+		for seat := range uint32(claimsInEntry) {
+			claims = append(claims, request(holdOf(ev, entry*claimsInEntry+seat)))
+		}
 		callers.Go(func() {
-			err := g.Propose(t.Context(), request(holdOf(ev, seat)))
-			if !errors.Is(err, outcome.ErrHalted) || outcome.Of(err) != outcome.Unknown {
-				t.Errorf("caller %d was told %v", seat, err)
+			batch := propose.NewBatch(claims)
+			g.ProposeMany(batch)
+			batch.Await(t.Context(), nil)
+			for _, r := range claims {
+				if err := r.Err(); !errors.Is(err, outcome.ErrHalted) || outcome.Of(err) != outcome.Unknown {
+					t.Errorf("a caller of entry %d was told %v", entry, err)
+				}
 			}
 		})
-		eventually(t, "the entry is proposed", func() bool { return g.proposer.Progress().InFlight > int64(seat) })
+		eventually(t, "the entry is proposed", func() bool { return g.proposer.Progress().InFlight > int64(entry) })
 	}
 	g.fail(errors.New("the disk is stalled")) // as store.WatchedLog does after HangLimit
 	awaitSilence(t, g.node)

@@ -158,14 +158,15 @@ func (p *Proposer) enqueueMany(b *Batch, rs []*Request) {
 	if err == nil && p.queued+len(rs) > p.limit {
 		err = outcome.ErrOverload
 	}
-	if err == nil {
-		p.pending = append(p.pending, rs...)
-		p.queued += len(rs)
-	}
-	p.mu.Unlock()
 	if err != nil {
+		p.mu.Unlock()
 		b.Refuse(rs, err)
 		return
 	}
-	p.signal()
+	p.pending = append(p.pending, rs...)
+	filled := p.addQueued(len(rs))
+	p.mu.Unlock()
+	if filled {
+		p.signal()
+	}
 }

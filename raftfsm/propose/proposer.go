@@ -61,24 +61,25 @@ type Observer interface {
 
 // Proposer packs the commands of many callers into few log entries. One goroutine takes all pending requests, refuses lost claims
 // from committed state (lease.go), parks claims of seats that an entry in flight also claims, and makes one entry of the rest. A
-// parked claim waits until that entry is decided, and is then queued again. There is no timer: requests gather while raft writes
-// the entry before (fsync).
+// parked claim waits until that entry is decided, and is then queued again. There is no timer: requests gather while raft commits
+// the entry before (gather.go).
 type Proposer struct {
-	raft      *raft.Raft
-	leads     func() bool   // whether raft is in the state Leader
-	term      func() uint64 // raft's term
-	committed func() uint64 // raft's commit index
-	fsm       *machine.FSM
-	clock     *clock.Logical
-	bootNow   func() time.Duration // Boot.Latest
-	began     func() time.Duration // Boot.Earliest
-	lease     *lease
-	causes    *command.VectorClock
-	entries   *machine.ResultTable
-	limit     int // Config.Limit
-	observer  Observer
-	progress  progress
-	latency   latencies
+	raft       *raft.Raft
+	leads      func() bool   // whether raft is in the state Leader
+	term       func() uint64 // raft's term
+	committed  func() uint64 // raft's commit index
+	fsm        *machine.FSM
+	clock      *clock.Logical
+	bootNow    func() time.Duration // Boot.Latest
+	began      func() time.Duration // Boot.Earliest
+	lease      *lease
+	causes     *command.VectorClock
+	entries    *machine.ResultTable
+	limit      int // Config.Limit
+	observer   Observer
+	progress   progress
+	latency    latencies
+	bottleneck bottleneck
 
 	wake          chan struct{} // capacity 1
 	paused        atomic.Pointer[Pause]
@@ -89,6 +90,7 @@ type Proposer struct {
 	mu          sync.Mutex
 	pending     []*Request
 	queued      int          // commands of pending
+	wakeAt      int          // run is woken when queued reaches this
 	closed      error        // why no more requests are accepted; nil: they are
 	outstanding atomic.Int64 // callers inside Propose: pending, parked or in flight
 	_           [64]byte     // padding: keeps the fields below, which the proposer's goroutine writes, off that cache line
@@ -114,7 +116,7 @@ func New(c Config) *Proposer {
 	p := &Proposer{
 		raft: c.Raft, leads: func() bool { return c.Raft.State() == raft.Leader }, term: c.Raft.CurrentTerm, committed: c.Raft.CommitIndex,
 		fsm: c.FSM, clock: c.Clock, bootNow: c.Boot.Latest, began: c.Boot.Earliest, lease: newLease(c.VoteHold, clock.Tick),
-		entries: c.Results, causes: c.Causes, limit: c.Limit, observer: c.Observer,
+		entries: c.Results, causes: c.Causes, limit: c.Limit, observer: c.Observer, wakeAt: 1,
 		wake: make(chan struct{}, 1), submitted: make(chan *entry, entriesInFlight), answered: make(chan *entry, entriesInFlight),
 		stop: make(chan struct{}), failed: make(chan error, 1), claimed: make(map[uint32]*claims), runEnded: make(chan struct{}),
 	}
@@ -163,13 +165,19 @@ func (p *Proposer) enqueue(r *Request) error {
 		return &outcome.Error{Outcome: outcome.NotApplied, Err: outcome.ErrOverload}
 	}
 	p.pending = append(p.pending, r)
-	p.queued += r.commands()
-	first := len(p.pending) == 1
+	filled := p.addQueued(r.commands())
 	p.mu.Unlock()
-	if first {
+	if filled {
 		p.signal()
 	}
 	return nil
+}
+
+// addQueued counts commands that were added to pending, and reports whether run must be woken. The caller must hold mu.
+func (p *Proposer) addQueued(commands int) (filled bool) {
+	before := p.queued
+	p.queued += commands
+	return before < p.wakeAt && p.queued >= p.wakeAt
 }
 
 func (p *Proposer) signal() {
@@ -212,15 +220,12 @@ func (p *Proposer) run() {
 }
 
 // proposeNext processes all pending requests, and proposes at most one entry. It returns false if there
-// were none, or during a pause.
+// were too few, or during a pause.
 func (p *Proposer) proposeNext() bool {
 	if p.paused.Load() != nil {
 		return false
 	}
-	p.mu.Lock()
-	p.batch, p.pending, p.queued = p.pending, p.batch[:0], 0
-	p.mu.Unlock()
-	if len(p.batch) == 0 {
+	if !p.takePending() {
 		return false
 	}
 	err := p.fsm.HaltedErr() // what is logged behind a panic would be applied when the group resumes, perhaps hours later
@@ -237,6 +242,19 @@ func (p *Proposer) proposeNext() bool {
 	if e != nil {
 		p.submit(e)
 	}
+	return true
+}
+
+// takePending moves the pending requests to p.batch, if they are enough for an entry. Otherwise run is woken when they are.
+func (p *Proposer) takePending() bool {
+	needed := p.commandsForEntry()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.wakeAt = needed
+	if p.queued < needed {
+		return false
+	}
+	p.batch, p.pending, p.queued = p.pending, p.batch[:0], 0
 	return true
 }
 
@@ -410,6 +428,7 @@ func (p *Proposer) deliver(e *entry) error {
 	}
 	p.lease.confirm(e.proposed)
 	now := p.bootNow()
+	p.bottleneck.noteCommit(now - e.proposed)
 	for i, r := range e.requests {
 		conflicts := r.Result.Conflicts[:0]
 		res := &e.results[i]

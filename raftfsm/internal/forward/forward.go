@@ -62,6 +62,12 @@ func (f *Forwarder) ReadIndex(ctx context.Context, leader string, group int, lin
 	return f.indexes.readIndex(ctx, indexKey{leader, group, linearizable})
 }
 
+// AskForCommit sends the leader of a group an index request without waiting for the response. The leader then also sends this
+// node's replica its commit index. A leader of an earlier release only responds.
+func (f *Forwarder) AskForCommit(leader string, group int) {
+	_, _ = f.indexes.join(indexKey{node: leader, group: group}) // it fails only after Close
+}
+
 // Floor returns the highest index of a group's log in any response to a batch. State older than that may lack writes
 // that were acknowledged to callers.
 func (f *Forwarder) Floor(group int) uint64 { return f.floors[group].Load() }

@@ -20,7 +20,11 @@ func (t *Transport) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAd
 	if err != nil {
 		return nil, err
 	}
-	p := &safePipeline{AppendPipeline: inner, t: t, peer: id, responses: make(chan raft.AppendFuture), stop: make(chan struct{}), done: make(chan struct{})}
+	p := &safePipeline{
+		AppendPipeline: inner, t: t, peer: id, responses: make(chan raft.AppendFuture),
+		stop: make(chan struct{}), done: make(chan struct{}), sending: make(chan struct{}, 1),
+	}
+	t.pipelines.Store(id, p)
 	go p.relay()
 	return p, nil
 }
@@ -40,13 +44,27 @@ type safePipeline struct {
 	once      sync.Once
 	stop      chan struct{}
 	done      chan struct{} // closed when relay has ended
+
+	sending chan struct{} // a lock of capacity 1, held during a send; it guards last
+	last    lastSent
 }
 
-// AppendEntries sends unless fenced. A response that is in flight at the time of Fence is lost with its connection.
+// AppendEntries sends the request, unless it only repeats the last one. The future is then nil, and Raft never reads it.
 func (p *safePipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
+	p.sending <- struct{}{}
+	defer func() { <-p.sending }()
+	if p.last.isRepeatedBy(args, p.t.lostHeartbeats.Load()) {
+		return nil, p.t.fenced()
+	}
+	return p.send(args, resp)
+}
+
+// send sends unless fenced. A response that is in flight at the time of Fence is lost with its connection.
+func (p *safePipeline) send(args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
 	if err := p.t.fenced(); err != nil {
 		return nil, err
 	}
+	p.last.set(args, p.t.lostHeartbeats.Load())
 	p.t.CatchUps.notePipelined(p.peer, args)
 	return p.AppendPipeline.AppendEntries(args, resp)
 }
@@ -56,6 +74,7 @@ func (p *safePipeline) Consumer() <-chan raft.AppendFuture { return p.responses 
 
 // Close ends the connection.
 func (p *safePipeline) Close() error {
+	p.t.pipelines.CompareAndDelete(p.peer, p)
 	err := p.AppendPipeline.Close()
 	p.once.Do(func() { close(p.stop) })
 	<-p.done

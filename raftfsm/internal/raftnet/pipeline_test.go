@@ -27,7 +27,7 @@ func TestTransportPipelineCannotBeWedged(t *testing.T) {
 	go func() {
 		for i := range requests {
 			req := heartbeat
-			req.PrevLogEntry = uint64(i)
+			req.PrevLogEntry, req.LeaderCommitIndex = uint64(i), uint64(i)
 			if _, err := pipe.AppendEntries(&req, new(raft.AppendEntriesResponse)); err != nil {
 				sent <- err
 				return
@@ -89,8 +89,8 @@ func TestTransportPipelineCloseFreesItsSender(t *testing.T) {
 	}
 	sent := make(chan error, 1)
 	go func() {
-		for {
-			if _, err := pipe.AppendEntries(&heartbeat, new(raft.AppendEntriesResponse)); err != nil {
+		for req := appendOf(&raft.Log{Index: 1, Term: 1, Type: raft.LogNoop}); ; {
+			if _, err := pipe.AppendEntries(req, new(raft.AppendEntriesResponse)); err != nil {
 				sent <- err
 				return
 			}

@@ -104,7 +104,7 @@ func raftConfig(id string) *raft.Config {
 	return c
 }
 
-func startNode(t *testing.T, dir, addr string, kind store.Kind) *testNode {
+func startNode(t *testing.T, dir, addr string, kind store.Kind, changes ...func(*raft.Config)) *testNode {
 	t.Helper()
 	s, err := store.Open(dir, kind, 64<<10, false)
 	if err != nil {
@@ -116,13 +116,16 @@ func startNode(t *testing.T, dir, addr string, kind store.Kind) *testNode {
 	}
 	m := testMux(ln)
 	cfg := raftConfig(addr)
+	for _, change := range changes {
+		change(cfg)
+	}
 	var running atomic.Pointer[raft.Raft]
 	var trans *Transport
 	disk := &stallingLog{LogStore: s.Log}
 	verified := store.NewSealedLog(disk, testkit.CheckSum, func(err error) { trans.Fence(err) })
 	watched := store.NewWatchedLog(verified, 0, func(err error) { t.Error(err) })
 	ahead := store.NewAheadLog(watched, func() bool { return LeadsOthers(running.Load()) })
-	trans = NewTransport(m.Layer(3, nil), TransportConfig{Heartbeat: 1, Check: testkit.CheckSum, Storing: ahead.Storing})
+	trans = NewTransport(m.Layer(3, nil), TransportConfig{Heartbeat: 1, Check: testkit.CheckSum, Storing: ahead.Storing, Raft: running.Load, Log: verified})
 	snaps, err := raft.NewFileSnapshotStore(dir, 2, io.Discard)
 	if err != nil {
 		t.Fatal(err)
@@ -181,12 +184,12 @@ func applyMany(t *testing.T, n *testNode, count int, tag string) {
 }
 
 // startNodes starts three nodes that are one cluster.
-func startNodes(t *testing.T, kind store.Kind) (nodes []*testNode, dirs, addrs []string) {
+func startNodes(t *testing.T, kind store.Kind, changes ...func(*raft.Config)) (nodes []*testNode, dirs, addrs []string) {
 	t.Helper()
 	for i := range 3 {
 		addrs = append(addrs, testkit.ReservePort(t))
 		dirs = append(dirs, filepath.Join(t.TempDir(), fmt.Sprint(i)))
-		nodes = append(nodes, startNode(t, dirs[i], addrs[i], kind))
+		nodes = append(nodes, startNode(t, dirs[i], addrs[i], kind, changes...))
 	}
 	var conf raft.Configuration
 	for _, a := range addrs {

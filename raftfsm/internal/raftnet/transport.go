@@ -18,6 +18,9 @@ const (
 	transportTimeout     = 10 * time.Second
 	idleConnsPerPeer     = 3
 	defaultMaxEntryBytes = 1 << 20
+	// appendsInFlight is how many requests a pipeline sends before it waits for a response. The proposer has up to three entries in
+	// flight, and a request without entries may be ahead of them.
+	appendsInFlight = 4
 )
 
 var errFenced = errors.New("this replica has stopped")
@@ -75,6 +78,7 @@ func (c *TransportConfig) fill() {
 //     disks have the entry. See store.AheadLog.
 //   - A peer that was away gets entries as soon as it responds to a heartbeat. See outages.go.
 //   - A leader keeps the log that a follower needs after a snapshot. See catchup.go.
+//   - A follower is told the commit index when it waits for it, and not again while it stays the same. See commit.go.
 //   - Fence cuts the replica off.
 //
 // It embeds the struct and not the interface raft.Transport, which would silently lose pre-vote and Close.
@@ -88,6 +92,10 @@ type Transport struct {
 	out     chan raft.RPC
 	votes   voteGate
 	outages outages
+
+	pipelines      sync.Map // the open *safePipeline of each raft.ServerID
+	roundTrips     roundTrips
+	lostHeartbeats atomic.Uint64 // to any peer
 
 	cut   atomic.Pointer[error]
 	cutCh chan struct{}
@@ -110,7 +118,7 @@ func NewTransport(layer raft.StreamLayer, cfg TransportConfig) *Transport {
 	s := newStreams(layer)
 	t := &Transport{
 		NetworkTransport: raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
-			Logger: cfg.Logger, Stream: s, MaxPool: idleConnsPerPeer, Timeout: transportTimeout,
+			Logger: cfg.Logger, Stream: s, MaxPool: idleConnsPerPeer, Timeout: transportTimeout, MaxRPCsInFlight: appendsInFlight,
 		}),
 		cfg: cfg, streams: s, out: make(chan raft.RPC), votes: voteGate{hold: cfg.VoteHold, opens: time.Now().Add(cfg.Heartbeat)},
 		cutCh: make(chan struct{}), stop: make(chan struct{}), done: make(chan struct{}),
@@ -195,15 +203,16 @@ func (t *Transport) awaitStored(entries []*raft.Log) error {
 // AppendEntries sends the RPC, unless the transport is fenced. So do the methods below.
 func (t *Transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
 	return t.unfenced(func() error {
+		if isHeartbeat(args) {
+			return t.heartbeat(id, target, args, resp)
+		}
 		if err := t.NetworkTransport.AppendEntries(id, target, args, resp); err != nil {
-			if !isHeartbeat(args) {
-				t.CatchUps.forget(id) // it may be away for long
-				t.awaitReturn(id, args.Term)
-			}
+			t.CatchUps.forget(id) // it may be away for long
+			t.awaitReturn(id, args.Term)
 			return err
 		}
 		t.outages.end(id)
-		if resp.Success && !isHeartbeat(args) {
+		if resp.Success {
 			t.CatchUps.note(id, args.PrevLogEntry+uint64(len(args.Entries)), false)
 		}
 		return t.awaitStored(args.Entries)

@@ -1,0 +1,61 @@
+package raftnet
+
+import (
+	"time"
+
+	"github.com/hashicorp/raft"
+)
+
+// This file decides when a follower is told the commit index. New entries carry it. Without any, Raft makes an empty request after
+// every CommitTimeout, which is too late for a follower on which a read waits, and in vain while the index stays the same.
+
+// repeatAfter is the longest time for which an idle pipeline sends nothing.
+const repeatAfter = 2 * time.Second
+
+// lastSent is the last request that a pipeline has sent.
+type lastSent struct {
+	// empty is a request without entries that could follow it. Its Term is 0 if there was no request yet.
+	empty          raft.AppendEntriesRequest
+	at             time.Time
+	lostHeartbeats uint64 // Transport.lostHeartbeats at that time
+}
+
+func (s *lastSent) set(req *raft.AppendEntriesRequest, lostHeartbeats uint64) {
+	s.empty, s.at, s.lostHeartbeats = *req, time.Now(), lostHeartbeats
+	s.empty.Entries = nil
+	if n := len(req.Entries); n > 0 {
+		s.empty.PrevLogEntry, s.empty.PrevLogTerm = req.Entries[n-1].Index, req.Entries[n-1].Term
+	}
+}
+
+// isRepeatedBy reports whether a request would tell the peer nothing new. Only a request reveals a broken connection, so none counts as
+// a repetition after a failed heartbeat, since the peer may have restarted, or after repeatAfter.
+func (s *lastSent) isRepeatedBy(req *raft.AppendEntriesRequest, lostHeartbeats uint64) bool {
+	hasNews := len(req.Entries) > 0 || req.LeaderCommitIndex != s.empty.LeaderCommitIndex
+	return !hasNews && lostHeartbeats == s.lostHeartbeats && time.Since(s.at) < repeatAfter
+}
+
+// AnnounceCommit sends a follower the request that Raft would send after its CommitTimeout. It does nothing if the follower has been
+// told the commit index, is being sent something else, or is still catching up.
+func (t *Transport) AnnounceCommit(id raft.ServerID) {
+	r := t.cfg.Raft()
+	found, ok := t.pipelines.Load(id)
+	if r == nil || !ok {
+		return
+	}
+	p := found.(*safePipeline)
+	select {
+	case p.sending <- struct{}{}:
+		defer func() { <-p.sending }()
+	default:
+		return
+	}
+	req := p.last.empty
+	committed := min(r.CommitIndex(), req.PrevLogEntry)
+	// The term is read after the index. If it is still that of the pipeline, no other leader has replaced the entries that were sent.
+	if committed <= req.LeaderCommitIndex || r.CurrentTerm() != req.Term {
+		return
+	}
+	req.LeaderCommitIndex = committed
+	_, _ = p.send(&req, new(raft.AppendEntriesResponse)) // after an error, Raft's next request fails too
+}

@@ -1,0 +1,77 @@
+package raftnet
+
+import (
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/raft"
+)
+
+// This file estimates the network's delay from the heartbeats that a leader sends.
+
+// riseDivisor limits how fast an estimate rises: by this fraction of itself for each heartbeat. A heartbeat can also wait for a CPU
+// or for the peer's disk, so only the fastest ones tell about the network. An estimate doubles in about seven seconds.
+const riseDivisor = 64
+
+// roundTrips has the estimated round-trip time to each peer. The zero value is ready, and safe for concurrent use.
+type roundTrips struct {
+	mu    sync.Mutex
+	peers map[raft.ServerID]time.Duration
+}
+
+func (r *roundTrips) note(id raft.ServerID, took time.Duration) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.peers == nil {
+		r.peers = map[raft.ServerID]time.Duration{}
+	}
+	if known := r.peers[id]; known > 0 {
+		took = min(took, known+max(known/riseDivisor, time.Microsecond))
+	}
+	r.peers[id] = took
+}
+
+// forget drops the estimate of a peer that has not responded. It may come back at another place.
+func (r *roundTrips) forget(id raft.ServerID) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	delete(r.peers, id)
+}
+
+// toMajority returns the round-trip time within which a leader reaches enough of its voters for a commit, or 0 if that is unknown.
+func (r *roundTrips) toMajority(voters []string) time.Duration {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	var times []time.Duration
+	for _, id := range voters {
+		if took, ok := r.peers[raft.ServerID(id)]; ok { // the leader itself has none
+			times = append(times, took)
+		}
+	}
+	needed := len(voters) / 2 // besides the leader
+	if needed == 0 || len(times) < needed {
+		return 0
+	}
+	slices.Sort(times)
+	return times[needed-1]
+}
+
+// NetworkDelay returns how long each commit waits for the network while this node leads. It is 0 if the node is the only voter, or
+// has not heard from enough others yet.
+func (t *Transport) NetworkDelay(voters []string) time.Duration {
+	return t.roundTrips.toMajority(voters)
+}
+
+// heartbeat sends a heartbeat, and measures its round trip.
+func (t *Transport) heartbeat(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
+	sent := time.Now()
+	if err := t.NetworkTransport.AppendEntries(id, target, args, resp); err != nil {
+		t.roundTrips.forget(id)
+		t.lostHeartbeats.Add(1)
+		return err
+	}
+	t.roundTrips.note(id, time.Since(sent))
+	t.outages.end(id)
+	return nil
+}
