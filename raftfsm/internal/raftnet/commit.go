@@ -9,8 +9,13 @@ import (
 // This file decides when a follower is told the commit index. New entries carry it. Without any, Raft makes an empty request after
 // every CommitTimeout, which is too late for a follower on which a read waits, and in vain while the index stays the same.
 
-// repeatAfter is the longest time for which an idle pipeline sends nothing.
-const repeatAfter = 2 * time.Second
+const (
+	// repeatAfter is the longest time for which an idle pipeline sends nothing.
+	repeatAfter = 2 * time.Second
+	// minIdle is less than any CommitTimeout. A request that comes sooner after the previous one is part of a leadership transfer, in
+	// which Raft asks without a break until the peer has caught up. It must be sent, or Raft would spin instead of waiting.
+	minIdle = 2 * time.Millisecond
+)
 
 // lastSent is the last request that a pipeline has sent.
 type lastSent struct {

@@ -48,17 +48,25 @@ func TestPipelineDropsRepetitions(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer testkit.Close(t, pipe)
-	for _, commit := range []uint64{1, 1, 1, 2} {
-		req := heartbeat
-		req.PrevLogEntry, req.PrevLogTerm, req.LeaderCommitIndex = 2, 2, commit
-		if _, err := pipe.AppendEntries(&req, new(raft.AppendEntriesResponse)); err != nil {
-			t.Fatal(err)
+	inner, never := pipe.(*safePipeline), time.Now().Add(time.Hour) // so that no limit is reached on a slow machine
+	for i, c := range []struct {
+		commit        uint64
+		wasIdle, sent bool
+	}{
+		{commit: 1, wasIdle: true, sent: true},
+		{commit: 1, wasIdle: true},
+		{commit: 1, sent: true}, // as in a leadership transfer
+		{commit: 2, wasIdle: true, sent: true},
+	} {
+		inner.last.at, inner.askedAt = never, never
+		if c.wasIdle {
+			inner.askedAt = time.Now().Add(-minIdle)
 		}
-		pipe.(*safePipeline).last.at = time.Now().Add(time.Hour) // a slow machine must not reach repeatAfter
-	}
-	for _, want := range []uint64{1, 2} {
-		if got := (<-pipe.Consumer()).Request().LeaderCommitIndex; got != want {
-			t.Fatalf("a request has the commit index %d, want %d", got, want)
+		req := heartbeat
+		req.PrevLogEntry, req.PrevLogTerm, req.LeaderCommitIndex = 2, 2, c.commit
+		future, err := pipe.AppendEntries(&req, new(raft.AppendEntriesResponse))
+		if err != nil || (future != nil) != c.sent {
+			t.Errorf("request %d: sent %v, %v", i, future != nil, err)
 		}
 	}
 }

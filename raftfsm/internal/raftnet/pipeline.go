@@ -2,6 +2,7 @@ package raftnet
 
 import (
 	"sync"
+	"time"
 
 	"github.com/hashicorp/raft"
 )
@@ -47,13 +48,16 @@ type safePipeline struct {
 
 	sending chan struct{} // a lock of capacity 1, held during a send; it guards last
 	last    lastSent
+	askedAt time.Time // of Raft's last call of AppendEntries
 }
 
 // AppendEntries sends the request, unless it only repeats the last one. The future is then nil, and Raft never reads it.
 func (p *safePipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
 	p.sending <- struct{}{}
 	defer func() { <-p.sending }()
-	if p.last.isRepeatedBy(args, p.t.lostHeartbeats.Load()) {
+	wasIdle := time.Since(p.askedAt) >= minIdle
+	p.askedAt = time.Now()
+	if wasIdle && p.last.isRepeatedBy(args, p.t.lostHeartbeats.Load()) {
 		return nil, p.t.fenced()
 	}
 	return p.send(args, resp)
