@@ -141,6 +141,7 @@ func (q *mailQueue) advance(ctx context.Context) (busy bool) {
 	}
 	if len(q.letters) == 0 {
 		q.stall = stall{}
+		q.turns = Turns[*letter]{} // all were sent out of turn. No round would remove them while the server is down, and run would spin
 		d.at = q.readTo
 		d.to.lastSeq[d.group].Store(max(d.at, d.view.scanned))
 		maps.DeleteFunc(d.probed, func(seq uint64, _ bool) bool { return seq <= d.at })
