@@ -32,8 +32,9 @@ paths:
       x-right: see
       summary: Check readiness
       description: |
-        A node is ready once it has applied everything committed before it started, and is a voter in all its assigned groups. It is
-        then safe to restart the next node. A node stays ready regardless of what happens to other nodes. Also served on
+        A node is ready once it has applied everything committed before it started, has indexed the large charts of events that are
+        on sale or about to be, and is a voter in all its assigned groups. It is then safe to restart the next node. A node stays
+        ready regardless of what happens to other nodes. Also served on
         `--monitor-listen`, but without `verbose`, which is for operators only.
       servers: *ops
       parameters:
