@@ -112,11 +112,21 @@ func checkRepeat(to string, l *letter) {
 			count("mail repeated after a lost reply")
 		case (first.from != l.from || first.elections != l.elections) && first.atWrongMoment():
 			count("mail repeated after a failover")
+		case first.mayBeOverwritten(mailboxes[to]):
+			count("mail repeated after a late record")
 		default:
 			fail("mail", "%s gets the message %s of %v again, although nothing failed then", to, first.id, first.at)
 		}
 		return
 	}
+}
+
+// mayBeOverwritten reports whether a deposed leader, which was paused or cut off while l was sent, can have recorded an older message
+// afterwards. The mail log then ends with that one.
+func (l *letter) mayBeOverwritten(mailbox []*letter) bool {
+	return l.underFault && slices.ContainsFunc(mailbox, func(older *letter) bool {
+		return older.at < l.at && older.from != l.from && older.atWrongMoment()
+	})
 }
 
 func (l *letter) atWrongMoment() bool {
