@@ -335,7 +335,7 @@ type ReplicaStatus struct {
 	Commit  uint64 `json:"commit"`            // index of the last log entry that the replica knows to be committed
 	Applied uint64 `json:"applied"`           // index of the last entry that was given to the state, and may still be in progress
 	Last    uint64 `json:"last"`              // index of the log's last entry
-	Ready   bool   `json:"ready"`             // as in Engine.Ready, for this replica
+	Ready   bool   `json:"ready"`             // it has applied all that was committed when it started
 	Problem string `json:"problem,omitempty"` // why the replica cannot continue
 	// Panic is set while the replica is halted because of a panic. See Engine.SkipCommand.
 	Panic *GroupPanic `json:"panic,omitempty"`

@@ -151,7 +151,7 @@ func (eng *Engine) Ready() error {
 	return nil
 }
 
-var errWarming = fmt.Errorf("%w: the charts of events on sale are being indexed", ErrStarting)
+var errWarming = fmt.Errorf("%w, or indexes the charts of events on sale", ErrStarting)
 
 // caughtUp is Ready without the wait for charts. Calls need no more than this, so that a stadium does not delay other events.
 func (e *instance) caughtUp() error {

@@ -26,7 +26,8 @@ import (
 // Consensus errors. Every method can return them; reads return ErrNoQuorum only above the level Stale. Compare them
 // with errors.Is, like all errors here. OutcomeOf reports whether a write took effect despite the error.
 var (
-	// ErrStarting means that the engine is still applying what was committed before it started. Retry.
+	// ErrStarting means that the engine is still applying what was committed before it started. Ready also returns it while
+	// the large charts of events on sale are being indexed. Retry.
 	ErrStarting = outcome.ErrStarting
 	// ErrOldNodes matches an ErrStarting whose cause is that the request needs a cluster version which not all nodes support yet.
 	ErrOldNodes = replicas.ErrOldNodes

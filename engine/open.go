@@ -293,6 +293,7 @@ func (e *instance) close() error {
 // is no longer ready does not serve from them.
 func (e *instance) forgetEvents() {
 	e.catalog.Forget()
+	e.warmer.Forgotten() // a suspended node may resume
 	e.lines.Clear()
 	e.queues.Forget()
 }

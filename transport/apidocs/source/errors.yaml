@@ -851,7 +851,7 @@ starting:
   retryable: true
   of: every
   cause: 'The node is still catching up with the cluster, or the request needs a [cluster version](/docs/operations/upgrade#cluster-versions) that not all nodes support.'
-  do: 'Use another node, or wait. The node is ready once `GET /v1/events` returns 200. A cluster version rises when the last node is upgraded.'
+  do: 'Use another node, or wait. The node serves requests once `GET /v1/events` returns 200. A cluster version rises when the last node is upgraded.'
 closing:
   status: 503
   title: This node is shutting down

@@ -44,9 +44,10 @@ type Warmer struct {
 
 // sale says when an event needs which charts.
 type sale struct {
-	opens, ends int64        // unix ms; opens is the start of the first presale, if there is one
-	seats       int          // of its chart
-	charts      []numberedBy // its own, and those of earlier holds, which the event is loaded with
+	openings []int64      // of the sale and its presales, unix ms, ascending; not empty
+	ends     int64        // unix ms
+	seats    int          // of its chart
+	charts   []numberedBy // its own, and those of earlier holds, which the event is loaded with
 }
 
 // NewWarmer returns a Warmer that notes changes, and acts on them after Start.
@@ -80,6 +81,9 @@ func (w *Warmer) Changed(group int, events []uint32) {
 	}
 	w.waiter.Wake()
 }
+
+// Forgotten notes that the catalog has dropped its charts. It does not block.
+func (w *Warmer) Forgotten() { w.waiter.Wake() }
 
 // Ready reports whether the charts that were needed at the start are built, or have failed to build. The replicas must have
 // caught up. Once true, it stays so.
@@ -169,11 +173,11 @@ func (w *Warmer) readSale(event Key) (s sale, ok bool) {
 		}
 		ev := o.Seats().Event(event.No)
 		id, meta = ev.ID(), ev.Meta()
-		s = sale{opens: ev.OnsaleAt(), ends: ev.OffsaleAt(), seats: int(ev.Seats()), charts: []numberedBy{{ev.Chart(), ev.PlanSum()}}}
+		s = sale{openings: []int64{max(ev.OnsaleAt(), ev.CreatedAt())}, ends: ev.OffsaleAt(), seats: int(ev.Seats()), charts: []numberedBy{{ev.Chart(), ev.PlanSum()}}}
 		for _, presale := range ev.Presales() {
-			s.opens = min(s.opens, presale.From)
+			s.openings = append(s.openings, max(presale.From, ev.CreatedAt()))
 		}
-		s.opens = max(s.opens, ev.CreatedAt())
+		slices.Sort(s.openings)
 		for _, past := range o.PastSettings(event.No) {
 			s.charts = append(s.charts, numberedBy{past.Chart, past.Plan})
 		}
@@ -188,22 +192,28 @@ func (w *Warmer) readSale(event Key) (s sale, ok bool) {
 }
 
 // choose returns the charts to keep warm, and the time at which that changes next, or math.MaxInt64. If not all fit, the sales that
-// open last win, because the crowd comes at the opening. That order does not depend on now, so charts do not take turns.
+// open last win, because the crowd comes at the opening. That order changes only when an opening draws near, so charts do not
+// take turns.
 func (w *Warmer) choose(now int64) (wanted []warmChart, due int64) {
 	due = math.MaxInt64
 	needed := make(map[numberedBy]warmChart)
 	for event, s := range w.sales {
-		switch from := s.opens - warmAhead.Milliseconds(); {
-		case s.ends <= now:
+		if s.ends <= now {
 			delete(w.sales, event)
-		case now < from:
-			due = min(due, from)
-		default:
-			due = min(due, s.ends)
-			for _, c := range s.charts {
-				if other, found := needed[c]; !found || other.opens < s.opens {
-					needed[c] = warmChart{c, event.Group, s.seats, s.opens}
-				}
+			continue
+		}
+		near, _ := slices.BinarySearch(s.openings, now+warmAhead.Milliseconds()+1) // how many are near or past
+		if near < len(s.openings) {
+			due = min(due, s.openings[near]-warmAhead.Milliseconds())
+		}
+		if near == 0 {
+			continue
+		}
+		due = min(due, s.ends)
+		opens := s.openings[near-1]
+		for _, c := range s.charts {
+			if other, found := needed[c]; !found || other.opens < opens {
+				needed[c] = warmChart{c, event.Group, s.seats, opens}
 			}
 		}
 	}
