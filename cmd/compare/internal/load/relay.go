@@ -36,7 +36,7 @@ func startRelay(ctx context.Context, target string, delay time.Duration) (addr s
 }
 
 // copyLate writes what it reads after the delay, and closes to at the end. It goes on reading meanwhile, as a network has many
-// packets under way.
+// packets in flight.
 func copyLate(ctx context.Context, to, from net.Conn, delay time.Duration) {
 	defer to.Close()
 	ctx, stop := context.WithCancel(ctx)
