@@ -168,7 +168,8 @@ func (w *Warmer) readSale(event Key) (s sale, ok bool) {
 	var id string
 	var meta []byte
 	_ = w.catalog.Replicas.Reader(event.Group).ViewOffice(func(o *boxoffice.Office) {
-		if ok = hasLargeChart(o, event.No) && !o.IsCancelled(event.No); !ok {
+		ok = hasLargeChart(o, event.No) && !o.IsCancelled(event.No)
+		if !ok {
 			return
 		}
 		ev := o.Seats().Event(event.No)
