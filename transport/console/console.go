@@ -6,6 +6,8 @@
 package console
 
 import (
+	"bytes"
+	"html/template"
 	"io/fs"
 	"net/http"
 	"path"
@@ -27,9 +29,20 @@ var policy = strings.NewReplacer(
 ).Replace(content.SecurityPolicy)
 
 // Handler serves the console at /console/. Every path below it that does not name a file is a screen, and gets the page.
-func Handler() http.Handler { return http.HandlerFunc(serve) }
+func Handler() http.Handler { return handler{} }
 
-func serve(w http.ResponseWriter, r *http.Request) {
+// HandlerWithBanner is like [Handler], but the page begins with the markup that banner returns for the request, as in usher
+// demo. The markup can have no inline scripts or styles, and the console does not style it, so it needs a <link> to a
+// stylesheet of the same origin. banner is called concurrently.
+func HandlerWithBanner(banner func(*http.Request) template.HTML) http.Handler {
+	return handler{banner: banner}
+}
+
+type handler struct {
+	banner func(*http.Request) template.HTML // nil: none
+}
+
+func (h handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	content.Secure(w.Header(), policy, content.NoPopups)
 	w.Header().Set("Permissions-Policy", "camera=(self), geolocation=(), microphone=()") // the door scans tickets
 	all, base := loaded(), proxy.BasePath(r)
@@ -39,10 +52,19 @@ func serve(w http.ResponseWriter, r *http.Request) {
 	case r.URL.Path+"/" == root:
 		http.Redirect(w, r, base+root, http.StatusMovedPermanently)
 	case strings.HasPrefix(r.URL.Path, root) && !namesFile(r.URL.Path):
-		all[root+"index.html"].Below(base).ServeHTTP(w, r)
+		h.page(r).ServeHTTP(w, r)
 	default:
 		http.NotFound(w, r)
 	}
+}
+
+// page returns the page that all screens share.
+func (h handler) page(r *http.Request) *content.File {
+	f := loaded()[root+"index.html"].Below(proxy.BasePath(r))
+	if h.banner == nil {
+		return f
+	}
+	return content.NewFile("index.html", bytes.Replace(f.Plain, []byte("<body>"), []byte("<body>\n  "+h.banner(r)), 1))
 }
 
 // namesFile reports whether a path is that of a file. Further down, a dot can be part of an id: /console/charts/hall.seated.

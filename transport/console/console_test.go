@@ -1,6 +1,8 @@
 package console
 
 import (
+	"html/template"
+	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
@@ -61,5 +63,19 @@ func TestOtherOriginsLoadOnlyTheDesigner(t *testing.T) {
 		if w := get(url); w.Code != 200 || w.Header().Get("Access-Control-Allow-Origin") != want {
 			t.Errorf("%s: %d, allows the origins %q, want %q", url, w.Code, w.Header().Get("Access-Control-Allow-Origin"), want)
 		}
+	}
+}
+
+func TestBannerBeginsEveryScreen(t *testing.T) {
+	handler := HandlerWithBanner(func(*http.Request) template.HTML { return `<a href="/">Back</a>` })
+	for url, want := range map[string]bool{"/console/": true, "/console/operations/cluster": true, "/console/console.js": false} {
+		w := httptest.NewRecorder()
+		handler.ServeHTTP(w, httptest.NewRequest("GET", url, nil))
+		if got := strings.Contains(w.Body.String(), "<body>\n  <a href=\"/\">Back</a>"); w.Code != 200 || got != want {
+			t.Errorf("%s: %d, has the banner: %t, want %t", url, w.Code, got, want)
+		}
+	}
+	if page := get("/console/").Body.String(); strings.Contains(page, "Back") {
+		t.Errorf("the banner has reached the page of Handler:\n%s", page)
 	}
 }
