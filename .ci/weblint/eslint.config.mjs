@@ -5,6 +5,7 @@ import typescript from 'typescript-eslint';
 
 const app = 'transport/console/app';
 const untranslated = 'Pass this text to t, so that it can be translated.';
+const rawMarkup = { selector: 'JSXAttribute[name.name=dangerouslySetInnerHTML]', message: 'Users\' text must stay text.' };
 
 const rules = {
   'array-callback-return': 'error',
@@ -41,8 +42,9 @@ export default [
         { selector: 'JSXText[value=/[A-Za-z]{2}/]', message: untranslated },
         { selector: 'JSXAttribute[name.name=/^(label|title|hint|submit|confirm|alt|aria-label)$/] > Literal[value=/[A-Za-z]{2}/]', message: untranslated },
         { selector: 'CallExpression[callee.name=/^(t|plural)$/] > :first-child:not(Literal[raw=/^\'/])', message: 'build.js finds only texts that are literals in single quotes.' },
-        { selector: 'JSXAttribute[name.name=dangerouslySetInnerHTML]', message: 'Users\' text must stay text.' },
+        rawMarkup,
       ],
     },
   }),
+  { files: [`${app}/src/demo/**/*.{ts,tsx}`], rules: { 'no-restricted-syntax': ['error', rawMarkup] } }, // the demo is in English only
 ];

@@ -1,6 +1,7 @@
-// Builds ../dist from src and public, and generated from the API's description and engine/keyboard.
+// Builds ../dist from src and public, the dist of usher demo from src/demo, and generated from the API's description and
+// engine/keyboard.
 //
-//   node build.js [DIR]    DIR replaces ../dist
+//   node build.js [DIR]    DIR replaces ../dist, and DIR-demo the demo's
 import { createHash } from 'node:crypto';
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
@@ -10,6 +11,7 @@ import openapiTS, { astToString } from 'openapi-typescript';
 
 const app = dirname(fileURLToPath(import.meta.url));
 const out = resolve(process.argv[2] ?? join(app, '../dist'));
+const demoOut = process.argv[2] ? `${out}-demo` : join(app, '../../../cmd/usher/internal/tools/demo/dist');
 
 /** For all browsers that have been current since 2023. @satisfies {esbuild.BuildOptions} */
 const BUNDLE = { bundle: true, minify: true, charset: 'utf8', target: ['es2022', 'chrome112', 'firefox117', 'safari16.5'], absWorkingDir: app, logLevel: 'warning' };
@@ -41,10 +43,12 @@ const emptyBuyersLanguages = {
   },
 };
 
+/** Returns the folders of the packages that are in the bundles. @param {string[]} inputs */
+const packagesOf = (inputs) => [...new Set(inputs.flatMap((input) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(input)?.[0] ?? []))].sort();
+
 /** Returns the licences of the packages that are in the bundles. @param {string[]} inputs */
 function licences(inputs) {
-  const folders = new Set(inputs.flatMap((input) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(input)?.[0] ?? []));
-  return [...folders].sort().map((folder) => {
+  return packagesOf(inputs).map((folder) => {
     const { name, version, license } = JSON.parse(readFileSync(resolve(app, folder, 'package.json'), 'utf8'));
     const file = readdirSync(resolve(app, folder)).find((entry) => /^licen[cs]e/i.test(entry));
     return `${name} ${version} (${license})\n\n${file ? readFileSync(resolve(app, folder, file), 'utf8').replaceAll('\r', '').trim() : ''}\n`;
@@ -159,6 +163,21 @@ function buildWorker(files) {
   return esbuild.build({ ...BUNDLE, entryPoints: { worker: 'src/door/worker.ts' }, outdir: out, define: { RELEASE: JSON.stringify({ hash, files }) } });
 }
 
+/**
+ * Builds the engine panel of usher demo, and the styles of the console's link back to the demo. The binary's list of licences is
+ * made from the console's, so the panel may bundle no other package.
+ *
+ * @param {string[]} consoleInputs
+ */
+async function buildDemo(consoleInputs) {
+  rmSync(demoOut, { recursive: true, force: true });
+  const { metafile } = await esbuild.build({ ...BUNDLE, entryPoints: { panel: 'src/demo/main.tsx', console: 'src/demo/console.css' }, format: 'esm', outdir: demoOut, metafile: true });
+  const inputs = Object.keys(metafile.inputs);
+  const unlisted = packagesOf(inputs).filter((folder) => !packagesOf(consoleInputs).includes(folder));
+  if (unlisted.length > 0) throw new Error(`the demo's panel may bundle only packages that the console has: ${unlisted.join(' ')}`);
+  writeFileSync(join(demoOut, 'licenses.txt'), licences(inputs));
+}
+
 await writeApiTypes();
 writeKeyboardTables();
 rmSync(out, { recursive: true, force: true });
@@ -171,3 +190,4 @@ mkdirSync(join(out, 'texts'));
 writeFileSync(join(out, 'texts/en.json'), `${JSON.stringify(englishTexts(inputs), null, 1)}\n`);
 for (const language of languages) cpSync(join(app, `texts/${language}.json`), join(out, `texts/${language}.json`));
 await buildWorker([...Object.values(decoder.urls), '/console/icon.svg', ...languages.map((language) => `/console/texts/${language}.json`)]);
+await buildDemo(inputs);

@@ -28,7 +28,7 @@ test('an admin sees the checks, the nodes with their gateways, and the backups',
   renameSync(store, `${store}.unmounted`);
 
   await admin.inspectLoadingAndFailed('operations-cluster', '/operations/cluster', /admin\/cluster/);
-  await admin.sees('No gateway is connected');
+  await admin.sees('Groups with a quorum');
   writeFileSync(join(folder, 'key'), (await server.createKey('gateway', { name: MARKUP })).secret, { mode: 0o600 });
   const gateway = new Program(USHER, ['gateway', '--upstream', server.base, '--key-file', join(folder, 'key'), '--listen', '127.0.0.1:0', '--admin-listen', 'off']);
   t.after(gateway.kill);

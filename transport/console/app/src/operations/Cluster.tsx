@@ -1,10 +1,9 @@
-import { Network } from 'lucide-preact';
 import { call } from '../api/client';
 import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
 import { formatDateTime, formatNumber } from '../text/format';
 import { t } from '../text/t';
-import { Badge, Card, Empty, Loaded, Notice, Stat, Table } from '../ui';
+import { Badge, Card, Loaded, Notice, Stat, Table } from '../ui';
 
 type Node = Api['NodeView'];
 type Group = Api['GroupView'];
@@ -45,20 +44,6 @@ function Status({ cluster }: { cluster: Api['ClusterView'] }) {
           ]}
         />
       </Card>
-      <Card title={t('Gateways')}>
-        <Table
-          label={t('Gateways')}
-          rows={gateways}
-          rowKey={(gateway, i) => `${gateway.address} ${i}`}
-          empty={<Empty icon={Network} title={t('No gateway is connected')} />}
-          columns={[
-            { title: t('Address'), cell: (gateway) => gateway.address },
-            { title: t('Key'), cell: (gateway) => gateway.key_name },
-            { title: t('Node'), cell: (gateway) => gateway.node },
-            { title: t('Connected since'), minor: true, cell: (gateway) => formatDateTime(gateway.since) },
-          ]}
-        />
-      </Card>
       <Card title={t('Groups')}>
         <Table
           label={t('Groups')}
@@ -74,6 +59,21 @@ function Status({ cluster }: { cluster: Api['ClusterView'] }) {
           ]}
         />
       </Card>
+      {gateways.length > 0 && (
+        <Card title={t('Gateways')}>
+          <Table
+            label={t('Gateways')}
+            rows={gateways}
+            rowKey={(gateway, i) => `${gateway.address} ${i}`}
+            columns={[
+              { title: t('Address'), cell: (gateway) => gateway.address },
+              { title: t('Key'), cell: (gateway) => gateway.key_name },
+              { title: t('Node'), cell: (gateway) => gateway.node },
+              { title: t('Connected since'), minor: true, cell: (gateway) => formatDateTime(gateway.since) },
+            ]}
+          />
+        </Card>
+      )}
     </>
   );
 }
