@@ -164,14 +164,15 @@ function buildWorker(files) {
 }
 
 /**
- * Builds the engine panel of usher demo, and the styles of the console's link back to the demo. The binary's list of licences is
- * made from the console's, so the panel may bundle no other package.
+ * Builds the engine panel of usher demo, and the styles of its banner and of the console's link back. The binary's list of
+ * licences is made from the console's, so the panel may bundle no other package.
  *
  * @param {string[]} consoleInputs
  */
 async function buildDemo(consoleInputs) {
+  const entryPoints = { panel: 'src/demo/main.tsx', map: 'src/demo/map.css', banner: 'src/demo/banner.css', console: 'src/demo/console.css' };
   rmSync(demoOut, { recursive: true, force: true });
-  const { metafile } = await esbuild.build({ ...BUNDLE, entryPoints: { panel: 'src/demo/main.tsx', console: 'src/demo/console.css' }, format: 'esm', outdir: demoOut, metafile: true });
+  const { metafile } = await esbuild.build({ ...BUNDLE, entryPoints, format: 'esm', outdir: demoOut, metafile: true });
   const inputs = Object.keys(metafile.inputs);
   const unlisted = packagesOf(inputs).filter((folder) => !packagesOf(consoleInputs).includes(folder));
   if (unlisted.length > 0) throw new Error(`the demo's panel may bundle only packages that the console has: ${unlisted.join(' ')}`);

@@ -1,1 +1,25 @@
+// The engine panel of usher demo. The demo's banner loads it into the buyers' page.
+import { effect } from '@preact/signals';
+import { render } from 'preact';
+import { follow, state } from './feed';
+import { Opener } from './Opener';
+import { keepMapLive, restyleMap, showHeat, showsEvent } from './page';
+import { Panel } from './Panel';
+import { isRunning } from './state';
+import './layout.css';
 import './panel.css';
+
+const opener = Object.assign(document.createElement('div'), { className: 'engine-opener', lang: 'en' });
+const panel = Object.assign(document.createElement('aside'), { id: 'engine', className: 'engine', lang: 'en', dir: 'ltr', ariaLabel: 'Engine' });
+document.querySelector('header')!.append(opener);
+document.querySelector('header')!.after(panel);
+render(<Opener />, opener);
+render(<Panel />, panel);
+
+effect(() => {
+  const now = state.value;
+  if (now && isRunning(now.rush) && showsEvent(now.event_id)) showHeat();
+});
+restyleMap();
+keepMapLive();
+follow();

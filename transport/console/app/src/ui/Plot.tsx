@@ -26,10 +26,12 @@ interface Props {
   timeZone?: string;
   /** Narrow margins, for plots that are stacked. */
   dense?: boolean;
+  /** Changes uPlot's options. Another function makes the plot anew. */
+  adapt?: (options: uPlot.Options) => uPlot.Options;
 }
 
 /** Plots series over time as lines, or one series over names as bars. */
-export function Plot({ label, x, series, format = formatNumber, formatAxis = format, height = 180, timeZone, dense }: Props) {
+export function Plot({ label, x, series, format = formatNumber, formatAxis = format, height = 180, timeZone, dense, adapt }: Props) {
   const host = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot>();
   const names = typeof x[0] === 'string' ? (x as string[]) : undefined;
@@ -40,14 +42,15 @@ export function Plot({ label, x, series, format = formatNumber, formatAxis = for
 
   useLayoutEffect(() => {
     const element = host.current!;
-    const made = (plot.current = new uPlot(optionsOf(element, { height, timeZone, dense }, () => latest.current), latest.current.data, element));
+    const options = optionsOf(element, { height, timeZone, dense }, () => latest.current);
+    const made = (plot.current = new uPlot(adapt?.(options) ?? options, latest.current.data, element));
     const resizes = new ResizeObserver(() => made.setSize({ width: element.clientWidth, height }));
     resizes.observe(element);
     return () => {
       resizes.disconnect();
       made.destroy();
     };
-  }, [shape, height, timeZone, dense]);
+  }, [shape, height, timeZone, dense, adapt]);
   useLayoutEffect(() => plot.current?.setData(data));
 
   return <div ref={host} class={names && series.length === 1 ? 'plot plot-bars' : 'plot'} role="img" aria-label={label} />;

@@ -1,0 +1,31 @@
+// Chooses the samples that the plots show.
+import { signal } from '@preact/signals';
+import { isRunning, type PanelState, type Sample } from './state';
+
+/** Milliseconds: how much the plots show at most, without a rush, and of the time before and after its sale. */
+const [LONGEST, QUIET, BEFORE, AFTER] = [120_000, 30_000, 12_000, 3000];
+
+export const plotted = signal<Sample[]>([]);
+
+let kept: Sample[] = [];
+/** When the rush's sale opened or will open, in Unix milliseconds. It is 0 on a page that was loaded after the rush. */
+let opensAt = 0;
+/** Since when the rush is over and all nodes are up. */
+let calmSince: number | undefined;
+
+export const latestSampleAt = () => kept.at(-1)?.at ?? 0;
+
+/** Takes in the samples of a poll. The plots stand still after a rush, so that the visitor can study it. */
+export function addSamples({ samples, rush, nodes }: PanelState): void {
+  const all = [...kept, ...(samples ?? [])];
+  const now = all.at(-1)?.at ?? 0;
+  kept = all.filter(({ at }) => at > now - LONGEST);
+
+  if (rush && isRunning(rush)) opensAt = now - 1000 * rush.seconds;
+  const isCalm = rush && !isRunning(rush) && nodes.every(({ state }) => state === 'up');
+  calmSince = isCalm ? (calmSince ?? now) : undefined;
+  if (calmSince !== undefined && now > calmSince + AFTER) return;
+
+  const from = rush ? Math.min(opensAt, now) - BEFORE : now - QUIET;
+  plotted.value = kept.filter(({ at }) => at >= from);
+}
