@@ -40,7 +40,7 @@
 //     [Engine.Integrations] has the webhooks of single venues, and [Engine.Reports] the sums of sales and attendance.
 //   - Queue buyers: with [EventSpec.WaitingRoom], an event sells only to holders that it has admitted. [Engine.Join]
 //     gives a place in the queue, and [Engine.QueuePlace] the token that a claim must carry.
-//   - Operate: [Engine.Ready], [Engine.Warnings], [Engine.ClusterStatus], [Engine.Backup], [Restore],
+//   - Operate: [Engine.Ready], [Engine.Warnings], [Engine.ClusterStatus], [Engine.Groups], [Engine.Backup], [Restore],
 //     [Config.Backup], [RestoreFrom], [Engine.OpenPayments], [Engine.FailedMessages].
 //
 // Package transport serves all of this over HTTP and websockets. Package enginetest has an engine in memory, for your

@@ -64,15 +64,17 @@ func replicaDirs(dir string) ([]string, error) {
 	if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("%s does not exist", dir)
 	}
-	dirs, err := filepath.Glob(filepath.Join(dir, "replica-*"))
-	if err != nil {
-		return nil, fmt.Errorf("--data %q: %w", dir, err)
+	for _, pattern := range []string{"replica-*", "node-[1-5]"} { // of Config.Replicas, and of engine.SplitReplicas
+		dirs, err := filepath.Glob(filepath.Join(dir, pattern))
+		if err != nil {
+			return nil, fmt.Errorf("--data %q: %w", dir, err)
+		}
+		if len(dirs) > 0 {
+			sort.Strings(dirs)
+			return dirs, nil
+		}
 	}
-	if len(dirs) == 0 {
-		return []string{dir}, nil
-	}
-	sort.Strings(dirs)
-	return dirs, nil
+	return []string{dir}, nil
 }
 
 func printReport(t *cli.Term, rep *inspect.Report) {

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"net"
 	"sync"
@@ -92,6 +93,10 @@ type Joined struct {
 
 // Listen listens for other nodes. plain means without TLS, which is for loopback only.
 func Listen(addr string, plain bool) (net.Listener, error) { return peer.Listen(addr, plain) }
+
+// ReadCaller reads the header of a connection to a port without TLS, and returns the id of the node that has dialed. usher demo needs
+// it to partition the network.
+func ReadCaller(r io.Reader) (nodeID string, err error) { return peer.ReadCaller(r) }
 
 // Open opens a port, which starts reporting this node's identity.
 func Open(cfg PortConfig) *Port {

@@ -79,6 +79,12 @@ func readHeader(r io.Reader) (h hello, err error) {
 	return h, nil
 }
 
+// ReadCaller reads the header of a connection without TLS, and returns the id of the node that has dialed.
+func ReadCaller(r io.Reader) (string, error) {
+	h, err := readHeader(r)
+	return h.from.Node, err
+}
+
 func readNodeID(r io.Reader) (string, error) {
 	var b [1 + maxNodeID]byte
 	if _, err := io.ReadFull(r, b[:1]); err != nil {

@@ -49,6 +49,8 @@ type DirSettings struct {
 	Groups   int
 	LogStore store.Kind
 	Logger   *slog.Logger
+	// Name returns the id of the i-th of several replicas in a new directory; nil means replicaID.
+	Name func(i int) string
 
 	// For a node of a cluster.
 	NodeID string
@@ -79,12 +81,18 @@ func loadIdentity(w *DirSettings) (*Identity, error) {
 
 // readIdentity returns the directory's identity, or nil if the directory is new.
 func readIdentity(dir string) (*Identity, error) {
+	id, err := readIdentityFile(dir)
+	if id == nil && err == nil && hasData(dir) {
+		return nil, fmt.Errorf("%w: %s is missing, but the directory has logs. Restore the file: a node with a new identity cannot continue them", disk.ErrDamaged, filepath.Join(dir, identityFile))
+	}
+	return id, err
+}
+
+// readIdentityFile returns the identity that is stored in a directory, or nil if there is none.
+func readIdentityFile(dir string) (*Identity, error) {
 	path := filepath.Join(dir, identityFile)
 	raw, err := os.ReadFile(path)
 	if errors.Is(err, os.ErrNotExist) {
-		if hasData(dir) {
-			return nil, fmt.Errorf("%w: %s is missing, but the directory has logs. Restore the file: a node with a new identity cannot continue them", disk.ErrDamaged, path)
-		}
 		return nil, nil
 	}
 	if err != nil {
@@ -169,8 +177,12 @@ func makeIdentity(w *DirSettings) (*Identity, error) {
 	}
 	id := &Identity{Groups: cmp.Or(w.Groups, defaultGroups), LogStore: cmp.Or(w.LogStore, store.WAL)}
 	if w.Replicas > 1 {
+		name := replicaID
+		if w.Name != nil {
+			name = w.Name
+		}
 		for i := range w.Replicas {
-			id.NodeIDs = append(id.NodeIDs, replicaID(i))
+			id.NodeIDs = append(id.NodeIDs, name(i))
 		}
 	} else {
 		id.NodeIDs = []string{FreshNodeID()}

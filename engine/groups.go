@@ -1,0 +1,60 @@
+package engine
+
+import (
+	"context"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/shard"
+)
+
+// Groups relates events to the Raft groups that [Engine.Status] describes, and compares the replicas of a group.
+type Groups struct {
+	eng *Engine
+}
+
+// Groups returns the engine's Raft groups.
+//
+//go:noinline
+func (eng *Engine) Groups() *Groups { return &Groups{eng} }
+
+// Of returns the number of the group that has an event. Errors: ErrUnknownEvent, and read errors.
+func (g *Groups) Of(ctx context.Context, eventID string) (int, error) {
+	event, _, err := instanceOf(g.eng).find(ctx, catalog.EventID(eventID))
+	if err != nil {
+		return 0, err
+	}
+	return event.Group, nil
+}
+
+// RecordChecksum commits a log entry at which every replica of a group records a checksum of its state. Each node shows its own in
+// [ReplicaStatus].Checksum once it has applied the entry. Leaders also do this by themselves, about once a minute.
+//
+// Errors: *InvalidError, and consensus errors.
+func (g *Groups) RecordChecksum(ctx context.Context, group int) error {
+	e := instanceOf(g.eng)
+	if err := e.check(ctx); err != nil {
+		return err
+	}
+	if err := input.InRange("group", group, 1, e.replicas.Groups()-1); err != nil {
+		return err
+	}
+	_, err := e.replicas.Commit(ctx, group, &shard.Checksum{})
+	return err
+}
+
+// SplitReplicas prepares a data directory to run as a cluster of several nodes on one machine, as in usher demo. dir is new, or was
+// used with that number of [Config].Replicas. It returns the nodes' ids. Open each node with its subdirectory of that name as
+// Config.Dir, and with a Config.Cluster that has the addresses of all nodes in Join. Later calls return the same ids.
+//
+// Errors: *InvalidError if dir has another number of replicas, *DirInUseError, ErrDamaged.
+func SplitReplicas(dir string, nodes int) (nodeIDs []string, err error) {
+	if nodes != 3 && nodes != 5 {
+		return nil, input.Invalid("nodes", "must be 3 or 5, not %d", nodes)
+	}
+	if nodeIDs, err = replicas.Split(dir, nodes); err != nil {
+		return nil, ownError(err)
+	}
+	return nodeIDs, nil
+}
