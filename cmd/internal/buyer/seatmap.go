@@ -28,6 +28,20 @@ func (m Map) Free(first, n int) bool {
 	return true
 }
 
+// LongestRun returns how many free seats a row has side by side. 255 means 255 or more.
+func (m Map) LongestRun(r Row) uint8 {
+	longest, run := 0, 0
+	for i := r.From; i < r.To; i++ {
+		if m.Free(i, 1) {
+			run++
+			longest = max(longest, run)
+		} else {
+			run = 0
+		}
+	}
+	return uint8(min(longest, 255))
+}
+
 // sideBySide finds free seats for a party in a row, starting near its middle.
 func (m Map) sideBySide(rng *rand.Rand, r Row, party int) []int {
 	places := r.To - r.From - party + 1

@@ -45,9 +45,6 @@ func NewSectionTaste(x *chart.Index) *SectionTaste {
 		}
 		t.sections = append(t.sections, s)
 	}
-	if last := &t.sections[len(t.sections)-1]; len(t.sections) > 1 || len(last.rows) > 1 {
-		last.rows = last.rows[:len(last.rows)-1] // the last row has the spare seats, which buyers leave alone
-	}
 	for i := range t.sections {
 		// Some blocks are simply better known: between half and twice the pull.
 		t.sections[i].weight *= 0.5 + 1.5*rand.New(rand.NewPCG(uint64(i), 7)).Float64()
@@ -76,9 +73,6 @@ func (t *SectionTaste) Choose(rng *rand.Rand, now time.Time, m Map, party int) [
 	for range 6 {
 		s := t.section(rng, now)
 		for range 5 {
-			if len(s.rows) == 0 {
-				break
-			}
 			front := min(rng.Float64(), rng.Float64()) // front rows go first
 			if seats := m.sideBySide(rng, s.rows[int(front*float64(len(s.rows)))], party); seats != nil {
 				return seats
@@ -132,8 +126,17 @@ func (t *RowTaste) DrawRank(rng *rand.Rand) int {
 	return min(int(r), len(t.Rows)-1)
 }
 
-// Choose finds free seats side by side, preferably in a row that want accepts. room has the longest run of free seats in each row,
-// by rank. Choose returns nil if no row has room for the party.
+// Room returns the longest run of free seats in each row, by rank.
+func (t *RowTaste) Room(m Map) []uint8 {
+	room := make([]uint8, len(t.Rows))
+	for rank, r := range t.Rows {
+		room[rank] = m.LongestRun(r)
+	}
+	return room
+}
+
+// Choose finds free seats side by side, preferably in a row that want accepts. room is the result of Room.
+// Choose returns nil if no row has room for the party.
 func (t *RowTaste) Choose(rng *rand.Rand, m Map, room []uint8, party int, want func(Row) bool) []int {
 	const draws = 8
 	rank := 0

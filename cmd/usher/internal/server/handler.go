@@ -13,7 +13,7 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// This file is for usher protect, which serves a handler of its own to visitors, and mounts a part of a node there.
+// This file is for usher protect and usher demo, which serve a handler of their own to visitors, and mount a node there.
 
 // NewSite is Listen for a main listener that is open already. It closes that listener after an error.
 func NewSite(log *slog.Logger, main net.Listener, monitoring string) (*Site, error) {
@@ -27,6 +27,12 @@ func NewSite(log *slog.Logger, main net.Listener, monitoring string) (*Site, err
 
 // Handler returns the API and the page of a node that is open.
 func (n *Node) Handler() http.Handler { return n.server.Handler() }
+
+// OpsHandler returns what the operations listener of an open node serves.
+func (n *Node) OpsHandler() http.Handler { return n.server.OpsHandler() }
+
+// CloseHandlers closes the websockets of a node whose handlers were mounted in another server.
+func (n *Node) CloseHandlers() { n.server.Close() }
 
 // HandlerConnections returns how many connections ServeHandler accepts. A proxied request needs a second socket, and a node in this
 // process must still be able to open its files.

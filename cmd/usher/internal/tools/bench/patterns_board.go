@@ -73,7 +73,7 @@ func (b *board) next(ctx context.Context, old *boardView) (*boardView, error) {
 	}
 	seats.Version = changes.Version
 	for rank := range touched {
-		v.room[rank] = longestRun(&seats, b.stadium.Rows[rank])
+		v.room[rank] = buyer.Map(seats.Packed).LongestRun(b.stadium.Rows[rank])
 	}
 	return v, nil
 }
@@ -83,23 +83,5 @@ func (b *board) first(ctx context.Context) (*boardView, error) {
 	if err != nil {
 		return nil, err
 	}
-	v := &boardView{seats: m, room: make([]uint8, len(b.stadium.Rows))}
-	for rank, r := range b.stadium.Rows {
-		v.room[rank] = longestRun(m, r)
-	}
-	return v, nil
-}
-
-// longestRun returns the length of the longest run of free seats in a row.
-func longestRun(m *engine.SeatMap, r buyer.Row) uint8 {
-	longest, run := 0, 0
-	for i := r.From; i < r.To; i++ {
-		if m.Status(i) == engine.SeatAvailable {
-			run++
-			longest = max(longest, run)
-		} else {
-			run = 0
-		}
-	}
-	return uint8(min(longest, 255))
+	return &boardView{seats: m, room: b.stadium.Room(m.Packed)}, nil
 }

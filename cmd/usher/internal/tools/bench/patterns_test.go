@@ -34,7 +34,7 @@ func emptyView(h *rankedStadium) *boardView {
 	m := &engine.SeatMap{Seats: h.Index.Len(), Packed: make([]byte, (h.Index.Len()+3)/4), Chart: h.Index}
 	v := &boardView{seats: m}
 	for _, r := range h.Rows {
-		v.room = append(v.room, longestRun(m, r))
+		v.room = append(v.room, buyer.Map(m.Packed).LongestRun(r))
 	}
 	return v
 }
@@ -42,7 +42,7 @@ func emptyView(h *rankedStadium) *boardView {
 func take(v *boardView, h *rankedStadium, seats ...int) {
 	for _, i := range seats {
 		v.seats.Packed[i/4] |= 2 << (2 * (i % 4))
-		v.room[h.RankOf[i]] = longestRun(v.seats, h.Rows[h.RankOf[i]])
+		v.room[h.RankOf[i]] = buyer.Map(v.seats.Packed).LongestRun(h.Rows[h.RankOf[i]])
 	}
 }
 

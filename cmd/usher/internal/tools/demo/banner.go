@@ -8,51 +8,86 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"sync/atomic"
 )
 
-// banner is the strip at the top of the demo's page. It says what is simulated, and links to the shows, the mail, the console and the docs.
-type banner struct {
-	onSale atomic.Pointer[onSale] // nil until the shows are on sale
-}
+// This file has the strips at the top of the demo's pages, which lead from one to the other.
 
-type onSale struct {
-	shows []*show
-	crowd *crowd // nil without buyers
-}
-
-var bannerMarkup = template.Must(template.New("").Parse(`<aside class="banner" lang="en" dir="ltr" aria-label="About this demo">
+var pageBannerMarkup = template.Must(template.New("").Parse(`<link rel="stylesheet" href="/demo/banner.css">
+  {{- if .Panel}}<link rel="stylesheet" href="/demo/panel.css"><script type="module" src="/demo/panel.js"></script>{{end}}
+  <aside class="banner" lang="en" dir="ltr" aria-label="About this demo">
     <p><strong>Demo</strong> {{.Note}}</p>
     <nav aria-label="Demo">
       {{- range .Tabs}}<a href="{{.URL}}"{{if .Current}} aria-current="page"{{end}}>{{.Name}}</a>{{end -}}
+      {{- if .OnSaleRoom}}<a href="{{.OnSaleRoom}}">On-sale room</a>{{end -}}
       <a href="/mail">Mail</a><a href="/console/">Console</a><a href="/docs">Docs</a></nav>
   </aside>`))
+
+// banner is the content of the strip on the buyers' page.
+type banner struct {
+	Note       string // what is simulated
+	Tabs       []tab
+	OnSaleRoom string // the console's screen for the event that the page shows
+	Panel      bool   // the page has the engine panel
+}
 
 type tab struct {
 	Name, URL string
 	Current   bool
 }
 
-// markup returns the banner for a request of the page.
-func (b *banner) markup(r *http.Request) template.HTML {
-	note, tabs := "Payments are simulated.", []tab(nil)
-	if sale := b.onSale.Load(); sale != nil {
-		query := r.URL.Query()
-		current := cmp.Or(query.Get("event"), sale.shows[0].id)
-		for _, s := range slices.SortedFunc(slices.Values(sale.shows), func(a, b *show) int { return a.days - b.days }) {
-			link := url.Values{"event": {s.id}}
-			if query.Has("lang") {
-				link["lang"] = query["lang"]
-			}
-			tabs = append(tabs, tab{s.tab, "/?" + link.Encode(), s.id == current})
-			if s.id == current {
-				note = s.note(sale.crowd)
-			}
+// pageBanner returns the banner for a request of the buyers' page.
+func (d *demo) pageBanner(r *http.Request) template.HTML {
+	b := banner{Note: "Payments are simulated.", Panel: true}
+	if sale := d.onSale.Load(); sale != nil {
+		b = sale.banner(r.URL.Query(), sale.controls.meter.following().eventID, sale.controls.hasQuorum())
+	}
+	return b.markup()
+}
+
+func (b banner) markup() template.HTML {
+	var out strings.Builder
+	_ = pageBannerMarkup.Execute(&out, b) // a Builder does not fail
+	return template.HTML(out.String())
+}
+
+// banner returns the banner of the page with this query. The first show's tab leads to followed, the event of the panel.
+func (sale *onSale) banner(query url.Values, followed string, quorum bool) banner {
+	home := sale.shows[0]
+	current := cmp.Or(query.Get("event"), home.id)
+	b := banner{Note: "Payments are simulated."}
+	if !query.Has("venue") {
+		b.OnSaleRoom = "/console/events/" + url.PathEscape(current) + "/onsale"
+		b.Panel = current == home.id || isRush(current)
+	}
+	for _, s := range slices.SortedFunc(slices.Values(sale.shows), func(a, b *show) int { return a.days - b.days }) {
+		link := url.Values{"event": {s.id}}
+		if s == home {
+			link.Set("event", followed)
+		}
+		if query.Has("lang") {
+			link["lang"] = query["lang"]
+		}
+		b.Tabs = append(b.Tabs, tab{s.tab, "/?" + link.Encode(), s.id == current || s == home && b.Panel})
+		if s.id == current {
+			b.Note = s.note(sale.crowd)
 		}
 	}
-	var out strings.Builder
-	_ = bannerMarkup.Execute(&out, map[string]any{"Note": note, "Tabs": tabs}) // a Builder does not fail
-	return template.HTML(out.String())
+	if isRush(current) {
+		b.Note = "The crowd and all payments are simulated. The nodes and their faults are real."
+	}
+	if !b.Panel && !quorum {
+		b.Note = fmt.Sprintf("Two of the three nodes are down, so nothing is sold. Bring one back under %s.", home.tab)
+	}
+	return b
+}
+
+// consoleBanner returns the console's link back to the engine panel.
+func (d *demo) consoleBanner(*http.Request) template.HTML {
+	back := "/"
+	if sale := d.onSale.Load(); sale != nil {
+		back += "?" + url.Values{"event": {sale.controls.meter.following().eventID}}.Encode()
+	}
+	return template.HTML(`<link rel="stylesheet" href="/demo/console.css"><nav class="demo-link" aria-label="Demo"><a href="` + back + `">← Demo</a></nav>`)
 }
 
 // note says what is simulated at a show, and what a visitor can try. c is nil if there are no simulated buyers.

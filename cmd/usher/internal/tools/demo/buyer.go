@@ -57,7 +57,7 @@ func (b *shopper) visit(ctx context.Context) {
 		case step == buyer.Pay:
 			b.book(ctx, b.hold, drawCard(b.rng))
 		case step == buyer.Release:
-			if err = b.crowd.engine.Release(ctx, engine.ReleaseRequest{HoldID: b.hold.HoldID, FencingToken: b.hold.FencingToken}); err == nil {
+			if err = b.crowd.engine().Release(ctx, engine.ReleaseRequest{HoldID: b.hold.HoldID, FencingToken: b.hold.FencingToken}); err == nil {
 				b.crowd.add(func(t *crowdCounts) { t.Released++ })
 			}
 		}
@@ -73,7 +73,7 @@ func (b *shopper) accept(ctx context.Context) (_ buyer.Outcome, err error) {
 		b.crowd.add(func(t *crowdCounts) { t.Held++; t.Abandoned++ })
 		return buyer.Done, nil
 	}
-	if b.hold, err = b.crowd.engine.AcceptHold(ctx, r); err != nil {
+	if b.hold, err = b.crowd.engine().AcceptHold(ctx, r); err != nil {
 		return buyer.Done, err
 	}
 	b.crowd.add(func(t *crowdCounts) { t.Held++ })
@@ -98,8 +98,14 @@ func (b *shopper) claim(ctx context.Context) (buyer.Outcome, error) {
 	if !cli.Sleep(ctx, time.Duration(b.rng.IntN(900))*time.Millisecond) || b.crowd.limit.Wait(ctx) != nil {
 		return buyer.Done, nil
 	}
-	switch b.hold, err = b.crowd.engine.Hold(ctx, b.request(m, seats)); {
-	case errors.Is(err, engine.ErrSeatsUnavailable), errors.Is(err, engine.ErrOrphanSeats):
+	begun := time.Now()
+	b.hold, err = b.crowd.engine().Hold(ctx, b.request(m, seats))
+	refused := errors.Is(err, engine.ErrSeatsUnavailable) || errors.Is(err, engine.ErrOrphanSeats)
+	if err == nil || refused {
+		b.crowd.onClaim(b.show.id, time.Since(begun), !refused)
+	}
+	switch {
+	case refused:
 		b.crowd.add(func(t *crowdCounts) { t.TooLate++ })
 		return buyer.Refused, nil
 	case err != nil:
@@ -122,9 +128,8 @@ func (b *shopper) request(m *engine.SeatMap, seats []int) engine.HoldRequest {
 		r.TTL = leaveTTL
 	}
 	child := engine.TicketRequest{Type: childTicket}
-	// No best-available search in the last section: it could take show.spare, the seats of the printed examples.
-	if section := m.Chart.Section(uint32(seats[0])); m.Seats > smallHall && b.rng.Float64() < asksBest && section != m.Chart.Section(uint32(m.Seats-1)) {
-		r.Best = &engine.BestRequest{Quantity: len(seats), Section: section}
+	if m.Seats > smallHall && b.rng.Float64() < asksBest {
+		r.Best = &engine.BestRequest{Quantity: len(seats), Section: m.Chart.Section(uint32(seats[0]))}
 	} else {
 		r.SeatIDs = buyer.SeatIDs(m.Chart, seats)
 		child.SeatID = r.SeatIDs[0]

@@ -12,6 +12,7 @@ import (
 
 	"github.com/usherhq/usher/cmd/internal/buyer"
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/tools/demo/cluster"
 	"github.com/usherhq/usher/engine"
 )
 
@@ -24,9 +25,9 @@ const (
 	maxBookings = 1 << 17 // remembered for cancellations
 )
 
-// crowd simulates the buyers.
+// crowd simulates the everyday buyers of all shows.
 type crowd struct {
-	engine *engine.Engine
+	engine serving
 	shows  []*show
 	tastes []*buyer.SectionTaste
 	rate   float64 // buyers per second, on average
@@ -35,6 +36,8 @@ type crowd struct {
 	pace   atomic.Uint64 // float64 bits, 0…1: see cpuUse
 	busy   chan struct{} // a semaphore for the buyers in the shop
 	wg     sync.WaitGroup
+	// onClaim is called with the response to each claim. Set it before run.
+	onClaim func(eventID string, took time.Duration, granted bool)
 
 	mu       sync.Mutex
 	bookings [][]string // by show
@@ -56,15 +59,17 @@ type crowdCounts struct {
 	GivenBack int64  `json:"given_back"` // tickets of the sold-out night
 	Joined    int64  `json:"joined"`     // people who joined the waiting room
 	Admitted  int64  `json:"admitted"`   // people whom it admitted
+	Outages   int64  `json:"outages"`    // calls that failed because a node was down
 	Errors    int64  `json:"errors"`
 	LastError string `json:"last_error,omitempty"`
 }
 
-func newCrowd(e *engine.Engine, shows []*show, perSecond float64) *crowd {
+func newCrowd(node serving, shows []*show, perSecond float64) *crowd {
 	c := &crowd{
-		engine: e, shows: shows, rate: perSecond, begun: time.Now(), limit: rate.NewLimiter(rate.Limit(6*perSecond+5), int(6*perSecond)+10),
+		engine: node, shows: shows, rate: perSecond, begun: time.Now(), limit: rate.NewLimiter(rate.Limit(6*perSecond+5), int(6*perSecond)+10),
 		busy: make(chan struct{}, maxBuyers), bookings: make([][]string, len(shows)), tastes: make([]*buyer.SectionTaste, len(shows)),
 	}
+	c.onClaim = func(string, time.Duration, bool) {}
 	c.setPace(1)
 	return c
 }
@@ -109,11 +114,7 @@ func (c *crowd) run(ctx context.Context) {
 func (c *crowd) startRegulars(ctx context.Context, no int) error {
 	switch s := c.shows[no]; {
 	case s.gated:
-		line, err := newDemoLine(ctx, c, no)
-		if err != nil {
-			return err
-		}
-		c.wg.Go(func() { line.run(ctx) })
+		c.wg.Go(func() { newDemoLine(c, no).run(ctx) })
 	case s.soldOut():
 		night, err := newSoldOut(ctx, c, s.id)
 		if err != nil {
@@ -169,7 +170,7 @@ func (c *crowd) maybeReturn(ctx context.Context, rng *rand.Rand, no int) {
 	if id == "" || c.limit.Wait(ctx) != nil {
 		return
 	}
-	if _, err := c.engine.CancelBooking(ctx, engine.CancelRequest{BookingID: id}); err != nil {
+	if _, err := c.engine().CancelBooking(ctx, engine.CancelRequest{BookingID: id}); err != nil {
 		c.failed(ctx, err)
 		return
 	}
@@ -207,9 +208,17 @@ func (c *crowd) add(f func(*crowdCounts)) {
 
 // failed counts err, unless it is nil or the demo has ended.
 func (c *crowd) failed(ctx context.Context, err error) {
-	if err != nil && ctx.Err() == nil {
-		c.add(func(t *crowdCounts) { t.Errors, t.LastError = t.Errors+1, err.Error() })
+	if err == nil || ctx.Err() != nil {
+		return
 	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if cluster.IsOutage(err) {
+		c.tally.Outages++
+		return
+	}
+	c.tally.Errors++
+	c.tally.LastError = err.Error()
 }
 
 func (c *crowd) counts() crowdCounts {

@@ -1,6 +1,9 @@
-// Package demo is usher demo: a stadium and a theatre on sale in this process, a crowd of simulated buyers, and messages about both.
-// Begin with [Cmd.Run]; crowd.go lets buyers in, buyer.go has one buyer's visit, and soldout.go the sold-out night.
-// chart_*.go draw the venues, run.go has the theatre's season, and inbox.go shows the mail.
+// Package demo is usher demo: a cluster of three nodes in this process, a stadium and a theatre on sale, and an engine panel on which a
+// visitor starts a rush, breaks nodes and audits the result. Package cluster has the nodes, and package rush the crowd and its audit.
+//
+// Begin with [Cmd.Run]. controls.go is what the panel's buttons do, meter.go what it plots, and script.go presses the buttons for --rush.
+// Between rushes, a few everyday buyers keep the shows alive: crowd.go lets them in, buyer.go has one visit, and soldout.go the
+// sold-out night. chart_*.go draw the venues, run.go has the theatre's season, and inbox.go shows the mail.
 package demo
 
 import (
@@ -8,22 +11,30 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"net"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/heap"
 	"github.com/usherhq/usher/cmd/usher/internal/server"
+	"github.com/usherhq/usher/cmd/usher/internal/tools/demo/cluster"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/transport"
+	"github.com/usherhq/usher/transport/console"
 	"github.com/usherhq/usher/transport/web"
 )
 
 const (
-	demoListen     = "127.0.0.1:8080"
-	startTimeout   = 2 * time.Minute
-	statusInterval = 10 * time.Second
+	demoListen   = "127.0.0.1:8080"
+	startTimeout = 2 * time.Minute
+	// archiveAfter is short, so that the memory of a rush is free soon after its reset.
+	archiveAfter = time.Second
 )
 
 // Cmd shows Usher at work.
@@ -32,17 +43,21 @@ type Cmd struct {
 	AdminListen     string        `default:"127.0.0.1:9090" placeholder:"ADDR" help:"Address of the operations listener. If the default is taken, another port is chosen. \"off\" for none."`
 	Chart           cli.File      `placeholder:"FILE" help:"A seat map of your own instead of the stadium and the theatre, in any form that usher chart import reads."`
 	Data            string        `placeholder:"DIR" help:"Keep the data in this directory, and continue with it next time. Default: a temporary directory."`
-	BuyersPerSecond float64       `default:"30" placeholder:"N" help:"How many buyers come a second on average, up to 1000. Fewer come while the whole demo needs more than about one core."`
-	NoBuyers        bool          `help:"Simulate no buyers, and have the seats to yourself."`
-	Duration        time.Duration `placeholder:"D" help:"End after this time. Default: run until Ctrl-C."`
+	BuyersPerSecond float64       `default:"30" placeholder:"N" help:"How many buyers come a second on average, up to 1000, besides a rush. Fewer come while the whole demo needs more than about one core."`
+	NoBuyers        bool          `help:"Simulate no buyers unless you start a rush, and have the seats to yourself."`
+	Duration        time.Duration `placeholder:"D" help:"End after this time. Default: run until Ctrl-C, or with --rush until it is sold out."`
+	Rush            bool          `help:"Start a rush at once, audit it when it is sold out, and end. The exit code is 1 if a seat was sold twice or a sale was lost."`
+	Failover        bool          `help:"With --rush: kill the leader when a third of the seats is sold, and restart it at two thirds."`
+	NoWaitingRoom   bool          `help:"With --rush: let the whole crowd claim seats at once."`
 	JSON            bool          `name:"json" help:"Report at the end as one line of JSON on standard output. Everything else goes to standard error."`
 }
 
-// Run shows the demo until ctx ends or its time is up.
+// Run shows the demo until ctx ends, its time is up, or the rush of --rush is sold out.
 func (c *Cmd) Run(ctx context.Context, t *cli.Term) error {
 	if err := c.validate(); err != nil {
 		return err
 	}
+	heap.SetSlack(heap.DemoSlack)
 	halls, err := c.halls(t)
 	if err != nil {
 		return err
@@ -56,17 +71,25 @@ func (c *Cmd) Run(ctx context.Context, t *cli.Term) error {
 	if c.JSON {
 		out = t.Err
 	}
-	d := &demo{cmd: c, messages: &messages{w: out}, dir: dir, halls: halls}
-	s, err := c.open(dir, out, t, web.HandlerWithBanner(d.banner.markup))
-	if err != nil {
+
+	d := &demo{cmd: c, messages: &messages{w: out}, halls: halls}
+	if err := d.listen(); err != nil {
 		return err
 	}
-	d.site = s
-	err = errors.Join(d.run(ctx), s.Engine.Close())
-	if err == nil && c.JSON {
-		err = t.JSON(d.report())
+	defer server.CloseListeners(d.public, d.operators)
+	if err := d.openCluster(dir, t); err != nil {
+		return err
 	}
-	return err
+	if err := errors.Join(d.run(ctx), d.cluster.Close()); err != nil {
+		return err
+	}
+
+	if c.JSON {
+		if err := t.JSON(d.report()); err != nil {
+			return err
+		}
+	}
+	return d.result.err()
 }
 
 func (c *Cmd) validate() error {
@@ -80,117 +103,170 @@ func (c *Cmd) validate() error {
 		return fmt.Errorf("--buyers-per-second %v: want 0 to 1000", c.BuyersPerSecond)
 	case c.Duration < 0:
 		return fmt.Errorf("--duration %v is negative", c.Duration)
+	case c.Failover && !c.Rush:
+		return errors.New("--failover needs --rush")
+	case c.NoWaitingRoom && !c.Rush:
+		return errors.New("--no-waiting-room needs --rush")
 	}
 	return nil
-}
-
-// open opens listeners and the engine.
-func (c *Cmd) open(dir string, out *cli.Output, t *cli.Term, page http.Handler) (*server.Node, error) {
-	say := func(what string) { fmt.Fprintf(out, "%s.\n", what) }
-	ln, err := server.ListenNear("--listen", c.Listen, demoListen, say)
-	if err != nil {
-		return nil, err
-	}
-	ops, err := server.ListenAdmin(c.AdminListen, say)
-	if err != nil {
-		server.CloseListeners(ln)
-		return nil, err
-	}
-	log := slog.New(slog.NewTextHandler(t.Err, &slog.HandlerOptions{Level: slog.LevelError}))
-	sent := &inbox{publicURL: server.URLOf(ln)}
-	s := &server.Node{Site: &server.Site{Log: log, Listener: ln, Operators: ops, Config: transport.Config{Page: pages{page.(buyersPage), sent}}}}
-	// The engine gets no logger: the reason why it halts is returned as its error, and Raft's
-	// messages about elections do not help those who watch a demo.
-	return s, s.Open(context.Background(), engine.Config{Dir: dir, Replicas: 3, Mail: sent, Payments: map[string]payment.Provider{demoMethod: payment.NewSandbox(0)}})
 }
 
 // demo is a running demonstration.
 type demo struct {
-	cmd      *Cmd
-	site     *server.Node
-	messages *messages
-	dir      string
-	halls    []*demoHall
-	banner   banner
-	cpuUse   cpuUse
-	crowd    *crowd // nil without buyers
-	shows    []*show
+	cmd       *Cmd
+	messages  *messages
+	halls     []*demoHall
+	public    net.Listener
+	operators net.Listener // nil with --admin-listen off
+	cluster   *cluster.Cluster
+	onSale    atomic.Pointer[onSale] // nil until the shows are on sale
+	cpuUse    cpuUse
+	result    *rushResult // of --rush; nil without it
 }
 
-// run serves requests, and lets the buyers in once the shows are on sale.
-func (d *demo) run(ctx context.Context) error {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	var background sync.WaitGroup
-	failed := make(chan error, 1)
-	background.Go(func() {
-		if err := d.sellShows(ctx); err != nil && ctx.Err() == nil {
-			failed <- err
-		}
-		cancel() // sellShows has ended: its time is up, or it failed
-	})
-	err := d.site.Serve(ctx)
-	cancel()
-	background.Wait()
-	select {
-	case e := <-failed:
-		err = errors.Join(err, e)
-	default:
+// onSale is what there is once the shows are on sale.
+type onSale struct {
+	shows    []*show
+	crowd    *crowd // nil without buyers
+	controls *controls
+}
+
+// listen opens the ports, before the data directory is touched.
+func (d *demo) listen() (err error) {
+	say := func(what string) { d.messages.printf("%s.", what) }
+	if d.public, err = server.ListenNear("--listen", d.cmd.Listen, demoListen, say); err != nil {
+		return err
+	}
+	if d.operators, err = server.ListenAdmin(d.cmd.AdminListen, say); err != nil {
+		server.CloseListeners(d.public)
 	}
 	return err
 }
 
-// sellShows puts the shows on sale, prints what there is to see, and lets buyers buy until ctx
-// ends.
+// openCluster starts the nodes. They share the payment provider and the mail server, as those of a real cluster do.
+func (d *demo) openCluster(dir string, t *cli.Term) (err error) {
+	url := server.URLOf(d.public)
+	sent := &inbox{publicURL: url}
+	d.cluster, err = cluster.Open(cluster.Config{
+		Dir: dir, API: url,
+		Log: slog.New(slog.NewTextHandler(t.Err, &slog.HandlerOptions{Level: slog.LevelError})),
+		// The engines get no logger: the reason why one halts is returned as its error, and Raft's
+		// messages about elections do not help those who watch a demo.
+		Engine: engine.Config{Mail: sent, Payments: map[string]payment.Provider{demoMethod: payment.NewSandbox(0)}, ArchiveAfter: archiveAfter},
+		Configure: func(n *server.Node, nodeDir string) {
+			n.NoConsole = true // in favor of the one with a link back to the demo
+			n.Config = transport.Config{
+				Page:    pages{web.HandlerWithBanner(d.pageBanner).(buyersPage), sent},
+				Console: console.HandlerWithBanner(d.consoleBanner),
+				Checkup: d.checkup(n, nodeDir),
+				SignIn:  transport.SignIn{URL: url[:len(url)-1]},
+			}
+		},
+	})
+	return err
+}
+
+// checkup returns the checks of usher doctor, which the console shows under Operations.
+func (d *demo) checkup(n *server.Node, dir string) func(context.Context) transport.Checkup {
+	started := time.Now()
+	settings := server.DoctorSettings{Payments: []string{demoMethod}, PeersInsecure: true, DataDir: dir}
+	if d.operators != nil {
+		local, _ := server.IsLoopback(d.operators.Addr().String()) // the address of a listener is valid
+		settings.OpenOperations = !local
+	}
+	return func(ctx context.Context) transport.Checkup {
+		doctor := server.Doctor{Started: started, DoctorSettings: settings, Engine: n.Engine, Metrics: n.Registry}
+		return doctor.Examine(ctx)
+	}
+}
+
+// run serves requests while the shows are on sale. It returns an error if a node halts or a listener fails.
+func (d *demo) run(interrupted context.Context) error {
+	running, ctx := errgroup.WithContext(d.cluster.Context())
+	serving, stopServing := context.WithCancel(ctx)
+	mux := http.NewServeMux()
+	mux.Handle("/", d.cluster.Handler())
+	mux.Handle(panelPath, d.panelHandler())
+	running.Go(func() error { return d.cluster.Serve(serving, d.public, mux) })
+	if d.operators != nil {
+		running.Go(func() error { return d.cluster.Serve(serving, d.operators, d.cluster.OpsHandler()) })
+	}
+	running.Go(func() error {
+		defer stopServing()
+		selling, stopSelling := context.WithCancel(ctx)
+		defer stopSelling()
+		defer context.AfterFunc(interrupted, stopSelling)()
+		err := d.sellShows(selling)
+		if errors.Is(err, context.Canceled) {
+			return nil
+		}
+		return err
+	})
+	err := running.Wait()
+	if halted := context.Cause(d.cluster.Context()); halted != nil {
+		return halted // err is only a consequence
+	}
+	return err
+}
+
+// sellShows puts the shows on sale, and lets buyers buy until ctx ends, the time is up, or the rush of --rush is over.
 func (d *demo) sellShows(ctx context.Context) error {
-	ready, cancel := context.WithTimeout(ctx, startTimeout)
-	defer cancel()
-	if err := d.site.Engine.WaitReady(ready); err != nil {
+	sale, err := d.openShows(ctx)
+	if err != nil {
 		return err
 	}
-	var err error
-	if d.shows, err = openHalls(ready, d.site.Engine, d.halls); err != nil {
-		return err
-	}
-	if !d.cmd.NoBuyers && d.cmd.BuyersPerSecond > 0 {
-		d.crowd = newCrowd(d.site.Engine, d.shows, d.cmd.BuyersPerSecond)
-	}
-	d.banner.onSale.Store(&onSale{d.shows, d.crowd})
+	d.onSale.Store(sale)
 	d.messages.welcome(d)
-	if d.cmd.Duration > 0 {
-		var end context.CancelFunc
-		ctx, end = context.WithTimeout(ctx, d.cmd.Duration)
-		defer end()
-	}
+
+	var background sync.WaitGroup
+	defer background.Wait()
+	defer sale.controls.close()
+	ctx, end := context.WithCancel(ctx)
+	defer end()
 	d.cpuUse.start()
-	var crowd sync.WaitGroup
-	if d.crowd != nil {
-		crowd.Go(func() { d.crowd.run(ctx) })
+	if d.cmd.Duration > 0 {
+		defer time.AfterFunc(d.cmd.Duration, end).Stop()
 	}
-	d.watch(ctx)
-	crowd.Wait()
+	background.Go(func() { sale.controls.meter.run(ctx) })
+	if sale.crowd != nil {
+		background.Go(func() { sale.crowd.run(ctx) })
+		background.Go(func() { d.paceBuyers(ctx, sale.crowd) })
+	}
+
+	if d.cmd.Rush {
+		d.result, err = d.playRush(ctx, sale.controls)
+		return err
+	}
+	<-ctx.Done()
 	return nil
 }
 
-// watch lets fewer buyers come while the process needs too much CPU time, and prints the status every statusInterval.
-func (d *demo) watch(ctx context.Context) {
-	second := time.NewTicker(time.Second)
-	defer second.Stop()
-	lastStatusAt := time.Now()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-second.C:
-		}
-		pace := d.cpuUse.measure()
-		if d.crowd != nil {
-			d.crowd.setPace(pace)
-		}
-		if time.Since(lastStatusAt) >= statusInterval {
-			lastStatusAt = time.Now()
-			d.messages.status(ctx, d)
-		}
+// openShows waits for the cluster, and puts the shows on sale.
+func (d *demo) openShows(ctx context.Context) (*onSale, error) {
+	ctx, cancel := context.WithTimeout(ctx, startTimeout)
+	defer cancel()
+	if err := d.cluster.WaitReady(ctx); err != nil {
+		return nil, err
+	}
+	shows, err := openHalls(ctx, d.cluster.Engine, d.halls)
+	if err != nil {
+		return nil, err
+	}
+	sale := &onSale{shows: shows}
+	if sale.controls, err = newControls(ctx, d.cluster, d.messages, d.halls[0], shows[0].id); err != nil {
+		return nil, err
+	}
+	if !d.cmd.NoBuyers && d.cmd.BuyersPerSecond > 0 {
+		sale.crowd = newCrowd(d.cluster.Engine, shows, d.cmd.BuyersPerSecond)
+		sale.crowd.onClaim = sale.controls.meter.countClaim
+	}
+	return sale, nil
+}
+
+// paceBuyers lets fewer everyday buyers come while the process needs too much CPU time.
+func (d *demo) paceBuyers(ctx context.Context, c *crowd) {
+	for cli.Sleep(ctx, time.Second) {
+		c.setPace(d.cpuUse.measure())
 	}
 }
 
@@ -199,14 +275,15 @@ type report struct {
 	Demo     string  `json:"demo"`
 	Duration float64 `json:"duration_s"`
 	Cores    float64 `json:"cores"` // used by the whole process, on average
+	*rushResult
 	crowdCounts
 }
 
 func (d *demo) report() report {
-	r := report{Demo: "stadium"}
+	r := report{Demo: "stadium", rushResult: d.result}
 	r.Duration, r.Cores = d.cpuUse.total()
-	if d.crowd != nil {
-		r.crowdCounts = d.crowd.counts()
+	if sale := d.onSale.Load(); sale != nil && sale.crowd != nil {
+		r.crowdCounts = sale.crowd.counts()
 	}
 	return r
 }

@@ -3,7 +3,6 @@ package demo
 import (
 	"fmt"
 	"math/rand/v2"
-	"slices"
 	"testing"
 	"time"
 
@@ -26,14 +25,15 @@ func emptyStadium(t *testing.T) *engine.SeatMap {
 	return &engine.SeatMap{Seats: x.Len(), Packed: make([]byte, (x.Len()+3)/4), Chart: x}
 }
 
+// always serves from one engine.
+func always(e *engine.Engine) serving { return func() *engine.Engine { return e } }
+
 func book(m *engine.SeatMap, seat int) { m.Packed[seat/4] |= 2 << (2 * (seat % 4)) }
 
-// TestTaste fills the stadium party by party: seats are free, side by side in one row,
-// and never the ones kept for the examples.
+// TestTaste fills the stadium party by party: seats are free, and side by side in one row.
 func TestTaste(t *testing.T) {
 	m := emptyStadium(t)
 	taste := buyer.NewSectionTaste(m.Chart)
-	spare := spareSeats(m)
 	rng := rand.New(rand.NewPCG(1, 2))
 	sold, now := 0, time.Unix(1_700_000_000, 0)
 	for i := range 20_000 {
@@ -51,7 +51,7 @@ func TestTaste(t *testing.T) {
 			if seat != seats[0]+j || uint32(seat) < from || uint32(seat) >= to {
 				t.Fatalf("party %v is not side by side in a row of %d…%d", seats, from, to)
 			}
-			if m.Status(seat) != engine.SeatAvailable || slices.Contains(spare[:], m.Chart.ID(uint32(seat))) {
+			if m.Status(seat) != engine.SeatAvailable {
 				t.Fatalf("seat %s was not theirs to choose", m.Chart.ID(uint32(seat)))
 			}
 			book(m, seat)
@@ -75,7 +75,7 @@ func TestBuyersMakeRealClaims(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	shows, err := openShows(ctx, e, hall)
+	shows, err := openShows(ctx, always(e), hall)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -99,22 +99,6 @@ func TestBuyersMakeRealClaims(t *testing.T) {
 	}
 	if best == 0 || best == 40 {
 		t.Errorf("%d of 40 buyers asked for the best available seats", best)
-	}
-}
-
-// The seats in the examples are free ones, as long as the last row has any.
-func TestSpareSeats(t *testing.T) {
-	m := emptyStadium(t)
-	book(m, m.Seats-1)
-	if got, want := spareSeats(m), [2]string{m.Chart.ID(uint32(m.Seats - 3)), m.Chart.ID(uint32(m.Seats - 2))}; got != want {
-		t.Errorf("spare seats %q, want %q", got, want)
-	}
-	from, to := m.Chart.RowRange(uint32(m.Seats - 1))
-	for i := from; i < to; i++ {
-		book(m, int(i))
-	}
-	if got := spareSeats(m); got[1] != m.Chart.ID(to-1) {
-		t.Errorf("with none free: %q", got)
 	}
 }
 

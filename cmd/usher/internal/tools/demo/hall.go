@@ -26,7 +26,7 @@ type demoHall struct {
 	programme []showSpec
 }
 
-// minDemoSeats: the examples that the demo prints need two seats, and the buyers need some more.
+// minDemoSeats is the size of the smallest hall in which several parties fit.
 const minDemoSeats = 20
 
 // halls returns the demo's venues. The first show of the first one is the one that the page opens with.

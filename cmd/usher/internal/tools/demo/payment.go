@@ -47,7 +47,7 @@ func (b *shopper) book(ctx context.Context, h engine.Hold, pay card) {
 	if pay.slow {
 		b.crowd.add(func(t *crowdCounts) { t.Slow++ })
 	}
-	bk, err := b.crowd.engine.Book(ctx, engine.BookRequest{
+	bk, err := b.crowd.engine().Book(ctx, engine.BookRequest{
 		HoldID: h.HoldID, FencingToken: h.FencingToken, PaymentMethod: demoMethod, PaymentOptions: pay.options,
 	})
 	switch {

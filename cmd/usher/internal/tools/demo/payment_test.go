@@ -55,7 +55,7 @@ func TestDemoDecline(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := newCrowd(e, []*show{{id: ev.EventID}}, 1)
+	c := newCrowd(always(e), []*show{{id: ev.EventID}}, 1)
 	b := &shopper{crowd: c, show: c.shows[0], name: "buyer"}
 	for seat, options := range map[string]json.RawMessage{"A-1": demoDecline, "A-2": demoPayment} {
 		h, err := e.Hold(t.Context(), engine.HoldRequest{EventID: ev.EventID, SeatIDs: []string{seat}, HolderID: b.name})

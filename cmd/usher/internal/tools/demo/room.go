@@ -33,7 +33,6 @@ func demoWaitingRoom() *engine.WaitingRoom {
 type demoLine struct {
 	crowd     *crowd
 	no        int // index of the show in crowd.shows
-	line      *engine.Line
 	opens     time.Time
 	names     map[uint32]string // ticket → holder, of people who have not been admitted yet
 	dueToJoin float64           // people who should have joined by now
@@ -41,11 +40,13 @@ type demoLine struct {
 	wg        sync.WaitGroup
 }
 
-func newDemoLine(ctx context.Context, c *crowd, no int) (*demoLine, error) {
-	l := &demoLine{crowd: c, no: no, opens: c.shows[no].opens, names: map[uint32]string{}}
-	var err error
-	l.line, err = c.engine.LineOf(ctx, c.shows[no].id)
-	return l, err
+func newDemoLine(c *crowd, no int) *demoLine {
+	return &demoLine{crowd: c, no: no, opens: c.shows[no].opens, names: map[uint32]string{}}
+}
+
+// line returns the waiting room on a node that is up.
+func (l *demoLine) line(ctx context.Context) (*engine.Line, error) {
+	return l.crowd.engine().LineOf(ctx, l.crowd.shows[l.no].id)
 }
 
 // run lets people stand in line until ctx ends, and waits for the last to leave the shop.
@@ -84,12 +85,16 @@ func (l *demoLine) join(ctx context.Context) error {
 		}
 		l.joined++
 	}
-	places, err := l.crowd.engine.JoinMany(ctx, l.crowd.shows[l.no].id, rs)
+	places, err := l.crowd.engine().JoinMany(ctx, l.crowd.shows[l.no].id, rs)
+	if err != nil {
+		return err
+	}
+	line, err := l.line(ctx)
 	if err != nil {
 		return err
 	}
 	for i, p := range places {
-		if no, ok := l.line.Number(p.Ticket); ok {
+		if no, ok := line.Number(p.Ticket); ok {
 			l.names[no] = rs[i].HolderID
 		}
 	}
@@ -110,8 +115,12 @@ func drawRequest(m *engine.SeatMap) *engine.SeatRequest {
 
 // letIn sends the people to the shop who were admitted since the last call.
 func (l *demoLine) letIn(ctx context.Context) error {
+	line, err := l.line(ctx)
+	if err != nil {
+		return err
+	}
 	var next []uint32
-	err := l.line.View(func(v engine.LineView) {
+	err = line.View(func(v engine.LineView) {
 		v.Admitted(func(n uint32, _ int64, started bool) {
 			if _, waits := l.names[n]; waits && !started {
 				next = append(next, n)
@@ -135,7 +144,12 @@ func (l *demoLine) shop(ctx context.Context, n uint32, name string) {
 	if !cli.Sleep(ctx, time.Duration((2+8*rng.Float64())*float64(time.Second))) {
 		return
 	}
-	p, err := l.line.Place(ctx, n)
+	line, err := l.line(ctx)
+	if err != nil {
+		l.crowd.failed(ctx, err)
+		return
+	}
+	p, err := line.Place(ctx, n)
 	if err != nil {
 		l.crowd.failed(ctx, err)
 		return
@@ -147,6 +161,6 @@ func (l *demoLine) shop(ctx context.Context, n uint32, name string) {
 	b.visit(ctx)
 	if ctx.Err() == nil {
 		// A person who has booked has left already, and this changes nothing.
-		l.crowd.failed(ctx, l.crowd.engine.LeaveQueue(ctx, p.Ticket))
+		l.crowd.failed(ctx, l.crowd.engine().LeaveQueue(ctx, p.Ticket))
 	}
 }

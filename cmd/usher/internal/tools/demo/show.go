@@ -5,12 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/usherhq/usher/cmd/internal/buyer"
 	"github.com/usherhq/usher/engine"
 )
 
@@ -38,15 +38,17 @@ type showSpec struct {
 // soldOut reports whether the show sells only through its waiting list.
 func (b *showSpec) soldOut() bool { return b.presold >= 1 }
 
+// serving returns the engine of a node that is up. After a fault, that is another one.
+type serving func() *engine.Engine
+
 // show is one event on sale, as the buyers see it.
 type show struct {
 	showSpec
-	engine  *engine.Engine
+	engine  serving
 	id      string
 	voucher string    // a code that visitors can try; empty if there is none
 	child   bool      // it has the childTicket; a show from the data of an earlier release may not
 	opens   time.Time // if it has a waiting room
-	spare   [2]string // two seats that buyers leave alone, for the examples
 
 	mu   sync.Mutex
 	seen *engine.SeatMap
@@ -54,12 +56,12 @@ type show struct {
 }
 
 // openHalls opens the shows of all halls at once, and returns them in the halls' order.
-func openHalls(ctx context.Context, e *engine.Engine, halls []*demoHall) ([]*show, error) {
+func openHalls(ctx context.Context, node serving, halls []*demoHall) ([]*show, error) {
 	shows := make([][]*show, len(halls))
 	var opening errgroup.Group
 	for i, h := range halls {
 		opening.Go(func() (err error) {
-			shows[i], err = openShows(ctx, e, h)
+			shows[i], err = openShows(ctx, node, h)
 			return err
 		})
 	}
@@ -68,7 +70,8 @@ func openHalls(ctx context.Context, e *engine.Engine, halls []*demoHall) ([]*sho
 }
 
 // openShows stores the hall's chart and profile, and puts those events on sale that are not on sale yet.
-func openShows(ctx context.Context, e *engine.Engine, h *demoHall) (_ []*show, err error) {
+func openShows(ctx context.Context, node serving, h *demoHall) (_ []*show, err error) {
+	e := node()
 	if _, _, err := e.PutChart(ctx, h.venue, h.chart); err != nil {
 		return nil, err
 	}
@@ -86,7 +89,7 @@ func openShows(ctx context.Context, e *engine.Engine, h *demoHall) (_ []*show, e
 		if b.run != nil && ev.Series == b.run.series { // the data of an earlier release has no series
 			runs.Go(func() error { return h.openRun(ctx, e, b.run, ev) })
 		}
-		s := &show{showSpec: b, engine: e, id: ev.EventID, voucher: h.voucher, child: ev.TicketTypes[childTicket] != nil}
+		s := &show{showSpec: b, engine: node, id: ev.EventID, voucher: h.voucher, child: ev.TicketTypes[childTicket] != nil}
 		if ev.OnsaleAt != nil {
 			s.opens = *ev.OnsaleAt
 		}
@@ -94,7 +97,6 @@ func openShows(ctx context.Context, e *engine.Engine, h *demoHall) (_ []*show, e
 		if err != nil {
 			return nil, err
 		}
-		s.spare = spareSeats(m)
 		if b.presold > 0 && ev.Seats.Booked == 0 {
 			if err := presell(ctx, e, m, b.presold); err != nil {
 				return nil, err
@@ -119,6 +121,17 @@ func (h *demoHall) openNight(ctx context.Context, e *engine.Engine, b *showSpec)
 
 // nightOn returns a show's event on a date, and creates it if necessary.
 func (h *demoHall) nightOn(ctx context.Context, e *engine.Engine, b *showSpec, date time.Time) (engine.Event, error) {
+	spec := h.eventSpec(b, date)
+	ev, err := e.CreateEvent(ctx, spec)
+	if errors.Is(err, engine.ErrEventExists) {
+		id := fmt.Sprintf("%s:%s:%s", h.venue, spec.EventDate, b.time)
+		ev, err = e.Event(ctx, id)
+	}
+	return ev, err
+}
+
+// eventSpec returns the settings of a show's event on a date.
+func (h *demoHall) eventSpec(b *showSpec, date time.Time) engine.EventSpec {
 	spec := engine.EventSpec{
 		VenueID: h.venue, EventDate: date.Format(time.DateOnly), ShowTime: b.time,
 		Timezone: h.zone, ChartID: h.venue, Name: b.name, HoldSeconds: 120, Prices: h.prices,
@@ -137,27 +150,26 @@ func (h *demoHall) nightOn(ctx context.Context, e *engine.Engine, b *showSpec, d
 		spec.OnsaleAt, spec.WaitingRoom = &opens, demoWaitingRoom()
 		spec.Orphans = engine.OrphansAvoid // at the other shows a visitor may click any seats
 	}
-	ev, err := e.CreateEvent(ctx, spec)
-	if errors.Is(err, engine.ErrEventExists) {
-		id := fmt.Sprintf("%s:%s:%s", h.venue, spec.EventDate, b.time)
-		ev, err = e.Event(ctx, id)
-	}
-	return ev, err
+	return spec
 }
 
-// spareSeats returns two free neighbours in the last row, where buyers do not go. If there
-// are none, it returns the last two seats of the row.
-func spareSeats(m *engine.SeatMap) [2]string {
-	from, to := m.Chart.RowRange(uint32(m.Seats - 1))
-	at := int(to) - 2
-	for i := at; i >= int(from); i-- {
-		if buyer.Map(m.Packed).Free(i, 2) {
-			at = i
-			break
+// rushShow is the show of every rush. It has a time of its own, by which isRush knows its events, also those of an earlier run.
+var rushShow = showSpec{name: "The concert of the year", days: 60, time: "20:45"}
+
+// rushSpec returns the settings of a rush's event.
+func (h *demoHall) rushSpec() engine.EventSpec {
+	spec := h.eventSpec(&rushShow, time.Now().AddDate(0, 0, rushShow.days))
+	for _, section := range h.chart.Sections {
+		for _, row := range section.Rows {
+			if row.Whole {
+				spec.Limits.PerHolder = max(spec.Limits.PerHolder, len(row.Seats))
+			}
 		}
 	}
-	return [2]string{m.Chart.ID(uint32(at)), m.Chart.ID(uint32(at + 1))}
+	return spec
 }
+
+func isRush(eventID string) bool { return strings.HasSuffix(eventID, ":"+rushShow.time) }
 
 // look returns the seat map as buyers see it: up to mapAge old, as on every page.
 func (s *show) look(ctx context.Context) (*engine.SeatMap, error) {
@@ -166,7 +178,7 @@ func (s *show) look(ctx context.Context) (*engine.SeatMap, error) {
 	if s.seen != nil && time.Since(s.at) < mapAge {
 		return s.seen, nil
 	}
-	m, err := s.engine.SeatMap(ctx, s.id, 0)
+	m, err := s.engine().SeatMap(ctx, s.id, 0)
 	if err == nil {
 		s.seen, s.at = m, time.Now()
 	}

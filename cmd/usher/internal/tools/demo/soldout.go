@@ -21,7 +21,7 @@ const (
 
 // soldOut simulates the buyers of the sold-out night: some give tickets back, and others wait for them. Only one goroutine uses it.
 type soldOut struct {
-	engine *engine.Engine
+	engine serving
 	event  string
 	rng    *rand.Rand
 	owners map[string]string // seat id → booking id, for the seats of simulated buyers
@@ -32,7 +32,7 @@ func newSoldOut(ctx context.Context, c *crowd, event string) (*soldOut, error) {
 	s := &soldOut{engine: c.engine, event: event, rng: rand.New(rand.NewPCG(rand.Uint64(), 2)), owners: map[string]string{}, count: c.add}
 	q := engine.BookingQuery{EventID: event, Status: engine.BookingBooked, Limit: 1000}
 	for {
-		page, err := s.engine.Bookings(ctx, q)
+		page, err := s.engine().Bookings(ctx, q)
 		if err != nil {
 			return nil, err
 		}
@@ -80,7 +80,7 @@ func (s *soldOut) step(ctx context.Context) error {
 		return nil
 	}
 	for range fansWaiting - max(len(waiting)-1, 0) {
-		_, err := s.engine.JoinWaitlist(ctx, engine.WaitRequest{EventID: s.event, HolderID: buyerName(s.rng), Quantity: 2})
+		_, err := s.engine().JoinWaitlist(ctx, engine.WaitRequest{EventID: s.event, HolderID: buyerName(s.rng), Quantity: 2})
 		if err != nil && !errors.Is(err, engine.ErrSeatsLeft) {
 			return err
 		}
@@ -89,7 +89,7 @@ func (s *soldOut) step(ctx context.Context) error {
 }
 
 func (s *soldOut) entries(ctx context.Context, status engine.WaitStatus) ([]engine.WaitlistEntry, error) {
-	page, err := s.engine.Waitlist(ctx, engine.WaitlistQuery{EventID: s.event, Status: status})
+	page, err := s.engine().Waitlist(ctx, engine.WaitlistQuery{EventID: s.event, Status: status})
 	return page.Items, err
 }
 
@@ -106,12 +106,12 @@ func (s *soldOut) takeOffers(ctx context.Context) error {
 
 // buyLeftovers keeps the night sold out: it buys the seats that suit nobody on the waiting list.
 func (s *soldOut) buyLeftovers(ctx context.Context) error {
-	m, err := s.engine.SeatMap(ctx, s.event, 0)
+	m, err := s.engine().SeatMap(ctx, s.event, 0)
 	if err != nil {
 		return err
 	}
 	for _, party := range freeParties(s.rng, m) {
-		h, err := s.engine.Hold(ctx, engine.HoldRequest{EventID: s.event, HolderID: buyerName(s.rng), SeatIDs: buyer.SeatIDs(m.Chart, party)})
+		h, err := s.engine().Hold(ctx, engine.HoldRequest{EventID: s.event, HolderID: buyerName(s.rng), SeatIDs: buyer.SeatIDs(m.Chart, party)})
 		if err == nil {
 			err = s.book(ctx, h.HoldID)
 		}
@@ -123,7 +123,7 @@ func (s *soldOut) buyLeftovers(ctx context.Context) error {
 }
 
 func (s *soldOut) book(ctx context.Context, holdID string) error {
-	b, err := s.engine.Book(ctx, engine.BookRequest{HoldID: holdID, PaymentMethod: demoMethod, PaymentOptions: demoPayment})
+	b, err := s.engine().Book(ctx, engine.BookRequest{HoldID: holdID, PaymentMethod: demoMethod, PaymentOptions: demoPayment})
 	if err == nil {
 		s.own(&b)
 	}
@@ -132,7 +132,7 @@ func (s *soldOut) book(ctx context.Context, holdID string) error {
 
 // giveBack lists seats for resale that suit the first party for whom simulated buyers have any. Usher makes the offer.
 func (s *soldOut) giveBack(ctx context.Context, waiting []engine.WaitlistEntry) error {
-	m, err := s.engine.SeatMap(ctx, s.event, 0)
+	m, err := s.engine().SeatMap(ctx, s.event, 0)
 	if err != nil {
 		return err
 	}
@@ -143,7 +143,7 @@ func (s *soldOut) giveBack(ctx context.Context, waiting []engine.WaitlistEntry) 
 			delete(s.owners, id)
 		}
 		for booking, seats := range byBooking {
-			if _, err := s.engine.GiveBack(ctx, engine.ResaleRequest{BookingID: booking, SeatIDs: seats}); err != nil {
+			if _, err := s.engine().GiveBack(ctx, engine.ResaleRequest{BookingID: booking, SeatIDs: seats}); err != nil {
 				return err
 			}
 			s.count(func(t *crowdCounts) { t.GivenBack += int64(len(seats)) })

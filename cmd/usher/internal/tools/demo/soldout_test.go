@@ -13,11 +13,11 @@ import (
 func theatre(t *testing.T) *crowd {
 	t.Helper()
 	e := enginetest.Open(t)
-	shows, err := openShows(t.Context(), e, sampleTheatre())
+	shows, err := openShows(t.Context(), always(e), sampleTheatre())
 	if err != nil {
 		t.Fatal(err)
 	}
-	return newCrowd(e, shows, 30)
+	return newCrowd(always(e), shows, 30)
 }
 
 // Whatever a visitor asks for, the offer comes after those of the simulated parties ahead, and the night stays sold out.
@@ -34,7 +34,7 @@ func TestVisitorGetsAnOffer(t *testing.T) {
 			if err := night.step(ctx); err != nil {
 				t.Fatal(err)
 			}
-			enginetest.Drain(t, c.engine)
+			enginetest.Drain(t, c.engine())
 		}
 	}
 	for i, r := range []engine.WaitRequest{
@@ -43,28 +43,28 @@ func TestVisitorGetsAnOffer(t *testing.T) {
 	} {
 		steps(2)
 		r.EventID, r.HolderID = id, fmt.Sprint("visitor-", i)
-		entry, err := c.engine.JoinWaitlist(ctx, r)
+		entry, err := c.engine().JoinWaitlist(ctx, r)
 		if err != nil || *entry.Ahead != fansWaiting {
 			t.Fatalf("%+v: got %+v, %v", r, entry, err)
 		}
 		steps(fansWaiting + 1)
-		if entry, err = c.engine.WaitlistEntry(ctx, entry.EntryID); err != nil || entry.Status != engine.WaitOffered {
+		if entry, err = c.engine().WaitlistEntry(ctx, entry.EntryID); err != nil || entry.Status != engine.WaitOffered {
 			t.Fatalf("%+v: got %+v, %v", r, entry, err)
 		}
-		if _, err := c.engine.Book(ctx, engine.BookRequest{HoldID: entry.HoldID, PaymentMethod: demoMethod}); err != nil {
+		if _, err := c.engine().Book(ctx, engine.BookRequest{HoldID: entry.HoldID, PaymentMethod: demoMethod}); err != nil {
 			t.Fatal(err)
 		}
 	}
 	steps(2)
-	if ev, err := c.engine.Event(ctx, id); err != nil || ev.Seats.Available != 0 {
+	if ev, err := c.engine().Event(ctx, id); err != nil || ev.Seats.Available != 0 {
 		t.Errorf("%+v, %v: want no free seat", ev.Seats, err)
 	}
 	for i := range 8 {
-		page, err := c.engine.Bookings(ctx, engine.BookingQuery{EventID: id, HolderID: fmt.Sprint("visitor-", i)})
+		page, err := c.engine().Bookings(ctx, engine.BookingQuery{EventID: id, HolderID: fmt.Sprint("visitor-", i)})
 		if err != nil || len(page.Items) != 1 {
 			t.Fatal(page, err)
 		}
-		if resale, err := c.engine.Resale(ctx, page.Items[0].BookingID); err != nil || len(resale.Items) > 0 {
+		if resale, err := c.engine().Resale(ctx, page.Items[0].BookingID); err != nil || len(resale.Items) > 0 {
 			t.Errorf("a visitor's tickets were given back: %+v, %v", resale, err)
 		}
 	}
@@ -74,11 +74,11 @@ func TestVisitorGetsAnOffer(t *testing.T) {
 func TestBanner(t *testing.T) {
 	c := theatre(t)
 	shows := append([]*show{{id: "metalist:2030-05-01", showSpec: showSpec{tab: "Stadium"}}}, c.shows...)
+	followed, quorum := shows[0].id, true
 	check := func(crowd *crowd, query string, want ...string) {
 		t.Helper()
-		var b banner
-		b.onSale.Store(&onSale{shows, crowd})
-		got := string(b.markup(httptest.NewRequest("GET", "/"+query, nil)))
+		sale := &onSale{shows: shows, crowd: crowd}
+		got := string(sale.banner(httptest.NewRequest("GET", "/"+query, nil).URL.Query(), followed, quorum).markup())
 		for _, part := range append(want, `href="/docs"`) {
 			if !strings.Contains(got, part) {
 				t.Errorf("%s: %q is not in %s", query, part, got)
@@ -90,5 +90,8 @@ func TestBanner(t *testing.T) {
 	check(c, "?event="+shows[2].id+`&lang="de`, "waiting list", "lang=%22de")
 	check(nil, "?event="+shows[2].id, "</strong> Payments are simulated.</p>")
 	c.setPace(0.5)
-	check(c, "", "About 15 simulated buyers")
+	check(c, "", "About 15 simulated buyers", "/demo/panel.js", `href="/console/events/metalist:2030-05-01/onsale"`)
+	followed, quorum = "metalist:2030-07-01:"+rushShow.time, false
+	check(c, "?event="+followed, "/demo/panel.js", `2030-07-01%3A20%3A45" aria-current="page">Stadium`)
+	check(c, "?event="+shows[1].id, "Two of the three nodes are down")
 }

@@ -1,0 +1,96 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"net"
+	"net/http"
+	"time"
+
+	"github.com/gorilla/websocket"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/engine"
+)
+
+// This file plays the load balancer. It sends all clients to one node and not to all three, because each node counts the heat of
+// only its own claims, and the visitor's map should show that of the whole crowd.
+
+// Serving returns the node that clients use now.
+func (c *Cluster) Serving() *Endpoint { return c.serving.Load() }
+
+// Engine returns the engine of the node that clients use now.
+func (c *Cluster) Engine() *engine.Engine { return c.Serving().Engine }
+
+// PreferFollower sends new clients to a follower of a group if one is up, so that they stay connected when the leader is stopped.
+func (c *Cluster) PreferFollower(group int) {
+	c.faults.Lock()
+	defer c.faults.Unlock()
+	for _, n := range c.Status(group) {
+		if n.State == Up && !n.Leads {
+			c.serving.Store(n.Endpoint)
+			return
+		}
+	}
+}
+
+// retryEvery is the pause between the attempts of Retry. The engine itself waits out elections.
+const retryEvery = 20 * time.Millisecond
+
+// Retry makes an idempotent call as a shop does: until it has a result that is not due to an outage, or ctx has ended. An attempt
+// that has begun is finished even then, so that the caller learns its result.
+func Retry[T any](ctx context.Context, c *Cluster, call func(context.Context, *engine.Engine) (T, error)) (T, error) {
+	for {
+		node := c.Serving()
+		result, err := call(node.Reachable, node.Engine)
+		if !IsOutage(err) || c.ctx.Err() != nil || !cli.Sleep(ctx, retryEvery) {
+			return result, err
+		}
+	}
+}
+
+// Handler serves the API and the pages.
+func (c *Cluster) Handler() http.Handler {
+	return c.balance(func(node *Endpoint) http.Handler { return node.Handler() })
+}
+
+// OpsHandler serves the operations listener.
+func (c *Cluster) OpsHandler() http.Handler {
+	return c.balance(func(node *Endpoint) http.Handler { return node.OpsHandler() })
+}
+
+// balance passes each request to the serving node. If that node goes down, its requests and websockets lose their connections.
+func (c *Cluster) balance(handlerOf func(*Endpoint) http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		node := c.Serving()
+		if conn, ok := r.Context().Value(connKey{}).(net.Conn); ok {
+			keepOpen := context.AfterFunc(node.Reachable, func() { _ = conn.Close() }) // the client may have closed it
+			if !websocket.IsWebSocketUpgrade(r) {                                      // a websocket outlives its handler
+				defer keepOpen()
+			}
+		}
+		handlerOf(node).ServeHTTP(w, r)
+	})
+}
+
+type connKey struct{}
+
+// Serve serves h, which includes Handler or OpsHandler, until ctx ends. It closes ln.
+func (c *Cluster) Serve(ctx context.Context, ln net.Listener, h http.Handler) error {
+	server := &http.Server{
+		Handler:           h,
+		ReadHeaderTimeout: 10 * time.Second,
+		IdleTimeout:       75 * time.Second,
+		MaxHeaderBytes:    64 << 10,
+		ErrorLog:          slog.NewLogLogger(c.cfg.Log.Handler(), slog.LevelDebug),
+		ConnContext: func(ctx context.Context, conn net.Conn) context.Context {
+			return context.WithValue(ctx, connKey{}, conn)
+		},
+	}
+	defer context.AfterFunc(ctx, func() { _ = server.Close() })() // Serve returns the listener's errors
+	if err := server.Serve(ln); !errors.Is(err, http.ErrServerClosed) {
+		return err
+	}
+	return nil
+}

@@ -1,0 +1,91 @@
+package demo
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/tools/demo/cluster"
+	"github.com/usherhq/usher/engine"
+)
+
+// leaderName stands for the id of the node that leads the group of the panel's event.
+const leaderName = "leader"
+
+// fault is a way to break a node.
+type fault struct {
+	inject func(c *cluster.Cluster, id string) error
+	past   string // for the terminal
+}
+
+var (
+	stopNode = fault{(*cluster.Cluster).Stop, "killed"}
+	cutNode  = fault{(*cluster.Cluster).Cut, "cut off"}
+)
+
+// breakNode injects a fault, and returns the node's id. If the node was the leader and the others can elect a new one, breakNode
+// measures the failover in the background.
+func (c *controls) breakNode(id string, f fault) (string, error) {
+	group := c.meter.following().group
+	nodes := c.cluster.Status(group)
+	leader := slices.IndexFunc(nodes, func(n cluster.Status) bool { return n.Leads })
+	if id == leaderName {
+		if leader < 0 {
+			return "", errors.New("no node leads at the moment")
+		}
+		id = nodes[leader].ID
+	}
+
+	lostAt := time.Now()
+	if err := f.inject(c.cluster, id); err != nil {
+		return "", err
+	}
+	switch {
+	case !c.hasQuorum():
+		c.messages.printf("%s was %s. One node of three is no majority, so sales stop.", id, f.past)
+	case leader >= 0 && nodes[leader].ID == id:
+		c.messages.printf("The leader, %s, was %s.", id, f.past)
+		lost := &failover{Node: id, At: lostAt.UnixMilli()}
+		c.mu.Lock()
+		c.failover = lost
+		c.mu.Unlock()
+		c.inBackground(func() { c.measureFailover(group, lost, lostAt) })
+	default:
+		c.messages.printf("%s was %s.", id, f.past)
+	}
+	return id, nil
+}
+
+// measureFailover measures the time until a group commits a write again. It makes a write of its own, since no buyer may be waiting.
+func (c *controls) measureFailover(group int, lost *failover, lostAt time.Time) {
+	_, err := cluster.Retry(c.ctx, c.cluster, func(ctx context.Context, e *engine.Engine) (any, error) {
+		return nil, e.Groups().RecordChecksum(ctx, group)
+	})
+	if err != nil {
+		return // the demo has ended
+	}
+	measured := *lost
+	measured.Seconds = new(time.Since(lostAt).Round(time.Millisecond).Seconds())
+	c.messages.printf("A new leader commits writes after %.2f s.", *measured.Seconds)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.failover == lost {
+		c.failover = &measured
+	}
+}
+
+func (c *controls) lastFailover() *failover {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.failover
+}
+
+// restoreNode brings a node back.
+func (c *controls) restoreNode(id string) error {
+	if err := c.cluster.Restore(id); err != nil {
+		return err
+	}
+	c.messages.printf("%s is back, and catches up.", id)
+	return nil
+}

@@ -1,0 +1,132 @@
+package demo
+
+import (
+	"context"
+	"embed"
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"math"
+	"net"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/server"
+)
+
+// This file serves the engine panel. Its routes belong to the demo and not to a node, so they respond whichever nodes are down.
+
+const (
+	panelPath = "/demo/"
+	// controlTimeout bounds a control that waits for the cluster.
+	controlTimeout = 30 * time.Second
+)
+
+// dist has the build of transport/console/app/src/demo. `.ci/run generate` makes it.
+//
+//go:embed dist
+var dist embed.FS
+
+var errStarting = errors.New("the demo is starting")
+
+// panelHandler serves the panel's files, its state and its controls.
+func (d *demo) panelHandler() http.Handler {
+	files, _ := fs.Sub(dist, "dist") // the name is valid
+	mux := http.NewServeMux()
+	mux.Handle("GET /demo/{file}", http.StripPrefix(panelPath, http.FileServerFS(files)))
+	mux.HandleFunc("GET /demo/state", d.serveState)
+	control := func(path string, do func(ctx context.Context, c *controls, r *http.Request) error) {
+		mux.HandleFunc("POST "+path, func(w http.ResponseWriter, r *http.Request) { d.serveControl(w, r, do) })
+	}
+	control("/demo/rush", startVisitorsRush)
+	control("/demo/reset", func(ctx context.Context, c *controls, _ *http.Request) error { return c.reset(ctx) })
+	control("/demo/audit", func(ctx context.Context, c *controls, _ *http.Request) error { return c.auditNow(ctx, false) })
+	control("/demo/plant", func(ctx context.Context, c *controls, _ *http.Request) error { return c.auditNow(ctx, true) })
+	for verb, f := range map[string]fault{"stop": stopNode, "cut": cutNode} {
+		control("/demo/nodes/{id}/"+verb, func(_ context.Context, c *controls, r *http.Request) error {
+			_, err := c.breakNode(r.PathValue("id"), f)
+			return err
+		})
+	}
+	control("/demo/nodes/{id}/restore", func(_ context.Context, c *controls, r *http.Request) error { return c.restoreNode(r.PathValue("id")) })
+	return onlyOwnPages(mux)
+}
+
+func startVisitorsRush(ctx context.Context, c *controls, r *http.Request) error {
+	waitingRoom, lobby := true, visitorLobby
+	if r.URL.Query().Get("waiting_room") == "false" {
+		waitingRoom, lobby = false, scriptLobby
+	}
+	started, err := c.startRush(ctx, waitingRoom, lobby)
+	if err != nil {
+		return err
+	}
+	c.auditWhenSoldOut(started)
+	return nil
+}
+
+// onlyOwnPages keeps other sites that the visitor has open from pressing the buttons, also if their name resolves to this machine.
+func onlyOwnPages(h http.Handler) http.Handler {
+	sameOrigin := http.NewCrossOriginProtection().Handler(h)
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Cache-Control", "no-store")
+		w.Header().Set("X-Content-Type-Options", "nosniff")
+		if r.Method == http.MethodPost && !namesLoopback(r.Host) {
+			writeMessage(w, http.StatusForbidden, errors.New("the controls work only at a loopback address, such as 127.0.0.1"))
+			return
+		}
+		sameOrigin.ServeHTTP(w, r)
+	})
+}
+
+// namesLoopback reports whether a Host header has a loopback address or localhost.
+func namesLoopback(host string) bool {
+	if _, _, err := net.SplitHostPort(host); err != nil {
+		host += ":80"
+	}
+	local, err := server.IsLoopback(host)
+	return err == nil && local
+}
+
+func (d *demo) serveState(w http.ResponseWriter, r *http.Request) {
+	sale := d.onSale.Load()
+	if sale == nil {
+		writeMessage(w, http.StatusServiceUnavailable, errStarting)
+		return
+	}
+	since, _ := strconv.ParseInt(r.URL.Query().Get("since"), 10, 64) // without a time, all samples
+	writeJSON(w, http.StatusOK, sale.controls.state(since))
+}
+
+// serveControl does what a button says, and responds with the new state. It goes on if the visitor leaves the page meanwhile.
+func (d *demo) serveControl(w http.ResponseWriter, r *http.Request, do func(context.Context, *controls, *http.Request) error) {
+	sale := d.onSale.Load()
+	if sale == nil {
+		writeMessage(w, http.StatusServiceUnavailable, errStarting)
+		return
+	}
+	ctx, cancel := context.WithTimeout(sale.controls.ctx, controlTimeout)
+	defer cancel()
+	if err := do(ctx, sale.controls, r); err != nil {
+		writeMessage(w, http.StatusConflict, err)
+		return
+	}
+	writeJSON(w, http.StatusOK, sale.controls.state(math.MaxInt64))
+}
+
+// writeMessage responds with an error as a sentence for the visitor.
+func writeMessage(w http.ResponseWriter, status int, err error) {
+	text := strings.TrimPrefix(err.Error(), "usher: ")
+	if !strings.HasPrefix(text, "node-") && !strings.HasPrefix(text, "replica-") {
+		text = strings.ToUpper(text[:1]) + text[1:]
+	}
+	writeJSON(w, status, map[string]string{"message": text + "."})
+}
+
+func writeJSON(w http.ResponseWriter, status int, body any) {
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(status)
+	_ = json.NewEncoder(w).Encode(body) // the visitor may have left
+}

@@ -1,0 +1,131 @@
+package rush
+
+import (
+	"context"
+	"math/rand/v2"
+	"time"
+
+	"github.com/usherhq/usher/cmd/internal/buyer"
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/tools/demo/cluster"
+	"github.com/usherhq/usher/engine"
+)
+
+const (
+	// arrivalSteps is the number of batches in which the crowd arrives. They take the share arrivalsTake of the lobby's time.
+	arrivalSteps = 80
+	arrivalsTake = 0.8
+	// requestShare is the share of people who say in the lobby which seats they want.
+	requestShare = 0.25
+	// admissionsEvery is how often people learn that it is their turn.
+	admissionsEvery = 50 * time.Millisecond
+	// clickWithin is the mean time after the opening until a person's first claim, if there is no waiting room.
+	clickWithin = 6 * time.Second
+)
+
+// bringCrowd lets everybody arrive before the opening, and then sends them to the shop: as they are admitted, or all at once.
+func (r *Rush) bringCrowd(ctx context.Context) error {
+	rng := newRand()
+	waiting := map[uint32]*person{} // by the number of the queue ticket
+	pause := time.Duration(arrivalsTake * float64(r.cfg.Lobby) / arrivalSteps)
+	begun := time.Now()
+	for step := range arrivalSteps {
+		people := newPeople(rng, step*r.cfg.People/arrivalSteps, (step+1)*r.cfg.People/arrivalSteps)
+		if !r.cfg.WaitingRoom {
+			r.awaitOpening(ctx, rng, people)
+		} else if err := r.join(ctx, rng, people, waiting); err != nil {
+			return err
+		}
+		if !cli.Sleep(ctx, time.Until(begun.Add(time.Duration(step+1)*pause))) {
+			return nil
+		}
+	}
+	for len(waiting) > 0 && cli.Sleep(ctx, admissionsEvery) {
+		if err := r.letIn(ctx, rng, waiting); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func newRand() *rand.Rand { return rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())) }
+
+// newPeople returns the people with the numbers from ≤ i < to.
+func newPeople(rng *rand.Rand, from, to int) []person {
+	people := make([]person, to-from)
+	for i := range people {
+		people[i] = person{Buyer: habits.New(rng), no: uint32(from + i)}
+	}
+	return people
+}
+
+// awaitOpening lets people into the shop at once. They choose on the empty map, and claim when the sale has opened.
+func (r *Rush) awaitOpening(ctx context.Context, rng *rand.Rand, people []person) {
+	r.inside.Add(int64(len(people)))
+	for i := range people {
+		p := &people[i]
+		p.step, _ = p.Next(&openHabits, rng, buyer.Entered)
+		r.wake(ctx, p, time.Until(r.opens)+time.Duration(rng.ExpFloat64()*float64(clickWithin)))
+	}
+}
+
+// join lets people join the waiting room, and adds them to waiting. A retry gets the same places.
+func (r *Rush) join(ctx context.Context, rng *rand.Rand, people []person, waiting map[uint32]*person) error {
+	if len(people) == 0 {
+		return nil
+	}
+	joins := make([]engine.JoinRequest, len(people))
+	for i := range people {
+		joins[i].HolderID = people[i].name()
+		if rng.Float64() < requestShare {
+			joins[i].Request = &engine.SeatRequest{Quantity: int(people[i].Party)}
+		}
+	}
+	places, err := cluster.Retry(ctx, r.cfg.Cluster, func(ctx context.Context, e *engine.Engine) ([]engine.Joined, error) {
+		return e.JoinMany(ctx, r.EventID, joins)
+	})
+	if err != nil {
+		return err
+	}
+	line, err := r.line(ctx)
+	if err != nil {
+		return err
+	}
+	for i, place := range places {
+		number, ok := line.Number(place.Ticket)
+		if !ok {
+			return engine.ErrUnknownTicket
+		}
+		people[i].ticket = number
+		waiting[number] = &people[i]
+	}
+	return nil
+}
+
+// line returns the waiting room on the node that serves now.
+func (r *Rush) line(ctx context.Context) (*engine.Line, error) {
+	return cluster.Retry(ctx, r.cfg.Cluster, func(ctx context.Context, e *engine.Engine) (*engine.Line, error) {
+		return e.LineOf(ctx, r.EventID)
+	})
+}
+
+// letIn sends the people to the shop who have been admitted, and removes them from waiting.
+func (r *Rush) letIn(ctx context.Context, rng *rand.Rand, waiting map[uint32]*person) error {
+	line, err := r.line(ctx)
+	if err != nil {
+		return err
+	}
+	err = line.View(func(v engine.LineView) {
+		v.Admitted(func(number uint32, _ int64, _ bool) {
+			if p := waiting[number]; p != nil {
+				delete(waiting, number)
+				p.step = enter
+				r.wake(ctx, p, reacting(rng))
+			}
+		})
+	})
+	if cluster.IsOutage(err) {
+		return nil // the next call asks another node
+	}
+	return err
+}

@@ -1,0 +1,54 @@
+package rush
+
+import (
+	"errors"
+	"slices"
+	"sync"
+)
+
+// record is the buyers' own list of the purchases that were acknowledged to them. Nothing in it is read back from a node.
+type record struct {
+	mu      sync.Mutex
+	sales   []sale
+	planted bool
+}
+
+// sale is what one buyer was told.
+type sale struct {
+	bookingID string
+	holdID    string
+	seatIDs   []string // never modified
+}
+
+func (r *record) add(s sale) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.sales = append(r.sales, s)
+}
+
+// read returns a copy of the sales so far, and whether some of them are false.
+func (r *record) read() (sales []sale, planted bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.Clone(r.sales), r.planted
+}
+
+// Plant adds two false sales to the buyers' record, to show that an audit can fail: a second buyer is told that a sold seat is theirs,
+// and a third gets a booking that no replica has. It changes nothing in the cluster, and nothing at all the second time.
+func (r *Rush) Plant() error {
+	r.record.mu.Lock()
+	defer r.record.mu.Unlock()
+	if r.record.planted {
+		return nil
+	}
+	i := slices.IndexFunc(r.record.sales, func(s sale) bool { return len(s.seatIDs) > 0 })
+	if i < 0 {
+		return errors.New("no seat has been sold yet")
+	}
+	double := r.record.sales[i]
+	double.seatIDs = double.seatIDs[:1]
+	lost := sale{bookingID: "planted", holdID: "planted"}
+	r.record.sales = append(r.record.sales, double, lost)
+	r.record.planted = true
+	return nil
+}

@@ -1,0 +1,255 @@
+// Package rush is the on-sale of usher demo: a crowd many times the size of a hall comes at once, and buys until all seats are sold.
+//
+// The people are those of package buyer, with seconds in place of minutes. Start with [Start] and [Rush.run]. crowd.go brings the
+// people to the shop, person.go has their steps there, and audit.go compares what they were told with every replica.
+package rush
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/usherhq/usher/cmd/internal/buyer"
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/tools/bench"
+	"github.com/usherhq/usher/cmd/usher/internal/tools/demo/cluster"
+	"github.com/usherhq/usher/engine"
+)
+
+const (
+	// callers is how many calls the crowd has in flight at most.
+	callers = 256
+	// mapEvery is how often the crowd's seat map is refreshed, which is about as often as a page's.
+	mapEvery = 200 * time.Millisecond
+	// saleLasts ends the sale of a rush that nobody resets, so that the nodes can evict its event from memory.
+	saleLasts = 2 * time.Hour
+	// admittedPerSeat is how many people the waiting room admits in a minute, for each seat. They buy over two seats each, so the
+	// hall sells out in about a minute.
+	admittedPerSeat = 0.6
+	maxDates        = 5000 // that Start tries for the event
+)
+
+// Config describes a rush.
+type Config struct {
+	Cluster *cluster.Cluster
+	// Event has the chart, the prices and the earliest date of the rush's event. Seats is the size of its chart.
+	Event engine.EventSpec
+	Seats int
+	// PaymentMethod is the sandbox's name.
+	PaymentMethod string
+	WaitingRoom   bool
+	People        int
+	// Lobby is the time until the sale opens.
+	Lobby time.Duration
+	// OnClaim is called with each response to a claim, from many goroutines. took includes the retries.
+	OnClaim func(eventID string, took time.Duration, granted bool)
+}
+
+// Rush is an event with its crowd. Its methods are safe for concurrent use.
+type Rush struct {
+	EventID string
+	Group   int // the Raft group of the event
+
+	cfg    Config
+	opens  time.Time
+	taste  buyer.RowTaste
+	seen   atomic.Pointer[seatView]
+	due    chan *person // people whose pause is over; it has room for all
+	record record
+
+	inside atomic.Int64 // people in the shop, if there is no waiting room
+	paying atomic.Int64 // payments whose response the record has yet to get
+
+	end  context.CancelCauseFunc
+	done chan struct{}
+
+	mu      sync.Mutex
+	granted int64
+	refused int64
+	latency bench.Histogram
+	endedAt time.Time
+	outcome error // errSoldOut, or why the rush ended earlier
+}
+
+var errSoldOut = errors.New("sold out")
+
+// Start puts a new event on sale, and lets the crowd come until it is sold out or Stop is called.
+func Start(ctx context.Context, cfg Config) (*Rush, error) {
+	r := &Rush{cfg: cfg, opens: time.Now().Add(cfg.Lobby).Truncate(time.Millisecond), latency: bench.NewHistogram(), done: make(chan struct{})}
+	if err := r.createEvent(ctx); err != nil {
+		return nil, err
+	}
+	m, err := r.readMap(ctx)
+	if err != nil {
+		return nil, err
+	}
+	r.taste = buyer.NewRowTaste(m.Chart)
+	r.see(m)
+	r.due = make(chan *person, cfg.People)
+
+	running, end := context.WithCancelCause(cfg.Cluster.Context())
+	r.end = end
+	go r.run(running)
+	return r, nil
+}
+
+// createEvent creates the event on the first date that has none. Earlier rushes keep their events and their sales.
+func (r *Rush) createEvent(ctx context.Context) error {
+	spec := r.cfg.Event
+	first, err := time.Parse(time.DateOnly, spec.EventDate)
+	if err != nil {
+		return err
+	}
+	spec.OnsaleAt = &r.opens
+	spec.OffsaleAt = new(r.opens.Add(saleLasts))
+	if r.cfg.WaitingRoom {
+		perMinute := max(int(admittedPerSeat*float64(r.cfg.Seats)), 30)
+		spec.WaitingRoom = &engine.WaitingRoom{MaxActive: perMinute / 5, NewPerMinute: perMinute, SessionSeconds: 180, FirstUseSeconds: 60}
+	}
+	for day := range maxDates {
+		spec.EventDate = first.AddDate(0, 0, day).Format(time.DateOnly)
+		spec.IdempotencyKey = fmt.Sprintf("rush-%x", rand.Uint64())
+		r.Group, err = cluster.Retry(ctx, r.cfg.Cluster, func(ctx context.Context, e *engine.Engine) (int, error) {
+			event, err := e.CreateEvent(ctx, spec)
+			if err != nil {
+				return 0, err
+			}
+			r.EventID = event.EventID
+			return e.Groups().Of(ctx, event.EventID)
+		})
+		if !errors.Is(err, engine.ErrEventExists) {
+			break
+		}
+	}
+	return err
+}
+
+// run plays the crowd until ctx ends, and records why it ended.
+func (r *Rush) run(ctx context.Context) {
+	defer close(r.done)
+	var running sync.WaitGroup
+	running.Go(func() { r.end(r.followMap(ctx)) })
+	running.Go(func() {
+		if err := r.bringCrowd(ctx); err != nil {
+			r.end(err)
+		}
+	})
+	for range callers {
+		running.Go(func() { r.end(r.serveDue(ctx)) })
+	}
+	<-ctx.Done()
+	r.mu.Lock()
+	r.endedAt = time.Now()
+	r.outcome = context.Cause(ctx)
+	r.mu.Unlock()
+	running.Wait()
+}
+
+// followMap refreshes the crowd's seat map. It returns errSoldOut once every seat is sold, and every buyer has been told.
+func (r *Rush) followMap(ctx context.Context) error {
+	for cli.Sleep(ctx, mapEvery) {
+		m, err := r.readMap(ctx)
+		if err != nil {
+			return err
+		}
+		seats := r.see(m)
+		if seats.Sold == seats.Total && r.paying.Load() == 0 {
+			return errSoldOut
+		}
+	}
+	return ctx.Err()
+}
+
+func (r *Rush) readMap(ctx context.Context) (*engine.SeatMap, error) {
+	return cluster.Retry(ctx, r.cfg.Cluster, func(ctx context.Context, e *engine.Engine) (*engine.SeatMap, error) {
+		return e.SeatMap(ctx, r.EventID, 0)
+	})
+}
+
+// countClaim counts the response to a claim.
+func (r *Rush) countClaim(took time.Duration, granted bool) {
+	r.cfg.OnClaim(r.EventID, took, granted)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.latency.Add(took, 1)
+	if granted {
+		r.granted++
+	} else {
+		r.refused++
+	}
+}
+
+// Done returns a channel that is closed when the rush has ended, and no call of its crowd is in flight.
+func (r *Rush) Done() <-chan struct{} { return r.done }
+
+// Stop sends the crowd home. It does not wait for their calls in flight: see Done.
+func (r *Rush) Stop() { r.end(errors.New("the rush was stopped")) }
+
+// EndSale takes the event off sale, which closes its waiting room and lets the nodes evict it. Its bookings remain.
+func (r *Rush) EndSale(ctx context.Context) error {
+	_, err := cluster.Retry(ctx, r.cfg.Cluster, func(ctx context.Context, e *engine.Engine) (engine.Event, error) {
+		return e.ChangeEvent(ctx, engine.EventChange{EventID: r.EventID, Change: func(spec *engine.EventSpec) error {
+			now := time.Now()
+			if spec.OnsaleAt != nil && !spec.OnsaleAt.Before(now) { // a sale must open before it ends
+				spec.OnsaleAt = new(now.Add(-time.Second))
+			}
+			spec.OffsaleAt = &now
+			return nil
+		}})
+	})
+	return err
+}
+
+// Inside returns how many people are in the shop of a rush without a waiting room.
+func (r *Rush) Inside() int { return int(r.inside.Load()) }
+
+// Phase says how far a rush has come.
+type Phase string
+
+const (
+	Lobby   Phase = "lobby" // the sale has not opened yet
+	Selling Phase = "selling"
+	SoldOut Phase = "sold_out"
+	Failed  Phase = "failed"
+)
+
+// State describes a rush.
+type State struct {
+	WaitingRoom bool   `json:"waiting_room"`
+	Phase       Phase  `json:"phase"`
+	Problem     string `json:"problem,omitempty"` // why the rush has failed
+	// People is the size of the crowd. It is less than FullCrowd if the machine was busy.
+	People    int `json:"people"`
+	FullCrowd int `json:"full_crowd"`
+	// Seconds is the time since the sale opened, which is negative in the lobby. It stops when the rush ends.
+	Seconds       float64 `json:"seconds"`
+	ClaimsGranted int64   `json:"claims_granted"`
+	ClaimsRefused int64   `json:"claims_refused"`
+	bench.Latency         // of all claims so far
+}
+
+// State returns the state of the rush now.
+func (r *Rush) State() State {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	s := State{
+		WaitingRoom: r.cfg.WaitingRoom, Phase: Selling, People: r.cfg.People, FullCrowd: FullCrowd,
+		Seconds:       cmp.Or(r.endedAt, time.Now()).Sub(r.opens).Round(time.Millisecond).Seconds(),
+		ClaimsGranted: r.granted, ClaimsRefused: r.refused, Latency: r.latency.Latency(),
+	}
+	switch {
+	case r.outcome == errSoldOut:
+		s.Phase = SoldOut
+	case r.outcome != nil:
+		s.Phase = Failed
+		s.Problem = r.outcome.Error()
+	case s.Seconds < 0:
+		s.Phase = Lobby
+	}
+	return s
+}
