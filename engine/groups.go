@@ -2,6 +2,7 @@ package engine
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
@@ -31,7 +32,7 @@ func (g *Groups) Of(ctx context.Context, eventID string) (int, error) {
 // RecordChecksum commits a log entry at which every replica of a group records a checksum of its state. Each node shows its own in
 // [ReplicaStatus].Checksum once it has applied the entry. Leaders also do this by themselves, about once a minute.
 //
-// Errors: *InvalidError, and consensus errors.
+// Call it on the node that leads the group. Errors: ErrNoQuorum on any other, *InvalidError, and consensus errors.
 func (g *Groups) RecordChecksum(ctx context.Context, group int) error {
 	e := instanceOf(g.eng)
 	if err := e.check(ctx); err != nil {
@@ -39,6 +40,9 @@ func (g *Groups) RecordChecksum(ctx context.Context, group int) error {
 	}
 	if err := input.InRange("group", group, 1, e.replicas.Groups()-1); err != nil {
 		return err
+	}
+	if e.replicas.Leader(group) == nil {
+		return replicas.NotApplied(fmt.Errorf("%w: this node does not lead group %d", ErrNoQuorum, group))
 	}
 	_, err := e.replicas.Commit(ctx, group, &shard.Checksum{})
 	return err

@@ -39,7 +39,7 @@ type rootCmd struct {
 	Gateway  gatewayCmd           `cmd:"" help:"Run a gateway, which serves the crowd in front of the nodes and keeps no data."`
 	Protect  protect.Cmd          `cmd:"" help:"Put a waiting room in front of any website, as a reverse proxy or as forward auth."`
 	Config   configCmd            `cmd:"" help:"Check and print the configuration of a node or a gateway."`
-	Demo     demo.Cmd             `cmd:"" help:"Try Usher: a stadium and a theatre on sale, with three replicas in this process and simulated buyers."`
+	Demo     demo.Cmd             `cmd:"" help:"Try Usher: sell out a stadium to a simulated crowd, kill one of three nodes, and audit the result."`
 	Chart    commands.ChartCmd    `cmd:"" help:"Seat maps."`
 	Event    commands.EventCmd    `cmd:"" help:"Events."`
 	Packages commands.PackagesCmd `cmd:"" help:"Season tickets, and their renewals."`

@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -115,4 +116,41 @@ func TestReplicasStayAlone(t *testing.T) {
 	}
 	_, err := loadMember(wanted(dir, nil))
 	wantMismatch(t, err, "Cluster")
+}
+
+// TestSplit: the nodes of a split directory belong to one cluster, also if the first call was interrupted.
+func TestSplit(t *testing.T) {
+	dir := t.TempDir()
+	split := func() (members []Membership) {
+		t.Helper()
+		ids, err := Split(dir, 3)
+		if err != nil || !slices.Equal(ids, []string{"node-1", "node-2", "node-3"}) {
+			t.Fatalf("got %v, %v", ids, err)
+		}
+		for i, id := range ids {
+			own, err := loadMember(&DirSettings{Dir: filepath.Join(dir, id), NodeID: id, Logger: slog.New(slog.DiscardHandler)})
+			if err != nil || own.Member.Cluster.IsZero() || own.Member.Incarnation != own.Member.Founders[i].Incarnation {
+				t.Fatalf("%s: %+v, %v", id, own, err)
+			}
+			members = append(members, *own.Member)
+		}
+		return members
+	}
+	first := split()
+	if err := os.RemoveAll(filepath.Join(dir, "node-3")); err != nil {
+		t.Fatal(err)
+	}
+	if again := split(); !reflect.DeepEqual(again, first) || first[0].Cluster != first[2].Cluster {
+		t.Errorf("got %+v, and before that %+v", again, first)
+	}
+
+	// Once the cluster has logs, a node without its own must not start.
+	if err := errors.Join(os.Mkdir(filepath.Join(dir, "node-2", "groups"), 0o700), os.RemoveAll(filepath.Join(dir, "node-1"))); err != nil {
+		t.Fatal(err)
+	}
+	if !split()[0].Used {
+		t.Error("a node that has lost its logs counts as new")
+	}
+	_, err := Split(dir, 5)
+	wantMismatch(t, err, "Replicas")
 }

@@ -3,7 +3,6 @@ package demo
 import (
 	"context"
 	"errors"
-	"slices"
 	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/tools/demo/cluster"
@@ -27,14 +26,13 @@ var (
 // breakNode injects a fault, and returns the node's id. If the node was the leader and the others can elect a new one, breakNode
 // measures the failover in the background.
 func (c *controls) breakNode(id string, f fault) (string, error) {
-	group := c.meter.following().group
-	nodes := c.cluster.Status(group)
-	leader := slices.IndexFunc(nodes, func(n cluster.Status) bool { return n.Leads })
+	event := c.meter.following()
+	leader, hasLeader := c.cluster.Leader(event.group)
 	if id == leaderName {
-		if leader < 0 {
+		if !hasLeader {
 			return "", errors.New("no node leads at the moment")
 		}
-		id = nodes[leader].ID
+		id = leader.ID
 	}
 
 	lostAt := time.Now()
@@ -44,23 +42,24 @@ func (c *controls) breakNode(id string, f fault) (string, error) {
 	switch {
 	case !c.hasQuorum():
 		c.messages.printf("%s was %s. One node of three is no majority, so sales stop.", id, f.past)
-	case leader >= 0 && nodes[leader].ID == id:
+	case hasLeader && leader.ID == id:
 		c.messages.printf("The leader, %s, was %s.", id, f.past)
 		lost := &failover{Node: id, At: lostAt.UnixMilli()}
 		c.mu.Lock()
 		c.failover = lost
 		c.mu.Unlock()
-		c.inBackground(func() { c.measureFailover(group, lost, lostAt) })
+		c.inBackground(func() { c.measureFailover(event.eventID, lost, lostAt) })
 	default:
 		c.messages.printf("%s was %s.", id, f.past)
 	}
 	return id, nil
 }
 
-// measureFailover measures the time until a group commits a write again. It makes a write of its own, since no buyer may be waiting.
-func (c *controls) measureFailover(group int, lost *failover, lostAt time.Time) {
-	_, err := cluster.Retry(c.ctx, c.cluster, func(ctx context.Context, e *engine.Engine) (any, error) {
-		return nil, e.Groups().RecordChecksum(ctx, group)
+// measureFailover measures the time until an event's group commits writes again. No buyer may be waiting, so it makes a linearizable
+// read, to which a new leader responds only after it has committed an entry of its own.
+func (c *controls) measureFailover(eventID string, lost *failover, lostAt time.Time) {
+	_, err := cluster.Retry(c.ctx, c.cluster, func(ctx context.Context, e *engine.Engine) (engine.Cursor, error) {
+		return e.SeatVersion(engine.WithConsistency(ctx, engine.Linearizable), eventID)
 	})
 	if err != nil {
 		return // the demo has ended

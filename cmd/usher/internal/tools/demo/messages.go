@@ -82,7 +82,7 @@ func (m *messages) rushStarted(state rush.State, seats rush.Seats) {
 }
 
 func (m *messages) progress(state rush.State, seats rush.Seats, now measurement) {
-	if state.Phase == rush.Selling {
+	if state.Phase == rush.Selling && state.Seconds >= 1 {
 		m.printf("%4.0f s  %7s sold  %7s in line  %7s inside  %9s claims refused",
 			state.Seconds, grouped(seats.Sold), grouped(now.InLine), grouped(now.Inside), grouped(state.ClaimsRefused))
 	}

@@ -233,6 +233,16 @@ func (c *Cluster) Status(group int) []Status {
 	return all
 }
 
+// Leader returns the node that leads a group; ok is false if none does.
+func (c *Cluster) Leader(group int) (leader *Endpoint, ok bool) {
+	for _, n := range c.Status(group) {
+		if n.Leads {
+			return n.Endpoint, true
+		}
+	}
+	return nil, false
+}
+
 // HasQuorum reports whether a majority of the nodes runs, and can reach each other.
 func HasQuorum(nodes []Status) bool {
 	connected := 0

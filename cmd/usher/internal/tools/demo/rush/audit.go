@@ -193,8 +193,11 @@ func (f *findings) noteSeat(taken map[string]bool, seat string) {
 
 // compareDigests makes the replicas that were checked hash their whole state at one log entry, and adds the results to the audit.
 func (r *Rush) compareDigests(a *Audit) error {
-	serving := r.cfg.Cluster.Serving()
-	if err := serving.Engine.Groups().RecordChecksum(serving.Reachable, r.Group); err != nil {
+	leader, ok := r.cfg.Cluster.Leader(r.Group)
+	if !ok {
+		return engine.ErrNoQuorum
+	}
+	if err := leader.Engine.Groups().RecordChecksum(leader.Reachable, r.Group); err != nil {
 		return err
 	}
 	checksums, err := r.readChecksums(a.Replicas)

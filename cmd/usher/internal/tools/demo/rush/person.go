@@ -52,8 +52,9 @@ type person struct {
 	no     uint32
 	ticket uint32 // the number of the queue ticket
 	step   buyer.Step
-	token  string   // of the admission
-	seats  []string // chosen for the next claim
+	dueAt  time.Time // of the step
+	token  string    // of the admission
+	seats  []string  // chosen for the next claim
 	holdID string
 }
 
@@ -61,6 +62,7 @@ func (p *person) name() string { return fmt.Sprint("fan-", p.no) }
 
 // wake hands a person to the callers after a pause.
 func (r *Rush) wake(ctx context.Context, p *person, pause time.Duration) {
+	p.dueAt = time.Now().Add(max(pause, 0))
 	time.AfterFunc(pause, func() {
 		if ctx.Err() == nil {
 			r.due <- p
@@ -131,7 +133,10 @@ func isTooLate(err error) bool {
 	return slices.ContainsFunc(endings, func(ending error) bool { return errors.Is(err, ending) })
 }
 
-var endings = []error{engine.ErrHoldExpired, engine.ErrHoldReleased, engine.ErrAdmissionExpired, engine.ErrAdmissionReplayed}
+var endings = []error{
+	engine.ErrHoldExpired, engine.ErrHoldReleased, engine.ErrAdmissionExpired, engine.ErrAdmissionReplayed,
+	engine.ErrStaleFencingToken, // the hold has expired, and somebody else has its seats
+}
 
 // enter fetches the admission token, and accepts the seats that were held for the person's request.
 func (r *Rush) enter(ctx context.Context, p *person) (buyer.Outcome, error) {
@@ -170,15 +175,15 @@ func (r *Rush) claim(ctx context.Context, rng *rand.Rand, p *person) (buyer.Outc
 	request := r.requestOf(rng, p)
 	p.seats = nil
 
-	begun := time.Now()
+	// The latency counts from when the person wanted to claim, so it includes any wait for one of the callers.
 	hold, err := cluster.Retry(ctx, r.cfg.Cluster, func(ctx context.Context, e *engine.Engine) (engine.Hold, error) { return e.Hold(ctx, request) })
 	switch {
 	case err == nil:
-		r.countClaim(time.Since(begun), true)
+		r.countClaim(time.Since(p.dueAt), true)
 		p.holdID = hold.HoldID
 		return buyer.Held, nil
 	case errors.Is(err, engine.ErrSeatsUnavailable), errors.Is(err, engine.ErrNotOnSale) && time.Since(r.opens) < time.Second:
-		r.countClaim(time.Since(begun), false) // the leader's clock may be a moment behind at the opening
+		r.countClaim(time.Since(p.dueAt), false) // the leader's clock may be a moment behind at the opening
 		return buyer.Refused, nil
 	}
 	return buyer.Done, err

@@ -41,14 +41,13 @@ func (r *Rush) Plant() error {
 	if r.record.planted {
 		return nil
 	}
-	i := slices.IndexFunc(r.record.sales, func(s sale) bool { return len(s.seatIDs) > 0 })
-	if i < 0 {
-		return errors.New("no seat has been sold yet")
+	for _, double := range slices.Backward(r.record.sales) { // the latest sale is the least likely to have been cancelled
+		if len(double.seatIDs) > 0 {
+			double.seatIDs = double.seatIDs[:1]
+			r.record.sales = append(r.record.sales, double, sale{bookingID: "planted", holdID: "planted"})
+			r.record.planted = true
+			return nil
+		}
 	}
-	double := r.record.sales[i]
-	double.seatIDs = double.seatIDs[:1]
-	lost := sale{bookingID: "planted", holdID: "planted"}
-	r.record.sales = append(r.record.sales, double, lost)
-	r.record.planted = true
-	return nil
+	return errors.New("no seat has been sold yet")
 }
