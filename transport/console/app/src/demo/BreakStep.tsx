@@ -22,14 +22,14 @@ export function BreakStep({ state }: { state: PanelState }) {
   );
 }
 
-function Outcome({ state: { quorum, failover, nodes, rush } }: { state: PanelState }) {
+function Outcome({ state: { quorum, failover, nodes } }: { state: PanelState }) {
   if (!quorum) return <p class="engine-notice bad"><b>Two of three nodes are down.</b> Sales stop rather than risk selling a seat twice. Bring a node back.</p>;
   if (!failover) return <p class="engine-story">Stop the leader in the middle of the sale, without warning.</p>;
   const lost = <span class="engine-lost">Lost the leader, {failover.node}.</span>;
-  if (failover.seconds !== null) return <p class="engine-story">{lost} <b>Sales resumed after {seconds(failover.seconds)}.</b></p>;
+  if (failover.seconds !== null) return <p class="engine-story">{lost} <b>Another took over in {seconds(failover.seconds)}.</b></p>;
   const leader = nodes.find(({ leads, state }) => leads && state === 'up');
   if (!leader) return <p class="engine-story">{lost} The others hold an election…</p>;
-  return <p class="engine-story">{lost} Now {leader.id} leads{rush?.phase === 'selling' ? '…' : '.'}</p>;
+  return <p class="engine-story">{lost} Now {leader.id} takes over…</p>;
 }
 
 const DOWN = { stopped: 'Stopped', cut_off: 'Cut off', starting: 'Starting' };

@@ -12,7 +12,7 @@ export function Panel() {
         <h2>No seat is sold twice. No sale is lost.</h2>
         <p>Usher runs on three nodes here, and any one may fail.</p>
       </div>
-      {!now && <p class="engine-notice info" role="status">The three nodes are starting…</p>}
+      {!now && unreachable.value && <p class="engine-notice info" role="status">The three nodes are starting…</p>}
       {now && unreachable.value && <p class="engine-notice warn" role="alert">The demo does not respond. Is it still running?</p>}
       {now && <><RushStep state={now} /><BreakStep state={now} /><CheckStep state={now} /></>}
     </>

@@ -41,7 +41,7 @@ function Story({ rush }: { rush: Rush | null }) {
   const time = <b>{count(rush.seconds)}&nbsp;s</b>;
   switch (rush.phase) {
     case 'lobby':
-      return rush.waiting_room ? <>{people} enter the lobby. A fair draw orders them in {opening}. You can join them.</> : <>{people} wait at the doors, with no waiting room. The sale opens in {opening}.</>;
+      return rush.waiting_room ? <>{people} enter the lobby. Join them: in {opening}, a fair draw gives everyone a place in line.</> : <>{people} wait at the doors, with no waiting room. The sale opens in {opening}.</>;
     case 'selling':
       return <>{people} {rush.waiting_room ? 'are let in turn by turn' : 'claim seats all at once'}. On sale for {time}. Each seat goes to one claim, and the others are refused.</>;
     case 'sold_out':

@@ -24,6 +24,9 @@ interface Props {
   logarithmic?: boolean;
 }
 
+/** Seconds. A plot spans at least these, so that its first few samples are not stretched. */
+const SHORTEST = 12;
+
 /** A small plot of the samples, whose caption is also its legend. It is as high as the panel allows. */
 export function Spark({ kind, title, lines, note, logarithmic }: Props) {
   const [room, height] = useHeight();
@@ -63,7 +66,7 @@ function asSpark(options: uPlot.Options): uPlot.Options {
     padding: [6, 0, 5, 0],
     legend: { show: false },
     cursor: { show: false },
-    scales: { x: { time: false }, y: { range: (_, _min, max) => [0, roundUp(max ?? 0)] } },
+    scales: { x: { time: false, range: (_, min, max) => [min, Math.max(max, min + SHORTEST)] }, y: { range: (_, _min, max) => [0, roundUp(max ?? 0)] } },
     axes: [{ show: false }, { ...values, font: values.font!.replace('12px', '10px'), size: 36, gap: 3, space: 1, splits: (_, _axis, min, max) => [min, max], values: (_, ticks) => ticks.map(short) }],
     series: options.series.map((one) => ({ ...one, width: 1.5 })),
     hooks: { draw: [markFailover] },

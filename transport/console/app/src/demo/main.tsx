@@ -2,8 +2,9 @@
 import { effect } from '@preact/signals';
 import { render } from 'preact';
 import { follow, state } from './feed';
+import { followRushWithHeat, keepMapLive, restyleMap } from './map';
 import { Opener } from './Opener';
-import { keepMapLive, restyleMap, showHeat, showsEvent } from './page';
+import { showsEvent } from './page';
 import { Panel } from './Panel';
 import { isRunning } from './state';
 import './layout.css';
@@ -18,7 +19,7 @@ render(<Panel />, panel);
 
 effect(() => {
   const now = state.value;
-  if (now && isRunning(now.rush) && showsEvent(now.event_id)) showHeat();
+  if (now) followRushWithHeat(isRunning(now.rush) && showsEvent(now.event_id));
 });
 restyleMap();
 keepMapLive();
