@@ -56,8 +56,10 @@ for (const [width, height] of [[750, 390], [667, 331], [844, 390]]) {
 test('the demo’s links are in one row on a phone', async (t) => {
   const ada = await openDemo(t, 390, 750);
   const tops = await ada.page.locator('.banner a').evaluateAll((/** @type {HTMLElement[]} */ links) => links.map((link) => link.offsetTop));
-  assert.deepEqual(tops, Array(7).fill(tops[0]));
+  assert.deepEqual(tops, Array(8).fill(tops[0]));
   await ada.inspect('demo-banner');
+  await ada.use(ada.page.getByRole('link', { name: 'Docs' })); // the last one, to which the row has to scroll
+  await ada.page.waitForURL(/\/docs/);
 });
 
 test('a button in the sheet’s head leaves the sheet open, and a tap beside it closes it', async (t) => {
