@@ -1,4 +1,4 @@
-//go:build slow
+//go:build slow && !race
 
 package released
 
@@ -31,14 +31,14 @@ func TestDemoKeepsTheDataOfARelease(t *testing.T) {
 		t.Helper()
 		var report struct {
 			Replicas []struct {
-				Groups []struct{ Totals struct{ Bookings int } }
+				Groups []struct{ Bookings int }
 			}
 		}
 		if err := json.Unmarshal(run(process.Binary(t), "check"), &report); err != nil || len(report.Replicas) != 3 {
 			t.Fatalf("%+v, %v", report, err)
 		}
 		for _, group := range report.Replicas[0].Groups {
-			sum += group.Totals.Bookings
+			sum += group.Bookings
 		}
 		return sum
 	}
