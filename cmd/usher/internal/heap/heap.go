@@ -35,7 +35,7 @@ var (
 	// GatewaySlack is for gateways. Their live data is connections, and growth multiplies the cost of each.
 	GatewaySlack = Slack{bytes: 16 << 20, percent: 50}
 	// DemoSlack is for usher demo, whose three nodes share one heap on a laptop.
-	DemoSlack = Slack{bytes: 192 << 20, percent: 50}
+	DemoSlack = Slack{bytes: 128 << 20, percent: 25}
 	// OfflineSlack is for checks and restores, which may run on a small machine or beside a node.
 	OfflineSlack = Slack{bytes: 64 << 20, percent: 25}
 )

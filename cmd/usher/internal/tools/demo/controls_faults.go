@@ -65,7 +65,7 @@ func (c *controls) measureFailover(eventID string, lost *failover, lostAt time.T
 		return // the demo has ended
 	}
 	measured := *lost
-	measured.Seconds = new(time.Since(lostAt).Round(time.Millisecond).Seconds())
+	measured.Seconds = new(float64(time.Since(lostAt).Milliseconds()) / 1000)
 	c.messages.printf("A new leader commits writes after %.2f s.", *measured.Seconds)
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -33,8 +33,8 @@ import (
 const (
 	demoListen   = "127.0.0.1:8080"
 	startTimeout = 2 * time.Minute
-	// archiveAfter is short, so that the memory of a rush is free soon after its reset.
-	archiveAfter = time.Second
+	// sandboxPayments has room for the payments of about two rushes. The sandbox can still refund those that it has forgotten.
+	sandboxPayments = 1 << 15
 )
 
 // Cmd shows Usher at work.
@@ -152,7 +152,7 @@ func (d *demo) openCluster(dir string, t *cli.Term) (err error) {
 		Log: slog.New(slog.NewTextHandler(t.Err, &slog.HandlerOptions{Level: slog.LevelError})),
 		// The engines get no logger: the reason why one halts is returned as its error, and Raft's
 		// messages about elections do not help those who watch a demo.
-		Engine: engine.Config{Mail: sent, Payments: map[string]payment.Provider{demoMethod: payment.NewSandbox(0)}, ArchiveAfter: archiveAfter},
+		Engine: engine.Config{Mail: sent, Payments: map[string]payment.Provider{demoMethod: payment.NewSandbox(sandboxPayments)}},
 		Configure: func(n *server.Node, nodeDir string) {
 			n.NoConsole = true // in favor of the one with a link back to the demo
 			n.Config = transport.Config{

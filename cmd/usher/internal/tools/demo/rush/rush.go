@@ -26,7 +26,7 @@ const (
 	callers = 256
 	// mapEvery is how often the crowd's seat map is refreshed, which is about as often as a page's.
 	mapEvery = 200 * time.Millisecond
-	// saleLasts ends the sale of a rush that nobody resets, so that the nodes can evict its event from memory.
+	// saleLasts ends the sale of a rush that nobody resets, such as one in --data whose demo was killed.
 	saleLasts = 2 * time.Hour
 	// admittedPerSeat is how many people the waiting room admits in a minute, for each seat. They buy over two seats each, so the
 	// hall sells out in about a minute.
@@ -190,7 +190,7 @@ func (r *Rush) Done() <-chan struct{} { return r.done }
 // Stop sends the crowd home. It does not wait for their calls in flight: see Done.
 func (r *Rush) Stop() { r.end(errors.New("the rush was stopped")) }
 
-// EndSale takes the event off sale, which closes its waiting room and lets the nodes evict it. Its bookings remain.
+// EndSale takes the event off sale, which closes its waiting room. Its bookings remain.
 func (r *Rush) EndSale(ctx context.Context) error {
 	_, err := cluster.Retry(ctx, r.cfg.Cluster, func(ctx context.Context, e *engine.Engine) (engine.Event, error) {
 		return e.ChangeEvent(ctx, engine.EventChange{EventID: r.EventID, Change: func(spec *engine.EventSpec) error {
@@ -239,7 +239,7 @@ func (r *Rush) State() State {
 	defer r.mu.Unlock()
 	s := State{
 		WaitingRoom: r.cfg.WaitingRoom, Phase: Selling, People: r.cfg.People, FullCrowd: FullCrowd,
-		Seconds:       cmp.Or(r.endedAt, time.Now()).Sub(r.opens).Round(time.Millisecond).Seconds(),
+		Seconds:       float64(cmp.Or(r.endedAt, time.Now()).Sub(r.opens).Milliseconds()) / 1000,
 		ClaimsGranted: r.granted, ClaimsRefused: r.refused, Latency: r.latency.Latency(),
 	}
 	switch {
