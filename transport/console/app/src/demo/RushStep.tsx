@@ -11,25 +11,28 @@ export function RushStep({ state }: { state: PanelState }) {
   const { rush, seats, event_id } = state;
   const controls = useControls((next) => openEvent(next.event_id));
   const compares = !isRunning(rush) && Boolean(state.earlier?.length);
+  const wasGated = rush?.waiting_room ?? true;
   const actions = (
     <>
       <Control of={controls} path="reset" kind="link">Reset</Control>
-      <Control of={controls} path="rush" kind={isRunning(rush) ? 'plain' : 'primary'}><Play size={14} aria-hidden /> {rush ? 'Start again' : 'Start the rush'}</Control>
+      <Control of={controls} path={rushPath(wasGated)} kind={isRunning(rush) ? 'plain' : 'primary'}><Play size={14} aria-hidden /> {rush ? 'Start again' : 'Start the rush'}</Control>
     </>
   );
   return (
     <Step number={1} title="Start a rush" controls={controls} actions={actions}>
       <p class="engine-story">
-        <Story rush={rush} /> {!isRunning(rush) && <Control of={controls} path="rush?waiting_room=false" kind="link">Try it without the waiting room</Control>}
+        <Story rush={rush} /> {!isRunning(rush) && <Control of={controls} path={rushPath(!wasGated)} kind="link">Try it {wasGated ? 'without' : 'with'} the waiting room</Control>}
       </p>
       <p class="engine-unseen" role="status">{rush && SPOKEN[rush.phase]}</p>
-      {rush && rush.people < rush.full_crowd && <p class="engine-notice warn">This machine is busy: the full crowd is {count(rush.full_crowd)}.</p>}
+      {rush && rush.people < rush.full_crowd && <p class="engine-notice warn">This machine is busy, so the crowd is below {count(rush.full_crowd)}.</p>}
       {!showsEvent(event_id) && <p class="engine-notice info">These figures are of another event. <a href={addressOf(event_id)}>{rush ? 'Go to the rush' : 'Go to it'}</a></p>}
       {compares ? <Comparison rush={rush} earlier={state.earlier!} /> : <Sold {...seats} />}
       <Load rush={rush} />
     </Step>
   );
 }
+
+const rushPath = (waitingRoom: boolean) => (waitingRoom ? 'rush' : 'rush?waiting_room=false');
 
 /** The story changes twice a second, so screen readers hear only these. */
 const SPOKEN: Record<Rush['phase'], string> = { lobby: 'The crowd is arriving.', selling: 'The sale is open.', sold_out: 'The stadium is sold out.', failed: 'The rush has failed.' };

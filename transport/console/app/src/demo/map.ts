@@ -32,6 +32,11 @@ function stayConnected(visit: Visit) {
   visit.live!.letMapsWait(false);
   visit.live!.letMapsWait = () => {};
   visit.wantMap(true);
+
+  // Far back in a line, the queue's list of what is left is up to 25 s old, and would contradict the map.
+  visit.on('change', () => {
+    for (const topic of visit.live!.topics.values()) if ('standby' in topic && topic.standby) Object.assign(topic.standby, { near: true });
+  }, visit.signal);
 }
 
 let heat: 'untouched' | 'on' | 'left alone' = 'untouched';
