@@ -4,8 +4,11 @@
 //   go build ./cmd/usher && USHER_PROGRAM=$PWD/usher node proptest/browser/page/demo.picture.js
 //
 // The picture has the system's default sans-serif font.
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { PNG } from 'pngjs';
 import { REPOSITORY } from '../harness/index.js';
 import { DemoVisitor, LAPTOP, NODE_FAULTS, startDemo } from './support/demo.js';
 
@@ -24,5 +27,8 @@ test('docs/demo.png', async (t) => {
   await ada.seesMoreSoldThan(19_000);
   await ada.mapIsReady();
   await ada.page.mouse.move(0, 0);
-  await ada.page.screenshot({ path: join(REPOSITORY, 'docs/demo.png') });
+  const pixels = PNG.sync.read(await ada.page.screenshot());
+  assert.doesNotMatch(await ada.panel.textContent(), /machine is busy/);
+  // Without an alpha channel and without filters, the file is a fifth smaller than the browser's.
+  writeFileSync(join(REPOSITORY, 'docs/demo.png'), PNG.sync.write(pixels, { colorType: 2, filterType: 0, deflateStrategy: 0 }));
 });
