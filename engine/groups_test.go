@@ -12,7 +12,7 @@ func TestRecordChecksum(t *testing.T) {
 	t.Parallel()
 	e, ev := open(t, engine.Config{Groups: 2})
 	ctx := t.Context()
-	group := must(e.Groups().Of(ctx, ev.EventID))(t)
+	group := must(e.Groups().Of(ctx, ev))(t)
 	record := func() engine.StateChecksum {
 		t.Helper()
 		noError(t, e.Groups().RecordChecksum(ctx, group))

@@ -55,7 +55,7 @@ func Split(dir string, nodes int) (ids []string, err error) {
 	return whole.NodeIDs, nil
 }
 
-// newMembership returns what the founders of a new cluster have in common.
+// newMembership returns what all nodes that bootstrap a new cluster have in common.
 func newMembership(nodeIDs []string) Membership {
 	m := Membership{Voters: len(nodeIDs)}
 	rand.Read(m.Cluster[:])

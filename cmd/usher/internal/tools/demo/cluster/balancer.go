@@ -8,8 +8,6 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/gorilla/websocket"
-
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/engine"
 )
@@ -66,7 +64,7 @@ func (c *Cluster) balance(handlerOf func(*Endpoint) http.Handler) http.Handler {
 		node := c.Serving()
 		if conn, ok := r.Context().Value(connKey{}).(net.Conn); ok {
 			keepOpen := context.AfterFunc(node.Reachable, func() { _ = conn.Close() }) // the client may have closed it
-			if !websocket.IsWebSocketUpgrade(r) {                                      // a websocket outlives its handler
+			if r.Header.Get("Upgrade") == "" {                                         // a websocket outlives its handler
 				defer keepOpen()
 			}
 		}
