@@ -60,12 +60,13 @@ func (c *controls) follow(w watched) {
 	c.meter.follow(w)
 }
 
-// close ends the rush and all background work.
+// close ends the rush, all background work, and all calls to the cluster.
 func (c *controls) close() {
 	c.mu.Lock()
 	c.closed = true
 	c.mu.Unlock()
 	c.cancel()
+	c.cluster.CancelCalls()
 	c.background.Wait()
 }
 

@@ -80,8 +80,13 @@ func (c *Cmd) Run(ctx context.Context, t *cli.Term) error {
 	if err := d.openCluster(dir, t); err != nil {
 		return err
 	}
-	if err := errors.Join(d.run(ctx), d.cluster.Close()); err != nil {
+	runErr := d.run(ctx)
+	closeErr := d.cluster.Close()
+	if err := errors.Join(runErr, closeErr); err != nil {
 		return err
+	}
+	if c.Rush && d.result == nil {
+		return errors.New("the demo has ended before the rush began")
 	}
 
 	if c.JSON {
@@ -203,7 +208,7 @@ func (d *demo) run(interrupted context.Context) error {
 		return err
 	})
 	err := running.Wait()
-	if halted := context.Cause(d.cluster.Context()); halted != nil {
+	if halted := context.Cause(d.cluster.Context()); halted != nil && !errors.Is(halted, context.Canceled) {
 		return halted // err is only a consequence
 	}
 	return err

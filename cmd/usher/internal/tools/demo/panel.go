@@ -107,6 +107,10 @@ func (d *demo) serveControl(w http.ResponseWriter, r *http.Request, do func(cont
 		writeMessage(w, http.StatusServiceUnavailable, errStarting)
 		return
 	}
+	if d.cmd.Rush {
+		writeMessage(w, http.StatusConflict, errors.New("the terminal is in control: start the demo without --rush to use the buttons"))
+		return
+	}
 	ctx, cancel := context.WithTimeout(sale.controls.ctx, controlTimeout)
 	defer cancel()
 	if err := do(ctx, sale.controls, r); err != nil {

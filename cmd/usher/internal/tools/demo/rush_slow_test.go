@@ -94,7 +94,7 @@ func allUp(s panelState) bool {
 	return true
 }
 
-// A rush sells every seat once through a partition, a crash, a loss of the quorum and a cancellation by staff. The audit reports the
+// A rush sells every seat once through a partition, a crash, a loss of the quorum and changes by staff. The audit reports the
 // false sales that are planted, and a reset and a restart keep the real ones.
 func TestRushSurvivesFaults(t *testing.T) {
 	dir := t.TempDir()
@@ -102,7 +102,7 @@ func TestRushSurvivesFaults(t *testing.T) {
 	v.press("/demo/audit", http.StatusConflict)
 	event := v.press("/demo/rush", http.StatusOK).EventID
 	v.await("the first sales", func(s panelState) bool { return s.Seats.Sold >= 20 })
-	v.cancelOneBooking(event)
+	v.changeBookings(event)
 
 	first := v.press("/demo/nodes/leader/cut", http.StatusOK).Failover.Node
 	cut := v.await("the failover", func(s panelState) bool { return s.Failover.Seconds != nil })
@@ -157,16 +157,46 @@ func TestRushSurvivesFaults(t *testing.T) {
 	v.press("/demo/reset", http.StatusOK) // in the lobby
 }
 
-func (v *visit) cancelOneBooking(event string) {
+// changeBookings cancels one booking of the crowd, and moves a ticket of another one, as staff might.
+func (v *visit) changeBookings(event string) {
 	v.t.Helper()
 	ctx, e := v.t.Context(), v.cluster.Engine()
-	page, err := e.Bookings(ctx, engine.BookingQuery{EventID: event, Limit: 1})
-	if err == nil {
-		_, err = e.CancelBooking(ctx, engine.CancelRequest{BookingID: page.Items[0].BookingID})
-	}
+	page, err := e.Bookings(ctx, engine.BookingQuery{EventID: event})
 	if err != nil {
 		v.t.Fatal(err)
 	}
+	if _, err := e.CancelBooking(ctx, engine.CancelRequest{BookingID: page.Items[0].BookingID}); err != nil {
+		v.t.Fatal(err)
+	}
+	for _, b := range page.Items[1:] {
+		move := engine.MoveRequest{BookingID: b.BookingID, Best: &engine.BestRequest{Quantity: 1, Category: categoryBalcony}, BestFor: b.SeatIDs[:1]}
+		if _, err = e.MoveBooking(ctx, move); err == nil {
+			return
+		}
+	}
+	v.t.Fatalf("no booking could be moved: %v", err)
+}
+
+// Staff may change the rules of a rush, or cancel its event.
+func TestRushFollowsStaff(t *testing.T) {
+	v := startVisit(t, t.TempDir())
+	ctx, e := t.Context(), v.cluster.Engine()
+	event := v.press("/demo/rush?waiting_room=false", http.StatusOK).EventID
+	if _, err := e.ChangeEvent(ctx, engine.EventChange{EventID: event, Change: func(spec *engine.EventSpec) error {
+		spec.Limits.PerHolder = 2
+		spec.Orphans = engine.OrphansAvoid
+		return nil
+	}}); err != nil {
+		t.Fatal(err)
+	}
+	v.await("sales", func(s panelState) bool { return s.Seats.Sold >= 200 })
+	if _, err := e.CancelEvent(ctx, engine.EventCancellation{EventID: event, Reason: "rain"}); err != nil {
+		t.Fatal(err)
+	}
+	if a := v.press("/demo/audit", http.StatusOK).Audit; a.Err() != nil {
+		t.Errorf("%+v", a)
+	}
+	v.press("/demo/rush", http.StatusOK)
 }
 
 // The report of --rush has what the audit finds, and makes the demo fail.

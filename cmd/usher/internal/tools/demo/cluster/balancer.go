@@ -42,7 +42,10 @@ func Retry[T any](ctx context.Context, c *Cluster, call func(context.Context, *e
 	for {
 		node := c.Serving()
 		result, err := call(node.Reachable, node.Engine)
-		if !IsOutage(err) || c.ctx.Err() != nil || !cli.Sleep(ctx, retryEvery) {
+		if !IsOutage(err) || c.ctx.Err() != nil {
+			return result, err
+		}
+		if !cli.Sleep(ctx, retryEvery) {
 			return result, err
 		}
 	}
@@ -63,9 +66,9 @@ func (c *Cluster) balance(handlerOf func(*Endpoint) http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		node := c.Serving()
 		if conn, ok := r.Context().Value(connKey{}).(net.Conn); ok {
-			keepOpen := context.AfterFunc(node.Reachable, func() { _ = conn.Close() }) // the client may have closed it
-			if r.Header.Get("Upgrade") == "" {                                         // a websocket outlives its handler
-				defer keepOpen()
+			cancelClosing := context.AfterFunc(node.Reachable, func() { _ = conn.Close() }) // the client may have closed it
+			if r.Header.Get("Upgrade") == "" {                                              // a websocket outlives its handler
+				defer cancelClosing()
 			}
 		}
 		handlerOf(node).ServeHTTP(w, r)

@@ -1,7 +1,8 @@
 // Package cluster runs the three nodes of usher demo in one process, and breaks them on request.
 //
 // Each node is a whole engine with its own logs on disk, and talks to the others over loopback TCP with the timeouts of a production
-// cluster. cluster.go starts and stops the nodes, network.go cuts their connections, and balancer.go sends visitors to a node that works.
+// cluster. cluster.go starts the nodes, faults.go stops and restores them, network.go cuts their connections, and balancer.go sends
+// clients to a node that works.
 package cluster
 
 import (
@@ -166,12 +167,15 @@ func (c *Cluster) WaitReady(ctx context.Context) error {
 	return nil
 }
 
-// Context ends with Close, or with the error of a node that has halted as its cause.
+// Context ends with CancelCalls or Close, or with the error of a node that has halted as its cause.
 func (c *Cluster) Context() context.Context { return c.ctx }
+
+// CancelCalls ends all calls in flight, which would otherwise wait for a quorum. Only Close is of use afterwards.
+func (c *Cluster) CancelCalls() { c.fail(nil) }
 
 // Close stops all nodes, and waits until they have released their data directories.
 func (c *Cluster) Close() error {
-	c.fail(nil)
+	c.CancelCalls()
 	c.faults.Lock()
 	defer c.faults.Unlock()
 	errs := make([]error, len(c.nodes))

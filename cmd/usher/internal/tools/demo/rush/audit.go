@@ -106,7 +106,7 @@ type storedBooking struct {
 // has reports whether the booking is an acknowledged sale, as far as it has not been changed since.
 func (b *storedBooking) has(s sale) bool {
 	missing := slices.ContainsFunc(s.seatIDs, func(id string) bool { return !slices.Contains(b.seatIDs, id) })
-	return b.holdID == s.holdID && (!missing || b.changed)
+	return b.changed || b.holdID == s.holdID && !missing
 }
 
 // readBookings returns the event's bookings from the memory of one node, by their ids.
@@ -135,7 +135,7 @@ func (r *Rush) readBookings(node *cluster.Endpoint, sales []sale) (map[string]*s
 		query.After = page.Next
 	}
 
-	// A booking may lack seats only if its history says why.
+	// A booking may have other seats, or another hold, only if its history says why.
 	for _, s := range sales {
 		if b := stored[s.bookingID]; b != nil && !b.has(s) {
 			past, err := node.Engine.BookingHistory(ctx, s.bookingID)

@@ -31,10 +31,12 @@ func (r *Rush) bringCrowd(ctx context.Context) error {
 	begun := time.Now()
 	for step := range arrivalSteps {
 		people := newPeople(rng, step*r.cfg.People/arrivalSteps, (step+1)*r.cfg.People/arrivalSteps)
-		if !r.cfg.WaitingRoom {
+		if r.cfg.WaitingRoom {
+			if err := r.join(ctx, rng, people, waiting); err != nil {
+				return err
+			}
+		} else {
 			r.awaitOpening(ctx, rng, people)
-		} else if err := r.join(ctx, rng, people, waiting); err != nil {
-			return err
 		}
 		if !cli.Sleep(ctx, time.Until(begun.Add(time.Duration(step+1)*pause))) {
 			return nil

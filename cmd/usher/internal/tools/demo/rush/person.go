@@ -73,16 +73,16 @@ func (r *Rush) wake(ctx context.Context, p *person, pause time.Duration) {
 // serveDue takes the steps of people whose pause is over, until ctx ends or a call fails in a way that no buyer expects.
 func (r *Rush) serveDue(ctx context.Context) error {
 	rng := newRand()
-	for {
+	for ctx.Err() == nil {
 		select {
 		case <-ctx.Done():
-			return ctx.Err()
 		case p := <-r.due:
 			if err := r.takeStep(ctx, rng, p); err != nil {
 				return fmt.Errorf("%s: %w", p.name(), err)
 			}
 		}
 	}
+	return ctx.Err()
 }
 
 func (r *Rush) takeStep(ctx context.Context, rng *rand.Rand, p *person) (err error) {
@@ -128,7 +128,7 @@ func (r *Rush) plan(ctx context.Context, rng *rand.Rand, p *person, last buyer.O
 	return nil
 }
 
-// isTooLate reports whether a call has failed because the hold or the admission has ended, as it does during a long outage.
+// isTooLate reports whether a call has failed because the hold or the admission has ended, as they do during a long outage.
 func isTooLate(err error) bool {
 	return slices.ContainsFunc(endings, func(ending error) bool { return errors.Is(err, ending) })
 }
@@ -136,11 +136,12 @@ func isTooLate(err error) bool {
 var endings = []error{
 	engine.ErrHoldExpired, engine.ErrHoldReleased, engine.ErrAdmissionExpired, engine.ErrAdmissionReplayed,
 	engine.ErrStaleFencingToken, // the hold has expired, and somebody else has its seats
+	engine.ErrLimitExceeded,     // staff have lowered the limit below the seats that were held for a request
 }
 
-// enter fetches the admission token, and accepts the seats that were held for the person's request.
+// enter fetches the admission token, and accepts the seats that were held for the person's request, which counts as their claim.
 func (r *Rush) enter(ctx context.Context, p *person) (buyer.Outcome, error) {
-	return cluster.Retry(ctx, r.cfg.Cluster, func(ctx context.Context, e *engine.Engine) (buyer.Outcome, error) {
+	outcome, err := cluster.Retry(ctx, r.cfg.Cluster, func(ctx context.Context, e *engine.Engine) (buyer.Outcome, error) {
 		line, err := e.LineOf(ctx, r.EventID)
 		if err != nil {
 			return buyer.Done, err
@@ -162,6 +163,10 @@ func (r *Rush) enter(ctx context.Context, p *person) (buyer.Outcome, error) {
 		_, err = e.AcceptHold(ctx, engine.AcceptRequest{HoldID: p.holdID, HolderID: p.name()})
 		return buyer.Held, err
 	})
+	if err == nil && outcome == buyer.Held {
+		r.countClaim(time.Since(p.dueAt), true)
+	}
+	return outcome, err
 }
 
 // claim asks for the chosen seats.
@@ -177,16 +182,20 @@ func (r *Rush) claim(ctx context.Context, rng *rand.Rand, p *person) (buyer.Outc
 
 	// The latency counts from when the person wanted to claim, so it includes any wait for one of the callers.
 	hold, err := cluster.Retry(ctx, r.cfg.Cluster, func(ctx context.Context, e *engine.Engine) (engine.Hold, error) { return e.Hold(ctx, request) })
+	outcome := buyer.Refused
+	tooEarly := errors.Is(err, engine.ErrNotOnSale) && time.Since(r.opens) < time.Second // the leader's clock may be a moment behind
 	switch {
 	case err == nil:
-		r.countClaim(time.Since(p.dueAt), true)
+		outcome = buyer.Held
 		p.holdID = hold.HoldID
-		return buyer.Held, nil
-	case errors.Is(err, engine.ErrSeatsUnavailable), errors.Is(err, engine.ErrNotOnSale) && time.Since(r.opens) < time.Second:
-		r.countClaim(time.Since(p.dueAt), false) // the leader's clock may be a moment behind at the opening
-		return buyer.Refused, nil
+	case errors.Is(err, engine.ErrLimitExceeded): // staff may change the event's rules during the rush
+		outcome = buyer.NoRoom
+	case errors.Is(err, engine.ErrSeatsUnavailable), errors.Is(err, engine.ErrOrphanSeats), tooEarly:
+	default:
+		return buyer.Done, err
 	}
-	return buyer.Done, err
+	r.countClaim(time.Since(p.dueAt), err == nil)
+	return outcome, nil
 }
 
 // requestOf returns a person's claim, as a shop would send it.

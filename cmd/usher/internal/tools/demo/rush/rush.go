@@ -111,21 +111,20 @@ func (r *Rush) createEvent(ctx context.Context) error {
 		perMinute := max(int(admittedPerSeat*float64(r.cfg.Seats)), 30)
 		spec.WaitingRoom = &engine.WaitingRoom{MaxActive: perMinute / 5, NewPerMinute: perMinute, SessionSeconds: 180, FirstUseSeconds: 60}
 	}
+	var event engine.Event
 	for day := range maxDates {
 		spec.EventDate = first.AddDate(0, 0, day).Format(time.DateOnly)
 		spec.IdempotencyKey = fmt.Sprintf("rush-%x", rand.Uint64())
-		r.Group, err = cluster.Retry(ctx, r.cfg.Cluster, func(ctx context.Context, e *engine.Engine) (int, error) {
-			event, err := e.CreateEvent(ctx, spec)
-			if err != nil {
-				return 0, err
-			}
-			r.EventID = event.EventID
-			return e.Groups().Of(ctx, event.EventID)
-		})
+		event, err = cluster.Retry(ctx, r.cfg.Cluster, func(ctx context.Context, e *engine.Engine) (engine.Event, error) { return e.CreateEvent(ctx, spec) })
 		if !errors.Is(err, engine.ErrEventExists) {
 			break
 		}
 	}
+	if err != nil {
+		return err
+	}
+	r.EventID = event.EventID
+	r.Group, err = cluster.Retry(ctx, r.cfg.Cluster, func(ctx context.Context, e *engine.Engine) (int, error) { return e.Groups().Of(ctx, r.EventID) })
 	return err
 }
 
@@ -202,7 +201,15 @@ func (r *Rush) EndSale(ctx context.Context) error {
 			return nil
 		}})
 	})
+	if isOffSale(err) {
+		return nil
+	}
 	return err
+}
+
+// isOffSale reports whether a call has failed because staff have ended the sale, or have cancelled or deleted the event.
+func isOffSale(err error) bool {
+	return errors.Is(err, engine.ErrNotOnSale) || errors.Is(err, engine.ErrEventCancelled) || errors.Is(err, engine.ErrUnknownEvent) || errors.Is(err, engine.ErrRoomClosed)
 }
 
 // Inside returns how many people are in the shop of a rush without a waiting room.
@@ -245,6 +252,9 @@ func (r *Rush) State() State {
 	switch {
 	case r.outcome == errSoldOut:
 		s.Phase = SoldOut
+	case isOffSale(r.outcome):
+		s.Phase = Failed
+		s.Problem = "the event was taken off sale"
 	case r.outcome != nil:
 		s.Phase = Failed
 		s.Problem = r.outcome.Error()
