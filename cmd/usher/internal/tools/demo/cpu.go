@@ -34,9 +34,12 @@ func (b *cpuUse) measure() float64 {
 	cores := (cpu - b.lastCPU).Seconds() / max(now.Sub(b.last), time.Millisecond).Seconds() // the clock of Windows may not have moved
 	b.last, b.lastCPU = now, cpu
 	b.cores += 0.3 * (cores - b.cores)
-	if b.cores > maxCores {
+	switch {
+	case b.cores > maxCores:
 		b.pace = max(minPace, b.pace*0.7)
-	} else {
+	case b.cores < maxCores/2: // for example after a rush
+		b.pace = min(1, b.pace*2)
+	default:
 		b.pace = min(1, b.pace*1.05)
 	}
 	return b.pace
