@@ -42,7 +42,7 @@ type meter struct {
 
 	mu      sync.Mutex
 	event   watched
-	seats   rush.Seats
+	seats   rush.Seats // the last result of countSeats
 	samples []measurement
 
 	// The claims since the last sample.
@@ -57,11 +57,10 @@ func newMeter(c *cluster.Cluster) *meter { return &meter{cluster: c, latency: be
 // follow discards the samples, and measures another event from now on.
 func (m *meter) follow(event watched) {
 	m.mu.Lock()
+	defer m.mu.Unlock()
 	m.event = event
 	m.samples = nil
 	m.restartCounts(time.Now())
-	m.mu.Unlock()
-	m.readSeats(event)
 }
 
 func (m *meter) following() watched {
@@ -96,7 +95,6 @@ func (m *meter) restartCounts(now time.Time) {
 func (m *meter) run(ctx context.Context) {
 	for cli.Sleep(ctx, sampleEvery) {
 		event := m.following()
-		m.readSeats(event)
 		s := measurement{Behind: entriesBehind(m.cluster.Status(event.group))}
 		s.InLine, s.Inside = m.countPeople(event)
 		m.add(event, s)
@@ -109,18 +107,16 @@ func (m *meter) localRead() (*engine.Engine, context.Context) {
 	return node.Engine, engine.WithConsistency(node.Reachable, engine.Local)
 }
 
-// readSeats counts the event's seats. If the node has just gone down, the last counts stay.
-func (m *meter) readSeats(event watched) {
+// countSeats counts an event's seats now. If the node has just gone down, it returns the last counts.
+func (m *meter) countSeats(event watched) rush.Seats {
 	e, ctx := m.localRead()
 	seatMap, err := e.SeatMap(ctx, event.eventID, 0)
-	if err != nil {
-		return
-	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.event == event {
+	if err == nil {
 		m.seats = rush.CountSeats(seatMap)
 	}
+	return m.seats
 }
 
 // countPeople returns how many people wait for the event, and how many may claim its seats.
@@ -190,13 +186,13 @@ func (m *meter) latest() measurement {
 	return m.samples[len(m.samples)-1]
 }
 
-// read returns the event, its seats, and the samples after a Unix time in milliseconds.
-func (m *meter) read(since int64) (watched, rush.Seats, []measurement) {
+// read returns the event, and its samples after a Unix time in milliseconds.
+func (m *meter) read(since int64) (watched, []measurement) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	later := []measurement{}
 	if first := slices.IndexFunc(m.samples, func(s measurement) bool { return s.At > since }); first >= 0 {
 		later = slices.Clone(m.samples[first:])
 	}
-	return m.event, m.seats, later
+	return m.event, later
 }

@@ -61,15 +61,16 @@ type failover struct {
 
 // state returns what the panel shows, with the samples after a Unix time in milliseconds.
 func (c *controls) state(since int64) panelState {
-	event, seats, samples := c.meter.read(since)
+	event, samples := c.meter.read(since)
 	nodes := c.cluster.Status(event.group)
-	s := panelState{EventID: event.eventID, Seats: seats, Quorum: cluster.HasQuorum(nodes), Samples: samples}
+	s := panelState{EventID: event.eventID, Quorum: cluster.HasQuorum(nodes), Samples: samples}
 	for _, n := range nodes {
 		s.Nodes = append(s.Nodes, nodeState{ID: n.ID, State: n.State, Leads: n.Leads, Applied: n.Replica.Applied})
 	}
 	if event.rush != nil {
 		s.Rush = new(event.rush.State())
 	}
+	s.Seats = c.meter.countSeats(event) // after the phase, so that a rush that is sold out has no seat left
 
 	c.mu.Lock()
 	defer c.mu.Unlock()
