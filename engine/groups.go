@@ -57,7 +57,8 @@ func SplitReplicas(dir string, nodes int) (nodeIDs []string, err error) {
 	if nodes != 3 && nodes != 5 {
 		return nil, input.Invalid("nodes", "must be 3 or 5, not %d", nodes)
 	}
-	if nodeIDs, err = replicas.Split(dir, nodes); err != nil {
+	nodeIDs, err = replicas.Split(dir, nodes)
+	if err != nil {
 		return nil, ownError(err)
 	}
 	return nodeIDs, nil

@@ -73,7 +73,8 @@ func (b *shopper) accept(ctx context.Context) (_ buyer.Outcome, err error) {
 		b.crowd.add(func(t *crowdCounts) { t.Held++; t.Abandoned++ })
 		return buyer.Done, nil
 	}
-	if b.hold, err = b.crowd.engine().AcceptHold(ctx, r); err != nil {
+	b.hold, err = b.crowd.engine().AcceptHold(ctx, r)
+	if err != nil {
 		return buyer.Done, err
 	}
 	b.crowd.add(func(t *crowdCounts) { t.Held++ })

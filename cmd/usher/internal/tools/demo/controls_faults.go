@@ -12,6 +12,8 @@ import (
 // leaderName stands for the id of the node that leads the group of the panel's event.
 const leaderName = "leader"
 
+var errNoLeader = errors.New("no node leads at the moment")
+
 // fault is a way to break a node.
 type fault struct {
 	inject func(c *cluster.Cluster, id string) error
@@ -30,7 +32,7 @@ func (c *controls) breakNode(id string, f fault) (string, error) {
 	leader, hasLeader := c.cluster.Leader(event.group)
 	if id == leaderName {
 		if !hasLeader {
-			return "", errors.New("no node leads at the moment")
+			return "", errNoLeader
 		}
 		id = leader.ID
 	}

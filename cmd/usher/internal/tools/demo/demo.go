@@ -139,10 +139,12 @@ type onSale struct {
 // listen opens the ports, before the data directory is touched.
 func (d *demo) listen() (err error) {
 	say := func(what string) { d.messages.printf("%s.", what) }
-	if d.public, err = server.ListenNear("--listen", d.cmd.Listen, demoListen, say); err != nil {
+	d.public, err = server.ListenNear("--listen", d.cmd.Listen, demoListen, say)
+	if err != nil {
 		return err
 	}
-	if d.operators, err = server.ListenAdmin(d.cmd.AdminListen, say); err != nil {
+	d.operators, err = server.ListenAdmin(d.cmd.AdminListen, say)
+	if err != nil {
 		server.CloseListeners(d.public)
 	}
 	return err
@@ -258,7 +260,8 @@ func (d *demo) openShows(ctx context.Context) (*onSale, error) {
 		return nil, err
 	}
 	sale := &onSale{shows: shows}
-	if sale.controls, err = newControls(ctx, d.cluster, d.messages, d.halls[0], shows[0].id); err != nil {
+	sale.controls, err = newControls(ctx, d.cluster, d.messages, d.halls[0], shows[0].id)
+	if err != nil {
 		return nil, err
 	}
 	if !d.cmd.NoBuyers && d.cmd.BuyersPerSecond > 0 {

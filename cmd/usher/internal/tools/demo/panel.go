@@ -55,9 +55,10 @@ func (d *demo) panelHandler() http.Handler {
 }
 
 func startVisitorsRush(ctx context.Context, c *controls, r *http.Request) error {
-	waitingRoom, lobby := true, visitorLobby
-	if r.URL.Query().Get("waiting_room") == "false" {
-		waitingRoom, lobby = false, scriptLobby
+	waitingRoom := r.URL.Query().Get("waiting_room") != "false"
+	lobby := scriptLobby
+	if waitingRoom {
+		lobby = visitorLobby
 	}
 	started, err := c.startRush(ctx, waitingRoom, lobby)
 	if err != nil {

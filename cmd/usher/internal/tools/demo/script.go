@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/tools/demo/rush"
 )
 
@@ -88,6 +89,9 @@ func failOver(c *controls, r *rush.Rush) error {
 		return nil
 	}
 	leader, err := c.breakNode(leaderName, stopNode)
+	for errors.Is(err, errNoLeader) && cli.Sleep(c.ctx, sampleEvery) { // a machine that stalls causes elections
+		leader, err = c.breakNode(leaderName, stopNode)
+	}
 	if err != nil {
 		return err
 	}
