@@ -45,7 +45,7 @@ type Config struct {
 	// Dir is the data directory. It is created with mode 0700 if it does not exist.
 	Dir string
 	// Replicas is the number of replicas in this process. 0 and 1 mean one, with no port open. 3 means
-	// three that talk over loopback TCP, each with its own directory below Dir, for demos, benchmarks and
+	// three that talk over loopback TCP, each with its own directory below Dir, for benchmarks and
 	// tests. Fixed when Dir is first used.
 	Replicas int
 	// Cluster, if not nil, makes the engine one node of a cluster. Each node has its own Dir.
