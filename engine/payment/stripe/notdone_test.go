@@ -3,13 +3,13 @@ package stripe_test
 import (
 	"context"
 	"errors"
-	"net"
 	"testing"
 	"time"
 
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/payment/stripe"
 	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
+	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
 // TestTooManyRequestsIsNothingDone: after a rate limit the call can be repeated without a look-up.
@@ -46,14 +46,7 @@ func everyCall(ctx context.Context, p *stripe.Provider, c payment.Charge) map[st
 // TestNothingIsDoneWhereNobodyIsReached: a call has no effect if the connection is refused or the
 // API key is wrong.
 func TestNothingIsDoneWhereNobodyIsReached(t *testing.T) {
-	ln, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	closed := "http://" + ln.Addr().String()
-	if err := ln.Close(); err != nil {
-		t.Fatal(err)
-	}
+	closed := "http://" + testkit.ReservePort(t)
 	_, there := serve(t)
 	for name, cfg := range map[string]stripe.Config{
 		"nobody listens": {APIKey: apiKey, BaseURL: closed},
