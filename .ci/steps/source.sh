@@ -20,7 +20,7 @@ on_packages() {
 	local packages=(./...)
 	[ -n "$(go list -e ./... 2>/dev/null)" ] || return 0 # a module that only pins a tool
 	# ./... leaves out directories that begin with a dot. .ci/stalls is a part of Go's runtime, and no package.
-	[ "$PWD" != "$ROOT" ] || packages+=(./.ci/testreport ./.ci/recipes ./.ci/proxies ./.ci/platforms ./.ci/release ./.ci/shop/stripe/api)
+	[ "$PWD" != "$ROOT" ] || packages+=(./.ci/effects ./.ci/testreport ./.ci/recipes ./.ci/proxies ./.ci/platforms ./.ci/release ./.ci/shop/stripe/api)
 	"$@" -tags slow "${packages[@]}"
 }
 
@@ -37,6 +37,12 @@ crossvet() {
 staticcheck() {
 	GOBIN=$WORK go install "$STATICCHECK"
 	GOGC=400 in_each_module on_packages "$WORK/staticcheck"
+}
+
+# effects fails on statements that do more than one thing. See .ci/effects.
+effects() {
+	go build -o "$WORK/effects" ./.ci/effects
+	git ls-files -z -co --exclude-standard '*.go' | xargs -0 "$WORK/effects"
 }
 
 # vulnerabilities fails if the code calls anything with a known vulnerability. The Go team's database is also a Go module, so

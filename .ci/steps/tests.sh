@@ -52,7 +52,7 @@ tests() {
 	for tool in go npm npx node chromium{,-headless-shell}; do ln -sf "$ROOT/.ci/forbidden" "$WORK/forbidden/$tool"; done
 	export FORBIDDEN_CALLS=$WORK/forbidden.log
 	# With -exec, since go test puts its own directory first in the PATH of tests.
-	go_test "$WORK/fast" ./... ./.ci/testreport -exec "env 'PATH=$WORK/forbidden:$PATH'" || rc=1
+	go_test "$WORK/fast" ./... ./.ci/testreport ./.ci/effects -exec "env 'PATH=$WORK/forbidden:$PATH'" || rc=1
 	[ ! -s "$FORBIDDEN_CALLS" ] || { sort -u "$FORBIDDEN_CALLS"; rc=1; }
 	# The models run again, with their full rounds.
 	awk -v module="$MODULE" '/^[^#]/ { print module "/" $1 " " }' .ci/rounds | grep -vFf - "$WORK/fast" >>"$RAN"
