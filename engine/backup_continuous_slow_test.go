@@ -35,7 +35,8 @@ func restoreLatest(t *testing.T, e *engine.Engine, store *storetest.Memory) *eng
 
 func TestContinuousBackupOfAHaltedGroup(t *testing.T) {
 	t.Parallel()
-	ctx, store := t.Context(), new(storetest.Memory)
+	ctx := t.Context()
+	store := new(storetest.Memory)
 	cfg := engine.Config{Dir: t.TempDir(), Groups: 2, Backup: shipTo(store)}
 	e, halting := open(t, cfg)
 	selling := newEvent(t, e, "2099-06-01")
@@ -71,7 +72,8 @@ func TestContinuousBackupOfAHaltedGroup(t *testing.T) {
 
 func TestContinuousBackupBeginsAfterTheUpgrade(t *testing.T) {
 	t.Parallel()
-	m, store := newMembers(t, "a"), new(storetest.Memory)
+	m := newMembers(t, "a")
+	store := new(storetest.Memory)
 	cfg := m.old(raftfsm.FloorsVersion)
 	cfg.Backup = shipTo(store)
 	e, event := open(t, cfg)
@@ -113,7 +115,9 @@ func TestContinuousBackupOutlastsAPurge(t *testing.T) {
 // A backup file may be older than the cluster version that has erasures.
 func TestBackupFileGetsLaterErasures(t *testing.T) {
 	t.Parallel()
-	ctx, m, store := t.Context(), newMembers(t, "a"), new(storetest.Memory)
+	ctx := t.Context()
+	m := newMembers(t, "a")
+	store := new(storetest.Memory)
 	cfg := m.old(raftfsm.FloorsVersion)
 	cfg.Backup = shipTo(store)
 	e, event := open(t, cfg)
@@ -149,7 +153,10 @@ func TestNewClusterAsksForNoUpgrade(t *testing.T) {
 	t.Parallel()
 	logger, log := newLog()
 	store := new(storetest.Memory)
-	openCluster(t, 1, func(cfg *engine.Config) { cfg.Backup, cfg.Logger = shipTo(store), logger })
+	openCluster(t, 1, func(cfg *engine.Config) {
+		cfg.Backup = shipTo(store)
+		cfg.Logger = logger
+	})
 	eventually(t, "the backup begins", func() bool { return len(store.Names("")) > 0 })
 	if lines := log.Lines("upgrade all nodes"); len(lines) > 0 {
 		t.Error(lines)

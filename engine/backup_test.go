@@ -73,7 +73,8 @@ func (s *stay) step(ctx context.Context) {
 			s.crash(ctx)
 			return
 		}
-		r, seat := engine.HoldRequest{HolderID: "ada"}, s.seat()
+		r := engine.HoldRequest{HolderID: "ada"}
+		seat := s.seat()
 		for _, ref := range s.refs {
 			r.Items = append(r.Items, engine.ItemRequest{EventID: ref.ID, SeatIDs: []string{ref.Chart.ID(seat)}})
 		}
@@ -121,7 +122,9 @@ func partlySoldStays(t *testing.T, raw []byte, clock *enginetest.Clock) (problem
 		maps[i] = must(e.SeatMap(t.Context(), "hall:"+day, 0))(t)
 	}
 	for seat := range maps[0].Seats {
-		a, b, c := maps[0].Status(seat), maps[1].Status(seat), maps[2].Status(seat)
+		a := maps[0].Status(seat)
+		b := maps[1].Status(seat)
+		c := maps[2].Status(seat)
 		if a != b || b != c {
 			problems = append(problems, fmt.Sprintf("seat %d is %v, %v and %v on the three nights", seat, a, b, c))
 		}

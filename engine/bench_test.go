@@ -66,7 +66,8 @@ func BenchmarkHoldMany(b *testing.B) {
 	const perEvent = 100_000
 	e := enginetest.Open(b, enginetest.WithConfig(engine.Config{Groups: 1}))
 	c := enginetest.Chart(enginetest.Layout{Seats: perEvent, PerRow: 100})
-	ids, rs := idsOf(c), make([]engine.HoldRequest, 250)
+	ids := idsOf(c)
+	rs := make([]engine.HoldRequest, 250)
 	putChart(b, e, "bench", c)
 	var events []string
 	for i := 0; i*perEvent < b.N; i++ {
@@ -150,7 +151,9 @@ func BenchmarkRefused(b *testing.B) {
 	const seats = 90_000
 	e, _ := open(b, engine.Config{Dir: b.TempDir(), Groups: 1, Replicas: 3})
 	c := enginetest.Chart(enginetest.Layout{Seats: seats, PerRow: 100})
-	ctx, event, ids := context.Background(), eventOn(b, e, "bench", c), idsOf(c)
+	ctx := context.Background()
+	event := eventOn(b, e, "bench", c)
+	ids := idsOf(c)
 	request := func(seat int) engine.HoldRequest {
 		return engine.HoldRequest{EventID: event, SeatIDs: ids[seat : seat+1], HolderID: "holder-12", TTL: time.Hour}
 	}

@@ -110,14 +110,17 @@ func restriction(r *BlockRequest, ref *catalog.Event) (_ *shard.Restrict, err er
 	c := &shard.Restrict{Event: ref.No, Unblock: r.Unblock, Label: inventory.Label{Channel: r.Channel, Reason: r.Reason}}
 	c.Override = r.Override && ref.Settings.Guarantees()
 	if len(r.SeatIDs) > 0 || len(r.Areas) == 0 {
-		if c.Seats, err = ref.Resolve(r.SeatIDs, inventory.MaxBlockSeats); err != nil {
+		c.Seats, err = ref.Resolve(r.SeatIDs, inventory.MaxBlockSeats)
+		if err != nil {
 			return nil, err
 		}
 	}
-	if c.Places, err = areaCodes(ref, r.Areas, chart.MaxCapacity, ""); err != nil {
+	c.Places, err = areaCodes(ref, r.Areas, chart.MaxCapacity, "")
+	if err != nil {
 		return nil, err
 	}
-	if c.Label.Until, err = blockEnd(r, ref); err != nil {
+	c.Label.Until, err = blockEnd(r, ref)
+	if err != nil {
 		return nil, err
 	}
 	if r.ChannelKey != "" {
@@ -132,7 +135,8 @@ func blockCommand(r *BlockRequest, ref *catalog.Event, key inventory.Key) (comma
 	if err != nil {
 		return nil, err
 	}
-	switch c.Key = key; {
+	c.Key = key
+	switch {
 	case c.Override || len(c.Places) > 0 || c.Label.Until != 0 || r.Channel != "" && r.ChannelKey == "":
 		return c, nil
 	case r.Channel == "":
@@ -202,7 +206,8 @@ func (eng *Engine) Blocks(ctx context.Context, eventID string) (BlockList, error
 	var ref *catalog.Event
 	var groups blockGroups
 	list, err := read(ctx, instanceOf(eng), catalog.EventID(eventID), func(v txn.View, _ uint32) (BlockList, error) {
-		ref, groups = v.Event, blockGroups{at: map[inventory.Label]int{}}
+		ref = v.Event
+		groups = blockGroups{at: map[inventory.Label]int{}}
 		groups.read(v.Chart, v.Inventory())
 		return BlockList{EventID: v.ID, Version: v.Inventory().Version()}, nil
 	})

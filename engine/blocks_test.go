@@ -17,7 +17,8 @@ func inPit(places int) []engine.AreaRequest {
 
 func TestBlocksEndAfterARestartAndARestore(t *testing.T) {
 	t.Parallel()
-	ctx, clock := t.Context(), enginetest.NewClock(time.Now())
+	ctx := t.Context()
+	clock := enginetest.NewClock(time.Now())
 	cfg := engine.Config{Dir: t.TempDir(), Groups: 1, Clock: clock}
 	e, ids := openHouse(t, cfg, engine.EventSpec{})
 	until := clock.Now().Add(time.Hour).Format(time.RFC3339)

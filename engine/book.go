@@ -124,20 +124,24 @@ func (e *instance) newAttempt(ctx context.Context, r *BookRequest) (*attempt, er
 	a := &attempt{e: e, ref: ref, keyed: r.IdempotencyKey != "", cmd: shard.Pay{
 		Event: ref.No, Hold: hold, Token: token, Method: []byte(r.PaymentMethod), Options: r.PaymentOptions, Grace: e.cfg.PaymentGrace.Milliseconds(),
 	}}
-	if a.invalid = e.payments.Check(identityFrom(ctx), r.PaymentMethod, r.PaymentOptions); a.invalid != nil && !a.keyed {
+	a.invalid = e.payments.Check(identityFrom(ctx), r.PaymentMethod, r.PaymentOptions)
+	if a.invalid != nil && !a.keyed {
 		return nil, a.invalid
 	}
-	if a.cmd.Seller, err = e.payments.Seller(identityFrom(ctx), "seller", r.Seller); err != nil {
+	a.cmd.Seller, err = e.payments.Seller(identityFrom(ctx), "seller", r.Seller)
+	if err != nil {
 		return nil, err
 	}
 	key := idempotencyKey(ctx, "book", r.IdempotencyKey)
-	if a.request, err = key.Request(ctx, ref, a.invalid == nil && e.TrustsCaller(r.PaymentMethod)); err != nil {
+	a.request, err = key.Request(ctx, ref, a.invalid == nil && e.TrustsCaller(r.PaymentMethod))
+	if err != nil {
 		return nil, err
 	}
 	d := (*billing.OrderDetails)(&r.OrderDetails)
 	orderErr := a.setOrder(ctx, d)
 	if orderErr != nil { // go on without the attendees' names, so that a retry can still find its first result
-		if a.order, err = billing.ConvertOrder(ctx, e.catalog, d.WithoutNames(), nil); err != nil {
+		a.order, err = billing.ConvertOrder(ctx, e.catalog, d.WithoutNames(), nil)
+		if err != nil {
 			return nil, cmp.Or(a.invalid, err)
 		}
 		a.invalid = cmp.Or(a.invalid, orderErr)
@@ -158,7 +162,8 @@ func (a *attempt) setFingerprint(key *txn.Key, r *BookRequest, resolved bool) {
 	if r.Seller != "" {
 		fields = append(fields, "seller "+r.Seller)
 	}
-	numbered, order := fields, a.order
+	numbered := fields
+	order := a.order
 	order.Language = "" // it may come from a header, which a retry over a websocket lacks
 	if !order.IsZero() {
 		numbered = append(fields, billing.OrderFingerprint(&order))
@@ -199,13 +204,15 @@ func (a *attempt) checkHold(ctx context.Context) error {
 		var bundle shard.BundleInfo
 		err := txn.Local(ctx, a.ref, func(v txn.View) error {
 			a.stored = shard.Result{}
-			if a.stored.Replayed = a.keyed && a.replay(v.Seats(), v.Now, &a.stored); a.stored.Replayed {
+			a.stored.Replayed = a.keyed && a.replay(v.Seats(), v.Now, &a.stored)
+			if a.stored.Replayed {
 				return nil
 			}
 			if err := cmp.Or(a.invalid, v.Seats().CheckUsable(v.Now, v.No, a.cmd.Hold, a.cmd.Token)); err != nil {
 				return err
 			}
-			if info, _ = v.Inventory().HoldInfo(a.cmd.Hold); info.Lease && a.cmd.Token == 0 {
+			info, _ = v.Inventory().HoldInfo(a.cmd.Hold)
+			if info.Lease && a.cmd.Token == 0 {
 				return ErrTokenRequired
 			}
 			bundle, _ = v.Seats().Bundle(info.Bundle)
@@ -252,18 +259,22 @@ func (a *attempt) checkOrder(ctx context.Context, seats []uint32, bundle *shard.
 
 func (a *attempt) setAmount(ctx context.Context, seats []uint32, bundle *shard.BundleInfo) (err error) {
 	var amount Money
-	if a.bundle = len(bundle.Parts) > 0; a.bundle {
+	a.bundle = len(bundle.Parts) > 0
+	if a.bundle {
 		var parts []records.Part
-		if parts, err = records.Parts(ctx, a.ref, bundle); err == nil {
+		parts, err = records.Parts(ctx, a.ref, bundle)
+		if err == nil {
 			amount, _, a.cmd.Parts, err = billing.OfParts(ctx, parts)
 		}
 	} else {
 		var s billing.Sale
-		if s, err = billing.OfHold(ctx, a.ref, a.cmd.Hold, seats); s.Bill != nil {
+		s, err = billing.OfHold(ctx, a.ref, a.cmd.Hold, seats)
+		if s.Bill != nil {
 			amount = s.Amount
 		}
 	}
-	a.cmd.Amount, a.cmd.Currency = amount.Amount, [3]byte{}
+	a.cmd.Amount = amount.Amount
+	a.cmd.Currency = [3]byte{}
 	copy(a.cmd.Currency[:], amount.Currency)
 	return err
 }
@@ -278,7 +289,8 @@ func (a *attempt) replay(s *shard.State, now int64, out *shard.Result) bool {
 // rejected responds to an attempt that has failed. If this same request is being paid, it keeps waiting: a late payment may
 // buy the seats even if the hold has expired.
 func (a *attempt) rejected(ctx context.Context, cause error) (_ Booking, err error) {
-	switch a.stored, err = a.request.Reject(ctx, cause); {
+	a.stored, err = a.request.Reject(ctx, cause)
+	switch {
 	case err != nil:
 		return Booking{}, err
 	case a.stored.Checkout != 0:
@@ -399,7 +411,9 @@ func (a *attempt) respond(ctx context.Context, res *shard.Result) (Booking, erro
 	}
 	// Later changes are left out, so that a retry gets the same response. Only seats that were
 	// cancelled individually are missing.
-	b.Status, b.CancelledAt, b.Version = BookingBooked, nil, res.Version
+	b.Status = BookingBooked
+	b.CancelledAt = nil
+	b.Version = res.Version
 	b.PaymentStatus = PaymentAuthorized
 	return b, nil
 }

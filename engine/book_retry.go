@@ -81,7 +81,8 @@ func (e *instance) awaitPrepaid(ctx context.Context, ref *catalog.Event, hold ui
 // replayBooking returns the response that a retry with the idempotency key of booking n would get, with the event's present version.
 func (e *instance) replayBooking(ctx context.Context, ref *catalog.Event, n uint32) (Booking, error) {
 	a := attempt{e: e, ref: ref}
-	a.stored.Number, a.stored.Replayed = n, true
+	a.stored.Number = n
+	a.stored.Replayed = true
 	if err := txn.Local(ctx, ref, func(v txn.View) error {
 		a.stored.Version = v.Inventory().Version()
 		return nil
@@ -110,7 +111,8 @@ func readBookingOfHold(ctx context.Context, ref *catalog.Event, hold uint32, sol
 		return 0, b, err
 	}
 	if n == 0 {
-		if n, err = searchBookingOfHold(ctx, ref, hold); err != nil {
+		n, err = searchBookingOfHold(ctx, ref, hold)
+		if err != nil {
 			return 0, b, err
 		}
 	}

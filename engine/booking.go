@@ -149,14 +149,18 @@ func (eng *Engine) ChangeBooking(ctx context.Context, r BookingChange) (Booking,
 		return Booking{}, err
 	}
 	cmd := &boxoffice.ChangeOrder{Event: ref.No, Booking: n}
-	c, d := &cmd.Change, billing.OrderDetails{Names: r.Names, Metadata: r.Metadata}
-	if c.SetReference = r.OrderReference != nil; c.SetReference {
+	c := &cmd.Change
+	d := billing.OrderDetails{Names: r.Names, Metadata: r.Metadata}
+	c.SetReference = r.OrderReference != nil
+	if c.SetReference {
 		d.OrderReference = *r.OrderReference
 	}
-	if c.SetEmail = r.Email != nil; c.SetEmail {
+	c.SetEmail = r.Email != nil
+	if c.SetEmail {
 		d.Email = *r.Email
 	}
-	if c.SetBuyerName = r.BuyerName != nil; c.SetBuyerName {
+	c.SetBuyerName = r.BuyerName != nil
+	if c.SetBuyerName {
 		d.BuyerName = *r.BuyerName
 	}
 	c.NoNames, c.NoFree = r.NoNames, r.NoMetadata
@@ -168,7 +172,8 @@ func (eng *Engine) ChangeBooking(ctx context.Context, r BookingChange) (Booking,
 		Event: ref, Key: idempotencyKey(ctx, "change order", r.IdempotencyKey), Fields: []string{string(request)},
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 			nameable, err := tickets.Nameable(ctx, ref, n)
-			if cmd.Key = key; err == nil {
+			cmd.Key = key
+			if err == nil {
 				c.Order, err = billing.ConvertOrder(ctx, e.catalog, &d, nameable)
 			}
 			if err == nil {
@@ -219,11 +224,16 @@ func seatsToName(first HoldItem, items []HoldItem) []billing.OrderSeats {
 
 // addOrder adds to a booking what its shop has stored with it. Names come with the tickets.
 func addOrder(b *Booking, c *catalog.Catalog, o *boxoffice.OrderInfo) {
-	b.OrderReference, b.Email, b.BuyerName, b.Language = o.Reference, o.Email, o.BuyerName, o.Language
+	b.OrderReference = o.Reference
+	b.Email = o.Email
+	b.BuyerName = o.BuyerName
+	b.Language = o.Language
 	if len(o.Terms) > 0 {
-		b.AcceptedTerms, b.TermsAcceptedAt = slices.Clone(o.Terms), new(unixMilli(o.TermsAt))
+		b.AcceptedTerms = slices.Clone(o.Terms)
+		b.TermsAcceptedAt = new(unixMilli(o.TermsAt))
 	}
-	if b.Imported = o.Imported; o.Imported {
+	b.Imported = o.Imported
+	if o.Imported {
 		b.BookedAt = unixMilli(o.BookedAt)
 	}
 	for _, f := range o.Free {
@@ -361,7 +371,8 @@ func (q *BookingQuery) check() (out records.BookingQuery, err error) {
 		return out, input.Invalid("event_id", "is required, unless the query has holder_id, code, order_reference, email, name or metadata")
 	}
 	if q.HolderID != "" {
-		if q.HolderID, err = input.Holder(q.HolderID); err != nil {
+		q.HolderID, err = input.Holder(q.HolderID)
+		if err != nil {
 			return out, err
 		}
 	}

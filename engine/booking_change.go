@@ -63,7 +63,8 @@ func (eng *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking,
 	if err != nil {
 		return Booking{}, err
 	}
-	n, keepsMoney := change.Booking, r.Keep != nil || r.KeepAll
+	n := change.Booking
+	keepsMoney := r.Keep != nil || r.KeepAll
 	if keepsMoney { // kept money is recorded in the booking's journal, which needs cluster version 16
 		if err := e.replicas.AwaitVersion(ctx, raftfsm.Version16, "cancellations that keep money"); err != nil {
 			return Booking{}, err
@@ -81,7 +82,8 @@ func (eng *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking,
 	if !change.Selection.IsAll() || len(r.EventIDs) > 0 {
 		return changeTickets(ctx, e, change, nil, op)
 	}
-	op.Idempotent, op.Optimistic = true, keepsMoney
+	op.Idempotent = true
+	op.Optimistic = keepsMoney
 	op.Command = func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 		return e.cancelWhole(ctx, ref, change, key)
 	}
@@ -146,7 +148,8 @@ func previewChange(ctx context.Context, e *instance, ref *catalog.Event, r *book
 		var rejected shard.Result
 		err = r.WithNights(ctx, ref, func(v txn.View) error {
 			plan, err := planIn(v, r, inventory.Key{})
-			if ref = v.Event; err == nil {
+			ref = v.Event
+			if err == nil {
 				rejected = plan.Refuse(v)
 				p = plan.Preview()
 			}
@@ -223,7 +226,8 @@ func (e *instance) afterChange(ctx context.Context, ref *catalog.Event, r *booki
 		return Booking{}, err
 	}
 	b, err := readBooking(ctx, ref, r.Booking, txn.Fresh, false)
-	if setVersion(&b, version); err == nil {
+	setVersion(&b, version)
+	if err == nil {
 		b.Warnings, err = overriddenRules(ctx, ref, r)
 	}
 	return b, err
@@ -265,7 +269,8 @@ func changeTickets[T any](ctx context.Context, e *instance, r *bookings.Change, 
 // changeRejection is rejection for a change of tickets, which may be about another night than ref.
 func changeRejection(ctx context.Context, ref *catalog.Event, res *shard.Result) (err error) {
 	if res.Event != ref.No && slices.ContainsFunc(aboutOneNight, func(kind error) bool { return errors.Is(res.Err, kind) }) {
-		if ref, err = ref.Catalog.ByNumber(ctx, ref.Group, res.Event); err != nil {
+		ref, err = ref.Catalog.ByNumber(ctx, ref.Group, res.Event)
+		if err != nil {
 			return err
 		}
 	}
@@ -301,7 +306,8 @@ func (e *instance) planChange(ctx context.Context, ref *catalog.Event, r *bookin
 	var plan *bookings.PlannedChange
 	err := r.WithNights(ctx, ref, func(v txn.View) (err error) {
 		ref = v.Event
-		if plan, err = planIn(v, r, key); err == nil && plan.Payment.Amount > 0 && len(r.Payment.Method) == 0 {
+		plan, err = planIn(v, r, key)
+		if err == nil && plan.Payment.Amount > 0 && len(r.Payment.Method) == 0 {
 			rejected = plan.Refuse(v)
 		}
 		return err

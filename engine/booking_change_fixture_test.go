@@ -42,7 +42,8 @@ var familyInPit = engine.HoldRequest{Areas: pit(3), Tickets: []engine.TicketRequ
 // buy returns a booking of Ada's whose payment is captured.
 func (h *ticketHall) buy(r engine.HoldRequest, names ...map[string]string) engine.Booking {
 	h.Helper()
-	r.EventID, r.HolderID = h.event, "ada"
+	r.EventID = h.event
+	r.HolderID = "ada"
 	held := must(h.e.Hold(h.Context(), r))(h)
 	book := engine.BookRequest{HoldID: held.HoldID, PaymentMethod: "sandbox", PaymentOptions: sandboxOptions}
 	if len(names) > 0 {

@@ -33,7 +33,8 @@ func TestChangedTicketsCostAsIfBought(t *testing.T) {
 			{types: pairs{"A-2": ""}, as: namedSeats("A-5", "A-6")}, // a payment without new seats
 		} {
 			step.as.Voucher = voucher
-			changed, bought := h.move(b, step.to, step.types), h.buy(step.as)
+			changed := h.move(b, step.to, step.types)
+			bought := h.buy(step.as)
 			if changed.Ledger.Net != bought.Ledger.Net || !slices.Equal(ticketPrices(changed), ticketPrices(bought)) {
 				t.Errorf("%q, %v %v: %d for %v, want %d for %v", voucher, step.to, step.types, changed.Ledger.Net, ticketPrices(changed), bought.Ledger.Net, ticketPrices(bought))
 			}
@@ -52,7 +53,8 @@ func TestChangesKeepTheTermsOfTheSale(t *testing.T) {
 	})
 	b := h.buy(engine.HoldRequest{SeatIDs: []string{"A-1"}, Voucher: "HALF"})
 	must(h.e.ChangeEvent(t.Context(), engine.EventChange{EventID: h.event, Change: func(s *engine.EventSpec) error {
-		s.Prices, s.Vouchers = map[string]engine.Money{"seated": euros(9000), "standing": euros(4000)}, nil
+		s.Prices = map[string]engine.Money{"seated": euros(9000), "standing": euros(4000)}
+		s.Vouchers = nil
 		s.Fees = map[string]engine.Fee{"service": {Per: "ticket", Amount: new(euros(700))}}
 		return nil
 	}}))(h)
@@ -122,7 +124,8 @@ func TestFeePerBookingFollowsWhatWasPaid(t *testing.T) {
 // channel's price.
 func TestMoveAtTheSamePriceIsFree(t *testing.T) {
 	h := newTicketHall(t, func(s *engine.EventSpec) {
-		s.Prices["seated"], s.SeatPrices = euros(2200), map[string]engine.SeatPrice{"A-2": {Money: euros(1500)}}
+		s.Prices["seated"] = euros(2200)
+		s.SeatPrices = map[string]engine.SeatPrice{"A-2": {Money: euros(1500)}}
 		s.Vouchers = map[string]engine.Voucher{"TEN": {Amount: new(euros(1000))}}
 		s.Fees = map[string]engine.Fee{"service": {Per: "ticket", Percent: 10_00}}
 		s.Channels = map[string]engine.Channel{"fans": {Key: "fan-club-key", SeatIDs: []string{"A-5"}}}

@@ -52,7 +52,9 @@ func TestStandingTicketsAreIndividuals(t *testing.T) {
 	var guests []engine.Guest
 	for q := (engine.GuestQuery{EventID: h.event, Limit: 1}); ; {
 		page := must(h.e.Guests(t.Context(), q))(h)
-		if guests, q.After = append(guests, page.Items...), page.Next; page.Next == "" {
+		guests = append(guests, page.Items...)
+		q.After = page.Next
+		if page.Next == "" {
 			break
 		}
 	}
@@ -92,7 +94,9 @@ func TestEndedTicketsStayEnded(t *testing.T) {
 func TestPrintedTicketsSurviveResale(t *testing.T) {
 	h := newTicketHall(t)
 	b := h.buy(engine.HoldRequest{SeatIDs: []string{"A-1"}, Areas: pit(3)})
-	seat, cancelled, place := b.Tickets[0], b.Tickets[2], b.Tickets[3]
+	seat := b.Tickets[0]
+	cancelled := b.Tickets[2]
+	place := b.Tickets[3]
 	must(h.e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: b.BookingID, TicketIDs: []string{seat.TicketID, place.TicketID}}))(h)
 	h.want("while it is listed", h.scan(seat), engine.ErrTicketEnded)
 	must(h.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, Areas: pit(1)}))(h)

@@ -150,7 +150,8 @@ func (eng *Engine) RecordDispute(ctx context.Context, r ledger.DisputeRequest) (
 		Fields: []string{r.BookingID, r.DisputeID, string(r.Status), r.PaymentID, fmt.Sprint(r.Amount), r.Reason},
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 			var err error
-			if report, err = txn.Get(ctx, ref, func(v txn.View) (dispute.Report, error) { return checkout.DisputeReport(v, n, &r) }); err != nil {
+			report, err = txn.Get(ctx, ref, func(v txn.View) (dispute.Report, error) { return checkout.DisputeReport(v, n, &r) })
+			if err != nil {
 				return nil, err
 			}
 			cmd, err := e.payments.DisputeCommand(ctx, ref, &report)

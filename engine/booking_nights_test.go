@@ -138,7 +138,8 @@ func TestNightsOfABookingChangeAlone(t *testing.T) {
 	noError(t, h.scan(h.b.Tickets[0]))
 
 	h.cancel(engine.CancelRequest{SeatIDs: []string{"A-3"}})
-	if h.want("0:cancelled=0 1:cancelled=0 2:cancelled=0"); h.b.Status != engine.BookingCancelled || h.b.Refunded.Amount != h.b.Amount.Amount {
+	h.want("0:cancelled=0 1:cancelled=0 2:cancelled=0")
+	if h.b.Status != engine.BookingCancelled || h.b.Refunded.Amount != h.b.Amount.Amount {
 		t.Errorf("without its last night, the booking is %+v", h.b)
 	}
 }
@@ -156,7 +157,8 @@ func TestExchangeForAnotherNight(t *testing.T) {
 	r.PaymentMethod = "sandbox"
 	must(h.move(r))(t)
 	must(h.move(r))(t)
-	if h.want("0:exchanged=100 2:A-1,A-2=6000"); h.b.EventID != h.ids[2] || h.b.Tickets[1].Name != "Ada" || h.b.Tax.Untaxed != 0 {
+	h.want("0:exchanged=100 2:A-1,A-2=6000")
+	if h.b.EventID != h.ids[2] || h.b.Tickets[1].Name != "Ada" || h.b.Tax.Untaxed != 0 {
 		t.Errorf("after the exchange, the booking is %+v", h.b)
 	}
 
@@ -179,7 +181,8 @@ func TestExchangeForAnotherNight(t *testing.T) {
 
 func TestExchangeKeepsBothSeatsUntilItIsPaid(t *testing.T) {
 	t.Parallel()
-	p, clock := newProvider(), enginetest.NewClock(time.Now())
+	p := newProvider()
+	clock := enginetest.NewClock(time.Now())
 	h := newNightsHouse(t, engine.Config{Groups: 1, Payments: sandbox(p), Clock: clock}, 2, "A-1")
 	p.authorize = func(_ context.Context, c payment.Charge) (payment.Payment, error) {
 		return payment.Payment{ID: "slow", Status: payment.Pending, Amount: c.Amount, Next: json.RawMessage(`{}`)}, nil
@@ -205,7 +208,8 @@ func TestSurchargeOutlastsTheFirstNight(t *testing.T) {
 	t.Parallel()
 	for name, first := range map[string]string{"cancelled": "0:cancelled=0", "over, and paid late": "0:A-1=1100"} {
 		t.Run(name, func(t *testing.T) {
-			p, clock := newProvider(), enginetest.NewClock(time.Now())
+			p := newProvider()
+			clock := enginetest.NewClock(time.Now())
 			h := newNightsHouse(t, engine.Config{Groups: 1, Payments: sandbox(p), Clock: clock}, 2, "A-1")
 			must(change(t, h.e, h.ids[0], func(s *engine.EventSpec) { s.OffsaleAt = new(clock.Now().Add(time.Minute)) }))(t)
 			p.authorize = func(ctx context.Context, c payment.Charge) (payment.Payment, error) {
@@ -248,7 +252,8 @@ func TestNightsChangeAfterTheFirstIsEvicted(t *testing.T) {
 	must(h.move(engine.MoveRequest{EventIDs: h.ids[2:3], Seats: map[string]string{"A-1": "B-1"}}))(t)
 	evict()
 	must(h.move(engine.MoveRequest{Seats: map[string]string{"B-1": "A-2"}, PaymentMethod: "sandbox"}))(t)
-	if h.want("0:A-1=1100 1:cancelled=0 2:A-2=3100"); h.b.Refunded.Amount != 2100+2500 {
+	h.want("0:A-1=1100 1:cancelled=0 2:A-2=3100")
+	if h.b.Refunded.Amount != 2100+2500 {
 		t.Errorf("the provider has refunded %v", h.b.Refunded)
 	}
 }
@@ -262,7 +267,8 @@ func TestExchangeOfAnImportedBooking(t *testing.T) {
 	must(h.move(engine.MoveRequest{EventID: h.ids[2]}))(t)
 	h.cancel(engine.CancelRequest{SeatIDs: []string{"B-1"}, Keep: new(euros(100))})
 	l := must(h.e.RefundKept(t.Context(), ledger.KeptRefund{BookingID: h.b.BookingID}))(t).Ledger
-	if noError(t, enginetest.Check(h.e)); l.Owed != 400 || l.OfEvent(h.ids[2]).Net != 400 {
+	noError(t, enginetest.Check(h.e))
+	if l.Owed != 400 || l.OfEvent(h.ids[2]).Net != 400 {
 		t.Errorf("the ledger is %+v", l)
 	}
 }

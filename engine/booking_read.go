@@ -135,7 +135,8 @@ func bookingOf(v txn.View, n uint32) Booking {
 	}
 	b.PaymentMethod, b.PaymentID, _ = strings.Cut(info.Payment, ":")
 	if info.State == inventory.BookingCancelled {
-		b.Status, b.CancelledAt = BookingCancelled, new(unixMilli(info.CancelledAt))
+		b.Status = BookingCancelled
+		b.CancelledAt = new(unixMilli(info.CancelledAt))
 	}
 	b.Series = v.Settings.Series
 	if b.Series != "" {

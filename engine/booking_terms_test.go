@@ -107,7 +107,8 @@ func (n *threeNights) move(id string, night int, wantNet int64, pairs ...string)
 	for pair := range slices.Chunk(pairs, 2) {
 		r.Seats[pair[0]] = pair[1]
 	}
-	before, p := n.read(id), must(n.e.PreviewMove(n.Context(), r))(n)
+	before := n.read(id)
+	p := must(n.e.PreviewMove(n.Context(), r))(n)
 	must(n.e.MoveBooking(n.Context(), r))(n)
 	after := n.read(id)
 	if after.Ledger.Net != wantNet || before.Ledger.Net+p.Due-p.Refund != wantNet {
@@ -480,7 +481,8 @@ func TestVenueCountsABookingOnce(t *testing.T) {
 	n.sell(engine.HoldRequest{Package: "season"}, "A-1")
 	n.move(n.sell(engine.HoldRequest{}, "A-2", "A-3"), 2, 140_00, "A-2", "B-2")
 	for _, by := range []report.By{report.ByCategory, report.ByDay, report.ByVoucher, report.ByTax} {
-		r, sum := n.report(by), 0
+		r := n.report(by)
+		sum := 0
 		for _, item := range r.Items {
 			sum += item.Bookings
 		}

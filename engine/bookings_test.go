@@ -59,7 +59,8 @@ func TestBookings(t *testing.T) {
 			}
 		}
 		got := allBookings(t, e, engine.BookingQuery{HolderID: "ada", Limit: limit}, nothing)
-		if slices.Sort(got); !slices.Equal(got, slices.Sorted(slices.Values(want["ada"]))) {
+		slices.Sort(got)
+		if !slices.Equal(got, slices.Sorted(slices.Values(want["ada"]))) {
 			t.Errorf("ada's by %d: %q, want %q", limit, got, want["ada"])
 		}
 	}
@@ -240,7 +241,8 @@ func TestBookingsKeepTheShopsOrder(t *testing.T) {
 	}
 
 	awaitMoney(t, e, b.BookingID, engine.PaymentCaptured) // or the capture could be the newest change in the feed
-	empty, next := "", "W-5000"
+	empty := ""
+	next := "W-5000"
 	changed := must(e.ChangeBooking(t.Context(), engine.BookingChange{
 		BookingID: b.BookingID, OrderReference: &next, Email: &empty, Names: map[string]string{"A-1": "", "A-3": "Kim"}, Metadata: map[string]any{"vip": nil, "row": 13},
 	}))(t)
@@ -274,7 +276,8 @@ func TestLateMoneyKeepsTheOrder(t *testing.T) {
 		return p.Sandbox.Authorize(context.WithoutCancel(ctx), c)
 	}
 	r := bookRequest(h, "")
-	r.OrderReference, r.Names = "late", map[string]string{"A-2": "Ann"}
+	r.OrderReference = "late"
+	r.Names = map[string]string{"A-2": "Ann"}
 	b, err := e.Book(t.Context(), r)
 	if err != nil || b.HoldID == h.HoldID || b.OrderReference != "late" || b.Names["A-2"] != "Ann" {
 		t.Fatalf("%+v, %v", b, err)
@@ -344,10 +347,12 @@ func TestImportBookings(t *testing.T) {
 	if !b.Imported || !b.BookedAt.Equal(items[0].BookedAt) || b.HolderID != "ann@example.org" || b.PaymentID != "old-1" || b.PaymentStatus != engine.PaymentElsewhere || b.Amount.Amount != 4200 || len(b.Tickets) != 2 {
 		t.Errorf("%+v", b)
 	}
-	if b, err = e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, SeatIDs: []string{"A-1"}}); err != nil || b.Refunded != nil || b.PaymentStatus != engine.PaymentElsewhere {
+	b, err = e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, SeatIDs: []string{"A-1"}})
+	if err != nil || b.Refunded != nil || b.PaymentStatus != engine.PaymentElsewhere {
 		t.Errorf("a seat less: %+v: %v", b, err)
 	}
-	if b, err = e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID}); err != nil || b.Refunded != nil || b.PaymentStatus != engine.PaymentElsewhere || b.ToReturn == nil || b.ToReturn.Amount != 4200 {
+	b, err = e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID})
+	if err != nil || b.Refunded != nil || b.PaymentStatus != engine.PaymentElsewhere || b.ToReturn == nil || b.ToReturn.Amount != 4200 {
 		t.Errorf("cancelled: %+v: %v", b, err)
 	}
 	if calls := p.callList(); len(calls) > 0 {

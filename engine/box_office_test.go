@@ -38,7 +38,8 @@ func newCounter(t *testing.T, change ...func(*engine.EventSpec)) *counter {
 
 func (c *counter) sell(r engine.HoldRequest, order engine.OrderDetails) engine.Booking {
 	c.Helper()
-	r.EventID, r.HolderID = c.event, "ann"
+	r.EventID = c.event
+	r.HolderID = "ann"
 	h := must(c.e.Hold(c.Context(), r))(c)
 	b := must(c.e.Book(c.Context(), engine.BookRequest{HoldID: h.HoldID, PaymentMethod: "sandbox", OrderDetails: order}))(c)
 	return awaitMoney(c.T, c.e, b.BookingID, engine.PaymentCaptured)
@@ -119,12 +120,14 @@ func TestMovesCostTodaysPrice(t *testing.T) {
 		{"a more expensive seat", "pit", "C-1", 8000},
 	} {
 		c.clock.Advance(72 * time.Hour) // the checkouts are forgotten
-		if b = must(c.move(b, map[string]string{step.from: step.to}))(t); kept(b) != step.kept || b.Tickets[0].Price.Amount != step.kept {
+		b = must(c.move(b, map[string]string{step.from: step.to}))(t)
+		if kept(b) != step.kept || b.Tickets[0].Price.Amount != step.kept {
 			t.Errorf("%s: %d are paid, want %d; the ticket is %+v", step.about, kept(b), step.kept, b.Tickets[0])
 		}
 	}
 	c.clock.Advance(72 * time.Hour)
-	if b = must(c.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID}))(t); kept(b) != 0 || b.PaymentStatus != engine.PaymentRefunded {
+	b = must(c.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID}))(t)
+	if kept(b) != 0 || b.PaymentStatus != engine.PaymentRefunded {
 		t.Errorf("cancelled: %+v", b)
 	}
 }
@@ -150,7 +153,8 @@ func TestSeatThatIsTakenBackAfterAMoveKeepsItsPrice(t *testing.T) {
 	if now := must(c.e.BookingByID(t.Context(), b.BookingID))(t); *now.Tickets[0].Price != *b.Tickets[0].Price || now.Tickets[0].TicketType != "child" {
 		t.Errorf("the ticket was %+v, and is %+v", b.Tickets[0], now.Tickets[0])
 	}
-	if b = must(c.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, SeatIDs: []string{"A-1"}}))(t); kept(b) != 6000 {
+	b = must(c.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, SeatIDs: []string{"A-1"}}))(t)
+	if kept(b) != 6000 {
 		t.Errorf("%d are kept for one adult", kept(b))
 	}
 }
@@ -176,7 +180,8 @@ func TestHoldKeepsThePriceOfItsChannel(t *testing.T) {
 	must(c.e.Block(t.Context(), engine.BlockRequest{EventID: c.event, SeatIDs: []string{"A-1", "A-2"}, Channel: "club", ChannelKey: "open sesame"}))(t)
 	b := c.sell(engine.HoldRequest{SeatIDs: []string{"A-1", "A-2", "A-3"}, ChannelKey: "open sesame"}, engine.OrderDetails{})
 	c.change(func(s *engine.EventSpec) { delete(s.Channels, "club") })
-	if b = must(c.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, SeatIDs: []string{"A-2"}}))(t); kept(b) != 7000 {
+	b = must(c.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, SeatIDs: []string{"A-2"}}))(t)
+	if kept(b) != 7000 {
 		t.Errorf("%d are kept for one seat of the club and another", kept(b))
 	}
 }
@@ -193,7 +198,8 @@ func TestCancelledEventCountsEachBookingOnce(t *testing.T) {
 	_, atDoor := c.e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: upgraded.Tickets[0].TicketID})
 	_, moved := c.move(upgraded, map[string]string{"A-1": "A-2"})
 	_, grown := c.e.ChangeChart(t.Context(), engine.ChartChange{EventID: c.event, ChartID: "hall"})
-	old.SeatIDs, old.OrderReference = []string{"B-2"}, "older"
+	old.SeatIDs = []string{"B-2"}
+	old.OrderReference = "older"
 	late := must(c.e.ImportBookings(t.Context(), engine.ImportRequest{Items: []engine.ImportItem{old}}))(t)[0]
 	for what, err := range map[string]error{"a check-in": atDoor, "a move": moved, "another chart": grown, "an import": late.Err} {
 		if !errors.Is(err, engine.ErrEventCancelled) {
@@ -217,7 +223,8 @@ func (c *counter) withTables(without ...string) error {
 	doc, _, err := c.e.Chart(c.Context(), "hall", "")
 	plan := must(chart.Decode(must(doc, err)(c)))(c)
 	rows := plan.Sections[0].Rows
-	rows[0].Whole, rows[1].Whole = true, true
+	rows[0].Whole = true
+	rows[1].Whole = true
 	rows[2].Seats = slices.DeleteFunc(rows[2].Seats, func(s chart.Seat) bool { return slices.Contains(without, s.SeatID) })
 	putChart(c, c.e, "tables", plan)
 	_, err = c.e.ChangeChart(c.Context(), engine.ChartChange{EventID: c.event, ChartID: "tables"})

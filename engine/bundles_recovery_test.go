@@ -37,7 +37,9 @@ func TestPrepareComesLate(t *testing.T) {
 	t.Parallel()
 	clock := enginetest.NewRunningClock()
 	e, refs := openNights(t, engine.Config{Clock: clock})
-	home, other, coordinator := refs[0], refs[1], e.Parts().Bundles
+	home := refs[0]
+	other := refs[1]
+	coordinator := e.Parts().Bundles
 	bundle := commit(t, e, home.Group, &shard.Begin{Event: home.No, Groups: []uint16{uint16(other.Group)}, Wait: 1000}).Number
 	must(coordinator.Decide(t.Context(), home.Group, &shard.Decide{Bundle: bundle}))(t)
 	coordinator.TellGroups(t.Context(), home.Group, bundle)
@@ -55,7 +57,8 @@ func TestPrepareComesLate(t *testing.T) {
 func TestOverlappingAttemptGivesUp(t *testing.T) {
 	t.Parallel()
 	e, refs := openNights(t, engine.Config{})
-	ctx, coordinator := t.Context(), e.Parts().Bundles
+	ctx := t.Context()
+	coordinator := e.Parts().Bundles
 	for i, after := range refs {
 		attempt := func() *claims.Bundle {
 			r := e.Reservation("ada", time.Minute, refs, uint32(i))

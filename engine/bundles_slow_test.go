@@ -55,8 +55,12 @@ func TestLeadersDieBetweenSteps(t *testing.T) {
 	for name, victim := range map[string]int{"home": 0, "last prepared": 2} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			clock, m := enginetest.NewRunningClock(), newMembers(t)
-			cfgs := m.three(func(c *engine.Config) { c.Groups, c.Clock = 3, clock })
+			clock := enginetest.NewRunningClock()
+			m := newMembers(t)
+			cfgs := m.three(func(c *engine.Config) {
+				c.Groups = 3
+				c.Clock = clock
+			})
 			nodes := m.open(cfgs...)
 			refs := nightsIn(t, nodes[0])
 			for seat := range uint32(5) {
@@ -79,7 +83,8 @@ func TestLeadersDieBetweenSteps(t *testing.T) {
 func TestLeadersChangeBeforeEachStep(t *testing.T) {
 	t.Parallel()
 	nodes := openCluster(t, 3)
-	refs, coordinator := nightsIn(t, nodes[0]), nodes[0].Parts().Bundles
+	refs := nightsIn(t, nodes[0])
+	coordinator := nodes[0].Parts().Bundles
 	r := reservationAt(t, nodes[0], refs, 3)
 	for _, step := range reservationSteps(coordinator, r) {
 		for _, ref := range refs {

@@ -31,7 +31,8 @@ func status(t testing.TB, e *engine.Engine, ids []string) (held, booked int) {
 	t.Helper()
 	for _, id := range ids {
 		c := readCounts(t, e, id).Seats
-		held, booked = held+c.Held, booked+c.Booked
+		held += c.Held
+		booked += c.Booked
 	}
 	return held, booked
 }

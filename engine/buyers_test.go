@@ -43,7 +43,9 @@ func openArena(t *testing.T, specs ...engine.EventSpec) *arena {
 	c.Areas = []chart.Area{{AreaID: "pit", Name: "Pit", Capacity: 2000, Category: c.Categories[0].Name}}
 	putChart(t, a.Engine, "arena", c)
 	for i, s := range specs {
-		s.VenueID, s.ChartID, s.EventDate = "arena", "arena", fmt.Sprintf("2099-06-%02d", i+1)
+		s.VenueID = "arena"
+		s.ChartID = "arena"
+		s.EventDate = fmt.Sprintf("2099-06-%02d", i+1)
 		s.Prices = map[string]engine.Money{c.Categories[0].Name: euros(1000)}
 		a.events = append(a.events, must(a.CreateEvent(t.Context(), s))(t).EventID)
 	}
@@ -107,7 +109,8 @@ func wantHeldLimit(t *testing.T, what string, err error, limit, has int) {
 func TestBuyerHoldsAHundredSeats(t *testing.T) {
 	t.Parallel()
 	a := openArena(t, engine.EventSpec{Series: "run"}, engine.EventSpec{Series: "run"}, engine.EventSpec{})
-	eve, event := asBuyer(t, "eve"), a.events[0]
+	eve := asBuyer(t, "eve")
+	event := a.events[0]
 	must(a.Hold(t.Context(), engine.HoldRequest{EventID: event, SeatIDs: a.seats[150:], HolderID: "eve"}))(t) // by staff: not limited, and not counted
 	first := must(a.stand(eve, 60, time.Minute))(t)
 	second := must(a.Hold(eve, engine.HoldRequest{EventID: event, SeatIDs: a.seats[:40], HolderID: "eve"}))(t)
@@ -150,7 +153,8 @@ func TestEventLetsBuyersHoldMore(t *testing.T) {
 func TestBuyerKeepsAHoldForTwoHours(t *testing.T) {
 	t.Parallel()
 	a := openArena(t, engine.EventSpec{HoldSeconds: 1500})
-	eve, staff := asBuyer(t, "eve"), t.Context()
+	eve := asBuyer(t, "eve")
+	staff := t.Context()
 	r := engine.HoldRequest{EventID: a.events[0], SeatIDs: a.seats[:1], HolderID: "eve", TTL: time.Hour, Mode: engine.ModeLease, IdempotencyKey: "one"}
 	h := must(a.Hold(eve, r))(t)
 	wantTTL(t, "the claim", h, 1500*time.Second)
@@ -160,7 +164,8 @@ func TestBuyerKeepsAHoldForTwoHours(t *testing.T) {
 	wantSameResponse(t, must(a.Hold(eve, r))(t), h)
 
 	longer := must(a.extend(staff, h, time.Hour, ""))(t)
-	if wantTTL(t, "the extension by staff", longer, time.Hour); !longer.ExtendableUntil.IsZero() {
+	wantTTL(t, "the extension by staff", longer, time.Hour)
+	if !longer.ExtendableUntil.IsZero() {
 		t.Errorf("staff can extend until %v", longer.ExtendableUntil)
 	}
 	wantTTL(t, "what the buyer cannot get back", must(a.extend(eve, h, time.Minute, ""))(t), time.Hour)
@@ -169,7 +174,8 @@ func TestBuyerKeepsAHoldForTwoHours(t *testing.T) {
 func TestMaxHoldSecondsBindsEverybody(t *testing.T) {
 	t.Parallel()
 	a := openArena(t, engine.EventSpec{Limits: &engine.Limits{MaxHoldSeconds: 900}})
-	eve, staff := asBuyer(t, "eve"), t.Context()
+	eve := asBuyer(t, "eve")
+	staff := t.Context()
 	a.keep(eve, must(a.stand(eve, 1, 0))(t), 900*time.Second)
 	a.keep(staff, must(a.stand(staff, 1, 0))(t), 900*time.Second)
 	short := must(a.stand(staff, 1, time.Hour))(t)
@@ -200,7 +206,8 @@ func TestHoldOverSeveralEventsHasTheShortestLife(t *testing.T) {
 				return engine.EventSpec{Series: series, HoldSeconds: holdSeconds, Limits: &engine.Limits{MaxHoldSeconds: life}}
 			}
 			a := openArena(t, limited(3600, 36_000), limited(200, 600), engine.EventSpec{Series: series, HoldSeconds: 3600})
-			eve, staff := asBuyer(t, "eve"), t.Context()
+			eve := asBuyer(t, "eve")
+			staff := t.Context()
 			both := func(ctx context.Context, other, seat int) engine.Hold {
 				return must(a.Hold(ctx, engine.HoldRequest{Items: items([]string{a.events[0], a.events[other]}, a.seats[seat]), HolderID: "eve", TTL: time.Hour}))(t)
 			}
@@ -231,7 +238,8 @@ func TestPaymentEndsWithTheLifeOfItsHold(t *testing.T) {
 
 func TestMoveEndsWithTheLifeOfAHold(t *testing.T) {
 	t.Parallel()
-	p, clock := newProvider(), enginetest.NewClock(time.Date(2030, 5, 1, 18, 0, 0, 0, time.UTC))
+	p := newProvider()
+	clock := enginetest.NewClock(time.Date(2030, 5, 1, 18, 0, 0, 0, time.UTC))
 	e := start(t, engine.Config{Payments: sandbox(p), Clock: clock})
 	event := enginetest.Hall(t, e, func(s *engine.EventSpec) { s.Limits = &engine.Limits{MaxHoldSeconds: 60} })
 	b := book(t, e, must(e.Hold(t.Context(), engine.HoldRequest{EventID: event, Areas: pit(1), HolderID: "ada"}))(t))
@@ -313,7 +321,8 @@ func TestShareBoundsWhatABuyerLeavesBehind(t *testing.T) {
 	}
 
 	hold(t, a.Engine, a.events[1], a.seats[0])
-	bob, both := asBuyer(t, "bob"), engine.HoldRequest{Items: items([]string{a.events[1], a.events[0]}, a.seats[0]), HolderID: "bob"}
+	bob := asBuyer(t, "bob")
+	both := engine.HoldRequest{Items: items([]string{a.events[1], a.events[0]}, a.seats[0]), HolderID: "bob"}
 	if n := untilShareIsUsed(t, engine.ErrSeatsUnavailable, func(int) error { return errOf(a.Hold(bob, both)) }); n != 1024 {
 		t.Errorf("%d refused bundles were stored", n)
 	}

@@ -41,7 +41,8 @@ func TestCancelSomeSeats(t *testing.T) {
 	if got := p.charge(t, h); got.Status != payment.Refunded || got.Refunded != 15000 || p.count("refund") != 2 {
 		t.Errorf("%+v, provider was told %v", got, p.callList())
 	}
-	if whole, err = e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID}); err != nil || whole.Refunded.Amount != 15000 {
+	whole, err = e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID})
+	if err != nil || whole.Refunded.Amount != 15000 {
 		t.Errorf("cancelled twice: %+v, %v", whole, err)
 	}
 	hold(t, e, id, "A-1", "A-3")
@@ -120,7 +121,8 @@ func TestCancelIsRetried(t *testing.T) {
 // each refusal has another text. A third refusal would begin the slow retries, for which CancelBooking does not wait.
 func TestRefusedRefundIsOneAlarm(t *testing.T) {
 	t.Parallel()
-	p, reg := newProvider(), prometheus.NewRegistry()
+	p := newProvider()
+	reg := prometheus.NewRegistry()
 	e, id := open(t, engine.Config{Groups: 1, Registerer: reg, Payments: sandbox(p)})
 	h := hold(t, e, id, "A-1")
 	b := book(t, e, h)

@@ -38,7 +38,8 @@ func (eng *Engine) ChannelAccess(ctx context.Context, r ChannelRequest) (a Chann
 	}
 	var seats []uint32
 	if err := txn.Read(ctx, ref, func(v txn.View) error {
-		ev, names := v.Inventory(), append([]string{v.Settings.NextPresale(r.Channels, v.Now)}, r.Channels...)
+		ev := v.Inventory()
+		names := append([]string{v.Settings.NextPresale(r.Channels, v.Now)}, r.Channels...)
 		if r.ChannelKey != "" {
 			names = []string{ev.ChannelWithKey(settings.ChannelHash(v.ID, r.ChannelKey))}
 		}
@@ -46,7 +47,8 @@ func (eng *Engine) ChannelAccess(ctx context.Context, r ChannelRequest) (a Chann
 		if i < 0 {
 			return ErrUnknownChannel
 		}
-		ref, a.Channel = v.Event, names[i]
+		ref = v.Event
+		a.Channel = names[i]
 		seats, a.Areas = placesKeptFor(v, a.Channel)
 		return nil
 	}); err != nil {

@@ -15,20 +15,23 @@ import (
 // TestPublishingThroughALaggingNode: the node's directory has neither the latest draft nor the latest version when the calls arrive.
 func TestPublishingThroughALaggingNode(t *testing.T) {
 	t.Parallel()
-	nodes, ctx := openCluster(t, 1), t.Context()
+	nodes := openCluster(t, 1)
+	ctx := t.Context()
 	id := newEvent(t, nodes[0], "2099-05-01")
 	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Status()[0].State == "Follower" })
 	lagging, other := nodes[at], nodes[(at+1)%len(nodes)]
 	save := func(e *engine.Engine, chartID, ifRevision string, n int) (draft.Draft, error) {
 		return e.Drafts().Save(ctx, draft.Save{ChartID: chartID, IfRevision: ifRevision, Design: fmt.Appendf(nil, `{"n":%d}`, n)})
 	}
-	stale, base := must(save(lagging, "small", "", 1))(t), must(lagging.FindChart(ctx, "small", ""))(t).SHA256
+	stale := must(save(lagging, "small", "", 1))(t)
+	base := must(lagging.FindChart(ctx, "small", ""))(t).SHA256
 	must(lagging.Drafts().Get(ctx, "small"))(t)
 	hold(t, lagging, id, "A-1")
 
 	resume := sync.OnceFunc(lagging.StallReplica(0))
 	defer resume()
-	latest, unseen := must(save(other, "small", stale.Revision, 2))(t), must(save(other, "annex", "", 1))(t)
+	latest := must(save(other, "small", stale.Revision, 2))(t)
+	unseen := must(save(other, "annex", "", 1))(t)
 	next, categories := redesigned()
 	conditional, _ := engine.WithChartCondition(ctx, base)
 	version, _, err := other.PutChart(conditional, "small", next)

@@ -68,18 +68,23 @@ func onSmall(t *testing.T, spec engine.EventSpec) (*engine.Engine, string) {
 	t.Helper()
 	e := enginetest.Open(t)
 	putChart(t, e, "small", smallChart(3))
-	spec.VenueID, spec.EventDate, spec.ChartID, spec.Prices = "hall", "2099-05-01", "small", map[string]engine.Money{"stalls": euros(5000)}
+	spec.VenueID = "hall"
+	spec.EventDate = "2099-05-01"
+	spec.ChartID = "small"
+	spec.Prices = map[string]engine.Money{"stalls": euros(5000)}
 	return e, must(e.CreateEvent(t.Context(), spec))(t).EventID
 }
 
 func TestPublishingKeepsTheCountOfAHolder(t *testing.T) {
 	t.Parallel()
 	e, id := onSmall(t, engine.EventSpec{Limits: &engine.Limits{PerHolder: 4}})
-	booked, held := book(t, e, hold(t, e, id, "A-1", "A-2")), hold(t, e, id, "A-3")
+	booked := book(t, e, hold(t, e, id, "A-1", "A-2"))
+	held := hold(t, e, id, "A-3")
 	publishRedesigned(t, e, id)
 	wantCount := func(has int, r engine.HoldRequest) {
 		t.Helper()
-		r.EventID, r.HolderID = id, "ada"
+		r.EventID = id
+		r.HolderID = "ada"
 		if limit, _ := errors.AsType[*engine.LimitError](refused(t, e, r, engine.ErrLimitExceeded)); limit.Has != has || limit.Limit != 4 {
 			t.Errorf("%+v, want a count of %d", limit, has)
 		}
@@ -119,7 +124,8 @@ func TestPublishingKeepsThePlacesInAWaitingRoom(t *testing.T) {
 func TestPublishingKeepsSeatsForResale(t *testing.T) {
 	t.Parallel()
 	e, id := onSmall(t, engine.EventSpec{})
-	ctx, b := t.Context(), book(t, e, hold(t, e, id, "A-1", "A-2", "A-3"))
+	ctx := t.Context()
+	b := book(t, e, hold(t, e, id, "A-1", "A-2", "A-3"))
 	must(e.GiveBack(ctx, engine.ResaleRequest{BookingID: b.BookingID, SeatIDs: []string{"A-1", "A-2"}}))(t)
 	// The seller can take them back, so their labels matter as those of booked seats do.
 	if p := publishRedesigned(t, e, id); !slices.Equal(p.Relabeled, seatsOf("A", 1, 3)) {
@@ -144,7 +150,9 @@ func TestPublishingKeepsSeatsForResale(t *testing.T) {
 func TestPublishingDoesNotRemoveASeatForResale(t *testing.T) {
 	t.Parallel()
 	e, id := onSmall(t, engine.EventSpec{})
-	ctx, listed, kept := t.Context(), book(t, e, hold(t, e, id, "C-1")), book(t, e, hold(t, e, id, "C-2"))
+	ctx := t.Context()
+	listed := book(t, e, hold(t, e, id, "C-1"))
+	kept := book(t, e, hold(t, e, id, "C-2"))
 	must(e.GiveBack(ctx, engine.ResaleRequest{BookingID: listed.BookingID}))(t)
 	wantConflicts := func(want ...string) {
 		t.Helper()
@@ -154,7 +162,8 @@ func TestPublishingDoesNotRemoveASeatForResale(t *testing.T) {
 				got = append(got, c.SeatID)
 			}
 		}
-		if slices.Sort(got); !slices.Equal(got, want) {
+		slices.Sort(got)
+		if !slices.Equal(got, want) {
 			t.Errorf("%q are in the way, want %q", got, want)
 		}
 	}
@@ -186,7 +195,8 @@ func TestWaitingPartiesFollowARenamedCategory(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			ctx, e := t.Context(), enginetest.Open(t)
+			ctx := t.Context()
+			e := enginetest.Open(t)
 			putChart(t, e, "small", rowsIn("stalls", "circle", "gallery"))
 			id := newEvent(t, e, "2099-05-01")
 			moveTo(t, e, id, rowsIn("stalls", "circle", "box"), nil)
@@ -210,7 +220,8 @@ func TestWaitingPartiesFollowARenamedCategory(t *testing.T) {
 			}
 			for i, p := range parties {
 				noError(t, e.Release(ctx, engine.ReleaseRequest{HoldID: rows[i].HoldID}))
-				if p = entry(t, e, p.EntryID); p.Status != engine.WaitOffered || !slices.Equal(readHold(t, e, p.HoldID).SeatIDs, rows[i].SeatIDs) {
+				p = entry(t, e, p.EntryID)
+				if p.Status != engine.WaitOffered || !slices.Equal(readHold(t, e, p.HoldID).SeatIDs, rows[i].SeatIDs) {
 					t.Errorf("%q are free, and the entry is %+v", rows[i].SeatIDs, p)
 				}
 			}
@@ -236,7 +247,8 @@ func TestNewRowGoesToThoseWhoWaitedForItsCategory(t *testing.T) {
 // TestSmallerChartStillServesTheBoxOffice: after a change of its chart, an event keeps the numbers of the removed seats.
 func TestSmallerChartStillServesTheBoxOffice(t *testing.T) {
 	t.Parallel()
-	e, ctx := enginetest.Open(t), t.Context()
+	e := enginetest.Open(t)
+	ctx := t.Context()
 	numbered := func(seats int) *chart.Chart {
 		return enginetest.Chart(enginetest.Layout{Seats: seats, Seat: func(i int, s *chart.Seat) { s.Number = strconv.Itoa(i%10 + 1) }})
 	}

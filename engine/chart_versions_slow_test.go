@@ -15,7 +15,8 @@ import (
 
 func TestConditionalUploadsInACluster(t *testing.T) {
 	t.Parallel()
-	nodes, ctx := openCluster(t, 1), t.Context()
+	nodes := openCluster(t, 1)
+	ctx := t.Context()
 	base := must(nodes[0].FindChart(ctx, "small", ""))(t).SHA256
 	wantIs(t, "a chart that is to be new", errOf(storeIf(ctx, nodes[1], 4, engine.NoChart)), engine.ErrChartReplaced)
 	wantInvalid(t, "no SHA-256", errOf(storeIf(ctx, nodes[1], 4, "abc")), "if_sha256")
@@ -31,7 +32,8 @@ func TestConditionalUploadsInACluster(t *testing.T) {
 			}
 		})
 	}
-	if all.Wait(); winners.Load() != 1 {
+	all.Wait()
+	if winners.Load() != 1 {
 		t.Fatalf("%d uploads have replaced one version", winners.Load())
 	}
 	wantIs(t, "a retry", errOf(storeIf(ctx, nodes[2], int(rows.Load()), base)), nil)
@@ -43,7 +45,8 @@ func TestConditionalUploadsInACluster(t *testing.T) {
 // TestDraftFollowsItsEditorBetweenNodes: each save and each read goes to another node than the last one.
 func TestDraftFollowsItsEditorBetweenNodes(t *testing.T) {
 	t.Parallel()
-	nodes, ctx := openCluster(t, 1), t.Context()
+	nodes := openCluster(t, 1)
+	ctx := t.Context()
 	save := draft.Save{ChartID: "small"}
 	for i := range 30 {
 		save.Design = fmt.Appendf(nil, `{"n":%d}`, i%2) // a node that is behind still has the document that the last save has dropped

@@ -28,7 +28,8 @@ func versionsOf(t *testing.T, e *engine.Engine) []engine.ChartVersion {
 
 func TestVersionsAndTheirEvents(t *testing.T) {
 	t.Parallel()
-	ctx, clock := t.Context(), enginetest.NewClock(time.Now())
+	ctx := t.Context()
+	clock := enginetest.NewClock(time.Now())
 	e := enginetest.Open(t, enginetest.WithClock(clock))
 	var sums []string
 	for _, rows := range []int{3, 1, 2, 3} {
@@ -82,7 +83,8 @@ func TestVersionsAndTheirEvents(t *testing.T) {
 // TestPreviewOfAnUploadPredictsTheMoves, and stores nothing.
 func TestPreviewOfAnUploadPredictsTheMoves(t *testing.T) {
 	t.Parallel()
-	ctx, e := t.Context(), enginetest.Open(t)
+	ctx := t.Context()
+	e := enginetest.Open(t)
 	putChart(t, e, "small", smallChart(3))
 	ids := []string{newEvent(t, e, "2099-01-01"), newEvent(t, e, "2099-01-02"), newEvent(t, e, "2099-01-03"), "hall:2099-01-04"}
 	book(t, e, hold(t, e, ids[0], "A-1", "B-1"))
@@ -110,16 +112,20 @@ func TestPreviewOfAnUploadPredictsTheMoves(t *testing.T) {
 
 func TestDraftsAndVersionsSurviveRestartsAndRestores(t *testing.T) {
 	t.Parallel()
-	ctx, cfg := t.Context(), engine.Config{Dir: t.TempDir(), Groups: 1}
+	ctx := t.Context()
+	cfg := engine.Config{Dir: t.TempDir(), Groups: 1}
 	e := start(t, cfg)
 	putChart(t, e, "small", smallChart(1))
 	save := draft.Save{ChartID: "small", Name: "Small", Design: json.RawMessage(`{"n":1}`), Pictures: map[string]string{"plan": "data:image/png;base64,AAAA"}}
 	save.IfRevision = must(e.Drafts().Save(ctx, save))(t).Revision
 	noError(t, enginetest.Snapshot(e))
 	putChart(t, e, "small", smallChart(2))
-	save.Design, save.Pictures = json.RawMessage(`{"n":2}`), nil
+	save.Design = json.RawMessage(`{"n":2}`)
+	save.Pictures = nil
 	must(e.Drafts().Save(ctx, save))(t)
-	want, versions, backup := must(e.Drafts().Get(ctx, "small"))(t), versionsOf(t, e), backupOf(t, e)
+	want := must(e.Drafts().Get(ctx, "small"))(t)
+	versions := versionsOf(t, e)
+	backup := backupOf(t, e)
 
 	restored, _ := restore(t, backup, engine.RestoreOptions{})
 	for name, e := range map[string]*engine.Engine{"restart": reopen(t, e, cfg), "restore": restored} {

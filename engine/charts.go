@@ -71,10 +71,12 @@ func (eng *Engine) PutChart(ctx context.Context, chartID string, c *chart.Chart)
 	if err := e.catalog.CheckPage(ctx, chartID); err != nil {
 		return info, false, err
 	}
-	if cmd.By, err = e.events.Scope(ctx); err != nil {
+	cmd.By, err = e.events.Scope(ctx)
+	if err != nil {
 		return info, false, err
 	}
-	cmd.Sum, cmd.Dated = sum, e.replicas.Supports(raftfsm.Version16)
+	cmd.Sum = sum
+	cmd.Dated = e.replicas.Supports(raftfsm.Version16)
 	created, err = e.charts.Put(ctx, cmd, uint32(c.Seats()), canonical)
 	return chartInfo(chartID, c, sum), created, catalog.ForeignChart(err)
 }
@@ -250,7 +252,8 @@ func (eng *Engine) Charts(ctx context.Context, f ChartFilter) (ChartPage, error)
 	}
 	page := ChartPage{Items: []ListedChart{}}
 	if len(list) > f.Limit {
-		list, page.Next = list[:f.Limit], list[f.Limit-1].ChartID
+		page.Next = list[f.Limit-1].ChartID
+		list = list[:f.Limit]
 	}
 	for _, c := range list {
 		info := ChartInfo{ChartID: c.ChartID, Seats: c.Seats, Sections: c.Sections, Categories: c.Categories, Areas: c.Areas, SHA256: hex.EncodeToString(c.Sum[:])}
@@ -296,7 +299,8 @@ func (eng *Engine) ChartVersions(ctx context.Context, f ChartVersionFilter) (Cha
 	}
 	page := ChartVersionPage{Items: []ChartVersion{}}
 	if len(list) > f.Limit {
-		list, page.Next = list[:f.Limit], hex.EncodeToString(list[f.Limit-1].Sum[:])
+		page.Next = hex.EncodeToString(list[f.Limit-1].Sum[:])
+		list = list[:f.Limit]
 	}
 	for _, v := range list {
 		page.Items = append(page.Items, ChartVersion{

@@ -42,7 +42,8 @@ func TestChartGrowsWhilePeopleBuy(t *testing.T) {
 				}
 			})
 		}
-		changes, refused := 0, 0
+		changes := 0
+		refused := 0
 		r := rand.New(rand.NewPCG(8, uint64(replicas)))
 		for round := range 25 {
 			c := grownChart()
@@ -80,7 +81,8 @@ func TestChartGrowsWhilePeopleBuy(t *testing.T) {
 		}
 		t.Logf("%d changes, %d refused, %d bookings", changes, refused, len(booked))
 		for range 2 {
-			now, seen := statuses(t, e, id), map[string]bool{}
+			now := statuses(t, e, id)
+			seen := map[string]bool{}
 			for _, b := range booked {
 				got := must(e.BookingByID(ctx, b))(t)
 				for _, seat := range got.SeatIDs {

@@ -54,7 +54,8 @@ func TestEventMovesToAnotherChart(t *testing.T) {
 	e, id := open(t, cfg)
 	ctx := t.Context()
 	before := must(e.Event(ctx, id))(t)
-	sold, held := book(t, e, hold(t, e, id, "A-1", "B-2")), hold(t, e, id, "A-9")
+	sold := book(t, e, hold(t, e, id, "A-1", "B-2"))
+	held := hold(t, e, id, "A-9")
 	one := must(e.Watch(ctx, id, engine.Cursor{Epoch: before.Epoch}))(t)
 	defer one.Close()
 	all := must(e.WatchAll(ctx, engine.EventFilter{}, nil))(t)
@@ -110,7 +111,8 @@ func TestEventMovesToAnotherChart(t *testing.T) {
 	for _, c := range taken.Conflicts {
 		lacking = append(lacking, c.SeatID)
 	}
-	if slices.Sort(lacking); !slices.Equal(lacking, []string{"A-0", "B-2", "F-10"}) {
+	slices.Sort(lacking)
+	if !slices.Equal(lacking, []string{"A-0", "B-2", "F-10"}) {
 		t.Errorf("taken: %v", lacking)
 	}
 	if again, err := e.Event(ctx, id); err != nil || again.Epoch != ev.Epoch || again.ChartSHA256 != ev.ChartSHA256 {
@@ -133,7 +135,8 @@ func TestEventMovesToAnotherChart(t *testing.T) {
 		if err != nil || !slices.Equal(b.SeatIDs, []string{"A-1", "BB-2"}) {
 			t.Errorf("%s: the first booking has %v, %v", what, b.SeatIDs, err)
 		}
-		if b, err = e.BookingByID(ctx, fresh.BookingID); err != nil || strings.Join(b.SeatIDs, " ") != strings.Join(fresh.SeatIDs, " ") {
+		b, err = e.BookingByID(ctx, fresh.BookingID)
+		if err != nil || strings.Join(b.SeatIDs, " ") != strings.Join(fresh.SeatIDs, " ") {
 			t.Errorf("%s: the cancelled booking has %v, %v, want %v", what, b.SeatIDs, err, fresh.SeatIDs)
 		}
 		if now := statuses(t, e, id); len(now) != 30 || now["BB-2"] != engine.SeatBooked || now["A-10"] != engine.SeatAvailable {
@@ -189,7 +192,8 @@ func TestRenamedCategoriesKeepTheirPrices(t *testing.T) {
 	early := hold(t, e, id, "A-1")
 	store := func(front, rear string) {
 		putChart(t, e, "small", enginetest.Chart(enginetest.Layout{Seats: 30, Seat: func(i int, s *chart.Seat) {
-			if s.Category = rear; i < 10 {
+			s.Category = rear
+			if i < 10 {
 				s.Category = front
 			}
 		}}))

@@ -40,12 +40,14 @@ func TestAnotherSumIsRefused(t *testing.T) {
 			t.Run(fmt.Sprint(wrong, " ", again), func(t *testing.T) {
 				h := hold(t, e, id, fmt.Sprint("A-", 2*i+k+1))
 				r := bookRequest(h, fmt.Sprintf(`{"method":"external","reference":"p1","amount":{"amount":%d,"currency":%q}}`, wrong.Amount, wrong.Currency))
-				r.PaymentMethod, r.IdempotencyKey = "external", "first"+h.HoldID
+				r.PaymentMethod = "external"
+				r.IdempotencyKey = "first" + h.HoldID
 				for range 2 {
 					_, err := e.Book(t.Context(), r)
 					wantWrongAmount(t, e, h, err, wrong, euros(5000))
 				}
-				r.PaymentOptions, r.IdempotencyKey = []byte(`{"method":"external","reference":"p1","amount":{"amount":5000,"currency":"EUR"}}`), again+h.HoldID
+				r.PaymentOptions = []byte(`{"method":"external","reference":"p1","amount":{"amount":5000,"currency":"EUR"}}`)
+				r.IdempotencyKey = again + h.HoldID
 				if b, err := e.Book(t.Context(), r); err != nil || *b.Amount != euros(5000) {
 					t.Errorf("%+v, %v", b, err)
 				}
@@ -61,7 +63,8 @@ func TestAnotherSumOfSeveralEvents(t *testing.T) {
 	e, ids := nights(t, engine.Config{Groups: 3, Payments: map[string]payment.Provider{"external": shop}}, "")
 	h := claim(t, e, engine.HoldRequest{Items: items(ids, "A-1")})
 	r := bookRequest(h, `{"method":"external","reference":"p1","amount":{"amount":5000,"currency":"EUR"}}`)
-	r.PaymentMethod, r.FencingToken = "external", 0
+	r.PaymentMethod = "external"
+	r.FencingToken = 0
 	_, err := e.Book(t.Context(), r)
 	wantWrongAmount(t, e, h, err, euros(5000), euros(3000))
 }

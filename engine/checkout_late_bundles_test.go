@@ -73,7 +73,9 @@ func TestSeatsPaidLateAreReservedOnce(t *testing.T) {
 // groups of the other nights.
 func TestWhoWaitsAgainHasAllTickets(t *testing.T) {
 	t.Parallel()
-	clock, p, back := enginetest.NewRunningClock(), newProvider(), make(chan struct{})
+	clock := enginetest.NewRunningClock()
+	p := newProvider()
+	back := make(chan struct{})
 	p.authorize = func(context.Context, payment.Charge) (payment.Payment, error) {
 		<-back
 		return payment.Payment{}, errors.New("connection reset")

@@ -18,7 +18,8 @@ func TestSameKeyWhileTheMoneyIsLate(t *testing.T) {
 	t.Parallel()
 	e, p, clock, short := shortLived(t)
 	h := short("A-1")
-	away, back := errors.New("away"), make(chan struct{})
+	away := errors.New("away")
+	back := make(chan struct{})
 	p.authorize = func(ctx context.Context, c payment.Charge) (payment.Payment, error) {
 		_, err := p.Sandbox.Authorize(context.WithoutCancel(ctx), c)
 		return payment.Payment{}, errors.Join(away, err)
@@ -89,7 +90,8 @@ func TestSameKeyWhenTheMoneyComes(t *testing.T) {
 // hour pass.
 func shortLived(t *testing.T) (*engine.Engine, *provider, *enginetest.Clock, func(seats ...string) engine.Hold) {
 	t.Helper()
-	p, clock := newProvider(), enginetest.NewRunningClock()
+	p := newProvider()
+	clock := enginetest.NewRunningClock()
 	e, id := open(t, engine.Config{Groups: 1, Clock: jumping{clock}, PaymentGrace: -1, Payments: sandbox(p)})
 	return e, p, clock, func(seats ...string) engine.Hold {
 		return must(e.Hold(t.Context(), engine.HoldRequest{EventID: id, SeatIDs: seats, HolderID: "ada", TTL: 30 * time.Minute}))(t)
@@ -208,7 +210,8 @@ func TestLateCapture(t *testing.T) {
 // lateNights makes a hold of one minute over three nights, whose payment takes an hour.
 func lateNights(t *testing.T, series string, meanwhile func(e *engine.Engine, ids []string)) (*engine.Engine, *provider, []string, engine.Hold) {
 	t.Helper()
-	p, clock := newProvider(), enginetest.NewRunningClock()
+	p := newProvider()
+	clock := enginetest.NewRunningClock()
 	var e *engine.Engine
 	var ids []string
 	p.authorize = func(ctx context.Context, c payment.Charge) (payment.Payment, error) {

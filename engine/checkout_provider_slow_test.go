@@ -23,7 +23,9 @@ func TestProviderPanics(t *testing.T) {
 	var metrics []prometheus.Registerer
 	alarmed := 0.0
 	e := openCluster(t, 1, func(c *engine.Config) {
-		c.Payments, c.Logger, c.Registerer = sandbox(p), logger, prometheus.NewRegistry()
+		c.Payments = sandbox(p)
+		c.Logger = logger
+		c.Registerer = prometheus.NewRegistry()
 		metrics = append(metrics, c.Registerer)
 	})[0]
 	putHall(t, e)

@@ -17,7 +17,8 @@ import (
 // the sale. So cancelling an old booking raises no alarm.
 func TestARefundIsAsOldAsItsRequest(t *testing.T) {
 	t.Parallel()
-	clock, reg := enginetest.NewRunningClock(), prometheus.NewRegistry()
+	clock := enginetest.NewRunningClock()
+	reg := prometheus.NewRegistry()
 	cfg := engine.Config{Dir: t.TempDir(), Groups: 1, Clock: clock, Payments: sandbox(refusing())}
 	e, id := open(t, cfg)
 	b := book(t, e, hold(t, e, id, "A-1"))

@@ -24,11 +24,13 @@ func (p *provider) interruptAt(stop string, happens func(context.Context) error)
 				once.Do(func() { err = happens(ctx) })
 			}
 		}
-		if pass("before"); err != nil {
+		pass("before")
+		if err != nil {
 			return payment.Payment{}, err
 		}
 		got, doErr := do()
-		if pass("after"); err != nil {
+		pass("after")
+		if err != nil {
 			return payment.Payment{}, err
 		}
 		return got, doErr
@@ -95,7 +97,8 @@ func sellAndCancel(e *engine.Engine, h engine.Hold) error {
 		return err
 	}
 	for b.PaymentStatus == engine.PaymentAuthorized && err == nil { // a cancellation after the capture refunds the money; an earlier one would void it
-		if b, err = e.BookingByID(context.Background(), b.BookingID); err == nil {
+		b, err = e.BookingByID(context.Background(), b.BookingID)
+		if err == nil {
 			err = e.Err()
 		}
 	}

@@ -46,7 +46,9 @@ func TestLeadChangesDuringCheckout(t *testing.T) {
 func TestManyCheckoutsAreFound(t *testing.T) {
 	t.Parallel()
 	const buyers = 1100
-	p, well, clock := newProvider(), make(chan struct{}), enginetest.NewRunningClock()
+	p := newProvider()
+	well := make(chan struct{})
+	clock := enginetest.NewRunningClock()
 	var asked sync.Map // charges that the provider was asked about, by call and key
 	away := func(call string, next func(context.Context, payment.Charge) (payment.Payment, error)) func(context.Context, payment.Charge) (payment.Payment, error) {
 		return func(ctx context.Context, c payment.Charge) (payment.Payment, error) {

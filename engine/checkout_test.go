@@ -47,7 +47,8 @@ func TestFreeSeats(t *testing.T) {
 		t.Errorf("%+v", b)
 	}
 	awaitMoney(t, e, b.BookingID, engine.PaymentCaptured)
-	if b, err = e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID}); err != nil || b.Status != engine.BookingCancelled || b.Refunded != nil {
+	b, err = e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID})
+	if err != nil || b.Status != engine.BookingCancelled || b.Refunded != nil {
 		t.Errorf("%+v, %v", b, err)
 	}
 }
@@ -114,7 +115,8 @@ func TestSameKeyJoins(t *testing.T) {
 	t.Parallel()
 	e, id, p := withProvider(t)
 	h := hold(t, e, id, "A-1")
-	asked, goOn := make(chan struct{}), make(chan struct{})
+	asked := make(chan struct{})
+	goOn := make(chan struct{})
 	p.authorize = func(ctx context.Context, c payment.Charge) (payment.Payment, error) {
 		close(asked)
 		<-goOn
@@ -150,7 +152,8 @@ func TestTwoMethodsOfOneHold(t *testing.T) {
 	a, b := newProvider(), newProvider()
 	e, id := open(t, engine.Config{Groups: 1, Payments: map[string]payment.Provider{"a": a, "b": b}})
 	h := hold(t, e, id, "A-1")
-	reserved, goOn := make(chan struct{}), make(chan struct{})
+	reserved := make(chan struct{})
+	goOn := make(chan struct{})
 	b.authorize = func(ctx context.Context, c payment.Charge) (payment.Payment, error) {
 		p, err := b.Sandbox.Authorize(ctx, c)
 		close(reserved)

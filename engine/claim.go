@@ -114,7 +114,8 @@ func (c *claim) memory() *claimMemory {
 func (c *claim) reset(e *instance) {
 	more := c.more
 	*c = claim{}
-	c.e, c.more = e, more
+	c.e = e
+	c.more = more
 }
 
 // fetch prefetches the cache lines of a claim whose result has come, so that the cache misses overlap. It stores the meaningless
@@ -126,8 +127,11 @@ func (c *claim) fetch() {
 
 // setEvent makes the only part of a request without items. It returns the memory for the numbers of r.seatsToFind.
 func (c *claim) setEvent(ref *catalog.Event, r *HoldRequest) []uint32 {
-	p, n := &c.firstPart[0], len(r.seatsToFind())
-	c.parts, p.ref, p.item.Seats = c.firstPart[:], ref, slices.Grow(c.fewSeats[:0], n)[:n]
+	p := &c.firstPart[0]
+	n := len(r.seatsToFind())
+	c.parts = c.firstPart[:]
+	p.ref = ref
+	p.item.Seats = slices.Grow(c.fewSeats[:0], n)[:n]
 	return p.item.Seats
 }
 
@@ -185,7 +189,8 @@ func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
 	if err := c.prepareCommon(ctx, r); err != nil {
 		return err
 	}
-	if c.stage = claimChecked; len(c.parts) > 1 && !r.AnyOf {
+	c.stage = claimChecked
+	if len(c.parts) > 1 && !r.AnyOf {
 		if err := c.oneCurrency(); err != nil {
 			return err
 		}
@@ -201,19 +206,26 @@ func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
 	if c.pkg != nil {
 		return c.prepareNights(ctx, r)
 	}
-	items, people := r.items(), 0
+	items := r.items()
+	people := 0
 	for i := range items {
 		p := &c.parts[i]
 		var b itemBuilder // a literal of this size would be copied twice
-		b.ref, b.found, b.path = p.ref, p.item.Seats, r.pathOf(i)
-		b.mode, b.routed, b.accept, b.orphans = c.mode, c.routing != nil, r.Accept, r.Orphans
+		b.ref = p.ref
+		b.found = p.item.Seats
+		b.path = r.pathOf(i)
+		b.mode = c.mode
+		b.routed = c.routing != nil
+		b.accept = r.Accept
+		b.orphans = r.Orphans
 		b.in = items[i]
 		n, err := b.build(&p.item)
 		if err != nil {
 			return err
 		}
 		p.people = int32(n)
-		if people += n; !r.AnyOf && people > MaxSeatsPerHold {
+		people += n
+		if !r.AnyOf && people > MaxSeatsPerHold {
 			return b.bad("seat_ids", "%d seats and places in all, at most %d are allowed", people, MaxSeatsPerHold)
 		}
 		p.byChannel = len(r.Channels) > 0 && items[i].ChannelKey == ""
@@ -244,7 +256,8 @@ func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
 		c.countOtherNights()
 	}
 	if p := &c.parts[0]; p.terms == nil && !p.byChannel && r.namesOnlySeats(c.mode) {
-		if c.asAsked = r.SeatIDs; len(r.SeatIDs) <= len(c.fewIDs) {
+		c.asAsked = r.SeatIDs
+		if len(r.SeatIDs) <= len(c.fewIDs) {
 			c.asAsked = c.fewIDs[:copy(c.fewIDs[:], r.SeatIDs)]
 		}
 	}
@@ -277,7 +290,8 @@ func (r *HoldRequest) items() []ItemRequest {
 // prepareCommon sets what all parts have in common: holder, mode and TTL.
 func (c *claim) prepareCommon(ctx context.Context, r *HoldRequest) (err error) {
 	c.anyOf, c.sameSeats = r.AnyOf, r.SameSeats
-	if c.holder = input.NFC(r.HolderID); len(c.holder) > shortHolder || r.TTL > longestHold || len(r.Channels) > 0 {
+	c.holder = input.NFC(r.HolderID)
+	if len(c.holder) > shortHolder || r.TTL > longestHold || len(r.Channels) > 0 {
 		if c.slab != nil {
 			return errMustWait // for the cluster's version, or for this replica's channels
 		}
@@ -298,7 +312,8 @@ func (c *claim) prepareCommon(ctx context.Context, r *HoldRequest) (err error) {
 	if err != nil {
 		return err
 	}
-	switch c.ttl = r.TTL; {
+	c.ttl = r.TTL
+	switch {
 	case c.ttl != 0:
 	case r.Mode == ModeLease:
 		c.ttl = defaultLease
@@ -367,15 +382,23 @@ func (c *claim) group() int { return c.parts[0].ref.Group }
 // Command makes the log's command for a claim whose events are all in one group. Seats and places that need no search and have no
 // conditions get a shard.Hold in place of a shard.Claim, which costs less on every replica.
 func (c *claim) Command(cmd *command.Buffer) {
-	cmd.Admission, cmd.FormerKey, cmd.Terms = c.admission.passFor(c.group()), c.former, c.termsIn(c.group())
+	cmd.Admission = c.admission.passFor(c.group())
+	cmd.Terms = c.termsIn(c.group())
+	cmd.FormerKey = c.former
 	if c.slab != nil { // replicas.Set.Decide sets the key of a single claim
 		cmd.APIKey = c.slab.call.caller(int(c.index)).key
 	}
 	if it := &c.parts[0].item; len(c.parts) == 1 && it.Best == nil && it.IfGone == inventory.GoneRefuse && it.Versions == nil && !it.IfSince &&
 		it.Orphans == seating.OrphansAllow && it.Channel == [16]byte{} && !c.override {
 		h := cmd.SetHold()
-		h.Event, h.Seats, h.TTL, h.Holder, h.Key = it.Event, it.Seats, c.ttl.Milliseconds(), c.holderBytes(), c.key
-		h.Lease, h.Admitted, h.Buyer = c.mode == ModeLease, c.admission.covers(c.group()), c.buyer
+		h.Event = it.Event
+		h.Seats = it.Seats
+		h.TTL = c.ttl.Milliseconds()
+		h.Holder = c.holderBytes()
+		h.Key = c.key
+		h.Admitted = c.admission.covers(c.group())
+		h.Lease = c.mode == ModeLease
+		h.Buyer = c.buyer
 		h.Mark = c.mark
 		return
 	}
@@ -384,7 +407,8 @@ func (c *claim) Command(cmd *command.Buffer) {
 		items = append(items, c.parts[i].item)
 	}
 	claim := c.claimOf(c.group(), items)
-	claim.Key, cmd.Cmd = c.key, claim
+	cmd.Cmd = claim
+	claim.Key = c.key
 }
 
 func (c *claim) holderBytes() []byte { return append(c.shortHolder[:0], c.holder...) }
@@ -493,7 +517,8 @@ func (c *claim) route(r *HoldRequest) error {
 	d, err := c.e.router.Choose(events, request)
 	if err == nil {
 		c.mode = Mode(d.Pattern)
-		c.routing, c.memory().routedAt = &Routing{Pattern: c.mode, Because: d.Because}, time.Now()
+		c.memory().routedAt = time.Now()
+		c.routing = &Routing{Pattern: c.mode, Because: d.Because}
 	}
 	return err
 }

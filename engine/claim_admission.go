@@ -57,7 +57,8 @@ func (c *claim) admit(ctx context.Context, ref *catalog.Event, r *HoldRequest) (
 	if !ref.Gated && c.mode != ModeQueue {
 		return nil
 	}
-	a, token := claimAdmission{ok: true, shown: true}, r.AdmissionToken
+	a := claimAdmission{ok: true, shown: true}
+	token := r.AdmissionToken
 	switch {
 	case r.AtCounter && c.slab != nil: // only a batched claim has a slab. After errMustWait it is retried unbatched
 		err = errMustWait // ctx is not the caller's
@@ -114,7 +115,8 @@ func (c *claim) readAdmission(ctx context.Context, ref *catalog.Event, r *HoldRe
 		if _, ofChannel := room.ChannelOfToken(r.AdmissionToken); ofChannel && c.slab != nil {
 			err = errMustWait // for openChannels
 		} else if ofChannel {
-			if issuer, err = room.Issuer(ctx, r.AdmissionToken); err == nil {
+			issuer, err = room.Issuer(ctx, r.AdmissionToken)
+			if err == nil {
 				s, err = issuer.Read(ctx, ref.ID, c.holder, r.AdmissionToken)
 			}
 		}
@@ -122,7 +124,8 @@ func (c *claim) readAdmission(ctx context.Context, ref *catalog.Event, r *HoldRe
 	a := claimAdmission{ok: true, shown: true, room: issuer, ticket: s.Ticket, event: ref.No, begun: s.InSession()}
 	if (err == ErrAdmissionExpired || err == ErrAdmissionReplayed) && r.IdempotencyKey != "" {
 		// This may be the retry of a claim that was granted in time. The log knows that, and rejects all other claims.
-		a.begun, err = true, nil
+		a.begun = true
+		err = nil
 	}
 	return a, err
 }
@@ -175,7 +178,8 @@ func (c *claim) checkOneRoom() error {
 func (c *claim) openChannels(ctx context.Context, channels []string) error {
 	line := c.admission.line()
 	for i := range c.parts {
-		p, wrong := &c.parts[i], false
+		p := &c.parts[i]
+		wrong := false
 		if !p.byChannel && line == "" {
 			continue
 		}

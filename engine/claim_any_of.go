@@ -119,7 +119,8 @@ func (c *claim) tryRound(ctx context.Context, round int, closing bool, h *Hold) 
 func (c *claim) mayGetLaterItem(ctx context.Context, round int) (bool, error) {
 	var res shard.Result
 	for i := 1; i < len(c.parts); i++ {
-		ref, request := c.parts[i].ref, c.requestOfTry(round, i)
+		request := c.requestOfTry(round, i)
+		ref := c.parts[i].ref
 		if err := c.e.replicas.CatchUpToReject(ctx, ref.Group); err != nil {
 			return false, err
 		}

@@ -34,7 +34,8 @@ func finishBlock(block []claims.Claim, results []command.Result) {
 	}
 	wins := make([]win, 0, claims.BlockSize)
 	for i := range block {
-		c, res := block[i].(*claim), &results[i].Result
+		c := block[i].(*claim)
+		res := &results[i].Result
 		if res.Err == nil && !res.Replayed && c.parts[0].item.IfGone != inventory.GoneReplace && c.pkg == nil {
 			wins = append(wins, win{c, res})
 		} else {
@@ -52,7 +53,9 @@ func finishBlock(block []claims.Claim, results []command.Result) {
 // countWins records the wins in the contention statistics (package heat), with one call for adjacent wins of an event.
 func countWins(wins []win) {
 	for len(wins) > 0 && !wins[0].e.cfg.HeatOff {
-		ref, seats, n := wins[0].parts[0].ref, make([]uint32, 0, 4*claims.BlockSize), 0
+		ref := wins[0].parts[0].ref
+		seats := make([]uint32, 0, 4*claims.BlockSize)
+		n := 0
 		for ; n < len(wins) && wins[n].parts[0].ref == ref; n++ {
 			seats = append(seats, billing.SeatsOf(wins[n].seats())...)
 		}
@@ -63,7 +66,8 @@ func countWins(wins []win) {
 
 // namedHolds returns a hold for each win, with only its id, seats and areas.
 func namedHolds(wins []win) []Hold {
-	holds, places := make([]Hold, len(wins)), 0
+	holds := make([]Hold, len(wins))
+	places := 0
 	var ids strings.Builder
 	ids.Grow(len(wins) * publicid.Len)
 	for i, w := range wins {
@@ -74,7 +78,8 @@ func namedHolds(wins []win) []Hold {
 	fetchSeats(wins)
 	free := make([]string, places)
 	for i, w := range wins {
-		h, n := &holds[i], len(w.seats())
+		h := &holds[i]
+		n := len(w.seats())
 		if w.asAsked != nil {
 			h.SeatIDs = append(free[:0:n], w.asAsked...)
 		} else {

@@ -10,7 +10,8 @@ import (
 func TestACompanionSeatNeedsAWheelchairSpace(t *testing.T) {
 	t.Parallel()
 	e, ids := openHouse(t, engine.Config{}, engine.EventSpec{PairCompanions: true}, engine.EventSpec{})
-	ctx, alone := t.Context(), []string{"C-10"}
+	ctx := t.Context()
+	alone := []string{"C-10"}
 	buyer := engine.WithCaller(ctx, engine.BuyerCaller("ann"))
 	for _, r := range []engine.HoldRequest{
 		{EventID: ids[0], SeatIDs: alone},

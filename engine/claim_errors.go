@@ -383,7 +383,9 @@ func unavailable(ref *catalog.Event, res *shard.Result, ids []string) *SeatsUnav
 		first [1]SeatConflict
 	})
 	out := &memory.SeatsUnavailableError
-	out.EventID, out.Version, out.Conflicts = ref.ID, res.Version, memory.first[:0]
+	out.EventID = ref.ID
+	out.Version = res.Version
+	out.Conflicts = memory.first[:0]
 	for _, c := range res.Conflicts {
 		out.Undecided = out.Undecided || c.Undecided
 		switch no, left, inArea := inventory.SplitCode(c.Seat); {

@@ -93,7 +93,8 @@ func (c *claim) runItems(ctx context.Context, h *Hold) error {
 // right one, and bypass the rate limit on wrong keys.
 func (c *claim) checkChannelKeys(ctx context.Context) error {
 	for i := range c.parts {
-		ref, key := c.parts[i].ref, c.parts[i].item.Channel
+		ref := c.parts[i].ref
+		key := c.parts[i].item.Channel
 		if key == [16]byte{} || c.parts[i].byChannel {
 			continue
 		}
@@ -188,15 +189,18 @@ func (c *claim) haveOnePlan() bool {
 func (c *claim) claimSameSeats(ctx context.Context, h *Hold) (err error) {
 	for range sameTries {
 		var seats []uint32
-		if seats, err = c.findSameSeats(ctx); err != nil {
+		seats, err = c.findSameSeats(ctx)
+		if err != nil {
 			return c.reject(ctx, err, h)
 		}
 		named := *c
-		named.sameSeats, named.searched = false, true
+		named.sameSeats = false
+		named.searched = true
 		named.parts = slices.Clone(c.parts)
 		for i := range named.parts {
 			it := &named.parts[i].item
-			it.Best, it.Seats = nil, slices.Concat(seats, it.Seats)
+			it.Best = nil
+			it.Seats = slices.Concat(seats, it.Seats)
 		}
 		if err = named.run(ctx, h); !errors.Is(err, ErrSeatsUnavailable) {
 			return err
@@ -210,7 +214,8 @@ func (c *claim) findSameSeats(ctx context.Context) ([]uint32, error) {
 	var plan *seating.Plan
 	policy := seating.OrphansAllow
 	for i := range c.parts {
-		ref, it := c.parts[i].ref, &c.parts[i].item
+		ref := c.parts[i].ref
+		it := &c.parts[i].item
 		if err := c.e.replicas.AwaitFreshness(ctx, ref.Group); err != nil {
 			return nil, err
 		}

@@ -32,7 +32,8 @@ func (c *claim) makeKey(ctx context.Context, r *HoldRequest, items []ItemRequest
 			b = input.AppendFingerprint(b, string(r.Mode))
 		}
 	} else {
-		if b, err = appendRequest(b[:4], r, items, c.holder); err != nil {
+		b, err = appendRequest(b[:4], r, items, c.holder)
+		if err != nil {
 			return err
 		}
 		binary.LittleEndian.PutUint32(b, uint32(len(b)-4)) // as input.AppendFingerprint does
@@ -40,7 +41,9 @@ func (c *claim) makeKey(ctx context.Context, r *HoldRequest, items []ItemRequest
 	if len(r.WaiveFees) > 0 {
 		b = input.AppendFingerprint(input.AppendFingerprint(b, "", "waive_fees"), r.WaiveFees...)
 	}
-	c.key.Hash, c.key.Print, c.former = hash, sha256.Sum256(b), former
+	c.key.Hash = hash
+	c.key.Print = sha256.Sum256(b)
+	c.former = former
 	key.NameBuyer(c.parts[0].ref, &c.key)
 	return nil
 }
@@ -57,7 +60,8 @@ func (r *HoldRequest) namesOnlySeats(mode Mode) bool {
 func appendRequest(b jsonText, r *HoldRequest, items []ItemRequest, holder string) (_ []byte, err error) {
 	b = b.raw("[[")
 	for i := range items {
-		if b, err = b.item(&items[i]); err != nil {
+		b, err = b.item(&items[i])
+		if err != nil {
 			return nil, err
 		}
 	}

@@ -34,7 +34,9 @@ func TestClaimFingerprints(t *testing.T) {
 	}
 	e, ids := openHouse(t, engine.Config{Groups: 1},
 		engine.EventSpec{}, engine.EventSpec{PriceSettings: priced}, engine.EventSpec{WaitingRoom: waitingRoom(nil)})
-	plain, billed, gated := ids[0], ids[1], ids[2]
+	plain := ids[0]
+	billed := ids[1]
+	gated := ids[2]
 	token := admittedTo(t, e, gated, "ada").AdmissionToken
 	version := uint64(1000)
 	const (
@@ -136,7 +138,8 @@ func TestBookFingerprints(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
-		hash, want := goldenSum("shop", "book", h.EventID, name), append([]string{h.HoldID, strconv.FormatUint(h.FencingToken, 10), "sandbox", options}, c.want...)
+		hash := goldenSum("shop", "book", h.EventID, name)
+		want := append([]string{h.HoldID, strconv.FormatUint(h.FencingToken, 10), "sandbox", options}, c.want...)
 		if known, same := e.KnowsKey(h.EventID, inventory.Key{Hash: [16]byte(hash[:]), Print: goldenSum(want...)}); !known || !same {
 			t.Errorf("%s: the key's hash is the same: %v; its fingerprint: %v", name, known, same)
 		}

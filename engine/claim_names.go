@@ -41,17 +41,21 @@ func (b *itemBuilder) bad(field, format string, args ...any) error {
 
 // build sets an empty item, and returns its number of seats and places.
 func (b *itemBuilder) build(it *inventory.Item) (people int, err error) {
-	if it.Event = b.ref.No; b.orphans != "" {
+	it.Event = b.ref.No
+	if b.orphans != "" {
 		it.Orphans = settings.OrphanPolicies[b.orphans]
 	}
-	if it.IfGone, err = b.ifGone(); err != nil {
+	it.IfGone, err = b.ifGone()
+	if err != nil {
 		return 0, err
 	}
-	if it.Seats, people, err = b.places(); err != nil {
+	it.Seats, people, err = b.places()
+	if err != nil {
 		return 0, err
 	}
 	if b.in.Best != nil {
-		if it.Best, err = b.best(); err != nil {
+		it.Best, err = b.best()
+		if err != nil {
 			return 0, err
 		}
 		people += b.in.Best.Quantity
@@ -102,7 +106,8 @@ func (b *itemBuilder) places() (codes []uint32, people int, err error) {
 			return nil, 0, input.WithPath(b.path, err)
 		}
 	}
-	if people = len(codes); len(b.in.Areas) == 0 {
+	people = len(codes)
+	if len(b.in.Areas) == 0 {
 		return codes, people, nil
 	}
 	areas, err := areaCodes(b.ref, b.in.Areas, MaxSeatsPerHold, b.path)
@@ -138,7 +143,8 @@ func areaCodes(ref *catalog.Event, wanted []AreaRequest, maxQuantity int, path s
 // versions sets the versions at which the caller read the seats. The log rejects the claim if a seat has changed since.
 func (b *itemBuilder) versions(it *inventory.Item) error {
 	if b.in.IfVersion != nil {
-		it.Since, it.IfSince = *b.in.IfVersion, true
+		it.Since = *b.in.IfVersion
+		it.IfSince = true
 	}
 	hasVersions := b.in.Expected != nil || it.IfSince
 	switch {
@@ -161,7 +167,8 @@ func (b *itemBuilder) versions(it *inventory.Item) error {
 		if !ok || !requested || seen[at] {
 			return b.bad(fmt.Sprintf("expected[%d].seat_id", i), "%q is not one of seat_ids, or is listed twice", x.SeatID)
 		}
-		seen[at], it.Versions[at] = true, x.Version
+		seen[at] = true
+		it.Versions[at] = x.Version
 	}
 	return nil
 }
@@ -227,7 +234,8 @@ func (b *itemBuilder) near(out *seating.Best) error {
 func (c *claim) resolveOne(ref *catalog.Event, r *HoldRequest) (*claimPart, error) {
 	c.firstPart[0] = claimPart{ref: ref, byChannel: len(r.Channels) > 0 && r.ChannelKey == ""}
 	c.parts = c.firstPart[:]
-	p, b := &c.parts[0], itemBuilder{ref: ref, in: r.items()[0], orphans: r.Orphans}
+	p := &c.parts[0]
+	b := itemBuilder{ref: ref, in: r.items()[0], orphans: r.Orphans}
 	people, err := b.build(&p.item)
 	p.people = int32(people)
 	return p, err
@@ -279,9 +287,11 @@ func (b *termsBuilder) hideReserved(i *access.Identity, channels []string, key [
 
 // build sets the ticket types and the voucher of empty terms.
 func (b *termsBuilder) build(people int) error {
-	list, t := b.ref.Prices, b.terms
+	list := b.ref.Prices
+	t := b.terms
 	for _, ticket := range b.in.Tickets {
-		ticket.Type, ticket.Count = strings.TrimSpace(ticket.Type), max(ticket.Count, 1)
+		ticket.Type = strings.TrimSpace(ticket.Type)
+		ticket.Count = max(ticket.Count, 1)
 		if err := b.add(&ticket); err != nil {
 			return err
 		}
@@ -313,14 +323,17 @@ func (b *termsBuilder) add(t *TicketRequest) error {
 	seat, area, places := -1, t.areaOf(in), 1 // seat and area are indexes in the request; -1: none
 	switch {
 	case t.SeatID != "":
-		if seat = slices.Index(in.SeatIDs, t.SeatID); seat < 0 {
+		seat = slices.Index(in.SeatIDs, t.SeatID)
+		if seat < 0 {
 			return b.bad("seats", "seat %s has a ticket type, but is not in the request", t.SeatID)
 		}
 		out.OfSeat = true
 		out.Seat, _ = b.ref.Chart.Find(t.SeatID)
 	case area >= 0:
 		no, _ := b.ref.Chart.FindArea(in.Areas[area].AreaID)
-		out.OfSeat, out.Seat, places = true, inventory.AreaCode(uint32(no), 0), in.Areas[area].Quantity
+		out.OfSeat = true
+		out.Seat = inventory.AreaCode(uint32(no), 0)
+		places = in.Areas[area].Quantity
 	case t.AreaID != "":
 		return b.bad("areas", "area %s has a ticket type, but is not in the request", t.AreaID)
 	case in.Best != nil:

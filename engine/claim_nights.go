@@ -26,7 +26,8 @@ func (c *claim) findNights(ctx context.Context, r *HoldRequest) (err error) {
 	if err := r.checkNights(); err != nil {
 		return err
 	}
-	if c.key, err = nightsKey(ctx, c.e, r); err != nil {
+	c.key, err = nightsKey(ctx, c.e, r)
+	if err != nil {
 		return err
 	}
 	p, err := c.e.nightsToSell(ctx, r.EventID, r.Package, r.Through)
@@ -238,7 +239,8 @@ func (c *claim) claimNights(ctx context.Context, h *Hold) error {
 	var adjacent []*catalog.Event
 	if c.sameSeats {
 		var err error
-		if adjacent, err = c.pkg.Adjacent(ctx); err != nil {
+		adjacent, err = c.pkg.Adjacent(ctx)
+		if err != nil {
 			return err
 		}
 	}
@@ -265,7 +267,8 @@ func (c *claim) prepareBatchedSpan(ctx context.Context, r *HoldRequest) (err err
 		return errMustWait
 	}
 	c.setNights(span)
-	if c.key, err = nightsKey(ctx, c.e, r); err != nil {
+	c.key, err = nightsKey(ctx, c.e, r)
+	if err != nil {
 		return errMustWait
 	}
 	if c.prepare(ctx, r) != nil || r.Best != nil && !c.sameSeats || c.needsSpanTotal() {

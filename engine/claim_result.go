@@ -80,9 +80,11 @@ func (c *claim) grant(ctx context.Context, res *shard.Result, granted []inventor
 	if len(granted) < len(c.parts) {
 		primary = c.partOf(c.group(), granted[0].Event)
 	}
-	ref, g := primary.ref, &granted[0]
+	ref := primary.ref
+	g := &granted[0]
 	if c.slab == nil || h.HoldID == "" { // otherwise h is one of namedHolds
-		h.HoldID, h.SeatIDs = string(c.holdID(ref, res.Number)), nil
+		h.HoldID = string(c.holdID(ref, res.Number))
+		h.SeatIDs = nil
 		if c.asAsked != nil {
 			h.SeatIDs = append(make([]string, 0, len(c.asAsked)), c.asAsked...) // faster than slices.Clone
 		}
@@ -90,7 +92,8 @@ func (c *claim) grant(ctx context.Context, res *shard.Result, granted []inventor
 	setHold(h, ref, &inventory.HoldInfo{
 		State: inventory.HoldHeld, HeldAt: res.Now, Expires: res.Expires, Lease: c.mode == ModeLease, Holder: c.holder, Seats: g.Seats,
 	}, res.Token, g.Version, res.Now)
-	h.Substituted, h.Routing = primary.substituted(g.Seats), c.routing
+	h.Substituted = primary.substituted(g.Seats)
+	h.Routing = c.routing
 	if c.pkg != nil {
 		h.Package = c.pkg.Name
 		h.Through = c.pkg.Through()
@@ -103,10 +106,12 @@ func (c *claim) grant(ctx context.Context, res *shard.Result, granted []inventor
 	h.setExtendable(lifeOf(c.parts...).End(res.Now, c.buyer), res.Expires)
 	h.Items = slices.Grow(h.Items, len(granted))
 	for i := range granted {
-		p, g := &c.parts[i], &granted[i]
+		p := &c.parts[i]
+		g := &granted[i]
 		it := HoldItem{EventID: p.ref.ID, FencingToken: g.Token, Version: g.Version, Substituted: p.substituted(g.Seats)}
 		it.SeatIDs, it.Areas = placesOf(p.ref, g.Seats)
-		if h.Items = append(h.Items, it); p != primary {
+		h.Items = append(h.Items, it)
+		if p != primary {
 			addHoldWarnings(h, p.ref, res.Now, res.Expires)
 		}
 		if s, err := c.bill(ctx, p, false, g); err != nil {
@@ -142,7 +147,8 @@ func (c *claim) replay(ctx context.Context, res *shard.Result, h *Hold) error {
 			slices.SortStableFunc(price.Places, func(a, b PlacePrice) int { return asked[a.SeatID] - asked[b.SeatID] })
 		}
 	}
-	h.Substituted, h.Routing = p.substituted(seats), c.routing
+	h.Substituted = p.substituted(seats)
+	h.Routing = c.routing
 	return nil
 }
 
@@ -217,14 +223,16 @@ func (c *claim) setPrice(ctx context.Context, p *claimPart, res *shard.Result, g
 		for _, seat := range g.Seats {
 			h.Amount.Amount += list.Seats[seat]
 		}
-		h.Amount.Currency, h.parts.usual = list.Currency, p.ref
+		h.Amount.Currency = list.Currency
+		h.parts.usual = p.ref
 		return nil
 	} else if usual && list.Currency == "" {
 		return nil
 	}
 	s, err := c.bill(ctx, p, usual, g)
 	if s.Bill != nil {
-		h.Amount, h.parts.known = s.Amount, &s.Price
+		h.Amount = s.Amount
+		h.parts.known = &s.Price
 	}
 	return err
 }
@@ -253,7 +261,8 @@ func (c *claim) countAttempts(group int, res *shard.Result, granted []inventory.
 	case c.e.cfg.HeatOff || res.Replayed:
 	case res.Err == nil:
 		for i := range granted {
-			p, seats := c.partOf(group, granted[i].Event), granted[i].Seats
+			p := c.partOf(group, granted[i].Event)
+			seats := granted[i].Seats
 			p.ref.Attempts.Attempt(p.ref.Chart.Places(billing.SeatsOf(seats)), true)
 			if p.item.IfGone != inventory.GoneReplace {
 				continue

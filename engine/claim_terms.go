@@ -92,10 +92,13 @@ func (c *claim) setCounterFees(ctx context.Context, p *claimPart, r *HoldRequest
 			return input.Invalid("waive_fees", "%s", problem.What)
 		}
 	}
-	sale, differs := new(boxoffice.CounterSale), false
+	sale := new(boxoffice.CounterSale)
+	differs := false
 	for _, name := range input.SortedKeys(p.ref.Prices.Fees) {
-		if differs = differs || p.ref.Prices.Fees[name].Only != ""; slices.Contains(r.WaiveFees, name) {
-			sale.Waived, differs = append(sale.Waived, name), true
+		differs = differs || p.ref.Prices.Fees[name].Only != ""
+		if slices.Contains(r.WaiveFees, name) {
+			sale.Waived = append(sale.Waived, name)
+			differs = true
 		}
 	}
 	isSpan := c.pkg != nil && c.pkg.IsSpan()

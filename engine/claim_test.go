@@ -182,7 +182,8 @@ func TestBestAvailable(t *testing.T) {
 	h = claim(t, e, engine.HoldRequest{EventID: ids[0], Best: &engine.BestRequest{Quantity: 2, Accessible: 1, Companion: 1}})
 	wantSeats(t, h.SeatIDs, "C-9", "C-10")
 	refused(t, e, engine.HoldRequest{EventID: ids[0], Best: &engine.BestRequest{Quantity: 11}}, engine.ErrSeatsUnavailable)
-	if h = claim(t, e, engine.HoldRequest{EventID: ids[0], Best: &engine.BestRequest{Quantity: 11, Apart: true}}); len(h.SeatIDs) != 11 {
+	h = claim(t, e, engine.HoldRequest{EventID: ids[0], Best: &engine.BestRequest{Quantity: 11, Apart: true}})
+	if len(h.SeatIDs) != 11 {
 		t.Errorf("%d seats", len(h.SeatIDs))
 	}
 	_, err := e.Hold(t.Context(), engine.HoldRequest{EventID: ids[0], HolderID: "x", Best: &engine.BestRequest{Quantity: 1, Category: "balcony"}})
@@ -246,7 +247,9 @@ func TestLimitAndChannel(t *testing.T) {
 func TestClaimSize(t *testing.T) {
 	t.Parallel()
 	e, ids := openHouse(t, engine.Config{Groups: 2}, engine.EventSpec{Limits: &engine.Limits{MinPerClaim: 2, MaxPerClaim: 3}}, engine.EventSpec{})
-	id, one, pit := ids[0], []string{"A-1"}, func(n int) []engine.AreaRequest { return []engine.AreaRequest{{AreaID: "pit", Quantity: n}} }
+	id := ids[0]
+	one := []string{"A-1"}
+	pit := func(n int) []engine.AreaRequest { return []engine.AreaRequest{{AreaID: "pit", Quantity: n}} }
 	wrong := []engine.HoldRequest{
 		{EventID: id, SeatIDs: one},
 		{EventID: id, SeatIDs: []string{"A-1", "A-2", "A-3", "A-4"}},

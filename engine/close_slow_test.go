@@ -16,7 +16,8 @@ func TestBlockedCloseHandsOverLeadership(t *testing.T) {
 	leads := func(e *engine.Engine) bool { return e.Parts().Replicas.Leader(1) != nil }
 	var at int
 	eventually(t, "a leader", func() bool { at = slices.IndexFunc(nodes, leads); return at >= 0 })
-	release, closed := make(chan struct{}), make(chan error)
+	release := make(chan struct{})
+	closed := make(chan error)
 	nodes[at].StartJob(func() { <-release })
 	go func() { closed <- nodes[at].Close() }()
 	defer func() { close(release); noError(t, <-closed) }()

@@ -33,7 +33,9 @@ func startBesideNewNodes(t *testing.T, folder string) {
 	ev := hallEvent(t, old)
 	saved := backupOf(t, old)
 	noError(t, old.Close())
-	a, b, c := m.config("a", 3, "a", "b", "c"), m.config("b", 3, "a", "b", "c"), m.config("c", 3, "a", "b", "c")
+	a := m.config("a", 3, "a", "b", "c")
+	b := m.config("b", 3, "a", "b", "c")
+	c := m.config("c", 3, "a", "b", "c")
 	from := a.Dir
 	var err error
 	switch folder {
@@ -48,9 +50,11 @@ func startBesideNewNodes(t *testing.T, folder string) {
 		t.Fatal(err)
 	}
 	for _, cfg := range []*engine.Config{&a, &b, &c} {
-		cfg.Groups, cfg.Cluster.Voters = 4, 3 // the existing data has 2 groups
+		cfg.Groups = 4
+		cfg.Cluster.Voters = 3 // the existing data has 2 groups
 	}
-	told, founded := make(chan string, 64), make(chan bool, 1)
+	told := make(chan string, 64)
+	founded := make(chan bool, 1)
 	b.Assembling = func(why string) { told <- why }
 	b.Cluster.BeforeLogs(func() { founded <- true })
 	a.Cluster.BeforeLogs(func() {
@@ -149,7 +153,8 @@ func TestLostFolderComesBackAsAnotherMember(t *testing.T) {
 
 	twice := m.config("a", 3, "a", "b", "c")
 	twice.Dir = filepath.Join(m.dir, "a again")
-	twice.Cluster.ReplaceLost, twice.Cluster.Listen = true, m.port("a again")
+	twice.Cluster.ReplaceLost = true
+	twice.Cluster.Listen = m.port("a again")
 	refused := make(chan error, 1)
 	go func() { // it takes 10 s to tell a live node from a lost one, so the rest goes on
 		_, err := engine.Open(t.Context(), twice)

@@ -37,7 +37,8 @@ func TestFirstAnswerAcrossTheStepToAKey(t *testing.T) {
 	}
 	for i, c := range calls {
 		var err error
-		if first[i], err = c.do(t.Context(), nodes[i%3]); err != nil {
+		first[i], err = c.do(t.Context(), nodes[i%3])
+		if err != nil {
 			t.Fatalf("%s: %v", c.name, err)
 		}
 	}
@@ -272,7 +273,8 @@ func TestPeopleEndPaymentsAnywhere(t *testing.T) {
 			for _, other := range all {
 				for _, p := range openPayments(t, other) {
 					if p.Problem != "" { // other nodes may be behind, and still list the previous payment
-						o, know = p, know+1
+						o = p
+						know++
 					}
 				}
 			}

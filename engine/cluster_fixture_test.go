@@ -69,11 +69,13 @@ func (m *members) start(cfg engine.Config) (*engine.Engine, error) {
 // open opens all nodes at the same time, since none is ready before there is a majority.
 func (m *members) open(cfgs ...engine.Config) []*engine.Engine {
 	m.t.Helper()
-	all, errs := make([]*engine.Engine, len(cfgs)), make([]error, len(cfgs))
+	all := make([]*engine.Engine, len(cfgs))
+	errs := make([]error, len(cfgs))
 	var wg sync.WaitGroup
 	for i, cfg := range cfgs {
 		wg.Go(func() {
-			if all[i], errs[i] = m.start(cfg); errs[i] == nil {
+			all[i], errs[i] = m.start(cfg)
+			if errs[i] == nil {
 				errs[i] = all[i].WaitReady(m.t.Context())
 			}
 		})

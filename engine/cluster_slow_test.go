@@ -294,7 +294,8 @@ func TestLoneFolderTakesANameWhereverItIsStopped(t *testing.T) {
 			if err := backup.RenameVoter(cfg.Dir, step-1, store.Kind(logs), name); err != nil { // rename only the first step-1 groups
 				t.Fatal(err)
 			}
-			if e, err = engine.Open(t.Context(), cfg); err != nil {
+			e, err = engine.Open(t.Context(), cfg)
+			if err != nil {
 				t.Fatalf("stopped after %d steps: %v", step, err)
 			}
 			if v := clusterOf(t, e); v.SeenBy != name {

@@ -141,7 +141,8 @@ func (c *Config) fill() error {
 		return err
 	}
 	var err error
-	if c.Backup, err = c.Backup.filled(); err != nil {
+	c.Backup, err = c.Backup.filled()
+	if err != nil {
 		return err
 	}
 	if err := c.Router.Validate(); err != nil {

@@ -15,7 +15,8 @@ import (
 // engine looking for lost claims.
 func TestLostClaimsAreNeverEarly(t *testing.T) {
 	e, ids := openHouse(t, engine.Config{Groups: 1, Replicas: 3}, engine.EventSpec{})
-	event, ctx := ids[0], t.Context()
+	event := ids[0]
+	ctx := t.Context()
 	hold(t, e, event, "A-1")
 	var over atomic.Bool
 	var crowd sync.WaitGroup

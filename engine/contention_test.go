@@ -71,8 +71,10 @@ func TestLostClaims(t *testing.T) {
 func TestHotSeats(t *testing.T) {
 	t.Parallel()
 	e, ids := openHouse(t, engine.Config{Groups: 1, Replicas: 3}, engine.EventSpec{})
-	event, ctx := ids[0], t.Context()
-	hot, own := []string{"A-1", "A-2", "A-3"}, []string{"B-1", "B-2", "B-3", "B-4"}
+	event := ids[0]
+	ctx := t.Context()
+	hot := []string{"A-1", "A-2", "A-3"}
+	own := []string{"B-1", "B-2", "B-3", "B-4"}
 	var held [3]atomic.Int32
 	var wins atomic.Int64
 	var callers sync.WaitGroup
@@ -144,7 +146,8 @@ func crowd(t *testing.T, replicas, attempts int) {
 	e, _ := open(t, engine.Config{Groups: 1, Replicas: replicas})
 	ctx := context.Background()
 	c := enginetest.Chart(enginetest.Layout{Seats: seats, PerRow: seats})
-	event, ids := eventOn(t, e, "crowd", c), idsOf(c)
+	event := eventOn(t, e, "crowd", c)
+	ids := idsOf(c)
 	var granted, unknown [seats]atomic.Int32
 	var tokens sync.Map
 	var next atomic.Int64

@@ -72,7 +72,9 @@ func TestStoredStartsStayUsable(t *testing.T) {
 		id := must(e.CreateEvent(t.Context(), inBerlin("v", c.date)))(t).EventID
 		ref := must(e.Parts().Catalog.Event(t.Context(), id))(t)
 		old := ref.Settings
-		old.Timezone, old.ShowTime, old.StartsAt = c.zone, c.showTime, *berlinTime(t, c.stored)
+		old.Timezone = c.zone
+		old.ShowTime = c.showTime
+		old.StartsAt = *berlinTime(t, c.stored)
 		must(e.Parts().Replicas.Commit(t.Context(), ref.Group, &boxoffice.ChangeEvent{Event: ref.No, Meta: must(old.Encode())(t), OffsaleAt: ref.Offsale, Rules: old.Rules()}))(t)
 		for _, ev := range []engine.Event{readCounts(t, e, id), mustChange(t, e, id, func(s *engine.EventSpec) { s.Name = "Hamlet" })} {
 			if ev.StartsAt.Format(time.RFC3339) != c.want || ev.Timezone != c.zone {
@@ -161,7 +163,8 @@ func TestPartiesLapseWhenTheSaleEnds(t *testing.T) {
 	enginetest.Drain(t, e)
 	clock.Advance(time.Second)
 	lapsed := must(e.Waitlist(t.Context(), engine.WaitlistQuery{EventID: hall, Status: engine.WaitLapsed}))(t)
-	if ann = entry(t, e, ann.EntryID); ann.Status != engine.WaitLapsed || ann.Ahead != nil || len(lapsed.Items) != 1 {
+	ann = entry(t, e, ann.EntryID)
+	if ann.Status != engine.WaitLapsed || ann.Ahead != nil || len(lapsed.Items) != 1 {
 		t.Errorf("%+v; listed: %+v", ann, lapsed)
 	}
 }

@@ -63,7 +63,8 @@ func TestDeletionOnThreeNodes(t *testing.T) {
 	for i, e := range nodes {
 		wantQuota(t, "a second event", errOf(e.CreateEvent(ctx, eventAt("arena", 2))), quota.Events, 1)
 		wantRefusal(t, "its chart", e.DeleteChart(t.Context(), engine.ChartDeletion{ChartID: "small"}), engine.ErrChartInUse)
-		old, creator := hold(t, e, id, "A-1"), nodes[(i+2)%3]
+		old := hold(t, e, id, "A-1")
+		creator := nodes[(i+2)%3]
 		must(creator.Event(ctx, id))(t)
 		noError(t, deleteEvent(t, nodes[(i+1)%3], id))
 		ev := must(creator.CreateEvent(ctx, eventAt("arena", 1)))(t)

@@ -49,7 +49,8 @@ func deleteInGroup(t *testing.T, e *engine.Engine, id string) {
 func TestDeleteEvent(t *testing.T) {
 	t.Parallel()
 	e := start(t, engine.Config{Groups: 2})
-	ctx, spec := t.Context(), eventAt("hall", 1)
+	ctx := t.Context()
+	spec := eventAt("hall", 1)
 	putChart(t, e, "small", smallChart(3))
 	putChart(t, e, "large", smallChart(4))
 	spec.WaitingRoom = waitingRoom(nil)
@@ -162,7 +163,8 @@ func TestDeletionRacesWithSales(t *testing.T) {
 func TestLateRetriesAfterADeletion(t *testing.T) {
 	t.Parallel()
 	e, _ := open(t, engine.Config{Groups: 1})
-	ctx, spec := t.Context(), eventAt("hall", 1)
+	ctx := t.Context()
+	spec := eventAt("hall", 1)
 	spec.IdempotencyKey = "first"
 	deletion := engine.EventDeletion{EventID: must(e.CreateEvent(ctx, spec))(t).EventID, IdempotencyKey: "once"}
 	noError(t, e.DeleteEvent(ctx, deletion))
@@ -242,7 +244,9 @@ func TestDeletedNightLeavesItsSeries(t *testing.T) {
 func TestDeleteChart(t *testing.T) {
 	t.Parallel()
 	e, _ := open(t, engine.Config{Groups: 2})
-	a, b, chart := organizer(t, "arena"), organizer(t, "club"), engine.ChartDeletion{ChartID: "arena"}
+	a := organizer(t, "arena")
+	b := organizer(t, "club")
+	chart := engine.ChartDeletion{ChartID: "arena"}
 	wantRefusal(t, "before it is stored", e.DeleteChart(a, chart), engine.ErrUnknownChart)
 	noError(t, storeRows(a, e, "arena", 2))
 	own := must(e.CreateEvent(a, engine.EventSpec{VenueID: "arena", EventDate: "2099-01-01", ChartID: "arena"}))(t)
@@ -323,7 +327,8 @@ func TestEventCreatedAgainWithItsKey(t *testing.T) {
 	t.Parallel()
 	clock := enginetest.NewClock(firstNight)
 	e := enginetest.Open(t, enginetest.WithConfig(engine.Config{Groups: 1}), enginetest.WithClock(clock))
-	ctx, spec := t.Context(), eventAt("hall", 1)
+	ctx := t.Context()
+	spec := eventAt("hall", 1)
 	spec.IdempotencyKey = "first"
 	putChart(t, e, "small", smallChart(3))
 	old := must(e.CreateEvent(ctx, spec))(t)

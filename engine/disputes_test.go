@@ -111,7 +111,10 @@ func TestDisputeOfSeveralNights(t *testing.T) {
 	e := start(t, engine.Config{Groups: 2})
 	var items []engine.ItemRequest
 	for _, at := range []string{"18:00", "19:00", "20:00"} {
-		id := enginetest.Hall(t, e, func(s *engine.EventSpec) { s.ShowTime, s.CancelOnDispute = at, payment.DisputeLost })
+		id := enginetest.Hall(t, e, func(s *engine.EventSpec) {
+			s.ShowTime = at
+			s.CancelOnDispute = payment.DisputeLost
+		})
 		items = append(items, engine.ItemRequest{EventID: id, SeatIDs: []string{"A-1"}})
 	}
 	b := book(t, e, must(e.Hold(t.Context(), engine.HoldRequest{HolderID: "ann", Items: items}))(t))
@@ -187,7 +190,10 @@ func TestDisputeDoesNotCancelANightThatHasBegun(t *testing.T) {
 	clock.Attach(e)
 	var ids []string
 	for _, date := range []string{"2030-02-01", "2030-01-01"} {
-		ids = append(ids, enginetest.Hall(t, e, func(s *engine.EventSpec) { s.EventDate, s.CancelOnDispute = date, payment.DisputeOpen }))
+		ids = append(ids, enginetest.Hall(t, e, func(s *engine.EventSpec) {
+			s.EventDate = date
+			s.CancelOnDispute = payment.DisputeOpen
+		}))
 	}
 	b := book(t, e, claim(t, e, engine.HoldRequest{Items: items(ids, "A-1")}))
 	wantMoney(t, e, b, engine.PaymentCaptured, 0)

@@ -132,7 +132,8 @@ func (e *instance) checkIn(ctx context.Context, ref *catalog.Event, r *CheckinRe
 	in, err := commit(ctx, txn.Op[Checkin]{
 		Event: ref, Key: idempotencyKey(ctx, "check-in", r.IdempotencyKey),
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
-			if cmd.Once = key.Hash; r.Exit {
+			cmd.Once = key.Hash
+			if r.Exit {
 				return &boxoffice.CheckOut{CheckIn: *cmd}, nil
 			}
 			return cmd, checkOtherEvents(WithConsistency(ctx, Linearizable), ref, cmd.Ticket, cmd.Once)
@@ -194,7 +195,8 @@ func (eng *Engine) UndoCheckin(ctx context.Context, checkinID string) (Checkin, 
 	if err != nil {
 		return Checkin{}, err
 	}
-	cmd.Event, cmd.Checkin = ref.No, n
+	cmd.Event = ref.No
+	cmd.Checkin = n
 	return commit(ctx, txn.Op[Checkin]{
 		Event: ref, Command: txn.Fixed(cmd),
 		ReadBack: func(ref *catalog.Event, _ *shard.Result) (Checkin, error) { return localCheckin(ctx, ref, n) },
@@ -222,7 +224,8 @@ func checkinOf(v txn.View, n uint32) (out Checkin, err error) {
 	before := v.Office.ScansOf(c.Ticket).Before(c.Scan(n))
 	_, came := before.Arrival()
 	out.Exit = c.Kind == boxoffice.ScanExit
-	out.Reentry, out.NotInside = !out.Exit && came, out.Exit && !before.Inside()
+	out.Reentry = !out.Exit && came
+	out.NotInside = out.Exit && !before.Inside()
 	out.Ticket, err = ticketWithCode(v, c.Ticket)
 	return out, err
 }
@@ -409,7 +412,8 @@ func (eng *Engine) DoorList(ctx context.Context, q DoorListQuery) (DoorList, err
 	ctx = replicas.OneRead(ctx)
 	multiEvent := make(map[int]records.Ref) // by index in the page
 	list, err := read(ctx, e, tickets.EventToList(q.EventID, q.After), func(v txn.View, _ uint32) (list DoorList, err error) {
-		list.Items, list.Cancelled = []DoorBooking{}, v.Office.IsCancelled(v.No)
+		list.Items = []DoorBooking{}
+		list.Cancelled = v.Office.IsCancelled(v.No)
 		ticketsLeft := q.Limit
 		add := func(booking uint32) bool {
 			if v.Inventory().Booking(booking).Bundle != 0 {
@@ -417,7 +421,8 @@ func (eng *Engine) DoorList(ctx context.Context, q DoorListQuery) (DoorList, err
 			}
 			var b DoorBooking
 			b, err = doorBooking(v, booking)
-			list.Items, ticketsLeft = append(list.Items, b), ticketsLeft-max(len(b.Tickets), 1)
+			list.Items = append(list.Items, b)
+			ticketsLeft -= max(len(b.Tickets), 1)
 			return ticketsLeft > 0 && err == nil
 		}
 		if q.Name != "" {
@@ -428,13 +433,17 @@ func (eng *Engine) DoorList(ctx context.Context, q DoorListQuery) (DoorList, err
 		if err != nil {
 			return list, err
 		}
-		if round.Changed(v, add); round.Reset {
+		round.Changed(v, add)
+		if round.Reset {
 			list.SectionNames, list.AreaNames = tickets.DisplayNames(v.Chart.Chart())
 			for from, to := range v.Ciphers.LostTickets(v.Group, v.No) {
 				list.Lost = append(list.Lost, TicketRange{from, to})
 			}
 		}
-		if list.Next, list.More, list.Reset = round.Cursor(v), !round.Done, round.Reset; round.Done {
+		list.Next = round.Cursor(v)
+		list.More = !round.Done
+		list.Reset = round.Reset
+		if round.Done {
 			list.SoldAfter = v.Ciphers.SoldAfter(v.Group, v.No, v.Inventory().Bookings()+1)
 		}
 		return list, err
@@ -449,7 +458,8 @@ func (eng *Engine) DoorList(ctx context.Context, q DoorListQuery) (DoorList, err
 			list.Items[i].Tickets = []DoorTicket{}
 		}
 		item := &list.Items[i]
-		if item.BookingCode, err = records.Code(ctx, b); err == nil && len(item.Tickets) > 0 {
+		item.BookingCode, err = records.Code(ctx, b)
+		if err == nil && len(item.Tickets) > 0 {
 			item.BuyerName, err = records.BuyerName(ctx, b)
 		}
 		if err != nil {

@@ -176,7 +176,8 @@ func TestGuests(t *testing.T) {
 			for _, g := range page.Items {
 				got = append(got, g.SeatID+g.AreaID+g.Door)
 			}
-			if q.After = page.Next; q.After == "" {
+			q.After = page.Next
+			if q.After == "" {
 				break
 			}
 		}
@@ -203,12 +204,14 @@ func TestGuestsFollowChanges(t *testing.T) {
 			for _, g := range page.Items {
 				got = append(got, g.BookingID+g.TicketID)
 			}
-			if q.After = page.Next; q.After == "" {
+			q.After = page.Next
+			if q.After == "" {
 				break
 			}
 		}
 		for _, b := range rows {
-			if b = must(e.BookingByID(t.Context(), b.BookingID))(t); b.Status == engine.BookingBooked {
+			b = must(e.BookingByID(t.Context(), b.BookingID))(t)
+			if b.Status == engine.BookingBooked {
 				for _, ticket := range b.Tickets {
 					want = append(want, b.BookingID+ticket.TicketID)
 				}
@@ -241,7 +244,8 @@ func TestPageOfGuestsDoesNotGrowWithTheEvent(t *testing.T) {
 		for range tickets / 50 {
 			book(t, e, claim(t, e, engine.HoldRequest{EventID: hall, Best: &engine.BestRequest{Quantity: 50}}))
 		}
-		q, least := engine.GuestQuery{EventID: hall, Limit: 10}, uint64(math.MaxUint64)
+		q := engine.GuestQuery{EventID: hall, Limit: 10}
+		least := uint64(math.MaxUint64)
 		for range 5 { // background work allocates too, now and then
 			var before, after runtime.MemStats
 			runtime.ReadMemStats(&before)

@@ -105,7 +105,11 @@ func TestSavesReplaceEachOther(t *testing.T) {
 	x := newEditor(t).as("hall")
 	x.want("no draft yet", x.tryGet("hall"), draft.ErrUnknown)
 	r := design("hall", "", 1)
-	r.Name, r.Seats, r.Edited, r.BaseSHA256, r.Pictures = "Hall", 7, true, strings.Repeat("ab", 32), planPictures
+	r.Name = "Hall"
+	r.Seats = 7
+	r.Edited = true
+	r.BaseSHA256 = strings.Repeat("ab", 32)
+	r.Pictures = planPictures
 	first := x.save(r)
 	want := draft.Draft{ChartID: "hall", Revision: first.Revision, BaseSHA256: r.BaseSHA256, Name: "Hall", Seats: 7, Edited: true, SavedAt: first.SavedAt, SavedBy: "Ada"}
 	if got := x.get("hall"); first != want || got.Draft != want || string(got.Design) != `{"n":1}` || time.Since(first.SavedAt) > time.Hour {

@@ -22,7 +22,8 @@ func TestEndedEventsLeaveMemory(t *testing.T) {
 		// Their size depends on how requests happened to be batched, not on the number of events.
 		logBuffers = 1_000_000
 	)
-	dir, clock := t.TempDir(), enginetest.NewClock(firstNight)
+	dir := t.TempDir()
+	clock := enginetest.NewClock(firstNight)
 	nothing := heapInUse()
 	y := openYears(t, dir, clock)
 	enginetest.Hall(t, y.Engine)

@@ -69,7 +69,8 @@ func (y *years) playNight(ctx context.Context, i int) (b engine.Booking, err err
 	claim := engine.HoldRequest{EventID: ev.EventID, SeatIDs: []string{"A-1", "A-2"}, HolderID: "ann", Tickets: []engine.TicketRequest{{Type: "child", SeatID: "A-2"}}}
 	if spec.WaitingRoom != nil {
 		place, err := y.Join(ctx, engine.JoinRequest{EventID: ev.EventID, HolderID: "ann"})
-		if claim.AdmissionToken = place.AdmissionToken; err != nil {
+		claim.AdmissionToken = place.AdmissionToken
+		if err != nil {
 			return b, err
 		}
 	}
@@ -77,10 +78,11 @@ func (y *years) playNight(ctx context.Context, i int) (b engine.Booking, err err
 	if err != nil {
 		return b, err
 	}
-	if b, err = y.Book(ctx, engine.BookRequest{
+	b, err = y.Book(ctx, engine.BookRequest{
 		HoldID: hold.HoldID, PaymentMethod: "external", PaymentOptions: []byte(`{"method":"external","reference":"receipt"}`),
 		OrderDetails: engine.OrderDetails{OrderReference: fmt.Sprint("R-", i), Email: fmt.Sprintf("ann%d@example.org", i), Names: map[string]string{"A-1": "Ann Lee"}},
-	}); err != nil {
+	})
+	if err != nil {
 		return b, err
 	}
 	_, changed := y.ChangeEvent(ctx, engine.EventChange{EventID: ev.EventID, Change: func(s *engine.EventSpec) error {
@@ -95,7 +97,8 @@ func (y *years) playNight(ctx context.Context, i int) (b engine.Booking, err err
 // An evicted event is read and changed as before, also after a restore from a backup.
 func TestEndedEventsAreAsBefore(t *testing.T) {
 	t.Parallel()
-	ctx, clock := t.Context(), enginetest.NewClock(firstNight)
+	ctx := t.Context()
+	clock := enginetest.NewClock(firstNight)
 	y := openYears(t, t.TempDir(), clock)
 	enginetest.Hall(t, y.Engine)
 	b := must(y.playNight(ctx, 9))(t)
@@ -143,7 +146,8 @@ func TestEndedEventsAreAsBefore(t *testing.T) {
 	}
 	place := must(y.Join(ctx, engine.JoinRequest{EventID: b.EventID, HolderID: "bob"}))(t)
 	must(y.Hold(ctx, engine.HoldRequest{EventID: b.EventID, SeatIDs: []string{"C-1"}, HolderID: "bob", AdmissionToken: place.AdmissionToken}))(t)
-	if b = must(y.CancelBooking(ctx, engine.CancelRequest{BookingID: b.BookingID, SeatIDs: []string{"B-2"}}))(t); kept(b) != 6300 {
+	b = must(y.CancelBooking(ctx, engine.CancelRequest{BookingID: b.BookingID, SeatIDs: []string{"B-2"}}))(t)
+	if kept(b) != 6300 {
 		t.Errorf("%d are kept for an adult at the old price", kept(b))
 	}
 }
@@ -151,7 +155,8 @@ func TestEndedEventsAreAsBefore(t *testing.T) {
 // TestDisputeAfterTheEventHasEnded: chargebacks arrive weeks after the show, when the event is in the archive.
 func TestDisputeAfterTheEventHasEnded(t *testing.T) {
 	t.Parallel()
-	dir, clock := t.TempDir(), enginetest.NewClock(firstNight)
+	dir := t.TempDir()
+	clock := enginetest.NewClock(firstNight)
 	y := openYears(t, dir, clock)
 	enginetest.Hall(t, y.Engine)
 	b := must(y.playNight(t.Context(), 0))(t)

@@ -92,7 +92,8 @@ func (eng *Engine) Erase(ctx context.Context, r EraseRequest) (Erasure, error) {
 		}
 		request.Subject = ref.ID
 	}
-	request.Caller, request.Key = caller.Name, r.IdempotencyKey
+	request.Caller = caller.Name
+	request.Key = r.IdempotencyKey
 	return erasure(e.erasures.Begin(ctx, request))
 }
 

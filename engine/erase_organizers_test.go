@@ -45,11 +45,13 @@ func (h *theatre) audit(n int, e access.AuditEntry, made string) {
 
 func TestOrganizersHaveTheirOwnIdempotencyKeys(t *testing.T) {
 	h := newTheatre(t)
-	r, ids := engine.EraseRequest{HolderID: "42", IdempotencyKey: "erase-42"}, map[string]bool{}
+	r := engine.EraseRequest{HolderID: "42", IdempotencyKey: "erase-42"}
+	ids := map[string]bool{}
 	for range 2 {
 		for _, ctx := range []context.Context{h.as("hall"), h.as("opera"), h.as("hall", "opera"), h.as()} {
 			e, err := h.Erase(ctx, r)
-			if ids[e.ErasureID] = true; err != nil {
+			ids[e.ErasureID] = true
+			if err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -80,7 +82,8 @@ func TestAnOrganizerCannotTakeAllErasures(t *testing.T) {
 			}
 		})
 	}
-	if all.Wait(); refused.Load() != 501 {
+	all.Wait()
+	if refused.Load() != 501 {
 		t.Errorf("%d of 1001 erasures were refused", refused.Load())
 	}
 	if _, err := h.Erase(h.as("hall"), first); err != nil {
@@ -121,7 +124,10 @@ func TestErasureFindsItsVenuesInEverybodysAuditEntries(t *testing.T) {
 	event := h.event("hall", "18:00")
 	booking := "/v1/bookings/" + h.buy(event, "ada", "ada@example.org", "A-1").BookingID
 	session := must(h.Access().SignIn(h.ctx, access.Person{Name: "web-shop", Role: access.BoxOffice, Venues: []string{"hall"}}, 0))(t).SessionID
-	own, both, all, other := h.key("hall"), h.key("arena", "hall"), h.key(), h.key("opera")
+	own := h.key("hall")
+	both := h.key("arena", "hall")
+	all := h.key()
+	other := h.key("opera")
 	var gone []string
 	for i, c := range []struct{ key, path, made string }{
 		{own, "/v1/bookings", ""},

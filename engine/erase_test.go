@@ -42,7 +42,10 @@ func newTheatre(t *testing.T, change ...func(*engine.Config)) *theatre {
 }
 
 func (h *theatre) event(venue, showTime string, change ...func(*engine.EventSpec)) string {
-	return enginetest.Hall(h.T, h.Engine, append(change, func(s *engine.EventSpec) { s.VenueID, s.ShowTime = venue, showTime })...)
+	return enginetest.Hall(h.T, h.Engine, append(change, func(s *engine.EventSpec) {
+		s.VenueID = venue
+		s.ShowTime = showTime
+	})...)
 }
 
 func (h *theatre) hold(event, holder string, seats ...string) engine.Hold {
@@ -111,7 +114,11 @@ func (h *theatre) wantState(machines []machine.Machine, gone, kept []string) {
 
 // withoutPerson returns a booking as JSON, without the fields that an erasure may change.
 func withoutPerson(t *testing.T, b engine.Booking) string {
-	b.HolderID, b.Email, b.Names, b.Metadata, b.Tickets = "", "", nil, nil, slices.Clone(b.Tickets)
+	b.HolderID = ""
+	b.Email = ""
+	b.Names = nil
+	b.Metadata = nil
+	b.Tickets = slices.Clone(b.Tickets)
 	for i := range b.Tickets {
 		b.Tickets[i].Name = ""
 	}
@@ -233,7 +240,9 @@ func TestEraseReasonsOfCheckins(t *testing.T) {
 
 func TestEraseEventAndVenues(t *testing.T) {
 	h := newTheatre(t)
-	ours, next, theirs := h.event("hall", "18:00"), h.event("hall", "20:00"), h.event("opera", "20:00")
+	ours := h.event("hall", "18:00")
+	next := h.event("hall", "20:00")
+	theirs := h.event("opera", "20:00")
 	a, b := h.buy(ours, "holder-ann", "ann@example.org", "A-1"), h.buy(ours, "holder-bob", "bob@example.org", "A-2")
 	h.buy(next, "holder-cid", "cid.hall@example.org", "A-1")
 	h.buy(next, "holder-dan", "dan@example.org", "A-2")
@@ -323,7 +332,9 @@ func TestRestoreErasesAgain(t *testing.T) {
 // TestErasuresAndRevocationsSurviveRestores erases a buyer under her corrected address, in a cluster that was restored. Each moment of
 // the earlier location must then be without her: while she holds, pays and has booked.
 func TestErasuresAndRevocationsSurviveRestores(t *testing.T) {
-	first, second, dir := new(storetest.Memory), new(storetest.Memory), t.TempDir()
+	first := new(storetest.Memory)
+	second := new(storetest.Memory)
+	dir := t.TempDir()
 	shipTo := func(store *storetest.Memory) *engine.ContinuousBackup {
 		return &engine.ContinuousBackup{Store: store, Interval: 10 * time.Millisecond}
 	}
@@ -382,7 +393,8 @@ func TestErasuresAndRevocationsSurviveRestores(t *testing.T) {
 	dir = t.TempDir()
 	must(engine.RecoverWith(h.ctx, stale, dir, engine.RestoreOptions{}, engine.BackupSource{Store: second}))(t)
 	h.Engine = enginetest.OpenOnDisk(t, enginetest.WithConfig(engine.Config{Dir: dir}))
-	if h.wantState(h.machines(), []string{"zebulon", "typo", "kim@hall"}, nil); h.Access().CheckKey(key.KeyID) == nil {
+	h.wantState(h.machines(), []string{"zebulon", "typo", "kim@hall"}, nil)
+	if h.Access().CheckKey(key.KeyID) == nil {
 		t.Error("the key works after a recovery")
 	}
 

@@ -184,9 +184,11 @@ func ownError(err error) error {
 	var other *raftfsm.OtherClusterError
 	switch {
 	case errors.As(err, &inUse):
-		own, below = (*DirInUseError)(inUse), inUse
+		own = (*DirInUseError)(inUse)
+		below = inUse
 	case errors.As(err, &other):
-		own, below = otherClusterError(other), other
+		own = otherClusterError(other)
+		below = other
 	default:
 		return err
 	}

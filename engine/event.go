@@ -221,7 +221,8 @@ func (e *instance) describe(ctx context.Context, ref *catalog.Event, reader txn.
 		defer e.replicas.Reader(ref.Group).Pin(ref.No)()
 	}
 	if err := reader.ViewHead(ctx, ref, func(v txn.View) error {
-		ev, cancelled = eventOf(v, now), v.Office.Cancellation(v.No)
+		ev = eventOf(v, now)
+		cancelled = v.Office.Cancellation(v.No)
 		ev.PriceSettings, ev.Audience = pricesFor(identityFrom(ctx), v.Event)
 		ev.Uniform, ev.TicketTypeStates = isUniform(v.Event), typeStates(v, ev.TicketTypeInfo)
 		ev.Presales = presalesFor(identityFrom(ctx), v.Event)
@@ -235,7 +236,9 @@ func (e *instance) describe(ctx context.Context, ref *catalog.Event, reader txn.
 	}
 	ev.Stale = e.replicas.StaleFor(ref.Group) > 0
 	if cancelled.At != 0 {
-		ev.Status, ev.CancelledAt, ev.CancelReason = EventCancelled, localtime.Optional(cancelled.At), cancelled.Reason
+		ev.Status = EventCancelled
+		ev.CancelledAt = localtime.Optional(cancelled.At)
+		ev.CancelReason = cancelled.Reason
 	}
 	if cancelled.Refund {
 		refunds, err := events.CountRefunds(e.ctx, e.payments, ref, cancelled.At)
@@ -249,7 +252,8 @@ func (e *instance) describe(ctx context.Context, ref *catalog.Event, reader txn.
 
 // eventOf returns an event's settings and counts. The caller gets copies, since the settings are shared.
 func eventOf(v txn.View, now time.Time) Event {
-	s, seats := &v.Settings, v.Head()
+	seats := v.Head()
+	s := &v.Settings
 	c, removed := seats.Counts(), seats.Seats()-seats.SeatsInChart() // the log counts seats that a new chart lacks as blocked
 	ev := Event{
 		EventID: v.ID, VenueID: s.VenueID, EventDate: s.EventDate, ShowTime: s.ShowTime, Timezone: s.Timezone,
@@ -438,7 +442,8 @@ func (eng *Engine) Venues(ctx context.Context, f VenueFilter) (VenuePage, error)
 	}
 	page := VenuePage{Items: []Venue{}}
 	if len(list) > f.Limit {
-		list, page.Next = list[:f.Limit], list[f.Limit-1].ID
+		page.Next = list[f.Limit-1].ID
+		list = list[:f.Limit]
 	}
 	for _, v := range list {
 		p, err := e.profiles.Profile(e.replicas, v.ID)
@@ -471,8 +476,11 @@ func filterMatches(f *EventFilter, l *catalog.Listing, s *catalog.Summary, folde
 
 // firstMatching returns the first page of those events of a list that the caller may see, and that have the filter's name and status.
 func (e *instance) firstMatching(ctx context.Context, list iter.Seq[*catalog.Listing], f *EventFilter) (EventPage, error) {
-	page, last := EventPage{Items: []Event{}}, ""
-	caller, now, folded := identityFrom(ctx), e.cfg.Clock.Wall(), spelling.Fold(f.Query)
+	page := EventPage{Items: []Event{}}
+	last := ""
+	caller := identityFrom(ctx)
+	now := e.cfg.Clock.Wall()
+	folded := spelling.Fold(f.Query)
 	for l := range list {
 		if f.Own && !caller.IsStaffOf(l.ID) {
 			continue
@@ -507,7 +515,8 @@ func (e *instance) firstMatching(ctx context.Context, list iter.Seq[*catalog.Lis
 		case err != nil:
 			return EventPage{}, err
 		default:
-			page.Items, last = append(page.Items, ev), l.Key
+			page.Items = append(page.Items, ev)
+			last = l.Key
 		}
 	}
 	return page, nil
@@ -533,7 +542,8 @@ func (f *EventFilter) check() error {
 	if err != nil || f.After != "" && strings.Count(string(after), "!") != 2 { // a cursor is date!show time!event id
 		return input.ErrCursor
 	}
-	f.After, f.Query = string(after), strings.ToLower(f.Query)
+	f.After = string(after)
+	f.Query = strings.ToLower(f.Query)
 	return nil
 }
 

@@ -57,10 +57,14 @@ func (ev *Event) undoSales(set *settings.Settings) error {
 	channels, err := set.InitialChannels()
 	channelSeats := 0
 	ev.Channels, channelSeats = initialChannelCounts(channels)
-	ev.Version, ev.Seats = uint64(channelSeats), SeatCounts{Total: ev.Seats.Total, Available: ev.Seats.Total - channelSeats, Blocked: channelSeats}
+	ev.Version = uint64(channelSeats)
+	ev.Seats = SeatCounts{Total: ev.Seats.Total, Available: ev.Seats.Total - channelSeats, Blocked: channelSeats}
 	for i := range ev.Areas {
 		a := &ev.Areas[i]
-		a.Free, a.Held, a.Booked, a.Blocked = a.Capacity, 0, 0, 0
+		a.Free = a.Capacity
+		a.Held = 0
+		a.Booked = 0
+		a.Blocked = 0
 	}
 	if ev.Status == EventEnded && !settings.HasEnded(ev.StartsAt, ev.OffsaleAt.UnixMilli(), ev.CreatedAt) {
 		ev.Status = EventOpen
@@ -116,7 +120,8 @@ func (e *instance) changeEvent(ctx context.Context, r EventChange, nights []stri
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 			cmd, found, err := e.events.PlanChange(ctx, ref, events.Change{Apply: r.Change, Vouchers: r.Vouchers, Nights: nights, Override: r.Override})
 			if err == nil {
-				cmd.Key, warnings = key, found
+				cmd.Key = key
+				warnings = found
 			}
 			return cmd, err
 		},
@@ -192,7 +197,8 @@ func (eng *Engine) ChangeChart(ctx context.Context, r ChartChange) (Event, error
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 			cmd, found, err := e.events.PlanChart(ctx, ref, r.move())
 			if err == nil {
-				cmd.Key, warnings = key, found
+				cmd.Key = key
+				warnings = found
 			}
 			return cmd, err
 		},
@@ -231,7 +237,8 @@ func (eng *Engine) PreviewUpload(ctx context.Context, chartID string, c *chart.C
 	if err := arrangeChart(chartID, c); err != nil {
 		return nil, err
 	}
-	to, moves := events.Move{ChartID: chartID, Upload: chart.NewIndex(c)}, make([]preview.Move, len(eventIDs))
+	to := events.Move{ChartID: chartID, Upload: chart.NewIndex(c)}
+	moves := make([]preview.Move, len(eventIDs))
 	for i, id := range eventIDs {
 		p, err := e.previewMove(ctx, id, 0, to)
 		if err != nil && !replicas.IsRejection(err) {

@@ -42,7 +42,8 @@ func TestChangeLeavesTheEndOfTheSale(t *testing.T) {
 func TestPostponementKeepsTicketsAndHolds(t *testing.T) {
 	t.Parallel()
 	e, ids := openHouse(t, engine.Config{Groups: 1}, engine.EventSpec{})
-	sold, held := book(t, e, hold(t, e, ids[0], "A-1")), hold(t, e, ids[0], "A-2")
+	sold := book(t, e, hold(t, e, ids[0], "A-1"))
+	held := hold(t, e, ids[0], "A-2")
 	before := must(e.SignedTickets(t.Context(), sold.BookingID))(t)
 	mustChange(t, e, ids[0], func(s *engine.EventSpec) { s.EventDate = "2099-12-24" })
 	if after := must(e.SignedTickets(t.Context(), sold.BookingID))(t); len(after) != 1 || after[0].Signed != before[0].Signed {
@@ -59,7 +60,9 @@ func TestNewRulesCountWhatIsThere(t *testing.T) {
 	book(t, e, hold(t, e, id, "A-1", "A-2"))
 	hold(t, e, id, "A-3")
 	mustChange(t, e, id, func(s *engine.EventSpec) {
-		s.Limits, s.HoldSeconds, s.Orphans = &engine.Limits{PerHolder: 4}, 60, engine.OrphansForbid
+		s.Limits = &engine.Limits{PerHolder: 4}
+		s.HoldSeconds = 60
+		s.Orphans = engine.OrphansForbid
 	})
 	refused(t, e, engine.HoldRequest{EventID: id, SeatIDs: []string{"A-4", "A-5"}, HolderID: "ada"}, engine.ErrLimitExceeded)
 	refused(t, e, engine.HoldRequest{EventID: id, SeatIDs: []string{"A-5"}}, engine.ErrOrphanSeats)
@@ -99,9 +102,13 @@ func TestRefusedChangeTouchesNothing(t *testing.T) {
 	t.Parallel()
 	e, _ := open(t, engine.Config{Groups: 1})
 	ev := family(t, e, func(s *engine.EventSpec) { s.WaitingRoom = &engine.WaitingRoom{MaxActive: 5, NewPerMinute: 5} })
-	_, err := change(t, e, ev.EventID, func(s *engine.EventSpec) { s.TicketTypes["child"]["stalls"], s.WaitingRoom.MaxActive = euros(1), 9 })
+	_, err := change(t, e, ev.EventID, func(s *engine.EventSpec) {
+		s.TicketTypes["child"]["stalls"] = euros(1)
+		s.WaitingRoom.MaxActive = 9
+	})
 	wantInvalid(t, "another waiting room", err, "waiting_room")
-	if ev, err = e.Event(t.Context(), ev.EventID); err != nil || ev.TicketTypes["child"]["stalls"] != euros(2000) {
+	ev, err = e.Event(t.Context(), ev.EventID)
+	if err != nil || ev.TicketTypes["child"]["stalls"] != euros(2000) {
 		t.Errorf("%+v, %v", ev, err)
 	}
 }
@@ -150,7 +157,8 @@ func TestChannelsOfANewEvent(t *testing.T) {
 			return err
 		}
 		data, err := os.ReadFile(path)
-		if named = named || bytes.Contains(data, []byte("press")); bytes.Contains(data, []byte("sesame")) {
+		named = named || bytes.Contains(data, []byte("press"))
+		if bytes.Contains(data, []byte("sesame")) {
 			t.Errorf("%s has a key", path)
 		}
 		return err
@@ -172,7 +180,8 @@ func TestEndedChannelKeepsItsPrices(t *testing.T) {
 			spec := engine.EventSpec{Channels: map[string]engine.Channel{"fans": {Key: "open sesame", SeatIDs: []string{"A-1", "A-2", "A-3"}}}}
 			spec.ChannelPrices = map[string]engine.ChannelPrices{"fans": {Prices: map[string]engine.Money{"stalls": euros(600)}}}
 			e, ids := openHouse(t, engine.Config{Groups: 1}, spec)
-			ctx, id := t.Context(), ids[0]
+			ctx := t.Context()
+			id := ids[0]
 			paid := claim(t, e, engine.HoldRequest{EventID: id, SeatIDs: []string{"A-1"}, ChannelKey: "open sesame"})
 			left := claim(t, e, engine.HoldRequest{EventID: id, SeatIDs: []string{"A-2"}, ChannelKey: "open sesame"})
 			mustChange(t, e, id, end)
@@ -198,12 +207,14 @@ func TestChannelsChangeTogether(t *testing.T) {
 	}})
 	id := ids[0]
 	mustChange(t, e, id, func(s *engine.EventSpec) {
-		s.Channels["a"], s.Channels["b"] = engine.Channel{Key: "key of b", SeatIDs: []string{"A-2"}}, engine.Channel{Key: "key of a", SeatIDs: []string{"A-1"}}
+		s.Channels["a"] = engine.Channel{Key: "key of b", SeatIDs: []string{"A-2"}}
+		s.Channels["b"] = engine.Channel{Key: "key of a", SeatIDs: []string{"A-1"}}
 	})
 	wantBlocks(t, e, id, "[{[A-1] []  b <nil>} {[A-2] []  a <nil>}]")
 	hold(t, e, id, "A-5")
 	_, err := change(t, e, id, func(s *engine.EventSpec) {
-		s.Name, s.Channels = "x", map[string]engine.Channel{"c": {Key: "key of c", SeatIDs: []string{"A-4", "A-5"}}}
+		s.Name = "x"
+		s.Channels = map[string]engine.Channel{"c": {Key: "key of c", SeatIDs: []string{"A-4", "A-5"}}}
 	})
 	var taken *engine.SeatsUnavailableError
 	if !errors.As(err, &taken) || len(taken.Conflicts) != 1 || taken.Conflicts[0].SeatID != "A-5" {

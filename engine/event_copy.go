@@ -89,15 +89,18 @@ func (c *eventCopier) warn(where, format string, args ...any) {
 
 // prepare works out the settings of the copy.
 func (c *eventCopier) prepare(ctx context.Context) (err error) {
-	was, spec := &c.source.Settings, &c.spec
-	if *spec, err = events.SpecOf(c.source); err == nil && !c.WithoutVouchers {
+	was := &c.source.Settings
+	spec := &c.spec
+	*spec, err = events.SpecOf(c.source)
+	if err == nil && !c.WithoutVouchers {
 		_, c.inSpec, err = vouchers.Begin(ctx, c.source, c.Vouchers)
 	}
 	if err != nil {
 		return err
 	}
 	channels := input.SortedKeys(spec.Channels)
-	spec.IDSuffix, spec.Vouchers = 0, maps.Clone(c.inSpec)
+	spec.IDSuffix = 0
+	spec.Vouchers = maps.Clone(c.inSpec)
 	if err := c.Change(spec); err != nil {
 		return err
 	}
@@ -121,7 +124,8 @@ func (c *eventCopier) prepare(ctx context.Context) (err error) {
 			c.warn("channels."+name+".key", "cannot be copied: set a key, unless only the counter and buyers' tokens use the channel")
 		}
 		if channel.SeatIDs == nil && channel.Sections == nil {
-			channel.SeatIDs, c.sameSeats = []string{}, append(c.sameSeats, name)
+			channel.SeatIDs = []string{}
+			c.sameSeats = append(c.sameSeats, name)
 		}
 		if p := channel.Presale; p != nil && *p == was.Presales[name] && !sameSale { // it could open the copy at once
 			channel.Presale = nil
@@ -135,9 +139,11 @@ func (c *eventCopier) prepare(ctx context.Context) (err error) {
 // create creates the copy unpublished, or finds that of an earlier attempt, and returns its id.
 func (c *eventCopier) create(ctx context.Context) (string, error) {
 	spec := c.spec
-	spec.Unpublished, spec.IdempotencyKey = true, c.key()
+	spec.Unpublished = true
+	spec.IdempotencyKey = c.key()
 	ev, err := c.eng.CreateEvent(ctx, spec)
-	switch c.warnings = append(ev.Warnings, c.warnings...); {
+	c.warnings = append(ev.Warnings, c.warnings...)
+	switch {
 	case errors.Is(err, ErrIdempotencyMismatch):
 		return (&settings.Settings{Spec: spec}).EventID(), nil
 	case err != nil && OutcomeOf(err) == OutcomeApplied: // only this step was
@@ -179,7 +185,8 @@ func (c *eventCopier) complete(ctx context.Context, id string) (Event, error) {
 func (c *eventCopier) afterStep(ctx context.Context, where string, err error) error {
 	if replicas.IsRejection(err) {
 		c.warn(where, "not all were copied, so the event stays unpublished: %s", strings.TrimPrefix(err.Error(), "usher: "))
-		c.incomplete, err = true, nil
+		c.incomplete = true
+		err = nil
 	}
 	return cmp.Or(err, replicas.Resume(ctx))
 }
@@ -194,7 +201,8 @@ func (c *eventCopier) copyBlocks(ctx context.Context, ref *catalog.Event) error 
 		r := BlockRequest{EventID: ref.ID, Reason: g.Reason, Channel: g.Channel}
 		if g.Until != nil {
 			end := movedWithStart(*g.Until, &c.source.Settings.Spec, &c.spec)
-			if r.Until = end.Format(time.RFC3339Nano); !end.After(instanceOf(c.eng).cfg.Clock.Wall()) {
+			r.Until = end.Format(time.RFC3339Nano)
+			if !end.After(instanceOf(c.eng).cfg.Clock.Wall()) {
 				continue
 			}
 		}
@@ -214,12 +222,14 @@ func (c *eventCopier) copyBlocks(ctx context.Context, ref *catalog.Event) error 
 			}
 		}
 		for part := 0; len(seats)+len(r.Areas) > 0; part++ {
-			r.SeatIDs, r.IdempotencyKey = seats[:min(len(seats), inventory.MaxBlockSeats)], c.key(r.Channel, r.Reason, r.Until, part)
+			r.IdempotencyKey = c.key(r.Channel, r.Reason, r.Until, part)
+			r.SeatIDs = seats[:min(len(seats), inventory.MaxBlockSeats)]
 			_, err := c.eng.Block(ctx, r)
 			if err = c.afterStep(ctx, "blocks", err); err != nil {
 				return err
 			}
-			seats, r.Areas = seats[len(r.SeatIDs):], nil
+			seats = seats[len(r.SeatIDs):]
+			r.Areas = nil
 		}
 	}
 	if len(missing) > 0 {

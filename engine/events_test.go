@@ -82,7 +82,9 @@ func TestOffsaleAt(t *testing.T) {
 		"on sale before, by its day's end":  {engine.EventSpec{EventDate: inDays(clock, 9), OnsaleAt: at(time.Hour)}, nil, true},
 		"with a waiting room before a sale": {engine.EventSpec{EventDate: inDays(clock, 9), WaitingRoom: waitingRoom(nil), OnsaleAt: at(time.Hour), OffsaleAt: at(2 * time.Hour)}, at(2 * time.Hour), true},
 	} {
-		c.spec.VenueID, c.spec.ChartID, c.spec.Timezone = venueOf(what), "house", "Europe/Berlin"
+		c.spec.VenueID = venueOf(what)
+		c.spec.ChartID = "house"
+		c.spec.Timezone = "Europe/Berlin"
 		ev, err := e.CreateEvent(ctx, c.spec)
 		if err != nil {
 			t.Errorf("%s: %v", what, err)
@@ -99,7 +101,8 @@ func TestOffsaleAt(t *testing.T) {
 		"past, and the day is not": {EventDate: inDays(clock, 9), OffsaleAt: at(-time.Hour)},
 		"before time":              {EventDate: inDays(clock, 9), OffsaleAt: &time.Time{}},
 	} {
-		spec.VenueID, spec.ChartID = "refused", "house"
+		spec.VenueID = "refused"
+		spec.ChartID = "house"
 		_, err := e.CreateEvent(ctx, spec)
 		wantInvalid(t, what, err, "offsale_at")
 	}
@@ -117,7 +120,8 @@ func TestCreationAfterTheSale(t *testing.T) {
 	}
 	create := func(spec engine.EventSpec) string {
 		t.Helper()
-		spec.ChartID, spec.IdempotencyKey = "house", "k"
+		spec.ChartID = "house"
+		spec.IdempotencyKey = "k"
 		ev, err := e.CreateEvent(t.Context(), spec)
 		if err != nil || ev.OffsaleAt == nil {
 			t.Fatalf("%+v, %v", ev, err)
@@ -141,7 +145,10 @@ func TestCreationAfterTheSale(t *testing.T) {
 func TestWaitingRoomOfASaleThatEnds(t *testing.T) {
 	t.Parallel()
 	clock := enginetest.NewRunningClock()
-	room := waitingRoom(func(w *engine.WaitingRoom) { w.MaxActive, w.SessionSeconds = 1, 86_400 })
+	room := waitingRoom(func(w *engine.WaitingRoom) {
+		w.MaxActive = 1
+		w.SessionSeconds = 86_400
+	})
 	e, ids := openHouse(t, engine.Config{Groups: 1, Clock: jumping{clock}},
 		engine.EventSpec{EventDate: inDays(clock, 9), Series: "run", WaitingRoom: room, OffsaleAt: onsaleIn(clock, time.Hour)},
 		engine.EventSpec{EventDate: inDays(clock, 9), ShowTime: "20:00", Series: "run", WaitingRoom: room, OffsaleAt: onsaleIn(clock, 2*time.Hour)})
@@ -175,7 +182,8 @@ func TestWaitingRoomOfASaleThatEnds(t *testing.T) {
 // for one event and for several in different groups.
 func TestLateMoneyAfterTheSale(t *testing.T) {
 	t.Parallel()
-	p, clock := newProvider(), enginetest.NewRunningClock()
+	p := newProvider()
+	clock := enginetest.NewRunningClock()
 	p.authorize = func(ctx context.Context, c payment.Charge) (payment.Payment, error) {
 		clock.Advance(time.Hour)
 		return p.Sandbox.Authorize(context.WithoutCancel(ctx), c)
@@ -224,7 +232,8 @@ func TestEventsList(t *testing.T) {
 		for after, page := "", 0; page < 9; page++ {
 			ids, next := list(engine.EventFilter{Limit: limit, After: after})
 			all = append(all, ids...)
-			if after = next; after == "" {
+			after = next
+			if after == "" {
 				break
 			}
 		}
@@ -306,7 +315,8 @@ func TestEventTimes(t *testing.T) {
 // if the sale has no end.
 func TestSelling(t *testing.T) {
 	t.Parallel()
-	ctx, e := t.Context(), start(t, engine.Config{Groups: 2})
+	ctx := t.Context()
+	e := start(t, engine.Config{Groups: 2})
 	putChart(t, e, "one", smallChart(1))
 	begins, ends := time.Date(2099, 5, 1, 10, 0, 0, 0, time.UTC), time.Date(2099, 6, 1, 19, 0, 0, 0, time.UTC)
 	ev := must(e.CreateEvent(ctx, engine.EventSpec{VenueID: "hall", EventDate: "2099-06-01", ShowTime: "20:00", ChartID: "one", OnsaleAt: &begins, OffsaleAt: &ends}))(t)

@@ -21,8 +21,10 @@ func openExample(cfg engine.Config) (e *engine.Engine, eventID string, done func
 		log.Fatal(err)
 	}
 	ctx := context.Background()
-	cfg.Dir, cfg.Groups = filepath.Join(dir, "data"), 1
-	if e, err = engine.Open(ctx, cfg); err != nil {
+	cfg.Dir = filepath.Join(dir, "data")
+	cfg.Groups = 1
+	e, err = engine.Open(ctx, cfg)
+	if err != nil {
 		log.Fatal(err)
 	}
 	if _, _, err = e.PutChart(ctx, "scala", smallChart(1)); err != nil {
@@ -357,7 +359,8 @@ func ExampleEngine_Feed() {
 			log.Fatal(err)
 		}
 	}
-	seats, next := 0, ""
+	seats := 0
+	next := ""
 	for more := true; more; {
 		page, err := e.Feed(ctx, engine.FeedQuery{After: next, Limit: 1})
 		if err != nil {

@@ -174,7 +174,11 @@ func (eng *Engine) Deliver(ctx context.Context, group int, hook [16]byte, seq ui
 // Delivered returns how far a webhook has received a group's feed according to the log, the feed's end, and
 // how many webhooks the log knows.
 func (eng *Engine) Delivered(group int, hook [16]byte) (had, end uint64, known int) {
-	err := instanceOf(eng).replicas.Reader(group).View(func(s *shard.State) { had, end, known = s.DeliveredUpTo(hook), s.FeedEnd(), len(s.Subscribers()) })
+	err := instanceOf(eng).replicas.Reader(group).View(func(s *shard.State) {
+		had = s.DeliveredUpTo(hook)
+		end = s.FeedEnd()
+		known = len(s.Subscribers())
+	})
 	if err != nil {
 		panic(err)
 	}
@@ -258,7 +262,8 @@ func (eng *Engine) Manifest() backup.Manifest { return instanceOf(eng).manifest(
 
 // StallReplica keeps this node's replica of a group from applying entries until resume is called.
 func (eng *Engine) StallReplica(group int) (resume func()) {
-	locked, done := make(chan struct{}), make(chan struct{})
+	locked := make(chan struct{})
+	done := make(chan struct{})
 	stall := func() { close(locked); <-done }
 	go func() {
 		if g := instanceOf(eng).replicas.Reader(group); group == 0 {
@@ -288,7 +293,8 @@ func (eng *Engine) StoreEmail(ctx context.Context, bookingID, email string) erro
 		return err
 	}
 	cmd := &boxoffice.ChangeOrder{Event: ref.No, Booking: n}
-	cmd.Change.SetEmail, cmd.Change.Order.Email = true, email
+	cmd.Change.SetEmail = true
+	cmd.Change.Order.Email = email
 	_, err = e.replicas.Commit(ctx, ref.Group, cmd)
 	return err
 }

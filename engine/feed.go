@@ -136,7 +136,8 @@ func (e *instance) feedPage(ctx context.Context, r *webhooks.Reader, q *FeedQuer
 		return FeedPage{}, err
 	}
 	read := afterEntries(ctx)
-	page, stalled := FeedPage{Items: []FeedItem{}, More: more}, false
+	page := FeedPage{Items: []FeedItem{}, More: more}
+	stalled := false
 	for i := range entries {
 		f := &entries[i]
 		if f.Kind.IsNews() && !q.News || r.Stalled(f.Group) {
@@ -162,7 +163,8 @@ func (e *instance) feedPage(ctx context.Context, r *webhooks.Reader, q *FeedQuer
 	if stalled && len(page.Items) == 0 { // the changes that are held back may have filled the page
 		return e.feedPage(ctx, r, q)
 	}
-	page.Next, page.Incomplete = r.Position(), r.Incomplete()
+	page.Next = r.Position()
+	page.Incomplete = r.Incomplete()
 	return page, nil
 }
 
@@ -222,7 +224,8 @@ func describeChange(ctx context.Context, e *instance, f *webhooks.Entry) (*FeedI
 		ev, err = e.describe(ctx, ref, txn.AsIs, false)
 		item.News = &ev
 	default: // an offer to a party of the waiting list
-		if item.News, err = localParty(ctx, ref, f.About); errors.Is(err, ErrUnknownEntry) {
+		item.News, err = localParty(ctx, ref, f.About)
+		if errors.Is(err, ErrUnknownEntry) {
 			return nil, nil // it has left, and was forgotten
 		}
 	}

@@ -97,11 +97,13 @@ func open(t testing.TB, cfg engine.Config) (*engine.Engine, string) {
 // smallChart returns a chart with rows of ten seats: A-1 … A-10 in the category stalls, and B-1 … in the circle.
 func smallChart(rows int) *chart.Chart {
 	c := enginetest.Chart(enginetest.Layout{Seats: 10 * rows, Seat: func(i int, s *chart.Seat) {
-		if s.Category = "circle"; i < 10 {
+		s.Category = "circle"
+		if i < 10 {
 			s.Category = "stalls"
 		}
 	}})
-	c.Categories, c.Sections[0].Name = []chart.Category{{Name: "stalls"}, {Name: "circle"}}, "main"
+	c.Categories = []chart.Category{{Name: "stalls"}, {Name: "circle"}}
+	c.Sections[0].Name = "main"
 	return c
 }
 
@@ -241,7 +243,8 @@ func houseChart() *chart.Chart {
 	c := smallChart(3)
 	c.Areas = []chart.Area{{AreaID: "pit", Name: "Pit", Capacity: 20, Category: "stalls"}}
 	row := &c.Sections[0].Rows[2]
-	row.Seats[8].Accessible, row.Seats[9].Companion = true, true
+	row.Seats[8].Accessible = true
+	row.Seats[9].Companion = true
 	return c
 }
 
@@ -254,7 +257,8 @@ func openHouse(t testing.TB, cfg engine.Config, specs ...engine.EventSpec) (*eng
 	putChart(t, e, "house", houseChart())
 	var ids []string
 	for i, s := range specs {
-		s.VenueID, s.ChartID = "house", "house"
+		s.VenueID = "house"
+		s.ChartID = "house"
 		if s.EventDate == "" {
 			s.EventDate = fmt.Sprintf("2099-06-%02d", i+1)
 		}

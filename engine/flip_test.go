@@ -73,7 +73,8 @@ func (d *smallDirectory) flip(t *testing.T, name string, at int) {
 	dir := t.TempDir()
 	defer os.RemoveAll(dir)
 	noError(t, os.CopyFS(dir, d.files))
-	path, data := filepath.Join(dir, name), bytes.Clone(d.files[name].Data)
+	path := filepath.Join(dir, name)
+	data := bytes.Clone(d.files[name].Data)
 	data[at] ^= 1 << (at % 8)
 	noError(t, os.WriteFile(path, data, 0o600))
 

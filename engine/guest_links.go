@@ -51,7 +51,8 @@ func (eng *Engine) OpenLink(ctx context.Context, link string) (guest.LinkToken, 
 	var t linkTarget
 	var secret *directory.GuestSecret
 	err := e.readLinkTarget(ctx, id, func(read linkTarget, err error) error {
-		if t = read; err == nil {
+		t = read
+		if err == nil {
 			secret, err = guests.Verify(ctx, e.replicas, guest.ErrLinkInvalid, func(s *directory.GuestSecret) bool {
 				return guests.IsLink(s, e.cfg.Clock.Wall(), link, id, t.email)
 			})
@@ -81,11 +82,14 @@ func (e *instance) readLinkTarget(ctx context.Context, id string, verify func(li
 		}
 		return e.replicas.RetryAfterCatchUp(ctx, room.Group, func() error { return verify(e.turnLinkTarget(ctx, room, n, holder, email)) })
 	}
-	target, read := catalog.BookingID(id), orderLinkTarget
+	target := catalog.BookingID(id)
+	read := orderLinkTarget
 	if _, isOffer := publicid.Parse(publicid.Party, id); isOffer {
-		target, read = partyID(id), e.offerLinkTarget
+		target = partyID(id)
+		read = e.offerLinkTarget
 	} else if _, isRenewal := publicid.Parse(publicid.Hold, id); isRenewal {
-		target, read = catalog.HoldID(id), e.renewalLinkTarget
+		target = catalog.HoldID(id)
+		read = e.renewalLinkTarget
 	}
 	ref, n, err := e.find(ctx, target)
 	if err != nil {
@@ -205,7 +209,8 @@ func (e *instance) turnLinkTarget(ctx context.Context, room *queue.Room, n uint3
 			t.email = r.Contact(n).Email
 		}
 		last, _ := r.Find(a.Entrant)
-		state, newest = a.State, last == n
+		state = a.State
+		newest = last == n
 	}); err != nil || p.State == QueueAdmitted {
 		return t, err
 	}
@@ -215,7 +220,8 @@ func (e *instance) turnLinkTarget(ctx context.Context, room *queue.Room, n uint3
 	opensHolds := newest && t.email != ""
 	switch {
 	case !e.replicas.Supports(shard.EndedLinksVersion): // no ended ticket has an address
-		t.email, opensHolds = email, true
+		t.email = email
+		opensHolds = true
 	case state == waitroom.Finished:
 		t.email = email
 	case !opensHolds:

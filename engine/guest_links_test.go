@@ -48,7 +48,8 @@ func TestEndedBallotLinkStaysEnded(t *testing.T) {
 	for _, how := range []string{"corrected", "erased"} {
 		for _, when := range []string{"before", "after"} {
 			t.Run(how+" "+when+" the admission ends", func(t *testing.T) {
-				r, ctx := newMailroom(t), t.Context()
+				r := newMailroom(t)
+				ctx := t.Context()
 				event, ticket, link, _ := r.winBallot()
 				if when == "after" {
 					noError(t, r.e.LeaveQueue(ctx, ticket))
@@ -69,7 +70,8 @@ func TestEndedBallotLinkStaysEnded(t *testing.T) {
 }
 
 func TestReissueEndsTheOrderLink(t *testing.T) {
-	r, ctx := newMailroom(t), t.Context()
+	r := newMailroom(t)
+	ctx := t.Context()
 	other := r.night("21:00")
 	single := r.sell("ada", "A-1", "A-2")
 	link := r.newestOrderLink()
@@ -97,7 +99,8 @@ func TestReissueEndsTheLinksThatLedToTheBooking(t *testing.T) {
 			return r, link, r.bookAsAda(h.HoldID)
 		},
 		"waiting list": func(t *testing.T) (*mailroom, string, engine.Booking) {
-			r, ctx := newMailroom(t), t.Context()
+			r := newMailroom(t)
+			ctx := t.Context()
 			all := must(r.e.Hold(ctx, engine.HoldRequest{EventID: r.event, HolderID: "x", Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 100}}}))(t)
 			wait := engine.WaitRequest{EventID: r.event, HolderID: guests.HolderPrefix + "a", Quantity: 2, Category: "standing", Email: "ada@example.org"}
 			entry := must(r.e.JoinWaitlist(ctx, wait))(t).EntryID

@@ -52,7 +52,8 @@ func chooseGuestNights(ref *catalog.Event, sharing []*catalog.Event, confirmed b
 	if err := checkSellsToGuests(ref, confirmed); err != nil || len(sharing) == 0 {
 		return wanted, err
 	}
-	possible, all := []string{ref.ID}, true
+	possible := []string{ref.ID}
+	all := true
 	for _, other := range sharing {
 		switch err := checkSellsToGuests(other, confirmed); {
 		case other.ID == ref.ID:
@@ -109,7 +110,8 @@ func (eng *Engine) CheckSale(ctx context.Context, q guest.SaleQuery) (c guest.Sa
 	}
 	c.UnknownAddresses = ref.Settings.GuestCheckout && e.guestAddresses.MostlyUnknown(q.HiddenAddresses)
 	c.AnonymousGuests = ref.Settings.IsUnprotected()
-	switch c.CanBuy = q.Trusting || !lacksShop; {
+	c.CanBuy = q.Trusting || !lacksShop
+	switch {
 	case !ref.Settings.GuestCheckout:
 		if !c.CanBuy {
 			c.Warning = guest.NoSignIn
@@ -117,11 +119,14 @@ func (eng *Engine) CheckSale(ctx context.Context, q guest.SaleQuery) (c guest.Sa
 	case e.cfg.Mail == nil && ref.Settings.ConfirmEmail:
 		c.Warning = guest.CodesNeedMail
 	case e.cfg.Mail == nil && ref.Settings.MailTo != MailToNobody && !ref.Settings.IsStandalone():
-		c.CanBuy, c.Warning = true, guest.TicketsNotMailed
+		c.CanBuy = true
+		c.Warning = guest.TicketsNotMailed
 	case c.UnknownAddresses:
-		c.CanBuy, c.Warning = true, guest.UnknownAddresses
+		c.CanBuy = true
+		c.Warning = guest.UnknownAddresses
 	case c.AnonymousGuests:
-		c.CanBuy, c.Warning = true, guest.AnonymousGuests
+		c.CanBuy = true
+		c.Warning = guest.AnonymousGuests
 	default:
 		c.CanBuy = true
 	}

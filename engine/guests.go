@@ -35,7 +35,8 @@ func (eng *Engine) GuestToken(ctx context.Context, r guest.Request) (t guest.Tok
 	if err != nil {
 		return t, err
 	}
-	venue, now := ref.Settings.VenueID, e.cfg.Clock.Wall()
+	venue := ref.Settings.VenueID
+	now := e.cfg.Clock.Wall()
 	var address string
 	switch {
 	case r.Confirms():
@@ -103,7 +104,9 @@ func (e *instance) returningGuest(ctx context.Context, venue, text string) (hold
 // signBuyerToken completes claims that have only a scope, and signs them.
 func (e *instance) signBuyerToken(s *directory.GuestSecret, holder string, life time.Duration, c guests.Claims) (token string, expires time.Time, err error) {
 	expires = e.cfg.Clock.Wall().Add(life).Truncate(time.Second).UTC()
-	if c.Subject, c.ExpiresAt = holder, jwt.NewNumericDate(expires); e.cfg.TokenAudience != "" {
+	c.Subject = holder
+	c.ExpiresAt = jwt.NewNumericDate(expires)
+	if e.cfg.TokenAudience != "" {
 		c.Audience = []string{e.cfg.TokenAudience}
 	}
 	token, err = guests.Sign(s, c)
@@ -141,7 +144,10 @@ func (eng *Engine) SendGuestCode(ctx context.Context, r guest.CodeRequest) (none
 	challenge, code := guests.NewCode(secret, ref.Settings.VenueID, mail.Mailbox(address), expires)
 	return guest.Challenge{Challenge: challenge, ExpiresAt: expires}, e.mail.Post(ref.Settings.VenueID, func(ctx context.Context) (*mail.Message, error) {
 		m, err := mailing.AboutEvent(ctx, ref, mail.GuestCode)
-		m.To, m.Language, m.Code, m.ExpiresAt = address, language, code, expires.In(m.Event.StartsAt.Location())
+		m.ExpiresAt = expires.In(m.Event.StartsAt.Location())
+		m.To = address
+		m.Language = language
+		m.Code = code
 		return m, err
 	})
 }
@@ -162,7 +168,8 @@ func (eng *Engine) RotateGuestSecret(ctx context.Context, r guest.Rotation) (out
 	if err != nil {
 		return out, err
 	}
-	if out = (guest.Secret{Revision: int(s.Revision), CreatedAt: unixMilli(s.Created)}); s.OldUntil != 0 {
+	out = (guest.Secret{Revision: int(s.Revision), CreatedAt: unixMilli(s.Created)})
+	if s.OldUntil != 0 {
 		out.OldSecretExpiresAt = unixMilli(s.OldUntil)
 	}
 	return out, nil

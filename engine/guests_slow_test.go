@@ -16,7 +16,8 @@ import (
 // TestGuestsOnALaggingNode: another node has issued a code and tokens, with a secret that this one lacks when they arrive.
 func TestGuestsOnALaggingNode(t *testing.T) {
 	t.Parallel()
-	ctx, box := t.Context(), new(enginetest.Mailbox)
+	ctx := t.Context()
+	box := new(enginetest.Mailbox)
 	nodes := openCluster(t, 1, func(c *engine.Config) { c.Mail = box })
 	event := guestEvent(t, nodes[0], engine.EventSpec{})
 	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Status()[0].State == "Follower" })

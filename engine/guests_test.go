@@ -12,7 +12,10 @@ import (
 
 // guestEvent creates an event with guest checkout on the chart "small".
 func guestEvent(t *testing.T, e *engine.Engine, spec engine.EventSpec) string {
-	spec.VenueID, spec.EventDate, spec.ChartID, spec.GuestCheckout = "club", "2099-06-01", "small", true
+	spec.VenueID = "club"
+	spec.EventDate = "2099-06-01"
+	spec.ChartID = "small"
+	spec.GuestCheckout = true
 	return must(e.CreateEvent(t.Context(), spec))(t).EventID
 }
 
@@ -31,7 +34,8 @@ func mailedCode(t *testing.T, e *engine.Engine, box *enginetest.Mailbox, event s
 
 func TestGuestTokensAreNotLogged(t *testing.T) {
 	t.Parallel()
-	ctx, box := t.Context(), new(enginetest.Mailbox)
+	ctx := t.Context()
+	box := new(enginetest.Mailbox)
 	e, _ := open(t, engine.Config{Groups: 1, Mail: box, Clock: enginetest.NewClock(time.Now())})
 	event := guestEvent(t, e, engine.EventSpec{})
 	entries := func() (n uint64) {
@@ -52,7 +56,8 @@ func TestGuestTokensAreNotLogged(t *testing.T) {
 
 func TestGuestSecretSurvivesSnapshotAndRestore(t *testing.T) {
 	t.Parallel()
-	ctx, box := t.Context(), new(enginetest.Mailbox)
+	ctx := t.Context()
+	box := new(enginetest.Mailbox)
 	cfg := engine.Config{Dir: t.TempDir(), Groups: 1, Mail: box}
 	e, _ := open(t, cfg)
 	event := guestEvent(t, e, engine.EventSpec{})
@@ -75,7 +80,8 @@ func TestGuestSecretSurvivesSnapshotAndRestore(t *testing.T) {
 
 func TestGuestsJoinInBatches(t *testing.T) {
 	t.Parallel()
-	ctx, box := t.Context(), new(enginetest.Mailbox)
+	ctx := t.Context()
+	box := new(enginetest.Mailbox)
 	e, _ := open(t, engine.Config{Groups: 1, Mail: box})
 	spec := engine.EventSpec{Series: "run", ShowTime: "15:00", WaitingRoom: &engine.WaitingRoom{MaxActive: 1, NewPerMinute: 1}}
 	matinee := guestEvent(t, e, spec)
@@ -85,9 +91,11 @@ func TestGuestsJoinInBatches(t *testing.T) {
 		i := must(e.Access().Recognise(ctx, must(e.GuestToken(ctx, r))(t).Token))(t)
 		callers, joins = append(callers, engine.WithCaller(ctx, engine.Caller{Identity: i})), append(joins, engine.JoinRequest{EventID: matinee, HolderID: i.Holder})
 	}
-	spec.ShowTime, spec.ConfirmEmail = "20:00", true
+	spec.ShowTime = "20:00"
+	spec.ConfirmEmail = true
 	evening := []string{guestEvent(t, e, spec)}
-	joins[0].Nights, joins[1].Nights = evening, evening
+	joins[0].Nights = evening
+	joins[1].Nights = evening
 	e.JoinEach(ctx, callers, joins, func(i int, _ engine.Place, err error) {
 		wantIs(t, joins[i].HolderID, err, []error{nil, guest.ErrConfirmationRequired}[i])
 	})

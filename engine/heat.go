@@ -94,7 +94,8 @@ func (viewer *HeatViewer) LookAs(people int, at Sight) error {
 	}
 	if ref, err := v.e.catalog.ByNumber(context.Background(), v.ref.Group, v.ref.No); err == nil && ref.HeatKey() != v.ref.HeatKey() {
 		v.viewer.Close() // the event has moved to another chart
-		v.ref, v.viewer = ref, v.e.heat.Viewer(ref.HeatKey(), ref.Shape)
+		v.viewer = v.e.heat.Viewer(ref.HeatKey(), ref.Shape)
+		v.ref = ref
 	}
 	focus, err := at.Focus(v.ref.Chart.Shown(), v.ref.Shape)
 	if err != nil {
@@ -195,7 +196,8 @@ func (frames *HeatFrames) Looks(foci []HeatFocus) (looks []HeatLook, viewers int
 	f := frames.impl.(*heatFrames)
 	var available func(uint32) bool
 	if len(foci) > 0 {
-		if available, err = availability(f.ref); err != nil {
+		available, err = availability(f.ref)
+		if err != nil {
 			return nil, 0, err
 		}
 	}

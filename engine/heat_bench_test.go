@@ -51,7 +51,8 @@ type heatHouse struct {
 
 func benchHeat(b *testing.B, claim func(h *heatHouse, n int) error) {
 	h := newHeatHouse(b)
-	took, cpu := make([][]float64, 2), make([][]float64, 2)
+	took := make([][]float64, 2)
+	cpu := make([][]float64, 2)
 	for round := 0; b.Loop(); round++ {
 		for turn := range 2 {
 			i := (round + turn) % 2 // change which kind goes first

@@ -36,7 +36,9 @@ func evictedLoads(t *testing.T, reg *prometheus.Registry) (free, held int) {
 func TestHistoryIsReadWithoutTheLock(t *testing.T) {
 	t.Parallel()
 	const events, any = 12, 1000
-	ctx, clock, reg := t.Context(), enginetest.NewClock(firstNight), prometheus.NewRegistry()
+	ctx := t.Context()
+	clock := enginetest.NewClock(firstNight)
+	reg := prometheus.NewRegistry()
 	shop := map[string]payment.Provider{"external": must(payment.NewExternal())(t)}
 	y := &years{must(engine.Open(ctx, engine.Config{Dir: t.TempDir(), Groups: 1, Clock: clock, Registerer: reg, Payments: shop}))(t), t, clock}
 	t.Cleanup(y.close)
@@ -132,7 +134,9 @@ func TestCapacityNamesEventsThatNeverEnd(t *testing.T) {
 // The index of events follows each change. Its lists must be those of a plain sort.
 func TestListsFollowChanges(t *testing.T) {
 	t.Parallel()
-	ctx, e, rng := t.Context(), enginetest.Open(t), rand.New(rand.NewPCG(1, 2))
+	ctx := t.Context()
+	e := enginetest.Open(t)
+	rng := rand.New(rand.NewPCG(1, 2))
 	model := []engine.Event{must(e.Event(ctx, enginetest.Hall(t, e)))(t)}
 	oneOf := func(list ...string) string { return list[rng.IntN(len(list))] }
 	date := func() string { return fmt.Sprintf("2090-01-0%d", 1+rng.IntN(5)) }
@@ -143,7 +147,8 @@ func TestListsFollowChanges(t *testing.T) {
 			model = append(model, must(e.CreateEvent(ctx, spec))(t))
 		case step%5 == 3:
 			model[i] = must(e.ChangeEvent(ctx, engine.EventChange{EventID: model[i].EventID, Change: func(s *engine.EventSpec) error {
-				s.EventDate, s.ShowTime = date(), showTime
+				s.EventDate = date()
+				s.ShowTime = showTime
 				return nil
 			}}))(t)
 		default:

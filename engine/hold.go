@@ -40,7 +40,9 @@ var singleClaims = sync.Pool{New: func() any { return new(claim) }}
 func (c *claim) hold(ctx context.Context, e *instance, r *HoldRequest, h *Hold) error {
 	for try, approved, confirmed := 1, false, false; ; try++ {
 		c.reset(e)
-		c.approved, c.confirmed, c.buyer = approved, confirmed, limitsCaller(ctx, e.replicas)
+		c.approved = approved
+		c.confirmed = confirmed
+		c.buyer = limitsCaller(ctx, e.replicas)
 		err := c.findEvents(ctx, r)
 		if hiddenErr := c.checkVisible(ctx, r); hiddenErr != nil {
 			return c.replayHidden(ctx, r, h, err == nil, hiddenErr)

@@ -68,12 +68,14 @@ func (r *HoldRequest) addSeats(ids []string) error {
 			continue
 		}
 		for range max(t.Count, 1) {
-			if left--; left < 0 {
+			left--
+			if left < 0 {
 				return input.Invalid("best.ticket_types."+t.Type, "more tickets have a type than there are places: %d", len(ids))
 			}
 			tickets = append(tickets, TicketRequest{Type: t.Type, SeatID: ids[left]})
 		}
 	}
-	r.SeatIDs, r.Tickets = slices.Concat(r.SeatIDs, ids), tickets
+	r.SeatIDs = slices.Concat(r.SeatIDs, ids)
+	r.Tickets = tickets
 	return nil
 }

@@ -40,20 +40,24 @@ func (eng *Engine) Release(ctx context.Context, r ReleaseRequest) error {
 // releaseRequest checks the request, and resolves its names to numbers. Releases are as frequent as claims, so they
 // bypass commit, whose command would be an allocation.
 func (e *instance) releaseRequest(ctx context.Context, r *ReleaseRequest) (ref *catalog.Event, cmd shard.Release, req *propose.Request, err error) {
-	if ref, cmd.Hold, err = e.find(ctx, catalog.HoldID(r.HoldID)); err != nil {
+	ref, cmd.Hold, err = e.find(ctx, catalog.HoldID(r.HoldID))
+	if err != nil {
 		return nil, cmd, nil, err
 	}
-	if cmd.Token, err = fencingToken(ctx, ref, cmd.Hold, r.FencingToken, r.FencingTokens); err != nil {
+	cmd.Token, err = fencingToken(ctx, ref, cmd.Hold, r.FencingToken, r.FencingTokens)
+	if err != nil {
 		return nil, cmd, nil, err
 	}
 	var former *[16]byte
 	if r.IdempotencyKey != "" {
 		key := idempotencyKey(ctx, "release", r.IdempotencyKey)
-		if cmd.Key, former, err = key.For(ctx, ref, r.HoldID, strconv.FormatUint(cmd.Token, 10)); err != nil {
+		cmd.Key, former, err = key.For(ctx, ref, r.HoldID, strconv.FormatUint(cmd.Token, 10))
+		if err != nil {
 			return nil, cmd, nil, err
 		}
 	}
-	cmd.Event, req = ref.No, propose.NewRequest()
+	cmd.Event = ref.No
+	req = propose.NewRequest()
 	req.SetRelease(cmd)
 	req.FormerKey = former
 	return ref, cmd, req, nil
@@ -67,12 +71,14 @@ func (eng *Engine) ReleaseMany(ctx context.Context, rs []ReleaseRequest) []error
 	var groups []*groupReleases
 	for i := range rs {
 		ref, _, req, err := e.releaseRequest(ctx, &rs[i])
-		if errs[i] = err; err != nil {
+		errs[i] = err
+		if err != nil {
 			continue
 		}
 		at := slices.IndexFunc(groups, func(g *groupReleases) bool { return g.group == ref.Group })
 		if at < 0 {
-			at, groups = len(groups), append(groups, &groupReleases{group: ref.Group})
+			at = len(groups)
+			groups = append(groups, &groupReleases{group: ref.Group})
 		}
 		g := groups[at]
 		g.indexes, g.requests = append(g.indexes, i), append(g.requests, req)
@@ -129,7 +135,8 @@ func (eng *Engine) Extend(ctx context.Context, r ExtendRequest) (Hold, error) {
 	}
 	cmd := &shard.Extend{Event: ref.No, Hold: n, Token: token, TTL: r.TTL.Milliseconds()}
 	if limitsCaller(ctx, e.replicas) {
-		if cmd.BuyerTTL, err = buyerTTLOfHold(ctx, ref, n); err != nil {
+		cmd.BuyerTTL, err = buyerTTLOfHold(ctx, ref, n)
+		if err != nil {
 			return Hold{}, err
 		}
 	}
@@ -242,7 +249,8 @@ func readHeldNight(v txn.View, hold uint32, r *HoldChange) (heldNight, error) {
 	sale, err := billing.Compute(v.Event, info.Seats, &terms)
 	old := heldNight{HoldInfo: info, ref: v.Event, terms: terms.HoldTerms, bill: sale.Bill}
 	if r.AtCounter {
-		old.channels, old.waived = v.Inventory().ChannelsOf(hold, info.Seats), waivedFees(v.Event, &terms.HoldTerms)
+		old.channels = v.Inventory().ChannelsOf(hold, info.Seats)
+		old.waived = waivedFees(v.Event, &terms.HoldTerms)
 	}
 	if stock := v.Office.RenewalChannel(v.No, hold); stock != "" {
 		old.channels = append(old.channels, stock)
@@ -265,7 +273,8 @@ var errNoSeatsLeft = input.Invalid("seat_ids", "would leave the hold without sea
 // prepareChange completes the command. Unless the hold only shrinks, it takes the steps of a claim for all that the hold is to have.
 func (c *claim) prepareChange(ctx context.Context, ref *catalog.Event, r *HoldChange, old *heldNight, cmd *boxoffice.ChangeHold) error {
 	wanted := old.after(r)
-	if c.holder = old.Holder; r.Best != nil {
+	c.holder = old.Holder
+	if r.Best != nil {
 		if err := c.admitChange(ctx, ref, &wanted, cmd); err != nil {
 			return err
 		}
@@ -300,7 +309,9 @@ func (c *claim) prepareChange(ctx context.Context, ref *catalog.Event, r *HoldCh
 	if err := c.openChannels(ctx, wanted.Channels); err != nil {
 		return err
 	}
-	if cmd.Channel, cmd.Terms = p.item.Channel, p.termsOrUsual(); r.Reprice {
+	cmd.Terms = p.termsOrUsual()
+	cmd.Channel = p.item.Channel
+	if r.Reprice {
 		return nil
 	}
 	return txn.Local(ctx, ref, func(v txn.View) error { return refuseRise(v, &old.HoldInfo, cmd, r.AtCounter) })
@@ -342,13 +353,15 @@ func (old *heldNight) after(r *HoldChange) HoldRequest {
 		AdmissionToken: r.AdmissionToken, AtCounter: r.AtCounter, WaiveFees: slices.Sorted(slices.Values(*cmp.Or(r.WaiveFees, &old.waived))),
 	}
 	ids, areas := placesOf(old.ref, old.Seats)
-	out.SeatIDs, out.Areas = *cmp.Or(r.SeatIDs, &ids), *cmp.Or(r.Areas, &areas)
+	out.SeatIDs = *cmp.Or(r.SeatIDs, &ids)
+	out.Areas = *cmp.Or(r.Areas, &areas)
 	keepsType := make(map[string]bool, len(out.SeatIDs))
 	for _, id := range out.SeatIDs {
 		keepsType[id] = true
 	}
 	for _, t := range r.Tickets {
-		if delete(keepsType, t.SeatID); t.Type != "" {
+		delete(keepsType, t.SeatID)
+		if t.Type != "" {
 			out.Tickets = append(out.Tickets, t)
 		}
 	}
@@ -368,7 +381,8 @@ func buyerTTLOfHold(ctx context.Context, ref *catalog.Event, n uint32) (int64, e
 	var bundle shard.BundleInfo // lists the parts of a multi-event hold; a part's Group is 0 if it is ref's
 	if err := txn.Read(ctx, ref, func(v txn.View) error {
 		_, number, found := v.Inventory().HoldState(n)
-		if bundle, _ = v.Seats().Bundle(number); !found || bundle.State == shard.BundleOpen {
+		bundle, _ = v.Seats().Bundle(number)
+		if !found || bundle.State == shard.BundleOpen {
 			return ErrUnknownHold
 		}
 		return nil

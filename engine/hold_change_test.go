@@ -28,7 +28,8 @@ func TestChangedHoldGainsNoTime(t *testing.T) {
 	a.clock.Advance(time.Minute)
 	change := toSeats(old, a.seats[1:3]...)
 	wantIs(t, "a lease without its token", errOf(a.ChangeHold(ann, change)), engine.ErrTokenRequired)
-	change.FencingToken, change.IdempotencyKey = old.FencingToken, "change"
+	change.FencingToken = old.FencingToken
+	change.IdempotencyKey = "change"
 	h := must(a.ChangeHold(ann, change))(t)
 	if !h.ExpiresAt.Equal(old.ExpiresAt) || !h.ExtendableUntil.Equal(old.ExtendableUntil) || h.Mode != engine.ModeLease || !slices.Equal(h.SeatIDs, a.seats[1:3]) {
 		t.Errorf("%+v is replaced by %+v", old, h)
@@ -54,7 +55,8 @@ func TestChangedHoldGainsNoTime(t *testing.T) {
 func TestChangeLeavesNoNewOrphans(t *testing.T) {
 	t.Parallel()
 	a := openArena(t, engine.EventSpec{})
-	h, s := hold(t, a.Engine, a.events[0], a.seats[1:4]...), a.seats // the first seat is an orphan already
+	h := hold(t, a.Engine, a.events[0], a.seats[1:4]...)
+	s := a.seats // the first seat is an orphan already
 	noError(t, changeSpec(t, a.Engine, a.events[0], func(s *engine.EventSpec) { s.Orphans = engine.OrphansForbid }))
 	if orphans, ok := errors.AsType[*engine.OrphanError](errOf(a.ChangeHold(t.Context(), toSeats(h, s[1], s[3])))); !ok || !slices.Equal(orphans.SeatIDs, s[2:3]) {
 		t.Errorf("dropping the middle seat: %v", orphans)
@@ -128,11 +130,13 @@ func TestChangeKeepsReservedTypes(t *testing.T) {
 	wantInvalid(t, "another seat", errOf(e.ChangeHold(ann, change(engine.TicketRequest{Type: "child", SeatID: "A-3"}))), "seats[1].ticket_type")
 	wantInvalid(t, "another place", errOf(e.ChangeHold(ann, change(inPit, inPit))), "areas[0].ticket_types.child")
 	wantInvalid(t, "two places at once", errOf(e.ChangeHold(ann, change(engine.TicketRequest{Type: "child", AreaID: "pit", Count: 2}))), "areas[0].ticket_types.child")
-	if h = must(e.ChangeHold(ann, change(inPit)))(t); h.Amount != euros(2*2000+3*4000) {
+	h = must(e.ChangeHold(ann, change(inPit)))(t)
+	if h.Amount != euros(2*2000+3*4000) {
 		t.Errorf("it costs %s", parts(h.Price()))
 	}
 	noError(t, changeSpec(t, e, ev.EventID, func(s *engine.EventSpec) {
-		s.TicketTypes, s.ReservedTypes = map[string]map[string]engine.Money{"crew": {"stalls": euros(0)}}, map[string]engine.ReservedType{"crew": {}}
+		s.TicketTypes = map[string]map[string]engine.Money{"crew": {"stalls": euros(0)}}
+		s.ReservedTypes = map[string]engine.ReservedType{"crew": {}}
 	}))
 	wantInvalid(t, "a type that is gone", errOf(e.ChangeHold(ann, change())), "seats[0].ticket_type")
 }
@@ -158,7 +162,8 @@ func TestChangesLeaveKeysForThePayment(t *testing.T) {
 		change := engine.HoldChange{HoldID: h.HoldID, Areas: new(pit(1 + i%2)), IdempotencyKey: fmt.Sprint(i)}
 		next, err := a.ChangeHold(eve, change)
 		if err == nil {
-			h, last = next, change
+			h = next
+			last = change
 		}
 		return err
 	}); n != 768 {
@@ -171,7 +176,8 @@ func TestChangesLeaveKeysForThePayment(t *testing.T) {
 func TestChangeAndQuoteBehindAWaitingRoom(t *testing.T) {
 	t.Parallel()
 	e, ids := openHouse(t, engine.Config{Groups: 1}, engine.EventSpec{WaitingRoom: waitingRoom(nil)})
-	ctx, ada := t.Context(), admittedTo(t, e, ids[0], "ada")
+	ctx := t.Context()
+	ada := admittedTo(t, e, ids[0], "ada")
 	best := engine.QuoteRequest{EventID: ids[0], HolderID: "ada", Best: &engine.BestRequest{Quantity: 2}}
 	must(e.Quote(ctx, engine.QuoteRequest{EventID: ids[0], SeatIDs: []string{"A-1"}}))(t)
 	wantIs(t, "a guess from the queue", errOf(e.Quote(ctx, engine.QuoteRequest{EventID: ids[0], Voucher: "guess"})), engine.ErrAdmissionRequired)
@@ -223,12 +229,14 @@ func TestQuoteHidesWhatAClaimHides(t *testing.T) {
 	eve := engine.WithCaller(t.Context(), engine.Caller{Identity: &access.Identity{Role: access.Buyer, Holder: "eve"}})
 	r := engine.QuoteRequest{EventID: ev.EventID, SeatIDs: []string{"A-1"}}
 	for key, want := range map[string]int64{"": 4000, "fans-2030": 100} {
-		if r.ChannelKey = key; must(e.Quote(eve, r))(t).Amount != euros(want) {
+		r.ChannelKey = key
+		if must(e.Quote(eve, r))(t).Amount != euros(want) {
 			t.Errorf("with the key %q the seat does not cost %d", key, want)
 		}
 	}
 	r.ChannelKey = "wrong key"
 	wantIs(t, "a wrong key", errOf(e.Quote(eve, r)), engine.ErrUnknownChannel)
-	r.ChannelKey, r.Tickets = "", []engine.TicketRequest{{Type: "child", SeatID: "A-1"}}
+	r.ChannelKey = ""
+	r.Tickets = []engine.TicketRequest{{Type: "child", SeatID: "A-1"}}
 	wantInvalid(t, "a reserved type", errOf(e.Quote(eve, r)), "seats[0].ticket_type")
 }

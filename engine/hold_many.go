@@ -118,7 +118,8 @@ func (call *holdCall) caller(i int) *claimCaller { return &call.callers[min(i, l
 // resolveCallers completes callers. If there are none, all requests have the caller of the call's context.
 func (call *holdCall) resolveCallers() {
 	if call.callers == nil {
-		call.callers, call.oneCaller[0].value = call.oneCaller[:], call.ctx.Value(replicas.CallerKey{})
+		call.oneCaller[0].value = call.ctx.Value(replicas.CallerKey{})
+		call.callers = call.oneCaller[:]
 	}
 	for i := range call.callers {
 		c := &call.callers[i]
@@ -186,7 +187,8 @@ func newClaimSlab(call *holdCall, n int) *claimSlab {
 	if s == nil {
 		s = &claimSlab{claims: make([]claim, 1<<class)}
 	}
-	s.call, s.claims = call, s.claims[:n]
+	s.call = call
+	s.claims = s.claims[:n]
 	s.users.Store(1)
 	return s
 }
@@ -209,7 +211,8 @@ func (call *holdCall) prepare(s *claimSlab, block []claim, first int) {
 		}
 		return
 	}
-	s.ids, s.ready = s.ids[:0], s.ready[:0]
+	s.ids = s.ids[:0]
+	s.ready = s.ready[:0]
 	for i := range rs {
 		//lint:ignore S1011 One append calls memmove, which keeps the CPU from reading the next request ahead.
 		for _, id := range rs[i].seatsToFind() {
@@ -220,9 +223,12 @@ func (call *holdCall) prepare(s *claimSlab, block []claim, first int) {
 	ref.Chart.FindAll(s.ids, s.seats)
 	seats := s.seats
 	for i := range block {
-		c, caller := &block[i], call.caller(first+i)
+		c := &block[i]
+		caller := call.caller(first + i)
 		c.reset(call.e)
-		c.slab, c.index, seats = s, int32(first+i), seats[copy(c.setEvent(ref, &rs[i]), seats):]
+		seats = seats[copy(c.setEvent(ref, &rs[i]), seats):]
+		c.slab = s
+		c.index = int32(first + i)
 		c.buyer = caller.buyer
 		err := errMustWait
 		if rs[i].Through != "" {
@@ -247,10 +253,12 @@ func (call *holdCall) prepare(s *claimSlab, block []claim, first int) {
 func (call *holdCall) add(group int, block []claims.Claim) {
 	at := slices.IndexFunc(call.open, func(b *claims.Batch) bool { return b.Group() == group })
 	if at < 0 {
-		at, call.open = len(call.open), append(call.open, claims.NewBatch(call.ctx, call.e.replicas, group, finishBlock))
+		at = len(call.open)
+		call.open = append(call.open, claims.NewBatch(call.ctx, call.e.replicas, group, finishBlock))
 	}
 	b := call.open[at]
-	if b.Add(block); b.Full() {
+	b.Add(block)
+	if b.Full() {
 		call.open = slices.Delete(call.open, at, at+1)
 		call.propose(b)
 	}

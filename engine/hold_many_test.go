@@ -290,7 +290,9 @@ func holdFor(ctx context.Context, e *engine.Engine, callers []context.Context, r
 func TestHoldAsyncFor(t *testing.T) {
 	t.Parallel()
 	a := openArena(t, engine.EventSpec{}, engine.EventSpec{Unpublished: true})
-	ann, bob, staff := asBuyer(t, "ann"), asBuyer(t, "bob"), t.Context()
+	ann := asBuyer(t, "ann")
+	bob := asBuyer(t, "bob")
+	staff := t.Context()
 	callers := []context.Context{ann, bob, staff, ann, staff, ann}
 	rs := []engine.HoldRequest{
 		{EventID: a.events[0], HolderID: "ann", Areas: pit(1), IdempotencyKey: "same", TTL: time.Hour},

@@ -27,23 +27,27 @@ func shrinkTo(ref *catalog.Event, wanted *HoldRequest, seats []uint32, bill *pri
 	for i := 0; bill != nil && i < len(s.before); i++ {
 		s.before[i].ticketType = bill.Places[i].TicketType
 	}
-	all, count := untypedTickets(wanted.SeatIDs, wanted.Areas), make(map[heldTicket]int)
+	all := untypedTickets(wanted.SeatIDs, wanted.Areas)
+	count := make(map[heldTicket]int)
 	for _, t := range all {
 		count[t]++
 	}
 	for _, t := range wanted.Tickets {
-		place, n := heldTicket{seatID: t.SeatID}, max(t.Count, 1)
+		place := heldTicket{seatID: t.SeatID}
+		n := max(t.Count, 1)
 		if area := t.areaOf(&wanted.items()[0]); area >= 0 {
 			place.areaID = wanted.Areas[area].AreaID
 		}
-		if count[place] -= n; count[place] < 0 {
+		count[place] -= n
+		if count[place] < 0 {
 			return s, false
 		}
 		place.ticketType = strings.TrimSpace(t.Type)
 		count[place] += n
 	}
 	for _, t := range s.before {
-		if count[t]--; count[t] >= 0 {
+		count[t]--
+		if count[t] >= 0 {
 			s.after = append(s.after, t)
 		}
 	}
@@ -62,7 +66,8 @@ func untypedTickets(seatIDs []string, areas []AreaRequest) (tickets []heldTicket
 
 // prepare completes the command, which has its seats.
 func (s *shrink) prepare(ctx context.Context, cmd *boxoffice.ChangeHold, atCounter bool) error {
-	cmd.Shrink, cmd.AllowOrphans = true, atCounter
+	cmd.Shrink = true
+	cmd.AllowOrphans = atCounter
 	cmd.Terms = boxoffice.EventTerms{Event: s.ref.No, Settings: s.ref.Version, HoldTerms: boxoffice.HoldTerms{Types: s.types()}}
 	if atCounter {
 		return nil
@@ -96,7 +101,8 @@ func (s *shrink) checkSize() error {
 
 // checkTicketRules rejects a change after which more tickets break a rule, such as "a child needs an adult", than before.
 func (s *shrink) checkTicketRules(ctx context.Context) error {
-	list, after := s.ref.Prices, countTypes(s.after)
+	list := s.ref.Prices
+	after := countTypes(s.after)
 	if list.Unaccompanied(after) <= list.Unaccompanied(countTypes(s.before)) {
 		return nil
 	}

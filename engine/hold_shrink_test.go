@@ -27,19 +27,25 @@ func TestGivingBackIsNoSale(t *testing.T) {
 		"lower limits":     func(s *engine.EventSpec) { s.Limits = &engine.Limits{PerHolder: 1, MaxPerClaim: 1} },
 		"a higher minimum": func(s *engine.EventSpec) { s.Limits = &engine.Limits{MinPerClaim: 9} },
 		"another key":      func(s *engine.EventSpec) { s.Channels["fans"] = engine.Channel{Key: "fans-2031"} },
-		"no channels":      func(s *engine.EventSpec) { s.Channels, s.ChannelPrices = nil, nil },
+		"no channels": func(s *engine.EventSpec) {
+			s.Channels = nil
+			s.ChannelPrices = nil
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			e, id := withChannels(t, func(s *engine.EventSpec) { s.Vouchers = map[string]engine.Voucher{"HALF": {Percent: 50_00}} })
-			ann, inPit := asBuyer(t, "ann"), engine.TicketRequest{Type: "child", AreaID: "pit"}
+			ann := asBuyer(t, "ann")
+			inPit := engine.TicketRequest{Type: "child", AreaID: "pit"}
 			h := claim(t, e, engine.HoldRequest{
 				EventID: id, HolderID: "ann", SeatIDs: []string{"A-1", "A-2", "B-1"}, Areas: pit(3), ChannelKey: "fans-2030", Voucher: "half",
 				Tickets: []engine.TicketRequest{inPit, inPit}, TTL: 48 * time.Hour,
 			})
 			noError(t, changeSpec(t, e, id, change))
 			first := toSeats(h, "A-1", "B-1")
-			first.ChannelKey, first.Voucher, first.AdmissionToken = "fans-2030", new("half"), "expired"
+			first.ChannelKey = "fans-2030"
+			first.Voucher = new("half")
+			first.AdmissionToken = "expired"
 			h = must(e.ChangeHold(ann, first))(t)
 			h = must(e.ChangeHold(ann, engine.HoldChange{HoldID: h.HoldID, Areas: new(pit(2)), Tickets: []engine.TicketRequest{inPit}}))(t)
 			if got, want := parts(h.Price()), "A-1 3000, B-1 2500, pit 3000, pit child 2000, HALF -5250"; got != want {

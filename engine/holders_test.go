@@ -104,7 +104,8 @@ func TestHoldsOfAHolder(t *testing.T) {
 					for _, h := range page.Items {
 						got = append(got, h.HoldID)
 					}
-					if q.After = page.Next; page.Next == "" {
+					q.After = page.Next
+					if page.Next == "" {
 						break
 					}
 				}
@@ -131,7 +132,8 @@ func TestOnlyOperatorsHoldForDays(t *testing.T) {
 	}
 	_, err = e.Extend(buyer, engine.ExtendRequest{HoldID: h.HoldID, FencingToken: h.FencingToken, TTL: month})
 	wantInvalid(t, "a buyer's month more", err, "ttl_seconds")
-	if h, err = e.Extend(t.Context(), engine.ExtendRequest{HoldID: h.HoldID, FencingToken: h.FencingToken, TTL: engine.MaxLongHold}); err != nil || h.ExpiresAt.Sub(h.ServerTime) != engine.MaxLongHold {
+	h, err = e.Extend(t.Context(), engine.ExtendRequest{HoldID: h.HoldID, FencingToken: h.FencingToken, TTL: engine.MaxLongHold})
+	if err != nil || h.ExpiresAt.Sub(h.ServerTime) != engine.MaxLongHold {
 		t.Fatal(h, err)
 	}
 	_, err = e.Hold(t.Context(), engine.HoldRequest{EventID: ev, SeatIDs: []string{"A-2"}, HolderID: "ann", TTL: engine.MaxLongHold + time.Second})

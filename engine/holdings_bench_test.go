@@ -18,7 +18,8 @@ func BenchmarkPoll(b *testing.B) {
 	w := e.WatchHolders(event)
 	for i := range 100_000 {
 		holder := fmt.Sprint("buyer-", i)
-		if w.Follow(holder); i%10 == 0 {
+		w.Follow(holder)
+		if i%10 == 0 {
 			if h := must(e.Hold(b.Context(), onePlace(event, holder)))(b); i%20 == 0 {
 				must(e.Book(b.Context(), engine.BookRequest{HoldID: h.HoldID, PaymentMethod: "sandbox"}))(b)
 			}
@@ -52,9 +53,11 @@ func BenchmarkFollowedClaims(b *testing.B) {
 		b.Run(fmt.Sprint("followed=", followed), func(b *testing.B) {
 			e := enginetest.Open(b)
 			event := eventWithPit(b, e, buyers)
-			w, claims := e.WatchHolders(event), make([]engine.HoldRequest, buyers)
+			w := e.WatchHolders(event)
+			claims := make([]engine.HoldRequest, buyers)
 			for i := range claims {
-				if claims[i] = onePlace(event, fmt.Sprint("buyer-", i)); i < followed {
+				claims[i] = onePlace(event, fmt.Sprint("buyer-", i))
+				if i < followed {
 					w.Follow(claims[i].HolderID)
 				}
 			}

@@ -35,7 +35,8 @@ func newHoldingsWorld(t *testing.T) *holdingsWorld {
 		}
 	}
 	w.event = enginetest.Hall(t, w.e, func(s *engine.EventSpec) {
-		s.EventDate, s.ChartID = "2099-12-30", "small"
+		s.EventDate = "2099-12-30"
+		s.ChartID = "small"
 		delete(s.Prices, "standing")
 	})
 	w.watcher = w.e.WatchHolders(w.event)
@@ -93,10 +94,13 @@ func (w *holdingsWorld) check(after string) {
 
 // actions returns what can be done for a holder. Many are rejected.
 func (w *holdingsWorld) actions(r *rand.Rand, holder string) map[string]func() error {
-	ctx, best := w.Context(), &engine.BestRequest{Quantity: 1 + r.IntN(2)}
+	ctx := w.Context()
+	best := &engine.BestRequest{Quantity: 1 + r.IntN(2)}
 	holds, bookings, entries := w.has(holder)
 	bookings = slices.DeleteFunc(bookings, func(b engine.Booking) bool { return b.Status != engine.BookingBooked })
-	hold, booking, entry := append(holds, engine.Hold{})[0], append(bookings, engine.Booking{})[0], append(entries, engine.WaitlistEntry{})[0]
+	hold := append(holds, engine.Hold{})[0]
+	booking := append(bookings, engine.Booking{})[0]
+	entry := append(entries, engine.WaitlistEntry{})[0]
 	seat := fmt.Sprint("A-", 1+r.IntN(8))
 	return map[string]func() error{
 		"follow": func() error { w.watcher.Follow(holder); w.told[holder] = engine.Holdings{}; return nil },
@@ -150,7 +154,8 @@ func (w *holdingsWorld) actions(r *rand.Rand, holder string) map[string]func() e
 }
 
 func TestReportsAgreeWithTheLists(t *testing.T) {
-	w, r := newHoldingsWorld(t), rand.New(rand.NewPCG(1, 2))
+	w := newHoldingsWorld(t)
+	r := rand.New(rand.NewPCG(1, 2))
 	var names []string
 	for name := range w.actions(r, "ada") {
 		names = append(names, name)
@@ -165,7 +170,8 @@ func TestReportsAgreeWithTheLists(t *testing.T) {
 		if w.actions(r, holder)[name]() != nil {
 			continue
 		}
-		if done[name]++; r.IntN(4) > 0 { // otherwise one poll has several changes
+		done[name]++
+		if r.IntN(4) > 0 { // otherwise one poll has several changes
 			w.check(fmt.Sprintf("step %d, %s for %s", step, name, holder))
 		} else {
 			enginetest.Drain(t, w.e)

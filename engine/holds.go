@@ -48,7 +48,8 @@ func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard
 	isSpan := false
 	buyer := limitsCaller(ctx, ref.Replicas)
 	err = txn.Read(ctx, ref, func(v txn.View) error {
-		s, ev := v.Seats(), v.Inventory()
+		s := v.Seats()
+		ev := v.Inventory()
 		info, found := ev.HoldInfo(n)
 		bundle, _ = s.Bundle(info.Bundle)
 		if !found || info.Bundle != 0 && (bundle.Home != 0 || bundle.State == shard.BundleOpen || len(bundle.Parts) == 0) {
@@ -59,26 +60,34 @@ func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard
 		}
 		paid, hasCheckout := s.CheckoutOf(v.No, n)
 		if !hasCheckout && info.State == inventory.HoldBooked {
-			paid, hasCheckout = s.CheckoutOfBooking(v.No, info.Booking), true
+			paid = s.CheckoutOfBooking(v.No, info.Booking)
+			hasCheckout = true
 		}
 		if moved := s.PaidFor(v.No, paid.Booking); moved != 0 { // the hold has paid for a move, and its provider names it
-			info.Booking, paid.Booking = moved, moved
+			info.Booking = moved
+			paid.Booking = moved
 		}
 		record, _ := ev.Hold(n)
-		h, seats = Hold{HoldID: v.HoldID(n), Renewal: info.Renewal, offer: record.Offer()}, info.Seats
+		h = Hold{HoldID: v.HoldID(n), Renewal: info.Renewal, offer: record.Offer()}
+		seats = info.Seats
 		if share := v.Office.PriceTerms(v.No, n).Package; share != nil {
 			h.Package = share.Name
 			isSpan = share.IsSpan()
 		}
-		if setHold(&h, v.Event, &info, ev.Token(n), ev.Version(), v.Now); hasCheckout {
+		setHold(&h, v.Event, &info, ev.Token(n), ev.Version(), v.Now)
+		if hasCheckout {
 			addHoldPayment(&h, v.Event, &paid)
 		}
 		if res == nil && info.State == inventory.HoldReleased {
 			next.Event, next.Hold = v.Office.ReplacementOf(v.No, n)
 		}
 		if res != nil {
-			h.Status, h.BookingID, h.Payment = HoldHeld, "", nil
-			h.ExpiresAt, h.ServerTime, h.Version = unixMilli(res.Expires), unixMilli(res.Now), res.Version
+			h.Status = HoldHeld
+			h.BookingID = ""
+			h.Payment = nil
+			h.ExpiresAt = unixMilli(res.Expires)
+			h.ServerTime = unixMilli(res.Now)
+			h.Version = res.Version
 		}
 		if h.Status == HoldHeld {
 			h.setExtendable(s.ExtendableUntil(v.No, n, buyer), h.ExpiresAt.UnixMilli())
@@ -88,7 +97,8 @@ func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard
 	})
 	if err == nil && next.Hold != 0 {
 		var home *catalog.Event
-		if home, err = ref.Catalog.ByNumber(ctx, ref.Group, next.Event); err == nil {
+		home, err = ref.Catalog.ByNumber(ctx, ref.Group, next.Event)
+		if err == nil {
 			h.ReplacedBy = home.HoldID(next.Hold)
 		}
 	}
@@ -120,7 +130,8 @@ func addHoldPrice(ctx context.Context, h *Hold, ref *catalog.Event, n uint32, se
 	if bundle.Number == 0 {
 		s, err := billing.OfHold(ctx, ref, n, seats)
 		if s.Bill != nil {
-			h.Amount, h.parts.known = s.Amount, &s.Price
+			h.Amount = s.Amount
+			h.parts.known = &s.Price
 		}
 		return err
 	}
@@ -134,7 +145,8 @@ func addHoldPrice(ctx context.Context, h *Hold, ref *catalog.Event, n uint32, se
 			addHoldWarnings(h, p.Event, h.ServerTime.UnixMilli(), h.ExpiresAt.UnixMilli())
 		}
 	}
-	if h.Amount, h.parts.known, _, err = billing.OfParts(ctx, parts); errors.Is(err, ErrUnknownHold) {
+	h.Amount, h.parts.known, _, err = billing.OfParts(ctx, parts)
+	if errors.Is(err, ErrUnknownHold) {
 		return nil // a part that ended long ago has no seats any more
 	}
 	return err
@@ -152,7 +164,11 @@ func setHold(h *Hold, ref *catalog.Event, info *inventory.HoldInfo, token, versi
 	if h.SeatIDs == nil {
 		h.SeatIDs, h.Areas = placesOf(ref, info.Seats)
 	}
-	h.EventID, h.HolderID, h.Status, h.FencingToken, h.Version = ref.ID, info.Holder, holdStatus[info.State], token, version
+	h.EventID = ref.ID
+	h.HolderID = info.Holder
+	h.Status = holdStatus[info.State]
+	h.FencingToken = token
+	h.Version = version
 	h.HeldAt, h.ServerTime = unixMilli(info.HeldAt), unixMilli(now)
 	if info.State == inventory.HoldBooked {
 		h.BookingID = ref.BookingID(info.Booking)

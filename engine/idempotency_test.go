@@ -23,7 +23,9 @@ func TestReplay(t *testing.T) {
 	cfg := engine.Config{Dir: t.TempDir(), Groups: 2}
 	e, id := open(t, cfg)
 	ctx := engine.WithCaller(t.Context(), engine.Caller{Name: "shop"})
-	held, doomed, gone := hold(t, e, id, "C-1"), hold(t, e, id, "C-2"), hold(t, e, id, "C-3")
+	held := hold(t, e, id, "C-1")
+	doomed := hold(t, e, id, "C-2")
+	gone := hold(t, e, id, "C-3")
 	cancelled := book(t, e, hold(t, e, id, "C-4"))
 	type call struct {
 		name        string
@@ -250,7 +252,8 @@ type keyedCall struct {
 
 // holdCall is a claim whose response is the hold's id, token and seats.
 func holdCall(name string, r engine.HoldRequest) keyedCall {
-	r.HolderID, r.IdempotencyKey = "ada", "k"
+	r.HolderID = "ada"
+	r.IdempotencyKey = "k"
 	return keyedCall{name, func(ctx context.Context, e *engine.Engine) (any, error) {
 		h, err := e.Hold(ctx, r)
 		return holdAnswer(h), err
@@ -272,7 +275,9 @@ func keyedCalls(t *testing.T, e *engine.Engine, ids []string) []keyedCall {
 	id := ids[0]
 	best := &engine.BestRequest{Quantity: 2}
 	many := engine.HoldRequest{EventID: id, SeatIDs: []string{"A-1"}, HolderID: "ada", IdempotencyKey: "many"}
-	long, gone, paid := hold(t, e, id, "A-2"), hold(t, e, id, "A-3"), hold(t, e, id, "B-1")
+	long := hold(t, e, id, "A-2")
+	gone := hold(t, e, id, "A-3")
+	paid := hold(t, e, id, "B-1")
 	sold := book(t, e, hold(t, e, id, "B-2", "B-3"))
 	pay := bookRequest(paid, "")
 	pay.IdempotencyKey = "k"

@@ -145,7 +145,8 @@ func (eng *Engine) ImportBookings(ctx context.Context, r ImportRequest) ([]Impor
 func (m *importer) warn(b *importBatch, items []ImportItem, ofEvent []chart.Problem) {
 	own := b.ref.Prices.Currency
 	for i, index := range b.indexes {
-		r, currency := &m.results[index], string(b.items[i].Sale.Currency[:])
+		r := &m.results[index]
+		currency := string(b.items[i].Sale.Currency[:])
 		if r.Status != ImportDone && r.Status != ImportValid {
 			continue
 		}
@@ -188,10 +189,12 @@ type importBatch struct {
 
 // event finds an event, and catches up with its leader once, so that a lagging node rejects no item from old state.
 func (m *importer) event(ctx context.Context, id string) (ref *catalog.Event, err error) {
-	if ref = m.events[id]; ref != nil {
+	ref = m.events[id]
+	if ref != nil {
 		return ref, nil
 	}
-	if ref, err = m.e.catalog.Visible(ctx, id); err == nil {
+	ref, err = m.e.catalog.Visible(ctx, id)
+	if err == nil {
 		ref, err = m.e.catalog.Current(ctx, ref)
 	}
 	if err == nil {
@@ -203,7 +206,8 @@ func (m *importer) event(ctx context.Context, id string) (ref *catalog.Event, er
 // rejected returns the result of an item that prepare has rejected. Its status is ImportKnown if it was imported before its event
 // was cancelled, or before its seats were renamed or removed.
 func (m *importer) rejected(ctx context.Context, it *ImportItem, cause error) ImportResult {
-	result, ref := ImportResult{Status: ImportFailed, Err: cause}, m.events[it.EventID]
+	result := ImportResult{Status: ImportFailed, Err: cause}
+	ref := m.events[it.EventID]
 	if ref == nil {
 		return result
 	}
@@ -237,7 +241,8 @@ func (m *importer) prepare(ctx context.Context, i int, it *ImportItem) (*catalog
 		return nil, nil, err
 	}
 	b := &boxoffice.ImportedBooking{Import: shard.Import{Seats: seats}, BookedAt: it.BookedAt.UnixMilli()}
-	if b.Order, err = m.convertOrder(ctx, ref, it); err != nil {
+	b.Order, err = m.convertOrder(ctx, ref, it)
+	if err != nil {
 		return nil, nil, err
 	}
 	if b.Order.Reference == "" {
@@ -345,7 +350,9 @@ func (m *importer) add(ref *catalog.Event, i int, b *boxoffice.ImportedBooking) 
 		batch = &importBatch{ref: ref}
 		m.batches = append(m.batches, batch)
 	}
-	batch.indexes, batch.items, batch.size = append(batch.indexes, i), append(batch.items, *b), batch.size+size
+	batch.indexes = append(batch.indexes, i)
+	batch.items = append(batch.items, *b)
+	batch.size += size
 }
 
 // run imports a batch. Then it leaves the group alone for as long as that has taken, so that an import uses at most half of
@@ -384,7 +391,8 @@ func (m *importer) dryRun(ctx context.Context, b *importBatch) error {
 			if existing == 0 && out.Err == nil {
 				out.Conflicts = m.plan(v, b.items[i].Seats)
 			}
-			if m.setResult(b, i, existing, match, out.Conflicts, out.Version); existing == 0 && len(out.Conflicts) == 0 {
+			m.setResult(b, i, existing, match, out.Conflicts, out.Version)
+			if existing == 0 && len(out.Conflicts) == 0 {
 				m.results[b.indexes[i]] = ImportResult{Status: ImportValid}
 				if out.Err != nil {
 					m.results[b.indexes[i]] = ImportResult{Status: ImportFailed, Err: rejection(b.ref, &out, nil)}

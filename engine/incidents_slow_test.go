@@ -84,8 +84,10 @@ func openIncidentSale(t *testing.T, seed uint64, seen map[string]int) *incidentS
 	putChart(t, s.e, "house", houseChart())
 	for _, venue := range []string{"hall", "opera"} {
 		spec := eventAt(venue, 1)
-		spec.ChartID, spec.Prices = "house", map[string]engine.Money{"stalls": euros(1000)}
-		spec.WaitingRoom, spec.Limits = waitingRoom(nil), &engine.Limits{PerHolder: incidentLimit}
+		spec.ChartID = "house"
+		spec.Prices = map[string]engine.Money{"stalls": euros(1000)}
+		spec.WaitingRoom = waitingRoom(nil)
+		spec.Limits = &engine.Limits{PerHolder: incidentLimit}
 		s.events[venue] = must(s.e.CreateEvent(t.Context(), spec))(t).EventID
 	}
 	return s
@@ -107,7 +109,8 @@ func (s *incidentSale) where(venue string, ok func(*purchase) bool) []*purchase 
 }
 
 func (s *incidentSale) sell(venue string) {
-	t, ctx := s.t, organizer(s.t, venue)
+	t := s.t
+	ctx := organizer(s.t, venue)
 	open := s.where(venue, (*purchase).hasPlace)
 	if len(open) == 0 || s.rng.IntN(5) < 2 {
 		s.claim(venue)
@@ -118,7 +121,8 @@ func (s *incidentSale) sell(venue string) {
 		noError(t, s.e.Release(ctx, engine.ReleaseRequest{HoldID: p.hold}))
 		p.state = "released"
 	case p.state == "held":
-		p.booking, p.state = must(s.e.Book(ctx, engine.BookRequest{HoldID: p.hold, PaymentMethod: "sandbox"}))(t).BookingID, "booked"
+		p.booking = must(s.e.Book(ctx, engine.BookRequest{HoldID: p.hold, PaymentMethod: "sandbox"}))(t).BookingID
+		p.state = "booked"
 		for _, seller := range s.where(venue, func(q *purchase) bool {
 			return q.state == "listed" && slices.Equal(q.request.SeatIDs, p.request.SeatIDs)
 		}) {
@@ -141,7 +145,8 @@ func (s *incidentSale) claim(venue string) {
 	}
 	has := s.where(venue, func(p *purchase) bool { return p.hasPlace() && !p.erased && p.request.HolderID == r.HolderID })
 	rivals := s.where(venue, func(p *purchase) bool { return p.hasPlace() && slices.Equal(p.request.SeatIDs, r.SeatIDs) })
-	atLimit, taken := len(has) >= incidentLimit, len(rivals) >= incidentPit || r.SeatIDs != nil && len(rivals) > 0
+	atLimit := len(has) >= incidentLimit
+	taken := len(rivals) >= incidentPit || r.SeatIDs != nil && len(rivals) > 0
 	if atLimit && taken {
 		return // either rejection would be right
 	}
@@ -196,7 +201,8 @@ func (s *incidentSale) panicAndSkip() {
 
 // erase has one organizer erase a buyer, whom the other one still knows.
 func (s *incidentSale) erase() {
-	venue, holder := s.venue(), s.holder()
+	venue := s.venue()
+	holder := s.holder()
 	if got := must(s.e.Erase(organizer(s.t, venue), engine.EraseRequest{HolderID: holder}))(s.t); got.Status == engine.ErasureErasing {
 		s.t.Fatalf("not erased: %+v", got)
 	}
@@ -247,7 +253,8 @@ func (s *incidentSale) compare() {
 }
 
 func (s *incidentSale) compareSeats(venue, event string) {
-	want, standing := map[string]engine.SeatStatus{}, 0
+	want := map[string]engine.SeatStatus{}
+	standing := 0
 	for _, p := range s.where(venue, (*purchase).hasPlace) {
 		if p.request.SeatIDs == nil {
 			standing++
@@ -267,7 +274,8 @@ func (s *incidentSale) compareSeats(venue, event string) {
 }
 
 func (s *incidentSale) comparePurchase(p *purchase) {
-	t, ctx := s.t, organizer(s.t, p.venue)
+	t := s.t
+	ctx := organizer(s.t, p.venue)
 	holders := []string{must(s.e.HoldByID(ctx, p.hold))(t).HolderID}
 	if p.booking != "" {
 		holders = append(holders, must(s.e.BookingByID(ctx, p.booking))(t).HolderID)

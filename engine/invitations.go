@@ -94,7 +94,8 @@ func newInvitations(ctx context.Context, r *catalog.Room, q *InviteRequest) (lis
 		seed = CallerFrom(ctx).Name + "\x00" + q.IdempotencyKey
 	}
 	codes := r.MakeCodes(seed, missing)
-	list, made = make([]waitroom.Invitation, len(q.List)), make([]Invitation, 0, missing)
+	list = make([]waitroom.Invitation, len(q.List))
+	made = make([]Invitation, 0, missing)
 	seen := make(map[string]bool, len(q.List))
 	for i, v := range q.List {
 		problem := ""
@@ -162,7 +163,9 @@ func (eng *Engine) Invitations(ctx context.Context, q InvitationQuery) (Invitati
 	if err := e.replicas.AwaitFreshness(ctx, room.Group); err != nil {
 		return InvitationPage{}, err
 	}
-	page, next, event := InvitationPage{Items: []Invitation{}}, uint32(0), uint32(0)
+	page := InvitationPage{Items: []Invitation{}}
+	next := uint32(0)
+	event := uint32(0)
 	if err := room.View(func(line *waitroom.Room, now int64) {
 		event = line.Info(now).Events[room.Night]
 		next = line.Invitations(uint32(from), q.Limit, func(v waitroom.InvitationInfo) {

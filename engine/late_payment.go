@@ -39,7 +39,8 @@ func (e *instance) reserveAgain(ctx context.Context, ref *catalog.Event, c *shar
 	}
 	for n := 0; ; n++ { // each n gives another key; the loop skips keys whose holds have ended
 		key := txn.Key{Operation: "late money", Value: strconv.Itoa(int(c.Number)) + "." + strconv.Itoa(n)} // wording:keep. The same for every caller
-		if again.key, _, err = key.For(ctx, ref, ""); err != nil {
+		again.key, _, err = key.For(ctx, ref, "")
+		if err != nil {
 			return err
 		}
 		var h Hold
@@ -58,7 +59,8 @@ func (e *instance) reserveAgain(ctx context.Context, ref *catalog.Event, c *shar
 		if err := e.replicas.AwaitWrites(ctx, ref.Group); err != nil {
 			return err
 		}
-		if h, _, err = readHold(ctx, ref, number); err != nil {
+		h, _, err = readHold(ctx, ref, number)
+		if err != nil {
 			return err
 		}
 		switch {

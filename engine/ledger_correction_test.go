@@ -118,7 +118,8 @@ func TestDisputeActsOnEveryEvent(t *testing.T) {
 
 func TestErasureRemovesTheNotesOfChargebacks(t *testing.T) {
 	o := newLedgerOffice(t)
-	notes, ids := []string{"Cy Marchbank lost his card", "the card is of CY@example.org.", "fraudulent"}, []string{}
+	notes := []string{"Cy Marchbank lost his card", "the card is of CY@example.org.", "fraudulent"}
+	ids := []string{}
 	for i, seat := range []string{"A-1", "A-2", "A-3"} {
 		r := o.request("cash", seat)
 		if i == 0 {
@@ -165,7 +166,8 @@ func TestOneTillInAnyLetterCase(t *testing.T) {
 	tills := till.New(o.Reports(), o.Access())
 	counts := []till.Count{{Method: "cash", Currency: "EUR", Counted: 6000}, {Method: "card", Currency: "EUR", Counted: 3000}}
 	c, err := tills.Close(t.Context(), till.CloseRequest{Span: till.Span{Seller: "Große Kasse", To: o.Access().Now()}, Counts: counts})
-	if o.ok(c, err); c.Items[0].Difference != 0 || c.Items[1].Difference != 0 {
+	o.ok(c, err)
+	if c.Items[0].Difference != 0 || c.Items[1].Difference != 0 {
 		t.Errorf("the closing is %+v", c)
 	}
 	if r, err := tills.Report(t.Context(), till.Span{Seller: "GROSSE KASSE"}); r.LastClosing == nil || r.EntryCount != 0 {
@@ -185,7 +187,8 @@ func TestDinarsCanBeCharged(t *testing.T) {
 	hold := func(want int64, seats ...string) string {
 		t.Helper()
 		h, err := o.Hold(t.Context(), engine.HoldRequest{EventID: o.event, SeatIDs: seats, HolderID: "ada", Voucher: "SPRING-SALE"})
-		if o.ok(h, err); h.Amount.Amount != want {
+		o.ok(h, err)
+		if h.Amount.Amount != want {
 			t.Errorf("%v cost %v, want %d", seats, h.Amount, want)
 		}
 		return h.HoldID

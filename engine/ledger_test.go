@@ -82,7 +82,8 @@ func (o *ledgerOffice) want(id string, entries ...string) engine.Booking {
 	for _, e := range b.Ledger.Entries {
 		got = append(got, fmt.Sprint(e.Type, " ", e.Reason, " ", e.Amount, " ", e.State, " ", e.Method))
 	}
-	if slices.Sort(got); !slices.Equal(got, slices.Sorted(slices.Values(entries))) {
+	slices.Sort(got)
+	if !slices.Equal(got, slices.Sorted(slices.Values(entries))) {
 		o.Errorf("the ledger has %q, want %q", got, entries)
 	}
 	return b
@@ -148,12 +149,14 @@ func TestSellers(t *testing.T) {
 	var ids []string
 	sellers := []string{"", "shop", "shop", "till 2", "shop", ""}
 	for _, seller := range sellers {
-		ctx, r := t.Context(), o.request("sandbox")
+		ctx := t.Context()
+		r := o.request("sandbox")
 		switch seller {
 		case "shop":
 			ctx = withRole(ctx, access.Buyer, seller)
 		case "till 2":
-			ctx, r.Seller = withRole(ctx, access.BoxOffice, "counter"), seller
+			ctx = withRole(ctx, access.BoxOffice, "counter")
+			r.Seller = seller
 		}
 		ids = append(ids, o.book(ctx, r))
 	}
@@ -217,7 +220,8 @@ func TestSeveralNightsShareTheLedger(t *testing.T) {
 
 func (o *ledgerOffice) bring(it engine.ImportItem) engine.ImportResult {
 	o.Helper()
-	it.EventID, it.OrderReference = o.event, fmt.Sprint(it.SeatIDs)
+	it.EventID = o.event
+	it.OrderReference = fmt.Sprint(it.SeatIDs)
 	results, err := o.ImportBookings(o.Context(), engine.ImportRequest{Items: []engine.ImportItem{it}})
 	o.ok(results, err)
 	return results[0]
@@ -282,18 +286,23 @@ func TestFeedHasRelabeledSeats(t *testing.T) {
 	o.ok(before, err)
 	hall := enginetest.Chart(enginetest.Layout{Seats: 30, Areas: []chart.Area{{AreaID: "pit", Name: "Pit", Category: "standing", Capacity: 100}}})
 	rows := hall.Sections[0].Rows
-	rows[0].Seats[0].Number, rows[0].Seats[1].Category, rows[1].Name = "101", "standing", "Rear"
+	rows[0].Seats[0].Number = "101"
+	rows[0].Seats[1].Category = "standing"
+	rows[1].Name = "Rear"
 	_, _, err = o.PutChart(t.Context(), "relabeled", hall)
 	o.ok(nil, err)
 	o.ok(o.ChangeChart(t.Context(), engine.ChartChange{EventID: o.event, ChartID: "relabeled"}))
 	page, err := o.Feed(t.Context(), engine.FeedQuery{After: before.Next})
-	if o.ok(page, err); len(page.Items) != len(want) {
+	o.ok(page, err)
+	if len(page.Items) != len(want) {
 		t.Fatalf("the feed has %+v", page.Items)
 	}
 	var tickets []engine.Ticket
 	for i, item := range page.Items {
-		got, was := item.Booking.Tickets[0], before.Items[i].Booking.Tickets[0]
-		if tickets = append(tickets, got); item.Booking.BookingID != want[i] || got.TicketID != was.TicketID || *got.Price != *was.Price {
+		got := item.Booking.Tickets[0]
+		was := before.Items[i].Booking.Tickets[0]
+		tickets = append(tickets, got)
+		if item.Booking.BookingID != want[i] || got.TicketID != was.TicketID || *got.Price != *was.Price {
 			t.Errorf("the ticket %+v has become %+v", was, got)
 		}
 	}

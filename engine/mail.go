@@ -100,7 +100,8 @@ func (eng *Engine) RetryMail(ctx context.Context) (int, error) {
 func (eng *Engine) SendOrderLinks(ctx context.Context, q mail.OrderSearch) error {
 	e := instanceOf(eng)
 	var badEmail, badLanguage error
-	if q.Email, badEmail = billing.Email(q.Email); q.Email == "" {
+	q.Email, badEmail = billing.Email(q.Email)
+	if q.Email == "" {
 		badEmail = cmp.Or[error](badEmail, input.Invalid("email", "is required"))
 	}
 	q.Language, badLanguage = input.Language(q.Language)
@@ -278,7 +279,8 @@ func mailTicket(ref *catalog.Event, t *SignedTicket) mail.Ticket {
 	}
 	if i := slices.IndexFunc(c.Sections, func(s chart.Section) bool { return s.Name == t.Section }); i >= 0 {
 		s := &c.Sections[i]
-		if out.Section = s.DisplayName; out.Section == "" && !s.Unnamed {
+		out.Section = s.DisplayName
+		if out.Section == "" && !s.Unnamed {
 			out.Section = s.Name
 		}
 		if i := slices.IndexFunc(s.Rows, func(r chart.Row) bool { return r.Name == t.Row }); i >= 0 {

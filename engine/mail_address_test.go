@@ -10,8 +10,10 @@ import (
 )
 
 func TestUnmailableAddressesAreRejected(t *testing.T) {
-	r, ctx := newMailroom(t), t.Context()
-	ballot, booked := r.ballot(10), r.sell("ada", "A-1")
+	r := newMailroom(t)
+	ctx := t.Context()
+	ballot := r.ballot(10)
+	booked := r.sell("ada", "A-1")
 	hold := must(r.e.Hold(ctx, engine.HoldRequest{EventID: r.event, HolderID: "x", Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 100}}}))(t)
 	staff := must(r.e.Access().AddStaff(ctx, access.NewStaff{Email: "kim@example.org", Name: "Kim", Role: "admin"}))(t)
 	for _, address := range []string{"ann@example,org", "ann@example..org", "ann@@example.org", "ann@example-.org", "ann%b@example.org"} {
@@ -36,7 +38,8 @@ func TestUnmailableAddressesAreRejected(t *testing.T) {
 }
 
 func TestStoredUnmailableAddressStillWorks(t *testing.T) {
-	r, ctx := newMailroom(t), t.Context()
+	r := newMailroom(t)
+	ctx := t.Context()
 	const address = "ann@example,org"
 	b := r.sell("ann", "A-1")
 	noError(t, r.e.StoreEmail(ctx, b.BookingID, address))
@@ -45,13 +48,15 @@ func TestStoredUnmailableAddressStillWorks(t *testing.T) {
 		t.Errorf("%+v", changed)
 	}
 	must(r.e.Erase(ctx, engine.EraseRequest{Email: address}))(t)
-	if b = must(r.e.BookingByID(ctx, b.BookingID))(t); b.Email != "" {
+	b = must(r.e.BookingByID(ctx, b.BookingID))(t)
+	if b.Email != "" {
 		t.Errorf("after the erasure: %+v", b)
 	}
 }
 
 func TestImportKeepsOrdersWithInvalidAddresses(t *testing.T) {
-	r, ctx := newMailroom(t), t.Context()
+	r := newMailroom(t)
+	ctx := t.Context()
 	for seat, address := range map[string]string{"A-1": "N/A", "A-2": "ann@example,org", "A-3": "-", "A-4": "none", "A-5": "ask at the desk"} {
 		item := engine.ImportItem{EventID: r.event, SeatIDs: []string{seat}, OrderDetails: engine.OrderDetails{OrderReference: "order " + seat, Email: address}}
 		result := must(r.e.ImportBookings(ctx, engine.ImportRequest{Items: []engine.ImportItem{item}}))(t)[0]

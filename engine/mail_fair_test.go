@@ -28,7 +28,11 @@ func newSharedMailroom(t *testing.T) *mailroom {
 // arena returns an event of a venue that has room for thousands.
 func (r *mailroom) arena(venue string) string {
 	putChart(r.T, r.e, "arena", enginetest.Chart(enginetest.Layout{Seats: 1, Areas: []chart.Area{{AreaID: "pit", Category: "standing", Capacity: 5000}}}))
-	return enginetest.Hall(r, r.e, func(s *engine.EventSpec) { s.VenueID, s.ChartID, s.GuestCheckout = venue, "arena", true })
+	return enginetest.Hall(r, r.e, func(s *engine.EventSpec) {
+		s.VenueID = venue
+		s.ChartID = "arena"
+		s.GuestCheckout = true
+	})
 }
 
 // sellPlaces sells one place each to n guests, whose names are numbered.

@@ -67,9 +67,11 @@ func TestMailedTaxOfSeveralNights(t *testing.T) {
 }
 
 func TestMailedOfferWithoutItsTypes(t *testing.T) {
-	r, ctx := newMailroom(t), t.Context()
+	r := newMailroom(t)
+	ctx := t.Context()
 	r.change(r.event, func(s *engine.EventSpec) {
-		s.TicketTypes, s.TicketTypeInfo = map[string]map[string]engine.Money{"early": s.Prices}, map[string]engine.TicketTypeInfo{"early": {Tickets: 1}}
+		s.TicketTypes = map[string]map[string]engine.Money{"early": s.Prices}
+		s.TicketTypeInfo = map[string]engine.TicketTypeInfo{"early": {Tickets: 1}}
 	})
 	all := must(r.e.Hold(ctx, engine.HoldRequest{EventID: r.event, HolderID: "x", Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 100}}}))(t)
 	for _, name := range []string{"ada", "bob"} {

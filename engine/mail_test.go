@@ -38,13 +38,17 @@ func newMailroom(t *testing.T) *mailroom {
 }
 
 func (r *mailroom) night(at string) string {
-	return enginetest.Hall(r, r.e, func(s *engine.EventSpec) { s.ShowTime, s.GuestCheckout = at, true })
+	return enginetest.Hall(r, r.e, func(s *engine.EventSpec) {
+		s.ShowTime = at
+		s.GuestCheckout = true
+	})
 }
 
 func (r *mailroom) pay(name string, claim engine.HoldRequest) engine.Booking {
 	r.Helper()
 	pay := bookRequest(must(r.e.Hold(r.Context(), claim))(r), "")
-	pay.Email, pay.Language = name+"@example.org", "de_AT"
+	pay.Email = name + "@example.org"
+	pay.Language = "de_AT"
 	return must(r.e.Book(r.Context(), pay))(r)
 }
 
@@ -74,7 +78,8 @@ func (r *mailroom) want(want ...string) []*mail.Message {
 		}
 		got = append(got, fmt.Sprint(strings.TrimSuffix(m.To, "@example.org"), " ", m.Kind, " ", tickets))
 	}
-	if slices.Sort(got); !slices.Equal(got, want) {
+	slices.Sort(got)
+	if !slices.Equal(got, want) {
 		r.Fatalf("sent %q, want %q", got, want)
 	}
 	return messages
@@ -110,7 +115,8 @@ func rejectMail(codes map[string]int) func(*mail.Message) error {
 }
 
 func TestMailFollowsAnOrder(t *testing.T) {
-	r, ctx := newMailroom(t), t.Context()
+	r := newMailroom(t)
+	ctx := t.Context()
 	b := r.pay("ada", engine.HoldRequest{EventID: r.event, HolderID: guests.HolderPrefix + "a", SeatIDs: []string{"A-1", "A-2", "A-3"}, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}})
 	m := r.want("ada tickets 4")[0]
 	o := m.Orders[0]
@@ -173,7 +179,8 @@ func TestMailAboutResale(t *testing.T) {
 }
 
 func TestMailIsOffForShops(t *testing.T) {
-	r, ctx := newMailroom(t), t.Context()
+	r := newMailroom(t)
+	ctx := t.Context()
 	b := r.pay("ada", engine.HoldRequest{EventID: r.event, HolderID: "customer-1", SeatIDs: []string{"A-1"}})
 	item := engine.ImportItem{EventID: r.event, SeatIDs: []string{"A-2"}, OrderDetails: engine.OrderDetails{OrderReference: "1", Email: "old@example.org"}}
 	must(r.e.ImportBookings(ctx, engine.ImportRequest{Items: []engine.ImportItem{item}}))(t)
@@ -186,7 +193,10 @@ func TestMailIsOffForShops(t *testing.T) {
 	r.change(r.event, func(s *engine.EventSpec) { s.ShowTime = "20:00" })
 	r.want("ada event_postponed 1", "old event_postponed 1")
 
-	r.change(r.event, func(s *engine.EventSpec) { s.MailTo, s.ShowTime = engine.MailToNobody, "21:00" })
+	r.change(r.event, func(s *engine.EventSpec) {
+		s.MailTo = engine.MailToNobody
+		s.ShowTime = "21:00"
+	})
 	guest := r.sell("bob", "B-1")
 	r.want()
 	must(r.e.ResendMail(ctx, mail.Resend{BookingID: guest.BookingID}))(t)
@@ -231,7 +241,8 @@ func TestMailHasThePassOfASpan(t *testing.T) {
 }
 
 func TestRejectedMailBlocksNoOther(t *testing.T) {
-	r, ctx := newMailroom(t), t.Context()
+	r := newMailroom(t)
+	ctx := t.Context()
 	r.box.Fail(rejectMail(map[string]int{"typo": 550, "full": 552, "grey": 451}))
 	typo, grey := r.sell("typo", "A-1"), r.sell("grey", "A-2")
 	r.sell("full", "A-3")
@@ -317,7 +328,8 @@ func TestSalesDoNotWaitForMail(t *testing.T) {
 }
 
 func TestRestoreSendsOnlyQueuedMail(t *testing.T) {
-	r, ctx := newMailroom(t), t.Context()
+	r := newMailroom(t)
+	ctx := t.Context()
 	ada := r.sell("ada", "A-1")
 	link := r.want("ada tickets 1")[0].Orders[0].Link
 	r.box.Fail(mailServerDown)
@@ -347,7 +359,8 @@ func TestRestoreSendsOnlyQueuedMail(t *testing.T) {
 }
 
 func TestOffersAreMailed(t *testing.T) {
-	r, ctx := newMailroom(t), t.Context()
+	r := newMailroom(t)
+	ctx := t.Context()
 	all := must(r.e.Hold(ctx, engine.HoldRequest{EventID: r.event, HolderID: "x", Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 100}}}))(t)
 	join := func(holder, name string) string {
 		return must(r.e.JoinWaitlist(ctx, engine.WaitRequest{EventID: r.event, HolderID: holder, Quantity: 2, Category: "standing", Email: name + "@example.org", Language: "fr"}))(t).EntryID
@@ -391,12 +404,16 @@ func TestMailIsTurnedOnForAPostponement(t *testing.T) {
 	item := engine.ImportItem{EventID: r.event, SeatIDs: []string{"A-2"}, OrderDetails: engine.OrderDetails{OrderReference: "1", Email: "old@example.org"}}
 	must(r.e.ImportBookings(t.Context(), engine.ImportRequest{Items: []engine.ImportItem{item}}))(t)
 	r.want()
-	r.change(r.event, func(s *engine.EventSpec) { s.MailTo, s.ShowTime = engine.MailToEveryone, "20:00" })
+	r.change(r.event, func(s *engine.EventSpec) {
+		s.MailTo = engine.MailToEveryone
+		s.ShowTime = "20:00"
+	})
 	r.want("old event_postponed 1")
 }
 
 func TestMailedOffersOvertakeABacklog(t *testing.T) {
-	r, ctx := newMailroom(t), t.Context()
+	r := newMailroom(t)
+	ctx := t.Context()
 	all := must(r.e.Hold(ctx, engine.HoldRequest{EventID: r.event, HolderID: "x", Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 100}}}))(t)
 	must(r.e.JoinWaitlist(ctx, engine.WaitRequest{EventID: r.event, HolderID: guests.HolderPrefix + "a", Quantity: 1, Category: "standing", Email: "ada@example.org"}))(t)
 	r.box.Fail(mailServerDown)
@@ -417,8 +434,11 @@ func TestMailedOffersOvertakeABacklog(t *testing.T) {
 }
 
 func TestMailHasTheNamesThatBuyersSee(t *testing.T) {
-	r, c := newMailroom(t), smallChart(1)
-	c.Sections[0].DisplayName, c.Sections[0].Rows[0].Kind, c.Categories[0].DisplayName = "Terrace", chart.RowTable, "Dinner"
+	r := newMailroom(t)
+	c := smallChart(1)
+	c.Sections[0].DisplayName = "Terrace"
+	c.Sections[0].Rows[0].Kind = chart.RowTable
+	c.Categories[0].DisplayName = "Dinner"
 	putChart(t, r.e, "cabaret", c)
 	r.event = must(r.e.CreateEvent(t.Context(), engine.EventSpec{VenueID: "club", EventDate: "2099-01-01", ChartID: "cabaret", GuestCheckout: true}))(t).EventID
 	r.sell("ada", "A-1")
@@ -436,7 +456,8 @@ func TestResaleCannotFloodAMailbox(t *testing.T) {
 		enginetest.Drain(t, r.e)
 		must(r.e.TakeBack(t.Context(), all))(t)
 	}
-	if enginetest.Drain(t, r.e); len(r.box.Take()) != 12 {
+	enginetest.Drain(t, r.e)
+	if len(r.box.Take()) != 12 {
 		t.Error("want 12 messages")
 	}
 	r.clock.Advance(26 * time.Hour)
@@ -444,7 +465,8 @@ func TestResaleCannotFloodAMailbox(t *testing.T) {
 }
 
 func TestErasureFindsTheGuestOfAMailbox(t *testing.T) {
-	r, ctx := newMailroom(t), t.Context()
+	r := newMailroom(t)
+	ctx := t.Context()
 	var orders []engine.Booking
 	for i, name := range []string{"ann", "bob"} {
 		confirm := guest.Request{EventID: r.event, Email: name + "@example.org"}
@@ -455,7 +477,8 @@ func TestErasureFindsTheGuestOfAMailbox(t *testing.T) {
 	}
 	must(r.e.Erase(ctx, engine.EraseRequest{Email: "Ann@example.org"}))(t)
 	for i, b := range orders {
-		if b = must(r.e.BookingByID(ctx, b.BookingID))(t); guests.IsHolder(b.HolderID) != (i == 1) {
+		b = must(r.e.BookingByID(ctx, b.BookingID))(t)
+		if guests.IsHolder(b.HolderID) != (i == 1) {
 			t.Errorf("order %d is of %s", i, b.HolderID)
 		}
 	}

@@ -17,7 +17,9 @@ import (
 
 // All events are in one venue and one series, which is the worst case.
 func TestEventCostsTheSameBesideMany(t *testing.T) {
-	ctx, y, count := t.Context(), openYears(t, t.TempDir(), enginetest.NewClock(firstNight)), 0
+	ctx := t.Context()
+	y := openYears(t, t.TempDir(), enginetest.NewClock(firstNight))
+	count := 0
 	enginetest.Hall(t, y.Engine)
 	spec := func(i int) engine.EventSpec {
 		at := firstNight.Add(time.Duration(24+2*i) * time.Hour)
@@ -40,7 +42,8 @@ func TestEventCostsTheSameBesideMany(t *testing.T) {
 			must(y.Events(ctx, engine.EventFilter{Limit: 10}))(t)
 			must(y.Hold(ctx, engine.HoldRequest{EventID: id, Best: &engine.BestRequest{Quantity: 2}, Mode: engine.ModeAuto, HolderID: "ann"}))(t)
 			runtime.ReadMemStats(&after)
-			sizes, count = append(sizes, after.TotalAlloc-before.TotalAlloc), count+1
+			sizes = append(sizes, after.TotalAlloc-before.TotalAlloc)
+			count++
 		}
 		return slices.Sorted(slices.Values(sizes))[len(sizes)/2]
 	}
@@ -59,7 +62,8 @@ func TestEventCostsTheSameBesideMany(t *testing.T) {
 // A screening of 150 seats with one sale takes at most 12 KB, once the catalog has found it idle.
 func TestSmallEventsAreSmall(t *testing.T) {
 	const events = 5000 // more than a catalog keeps of idle ones
-	ctx, y := t.Context(), openYears(t, t.TempDir(), enginetest.NewClock(firstNight))
+	ctx := t.Context()
+	y := openYears(t, t.TempDir(), enginetest.NewClock(firstNight))
 	screen := enginetest.Chart(enginetest.Layout{Seats: 150, PerRow: 10})
 	_, _, err := y.PutChart(ctx, "screen", screen)
 	noError(t, err)

@@ -204,7 +204,8 @@ func (w *randomArgs) fill(v reflect.Value, names []string, deep int) {
 		}
 	case reflect.Map:
 		v.Set(reflect.MakeMap(v.Type()))
-		key, value := reflect.New(v.Type().Key()).Elem(), reflect.New(v.Type().Elem()).Elem()
+		key := reflect.New(v.Type().Key()).Elem()
+		value := reflect.New(v.Type().Elem()).Elem()
 		w.fill(key, names, deep-1)
 		w.fill(value, names, deep-1)
 		v.SetMapIndex(key, value)
@@ -231,7 +232,8 @@ func (w *randomArgs) fillFields(v reflect.Value, deep int) {
 		return
 	}
 	for i := range v.NumField() {
-		f, names := v.Type().Field(i), w.names
+		f := v.Type().Field(i)
+		names := w.names
 		if fit := w.fitting[f.Name]; fit != nil && w.IntN(4) > 0 {
 			names = fit
 		}
@@ -274,7 +276,8 @@ var update = flag.Bool("update", false, "rewrite the golden files")
 // TestErrorsCount: errors about seats are correct sentences for one seat and for several.
 func TestErrorsCount(t *testing.T) {
 	t.Parallel()
-	a, b := engine.SeatConflict{SeatID: "A-1", Status: engine.SeatHeld}, engine.SeatConflict{SeatID: "A-2", Status: engine.SeatBooked}
+	a := engine.SeatConflict{SeatID: "A-1", Status: engine.SeatHeld}
+	b := engine.SeatConflict{SeatID: "A-2", Status: engine.SeatBooked}
 	got := errors.Join(
 		&engine.SeatsUnavailableError{EventID: "e", Conflicts: []engine.SeatConflict{a}},
 		&engine.SeatsUnavailableError{EventID: "e", Conflicts: []engine.SeatConflict{a, b}},

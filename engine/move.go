@@ -101,7 +101,8 @@ func (e *instance) findMove(ctx context.Context, r *MoveRequest) (*catalog.Event
 	if caller := identityFrom(ctx); buyerOf(caller) != "" || !caller.Reaches(r.EventID) { // a buyer would get past its waiting room
 		return nil, nil, fmt.Errorf("%w: only the staff of %.200q can exchange tickets for it", ErrForbidden, r.EventID)
 	}
-	if change.To, _, err = e.find(ctx, catalog.EventID(r.EventID)); err == nil && change.To.ID != ref.ID && !ref.SameSeries(change.To) {
+	change.To, _, err = e.find(ctx, catalog.EventID(r.EventID))
+	if err == nil && change.To.ID != ref.ID && !ref.SameSeries(change.To) {
 		err = input.Invalid("event_id", "%s is not in one series with %s. Cancel the booking and book again", r.EventID, ref.ID)
 	}
 	return ref, change, err
@@ -161,7 +162,8 @@ func (eng *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, err
 	}
 	change.Payment = boxoffice.Payment{Method: []byte(r.PaymentMethod), Options: r.PaymentOptions, Grace: e.cfg.PaymentGrace.Milliseconds()}
 	if r.PaymentMethod != "" {
-		if change.Payment.Seller, err = e.payments.Seller(identityFrom(ctx), "seller", r.Seller); err != nil {
+		change.Payment.Seller, err = e.payments.Seller(identityFrom(ctx), "seller", r.Seller)
+		if err != nil {
 			return Booking{}, err
 		}
 	}
@@ -175,7 +177,8 @@ func (eng *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, err
 		return e.movedBefore(ctx, ref, change, err)
 	}
 	if move := res.PendingMove(); err == nil && move != 0 {
-		res.Version, err = 0, e.awaitMovePayment(ctx, ref, move)
+		res.Version = 0
+		err = e.awaitMovePayment(ctx, ref, move)
 	}
 	if err != nil {
 		return Booking{}, err
@@ -191,7 +194,8 @@ func (e *instance) awaitMovePayment(ctx context.Context, ref *catalog.Event, mov
 	var outcome error
 	ended := func() bool {
 		outcome = txn.Local(ctx, ref, func(v txn.View) error {
-			switch info, _ = v.Office.Move(move); info.State {
+			info, _ = v.Office.Move(move)
+			switch info.State {
 			case boxoffice.MoveNotNeeded:
 				return ErrBookingChanged
 			case boxoffice.MoveUnpaid:

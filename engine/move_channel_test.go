@@ -33,7 +33,8 @@ func TestMovesThroughChannels(t *testing.T) {
 	e, id := withChannels(t, nil)
 	before := readCounts(t, e, id).Seats
 	b := book(t, e, claim(t, e, engine.HoldRequest{EventID: id, HolderID: "ann", SeatIDs: []string{"A-1"}, ChannelKey: "fans-2030"}))
-	at, paid := "A-1", int64(3000)
+	at := "A-1"
+	paid := int64(3000)
 	for _, step := range []struct {
 		to, channel string
 		price       int64
@@ -42,8 +43,10 @@ func TestMovesThroughChannels(t *testing.T) {
 		{"pit", "sponsors", 7000}, {"A-9", "", 7000}, {"B-1", "", 2500}, {"pit", "", 4000}, {"A-2", "fans", 3000}, {"A-5", "", 3000},
 	} {
 		r := engine.MoveRequest{BookingID: b.BookingID, Seats: map[string]string{at: step.to}, Channel: step.channel, PaymentMethod: "sandbox"}
-		p, moved := must(e.PreviewMove(t.Context(), r))(t), must(e.MoveBooking(t.Context(), r))(t)
-		if paid += p.Due - p.Refund; paid != step.price || *moved.Tickets[0].Price != euros(paid) {
+		p := must(e.PreviewMove(t.Context(), r))(t)
+		moved := must(e.MoveBooking(t.Context(), r))(t)
+		paid += p.Due - p.Refund
+		if paid != step.price || *moved.Tickets[0].Price != euros(paid) {
 			t.Fatalf("%+v: the preview is %+v, and the ticket costs %v", step, p, moved.Tickets[0].Price)
 		}
 		at = step.to

@@ -134,7 +134,9 @@ func hasMoved(b *Booking, r *bookings.Change) bool {
 	if r.To != nil {
 		nights = []string{r.To.ID}
 	}
-	places, types, present := make(map[string]bool), make(map[string]bool), make(map[string]bool)
+	places := make(map[string]bool)
+	types := make(map[string]bool)
+	present := make(map[string]bool)
 	for _, t := range b.Tickets {
 		present[t.TicketID] = true
 		if len(nights) == 0 || slices.Contains(nights, t.EventID) {

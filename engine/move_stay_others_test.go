@@ -118,7 +118,9 @@ func TestStayStaysInItsOrganizersSeries(t *testing.T) {
 		spec.Series = "nights"
 		return must(e.CreateEvent(organizer(t, venue), spec))(t).EventID
 	}
-	first, foreign, last := create("arena", 1), create("club", 2), create("arena", 3)
+	first := create("arena", 1)
+	foreign := create("club", 2)
+	last := create("arena", 3)
 	id := book(t, e, claim(t, e, engine.HoldRequest{EventID: first, Through: first, SeatIDs: []string{"A-1"}})).BookingID
 	wantInvalid(t, "a shift", errOf(e.MoveBooking(t.Context(), engine.MoveRequest{BookingID: id, EventID: foreign, Through: foreign})), "event_id")
 	if b := must(e.MoveBooking(t.Context(), engine.MoveRequest{BookingID: id, Through: last}))(t); len(b.Items) != 2 {
@@ -138,7 +140,8 @@ func TestStayLeavesPromisedPlaces(t *testing.T) {
 	r := engine.MoveRequest{BookingID: b.BookingID, EventID: s.id, Through: s.id, PaymentMethod: "sandbox"}
 	s.wantPromised(errOf(s.MoveBooking(t.Context(), r)), 0)
 	r.Override = true
-	if b = must(s.MoveBooking(t.Context(), r))(t); len(b.Warnings) == 0 {
+	b = must(s.MoveBooking(t.Context(), r))(t)
+	if len(b.Warnings) == 0 {
 		t.Error("the override has no warning")
 	}
 }

@@ -77,7 +77,8 @@ func TestMoveToCheaperPlacesRefunds(t *testing.T) {
 	if !errors.As(err, &due) || due.Amount != euros(3000) || engine.OutcomeOf(err) != engine.OutcomeNotApplied {
 		t.Fatalf("without a payment: %v", err)
 	}
-	back.PaymentMethod, back.PaymentOptions = "sandbox", json.RawMessage(`{"method":"sandbox"}`)
+	back.PaymentMethod = "sandbox"
+	back.PaymentOptions = json.RawMessage(`{"method":"sandbox"}`)
 	var charged string
 	p.authorize = func(ctx context.Context, c payment.Charge) (payment.Payment, error) {
 		charged = c.Reference
@@ -137,7 +138,8 @@ func TestMoveWhoseBookingIsCancelled(t *testing.T) {
 	h := must(e.Hold(t.Context(), keyed(engine.HoldRequest{EventID: id, HolderID: "ada", Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}})))(t)
 	b := book(t, e, h)
 	awaitMoney(t, e, b.BookingID, engine.PaymentCaptured)
-	asked, answer := make(chan struct{}), make(chan struct{})
+	asked := make(chan struct{})
+	answer := make(chan struct{})
 	p.capture = func(ctx context.Context, c payment.Call) (payment.Payment, error) {
 		close(asked)
 		<-answer

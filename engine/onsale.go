@@ -32,7 +32,8 @@ func (eng *Engine) OnSale(ctx context.Context, eventID string) (OnSale, error) {
 		return OnSale{}, err
 	}
 	var out OnSale
-	if out.Figures, err = events.ReadFigures(ctx, ref, e.payments.ClaimLatency); err != nil {
+	out.Figures, err = events.ReadFigures(ctx, ref, e.payments.ClaimLatency)
+	if err != nil {
 		return OnSale{}, err
 	}
 	areas := make([]onsale.Places, len(m.Areas))
@@ -83,7 +84,8 @@ func (e *instance) addRoom(ctx context.Context, sale *events.SummarizedSale) err
 		return err
 	}
 	sale.Room = room.Room
-	if sale.Requests, err = e.RoomDemand(ctx, sale.Event.ID); err != nil {
+	sale.Requests, err = e.RoomDemand(ctx, sale.Event.ID)
+	if err != nil {
 		return err
 	}
 	shared, err := e.Room(ctx, sale.Event.ID)

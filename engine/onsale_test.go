@@ -12,7 +12,8 @@ import (
 
 // BenchmarkOnSale reads an event with 100,000 seats, 50,000 bookings and a million people in line.
 func BenchmarkOnSale(b *testing.B) {
-	e, ctx := enginetest.Open(b), context.Background()
+	e := enginetest.Open(b)
+	ctx := context.Background()
 	x := enginetest.Chart(enginetest.Layout{Seats: 100_000, PerSection: 1000, PerRow: 50})
 	if _, _, err := e.PutChart(ctx, "stadium", x); err != nil {
 		b.Fatal(err)

@@ -74,7 +74,9 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 	e.replicas.Tracer = telemetry.NewTracer(cfg.TracerProvider)
 	e.ctx, e.cancel = context.WithCancel(context.Background())
 	running, stop := context.WithCancel(e.ctx)
-	e.jobs, e.leaderJobs, e.stopLeading = scheduler.NewRunner(e.ctx), scheduler.NewRunner(running), stop
+	e.jobs = scheduler.NewRunner(e.ctx)
+	e.leaderJobs = scheduler.NewRunner(running)
+	e.stopLeading = stop
 	e.access = access.New(e.ctx, e.replicas, e.check, cfg.Clock.Wall)
 	e.access.RequireAudience(cfg.TokenAudience)
 	e.bundles = claims.NewCoordinator(e.ctx, e.replicas, cfg.Logger)
@@ -131,7 +133,8 @@ func (e *instance) open(ctx context.Context) error {
 	}
 	var err error
 	add := e.registered.Add
-	if e.metrics, err = metrics.NewCounts(e.registered, settings.ModeNames()); err == nil {
+	e.metrics, err = metrics.NewCounts(e.registered, settings.ModeNames())
+	if err == nil {
 		err = errors.Join(add(heatMetrics(e.heat)...), e.payments.Register(add))
 	}
 	if err == nil {
@@ -149,7 +152,8 @@ func (e *instance) open(ctx context.Context) error {
 			Selling: (&events.Sales{Catalog: e.catalog, Opened: e.opened}).IsSelling, BeforeLogs: c.beforeLogs, Version: c.reads,
 		}
 	}
-	if e.lock, err = replicas.OpenNodes(ctx, cfg, e.replicas); err != nil {
+	e.lock, err = replicas.OpenNodes(ctx, cfg, e.replicas)
+	if err != nil {
 		return ownError(err)
 	}
 	outbox := webhooks.Config{
@@ -161,7 +165,8 @@ func (e *instance) open(ctx context.Context) error {
 		outbox.Mail, outbox.RankMail = e.mail.Message, e.mail.Rank
 	}
 	e.isolation.silence(&outbox)
-	if e.outbox, err = webhooks.NewOutbox(outbox, add); err != nil {
+	e.outbox, err = webhooks.NewOutbox(outbox, add)
+	if err != nil {
 		return fmt.Errorf("usher: metrics: %w", err)
 	}
 	return e.openShipper()

@@ -152,7 +152,8 @@ func TestRestartKeepsAll(t *testing.T) {
 		cfg := engine.Config{Dir: t.TempDir(), Groups: 2, Replicas: replicas, Registerer: prometheus.NewRegistry()}
 		e, id := open(t, cfg)
 		ctx := t.Context()
-		held, b := hold(t, e, id, "A-1"), book(t, e, hold(t, e, id, "A-2"))
+		held := hold(t, e, id, "A-1")
+		b := book(t, e, hold(t, e, id, "A-2"))
 		must(e.Block(ctx, engine.BlockRequest{EventID: id, SeatIDs: []string{"C-1"}}))(t)
 		before := must(e.SeatMap(ctx, id, 0))(t)
 		e = reopen(t, e, cfg) // with the same Registerer

@@ -34,7 +34,8 @@ func eventAt(venue string, day int) engine.EventSpec {
 
 func tourAt(venue string, day int, series string) engine.EventSpec {
 	spec := eventAt(venue, day)
-	spec.Series, spec.WaitingRoom = series, waitingRoom(nil)
+	spec.Series = series
+	spec.WaitingRoom = waitingRoom(nil)
 	return spec
 }
 
@@ -108,7 +109,8 @@ func TestChartBelongsToTheLongestVenue(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			e, _ := open(t, engine.Config{Groups: 1})
 			before(t, e)
-			a, chart := organizer(t, "arena"), engine.ChartDeletion{ChartID: "arena.berlin.seated"}
+			a := organizer(t, "arena")
+			chart := engine.ChartDeletion{ChartID: "arena.berlin.seated"}
 			wantRefusal(t, "replaced", storeRows(a, e, chart.ChartID, 3), engine.ErrForbidden)
 			wantRefusal(t, "deleted", e.DeleteChart(a, chart), engine.ErrForbidden)
 			if info := must(e.FindChart(a, chart.ChartID, ""))(t); info.Seats != 10 {
@@ -125,7 +127,8 @@ func TestSameKeyNameAndIdempotencyKey(t *testing.T) {
 	t.Parallel()
 	e, _ := open(t, engine.Config{Groups: 1})
 	for _, venue := range []string{"arena", "club"} {
-		ctx, spec := organizer(t, venue), eventAt(venue, 1)
+		ctx := organizer(t, venue)
+		spec := eventAt(venue, 1)
 		spec.IdempotencyKey = "1"
 		id := must(e.CreateEvent(ctx, spec))(t).EventID
 		h := must(e.Hold(ctx, engine.HoldRequest{EventID: id, SeatIDs: []string{"A-1"}, HolderID: "42", IdempotencyKey: "1"}))(t)
@@ -191,7 +194,8 @@ func TestVenuesOfAKeyShareTheDefault(t *testing.T) {
 func TestChartQuotasCountOldVersions(t *testing.T) {
 	t.Parallel()
 	e := start(t, engine.Config{Groups: 1})
-	ctx, size := organizer(t, "arena"), int64(0)
+	ctx := organizer(t, "arena")
+	size := int64(0)
 	setQuota(t, e, "arena", quota.Charts, 3)
 	for rows := 1; rows <= 3; rows++ {
 		noError(t, storeRows(ctx, e, "arena", rows))
@@ -290,7 +294,8 @@ func TestPrivateChartCannotBeBorrowed(t *testing.T) {
 	arena, club := organizer(t, "arena"), organizer(t, "club")
 	on := func(venue string, day int, hidden bool) engine.EventSpec {
 		spec := eventAt(venue, day)
-		spec.ChartID, spec.Unpublished = "arena", hidden
+		spec.ChartID = "arena"
+		spec.Unpublished = hidden
 		return spec
 	}
 	noError(t, storeRows(arena, e, "arena", 4))
@@ -309,7 +314,8 @@ func TestPageSharesTheQuotaOfItsKey(t *testing.T) {
 	key := organizer(t, "a", "b")
 	must(e.CreateEvent(key, eventAt("a", 1)))(t)
 	page := *engine.CallerFrom(key).Identity
-	page.Venues, page.Page = []string{"b"}, "https://b.example"
+	page.Venues = []string{"b"}
+	page.Page = "https://b.example"
 	ctx := engine.WithCaller(t.Context(), engine.Caller{Identity: &page})
 	must(e.CreateEvent(ctx, eventAt("b", 1)))(t)
 	if got := must(e.Quotas().Usage(ctx, "b"))(t).Quotas[quota.Events]; got.Used != 1 || got.Counted != 2 {

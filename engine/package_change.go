@@ -39,7 +39,8 @@ func (c *claim) preparePackageChange(ctx context.Context, r *HoldChange, first *
 		if err := change.read(ctx, first, held, base); err != nil {
 			return err
 		}
-		if cmd.Nights = change.nights; r.Best == nil && len(change.wanted.SeatIDs)+len(change.wanted.Areas) == 0 {
+		cmd.Nights = change.nights
+		if r.Best == nil && len(change.wanted.SeatIDs)+len(change.wanted.Areas) == 0 {
 			return errNoSeatsLeft
 		}
 		if len(change.nights) == len(held) && r.Best == nil && !change.sharesPrice() {
@@ -77,7 +78,8 @@ func spanOfParts(ctx context.Context, first *catalog.Event, parts []shard.Part) 
 		if err != nil {
 			return nil, err
 		}
-		if nights[i], err = first.Catalog.Local(ctx, ref); err != nil {
+		nights[i], err = first.Catalog.Local(ctx, ref)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -120,7 +122,8 @@ func (c *packageChange) read(ctx context.Context, first *heldNight, held []shard
 	}
 	waived = slices.Compact(slices.Sorted(slices.Values(waived)))
 	for i := range c.old {
-		c.old[i].waived, c.old[i].channels = waived, first.channels
+		c.old[i].waived = waived
+		c.old[i].channels = first.channels
 	}
 	c.holder = first.Holder
 	c.wanted = c.old[0].after(c.r)
@@ -136,7 +139,8 @@ func (c *packageChange) shrink(ctx context.Context) (done bool, _ error) {
 			return false, nil // plan reports it
 		}
 		s, ok := old.shrinkFor(c.r, &c.wanted, seats)
-		if nights[i].Seats = seats; !ok {
+		nights[i].Seats = seats
+		if !ok {
 			return false, nil
 		}
 		if err := cmp.Or(c.pairCompanions(ctx, old.ref, &inventory.Item{Seats: seats}, old.Seats, c.r.AtCounter), s.prepare(ctx, &nights[i], c.r.AtCounter)); err != nil {
@@ -156,7 +160,8 @@ func (c *packageChange) plan(ctx context.Context) error {
 			err = c.admitChange(ctx, c.old[i].ref, &c.wanted, &c.nights[i])
 		}
 	}
-	if c.wanted.Best = c.r.Best; err == nil && c.r.Best != nil {
+	c.wanted.Best = c.r.Best
+	if err == nil && c.r.Best != nil {
 		err = c.addBestOfNights(ctx, &c.wanted, c.old)
 	}
 	if err == nil {

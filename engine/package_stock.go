@@ -41,7 +41,8 @@ func readNightsStock(ctx context.Context, p *catalog.Package, channel channelCho
 				return nil
 			}
 			v.Event = ref
-			if stock.reaches[i], err = channel.reach(caller, v); err != nil {
+			stock.reaches[i], err = channel.reach(caller, v)
+			if err != nil {
 				return err
 			}
 			night := v.Inventory()
@@ -133,7 +134,8 @@ func categoriesLeft(ctx context.Context, p *catalog.Package) (map[string]bool, e
 	if stock.plan == nil {
 		return nil, ErrSettingsChanged
 	}
-	left, seats := make(map[string]bool), stock.plan.CountByCategory(stock.seats)
+	left := make(map[string]bool)
+	seats := stock.plan.CountByCategory(stock.seats)
 	for i, c := range first.Chart().Categories {
 		left[c.Name] = seats[i] > 0
 	}

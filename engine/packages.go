@@ -103,7 +103,8 @@ func (eng *Engine) PutPackage(ctx context.Context, r PackageChange) (Package, er
 		return Package{}, err
 	}
 	var p Package
-	if s, err = e.catalog.Season(ctx, r.EventID); err == nil {
+	s, err = e.catalog.Season(ctx, r.EventID)
+	if err == nil {
 		p, err = describePackage(ctx, s, r.Name)
 	}
 	return p, replicas.Applied(err)
@@ -183,7 +184,8 @@ func describePackage(ctx context.Context, s *catalog.Season, name string) (Packa
 			out.OnsaleAt = new(*set.OnsaleAt)
 		}
 	}
-	spec, types := s.Packages[name], commonTypes(identityFrom(ctx), p.Nights)
+	spec := s.Packages[name]
+	types := commonTypes(identityFrom(ctx), p.Nights)
 	switch {
 	case len(p.Nights) == 0:
 		out.Status = PackageEnded
@@ -197,7 +199,8 @@ func describePackage(ctx context.Context, s *catalog.Season, name string) (Packa
 	}
 	out.PackageSpec = PackageSpec{DisplayName: spec.DisplayName, EventIDs: slices.Clone(spec.EventIDs), Prices: maps.Clone(spec.Prices), TicketTypes: maps.Clone(spec.TicketTypes)}
 	for name, prices := range out.TicketTypes {
-		if out.TicketTypes[name] = maps.Clone(prices); !slices.Contains(types, name) && !identityFrom(ctx).IsStaffOf(spec.EventIDs[spec.Night]) {
+		out.TicketTypes[name] = maps.Clone(prices)
+		if !slices.Contains(types, name) && !identityFrom(ctx).IsStaffOf(spec.EventIDs[spec.Night]) {
 			delete(out.TicketTypes, name)
 		}
 	}

@@ -38,7 +38,8 @@ func openPackageRun(t *testing.T, cfg engine.Config, nights int, change func(*en
 			Series: "league", EventDate: firstNight.AddDate(0, 0, 1+60*i).Format(time.DateOnly), ShowTime: "12:00",
 			Prices: categoryPrices{"stalls": euros(200_00), "circle": euros(230_00)},
 		}
-		if specs[i].TicketTypes = map[string]categoryPrices{"child": {"stalls": euros(50_00)}}; change != nil {
+		specs[i].TicketTypes = map[string]categoryPrices{"child": {"stalls": euros(50_00)}}
+		if change != nil {
 			change(&specs[i])
 		}
 	}
@@ -96,8 +97,10 @@ func TestPackageTakesAllNightsOrNone(t *testing.T) {
 	t.Parallel()
 	r := openPackageRun(t, engine.Config{}, 3, nil)
 	noError(t, r.put("spring", engine.PackageSpec{EventIDs: r.ids[1:], Prices: categoryPrices{"stalls": euros(301), "circle": euros(301)}}))
-	before, spring := r.seatMap(""), r.request("A-1")
-	spring.Package, spring.Areas = "spring", []engine.AreaRequest{{AreaID: "pit", Quantity: 2}}
+	before := r.seatMap("")
+	spring := r.request("A-1")
+	spring.Package = "spring"
+	spring.Areas = []engine.AreaRequest{{AreaID: "pit", Quantity: 2}}
 	book(t, r.Engine, r.take(spring, 903))
 	refused(t, r.Engine, r.request("A-1", "A-2"), engine.ErrSeatsUnavailable)
 	refused(t, r.Engine, r.request("B-1"), engine.ErrNotInPackage)
@@ -107,7 +110,8 @@ func TestPackageTakesAllNightsOrNone(t *testing.T) {
 	// The log searches in a category that is sold, and the engine among all of them.
 	for _, category := range []string{"stalls", ""} {
 		best := r.request()
-		best.Best, best.Tickets = &engine.BestRequest{Quantity: 2, Category: category, Near: "C-1"}, []engine.TicketRequest{{Type: "child"}}
+		best.Best = &engine.BestRequest{Quantity: 2, Category: category, Near: "C-1"}
+		best.Tickets = []engine.TicketRequest{{Type: "child"}}
 		h := r.take(best, 600_00)
 		r.same("the last night's seats", h.Items[2].SeatIDs, h.SeatIDs)
 	}
@@ -141,7 +145,9 @@ func TestPackagePrices(t *testing.T) {
 	for want, req := range map[int64]engine.HoldRequest{
 		507_30: {}, 406_30: {Voucher: "hundred"}, 254_80: {Voucher: "half"}, 505_00: {AtCounter: true, WaiveFees: []string{"levy"}},
 	} {
-		req.EventID, req.Package, req.Areas = r.ids[1], "all", []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}
+		req.EventID = r.ids[1]
+		req.Package = "all"
+		req.Areas = []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}
 		holds = append(holds, r.take(req, want))
 	}
 	noError(t, r.patch(2, func(s *engine.EventSpec) { s.Vouchers["HALF"] = engine.Voucher{Percent: 5_00} }))
@@ -214,7 +220,9 @@ func TestPackageWithANightOnAnotherChart(t *testing.T) {
 	r := openPackageRun(t, engine.Config{}, 2, nil)
 	c := houseChart()
 	row := &c.Sections[0].Rows[0]
-	row.Seats, c.Areas, c.Categories[0] = row.Seats[1:], nil, chart.Category{Name: "front"}
+	row.Seats = row.Seats[1:]
+	c.Areas = nil
+	c.Categories[0] = chart.Category{Name: "front"}
 	for i := range row.Seats {
 		row.Seats[i].Category = "front"
 	}
@@ -233,7 +241,9 @@ func TestPackageWithANightOnAnotherChart(t *testing.T) {
 func TestPackageFollowsTheRulesOfItsNights(t *testing.T) {
 	t.Parallel()
 	r := openPackageRun(t, engine.Config{}, 2, func(s *engine.EventSpec) {
-		s.WaitingRoom, s.Limits, s.TicketRules = waitingRoom(nil), &engine.Limits{PerHolder: 2}, map[string]engine.TicketRule{"child": {}}
+		s.WaitingRoom = waitingRoom(nil)
+		s.Limits = &engine.Limits{PerHolder: 2}
+		s.TicketRules = map[string]engine.TicketRule{"child": {}}
 		s.Channels = map[string]engine.Channel{"season": {Key: "season-stock", SeatIDs: []string{"A-1", "A-2"}}}
 	})
 	req := r.request("A-1")
@@ -241,14 +251,18 @@ func TestPackageFollowsTheRulesOfItsNights(t *testing.T) {
 	req.AdmissionToken = admittedTo(t, r.Engine, r.ids[1], "ada").AdmissionToken
 	refused(t, r.Engine, req, engine.ErrSeatsUnavailable)
 	r.same("A-1 without and with the key", []any{r.seatMap("").Status(0), r.seatMap("season-stock").Status(0)}, "[booked available]")
-	req.ChannelKey, req.Tickets = "season-stock", []engine.TicketRequest{{Type: "child", SeatID: "A-1"}}
+	req.ChannelKey = "season-stock"
+	req.Tickets = []engine.TicketRequest{{Type: "child", SeatID: "A-1"}}
 	refused(t, r.Engine, req, engine.ErrTicketsMissing)
 	req.Tickets = nil
 	change := engine.HoldChange{HoldID: r.take(req, 500_00).HoldID, SeatIDs: &[]string{"A-2"}, ChannelKey: req.ChannelKey}
 	wantRefusal(t, "a change without the admission", errOf(r.ChangeHold(t.Context(), change)), engine.ErrAdmissionRequired)
 	change.AdmissionToken = req.AdmissionToken
 	must(r.ChangeHold(t.Context(), change))(t)
-	req.SeatIDs, req.Best, req.ChannelKey, req.Channels = nil, &engine.BestRequest{Quantity: 1, Near: "A-1"}, "", []string{"season"}
+	req.SeatIDs = nil
+	req.Best = &engine.BestRequest{Quantity: 1, Near: "A-1"}
+	req.ChannelKey = ""
+	req.Channels = []string{"season"}
 	r.same("the best seat of a member", r.take(req, 500_00).SeatIDs, "[A-1]")
 	refused(t, r.Engine, req, engine.ErrLimitExceeded)
 
@@ -281,7 +295,9 @@ func TestChangePackageHold(t *testing.T) {
 	h := r.take(req, 1012_60)
 	change := func(c engine.HoldChange, seats string, amount int64) {
 		t.Helper()
-		c.HoldID, c.FencingToken, c.IdempotencyKey = h.HoldID, h.FencingToken, h.HoldID
+		c.FencingToken = h.FencingToken
+		c.IdempotencyKey = h.HoldID
+		c.HoldID = h.HoldID
 		next := must(r.ChangeHold(t.Context(), c))(t)
 		r.same("the new hold", []any{next.Items[1].SeatIDs, next.Amount.Amount, next.ExpiresAt}, []any{seats, amount, h.ExpiresAt})
 		r.same("the old hold, and a retry", []string{readHold(t, r.Engine, h.HoldID).ReplacedBy, must(r.ChangeHold(t.Context(), c))(t).HoldID}, []string{next.HoldID, next.HoldID})
@@ -317,7 +333,9 @@ func TestMoveOfAPackageTicket(t *testing.T) {
 	move := func(m engine.MoveRequest, night int, more int64) {
 		t.Helper()
 		net := must(r.BookingByID(t.Context(), b.BookingID))(t).Ledger.Net
-		m.BookingID, m.EventIDs, m.PaymentMethod = b.BookingID, r.ids[night:night+1], "sandbox"
+		m.BookingID = b.BookingID
+		m.EventIDs = r.ids[night : night+1]
+		m.PaymentMethod = "sandbox"
 		must(r.MoveBooking(t.Context(), m))(t)
 		enginetest.Drain(t, r.Engine)
 		r.same(fmt.Sprint("the difference for ", m.Seats, m.TicketTypes), must(r.BookingByID(t.Context(), b.BookingID))(t).Ledger.Net-net, more)
@@ -348,7 +366,8 @@ func TestLatePaymentOfAPackage(t *testing.T) {
 		s.Channels = map[string]engine.Channel{"season": {Key: "season-stock", SeatIDs: []string{"A-1"}}}
 	})
 	req := r.request("A-1")
-	req.ChannelKey, req.Voucher = "season-stock", "hundred"
+	req.ChannelKey = "season-stock"
+	req.Voucher = "hundred"
 	ref, number, err := catalog.HoldID(r.take(req, 406_30).HoldID)(t.Context(), r.Parts().Catalog)
 	noError(t, cmp.Or(err, r.DeletePackage(t.Context(), engine.PackageID{EventID: r.ids[0], Name: "all"})))
 	r.clock.Advance(time.Hour)
@@ -376,7 +395,10 @@ func TestInvalidPackages(t *testing.T) {
 		change(&spec)
 		wantInvalid(t, field, r.put("all", spec), field)
 	}
-	wantInvalid(t, "a night in another currency", r.patch(0, func(s *engine.EventSpec) { s.Prices, s.TicketTypes = dollars, nil }), "packages.all.prices.stalls.currency")
+	wantInvalid(t, "a night in another currency", r.patch(0, func(s *engine.EventSpec) {
+		s.Prices = dollars
+		s.TicketTypes = nil
+	}), "packages.all.prices.stalls.currency")
 }
 
 func TestVoucherOfASeries(t *testing.T) {

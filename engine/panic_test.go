@@ -44,7 +44,8 @@ func readFeed(t *testing.T, e *engine.Engine, after string) (bookings []string, 
 
 func TestOtherGroupsSellAfterAPanic(t *testing.T) {
 	withReplicas(t, func(t *testing.T, replicas int) {
-		ctx, cfg := t.Context(), engine.Config{Dir: t.TempDir(), Groups: 2, Replicas: replicas}
+		ctx := t.Context()
+		cfg := engine.Config{Dir: t.TempDir(), Groups: 2, Replicas: replicas}
 		e, halted := open(t, cfg)
 		other := newEvent(t, e, "2099-05-02")
 		before := bookFor(t, e, "ada", halted, "A-1")
@@ -130,7 +131,8 @@ func TestFeedLosesNothingToAPanic(t *testing.T) {
 	must(e.SkipCommand(t.Context(), skip))(t)
 	got, page = readFeed(t, e, page.Next)
 	slices.Sort(got)
-	if slices.Sort(heldBack); !slices.Equal(got, heldBack) || page.Incomplete {
+	slices.Sort(heldBack)
+	if !slices.Equal(got, heldBack) || page.Incomplete {
 		t.Errorf("after the skip the feed has %q, want %q; incomplete: %v", got, heldBack, page.Incomplete)
 	}
 	if d := must(watcher.Next(t.Context()))(t); d.EventID != halted {

@@ -118,7 +118,8 @@ func (eng *Engine) PassByText(ctx context.Context, text string) (found Pass, _ e
 // pass is instance.ticket for a season pass.
 func (e *instance) pass(text string, t *boxoffice.TicketRef) catalog.Target {
 	return func(ctx context.Context, c *catalog.Catalog) (ref *catalog.Event, _ uint32, err error) {
-		if ref, *t, err = tickets.FindPass(ctx, c, e.access, text); err == nil {
+		ref, *t, err = tickets.FindPass(ctx, c, e.access, text)
+		if err == nil {
 			ref.Preload()
 		}
 		return ref, t.Booking, err
@@ -171,8 +172,11 @@ func (e *instance) passes(ctx context.Context, first *catalog.Event, booking uin
 			slices.SortFunc(byPlace[place], func(a, b passTicket) int { return catalog.ByTime(a.event, b.event) })
 		}
 		p := passFor(byPlace[place])
-		p.PassID, p.Package, p.BookingCode = first.Ciphers.Pass(first.Group, first.No, booking, pass.Code()), share.Name, first.BookingCode(booking)
-		if p.Signed, err = key.Sign(tickets.Payload{TicketID: p.PassID, EventID: tickets.PassAudience}); err != nil {
+		p.PassID = first.Ciphers.Pass(first.Group, first.No, booking, pass.Code())
+		p.Package = share.Name
+		p.BookingCode = first.BookingCode(booking)
+		p.Signed, err = key.Sign(tickets.Payload{TicketID: p.PassID, EventID: tickets.PassAudience})
+		if err != nil {
 			return nil, err
 		}
 		all = append(all, p)
@@ -182,13 +186,23 @@ func (e *instance) passes(ctx context.Context, first *catalog.Event, booking uin
 
 // passFor returns a pass with what follows from its tickets.
 func passFor(nights []passTicket) (p Pass) {
-	weights, most := make(map[[3]string]int), 0
+	weights := make(map[[3]string]int)
+	most := 0
 	for _, t := range nights {
-		p.EventIDs, p.TicketIDs, p.Name = append(p.EventIDs, t.EventID), append(p.TicketIDs, t.TicketID), cmp.Or(p.Name, t.Name)
+		p.EventIDs = append(p.EventIDs, t.EventID)
+		p.TicketIDs = append(p.TicketIDs, t.TicketID)
+		p.Name = cmp.Or(p.Name, t.Name)
 		place := [...]string{t.SeatID, t.AreaID, t.TicketType}
-		if weights[place] += t.weight; weights[place] >= most {
+		weights[place] += t.weight
+		if weights[place] >= most {
 			most = weights[place]
-			p.SeatID, p.AreaID, p.Section, p.Row, p.Number, p.Category, p.TicketType = t.SeatID, t.AreaID, t.Section, t.Row, t.Number, t.Category, t.TicketType
+			p.SeatID = t.SeatID
+			p.AreaID = t.AreaID
+			p.Section = t.Section
+			p.Row = t.Row
+			p.Number = t.Number
+			p.Category = t.Category
+			p.TicketType = t.TicketType
 		}
 	}
 	return p

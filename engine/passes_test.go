@@ -50,7 +50,11 @@ func (s *turnstiles) ok(_ any, err error) {
 }
 
 func (s *turnstiles) addNight(date, showTime string) {
-	s.nights = append(s.nights, enginetest.Hall(s.t, s.Engine, func(e *engine.EventSpec) { e.Series, e.EventDate, e.ShowTime = "league", date, showTime }))
+	s.nights = append(s.nights, enginetest.Hall(s.t, s.Engine, func(e *engine.EventSpec) {
+		e.Series = "league"
+		e.EventDate = date
+		e.ShowTime = showTime
+	}))
 }
 
 func (s *turnstiles) offer(nights ...string) {
@@ -71,16 +75,20 @@ func (s *turnstiles) sell(standing int, seats ...string) {
 // sync updates a scanner's list with the changes, and compares it with the other lists and the counts.
 func (s *turnstiles) sync(night int) []engine.DoorBooking {
 	s.t.Helper()
-	ctx, id := s.t.Context(), s.nights[night]
+	ctx := s.t.Context()
+	id := s.nights[night]
 	if s.lists[id] == nil {
 		s.lists[id] = new(engine.DoorList)
 	}
 	kept := s.lists[id]
 	page := must(s.DoorList(ctx, engine.DoorListQuery{EventID: id, After: kept.Next, Limit: 1000}))(s.t)
-	kept.Next, kept.Items = page.Next, append(slices.DeleteFunc(kept.Items, func(b engine.DoorBooking) bool {
+	kept.Next = page.Next
+	kept.Items = append(slices.DeleteFunc(kept.Items, func(b engine.DoorBooking) bool {
 		return page.Reset || page.Cancelled || slices.ContainsFunc(page.Items, func(c engine.DoorBooking) bool { return c.BookingID == b.BookingID })
 	}), page.Items...)
-	synced, guests, adas := map[string]string{}, map[string]string{}, 0
+	synced := map[string]string{}
+	guests := map[string]string{}
+	adas := 0
 	for _, b := range kept.Items {
 		for _, t := range b.Tickets {
 			synced[t.TicketID] = t.Name
@@ -114,7 +122,8 @@ func (s *turnstiles) want(pass engine.Pass, want string) {
 			}
 		}
 		in, err := s.CheckIn(s.t.Context(), engine.CheckinRequest{Ticket: pass.Signed, EventID: s.nights[night]})
-		got, reason := in.SeatID+in.AreaID, ""
+		got := in.SeatID + in.AreaID
+		reason := ""
 		switch refused, is := errors.AsType[*engine.PassError](err); {
 		case is:
 			got, reason = refused.Reason, refused.Reason
@@ -123,7 +132,8 @@ func (s *turnstiles) want(pass engine.Pass, want string) {
 		case errors.Is(err, engine.ErrTicketLost):
 			got = "lost"
 		case errors.Is(err, engine.ErrEventCancelled):
-			got, reason = "off", offline.Reason
+			got = "off"
+			reason = offline.Reason
 		case err == nil:
 			wantIs(s.t, "the night's ticket after its pass", errOf(s.CheckIn(s.t.Context(), engine.CheckinRequest{Ticket: in.TicketID})), engine.ErrAlreadyCheckedIn)
 			s.ok(s.UndoCheckin(s.t.Context(), in.CheckinID))
@@ -158,7 +168,8 @@ func TestPassFollowsItsNights(t *testing.T) {
 			payInSandbox(s.t, s.Engine, hold(s.t, s.Engine, s.nights[1], "A-1").HoldID)
 		}, "A-1 resold A-1", "pit pit pit"},
 		"taken back after a lost card": {func(s *turnstiles) {
-			r, lost := engine.ResaleRequest{BookingID: s.booking, EventIDs: s.nights[1:2]}, s.passes[0]
+			r := engine.ResaleRequest{BookingID: s.booking, EventIDs: s.nights[1:2]}
+			lost := s.passes[0]
 			s.ok(s.GiveBack(ctx, r))
 			s.passes = s.replacePasses()
 			s.want(s.passes[0], "A-1 listed A-1")
@@ -250,7 +261,8 @@ func TestPassFindsItsNight(t *testing.T) {
 		"another venue's exit":  {r: engine.CheckinRequest{Ticket: evenings.TicketIDs[1], Exit: true}, key: access.Identity{Venues: []string{"rival"}}, err: engine.ErrTicketForeign},
 		"made from a ticket":    {r: engine.CheckinRequest{Ticket: "pass_" + evenings.TicketIDs[0][4:]}, err: engine.ErrTicketInvalid},
 	} {
-		c.r.Ticket, c.key.Role = cmp.Or(c.r.Ticket, s.passes[0].Signed), access.Door
+		c.r.Ticket = cmp.Or(c.r.Ticket, s.passes[0].Signed)
+		c.key.Role = access.Door
 		in, err := s.CheckIn(engine.WithCaller(t.Context(), engine.Caller{Identity: &c.key}), c.r)
 		if !errors.Is(err, c.err) || err == nil && in.EventID != s.nights[c.night] {
 			t.Errorf("%s: %s, %v", name, in.EventID, err)
@@ -266,8 +278,10 @@ func TestPassFindsItsNight(t *testing.T) {
 
 func TestLostPass(t *testing.T) {
 	t.Parallel()
-	ctx, s := t.Context(), newTurnstiles(t)
-	file, before := backupOf(t, s.Engine), s.clock.Now()
+	ctx := t.Context()
+	s := newTurnstiles(t)
+	file := backupOf(t, s.Engine)
+	before := s.clock.Now()
 	s.clock.Advance(time.Minute)
 	var second []engine.Pass
 	for range 2 { // the retry changes nothing
@@ -310,7 +324,8 @@ func TestPassOnNightsWithOtherSeatNumbers(t *testing.T) {
 
 func TestReissueOfNightsWithoutAPackage(t *testing.T) {
 	t.Parallel()
-	ctx, s := t.Context(), newTurnstiles(t)
+	ctx := t.Context()
+	s := newTurnstiles(t)
 	id := payInSandbox(t, s.Engine, hold(t, s.Engine, s.nights[0], "C-1", "C-2").HoldID).BookingID
 	for night, seat := range []string{"C-1", "C-2"} { // the first night ends
 		s.ok(s.MoveBooking(ctx, engine.MoveRequest{BookingID: id, EventID: s.nights[night+1], Seats: map[string]string{seat: seat}}))
@@ -328,7 +343,8 @@ func TestReissueOfNightsWithoutAPackage(t *testing.T) {
 
 func TestPassIsScannedDuringMoves(t *testing.T) {
 	t.Parallel()
-	ctx, s := t.Context(), newTurnstiles(t)
+	ctx := t.Context()
+	s := newTurnstiles(t)
 	moved := make(chan error, 1)
 	go func() {
 		var err error

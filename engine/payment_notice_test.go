@@ -128,7 +128,9 @@ func TestNoticeIsOvertaken(t *testing.T) {
 	logger, said := newLog()
 	notify := notices(t, p)
 	var once sync.Once
-	asked, told, taken := make(chan struct{}), make(chan struct{}), make(chan struct{})
+	asked := make(chan struct{})
+	told := make(chan struct{})
+	taken := make(chan struct{})
 	p.authorize = func(ctx context.Context, c payment.Charge) (payment.Payment, error) {
 		got, err := p.Sandbox.Authorize(ctx, c)
 		once.Do(func() { close(asked) })
@@ -178,7 +180,8 @@ func TestNoticesOutOfOrder(t *testing.T) {
 	awaitMoney(t, e, b.BookingID, engine.PaymentCaptured)
 	said := p.charge(t, h)
 	for i, status := range []payment.Status{payment.Refunded, payment.Voided, payment.Declined, payment.Captured, payment.Authorized, payment.Pending} {
-		said.Status, said.Amount = status, payment.Money{Amount: 1, Currency: "XXX"}
+		said.Status = status
+		said.Amount = payment.Money{Amount: 1, Currency: "XXX"}
 		for _, repeated := range []bool{false, true} {
 			if res, err := send(fmt.Sprint("n", i), h.HoldID, said); err != nil || !res.Known || res.Repeated != repeated {
 				t.Errorf("%s: %+v, %v", status, res, err)
@@ -258,7 +261,8 @@ func TestNoticeOfNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	said := must(p.Sandbox.Authorize(t.Context(), payment.Charge{Key: h.HoldID}))(t)
-	said.Status, said.Amount = payment.Captured, payment.Money{Currency: "EUR"}
+	said.Status = payment.Captured
+	said.Amount = payment.Money{Currency: "EUR"}
 	if res, err := send("n1", h.HoldID, said); err != nil || !res.Known {
 		t.Fatalf("%+v, %v", res, err)
 	}

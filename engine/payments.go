@@ -88,11 +88,13 @@ func (eng *Engine) OpenPayments(ctx context.Context, q PaymentQuery) (page OpenP
 	found, next, incomplete, err := e.payments.ListOpen(ctx, checkout.PaymentQuery(q))
 	page = OpenPaymentPage{Items: make([]OpenPayment, len(found)), Next: next, Incomplete: incomplete}
 	for i, f := range found {
-		c, p := &f.Item.CheckoutInfo, &page.Items[i]
+		c := &f.Item.CheckoutInfo
+		p := &page.Items[i]
 		*p = OpenPayment{
 			Payment: Payment(checkout.Describe(f.Event, c)), Wants: saga.Wants(c).String(), Amount: billing.Money(c.Amount, c.Currency), Since: unixMilli(f.Item.Since),
 		}
-		if p.Problem, p.OnItsWay = e.payments.Problem(f.Event.Group, c.Number); c.Owes() != 0 {
+		p.Problem, p.OnItsWay = e.payments.Problem(f.Event.Group, c.Number)
+		if c.Owes() != 0 {
 			p.ToReturn = billing.Money(c.Owes(), c.Currency)
 		}
 		if c.Disputes.Open {

@@ -27,7 +27,8 @@ func refundsOf(t *testing.T, e *engine.Engine) (refunded, owed int64) {
 	}
 	for id := range ids {
 		if l := must(e.BookingByID(t.Context(), id))(t).Ledger; l != nil {
-			refunded, owed = refunded+l.Refunded, owed+l.Owed
+			refunded += l.Refunded
+			owed += l.Owed
 		}
 	}
 	return refunded, owed
@@ -90,9 +91,12 @@ func TestPreviewOfCancellationWithOtherNights(t *testing.T) {
 		book(t, e, claim(t, e, engine.HoldRequest{Items: items(ids[1:], "A-3")}))
 		cancelSeats(t, e, book(t, e, claim(t, e, engine.HoldRequest{Items: items(ids, "A-4")})))
 		bookFor(t, e, "bob", ids[0], "B-1")
-		want, amount := preview.Cancellation{Bookings: 2, Tickets: 3, MultiEventBookings: 2}, int64(8000)
+		want := preview.Cancellation{Bookings: 2, Tickets: 3, MultiEventBookings: 2}
+		amount := int64(8000)
 		if must(e.Event(t.Context(), ids[1]))(t).Series != "" {
-			want.MultiEventBookings, want.SeriesBookings, amount = 0, 2, 3000
+			want.MultiEventBookings = 0
+			want.SeriesBookings = 2
+			amount = 3000
 		}
 		want.Refunds = []preview.Refunds{{Currency: "EUR", Bookings: 2, Amount: amount, ByProvider: amount}}
 		wantPreviewComesTrue(t, e, ids[1], want)
@@ -101,7 +105,8 @@ func TestPreviewOfCancellationWithOtherNights(t *testing.T) {
 
 func TestPreviewOfCancellationHasOnlyTheCallersMoney(t *testing.T) {
 	t.Parallel()
-	e, ids := enginetest.Open(t), []string{}
+	e := enginetest.Open(t)
+	ids := []string{}
 	for _, venue := range []string{"arena", "club", "hall"} {
 		ids = append(ids, enginetest.Hall(t, e, func(s *engine.EventSpec) { s.VenueID = venue }))
 	}
@@ -143,7 +148,8 @@ func TestPreviewOfChartChange(t *testing.T) {
 	want := func(p preview.ChartChange) {
 		t.Helper()
 		got := must(e.PreviewChartChange(ctx, move))(t)
-		if got.Warnings = nil; !reflect.DeepEqual(got, p) {
+		got.Warnings = nil
+		if !reflect.DeepEqual(got, p) {
 			t.Errorf("%+v, want %+v", got, p)
 		}
 	}
@@ -183,7 +189,8 @@ func TestOrganizersListTheirOwn(t *testing.T) {
 	noError(t, storeRows(berlin, e, "arena.berlin.seated", 3))
 	for day, venue := range []string{"arena", "arena.berlin", "arena", "arena"} {
 		spec := eventAt(venue, day+1)
-		spec.ChartID, spec.Unpublished = "arena", day == 2
+		spec.ChartID = "arena"
+		spec.Unpublished = day == 2
 		must(e.CreateEvent(t.Context(), spec))(t)
 	}
 
@@ -196,7 +203,8 @@ func TestOrganizersListTheirOwn(t *testing.T) {
 					t.Errorf("listed %+v, stored %+v", c, info)
 				}
 			}
-			if f.After = page.Next; f.After == "" {
+			f.After = page.Next
+			if f.After == "" {
 				return got
 			}
 		}
@@ -207,7 +215,8 @@ func TestOrganizersListTheirOwn(t *testing.T) {
 			for _, ev := range page.Items {
 				days = append(days, ev.EventDate[9:])
 			}
-			if f.After = page.Next; f.After == "" {
+			f.After = page.Next
+			if f.After == "" {
 				return days
 			}
 		}

@@ -136,7 +136,8 @@ func (eng *Engine) Quote(ctx context.Context, r QuoteRequest) (q Quote, err erro
 		if !errors.Is(err, ErrSettingsChanged) {
 			break
 		}
-		if ref, err = e.catalog.Local(ctx, ref); err != nil {
+		ref, err = e.catalog.Local(ctx, ref)
+		if err != nil {
 			break
 		}
 		err = ErrSettingsChanged
@@ -177,7 +178,8 @@ func (c *claim) quote(ctx context.Context, ref *catalog.Event, r *QuoteRequest) 
 		return q, err
 	}
 	wanted := r.claim()
-	if q = (Quote{EventID: ref.ID, SeatIDs: []string{}}); r.onlyChecksVoucher() {
+	q = (Quote{EventID: ref.ID, SeatIDs: []string{}})
+	if r.onlyChecksVoucher() {
 		return q, checkVoucher(ctx, ref, r.Voucher)
 	}
 	p, err := c.resolveOne(ref, &wanted)
@@ -190,7 +192,8 @@ func (c *claim) quote(ctx context.Context, ref *catalog.Event, r *QuoteRequest) 
 	if err != nil {
 		return q, err
 	}
-	terms, seats := p.termsOrUsual(), p.item.Seats
+	terms := p.termsOrUsual()
+	seats := p.item.Seats
 	if err := checkTerms(ctx, ref, &terms, p.item.Channel); err != nil {
 		return q, err
 	}
@@ -208,7 +211,8 @@ func (c *claim) quote(ctx context.Context, ref *catalog.Event, r *QuoteRequest) 
 		}
 		sale, err := billing.Quote(v, seats, terms.HoldTerms, v.Inventory().ChannelWithKey(p.item.Channel), 0)
 		if sale.Bill != nil {
-			q.Amount, q.Price = sale.Amount, &sale.Price
+			q.Amount = sale.Amount
+			q.Price = &sale.Price
 		}
 		return err
 	})
@@ -276,7 +280,8 @@ func (eng *Engine) Vouchers(ctx context.Context, eventID string) (list []Voucher
 		if err != nil {
 			return nil, err
 		}
-		list, q.After = append(list, page.Items...), page.Next
+		list = append(list, page.Items...)
+		q.After = page.Next
 	}
 	slices.SortFunc(list, func(a, b VoucherUse) int { return strings.Compare(a.Code, b.Code) })
 	return list, nil

@@ -17,13 +17,15 @@ func rowA(from int) (ids []string) {
 }
 
 func TestLowestPriceIsOfAFreePlace(t *testing.T) {
-	h, ctx := newAskingHouse(t, 1, func(_ int, s *engine.EventSpec) {
-		s.OnsaleAt, s.Prices["circle"] = nil, euros(9000)
+	h := newAskingHouse(t, 1, func(_ int, s *engine.EventSpec) {
+		s.OnsaleAt = nil
+		s.Prices["circle"] = euros(9000)
 		s.SeatPrices = map[string]pricing.SeatPrice{}
 		for i, amount := range []int64{700, 800, 900, 6000} {
 			s.SeatPrices[fmt.Sprint("A-", i+1)] = pricing.SeatPrice{Money: euros(amount)}
 		}
-	}), t.Context()
+	})
+	ctx := t.Context()
 	night := h.nights[0]
 	want := func(when string, price int64) {
 		t.Helper()
@@ -46,10 +48,11 @@ func TestLowestPriceIsOfAFreePlace(t *testing.T) {
 }
 
 func TestPresaleShowsAChannelsPriceWhileItHasSeats(t *testing.T) {
-	h, ctx := newAskingHouse(t, 1, func(_ int, s *engine.EventSpec) {
+	h := newAskingHouse(t, 1, func(_ int, s *engine.EventSpec) {
 		s.Channels = map[string]engine.Channel{"fans": {Key: "fans-only", SeatIDs: []string{"A-1"}, Presale: &engine.Presale{From: "2030-05-01 17:00", AllSeats: true}}}
 		s.ChannelPrices = map[string]pricing.ChannelPrices{"fans": {Prices: categoryPrices{"stalls": euros(4000), "circle": euros(1000)}}}
-	}), t.Context()
+	})
+	ctx := t.Context()
 	p := must(h.e.Join(ctx, engine.JoinRequest{EventID: h.nights[0], HolderID: "ann", ChannelKey: "fans-only"}))(t)
 	stock := must(h.e.Progress(engine.WithLine(ctx, p.LineID), h.nights[0]))(t).Nights[0].Stock
 	if stalls, circle := stock.Categories[0], stock.Categories[1]; stalls.Price != 4000 || circle.Price != 2000 || stock.Left != 50 {
@@ -59,7 +62,8 @@ func TestPresaleShowsAChannelsPriceWhileItHasSeats(t *testing.T) {
 
 func TestPackageMarksOffersThatNobodyCanGet(t *testing.T) {
 	t.Parallel()
-	r, ctx := openPackageRun(t, engine.Config{}, 2, nil), t.Context()
+	r := openPackageRun(t, engine.Config{}, 2, nil)
+	ctx := t.Context()
 	want := func(when, marks string) {
 		t.Helper()
 		var got []string

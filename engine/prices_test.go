@@ -66,7 +66,8 @@ func TestTicketTypes(t *testing.T) {
 	if err != nil || parts(read.Price()) != want || read.Amount != h.Amount {
 		t.Errorf("read again: %v, %s, %v", read.Amount, parts(read.Price()), err)
 	}
-	r.SeatIDs, r.Tickets = seats[2:3], nil
+	r.SeatIDs = seats[2:3]
+	r.Tickets = nil
 	wantIs(t, "the voucher again", errOf(e.Hold(t.Context(), r)), engine.ErrVoucherUsedUp)
 	b := book(t, e, h)
 	if b.Amount == nil || *b.Amount != h.Amount || len(b.Tickets) != 2 {

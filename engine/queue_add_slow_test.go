@@ -14,7 +14,8 @@ import (
 // TestAddedRoomAtALaggingNode: a node that has not heard of the room grants nothing without an admission, and refuses nothing with one.
 func TestAddedRoomAtALaggingNode(t *testing.T) {
 	t.Parallel()
-	ctx, nodes := t.Context(), openCluster(t, 2)
+	ctx := t.Context()
+	nodes := openCluster(t, 2)
 	event, gated := newEvent(t, nodes[0], "2099-05-01"), newEvent(t, nodes[0], "2099-05-02") // in groups 1 and 2
 	must(nodes[0].ChangeEvent(ctx, addRoom(gated, nil)))(t)
 	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Status()[1].State == "Follower" })
@@ -76,7 +77,8 @@ func TestOwnAdmissionAtALaggingNode(t *testing.T) {
 // TestAddedNightAtALaggingNode: the node knows the room, but not that a second night has got it too.
 func TestAddedNightAtALaggingNode(t *testing.T) {
 	t.Parallel()
-	ctx, nodes := t.Context(), openCluster(t, 1)
+	ctx := t.Context()
+	nodes := openCluster(t, 1)
 	byInvitation := func(w *engine.WaitingRoom) { w.InvitedOnly = true }
 	first := enginetest.Hall(t, nodes[0], func(s *engine.EventSpec) {
 		s.Series = "tour"

@@ -25,7 +25,8 @@ func editRoom(event string, change func(*engine.WaitingRoom)) engine.EventChange
 
 func TestRoomAddedDuringTheSale(t *testing.T) {
 	t.Parallel()
-	ctx, cfg := t.Context(), engine.Config{Dir: t.TempDir(), Groups: 1}
+	ctx := t.Context()
+	cfg := engine.Config{Dir: t.TempDir(), Groups: 1}
 	e, ids := openHouse(t, cfg, engine.EventSpec{})
 	request := keyed(engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"A-1"}, HolderID: "ada"})
 	held := must(e.Hold(ctx, request))(t)
@@ -60,7 +61,8 @@ func TestRoomAddedDuringTheSale(t *testing.T) {
 
 func TestRoomAddedToASeries(t *testing.T) {
 	t.Parallel()
-	ctx, night := t.Context(), engine.EventSpec{Series: "tour"}
+	ctx := t.Context()
+	night := engine.EventSpec{Series: "tour"}
 	e, ids := openHouse(t, engine.Config{}, night, night, night, night)
 	must(e.CancelEvent(ctx, engine.EventCancellation{EventID: ids[3], Reason: "ill"}))(t)
 	both := engine.PackageSpec{EventIDs: ids[:2], Prices: map[string]engine.Money{"stalls": euros(1500)}}
@@ -92,7 +94,8 @@ func TestRoomAddedToASeries(t *testing.T) {
 
 func TestRoomAddedToSomeNights(t *testing.T) {
 	t.Parallel()
-	ctx, night := t.Context(), engine.EventSpec{Series: "tour"}
+	ctx := t.Context()
+	night := engine.EventSpec{Series: "tour"}
 	e, ids := openHouse(t, engine.Config{}, night, night, night)
 	change := engine.SeriesChange{Settings: new(addRoom(ids[0], nil)), Nights: engine.NightFilter{EventIDs: ids[1:]}, DryRun: true}
 	must(e.ChangeSeries(ctx, change))(t)
@@ -114,7 +117,8 @@ func TestRoomAddedToSomeNights(t *testing.T) {
 // Two nights join the room of a sold-out one. The change names the first of them, which is sold out too.
 func TestAddedNightServesThoseWhoWait(t *testing.T) {
 	t.Parallel()
-	s, ctx := newLimitedSale(t), t.Context()
+	s := newLimitedSale(t)
+	ctx := t.Context()
 	night := func(showTime string, room *engine.WaitingRoom) string {
 		return enginetest.Hall(t, s.Engine, func(e *engine.EventSpec) {
 			e.Series = "tour"
@@ -122,7 +126,9 @@ func TestAddedNightServesThoseWhoWait(t *testing.T) {
 			e.WaitingRoom = room
 		})
 	}
-	first, second, third := night("15:00", waitingRoom(nil)), night("17:00", nil), night("19:00", nil)
+	first := night("15:00", waitingRoom(nil))
+	second := night("17:00", nil)
+	third := night("19:00", nil)
 	for _, id := range []string{first, second} {
 		must(s.Block(ctx, engine.BlockRequest{EventID: id, SeatIDs: seatIDs(3, 10), Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 100}}}))(t)
 	}

@@ -72,7 +72,8 @@ func TestAdmissionClaims(t *testing.T) {
 	p := admittedTo(t, e, ids[0], "ada")
 	with := func(r engine.HoldRequest) engine.Hold {
 		t.Helper()
-		r.HolderID, r.AdmissionToken = "ada", p.AdmissionToken
+		r.HolderID = "ada"
+		r.AdmissionToken = p.AdmissionToken
 		return claim(t, e, r)
 	}
 	with(engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"A-1"}})
@@ -99,7 +100,8 @@ func TestAdmissionOverGroups(t *testing.T) {
 	}
 	e, ids := openHouse(t, engine.Config{Groups: 2}, specs...)
 	p := admittedTo(t, e, ids[0], "ada")
-	across, within := 0, 0
+	across := 0
+	within := 0
 	for i, other := range ids[1:] {
 		r := engine.HoldRequest{HolderID: "ada", AdmissionToken: p.AdmissionToken, Items: items([]string{other, ids[0]}, fmt.Sprintf("B-%d", i+1))}
 		h, err := e.Hold(t.Context(), r)
@@ -175,7 +177,8 @@ func TestAdmissionRetried(t *testing.T) {
 	if again := claim(t, e, r); again.HoldID != h.HoldID || again.FencingToken != h.FencingToken {
 		t.Errorf("%+v, and again %+v", h, again)
 	}
-	r.SeatIDs, r.IdempotencyKey = []string{"A-2"}, "order-2"
+	r.SeatIDs = []string{"A-2"}
+	r.IdempotencyKey = "order-2"
 	turnedAway(t, "another seat", e, r, engine.ErrAdmissionReplayed)
 }
 
@@ -183,7 +186,10 @@ func TestAdmissionRetried(t *testing.T) {
 func TestAdmissionTimes(t *testing.T) {
 	t.Parallel()
 	clock := enginetest.NewRunningClock()
-	room := waitingRoom(func(w *engine.WaitingRoom) { w.FirstUseSeconds, w.SessionSeconds = 300, 3000 })
+	room := waitingRoom(func(w *engine.WaitingRoom) {
+		w.FirstUseSeconds = 300
+		w.SessionSeconds = 3000
+	})
 	e, ids := openHouse(t, engine.Config{Groups: 1, Clock: jumping{clock}}, engine.EventSpec{WaitingRoom: room})
 	late, ada := admittedTo(t, e, ids[0], "late"), admittedTo(t, e, ids[0], "ada")
 	claim(t, e, seat(ids[0], "ada", ada.AdmissionToken, "A-1"))
@@ -218,8 +224,10 @@ func TestVerifyAdmission(t *testing.T) {
 	if roomOf(t, e, ids[0]).InShop != 0 {
 		t.Error("to ask began the session")
 	}
-	r.Start, r.HolderID = true, ""
-	if v, err = e.VerifyAdmission(ctx, r); err != nil || !v.SessionStarted || v.ExpiresAt.Sub(v.ServerTime) < 590*time.Second {
+	r.Start = true
+	r.HolderID = ""
+	v, err = e.VerifyAdmission(ctx, r)
+	if err != nil || !v.SessionStarted || v.ExpiresAt.Sub(v.ServerTime) < 590*time.Second {
 		t.Errorf("begun: %+v, %v", v, err)
 	}
 	for what, c := range map[string]struct {

@@ -109,7 +109,10 @@ func (e *instance) mailTurn(ctx context.Context, ref *catalog.Event, about uint3
 	if a == nil {
 		return nil, err
 	}
-	m.To, m.Language, m.NoHoldReason, m.ExpiresAt = a.Email, a.Language, string(a.NoHold), a.ExpiresAt
+	m.To = a.Email
+	m.Language = a.Language
+	m.NoHoldReason = string(a.NoHold)
+	m.ExpiresAt = a.ExpiresAt
 	m.Guaranteed = int(a.guaranteed)
 	if a.hold != 0 {
 		err = addHeldPlaces(ctx, m, ref, a)
@@ -128,7 +131,9 @@ func addHeldPlaces(ctx context.Context, m *mail.Message, ref *catalog.Event, a *
 		return err
 	}
 	m.Event.Tickets = heldForMail(ref, seats)
-	m.Quantity, m.TypesDropped, m.ExpiresAt = len(m.Event.Tickets), a.TypesDropped, h.ExpiresAt
+	m.Quantity = len(m.Event.Tickets)
+	m.TypesDropped = a.TypesDropped
+	m.ExpiresAt = h.ExpiresAt
 	if h.Amount.Currency != "" {
 		m.Amount = &h.Amount
 	}

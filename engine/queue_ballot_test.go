@@ -21,7 +21,9 @@ const ballotDay = 24 * time.Hour
 // ballot returns an event whose draw is in three days, and whose admissions last seven. Its fans are drawn an hour earlier.
 func (r *mailroom) ballot(maxActive int, more ...func(*engine.EventSpec)) string {
 	return enginetest.Hall(r, r.e, append([]func(*engine.EventSpec){func(s *engine.EventSpec) {
-		s.ShowTime, s.GuestCheckout, s.OnsaleAt = "12:00", true, onsaleIn(r.clock, 3*ballotDay)
+		s.ShowTime = "12:00"
+		s.GuestCheckout = true
+		s.OnsaleAt = onsaleIn(r.clock, 3*ballotDay)
 		s.EventDate = r.clock.Wall().Add(30 * ballotDay).Format(time.DateOnly)
 		s.WaitingRoom = &engine.WaitingRoom{MaxActive: maxActive, NewPerMinute: 600_000, FirstUseSeconds: 7 * 86_400}
 		s.Channels = map[string]engine.Channel{"fans": {Key: "fans-only", Presale: &engine.Presale{From: onsaleIn(r.clock, 71*time.Hour).Format(time.RFC3339), AllSeats: true}}}
@@ -31,7 +33,9 @@ func (r *mailroom) ballot(maxActive int, more ...func(*engine.EventSpec)) string
 // enterBallot joins with an address, by default as a guest, and returns the queue ticket.
 func (r *mailroom) enterBallot(event, name string, q engine.JoinRequest) string {
 	r.Helper()
-	q.EventID, q.HolderID, q.Email = event, cmp.Or(q.HolderID, guests.HolderPrefix+name), name+"@example.org"
+	q.EventID = event
+	q.HolderID = cmp.Or(q.HolderID, guests.HolderPrefix+name)
+	q.Email = name + "@example.org"
 	return must(r.e.Join(r.Context(), q))(r).Ticket
 }
 
@@ -43,7 +47,8 @@ func (r *mailroom) drawBallot() {
 }
 
 func TestBallotMailsTurns(t *testing.T) {
-	r, ctx := newMailroom(t), t.Context()
+	r := newMailroom(t)
+	ctx := t.Context()
 	event := r.ballot(10)
 	ada := r.enterBallot(event, "ada", engine.JoinRequest{Language: "fr", Request: &engine.SeatRequest{Quantity: 2, Categories: []string{"seated"}}})
 	r.enterBallot(event, "bob", engine.JoinRequest{Request: &engine.SeatRequest{Quantity: 1, MaxPrice: new(euros(1))}})
@@ -90,7 +95,10 @@ func TestBallotMailsTurns(t *testing.T) {
 
 func TestBallotMailsWhatIsGuaranteed(t *testing.T) {
 	r := newMailroom(t)
-	event := r.ballot(10, func(s *engine.EventSpec) { s.WaitingRoom.Guarantee, s.WaitingRoom.PerHolder = true, 2 })
+	event := r.ballot(10, func(s *engine.EventSpec) {
+		s.WaitingRoom.Guarantee = true
+		s.WaitingRoom.PerHolder = 2
+	})
 	r.enterBallot(event, "ada", engine.JoinRequest{})
 	r.want()
 	r.drawBallot()
@@ -101,7 +109,8 @@ func TestBallotMailsWhatIsGuaranteed(t *testing.T) {
 
 func TestBallotDeadlineIsWithinTheSale(t *testing.T) {
 	r := newMailroom(t)
-	presaleEnd, saleEnd := onsaleIn(r.clock, 71*time.Hour+30*time.Minute).Truncate(time.Second), onsaleIn(r.clock, 80*time.Hour).Truncate(time.Second)
+	presaleEnd := onsaleIn(r.clock, 71*time.Hour+30*time.Minute).Truncate(time.Second)
+	saleEnd := onsaleIn(r.clock, 80*time.Hour).Truncate(time.Second)
 	event := r.ballot(10, func(s *engine.EventSpec) {
 		s.OffsaleAt = &saleEnd
 		s.Channels["fans"].Presale.Until = presaleEnd.Format(time.RFC3339)
@@ -125,8 +134,12 @@ func TestBallotDeadlineIsWithinTheSale(t *testing.T) {
 func TestBallotLinkOutlastsItsSession(t *testing.T) {
 	for name, afterBooking := range map[string]error{"confirmed": nil, "anonymous": guest.ErrLinkInvalid} {
 		t.Run(name, func(t *testing.T) {
-			r, ctx := newMailroom(t), t.Context()
-			event := r.ballot(1, func(s *engine.EventSpec) { s.WaitingRoom.SessionSeconds, s.ConfirmEmail = 60, name == "confirmed" })
+			r := newMailroom(t)
+			ctx := t.Context()
+			event := r.ballot(1, func(s *engine.EventSpec) {
+				s.WaitingRoom.SessionSeconds = 60
+				s.ConfirmEmail = name == "confirmed"
+			})
 			holder := guests.HolderPrefix + "ada"
 			if name == "confirmed" {
 				asked := must(r.e.SendGuestCode(ctx, guest.CodeRequest{EventID: event, Email: "ada@example.org"}))(t)
@@ -158,7 +171,10 @@ func TestBallotMailOutlastsAnOutageAndARestart(t *testing.T) {
 	r.e = start(t, cfg)
 	event := r.ballot(10)
 	cancelled := r.ballot(10, func(s *engine.EventSpec) { s.ShowTime = "13:00" })
-	brief := r.ballot(10, func(s *engine.EventSpec) { s.ShowTime, s.WaitingRoom.FirstUseSeconds = "14:00", 301 })
+	brief := r.ballot(10, func(s *engine.EventSpec) {
+		s.ShowTime = "14:00"
+		s.WaitingRoom.FirstUseSeconds = 301
+	})
 	for name, id := range map[string]string{"ada": event, "erased": event, "cancelled": cancelled, "expired": brief} {
 		r.enterBallot(id, name, engine.JoinRequest{HolderID: guests.HolderPrefix + "a" + name})
 	}
@@ -180,7 +196,8 @@ func TestWaitlistOffersOvertakeABallot(t *testing.T) {
 	t.Parallel()
 	r, ctx := &mailroom{T: t, box: new(enginetest.Mailbox), clock: enginetest.NewClock(time.Now())}, t.Context()
 	r.e = start(t, engine.Config{Groups: 1, Mail: r.box, Clock: r.clock})
-	event, soldOut := r.ballot(1000), r.night("19:00")
+	event := r.ballot(1000)
+	soldOut := r.night("19:00")
 	for i := range 300 {
 		r.enterBallot(event, fmt.Sprint("fan", i), engine.JoinRequest{})
 	}
@@ -200,10 +217,14 @@ func TestWaitlistOffersOvertakeABallot(t *testing.T) {
 }
 
 func TestBallotAddressesAreRemoved(t *testing.T) {
-	r, ctx := newMailroom(t), t.Context()
+	r := newMailroom(t)
+	ctx := t.Context()
 	var nights []string
 	for _, at := range []string{"12:00", "13:00", "14:00"} {
-		nights = append(nights, r.ballot(1, func(s *engine.EventSpec) { s.Series, s.ShowTime = "tour", at }))
+		nights = append(nights, r.ballot(1, func(s *engine.EventSpec) {
+			s.Series = "tour"
+			s.ShowTime = at
+		}))
 	}
 	tickets := map[string]string{
 		"fan":    r.enterBallot(nights[0], "ada", engine.JoinRequest{ChannelKey: "fans-only"}),
@@ -252,12 +273,14 @@ func TestBallotAddressesAreRemoved(t *testing.T) {
 func TestRestoreErasesABallotsEarlierAddress(t *testing.T) {
 	store := new(storetest.Memory)
 	h := newTheatre(t, func(c *engine.Config) { c.Backup = &engine.ContinuousBackup{Store: store} })
-	r, ada := &mailroom{T: t, e: h.Engine, clock: h.clock}, engine.JoinRequest{HolderID: "zebulon"}
+	r := &mailroom{T: t, e: h.Engine, clock: h.clock}
+	ada := engine.JoinRequest{HolderID: "zebulon"}
 	event := r.ballot(1, func(s *engine.EventSpec) { s.VenueID = "arena" })
 	r.enterBallot(event, "mistyped", ada)
 	r.enterBallot(event, "keepme", engine.JoinRequest{})
 	noError(t, h.FlushBackup(h.ctx))
-	before, dir := h.clock.Now().Add(time.Millisecond), t.TempDir()
+	before := h.clock.Now().Add(time.Millisecond)
+	dir := t.TempDir()
 	h.clock.Advance(time.Second)
 	r.enterBallot(event, "right", ada)
 	h.erase(engine.EraseRequest{Email: "right@example.org"})

@@ -88,7 +88,8 @@ func (e *instance) chooseLine(ctx context.Context, ref *catalog.Event, general *
 	channel := ""
 	err := txn.Read(ctx, ref, func(v txn.View) error {
 		ev := v.Inventory()
-		if channel = cmp.Or(r.Channel, v.Settings.NextPresale(r.Channels, v.Now)); r.ChannelKey != "" {
+		channel = cmp.Or(r.Channel, v.Settings.NextPresale(r.Channels, v.Now))
+		if r.ChannelKey != "" {
 			channel = ev.ChannelWithKey(settings.ChannelHash(v.ID, r.ChannelKey))
 		}
 		if r.ChannelKey+r.Channel != "" && ev.KeyOf(channel) == [16]byte{} {

@@ -40,9 +40,12 @@ func TestPresalesOpenSeatsByTime(t *testing.T) {
 			requests = requests[:1]
 		}
 		for _, r := range requests {
-			r.EventID, r.HolderID, r.SeatIDs = h.nights[0], "ann", []string{c.seat}
+			r.EventID = h.nights[0]
+			r.HolderID = "ann"
+			r.SeatIDs = []string{c.seat}
 			held, err := h.e.Hold(t.Context(), r)
-			if wantIs(t, fmt.Sprint(c, r.Channels), err, c.want); err == nil {
+			wantIs(t, fmt.Sprint(c, r.Channels), err, c.want)
+			if err == nil {
 				held = must(h.e.ChangeHold(t.Context(), engine.HoldChange{HoldID: held.HoldID, Reprice: true}))(t) // needs no key
 				noError(t, h.e.Release(t.Context(), engine.ReleaseRequest{HoldID: held.HoldID}))
 			}
@@ -57,13 +60,15 @@ func TestPresalesOpenSeatsByTime(t *testing.T) {
 func TestAPresaleHasItsOwnLine(t *testing.T) {
 	h := newAskingHouse(t, 2, func(night int, s *engine.EventSpec) {
 		withPresales(night, s)
-		if s.WaitingRoom.Lobby = nil; night == 1 {
+		s.WaitingRoom.Lobby = nil
+		if night == 1 {
 			fans := s.Channels["fans"]
 			fans.Key = "another-key"
 			s.Channels["fans"] = fans
 		}
 	})
-	ctx, night := t.Context(), h.nights[0]
+	ctx := t.Context()
+	night := h.nights[0]
 	lines := roomOf(t, h.e, night).Lines
 	if len(lines) != 2 || lines[0].Channel != "fans" || lines[0].OpensAt.Minute() != 10 {
 		t.Fatalf("the lines are %+v", lines)
@@ -105,10 +110,12 @@ func TestAPresaleHasItsOwnLine(t *testing.T) {
 
 func TestAChannelsLineIsNoWayPastTheGeneralOne(t *testing.T) {
 	h := newAskingHouse(t, 1, func(_ int, s *engine.EventSpec) {
-		s.OnsaleAt, s.WaitingRoom.InvitedOnly = nil, true
+		s.OnsaleAt = nil
+		s.WaitingRoom.InvitedOnly = true
 		s.Channels = map[string]engine.Channel{"fans": {Key: "fans-key", Sections: []string{"main"}}}
 	})
-	ctx, night := t.Context(), h.nights[0]
+	ctx := t.Context()
+	night := h.nights[0]
 	pit := []engine.AreaRequest{{AreaID: "pit", Quantity: 20}}
 	standing := claim(t, h.e, engine.HoldRequest{EventID: night, Areas: pit, AtCounter: true}) // now only the channel has seats
 	invite(t, h.e, night, engine.Invitation{Code: "ANN-1"})
@@ -127,7 +134,8 @@ func TestAChannelsLineIsNoWayPastTheGeneralOne(t *testing.T) {
 	r.ChannelKey = "fans-key"
 	wantIs(t, "general places with the key", errOf(h.e.Hold(ctx, r)), engine.ErrSeatsUnavailable)
 	wantIs(t, "another shop", errOf(h.e.VerifyAdmission(ctx, engine.VerifyRequest{EventID: night, Token: ann.AdmissionToken})), engine.ErrAdmissionForeign)
-	r.Areas, r.SeatIDs = nil, []string{"A-1"}
+	r.Areas = nil
+	r.SeatIDs = []string{"A-1"}
 	claim(t, h.e, r)
 	noError(t, h.e.WithdrawInvitation(ctx, night, "ANN-1"))
 	wantPlace(t, place(t, h.e, ann.Ticket), engine.QueueLeft, 0)

@@ -81,7 +81,9 @@ type byRoom[Room comparable, Item any] struct {
 func (b *byRoom[Room, Item]) add(room Room, item Item) {
 	at := slices.Index(b.rooms, room)
 	if at < 0 {
-		at, b.rooms, b.items = len(b.rooms), append(b.rooms, room), append(b.items, nil)
+		at = len(b.rooms)
+		b.rooms = append(b.rooms, room)
+		b.items = append(b.items, nil)
 	}
 	b.items[at] = append(b.items[at], item)
 }
@@ -137,9 +139,11 @@ func (c *placesCall) read(room *queue.Room, list []queued, err error, wrap func(
 	var tickets [placesPerView]waitroom.TicketInfo
 	var found [placesPerView]bool
 	for part := range slices.Chunk(list, placesPerView) {
-		if clear(found[:]); err == nil {
+		clear(found[:])
+		if err == nil {
 			_ = room.View(func(r *waitroom.Room, now int64) { // after an error, placeOf decides
-				s.Room, s.Now = r.Info(now), now
+				s.Room = r.Info(now)
+				s.Now = now
 				for k, q := range part {
 					tickets[k], found[k] = r.Ticket(q.ticket, now)
 				}
@@ -154,7 +158,8 @@ func (c *placesCall) read(room *queue.Room, list []queued, err error, wrap func(
 				continue
 			}
 			haveCommon = haveCommon && found[k] && tickets[k].Wanted == s.Ticket.Wanted
-			if s.Ticket = tickets[k]; found[k] && !haveCommon {
+			s.Ticket = tickets[k]
+			if found[k] && !haveCommon {
 				var commonErr error
 				common, commonErr = c.e.commonPlace(c.ctx, room, &s)
 				haveCommon = commonErr == nil
@@ -195,13 +200,15 @@ func (c *joinCall) alone(i int) {
 func (c *joinCall) join(room *catalog.Room, indexes []int) {
 	// Check the requests locally, as an anonymous visitor: what passes is valid for any caller. The others go through Join.
 	visitor := WithConsistency(WithCaller(c.ctx, BuyerCaller("")), Local)
-	batch, sent := room.NewJoins(len(indexes)), indexes[:0]
+	batch := room.NewJoins(len(indexes))
+	sent := indexes[:0]
 	var sharing []*catalog.Event
 	var codec *requestCodec
 	for _, i := range indexes {
 		r := &c.rs[i]
 		if guests.IsHolder(r.HolderID) || len(r.Nights) == 0 && room.Shared() && identityFrom(c.callers[i]).Limited() {
-			if r = c.withNights(visitor, i, &sharing); r == nil {
+			r = c.withNights(visitor, i, &sharing)
+			if r == nil {
 				c.alone(i)
 				continue
 			}
@@ -228,7 +235,8 @@ func (c *joinCall) join(room *catalog.Room, indexes []int) {
 		batch.Add(c.callers[i], guest)
 		sent = append(sent, i)
 	}
-	joined, fresh := make([]queued, 0, len(sent)), 0
+	joined := make([]queued, 0, len(sent))
+	fresh := 0
 	var rejected []int
 	batch.Send(c.ctx, func(k int, got waitroom.Joined, err error) {
 		switch {
@@ -237,7 +245,8 @@ func (c *joinCall) join(room *catalog.Room, indexes []int) {
 		case got.Ticket == 0:
 			rejected = append(rejected, k)
 		default:
-			joined, fresh = append(joined, queued{sent[k], got.Ticket, got.New}), fresh+countIf(got.New)
+			joined = append(joined, queued{sent[k], got.Ticket, got.New})
+			fresh += countIf(got.New)
 		}
 	})
 	if len(joined)+len(rejected) == 0 {
@@ -253,14 +262,16 @@ func (c *joinCall) join(room *catalog.Room, indexes []int) {
 // withNights returns request i with the nights that its caller may wait for, or nil if Join must decide. sharing keeps the result of
 // sharingRoom for the room's other requests.
 func (c *joinCall) withNights(ctx context.Context, i int, sharing *[]*catalog.Event) *JoinRequest {
-	r, caller := c.rs[i], identityFrom(c.callers[i])
+	r := c.rs[i]
+	caller := identityFrom(c.callers[i])
 	ref := c.e.catalog.Cached(r.EventID)
 	if ref == nil || guests.IsHolder(r.HolderID) != caller.IsGuest() {
 		return nil
 	}
 	var err error
 	if *sharing == nil {
-		if *sharing, err = c.e.sharingRoom(ctx, ref); err != nil {
+		*sharing, err = c.e.sharingRoom(ctx, ref)
+		if err != nil {
 			return nil
 		}
 	}

@@ -44,7 +44,8 @@ func joinEach(ctx context.Context, t *testing.T, e *engine.Engine, rs ...engine.
 
 func (r placeResult) wantSame(t *testing.T, what any, p engine.Place, err error) {
 	t.Helper()
-	if p.New, p.ServerTime = r.New, r.ServerTime; !reflect.DeepEqual(r.Place, p) || fmt.Sprint(r.err) != fmt.Sprint(err) {
+	p.New, p.ServerTime = r.New, r.ServerTime
+	if !reflect.DeepEqual(r.Place, p) || fmt.Sprint(r.err) != fmt.Sprint(err) {
 		t.Errorf("%+v:\nin a batch %+v, %v\nalone      %+v, %v", what, r.Place, r.err, p, err)
 	}
 }
@@ -53,11 +54,17 @@ func (r placeResult) wantSame(t *testing.T, what any, p engine.Place, err error)
 func TestJoinEachAndQueuePlaces(t *testing.T) {
 	t.Parallel()
 	withReplicas(t, func(t *testing.T, replicas int) {
-		tiers := engine.EventSpec{Series: "tour", WaitingRoom: waitingRoom(func(w *engine.WaitingRoom) { w.Scope, w.Tiers = "series", map[string]string{"gold": "3:1"} })}
+		tiers := engine.EventSpec{Series: "tour", WaitingRoom: waitingRoom(func(w *engine.WaitingRoom) {
+			w.Scope = "series"
+			w.Tiers = map[string]string{"gold": "3:1"}
+		})}
 		e, ids := openHouse(t, engine.Config{Replicas: replicas, Groups: 2, Clock: enginetest.NewClock(time.Now())}, tiers, tiers,
 			engine.EventSpec{WaitingRoom: waitingRoom(invitedOnly)}, engine.EventSpec{WaitingRoom: waitingRoom(nil)},
 			engine.EventSpec{WaitingRoom: waitingRoom(nil), Unpublished: true}, engine.EventSpec{})
-		ctx, tour, invited, closed := t.Context(), ids[0], ids[2], ids[3]
+		ctx := t.Context()
+		tour := ids[0]
+		invited := ids[2]
+		closed := ids[3]
 		invite(t, e, invited, engine.Invitation{Code: "for-one-only"})
 		admittedTo(t, e, closed, "early")
 		join(t, e, ids[4], "staff")
@@ -75,10 +82,12 @@ func TestJoinEachAndQueuePlaces(t *testing.T) {
 		for i, holder := range append(holders(crowd), "holder-0") {
 			rs = append(rs, engine.JoinRequest{EventID: tour, HolderID: holder, Tier: []string{"", "gold"}[i%2], Nights: [][]string{nil, nil, {ids[1]}, {ids[1], tour}}[i%4]})
 		}
-		fresh, tickets := 0, []string{"", "no ticket"}
+		fresh := 0
+		tickets := []string{"", "no ticket"}
 		for i, got := range joinEach(ctx, t, e, rs...) {
 			p, err := e.Join(engine.WithCaller(ctx, engine.BuyerCaller(rs[i].HolderID)), rs[i])
-			if got.wantSame(t, rs[i], p, err); got.New {
+			got.wantSame(t, rs[i], p, err)
+			if got.New {
 				fresh++
 			}
 			if err == nil {

@@ -112,7 +112,8 @@ func TestGuaranteeNeedsAnOverride(t *testing.T) {
 		}
 		return []chart.Problem{{Where: "waiting_room.guarantee"}}
 	}
-	ctx, seat := t.Context(), []string{"A-5"}
+	ctx := t.Context()
+	seat := []string{"A-5"}
 	for name, step := range map[string]func(s *guaranteedSale, ids earlier, override bool) ([]chart.Problem, error){
 		"counter": func(s *guaranteedSale, _ earlier, override bool) ([]chart.Problem, error) {
 			h, err := s.Hold(ctx, engine.HoldRequest{EventID: s.id, HolderID: "zed", SeatIDs: seat, AtCounter: true, Override: override})
@@ -237,7 +238,10 @@ func TestGuaranteeAdmitsNobodyBelowTheSmallestClaim(t *testing.T) {
 
 func TestAddedGuaranteeCountsEarlierSalesAndInvitations(t *testing.T) {
 	t.Parallel()
-	s := newGuaranteedSale(t, func(e *engine.EventSpec) { e.WaitingRoom, e.Limits = nil, nil })
+	s := newGuaranteedSale(t, func(e *engine.EventSpec) {
+		e.WaitingRoom = nil
+		e.Limits = nil
+	})
 	s.sell(counterClaim(s.id, "ada", "A-1"))
 	must(s.ChangeEvent(t.Context(), engine.EventChange{EventID: s.id, Change: func(e *engine.EventSpec) error {
 		e.WaitingRoom = &engine.WaitingRoom{MaxActive: 10, NewPerMinute: 6000, Guarantee: true, PerHolder: 4, InvitedOnly: true}
@@ -254,7 +258,10 @@ func TestAddedGuaranteeCountsEarlierSalesAndInvitations(t *testing.T) {
 func TestRenewalsLeavePromisedPlaces(t *testing.T) {
 	c := newRenewalClub(t)
 	c.subscribe("ada", "A-1", "A-2")
-	c.plan(func(e *engine.EventSpec) { e.OnsaleAt, e.WaitingRoom = nil, nil })
+	c.plan(func(e *engine.EventSpec) {
+		e.OnsaleAt = nil
+		e.WaitingRoom = nil
+	})
 	for _, id := range []string{c.next[0], c.next[2]} {
 		must(c.e.CancelEvent(t.Context(), engine.EventCancellation{EventID: id, Reason: "rain"}))(t)
 	}

@@ -25,7 +25,8 @@ func listInvitations(t testing.TB, e *engine.Engine, event string) (all []engine
 	for q := (engine.InvitationQuery{EventID: event, Limit: 2}); ; {
 		page := must(e.Invitations(t.Context(), q))(t)
 		all = append(all, page.Items...)
-		if q.After = page.Next; q.After == "" {
+		q.After = page.Next
+		if q.After == "" {
 			return all
 		}
 	}

@@ -128,13 +128,15 @@ func nightsInScope(i *access.Identity, sharing []*catalog.Event) (nights []strin
 
 // contactOf returns whom to tell of the admission; the zero value: nobody.
 func (e *instance) contactOf(ctx context.Context, ref *catalog.Event, r *JoinRequest) (c waitroom.Contact, err error) {
-	if c.Email, err = billing.Email(r.Email); err != nil || c.Email == "" {
+	c.Email, err = billing.Email(r.Email)
+	if err != nil || c.Email == "" {
 		return c, err
 	}
 	if !ref.Settings.IsBallot() {
 		return c, input.Invalid("email", "needs a waiting room with first_use_seconds above 300: a shorter admission may end before its mail is read")
 	}
-	if c.Language, err = input.Language(r.Language); err == nil {
+	c.Language, err = input.Language(r.Language)
+	if err == nil {
 		c.Holder, err = CanonicalHolderID(r.HolderID)
 	}
 	if err == nil {
@@ -242,7 +244,8 @@ func (e *instance) entrant(ctx context.Context, room *catalog.Room, q *JoinReque
 	}
 	lane := 0
 	if q.Tier != "" {
-		if lane = slices.Index(room.Tiers, q.Tier) + 1; lane == 0 {
+		lane = slices.Index(room.Tiers, q.Tier) + 1
+		if lane == 0 {
 			return waitroom.Entrant{}, input.Invalid("tier", "%q is not one of %q", q.Tier, room.Tiers)
 		}
 	}

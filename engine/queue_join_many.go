@@ -54,7 +54,8 @@ func (eng *Engine) JoinMany(ctx context.Context, eventID string, rs []JoinReques
 		return nil, err
 	}
 	if m.perCommand == waitroom.MaxJoinRequests {
-		if m.codec, err = e.readyCodec(ctx, room.Room); err != nil {
+		m.codec, err = e.readyCodec(ctx, room.Room)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -175,7 +176,8 @@ func (m *manyJoins) join(ctx context.Context, entrants []waitroom.Entrant, from 
 	guests := make([]waitroom.Guest, len(entrants))
 	for i, one := range entrants {
 		var err error
-		if guests[i], err = guestOf(one, &m.rs[from+i]); err != nil {
+		guests[i], err = guestOf(one, &m.rs[from+i])
+		if err != nil {
 			return nil, fmt.Errorf("usher: entrants[%d]: %w", from+i, err)
 		}
 	}
@@ -183,7 +185,8 @@ func (m *manyJoins) join(ctx context.Context, entrants []waitroom.Entrant, from 
 }
 
 func (m *manyJoins) count(n int, joined []waitroom.Joined, err error) {
-	fresh, rejected := 0, 0
+	fresh := 0
+	rejected := 0
 	for _, got := range joined {
 		fresh += countIf(got.New)
 		rejected += countIf(got.Ticket == 0)
@@ -208,7 +211,8 @@ func (m *manyJoins) describe(joined []waitroom.Joined, out []Joined) error {
 	all := ids.String()
 	for i, got := range joined {
 		if got.Ticket != 0 {
-			out[i].Ticket, out[i].New = all[publicid.Len*i:publicid.Len*(i+1)], got.New
+			out[i].Ticket = all[publicid.Len*i : publicid.Len*(i+1)]
+			out[i].New = got.New
 		}
 	}
 	return m.room.View(func(room *waitroom.Room, _ int64) {

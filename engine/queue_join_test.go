@@ -104,7 +104,8 @@ func TestJoinTogether(t *testing.T) {
 		ctx := t.Context()
 		const people, times = 300, 3
 		var mu sync.Mutex
-		tickets, fresh := make(map[string]string), 0
+		tickets := make(map[string]string)
+		fresh := 0
 		var wg sync.WaitGroup
 		for i := range people * times {
 			wg.Go(func() {

@@ -23,7 +23,8 @@ func TestDraw(t *testing.T) {
 	withReplicas(t, func(t *testing.T, replicas int) {
 		clock := enginetest.NewRunningClock()
 		room := waitingRoom(func(w *engine.WaitingRoom) {
-			w.MaxActive, w.Tiers = 2, map[string]string{"gold, \"the best\"": "1:1"}
+			w.MaxActive = 2
+			w.Tiers = map[string]string{"gold, \"the best\"": "1:1"}
 		})
 		e, ids := openHouse(t, engine.Config{Replicas: replicas, Groups: 1, Clock: clock}, engine.EventSpec{WaitingRoom: room, OnsaleAt: onsaleIn(clock, time.Hour)})
 		ctx := t.Context()
@@ -106,7 +107,10 @@ func checkDraw(t *testing.T, e *engine.Engine, event, commitment string, d engin
 // the positions show this order beforehand.
 func TestTiers(t *testing.T) {
 	t.Parallel()
-	room := waitingRoom(func(w *engine.WaitingRoom) { w.MaxActive, w.Tiers = 1, map[string]string{"gold": "3:1"} })
+	room := waitingRoom(func(w *engine.WaitingRoom) {
+		w.MaxActive = 1
+		w.Tiers = map[string]string{"gold": "3:1"}
+	})
 	e, ids := openHouse(t, engine.Config{Groups: 1}, engine.EventSpec{WaitingRoom: room})
 	join(t, e, ids[0], "first")
 	var general, gold []string
@@ -248,7 +252,11 @@ func TestSeriesRoomsAreEqual(t *testing.T) {
 	wantIs(t, "without a waiting room", errOf(e.CreateEvent(ctx, plain)), nil)
 	filled := night("2027-08-04", func(w *engine.WaitingRoom) {
 		yes := true
-		w.SessionSeconds, w.FirstUseSeconds, w.Lobby, w.Pace, w.Scope = 600, 120, &yes, "fixed", engine.ScopeSeries
+		w.SessionSeconds = 600
+		w.FirstUseSeconds = 120
+		w.Lobby = &yes
+		w.Pace = "fixed"
+		w.Scope = engine.ScopeSeries
 	})
 	wantIs(t, "the same, spelled out", errOf(e.CreateEvent(ctx, filled)), nil)
 }

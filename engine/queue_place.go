@@ -143,14 +143,18 @@ func (e *instance) setRequest(ctx context.Context, p *Place, room *queue.Room, s
 		return nil
 	}
 	if *codec == nil {
-		if *codec, err = e.codecOf(ctx, room, &s.Room); err != nil {
+		*codec, err = e.codecOf(ctx, room, &s.Room)
+		if err != nil {
 			return err
 		}
 	}
-	p.Request, p.NoHold, p.TypesDropped = (*codec).unpack(t.Wanted, &t.Request), noHoldReasons[t.Offer.Miss], t.Offer.TypesLost
+	p.Request = (*codec).unpack(t.Wanted, &t.Request)
+	p.NoHold = noHoldReasons[t.Offer.Miss]
+	p.TypesDropped = t.Offer.TypesLost
 	if night := slices.Index(s.Room.Events, t.Offer.Event); t.Offer.Hold != 0 && night >= 0 && (*codec).nights[night] != nil {
 		ref := (*codec).nights[night]
-		p.EventID, p.HoldID = ref.ID, ref.HoldID(t.Offer.Hold)
+		p.HoldID = ref.HoldID(t.Offer.Hold)
+		p.EventID = ref.ID
 	}
 	return nil
 }
@@ -163,7 +167,8 @@ func (e *instance) commonPlace(ctx context.Context, room *queue.Room, s *queue.T
 		ServerTime: unixMilli(s.Now), Channel: room.Channel, LineID: room.LineID,
 	}
 	if queue.IsPaused(info) {
-		p.Paused, p.PausedReason = true, info.Reason
+		p.Paused = true
+		p.PausedReason = info.Reason
 	}
 	p.EventID, p.Events, err = e.wantedNights(ctx, room, info, s.Ticket.Wanted)
 	if !room.Shared() && len(info.Events) == 1 {
@@ -174,27 +179,38 @@ func (e *instance) commonPlace(ctx context.Context, room *queue.Room, s *queue.T
 
 // setQueueTicket completes a result of commonPlace for ticket n.
 func setQueueTicket(p *Place, room *queue.Room, s *queue.TicketView, n uint32) {
-	t, info := &s.Ticket, &s.Room
-	p.Ticket, p.Tier, p.Entrant = room.TicketID(n), room.Tier(t.Lane), hex.EncodeToString(t.Entrant[:])
-	p.Drawn, p.NothingLeft, p.SaleOver, p.HasEmail = int(t.Place), !t.Possible, t.Over, t.Mailed
+	t := &s.Ticket
+	info := &s.Room
+	p.Ticket = room.TicketID(n)
+	p.Tier = room.Tier(t.Lane)
+	p.Entrant = hex.EncodeToString(t.Entrant[:])
+	p.Drawn = int(t.Place)
+	p.NothingLeft = !t.Possible
+	p.SaleOver = t.Over
+	p.HasEmail = t.Mailed
 	p.State, p.Reason = queueState(t.State)
 	switch p.State {
 	case QueueLobby:
-		p.InLobby, p.Message, p.Epoch = int(info.InLobby), info.Message, hex.EncodeToString(info.Epoch[:])
+		p.InLobby = int(info.InLobby)
+		p.Message = info.Message
+		p.Epoch = hex.EncodeToString(info.Epoch[:])
 	case QueueWaiting:
 		p.Message = info.Message
 		if t.State != waitroom.Deferred {
-			p.Ahead, p.Position = new(int(t.Position)-1), new(int(t.Position))
+			p.Ahead = new(int(t.Position) - 1)
+			p.Position = new(int(t.Position))
 			if info.HeldByGuarantee {
 				p.Reason = ReasonGuarantee
 			}
 		}
 	default:
-		p.NothingLeft, p.SaleOver = false, false
+		p.NothingLeft = false
+		p.SaleOver = false
 	}
 	p.ETA = (*Span)(queue.Estimate(s))
 	if p.State == QueueAdmitted {
-		p.ExpiresAt, p.SessionStarted = new(unixMilli(t.Deadline)), t.State == waitroom.InShop
+		p.ExpiresAt = new(unixMilli(t.Deadline))
+		p.SessionStarted = t.State == waitroom.InShop
 		p.AdmissionToken = room.Token(info.KeyNo, n, t.Entrant, t.Deadline)
 		if info.Config.Guarantee && info.Channel == "" {
 			p.Guaranteed = new(int(t.Guaranteed))
@@ -274,7 +290,8 @@ func (e *instance) wantedNights(ctx context.Context, room *queue.Room, info *wai
 			return "", nil, err
 		}
 		if err == nil && !ref.Settings.Unpublished {
-			if ids = append(ids, ref.ID); first == "" && info.Left>>i&1 != 0 {
+			ids = append(ids, ref.ID)
+			if first == "" && info.Left>>i&1 != 0 {
 				first = ref.ID
 			}
 		}

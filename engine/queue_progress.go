@@ -68,9 +68,11 @@ func scanStock(ctx context.Context, ref *catalog.Event, channel string, at int64
 	var types map[string]TicketTypeState
 	if err := txn.Local(ctx, ref, func(v txn.View) error {
 		ev := v.Inventory()
-		ref, v.Now = v.Event, at
+		ref = v.Event
+		v.Now = at
 		if ev.Plan() != nil && !ev.SaleOver(at) && (channel == "" || !ev.SaleOf(channel, at).Over) {
-			pools, types = poolsOf(v, channel), typeStates(v, v.Settings.TicketTypeInfo)
+			pools = poolsOf(v, channel)
+			types = typeStates(v, v.Settings.TicketTypeInfo)
 		}
 		return nil
 	}); err != nil || pools == nil {
@@ -133,15 +135,18 @@ func poolsOf(v txn.View, channel string) (pools []freePool) {
 // pricedCategory has the prices of the cheapest preselected type with a price for the category, as pages do.
 func pricedCategory(ref *catalog.Event, name, channel string, preselected []string, free []settings.FreePlaces) progress.Category {
 	prices := ref.Prices.ByCategory()
-	c, shown := progress.Category{Name: name}, prices.Range(name, channel, "", free...)
+	shown := prices.Range(name, channel, "", free...)
+	c := progress.Category{Name: name}
 	for _, t := range preselected {
 		if _, priced := ref.Settings.TicketTypes[t][name]; priced {
 			if r := prices.Range(name, channel, t, free...); c.TicketType == "" || r.Low < shown.Low {
-				c.TicketType, shown = t, r
+				c.TicketType = t
+				shown = r
 			}
 		}
 	}
-	if c.Price, c.PlusTax = shown.Low, shown.PlusTax; shown.High > shown.Low {
+	c.Price, c.PlusTax = shown.Low, shown.PlusTax
+	if shown.High > shown.Low {
 		c.MaxPrice = shown.High
 	}
 	return c
@@ -201,7 +206,10 @@ func (line *Line) Update(ctx context.Context, since uint64) (LineUpdate, error) 
 	u := LineUpdate{Line: fmt.Sprintf("%d/%d", l.room.Group, l.room.No), Document: report.Document, Basis: report.Basis}
 	err = l.room.View(func(room *waitroom.Room, now int64) {
 		changed, known := room.ChangedSince(since)
-		u.Version, u.ServerTime, u.Changed, u.Gap = room.Version(), unixMilli(now), changed, !known
+		u.Version = room.Version()
+		u.ServerTime = unixMilli(now)
+		u.Changed = changed
+		u.Gap = !known
 	})
 	return u, err
 }

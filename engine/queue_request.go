@@ -180,7 +180,8 @@ func (e *instance) findHold(ctx context.Context, holdID string, invalid ...error
 
 // RoomDemand returns what those in the lobby and in line have requested. Errors: ErrUnknownEvent, ErrNoWaitingRoom, and read errors.
 func (eng *Engine) RoomDemand(ctx context.Context, eventID string) (onsale.Requests, error) {
-	e, out := instanceOf(eng), onsale.Requests{Items: []onsale.RequestCount{}}
+	e := instanceOf(eng)
+	out := onsale.Requests{Items: []onsale.RequestCount{}}
 	_, room, err := e.eventLine(ctx, eventID)
 	if err == nil {
 		err = e.replicas.AwaitFreshness(ctx, room.Group)
@@ -203,7 +204,9 @@ func (eng *Engine) RoomDemand(ctx context.Context, eventID string) (onsale.Reque
 		if d.Night > 0 && c.nights[d.Night-1] != nil {
 			item.EventID = c.nights[d.Night-1].ID
 		}
-		out.Requests, out.Tickets, out.Items = out.Requests+d.Requests, out.Tickets+d.Requests*d.Quantity, append(out.Items, item)
+		out.Tickets += d.Requests*d.Quantity
+		out.Requests += d.Requests
+		out.Items = append(out.Items, item)
 	}
 	return out, nil
 }

@@ -99,7 +99,8 @@ func (e *instance) codecOf(ctx context.Context, room *queue.Room, info *waitroom
 		var stored *inventory.OfferRules
 		over := false
 		if err := txn.Group(e.replicas, ref.Group, func(s *shard.State) {
-			if over = s.Archived(ref.No) || s.Event(ref.No).SaleOver(s.Now()); !over {
+			over = s.Archived(ref.No) || s.Event(ref.No).SaleOver(s.Now())
+			if !over {
 				stored = s.Event(ref.No).HoldLimits().Offers
 			}
 		}); err != nil {
@@ -119,7 +120,8 @@ func (e *instance) codecOf(ctx context.Context, room *queue.Room, info *waitroom
 
 // addNight adds what an event allows, and returns the names that the room needs for it.
 func (c *requestCodec) addNight(night uint64, ref *catalog.Event, rules *inventory.OfferRules, over bool) (names waitroom.Names) {
-	if c.existing |= night; !rules.Hidden && !over {
+	c.existing |= night
+	if !rules.Hidden && !over {
 		c.public |= night
 	}
 	for size := range c.sizes {
@@ -128,14 +130,16 @@ func (c *requestCodec) addNight(night uint64, ref *catalog.Event, rules *invento
 		}
 	}
 	for _, category := range rules.Categories {
-		all, number := ref.Chart.Chart().Categories, uint8(1+slices.Index(c.names.Categories, category.Name))
+		all := ref.Chart.Chart().Categories
+		number := uint8(1 + slices.Index(c.names.Categories, category.Name))
 		if int(category.Number) > len(all) {
 			continue // of a newer chart
 		}
 		name := all[category.Number-1].Name
 		current := inventory.NameHash(name) == category.Name
 		if current && ref.Prices.ByCategory().Has(name) {
-			c.categories, names.Categories = c.categories.with(name, number, night), append(names.Categories, category.Name)
+			c.categories = c.categories.with(name, number, night)
+			names.Categories = append(names.Categories, category.Name)
 		}
 		if number != 0 && (current || c.categoryNames[number] == "") {
 			c.categoryNames[number] = name
@@ -144,7 +148,9 @@ func (c *requestCodec) addNight(night uint64, ref *catalog.Event, rules *invento
 	for i, name := range rules.Types {
 		if hash := inventory.NameHash(name); rules.List(c.channel).Hidden>>i&1 == 0 {
 			number := uint8(1 + slices.Index(c.names.Types, hash))
-			c.types, c.typeNames[number], names.Types = c.types.with(name, number, night), name, append(names.Types, hash)
+			c.types = c.types.with(name, number, night)
+			c.typeNames[number] = name
+			names.Types = append(names.Types, hash)
 		}
 	}
 	return names
@@ -182,7 +188,8 @@ func (e *instance) readyCodec(ctx context.Context, room *queue.Room) (*requestCo
 		return nil, replicas.NotApplied(ctx.Err())
 	}
 	for try := 0; ; try++ {
-		if c, err = e.localCodec(ctx, room); err != nil || c.ready() {
+		c, err = e.localCodec(ctx, room)
+		if err != nil || c.ready() {
 			return c, err
 		}
 		if try == txn.MaxTries {
@@ -234,7 +241,8 @@ func (e *instance) packRequest(ctx context.Context, room *queue.Room, nights wai
 // its currency must be right for all.
 func (c *requestCodec) pack(n waitroom.Nights, r *SeatRequest) (none waitroom.PackedRequest, _ error) {
 	wanted := cmp.Or(n.Set(), c.existing) & c.existing
-	if wanted = cmp.Or(wanted&c.public, wanted); wanted == 0 {
+	wanted = cmp.Or(wanted&c.public, wanted)
+	if wanted == 0 {
 		return none, ErrSaleOver
 	}
 	q := waitroom.Request{Quantity: uint8(r.Quantity), Accessible: uint8(r.Accessible), Companion: uint8(r.Companion), Apart: r.Apart}
@@ -251,7 +259,8 @@ func (c *requestCodec) pack(n waitroom.Nights, r *SeatRequest) (none waitroom.Pa
 		if err := checkMaxPrice(c.first(rest), r.MaxPrice); err != nil {
 			return none, err
 		}
-		q.HasMaxPrice, q.MaxPrice = true, r.MaxPrice.Amount
+		q.HasMaxPrice = true
+		q.MaxPrice = r.MaxPrice.Amount
 	}
 	return q.Pack(), nil
 }
@@ -285,7 +294,8 @@ func (c *requestCodec) checkParty(wanted uint64, r *SeatRequest) error {
 
 func (c *requestCodec) checkSpecialSeats(wanted uint64, r *SeatRequest) (alone error) {
 	for ; wanted != 0; wanted &= wanted - 1 {
-		if alone = checkCompanions(c.first(wanted), r.Accessible, r.Companion); alone == nil {
+		alone = checkCompanions(c.first(wanted), r.Accessible, r.Companion)
+		if alone == nil {
 			break
 		}
 	}
@@ -319,7 +329,8 @@ func (c *requestCodec) packTypes(wanted uint64, r *SeatRequest, q *waitroom.Requ
 	if len(r.Types) == 0 {
 		return nil
 	}
-	types, untyped := q.Types[:0], r.Quantity
+	types := q.Types[:0]
+	untyped := r.Quantity
 	for i := 0; i < len(c.types) && len(types) < len(r.Types); i++ { // a few lookups cost less than ranging over the map
 		t := &c.types[i]
 		switch count := r.Types[t.name]; {
@@ -327,7 +338,8 @@ func (c *requestCodec) packTypes(wanted uint64, r *SeatRequest, q *waitroom.Requ
 		case len(types) == waitroom.MaxTypes:
 			return input.Invalid("ticket_types", "has more than %d types", waitroom.MaxTypes)
 		default:
-			types, untyped = append(types, waitroom.TypeCount{Type: t.number, Count: uint8(count)}), untyped-count
+			types = append(types, waitroom.TypeCount{Type: t.number, Count: uint8(count)})
+			untyped -= count
 		}
 	}
 	if len(types) < len(r.Types) {

@@ -85,7 +85,10 @@ func (h *askingHouse) atCounter(holder string, seats ...string) engine.Hold {
 }
 
 func TestRequestsAreServedByNightAndCategory(t *testing.T) {
-	h := newAskingHouse(t, 3, func(night int, s *engine.EventSpec) { s.Unpublished, s.Orphans = night == 2, engine.OrphansForbid })
+	h := newAskingHouse(t, 3, func(night int, s *engine.EventSpec) {
+		s.Unpublished = night == 2
+		s.Orphans = engine.OrphansForbid
+	})
 	var places []engine.Place
 	cases := []struct {
 		r      *engine.SeatRequest
@@ -104,7 +107,8 @@ func TestRequestsAreServedByNightAndCategory(t *testing.T) {
 		{nil, nil, ""},
 	}
 	for i, c := range cases {
-		if places = append(places, h.ask(fmt.Sprint("buyer", i), c.r, c.nights...)); !reflect.DeepEqual(places[i].Request, c.r) {
+		places = append(places, h.ask(fmt.Sprint("buyer", i), c.r, c.nights...))
+		if !reflect.DeepEqual(places[i].Request, c.r) {
 			t.Errorf("the request %+v reads as %+v", c.r, places[i].Request)
 		}
 	}
@@ -126,7 +130,9 @@ func TestRequestsAreServedByNightAndCategory(t *testing.T) {
 
 func TestRequestsThatAreRejected(t *testing.T) {
 	h := newAskingHouse(t, 1, func(_ int, s *engine.EventSpec) {
-		s.Limits, s.WaitingRoom.InvitedOnly, s.PairCompanions = &engine.Limits{PerHolder: 6}, true, true
+		s.Limits = &engine.Limits{PerHolder: 6}
+		s.WaitingRoom.InvitedOnly = true
+		s.PairCompanions = true
 		s.TicketTypes = map[string]map[string]engine.Money{"child": {}, "press": {}}
 		s.ReservedTypes = map[string]engine.ReservedType{"press": {}}
 	})
@@ -182,7 +188,10 @@ func TestMaxPriceIsComparedAtTheAdmission(t *testing.T) {
 	early := func(limit int64) *engine.SeatRequest {
 		return &engine.SeatRequest{Quantity: 2, Categories: []string{"stalls"}, Types: map[string]int{"early": 2}, MaxPrice: new(euros(limit))}
 	}
-	ann, ben, cat, dan := h.ask("ann", early(3000)), h.ask("ben", early(3100)), h.ask("cat", early(3100)), h.ask("dan", early(5100))
+	ann := h.ask("ann", early(3000))
+	ben := h.ask("ben", early(3100))
+	cat := h.ask("cat", early(3100))
+	dan := h.ask("dan", early(5100))
 	must(change(t, h.e, h.nights[0], func(s *engine.EventSpec) {
 		s.Fees = map[string]pricing.Fee{"service": {Per: pricing.PerTicket, Amount: new(euros(100))}}
 	}))(t)
@@ -202,8 +211,10 @@ func TestRequestsFollowARenamedCategory(t *testing.T) {
 	for name, want := range map[string]string{"balcony": "night 0: 2 seats, 40 €", "stalls": "night 0: 2 seats, 100 €"} {
 		t.Run(name, func(t *testing.T) {
 			h := newAskingHouse(t, 1, nil)
-			ann, c := h.ask("ann", seatsIn(2, "circle")), houseChart()
-			if c.Categories[1].Name = name; name == "stalls" {
+			ann := h.ask("ann", seatsIn(2, "circle"))
+			c := houseChart()
+			c.Categories[1].Name = name
+			if name == "stalls" {
 				c.Categories = c.Categories[:1]
 			}
 			for _, row := range c.Sections[0].Rows[1:] {
@@ -224,11 +235,17 @@ func TestRequestsFollowARenamedCategory(t *testing.T) {
 }
 
 func TestAcceptingAHold(t *testing.T) {
-	h := newAskingHouse(t, 1, func(_ int, s *engine.EventSpec) { s.OnsaleAt, s.Limits = nil, &engine.Limits{PerHolder: 3} })
+	h := newAskingHouse(t, 1, func(_ int, s *engine.EventSpec) {
+		s.OnsaleAt = nil
+		s.Limits = &engine.Limits{PerHolder: 3}
+	})
 	pair := func(holder string) engine.Place {
 		return h.want(h.ask(holder, seatsIn(2, "circle")), "night 0: 2 seats, 40 €")
 	}
-	ann, ben, cat, dan := pair("ann"), pair("ben"), pair("cat"), pair("dan")
+	ann := pair("ann")
+	ben := pair("ben")
+	cat := pair("cat")
+	dan := pair("dan")
 	wantIs(t, "booking it as it is", errOf(h.e.Book(t.Context(), bookRequest(readHold(t, h.e, ann.HoldID), ""))), engine.ErrHoldNotAccepted)
 	wantIs(t, "another holder", errOf(h.accept(ann, "ben")), engine.ErrUnknownHold)
 
@@ -270,7 +287,9 @@ func TestUntouchedSeatsGoToTheNextInLine(t *testing.T) {
 	all := engine.HoldRequest{EventID: h.nights[0], SeatIDs: seatIDs(3, 10)[2:], Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 20}}, AtCounter: true}
 	book(t, h.e, claim(t, h.e, all))
 	const last = "night 0: 2 seats, 100 €"
-	ann, ben, cat := h.want(h.ask("ann", seatsIn(2)), last), h.ask("ben", seatsIn(2)), h.ask("cat", seatsIn(2))
+	ann := h.want(h.ask("ann", seatsIn(2)), last)
+	ben := h.ask("ben", seatsIn(2))
+	cat := h.ask("cat", seatsIn(2))
 	wantPlace(t, ben, engine.QueueWaiting, 1)
 	party := func(holder string, c engine.WaitChoices) engine.WaitlistEntry {
 		return wait(t, h.e, engine.WaitRequest{EventID: h.nights[0], HolderID: holder, Quantity: 2, Choices: &c})
@@ -290,7 +309,8 @@ func TestUntouchedSeatsGoToTheNextInLine(t *testing.T) {
 func TestAResoldSeatGoesToARequest(t *testing.T) {
 	h := newAskingHouse(t, 1, func(_ int, s *engine.EventSpec) { s.OnsaleAt = nil })
 	all := engine.HoldRequest{EventID: h.nights[0], SeatIDs: seatIDs(3, 10), Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 20}}, AtCounter: true}
-	seller, ann := book(t, h.e, claim(t, h.e, all)), h.ask("ann", seatsIn(1))
+	seller := book(t, h.e, claim(t, h.e, all))
+	ann := h.ask("ann", seatsIn(1))
 	must(h.e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: seller.BookingID, SeatIDs: []string{"A-1"}}))(t)
 	book(t, h.e, must(h.accept(h.want(ann, "night 0: 1 seats, 50 €"), "ann"))(t))
 	await(t, "the seller's refund", seller.BookingID, h.e.BookingByID, func(b engine.Booking) bool { return b.Refunded != nil && *b.Refunded == euros(5000) })
@@ -303,7 +323,9 @@ func TestTicketRulesApplyAtTheAdmission(t *testing.T) {
 	family := func(holder string, quantity, children int) engine.Place {
 		return h.ask(holder, &engine.SeatRequest{Quantity: quantity, Categories: []string{"circle"}, Types: map[string]int{"child": children}})
 	}
-	ann, ben, cat := family("ann", 2, 2), family("ben", 3, 2), family("cat", 4, 3)
+	ann := family("ann", 2, 2)
+	ben := family("ben", 3, 2)
+	cat := family("cat", 4, 3)
 	must(change(t, h.e, h.nights[0], func(s *engine.EventSpec) { s.TicketRules = map[string]pricing.TicketRule{"child": {PerNeeded: 2}} }))(t)
 	h.clock.Advance(time.Hour)
 	h.want(ann, "night 0: 2 seats, 40 €")
@@ -313,7 +335,9 @@ func TestTicketRulesApplyAtTheAdmission(t *testing.T) {
 
 func TestABallotsWinnerChangesSeats(t *testing.T) {
 	h := newAskingHouse(t, 1, func(_ int, s *engine.EventSpec) {
-		s.OnsaleAt, s.WaitingRoom.FirstUseSeconds, s.WaitingRoom.MaxActive = nil, 86_400, 1
+		s.OnsaleAt = nil
+		s.WaitingRoom.FirstUseSeconds = 86_400
+		s.WaitingRoom.MaxActive = 1
 	})
 	ann := h.admitted(h.ask("ann", seatsIn(1, "circle")))
 	buyer := engine.WithCaller(t.Context(), engine.BuyerCaller("ann"))

@@ -244,7 +244,8 @@ func (c *RoomChange) checkRest(set *waitroom.Set, info *waitroom.RoomInfo) error
 		return input.Invalid("message", "has line breaks or other control characters, or more than %d bytes", MaxRoomMessage)
 	}
 	if c.Message != nil {
-		set.Announce, set.Message = true, strings.TrimSpace(*c.Message)
+		set.Announce = true
+		set.Message = strings.TrimSpace(*c.Message)
 	}
 	if c.RotateKey {
 		set.Mask |= waitroom.SetNewKey
@@ -260,7 +261,8 @@ func (c *RoomChange) checkRest(set *waitroom.Set, info *waitroom.RoomInfo) error
 		return input.Invalid("reason", "can only be given for paused and closed rooms")
 	}
 	set.Mask |= waitroom.SetState
-	set.State, set.Reason = waitroom.State(state), c.Reason
+	set.State = waitroom.State(state)
+	set.Reason = c.Reason
 	return nil
 }
 
@@ -311,7 +313,10 @@ func (eng *Engine) DrawOf(ctx context.Context, eventID string) (Draw, error) {
 	d := Draw{Commitment: hex.EncodeToString(info.Commitment[:]), Done: info.Done}
 	if info.Done {
 		at := unixMilli(info.At)
-		d.Seed, d.Digest, d.Entrants, d.At = hex.EncodeToString(info.Seed[:]), hex.EncodeToString(info.Digest[:]), int(info.Entrants), &at
+		d.Seed = hex.EncodeToString(info.Seed[:])
+		d.Digest = hex.EncodeToString(info.Digest[:])
+		d.Entrants = int(info.Entrants)
+		d.At = &at
 	}
 	return d, nil
 }
@@ -333,7 +338,8 @@ func (eng *Engine) DrawChunk(ctx context.Context, eventID, drawID string, chunk 
 			err = cmp.Or(err, room.View(func(r *waitroom.Room, now int64) {
 				info := r.Info(now)
 				if id := queue.DrawID(r, info.Epoch); id != "" && id == drawID {
-					data, found = queue.DrawChunk(r, chunk), true
+					data = queue.DrawChunk(r, chunk)
+					found = true
 				} else if id == "" && (room.Channel == "" || info.Phase != waitroom.Line) {
 					done = false
 				}

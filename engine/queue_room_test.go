@@ -44,7 +44,8 @@ func TestOperateRoom(t *testing.T) {
 	eventually(t, "bob is admitted", func() bool { return place(t, e, bob.Ticket).State == engine.QueueAdmitted })
 	_, err = e.Join(ctx, engine.JoinRequest{EventID: ids[0], HolderID: "dan"})
 	wantRefusal(t, "draining", err, engine.ErrRoomClosed)
-	if r = setRoom(t, e, ids[0], engine.RoomChange{State: new("open")}); r.State != "open" || r.Reason != "" || r.Waiting != 1 || r.Admitted != 2 {
+	r = setRoom(t, e, ids[0], engine.RoomChange{State: new("open")})
+	if r.State != "open" || r.Reason != "" || r.Waiting != 1 || r.Admitted != 2 {
 		t.Errorf("open again: %+v", r)
 	}
 	join(t, e, ids[0], "dan")
@@ -69,7 +70,10 @@ func TestOperateRoom(t *testing.T) {
 // TestAutoPace: while claims are fast, the pace of admissions rises in steps.
 func TestAutoPace(t *testing.T) {
 	t.Parallel()
-	room := waitingRoom(func(w *engine.WaitingRoom) { w.Pace, w.NewPerMinute = "auto", 100 })
+	room := waitingRoom(func(w *engine.WaitingRoom) {
+		w.Pace = "auto"
+		w.NewPerMinute = 100
+	})
 	clock := enginetest.NewRunningClock()
 	e, ids := openHouse(t, engine.Config{Groups: 1, Clock: clock}, engine.EventSpec{WaitingRoom: room})
 	join(t, e, ids[0], "ada")
@@ -224,7 +228,11 @@ func TestWaitingRoomSpec(t *testing.T) {
 func TestLineInside(t *testing.T) {
 	t.Parallel()
 	clock := enginetest.NewRunningClock()
-	room := waitingRoom(func(w *engine.WaitingRoom) { w.MaxActive, w.FirstUseSeconds, w.SessionSeconds = 2, 300, 1200 })
+	room := waitingRoom(func(w *engine.WaitingRoom) {
+		w.MaxActive = 2
+		w.FirstUseSeconds = 300
+		w.SessionSeconds = 1200
+	})
 	opened := onsaleIn(clock, time.Hour)
 	e, ids := openHouse(t, engine.Config{Replicas: 3, Groups: 1, Clock: clock},
 		engine.EventSpec{WaitingRoom: room, OnsaleAt: opened}, engine.EventSpec{})
@@ -247,7 +255,9 @@ func TestLineInside(t *testing.T) {
 	}
 	look := func(replica int) (drawn bool, inside, started, told, bytes int, until int64) {
 		noError(t, line.ViewReplica(replica, func(v engine.LineView) {
-			drawn, inside, bytes = v.Drawn(), v.Inside(), v.Bytes()
+			drawn = v.Drawn()
+			inside = v.Inside()
+			bytes = v.Bytes()
 			v.Admitted(func(n uint32, deadline int64, begun bool) {
 				until = deadline
 				started += countIf(begun)
@@ -304,7 +314,8 @@ func countIf(b bool) int {
 func TestWaitingRoomRestored(t *testing.T) {
 	t.Parallel()
 	e, ids := openHouse(t, engine.Config{Groups: 1}, engine.EventSpec{WaitingRoom: waitingRoom(func(w *engine.WaitingRoom) { w.MaxActive = 1 })})
-	ada, bob := admittedTo(t, e, ids[0], "ada"), join(t, e, ids[0], "bob")
+	ada := admittedTo(t, e, ids[0], "ada")
+	bob := join(t, e, ids[0], "bob")
 	raw := backupOf(t, e)
 	after := join(t, e, ids[0], "after")
 	again, _ := restore(t, raw, engine.RestoreOptions{})
@@ -357,7 +368,8 @@ func TestRoomMetrics(t *testing.T) {
 // log. The first call that needs the room creates it.
 func TestRoomOfOldEvent(t *testing.T) {
 	t.Parallel()
-	ctx, e := t.Context(), start(t, engine.Config{Groups: 1})
+	ctx := t.Context()
+	e := start(t, engine.Config{Groups: 1})
 	putChart(t, e, "one", smallChart(1))
 	spec := engine.EventSpec{VenueID: "hall", EventDate: "2027-05-01", ChartID: "one", Series: "run", WaitingRoom: &engine.WaitingRoom{MaxActive: 1, NewPerMinute: 60}}
 	set := must(settings.New(&spec))(t)

@@ -46,7 +46,8 @@ func TestOneAdmissionBuysASeason(t *testing.T) {
 		noError(t, e.Release(ctx, engine.ReleaseRequest{HoldID: must(e.Hold(ctx, r))(t).HoldID}))
 		book(t, e, must(e.Hold(ctx, r))(t))
 		e = reopen(t, e, cfg)
-		if p = place(t, e, p.Ticket); p.Reason != "booked" || len(p.Events) != 63 {
+		p = place(t, e, p.Ticket)
+		if p.Reason != "booked" || len(p.Events) != 63 {
 			t.Fatalf("after booking %d nights: %+v", len(nights), p)
 		}
 	}
@@ -58,7 +59,10 @@ func TestJoinsNameLateNights(t *testing.T) {
 	t.Parallel()
 	for _, invited := range []bool{false, true} {
 		e, _ := open(t, engine.Config{Groups: 1})
-		ids := fullRoom(t, e, func(w *engine.WaitingRoom) { w.MaxActive, w.InvitedOnly = 1, invited })
+		ids := fullRoom(t, e, func(w *engine.WaitingRoom) {
+			w.MaxActive = 1
+			w.InvitedOnly = invited
+		})
 		wanted := []string{ids[63], ids[2], ids[32], ids[16], ids[53]}
 		var joins []engine.JoinRequest
 		var codes []engine.Invitation

@@ -17,7 +17,8 @@ func standaloneSpec(clock *enginetest.Clock) engine.EventSpec {
 
 func TestStandaloneRoom(t *testing.T) {
 	t.Parallel()
-	ctx, clock := t.Context(), enginetest.NewRunningClock()
+	ctx := t.Context()
+	clock := enginetest.NewRunningClock()
 	cfg := engine.Config{Dir: t.TempDir(), Groups: 1, Clock: clock}
 	e, seated := open(t, cfg)
 	ev := must(e.CreateEvent(ctx, standaloneSpec(clock)))(t)
@@ -45,7 +46,8 @@ func TestStandaloneRoom(t *testing.T) {
 
 func TestAdmissionIsBoundToASession(t *testing.T) {
 	t.Parallel()
-	ctx, clock := t.Context(), enginetest.NewRunningClock()
+	ctx := t.Context()
+	clock := enginetest.NewRunningClock()
 	e := start(t, engine.Config{Groups: 1, Clock: clock})
 	event := must(e.CreateEvent(ctx, standaloneSpec(clock)))(t).EventID
 	ada := engine.VerifyRequest{EventID: event, Token: admittedTo(t, e, event, "ada").AdmissionToken, Session: "laptop", Idle: 4 * time.Minute}

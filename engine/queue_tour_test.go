@@ -70,7 +70,8 @@ func wantTourLimit(t *testing.T, what string, err error, has int) {
 
 func TestTourLimitsClaims(t *testing.T) {
 	t.Parallel()
-	s, ctx := newLimitedSale(t), t.Context()
+	s := newLimitedSale(t)
+	ctx := t.Context()
 	nights := s.tour(fourForTheTour)
 	try := func(holder string, r engine.HoldRequest) error {
 		r.HolderID = holder
@@ -78,7 +79,8 @@ func TestTourLimitsClaims(t *testing.T) {
 		return errOf(s.Hold(ctx, r))
 	}
 	s.sell(counterClaim(nights[0], "ada", "A-1", "A-2", "A-3"))
-	one, two := &engine.BestRequest{Quantity: 1}, &engine.BestRequest{Quantity: 2}
+	one := &engine.BestRequest{Quantity: 1}
+	two := &engine.BestRequest{Quantity: 2}
 	for what, r := range map[string]engine.HoldRequest{
 		"named":      {EventID: nights[1], SeatIDs: []string{"B-1", "B-2"}},
 		"best":       {EventID: nights[1], Best: two},
@@ -120,7 +122,8 @@ func TestTourLimitsClaimsOverGroups(t *testing.T) {
 
 func TestTourLimitsChangesOfBookings(t *testing.T) {
 	t.Parallel()
-	s, ctx := newLimitedSale(t), t.Context()
+	s := newLimitedSale(t)
+	ctx := t.Context()
 	nights := s.tour(fourForTheTour)
 	b := s.sell(counterClaim(nights[0], "ada", "A-1", "A-2", "A-3", "A-4"))
 	must(s.MoveBooking(ctx, engine.MoveRequest{BookingID: b.BookingID, Seats: map[string]string{"A-1": "B-1"}}))(t)
@@ -140,7 +143,8 @@ func TestTourLimitsChangesOfBookings(t *testing.T) {
 
 func TestTourPassesOverAWaitingParty(t *testing.T) {
 	t.Parallel()
-	s, ctx := newLimitedSale(t), t.Context()
+	s := newLimitedSale(t)
+	ctx := t.Context()
 	nights := s.tour(fourForTheTour)
 	must(s.Block(ctx, engine.BlockRequest{EventID: nights[1], SeatIDs: seatIDs(3, 10), Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 100}}}))(t)
 	ada := must(s.JoinWaitlist(ctx, engine.WaitRequest{EventID: nights[1], HolderID: "ada", Quantity: 2}))(t)
@@ -158,7 +162,8 @@ func (s limitedSale) hasOffer(w engine.WaitlistEntry) bool {
 
 func TestAddedTourCountsEarlierSales(t *testing.T) {
 	t.Parallel()
-	s, ctx := newLimitedSale(t), t.Context()
+	s := newLimitedSale(t)
+	ctx := t.Context()
 	nights := s.tour(nil)
 	last := enginetest.Hall(t, s.Engine, func(e *engine.EventSpec) { e.Series = "tour" })
 	s.sell(counterClaim(nights[0], "ada", "A-1", "A-2"))

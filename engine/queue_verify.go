@@ -72,7 +72,8 @@ func (e *instance) verifyAdmission(ctx context.Context, r *VerifyRequest) (v Ver
 		return v, ErrAdmissionRequired
 	}
 	if r.HolderID != "" {
-		if r.HolderID, err = CanonicalHolderID(r.HolderID); err != nil {
+		r.HolderID, err = CanonicalHolderID(r.HolderID)
+		if err != nil {
 			return v, err
 		}
 	}
@@ -90,7 +91,8 @@ func (e *instance) verifyAdmission(ctx context.Context, r *VerifyRequest) (v Ver
 	if err != nil {
 		return v, err
 	}
-	until, started := s.Deadline, s.State == waitroom.InShop
+	until := s.Deadline
+	started := s.State == waitroom.InShop
 	var sessionEnd time.Time
 	switch {
 	case r.Session != "" || r.Idle != 0:
@@ -102,7 +104,8 @@ func (e *instance) verifyAdmission(ctx context.Context, r *VerifyRequest) (v Ver
 		started = true
 		sessionEnd = unixMilli(lastEnd)
 	case r.Start && !s.InSession():
-		if until, err = room.Enter(ctx, s.Ticket, ref.No); err != nil {
+		until, err = room.Enter(ctx, s.Ticket, ref.No)
+		if err != nil {
 			return v, err
 		}
 		started = true

@@ -30,7 +30,8 @@ func (refundTeller) ReadNotice(http.Header, []byte, time.Time) (payment.Notice, 
 // asked for it like in all other calls: for a limited time, and counted.
 func TestRefundNoticeLooksUpLikeOthers(t *testing.T) {
 	t.Parallel()
-	p, reg := newProvider(), prometheus.NewRegistry()
+	p := newProvider()
+	reg := prometheus.NewRegistry()
 	p.lookup = func(ctx context.Context, _ payment.Charge) (payment.Payment, error) {
 		if until, ok := ctx.Deadline(); !ok || time.Until(until) > 10*time.Second {
 			t.Errorf("the provider may take until %v", until)
@@ -68,7 +69,8 @@ func (m *silentWatcher) SeeTo(context.Context, string, string) error { return ni
 func TestNobodyWaitsForASilentProvider(t *testing.T) {
 	t.Parallel()
 	m := &silentWatcher{payment.NewSandbox(0), make(chan struct{}, 1), make(chan struct{})}
-	metrics, clock := prometheus.NewRegistry(), enginetest.NewRunningClock()
+	metrics := prometheus.NewRegistry()
+	clock := enginetest.NewRunningClock()
 	e, _ := open(t, engine.Config{Clock: clock, Registerer: metrics, Payments: sandbox(m)})
 	defer close(m.speak)
 	enginetest.Drain(t, e)
@@ -195,7 +197,8 @@ func TestWhatPeopleCannotEnd(t *testing.T) {
 	p := newProvider()
 	away := errors.New("connection reset")
 	p.authorize = func(context.Context, payment.Charge) (payment.Payment, error) { return payment.Payment{}, away }
-	p.lookup, p.void = p.authorize, func(context.Context, payment.Call) (payment.Payment, error) { return payment.Payment{}, away }
+	p.lookup = p.authorize
+	p.void = func(context.Context, payment.Call) (payment.Payment, error) { return payment.Payment{}, away }
 	e, id := open(t, engine.Config{Groups: 1, Payments: sandbox(p)})
 	h := hold(t, e, id, "A-1")
 	ctx, leave := context.WithCancel(t.Context())
@@ -275,7 +278,8 @@ func TestOpenPaymentsInPages(t *testing.T) {
 			delete(want, o.BookingID)
 			last = o
 		}
-		if q.After = page.Next; page.Next == "" {
+		q.After = page.Next
+		if page.Next == "" {
 			if pages != 3 || len(want) != 0 {
 				t.Errorf("%d pages, without %v", pages, want)
 			}
@@ -294,7 +298,8 @@ func TestOpenPaymentsInPieces(t *testing.T) {
 	t.Parallel()
 	clock := enginetest.NewRunningClock()
 	e, refs := openNights(t, engine.Config{Clock: jumping{clock}})
-	ref, eur := refs[0], [3]byte{'E', 'U', 'R'}
+	ref := refs[0]
+	eur := [3]byte{'E', 'U', 'R'}
 	for n := range uint32(7) {
 		must(e.Hold(t.Context(), engine.HoldRequest{EventID: ref.ID, SeatIDs: []string{ref.Chart.ID(n)}, HolderID: "ada"}))(t)
 		commit(t, e, ref.Group, &shard.Pay{Event: ref.No, Hold: n + 1, Amount: 12_50, Currency: eur, Method: []byte("none")}) // the payment method is unknown, so the checkout stays open
@@ -319,7 +324,8 @@ func TestOpenPaymentsInPieces(t *testing.T) {
 					break
 				}
 				for _, c := range page {
-					got, after = append(got, c.Number), c.Place()
+					got = append(got, c.Number)
+					after = c.Place()
 				}
 			}
 			if !slices.Equal(got, []uint32{2, 3, 5, 6, 7, 1}) {

@@ -121,7 +121,8 @@ func announceReissue(ctx context.Context, first *catalog.Event, booking uint32, 
 
 // reissueSeason commits op for all nights of a booking in a series at once.
 func reissueSeason(ctx context.Context, op txn.Op[uint64], booking uint32, r *ReissueRequest) (uint64, error) {
-	op.Optimistic, op.MaxTries = true, MaxSeatsPerHold
+	op.Optimistic = true
+	op.MaxTries = MaxSeatsPerHold
 	op.Command = func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 		cmd, err := bookings.PlanSeasonReissue(ctx, ref, booking, r.EventIDs, r.TicketIDs)
 		if err != nil {

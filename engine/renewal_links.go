@@ -34,7 +34,8 @@ func readRenewal(ctx context.Context, ref *catalog.Event, find func(*boxoffice.O
 		if found == nil {
 			return guest.ErrLinkInvalid
 		}
-		r, c = *found, *v.Office.Campaign(found.Campaign)
+		r = *found
+		c = *v.Office.Campaign(found.Campaign)
 		return nil
 	})
 	return r, c, err
@@ -57,7 +58,8 @@ func (e *instance) renewalLinkTarget(ctx context.Context, ref *catalog.Event, ho
 		Status: it.Status, Package: c.Package, Deadline: cmp.Or(it.ExpiresAt, unixMilli(r.Deadline)), Places: int(r.Places),
 		HoldID: it.HoldID, BookingID: it.BookingID, BuyerName: p.BuyerName,
 	}}
-	t.email, t.scope = p.LinkSubject(), guests.Claims{Booking: ref.HoldID(hold), Venues: []string{ref.Settings.VenueID}}
+	t.email = p.LinkSubject()
+	t.scope = guests.Claims{Booking: ref.HoldID(hold), Venues: []string{ref.Settings.VenueID}}
 	if r.Channel != "" && it.Status == renewal.Held {
 		t.scope.Channels = []string{r.Channel}
 	}
@@ -97,9 +99,16 @@ func (e *instance) mailRenewal(ctx context.Context, ref *catalog.Event, n uint32
 		return nil, err
 	}
 	m, err := mailing.AboutEvent(ctx, ref, mail.RenewalOffer)
-	m.To, m.Name, m.Language, m.Link = p.Email, p.BuyerName, p.Language, it.Link
-	m.Event.Tickets, m.Quantity, m.Amount = heldForMail(ref, r.Seats), int(inventory.People(r.Seats)), it.Amount
-	m.Package, m.TypesDropped, m.Missed = mailPackage(ref, c.Package), r.TypesDropped, min(len(r.Missed), int(r.Places)-m.Quantity)
+	m.To = p.Email
+	m.Name = p.BuyerName
+	m.Language = p.Language
+	m.Link = it.Link
+	m.Event.Tickets = heldForMail(ref, r.Seats)
+	m.Quantity = int(inventory.People(r.Seats))
+	m.Amount = it.Amount
+	m.Package = mailPackage(ref, c.Package)
+	m.TypesDropped = r.TypesDropped
+	m.Missed = min(len(r.Missed), int(r.Places)-m.Quantity)
 	m.ExpiresAt = unixMilli(r.Deadline).In(m.Event.StartsAt.Location())
 	return m, err
 }

@@ -96,14 +96,16 @@ func (e *instance) renewalReport(ctx context.Context, ref *catalog.Event, q *ren
 }
 
 func (e *instance) renewalItem(ctx context.Context, g int, r *boxoffice.Renewal) (it renewal.Item, p renewals.Person, err error) {
-	if p, err = renewals.PersonOf(ctx, e.catalog, r.From); err != nil {
+	p, err = renewals.PersonOf(ctx, e.catalog, r.From)
+	if err != nil {
 		return it, p, err
 	}
 	it = renewal.Item{
 		FromBookingID: p.Event.BookingID(p.Number), FromCode: p.Event.BookingCode(p.Number), HolderID: p.Holder, BuyerName: p.BuyerName, Email: p.Email,
 		Status: renewals.Statuses[r.Status], SeatIDs: []string{}, TypesDropped: r.TypesDropped,
 	}
-	if it.Missed, err = renewals.Missed(ctx, e.catalog, g, r); err != nil || it.Status == renewal.NotHeld {
+	it.Missed, err = renewals.Missed(ctx, e.catalog, g, r)
+	if err != nil || it.Status == renewal.NotHeld {
 		return it, p, err
 	}
 	if err = e.addRenewalHold(ctx, &it, g, r); err == nil && !p.Erased && identityFrom(ctx).May(access.Run) {
@@ -121,7 +123,8 @@ func (e *instance) addRenewalHold(ctx context.Context, it *renewal.Item, g int, 
 		return err
 	}
 	seats, areas := placesOf(ref, r.Seats)
-	it.EventID, it.SeatIDs = ref.ID, append(it.SeatIDs, seats...)
+	it.EventID = ref.ID
+	it.SeatIDs = append(it.SeatIDs, seats...)
 	for _, a := range areas {
 		it.Areas = append(it.Areas, renewal.Area{AreaID: a.AreaID, Quantity: a.Quantity})
 	}
@@ -130,7 +133,8 @@ func (e *instance) addRenewalHold(ctx context.Context, it *renewal.Item, g int, 
 	} else if it.Status == renewal.Held {
 		var h Hold
 		h, _, err = readHold(ctx, ref, r.Hold)
-		if it.HoldID, it.ExpiresAt = h.HoldID, h.ExpiresAt; h.Amount.Currency != "" {
+		it.HoldID, it.ExpiresAt = h.HoldID, h.ExpiresAt
+		if h.Amount.Currency != "" {
 			it.Amount = &h.Amount
 		}
 	}
@@ -142,7 +146,8 @@ func (e *instance) addRenewalHold(ctx context.Context, it *renewal.Item, g int, 
 //
 // An erasure may still come between that read and the payment. Only cluster version 18 can tell, so nothing is copied before it.
 func (a *attempt) addSubscriber(ctx context.Context, holder string) error {
-	ref, hold := a.ref, a.cmd.Hold
+	ref := a.ref
+	hold := a.cmd.Hold
 	if group.IsPseudonym(holder) || !a.e.replicas.Supports(shard.OriginsVersion) {
 		return nil
 	}

@@ -89,7 +89,8 @@ func TestRenewalsResumeAfterRestarts(t *testing.T) {
 // BenchmarkRenewals reports how long another sale of the new season waits while renewals are held, and while they expire.
 func BenchmarkRenewals(b *testing.B) {
 	for b.Loop() {
-		s, n := newRenewalStadium(b, *renewalSubscribers), *renewalSubscribers
+		s := newRenewalStadium(b, *renewalSubscribers)
+		n := *renewalSubscribers
 		s.measure(b, "idle", func() { time.Sleep(3 * time.Second) })
 		s.measure(b, "hold", func() {
 			must(s.StartRenewals(b.Context(), s.request))(b)

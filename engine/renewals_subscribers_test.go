@@ -67,7 +67,8 @@ func TestRenewalOfASeasonThatWasResoldBeforeItBegan(t *testing.T) {
 }
 
 func TestRenewalFallsBackToTheLastPlace(t *testing.T) {
-	c, ctx := newRenewalClub(t), t.Context()
+	c := newRenewalClub(t)
+	ctx := t.Context()
 	left, upgraded := c.subscribe("left", "A-1"), c.subscribe("upgraded", "B-1")
 	must(c.e.CancelBooking(ctx, engine.CancelRequest{BookingID: left.BookingID, EventIDs: c.last[3:]}))(t)
 	c.move(upgraded, "A-1", c.last[3])
@@ -88,7 +89,8 @@ func TestRenewalFallsBackToTheLastPlace(t *testing.T) {
 }
 
 func TestRenewalCountsStandingPlacesByTicket(t *testing.T) {
-	c, ctx := newRenewalClub(t), t.Context()
+	c := newRenewalClub(t)
+	ctx := t.Context()
 	pit := func(n int) []engine.AreaRequest { return []engine.AreaRequest{{AreaID: "pit", Quantity: n}} }
 	b := c.pay("ada", engine.HoldRequest{EventID: c.last[0], Package: "all", HolderID: "ada", Areas: pit(3)})
 	must(c.e.CancelBooking(ctx, engine.CancelRequest{BookingID: b.BookingID, EventIDs: c.last, Areas: pit(1)}))(t)
@@ -100,7 +102,8 @@ func TestRenewalCountsStandingPlacesByTicket(t *testing.T) {
 }
 
 func TestRenewedBookingHasTheSubscribersDetails(t *testing.T) {
-	c, ctx := newRenewalClub(t), t.Context()
+	c := newRenewalClub(t)
+	ctx := t.Context()
 	for name, seat := range map[string]string{"ada": "A-1", "bob": "A-2", "cyd": "A-3", "dan": "A-4", "eva": "A-5"} {
 		must(c.e.ChangeBooking(ctx, engine.BookingChange{BookingID: c.subscribe(name, seat).BookingID, BuyerName: new("Dr " + name)}))(t)
 	}
@@ -120,11 +123,13 @@ func TestRenewedBookingHasTheSubscribersDetails(t *testing.T) {
 		"dan": {given: engine.OrderDetails{Email: "heir@example.org"}, want: [3]string{"", "heir@example.org", ""}},
 		"eva": {},
 	} {
-		caller, pay := ctx, bookRequest(readHold(t, c.e, c.items[name].HoldID), "")
+		caller := ctx
+		pay := bookRequest(readHold(t, c.e, c.items[name].HoldID), "")
 		if test.online {
 			caller, _ = c.open(c.items[name].Link)
 		}
-		pay.OrderDetails, pay.IdempotencyKey = test.given, name
+		pay.OrderDetails = test.given
+		pay.IdempotencyKey = name
 		for range 2 {
 			b := must(c.e.Book(caller, pay))(t)
 			if got := [3]string{b.BuyerName, b.Email, b.Language}; got != test.want {
@@ -159,7 +164,8 @@ func TestRenewalPaidDuringItsErasure(t *testing.T) {
 				}
 				c.plan(nil)
 				c.renew(c.request(3), "ada held A-1")
-				pay, erase := paidToTheShop(c.items["ada"].HoldID, "order-1", "k"), func() { must(c.e.Erase(t.Context(), erasure))(t) }
+				pay := paidToTheShop(c.items["ada"].HoldID, "order-1", "k")
+				erase := func() { must(c.e.Erase(t.Context(), erasure))(t) }
 
 				var b engine.Booking
 				var err error

@@ -26,8 +26,10 @@ func renewalSeason(t testing.TB, e *engine.Engine, series string, first time.Tim
 	eur := func(amount int64) engine.Money { return engine.Money{Amount: amount, Currency: "EUR"} }
 	for i := range n {
 		nights = append(nights, enginetest.Hall(t, e, func(s *engine.EventSpec) {
-			s.Series, s.EventDate = series, first.UTC().AddDate(0, 0, i).Format(time.DateOnly)
-			if s.TicketTypes = map[string]map[string]engine.Money{"child": {"seated": eur(3000)}, "student": {"seated": eur(4000)}}; change != nil {
+			s.Series = series
+			s.EventDate = first.UTC().AddDate(0, 0, i).Format(time.DateOnly)
+			s.TicketTypes = map[string]map[string]engine.Money{"child": {"seated": eur(3000)}, "student": {"seated": eur(4000)}}
+			if change != nil {
 				change(s)
 			}
 		}))
@@ -62,7 +64,9 @@ func (c *renewalClub) plan(change func(*engine.EventSpec)) {
 	enginetest.Drain(c, c.e)
 	c.clock.Advance(60 * renewalDay)
 	c.next = renewalSeason(c, c.e, "next", c.clock.Now().Add(90*renewalDay), 3, func(s *engine.EventSpec) {
-		if s.OnsaleAt, s.WaitingRoom = new(c.clock.Now().Add(60*renewalDay)), new(engine.WaitingRoom{MaxActive: 10, NewPerMinute: 10}); change != nil {
+		s.OnsaleAt = new(c.clock.Now().Add(60 * renewalDay))
+		s.WaitingRoom = new(engine.WaitingRoom{MaxActive: 10, NewPerMinute: 10})
+		if change != nil {
 			change(s)
 		}
 	})
@@ -95,12 +99,15 @@ func (c *renewalClub) wantReport(want ...string) {
 			for _, m := range it.Missed {
 				words = append(words, m.SeatID+m.AreaID+":"+string(m.Reason))
 			}
-			c.items[words[0]], got = it, append(got, strings.Join(words, " "))
+			c.items[words[0]] = it
+			got = append(got, strings.Join(words, " "))
 		}
-		if q.After = page.Next; q.After != "" {
+		q.After = page.Next
+		if q.After != "" {
 			continue
 		}
-		if slices.Sort(got); !slices.Equal(got, want) || page.Counts.Total != len(want) || page.Status != renewal.Done {
+		slices.Sort(got)
+		if !slices.Equal(got, want) || page.Counts.Total != len(want) || page.Status != renewal.Done {
 			c.Fatalf("%s with %+v:\n%q, want\n%q", page.Status, page.Counts, got, want)
 		}
 		return
@@ -158,7 +165,8 @@ func TestRenewalsFromOfferToDeadline(t *testing.T) {
 	c.renew(c.request(1), "ada renewed A-3 A-4", "bob declined B-1", "cyd held C-1")
 	cyd, offer := c.open(links[1])
 	must(c.e.HoldByID(cyd, offer.HoldID))(t)
-	if _, offer = c.open(links[0]); offer.BookingID != b.BookingID || b.Amount.Amount != 20000 || !h.Renewal {
+	_, offer = c.open(links[0])
+	if offer.BookingID != b.BookingID || b.Amount.Amount != 20000 || !h.Renewal {
 		t.Errorf("%+v for %+v", offer, b)
 	}
 	must(c.e.ChangeBooking(t.Context(), engine.BookingChange{BookingID: b.BookingID, Email: new("eve@example.org")}))(t)
@@ -166,7 +174,8 @@ func TestRenewalsFromOfferToDeadline(t *testing.T) {
 }
 
 func TestRenewalsReportWhatTheyMiss(t *testing.T) {
-	c, ctx := newRenewalClub(t), t.Context()
+	c := newRenewalClub(t)
+	ctx := t.Context()
 	c.pay("ada", engine.HoldRequest{
 		EventID: c.last[0], Package: "all", HolderID: "ada", SeatIDs: []string{"A-1", "A-2"}, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 3}},
 		Tickets: []engine.TicketRequest{{Type: "child", SeatID: "A-1"}, {Type: "student", SeatID: "A-2"}},
@@ -184,7 +193,10 @@ func TestRenewalsReportWhatTheyMiss(t *testing.T) {
 	}))
 	noError(t, err)
 	c.plan(func(s *engine.EventSpec) {
-		s.ChartID, s.OnsaleAt, s.WaitingRoom, s.Prices["vip"] = "rebuilt", nil, nil, s.Prices["seated"]
+		s.ChartID = "rebuilt"
+		s.OnsaleAt = nil
+		s.WaitingRoom = nil
+		s.Prices["vip"] = s.Prices["seated"]
 		delete(s.TicketTypes, "student")
 	})
 	block := engine.BlockRequest{EventID: c.next[2], SeatIDs: []string{"B-1"}}
@@ -216,7 +228,8 @@ func TestRenewalsReportWhatTheyMiss(t *testing.T) {
 }
 
 func TestRenewalsFindEachSubscribersSeat(t *testing.T) {
-	c, ctx := newRenewalClub(t), t.Context()
+	c := newRenewalClub(t)
+	ctx := t.Context()
 	move := func(b engine.Booking, to, night string, nights ...string) {
 		must(c.e.MoveBooking(ctx, engine.MoveRequest{BookingID: b.BookingID, EventIDs: nights, EventID: night, Seats: map[string]string{b.SeatIDs[0]: to}, PaymentMethod: "sandbox"}))(t)
 	}
@@ -245,13 +258,16 @@ func TestRenewalTakesAReservedTypeToAnotherSeat(t *testing.T) {
 	}
 	c.pay("ada", engine.HoldRequest{EventID: c.last[0], Package: "all", HolderID: "ada", SeatIDs: []string{"A-1", "A-2"}, Tickets: children("A-1")})
 	c.plan(func(s *engine.EventSpec) {
-		s.OnsaleAt, s.WaitingRoom, s.ReservedTypes = nil, nil, map[string]engine.ReservedType{"child": {}}
+		s.OnsaleAt = nil
+		s.WaitingRoom = nil
+		s.ReservedTypes = map[string]engine.ReservedType{"child": {}}
 	})
 	c.renew(c.request(3), "ada held A-1 A-2")
 	ada, offer := c.open(c.items["ada"].Link)
 	change := engine.HoldChange{HoldID: offer.HoldID, SeatIDs: &[]string{"B-1", "B-2"}, Tickets: children("B-1", "B-2")}
 	wantInvalid(t, "a second child", errOf(c.e.ChangeHold(ada, change)), "seats[1].ticket_type")
-	if change.Tickets = children("B-2"); must(c.e.ChangeHold(ada, change))(t).Amount.Amount != 10000+5000 {
+	change.Tickets = children("B-2")
+	if must(c.e.ChangeHold(ada, change))(t).Amount.Amount != 10000+5000 {
 		t.Error("the child pays another price on the new seat")
 	}
 
@@ -292,8 +308,10 @@ func TestRenewalsAreChecked(t *testing.T) {
 		change(&r)
 		wantInvalid(t, name, errOf(c.e.StartRenewals(t.Context(), r)), strings.Fields(name)[0])
 	}
-	r, q := c.request(3), renewal.Query{EventID: c.next[0], Package: "all"}
-	if r.DryRun = true; must(c.e.StartRenewals(t.Context(), r))(t).Counts.Total != 1 || must(c.e.Renewals(t.Context(), q))(t).Status != renewal.None {
+	r := c.request(3)
+	q := renewal.Query{EventID: c.next[0], Package: "all"}
+	r.DryRun = true
+	if must(c.e.StartRenewals(t.Context(), r))(t).Counts.Total != 1 || must(c.e.Renewals(t.Context(), q))(t).Status != renewal.None {
 		t.Error("the dry run has miscounted, or has started")
 	}
 	c.renew(c.request(3), "ada held A-1")
@@ -303,12 +321,14 @@ func TestRenewalsAreChecked(t *testing.T) {
 }
 
 func TestErasureFollowsTheNightsOfABooking(t *testing.T) {
-	c, ctx := newRenewalClub(t), t.Context()
+	c := newRenewalClub(t)
+	ctx := t.Context()
 	b := c.pay("ada", engine.HoldRequest{EventID: c.last[0], HolderID: "ada", SeatIDs: []string{"A-1"}})
 	must(c.e.MoveBooking(ctx, engine.MoveRequest{BookingID: b.BookingID, EventID: c.last[3]}))(t)
 	must(c.e.MoveBooking(ctx, engine.MoveRequest{BookingID: b.BookingID, Seats: map[string]string{"A-1": "A-2"}}))(t)
 	must(c.e.Erase(ctx, engine.EraseRequest{EventID: c.last[0]}))(t)
-	if b = must(c.e.BookingByID(ctx, b.BookingID))(t); b.Email == "" {
+	b = must(c.e.BookingByID(ctx, b.BookingID))(t)
+	if b.Email == "" {
 		t.Error("it was erased with the night that it has left")
 	}
 	must(c.e.Erase(ctx, engine.EraseRequest{Email: "ada@example.org"}))(t)
@@ -318,7 +338,8 @@ func TestErasureFollowsTheNightsOfABooking(t *testing.T) {
 }
 
 func TestMailAboutTheNightsOfASeason(t *testing.T) {
-	c, ctx := newRenewalClub(t), t.Context()
+	c := newRenewalClub(t)
+	ctx := t.Context()
 	b := c.pay("ada", engine.HoldRequest{EventID: c.last[0], Package: "all", HolderID: guests.HolderPrefix + "a", SeatIDs: []string{"A-1"}})
 	about := func(message string, want ...int) mail.Order {
 		t.Helper()

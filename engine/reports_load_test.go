@@ -21,7 +21,8 @@ func (s *reportShop) stadium(seats int, change ...func(*engine.EventSpec)) (book
 	_, _, err := s.PutChart(ctx, "stadium", enginetest.Chart(enginetest.Layout{
 		Seats: seats, PerRow: 50, PerSection: 1000, Areas: []chart.Area{{AreaID: "pit", Capacity: 1000, Category: "silver"}},
 		Seat: func(i int, seat *chart.Seat) {
-			seat.SeatID, seat.Category = fmt.Sprint("s", i), []string{"gold", "silver"}[i%2]
+			seat.SeatID = fmt.Sprint("s", i)
+			seat.Category = []string{"gold", "silver"}[i%2]
 		},
 	}))
 	noError(s.t, err)
@@ -59,7 +60,8 @@ func during(work func()) (stop func()) {
 func TestAReportIsOfOneMoment(t *testing.T) {
 	const seats = 3000
 	s := newReportShop(t)
-	bookings, resold := s.stadium(seats), 0
+	bookings := s.stadium(seats)
+	resold := 0
 	// A report that is outpaced for three passes gives up on one moment. So many resales outdate too few blocks for that.
 	allowed := make(chan struct{}, 30)
 	stop := during(func() {
@@ -90,10 +92,15 @@ func TestAReportIsOfOneMoment(t *testing.T) {
 // TestCheckinDuringAReportIsInTheNext: the feed has the check-ins of a multi-event booking under its first event.
 func TestCheckinDuringAReportIsInTheNext(t *testing.T) {
 	const seats = 60
-	s, ctx := newReportShop(t), t.Context()
+	s := newReportShop(t)
+	ctx := t.Context()
 	_, _, err := s.PutChart(ctx, "house", enginetest.Chart(enginetest.Layout{Seats: seats, PerRow: seats}))
 	noError(t, err)
-	inSeries := func(spec *engine.EventSpec) { spec.ChartID, spec.Series, spec.Prices = "house", "season", nil }
+	inSeries := func(spec *engine.EventSpec) {
+		spec.ChartID = "house"
+		spec.Series = "season"
+		spec.Prices = nil
+	}
 	first, second := s.newEvent("2030-06-01", inSeries), s.newEvent("2030-06-02", inSeries)
 	var tickets []engine.SignedTicket
 	for i := range seats {
@@ -110,7 +117,8 @@ func TestCheckinDuringAReportIsInTheNext(t *testing.T) {
 			checkedIn()
 		})
 		must(s.CheckIn(ctx, engine.CheckinRequest{Ticket: ticket.Signed}))(t)
-		if stop(); checkedIn() != i+1 {
+		stop()
+		if checkedIn() != i+1 {
 			t.Fatalf("%d tickets are checked in, and the report has %d", i+1, checkedIn())
 		}
 	}
@@ -178,7 +186,8 @@ func (s *reportShop) compareClaims(b *testing.B, read func()) {
 	slices.Sort(alone)
 	slices.Sort(beside)
 	for _, percent := range []int{50, 99} {
-		usual, slowed := alone[len(alone)*percent/100], beside[len(beside)*percent/100]
+		usual := alone[len(alone)*percent/100]
+		slowed := beside[len(beside)*percent/100]
 		b.ReportMetric(float64(usual.Microseconds()), fmt.Sprintf("p%d-µs-alone", percent))
 		b.ReportMetric(float64(slowed.Microseconds()), fmt.Sprintf("p%d-µs-beside", percent))
 		b.ReportMetric(float64(slowed)/float64(usual), fmt.Sprintf("p%d-ratio", percent))

@@ -90,10 +90,12 @@ func TestReportedTaxCountsWithItsEntry(t *testing.T) {
 
 func TestReportedTaxOfAVenueIsThatOfItsLedgers(t *testing.T) {
 	t.Parallel()
-	s, ctx := newReportShop(t, withTwoRates, withFees), t.Context()
+	s := newReportShop(t, withTwoRates, withFees)
+	ctx := t.Context()
 	shared, plain := s.newEvent("2030-05-02", withSharedBase), s.newEvent("2030-05-03")
 	yen := s.newEvent("2030-05-04", func(s *engine.EventSpec) {
-		s.Prices, s.Vouchers = map[string]engine.Money{"gold": {Amount: 999, Currency: "JPY"}}, map[string]pricing.Voucher{"HALF": {Percent: 5000}}
+		s.Prices = map[string]engine.Money{"gold": {Amount: 999, Currency: "JPY"}}
+		s.Vouchers = map[string]pricing.Voucher{"HALF": {Percent: 5000}}
 	}, withTwoRates)
 	seat := []string{"A-9"}
 	old := engine.ImportItem{EventID: s.event, SeatIDs: []string{"B-9"}, Amount: new(euros(2000)), OrderDetails: engine.OrderDetails{OrderReference: "old"}}
@@ -115,7 +117,8 @@ func TestReportedTaxOfAVenueIsThatOfItsLedgers(t *testing.T) {
 func (s *reportShop) wantTaxOfLedgers(bookings []string) {
 	s.t.Helper()
 	enginetest.Drain(s.t, s.Engine)
-	net, want := map[string]int64{}, map[string]*tax.Breakdown{}
+	net := map[string]int64{}
+	want := map[string]*tax.Breakdown{}
 	for _, id := range bookings {
 		l := must(s.BookingByID(s.t.Context(), id))(s.t).Ledger
 		net[l.Currency] += l.Net
@@ -127,7 +130,8 @@ func (s *reportShop) wantTaxOfLedgers(bookings []string) {
 			for _, sales := range append(r.OtherCurrencies, r.Sales) {
 				sum := cmp.Or(sales.Rest, &report.Figures{Tax: new(tax.Breakdown)}).Tax
 				for _, it := range sales.Items {
-					if sum.Add(it.Tax, 1); by == report.ByTax && it.Key != "" && it.Tax.Untaxed != 0 {
+					sum.Add(it.Tax, 1)
+					if by == report.ByTax && it.Key != "" && it.Tax.Untaxed != 0 {
 						s.t.Errorf("the net of %s is not its base plus its tax: %+v", it.Key, it.Tax)
 					}
 				}

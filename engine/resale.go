@@ -153,7 +153,8 @@ func resaleItem(ref *catalog.Event, r *boxoffice.Resale, b *inventory.Booking) R
 		it.TicketID = ref.Ciphers.Ticket(ref.Group, ref.No, r.Booking, r.Code)
 	}
 	if b.State == inventory.BookingCancelled && (r.Status == boxoffice.ResaleOpen || r.Status == boxoffice.ResaleCancelled && r.EndedAt > b.CancelledAt) {
-		it.Status, r.EndedAt = ResaleCancelled, b.CancelledAt
+		it.Status = ResaleCancelled
+		r.EndedAt = b.CancelledAt
 	}
 	if no, _, area := inventory.SplitCode(r.Seat); area {
 		it.AreaID = ref.Chart.Areas()[no].AreaID

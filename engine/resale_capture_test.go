@@ -24,7 +24,8 @@ func TestResaleAwaitsTheCapture(t *testing.T) {
 
 // resellSlowly sells a listed seat as the last part of a booking of so many events.
 func resellSlowly(t *testing.T, groups, events int, fails bool) {
-	p, captures := newProvider(), make(chan struct{}, 1)
+	p := newProvider()
+	captures := make(chan struct{}, 1)
 	p.capture = func(ctx context.Context, c payment.Call) (payment.Payment, error) {
 		select {
 		case <-captures:
@@ -48,9 +49,11 @@ func resellSlowly(t *testing.T, groups, events int, fails bool) {
 		}
 	}
 
-	options, outcome := "", engine.PaymentCaptured
+	options := ""
+	outcome := engine.PaymentCaptured
 	if fails {
-		options, outcome = `{"outcome":"capture_fail"}`, engine.PaymentUncollected
+		options = `{"outcome":"capture_fail"}`
+		outcome = engine.PaymentUncollected
 	}
 	buyer := must(e.Book(t.Context(), bookRequest(claim(t, e, engine.HoldRequest{Items: items(ids, "A-1")}), options)))(t)
 	wantListing(engine.ResaleOnSale)

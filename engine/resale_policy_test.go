@@ -55,7 +55,8 @@ func TestResaleOnlyWhenSoldOut(t *testing.T) {
 		s.Channels = map[string]engine.Channel{"press": {Key: "extra extra", SeatIDs: []string{"C-1"}}}
 	})
 	block := func(r engine.BlockRequest) {
-		r.EventID, r.Reason = c.event, "camera"
+		r.EventID = c.event
+		r.Reason = "camera"
 		must(c.e.Block(t.Context(), r))(t)
 	}
 	cancel := func(b engine.Booking, areas []engine.AreaRequest) {

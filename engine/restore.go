@@ -365,7 +365,8 @@ func (from BackupSource) reapply(ctx context.Context, s *continuous.State) (reap
 			return reapplied, err
 		}
 	}
-	if reapplied, err = erasures.Reapply(s.Machines, s.Records); err != nil {
+	reapplied, err = erasures.Reapply(s.Machines, s.Records)
+	if err != nil {
 		return reapplied, fmt.Errorf("%w: %w", ErrBadBackup, err)
 	}
 	reapplied.Warnings = slices.Concat(s.Warnings, reapplied.Warnings)

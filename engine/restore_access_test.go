@@ -181,7 +181,8 @@ func TestRestoreReportsUnreadableDecisions(t *testing.T) {
 func TestRestoreKeepsADemotionThatASuccessorLacks(t *testing.T) {
 	r := newAccessRig(t)
 	r.flush()
-	first, older := r.store, r.store.Clone()
+	older := r.store.Clone()
+	first := r.store
 	must(r.e.Access().ChangeStaff(t.Context(), access.StaffChange{StaffID: r.staff[0], Role: new(access.Viewer)}))(t)
 	r.flush()
 	r.restore(engine.BackupSource{Store: older})

@@ -13,7 +13,8 @@ import (
 // TestDoorAfterRestores restores one backup twice, and then the result. Each cluster sells the same seat, under the same numbers.
 func TestDoorAfterRestores(t *testing.T) {
 	t.Parallel()
-	ctx, e := t.Context(), enginetest.Open(t)
+	ctx := t.Context()
+	e := enginetest.Open(t)
 	event := enginetest.Hall(t, e)
 	ticketOf := func(b engine.Booking) engine.SignedTicket { return must(e.SignedTickets(ctx, b.BookingID))(t)[0] }
 	sell := func(seat string) engine.SignedTicket {
@@ -35,7 +36,8 @@ func TestDoorAfterRestores(t *testing.T) {
 	list := must(e.DoorList(ctx, engine.DoorListQuery{EventID: event}))(t)
 	kept = append(kept, sell("A-3"))
 	for i, ticket := range slices.Concat(lost, kept) {
-		id, isLost := ticket.TicketID, i < len(lost)
+		id := ticket.TicketID
+		isLost := i < len(lost)
 		admits := id > list.SoldAfter || slices.ContainsFunc(list.Items, func(b engine.DoorBooking) bool { return b.Tickets[0].TicketID == id })
 		inRange := slices.ContainsFunc(list.Lost, func(r engine.TicketRange) bool { return r.From < id && id < r.To })
 		_, err := e.CheckIn(ctx, engine.CheckinRequest{Ticket: ticket.Signed})
@@ -57,7 +59,8 @@ func TestDoorAfterRestores(t *testing.T) {
 
 func TestRestoreListsUnfinishedSales(t *testing.T) {
 	t.Parallel()
-	ctx, e := t.Context(), enginetest.Open(t)
+	ctx := t.Context()
+	e := enginetest.Open(t)
 	event := enginetest.Hall(t, e)
 	payInSandbox(t, e, hold(t, e, event, "A-1").HoldID)
 	hold(t, e, event, "A-2")

@@ -16,7 +16,8 @@ type issued map[string]func(e *engine.Engine) (string, error)
 
 // issueIDs makes one of each kind of id for a holder. room is an event with a waiting room.
 func issueIDs(t *testing.T, e *engine.Engine, event, room, holder, seat string) issued {
-	ctx, ids := t.Context(), issued{}
+	ctx := t.Context()
+	ids := issued{}
 	h := claim(t, e, engine.HoldRequest{EventID: event, HolderID: holder, SeatIDs: []string{seat}})
 	ids[h.HoldID] = func(e *engine.Engine) (string, error) {
 		h, err := e.HoldByID(ctx, h.HoldID)
@@ -65,8 +66,10 @@ func TestRestoreKeepsEveryID(t *testing.T) {
 	t.Parallel()
 	e, event := voucherHouse(t, engine.Config{Dir: t.TempDir(), Groups: 1}, nil)
 	gated := engine.EventSpec{VenueID: "hall", EventDate: "2099-01-02", ChartID: "hall", WaitingRoom: &engine.WaitingRoom{MaxActive: 1, NewPerMinute: 1}}
-	room, seats := must(e.CreateEvent(t.Context(), gated))(t).EventID, smallChart(1).Sections[0].Rows[0].Seats
-	kept, lost := map[string]issued{}, issued{}
+	room := must(e.CreateEvent(t.Context(), gated))(t).EventID
+	seats := smallChart(1).Sections[0].Rows[0].Seats
+	kept := map[string]issued{}
+	lost := issued{}
 	for round := range 3 {
 		holder := fmt.Sprint("kept ", round)
 		if round == 1 { // an era without a hold

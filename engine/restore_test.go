@@ -62,7 +62,9 @@ func restoreOf(t *testing.T, cfg engine.Config) {
 		ev := must(e.CreateEvent(ctx, engine.EventSpec{VenueID: "hall", EventDate: day, ChartID: "small", Series: series, IdempotencyKey: day}))(t)
 		nights = append(nights, ev.EventID)
 	}
-	held, sold, loose := hold(t, e, id, "A-1"), hold(t, e, id, "A-2"), hold(t, e, id, "A-3")
+	held := hold(t, e, id, "A-1")
+	sold := hold(t, e, id, "A-2")
+	loose := hold(t, e, id, "A-3")
 	booking := book(t, e, sold)
 	stay := must(e.Hold(ctx, keyed(engine.HoldRequest{Items: items(nights, "C-1", "C-2"), HolderID: "ada"})))(t)
 	once := engine.HoldRequest{EventID: id, SeatIDs: []string{"B-1"}, HolderID: "bob", IdempotencyKey: "once"}
@@ -82,7 +84,8 @@ func restoreOf(t *testing.T, cfg engine.Config) {
 
 	r, cfg := restore(t, raw, engine.RestoreOptions{})
 	for _, n := range nights {
-		was, is := before[n], seatMap(t, r, n)
+		is := seatMap(t, r, n)
+		was := before[n]
 		if was.Version != is.Version || !bytes.Equal(was.Packed, is.Packed) || was.Epoch == is.Epoch || is.Epoch == "" {
 			t.Errorf("%s: version %d of %s, was %d of %s", n, is.Version, is.Epoch, was.Version, was.Epoch)
 		}
@@ -219,7 +222,8 @@ func (f *dyingFile) Seek(off int64, whence int) (int64, error) {
 
 func (f *dyingFile) Read(b []byte) (int, error) {
 	if f.seeks == 2 {
-		if f.left--; f.left < 0 {
+		f.left--
+		if f.left < 0 {
 			return 0, errDied
 		}
 	}
@@ -291,7 +295,8 @@ func TestRecover(t *testing.T) {
 // TestReplacedEngineStaysStopped has no cluster, and deletes its only event after the backup, so only the backup ID names it.
 func TestReplacedEngineStaysStopped(t *testing.T) {
 	t.Parallel()
-	ctx, cfg := t.Context(), engine.Config{Dir: t.TempDir(), Groups: 1}
+	ctx := t.Context()
+	cfg := engine.Config{Dir: t.TempDir(), Groups: 1}
 	old, first := open(t, cfg)
 	file := backupOf(t, old)
 	noError(t, old.DeleteEvent(ctx, engine.EventDeletion{EventID: first}))

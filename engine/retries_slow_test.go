@@ -20,7 +20,8 @@ func TestLaggingNodeRejectsNothingThatIsAcknowledged(t *testing.T) {
 	id := newEvent(t, nodes[0], "2099-05-01")
 	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Status()[1].State == "Follower" })
 	lagging, other := nodes[at], nodes[(at+1)%len(nodes)]
-	b, oldHold := book(t, lagging, hold(t, lagging, id, "A-1", "A-2")), hold(t, lagging, id, "B-1")
+	b := book(t, lagging, hold(t, lagging, id, "A-1", "A-2"))
+	oldHold := hold(t, lagging, id, "B-1")
 	putChart(t, other, "large", smallChart(5))
 
 	resume := sync.OnceFunc(lagging.StallReplica(1))

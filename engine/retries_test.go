@@ -33,7 +33,8 @@ func TestRejectionOfAPrepaidMoveIsFinal(t *testing.T) {
 	cfg := withExternal(t, engine.Config{Dir: t.TempDir(), Groups: 1})
 	e, id := open(t, cfg)
 	ctx := t.Context()
-	b, rival := book(t, e, hold(t, e, id, "B-1")), hold(t, e, id, "A-1")
+	b := book(t, e, hold(t, e, id, "B-1"))
+	rival := hold(t, e, id, "A-1")
 	move := func(key, to, method string, options json.RawMessage) error {
 		return errOf(e.MoveBooking(ctx, engine.MoveRequest{
 			BookingID: b.BookingID, Seats: map[string]string{"B-1": to}, PaymentMethod: method, PaymentOptions: options, IdempotencyKey: key,
@@ -77,7 +78,8 @@ func TestRejectionAndDelayedAttempt(t *testing.T) {
 		return must(e.Parts().Replicas.Propose(ctx, ref.Group, r, true))(t).Err
 	}
 	hold(t, e, id, "B-1")
-	rejected, paying := txn.Request{Event: ref, Key: inventory.Key{Hash: [16]byte{1}}, Prepaid: true}, inventory.Key{Hash: [16]byte{2}}
+	rejected := txn.Request{Event: ref, Key: inventory.Key{Hash: [16]byte{1}}, Prepaid: true}
+	paying := inventory.Key{Hash: [16]byte{2}}
 	wantRefusal(t, "the rejection", errOf(rejected.Reject(ctx, engine.ErrPaymentOpen)), engine.ErrPaymentOpen)
 	wantIs(t, "the delayed attempt", pay(1, rejected.Key), engine.ErrRemembered)
 
@@ -115,9 +117,12 @@ func TestNoTicketOfACancelledBookingAdmits(t *testing.T) {
 		in := must(e.CheckIn(ctx, early))(t)
 		must(e.CancelEvent(ctx, engine.EventCancellation{EventID: nights[c.cancelled], Reason: "flood", KeepBookings: c.keep}))(t)
 
-		want, guests, what := engine.ErrTicketEnded, 0, strings.Trim(fmt.Sprintf("%+v", c), "{}")
+		want := engine.ErrTicketEnded
+		guests := 0
+		what := strings.Trim(fmt.Sprintf("%+v", c), "{}")
 		if c.keep {
-			want, guests = nil, 2
+			want = nil
+			guests = 2
 		}
 		wantIs(t, what+", the ticket", errOf(e.TicketByText(ctx, tickets[1].TicketID)), want)
 		if page := must(e.Guests(ctx, engine.GuestQuery{EventID: other}))(t); len(page.Items) != guests {
@@ -133,7 +138,8 @@ func TestNoTicketOfACancelledBookingAdmits(t *testing.T) {
 // TestMoveThatIsNotPaidInTime: the hold of the new seats expires while the provider is silent.
 func TestMoveThatIsNotPaidInTime(t *testing.T) {
 	t.Parallel()
-	p, clock := newProvider(), enginetest.NewClock(time.Now())
+	p := newProvider()
+	clock := enginetest.NewClock(time.Now())
 	e, id := open(t, engine.Config{Groups: 1, Payments: sandbox(p), Clock: clock})
 	b := book(t, e, hold(t, e, id, "B-1"))
 	enginetest.Drain(t, e)

@@ -49,7 +49,8 @@ func orderNumbers(t *testing.T, e *engine.Engine, q engine.BookingQuery) (all []
 		for _, b := range page.Items {
 			all = append(all, b.OrderReference)
 		}
-		if q.After = page.Next; q.After == "" {
+		q.After = page.Next
+		if q.After == "" {
 			return all
 		}
 	}
@@ -71,7 +72,8 @@ func TestSearchPagesThroughManyEvents(t *testing.T) {
 		importGuests(t, e.Engine, events[round%3], seats[sold[round%3]:][:n], len(all))
 		sold[round%3] += n
 		for range n {
-			if all = append(all, fmt.Sprint("W-", len(all))); len(all)%5 == 3 {
+			all = append(all, fmt.Sprint("W-", len(all)))
+			if len(all)%5 == 3 {
 				smiths = append(smiths, all[len(all)-1])
 			}
 		}
@@ -113,7 +115,8 @@ func BenchmarkSearch(b *testing.B) {
 		spec := engine.EventSpec{VenueID: fmt.Sprint("hall-", i/28), EventDate: fmt.Sprintf("2099-01-%02d", 1+i%28), ChartID: "small"}
 		importGuests(b, e, must(e.CreateEvent(b.Context(), spec))(b).EventID, seatsOfSmallChart(1)[:5], 100_000+5*i)
 	}
-	large, seats := must(e.CreateEvent(b.Context(), engine.EventSpec{VenueID: "arena", EventDate: "2099-01-01", ChartID: "large"}))(b).EventID, seatsOfSmallChart(5000)
+	large := must(e.CreateEvent(b.Context(), engine.EventSpec{VenueID: "arena", EventDate: "2099-01-01", ChartID: "large"}))(b).EventID
+	seats := seatsOfSmallChart(5000)
 	importGuests(b, e, large, seats, 0)
 	for _, in := range [][2]string{{"one", large}, {"all", ""}} {
 		for _, text := range []string{"", "mull", "nobody", "guest17@example.org", seats[17]} {

@@ -120,17 +120,20 @@ func (e *instance) seatMap(ctx context.Context, eventID string, minVersion uint6
 	}
 	var m *SeatMap
 	if err := txn.Read(ctx, ref, func(v txn.View) error {
-		ev, shown := v.Inventory(), v.Chart.Shown()
-		ref, m = v.Event, &SeatMap{
+		ev := v.Inventory()
+		shown := v.Chart.Shown()
+		m = &SeatMap{
 			EventID: v.ID, Epoch: v.Epoch, Version: ev.Version(), Chart: shown, Seats: shown.Len(),
 			Packed: ev.Packed(make([]byte, 0, packedCapacity(v.Chart.Len()))), Areas: areaCounts(v.Event, ev),
 		}
+		ref = v.Event
 		readMore(ref, m, ev)
 		return nil
 	}); err != nil {
 		return nil, err
 	}
-	m.Packed, m.Stale = ref.InChartOrder(m.Packed), e.replicas.StaleFor(ref.Group)
+	m.Packed = ref.InChartOrder(m.Packed)
+	m.Stale = e.replicas.StaleFor(ref.Group)
 	return m, nil
 }
 
@@ -176,12 +179,15 @@ func changesSince(ctx context.Context, ref *catalog.Event, reader txn.Reader, si
 	raw := make([][]inventory.Change, len(since))
 	if err := reader.View(ctx, ref, func(v txn.View) error {
 		ev := v.Inventory()
-		ref, out.Epoch, out.Version = v.Event, v.Epoch, ev.Version()
+		ref = v.Event
+		out.Epoch = v.Epoch
+		out.Version = ev.Version()
 		for i, from := range since {
 			if from > out.Version {
 				return fmt.Errorf("%w: event %s is at version %d, not at %d", ErrEpochChanged, ref.ID, out.Version, from)
 			}
-			raw[i], out.Deltas[i] = ev.ChangedSince(from, nil), Delta{From: from, To: out.Version, Areas: areasSince(ref, ev, from)}
+			raw[i] = ev.ChangedSince(from, nil)
+			out.Deltas[i] = Delta{From: from, To: out.Version, Areas: areasSince(ref, ev, from)}
 		}
 		return nil
 	}); err != nil {
@@ -200,7 +206,8 @@ func areaCounts(ref *catalog.Event, ev inventory.Head) []AreaCount {
 	}
 	out := make([]AreaCount, len(ref.Chart.Shown().Areas()))
 	for i := range ev.Areas() {
-		a, place := ev.Area(i), ref.Chart.AreaPlace(uint32(i))
+		a := ev.Area(i)
+		place := ref.Chart.AreaPlace(uint32(i))
 		if place == chart.NoSeat {
 			continue
 		}
@@ -248,7 +255,8 @@ func (eng *Engine) Alternatives(ctx context.Context, eventID string, seatIDs []s
 		return nil, err
 	}
 	var out [][]string
-	if wanted = ref.Chart.Places(wanted); len(wanted) < len(seatIDs) || ref.Chart.Shown() != m.Chart {
+	wanted = ref.Chart.Places(wanted)
+	if len(wanted) < len(seatIDs) || ref.Chart.Shown() != m.Chart {
 		return nil, nil // the event's chart has changed a moment ago
 	}
 	free := func(seat uint32) bool { return m.Status(int(seat)) == SeatAvailable }

@@ -77,7 +77,8 @@ type CategoryCount struct {
 // Calendar lists the events of a series with what they have left. Without Unpublished, the result is the same for all callers.
 // Errors: ErrUnknownEvent, *InvalidError, read errors.
 func (eng *Engine) Calendar(ctx context.Context, q CalendarQuery) (Calendar, error) {
-	e, f := instanceOf(eng), EventFilter{From: q.From, To: q.To, Limit: q.Limit, After: q.After}
+	e := instanceOf(eng)
+	f := EventFilter{From: q.From, To: q.To, Limit: q.Limit, After: q.After}
 	ref, _, err := e.find(ctx, catalog.EventID(q.EventID), f.check())
 	if err != nil {
 		return Calendar{}, err
@@ -86,7 +87,8 @@ func (eng *Engine) Calendar(ctx context.Context, q CalendarQuery) (Calendar, err
 	if err != nil {
 		return Calendar{}, err
 	}
-	page, last := Calendar{Series: ref.Settings.Series, Items: []CalendarEntry{}}, ""
+	page := Calendar{Series: ref.Settings.Series, Items: []CalendarEntry{}}
+	last := ""
 	for _, n := range all {
 		if n.Key <= f.After || !n.between(f.From, f.To) || n.past && f.From == "" || n.Unpublished && !q.Unpublished {
 			continue
@@ -97,7 +99,8 @@ func (eng *Engine) Calendar(ctx context.Context, q CalendarQuery) (Calendar, err
 		}
 		entry, err := e.calendarEntry(ctx, n)
 		if err = cmp.Or(err, replicas.Use(ctx, 0)); err == nil {
-			page.Items, last = append(page.Items, entry), n.Key
+			page.Items = append(page.Items, entry)
+			last = n.Key
 		} else if !errors.Is(err, ErrUnknownEvent) { // it may have been deleted since
 			return Calendar{}, err
 		}
@@ -119,7 +122,8 @@ func (n datedNight) between(from, to string) bool {
 // datedNights returns the events of ref's series in a period that the caller may see.
 func (e *instance) datedNights(ctx context.Context, ref *catalog.Event, period catalog.Period) (all []datedNight, _ error) {
 	listings, err := ref.SeriesListingsIn(ctx, period)
-	caller, now := identityFrom(ctx), e.cfg.Clock.Wall()
+	caller := identityFrom(ctx)
+	now := e.cfg.Clock.Wall()
 	for _, l := range listings {
 		s, err := e.catalog.Summary(l)
 		if err != nil {
@@ -136,10 +140,12 @@ func (e *instance) datedNights(ctx context.Context, ref *catalog.Event, period c
 func (e *instance) calendarEntry(ctx context.Context, n datedNight) (CalendarEntry, error) {
 	now := e.cfg.Clock.Wall().UnixMilli()
 	c := CalendarEntry{EventID: n.ID, VenueID: n.Venue(), EventDate: n.EventDate, ShowTime: n.ShowTime, StartsAt: n.StartsAt, Unpublished: n.Unpublished}
-	if c.Status = CalendarCancelled; n.Cancelled {
+	c.Status = CalendarCancelled
+	if n.Cancelled {
 		return c, nil
 	}
-	if c.Status = CalendarSaleOver; n.Offsale != 0 && n.Offsale <= now {
+	c.Status = CalendarSaleOver
+	if n.Offsale != 0 && n.Offsale <= now {
 		return c, nil
 	}
 	ref, err := e.catalog.Event(ctx, n.ID)
@@ -148,13 +154,16 @@ func (e *instance) calendarEntry(ctx context.Context, n datedNight) (CalendarEnt
 	}
 	var byCategory []uint32
 	if err := txn.Local(ctx, ref, func(v txn.View) error {
-		ref, c.Left, c.Capacity = v.Event, int(v.Inventory().Counts().Available), int(v.Inventory().SeatsInChart())
+		c.Left = int(v.Inventory().Counts().Available)
+		c.Capacity = int(v.Inventory().SeatsInChart())
+		ref = v.Event
 		c.ResaleClosed = bookings.WhyResaleIsClosed(v) != ""
 		if v.Inventory().Plan() != nil {
 			byCategory = v.Inventory().LeftByCategory(inventory.Reach{})
 		}
 		for _, a := range areaCounts(ref, v.Inventory()) {
-			c.Left, c.Capacity = c.Left+a.Free, c.Capacity+a.Capacity
+			c.Left += a.Free
+			c.Capacity += a.Capacity
 		}
 		return nil
 	}); err != nil {
@@ -162,7 +171,9 @@ func (e *instance) calendarEntry(ctx context.Context, n datedNight) (CalendarEnt
 	}
 	c.Categories = nameCategories(ref, byCategory)
 	onsale := ref.Settings.Onsale()
-	c.Name, c.OnsaleAt, c.Status = ref.Settings.Name, localtime.Optional(onsale), CalendarOnSale
+	c.Name = ref.Settings.Name
+	c.OnsaleAt = localtime.Optional(onsale)
+	c.Status = CalendarOnSale
 	if now < onsale {
 		c.Status = CalendarUpcoming
 	} else if c.Left == 0 {

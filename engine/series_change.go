@@ -99,7 +99,8 @@ func (eng *Engine) ChangeSeries(ctx context.Context, r SeriesChange) (SeriesResu
 		return SeriesResult{}, err
 	}
 	out := SeriesResult{Series: ref.Settings.Series, DryRun: r.DryRun}
-	if out.Items, err = e.selectNights(ctx, ref, &r.Nights); err != nil {
+	out.Items, err = e.selectNights(ctx, ref, &r.Nights)
+	if err != nil {
 		return SeriesResult{}, err
 	}
 	nights := len(nightsToChange(out.Items))
@@ -144,18 +145,23 @@ func (eng *Engine) ChangeSeries(ctx context.Context, r SeriesChange) (SeriesResu
 func (r *SeriesChange) check() (eventID string, codes int, err error) {
 	var ids []string
 	if s := r.Settings; s != nil {
-		if ids, err = append(ids, s.EventID), input.Required("change", s.Change != nil); s.IfVersion != 0 {
+		ids = append(ids, s.EventID)
+		err = input.Required("change", s.Change != nil)
+		if s.IfVersion != 0 {
 			err = input.Invalid("if_version", "is for a single event: each night has its own version")
 		}
 	}
 	if b := r.Block; b != nil {
-		ids, err = append(ids, b.EventID), b.check()
+		ids = append(ids, b.EventID)
+		err = b.check()
 	}
 	if v := r.AddVouchers; v != nil {
-		ids, codes = append(ids, v.EventID), len(v.List)
+		ids = append(ids, v.EventID)
+		codes = len(v.List)
 	}
 	if v := r.WithdrawVouchers; v != nil {
-		ids, codes = append(ids, v.EventID), len(v.Codes)
+		ids = append(ids, v.EventID)
+		codes = len(v.Codes)
 	}
 	if len(ids) != 1 {
 		return "", 0, input.Invalid("change", "needs exactly one of Settings, Block, AddVouchers and WithdrawVouchers")
@@ -180,7 +186,8 @@ func (e *instance) selectNights(ctx context.Context, ref *catalog.Event, f *Nigh
 	if err != nil {
 		return nil, err
 	}
-	caller, found := identityFrom(ctx), make(map[string]bool)
+	caller := identityFrom(ctx)
+	found := make(map[string]bool)
 	for _, id := range f.EventIDs {
 		found[id] = false
 	}
@@ -197,11 +204,14 @@ func (e *instance) selectNights(ctx context.Context, ref *catalog.Event, f *Nigh
 		r := NightResult{EventID: n.ID, EventDate: n.EventDate, ShowTime: n.ShowTime}
 		switch {
 		case !caller.Reaches(n.ID):
-			r.Status, r.Reason = ChangeSkipped, "out_of_scope"
+			r.Status = ChangeSkipped
+			r.Reason = "out_of_scope"
 		case n.Cancelled:
-			r.Status, r.Reason = ChangeSkipped, "cancelled"
+			r.Status = ChangeSkipped
+			r.Reason = "cancelled"
 		case n.past:
-			r.Status, r.Reason = ChangeSkipped, "past"
+			r.Status = ChangeSkipped
+			r.Reason = "past"
 		}
 		selected = append(selected, r)
 	}
@@ -249,7 +259,11 @@ func (n *NightResult) reject(err error, listed int) {
 	} else if unknown, ok := errors.AsType[*UnknownSeatError](err); ok {
 		err = &UnknownSeatError{SeatIDs: firstOf(unknown.SeatIDs, listed)}
 	}
-	n.Status, n.Err, n.Changed, n.Changes, n.Warnings = ChangeRejected, err, 0, nil, nil
+	n.Status = ChangeRejected
+	n.Err = err
+	n.Changed = 0
+	n.Changes = nil
+	n.Warnings = nil
 }
 
 // firstOf returns a copy of up to n elements, so that the rest of the list is freed.

@@ -35,7 +35,9 @@ func stepOfSeries(ctx context.Context, eng *Engine, ref *catalog.Event, r *Serie
 	}
 	warnings := vouchers.Warnings(r.AddVouchers.List)
 	return func(night *catalog.Event, n *NightResult) (err error) {
-		if n.Changed, n.Warnings = len(list), warnings; r.DryRun {
+		n.Changed = len(list)
+		n.Warnings = warnings
+		if r.DryRun {
 			n.Changed, err = vouchers.PreviewAdd(ctx, night, list)
 		} else {
 			_, err = eng.AddVouchers(ctx, VoucherAddition{EventID: night.ID, List: list, IdempotencyKey: key})
@@ -46,7 +48,8 @@ func stepOfSeries(ctx context.Context, eng *Engine, ref *catalog.Event, r *Serie
 
 func withdrawalStep(ctx context.Context, eng *Engine, r VoucherWithdrawal, dryRun bool) seriesStep {
 	return func(night *catalog.Event, n *NightResult) (err error) {
-		if r.EventID = night.ID; dryRun {
+		r.EventID = night.ID
+		if dryRun {
 			n.Changed, err = vouchers.PreviewWithdraw(ctx, night, r.Codes)
 		} else {
 			n.Changed, err = eng.WithdrawVouchers(ctx, r)
@@ -58,14 +61,16 @@ func withdrawalStep(ctx context.Context, eng *Engine, r VoucherWithdrawal, dryRu
 func settingsStep(ctx context.Context, eng *Engine, r EventChange, selected []NightResult, dryRun bool) seriesStep {
 	nights := nightsToChange(selected)
 	return func(night *catalog.Event, n *NightResult) (err error) {
-		if r.EventID = night.ID; !dryRun {
+		r.EventID = night.ID
+		if !dryRun {
 			ev, err := instanceOf(eng).changeEvent(ctx, r, nights)
 			n.Warnings = ev.Warnings
 			return err
 		}
 		var res shard.Result
 		n.Changes, n.Warnings, err = instanceOf(eng).events.PreviewChange(ctx, night, events.Change{Apply: r.Change, Vouchers: r.Vouchers, Nights: nights, Override: r.Override}, &res)
-		if n.Changed = len(n.Changes); res.Err != nil {
+		n.Changed = len(n.Changes)
+		if res.Err != nil {
 			return cmp.Or(changeRejected(night, &res), rejection(night, &res, nil))
 		}
 		return err
@@ -76,7 +81,8 @@ func blockStep(ctx context.Context, eng *Engine, ref *catalog.Event, r *SeriesCh
 	end, err := blockEnd(r.Block, ref)
 	return func(night *catalog.Event, n *NightResult) error {
 		b := *r.Block
-		if b.EventID = night.ID; r.ShiftUntil {
+		b.EventID = night.ID
+		if r.ShiftUntil {
 			b.Until = movedWithStart(unixMilli(end), &ref.Settings.Spec, &night.Settings.Spec).Format(time.RFC3339Nano)
 		}
 		if r.DryRun {
@@ -101,7 +107,8 @@ func previewBlock(ctx context.Context, night *catalog.Event, r *BlockRequest, n 
 	if res.Err != nil {
 		return cmp.Or(blockRejected(r, night, &res), rejection(night, &res, nil))
 	}
-	if n.Changed = res.Changed(); changes {
+	n.Changed = res.Changed()
+	if changes {
 		n.Status = ChangePossible
 	}
 	return err

@@ -19,7 +19,8 @@ func TestEndedSessionDoesNotWriteThroughALaggingNode(t *testing.T) {
 	nodes := openCluster(t, 1)
 	id := newEvent(t, nodes[0], "2027-05-01")
 	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Status()[0].State == "Follower" })
-	lagging, other := nodes[at], nodes[(at+1)%len(nodes)].Access()
+	other := nodes[(at+1)%len(nodes)].Access()
+	lagging := nodes[at]
 	key := must(other.Create(t.Context(), access.NewKey{Name: "till", Role: access.BoxOffice}))(t)
 	var sessions []access.Started
 	var callers []*access.Identity
@@ -67,7 +68,8 @@ func TestLinkWorksOnceInACluster(t *testing.T) {
 			}
 		})
 	}
-	if all.Wait(); started.Load() != 1 {
+	all.Wait()
+	if started.Load() != 1 {
 		t.Errorf("the link has started %d sessions", started.Load())
 	}
 }

@@ -92,7 +92,9 @@ func TestAvailabilityCostsWhatQuotesSay(t *testing.T) {
 		case 1:
 			s.SeatPrices = map[string]engine.SeatPrice{"101": {Money: euros(133_33)}, "103": {Money: euros(77_77)}}
 		case 3:
-			s.Prices, s.Fees, s.Taxes = nil, nil, nil
+			s.Prices = nil
+			s.Fees = nil
+			s.Taxes = nil
 		}
 	})
 	rebuilt := innChart()

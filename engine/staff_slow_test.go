@@ -16,11 +16,14 @@ import (
 // TestFormerStaffDoNotWriteThroughALaggingNode: the node still accepts their sessions, but the event's group does not.
 func TestFormerStaffDoNotWriteThroughALaggingNode(t *testing.T) {
 	t.Parallel()
-	ctx, nodes := t.Context(), openCluster(t, 1)
+	ctx := t.Context()
+	nodes := openCluster(t, 1)
 	event := newEvent(t, nodes[0], "2027-05-01")
 	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Status()[0].State == "Follower" })
 	lagging, other := nodes[at], nodes[(at+1)%len(nodes)]
-	acc, ids, callers := other.Access(), map[string]string{}, map[string]engine.Caller{}
+	acc := other.Access()
+	ids := map[string]string{}
+	callers := map[string]engine.Caller{}
 	for _, name := range []string{"removed", "retried", "demoted", "renamed"} {
 		ids[name] = must(lagging.Access().AddStaff(ctx, access.NewStaff{Email: name + "@example.org", Name: name, Role: access.BoxOffice}))(t).StaffID
 		link := must(acc.CreateLink(ctx, access.NewLink{Person: access.Person{Name: name, Role: access.BoxOffice, Subject: ids[name]}}))(t)
@@ -46,7 +49,8 @@ func TestFormerStaffDoNotWriteThroughALaggingNode(t *testing.T) {
 
 func TestStaffAndProfilesWaitForTheUpgrade(t *testing.T) {
 	t.Parallel()
-	ctx, e := t.Context(), start(t, newMembers(t, "a").old(raftfsm.Version16))
+	ctx := t.Context()
+	e := start(t, newMembers(t, "a").old(raftfsm.Version16))
 	must(e.VenueProfile(ctx, "hall"))(t)
 	wantIs(t, "a profile", errOf(e.SetVenueProfile(ctx, venue.Profile{VenueID: "hall", Name: "Hall"})), engine.ErrOldNodes)
 	wantIs(t, "staff", errOf(e.Access().AddStaff(ctx, access.NewStaff{Email: "ada@example.org", Name: "Ada", Role: access.Door})), engine.ErrOldNodes)

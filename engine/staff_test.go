@@ -14,7 +14,8 @@ import (
 )
 
 func TestStaffAndProfilesSurviveASnapshotAndARestore(t *testing.T) {
-	ctx, box := t.Context(), new(enginetest.Mailbox)
+	ctx := t.Context()
+	box := new(enginetest.Mailbox)
 	cfg := engine.Config{Dir: t.TempDir(), Groups: 1, Mail: box}
 	e := start(t, cfg)
 	var drawn bytes.Buffer

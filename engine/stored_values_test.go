@@ -18,7 +18,9 @@ func TestBadStoredValuesBreakNothing(t *testing.T) {
 	logger, log := newLog()
 	cfg := engine.Config{Dir: t.TempDir(), Groups: 1, Logger: logger}
 	e, event := open(t, cfg)
-	ctx, set, year10000 := t.Context(), e.Parts().Replicas, time.Date(10_000, 1, 1, 0, 0, 0, 0, time.UTC).UnixMilli()
+	ctx := t.Context()
+	set := e.Parts().Replicas
+	year10000 := time.Date(10_000, 1, 1, 0, 0, 0, 0, time.UTC).UnixMilli()
 	ref := must(e.Parts().Catalog.Event(ctx, event))(t)
 	spec := ref.Settings
 	spec.EventDate = "9999-12-31"
@@ -69,7 +71,8 @@ func TestOutcomeOfAnImportThatFailsHalfway(t *testing.T) {
 	if groups[1] == groups[0] || groups[1] == groups[2] {
 		t.Fatalf("the events are in the groups %v", groups)
 	}
-	resume, done := e.StallReplica(groups[1]), make(chan error)
+	resume := e.StallReplica(groups[1])
+	done := make(chan error)
 	go func() { done <- errOf(e.ImportBookings(ctx, engine.ImportRequest{Items: items})) }()
 	enginetest.Eventually(t, "the first batch", func() bool { return must(e.Event(ctx, items[0].EventID))(t).Seats.Booked == 1 })
 	must(e.Parts().Replicas.Commit(ctx, groups[2], &boxoffice.CancelEvent{Reason: "storm"}))(t)

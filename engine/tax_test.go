@@ -20,7 +20,8 @@ func includedVAT(percent tax.Percent) *tax.Rates {
 // withTaxedFeesAndTypes sells seats at 25.00 with 7 %. Fees of 1.50 per ticket and 2.00 per booking have 19 %, and so have the types dinner
 // (25.00) and vip (59.50).
 func withTaxedFeesAndTypes(s *engine.EventSpec) {
-	s.Prices, s.Taxes = map[string]engine.Money{"seated": euros(2500), "standing": euros(1070)}, *includedVAT(7)
+	s.Prices = map[string]engine.Money{"seated": euros(2500), "standing": euros(1070)}
+	s.Taxes = *includedVAT(7)
 	s.TicketTypes = map[string]map[string]engine.Money{"dinner": {}, "vip": {"seated": euros(5950)}}
 	s.TicketTypeInfo = map[string]engine.TicketTypeInfo{"dinner": {Taxes: includedVAT(19)}, "vip": {Taxes: includedVAT(19)}}
 	s.Fees = map[string]engine.Fee{
@@ -115,7 +116,9 @@ func TestMovesHaveTheRatesOfTheirSale(t *testing.T) {
 	o := officeWithTwoRates(t)
 	id := o.sell("sandbox", "A-1")
 	noError(t, changeSpec(t, o.Engine, o.event, func(s *engine.EventSpec) {
-		s.Taxes, s.TicketTypes["later"], s.TicketTypeInfo["later"] = *includedVAT(10), nil, engine.TicketTypeInfo{Taxes: new(tax.Rates)}
+		s.Taxes = *includedVAT(10)
+		s.TicketTypes["later"] = nil
+		s.TicketTypeInfo["later"] = engine.TicketTypeInfo{Taxes: new(tax.Rates)}
 	}))
 	noError(t, o.retype(id, "A-1", "dinner"))
 	o.wantLedgerTax(id, "2850 19:455", "tax_adjustment 0 7:-164 19:399")
@@ -151,7 +154,10 @@ func TestOnlyTheSurchargeOfAnImportHasTax(t *testing.T) {
 func TestEachNightHasItsOwnTax(t *testing.T) {
 	o := officeWithTwoRates(t)
 	untaxed := o.anotherNight(func(*engine.EventSpec) {}).EventID
-	added := o.anotherNight(func(s *engine.EventSpec) { s.EventDate, s.Taxes = "2098-01-02", tax.Rates{"vat": {Percent: 10_0000}} }).EventID
+	added := o.anotherNight(func(s *engine.EventSpec) {
+		s.EventDate = "2098-01-02"
+		s.Taxes = tax.Rates{"vat": {Percent: 10_0000}}
+	}).EventID
 	const whole = "8100 7:164 10:250 19:56"
 	h := claim(t, o.Engine, engine.HoldRequest{Items: items([]string{untaxed, o.event, added}, "A-1")})
 	o.wantBreakdown("the hold", h.Price().Tax, whole)
@@ -166,13 +172,15 @@ func TestEachNightHasItsOwnTax(t *testing.T) {
 }
 
 func TestCounterHasItsOwnFees(t *testing.T) {
-	o, ctx := officeWithTwoRates(t), t.Context()
+	o := officeWithTwoRates(t)
+	ctx := t.Context()
 	noError(t, changeSpec(t, o.Engine, o.event, func(s *engine.EventSpec) {
 		s.Fees["order"] = engine.Fee{Per: engine.PerBooking, Amount: new(euros(200)), Only: pricing.Online}
 	}))
 	r := engine.HoldRequest{EventID: o.event, HolderID: "ada", SeatIDs: []string{"A-1"}, AtCounter: true, WaiveFees: []string{"servce"}}
 	wantInvalid(t, "an unknown fee", errOf(o.Hold(ctx, r)), "waive_fees")
-	r.WaiveFees, r.IdempotencyKey = []string{"service"}, "sale"
+	r.WaiveFees = []string{"service"}
+	r.IdempotencyKey = "sale"
 	wantInvalid(t, "a buyer's waiver", errOf(o.Hold(withRole(ctx, access.Buyer, "ada"), r)), "waive_fees")
 	result := o.HoldMany(ctx, []engine.HoldRequest{r})[0]
 	h := *must(result.Hold, result.Err)(t)

@@ -134,11 +134,14 @@ func ticketTypeError(ref *catalog.Event, res *shard.Result) error {
 	e := &TicketTypeError{EventID: ref.ID, TicketType: limit.Name}
 	switch {
 	case res.Err == ErrTicketTypeSoldOut:
-		e.Status, e.Left = TypeSoldOut, int(res.Count)
+		e.Status = TypeSoldOut
+		e.Left = int(res.Count)
 	case res.Now < limit.From:
-		e.Status, e.At = TypeUpcoming, ref.Settings.Local(unixMilli(limit.From))
+		e.Status = TypeUpcoming
+		e.At = ref.Settings.Local(unixMilli(limit.From))
 	default:
-		e.Status, e.At = TypeEnded, ref.Settings.Local(unixMilli(limit.Until))
+		e.Status = TypeEnded
+		e.At = ref.Settings.Local(unixMilli(limit.Until))
 	}
 	return e
 }

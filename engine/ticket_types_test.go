@@ -13,7 +13,8 @@ import (
 // withEarlyBird adds the type early at 10.00.
 func withEarlyBird(info engine.TicketTypeInfo) func(*engine.EventSpec) {
 	return func(s *engine.EventSpec) {
-		s.TicketTypes, s.TicketTypeInfo = map[string]map[string]engine.Money{"early": {}}, map[string]engine.TicketTypeInfo{"early": info}
+		s.TicketTypes = map[string]map[string]engine.Money{"early": {}}
+		s.TicketTypeInfo = map[string]engine.TicketTypeInfo{"early": info}
 		for category := range s.Prices {
 			s.TicketTypes["early"][category] = euros(1000)
 		}
@@ -37,7 +38,8 @@ func wantEarlyBirdsLeft(t *testing.T, e *engine.Engine, event string, want int) 
 func TestTicketsReturnToTheirCapOnce(t *testing.T) {
 	t.Parallel()
 	clock := enginetest.NewClock(time.Date(2026, 6, 30, 12, 0, 0, 0, time.UTC))
-	o, ctx := newLedgerOffice(t, enginetest.WithClock(clock)), t.Context()
+	o := newLedgerOffice(t, enginetest.WithClock(clock))
+	ctx := t.Context()
 	left := func(n int) { t.Helper(); wantEarlyBirdsLeft(t, o.Engine, o.event, n) }
 	noError(t, changeSpec(t, o.Engine, o.event, withEarlyBird(engine.TicketTypeInfo{})))
 	b := payInSandbox(t, o.Engine, claim(t, o.Engine, earlyBirds(o.event, 4)).HoldID)
@@ -162,7 +164,8 @@ func TestOfferDropsTypesThatAreGone(t *testing.T) {
 		h := sellOutWithTypes(t, e, event)
 		ann, bob := h.join("ann", 1, ""), h.join("bob", 1, "")
 		noError(t, changeSpec(t, e, event, func(s *engine.EventSpec) {
-			s.Taxes, s.TicketTypeInfo = *includedVAT(25), map[string]engine.TicketTypeInfo{"child": {Tickets: 1}}
+			s.Taxes = *includedVAT(25)
+			s.TicketTypeInfo = map[string]engine.TicketTypeInfo{"child": {Tickets: 1}}
 		}))
 		h.free(4)
 		h.offer(ann, 5000, "")
@@ -181,7 +184,8 @@ func TestOfferKeepsTicketRules(t *testing.T) {
 	limitedVouchers(t, engine.Voucher{Percent: 50_00}, func(t *testing.T, e *engine.Engine, _ *enginetest.Clock, event string) {
 		h := sellOutWithTypes(t, e, event)
 		noError(t, changeSpec(t, e, event, func(s *engine.EventSpec) {
-			s.TicketRules["child"], s.TicketTypeInfo = engine.TicketRule{Needs: []string{"crew"}}, map[string]engine.TicketTypeInfo{"crew": {Until: "2020-01-01"}}
+			s.TicketRules["child"] = engine.TicketRule{Needs: []string{"crew"}}
+			s.TicketTypeInfo = map[string]engine.TicketTypeInfo{"crew": {Until: "2020-01-01"}}
 		}))
 		r := h.request("ann", 1, "")
 		r.Tickets.Types["crew"] = 1
@@ -202,7 +206,8 @@ func TestTaxedClaimsAreBatched(t *testing.T) {
 	spec.Taxes = *includedVAT(7)
 	rs := manySeats(must(e.CreateEvent(t.Context(), spec))(t).EventID, idsOf(c)...)
 	for i := range rs {
-		rs[i].Tickets, rs[i].AtCounter = []engine.TicketRequest{{Type: "early", SeatID: rs[i].SeatIDs[0]}}, i >= len(rs)/2 // the counter is not batched
+		rs[i].Tickets = []engine.TicketRequest{{Type: "early", SeatID: rs[i].SeatIDs[0]}}
+		rs[i].AtCounter = i >= len(rs)/2 // the counter is not batched
 	}
 	allocations := func() float64 {
 		return testing.AllocsPerRun(calls, func() {

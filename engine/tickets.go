@@ -91,7 +91,8 @@ func addTickets(b *Booking, v txn.View, money *account.Booking, index int, order
 // ticketOf returns a ticket without its name and price.
 func ticketOf(v txn.View, booking uint32, t *boxoffice.Ticket) Ticket {
 	out := ticketForPlace(v.Event, t.Seat)
-	out.TicketID, out.TicketType = v.Ciphers.Ticket(v.Group, v.No, booking, t.Code), t.Type
+	out.TicketID = v.Ciphers.Ticket(v.Group, v.No, booking, t.Code)
+	out.TicketType = t.Type
 	if c, in := v.Office.CheckinOf(boxoffice.TicketRef{Event: v.No, Booking: booking, Code: t.Key}); in {
 		out.CheckedInAt = new(unixMilli(c.At))
 	}
@@ -152,7 +153,8 @@ func (e *instance) sign(ctx context.Context, list []Ticket, bookingCode string) 
 	for i, t := range list {
 		if i == 0 || t.EventID != list[i-1].EventID {
 			var err error
-			if key, err = tickets.Key(ctx, e.access, t.EventID); err != nil {
+			key, err = tickets.Key(ctx, e.access, t.EventID)
+			if err != nil {
 				return nil, err
 			}
 		}

@@ -113,7 +113,8 @@ func TestSpansLeaveNoGap(t *testing.T) {
 		t.Errorf("a closing without a count: %v", err)
 	}
 	c, err := o.tills.Close(ann, closingWith(first, 5950))
-	if o.ok(c, err); c.ClosedBy != "ann" || c.Items[0].Difference != -50 {
+	o.ok(c, err)
+	if c.ClosedBy != "ann" || c.Items[0].Difference != -50 {
 		t.Errorf("the closing is %+v", c)
 	}
 	second := o.want(ann, "", "cash EUR 2 12000 0 12000")
@@ -135,7 +136,8 @@ func TestSpansLeaveNoGap(t *testing.T) {
 	}
 	o.want(ann, "")
 	page, err := o.Access().Audit(t.Context(), access.AuditQuery{About: "till"})
-	if o.ok(page, err); len(page.Items) != 2 || page.Items[1].Name != "ann" || !strings.Contains(page.Items[1].Reason, "counted 59.50 EUR, expected 60.00 EUR") {
+	o.ok(page, err)
+	if len(page.Items) != 2 || page.Items[1].Name != "ann" || !strings.Contains(page.Items[1].Reason, "counted 59.50 EUR, expected 60.00 EUR") {
 		t.Errorf("the audit log has %+v", page.Items)
 	}
 }
@@ -151,7 +153,8 @@ func TestSharedTillIsClosedOnce(t *testing.T) {
 	}
 	all.Wait()
 	winner := slices.Index(errs, nil)
-	if errs = slices.DeleteFunc(errs, func(err error) bool { return errors.Is(err, till.ErrClosed) }); len(errs) != 1 || winner < 0 {
+	errs = slices.DeleteFunc(errs, func(err error) bool { return errors.Is(err, till.ErrClosed) })
+	if len(errs) != 1 || winner < 0 {
 		t.Fatalf("the results other than ErrClosed are %v", errs)
 	}
 	if list, err := o.tills.Closings(t.Context(), "till 1"); err != nil || len(list) != 1 || list[0].ClosedBy != fmt.Sprint("clerk ", winner) {
@@ -173,7 +176,8 @@ func TestClosingWaitsForTheEndOfItsSpan(t *testing.T) {
 	o.sell(ann, "cash", o.seats("A-1"))
 	o.clock.Advance(time.Second)
 	c, err := o.tills.Close(ann, r)
-	if o.ok(c, err); c.Items[0].Difference != 0 {
+	o.ok(c, err)
+	if c.Items[0].Difference != 0 {
 		t.Errorf("the closing lacks the sale: %+v", c)
 	}
 }
@@ -196,7 +200,9 @@ func TestCallerOfSomeEventsHasNoTill(t *testing.T) {
 func TestOrganizersHaveTheirOwnTills(t *testing.T) {
 	o := newTillOffice(t)
 	other := enginetest.Hall(t, o.Engine, func(s *engine.EventSpec) { s.VenueID = "arena" })
-	hall, arena, both := o.as("till 1", access.VenueOf(o.event)), o.as("till 1", "arena"), o.as("till 1")
+	hall := o.as("till 1", access.VenueOf(o.event))
+	arena := o.as("till 1", "arena")
+	both := o.as("till 1")
 	o.sell(hall, "cash", o.seats("A-1"))
 	o.sell(both, "cash", engine.HoldRequest{Items: []engine.ItemRequest{{EventID: o.event, SeatIDs: []string{"B-1"}}, {EventID: other, SeatIDs: []string{"B-1"}}}})
 	o.want(both, "", "cash EUR 3 18000 0 18000")
@@ -222,14 +228,18 @@ func TestClosingLeavesOtherVenuesOpen(t *testing.T) {
 				event := enginetest.Hall(t, o.Engine, func(s *engine.EventSpec) { s.VenueID = venue })
 				return func(ids ...string) engine.HoldRequest { return engine.HoldRequest{EventID: event, SeatIDs: ids} }
 			}
-			inArena, inClub, wide, arena := at("arena"), at("club"), o.as("ann", venues...), o.as("ann", "arena")
+			inArena := at("arena")
+			inClub := at("club")
+			wide := o.as("ann", venues...)
+			arena := o.as("ann", "arena")
 			for _, seats := range [][]string{{"A-1", "A-2", "A-3"}, {"B-1", "B-2", "B-3"}} { // at first the club was never closed
 				o.sell(wide, "cash", inClub(seats[:2]...))
 				o.sell(arena, "cash", inArena(seats[0]))
 				o.ok(o.tills.Close(arena, closingWith(o.want(arena, "", "cash EUR 1 6000 0 6000"), 6000)))
 				o.sell(wide, "cash", inClub(seats[2]))
 				c, err := o.tills.Close(wide, closingWith(o.want(wide, "", "cash EUR 3 18000 0 18000"), 18000))
-				if o.ok(c, err); c.Items[0].Difference != 0 {
+				o.ok(c, err)
+				if c.Items[0].Difference != 0 {
 					t.Errorf("the closing is %+v", c)
 				}
 				if r, err := o.tills.Report(wide, c.Span); err != nil || len(r.Entries) != 2 {
@@ -244,7 +254,8 @@ func TestClosingLeavesOtherVenuesOpen(t *testing.T) {
 
 func TestLimitKeepsTheNewestEntries(t *testing.T) {
 	o := newTillOffice(t)
-	ann, events := o.as("ann"), []string{o.event, enginetest.Hall(t, o.Engine, func(s *engine.EventSpec) { s.VenueID = "arena" })}
+	ann := o.as("ann")
+	events := []string{o.event, enginetest.Hall(t, o.Engine, func(s *engine.EventSpec) { s.VenueID = "arena" })}
 	for i := range 12 { // the ledgers are read by event, and not by time
 		o.sell(ann, "cash", engine.HoldRequest{EventID: events[i%2], SeatIDs: []string{fmt.Sprint("A-", 1+i/2)}})
 	}

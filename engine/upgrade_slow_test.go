@@ -104,7 +104,9 @@ func TestNewSettingsWaitForNewNodes(t *testing.T) {
 		"decline":  {KeepAfterDecline: true},
 	} {
 		all.Go(func() {
-			spec.VenueID, spec.EventDate, spec.ChartID = name, "2099-01-01", "small"
+			spec.VenueID = name
+			spec.EventDate = "2099-01-01"
+			spec.ChartID = "small"
 			_, err := e.CreateEvent(t.Context(), spec)
 			wantRefusal(t, name, err, engine.ErrStarting)
 		})
@@ -136,7 +138,8 @@ func TestSaleEndsWaitForNewNodes(t *testing.T) {
 	t.Parallel()
 	m := newMembers(t, "a")
 	e, _ := open(t, m.old(5))
-	end, date := time.Now().Add(time.Hour), time.Now().UTC().AddDate(0, 0, 9).Format(time.DateOnly)
+	end := time.Now().Add(time.Hour)
+	date := time.Now().UTC().AddDate(0, 0, 9).Format(time.DateOnly)
 	create := func(venue string, offsale *time.Time) (engine.Event, error) {
 		return e.CreateEvent(t.Context(), engine.EventSpec{VenueID: venue, EventDate: date, ChartID: "small", OffsaleAt: offsale})
 	}
@@ -171,7 +174,8 @@ func TestNothingIsSetAsideBesideOldNodes(t *testing.T) {
 	x.sell("bad", "A-1")
 	later := x.sell("ada", "A-3")
 	r.awaitRequests(20)
-	if x.wantNoneFailed(); r.took(later) {
+	x.wantNoneFailed()
+	if r.took(later) {
 		t.Error("a later message was sent")
 	}
 	noError(t, x.e.Close())
@@ -210,7 +214,8 @@ func TestBuyersAreLimitedOnceAllNodesAreNew(t *testing.T) {
 	}
 	r.IdempotencyKey = "two"
 	must(e.Hold(eve, r))(t) // the event allows claims above the default limit, and the hold from before the upgrade does not count
-	r.IdempotencyKey, r.Best = "three", &engine.BestRequest{Quantity: 51}
+	r.IdempotencyKey = "three"
+	r.Best = &engine.BestRequest{Quantity: 51}
 	wantHeldLimit(t, "one seat too many", errOf(e.Hold(eve, r)), 200, 150)
 }
 
@@ -244,7 +249,8 @@ func TestTaxesAndCapsWaitForAllNodes(t *testing.T) {
 		noError(t, changeSpec(t, e, event, change))
 	}
 	wantEarlyBirdsLeft(t, e, event, 1)
-	if b = must(e.BookingByID(t.Context(), b.BookingID))(t); b.Tax != nil || b.Amount.Amount != 2200 {
+	b = must(e.BookingByID(t.Context(), b.BookingID))(t)
+	if b.Tax != nil || b.Amount.Amount != 2200 {
 		t.Errorf("the earlier sale costs %v with %+v", b.Amount, b.Tax)
 	}
 }
@@ -300,7 +306,8 @@ func TestTicketsChangeBesideOldNodes(t *testing.T) {
 // TestTakeBackAfterUpgrade: printed tickets that were listed for resale before the upgrade admit once they are taken back.
 func TestTakeBackAfterUpgrade(t *testing.T) {
 	t.Parallel()
-	ctx, m := t.Context(), newMembers(t, "a")
+	ctx := t.Context()
+	m := newMembers(t, "a")
 	pit := func(n int) []engine.AreaRequest { return []engine.AreaRequest{{AreaID: "pit", Quantity: n}} }
 	e := start(t, m.old(raftfsm.FloorsVersion))
 	id := book(t, e, claim(t, e, engine.HoldRequest{EventID: enginetest.Hall(t, e), SeatIDs: []string{"A-1", "A-2"}, Areas: pit(4)})).BookingID
@@ -321,7 +328,8 @@ func TestTakeBackAfterUpgrade(t *testing.T) {
 // changeInEveryWay sells tickets with types, a fee and a voucher, and changes them. It returns the tickets and the money after each
 // step, and the booking at the end.
 func changeInEveryWay(t *testing.T, e *engine.Engine) (steps []string, b engine.Booking) {
-	ctx, pit := t.Context(), func(n int) []engine.AreaRequest { return []engine.AreaRequest{{AreaID: "pit", Quantity: n}} }
+	ctx := t.Context()
+	pit := func(n int) []engine.AreaRequest { return []engine.AreaRequest{{AreaID: "pit", Quantity: n}} }
 	event := enginetest.Hall(t, e, func(s *engine.EventSpec) {
 		s.TicketTypes = map[string]map[string]engine.Money{"child": {"seated": euros(2000), "standing": euros(500)}}
 		s.Fees = map[string]engine.Fee{"service": {Per: engine.PerTicket, Percent: 5_00}}
@@ -366,7 +374,9 @@ func changeInEveryWay(t *testing.T, e *engine.Engine) (steps []string, b engine.
 func TestCheckoutWaitsForNewNodes(t *testing.T) {
 	t.Parallel()
 	e, event := open(t, newMembers(t).old(raftfsm.FloorsVersion))
-	ctx, sold, held := t.Context(), book(t, e, hold(t, e, event, "A-1")), hold(t, e, event, "A-2")
+	ctx := t.Context()
+	sold := book(t, e, hold(t, e, event, "A-1"))
+	held := hold(t, e, event, "A-2")
 	if found := must(e.Bookings(ctx, engine.BookingQuery{Code: sold.Code}))(t); len(found.Items) != 1 {
 		t.Errorf("the code %s finds %+v", sold.Code, found)
 	}
@@ -398,7 +408,8 @@ func TestCheckoutWaitsForNewNodes(t *testing.T) {
 // TestConsoleWaitsForNewNodes: an older node could not apply these commands. Their older forms work at once.
 func TestConsoleWaitsForNewNodes(t *testing.T) {
 	t.Parallel()
-	ctx, m := t.Context(), newMembers(t, "a")
+	ctx := t.Context()
+	m := newMembers(t, "a")
 	e, ids := openHouse(t, m.old(raftfsm.FloorsVersion), engine.EventSpec{},
 		engine.EventSpec{WaitingRoom: &engine.WaitingRoom{MaxActive: 5, NewPerMinute: 5, SessionSeconds: 600}})
 	event, queued := ids[0], ids[1]
@@ -446,7 +457,8 @@ func TestRenamedCategoriesBesideOldNodes(t *testing.T) {
 	for _, step := range [][2]string{{"stalls", "front"}, {"front", "circle"}} {
 		putChart(t, e, "small", rowsIn(step[1], "circle"))
 		must(e.ChangeChart(t.Context(), engine.ChartChange{EventID: event, ChartID: "small", RenamedCategories: map[string]string{step[0]: step[1]}}))(t)
-		if ann = entry(t, e, ann.EntryID); ann.Category != "front" {
+		ann = entry(t, e, ann.EntryID)
+		if ann.Category != "front" {
 			t.Errorf("after %s has become %s, the entry is %+v", step[0], step[1], ann)
 		}
 	}
@@ -455,7 +467,8 @@ func TestRenamedCategoriesBesideOldNodes(t *testing.T) {
 // TestDesignerWaitsForNewNodes: an older node could not apply these commands. Plain uploads work at once, but have no time.
 func TestDesignerWaitsForNewNodes(t *testing.T) {
 	t.Parallel()
-	ctx, m := t.Context(), newMembers(t, "a")
+	ctx := t.Context()
+	m := newMembers(t, "a")
 	e := start(t, m.old(raftfsm.FloorsVersion))
 	old := must(storeIf(ctx, e, 1, ""))(t)
 	event := newEvent(t, e, "2099-01-01")

@@ -33,9 +33,14 @@ func TestCreateEventRefusesWhatIsNotPossible(t *testing.T) {
 			func(s *engine.EventSpec) { s.EventDate = "2026-1-01" },
 			func(s *engine.EventSpec) { s.EventDate = "01.02.2026" },
 			func(s *engine.EventSpec) { s.EventDate = "2026-01-01T00:00:00Z" },
-			func(s *engine.EventSpec) { s.EventDate, s.Timezone = "0001-01-01", "Asia/Tokyo" },
 			func(s *engine.EventSpec) {
-				s.EventDate, s.Timezone, s.ShowTime = "9999-12-31", "America/New_York", "23:00"
+				s.EventDate = "0001-01-01"
+				s.Timezone = "Asia/Tokyo"
+			},
+			func(s *engine.EventSpec) {
+				s.EventDate = "9999-12-31"
+				s.Timezone = "America/New_York"
+				s.ShowTime = "23:00"
 			},
 		},
 		"show_time": {
@@ -45,7 +50,9 @@ func TestCreateEventRefusesWhatIsNotPossible(t *testing.T) {
 			func(s *engine.EventSpec) { s.ShowTime = "19:30:00" },
 			// On that day clocks go from 02:00 to 03:00.
 			func(s *engine.EventSpec) {
-				s.EventDate, s.ShowTime, s.Timezone = "2026-03-29", "02:30", "Europe/Berlin"
+				s.EventDate = "2026-03-29"
+				s.ShowTime = "02:30"
+				s.Timezone = "Europe/Berlin"
 			},
 		},
 		"timezone": {

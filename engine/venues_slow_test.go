@@ -32,7 +32,8 @@ func TestIntegrationsInACluster(t *testing.T) {
 		sold = append(sold, x.sell("a"))
 		eventually(t, "the message", func() bool { return a.has(sold...) })
 		page := must(e.Feed(t.Context(), engine.FeedQuery{Scope: ofVenues("a"), After: after}))(t)
-		if after = page.Next; len(page.Items) != 1 || page.Items[0].Booking.BookingID != sold[len(sold)-1] {
+		after = page.Next
+		if len(page.Items) != 1 || page.Items[0].Booking.BookingID != sold[len(sold)-1] {
 			t.Errorf("the feed continues with %+v", page.Items)
 		}
 		eventually(t, "the origin", func() bool {

@@ -34,7 +34,8 @@ var testLoopback = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}
 
 func newVenueRig(t *testing.T, cfg engine.Config) *venueRig {
 	x := &venueRig{T: t, clock: enginetest.NewRunningClock(), events: map[string]string{}}
-	cfg.Clock, cfg.WebhookNetworks = x.clock, testLoopback
+	cfg.Clock = x.clock
+	cfg.WebhookNetworks = testLoopback
 	x.e = start(t, cfg)
 	x.addEvents()
 	return x
@@ -104,7 +105,9 @@ func (in *inbox) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	if in.header, in.body = r.Header, body; !slices.Contains(in.bookings, m.Data.BookingID) {
+	in.header = r.Header
+	in.body = body
+	if !slices.Contains(in.bookings, m.Data.BookingID) {
 		in.bookings = append(in.bookings, m.Data.BookingID)
 	}
 }
@@ -118,13 +121,15 @@ func (in *inbox) has(bookings ...string) bool {
 func (x *venueRig) subscribe(in *inbox, venue string, others ...string) *inbox {
 	x.Helper()
 	w := must(x.e.Integrations().CreateWebhook(x.Context(), integration.NewWebhook{VenueID: venue, Settings: integration.Settings{URL: in.url, OtherVenues: others}}))(x)
-	in.Ref, in.secret = integration.Ref{VenueID: venue, WebhookID: w.WebhookID}, w.Secret
+	in.Ref = integration.Ref{VenueID: venue, WebhookID: w.WebhookID}
+	in.secret = w.Secret
 	return in
 }
 
 func (x *venueRig) wantGot(in *inbox, bookings ...string) {
 	x.Helper()
-	if enginetest.Drain(x, x.e); !in.has(bookings...) {
+	enginetest.Drain(x, x.e)
+	if !in.has(bookings...) {
 		x.Errorf("the receiver has %q, want %q", in.bookings, bookings)
 	}
 }
@@ -140,8 +145,12 @@ func TestWebhookGetsOnlyItsVenue(t *testing.T) {
 		flagged := newInbox(t)
 		x := newVenueRig(t, engine.Config{Groups: groups, Hooks: []engine.Hook{{URL: flagged.url, Secrets: []signed.Secret{hookSecret(t, "a")}, Venues: []string{"b"}}}})
 		early := x.sell("a")
-		a, b, both := x.subscribe(newInbox(t), "a"), x.subscribe(newInbox(t), "b", "a"), x.subscribe(newInbox(t), "a", "b")
-		atB, shared, atA := x.sell("b"), x.sell("a", "b"), x.sell("a")
+		a := x.subscribe(newInbox(t), "a")
+		b := x.subscribe(newInbox(t), "b", "a")
+		both := x.subscribe(newInbox(t), "a", "b")
+		atB := x.sell("b")
+		shared := x.sell("a", "b")
+		atA := x.sell("a")
 		x.wantGot(a, early, atA)
 		x.wantGot(b, atB)
 		x.wantGot(both, early, shared, atA)
@@ -173,7 +182,8 @@ func TestHungWebhooksDelayNoOther(t *testing.T) {
 		x.events[venue] = enginetest.Hall(t, x.e, func(s *engine.EventSpec) { s.VenueID = venue })
 		for range 5 {
 			in := newInbox(t)
-			in.block, hung = release, append(hung, in)
+			hung = append(hung, in)
+			in.block = release
 			x.subscribe(in, venue)
 		}
 		x.sell(venue)
@@ -199,10 +209,14 @@ func TestHungWebhooksDelayNoOther(t *testing.T) {
 
 func TestOnlySubscribedChangesArePending(t *testing.T) {
 	t.Parallel()
-	x, down := newVenueRig(t, engine.Config{Groups: 1}), newInbox(t)
+	x := newVenueRig(t, engine.Config{Groups: 1})
+	down := newInbox(t)
 	down.status.Store(http.StatusServiceUnavailable)
 	must(x.e.CancelEvent(t.Context(), engine.EventCancellation{EventID: x.events["a"], Reason: "storm"}))(t)
-	x.events["a"] = enginetest.Hall(t, x.e, func(s *engine.EventSpec) { s.VenueID, s.ShowTime = "a", "21:00" })
+	x.events["a"] = enginetest.Hall(t, x.e, func(s *engine.EventSpec) {
+		s.VenueID = "a"
+		s.ShowTime = "21:00"
+	})
 	x.clock.Advance(time.Hour)
 	afterNews := x.clock.Now().Add(-time.Minute)
 	x.sell("a")
@@ -218,16 +232,20 @@ func TestOnlySubscribedChangesArePending(t *testing.T) {
 func TestWebhookIsChangedAndRotated(t *testing.T) {
 	t.Parallel()
 	x := newVenueRig(t, engine.Config{Groups: 1})
-	s, old, moved := x.e.Integrations(), x.subscribe(newInbox(t), "a"), newInbox(t)
+	s := x.e.Integrations()
+	old := x.subscribe(newInbox(t), "a")
+	moved := newInbox(t)
 	x.wantGot(old, x.sell("a"))
 	old.status.Store(http.StatusGone)
 	pending := x.sell("a")
-	if x.pass(time.Minute); must(s.Webhook(t.Context(), old.Ref))(t).PendingSince.IsZero() {
+	x.pass(time.Minute)
+	if must(s.Webhook(t.Context(), old.Ref))(t).PendingSince.IsZero() {
 		t.Error("nothing is pending after a 410")
 	}
 	must(s.ChangeWebhook(t.Context(), old.Ref, func(s *integration.Settings) error { s.URL = moved.url; return nil }))(t)
 	x.wantGot(moved, pending)
-	if x.pass(time.Minute); !must(s.Webhook(t.Context(), old.Ref))(t).PendingSince.IsZero() {
+	x.pass(time.Minute)
+	if !must(s.Webhook(t.Context(), old.Ref))(t).PendingSince.IsZero() {
 		t.Error("something is pending")
 	}
 
@@ -239,7 +257,8 @@ func TestWebhookIsChangedAndRotated(t *testing.T) {
 	for _, overlaps := range []bool{true, false} {
 		enginetest.Drain(t, x.e)
 		x.sell("a")
-		if enginetest.Drain(t, x.e); !x.signedWith(moved, secret) || x.signedWith(moved, old.secret) != overlaps {
+		enginetest.Drain(t, x.e)
+		if !x.signedWith(moved, secret) || x.signedWith(moved, old.secret) != overlaps {
 			t.Errorf("overlap %v: signed with the new secret: %v, the old: %v", overlaps, x.signedWith(moved, secret), x.signedWith(moved, old.secret))
 		}
 		x.clock.Advance(time.Hour)
@@ -256,7 +275,8 @@ func TestDeadLettersOfAVenue(t *testing.T) {
 	x.pass(time.Hour)
 	must(x.e.Integrations().SetOrigins(t.Context(), integration.Origins{VenueID: "a", Origins: []string{"https://a.example"}}))(t)
 
-	cfg.Clock, cfg.WebhookNetworks = x.clock, testLoopback
+	cfg.Clock = x.clock
+	cfg.WebhookNetworks = testLoopback
 	x.e = reopen(t, x.e, cfg)
 	s := x.e.Integrations()
 	if venues, _ := s.VenuesOf("https://a.example"); !slices.Equal(venues, []string{"a"}) {
@@ -292,7 +312,8 @@ func TestWebhookMessagesWait(t *testing.T) {
 	x.pass(time.Minute)
 	x.wantGot(a)
 
-	cfg.WebhookNetworks, cfg.PauseVenueWebhooks = testLoopback, true
+	cfg.WebhookNetworks = testLoopback
+	cfg.PauseVenueWebhooks = true
 	x.e = reopen(t, x.e, cfg)
 	x.wantGot(a)
 	cfg.PauseVenueWebhooks = false
@@ -345,7 +366,8 @@ func TestCursorIntoAnotherVenue(t *testing.T) {
 	x.sell("a")
 	own := x.sell("b")
 	q := engine.BookingQuery{HolderID: "ada", Limit: 1}
-	q.After, q.Scope = must(x.e.Bookings(t.Context(), q))(t).Next, ofVenues("b")
+	q.After = must(x.e.Bookings(t.Context(), q))(t).Next
+	q.Scope = ofVenues("b")
 	if page := must(x.e.Bookings(t.Context(), q))(t); len(page.Items) != 1 || page.Items[0].BookingID != own || page.Next != "" {
 		t.Errorf("the next page is %+v", page)
 	}

@@ -17,7 +17,8 @@ func limitedVouchers(t *testing.T, v engine.Voucher, test func(t *testing.T, e *
 	t.Parallel()
 	for _, listed := range []bool{false, true} {
 		clock := enginetest.NewClock(time.Date(2098, 6, 30, 21, 55, 0, 0, time.UTC))
-		e, c := enginetest.Open(t, enginetest.WithClock(clock)), smallChart(1)
+		e := enginetest.Open(t, enginetest.WithClock(clock))
+		c := smallChart(1)
 		putChart(t, e, "hall", c)
 		spec := engine.EventSpec{VenueID: "hall", EventDate: "2099-01-01", Timezone: "Europe/Berlin", ChartID: "hall", Prices: map[string]engine.Money{c.Categories[0].Name: euros(4000)}}
 		if !listed {
@@ -110,7 +111,8 @@ func TestVoucherCountsTickets(t *testing.T) {
 				}
 			})
 		}
-		if buyers.Wait(); granted.Load() != 4 {
+		buyers.Wait()
+		if granted.Load() != 4 {
 			t.Errorf("buyers who ask at once get %d of the last 4 tickets", granted.Load())
 		}
 	})

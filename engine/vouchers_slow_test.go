@@ -63,7 +63,8 @@ func TestOfferWaitsForNewNodes(t *testing.T) {
 		"unpublished": func() error { return changeSpec(t, e, event, func(s *engine.EventSpec) { s.Unpublished = true }) },
 		"reserved_types": func() error {
 			return changeSpec(t, e, event, func(s *engine.EventSpec) {
-				s.TicketTypes, s.ReservedTypes = map[string]map[string]engine.Money{"crew": {}}, map[string]engine.ReservedType{"crew": {}}
+				s.TicketTypes = map[string]map[string]engine.Money{"crew": {}}
+				s.ReservedTypes = map[string]engine.ReservedType{"crew": {}}
 			})
 		},
 		"a voucher list": func() error {

@@ -32,11 +32,13 @@ func TestHoldsKeepTheirDiscounts(t *testing.T) {
 	t.Parallel()
 	cfg := engine.Config{Dir: t.TempDir(), Groups: 1}
 	e, event := voucherHouse(t, cfg, map[string]engine.Voucher{"SUMMER": {Percent: 10_00}})
-	ctx, want := t.Context(), map[string]int64{}
+	ctx := t.Context()
+	want := map[string]int64{}
 	costs := func(code string, amount int64) {
 		t.Helper()
 		h := claim(t, e, withVoucher(event, code))
-		if want[h.HoldID] = amount; h.Amount.Amount != amount {
+		want[h.HoldID] = amount
+		if h.Amount.Amount != amount {
 			t.Errorf("with %s a seat costs %d, want %d", code, h.Amount.Amount, amount)
 		}
 	}
@@ -45,7 +47,8 @@ func TestHoldsKeepTheirDiscounts(t *testing.T) {
 			if s.Vouchers == nil {
 				s.Vouchers = map[string]engine.Voucher{}
 			}
-			if s.Vouchers[code] = (engine.Voucher{Percent: percent}); percent == 0 {
+			s.Vouchers[code] = (engine.Voucher{Percent: percent})
+			if percent == 0 {
 				delete(s.Vouchers, code)
 			}
 		}))

@@ -189,10 +189,12 @@ func (eng *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEnt
 		return WaitlistEntry{}, err
 	}
 	cmd := &boxoffice.JoinWaitlist{Event: ref.No, Holder: []byte(holder), Offer: int64(ref.Settings.HoldSeconds) * 1000, Mark: markOf(ctx, e.replicas)}
-	if cmd.Contact.Email, err = billing.Email(r.Email); err != nil {
+	cmd.Contact.Email, err = billing.Email(r.Email)
+	if err != nil {
 		return WaitlistEntry{}, err
 	}
-	if cmd.Contact.Language, err = input.Language(r.Language); err != nil {
+	cmd.Contact.Language, err = input.Language(r.Language)
+	if err != nil {
 		return WaitlistEntry{}, err
 	}
 	if err := e.checkOwnAddress(ctx, ref, holder, cmd.Contact.Email); err != nil {
@@ -227,7 +229,8 @@ func (eng *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEnt
 				return nil, err
 			}
 			cmd.Key = key
-			if cmd.Terms, err = offerTerms(ctx, r.Tickets, ref, r.Quantity); err != nil || cmd.Invitation == "" {
+			cmd.Terms, err = offerTerms(ctx, r.Tickets, ref, r.Quantity)
+			if err != nil || cmd.Invitation == "" {
 				return cmd, err
 			}
 			return cmd, checkGuest(ctx, room, &waitroom.Guest{Code: cmd.Invitation, Holder: holder})

@@ -35,7 +35,9 @@ func waitCriteria(ref *catalog.Event, r *WaitRequest) (boxoffice.Wish, error) {
 
 // withChoices gives a party the categories that the admission of such a request would try now.
 func withChoices(ref *catalog.Event, w boxoffice.Wish, r *WaitRequest) (boxoffice.Wish, error) {
-	q, names, all := boxoffice.QueueOffer{Party: w}, r.Choices.Categories, ref.Chart.Chart().Categories
+	q := boxoffice.QueueOffer{Party: w}
+	names := r.Choices.Categories
+	all := ref.Chart.Chart().Categories
 	switch {
 	case len(names) > MaxRequestCategories:
 		return w, input.Invalid("categories", "%d categories, at most %d are allowed", len(names), MaxRequestCategories)

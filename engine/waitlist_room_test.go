@@ -18,7 +18,10 @@ func behindRoom(t *testing.T, invited bool) (e *engine.Engine, clock *enginetest
 	clock = enginetest.NewClock(time.Date(2030, 5, 1, 18, 0, 0, 0, time.UTC))
 	e = enginetest.Open(t, enginetest.WithClock(clock))
 	hall = enginetest.Hall(t, e, func(s *engine.EventSpec) {
-		s.WaitingRoom = waitingRoom(func(w *engine.WaitingRoom) { w.MaxActive, w.InvitedOnly = 1, invited })
+		s.WaitingRoom = waitingRoom(func(w *engine.WaitingRoom) {
+			w.MaxActive = 1
+			w.InvitedOnly = invited
+		})
 	})
 	all := engine.BlockRequest{EventID: hall, SeatIDs: slices.Concat(seatsOf("A", 1, 10), seatsOf("B", 1, 10), seatsOf("C", 1, 10))}
 	must(e.Block(t.Context(), all))(t)
@@ -34,7 +37,8 @@ func seated(hall, holder string, quantity int, code string) engine.WaitRequest {
 
 func wantEntry(t *testing.T, e *engine.Engine, what string, w engine.WaitlistEntry, want engine.WaitStatus) {
 	t.Helper()
-	if w = entry(t, e, w.EntryID); w.Status != want {
+	w = entry(t, e, w.EntryID)
+	if w.Status != want {
 		t.Errorf("%s: %s is %s, want %s", what, w.HolderID, w.Status, want)
 	}
 }
@@ -75,7 +79,8 @@ func TestWaitlistDoesNotOvertakeTheQueue(t *testing.T) {
 	t.Parallel()
 	e, clock, hall, unblock := behindRoom(t, false)
 	early := wait(t, e, seated(hall, "early", 1, ""))
-	inside, waiting := admittedTo(t, e, hall, "inside"), join(t, e, hall, "waiting")
+	inside := admittedTo(t, e, hall, "inside")
+	waiting := join(t, e, hall, "waiting")
 	late := wait(t, e, seated(hall, "late", 1, ""))
 	unblock()
 	wantEntry(t, e, "it came before the queue", early, engine.WaitOffered)

@@ -60,7 +60,8 @@ func TestLapsedOfferGoesToTheNextParty(t *testing.T) {
 		t.Fatalf("two seats came back: %+v", ann)
 	}
 	clock.Advance(8 * time.Minute)
-	if ann = entry(t, e, ann.EntryID); ann.Status != engine.WaitLapsed {
+	ann = entry(t, e, ann.EntryID)
+	if ann.Status != engine.WaitLapsed {
 		t.Errorf("ann's offer ran out: %+v", ann)
 	}
 	ben = entry(t, e, ben.EntryID)
@@ -68,7 +69,8 @@ func TestLapsedOfferGoesToTheNextParty(t *testing.T) {
 		t.Fatalf("then it was ben's turn: %+v", ben)
 	}
 	b := book(t, e, engine.Hold{HoldID: ben.HoldID})
-	if ben = entry(t, e, ben.EntryID); ben.Status != engine.WaitBooked || ben.BookingID != b.BookingID || b.HolderID != "ben" || b.Amount.Amount != 12000 {
+	ben = entry(t, e, ben.EntryID)
+	if ben.Status != engine.WaitBooked || ben.BookingID != b.BookingID || b.HolderID != "ben" || b.Amount.Amount != 12000 {
 		t.Errorf("ben's booking is %+v, his entry %+v", b, ben)
 	}
 	page, err := e.Waitlist(t.Context(), engine.WaitlistQuery{EventID: hall, Limit: 1})
@@ -112,7 +114,8 @@ func TestLeavingTheWaitlist(t *testing.T) {
 	for range 2 {
 		noError(t, e.LeaveWaitlist(t.Context(), ann.EntryID))
 	}
-	if ann, ben = entry(t, e, ann.EntryID), entry(t, e, ben.EntryID); ann.Status != engine.WaitLeft || ben.Status != engine.WaitOffered {
+	ann, ben = entry(t, e, ann.EntryID), entry(t, e, ben.EntryID)
+	if ann.Status != engine.WaitLeft || ben.Status != engine.WaitOffered {
 		t.Errorf("ann left her offer: %+v, ben %+v", ann, ben)
 	}
 	book(t, e, engine.Hold{HoldID: ben.HoldID})
@@ -129,7 +132,8 @@ func TestResaleRefundsWhatIsSold(t *testing.T) {
 	if again, err := e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: rows[0].BookingID, SeatIDs: []string{"A-1", "A-2", "A-3"}, IdempotencyKey: "give"}); err != nil || len(again.Items) != 3 {
 		t.Errorf("repeated: %+v, %v", again, err)
 	}
-	if ann = entry(t, e, ann.EntryID); ann.Status != engine.WaitOffered {
+	ann = entry(t, e, ann.EntryID)
+	if ann.Status != engine.WaitOffered {
 		t.Fatalf("who waits comes first: %+v", ann)
 	}
 	offer := must(e.HoldByID(t.Context(), ann.HoldID))(t)
@@ -166,7 +170,8 @@ func TestBookingCanGiveEverythingBack(t *testing.T) {
 func TestRepeatedResaleIsListedOnce(t *testing.T) {
 	e, _, _, rows := soldOut(t)
 	for _, b := range []engine.Booking{rows[0], rows[3]} {
-		all, listed := engine.ResaleRequest{BookingID: b.BookingID}, engine.Resale{}
+		all := engine.ResaleRequest{BookingID: b.BookingID}
+		listed := engine.Resale{}
 		for range 5 {
 			must(e.GiveBack(t.Context(), all))(t)
 			listed = must(e.TakeBack(t.Context(), all))(t)
@@ -190,7 +195,8 @@ func TestPartyThatLeftAfterTheSaleStaysAwayIfItIsExtended(t *testing.T) {
 	clock.Advance(2 * time.Hour)
 	noError(t, e.LeaveWaitlist(t.Context(), ann.EntryID))
 	mustChange(t, e, hall, endInAnHour)
-	if ann, ben = entry(t, e, ann.EntryID), entry(t, e, ben.EntryID); ann.Status != engine.WaitLeft || ben.Status != engine.WaitWaiting {
+	ann, ben = entry(t, e, ann.EntryID), entry(t, e, ben.EntryID)
+	if ann.Status != engine.WaitLeft || ben.Status != engine.WaitWaiting {
 		t.Errorf("ann is %s, and ben %s", ann.Status, ben.Status)
 	}
 }

@@ -24,7 +24,8 @@ func sellOutWithTypes(t *testing.T, e *engine.Engine, event string) *fullHouse {
 		for category := range s.Prices {
 			s.TicketTypes = map[string]map[string]engine.Money{"child": {category: euros(1000)}, "crew": {category: euros(0)}}
 		}
-		s.TicketRules, s.ReservedTypes = map[string]engine.TicketRule{"child": {}}, map[string]engine.ReservedType{"crew": {}}
+		s.TicketRules = map[string]engine.TicketRule{"child": {}}
+		s.ReservedTypes = map[string]engine.ReservedType{"crew": {}}
 	}))
 	all := engine.HoldRequest{EventID: event, HolderID: "agency", Best: &engine.BestRequest{Quantity: 10, Apart: true}}
 	return &fullHouse{t, e, event, payInSandbox(t, e, claim(t, e, all).HoldID)}
@@ -58,7 +59,8 @@ func (h *fullHouse) offer(entryID string, amount int64, voucher engine.VoucherSt
 func TestOffersHaveTheirPartysTickets(t *testing.T) {
 	v := engine.Voucher{Percent: 50_00, Tickets: 3, ValidUntil: "2098-06-30"}
 	limitedVouchers(t, v, func(t *testing.T, e *engine.Engine, clock *enginetest.Clock, event string) {
-		h, ctx := sellOutWithTypes(t, e, event), t.Context()
+		h := sellOutWithTypes(t, e, event)
+		ctx := t.Context()
 		wantIs(t, "two children alone", errOf(e.JoinWaitlist(ctx, h.request("ann", 2, ""))), engine.ErrTicketsMissing)
 		wantIs(t, "a wrong code", errOf(e.JoinWaitlist(ctx, h.request("ann", 1, "wrong"))), engine.ErrUnknownVoucher)
 		crew := h.request("ann", 0, "")

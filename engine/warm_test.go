@@ -38,7 +38,9 @@ func TestChartsAreBuiltForTheirSales(t *testing.T) {
 			c = smallChart(3)
 		}
 		putChart(t, e, name, c)
-		spec.VenueID, spec.ChartID, spec.EventDate = name, name, "2030-06-01"
+		spec.VenueID = name
+		spec.ChartID = name
+		spec.EventDate = "2030-06-01"
 		ids[name] = must(e.CreateEvent(t.Context(), spec))(t).EventID
 	}
 	must(e.CancelEvent(t.Context(), engine.EventCancellation{EventID: ids["cancelled"], Reason: "rain"}))(t)

@@ -89,12 +89,15 @@ func (w *eventWatcher) cursor() (c Cursor, err error) {
 	deleted := false
 	err = txn.Group(w.e.replicas, w.ref.Group, func(s *shard.State) {
 		facts := s.Facts(w.ref.No)
-		epoch, c.Version, deleted = facts.Epoch, facts.Version, facts.Deleted
+		epoch = facts.Epoch
+		c.Version = facts.Version
+		deleted = facts.Deleted
 	})
 	if deleted {
 		return c, fmt.Errorf("%w: %s was deleted", ErrUnknownEvent, w.ref.ID)
 	}
-	if c.Epoch = w.ref.Epoch; epoch != w.ref.RawEpoch {
+	c.Epoch = w.ref.Epoch
+	if epoch != w.ref.RawEpoch {
 		c.Epoch = hex.EncodeToString(epoch[:])
 	}
 	return c, err
@@ -278,21 +281,26 @@ func (w *allWatcher) read(ctx context.Context, ev watch.Event) (*EventDelta, err
 		at = 0
 	}
 	if !known {
-		if at = w.begin(ref); version <= at {
-			w.at[ev], w.epochs[ev] = at, epoch
+		at = w.begin(ref)
+		if version <= at {
+			w.at[ev] = at
+			w.epochs[ev] = epoch
 			return nil, nil
 		}
 	}
 	var c Changes
-	if ref, c, err = changesSince(ctx, ref, txn.AsIs, at); err != nil {
+	ref, c, err = changesSince(ctx, ref, txn.AsIs, at)
+	if err != nil {
 		return nil, err
 	}
 	if !moved && known && ref.RawEpoch != w.epochs[ev] { // the event moved after its epoch was read
-		if ref, c, err = changesSince(ctx, ref, txn.AsIs, 0); err != nil {
+		ref, c, err = changesSince(ctx, ref, txn.AsIs, 0)
+		if err != nil {
 			return nil, err
 		}
 	}
-	w.at[ev], w.epochs[ev] = c.Version, ref.RawEpoch
+	w.at[ev] = c.Version
+	w.epochs[ev] = ref.RawEpoch
 	return &EventDelta{EventID: ref.ID, Cursor: Cursor{Epoch: ref.Epoch, Version: c.Version}, Delta: c.Deltas[0], Chart: ref.Chart.Shown()}, nil
 }
 

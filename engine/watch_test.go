@@ -33,7 +33,8 @@ func TestWatchersEndWithTheMap(t *testing.T) {
 				for {
 					d, err := w.Next(stop)
 					if err != nil {
-						if d, err = drain(w); err != nil {
+						d, err = drain(w)
+						if err != nil {
 							return
 						}
 					}
@@ -188,7 +189,8 @@ func TestWatchAllEndsWithTheMaps(t *testing.T) {
 		}
 		w := must(e.WatchAll(ctx, filter, nil))(t)
 		defer w.Close()
-		known[i], at[i] = map[string]map[string]engine.SeatStatus{}, map[string]engine.Cursor{}
+		known[i] = map[string]map[string]engine.SeatStatus{}
+		at[i] = map[string]engine.Cursor{}
 		watchers.Go(func() {
 			for {
 				d, err := w.Next(stop)

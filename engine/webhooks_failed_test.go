@@ -97,7 +97,8 @@ func TestHookForgetsWhatChanged(t *testing.T) {
 		t.Errorf("%d are dropped, %v", n, err)
 	}
 	x.wantNoneFailed()
-	if enginetest.Drain(t, x.e); r.took(c) {
+	enginetest.Drain(t, x.e)
+	if r.took(c) {
 		t.Error("a dropped message was sent")
 	}
 }
@@ -118,7 +119,8 @@ func TestHookThatIsDownLosesNothing(t *testing.T) {
 				if n := inFlight.Add(1); tried.Add(1) > 8 && n > most.Load() {
 					most.Store(n)
 				}
-				if runtime.Gosched(); status == 0 {
+				runtime.Gosched()
+				if status == 0 {
 					panic(http.ErrAbortHandler)
 				}
 				return status
@@ -244,11 +246,13 @@ func TestFailedMessagesByPage(t *testing.T) {
 	}
 	x.open(3)
 	x.sellEverywhere(6)
-	ctx, all := t.Context(), x.awaitFailed(12)
+	ctx := t.Context()
+	all := x.awaitFailed(12)
 	var paged []engine.FailedMessage
 	for q := (engine.FailedMessageQuery{Limit: 5}); len(paged) == 0 || q.After != ""; {
 		page := must(x.e.FailedMessages(ctx, q))(t)
-		paged, q.After = append(paged, page.Items...), page.Next
+		paged = append(paged, page.Items...)
+		q.After = page.Next
 	}
 	if !slices.Equal(paged, all) {
 		t.Errorf("in pages of five: %+v", paged)

@@ -90,7 +90,8 @@ func (x *hookRig) until(what string, ok func() bool) {
 			return ok()
 		}
 		for range 100 {
-			if enginetest.Drain(x, x.e); ok() {
+			enginetest.Drain(x, x.e)
+			if ok() {
 				return true
 			}
 			x.clock.Advance(10 * time.Second)
@@ -200,7 +201,8 @@ func (r *receiver) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 		if id < r.last[booking] {
 			r.wrong = append(r.wrong, fmt.Sprintf("%s came after %s", id, r.last[booking]))
 		}
-		r.last[booking], r.has[booking] = id, it.Data
+		r.last[booking] = id
+		r.has[booking] = it.Data
 	}
 	r.ids, r.types[id] = append(r.ids, id), append(r.types[id], it.Type)
 }

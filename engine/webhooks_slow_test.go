@@ -43,7 +43,10 @@ func TestHookListIsFull(t *testing.T) {
 func TestHooksSurviveFailover(t *testing.T) {
 	x := newHookRig(t, 2)
 	r := x.addHook(0)
-	all := openCluster(t, 1, func(c *engine.Config) { c.Hooks, c.Clock = x.cfg.Hooks, x.clock })
+	all := openCluster(t, 1, func(c *engine.Config) {
+		c.Hooks = x.cfg.Hooks
+		c.Clock = x.clock
+	})
 	x.events = []string{hallEvent(t, all[0]).EventID}
 	seats := seatIDs(4, 10)
 	sell := func(e *engine.Engine, n int) {

@@ -55,7 +55,9 @@ func TestHookSecretsRotate(t *testing.T) {
 func TestHookSecretsAreReplaced(t *testing.T) {
 	x := newHookRig(t, 2)
 	r := x.addHook(0)
-	url, old, fresh := x.cfg.Hooks[0].URL, r.secret, hookSecret(t, "b")
+	url := x.cfg.Hooks[0].URL
+	old := r.secret
+	fresh := hookSecret(t, "b")
 	x.open(1)
 	for i, step := range []struct {
 		known signed.Secret

@@ -35,7 +35,8 @@ func main() {
 
 // TestImportsAddOnlyExpvarToTheDefaultMux runs an application that imports every public package.
 func TestImportsAddOnlyExpvarToTheDefaultMux(t *testing.T) {
-	source, public := "package main\n", regexp.MustCompile(`^`+module+`/(engine|transport)\b`)
+	source := "package main\n"
+	public := regexp.MustCompile(`^` + module + `/(engine|transport)\b`)
 	for _, p := range listPackages(t) {
 		if public.MatchString(p.ImportPath) && !strings.Contains(p.ImportPath, "/internal") && !p.IsCommand() && len(p.GoFiles) > 0 {
 			source += fmt.Sprintf("import _ %q\n", p.ImportPath)

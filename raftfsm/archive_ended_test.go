@@ -30,7 +30,8 @@ func TestLoadsAtTheLeaderDelayNoRead(t *testing.T) {
 	})
 	c.event(1, "a:2026-01-01", 100)
 	leader, followers := c.roles(1)
-	g, follower := c.nodes[leader].Group(1), c.nodes[followers[0]]
+	g := c.nodes[leader].Group(1)
+	follower := c.nodes[followers[0]]
 	c.propose(1, command.Envelope{Cmd: &shard.Deliver{Subscriber: [16]byte{1}}}, true)
 	create := &shard.CreateEvent{ID: "a:2026-01-02", Chart: sha256.Sum256([]byte("chart of 100")), OffsaleAt: g.Now() + 50}
 	created := c.propose(1, command.Envelope{Cmd: create}, true)
@@ -40,7 +41,8 @@ func TestLoadsAtTheLeaderDelayNoRead(t *testing.T) {
 		return must(g.fsm.ArchiveEnded(g.Now()))(t) == 1
 	})
 
-	parsing, resume := make(chan struct{}), make(chan struct{})
+	parsing := make(chan struct{})
+	resume := make(chan struct{})
 	g.metrics.loadsUnlocked = stalledParse{wait: sync.OnceFunc(func() {
 		close(parsing)
 		<-resume

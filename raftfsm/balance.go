@@ -22,7 +22,8 @@ func (n *Node) leads(v *view) []directory.GroupLead {
 			continue
 		}
 		l := &out[g]
-		l.Leader, l.Selling = leader, n.cfg.Cluster != nil && n.isSelling(g)
+		l.Leader = leader
+		l.Selling = n.cfg.Cluster != nil && n.isSelling(g)
 		var lowOnDisk []string
 		for _, id := range r.Voters {
 			why, _ := v.whyNotLead(id, g)
@@ -49,7 +50,8 @@ func (n *Node) leads(v *view) []directory.GroupLead {
 // whyNotLead returns why a node should not lead a group, or "" if it can. soon is true if the reason is likely to pass
 // within moments.
 func (v *view) whyNotLead(id string, g int) (why string, soon bool) {
-	m, s := v.member(id), v.statuses[id]
+	m := v.member(id)
+	s := v.statuses[id]
 	leader, leaderStatus := reportedLeader(v.statuses, g)
 	switch {
 	case m == nil || m.State == directory.MemberRemoved:
@@ -130,7 +132,8 @@ func (p *planner) mayBalance(v *view, now time.Time) bool {
 		}
 		u, known := p.up[m.NodeID]
 		if !known {
-			u.since, u.ready = now, now
+			u.since = now
+			u.ready = now
 		}
 		s := v.statuses[m.NodeID]
 		if s == nil || !s.Ready || s.Started != u.started {
@@ -172,11 +175,13 @@ func (p *planner) spread(ctx context.Context, v *view, even bool) (moved bool) {
 		log := p.cfg.Logger.With("group", g, "from", leads[g].Leader, "to", to, "because", because)
 		if err := p.moveLead(ctx, g, to); err != nil {
 			log.Warn("usher: the leadership of a group could not be transferred", "err", err)
-			p.moveFailed[g], leads[g].Able = time.Now(), nil
+			p.moveFailed[g] = time.Now()
+			leads[g].Able = nil
 			continue
 		}
 		log.Info("usher: a group has a new leader")
-		leads[g].Leader, moved = to, true
+		leads[g].Leader = to
+		moved = true
 		if !mustMove && v.events > 0 {
 			return moved
 		}

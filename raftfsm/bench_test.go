@@ -128,7 +128,8 @@ func BenchmarkSnapshot(b *testing.B) {
 				default:
 				}
 				// Each caller claims its own seats in every event.
-				ev, seat := numbers[n%events], seats/10+caller*1000+(n-seats/10)/events
+				ev := numbers[n%events]
+				seat := seats/10 + caller*1000 + (n-seats/10)/events
 				if seat >= seats/10+(caller+1)*1000 {
 					return
 				}

@@ -32,7 +32,8 @@ func (n *Node) ask(ctx context.Context, id string, kind uint8, request, response
 	var body []byte
 	var err error
 	if request != nil {
-		if body, err = json.Marshal(request); err != nil {
+		body, err = json.Marshal(request)
+		if err != nil {
 			return err
 		}
 	}

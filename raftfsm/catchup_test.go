@@ -24,9 +24,11 @@ func catchUpAfterOneInstall(t *testing.T, followersVote bool) {
 		cfg.TrailingLogs = 2
 		cfg.LogStore = store.Bolt // a WAL still returns deleted entries from its open segment
 	})
-	ev, seat := c.event(1, "a:2026-01-01", 10_000), uint32(0)
+	ev := c.event(1, "a:2026-01-01", 10_000)
+	seat := uint32(0)
 	leader, followers := c.roles(1)
-	g, slow := c.nodes[leader].Group(1), followers[0]
+	g := c.nodes[leader].Group(1)
+	slow := followers[0]
 	for _, f := range followers {
 		if !followersVote {
 			noError(t, g.raft.DemoteVoter(raft.ServerID(c.cfgs[f].NodeID), 0, 0).Error())

@@ -62,9 +62,11 @@ func (c *Certificate) Problem() string {
 	if c == nil || c.State == CertificateGood {
 		return ""
 	}
-	what, then := "This node's peer certificate", "Renew it."
+	what := "This node's peer certificate"
+	then := "Renew it."
 	if !c.CANotAfter.After(c.NotAfter) {
-		what, then = "The CA of this node's peer certificate", "Replace the CA: a new certificate from the same CA would expire with it."
+		what = "The CA of this node's peer certificate"
+		then = "Replace the CA: a new certificate from the same CA would expire with it."
 	}
 	end := c.End().UTC().Format(time.RFC3339)
 	if c.State == CertificateExpired {

@@ -54,7 +54,8 @@ func newMemberCluster(t *testing.T) *testCluster {
 	for i := range joined {
 		wg.Go(func() {
 			var err error
-			if joined[i], err = ports[i].Assemble(ctx, bootstrap.Config{Join: join, Expect: 3}); err != nil {
+			joined[i], err = ports[i].Assemble(ctx, bootstrap.Config{Join: join, Expect: 3})
+			if err != nil {
 				t.Error(err)
 			}
 		})

@@ -66,8 +66,11 @@ func (n *Node) ClusterStatus(ctx context.Context) (*ClusterView, error) {
 	var members []*directory.Member
 	var wanted [][]string
 	err := n.Group(0).ViewDirectory(func(d *directory.Directory) {
-		out.Cluster, out.Version, out.Voters = d.Cluster(), d.ClusterVersion(), d.VotersWanted()
-		members, wanted = d.Members(), d.Membership().Voters
+		out.Cluster = d.Cluster()
+		out.Version = d.ClusterVersion()
+		out.Voters = d.VotersWanted()
+		members = d.Members()
+		wanted = d.Membership().Voters
 	})
 	if err != nil {
 		return nil, err
@@ -149,7 +152,10 @@ func viewNode(m *directory.Member, s *NodeStatus) NodeView {
 		v.Health = s.Problem
 	}
 	if s != nil {
-		v.Warnings, v.Disk, v.Certificate, v.Gateways = s.Warnings, s.Disk, s.Certificate, s.Gateways
+		v.Warnings = s.Warnings
+		v.Disk = s.Disk
+		v.Certificate = s.Certificate
+		v.Gateways = s.Gateways
 	}
 	return v
 }
@@ -158,7 +164,11 @@ func viewNode(m *directory.Member, s *NodeStatus) NodeView {
 func viewGroup(g int, statuses map[string]*NodeStatus) GroupView {
 	v := GroupView{Group: g, Lag: map[string]uint64{}}
 	if id, r := reportedLeader(statuses, g); r != nil {
-		v.Leader, v.Term, v.Voters, v.Others, v.Commit = id, r.Term, r.Voters, r.Others, r.Commit
+		v.Leader = id
+		v.Term = r.Term
+		v.Voters = r.Voters
+		v.Others = r.Others
+		v.Commit = r.Commit
 	}
 	followers := 0
 	for id, s := range statuses {

@@ -56,9 +56,11 @@ func (g *Group) proposeDue(ctx context.Context, cache *shard.DueCache) (next tim
 	for _, timer := range timers {
 		for range stepsInTick {
 			var step command.Command
-			at, now := int64(math.MaxInt64), g.clock.Now()
+			at := int64(math.MaxInt64)
+			now := g.clock.Now()
 			_ = g.fsm.ViewOrHalt(func(m machine.Machine) { // a halted replica has nothing due
-				if at = timer.at(m.(*machine.Seats).NextDue(cache, now)); at <= now {
+				at = timer.at(m.(*machine.Seats).NextDue(cache, now))
+				if at <= now {
 					step = timer.step(m.(*machine.Seats))
 				}
 			})
@@ -72,7 +74,8 @@ func (g *Group) proposeDue(ctx context.Context, cache *shard.DueCache) (next tim
 			if err != nil {
 				break // the next tick retries
 			}
-			if next = 0; !res.More {
+			next = 0
+			if !res.More {
 				break
 			}
 		}

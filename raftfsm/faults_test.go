@@ -71,7 +71,8 @@ func reseal(e []byte, version byte) []byte {
 func TestFailedNodeTellsItsCallers(t *testing.T) {
 	t.Parallel()
 	var hangs atomic.Bool
-	hung, back := make(chan struct{}), make(chan struct{})
+	hung := make(chan struct{})
+	back := make(chan struct{})
 	c := newTestCluster(t, 1, 1, func(cfg *Config) {
 		cfg.OnSeatsChanged = func(group int, _ []uint32) {
 			if group == 1 && hangs.CompareAndSwap(true, false) { // this blocks raft, which looks to the caller like a hanging disk

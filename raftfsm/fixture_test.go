@@ -55,7 +55,9 @@ func newTestCluster(tb testing.TB, n, groups int, change ...func(*Config)) *test
 			f(&c.cfgs[i])
 		}
 		if c.cfgs[i].Heartbeat == 0 && n > 1 {
-			c.cfgs[i].Heartbeat, c.cfgs[i].votesHeld, c.calm = calmHeartbeat, 1, true
+			c.cfgs[i].Heartbeat = calmHeartbeat
+			c.cfgs[i].votesHeld = 1
+			c.calm = true
 		}
 		c.nodes = append(c.nodes, nil)
 	}
@@ -123,7 +125,8 @@ func withListener(tb testing.TB, cfg Config) Config {
 // leader returns the leader of a group; it waits until there is one.
 func (c *testCluster) leader(group int) *Group {
 	c.tb.Helper()
-	began, stood := time.Now(), 0
+	began := time.Now()
+	stood := 0
 	for ; time.Since(began) < time.Minute; time.Sleep(2 * time.Millisecond) {
 		for _, n := range c.nodes {
 			if n != nil && n.Group(group).IsLeader() {
@@ -257,7 +260,9 @@ func (c *testCluster) apply(cmd command.Envelope) {
 
 // stall keeps a replica from applying entries, until resume is called.
 func stall(t *testing.T, g *Group) (resume func()) {
-	stalled, resumed, ended := make(chan struct{}), make(chan struct{}), make(chan error)
+	stalled := make(chan struct{})
+	resumed := make(chan struct{})
+	ended := make(chan error)
 	go func() {
 		ended <- g.View(func(*shard.State) {
 			close(stalled)

@@ -50,13 +50,15 @@ func TestForwardedCommands(t *testing.T) {
 	if err != nil || res.Err != nil || len(res.Granted) != 1 || len(res.Granted[0].Seats) != 1 {
 		t.Errorf("a claim: %+v, %v", res, err)
 	}
-	if res, err = c.forward(followers[0], 1, holdOf(ev, make([]uint32, seating.MaxSeatsPerHold+1)...)); err != nil || !errors.Is(res.Err, inventory.ErrBadRequest) {
+	res, err = c.forward(followers[0], 1, holdOf(ev, make([]uint32, seating.MaxSeatsPerHold+1)...))
+	if err != nil || !errors.Is(res.Err, inventory.ErrBadRequest) {
 		t.Errorf("a hold beyond all bounds: %+v, %v", res, err)
 	}
 	if _, err := c.forward(followers[0], 1, command.Envelope{Cmd: &shard.Expire{Limit: 1}}); !errors.Is(err, outcome.ErrNotLeader) || outcome.Of(err) != outcome.NotApplied {
 		t.Errorf("a sweep was handed on: %v", err)
 	}
-	if res, err = c.forward(followers[0], 0, command.Envelope{Cmd: &directory.ActivateEvent{EventID: "none"}}); err != nil || !errors.Is(res.Err, shard.ErrUnknownEvent) {
+	res, err = c.forward(followers[0], 0, command.Envelope{Cmd: &directory.ActivateEvent{EventID: "none"}})
+	if err != nil || !errors.Is(res.Err, shard.ErrUnknownEvent) {
 		t.Errorf("a command of the directory: %+v, %v", res, err)
 	}
 }

@@ -27,9 +27,11 @@ func TestFullDisk(t *testing.T) {
 	if !testkit.RunWithOwnMounts(t) {
 		return
 	}
-	dir, said := testkit.MountSmall(t, 64<<20), &testkit.Log{}
+	dir := testkit.MountSmall(t, 64<<20)
+	said := &testkit.Log{}
 	c := newTestCluster(t, 1, 1, func(cfg *Config) {
-		cfg.Dir, cfg.Logger = filepath.Join(dir, "node"), slog.New(slog.NewTextHandler(said, nil))
+		cfg.Dir = filepath.Join(dir, "node")
+		cfg.Logger = slog.New(slog.NewTextHandler(said, nil))
 	})
 	ev := c.event(1, "a:2026-01-01", 100_000)
 	ballast := filepath.Join(dir, "ballast")

@@ -128,7 +128,8 @@ func (g *Group) openStores(dir string) (snaps raft.SnapshotStore, err error) {
 	if _, err := os.Stat(dir); cfg.MustExist && errors.Is(err, os.ErrNotExist) {
 		return nil, fmt.Errorf("%w: %s is missing, so entries that this replica acknowledged are lost", disk.ErrDamaged, dir)
 	}
-	if g.stores, err = store.Open(dir, cfg.LogStore, cfg.SegmentBytes, false, store.WithLogger(g.raftLogger(".log"))); err != nil {
+	g.stores, err = store.Open(dir, cfg.LogStore, cfg.SegmentBytes, false, store.WithLogger(g.raftLogger(".log")))
+	if err != nil {
 		return nil, err
 	}
 	return store.OpenSnapshots(dir, g.raftLogger(".snapshot"), func(err error) {
@@ -184,7 +185,8 @@ func (g *Group) open(dir string) error {
 	if cfg.OnApplied != nil {
 		fc.OnApplied = func(index uint64, m machine.Machine) { cfg.OnApplied(g.no, index, m) }
 	}
-	if fc.Recovery, err = g.openRecovery(dir, snaps); err != nil {
+	fc.Recovery, err = g.openRecovery(dir, snaps)
+	if err != nil {
 		return err
 	}
 	g.fsm = machine.NewFSM(fc)
@@ -259,7 +261,9 @@ func (g *Group) startRaft(log raft.LogStore, snaps raft.SnapshotStore) error {
 	// passes too easily on a machine whose cores are all busy.
 	c.LeaderLeaseTimeout = cfg.Heartbeat
 	c.CommitTimeout = min(c.CommitTimeout, cfg.Heartbeat/10)
-	c.SnapshotThreshold, c.SnapshotInterval, c.TrailingLogs = cfg.SnapshotEntries, cfg.SnapshotInterval, cfg.TrailingLogs
+	c.SnapshotThreshold = cfg.SnapshotEntries
+	c.SnapshotInterval = cfg.SnapshotInterval
+	c.TrailingLogs = cfg.TrailingLogs
 	c.Logger = g.raftLogger("")
 	stable := store.NewFencedStable(g.watchedLog.WatchStable(g.stores.Stable), g.fence)
 	hasState, err := raft.HasExistingState(g.aheadLog, g.stores.Stable, snaps)
@@ -268,7 +272,8 @@ func (g *Group) startRaft(log raft.LogStore, snaps raft.SnapshotStore) error {
 	}
 	initial := g.voters()
 	if hasState && len(initial.Servers) > 0 {
-		if hasState, err = g.wasBootstrapped(snaps); err != nil {
+		hasState, err = g.wasBootstrapped(snaps)
+		if err != nil {
 			return asDamaged(err)
 		}
 	}
@@ -281,7 +286,8 @@ func (g *Group) startRaft(log raft.LogStore, snaps raft.SnapshotStore) error {
 	if err != nil {
 		return err
 	}
-	if g.raft, err = raft.NewRaft(c, g.fsm, cache, stable, snaps, g.trans); err != nil {
+	g.raft, err = raft.NewRaft(c, g.fsm, cache, stable, snaps, g.trans)
+	if err != nil {
 		// A replica that could not save its term has halted. Raft then says only that no snapshot could be restored.
 		return asDamaged(cmp.Or(g.fsm.HaltedErr(), err))
 	}
@@ -331,7 +337,8 @@ func (g *Group) voters() (c raft.Configuration) {
 	}
 	voters := directory.InitialVoters(j.Founders, cfg.Groups+1, j.Voters)[g.no]
 	for i := range j.Founders {
-		id, suffrage := j.Founders[i].NodeID, raft.Nonvoter
+		id := j.Founders[i].NodeID
+		suffrage := raft.Nonvoter
 		if slices.Contains(voters, id) {
 			suffrage = raft.Voter
 		}

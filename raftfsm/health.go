@@ -49,7 +49,8 @@ type clusterHealth struct {
 func (n *Node) ClusterHealth() []NodeHealth {
 	n.health.mu.Lock()
 	defer n.health.mu.Unlock()
-	all, now := slices.Clone(n.health.all), time.Now()
+	all := slices.Clone(n.health.all)
+	now := time.Now()
 	for i := range all {
 		all[i].Certificate = all[i].Certificate.AsOf(now)
 	}
@@ -58,7 +59,8 @@ func (n *Node) ClusterHealth() []NodeHealth {
 
 // watchNodes checks the health of all nodes every healthEvery, stores the result for ClusterHealth, and logs changes.
 func (n *Node) watchNodes() {
-	w, started := newHealthWatcher(n.cfg.Logger), time.Now()
+	w := newHealthWatcher(n.cfg.Logger)
+	started := time.Now()
 	for clock.Sleep(n.life, healthEvery) && n.Replaced() == nil {
 		responses := n.askHealth(n.life)
 		leaderless := n.leaderless(started, time.Now())

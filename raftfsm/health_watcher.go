@@ -94,16 +94,21 @@ func (w *healthWatcher) updateNode(now time.Time, n *watchedNode, a healthRespon
 	if a.Err != nil {
 		n.missed++
 		if n.missed == confirmRounds {
-			n.Answers, n.Since, n.Problem = false, now, a.Err.Error()
+			n.Answers = false
+			n.Since = now
+			n.Problem = a.Err.Error()
 			w.log.Warn("usher: a node is unreachable", "peer", n.NodeID, "since", stamp(now), "err", a.Err)
 		}
 		return
 	}
 	if !n.Answers {
 		w.log.Info("usher: a node is reachable again", "peer", n.NodeID, "after", now.Sub(n.Since).Round(time.Second))
-		n.Answers, n.Since, n.Problem = true, now, ""
+		n.Answers = true
+		n.Since = now
+		n.Problem = ""
 	}
-	n.missed, n.Certificate = 0, a.Report.Certificate
+	n.missed = 0
+	n.Certificate = a.Report.Certificate
 }
 
 // stamp formats a time for a log attribute. telemetry.Throttle then treats each occurrence as a new fault, and does not
@@ -132,7 +137,9 @@ var certificateSeverity = map[CertificateState]int{CertificateGood: 0, Certifica
 // logCertificates logs which certificates expire soon or have expired: at once when one becomes more urgent, else every
 // remindAfter.
 func (w *healthWatcher) logCertificates(now time.Time, all []NodeHealth) {
-	certStates, worst, worsened := map[string]CertificateState{}, CertificateGood, false
+	certStates := map[string]CertificateState{}
+	worst := CertificateGood
+	worsened := false
 	var list []string
 	for _, n := range all {
 		if n.Certificate == nil {

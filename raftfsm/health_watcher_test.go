@@ -57,7 +57,8 @@ func wantSaid(t *testing.T, when, got string, want ...string) {
 
 func TestNodeThatIsAwayIsOneLine(t *testing.T) {
 	w := newLogged()
-	up, gone := healthResponse{}, healthResponse{Err: errors.New("connection refused")}
+	up := healthResponse{}
+	gone := healthResponse{Err: errors.New("connection refused")}
 	wantSaid(t, "all is well", w.said(100, map[string]healthResponse{"n1": up, "n2": up, "n3": up}))
 	wantSaid(t, "a quick restart", w.said(confirmRounds-1, map[string]healthResponse{"n1": up, "n2": gone, "n3": up})+w.said(1, map[string]healthResponse{"n1": up, "n2": up, "n3": up}))
 	wantSaid(t, "n2 is away", w.said(3600, map[string]healthResponse{"n1": up, "n2": gone, "n3": up}),

@@ -232,7 +232,8 @@ func TestCheckTellsOfQuarantine(t *testing.T) {
 		t.Fatal(err, rep.Problems)
 	}
 	noError(t, (inspect.Quarantine{NodeID: "node-0", Group: 1, Index: 2}).Write(dir))
-	if rep, err = inspect.Folders(t.Context(), dir); err != nil || len(rep.Problems) != 1 || !strings.Contains(rep.Problems[0], inspect.QuarantineFile) {
+	rep, err = inspect.Folders(t.Context(), dir)
+	if err != nil || len(rep.Problems) != 1 || !strings.Contains(rep.Problems[0], inspect.QuarantineFile) {
 		t.Error(err, rep.Problems)
 	}
 }

@@ -183,7 +183,8 @@ func ElectLeaders(nodes []*Node) {
 		first := group % len(nodes)
 		best := first
 		for i := range nodes {
-			if i = (first + i) % len(nodes); nodes[i].Group(group).logIsNewerThan(nodes[best].Group(group)) {
+			i = (first + i) % len(nodes)
+			if nodes[i].Group(group).logIsNewerThan(nodes[best].Group(group)) {
 				best = i
 			}
 		}

@@ -65,7 +65,10 @@ func TestMemberDoesNotStandAlone(t *testing.T) {
 	c := newTestCluster(t, 3, 1)
 	c.close(0)
 	cfg := c.cfgs[0]
-	cfg.Voters, cfg.Resolve, cfg.Heartbeat, cfg.votesHeld = cfg.Voters[:1], nil, 0, 0
+	cfg.Voters = cfg.Voters[:1]
+	cfg.Resolve = nil
+	cfg.Heartbeat = 0
+	cfg.votesHeld = 0
 	terms := func() (terms []uint64) {
 		n := must(OpenNode(cfg))(t)
 		for _, g := range n.groups {
@@ -88,7 +91,8 @@ func TestTransferAvoidsASilentNode(t *testing.T) {
 	ev := c.event(1, "a:2026-01-01", 10)
 	c.sameEverywhere(1)
 	leader, followers := c.roles(1)
-	n, silent := c.nodes[leader], c.nodes[followers[0]].ID() // the one that raft would choose
+	silent := c.nodes[followers[0]].ID()
+	n := c.nodes[leader] // the one that raft would choose
 	frozen := must(net.Listen("tcp", "127.0.0.1:0"))(t)
 	defer frozen.Close()
 	c.mu.Lock()

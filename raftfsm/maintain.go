@@ -59,7 +59,9 @@ func (g *Group) maintain() {
 		case <-g.ctx.Done():
 			return
 		case err := <-catchUpDone:
-			if catchUpDone, mayStart = nil, false; err == nil {
+			catchUpDone = nil
+			mayStart = false
+			if err == nil {
 				g.becomeReady()
 			}
 		case err := <-snapshotDone:

@@ -183,7 +183,9 @@ func (n *Node) registerOnce(ctx context.Context) error {
 	var cluster directory.ID128
 	var version uint32
 	if err := n.Group(0).ViewDirectory(func(d *directory.Directory) {
-		m, cluster, version = d.Member(n.cfg.NodeID), d.Cluster(), d.ClusterVersion()
+		m = d.Member(n.cfg.NodeID)
+		cluster = d.Cluster()
+		version = d.ClusterVersion()
 	}); err != nil {
 		return err
 	}

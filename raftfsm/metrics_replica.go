@@ -137,11 +137,14 @@ func (s *replicaSummary) add(g *Group) {
 	s.term = max(s.term, g.Term())
 	// A replica that has halted only because its whole node failed must not raise the alert about replicas that differ.
 	if err := g.fsm.HaltedErr(); err != nil && err != context.Cause(g.node.faulted) {
-		s.halted, s.panicked = 1, cmp.Or(s.panicked, g.Panic())
+		s.halted = 1
+		s.panicked = cmp.Or(s.panicked, g.Panic())
 	}
 	if g.IsLeader() {
-		s.voters, s.votersWanted = len(g.voterIDs()), g.node.votersWanted()
-		s.rooms, s.checkouts = g.roomTotals(), g.openCheckouts()
+		s.voters = len(g.voterIDs())
+		s.votersWanted = g.node.votersWanted()
+		s.rooms = g.roomTotals()
+		s.checkouts = g.openCheckouts()
 	}
 }
 

@@ -35,7 +35,10 @@ func TestFigures(t *testing.T) {
 	t.Parallel()
 	reg := prometheus.NewRegistry()
 	m := must(NewMetrics(reg))(t)
-	c := newTestCluster(t, 3, 1, func(cfg *Config) { cfg.Metrics, cfg.ChecksumEvery = m, -1 })
+	c := newTestCluster(t, 3, 1, func(cfg *Config) {
+		cfg.Metrics = m
+		cfg.ChecksumEvery = -1
+	})
 	c.event(1, "a:2026-01-01", 100)
 	leader := c.leader(1)
 	must(leader.compare(t.Context()))(t)

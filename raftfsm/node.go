@@ -113,7 +113,9 @@ func (n *Node) newSpace() *disk.Space {
 // openPort uses the cluster's port, which is already open, or opens one for a fixed list of nodes.
 func (n *Node) openPort() {
 	if c := n.cfg.Cluster; c != nil {
-		n.port, n.mux, n.calls = c.Port, c.Port.Mux(), c.Port.Calls()
+		n.mux = c.Port.Mux()
+		n.calls = c.Port.Calls()
+		n.port = c.Port
 		return
 	}
 	n.mux = peer.NewMux(n.cfg.Listener, peer.WithLogger(n.cfg.Logger), peer.WithDial(n.dial),
@@ -135,7 +137,8 @@ func (n *Node) prepare() (err error) {
 		return nil
 	}
 	if n.lock == nil {
-		if n.lock, err = disk.LockDir(n.cfg.Dir); err != nil {
+		n.lock, err = disk.LockDir(n.cfg.Dir)
+		if err != nil {
 			return err
 		}
 	}

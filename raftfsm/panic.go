@@ -55,7 +55,8 @@ func (g *Group) openRecovery(dir string, snaps raft.SnapshotStore) (machine.Reco
 	if g.node.cfg.InMemory {
 		dir = ""
 	}
-	if r.Unapplied, err = store.OpenUnapplied(dir, last, end.Term); err != nil {
+	r.Unapplied, err = store.OpenUnapplied(dir, last, end.Term)
+	if err != nil {
 		return nil, err
 	}
 	g.recovery = r
@@ -110,7 +111,8 @@ func (r *recovery) signal() {
 func (r *recovery) Rebuild(index uint64) (m machine.Machine, err error) {
 	r.g.node.cfg.Logger.Warn("usher: a command is skipped: the state of its group is rebuilt from the log", "group", r.g.no, "skip_entry", index)
 	for range rebuildTries {
-		if m, err = r.rebuildOnce(index); !errors.Is(err, raft.ErrLogNotFound) {
+		m, err = r.rebuildOnce(index)
+		if !errors.Is(err, raft.ErrLogNotFound) {
 			break
 		}
 	}

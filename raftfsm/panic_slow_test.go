@@ -65,7 +65,8 @@ func TestLaterReplicaSkipsToo(t *testing.T) {
 	for _, fixed := range []bool{false, true} {
 		c := newPanicking(t, 3)
 		_, followers := c.roles(1)
-		late, g := followers[0], c.leader(1)
+		late := followers[0]
+		g := c.leader(1)
 		id := c.cfgs[late].NodeID
 		c.close(late)
 		noError(t, g.raft.RemoveServer(raft.ServerID(id), 0, 0).Error())

@@ -109,7 +109,8 @@ func TestPanicHaltsOneGroup(t *testing.T) {
 	before := c.leader(1).Applied()
 	index := c.log(holdOf(0, 1), c.faulty(2), holdOf(0, 3))
 	for _, when := range []string{"live", "in the replay"} {
-		skip, n := c.awaitHalt(index, 2), c.nodes[0]
+		skip := c.awaitHalt(index, 2)
+		n := c.nodes[0]
 		g := n.Group(1)
 		if p := g.Panic(); p.Commands != 3 || p.Command != "faulty.Hold" || !strings.Contains(p.Cause, "nil pointer") || g.Applied() != before {
 			t.Errorf("%s: %+v, applied %d", when, p, g.Applied())
@@ -155,7 +156,10 @@ func TestPanicHaltsOneGroup(t *testing.T) {
 
 func TestCallersOfAPanicGetUnknown(t *testing.T) {
 	t.Parallel()
-	c := newPanicking(t, 1, func(cfg *Config) { cfg.Dir, cfg.InMemory = "", true })
+	c := newPanicking(t, 1, func(cfg *Config) {
+		cfg.Dir = ""
+		cfg.InMemory = true
+	})
 	g := c.leader(1)
 	if err := g.Propose(t.Context(), request(c.faulty(1))); !errors.Is(err, outcome.ErrHalted) || outcome.Of(err) != outcome.Unknown {
 		t.Errorf("the caller got %v", err)

@@ -40,7 +40,8 @@ func (g *Group) Pause(ctx context.Context, lease time.Duration) (*Pause, error) 
 	if err != nil {
 		return nil, err
 	}
-	if p.Pause, err = g.proposer.Pause(lease); err != nil {
+	p.Pause, err = g.proposer.Pause(lease)
+	if err != nil {
 		return nil, fmt.Errorf("group %d: %w", g.no, err)
 	}
 	select {
@@ -81,7 +82,8 @@ func (p *Pause) Freeze(ctx context.Context) (*machine.Frozen, error) {
 	if err != nil {
 		return nil, fmt.Errorf("group %d: %w", g.no, err)
 	}
-	z.Group, z.Term = g.no, p.term
+	z.Group = g.no
+	z.Term = p.term
 	return z, nil
 }
 
@@ -271,7 +273,8 @@ func (c *remoteGroup) freeze(ctx context.Context) (*machine.Frozen, error) {
 	if _, err := c.ask(ctx, "held", 0); err != nil {
 		return nil, err
 	}
-	z.Group, z.Term = c.g.no, c.term
+	z.Group = c.g.no
+	z.Term = c.term
 	return z, nil
 }
 

@@ -78,7 +78,8 @@ func TestPauseEndsBeforeItBegan(t *testing.T) {
 	c := newTestCluster(t, 1, 1)
 	ev := c.event(1, "a:2026-01-01", 10)
 	g := c.leader(1)
-	resume, claimed := stall(t, g), make(chan struct{})
+	resume := stall(t, g)
+	claimed := make(chan struct{})
 	go func() {
 		defer close(claimed)
 		c.do(1, seatOf(ev, 1))

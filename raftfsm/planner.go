@@ -79,7 +79,8 @@ func (v *view) member(id string) *directory.Member {
 func reportedLeader(statuses map[string]*NodeStatus, g int) (id string, r *Status) {
 	for node, s := range statuses {
 		if g < len(s.Groups) && s.Groups[g].State == "Leader" && (r == nil || s.Groups[g].Term > r.Term) {
-			id, r = node, &s.Groups[g]
+			id = node
+			r = &s.Groups[g]
 		}
 	}
 	return id, r

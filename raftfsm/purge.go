@@ -56,7 +56,8 @@ type purger struct {
 
 // start starts the job, once the node's groups are open.
 func (p *purger) start(n *Node) {
-	p.node, p.jobs = n, n.cfg.Jobs.NewRunner(n.life)
+	p.jobs = n.cfg.Jobs.NewRunner(n.life)
+	p.node = n
 	p.jobs.Poll(purgePoll, p.poll)
 }
 
@@ -82,7 +83,9 @@ func (p *purger) backlog(purged []directory.Purged) (b backlog, err error) {
 	n := p.node
 	var erasures []*directory.Erasure
 	if err := n.Group(0).ViewDirectory(func(d *directory.Directory) {
-		b.reported, b.erasures, erasures = d.PurgedBy(n.cfg.NodeID), d.FinishedErasures(), d.Erasures()
+		b.reported = d.PurgedBy(n.cfg.NodeID)
+		b.erasures = d.FinishedErasures()
+		erasures = d.Erasures()
 	}); err != nil {
 		return b, err
 	}
@@ -93,7 +96,9 @@ func (p *purger) backlog(purged []directory.Purged) (b backlog, err error) {
 	for no, g := range n.groups {
 		removals, err := g.removals()
 		if removed := removals > purged[no].Removals; err == nil && (removed || purged[no].Erasures < b.erasures) {
-			b.groups, b.removals, oldest = append(b.groups, g), b.removals || removed, min(oldest, purged[no].Erasures)
+			b.groups = append(b.groups, g)
+			b.removals = b.removals || removed
+			oldest = min(oldest, purged[no].Erasures)
 		}
 	}
 	for i := 0; oldest < b.erasures && i < len(erasures); i++ {
@@ -240,10 +245,12 @@ func (g *Group) beginPurge() (c logCut, err error) {
 	if err := g.commit(&group.Filler{}); err != nil { // the replica then has the commands of every finished erasure
 		return c, err
 	}
-	if c.removals, err = g.removals(); err != nil {
+	c.removals, err = g.removals()
+	if err != nil {
 		return c, err
 	}
-	if c.index, err = g.snapshotFiles().Newest(); err != nil { // Applied may not know yet of a snapshot that was installed
+	c.index, err = g.snapshotFiles().Newest()
+	if err != nil { // Applied may not know yet of a snapshot that was installed
 		return c, err
 	}
 	c.index = max(c.index, g.Applied())
@@ -313,12 +320,14 @@ func (n *Node) erasureWarning() (text string) {
 	}
 	now := n.Group(0).Now()
 	_ = n.Group(0).ViewDirectory(func(d *directory.Directory) { // a halted directory has a warning of its own
-		all, open := d.Erasures(), d.OpenErasures()
+		all := d.Erasures()
+		open := d.OpenErasures()
 		checked := false // a finished erasure that is overdue; nodes purge in order, so one tells enough
 		for i := len(all) - 1; i >= 0 && (open > 0 || !checked); i-- {
 			switch e := all[i]; {
 			case e.Sequence == 0:
-				if open--; e.Deadline < now {
+				open--
+				if e.Deadline < now {
 					text = "an erasure has missed its deadline, because a group is halted or has no leader: see `usher cluster status`"
 					return
 				}

@@ -56,10 +56,12 @@ func TestReadIndexOfALeaderThatIsBehind(t *testing.T) {
 	c := newTestCluster(t, 3, 1)
 	ev := c.event(1, "a:2026-01-01", 100)
 	leader, followers := c.roles(1)
-	n, ahead := c.nodes[leader], c.nodes[followers[0]].Group(1)
+	ahead := c.nodes[followers[0]].Group(1)
+	n := c.nodes[leader]
 	g := n.Group(1)
 
-	resume, ended := stall(t, g), make(chan error, 1)
+	resume := stall(t, g)
+	ended := make(chan error, 1)
 	before := g.Applied()
 	go func() {
 		r := request(holdOf(ev, 7))

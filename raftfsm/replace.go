@@ -36,7 +36,9 @@ func (n *Node) replaceLost(ctx context.Context, m directory.Member) (string, err
 	var newID string
 	var version uint32
 	if err := n.Group(0).ViewDirectory(func(d *directory.Directory) {
-		version, lost, newID = d.ClusterVersion(), d.JoinedAs(m.NodeID), d.Replacement(&m)
+		version = d.ClusterVersion()
+		lost = d.JoinedAs(m.NodeID)
+		newID = d.Replacement(&m)
 	}); err != nil {
 		return "", err
 	}
@@ -71,7 +73,8 @@ func (n *Node) waitUntilSilent(ctx context.Context, ids []string) (string, error
 			return "", err // this node has halted, so the joining node must ask another
 		}
 		if at := slices.IndexFunc(ids, func(id string) bool { return n.isAlive(ctx, id, members) }); at >= 0 {
-			if silentSince = time.Now(); silentSince.Sub(begun) > lostTimeout {
+			silentSince = time.Now()
+			if silentSince.Sub(begun) > lostTimeout {
 				return ids[at], nil
 			}
 		}

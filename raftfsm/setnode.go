@@ -41,7 +41,9 @@ func (n *Node) SetNode(ctx context.Context, id string, state directory.MemberSta
 // checkVotersWithout returns an error if no node that may vote would be left without this one. With needsReplacement it also
 // returns an error if the node votes and too few nodes would be left to take its place.
 func (n *Node) checkVotersWithout(id string, needsReplacement bool) error {
-	eligible, wanted, votes := 0, 0, false
+	eligible := 0
+	wanted := 0
+	votes := false
 	err := n.Group(0).ViewDirectory(func(d *directory.Directory) {
 		wanted = d.VotersWanted()
 		for _, v := range d.Membership().Voters {

@@ -51,7 +51,8 @@ const (
 // writes then wait for a moment. It may be called on any node.
 func (n *Node) SpreadLeads(ctx context.Context) (*LeadSpread, error) {
 	out := &LeadSpread{Moved: []LeadMove{}, NotMoved: []LeadMove{}}
-	tries, lastMovedAt := map[int]int{}, time.Now()
+	tries := map[int]int{}
+	lastMovedAt := time.Now()
 	for {
 		v, err := n.viewCluster(ctx)
 		if err != nil {
@@ -90,7 +91,8 @@ func (n *Node) SpreadLeads(ctx context.Context) (*LeadSpread, error) {
 // conclude fills in Leads and LeftOut. soon is true if a node was left out for a reason that is likely to pass
 // within moments.
 func (s *LeadSpread) conclude(v *view) (soon bool) {
-	s.Leads, s.LeftOut = map[string]int{}, []LeftOut{}
+	s.Leads = map[string]int{}
+	s.LeftOut = []LeftOut{}
 	why := map[string]string{}
 	for g := range v.groups {
 		leader, r := reportedLeader(v.statuses, g)
@@ -101,7 +103,8 @@ func (s *LeadSpread) conclude(v *view) (soon bool) {
 		for _, id := range r.Voters {
 			s.Leads[id] += 0 // so that nodes without leads are listed too
 			reason, isTransient := v.whyNotLead(id, g)
-			why[id], soon = cmp.Or(why[id], reason), soon || isTransient
+			why[id] = cmp.Or(why[id], reason)
+			soon = soon || isTransient
 		}
 		s.Leads[leader]++
 	}

@@ -151,7 +151,8 @@ func (g *Group) Status() Status {
 		s.Checksum = &d
 	}
 	if err := g.fsm.HaltedErr(); err != nil {
-		s.Problem, s.Panic = err.Error(), g.panicStatus()
+		s.Problem = err.Error()
+		s.Panic = g.panicStatus()
 	}
 	if at := g.raft.LastContact(); g.IsLeader() {
 		s.Contact = 0
@@ -188,7 +189,8 @@ func (l *leaderChanges) changed(leader string) bool {
 		return false
 	}
 	hadLeader := l.known
-	l.last, l.known = leader, l.known || leader != ""
+	l.last = leader
+	l.known = l.known || leader != ""
 	return leader != "" && hadLeader
 }
 

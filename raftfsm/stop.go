@@ -16,7 +16,8 @@ func (n *Node) Stop() {
 	n.stopped.Do(func() {
 		n.mu.Lock()
 		if !n.ended {
-			n.err, n.ended = outcome.ErrClosed, true
+			n.err = outcome.ErrClosed
+			n.ended = true
 			close(n.done)
 			n.endLife()
 		}
@@ -51,7 +52,8 @@ func (n *Node) fail(err error) {
 		n.mu.Unlock()
 		return
 	}
-	n.err, n.ended = &outcome.Fault{Cause: err}, true
+	n.err = &outcome.Fault{Cause: err}
+	n.ended = true
 	n.mu.Unlock()
 	n.endLife()
 	log := n.cfg.Logger.Error

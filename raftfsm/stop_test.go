@@ -122,7 +122,8 @@ func TestBlockedCloseEndsLeadership(t *testing.T) {
 	t.Parallel()
 	c := newTestCluster(t, 3, 1)
 	n := c.leader(1).node
-	release, closed := make(chan struct{}), make(chan error)
+	release := make(chan struct{})
+	closed := make(chan error)
 	n.purger.jobs.Go(func() { <-release })
 	go func() { closed <- n.Close() }()
 	defer func() { close(release); noError(t, <-closed) }()

@@ -159,8 +159,11 @@ func (n *Node) restoreSuspension() error {
 
 // ancestry returns where this node's cluster comes from, and its names, as far as this replica of the directory has them.
 func (n *Node) ancestry() (a directory.Ancestry, own directory.ClusterNames) {
-	_ = n.Group(0).ViewDirectory(func(d *directory.Directory) { a, own = d.Ancestry(), d.Names() }) // an error: the node stops
-	if c := n.cfg.Cluster; c != nil {                                                               // without a majority, the replica may not even have applied its own log
+	_ = n.Group(0).ViewDirectory(func(d *directory.Directory) {
+		a = d.Ancestry()
+		own = d.Names()
+	}) // an error: the node stops
+	if c := n.cfg.Cluster; c != nil { // without a majority, the replica may not even have applied its own log
 		own.Clusters = [][16]byte{c.Joined.Cluster}
 	}
 	return a, own

@@ -105,7 +105,8 @@ func TestAllotRefusals(t *testing.T) {
 	} {
 		w.unchanged(func() {
 			var out Result
-			if w.s.Apply(w.now, &c.Allot, &out); out.Err != c.want {
+			w.s.Apply(w.now, &c.Allot, &out)
+			if out.Err != c.want {
 				t.Errorf("%s: %v, want %v", name, out.Err, c.want)
 			}
 		})

@@ -277,7 +277,9 @@ func (s *State) changeHead(no uint32, change func(*inventory.Event)) {
 		stored, _ = s.archive.to.InMemory().Store(data)
 	}
 	next := *s.archive.events[no]
-	next.EventFacts, next.digest, next.head = factsOf(head), head.Digest(), stored
+	next.EventFacts = factsOf(head)
+	next.digest = head.Digest()
+	next.head = stored
 	s.archive.events[no] = &next
 	s.archive.to.ForgetParsed() // the cache may have the event with its old head
 }

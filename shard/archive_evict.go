@@ -94,7 +94,8 @@ func (s *State) Evict(list []Eviction) (done int) {
 
 // evict replaces an event in memory by what stays of it.
 func (s *State) evict(no uint32, into *archivedEvent) {
-	s.archive.events[no], s.events[no] = into, nil
+	s.archive.events[no] = into
+	s.events[no] = nil
 	s.archive.count++
 	s.archive.changes++
 	s.archive.last = max(s.archive.last, into.last)

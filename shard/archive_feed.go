@@ -76,7 +76,8 @@ func (p *PastChanges) Load() {
 
 // collect finds the first changes of the page, in order.
 func (p *PastChanges) collect(load func(pastSource) (any, error)) {
-	sources, limit := p.sources, p.page.limit
+	sources := p.sources
+	limit := p.page.limit
 	p.sources = nil
 	slices.SortFunc(sources, func(x, y pastSource) int { return cmp.Compare(x.first, y.first) })
 	for _, from := range sources {

@@ -96,11 +96,14 @@ func (s *State) readEvicted(f *frame.Reader, endedBefore int64) frame.Kind {
 	if f.Err != nil {
 		return 0
 	}
-	to, staysArchived := s.archive.to, a.OffsaleAt <= endedBefore
+	to := s.archive.to
+	staysArchived := a.OffsaleAt <= endedBefore
 	if !staysArchived {
 		to = to.InMemory()
 	}
-	a.head, a.body, a.holders = f.Block(to), f.Block(to), f.Block(to)
+	a.head = f.Block(to)
+	a.body = f.Block(to)
+	a.holders = f.Block(to)
 	if a.head == nil || a.body == nil {
 		f.Fail("event %s lacks a block", a.ID)
 		return 0

@@ -13,7 +13,8 @@ import (
 
 // pastSeason returns a state of a cluster version whose twelve events have ended some days ago. None is evicted yet.
 func pastSeason(t *testing.T, version uint32, days int64) (*State, *frametest.Archive) {
-	w, to := season(t, 5), new(frametest.Archive)
+	w := season(t, 5)
+	to := new(frametest.Archive)
 	w.run(3_000)
 	w.s.SetArchive(to)
 	now := w.s.Advance(w.s.Now() + days*inventory.Retention)
@@ -29,7 +30,8 @@ func TestHistoryIsOnlyCopied(t *testing.T) {
 		if evict {
 			archiveEnded(t, s)
 		}
-		raw, to := snapshotOf(t, s), new(frametest.Archive)
+		raw := snapshotOf(t, s)
+		to := new(frametest.Archive)
 		copied, err := Restore(bytes.NewReader(raw), to, 0)
 		if err != nil {
 			t.Fatal(err)
@@ -51,7 +53,8 @@ func TestHistoryIsOnlyCopied(t *testing.T) {
 func TestNoBlocksBeforeTheirVersion(t *testing.T) {
 	s, _ := pastSeason(t, HistoryVersion-1, 31)
 	inMemory := snapshotOf(t, s)
-	if archiveEnded(t, s); !bytes.Equal(snapshotOf(t, s), inMemory) {
+	archiveEnded(t, s)
+	if !bytes.Equal(snapshotOf(t, s), inMemory) {
 		t.Error("eviction has changed the snapshot")
 	}
 	if _, err := Restore(bytes.NewReader(inMemory), nil, 0); err != nil {

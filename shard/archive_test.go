@@ -29,13 +29,16 @@ func season(tb testing.TB, seed uint64) *traffic {
 	tb.Helper()
 	s := New()
 	putChart(tb, s, 200)
-	now, out := s.Advance(start), Result{}
+	now := s.Advance(start)
+	out := Result{}
 	for i := range int64(12) {
-		if s.Apply(now, &CreateEvent{ID: fmt.Sprint("opera:", i), Chart: [32]byte{1}, OffsaleAt: start + 50_000*(i+1)}, &out); out.Err != nil {
+		s.Apply(now, &CreateEvent{ID: fmt.Sprint("opera:", i), Chart: [32]byte{1}, OffsaleAt: start + 50_000*(i+1)}, &out)
+		if out.Err != nil {
 			tb.Fatal(out.Err)
 		}
 	}
-	if s.Apply(now, &Deliver{Subscriber: [16]byte{1}}, &out); out.Err != nil {
+	s.Apply(now, &Deliver{Subscriber: [16]byte{1}}, &out)
+	if out.Err != nil {
 		tb.Fatal(out.Err)
 	}
 	return newTraffic(s, seed)
@@ -48,7 +51,8 @@ func compareWithArchive(t *testing.T, seeds uint64) {
 	for seed := range seeds {
 		a, b := season(t, seed), season(t, seed)
 		b.s.SetArchive(&frametest.Archive{})
-		archived, back := 0, 0
+		archived := 0
+		back := 0
 		for i := range 8_000 {
 			before := b.s.archive.count
 			a.step()
@@ -67,9 +71,11 @@ func compareWithArchive(t *testing.T, seeds uint64) {
 				b.s.Apply(now, &Expire{Limit: 1 << 20}, &b.out)
 			}
 			b.s.TakeDirty(nil)
-			z, want := b.s.Freeze(), snapshotOf(t, b.s)
+			z := b.s.Freeze()
+			want := snapshotOf(t, b.s)
 			archived += archiveEnded(t, b.s)
-			seq, limit := a.Uint64N(a.s.FeedEnd()+2), 1+a.IntN(300)
+			seq := a.Uint64N(a.s.FeedEnd() + 2)
+			limit := 1 + a.IntN(300)
 			b.Uint64N(a.s.FeedEnd() + 2)
 			b.IntN(300)
 			if x, y := a.s.Feed(seq, limit, nil), b.s.Feed(seq, limit, nil); !slices.Equal(x, y) {
@@ -102,7 +108,8 @@ func TestRestoreArchivesAtOnce(t *testing.T) {
 	if s.archive.count != 12 || len(s.feed.order) != 0 || !bytes.Equal(snapshotOf(t, s), raw) || s.Check() != nil {
 		t.Errorf("%d of 12 events are archived, %d places are in memory, Check: %v", s.archive.count, len(s.feed.order), s.Check())
 	}
-	if s, err = Restore(bytes.NewReader(raw), &frametest.Archive{Fails: true}, 0); err != nil || s.archive.count != 0 || !bytes.Equal(snapshotOf(t, s), raw) {
+	s, err = Restore(bytes.NewReader(raw), &frametest.Archive{Fails: true}, 0)
+	if err != nil || s.archive.count != 0 || !bytes.Equal(snapshotOf(t, s), raw) {
 		t.Errorf("events that cannot be archived: %v, %d archived", err, s.archive.count)
 	}
 }

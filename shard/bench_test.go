@@ -24,7 +24,8 @@ func benchHold(b *testing.B, per int) {
 	for range b.N {
 		if next+uint32(per) > seats {
 			b.StopTimer()
-			s, next = newEvent(b, seats, 1), 0
+			s = newEvent(b, seats, 1)
+			next = 0
 			b.StartTimer()
 		}
 		for j := range c.Seats {
@@ -88,7 +89,8 @@ func BenchmarkHoldAfterFreeze(b *testing.B) {
 	for b.Loop() {
 		s.Freeze()
 		now += inventory.MinTTL // the previous hold has expired
-		if s.Apply(now, c, &out); out.Err != nil {
+		s.Apply(now, c, &out)
+		if out.Err != nil {
 			b.Fatal(out.Err)
 		}
 	}
@@ -118,7 +120,8 @@ func BenchmarkOpenCheckouts(b *testing.B) {
 	s := newEvent(b, open, 1)
 	var out Result
 	for n := range uint32(open) {
-		if s.Apply(2, &Hold{TTL: inventory.MaxTTL, Holder: []byte("holder"), Seats: []uint32{n}}, &out); out.Err == nil {
+		s.Apply(2, &Hold{TTL: inventory.MaxTTL, Holder: []byte("holder"), Seats: []uint32{n}}, &out)
+		if out.Err == nil {
 			s.Apply(2, &Pay{Hold: n + 1, Amount: 12_50, Currency: eur, Method: []byte("sandbox")}, &out)
 		}
 		if out.Err != nil {
@@ -129,7 +132,8 @@ func BenchmarkOpenCheckouts(b *testing.B) {
 	for b.Loop() {
 		n := 0
 		for range s.OpenCheckouts(0) {
-			if n++; n == 512 { // as many as engine takes at once
+			n++
+			if n == 512 { // as many as engine takes at once
 				break
 			}
 		}

@@ -56,7 +56,8 @@ func TestBlockRefusals(t *testing.T) {
 			w.unchanged(func() {
 				var out Result
 				w.s.Apply(w.now, &tc.c, &out)
-				if w.wantError(tc.want, out); !slices.Equal(out.Conflicts, tc.conf) {
+				w.wantError(tc.want, out)
+				if !slices.Equal(out.Conflicts, tc.conf) {
 					t.Errorf("conflicts are %v, want %v", out.Conflicts, tc.conf)
 				}
 			})

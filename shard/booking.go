@@ -102,7 +102,9 @@ func (c *Book) apply(s *State, now int64, out *Result) {
 	n := s.sell(now, e, c.Hold, c.sale())
 	s.sellRest(now, e, c)
 	s.noteChangeAll(now, e, n, inventory.ChangeBooked, nil)
-	out.Number, out.Token, out.Version = n, e.Token(c.Hold), e.Version()
+	out.Number = n
+	out.Token = e.Token(c.Hold)
+	out.Version = e.Version()
 	e.Remember(now, &c.Key, &out.Outcome)
 }
 
@@ -153,7 +155,10 @@ func (s *State) cancelBooking(now int64, e *inventory.Event, n uint32, kind inve
 		return
 	}
 	e.Vacate(n, e.BookingSeats(n))
-	s.noteChange(now, e, n, kind, func(r *inventory.Booking) { r.State, r.CancelledAt = inventory.BookingCancelled, now })
+	s.noteChange(now, e, n, kind, func(r *inventory.Booking) {
+		r.State = inventory.BookingCancelled
+		r.CancelledAt = now
+	})
 	s.caps.BookingChanged(e.No(), n)
 	s.cancelExtraPayments(now, e.No(), n)
 }

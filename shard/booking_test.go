@@ -59,7 +59,8 @@ func TestBookRefusals(t *testing.T) {
 			w.unchanged(func() {
 				var out Result
 				w.s.Apply(w.now, &tc.c, &out)
-				if w.wantError(tc.want, out); out.Number != tc.no {
+				w.wantError(tc.want, out)
+				if out.Number != tc.no {
 					t.Errorf("the answer names booking %d, want %d", out.Number, tc.no)
 				}
 			})

@@ -144,9 +144,12 @@ func (c *Begin) apply(s *State, now int64, out *Result) {
 		return
 	}
 	if n := s.bundles.keys[key.Hash]; n != 0 {
-		out.Number, out.Bundle, out.Replayed = n, BundleOpen, true
+		out.Number = n
+		out.Bundle = BundleOpen
+		out.Replayed = true
 		if !s.bundles.Get(n).key.SameRequest(&key) {
-			out.Err, out.Number = inventory.ErrIdempotencyMismatch, 0
+			out.Err = inventory.ErrIdempotencyMismatch
+			out.Number = 0
 		}
 		return
 	}
@@ -195,7 +198,10 @@ func (s *State) ReplayTxn(c *Claim, out *Result) bool {
 		info, _ := e.HoldInfo(p.Hold)
 		g := inventory.Granted{Event: p.Event, Hold: p.Hold, Token: e.Token(p.Hold), Version: e.Version(), Seats: info.Seats}
 		if i == 0 {
-			out.Event, out.Number, out.Token, out.Version = g.Event, g.Hold, g.Token, g.Version
+			out.Event = g.Event
+			out.Number = g.Hold
+			out.Token = g.Token
+			out.Version = g.Version
 		}
 		out.Granted = append(out.Granted, g)
 	}
@@ -248,9 +254,13 @@ func (c *Decide) apply(s *State, now int64, out *Result) {
 		out.Err = ErrBundleEnded
 	case c.Commit:
 		p := r.parts[0]
-		out.Event, out.Number, out.Token, out.Version = p.Event, p.Hold, s.at(p.Event).Token(p.Hold), s.at(p.Event).Version()
+		out.Number = p.Hold
+		out.Token = s.at(p.Event).Token(p.Hold)
+		out.Version = s.at(p.Event).Version()
+		out.Event = p.Event
 		info, _ := s.at(p.Event).HoldInfo(p.Hold)
-		out.Expires, out.Replayed = info.Expires, true
+		out.Expires = info.Expires
+		out.Replayed = true
 	}
 	out.Bundle = s.bundles.Get(c.Bundle).state
 }
@@ -270,7 +280,10 @@ func (s *State) commit(now int64, c *Decide, r bundle, out *Result) error {
 		return err
 	}
 	key := r.key
-	r.state, r.key, r.since, r.parts = BundleHeld, inventory.Key{}, 0, slices.Clone(c.Parts)
+	r.state = BundleHeld
+	r.key = inventory.Key{}
+	r.since = 0
+	r.parts = slices.Clone(c.Parts)
 	r.life = c.Life
 	s.putBundle(c.Bundle, r)
 	until := now + c.TTL
@@ -313,7 +326,10 @@ func (s *State) giveUp(now int64, n uint32, expired bool) {
 	if expired {
 		end = inventory.HoldExpired
 	}
-	r.state, r.endedAt, r.key, r.since = BundleEnded, now, inventory.Key{}, 0
+	r.state = BundleEnded
+	r.endedAt = now
+	r.key = inventory.Key{}
+	r.since = 0
 	s.putBundle(n, r)
 	s.endParts(now, &r, end)
 }
@@ -336,7 +352,8 @@ func (c *Resolve) apply(s *State, now int64, out *Result) {
 	switch {
 	case c.State == BundleHeld && r.state == BundleOpen:
 		next := *r
-		next.state, next.since = BundleHeld, 0
+		next.state = BundleHeld
+		next.since = 0
 		s.putBundle(n, next)
 	case c.State == BundleEnded && undecided:
 		s.giveUp(now, n, c.Expired)

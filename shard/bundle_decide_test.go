@@ -100,7 +100,8 @@ func (p *pair) wantNothingPending() {
 
 func TestTxnOfTwoGroups(t *testing.T) {
 	p := newPair(t)
-	a, b := p.home.ok(p.prepareHome()), p.guest.ok(p.prepareGuest())
+	a := p.home.ok(p.prepareHome())
+	b := p.guest.ok(p.prepareGuest())
 	if a.Expires != never || b.Expires != never {
 		t.Fatalf("a prepared hold ends by itself: %+v, %+v", a, b)
 	}
@@ -258,7 +259,8 @@ func TestTxnReplays(t *testing.T) {
 		a := step()
 		p.home.reload()
 		p.guest.reload()
-		home, guest := p.home.s.Digest(), p.guest.s.Digest()
+		home := p.home.s.Digest()
+		guest := p.guest.s.Digest()
 		b := step()
 		if a.Err != nil || b.Err != nil || a.Number != b.Number || a.Token != b.Token || a.Bundle != b.Bundle || len(a.Granted) != len(b.Granted) {
 			t.Fatalf("first %+v, again %+v", a, b)
@@ -309,7 +311,8 @@ func TestTxnBeginRefusals(t *testing.T) {
 	} {
 		p.home.unchanged(func() {
 			var out Result
-			if p.home.s.Apply(p.home.now, &c.Begin, &out); out.Err != c.want {
+			p.home.s.Apply(p.home.now, &c.Begin, &out)
+			if out.Err != c.want {
 				t.Errorf("%s: %v, want %v", name, out.Err, c.want)
 			}
 		})

@@ -61,7 +61,8 @@ func (s *State) endDependents(now int64, e *inventory.Event) {
 			continue // the command that ended the holds has also ended the bundle
 		}
 		next := *r
-		next.state, next.endedAt = BundleEnded, now
+		next.state = BundleEnded
+		next.endedAt = now
 		next.pending = otherGroups(r.parts)
 		s.putBundle(n, next)
 		s.endParts(now, &next, s.endState(&next))
@@ -124,14 +125,16 @@ func (s *State) sellRest(now int64, e *inventory.Event, c *Book) {
 		}
 		switch {
 		case k == 0:
-			p.Amount, p.Booking = c.Amount, e.Bookings()
+			p.Amount = c.Amount
+			p.Booking = e.Bookings()
 		case p.Group == 0:
 			part := *c.sale()
 			part.Amount = p.Amount
 			p.Booking = s.sell(now, s.own(p.Event), p.Hold, &part)
 		}
 	}
-	r.state, r.pending = BundleBooked, otherGroups(r.parts)
+	r.pending = otherGroups(r.parts)
+	r.state = BundleBooked
 	s.putBundle(n, r)
 }
 
@@ -150,7 +153,8 @@ func (s *State) sellParts(now int64, n uint32, c *Resolve) {
 		p.Booking = s.sell(now, e, p.Hold, &inventory.Sale{Amount: p.Amount, Currency: c.Currency, Payment: c.Payment})
 		s.noteChange(now, e, p.Booking, inventory.ChangeBooked, nil)
 	}
-	r.state, r.since = BundleBooked, 0
+	r.state = BundleBooked
+	r.since = 0
 	s.putBundle(n, r)
 }
 
@@ -166,7 +170,8 @@ func (s *State) cancelRest(now int64, n uint32, kind inventory.ChangeKind) {
 // cancelParts marks a bundle as cancelled and cancels its bookings in this group.
 func (s *State) cancelParts(now int64, n uint32, kind inventory.ChangeKind) {
 	r := *s.bundles.Get(n)
-	r.state, r.pending = BundleCancelled, otherGroups(r.parts)
+	r.pending = otherGroups(r.parts)
+	r.state = BundleCancelled
 	s.putBundle(n, r)
 	for _, p := range r.parts {
 		if p.Group == 0 {

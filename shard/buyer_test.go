@@ -23,7 +23,8 @@ func TestBuyersLeaveRoomInTheIdempotencyTable(t *testing.T) {
 	w.ok(w.hold(0))
 	fill := func(buyer uint64) (n uint64, err error) {
 		for out := new(Result); ; n++ {
-			if w.s.Apply(w.now, &Extend{Hold: 1, TTL: inventory.MaxTTL, Key: keyOfBuyer(buyer, n)}, out); out.Err != nil {
+			w.s.Apply(w.now, &Extend{Hold: 1, TTL: inventory.MaxTTL, Key: keyOfBuyer(buyer, n)}, out)
+			if out.Err != nil {
 				return n, out.Err
 			}
 		}
@@ -55,13 +56,15 @@ func BenchmarkHoldOfBuyer(b *testing.B) {
 	c := &Hold{TTL: inventory.MaxTTL, Holder: []byte("holder-1234567"), Seats: []uint32{0}, Buyer: true}
 	b.ReportAllocs()
 	for i := range b.N {
-		if c.Seats[0] = uint32(i % seats); c.Seats[0] == 0 {
+		c.Seats[0] = uint32(i % seats)
+		if c.Seats[0] == 0 {
 			b.StopTimer()
 			s = newEvent(b, seats, 1)
 			b.StartTimer()
 		}
 		binary.LittleEndian.PutUint32(c.Holder, uint32(i))
-		if s.Apply(2, c, &out); out.Err != nil {
+		s.Apply(2, c, &out)
+		if out.Err != nil {
 			b.Fatal(out.Err)
 		}
 	}

@@ -173,7 +173,8 @@ func (s *State) cancelPayment(now int64, e *inventory.Event, n uint32, why Refun
 		s.cancelWithBundle(now, e, n, inventory.ChangeCancelled)
 		return
 	}
-	money, number := inventory.MoneyReturning, b.Checkout
+	money := inventory.MoneyReturning
+	number := b.Checkout
 	if r := s.checkouts.Get(b.Checkout); r != nil && r.state == CheckoutBooked { // not yet captured, so the payment is voided
 		s.record(now, e, JournalEntry{Payment: n, Kind: JournalRefund, Reason: why, Night: everyNight, Amount: left})
 		next := *r
@@ -186,7 +187,10 @@ func (s *State) cancelPayment(now int64, e *inventory.Event, n uint32, why Refun
 		s.finishWithoutRefund(now, b.Checkout)
 	}
 	for _, part := range s.bookedTogether(e, n) {
-		s.own(part.Event).Amend(part.Booking, func(b *inventory.Booking) { b.Money, b.Checkout = money, number })
+		s.own(part.Event).Amend(part.Booking, func(b *inventory.Booking) {
+			b.Money = money
+			b.Checkout = number
+		})
 	}
 	s.cancelWithBundle(now, e, n, inventory.ChangeCancelled)
 }
@@ -217,11 +221,13 @@ func (s *State) Refunding(b *inventory.Booking) int64 {
 
 // record adds an entry to the journal, unless its amount is 0.
 func (s *State) record(now int64, e *inventory.Event, entry JournalEntry) {
-	switch entry.At = now; {
+	entry.At = now
+	switch {
 	case entry.Amount <= 0 || s.version < TicketsVersion:
 	case entry.Night == everyNight:
 		for night, share := range s.divide(e, &entry) {
-			entry.Night, entry.Amount = uint8(night), share
+			entry.Night = uint8(night)
+			entry.Amount = share
 			s.record(now, e, entry)
 		}
 	default:
@@ -276,7 +282,9 @@ func (s *State) addRefund(now int64, e *inventory.Event, n uint32, amount int64,
 	next := *r
 	switch next.state {
 	case CheckoutCaptured:
-		next.state, next.endedAt, next.refunding = CheckoutRefunding, 0, amount
+		next.state = CheckoutRefunding
+		next.endedAt = 0
+		next.refunding = amount
 	default: // not yet captured, or another refund is in progress
 		next.next += amount
 	}

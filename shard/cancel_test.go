@@ -153,7 +153,8 @@ func TestCancelIsAnsweredFromItsKey(t *testing.T) {
 	w.ok(w.reportWith(Settle{Checkout: 1, Word: ReportRefunded}))
 	w.unchanged(func() {
 		w.s.Apply(w.now, &c, &again)
-		if w.ok(again); !again.Replayed || again.Number != 1 || again.Checkout != CheckoutCaptured {
+		w.ok(again)
+		if !again.Replayed || again.Number != 1 || again.Checkout != CheckoutCaptured {
 			t.Errorf("the second time: %+v", again)
 		}
 	})

@@ -146,7 +146,8 @@ func (c *checker) checkDisputes() error {
 
 // checkBundles verifies that bundles (reservations over several events, see bundle.go) and their holds refer to each other.
 func (c *checker) checkBundles() error {
-	s, keyed := c.State, 0
+	s := c.State
+	keyed := 0
 	for n, r := range s.bundles.All() {
 		if err := c.checkBundle(n, r); err != nil {
 			return fmt.Errorf("bundle %d: %w", n, err)

@@ -72,7 +72,9 @@ func (s *State) checkMoney(e *inventory.Event, n uint32, b *inventory.Booking) e
 // checkCheckouts verifies that checkouts, holds and bookings refer to each other.
 func (c *checker) checkCheckouts() error {
 	t := &c.checkouts
-	busy, keyed, newest := 0, 0, make(map[holdRef]uint32)
+	busy := 0
+	keyed := 0
+	newest := make(map[holdRef]uint32)
 	var failures failureIndex
 	for n, r := range t.All() {
 		failures.count(r, 1)
@@ -96,7 +98,8 @@ func (c *checker) checkCheckouts() error {
 		if !r.usesKey() {
 			continue
 		}
-		if keyed++; t.keys[r.pending.key.Hash] != n {
+		keyed++
+		if t.keys[r.pending.key.Hash] != n {
 			return fmt.Errorf("the key of checkout %d is indexed for checkout %d", n, t.keys[r.pending.key.Hash])
 		}
 	}

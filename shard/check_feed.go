@@ -74,7 +74,8 @@ func (s *State) checkOrder() error {
 		if p.seq <= last || s.events[p.event] == nil {
 			return fmt.Errorf("the feed has place %d of event %d after %d", p.seq, p.event, last)
 		}
-		if last = p.seq; s.isNewestPlace(p) {
+		last = p.seq
+		if s.isNewestPlace(p) {
 			missing--
 		}
 	}

@@ -107,14 +107,22 @@ func (r *checkout) refundable() int64 { return r.amount - r.returned - r.refundi
 
 // finish moves the checkout to a final state.
 func (r *checkout) finish(now int64, st CheckoutState) {
-	r.state, r.endedAt, r.pending, r.taken = st, now, nil, false
-	r.refunding, r.next = 0, 0
+	r.state = st
+	r.endedAt = now
+	r.pending = nil
+	r.taken = false
+	r.refunding = 0
+	r.next = 0
 }
 
 // unwind moves the checkout to CheckoutUnwinding: its money is not wanted.
 func (r *checkout) unwind(reason string) {
-	r.state, r.endedAt, r.pending, r.reason = CheckoutUnwinding, 0, nil, reason
-	r.refunding, r.next = 0, 0
+	r.state = CheckoutUnwinding
+	r.endedAt = 0
+	r.pending = nil
+	r.reason = reason
+	r.refunding = 0
+	r.next = 0
 }
 
 func (r *checkout) Sum(n uint32) uint64 {
@@ -160,7 +168,9 @@ func (r *checkout) info(n uint32) CheckoutInfo {
 		Taken: r.taken, Late: r.late, Reason: r.reason, RefundRefused: r.refused,
 	}
 	if r.pending != nil {
-		c.Parts, c.Options, c.Key = r.pending.parts, r.pending.options, r.pending.key
+		c.Parts = r.pending.parts
+		c.Options = r.pending.options
+		c.Key = r.pending.key
 	}
 	return c
 }
@@ -247,7 +257,9 @@ func (t *checkouts) reindex(n uint32, r *checkout) {
 
 func (t *checkouts) indexState(n uint32, r *checkout) {
 	if t.index == nil {
-		t.index, t.tries, t.keys = make(map[holdRef]uint32), make(map[uint32]adjacentTries), make(map[[16]byte]uint32)
+		t.index = make(map[holdRef]uint32)
+		t.tries = make(map[uint32]adjacentTries)
+		t.keys = make(map[[16]byte]uint32)
 	}
 	if r.usesKey() {
 		t.keys[r.pending.key.Hash] = n
@@ -299,7 +311,8 @@ func (r *checkout) KeptUntil() int64 {
 // unindex removes a forgotten checkout from the indexes. It needs no scan, because a cancelled event's
 // checkouts are all forgotten within a few commands.
 func (t *checkouts) unindex(n uint32, r *checkout) {
-	b, k := t.tries[n], holdRef{r.event, r.hold}
+	b := t.tries[n]
+	k := holdRef{r.event, r.hold}
 	delete(t.tries, n)
 	t.failures.count(r, -1)
 	t.link(b.older, b.newer)
@@ -368,8 +381,10 @@ func (s *State) Checkouts() uint32 { return s.checkouts.Last }
 // DropOptions removes the provider's own fields from checkout n, if it still has them.
 func (s *State) DropOptions(n uint32) {
 	if was := s.checkouts.Get(n); was != nil && was.pending != nil && len(was.pending.options) > 0 {
-		r, pending := *was, *was.pending
-		pending.options, r.pending = nil, &pending
+		r := *was
+		pending := *was.pending
+		r.pending = &pending
+		pending.options = nil
 		s.putCheckout(n, r)
 	}
 }
@@ -408,7 +423,8 @@ func (x *failureIndex) count(r *checkout, by int) {
 	} else {
 		f.Failed += by
 	}
-	if (*x)[at] = f; f == (Failures{}) {
+	(*x)[at] = f
+	if f == (Failures{}) {
 		delete(*x, at)
 	}
 }

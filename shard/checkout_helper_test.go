@@ -12,7 +12,8 @@ var eur = [3]byte{'E', 'U', 'R'}
 func tenSeats(tb testing.TB) *world { return newWorld(tb, 10) }
 
 func (w *world) payFor(c Pay) (out Result) {
-	c.Method, c.Currency = []byte("sandbox"), eur
+	c.Method = []byte("sandbox")
+	c.Currency = eur
 	if c.Amount == 0 {
 		c.Amount = 12_50
 	}
@@ -34,7 +35,8 @@ func (w *world) reportWith(c Settle) (out Result) {
 		c.Payment = []byte("pi_1")
 	}
 	if c.Amount == 0 && c.Currency == [3]byte{} {
-		c.Amount, c.Currency = 12_50, eur
+		c.Amount = 12_50
+		c.Currency = eur
 	}
 	w.s.Apply(w.now, &c, &out)
 	return out

@@ -187,7 +187,8 @@ func TestForgettingJoinsWhatIsLeft(t *testing.T) {
 		w.ok(w.report(first, ReportFailed))
 		for n := first + 1; n < first+table.RecordsInPage; n++ {
 			seat, keeps := kept[page+1]
-			if keeps = keeps && n == first+1; !keeps {
+			keeps = keeps && n == first+1
+			if !keeps {
 				seat = 5
 			}
 			h := w.ok(w.hold(seat)).Number
@@ -249,7 +250,8 @@ func (w *world) wantOpen(want ...uint32) {
 // A frozen state does not change when its checkouts do.
 func TestFrozenCheckoutsStayAsTheyWere(t *testing.T) {
 	w := worldIn(t, CheckoutBooked)
-	z, before := w.s.Freeze(), snapshotOf(t, w.s)
+	z := w.s.Freeze()
+	before := snapshotOf(t, w.s)
 	w.ok(w.trim(1, 1_00, 0))
 	w.ok(w.report(1, ReportCaptured))
 	w.ok(w.deliver(1, 1))

@@ -146,7 +146,8 @@ func (c *Claim) apply(s *State, now int64, out *Result) {
 		return
 	}
 	home := s.at(c.Items[0].Event)
-	out.Event, out.Version = home.No(), home.Version()
+	out.Event = home.No()
+	out.Version = home.Version()
 	if s.replayClaim(now, c, out) || s.ReplayTxn(c, out) {
 		return
 	}
@@ -158,7 +159,8 @@ func (c *Claim) apply(s *State, now int64, out *Result) {
 	home = s.at(home.No())
 	out.Version = home.Version()
 	s.picks = s.picks[:0]
-	if s.chooseSeats(now, c, out); out.Err != nil {
+	s.chooseSeats(now, c, out)
+	if out.Err != nil {
 		s.markUndecided(c, out)
 		return
 	}
@@ -177,7 +179,8 @@ func (s *State) RefuseClaim(now int64, c *Claim, out *Result) bool {
 		return true
 	}
 	home := s.at(c.Items[0].Event)
-	out.Event, out.Version = home.No(), home.Version()
+	out.Event = home.No()
+	out.Version = home.Version()
 	if s.replayClaim(now, c, out) {
 		return true
 	}
@@ -194,15 +197,19 @@ func (s *State) RefuseClaim(now int64, c *Claim, out *Result) bool {
 		}
 	}
 	for i := range c.Items {
-		e, it := s.at(c.Items[i].Event), &c.Items[i]
-		t, from := c.terms(it), len(out.Conflicts)
+		e := s.at(c.Items[i].Event)
+		it := &c.Items[i]
+		t := c.terms(it)
+		from := len(out.Conflicts)
 		t.MaxSeats = s.allowed(e, c.Holder)
 		err := e.RefuseItem(now, it, &t, &s.scratch, &out.Outcome)
 		if err == nil && e.InTour(now) && !e.MayRefuseLater(it) {
 			err = s.refuseItemInTour(c, i, &out.Outcome)
 		}
 		if err != nil {
-			out.Err, out.Event, out.Version = err, e.No(), e.Version()
+			out.Err = err
+			out.Event = e.No()
+			out.Version = e.Version()
 			markItem(out.Conflicts[from:], i)
 			s.markUndecided(c, out)
 			return true
@@ -258,7 +265,8 @@ func (s *State) checkClaim(c *Claim) error {
 		if err != nil {
 			return err
 		}
-		if total += n; !c.Any && total > seating.MaxSeatsPerHold {
+		total += n
+		if !c.Any && total > seating.MaxSeatsPerHold {
 			return inventory.ErrBadRequest
 		}
 	}
@@ -290,7 +298,11 @@ func (s *State) grantAll(now int64, c *Claim, out *Result) {
 		out.Granted[i] = inventory.Granted{Event: e.No(), Hold: one.Number, Token: one.Token, Version: one.Version, Seats: s.grantedSeats.take(len(k.seats))}
 		copy(out.Granted[i].Seats, k.seats)
 		if i == 0 {
-			out.Event, out.Number, out.Token, out.Version, out.Expires = e.No(), one.Number, one.Token, one.Version, one.Expires
+			out.Event = e.No()
+			out.Number = one.Number
+			out.Token = one.Token
+			out.Version = one.Version
+			out.Expires = one.Expires
 		}
 	}
 	out.Count = uint32(s.picks[0].item)
@@ -316,7 +328,8 @@ func (s *State) HoldParts(event, hold uint32) []Part {
 // of a new bundle (0 if n is 1) in place of one of the old ones. The others are released.
 func (s *State) ReplaceParts(now int64, event, hold uint32, n int, replace func(i int, bundle uint32) Part) {
 	_, old, _ := s.at(event).HoldState(hold)
-	next, parts := uint32(0), make([]Part, n)
+	next := uint32(0)
+	parts := make([]Part, n)
 	if n > 1 {
 		next = s.newBundle(bundle{state: BundleHeld})
 	}
@@ -347,7 +360,8 @@ func (s *slab[T]) take(n int) []T {
 func (s *State) chooseSeats(now int64, c *Claim, out *Result) {
 	var together []uint32 // with Same: the seats on every event
 	if c.Same {
-		if together, out.Err = s.findSameSeats(now, c, out); out.Err != nil {
+		together, out.Err = s.findSameSeats(now, c, out)
+		if out.Err != nil {
 			return
 		}
 	}
@@ -370,21 +384,27 @@ func (s *State) chooseSeats(now int64, c *Claim, out *Result) {
 		case err == nil:
 			s.picks = append(s.picks, pick{i, seats})
 			if c.Any {
-				out.Conflicts, out.Granted = out.Conflicts[:0], nil
+				out.Conflicts = out.Conflicts[:0]
+				out.Granted = nil
 				return
 			}
 		case !c.Any:
 			e := s.at(c.Items[i].Event)
-			out.Err, out.Event, out.Version = err, e.No(), e.Version()
+			out.Err = err
+			out.Event = e.No()
+			out.Version = e.Version()
 			return
 		case firstErr == nil:
-			firstErr, out.Event, out.Version = err, it.Event, s.at(it.Event).Version()
+			firstErr = err
+			out.Version = s.at(it.Event).Version()
+			out.Event = it.Event
 			firstCount, firstNumber = out.Count, out.Number
 		}
 	}
 	if c.Any {
 		out.Err = firstErr
-		out.Count, out.Number = firstCount, firstNumber
+		out.Count = firstCount
+		out.Number = firstNumber
 	}
 }
 
@@ -403,7 +423,8 @@ func (s *State) findSameSeats(now int64, c *Claim, out *Result) ([]uint32, error
 	for i := range c.Items {
 		it := &c.Items[i]
 		e := s.at(it.Event)
-		out.Event, out.Version = e.No(), e.Version()
+		out.Event = e.No()
+		out.Version = e.Version()
 		t := c.terms(it)
 		if it.Best == nil || e.PlanSum() != first.PlanSum() {
 			return nil, inventory.ErrBadRequest
@@ -419,7 +440,8 @@ func (s *State) findSameSeats(now int64, c *Claim, out *Result) ([]uint32, error
 			s.freeOnAll.And(s.freeOnOne)
 		}
 	}
-	out.Event, out.Version = first.No(), first.Version()
+	out.Event = first.No()
+	out.Version = first.Version()
 	seats, ok := first.Plan().FindBestInSpan(c.Items[0].Best, s.freeOnAll, s.freeOnAdjacent(c, first), policy, &s.search)
 	if !ok {
 		return nil, inventory.ErrSeatsUnavailable

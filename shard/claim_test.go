@@ -107,7 +107,8 @@ func TestClaimOfVersions(t *testing.T) {
 		t.Fatalf("conflicts are %+v", out.Conflicts)
 	}
 	it.Versions = nil
-	it.Since, it.IfSince = read, true
+	it.Since = read
+	it.IfSince = true
 	w.wantConflicts(w.wantError(inventory.ErrVersionConflict, w.claim(items(it))), 0, 1)
 	it.Since = 3
 	w.wantConflicts(w.wantError(inventory.ErrVersionConflict, w.claim(items(it))), 1)
@@ -220,16 +221,27 @@ func TestClaimRefusals(t *testing.T) {
 		"the same of nothing": {Claim{Items: []inventory.Item{night(0, 0)}, Same: true}, inventory.ErrBadRequest},
 		"the same of some":    {Claim{Items: []inventory.Item{best, night(1, 0)}, Same: true}, inventory.ErrBadRequest},
 		"best and seats":      {with(func(it *inventory.Item) { it.Best = best.Best }), inventory.ErrBadRequest},
-		"best at versions":    {with(func(it *inventory.Item) { it.Best, it.Seats, it.IfSince = best.Best, nil, true }), inventory.ErrBadRequest},
+		"best at versions": {with(func(it *inventory.Item) {
+			it.Best = best.Best
+			it.Seats = nil
+			it.IfSince = true
+		}), inventory.ErrBadRequest},
 		"fan of another kind": {with(func(it *inventory.Item) { it.IfGone = 3 }), inventory.ErrBadRequest},
 		"a policy too many":   {with(func(it *inventory.Item) { it.Orphans = 3 }), inventory.ErrBadRequest},
 		"a version too few":   {with(func(it *inventory.Item) { it.Versions = []uint64{0} }), inventory.ErrBadRequest},
 		"too many people":     {with(func(it *inventory.Item) { it.Seats = []uint32{0, inventory.AreaCode(0, seating.MaxSeatsPerHold)} }), inventory.ErrBadRequest},
 		"many apart": {with(func(it *inventory.Item) {
-			it.Seats, it.Best = nil, &seating.Best{Quantity: inventory.MaxApart + 1, Apart: true}
+			it.Seats = nil
+			it.Best = &seating.Best{Quantity: inventory.MaxApart + 1, Apart: true}
 		}), inventory.ErrBadRequest},
-		"no such category":    {with(func(it *inventory.Item) { it.Seats, it.Best = nil, &seating.Best{Quantity: 1, Category: 3} }), inventory.ErrBadRequest},
-		"a full area":         {with(func(it *inventory.Item) { it.Seats, it.Best = []uint32{inventory.AreaCode(1, 4)}, best.Best }), inventory.ErrSeatsUnavailable},
+		"no such category": {with(func(it *inventory.Item) {
+			it.Seats = nil
+			it.Best = &seating.Best{Quantity: 1, Category: 3}
+		}), inventory.ErrBadRequest},
+		"a full area": {with(func(it *inventory.Item) {
+			it.Seats = []uint32{inventory.AreaCode(1, 4)}
+			it.Best = best.Best
+		}), inventory.ErrSeatsUnavailable},
 		"unsorted":            {items(night(0, 1, 0)), inventory.ErrBadRequest},
 		"any of a bundle":     {Claim{Items: []inventory.Item{best}, Any: true, Txn: Txn{2, 1}}, inventory.ErrBadRequest},
 		"a bundle of no home": {Claim{Items: []inventory.Item{best}, Txn: Txn{2, 0}}, inventory.ErrBadRequest},

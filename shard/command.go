@@ -78,7 +78,8 @@ func (r *Result) PendingMove() uint32 { return r.Count }
 func (r *Result) Reset(now int64) {
 	conflicts := r.Conflicts[:0]
 	*r = Result{} // in place: a literal with fields would be built elsewhere, and copied
-	r.Now, r.Conflicts = now, conflicts
+	r.Now = now
+	r.Conflicts = conflicts
 }
 
 // Errors of a group's commands, besides those of package inventory. Higher packages export both under the

@@ -71,7 +71,8 @@ func (c *SetAside) apply(s *State, now int64, out *Result) {
 	case c.Step == AsideSet:
 		s.addDeadLetter(now, c, at, out)
 	case at >= 0:
-		if out.Count = s.amendDeadLetters(at, c); c.Step == AsideRetry {
+		out.Count = s.amendDeadLetters(at, c)
+		if c.Step == AsideRetry {
 			s.changes.retries += uint64(out.Count)
 		}
 	}
@@ -101,7 +102,8 @@ func (s *State) addDeadLetter(now int64, c *SetAside, at int, out *Result) {
 		out.Err = inventory.ErrBadRequest
 		return
 	}
-	if at, out.Err = s.subscribe(c.Subscriber, c.Seq); out.Err != nil {
+	at, out.Err = s.subscribe(c.Subscriber, c.Seq)
+	if out.Err != nil {
 		return
 	}
 	next := aside{seq: c.Seq, at: now, status: c.Status}

@@ -32,7 +32,8 @@ func (w *world) wantAside(id byte, want ...uint64) {
 // wantCount fails the test unless the command affected this many changes.
 func (w *world) wantCount(want uint32, out Result) {
 	w.Helper()
-	if w.ok(out); out.Count != want {
+	w.ok(out)
+	if out.Count != want {
 		w.Fatalf("%d changes took the step, want %d", out.Count, want)
 	}
 }

@@ -47,7 +47,8 @@ func (c *RecordDispute) apply(s *State, now int64, out *Result) {
 			r.OpenedAt = now
 		}
 		if r.Status != c.Status {
-			if out.Count = 1; c.Status != dispute.Open {
+			out.Count = 1
+			if c.Status != dispute.Open {
 				r.ClosedAt = max(now, 1)
 			}
 		}
@@ -147,7 +148,8 @@ func (s *State) Disputed(event, payment uint32) int64 { return s.disputed(s.at(e
 
 // coverRefund lets lost disputes replace the current refund, as far as they reach. It ignores reports about an earlier state.
 func (s *State) coverRefund(t *step) {
-	r, key := &t.r, t.r.disputeKey()
+	key := t.r.disputeKey()
+	r := &t.r
 	if d := s.disputes.Totals(key); d.Open || d.Credit == 0 || t.settle.Step != r.returned || t.settle.Amount != d.Covered {
 		return
 	}
@@ -158,8 +160,10 @@ func (s *State) coverRefund(t *step) {
 	}
 	covered := s.disputes.Cover(key, r.refunding, s.gen)
 	s.record(t.now, s.at(r.event), JournalEntry{Payment: r.booking, Kind: JournalCovered, Amount: covered, From: r.returned})
-	if r.refunding -= covered; r.refunding == 0 {
-		r.refunding, r.next = r.next, 0
+	r.refunding -= covered
+	if r.refunding == 0 {
+		r.refunding = r.next
+		r.next = 0
 	}
 	money := inventory.MoneyReturning
 	if r.refunding == 0 {
@@ -192,17 +196,21 @@ func (s *State) oweAgain(now int64, e *inventory.Event, p dispute.Payment, amoun
 		r = s.checkouts.Get(n)
 	}
 	next := *r
-	switch amount = min(amount, next.refundable()-s.covered(e, p.Booking)); {
+	amount = min(amount, next.refundable()-s.covered(e, p.Booking))
+	switch {
 	case amount <= 0:
 	case next.state == CheckoutRefunding:
 		next.next += amount
 	default:
-		next.state, next.endedAt, next.refunding = CheckoutRefunding, 0, amount
+		next.state = CheckoutRefunding
+		next.endedAt = 0
+		next.refunding = amount
 	}
 	s.putCheckout(n, next)
 	for _, part := range s.bookedTogether(e, p.Booking) {
 		s.own(part.Event).Amend(part.Booking, func(b *inventory.Booking) {
-			if b.Checkout = n; next.state == CheckoutRefunding {
+			b.Checkout = n
+			if next.state == CheckoutRefunding {
 				b.Money = inventory.MoneyReturning
 			}
 		})

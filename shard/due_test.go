@@ -4,14 +4,16 @@ import "testing"
 
 func TestCacheReadsOnlyWhatMayHaveChanged(t *testing.T) {
 	var c DueCache
-	w, times := new(Writes), make([]DueTimes, 5000)
+	w := new(Writes)
+	times := make([]DueTimes, 5000)
 	for i := range times {
 		times[i] = DueTimes{9000, 8000, 7000}
 		w.Note(uint32(i))
 	}
 	expect := func(what string, now int64, wantReads int) {
 		t.Helper()
-		want, reads := NeverDue, 0
+		want := NeverDue
+		reads := 0
 		for _, at := range times {
 			want = want.Min(at)
 		}
@@ -28,6 +30,7 @@ func TestCacheReadsOnlyWhatMayHaveChanged(t *testing.T) {
 	times[777].Rooms = 8000
 	expect("at its time", 499, blockSize)
 	expect("after the clock has gone back", 400, blockSize)
-	w, times[1].Seats = new(*w), 600
+	w = new(*w)
+	times[1].Seats = 600
 	expect("of another state with the same counts", 400, 5000)
 }

@@ -170,7 +170,8 @@ func (s *State) readEndings(f *frame.Reader, kind frame.Kind) frame.Kind {
 	s.endings.Last = f.U32()
 	f.Done()
 	return table.Read(&s.endings, f, frameEndings, s.gen, func(_ uint32, r *ending) {
-		if r.read(f); s.Archived(r.event) {
+		r.read(f)
+		if s.Archived(r.event) {
 			return // left to Check
 		}
 		if what := s.endingProblem(r); f.Err == nil && what != "" {
@@ -185,7 +186,9 @@ func (r *ending) read(f *frame.Reader) {
 	for _, v := range [...]*uint32{&r.event, &r.hold, &r.booking, &r.try} {
 		*v = f.U32()
 	}
-	r.at, r.step, r.amount = f.I64(), f.I64(), f.I64()
+	r.at = f.I64()
+	r.step = f.I64()
+	r.amount = f.I64()
 	r.method, r.payment = string(f.Str(MaxMethodLen)), string(f.Str(inventory.MaxPaymentLen))
 	r.by, r.reason = string(f.Str(MaxByLen)), string(f.Str(inventory.MaxReasonLen))
 }
@@ -210,7 +213,8 @@ func (s *State) endingProblem(r *ending) string {
 }
 
 func (c *checker) checkEndings() error {
-	s, next := c.State, uint32(1)
+	s := c.State
+	next := uint32(1)
 	for n, r := range s.endings.All() {
 		if n != next {
 			break

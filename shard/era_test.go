@@ -56,7 +56,9 @@ func TestEraBeginsWithARestore(t *testing.T) {
 	}
 	want := []inventory.Era{{Base: 7}, {Hold: 3, Booking: 1, Base: 7 + 1<<32}, {Hold: 4, Booking: 1, Base: 100 << 32}}
 	for i, got := range w.event().Eras() {
-		if got.Salt, got.At = [16]byte{}, 0; len(w.event().Eras()) != 3 || got != want[i] {
+		got.Salt = [16]byte{}
+		got.At = 0
+		if len(w.event().Eras()) != 3 || got != want[i] {
 			t.Errorf("era %d is %+v, want %+v", i, got, want[i])
 		}
 	}
@@ -73,7 +75,8 @@ func TestRestoringTwiceIsNotTheSame(t *testing.T) {
 	if x, y := first.ok(first.hold(1)).Token, second.ok(second.hold(1)).Token; x+1<<32 > y {
 		t.Errorf("tokens %d, then %d", x, y)
 	}
-	x, y := first.event(), second.event()
+	x := first.event()
+	y := second.event()
 	if x.Epoch() == y.Epoch() || x.Salt() == y.Salt() || x.Salt() == [16]byte{} || first.s.Digest() == second.s.Digest() {
 		t.Error("epoch or salt is the same")
 	}
@@ -116,7 +119,8 @@ func TestErasRunOut(t *testing.T) {
 func TestFrozenKnowsNothingOfTheNextEra(t *testing.T) {
 	w := newWorld(t, 5)
 	w.ok(w.hold(0))
-	z, want := w.s.Freeze(), snapshotOf(t, w.s)
+	z := w.s.Freeze()
+	want := snapshotOf(t, w.s)
 	w.restoredAt(1, 0)
 	w.ok(w.hold(1))
 	w.restoredAt(2, 0)

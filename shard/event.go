@@ -91,7 +91,8 @@ func (c *CreateEvent) apply(s *State, now int64, out *Result) {
 	}
 	if no, ok := s.byID[c.ID]; ok {
 		e := s.Head(no)
-		out.Event, out.Version = no, e.Version()
+		out.Event = no
+		out.Version = e.Version()
 		if e.Chart() != c.Chart || !bytes.Equal(e.Meta(), c.Meta) {
 			out.Err = ErrEventExists
 		}
@@ -116,7 +117,8 @@ func (c *CreateEvent) apply(s *State, now int64, out *Result) {
 		return
 	}
 	e.ChangeChannels(c.Channels)
-	out.Event, out.Version = e.No(), e.Version()
+	out.Event = e.No()
+	out.Version = e.Version()
 	s.addEvent(e)
 	s.own(out.Event)
 }
@@ -154,7 +156,8 @@ func (s *State) plan(sum [32]byte) (*seating.Plan, error) {
 			return nil, ErrUnknownChart
 		}
 		var err error
-		if p, err = seating.DecodePlan(doc.Data); err != nil {
+		p, err = seating.DecodePlan(doc.Data)
+		if err != nil {
 			return nil, seating.ErrBadPlan
 		}
 		if s.plans == nil {
@@ -175,7 +178,8 @@ func (s *State) BeginEra(seed [32]byte, at int64) error {
 			e = s.loadHead(uint32(no))
 		}
 		var err error
-		if bases[no], err = e.NextEraBase(at); err != nil {
+		bases[no], err = e.NextEraBase(at)
+		if err != nil {
 			return fmt.Errorf("event %s: %w", e.ID(), err)
 		}
 	}
@@ -233,7 +237,8 @@ func (s *State) RefuseChart(event uint32, plan *seating.Plan, forResale []uint32
 	if err := s.Event(event).RefuseChart(plan, &out.Outcome); err != nil {
 		return err
 	}
-	if out.Conflicts = lacking(s.Event(event), plan, forResale); len(out.Conflicts) > 0 {
+	out.Conflicts = lacking(s.Event(event), plan, forResale)
+	if len(out.Conflicts) > 0 {
 		return inventory.ErrSeatsUnavailable
 	}
 	return nil

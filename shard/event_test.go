@@ -12,14 +12,20 @@ func TestCreateEventRefusals(t *testing.T) {
 		change func(c *CreateEvent)
 		want   error
 	}{
-		"no id":           {func(c *CreateEvent) { c.ID = "" }, inventory.ErrBadRequest},
-		"id too long":     {func(c *CreateEvent) { c.ID = strings.Repeat("x", inventory.MaxEventIDLen+1) }, inventory.ErrBadRequest},
-		"meta too long":   {func(c *CreateEvent) { c.Meta = make([]byte, inventory.MaxMetaLen+1) }, inventory.ErrBadRequest},
-		"token base":      {func(c *CreateEvent) { c.TokenBase = inventory.MaxToken/2 + 1 }, inventory.ErrBadRequest},
-		"no chart":        {func(c *CreateEvent) { c.Chart = [32]byte{200} }, ErrUnknownChart},
-		"half a chart":    {func(c *CreateEvent) { c.Chart = [32]byte{9} }, ErrUnknownChart},
-		"exists, chart":   {func(c *CreateEvent) { c.ID, c.Chart = "wembley:2024-08-16:19:30", [32]byte{2} }, ErrEventExists},
-		"exists, setting": {func(c *CreateEvent) { c.ID, c.Meta = "wembley:2024-08-16:19:30", []byte("{}") }, ErrEventExists},
+		"no id":         {func(c *CreateEvent) { c.ID = "" }, inventory.ErrBadRequest},
+		"id too long":   {func(c *CreateEvent) { c.ID = strings.Repeat("x", inventory.MaxEventIDLen+1) }, inventory.ErrBadRequest},
+		"meta too long": {func(c *CreateEvent) { c.Meta = make([]byte, inventory.MaxMetaLen+1) }, inventory.ErrBadRequest},
+		"token base":    {func(c *CreateEvent) { c.TokenBase = inventory.MaxToken/2 + 1 }, inventory.ErrBadRequest},
+		"no chart":      {func(c *CreateEvent) { c.Chart = [32]byte{200} }, ErrUnknownChart},
+		"half a chart":  {func(c *CreateEvent) { c.Chart = [32]byte{9} }, ErrUnknownChart},
+		"exists, chart": {func(c *CreateEvent) {
+			c.ID = "wembley:2024-08-16:19:30"
+			c.Chart = [32]byte{2}
+		}, ErrEventExists},
+		"exists, setting": {func(c *CreateEvent) {
+			c.ID = "wembley:2024-08-16:19:30"
+			c.Meta = []byte("{}")
+		}, ErrEventExists},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, 5)
@@ -44,7 +50,8 @@ func TestCreateEventAgain(t *testing.T) {
 	w.unchanged(func() {
 		var out Result
 		w.s.Apply(w.now, &CreateEvent{ID: "wembley:2024-08-16:19:30", Chart: [32]byte{1}, Epoch: [16]byte{99}}, &out)
-		if w.ok(out); out.Event != 0 || out.Version != 1 {
+		w.ok(out)
+		if out.Event != 0 || out.Version != 1 {
 			t.Errorf("answer is %+v", out)
 		}
 	})

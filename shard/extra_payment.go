@@ -84,7 +84,8 @@ func (s *State) HoldAndPayIn(now int64, c *Pay, seats []uint32, channel string, 
 	h, _ := e.Hold(out.Number)
 	r := c.record(now, now)
 	r.channel = e.ChannelOfHold(out.Number)
-	r.hold, r.until = out.Number, s.payableUntil(e, h, c.Grace, false)
+	r.hold = out.Number
+	r.until = s.payableUntil(e, h, c.Grace, false)
 	n := s.newCheckout(r)
 	s.postponeExpiry(e, r.hold, r.until)
 	s.writePayResult(e, n, out)
@@ -202,7 +203,8 @@ func (s *State) apportion(e *inventory.Event, payments []uint32, amount int64, d
 				available = all - available
 			}
 			part := min(amount, available)
-			parts[i], amount = parts[i]+part, amount-part
+			parts[i] += part
+			amount -= part
 		}
 	}
 	return parts, amount

@@ -40,7 +40,8 @@ func (s *State) beginFeed() {
 	if s.feed.begun {
 		return
 	}
-	s.feed.begun, s.feed.era = true, s.FeedEra()
+	s.feed.era = s.FeedEra()
+	s.feed.begun = true
 	for no, e := range s.events {
 		for n := uint32(1); n <= e.Bookings(); n++ {
 			s.own(uint32(no)).Amend(n, s.setFirstPlace)
@@ -51,9 +52,12 @@ func (s *State) beginFeed() {
 
 func (s *State) setFirstPlace(r *inventory.Booking) {
 	s.feed.seq++
-	r.Seq, r.Kind, r.ChangedAt = s.feed.seq, inventory.ChangeBooked, r.BookedAt
+	r.Seq = s.feed.seq
+	r.Kind = inventory.ChangeBooked
+	r.ChangedAt = r.BookedAt
 	if r.State == inventory.BookingCancelled {
-		r.Kind, r.ChangedAt = inventory.ChangeCancelled, r.CancelledAt
+		r.Kind = inventory.ChangeCancelled
+		r.ChangedAt = r.CancelledAt
 	}
 }
 
@@ -72,7 +76,9 @@ func (s *State) noteChange(now int64, e *inventory.Event, n uint32, kind invento
 			change(r)
 		}
 		if s.feed.begun {
-			r.Seq, r.Kind, r.ChangedAt = s.feed.seq, kind, s.feed.changeTime(now, r.ChangedAt)
+			r.ChangedAt = s.feed.changeTime(now, r.ChangedAt)
+			r.Seq = s.feed.seq
+			r.Kind = kind
 		}
 	})
 }
@@ -128,13 +134,15 @@ func (s *State) FeedOf(events EventSet, seq uint64, limit int, buf []inventory.F
 // FeedWith is FeedOf for a reader that may have loaded the changes of archived events beforehand.
 func (s *State) FeedWith(past *PastChanges, events EventSet, seq uint64, limit int, buf []inventory.FeedEntry) []inventory.FeedEntry {
 	end := len(buf) + limit
-	notifications, archived := s.feed.notifications.after(seq), past.entries(s, events, seq, limit)
+	notifications := s.feed.notifications.after(seq)
+	archived := past.entries(s, events, seq, limit)
 	// mergeUpTo appends the notifications, and the changes of archived events, before a place.
 	mergeUpTo := func(place uint64) {
 		for len(buf) < end {
 			switch {
 			case len(archived) > 0 && archived[0].Seq < place && (len(notifications) == 0 || archived[0].Seq < notifications[0].Seq):
-				buf, archived = append(buf, archived[0]), archived[1:]
+				buf = append(buf, archived[0])
+				archived = archived[1:]
 			case len(notifications) > 0 && notifications[0].Seq < place:
 				if events.has(notifications[0].Event) && s.feed.notifications.isNewest(&notifications[0]) {
 					buf = append(buf, notifications[0])
@@ -156,7 +164,8 @@ func (s *State) FeedWith(past *PastChanges, events EventSet, seq uint64, limit i
 		if b.Seq != p.seq {
 			continue
 		}
-		if mergeUpTo(p.seq); len(buf) < end {
+		mergeUpTo(p.seq)
+		if len(buf) < end {
 			buf = append(buf, b.Entry(p.event, p.booking))
 		}
 	}
@@ -210,7 +219,8 @@ type feedPlace struct {
 // freeze returns the feed for writing to a snapshot, without the order, which is derived.
 func (f *feed) freeze() feed {
 	z := *f
-	z.order, z.notifications = nil, f.notifications.freeze()
+	z.order = nil
+	z.notifications = f.notifications.freeze()
 	return z
 }
 
@@ -439,7 +449,8 @@ func (s *State) readFeedKey(f *frame.Reader) frame.Kind {
 	k := &s.feed.key
 	copy(k.Secret[:], f.Take(16))
 	k.After = f.U64()
-	if f.Done(); k.IsZero() || k.After > s.feed.seq {
+	f.Done()
+	if k.IsZero() || k.After > s.feed.seq {
 		f.Fail("the feed's key is all zeros, or begins after change %d of %d", k.After, s.feed.seq)
 	}
 	kind := f.Read()
@@ -518,7 +529,8 @@ func (p *PastEra) write(w *frame.Writer) {
 // readPastEra reads an era whose frame has already been read, and returns the kind of the next frame.
 func (f *feed) readPastEra(r *frame.Reader) frame.Kind {
 	p := &PastEra{r.U64(), r.U64(), f.past}
-	if r.Done(); p.last <= f.past.end() || p.last > f.seq {
+	r.Done()
+	if p.last <= f.past.end() || p.last > f.seq {
 		r.Fail("an era of the feed ends with change %d, after %d and of %d", p.last, f.past.end(), f.seq)
 	}
 	f.past = p

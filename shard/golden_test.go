@@ -41,7 +41,9 @@ func richWorld(tb testing.TB) *world {
 	w.ok(w.allot("fans", fans, 0, 1))
 	w.ok(w.allot("sponsors", [16]byte{5}, 24))
 	lease := items(night(0, 0, inventory.AreaCode(1, 2)))
-	lease.Lease, lease.Items[0].Channel, lease.Key = true, fans, key(3, 4)
+	lease.Lease = true
+	lease.Items[0].Channel = fans
+	lease.Key = key(3, 4)
 	a := admitted(lease)
 	w.ok(w.book(a.Number, a.Token))
 	held := admitted(items(night(0, 4, 5), night(1, 4, 5, inventory.AreaCode(0, 4)), night(2, 4, 5)))

@@ -42,9 +42,12 @@ func worldWith(tb testing.TB, seats uint32, c CreateEvent) *world {
 	w := &world{TB: tb, s: New(), now: start}
 	w.s.Advance(w.now)
 	putChart(tb, w.s, seats)
-	c.ID, c.Chart, c.Epoch = "wembley:2024-08-16:19:30", [32]byte{1}, [16]byte{7}
+	c.ID = "wembley:2024-08-16:19:30"
+	c.Chart = [32]byte{1}
+	c.Epoch = [16]byte{7}
 	var out Result
-	if w.s.Apply(w.now, &c, &out); out.Err != nil {
+	w.s.Apply(w.now, &c, &out)
+	if out.Err != nil {
 		tb.Fatal(out.Err)
 	}
 	tb.Cleanup(w.check)
@@ -176,7 +179,8 @@ func (w *world) wantHold(n uint32, want inventory.HoldState) inventory.HoldInfo 
 func (w *world) unchanged(do func()) {
 	w.Helper()
 	w.s.TakeDirty(nil)
-	digest, bytesBefore := w.s.Digest(), snapshotOf(w, w.s)
+	digest := w.s.Digest()
+	bytesBefore := snapshotOf(w, w.s)
 	do()
 	if w.s.Digest() != digest {
 		w.Error("the digest changed")
@@ -227,6 +231,7 @@ func upTo(n uint32) []uint32 {
 
 func sameResult(a, b Result) bool {
 	same := slices.Equal(a.Conflicts, b.Conflicts)
-	a.Conflicts, b.Conflicts = nil, nil
+	a.Conflicts = nil
+	b.Conflicts = nil
 	return same && fmt.Sprint(a) == fmt.Sprint(b)
 }

@@ -82,8 +82,12 @@ func holdVersion(holder []byte, ttl int64, buyer bool) uint32 {
 
 // fillTerms sets the fields of empty terms. Returning them would make the CPU wait to copy what it has just written field by field.
 func (c *Hold) fillTerms(t *inventory.Terms) {
-	t.TTL, t.Holder, t.Mark = c.TTL, c.Holder, c.Mark
-	t.Admitted, t.Lease, t.Buyer = c.Admitted, c.Lease, c.Buyer
+	t.TTL = c.TTL
+	t.Holder = c.Holder
+	t.Mark = c.Mark
+	t.Admitted = c.Admitted
+	t.Lease = c.Lease
+	t.Buyer = c.Buyer
 }
 
 // apply grants the seats. If it cannot, out says which seats were in the way, and nothing changes.
@@ -244,7 +248,8 @@ func (c *Extend) apply(s *State, now int64, out *Result) {
 	}
 	h, _ := e.Hold(c.Hold)
 	limit := s.ExtendableUntil(c.Event, c.Hold, c.BuyerTTL != 0)
-	if out.Expires, out.Err = c.expiry(now, h.Expires(), limit); out.Err != nil {
+	out.Expires, out.Err = c.expiry(now, h.Expires(), limit)
+	if out.Err != nil {
 		out.Count = uint32((limit - h.HeldAt()) / 1000)
 		return
 	}
@@ -258,7 +263,8 @@ func (c *Extend) apply(s *State, now int64, out *Result) {
 // ErrNotExtendable if the first one reached the hold's limit. The hold was extended, so that counts as success.
 func (c *Extend) Repeated(out *Result) {
 	if c.Key.IsZero() && out.Err == inventory.ErrNotExtendable {
-		out.Err, out.Count = nil, 0
+		out.Err = nil
+		out.Count = 0
 	}
 }
 

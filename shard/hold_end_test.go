@@ -165,12 +165,14 @@ func TestReleaseOfADeclinedPayment(t *testing.T) {
 	h := w.ok(w.hold(0))
 	var out, again Result
 	w.s.Apply(w.now, &Release{Hold: h.Number, Token: h.Token, Declined: true, Key: key(1, 1)}, &out)
-	if w.ok(out); out.Count != 1 {
+	w.ok(out)
+	if out.Count != 1 {
 		t.Fatalf("answer is %+v", out)
 	}
 	w.unchanged(func() {
 		w.s.Apply(w.now, &Book{Hold: h.Number, Token: h.Token, Key: key(1, 1)}, &again)
-		if w.ok(again); !again.Replayed || again.Count != 1 || again.Number != h.Number {
+		w.ok(again)
+		if !again.Replayed || again.Count != 1 || again.Number != h.Number {
 			t.Errorf("the booking is told %+v", again)
 		}
 	})

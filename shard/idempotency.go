@@ -16,7 +16,8 @@ type Keyed interface {
 // keyField encodes or decodes an optional idempotency key. A zero key takes one byte.
 func keyField(f *fields.Fields, k *inventory.Key) {
 	present := !k.IsZero()
-	if f.Flags(&present); present {
+	f.Flags(&present)
+	if present {
 		f.Array(k.Hash[:])
 		f.Array(k.Print[:])
 		f.Require(!k.IsZero(), "the idempotency key is all zeros")
@@ -53,7 +54,8 @@ func (s *State) startOrReplay(now int64, no uint32, key *inventory.Key, out *Res
 		out.Err = ErrUnknownEvent
 		return nil, false
 	}
-	out.Event, out.Version = no, e.Version()
+	out.Event = no
+	out.Version = e.Version()
 	if e.Replay(now, key, &out.Outcome) {
 		return nil, false
 	}
@@ -78,7 +80,10 @@ func (s *State) Recall(now int64, event uint32, k *inventory.Key, out *Result) b
 		return false
 	}
 	if r := s.checkouts.Get(n); r.pending.key.SameRequest(k) {
-		out.Event, out.Number, out.Checkout, out.Replayed = event, n, r.state, true
+		out.Event = event
+		out.Number = n
+		out.Checkout = r.state
+		out.Replayed = true
 	} else {
 		out.Err = inventory.ErrIdempotencyMismatch
 	}
@@ -159,7 +164,8 @@ func (s *State) KnownKey(now int64, event uint32, k inventory.Key, former *[16]b
 // findKey reports whether there is a result, a payment or a bundle with this key, and whether it is of the same
 // command.
 func (s *State) findKey(now int64, e *inventory.Event, k *inventory.Key) (known, same bool) {
-	if known, same = e.Answered(now, k); known {
+	known, same = e.Answered(now, k)
+	if known {
 		return known, same
 	}
 	if n := s.checkouts.keys[k.Hash]; n != 0 {

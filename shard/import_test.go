@@ -25,7 +25,8 @@ func TestImport(t *testing.T) {
 	}
 	for _, seats := range [][]uint32{{1}, nil} { // one seat, then the rest
 		w.s.Apply(w.now, &CancelSeats{Event: 0, Booking: n, Seats: seats, Refund: 450}, &out)
-		if b, _ = w.s.Event(0).BookingInfo(n); out.Err != nil || out.Checkout != 0 || b.Money != inventory.MoneyElsewhere || b.Refunded != 0 {
+		b, _ = w.s.Event(0).BookingInfo(n)
+		if out.Err != nil || out.Checkout != 0 || b.Money != inventory.MoneyElsewhere || b.Refunded != 0 {
 			t.Errorf("without %v: %+v, %+v", seats, b, out)
 		}
 	}

@@ -132,13 +132,15 @@ func TestFullTable(t *testing.T) {
 				free := &Hold{Seats: []uint32{1}, TTL: inventory.MinTTL, Holder: []byte("a"), Key: key(3, 1)}
 				now := w.now + inventory.MinTTL // by then the seat is free again
 				var asked Result
-				if w.s.Apply(now, free, &out); out.Err != inventory.ErrIdempotencyFull {
+				w.s.Apply(now, free, &out)
+				if out.Err != inventory.ErrIdempotencyFull {
 					t.Errorf("hold: %v", out.Err)
 				}
 				if !w.s.RefuseHold(now, free, &asked) || !sameResult(asked, out) {
 					t.Errorf("RefuseHold: %+v", asked)
 				}
-				if op.run(w, key(1, 1), &out); !out.Replayed || out.Err != nil {
+				op.run(w, key(1, 1), &out)
+				if !out.Replayed || out.Err != nil {
 					t.Errorf("a known key is told %+v", out)
 				}
 			})

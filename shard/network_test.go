@@ -25,7 +25,8 @@ func TestGuestsCannotFillTheIdempotencyTable(t *testing.T) {
 	fill := func(m network.Mark) (n int, err error) {
 		for out := new(Result); ; n++ {
 			guest++
-			if w.s.Apply(w.now, &Extend{Hold: 1, TTL: inventory.MaxTTL, Key: keyOfGuest(guest, 0, m)}, out); out.Err != nil {
+			w.s.Apply(w.now, &Extend{Hold: 1, TTL: inventory.MaxTTL, Key: keyOfGuest(guest, 0, m)}, out)
+			if out.Err != nil {
 				return n, out.Err
 			}
 		}
@@ -62,7 +63,8 @@ func TestRepeatedReleaseOfAGuestLeavesNoRecord(t *testing.T) {
 	before := w.s.Digest()
 	var out Result
 	w.s.Apply(w.now, &Release{Hold: 1, Key: keyOfGuest(1, 1, network.NewMark(1, false))}, &out)
-	if w.ok(out); w.s.Digest() != before {
+	w.ok(out)
+	if w.s.Digest() != before {
 		t.Error("the release has changed the state")
 	}
 }
@@ -78,7 +80,8 @@ func TestNetworksShareOfPlaces(t *testing.T) {
 		}
 		var asked Result
 		refused := w.s.RefuseHold(w.now, c, &asked)
-		if w.s.Apply(w.now, c, &out); refused != (out.Err != nil) {
+		w.s.Apply(w.now, c, &out)
+		if refused != (out.Err != nil) {
 			t.Errorf("RefuseHold says %v, and Apply %v", asked.Err, out.Err)
 		}
 		return out

@@ -128,7 +128,8 @@ func (s *State) AddSplitFees(event, booking uint32, fees int64) {
 
 // AddNight gives a split booking a record without seats in another event, and returns its number.
 func (s *State) AddNight(now int64, first Night, event uint32, currency [3]byte) uint32 {
-	home, e := s.at(first.Event), s.own(event)
+	home := s.at(first.Event)
+	e := s.own(event)
 	b := home.Booking(first.Booking)
 	var hold inventory.Outcome
 	e.Grant(now, nil, &inventory.Terms{TTL: inventory.MinTTL, Holder: home.BookingHolder(first.Booking)}, b.Bundle, &hold)

@@ -22,7 +22,8 @@ func (s *State) payments(event, booking uint32) []uint32 {
 // balances returns the refundable money of each night of a bundle. The first night has what the others leave, because the journal
 // lacks the refunds of early releases.
 func (s *State) balances(r *bundle) []int64 {
-	first, left := r.parts[0], make([]int64, len(r.parts))
+	first := r.parts[0]
+	left := make([]int64, len(r.parts))
 	for _, n := range s.payments(first.Event, first.Booking) {
 		for e := range s.office.Journal(first.Event, n) {
 			switch {
@@ -79,7 +80,8 @@ func (s *State) paysFor(event, extra uint32, night uint8) bool {
 	shared := false
 	for e := range s.office.Journal(event, extra) {
 		if e.Kind == JournalShare {
-			if shared = true; e.Night == night {
+			shared = true
+			if e.Night == night {
 				return true
 			}
 		}
@@ -119,11 +121,13 @@ func (s *State) divide(e *inventory.Event, entry *JournalEntry) []int64 {
 	if entry.Reason == RefundOfKept {
 		left = own
 	}
-	shares, rest := make([]int64, len(left)), entry.Amount
+	shares := make([]int64, len(left))
+	rest := entry.Amount
 	for _, limit := range [][]int64{own, left} {
 		for i := range shares {
 			more := max(min(rest, min(limit[i], left[i])-shares[i]), 0)
-			shares[i], rest = shares[i]+more, rest-more
+			shares[i] += more
+			rest -= more
 		}
 	}
 	shares[0] += rest
@@ -146,7 +150,10 @@ func (s *State) setRefunded(t *step, money inventory.MoneyState) {
 			s.changeBundle(b.Bundle, func(r *bundle) { r.split.Refunded = t.r.returned })
 		}
 	}
-	s.setMoney(t, inventory.ChangeRefunded, func(b *inventory.Booking) { b.Money, b.Refunded = money, min(t.r.returned, b.Amount) })
+	s.setMoney(t, inventory.ChangeRefunded, func(b *inventory.Booking) {
+		b.Money = money
+		b.Refunded = min(t.r.returned, b.Amount)
+	})
 }
 
 // CheckNights verifies that the journal of a booking names only its nights, and that no night has given out more money than it got.

@@ -65,7 +65,8 @@ func (s *State) HasAdmissionNews(event uint32) bool { return s.feed.notification
 
 func (w *notifications) add(f inventory.FeedEntry) {
 	if w.newest == nil {
-		w.newest, w.admitted = make(map[subject]uint64), make(map[uint32]bool)
+		w.newest = make(map[subject]uint64)
+		w.admitted = make(map[uint32]bool)
 	}
 	if f.Kind == inventory.NewsAdmitted {
 		w.admitted[f.Event] = true
@@ -161,12 +162,16 @@ func (s *State) readNotifications(f *frame.Reader) frame.Kind {
 // checkNotifications verifies that the notifications are in the order of the feed, and adds their places to seen.
 func (s *State) checkNotifications(seen *placeSet) error {
 	w := &s.feed.notifications
-	last, sum, found := uint64(0), uint64(0), 0
+	last := uint64(0)
+	sum := uint64(0)
+	found := 0
 	for f := range w.live(w.list) {
 		if f.Seq <= last || f.Seq > s.feed.seq || seen.has(f.Seq) || !f.Kind.IsNews() || int(f.Event) >= len(s.events) {
 			return fmt.Errorf("notification %+v has a place after %d in a feed of %d", f, last, s.feed.seq)
 		}
-		last, sum, found = f.Seq, sum+notificationSum(&f), found+1
+		sum += notificationSum(&f)
+		last = f.Seq
+		found++
 		seen.add(f.Seq)
 	}
 	if found != len(w.newest) || sum != w.sum {

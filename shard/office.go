@@ -60,7 +60,10 @@ func (noOffice) Journal(_, _ uint32) iter.Seq[*JournalEntry] {
 }
 
 // SetOffice connects the box office. From then on the state lists its sales for TakeSales, which must be called after each command.
-func (s *State) SetOffice(o Office) { s.office, s.watchSales = o, true }
+func (s *State) SetOffice(o Office) {
+	s.office = o
+	s.watchSales = true
+}
 
 // SetCaps connects the counts of limited ticket types.
 func (s *State) SetCaps(c Caps) { s.caps = c }
@@ -84,7 +87,8 @@ func (s *State) Once(now int64, event uint32, key *inventory.Key, out *Result, d
 	}
 	e := s.own(event)
 	do(e)
-	if out.Version = e.Version(); out.Err == nil {
+	out.Version = e.Version()
+	if out.Err == nil {
 		s.own(event).Remember(now, key, &out.Outcome)
 	}
 }
@@ -281,7 +285,8 @@ func (s *State) CancelAnyBooking(now int64, event, n uint32) bool {
 		if r.home != 0 { // another group decides
 			return false
 		}
-		e, n = s.own(r.parts[0].Event), r.parts[0].Booking
+		e = s.own(r.parts[0].Event)
+		n = r.parts[0].Booking
 	}
 	s.beginFeed()
 	s.cancelAndRefund(now, e, n)

@@ -74,7 +74,8 @@ func (c *Pay) apply(s *State, now int64, out *Result) {
 		out.Err = ErrUnknownEvent
 		return
 	}
-	out.Event, out.Version = c.Event, e.Version()
+	out.Event = c.Event
+	out.Version = e.Version()
 	if e.Replay(now, &c.Key, &out.Outcome) {
 		return
 	}
@@ -84,7 +85,8 @@ func (c *Pay) apply(s *State, now int64, out *Result) {
 	}
 	if key := e.FollowLink(now, c.Key); key != c.Key {
 		linked := *c
-		linked.Key, c = key, &linked
+		c = &linked
+		linked.Key = key
 	}
 	if s.replayKeptDecline(e, c, out) {
 		return
@@ -143,7 +145,8 @@ func (s *State) checkPayable(now int64, e *inventory.Event, c *Pay, out *Result)
 		return err
 	}
 	if !r.pending.key.SameRequest(&c.Key) {
-		out.Number, out.Checkout = 0, 0
+		out.Number = 0
+		out.Checkout = 0
 		return inventory.ErrIdempotencyMismatch
 	}
 	s.writePayResult(e, out.Number, out)
@@ -156,7 +159,8 @@ func (s *State) checkParts(e *inventory.Event, c *Pay) error {
 	holds := 1
 	if h, _ := e.Hold(c.Hold); h.Bundle() != 0 {
 		b, _ := s.Bundle(h.Bundle())
-		if holds = len(b.Parts); holds > 1 && b.InOneGroup() && s.version >= SeasonsVersion {
+		holds = len(b.Parts)
+		if holds > 1 && b.InOneGroup() && s.version >= SeasonsVersion {
 			holds++ // the fees of the booking
 		}
 	}
@@ -171,7 +175,8 @@ func (s *State) checkNotPaying(e *inventory.Event, hold uint32, out *Result) err
 	if h, _ := e.Hold(hold); !h.Paying() {
 		return nil
 	}
-	out.Number, out.Checkout = s.checkouts.index[holdRef{e.No(), hold}], CheckoutPaying
+	out.Number = s.checkouts.index[holdRef{e.No(), hold}]
+	out.Checkout = CheckoutPaying
 	return ErrPaymentOpen
 }
 
@@ -225,7 +230,8 @@ func (s *State) restoreExpiry(now int64, e *inventory.Event, hold uint32, ends i
 func (s *State) writePayResult(e *inventory.Event, n uint32, out *Result) {
 	r := s.checkouts.Get(n)
 	e.AnswerHold(r.hold, r.until, &out.Outcome)
-	out.Number, out.Checkout = n, r.state
+	out.Number = n
+	out.Checkout = r.state
 }
 
 // updateUnpaidCheckouts updates the checkouts of holds that ended while being paid. An expired hold's checkout expires;

@@ -5,7 +5,8 @@ import "github.com/usherhq/usher/shard/inventory"
 // GrantRenewal holds free seats of some events for a subscriber, whatever the rules and the times of their sales. It returns the
 // holds in the order of the items. The caller has ended expired holds.
 func (s *State) GrantRenewal(now, until int64, items []inventory.Item, holder []byte, channel string) []Part {
-	n, parts := uint32(0), make([]Part, len(items))
+	n := uint32(0)
+	parts := make([]Part, len(items))
 	if len(items) > 1 {
 		n = s.newBundle(bundle{state: BundleHeld})
 	}
@@ -26,7 +27,8 @@ func (s *State) MoveDeadline(event, hold uint32, until int64) {
 		c, _ := s.CheckoutOf(event, hold)
 		r := *s.checkouts.Get(c.Number)
 		r.pending = new(*r.pending)
-		r.pending.ends, r.until = until, max(until, r.until)
+		r.pending.ends = until
+		r.until = max(until, r.until)
 		until = r.until
 		s.putCheckout(c.Number, r)
 	}

@@ -21,7 +21,8 @@ func Restore(r io.Reader, to frame.Archive, endedFor int64) (*State, error) {
 	if f.Read() != frameHeader || string(f.Take(8)) != "USHERSNP" {
 		f.Fail("this is not a snapshot")
 	}
-	if f.Version = f.U16(); f.Err == nil && (f.Version < 2 || f.Version > snapshotVersion) {
+	f.Version = f.U16()
+	if f.Err == nil && (f.Version < 2 || f.Version > snapshotVersion) {
 		f.Fail("version %d, this release reads 2 to %d", f.Version, snapshotVersion)
 	}
 	s := New()
@@ -38,7 +39,8 @@ func Restore(r io.Reader, to frame.Archive, endedFor int64) (*State, error) {
 		kind = s.readBundles(f)
 	}
 	if f.Err == nil && inventory.VersionHasFeed(f.Version) {
-		if kind = s.readFeed(f, kind); f.Err == nil {
+		kind = s.readFeed(f, kind)
+		if f.Err == nil {
 			kind = s.readEndings(f, kind)
 		}
 		if f.Err == nil && kind == frameNotifications {
@@ -105,7 +107,8 @@ func (s *State) readCharts(f *frame.Reader, n uint32) {
 		list = append(list, ch)
 	}
 	var err error
-	if s.Charts, err = RestoreCharts(list); err != nil {
+	s.Charts, err = RestoreCharts(list)
+	if err != nil {
 		f.Fail("%v", err)
 	}
 }
@@ -121,7 +124,8 @@ func (s *State) readEvents(f *frame.Reader, endedFor int64) (kind frame.Kind, ha
 		case inventory.FrameEvent:
 			kind = s.readEvent(f, endedBefore)
 		case frameEvicted:
-			kind, hasBlocks = s.readEvicted(f, endedBefore), true
+			kind = s.readEvicted(f, endedBefore)
+			hasBlocks = true
 		default:
 			return kind, hasBlocks
 		}
@@ -181,10 +185,12 @@ func (s *State) readBundles(f *frame.Reader) frame.Kind {
 
 func (s *State) readBundle(f *frame.Reader, r *bundle) {
 	flags := f.U8()
-	if r.state = BundleState(flags &^ (bundleHasLife | bundleIsSplit)); flags&bundleHasLife != 0 {
+	r.state = BundleState(flags &^ (bundleHasLife | bundleIsSplit))
+	if flags&bundleHasLife != 0 {
 		r.life = inventory.Life{Buyer: f.U32(), Others: f.U32()}
 	}
-	r.home, r.at = f.U16(), f.U32()
+	r.home = f.U16()
+	r.at = f.U32()
 	r.since, r.endedAt = f.I64(), f.I64()
 	copy(r.key.Hash[:], f.Take(16))
 	copy(r.key.Print[:], f.Take(32))
@@ -196,7 +202,8 @@ func (s *State) readBundle(f *frame.Reader, r *bundle) {
 	for range n {
 		r.parts = append(r.parts, Part{Group: f.U16(), Event: f.U32(), Hold: f.U32(), Booking: f.U32(), Amount: f.I64()})
 	}
-	if n = f.U32(); n > MaxGroups {
+	n = f.U32()
+	if n > MaxGroups {
 		f.Fail("a bundle that %d groups wait for", n)
 		return
 	}

@@ -51,7 +51,8 @@ func bundleAt(n int, parts, pending []int) int {
 // A snapshot with forged bundles and correct checksums is refused, without a panic and without much memory.
 func TestForgedBundlesAreRefused(t *testing.T) {
 	good := snapshotWithBundles(t)
-	parts, pending := []int{2, 2, 1, 0}, []int{0, 0, 0, 1}
+	parts := []int{2, 2, 1, 0}
+	pending := []int{0, 0, 0, 1}
 	part := func(n, k int) int { return bundleAt(n, parts, pending) + 75 + 22*k }
 	put32 := func(b []byte, at int, v uint32) { binary.LittleEndian.PutUint32(b[at:], v) }
 	for name, change := range map[string]func(count, recs []byte){

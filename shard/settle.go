@@ -130,7 +130,8 @@ func (c *Settle) apply(s *State, now int64, out *Result) {
 		return
 	}
 	e := s.at(r.event)
-	out.Event, out.Version = e.No(), e.Version()
+	out.Event = e.No()
+	out.Version = e.Version()
 	if e.Replay(now, &c.Key, &out.Outcome) {
 		s.writeSettleResult(c.Checkout, out)
 		return
@@ -143,7 +144,8 @@ func (c *Settle) apply(s *State, now int64, out *Result) {
 	s.applyReport(now, c)
 	s.writeSettleResult(c.Checkout, out)
 	// A report may safely arrive twice, so a full idempotency table is no reason to refuse it.
-	if e = s.at(e.No()); !c.Key.IsZero() && e.RefuseKey(&c.Key) == nil {
+	e = s.at(e.No())
+	if !c.Key.IsZero() && e.RefuseKey(&c.Key) == nil {
 		s.own(e.No()).Remember(now, &c.Key, &out.Outcome)
 	}
 }
@@ -181,7 +183,10 @@ func (s *State) applyReport(now int64, c *Settle) {
 func (s *State) writeSettleResult(n uint32, out *Result) {
 	r := s.checkouts.Get(n)
 	e := s.at(r.event)
-	out.Event, out.Number, out.Version, out.Checkout = e.No(), r.booking, e.Version(), r.state
+	out.Event = e.No()
+	out.Number = r.booking
+	out.Version = e.Version()
+	out.Checkout = r.state
 }
 
 // matches reports whether the provider's amount and currency are those asked for. An amount of 0 needs no
@@ -238,10 +243,15 @@ func (s *State) bookPaid(t *step, hold uint32) {
 		kind, money = inventory.ChangeCaptured, inventory.MoneyTaken
 		r.finish(t.now, CheckoutCaptured)
 	} else {
-		r.state, r.pending, r.endedAt = CheckoutBooked, nil, 0
+		r.state = CheckoutBooked
+		r.pending = nil
+		r.endedAt = 0
 	}
 	s.putCheckout(t.n, *r)
-	s.noteChangeAll(t.now, e, r.booking, kind, func(b *inventory.Booking) { b.Money, b.Checkout = money, t.n })
+	s.noteChangeAll(t.now, e, r.booking, kind, func(b *inventory.Booking) {
+		b.Money = money
+		b.Checkout = t.n
+	})
 	if fees > 0 {
 		s.SplitBooking(r.event, r.booking)
 		s.changeBundle(e.Booking(r.booking).Bundle, func(r *bundle) { r.split.Fees = fees })
@@ -274,7 +284,8 @@ func (p *pendingPayment) rememberResult() inventory.Key {
 func (r *checkout) book(hold uint32, payment []byte) *Book {
 	b := &Book{Event: r.event, Hold: hold, Amount: r.amount, Currency: r.currency, Payment: payment}
 	if r.pending != nil && len(r.pending.parts) > 0 {
-		b.Parts, b.Amount = r.pending.parts, r.pending.parts[0]
+		b.Parts = r.pending.parts
+		b.Amount = r.pending.parts[0]
 	}
 	return b
 }
@@ -295,7 +306,9 @@ func (s *State) releaseDeclined(t *step) {
 		s.keepHold(t)
 		return
 	}
-	key, ends, parts := t.r.pending.key, t.r.pending.ends, t.r.pending.parts
+	key := t.r.pending.key
+	ends := t.r.pending.ends
+	parts := t.r.pending.parts
 	t.noteRefusal()
 	t.r.finish(t.now, CheckoutDeclined)
 	if len(parts) > 0 {
@@ -335,9 +348,13 @@ func (s *State) keepHold(t *step) {
 
 // noteCaptured records that the money was captured, and starts the refund that was waiting for this, if any.
 func (s *State) noteCaptured(t *step) {
-	r, money := &t.r, inventory.MoneyTaken
+	r := &t.r
+	money := inventory.MoneyTaken
 	if back := r.next; back > 0 {
-		r.state, r.refunding, r.next, money = CheckoutRefunding, back, 0, inventory.MoneyReturning
+		r.state = CheckoutRefunding
+		r.refunding = back
+		r.next = 0
+		money = inventory.MoneyReturning
 	} else {
 		r.finish(t.now, CheckoutCaptured)
 	}
@@ -390,7 +407,8 @@ func (s *State) noteOwed(t *step) {
 	if t.r.taken == taken && t.r.payment == string(t.settle.Payment) {
 		return
 	}
-	t.r.payment, t.r.taken = string(t.settle.Payment), taken
+	t.r.payment = string(t.settle.Payment)
+	t.r.taken = taken
 	s.putCheckout(t.n, t.r)
 }
 
@@ -417,7 +435,9 @@ func (s *State) noteRefund(t *step) {
 	if t.settle.Step != r.returned {
 		return
 	}
-	r.returned, r.refunding, r.next = r.returned+r.refunding, r.next, 0
+	r.returned += r.refunding
+	r.refunding = r.next
+	r.next = 0
 	money := inventory.MoneyTaken
 	switch {
 	case r.refunding > 0:

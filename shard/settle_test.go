@@ -175,7 +175,8 @@ func TestPayIsRefused(t *testing.T) {
 			{Amount: -1}, {Grace: -1}, {Grace: inventory.MaxTTL + 1}, {Amount: 1}, {Amount: 3, Currency: eur, Parts: []int64{1, 1}},
 			{Amount: 3, Currency: eur, Parts: []int64{5, -2}},
 		} {
-			if c.Hold = 1; c.Method == nil && (c.Amount != 0 || c.Grace != 0 || c.Options != nil) {
+			c.Hold = 1
+			if c.Method == nil && (c.Amount != 0 || c.Grace != 0 || c.Options != nil) {
 				c.Method = []byte("m")
 			}
 			w.s.Apply(w.now, &c, &out)

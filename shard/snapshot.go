@@ -218,7 +218,9 @@ func (s *State) readFeed(f *frame.Reader, kind frame.Kind) frame.Kind {
 		return 0
 	}
 	d := &s.feed
-	d.begun, d.seq, d.era = true, f.U64(), f.U64()
+	d.begun = true
+	d.seq = f.U64()
+	d.era = f.U64()
 	n := f.U8()
 	if n > MaxSubscribers {
 		f.Fail("the feed has %d subscribers", n)
@@ -282,7 +284,8 @@ func (r *checkout) Write(f *frame.Writer) {
 // readCheckouts reads the checkouts, and returns the kind of the frame after them.
 func (s *State) readCheckouts(f *frame.Reader) frame.Kind {
 	return table.Read(&s.checkouts.checkoutTable, f, frameCheckouts, s.gen, func(n uint32, r *checkout) {
-		if r.read(f); f.Err == nil {
+		r.read(f)
+		if f.Err == nil {
 			s.wantCheckout(f, r)
 		}
 		s.checkouts.reindex(n, r)
@@ -296,7 +299,9 @@ func (r *checkout) read(f *frame.Reader) {
 	if state&checkoutHasSeller != 0 {
 		r.seller = string(f.Str(MaxJournalName))
 	}
-	r.taken, r.late, r.channel = f.Flag(), f.Flag(), f.U8()
+	r.taken = f.Flag()
+	r.late = f.Flag()
+	r.channel = f.U8()
 	copy(r.currency[:], f.Take(3))
 	for _, v := range [...]*uint32{&r.event, &r.hold, &r.booking, &r.try} {
 		*v = f.U32()
@@ -304,7 +309,9 @@ func (r *checkout) read(f *frame.Reader) {
 	for _, v := range [...]*int64{&r.amount, &r.began, &r.until, &r.endedAt, &r.returned, &r.refunding, &r.next} {
 		*v = f.I64()
 	}
-	r.method, r.payment, r.reason = string(f.Str(MaxMethodLen)), string(f.Str(inventory.MaxPaymentLen)), string(f.Str(inventory.MaxReasonLen))
+	r.method = string(f.Str(MaxMethodLen))
+	r.payment = string(f.Str(inventory.MaxPaymentLen))
+	r.reason = string(f.Str(inventory.MaxReasonLen))
 	if !f.Flag() {
 		return
 	}

@@ -33,11 +33,13 @@ func TestSnapshotIsCanonical(t *testing.T) {
 		if !bytes.Equal(snapshotOf(t, b.s), first) || a.s.Digest() != b.s.Digest() {
 			t.Fatalf("seed %d: the restored state writes other bytes", seed)
 		}
-		*b.Rand, *a.Rand = *newTraffic(a.s, seed+1000).Rand, *newTraffic(a.s, seed+1000).Rand
+		*b.Rand = *newTraffic(a.s, seed+1000).Rand
+		*a.Rand = *newTraffic(a.s, seed+1000).Rand
 		for i := range 2_000 {
 			a.step()
 			b.step()
-			if a.out.More = b.out.More; !sameResult(a.out, b.out) { // More may be set too early
+			a.out.More = b.out.More
+			if !sameResult(a.out, b.out) { // More may be set too early
 				t.Fatalf("seed %d step %d: %+v, restored %+v", seed, i, a.out, b.out)
 			}
 			if a.s.Digest() != b.s.Digest() {
@@ -105,7 +107,8 @@ func TestFrozenIsReadBesideCommands(t *testing.T) {
 type failingWriter struct{ left int }
 
 func (f *failingWriter) Write(b []byte) (int, error) {
-	if f.left -= len(b); f.left < 0 {
+	f.left -= len(b)
+	if f.left < 0 {
 		return 0, io.ErrShortWrite
 	}
 	return len(b), nil

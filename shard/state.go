@@ -150,7 +150,8 @@ type changeLog struct {
 // add records a change of checkout n, or of the feed if n is 0.
 func (m *changeLog) add(n uint32) {
 	if m.ring == nil {
-		m.ring, m.from = make([]uint32, changesKept), m.count
+		m.ring = make([]uint32, changesKept)
+		m.from = m.count
 	}
 	m.count++
 	m.ring[m.count%changesKept] = n

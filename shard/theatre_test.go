@@ -56,10 +56,12 @@ func theatre(tb testing.TB, rules inventory.Rules, nights int, rows ...string) *
 	var out Result
 	for i := range nights {
 		c := CreateEvent{ID: fmt.Sprintf("opera:2026-01-0%d", i+1), Chart: [32]byte{1}, Plan: plan.Sum, Rules: rules}
-		if w.s.Apply(w.now, &c, &out); out.Err != nil {
+		w.s.Apply(w.now, &c, &out)
+		if out.Err != nil {
 			tb.Fatal(out.Err)
 		}
-		if w.s.Apply(w.now, &Block{Event: out.Event, Seats: gone}, &out); len(gone) > 0 && out.Err != nil {
+		w.s.Apply(w.now, &Block{Event: out.Event, Seats: gone}, &out)
+		if len(gone) > 0 && out.Err != nil {
 			tb.Fatal(out.Err)
 		}
 	}
@@ -138,7 +140,8 @@ func (w *world) wantConflicts(out Result, want ...uint32) {
 func (w *world) reload() {
 	w.Helper()
 	before := w.s.Digest()
-	if w.s = restored(w, snapshotOf(w, w.s)); w.s.Digest() != before {
+	w.s = restored(w, snapshotOf(w, w.s))
+	if w.s.Digest() != before {
 		w.Fatal("what was restored is another state")
 	}
 }

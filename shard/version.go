@@ -92,7 +92,8 @@ func (c *Upgrade) MinVersion() uint32 { return c.Version }
 func (c *Upgrade) apply(s *State, now int64, out *Result) {
 	out.Reset(now)
 	uncounted := s.version < RecoveryVersion && s.feed.seq > 0 // details of its bookings may have been removed
-	if s.version = max(s.version, c.Version); uncounted {
+	s.version = max(s.version, c.Version)
+	if uncounted {
 		s.NoteRemoval()
 	}
 }
@@ -152,7 +153,8 @@ func writeRemovals(f *frame.Writer, removals uint64) {
 // readRemovals reads the count, whose frame has already been read, and returns the kind of the next frame.
 func (s *State) readRemovals(f *frame.Reader) frame.Kind {
 	s.removals = f.U64()
-	if f.Done(); s.removals == 0 || s.version < RecoveryVersion {
+	f.Done()
+	if s.removals == 0 || s.version < RecoveryVersion {
 		f.Fail("%d removals in a group of cluster version %d", s.removals, s.version)
 	}
 	return f.Read()

@@ -29,7 +29,8 @@ func TestShopsVerifyTokens(t *testing.T) {
 
 	h := newShopWithRoom(t)
 	ticket, token := h.redirected("ann")
-	keys, now := h.roomKeys(testEventID), time.Now()
+	keys := h.roomKeys(testEventID)
+	now := time.Now()
 	accepts := func(want bool, what, token, room string, at time.Time) {
 		t.Helper()
 		if _, ok := verify(token, keys, room, at); ok != want {

@@ -21,7 +21,8 @@ type admission struct {
 }
 
 func verify(token string, keys map[int][]byte, room string, now time.Time) (a admission, ok bool) {
-	signed, mac := token, ""
+	signed := token
+	mac := ""
 	if dot := strings.LastIndexByte(token, '.'); dot >= 0 {
 		signed, mac = token[:dot], token[dot+1:]
 	}

@@ -61,7 +61,8 @@ func (h *testServer) finds(query string, want ...string) {
 		for _, b := range page.Items {
 			got = append(got, "/v1/bookings/"+b.BookingID)
 		}
-		if after = "&after=" + url.QueryEscape(page.Next); page.Next == "" {
+		after = "&after=" + url.QueryEscape(page.Next)
+		if page.Next == "" {
 			break
 		}
 	}
@@ -152,7 +153,8 @@ func TestPreviewsAgreeWithTheLedger(t *testing.T) {
 			Currency: "EUR", Due: after.Ledger.Paid - before.Ledger.Paid, Refund: after.Ledger.Refunded - before.Ledger.Refunded, Kept: after.Ledger.Kept - before.Ledger.Kept, Fees: want.Fees,
 			Covered: want.Covered,
 		}
-		if want.Currency = "EUR"; got != want || made != want {
+		want.Currency = "EUR"
+		if got != want || made != want {
 			t.Errorf("%s %s: the preview is %+v and the ledger %+v, want %+v", action, body, got, made, want)
 		}
 	}
@@ -231,7 +233,8 @@ func TestTwoClerksDoNotOverwriteEachOther(t *testing.T) {
 
 	// Of many moves from one revision, one is made.
 	b = h.sellTo(reservation("s1"), "")
-	seen, made := ifSeen(), 0
+	seen := ifSeen()
+	made := 0
 	var replies []<-chan reply
 	for _, seat := range []string{"s3", "s5", "s7", "s9"} {
 		body := fmt.Sprintf(`{"seats":{"s1":%q},%s}`, seat, seen)

@@ -45,7 +45,8 @@ func (s *Server) ServeAPI(ctx context.Context, l net.Listener) error {
 	go func() { failed <- server.Serve(s.secured(l, "http/1.1")) }()
 	select {
 	case err := <-failed:
-		if s.shutDown(server); !errors.Is(err, net.ErrClosed) {
+		s.shutDown(server)
+		if !errors.Is(err, net.ErrClosed) {
 			return err
 		}
 	case <-ctx.Done():
@@ -59,7 +60,8 @@ func (s *Server) ServeAPI(ctx context.Context, l net.Listener) error {
 func (s *Server) serveAPIFront(x *listener.Exchange) {
 	f := s.newFrontConn(x)
 	defer f.free()
-	if f.apiOnly = true; f.match() && f.readHeader() {
+	f.apiOnly = true
+	if f.match() && f.readHeader() {
 		f.page = s.places.mainFor(f.host)
 		f.serve()
 	}
@@ -69,7 +71,8 @@ func (s *Server) serveAPIFront(x *listener.Exchange) {
 func (s *Server) serveAPIHTTP(w http.ResponseWriter, r *http.Request) {
 	delete(r.Header, link.ClientHeader) // gateways use the main listener
 	c := newHTTPConn(w, r, s.authenticateOnAPIPort)
-	c.server, c.apiOnly = s, true
+	c.server = s
+	c.apiOnly = true
 	if s.pipeline.Match(&c.Request) {
 		s.callers.describe(r, &c.Request)
 	} else if outsideAPI(&c.Request) {
@@ -86,7 +89,8 @@ func (s *Server) serveAPIHTTP(w http.ResponseWriter, r *http.Request) {
 // authenticateOnAPIPort leaves what Config.Callers reads of the body for the route.
 func (s *Server) authenticateOnAPIPort(r *http.Request) (context.Context, error) {
 	if s.callers.check != nil && r.ContentLength != 0 {
-		body, peeked := r.Body, new(bytes.Buffer)
+		body := r.Body
+		peeked := new(bytes.Buffer)
 		r.Body = io.NopCloser(io.TeeReader(io.LimitReader(body, request.MaxList), peeked))
 		defer func() { r.Body = io.NopCloser(io.MultiReader(peeked, body)) }()
 	}
@@ -106,7 +110,8 @@ func (s *Server) notOnAPIPort(host string) error {
 func (s *Server) rejectMalformed(x *listener.Exchange, status int) {
 	p := &problem.Problem{Kind: problem.BadRequest, Detail: "the request is not valid HTTP"}
 	if status == http.StatusRequestHeaderFieldsTooLarge {
-		p.Status, p.Detail = status, fmt.Sprintf("the headers may have at most %d bytes", maxHeaderBytes)
+		p.Status = status
+		p.Detail = fmt.Sprintf("the headers may have at most %d bytes", maxHeaderBytes)
 	}
 	f := s.newFrontConn(x)
 	defer f.free()

@@ -20,7 +20,8 @@ import (
 // sameOnBoth makes a request of both listeners, and returns the response.
 func sameOnBoth(main, port *testServer, method, path, body string, headers ...string) reply {
 	main.Helper()
-	want, got := main.call(method, path, body, headers...), port.call(method, path, body, headers...)
+	want := main.call(method, path, body, headers...)
+	got := port.call(method, path, body, headers...)
 	for _, a := range []reply{want, got} {
 		a.require(a.header.Get(RequestIDHeader) != "", "want a request id")
 		a.header.Del(RequestIDHeader)
@@ -58,7 +59,8 @@ func TestAPIPortRejectsWhatItCannotRead(t *testing.T) {
 func TestAPIPortNamesTheMainListener(t *testing.T) {
 	t.Parallel()
 	h := newServer(t)
-	port, main := h.apiPort(), h.mainPort()
+	port := h.apiPort()
+	main := h.mainPort()
 	main.get("/v1/events").is(200) // it is running
 	for _, call := range []string{
 		"GET /", "GET /metrics", "GET /v1/live", "POST /v1/batch", "PUT /v1/charts/hall", "GET " + testRoom + "/entrants",
@@ -74,7 +76,8 @@ func TestAPIPortNamesTheMainListener(t *testing.T) {
 func TestAPIPortReadsLikeTheMainListener(t *testing.T) {
 	t.Parallel()
 	h := newServer(t, seats(300), config(func(c *Config) {
-		c.AllowedOrigins, c.Limits.VersionWait = []string{"https://shop.example"}, 10*time.Millisecond
+		c.AllowedOrigins = []string{"https://shop.example"}
+		c.Limits.VersionWait = 10 * time.Millisecond
 	}))
 	port := h.apiPort()
 	sum := h.get(testEvent).str("chart_sha256")
@@ -177,7 +180,8 @@ func TestAPIPortRejectsLikeTheMainListener(t *testing.T) {
 
 func TestAPIPortIgnoresTheHeadersOfGateways(t *testing.T) {
 	h, _, buyer := limitedServer(t, CallerLimits{HolderCalls: 1})
-	port, headers := h.apiPort(), []string{buyer("ann"), link.ClientHeader + ": x", link.CountedHeader + ": 1"}
+	port := h.apiPort()
+	headers := []string{buyer("ann"), link.ClientHeader + ": x", link.CountedHeader + ": 1"}
 	port.get("/v1/caller", headers...).is(200)
 	h.eventually("the buyer is limited", func() bool { return port.get("/v1/caller", headers...).status == 429 })
 }
@@ -187,7 +191,8 @@ func TestSaleOverTheAPIPort(t *testing.T) {
 	h := newServer(t)
 	port := h.apiPort()
 	held := port.post("/v1/reservations", reservation("s1"), "Idempotency-Key: order-1").is(201)
-	hold, token := held.location(), held.at("fencing_token")
+	hold := held.location()
+	token := held.at("fencing_token")
 	h.post("/v1/reservations", reservation("s1"), "Idempotency-Key: order-1").hasHeader("Location", hold)
 	port.post("/v1/reservations", reservation("s2"), "Idempotency-Key: order-1").fails(422, "idempotency_mismatch")
 	port.reserve("s1").fails(409, "seats_unavailable")

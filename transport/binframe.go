@@ -55,7 +55,8 @@ type binReader struct {
 func (r *binReader) uvarint() uint64 {
 	v, n := binary.Uvarint(r.data)
 	if n <= 0 || (n > 1 && r.data[n-1] == 0) {
-		r.bad, r.data = true, nil
+		r.bad = true
+		r.data = nil
 		return 0
 	}
 	r.data = r.data[n:]
@@ -64,7 +65,8 @@ func (r *binReader) uvarint() uint64 {
 
 func (r *binReader) take(n uint64) []byte {
 	if n > uint64(len(r.data)) {
-		r.bad, r.data = true, nil
+		r.bad = true
+		r.data = nil
 		return nil
 	}
 	b := r.data[:n]

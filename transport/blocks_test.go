@@ -23,8 +23,12 @@ func TestSeatLeadsToItsBooking(t *testing.T) {
 	h.post(paths[1]+"/resale", `{}`).is(200)
 	h.post(paths[2]+"/resale", `{}`).is(200)
 	h.delete(paths[5]).is(200)
-	want["s13"], want["s1"] = want["s3"], h.get(h.book("s1")).at("booking_id")
-	want["s2"], want["s3"], want["s5"], want["s12"] = nil, nil, nil, nil
+	want["s13"] = want["s3"]
+	want["s1"] = h.get(h.book("s1")).at("booking_id")
+	want["s2"] = nil
+	want["s3"] = nil
+	want["s5"] = nil
+	want["s12"] = nil
 	both := h.post("/v1/reservations", `{"holder_id":"ada","items":[{"event_id":"`+testEventID+`","seat_ids":["s11"]},{"event_id":"`+other+`","seat_ids":["s0"]}]}`).is(201)
 	want["s11"] = h.pay(both.str("hold_id")).is(201).at("booking_id")
 	h.hold("s12")
@@ -113,7 +117,10 @@ func TestPlacesOfAChannelHaveItsPrices(t *testing.T) {
 }
 
 func TestBlocksEndByThemselves(t *testing.T) {
-	h := newServer(t, withClock, withAreas, func(s *setup) { s.seats, s.event.Timezone = 4, "Asia/Tokyo" })
+	h := newServer(t, withClock, withAreas, func(s *setup) {
+		s.seats = 4
+		s.event.Timezone = "Asia/Tokyo"
+	})
 	end := h.clock.Now().Add(time.Hour).Truncate(time.Minute).In(must(time.LoadLocation("Asia/Tokyo")))
 	until := `,"until":"` + end.Format("2006-01-02T15:04") + `"}`
 	block := `{"action":"block","seat_ids":["s0","s1"],"areas":[{"area_id":"pit","quantity":100},{"area_id":"hill","quantity":20}]` + until

@@ -88,10 +88,15 @@ func TestAllTicketsAsCSV(t *testing.T) {
 	h.faults.stub("Bookings", func(q engine.BookingQuery) (engine.BookingPage, error) {
 		page, err := manyBookings(2)(q)
 		at := time.Date(2030, 1, 3, 0, 0, 0, 0, time.UTC)
-		page.Items[1].Tickets, page.Items[1].Status, page.Items[1].CancelledAt = nil, engine.BookingCancelled, &at
+		page.Items[1].Tickets = nil
+		page.Items[1].Status = engine.BookingCancelled
+		page.Items[1].CancelledAt = &at
 		page.Items[1].HolderID = "\tann, \"the\" first"
-		page.Items[0].Tickets[0].TicketType, page.Items[0].Tickets[0].CheckedInAt, page.Items[0].Names = "child", &at, map[string]string{"s1": "=Ann"}
-		page.Items[1].Imported, page.Items[1].OrderDetails = true, engine.OrderDetails{OrderReference: "+7", Email: "a@b.test", Metadata: map[string]any{"note": "\x1b\u009bä"}}
+		page.Items[0].Tickets[0].TicketType = "child"
+		page.Items[0].Tickets[0].CheckedInAt = &at
+		page.Items[0].Names = map[string]string{"s1": "=Ann"}
+		page.Items[1].Imported = true
+		page.Items[1].OrderDetails = engine.OrderDetails{OrderReference: "+7", Email: "a@b.test", Metadata: map[string]any{"note": "\x1b\u009bä"}}
 		return page, err
 	})
 	a := h.get("/v1/bookings?event_id="+testEventID, "Accept: text/csv").hasHeader("Content-Type", "text/csv; charset=utf-8; header=present")

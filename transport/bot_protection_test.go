@@ -91,7 +91,8 @@ func TestVerifier(t *testing.T) {
 	hold("s1", CheckHeader+": bot").fails(403, "check_required")
 	hold("s1", CheckHeader+": human at other.example").fails(403, "check_required")
 	pass := passOf(hold("s1", CheckHeader+": human").is(201))
-	held, best := hold("s2", pass).is(201).location(), selection(`"best":{"quantity":1}`)
+	held := hold("s2", pass).is(201).location()
+	best := selection(`"best":{"quantity":1}`)
 	h.patch(held, `{"seat_ids":["s4"]}`, ann).fails(403, "check_required")
 	held = "/v1/reservations/" + h.patch(held, `{"seat_ids":["s4"]}`, ann, pass).is(200).str("hold_id")
 	changed := h.patch(held, `{"seat_ids":["s6"]}`, ann, CheckHeader+": human who changes").is(200)
@@ -134,7 +135,8 @@ func TestWaitlistAsksForTheChallenge(t *testing.T) {
 	for _, people := range []PeopleCheck{{Join: true}, {Hold: true}} {
 		h := newServer(t, seats(2), config(func(c *Config) { c.People = people }))
 		h.take(0, 1)
-		list, party := testEvent+"/waitlist", `{"holder_id":"ann","quantity":1}`
+		list := testEvent + "/waitlist"
+		party := `{"holder_id":"ann","quantity":1}`
 		h.inBatch("POST", list, party).fails(403, "check_required")
 		h.post(list, party, solve(h.post(list, party))).is(201)
 	}

@@ -32,7 +32,8 @@ func liveHeap() int {
 func TestVisitorsCannotFillTheHeap(t *testing.T) {
 	h := newServer(t, seats(40_000))
 	h.keyOf(access.Admin)
-	p, port := h.pipes(), h.apiPort()
+	p := h.pipes()
+	port := h.apiPort()
 	p.leaveUnread("http", testSeats, noKey)
 	before := liveHeap()
 	var frames []string

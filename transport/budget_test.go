@@ -37,7 +37,8 @@ func subjectsOf(h *testServer) *strings.Replacer {
 
 // waitingParty returns the entry of a party who waits for another event of the venue hall, which has the voucher SUMMER.
 func waitingParty(h *testServer, holder string) string {
-	ctx, spec := h.T.Context(), engine.EventSpec{VenueID: "hall", EventDate: "2030-07-01", ChartID: "hall"}
+	ctx := h.T.Context()
+	spec := engine.EventSpec{VenueID: "hall", EventDate: "2030-07-01", ChartID: "hall"}
 	spec.Vouchers = map[string]engine.Voucher{"SUMMER": {Percent: 10_00}}
 	event := must(h.engine.CreateEvent(ctx, spec)).EventID
 	for err := error(nil); err == nil; {
@@ -50,9 +51,14 @@ func waitingParty(h *testServer, holder string) string {
 // another organizer, and about something that does not exist.
 func TestNoBodyIsReadForARejectedCaller(t *testing.T) {
 	h := newServer(t)
-	existing, unknown := subjectsOf(h), strings.NewReplacer("{event_id}", "hall:2031-01-01", "{hold_id}", "hold_1", "{booking_id}", "book_1", "{webhook_id}", "wh_1", "{entry_id}", "wait_1", "{ticket}", "tick_1")
-	admin, viewer, other := h.keyOf(access.Admin), h.keyOf(access.Viewer, "hall"), h.keyOf(access.Shop, "arena")
-	main, port, frames := h.mainPort(), h.apiPort(), h.unchecked()
+	existing := subjectsOf(h)
+	unknown := strings.NewReplacer("{event_id}", "hall:2031-01-01", "{hold_id}", "hold_1", "{booking_id}", "book_1", "{webhook_id}", "wh_1", "{entry_id}", "wait_1", "{ticket}", "tick_1")
+	admin := h.keyOf(access.Admin)
+	viewer := h.keyOf(access.Viewer, "hall")
+	other := h.keyOf(access.Shop, "arena")
+	main := h.mainPort()
+	port := h.apiPort()
+	frames := h.unchecked()
 	for _, call := range callsWithBodies() {
 		method, pattern, _ := strings.Cut(call, " ")
 		path := existing.Replace(pattern)
@@ -72,7 +78,9 @@ func TestNoBodyIsReadForARejectedCaller(t *testing.T) {
 			rejected = append(rejected, [2]string{admin, missing})
 		}
 		for _, x := range rejected {
-			caller, path, frame := x[0], x[1], frameOf(1, method, x[1], `"invalid"`)
+			caller := x[0]
+			path := x[1]
+			frame := frameOf(1, method, x[1], `"invalid"`)
 			want := main.announce(method, path, 100, caller)
 			want.require(want.status == 401 || want.status == 403 || want.status == 404, "want a rejection")
 			socket := frames.dial("", caller).ws
@@ -115,7 +123,10 @@ func (endless) Read(p []byte) (int, error) { return len(p), nil }
 func TestOversizedBodiesAreNotRead(t *testing.T) {
 	t.Parallel()
 	h := newServer(t)
-	existing, main, port, frames := subjectsOf(h), h.mainPort(), h.apiPort(), h.unchecked()
+	existing := subjectsOf(h)
+	main := h.mainPort()
+	port := h.apiPort()
+	frames := h.unchecked()
 	socket := frames.dial("").ws
 	for _, call := range callsWithBodies() {
 		method, path, _ := strings.Cut(existing.Replace(call), " ")
@@ -150,7 +161,9 @@ func TestOversizedBodiesAreNotRead(t *testing.T) {
 // TestUnreadResponsesAreCounted leaves the response of every read unread, in each way.
 func TestUnreadResponsesAreCounted(t *testing.T) {
 	w := newRightsWorld(t)
-	p, admin, long := w.h.pipes(), w.as("admin"), 0
+	p := w.h.pipes()
+	admin := w.as("admin")
+	long := 0
 	for _, row := range rights {
 		if !strings.HasPrefix(row.call, "GET ") || row.call == "GET /v1/live" {
 			continue
@@ -168,7 +181,8 @@ func TestUnreadResponsesAreCounted(t *testing.T) {
 				uncounted = live.SocketBufferSize // a response that fits is copied into the connection's own buffer
 			}
 			if b := w.h.budget(); size > uncounted {
-				if long++; used(b.Responses) < size-1 && used(b.Exports) == 0 {
+				long++
+				if used(b.Responses) < size-1 && used(b.Exports) == 0 {
 					t.Errorf("%s %s: %d of %d bytes are counted", way, row.call, used(b.Responses), size)
 				}
 			}
@@ -186,7 +200,9 @@ func TestUnreadResponsesStayWithinTheirShare(t *testing.T) {
 	const size = 1 << 20
 	for _, way := range fourWays {
 		h := newServer(t, seats(1000), withMetrics, config(func(c *Config) { c.Limits.ResponseBytes = size }))
-		p, noisy, quiet := h.pipes(), h.keyOf(access.Shop, "hall"), h.keyOf(access.Shop, "arena")
+		p := h.pipes()
+		noisy := h.keyOf(access.Shop, "hall")
+		quiet := h.keyOf(access.Shop, "arena")
 		slow := p.leaveUnread("http", testSeats, quiet)
 		var unread []net.Conn
 		for i := range 30 {
@@ -242,13 +258,16 @@ func TestCallsShareCachedBodies(t *testing.T) {
 func TestBodiesHaveAShare(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newServer(t, config(func(c *Config) { c.Limits.RequestBytes = 3 << 20 }))
-		noisy, quiet, raw := h.keyOf(access.Shop, "arena"), h.keyOf(access.Shop, "hall"), h.unchecked()
+		noisy := h.keyOf(access.Shop, "arena")
+		quiet := h.keyOf(access.Shop, "hall")
+		raw := h.unchecked()
 		var silent []net.Conn
 		for i := range 60 {
 			silent = append(silent, raw.connect())
 			must(fmt.Fprint(silent[i], head("POST", "/v1/batch", []string{noKey, noisy}[i%2], "Content-Length: 8000000")))
 		}
-		if synctest.Wait(); used(h.budget().Requests) != 0 {
+		synctest.Wait()
+		if used(h.budget().Requests) != 0 {
 			t.Errorf("headers alone take %d bytes", used(h.budget().Requests))
 		}
 		for _, c := range silent {
@@ -312,7 +331,8 @@ func TestStalledStreamsAreCounted(t *testing.T) {
 			defer client.Close()
 			go io.Copy(io.Discard, client)
 			stallStreams(client, call, maxStreams)
-			if synctest.Wait(); running.Load() != maxStreams {
+			synctest.Wait()
+			if running.Load() != maxStreams {
 				t.Errorf("%s: %d requests wait where they can be counted", call, running.Load())
 			}
 			time.Sleep(2 * time.Second)
@@ -320,7 +340,8 @@ func TestStalledStreamsAreCounted(t *testing.T) {
 				t.Errorf("%s: %d requests are still stalled", call, n)
 			}
 			client.Close()
-			if synctest.Wait(); used(h.server.pipeline.Budget.Responses) != 0 {
+			synctest.Wait()
+			if used(h.server.pipeline.Budget.Responses) != 0 {
 				t.Errorf("%s: the budget is not given back", call)
 			}
 		})
@@ -330,12 +351,16 @@ func TestStalledStreamsAreCounted(t *testing.T) {
 // TestSlotsHaveAShare has an organizer and one of its buyers take all the slots that they can.
 func TestSlotsHaveAShare(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		h := newServer(t, seats(100), config(func(c *Config) { c.Limits.Exports, c.Limits.FeedWaits = 2, 4 })).unchecked()
+		h := newServer(t, seats(100), config(func(c *Config) {
+			c.Limits.Exports = 2
+			c.Limits.FeedWaits = 4
+		})).unchecked()
 		for i := range 20 { // more than the buffers of a response take
 			h.book(fmt.Sprint("s", i))
 		}
 		id, noisy, signing := h.key(`{"name":"a","role":"shop","venues":["hall"]}`)
-		quiet, buyer := h.keyOf(access.Shop, "arena"), bearer(id, signing, "ann", nil)
+		quiet := h.keyOf(access.Shop, "arena")
+		buyer := bearer(id, signing, "ann", nil)
 		const export = "/v1/bookings?holder_id=ann&format=ndjson"
 		flood := func(text string) {
 			for range 5 {
@@ -375,7 +400,8 @@ func (h *testServer) settledFeed(caller string) string {
 
 func TestAnUploadMayBeSlowButMayNotPause(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		main, chart := newServer(t).mainPort(), hallChart(3).Encode()
+		main := newServer(t).mainPort()
+		chart := hallChart(3).Encode()
 		for _, complete := range []bool{true, false} {
 			c := main.connect()
 			must(fmt.Fprint(c, head("PUT", "/v1/charts/slow", "Content-Type: application/json", fmt.Sprint("Content-Length: ", 8+len(chart)))))
@@ -386,8 +412,11 @@ func TestAnUploadMayBeSlowButMayNotPause(t *testing.T) {
 			if paused := time.Now(); complete {
 				must(c.Write(chart))
 				readResponse(t, c).is(201)
-			} else if readResponse(t, c).fails(408, "body_timeout"); time.Since(paused) != request.BodyTimeout {
-				t.Errorf("it ended after a pause of %v", time.Since(paused))
+			} else {
+				readResponse(t, c).fails(408, "body_timeout")
+				if time.Since(paused) != request.BodyTimeout {
+					t.Errorf("it ended after a pause of %v", time.Since(paused))
+				}
 			}
 			c.Close()
 		}
@@ -418,7 +447,8 @@ func TestOperatorsConnectionsAreBounded(t *testing.T) {
 				closed.Add(1)
 			}()
 		}
-		if synctest.Wait(); closed.Load() == 0 {
+		synctest.Wait()
+		if closed.Load() == 0 {
 			t.Error("no idle connection was closed to make room")
 		}
 	})
@@ -427,8 +457,10 @@ func TestOperatorsConnectionsAreBounded(t *testing.T) {
 func TestWorkStopsWhenTheCallerHasGone(t *testing.T) {
 	t.Parallel()
 	h := newServer(t, withFaults)
-	main, port := h.mainPort(), h.apiPort()
-	entered, cancelled := make(chan struct{}), make(chan struct{})
+	main := h.mainPort()
+	port := h.apiPort()
+	entered := make(chan struct{})
+	cancelled := make(chan struct{})
 	h.faults.before("Book", func(ctx context.Context) error {
 		entered <- struct{}{}
 		<-ctx.Done()

@@ -46,7 +46,10 @@ func TestHoldAtTheEndOfItsLife(t *testing.T) {
 
 func TestBuyerUsesUpOnlyItsOwnShares(t *testing.T) {
 	t.Parallel()
-	h := newServer(t, seats(101), config(func(c *Config) { c.Limits.Callers.HolderCalls, c.Limits.Callers.AddressCalls = 100_000, 100_000 }))
+	h := newServer(t, seats(101), config(func(c *Config) {
+		c.Limits.Callers.HolderCalls = 100_000
+		c.Limits.Callers.AddressCalls = 100_000
+	}))
 	id, _, signing := h.key(`{"name":"web","role":"shop"}`)
 	ann, bob := bearer(id, signing, "ann", nil), bearer(id, signing, "bob", nil)
 	held := h.claim(testEventID, "ann", `"best":{"quantity":100,"adjacent":false}`, ann).is(201)

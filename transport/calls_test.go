@@ -18,7 +18,8 @@ import (
 func TestCallsMatchHTTP(t *testing.T) {
 	t.Parallel()
 	h := newServer(t)
-	c, port := h.dial(live.ProtocolBin), h.apiPort()
+	c := h.dial(live.ProtocolBin)
+	port := h.apiPort()
 	hold := "/v1/reservations/" + h.hold("s0", "s1")
 	for _, x := range []struct{ method, path, body, header string }{
 		{method: "GET", path: "/v1/events?limit=3"},
@@ -212,7 +213,8 @@ func TestCallerThatDoesNotReadIsDropped(t *testing.T) {
 // TestCallsEndWithTheConnection checks that no work continues for a client that has gone.
 func TestCallsEndWithTheConnection(t *testing.T) {
 	h := newServer(t, withFaults)
-	entered, cancelled := make(chan struct{}), make(chan struct{})
+	entered := make(chan struct{})
+	cancelled := make(chan struct{})
 	h.faults.before("Hold", func(ctx context.Context) error {
 		close(entered)
 		<-ctx.Done()
@@ -305,7 +307,8 @@ func TestManyClaimsOverOneWebsocket(t *testing.T) {
 			for range n {
 				a := c.readReply()
 				a.require(!seen[*a.id], "a second response to call %d", *a.id)
-				if seen[*a.id] = true; a.status != 201 {
+				seen[*a.id] = true
+				if a.status != 201 {
 					a.fails(409, "seats_unavailable")
 				} else if _, twice := won.LoadOrStore(a.str("seat_ids.0"), true); twice {
 					t.Errorf("%s was granted twice", a.str("seat_ids.0"))

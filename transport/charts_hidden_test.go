@@ -22,7 +22,9 @@ func TestHiddenVersionOfAChartOnSale(t *testing.T) {
 		n := newKeyedNode(t)
 		for venue, h := range map[string]*testServer{"direct": n.testServer, "relayed": n.gateway(n.net, n.relay, "a")} {
 			const visitor = "X-None: 1"
-			path, owner, other := "/v1/charts/"+venue, n.headerFor(access.Shop, venue), n.headerFor(access.Shop, venue+"-rival")
+			owner := n.headerFor(access.Shop, venue)
+			path := "/v1/charts/" + venue
+			other := n.headerFor(access.Shop, venue+"-rival")
 			gets := func(caller, sum string) reply { return h.get(path, caller).is(200).hasHeader("ETag", `"`+sum+`"`) }
 			old := h.storeVersion(venue, 3, owner)
 			h.eventOn(venue, venue, 1, false, owner).is(201)
@@ -52,7 +54,9 @@ func TestHiddenVersionOfAChartOnSale(t *testing.T) {
 
 func TestAnEventShowsOnlyItsOwnVersion(t *testing.T) {
 	h := newServer(t)
-	a, b, viewer := h.headerFor(access.Shop, "a", "c"), h.headerFor(access.Shop, "b"), h.headerFor(access.Viewer, "a")
+	a := h.headerFor(access.Shop, "a", "c")
+	b := h.headerFor(access.Shop, "b")
+	viewer := h.headerFor(access.Viewer, "a")
 	old := h.storeVersion("a", 3, a)
 	h.eventOn("a", "b", 1, true, b).is(201)
 	secret := h.storeVersion("a", 4, a)

@@ -74,7 +74,8 @@ func TestChartGuessesCanBeChanged(t *testing.T) {
 func TestReimportKeepsAChartWithoutDrawings(t *testing.T) {
 	const released = "bc1a354ab5230d376bb49918fa6f453e1cad2c5d88306271755fc7771ef2bd8c" // the file's sum in releases without drawings
 	const path = "/v1/charts/hall"
-	h, file := newServer(t, noEvent), readFile("charts/testdata/seatsio-sampleChart.json")
+	h := newServer(t, noEvent)
+	file := readFile("charts/testdata/seatsio-sampleChart.json")
 	h.put(path+"?drawings=false", file).is(201).field("sha256", released).count("warnings", 0)
 	h.put(path, file).is(200).field("sha256", released).count("warnings", 1).has("ask for its drawings")
 	drawn := h.put(path+"?drawings=true", file).is(201).field("contents.drawings", 3).count("warnings", 0).str("sha256")

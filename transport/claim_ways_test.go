@@ -60,7 +60,8 @@ func (s *realSale) admit(n int) (holders, tokens []string) {
 	joins := make([]engine.JoinRequest, n)
 	for i := range joins {
 		s.nextHolder()
-		joins[i].HolderID, holders = s.holder, append(holders, s.holder)
+		joins[i].HolderID = s.holder
+		holders = append(holders, s.holder)
 	}
 	places := must(s.e.JoinMany(s.Context(), s.eventID, joins))
 	s.clock.Advance(time.Second)

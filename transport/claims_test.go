@@ -113,12 +113,18 @@ func TestCrowd(t *testing.T) {
 // areas. Tests create the events.
 func newClaimServer(t *testing.T, seats int, options ...option) *testServer {
 	t.Helper()
-	h := newServer(t, append(options, noEvent, engineConfig(func(c *engine.Config) { c.Groups, c.Admission = 3, doorman{} }))...)
+	h := newServer(t, append(options, noEvent, engineConfig(func(c *engine.Config) {
+		c.Groups = 3
+		c.Admission = doorman{}
+	}))...)
 	c := enginetest.Chart(enginetest.Layout{
 		Seats: seats, PerSection: 100,
 		Areas: []chart.Area{{AreaID: "pit", Name: "Pit", Capacity: 10, Category: "grey"}, {AreaID: "hill", Name: "Hill", Capacity: 5, Category: "grey"}},
 		Seat: func(i int, s *chart.Seat) {
-			s.SeatID, s.Category, s.X, s.Y = fmt.Sprint("s", i), "gold", new(float64(i%10*10)), new(float64(i/10*10))
+			s.SeatID = fmt.Sprint("s", i)
+			s.Category = "gold"
+			s.X = new(float64(i % 10 * 10))
+			s.Y = new(float64(i / 10 * 10))
 		},
 	})
 	c.FocalPoints = []chart.Point{{X: 45, Y: -10}}
@@ -130,7 +136,8 @@ func TestLeasesAndFences(t *testing.T) {
 	h := newClaimServer(t, 20, withClock)
 	e := h.event("2030-05-01", "")
 	a := h.claim(e, "ann", `"seat_ids":["s3"],"mode":"lease","ttl_seconds":60`).is(201).field("mode", "lease")
-	path, token := a.location(), a.str("fencing_token")
+	path := a.location()
+	token := a.str("fencing_token")
 	h.get(path + "/fence?token=" + token).is(200).fields(fields{"status": "held", "event_id": e, "valid": true})
 	h.delete(path).invalid("fencing_token")
 	h.pay(a.str("hold_id")).fails(400, "bad_request")
@@ -211,13 +218,16 @@ func TestSeveralNights(t *testing.T) {
 			firstNight := fields{"event_id": events[0], "seat_ids": "[s4 s5]", "areas": "[map[area_id:pit quantity:1]]"}
 			a := claim(`"seat_ids":["s4","s5"],"areas":[{"area_id":"pit","quantity":1}]`, "").is(201).fields(firstNight)
 			a.field("fencing_token", a.at("items.0.fencing_token")).field("version", a.at("items.0.version"))
-			tokens, wrong := map[string]any{}, url.Values{}
+			tokens := map[string]any{}
+			wrong := url.Values{}
 			for i := range events {
-				event, token := a.str(fmt.Sprintf("items.%d.event_id", i)), a.at(fmt.Sprintf("items.%d.fencing_token", i))
+				event := a.str(fmt.Sprintf("items.%d.event_id", i))
+				token := a.at(fmt.Sprintf("items.%d.fencing_token", i))
 				tokens[event] = token
 				wrong.Set("fencing_tokens["+event+"]", fmt.Sprint("9", token))
 			}
-			path, all := a.location(), must(json.Marshal(tokens))
+			path := a.location()
+			all := must(json.Marshal(tokens))
 			h.get(path).is(200).count("items", 3)
 			h.post(path+"/extend", fmt.Sprintf(`{"ttl_seconds":60,"fencing_tokens":%s}`, all)).is(200)
 			h.post(path+"/extend", fmt.Sprintf(`{"ttl_seconds":60,"fencing_tokens":{%q:%v}}`, events[0], tokens[events[0]])).fails(400, "bad_request")
@@ -257,7 +267,8 @@ func TestEveryFieldReachesTheEngine(t *testing.T) {
 				{EventID: "f", Best: &engine.BestRequest{Quantity: 1}, IfVersion: &version}}},
 	} {
 		h.post("/v1/reservations", body, "Admission-Token: adm 1").is(201)
-		want.HolderID, want.AdmissionToken = "ann", "adm 1"
+		want.HolderID = "ann"
+		want.AdmissionToken = "adm 1"
 		h.asked("Hold", want)
 	}
 }
@@ -265,11 +276,14 @@ func TestEveryFieldReachesTheEngine(t *testing.T) {
 func TestResponsesToAClaim(t *testing.T) {
 	h := newServer(t, withFaults)
 	grant := func(hold engine.Hold) reply {
-		hold.HoldID, hold.EventID, hold.Status = "hold_1", "e", engine.HoldHeld
+		hold.HoldID = "hold_1"
+		hold.EventID = "e"
+		hold.Status = engine.HoldHeld
 		h.faults.stub("Hold", func(engine.HoldRequest) (engine.Hold, error) { return hold, nil })
 		return h.reserve("s1").is(201)
 	}
-	pit, swap := []engine.AreaRequest{{AreaID: "pit", Quantity: 2}}, []engine.Substitution{{Wanted: "a", Got: "b"}}
+	pit := []engine.AreaRequest{{AreaID: "pit", Quantity: 2}}
+	swap := []engine.Substitution{{Wanted: "a", Got: "b"}}
 	grant(engine.Hold{Areas: pit, Mode: "lease", Routing: &engine.Routing{Pattern: "lease", Because: "three nights"}}).fields(fields{
 		"seat_ids": "[]", "areas": "[map[area_id:pit quantity:2]]", "mode": "lease", "routing": "map[because:three nights pattern:lease]",
 	})
@@ -404,7 +418,8 @@ func anyShape(r *rand.Rand, events []string) string {
 	if r.IntN(3) > 0 {
 		return fmt.Sprintf(`{%s,"event_id":%q,%s}`, rest, pick(events...), terms())
 	}
-	same, first := terms(), r.IntN(len(events))
+	same := terms()
+	first := r.IntN(len(events))
 	var items []string
 	for i := range 1 + r.IntN(3) {
 		if r.IntN(2) == 0 {

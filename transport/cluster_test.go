@@ -156,7 +156,9 @@ func TestProbesFail(t *testing.T) {
 	monitor := h.serve(asDescribed(t, h.node.MonitorHandler()))
 	node.voting = errors.New("no vote yet")
 	monitor.get("/readyz").is(503).has("no vote yet")
-	node.voting, node.ready, node.ended = nil, engine.ErrStarting, errors.New("the disk has failed")
+	node.voting = nil
+	node.ready = engine.ErrStarting
+	node.ended = errors.New("the disk has failed")
 	h.ops().get("/readyz").is(503)
 	h.ops().get("/livez").is(503)
 }

@@ -47,7 +47,8 @@ func TestConditionalWrites(t *testing.T) {
 
 func TestAFailedConditionDoesNotDenyAnEarlierAttempt(t *testing.T) {
 	h := newServer(t)
-	chart, condition := string(hallChart(3).Encode()), "If-Match: "+h.get("/v1/charts/hall").header.Get("ETag")
+	chart := string(hallChart(3).Encode())
+	condition := "If-Match: " + h.get("/v1/charts/hall").header.Get("ETag")
 	h.put("/v1/charts/hall", chart, condition).is(201)
 	h.put("/v1/charts/hall", chart, condition).fails(412, "precondition_failed").field("outcome", "unknown")
 	h.post("/v1/reservations", reservation("s1"), condition, "Idempotency-Key: k").fails(412, "precondition_failed").field("outcome", "unknown")

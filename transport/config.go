@@ -172,7 +172,8 @@ func (c Config) withDefaults() Config {
 	c.Limits.FeedWaits = cmp.Or(c.Limits.FeedWaits, d.FeedWaits)
 	c.Limits.Drain = cmp.Or(c.Limits.Drain, d.Drain)
 	c.Limits.VersionWait = cmp.Or(c.Limits.VersionWait, d.VersionWait)
-	if c.SlowRequest = cmp.Or(c.SlowRequest, time.Second); c.SlowRequest < 0 {
+	c.SlowRequest = cmp.Or(c.SlowRequest, time.Second)
+	if c.SlowRequest < 0 {
 		c.SlowRequest = math.MaxInt64
 	}
 	if c.Logger == nil {

@@ -89,7 +89,9 @@ func TestOnlyTheCounterWaivesFees(t *testing.T) {
 	h := newServer(t)
 	event := h.event("2030-06-01", feesBySale)
 	hold := h.claim(event, "ann", `"seat_ids":["s2"]`).is(201).str("hold_id")
-	key, shop, rival := h.keyFor(access.Shop), h.keyOf(access.Shop, "hall"), h.keyOf(access.Shop, "arena")
+	key := h.keyFor(access.Shop)
+	shop := h.keyOf(access.Shop, "hall")
+	rival := h.keyOf(access.Shop, "arena")
 	ann := bearer(key.KeyID, key.SigningKey, "ann", nil)
 	waiver := claimOf(event, `"seat_ids":["s0"],"waive_fees":["service"]`)
 	for _, tt := range []struct{ method, path, body, unknown string }{

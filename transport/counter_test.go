@@ -43,7 +43,8 @@ func TestCounterChangesWhatItCouldSell(t *testing.T) {
 	h := newServer(t)
 	event := h.event("2030-06-01", `,"waiting_room":{"max_active":1,"new_per_minute":1},"channels":{"house":{"key":"nobody knows","seat_ids":["s2","s4"]}}`)
 	id := h.post("/v1/counter/reservations", fmt.Sprintf(`{"event_id":%q,"seat_ids":["s0"],"holder_id":"walk-in"}`, event)).is(201).str("hold_id")
-	path, more := "/v1/counter/reservations/"+id, `{"seat_ids":["s0","s2"],"best":{"quantity":1,"near":"s8"}}`
+	path := "/v1/counter/reservations/" + id
+	more := `{"seat_ids":["s0","s2"],"best":{"quantity":1,"near":"s8"}}`
 	h.patch("/v1/reservations/"+id, more).fails(403, "admission_required")
 	h.patch(path, more).fails(409, "seats_unavailable")
 	held := h.patch(path+"?channel=house", more, "Idempotency-Key: k").is(200).has(`["s0","s2","s8"]`)

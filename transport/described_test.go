@@ -116,7 +116,8 @@ func TestErrorsAreDescribed(t *testing.T) {
 		}
 		source, err := os.ReadFile(path)
 		for _, m := range kind.FindAllStringSubmatch(string(source), -1) {
-			code, e := m[2], examples[m[2]].Value
+			code := m[2]
+			e := examples[m[2]].Value
 			if got := fmt.Sprint(e["status"], e["title"], e["retryable"]); !found[code] && got != m[1]+m[3]+m[4] {
 				t.Errorf("%s is described as %s, not as %s", code, got, m[1]+m[3]+m[4])
 			}

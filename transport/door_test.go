@@ -154,7 +154,8 @@ func followMultiEventBooking(h *testServer) {
 	second := h.event("2030-05-03", `,"prices":{"gold":`+eur(5000)+`,"grey":`+eur(5000)+`}`)
 	held := h.post("/v1/reservations", fmt.Sprintf(`{"holder_id":"ann","items":[{"event_id":%q,"seat_ids":["s0"]},{"event_id":%q,"seat_ids":["s0"]}]}`, testEventID, second)).is(201)
 	booking := h.order(held.str("hold_id"), `,"buyer_name":"Ann Lée"`).is(201).location()
-	code, list := h.settled(booking).at("code"), "/v1/events/"+second+"/door-list"
+	code := h.settled(booking).at("code")
+	list := "/v1/events/" + second + "/door-list"
 	page := h.get(list).is(200).count("items", 1).fields(fields{"items.0.buyer_name": "Ann Lée", "items.0.booking_code": code})
 	h.post("/v1/checkins", fmt.Sprintf(`{"ticket":%q,"door":"north"}`, page.str("items.0.tickets.0.ticket_id"))).is(201).field("event_id", second)
 	page = h.get(list+"?after="+page.str("next")).is(200).field("items.0.tickets.0.last_scan.door", "north")
@@ -222,13 +223,15 @@ func TestADoorsKey(t *testing.T) {
 }
 
 func TestLostTicket(t *testing.T) {
-	h, restored := familyServer(t), engine.Config{Dir: t.TempDir()}
+	h := familyServer(t)
+	restored := engine.Config{Dir: t.TempDir()}
 	var file bytes.Buffer
 	check(h.engine.Backup(t.Context(), &file))
 	sold := h.order(h.claim(testEventID, "ann", `"seat_ids":["s0"]`).is(201).str("hold_id"), "").is(201)
 	must(engine.Restore(t.Context(), bytes.NewReader(file.Bytes()), restored.Dir, engine.RestoreOptions{}))
 	h = newServer(t, onEngine(enginetest.OpenOnDisk(t, enginetest.WithConfig(restored))))
-	id, list := sold.str("tickets.0.ticket_id"), h.get(testEvent+"/door-list").is(200)
+	id := sold.str("tickets.0.ticket_id")
+	list := h.get(testEvent + "/door-list").is(200)
 	h.post("/v1/checkins", fmt.Sprintf(`{"ticket":%q}`, id)).fails(422, "ticket_invalid").field("lost", true).occurs("not issued", 0)
 	if id < list.str("lost.0.from") || id > list.str("lost.0.to") {
 		t.Errorf("%s is not in %v", id, list.at("lost"))

@@ -22,7 +22,8 @@ func (a reply) asIfRevision() string { return fmt.Sprintf(`,"if_revision":%q`, a
 
 func TestDraftsOverHTTP(t *testing.T) {
 	h := newServer(t)
-	key, base := h.keyOf(access.Shop, "hall"), fmt.Sprintf(`,"base_sha256":%q`, strings.Repeat("ab", 32))
+	key := h.keyOf(access.Shop, "hall")
+	base := fmt.Sprintf(`,"base_sha256":%q`, strings.Repeat("ab", 32))
 	h.get(hallDraft, key).fails(404, "unknown_draft")
 	first := h.put(hallDraft, draftWith(`,"pictures":{"plan":"data:image/webp;base64,AAAA"}`), key, "Idempotency-Key: first").is(200)
 	h.put(hallDraft, draftWith(base), key).fails(409, "draft_changed").field("outcome", "not_applied")
@@ -68,7 +69,9 @@ func TestInvalidDrafts(t *testing.T) {
 // TestLargeDraftFromAnotherOrigin is what a designer sends that is embedded in another website.
 func TestLargeDraftFromAnotherOrigin(t *testing.T) {
 	h := newServer(t, allowOrigins("https://platform.example")).unchecked()
-	key, origin, asJSON := h.keyOf(access.Shop, "hall"), "Origin: https://platform.example", "Content-Type: application/json"
+	key := h.keyOf(access.Shop, "hall")
+	origin := "Origin: https://platform.example"
+	asJSON := "Content-Type: application/json"
 	photo := make([]byte, 2<<20) // does not compress, so it takes many entries of the log
 	_, _ = rand.NewChaCha8([32]byte{}).Read(photo)
 	url := "data:image/jpeg;base64," + base64.StdEncoding.EncodeToString(photo)

@@ -96,12 +96,14 @@ func TestARecreatedEventHasOtherChunks(t *testing.T) {
 
 func TestGatewayReadsEachChunkOnce(t *testing.T) {
 	atEachDepth(t, func(n *keyedNode, g *testServer) {
-		ctx, opens := context.Background(), time.Now().Add(5*time.Second)
+		ctx := context.Background()
+		opens := time.Now().Add(5 * time.Second)
 		e := must(n.engine.CreateEvent(ctx, engine.EventSpec{
 			VenueID: "hall", EventDate: "2030-06-01", ChartID: "hall", OnsaleAt: &opens, WaitingRoom: &engine.WaitingRoom{MaxActive: 1, NewPerMinute: 60},
 		}))
 		must(n.engine.SetRoom(ctx, e.EventID, engine.RoomChange{State: new("paused")}))
-		event, c := "/v1/events/"+e.EventID, g.dial(live.ProtocolJSON, n.shop)
+		event := "/v1/events/" + e.EventID
+		c := g.dial(live.ProtocolJSON, n.shop)
 		ticket := must(n.engine.Join(ctx, engine.JoinRequest{EventID: e.EventID, HolderID: "ann"})).Ticket
 		c.follow(1, "ticket", ticket).field("state", "lobby").present("epoch")
 		q := c.next("queue")

@@ -17,7 +17,9 @@ func TestErasures(t *testing.T) {
 		must(h.engine.ChangeBooking(t.Context(), engine.BookingChange{BookingID: booking.str("booking_id"), Email: &email}))
 		return booking.location()
 	}
-	ada, bob, cy := buy("s1", "ada-lovelace", "ada@example.org"), buy("s2", "bob", "bob@example.org"), buy("s3", "cy", "cy@example.org")
+	ada := buy("s1", "ada-lovelace", "ada@example.org")
+	bob := buy("s2", "bob", "bob@example.org")
+	cy := buy("s3", "cy", "cy@example.org")
 
 	h.post("/v1/erasures", `{}`).invalid("holder_id")
 	h.post("/v1/erasures", `{"holder_id":"bob","email":"bob@example.org"}`).invalid("holder_id")

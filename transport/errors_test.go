@@ -30,7 +30,8 @@ func TestEveryErrorHasItsCode(t *testing.T) {
 		"Join":            func() reply { return h.post(testQueue, `{"holder_id":"bob"}`) },
 		"VerifyAdmission": func() reply { return h.post("/v1/admissions", `{"event_id":"e","admission_token":"t"}`) },
 	}
-	retryable, unknown := fields{"retryable": true}, fields{"retryable": true, "outcome": "unknown"}
+	retryable := fields{"retryable": true}
+	unknown := fields{"retryable": true, "outcome": "unknown"}
 	euros := func(n int64) engine.Money { return engine.Money{Amount: n, Currency: "EUR"} }
 	for _, c := range []struct {
 		methods string
@@ -182,7 +183,8 @@ func TestListenerPanics(t *testing.T) {
 func TestPanicsOfPageAndMetrics(t *testing.T) {
 	var log lines
 	h := newServer(t, logTo(&log), config(func(c *Config) {
-		c.Page, c.Gatherer = http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic("empty page") }), badGatherer{}
+		c.Page = http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic("empty page") })
+		c.Gatherer = badGatherer{}
 	}))
 	h.get("/").fails(500, "internal")
 	h.serve(h.node.OpsHandler()).get("/metrics").fails(500, "internal")

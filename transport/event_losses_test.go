@@ -10,7 +10,8 @@ import (
 func (a reply) warns(path string, want ...string) reply {
 	a.require(len(a.list(path)) == len(want), "want the warnings %q", want)
 	for i, one := range want {
-		parts, at := strings.Split(one, "|"), fmt.Sprint(path, ".", i)
+		parts := strings.Split(one, "|")
+		at := fmt.Sprint(path, ".", i)
 		a.field(at+".where", parts[0])
 		for _, part := range parts[1:] {
 			a.require(strings.Contains(a.str(at+".problem"), part), "%s lacks %q", at, part)
@@ -71,7 +72,8 @@ func TestChartMoveNamesWhatIsLost(t *testing.T) {
 			h.put("/v1/charts/next", next).is(201)
 			h.post(studioEvent+"/chart", `{"chart_id":"next","dry_run":true`+c.more+"}").is(200).warns("warnings", c.want...)
 			moved := h.post(studioEvent+"/chart", `{"chart_id":"next"`+c.more+"}").is(200).warns("warnings", c.want...)
-			if moved.field("seats.blocked", c.blocked[0]); c.blocked[1] > 0 {
+			moved.field("seats.blocked", c.blocked[0])
+			if c.blocked[1] > 0 {
 				moved.field("areas.0.blocked", c.blocked[1])
 			}
 		})

@@ -18,7 +18,8 @@ import (
 
 // TestEventsAndChartsOfOthersCostNothing is not parallel, because it counts all that the process allocates.
 func TestEventsAndChartsOfOthersCostNothing(t *testing.T) {
-	h, day := newServer(t).unchecked(), time.Date(2099, 1, 1, 0, 0, 0, 0, time.UTC)
+	h := newServer(t).unchecked()
+	day := time.Date(2099, 1, 1, 0, 0, 0, 0, time.UTC)
 	key := h.headerFor(access.Shop, "a")
 	h.storeVersion("a", 3, key)
 	create := func(chartID string) {

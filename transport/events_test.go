@@ -95,9 +95,11 @@ func TestEventsMoveToAnotherChart(t *testing.T) {
 
 	// A new row in front, a row with other ids, and an area.
 	c = hallChart(20, chart.Area{AreaID: "pit", Name: "Pit", Category: "grey", Capacity: 30})
-	rows, renamed := c.Sections[0].Rows, map[string]string{}
+	rows := c.Sections[0].Rows
+	renamed := map[string]string{}
 	for i, seat := range rows[1].Seats {
-		renamed[seat.SeatID], rows[1].Seats[i].SeatID = "b"+seat.SeatID, "b"+seat.SeatID
+		renamed[seat.SeatID] = "b" + seat.SeatID
+		rows[1].Seats[i].SeatID = "b" + seat.SeatID
 	}
 	front := chart.Row{Name: "front", Seats: []chart.Seat{{SeatID: "f1", Number: "1", Category: "gold"}, {SeatID: "f2", Number: "2", Category: "gold"}}}
 	c.Sections[0].Rows = []chart.Row{front, rows[0], rows[1]}
@@ -134,7 +136,8 @@ func TestRenamedCategoriesKeepTheirPrices(t *testing.T) {
 	h := newServer(t)
 	const path = testEvent + "/chart"
 	h.putChart("hall", enginetest.Chart(enginetest.Layout{Seats: 20, PerSection: 100, Seat: func(i int, s *chart.Seat) {
-		s.SeatID, s.Category = fmt.Sprint("s", i), []string{"front", "grey"}[i%2]
+		s.SeatID = fmt.Sprint("s", i)
+		s.Category = []string{"front", "grey"}[i%2]
 	}}))
 	h.post(path, `{"chart_id":"hall","renamed_categories":["gold"]}`).invalid("renamed_categories")
 	h.post(path, `{"chart_id":"hall","renamed_categories":{"gold":"front"}}`).is(200).field("prices", "map[front:map[amount:5000 currency:EUR]]")

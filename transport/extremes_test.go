@@ -86,14 +86,16 @@ func newExtremes(t *testing.T, fields int) *extremes {
 // sendAll sends the extreme values of all fields of a call, each in a request that is otherwise valid.
 func (x *extremes) sendAll(call string) {
 	method, pattern, _ := strings.Cut(call, " ")
-	valid, before := x.valid(call), ""
+	valid := x.valid(call)
+	before := ""
 	for _, field := range described().Fields(call) {
 		for _, value := range x.valuesOf(field) {
 			if before == "" && method != "GET" {
 				enginetest.Drain(x, x.e)
 				before = x.snapshot()
 			}
-			r, name := x.with(valid, pattern, field, value), fmt.Sprintf("%s with %s = %.60q", call, field, value)
+			r := x.with(valid, pattern, field, value)
+			name := fmt.Sprintf("%s with %s = %.60q", call, field, value)
 			a := x.send(name, method, r, 100*time.Millisecond)
 			if method == "GET" {
 				continue
@@ -112,7 +114,8 @@ func (x *extremes) sendAll(call string) {
 			if method == "PATCH" && a.status < 300 && slices.Contains(described().Calls(), "GET "+pattern) { // the next change may overwrite the value
 				x.read(name, asked{path: valid.path})
 			}
-			valid, before = x.valid(call), ""
+			valid = x.valid(call)
+			before = ""
 		}
 	}
 	if method != "GET" {
@@ -147,7 +150,8 @@ func (x *extremes) send(name, method string, r asked, timeout time.Duration) rep
 		ctx, cancel = context.WithTimeout(ctx, timeout)
 		defer cancel()
 	}
-	req, w := httptest.NewRequestWithContext(ctx, method, r.path, strings.NewReader(r.body)), httptest.NewRecorder()
+	req := httptest.NewRequestWithContext(ctx, method, r.path, strings.NewReader(r.body))
+	w := httptest.NewRecorder()
 	req.Header = headerOf(append([]string{x.as("admin"), asOperator}, r.headers...))
 	handler := x.h.server.Handler()
 	if !strings.HasPrefix(r.path, "/v1/") {
@@ -190,7 +194,8 @@ func (x *extremes) valuesOf(f apicheck.Field) []string {
 	values := []string{`null`}
 	switch last.Schema.Type() {
 	case "string":
-		if values = append(values, extremeTexts...); namesATime.MatchString(last.Name) || last.Schema.Keyword("format") != nil {
+		values = append(values, extremeTexts...)
+		if namesATime.MatchString(last.Name) || last.Schema.Keyword("format") != nil {
 			values = append(values, extremeTimes...)
 		}
 	case "integer", "number":
@@ -230,7 +235,8 @@ func (x *extremes) with(r asked, pattern string, f apicheck.Field, value string)
 		r.body = jsonOf(x.put(body, f.Path, value))
 		return r
 	}
-	text, name := strings.Trim(value, `"`), f.Path[0].Name
+	text := strings.Trim(value, `"`)
+	name := f.Path[0].Name
 	if utf8.ValidString(value) {
 		_ = json.Unmarshal([]byte(value), &text) // any other value stays as it is written
 	}

@@ -87,7 +87,8 @@ func (p pipes) leaveUnread(way, path, caller string) net.Conn {
 		must(ws.NetConn().Read(make([]byte, 1)))
 		return ws.NetConn()
 	}
-	listener, text := p.main, head("GET", path, caller)
+	listener := p.main
+	text := head("GET", path, caller)
 	switch way {
 	case "api":
 		listener = p.port

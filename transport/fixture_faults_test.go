@@ -44,7 +44,8 @@ func (f *faultyEngine) fail(method string, err error) {
 
 // stall makes each call of a method wait until release is called or its context ends. entered gets a value for each call.
 func (f *faultyEngine) stall(method string) (entered <-chan struct{}, release func()) {
-	in, out := make(chan struct{}, 2000), make(chan struct{})
+	in := make(chan struct{}, 2000)
+	out := make(chan struct{})
 	f.before(method, func(ctx context.Context) error {
 		in <- struct{}{}
 		select {
@@ -83,7 +84,8 @@ func (h *testServer) asked(method string, want any) {
 func intercept[Q, R any](ctx context.Context, f *faultyEngine, method string, q Q, call func(context.Context, Q) (R, error)) (none R, _ error) {
 	f.mu.Lock()
 	f.calls[method] = append(f.calls[method], engineCall{q, engine.ConsistencyFrom(ctx)})
-	hook, stub := f.hooks[method], f.stubs[method]
+	hook := f.hooks[method]
+	stub := f.stubs[method]
 	f.mu.Unlock()
 	if hook != nil {
 		if err := hook(ctx); err != nil {

@@ -38,14 +38,19 @@ func init() { rights = slices.DeleteFunc(rights, func(r right) bool { return !is
 
 // newGateway does what package gateway does, which these tests cannot import.
 func newGateway(c Config, to upstream.Config) *Server {
-	c.Engine, c.Upstream = nil, (*Upstream)(&to)
+	c.Engine = nil
+	c.Upstream = (*Upstream)(&to)
 	return must(New(c))
 }
 
 // startBehindGateway divides a configuration between a node and a gateway, as an operator would.
 func (h *testServer) startBehindGateway(c Config) {
 	inner := c
-	inner.Page, inner.AllowedOrigins, inner.TLS, inner.TrustedProxies, inner.Registerer = nil, nil, nil, nil, nil
+	inner.Page = nil
+	inner.AllowedOrigins = nil
+	inner.TLS = nil
+	inner.TrustedProxies = nil
+	inner.Registerer = nil
 	if own := c.Callers; own != nil {
 		inner.Callers = func(r *http.Request) (engine.Caller, error) {
 			if r.URL.Path == link.Path {
@@ -59,8 +64,13 @@ func (h *testServer) startBehindGateway(c Config) {
 	node := h.serve(h.node.Handler())
 	h.Cleanup(h.node.Close)
 
-	c.Callers, c.TrustCallers, c.ClosedWithoutKeys, c.People, c.Checkup = nil, false, false, PeopleCheck{}, nil
-	h.server, h.settles = newGateway(c, upstream.Config{URLs: []string{node.url}, Dial: node.carrier.DialContext}), true
+	c.Callers = nil
+	c.TrustCallers = false
+	c.ClosedWithoutKeys = false
+	c.People = PeopleCheck{}
+	c.Checkup = nil
+	h.server = newGateway(c, upstream.Config{URLs: []string{node.url}, Dial: node.carrier.DialContext})
+	h.settles = true
 	h.server.mirrors.Upstream.Presume(h.Context(), "") // waits for the link
 }
 
@@ -101,7 +111,8 @@ func newNetwork() *network {
 func (n *network) plug(host string, h *testServer) *network {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.hosts[host] = nil; h != nil {
+	n.hosts[host] = nil
+	if h != nil {
 		n.hosts[host] = h.unchecked() // the description is for clients
 	}
 	return n
@@ -144,7 +155,8 @@ func (h *testServer) gateway(n *network, key string, hosts ...string) *testServe
 	for _, host := range hosts {
 		to.URLs = append(to.URLs, "http://"+host)
 	}
-	g, metrics := *h, prometheus.NewRegistry()
+	g := *h
+	metrics := prometheus.NewRegistry()
 	g.server = newGateway(Config{Registerer: metrics, Gatherer: metrics, TrustedProxies: []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}}, to)
 	g.node = g.server // for ops
 	defer h.Cleanup(g.server.Close)

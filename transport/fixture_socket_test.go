@@ -315,7 +315,8 @@ func (c *client) advance(d engine.Delta) {
 func (c *client) catchUp() {
 	c.Helper()
 	m := must(c.engine.SeatMap(c.Context(), testEventID, 0))
-	if c.until(m.Version); c.epoch != m.Epoch || c.version != m.Version {
+	c.until(m.Version)
+	if c.epoch != m.Epoch || c.version != m.Version {
 		c.Errorf("client at %s %d, event at %s %d", c.epoch, c.version, m.Epoch, m.Version)
 	}
 	for i := range m.Seats {

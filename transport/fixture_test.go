@@ -83,7 +83,12 @@ func config(f func(*Config)) option              { return func(s *setup) { f(&s.
 func engineConfig(f func(*engine.Config)) option { return func(s *setup) { f(&s.engine) } }
 func eventSpec(f func(*engine.EventSpec)) option { return func(s *setup) { f(s.event) } }
 func wrapped(f func(Engine) Engine) option       { return func(s *setup) { s.wrap = f } }
-func onEngine(e *engine.Engine) option           { return func(s *setup) { s.running, s.event = e, nil } }
+func onEngine(e *engine.Engine) option {
+	return func(s *setup) {
+		s.running = e
+		s.event = nil
+	}
+}
 
 func provider(method string, p payment.Provider) option {
 	return func(s *setup) { s.engine.Payments[method] = p }
@@ -105,7 +110,8 @@ func withFaults(s *setup) { s.wrap = newFaultyEngine }
 
 func withMetrics(s *setup) {
 	r := prometheus.NewRegistry()
-	s.config.Registerer, s.config.Gatherer = r, r
+	s.config.Registerer = r
+	s.config.Gatherer = r
 }
 
 func withAreas(s *setup) {
@@ -141,7 +147,8 @@ func newServer(t *testing.T, options ...option) *testServer {
 		h.putChart("hall", hallChart(s.seats, s.areas...))
 		must(h.engine.CreateEvent(t.Context(), *s.event))
 	}
-	if s.config.Engine = View(h.engine); s.wrap != nil {
+	s.config.Engine = View(h.engine)
+	if s.wrap != nil {
 		s.config.Engine = s.wrap(s.config.Engine)
 	}
 	h.clock, _ = s.engine.Clock.(*enginetest.Clock)
@@ -172,7 +179,9 @@ func check(err error) {
 // hallChart returns a chart of n seats s0, s1, … in rows of ten and sections of a hundred. Even seats are gold, odd ones grey.
 func hallChart(n int, areas ...chart.Area) *chart.Chart {
 	return enginetest.Chart(enginetest.Layout{Seats: n, PerSection: 100, Areas: areas, Seat: func(i int, s *chart.Seat) {
-		s.SeatID, s.Number, s.Category = fmt.Sprint("s", i), fmt.Sprint(i%10), []string{"gold", "grey"}[i%2]
+		s.SeatID = fmt.Sprint("s", i)
+		s.Number = fmt.Sprint(i % 10)
+		s.Category = []string{"gold", "grey"}[i%2]
 	}})
 }
 
@@ -208,7 +217,8 @@ func (h *testServer) runOn(l net.Listener, serve func(context.Context, net.Liste
 
 func (h *testServer) clientOf(l net.Listener) *testServer {
 	c := *h
-	c.url, c.carrier = "http://"+l.Addr().String(), &http.Transport{DialContext: new(net.Dialer).DialContext}
+	c.url = "http://" + l.Addr().String()
+	c.carrier = &http.Transport{DialContext: new(net.Dialer).DialContext}
 	if p, ok := l.(*pipeListener); ok {
 		c.carrier.DialContext = p.dial
 	}

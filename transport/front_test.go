@@ -32,10 +32,12 @@ func (h *testServer) countingPort() (*testServer, *atomic.Int32) {
 // TestFrontReadsLikeNetHTTP sends the same requests to Handler and to Serve's port, where they share a connection with others.
 func TestFrontReadsLikeNetHTTP(t *testing.T) {
 	h := newServer(t, seats(600), config(func(c *Config) {
-		c.AllowedOrigins, c.Limits.VersionWait = []string{"https://shop.example"}, time.Millisecond
+		c.AllowedOrigins = []string{"https://shop.example"}
+		c.Limits.VersionWait = time.Millisecond
 	}))
 	h.put("/v1/venues/arena/origins", `{"origins":["https://arena.example"]}`).is(200)
-	hidden, plain := h.event("2030-06-01", `,"unpublished":true`), h.unchecked()
+	hidden := h.event("2030-06-01", `,"unpublished":true`)
+	plain := h.unchecked()
 	_, room := h.roomEvent("2030-07-01", "", `{"max_active":10,"new_per_minute":600}`)
 	port, slow := h.countingPort()
 	admin := h.keyOf(access.Admin)
@@ -99,14 +101,16 @@ func TestFrontServesABuyer(t *testing.T) {
 
 func TestFrontRejectsLikeNetHTTP(t *testing.T) {
 	h := newServer(t)
-	plain, port := h.unchecked(), h.mainPort()
+	plain := h.unchecked()
+	port := h.mainPort()
 	for _, c := range badCalls {
 		sameOnBoth(plain, port, c.method, c.path, c.body)
 	}
 	for _, header := range []string{noKey, "Origin: https://evil.example", "Sec-WebSocket-Protocol: other"} {
 		sameOnBoth(plain, port, "GET", livePath, "", "Connection: Upgrade", "Upgrade: websocket", header)
 	}
-	c, body := port.connect(), reservation("s1")
+	c := port.connect()
+	body := reservation("s1")
 	must(fmt.Fprint(c, head("POST", "/v1/reservations", fmt.Sprint("Content-Length: ", len(body)+1)), body))
 	check(c.(*net.TCPConn).CloseWrite())
 	readResponse(t, c).invalid("body")
@@ -117,7 +121,8 @@ func TestFrontOverTLS(t *testing.T) {
 	var log lines
 	both := serveSecurely(t, seats(600), logTo(&log))
 	http2, http1 := both[0], both[1]
-	http1.url, http1.carrier.ForceAttemptHTTP2 = http2.url, false
+	http1.url = http2.url
+	http1.carrier.ForceAttemptHTTP2 = false
 	http1.get(testSeats, "X-Forwarded-For: 203.0.113.9").require(strings.Contains(log.String(), "level=WARN"), "want a warning about the proxy")
 	for _, path := range []string{testSeats, "/v1/caller", testEvent} {
 		a := sameOnBoth(http2, http1, "GET", path, "", "Host: shop.example", "Accept-Encoding: identity")
@@ -129,7 +134,8 @@ func TestFrontOverTLS(t *testing.T) {
 
 func TestFrontLimitsEachAddress(t *testing.T) {
 	h := newServer(t, config(func(c *Config) {
-		c.TrustedProxies, c.Limits.Callers.AddressCalls = []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}, 1
+		c.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
+		c.Limits.Callers.AddressCalls = 1
 	}))
 	h.keyOf(access.Admin)
 	port := h.mainPort()
@@ -176,7 +182,10 @@ func (c *countedFile) Close() error {
 func TestFullServerStillResponds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const files = 32
-		h := newServer(t, config(func(c *Config) { c.Limits.OpenFiles, c.Limits.Connections = files, files-files/8 }))
+		h := newServer(t, config(func(c *Config) {
+			c.Limits.OpenFiles = files
+			c.Limits.Connections = files - files/8
+		}))
 		l := &fileCounter{Listener: listen()}
 		h.server.files = &listener.FileLimit{Most: files, Count: func() int { return int(l.open.Load()) }, Full: h.server.conns.Shed}
 		port := h.runOn(l.Listener, func(ctx context.Context, _ net.Listener) error { return h.server.Serve(ctx, l, nil) })
@@ -190,7 +199,8 @@ func TestFullServerStillResponds(t *testing.T) {
 			must(fmt.Fprint(c, head("GET", "/v1/live", "Connection: Upgrade", "Upgrade: websocket", "Sec-WebSocket-Version: 13", "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==")))
 			a := readResponse(t, c).fails(503, "overloaded")
 			a.require(a.header.Get("Retry-After") != "", "want Retry-After")
-			if synctest.Wait(); i%files == 0 {
+			synctest.Wait()
+			if i%files == 0 {
 				port.post("/v1/reservations", reservation(fmt.Sprint("s", i/files)), "Connection: close").is(201)
 			}
 		}

@@ -63,14 +63,23 @@ var frontConns = sync.Pool{New: func() any { return new(frontConn) }}
 
 func (s *Server) newFrontConn(x *listener.Exchange) *frontConn {
 	f := frontConns.Get().(*frontConn)
-	f.server, f.x = s, x
-	f.Conn, f.Method, f.Header, f.WritesFirst = f, x.Method, &f.header, true
+	f.server = s
+	f.x = x
+	f.Conn = f
+	f.Method = x.Method
+	f.Header = &f.header
+	f.WritesFirst = true
 	return f
 }
 
 func (f *frontConn) free() {
 	f.header.Reset()
-	f.Request, f.server, f.x, f.host, f.apiOnly, f.page = dispatch.Request{}, nil, nil, "", false, ""
+	f.Request = dispatch.Request{}
+	f.server = nil
+	f.x = nil
+	f.host = ""
+	f.apiOnly = false
+	f.page = ""
 	frontConns.Put(f)
 }
 
@@ -110,7 +119,8 @@ func (f *frontConn) BaseContext() context.Context {
 }
 
 func (f *frontConn) Authenticate() (context.Context, error) {
-	ctx, s := f.BaseContext(), f.server
+	ctx := f.BaseContext()
+	s := f.server
 	if s.callers.check != nil {
 		r := f.httpRequest()
 		s.callers.describe(r, &f.Request)
@@ -132,7 +142,8 @@ func (f *frontConn) Authenticate() (context.Context, error) {
 
 func (f *frontConn) httpRequest() *http.Request {
 	r := f.x.Request(f.BaseContext(), f.URL, f.host, &f.header)
-	if r.ContentLength = f.x.Length(); r.ContentLength > 0 {
+	r.ContentLength = f.x.Length()
+	if r.ContentLength > 0 {
 		text, _ := f.x.ReadBody() // not a frontBody, since an application may keep r. The route gets the error
 		r.Body = io.NopCloser(strings.NewReader(text))
 	}
@@ -150,7 +161,8 @@ type frontBody struct {
 func (b *frontBody) Read(to []byte) (int, error) {
 	text, err := b.x.ReadBody()
 	n := copy(to, text[b.read:])
-	if b.read += n; err == nil && b.read == len(text) {
+	b.read += n
+	if err == nil && b.read == len(text) {
 		err = io.EOF
 	}
 	return n, err
@@ -206,7 +218,8 @@ func (f *frontConn) addHeaders() (caching string) {
 		f.x.Add("Location", res.Location)
 	}
 	if res.Type != "" {
-		if f.x.Add("Content-Type", res.Type); caching == "" {
+		f.x.Add("Content-Type", res.Type)
+		if caching == "" {
 			f.x.Add("Cache-Control", "no-store")
 		}
 	}

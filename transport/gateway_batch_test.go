@@ -10,7 +10,8 @@ func TestGatewayHasNoSessionsInBatchesOrFrames(t *testing.T) {
 	atEachDepth(t, func(n *keyedNode, g *testServer) {
 		n.inBatch("GET", "/v1/sessions", "", n.admin).is(200)
 		g = g.unchecked()
-		frames, socket := []string{frameOf(1, "POST", "/v1/reservations", reservation("s1"))}, g.dial(live.ProtocolJSON, n.admin)
+		frames := []string{frameOf(1, "POST", "/v1/reservations", reservation("s1"))}
+		socket := g.dial(live.ProtocolJSON, n.admin)
 		for _, call := range [][2]string{
 			{"GET", "/v1/sessions"}, {"GET", "/v1/%73essions?"}, {"PUT", "/v1/sessions"}, {"DELETE", "/v1/sessions/x"}, {"GET", "/v1/sign-in"}, {"POST", "/v1/sign-in/oidc"},
 			{"POST", "/v1/sign-in/mail"}, {"GET", "/v1/staff"},

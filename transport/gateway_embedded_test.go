@@ -54,7 +54,8 @@ func TestEmbeddedGateway(t *testing.T) {
 	defer g.Close()
 	for path, want := range map[string]string{"/": "<html", "/v1/caller": `"trusted":true`, "/v1/events/none/room/entrants": "unknown_event"} {
 		w := httptest.NewRecorder()
-		if g.Handler().ServeHTTP(w, httptest.NewRequest("GET", path, nil)); !strings.Contains(w.Body.String(), want) {
+		g.Handler().ServeHTTP(w, httptest.NewRequest("GET", path, nil))
+		if !strings.Contains(w.Body.String(), want) {
 			t.Errorf("GET %s: %d %.200s", path, w.Code, w.Body)
 		}
 	}

@@ -73,7 +73,8 @@ func TestGatewayLetsLimitedJoinersBuy(t *testing.T) {
 func TestGatewayLimitsWhatOneBuyerFollows(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newKeyedNode(t)
-		g, ann := n.gateway(n.net, n.relay, "a"), n.buyer("ann")
+		g := n.gateway(n.net, n.relay, "a")
+		ann := n.buyer("ann")
 		var holds []string
 		for i := range 8 {
 			holds = append(holds, n.post("/v1/reservations", reservation(fmt.Sprint("s", i)), n.shop).is(201).str("hold_id"))

@@ -28,12 +28,14 @@ func (n *keyedNode) inOneMessage(calls []relayed) []reply {
 		client := link.Client{Authorization: strings.TrimPrefix(c.caller, "Authorization: ")}
 		conn.Send(link.KindCall, uint64(i), (&link.Call{Client: client.Encode(), Method: c.method, Target: c.target, Header: headerOf(c.headers), Body: c.body}).Append(nil))
 	}
-	got, left := make([]reply, len(calls)), len(calls)
+	got := make([]reply, len(calls))
+	left := len(calls)
 	err = conn.Run(func(records []link.Record) {
 		for _, r := range records {
 			res := must(link.DecodeResponse(bytes.Clone(r.Payload)))
 			got[r.ID] = reply{t: n.T, about: fmt.Sprint(calls[r.ID]), status: res.Status, body: res.Body, header: http.Header{"Content-Type": {res.Type}, "Location": {res.Location}}}
-			if got[r.ID].parse(); left == 1 {
+			got[r.ID].parse()
+			if left == 1 {
 				conn.Close()
 			}
 			left--
@@ -82,9 +84,11 @@ func TestGatewayMessageBecomesOneCommand(t *testing.T) {
 		check(must(n.engine.LineOf(t.Context(), testEventID)).View(func(line engine.LineView) { v = line.Version() }))
 		return v
 	}
-	before, calls := version(), append(bad, joins...)
+	before := version()
+	calls := append(bad, joins...)
 	for i, got := range n.inOneMessage(calls) {
-		if i -= len(bad); i < 0 {
+		i -= len(bad)
+		if i < 0 {
 			got.require(got.status/100 == 4, "want a rejection")
 		} else {
 			calls = append(calls, relayed{joins[i].caller, "GET", got.is(201).field("position", i+1).location(), "", nil})
@@ -109,7 +113,8 @@ func TestGatewayMessageIsLimitedForEachBuyer(t *testing.T) {
 
 func TestGatewayMessageChallengesEachBuyer(t *testing.T) {
 	n := newKeyedNode(t, onlyNode, withRoom, config(func(c *Config) { c.People.Join = true }))
-	ann, solution := n.buyer("ann"), []string{solve(n.post(testQueue, `{}`, n.buyer("ann")))}
+	ann := n.buyer("ann")
+	solution := []string{solve(n.post(testQueue, `{}`, n.buyer("ann")))}
 	got := n.inOneMessage([]relayed{{ann, "POST", testQueue, `{}`, solution}, {ann, "POST", testQueue, `{}`, nil}, {n.buyer("bob"), "POST", testQueue, `{}`, solution}})
 	got[0].is(201)
 	got[1].fails(403, "check_required")

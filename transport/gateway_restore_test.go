@@ -49,7 +49,8 @@ func TestRestoredClusterWins(t *testing.T) {
 	inner.Start()
 	grants := func(at *httptest.Server, seat string) func() bool {
 		return func() bool {
-			w, claim := httptest.NewRecorder(), `{"event_id":"`+event+`","seat_ids":["`+seat+`"],"holder_id":"ada"}`
+			w := httptest.NewRecorder()
+			claim := `{"event_id":"` + event + `","seat_ids":["` + seat + `"],"holder_id":"ada"}`
 			at.Config.Handler.ServeHTTP(w, httptest.NewRequest("POST", "/v1/reservations", strings.NewReader(claim)))
 			return w.Code == http.StatusCreated
 		}

@@ -187,7 +187,8 @@ func TestGatewayReadsFromMemory(t *testing.T) {
 
 func TestGatewayWithoutUpstream(t *testing.T) {
 	atEachDepth(t, func(n *keyedNode, g *testServer) {
-		c, etag := g.follower(live.ProtocolBin), g.get(testEvent).header.Get("ETag")
+		c := g.follower(live.ProtocolBin)
+		etag := g.get(testEvent).header.Get("ETag")
 		n.net.kill("a")
 		version := n.take(1)
 		c.next("stale")
@@ -211,7 +212,8 @@ func TestGatewayWithoutUpstream(t *testing.T) {
 func TestGatewayFailsOver(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newKeyedNode(t)
-		g, other := n.gateway(n.net, n.relay, "a", "b"), newServer(t, onEngine(n.engine), withFaults)
+		g := n.gateway(n.net, n.relay, "a", "b")
+		other := newServer(t, onEngine(n.engine), withFaults)
 		held := g.post("/v1/reservations", reservation("s0"), n.shop).is(201)
 		follower := g.dial(live.ProtocolJSON, n.shop)
 		follower.follow(1, "hold_id", held.str("hold_id"))
@@ -254,7 +256,8 @@ func (cutOff) Status() []engine.GroupStatus { return make([]engine.GroupStatus, 
 func TestGatewayLeavesNodeWithoutLeader(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newKeyedNode(t, wrapped(func(e Engine) Engine { return cutOff{e} }))
-		g, other := n.gateway(n.net, n.relay, "a", "b"), newServer(t, onEngine(n.engine), withFaults)
+		g := n.gateway(n.net, n.relay, "a", "b")
+		other := newServer(t, onEngine(n.engine), withFaults)
 		n.net.plug("b", other)
 		time.Sleep(5 * time.Second)
 		g.post("/v1/reservations", reservation("s1"), n.shop).is(201).require(len(other.faults.take("Hold")) == 1, "it went to the node without a leader")
@@ -294,7 +297,8 @@ func TestGatewayPassesAdmissionsOnAtOnce(t *testing.T) {
 func TestGatewayFollowsHolds(t *testing.T) {
 	atEachDepth(t, func(n *keyedNode, g *testServer) {
 		ann := n.buyer("ann")
-		held, c := g.post("/v1/reservations", reservation("s1"), ann).is(201), g.dial(live.ProtocolJSON, n.buyer("eve"))
+		held := g.post("/v1/reservations", reservation("s1"), ann).is(201)
+		c := g.dial(live.ProtocolJSON, n.buyer("eve"))
 		c.send(`{"id":1,"subscribe":{"hold_id":%q}}`, held.str("hold_id"))
 		c.rejected(1, "unknown_hold")
 		c.authenticate(2, ann).response(2, "ok")

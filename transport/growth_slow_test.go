@@ -50,7 +50,9 @@ func TestEveryCallPaysForItsCost(t *testing.T) {
 	}
 	var table strings.Builder
 	for _, call := range slices.Sorted(maps.Keys(worlds[0])) {
-		small, large, beside := worlds[0][call], worlds[1][call], worlds[2][call]
+		small := worlds[0][call]
+		large := worlds[1][call]
+		beside := worlds[2][call]
 		fmt.Fprintf(&table, "\n%6d %6d %6d KiB, %5d unpaid, %5d charged, %5d sent: %s", small.allocated>>10, large.allocated>>10, beside.allocated>>10, large.unpaid>>10, large.charged>>10, large.sent>>10, call)
 		atMost := func(got, limit int, what string) {
 			if got > limit {
@@ -153,7 +155,8 @@ func (w *rightsWorld) leastCost(column, method string, ask func(*rightsWorld) as
 			enginetest.Drain(w, w.e)
 		}
 		c := w.measure(w.as(column), method, a)
-		if c.ofAdmin = column == "admin"; try == 0 || c.allocated < least.allocated {
+		c.ofAdmin = column == "admin"
+		if try == 0 || c.allocated < least.allocated {
 			least = c
 		}
 		if least.allocated < noiseBytes || least.streamed && least.allocated > 8*freeBytes { // noise does not matter then
@@ -167,7 +170,8 @@ func (w *rightsWorld) measure(caller, method string, a asked) cost {
 	r := httptest.NewRequestWithContext(w.Context(), method, w.h.url+a.path, strings.NewReader(a.body))
 	r.Header = headerOf(append(a.headers, caller))
 	r.Header.Set("Content-Type", cmp.Or(r.Header.Get("Content-Type"), "application/json"))
-	p, b := &costProbe{header: http.Header{}}, w.h.budget()
+	p := &costProbe{header: http.Header{}}
+	b := w.h.budget()
 	b.Requests.Watch(p.noteMemory)
 	for _, pool := range []*limits.Pool{b.Turns, b.Writes, b.Uploads, b.Exports, b.Downloads} {
 		pool.Watch(p.noteTurns)
@@ -207,10 +211,13 @@ func (p *costProbe) noteTurns(change int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	n := totalAllocated() - p.total
-	if p.total, p.allocated = p.total+n, p.allocated+n; p.turns == 0 {
+	p.total += n
+	p.allocated += n
+	if p.turns == 0 {
 		p.unpaid += n
 	}
-	p.turns, p.costly = p.turns+change, p.costly || change > 0
+	p.turns += change
+	p.costly = p.costly || change > 0
 }
 
 func totalAllocated() int {

@@ -49,7 +49,8 @@ func (w *rightsWorld) fill(venue string, size int, event, queued, invited, full 
 	}
 	sell := func(eventID, holder string, seats []string) string {
 		r := engine.BookRequest{HoldID: hold(eventID, holder, seats), PaymentMethod: "cash", PaymentOptions: []byte(`{"method":"cash"}`)}
-		r.BuyerName, r.Email = "Guest <"+holder+">", holder+"@example.org"
+		r.BuyerName = "Guest <" + holder + ">"
+		r.Email = holder + "@example.org"
 		id := must(w.e.Book(ctx, r)).BookingID
 		entry := access.AuditEntry{KeyID: key.KeyID, Name: "n", Action: "POST /v1/bookings", HolderID: holder, Privilege: "external_payment"}
 		w.e.Access().End(must(w.e.Access().Begin(ctx, entry)), 201, "/v1/bookings/"+id)
@@ -67,9 +68,11 @@ func (w *rightsWorld) fill(venue string, size int, event, queued, invited, full 
 	}
 	must(w.e.Drafts().Save(ctx, draft.Save{ChartID: venue, Design: []byte(`{"text":"` + strings.Repeat("<", size*200<<10) + `"}`)}))
 
-	vouchers, invitations := engine.VoucherAddition{EventID: event}, engine.InviteRequest{EventID: invited}
+	vouchers := engine.VoucherAddition{EventID: event}
+	invitations := engine.InviteRequest{EventID: invited}
 	for i := range growthSales / 2 * size {
-		holder, date := fmt.Sprint("guest", i), time.Date(2050, 1, 1+i, 0, 0, 0, 0, time.UTC).Format(time.DateOnly)
+		holder := fmt.Sprint("guest", i)
+		date := time.Date(2050, 1, 1+i, 0, 0, 0, 0, time.UTC).Format(time.DateOnly)
 		prices := map[string]engine.Money{"gold": {Amount: 5000, Currency: "EUR"}}
 		sell(w.create(engine.EventSpec{VenueID: venue, EventDate: date, ChartID: "small", Prices: prices}), holder, []string{"s0"})
 		booking := sell(event, holder, seat())
@@ -99,13 +102,16 @@ const (
 func (w *rightsWorld) fillSeries(size int) {
 	nights := func(year, count int, spec engine.EventSpec) (ids []string) {
 		for i := range count {
-			spec.VenueID, spec.Series, spec.EventDate = "hall", fmt.Sprint("of-", year), time.Date(year, 1, 1+i, 0, 0, 0, 0, time.UTC).Format(time.DateOnly)
+			spec.VenueID = "hall"
+			spec.Series = fmt.Sprint("of-", year)
+			spec.EventDate = time.Date(year, 1, 1+i, 0, 0, 0, 0, time.UTC).Format(time.DateOnly)
 			ids = append(ids, w.create(spec))
 		}
 		return ids
 	}
 
-	chart, prices := "seat_id,section,row,number,category\n", map[string]engine.Money{}
+	chart := "seat_id,section,row,number,category\n"
+	prices := map[string]engine.Money{}
 	for i := range 3 * size {
 		prices[fmt.Sprint("c", i)] = engine.Money{Amount: 6000, Currency: "EUR"}
 	}

@@ -54,7 +54,8 @@ func TestGuestIsOnePerson(t *testing.T) {
 }
 
 func TestGuestCodes(t *testing.T) {
-	h, ann := newGuestServer(t), "ann@example.org"
+	h := newGuestServer(t)
+	ann := "ann@example.org"
 	challenge := h.post("/v1/guests/codes", `{"event_id":"`+testEventID+`","email":"Ann@example.org","language":"uk"}`).is(202).str("challenge")
 	m := h.mailed()
 	if m.To != "Ann@example.org" || m.Language != "uk" || m.Event.EventID != testEventID {
@@ -77,7 +78,8 @@ func TestGuestCodes(t *testing.T) {
 }
 
 func TestWrongGuestCodesAreLimited(t *testing.T) {
-	h, ann := newGuestServer(t, config(func(c *Config) { c.Limits.Callers.AddressCodes = 2 })), "ann@example.org"
+	h := newGuestServer(t, config(func(c *Config) { c.Limits.Callers.AddressCodes = 2 }))
+	ann := "ann@example.org"
 	own, ownCode := h.challenge(testEventID, ann)
 	strangers, code := h.challenge(testEventID, ann)
 	wrong := fmt.Sprintf("%06d", must(strconv.Atoi(code))^1)
@@ -104,7 +106,10 @@ func TestWrongGuestCodesAreLimited(t *testing.T) {
 }
 
 func TestGuestsPassTheBotCheck(t *testing.T) {
-	h := newGuestServer(t, config(func(c *Config) { c.People, c.Limits.Callers.RecipientMails = PeopleCheck{Hold: true}, 1 }))
+	h := newGuestServer(t, config(func(c *Config) {
+		c.People = PeopleCheck{Hold: true}
+		c.Limits.Callers.RecipientMails = 1
+	}))
 	solution := solve(h.askCode(testEventID, "ann@example.org"))
 	h.askCode(testEventID, "bob@example.org", solution).fails(403, "check_required")
 	h.askCode(testEventID, "ann@example.org", solution).is(202)

@@ -84,14 +84,16 @@ func TestOrderLinkReachesNothingElse(t *testing.T) {
 
 func TestOfferLink(t *testing.T) {
 	h := newGuestServer(t, seats(1))
-	taken, other := h.post("/v1/reservations", reservation("s0"), h.admin).is(201), h.night("hall", 1, withGuests)
+	taken := h.post("/v1/reservations", reservation("s0"), h.admin).is(201)
+	other := h.night("hall", 1, withGuests)
 	var entry reply
 	for _, email := range []string{"late@example.org", "ann@example.org"} {
 		entry = h.post(testEvent+"/waitlist", `{"quantity":1,"email":"`+email+`"}`, h.guest(testEventID, "").auth(), "Accept-Language: pl").is(201)
 	}
 	h.delete(taken.location(), h.admin).is(204)
 	late := h.mailed()
-	if h.openLink(late.Link).is(201); late.Language != "pl" {
+	h.openLink(late.Link).is(201)
+	if late.Language != "pl" {
 		t.Errorf("the offer is in %q", late.Language)
 	}
 	h.clock.Advance(9 * time.Minute)

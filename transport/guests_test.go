@@ -30,7 +30,8 @@ func newGuestServer(t *testing.T, options ...option) guestServer {
 	t.Parallel()
 	box := new(enginetest.Mailbox)
 	h := newServer(t, append(options, withClock, forGuests, func(s *setup) {
-		s.engine.Mail, s.config.TrustedProxies = box, []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
+		s.engine.Mail = box
+		s.config.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
 	})...)
 	return guestServer{h, box, h.keyOf(access.Admin)}
 }
@@ -86,7 +87,8 @@ const withGuests, withConfirmedGuests = `,"guest_checkout":true`, `,"guest_check
 func TestGuestSeesOnlyOwnOrders(t *testing.T) {
 	h := newGuestServer(t, engineConfig(func(c *engine.Config) { c.TokenAudience = "live" }))
 	first := h.guest(testEventID, "", "Authorization: Bearer expired").field("confirmed", false).hasHeader("Cache-Control", "no-store")
-	ann, bob := first.auth(), h.guest(testEventID, "").auth()
+	ann := first.auth()
+	bob := h.guest(testEventID, "").auth()
 	order := h.buy(seatClaim("s0"), ann)
 	h.get(order, ann).is(200).field("holder_id", first.str("holder_id"))
 	h.get("/v1/bookings?event_id="+testEventID, ann).is(200).count("items", 1)
@@ -136,7 +138,8 @@ func TestGuestTokenObeysLaterSettings(t *testing.T) {
 	for code, change := range map[string]string{"guest_checkout_off": `{"guest_checkout":null}`, "confirmation_required": `{"confirm_email":true}`} {
 		t.Run(code, func(t *testing.T) {
 			h := newGuestServer(t)
-			guest, other := h.guest(testEventID, ""), h.night("hall", 1, withGuests)
+			guest := h.guest(testEventID, "")
+			other := h.night("hall", 1, withGuests)
 			ann := guest.auth()
 			both := func(seat string) string { return `{"items":[` + seatAt(other, seat) + "," + seatClaim(seat) + `]}` }
 			h.buy(both("s5"), ann)
@@ -164,7 +167,9 @@ func TestGuestsInASharedRoom(t *testing.T) {
 	staff := h.admin
 	h.admin = h.keyOf(access.Shop, "hall", "arena")
 	h.night("arena", 1, tour+withGuests)
-	members, first, second := h.night("hall", 2, tour), h.night("hall", 3, tour+withGuests), h.night("hall", 4, tour+withGuests)
+	members := h.night("hall", 2, tour)
+	first := h.night("hall", 3, tour+withGuests)
+	second := h.night("hall", 4, tour+withGuests)
 	h.get("/v1/events/"+first+"/room", staff).is(200).count("events", 4)
 	join := func(event, body, caller string) reply { return h.post("/v1/events/"+event+"/queue", body, caller) }
 
@@ -205,7 +210,8 @@ func TestGuestBooksInTheBrowsersLanguage(t *testing.T) {
 		header string
 		want   any
 	}{{"de-AT,de;q=0.9", "de-AT"}, {"*", nil}, {"klingon", nil}} {
-		body, key := annPays(h.post("/v1/reservations", seatClaim(fmt.Sprint("s", i)), ann).is(201).str("hold_id")), fmt.Sprint("Idempotency-Key: ", i)
+		body := annPays(h.post("/v1/reservations", seatClaim(fmt.Sprint("s", i)), ann).is(201).str("hold_id"))
+		key := fmt.Sprint("Idempotency-Key: ", i)
 		h.post("/v1/bookings", body, ann, key, "Accept-Language: "+c.header).is(201).field("language", c.want)
 		h.post("/v1/bookings", body, ann, key).is(201).field("language", c.want)
 	}
@@ -276,7 +282,8 @@ func TestGuestSecretRotation(t *testing.T) {
 
 func TestCanAnybodyBuy(t *testing.T) {
 	t.Parallel()
-	h, admin := newServer(t, withClock), "X-None: 1"
+	h := newServer(t, withClock)
+	admin := "X-None: 1"
 	want := func(canBuy bool, warning any) {
 		t.Helper()
 		h.get(testEvent+"/sale-check", admin).is(200).fields(fields{"can_buy": canBuy, "warning": warning})

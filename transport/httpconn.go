@@ -32,7 +32,10 @@ type httpConn struct {
 
 func newHTTPConn(w http.ResponseWriter, r *http.Request, authenticate func(*http.Request) (context.Context, error)) *httpConn {
 	c := &httpConn{w: w, r: r, authenticate: authenticate}
-	c.Conn, c.Method, c.URL, c.Header = c, r.Method, *r.URL, r.Header
+	c.Conn = c
+	c.Method = r.Method
+	c.URL = *r.URL
+	c.Header = r.Header
 	c.Multiplexed = r.ProtoMajor > 1
 	c.ID = observe.GivenID(w.Header()) // an application's middleware may have chosen one
 	c.addHeader(observe.IDHeader, c.RequestID())
@@ -165,7 +168,8 @@ func (c *httpConn) begin(status int) {
 	if c.Sent != 0 {
 		return
 	}
-	if c.Sent = status; c.server != nil {
+	c.Sent = status
+	if c.server != nil {
 		h := c.w.Header()
 		c.server.guardCaching(&c.Request, request.First(h["Cache-Control"]), h.Set)
 	}
@@ -202,7 +206,8 @@ func (c *httpConn) addHeader(name, value string) {
 	case name == "Vary" && h[name] != nil:
 		h.Add(name, value)
 	case c.used < len(c.values):
-		c.values[c.used], h[name] = value, c.values[c.used:c.used+1:c.used+1]
+		h[name] = c.values[c.used : c.used+1 : c.used+1]
+		c.values[c.used] = value
 		c.used++
 	default:
 		h.Set(name, value)

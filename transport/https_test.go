@@ -23,7 +23,9 @@ func serveSecurely(t *testing.T, options ...option) []*testServer {
 	h := newServer(t, append([]option{secure}, options...)...)
 	ports := []*testServer{h.mainPort(), h.apiPort()}
 	for _, p := range ports {
-		p.url, p.carrier.TLSClientConfig, p.carrier.ForceAttemptHTTP2 = "https://"+p.addr(), &tls.Config{RootCAs: roots}, true
+		p.url = "https://" + p.addr()
+		p.carrier.TLSClientConfig = &tls.Config{RootCAs: roots}
+		p.carrier.ForceAttemptHTTP2 = true
 	}
 	return ports
 }
@@ -99,7 +101,8 @@ func TestUntrustedProxyIsNoted(t *testing.T) {
 // TestSessionsAreResumed: a buyer who comes back saves the server a signature.
 func TestSessionsAreResumed(t *testing.T) {
 	for _, port := range serveSecurely(t) {
-		port.carrier.TLSClientConfig.ClientSessionCache, port.carrier.DisableKeepAlives = tls.NewLRUClientSessionCache(1), true
+		port.carrier.TLSClientConfig.ClientSessionCache = tls.NewLRUClientSessionCache(1)
+		port.carrier.DisableKeepAlives = true
 		for _, want := range []bool{false, true} {
 			a := port.get("/v1/events")
 			a.require(a.raw.TLS.DidResume == want, "want a resumed session: %v", want)

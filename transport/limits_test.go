@@ -13,7 +13,8 @@ import (
 func limitedServer(t *testing.T, l CallerLimits) (h *testServer, shop string, buyer func(holder string) string) {
 	t.Helper()
 	h = newServer(t, config(func(c *Config) {
-		c.Limits.Callers, c.TrustedProxies = l, []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
+		c.Limits.Callers = l
+		c.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
 	}))
 	id, shop, signing := h.key(`{"name":"web","role":"shop"}`)
 	return h, shop, func(holder string) string { return bearer(id, signing, holder, forTestEvent) }
@@ -39,7 +40,8 @@ func TestReleasedHoldsAreLimited(t *testing.T) {
 // The burst is ten calls.
 func TestExpectCountsOnce(t *testing.T) {
 	h, _, buyer := limitedServer(t, CallerLimits{HolderCalls: 1})
-	port, ann := h.apiPort(), buyer("ann")
+	port := h.apiPort()
+	ann := buyer("ann")
 	for range 10 {
 		port.post("/v1/reservations", "{}", ann, "Expect: 100-continue").fails(400, "bad_request")
 	}
@@ -53,7 +55,8 @@ func TestExpectCountsOnce(t *testing.T) {
 // TestCallsAreLimited makes calls in each of the ways that there are, until they are rejected.
 func TestCallsAreLimited(t *testing.T) {
 	h, _, buyer := limitedServer(t, CallerLimits{HolderCalls: 1, AddressCalls: 3, HolderJoins: 1})
-	api, claim := h.apiPort(), reservation("none")
+	api := h.apiPort()
+	claim := reservation("none")
 	for i, c := range []struct {
 		send               func(method, path, body string, headers ...string) reply
 		method, path, body string
@@ -69,7 +72,8 @@ func TestCallsAreLimited(t *testing.T) {
 	} {
 		headers := []string{buyer(fmt.Sprint("buyer", i)) + c.spoil, fmt.Sprint("X-Forwarded-For: 198.51.100.", i+1)}
 		var a reply
-		passed, begun := -1, time.Now()
+		passed := -1
+		begun := time.Now()
 		for ; passed < 100 && a.status != 429; passed++ {
 			a = c.send(c.method, c.path, c.body, headers...)
 		}
@@ -91,7 +95,9 @@ func (h *testServer) inBatchUnlessLimited(method, path, body string, headers ...
 func TestSocketsAreLimited(t *testing.T) {
 	h, _, buyer := limitedServer(t, CallerLimits{HolderSockets: 1, AddressSockets: 3})
 	const from = "X-Forwarded-For: 198.51.100.1"
-	one, two, three := h.dial("", from), h.dial("", from), h.dial("", from)
+	one := h.dial("", from)
+	two := h.dial("", from)
+	three := h.dial("", from)
 	h.dialStatus(429, "", from)
 	one.authenticate(1, buyer("ann")).response(1, "ok")
 	one.authenticate(1, buyer("ann")).response(1, "ok") // a renewed token does not count twice

@@ -81,7 +81,8 @@ func TestBothListenersTreatRequestsAlike(t *testing.T) {
 		l.announce("POST", "/v1/reservations", 1<<20, admin).fails(413, "too_large")
 		l.post("/v1/reservations", strings.Repeat(" ", 1<<20)).fails(401, "unauthenticated") // its client reads only when all is sent
 
-		c, body := l.connect(), reservation(fmt.Sprint("s", i))+strings.Repeat(" ", 2*listener.MaxFrontBody)
+		c := l.connect()
+		body := reservation(fmt.Sprint("s", i)) + strings.Repeat(" ", 2*listener.MaxFrontBody)
 		must(fmt.Fprint(c, head("POST", "/v1/reservations", admin, "Expect: 100-continue", fmt.Sprint("Content-Length: ", len(body)))))
 		readResponse(t, c).is(100)
 		must(fmt.Fprint(c, body))
@@ -145,7 +146,8 @@ func TestIdleConnectionsOutlastLoadBalancers(t *testing.T) {
 		"/v1/events": main, testSeats: main, testEvent: h.node.ServeAPI,
 		"/livez": func(ctx context.Context, l net.Listener) error { return h.server.Serve(ctx, listen(), l) },
 	} {
-		l, reused := &deadlineListener{Listener: listen()}, time.Now().Add(610*time.Second)
+		l := &deadlineListener{Listener: listen()}
+		reused := time.Now().Add(610 * time.Second)
 		h.runOn(l, serve).get(path).is(200)
 		h.eventually("the connection is kept after "+path, func() bool { return l.latest.Load() > reused.Unix() })
 	}

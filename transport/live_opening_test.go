@@ -119,7 +119,9 @@ func TestASlowTokenDelaysNoOther(t *testing.T) {
 			}
 		}))
 		g := h.gateway(newNetwork().plug("a", h), "edge", "a")
-		slow, quick, start := g.dial(""), g.dial(""), time.Now()
+		slow := g.dial("")
+		quick := g.dial("")
+		start := time.Now()
 		slow.authenticate(1, "slow")
 		quick.authenticate(1, "ann").response(1, "caller").field("holder_id", "ann")
 		if took := time.Since(start); took > 50*time.Millisecond {

@@ -11,7 +11,8 @@ import (
 // withFansPresale has a presale of all seats that begins in 20 seconds, an hour before the general sale.
 func withFansPresale(s *setup) {
 	withRoom(s)
-	s.event.OnsaleAt, s.event.WaitingRoom.FirstUseSeconds = new(time.Now().Add(time.Hour)), 600
+	s.event.OnsaleAt = new(time.Now().Add(time.Hour))
+	s.event.WaitingRoom.FirstUseSeconds = 600
 	from := time.Now().Add(20 * time.Second).Format(time.RFC3339)
 	s.event.Channels = map[string]engine.Channel{"fans": {Key: "fans-only", Presale: &engine.Presale{From: from, AllSeats: true}}}
 }

@@ -89,8 +89,12 @@ func TestAPlaceIsToldInFull(t *testing.T) {
 	request := testutil.Filled[*engine.SeatRequest]()
 	request.MaxPrice.Currency = "EUR"
 	h.editPlaces(func(p *engine.Place) {
-		p.Events, p.Tier, p.SaleOver = []string{testEventID}, "gold", true
-		p.Request, p.NoHold, p.TypesDropped = request, engine.NoHoldSeats, true
+		p.Events = []string{testEventID}
+		p.Tier = "gold"
+		p.SaleOver = true
+		p.Request = request
+		p.NoHold = engine.NoHoldSeats
+		p.TypesDropped = true
 	})
 	h.dial(live.ProtocolJSON).follow(1, "ticket", h.queueUp(1)[0]).count("events", 1).has(string(must(json.Marshal(request)))).
 		fields(fields{"tier": "gold", "sale_over": true, "no_hold_reason": "no_seats", "types_dropped": true})

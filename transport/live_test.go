@@ -66,7 +66,8 @@ func TestRecover(t *testing.T) {
 		h.block(4, 5, 6)
 		again := c.reconnect(3)
 		again.response(3, "recovered").field("version", 4)
-		if again.readSeats(); again.version != 4 {
+		again.readSeats()
+		if again.version != 4 {
 			t.Errorf("one delta took the client to version %d, want 4", again.version)
 		}
 		h.take(9)
@@ -95,7 +96,8 @@ func TestClientWaitsForAReplicaThatIsBehind(t *testing.T) {
 		h := newServer(t)
 		h.take(3)
 		c := h.dial(live.ProtocolJSON)
-		c.epoch, c.version = h.cursor().Epoch, 3
+		c.epoch = h.cursor().Epoch
+		c.version = 3
 		c.resume(1)
 		time.Sleep(500 * time.Millisecond)
 		h.take(4, 5, 6)
@@ -182,7 +184,8 @@ func TestInvalidFrames(t *testing.T) {
 	for request, response := range map[string]string{`"subscribe":{"event_id":%q}`: "snapshot", `"focus":{"event_id":%q,"section":"S0"}`: "ok"} {
 		c := h.dial(live.ProtocolJSON)
 		for i, event := range events {
-			if c.send(`{"id":%d,`+request+`}`, i, event); i < 2 {
+			c.send(`{"id":%d,`+request+`}`, i, event)
+			if i < 2 {
 				c.response(i, response)
 			}
 		}
@@ -271,7 +274,8 @@ func TestAReaderThatVanishesIsDropped(t *testing.T) {
 func TestPingsKeepAndLoseConnections(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newServer(t)
-		h.server.live.Timing.Ping, h.server.live.Timing.Pong = 4*time.Second, 5*time.Second
+		h.server.live.Timing.Ping = 4 * time.Second
+		h.server.live.Timing.Pong = 5 * time.Second
 		c := h.follower("")
 		time.AfterFunc(12*time.Second, func() { h.take(1) })
 		c.until(1) // reading responds to pings
@@ -324,7 +328,8 @@ func TestShutdownTellsClientsToReconnect(t *testing.T) {
 
 func TestClosingTheEngineClosesWebsockets(t *testing.T) {
 	h := newServer(t, withRoom)
-	ofSeats, ofTicket := h.follower(live.ProtocolJSON), h.dial(live.ProtocolJSON)
+	ofSeats := h.follower(live.ProtocolJSON)
+	ofTicket := h.dial(live.ProtocolJSON)
 	ofTicket.follow(1, "ticket", h.queueUp(1)[0])
 	check(h.engine.Close())
 	ofSeats.closedWith(live.CloseRestart)
@@ -422,7 +427,8 @@ func TestLostAreaCountIsSentAgain(t *testing.T) {
 		h := newServer(t, withAreas)
 		c := h.follower(live.ProtocolBin)
 		c.untilAreas(100, 20)
-		if c.until(h.fill("hill", 5)); c.areas[1] != 20 { // does not read the frame behind the delta
+		c.until(h.fill("hill", 5))
+		if c.areas[1] != 20 { // does not read the frame behind the delta
 			t.Fatalf("the client already has the new counts: %v", c.areas)
 		}
 		again := c.reconnect(1)

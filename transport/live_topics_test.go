@@ -104,7 +104,8 @@ func TestOnlyTheirOwnHolderIsFollowed(t *testing.T) {
 func TestSettingsAreSent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newServer(t)
-		released, c := h.follower(live.ProtocolJSON), h.dial(live.ProtocolBin)
+		released := h.follower(live.ProtocolJSON)
+		c := h.dial(live.ProtocolBin)
 		c.followSettings(1).fields(fields{"settings_version": 1, "event": nil, "cancelled": nil})
 		h.hold("s0")
 		released.readSeats()

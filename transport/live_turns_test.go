@@ -108,7 +108,8 @@ func TestHeatWaitsForTheTurn(t *testing.T) {
 		start := time.Now()
 		h.dial(live.ProtocolJSON).send(`{"id":2,"focus":{"event_id":%q,"seat_ids":["s9"]}}`, testEventID)
 		time.Sleep(2 * time.Second)
-		if c.skipTo("heat.viewers", 1); time.Since(start) < 4*time.Second {
+		c.skipTo("heat.viewers", 1)
+		if time.Since(start) < 4*time.Second {
 			t.Errorf("the heat came after %v", time.Since(start))
 		}
 	})

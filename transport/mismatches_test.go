@@ -29,7 +29,9 @@ func (p *providerAhead) Payments(_ context.Context, since time.Time, after strin
 		listed.Refunded = 1000
 		return []payment.Listed{listed}, "2", nil
 	}
-	listed.ID, listed.Charge, listed.Disputed = "lost", "", true
+	listed.ID = "lost"
+	listed.Charge = ""
+	listed.Disputed = true
 	return []payment.Listed{listed}, "", nil
 }
 

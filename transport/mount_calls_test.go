@@ -23,7 +23,8 @@ func TestMountedCalls(t *testing.T) {
 			app := h.mountedAt(c.base)
 			checkURLsBelow(c.base, "s0", app.call)
 			checkURLsBelow(c.base, "s1", app.inBatch)
-			socket, id := app.dial(live.ProtocolJSON), 0
+			socket := app.dial(live.ProtocolJSON)
+			id := 0
 			checkURLsBelow(c.base, "s2", func(method, path, body string, _ ...string) reply {
 				id++
 				return socket.ask("%s", frameOf(id, method, path, body))

@@ -22,7 +22,10 @@ func (h *testServer) mountedAt(base string) *testServer {
 	return app
 }
 
-func withOwnPages(s *setup) { s.config.Page, s.config.Console = web.Handler(), console.Handler() }
+func withOwnPages(s *setup) {
+	s.config.Page = web.Handler()
+	s.config.Console = console.Handler()
+}
 
 // checkURLsBelow checks each kind of URL that the API returns, in the responses of call. It holds seat.
 func checkURLsBelow(base, seat string, call func(method, path, body string, headers ...string) reply) {

@@ -65,7 +65,8 @@ func TestEveryResponseHasARequestID(t *testing.T) {
 	ways["batch"] = func(method, path, body string, headers ...string) reply {
 		return h.batch([]string{frameOf(1, method, path, body, headers...)})[0]
 	}
-	seen, seat := map[string]bool{}, 0
+	seen := map[string]bool{}
+	seat := 0
 	for way, call := range ways {
 		for _, given := range []string{"", "Root=1-67891233-abcdef012345678912345678", "ann@example.com", `a"b`, strings.Repeat("x", observe.MaxID+1)} {
 			var headers []string
@@ -120,7 +121,8 @@ func TestEveryResponseHasARequestID(t *testing.T) {
 	api, ops := Starting(func() string { return "waiting" })
 	for _, handler := range []http.Handler{api, ops} {
 		w := httptest.NewRecorder()
-		if handler.ServeHTTP(w, httptest.NewRequest("GET", "/v1/events", nil)); w.Header().Get(RequestIDHeader) == "" {
+		handler.ServeHTTP(w, httptest.NewRequest("GET", "/v1/events", nil))
+		if w.Header().Get(RequestIDHeader) == "" {
 			t.Errorf("no id while starting: %v", w.Header())
 		}
 	}
@@ -227,11 +229,13 @@ func (h *testServer) awaitPaths(recorder *tracetest.SpanRecorder, traceID string
 		}
 	}()
 	h.eventually(fmt.Sprint("spans at ", paths), func() bool {
-		spans, got = slices.DeleteFunc(recorder.Ended(), func(s sdk.ReadOnlySpan) bool { return s.SpanContext().TraceID().String() != traceID }), nil
+		spans = slices.DeleteFunc(recorder.Ended(), func(s sdk.ReadOnlySpan) bool { return s.SpanContext().TraceID().String() != traceID })
+		got = nil
 		for _, s := range spans {
 			path := s.Name()
 			for at := 0; at >= 0; {
-				if at = slices.IndexFunc(spans, func(p sdk.ReadOnlySpan) bool { return p.SpanContext().SpanID() == s.Parent().SpanID() }); at >= 0 {
+				at = slices.IndexFunc(spans, func(p sdk.ReadOnlySpan) bool { return p.SpanContext().SpanID() == s.Parent().SpanID() })
+				if at >= 0 {
 					s = spans[at]
 					path = s.Name() + " > " + path
 				}

@@ -120,7 +120,8 @@ func TestKeysOfAnyOfAreLimited(t *testing.T) {
 
 func TestVouchersOfPartiesAreGuessesToo(t *testing.T) {
 	h, _, _ := limitedServer(t, CallerLimits{HolderGuesses: 2})
-	key, event := h.keyFor(access.Shop), "hall:2030-07-01"
+	key := h.keyFor(access.Shop)
+	event := "hall:2030-07-01"
 	eve := bearer(key.KeyID, key.SigningKey, "eve", jwt.MapClaims{"events": []string{event}})
 	tickets := "/v1/waitlist/" + waitingParty(h, "eve") + "/tickets"
 	h.call("PUT", tickets, `{"voucher":"summer"}`, eve).is(200).field("pricing.voucher", "pending")
@@ -178,7 +179,8 @@ func TestVoucherLists(t *testing.T) {
 	h := newClaimServer(t, 40)
 	e := h.event("2030-05-01", `,"prices":{"gold":{"amount":4000,"currency":"EUR"}},"vouchers":{"SUMMER":{"percent":10}}`)
 	event := "/v1/events/" + e
-	path, csv := event+"/vouchers", "Content-Type: text/csv"
+	path := event + "/vouchers"
+	csv := "Content-Type: text/csv"
 
 	h.post(path, `{"items":[{"code":" gift-7kq4","amount":{"amount":500,"currency":"EUR"},"uses":1},{"code":"X","percent":5}]}`).is(200).
 		field("added", 2).field("warnings.0.where", "vouchers.X")

@@ -38,7 +38,8 @@ func TestOnSaleCountsTheEventsOwnPayments(t *testing.T) {
 	h.patch(testEvent, `{"keep_after_decline":true}`).is(200)
 	h.payWith(h.hold("s4"), decline).fails(402, "payment_declined")
 	h.payWith(h.hold("s6"), `{"method":"sandbox","outcome":"capture_fail"}`)
-	all, none := fields{"booked": 2, "declined": 2, "failed": 1}, fields{"booked": 0, "declined": 0, "failed": 0}
+	all := fields{"booked": 2, "declined": 2, "failed": 1}
+	none := fields{"booked": 0, "declined": 0, "failed": 0}
 	after := func(d time.Duration, lastMinute int, recent, lastDay fields) {
 		t.Helper()
 		h.clock.Advance(d)

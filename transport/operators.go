@@ -37,7 +37,9 @@ func (s *Server) forOperators(h http.Handler) http.Handler {
 		return r.Pattern, nil
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		c, pattern, start := newHTTPConn(w, r, nil), "", time.Now()
+		c := newHTTPConn(w, r, nil)
+		pattern := ""
+		start := time.Now()
 		s.pipeline.Run(&c.Request, func(*dispatch.Request) (dispatch.Response, error) { // errors and panics become problem documents
 			return dispatch.Response{Stream: func(w http.ResponseWriter, r *http.Request) (err error) {
 				pattern, err = serve(w, r)
@@ -113,7 +115,8 @@ func (c *callers) knowsKeys() error {
 // no rate limit or budget, so that a stolen key cannot keep its owner from revoking it.
 func (s *Server) withKeyRoutes(h http.Handler) http.Handler {
 	unlimited := s.pipeline.Config
-	unlimited.Limiter, unlimited.Budget = nil, limits.Budget{}
+	unlimited.Limiter = nil
+	unlimited.Budget = limits.Budget{}
 	keys := dispatch.New(unlimited)
 	keys.Add(s.api.KeyRoutes()...)
 	keys.Add(s.sessions.AdminRoutes(s.consoleBeside)...)

@@ -251,7 +251,8 @@ func (h *testServer) awaitMetrics(lines ...string) (a reply) {
 
 func TestOperatorsNeedKeysOnceThereAreSome(t *testing.T) {
 	h := newServer(t, withMetrics, config(func(c *Config) { c.TrustCallers = true }))
-	local, remote := h.ops(), h.remoteOps()
+	local := h.ops()
+	remote := h.remoteOps()
 	for _, path := range []string{"/cluster", "/readyz?verbose", "/debug/pprof/cmdline"} {
 		remote.get(path).is(200) // there are no keys yet
 	}

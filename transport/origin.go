@@ -94,7 +94,8 @@ func (o *origins) confine(caller engine.Caller, origin string) (engine.Caller, e
 	if len(venues) == 0 {
 		return engine.Caller{Address: caller.Address}, errOtherPage(origin)
 	}
-	i.Venues, i.Page = venues, strings.Clone(origin)
+	i.Venues = venues
+	i.Page = strings.Clone(origin)
 	caller.Identity = &i
 	return caller, nil
 }

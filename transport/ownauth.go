@@ -73,7 +73,8 @@ func accepted(caller engine.Caller) (engine.Caller, error) {
 // canonical completes an application's caller. Holders get the form in which the engine compares them, venues an organizer, and a
 // buyer all that [engine.BuyerCaller] sets. It does not change the application's Identity.
 func canonical(caller engine.Caller) engine.Caller {
-	given, i := caller.Identity, access.Identity{Role: access.Buyer}
+	given := caller.Identity
+	i := access.Identity{Role: access.Buyer}
 	if given != nil {
 		i = *given
 	} else if caller.Holder == "" {
@@ -89,7 +90,8 @@ func canonical(caller engine.Caller) engine.Caller {
 		case i.Holder == "":
 			i.Role = access.Nobody
 		case caller.Name == "": // release 0.1.0 stores such a buyer's idempotency keys without a name
-			caller.Name, caller.MayRepeatKeyless = i.Holder, true
+			caller.Name = i.Holder
+			caller.MayRepeatKeyless = true
 		}
 	}
 	if given == nil || i.Role != given.Role || i.Holder != given.Holder || i.Organizer != given.Organizer {
@@ -136,7 +138,8 @@ func (l *rejectionLog) add(err error) {
 	text := fmt.Sprintf("%.1000v", err) // it may quote the request, and its Error method may panic
 	l.mu.Lock()
 	if time.Since(l.since) >= time.Minute {
-		l.since, l.logged = time.Now(), nil
+		l.since = time.Now()
+		l.logged = nil
 	}
 	due := len(l.logged) < rejectionsPerMinute && !slices.Contains(l.logged, text)
 	if due {

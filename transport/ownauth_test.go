@@ -19,7 +19,8 @@ import (
 // byUser authenticates by the header X-User.
 func byUser(caller func(user string) engine.Caller) option {
 	return config(func(c *Config) {
-		c.Limits.Callers.HolderCalls, c.Limits.Callers.AddressCalls = 100_000, 100_000
+		c.Limits.Callers.HolderCalls = 100_000
+		c.Limits.Callers.AddressCalls = 100_000
 		c.Callers = func(r *http.Request) (engine.Caller, error) { return caller(r.Header.Get("X-User")), nil }
 	})
 }
@@ -46,7 +47,8 @@ func checkBuyerForm(t *testing.T, form func(string) engine.Caller, through ...st
 	t.Parallel()
 	w := newRightsWorld(t)
 	h := newServer(t, onEngine(w.e), byUser(form))
-	w.h, w.port = h.unchecked(), h.apiPort()
+	w.h = h.unchecked()
+	w.port = h.apiPort()
 	ways := map[string]func(string, string, asked) reply{"http": w.overHTTP, "api": w.overAPIPort, "batch": w.inBatch, "socket": w.overSocket}
 	for _, row := range rights {
 		method, path, _ := strings.Cut(row.call, " ")

@@ -27,7 +27,8 @@ func (s *Server) servePage(page http.Handler) handler {
 	eager, _ := page.(eagerPage)
 	reading, _ := page.(readingPage)
 	return func(w http.ResponseWriter, r *http.Request) error {
-		serve, readOrigin := page, ""
+		serve := page
+		readOrigin := ""
 		if reading != nil {
 			readOrigin = s.readURL(r)
 		}

@@ -27,7 +27,8 @@ func TestPageShowsTheNextEvent(t *testing.T) {
 func TestDocumentation(t *testing.T) {
 	h := newServer(t)
 	for i, handler := range []http.Handler{h.server.Handler(), h.node.OpsHandler()} {
-		port, operators := h.serve(handler), i == 1
+		port := h.serve(handler)
+		operators := i == 1
 		page := port.get("/docs/api/errors").is(200).has(`id="unknown_event"`)
 		page.require(page.header.Get("Content-Security-Policy") != "", "want a Content-Security-Policy")
 		port.get("/openapi.json").is(200).hasHeader("Access-Control-Allow-Origin", "*")

@@ -13,7 +13,9 @@ func TestSeasonPasses(t *testing.T) {
 	var nights []string
 	for _, date := range []string{"2099-01-01", "2099-01-02"} {
 		nights = append(nights, enginetest.Hall(t, h.engine, func(s *engine.EventSpec) {
-			s.Series, s.EventDate, s.TicketTypes = "league", date, map[string]map[string]engine.Money{"child": {}}
+			s.Series = "league"
+			s.EventDate = date
+			s.TicketTypes = map[string]map[string]engine.Money{"child": {}}
 		}))
 	}
 	price := engine.Money{Amount: 5000, Currency: "EUR"}

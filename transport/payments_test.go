@@ -88,7 +88,8 @@ func TestOnlyThePayerGetsTheNextStep(t *testing.T) {
 // setPayment makes the engine report a state of a hold and its payment.
 func (h *testServer) setPayment(holdID string, status engine.HoldStatus, p engine.HoldPayment) {
 	hold := must(h.engine.HoldByID(h.Context(), holdID))
-	hold.Status, hold.Payment = status, &p
+	hold.Status = status
+	hold.Payment = &p
 	h.faults.stub("HoldByID", func(string) (engine.Hold, error) { return hold, nil })
 }
 
@@ -125,7 +126,8 @@ func TestAHoldsPaymentIsFollowed(t *testing.T) {
 			{engine.HoldExpired, engine.HoldPayment{Status: engine.HoldPaymentReturning}, nil},
 			{engine.HoldExpired, engine.HoldPayment{Status: engine.HoldPaymentSucceeded, Late: true, BookingID: "book_9"}, fields{"late": true, "booking_id": "book_9"}},
 		} {
-			step.payment.Method, step.payment.Amount = "sandbox", &engine.Money{Amount: 5000, Currency: "EUR"}
+			step.payment.Method = "sandbox"
+			step.payment.Amount = &engine.Money{Amount: 5000, Currency: "EUR"}
 			want := fields{"status": step.payment.Status, "method": "sandbox", "amount": "map[amount:5000 currency:EUR]"}
 			maps.Copy(want, step.want)
 			h.setPayment(hold, step.status, step.payment)

@@ -67,7 +67,9 @@ func TestWhatATokenAllows(t *testing.T) {
 	token := func(holder string, tier, origin any) string {
 		return bearer(shopID, signing, holder, jwt.MapClaims{"events": []string{w.event, w.queued}, "venues": nil, "tier": tier, "origin": origin})
 	}
-	ann, bob, gold := token("ann", nil, nil), token("bob", nil, nil), token("ann", "gold", nil)
+	ann := token("ann", nil, nil)
+	bob := token("bob", nil, nil)
+	gold := token("ann", "gold", nil)
 	claim := func(more string) string { return fmt.Sprintf(`{"event_id":%q,%s%s}`, w.event, seat(), more) }
 
 	w.h.post("/v1/reservations", claim(`,"tier":"gold"`), ann).fails(403, "forbidden")

@@ -293,7 +293,8 @@ func TestEveryCallHasItsRights(t *testing.T) {
 			all = append(all, call)
 		}
 	}
-	if rows = slices.Compact(rows); !slices.Equal(rows, all) {
+	rows = slices.Compact(rows)
+	if !slices.Equal(rows, all) {
 		t.Errorf("the table has rows for\n%q\nand described are\n%q", rows, all)
 	}
 }
@@ -438,7 +439,8 @@ func TestWhoMaySend(t *testing.T) {
 func TestWhoMayOperate(t *testing.T) {
 	w := newRightsWorld(t)
 	h := newServer(t, onEngine(w.e), withMetrics)
-	local, remote := h.opsFrom("127.0.0.1", h.node.OpsHandler()), h.remoteOps()
+	local := h.opsFrom("127.0.0.1", h.node.OpsHandler())
+	remote := h.remoteOps()
 	for _, call := range described().Calls() {
 		if _, path, _ := strings.Cut(call, " "); !strings.HasPrefix(path, "/v1/") && operatorRights[call] == "" {
 			t.Errorf("%s has no row", call)

@@ -95,8 +95,11 @@ func newRightsWorldOf(t *testing.T, seats int) *rightsWorld {
 	secret := must(signed.ParseSecret("whsec_" + strings.Repeat("MTIz", 11)))
 	mailbox := new(enginetest.Mailbox)
 	h := newServer(t, noEvent, withClock, withCounter, func(s *setup) { s.engine.Mail = mailbox }, provider("external", must(payment.NewExternal(secret))), config(func(c *Config) {
-		c.Limits.Callers.HolderCalls, c.Limits.Callers.AddressCalls = 100_000, 100_000 // one holder asks in many rows
-		c.Limits.Callers.RecipientMails, c.Limits.Callers.AddressMails, c.Limits.Callers.RecipientCodes = -1, -1, -1
+		c.Limits.Callers.HolderCalls = 100_000
+		c.Limits.Callers.AddressCalls = 100_000 // one holder asks in many rows
+		c.Limits.Callers.RecipientMails = -1
+		c.Limits.Callers.AddressMails = -1
+		c.Limits.Callers.RecipientCodes = -1
 	}))
 	w := &rightsWorld{T: t, e: h.engine, clock: h.clock, mailbox: mailbox, secret: secret, seats: seats, made: 100}
 	w.h = h.unchecked() // other tests check responses against the description, which takes most of the time
@@ -104,7 +107,8 @@ func newRightsWorldOf(t *testing.T, seats int) *rightsWorld {
 
 	h.putChart("hall", hallChart(seats))
 	h.putChart("small", hallChart(2))
-	room, price := engine.WaitingRoom{MaxActive: 1, NewPerMinute: 60}, engine.Money{Amount: 5000, Currency: "EUR"}
+	room := engine.WaitingRoom{MaxActive: 1, NewPerMinute: 60}
+	price := engine.Money{Amount: 5000, Currency: "EUR"}
 	w.event = w.create(engine.EventSpec{VenueID: "hall", Series: "run", GuestCheckout: true, PriceSettings: engine.PriceSettings{
 		TicketTypes: map[string]map[string]engine.Money{"crew": {}}, ReservedTypes: map[string]engine.ReservedType{"crew": {}},
 	}})
@@ -194,7 +198,9 @@ func (w *rightsWorld) makeCallers() {
 	}
 	soon := w.clock.Now().Add(time.Minute)
 
-	shop, ofArena, revoked := newKey(access.Shop, time.Time{}, "hall"), newKey(access.Shop, time.Time{}, "arena"), newKey(access.Shop, time.Time{})
+	shop := newKey(access.Shop, time.Time{}, "hall")
+	ofArena := newKey(access.Shop, time.Time{}, "arena")
+	revoked := newKey(access.Shop, time.Time{})
 	expired, revokedAdmin := newKey(access.Shop, soon), newKey(access.Admin, time.Time{})
 	for _, k := range []access.Created{revoked, revokedAdmin} {
 		must(w.e.Access().Revoke(w.Context(), k.KeyID))
@@ -305,7 +311,11 @@ func (w *rightsWorld) isAudited(action string) bool {
 
 func (w *rightsWorld) nextHolder() {
 	w.made++
-	w.holder, w.hold, w.booking, w.chart, w.changed = fmt.Sprint("ann", w.made), "", "", "", ""
+	w.holder = fmt.Sprint("ann", w.made)
+	w.hold = ""
+	w.booking = ""
+	w.chart = ""
+	w.changed = ""
 	w.integrates = false
 }
 
@@ -638,7 +648,8 @@ func (w *rightsWorld) newPackage() asked {
 // ofPackage asks about a package that exists.
 func ofPackage(rest, body string) func(*rightsWorld) asked {
 	return func(w *rightsWorld) asked {
-		r, change := w.newPackage(), engine.PackageChange{EventID: w.season[0], Name: "season"}
+		r := w.newPackage()
+		change := engine.PackageChange{EventID: w.season[0], Name: "season"}
 		check(json.Unmarshal([]byte(packageBody(1, w.season...)), &change.PackageSpec))
 		must(w.e.PutPackage(w.Context(), change))
 		return asked{path: r.path + rest, body: body}

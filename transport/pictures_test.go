@@ -22,7 +22,8 @@ func TestPixelsOfPicturesAreLimited(t *testing.T) {
 		}
 		return string(c.Encode())
 	}
-	h, largest := newServer(t), png(8000, 4000)
+	h := newServer(t)
+	largest := png(8000, 4000)
 	h.put("/v1/charts/a", chartWith(largest)).is(201)
 	for _, tooLarge := range []string{chartWith(png(8000, 4001)), chartWith(largest, png(1, 1)), chartWith(png(1<<32-1, 1<<32-1))} {
 		h.put("/v1/charts/a", tooLarge).has("32 million pixels")

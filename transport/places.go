@@ -29,7 +29,9 @@ func tcpAddr(l net.Listener) *net.TCPAddr {
 // mainFor returns the origin of the main listener, for a client that has reached the one for the API as host. It returns ""
 // if the client did not come directly: then it knows neither port.
 func (p *places) mainFor(host string) string {
-	n, api, main := p.last.Load(), p.api.Load(), p.main.Load()
+	n := p.last.Load()
+	api := p.api.Load()
+	main := p.main.Load()
 	if n == nil || n.host != host || n.at != api || n.other != main {
 		host = strings.Clone(host)
 		n = &neighbor{host, p.beside(host, api, main), api, main}
@@ -41,7 +43,8 @@ func (p *places) mainFor(host string) string {
 // readsFor returns the origin of the API-only listener, for a client that has reached the main one as host. It returns
 // "" if the client did not come directly, or if not all who reach the main listener can reach the other one.
 func (p *places) readsFor(host string) string {
-	main, api := p.main.Load(), p.api.Load()
+	main := p.main.Load()
+	api := p.api.Load()
 	if main == nil || api == nil || !api.IP.IsUnspecified() && !api.IP.Equal(main.IP) {
 		return ""
 	}

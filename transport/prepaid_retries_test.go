@@ -57,7 +57,8 @@ func TestPrepaidRetryGetsItsBooking(t *testing.T) {
 			h := newServer(t, withClock, provider("external", must(payment.NewExternal())), engineConfig(func(c *engine.Config) { c.Groups = 2 }))
 			nights, _ := h.season(2040, "hall", "hall")
 			held := tt.claim(h, nights).is(201)
-			hold, cents := held.str("hold_id"), held.shown("amount.amount")
+			hold := held.str("hold_id")
+			cents := held.shown("amount.amount")
 			pay := func(reference string, cents any, key string) reply {
 				return h.payWith(hold, externalPayment(reference, cents), "Idempotency-Key: "+key)
 			}
@@ -65,7 +66,8 @@ func TestPrepaidRetryGetsItsBooking(t *testing.T) {
 			if tt.change != nil {
 				tt.change(h, first.location(), nights)
 			}
-			replay, ledger := pay("order-1", cents, "first").is(201), h.settled(first.location()).shown("ledger")
+			replay := pay("order-1", cents, "first").is(201)
+			ledger := h.settled(first.location()).shown("ledger")
 			retry := func(key string) {
 				t.Helper()
 				again := pay("order-1", cents, key).is(201)

@@ -29,7 +29,9 @@ func TestListsOfAnOrganizer(t *testing.T) {
 	named.Name = "The Club"
 	h.putChart("club", named)
 	h.post("/v1/events", `{"venue_id":"club","event_date":"2030-06-01","chart_id":"club"}`).is(201)
-	admin, club, hall := h.keyOf(access.Admin), h.keyOf(access.Viewer, "club"), h.keyOf(access.Viewer, "hall")
+	admin := h.keyOf(access.Admin)
+	club := h.keyOf(access.Viewer, "club")
+	hall := h.keyOf(access.Viewer, "hall")
 
 	next := h.get("/v1/charts?limit=1", admin).is(200).field("items.0.name", "The Club").str("next")
 	h.get("/v1/charts?after="+next, admin).is(200).count("items", 1).field("items.0.chart_id", "hall")

@@ -13,7 +13,8 @@ import (
 func TestTheProgressDocument(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newServer(t, withRoom)
-		path, tickets := testRoom+"/progress", h.queueUp(3)
+		path := testRoom + "/progress"
+		tickets := h.queueUp(3)
 		first := h.get(path).is(200).hasHeader("Cache-Control", "public, max-age=1").field("waiting", 3).lacks("tick_")
 		has := "If-None-Match: " + first.header.Get("ETag")
 		h.admitNext()

@@ -44,17 +44,20 @@ func (u *unlistedProxy) observe(r *http.Request, trusted []netip.Prefix) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if addr != proxy.AllegedAddr(r) { // X-Forwarded-For names a further address before the supposed client
-		if u.relayed++; u.relayed == proxyQuorum {
+		u.relayed++
+		if u.relayed == proxyQuorum {
 			u.found.Set(1)
 			u.warn.Do(func() {
 				u.log.Warn("nearly all requests seem to pass another proxy, whose clients count as one address: if it is yours, add it to the trusted proxies", "proxy", addr)
 			})
 		}
 	}
-	if u.reads++; u.reads == proxySample {
+	u.reads++
+	if u.reads == proxySample {
 		if u.relayed < proxyQuorum {
 			u.found.Set(0)
 		}
-		u.reads, u.relayed = 0, 0
+		u.reads = 0
+		u.relayed = 0
 	}
 }

@@ -24,7 +24,8 @@ func TestGuaranteeReachesFollowers(t *testing.T) {
 		g.dial(live.ProtocolJSON, n.buyer("cy")).follow(1, "ticket", cy.str("ticket")).field("reason", "guarantee")
 
 		held := g.post("/v1/reservations", `{"event_id":"`+ann.str("event_id")+`","best":{"quantity":3}}`, n.buyer("ann"), "Admission-Token: "+ann.str("admission_token")).is(201)
-		atNode, atGateway := n.dial(live.ProtocolJSON, n.buyer("ann")), g.dial(live.ProtocolJSON, n.buyer("ann"))
+		atNode := n.dial(live.ProtocolJSON, n.buyer("ann"))
+		atGateway := g.dial(live.ProtocolJSON, n.buyer("ann"))
 		atNode.follow(1, "ticket", ann.str("ticket")).field("guaranteed", 7)
 		atGateway.follow(1, "ticket", ann.str("ticket")).field("guaranteed", 7)
 		g.delete(held.location(), n.buyer("ann"))

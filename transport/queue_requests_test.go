@@ -151,7 +151,10 @@ func TestARequestHoldsNothingOutsideTheScopeOfItsToken(t *testing.T) {
 }
 
 func TestRequestsAndChannelKeysAreRateLimited(t *testing.T) {
-	h := newServer(t, withRoom, config(func(c *Config) { c.Limits.Callers.HolderJoins, c.Limits.Callers.HolderGuesses = 7, 2 }))
+	h := newServer(t, withRoom, config(func(c *Config) {
+		c.Limits.Callers.HolderJoins = 7
+		c.Limits.Callers.HolderGuesses = 2
+	}))
 	h.patch(testEvent, `{"channels":{"club":{"key":"club-key","seat_ids":["s0"]}}}`).is(200)
 	h.queueUp(1)
 	key, _, signing := h.key(`{"name":"web","role":"shop"}`)
@@ -176,9 +179,11 @@ func TestTheWaitingListTakesARequest(t *testing.T) {
 }
 
 func TestPairCompanionsIsASetting(t *testing.T) {
-	h, c := newServer(t, noEvent), hallChart(4)
+	h := newServer(t, noEvent)
+	c := hallChart(4)
 	seats := c.Sections[0].Rows[0].Seats
-	seats[0].Accessible, seats[1].Companion = true, true
+	seats[0].Accessible = true
+	seats[1].Companion = true
 	h.putChart("hall", c)
 	id := h.event("2030-06-01", `,"pair_companions":true`)
 	h.get("/v1/events/"+id).field("pair_companions", true)

@@ -15,7 +15,8 @@ const readableCSV = "format=csv&readable=true"
 // inTokyo has a clock at which the venue's date is not that of UTC.
 func inTokyo(s *setup) {
 	s.engine.Clock = enginetest.NewClock(time.Date(2030, 3, 31, 16, 30, 0, 0, time.UTC))
-	s.event.Timezone, s.event.Name = "Asia/Tokyo", "Hamlet"
+	s.event.Timezone = "Asia/Tokyo"
+	s.event.Name = "Hamlet"
 }
 
 const twoFees = `{"fees":{"each":{"per":"ticket","amount":{"amount":115,"currency":"EUR"}},"once":{"per":"booking","amount":{"amount":200,"currency":"EUR"}}}}`
@@ -25,7 +26,8 @@ func TestReadableSheets(t *testing.T) {
 	h.patch(testEvent, twoFees).is(200)
 	hold := h.claim(testEventID, "counter-1234", `"seat_ids":["s0","s2"],"areas":[{"area_id":"pit","quantity":1}]`).is(201).str("hold_id")
 	sold := h.post("/v1/bookings", fmt.Sprintf(`{"hold_id":%q,"payment":{"method":"cash"},"seller":"Olga","buyer_name":"=1+1","metadata":{"@a":"b\u001b"}}`, hold)).is(201)
-	code, orders := sold.str("code"), "/v1/bookings?event_id="+testEventID+"&"
+	code := sold.str("code")
+	orders := "/v1/bookings?event_id=" + testEventID + "&"
 	h.post(sold.location()+"/cancel", `{"seat_ids":["s2"]}`).is(200)
 
 	const owed, paidOut = ",EUR,155.45,0.00,51.15,0.00,0.00,104.30,0.00,4.30,", ",EUR,155.45,51.15,0.00,0.00,0.00,104.30,0.00,4.30,"

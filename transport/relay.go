@@ -47,7 +47,8 @@ func (c *callers) clientOf(h request.Header, host string, address netip.Addr) li
 		Address: address, Foreign: !c.origins.trusts(h, host),
 	}
 	if c.ownAuth() {
-		client.Host, client.Header = host, request.HTTPHeader(h)
+		client.Host = host
+		client.Header = request.HTTPHeader(h)
 	}
 	return client
 }
@@ -58,10 +59,12 @@ func (s *Server) identified(h handler) handler {
 		return h
 	}
 	return func(w http.ResponseWriter, r *http.Request) (err error) {
-		u, caller := s.mirrors.Upstream, engine.CallerFrom(r.Context())
+		u := s.mirrors.Upstream
+		caller := engine.CallerFrom(r.Context())
 		client := s.callers.clientOf(r.Header, r.Host, caller.Address)
 		if client.Authorization != "" || u.Policy().OwnAuth {
-			if caller, err = u.Identify(r.Context(), client); err != nil {
+			caller, err = u.Identify(r.Context(), client)
+			if err != nil {
 				return err
 			}
 		}
@@ -74,12 +77,14 @@ func (s *Server) identified(h handler) handler {
 // newRelay returns what serves the gateways in front of this server.
 func (s *Server) newRelay(cfg *Config, b *backend.Backend) *relay.Server {
 	callers := relayedCallers{s.callers}
-	if callers.gateway = callers.checkGateway; cfg.NoCalls {
+	callers.gateway = callers.checkGateway
+	if cfg.NoCalls {
 		callers.gateway = func(context.Context) error { return errNoGateway }
 	}
 	c := relay.Config{Pipeline: s.pipeline, Live: s.live, Callers: callers, Backend: b, Tick: s.limits.Tick, Drain: s.limits.Drain, Log: s.log}
 	if m := s.mirrors; m != nil {
-		c.Lines, c.CatchUp = m.Lines, func(ctx context.Context) error {
+		c.Lines = m.Lines
+		c.CatchUp = func(ctx context.Context) error {
 			defer m.Upstream.Writes.Invalidate()
 			_, err := upstream.Ask(ctx, m.Upstream, link.CatchUp, struct{}{})
 			return err
@@ -130,7 +135,11 @@ func (c relayedCallers) checkGateway(ctx context.Context) error {
 // ofRequest is callers.authenticate for a call that a gateway has sent as an HTTP request.
 func (c relayedCallers) ofRequest(r *http.Request) (context.Context, error) {
 	own := r.Clone(r.Context())
-	own.Method, own.URL, own.Pattern, own.Body, own.ContentLength = http.MethodGet, &url.URL{Path: link.Path}, link.Path, http.NoBody, 0
+	own.Method = http.MethodGet
+	own.URL = &url.URL{Path: link.Path}
+	own.Pattern = link.Path
+	own.Body = http.NoBody
+	own.ContentLength = 0
 	own.Header.Set("Authorization", "Bearer "+r.Header.Get(link.KeyHeader))
 	caller, err := c.of(own)
 	if c.upstream != nil && c.ownAuth() { // nothing can be presumed of an application's keys
@@ -148,7 +157,8 @@ func (c relayedCallers) ofRequest(r *http.Request) (context.Context, error) {
 		return engine.WithCaller(r.Context(), engine.Caller{Address: caller.Address}), err
 	}
 	asSent := c.requestOf(r.Context(), &client, func() *http.Request { return r })
-	if caller, err = c.ofClient(r.Context(), &client, asSent); asSent != nil {
+	caller, err = c.ofClient(r.Context(), &client, asSent)
+	if asSent != nil {
 		adoptHeader(r.Header, &client, asSent)
 		if !client.Socket {
 			r.Body = asSent.Body
@@ -237,7 +247,8 @@ func (c relayedCallers) ofClient(ctx context.Context, client *link.Client, asSen
 	} else {
 		caller, err = c.with(ctx, client.Authorization, client.Origin)
 	}
-	if caller.Address = client.Address; c.upstream != nil {
+	caller.Address = client.Address
+	if c.upstream != nil {
 		caller.Name = client.Encode()
 	} else if err == nil && client.Foreign {
 		if venues, _ := c.origins.venuesOf(client.Origin); len(venues) > 0 || client.Socket { // a websocket stays confined

@@ -23,7 +23,9 @@ func TestRenewalsAndTheirLinks(t *testing.T) {
 	}
 	h.patch("/v1/events/"+nights[0]+"/series", `{"ticket_types":null,"channels":{"club":{"key":"club-key","seat_ids":["s0","s6"]}}}`).is(200)
 	h.claim(nights[1], "bob", `"seat_ids":["s2"],"areas":[{"area_id":"pit","quantity":99}]`).is(201)
-	admin, renewals, deadline := h.keyOf(access.Admin), season+"/renewals", time.Now().Add(72*time.Hour)
+	admin := h.keyOf(access.Admin)
+	renewals := season + "/renewals"
+	deadline := time.Now().Add(72 * time.Hour)
 
 	h.post(renewals, renewalBody(old[1], deadline, `,"dry_run":true`), admin).is(200).fields(fields{"status": "none", "counts.total": 2})
 	h.post(renewals, renewalBody(old[1], deadline, `,"from_package":"season","channel":"club"`), admin, "Idempotency-Key: k").is(202)
@@ -36,7 +38,9 @@ func TestRenewalsAndTheirLinks(t *testing.T) {
 	h.get(renewals+"?format=xlsx", admin).is(200)
 	h.get(renewals+"?format=csv", h.keyOf(access.Viewer)).hasColumns("status,link", "held,", "held,")
 
-	own, other, link := first.str("items.0.hold_id"), second.str("items.0.hold_id"), first.str("items.0.link")
+	own := first.str("items.0.hold_id")
+	other := second.str("items.0.hold_id")
+	link := first.str("items.0.link")
 	token := h.openLink(link).field("renewal.hold_id", own).auth()
 	h.get("/v1/caller", token).is(200).field("booking_id", nil)
 	h.get("/v1/reservations", token).count("items", 1).field("items.0.renewal", true)

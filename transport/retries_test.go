@@ -76,7 +76,8 @@ var retriedElsewhere = []string{
 
 // rename moves the event to a new version of its chart, in which seat i has another id, and the area and a category other names.
 func (w *retryWorld) rename(id func(i int) string) {
-	c, renamed := hallChart(20, chart.Area{AreaID: "floor", Name: "Floor", Capacity: 100, Category: "gold"}), map[string]string{"pit": "floor"}
+	c := hallChart(20, chart.Area{AreaID: "floor", Name: "Floor", Capacity: 100, Category: "gold"})
+	renamed := map[string]string{"pit": "floor"}
 	for r, row := range c.Sections[0].Rows {
 		for i := range row.Seats {
 			s := &row.Seats[i]
@@ -92,7 +93,8 @@ var changesBeforeARetry = map[string]func(w *retryWorld){
 	"shifted seats": func(w *retryWorld) { w.rename(func(i int) string { return fmt.Sprint("s", (i+1)%20) }) },
 	"another chart": func(w *retryWorld) {
 		c := hallChart(1)
-		c.Categories, c.Sections[0].Rows[0].Seats[0].Category = []chart.Category{{Name: "plain"}}, "plain"
+		c.Categories = []chart.Category{{Name: "plain"}}
+		c.Sections[0].Rows[0].Seats[0].Category = "plain"
 		w.putChart("hall", c)
 	},
 	"other settings": func(w *retryWorld) {
@@ -111,7 +113,8 @@ func TestRetryGetsTheFirstResponse(t *testing.T) {
 			w := &retryWorld{testServer: newServer(t, noEvent, provider("external", must(payment.NewExternal())))}
 			w.putChart("hall", hallChart(20, chart.Area{AreaID: "pit", Name: "Pit", Capacity: 100, Category: "gold"}))
 			w.post("/v1/events", retryEvent).is(201)
-			sold, held := w.pay(w.hold("s0", "s2", "s4", "s6")).is(201), w.reserve("s8").is(201)
+			sold := w.pay(w.hold("s0", "s2", "s4", "s6")).is(201)
+			held := w.reserve("s8").is(201)
 			w.booking = sold.location()
 			w.post(w.booking+"/resale", `{"seat_ids":["s6"]}`).is(200)
 			fill := strings.NewReplacer("{event}", testEventID, "{booking}", w.booking, "{ticket}", sold.str("tickets.0.ticket_id"),

@@ -143,7 +143,8 @@ func TestRoomFromLobbyToBooking(t *testing.T) {
 	h.server.live.Timing.Room = time.Millisecond
 	commitment := h.get(testRoom+"/draw").is(200).field("done", false).field("seed", nil).hasHeader("Cache-Control", neverStored).str("commitment")
 	h.get(testRoom+"/entrants").fails(409, "draw_not_done")
-	followers, tickets := map[string]*client{}, map[string]string{}
+	followers := map[string]*client{}
+	tickets := map[string]string{}
 	for _, who := range []string{"ann", "bob", "cid"} {
 		join := fmt.Sprintf(`{"holder_id":%q}`, who)
 		tickets[who] = h.post(testQueue, join).is(201).str("ticket")
@@ -159,10 +160,12 @@ func TestRoomFromLobbyToBooking(t *testing.T) {
 		var who, token string
 		for holder, ticket := range left {
 			if a := h.get("/v1/queue/" + ticket).is(200); a.str("state") == "admitted" {
-				who, token = holder, a.str("admission_token")
+				who = holder
+				token = a.str("admission_token")
 			}
 		}
-		if delete(left, who); who == "" {
+		delete(left, who)
+		if who == "" {
 			t.Fatal("nobody is admitted")
 		}
 		followers[who].skipTo("queue.state", "admitted").field("queue.admission_token", token).field("queue.ticket", tickets[who])
@@ -189,9 +192,11 @@ func (h *testServer) checkDraw(commitment string, tickets map[string]string) {
 	if len(rows) != 1+len(tickets) || strings.Join(rows[0], ",") != "entrant,tier,place" {
 		h.Fatalf("the list: %v", rows)
 	}
-	places, ids := map[string]string{}, []byte{}
+	places := map[string]string{}
+	ids := []byte{}
 	for _, row := range rows[1:] {
-		ids, places[row[0]] = append(ids, must(hex.DecodeString(row[0]))...), row[2]
+		ids = append(ids, must(hex.DecodeString(row[0]))...)
+		places[row[0]] = row[2]
 	}
 	draw.field("digest", fmt.Sprintf("%x", sha256.Sum256(ids))).require(len(ids) == 16*len(tickets), "want 16 bytes for each entrant")
 	for _, ticket := range tickets {

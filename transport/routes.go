@@ -33,7 +33,8 @@ func (s *Server) addRoutes(page, console http.Handler) {
 		routes = s.forwarder().Routes(routes)
 	} else {
 		nodeOnly := slices.Concat(s.sessions.BrowserRoutes(), s.sessions.AdminRoutes(s.sessions.URLOf))
-		if routes = slices.Concat(routes, nodeOnly); s.calls != nil {
+		routes = slices.Concat(routes, nodeOnly)
+		if s.calls != nil {
 			s.calls.NodeOnly = nodeOnly
 		}
 	}
@@ -41,7 +42,8 @@ func (s *Server) addRoutes(page, console http.Handler) {
 	s.pipeline.Add(takeover(livePath, access.Ask, s.identified(func(w http.ResponseWriter, r *http.Request) error {
 		return s.live.Open(w, r, s.origins.allow)
 	})))
-	if s.onlyDocs = page == nil; s.onlyDocs {
+	s.onlyDocs = page == nil
+	if s.onlyDocs {
 		page = apidocs.Handler()
 	}
 	s.page = dispatch.NewResource(takeover("page", access.See, s.servePage(page)))

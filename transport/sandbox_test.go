@@ -18,7 +18,8 @@ func TestDefaultSandboxIsReported(t *testing.T) {
 			var given, standard lines
 			defer log.SetOutput(log.Writer())
 			log.SetOutput(&standard)
-			cfg, options := engine.Config{Groups: 1}, []option{onlyNode}
+			cfg := engine.Config{Groups: 1}
+			options := []option{onlyNode}
 			want := [3]int{1, 0, 1} // in the given log, the default log and Warnings
 			switch name {
 			case "server's log":
@@ -30,7 +31,8 @@ func TestDefaultSandboxIsReported(t *testing.T) {
 			case "wrapper":
 				options = append(options, logTo(&given), byUser(engine.BuyerCaller), wrapped(func(e Engine) Engine { return struct{ Engine }{e} }))
 			case "explicit":
-				cfg.Payments, want = map[string]payment.Provider{"sandbox": payment.NewSandbox(0)}, [3]int{}
+				cfg.Payments = map[string]payment.Provider{"sandbox": payment.NewSandbox(0)}
+				want = [3]int{}
 			}
 			e := enginetest.OpenOnDisk(t, enginetest.WithConfig(cfg))
 			said := func() [3]int {
@@ -40,7 +42,8 @@ func TestDefaultSandboxIsReported(t *testing.T) {
 				t.Errorf("without a server: %v", got)
 			}
 			for range 2 {
-				if newServer(t, append(options, onEngine(e))...); said() != want {
+				newServer(t, append(options, onEngine(e))...)
+				if said() != want {
 					t.Errorf("%v, want %v", said(), want)
 				}
 			}

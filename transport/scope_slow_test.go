@@ -45,14 +45,16 @@ func TestEveryRouteHidesOtherVenues(t *testing.T) {
 		}
 		t.Run(route.Method+" "+route.Pattern, func(t *testing.T) {
 			e := enginetest.Open(t)
-			s, ids := serve(e), scopedObjects(t, e, "hall")
+			s := serve(e)
+			ids := scopedObjects(t, e, "hall")
 			target, body := documented.Paths[route.Pattern][strings.ToLower(route.Method)].example(t, route.Pattern, ids)
 			call := func(venue string) (status int, code, text string) {
 				key, err := e.Access().Create(t.Context(), access.NewKey{Name: venue, Role: access.Shop, Venues: []string{venue}})
 				if err != nil {
 					t.Fatal(err)
 				}
-				r, w := httptest.NewRequest(route.Method, target, strings.NewReader(body)), httptest.NewRecorder()
+				r := httptest.NewRequest(route.Method, target, strings.NewReader(body))
+				w := httptest.NewRecorder()
 				r.Header.Set("Authorization", "Bearer "+key.Secret)
 				if route.Needs == access.ReadOwn {
 					r.Header.Set("Usher-Holder", "ada") // lists need a filter

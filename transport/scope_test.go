@@ -17,7 +17,8 @@ import (
 // scopedObjects makes one object of each kind at a venue. It returns their ids by the names that paths and bodies use.
 // A route with a new kind of id needs a line here.
 func scopedObjects(t *testing.T, e *engine.Engine, venue string) map[string]string {
-	ctx, check := t.Context(), func(err error) {
+	ctx := t.Context()
+	check := func(err error) {
 		t.Helper()
 		if err != nil {
 			t.Fatal(err)
@@ -25,7 +26,9 @@ func scopedObjects(t *testing.T, e *engine.Engine, venue string) map[string]stri
 	}
 	event := enginetest.Hall(t, e, func(s *engine.EventSpec) { s.VenueID = venue })
 	queued := enginetest.Hall(t, e, func(s *engine.EventSpec) {
-		s.VenueID, s.ShowTime, s.WaitingRoom = venue, "21:00", &engine.WaitingRoom{MaxActive: 1, NewPerMinute: 60}
+		s.VenueID = venue
+		s.ShowTime = "21:00"
+		s.WaitingRoom = &engine.WaitingRoom{MaxActive: 1, NewPerMinute: 60}
 	})
 	place, err := e.Join(ctx, engine.JoinRequest{EventID: queued, HolderID: "ada"})
 	check(err)

@@ -150,7 +150,8 @@ func TestVoucherOfASeries(t *testing.T) {
 	t.Parallel()
 	h := newServer(t)
 	nights, _ := h.season(2040, "hall", "hall")
-	first, second := "/v1/events/"+nights[0], "/v1/events/"+nights[1]
+	first := "/v1/events/" + nights[0]
+	second := "/v1/events/" + nights[1]
 	h.post(first+"/vouchers?scope=series", "code,percent,uses\nONCE,10,1\n", "Content-Type: text/csv").is(200)
 	h.post(second+"/vouchers", string(h.get(first+"/vouchers?format=csv").body), "Content-Type: text/csv").is(200)
 	h.claim(nights[0], "ann", `"seat_ids":["s0"],"voucher":"ONCE"`).is(201)
@@ -247,7 +248,10 @@ func TestPackageObeysEveryNight(t *testing.T) {
 
 func TestPackageOfAChannel(t *testing.T) {
 	t.Parallel()
-	h := newServer(t, seats(1), withAreas, config(func(c *Config) { c.People.Hold, c.Limits.Callers.HolderGuesses = true, 1 }))
+	h := newServer(t, seats(1), withAreas, config(func(c *Config) {
+		c.People.Hold = true
+		c.Limits.Callers.HolderGuesses = 1
+	}))
 	nights, season := h.season(2040, "hall", "hall")
 	h.patch("/v1/events/"+nights[0]+"/series", `{"channels":{"club":{"key":"club-key","seat_ids":["s0"]}}}`).is(200)
 	hidden := h.event("2040-07-01", `,"series":"y2040","unpublished":true`)

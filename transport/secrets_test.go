@@ -44,7 +44,8 @@ func TestReadersGetNoCodes(t *testing.T) {
 	must(h.engine.Invite(t.Context(), engine.InviteRequest{EventID: invited, List: []engine.Invitation{{Code: "I-" + secret}}}))
 	place := must(h.engine.Join(t.Context(), engine.JoinRequest{EventID: invited, HolderID: "ann", Invitation: "I-" + secret}))
 	key := h.keyFor(access.Shop, "hall")
-	office, ann := h.headerFor(access.BoxOffice), bearer(key.KeyID, key.SigningKey, "ann", jwt.MapClaims{})
+	office := h.headerFor(access.BoxOffice)
+	ann := bearer(key.KeyID, key.SigningKey, "ann", jwt.MapClaims{})
 	readers := []string{h.headerFor(access.Viewer, "hall"), h.headerFor(access.Viewer), h.headerFor(access.Door, "hall")}
 
 	h.claim(first, "ann", `"seat_ids":["s1"],`+voucher, ann).is(201)
@@ -111,7 +112,8 @@ func TestViewersReportHasNumberedVouchers(t *testing.T) {
 	}
 	const path = "/v1/venues/hall/report?by=voucher"
 	viewer := h.headerFor(access.Viewer)
-	whole, masked := h.get(path, h.headerFor(access.BoxOffice)).field("items.0.key", "A"), h.get(path, viewer)
+	whole := h.get(path, h.headerFor(access.BoxOffice)).field("items.0.key", "A")
+	masked := h.get(path, viewer)
 	masked.require(masked.shown("total") == whole.shown("total"), "want the total %s", whole.shown("total")).count("items", 3).fields(fields{
 		"items.0.key": "(hidden 1)", "items.0.name": "(hidden 1)", "items.0.net.amount": 9000, "items.1.key": "(hidden 2)", "items.1.net.amount": 5000, "items.2.key": "",
 	})

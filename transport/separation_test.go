@@ -51,7 +51,10 @@ func newSharedServer(t *testing.T, busy bool, wrap func(Engine) Engine) *sharedS
 func unwrapped(e Engine) Engine { return e }
 
 func (s *sharedServer) addNeighbor(showTime string) {
-	s.neighbors = append(s.neighbors, enginetest.Hall(s, s.e, func(spec *engine.EventSpec) { spec.VenueID, spec.ShowTime = "arena", showTime }))
+	s.neighbors = append(s.neighbors, enginetest.Hall(s, s.e, func(spec *engine.EventSpec) {
+		spec.VenueID = "arena"
+		spec.ShowTime = showTime
+	}))
 }
 
 // sell gives ada a hold and a booking with her address.
@@ -79,7 +82,8 @@ func (s *sharedServer) key(venue string) string {
 // send returns the whole response to a request, and those for all further pages.
 func (s *sharedServer) send(key, method, target, body string) (text string) {
 	for {
-		r, w := httptest.NewRequest(method, target, strings.NewReader(body)), httptest.NewRecorder()
+		r := httptest.NewRequest(method, target, strings.NewReader(body))
+		w := httptest.NewRecorder()
 		r.Header.Set("Authorization", "Bearer "+key)
 		r.Header.Set(RequestIDHeader, "same")
 		s.server.Handler().ServeHTTP(w, r)
@@ -118,8 +122,10 @@ func (s *sharedServer) askAll(key string, ids map[string]string, methods ...stri
 	}
 	check(json.Unmarshal(apidocs.OpenAPI(), &documented))
 	ids = maps.Clone(ids)
-	ids["key_id"], ids["method"] = "key_none", "none"
-	responses, patterns := map[string]string{}, slices.Sorted(maps.Keys(documented.Paths))
+	ids["key_id"] = "key_none"
+	ids["method"] = "none"
+	responses := map[string]string{}
+	patterns := slices.Sorted(maps.Keys(documented.Paths))
 	slices.Reverse(patterns) // the event is cancelled late
 	for _, method := range methods {
 		for _, pattern := range patterns {
@@ -133,7 +139,8 @@ func (s *sharedServer) askAll(key string, ids map[string]string, methods ...stri
 				queries = listFilters[pattern]
 			}
 			for _, query := range queries {
-				if responses[method+" "+pattern+"?"+query] = s.send(key, method, target+query, body); method != "GET" {
+				responses[method+" "+pattern+"?"+query] = s.send(key, method, target+query, body)
+				if method != "GET" {
 					enginetest.Drain(s, s.e)
 				}
 			}
@@ -161,7 +168,9 @@ func TestOrganizersAreSeparate(t *testing.T) {
 				text, _, _ := strings.Cut(regexp.MustCompile(`Content-Length:\[\d+\]`).ReplaceAllString(got[i][request], ""), "<svg")
 				return word.FindAllString(text, -1)
 			}
-			quiet, also, busy := words(0), words(1), words(2)
+			quiet := words(0)
+			also := words(1)
+			busy := words(2)
 			same := len(quiet) == len(also) && len(quiet) == len(busy)
 			for i := 0; same && i < len(quiet); i++ {
 				same = quiet[i] != also[i] || quiet[i] == busy[i]
@@ -231,7 +240,8 @@ func TestOnlyOwnSalesEndAWait(t *testing.T) {
 			key := s.key("hall")
 			next := regexp.MustCompile(`"next":"([^"]+)"`).FindStringSubmatch(s.send(key, "GET", "/v1/feed?", ""))[1]
 			wait := func(meanwhile func()) (string, time.Duration) {
-				began, ended := time.Now(), make(chan string)
+				began := time.Now()
+				ended := make(chan string)
 				go func() { ended <- s.send(key, "GET", "/v1/feed?wait_seconds=20&after="+next, "") }()
 				synctest.Wait()
 				meanwhile()

@@ -134,7 +134,8 @@ func TestSeriesChangeIsRetriedWhereItFailed(t *testing.T) {
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
 	change := engine.SeriesChange{Settings: &engine.EventChange{EventID: runNight(29), IdempotencyKey: "k", Change: func(s *engine.EventSpec) error {
-		if s.Name += "!"; s.EventDate == "2080-03-30" {
+		s.Name += "!"
+		if s.EventDate == "2080-03-30" {
 			interrupt()
 		}
 		return nil

@@ -122,7 +122,8 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 		s.mirrors = upstream.NewMirrors(u, s.limits.CacheBytes, s.log)
 		b = s.mirrors.Backend()
 	}
-	s.reader, s.origins = b.Reader, newOrigins(cfg.AllowedOrigins, b.Integrations)
+	s.reader = b.Reader
+	s.origins = newOrigins(cfg.AllowedOrigins, b.Integrations)
 	s.callers = newCallers(cfg, b, s.origins)
 	limiter, err := limits.NewLimiter(s.limits.Callers.values(), s.log, cfg.Registerer)
 	if err != nil {
@@ -139,7 +140,8 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 	if err != nil {
 		return err
 	}
-	s.authenticate, s.sessions = s.callers.authenticate, newSessions(cfg, s.callers, limiter)
+	s.sessions = newSessions(cfg, s.callers, limiter)
+	s.authenticate = s.callers.authenticate
 	onSockets := socketCallers{s.callers, limiter}
 	s.pipeline = dispatch.New(dispatch.Config{
 		Backend: b, Latency: dispatch.NewLatency(), Limiter: limiter, Budget: shared, Closed: s.callers.shut, Subject: scope.Subject,
@@ -159,14 +161,15 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 	if s.mirrors != nil || cfg.Engine == View(b.Core) {
 		ofEngine = nil // there is no application's wrapper, and Usher's own panics should be noticed
 	}
-	if s.live, err = live.New(b, s.calls, onSockets, live.Limits{
+	s.live, err = live.New(b, s.calls, onSockets, live.Limits{
 		Subscriptions: s.limits.Subscriptions,
 		QueueBytes:    s.limits.QueueBytes,
 		Tick:          s.limits.Tick,
 		Frames:        s.limits.LiveFrames,
 		Drain:         s.limits.Drain,
 		Budget:        shared,
-	}, s.log, ofEngine, cfg.Registerer); err != nil {
+	}, s.log, ofEngine, cfg.Registerer)
+	if err != nil {
 		return err
 	}
 	s.relay = s.newRelay(cfg, b)
@@ -175,7 +178,9 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 	s.public = http.HandlerFunc(s.serveHTTP)
 	if s.mirrors != nil {
 		u := s.mirrors.Upstream
-		s.callers.upstream, s.origins.venues, s.live.Tunnels = u, u.VenuesOf, u
+		s.callers.upstream = u
+		s.origins.venues = u.VenuesOf
+		s.live.Tunnels = u
 		s.ops = s.forOperators(withDocumentation(operators.OfProcess(cfg.Gatherer)))
 	} else {
 		s.ops = s.forOperators(withDocumentation(s.withKeyRoutes(withCheckup(cfg.Checkup, operators.Handler(cfg.Gatherer)))))

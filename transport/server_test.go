@@ -23,7 +23,8 @@ import (
 type badRegisterer struct{ prometheus.Registerer }
 
 func TestConfigIsChecked(t *testing.T) {
-	e, used := View(enginetest.Open(t)), prometheus.NewRegistry()
+	e := View(enginetest.Open(t))
+	used := prometheus.NewRegistry()
 	t.Cleanup(must(New(Config{Engine: e, Registerer: used})).Close)
 	for i, c := range []struct {
 		config Config
@@ -106,7 +107,8 @@ func TestServeDrains(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newServer(t, withFaults)
 		entered, release := h.faults.stall("Hold")
-		l, served := listen(), make(chan error, 1)
+		l := listen()
+		served := make(chan error, 1)
 		ctx, stop := context.WithCancel(t.Context())
 		go func() { served <- h.server.Serve(ctx, l, listen()) }()
 		port := h.clientOf(l)
@@ -117,7 +119,8 @@ func TestServeDrains(t *testing.T) {
 		stop()
 		c.closedWith(live.CloseRestart)
 		h.serve(h.server.OpsHandler()).get("/readyz").is(503).field("status", "stopping")
-		if time.Sleep(2 * time.Second); len(served) > 0 {
+		time.Sleep(2 * time.Second)
+		if len(served) > 0 {
 			t.Error("Serve returned before the request had its response")
 		}
 		release()
@@ -132,7 +135,8 @@ func TestServeDrains(t *testing.T) {
 }
 
 func TestServeReturnsAListenersError(t *testing.T) {
-	s, closed := newServer(t).server, listen()
+	s := newServer(t).server
+	closed := listen()
 	closed.Close()
 	if err := s.Serve(t.Context(), closed, listen()); err == nil {
 		t.Error("a closed listener is not an error")
@@ -150,7 +154,8 @@ func TestHeadersAreBounded(t *testing.T) {
 		go fmt.Fprint(long, "GET /v1/events HTTP/1.1\r\nHost: x\r\nX: "+strings.Repeat("a", 24<<10)+"\r\n\r\n")
 		readResponse(t, long).is(431)
 
-		slow, start := port.connect(), time.Now()
+		slow := port.connect()
+		start := time.Now()
 		fmt.Fprint(slow, "GET /v1/events HTTP/1.1\r\n")
 		_, _ = io.ReadAll(slow)
 		if took := time.Since(start); took != readHeaderTimeout {

@@ -97,7 +97,8 @@ func (s *Server) consoleBeside(r *dispatch.Request) string {
 	if main == nil {
 		return ""
 	}
-	host, scheme := main.IP.String(), "http://"
+	host := main.IP.String()
+	scheme := "http://"
 	if main.IP.IsUnspecified() {
 		host = (&url.URL{Host: sessions.HostOf(r)}).Hostname()
 	}

@@ -151,7 +151,8 @@ func TestSessionCountsOnlyForItsOwnPages(t *testing.T) {
 func TestSessionReadsAnUnpublishedEvent(t *testing.T) {
 	h := newServer(t, onlyNode, eventSpec(func(s *engine.EventSpec) { s.Unpublished = true }))
 	h.newKey(access.NewKey{Name: "ops", Role: access.Admin})
-	ada, port := h.sessionFor("viewer"), h.mainPort()
+	ada := h.sessionFor("viewer")
+	port := h.mainPort()
 	port.get(testSeats, ada.cookie).fails(404, "unknown_event")
 	port.get(testSeats, ada.headers()...).is(200)
 }
@@ -161,7 +162,8 @@ func TestSessionCountsOnTheAPIListener(t *testing.T) {
 	t.Parallel()
 	h := newServer(t, onlyNode, eventSpec(func(s *engine.EventSpec) { s.Unpublished = true }))
 	h.newKey(access.NewKey{Name: "ops", Role: access.Admin})
-	ada, port := h.sessionFor("box-office"), h.apiPort()
+	ada := h.sessionFor("box-office")
+	port := h.apiPort()
 	port.get(testEvent, ada.headers("Sec-Fetch-Site: same-origin")...).is(200)
 	port.get(testEvent, ada.cookie).fails(404, "unknown_event")
 	for _, foreign := range []string{"Sec-Fetch-Site: same-site", "Origin: https://shop.example"} {
@@ -205,7 +207,8 @@ func TestHowSessionsEnd(t *testing.T) {
 func TestGatewayServesNoSessions(t *testing.T) {
 	h := newServer(t, onlyNode, noEvent)
 	admin, own := h.newKey(access.NewKey{Name: "ops", Role: access.Admin}), h.newKey(access.NewKey{Name: "edge", Role: access.Gateway})
-	ada, gateway := h.sessionFor("admin"), h.gateway(newNetwork().plug("node", h), own.Secret, "node")
+	ada := h.sessionFor("admin")
+	gateway := h.gateway(newNetwork().plug("node", h), own.Secret, "node")
 	gateway.get("/v1/keys", "Authorization: Bearer "+admin.Secret).is(200)
 	gateway.get("/v1/keys", ada.headers()...).fails(401, "unauthenticated")
 	gateway.unchecked().signInWith("key", admin.Secret).fails(404, "not_found")
@@ -238,7 +241,8 @@ func TestSessionsOnServersWithoutKeys(t *testing.T) {
 	open.get("/v1/sign-in").field("keyless", "everything")
 
 	closed := newServer(t, onlyNode, noEvent, config(func(c *Config) {
-		c.ClosedWithoutKeys, c.Console = true, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "console") })
+		c.ClosedWithoutKeys = true
+		c.Console = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "console") })
 	}))
 	closed.unchecked().get("/console/events").is(200)
 	closed.get("/v1/sign-in").field("keyless", "nothing")
@@ -327,7 +331,8 @@ func TestPlantedAttempt(t *testing.T) {
 	h := newServer(t, onlyNode, noEvent, config(func(c *Config) { c.SignIn.Provider = &echoingProvider{} }))
 	const origin, site = "Origin: https://office.example", "Sec-Fetch-Site: same-origin"
 	begun := h.post("/v1/sign-in/oidc", "", origin, site).is(200)
-	back, cookie := must(url.Parse(begun.str("url"))).Query(), begun.raw.Cookies()[0]
+	back := must(url.Parse(begun.str("url"))).Query()
+	cookie := begun.raw.Cookies()[0]
 	body := fmt.Sprintf(`{"code":%q,"state":%q}`, back.Get("code"), back.Get("state"))
 	h.post("/v1/sign-in", body, origin, site, "Cookie: "+strings.TrimPrefix(cookie.Name, "__Host-")+"="+cookie.Value).fails(401, "unauthenticated")
 	removed := h.post("/v1/sign-in", body, origin, site, "Cookie: "+cookie.Name+"="+cookie.Value).is(201).raw.Cookies()[0]

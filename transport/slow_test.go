@@ -28,7 +28,8 @@ func TestManyInvitationsAtOnce(t *testing.T) {
 
 // TestNobodyIsTrustedBeforeKeysAreRead: a node that restarts may not have read from its log yet that there are keys.
 func TestNobodyIsTrustedBeforeKeysAreRead(t *testing.T) {
-	dir, ports := t.TempDir(), []string{testkit.ReservePort(t), testkit.ReservePort(t)}
+	dir := t.TempDir()
+	ports := []string{testkit.ReservePort(t), testkit.ReservePort(t)}
 	node := func(i int) engine.Config {
 		return engine.Config{Dir: filepath.Join(dir, fmt.Sprint(i)), Groups: 1, Cluster: &engine.Cluster{
 			NodeID: fmt.Sprint("n", i), Listen: ports[i], BootstrapExpect: 2, Join: ports, Insecure: true,

@@ -30,7 +30,8 @@ func (c socketCallers) Opened(r *http.Request) func(context.Context, string) (en
 	if c.upstream != nil {
 		return c.upstream.Recognizer(engine.CallerFrom(r.Context()))
 	}
-	recognize, origin := c.recognizer(r), r.Header.Get("Origin")
+	recognize := c.recognizer(r)
+	origin := r.Header.Get("Origin")
 	if c.origins.trusts(r.Header, r.Host) {
 		return recognize
 	}
@@ -56,7 +57,8 @@ func (c socketCallers) recognizer(r *http.Request) func(context.Context, string)
 		}
 	}
 	opener := engine.CallerFrom(r.Context())
-	origin, address := r.Header.Get("Origin"), opener.Address
+	origin := r.Header.Get("Origin")
+	address := opener.Address
 	if !address.IsValid() {
 		address, _ = proxy.ClientAddr(r, c.proxies)
 	}

@@ -57,7 +57,9 @@ const placeInPit = `"areas":[{"area_id":"pit","quantity":1}]`
 func TestSpanAndPackageAreLive(t *testing.T) {
 	onNodeAndGateway(t, func(t *testing.T, h *testServer) {
 		nights, season := h.season(2040, "hall", "hall", "hall")
-		span, binary, pkg := h.dial(live.ProtocolJSON), h.dial(live.ProtocolBin), h.dial(live.ProtocolJSON)
+		span := h.dial(live.ProtocolJSON)
+		binary := h.dial(live.ProtocolBin)
+		pkg := h.dial(live.ProtocolJSON)
 		span.followNights(1, nights[0], endingWith(nights[2]))
 		binary.followNights(1, nights[0], endingWith(nights[2]))
 		pkg.followNights(1, nights[2], `"package":"season"`)

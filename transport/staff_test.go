@@ -151,7 +151,8 @@ func TestStaffChangesEndSessions(t *testing.T) {
 func TestStaffAdminDoesNotOutlastTheirRemoval(t *testing.T) {
 	h := newStaffServer(t)
 	added := h.post("/v1/staff", `{"email":"ada@example.org","name":"Ada","role":"admin"}`, h.admin).is(201)
-	ada, bystander := h.openLink(), h.sessionFor("admin")
+	ada := h.openLink()
+	bystander := h.sessionFor("admin")
 	linkBy := func(s signedIn) string {
 		return h.post("/v1/sessions", `{"name":"Spare","role":"admin"}`, s.headers()...).is(201).field("subject", added.str("staff_id")).str("token")
 	}

@@ -82,7 +82,8 @@ func TestEarlierSalesKeepTheirRounding(t *testing.T) {
 	hold := func(seat string) string {
 		return h.claim(event, "ann", `"seat_ids":["`+seat+`"]`).is(201).str("hold_id")
 	}
-	sold, held := h.pay(hold("s0")).is(201).location(), hold("s2")
+	sold := h.pay(hold("s0")).is(201).location()
+	held := hold("s2")
 	h.patch("/v1/events/"+event, `{"taxes":{"VAT":{"round_tax":true}}}`).is(200).field("taxes.VAT.round_tax", true)
 
 	h.settled(sold).taxed("tax", netRounded).taxed("ledger.tax", netRounded).taxed("tickets.0.tax", netRounded)

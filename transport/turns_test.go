@@ -171,7 +171,8 @@ var hallParty = limits.PartyOf(engine.Caller{Identity: &access.Identity{Role: ac
 func TestAWriteTakesItsTurnAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newServer(t).unchecked()
-		key, turns := h.keyOf(access.BoxOffice, "hall"), h.budget().Writes
+		key := h.keyOf(access.BoxOffice, "hall")
+		turns := h.budget().Writes
 		last := must(turns.Take(hallParty, 1))
 		defer takeAll(turns, hallParty, 1)()
 		closed := later(func() reply { return h.post("/v1/till/closings", `{"to":"1999-01-01T00:00:00Z","counts":[]}`, key) })
@@ -202,9 +203,11 @@ func TestALongReadTakesAnotherTurn(t *testing.T) {
 func TestTheFeedTakesATurnAfterItsWait(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newServer(t).unchecked()
-		hold, key := h.hold("s0"), h.keyOf(access.Shop, "hall")
+		hold := h.hold("s0")
+		key := h.keyOf(access.Shop, "hall")
 		page := later(func() reply { return h.get("/v1/feed?wait_seconds=30", key) })
-		if synctest.Wait(); used(h.budget().Turns) != 0 {
+		synctest.Wait()
+		if used(h.budget().Turns) != 0 {
 			t.Error("the call keeps its turn while it waits")
 		}
 		takeAll(h.budget().Turns, hallParty, 1)
@@ -217,7 +220,8 @@ func TestTheFeedTakesATurnAfterItsWait(t *testing.T) {
 func TestAResponseIsCountedBeforeItIsBuilt(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newServer(t, config(func(c *Config) { c.Limits.RequestBytes = 4 << 20 })).unchecked()
-		key, design := h.keyOf(access.Shop, "hall"), `{"text":"`+strings.Repeat("<", 4<<20)+`"}`
+		key := h.keyOf(access.Shop, "hall")
+		design := `{"text":"` + strings.Repeat("<", 4<<20) + `"}`
 		must(h.engine.Drafts().Save(t.Context(), draft.Save{ChartID: "hall", Design: []byte(design)}))
 
 		release := takeAll(h.budget().Oversized, hallParty, 1)
@@ -265,7 +269,8 @@ func TestLargeReadsDoNotWaitForEachOther(t *testing.T) {
 func TestHalfBuiltReadsLeaveRoom(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h, page := newServerWithLargePage(t)
-		key, release := h.keyOf(access.Shop, "hall"), takeAll(h.budget().Oversized, hallParty, 1)
+		key := h.keyOf(access.Shop, "hall")
+		release := takeAll(h.budget().Oversized, hallParty, 1)
 		others := must(h.budget().Requests.Take(limits.Party{}, 5<<20)) // so that no page fits
 		defer others.Release()
 		var reads []<-chan reply

@@ -25,7 +25,8 @@ func (h *testServer) rejectsEarlyBirds(event, code string, want fields) (booking
 		h.Helper()
 		a.fails(409, code).fields(fields{"event_id": event, "ticket_type": "early"}).fields(want)
 	}
-	claim, hold := claimOf(event, earlyPlaces(2)), h.claim(event, "ann", `"seat_ids":["s0","s2"]`).is(201).str("hold_id")
+	claim := claimOf(event, earlyPlaces(2))
+	hold := h.claim(event, "ann", `"seat_ids":["s0","s2"]`).is(201).str("hold_id")
 	for _, prefix := range []string{"/v1", "/v1/counter"} {
 		rejected(h.post(prefix+"/quotes", claim))
 		rejected(h.post(prefix+"/reservations", claim))
@@ -107,7 +108,9 @@ func TestLimitsOfReservedTypesAreHidden(t *testing.T) {
 	t.Parallel()
 	h := newServer(t, withAreas)
 	event := h.event("2030-06-01", earlyBird(`"tickets":1,"taxes":{"Crew levy":{"percent":1}}`)+`,"reserved_types":{"early":{}}`)
-	key, owner, rival := h.keyFor(access.Shop), h.keyOf(access.Shop, "hall"), h.keyOf(access.Shop, "arena")
+	key := h.keyFor(access.Shop)
+	owner := h.keyOf(access.Shop, "hall")
+	rival := h.keyOf(access.Shop, "arena")
 	ann := bearer(key.KeyID, key.SigningKey, "ann", nil)
 	for _, path := range []string{"/v1/events/" + event, "/v1/events"} {
 		h.get(path, owner).is(200).has("ticket_type_states", "Crew levy")

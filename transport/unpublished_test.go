@@ -56,7 +56,8 @@ func TestUnpublishedEventDoesNotExist(t *testing.T) {
 				}
 			}
 		}
-		got, want := w.overHTTP(w.as("shop"), method, r), strings.Fields(row.want)[slices.Index(rightsColumns, "shop")]
+		got := w.overHTTP(w.as("shop"), method, r)
+		want := strings.Fields(row.want)[slices.Index(rightsColumns, "shop")]
 		if method == "POST" && strings.HasSuffix(row.call, "/renewals") {
 			want = "400" // subscribers could not open their links
 		}

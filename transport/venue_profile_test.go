@@ -47,7 +47,9 @@ func (w *rightsWorld) storedLogo() asked {
 
 func TestVenueProfile(t *testing.T) {
 	h := newServer(t, allowOrigins("https://shop.example"), eventSpec(func(s *engine.EventSpec) { s.Unpublished = true }))
-	shop, other, admin := h.keyOf(access.Shop, "hall"), h.keyOf(access.Shop, "arena"), h.keyOf(access.Admin)
+	shop := h.keyOf(access.Shop, "hall")
+	other := h.keyOf(access.Shop, "arena")
+	admin := h.keyOf(access.Admin)
 	h.get("/v1/venues/nowhere").is(200).members("venue_id")
 	empty := h.get(hallProfile).is(200).members("venue_id").header.Get("ETag")
 

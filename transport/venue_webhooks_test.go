@@ -61,7 +61,8 @@ func TestLifeOfAVenueWebhook(t *testing.T) {
 	release <- struct{}{}
 	enginetest.Drain(t, h.engine)
 	h.post(letters+"/drop", `{"all":true}`).is(200).field("messages", 1)
-	if h.get(letters).is(200).count("items", 0); accepted.Load() != 1 {
+	h.get(letters).is(200).count("items", 0)
+	if accepted.Load() != 1 {
 		t.Errorf("the receiver has accepted %d messages", accepted.Load())
 	}
 }

@@ -115,7 +115,8 @@ func adminKey(t *testing.T, e *engine.Engine) string {
 // sendTo makes a call such as "GET /v1/events". key may be "".
 func sendTo(h http.Handler, call, body, key string) *httptest.ResponseRecorder {
 	method, target, _ := strings.Cut(call, " ")
-	r, w := httptest.NewRequest(method, target, strings.NewReader(body)), httptest.NewRecorder()
+	r := httptest.NewRequest(method, target, strings.NewReader(body))
+	w := httptest.NewRecorder()
 	if key != "" {
 		r.Header.Set("Authorization", "Bearer "+key)
 	}
@@ -129,7 +130,8 @@ func bestSeat(eventID string) string {
 
 func TestWrappedEngineKeepsAuthentication(t *testing.T) {
 	e := enginetest.Open(t)
-	event, admin := enginetest.Hall(t, e), adminKey(t, e)
+	event := enginetest.Hall(t, e)
+	admin := adminKey(t, e)
 	all := maps.Clone(decorators)
 	all["by hand"] = func(e *engine.Engine) transport.Engine { return handWritten{inner: e} }
 	all["in a closure"] = func(e *engine.Engine) transport.Engine {
@@ -163,9 +165,11 @@ func TestWrappedEngineKeepsEveryRoute(t *testing.T) {
 	if err := json.Unmarshal(apidocs.OpenAPI(), &documented); err != nil {
 		t.Fatal(err)
 	}
-	e, parameter := enginetest.Open(t), regexp.MustCompile(`\{\w+\}`)
+	e := enginetest.Open(t)
+	parameter := regexp.MustCompile(`\{\w+\}`)
 	served := func(wrapped transport.Engine) map[string]string {
-		s, allowed := serverFor(t, transport.Config{Engine: wrapped}), map[string]string{}
+		s := serverFor(t, transport.Config{Engine: wrapped})
+		allowed := map[string]string{}
 		for path := range documented.Paths {
 			call := "TRACE " + parameter.ReplaceAllString(path, "x")
 			allowed[path] = sendTo(s.Handler(), call, "", "").Header().Get("Allow") + sendTo(s.OpsHandler(), call, "", "").Header().Get("Allow")
@@ -203,7 +207,8 @@ func (c *counted) Vouchers(context.Context, string) ([]engine.VoucherUse, error)
 
 func TestWrapperSeesCallsOfEveryTransport(t *testing.T) {
 	e := enginetest.Open(t)
-	event, admin := enginetest.Hall(t, e), adminKey(t, e)
+	event := enginetest.Hall(t, e)
+	admin := adminKey(t, e)
 	wrapper := &counted{Engine: traced{transport.View(e)}}
 	h := serverFor(t, transport.Config{Engine: wrapper}).Handler()
 	listener := httptest.NewServer(h)
@@ -301,7 +306,8 @@ type chartKeeper struct {
 }
 
 func (k *chartKeeper) PutChart(ctx context.Context, chartID string, c *chart.Chart) (engine.ChartInfo, bool, error) {
-	if k.puts++; k.detached {
+	k.puts++
+	if k.detached {
 		ctx = context.Background()
 	}
 	return k.Engine.PutChart(ctx, chartID, c)
@@ -309,7 +315,8 @@ func (k *chartKeeper) PutChart(ctx context.Context, chartID string, c *chart.Cha
 
 func TestWrapperSeesConditionalUploads(t *testing.T) {
 	e := enginetest.Open(t)
-	admin, wrapper := adminKey(t, e), &chartKeeper{Engine: transport.View(e)}
+	admin := adminKey(t, e)
+	wrapper := &chartKeeper{Engine: transport.View(e)}
 	h := serverFor(t, transport.Config{Engine: wrapper}).Handler()
 	put := func(seats, want, wantPuts int) {
 		t.Helper()

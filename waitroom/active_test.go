@@ -6,7 +6,11 @@ import "testing"
 func TestActive(t *testing.T) {
 	rs := New(newStock())
 	c := testConfig()
-	c.MaxActive, c.NewPerMinute, c.FirstUse, c.Session, c.OpensAt = 300, 6_000_000, 1000, 5000, 0
+	c.MaxActive = 300
+	c.NewPerMinute = 6_000_000
+	c.FirstUse = 1000
+	c.Session = 5000
+	c.OpensAt = 0
 	no, err := rs.Open(1, &OpenRoom{ID: "event/a", Event: 1, Config: c})
 	if err != nil {
 		t.Fatal(err)
@@ -58,7 +62,8 @@ func TestActive(t *testing.T) {
 			}
 		}
 	}
-	if ends, begun = seen(); begun != 100 || uint32(len(ends)) != r.countInside() {
+	ends, begun = seen()
+	if begun != 100 || uint32(len(ends)) != r.countInside() {
 		t.Errorf("%d admissions, %d begun, %d inside", len(ends), begun, r.countInside())
 	}
 }

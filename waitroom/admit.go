@@ -7,7 +7,8 @@ func (r *Room) allowed(now int64) uint32 {
 	if r.phase == Before || r.state == Paused || r.state == Closed {
 		return 0
 	}
-	lastMinute, active := r.admissions.count(now), r.countInside()
+	lastMinute := r.admissions.count(now)
+	active := r.countInside()
 	if lastMinute >= r.cfg.NewPerMinute || active >= r.cfg.MaxActive {
 		return 0
 	}
@@ -30,10 +31,13 @@ func (r *Room) admit(now int64, limit int) uint32 {
 	}
 	n = min(n, r.covered(now)) // a waiting list may just have taken places
 	left := r.eventsWithSeats(now)
-	if n = min(n, r.notePossible(left)); n == 0 { // only tickets that want an event with seats left
+	n = min(n, r.notePossible(left))
+	if n == 0 { // only tickets that want an event with seats left
 		return 0
 	}
-	p, done, budget := r.pick(left), uint32(0), min(offerWork, rs.worked+1+offerWork/max(rs.sharing, 1))
+	p := r.pick(left)
+	done := uint32(0)
+	budget := min(offerWork, rs.worked+1+offerWork/max(rs.sharing, 1))
 	for barred := 0; done < n && barred < limit; {
 		lane, slot, ok := p.next()
 		if !ok {
@@ -54,7 +58,8 @@ func (r *Room) admit(now int64, limit int) uint32 {
 		}
 		left = r.admitTicket(now, lane, slot, left, offer)
 		if left != p.left {
-			p, n = r.pick(left), min(n, done+1+r.notePossible(left))
+			p = r.pick(left)
+			n = min(n, done+1+r.notePossible(left))
 		}
 		done++
 	}

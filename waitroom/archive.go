@@ -74,7 +74,8 @@ func (rs *Rooms) Loader(no uint32) frame.Loader {
 func (rs *Rooms) parser(no uint32, a *archivedRoom) func([]byte) (*Room, error) {
 	return func(data []byte) (*Room, error) {
 		f := frame.NewReader(bytes.NewReader(data), maxFrame, ErrBadSnapshot)
-		if f.Version = snapshotVersion; f.Read() != frameRoom {
+		f.Version = snapshotVersion
+		if f.Read() != frameRoom {
 			f.Fail("it does not begin with a room")
 		}
 		// The pages get generation 0, which is below that of any rooms, so that a command copies what it changes.
@@ -93,7 +94,8 @@ func (rs *Rooms) parser(no uint32, a *archivedRoom) func([]byte) (*Room, error) 
 // own returns a room that exists, for a command. It reloads the room from the archive.
 func (rs *Rooms) own(no uint32) *Room {
 	if rs.list[no] == nil {
-		rs.list[no], rs.archived[no] = rs.load(no), nil
+		rs.list[no] = rs.load(no)
+		rs.archived[no] = nil
 	}
 	rs.list[no].noteWrite()
 	return rs.list[no]
@@ -170,7 +172,8 @@ func (l *Eviction) Store(to frame.Archive) (err error) {
 func (rs *Rooms) Evict(list []Eviction, archived func(event uint32) bool) (done int) {
 	for _, l := range list {
 		if r := rs.list[l.was.no]; r != nil && l.into.stored != nil && r.digestOfAll() == l.into.digest && r.evictable(archived) {
-			rs.list[r.no], rs.archived[r.no] = nil, new(l.into)
+			rs.list[r.no] = nil
+			rs.archived[r.no] = new(l.into)
 			r.noteWrite()
 			done++
 		}
@@ -195,7 +198,8 @@ func (a *archivedRoom) writeBlock(f *frame.Writer) {
 // readEvicted reads what writeBlock has written, whose first frame was just taken, and returns the kind of the frame after it. The
 // room is parsed only if one of its events is in memory. The arguments are those of Restore.
 func (rs *Rooms) readEvicted(f *frame.Reader, to frame.Archive, archived func(event uint32) bool) frame.Kind {
-	a, no := new(archivedRoom), uint32(len(rs.list))
+	a := new(archivedRoom)
+	no := uint32(len(rs.list))
 	if err := fields.Read(f.Str(maxFrame), a); err != nil || to == nil || a.id == "" || len(a.events) == 0 || a.ofChannel && a.generalNo >= no {
 		f.Fail("evicted room %q is invalid, or there is no archive: %v", a.id, err)
 		return 0
@@ -205,7 +209,8 @@ func (rs *Rooms) readEvicted(f *frame.Reader, to frame.Archive, archived func(ev
 	if !staysArchived {
 		to = to.InMemory()
 	}
-	if a.stored = f.Block(to); a.stored == nil {
+	a.stored = f.Block(to)
+	if a.stored == nil {
 		f.Fail("room %s lacks its block", a.id)
 		return 0
 	}

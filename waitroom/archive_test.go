@@ -23,7 +23,8 @@ func TestNobodySeesThatARoomIsArchived(t *testing.T) {
 	if _, err := kept.Join(later/2, &Join{Room: 0, Entrants: crowd}); err != nil {
 		t.Fatal(err)
 	}
-	if kept.Step(later/2, 1000); kept.Room(0).countInside() == 0 || len(kept.EvictableRooms(all, 1)) != 0 {
+	kept.Step(later/2, 1000)
+	if kept.Room(0).countInside() == 0 || len(kept.EvictableRooms(all, 1)) != 0 {
 		t.Fatal("nobody is inside, or the room may leave all the same")
 	}
 	inv.ends = map[uint32]int64{0: 1, 1: 1, 2: 1}

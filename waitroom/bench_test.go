@@ -91,15 +91,18 @@ func BenchmarkJoinInvited(b *testing.B) {
 		runtime.ReadMemStats(&m)
 		return m.HeapAlloc
 	}
-	guests, list := make([]Guest, codes), make([]Invitation, codes)
+	guests := make([]Guest, codes)
+	list := make([]Invitation, codes)
 	for i := range guests {
 		code := fmt.Sprintf("ACDE-%04d-%04d", i/10_000, i%10_000)
-		list[i].Code, guests[i] = code, Guest{Entrant{ID: ident(uint64(i))}, code, fmt.Sprintf("0190f3c2-%08d-7abc", i)}
+		list[i].Code = code
+		guests[i] = Guest{Entrant{ID: ident(uint64(i))}, code, fmt.Sprintf("0190f3c2-%08d-7abc", i)}
 	}
 	var unused, used uint64
 	for b.Loop() {
 		b.StopTimer()
-		rs, before := New(newStock()), heap()
+		rs := New(newStock())
+		before := heap()
 		no, err := rs.Open(0, &OpenRoom{ID: "event/x", Config: Config{MaxActive: 1, NewPerMinute: 1, FirstUse: 1, Session: 1, OpensAt: 1e12, Lobby: true, Invited: true}})
 		if err != nil {
 			b.Fatal(err)

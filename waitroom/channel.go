@@ -51,8 +51,10 @@ func (c *OpenChannel) apply(rs *Rooms, now int64) Result {
 	if general == nil {
 		return Result{Err: ErrUnknownRoom}
 	}
-	no, cfg := uint32(len(rs.list)), general.cfg
-	switch cfg.OpensAt = general.openingOf(c.Channel, now); {
+	no := uint32(len(rs.list))
+	cfg := general.cfg
+	cfg.OpensAt = general.openingOf(c.Channel, now)
+	switch {
 	case cfg.OpensAt == math.MaxInt64:
 		return Result{Err: ErrBadRequest}
 	case len(rs.Family(c.Event)) > MaxChannelRooms || no >= maxRooms:
@@ -66,7 +68,11 @@ func (c *OpenChannel) apply(rs *Rooms, now int64) Result {
 	r := newRoom(rs, no, &OpenRoom{
 		ID: "channel/" + strconv.Itoa(int(no)), Config: cfg, Secret: general.secret, Seed: derive("usher channel seed "), Epoch: [16]byte(epoch[:]),
 	}, now)
-	r.channel, r.generalNo, r.events, r.keyNo, r.message = c.Channel, general.no, general.events, general.keyNo, general.message
+	r.channel = c.Channel
+	r.generalNo = general.no
+	r.events = general.events
+	r.keyNo = general.keyNo
+	r.message = general.message
 	r.eras = append(r.eras, Era{First: 1, Salt: [16]byte(epoch[16:])}) // a room that a restore has lost may have had this number
 	r.setState(now, &Set{State: general.state, Reason: general.reason})
 	rs.add(r)

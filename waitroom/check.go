@@ -115,8 +115,10 @@ func (r *Room) check() error {
 
 func (r *Room) checkTicket(c *recount, n uint32) error {
 	t := r.ticket(n)
-	l, lane := &r.lanes[t.lane], &c.lanes[t.lane]
-	state, slot := t.current(), t.slot
+	l := &r.lanes[t.lane]
+	lane := &c.lanes[t.lane]
+	state := t.current()
+	slot := t.slot
 	c.states[state]++
 	c.sum += r.pages[(n-1)>>ticketShift].sum(n)
 	if q := r.request(n); !r.allows(&q) || (state == Lapsed || state == Finished) && r.Contact(n) != nil {
@@ -193,7 +195,8 @@ func (r *Room) checkActive(c *recount) error {
 
 func (r *Room) checkLanes(c *recount) error {
 	for i := range r.lanes {
-		l, n := &r.lanes[i], c.lanes[i]
+		l := &r.lanes[i]
+		n := c.lanes[i]
 		waiting := n.waiting
 		if r.phase == Drawing {
 			waiting += n.lobby + n.leftUndrawn // their places are not drawn yet
@@ -262,8 +265,10 @@ func (r *Room) checkGuests(c *recount) error {
 		}
 		return nil
 	}
-	codes, used := 0, uint32(0)
-	allowed, invited := map[string]allowance{}, map[[16]byte]bool{}
+	codes := 0
+	used := uint32(0)
+	allowed := map[string]allowance{}
+	invited := map[[16]byte]bool{}
 	var err error
 	eachInvitation(r.guests.pages, 1, r.invitations, func(n uint32, v *invitation) bool {
 		codes++
@@ -276,7 +281,8 @@ func (r *Room) checkGuests(c *recount) error {
 		}
 		used++
 		a := allowed[v.holder]
-		if a.seats += v.seats; v.seats == 0 {
+		a.seats += v.seats
+		if v.seats == 0 {
 			a.unlimited++
 		}
 		allowed[v.holder] = a

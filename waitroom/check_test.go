@@ -9,7 +9,8 @@ import (
 // TestCheckTellsNoSecrets: Check's errors go into logs, and anybody with a room's secret can make tokens.
 func TestCheckTellsNoSecrets(t *testing.T) {
 	rs, r := newRoomOf(t, newStock(), wide())
-	r.secret, r.seed = [32]byte{201, 202, 203}, [32]byte{211, 212, 213}
+	r.secret = [32]byte{201, 202, 203}
+	r.seed = [32]byte{211, 212, 213}
 	r.keyNo = 0
 	err := rs.Check()
 	if err == nil {

@@ -131,7 +131,8 @@ func (c *Join) Op() *opcode.Op {
 func (c *Join) Reset() { *c = Join{Entrants: c.Entrants[:0]} }
 
 func (c *Join) Fields(f *fields.Fields) {
-	if fields.Fixed32(f, &c.Room); f.Reading() {
+	fields.Fixed32(f, &c.Room)
+	if f.Reading() {
 		c.Requests, c.Wide = f.Variant() == opJoinRequests.Number, f.Variant() == opJoinWide.Number
 	}
 	if f.Variant() == opJoinMarked.Number {
@@ -287,7 +288,8 @@ func (c *Admit) Op() *opcode.Op {
 }
 
 func (c *Admit) Fields(f *fields.Fields) {
-	if fields.Fixed32(f, &c.Limit); f.Reading() {
+	fields.Fixed32(f, &c.Limit)
+	if f.Reading() {
 		c.Shared = f.Variant() == opAdmitShared.Number
 	}
 }

@@ -56,14 +56,16 @@ func (c *SetContact) apply(rs *Rooms, now int64) Result {
 	if err != nil {
 		return Result{Err: err}
 	}
-	was, state := r.Contact(c.Ticket), r.ticket(c.Ticket).current()
+	was := r.Contact(c.Ticket)
+	state := r.ticket(c.Ticket).current()
 	switch {
 	case !state.live() && (was == nil || c.Contact != Contact{}), was != nil && *was == c.Contact:
 		return Result{}
 	case c.Contact == Contact{}:
 		r.setContact(c.Ticket, nil)
 	default:
-		if r.setContact(c.Ticket, new(c.Contact)); was == nil && state == Admitted { // its turn has come since it joined
+		r.setContact(c.Ticket, new(c.Contact))
+		if was == nil && state == Admitted { // its turn has come since it joined
 			r.announce(now, c.Ticket, r.onSale(now))
 		}
 	}
@@ -137,7 +139,9 @@ func (r *Room) announce(now int64, n uint32, set uint64) {
 
 // Announced returns the ticket of a TicketSubject, as Seller.Announce gets it; false if it is gone. Read-only.
 func (rs *Rooms) Announced(event, about uint32) (Pass, bool) {
-	family, at, n := rs.Family(event), int(about&^announced/maxTickets), about%maxTickets+1
+	family := rs.Family(event)
+	at := int(about &^ announced / maxTickets)
+	n := about%maxTickets + 1
 	if about < announced || at >= len(family) || !rs.Room(family[at]).hasTicket(n) {
 		return Pass{}, false
 	}

@@ -119,7 +119,8 @@ func walk(t testing.TB, seed uint64, steps int) *Rooms {
 				t.Fatal(err)
 			}
 		case k == 16:
-			was, sum := freeze(t, rs), rs.Digest()
+			was := freeze(t, rs)
+			sum := rs.Digest()
 			rs = thaw(t, was, inv)
 			r = rs.Room(0)
 			if rs.Digest() != sum || !bytes.Equal(freeze(t, rs), was) {
@@ -195,10 +196,14 @@ func checkOrder(t testing.TB, rs *Rooms, inv *stock, now int64) {
 			told[pos] = n
 		}
 	}
-	r.phase, r.state = Line, Open
-	r.cfg.MaxActive, r.cfg.NewPerMinute, r.pace = MaxCount, MaxCount, MaxCount
+	r.phase = Line
+	r.state = Open
+	r.cfg.MaxActive = MaxCount
+	r.cfg.NewPerMinute = MaxCount
+	r.pace = MaxCount
 	for pos := uint32(1); int(pos) <= len(told); pos++ {
-		r.credit, r.creditAt = creditPerAdmission, now
+		r.credit = creditPerAdmission
+		r.creditAt = now
 		n := told[pos]
 		if r.admit(now, 1) != 1 || stateOf(r, n) != Admitted {
 			s, at, _ := r.State(n)

@@ -137,7 +137,9 @@ func (r *Room) promoteToSpare(now int64, limit int) {
 
 // promoteTicket puts a deferred ticket into the lobby, or at the end of its lane.
 func (r *Room) promoteTicket(n uint32) {
-	mark, wanted, request := r.mark(n), r.wanted(n), r.request(n)
+	mark := r.mark(n)
+	wanted := r.wanted(n)
+	request := r.request(n)
 	r.deferred.remove(mark, n, wanted)
 
 	t := r.own(n)

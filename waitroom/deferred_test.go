@@ -87,7 +87,9 @@ var (
 
 func TestDeferredTicketsAreNotDrawn(t *testing.T) {
 	cfg := longSessions
-	cfg.OpensAt, cfg.Lobby, cfg.MaxActive = 1000, true, 1
+	cfg.OpensAt = 1000
+	cfg.Lobby = true
+	cfg.MaxActive = 1
 	c := newCrowd(t, cfg)
 	bots := c.join(2000, script)
 	for id := range network.ID(100) {
@@ -117,7 +119,8 @@ func TestDeferredTicketsAreNotDrawn(t *testing.T) {
 
 func TestShareGrowsWithTheCrowd(t *testing.T) {
 	cfg := longSessions
-	cfg.OpensAt, cfg.Lobby = 1000, true
+	cfg.OpensAt = 1000
+	cfg.Lobby = true
 	c := newCrowd(t, cfg)
 	c.join(1900, 0)
 	c.want(InLobby, 99, c.join(200, scriptConfirmed)) // 5 % of 1,999
@@ -157,9 +160,12 @@ func TestTooManyDeferredTickets(t *testing.T) {
 
 func TestExcludedGuestsAreBarredAtTheirTurn(t *testing.T) {
 	cfg := longSessions
-	cfg.OpensAt, cfg.Lobby = 1000, true
+	cfg.OpensAt = 1000
+	cfg.Lobby = true
 	c := newCrowd(t, cfg)
-	anonymous, confirmed, ofShop := c.join(50, script), c.join(2, network.NewMark(8, true)), c.join(2, 0)
+	anonymous := c.join(50, script)
+	confirmed := c.join(2, network.NewMark(8, true))
+	ofShop := c.join(2, 0)
 	c.rules.NoAnonymous = true
 	c.step(1000)
 	c.step(1000)

@@ -27,13 +27,18 @@ func (rs *Rooms) EventDeleted(now int64, event uint32, deleted func(event uint32
 // empty replaces a room by a closed one without tickets.
 func (rs *Rooms) empty(now int64, old *Room) {
 	no, cfg := old.no, old.cfg
-	cfg.OpensAt, cfg.Lobby = 0, false
+	cfg.OpensAt = 0
+	cfg.Lobby = false
 	r := newRoom(rs, no, &OpenRoom{ID: "deleted/" + strconv.Itoa(int(no)), Config: cfg, Secret: old.secret, Epoch: old.epoch}, now)
-	r.events, r.channel, r.generalNo, r.version = old.events, old.channel, old.generalNo, old.version+1
+	r.events = old.events
+	r.channel = old.channel
+	r.generalNo = old.generalNo
+	r.version = old.version + 1
 	r.changes.floor = r.version
 	r.setState(now, &Set{State: Closed})
 	delete(rs.byID, old.id)
-	rs.list[no], rs.byID[r.id] = r, no
+	rs.list[no] = r
+	rs.byID[r.id] = no
 }
 
 // ReuseNight gives the event of c the place of a deleted one, if its room has at least NarrowNights events. Call it before c is
@@ -65,7 +70,8 @@ func (rs *Rooms) ReuseNight(now int64, c *OpenRoom, deleted func(event uint32) b
 func (r *Room) forgetNight(now int64, night int) {
 	for n := uint32(1); n <= r.tickets; n++ {
 		was := r.wanted(n)
-		state, set := r.ticket(n).current(), was.Set()
+		state := r.ticket(n).current()
+		set := was.Set()
 		switch {
 		case !state.live() || set&(1<<night) == 0:
 		case set != 1<<night:

@@ -41,7 +41,9 @@ type drawing struct {
 
 // startDraw reserves the first places of each lane for the lobby. The draw fills them later.
 func (r *Room) startDraw(now int64) {
-	r.phase, r.drawAt, r.entrants = Drawing, now, r.states[InLobby]
+	r.phase = Drawing
+	r.drawAt = now
+	r.entrants = r.states[InLobby]
 	for i, n := range r.lobby {
 		l := &r.lanes[i]
 		if n == 0 {
@@ -50,7 +52,8 @@ func (r *Room) startDraw(now int64) {
 		r.beginWaiting(l)
 		l.extend(n)
 		l.setAll(0, n)
-		l.waiting, l.drawn = n, n
+		l.waiting = n
+		l.drawn = n
 	}
 }
 
@@ -69,7 +72,8 @@ func (r *Room) continueDraw(draws uint32) {
 func (r *Room) listEntrants(piece uint32) {
 	d := &r.draw
 	if d.hash == nil {
-		d.hash, d.list = sha256.New(), make([]uint32, 0, r.entrants)
+		d.hash = sha256.New()
+		d.list = make([]uint32, 0, r.entrants)
 	}
 	for ; piece > 0 && r.listed < r.entrants; piece-- {
 		r.scanned++
@@ -97,7 +101,8 @@ func (r *Room) addEntrant(t *ticket, n uint32) {
 }
 
 func (r *Room) seedDraw() {
-	r.draw.hash, r.draw.rng = nil, rand.NewChaCha8(drawKey(r.seed, r.digest))
+	r.draw.rng = rand.NewChaCha8(drawKey(r.seed, r.digest))
+	r.draw.hash = nil
 }
 
 func drawKey(seed, digest [32]byte) [32]byte {
@@ -119,7 +124,8 @@ func (r *Room) drawPlaces(piece uint32) {
 	}
 	r.version++
 	if r.drawn == r.entrants {
-		r.phase, r.draw = Line, drawing{}
+		r.phase = Line
+		r.draw = drawing{}
 	}
 }
 
@@ -189,7 +195,11 @@ type DrawInfo struct {
 func (r *Room) Draw() DrawInfo {
 	d := DrawInfo{Commitment: sha256.Sum256(r.seed[:])}
 	if r.drawAt != 0 && r.phase == Line {
-		d.Done, d.Seed, d.Entrants, d.Digest, d.At = true, r.seed, r.entrants, r.digest, r.drawAt
+		d.Done = true
+		d.Seed = r.seed
+		d.Entrants = r.entrants
+		d.Digest = r.digest
+		d.At = r.drawAt
 	}
 	return d
 }
@@ -209,7 +219,8 @@ func (r *Room) Entrants(from uint32, limit int, each func(DrawEntry)) (next uint
 		return 0
 	}
 	for n := from; n <= r.scanned; n++ {
-		if limit--; limit < 0 {
+		limit--
+		if limit < 0 {
 			return n
 		}
 		if t := r.ticket(n); t.state&inDraw != 0 {

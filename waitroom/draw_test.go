@@ -57,7 +57,9 @@ func TestDrawIsEven(t *testing.T) {
 // If a tier is due but its next place is not drawn yet, no other lane goes first.
 func TestNobodyGoesBeforeWhoIsStillToBeDrawn(t *testing.T) {
 	c := wide()
-	c.Lobby, c.OpensAt, c.Tiers = true, 10, []Tier{{"vip", 1, 1000}}
+	c.Lobby = true
+	c.OpensAt = 10
+	c.Tiers = []Tier{{"vip", 1, 1000}}
 	rs, r := newRoomOf(t, newStock(), c)
 	joinMany(t, rs, 1, 0, 5, 0)
 	joinMany(t, rs, 1, 5, 1, 1)
@@ -84,7 +86,9 @@ func TestNobodyGoesBeforeWhoIsStillToBeDrawn(t *testing.T) {
 // A ticket that leaves during the draw still gets a place, which stays empty.
 func TestGhostsKeepTheirPlaces(t *testing.T) {
 	c := wide()
-	c.Lobby, c.OpensAt, c.MaxActive = true, 10, 1
+	c.Lobby = true
+	c.OpensAt = 10
+	c.MaxActive = 1
 	inv := newStock()
 	rs, r := newRoomOf(t, inv, c)
 	joinMany(t, rs, 1, 0, 20, 0)
@@ -108,7 +112,8 @@ func TestGhostsKeepTheirPlaces(t *testing.T) {
 		if err := rs.Check(); err != nil {
 			t.Fatal(err)
 		}
-		if rs = thaw(t, freeze(t, rs), inv); rs.Room(0).Version() != r.Version() {
+		rs = thaw(t, freeze(t, rs), inv)
+		if rs.Room(0).Version() != r.Version() {
 			t.Fatal("another version")
 		}
 		r = rs.Room(0)

@@ -54,7 +54,9 @@ type guestList struct {
 }
 
 func (g *guestList) init() {
-	g.byCode, g.byHolder, g.byEntrant = make(map[string]uint32), make(map[string]allowance), make(map[[16]byte]allowance)
+	g.byCode = make(map[string]uint32)
+	g.byHolder = make(map[string]allowance)
+	g.byEntrant = make(map[[16]byte]allowance)
 }
 
 // at returns invitation n, which is not withdrawn, for reading.
@@ -128,7 +130,8 @@ func (r *Room) allow(v *invitation, by int32) {
 
 func allowIn[Key comparable](index map[Key]allowance, key Key, v *invitation, by int32) {
 	a := index[key]
-	if a.add(v, by); a == (allowance{}) {
+	a.add(v, by)
+	if a == (allowance{}) {
 		delete(index, key)
 	} else {
 		index[key] = a

@@ -51,7 +51,8 @@ func (t *indexTable) home(tag uint32) int {
 
 // next returns the line after line i.
 func (t *indexTable) next(i int) int {
-	if i++; i == t.lines() {
+	i++
+	if i == t.lines() {
 		return 0
 	}
 	return i

@@ -6,7 +6,8 @@ import "testing"
 func TestIndexGrows(t *testing.T) {
 	const n = 1_000_000 // enough for tables that differ in size
 	c := wide()
-	c.OpensAt, c.Lobby = 1e6, true
+	c.OpensAt = 1e6
+	c.Lobby = true
 	rs, r := newRoomOf(t, newStock(), c)
 	for i := 0; i < n; i += 5000 {
 		joinMany(t, rs, 1, i, 5000, 0)

@@ -59,7 +59,8 @@ type Era struct {
 
 // Info returns the room's state at now.
 func (r *Room) Info(now int64) RoomInfo {
-	left, general := r.eventsWithSeats(now), r.general()
+	left := r.eventsWithSeats(now)
+	general := r.general()
 	i := RoomInfo{
 		Channel: r.channel, General: general.no, Left: left, TakesRequests: r.takesRequests, Names: r.names, Requests: r.demand.requests,
 		No: r.no, ID: r.id, Events: slices.Clone(r.events), Config: r.cfg, State: r.state, Reason: r.reason, Message: r.message, Phase: r.phase,

@@ -134,7 +134,8 @@ func (c *JoinInvited) Op() *opcode.Op {
 }
 
 func (c *JoinInvited) Fields(f *fields.Fields) {
-	if fields.Fixed32(f, &c.Room); f.Reading() {
+	fields.Fixed32(f, &c.Room)
+	if f.Reading() {
 		c.Requests, c.Wide = f.Variant() == opJoinInvitedRequests.Number, f.Variant() == opJoinInvitedWide.Number
 	}
 	if f.Variant() == opJoinInvitedMarked.Number {
@@ -213,7 +214,10 @@ func (r *Room) invite(v Invitation) {
 		key = code // so that both share their memory
 	}
 	r.guests.byCode[key] = r.invitations
-	r.change(r.invitations, func(to *invitation) { to.code, to.seats = code, v.Seats })
+	r.change(r.invitations, func(to *invitation) {
+		to.code = code
+		to.seats = v.Seats
+	})
 }
 
 // Withdraw removes an invitation. Errors: ErrUnknownRoom, ErrUnknownInvitation.
@@ -265,7 +269,10 @@ func (rs *Rooms) JoinInvited(now int64, c *JoinInvited) ([]Joined, error) {
 		return nil, ErrRoomFull
 	}
 	list := make([]Joined, len(c.Guests))
-	tickets, used, all, onSale := r.tickets, r.guests.used, r.nights(), r.onSale(now)
+	all := r.nights()
+	onSale := r.onSale(now)
+	tickets := r.tickets
+	used := r.guests.used
 	for i := range c.Guests {
 		list[i] = r.joinInvited(now, &c.Guests[i], all, onSale)
 	}
@@ -290,7 +297,10 @@ func (r *Room) joinInvited(now int64, g *Guest, all, onSale uint64) Joined {
 	v := r.guests.at(n)
 	got := r.join(&g.Entrant, nil, all, onSale, invitedRules)
 	if got.Ticket != 0 && v.holder == "" {
-		r.change(n, func(to *invitation) { to.holder, to.ticket = strings.Clone(g.Holder), got.Ticket })
+		r.change(n, func(to *invitation) {
+			to.holder = strings.Clone(g.Holder)
+			to.ticket = got.Ticket
+		})
 	}
 	return got
 }
@@ -355,7 +365,8 @@ func (v *invitation) info() InvitationInfo {
 // number to continue with; 0: this was the end.
 func (r *Room) Invitations(from uint32, limit int, each func(InvitationInfo)) (next uint32) {
 	eachInvitation(r.guests.pages, max(from, 1), r.invitations, func(n uint32, v *invitation) bool {
-		if limit--; limit < 0 {
+		limit--
+		if limit < 0 {
 			next = n
 			return false
 		}
@@ -368,7 +379,8 @@ func (r *Room) Invitations(from uint32, limit int, each func(InvitationInfo)) (n
 // InvitationAt returns invitation n; false if there is none, or it was withdrawn.
 func (r *Room) InvitationAt(n uint32) (info InvitationInfo, ok bool) {
 	eachInvitation(r.guests.pages, max(n, 1), min(n, r.invitations), func(_ uint32, v *invitation) bool {
-		info, ok = v.info(), true
+		info = v.info()
+		ok = true
 		return false
 	})
 	return info, ok

@@ -20,7 +20,9 @@ func (rs *Rooms) Join(now int64, c *Join) ([]Joined, error) {
 		return nil, ErrRoomFull
 	}
 	list := make([]Joined, len(c.Entrants))
-	before, all, onSale := r.tickets, r.nights(), r.onSale(now)
+	all := r.nights()
+	onSale := r.onSale(now)
+	before := r.tickets
 	var rules network.Rules
 	if c.Marked {
 		rules = r.shareRules(now)

@@ -64,7 +64,8 @@ func (r *Room) addToLane(lane uint8, ticket uint32, n Nights) (slot uint32) {
 // one. The clock is never behind the lane's last admission, so an empty lane saves up nothing.
 func (r *Room) beginWaiting(l *lane) {
 	if l.countPresent() == 0 {
-		l.base, l.served = r.clock, 0
+		l.base = r.clock
+		l.served = 0
 	}
 }
 
@@ -146,7 +147,8 @@ func (r *Room) pick(left uint64) *picker {
 
 // first returns the next slot to admit from in a lane; false if there is none, or it is not drawn yet.
 func (p *picker) first(i int) (slot uint32, ok bool) {
-	f, l := &p.lanes[i], &p.room.lanes[i]
+	f := &p.lanes[i]
+	l := &p.room.lanes[i]
 	if f.found {
 		return f.slot, true
 	}
@@ -157,7 +159,8 @@ func (p *picker) first(i int) (slot uint32, ok bool) {
 	if l.countPresent() == 0 || f.from >= stop {
 		return 0, false
 	}
-	if f.slot, f.found = p.room.firstWaiting(&l.line, f.from, stop, p.left); !f.found {
+	f.slot, f.found = p.room.firstWaiting(&l.line, f.from, stop, p.left)
+	if !f.found {
 		f.from = stop
 		return 0, false
 	}
@@ -178,7 +181,8 @@ func (p *picker) stillDrawing(i int) bool {
 // next returns the lane and slot of the ticket that is due first, which the caller then admits. It
 // returns false if nobody is left, or if that place is not drawn yet: nobody is admitted before it.
 func (p *picker) next() (lane uint8, slot uint32, ok bool) {
-	best, haveBest := uint64(0), false
+	best := uint64(0)
+	haveBest := false
 	for i := range p.room.lanes {
 		at, found := p.first(i)
 		if !found && (!p.stillDrawing(i) || p.room.lanes[i].countPresent() == 0) {
@@ -189,7 +193,11 @@ func (p *picker) next() (lane uint8, slot uint32, ok bool) {
 			due = p.room.lanes[i].due(1)
 		}
 		if !haveBest || due < best {
-			lane, slot, ok, best, haveBest = uint8(i), at, found, due, true
+			lane = uint8(i)
+			slot = at
+			ok = found
+			best = due
+			haveBest = true
 		}
 	}
 	if ok {

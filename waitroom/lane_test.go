@@ -9,7 +9,8 @@ import (
 func full(t testing.TB, n int, tiers ...Tier) (*Rooms, *Room) {
 	t.Helper()
 	c := wide()
-	c.OpensAt, c.Tiers = 1e6, tiers
+	c.OpensAt = 1e6
+	c.Tiers = tiers
 	rs, r := newRoomOf(t, newStock(), c)
 	for lane := range 1 + len(tiers) {
 		joinMany(t, rs, 1, lane*n, n, uint8(lane))

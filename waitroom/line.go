@@ -95,10 +95,12 @@ func (l *line) setQuantity(slot, quantity uint32) {
 // requestedByFirst adds up the quantities of the first n waiting tickets. There must be so many.
 func (l *line) requestedByFirst(n uint32) uint32 {
 	block := uint32(sort.Search(len(l.sets), func(b int) bool { return l.tree.below(uint32(b)+1) >= n }))
-	sum, counted := l.requested.below(block), l.tree.below(block)
+	sum := l.requested.below(block)
+	counted := l.tree.below(block)
 	for slot := block << blockShift; counted < n; slot++ {
 		if l.waits(slot) {
-			sum, counted = sum+l.quantity(slot), counted+1
+			sum += l.quantity(slot)
+			counted++
 		}
 	}
 	return sum
@@ -171,7 +173,8 @@ func (r *Room) firstWaiting(l *line, from, stop uint32, left uint64) (slot uint3
 				s |= 63
 				continue
 			}
-			if s += uint32(bits.TrailingZeros64(w)); s >= end {
+			s += uint32(bits.TrailingZeros64(w))
+			if s >= end {
 				break
 			}
 			if left == all {

@@ -15,7 +15,8 @@ func (e *Entrant) Wanted() Nights { return Nights{uint32(e.Nights), e.HighNights
 
 // Wanting returns the entrant with these nights.
 func (e Entrant) Wanting(n Nights) Entrant {
-	e.Nights, e.HighNights = Narrow(n.Low), n.High
+	e.Nights = Narrow(n.Low)
+	e.HighNights = n.High
 	return e
 }
 

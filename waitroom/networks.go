@@ -70,7 +70,8 @@ func (r *Room) checkNetworks() error {
 	var entries networkCounts
 	var deferred deferredTickets
 	for n := uint32(1); n <= r.tickets; n++ {
-		t, mark := r.ticket(n), r.mark(n)
+		t := r.ticket(n)
+		mark := r.mark(n)
 		if mark != 0 && !t.current().live() {
 			return fmt.Errorf("ticket %d has ended, and still has a mark", n)
 		}

@@ -110,7 +110,8 @@ func (p *ticketPage) wanted(i uint32) Nights {
 
 // setWanted writes to a page that the room owns.
 func (p *ticketPage) setWanted(i uint32, n Nights) {
-	if p.tickets[i].lowNights = n.Low; p.highNights == nil && n.High != 0 {
+	p.tickets[i].lowNights = n.Low
+	if p.highNights == nil && n.High != 0 {
 		p.highNights = new([ticketsInPage]uint64)
 	}
 	if p.highNights != nil {

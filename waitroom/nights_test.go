@@ -77,10 +77,13 @@ func stateOf(r *Room, n uint32) TicketState { s, _, _ := r.State(n); return s }
 // TestReusedNightIsNotWanted by the tickets that named the deleted event, whether they are in the lobby or in the line.
 func TestReusedNightIsNotWanted(t *testing.T) {
 	for i := range 4 {
-		lobby, nights := i%2 == 1, []int{NarrowNights, MaxNights}[i/2]
+		lobby := i%2 == 1
+		nights := []int{NarrowNights, MaxNights}[i/2]
 		gone := nights - 1
-		inv, c := newStock(), wide()
-		c.OpensAt, c.Lobby = 10, lobby
+		inv := newStock()
+		c := wide()
+		c.OpensAt = 10
+		c.Lobby = lobby
 		rs := New(inv)
 		for night := range uint32(nights) {
 			if _, err := rs.Open(1, &OpenRoom{ID: "series/x", Event: night, Config: c}); err != nil {
@@ -97,7 +100,9 @@ func TestReusedNightIsNotWanted(t *testing.T) {
 		}
 		rs.ReuseNight(2, &OpenRoom{ID: "series/x", Event: MaxNights}, func(event uint32) bool { return int(event) == gone })
 		r := thaw(t, freeze(t, rs), inv).Room(0)
-		only, several, all := r.ticket(1), r.ticket(2), r.ticket(3)
+		only := r.ticket(1)
+		several := r.ticket(2)
+		all := r.ticket(3)
 		if only.current() != GaveUp || !several.current().live() || !slices.Equal(r.wanted(2).Preferred(), []int{3, 0}) || !all.current().live() {
 			t.Errorf("lobby: %v; the tickets are %+v, %+v and %+v", lobby, only, several, all)
 		}
@@ -121,7 +126,8 @@ func TestSeasonsNeedTheirVersion(t *testing.T) {
 			rs.Apply(1, &OpenRoom{ID: r.id, Event: n})
 			rs.NoteHold(Pass{0, 1}, 0, n) // and it ends at once
 		}
-		if rs.NoteBooking(1, 0, 70); len(r.events) != c.nights || stateOf(r, 1) != c.booked {
+		rs.NoteBooking(1, 0, 70)
+		if len(r.events) != c.nights || stateOf(r, 1) != c.booked {
 			t.Errorf("version %d: %d nights, and state %d after the booking", c.version, len(r.events), stateOf(r, 1))
 		}
 	}

@@ -137,7 +137,8 @@ func (rs *Rooms) AdmissionOf(event, hold uint32, holder []byte) (Pass, bool) {
 func (rs *Rooms) SettleOffer(pass Pass, miss Miss, until int64) {
 	r := rs.own(pass.Room)
 	r.sum += r.active.change(rs.gen, pass.Ticket, func(a *active) {
-		if a.offer.Pending = false; miss != 0 {
+		a.offer.Pending = false
+		if miss != 0 {
 			a.offer = Offer{Miss: miss}
 		}
 		if a.lastEnd != 0 { // otherwise the next Visit would take the time back

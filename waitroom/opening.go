@@ -9,7 +9,8 @@ func (rs *Rooms) MoveOpening(now int64, event uint32, opensAt int64) {
 }
 
 func (r *Room) moveOpening(now, opensAt int64) {
-	if r.openIfDue(now); r.phase == Before && r.cfg.OpensAt != opensAt {
+	r.openIfDue(now)
+	if r.phase == Before && r.cfg.OpensAt != opensAt {
 		r.cfg.OpensAt = opensAt
 		r.version++
 	}

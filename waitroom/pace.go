@@ -44,7 +44,8 @@ func (m *minute) countOutdated(now int64) int64 { return min(max(bucketOf(now)-m
 
 // count returns the count at now.
 func (m *minute) count(now int64) uint32 {
-	sum, outdated := m.sum, m.countOutdated(now)
+	outdated := m.countOutdated(now)
+	sum := m.sum
 	if outdated == buckets { // as in every idle room
 		return 0
 	}

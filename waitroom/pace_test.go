@@ -47,13 +47,16 @@ func TestCredit(t *testing.T) {
 // A crowd is admitted smoothly: first the share of one second, then each 100 ms the share of 100 ms.
 func TestAdmissionIsSmooth(t *testing.T) {
 	c := wide()
-	c.NewPerMinute, c.OpensAt, c.MaxActive = 6000, 1e6, MaxCount
+	c.NewPerMinute = 6000
+	c.OpensAt = 1e6
+	c.MaxActive = MaxCount
 	rs, _ := newRoomOf(t, newStock(), c)
 	joinMany(t, rs, 1, 0, 7000, 0)
 	total := uint32(0)
 	for ms := int64(0); ms < 60_000; ms += 100 {
 		n, _ := rs.Step(1e6+ms, 10_000)
-		if total += n; ms > 0 && n != 10 && total < 6000 {
+		total += n
+		if ms > 0 && n != 10 && total < 6000 {
 			t.Fatalf("%d are admitted at %d ms", n, ms)
 		} else if ms == 0 && n != 100 {
 			t.Fatalf("%d are admitted at first", n)

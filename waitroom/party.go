@@ -77,7 +77,8 @@ func (rs *Rooms) HoldsUp(event, newest, own uint32) bool {
 	}
 	night := slices.Index(r.events, event)
 	first, second := &r.front[night][0], &r.front[night][1] // the two oldest live tickets, cached: one may be own
-	if *first = r.nextLive(max(*first, 1), newest, night); *first != own {
+	*first = r.nextLive(max(*first, 1), newest, night)
+	if *first != own {
 		return *first <= newest
 	}
 	*second = r.nextLive(max(*second, own+1), newest, night)
@@ -110,7 +111,8 @@ func (rs *Rooms) TakeMoved() (event uint32, ok bool) {
 		return 0, false
 	}
 	r := rs.moved[last]
-	if r.toReport--; r.toReport == 0 {
+	r.toReport--
+	if r.toReport == 0 {
 		rs.moved[last], rs.moved = nil, rs.moved[:last]
 	}
 	return r.events[r.toReport], true

@@ -76,7 +76,8 @@ func (p *PackedRequest) Quantity() uint32 { return uint32(p[0] & MaxQuantity) }
 
 // Unpack reverses Pack. It accepts any bytes, so whoever uses the numbers must check their ranges.
 func (p *PackedRequest) Unpack() Request {
-	head, rest := p.head(), p.rest()
+	head := p.head()
+	rest := p.rest()
 	q := Request{Quantity: uint8(p.Quantity()), Accessible: uint8(head >> 4 & 7), Companion: uint8(head >> 7 & 7), Apart: head>>10&1 != 0}
 	for i := range q.Categories {
 		q.Categories[i] = uint8(rest >> (6 * i) & MaxCategoryNames)
@@ -86,7 +87,8 @@ func (p *PackedRequest) Unpack() Request {
 		q.Types[i] = TypeCount{both & MaxTypeNames, both >> 4}
 	}
 	if price := rest>>48<<5 | uint64(head>>11); price>>3 != 0 {
-		q.HasMaxPrice, q.MaxPrice = true, int64(price>>3-1)
+		q.HasMaxPrice = true
+		q.MaxPrice = int64(price>>3 - 1)
 		for range price & 7 {
 			q.MaxPrice *= 10
 		}
@@ -154,7 +156,8 @@ func (c *AllowRequests) Fields(f *fields.Fields) {
 func (c *AllowRequests) apply(rs *Rooms, _ int64) Result {
 	r, err := rs.room(c.Room)
 	if err == nil {
-		r.takesRequests, r.names = true, r.names.With(c.Names)
+		r.names = r.names.With(c.Names)
+		r.takesRequests = true
 	}
 	return Result{Err: err}
 }
@@ -207,7 +210,8 @@ func (p *ticketPage) request(i uint32) PackedRequest {
 
 // setRequest writes to a page that the room owns.
 func (p *ticketPage) setRequest(i uint32, q *PackedRequest) {
-	if p.tickets[i].request = q.head(); p.requests == nil && q.rest() != 0 {
+	p.tickets[i].request = q.head()
+	if p.requests == nil && q.rest() != 0 {
 		p.requests = new([ticketsInPage]uint64)
 	}
 	if p.requests != nil {

@@ -21,7 +21,8 @@ func Restore(in io.Reader, inv Inventory, to frame.Archive, archived func(event 
 	if f.Read() != frameHeader || string(f.Take(8)) != "USHERRMS" {
 		f.Fail("this is not a snapshot of waiting rooms")
 	}
-	if f.Version = f.U16(); f.Err == nil && f.Version != snapshotVersion {
+	f.Version = f.U16()
+	if f.Err == nil && f.Version != snapshotVersion {
 		f.Fail("version %d, this release reads %d", f.Version, snapshotVersion)
 	}
 	rs := New(inv)
@@ -35,7 +36,8 @@ func Restore(in io.Reader, inv Inventory, to frame.Archive, archived func(event 
 			continue
 		}
 		var r *Room
-		if r, kind = rs.read(f, uint32(len(rs.list))); f.Err == nil {
+		r, kind = rs.read(f, uint32(len(rs.list)))
+		if f.Err == nil {
 			rs.addRestored(f, r)
 		}
 		if f.Err == nil && to != nil && r.evictable(archived) {
@@ -80,7 +82,8 @@ func (rs *Rooms) read(f *frame.Reader, no uint32) (*Room, frame.Kind) {
 	f.Restart(frameRoom)
 	kind := f.Read()
 	if f.Err == nil && kind == frameMessage {
-		if r.message = string(f.Str(MaxMessage)); r.message == "" {
+		r.message = string(f.Str(MaxMessage))
+		if r.message == "" {
 			f.Fail("room %s has an empty message", r.id)
 		}
 		f.Done()
@@ -110,7 +113,8 @@ func (rs *Rooms) read(f *frame.Reader, no uint32) (*Room, frame.Kind) {
 
 // addRestored checks a room that was read, and adds it.
 func (rs *Rooms) addRestored(f *frame.Reader, r *Room) {
-	if rs.wantNew(f, r.keys()); f.Err != nil {
+	rs.wantNew(f, r.keys())
+	if f.Err != nil {
 		return
 	}
 	if err := r.check(); err != nil {
@@ -150,12 +154,23 @@ func (h *head) read(f *frame.Reader) {
 		copy(e.Salt[:], f.Take(16))
 		h.eras = append(h.eras, e)
 	}
-	h.state, h.reason = State(f.U8()), string(f.Str(MaxReason))
-	h.pace, h.keyNo, h.version = f.U32(), f.U32(), f.U64()
-	h.phase, h.tickets = Phase(f.U8()), f.U32()
-	h.drawAt, h.entrants, h.scanned, h.listed, h.drawn = f.I64(), f.U32(), f.U32(), f.U32(), f.U32()
+	h.state = State(f.U8())
+	h.reason = string(f.Str(MaxReason))
+	h.pace = f.U32()
+	h.keyNo = f.U32()
+	h.version = f.U64()
+	h.phase = Phase(f.U8())
+	h.tickets = f.U32()
+	h.drawAt = f.I64()
+	h.entrants = f.U32()
+	h.scanned = f.U32()
+	h.listed = f.U32()
+	h.drawn = f.U32()
 	copy(h.digest[:], f.Take(32))
-	h.since, h.credit, h.creditAt, h.clock = f.I64(), f.I64(), f.I64(), f.U64()
+	h.since = f.I64()
+	h.credit = f.I64()
+	h.creditAt = f.I64()
+	h.clock = f.U64()
 	h.admissions.read(f)
 	h.gaveUp.read(f)
 	h.gaveUpNear.read(f)
@@ -176,7 +191,9 @@ func (h *head) valid() bool {
 
 func (c *Config) read(f *frame.Reader) {
 	c.MaxActive, c.NewPerMinute = f.U32(), f.U32()
-	c.FirstUse, c.Session, c.OpensAt = f.I64(), f.I64(), f.I64()
+	c.FirstUse = f.I64()
+	c.Session = f.I64()
+	c.OpensAt = f.I64()
 	c.Lobby, c.Auto = f.Flag(), f.Flag()
 	n := f.U32()
 	for i := uint32(0); i < n && i <= MaxTiers && f.Err == nil; i++ {
@@ -185,7 +202,8 @@ func (c *Config) read(f *frame.Reader) {
 }
 
 func (m *minute) read(f *frame.Reader) {
-	if m.newest = f.I64(); m.newest < 0 || m.newest > bucketOf(1<<63-1) {
+	m.newest = f.I64()
+	if m.newest < 0 || m.newest > bucketOf(1<<63-1) {
 		f.Fail("invalid admission count in tenth of a second %d", m.newest)
 		return
 	}
@@ -195,7 +213,8 @@ func (m *minute) read(f *frame.Reader) {
 		m.counts[(m.newest+1+k)%buckets] = n
 		sum += uint64(n)
 	}
-	if m.sum = uint32(sum); sum > 1<<32-1 {
+	m.sum = uint32(sum)
+	if sum > 1<<32-1 {
 		f.Fail("%d in a minute", sum)
 	}
 }
@@ -301,12 +320,15 @@ func (r *Room) readActive(f *frame.Reader) {
 	}
 	var tickets []uint32
 	for last := uint32(0); n > 0 && f.Err == nil; n-- {
-		ticket, deadline, holds := f.U32(), f.I64(), f.U8()
+		ticket := f.U32()
+		deadline := f.I64()
+		holds := f.U8()
 		if r.active.get(ticket) != nil || !r.hasTicket(ticket) || ticket <= last {
 			f.Fail("an admission of ticket %d in room %s", ticket, r.id)
 			return
 		}
-		last, tickets = ticket, append(tickets, ticket)
+		last = ticket
+		tickets = append(tickets, ticket)
 		r.active.put(r.rooms.gen, ticket, deadline)
 		for ; holds > 0 && f.Err == nil; holds-- {
 			at := holdRef{f.U32(), f.U32()}
@@ -346,7 +368,9 @@ func (r *Room) readActiveExtras(f *frame.Reader, tickets []uint32) {
 
 // readGuests reads invitations. The first frame makes the room one for invited people.
 func (r *Room) readGuests(f *frame.Reader) {
-	no, given, n := f.U32(), f.U32(), f.U32()
+	no := f.U32()
+	given := f.U32()
+	n := f.U32()
 	f.InOrder(no)
 	g := &r.guests
 	if len(r.pages)*ticketsInPage < int(r.tickets) || given > maxTickets || n > guestsInFrame || r.cfg.Invited != (no > 0) || no > 0 && (given != r.invitations || n == 0) ||
@@ -354,15 +378,19 @@ func (r *Room) readGuests(f *frame.Reader) {
 		f.Fail("%d invitations in frame %d of room %s, %d before, %d numbers given", n, no, r.id, len(g.byCode), given)
 		return
 	}
-	r.cfg.Invited, r.invitations = true, given
+	r.cfg.Invited = true
+	r.invitations = given
 	for ; n > 0 && f.Err == nil; n-- {
-		no, v := f.U32(), invitation{seats: f.U32(), ticket: f.U32(), code: string(f.Str(MaxCode)), holder: string(f.Str(MaxGuest))}
-		public, key := Invitation{v.code, v.seats}, CodeKey(v.code)
+		no := f.U32()
+		v := invitation{seats: f.U32(), ticket: f.U32(), code: string(f.Str(MaxCode)), holder: string(f.Str(MaxGuest))}
+		public := Invitation{v.code, v.seats}
+		key := CodeKey(v.code)
 		if no <= g.restored || no > given || !public.valid() || g.byCode[key] != 0 || (v.holder == "") != (v.ticket == 0) || v.ticket != 0 && !r.hasTicket(v.ticket) {
 			f.Fail("invitation %d of room %s", no, r.id)
 			return
 		}
-		g.restored, g.byCode[key] = no, no
+		g.restored = no
+		g.byCode[key] = no
 		r.change(no, func(to *invitation) { *to = v })
 	}
 }

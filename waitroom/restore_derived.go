@@ -11,7 +11,8 @@ import (
 func (r *Room) finishRestore(f *frame.Reader) {
 	for i, c := range r.countPlaces() {
 		l := &r.lanes[i]
-		l.filled, l.drawn = c.drawn, c.drawn+c.undrawn
+		l.filled = c.drawn
+		l.drawn = c.drawn + c.undrawn
 		l.extend(max(c.given, l.drawn))
 		if c.undrawn > 0 {
 			l.setAll(l.filled, l.drawn)
@@ -103,7 +104,8 @@ func (r *Room) restoreTicket(f *frame.Reader, n uint32) {
 // resumeDraw continues the draw from where it was, and fails if the tickets do not agree with that.
 func (r *Room) resumeDraw(f *frame.Reader) {
 	d := &r.draw
-	d.hash, d.list = sha256.New(), make([]uint32, 0, r.entrants)
+	d.hash = sha256.New()
+	d.list = make([]uint32, 0, r.entrants)
 	for n := uint32(1); n <= r.scanned; n++ {
 		switch t := r.ticket(n); {
 		case t.state&inDraw != 0:

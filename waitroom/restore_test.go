@@ -17,7 +17,9 @@ func small(t testing.TB) []byte {
 	for i, id := range []string{"event/a", "event/b"} {
 		c := wide()
 		if i == 0 {
-			c.Lobby, c.OpensAt, c.Tiers = true, 10, []Tier{{"gold", 2, 1}}
+			c.Lobby = true
+			c.OpensAt = 10
+			c.Tiers = []Tier{{"gold", 2, 1}}
 		}
 		if _, err := rs.Open(1, &OpenRoom{ID: id, Event: uint32(i), Config: c}); err != nil {
 			t.Fatal(err)
@@ -118,36 +120,58 @@ func forged(t *testing.T, change func(h *head, p []ticket)) []byte {
 
 func TestWhatCannotBeIsRefused(t *testing.T) {
 	before := func(h *head, p []ticket) {
-		h.phase, h.drawAt, h.entrants, h.listed, h.drawn = Before, 0, 0, 0, 0
+		h.phase = Before
+		h.drawAt = 0
+		h.entrants = 0
+		h.listed = 0
+		h.drawn = 0
 		for i := range p {
-			p[i].slot, p[i].state = noSlot, 0
+			p[i].slot = noSlot
+			p[i].state = 0
 		}
 	}
 	for name, change := range map[string]func(h *head, p []ticket){
 		"tickets looked at before the opening": func(h *head, p []ticket) { before(h, p) },
 		"a place before the draw": func(h *head, p []ticket) {
 			before(h, p)
-			h.scanned, p[0].slot, p[0].state = 0, 0, uint8(GaveUp)
+			h.scanned = 0
+			p[0].slot = 0
+			p[0].state = uint8(GaveUp)
 		},
 		"a lobby in a room without one": func(h *head, p []ticket) {
 			before(h, p)
-			h.scanned, h.cfg.Lobby = 0, false
+			h.scanned = 0
+			h.cfg.Lobby = false
 		},
-		"entrants before the opening":           func(h *head, p []ticket) { before(h, p); h.scanned, h.entrants, h.listed, h.drawn = 1, 1, 1, 1 },
-		"another was drawn":                     func(h *head, p []ticket) { swapFirst(p) },
-		"another digest":                        func(h *head, _ []ticket) { h.digest[0]++ },
-		"who was looked at is not listed":       func(h *head, p []ticket) { h.listed, h.drawn = 0, 0; unplace(p) },
-		"a minute at the end of time":           func(h *head, _ []ticket) { h.admissions.newest = 1<<63 - 1 - buckets },
-		"a lobby without a draw":                func(h *head, p []ticket) { h.phase = Line },
-		"more listed than there are":            func(h *head, _ []ticket) { h.listed++ },
-		"less than no credit":                   func(h *head, _ []ticket) { h.credit = -1 },
-		"more than a second's credit":           func(h *head, _ []ticket) { h.credit = creditCap(h.pace) + 1 },
-		"the key before the first":              func(h *head, _ []ticket) { h.keyNo = 0 },
-		"a state that there is not":             func(h *head, _ []ticket) { h.state = Draining + 1 },
-		"no event":                              func(h *head, _ []ticket) { h.events = nil },
-		"the other room's event":                func(h *head, _ []ticket) { h.events = []uint32{1} },
-		"the other room's name":                 func(h *head, _ []ticket) { h.id = "event/b" },
-		"two tickets in one place":              func(_ *head, p []ticket) { p[0].slot, p[1].slot, p[2].slot = 0, 0, 0 },
+		"entrants before the opening": func(h *head, p []ticket) {
+			before(h, p)
+			h.scanned = 1
+			h.entrants = 1
+			h.listed = 1
+			h.drawn = 1
+		},
+		"another was drawn": func(h *head, p []ticket) { swapFirst(p) },
+		"another digest":    func(h *head, _ []ticket) { h.digest[0]++ },
+		"who was looked at is not listed": func(h *head, p []ticket) {
+			h.listed = 0
+			h.drawn = 0
+			unplace(p)
+		},
+		"a minute at the end of time": func(h *head, _ []ticket) { h.admissions.newest = 1<<63 - 1 - buckets },
+		"a lobby without a draw":      func(h *head, p []ticket) { h.phase = Line },
+		"more listed than there are":  func(h *head, _ []ticket) { h.listed++ },
+		"less than no credit":         func(h *head, _ []ticket) { h.credit = -1 },
+		"more than a second's credit": func(h *head, _ []ticket) { h.credit = creditCap(h.pace) + 1 },
+		"the key before the first":    func(h *head, _ []ticket) { h.keyNo = 0 },
+		"a state that there is not":   func(h *head, _ []ticket) { h.state = Draining + 1 },
+		"no event":                    func(h *head, _ []ticket) { h.events = nil },
+		"the other room's event":      func(h *head, _ []ticket) { h.events = []uint32{1} },
+		"the other room's name":       func(h *head, _ []ticket) { h.id = "event/b" },
+		"two tickets in one place": func(_ *head, p []ticket) {
+			p[0].slot = 0
+			p[1].slot = 0
+			p[2].slot = 0
+		},
 		"two live tickets of one person":        func(_ *head, p []ticket) { p[1].id = p[0].id },
 		"an admission that is nobody's":         func(_ *head, p []ticket) { p[0].state = p[0].state&inDraw | uint8(Admitted) },
 		"nights that the room has not":          func(_ *head, p []ticket) { p[0].lowNights = 1 << 15 },
@@ -163,7 +187,8 @@ func TestWhatCannotBeIsRefused(t *testing.T) {
 func unplace(p []ticket) {
 	for i := range p {
 		if p[i].slot != noSlot {
-			p[i].slot, p[i].state = noSlot, uint8(InLobby)
+			p[i].slot = noSlot
+			p[i].state = uint8(InLobby)
 		}
 	}
 	p[0].state = uint8(InLobby)
@@ -173,7 +198,8 @@ func unplace(p []ticket) {
 func swapFirst(p []ticket) {
 	at := slices.IndexFunc(p[:3], func(t ticket) bool { return t.slot == 0 })
 	other := (at + 1) % 3
-	p[at].slot, p[other].slot = noSlot, 0
+	p[at].slot = noSlot
+	p[other].slot = 0
 	p[at].state, p[other].state = p[other].state, p[at].state
 }
 

@@ -222,12 +222,15 @@ const roomsInStep = 4
 // would do in Step, and the rooms that are due share roomsInStep times the limit.
 func (rs *Rooms) StepShared(now int64, limit int) (admitted uint32, more bool) {
 	rs.DropOutdated(now, false)
-	due, asked, draws := 0, 0, uint32(0)
+	due := 0
+	asked := 0
+	draws := uint32(0)
 	for r := range rs.inMemory() {
 		if !r.due(now) {
 			continue
 		}
-		if due++; r.phase != Line {
+		due++
+		if r.phase != Line {
 			draws++
 		}
 		if r.demand.requests > 0 {
@@ -273,7 +276,8 @@ func (rs *Rooms) Set(now int64, c *Set) error {
 	}
 	r.set(now, c)
 	shared := *c
-	if shared.Mask &^= SetPace; r.channel == "" && shared.valid(r) {
+	shared.Mask &^= SetPace
+	if r.channel == "" && shared.valid(r) {
 		for _, other := range rs.channelRooms(r.events[0]) {
 			other.openIfDue(now)
 			other.set(now, &shared)

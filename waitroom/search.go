@@ -36,7 +36,8 @@ func (r *Room) searchOffer(now int64, n uint32, left uint64, budget int) (_ Offe
 
 	wanted := r.wantedEvents(n, left)
 	untried := slices.DeleteFunc(slices.Clone(wanted), func(event uint32) bool { return slices.Contains(before.tried, event) })
-	request, id := r.request(n), r.ticket(n).id
+	request := r.request(n)
+	id := r.ticket(n).id
 	turn := &Turn{
 		Request: request.Unpack(), Names: r.names, Events: untried, Channel: r.channel, Entrant: id, Key: &r.entrantKey,
 		MaxSeats: r.general().guests.byEntrant[id].limit(), Mark: r.mark(n), TTL: r.cfg.FirstUse, Budget: budget - r.rooms.worked,

@@ -160,7 +160,8 @@ func (rs *Rooms) sessionOf(h holdRef) (*Room, uint32) {
 
 // NoteReplacement gives a hold's place in its session, if it has one, to the hold that has replaced it.
 func (rs *Rooms) NoteReplacement(event, old, hold uint32) {
-	from, to := holdRef{event, old}, holdRef{event, hold}
+	from := holdRef{event, old}
+	to := holdRef{event, hold}
 	r, n := rs.sessionOf(from)
 	if n == 0 {
 		return
@@ -169,7 +170,8 @@ func (rs *Rooms) NoteReplacement(event, old, hold uint32) {
 		a.holds = slices.Clone(a.holds)
 		a.holds[slices.Index(a.holds, from)] = to
 		if a.offer.Event == event && a.offer.Hold == old {
-			a.offer.Hold, a.offer.TypesLost = hold, false
+			a.offer.Hold = hold
+			a.offer.TypesLost = false
 			r.noteChange(n)
 			r.version++
 		}

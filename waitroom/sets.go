@@ -26,18 +26,22 @@ func (s *setCounts) add(set uint64, by int32) {
 		s.anyNight += uint32(by)
 		return
 	}
-	if s.listed.count += uint32(by); s.last.set&set != 0 {
+	s.listed.count += uint32(by)
+	if s.last.set&set != 0 {
 		s.last.count += uint32(by)
 	}
 	at, known := s.index[set]
 	if !known {
 		at = uint32(len(s.list))
-		s.index[set], s.list = at, append(s.list, setCount{set: set})
+		s.index[set] = at
+		s.list = append(s.list, setCount{set: set})
 		s.countNights(set, 1)
 	}
-	if s.list[at].count += uint32(by); s.list[at].count == 0 {
+	s.list[at].count += uint32(by)
+	if s.list[at].count == 0 {
 		moved := s.list[len(s.list)-1]
-		s.list[at], s.index[moved.set] = moved, at
+		s.list[at] = moved
+		s.index[moved.set] = at
 		s.list = s.list[:len(s.list)-1]
 		delete(s.index, set)
 		s.countNights(set, -1)
@@ -47,7 +51,8 @@ func (s *setCounts) add(set uint64, by int32) {
 func (s *setCounts) countNights(set uint64, by int32) {
 	for s.listed.set |= set; set != 0; set &= set - 1 {
 		night := bits.TrailingZeros64(set)
-		if s.byNight[night] += by; s.byNight[night] == 0 {
+		s.byNight[night] += by
+		if s.byNight[night] == 0 {
 			s.listed.set &^= 1 << night
 		}
 	}
@@ -63,7 +68,8 @@ func (s *setCounts) anyWithin(left uint64) bool {
 
 // countPossible returns how many waiting tickets want one of the nights in left. Read-only.
 func (r *Room) countPossible(left uint64) uint32 {
-	s, n := &r.sets, r.sets.anyNight
+	s := &r.sets
+	n := r.sets.anyNight
 	switch {
 	case !r.anyPossible(left):
 		return 0

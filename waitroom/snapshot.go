@@ -71,7 +71,8 @@ func (rs *Rooms) Freeze() *Frozen {
 // could be archived if the events were for which isHistory is true. scratch compresses them, and must not fail.
 func (rs *Rooms) FreezeWithBlocks(scratch frame.Archive, isHistory func(event uint32) bool) *Frozen {
 	z := rs.Freeze()
-	z.scratch, z.ended = scratch, make(map[int]*Eviction)
+	z.scratch = scratch
+	z.ended = make(map[int]*Eviction)
 	for r := range rs.inMemory() {
 		if r.evictable(isHistory) {
 			z.ended[int(r.no)] = new(r.newEviction())

@@ -184,7 +184,8 @@ func (r *Room) Ticket(n uint32, now int64) (TicketInfo, bool) {
 	if !r.hasTicket(n) {
 		return TicketInfo{}, false
 	}
-	t, nights := r.ticket(n), r.wanted(n)
+	t := r.ticket(n)
+	nights := r.wanted(n)
 	info := TicketInfo{State: t.current(), Lane: t.lane, Wanted: nights, Nights: Narrow(nights.Low), Entrant: t.id, Possible: nights.within(r.eventsWithSeats(now)), Over: r.SalesOver(nights, now)}
 	info.Request, info.Mailed = r.request(n), info.State.live() && r.Contact(n) != nil
 	info.Mark = r.mark(n)
@@ -216,7 +217,8 @@ func (r *Room) State(n uint32) (state TicketState, position uint32, ok bool) {
 		return 0, 0, false
 	}
 	t := r.ticket(n)
-	if state = t.current(); state == Waiting {
+	state = t.current()
+	if state == Waiting {
 		position = r.position(t.lane, t.slot)
 	}
 	return state, position, true

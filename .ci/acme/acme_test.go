@@ -133,7 +133,8 @@ func (n *node) await(t *testing.T, text string) string {
 			if strings.Contains(line, text) {
 				return line
 			}
-			if said = append(said, line); ok {
+			said = append(said, line)
+			if ok {
 				continue
 			}
 		case <-late:
@@ -175,7 +176,8 @@ func browse(t *testing.T, a *authority, port int, domain string) string {
 }
 
 func TestCertificates(t *testing.T) {
-	port, data := freePort(t), filepath.Join(t.TempDir(), "data")
+	port := freePort(t)
+	data := filepath.Join(t.TempDir(), "data")
 	a := newAuthority(t, port)
 	n := serve(t, a, port, data, "shop.test", "www.shop.test")
 	if line := n.await(t, "usher: serving"); !strings.Contains(line, fmt.Sprintf("https://shop.test:%d/", port)) {
@@ -186,7 +188,8 @@ func TestCertificates(t *testing.T) {
 		t.Error("both domains have one certificate")
 	}
 
-	renewed, end := first, time.Now().Add(life*time.Second)
+	renewed := first
+	end := time.Now().Add(life * time.Second)
 	for renewed == first && time.Now().Before(end) { // a gap would fail the handshake
 		time.Sleep(200 * time.Millisecond)
 		renewed = browse(t, a, port, "shop.test")
@@ -235,7 +238,8 @@ func TestDomainElsewhere(t *testing.T) {
 func TestGateway(t *testing.T) {
 	n := start(t, "serve", "--data", filepath.Join(t.TempDir(), "data"), "--listen", "127.0.0.1:0", "--admin-listen", "off")
 	upstream := strings.TrimPrefix(n.await(t, "usher: serving"), "usher: serving ")
-	port, cache := freePort(t), t.TempDir()
+	port := freePort(t)
+	cache := t.TempDir()
 	a := newAuthority(t, port)
 	g := start(t, "gateway", "--upstream", upstream, "--listen", fmt.Sprint("127.0.0.1:", port),
 		"--acme-directory", a.server.URL+"/dir", "--acme-ca", a.caFile, "--acme-domain", "shop.test", "--acme-cache", cache)

@@ -92,7 +92,9 @@ func check(dir, platform, tags string, patterns []string) (findings []string, co
 			}
 		}
 		// Without their functions' bodies, other modules have unused imports. Analyzers would skip all that imports them.
-		p.Errors, p.TypeErrors, p.IllTyped = nil, nil, false
+		p.Errors = nil
+		p.TypeErrors = nil
+		p.IllTyped = false
 	}
 	if len(findings) == 0 {
 		findings, err = analyze(roots, own)

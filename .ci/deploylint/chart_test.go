@@ -250,7 +250,8 @@ func TestChartTwoReleases(t *testing.T) {
 // Kubernetes rejects a change of these fields, so they must stay as the first plain manifests had them, whatever the values.
 func TestChartImmutableFields(t *testing.T) {
 	all := render(t, "usher", everything, "--set=nodes.storage.size=20Gi,nodes.storage.className=")
-	set, gateways := all["*v1.StatefulSet usher"].(*appsv1.StatefulSet).Spec, all["*v1.Deployment usher-gateway"].(*appsv1.Deployment).Spec
+	set := all["*v1.StatefulSet usher"].(*appsv1.StatefulSet).Spec
+	gateways := all["*v1.Deployment usher-gateway"].(*appsv1.Deployment).Spec
 	got := string(must(json.Marshal([]any{set.ServiceName, set.PodManagementPolicy, set.Selector, gateways.Selector, set.VolumeClaimTemplates})))
 	const want = `["usher-peers","Parallel",{"matchLabels":{"app.kubernetes.io/name":"usher"}},{"matchLabels":{"app.kubernetes.io/name":"usher-gateway"}},` +
 		`[{"metadata":{"name":"data","labels":{"app.kubernetes.io/name":"usher"}},"spec":{"accessModes":["ReadWriteOnce"],"resources":{"requests":{"storage":"20Gi"}}},"status":{}}]]`
@@ -308,7 +309,8 @@ func TestChartMonitoring(t *testing.T) {
 			if strings.Count(r.Expr.StrVal, "usher_") != strings.Count(r.Expr.StrVal, jobs) {
 				t.Errorf("%s reads other jobs: %s", r.Alert, r.Expr.StrVal)
 			}
-			r.Expr.StrVal, r.Labels = strings.NewReplacer(jobs+"}", "", jobs+",", "{").Replace(r.Expr.StrVal), nil
+			r.Expr.StrVal = strings.NewReplacer(jobs+"}", "", jobs+",", "{").Replace(r.Expr.StrVal)
+			r.Labels = nil
 		}
 	}
 	var source monitoringv1.PrometheusRuleSpec

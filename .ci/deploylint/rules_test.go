@@ -86,7 +86,8 @@ func brokenRules(release, restoring objects) string {
 	}
 	r.references(pods)
 
-	claim, volume := ofKind[corev1.PersistentVolumeClaim](restoring)[0], set.Spec.VolumeClaimTemplates[0]
+	claim := ofKind[corev1.PersistentVolumeClaim](restoring)[0]
+	volume := set.Spec.VolumeClaimTemplates[0]
 	r.want(claim.Name == volume.Name+"-"+set.Name+"-0" && reflect.DeepEqual(claim.Spec, volume.Spec), "a restore makes the first node's volume")
 	restore := podOf(corev1.PodTemplateSpec{Spec: ofKind[corev1.Pod](restoring)[0].Spec})
 	r.want(restore.Image == pods[0].Image, "a restore runs the nodes' image")
@@ -128,7 +129,9 @@ func (r *review) nodes(set *appsv1.StatefulSet) {
 }
 
 func (r *review) gateways(d *appsv1.Deployment, set *appsv1.StatefulSet) {
-	gateway, node, scheme := podOf(d.Spec.Template), podOf(set.Spec.Template), "http"
+	gateway := podOf(d.Spec.Template)
+	node := podOf(set.Spec.Template)
+	scheme := "http"
 	if node.flag("tls-cert") != "" {
 		scheme = "https"
 	}

@@ -31,7 +31,8 @@ func TestWindowsPackages(t *testing.T) {
 	out, err := cmd.CombinedOutput()
 	ran := 0
 	for line := range strings.Lines(string(out)) {
-		if line = strings.TrimRight(line, "\r\n"); packageResult.MatchString(line) {
+		line = strings.TrimRight(line, "\r\n")
+		if packageResult.MatchString(line) {
 			ran++
 		} else if !harmless.MatchString(line) {
 			t.Error(line)

@@ -31,7 +31,9 @@ func (u usher) openSale(n *process.Node) (chartSum string) {
 	csv.WriteString("seat_id,section,row,number,category\n")
 	for _, side := range []string{"north", "east", "south", "west"} {
 		for i := range 3 * 12 * 20 {
-			section, row, seat := 1+i/240, 1+i/20%12, 1+i%20
+			section := 1 + i/240
+			row := 1 + i/20%12
+			seat := 1 + i%20
 			fmt.Fprintf(&csv, "%s-%d-%d-%d,%[1]s-%d,%d,%d,seat\n", side, section, row, seat)
 		}
 	}
@@ -90,7 +92,8 @@ func wantSameState(t *testing.T, dir string, a, b usher) {
 // sellAndHandOver has one binary write a data directory and a backup, and the other continue with each. It returns the chart's hash and
 // the seats in the order of their sale.
 func sellAndHandOver(t *testing.T, first, second usher, flags ...string) (chartSum string, sold []string) {
-	first.T, second.T = t, t
+	first.T = t
+	second.T = t
 	c := process.Start(t, process.Config{Alone: true, Shards: 1, Binary: first.path, Flags: append(flags, "--payments", "external", "--erase-within", "2s")})
 	n := c.Nodes[0]
 	chartSum = first.openSale(n)
@@ -123,7 +126,8 @@ func sellAndHandOver(t *testing.T, first, second usher, flags ...string) (chartS
 	wantBooked(t, n, sold)
 	n.Kill(t)
 
-	n.Dir, n.Flags = filepath.Join(t.TempDir(), "restored"), nil
+	n.Dir = filepath.Join(t.TempDir(), "restored")
+	n.Flags = nil
 	second.run("restore", "--file", backup, "--data", n.Dir)
 	second.serve(c, n)
 	wantBooked(t, n, sold[:inBackup])
@@ -141,7 +145,8 @@ func testPlatform(t *testing.T, foreign usher) {
 	}
 
 	t.Run("joins a cluster", func(t *testing.T) {
-		foreign, here := usher{t, foreign.path}, native(t)
+		here := native(t)
+		foreign := usher{t, foreign.path}
 		c := process.Start(t, process.Config{Shards: 1, Flags: []string{"--payments", "external"}})
 		guest := c.Nodes[2]
 		guest.Stop(t)

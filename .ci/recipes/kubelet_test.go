@@ -134,12 +134,16 @@ func startScript(pod object, all map[string]object) (script string, ok bool) {
 	if pod.Kind != "Pod" {
 		return "", false
 	}
-	name, c, user := pod.Metadata.Name, pod.Spec.Containers[0], pod.Spec.SecurityContext
+	name := pod.Metadata.Name
+	c := pod.Spec.Containers[0]
+	user := pod.Spec.SecurityContext
 	dirs := map[string]string{}
 	for _, v := range pod.Spec.Volumes {
-		source, mode := all["PersistentVolumeClaim/"+v.PersistentVolumeClaim.ClaimName], "2775"
+		source := all["PersistentVolumeClaim/"+v.PersistentVolumeClaim.ClaimName]
+		mode := "2775"
 		if v.Secret.SecretName != "" {
-			source, mode = all["Secret/"+v.Secret.SecretName], "2755"
+			source = all["Secret/"+v.Secret.SecretName]
+			mode = "2755"
 		}
 		if source.Kind == "" {
 			return "", false
@@ -190,10 +194,13 @@ func (k kubelet) states() map[string]string {
 
 // report updates a pod's status if it has changed.
 func (k kubelet) report(pod object, state string) error {
-	name, c := pod.Metadata.Name, pod.Spec.Containers[0]
-	phase, ready := "Pending", "False"
+	name := pod.Metadata.Name
+	c := pod.Spec.Containers[0]
+	phase := "Pending"
+	ready := "False"
 	if address, runs := strings.CutPrefix(state, "running 0 "); runs {
-		phase, ready = "Running", "True"
+		phase = "Running"
+		ready = "True"
 		for _, port := range c.Ports {
 			if probe := c.ReadinessProbe.HTTPGet; port.Name == probe.Port {
 				if _, err := k.try(fmt.Sprintf("curl -sf -m 2 %s:%d%s", address, port.ContainerPort, probe.Path)); err != nil {

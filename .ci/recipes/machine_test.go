@@ -81,12 +81,14 @@ func (n *network) boot(name string) *machine {
 	var console testkit.Text
 	shared := append([]string{repository, *tools}, goDirs()...)
 	c := exec.Command("unshare", append([]string{"--cgroup", "testdata/boot", t.TempDir(), name}, shared...)...)
-	c.Stdout, c.Stderr = &console, &console
+	c.Stdout = &console
+	c.Stderr = &console
 	asMachine(c, own)
 	if err := c.Start(); err != nil {
 		t.Fatal(err)
 	}
-	m.pid, m.session = fmt.Sprint(c.Process.Pid), newCgroup(t, filepath.Join(own.Name(), "session"))
+	m.pid = fmt.Sprint(c.Process.Pid)
+	m.session = newCgroup(t, filepath.Join(own.Name(), "session"))
 	ended := make(chan error)
 	go func() { ended <- c.Wait(); close(ended) }()
 	t.Cleanup(func() { _ = c.Process.Kill(); <-ended }) // it may have ended
@@ -126,7 +128,8 @@ func newCgroup(t *testing.T, dir string) *os.File {
 
 func (m *machine) command(ctx context.Context, script string) *exec.Cmd {
 	c := exec.CommandContext(ctx, "nsenter", "--target", m.pid, "--all", "bash", "-euo", "pipefail", "-c", "mkdir -p /srv/work; cd /srv/work\n"+script)
-	c.Env, c.WaitDelay = m.env, process.Timeout
+	c.Env = m.env
+	c.WaitDelay = process.Timeout
 	asSession(c, m.session)
 	return c
 }
@@ -182,7 +185,8 @@ func (m *machine) start(script string) (out *testkit.Text, stop func()) {
 	out = new(testkit.Text)
 	ctx, cancel := context.WithCancel(context.Background())
 	c := m.command(ctx, strings.TrimSuffix(strings.TrimSpace(script), " &"))
-	c.Stdout, c.Stderr = out, out
+	c.Stdout = out
+	c.Stderr = out
 	if err := c.Start(); err != nil {
 		m.t.Fatal(err)
 	}

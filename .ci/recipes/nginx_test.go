@@ -212,7 +212,8 @@ func TestNginxCacheLetsCrowdsThrough(t *testing.T) {
 	const crowd = 20
 	n := newNetwork(t)
 	m := n.boot("shop")
-	arrived, respond := make(chan http.Header, crowd), make(chan struct{})
+	arrived := make(chan http.Header, crowd)
+	respond := make(chan struct{})
 	upstream := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path != "/" {
 			arrived <- r.Header

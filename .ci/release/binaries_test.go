@@ -144,7 +144,8 @@ func TestLinuxPackages(t *testing.T) {
 			},
 		} {
 			t.Run(format+"_"+architecture, func(t *testing.T) {
-				archive, set := p.unpack(t), "f="+p.name()+"."+format+"; "
+				archive := p.unpack(t)
+				set := "f=" + p.name() + "." + format + "; "
 				contains(t, "the description", run(t, dist(""), set+c.describe), c.description)
 				want := files{
 					"usr/bin/usher":                                  archive["usher"],

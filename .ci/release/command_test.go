@@ -31,7 +31,8 @@ func TestReleaseNotes(t *testing.T) {
 
 // TestRefusals: the command stops before it builds a release whose parts disagree.
 func TestRefusals(t *testing.T) {
-	dir, tag := copyRepository(t), "v"+version
+	dir := copyRepository(t)
+	tag := "v" + version
 	commit := strings.TrimSpace(run(t, dir, "git rev-parse HEAD"))
 	retag := "; git tag --force " + tag + "; git tag --force transport/client/" + tag
 	committed := func(change string) string { return change + "; git commit --quiet --all --message change" + retag }

@@ -52,7 +52,8 @@ func TestModules(t *testing.T) {
 	t.Setenv("GIT_CONFIG_KEY_0", "url.file://"+*repository+".insteadOf")
 	t.Setenv("GIT_CONFIG_VALUE_0", "https://"+module)
 	download := func(path string) (all files, prefix string) {
-		name, dir := path+"@v"+version, t.TempDir()
+		name := path + "@v" + version
+		dir := t.TempDir()
 		out := run(t, dir, fmt.Sprintf("GOMODCACHE=$PWD/cache GOFLAGS=-modcacherw GOPROXY=off GOPRIVATE=%s go mod download -json %s", module, name))
 		return unpack(t, decode[struct{ Zip string }](t, out).Zip), name + "/"
 	}

@@ -65,7 +65,8 @@ func (p platform) binary() string {
 // unpack returns the files of the platform's archive. All must be in one directory, which has the archive's name.
 func (p platform) unpack(t *testing.T) files {
 	t.Helper()
-	all, inside := unpack(t, dist(p.archive())), files{}
+	all := unpack(t, dist(p.archive()))
+	inside := files{}
 	for name, f := range all {
 		name, ok := strings.CutPrefix(name, p.name()+"/")
 		if !ok {
@@ -148,7 +149,8 @@ func run(t *testing.T, dir, script string) string {
 	t.Helper()
 	var stderr bytes.Buffer
 	c := exec.Command("bash", "-euo", "pipefail", "-c", script)
-	c.Dir, c.Stderr = dir, &stderr
+	c.Dir = dir
+	c.Stderr = &stderr
 	out, err := c.Output()
 	if err != nil {
 		t.Fatalf("%s: %v\n%s%s", script, err, out[:min(len(out), 2000)], &stderr)

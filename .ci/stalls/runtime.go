@@ -22,7 +22,8 @@ func stall(gp *g) {
 	if stallMode == "" || mp.locks != 0 || mp.mallocing != 0 || mp.preemptoff != "" || cheaprandn(8) != 0 {
 		return
 	}
-	now, until := nanotime(), &threadRunsUntil[uint8(mp.id)]
+	now := nanotime()
+	until := &threadRunsUntil[uint8(mp.id)]
 	if now < *until || stallMode == "background" && funcname(findfunc(gp.gopc)) == "testing.(*T).Run" {
 		return
 	}
@@ -42,7 +43,8 @@ func stall(gp *g) {
 //go:linkname stallAfterWrite net.stallAfterWrite
 func stallAfterWrite(dialed bool) {
 	gp := getg()
-	now, until := nanotime(), &writerRunsUntil[uint8(gp.goid)]
+	now := nanotime()
+	until := &writerRunsUntil[uint8(gp.goid)]
 	chosen := stallMode == "background" && !dialed && cheaprandn(2) == 0 || stallMode == "all" && cheaprandn(8) == 0
 	if !chosen || now < *until || gp.bubble != nil {
 		return

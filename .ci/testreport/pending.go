@@ -45,7 +45,8 @@ func declaredTests(root string, tags []string, everywhere bool) (tests []string,
 		if err != nil {
 			return err
 		}
-		dir, name := filepath.Dir(file), entry.Name()
+		dir := filepath.Dir(file)
+		name := entry.Name()
 		if entry.IsDir() {
 			importPaths[file] = path.Join(importPaths[dir], name)
 			goMod, _ := os.ReadFile(filepath.Join(file, "go.mod")) // most directories have none

@@ -61,10 +61,12 @@ func (r *report) read(events io.Reader) error {
 			r.take(e)
 		}
 	}
-	tests, subtests := 0, 0
+	tests := 0
+	subtests := 0
 	for _, name := range slices.Sorted(maps.Keys(r.packages)) {
 		p := r.packages[name]
-		tests, subtests = tests+p.passed, subtests+p.subtests
+		tests += p.passed
+		subtests += p.subtests
 		r.judge(name, p)
 	}
 	fmt.Fprintf(r.out, "  %d tests and %d subtests passed\n", tests, subtests)
@@ -148,7 +150,8 @@ func (r *report) endTest(p *pkg, e event) {
 
 // endPackage prints the result of a package as soon as it is known, so that a long run shows progress.
 func (r *report) endPackage(p *pkg, e event) {
-	if p.ended = e.Action; p.ended == "skip" {
+	p.ended = e.Action
+	if p.ended == "skip" {
 		return
 	}
 	verdict := "ok"

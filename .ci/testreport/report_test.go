@@ -11,9 +11,11 @@ import (
 )
 
 func TestOnlyACompleteRunPasses(t *testing.T) {
-	started, passed := event{Action: "run", Test: "TestA"}, event{Action: "pass", Test: "TestA"}
+	started := event{Action: "run", Test: "TestA"}
+	passed := event{Action: "pass", Test: "TestA"}
 	logs := func(line string) event { return event{Action: "output", Test: "TestA", Output: line} }
-	enough, end := logs("a_test.go:1: [rapid] OK, passed 600 tests"), event{Action: "pass"}
+	enough := logs("a_test.go:1: [rapid] OK, passed 600 tests")
+	end := event{Action: "pass"}
 	for name, tc := range map[string]struct {
 		events []event
 		ok     bool

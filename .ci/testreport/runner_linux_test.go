@@ -27,7 +27,8 @@ func TestResume(t *testing.T) {
 		args, second, ran string
 		ok                bool
 	}
-	passes, fails := run{"all", "", "one two three", true}, run{"all", "false", "one two three", false}
+	passes := run{"all", "", "one two three", true}
+	fails := run{"all", "false", "one two three", false}
 	afresh := run{"all --resume", "", "one two three", true}
 	runner, err := filepath.Abs("../runner.sh")
 	if err != nil {
@@ -48,7 +49,8 @@ func TestResume(t *testing.T) {
 			tree, cache := t.TempDir(), t.TempDir()
 			for i, r := range runs {
 				c := exec.Command("env", append([]string{"--default-signal=INT", "bash", "-c", project, "run"}, strings.Fields(r.args)...)...)
-				c.Dir, c.SysProcAttr = tree, &syscall.SysProcAttr{Setpgid: true}
+				c.Dir = tree
+				c.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 				c.Env = append(os.Environ(), "RUNNER="+runner, "CACHE="+cache, "TMPDIR="+cache, "SECOND="+r.second)
 				out, err := c.CombinedOutput()
 				steps, _ := os.ReadFile(cache + "/steps") // the comparison shows an error

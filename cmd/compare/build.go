@@ -30,7 +30,8 @@ func checkout() (string, error) {
 // build builds usher as its README does. It downloads nothing.
 func build(ctx context.Context, root, to string) error {
 	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-o", to, "./cmd/usher")
-	cmd.Dir, cmd.Env = root, append(os.Environ(), "CGO_ENABLED=0", "GOPROXY=off")
+	cmd.Dir = root
+	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOPROXY=off")
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("building usher: %w (if modules are missing, run: go mod download)\n%s", err, out)
 	}

@@ -71,7 +71,9 @@ func TestMarkdown(t *testing.T) {
 		t.Fatal(err)
 	}
 	name := func(l *load.Load) string { return l.Name }
-	claims, one, lease := p.rows[0], p.rows[1], p.rows[2]
+	claims := p.rows[0]
+	one := p.rows[1]
+	lease := p.rows[2]
 	r := &results{Machine: "2 cores", Programs: map[string]string{"Redis": "7.0.15", "nginx": "1.22.1"}, Rounds: []map[string]load.Figures{
 		{name(claims.usher): {PerSecond: 300}, name(claims.rivals[0].load): {PerSecond: 100}, name(one.usher): {PerSecond: 1, P50: 3, Limit: 2}, name(lease.usher): {PerSecond: 340_000}},
 		{name(claims.usher): {PerSecond: 200}, name(claims.rivals[0].load): {PerSecond: 200}},

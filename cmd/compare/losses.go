@@ -56,7 +56,9 @@ func (r *results) judge(benchmarks []benchmark) (text string, losses error) {
 func (r *results) pairs(b benchmark, m metric, binary string) (ours, theirs, ratios []float64) {
 	for _, round := range r.Rounds {
 		if now, old := m.of(round[b.name("")]), m.of(round[b.name(binary)]); now > 0 && old > 0 {
-			ours, theirs, ratios = append(ours, now), append(theirs, old), append(ratios, now/old)
+			ours = append(ours, now)
+			theirs = append(theirs, old)
+			ratios = append(ratios, now/old)
 		}
 	}
 	return ours, theirs, ratios

@@ -101,12 +101,15 @@ const (
 
 // newPlan returns everything.
 func newPlan(size size) *plan {
-	leases, tickets := 5_000_000, 3_000_000
+	leases := 5_000_000
+	tickets := 3_000_000
 	switch size {
 	case quick:
-		leases, tickets = 500_000, 300_000
+		leases = 500_000
+		tickets = 300_000
 	case large:
-		leases, tickets = 48_000_000, 10_000_000
+		leases = 48_000_000
+		tickets = 10_000_000
 	}
 	redis := redisCallers(4096)
 	http := usherAPI("http", "Usher, HTTP, 64 connections, 1 replica")
@@ -240,9 +243,13 @@ func (p *plan) loads(size size) (all []timedLoad) {
 			all = append(all, timedLoad{l, d})
 		}
 	}
-	forHeadline, forRow, forPicture := 3*time.Second, 2*time.Second, time.Second
+	forHeadline := 3 * time.Second
+	forRow := 2 * time.Second
+	forPicture := time.Second
 	if size == quick {
-		forHeadline, forRow, forPicture = time.Second, time.Second, 500*time.Millisecond
+		forHeadline = time.Second
+		forRow = time.Second
+		forPicture = 500 * time.Millisecond
 	}
 	for _, r := range p.rows {
 		d := forRow

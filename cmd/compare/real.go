@@ -49,15 +49,22 @@ func realRows() []row {
 func (w way) row(id string, best bool, goal float64) row {
 	what := "named seats"
 	if best {
-		what, w.bench.Args = "best available", append(slices.Clone(w.bench.Args), "--best")
+		what = "best available"
+		w.bench.Args = append(slices.Clone(w.bench.Args), "--best")
 	}
-	redis, redisName := load.Real{Seats: seats, Best: best, Connections: 32, Batch: 128}, "Redis, pipelined by 128"
-	postgres, postgresName := load.Real{Seats: seats, Best: best, Connections: 64, Batch: 1}, "PostgreSQL, 64 clients"
+	redis := load.Real{Seats: seats, Best: best, Connections: 32, Batch: 128}
+	redisName := "Redis, pipelined by 128"
+	postgres := load.Real{Seats: seats, Best: best, Connections: 64, Batch: 1}
+	postgresName := "PostgreSQL, 64 clients"
 	if w.lone {
-		redis.Connections, redis.Batch, redisName = 64, 1, "Redis, 64 clients"
+		redis.Connections = 64
+		redis.Batch = 1
+		redisName = "Redis, 64 clients"
 	}
 	if w.batched {
-		postgres.Connections, postgres.Batch, postgresName = 4, 256, "PostgreSQL, 256 in a transaction"
+		postgres.Connections = 4
+		postgres.Batch = 256
+		postgresName = "PostgreSQL, 256 in a transaction"
 		if best {
 			postgres.Connections = 2 // each search steps over the rows that the other open transactions have sold
 		}

@@ -68,14 +68,19 @@ func claimsBenchmark(id, work string, bench load.UsherBench) benchmark {
 }
 
 func crowdBenchmark(id string, size size, tls bool) benchmark {
-	people, connected, watchers := 30_000, 5_000, 10_000
+	people := 30_000
+	connected := 5_000
+	watchers := 10_000
 	if size == quick {
-		people, connected, watchers = people/10, connected/10, watchers/10
+		people = people / 10
+		connected = connected / 10
+		watchers = watchers / 10
 	}
 	flags := strings.Fields(fmt.Sprintf("--people %d --connected %d --watchers %d --admissions 100", people, connected, watchers))
 	with := ""
 	if tls {
-		flags, with = append(flags, "--tls"), ", with TLS"
+		flags = append(flags, "--tls")
+		with = ", with TLS"
 	}
 	b := benchmark{id: id, time: 4 * time.Second, extra: tls, load: func(name, binary string) *load.Load { return load.UsherCrowd(name, binary, flags...) }}
 	for _, p := range []struct {

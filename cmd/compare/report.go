@@ -118,7 +118,8 @@ func (r *results) compared(p *plan) (lines [][]string) {
 		if ours.Median == 0 {
 			continue
 		}
-		work, figure := row.work, ours.Text(row.value.unit())+r.memoryText(row, row.usher)
+		figure := ours.Text(row.value.unit()) + r.memoryText(row, row.usher)
+		work := row.work
 		if bytes := r.spread(row.usher, memory); row.maxBytes > 0 {
 			figure += ", " + bytes.Text(" bytes a ticket")
 		}
@@ -138,7 +139,8 @@ func (r *results) compared(p *plan) (lines [][]string) {
 func (r *results) against(row row, o rival) (theirs, ratios report.Spread) {
 	var figures, quotients []float64
 	for _, round := range r.Rounds {
-		ours, other := row.value.of(round[row.usher.Name]), o.figure(row, round)
+		ours := row.value.of(round[row.usher.Name])
+		other := o.figure(row, round)
 		if ours > 0 && other > 0 {
 			figures, quotients = append(figures, other), append(quotients, ours/other)
 		}
@@ -151,9 +153,11 @@ func (o rival) verdict(r row, ratio float64) string {
 	if o.goal == 0 {
 		return ""
 	}
-	sign, met := "≥", ratio >= o.goal
+	sign := "≥"
+	met := ratio >= o.goal
 	if r.value != rate {
-		sign, met = "≤", ratio <= o.goal
+		sign = "≤"
+		met = ratio <= o.goal
 	}
 	text := fmt.Sprintf("%s %s ×", sign, report.Number(o.goal))
 	if !met {

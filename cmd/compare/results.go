@@ -76,7 +76,8 @@ func thisMachine() string {
 	}
 	var memory unix.Sysinfo_t
 	var kernel unix.Utsname
-	_, _ = unix.Sysinfo(&memory), unix.Uname(&kernel)
+	_ = unix.Sysinfo(&memory)
+	_ = unix.Uname(&kernel)
 	return fmt.Sprintf("%d cores of %s, %.0f GB, Linux %s", runtime.NumCPU(), model,
 		float64(memory.Totalram)*float64(memory.Unit)/1e9, unix.ByteSliceToString(kernel.Release[:]))
 }

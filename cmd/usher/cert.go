@@ -97,7 +97,8 @@ func (c *certCACmd) Run(_ context.Context, t *cli.Term) error {
 		return err
 	}
 	m := &issuedCert{Certificate: filepath.Join(c.Dir, "ca.pem"), Key: filepath.Join(c.Dir, "ca-key.pem")}
-	if m.Kept, err = c.keptPair(m.Certificate, m.Key); err != nil {
+	m.Kept, err = c.keptPair(m.Certificate, m.Key)
+	if err != nil {
 		return err
 	}
 	if m.Kept {

@@ -104,7 +104,8 @@ func (c *certNodeCmd) plan() (*certNodes, error) {
 			taken[system.FileKey(path)] = "node " + id
 		}
 		var err error
-		if m.Kept, err = c.keptPair(m.Certificate, m.Key); err != nil {
+		m.Kept, err = c.keptPair(m.Certificate, m.Key)
+		if err != nil {
 			return nil, err
 		}
 		report.Nodes = append(report.Nodes, m)
@@ -120,7 +121,8 @@ func (c *certNodeCmd) issueOrKeep(ca *peertls.CA, m *issuedCert, caFile string, 
 		if !expiresSoon && !errors.Is(err, peertls.ErrExpired) {
 			return err
 		}
-		m.Kept, force = false, true
+		m.Kept = false
+		force = true
 	}
 	pair, err := ca.Issue(peertls.Request{NodeID: m.NodeID, Hosts: c.Host, Life: lifetime})
 	if err != nil {

@@ -25,7 +25,8 @@ func TestRoomsAreReported(t *testing.T) {
 	}
 	out.Reset()
 	rep := &inspect.Report{Replicas: []inspect.ReplicaReport{{Dir: "x", Groups: []inspect.GroupReport{{Group: 1, Totals: machine.Totals(groups[1].Totals)}}}}}
-	if printReport(tm, rep); strings.Count(out.String(), want) != 1 {
+	printReport(tm, rep)
+	if strings.Count(out.String(), want) != 1 {
 		t.Errorf("%q", out.String())
 	}
 }
@@ -36,12 +37,14 @@ func TestOpenCheckoutsAreReported(t *testing.T) {
 	tm := cli.NewTerm(nil, &out, io.Discard)
 	totals := engine.Totals{Bookings: 5, Checkouts: 3}
 	row := regexp.MustCompile(`bookings +open checkouts\n .* 5 +3\n`)
-	if printTotals(tm, []engine.GroupTotals{{Group: 1, Totals: totals}}); !row.MatchString(out.String()) {
+	printTotals(tm, []engine.GroupTotals{{Group: 1, Totals: totals}})
+	if !row.MatchString(out.String()) {
 		t.Errorf("%q", out.String())
 	}
 	out.Reset()
 	rep := &inspect.Report{Replicas: []inspect.ReplicaReport{{Dir: "x", Groups: []inspect.GroupReport{{Group: 1, Digest: "d", Totals: machine.Totals(totals)}}}}}
-	if printReport(tm, rep); !row.MatchString(out.String()) {
+	printReport(tm, rep)
+	if !row.MatchString(out.String()) {
 		t.Errorf("%q", out.String())
 	}
 }

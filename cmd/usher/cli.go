@@ -104,7 +104,9 @@ func parse(args []string, t *cli.Term, config *cli.Config) (r runner, code int, 
 			if !ok {
 				panic(p)
 			}
-			r, code, done = nil, int(status), true
+			r = nil
+			code = int(status)
+			done = true
 		}
 	}()
 	var flags rootCmd

@@ -75,7 +75,9 @@ func (c *showNodeCmd) Run(ctx context.Context, t *cli.Term) error {
 	}
 	// Validate needs an engine. A zero one is enough once the three settings that need an open engine are turned off.
 	n.server.Engine = transport.View(new(engine.Engine))
-	n.server.People.Join, n.server.People.Hold, n.server.ClosedWithoutKeys = false, false, false
+	n.server.People.Join = false
+	n.server.People.Hold = false
+	n.server.ClosedWithoutKeys = false
 	if err := n.server.Validate(); err != nil {
 		return server.InFlags(err)
 	}

@@ -87,10 +87,12 @@ func shownFor(t *testing.T, args ...string) (runner, string) {
 func TestEveryFlagIsShownSafelyAndReadBack(t *testing.T) {
 	dir := t.TempDir()
 	for command, keys := range keysOfServers() {
-		args, secrets := []string{command}, []string{}
+		args := []string{command}
+		secrets := []string{}
 		for _, f := range keys {
 			arg := "--" + f.Name + "=" + sample(t, f, dir)
-			if args = append(args, arg); f.Tag.Has("secret") {
+			args = append(args, arg)
+			if f.Tag.Has("secret") {
 				secrets = append(secrets, arg)
 			}
 		}

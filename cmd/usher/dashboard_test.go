@@ -77,7 +77,8 @@ func checkQuery(all map[string][]string, expr, legend string) error {
 		if !ok {
 			return fmt.Errorf("there is no metric %s", name)
 		}
-		if has = append(slices.Clip(has), "job", "instance"); strings.HasPrefix(s, name+"_bucket") {
+		has = append(slices.Clip(has), "job", "instance")
+		if strings.HasPrefix(s, name+"_bucket") {
 			has = append(has, "le")
 		}
 		for _, label := range slices.Concat(selected, grouped) {

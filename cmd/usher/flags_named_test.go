@@ -74,7 +74,8 @@ func TestOnlyTheCLINamesFlags(t *testing.T) {
 
 func TestCommandsHaveTheFlagsThatTheyName(t *testing.T) {
 	t.Parallel()
-	flags, all := map[string][]string{}, []string{}
+	flags := map[string][]string{}
+	all := []string{}
 	for _, leaf := range kong.Must(&rootCmd{}).Model.Leaves(false) {
 		command := leaf.Target.Type().String()
 		for _, flag := range slices.Concat(leaf.AllFlags(false)...) {

@@ -53,13 +53,16 @@ func (c *gatewayCmd) configure(ctx context.Context, log *slog.Logger) (g gateway
 	if err := c.checkTrust(log); err != nil {
 		return g, err
 	}
-	if g.gateway, err = c.link(log); err != nil {
+	g.gateway, err = c.link(log)
+	if err != nil {
 		return g, err
 	}
-	if g.gateway.Server, err = c.Server(c.StripePublishableKey, c.StripeMethod); err != nil {
+	g.gateway.Server, err = c.Server(c.StripePublishableKey, c.StripeMethod)
+	if err != nil {
 		return g, err
 	}
-	if g.certificates, err = c.certificates(log); err != nil {
+	g.certificates, err = c.certificates(log)
+	if err != nil {
 		return g, err
 	}
 	g.gateway.Server.TracerProvider, g.stopTraces, err = c.Traces(ctx, "usher-gateway", "", log)
@@ -78,7 +81,8 @@ func (c *gatewayCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err != nil {
 		return err
 	}
-	site.Config, site.HTTPS = cfg.gateway.Server, cfg.certificates
+	site.Config = cfg.gateway.Server
+	site.HTTPS = cfg.certificates
 	g := server.Gateway{Site: site}
 	if err := g.Open(cfg.gateway); err != nil {
 		return server.InFlags(err)
@@ -126,11 +130,13 @@ func (c *gatewayCmd) checkTrust(log *slog.Logger) error {
 
 // link returns the upstreams, and how the gateway and they authenticate each other.
 func (c *gatewayCmd) link(log *slog.Logger) (cfg gateway.Config, err error) {
-	if cfg.Upstreams, err = c.upstreams(log); err != nil {
+	cfg.Upstreams, err = c.upstreams(log)
+	if err != nil {
 		return cfg, err
 	}
 	if c.KeyFile != "" {
-		if cfg.Key, err = client.ReadKey(c.KeyFile); err != nil {
+		cfg.Key, err = client.ReadKey(c.KeyFile)
+		if err != nil {
 			return cfg, fmt.Errorf("--key-file: %w", err)
 		}
 	}
@@ -155,7 +161,8 @@ func (c *gatewayCmd) upstreams(log *slog.Logger) (urls []string, err error) {
 		if err != nil {
 			return nil, err
 		}
-		u, name := api.Base, api.Name()
+		name := api.Name()
+		u := api.Base
 		local := isLocal(net.JoinHostPort(u.Hostname(), u.Port()))
 		switch {
 		case u.User != nil:

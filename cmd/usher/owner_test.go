@@ -63,7 +63,8 @@ func (s *otherUser) serve(t *testing.T, uid int) string {
 	defer cancel()
 	said := &testkit.Text{}
 	cmd := exec.CommandContext(ctx, s.binary, "serve", "--data", s.data, "--groups", "1", "--listen", "127.0.0.1:0", "--admin-listen", "off")
-	cmd.Stdout, cmd.Stderr = said, said
+	cmd.Stdout = said
+	cmd.Stderr = said
 	if uid != os.Getuid() {
 		cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: uint32(uid), Gid: uint32(uid)}}
 	}

@@ -111,7 +111,8 @@ func TestManualNamesFlags(t *testing.T) {
 		}
 		return false
 	}
-	calls, alone := 0, 0
+	calls := 0
+	alone := 0
 	for path, text := range manual(t) {
 		for _, span := range code.FindAllString(text, -1) {
 			span = continued.ReplaceAllString(span, " ")

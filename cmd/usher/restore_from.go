@@ -33,7 +33,8 @@ func (c *restoreCmd) fromStore(ctx context.Context, t *cli.Term, file io.Reader)
 	if err != nil {
 		return err
 	}
-	source.File, source.At = file, c.At.Time
+	source.File = file
+	source.At = c.At.Time
 	bar := t.Progress("objects")
 	source.Progress = bar.Set
 	var rep *engine.RestoreReport
@@ -80,7 +81,8 @@ func openStore(ctx context.Context, location string) (objectstore.Store, error) 
 func (c *storeFlags) source(ctx context.Context, from string, stdin io.Reader) (source engine.BackupSource, err error) {
 	source.AllowPartial = c.AllowPartial
 	if from != "" {
-		if source.Store, err = openStore(ctx, from); err != nil {
+		source.Store, err = openStore(ctx, from)
+		if err != nil {
 			return source, fmt.Errorf("--from: %w", err)
 		}
 	}
@@ -100,7 +102,8 @@ func (c *storeFlags) source(ctx context.Context, from string, stdin io.Reader) (
 		source.Decrypt, err = agecrypt.Decrypter(system.Decoded(stdin))
 	default:
 		var f *os.File
-		if f, err = os.Open(c.IdentityFile); err == nil {
+		f, err = os.Open(c.IdentityFile)
+		if err == nil {
 			defer f.Close()
 			source.Decrypt, err = agecrypt.Decrypter(system.Decoded(f))
 		}

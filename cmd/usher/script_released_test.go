@@ -30,7 +30,8 @@ func answersAsBefore(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Fatalf("usage: answers NAME FILE [FIELD…]")
 	}
 	base := map[string]string{"api": ts.Getenv(args[0]), "ops": ts.Getenv(args[0] + "_OPS")}
-	corrected, asked := correctionsOf(ts, args[1]), 0
+	corrected := correctionsOf(ts, args[1])
+	asked := 0
 	var unexpected []string
 	for line := range strings.Lines(ts.ReadFile(args[1])) {
 		var want, got any
@@ -117,7 +118,8 @@ func noDowntime(ts *testscript.TestScript, neg bool, args []string) {
 			}
 			f, err := clock.ReadFile(path)
 			ts.Check(err)
-			f.BootID, f.Wall = "", time.Now().UnixMilli()
+			f.BootID = ""
+			f.Wall = time.Now().UnixMilli()
 			raw, err := f.Encode()
 			ts.Check(err)
 			files++

@@ -253,7 +253,8 @@ func (s *secretShop) notices() {
 		if err != nil {
 			s.t.Fatal(err)
 		}
-		url, body := s.api+"/v1/webhooks/"+method, `{"type":"payment.nonsense"}`
+		url := s.api + "/v1/webhooks/" + method
+		body := `{"type":"payment.nonsense"}`
 		h := signed.Sign([]signed.Secret{secret}, "msg_1", time.Now(), []byte(body))
 		for _, sent := range []string{body, body + " "} {
 			s.call(http.MethodPost, url, sent, signed.HeaderID, h.Get(signed.HeaderID), signed.HeaderTimestamp, h.Get(signed.HeaderTimestamp), signed.HeaderSignature, h.Get(signed.HeaderSignature))

@@ -60,29 +60,36 @@ func (c *serveCmd) configure(ctx context.Context, log *slog.Logger) (n nodeConfi
 		Dir: c.Data, Groups: c.Groups, LogStore: engine.LogStore(c.LogStore), DiskReserve: int64(c.DiskReserve), ArchiveAfter: time.Duration(c.ArchiveAfter),
 		TokenAudience: c.TokenAudience, EraseWithin: time.Duration(c.EraseWithin), Logger: log,
 	}
-	if n.engine.Cluster, err = c.ClusterFlags.Config(); err != nil {
+	n.engine.Cluster, err = c.ClusterFlags.Config()
+	if err != nil {
 		return n, err
 	}
 	n.secrets = server.NewSecrets(log)
 	if err := c.PaymentFlags.Fill(&n.engine, n.secrets); err != nil {
 		return n, err
 	}
-	if n.engine.Backup, err = c.Backup(ctx, c.Data); err != nil {
+	n.engine.Backup, err = c.Backup(ctx, c.Data)
+	if err != nil {
 		return n, err
 	}
-	if n.server, err = c.Server(c.StripePublishableKey, c.StripeMethod); err != nil {
+	n.server, err = c.Server(c.StripePublishableKey, c.StripeMethod)
+	if err != nil {
 		return n, err
 	}
-	if n.certificates, err = c.Certificates(c.Data, log); err != nil {
+	n.certificates, err = c.Certificates(c.Data, log)
+	if err != nil {
 		return n, err
 	}
-	if n.server.People, err = c.PeopleFlags.People(n.secrets); err != nil {
+	n.server.People, err = c.PeopleFlags.People(n.secrets)
+	if err != nil {
 		return n, err
 	}
-	if n.server.SignIn, err = c.SignIn(n.secrets, c.ACMEDomain); err != nil {
+	n.server.SignIn, err = c.SignIn(n.secrets, c.ACMEDomain)
+	if err != nil {
 		return n, err
 	}
-	if n.mail, err = c.Mailing(n.secrets, c.ACMEDomain, n.server.SignIn.URL); err != nil {
+	n.mail, err = c.Mailing(n.secrets, c.ACMEDomain, n.server.SignIn.URL)
+	if err != nil {
 		return n, err
 	}
 	n.server.ReadURL = server.OriginOf(c.ReadURL)

@@ -79,7 +79,8 @@ func TestVerifyDraw(t *testing.T) {
 		"columns":   {list: func(l []string) []string { l[4] = "a,b\n"; return l }, want: "line 5"},
 		"no place":  {list: func(l []string) []string { l[4] = field(4, 0) + ",,x\n"; return l }, want: `line 5 of the list: place "x"`},
 	} {
-		d, l := draw, slices.Clone(lines)
+		d := draw
+		l := slices.Clone(lines)
 		if c.draw != nil {
 			c.draw(&d)
 		}

@@ -74,9 +74,11 @@ func (acc *Access) Begin(ctx context.Context, e AuditEntry) (number uint32, err 
 	}
 	r := record{KeyID: e.KeyID, Name: e.Name, Address: e.Address, Action: e.Action, Reason: e.Reason, Holder: e.HolderID, Privilege: e.Privilege, Note: e.Note}
 	if IsSessionID(e.KeyID) {
-		r.KeyID, r.Session = "", e.KeyID
+		r.Session = e.KeyID
+		r.KeyID = ""
 		if s, _ := a.session(e.KeyID); s != nil { // without a directory, the proposal fails too
-			r.KeyID, r.Venues = s.KeyID, organizerOf(s.Venues)
+			r.KeyID = s.KeyID
+			r.Venues = organizerOf(s.Venues)
 		}
 	}
 	share := a.shareOf(r)
@@ -245,7 +247,8 @@ func (acc *Access) Audit(ctx context.Context, q AuditQuery) (AuditPage, error) {
 			ends[r.Of] = r
 			continue
 		}
-		end, at := ends[one.Number], timeOf(one.At)
+		end := ends[one.Number]
+		at := timeOf(one.At)
 		delete(ends, one.Number)
 		if one.Result != "" {
 			_ = json.Unmarshal([]byte(one.Result), &end) // this release has written it

@@ -25,7 +25,8 @@ func BenchmarkRecognise(b *testing.B) {
 			"sub": fmt.Sprint("buyer-", i), "iat": time.Now().Unix(), "exp": time.Now().Add(time.Hour).Unix(), "events": []string{"hall:2030-05-01:19:30"},
 		})
 		token.Header["kid"] = k.KeyID
-		if tokens[i], err = token.SignedString([]byte(k.SigningKey)); err != nil {
+		tokens[i], err = token.SignedString([]byte(k.SigningKey))
+		if err != nil {
 			b.Fatal(err)
 		}
 	}

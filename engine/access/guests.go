@@ -44,7 +44,8 @@ func (r *ring) applyIssuer(i *Identity, booking, email string) error {
 		i.Organizer = cmp.Or(r.shops[i.Venues[0]].organizer, i.Venues[0])
 	}
 	i.Email = email
-	if i.Booking = booking; booking != "" {
+	i.Booking = booking
+	if booking != "" {
 		i.Name = "link to " + booking // for its own rate limits and idempotency keys: sales at the counter may share a holder
 	}
 	return nil

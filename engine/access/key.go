@@ -101,7 +101,8 @@ func (n NewKey) checked(now time.Time) (*directory.Key, error) {
 	}
 	venues := make([]string, 0, len(n.Venues))
 	for i, v := range n.Venues {
-		if v = strings.TrimSpace(v); !chart.IsID(v) {
+		v = strings.TrimSpace(v)
+		if !chart.IsID(v) {
 			return nil, &FieldError{fmt.Sprintf("venues[%d]", i), fmt.Sprintf("%q is not a valid venue_id: use 1 to 64 of A-Z a-z 0-9 . _ -", v)}
 		}
 		if !slices.Contains(venues, v) {
@@ -121,7 +122,8 @@ func (n NewKey) make(now time.Time) (*directory.Key, Created, error) {
 	}
 	id := newID()
 	c := Created{Secret: secretPrefix + id + "_" + rand.Text()}
-	k.ID, k.Secret = idPrefix+id, sha256.Sum256([]byte(c.Secret))
+	k.ID = idPrefix + id
+	k.Secret = sha256.Sum256([]byte(c.Secret))
 	if Role(k.Role) == Shop {
 		// 52 letters have 260 random bits. JWT libraries want at least 256 for HS256.
 		c.SigningKey = signingPrefix + rand.Text() + rand.Text()

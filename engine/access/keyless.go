@@ -20,7 +20,8 @@ const (
 // not wait for that.
 func (acc *Access) NoteKeyless() {
 	a := serviceOf(acc)
-	now, last := a.now().UnixMilli(), a.noted.Load()
+	now := a.now().UnixMilli()
+	last := a.noted.Load()
 	if now-last < noteEvery.Milliseconds() || !a.noted.CompareAndSwap(last, now) {
 		return
 	}

@@ -19,7 +19,9 @@ func TestRevocationIsLoggedOnce(t *testing.T) {
 	t.Parallel()
 	clock := enginetest.NewClock(time.Now())
 	e := enginetest.Open(t, enginetest.WithConfig(engine.Config{Groups: 2}), enginetest.WithClock(clock))
-	ctx, a, groups := t.Context(), e.Access(), testhook.Groups(e)
+	ctx := t.Context()
+	a := e.Access()
+	groups := testhook.Groups(e)
 	writes := func(what string, do func() error, want ...int) {
 		t.Helper()
 		enginetest.Drain(t, e)

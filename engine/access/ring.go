@@ -57,12 +57,17 @@ func (a *service) key(ctx context.Context, id string) (*directory.Key, error) {
 
 // currentKeys returns the keys currently on this replica.
 func (a *service) currentKeys() (*ring, error) {
-	old, applied := a.ring.Load(), a.replicas.Reader(0).Applied()
+	old := a.ring.Load()
+	applied := a.replicas.Reader(0).Applied()
 	if old != nil && old.applied == applied {
 		return old, nil
 	}
 	r := &ring{applied: applied}
-	if err := a.view(func(d *directory.Directory) { r.keys, r.keyless, r.secret = d.Keys(), d.Keyless(), d.GuestSecret() }); err != nil {
+	if err := a.view(func(d *directory.Directory) {
+		r.keys = d.Keys()
+		r.keyless = d.Keyless()
+		r.secret = d.GuestSecret()
+	}); err != nil {
 		if old != nil {
 			return old, nil // a replica that has stopped still serves the callers that it knew from memory
 		}
@@ -71,7 +76,8 @@ func (a *service) currentKeys() (*ring, error) {
 	if old != nil && old.secret == r.secret && len(old.keys) == len(r.keys) && (len(r.keys) == 0 || &old.keys[0] == &r.keys[0]) {
 		r.byID, r.shops = old.byID, old.shops // the directory never changes its list, but makes another one
 	} else {
-		r.byID, r.shops = make(map[string]*directory.Key, len(r.keys)), shopsOf(r.keys)
+		r.shops = shopsOf(r.keys)
+		r.byID = make(map[string]*directory.Key, len(r.keys))
 		for _, k := range append(guests.Keys(r.secret), r.keys...) {
 			r.byID[k.ID] = k
 		}
@@ -103,7 +109,8 @@ func (a *service) catchUpTogether() error {
 	}
 	startedAt := time.Now()
 	a.lastSyncErr = a.replicas.CatchUp(a.life, 0, replicas.Linearizable)
-	if a.lastSync = startedAt; a.lastSyncErr != nil {
+	a.lastSync = startedAt
+	if a.lastSyncErr != nil {
 		a.lastSync = time.Now() // callers that arrived meanwhile had no leader either
 	}
 	return a.lastSyncErr

@@ -55,7 +55,8 @@ func (acc *Access) CreateLink(ctx context.Context, n NewLink) (Link, error) {
 	if err = cmp.Or(err, checkLength("valid_seconds", n.Validity, MaxLinkValidity), checkLength("session_seconds", n.Length, MaxSessionLength)); err != nil {
 		return Link{}, err
 	}
-	if s.KeyID, err = a.keyBehind(n.By); err != nil {
+	s.KeyID, err = a.keyBehind(n.By)
+	if err != nil {
 		return Link{}, err
 	}
 	if maker, _ := a.session(n.By.SessionID()); maker != nil && maker.Link { // without a directory, the proposal fails too
@@ -71,7 +72,8 @@ func (acc *Access) CreateLink(ctx context.Context, n NewLink) (Link, error) {
 // makeLink turns a new session into an unused link.
 func makeLink(s *directory.Session, length time.Duration) (token string) {
 	token, s.Secret = newSecret(linkPrefix, s.ID)
-	s.Link, s.Length = true, cmp.Or(length, DefaultSessionLength).Milliseconds()
+	s.Link = true
+	s.Length = cmp.Or(length, DefaultSessionLength).Milliseconds()
 	return token
 }
 
@@ -147,7 +149,8 @@ func (a *service) start(ctx context.Context, p Person, keyID string, length time
 	}
 	var secret string
 	secret, s.Secret = newSecret(sessionSecretPrefix, s.ID)
-	s.KeyID, s.Started = keyID, s.Created
+	s.KeyID = keyID
+	s.Started = s.Created
 	if err := a.putSession(ctx, s, cmp.Or(length, DefaultSessionLength)); err != nil {
 		return Started{}, err
 	}

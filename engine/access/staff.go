@@ -72,7 +72,8 @@ func staffAddress(text string) (string, error) {
 
 // normalizeStaff validates a person, and gives their fields the form in which they are stored.
 func normalizeStaff(p *directory.Staff) (err error) {
-	if p.Email, err = staffAddress(p.Email); err != nil {
+	p.Email, err = staffAddress(p.Email)
+	if err != nil {
 		return err
 	}
 	s, err := personOf(p).session(time.Time{})

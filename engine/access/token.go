@@ -51,7 +51,8 @@ func (t *tokens) put(token string, i *Identity) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.now == nil || len(t.now) >= tokensKept {
-		t.old, t.now = t.now, map[string]*Identity{}
+		t.old = t.now
+		t.now = map[string]*Identity{}
 	}
 	t.now[token] = i
 }
@@ -64,7 +65,8 @@ func (a *service) buyer(ctx context.Context, token string) (*Identity, error) {
 	}
 	if i == nil {
 		var err error
-		if i, err = a.verify(ctx, token); err != nil {
+		i, err = a.verify(ctx, token)
+		if err != nil {
 			return nil, err
 		}
 		a.tokens.put(strings.Clone(token), i)
@@ -92,7 +94,8 @@ func (a *service) verify(ctx context.Context, token string) (*Identity, error) {
 		if id == "" {
 			return nil, errors.New("its header has no kid, which must be the key_id")
 		}
-		if k, lookupErr = a.key(ctx, id); lookupErr != nil {
+		k, lookupErr = a.key(ctx, id)
+		if lookupErr != nil {
 			return nil, lookupErr
 		}
 		if k == nil || k.Signing == "" {

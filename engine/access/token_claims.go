@@ -57,7 +57,8 @@ func malformed(err error) string {
 	if !ok || wrong.Field == "" {
 		return "the token must have three parts in base64url without padding, and claims in a JSON object, with numbers for exp, nbf and iat"
 	}
-	name, want := strings.TrimPrefix(wrong.Field, "RegisteredClaims."), "a string"
+	name := strings.TrimPrefix(wrong.Field, "RegisteredClaims.")
+	want := "a string"
 	switch name {
 	case "sub":
 		want = "a string, or a whole number without a sign"

@@ -96,7 +96,8 @@ func (a *service) verifyFast(token string) *Identity {
 func (s *signer) signedPayload(token string, header int) string {
 	v := s.verifiers.Get().(*verifier)
 	defer s.verifiers.Put(v)
-	text, dot := append(v.token[:0], token...), len(token)-len(v.signature)-1
+	text := append(v.token[:0], token...)
+	dot := len(token) - len(v.signature) - 1
 	if dot <= header || text[dot] != '.' {
 		return ""
 	}
@@ -245,7 +246,8 @@ func (p *payload) digits() string {
 		end++
 	}
 	s := p.text[:end]
-	if p.text = p.text[end:]; end == 0 || end > 1 && s[0] == '0' {
+	p.text = p.text[end:]
+	if end == 0 || end > 1 && s[0] == '0' {
 		p.text = ""
 	}
 	return s

@@ -29,7 +29,8 @@ func newShopFor(t testing.TB, audience string) shop {
 	s := shop{clock: enginetest.NewClock(today)}
 	s.Access = enginetest.Open(t, enginetest.WithClock(s.clock), func(c *engine.Config) { c.TokenAudience = audience }).Access()
 	var err error
-	if s.key, err = s.Create(t.Context(), access.NewKey{Name: "web", Role: access.Shop, Venues: []string{"hall"}}); err == nil {
+	s.key, err = s.Create(t.Context(), access.NewKey{Name: "web", Role: access.Shop, Venues: []string{"hall"}})
+	if err == nil {
 		_, err = s.Recognise(t.Context(), s.sign(payloadWith(`"aud":"usher"`)))
 	}
 	if err != nil {
@@ -171,7 +172,8 @@ func TestErrorNamesTheClaimOfAWrongType(t *testing.T) {
 }
 
 func TestAudience(t *testing.T) {
-	ignoring, checking := newShop(t), newShopFor(t, "usher")
+	ignoring := newShop(t)
+	checking := newShopFor(t, "usher")
 	for _, more := range []string{`"aud":"usher"`, `"aud":["crm","usher"]`} {
 		checking.paths(t, checking.sign(payloadWith(more)))
 	}

@@ -15,7 +15,8 @@ import (
 // One gap may be up to twice the usual one: the gap between seats 1 and 2 in a row with odd numbers on one side and even numbers on the other. Such a
 // row is often drawn by number, which leaves an empty place for a seat 0.
 func (x *Index) Apart() []bool {
-	gaps, apart := make([]float64, len(x.seats)), make([]bool, len(x.seats))
+	gaps := make([]float64, len(x.seats))
+	apart := make([]bool, len(x.seats))
 	for _, r := range x.rows {
 		for i := r.from + 1; i < r.to; i++ {
 			gaps[i] = x.seats[i-1].distance(x.seats[i])
@@ -52,7 +53,8 @@ func (s *Seat) distance(t *Seat) float64 {
 // hypot is math.Hypot as amd64 computes it. On arm64 that fuses a product and a sum, so the last bit can differ, and with it whether a gap of
 // exactly 1.5 seats is an aisle.
 func hypot(x, y float64) float64 {
-	long, short := max(math.Abs(x), math.Abs(y)), min(math.Abs(x), math.Abs(y))
+	long := max(math.Abs(x), math.Abs(y))
+	short := min(math.Abs(x), math.Abs(y))
 	if long == 0 {
 		return 0
 	}
@@ -64,7 +66,8 @@ func hypot(x, y float64) float64 {
 func median(gaps []float64) float64 {
 	slices.Sort(gaps)
 	first, _ := slices.BinarySearch(gaps, math.SmallestNonzeroFloat64)
-	if gaps = gaps[first:]; len(gaps) == 0 {
+	gaps = gaps[first:]
+	if len(gaps) == 0 {
 		return 0
 	}
 	return gaps[(len(gaps)-1)/2]

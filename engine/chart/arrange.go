@@ -75,7 +75,8 @@ func (w *walk) apply(seats []Seat) {
 // gaps counts the seats that do not sit beside the seat before them. A nil order is the row's current one.
 func (w *walk) gaps(order []int) (n int) {
 	for k := 1; k < len(w.at); k++ {
-		i, j := k-1, k
+		i := k - 1
+		j := k
 		if order != nil {
 			i, j = order[k-1], order[k]
 		}

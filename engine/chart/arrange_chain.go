@@ -11,7 +11,8 @@ import (
 
 // chain links seats that sit beside each other, the closest pairs first. Each seat gets at most two neighbours.
 func (w *walk) chain() {
-	w.links, w.ends = w.links[:0], w.ends[:0]
+	w.links = w.links[:0]
+	w.ends = w.ends[:0]
 	for i := range w.at {
 		w.links, w.ends = append(w.links, [2]int{-1, -1}), append(w.ends, i)
 	}
@@ -33,17 +34,20 @@ func (w *walk) link(a, b int) {
 		}
 	}
 	first, last := w.ends[a], w.ends[b]
-	w.ends[first], w.ends[last] = last, first
+	w.ends[first] = last
+	w.ends[last] = first
 }
 
 // turnsBack reports whether a path that leaves one chain at a and enters another at b would run back alongside the first. The two chains are then
 // separate lines, one behind the other.
 func (w *walk) turnsBack(a, b int) bool {
-	before, after := w.links[a][0], w.links[b][0]
+	before := w.links[a][0]
+	after := w.links[b][0]
 	if before < 0 || after < 0 {
 		return false
 	}
-	out, in := w.at[before].to(w.at[a]), w.at[b].to(w.at[after])
+	out := w.at[before].to(w.at[a])
+	in := w.at[b].to(w.at[after])
 	const sharp = -0.7 // the cosine of 135°
 	return out.dot(in) < sharp*math.Sqrt(out.dot(out)*in.dot(in))
 }
@@ -77,7 +81,9 @@ func (w *walk) farthest(seats []int) (first, last int) {
 	for n, i := range seats {
 		for _, j := range seats[n:] {
 			if d := w.at[i].square(w.at[j]); d > away {
-				first, last, away = i, j, d
+				first = i
+				last = j
+				away = d
 			}
 		}
 	}
@@ -86,7 +92,8 @@ func (w *walk) farthest(seats []int) (first, last int) {
 
 // follow returns the path through all chains that starts at seat, which is the end of one of them.
 func (w *walk) follow(seat int, ends []int) []int {
-	order, left := make([]int, 0, len(w.at)), slices.Clone(ends)
+	order := make([]int, 0, len(w.at))
+	left := slices.Clone(ends)
 	for {
 		end := w.ends[seat]
 		for before, i := -1, seat; i >= 0; {
@@ -95,7 +102,8 @@ func (w *walk) follow(seat int, ends []int) []int {
 			if next == before {
 				next = w.links[i][1]
 			}
-			before, i = i, next
+			before = i
+			i = next
 		}
 		left = slices.DeleteFunc(left, func(i int) bool { return i == seat || i == end })
 		if len(left) == 0 {
@@ -107,14 +115,18 @@ func (w *walk) follow(seat int, ends []int) []int {
 
 // next returns the seat in left that is closest to end. Seats from which the path would turn back come last.
 func (w *walk) next(end int, left []int) int {
-	best, bestDistance, bestTurnsBack := left[0], math.Inf(1), true
+	best := left[0]
+	bestDistance := math.Inf(1)
+	bestTurnsBack := true
 	for _, i := range left {
 		away := w.at[end].square(w.at[i])
 		if !bestTurnsBack && away >= bestDistance {
 			continue
 		}
 		if back := w.turnsBack(end, i); back == bestTurnsBack && away < bestDistance || !back && bestTurnsBack {
-			best, bestDistance, bestTurnsBack = i, away, back
+			best = i
+			bestDistance = away
+			bestTurnsBack = back
 		}
 	}
 	return best

@@ -63,16 +63,20 @@ func TestArrange(t *testing.T) {
 // scattered returns a row of seats on a line, on an arc, in two lines or anywhere, mostly shuffled.
 func scattered(r *rand.Rand) Row {
 	seats := make([]Seat, 3+r.IntN(40))
-	shape, noise := r.IntN(4), r.Float64()*4
+	shape := r.IntN(4)
+	noise := r.Float64() * 4
 	for i := range seats {
 		at := float64(i)
-		x, y := 10*at, 0.0
+		x := 10 * at
+		y := 0.0
 		switch shape {
 		case 1:
 			y, x = math.Sincos(at / 8)
-			x, y = 80*x, 80*y
+			x = 80 * x
+			y = 80 * y
 		case 2:
-			x, y = 10*float64(i/2), 12*float64(i%2)
+			x = 10 * float64(i/2)
+			y = 12 * float64(i%2)
 		case 3:
 			x, y = 100*r.Float64(), 100*r.Float64()
 		}
@@ -111,7 +115,8 @@ func arrangeTwice(t *testing.T, rows int) {
 		}
 		byID := func(a, b Seat) int { return strings.Compare(a.SeatID, b.SeatID) }
 		slices.SortFunc(before, byID)
-		if slices.SortFunc(row.Seats, byID); !slices.Equal(before, row.Seats) {
+		slices.SortFunc(row.Seats, byID)
+		if !slices.Equal(before, row.Seats) {
 			t.Fatal("other seats than before")
 		}
 	}
@@ -132,9 +137,11 @@ func TestArrangeFindsTheWay(t *testing.T) {
 				at += 2
 			}
 			y, x := math.Sincos((at - float64(n)/2) * bend)
-			x, y = 400*x, 400*y
+			x = 400 * x
+			y = 400 * y
 			if bend < 0.001 {
-				x, y = 10*at, 0
+				x = 10 * at
+				y = 0
 			}
 			seats[i] = Seat{Number: fmt.Sprint(i), X: &x, Y: &y}
 		}
@@ -165,7 +172,8 @@ func BenchmarkArrange(b *testing.B) {
 	for i := range seats {
 		x, y := float64(r.IntN(1e6)), float64(r.IntN(1e6))
 		if i%2 == 1 {
-			x, y = *seats[i-1].X+1, *seats[i-1].Y
+			x = *seats[i-1].X + 1
+			y = *seats[i-1].Y
 		}
 		seats[i] = Seat{X: &x, Y: &y}
 	}

@@ -55,7 +55,8 @@ func (c *Chart) Contents() Contents {
 	}
 	for i := range c.Sections {
 		s := &all.Sections[i]
-		s.Name, s.Rows = c.Sections[i].Name, len(c.Sections[i].Rows)
+		s.Name = c.Sections[i].Name
+		s.Rows = len(c.Sections[i].Rows)
 		all.Rows += s.Rows
 		for _, row := range c.Sections[i].Rows {
 			for k := range row.Seats {

@@ -125,7 +125,8 @@ func Problems(noted []jsonread.Problem) []Problem {
 // chart was parsed. Both must name locations in the same way. It omits problems at or inside the location of a structural one, and
 // those that merely follow from one: if the list of categories could not be read, every seat would lack its category.
 func (c *Chart) ValidateBeyond(structural []Problem, name func(Place) string) []Problem {
-	reported, categoriesRead := map[string]bool{}, true
+	reported := map[string]bool{}
+	categoriesRead := true
 	for _, p := range structural {
 		reported[p.Where] = true
 		categoriesRead = categoriesRead && !strings.HasPrefix(p.Where, "categories")

@@ -90,13 +90,17 @@ func (c *Chart) HasPresentation() bool {
 // Section.Unnamed. It sells the same seats in the same order. The two charts share their seats and areas.
 func (c *Chart) Plain() *Chart {
 	p := *c
-	p.Drawings, p.Categories, p.Sections = nil, slices.Clone(c.Categories), slices.Clone(c.Sections)
+	p.Drawings = nil
+	p.Categories = slices.Clone(c.Categories)
+	p.Sections = slices.Clone(c.Sections)
 	for i := range p.Categories {
 		p.Categories[i].DisplayName = ""
 	}
 	for i := range p.Sections {
 		s := &p.Sections[i]
-		s.DisplayName, s.Unnamed, s.Rows = "", false, slices.Clone(s.Rows)
+		s.DisplayName = ""
+		s.Unnamed = false
+		s.Rows = slices.Clone(s.Rows)
 		for j := range s.Rows {
 			s.Rows[j].Kind = RowOrdinary
 		}

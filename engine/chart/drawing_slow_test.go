@@ -11,7 +11,8 @@ import (
 func TestLimitsOfDrawings(t *testing.T) {
 	c := decodeDrawn(t)
 	image, line := c.Drawings[0], c.Drawings[6]
-	long, large := line, image
+	long := line
+	large := image
 	long.Points = make([]Point, MaxPoints/2)
 	large.URL = "data:image/jpeg;base64,/9j/" + strings.Repeat("AAAA", MaxImageBytes/8-8)
 	for _, l := range []struct {

@@ -42,7 +42,8 @@ func TestDrawingsHaveOneCanonicalForm(t *testing.T) {
 		if err := c.Validate(); err != nil {
 			t.Fatal(err)
 		}
-		if c.Layout(); string(c.Encode()) != drawn {
+		c.Layout()
+		if string(c.Encode()) != drawn {
 			t.Errorf("with %q:\n%s", written, c.Encode())
 		}
 	}
@@ -85,7 +86,8 @@ func TestBadDrawings(t *testing.T) {
 	_, err := Decode([]byte(strings.Replace(drawn, `"kind":"table"`, `"kind":"sofa"`, 1)))
 	checkProblems(t, err, "sections[0].rows[0].kind: table, booth or box")
 	c := decodeDrawn(t)
-	c.Drawings[2].Height, c.Drawings[6].Points[1].Y = math.NaN(), math.Inf(1)
+	c.Drawings[2].Height = math.NaN()
+	c.Drawings[6].Points[1].Y = math.Inf(1)
 	checkProblems(t, c.Validate(), "drawings[2].height: NaN", "drawings[6].points: finite")
 }
 
@@ -102,7 +104,8 @@ func TestPlain(t *testing.T) {
 		func(p *Chart) { p.Sections[1].Rows[0].Kind = RowBox },
 	} {
 		p := c.Plain()
-		if add(p); !p.HasPresentation() {
+		add(p)
+		if !p.HasPresentation() {
 			t.Errorf("addition %d would reach nodes that cannot read it", i)
 		}
 	}

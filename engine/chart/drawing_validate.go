@@ -30,7 +30,8 @@ var (
 // Check returns an error if the drawing is invalid in any chart. It does not check the floor, or what a role refers to.
 func (d *Drawing) Check() error {
 	v := &checker{name: func(p Place) string { return p.Field }}
-	if v.drawing(Place{}, d); len(v.problems) > 0 {
+	v.drawing(Place{}, d)
+	if len(v.problems) > 0 {
 		return errors.New(v.problems[0].Problem)
 	}
 	return nil
@@ -46,7 +47,8 @@ func (v *checker) drawings(c *Chart) {
 	}
 	var size DrawingsSize
 	for i := range c.Drawings {
-		p, d := Place{Kind: ADrawing, I: i}, &c.Drawings[i]
+		p := Place{Kind: ADrawing, I: i}
+		d := &c.Drawings[i]
 		if err := size.Add(d); err != nil {
 			v.note(p, "%v", err)
 			return
@@ -192,7 +194,8 @@ func (v *checker) references(p Place, d *Drawing, r references) {
 		v.note(p.of("role"), "%s is not a role: use stage, pitch, table, section or area", quoteShort(string(d.Role)))
 		return
 	}
-	section, ofSection := r.sections[d.Section], d.Role == RoleSection || d.Role == RoleTable
+	section := r.sections[d.Section]
+	ofSection := d.Role == RoleSection || d.Role == RoleTable
 	switch {
 	case ofSection && section == nil:
 		v.note(p.of("section"), "%s is not the name of a section of this chart", quoteShort(d.Section))

@@ -43,7 +43,8 @@ func TestCoordinatesAreRoundedOnce(t *testing.T) {
 	}
 	e := encoder("{")
 	nan := math.NaN()
-	if e.coordinate("x", &nan); string(e) != "{" {
+	e.coordinate("x", &nan)
+	if string(e) != "{" {
 		t.Errorf("NaN is written: %s", e)
 	}
 }
@@ -58,7 +59,8 @@ func TestTextComesBack(t *testing.T) {
 		}
 	}
 	e := encoder(nil)
-	if e.quote("a\xffb"); string(e) != "\"a\ufffdb\"" {
+	e.quote("a\xffb")
+	if string(e) != "\"a\ufffdb\"" {
 		t.Errorf("got %s", e)
 	}
 }

@@ -6,7 +6,8 @@ func (c *Chart) Floors() (floors []string) {
 	seen := map[string]bool{"": true}
 	c.eachFloor(func(_ Place, floor string) {
 		if !seen[floor] {
-			seen[floor], floors = true, append(floors, floor)
+			seen[floor] = true
+			floors = append(floors, floor)
 		}
 	})
 	return floors
@@ -54,7 +55,8 @@ func byFloor(sections []*Section) (floors [][]*Section) {
 // floorBounds returns a function that gives the bounding box of everything positioned on a floor. For a floor with no
 // positions, it gives the bounding box of the whole chart.
 func (c *Chart) floorBounds() func(floor string) box {
-	all, boxes := c.bounds(), map[string]*box{}
+	all := c.bounds()
+	boxes := map[string]*box{}
 	c.eachFloor(func(p Place, floor string) {
 		if boxes[floor] == nil {
 			boxes[floor] = new(emptyBox())

@@ -74,10 +74,14 @@ func TestAddressesOfViews(t *testing.T) {
 
 func TestLayoutOfFloors(t *testing.T) {
 	c := makeChart(4500, func(i int) string { return []string{"Left", "Centre", "Right"}[i] })
-	c.Sections[0].Floor, c.Sections[1].Floor, c.Sections[2].Floor = "Ground", "Balcony", "Ground"
+	c.Sections[0].Floor = "Ground"
+	c.Sections[1].Floor = "Balcony"
+	c.Sections[2].Floor = "Ground"
 	c.Areas = []Area{{AreaID: "pit", Capacity: 1, Category: "front", Floor: "Ground"}}
 	c.Layout()
-	left, centre, right := c.Sections[0], c.Sections[1], c.Sections[2]
+	left := c.Sections[0]
+	centre := c.Sections[1]
+	right := c.Sections[2]
 	if *left.Y != *right.Y || *centre.Y <= *left.Y {
 		t.Errorf("the balcony is not behind the ground floor: y %v, %v, %v", *left.Y, *centre.Y, *right.Y)
 	}

@@ -85,7 +85,8 @@ func (g *Grown) Grow(x *Index, renamed map[string]string) (*Grown, error) {
 // GrowRenaming is like Grow, but also renames categories. categories maps former names to distinct new ones. A renamed category
 // keeps its number, unless another category keeps the new name: it then gets the number of that one.
 func (g *Grown) GrowRenaming(x *Index, renamed, categories map[string]string) (*Grown, error) {
-	old, to := g.Index(), NewGrown(x)
+	old := g.Index()
+	to := NewGrown(x)
 	next := &Grown{shown: x, memory: memory{
 		Seats: g.Seats, Areas: g.Areas, Sections: withNew(g.Sections, to.Sections),
 		Categories: withNew(withRenamed(g.Categories, categories), to.Categories),
@@ -177,7 +178,8 @@ func withNew(names, more []string) []string {
 
 // known returns the numbers of seats and areas by id, including removed ones.
 func (g *Grown) known(x *Index) (seats, areas map[string]uint32) {
-	seats, areas = make(map[string]uint32, g.Seats), make(map[string]uint32, g.Areas)
+	seats = make(map[string]uint32, g.Seats)
+	areas = make(map[string]uint32, g.Areas)
 	for _, s := range g.GoneSeats {
 		seats[s.SeatID] = s.Number
 	}
@@ -195,7 +197,8 @@ func (g *Grown) known(x *Index) (seats, areas map[string]uint32) {
 
 // rename gives seats and areas their new ids in the maps.
 func rename(old, to *Index, renamed map[string]string, seats, areas map[string]uint32) error {
-	newSeats, newAreas := make(map[string]uint32), make(map[string]uint32)
+	newSeats := make(map[string]uint32)
+	newAreas := make(map[string]uint32)
 	oldIDOf := make(map[string]string, len(renamed))
 	for oldID, newID := range renamed {
 		bad := func(why string) error { return fmt.Errorf("%w: %q to %q: %s", ErrBadRename, oldID, newID, why) }
@@ -249,7 +252,8 @@ func ReadGrown(x *Index, seats []uint32, memo []byte) (*Grown, error) {
 	if err := json.Unmarshal(memo, &g.memory); err != nil {
 		return nil, fmt.Errorf("chart: corrupt numbering: %w", err)
 	}
-	g.areas, g.Order = g.Order, nil
+	g.areas = g.Order
+	g.Order = nil
 	used := make([]bool, g.Seats)
 	ok := len(seats) == x.Len() && len(g.areas) == len(x.Areas()) && len(seats)+len(g.GoneSeats) == int(g.Seats) && len(g.areas)+len(g.GoneAreas) == int(g.Areas)
 	use := func(n uint32) {

@@ -47,7 +47,8 @@ func TestSeatsKeepTheirNumbers(t *testing.T) {
 		{"yxb f", nil, "yYCDEfxb"},                                  // nothing that is gone has the id b
 	} {
 		g = grow(t, g, rowsOf(strings.Fields(step.rows)...), step.renamed)
-		x, got := g.Index(), ""
+		x := g.Index()
+		got := ""
 		for n := range uint32(x.Len()) {
 			id := x.ID(n)
 			if x.Place(n) == NoSeat {
@@ -63,7 +64,8 @@ func TestSeatsKeepTheirNumbers(t *testing.T) {
 
 func TestBadRenames(t *testing.T) {
 	old, next := rowsOf("abc"), rowsOf("abx")
-	old.Areas, next.Areas = []Area{{AreaID: "floor"}}, []Area{{AreaID: "pit"}}
+	old.Areas = []Area{{AreaID: "floor"}}
+	next.Areas = []Area{{AreaID: "pit"}}
 	g := NewGrown(NewIndex(old))
 	for _, renamed := range []map[string]string{{"z": "x"}, {"c": "z"}, {"c": "x", "b": "x"}, {"c": "pit"}, {"floor": "x"}, {"": "x"}} {
 		if _, err := g.Grow(NewIndex(next), renamed); !errors.Is(err, ErrBadRename) {
@@ -104,7 +106,8 @@ func TestGrownChart(t *testing.T) {
 		}
 		g := NewGrown(NewIndex(venue("first")))
 		for step := range rapid.IntRange(1, 5).Draw(t, "steps") {
-			before, to := g.Index(), venue(fmt.Sprint(step))
+			before := g.Index()
+			to := venue(fmt.Sprint(step))
 			x := NewIndex(to)
 			renamed := map[string]string{}
 			for _, was := range ids.Draw(t, "renamed") {
@@ -164,7 +167,8 @@ func checkGrown(t *rapid.T, before, x, to *Index, renamed map[string]string) {
 		}
 	}
 	for n := range uint32(before.Len()) {
-		id, stays := before.ID(n), x.Place(n) != NoSeat
+		id := before.ID(n)
+		stays := x.Place(n) != NoSeat
 		if before.Place(n) != NoSeat {
 			is, named := renamed[id]
 			_, there := to.Find(id)

@@ -48,7 +48,8 @@ func NewIndex(c *Chart) *Index {
 }
 
 func (x *Index) addSection(i int) {
-	s, from := &x.chart.Sections[i], uint32(len(x.seats))
+	s := &x.chart.Sections[i]
+	from := uint32(len(x.seats))
 	for j := range s.Rows {
 		x.addRow(i, j)
 	}
@@ -58,7 +59,8 @@ func (x *Index) addSection(i int) {
 }
 
 func (x *Index) addRow(i, j int) {
-	row, from := &x.chart.Sections[i].Rows[j], uint32(len(x.seats))
+	row := &x.chart.Sections[i].Rows[j]
+	from := uint32(len(x.seats))
 	for k := range row.Seats {
 		x.seats = append(x.seats, &row.Seats[k])
 	}
@@ -130,7 +132,8 @@ func (x *Index) SectionRange(name string) (from, to uint32, ok bool) {
 
 // SectionStarts returns the first seat of each section, in chart order and therefore ascending. A section without seats starts where the next one does.
 func (x *Index) SectionStarts() []uint32 {
-	starts, n := make([]uint32, len(x.chart.Sections)), 0
+	starts := make([]uint32, len(x.chart.Sections))
+	n := 0
 	for i := range x.chart.Sections {
 		starts[i] = uint32(n)
 		n += x.chart.Sections[i].seats()

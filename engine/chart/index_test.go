@@ -52,7 +52,8 @@ func TestIndex(t *testing.T) {
 		}
 	}
 	got := make([]uint32, len(ids))
-	if x.FindAll(ids, got); !slices.Equal(got, want) {
+	x.FindAll(ids, got)
+	if !slices.Equal(got, want) {
 		t.Errorf("found %v", got)
 	}
 	x.FindAll(nil, nil)

@@ -98,7 +98,8 @@ func (c *Chart) placeOnPitch(pitch box) {
 // placeAreas puts the areas that still have no coordinates in a line below everything else on their floor.
 func (c *Chart) placeAreas() {
 	const step = 200.0
-	boundsOf, next := c.floorBounds(), map[string]float64{}
+	boundsOf := c.floorBounds()
+	next := map[string]float64{}
 	for i := range c.Areas {
 		if a := &c.Areas[i]; a.X == nil && a.Y == nil {
 			all := boundsOf(a.Floor)
@@ -133,7 +134,9 @@ func (s *Section) middle() (x, y *float64) {
 	for j := range s.Rows {
 		for k := range s.Rows[j].Seats {
 			if seat := &s.Rows[j].Seats[k]; seat.X != nil && seat.Y != nil {
-				sumX, sumY, n = sumX+*seat.X, sumY+*seat.Y, n+1
+				sumX += *seat.X
+				sumY += *seat.Y
+				n++
 			}
 		}
 	}
@@ -167,8 +170,10 @@ func emptyBox() box {
 func (b *box) empty() bool { return b.left > b.right }
 
 func (b *box) point(x, y float64) {
-	b.left, b.right = min(b.left, x), max(b.right, x)
-	b.top, b.bottom = min(b.top, y), max(b.bottom, y)
+	b.left = min(b.left, x)
+	b.right = max(b.right, x)
+	b.top = min(b.top, y)
+	b.bottom = max(b.bottom, y)
 }
 
 func (b *box) section(s *Section) {

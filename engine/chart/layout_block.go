@@ -59,7 +59,8 @@ func (b *block) readNumbers() {
 	if steps == 0 {
 		return
 	}
-	b.numbers, b.lowest = true, min(numbers[0], numbers[len(numbers)-1])
+	b.numbers = true
+	b.lowest = min(numbers[0], numbers[len(numbers)-1])
 	for i := range b.lines {
 		b.lines[i].number = numbers[i]
 		if steps < 0 {
@@ -93,7 +94,8 @@ func slots(seats []Seat) []int {
 	for i := range seats {
 		n, err := strconv.Atoi(seats[i].Number)
 		counted = counted && err == nil && n >= 0 && n < 1<<30
-		numbers[i], dense[i] = n, i
+		numbers[i] = n
+		dense[i] = i
 	}
 	if !counted || len(seats) < 2 || direction(numbers) == 0 {
 		return dense
@@ -102,7 +104,8 @@ func slots(seats []Seat) []int {
 	for i := range numbers[1:] {
 		step = gcd(step, max(numbers[i+1]-numbers[i], numbers[i]-numbers[i+1]))
 	}
-	places, first := make([]int, len(seats)), numbers[0]
+	places := make([]int, len(seats))
+	first := numbers[0]
 	for i, n := range numbers {
 		places[i] = max(n-first, first-n) / step
 	}
@@ -114,7 +117,8 @@ func slots(seats []Seat) []int {
 
 // direction returns +1 if the numbers rise throughout, −1 if they fall throughout, and otherwise 0.
 func direction(numbers []int) int {
-	rises, falls := true, true
+	rises := true
+	falls := true
 	for i := 1; i < len(numbers); i++ {
 		rises = rises && numbers[i] > numbers[i-1]
 		falls = falls && numbers[i] < numbers[i-1]
@@ -139,14 +143,16 @@ func gcd(a, b int) int {
 // and the space of rows 1 to 5 stays empty. It does so only if all sections have row numbers and at least half of them begin with the same, lowest
 // number. Otherwise each section has its own numbering, and all stay as they are.
 func align(blocks []*block) {
-	lowest, same := 0, 0
+	lowest := 0
+	same := 0
 	for i, b := range blocks {
 		if !b.numbers {
 			return
 		}
 		switch {
 		case i == 0 || b.lowest < lowest:
-			lowest, same = b.lowest, 1
+			lowest = b.lowest
+			same = 1
 		case b.lowest == lowest:
 			same++
 		}

@@ -15,13 +15,15 @@ func drawBowl(around *stadium) *plan {
 	for i := range around {
 		c := curve{half: long, across: short, radius: radius, at: side(i)}
 		if c.at == east || c.at == west {
-			c.half, c.across = short, long
+			c.half = short
+			c.across = long
 		}
 		around[i].arrange(c)
 		around[i].draw(p, c)
 	}
 	const clear = 40.0 // between the pitch and the first row
-	x, y := long+radius-clear, short+radius-clear
+	x := long + radius - clear
+	y := short + radius - clear
 	p.inner = box{-x, -y, x, y}
 	return p
 }
@@ -154,7 +156,9 @@ func (c curve) run(tier []*block, front, start, aisle float64) float64 {
 		if i > 0 {
 			s += aisle
 		}
-		b.from, b.to, b.front = s, s, front
+		b.from = s
+		b.to = s
+		b.front = front
 		for _, l := range b.lines {
 			d := front + RowPitch*float64(l.depth)
 			b.to = max(b.to, c.back(c.along(s, d)+SeatPitch*float64(l.width), d))

@@ -10,14 +10,16 @@ import (
 // after the last "-", "_" or space ("stalls-left", "stalls-right") stand side by side, and other sections one behind another. With more than four
 // such groups, the names no longer count, and the sections fill lines of similar width. The focus is the middle of the stage's edge.
 func drawHall(sections []*Section) *plan {
-	p, y := newPlan(), 0.0
+	p := newPlan()
+	y := 0.0
 	var groups [][]*block
 	for _, floor := range byFloor(sections) {
 		groups = append(groups, groupSideBySide(floor)...)
 	}
 	for _, sideBySide := range groups {
 		align(sideBySide)
-		x, deepest := -(runLength(sideBySide)-Aisle)/2, 0
+		x := -(runLength(sideBySide) - Aisle) / 2
+		deepest := 0
 		for _, b := range sideBySide {
 			b.placeSeats(p, x, y)
 			x += SeatPitch*float64(b.width) + Aisle
@@ -49,11 +51,16 @@ func groupSideBySide(sections []*Section) [][]*block {
 	for _, s := range sections {
 		families[sharedName(s.Name)] = true
 	}
-	blocks, area, widest := make([]*block, len(sections)), 0.0, 0.0
+	blocks := make([]*block, len(sections))
+	area := 0.0
+	widest := 0.0
 	for i, s := range sections {
 		b := measure(s)
-		w, d := SeatPitch*float64(b.width)+Aisle, RowPitch*float64(b.depth)+Aisle
-		blocks[i], area, widest = b, area+w*d, max(widest, w)
+		w := SeatPitch*float64(b.width) + Aisle
+		d := RowPitch*float64(b.depth) + Aisle
+		blocks[i] = b
+		area += w*d
+		widest = max(widest, w)
 	}
 	breadth := max(widest, math.Sqrt(1.6*area)) // makes the hall about 1.6 times as wide as deep
 	var all [][]*block

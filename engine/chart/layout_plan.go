@@ -30,8 +30,10 @@ func (p *plan) move(dx, dy float64) {
 }
 
 func (b *box) move(dx, dy float64) {
-	b.left, b.right = b.left+dx, b.right+dx
-	b.top, b.bottom = b.top+dy, b.bottom+dy
+	b.left += dx
+	b.right += dx
+	b.top += dy
+	b.bottom += dy
 }
 
 // add adds the seats of another drawing at their positions there.
@@ -46,6 +48,7 @@ func (p *plan) writePositions() {
 	xy := make([]float64, 2*len(p.seats))
 	for i, s := range p.seats {
 		xy[2*i], xy[2*i+1] = Round(p.at[i].X), Round(p.at[i].Y)
-		s.X, s.Y = &xy[2*i], &xy[2*i+1]
+		s.X = &xy[2*i]
+		s.Y = &xy[2*i+1]
 	}
 }

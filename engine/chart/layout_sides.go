@@ -40,7 +40,8 @@ type stadium [4]stand
 //
 // The rest of a name after the side gives the tier: see tierOf.
 func sides(sections []*Section) (around *stadium, beside []*Section) {
-	around, seats := new(stadium), 0
+	around = new(stadium)
+	seats := 0
 	for _, s := range sections {
 		seats += s.seats()
 		if at, tail, ok := sideOf(s.Name); ok {
@@ -130,7 +131,8 @@ func isCode(stem string) bool { return len(stem) == 2 || strings.Trim(stem, "ivx
 
 // spreadOverSides distributes each tier's sections over the four sides in chart order. The top and bottom sides get 30% of the width each, the others 20%.
 func spreadOverSides(sections []*Section) *stadium {
-	all, around := new(stand), new(stadium)
+	all := new(stand)
+	around := new(stadium)
 	times := map[string]int{}
 	for _, s := range sections {
 		times[tierOf(s.Name)]++
@@ -143,7 +145,8 @@ func spreadOverSides(sections []*Section) *stadium {
 		all.add(tier, measure(s))
 	}
 	for i, tier := range all.tiers {
-		total, done := 0, 0
+		total := 0
+		done := 0
 		for _, b := range tier {
 			total += b.width
 		}

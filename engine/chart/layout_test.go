@@ -76,7 +76,8 @@ func TestLayoutIsDeterministicAndIdempotent(t *testing.T) {
 	if first != string(b.Encode()) {
 		t.Error("two layouts of one chart differ")
 	}
-	if a.Layout(); string(a.Encode()) != first {
+	a.Layout()
+	if string(a.Encode()) != first {
 		t.Error("a second layout moved something")
 	}
 }
@@ -93,7 +94,8 @@ func TestStandsFaceThePitch(t *testing.T) {
 		if front, back := away(s.Rows[0]), away(s.Rows[len(s.Rows)-1]); back-front < 40*RowPitch {
 			t.Errorf("%s: the first row is %.0f from the middle, the last %.0f", s.Name, front, back)
 		}
-		dx, dy := *s.X-f.X, *s.Y-f.Y
+		dx := *s.X - f.X
+		dy := *s.Y - f.Y
 		side := strings.ToLower(strings.Split(s.Name, "-")[0])
 		if !map[string]bool{"north": dy < -400, "south": dy > 400, "east": dx > 400, "west": dx < -400}[side] {
 			t.Errorf("%s is at %.0f, %.0f from the middle", s.Name, dx, dy)
@@ -221,7 +223,8 @@ func TestLeftAndRightStandSideBySide(t *testing.T) {
 		c.Layout()
 		first := *c.Sections[0].Rows[0].Seats[0].Y
 		for i := range c.Sections[1:] {
-			left, right := &c.Sections[i], &c.Sections[i+1]
+			left := &c.Sections[i]
+			right := &c.Sections[i+1]
 			if *right.X <= *left.X || *right.Rows[0].Seats[0].Y != first {
 				t.Errorf("%s: %q is at %v, %v, and %q at %v, %v", names, left.Name, *left.X, *left.Y, right.Name, *right.X, *right.Y)
 			}

@@ -72,7 +72,8 @@ func (h *neighbourhood) measure() {
 		}
 	}
 	slices.Sort(h.closest)
-	if h.medianGap = math.Sqrt(h.closest[len(h.closest)/2]); math.IsInf(h.medianGap, 1) {
+	h.medianGap = math.Sqrt(h.closest[len(h.closest)/2])
+	if math.IsInf(h.medianGap, 1) {
 		h.medianGap = 0
 	}
 }
@@ -140,6 +141,7 @@ func (p Point) distance(q Point) float64 { return math.Sqrt(p.square(q)) }
 
 // square returns the square of the distance.
 func (p Point) square(q Point) float64 {
-	dx, dy := q.X-p.X, q.Y-p.Y
+	dx := q.X - p.X
+	dy := q.Y - p.Y
 	return float64(dx*dx) + float64(dy*dy)
 }

@@ -22,7 +22,8 @@ func (g *Grown) Index() *Index {
 		numbered: &numbering{shown: g.shown, places: noSeats(g.Seats), areaPlaces: noSeats(g.Areas), numbers: g.seats, gone: g.GoneSeats},
 	}
 	for place, n := range g.seats {
-		x.seats[n], x.numbered.places[n] = x.numbered.shown.seats[place], uint32(place)
+		x.seats[n] = x.numbered.shown.seats[place]
+		x.numbered.places[n] = uint32(place)
 	}
 	x.find = newSeatTable(slices.Clone(x.seats))
 	for i := range g.GoneSeats {
@@ -44,7 +45,9 @@ func (g *Grown) Index() *Index {
 	}
 	for place, n := range g.areas {
 		a := &c.Areas[place]
-		x.chart.Areas[n], x.numbered.areaPlaces[n], x.areas[a.AreaID] = *a, uint32(place), int(n)
+		x.chart.Areas[n] = *a
+		x.numbered.areaPlaces[n] = uint32(place)
+		x.areas[a.AreaID] = int(n)
 	}
 	for _, a := range g.GoneAreas {
 		x.chart.Areas[a.Number] = Area{AreaID: a.AreaID, Name: a.Name, Category: a.Category}

@@ -30,7 +30,8 @@ func newSeatTable(seats []*Seat) *seatTable {
 			continue
 		}
 		if slot := t.locate(s.SeatID); slot.length == 0 {
-			slot.number, slot.length = uint32(i), uint8(len(s.SeatID))
+			slot.number = uint32(i)
+			slot.length = uint8(len(s.SeatID))
 			copy(slot.end[:], s.SeatID[max(0, len(s.SeatID)-len(slot.end)):])
 		}
 	}
@@ -86,11 +87,13 @@ func (t *seatTable) findMany(ids []string, numbers []uint32) {
 			if s.length != 0 && !t.has(s, id) {
 				s = t.probe(at[i]+1, id)
 			}
-			if numbers[i] = s.number; s.length == 0 {
+			numbers[i] = s.number
+			if s.length == 0 {
 				numbers[i] = NoSeat
 			}
 		}
-		ids, numbers = ids[n:], numbers[n:]
+		ids = ids[n:]
+		numbers = numbers[n:]
 	}
 }
 

@@ -95,7 +95,8 @@ func (v *checker) section(p Place, s *Section) {
 	}
 	v.view(p, s.View)
 	v.position(p, s.X, s.Y)
-	rows, drawn := make(map[string]Place, len(s.Rows)), s.hasPositions()
+	rows := make(map[string]Place, len(s.Rows))
+	drawn := s.hasPositions()
 	for j := range s.Rows {
 		at := Place{Kind: ARow, I: p.I, J: j}
 		v.row(at, &s.Rows[j], rows)

@@ -50,10 +50,12 @@ func checkPictures(pictures map[string]string) error {
 	if len(pictures) > MaxPictures {
 		return input.Invalid("pictures", "has %d pictures, at most %d are allowed", len(pictures), MaxPictures)
 	}
-	total, allPixels := 0, int64(0)
+	total := 0
+	allPixels := int64(0)
 	for _, name := range input.SortedKeys(pictures) {
 		url := pictures[name]
-		if total += len(url); total > MaxPicturesBytes {
+		total += len(url)
+		if total > MaxPicturesBytes {
 			return input.Invalid("pictures", "may have at most %d bytes in all", MaxPicturesBytes)
 		}
 		if name == "" || !input.Printable(name, MaxPictureName) {
@@ -67,7 +69,8 @@ func checkPictures(pictures map[string]string) error {
 		if pixels > chart.MaxImagePixels {
 			return input.Invalid("pictures."+name, "has %d pixels, at most %d million are allowed", pixels, chart.MaxImagePixels/1_000_000)
 		}
-		if allPixels += pixels; allPixels > maxPixels {
+		allPixels += pixels
+		if allPixels > maxPixels {
 			return input.Invalid("pictures", "may have at most %d million pixels in all", maxPixels/1_000_000)
 		}
 	}

@@ -153,7 +153,8 @@ func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
 	if err != nil {
 		return Page{}, err
 	}
-	page, matches := Page{Items: []Draft{}}, catalog.ChartSearch(f.Query)
+	page := Page{Items: []Draft{}}
+	matches := catalog.ChartSearch(f.Query)
 	for _, r := range all {
 		if r.ChartID <= f.After || !matches(r.ChartID, r.Name) {
 			continue

@@ -40,7 +40,8 @@ func Chart(l Layout) *chart.Chart {
 		if i%perRow == 0 {
 			section.Rows = append(section.Rows, chart.Row{Name: rowName(i / perRow)})
 		}
-		row, number := &section.Rows[len(section.Rows)-1], fmt.Sprint(i%perRow+1)
+		row := &section.Rows[len(section.Rows)-1]
+		number := fmt.Sprint(i%perRow + 1)
 		seat := chart.Seat{SeatID: row.Name + "-" + number, Number: number, Category: "seated"}
 		if l.Seat != nil {
 			l.Seat(i, &seat)

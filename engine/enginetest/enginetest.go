@@ -34,7 +34,8 @@ type Option func(*engine.Config)
 func WithConfig(c engine.Config) Option {
 	return func(to *engine.Config) {
 		earlier := to.Clock
-		if *to = c; to.Clock == nil {
+		*to = c
+		if to.Clock == nil {
 			to.Clock = earlier
 		}
 	}

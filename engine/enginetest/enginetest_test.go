@@ -104,7 +104,8 @@ func (f *flaky) Capture(ctx context.Context, c payment.Call) (payment.Payment, e
 // A failed call is retried when its backoff has passed, on the test's clock or in real time.
 func TestRetriesFollowBothClocks(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		clock, provider := enginetest.NewClock(start), &flaky{Sandbox: payment.NewSandbox(0)}
+		clock := enginetest.NewClock(start)
+		provider := &flaky{Sandbox: payment.NewSandbox(0)}
 		e := enginetest.Open(t, enginetest.WithConfig(engine.Config{Clock: clock, Payments: map[string]payment.Provider{"sandbox": provider}}))
 		hall := enginetest.Hall(t, e)
 		for seat, pass := range map[string]func(time.Duration){"A-1": clock.Advance, "A-2": time.Sleep} {
@@ -119,10 +120,12 @@ func TestRetriesFollowBothClocks(t *testing.T) {
 				return err == nil && now.PaymentStatus == engine.PaymentCaptured
 			}
 			enginetest.Drain(t, e)
-			if provider.down.Store(false); isCaptured() {
+			provider.down.Store(false)
+			if isCaptured() {
 				t.Errorf("%s: captured before the backoff ended", seat)
 			}
-			if pass(time.Second); !isCaptured() {
+			pass(time.Second)
+			if !isCaptured() {
 				t.Errorf("%s: not captured after the backoff", seat)
 			}
 		}

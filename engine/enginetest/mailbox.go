@@ -38,6 +38,7 @@ func (b *Mailbox) Fail(f func(*mail.Message) error) {
 func (b *Mailbox) Take() (messages []*mail.Message) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	messages, b.messages = b.messages, nil
+	messages = b.messages
+	b.messages = nil
 	return messages
 }

@@ -70,7 +70,8 @@ func catch(owner, method string, f func() error) (crash *Panic, err error) {
 // callMethods calls the methods of an error now, because a panic in a later call would not be caught.
 func callMethods(err error) {
 	var p *Panic
-	_, _ = errors.As(err, &p), err.Error()
+	_ = errors.As(err, &p)
+	_ = err.Error()
 	_ = errors.Is(err, errUnused)
 }
 

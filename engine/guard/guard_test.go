@@ -178,7 +178,8 @@ type badListener struct {
 }
 
 func (l *badListener) Accept() (net.Conn, error) {
-	if l.calls++; l.calls == 1 {
+	l.calls++
+	if l.calls == 1 {
 		return nil, nil
 	}
 	return struct{ net.Conn }{}, nil

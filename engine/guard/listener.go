@@ -25,7 +25,8 @@ type listener struct {
 
 func (l *listener) Accept() (c net.Conn, err error) {
 	err = l.guard.Run(l.name, "Accept", func() (err error) {
-		if c, err = l.inner.Accept(); c == nil && err == nil {
+		c, err = l.inner.Accept()
+		if c == nil && err == nil {
 			err = errors.New("usher: " + l.name + ".Accept returned neither a connection nor an error")
 		}
 		return err

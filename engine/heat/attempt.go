@@ -32,7 +32,8 @@ func (m *Map) attempt(seats []uint32, won bool) (missed uint32) {
 func (m *Map) takeClaims() (won, lost float64) {
 	for i := range m.claims {
 		w, l := m.claims[i].take()
-		won, lost = won+float64(w), lost+float64(l)
+		won += float64(w)
+		lost += float64(l)
 	}
 	return won, lost
 }

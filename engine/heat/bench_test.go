@@ -15,7 +15,8 @@ func BenchmarkAttempt(b *testing.B) {
 		seats uint32
 	}{{"stadium", 90_000}, {"section", 500}, {"same", 4}} {
 		b.Run(bb.name, func(b *testing.B) {
-			h, shape := newHeat(b, Config{}), stadium(b, 90_000)
+			h := newHeat(b, Config{})
+			shape := stadium(b, 90_000)
 			for s := range uint32(90_000) {
 				h.Attempt(Key{Group: 1, Event: 1}, shape, []uint32{s}, true)
 			}
@@ -70,7 +71,8 @@ func BenchmarkTick(b *testing.B) {
 
 func BenchmarkReads(b *testing.B) {
 	shape := stadium(b, 90_000)
-	m, r := NewMap(shape, HalfLife), rand.New(rand.NewPCG(1, 2))
+	m := NewMap(shape, HalfLife)
+	r := rand.New(rand.NewPCG(1, 2))
 	for range 1_000_000 {
 		m.Attempt([]uint32{uint32(r.ExpFloat64()*20_000) % 90_000}, false)
 	}

@@ -28,7 +28,8 @@ func TestChanceOfAQuietSeatIsOne(t *testing.T) {
 }
 
 func TestManyWhoLookAtOneSeat(t *testing.T) {
-	h, shape := newHeat(t, Config{}), stadium(t, 90_000)
+	h := newHeat(t, Config{})
+	shape := stadium(t, 90_000)
 	focus, err := shape.OnSeats([]uint32{4711})
 	if err != nil {
 		t.Fatal(err)

@@ -28,7 +28,8 @@ func (c *Counter) Attempt(seats []uint32, won bool) {
 func (c *Counter) open() *Map {
 	m := c.counted.Load()
 	if m == nil || m.dropped.Load() {
-		if m = c.heat.open(c.event, c.shape); m != nil {
+		m = c.heat.open(c.event, c.shape)
+		if m != nil {
 			c.counted.Store(m)
 		}
 	}
@@ -60,7 +61,8 @@ func (m *Map) attempts(claims int, seats []uint32, won bool) {
 		n := min(len(seats), countTogether)
 		var pages [countTogether]*page
 		for i, s := range seats[:n] {
-			if pages[i] = m.page(s); pages[i] != nil {
+			pages[i] = m.page(s)
+			if pages[i] != nil {
 				pages[i].window[s%pageSeats].lost.Load() // so that the CPU overlaps the cache misses
 			}
 		}

@@ -8,7 +8,8 @@ import (
 
 // TestCounter: a Counter counts what Heat counts, also after the event's map was dropped.
 func TestCounter(t *testing.T) {
-	h, shape := newHeat(t, Config{}), stadium(t, 1000)
+	h := newHeat(t, Config{})
+	shape := stadium(t, 1000)
 	c := h.Counter(Key{Group: 1, Event: 1}, shape)
 	for range 3 {
 		c.Attempt([]uint32{5}, false)
@@ -29,13 +30,15 @@ func TestCounter(t *testing.T) {
 // TestAttempts: many claims that are counted together count as an Attempt for each does, also at seats that the shape does
 // not have.
 func TestAttempts(t *testing.T) {
-	h, shape := newHeat(t, Config{}), stadium(t, 1000)
+	h := newHeat(t, Config{})
+	shape := stadium(t, 1000)
 	seats := []uint32{1 << 30}
 	for s := range uint32(100) {
 		seats = append(seats, 7*s)
 	}
 	for event, won := range []bool{true, false} {
-		together, alone := Key{Group: 1, Event: 2 * uint32(event)}, Key{Group: 1, Event: 2*uint32(event) + 1}
+		together := Key{Group: 1, Event: 2 * uint32(event)}
+		alone := Key{Group: 1, Event: 2*uint32(event) + 1}
 		h.Counter(together, shape).Attempts(len(seats), seats, won)
 		h.Counter(together, shape).Attempts(0, nil, won)
 		h.Counter(together, shape).Attempts(1, nil, won) // of places in an area

@@ -131,7 +131,9 @@ type changedSeats struct {
 
 func (f *Frames) changedSeats(m *Map, limit int) changedSeats {
 	var before, after []Ranked // changed seats before and after the cursor
-	t, sweepSize, count := top{n: limit}, max(limit/4, 1), 0
+	t := top{n: limit}
+	sweepSize := max(limit/4, 1)
+	count := 0
 	for i := range f.warm {
 		for r := range f.changedIn(m, i) {
 			count++

@@ -29,7 +29,8 @@ func TestClasses(t *testing.T) {
 }
 
 func TestFramesTellChangesOnly(t *testing.T) {
-	m, f := NewMap(stadium(t, 1000), HalfLife), NewFrames(stadium(t, 1000))
+	m := NewMap(stadium(t, 1000), HalfLife)
+	f := NewFrames(stadium(t, 1000))
 	attempt(m, 100, false, 600)
 	attempt(m, 5, true, 2)
 	m.Tick(0)
@@ -58,7 +59,9 @@ func TestFramesAreBoundedAndComplete(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		m, f, page := NewMap(shape, HalfLife), NewFrames(shape), make([]uint8, 800)
+		m := NewMap(shape, HalfLife)
+		f := NewFrames(shape)
+		page := make([]uint8, 800)
 		limit := rapid.IntRange(1, 40).Draw(t, "limit")
 		apply := func() Change {
 			c := f.next(m, limit)
@@ -100,7 +103,8 @@ func TestFramesAreBoundedAndComplete(t *testing.T) {
 // The sweep reaches a seat that has cooled, although every frame has hotter changes.
 func TestCooledSeatsAreToldInARush(t *testing.T) {
 	shape := stadium(t, 2000)
-	m, f := NewMap(shape, HalfLife), NewFrames(shape)
+	m := NewMap(shape, HalfLife)
+	f := NewFrames(shape)
 	m.Attempt([]uint32{1999}, true)
 	m.Tick(0)
 	f.next(m, 8)

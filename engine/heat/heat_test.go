@@ -24,7 +24,8 @@ func newHeat(t fataler, cfg Config) *Heat {
 }
 
 func TestQuietEventsTakeNoMemory(t *testing.T) {
-	h, shape := newHeat(t, Config{}), stadium(t, 90_000)
+	h := newHeat(t, Config{})
+	shape := stadium(t, 90_000)
 	h.Attempt(Key{Group: 1, Event: 1}, shape, []uint32{5, 80_000}, true)
 	v := h.Viewer(Key{Group: 1, Event: 2}, shape)
 	f, _ := shape.OnSeats([]uint32{5})
@@ -51,7 +52,8 @@ func TestQuietEventsTakeNoMemory(t *testing.T) {
 }
 
 func TestTheColdestEventsMakeRoom(t *testing.T) {
-	h, shape := newHeat(t, Config{MaxEvents: 8}), stadium(t, 1000)
+	h := newHeat(t, Config{MaxEvents: 8})
+	shape := stadium(t, 1000)
 	for e := range uint32(10) {
 		for range e + 1 {
 			h.Attempt(Key{Group: 1, Event: e}, shape, []uint32{e}, false)
@@ -71,7 +73,8 @@ func TestTheColdestEventsMakeRoom(t *testing.T) {
 }
 
 func TestPagesAreBounded(t *testing.T) {
-	h, shape := newHeat(t, Config{MaxBytes: 16 * pageBytes}), stadium(t, 90_000)
+	h := newHeat(t, Config{MaxBytes: 16 * pageBytes})
+	shape := stadium(t, 90_000)
 	for s := uint32(0); s < 90_000; s += 100 {
 		h.Attempt(Key{Group: 1, Event: 1}, shape, []uint32{s}, true)
 	}
@@ -94,13 +97,15 @@ func TestPagesAreBounded(t *testing.T) {
 }
 
 func TestHeatOfManyGoroutines(t *testing.T) {
-	h, shape := newHeat(t, Config{MaxEvents: 4, Interval: 10 * time.Millisecond}), stadium(t, 5000)
+	h := newHeat(t, Config{MaxEvents: 4, Interval: 10 * time.Millisecond})
+	shape := stadium(t, 5000)
 	ctx, cancel := context.WithCancel(t.Context())
 	var owner, wg sync.WaitGroup
 	owner.Go(func() { h.Run(ctx) })
 	for w := range uint32(4) {
 		wg.Go(func() {
-			v, frames := h.Viewer(Key{Group: 0, Event: w}, shape), NewFrames(shape)
+			v := h.Viewer(Key{Group: 0, Event: w}, shape)
+			frames := NewFrames(shape)
 			defer v.Close()
 			for i := range uint32(3000) {
 				k := Key{Group: 0, Event: (w + i) % 6}
@@ -190,7 +195,9 @@ func closeOne(t *rapid.T, viewers []*Viewer) {
 
 func checkViewers(t *rapid.T, h *Heat, viewers []*Viewer) {
 	for k, m := range *h.maps.Load() {
-		people, seats, sections := 0, map[uint32]int32{}, make([]int32, 3)
+		people := 0
+		seats := map[uint32]int32{}
+		sections := make([]int32, 3)
 		for _, v := range viewers {
 			if v.countedIn != m {
 				continue
@@ -250,7 +257,9 @@ func TestConfigIsChecked(t *testing.T) {
 }
 
 func TestAttemptAllocatesNothing(t *testing.T) {
-	h, shape, seats := newHeat(t, Config{}), stadium(t, 1000), []uint32{1, 2, 700, 701}
+	h := newHeat(t, Config{})
+	shape := stadium(t, 1000)
+	seats := []uint32{1, 2, 700, 701}
 	if n := testing.AllocsPerRun(100, func() { h.Attempt(Key{Group: 1, Event: 1}, shape, seats, false) }); n != 0 {
 		t.Errorf("%v allocations an attempt", n)
 	}

@@ -95,7 +95,8 @@ func (l *looker) worst(seats []uint32) Look {
 	for _, s := range seats {
 		at, _ := slices.BinarySearch(l.named, s)
 		r := l.seats[at]
-		look.Viewers, look.Chance = max(look.Viewers, r.Viewers), min(look.Chance, r.Chance)
+		look.Viewers = max(look.Viewers, r.Viewers)
+		look.Chance = min(look.Chance, r.Chance)
 	}
 	return look
 }

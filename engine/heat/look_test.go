@@ -7,7 +7,8 @@ import (
 
 // TestLooks: a Look has the same figures as the report on the same seats and sections.
 func TestLooks(t *testing.T) {
-	h, shape := newHeat(t, Config{}), stadium(t, 1000)
+	h := newHeat(t, Config{})
+	shape := stadium(t, 1000)
 	event := Key{Group: 1, Event: 1}
 	on := func(seats ...uint32) Focus {
 		f, err := shape.OnSeats(seats)

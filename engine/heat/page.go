@@ -90,7 +90,8 @@ func (p *page) forget() {
 	p.warm = false
 	for i := range p.won {
 		if p.won[i]+p.lost[i] < forgotten {
-			p.won[i], p.lost[i] = 0, 0
+			p.won[i] = 0
+			p.lost[i] = 0
 		} else {
 			p.warm = true
 		}

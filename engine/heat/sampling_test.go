@@ -34,7 +34,8 @@ func TestThin(t *testing.T) {
 func TestThinBySteps(t *testing.T) {
 	m := NewMap(stadium(t, 10), HalfLife)
 	for claims, want := range map[float64]uint32{0: 0, 4095: 0, 4096: 1, 8191: 1, 8192: 2, 16384: 3, 1e6: 3} {
-		if m.setSampling(claims, time.Second); m.sampleShift.Load() != want {
+		m.setSampling(claims, time.Second)
+		if m.sampleShift.Load() != want {
 			t.Errorf("%v claims a second: %d bits, want %d", claims, m.sampleShift.Load(), want)
 		}
 	}

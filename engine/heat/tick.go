@@ -45,7 +45,8 @@ func (m *Map) Tick(elapsed time.Duration) {
 
 // addToSections adds a page's attempts to the sums of its sections.
 func (m *Map) addToSections(i int, p *page) {
-	at, end := i*pageSeats, min((i+1)*pageSeats, m.shape.seats)
+	at := i * pageSeats
+	end := min((i+1)*pageSeats, m.shape.seats)
 	for section := m.shape.section(uint32(at)); at < end; section++ {
 		_, to := m.shape.span(section)
 		s := &m.sections[section]

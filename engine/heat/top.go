@@ -40,7 +40,8 @@ func (t *top) cut() {
 	slices.SortFunc(t.list, byScore)
 	if len(t.list) > t.n {
 		t.list = t.list[:t.n]
-		t.full, t.lowest = true, t.list[t.n-1].Score
+		t.full = true
+		t.lowest = t.list[t.n-1].Score
 	}
 }
 

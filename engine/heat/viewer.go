@@ -26,7 +26,9 @@ func (v *Viewer) LookAs(people int, f Focus) bool {
 	if v.countedIn != nil {
 		v.countedIn.removeViewer(v.focus, v.people)
 	}
-	v.countedIn, v.focus, v.people = nil, f, people
+	v.countedIn = nil
+	v.focus = f
+	v.people = people
 	if f.none() {
 		return true
 	}

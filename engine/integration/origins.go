@@ -58,7 +58,8 @@ func checkOrigins(given []string) ([]string, error) {
 			return nil, input.Invalid(fmt.Sprintf("origins[%d]", i),
 				"is not an origin such as https://shop.example: it has at most %d characters, no path, no wildcard, and non-ASCII names in Punycode", directory.MaxOriginLen)
 		}
-		if origin = CanonicalOrigin(origin); !slices.Contains(list, origin) {
+		origin = CanonicalOrigin(origin)
+		if !slices.Contains(list, origin) {
 			list = append(list, origin)
 		}
 	}
@@ -103,7 +104,8 @@ func (svc *Service) VenuesOf(origin string) (venues []string, anyOrigin bool) {
 func (svc *Service) AllOrigins() map[string][]string { return serviceOf(svc).originIndex().venues }
 
 func (s *service) originIndex() *originIndex {
-	old, applied := s.origins.Load(), s.outbox.Replicas.Reader(0).Applied()
+	old := s.origins.Load()
+	applied := s.outbox.Replicas.Reader(0).Applied()
 	if old != nil && old.applied == applied {
 		return old
 	}

@@ -77,7 +77,8 @@ func (svc *Service) CreateWebhook(ctx context.Context, n NewWebhook) (Webhook, e
 	id := [10]byte(request[:])
 	w, err := s.put(ctx, n.VenueID, id, func(w *directory.Webhook) (changed bool, err error) {
 		if w.Revision == 0 {
-			w.Secret, w.Created = newSecret(), s.outbox.Wall().UnixMilli()
+			w.Secret = newSecret()
+			w.Created = s.outbox.Wall().UnixMilli()
 			return true, s.set(w, n.Settings)
 		}
 		if old := settingsOf(w); !old.equal(&n.Settings) {
@@ -124,10 +125,14 @@ func (svc *Service) RotateSecret(ctx context.Context, r Rotation) (Webhook, erro
 		if w.Rotation == request {
 			return false, nil
 		}
-		if w.OldSecret, w.OldUntil = "", 0; r.Overlap > 0 {
-			w.OldSecret, w.OldUntil = w.Secret, s.outbox.Wall().Add(r.Overlap).UnixMilli()
+		w.OldSecret = ""
+		w.OldUntil = 0
+		if r.Overlap > 0 {
+			w.OldSecret = w.Secret
+			w.OldUntil = s.outbox.Wall().Add(r.Overlap).UnixMilli()
 		}
-		w.Secret, w.Rotation = newSecret(), request
+		w.Secret = newSecret()
+		w.Rotation = request
 		return true, nil
 	}, err))
 }
@@ -224,7 +229,8 @@ func (s *service) put(ctx context.Context, venueID string, id [10]byte, change e
 		if changed, err := change(&c.Webhook); err != nil || !changed {
 			return &c.Webhook, err
 		}
-		c.Replaces, c.Revision = c.Revision, c.Revision+1
+		c.Replaces = c.Revision
+		c.Revision++
 		if _, err := s.outbox.Replicas.Commit(ctx, 0, c); !errors.Is(err, directory.ErrConflict) {
 			return &c.Webhook, replicas.AfterSteps(conflicts, err)
 		}
@@ -255,7 +261,10 @@ func (s *service) set(w *directory.Webhook, to Settings) error {
 			return err
 		}
 	}
-	w.URL, w.News, w.Imported, w.OtherVenues = to.URL, to.News, to.Imported, slices.Clone(to.OtherVenues)
+	w.URL = to.URL
+	w.News = to.News
+	w.Imported = to.Imported
+	w.OtherVenues = slices.Clone(to.OtherVenues)
 	return nil
 }
 

@@ -49,16 +49,20 @@ func Recover(text string) (string, Fault) {
 // hasKeysOfHeader reports whether a text begins with the same pattern of repeated keys as the header. No layout changes that.
 func hasKeysOfHeader(text string) bool {
 	typed := make(map[rune]rune, len(header)) // by the character of the header
-	keys, at := make(map[rune]bool, len(header)), 0
+	keys := make(map[rune]bool, len(header))
+	at := 0
 	for _, r := range text {
 		if at == len(header) {
 			return len(keys) > len(header)/2
 		}
-		r, want := unicode.ToLower(r), rune(header[at])
+		r := unicode.ToLower(r)
+		want := rune(header[at])
 		if before, seen := typed[want]; seen && before != r {
 			return false
 		}
-		typed[want], keys[r], at = r, true, at+1
+		typed[want] = r
+		keys[r] = true
+		at++
 	}
 	return false
 }

@@ -39,7 +39,8 @@ func TestEachLayoutIsUndone(t *testing.T) {
 		`ФИСВУАПРШОЛДЬТЩЗЙКЫЕГМЦЧНЯфисвуапршолдьтщзйкыегмцчня0123456789-_Ю`: Both, // Russian
 	}
 	for _, layout := range layouts {
-		faults[layout], faults[string(withCapsLock(layout))] = WrongLayout, Both
+		faults[layout] = WrongLayout
+		faults[string(withCapsLock(layout))] = Both
 	}
 	for _, layout := range shiftLocked {
 		faults[layout] = Both

@@ -13,8 +13,10 @@ func Mailbox(address string) string {
 	if name, _, _ := strings.Cut(user, "+"); name != "" {
 		user = name
 	}
-	if host = strings.TrimSuffix(host, "."); host == "gmail.com" || host == "googlemail.com" {
-		user, host = strings.ReplaceAll(user, ".", ""), "gmail.com"
+	host = strings.TrimSuffix(host, ".")
+	if host == "gmail.com" || host == "googlemail.com" {
+		user = strings.ReplaceAll(user, ".", "")
+		host = "gmail.com"
 	}
 	return user + "@" + host
 }

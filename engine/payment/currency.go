@@ -63,9 +63,11 @@ func (m Money) String() string {
 		return strconv.FormatInt(m.Amount, 10)
 	}
 	digits := Decimals(m.Currency)
-	sign, text := "", strconv.FormatInt(m.Amount, 10)
+	sign := ""
+	text := strconv.FormatInt(m.Amount, 10)
 	if m.Amount < 0 {
-		sign, text = "-", text[1:]
+		sign = "-"
+		text = text[1:]
 	}
 	if digits == 0 {
 		return sign + text + " " + m.Currency

@@ -121,7 +121,8 @@ func (v *vouchers) Refund(ctx context.Context, c payment.Call) (payment.Payment,
 			p.refunds = map[string]int64{}
 		}
 		p.refunds[c.Key] = m.Amount
-		if p.Refunded += m.Amount; p.Refunded == p.Amount.Amount {
+		p.Refunded += m.Amount
+		if p.Refunded == p.Amount.Amount {
 			p.Status = payment.Refunded
 		}
 		return p, nil
@@ -160,7 +161,8 @@ func (v *vouchers) with(ctx context.Context, id, key string, do func(*voucherPay
 // A custom provider. With engine.Config{Payments: map[string]payment.Provider{"voucher": …}} buyers
 // pay with {"method":"voucher","code":"SUMMER"}.
 func ExampleProvider() {
-	ctx, provider := context.Background(), payment.Provider(newVouchers())
+	ctx := context.Background()
+	provider := payment.Provider(newVouchers())
 	charge := payment.Charge{
 		Key: "hold_1", Amount: payment.Money{Amount: 4500, Currency: "GBP"},
 		Options: json.RawMessage(`{"method":"voucher","code":"SUMMER"}`),
@@ -172,7 +174,8 @@ func ExampleProvider() {
 	fmt.Println(p.Status)
 	capture := payment.Call{Key: "hold_1:capture", Charge: charge.Key, PaymentID: p.ID, Amount: charge.Amount}
 	for range 2 { // a repeated call gets the same response
-		if p, err = provider.Capture(ctx, capture); err != nil {
+		p, err = provider.Capture(ctx, capture)
+		if err != nil {
 			log.Fatal(err)
 		}
 		fmt.Println(p.Status)
@@ -180,7 +183,8 @@ func ExampleProvider() {
 	_, err = provider.Void(ctx, payment.Call{Key: "hold_1:void", Charge: charge.Key, PaymentID: p.ID, Amount: charge.Amount})
 	fmt.Println(errors.Is(err, payment.ErrWrongState))
 	part := payment.Call{Key: "hold_1:refund:0", Charge: charge.Key, PaymentID: p.ID, Amount: payment.Money{Amount: 1500, Currency: "GBP"}}
-	if p, err = provider.Refund(ctx, part); err != nil {
+	p, err = provider.Refund(ctx, part)
+	if err != nil {
 		log.Fatal(err)
 	}
 	fmt.Println(p.Status, p.Refunded)

@@ -77,7 +77,8 @@ func (x *External) parseConfirmation(raw json.RawMessage) (c confirmation, err e
 			c.reference, err = parseReference(value)
 		case "amount":
 			var m Money
-			if m, err = parseMoney(value); err != nil {
+			m, err = parseMoney(value)
+			if err != nil {
 				err = badOption(name, err.Error())
 			}
 			c.amount = &m
@@ -202,7 +203,8 @@ func (x *External) ReadNotice(h http.Header, body []byte, now time.Time) (Notice
 func (n *Notice) externalField(name string, value json.RawMessage) (err error) {
 	switch name {
 	case "type":
-		if n.Payment.Status, err = parseNoticeType(value); err == nil && n.Payment.Status != Captured {
+		n.Payment.Status, err = parseNoticeType(value)
+		if err == nil && n.Payment.Status != Captured {
 			err = badNotice(name, `must be "payment.captured"`)
 		}
 	case "hold_id":
@@ -210,7 +212,8 @@ func (n *Notice) externalField(name string, value json.RawMessage) (err error) {
 	case "reference":
 		n.Payment.ID, err = noticeText(name, value, maxReference)
 	case "amount":
-		if n.Payment.Amount, err = parseMoney(value); err != nil {
+		n.Payment.Amount, err = parseMoney(value)
+		if err != nil {
 			err = badNotice(name, err.Error())
 		}
 	default:

@@ -88,7 +88,8 @@ func TestExternalSaysTheSameAfterARestart(t *testing.T) {
 }
 
 func TestExternalKnowsNothingElse(t *testing.T) {
-	x, ctx := external(t), t.Context()
+	x := external(t)
+	ctx := t.Context()
 	if _, err := x.Lookup(ctx, Charge{Key: "hold_1", Amount: ten}); !errors.Is(err, ErrUnknownPayment) {
 		t.Errorf("lookup by key: %v", err)
 	}

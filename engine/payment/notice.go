@@ -63,10 +63,12 @@ func verifyNotice(secrets []signed.Secret, h http.Header, body []byte, now time.
 	if len(body) > maxNotice {
 		return "", nil, fmt.Errorf("%w: the body has %d bytes; at most %d are allowed", ErrBadNotice, len(body), maxNotice)
 	}
-	if id, err = signed.Verify(secrets, h, body, now); err != nil {
+	id, err = signed.Verify(secrets, h, body, now)
+	if err != nil {
 		return "", nil, fmt.Errorf("%w: %w", ErrBadNotice, err)
 	}
-	if members, err = fields.Members(body); err != nil {
+	members, err = fields.Members(body)
+	if err != nil {
 		return "", nil, fmt.Errorf("%w: %w", ErrBadNotice, err)
 	}
 	return id, members, nil
@@ -94,10 +96,12 @@ func parseMoney(raw json.RawMessage) (m Money, err error) {
 		return Money{}, errMoney
 	}
 	var ok bool
-	if m.Amount, ok = fields.WholeNumber(members["amount"]); !ok {
+	m.Amount, ok = fields.WholeNumber(members["amount"])
+	if !ok {
 		return Money{}, errMoney
 	}
-	if m.Currency, ok = fields.Text(members["currency"]); !ok || len(m.Currency) != 3 {
+	m.Currency, ok = fields.Text(members["currency"])
+	if !ok || len(m.Currency) != 3 {
 		return Money{}, errMoney
 	}
 	if strings.ContainsFunc(m.Currency, func(c rune) bool { return c < 'A' || c > 'Z' }) {

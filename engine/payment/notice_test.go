@@ -19,7 +19,8 @@ func secrets(t *testing.T) (a, b signed.Secret) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if b, err = signed.ParseSecret("whsec_" + strings.Repeat("AwQF", 8)); err != nil {
+	b, err = signed.ParseSecret("whsec_" + strings.Repeat("AwQF", 8))
+	if err != nil {
 		t.Fatal(err)
 	}
 	return a, b

@@ -102,7 +102,8 @@ func (s *Sandbox) process(id string, amount Money, options Options) (Payment, ti
 	now := time.Now()
 	if r := s.find(id, now); r != nil {
 		if r.voidedFirst { // voided before it was authorized: the amount is known only now
-			r.voidedFirst, r.payment.Amount = false, amount
+			r.voidedFirst = false
+			r.payment.Amount = amount
 		}
 		if r.payment.Amount != amount {
 			return Payment{}, time.Time{}, fmt.Errorf("%w: %v before, now %v", ErrKeyReused, r.payment.Amount, amount)
@@ -122,7 +123,8 @@ func (s *Sandbox) process(id string, amount Money, options Options) (Payment, ti
 	case OutcomeDispute:
 		r.disputes = true
 	case OutcomeDecline:
-		r.payment.Status, r.payment.Reason = Declined, "the sandbox was asked to decline"
+		r.payment.Status = Declined
+		r.payment.Reason = "the sandbox was asked to decline"
 	}
 	return r.payment, r.respondAt, s.add(r)
 }

@@ -36,7 +36,8 @@ func (p *Payment) isOpen() bool { return p.Status == Pending || p.Status == Auth
 func (s *Sandbox) find(id string, now time.Time) *record {
 	r := s.byID[id]
 	if r != nil && r.payment.Status == Pending && !now.Before(r.readyAt) {
-		r.payment.Status, r.payment.Next = Authorized, nil
+		r.payment.Status = Authorized
+		r.payment.Next = nil
 	}
 	return r
 }
@@ -93,9 +94,11 @@ func (s *Sandbox) makeRoom(now time.Time) error {
 	if len(s.byID) < s.max {
 		return nil
 	}
-	oldest, from := s.settled.Front(), s.settled
+	oldest := s.settled.Front()
+	from := s.settled
 	if oldest == nil {
-		oldest, from = s.open.Front(), s.open
+		oldest = s.open.Front()
+		from = s.open
 		if now.Sub(oldest.Value.(*record).made) < openFor {
 			return ErrSandboxFull
 		}
@@ -111,7 +114,8 @@ func (s *Sandbox) settle(r *record, to Status) {
 	} else {
 		s.settled.Remove(r.place)
 	}
-	r.payment.Status, r.payment.Next = to, nil
+	r.payment.Status = to
+	r.payment.Next = nil
 	r.place = s.settled.PushBack(r)
 }
 

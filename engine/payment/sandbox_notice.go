@@ -74,12 +74,14 @@ func (n *Notice) sandboxField(name string, value json.RawMessage) (err error) {
 	case "reason":
 		n.Payment.Reason, err = noticeText(name, value, maxNotice)
 	case "amount":
-		if n.Payment.Amount, err = parseMoney(value); err != nil {
+		n.Payment.Amount, err = parseMoney(value)
+		if err != nil {
 			err = badNotice(name, err.Error())
 		}
 	case "refunded":
 		var ok bool
-		if n.Payment.Refunded, ok = fields.WholeNumber(value); !ok {
+		n.Payment.Refunded, ok = fields.WholeNumber(value)
+		if !ok {
 			err = badNotice(name, "must be minor units, from 0")
 		}
 	default:

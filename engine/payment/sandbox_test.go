@@ -120,7 +120,8 @@ func TestLateIsMadeBeforeItIsAnswered(t *testing.T) {
 
 func TestDelayBeforeTheAnswer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s, start := NewSandbox(0), time.Now()
+		s := NewSandbox(0)
+		start := time.Now()
 		if _, err := s.Authorize(t.Context(), charge("k", `{"delay_ms":700}`)); err != nil || time.Since(start) != 700*time.Millisecond {
 			t.Errorf("%v after %v", err, time.Since(start))
 		}
@@ -144,7 +145,8 @@ func TestADelayGoesOnWhenTheCallerHasLeft(t *testing.T) {
 		`{"outcome":"decline","delay_ms":12000}`: Declined,
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			s, start := NewSandbox(0), time.Now()
+			s := NewSandbox(0)
+			start := time.Now()
 			ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 			defer cancel()
 			if _, err := s.Authorize(ctx, charge("k", options)); !errors.Is(err, context.DeadlineExceeded) {
@@ -197,7 +199,8 @@ func TestOneKeyIsOnePaymentHoweverOften(t *testing.T) {
 }
 
 func TestMemoryIsBounded(t *testing.T) {
-	s, ctx := NewSandbox(3), t.Context()
+	s := NewSandbox(3)
+	ctx := t.Context()
 	for i := range 3 {
 		if _, err := s.Authorize(ctx, charge(fmt.Sprint(i), ``)); err != nil {
 			t.Fatal(err)
@@ -247,7 +250,9 @@ func TestAnAuthorizationThatNobodySettlesIsForgotten(t *testing.T) {
 
 // The id of a payment that another sandbox made, or this one before a restart.
 func TestItBelievesItsOwnIDs(t *testing.T) {
-	s, ctx, id := NewSandbox(0), t.Context(), sandboxID("k")
+	s := NewSandbox(0)
+	ctx := t.Context()
+	id := sandboxID("k")
 	if _, err := s.Lookup(ctx, Charge{Key: "k", PaymentID: id}); !errors.Is(err, ErrUnknownPayment) {
 		t.Errorf("lookup: %v", err)
 	}
@@ -285,7 +290,9 @@ func TestItBelievesItsOwnIDs(t *testing.T) {
 
 func TestPendingBecomesAuthorized(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s, ctx, c := NewSandbox(0), t.Context(), charge("k", `{"outcome":"pending","delay_ms":2000}`)
+		s := NewSandbox(0)
+		ctx := t.Context()
+		c := charge("k", `{"outcome":"pending","delay_ms":2000}`)
 		p, err := s.Authorize(ctx, c)
 		if err != nil || p.Status != Pending || !json.Valid(p.Next) {
 			t.Fatalf("authorize: %+v, %v", p, err)
@@ -294,28 +301,34 @@ func TestPendingBecomesAuthorized(t *testing.T) {
 			t.Errorf("capture of what is pending: %v", err)
 		}
 		time.Sleep(2 * time.Second)
-		if p, err = s.Lookup(ctx, c); err != nil || p.Status != Authorized || p.Next != nil {
+		p, err = s.Lookup(ctx, c)
+		if err != nil || p.Status != Authorized || p.Next != nil {
 			t.Errorf("2 s later: %+v, %v", p, err)
 		}
-		if p, err = s.Capture(ctx, byID(p.ID)); err != nil || p.Status != Captured {
+		p, err = s.Capture(ctx, byID(p.ID))
+		if err != nil || p.Status != Captured {
 			t.Errorf("capture: %+v, %v", p, err)
 		}
 		given := charge("given up", string(c.Options))
-		if p, err = s.Authorize(ctx, given); err != nil || p.Status != Pending {
+		p, err = s.Authorize(ctx, given)
+		if err != nil || p.Status != Pending {
 			t.Errorf("authorize: %+v, %v", p, err)
 		}
 		if _, err = s.Void(ctx, Call{Charge: given.Key}); err != nil {
 			t.Error(err)
 		}
 		time.Sleep(time.Minute)
-		if p, err = s.Lookup(ctx, given); err != nil || p.Status != Voided || s.open.Len() != 0 {
+		p, err = s.Lookup(ctx, given)
+		if err != nil || p.Status != Voided || s.open.Len() != 0 {
 			t.Errorf("given up while it was pending: %+v, %v", p, err)
 		}
 	})
 }
 
 func TestACaptureThatFailsFailsForGood(t *testing.T) {
-	s, ctx, c := NewSandbox(0), t.Context(), charge("k", `{"outcome":"capture_fail"}`)
+	s := NewSandbox(0)
+	ctx := t.Context()
+	c := charge("k", `{"outcome":"capture_fail"}`)
 	p, err := s.Authorize(ctx, c)
 	if err != nil || p.Status != Authorized {
 		t.Fatalf("authorize: %+v, %v", p, err)
@@ -353,7 +366,8 @@ func TestAVoidOvertakesItsCharge(t *testing.T) {
 }
 
 func TestRefundsOfAPaymentAreBounded(t *testing.T) {
-	s, ctx := NewSandbox(0), t.Context()
+	s := NewSandbox(0)
+	ctx := t.Context()
 	c := charge("k", ``)
 	c.Amount.Amount = 2 * maxRefunds
 	if _, err := s.Authorize(ctx, c); err != nil {

@@ -126,7 +126,8 @@ func (s *Settings) byCategory() iter.Seq2[map[string]Money, string] {
 			}
 		}
 		for _, channel := range sorted(s.ChannelPrices) {
-			c, path := s.ChannelPrices[channel], "channel_prices."+channel
+			c := s.ChannelPrices[channel]
+			path := "channel_prices." + channel
 			if !yield(c.Prices, path+".prices.") {
 				return
 			}
@@ -199,7 +200,8 @@ func (s *Settings) checkFees(*Venue) error {
 		return bad("fees", "%d, but the maximum is %d", len(s.Fees), maxFees)
 	}
 	for _, name := range sorted(s.Fees) {
-		fee, field := s.Fees[name], "fees."+name
+		fee := s.Fees[name]
+		field := "fees." + name
 		switch {
 		case !isName(name, boxoffice.MaxTypeName):
 			return bad(field, "a name must have 1–%d bytes, no control characters, and no leading or trailing spaces", boxoffice.MaxTypeName)
@@ -276,7 +278,8 @@ func checkEither(field string, amount *Money, percent Percent) error {
 
 func (s *Settings) checkVouchers(*Venue) error {
 	for _, code := range sorted(s.Vouchers) {
-		v, field := CodedVoucher{code, s.Vouchers[code]}, "vouchers."+code
+		v := CodedVoucher{code, s.Vouchers[code]}
+		field := "vouchers." + code
 		if err := cmp.Or(v.checkCode(field), v.checkCounts(field+"."), checkEither(field, v.Amount, v.Percent)); err != nil {
 			return err
 		}

@@ -29,7 +29,8 @@ type namedFee struct {
 // List returns the settings as a List for online sales.
 func (s *Settings) List() *List {
 	l := &List{Settings: s, currency: s.Currency(), step: 1, taxes: s.Taxes.Set(), typeTaxes: make(map[string]*tax.Set)}
-	if l.taxed = l.currency != "" && s.HasTaxes(); !s.AnyAmount {
+	l.taxed = l.currency != "" && s.HasTaxes()
+	if !s.AnyAmount {
 		l.step = payment.Step(l.currency)
 	}
 	for name, rates := range s.TypeTaxes {

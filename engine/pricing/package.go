@@ -31,7 +31,8 @@ func (p Package) Share(category, ticketType string) (int64, bool) {
 }
 
 func shareOf(amount, step int64, night, nights int) int64 {
-	steps, n := amount/step, int64(max(nights, 1))
+	steps := amount / step
+	n := int64(max(nights, 1))
 	if int64(night) < steps%n {
 		return (steps/n + 1) * step
 	}
@@ -81,19 +82,22 @@ func (s *List) withShare(night *share, first bool) *List {
 // night can compute the whole sale from its own settings.
 func (s *List) InPackage(sale PackageSale) *List {
 	p := s.Packages[sale.Name]
-	byNight, total := make([]int64, max(p.Nights, 1)), int64(0)
+	byNight := make([]int64, max(p.Nights, 1))
+	total := int64(0)
 	for _, place := range sale.Places {
 		price, _ := p.Price(place.Category, place.Type)
 		step := payment.Step(price.Currency)
 		for night := range p.Nights {
 			if sale.Nights>>night&1 != 0 {
 				amount := shareOf(price.Amount, step, night, p.Nights)
-				byNight[night], total = byNight[night]+amount, total+amount
+				byNight[night] += amount
+				total += amount
 			}
 		}
 	}
 	step := payment.Step(s.currency)
-	own, off := byNight[p.Night], sale.Voucher.off(total, step)
+	own := byNight[p.Night]
+	off := sale.Voucher.off(total, step)
 	spread(byNight, total, off, step)
 	return s.withShare(&share{Package: p, total: total - off, off: own - byNight[p.Night]}, sale.First)
 }

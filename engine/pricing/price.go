@@ -97,7 +97,8 @@ func (s *List) PriceWith(places []Place, v CodedVoucher) *Bill {
 	for i := range s.fees {
 		b.Fees = append(b.Fees, FeePrice{Name: s.fees[i].name, Amount: money(0), Waived: s.fees[i].waived})
 	}
-	lines, total := make([]Line, 0, 4), int64(0)
+	lines := make([]Line, 0, 4)
+	total := int64(0)
 	for i := range places {
 		b.Paid[i] = s.charge(b, &b.Places[i], s.TicketLines(lines, b.Paid[i], places[i].Type))
 		total += b.Paid[i]
@@ -112,13 +113,16 @@ func (s *List) PriceWith(places []Place, v CodedVoucher) *Bill {
 // charge adds the lines of a place, or of the booking, to a bill. It returns what they cost with their taxes.
 func (s *List) charge(b *Bill, place *PlacePrice, lines []Line) (total int64) {
 	for _, line := range lines {
-		gross, taxAmount := line.price, int64(0)
+		gross := line.price
+		taxAmount := int64(0)
 		if b.Tax != nil {
 			gross, taxAmount = b.Tax.Charge(line.price, line.taxes, s.step)
 		}
-		if total += gross; line.IsFee() {
+		total += gross
+		if line.IsFee() {
 			fee := &b.Fees[line.fee]
-			fee.Amount.Amount, fee.TaxAmount = fee.Amount.Amount+line.price, fee.TaxAmount+taxAmount
+			fee.Amount.Amount += line.price
+			fee.TaxAmount += taxAmount
 		} else {
 			place.TaxAmount = taxAmount
 		}
@@ -143,12 +147,15 @@ func (s *List) newBill(places int) *Bill {
 			tax   tax.Breakdown
 			rates [2]tax.Item
 		})
-		memory, m.Tax, m.tax.Rates = &m.billMemory, &m.tax, m.rates[:0]
+		memory = &m.billMemory
+		m.Tax = &m.tax
+		m.tax.Rates = m.rates[:0]
 	} else {
 		memory = new(billMemory)
 	}
 	b := &memory.Bill
-	b.Places, b.Paid = slices.Grow(memory.places[:0], places)[:places], slices.Grow(memory.paid[:0], places)[:places]
+	b.Places = slices.Grow(memory.places[:0], places)[:places]
+	b.Paid = slices.Grow(memory.paid[:0], places)[:places]
 	if len(s.fees) > 0 {
 		b.Fees = memory.fees[:0]
 	}

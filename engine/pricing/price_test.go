@@ -66,7 +66,8 @@ func TestFeesAndVouchers(t *testing.T) {
 		{"fees are on what is left after the discount", map[string]Fee{"card": {Per: PerBooking, Percent: 10_00}}, Voucher{Percent: 50_00}, "33.00 EUR: card 3.00 EUR, off 30.00 EUR", []int64{2000, 1000}},
 	} {
 		s := theatre()
-		s.Fees, s.Vouchers = tt.fees, map[string]Voucher{"SUMMER": tt.voucher}
+		s.Fees = tt.fees
+		s.Vouchers = map[string]Voucher{"SUMMER": tt.voucher}
 		code := ""
 		if tt.voucher != (Voucher{}) {
 			code = "SUMMER"
@@ -99,9 +100,12 @@ func TestPartsAddUp(t *testing.T) {
 			places[i] = Place{SeatID: "x", Category: []string{"stalls", "circle", "free"}[r.IntN(3)], Type: []string{"", "child"}[r.IntN(2)]}
 		}
 		b := s.Price(places, []string{"", "P", "A"}[r.IntN(3)])
-		sum, paid, booking := int64(0), int64(0), int64(0)
+		sum := int64(0)
+		paid := int64(0)
+		booking := int64(0)
 		for i, p := range b.Places {
-			sum, paid = sum+p.Price.Amount, paid+b.Paid[i]
+			sum += p.Price.Amount
+			paid += b.Paid[i]
 			if b.Paid[i] < 0 {
 				t.Fatalf("place %d costs %d", i, b.Paid[i])
 			}

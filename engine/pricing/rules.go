@@ -9,7 +9,8 @@ import (
 // checkRules validates the ticket rules, which sell a type only together with another, such as a child with an adult.
 func (s *Settings) checkRules(*Venue) error {
 	for _, name := range sorted(s.TicketRules) {
-		rule, field := s.TicketRules[name], "ticket_rules."+name
+		rule := s.TicketRules[name]
+		field := "ticket_rules." + name
 		if err := s.CheckType(field, name); err != nil {
 			return err
 		}
@@ -68,7 +69,8 @@ func (s *Settings) Unaccompanied(count map[string]int) (tickets int) {
 
 // unaccompanied returns how many tickets of a type with a rule lack the tickets that they need.
 func (s *Settings) unaccompanied(name string, count map[string]int) int {
-	rule, company := s.TicketRules[name], 0
+	rule := s.TicketRules[name]
+	company := 0
 	for other, n := range count {
 		_, ruled := s.TicketRules[other]
 		if slices.Contains(rule.Needs, other) || len(rule.Needs) == 0 && !ruled {

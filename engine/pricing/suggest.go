@@ -27,13 +27,15 @@ func suggest(name string, known []string, prefix, ifNone string) string {
 		return ifNone
 	}
 	var names []string
-	nearest, minDistance := "", -1
+	nearest := ""
+	minDistance := -1
 	for _, other := range known {
 		if normalized(other) == normalized(name) {
 			return fmt.Sprintf("%s %q: did you mean %q?", prefix, name, other)
 		}
 		if d := editDistance(normalized(other), normalized(name)); minDistance < 0 || d < minDistance {
-			nearest, minDistance = other, d
+			nearest = other
+			minDistance = d
 		}
 		names = append(names, fmt.Sprintf("%q", other))
 	}

@@ -31,7 +31,8 @@ func totalAndTaxes(b *pricing.Bill) string {
 }
 
 func TestTaxIsRoundedPerLine(t *testing.T) {
-	withFees, standard := flatPrice(2500, "EUR", tax.Rates{"vat": included(7_0000)}), &tax.Rates{"vat": included(19_0000)}
+	withFees := flatPrice(2500, "EUR", tax.Rates{"vat": included(7_0000)})
+	standard := &tax.Rates{"vat": included(19_0000)}
 	withFees.Fees = map[string]pricing.Fee{
 		"service": {Per: pricing.PerTicket, Amount: &pricing.Money{Amount: 150, Currency: "EUR"}, Taxes: standard},
 		"order":   {Per: pricing.PerBooking, Amount: &pricing.Money{Amount: 200, Currency: "EUR"}, Taxes: standard},
@@ -82,11 +83,15 @@ func TestTaxAddsUp(t *testing.T) {
 	})
 	rapid.Check(t, func(t *rapid.T) {
 		rates := tax.Rates(rapid.MapOfN(rapid.StringMatching(`[a-h]`), rate, 1, 5).Draw(t, "rates"))
-		price, currency := rapid.Int64Range(0, pricing.MaxAmount).Draw(t, "price"), rapid.SampledFrom([]string{"JPY", "EUR", "KWD", "MGA"}).Draw(t, "currency")
+		price := rapid.Int64Range(0, pricing.MaxAmount).Draw(t, "price")
+		currency := rapid.SampledFrom([]string{"JPY", "EUR", "KWD", "MGA"}).Draw(t, "currency")
 		b := flatPrice(price, currency, rates).Price(make([]pricing.Place, 1), "")
-		sum, listed, step := int64(0), b.Tax.Net, payment.Step(currency)
+		sum := int64(0)
+		listed := b.Tax.Net
+		step := payment.Step(currency)
 		for _, it := range b.Tax.Rates {
-			if sum += it.Amount; it.Included {
+			sum += it.Amount
+			if it.Included {
 				listed += it.Amount
 			}
 			if it.Amount < 0 || it.Base != b.Tax.Net || price%step == 0 && it.Amount%step != 0 {

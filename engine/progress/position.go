@@ -52,7 +52,8 @@ type mark struct{ places, waiting int64 }
 // rank returns the rank of a place among those that wait in its lane, from 1.
 func (d *Document) rank(lane, place int) int64 {
 	d.indexed.Do(d.index)
-	marks, ahead := d.marks[lane], int64(max(place-1, 0))
+	marks := d.marks[lane]
+	ahead := int64(max(place-1, 0))
 	i := sort.Search(len(marks)-1, func(i int) bool { return marks[i+1].places > ahead })
 	from := marks[i]
 	if i == len(marks)-1 { // the place is newer than the document

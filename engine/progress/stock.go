@@ -33,7 +33,8 @@ func (d *Document) RequestedAhead(t Ticket) int {
 		if ahead < next {
 			return int(tickets + (ahead-position)*(more-tickets)/(next-position))
 		}
-		position, tickets = next, more
+		position = next
+		tickets = more
 	}
 	return int(tickets)
 }

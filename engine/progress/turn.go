@@ -11,7 +11,8 @@ func (d *Document) Night(t Ticket) (n Night, ok bool) {
 		case !d.Nights[i].NothingLeft:
 			return d.Nights[i], true
 		case !ok:
-			n, ok = d.Nights[i], true
+			n = d.Nights[i]
+			ok = true
 		default:
 			n.SaleOver = n.SaleOver && d.Nights[i].SaleOver
 		}

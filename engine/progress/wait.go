@@ -51,9 +51,11 @@ func (p Pace) Wait(position int, opensIn time.Duration) *Span {
 	if x := p.GiveUp * t; x > 0 {
 		t *= math.Log1p(x) / x
 	}
-	low, high := 0.75*t, 1.5*t+15
+	low := 0.75 * t
+	high := 1.5*t + 15
 	if p.Steady {
-		low, high = 0.9*t, 1.1*t+5
+		low = 0.9 * t
+		high = 1.1*t + 5
 	}
 	base := opensIn.Seconds() // known exactly
 	return &Span{Low: seconds(math.Floor(base + low)), High: seconds(math.Ceil(base + high))}
@@ -61,7 +63,8 @@ func (p Pace) Wait(position int, opensIn time.Duration) *Span {
 
 // LobbyWait is Wait for a lobby of this many people. It covers all places that the draw may give.
 func (p Pace) LobbyWait(people int, opensIn time.Duration) *Span {
-	p.Share, p.GiveUp = 1, 0
+	p.Share = 1
+	p.GiveUp = 0
 	s := p.Wait(1, opensIn)
 	if s != nil {
 		s.High = p.Wait(people, opensIn).High

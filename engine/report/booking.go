@@ -40,7 +40,8 @@ func readBooking(v txn.View, n uint32) (booking, error) {
 	}
 	b := booking{Share: share, number: n, seats: make([]seat, len(share.Detail.Tickets))}
 	for i := range b.seats {
-		t, s := &share.Detail.Tickets[i], &b.seats[i]
+		t := &share.Detail.Tickets[i]
+		s := &b.seats[i]
 		if no, _, inArea := inventory.SplitCode(t.Seat); inArea {
 			area := &v.Chart.Areas()[no]
 			s.category = area.Category

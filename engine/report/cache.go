@@ -66,7 +66,8 @@ func (c *cache) resize(eventID string, e *entry, size int) {
 	if c.events[eventID] != e {
 		return // it was evicted meanwhile
 	}
-	c.cells, e.size = c.cells+size-e.size, size
+	c.cells = c.cells + size - e.size
+	e.size = size
 	for id, other := range c.events {
 		if c.cells <= maxCells {
 			break
@@ -108,7 +109,9 @@ func (c *cache) layoutOf(ref *catalog.Event) *layout {
 }
 
 func newLayout(ref *catalog.Event) *layout {
-	c, l, ofCategory := ref.Chart.Shown().Chart(), &layout{places: make(map[By][]place)}, make(map[string]int)
+	c := ref.Chart.Shown().Chart()
+	l := &layout{places: make(map[By][]place)}
+	ofCategory := make(map[string]int)
 	add := func(by By, key, name string, capacity int) {
 		l.places[by] = append(l.places[by], place{key, cmp.Or(name, key), capacity})
 	}

@@ -52,7 +52,8 @@ func movementsOf(list []booking) (all []Movement) {
 		l := cmp.Or(b.ledger, &ledger.Ledger{})
 		if sold, _ := b.count(); sold > 0 && !b.Booking.Imported() && b.sale().State != ledger.Cancelled {
 			m := at(b.sale().At, l.Currency)
-			m.Tickets, m.Bookings = m.Tickets+int32(sold), m.Bookings+1
+			m.Tickets += int32(sold)
+			m.Bookings++
 		}
 		for j := range l.Entries {
 			at(cmp.Or(l.Entries[j].At, b.sale().At), l.Currency).Net.Amount += l.Entries[j].Sign() * l.Entries[j].Amount

@@ -151,7 +151,8 @@ func (s *service) tallyOf(ctx context.Context, eventID string, group int) (*tall
 		var now stamp
 		var partsChanged bool
 		if old != nil {
-			if partsChanged, err = old.sources.changed(ctx, s); err == nil {
+			partsChanged, err = old.sources.changed(ctx, s)
+			if err == nil {
 				now, err = s.stampOf(eventID, group)
 			}
 			if err != nil || !partsChanged && now == old.stamp && now != (stamp{}) {

@@ -40,7 +40,8 @@ func (s *sheet) row(key string) *row {
 	r := s.byKey[s.fold(key)]
 	if r == nil {
 		r = &row{key: key, name: key}
-		s.byKey[s.fold(key)], s.rows = r, append(s.rows, r)
+		s.byKey[s.fold(key)] = r
+		s.rows = append(s.rows, r)
 	}
 	return r
 }
@@ -56,7 +57,9 @@ func (s *sheet) addEvent(t *tally) {
 	}
 	for _, p := range places {
 		r := s.row(p.key)
-		if r.name, r.ordered = p.name, true; !t.basis.cancelled {
+		r.name = p.name
+		r.ordered = true
+		if !t.basis.cancelled {
 			r.capacity += p.capacity
 		}
 	}
@@ -69,14 +72,16 @@ func (s *sheet) addCell(t *tally, c *cell) {
 	switch {
 	case c.by == "" && s.by == ByEvent: // a cell without by is its event's total
 		r := s.row(t.id)
-		r.name, r.ordered = t.title, true
+		r.name = t.title
+		r.ordered = true
 		r.add(&c.sums)
 		fallthrough
 	case c.by == "":
 		s.total.add(&c.sums)
 	case c.by == s.by:
 		r := s.row(c.key)
-		if r.add(&c.sums); c.by == ByTicketType {
+		r.add(&c.sums)
+		if c.by == ByTicketType {
 			r.name = cmp.Or(t.types[c.key].DisplayName, r.name)
 		} else if c.by == ByChannel && c.key == houseSeats {
 			r.name = "House seats"
@@ -153,7 +158,8 @@ func newReport(by By, top int, tallies []*tally) Report {
 	main := mainCurrency(tallies)
 	sheets := make(map[string]*sheet)
 	in := func(currency string) *sheet {
-		if currency = cmp.Or(currency, main); sheets[currency] == nil {
+		currency = cmp.Or(currency, main)
+		if sheets[currency] == nil {
 			sheets[currency] = &sheet{by: by, byKey: make(map[string]*row)}
 		}
 		return sheets[currency]

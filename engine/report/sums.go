@@ -65,7 +65,8 @@ func (c *cells) add(h heading, s *sums) {
 		if c.index == nil {
 			c.index = make(map[heading]int)
 		}
-		i, c.list = len(c.list), append(c.list, cell{heading: h})
+		i = len(c.list)
+		c.list = append(c.list, cell{heading: h})
 		c.index[h] = i
 	}
 	c.list[i].add(s)

@@ -103,7 +103,8 @@ type walk struct {
 // newTally returns an event's current sums. old may be nil. partsChanged says whether its sources have changed.
 func (s *service) newTally(ctx context.Context, ref *catalog.Event, old *tally, partsChanged bool) (*tally, error) {
 	w := &walk{ref: ref}
-	if w.sources = make(sources); old != nil {
+	w.sources = make(sources)
+	if old != nil {
 		w.resume(old, partsChanged)
 	}
 	// If changes outpace the walk, it stops following them. Each booking then still counts once, as it was when it was read.
@@ -113,7 +114,8 @@ func (s *service) newTally(ctx context.Context, ref *catalog.Event, old *tally, 
 		err := txn.Local(ctx, w.ref, func(v txn.View) (err error) {
 			caughtUp := !following || w.follow(v, steps == 0)
 			read, err = w.readNext(v)
-			if done = caughtUp && w.left == 0; done && following {
+			done = caughtUp && w.left == 0
+			if done && following {
 				w.stamp = stampOf(v.Office, v.No)
 			}
 			return err
@@ -138,8 +140,11 @@ func (w *walk) resume(old *tally, partsChanged bool) {
 	if old.blocks == nil {
 		return
 	}
-	w.basis, w.seq, w.records = old.basis, old.seq, old.records
-	w.blocks, w.outdated = slices.Clone(old.blocks), make([]bool, len(old.blocks))
+	w.basis = old.basis
+	w.seq = old.seq
+	w.records = old.records
+	w.outdated = make([]bool, len(old.blocks))
+	w.blocks = slices.Clone(old.blocks)
 	if !partsChanged {
 		maps.Copy(w.sources, old.sources)
 		return
@@ -153,7 +158,9 @@ func (w *walk) resume(old *tally, partsChanged bool) {
 
 func (w *walk) outdate(block int) {
 	if !w.outdated[block] {
-		w.outdated[block], w.left, w.next = true, w.left+1, min(w.next, block)
+		w.outdated[block] = true
+		w.left++
+		w.next = min(w.next, block)
 	}
 }
 
@@ -161,14 +168,21 @@ func blockOf(record uint32) int { return int((record - 1) / blockSize) }
 
 // follow marks the blocks that have changed, and reports whether it has seen all changes.
 func (w *walk) follow(v txn.View, first bool) (caughtUp bool) {
-	s, ev := v.Seats(), v.Inventory()
+	s := v.Seats()
+	ev := v.Inventory()
 	now := basis{ev.Epoch(), s.FeedEra(), v.Version, v.Office.IsCancelled(v.No), w.basis.channels}
 	if first {
 		now.channels = channelsOf(ev)
 	}
 	// Start over if the feed cannot tell what has changed: it is empty, too far ahead, or that of a replica that is behind.
 	if end := s.FeedEnd(); now != w.basis || end < w.seq || end-w.seq > maxBehind || end == 0 && first || ev.Bookings() < w.records {
-		w.basis, w.seq, w.records, w.blocks, w.outdated, w.left, w.next = now, end, 0, nil, nil, 0, 0
+		w.basis = now
+		w.seq = end
+		w.records = 0
+		w.blocks = nil
+		w.outdated = nil
+		w.left = 0
+		w.next = 0
 		clear(w.sources)
 	}
 	w.ref = v.Event
@@ -187,7 +201,8 @@ func (w *walk) follow(v txn.View, first bool) (caughtUp bool) {
 	onlyEvent[v.No] = true
 	w.changes = s.FeedOf(onlyEvent, w.seq, changesAtOnce, w.changes[:0])
 	for _, c := range w.changes {
-		if w.seq = c.Seq; c.Booking == 0 {
+		w.seq = c.Seq
+		if c.Booking == 0 {
 			continue
 		}
 		w.outdate(blockOf(c.Booking))
@@ -195,7 +210,8 @@ func (w *walk) follow(v txn.View, first bool) (caughtUp bool) {
 			w.outdate(blockOf(paidFor))
 		}
 	}
-	if caughtUp = len(w.changes) < changesAtOnce; caughtUp {
+	caughtUp = len(w.changes) < changesAtOnce
+	if caughtUp {
 		w.seq = s.FeedEnd()
 	}
 	return caughtUp
@@ -224,7 +240,8 @@ func channelsOf(ev *inventory.Event) (hash uint64) {
 
 // readNext reads the bookings of the first outdated block, or of all if they are few.
 func (w *walk) readNext(v txn.View) (map[int][]booking, error) {
-	n, read := 1, make(map[int][]booking)
+	n := 1
+	read := make(map[int][]booking)
 	if w.left <= lastBlocks {
 		n = w.left
 	}
@@ -234,7 +251,9 @@ func (w *walk) readNext(v txn.View) (map[int][]booking, error) {
 		if err != nil {
 			return nil, err
 		}
-		read[w.next], w.outdated[w.next], w.left = list, false, w.left-1
+		read[w.next] = list
+		w.outdated[w.next] = false
+		w.left--
 	}
 	return read, nil
 }
@@ -275,7 +294,10 @@ func (w *walk) addUp(ctx context.Context, s *service, i int, list []booking) (er
 
 func (w *walk) finish(c *cache) *tally {
 	t := w.tally
-	t.id, t.title, t.currency, t.layout = w.ref.ID, w.ref.Settings.Title(), w.ref.Prices.Currency, c.layoutOf(w.ref)
+	t.title = w.ref.Settings.Title()
+	t.id = w.ref.ID
+	t.currency = w.ref.Prices.Currency
+	t.layout = c.layoutOf(w.ref)
 	t.key = catalog.Key{Group: w.ref.Group, No: w.ref.No}
 	t.types = w.ref.Settings.TicketTypeInfo
 	for _, b := range t.blocks {
@@ -291,7 +313,8 @@ func (w *walk) finish(c *cache) *tally {
 		t.lastMovedAt = max(t.lastMovedAt, b.lastMovedAt)
 		t.movements = append(t.movements, b.movements)
 	}
-	if t.cells = w.adder.take(); len(t.blocks) < keptBlocks {
+	t.cells = w.adder.take()
+	if len(t.blocks) < keptBlocks {
 		t.blocks = nil
 	}
 	return &t

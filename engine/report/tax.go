@@ -116,7 +116,8 @@ func (r *row) addTax(more *tax.Breakdown) {
 func (s *sheet) addTax(t *tally, h heading, sum *tax.Breakdown) {
 	if h.by == "" {
 		s.total.addTax(sum)
-		h.by, h.key = ByEvent, t.id
+		h.by = ByEvent
+		h.key = t.id
 	}
 	if h.by == s.by && (len(sum.Rates) > 0 || sum.Net != sum.Untaxed) {
 		s.row(h.key).addTax(sum)
@@ -129,7 +130,8 @@ func (s *sheet) completeRates() {
 		s.row(TaxKey(it.Key)).tax = &tax.Breakdown{Net: it.Base, Amount: it.Amount, Gross: it.Base + it.Amount, Rates: []tax.Item{it}}
 	}
 	if r := s.byKey[TaxOverlap]; r != nil {
-		r.name, r.tax = "Counted under several taxes", &tax.Breakdown{Net: r.Net(), Gross: r.Net()}
+		r.tax = &tax.Breakdown{Net: r.Net(), Gross: r.Net()}
+		r.name = "Counted under several taxes"
 	}
 	untaxed := s.total.sums
 	for _, r := range s.rows {

@@ -37,9 +37,11 @@ var (
 
 // explainOn explains why a signal is on.
 func explainOn(m measure, x float64, in *Inputs, b Band, t *Table) string {
-	enter, leave := "at least ", "not yet below "
+	enter := "at least "
+	leave := "not yet below "
 	if b.Enter < b.Leave {
-		enter, leave = "at most ", "not yet above "
+		enter = "at most "
+		leave = "not yet above "
 	}
 	switch {
 	case b.entered(x):

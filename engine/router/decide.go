@@ -34,9 +34,11 @@ func Choose(in *Inputs, s State, t *Table) Decision {
 
 // whyFlooded says why the load is high enough to queue this holder (a flood), or returns "" if it is not.
 func whyFlooded(in *Inputs, s *State, t *Table) string {
-	rate, band := s.Flood, t.Queue.Rate
+	rate := s.Flood
+	band := t.Queue.Rate
 	if in.hasPriority(t) {
-		rate, band = s.PriorityFlood, t.Queue.priorityRate()
+		rate = s.PriorityFlood
+		band = t.Queue.priorityRate()
 	}
 	switch {
 	case rate.On:
@@ -52,9 +54,11 @@ func whyFlooded(in *Inputs, s *State, t *Table) string {
 // decideNights decides a request for several events ("nights"): shows of a series, or the nights of a hotel stay.
 func decideNights(in *Inputs, s *State, t *Table) Decision {
 	several := fmt.Sprintf("%d nights at once: ", in.Nights)
-	contested, band := s.Stay, t.Lease.Stay
+	contested := s.Stay
+	band := t.Lease.Stay
 	if in.isShowOfSeries() {
-		contested, band = s.Series, t.Lease.Series
+		contested = s.Series
+		band = t.Lease.Series
 	}
 	because := several + explainOn(lost, in.Contention, in, band, t)
 	switch {
@@ -68,9 +72,12 @@ func decideNights(in *Inputs, s *State, t *Table) Decision {
 
 // decideOneNight decides a request for one night.
 func decideOneNight(in *Inputs, s *State, t *Table) Decision {
-	contested, band, runNote := s.Contested, t.SkipLocked.Contention, ""
+	contested := s.Contested
+	band := t.SkipLocked.Contention
+	runNote := ""
 	if in.hasManyShows(t) {
-		contested, band = s.Run, t.SkipLocked.Run
+		contested = s.Run
+		band = t.SkipLocked.Run
 		runNote = fmt.Sprintf(", for a run of %d shows a week", in.SeriesShows)
 	}
 	if !contested.On {

@@ -15,28 +15,46 @@ func quiet() Inputs {
 
 func broadway() Inputs {
 	in := quiet()
-	in.Series, in.SeriesShows, in.Accept = true, 8, Substitute
-	in.Contention, in.AttemptRate, in.Left, in.Free = 0.2, 6, 0.4, 600
+	in.Series = true
+	in.SeriesShows = 8
+	in.Accept = Substitute
+	in.Contention = 0.2
+	in.AttemptRate = 6
+	in.Left = 0.4
+	in.Free = 600
 	return in
 }
 
 func hotel() Inputs {
 	in := quiet()
-	in.ShowTime, in.Nights, in.Party = false, 14, 1
-	in.Contention, in.AttemptRate, in.Left, in.Free = 0.22, 2, 0.3, 60
+	in.ShowTime = false
+	in.Nights = 14
+	in.Party = 1
+	in.Contention = 0.22
+	in.AttemptRate = 2
+	in.Left = 0.3
+	in.Free = 60
 	return in
 }
 
 func residency() Inputs {
 	in := quiet()
-	in.Series, in.SeriesShows, in.Nights = true, 3, 3
-	in.Contention, in.AttemptRate, in.Left, in.Free = 0.4, 300, 0.5, 9_000
+	in.Series = true
+	in.SeriesShows = 3
+	in.Nights = 3
+	in.Contention = 0.4
+	in.AttemptRate = 300
+	in.Left = 0.5
+	in.Free = 9_000
 	return in
 }
 
 func flashSale() Inputs {
 	in := quiet()
-	in.Contention, in.AttemptRate, in.Left, in.Free = 0.93, 25_000, 0.7, 63_000
+	in.Contention = 0.93
+	in.AttemptRate = 25_000
+	in.Left = 0.7
+	in.Free = 63_000
 	in.WaitingRoom = true
 	return in
 }
@@ -78,19 +96,35 @@ func TestNextBest(t *testing.T) {
 			Decision{Direct, "20 % of attempts lost in the last 30 s, at least 5 %, for a run of 8 shows a week; but the request names no seats to replace"}},
 		{"flash sale without a room", change(flashSale(), func(in *Inputs) { in.WaitingRoom = false }),
 			Decision{Direct, "93 % of attempts lost in the last 30 s, at least 15 %; but the request accepts no other seats; there is no waiting room for the flood: 25,000 attempts a second, at least 1,000"}},
-		{"flash sale without a room, others accepted", change(flashSale(), func(in *Inputs) { in.WaitingRoom, in.Accept = false, Substitute }),
+		{"flash sale without a room, others accepted", change(flashSale(), func(in *Inputs) {
+			in.WaitingRoom = false
+			in.Accept = Substitute
+		}),
 			Decision{SkipLocked, "93 % of attempts lost in the last 30 s, at least 15 %; there is no waiting room for the flood: 25,000 attempts a second, at least 1,000"}},
-		{"few left of a residency", change(residency(), func(in *Inputs) { in.Contention, in.Left = 0.1, 0.04 }),
+		{"few left of a residency", change(residency(), func(in *Inputs) {
+			in.Contention = 0.1
+			in.Left = 0.04
+		}),
 			Decision{Lease, "3 nights at once: 4 % of the seats are left, at most 10 %"}},
 		{"few rooms left of a hotel", change(hotel(), func(in *Inputs) { in.Left = 0.04 }),
 			Decision{Optimistic, "14 nights at once: 22 % of attempts lost in the last 30 s, below 50 %"}},
-		{"residency with a flood and a room", change(residency(), func(in *Inputs) { in.AttemptRate, in.WaitingRoom = 1300, true }),
+		{"residency with a flood and a room", change(residency(), func(in *Inputs) {
+			in.AttemptRate = 1300
+			in.WaitingRoom = true
+		}),
 			Decision{Queue, "1,300 attempts a second, at least 1,000"}},
-		{"platinum in it", change(residency(), func(in *Inputs) { in.AttemptRate, in.WaitingRoom, in.Tier = 1300, true, "platinum" }),
+		{"platinum in it", change(residency(), func(in *Inputs) {
+			in.AttemptRate = 1300
+			in.WaitingRoom = true
+			in.Tier = "platinum"
+		}),
 			Decision{Lease, "3 nights at once: 40 % of attempts lost in the last 30 s, at least 25 %"}},
 		{"a crush", change(flashSale(), func(in *Inputs) { in.AttemptRate = 60 }),
 			Decision{Queue, "93 % of attempts lost in the last 30 s, at least 80 %, and 60 attempts a second, at least 50"}},
-		{"a slow node", change(quiet(), func(in *Inputs) { in.LatencyP99, in.WaitingRoom = 1200*time.Millisecond, true }),
+		{"a slow node", change(quiet(), func(in *Inputs) {
+			in.LatencyP99 = 1200 * time.Millisecond
+			in.WaitingRoom = true
+		}),
 			Decision{Queue, "booking takes 1,200 ms at p99, at least 500 ms"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -104,7 +104,8 @@ func TestValidateQuotes(t *testing.T) {
 }
 
 func BenchmarkDecide(b *testing.B) {
-	in, table := flashSale(), DefaultTable()
+	in := flashSale()
+	table := DefaultTable()
 	var s State
 	b.Run("sense", func(b *testing.B) {
 		for b.Loop() {

@@ -19,10 +19,17 @@ func thresholds() []threshold {
 	t := DefaultTable()
 	contention := func(in *Inputs, x float64) { in.Contention = x }
 	rate := func(in *Inputs, x float64) { in.AttemptRate = x }
-	room, gold, crush, stay, show := quiet(), quiet(), quiet(), hotel(), residency()
+	room := quiet()
+	gold := quiet()
+	crush := quiet()
+	stay := hotel()
+	show := residency()
 	room.WaitingRoom = true
-	gold.WaitingRoom, gold.Tier = true, "gold"
-	crush.WaitingRoom, crush.Contention, crush.AttemptRate = true, 0.9, 60
+	gold.WaitingRoom = true
+	gold.Tier = "gold"
+	crush.WaitingRoom = true
+	crush.Contention = 0.9
+	crush.AttemptRate = 60
 	scarce := residency()
 	scarce.Contention = 0
 	run, one := broadway(), broadway()
@@ -126,7 +133,8 @@ func TestNoFlapping(t *testing.T) {
 					if i%2 == 1 {
 						x = b
 					}
-					if got, s = c.decide(x, s, 1000+i*1000); got != last {
+					got, s = c.decide(x, s, 1000+i*1000)
+					if got != last {
 						n++
 					}
 					last = got
@@ -149,10 +157,13 @@ func TestNoFlapping(t *testing.T) {
 // Requests of other kinds in between do not change a decision.
 func TestShapesShareAState(t *testing.T) {
 	var s State
-	a, b := residency(), broadway()
+	a := residency()
+	b := broadway()
 	for i := range int64(100) {
 		for _, in := range []Inputs{a, b} {
-			in.Contention, in.AttemptRate, in.Left = 0.2+0.1*float64(i%2), 300, 0.5 // within the band of lease.series, or above it
+			in.Contention = 0.2 + 0.1*float64(i%2)
+			in.AttemptRate = 300
+			in.Left = 0.5 // within the band of lease.series, or above it
 			var d Decision
 			d, s = Decide(in, s, 1000*i, DefaultTable())
 			if i > 0 && (in.Nights == 3) != (d.Pattern == Lease) {
@@ -163,7 +174,8 @@ func TestShapesShareAState(t *testing.T) {
 }
 
 func TestReasonsInHysteresis(t *testing.T) {
-	table, in := DefaultTable(), residency()
+	table := DefaultTable()
+	in := residency()
 	say := func(contention float64, s State, now int64) (string, State) {
 		in.Contention = contention
 		d, next := Decide(in, s, now, table)
@@ -182,7 +194,8 @@ func TestReasonsInHysteresis(t *testing.T) {
 		{math.NaN(), 93_000, "optimistic: 3 nights at once: NaN % of attempts lost in the last 30 s, below 25 %"},
 	} {
 		var got string
-		if got, s = say(c.contention, s, c.now); got != c.want {
+		got, s = say(c.contention, s, c.now)
+		if got != c.want {
 			t.Errorf("got  %s\nwant %s", got, c.want)
 		}
 	}
@@ -195,7 +208,8 @@ func TestClockThatWentBack(t *testing.T) {
 	if got != c.on {
 		t.Error("left at once")
 	}
-	if got, _ = c.decide(0, s, 5e11+15_000); got != c.off {
+	got, _ = c.decide(0, s, 5e11+15_000)
+	if got != c.off {
 		t.Error("stays until the old time comes again")
 	}
 }

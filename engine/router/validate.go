@@ -9,7 +9,8 @@ import (
 
 // Validate returns all errors in the table, using the JSON field names.
 func (t *Table) Validate() error {
-	share, limit := 1.0, 1e9
+	share := 1.0
+	limit := 1e9
 	return errors.Join(
 		within("dwell_seconds", t.DwellSeconds, 0, 3600),
 		atLeast("nights", t.Nights, 2),

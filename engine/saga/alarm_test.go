@@ -11,7 +11,8 @@ import (
 // TestRefusedCaptureIsAlarming: the booking stands, but its payment was refused.
 func TestRefusedCaptureIsAlarming(t *testing.T) {
 	t.Parallel()
-	c, m := record(shard.CheckoutBooked), saga.Fresh()
+	c := record(shard.CheckoutBooked)
+	m := saga.Fresh()
 	saga.JudgeAnswer(c, &m, saga.Next(hold, c, &m, saga.Times{}), rejected, saga.Times{})
 	v := saga.JudgeAnswer(c, &m, saga.Next(hold, c, &m, saga.Times{}), paid(payment.Authorized, 0), saga.Times{})
 	if v.Alarm == "" || v.Why == nil || v.Settled {
@@ -23,7 +24,9 @@ func TestRefusedCaptureIsAlarming(t *testing.T) {
 func TestUnknownPaymentIsAlarming(t *testing.T) {
 	t.Parallel()
 	for _, st := range []shard.CheckoutState{shard.CheckoutBooked, shard.CheckoutRefunding} {
-		c, m, now := record(st), saga.Fresh(), saga.Times{}
+		c := record(st)
+		m := saga.Fresh()
+		now := saga.Times{}
 		alarmed := false
 		for _, a := range []saga.Answer{timeout, unknown, unknown, unknown, unknown} {
 			v := saga.JudgeAnswer(c, &m, saga.Next(hold, c, &m, now), a, now)

@@ -70,8 +70,10 @@ func TestOtherSumIsGivenUpFirst(t *testing.T) {
 		if s.Ask != tt.ask || s.Call.PaymentID != "pi_1" || s.Call.Amount != other.Amount {
 			t.Fatalf("%s: asked to %v %+v", tt.is, s.Ask, s.Call)
 		}
-		lost, gone := m, other
-		gone.Status, gone.Refunded = tt.becomes, 12_50
+		lost := m
+		gone := other
+		gone.Status = tt.becomes
+		gone.Refunded = 12_50
 		v := JudgeAnswer(c, &m, s, Answer{Payment: gone}, Times{})
 		if v.Settle.Word != shard.ReportVoided || string(v.Settle.Reason) != "the payment is over 12.50 USD, and 12.50 EUR are due" {
 			t.Errorf("%s: settled as %d, %q", tt.is, v.Settle.Word, v.Settle.Reason)
@@ -89,7 +91,8 @@ func TestOtherSumIsGivenUpFirst(t *testing.T) {
 func TestMoneyGoesBackInItsCurrency(t *testing.T) {
 	t.Parallel()
 	c := &shard.CheckoutInfo{Number: 1, State: shard.CheckoutUnwinding, Taken: true, Payment: "pi_1", Amount: 12_50, Currency: [3]byte{'E', 'U', 'R'}}
-	m, paid := New(), payment.Money{Amount: 12_50, Currency: "USD"}
+	m := New()
+	paid := payment.Money{Amount: 12_50, Currency: "USD"}
 	JudgeAnswer(c, &m, Next("h", c, &m, Times{}), Answer{Payment: payment.Payment{ID: "pi_1", Status: payment.Captured, Amount: paid}}, Times{})
 	if s := Next("h", c, &m, Times{}); s.Ask != Refund || s.Call.Amount != paid {
 		t.Errorf("asked to %v %+v", s.Ask, s.Call)

@@ -13,8 +13,11 @@ const (
 // cancel voids a payment whose hold still stands. The log learns of it only after the provider has confirmed it, so the buyer
 // never has two payments that can succeed. A void that had no effect is retried after the next poll.
 func (h *judge) cancel() Verdict {
-	h.m.PaymentID, h.m.Cancelled, h.m.Doubt = h.p.ID, true, true
-	if h.m.voidTried = !h.m.voidTried; h.m.voidTried {
+	h.m.PaymentID = h.p.ID
+	h.m.Cancelled = true
+	h.m.Doubt = true
+	h.m.voidTried = !h.m.voidTried
+	if h.m.voidTried {
 		h.m.voidNext = true
 	} else {
 		h.m.poll(h.now)
@@ -29,7 +32,9 @@ func (h *judge) awaitsRedirect() bool {
 
 // pollLate schedules the next lookup of such a payment.
 func (h *judge) pollLate() Verdict {
-	h.m.PaymentID, h.m.Doubt, h.m.Tries = h.p.ID, true, 0
+	h.m.PaymentID = h.p.ID
+	h.m.Doubt = true
+	h.m.Tries = 0
 	h.m.At = h.now.Run + spread(latePoll, latePoll, h.now.Jitter)
 	return Verdict{}
 }

@@ -13,7 +13,8 @@ const keptDeclinePrefix = shard.KeptDecline
 // KeepHold changes the report of a declined payment so that its hold stays held until it expires. It changes no other report.
 func KeepHold(s *shard.Settle) {
 	if s.Word == shard.ReportDeclined {
-		s.Word, s.Reason = shard.ReportFailed, reason(keptDeclinePrefix+string(s.Reason))
+		s.Reason = reason(keptDeclinePrefix + string(s.Reason))
+		s.Word = shard.ReportFailed
 	}
 }
 

@@ -14,7 +14,8 @@ func (h *judge) whileDisputed() Verdict {
 // refusedAsDisputed handles payment.ErrDisputed. A dispute takes weeks, so the refund is retried slowly.
 func (h *judge) refusedAsDisputed() Verdict {
 	v := h.lookUpLater()
-	v.Alarm, v.Why = "a refund was refused because the payment is disputed; do not refund the buyer another way", h.err
+	v.Alarm = "a refund was refused because the payment is disputed; do not refund the buyer another way"
+	v.Why = h.err
 	if h.c.Disputes.Covered > 0 { // the chargeback has been deducted, so the buyer is owed this amount
 		v.Alarm = refundRefused
 		h.m.refusals++

@@ -31,7 +31,9 @@ type Verdict struct {
 // JudgeAnswer processes the result of a step that Next returned. If there is nothing to settle, Next says how to
 // continue, possibly after a delay.
 func JudgeAnswer(c *shard.CheckoutInfo, m *Memory, s Step, a Answer, now Times) Verdict {
-	m.Buyer, m.Other, m.voidNext = nil, nil, false
+	m.Buyer = nil
+	m.Other = nil
+	m.voidNext = false
 	if a.Err == nil { // a failed call says nothing about where the buyer is
 		m.Redirected = a.Payment.Redirect && len(a.Payment.Next) > 0
 	}
@@ -182,7 +184,9 @@ func (h *judge) whilePaying() Verdict {
 			return h.cancel()
 		}
 		h.m.PaymentID = h.p.ID
-		h.m.Buyer, h.m.Doubt, h.m.Tries = h.p.Next, true, 0
+		h.m.Buyer = h.p.Next
+		h.m.Doubt = true
+		h.m.Tries = 0
 		h.m.poll(h.now)
 		return Verdict{}
 	}
@@ -200,7 +204,10 @@ func (h *judge) wrongAmount(fallback Verdict) Verdict {
 	if h.m.OtherSeen {
 		return fallback
 	}
-	h.m.Other, h.m.OtherSeen, h.m.Doubt, h.m.Spoken = new(h.p), true, false, false
+	h.m.Other = new(h.p)
+	h.m.OtherSeen = true
+	h.m.Doubt = false
+	h.m.Spoken = false
 	h.m.Words = wrongAmountReason(h.c, h.p.Amount)
 	h.noteLeft()
 	return Verdict{}
@@ -294,7 +301,8 @@ func (h *judge) tryAgain(alarm string) Verdict {
 	}
 	v := Verdict{}
 	if alarm != "" {
-		v.Alarm, v.Why = alarm, errors.New(h.m.Refused)
+		v.Alarm = alarm
+		v.Why = errors.New(h.m.Refused)
 	}
 	h.m.Refused = ""
 	h.m.backOff(h.now)
@@ -339,7 +347,9 @@ func (h *judge) partlyRefunded() Verdict {
 
 // noteLeft records how much of the captured amount is neither refunded nor being refunded.
 func (h *judge) noteLeft() {
-	h.m.Left, h.m.LeftIn, h.m.LeftKnown = h.p.Amount.Amount-h.p.Refunded-h.p.Returning-h.c.Disputes.Covered, h.p.Amount.Currency, true
+	h.m.Left = h.p.Amount.Amount - h.p.Refunded - h.p.Returning - h.c.Disputes.Covered
+	h.m.LeftIn = h.p.Amount.Currency
+	h.m.LeftKnown = true
 }
 
 // refundPending handles a refund that was issued but has not arrived. A bank may take days.
@@ -359,13 +369,17 @@ const RefundFailed = "a refund has failed, and the buyer has not got the money b
 func (h *judge) refundFailed() Verdict {
 	v := h.lookUpLater()
 	h.m.Failed = true
-	v.Alarm, v.Why = RefundFailed, h.err
+	v.Alarm = RefundFailed
+	v.Why = h.err
 	return v
 }
 
 // lookUpLater schedules the next look-up after a long delay, which does not depend on failed calls.
 func (h *judge) lookUpLater() Verdict {
-	h.m.Doubt, h.m.OnItsWay, h.m.Tries, h.m.Refused = true, false, 0, ""
+	h.m.Doubt = true
+	h.m.OnItsWay = false
+	h.m.Tries = 0
+	h.m.Refused = ""
 	h.m.pollSlowly(h.now)
 	return Verdict{}
 }
@@ -416,7 +430,8 @@ func (h *judge) lostPayment() Verdict {
 	case overdue && (h.c.State == shard.CheckoutLapsed || h.c.State == shard.CheckoutUnwinding && !h.c.Taken):
 		return h.report(shard.ReportVoided)
 	}
-	h.m.Refused, h.m.Unknown = "", false
+	h.m.Refused = ""
+	h.m.Unknown = false
 	h.m.Later(h.now)
 	if h.c.Payment != "" {
 		return Verdict{Alarm: "the provider does not know the payment", Why: h.err}
@@ -430,7 +445,8 @@ func (h *judge) callRejected(ask Ask, err error) Verdict {
 	if ask == Lookup {
 		return h.lookUpAgain("")
 	}
-	h.m.Refused, h.m.Doubt = err.Error(), true
+	h.m.Refused = err.Error()
+	h.m.Doubt = true
 	h.m.Words = h.p.Reason
 	if other := (*payment.AmountError)(nil); errors.As(err, &other) {
 		h.m.Words = wrongAmountReason(h.c, other.Paid)
@@ -468,7 +484,8 @@ func (h *judge) report(w shard.Report) Verdict {
 	case shard.ReportRefunded:
 		s.Step = h.c.Returned
 	case shard.ReportCovered:
-		s.Step, s.Amount = h.c.Returned, h.c.Disputes.Covered
+		s.Step = h.c.Returned
+		s.Amount = h.c.Disputes.Covered
 	default:
 		s.Reason = reason(h.p.Reason)
 	}

@@ -127,7 +127,8 @@ func (m *Memory) call(hold string, c *shard.CheckoutInfo, ask Ask) payment.Call 
 		}
 	}
 	if m.Other != nil {
-		call.PaymentID, call.Amount = m.Other.ID, payment.Money{Amount: m.Left, Currency: m.LeftIn}
+		call.PaymentID = m.Other.ID
+		call.Amount = payment.Money{Amount: m.Left, Currency: m.LeftIn}
 	}
 	return call
 }
@@ -140,7 +141,8 @@ func (m *Memory) call(hold string, c *shard.CheckoutInfo, ask Ask) payment.Call 
 // refund is due. That refund has its own key, because a key must not be used for two amounts. It cannot happen twice,
 // because nothing remains after it.
 func (m *Memory) refund(charge string, c *shard.CheckoutInfo) (key string, amount int64) {
-	key, amount = refundKey(charge, c), max(c.Amount-c.Disputes.Covered, 0)
+	key = refundKey(charge, c)
+	amount = max(c.Amount-c.Disputes.Covered, 0)
 	if c.State == shard.CheckoutRefunding {
 		amount = c.Refunding
 	}

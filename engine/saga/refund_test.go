@@ -13,7 +13,8 @@ import (
 // refunded now, so all that is left is refunded.
 func TestRefundBesideOthers(t *testing.T) {
 	t.Parallel()
-	ctx, p := t.Context(), payment.NewSandbox(0)
+	ctx := t.Context()
+	p := payment.NewSandbox(0)
 	price := payment.Money{Amount: 5000, Currency: "EUR"}
 	made, err := p.Authorize(ctx, payment.Charge{Key: hold, Amount: price})
 	if err != nil {
@@ -27,8 +28,11 @@ func TestRefundBesideOthers(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	c, m := record(shard.CheckoutRefunding), saga.New()
-	c.Payment, c.Returned, c.Refunding = made.ID, 1000, 4000
+	c := record(shard.CheckoutRefunding)
+	m := saga.New()
+	c.Payment = made.ID
+	c.Returned = 1000
+	c.Refunding = 4000
 	for now := (saga.Times{}); now.Run < 3_600e9; now.Run = max(now.Run+1, m.At) {
 		var a saga.Answer
 		step := saga.Next(hold, c, &m, now)
@@ -76,7 +80,8 @@ func TestRefundBeginsWithALookup(t *testing.T) {
 func TestDisputeReplacesARefundByALookup(t *testing.T) {
 	t.Parallel()
 	for disputes, want := range map[dispute.Totals]saga.Ask{{}: saga.Refund, {Open: true}: saga.Lookup, {Credit: 1}: saga.Lookup} {
-		m, c := saga.Fresh(), record(shard.CheckoutRefunding)
+		m := saga.Fresh()
+		c := record(shard.CheckoutRefunding)
 		c.Disputes = disputes
 		if step := saga.Next(hold, c, &m, saga.Times{}); step.Ask != want {
 			t.Errorf("with the disputes %+v the call is %v, want %v", disputes, step.Ask, want)

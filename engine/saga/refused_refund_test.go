@@ -23,13 +23,17 @@ func TestRefusedRefundIsRetriedSlowly(t *testing.T) {
 		"an unknown payment": {record(shard.CheckoutRefunding), unknown, unknown},
 		"a failed refund":    {record(shard.CheckoutRefunding), paid(payment.Captured, 1000), refundFailed},
 	} {
-		c, m := tt.c, saga.New()
-		calls, reports := 0, 0
+		c := tt.c
+		m := saga.New()
+		calls := 0
+		reports := 0
 		var lookedUp time.Duration
 		for now := (saga.Times{Jitter: 0.5}); now.Run < 24*time.Hour; now.Run = max(now.Run, m.At) {
-			step, answer := saga.Next(hold, c, &m, now), tt.refund
+			step := saga.Next(hold, c, &m, now)
+			answer := tt.refund
 			if step.Ask == saga.Lookup {
-				answer, lookedUp = tt.lookup, now.Run
+				answer = tt.lookup
+				lookedUp = now.Run
 			} else if now.Run-lookedUp > time.Second {
 				t.Fatalf("%s: a refund is sent %v after the last lookup", name, now.Run-lookedUp)
 			}
@@ -49,7 +53,8 @@ func TestRefusedRefundIsRetriedSlowly(t *testing.T) {
 // TestRefusalEndsWhenTheRefundIsAccepted: a new leader must not take the refusal back merely because it has not seen one.
 func TestRefusalEndsWhenTheRefundIsAccepted(t *testing.T) {
 	t.Parallel()
-	c, m := record(shard.CheckoutRefunding), saga.New()
+	c := record(shard.CheckoutRefunding)
+	m := saga.New()
 	c.RefundRefused = true
 	saga.JudgeAnswer(c, &m, saga.Next(hold, c, &m, saga.Times{}), paid(payment.Captured, 1000), saga.Times{})
 	if report, due := saga.RefundReport(c, &m); due {

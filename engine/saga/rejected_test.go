@@ -18,7 +18,8 @@ func TestRefusedChargeIsLookedUp(t *testing.T) {
 	if v := JudgeAnswer(c, &m, s, Answer{Err: payment.ErrBadOptions}, Times{}); s.Ask != Authorize || v.Settled {
 		t.Fatalf("%v is refused, and settled as %d", s.Ask, v.Settle.Word)
 	}
-	if s = Next("h", c, &m, Times{}); s.Ask != Lookup {
+	s = Next("h", c, &m, Times{})
+	if s.Ask != Lookup {
 		t.Fatalf("then %v is asked", s.Ask)
 	}
 	there := m
@@ -60,7 +61,8 @@ func TestRefusalsAreToldInWordsForPeople(t *testing.T) {
 
 // A payment that the provider ended without a reason gets cancelledReason as its reason.
 func TestGivenUpIsSaid(t *testing.T) {
-	c, m := &shard.CheckoutInfo{Number: 1, State: shard.CheckoutPaying, Until: 1000}, New()
+	c := &shard.CheckoutInfo{Number: 1, State: shard.CheckoutPaying, Until: 1000}
+	m := New()
 	s := Next("h", c, &m, Times{})
 	v := JudgeAnswer(c, &m, s, Answer{Payment: payment.Payment{ID: "pi_1", Status: payment.Voided}}, Times{})
 	if v.Settle.Word != shard.ReportVoided || string(v.Settle.Reason) != cancelledReason {

@@ -72,7 +72,8 @@ func TestRefundsTakeTheirTime(t *testing.T) {
 // not.
 func TestFailedRefundsReachPeople(t *testing.T) {
 	t.Parallel()
-	c, m := record(shard.CheckoutRefunding), saga.Fresh()
+	c := record(shard.CheckoutRefunding)
+	m := saga.Fresh()
 	v := saga.JudgeAnswer(c, &m, saga.Next(hold, c, &m, saga.Times{}), returning(1000, 1500), saga.Times{})
 	if v.Alarm != "" || !m.OnItsWay || m.Stuck != "" {
 		t.Errorf("on its way: %+v, %+v", v, m)
@@ -80,7 +81,8 @@ func TestFailedRefundsReachPeople(t *testing.T) {
 	now := saga.Times{Run: m.At}
 	stuck := returning(1000, 1500)
 	stuck.Payment.Stuck = "the balance is too low"
-	if saga.JudgeAnswer(c, &m, saga.Next(hold, c, &m, now), stuck, now); m.Stuck != stuck.Payment.Stuck {
+	saga.JudgeAnswer(c, &m, saga.Next(hold, c, &m, now), stuck, now)
+	if m.Stuck != stuck.Payment.Stuck {
 		t.Errorf("stuck: %+v", m)
 	}
 	now.Run = m.At
@@ -96,12 +98,15 @@ func TestFailedRefundsReachPeople(t *testing.T) {
 // hours, because it may take weeks.
 func TestABankIsNotHurried(t *testing.T) {
 	t.Parallel()
-	c, m := record(shard.CheckoutRefunding), saga.Fresh()
-	now, looks := saga.Times{Jitter: 0.999}, 0
+	c := record(shard.CheckoutRefunding)
+	m := saga.Fresh()
+	now := saga.Times{Jitter: 0.999}
+	looks := 0
 	for month := 30 * 24 * time.Hour; now.Run < month; now.Run = max(now.Run+1, m.At) {
 		if s := saga.Next(hold, c, &m, now); s.Ask != saga.None {
 			saga.JudgeAnswer(c, &m, s, returning(1000, 1500), now)
-			if looks++; looks == 1 && m.At-now.Run > time.Minute {
+			looks++
+			if looks == 1 && m.At-now.Run > time.Minute {
 				t.Errorf("first looked up after %v", m.At-now.Run)
 			}
 		}
@@ -129,7 +134,8 @@ func TestEndedByHandIsNotGivenBackTwice(t *testing.T) {
 // provider allows it.
 func TestBusyProvidersAreLeftAlone(t *testing.T) {
 	t.Parallel()
-	c, m := record(shard.CheckoutBooked), saga.Fresh()
+	c := record(shard.CheckoutBooked)
+	m := saga.Fresh()
 	busy := failed(&payment.BusyError{After: time.Minute, Err: errors.New("503")})
 	saga.JudgeAnswer(c, &m, saga.Next(hold, c, &m, saga.Times{}), busy, saga.Times{})
 	if m.At < time.Minute || m.At > 2*time.Minute {
@@ -145,7 +151,8 @@ func TestBusyProvidersAreLeftAlone(t *testing.T) {
 func TestWhatWasNotDoneIsDoneAgain(t *testing.T) {
 	t.Parallel()
 	for _, st := range []shard.CheckoutState{shard.CheckoutPaying, shard.CheckoutBooked, shard.CheckoutRefunding, shard.CheckoutUnwinding} {
-		c, m := record(st), saga.Fresh()
+		c := record(st)
+		m := saga.Fresh()
 		first := saga.Next(hold, c, &m, saga.Times{})
 		if v := saga.JudgeAnswer(c, &m, first, notDone, saga.Times{}); v.Settled || v.Alarm != "" {
 			t.Errorf("state %d: %+v", st, v)

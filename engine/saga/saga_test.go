@@ -22,7 +22,8 @@ func record(st shard.CheckoutState) *shard.CheckoutInfo {
 		c.Payment = "pay_1"
 	}
 	if st == shard.CheckoutRefunding {
-		c.Returned, c.Refunding = 1000, 1500
+		c.Returned = 1000
+		c.Refunding = 1500
 	}
 	return c
 }
@@ -174,7 +175,8 @@ func wantSettle(t *testing.T, c *shard.CheckoutInfo, s *shard.Settle) {
 func TestDoneIsLeftAlone(t *testing.T) {
 	t.Parallel()
 	for st := shard.CheckoutPaying; st <= shard.CheckoutUncollected; st++ {
-		c, m := record(st), saga.New()
+		c := record(st)
+		m := saga.New()
 		if s := saga.Next(hold, c, &m, saga.Times{}); (s.Ask == saga.None) == c.Busy() {
 			t.Errorf("state %d: asks %v", st, s.Ask)
 		}
@@ -184,7 +186,8 @@ func TestDoneIsLeftAlone(t *testing.T) {
 // TestAWordThatChangesNothing: a verdict that does not change the record is not repeated at once.
 func TestAWordThatChangesNothing(t *testing.T) {
 	t.Parallel()
-	c, m := record(shard.CheckoutPaying), saga.Fresh()
+	c := record(shard.CheckoutPaying)
+	m := saga.Fresh()
 	s := saga.Next(hold, c, &m, saga.Times{})
 	saga.JudgeAnswer(c, &m, s, paid(payment.Authorized, 0), saga.Times{})
 	if s := saga.Next(hold, c, &m, saga.Times{}); s.Ask != saga.None || m.At == 0 {
@@ -193,7 +196,8 @@ func TestAWordThatChangesNothing(t *testing.T) {
 	if s := saga.Next(hold, c, &m, saga.Times{Run: m.At}); s.Ask != saga.Lookup {
 		t.Errorf("asks %v afterwards", s.Ask)
 	}
-	c.State, c.Payment = shard.CheckoutBooked, "pay_1"
+	c.State = shard.CheckoutBooked
+	c.Payment = "pay_1"
 	if s := saga.Next(hold, c, &m, saga.Times{}); s.Ask != saga.Capture {
 		t.Errorf("asks %v once the log has it", s.Ask)
 	}
@@ -251,7 +255,8 @@ func TestJudgePayment(t *testing.T) {
 // TestLongReasons: a reason that is too long is cut between characters.
 func TestLongReasons(t *testing.T) {
 	t.Parallel()
-	c, m := record(shard.CheckoutPaying), saga.Fresh()
+	c := record(shard.CheckoutPaying)
+	m := saga.Fresh()
 	a := paid(payment.Declined, 0)
 	a.Payment.Reason = strings.Repeat("ü", 200) + "\xff"
 	v := saga.JudgeAnswer(c, &m, saga.Next(hold, c, &m, saga.Times{}), a, saga.Times{})

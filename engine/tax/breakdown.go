@@ -55,39 +55,52 @@ func (b *Breakdown) Charge(price int64, s *Set, step int64) (gross, tax int64) {
 		return 0, 0
 	}
 	net := s.net(price, step)
-	includedLeft, percentLeft := price-net, s.included
+	includedLeft := price - net
+	percentLeft := s.included
 	for i := range s.keys {
 		k := &s.keys[i]
-		amount, percent := includedLeft, int64(k.Percent)
+		amount := includedLeft
+		percent := int64(k.Percent)
 		if !k.Included {
 			amount = decimal.Round(net, percent, MaxPercent, step)
 		} else {
 			if percent < percentLeft {
 				amount = min(decimal.Round(includedLeft, percent, percentLeft, step), includedLeft)
 			}
-			includedLeft, percentLeft = includedLeft-amount, percentLeft-percent
+			includedLeft -= amount
+			percentLeft -= percent
 		}
 		it := b.item(k)
-		it.Base, it.Amount, tax = it.Base+net, it.Amount+amount, tax+amount
+		it.Base += net
+		it.Amount += amount
+		tax += amount
 	}
-	b.Net, b.Amount, b.Gross = b.Net+net, b.Amount+tax, b.Gross+net+tax
+	b.Net += net
+	b.Amount += tax
+	b.Gross = b.Gross + net + tax
 	return net + tax, tax
 }
 
 // AddUntaxed adds an amount that no tax applies to.
 func (b *Breakdown) AddUntaxed(amount int64) {
-	b.Net, b.Gross, b.Untaxed = b.Net+amount, b.Gross+amount, b.Untaxed+amount
+	b.Net += amount
+	b.Gross += amount
+	b.Untaxed += amount
 }
 
 // Add adds another breakdown (sign 1), or subtracts it (sign -1). Rates of which nothing is left are removed.
 func (b *Breakdown) Add(other *Breakdown, sign int64) {
-	b.Net, b.Amount, b.Gross = b.Net+sign*other.Net, b.Amount+sign*other.Amount, b.Gross+sign*other.Gross
+	b.Net += sign*other.Net
+	b.Amount += sign*other.Amount
+	b.Gross += sign*other.Gross
 	b.Untaxed += sign * other.Untaxed
 	for _, from := range other.Rates {
 		it := b.item(&from.Key)
-		it.Base, it.Amount = it.Base+sign*from.Base, it.Amount+sign*from.Amount
+		it.Base += sign*from.Base
+		it.Amount += sign*from.Amount
 	}
-	if b.Rates = slices.DeleteFunc(b.Rates, func(it Item) bool { return it.Base == 0 && it.Amount == 0 }); len(b.Rates) == 0 {
+	b.Rates = slices.DeleteFunc(b.Rates, func(it Item) bool { return it.Base == 0 && it.Amount == 0 })
+	if len(b.Rates) == 0 {
 		b.Rates = nil
 	}
 }

@@ -215,7 +215,8 @@ func (s *Service) Close(ctx context.Context, q CloseRequest) (Closing, error) {
 		return Closing{}, err
 	}
 	for s.audit.Now().Before(q.To) { // wait until To, at most clockSkew, or a sale before To could be in no closing
-		if replicas.Pause(ctx); !clock.Sleep(ctx, 10*time.Millisecond) {
+		replicas.Pause(ctx)
+		if !clock.Sleep(ctx, 10*time.Millisecond) {
 			return Closing{}, &outcome.Error{Outcome: outcome.NotApplied, Err: ctx.Err()}
 		}
 	}
@@ -242,7 +243,8 @@ func (s *Service) Close(ctx context.Context, q CloseRequest) (Closing, error) {
 	// The entry is in the log, and counts unless another came first. So it is read back even if the caller has left.
 	lasting, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)
 	defer cancel()
-	if all, err = s.closingsOf(lasting, q.Seller); err != nil {
+	all, err = s.closingsOf(lasting, q.Seller)
+	if err != nil {
 		return Closing{}, &outcome.Error{Outcome: outcome.Unknown, Err: err}
 	}
 	first, found := q.findIn(ctx, all)
@@ -295,7 +297,8 @@ func (q *CloseRequest) findIn(ctx context.Context, all []record) (record, bool) 
 
 // entryOf returns an entry of the audit log that names the caller.
 func entryOf(ctx context.Context) access.AuditEntry {
-	e, caller := access.AuditEntry{Action: action}, engine.CallerFrom(ctx)
+	e := access.AuditEntry{Action: action}
+	caller := engine.CallerFrom(ctx)
 	if caller.Address.IsValid() {
 		e.Address = caller.Address.String()
 	}
@@ -321,7 +324,10 @@ func (s *Service) write(ctx context.Context, q *CloseRequest, earlier []record) 
 	for _, it := range sums.Items {
 		if at := slices.IndexFunc(q.Counts, func(c Count) bool { return c.Method == it.Method && c.Currency == it.Currency }); at >= 0 {
 			b := &r.Items[at]
-			b.Paid, b.PaidOut, b.Expected, b.Difference = it.Paid, it.PaidOut, b.Expected+it.Net, b.Difference-it.Net
+			b.Paid = it.Paid
+			b.PaidOut = it.PaidOut
+			b.Expected += it.Net
+			b.Difference -= it.Net
 			r.Tax.add(at, it.Tax)
 		} else if (it.Method == cash || it.Method == card) && (it.Paid+it.PaidOut > 0 || it.Tax != nil && len(it.Tax.Rates) > 0) {
 			return 0, input.Invalid("counts", "has no count for %s in %s", it.Method, it.Currency)
@@ -329,7 +335,8 @@ func (s *Service) write(ctx context.Context, q *CloseRequest, earlier []record) 
 	}
 	number, err := s.store(ctx, &r, q.Reason)
 	if _, tooLong := errors.AsType[*access.FieldError](err); tooLong && r.Tax.Sums != nil { // or the till could never be closed
-		r.Tax, r.TaxOmitted = storedTax{}, true
+		r.Tax = storedTax{}
+		r.TaxOmitted = true
 		return s.store(ctx, &r, q.Reason)
 	}
 	return number, err
@@ -338,7 +345,8 @@ func (s *Service) write(ctx context.Context, q *CloseRequest, earlier []record) 
 func (s *Service) store(ctx context.Context, r *record, reason string) (uint32, error) {
 	note, _ := json.Marshal(r) // the times were validated, so this cannot fail
 	e := entryOf(ctx)
-	e.Note, e.Reason = string(note), strings.TrimSpace(r.summary()+"\n"+reason)
+	e.Note = string(note)
+	e.Reason = strings.TrimSpace(r.summary() + "\n" + reason)
 	return s.audit.BeginNote(ctx, e)
 }
 

@@ -26,7 +26,8 @@ func (s *storedTax) add(item int, b *tax.Breakdown) {
 	for _, it := range b.Rates {
 		at := slices.Index(s.Rates, it.Key)
 		if at < 0 {
-			at, s.Rates = len(s.Rates), append(s.Rates, it.Key)
+			at = len(s.Rates)
+			s.Rates = append(s.Rates, it.Key)
 		}
 		sum.Rates = append(sum.Rates, [3]int64{int64(at), it.Base, it.Amount})
 	}
@@ -41,8 +42,10 @@ func (s *storedTax) restore(items []Balance) {
 	for i, sum := range s.Sums {
 		b := &tax.Breakdown{Gross: items[i].Paid - items[i].PaidOut, Untaxed: sum.Untaxed}
 		for _, r := range sum.Rates {
-			b.Rates, b.Amount = append(b.Rates, tax.Item{Key: s.Rates[r[0]], Base: r[1], Amount: r[2]}), b.Amount+r[2]
+			b.Rates = append(b.Rates, tax.Item{Key: s.Rates[r[0]], Base: r[1], Amount: r[2]})
+			b.Amount += r[2]
 		}
-		b.Net, items[i].Tax = b.Gross-b.Amount, b
+		items[i].Tax = b
+		b.Net = b.Gross - b.Amount
 	}
 }

@@ -111,7 +111,8 @@ func (s *Service) ReportUpTo(ctx context.Context, q Span, entries int) (Report, 
 	}
 	r, err := s.sum(ctx, q, all, max(entries, 0))
 	if last != nil {
-		if r.ClosedUntil = last.To; last.isWithin(venuesOf(ctx)) {
+		r.ClosedUntil = last.To
+		if last.isWithin(venuesOf(ctx)) {
 			r.LastClosing = &last.Closing
 		}
 	}
@@ -127,14 +128,16 @@ func (q *Span) complete(ctx context.Context) (err error) {
 		return input.Invalid("to", "%v", localtime.ErrRange)
 	}
 	q.From, q.To = q.From.UTC().Truncate(time.Millisecond), q.To.UTC().Truncate(time.Millisecond)
-	if q.Seller, err = sellerOf(ctx, q.Seller); err == nil && q.To.Before(q.From) {
+	q.Seller, err = sellerOf(ctx, q.Seller)
+	if err == nil && q.To.Before(q.From) {
 		err = input.Invalid("from", "is after the end of the span")
 	}
 	return err
 }
 
 func sellerOf(ctx context.Context, stated string) (string, error) {
-	name, i := input.NFC(strings.TrimSpace(stated)), engine.CallerFrom(ctx).Identity
+	name := input.NFC(strings.TrimSpace(stated))
+	i := engine.CallerFrom(ctx).Identity
 	if i != nil && len(i.Events) > 0 {
 		return "", fmt.Errorf("%w: a till covers whole venues, and the caller is limited to some events", access.ErrForbidden)
 	}
@@ -154,7 +157,8 @@ func (q *Span) has(seller string, at time.Time) bool {
 // bytesOf returns about how much memory entries take with their ids and taxes, in a list that grows.
 func bytesOf(entries []Entry) (n int) {
 	for i := range entries {
-		if n += 300; entries[i].Tax != nil {
+		n += 300
+		if entries[i].Tax != nil {
 			n += 64 + 48*cap(entries[i].Tax.Rates)
 		}
 	}
@@ -163,7 +167,8 @@ func bytesOf(entries []Entry) (n int) {
 
 // sum reads the money of a span, and keeps up to limit entries. closings are those of its till.
 func (s *Service) sum(ctx context.Context, q Span, closings []record, limit int) (Report, error) {
-	r, begins := Report{Span: q, Items: []Item{}, Entries: []Entry{}}, spanStartsOf(q.From, closings)
+	r := Report{Span: q, Items: []Item{}, Entries: []Entry{}}
+	begins := spanStartsOf(q.From, closings)
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	exchanges := make(map[exchange]Entry)
@@ -175,7 +180,9 @@ func (s *Service) sum(ctx context.Context, q Span, closings []record, limit int)
 			r.keepNewest(limit)
 		}
 		if len(r.Entries) > counted && memoryErr == nil {
-			if counted, memoryErr = len(r.Entries), replicas.Use(ctx, bytesOf(r.Entries[counted:])); memoryErr != nil {
+			memoryErr = replicas.Use(ctx, bytesOf(r.Entries[counted:]))
+			counted = len(r.Entries)
+			if memoryErr != nil {
 				stop()
 			}
 		}
@@ -253,19 +260,26 @@ func (r *Report) addExchanges(exchanges map[exchange]Entry) {
 func (r *Report) add(e Entry) {
 	at := slices.IndexFunc(r.Items, func(it Item) bool { return it.Method == e.Method && it.Currency == e.Currency })
 	if at < 0 {
-		at, r.Items = len(r.Items), append(r.Items, Item{Method: e.Method, Currency: e.Currency})
+		at = len(r.Items)
+		r.Items = append(r.Items, Item{Method: e.Method, Currency: e.Currency})
 	}
 	it := &r.Items[at]
-	it.Tickets, it.Paid, it.PaidOut, it.Net = it.Tickets+e.Tickets, it.Paid+max(e.Amount, 0), it.PaidOut+max(-e.Amount, 0), it.Net+e.Amount
+	it.Tickets += e.Tickets
+	it.Paid += max(e.Amount, 0)
+	it.PaidOut += max(-e.Amount, 0)
+	it.Net += e.Amount
 	it.Tax = tax.Sum(it.Net, it.Tax, e.Tax)
 
 	if n := len(r.Entries); n > 0 && e.Type == payout { // one payout can settle several refunds
-		last, like := &r.Entries[n-1], e
-		if like.Amount, like.Tax = last.Amount, last.Tax; like == *last {
+		last := &r.Entries[n-1]
+		like := e
+		like.Amount, like.Tax = last.Amount, last.Tax
+		if like == *last {
 			last.Amount += e.Amount
 			last.Tax = tax.Sum(last.Amount, last.Tax, e.Tax)
 			return
 		}
 	}
-	r.Entries, r.EntryCount = append(r.Entries, e), r.EntryCount+1
+	r.Entries = append(r.Entries, e)
+	r.EntryCount++
 }

@@ -119,7 +119,8 @@ func (t *Turns) Take(ctx context.Context, name string, p Priority) (Turn, error)
 // End reports that the call has returned, or will not be made. Ending a turn again, or the zero Turn, does nothing.
 func (u *Turn) End() {
 	t := u.owner
-	if u.owner = nil; t == nil {
+	u.owner = nil
+	if t == nil {
 		return
 	}
 	t.mu.Lock()
@@ -173,7 +174,8 @@ func (t *Turns) leave(c *call) {
 }
 
 func (l line) remove(name string, i int) {
-	if l[name] = slices.Delete(l[name], i, i+1); len(l[name]) == 0 {
+	l[name] = slices.Delete(l[name], i, i+1)
+	if len(l[name]) == 0 {
 		delete(l, name)
 	}
 }
@@ -183,13 +185,15 @@ func (t *Turns) dispatch() {
 	now := time.Now()
 	t.updateLimits(now)
 	for {
-		order, wait := [...]Priority{Paid, Buyer, Background}, noCallWaits
+		order := [...]Priority{Paid, Buyer, Background}
+		wait := noCallWaits
 		if t.buyerStreak >= backgroundEvery-1 {
 			order = [...]Priority{Background, Paid, Buyer}
 		}
 		for _, p := range order {
 			delay, exhausted := t.dispatchFirst(t.lines[p], now)
-			if wait = min(wait, delay); wait == 0 || exhausted {
+			wait = min(wait, delay)
+			if wait == 0 || exhausted {
 				break // otherwise only some kinds are at their limit, and a call of another line may still go
 			}
 		}
@@ -224,7 +228,8 @@ func (t *Turns) dispatchFirst(l line, now time.Time) (wait time.Duration, exhaus
 	wait = noCallWaits
 	var next *call
 	for _, calls := range l {
-		c, delay := calls[0], time.Duration(0)
+		c := calls[0]
+		delay := time.Duration(0)
 		for _, kind := range c.kinds {
 			delay = max(delay, untilTokens(t.kind(kind), now, 1))
 		}
@@ -249,7 +254,8 @@ func (t *Turns) dispatchFirst(l line, now time.Time) (wait time.Duration, exhaus
 	for _, kind := range next.kinds {
 		t.kind(kind).AllowN(now, 1)
 	}
-	if t.buyerStreak++; next.line == Background || len(t.lines[Background]) == 0 {
+	t.buyerStreak++
+	if next.line == Background || len(t.lines[Background]) == 0 {
 		t.buyerStreak = 0
 	}
 	l.remove(next.name, 0)

@@ -16,7 +16,8 @@ import (
 // that it has acknowledged must be on its disk. A request that got no response has a single outcome when it is retried.
 func TestKill(t *testing.T) {
 	c := newCluster(t, process.Config{Alone: true})
-	n, l := c.Nodes[0], c.newLoad()
+	l := c.newLoad()
+	n := c.Nodes[0]
 	l.pause = time.Microsecond // so that each kill cuts writes off
 	l.start()
 	rng := rand.New(rand.NewPCG(uint64(property.FirstSeed(t)), 0))

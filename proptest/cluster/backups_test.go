@@ -87,7 +87,9 @@ func (b *backups) one(n *process.Node) error {
 		b.c.T.Errorf("node %s sent a complete backup, but it cannot be used: %v", n.ID, err)
 		return nil
 	}
-	b.made, b.last, b.at = b.made+1, []byte(a.Body), at
+	b.made++
+	b.last = []byte(a.Body)
+	b.at = at
 	return nil
 }
 

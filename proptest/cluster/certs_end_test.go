@@ -40,7 +40,8 @@ func (c *cluster) certificateStates(want map[string]engine.CertificateState) err
 			seen[n.NodeID] = n.Certificate
 		}
 		for _, n := range status.Nodes {
-			a, b := seen[n.NodeID], n.Certificate
+			a := seen[n.NodeID]
+			b := n.Certificate
 			if a == nil || b == nil || a.State != want[n.NodeID] || b.State != want[n.NodeID] {
 				return fmt.Errorf("node %s sees the certificate of %s as %+v and %+v, want %s", at.ID, n.NodeID, a, b, want[n.NodeID])
 			}

@@ -106,7 +106,8 @@ func (c *clusterClient) anyClaim() (*clusterCall, process.Request) {
 // anySeats returns one to three neighbouring seats of an event. Others may have them.
 func (c *clusterClient) anySeats() (event string, seats []string) {
 	event = c.load.events[c.rng.IntN(len(c.load.events))]
-	row, n := c.rng.IntN(clusterRows), 1+c.rng.IntN(3)
+	row := c.rng.IntN(clusterRows)
+	n := 1 + c.rng.IntN(3)
 	first := c.rng.IntN(process.Seats - n)
 	for i := range n {
 		seats = append(seats, process.Seat(row, first+i))

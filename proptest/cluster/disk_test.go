@@ -31,7 +31,8 @@ func TestClusterFullDisk(t *testing.T) {
 	l.hotGroup(c)
 	c.giveAll(full)
 
-	from, errs := full.LogSize(), c.logged("ERROR")
+	from := full.LogSize()
+	errs := c.logged("ERROR")
 	testkit.FillDisk(t, ballast, 1<<20)
 	c.Eventually(func() error {
 		v, err := c.Status(c.Nodes[1])

@@ -20,7 +20,8 @@ func imported(event, seat, email string) engine.ImportItem {
 func TestErasureOfArchivedEvent(t *testing.T) {
 	for _, store := range []engine.LogStore{engine.LogStoreWAL, engine.LogStoreBolt} {
 		t.Run(string(store), func(t *testing.T) {
-			ctx, clock := t.Context(), enginetest.NewClock(time.Now())
+			ctx := t.Context()
+			clock := enginetest.NewClock(time.Now())
 			cfg := engine.Config{Dir: t.TempDir(), Groups: 1, LogStore: store, ArchiveAfter: time.Hour}
 			e := enginetest.OpenOnDisk(t, enginetest.WithConfig(cfg), enginetest.WithClock(clock))
 			pass := func(d time.Duration) {
@@ -31,7 +32,8 @@ func TestErasureOfArchivedEvent(t *testing.T) {
 			items := []engine.ImportItem{imported(event, "A-1", "yolanda@example.org"), imported(event, "A-2", "keepme@example.org"), imported(event, "A-3", "wilhelmina@example.org")}
 			items[2].HolderID = "customer-7"
 			items = append(items, imported(event, "A-4", "host@example.org"))
-			items[3].Names, items[3].Metadata = map[string]string{"A-4": "yolanda"}, map[string]any{"Attendee Email": "yolanda@example.org"}
+			items[3].Names = map[string]string{"A-4": "yolanda"}
+			items[3].Metadata = map[string]any{"Attendee Email": "yolanda@example.org"}
 			sold := must(e.ImportBookings(ctx, engine.ImportRequest{Items: items}))
 			for i := range 2 {
 				pass(48 * time.Hour)
@@ -72,8 +74,10 @@ func TestErasureOfArchivedEvent(t *testing.T) {
 // An event of 50,000 bookings is erased while another event of its group sells.
 func TestErasureDoesNotStallSales(t *testing.T) {
 	const bookings = 50_000
-	ctx, e := t.Context(), enginetest.OpenOnDisk(t, enginetest.WithConfig(engine.Config{Groups: 1, EraseWithin: time.Second}))
-	onSale, chart := enginetest.Hall(t, e), enginetest.Chart(enginetest.Layout{Seats: bookings, PerRow: 100})
+	ctx := t.Context()
+	e := enginetest.OpenOnDisk(t, enginetest.WithConfig(engine.Config{Groups: 1, EraseWithin: time.Second}))
+	onSale := enginetest.Hall(t, e)
+	chart := enginetest.Chart(enginetest.Layout{Seats: bookings, PerRow: 100})
 	if _, _, err := e.PutChart(ctx, "arena", chart); err != nil {
 		t.Fatal(err)
 	}
@@ -88,7 +92,8 @@ func TestErasureDoesNotStallSales(t *testing.T) {
 		must(e.ImportBookings(ctx, engine.ImportRequest{Items: some}))
 	}
 	for _, r := range []engine.EraseRequest{{Email: "guest-7@example.org"}, {EventID: event}} {
-		began, done := time.Now(), make(chan engine.Erasure)
+		began := time.Now()
+		done := make(chan engine.Erasure)
 		go func() {
 			defer close(done) // also if the wait fails, which ends only this goroutine
 			erasure := must(e.Erase(ctx, r))

@@ -33,7 +33,9 @@ func buyWithRetries(api process.API, event, seat, holder, order string) (b engin
 // A person is erased during a sale, while one of three nodes is down.
 func TestErasureLeavesAllDisks(t *testing.T) {
 	c := process.Start(t, process.Config{Flags: []string{"--erase-within", "6s"}})
-	api, down, events := c.Nodes[0].Public(), c.Nodes[2], process.Events[:2]
+	api := c.Nodes[0].Public()
+	down := c.Nodes[2]
+	events := process.Events[:2]
 	for _, r := range process.Hall(events) {
 		api.Must(t, http.StatusCreated, r, nil)
 	}
@@ -61,7 +63,8 @@ func TestErasureLeavesAllDisks(t *testing.T) {
 	sale.Go(func() {
 		for n := 0; !stop.Load() && n < (process.Rows-1)*process.Seats; n++ {
 			b, err := buyWithRetries(c.Nodes[1].Public(), events[n%2], process.Seat(1+n/process.Seats, n%process.Seats), "crowd", "")
-			if sold = append(sold, b); err != nil {
+			sold = append(sold, b)
+			if err != nil {
 				t.Error(err)
 				return
 			}

@@ -50,7 +50,8 @@ func (c *fronted) readOwnWrites(l *load, row int) {
 	const refreshTimeout = 500 * time.Millisecond // after which a gateway serves what it has
 	shown := 0
 	for i := range 20 {
-		g, seat := c.Gateways[i%2], process.Seat(row, i)
+		seat := process.Seat(row, i)
+		g := c.Gateways[i%2]
 		call := l.visitor(i/2, g).holdOf(l.events[0], seat)
 		l.history.add(call)
 		asked := time.Now()
@@ -77,7 +78,8 @@ func (c *fronted) claimOnce(l *load, row int) []*clusterCall {
 		clients.Go(func() {
 			client := l.visitor(i/2, c.Gateways[i%2])
 			call, w := client.claim(l.events[0], []string{process.Seat(row, i)})
-			call.single, calls[i] = true, call
+			calls[i] = call
+			call.single = true
 			client.claimed(call, client.call(call, w))
 		})
 	}

@@ -88,7 +88,8 @@ func (c *fronted) awaitRight(watchers ...*process.Watcher) {
 				Seats []process.SeatStatus
 				Stale bool
 			}
-			path, visitor := "/v1/events/"+w.Event+"/seats", process.API{Base: w.At.API}
+			path := "/v1/events/" + w.Event + "/seats"
+			visitor := process.API{Base: w.At.API}
 			if err := errors.Join(c.Running()[0].Public().Read(path+"?consistency=linearizable", &want), visitor.Read(path, &got)); err != nil {
 				return err
 			}
@@ -112,7 +113,8 @@ func (c *fronted) awaitStale(watchers ...*process.Watcher) {
 	for _, w := range watchers {
 		c.Eventually(func() error {
 			res := process.API{Base: w.At.API}.Must(c.T, http.StatusOK, process.Get("/v1/events/"+w.Event+"/seats"), nil)
-			age, told := res.Header.Get("Usher-Stale"), c.live(w).Stale
+			age := res.Header.Get("Usher-Stale")
+			told := c.live(w).Stale
 			return process.Unless(age != "" && told, "%s: Usher-Stale is %q, and stale on the websocket %v", w.At.ID, age, told)
 		})
 		w.At.Admin().Must(c.T, http.StatusOK, process.Get("/readyz"), nil)
@@ -151,7 +153,8 @@ func TestGatewayKilled(t *testing.T) {
 	c.WaitConnected(c.inner, true)
 	for _, at := range []*process.Node{other, c.Nodes[2], c.inner} {
 		w := at.Watch(t, process.Events[0], watchers[0].Map())
-		if c.awaitRight(w); !w.Map().Recovered {
+		c.awaitRight(w)
+		if !w.Map().Recovered {
 			t.Errorf("%s sent a snapshot for one changed seat", at.ID)
 		}
 	}
@@ -195,7 +198,8 @@ func TestGatewaysWithoutNodes(t *testing.T) {
 // TestGatewaysAfterRestore: running gateways follow a node back to an earlier version.
 func TestGatewaysAfterRestore(t *testing.T) {
 	c := newFronted(t, process.Config{Alone: true})
-	n, backup := c.Nodes[0], filepath.Join(c.Folder, "backup")
+	n := c.Nodes[0]
+	backup := filepath.Join(c.Folder, "backup")
 	watchers := c.openHall()
 	c.holdAt(c.outer, 0)
 	c.mustRun("backup", "--admin", n.Ops, "--out", backup)

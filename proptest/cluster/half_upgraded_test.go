@@ -79,7 +79,8 @@ func TestClusterHalfUpgradedBoxOffice(t *testing.T) {
 // upgrade, also from those who have joined before.
 func TestClusterHalfUpgradedWaitingRoom(t *testing.T) {
 	t.Parallel()
-	released, event := releasedBinary(t, "17667fe9"), "/v1/events/"+process.Events[0]
+	released := releasedBinary(t, "17667fe9")
+	event := "/v1/events/" + process.Events[0]
 	c := newCluster(t, process.Config{Binary: released})
 	upgraded, old := c.Nodes[0], c.Nodes[1]
 	patch := func(body string) process.Request {
@@ -114,7 +115,8 @@ func TestClusterHalfUpgradedWaitingRoom(t *testing.T) {
 		var hold string
 		c.Eventually(func() error {
 			place := c.answered(old, process.Request{Method: http.MethodGet, Path: "/v1/queue/" + ticket})
-			if hold = field(place, "hold_id"); hold == "" {
+			hold = field(place, "hold_id")
+			if hold == "" {
 				return fmt.Errorf("%s has no hold: %s", holder, place.Body)
 			}
 			return nil
@@ -208,7 +210,8 @@ func releasedBinary(t *testing.T, commit string) string {
 
 // newCalls returns requests that need more than that release can read. They can succeed in this order.
 func (c *cluster) newCalls(n *process.Node, booking string) []process.Request {
-	event, other := "/v1/events/"+process.Events[0], "/v1/events/"+process.Events[2]
+	event := "/v1/events/" + process.Events[0]
+	other := "/v1/events/" + process.Events[2]
 	var tickets struct{ Items []struct{ Ticket string } }
 	if err := n.Public().Read(booking+"/tickets", &tickets); err != nil {
 		c.T.Fatal(err)
@@ -305,7 +308,8 @@ func field(a process.Response, name string) string {
 func (c *cluster) answered(n *process.Node, w process.Request) (a process.Response) {
 	c.T.Helper()
 	c.Eventually(func() (err error) {
-		if a, err = n.Public().Do(w); err == nil && a.Status == http.StatusServiceUnavailable {
+		a, err = n.Public().Do(w)
+		if err == nil && a.Status == http.StatusServiceUnavailable {
 			err = fmt.Errorf("%s %s: %s", w.Method, w.Path, a.Body)
 		}
 		return err

@@ -108,14 +108,16 @@ func (h *history) all() []*clusterCall {
 // accepted returns the time at which the first write of an event was accepted, of those that began after
 // a given time. If node is not empty, only writes that this node answered count.
 func (h *history) accepted(event, node string, after time.Duration) (time.Duration, bool) {
-	first, found := time.Duration(0), false
+	first := time.Duration(0)
+	found := false
 	for _, c := range h.all() {
 		a := c.last()
 		if c.event != event || a.verdict != wasDone || a.start < after || node != "" && a.node != node {
 			continue
 		}
 		if !found || a.end < first {
-			first, found = a.end, true
+			first = a.end
+			found = true
 		}
 	}
 	return first, found

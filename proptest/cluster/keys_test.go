@@ -59,8 +59,10 @@ func (p *shopBackend) call(w process.Request) (string, bool) {
 			p.t.Errorf("row %d: %+v at %s was refused: %s", p.row, w, n.ID, said)
 			return "", false
 		}
-		if answers++; answers == 1 {
-			first, with = a, w.Secret
+		answers++
+		if answers == 1 {
+			first = a
+			with = w.Secret
 		} else if a.Identity() != first.Identity() {
 			p.t.Errorf("row %d: %+v was answered by %s, and at first by %s", p.row, w, a.Body, first.Body)
 			return "", false

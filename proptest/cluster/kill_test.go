@@ -45,12 +45,14 @@ func TestClusterLeaderKilled(t *testing.T) {
 // nextHold holds a free seat of the hot event at another node than lost, and returns when that was acknowledged.
 func (l *load) nextHold(c *cluster, lost *process.Node) (at time.Duration) {
 	c.T.Helper()
-	buyer, seat := l.visitor(0, process.Others(c.Nodes, lost)[rand.N(2)]), 0
+	buyer := l.visitor(0, process.Others(c.Nodes, lost)[rand.N(2)])
+	seat := 0
 	c.Eventually(func() error {
 		seat++ // a hold of unknown outcome may have taken the last one
 		call := buyer.holdOf(l.events[0], process.Seat(clusterRows+1, seat%process.Seats))
 		l.history.add(call)
-		if at = call.last().end; len(buyer.held) == 0 {
+		at = call.last().end
+		if len(buyer.held) == 0 {
 			return fmt.Errorf("no hold is acknowledged: %v", call)
 		}
 		return nil

@@ -94,7 +94,8 @@ func operations(calls []*clusterCall) map[string][]porcupine.Operation {
 		out[key] = append(out[key], porcupine.Operation{ClientId: c.client, Input: op, Output: r, Call: int64(from), Return: int64(to)})
 	}
 	for _, c := range calls {
-		first, last := &c.tries[0], c.last()
+		last := c.last()
+		first := &c.tries[0]
 		for _, seat := range c.seats {
 			op := seatOp{verb: c.verb, token: c.token}
 			if c.verb == doHold {
@@ -139,7 +140,8 @@ func describe(ops []porcupine.Operation) string {
 	slices.SortFunc(ops, func(a, b porcupine.Operation) int { return int(min(max(a.Call-b.Call, -1), 1)) })
 	var b strings.Builder
 	for _, o := range ops {
-		op, r := o.Input.(seatOp), o.Output.(seatResult)
+		op := o.Input.(seatOp)
+		r := o.Output.(seatResult)
 		if op.call == nil {
 			fmt.Fprintf(&b, "at the end it is %s\n", r.status)
 			continue

@@ -98,7 +98,8 @@ func (l *lobby) openRoom() {
 	}
 	var d engine.Draw
 	l.Eventually(func() error { return l.Nodes[0].Public().Read(l.path("/room/draw"), &d) })
-	if l.commit = d.Commitment; d.Done || d.Seed != "" || len(l.commit) != 64 {
+	l.commit = d.Commitment
+	if d.Done || d.Seed != "" || len(l.commit) != 64 {
 		l.T.Fatalf("before the draw it is %+v", d)
 	}
 }

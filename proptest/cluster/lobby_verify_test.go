@@ -93,7 +93,8 @@ func (l *lobby) redraw(n *process.Node) map[string]int {
 	if hex.EncodeToString(digest[:]) != d.Digest || d.Entrants != len(rows) {
 		l.T.Fatalf("%d rows of digest %x, published is %+v", len(rows), digest, d)
 	}
-	places, next := map[string]int{}, map[string]int{}
+	places := map[string]int{}
+	next := map[string]int{}
 	for _, i := range order {
 		tier := rows[i][1]
 		next[tier]++
@@ -109,8 +110,10 @@ func (l *lobby) redraw(n *process.Node) map[string]int {
 // the first of their lanes.
 func (l *lobby) verifyPlaces(n *process.Node) {
 	l.T.Helper()
-	last, first := map[string]int{}, map[string]int{}
-	at, taken := map[int]string{}, map[string]string{}
+	last := map[string]int{}
+	first := map[string]int{}
+	at := map[int]string{}
+	taken := map[string]string{}
 	for _, p := range l.people {
 		now, err := l.place(n, p.first.Ticket)
 		if err != nil || now.Entrant != p.first.Entrant || now.Tier != p.tier || now.Drawn == 0 {

@@ -37,7 +37,8 @@ func (s *script) asNewGuest(w process.Request) process.Response {
 	if err := json.Unmarshal([]byte(got.Body), &guest); err != nil || guest.Token == "" {
 		s.T.Fatalf("no guest: %d %s", got.Status, got.Body)
 	}
-	w.Secret, w.Key = guest.Token, "only"
+	w.Secret = guest.Token
+	w.Key = "only"
 	return s.send(w)
 }
 
@@ -73,7 +74,8 @@ func TestSharesHoldThroughGatewaysAndAFailover(t *testing.T) {
 	for i := range c.Nodes {
 		c.StartGatewayWith([]string{"--trusted-proxy", "127.0.0.0/8"}, key, c.Nodes[i], c.Nodes[(i+1)%len(c.Nodes)])
 	}
-	greedy, honest := &script{cluster: c, address: "203.0.113.7"}, &script{cluster: c, address: "198.51.100.9"}
+	greedy := &script{cluster: c, address: "203.0.113.7"}
+	honest := &script{cluster: c, address: "198.51.100.9"}
 	codes := 0
 	askForCodes := func(s *script, n int) {
 		for range n {

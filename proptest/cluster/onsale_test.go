@@ -89,7 +89,8 @@ func (c *clusterClient) realClaim(seats []string) (*clusterCall, process.Request
 	body := object{"event_id": call.event, "holder_id": c.holder(), "ttl_seconds": 3600}
 	if o.best {
 		best := object{"quantity": o.people, "near": seats[0]}
-		if body["best"] = best; o.child {
+		body["best"] = best
+		if o.child {
 			best["ticket_types"] = object{"child": 1}
 		}
 	} else {
@@ -97,7 +98,9 @@ func (c *clusterClient) realClaim(seats []string) (*clusterCall, process.Request
 		for i, id := range seats {
 			list[i] = object{"seat_id": id}
 		}
-		if call.seats, body["seats"] = seats, list; o.child {
+		call.seats = seats
+		body["seats"] = list
+		if o.child {
 			list[0]["ticket_type"] = "child"
 		}
 	}
@@ -115,7 +118,8 @@ func (c *clusterClient) realClaim(seats []string) (*clusterCall, process.Request
 func (c *clusterClient) checkOrder(call *clusterCall, a process.Response) {
 	var h struct{ Amount struct{ Amount int } }
 	c.read(call, a, &h)
-	o, has := call.order, 0
+	o := call.order
+	has := 0
 	for _, s := range slices.Concat(c.held, c.paid) {
 		if s.order != nil {
 			has += s.order.people
@@ -162,7 +166,8 @@ func (c *cluster) resolveSearches(l *load) {
 		client := l.visitor(call.client-clusterClients, nil)
 		var a process.Response
 		c.Eventually(func() error {
-			if a = client.try(call, c.Running()[0]); call.failed() {
+			a = client.try(call, c.Running()[0])
+			if call.failed() {
 				return fmt.Errorf("no definite response: %v", call)
 			}
 			return nil

@@ -149,7 +149,9 @@ func TestClusterPanic(t *testing.T) {
 	store := "file://" + t.TempDir()
 	flags := []string{"--backup-to", store, "--trust-callers"}
 	r := &panicRun{cluster: newCluster(t, process.Config{Binary: buggy, Flags: flags}), t: t}
-	n1, n2, n3 := r.Nodes[0], r.Nodes[1], r.Nodes[2]
+	n1 := r.Nodes[0]
+	n2 := r.Nodes[1]
+	n3 := r.Nodes[2]
 	for _, w := range process.Hall(process.Events[:2]) {
 		n1.Public().Must(t, 201, w, nil)
 	}

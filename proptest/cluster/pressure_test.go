@@ -67,7 +67,8 @@ func burst(t *testing.T, length time.Duration) {
 			}
 		})
 	}
-	dir, data := t.TempDir(), make([]byte, 64<<20)
+	dir := t.TempDir()
+	data := make([]byte, 64<<20)
 	for i := range 4 {
 		wg.Go(func() {
 			path := filepath.Join(dir, strconv.Itoa(i))

@@ -61,7 +61,8 @@ func (o *operatorShell) path(name string) string { return filepath.Join(o.dir, n
 func (o *operatorShell) run(commands string) {
 	o.t.Helper()
 	c := exec.Command("sh", "-e", "-c", commands)
-	c.Dir, c.Env = o.dir, append(os.Environ(), "PATH="+o.path("bin")+":"+os.Getenv("PATH"), "HOSTS="+o.path("hosts"))
+	c.Env = append(os.Environ(), "PATH="+o.path("bin")+":"+os.Getenv("PATH"), "HOSTS="+o.path("hosts"))
+	c.Dir = o.dir
 	if out, err := c.CombinedOutput(); err != nil {
 		o.t.Fatalf("%v: %s\n%s", err, out, commands)
 	}

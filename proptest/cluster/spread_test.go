@@ -50,12 +50,14 @@ func (c *cluster) spread(without ...string) (s engine.LeadSpread) {
 	if err != nil {
 		c.T.Fatal(err)
 	}
-	least, most := c.Shards+1, 0
+	least := c.Shards + 1
+	most := 0
 	for id, n := range s.Leads {
 		if slices.Contains(without, id) {
 			most += n * c.Shards
 		} else {
-			least, most = min(least, n), max(most, n)
+			least = min(least, n)
+			most = max(most, n)
 		}
 	}
 	if most-least > 1 || len(s.Leads) != len(c.Running()) || len(s.LeftOut) != len(without) {

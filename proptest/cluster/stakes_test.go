@@ -25,7 +25,8 @@ func (c *cluster) verifyStakes(l *load, n *process.Node) {
 			if err := c.verifyStake(n, s); err != nil {
 				mu.Lock()
 				defer mu.Unlock()
-				if lost++; lost <= 10 {
+				lost++
+				if lost <= 10 {
 					c.T.Errorf("node %s: acknowledged as %+v: %v", n.ID, *s, err)
 				}
 			}

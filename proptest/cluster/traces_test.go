@@ -109,7 +109,9 @@ func TestClusterTraces(t *testing.T) {
 		seat++
 		leader := c.Leader(1)
 		at := slices.IndexFunc(c.Nodes, func(n *process.Node) bool { return n != leader })
-		follower, id, traceID := c.Nodes[at], fmt.Sprint("order-", seat), fmt.Sprintf("%032x", seat)
+		follower := c.Nodes[at]
+		id := fmt.Sprint("order-", seat)
+		traceID := fmt.Sprintf("%032x", seat)
 		g = gateways[at]
 		var hold struct {
 			HoldID string `json:"hold_id"`
@@ -133,7 +135,8 @@ func TestClusterTraces(t *testing.T) {
 		})
 		for n, stage := range map[*process.Node]string{g: "upstream_ms=", follower: "payment_ms="} {
 			_, line, _ := strings.Cut(n.LogFrom(0), "request_id="+id+" ")
-			if line, _, _ = strings.Cut(line, "\n"); !strings.Contains(line, stage) || !strings.Contains(line, "trace_id="+traceID) {
+			line, _, _ = strings.Cut(line, "\n")
+			if !strings.Contains(line, stage) || !strings.Contains(line, "trace_id="+traceID) {
 				t.Errorf("%s has logged %q", n.ID, line)
 			}
 			t.Logf("%s: %s", n.ID, line)

@@ -50,9 +50,11 @@ func (c *cluster) purge(email string) {
 // able to read them until the last node is upgraded. Afterwards a new node gets the evicted events as blocks.
 func TestRollingUpgradeWithEvictedEvents(t *testing.T) {
 	t.Parallel()
-	released, flags := process.NewestRelease(t), []string{"--archive-after", "1h", "--erase-within", "4s"}
+	released := process.NewestRelease(t)
+	flags := []string{"--archive-after", "1h", "--erase-within", "4s"}
 	c := newCluster(t, process.Config{Binary: released, Flags: flags})
-	api, ends := c.Nodes[0].Public(), fmt.Sprintf(`,"offsale_at":%q`, time.Now().Add(time.Hour).UTC().Format(time.RFC3339))
+	api := c.Nodes[0].Public()
+	ends := fmt.Sprintf(`,"offsale_at":%q`, time.Now().Add(time.Hour).UTC().Format(time.RFC3339))
 	api.Must(t, http.StatusCreated, process.Hall(nil)[0], nil)
 	for i, event := range process.Events {
 		api.Must(t, http.StatusCreated, process.CreateEvent(event, ends), nil)

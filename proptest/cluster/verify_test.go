@@ -97,7 +97,8 @@ func (l *load) checkAllAnswered() {
 // checkNoDoubles checks that no two holds have the same seat, and no two the same token.
 func (l *load) checkNoDoubles() {
 	l.t.Helper()
-	owner, tokens := map[string]*stake{}, map[string]*stake{}
+	owner := map[string]*stake{}
+	tokens := map[string]*stake{}
 	for _, s := range l.stakes {
 		for _, token := range s.tokens() {
 			if other := tokens[token]; other != nil {

@@ -36,7 +36,8 @@ func sweep(pattern *regexp.Regexp) error {
 		return err
 	}
 	defer os.RemoveAll(dir)
-	killed, failed := 0, 0
+	killed := 0
+	failed := 0
 	for _, s := range suites {
 		all, err := mutation.Read(s.mutantsFile())
 		if err != nil {

@@ -94,7 +94,8 @@ func (r *runner) kill(m mutation.Mutant) (how string, err error) {
 		}
 	}
 	for first := 0; first < r.seeds; first += r.batch {
-		if how, err = r.play(bin, m.Name, first); err != nil {
+		how, err = r.play(bin, m.Name, first)
+		if err != nil {
 			return "", err
 		} else if how != "" {
 			return how, r.control(first)

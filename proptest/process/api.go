@@ -155,7 +155,8 @@ var ErrBadBatch = errors.New("the response to a batch is malformed")
 
 // Batch sends requests as one batch. It always returns one response for each: that of the batch, if it was refused as a whole.
 func (a API) Batch(requests []Request) ([]Response, error) {
-	calls, answers := make([]map[string]any, len(requests)), make([]Response, len(requests))
+	calls := make([]map[string]any, len(requests))
+	answers := make([]Response, len(requests))
 	for i := range requests {
 		calls[i] = requests[i].call()
 	}

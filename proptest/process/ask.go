@@ -32,7 +32,8 @@ func (c *Cluster) Leader(group int) *Node {
 		for _, n := range c.Running() {
 			all, err := c.Groups(n)
 			if err == nil && all[group].State == "Leader" && all[group].Term > term {
-				leader, term = n, all[group].Term
+				leader = n
+				term = all[group].Term
 			}
 		}
 		if leader == nil {

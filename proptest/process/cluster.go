@@ -42,7 +42,8 @@ func Start(t testing.TB, cfg Config) *Cluster {
 	flags := append([]string{"--groups", strconv.Itoa(c.Shards)}, c.Flags...)
 	if c.Alone {
 		n := c.place("n1")
-		n.Raft, n.peers = "", nil
+		n.Raft = ""
+		n.peers = nil
 		c.Nodes = []*Node{n}
 	} else {
 		c.Nodes = []*Node{c.place("n1"), c.place("n2"), c.place("n3")}
@@ -97,9 +98,11 @@ func (c *Cluster) place(id string) *Node {
 		if err != nil {
 			c.T.Fatal(err)
 		}
-		taken, *addr = append(taken, ln), ln.Addr().String()
+		taken = append(taken, ln)
+		*addr = ln.Addr().String()
 	}
-	n.API, n.Ops = "http://"+n.API, "http://"+n.Ops
+	n.API = "http://" + n.API
+	n.Ops = "http://" + n.Ops
 	for _, ln := range taken {
 		if err := ln.Close(); err != nil {
 			c.T.Fatal(err)

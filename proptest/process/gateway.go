@@ -20,7 +20,9 @@ func (c *Cluster) StartGatewayWith(flags []string, key Key, upstreams ...*Node) 
 		urls = append(urls, n.API)
 	}
 	g := c.place(fmt.Sprint("g", len(c.Gateways)+1))
-	g.Dir, g.Raft, g.peers = "", "", nil
+	g.Dir = ""
+	g.Raft = ""
+	g.peers = nil
 	g.Flags = append([]string{"--upstream", strings.Join(urls, ","), "--key-file", key.File}, flags...)
 	g.Secret = upstreams[0].Secret
 	c.Gateways = append(c.Gateways, g)

@@ -56,14 +56,16 @@ func (n *Node) Start(t testing.TB) {
 		args = append(args, "--node-id", n.ID, "--raft-listen", n.Raft)
 	}
 	n.cmd = exec.Command(n.Binary, slices.Concat(args, n.peers, n.Flags)...)
-	n.cmd.Stdout, n.cmd.Stderr = out, out
+	n.cmd.Stdout = out
+	n.cmd.Stderr = out
 	Tie(n.cmd)
 	started := make(chan error)
 	clusterStarter() <- func() { started <- n.cmd.Start() }
 	if err := <-started; err != nil {
 		t.Fatalf("node %s: %v", n.ID, err)
 	}
-	n.done, n.err = make(chan struct{}), nil
+	n.done = make(chan struct{})
+	n.err = nil
 	go func() {
 		n.err = n.cmd.Wait()
 		close(n.done)

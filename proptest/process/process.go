@@ -24,7 +24,8 @@ var scratch string
 // Main runs a package's tests, and removes the binary that they have built.
 func Main(m *testing.M) int {
 	var err error
-	if scratch, err = os.MkdirTemp("", "usher-proptest-"); err != nil {
+	scratch, err = os.MkdirTemp("", "usher-proptest-")
+	if err != nil {
 		panic(err)
 	}
 	code := m.Run()
@@ -68,7 +69,9 @@ func Patched(t testing.TB, file, old, new string) string {
 	t.Helper()
 	needLinux(t)
 	dir := t.TempDir()
-	binary, patched, overlay := filepath.Join(dir, "usher"), filepath.Join(dir, "patched.go"), filepath.Join(dir, "overlay.json")
+	binary := filepath.Join(dir, "usher")
+	patched := filepath.Join(dir, "patched.go")
+	overlay := filepath.Join(dir, "overlay.json")
 	source, err := os.ReadFile(file)
 	if err != nil || strings.Count(string(source), old) != 1 {
 		t.Fatalf("%s must have %q once: %v", file, old, err)

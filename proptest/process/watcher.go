@@ -93,13 +93,16 @@ func (m *LiveMap) Apply(frame []byte) error {
 	case s != nil && s.Epoch == m.Epoch && s.Version < m.Version:
 		return fmt.Errorf("a snapshot of version %d follows version %d", s.Version, m.Version)
 	case s != nil:
-		m.Epoch, m.Version, m.Seats = s.Epoch, s.Version, s.Seats
+		m.Epoch = s.Epoch
+		m.Version = s.Version
+		m.Seats = s.Seats
 	case d != nil && (d.From != m.Version || d.To < d.From):
 		return fmt.Errorf("a delta from %d to %d follows version %d", d.From, d.To, m.Version)
 	case d != nil:
 		m.Version = d.To
 		for _, change := range d.Seats {
-			at, shift := &m.Seats[change[0]/4], change[0]%4*2
+			at := &m.Seats[change[0]/4]
+			shift := change[0] % 4 * 2
 			*at = *at&^(3<<shift) | byte(change[1])<<shift
 		}
 	case f.Recovered != nil:

@@ -45,7 +45,8 @@ func main() {
 		fmt.Fprintln(flag.CommandLine.Output(), "usage: go run ./proptest/sim [flags] SEED | FIRST-LAST | SCRIPT ...")
 		flag.PrintDefaults()
 	}
-	if flag.Parse(); flag.NArg() == 0 {
+	flag.Parse()
+	if flag.NArg() == 0 {
 		flag.Usage()
 		os.Exit(2)
 	}

@@ -32,7 +32,8 @@ func (w *world) addMutants(root, pattern string, files map[string][]byte) error 
 	}
 	changed, err := module.ApplySwitched(all...)
 	maps.Copy(files, changed)
-	if w.mutants = slices.DeleteFunc(all, func(m mutation.Mutant) bool { return !names.MatchString(m.Name) }); len(w.mutants) == 0 {
+	w.mutants = slices.DeleteFunc(all, func(m mutation.Mutant) bool { return !names.MatchString(m.Name) })
+	if len(w.mutants) == 0 {
 		return fmt.Errorf("no mutant's name matches %q", pattern)
 	}
 	return err
@@ -51,7 +52,8 @@ func killedBy(script string) (names []string) {
 // killMutants checks that each mutant fails every script that names it, in one of its variants. A mutant that no script names
 // must fail one of the seeds.
 func (w *world) killMutants(ctx context.Context, jobs []job) error {
-	killed, survived := 0, 0
+	killed := 0
+	survived := 0
 	for _, m := range w.mutants {
 		rounds := map[string][]job{}
 		for _, j := range jobs {

@@ -128,18 +128,21 @@ func overlay(src, dir string) (map[string][]byte, error) {
 	}
 	var err error
 	for path, source := range added {
-		if files[path], err = os.ReadFile(filepath.Join(dir, "testdata/overlay", source)); err != nil {
+		files[path], err = os.ReadFile(filepath.Join(dir, "testdata/overlay", source))
+		if err != nil {
 			return nil, err
 		}
 	}
 	for _, p := range patches {
 		path := filepath.Join(src, p.file)
 		if files[path] == nil {
-			if files[path], err = os.ReadFile(path); err != nil {
+			files[path], err = os.ReadFile(path)
+			if err != nil {
 				return nil, err
 			}
 		}
-		if files[path], err = p.apply(files[path]); err != nil {
+		files[path], err = p.apply(files[path])
+		if err != nil {
 			return nil, fmt.Errorf("%s is different in this release of Go: %w; see docs/internals/simulator.md", p.file, err)
 		}
 	}
@@ -148,9 +151,11 @@ func overlay(src, dir string) (map[string][]byte, error) {
 
 // apply returns the patched text. It relies on the layout that gofmt gives a function.
 func (p patch) apply(text []byte) ([]byte, error) {
-	from, to := 0, len(text)
+	from := 0
+	to := len(text)
 	if p.in != "" {
-		if from = bytes.Index(text, []byte("\nfunc "+p.in+"(")) + 1; from == 0 {
+		from = bytes.Index(text, []byte("\nfunc "+p.in+"(")) + 1
+		if from == 0 {
 			return nil, fmt.Errorf("it has no function %s", p.in)
 		}
 		to = from + bytes.Index(text[from:], []byte("\n}\n")) + 1

@@ -34,7 +34,8 @@ func (w *world) search(ctx context.Context, jobs []job) error {
 		}
 		printing.Lock()
 		defer printing.Unlock()
-		if results[i] = r; r.Failure != nil && ctx.Err() == nil {
+		results[i] = r
+		if r.Failure != nil && ctx.Err() == nil {
 			fmt.Printf("FAIL %v: %s: %.150s\n", jobs[i], r.Failure.Check, strings.ReplaceAll(r.Failure.Message, "\n", " "))
 		}
 		return true
@@ -81,12 +82,15 @@ func (j job) replay() string {
 // summarize prints the totals, and returns the rare paths that no run has reached.
 func summarize(results []plan.Result, cpu, elapsed time.Duration) (unreached []string) {
 	var simulated time.Duration
-	total, runs, recovery := map[string]int{}, map[string]int{}, 0
+	total := map[string]int{}
+	runs := map[string]int{}
+	recovery := 0
 	for _, r := range results {
 		simulated += r.Simulated
 		recovery = max(recovery, r.Counters[plan.Recovery])
 		for name, n := range r.Counters {
-			total[name], runs[name] = total[name]+n, runs[name]+1
+			total[name] += n
+			runs[name]++
 		}
 	}
 	var reached []string
@@ -148,7 +152,8 @@ func reduceFaults(p plan.Plan, fails func(plan.Plan) bool) plan.Plan {
 			smaller := p
 			smaller.Faults = slices.Concat(p.Faults[:max(0, end-size)], p.Faults[end:])
 			for range 2 {
-				if runs++; fails(smaller) {
+				runs++
+				if fails(smaller) {
 					p = smaller
 					break
 				}

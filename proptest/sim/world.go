@@ -85,8 +85,10 @@ func (w *world) run(ctx context.Context, p plan.Plan, env ...string) (r plan.Res
 	defer cancel()
 	var stderr bytes.Buffer
 	cmd := exec.CommandContext(ctx, w.binary, fmt.Sprint("-trace=", *trace))
-	cmd.Dir, cmd.Env = dir, append([]string{"GOMAXPROCS=1", "TZ=UTC", "GOGC=400", "TMPDIR=tmp"}, env...)
-	cmd.Stdin, cmd.Stderr = strings.NewReader(p.String()), &stderr
+	cmd.Dir = dir
+	cmd.Env = append([]string{"GOMAXPROCS=1", "TZ=UTC", "GOGC=400", "TMPDIR=tmp"}, env...)
+	cmd.Stdin = strings.NewReader(p.String())
+	cmd.Stderr = &stderr
 	if *trace {
 		cmd.Stderr = os.Stderr
 	}

@@ -34,7 +34,8 @@ func smallBackup(tb testing.TB, large int) ([]byte, Manifest) {
 	var out command.Result
 	for off := 0; off < len(data); off += shard.ChunkBytes {
 		c := shard.ChartChunk{Sum: [32]byte{1}, Blob: sha256.Sum256(data), Seats: 9, Size: uint32(len(data)), Offset: uint32(off), Data: data[off:min(off+shard.ChunkBytes, len(data))]}
-		if dir.Apply(dir.Advance(5000), &command.Envelope{Cmd: &c}, &out); out.Err != nil {
+		dir.Apply(dir.Advance(5000), &command.Envelope{Cmd: &c}, &out)
+		if out.Err != nil {
 			tb.Fatal(out.Err)
 		}
 		if err := s.PutChart(&c); err != nil {
@@ -46,7 +47,8 @@ func smallBackup(tb testing.TB, large int) ([]byte, Manifest) {
 	dir.Apply(6000, &command.Envelope{Cmd: &directory.ActivateEvent{EventID: create.ID}}, &out)
 	s.Apply(s.Advance(7000), &create, &out.Result)
 	for seat := range uint32(4) {
-		if s.Apply(7000, &shard.Hold{Seats: []uint32{seat}, TTL: 60_000, Holder: []byte("ada")}, &out.Result); out.Err != nil {
+		s.Apply(7000, &shard.Hold{Seats: []uint32{seat}, TTL: 60_000, Holder: []byte("ada")}, &out.Result)
+		if out.Err != nil {
 			tb.Fatal(out.Err)
 		}
 	}
@@ -244,7 +246,8 @@ func TestWriteBackupTellsOfAFailedWrite(t *testing.T) {
 type shortWriter struct{ left int }
 
 func (w *shortWriter) Write(b []byte) (int, error) {
-	if w.left -= len(b); w.left < 0 {
+	w.left -= len(b)
+	if w.left < 0 {
 		return 0, io.ErrShortWrite
 	}
 	return len(b), nil

@@ -55,7 +55,8 @@ func Take(ctx context.Context, find func() ([]Group, error)) (*Cut, error) {
 		groups, err := find()
 		if err == nil {
 			var c *Cut
-			if c, err = cutOnce(ctx, groups); err == nil {
+			c, err = cutOnce(ctx, groups)
+			if err == nil {
 				return c, nil
 			}
 		}

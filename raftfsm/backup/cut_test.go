@@ -92,7 +92,8 @@ func fakeGroups(n int) (*cutLog, []*cutFake, func() ([]Group, error)) {
 func TestCutIsTriedAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		log, fakes, find := fakeGroups(4)
-		fakes[2].pauses, fakes[1].opens = 1, 2
+		fakes[2].pauses = 1
+		fakes[1].opens = 2
 		c, err := Take(t.Context(), find)
 		if err != nil {
 			t.Fatal(err)
@@ -138,7 +139,8 @@ func (f *farFake) Resume() {
 		<-f.after
 	}
 	if f.known {
-		f.still, f.known = false, false
+		f.still = false
+		f.known = false
 	}
 	if f.resumed != nil {
 		close(f.resumed)
@@ -189,7 +191,8 @@ func TestCutGivesUp(t *testing.T) {
 		if _, err := Take(ctx, gone); !errors.Is(err, errLost) || tries != 2 {
 			t.Errorf("%v after %d tries", err, tries)
 		}
-		fakes[1].opens, fakes[1].no = 0, 5
+		fakes[1].opens = 0
+		fakes[1].no = 5
 		if _, err := Take(t.Context(), find); err == nil || !strings.Contains(err.Error(), "group 5") {
 			t.Errorf("another group's state was taken: %v", err)
 		}

@@ -149,7 +149,12 @@ func (b *reader) manifest() (m Manifest) {
 }
 
 // begin prepares the reader for the snapshot of group no.
-func (b *reader) begin(no int) { b.group, b.bytes, b.chunk, b.ended = no, 0, nil, false }
+func (b *reader) begin(no int) {
+	b.group = no
+	b.bytes = 0
+	b.chunk = nil
+	b.ended = false
+}
 
 // Read reads the group's snapshot. It returns io.EOF after it has checked the group's trailer.
 func (b *reader) Read(p []byte) (int, error) {
@@ -178,7 +183,8 @@ func (b *reader) next() {
 		if b.readFull(b.chunkBuffer) {
 			b.crc = crc32.Update(b.crc, castagnoli, b.chunkBuffer)
 			b.checkSum("chunk")
-			b.chunk, b.bytes = b.chunkBuffer, b.bytes+uint64(n)
+			b.chunk = b.chunkBuffer
+			b.bytes += uint64(n)
 		}
 		return
 	}
@@ -186,7 +192,8 @@ func (b *reader) next() {
 	if data == nil {
 		return
 	}
-	no, size := int(binary.LittleEndian.Uint16(data)), binary.LittleEndian.Uint64(data[2:])
+	no := int(binary.LittleEndian.Uint16(data))
+	size := binary.LittleEndian.Uint64(data[2:])
 	b.checkSum("group's end")
 	if no != b.group || size != b.bytes {
 		b.fail("the end names group %d with %d bytes, but %d were read", no, size, b.bytes)

@@ -107,7 +107,8 @@ func (b *writer) Write(data []byte) (int, error) {
 	for len(data) > 0 && b.err == nil {
 		k := min(len(data), cap(b.chunk)-len(b.chunk))
 		b.chunk = append(b.chunk, data[:k]...)
-		if data = data[k:]; len(b.chunk) == cap(b.chunk) {
+		data = data[k:]
+		if len(b.chunk) == cap(b.chunk) {
 			b.flush()
 		}
 	}

@@ -114,7 +114,8 @@ func (p *Port) assembleOnce(ctx context.Context, cfg *Config) (j *Joined, why st
 }
 
 func (p *Port) askAll(ctx context.Context, addrs []string) ([]Hello, []error) {
-	hellos, errs := make([]Hello, len(addrs)), make([]error, len(addrs))
+	hellos := make([]Hello, len(addrs))
+	errs := make([]error, len(addrs))
 	var wg sync.WaitGroup
 	for i, addr := range addrs {
 		wg.Go(func() { hellos[i], errs[i] = p.Ask(ctx, addr) })
@@ -133,7 +134,8 @@ func chooseCluster(seen []Answer) (r *Rival, why string) {
 		case o.Suspended:
 			suspendedReason = fmt.Sprintf("%s is in cluster %s, which is suspended because of another cluster that does not respond", o.Nodes[0], o.Cluster)
 		case r == nil || o.outweighs(r) > 0:
-			r, why = o, ""
+			r = o
+			why = ""
 		case o.outweighs(r) == 0:
 			why = fmt.Sprintf("%s is in cluster %s, but %s is in cluster %s: stop the wrong one", r.Nodes[0], r.Cluster, o.Nodes[0], o.Cluster)
 		}

@@ -71,7 +71,8 @@ func TestBootstrapNodesAgree(t *testing.T) {
 		wg.Go(func() {
 			time.Sleep(time.Duration(i) * 100 * time.Millisecond) // the nodes start one after the other
 			var err error
-			if got[i], err = p.Assemble(t.Context(), Config{Join: list, Expect: 3}); err != nil {
+			got[i], err = p.Assemble(t.Context(), Config{Join: list, Expect: 3})
+			if err != nil {
 				t.Error(err)
 			}
 			p.SetCluster(got[i])

@@ -48,7 +48,8 @@ func TestNewNodesJoinTheDataInEveryOrder(t *testing.T) {
 				addrs := []string{testkit.ReservePort(t), testkit.ReservePort(t), testkit.ReservePort(t)}
 				data := startingNode{directory.ID128{0xda}, older}
 				letsIn := func() {}
-				joined, told := make(chan Joined, 2), make(chan string, 256)
+				joined := make(chan Joined, 2)
+				told := make(chan string, 256)
 				for _, step := range strings.Fields(order) {
 					switch step {
 					case "port":

@@ -30,10 +30,12 @@ func (n *Node) admit(ctx context.Context, q *joinRequest) (Joined, error) {
 		return j, err
 	}
 	m := q.Member
-	if m.NodeID, err = n.Replace(ctx, m); err != nil {
+	m.NodeID, err = n.Replace(ctx, m)
+	if err != nil {
 		return j, err
 	}
-	if j, err = n.Join(ctx, m); errors.Is(err, directory.ErrNodeWiped) {
+	j, err = n.Join(ctx, m)
+	if errors.Is(err, directory.ErrNodeWiped) {
 		return j, directory.ErrConflict // another node was just given this id: the caller should ask again
 	}
 	j.NodeID = m.NodeID

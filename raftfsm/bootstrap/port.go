@@ -166,7 +166,8 @@ func (p *Port) SetCluster(j Joined) {
 		if j.NodeID != "" {
 			h.Self.NodeID, j.NodeID = j.NodeID, "" // the other fields are the same for all nodes
 		}
-		h.Joined, h.Assembling = j, false
+		h.Joined = j
+		h.Assembling = false
 	})
 	self := p.Self()
 	p.mux.SetIdentity(peer.Identity{Cluster: j.Cluster, Node: self.NodeID, Incarnation: self.Incarnation})

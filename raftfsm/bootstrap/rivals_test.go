@@ -20,7 +20,8 @@ func seenNodes(t *testing.T, words ...string) (seen []Answer) {
 		}
 		s := Answer{fmt.Sprintf("host%d:1", i), Hello{Self: directory.Member{NodeID: id}}}
 		copy(s.Cluster[:], cluster)
-		x, own := directory.ClusterNames{Clusters: [][16]byte{{'X'}}}, directory.ClusterNames{Clusters: [][16]byte{s.Cluster}, Secrets: [][16]byte{{1}}}
+		x := directory.ClusterNames{Clusters: [][16]byte{{'X'}}}
+		own := directory.ClusterNames{Clusters: [][16]byte{s.Cluster}, Secrets: [][16]byte{{1}}}
 		for _, word := range f[1:] {
 			switch word {
 			case "data":

@@ -49,7 +49,8 @@ type bootReading struct {
 // Latest returns an upper bound on the time since boot, for measuring how long ago something happened.
 func (c *Boot) Latest() time.Duration {
 	r := c.last.Load() // read first, so that the clocks below are read after it
-	mono, wall := c.clock.Monotonic(), c.clock.Wall()
+	mono := c.clock.Monotonic()
+	wall := c.clock.Wall()
 	if r != nil {
 		passed := mono - r.mono
 		drift := wall.Sub(r.wall) - passed

@@ -12,7 +12,8 @@ import (
 // reason. A wall clock that is set ahead counts as time that the boot clock has missed.
 func TestBootClock(t *testing.T) {
 	c := testkit.NewClock()
-	b, lost := NewBoot(c), time.Duration(0)
+	b := NewBoot(c)
+	lost := time.Duration(0)
 	for _, step := range []struct {
 		name string
 		do   func()
@@ -24,13 +25,17 @@ func TestBootClock(t *testing.T) {
 		{"a moment", func() { c.Pass(400 * time.Microsecond) }, 0, 0},
 		{"another", func() { c.Pass(400 * time.Microsecond) }, 0, 0},
 		{"trust has run out", func() { c.Pass(400 * time.Microsecond) }, 1, 0},
-		{"sleep", func() { c.Now, c.Since = c.Now.Add(time.Minute), c.Since+time.Minute }, 1, 0},
+		{"sleep", func() {
+			c.Now = c.Now.Add(time.Minute)
+			c.Since += time.Minute
+		}, 1, 0},
 		{"after it", func() { c.Pass(10 * time.Microsecond) }, 0, 0},
 		{"wall clock set", func() { c.Jump(-time.Hour) }, 1, 0},
 		{"wall clock put right", func() { c.Jump(time.Hour) }, 1, time.Hour},
 		{"an hour", func() { c.Pass(time.Hour) }, 1, 0},
 		{"sleep, and the wall clock set back later", func() {
-			c.Now, c.Since = c.Now.Add(time.Minute), c.Since+time.Minute
+			c.Now = c.Now.Add(time.Minute)
+			c.Since += time.Minute
 			b.Latest()
 			c.Jump(-time.Minute)
 		}, 2, 0},
@@ -61,7 +66,9 @@ func TestHoldsOfAMachineThatStoodStill(t *testing.T) {
 		c := testkit.NewClock()
 		c.Since = 10000 * time.Hour
 		l := NewLogical(c, 0)
-		first, last, real := l.Now(), int64(0), time.Duration(0)
+		first := l.Now()
+		last := int64(0)
+		real := time.Duration(0)
 		for range 300 {
 			d := time.Duration(dice.Int64N(int64(time.Minute)))
 			if dice.IntN(8) == 0 {

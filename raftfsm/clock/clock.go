@@ -100,7 +100,8 @@ func (l *Logical) Follow(stamp int64, own bool) {
 		l.ahead = aheadStreak{}
 		return
 	}
-	mono, a := l.clock.Monotonic(), l.anchor.Load()
+	mono := l.clock.Monotonic()
+	a := l.anchor.Load()
 	excess := a.at(mono) - stamp - followBeyond.Milliseconds()
 	if excess <= 0 {
 		l.ahead = aheadStreak{}
@@ -110,7 +111,8 @@ func (l *Logical) Follow(stamp int64, own bool) {
 		l.ahead = aheadStreak{excess, stamp, mono}
 	}
 	l.ahead.minExcess = min(l.ahead.minExcess, excess)
-	elapsed, stamped := (mono - l.ahead.since).Milliseconds(), stamp-l.ahead.stamp
+	elapsed := (mono - l.ahead.since).Milliseconds()
+	stamped := stamp - l.ahead.stamp
 	if elapsed < followFor.Milliseconds() {
 		return
 	}

@@ -214,10 +214,14 @@ func TestClockRestart(t *testing.T) {
 		"same boot":             {func(c *testkit.Clock) { c.Pass(time.Hour) }, hour},
 		"same boot, wall jumps": {func(c *testkit.Clock) { c.Pass(time.Hour); c.Jump(-9 * time.Hour) }, hour},
 		"boot clock set back":   {func(c *testkit.Clock) { c.Pass(time.Hour); c.Since -= 2 * time.Hour }, 0},
-		"reboot":                {func(c *testkit.Clock) { c.Pass(time.Hour); c.ID, c.Since = "b2", 0 }, hour},
-		"reboot, wall back":     {func(c *testkit.Clock) { c.Jump(-9 * time.Hour); c.ID = "b2" }, 0},
-		"reboot, wall far off":  {func(c *testkit.Clock) { c.Jump(9999 * time.Hour); c.ID = "b2" }, 23 * hour},
-		"boot unknown":          {func(c *testkit.Clock) { c.Pass(time.Hour); c.ID = "" }, hour},
+		"reboot": {func(c *testkit.Clock) {
+			c.Pass(time.Hour)
+			c.ID = "b2"
+			c.Since = 0
+		}, hour},
+		"reboot, wall back":    {func(c *testkit.Clock) { c.Jump(-9 * time.Hour); c.ID = "b2" }, 0},
+		"reboot, wall far off": {func(c *testkit.Clock) { c.Jump(9999 * time.Hour); c.ID = "b2" }, 23 * hour},
+		"boot unknown":         {func(c *testkit.Clock) { c.Pass(time.Hour); c.ID = "" }, hour},
 	} {
 		t.Run(name, func(t *testing.T) {
 			clock := testkit.NewClock()
@@ -288,7 +292,8 @@ func TestTimeKeeperWrites(t *testing.T) {
 		index = 4
 		testkit.Close(t, k)
 		testkit.Close(t, k)
-		if f, err = ReadFile(path); err != nil || f.Index != 4 || f.Logical != l.Now() {
+		f, err = ReadFile(path)
+		if err != nil || f.Index != 4 || f.Logical != l.Now() {
 			t.Errorf("at the end: %+v, %v", f, err)
 		}
 	})

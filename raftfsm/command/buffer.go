@@ -18,7 +18,10 @@ func (b *Buffer) SetHold() *shard.Hold {
 }
 
 // SetRelease makes a copy of c the command.
-func (b *Buffer) SetRelease(c shard.Release) { b.release, b.Cmd = c, &b.release }
+func (b *Buffer) SetRelease(c shard.Release) {
+	b.Cmd = &b.release
+	b.release = c
+}
 
 // Prefetch loads a hold's memory into the CPU cache. The result only keeps the compiler from dropping the reads.
 func (b *Buffer) Prefetch() int {
@@ -27,7 +30,10 @@ func (b *Buffer) Prefetch() int {
 
 // Clear removes the command, and all references to its memory.
 func (b *Buffer) Clear() {
-	b.Envelope, b.hold.Seats, b.hold.Holder, b.encoded = Envelope{}, nil, nil, b.encoded[:0]
+	b.Envelope = Envelope{}
+	b.hold.Seats = nil
+	b.hold.Holder = nil
+	b.encoded = b.encoded[:0]
 	if cap(b.encoded) > encodedKept {
 		b.encoded = nil
 	}
@@ -47,7 +53,8 @@ func (b *Buffer) Prepare() bool {
 	defer encoders.Put(enc)
 	buf, ok := enc.encode(enc.scratch[:0], &b.Envelope) // a long command then takes one allocation
 	if ok {
-		enc.scratch, b.encoded = buf, append(b.encoded, buf...)
+		enc.scratch = buf
+		b.encoded = append(b.encoded, buf...)
 	}
 	return ok
 }

@@ -61,7 +61,8 @@ func (enc *encoder) encode(buf []byte, e *Envelope) (_ []byte, fits bool) {
 		return buf, false
 	}
 	var termsErr, err error
-	start, op := len(buf), e.Cmd.Op()
+	start := len(buf)
+	op := e.Cmd.Op()
 	buf = appendKeys(buf, e)
 	if e.Terms != nil {
 		buf, termsErr = enc.fields.EncodeNested(append(buf, opcode.PrefixTerms), e.Terms, maxTerms)

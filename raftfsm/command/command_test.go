@@ -62,7 +62,8 @@ func TestOpsGolden(t *testing.T) {
 }
 
 func TestSinceFollowsFieldsAndPrefixes(t *testing.T) {
-	short, long := make([]byte, inventory.ShortHolderLen), make([]byte, inventory.ShortHolderLen+1)
+	short := make([]byte, inventory.ShortHolderLen)
+	long := make([]byte, inventory.ShortHolderLen+1)
 	capped := inventory.HoldLimits{Types: &inventory.TypeLimits{{Name: "early", Tickets: 1}}}
 	counter := boxoffice.Terms{Events: []boxoffice.EventTerms{{}, {HoldTerms: boxoffice.HoldTerms{Counter: &boxoffice.CounterSale{}}}}}
 	for i, c := range []struct {
@@ -105,7 +106,9 @@ func TestForwarded(t *testing.T) {
 	own := []string{"Expire", "Tick", "Checksum", "Admit", "CreateCluster", "Membership", "AuditChunk", "AuditEntries", "Deletion", "StoredFootprint", "Tombstones", "Skip", "Erasure", "ChartVersion", "Draft", "SetAncestry", "Isolate"}
 	for _, op := range opcode.All() {
 		c := op.New()
-		name, toDirectory, toShards := reflect.TypeOf(c).Elem().Name(), Forwardable(c, 0), Forwardable(c, 1)
+		name := reflect.TypeOf(c).Elem().Name()
+		toDirectory := Forwardable(c, 0)
+		toShards := Forwardable(c, 1)
 		if slices.Contains(own, name) == (toDirectory || toShards) {
 			t.Errorf("%T is forwarded: %v", c, toDirectory || toShards)
 		}
@@ -125,9 +128,13 @@ func TestHoldCodecMatchesFields(t *testing.T) {
 		for _, seats := range []int{1, 1000, 1001} {
 			for _, ttl := range []int64{-1, 0, 1<<32 - 1, 1 << 32} {
 				h := shard.Hold{Event: 7, Holder: bytes.Repeat([]byte{'h'}, holder), Seats: slices.Repeat([]uint32{70_000}, seats), TTL: ttl}
-				lease, admitted := h, h
-				lease.Lease, admitted.Admitted, admitted.Key = true, true, inventory.Key{Hash: [16]byte{1}, Print: [32]byte{2}}
-				guest, noBuyer := admitted, h
+				lease := h
+				admitted := h
+				lease.Lease = true
+				admitted.Admitted = true
+				admitted.Key = inventory.Key{Hash: [16]byte{1}, Print: [32]byte{2}}
+				guest := admitted
+				noBuyer := h
 				guest.Buyer, guest.Mark, noBuyer.Mark = true, marked.Mark, marked.Mark
 				holds = append(holds, h, lease, admitted, guest, noBuyer)
 			}

@@ -46,7 +46,8 @@ func End(buf []byte, h Head) []byte { return EndAfter(buf, h, nil) }
 // EndAfter is like End, but also records the entry's causes: the last entry of each group that its commands may depend on, taken
 // from the vector clock. causes may be nil.
 func EndAfter(buf []byte, h Head, causes *VectorClock) []byte {
-	buf[0], buf[1] = entryVersion, 0
+	buf[0] = entryVersion
+	buf[1] = 0
 	if causes.Complete() {
 		buf[1] = flagCauses
 		buf = causes.AppendTo(buf)

@@ -41,9 +41,11 @@ func everyCommand() []Envelope {
 	erasure := directory.PutErasure{
 		ID: [16]byte{1}, KeyID: [8]byte{2}, Kind: directory.OfEvent, Subject: [16]byte{3}, EventID: "a:1", Venues: directory.Scope{"a"}, At: 4, Deadline: 5, Until: []int64{6, 7},
 	}
-	found, payments := directory.Found{Bookings: 1, Holds: 2, Parties: 3, Invitations: 4, AuditEntries: 5}, []directory.CheckoutAt{{Group: 1, Number: 2}}
+	found := directory.Found{Bookings: 1, Holds: 2, Parties: 3, Invitations: 4, AuditEntries: 5}
+	payments := []directory.CheckoutAt{{Group: 1, Number: 2}}
 	ruled := create
-	ruled.Plan, ruled.Rules = [32]byte{1}, inventory.Rules{PerHolder: 8, Orphans: seating.OrphansAvoid, Gated: true}
+	ruled.Plan = [32]byte{1}
+	ruled.Rules = inventory.Rules{PerHolder: 8, Orphans: seating.OrphansAvoid, Gated: true}
 	until := ruled
 	until.OffsaleAt = 1_800_000_000_000
 	asking := waitroom.Entrant{ID: [16]byte{2}, Lane: 4, Nights: 0x00210005, Request: waitroom.PackedRequest{1, 2, 9: 3}}
@@ -384,7 +386,8 @@ func TestJoinsAreRead(t *testing.T) {
 			last = block[0].Cmd
 		}
 	}
-	if read(); r.Err != nil || !reflect.DeepEqual(last, full.Cmd) {
+	read()
+	if r.Err != nil || !reflect.DeepEqual(last, full.Cmd) {
 		t.Fatalf("the last join was read as another: %v", r.Err)
 	}
 	if n := testing.AllocsPerRun(10, read); n > 0 {

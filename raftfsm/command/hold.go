@@ -82,8 +82,12 @@ func readShortHold(b []byte, number uint8, h *shard.Hold) int {
 	if len(b) < end+3 { // two bytes of flags, and one that says whether a key follows; Fields reads shorter input
 		return 0
 	}
-	h.Event, h.TTL, h.Holder = binary.LittleEndian.Uint32(b), int64(binary.LittleEndian.Uint32(b[4:])), b[head:at:at]
-	h.Lease, h.Buyer, h.Admitted = false, false, false
+	h.Event = binary.LittleEndian.Uint32(b)
+	h.TTL = int64(binary.LittleEndian.Uint32(b[4:]))
+	h.Holder = b[head:at:at]
+	h.Lease = false
+	h.Buyer = false
+	h.Admitted = false
 	h.Mark = 0
 	seats := h.Seats[:0]
 	for at += 2; at < end; at += 4 {
@@ -94,7 +98,9 @@ func readShortHold(b []byte, number uint8, h *shard.Hold) int {
 		if b[end] > 7 || b[end+1] > 1 { // unknown flags
 			return 0
 		}
-		h.Lease, h.Buyer, h.Admitted = b[end]&1 != 0, b[end]&2 != 0, b[end+1] == 1
+		h.Lease = b[end]&1 != 0
+		h.Buyer = b[end]&2 != 0
+		h.Admitted = b[end+1] == 1
 		marked := b[end]&4 != 0
 		end += 2
 		if marked {

@@ -63,7 +63,9 @@ func NewReader(buf []byte, commands uint32) Reader {
 
 // Open verifies the entry's checksum and version, and reads its head.
 func (r *Reader) Open(data []byte) error {
-	r.Err, r.At, r.Head.Count = nil, 0, 0
+	r.Err = nil
+	r.At = 0
+	r.Head.Count = 0
 	if err := CheckEntry(data); err != nil {
 		return err
 	}
@@ -79,7 +81,8 @@ func (r *Reader) Open(data []byte) error {
 	r.Buf = data[entryHeader : len(data)-EntryTrailer]
 	if data[1]&flagCauses != 0 {
 		var err error
-		if r.Buf, _, err = SplitVector(r.Buf); err != nil {
+		r.Buf, _, err = SplitVector(r.Buf)
+		if err != nil {
 			r.Head.Count = 0
 			return fmt.Errorf("%w: %w", wire.ErrBadEntry, err)
 		}
@@ -130,7 +133,8 @@ func (r *Reader) next(b *Buffer, claim *claimMemory) bool {
 		b.SetRelease(shard.Release{})
 		r.decode(b.Cmd, number)
 	case opcode.PrefixOffice:
-		if b.Cmd = r.empty(r.U8(), true, claim); r.Err == nil {
+		b.Cmd = r.empty(r.U8(), true, claim)
+		if r.Err == nil {
 			r.check(r.fields.Read(r.Bytes(), b.Cmd))
 		}
 	default:
@@ -146,11 +150,15 @@ func (r *Reader) next(b *Buffer, claim *claimMemory) bool {
 // prefixes reads the prefixes of a command into e, and returns the number that follows them. claim is as in next.
 func (r *Reader) prefixes(e *Envelope, claim *claimMemory) (number uint8) {
 	if e.FormerKey != nil || e.Terms != nil { // a test costs less than a write of a pointer
-		e.FormerKey, e.Terms = nil, nil
+		e.FormerKey = nil
+		e.Terms = nil
 	}
-	e.Admission, e.APIKey, number = waitroom.Pass{}, 0, r.U8()
+	e.Admission = waitroom.Pass{}
+	e.APIKey = 0
+	number = r.U8()
 	if number == opcode.PrefixAPIKey {
-		if e.APIKey, number = apikey.ID(r.U32())|apikey.ID(r.U32())<<32, r.U8(); e.APIKey == 0 {
+		e.APIKey, number = apikey.ID(r.U32())|apikey.ID(r.U32())<<32, r.U8()
+		if e.APIKey == 0 {
 			r.Fail("the API key is 0")
 		}
 	}
@@ -160,10 +168,12 @@ func (r *Reader) prefixes(e *Envelope, claim *claimMemory) (number uint8) {
 		} else {
 			e.FormerKey = new([16]byte)
 		}
-		*e.FormerKey, number = r.Hash(), r.U8()
+		*e.FormerKey = r.Hash()
+		number = r.U8()
 	}
 	if number == opcode.PrefixTerms {
-		e.Terms, number = r.readTerms(claim != nil), r.U8()
+		e.Terms = r.readTerms(claim != nil)
+		number = r.U8()
 	}
 	if number == opcode.PrefixAdmission {
 		e.Admission, number = waitroom.Pass{Room: r.U32(), Ticket: r.U32()}, r.U8()
@@ -180,7 +190,8 @@ func (r *Reader) prefixes(e *Envelope, claim *claimMemory) (number uint8) {
 // readTerms reads the terms of a claim. Many claims of an on-sale have the same terms as the one before, and then share them. The
 // memory of their ticket types is never reused, because holds keep it.
 func (r *Reader) readTerms(inBlock bool) *boxoffice.Terms {
-	data, last := r.Bytes(), &r.terms
+	data := r.Bytes()
+	last := &r.terms
 	if inBlock {
 		last = &r.block.last
 	}
@@ -196,7 +207,8 @@ func (r *Reader) readTerms(inBlock bool) *boxoffice.Terms {
 		memory = new(termsMemory)
 	}
 	memory.Events = memory.first[:0]
-	last.decoded, last.encoded = &memory.Terms, append(last.encoded[:0], data...)
+	last.decoded = &memory.Terms
+	last.encoded = append(last.encoded[:0], data...)
 	if err := r.fields.Read(data, last.decoded); err != nil {
 		last.decoded = nil
 		r.Fail("the terms of a claim: %v", err)

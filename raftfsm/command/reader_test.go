@@ -18,7 +18,8 @@ func TestNextBlockReadsWhatNextReads(t *testing.T) {
 	for _, holder := range []int{1, 254, 255, 512} {
 		h := shard.Hold{Event: 7, Seats: []uint32{1, 2, 3}, TTL: 1000, Holder: bytes.Repeat([]byte("h"), holder)}
 		cmds = append(cmds, Envelope{Cmd: new(h)}, Envelope{Cmd: &shard.Tick{}})
-		h.Lease, h.Key = true, inventory.Key{Hash: [16]byte{1}, Print: [32]byte{2}}
+		h.Lease = true
+		h.Key = inventory.Key{Hash: [16]byte{1}, Print: [32]byte{2}}
 		cmds = append(cmds, Envelope{Cmd: new(h)}, Envelope{Cmd: &shard.Hold{Event: 1, TTL: 5}})
 	}
 	for range 10 { // more claims than a block has, each with memory of its own

@@ -67,7 +67,8 @@ func DecodeVector(vector []byte, into Vector) (Vector, error) {
 		if m <= 0 {
 			return nil, errBadVector
 		}
-		into, vector = append(into, Position{index, term}), vector[n+m:]
+		into = append(into, Position{index, term})
+		vector = vector[n+m:]
 	}
 	return into, nil
 }

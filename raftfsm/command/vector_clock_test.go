@@ -29,7 +29,8 @@ func TestClockKeepsTheLatest(t *testing.T) {
 	if c.Complete() {
 		t.Error("a blind clock is complete")
 	}
-	if end(); !c.Complete() {
+	end()
+	if !c.Complete() {
 		t.Error("the clock stays blind")
 	}
 }

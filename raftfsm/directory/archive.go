@@ -126,7 +126,9 @@ func (d *Directory) Evict(list []Eviction) int {
 		for i, p := range l.placements {
 			if at, ok := d.byID[p.Create.ID]; ok && d.events[at].placement == p {
 				next := *d.events[at]
-				next.placement, next.stored, next.index = nil, l.stored, uint8(i)
+				next.placement = nil
+				next.stored = l.stored
+				next.index = uint8(i)
 				d.events[at] = &next
 				d.changes.Add(next.ID) // so that caches free the placement
 			}

@@ -89,7 +89,8 @@ func (a *auditChunks) redact(number uint32, text string) (found bool) {
 	}
 	next := AuditChunk{First: a.list[i].First}
 	for _, r := range a.list[i].records() {
-		if found = found || r.Number == number; r.Number == number && len(text) <= len(r.Action) {
+		found = found || r.Number == number
+		if r.Number == number && len(text) <= len(r.Action) {
 			r.Action = text
 		}
 		next.add(r.At, r.Action)
@@ -101,7 +102,8 @@ func (a *auditChunks) redact(number uint32, text string) (found bool) {
 
 // RestoreAudit appends a chunk from a snapshot. It returns false if the chunk cannot be the next one.
 func (d *Directory) RestoreAudit(c AuditChunk) bool {
-	a, n := &d.audit.chunks, len(c.records())
+	a := &d.audit.chunks
+	n := len(c.records())
 	if n == 0 || len(c.Data) > maxAuditChunk || c.First <= a.last {
 		return false
 	}
@@ -118,8 +120,10 @@ func (c *AuditChunk) records() (all []*AuditEntry) {
 		if len(data) < auditHead {
 			return nil
 		}
-		at, size := int64(binary.LittleEndian.Uint64(data)), int(binary.LittleEndian.Uint32(data[8:]))
-		if data = data[auditHead:]; size > len(data) {
+		at := int64(binary.LittleEndian.Uint64(data))
+		size := int(binary.LittleEndian.Uint32(data[8:]))
+		data = data[auditHead:]
+		if size > len(data) {
 			return nil
 		}
 		all = append(all, &AuditEntry{Number: c.First + uint32(len(all)), At: at, Action: string(data[:size])})

@@ -48,7 +48,8 @@ func (n *notes) add(e *AuditEntry) {
 func (n notes) remove(e *AuditEntry) {
 	seller, venues := noteSubject(e)
 	for _, venue := range venues {
-		if delete(n[seller][venue], e.Number); len(n[seller][venue]) == 0 {
+		delete(n[seller][venue], e.Number)
+		if len(n[seller][venue]) == 0 {
 			delete(n[seller], venue)
 		}
 		if len(n[seller]) == 0 {

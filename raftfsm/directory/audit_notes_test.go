@@ -25,7 +25,8 @@ func TestNotesFollowTheEntries(t *testing.T) {
 		for _, e := range w.Notes(seller, venues) {
 			got = append(got, e.Number)
 		}
-		if slices.Sort(got); !slices.Equal(slices.Compact(got), numbers) {
+		slices.Sort(got)
+		if !slices.Equal(slices.Compact(got), numbers) {
 			t.Errorf("%q in %v has the notes %v, want %v", seller, venues, got, numbers)
 		}
 		var restored auditStore

@@ -29,7 +29,8 @@ func (s AuditSearch) Run(view func(func(*Directory)) error) (found AuditLog, err
 	}
 	var shares []auditShareID
 	err = view(func(d *Directory) {
-		shares, found.chunks = d.audit.entries.Shares(), d.audit.chunks.freeze()
+		shares = d.audit.entries.Shares()
+		found.chunks = d.audit.chunks.freeze()
 		add(d.audit.entries.Pending())
 	})
 	var share auditShareID

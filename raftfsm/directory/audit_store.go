@@ -105,7 +105,9 @@ func (l *auditStore) End(number uint32, rejected bool, result string) {
 	l.notes.remove(&e)
 	copy(l.pending[1:], l.pending[:at]) // most entries end in order, so this moves few
 	l.pending[0], l.pending = nil, l.pending[1:]
-	if e.Pending, e.Result = false, result; rejected {
+	e.Pending = false
+	e.Result = result
+	if rejected {
 		e.Pool = AuditRejected
 	}
 	l.notes.add(&e)
@@ -135,14 +137,16 @@ func (p *pool) evict() *AuditEntry {
 	var largest *share
 	for i, s := range p.shares {
 		if largest == nil || s.bytes > largest.bytes || s.bytes == largest.bytes && i < id {
-			id, largest = i, s
+			id = i
+			largest = s
 		}
 	}
 	oldest := largest.entries[0]
 	size := oldest.size()
 	largest.entries[0], largest.entries = nil, largest.entries[1:]
 	largest.bytes -= size
-	if p.bytes -= size; len(largest.entries) == 0 {
+	p.bytes -= size
+	if len(largest.entries) == 0 {
 		delete(p.shares, id)
 	}
 	return oldest
@@ -157,7 +161,9 @@ func (l *auditStore) Redact(number uint32, action string) {
 		}
 		e := *entries[at]
 		l.notes.remove(&e)
-		saved, e.Action, entries[at] = len(e.Action)-len(action), action, &e
+		saved = len(e.Action) - len(action)
+		entries[at] = &e
+		e.Action = action
 		l.notes.add(&e)
 		return saved
 	}
@@ -188,7 +194,8 @@ func (l *auditStore) Restore(e AuditEntry) error {
 	case e.Pool >= pools || e.Number == 0 || e.Action == "":
 		return errors.New("an entry of the audit log is invalid")
 	case !e.Pending:
-		if l.pools[e.Pool].add(&e); l.pools[e.Pool].bytes > auditCapacity[e.Pool] {
+		l.pools[e.Pool].add(&e)
+		if l.pools[e.Pool].bytes > auditCapacity[e.Pool] {
 			return errors.New("a pool of the audit log is too large")
 		}
 	case len(l.pending) > 0 && l.pending[len(l.pending)-1].Number >= e.Number:

@@ -30,7 +30,8 @@ func (w *writer) add(n int, share uint64, pool AuditPool, rejected bool) {
 func (w *writer) count(share uint64, pool AuditPool) (n, bytes int) {
 	for _, e := range w.Entries() {
 		if e.Share == share && e.Pool == pool && !e.Pending {
-			n, bytes = n+1, bytes+e.size()
+			n++
+			bytes += e.size()
 		}
 	}
 	return n, bytes

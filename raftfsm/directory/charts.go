@@ -74,7 +74,8 @@ func (d *Directory) ChartVersions(chartID string, by Scope) (versions []ChartVer
 	seen := make(map[[32]byte]bool)
 	for _, i := range slices.Backward(d.byName[chartID]) {
 		if v := d.names[i]; !seen[v.Sum] {
-			seen[v.Sum], versions = true, append(versions, v)
+			seen[v.Sum] = true
+			versions = append(versions, v)
 		}
 	}
 	if len(versions) == 0 {
@@ -155,7 +156,8 @@ func (d *Directory) OwnedCharts(by Scope) (current []ChartVersion) {
 
 // ownChart returns the venue that owns a chart id, or ErrForeignChart.
 func (d *Directory) ownChart(chartID string, by Scope) (venue string, err error) {
-	if venue = d.chartOwners(by).of(chartID); !by.has(venue) {
+	venue = d.chartOwners(by).of(chartID)
+	if !by.has(venue) {
 		return "", fmt.Errorf("%w: %s is a chart id of the venue %s", ErrForeignChart, chartID, venue)
 	}
 	return venue, nil
@@ -239,7 +241,8 @@ func (d *Directory) RefuseChart(c *NameChart, bytes int64) (venue string, err er
 	if len(c.By) == 0 && len(d.quotas) == 0 && !c.Conditional {
 		return "", nil
 	}
-	if venue, err = d.ownChart(c.ChartID, c.By); err != nil {
+	venue, err = d.ownChart(c.ChartID, c.By)
+	if err != nil {
 		return "", err
 	}
 	if current, _ := d.ChartNamed(c.ChartID); c.Conditional && current != c.If && current != c.Sum {
@@ -276,7 +279,8 @@ func (d *Directory) RestoreVersion(v ChartVersion) bool {
 
 func (d *Directory) addName(v ChartVersion) {
 	d.byName[v.ChartID] = append(d.byName[v.ChartID], len(d.names))
-	d.names, d.named[v.Sum] = append(d.names, v), true
+	d.names = append(d.names, v)
+	d.named[v.Sum] = true
 }
 
 // removeNames makes a new list, because a frozen directory may still read the old one.
@@ -316,7 +320,8 @@ func (c *DeleteChart) Fields(f *fields.Fields) {
 // version that other events are on stays for them, and counts for their venues. Errors: ErrForeignChart, ErrUnknownChart,
 // ErrChartInUse.
 func (c *DeleteChart) apply(d *Directory, now int64, out *shard.Result) {
-	if out.Replayed = d.HasDeleted(now, c.Key); out.Replayed {
+	out.Replayed = d.HasDeleted(now, c.Key)
+	if out.Replayed {
 		return
 	}
 	venue, err := d.ownChart(c.ChartID, c.By)
@@ -337,7 +342,8 @@ func (c *DeleteChart) apply(d *Directory, now int64, out *shard.Result) {
 			if u.ChartID != c.ChartID || !c.By.has(l.Venue()) {
 				continue
 			}
-			if keep[u.Sum] = true; !c.OldVersions {
+			keep[u.Sum] = true
+			if !c.OldVersions {
 				out.Err = fmt.Errorf("%w: %s", ErrChartInUse, l.ID)
 				return
 			}
@@ -354,7 +360,8 @@ func (c *DeleteChart) apply(d *Directory, now int64, out *shard.Result) {
 	deletion := Deletion{Venue: venue, Key: c.Key, At: now}
 	if draft != nil {
 		delete(d.drafts, c.ChartID)
-		removedSums, deletion.Epoch = append(removedSums, draft.sums()...), draft.Origin
+		removedSums = append(removedSums, draft.sums()...)
+		deletion.Epoch = draft.Origin
 	}
 	d.charts.Drop(d.unused(removedSums)...)
 	if len(removedSums) > 0 { // a deletion of nothing leaves no record, since no quota bounds those

@@ -32,7 +32,8 @@ func (c *RemoveEvent) Fields(f *fields.Fields) {
 // apply removes the event. It is idempotent, and leaves a later event with the same id alone.
 func (c *RemoveEvent) apply(d *Directory, now int64, out *shard.Result) {
 	l := d.Listed(c.ID)
-	if out.Replayed = l == nil || l.Nonce != c.Placement; out.Replayed {
+	out.Replayed = l == nil || l.Nonce != c.Placement
+	if out.Replayed {
 		return
 	}
 	d.addDeletion(Deletion{Venue: l.Venue(), Key: c.Key, At: now, EventID: l.ID, Epoch: l.mustPlacement().Create.Epoch})
@@ -57,7 +58,8 @@ func (c *RemoveEvent) apply(d *Directory, now int64, out *shard.Result) {
 }
 
 func unindex(index map[string][]string, name, eventID string) {
-	if index[name] = slices.DeleteFunc(index[name], func(id string) bool { return id == eventID }); len(index[name]) == 0 {
+	index[name] = slices.DeleteFunc(index[name], func(id string) bool { return id == eventID })
+	if len(index[name]) == 0 {
 		delete(index, name)
 	}
 }

@@ -197,7 +197,8 @@ func (c *PlaceEvent) apply(d *Directory, now int64, out *shard.Result) {
 		return
 	}
 	if p := d.Placement(c.Create.ID); p != nil {
-		out.Number, out.Replayed = uint32(p.Group), true
+		out.Number = uint32(p.Group)
+		out.Replayed = true
 		switch {
 		case p.Create.Epoch != c.Create.Epoch:
 			out.Err = shard.ErrEventExists
@@ -211,9 +212,12 @@ func (c *PlaceEvent) apply(d *Directory, now int64, out *shard.Result) {
 		return
 	}
 	p := &Placement{PlaceEvent: *c, Group: d.emptiestGroup(c.Avoid), PlacedAt: now}
-	p.Create.Meta, p.By, p.Avoid = bytes.Clone(c.Create.Meta), slices.Clone(c.By), 0
+	p.Create.Meta = bytes.Clone(c.Create.Meta)
+	p.By = slices.Clone(c.By)
+	p.Avoid = 0
 	var first *Listed
-	if first, p.SeriesNo = d.firstOfSeries(c.Series, venueOf(c.Create.ID), c.By); first != nil {
+	first, p.SeriesNo = d.firstOfSeries(c.Series, venueOf(c.Create.ID), c.By)
+	if first != nil {
 		p.Group = first.Group
 	}
 	if d.removed[p.Group] > 0 && d.placed(int(p.Group)) >= shard.MaxEvents { // logs from before deletions have no such check
@@ -221,7 +225,8 @@ func (c *PlaceEvent) apply(d *Directory, now int64, out *shard.Result) {
 		return
 	}
 	l := d.listed(p)
-	if refuse(out, d.refuseGrowth(l.Venue(), c.By, growth{event: l})); out.Err == nil {
+	refuse(out, d.refuseGrowth(l.Venue(), c.By, growth{event: l}))
+	if out.Err == nil {
 		d.add(l)
 		out.Number = uint32(p.Group)
 	}
@@ -286,9 +291,12 @@ func (c *ActivateEvent) apply(d *Directory, _ int64, out *shard.Result) {
 }
 
 func (d *Directory) setActive(l *Listed, active bool) {
-	p, next := *l.mustPlacement(), *l
+	p := *l.mustPlacement()
+	next := *l
 	p.Active = active
-	next.Active, next.placement, next.stored = active, &p, nil
+	next.Active = active
+	next.placement = &p
+	next.stored = nil
 	d.replace(&next)
 }
 

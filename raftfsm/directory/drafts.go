@@ -166,7 +166,9 @@ func (d *Directory) DraftAfter(c *SaveDraft) (*Draft, error) {
 		next.Venue = venue
 	}
 	if old != nil {
-		if next.Origin, next.Venue = old.Origin, cmp.Or(next.Venue, old.Venue); c.KeepPictures {
+		next.Origin = old.Origin
+		next.Venue = cmp.Or(next.Venue, old.Venue)
+		if c.KeepPictures {
 			next.Pictures = old.Pictures
 		}
 	}
@@ -192,14 +194,18 @@ func (c *SaveDraft) apply(d *Directory, _ int64, out *shard.Result) {
 	if err == nil && !d.hasDocuments(&next.DraftContent) {
 		err = ErrUnknownChart
 	}
-	if refuse(out, err); err != nil {
+	refuse(out, err)
+	if err != nil {
 		return
 	}
 	old := d.drafts[c.ChartID]
-	if d.drafts[c.ChartID] = next; old != nil {
+	d.drafts[c.ChartID] = next
+	if old != nil {
 		d.charts.Drop(d.unused(old.sums())...)
 	}
-	out.Token, out.Expires, out.Replayed = next.Revision, next.SavedAt, next == old
+	out.Token = next.Revision
+	out.Expires = next.SavedAt
+	out.Replayed = next == old
 }
 
 // wasDiscarded reports whether a save with this key has created a draft before, which has been deleted since.
@@ -229,7 +235,8 @@ func (c *DeleteDraft) Fields(f *fields.Fields) {
 // apply deletes the draft. With IfRevision it is idempotent even without a key. Errors: ErrForeignChart, ErrUnknownDraft,
 // ErrDraftChanged.
 func (c *DeleteDraft) apply(d *Directory, now int64, out *shard.Result) {
-	if out.Replayed = d.HasDeleted(now, c.Key); out.Replayed {
+	out.Replayed = d.HasDeleted(now, c.Key)
+	if out.Replayed {
 		return
 	}
 	switch r, err := d.Draft(c.ChartID, c.By); {

@@ -103,7 +103,8 @@ func (d *Directory) Restored(seed [32]byte, at int64) error {
 		return err
 	}
 	h := sha256.Sum256(append(append([]byte("directory\x00"), seed[:]...), d.era.Salt[:]...))
-	d.era.Base, d.era.BackupID = base, ID128{}
+	d.era.Base = base
+	d.era.BackupID = ID128{}
 	copy(d.era.Salt[:], h[:])
 	d.forgetCluster()
 	d.sessions = sessions{}

@@ -62,8 +62,10 @@ func (c *PutErasure) Fields(f *fields.Fields) {
 	if c.Guest != [32]byte{} {
 		kind |= withGuest
 	}
-	if fields.Fixed8(f, &kind); f.Reading() {
-		c.Kind, c.Guest = kind&^withGuest, [32]byte{}
+	fields.Fixed8(f, &kind)
+	if f.Reading() {
+		c.Kind = kind &^ withGuest
+		c.Guest = [32]byte{}
 	}
 	if kind&withGuest != 0 {
 		f.Array(c.Guest[:])
@@ -92,7 +94,8 @@ func (c *ErasureSpec) PurgeAt() int64 { return c.At + (c.Deadline-c.At)/2 }
 func (c *PutErasure) apply(d *Directory, _ int64, out *shard.Result) {
 	x := &d.erasures
 	if was := d.Erasure(c.ID); was != nil {
-		if out.Replayed = true; was.Kind != c.Kind || was.Subject != c.Subject || was.EventID != c.EventID || !slices.Equal(was.Venues, c.Venues) {
+		out.Replayed = true
+		if was.Kind != c.Kind || was.Subject != c.Subject || was.EventID != c.EventID || !slices.Equal(was.Venues, c.Venues) {
 			out.Err = inventory.ErrIdempotencyMismatch
 		}
 		return
@@ -187,14 +190,16 @@ func (c *AdvanceErasure) apply(d *Directory, now int64, _ *shard.Result) {
 		return
 	}
 	e := *x.list[at]
-	e.Erased, e.Payments = e.Erased || c.Erased, slices.Clone(c.Payments)
+	e.Erased = e.Erased || c.Erased
+	e.Payments = slices.Clone(c.Payments)
 	for i, n := range e.Found.each() {
 		*n = max(*n, *c.Found.each()[i])
 	}
 	if c.Erased && len(c.Payments) == 0 {
 		x.open--
 		x.finished++
-		e.Sequence, e.FinishedAt = x.finished, now
+		e.Sequence = x.finished
+		e.FinishedAt = now
 	}
 	x.list = slices.Clone(x.list)
 	x.list[at] = &e
@@ -245,7 +250,8 @@ func (c *NotePurged) apply(d *Directory, _ int64, out *shard.Result) {
 	}
 	x := &d.erasures
 	at, known := x.findNode(c.NodeID)
-	if x.purged = slices.Clone(x.purged); !known {
+	x.purged = slices.Clone(x.purged)
+	if !known {
 		x.purged = slices.Insert(x.purged, at, nil)
 	}
 	x.purged[at] = &NotePurged{c.NodeID, slices.Clone(c.Groups)}
@@ -276,8 +282,11 @@ func (x *erasures) findNode(id string) (at int, known bool) {
 // RestoreErasure adds an erasure from a snapshot.
 func (d *Directory) RestoreErasure(e Erasure) {
 	x := &d.erasures
-	e.Venues, e.Until, e.Payments = slices.Clone(e.Venues), slices.Clone(e.Until), slices.Clone(e.Payments)
-	x.list, x.finished = append(x.list, &e), max(x.finished, e.Sequence)
+	e.Venues = slices.Clone(e.Venues)
+	e.Until = slices.Clone(e.Until)
+	e.Payments = slices.Clone(e.Payments)
+	x.list = append(x.list, &e)
+	x.finished = max(x.finished, e.Sequence)
 	if e.Sequence == 0 {
 		x.open++
 	}

@@ -119,7 +119,8 @@ func (c *Reserve) apply(d *Directory, now int64, out *shard.Result) {
 		Version: max(l.Version, c.Version), Seats: max(l.Seats, c.Seats), Settings: max(l.Settings, c.Settings),
 		Charts: slices.Concat(l.Charts, l.lacks(&c.Footprint)),
 	}
-	next.ReservedAt, next.measured = now, true
+	next.ReservedAt = now
+	next.measured = true
 	named := 0
 	for _, u := range next.Charts {
 		if u.ChartID != "" {
@@ -168,7 +169,9 @@ func (c *Measure) apply(d *Directory, now int64, _ *shard.Result) {
 	for _, e := range c.Events {
 		if l := d.Listed(e.ID); l != nil && l.Nonce == e.Placement && l.Accepts(now, e.Version) {
 			next := *l
-			next.Footprint, next.ReservedAt, next.measured = e.Footprint, 0, true
+			next.Footprint = e.Footprint
+			next.ReservedAt = 0
+			next.measured = true
 			next.Charts = d.chartLists.share(e.Charts)
 			changed = append(changed, &next)
 		}

@@ -75,7 +75,8 @@ func (d *Directory) Check() error {
 		name string
 		no   uint32
 	}
-	load, firstOfSeries := make([]int, d.groups+1), make(map[series]*Listed)
+	load := make([]int, d.groups+1)
+	firstOfSeries := make(map[series]*Listed)
 	totals := make(map[string]Amounts)
 	for i, p := range d.events {
 		count(totals, p, 1)
@@ -83,7 +84,8 @@ func (d *Directory) Check() error {
 			return fmt.Errorf("event %s is placement %d, its id leads to %d", p.ID, i, d.byID[p.ID])
 		}
 		first := cmp.Or(firstOfSeries[series{p.Series, p.SeriesNo}], p)
-		if firstOfSeries[series{p.Series, p.SeriesNo}] = first; p.Series != "" && first.Group != p.Group {
+		firstOfSeries[series{p.Series, p.SeriesNo}] = first
+		if p.Series != "" && first.Group != p.Group {
 			return fmt.Errorf("event %s of series %s is in group %d, the series in %d", p.ID, p.Series, p.Group, first.Group)
 		}
 		load[p.Group]++

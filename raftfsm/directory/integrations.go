@@ -113,7 +113,8 @@ func (c *PutWebhook) apply(d *Directory, _ int64, out *shard.Result) {
 	if out.Err = c.check(x.Webhooks, at); out.Err != nil {
 		return
 	}
-	if x.Changes++; at < 0 {
+	x.Changes++
+	if at < 0 {
 		x.Webhooks = append(slices.Clip(x.Webhooks), new(c.Webhook))
 		return
 	}
@@ -134,7 +135,8 @@ func (c *PutWebhook) check(all []*Webhook, at int) error {
 		if i == at || w.Venue != c.Venue {
 			continue
 		}
-		if others++; w.URL == c.URL {
+		others++
+		if w.URL == c.URL {
 			return ErrWebhookExists
 		}
 	}

@@ -118,7 +118,8 @@ func (c *PutKey) apply(d *Directory, now int64, out *shard.Result) {
 		out.Err = ErrTooManyKeys
 		return
 	}
-	k.Created, k.Revoked = now, 0
+	k.Created = now
+	k.Revoked = 0
 	d.RestoreKey(k)
 }
 
@@ -128,7 +129,8 @@ func (d *Directory) RestoreKey(k Key) bool {
 		return false
 	}
 	if d.ring.byID == nil {
-		d.ring.byID, d.ring.revoked = map[string]*Key{}, map[apikey.ID]bool{}
+		d.ring.byID = map[string]*Key{}
+		d.ring.revoked = map[apikey.ID]bool{}
 	}
 	d.ring.keys = append(d.ring.keys, &k)
 	d.ring.put(&k)
@@ -137,7 +139,8 @@ func (d *Directory) RestoreKey(k Key) bool {
 
 // put indexes a new key, or a new state of one.
 func (r *keyring) put(k *Key) {
-	if r.byID[k.ID] = k; k.Revoked > 0 {
+	r.byID[k.ID] = k
+	if k.Revoked > 0 {
 		r.revoked[apikey.Of(k.ID)] = true
 	}
 }

@@ -39,8 +39,10 @@ func TestWhoReplacesWhom(t *testing.T) {
 	}
 
 	// All that a gateway has seen does not let it stop the newest cluster.
-	newest, forged := all["again"], all["again"].public()
-	forged.At, forged.Proofs = forged.At+1, slices.Concat(forged.Proofs, forged.Names, forged.Replaced)
+	forged := all["again"].public()
+	newest := all["again"]
+	forged.At++
+	forged.Proofs = slices.Concat(forged.Proofs, forged.Names, forged.Replaced)
 	if !forged.Replaces(newest.public()) || newest.Verifies(newest.own, forged) {
 		t.Error("a forged lineage is verified")
 	}

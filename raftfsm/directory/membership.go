@@ -114,10 +114,13 @@ func (c *CreateCluster) apply(d *Directory, now int64, out *shard.Result) {
 			return
 		}
 	}
-	d.nodes.Cluster, d.nodes.PerVote = c.Cluster, int(c.Voters)
+	d.nodes.Cluster = c.Cluster
+	d.nodes.PerVote = int(c.Voters)
 	for i := range c.Members {
 		m := c.Members[i]
-		m.State, m.Urgent, m.Since = MemberActive, false, now
+		m.State = MemberActive
+		m.Urgent = false
+		m.Since = now
 		d.nodes.Members = append(d.nodes.Members, &m)
 	}
 	d.nodes.Voters = InitialVoters(c.Members, d.groups+1, d.nodes.PerVote)
@@ -154,7 +157,9 @@ func (c *PutMember) apply(d *Directory, now int64, out *shard.Result) {
 			out.Err = inventory.ErrBadRequest
 			return
 		}
-		m.State, m.Urgent, m.Since = MemberActive, false, now
+		m.State = MemberActive
+		m.Urgent = false
+		m.Since = now
 		d.nodes.Members = append(slices.Clip(d.nodes.Members), &m)
 		out.Count = 1
 		return
@@ -168,7 +173,9 @@ func (c *PutMember) apply(d *Directory, now int64, out *shard.Result) {
 		out.Err = ErrNodeWiped
 		return
 	}
-	m.State, m.Urgent, m.Since = old.State, old.Urgent, old.Since
+	m.State = old.State
+	m.Urgent = old.Urgent
+	m.Since = old.Since
 	d.replaceMember(at, m)
 }
 

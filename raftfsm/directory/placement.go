@@ -176,7 +176,8 @@ func (p *voterPlan) balance(int) (int, []string) {
 // candidate returns the best node to vote in a group in place of the voter from, or in addition if from is
 // "": one in a zone of its own if possible, then the one with the fewest votes.
 func (p *voterPlan) candidate(g int, from string) string {
-	best, bestShares := "", false
+	best := ""
+	bestShares := false
 	for i := range p.nodes {
 		n := &p.nodes[i]
 		if !n.Eligible || n.Dead || !n.Answers || slices.Contains(p.groups[g].Voters, n.ID) {
@@ -184,7 +185,8 @@ func (p *voterPlan) candidate(g int, from string) string {
 		}
 		sharesZone := p.sharesZone(g, n.ID, from)
 		if best == "" || bestShares && !sharesZone || sharesZone == bestShares && p.votes[n.ID] < p.votes[best] {
-			best, bestShares = n.ID, sharesZone
+			best = n.ID
+			bestShares = sharesZone
 		}
 	}
 	return best

@@ -23,7 +23,8 @@ type GroupLead struct {
 // leads fewer is chosen; a node without a zone is a zone of its own.
 func NextLead(zones map[string]string, groups []GroupLead, duringSales bool) (group int, to string, ok bool) {
 	s := newLeaderPlan(zones, groups, duringSales)
-	if group, to, ok = s.relieve(); ok {
+	group, to, ok = s.relieve()
+	if ok {
 		return group, to, true
 	}
 	return s.even()
@@ -96,7 +97,8 @@ func (s *leaderPlan) pathToLighter(from string) (group int, to string, ok bool) 
 			}
 		}
 		if len(next) > 0 {
-			if to = slices.MinFunc(next, s.compareLoad); s.leads[from]-s.leads[to] >= 2 {
+			to = slices.MinFunc(next, s.compareLoad)
+			if s.leads[from]-s.leads[to] >= 2 {
 				return s.transferableGroup(before[to], to), to, true
 			}
 		}

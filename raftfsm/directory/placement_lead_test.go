@@ -32,7 +32,8 @@ func spreadAll(t interface{ Fatalf(string, ...any) }, ns []PlacedNode, gs []Grou
 			t.Fatalf("group %d is to go from %s to %s: %+v", g, gs[g].Leader, to, gs)
 		}
 		gs[g].Leader = to
-		if moved = append(moved, g); len(moved) > 1000 {
+		moved = append(moved, g)
+		if len(moved) > 1000 {
 			t.Fatalf("it never ends: %+v", gs)
 		}
 	}
@@ -117,7 +118,8 @@ func TestWhoIsNotAbleLeadsNothing(t *testing.T) {
 // third node can take one and hand on another.
 func TestLeadsGoByWayOfOthers(t *testing.T) {
 	ns := nodes("", "", "")
-	ab, bc := []string{"n1", "n2"}, []string{"n2", "n3"}
+	ab := []string{"n1", "n2"}
+	bc := []string{"n2", "n3"}
 	gs := []GroupLead{{Leader: "n1", Able: ab}, {Leader: "n1", Able: ab}, {Leader: "n1", Able: ab}, {Leader: "n2", Able: bc}, {Leader: "n2", Able: bc}, {Leader: "n3", Able: bc}}
 	spreadAll(t, ns, gs, false)
 	if got := leadsOf(gs); got["n1"] != 2 || got["n2"] != 2 || got["n3"] != 2 {

@@ -45,7 +45,8 @@ func TestInitialSpreads(t *testing.T) {
 	if again := initialPlacement(ns, 9, 3); fmt.Sprint(again) != fmt.Sprint(got) {
 		t.Errorf("the order of the nodes counts: %v and %v", got, again)
 	}
-	leads, votes := map[string]int{}, map[string]int{}
+	leads := map[string]int{}
+	votes := map[string]int{}
 	for _, v := range got {
 		leads[v[0]]++
 		zones := map[byte]bool{}
@@ -94,7 +95,8 @@ func TestSellingIsLeftAlone(t *testing.T) {
 		t.Error("an operator's word moved nothing")
 	}
 	ns[3].Urgent = false
-	ns[0].Dead, ns[0].Answers = true, false
+	ns[0].Dead = true
+	ns[0].Answers = false
 	settle(t, ns, gs, 3)
 	for _, g := range gs {
 		if slices.Contains(g.Voters, "n1") || len(g.Voters) != 3 {
@@ -130,7 +132,8 @@ func TestDrainWaitsForSales(t *testing.T) {
 func TestNoPlaceToGo(t *testing.T) {
 	ns := nodes("", "", "")
 	gs := asGroups(initialPlacement(ns, 3, 3))
-	ns[1].Dead, ns[1].Answers = true, false
+	ns[1].Dead = true
+	ns[1].Answers = false
 	for g, v, ok := NextPlacement(ns, gs, 3); ok; g, v, ok = NextPlacement(ns, gs, 3) {
 		if len(v) != 3 || !slices.Contains(v, "n2") {
 			t.Fatalf("group %d is to have %v", g, v)

@@ -71,7 +71,9 @@ func (*QuotaError) Unwrap() error { return ErrQuotaExceeded }
 func refuse(out *shard.Result, err error) {
 	out.Err = err
 	if e, ok := errors.AsType[*QuotaError](err); ok {
-		out.Number, out.Token, out.Version = uint32(e.Resource), uint64(e.Limit), uint64(e.Total)
+		out.Number = uint32(e.Resource)
+		out.Token = uint64(e.Limit)
+		out.Version = uint64(e.Total)
 	}
 }
 
@@ -106,7 +108,8 @@ func (c *SetQuota) apply(d *Directory, _ int64, _ *shard.Result) {
 			limits[r] = limit
 		}
 	}
-	if d.quotas[c.Venue] = limits; limits == allDefault {
+	d.quotas[c.Venue] = limits
+	if limits == allDefault {
 		delete(d.quotas, c.Venue)
 	}
 }
@@ -183,7 +186,8 @@ func (d *Directory) mayAddCharts(g growth) bool {
 func count(totals map[string]Amounts, l *Listed, sign int64) {
 	sum := totals[l.Venue()]
 	sum.addEvent(l, sign)
-	if totals[l.Venue()] = sum; sum == (Amounts{}) {
+	totals[l.Venue()] = sum
+	if sum == (Amounts{}) {
 		delete(totals, l.Venue())
 	}
 }
@@ -215,7 +219,8 @@ func (d *Directory) usage(venue string, by Scope, g growth, withCharts bool) (ow
 			t.Amounts[Deletions]++
 		}
 	}
-	own, limits := tallies[venue].Amounts, d.Limits(venue)
+	limits := d.Limits(venue)
+	own = tallies[venue].Amounts
 	for v, t := range tallies {
 		for r, limit := range d.Limits(v) {
 			if v == venue || limit == Default && limits[r] == Default {

@@ -27,7 +27,8 @@ func (d *Directory) Series(name, venue string, by Scope) (events []*Listed, no u
 	for _, id := range d.series[name] {
 		l := d.Listed(id)
 		if _, known := indexByNo[l.SeriesNo]; !known {
-			indexByNo[l.SeriesNo], sameName = len(sameName), append(sameName, nil)
+			indexByNo[l.SeriesNo] = len(sameName)
+			sameName = append(sameName, nil)
 		}
 		sameName[indexByNo[l.SeriesNo]] = append(sameName[indexByNo[l.SeriesNo]], l)
 		no = max(no, l.SeriesNo+1)

@@ -91,7 +91,8 @@ func (c *PutSession) Fields(f *fields.Fields) {
 }
 
 func (c *PutSession) apply(d *Directory, now int64, out *shard.Result) {
-	s, x := Session(*c), &d.sessions
+	s := Session(*c)
+	x := &d.sessions
 	switch key := d.Key(s.KeyID); {
 	case x.byID[s.ID] != nil: // a retry, since ids are random
 	case !s.valid() || s.Revoked != 0:
@@ -134,9 +135,11 @@ func (x *sessions) hasRoomFor(s *Session) bool {
 
 func (x *sessions) index(s *Session) {
 	if x.byID == nil {
-		x.byID, x.revoked = map[string]*Session{}, map[apikey.ID]bool{}
+		x.byID = map[string]*Session{}
+		x.revoked = map[apikey.ID]bool{}
 	}
-	if x.byID[s.ID] = s; s.Revoked > 0 {
+	x.byID[s.ID] = s
+	if s.Revoked > 0 {
 		x.revoked[apikey.Of(s.ID)] = true
 	}
 }
@@ -193,7 +196,9 @@ func (c *UseLink) apply(d *Directory, _ int64, out *shard.Result) {
 		out.Err = ErrLinkEnded
 	default:
 		d.sessions.change(func(s *Session) bool { return s == link }, func(s *Session) {
-			s.Secret, s.Started, s.Expires = c.Secret, c.At, c.At+s.Length
+			s.Secret = c.Secret
+			s.Started = c.At
+			s.Expires = c.At + s.Length
 			if key := d.Key(s.KeyID); key != nil && key.Expires > 0 {
 				s.Expires = min(s.Expires, key.Expires)
 			}

@@ -133,7 +133,8 @@ func (c *PutStaffLink) apply(d *Directory, now int64, out *shard.Result) {
 		out.Err = ErrUnknownStaff
 		return
 	}
-	if d.sessions.forget(min(now, c.Session.Created)); len(d.sessions.all) >= MaxOwnSessions && d.Session(c.Session.ID) == nil {
+	d.sessions.forget(min(now, c.Session.Created))
+	if len(d.sessions.all) >= MaxOwnSessions && d.Session(c.Session.ID) == nil {
 		out.Err = ErrTooManySessions
 		return
 	}

@@ -12,7 +12,8 @@ import (
 func wantResult(t *testing.T, d *Directory, c Command, want error) {
 	t.Helper()
 	var out shard.Result
-	if d.Apply(1000, c, &out); !errors.Is(out.Err, want) {
+	d.Apply(1000, c, &out)
+	if !errors.Is(out.Err, want) {
 		t.Fatalf("%+v: %v, want %v", c, out.Err, want)
 	}
 }

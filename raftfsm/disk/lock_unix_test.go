@@ -24,7 +24,8 @@ func TestCloseUnlocksBesideAChildProcess(t *testing.T) {
 	}
 	defer unix.Close(inherited)
 	testkit.Close(t, lock)
-	if lock, err = LockDir(dir); err != nil {
+	lock, err = LockDir(dir)
+	if err != nil {
 		t.Fatal(err)
 	}
 	testkit.Close(t, lock)

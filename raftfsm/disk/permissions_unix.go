@@ -77,7 +77,8 @@ func Misplaced(dir string) string {
 func foreignFiles(dir string) (count int, first string) {
 	_ = filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
 		if uid := uidOf(path); uid >= 0 && uid != os.Geteuid() && filepath.Base(path) != "lost+found" {
-			if count++; first == "" {
+			count++
+			if first == "" {
 				first = path
 			}
 		}

@@ -139,7 +139,8 @@ func (s *Space) wanted() uint64 {
 func (s *Space) NoteWrite(what string, err error, validFor time.Duration) (full bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if full = WhyFull(err) != ""; full {
+	full = WhyFull(err) != ""
+	if full {
 		s.failed[what] = failedWrite{err, time.Now().Add(validFor)}
 	} else if err == nil {
 		delete(s.failed, what)

@@ -19,7 +19,8 @@ type fakeDisk struct{ FileSystem }
 func (f *fakeDisk) read(string) (FileSystem, error) { return f.FileSystem, nil }
 
 func newTestSpace(reserve int64) (*Space, *fakeDisk, *testkit.Log) {
-	disk, said := &fakeDisk{FileSystem{Free: 10 << 30, Total: 20 << 30}}, &testkit.Log{}
+	disk := &fakeDisk{FileSystem{Free: 10 << 30, Total: 20 << 30}}
+	said := &testkit.Log{}
 	return NewSpace("/data", reserve, disk.read, slog.New(slog.NewTextHandler(said, nil))), disk, said
 }
 
@@ -77,12 +78,14 @@ func TestReserveFitsTheDisk(t *testing.T) {
 // TestNoInodes: free bytes are of no use if no more files can be created.
 func TestNoInodes(t *testing.T) {
 	d, disk, _ := newTestSpace(0)
-	disk.Inodes, disk.FreeInodes = 1_000_000, 12
+	disk.Inodes = 1_000_000
+	disk.FreeInodes = 12
 	d.refresh()
 	if s := d.Status(); !strings.Contains(s.Problem, "12 more files") {
 		t.Errorf("%+v", s)
 	}
-	disk.Inodes, disk.FreeInodes = 0, 0 // as btrfs reports them
+	disk.Inodes = 0
+	disk.FreeInodes = 0 // as btrfs reports them
 	d.refresh()
 	if s := d.Status(); s.Problem != "" {
 		t.Errorf("%+v", s)

@@ -83,10 +83,14 @@ func newCluster(t *testing.T, voters int) *cluster {
 
 func (c *cluster) start(id string, servers raft.Configuration) *replica {
 	cfg := raft.DefaultConfig()
-	cfg.LocalID, cfg.Logger = raft.ServerID(id), hclog.NewNullLogger()
-	cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLeaseTimeout = timeout, timeout, timeout
+	cfg.LocalID = raft.ServerID(id)
+	cfg.Logger = hclog.NewNullLogger()
+	cfg.HeartbeatTimeout = timeout
+	cfg.ElectionTimeout = timeout
+	cfg.LeaderLeaseTimeout = timeout
 	trans := raftnet.NewTransport(c.ports[id], raftnet.TransportConfig{Heartbeat: timeout, VoteHold: voteHold})
-	store, snapshots := raft.NewInmemStore(), raft.NewInmemSnapshotStore()
+	store := raft.NewInmemStore()
+	snapshots := raft.NewInmemSnapshotStore()
 	if err := raft.BootstrapCluster(cfg, store, store, snapshots, trans, servers); err != nil {
 		c.t.Fatal(err)
 	}

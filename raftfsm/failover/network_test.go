@@ -50,7 +50,8 @@ func (p *port) Close() error   { p.cancel(); return nil }
 func (p *port) Addr() net.Addr { return raftnet.Address(p.node) }
 
 func (p *port) Dial(address raft.ServerAddress, _ time.Duration) (net.Conn, error) {
-	n, to := p.network, string(address)
+	n := p.network
+	to := string(address)
 	near, far := net.Pipe()
 	n.mu.Lock()
 	target := n.ports[to]
@@ -88,7 +89,8 @@ func (n *network) drops(from, to string) bool {
 func (n *network) drop(a, b string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.dropped[[2]string{a, b}], n.dropped[[2]string{b, a}] = true, true
+	n.dropped[[2]string{a, b}] = true
+	n.dropped[[2]string{b, a}] = true
 }
 
 // reset closes all connections, and lets new ones through.

@@ -23,7 +23,8 @@ func TestCrashedLeaderIsReplacedAfterTheVoteHold(t *testing.T) {
 				c := newCluster(t, voters)
 				for range voters / 2 {
 					old := c.leader()
-					term, stands := old.Raft.CurrentTerm(), c.stands.Load()
+					term := old.Raft.CurrentTerm()
+					stands := c.stands.Load()
 					commit(t, old)
 					old.stop()
 					next, took := c.awaitLeader(old.Node)
@@ -85,7 +86,8 @@ func TestMostAdvancedLogStands(t *testing.T) {
 	for behind := range 2 {
 		synctest.Test(t, func(t *testing.T) {
 			c := newCluster(t, 3)
-			old, followers := c.leader(), c.followers()
+			old := c.leader()
+			followers := c.followers()
 			c.drop(old.Node, followers[behind])
 			commit(t, old)
 			old.stop()

@@ -39,7 +39,8 @@ func newTwoGroups(t *testing.T) *twoGroups {
 
 func (w *twoGroups) do(f func(*shard.Result)) (out shard.Result) {
 	w.Helper()
-	if f(&out); out.Err != nil {
+	f(&out)
+	if out.Err != nil {
 		w.Fatal(out.Err)
 	}
 	return out

@@ -74,7 +74,9 @@ func (g *storedGroup) stateAt(ctx context.Context, index uint64) (machine.Machin
 // lastCommon returns the index of the last entry up to which all logs are equal, or 0 if there is none.
 // The ends of logs may differ if they were never committed. Other differences are reported as a problem.
 func (in *inspection) lastCommon(copies []*storedGroup) uint64 {
-	low, high, committed := uint64(1), copies[0].report.Last, uint64(0)
+	low := uint64(1)
+	high := copies[0].report.Last
+	committed := uint64(0)
 	for _, g := range copies {
 		low = max(low, g.first)
 		high = min(high, g.report.Last)
@@ -101,7 +103,9 @@ func (in *inspection) lastCommon(copies []*storedGroup) uint64 {
 // entry was committed.
 func marksAt(copies []*storedGroup, i uint64) (equal, sameTerm, inAllLogs bool) {
 	first, ok := copies[0].mark(i)
-	equal, sameTerm, inAllLogs = true, true, ok
+	equal = true
+	sameTerm = true
+	inAllLogs = ok
 	for _, g := range copies[1:] {
 		m, ok := g.mark(i)
 		inAllLogs = inAllLogs && ok

@@ -93,7 +93,8 @@ func (r *Folder) FinishDeletions() (warnings []string) {
 				continue
 			}
 			var out command.Result
-			if seats.Apply(seats.Now(), &command.Envelope{Cmd: &boxoffice.DeleteEvent{ID: deletion.EventID, Placement: deletion.Epoch}}, &out); out.Err != nil {
+			seats.Apply(seats.Now(), &command.Envelope{Cmd: &boxoffice.DeleteEvent{ID: deletion.EventID, Placement: deletion.Epoch}}, &out)
+			if out.Err != nil {
 				warnings = append(warnings, fmt.Sprintf("event %s was deleted, but group %d has an earlier state of it: %v", deletion.EventID, group, out.Err))
 			}
 		}

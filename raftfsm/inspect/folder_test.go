@@ -33,7 +33,8 @@ func TestRecoverMakesLostEventsAnew(t *testing.T) {
 
 // TestRecoverFinishesDeletions tests a data directory whose directory group has removed an event that its group still has.
 func TestRecoverFinishesDeletions(t *testing.T) {
-	m, seats := machine.New(0, 1).(*machine.Directory), machine.NewSeats()
+	m := machine.New(0, 1).(*machine.Directory)
+	seats := machine.NewSeats()
 	var out shard.Result
 	sum := sha256.Sum256([]byte("x"))
 	seats.State.Apply(1, &shard.ChartChunk{Sum: sum, Blob: sum, Seats: 1, Size: 1, Data: []byte("x")}, &out)
@@ -50,14 +51,16 @@ func TestRecoverFinishesDeletionOfAnIDInUse(t *testing.T) {
 	sum := sha256.Sum256([]byte("x"))
 	next := shard.CreateEvent{ID: "hall:2026-01-01", Chart: sum, Secret: [32]byte{2}}
 	for secret, behind := range map[byte]bool{1: true, 2: false} {
-		m, seats := machine.New(0, 1).(*machine.Directory), machine.NewSeats()
+		m := machine.New(0, 1).(*machine.Directory)
+		seats := machine.NewSeats()
 		var out shard.Result
 		seats.State.Apply(1, &shard.ChartChunk{Sum: sum, Blob: sum, Seats: 1, Size: 1, Data: []byte("x")}, &out)
 		seats.State.Apply(1, &shard.CreateEvent{ID: next.ID, Chart: sum, Secret: [32]byte{secret}}, &out)
 		m.Dir.RestoreDeletion(directory.Deletion{EventID: next.ID, At: 2})
 		m.Dir.PutPlacement(&directory.Placement{PlaceEvent: directory.PlaceEvent{Create: next}, Group: 1, Active: true})
 		r := &Folder{Machines: []machine.Machine{m, seats}, in: &inspection{replicas: []*storedReplica{{groups: []*storedGroup{{m: m}, {m: seats}}}}}}
-		warnings, lost := r.FinishDeletions(), r.DropMissingEvents()
+		warnings := r.FinishDeletions()
+		lost := r.DropMissingEvents()
 		if len(warnings) > 0 || seats.State.Deleted(0) != behind || m.Dir.Listed(next.ID).Active == behind {
 			t.Errorf("behind: %v; deleted: %v, %q, %q", behind, seats.State.Deleted(0), warnings, lost)
 		}

@@ -136,7 +136,8 @@ func (in *inspection) open(dir string) error {
 	if err != nil {
 		return err
 	}
-	if r.lock, err = disk.LockDir(dir); err != nil {
+	r.lock, err = disk.LockDir(dir)
+	if err != nil {
 		return err
 	}
 	in.replicas = append(in.replicas, r)
@@ -214,7 +215,8 @@ func (in *inspection) close() {
 // inspect reads, replays and checks one group. It returns an error only if ctx ends. All other
 // errors become problems.
 func (g *storedGroup) inspect(ctx context.Context, salvage bool) error {
-	g.report.Group, g.report.Voters = g.no, []string{}
+	g.report.Group = g.no
+	g.report.Voters = []string{}
 	g.readSnapshots()
 	g.openLog()
 	if err := g.readEntries(ctx); err != nil {
@@ -236,7 +238,8 @@ func (g *storedGroup) inspect(ctx context.Context, salvage bool) error {
 	if err := machine.CatchPanic(check); err != nil {
 		g.problem("an invariant is violated: %v", err)
 	}
-	g.report.Time, g.report.Digest = m.Now(), machine.HexDigest(m.Digest())
+	g.report.Time = m.Now()
+	g.report.Digest = machine.HexDigest(m.Digest())
 	g.report.Totals = machine.TotalsOf(m)
 	g.report.Voters = g.voters()
 	return nil

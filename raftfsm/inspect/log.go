@@ -77,7 +77,8 @@ func (g *storedGroup) readEntries(ctx context.Context) error {
 	if last == 0 {
 		return nil
 	}
-	g.first, g.report.First = first, first
+	g.first = first
+	g.report.First = first
 	for i := first; i <= last; i++ {
 		if err := ctx.Err(); err != nil {
 			return err

@@ -20,7 +20,8 @@ func (g *storedGroup) replay(ctx context.Context, limit uint64) (machine.Machine
 	}
 	var err error
 	g.panicked = nil
-	if g.report.Applied, err = machine.Replay(ctx, g.no, m, from, limit, g.log.Read); err != nil {
+	g.report.Applied, err = machine.Replay(ctx, g.no, m, from, limit, g.log.Read)
+	if err != nil {
 		if _, panicked := errors.AsType[*machine.Panic](err); panicked {
 			g.panicked = err
 			g.problem("%v. The entry is intact, and this binary has a bug: use one that is fixed, or see usher cluster skip --help", err)
@@ -57,7 +58,8 @@ func (g *storedGroup) restoreSnapshot(limit uint64) (m machine.Machine, from uin
 			g.problem("snapshot %s: %v", s.ID, err)
 			return nil, 0, false
 		}
-		g.report.Snapshot, from = s.report(), s.Index
+		g.report.Snapshot = s.report()
+		from = s.Index
 		break
 	}
 	g.report.Applied = from

@@ -80,7 +80,8 @@ func TestSleepEndsByTheFasterClock(t *testing.T) {
 			woke int32
 		}{{c.Pass, 0, 0}, {c.Pass, time.Minute - 1, 0}, {c.Pass, 1, 1}, {time.Sleep, time.Minute - 1, 1}, {time.Sleep, 1, 2}} {
 			step.pass(step.d)
-			if drain(t, r); woke.Load() != step.woke {
+			drain(t, r)
+			if woke.Load() != step.woke {
 				t.Fatalf("step %d: the task woke %d times", i, woke.Load())
 			}
 		}
@@ -92,7 +93,8 @@ func TestCatchUp(t *testing.T) {
 		var ran []string
 		work := 2
 		r.Poll(time.Hour, func() time.Duration {
-			if ran = append(ran, "poll"); work == 0 {
+			ran = append(ran, "poll")
+			if work == 0 {
 				return time.Second
 			}
 			work--
@@ -136,7 +138,8 @@ func TestDrainFollowsChains(t *testing.T) {
 		}
 		return jobs.Never
 	})
-	if drain(t, r); n.Load() != 1000 {
+	drain(t, r)
+	if n.Load() != 1000 {
 		t.Errorf("Drain returned after %d of 1000 steps", n.Load())
 	}
 }
@@ -155,7 +158,8 @@ func TestJobsEndInParallel(t *testing.T) {
 			})
 		}
 		began := time.Now()
-		if r.Close(); time.Since(began) != time.Second {
+		r.Close()
+		if time.Since(began) != time.Second {
 			t.Errorf("Close took %v", time.Since(began))
 		}
 	})

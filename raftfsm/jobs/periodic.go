@@ -32,7 +32,8 @@ func (r *Runner) Every(interval time.Duration, job func()) {
 }
 
 func (r *Runner) startPeriodic(interval time.Duration, p *periodic) {
-	p.owner, p.last = r, r.Now()
+	p.last = r.Now()
+	p.owner = r
 	r.count(1, 0)
 	r.mu.Lock()
 	r.periodic = append(r.periodic, p)

@@ -39,7 +39,8 @@ func (r *Runner) count(goroutines, active int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for at := r; at != nil; at = at.parent {
-		if at.goroutines += goroutines; at.goroutines == 0 {
+		at.goroutines += goroutines
+		if at.goroutines == 0 {
 			r.changed.Broadcast()
 		}
 	}
@@ -96,7 +97,9 @@ func (l *Leadership) Set(term uint64) {
 	for _, cancel := range l.cancel {
 		cancel()
 	}
-	if l.term, l.cancel = term, nil; term == 0 {
+	l.term = term
+	l.cancel = nil
+	if term == 0 {
 		return
 	}
 	for _, begin := range l.begin {

@@ -59,7 +59,8 @@ func (s *Scheduler) now() time.Duration {
 	if s.clock == nil {
 		return time.Since(s.start)
 	}
-	reading, passed := s.clock.Monotonic(), time.Since(s.start)
+	reading := s.clock.Monotonic()
+	passed := time.Since(s.start)
 	jump := reading - passed - s.offset
 	s.offset += jump
 	if jump <= maxJitter { // a coarse clock first makes up for what it has lost since its last step
@@ -82,7 +83,8 @@ func (s *Scheduler) addActive(n int) {
 	if n > 0 {
 		s.wakeups++
 	}
-	if s.active += n; s.active == 0 {
+	s.active += n
+	if s.active == 0 {
 		s.changed.Broadcast()
 	}
 }

@@ -34,10 +34,13 @@ func (w *Waiter) Wake() {
 // Wait blocks until ctx ends, changed is closed, Wake is called, or Now reaches until. changed may be nil, and until may
 // be Never. Wait may return early, so the caller must check its condition again.
 func (w *Waiter) Wait(ctx context.Context, changed <-chan struct{}, until time.Duration) {
-	s, done := w.s, ctx.Done()
+	s := w.s
+	done := ctx.Done()
 	s.mu.Lock()
 	left := until - s.now()
-	w.done, w.changed, w.until = done, changed, until
+	w.done = done
+	w.changed = changed
+	w.until = until
 	s.waiting[w] = struct{}{}
 	s.addActive(-1)
 	s.mu.Unlock()

@@ -76,7 +76,10 @@ func (m *Seats) SetArchiving(a Archiving) {
 }
 
 // SetArchiving implements Machine.
-func (m *Directory) SetArchiving(a Archiving) { m.archiving, m.archive = a, a.newArchive() }
+func (m *Directory) SetArchiving(a Archiving) {
+	m.archive = a.newArchive()
+	m.archiving = a
+}
 
 // ArchiveEnded moves the events out of memory whose sales have ended long enough ago at now, in unix ms, with all that belongs to them.
 // It also frees what reads have left in memory. It returns how many events it archived.

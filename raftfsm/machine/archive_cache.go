@@ -73,14 +73,17 @@ func (r *parseCache) fill(p *parsed, parse func([]byte) (any, error), pinned boo
 			r.onParse(pinned)
 		}
 		var data []byte
-		if data, p.err = p.from.Load(); p.err == nil {
+		data, p.err = p.from.Load()
+		if p.err == nil {
 			p.value, p.err = parse(data)
 		}
 		value, ok := p.value.(frame.Linked)
 		linked := ok && p.err == nil && value.IsLinked()
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		if p.size, p.linked = len(data), linked; p.err != nil {
+		p.size = len(data)
+		p.linked = linked
+		if p.err != nil {
 			r.list = slices.DeleteFunc(r.list, func(q *parsed) bool { return q == p })
 		}
 		r.shrink()
@@ -93,11 +96,13 @@ func (r *parseCache) touch(from frame.Stored, pins int) *parsed {
 	defer r.mu.Unlock()
 	i := slices.IndexFunc(r.list, func(p *parsed) bool { return p.from == from })
 	if i < 0 {
-		i, r.list = len(r.list), append(r.list, &parsed{from: from})
+		i = len(r.list)
+		r.list = append(r.list, &parsed{from: from})
 	}
 	p := r.list[i]
 	copy(r.list[1:], r.list[:i])
-	r.list[0], p.used = p, true
+	r.list[0] = p
+	p.used = true
 	p.pins += pins
 	return p
 }
@@ -107,10 +112,12 @@ func (r *parseCache) shrink() {
 	var linked, others struct{ values, bytes int }
 	r.list = slices.DeleteFunc(r.list, func(p *parsed) bool {
 		if p.linked && linked.values < linkedKept && linked.bytes+p.size <= linkedBytes {
-			linked.values, linked.bytes = linked.values+1, linked.bytes+p.size
+			linked.values++
+			linked.bytes += p.size
 			return false
 		}
-		others.values, others.bytes = others.values+1, others.bytes+p.size
+		others.values++
+		others.bytes += p.size
 		return others.bytes > cacheBytes && others.values > alwaysKept && p.pins == 0
 	})
 }

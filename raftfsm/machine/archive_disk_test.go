@@ -93,14 +93,17 @@ func TestOnlyTheLastReadsStayInMemory(t *testing.T) {
 		all = append(all, s)
 		read(s)
 	}
-	if read(all[1]); parses != len(all) {
+	read(all[1])
+	if parses != len(all) {
 		t.Errorf("one of the last %d was parsed again", alwaysKept)
 	}
-	if read(all[0]); parses != len(all)+1 {
+	read(all[0])
+	if parses != len(all)+1 {
 		t.Error("the oldest has stayed in memory")
 	}
 	a.ForgetParsed()
-	if read(all[0]); parses != len(all)+2 {
+	read(all[0])
+	if parses != len(all)+2 {
 		t.Error("what was forgotten has stayed in memory")
 	}
 }
@@ -110,7 +113,8 @@ type linkedNight struct{}
 func (linkedNight) IsLinked() bool { return true }
 
 func TestASeasonStaysParsedWhileItIsRead(t *testing.T) {
-	a, season := archiveIn(""), make([]frame.Stored, 2*19)
+	a := archiveIn("")
+	season := make([]frame.Stored, 2*19)
 	for i := range season {
 		season[i], _ = a.Store(make([]byte, cacheBytes))
 	}

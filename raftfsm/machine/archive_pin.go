@@ -74,7 +74,8 @@ func (f *FSM) PinRoom(room uint32) (release func()) {
 func (f *FSM) pin(find func(*Seats) []frame.Loader) (release func()) {
 	var loaders []frame.Loader
 	_ = f.View(func(m Machine) { // the read or command that follows reports a halted replica
-		if loaders = find(m.(*Seats)); len(loaders) == 0 {
+		loaders = find(m.(*Seats))
+		if len(loaders) == 0 {
 			f.noteEvicted() // a command has reloaded it, and its sale may have resumed
 		}
 	})

@@ -201,7 +201,8 @@ func manyEnded(t testing.TB, a Archiving, events int, bookings uint32) (f *FSM, 
 		event := out.Event
 		for n := range bookings {
 			m.State.Apply(now, &shard.Hold{Event: event, Seats: []uint32{2 * n, 2*n + 1}, TTL: 10_000, Holder: fmt.Appendf(nil, "holder-%08x", rand.Uint32())}, &out)
-			if m.State.Apply(now, &shard.Book{Event: event, Hold: out.Number, Amount: 120_00, Currency: [3]byte{'E', 'U', 'R'}, Payment: fmt.Appendf(nil, "pi_%016x", rand.Uint64())}, &out); out.Err != nil {
+			m.State.Apply(now, &shard.Book{Event: event, Hold: out.Number, Amount: 120_00, Currency: [3]byte{'E', 'U', 'R'}, Payment: fmt.Appendf(nil, "pi_%016x", rand.Uint64())}, &out)
+			if out.Err != nil {
 				t.Fatal(out.Err)
 			}
 		}
@@ -225,8 +226,10 @@ func TestNobodySeesThatPlacementsAreArchived(t *testing.T) {
 	if p := m.Dir.Placement(id); p == inMemory || !reflect.DeepEqual(p, inMemory) || m.Digest() != kept.Digest() || m.Check() != nil {
 		t.Errorf("the placement was %+v, and is %+v; Check: %v", inMemory, p, m.Check())
 	}
-	again, out := inMemory.PlaceEvent, shard.Result{}
-	if m.Dir.Apply(m.Now(), &again, &out); out.Err != nil || !out.Replayed {
+	again := inMemory.PlaceEvent
+	out := shard.Result{}
+	m.Dir.Apply(m.Now(), &again, &out)
+	if out.Err != nil || !out.Replayed {
 		t.Errorf("its creation is repeated: %+v", out)
 	}
 
@@ -236,7 +239,8 @@ func TestNobodySeesThatPlacementsAreArchived(t *testing.T) {
 	if _, err := f.ArchiveEnded(m.Now() + 1); err != nil {
 		t.Fatal(err)
 	}
-	if f.Digest(); !errors.Is(halted, disk.ErrDamaged) {
+	f.Digest()
+	if !errors.Is(halted, disk.ErrDamaged) {
 		t.Errorf("without its archive the replica has ended with %v", halted)
 	}
 }
@@ -263,7 +267,8 @@ func TestDigestOfEvictedPlacements(t *testing.T) {
 	if m.Digest() != kept.Digest() || restored.Digest() != kept.Digest() {
 		t.Errorf("the digest is %x, after eviction %x, and after a restore %x", kept.Digest(), m.Digest(), restored.Digest())
 	}
-	if kept.Dir.Deactivate("hall:2026-01-01"); m.Digest() == kept.Digest() {
+	kept.Dir.Deactivate("hall:2026-01-01")
+	if m.Digest() == kept.Digest() {
 		t.Error("the digest does not cover the events")
 	}
 }

@@ -26,7 +26,8 @@ func textOf(n int) []byte { return fmt.Appendf(nil, "<text %d>", n) }
 
 // What is wiped leaves the file, and stays readable for a snapshot that still refers to it.
 func TestWipe(t *testing.T) {
-	a, rng := archiveIn(t.TempDir()), rand.New(rand.NewPCG(1, 2))
+	a := archiveIn(t.TempDir())
+	rng := rand.New(rand.NewPCG(1, 2))
 	var all []frame.Stored
 	wiped := map[int]bool{}
 	for round := range 20 {
@@ -62,11 +63,13 @@ func TestWipe(t *testing.T) {
 func TestWipedDataLeavesMemory(t *testing.T) {
 	a := archiveIn(t.TempDir())
 	storeText(t, a, 0)
-	kept, first := storeText(t, a, 1), weak.Make(a.current)
+	kept := storeText(t, a, 1)
+	first := weak.Make(a.current)
 	if err := a.Wipe([]frame.Stored{kept}); err != nil {
 		t.Fatal(err)
 	}
-	if runtime.GC(); first.Value() != nil {
+	runtime.GC()
+	if first.Value() != nil {
 		t.Error("the copy of the wiped data is still referenced")
 	}
 	runtime.KeepAlive(kept)

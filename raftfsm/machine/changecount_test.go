@@ -44,7 +44,8 @@ func TestChangeCountIsReported(t *testing.T) {
 		told++
 	}
 	at := uint64(0)
-	tick, expire := &shard.Tick{}, &shard.Expire{Limit: 1}
+	tick := &shard.Tick{}
+	expire := &shard.Expire{Limit: 1}
 	entry := func(ops ...command.Command) *raft.Log {
 		var cmds []command.Envelope
 		for _, op := range ops {

@@ -27,13 +27,16 @@ const (
 // Digest returns a hash of the snapshot's bytes. It is rarely called. From shard.HistoryVersion on, it leaves out the entries of
 // events and takes the directory's own digest of them, because encoding a million events would stop the directory for seconds.
 func (m *Directory) Digest() uint64 {
-	z, ofEvents := m.Dir.Freeze(), uint64(0)
+	z := m.Dir.Freeze()
+	ofEvents := uint64(0)
 	if m.Dir.ClusterVersion() >= shard.HistoryVersion {
-		z.Listed, ofEvents = nil, m.Dir.EventsDigest()
+		z.Listed = nil
+		ofEvents = m.Dir.EventsDigest()
 	}
 	h := xxhash.New()
 	w := &entryWriter{w: h}
-	if writeDirectory(z, w); w.err != nil {
+	writeDirectory(z, w)
+	if w.err != nil {
 		panic(w.err) // a *frame.ArchiveError, since a hash takes everything
 	}
 	return h.Sum64() + ofEvents
@@ -173,7 +176,8 @@ const placementsAtOnce = 16384
 
 // read reads a snapshot into an empty directory; errors wrap shard.ErrBadSnapshot.
 func (m *Directory) read(r io.Reader) error {
-	h, groups := xxhash.New(), m.Dir.Groups()
+	h := xxhash.New()
+	groups := m.Dir.Groups()
 	in := &directoryReader{r: r, h: h}
 	magic := string(in.take(len(directoryMagic)))
 	if magic != directoryMagic && magic != directoryMagicEra {

@@ -33,7 +33,8 @@ func TestDirectoryEra(t *testing.T) {
 		if again := m.Dir.CreationOf(p); again.Epoch != got.Epoch || again.Secret != got.Secret {
 			t.Error("it founds otherwise each time")
 		}
-		seen[got.Epoch], base = true, got.TokenBase
+		seen[got.Epoch] = true
+		base = got.TokenBase
 	}
 	raw := directoryBytes(t, m)
 	back := &Directory{Dir: directory.New(4)}

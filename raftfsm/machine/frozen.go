@@ -95,7 +95,8 @@ func (s *frozenStream) Read(b []byte) (int, error) {
 	}
 	if s.pipe == nil {
 		r, w := io.Pipe()
-		s.pipe, s.done = r, make(chan struct{})
+		s.pipe = r
+		s.done = make(chan struct{})
 		go func() {
 			defer close(s.done)
 			_, err := s.z.WriteTo(w)
@@ -110,6 +111,7 @@ func (s *frozenStream) Close() error {
 		_ = s.pipe.Close() // always nil
 		<-s.done
 	}
-	s.z, s.pipe = nil, nil
+	s.z = nil
+	s.pipe = nil
 	return nil
 }

@@ -110,7 +110,8 @@ func (f *FSM) Apply(l *raft.Log) any { return f.ApplyBatch([]*raft.Log{l})[0] }
 // commands go to the ResultTable, if this process proposed the entry.
 func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 	responses := make([]any, len(logs))
-	f.dirty, f.changed = f.dirty[:0], f.changed[:0]
+	f.dirty = f.dirty[:0]
+	f.changed = f.changed[:0]
 	for i, l := range logs {
 		if skip := skipIn(l); skip != nil && f.recovery != nil {
 			responses[i] = f.applySkip(l, skip)
@@ -188,7 +189,8 @@ func (f *FSM) applyEntry(l *raft.Log) error {
 	if command.SkipIn(l.Data) != nil {
 		return f.checkSkipped(l)
 	}
-	r, skipped := &f.reader, f.skips[l.Index]
+	r := &f.reader
+	skipped := f.skips[l.Index]
 	if err := r.Open(l.Data); err != nil {
 		return f.haltAt(l, err)
 	}
@@ -202,7 +204,8 @@ func (f *FSM) applyEntry(l *raft.Log) error {
 		}
 		f.prefetch.Read()
 		for i := range block {
-			if f.position = first + uint32(i); skipped != nil && slices.Contains(skipped, f.position) {
+			f.position = first + uint32(i)
+			if skipped != nil && slices.Contains(skipped, f.position) {
 				continue // nobody waits for the results of a replay
 			}
 			e := &block[i].Envelope
@@ -213,7 +216,8 @@ func (f *FSM) applyEntry(l *raft.Log) error {
 				f.digestAsked = true
 			}
 		}
-		first, f.position = first+uint32(len(block)), 0
+		first += uint32(len(block))
+		f.position = 0
 	}
 	if r.Err != nil {
 		return f.haltAt(l, r.Err)
@@ -367,7 +371,10 @@ func (f *FSM) Release(empty Machine) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.HaltQuietly(outcome.ErrClosed)
-	f.machine, f.reader, f.unwanted, f.dirty = empty, command.Reader{}, command.Result{}, nil
+	f.machine = empty
+	f.reader = command.Reader{}
+	f.unwanted = command.Result{}
+	f.dirty = nil
 }
 
 // HaltedErr returns why the replica has halted, or nil if it has not.
@@ -457,7 +464,8 @@ func Persist(sink raft.SnapshotSink, m Machine) error {
 
 // Persist streams the snapshot into the sink.
 func (s *fsmSnapshot) Persist(sink raft.SnapshotSink) error {
-	begin, out := time.Now(), &countedWriter{Writer: sink}
+	begin := time.Now()
+	out := &countedWriter{Writer: sink}
 	if err := compress(out, s.frozen); err != nil {
 		if corrupt := (*frame.ArchiveError)(nil); errors.As(err, &corrupt) && s.onCorrupt != nil {
 			s.onCorrupt(corrupt)

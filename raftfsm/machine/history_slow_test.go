@@ -38,9 +38,11 @@ func costOfHistory(t *testing.T, events int, bookings uint32) (c historyCost) {
 		}
 		return read().Mallocs - before
 	}
-	m, empty := NewOffline(1, 1).(*Seats), read().HeapAlloc
+	m := NewOffline(1, 1).(*Seats)
+	empty := read().HeapAlloc
 	m.archiving.OnParse = func(bool) {
-		if c.parses++; c.parses%50 == 0 {
+		c.parses++
+		if c.parses%50 == 0 {
 			c.checkedHeap = max(c.checkedHeap, max(read().HeapAlloc, empty)-empty)
 		}
 	}
@@ -57,7 +59,9 @@ func costOfHistory(t *testing.T, events int, bookings uint32) (c historyCost) {
 }
 
 func TestHistoryCostsOnlyItsBytes(t *testing.T) {
-	few, moreBookings, moreEvents := costOfHistory(t, 100, 30), costOfHistory(t, 100, 300), costOfHistory(t, 1000, 300)
+	few := costOfHistory(t, 100, 30)
+	moreBookings := costOfHistory(t, 100, 300)
+	moreEvents := costOfHistory(t, 1000, 300)
 	if moreEvents.checkedHeap == 0 {
 		t.Error("the heap was not measured")
 	}

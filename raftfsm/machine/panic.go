@@ -59,7 +59,8 @@ func describePanic(value any) (cause, stack string) {
 	frames := runtime.CallersFrames(pcs[:runtime.Callers(1, pcs)])
 	for more, panicking := true, false; more; {
 		var f runtime.Frame
-		if f, more = frames.Next(); panicking && !strings.HasPrefix(f.Function, "runtime.") {
+		f, more = frames.Next()
+		if panicking && !strings.HasPrefix(f.Function, "runtime.") {
 			lines = append(lines, fmt.Sprintf("%s (%s:%d)", path.Base(f.Function), path.Base(f.File), f.Line))
 		}
 		panicking = panicking || f.Function == "runtime.gopanic"
@@ -87,7 +88,8 @@ func (f *FSM) recoverEntry(l *raft.Log, err *error) {
 	if seats, ok := f.machine.(*Seats); ok {
 		p.Version = seats.State.Version()
 	}
-	if *err = f.haltForPanic(p, value); f.Panic() != nil {
+	*err = f.haltForPanic(p, value)
+	if f.Panic() != nil {
 		f.discard()
 	}
 }
@@ -121,7 +123,8 @@ func (f *FSM) haltForPanic(p *Panic, value any) error {
 		return f.HaltedErr()
 	}
 	p.Group = f.group
-	if p.Cause, p.Stack = describePanic(value); f.recovery == nil {
+	p.Cause, p.Stack = describePanic(value)
+	if f.recovery == nil {
 		f.Halt(fmt.Errorf("%w: %s", p, p.Cause))
 	} else {
 		f.recovery.Panicked(p)
@@ -145,7 +148,11 @@ func commandAt(entry []byte, position uint32) string {
 
 // discard frees the state of a halted replica. The caller holds the lock, on raft's goroutine.
 func (f *FSM) discard() {
-	f.machine, f.reader, f.wanted, f.unwanted, f.replaced = f.recovery.NewMachine(), command.Reader{}, nil, command.Result{}, true
+	f.machine = f.recovery.NewMachine()
+	f.reader = command.Reader{}
+	f.wanted = nil
+	f.unwanted = command.Result{}
+	f.replaced = true
 	f.bytes.Store(0)
 }
 

@@ -24,11 +24,15 @@ func TestSessionsFollowAModel(t *testing.T) {
 		expires          int64
 	}
 	rapid.Check(t, func(t *rapid.T) {
-		m, now, made := &Directory{Dir: directory.New(1)}, int64(1), 0
-		model, revokedKeys := map[string]*state{}, map[string]bool{}
+		m := &Directory{Dir: directory.New(1)}
+		now := int64(1)
+		made := 0
+		model := map[string]*state{}
+		revokedKeys := map[string]bool{}
 		apply := func(c directory.Command, succeeds bool) {
 			var out shard.Result
-			if m.Dir.Apply(m.Dir.Advance(now), c, &out); (out.Err == nil) != succeeds {
+			m.Dir.Apply(m.Dir.Advance(now), c, &out)
+			if (out.Err == nil) != succeeds {
 				t.Fatalf("%T %+v: %v", c, c, out.Err)
 			}
 		}
@@ -42,10 +46,14 @@ func TestSessionsFollowAModel(t *testing.T) {
 			"put": func(t *rapid.T) {
 				made++
 				c := &directory.PutSession{ID: fmt.Sprint("ses_", made), Name: "n", Role: "door", Created: now, Expires: now + hourMs, Length: 2 * hourMs}
-				if c.KeyID, c.Link = rapid.SampledFrom(append(keys, "")).Draw(t, "key"), rapid.Bool().Draw(t, "link"); !c.Link {
-					c.Started, c.Secret = now, [32]byte{1}
+				c.KeyID = rapid.SampledFrom(append(keys, "")).Draw(t, "key")
+				c.Link = rapid.Bool().Draw(t, "link")
+				if !c.Link {
+					c.Started = now
+					c.Secret = [32]byte{1}
 				}
-				if apply(c, !revokedKeys[c.KeyID]); !revokedKeys[c.KeyID] {
+				apply(c, !revokedKeys[c.KeyID])
+				if !revokedKeys[c.KeyID] {
 					maps.DeleteFunc(model, func(_ string, s *state) bool { return s.expires+hourMs <= now })
 					model[c.ID] = &state{key: c.KeyID, started: !c.Link, expires: c.Expires}
 				}
@@ -56,13 +64,16 @@ func TestSessionsFollowAModel(t *testing.T) {
 				s := model[c.ID]
 				works := s != nil && !s.started && !s.revoked && now < s.expires && c.Token == [32]byte{}
 				apply(c, works)
-				if apply(c, works); works { // a retry has the same result
-					s.started, s.expires = true, now+2*hourMs
+				apply(c, works)
+				if works { // a retry has the same result
+					s.started = true
+					s.expires = now + 2*hourMs
 				}
 			},
 			"revoke": func(t *rapid.T) {
 				id := anyID(t)
-				if apply(&directory.RevokeSession{ID: id}, model[id] != nil); model[id] != nil {
+				apply(&directory.RevokeSession{ID: id}, model[id] != nil)
+				if model[id] != nil {
 					model[id].revoked = true
 				}
 			},
@@ -104,7 +115,8 @@ func TestLinksHaveRoomWhenPeopleHaveNone(t *testing.T) {
 		return directory.Session{ID: fmt.Sprint("ses_", n), Name: "n", Role: "door", Subject: fmt.Sprint(n), Created: 1, Expires: 2}
 	}
 	put := func(n int, link bool) error {
-		s, out := session(n), shard.Result{}
+		s := session(n)
+		out := shard.Result{}
 		s.Link = link
 		d.Apply(1, (*directory.PutSession)(&s), &out)
 		return out.Err

@@ -66,7 +66,10 @@ func shardTotals(s *shard.State) Totals {
 
 func (t *Totals) addRooms(m *Seats) {
 	r := TotalsOfRooms(m.Rooms, m.Now())
-	t.Rooms, t.Tickets, t.Waiting, t.Admitted = r.Rooms, r.Joined, r.Lobby+r.Waiting, r.Unused+r.Shop
+	t.Rooms = r.Rooms
+	t.Tickets = r.Joined
+	t.Waiting = r.Lobby + r.Waiting
+	t.Admitted = r.Unused + r.Shop
 }
 
 // RoomTotals has sums over the waiting rooms of a group.
@@ -85,7 +88,8 @@ func TotalsOfRooms(rs *waitroom.Rooms, now int64) RoomTotals {
 	t := RoomTotals{Rooms: rs.Len()}
 	for no := range uint32(t.Rooms) {
 		if left, archived := rs.Archived(no); archived {
-			t.Joined, t.Waiting = t.Joined+uint64(left.Joined), t.Waiting+uint64(left.Waiting)
+			t.Joined += uint64(left.Joined)
+			t.Waiting += uint64(left.Waiting)
 			continue
 		}
 		info := rs.Room(no).Info(now)

@@ -150,11 +150,15 @@ func Read(b []byte) (remote error, rest []byte, err error) {
 	if len(b) < 5 {
 		return nil, nil, fmt.Errorf("%w: %d bytes", errBadError, len(b))
 	}
-	outcome, no, n := b[0], binary.LittleEndian.Uint16(b[1:]), int(binary.LittleEndian.Uint16(b[3:]))
-	if b = b[5:]; int(outcome) >= len(wireOutcomes) || n > maxErrorText || n > len(b) {
+	outcome := b[0]
+	no := binary.LittleEndian.Uint16(b[1:])
+	n := int(binary.LittleEndian.Uint16(b[3:]))
+	b = b[5:]
+	if int(outcome) >= len(wireOutcomes) || n > maxErrorText || n > len(b) {
 		return nil, nil, fmt.Errorf("%w: outcome %d, %d bytes of text, %d there", errBadError, outcome, n, len(b))
 	}
-	text, sentinel := string(b[:n]), Numbered[no]
+	text := string(b[:n])
+	sentinel := Numbered[no]
 	if sentinel != nil && sentinel.Error() == text {
 		remote = sentinel
 	} else {

@@ -48,7 +48,9 @@ func NewCA(name string, life time.Duration) (*CA, *Pair, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	template.IsCA, template.BasicConstraintsValid, template.MaxPathLenZero = true, true, true
+	template.IsCA = true
+	template.BasicConstraintsValid = true
+	template.MaxPathLenZero = true
 	template.KeyUsage = x509.KeyUsageCertSign | x509.KeyUsageCRLSign
 	pair, err := sign(template, template, key, key)
 	if err != nil {

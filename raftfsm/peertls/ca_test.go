@@ -67,12 +67,15 @@ func TestLoadRefuses(t *testing.T) {
 func TestIntermediate(t *testing.T) {
 	root := newTestCA(t, "root")
 	between := issueAs(t, root, "between", func(c *x509.Certificate) {
-		c.IsCA, c.BasicConstraintsValid, c.ExtKeyUsage = true, true, nil
+		c.IsCA = true
+		c.BasicConstraintsValid = true
+		c.ExtKeyUsage = nil
 		c.KeyUsage = x509.KeyUsageCertSign
 		c.NotAfter = time.Now().Add(20 * time.Minute)
 	})
 	// NewCA forbids intermediate CAs, so this test allows one.
-	root.cert.MaxPathLenZero, root.cert.MaxPathLen = false, 1
+	root.cert.MaxPathLenZero = false
+	root.cert.MaxPathLen = 1
 	self, err := sign(root.cert, root.cert, ecdsaKey(t, tls.Certificate{PrivateKey: root.key}), root.key)
 	if err != nil {
 		t.Fatal(err)

@@ -157,7 +157,8 @@ func TestPeersUsage(t *testing.T) {
 		half := node(t, ca, "node-b")
 		m := *half.current()
 		var err error
-		if m.own, err = tls.X509KeyPair(pair.Cert, pair.Key); err != nil {
+		m.own, err = tls.X509KeyPair(pair.Cert, pair.Key)
+		if err != nil {
 			t.Fatal(err)
 		}
 		m.server = m.serverConfig()
@@ -246,7 +247,9 @@ func TestNoResumption(t *testing.T) {
 	cache := tls.NewLRUClientSessionCache(4)
 	eager := func(ctx context.Context, c net.Conn) (*tls.Conn, error) {
 		cfg := a.current().clientConfig("node-b")
-		cfg.SessionTicketsDisabled, cfg.ClientSessionCache, cfg.ServerName = false, cache, "node-b"
+		cfg.SessionTicketsDisabled = false
+		cfg.ClientSessionCache = cache
+		cfg.ServerName = "node-b"
 		return shake(ctx, c, tls.Client(c, cfg))
 	}
 	for range 2 {

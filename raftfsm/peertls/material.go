@@ -38,7 +38,8 @@ func newMaterial(f Files, c contents, now time.Time) (*material, error) {
 		}
 		m.roots.AddCert(ca)
 	}
-	if m.own, err = tls.X509KeyPair(c[0], c[1]); err != nil { // the certificate is known to be good, so the key is at fault
+	m.own, err = tls.X509KeyPair(c[0], c[1])
+	if err != nil { // the certificate is known to be good, so the key is at fault
 		return nil, fmt.Errorf("%s: %w %s: %w", f.Key, ErrKey, f.Cert, err)
 	}
 	verified, err := m.checkChain(chain, now)

@@ -23,7 +23,8 @@ func TestReloadLeaf(t *testing.T) {
 	a := node(t, ca, "node-a")
 	log := &testkit.Log{}
 	b := load(t, put(t, dir, ca, Request{NodeID: "node-b", Life: 10 * time.Minute}), slog.New(slog.NewTextHandler(log, nil)))
-	before, end := serial(b), b.NotAfter()
+	before := serial(b)
+	end := b.NotAfter()
 	open, openS := meet(t, a.calls("node-b"), b.Server)
 
 	put(t, dir, ca, Request{NodeID: "node-b", Life: 20 * time.Minute})

@@ -102,7 +102,8 @@ func (s *Security) reload(now time.Time) {
 		s.inUse.Store(m)
 		s.log.Info("peer certificates: reloaded", "cert", s.files.Cert, "not_after", m.notAfter)
 	}
-	s.seen, s.refused = stats, ""
+	s.seen = stats
+	s.refused = ""
 }
 
 // refuse logs why the new files are not used, once for each fault.

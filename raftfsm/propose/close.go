@@ -102,7 +102,8 @@ func (p *Proposer) failQueued(reason error) {
 	err := &outcome.Error{Outcome: outcome.NotApplied, Err: reason}
 	p.mu.Lock()
 	rs := p.pending
-	p.pending, p.queued = nil, 0
+	p.pending = nil
+	p.queued = 0
 	p.mu.Unlock()
 	p.failAll(rs, err)
 	for _, e := range p.inFlight {

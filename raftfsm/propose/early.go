@@ -55,7 +55,8 @@ const (
 func (c *EarlyCheck) Run(verdicts []Verdict, marks *Marks, claim func(i int) (*command.Envelope, *shard.Result)) {
 	clear(verdicts)
 	// If an entry is being applied, waiting for the lock is cheaper than proposing several claims, but not than proposing one.
-	p, wait := c.p, len(verdicts) > 1
+	p := c.p
+	wait := len(verdicts) > 1
 	if wait && p.fsm.Applied() < c.committed {
 		runtime.Gosched() // let the entry be applied that was just committed
 	}
@@ -72,7 +73,8 @@ func (c *EarlyCheck) Run(verdicts []Verdict, marks *Marks, claim func(i int) (*c
 			c.decided++
 			continue
 		}
-		if c.passed++; marks == nil || marks.set(&p.wanted, cmd) {
+		c.passed++
+		if marks == nil || marks.set(&p.wanted, cmd) {
 			verdicts[i] = Propose
 		}
 	}
@@ -85,8 +87,11 @@ func leaveToLog() { _ = recover() }
 // Count counts the claims that were checked since its last call, so that the proposer knows whether checks pay. From time to time it
 // lets other goroutines run.
 func (c *EarlyCheck) Count() {
-	p, decided, passed := c.p, c.decided, c.passed
-	c.decided, c.passed = 0, 0
+	p := c.p
+	decided := c.decided
+	passed := c.passed
+	c.decided = 0
+	c.passed = 0
 	if passed > 0 {
 		p.earlyCredit.Add(-int64(passed))
 	}

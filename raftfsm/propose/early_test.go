@@ -91,7 +91,8 @@ func TestEarlyCheckSkipped(t *testing.T) {
 		if !b.refuseEarly(claimOf(1)) {
 			t.Errorf("%s: not refused before", name)
 		}
-		if shut(b); b.refuseEarly(claimOf(1)) {
+		shut(b)
+		if b.refuseEarly(claimOf(1)) {
 			t.Errorf("%s: refused", name)
 		}
 	}
@@ -162,7 +163,8 @@ func TestEarlyTogether(t *testing.T) {
 func TestCheckLater(t *testing.T) {
 	b := newBench(t)
 	b.commit(b.fly(claimOf(1)))
-	e, r := b.fly(claimOf(2)), claimOf(2)
+	e := b.fly(claimOf(2))
+	r := claimOf(2)
 	check, _ := b.EarlyCheck()
 	if !runCheck(check, r) || r.Result.Err != nil {
 		t.Errorf("refused because of an entry that may fail: %v", r.Result.Err)
@@ -216,13 +218,17 @@ func TestRefusalsOfAGoroutineThatStoodStill(t *testing.T) {
 			steps := 0
 			// pause is called after each reading, and lets a whole term of another node pass after one of them.
 			pause := func() {
-				if steps++; steps == step {
+				steps++
+				if steps == step {
 					b.term += 2
 					b.boot += time.Minute
 					b.lease.confirm(b.boot)
 				}
 			}
-			leads, term, committed, now := b.Proposer.leads, b.Proposer.term, b.committed, b.bootNow
+			leads := b.Proposer.leads
+			term := b.Proposer.term
+			committed := b.committed
+			now := b.bootNow
 			b.Proposer.leads = func() bool { defer pause(); return leads() }
 			b.Proposer.term = func() uint64 { defer pause(); return term() }
 			b.committed = func() uint64 { defer pause(); return committed() }

@@ -61,5 +61,6 @@ func (e *entry) encode(h command.Head) (data []byte, results [][]command.Result)
 func (e *entry) forget() {
 	clear(e.requests)
 	clear(e.holds)
-	e.requests, e.holds = e.requests[:0], e.holds[:0]
+	e.requests = e.requests[:0]
+	e.holds = e.holds[:0]
 }

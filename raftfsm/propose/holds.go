@@ -31,7 +31,8 @@ func (h *Holds) Add(c *command.Envelope) bool {
 	if !fits || len(more) > command.MaxCommand {
 		return false
 	}
-	h.commands, h.work = more, h.work+c.Work()
+	h.commands = more
+	h.work += c.Work()
 	if n := len(h.Results); n < cap(h.Results) {
 		h.Results = h.Results[:n+1] // the slices of an old result are used again
 	} else {
@@ -48,8 +49,10 @@ func (p *Proposer) ProposeHolds(h *Holds) bool {
 	if p.fsm.HaltedErr() != nil {
 		return false
 	}
-	h.p, h.request = p, NewRequest()
-	h.request.holds, h.request.arrivedAt = h, p.latency.sample(p.bootNow())
+	h.p = p
+	h.request = NewRequest()
+	h.request.holds = h
+	h.request.arrivedAt = p.latency.sample(p.bootNow())
 	if p.outstanding.Add(n) <= int64(p.limit) && p.enqueue(h.request) == nil {
 		return true
 	}
@@ -73,7 +76,8 @@ func (h *Holds) Reset() {
 	lost := 0
 	for i := 0; h.p != nil && i < len(h.Results); i++ {
 		if r := &h.Results[i]; r.Err != nil {
-			if lost++; cap(r.Conflicts) > conflictsKept {
+			lost++
+			if cap(r.Conflicts) > conflictsKept {
 				r.Conflicts = nil
 			}
 		}

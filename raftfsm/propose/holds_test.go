@@ -26,7 +26,9 @@ func holdsOf(seats ...uint32) *Holds {
 // TestHoldsShareAnEntry checks that each command of an entry gets its own result, whether it came alone or with others.
 func TestHoldsShareAnEntry(t *testing.T) {
 	b := newBench(t)
-	first, second, alone := holdsOf(1, 2, 3), holdsOf(4, 3), claimOf(5, 6)
+	first := holdsOf(1, 2, 3)
+	second := holdsOf(4, 3)
+	alone := claimOf(5, 6)
 	if !b.ProposeHolds(first) || !b.ProposeHolds(second) || b.enqueue(alone) != nil {
 		t.Fatal("not queued")
 	}
@@ -64,7 +66,8 @@ func TestHoldsShareAnEntry(t *testing.T) {
 		t.Errorf("%d holds are still in progress", b.outstanding.Load())
 	}
 	b.earlyCredit.Store(0)
-	if second.Reset(); b.earlyCredit.Load() != creditPerRefusal || len(second.Results) != 0 {
+	second.Reset()
+	if b.earlyCredit.Load() != creditPerRefusal || len(second.Results) != 0 {
 		t.Errorf("credit %d, %d results", b.earlyCredit.Load(), len(second.Results))
 	}
 }

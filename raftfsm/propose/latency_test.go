@@ -74,7 +74,8 @@ func TestClaimsAreTimed(t *testing.T) {
 		go func() { told <- b.Propose(ctx, r) }()
 		<-b.wake
 		b.mu.Lock()
-		b.pending, b.queued = nil, 0
+		b.pending = nil
+		b.queued = 0
 		b.mu.Unlock()
 		b.boot += time.Duration(i+1) * time.Second
 		b.lease.confirm(b.boot)

@@ -104,7 +104,8 @@ func (p *Proposer) lockLeased(term uint64, wait bool) (leasedState, bool) {
 		return leasedState{}, false
 	}
 	boot := p.bootNow()
-	valid, fresh := p.lease.valid(boot), p.lease.fresh(boot)
+	valid := p.lease.valid(boot)
+	fresh := p.lease.fresh(boot)
 	if !valid || !p.leads() || p.term() != term || p.fsm.AppliedTerm() != term {
 		p.fsm.UnlockSeats()
 		return leasedState{}, false

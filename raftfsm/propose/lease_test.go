@@ -19,7 +19,8 @@ func TestEvidenceOfAMachineThatStoodStill(t *testing.T) {
 		dice := rand.New(rand.NewPCG(seed, 19))
 		c := testkit.NewClock()
 		c.Since = 10000 * time.Hour // so that the clock can be set back
-		b, e := clock.NewBoot(c), newLease(time.Second, 0)
+		b := clock.NewBoot(c)
+		e := newLease(time.Second, 0)
 		var real, proposed time.Duration // real is the true time
 		for range steps {
 			switch dice.IntN(4) {
@@ -28,7 +29,8 @@ func TestEvidenceOfAMachineThatStoodStill(t *testing.T) {
 				c.Pass(d)
 				real += d
 			case 1:
-				at, began := b.Earliest(), real
+				at := b.Earliest()
+				began := real
 				d := time.Duration(dice.Int64N(int64(100 * time.Millisecond)))
 				c.Pass(d) // the time until the entry is committed
 				real += d
@@ -68,7 +70,8 @@ func TestLeaseWithACoarseClock(t *testing.T) {
 		}
 		e.suspend()
 		e.resume(read(proposed + step))
-		if e.confirm(read(proposed)); e.valid(read(proposed + step)) {
+		e.confirm(read(proposed))
+		if e.valid(read(proposed + step)) {
 			t.Errorf("proposed at %v: an entry from before the end of a transfer has renewed the lease", proposed)
 		}
 	}

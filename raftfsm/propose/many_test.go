@@ -35,7 +35,9 @@ func TestBatchWithdrawn(t *testing.T) {
 		}},
 	} {
 		b := newBench(t)
-		done, flying, queued := claimOf(1), claimOf(2), claimOf(3)
+		done := claimOf(1)
+		flying := claimOf(2)
+		queued := claimOf(3)
 		many := NewBatch([]*Request{done, flying, queued})
 		b.ProposeMany(many)
 		if len(b.pending) != 3 || b.outstanding.Load() != 3 {

@@ -268,7 +268,8 @@ func (p *Proposer) buildEntry(batch []*Request) *entry {
 		if r == nil {
 			continue
 		}
-		if full = full || e.isFull(); full {
+		full = full || e.isFull()
+		if full {
 			p.requeue(batch[i:])
 			break
 		}
@@ -288,7 +289,8 @@ func (p *Proposer) refuseLost(batch []*Request) {
 	if !slices.ContainsFunc(batch, (*Request).mayHaveLost) {
 		return
 	}
-	term, committed := p.term(), p.committed()
+	term := p.term()
+	committed := p.committed()
 	s, ok := p.lockLeased(term, true)
 	if !ok {
 		return
@@ -371,7 +373,8 @@ func (p *Proposer) newEntry() *entry {
 		e := p.spare[n-1]
 		p.spare = p.spare[:n-1]
 		e.data = command.Begin(e.data)
-		e.work, e.holdBytes = 0, 0
+		e.work = 0
+		e.holdBytes = 0
 		return e
 	}
 	return &entry{causes: p.causes, data: command.Begin(make([]byte, 0, 4<<10))} // it keeps what it grows to
@@ -476,7 +479,8 @@ func (p *Proposer) requeue(rs []*Request) {
 	}
 	queue = append(queue, p.pending...)
 	clear(p.pending)
-	p.lastSpare, p.pending = p.pending[:0], queue
+	p.lastSpare = p.pending[:0]
+	p.pending = queue
 	p.mu.Unlock()
 	p.signal()
 }

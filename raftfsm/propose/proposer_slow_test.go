@@ -13,7 +13,9 @@ import (
 // of an entry that was committed but not applied.
 func TestProposerEndsWithoutAnswers(t *testing.T) {
 	b := newBench(t)
-	b.runEnded, b.submitted, b.answered = make(chan struct{}), make(chan *entry, 1), make(chan *entry, 1)
+	b.runEnded = make(chan struct{})
+	b.submitted = make(chan *entry, 1)
+	b.answered = make(chan *entry, 1)
 	r := claimOf(1)
 	e := b.fly(r)
 	f := silentFuture{end: make(chan struct{})}

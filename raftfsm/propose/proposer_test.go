@@ -74,7 +74,8 @@ func newBenchOf(t *testing.T, m machine.Machine, s *shard.State) *bench {
 		t.Fatal(err)
 	}
 	var out command.Result
-	if s.Apply(s.Advance(clock.Now()), &shard.CreateEvent{ID: "e", Chart: sum}, &out.Result); out.Err != nil {
+	s.Apply(s.Advance(clock.Now()), &shard.CreateEvent{ID: "e", Chart: sum}, &out.Result)
+	if out.Err != nil {
 		t.Fatal(out.Err)
 	}
 	return b
@@ -110,7 +111,9 @@ func (b *bench) commit(e *entry) {
 // settle does what awaitEntries does, for one entry.
 func (b *bench) settle(e *entry, f raft.ApplyFuture) {
 	e.future = f
-	b.submitted, b.answered, b.stop = make(chan *entry, 1), make(chan *entry, 1), make(chan struct{})
+	b.submitted = make(chan *entry, 1)
+	b.answered = make(chan *entry, 1)
+	b.stop = make(chan struct{})
 	b.submitted <- e
 	close(b.submitted)
 	b.wg.Add(1)
@@ -124,7 +127,9 @@ func answered(r *Request) bool { return len(r.done) == 1 }
 // entry, from the state it led to.
 func TestProposerParksLosers(t *testing.T) {
 	b := newBench(t)
-	win, lose, other := claimOf(1, 2), claimOf(2, 3), claimOf(4)
+	win := claimOf(1, 2)
+	lose := claimOf(2, 3)
+	other := claimOf(4)
 	e := b.fly(win, lose, other)
 	if len(e.requests) != 2 || len(e.parked) != 1 || e.parked[0] != lose {
 		t.Fatalf("entry has %d requests and %d parked", len(e.requests), len(e.parked))
@@ -177,7 +182,8 @@ func TestProposerRefusesByAllThatIsCommitted(t *testing.T) {
 	}
 
 	b.pending = nil
-	e, loser := b.fly(claimOf(2)), claimOf(1)
+	e = b.fly(claimOf(2))
+	loser := claimOf(1)
 	if b.fly(loser) != nil || answered(loser) {
 		t.Fatal("refused by a state that is behind")
 	}
@@ -195,7 +201,8 @@ func TestProposerHalted(t *testing.T) {
 	err := errors.New("corrupt")
 	b.fsm.HaltQuietly(err)
 	loser := claimOf(1)
-	if b.refuseLost([]*Request{loser}); answered(loser) {
+	b.refuseLost([]*Request{loser})
+	if answered(loser) {
 		t.Error("refused by a state that has halted")
 	}
 }
@@ -245,7 +252,8 @@ func TestProposerRefusesOnlyWithEvidence(t *testing.T) {
 	b.lease.confirm(b.boot)
 	b.leads = false
 	r := claimOf(1)
-	if b.fly(r); answered(r) { // it is parked on the entry in flight
+	b.fly(r)
+	if answered(r) { // it is parked on the entry in flight
 		t.Error("refused from memory by who leads no more")
 	}
 }
@@ -306,7 +314,8 @@ func TestProposerCancel(t *testing.T) {
 		go func() { err <- b.Propose(ctx, r) }()
 		<-b.wake
 		rs := b.pending
-		b.pending, b.queued = nil, 0
+		b.pending = nil
+		b.queued = 0
 		if taken {
 			b.fly(rs...)
 		}
@@ -485,16 +494,20 @@ func (f silentFuture) Error() error {
 // TestCloseWaitsForEntries checks that raft is not shut down under an entry that is about to complete.
 func TestCloseWaitsForEntries(t *testing.T) {
 	b := newBench(t)
-	b.stop, b.submitted, b.answered = make(chan struct{}), make(chan *entry, 1), make(chan *entry, 1)
+	b.stop = make(chan struct{})
+	b.submitted = make(chan *entry, 1)
+	b.answered = make(chan *entry, 1)
 	r := claimOf(1)
-	e, f := b.fly(r), silentFuture{end: make(chan struct{})}
+	e := b.fly(r)
+	f := silentFuture{end: make(chan struct{})}
 	e.future = f
 	b.submitted <- e
 	close(b.submitted)
 	b.wg.Add(1)
 	go b.awaitEntries()
 	go func() { <-b.stop; close(f.end) }()
-	if b.Close(); !answered(r) {
+	b.Close()
+	if !answered(r) {
 		t.Error("the entry is still in flight")
 	}
 }
@@ -503,7 +516,8 @@ func TestCloseWaitsForEntries(t *testing.T) {
 func TestCloseFailsParkedClaims(t *testing.T) {
 	for range 100 { // select chooses at random among the cases that are ready
 		b := newBench(t)
-		b.submitted, b.answered = make(chan *entry, entriesInFlight), make(chan *entry, entriesInFlight)
+		b.submitted = make(chan *entry, entriesInFlight)
+		b.answered = make(chan *entry, entriesInFlight)
 		b.stop = make(chan struct{})
 		close(b.stop)
 		var parked []*Request

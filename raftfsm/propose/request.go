@@ -55,7 +55,13 @@ var requests = reuse.Pool{Pool: sync.Pool{New: func() any {
 func NewRequest() *Request {
 	r := requests.Get().(*Request)
 	r.state.Store(requestQueued)
-	r.err, r.withdrawn, r.mayBeApplied, r.NeedsLog, r.batch, r.arrivedAt, r.commitIndex = nil, nil, false, false, nil, 0, 0
+	r.err = nil
+	r.withdrawn = nil
+	r.mayBeApplied = false
+	r.NeedsLog = false
+	r.batch = nil
+	r.arrivedAt = 0
+	r.commitIndex = 0
 	return r
 }
 
@@ -64,7 +70,9 @@ func NewRequest() *Request {
 func (r *Request) Again() {
 	r.mayBeApplied = r.mayBeApplied || outcome.Of(r.err) == outcome.Unknown
 	r.state.Store(requestQueued)
-	r.err, r.arrivedAt, r.commitIndex = nil, 0, 0
+	r.err = nil
+	r.arrivedAt = 0
+	r.commitIndex = 0
 }
 
 // Err returns the error of a request whose batch Await has returned. If it is nil, Result is valid.

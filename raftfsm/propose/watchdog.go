@@ -32,7 +32,9 @@ func (w *Watchdog) Advise(leads bool, p Progress) Advice {
 	w.done, w.refused = p.Done, p.Refused
 	switch {
 	case progressed:
-		w.Stuck, w.transferAdvised, w.transferFailed = 0, false, false
+		w.Stuck = 0
+		w.transferAdvised = false
+		w.transferFailed = false
 		return DoNothing
 	case !hasRequests:
 		return DoNothing // no requests: Stuck keeps its value

@@ -36,7 +36,8 @@ func TestWatchdogEndsALeaderThatHangs(t *testing.T) {
 
 func TestWatchdogEndsALeaderThatCannotTransfer(t *testing.T) {
 	t.Parallel()
-	p, w := Progress{InFlight: 1}, newWatchdog()
+	p := Progress{InFlight: 1}
+	w := newWatchdog()
 	look(w, 20, true, &p, nil)
 	w.TransferFailed()
 	if got := w.Advise(true, p); got != EndNode {

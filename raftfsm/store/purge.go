@@ -150,11 +150,14 @@ func copyLog(to, from raft.LogStore) error {
 		} else if err != nil {
 			return err
 		}
-		if batch, size = append(batch, l), size+len(l.Data); size >= copyBytes {
+		batch = append(batch, l)
+		size += len(l.Data)
+		if size >= copyBytes {
 			if err := to.StoreLogs(batch); err != nil {
 				return err
 			}
-			batch, size = nil, 0
+			batch = nil
+			size = 0
 		}
 	}
 	return to.StoreLogs(batch)

@@ -70,7 +70,8 @@ func unsealStable(key, raw []byte) ([]byte, error) {
 	if len(raw) < 4 {
 		return nil, fmt.Errorf("%w: stable value %q is %d bytes", disk.ErrDamaged, key, len(raw))
 	}
-	val, sum := raw[:len(raw)-4], binary.LittleEndian.Uint32(raw[len(raw)-4:])
+	val := raw[:len(raw)-4]
+	sum := binary.LittleEndian.Uint32(raw[len(raw)-4:])
 	if sum != stableSum(key, val) {
 		return nil, fmt.Errorf("%w: stable value %q fails its checksum", disk.ErrDamaged, key)
 	}

@@ -64,7 +64,8 @@ func (b *syncedBuffer) Sync() error {
 }
 
 func TestSnapshotIsSyncedInSmallParts(t *testing.T) {
-	file, half := new(syncedBuffer), make([]byte, syncEvery/2)
+	file := new(syncedBuffer)
+	half := make([]byte, syncEvery/2)
 	w := syncingWriter{file: file}
 	for range 5 {
 		if _, err := w.Write(half); err != nil {

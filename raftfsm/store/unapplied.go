@@ -55,7 +55,8 @@ func OpenUnapplied(dir string, last, term uint64) (*Unapplied, error) {
 		return nil, err
 	}
 	if f.From > 0 {
-		r.file, r.firstNew = f, min(r.firstNew, f.From)
+		r.file = f
+		r.firstNew = min(r.firstNew, f.From)
 		r.from.Store(f.From)
 	}
 	return r, nil
@@ -81,7 +82,8 @@ func (r *Unapplied) Witness(node string, index uint64) error {
 	if !r.covers(index) || index <= r.file.WitnessApplied {
 		return nil
 	}
-	r.file.Witness, r.file.WitnessApplied = node, index
+	r.file.Witness = node
+	r.file.WitnessApplied = index
 	return r.write()
 }
 

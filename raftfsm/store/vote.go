@@ -40,7 +40,8 @@ func (v *atomicVotes) SetUint64(key []byte, val uint64) error {
 				return err
 			}
 		}
-		v.cleared, v.candidate = true, nil
+		v.cleared = true
+		v.candidate = nil
 	}
 	return v.StableStore.SetUint64(key, val)
 }

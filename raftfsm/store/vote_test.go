@@ -21,7 +21,10 @@ type voter struct {
 func startVoter(t *testing.T, stable raft.StableStore) voter {
 	t.Helper()
 	cfg := raft.DefaultConfig()
-	cfg.LocalID, cfg.Logger, cfg.HeartbeatTimeout, cfg.ElectionTimeout = "v", hclog.NewNullLogger(), time.Hour, time.Hour
+	cfg.LocalID = "v"
+	cfg.Logger = hclog.NewNullLogger()
+	cfg.HeartbeatTimeout = time.Hour
+	cfg.ElectionTimeout = time.Hour
 	log := raft.NewInmemStore()
 	members := raft.Configuration{Servers: []raft.Server{{ID: "v", Address: "v"}, {ID: "a", Address: "a"}, {ID: "b", Address: "b"}}}
 	if err := log.StoreLog(&raft.Log{Index: 1, Term: 1, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(members)}); err != nil {
@@ -63,7 +66,8 @@ type crashingStable struct {
 }
 
 func (c *crashingStable) Set(key, val []byte) error {
-	if c.left--; c.left < 0 {
+	c.left--
+	if c.left < 0 {
 		return errors.New("crashed")
 	}
 	return c.StableStore.Set(key, val)

@@ -179,7 +179,9 @@ func (m *walMeta) finishRotation(dir string, state types.PersistentState) (types
 	if err := errors.Join(err, w.Close()); err != nil || !sealed {
 		return state, err
 	}
-	tail.SealTime, tail.MaxIndex, tail.IndexStart = time.Now(), last, indexStart
+	tail.SealTime = time.Now()
+	tail.MaxIndex = last
+	tail.IndexStart = indexStart
 	state.Segments = append(state.Segments, types.SegmentInfo{
 		ID: state.NextSegmentID, BaseIndex: last + 1, MinIndex: last + 1,
 		SizeLimit: uint32(m.segmentBytes), Codec: tail.Codec, CreateTime: time.Now(),

@@ -93,7 +93,8 @@ func (t *trackingFS) endTracking(failed bool) {
 			_ = f.Close() // some are closed already
 		}
 	}
-	t.opened, t.ended = nil, true
+	t.opened = nil
+	t.ended = true
 }
 
 var errReadOnly = errors.New("the store is read-only")

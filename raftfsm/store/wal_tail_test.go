@@ -43,7 +43,8 @@ func TestWALTornSeal(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	begin, end := 0, len(sealed)
+	begin := 0
+	end := len(sealed)
 	for old[begin] == sealed[begin] {
 		begin++
 	}

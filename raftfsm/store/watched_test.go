@@ -45,7 +45,10 @@ func TestWatchedLogHang(t *testing.T) {
 				begin := time.Now()
 				var told []error
 				var after time.Duration
-				w := NewWatchedLog(c.inner, 0, func(err error) { told, after = append(told, err), time.Since(begin) })
+				w := NewWatchedLog(c.inner, 0, func(err error) {
+					told = append(told, err)
+					after = time.Since(begin)
+				})
 				for range 2 {
 					if err := w.StoreLogs(testkit.Entries(1, 1, 1)); err != nil {
 						t.Error(err)

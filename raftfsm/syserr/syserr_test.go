@@ -16,11 +16,13 @@ func connect(t *testing.T) (client, server net.Conn) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { l.Close() })
-	if client, err = net.Dial("tcp", l.Addr().String()); err != nil {
+	client, err = net.Dial("tcp", l.Addr().String())
+	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { client.Close() })
-	if server, err = l.Accept(); err != nil {
+	server, err = l.Accept()
+	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { server.Close() })
@@ -67,7 +69,8 @@ func TestEachNumberHasOneMeaning(t *testing.T) {
 			t.Errorf("kind %d matches nil or EIO", i)
 		}
 		for _, errno := range append(of.native, of.posix...) {
-			wrapped, quoted := &os.PathError{Op: "write", Path: "x", Err: errno}, fmt.Errorf("write: %v", errno)
+			wrapped := &os.PathError{Op: "write", Path: "x", Err: errno}
+			quoted := fmt.Errorf("write: %v", errno)
 			for j, other := range kinds {
 				if other.is(wrapped) != (i == j) || other.is(quoted) != (i == j && of.byText) {
 					t.Errorf("%v, of kind %d: kind %d says %t, and %t of its text", errno, i, j, other.is(wrapped), other.is(quoted))

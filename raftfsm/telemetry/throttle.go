@@ -140,7 +140,8 @@ func (f *faults) observe(key string) (suppressed int, emit bool) {
 		e.suppressed++
 		return 0, false
 	}
-	suppressed, e.suppressed = e.suppressed, 0
+	suppressed = e.suppressed
+	e.suppressed = 0
 	e.interval = min(e.interval*intervalFactor, maxInterval)
 	e.until = now.Add(e.interval)
 	return suppressed, true

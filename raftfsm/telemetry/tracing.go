@@ -41,7 +41,8 @@ func (t *Tracer) Sampled(ctx context.Context) bool {
 // Propose starts the span in which a leader takes a command from its proposal until it is applied. The parent is the span in ctx,
 // which is on another node if the command was forwarded.
 func (t *Tracer) Propose(ctx context.Context, node string, group int, cmd command.Command) trace.Span {
-	parent, kind := trace.SpanContextFromContext(ctx), trace.SpanKindInternal
+	parent := trace.SpanContextFromContext(ctx)
+	kind := trace.SpanKindInternal
 	if parent.IsRemote() {
 		kind = trace.SpanKindServer
 	}

@@ -42,7 +42,9 @@ func (c *Clock) Boot() (string, time.Duration) {
 func (c *Clock) Pass(d time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.Now, c.Mono, c.Since = c.Now.Add(d), c.Mono+d, c.Since+d
+	c.Now = c.Now.Add(d)
+	c.Mono += d
+	c.Since += d
 }
 
 // Jump moves the wall clock alone.

@@ -27,10 +27,12 @@ func reserveLow() (addr string, free func(), err error) {
 	for range 100 {
 		port := (first + rand.IntN(end-first)) &^ 1
 		var token, ln net.Listener
-		if token, err = net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port+1)); err != nil {
+		token, err = net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port+1))
+		if err != nil {
 			continue
 		}
-		if ln, err = net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port)); err == nil {
+		ln, err = net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port))
+		if err == nil {
 			return ln.Addr().String(), func() { _ = token.Close() }, ln.Close() // nothing was ever sent over the token
 		}
 		err = errors.Join(err, token.Close())

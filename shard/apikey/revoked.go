@@ -46,15 +46,18 @@ func (r *Revoked) Add(key ID) {
 
 // AddExpiring applies c, and forgets the revocations that have expired by both now and c.At, in case one clock is ahead.
 func (r *Revoked) AddExpiring(now int64, c *RevokeExpiring) {
-	ids, until := slices.Clone(r.ids), make(map[ID]int64, len(r.until)+len(c.Keys))
+	ids := slices.Clone(r.ids)
+	until := make(map[ID]int64, len(r.until)+len(c.Keys))
 	maps.Copy(until, r.until)
 	for _, e := range c.Keys {
 		if !r.Has(e.Key) {
-			ids, until[e.Key] = append(ids, e.Key), e.Until
+			ids = append(ids, e.Key)
+			until[e.Key] = e.Until
 		}
 	}
 	slices.Sort(ids)
-	r.until, r.ids = until, slices.DeleteFunc(slices.Compact(ids), func(key ID) bool {
+	r.until = until
+	r.ids = slices.DeleteFunc(slices.Compact(ids), func(key ID) bool {
 		end, expires := until[key]
 		if expires && end <= min(now, c.At) {
 			delete(until, key)
@@ -101,7 +104,8 @@ func (r Revoked) WriteTo(w io.Writer) (int64, error) {
 	}
 	f.U32(count)
 	for _, key := range r.ids {
-		if f.U64(uint64(key)); count&withEnds != 0 {
+		f.U64(uint64(key))
+		if count&withEnds != 0 {
 			f.U64(uint64(r.until[key]))
 		}
 	}
@@ -124,7 +128,8 @@ func Restore(from io.Reader) (r Revoked, _ error) {
 		if key <= last {
 			f.Fail("the keys are out of order")
 		}
-		r.ids, last = append(r.ids, key), key
+		r.ids = append(r.ids, key)
+		last = key
 		if r.until == nil {
 			continue
 		}
@@ -132,7 +137,8 @@ func Restore(from io.Reader) (r Revoked, _ error) {
 			r.until[key] = end
 		}
 	}
-	if f.Done(); r.Empty() {
+	f.Done()
+	if r.Empty() {
 		f.Fail("it has no keys")
 	}
 	return r, f.Err

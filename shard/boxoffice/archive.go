@@ -82,7 +82,8 @@ func (o *Office) headerOf(event uint32) *header {
 	if a.header == nil {
 		return &header{settings: settings{Changes: a.version - 1}}
 	}
-	h, id := new(header), o.seats.Facts(event).ID
+	h := new(header)
+	id := o.seats.Facts(event).ID
 	frame.Must(fields.Read(frame.Load(a.header, id), h), id)
 	return h
 }
@@ -171,7 +172,8 @@ func (l *Eviction) Store(to frame.Archive) error {
 	if err = cmp.Or(headerErr, wordsErr, err); err != nil {
 		return fmt.Errorf("the file of event %d: %w", l.was.event, err)
 	}
-	l.into.words, l.into.stored = words, stored
+	l.into.words = words
+	l.into.stored = stored
 	if l.event != nil {
 		release := l.event()
 		release()

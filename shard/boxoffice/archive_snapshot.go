@@ -112,7 +112,8 @@ func (a *archivedUses) stored() (s storedUses) {
 func (s *storedUses) archived() *archivedUses {
 	a := &archivedUses{make(map[seriesVoucher]seriesBound), make(map[seriesVoucher][]voucherUse), s.digest}
 	for _, v := range s.vouchers {
-		a.bounds[v.seriesVoucher], a.uses[v.seriesVoucher] = seriesBound{int(v.mostUses), int(v.mostTickets)}, v.uses
+		a.bounds[v.seriesVoucher] = seriesBound{int(v.mostUses), int(v.mostTickets)}
+		a.uses[v.seriesVoucher] = v.uses
 	}
 	return a
 }
@@ -121,13 +122,15 @@ func (s *storedUses) archived() *archivedUses {
 // The file is parsed only if its event is in memory, or if something that was derived from it is out of date.
 func (o *Office) readEvicted(r *frame.Reader) frame.Kind {
 	a := &archivedFile{fileSummary: fileSummary{rareSummary: new(rareSummary)}}
-	event, words := r.U32(), r.U64()
+	event := r.U32()
+	words := r.U64()
 	err := fields.Read(r.Str(maxFrame), &a.fileSummary)
 	r.Done()
 	if err != nil || a.version == 0 || int(event) >= o.seats.Events() || o.seats.Deleted(event) || !o.seats.CopiesHistory() {
 		r.Fail("the evicted file of event %d is invalid, or must not be a block: %v", event, err)
 	}
-	if o.wantNext(r, event); r.Err != nil {
+	o.wantNext(r, event)
+	if r.Err != nil {
 		return 0
 	}
 	to := o.seats.ArchiveTo()
@@ -135,7 +138,9 @@ func (o *Office) readEvicted(r *frame.Reader) frame.Kind {
 	if !staysArchived {
 		to = to.InMemory()
 	}
-	a.stored, a.header, a.words = r.Block(to), r.Block(to), r.Block(to)
+	a.stored = r.Block(to)
+	a.header = r.Block(to)
+	a.words = r.Block(to)
 	if a.stored == nil {
 		r.Fail("the file of event %d lacks its block", event)
 		return 0

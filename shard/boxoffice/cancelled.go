@@ -86,7 +86,8 @@ func (c *CancelEvent) apply(o *Office, now int64, out *shard.Result) {
 	if first {
 		r = cancellation{At: now, Reason: c.Reason, LastHold: e.LastHold()}
 	}
-	if r.Refund, r.Series = c.Refund, c.Series; c.Refund {
+	r.Refund, r.Series = c.Refund, c.Series
+	if c.Refund {
 		r.LastBooking = e.Bookings()
 	}
 	f := o.write(c.Event)
@@ -197,7 +198,8 @@ func (o *Office) endCancelled(now int64, f *file, limit int) (done int) {
 		return (h.Renewal() || inventory.IsLong(h.Expires()-h.HeldAt())) && KeepsOtherNights(r.Series, &b)
 	}
 	for ; done < limit && r.DoneHold < r.LastHold; done++ {
-		if r.DoneHold = o.seats.ReleaseNextUnless(now, f.event, r.DoneHold, stays); r.DoneHold == 0 {
+		r.DoneHold = o.seats.ReleaseNextUnless(now, f.event, r.DoneHold, stays)
+		if r.DoneHold == 0 {
 			r.DoneHold = r.LastHold
 		}
 	}

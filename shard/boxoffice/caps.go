@@ -36,7 +36,8 @@ func (o *Office) refuseTypes(now int64, event uint32, wanted, has []TicketType, 
 			return ErrTypeNotOnSale
 		case limit.Tickets > 0:
 			if left := limit.Tickets - min(o.TicketsIssued(event)[i], limit.Tickets); more > int(left) {
-				out.Number, out.Count = uint32(i), left
+				out.Number = uint32(i)
+				out.Count = left
 				return ErrTypeSoldOut
 			}
 		}
@@ -150,7 +151,8 @@ func (c *issued) recount(e *inventory.Event, booking uint32) {
 // ofBooking returns the tickets of a booking that count. Those that a positional command has cancelled (see positional.go) count until
 // the booking's next change, since only the engine knows their types.
 func (c *issued) ofBooking(e *inventory.Event, booking uint32) []TicketType {
-	b, paid := e.Booking(booking), c.file.paid.of(booking)
+	b := e.Booking(booking)
+	paid := c.file.paid.of(booking)
 	switch {
 	case b.State != inventory.BookingBooked, b.Bundle != 0 && paid.Tickets.Revision == 0 && len(e.BookingSeats(booking)) == 0: // or a cancelled night
 		return nil
@@ -188,7 +190,8 @@ func (c *issued) check() error {
 
 // addTerms stores the terms of a new hold, and counts its tickets. The hold of a late payment is booked already.
 func (o *Office) addTerms(f *file, r termsRecord) {
-	if f.terms.add(o.gen, r); f.issued != nil && len(r.Types) > 0 {
+	f.terms.add(o.gen, r)
+	if f.issued != nil && len(r.Types) > 0 {
 		if state, _, _ := o.seats.Event(f.event).HoldState(r.Hold); state == inventory.HoldHeld {
 			f.issued.add(r.Types, 1)
 		}

@@ -244,7 +244,8 @@ func (c *ChangeTickets) refuseTickets(o *Office, now int64, out *shard.Result) e
 	case c.Action != ActionTakeBack:
 		return e.UnavailableIn(c.Channel, now, take, &out.Outcome)
 	}
-	if out.Conflicts = e.HeldOf(take, out.Conflicts); len(out.Conflicts) > 0 { // blocked seats can be taken back too
+	out.Conflicts = e.HeldOf(take, out.Conflicts)
+	if len(out.Conflicts) > 0 { // blocked seats can be taken back too
 		return inventory.ErrSeatsUnavailable
 	}
 	if err := o.read(c.Event).resale.refuseAwaiting(c.Resales, out); err != nil {
@@ -296,7 +297,8 @@ func (c *ChangeTickets) refuseOutdated(o *Office, e *inventory.Event, before Tic
 
 // refuseMalformed rejects a command that the engine does not make.
 func (c *ChangeTickets) refuseMalformed(before TicketList) error {
-	pays, refunds := c.Payment.Amount != 0, c.Refund != 0
+	pays := c.Payment.Amount != 0
+	refunds := c.Refund != 0
 	switch {
 	case c.Action == 0, !before.Accepts(c.Changes), c.Refund < 0, c.Payment.Amount < 0, pays && refunds,
 		pays && c.Action != ActionExchange, refunds && c.Action != ActionExchange && c.Action != ActionCancel,

@@ -16,7 +16,8 @@ import (
 
 // TestChannelsAgainstAModel ends and makes far more channels than an event has numbers for, while seats are held and released.
 func TestChannelsAgainstAModel(t *testing.T) {
-	w, r := newWorld(t), rand.New(rand.NewPCG(1, 2))
+	w := newWorld(t)
+	r := rand.New(rand.NewPCG(1, 2))
 	m := channelModel{keys: map[string][16]byte{}}
 	some := func() inventory.SeatRuns {
 		return inventory.RunsOf(slices.DeleteFunc([]uint32{0, 1, 2, 3, 4, 5, 6, 7, 8, 9}, func(uint32) bool { return r.IntN(6) > 0 }))
@@ -26,19 +27,23 @@ func TestChannelsAgainstAModel(t *testing.T) {
 		switch seat := r.Uint32N(10); {
 		case r.IntN(2) == 0:
 			c := inventory.ChannelChange{Name: string(rune('a' + r.IntN(3))), End: r.IntN(3) == 0, Hash: [16]byte{1, byte(step), byte(step >> 8)}}
-			if c.SetSeats = !c.End && r.IntN(4) > 0; c.SetSeats {
+			c.SetSeats = !c.End && r.IntN(4) > 0
+			if c.SetSeats {
 				c.Seats, c.IfFree = some(), some()
 			}
 			cmd, err := read(2, fields.Append(nil, &ChangeEvent{Meta: []byte("new"), Channels: inventory.ChannelChanges{c}}))
 			if err != nil {
 				t.Fatal(err)
 			}
-			if out = w.do(cmd); m.change(&c) != (out.Err == nil) || out.Err != nil && !errors.Is(out.Err, inventory.ErrSeatsUnavailable) {
+			out = w.do(cmd)
+			if m.change(&c) != (out.Err == nil) || out.Err != nil && !errors.Is(out.Err, inventory.ErrSeatsUnavailable) {
 				t.Fatalf("step %d: %+v: %v", step, c, out.Err)
 			}
 		case m.hold[seat] == 0:
 			w.s.Apply(w.now, &shard.Claim{Items: []inventory.Item{{Seats: []uint32{seat}, Channel: m.keys[m.keptFor[seat]]}}, TTL: 60_000, Holder: []byte("ann")}, &out)
-			if m.hold[seat], m.soldIn[seat] = out.Number, m.keptFor[seat]; out.Err != nil {
+			m.hold[seat] = out.Number
+			m.soldIn[seat] = m.keptFor[seat]
+			if out.Err != nil {
 				t.Fatalf("step %d: seat %d: %v", step, seat, out.Err)
 			}
 		default:
@@ -47,9 +52,11 @@ func TestChannelsAgainstAModel(t *testing.T) {
 		}
 		e := w.s.Event(0)
 		for s := range uint32(10) {
-			status, priced := inventory.Available, m.keptFor[s]
+			status := inventory.Available
+			priced := m.keptFor[s]
 			if m.hold[s] != 0 {
-				status, priced = inventory.Held, m.soldIn[s]
+				status = inventory.Held
+				priced = m.soldIn[s]
 			} else if priced != "" {
 				status = inventory.Blocked
 			}

@@ -20,7 +20,8 @@ func (m *channelModel) change(c *inventory.ChannelChange) bool {
 	if slices.ContainsFunc(named, func(s uint32) bool { return m.hold[s] != 0 && m.soldIn[s] != c.Name }) {
 		return false
 	}
-	if m.keys[c.Name] = c.Hash; c.End {
+	m.keys[c.Name] = c.Hash
+	if c.End {
 		delete(m.keys, c.Name)
 	}
 	for s := range uint32(10) {

@@ -68,7 +68,8 @@ func (c *ChangeChart) SetRenamed(codes []uint32) {
 	for last>>c.RenamedShift/8 >= maxRenamedBits {
 		c.RenamedShift++
 	}
-	c.Renamed, c.RenamedBits = codes[n:], make([]byte, last>>c.RenamedShift/8+1)
+	c.Renamed = codes[n:]
+	c.RenamedBits = make([]byte, last>>c.RenamedShift/8+1)
 	for _, seat := range codes[:n] {
 		bit := seat >> c.RenamedShift
 		c.RenamedBits[bit/8] |= 1 << (bit % 8)
@@ -138,7 +139,8 @@ func (c *ChangeChart) noteRenamed(o *Office, now int64, e *inventory.Event) {
 		if !slices.ContainsFunc(e.BookingSeats(n), c.renames) {
 			continue
 		}
-		event, shown := c.Event, n
+		event := c.Event
+		shown := n
 		if b, ok := o.seats.Bundle(e.Booking(n).Bundle); ok && b.Home == 0 {
 			event, shown = b.Parts[0].Event, b.Parts[0].Booking // the feed shows a reservation over several events as its first booking
 		}
@@ -175,7 +177,8 @@ func (c *ChangeChart) apply(o *Office, now int64, out *shard.Result) {
 		e.ChangeSettings(c.Meta, e.OnsaleAt(), e.OffsaleAt(), e.Rules())
 		out.Count = o.noteNewSettings(now, c.Event, r)
 		c.noteRenamed(o, now, e)
-		limits, into := e.HoldLimits(), c.mergedInto(e.Plan())
+		limits := e.HoldLimits()
+		into := c.mergedInto(e.Plan())
 		limits.Offers = c.Offers.After(limits.Offers, into)
 		o.seats.Own(c.Event).SetHoldLimits(limits)
 		if len(c.Merged) > 0 {

@@ -52,14 +52,16 @@ func (o *Office) RefuseTicket(t TicketRef) error {
 
 // findTicket returns the ticket that has or had a code. It counts as ended if its booking is cancelled.
 func (o *Office) findTicket(t TicketRef) (found Ticket, known bool) {
-	e, found := o.seats.Event(t.Event), SoldTicket(t.Code)
+	e := o.seats.Event(t.Event)
+	found = SoldTicket(t.Code)
 	if e == nil || !hasBooking(e, t.Booking) {
 		return found, false
 	}
 	if listed := o.Tickets(t.Event, t.Booking); listed.Revision == 0 {
 		known = hasPlace(e.BookingSeats(t.Booking), t.Code)
 	} else if i := listed.List.Find(t.Code); i >= 0 {
-		found, known = listed.List[i], true
+		found = listed.List[i]
+		known = true
 	}
 	found.Ended = found.Ended || e.Booking(t.Booking).State != inventory.BookingBooked
 	return found, known
@@ -112,10 +114,13 @@ type checkins struct {
 func (c *checkins) init() {
 	c.ledger = newLedger(frameCheckins, func(n uint32, r *Checkin) {
 		if c.byOnce == nil {
-			c.byTicket, c.byOnce, c.doors = make(map[TicketRef]uint32), make(map[[16]byte]uint32), make(map[string]uint32)
+			c.byTicket = make(map[TicketRef]uint32)
+			c.byOnce = make(map[[16]byte]uint32)
+			c.doors = make(map[string]uint32)
 			c.scans = make(map[TicketRef]ScanTimeline)
 		}
-		if c.byOnce[r.Once] = n; r.Undone == 0 {
+		c.byOnce[r.Once] = n
+		if r.Undone == 0 {
 			c.reindex(r.Ticket, ScanTimeline.With, r.Scan(n))
 		}
 	}, func(_ uint32, r *Checkin) { delete(c.byOnce, r.Once) })
@@ -126,14 +131,16 @@ func (c *checkins) reindex(t TicketRef, change func(ScanTimeline, Scan) ScanTime
 	scans := c.scans[t]
 	if first, came := scans.Arrival(); came {
 		delete(c.byTicket, t)
-		if c.doors[first.Door]--; c.doors[first.Door] == 0 {
+		c.doors[first.Door]--
+		if c.doors[first.Door] == 0 {
 			delete(c.doors, first.Door)
 		}
 	}
 	if scans.Inside() {
 		c.inside--
 	}
-	if scans = change(scans, s); len(scans) == 0 {
+	scans = change(scans, s)
+	if len(scans) == 0 {
 		delete(c.scans, t)
 		return
 	}
@@ -211,7 +218,9 @@ func (c *CheckIn) apply(o *Office, now int64, out *shard.Result) {
 	n := known.byOnce[c.Once]
 	if n != 0 {
 		r = *known.get(n)
-		if out.Number, out.Replayed = n, true; r.Kind != ScanDuplicate || r.Undone != 0 {
+		out.Number = n
+		out.Replayed = true
+		if r.Kind != ScanDuplicate || r.Undone != 0 {
 			return
 		}
 	}
@@ -222,11 +231,13 @@ func (c *CheckIn) apply(o *Office, now int64, out *shard.Result) {
 		return
 	// An offline door has already let the holder in, so the conflict is recorded instead of rejected.
 	case conflicts && refusal.err == nil && c.At > 0 && o.seats.Version() >= shard.ConsoleVersion:
-		r.Kind, out.Count = ScanDuplicate, other.Number
+		r.Kind = ScanDuplicate
+		out.Count = other.Number
 		out.Number = o.write(r.Ticket.Event).checkins.record(o.gen, now, r)
 		return
 	case conflicts && !refusal.replaced:
-		out.Number, out.Err = other.Number, ErrAlreadyCheckedIn
+		out.Number = other.Number
+		out.Err = ErrAlreadyCheckedIn
 		return
 	case refusal.err != nil:
 		out.Err = refusal.err
@@ -252,8 +263,10 @@ func (c *CheckIn) resolve(o *Office, now int64, kind ScanKind, out *shard.Result
 	}
 	out.Event = c.Ticket.Event
 	found, _ := o.findTicket(c.Ticket)
-	r, scanned := Checkin{Ticket: c.Ticket, At: now, Door: c.Door, Once: c.Once, Kind: kind}, c.Ticket
-	if r.Ticket.Code = found.Key; c.At > 0 && found.CountsScan(c.Ticket.Code, c.At) {
+	r = Checkin{Ticket: c.Ticket, At: now, Door: c.Door, Once: c.Once, Kind: kind}
+	scanned := c.Ticket
+	r.Ticket.Code = found.Key
+	if c.At > 0 && found.CountsScan(c.Ticket.Code, c.At) {
 		scanned.Code = found.Code
 	}
 	if c.At > 0 && c.At < now {
@@ -262,7 +275,9 @@ func (c *CheckIn) resolve(o *Office, now int64, kind ScanKind, out *shard.Result
 	known := &o.read(c.Ticket.Event).checkins
 	if n := known.byOnce[c.Once]; n != 0 {
 		if first := known.get(n); first.Ticket != r.Ticket || (first.Kind == ScanExit) != (kind == ScanExit) {
-			out.Number, out.Replayed, out.Err = n, true, inventory.ErrIdempotencyMismatch
+			out.Number = n
+			out.Replayed = true
+			out.Err = inventory.ErrIdempotencyMismatch
 			return r, why, false
 		}
 	}
@@ -285,7 +300,8 @@ func (c *CheckOut) apply(o *Office, now int64, out *shard.Result) {
 	}
 	known := &o.read(r.Ticket.Event).checkins
 	if n := known.byOnce[c.Once]; n != 0 {
-		out.Number, out.Replayed = n, true
+		out.Number = n
+		out.Replayed = true
 		return
 	}
 	if refusal.replaced || known.byTicket[r.Ticket] == 0 { // whoever has come in can leave, even if the ticket has ended since
@@ -320,7 +336,8 @@ func (c *UndoCheckIn) apply(o *Office, now int64, out *shard.Result) {
 		out.Err = ErrUnknownCheckin
 		return
 	}
-	if out.Event, out.Number = c.Event, c.Checkin; r.Undone == 0 {
+	out.Event, out.Number = c.Event, c.Checkin
+	if r.Undone == 0 {
 		o.write(c.Event).checkins.undo(o.gen, now, c.Checkin)
 		o.seats.NoteChange(now, c.Event, c.Booking, inventory.ChangeCheckedIn, nil)
 	}
@@ -354,7 +371,8 @@ func (o *Office) Inside(event uint32) int { return o.read(event).checkins.inside
 func (o *Office) Doors(event uint32) map[string]uint32 { return o.read(event).checkins.doors }
 
 func (c *checkins) check(e *inventory.Event) error {
-	counted, inside := 0, 0
+	counted := 0
+	inside := 0
 	for n, r := range c.all() {
 		if r.Ticket.Event != e.No() || !hasBooking(e, r.Ticket.Booking) || r.At <= 0 {
 			return fmt.Errorf("check-in %d is of booking %d of event %d, at %d", n, r.Ticket.Booking, r.Ticket.Event, r.At)

@@ -157,13 +157,15 @@ func TestADuplicateDoesNotOutliveAnUndo(t *testing.T) {
 	w := newWorld(t)
 	w.s.Apply(w.now, &shard.Upgrade{Version: shard.ConsoleVersion}, new(shard.Result))
 	b := w.sell(3)
-	first, late := w.checkIn(b, 3, "north", 1), &CheckIn{Ticket: TicketRef{Booking: b, Code: 3}, At: w.now - 1, Once: [16]byte{2}}
+	first := w.checkIn(b, 3, "north", 1)
+	late := &CheckIn{Ticket: TicketRef{Booking: b, Code: 3}, At: w.now - 1, Once: [16]byte{2}}
 	for range 2 {
 		if out := w.do(late); out.Count != first.Number {
 			t.Fatalf("%+v", out)
 		}
 	}
-	if w.do(&UndoCheckIn{Checkin: first.Number, Booking: b}); w.o.Inside(0) != 0 || len(w.o.Doors(0)) != 0 {
+	w.do(&UndoCheckIn{Checkin: first.Number, Booking: b})
+	if w.o.Inside(0) != 0 || len(w.o.Doors(0)) != 0 {
 		t.Errorf("after the undo: %d inside, %v", w.o.Inside(0), w.o.Doors(0))
 	}
 	if out := w.do(late); out.Err != nil || out.Count != 0 || w.o.Inside(0) != 1 {

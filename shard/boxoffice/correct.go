@@ -35,13 +35,15 @@ func (c *CorrectLedger) apply(o *Office, now int64, out *shard.Result) {
 			return
 		}
 		for _, e := range c.Entries {
-			if e.At = now; e.Kind == shard.JournalTender {
+			e.At = now
+			if e.Kind == shard.JournalTender {
 				o.Record(c.Event, e)
 			} else {
 				o.seats.RefundKept(now, c.Event, e.Payment, e.Amount)
 			}
 		}
-		if out.Number = c.Booking; len(c.Entries) > 0 {
+		out.Number = c.Booking
+		if len(c.Entries) > 0 {
 			o.seats.NoteChange(now, c.Event, c.Booking, inventory.ChangeDetails, nil)
 		}
 	})

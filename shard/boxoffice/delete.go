@@ -29,11 +29,13 @@ func (c *DeleteEvent) Fields(f *fields.Fields) {
 
 // apply sets out.Event. It is idempotent. Errors: shard.ErrUnknownEvent, shard.ErrEventInUse.
 func (c *DeleteEvent) apply(o *Office, now int64, out *shard.Result) {
-	if out.Event, out.Replayed = o.seats.FindDeleted(c.ID, c.Placement); out.Replayed {
+	out.Event, out.Replayed = o.seats.FindDeleted(c.ID, c.Placement)
+	if out.Replayed {
 		return
 	}
 	event, found := o.seats.Find(c.ID)
-	if out.Event = event; !found {
+	out.Event = event
+	if !found {
 		out.Err = shard.ErrUnknownEvent
 		return
 	}
@@ -72,7 +74,8 @@ func (o *Office) dropFile(event uint32) {
 func (o *Office) Deletion(id string, placement [16]byte) (c DeleteEvent, deleted bool) {
 	event, deleted := o.seats.FindDeleted(id, placement)
 	if deleted {
-		c.ID, c.Placement = id, placement
+		c.ID = id
+		c.Placement = placement
 		copy(c.Key[:], o.seats.Meta(event))
 	}
 	return c, deleted

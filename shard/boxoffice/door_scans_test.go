@@ -10,7 +10,8 @@ func report(t ScanTimeline, s Scan) ScanTimeline {
 	if _, conflicts := t.Conflict(s); conflicts && s.Kind == ScanEntry {
 		s.Kind = ScanDuplicate
 	}
-	if t = t.With(s); s.Kind == ScanExit {
+	t = t.With(s)
+	if s.Kind == ScanExit {
 		if reentry, ok := t.Cleared(s); ok {
 			reentry.Kind = ScanEntry
 			t = t.With(reentry)
@@ -23,7 +24,8 @@ func report(t ScanTimeline, s Scan) ScanTimeline {
 func TestTheOrderOfReportsDoesNotMatter(t *testing.T) {
 	dice := rand.New(rand.NewPCG(1, 2))
 	for range 20_000 {
-		kinds, entered := make([]ScanKind, 1+dice.IntN(7)), false
+		kinds := make([]ScanKind, 1+dice.IntN(7))
+		entered := false
 		for i := range kinds {
 			kinds[i] = ScanKind(dice.IntN(2))
 			entered = entered || kinds[i] == ScanEntry

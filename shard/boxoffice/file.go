@@ -67,7 +67,8 @@ func newFile(event uint32) *file {
 }
 
 func (f *file) setHeader(c header) {
-	f.header, f.headerSum = c, frame.MixBytes(uint64(f.event)^frame.K2, fields.Append(nil, &c))
+	f.headerSum = frame.MixBytes(uint64(f.event)^frame.K2, fields.Append(nil, &c))
+	f.header = c
 }
 
 // due returns a time, in unix ms, before which Step has nothing to do in the file.

@@ -123,7 +123,8 @@ func (c *ChangeHold) replace(o *Office, now int64, bundle uint32, out *inventory
 	if c.Shrink {
 		o.addTerms(f, c.keptTerms(o, now, out.Number))
 	}
-	if f.terms.noteReplacement(o.gen, now, c.Hold, out.Number); c.Shrink {
+	f.terms.noteReplacement(o.gen, now, c.Hold, out.Number)
+	if c.Shrink {
 		return
 	}
 	if party == 0 { // not an offer to a party of the waiting list
@@ -132,7 +133,10 @@ func (c *ChangeHold) replace(o *Office, now int64, bundle uint32, out *inventory
 	}
 	p := *f.waitlist.get(party)
 	delete(f.waitlist.byHold, p.Hold)
-	p.Hold, p.Terms, p.VoucherLost, p.TypesLost = out.Number, Terms{Events: []EventTerms{*c.newTerms()}}, false, false
+	p.Hold = out.Number
+	p.Terms = Terms{Events: []EventTerms{*c.newTerms()}}
+	p.VoucherLost = false
+	p.TypesLost = false
 	o.noteOffer(now, f, party, p)
 }
 
@@ -142,9 +146,12 @@ func (c *ChangeHold) keptTerms(o *Office, now int64, hold uint32) termsRecord {
 	if old := o.read(c.Terms.Event).terms.of(c.Hold); old != nil {
 		r = *old
 	}
-	r.Hold, r.Types, r.RecheckAt = hold, c.Terms.Types, now+recheckDelay
+	r.Hold = hold
+	r.Types = c.Terms.Types
+	r.RecheckAt = now + recheckDelay
 	m := r.change()
-	m.Instead, m.Tickets = cmp.Or(m.Instead, c.Hold), min(m.Tickets, inventory.People(c.Seats))
+	m.Instead = cmp.Or(m.Instead, c.Hold)
+	m.Tickets = min(m.Tickets, inventory.People(c.Seats))
 	m.Channel.Seats = slices.DeleteFunc(slices.Clone(m.Channel.Seats), func(code uint32) bool { return !hasPlace(c.Seats, code) })
 	return r
 }
@@ -228,7 +235,8 @@ func (t *terms) noteReplacement(gen uint64, now int64, old, by uint32) {
 		return
 	}
 	r := *t.get(n)
-	r.RecheckAt, r.change().ReplacedBy = now+recheckDelay, by
+	r.change().ReplacedBy = by
+	r.RecheckAt = now + recheckDelay
 	t.put(gen, n, r)
 }
 

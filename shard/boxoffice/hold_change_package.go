@@ -82,7 +82,8 @@ func (c *ChangePackageHold) refuse(o *Office, now int64, out *shard.Result) erro
 		if at < 0 || o.seats.Deleted(night.Terms.Event) {
 			return inventory.ErrBadRequest
 		}
-		parts, out.Event = parts[at+1:], night.Terms.Event
+		parts = parts[at+1:]
+		out.Event = night.Terms.Event
 		o.seats.EndExpired(now, night.Terms.Event)
 		if err := night.refuse(o, now, out); err != nil {
 			return err
@@ -93,7 +94,8 @@ func (c *ChangePackageHold) refuse(o *Office, now int64, out *shard.Result) erro
 	}
 	// Only the first night checks a series' voucher, and a later night's waiting list may have used it meanwhile.
 	first := &c.Nights[0]
-	if out.Event = first.Terms.Event; first.Terms.Limits.Series != 0 {
+	out.Event = first.Terms.Event
+	if first.Terms.Limits.Series != 0 {
 		return first.refuse(o, now, out)
 	}
 	return nil

@@ -80,7 +80,8 @@ func (c *ImportBookings) MinVersion() uint32 {
 func (b *ImportedBooking) placesFit() bool {
 	left := b.Sale.Amount
 	for _, p := range b.Places {
-		if left -= p.Amount; p.Amount < 0 || left < 0 {
+		left -= p.Amount
+		if p.Amount < 0 || left < 0 {
 			return false
 		}
 	}
@@ -114,9 +115,11 @@ func (c *ImportBookings) apply(o *Office, now int64, out *shard.Result) {
 	}
 	granted := make([]inventory.Granted, len(c.Items))
 	for i := range c.Items {
-		b, g := &c.Items[i], &granted[i]
+		b := &c.Items[i]
+		g := &granted[i]
 		g.Event = c.Event
-		if g.Hold, g.Token = o.Known(c.Event, b); g.Hold != 0 {
+		g.Hold, g.Token = o.Known(c.Event, b)
+		if g.Hold != 0 {
 			continue
 		}
 		before := len(out.Conflicts)
@@ -140,7 +143,8 @@ func (c *ImportBookings) apply(o *Office, now int64, out *shard.Result) {
 			}
 		}
 	}
-	out.Granted, out.Version = granted, o.seats.Event(c.Event).Version()
+	out.Granted = granted
+	out.Version = o.seats.Event(c.Event).Version()
 }
 
 // importedOther reports whether a booking is unchanged since its import, and has other seats than b. Read-only.
@@ -152,7 +156,8 @@ func (o *Office) importedOther(booking, event uint32, b *ImportedBooking) bool {
 // Known returns the booking that was imported with b's Order.Reference (0: none), and ImportNew, ImportKnown or ImportOther.
 // Read-only.
 func (o *Office) Known(event uint32, b *ImportedBooking) (booking uint32, what uint64) {
-	if booking = o.read(event).orders.imported(b.Order.Reference); booking == 0 {
+	booking = o.read(event).orders.imported(b.Order.Reference)
+	if booking == 0 {
 		return 0, ImportNew
 	}
 	if o.importedOther(booking, event, b) {

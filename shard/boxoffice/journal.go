@@ -49,7 +49,8 @@ func (c *PayOut) apply(o *Office, now int64, out *shard.Result) {
 			p.At = now
 			o.Record(c.Event, p)
 		}
-		if out.Number = c.Booking; len(c.Payouts) > 0 {
+		out.Number = c.Booking
+		if len(c.Payouts) > 0 {
 			o.seats.NoteChange(now, c.Event, c.Booking, inventory.ChangeDetails, nil)
 		}
 	})

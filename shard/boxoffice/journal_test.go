@@ -19,7 +19,8 @@ func TestRecordsOfTaxDoNotChange(t *testing.T) {
 		zeros(11) + "01":             &Resale{Taxed: true},
 		zeros(16) + "01010166":       &termsRecord{rest: &moreTerms{Counter: &CounterSale{Waived: []string{"f"}}}},
 	} {
-		data, read := fields.Append(nil, record), reflect.New(reflect.TypeOf(record).Elem()).Interface().(fields.Value)
+		data := fields.Append(nil, record)
+		read := reflect.New(reflect.TypeOf(record).Elem()).Interface().(fields.Value)
 		if err := fields.Read(data, read); err != nil || hex.EncodeToString(data) != want || !reflect.DeepEqual(read, record) {
 			t.Errorf("%T is written as %x, want %s, and reads as %+v: %v", record, data, want, read, err)
 		}

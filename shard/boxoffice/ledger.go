@@ -176,7 +176,8 @@ func (l *pagedLedger[R, P]) write(f *frame.Writer) {
 }
 
 func (l *pagedLedger[R, P]) read(f *frame.Reader, gen uint64) frame.Kind {
-	if l.table.Last = f.U32(); f.Err == nil && l.table.Last == 0 {
+	l.table.Last = f.U32()
+	if f.Err == nil && l.table.Last == 0 {
 		f.Fail("an empty ledger")
 	}
 	f.Done()

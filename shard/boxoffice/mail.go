@@ -142,15 +142,18 @@ func (c *NoteMail) MinVersion() uint32 {
 // apply stores nothing for an order without an address: it may have been erased while the message was on its way.
 func (c *NoteMail) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, new(inventory.Key), out, func(*inventory.Event) {
-		r, m := o.MailLog(c.Event, c.Booking), c.Mail
+		r := o.MailLog(c.Event, c.Booking)
+		m := c.Mail
 		if told, ok := r.Told(); ok && told == m.Content || o.Order(c.Event, c.Booking).Email == "" {
 			return
 		}
 		if last := r.Rejected(); last != nil && (m.Reply != 0 || last.Content == m.Content) {
 			r.Mails = r.Mails[:len(r.Mails)-1]
 		}
-		if m.At = now; m.Reply == 0 {
-			r.Accepted, r.Nights = r.Accepted+1, c.Nights
+		m.At = now
+		if m.Reply == 0 {
+			r.Accepted++
+			r.Nights = c.Nights
 			r.LocalDates = c.LocalDates
 		}
 		r.Mails = slices.Concat(r.Mails[max(len(r.Mails)-MaxMailLog+1, 0):], []Mail{m})

@@ -53,7 +53,8 @@ func (o *Office) beginMove(now int64, r moveRecord, p *Payment, take []uint32, c
 	if out.Err != nil {
 		return
 	}
-	r.Checkout, r.State = out.Number, MovePaying
+	r.Checkout = out.Number
+	r.State = MovePaying
 	n := o.moves.add(o.gen, r)
 	o.seats.Event(r.Event).AnswerBooking(r.Booking, &out.Outcome)
 	out.Count = n
@@ -121,7 +122,8 @@ func (r *moveRecord) Fields(f *fields.Fields) {
 	f.U32(&r.Revision)
 	listTicketChanges(f, &r.Changes)
 	f.Text(&r.Tax, maxTaxNote)
-	if f.U32s(&r.Holds, shard.MaxItems); len(r.Holds) > 0 {
+	f.U32s(&r.Holds, shard.MaxItems)
+	if len(r.Holds) > 0 {
 		if f.Reading() {
 			r.Nights = new(ChangeNights)
 		}
@@ -147,7 +149,8 @@ type moves struct {
 }
 
 func (m *moves) init(seats *shard.State) {
-	m.byCheckout, m.open = make(map[uint32]uint32), make(map[bookingRef]uint32)
+	m.byCheckout = make(map[uint32]uint32)
+	m.open = make(map[bookingRef]uint32)
 	m.ledger = newLedger(frameMoves, func(n uint32, r *moveRecord) {
 		seats.FollowCheckout(r.Checkout, true)
 		m.byCheckout[r.Checkout] = n
@@ -206,7 +209,8 @@ func (o *Office) followMove(now int64, n uint32, paid *shard.CheckoutInfo) {
 			o.completeMove(now, &r, paid)
 		}
 	default:
-		if r.EndedAt = now; r.State == MovePaying {
+		r.EndedAt = now
+		if r.State == MovePaying {
 			r.State = MoveUnpaid
 			o.keepAsideUntil(now, &r, now)
 		}
@@ -218,14 +222,17 @@ func (o *Office) followMove(now int64, n uint32, paid *shard.CheckoutInfo) {
 // completeMove gives the booking its new seats once their payment is captured. If the booking can no longer be moved,
 // the payment is refunded.
 func (o *Office) completeMove(now int64, r *moveRecord, paid *shard.CheckoutInfo) {
-	e, tickets := o.seats.Event(r.Event), o.Tickets(r.Event, r.Booking)
+	e := o.seats.Event(r.Event)
+	tickets := o.Tickets(r.Event, r.Booking)
 	switch {
 	case r.State != MovePaying || e.Booking(r.Booking).State != inventory.BookingBooked || e.HoldsUsedUp() ||
 		tickets.Revision != r.Revision || r.Revision == 0 && !r.fits(e.BookingSeats(r.Booking)): // some of its tickets were cancelled, for example
-		r.State, r.EndedAt = MoveNotNeeded, now
+		r.State = MoveNotNeeded
+		r.EndedAt = now
 		o.seats.CancelRecord(now, r.Event, paid.Booking)
 	case paid.State == shard.CheckoutCaptured:
-		r.State, r.EndedAt = MoveDone, now
+		r.State = MoveDone
+		r.EndedAt = now
 		o.seats.Own(r.Event).PassPlaces(paid.Booking, r.Booking)
 		o.seats.EndExtraPayment(r.Event, paid.Booking)
 		if r.Revision == 0 {

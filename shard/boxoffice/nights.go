@@ -62,7 +62,8 @@ func (c *ChangeNights) Fields(f *fields.Fields) {
 	c.Payment.list(f)
 	key(f, &c.Key)
 	exchange := c.To != nil
-	if f.Bool(&exchange); exchange {
+	f.Bool(&exchange)
+	if exchange {
 		if f.Reading() {
 			c.To = new(Arrival)
 		}
@@ -138,7 +139,8 @@ func (c *ChangeNights) apply(o *Office, now int64, out *shard.Result) {
 
 // RefuseNights is RefuseChange for a ChangeNights. Read-only.
 func (o *Office) RefuseNights(now int64, c *ChangeNights, out *shard.Result) error {
-	if out.Event = c.Event; !o.seats.BookingIsShown(c.Event, c.Booking) {
+	out.Event = c.Event
+	if !o.seats.BookingIsShown(c.Event, c.Booking) {
 		return inventory.ErrUnknownBooking
 	}
 	// This is not checked again after a payment. Until then tickets can only be cancelled, which changes no ticket's discount.
@@ -213,7 +215,8 @@ func (c *ChangeNights) refuseMalformed(o *Office) error {
 	if b.Number == 0 {
 		b.Parts = []shard.Part{{Event: c.Event, Booking: c.Booking}}
 	}
-	due, all := c.Payment.Amount, c.all()
+	all := c.all()
+	due := c.Payment.Amount
 	records := len(b.Parts)
 	for i, night := range all {
 		at := slices.IndexFunc(b.Parts, func(p shard.Part) bool { return p.Event == night.Event })
@@ -287,7 +290,8 @@ func (c *ChangeTickets) cancel(o *Office, now int64) {
 
 // endNight cancels a night of a split booking, and refunds its balance.
 func (o *Office) endNight(now int64, event, booking uint32) {
-	f, end := o.write(event), shard.NightCancelled
+	f := o.write(event)
+	end := shard.NightCancelled
 	if f.cancelled() {
 		end = shard.NightCalledOff
 	}
@@ -299,7 +303,8 @@ func (o *Office) endNight(now int64, event, booking uint32) {
 	o.seats.SetNightEnd(event, booking, end)
 	for _, n := range f.resale.openOf(booking) {
 		r := *f.resale.get(n)
-		r.Status, r.EndedAt = ResaleCancelled, now
+		r.Status = ResaleCancelled
+		r.EndedAt = now
 		f.resale.put(o.gen, n, r)
 	}
 	if tickets := o.Tickets(event, booking); tickets.Revision != 0 {

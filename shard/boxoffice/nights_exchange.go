@@ -65,9 +65,11 @@ func (c *ChangeTickets) refuseToLeave(o *Office, out *shard.Result) error {
 
 // refuse returns why the booking of a command cannot get the new tickets, or nil.
 func (a *Arrival) refuse(o *Office, now int64, whole *ChangeNights, out *shard.Result) error {
-	c, e := &a.Night, o.seats.Event(a.Night.Event)
+	c := &a.Night
+	e := o.seats.Event(a.Night.Event)
 	before, after := a.tickets(o)
-	switch out.Event = c.Event; {
+	out.Event = c.Event
+	switch {
 	case o.IsCancelled(c.Event):
 		return ErrEventCancelled
 	case o.SettingsVersion(c.Event) != c.Settings:
@@ -105,7 +107,8 @@ func (a *Arrival) refuse(o *Office, now int64, whole *ChangeNights, out *shard.R
 // exchange is carryOut with To.
 func (c *ChangeNights) exchange(o *Office, now int64, extra, aside uint32) {
 	from := &c.Nights[0]
-	old, source := from.before(o), o.seats.NightOf(from.Event, from.Booking)
+	old := from.before(o)
+	source := o.seats.NightOf(from.Event, from.Booking)
 	to := c.recordFor(o, now, c.To, aside)
 	target := o.seats.NightOf(to.Event, to.Booking)
 
@@ -131,7 +134,8 @@ func (c *ChangeNights) exchange(o *Office, now int64, extra, aside uint32) {
 	for i, change := range from.Changes {
 		isOld := func(n SeatName) bool { return n.Part == uint32(source.Index) && n.Seat == old.List[change.Index].Key }
 		if at := slices.IndexFunc(r.Order.Names, isOld); at >= 0 {
-			r.Order.Names[at].Part, r.Order.Names[at].Seat = uint32(target.Index), arrived[i].Key
+			r.Order.Names[at].Part = uint32(target.Index)
+			r.Order.Names[at].Seat = arrived[i].Key
 		}
 	}
 	slices.SortFunc(r.Order.Names, CompareSeats)

@@ -13,7 +13,8 @@ import (
 // clone returns a copy whose nights can be changed.
 func (c *ChangeNights) clone() *ChangeNights {
 	d := *c
-	if d.Nights = slices.Clone(c.Nights); c.To != nil {
+	d.Nights = slices.Clone(c.Nights)
+	if c.To != nil {
 		d.To = new(*c.To)
 	}
 	if c.Stay != nil {
@@ -25,8 +26,10 @@ func (c *ChangeNights) clone() *ChangeNights {
 
 func (c *ChangeNights) beginPayment(o *Office, now int64, out *shard.Result) {
 	r := moveRecord{Event: c.Event, Booking: c.Booking, Nights: c.clone(), Holds: make([]uint32, len(c.all()))}
-	r.Nights.Key, r.Nights.Payment = inventory.Key{}, Payment{Amount: c.Payment.Amount, Currency: c.Payment.Currency}
-	if o.beginMove(now, r, &c.Payment, nil, "", out); out.Err != nil {
+	r.Nights.Key = inventory.Key{}
+	r.Nights.Payment = Payment{Amount: c.Payment.Amount, Currency: c.Payment.Currency}
+	o.beginMove(now, r, &c.Payment, nil, "", out)
+	if out.Err != nil {
 		return
 	}
 	if o.seats.BundleOf(c.Event, c.Booking).Number != 0 { // only a split bundle can have a second payment in its ledger
@@ -78,7 +81,8 @@ func (o *Office) completeNights(now int64, r *moveRecord, paid *shard.CheckoutIn
 	c := r.Nights.clone()
 	wanted = wanted && (c.Stay == nil || !c.isOutdated(o)) // a stay depends on the nights that it leaves as they are
 	for _, night := range c.all() {                        // prices, dates and the holder's limit count as they were when the payment began
-		night.Settings, night.Override = o.SettingsVersion(night.Event), true
+		night.Settings = o.SettingsVersion(night.Event)
+		night.Override = true
 		e := o.seats.Live(night.Event)
 		wanted = wanted && e != nil && (night.Booking == 0 || night.refuseOutdated(o, e, night.before(o).List) == nil)
 	}

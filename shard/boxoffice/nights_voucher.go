@@ -90,7 +90,8 @@ func (s *Stay) useVoucher(o *Office, to *ChangeTickets) {
 	if at < 0 {
 		return
 	}
-	use, f := &s.Vouchers[at], o.write(to.Event)
+	use := &s.Vouchers[at]
+	f := o.write(to.Event)
 	paid := f.paid.of(to.Booking)
 	paid.Granted += use.Tickets
 	f.paid.store(o.gen, paid)

@@ -113,7 +113,8 @@ func (o *Office) write(event uint32) *file {
 
 // install makes a file the one of its event, in memory.
 func (o *Office) install(f *file) {
-	f.office, f.used = o, o.countVouchers(f)
+	f.used = o.countVouchers(f)
+	f.office = o
 	o.setSlot(f.event, slot{file: f})
 	f.issued = o.countIssued(f)
 	for _, buyer := range slices.Sorted(maps.Keys(f.resale.awaiting)) {
@@ -164,7 +165,8 @@ func (o *Office) After(now int64) {
 		if o.slot(sale.Event) == (slot{}) {
 			continue
 		}
-		f, e := o.write(sale.Event), o.seats.Event(sale.Event)
+		f := o.write(sale.Event)
+		e := o.seats.Event(sale.Event)
 		paidHold := sale.Hold // after a late payment another hold was sold in its place
 		if c, ok := o.seats.Checkout(e.Booking(sale.Booking).Checkout); ok && e.Booking(sale.Booking).Bundle == 0 && c.Hold != paidHold {
 			paidHold = c.Hold

@@ -126,7 +126,8 @@ func (r *Order) erased() Order {
 // acceptedAt returns the order with the time at which its terms were accepted, if it has any.
 func (r *Order) acceptedAt(at int64) Order {
 	dated := *r
-	if dated.TermsAt = 0; len(r.Terms) > 0 {
+	dated.TermsAt = 0
+	if len(r.Terms) > 0 {
 		dated.TermsAt = at
 	}
 	return dated

@@ -42,7 +42,8 @@ func (o *Office) FindOrders(q *OrderQuery, sieve *Sieve, buf []OrderAt) []OrderA
 		if q.Budget <= 0 {
 			return buf
 		}
-		if q.Budget--; q.Reaches != nil && !q.Reaches(o.seats.Facts(q.After.Event).ID) {
+		q.Budget--
+		if q.Reaches != nil && !q.Reaches(o.seats.Facts(q.After.Event).ID) {
 			continue
 		}
 		switch sieve.Test(o, q.After.Event) {
@@ -52,7 +53,8 @@ func (o *Office) FindOrders(q *OrderQuery, sieve *Sieve, buf []OrderAt) []OrderA
 			return buf
 		}
 		var done bool
-		if buf, done = o.read(q.After.Event).orders.find(q, name, needs, buf); !done {
+		buf, done = o.read(q.After.Event).orders.find(q, name, needs, buf)
+		if !done {
 			return buf
 		}
 	}
@@ -70,7 +72,8 @@ func (s *orders) find(q *OrderQuery, name spelling.Query, needs []anyOf, buf []O
 			return buf, booking == 0
 		}
 		q.Budget--
-		if q.After.Booking = booking; q.matches(&s.get(s.byBooking.get(booking)).Order, name) {
+		q.After.Booking = booking
+		if q.matches(&s.get(s.byBooking.get(booking)).Order, name) {
 			buf = append(buf, q.After)
 		}
 	}
@@ -96,7 +99,8 @@ func (q *OrderQuery) matches(r *Order, name spelling.Query) bool {
 
 // joined normalizes a text for comparison: lower case, without whitespace.
 func joined(text string) string {
-	if text = strings.ToLower(text); strings.ContainsFunc(text, unicode.IsSpace) {
+	text = strings.ToLower(text)
+	if strings.ContainsFunc(text, unicode.IsSpace) {
 		return strings.Join(strings.Fields(text), "")
 	}
 	return text
@@ -206,13 +210,15 @@ func (x *wordIndex) find(w word) []uint32 {
 func (x *wordIndex) rarest(needs []anyOf) (best candidates) {
 	fewest := 0
 	for i, words := range needs {
-		lists, count := make(candidates, len(words)), 0
+		lists := make(candidates, len(words))
+		count := 0
 		for j, w := range words {
 			lists[j] = x.find(w)
 			count += len(lists[j])
 		}
 		if i == 0 || count < fewest {
-			best, fewest = lists, count
+			best = lists
+			fewest = count
 		}
 	}
 	return best
@@ -243,7 +249,8 @@ func (x *wordIndex) remove(w word, n uint32) {
 		return
 	}
 	delete(x.single, w)
-	if list = slices.Delete(list, at, at+1); len(list) > 0 {
+	list = slices.Delete(list, at, at+1)
+	if len(list) > 0 {
 		x.lists[w] = list
 	} else {
 		delete(x.lists, w)

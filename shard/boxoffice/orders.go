@@ -62,7 +62,8 @@ func (c *PayOrder) apply(o *Office, now int64, out *shard.Result) {
 		out.Err = inventory.ErrBadRequest
 		return
 	}
-	if o.seats.Apply(now, &c.Pay, out); out.Err == nil && !out.Replayed && !c.Order.IsZero() {
+	o.seats.Apply(now, &c.Pay, out)
+	if out.Err == nil && !out.Replayed && !c.Order.IsZero() {
 		o.unpaid.add(o.gen, unpaidOrder{Checkout: out.Number, Until: endOfDay(now + unpaidKept), Order: c.Order.acceptedAt(now)})
 		for range c.Order.size() / orderBytesPerKey {
 			o.seats.Own(c.Pay.Event).Charge(now, &c.Pay.Key)
@@ -111,7 +112,8 @@ func (c *ChangeOrder) apply(o *Office, now int64, out *shard.Result) {
 		}
 		r := o.read(c.Event).orders.of(c.Booking)
 		next := r
-		if next.Order = c.Change.of(r.Order); !next.Order.Fits() {
+		next.Order = c.Change.of(r.Order)
+		if !next.Order.Fits() {
 			out.Err = inventory.ErrBadRequest
 			return
 		}
@@ -192,7 +194,8 @@ func (x recordNumbers) set(booking, n uint32) {
 }
 
 func (s *orders) init() {
-	s.byBooking, s.words = make(recordNumbers), newWordIndex()
+	s.byBooking = make(recordNumbers)
+	s.words = newWordIndex()
 	s.ledger = newLedger(frameOrders, func(n uint32, r *orderRecord) {
 		s.byBooking.set(r.Booking, n)
 		for w := range r.Order.words {
@@ -248,7 +251,8 @@ func (o *Office) Order(event, booking uint32) OrderInfo {
 // NameOn returns the attendee's name on a ticket; empty: it has none. A booking over several events has its names with
 // the first event, so they are not found if that is in another group. Read-only.
 func (o *Office) NameOn(t TicketRef) string {
-	first, part := OrderAt{t.Event, t.Booking}, 0
+	first := OrderAt{t.Event, t.Booking}
+	part := 0
 	if b, ok := o.seats.Bundle(o.seats.Event(t.Event).Booking(t.Booking).Bundle); ok && b.Home == 0 {
 		first = OrderAt{b.Parts[0].Event, b.Parts[0].Booking}
 		part = slices.IndexFunc(b.Parts, func(p shard.Part) bool { return p.Event == t.Event && p.Booking == t.Booking })

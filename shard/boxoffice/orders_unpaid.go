@@ -43,10 +43,12 @@ type unpaidOrders struct {
 }
 
 func (u *unpaidOrders) init() {
-	u.byCheckout, u.next = make(map[uint32]uint32), never
+	u.byCheckout = make(map[uint32]uint32)
+	u.next = never
 	u.ledger = newLedger(frameUnpaidOrders, func(n uint32, r *unpaidOrder) {
 		if r.Checkout != 0 {
-			u.byCheckout[r.Checkout], u.next = n, min(u.next, r.Until)
+			u.byCheckout[r.Checkout] = n
+			u.next = min(u.next, r.Until)
 		}
 	}, nil)
 }

@@ -52,7 +52,8 @@ func (o *Office) countReissue(event, booking uint32) {
 
 // SoldAs returns the hold whose terms a booking was sold on. It may scan all terms of the event. Read-only.
 func (o *Office) SoldAs(event, booking uint32) uint32 {
-	f, b := o.read(event), o.seats.Event(event).Booking(booking)
+	f := o.read(event)
+	b := o.seats.Event(event).Booking(booking)
 	switch r := f.paid.of(booking); {
 	case r.Tickets.Revision != 0:
 		return r.Tickets.SoldAs
@@ -152,7 +153,8 @@ type paid struct {
 }
 
 func (m *paid) init(changed func(booking uint32)) {
-	m.byBooking, m.byPayment = make(map[uint32]uint32), make(map[uint32]uint32)
+	m.byBooking = make(map[uint32]uint32)
+	m.byPayment = make(map[uint32]uint32)
 	m.ledger = newLedger(framePaid, func(n uint32, r *paidRecord) {
 		m.byBooking[r.Booking] = n
 		for _, extra := range r.Payments {
@@ -180,13 +182,16 @@ func (m *paid) store(gen uint64, r paidRecord) {
 
 func (m *paid) setPlaces(gen uint64, booking uint32, places []Place) {
 	r := m.of(booking)
-	r.Listed, r.Places = true, places
+	r.Listed = true
+	r.Places = places
 	m.store(gen, r)
 }
 
 func (m *paid) setTickets(gen uint64, booking uint32, t Tickets) {
 	r := m.of(booking)
-	r.Listed, r.Places, r.Tickets = false, nil, t
+	r.Listed = false
+	r.Places = nil
+	r.Tickets = t
 	m.store(gen, r)
 }
 
@@ -195,7 +200,8 @@ func (m *paid) addPayment(gen uint64, booking, extra uint32, seatless bool) {
 	if slices.Contains(r.Payments, extra) {
 		return
 	}
-	if r.Payments = append(slices.Clip(r.Payments), extra); seatless {
+	r.Payments = append(slices.Clip(r.Payments), extra)
+	if seatless {
 		r.Unspent = append(slices.Clip(r.Unspent), extra)
 	}
 	m.store(gen, r)

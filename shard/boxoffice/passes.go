@@ -98,14 +98,18 @@ func (c *ReissueSeason) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
 		var before []Tickets
 		var issue uint32
-		if before, issue, out.Err = c.plan(o, now, e); out.Err != nil {
+		before, issue, out.Err = c.plan(o, now, e)
+		if out.Err != nil {
 			return
 		}
 		for i, n := range c.Nights {
 			after := slices.Clone(before[i].List)
 			for _, index := range c.pick(o, &n, after) {
 				t := &after[index]
-				t.Code, t.Revoked, t.Reissue, t.ReissuedAt = codeOf(index, issue), t.Reissue, issue, now
+				t.Code = codeOf(index, issue)
+				t.Revoked = t.Reissue
+				t.Reissue = issue
+				t.ReissuedAt = now
 			}
 			o.write(n.Event).paid.setTickets(o.gen, n.Booking, before[i].next(after))
 			o.countReissue(n.Event, n.Booking)

@@ -103,7 +103,8 @@ func (c *GiveBack) apply(o *Office, now int64, out *shard.Result) {
 				continue
 			}
 			if n := o.read(c.Event).checkins.byTicket[TicketRef{c.Event, c.Booking, p.Seat}]; n != 0 {
-				out.Number, out.Err = n, ErrAlreadyCheckedIn
+				out.Number = n
+				out.Err = ErrAlreadyCheckedIn
 				return
 			}
 			p.Seat = TicketPlace(p.Seat)
@@ -196,7 +197,8 @@ func (c *TakeBack) apply(o *Office, now int64, out *shard.Result) {
 			return
 		}
 		o.seats.EndExpired(now, c.Event)
-		if out.Conflicts = o.seats.Event(c.Event).HeldOf(seats, out.Conflicts); len(out.Conflicts) > 0 {
+		out.Conflicts = o.seats.Event(c.Event).HeldOf(seats, out.Conflicts)
+		if len(out.Conflicts) > 0 {
 			out.Err = inventory.ErrSeatsUnavailable
 			return
 		}

@@ -189,7 +189,8 @@ func LastOf(places []Place, code uint32) int {
 
 // WithPlace adds a place to an ascending list, after the others of its area. It returns the list and the place's code.
 func WithPlace(places []Place, p Place) ([]Place, uint32) {
-	if p.Seat = TicketPlace(p.Seat); inArea(p.Seat) {
+	p.Seat = TicketPlace(p.Seat)
+	if inArea(p.Seat) {
 		if last := LastOf(places, p.Seat); last >= 0 {
 			p.Seat = places[last].Seat + 1
 		}
@@ -228,7 +229,8 @@ func (s *orders) moveNames(gen uint64, booking uint32, pairs []Pair) {
 			names = append(names, n)
 		}
 	}
-	if slices.SortFunc(names, CompareSeats); !slices.Equal(names, r.Order.Names) {
+	slices.SortFunc(names, CompareSeats)
+	if !slices.Equal(names, r.Order.Names) {
 		r.Order.Names = names
 		s.store(gen, r)
 	}

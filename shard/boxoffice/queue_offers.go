@@ -19,7 +19,8 @@ func (o *Office) BeforeQueueOffers(now int64, events []uint32) bool {
 		if o.seats.Archived(event) || o.seats.Event(event).SaleOver(now) {
 			continue
 		}
-		if o.swept += o.seats.Sweep(now, event, shard.ExpireLimit-o.swept); o.swept >= shard.ExpireLimit {
+		o.swept += o.seats.Sweep(now, event, shard.ExpireLimit-o.swept)
+		if o.swept >= shard.ExpireLimit {
 			return false
 		}
 	}
@@ -53,13 +54,16 @@ type QueueOffer struct {
 func (o *Office) OfferToQueue(now int64, q *QueueOffer) (err error) {
 	e := o.seats.Event(q.Event)
 	if o.refuseTypes(now, q.Event, q.Types, nil, true, new(inventory.Outcome)) != nil {
-		q.Types, q.TypesLost = o.availableTypes(now, q.Event, q.Types), true
+		q.Types = o.availableTypes(now, q.Event, q.Types)
+		q.TypesLost = true
 	}
 	wish, ok := q.Wish(e.HoldLimits().Offers, e.Plan().Categories())
-	if q.TooExpensive = !ok; !ok {
+	q.TooExpensive = !ok
+	if !ok {
 		return inventory.ErrSeatsUnavailable
 	}
-	key, byLine := e.KeyOf(q.Channel), q.Channel != ""
+	key := e.KeyOf(q.Channel)
+	byLine := q.Channel != ""
 	reach, _ := e.ReachOf(now, key, byLine)
 	q.Hold, q.Work, err = wish.hold(e, reach, func(it inventory.Item, out *shard.Result) {
 		it.Channel = key
@@ -67,7 +71,8 @@ func (o *Office) OfferToQueue(now int64, q *QueueOffer) (err error) {
 			Items: []inventory.Item{it}, Admitted: true, Buyer: true, ByLine: byLine, Holder: q.Holder, TTL: offerTTL(now, e, q.TTL),
 		}, out)
 	})
-	if q.Work += e.LotCount() / lotsInWork; err != nil {
+	q.Work += e.LotCount() / lotsInWork
+	if err != nil {
 		return err
 	}
 	o.seats.Own(q.Event).MarkPending(q.Hold)
@@ -85,7 +90,8 @@ func (q *QueueOffer) Wish(rules *inventory.OfferRules, categories uint16) (Wish,
 		var types []string
 		typed := uint32(0)
 		for _, t := range q.Types {
-			types, typed = append(types, t.Name), typed+t.Count
+			types = append(types, t.Name)
+			typed += t.Count
 		}
 		if typed < w.Quantity {
 			types = append(types, "")

@@ -20,7 +20,8 @@ func TestManyRenamedSeatsFitInACommand(t *testing.T) {
 		for area := range uint32(seating.MaxPlanAreas - 1) {
 			codes = append(codes, inventory.AreaCode(area, 1))
 		}
-		sent, c := &ChangeChart{Meta: bytes.Repeat([]byte{1}, inventory.MaxMetaLen)}, new(ChangeChart)
+		sent := &ChangeChart{Meta: bytes.Repeat([]byte{1}, inventory.MaxMetaLen)}
+		c := new(ChangeChart)
 		sent.SetRenamed(codes)
 		data := fields.Append(nil, sent)
 		if err := fields.Read(data, c); err != nil || len(data) > MaxCommand || c.MinVersion() != shard.DesignerVersion {

@@ -143,8 +143,10 @@ func (s *renewals) init() {
 	s.campaigns = newLedger(frameCampaigns, func(uint32, *Campaign) {}, nil)
 	s.ledger = newLedger(frameRenewals, func(n uint32, r *Renewal) {
 		addTo(s.byCampaign, r.Campaign, n)
-		if s.bySubscriber[subscriberRef{r.Campaign, r.From}] = n; r.Hold != 0 {
-			s.byHold[holdRef{r.FirstEvent, r.FirstHold}], s.byHold[holdRef{r.Event, r.Hold}] = n, n
+		s.bySubscriber[subscriberRef{r.Campaign, r.From}] = n
+		if r.Hold != 0 {
+			s.byHold[holdRef{r.FirstEvent, r.FirstHold}] = n
+			s.byHold[holdRef{r.Event, r.Hold}] = n
 		}
 		if r.Booking != 0 {
 			s.byBooking[bookingRef{r.Event, r.Booking}] = n
@@ -184,7 +186,8 @@ func (c *StartRenewals) Fields(f *fields.Fields) {
 func (c *StartRenewals) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(*inventory.Event) {
 		next := c.Campaign
-		next.Round, next.Status = 1, CampaignRunning
+		next.Round = 1
+		next.Status = CampaignRunning
 		if n, old := o.FindCampaign(next.Package, next.Nights); old == nil {
 			o.renewals.campaigns.add(o.gen, next)
 		} else {
@@ -285,13 +288,16 @@ func (o *Office) followRenewals() {
 	for _, n := range o.renewals.ended {
 		r := *o.Renewal(n)
 		if event, next := o.ReplacementOf(r.Event, r.Hold); next != 0 {
-			r.Event, r.Hold = event, next
+			r.Event = event
+			r.Hold = next
 		}
 		switch h, _ := o.seats.Event(r.Event).HoldInfo(r.Hold); h.State {
 		case inventory.HoldHeld:
-			r.Seats, r.Places = h.Seats, max(r.Places, inventory.People(h.Seats))
+			r.Places = max(r.Places, inventory.People(h.Seats))
+			r.Seats = h.Seats
 		case inventory.HoldBooked:
-			r.Status, r.Booking = RenewalPaid, h.Booking
+			r.Status = RenewalPaid
+			r.Booking = h.Booking
 		case inventory.HoldReleased:
 			r.Status = RenewalDeclined
 		default:
@@ -310,7 +316,8 @@ func (o *Office) noteLateRenewal(sale shard.Sale) {
 	c, _ := o.seats.Checkout(o.seats.Event(sale.Event).Booking(sale.Booking).Checkout)
 	if r := o.RenewalOfHold(sale.Event, c.Hold); r != nil && c.Event == sale.Event && r.Event == sale.Event && r.Status != RenewalHeld && r.Booking == 0 {
 		paid := *r
-		paid.Status, paid.Booking = RenewalPaid, sale.Booking
+		paid.Status = RenewalPaid
+		paid.Booking = sale.Booking
 		o.renewals.store(o.gen, paid)
 	}
 }

@@ -111,7 +111,8 @@ func (c *Renew) apply(o *Office, now int64, out *shard.Result) {
 }
 
 func (c *Renew) refuse(o *Office, now int64) error {
-	campaign, nights := o.Campaign(c.Campaign), c.Terms.Events
+	campaign := o.Campaign(c.Campaign)
+	nights := c.Terms.Events
 	if campaign == nil || campaign.Round != c.Round || campaign.Status != CampaignRunning || len(c.Subscribers) > 0 && campaign.Deadline <= now {
 		return ErrSettingsChanged
 	}
@@ -147,7 +148,9 @@ func (c *Renew) renew(o *Office, now int64, campaign *Campaign, s *Subscriber) {
 	}
 	r.Channel = cmp.Or(campaign.Channel, r.Channel)
 	isNews := r.Status != RenewalHeld || r.Deadline != campaign.Deadline
-	if r.Round, r.Deadline = c.Round, campaign.Deadline; r.Status != RenewalHeld {
+	r.Round = c.Round
+	r.Deadline = campaign.Deadline
+	if r.Status != RenewalHeld {
 		c.hold(o, now, r.Channel, s, &r)
 	} else if isNews {
 		o.seats.MoveDeadline(r.Event, r.Hold, r.Deadline)
@@ -161,7 +164,10 @@ func (c *Renew) renew(o *Office, now int64, campaign *Campaign, s *Subscriber) {
 func (c *Renew) hold(o *Office, now int64, channel string, s *Subscriber, r *Renewal) {
 	var free []WantedPlace
 	free, r.Missed = c.choose(o, now, channel, s.Places)
-	if r.Status, r.Places, r.Seats = RenewalNotHeld, uint32(len(s.Places)), nil; len(free) == 0 {
+	r.Status = RenewalNotHeld
+	r.Places = uint32(len(s.Places))
+	r.Seats = nil
+	if len(free) == 0 {
 		return
 	}
 	r.TypesDropped = c.dropSoldOutTypes(o, free) || s.TypesDropped
@@ -174,7 +180,10 @@ func (c *Renew) hold(o *Office, now int64, channel string, s *Subscriber, r *Ren
 		t.Types = typesOn(night, free)
 		o.storeTerms(now, parts[night].Hold, &t)
 	}
-	r.Status, r.Event, r.Hold, r.Seats = RenewalHeld, parts[0].Event, parts[0].Hold, items[0].Seats
+	r.Status = RenewalHeld
+	r.Event = parts[0].Event
+	r.Hold = parts[0].Hold
+	r.Seats = items[0].Seats
 	if r.FirstHold == 0 || o.seats.Deleted(r.FirstEvent) { // otherwise the earlier link stays valid
 		delete(o.renewals.byHold, holdRef{r.FirstEvent, r.FirstHold})
 		r.FirstEvent, r.FirstHold = r.Event, r.Hold
@@ -199,7 +208,8 @@ func (c *Renew) choose(o *Office, now int64, channel string, wanted []WantedPlac
 			return whyMissed(e, now, channel, seatsOn(night, with))
 		})
 	}
-	wanted, free = free, nil
+	wanted = free
+	free = nil
 	for _, p := range wanted {
 		sortOut(p, func(e *inventory.Event, night int) MissReason {
 			if e.SplitsWhole(p.Codes[night], seatsOn(night, wanted)) {
@@ -237,7 +247,8 @@ func (c *Renew) dropSoldOutTypes(o *Office, places []WantedPlace) (dropped bool)
 	for i := range places {
 		for night := 0; places[i].Type != "" && night < len(c.Terms.Events); night++ {
 			if o.refuseTypes(0, c.Terms.Events[night].Event, typesOn(night, places[:i+1]), nil, false, new(inventory.Outcome)) != nil {
-				places[i].Type, dropped = "", true
+				places[i].Type = ""
+				dropped = true
 			}
 		}
 	}

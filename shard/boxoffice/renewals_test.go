@@ -29,7 +29,8 @@ func TestRenewalsResumeAndExpireInSteps(t *testing.T) {
 		t.Errorf("another seat before all subscribers have theirs: %v", err)
 	}
 	paying := apply(&shard.Pay{Hold: 1, Token: w.s.Event(0).Token(1), Amount: 2, Parts: []int64{1, 1}, Currency: [3]byte([]byte("EUR")), Method: []byte("card"), Grace: 1000})
-	deadline, step.Round = deadline+inventory.Retention, 2
+	deadline += inventory.Retention
+	step.Round = 2
 	w.do(&StartRenewals{Campaign: Campaign{Nights: []uint32{0, 1}, Deadline: deadline}})
 	w.do(step)
 	apply(&shard.Settle{Checkout: paying.Number, Word: shard.ReportDeclined})

@@ -57,12 +57,14 @@ func (o *Office) onSale(now int64, f *file, place uint32) (listings []uint32) {
 // full.
 func (o *Office) resell(now int64, f *file, n uint32) {
 	r := *f.resale.get(n)
-	r.Status, r.EndedAt = ResaleCancelled, now
+	r.Status = ResaleCancelled
+	r.EndedAt = now
 	if o.seats.Event(f.event).Booking(r.Booking).State == inventory.BookingBooked {
 		if r.Taxed {
 			o.recordTax(now, f.event, r.Booking, JournalRecord{Resold: r.Ticket})
 		}
-		r.Status, r.Refunded = ResaleSold, o.seats.RefundResold(now, f.event, r.Booking, r.Amount)
+		r.Refunded = o.seats.RefundResold(now, f.event, r.Booking, r.Amount)
+		r.Status = ResaleSold
 	}
 	f.resale.put(o.gen, n, r)
 	f.recount(r.Booking) // every other change of a listing also stores the booking's tickets
@@ -151,7 +153,9 @@ type resale struct {
 func (t *resale) init() {
 	t.ledger = newLedger(frameResale, func(n uint32, r *Resale) {
 		if t.byBooking == nil {
-			t.byBooking, t.open, t.awaiting = make(map[uint32][]uint32), make(map[uint32][]uint32), make(map[uint32][]uint32)
+			t.byBooking = make(map[uint32][]uint32)
+			t.open = make(map[uint32][]uint32)
+			t.awaiting = make(map[uint32][]uint32)
 		}
 		if r.Status == 0 {
 			return
@@ -221,7 +225,8 @@ func (t *resale) withdraw(gen uint64, now int64, records []uint32) {
 			})
 		}
 		r := *t.get(n)
-		r.Status, r.EndedAt = ResaleTakenBack, now
+		r.Status = ResaleTakenBack
+		r.EndedAt = now
 		t.put(gen, n, r)
 	}
 }
@@ -236,7 +241,8 @@ func (t *resale) supersede(gen uint64, booking uint32, given []Place) {
 	for _, p := range given {
 		again[p.Seat]++
 	}
-	kept, emptied := 0, 0
+	kept := 0
+	emptied := 0
 	for _, n := range slices.Backward(slices.Clone(t.byBooking[booking])) {
 		switch r := t.get(n); {
 		case r.Status != ResaleTakenBack:

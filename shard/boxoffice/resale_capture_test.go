@@ -11,7 +11,8 @@ import (
 func (w *world) onSeats(c shard.Command) (number uint32) {
 	w.Helper()
 	var out shard.Result
-	if w.s.Apply(w.now, c, &out); out.Err != nil {
+	w.s.Apply(w.now, c, &out)
+	if out.Err != nil {
 		w.Fatal(out.Err)
 	}
 	w.after()

@@ -5,7 +5,8 @@ import "github.com/usherhq/usher/shard/inventory"
 // HasOwnUnsold reports whether the organizer still has a seat or a place that is on general sale or held. The seats and places
 // that buyers have listed for resale are not the organizer's. Read-only.
 func (o *Office) HasOwnUnsold(event uint32) bool {
-	e, listings := o.seats.Event(event), &o.read(event).resale
+	e := o.seats.Event(event)
+	listings := &o.read(event).resale
 	for no := range e.Areas() {
 		area := e.Area(no)
 		unsold := int(area.Free() + area.Held)

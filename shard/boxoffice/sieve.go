@@ -81,7 +81,8 @@ func (s *Sieve) Test(o *Office, event uint32) Verdict {
 	}
 	verdict := s.TestIndexes(o, event)
 	if verdict == Visit && s.loaded != (eventIn{o, event}) {
-		s.loaded, s.toLoad = eventIn{o, event}, o.Loaders(event)
+		s.toLoad = o.Loaders(event)
+		s.loaded = eventIn{o, event}
 		return Wait
 	}
 	return verdict

@@ -156,7 +156,8 @@ func (o *Office) wantNext(r *frame.Reader, event uint32) {
 
 // addRestored checks a file that was parsed, and adds it.
 func (o *Office) addRestored(r *frame.Reader, f *file) {
-	if o.wantNext(r, f.event); r.Err != nil {
+	o.wantNext(r, f.event)
+	if r.Err != nil {
 		return
 	}
 	if err := o.checkFile(f); err != nil {

@@ -47,7 +47,8 @@ type EventTerms struct {
 
 // SetTickets notes how many seats and places the claim is for, once Limits is set.
 func (t *EventTerms) SetTickets(n uint32) {
-	if t.Tickets = 0; t.Limits.Tickets > 0 || t.Limits.PerUse > 0 || t.Limits.Series != 0 {
+	t.Tickets = 0
+	if t.Limits.Tickets > 0 || t.Limits.PerUse > 0 || t.Limits.Series != 0 {
 		t.Tickets = n
 	}
 }
@@ -236,7 +237,10 @@ func (o *Office) Refuses(now int64, t *Terms, out *shard.Result) bool {
 		if err := o.refuseTerms(now, &t.Events[i], 0, &out.Outcome); err != nil {
 			number, count := out.Number, out.Count
 			out.Reset(now)
-			out.Event, out.Number, out.Count, out.Err = t.Events[i].Event, number, count, err
+			out.Event = t.Events[i].Event
+			out.Number = number
+			out.Count = count
+			out.Err = err
 			return true
 		}
 	}
@@ -258,7 +262,8 @@ func (o *Office) RefusesAfterOffers(now int64, t *Terms, out *shard.Result) bool
 // an error it sets out.Number and out.Count.
 func (o *Office) refuseTerms(now int64, t *EventTerms, replaced uint32, out *inventory.Outcome) (err error) {
 	out.Number = 0
-	if out.Count, err = o.refuseVoucher(now, t, replaced); err != nil {
+	out.Count, err = o.refuseVoucher(now, t, replaced)
+	if err != nil {
 		return err
 	}
 	var has []TicketType
@@ -337,7 +342,8 @@ func (o *Office) storeTerms(now int64, hold uint32, t *EventTerms) {
 	if ended := f.terms.of(t.Instead); ended != nil {
 		m := r.change()
 		m.Channel, m.Instead = ended.more().Channel, cmp.Or(ended.more().Instead, t.Instead)
-		if m.Series = ended.more().Series; m.Series != 0 {
+		m.Series = ended.more().Series
+		if m.Series != 0 {
 			m.Tickets = ended.more().Tickets
 		}
 	} else if channel := channelOf(o.seats.Event(t.Event), hold); channel.Seats != nil {
@@ -373,7 +379,8 @@ func channelOf(e *inventory.Event, hold uint32) (c ChannelSeats) {
 				c.AddPlaces(area, places)
 			}
 		} else if e.Channel(seat) != "" {
-			c.Name, c.Seats = e.Channel(seat), append(c.Seats, seat)
+			c.Name = e.Channel(seat)
+			c.Seats = append(c.Seats, seat)
 		}
 	}
 	return c

@@ -143,7 +143,8 @@ func (t *terms) note(n uint32, r *termsRecord) {
 	if t.byHold.Get(uint64(r.Hold)) != n {
 		t.countInSeries(m, 1)
 	}
-	if t.byHold.Set(uint64(r.Hold), n); m.Voucher != "" {
+	t.byHold.Set(uint64(r.Hold), n)
+	if m.Voucher != "" {
 		addTo(t.byVoucher, m.Voucher, n)
 	}
 }
@@ -167,7 +168,9 @@ func (t *terms) noteSale(gen uint64, e *inventory.Event, sale shard.Sale) {
 	}
 	r := *t.get(n)
 	h, _ := e.Hold(sale.Hold)
-	r.Booking, r.RecheckAt, r.change().Seats = sale.Booking, 0, slices.Clone(h.Seats())
+	r.change().Seats = slices.Clone(h.Seats())
+	r.Booking = sale.Booking
+	r.RecheckAt = 0
 	t.put(gen, n, r)
 }
 

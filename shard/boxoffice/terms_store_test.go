@@ -22,7 +22,8 @@ func TestTermsRecordEncoding(t *testing.T) {
 		if err := fields.Read(data, &read); err != nil || fmt.Sprintf("%x", data) != want || !reflect.DeepEqual(read, r) {
 			t.Errorf("%+v is written as %x, want %s, and read as %+v: %v", r, data, want, read, err)
 		}
-		if r.change(); fmt.Sprintf("%x", fields.Append(nil, &r)) != want {
+		r.change()
+		if fmt.Sprintf("%x", fields.Append(nil, &r)) != want {
 			t.Errorf("%s has other bytes with a second part", want)
 		}
 	}

@@ -71,7 +71,10 @@ func (l TicketList) Exchange(changes []TicketChange, step IssueStep) TicketList 
 		if t.Seat != c.Seat || t.Type != c.Type {
 			l.renew(int(c.Index), step)
 		}
-		t.Seat, t.Type, t.Amount, t.Off = c.Seat, c.Type, c.Amount, c.Off
+		t.Seat = c.Seat
+		t.Type = c.Type
+		t.Amount = c.Amount
+		t.Off = c.Off
 	}
 	return l
 }
@@ -117,7 +120,8 @@ func (l TicketList) Restore(indexes []int, others []Ticket) TicketList {
 		if keys[t.Key] {
 			t.Key = codeOf(len(l), 0)
 		}
-		t.Code, keys[t.Key] = t.Key, true
+		t.Code = t.Key
+		keys[t.Key] = true
 		l = append(l, t)
 	}
 	return l
@@ -153,7 +157,8 @@ func TicketDifference(before, after TicketList) (free, take []uint32) {
 		more[t.Seat]++
 	}
 	for _, seat := range slices.Sorted(maps.Keys(more)) {
-		n, code := more[seat], seat
+		n := more[seat]
+		code := seat
 		if area, _, inArea := inventory.SplitCode(seat); inArea {
 			code = inventory.AreaCode(area, uint32(max(n, -n)))
 		}

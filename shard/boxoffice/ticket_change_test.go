@@ -19,19 +19,25 @@ func sold() TicketList {
 // TestCodesNeverComeBack: after any changes, each code that was ever issued finds its ticket, and none is issued twice.
 func TestCodesNeverComeBack(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		l, owners := sold(), make(map[uint32]int)
+		l := sold()
+		owners := make(map[uint32]int)
 		for i, ticket := range l {
 			owners[ticket.Code] = i
 		}
 		for range rapid.IntRange(1, 30).Draw(t, "steps") {
-			i, step := rapid.IntRange(0, len(l)-1).Draw(t, "ticket"), rapid.SampledFrom([]IssueStep{1, 64, 319}).Draw(t, "step")
-			before, unchanged, renewed := l, slices.Clone(l), true
+			i := rapid.IntRange(0, len(l)-1).Draw(t, "ticket")
+			step := rapid.SampledFrom([]IssueStep{1, 64, 319}).Draw(t, "step")
+			before := l
+			unchanged := slices.Clone(l)
+			renewed := true
 			change := []TicketChange{{Index: uint32(i), Seat: rapid.SampledFrom([]uint32{3, 4, 5, pit}).Draw(t, "seat"), Amount: 100}}
 			switch action := rapid.IntRange(0, 2).Draw(t, "action"); {
 			case l[i].Ended:
-				l, renewed = l.Restore([]int{i}, nil), false
+				l = l.Restore([]int{i}, nil)
+				renewed = false
 			case action == 0:
-				l, renewed = l.End(change), false
+				l = l.End(change)
+				renewed = false
 			case action == 1:
 				l = l.Reissue(change, 1, step)
 			default:

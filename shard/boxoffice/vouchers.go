@@ -85,7 +85,9 @@ func (v *Voucher) keptUntil() int64 {
 
 // SetTerms gives the terms of a claim the voucher's discount and limits.
 func (v *Voucher) SetTerms(t *EventTerms) {
-	t.Discount, t.VoucherUses, t.Limits = v.Discount(), v.Uses, v.Limits
+	t.Discount = v.Discount()
+	t.VoucherUses = v.Uses
+	t.Limits = v.Limits
 }
 
 // Discount returns what a hold with the voucher keeps.
@@ -132,7 +134,8 @@ func (l *vouchers) find(code string) *Voucher { return l.get(l.byCode[code]) }
 
 // change applies a change, and reports whether it has made an unknown code valid, or a valid one unknown.
 func (l *vouchers) change(gen uint64, v Voucher) bool {
-	n, wasValid := l.byCode[v.Code], v.InSettings
+	n := l.byCode[v.Code]
+	wasValid := v.InSettings
 	if n != 0 {
 		wasValid = !l.get(n).Withdrawn
 	}

@@ -64,7 +64,8 @@ func (o *Office) countVouchers(f *file) *voucherCounts {
 	if len(f.terms.byVoucher) == 0 {
 		return nil
 	}
-	c, e := newVoucherCounts(), o.seats.Event(f.event)
+	c := newVoucherCounts()
+	e := o.seats.Event(f.event)
 	for _, records := range f.terms.byVoucher {
 		for _, n := range records {
 			r := f.terms.get(n)

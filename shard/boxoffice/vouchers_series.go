@@ -41,7 +41,8 @@ func (c seriesCounts) add(v seriesVoucher, u voucherUse, sign int) {
 	if u.hold == 0 {
 		return
 	}
-	uses, tickets := sign, sign*int(u.tickets)
+	uses := sign
+	tickets := sign * int(u.tickets)
 	if u.bundle != 0 {
 		nights := addUsage(c.byBundle, bundleVoucher{v, u.bundle}, sign, tickets).Uses
 		if sign > 0 && nights > 1 || sign < 0 && nights > 0 { // another night stands for the bundle
@@ -93,10 +94,12 @@ func (t *terms) countInSeries(r *moreTerms, sign int) {
 	}
 	v := seriesVoucher{r.Series, r.Voucher}
 	b := t.inSeries[v]
-	if b.tickets += sign * int(r.Tickets); !r.Package.isLater() {
+	b.tickets += sign * int(r.Tickets)
+	if !r.Package.isLater() {
 		b.uses += sign
 	}
-	if t.inSeries[v] = b; b.tickets == 0 {
+	t.inSeries[v] = b
+	if b.tickets == 0 {
 		delete(t.inSeries, v)
 	}
 }
@@ -146,7 +149,9 @@ func (o *Office) SeriesUsage(series uint64, code string) Usage {
 
 // seriesUsageWithout is SeriesUsage without a hold of an event, and without the rest of its bundle; 0: none.
 func (o *Office) seriesUsageWithout(v seriesVoucher, event, hold uint32) Usage {
-	used, e, f := o.series.total[v], o.seats.Event(event), o.read(event)
+	e := o.seats.Event(event)
+	f := o.read(event)
+	used := o.series.total[v]
 	_, bundle, _ := e.HoldState(hold)
 	if ofBundle, uses := o.series.byBundle[bundleVoucher{v, bundle}]; uses {
 		used = Usage{used.Uses - 1, used.Tickets - ofBundle.Tickets}
@@ -175,7 +180,8 @@ func (o *Office) sumOfBounds(v seriesVoucher) (most seriesBound) {
 
 // refuseSeriesUse is refuseUse for the whole series. covered is the share of t.Event in the tickets that are left.
 func (o *Office) refuseSeriesUse(t *EventTerms, replaced uint32) (covered uint32, _ error) {
-	v, wanted := seriesVoucher{t.Limits.Series, t.Voucher}, int(t.Tickets)+int(t.OtherNights)
+	v := seriesVoucher{t.Limits.Series, t.Voucher}
+	wanted := int(t.Tickets) + int(t.OtherNights)
 	noUseLeft := func(uses int) bool { return t.VoucherUses > 0 && uses >= int(t.VoucherUses) }
 	tooFewTickets := func(used int) bool { return t.Limits.Tickets > 0 && used+max(wanted, 1) > int(t.Limits.Tickets) }
 	if o.seats.Version() < shard.LiveVouchersVersion { // the bounds lack a package whose first night was deleted

@@ -155,9 +155,12 @@ func (c *JoinWaitlist) refuse(o *Office, now int64, e *inventory.Event, out *sha
 
 // refuseHolder returns why the event's waiting room or its limit keeps the holder off the list, or nil.
 func (c *JoinWaitlist) refuseHolder(o *Office, e *inventory.Event, out *shard.Result) (err error) {
-	current, limit, invited := e.HolderSeats(string(c.Holder)), e.Rules().PerHolder, uint32(0)
+	current := e.HolderSeats(string(c.Holder))
+	limit := e.Rules().PerHolder
+	invited := uint32(0)
 	if o.isolated() {
-		if invited, err = o.queues.RefuseParty(c.Event, c.Holder, c.Invitation); err != nil {
+		invited, err = o.queues.RefuseParty(c.Event, c.Holder, c.Invitation)
+		if err != nil {
 			return err
 		}
 	}
@@ -227,13 +230,16 @@ func (o *Office) EraseParty(now int64, event, party uint32, holder []byte) {
 	if was == nil {
 		return
 	}
-	r, w := *was, &o.write(event).waitlist
+	r := *was
+	w := &o.write(event).waitlist
 	if w.byHolder[string(r.Holder)] == party {
 		delete(w.byHolder, string(r.Holder)) // the holder's older parties have ended
 	}
 	removeFrom(w.byNetwork, r.Mark.Network(), party)
 	r.Mark = 0
-	if r.Holder, r.Contact = holder, (Contact{}); r.waits() {
+	r.Holder = holder
+	r.Contact = (Contact{})
+	if r.waits() {
 		r.LeftAt = max(now, 1)
 	}
 	w.put(o.gen, party, r)
@@ -291,7 +297,8 @@ func (r *partyRecord) Fields(f *fields.Fields) {
 
 func listMaxPrice(f *fields.Fields, price **int64) {
 	present := *price != nil
-	if f.Bool(&present); present && f.Reading() {
+	f.Bool(&present)
+	if present && f.Reading() {
 		*price = new(int64)
 	}
 	if present {
@@ -326,7 +333,9 @@ func (w *waitlist) init() {
 
 func (w *waitlist) reindex(n uint32, r *partyRecord) {
 	if w.byHolder == nil {
-		w.byHolder, w.byHold, w.lines = make(map[string]uint32), make(map[uint32]uint32), make(map[Wish][]uint32)
+		w.byHolder = make(map[string]uint32)
+		w.byHold = make(map[uint32]uint32)
+		w.lines = make(map[Wish][]uint32)
 	}
 	w.byHolder[string(r.Holder)] = max(w.byHolder[string(r.Holder)], n)
 	if r.Hold != 0 {

@@ -110,7 +110,8 @@ func (w *waitingWorld) check(claimed []uint32) {
 				w.Fatalf("party %d wants %+v, and was offered %v", p.Number, p.Wish, got)
 			}
 			delete(offered, p.Number)
-			w.waiting, served = slices.Delete(w.waiting, i, i+1), true
+			w.waiting = slices.Delete(w.waiting, i, i+1)
+			served = true
 			break
 		}
 	}
@@ -141,7 +142,8 @@ func (w *waitingWorld) join() {
 }
 
 func (w *waitingWorld) claim() {
-	first, count := rapid.Uint32Range(0, 2*rowLen-1).Draw(w.T, "first"), rapid.Uint32Range(1, 3).Draw(w.T, "count")
+	first := rapid.Uint32Range(0, 2*rowLen-1).Draw(w.T, "first")
+	count := rapid.Uint32Range(1, 3).Draw(w.T, "count")
 	var seats []uint32
 	for seat := first; seat < min(first+count, 2*rowLen); seat++ {
 		seats = append(seats, seat)
@@ -228,7 +230,8 @@ func TestWaitlistServesInTurn(t *testing.T) {
 			t.Fatal(err)
 		}
 		var out shard.Result
-		if w.s.Apply(w.now, &shard.CreateEvent{ID: "scala:2030-06-01", Chart: [32]byte{1}, Plan: [32]byte{1}, Epoch: [16]byte{1}}, &out); out.Err != nil {
+		w.s.Apply(w.now, &shard.CreateEvent{ID: "scala:2030-06-01", Chart: [32]byte{1}, Plan: [32]byte{1}, Epoch: [16]byte{1}}, &out)
+		if out.Err != nil {
 			t.Fatal(out.Err)
 		}
 		for row := range uint32(2) { // sold out to begin with, as the list is for such events

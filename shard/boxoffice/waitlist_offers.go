@@ -29,9 +29,11 @@ func (o *Office) offer(now int64, f *file, party uint32) error {
 	hold, work, err := p.Wish.hold(e, inventory.Reach{}, func(it inventory.Item, out *shard.Result) {
 		o.seats.Offer(now, it, p.Holder, offerTTL(now, e, p.Offer), out)
 	})
-	if o.worked += work; err == nil {
+	o.worked += work
+	if err == nil {
 		o.seats.Own(f.event).MarkHold(hold, p.Mark)
-		p.Hold, p.OfferedAt = hold, now
+		p.Hold = hold
+		p.OfferedAt = now
 		o.dropUnavailableTypes(now, f.event, &p)
 		o.noteOffer(now, f, party, p)
 	}
@@ -50,7 +52,8 @@ func offerTTL(now int64, e *inventory.Event, ttl int64) int64 {
 func (o *Office) dropUnavailableTypes(now int64, event uint32, p *partyRecord) {
 	if t := p.terms(); o.refuseTypes(now, event, t.Types, nil, true, new(inventory.Outcome)) != nil {
 		t.Types = o.availableTypes(now, event, t.Types)
-		p.Terms.Events, p.TypesLost = []EventTerms{t}, true
+		p.Terms.Events = []EventTerms{t}
+		p.TypesLost = true
 	}
 }
 
@@ -58,14 +61,16 @@ func (o *Office) dropUnavailableTypes(now int64, event uint32, p *partyRecord) {
 // longer be used, the offer is made without it.
 func (o *Office) noteOffer(now int64, f *file, party uint32, p partyRecord) {
 	t := p.terms()
-	if t.Settings = 0; t.Voucher != "" {
+	t.Settings = 0
+	if t.Voucher != "" {
 		if v := f.vouchers.find(t.Voucher); v != nil {
 			v.SetTerms(&t)
 			t.SetTickets(p.Wish.Quantity)
 		}
 		o.worked += len(f.terms.byVoucher[t.Voucher]) / usesInWork
 		if _, err := o.refuseVoucher(now, &t, 0); err != nil {
-			t, p.VoucherLost = EventTerms{Event: t.Event, HoldTerms: HoldTerms{Types: t.Types, Counter: t.Counter}}, true
+			t = EventTerms{Event: t.Event, HoldTerms: HoldTerms{Types: t.Types, Counter: t.Counter}}
+			p.VoucherLost = true
 		}
 	}
 	if t.Voucher != "" || len(t.Types) > 0 || t.Counter != nil {
@@ -146,8 +151,12 @@ func (c *SetPartyTerms) apply(o *Office, now int64, out *shard.Result) {
 		if out.Err = o.refusePartyTerms(now, c.Event, &c.Terms, r, out); out.Err != nil {
 			return
 		}
-		p, f := *r, o.write(c.Event)
-		p.Terms, p.VoucherLost, p.TypesLost, out.Number = c.Terms, false, false, c.Party
+		p := *r
+		f := o.write(c.Event)
+		p.Terms = c.Terms
+		p.VoucherLost = false
+		p.TypesLost = false
+		out.Number = c.Party
 		if p.Hold == 0 {
 			f.waitlist.put(o.gen, c.Party, p)
 			return

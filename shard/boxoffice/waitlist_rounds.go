@@ -81,7 +81,10 @@ func (w *waitlist) setRound(gen uint64, r round) {
 func (w *waitlist) interrupted() bool { return w.round().State == roundInterrupted }
 
 // BeginEntry must be called before the first command of each log entry.
-func (o *Office) BeginEntry() { o.worked, o.swept = 0, 0 }
+func (o *Office) BeginEntry() {
+	o.worked = 0
+	o.swept = 0
+}
 
 // isolated reports whether the group follows the rules of shard.IsolationVersion.
 func (o *Office) isolated() bool { return o.seats.Version() >= shard.IsolationVersion }
@@ -123,7 +126,8 @@ func (o *Office) serveFreed(now int64) {
 			continue
 		}
 		o.seats.EndExpired(now, event) // or the search for one party would free seats for the next
-		f, r := o.write(event), round{State: roundInterrupted}
+		f := o.write(event)
+		r := round{State: roundInterrupted}
 		if !o.isolated() || !f.waitlist.interrupted() && o.worked < entryWork {
 			r = o.serve(now, f, round{}, entryWork-o.worked)
 		}
@@ -155,7 +159,8 @@ func (o *Office) continueRounds(now int64) {
 // party fails for all with the same criteria, so the number of failed searches depends on the number of lines, and not on
 // their lengths.
 func (o *Office) serve(now int64, f *file, r round, work int) round {
-	w, passed := &f.waitlist, make(map[Wish]bool, len(r.Passed))
+	w := &f.waitlist
+	passed := make(map[Wish]bool, len(r.Passed))
 	for _, wish := range r.Passed {
 		passed[wish] = true
 	}
@@ -179,7 +184,8 @@ func (o *Office) serve(now int64, f *file, r round, work int) round {
 		case nil: // the party has left its line
 		case inventory.ErrLimitExceeded: // the holder may have no more seats
 			if !passed[wish] {
-				passed[wish], r.Passed = true, append(r.Passed, wish)
+				passed[wish] = true
+				r.Passed = append(r.Passed, wish)
 			}
 		case inventory.ErrNotOnSale, inventory.ErrTooManyHolds:
 			return round{}
@@ -197,7 +203,8 @@ func (o *Office) serve(now int64, f *file, r round, work int) round {
 
 // firstInLines returns, for each line that the free seats may suit, its first party with a number of at least from.
 func (o *Office) firstInLines(f *file, from uint32, passed map[Wish]bool) (next turns) {
-	e, w := o.seats.Event(f.event), &f.waitlist
+	e := o.seats.Event(f.event)
+	w := &f.waitlist
 	if !e.HasSeatsLeft() {
 		return nil
 	}

@@ -23,7 +23,9 @@ func TestInterruptedRoundComesBeforeBuyers(t *testing.T) {
 	w := newHall(t, inventory.Rules{})
 	w.upgrade()
 	w.claim("cat", inventory.AreaCode(0, 3))
-	pair, ann, ben := w.join("pam", Wish{Quantity: 2}), w.join("ann", Wish{Quantity: 1}), w.join("ben", Wish{Quantity: 1})
+	pair := w.join("pam", Wish{Quantity: 2})
+	ann := w.join("ann", Wish{Quantity: 1})
+	ben := w.join("ben", Wish{Quantity: 1})
 	w.o.worked = entryWork // by other commands of the entry
 	w.do(&GiveBack{Event: 1, Booking: 1, Seats: []uint32{0}, Has: []Place{{Seat: 0}}})
 	w.cancel(6)

@@ -84,7 +84,8 @@ func (w *world) book(hold uint32) uint32 {
 func (w *world) cancel(booking uint32) {
 	w.Helper()
 	var out shard.Result
-	if w.s.Apply(w.now, &shard.Cancel{Event: 1, Booking: booking}, &out); out.Err != nil {
+	w.s.Apply(w.now, &shard.Cancel{Event: 1, Booking: booking}, &out)
+	if out.Err != nil {
 		w.Fatal(out.Err)
 	}
 	w.after()

@@ -119,7 +119,8 @@ func (w *Wish) items(e *inventory.Event, reach inventory.Reach) (items []invento
 
 // hold claims the items until one is granted, and returns its hold. work is in the unit of entryWork.
 func (w *Wish) hold(e *inventory.Event, reach inventory.Reach, claim func(inventory.Item, *shard.Result)) (hold uint32, work int, err error) {
-	work, err = len(w.choices())*(e.Areas()/talliedInWork), inventory.ErrSeatsUnavailable
+	work = len(w.choices()) * (e.Areas() / talliedInWork)
+	err = inventory.ErrSeatsUnavailable
 	for _, it := range w.items(e, reach) {
 		work += w.work(e, &it)
 		var out shard.Result
@@ -141,7 +142,8 @@ type supply struct {
 func supplyOf(e *inventory.Event) supply {
 	s := supply{seats: e.Counts().Available, places: make(map[uint32]uint32)}
 	for i := range e.Areas() {
-		a, category := e.Area(i), uint32(e.Plan().Areas()[i].Category)+1
+		a := e.Area(i)
+		category := uint32(e.Plan().Areas()[i].Category) + 1
 		free := a.Free()
 		s.places[0], s.places[category] = max(s.places[0], free), max(s.places[category], free)
 	}

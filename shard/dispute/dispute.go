@@ -189,8 +189,10 @@ func (t *Table) index(n uint32, r *Record) {
 // Cover uses up to amount of a payment's credit, and returns how much it has used.
 func (t *Table) Cover(p Payment, amount int64, gen uint64) (used int64) {
 	for n, r := range t.Of(p) {
-		next, part := *r, min(amount-used, r.Lost()-r.Covered)
-		next.Covered, used = next.Covered+part, used+part
+		part := min(amount-used, r.Lost()-r.Covered)
+		next := *r
+		next.Covered += part
+		used += part
 		table.Put(&t.records, n, next, gen)
 	}
 	return used
@@ -219,7 +221,8 @@ func (t *Table) Write(f *frame.Writer, kind frame.Kind) {
 
 // Read reads the table, whose first frame has already been read, and returns the kind of the next frame.
 func (t *Table) Read(f *frame.Reader, kind frame.Kind, gen uint64) frame.Kind {
-	if t.records.Last = f.U32(); f.Err == nil && t.records.Last == 0 {
+	t.records.Last = f.U32()
+	if f.Err == nil && t.records.Last == 0 {
 		f.Fail("an empty table of disputes")
 	}
 	f.Done()
@@ -236,7 +239,8 @@ func (t *Table) Check(exists func(Payment) bool) error {
 	count := uint32(0)
 	for n, r := range t.All() {
 		first, _ := t.Find(r.Payment, r.ID)
-		if count++; !r.Valid() || !exists(r.Payment) || first != n || r.Covered < 0 || r.Covered > r.Lost() || (r.Status == Open) != (r.ClosedAt == 0) {
+		count++
+		if !r.Valid() || !exists(r.Payment) || first != n || r.Covered < 0 || r.Covered > r.Lost() || (r.Status == Open) != (r.ClosedAt == 0) {
 			return errors.New("dispute " + r.ID + " is invalid, is listed twice, or has no payment")
 		}
 	}

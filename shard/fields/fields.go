@@ -63,8 +63,10 @@ func (f *Fields) Read(data []byte, v Value) error {
 
 func (f *Fields) readAll(data []byte, v Value) {
 	whole := f.whole
-	f.buf, f.whole = data, false
-	if v.Fields(f); len(f.buf) > 0 {
+	f.buf = data
+	f.whole = false
+	v.Fields(f)
+	if len(f.buf) > 0 {
 		f.Fail("%d bytes are left over", len(f.buf))
 	}
 	f.whole = whole
@@ -95,7 +97,8 @@ func (f *Fields) number(v, limit uint64) uint64 {
 			return 0
 		}
 	case uint64(f.buf[0]) <= short:
-		v, f.buf = uint64(f.buf[0]), f.buf[1:]
+		v = uint64(f.buf[0])
+		f.buf = f.buf[1:]
 		return v
 	}
 	return f.longNumber(v, limit)
@@ -129,7 +132,8 @@ func (f *Fields) Bool(v *bool) {
 	if *v {
 		n = 1
 	}
-	if n = f.number(n, 1); f.read {
+	n = f.number(n, 1)
+	if f.read {
 		*v = n == 1
 	}
 }

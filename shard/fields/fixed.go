@@ -21,7 +21,8 @@ var errTruncated = fmt.Errorf("%w: the input is truncated", ErrCorrupt)
 func (f *Fields) Encode(buf []byte, v Value, variant uint8) ([]byte, error) {
 	*f = Fields{buf: buf, variant: variant}
 	v.Fields(f)
-	buf, f.buf = f.buf, nil
+	buf = f.buf
+	f.buf = nil
 	return buf, f.err
 }
 
@@ -29,7 +30,8 @@ func (f *Fields) Encode(buf []byte, v Value, variant uint8) ([]byte, error) {
 func (f *Fields) EncodeNested(buf []byte, v Value, limit int) ([]byte, error) {
 	*f = Fields{buf: buf}
 	f.Nested(v, limit)
-	buf, f.buf = f.buf, nil
+	buf = f.buf
+	f.buf = nil
 	return buf, f.err
 }
 
@@ -62,7 +64,8 @@ func (f *Fields) Require(ok bool, problem string) {
 }
 
 func (f *Fields) reject(problem string) {
-	if f.Limit(false); f.read {
+	f.Limit(false)
+	if f.read {
 		f.Fail("%s", problem)
 	}
 }
@@ -70,7 +73,8 @@ func (f *Fields) reject(problem string) {
 // next reads n bytes. It returns nil if there are fewer.
 func (f *Fields) next(n int) []byte {
 	if n > len(f.buf) {
-		if f.buf = nil; f.err == nil {
+		f.buf = nil
+		if f.err == nil {
 			f.err = errTruncated // a call of Fail would keep next from being inlined
 		}
 		return nil
@@ -131,7 +135,8 @@ func (f *Fields) Flags(flags ...*bool) {
 			bits |= 1 << i
 		}
 	}
-	if Fixed8(f, &bits); f.read {
+	Fixed8(f, &bits)
+	if f.read {
 		f.Require(bits>>len(flags) == 0, "an unknown flag is set")
 		for i, on := range flags {
 			*on = bits>>i&1 != 0
@@ -178,7 +183,8 @@ func (f *Fields) length(w Width, n int) int {
 		Fixed32(f, &n)
 	default:
 		short := uint8(min(n, math.MaxUint8))
-		if Fixed8(f, &short); w == Len8 || short < math.MaxUint8 {
+		Fixed8(f, &short)
+		if w == Len8 || short < math.MaxUint8 {
 			f.Limit(n <= math.MaxUint8)
 			return int(short)
 		}
@@ -201,7 +207,8 @@ func Blob[T ~string | ~[]byte](f *Fields, w Width, v *T, limit int) {
 // FixedList writes or reads up to limit elements, calling each for their fields. Reading reuses the list's capacity.
 func FixedList[T any](f *Fields, w Width, list *[]T, limit int, each func(f *Fields, v *T)) {
 	n := f.length(w, len(*list))
-	if f.Require(n <= limit, "a list is too long"); f.read && f.err == nil {
+	f.Require(n <= limit, "a list is too long")
+	if f.read && f.err == nil {
 		*list = slices.Grow((*list)[:0], n)[:n]
 		clear(*list)
 	}
@@ -236,7 +243,8 @@ func (f *Fields) Nested(v Value, limit int) {
 		binary.LittleEndian.PutUint32(f.buf[at-4:], uint32(len(f.buf)-at))
 	} else if data := f.next(n); f.err == nil {
 		rest := f.buf
-		if f.readAll(data, v); f.err == nil {
+		f.readAll(data, v)
+		if f.err == nil {
 			f.buf = rest
 		}
 	}

@@ -127,7 +127,8 @@ func TestALengthThatLies(t *testing.T) {
 		t.Errorf("%v allocations", n)
 	}
 	r := NewReader(bytes.NewReader(head), 1000, errBad)
-	if r.Read(); r.Err == nil || !strings.Contains(r.Err.Error(), "a frame of 67108864 bytes") {
+	r.Read()
+	if r.Err == nil || !strings.Contains(r.Err.Error(), "a frame of 67108864 bytes") {
 		t.Error(r.Err)
 	}
 }
@@ -136,7 +137,8 @@ func TestALengthThatLies(t *testing.T) {
 type broken struct{ frames int }
 
 func (b *broken) Write(p []byte) (int, error) {
-	if b.frames--; b.frames < 0 {
+	b.frames--
+	if b.frames < 0 {
 		return 3, io.ErrShortWrite
 	}
 	return len(p), nil

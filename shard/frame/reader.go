@@ -65,7 +65,8 @@ func (f *Reader) Read() Kind {
 		return 0
 	}
 	f.next += int64(n) + overhead
-	f.kind, f.buf = Kind(head[0]), body
+	f.kind = Kind(head[0])
+	f.buf = body
 	return f.kind
 }
 

@@ -31,7 +31,8 @@ func Mix(a, b uint64) uint64 {
 func MixBytes(h uint64, b []byte) uint64 {
 	h = Mix(h, uint64(len(b))^K2)
 	if len(b) >= 8 {
-		last, rest := binary.LittleEndian.Uint64(b[len(b)-8:]), len(b)%8
+		last := binary.LittleEndian.Uint64(b[len(b)-8:])
+		rest := len(b) % 8
 		for ; len(b) >= 8; b = b[8:] {
 			h = Mix(h, binary.LittleEndian.Uint64(b))
 		}

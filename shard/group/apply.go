@@ -109,7 +109,8 @@ func (g *Group) applyClaim(now int64, e *Envelope, c shard.Command, out *shard.R
 	for i := 0; hasFiles && i < e.ClaimedItems(); i++ {
 		if err := g.Office.BeforeClaim(now, e.ClaimedEvent(i)); err != nil && !g.replay(now, e, out) {
 			out.Reset(now)
-			out.Event, out.Err = e.ClaimedEvent(i), err
+			out.Event = e.ClaimedEvent(i)
+			out.Err = err
 			g.Office.After(now)
 			return
 		}
@@ -123,7 +124,8 @@ func (g *Group) applyClaim(now int64, e *Envelope, c shard.Command, out *shard.R
 		g.State.Apply(now, c, out)
 	} else if !newTerms && g.replay(now, e, out) || g.enter(now, e, out) {
 		// Either this is a retry, whose result Apply replays, or the admission is valid.
-		if g.State.Apply(now, c, out); isNew(out) {
+		g.State.Apply(now, c, out)
+		if isNew(out) {
 			g.noteGrant(e, out)
 		}
 	}

@@ -42,7 +42,8 @@ func TestDecidedAgreesWithApply(t *testing.T) {
 			if rng.IntN(2) == 0 {
 				terms := boxoffice.EventTerms{Event: event, Settings: 1 + rng.Uint32N(8)/7}
 				if rng.IntN(2) == 0 {
-					terms.Voucher, terms.VoucherUses = "ONCE", 1
+					terms.Voucher = "ONCE"
+					terms.VoucherUses = 1
 				}
 				c.Terms = &boxoffice.Terms{Events: []boxoffice.EventTerms{terms}}
 			}

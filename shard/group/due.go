@@ -11,7 +11,8 @@ func (g *Group) NextDue(c *shard.DueCache, now int64) shard.DueTimes {
 		due := shard.DueTimes{Seats: g.State.EventDue(event), Rooms: shard.NeverDue.Rooms, Office: g.Office.EventDue(event)}
 		if room, ok := g.Rooms.ForEvent(event); ok {
 			if int(room) != lastRoom {
-				lastRoom, lastDue = int(room), g.Rooms.EventDue(event, now)
+				lastRoom = int(room)
+				lastDue = g.Rooms.EventDue(event, now)
 			}
 			due.Rooms = lastDue
 		}

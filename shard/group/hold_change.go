@@ -17,7 +17,8 @@ func (g *Group) changeHold(now int64, c *boxoffice.ChangeHold, out *shard.Result
 			c.Long = true // the organizer has chosen how long a ballot's hold lasts
 		}
 	}
-	if g.Office.Apply(now, c, out); isNew(out) {
+	g.Office.Apply(now, c, out)
+	if isNew(out) {
 		g.noteChanged(c)
 	}
 }
@@ -30,7 +31,8 @@ func (g *Group) changePackageHold(now int64, c *boxoffice.ChangePackageHold, out
 			return
 		}
 	}
-	if g.Office.Apply(now, c, out); isNew(out) {
+	g.Office.Apply(now, c, out)
+	if isNew(out) {
 		for i := range c.Nights {
 			g.noteChanged(&c.Nights[i])
 		}
@@ -51,8 +53,10 @@ func (g *Group) enterToChange(now int64, c *boxoffice.ChangeHold, out *shard.Res
 
 // noteChanged notifies the rooms of the hold that a change has made.
 func (g *Group) noteChanged(c *boxoffice.ChangeHold) {
-	event, next := c.Terms.Event, g.Office.ReplacedBy(c.Terms.Event, c.Hold)
-	if g.Rooms.NoteReplacement(event, c.Hold, next); passOf(c) != (waitroom.Pass{}) {
+	event := c.Terms.Event
+	next := g.Office.ReplacedBy(c.Terms.Event, c.Hold)
+	g.Rooms.NoteReplacement(event, c.Hold, next)
+	if passOf(c) != (waitroom.Pass{}) {
 		g.Rooms.NoteHold(passOf(c), event, next)
 	}
 }

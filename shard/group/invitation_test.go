@@ -37,7 +37,8 @@ func newInvitedMachine(t *testing.T) *world {
 
 func invitedHold(seats ...uint32) group.Envelope {
 	c := commandtest.PassedHold(1, 3, seats...)
-	c.Admission.Room, c.Cmd.(*shard.Hold).TTL = 1, inventory.MinTTL
+	c.Admission.Room = 1
+	c.Cmd.(*shard.Hold).TTL = inventory.MinTTL
 	return c
 }
 
@@ -74,7 +75,8 @@ func TestEarlyRefusalKeepsToTheInvitation(t *testing.T) {
 	if !m.State.RefuseHold(m.at, c.Cmd.(*shard.Hold), &out) || out.Err != inventory.ErrLimitExceeded || out.Number != 3 || out.Count != 0 {
 		t.Errorf("%+v", out)
 	}
-	if c = invitedHold(1, 2, 3); m.State.RefuseHold(m.at, c.Cmd.(*shard.Hold), &out) {
+	c = invitedHold(1, 2, 3)
+	if m.State.RefuseHold(m.at, c.Cmd.(*shard.Hold), &out) {
 		t.Errorf("three seats: %v", out.Err)
 	}
 }

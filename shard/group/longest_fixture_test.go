@@ -62,7 +62,8 @@ func (r *run) apply(c opcode.Command) (out group.Result) {
 	if r.meter != nil {
 		defer func(before int64) {
 			used := r.meter(r) - before
-			r.most, r.total = max(r.most, used), r.total+used
+			r.most = max(r.most, used)
+			r.total += used
 		}(r.meter(r))
 	}
 	r.Apply(r.Advance(r.now), &group.Envelope{Cmd: c}, &out)
@@ -180,10 +181,14 @@ func (r *run) fillArea(each int) {
 
 // queue opens a waiting room for an event, and lets people join it.
 func (r *run) queue(event uint32, cfg waitroom.Config, people int) {
-	cfg.MaxActive, cfg.NewPerMinute, cfg.FirstUse, cfg.Session = 10_000, waitroom.MaxCount, hour, hour
+	cfg.MaxActive = 10_000
+	cfg.NewPerMinute = waitroom.MaxCount
+	cfg.FirstUse = hour
+	cfg.Session = hour
 	join := &waitroom.Join{Room: r.must(&waitroom.OpenRoom{ID: fmt.Sprint("room ", event), Event: event, Config: cfg}).Number}
 	for i := range people {
-		if join.Entrants = append(join.Entrants, entrant(i)); len(join.Entrants) == waitroom.MaxJoin || i == people-1 {
+		join.Entrants = append(join.Entrants, entrant(i))
+		if len(join.Entrants) == waitroom.MaxJoin || i == people-1 {
 			r.must(join)
 			join.Entrants = join.Entrants[:0]
 		}

@@ -101,14 +101,16 @@ var jobs = map[string]func(r *run, n int){
 	"best/one_point": func(r *run, n int) {
 		spec := hall(n)
 		for i := range spec.Seats {
-			spec.Seats[i].X, spec.Seats[i].Y = 0, 0
+			spec.Seats[i].X = 0
+			spec.Seats[i].Y = 0
 		}
 		searchApart(r, spec, 1)
 	},
 	"best/tables": func(r *run, n int) {
 		spec := hall(n)
 		for i := range spec.Seats {
-			spec.Seats[i].Row, spec.Seats[i].Whole = i%10 == 0, i%10 == 0 && i > 1000
+			spec.Seats[i].Row = i%10 == 0
+			spec.Seats[i].Whole = i%10 == 0 && i > 1000
 		}
 		searchApart(r, spec, 1)
 	},
@@ -160,7 +162,8 @@ var jobs = map[string]func(r *run, n int){
 		r.queue(0, waitroom.Config{Invited: true}, 0)
 		r.begin()
 		for part := range slices.Chunk(seats(0, n/2), waitroom.MaxGuests) {
-			invite, join := new(waitroom.Invite), new(waitroom.JoinInvited)
+			invite := new(waitroom.Invite)
+			join := new(waitroom.JoinInvited)
 			for _, i := range part {
 				code := fmt.Sprint("code-", i)
 				invite.List = append(invite.List, waitroom.Invitation{Code: code})
@@ -179,11 +182,13 @@ func changeChart(r *run, n int, reversed bool) {
 	for part := range slices.Chunk(seats(0, n/2), seating.MaxSeatsPerHold) {
 		r.buy(0, r.hold(0, part))
 	}
-	spec, numbers := hall(n), seats(0, n-50)
+	spec := hall(n)
+	numbers := seats(0, n-50)
 	if reversed {
 		slices.Reverse(numbers)
 	}
-	spec.Seats, spec.Numbers = spec.Seats[:n-50], seating.NumbersOf(uint32(n), numbers)
+	spec.Seats = spec.Seats[:n-50]
+	spec.Numbers = seating.NumbersOf(uint32(n), numbers)
 	plan := r.put(spec.Encode(), n-50)
 	r.begin()
 	r.must(&boxoffice.ChangeChart{From: r.State.Event(0).PlanSum(), Chart: plan, Plan: plan, Epoch: [16]byte{1}})

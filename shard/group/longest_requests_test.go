@@ -30,7 +30,10 @@ var requestJobs = map[string]func(r *run, n int){
 	"requests/price_sets": func(r *run, n int) {
 		serveFragmented(r, n, 1, "", func(i int) waitroom.Request {
 			q := oddParty(i)
-			q.Categories, q.HasMaxPrice, q.MaxPrice, q.Types[0] = [4]uint8{}, true, int64(61-i/4%20), waitroom.TypeCount{Type: uint8(1 + i/4%15), Count: q.Quantity}
+			q.Categories = [4]uint8{}
+			q.HasMaxPrice = true
+			q.MaxPrice = int64(61 - i/4%20)
+			q.Types[0] = waitroom.TypeCount{Type: uint8(1 + i/4%15), Count: q.Quantity}
 			return q
 		})
 	},
@@ -42,13 +45,15 @@ var requestJobs = map[string]func(r *run, n int){
 		r.must(&shard.Upgrade{Version: shard.PartialSearchVersion})
 		spec := striped(n/10, 50)
 		for i := range spec.Seats {
-			spec.Seats[i].Row, spec.Seats[i].Whole = i%10 == 0, i%10 == 0
+			spec.Seats[i].Row = i%10 == 0
+			spec.Seats[i].Whole = i%10 == 0
 		}
 		r.tour(spec, waitroom.NarrowNights, inventory.Rules{})
 		r.serve(0, 24, oddParty)
 	},
 	"requests/areas_and_lots": func(r *run, n int) {
-		spec, lots := striped(50, 1), []uint32{}
+		spec := striped(50, 1)
+		lots := []uint32{}
 		for area := range uint32(min(n/1000, seating.MaxPlanAreas)) {
 			spec.Areas, lots = append(spec.Areas, seating.PlanArea{Capacity: 1}), append(lots, inventory.AreaCode(area, 1))
 		}
@@ -62,7 +67,8 @@ var requestJobs = map[string]func(r *run, n int){
 		r.tour(striped(100, 1), waitroom.NarrowNights, inventory.Rules{PerHolder: 8})
 		r.serve(0, n/500, func(int) waitroom.Request {
 			q := ranked(4, 58)
-			q.HasMaxPrice, q.Types = true, [3]waitroom.TypeCount{{Type: 13, Count: 1}, {Type: 14, Count: 1}, {Type: 15, Count: 1}}
+			q.HasMaxPrice = true
+			q.Types = [3]waitroom.TypeCount{{Type: 13, Count: 1}, {Type: 14, Count: 1}, {Type: 15, Count: 1}}
 			return q
 		})
 	},
@@ -96,7 +102,8 @@ var requestJobs = map[string]func(r *run, n int){
 // striped returns a hall without an area, in which the category changes after so many seats.
 func striped(seats, stripe int) *seating.PlanSpec {
 	spec := hall(seats)
-	spec.Categories, spec.Areas = inventory.MaxOfferCategories, nil
+	spec.Categories = inventory.MaxOfferCategories
+	spec.Areas = nil
 	for i := range spec.Seats {
 		spec.Seats[i].Category = uint16(i / stripe % inventory.MaxOfferCategories)
 	}

@@ -61,7 +61,8 @@ func (s seller) Offer(now int64, t *waitroom.Turn) (o waitroom.Offer, work int) 
 		if t.Request.Types[0].Count > 0 {
 			work += typesWork
 		}
-		if work += eventWork + q.Work; miss == 0 {
+		work += eventWork + q.Work
+		if miss == 0 {
 			return waitroom.Offer{Event: event, Hold: q.Hold, Pending: true, TypesLost: q.TypesLost}, work
 		}
 		o.Miss = max(o.Miss, miss)
@@ -98,7 +99,9 @@ func (s seller) offerAt(now int64, t *waitroom.Turn, q *boxoffice.QueueOffer) wa
 }
 
 func withinLimits(e *inventory.Event, rules *inventory.OfferRules, t *waitroom.Turn) bool {
-	r, quantity, limit := &t.Request, uint32(t.Request.Quantity), e.Rules().PerHolder
+	r := &t.Request
+	quantity := uint32(t.Request.Quantity)
+	limit := e.Rules().PerHolder
 	if quantity < rules.Min || rules.Max != 0 && quantity > rules.Max || rules.Paired && r.Companion > 0 && r.Accessible == 0 {
 		return false
 	}
@@ -177,7 +180,8 @@ func (c *Accept) Fields(f *fields.Fields) {
 // and ErrLimitExceeded as for a claim. With the last, the hold is released.
 func (g *Group) accept(now int64, c *Accept, out *shard.Result) error {
 	e := g.State.Live(c.Event)
-	if out.Event = c.Event; e == nil {
+	out.Event = c.Event
+	if e == nil {
 		return shard.ErrUnknownEvent
 	}
 	h, known := e.Hold(c.Hold)

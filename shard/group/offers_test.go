@@ -58,7 +58,8 @@ func TestAdmitDoesNotWaitForTheWaitingListsStep(t *testing.T) {
 		r.must(&boxoffice.JoinWaitlist{Wish: boxoffice.Wish{Quantity: 1}, Holder: fmt.Append(nil, "party ", i), Offer: hour})
 	}
 	r.ask(0, 1, pairOfSeats)
-	if r.must(&shard.Block{Seats: seats(0, 4000), Unblock: true}); !r.Office.IsOffering(0) {
+	r.must(&shard.Block{Seats: seats(0, 4000), Unblock: true})
+	if !r.Office.IsOffering(0) {
 		t.Fatal("the round was not interrupted")
 	}
 	r.now += 60_000
@@ -95,7 +96,8 @@ func TestEndedEventsForgetTheirAdmissions(t *testing.T) {
 		r.must(&shard.Release{Hold: 1})
 		r = r.restored()
 		news := r.State.Feed(0, 1, nil)[0]
-		if r.must(end); news.Kind != inventory.NewsAdmitted || r.State.NewestPlace(&news) != 0 {
+		r.must(end)
+		if news.Kind != inventory.NewsAdmitted || r.State.NewestPlace(&news) != 0 {
 			t.Errorf("after %T the feed has %+v", end, news)
 		}
 	}
@@ -108,14 +110,16 @@ func TestCheckComparesPendingHoldsWithAdmissions(t *testing.T) {
 		"only the event has accepted": func(r *run) { _ = r.State.Accept(r.now, 0, 1, []byte("0"), new(inventory.Outcome)) },
 	} {
 		r := ballot(t)
-		if corrupt(r); r.Check() == nil || r.Restore(bytes.NewReader(machineBytes(t, r.Freeze())), nil, 0) == nil {
+		corrupt(r)
+		if r.Check() == nil || r.Restore(bytes.NewReader(machineBytes(t, r.Freeze())), nil, 0) == nil {
 			t.Errorf("%s passes", name)
 		}
 	}
 }
 
 func TestClaimWithoutItemsAcceptsNothing(t *testing.T) {
-	r, pass := ballot(t), waitroom.Pass{Ticket: 1}
+	r := ballot(t)
+	pass := waitroom.Pass{Ticket: 1}
 	r.must(&waitroom.Enter{Pass: pass})
 	var out group.Result
 	r.Apply(r.Advance(r.now+1000), &group.Envelope{Cmd: &shard.Claim{Admitted: true, Holder: []byte("0")}, Admission: pass}, &out)
@@ -131,7 +135,8 @@ func FuzzRequests(f *testing.F) {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, seed uint64) {
-		r, rng := newRun(t), rand.New(rand.NewPCG(seed, 0))
+		r := newRun(t)
+		rng := rand.New(rand.NewPCG(seed, 0))
 		spec := striped(50, 10)
 		spec.Areas = hall(6).Areas
 		r.tour(spec, []int{1, 2, waitroom.MaxNights}[seed%3], inventory.Rules{PerHolder: 6, Gated: true})
@@ -140,14 +145,16 @@ func FuzzRequests(f *testing.F) {
 			if rng.IntN(10) == 0 && r.BeginEra([32]byte{1}, r.now) != nil {
 				t.Fatal("no era begins")
 			}
-			twin, frozen := r.restored(), r.Freeze()
+			twin := r.restored()
+			frozen := r.Freeze()
 			before := machineBytes(t, frozen)
 			for range 20 {
 				r.now += []int64{0, 0, 1000, hour / 8}[rng.IntN(4)]
 				applyToBoth(r, twin, r.randomCommand(rng))
 			}
 			for steps := 0; r.Rooms.Due(r.now); steps++ {
-				if applyToBoth(r, twin, &group.Envelope{Cmd: &waitroom.Admit{Limit: stepLimit, Shared: true}}); steps > 20 {
+				applyToBoth(r, twin, &group.Envelope{Cmd: &waitroom.Admit{Limit: stepLimit, Shared: true}})
+				if steps > 20 {
 					t.Fatal("the rooms stay due")
 				}
 			}
@@ -172,8 +179,10 @@ func applyToBoth(r, twin *run, e *group.Envelope) {
 }
 
 func (r *run) randomCommand(rng *rand.Rand) *group.Envelope {
-	who, event := rng.IntN(6), uint32(rng.IntN(min(r.State.Events(), 3)))
-	holder, pass := fmt.Append(nil, who), waitroom.Pass{Room: uint32(rng.IntN(r.Rooms.Len()))}
+	who := rng.IntN(6)
+	event := uint32(rng.IntN(min(r.State.Events(), 3)))
+	holder := fmt.Append(nil, who)
+	pass := waitroom.Pass{Room: uint32(rng.IntN(r.Rooms.Len()))}
 	entrant := asker(who, ranked(1+rng.IntN(4), rng.IntN(6)))
 	if rng.IntN(2) == 0 {
 		entrant.Request[rng.IntN(len(entrant.Request))] = byte(rng.Uint32())
@@ -182,7 +191,8 @@ func (r *run) randomCommand(rng *rand.Rand) *group.Envelope {
 	entrant = entrant.Wanting(wanted)
 	pass.Ticket, _ = r.Rooms.Room(pass.Room).Find(entrant.ID)
 	ticket, _ := r.Rooms.Room(pass.Room).Ticket(pass.Ticket, r.now)
-	o, last := ticket.Offer, r.State.Event(uint32(r.State.Events()-1))
+	o := ticket.Offer
+	last := r.State.Event(uint32(r.State.Events() - 1))
 	offers, names := widestRules()
 	join := &waitroom.Join{Room: pass.Room, Requests: true, Entrants: []waitroom.Entrant{entrant}}
 	commands := []opcode.Command{

@@ -71,7 +71,12 @@ func (g *Group) applyToRooms(now int64, c waitroom.Command, out *Result) {
 		g.Rooms.DropOutdated(now, true)
 	}
 	r := g.Rooms.Apply(now, c)
-	out.Err, out.Number, out.Count, out.More, out.Expires, out.Joined = r.Err, r.Room, r.Count, r.More, r.Expires, r.Joined
+	out.Err = r.Err
+	out.Number = r.Room
+	out.Count = r.Count
+	out.More = r.More
+	out.Expires = r.Expires
+	out.Joined = r.Joined
 }
 
 // applyToSeats applies a command other than a claim to the seats, and notifies the rooms of the bookings that it makes.
@@ -82,18 +87,21 @@ func (g *Group) applyToSeats(now int64, c shard.Command, out *shard.Result) {
 	}
 	switch c := c.(type) {
 	case *shard.Book:
-		if g.State.Apply(now, c, out); isNew(out) {
+		g.State.Apply(now, c, out)
+		if isNew(out) {
 			g.noteBooking(now, c.Event, c.Hold)
 		}
 	case *shard.Settle:
 		unsold := g.mayStillSell(c.Checkout)
-		if g.State.Apply(now, c, out); unsold && isNew(out) && sold(out.Checkout) {
+		g.State.Apply(now, c, out)
+		if unsold && isNew(out) && sold(out.Checkout) {
 			p, _ := g.State.Checkout(c.Checkout)
 			g.noteBooking(now, p.Event, p.Hold)
 		}
 	case *shard.Resolve:
 		undecided := g.partIsOpen(c.Txn)
-		if g.State.Apply(now, c, out); undecided && isNew(out) && out.Bundle == shard.BundleBooked {
+		g.State.Apply(now, c, out)
+		if undecided && isNew(out) && out.Bundle == shard.BundleBooked {
 			joined, _ := g.State.JoinedBundle(c.Txn)
 			g.noteBookedParts(now, joined.Parts)
 		}
@@ -106,7 +114,8 @@ func (g *Group) applyToSeats(now int64, c shard.Command, out *shard.Result) {
 // events, so changing or deleting an event may move the opening. An archived room is reloaded, in case its sale resumes.
 func (g *Group) applyToOffice(now int64, c boxoffice.Command, out *shard.Result) {
 	if _, ok := c.(*boxoffice.DeleteEvent); ok {
-		if g.Office.Apply(now, c, out); isNew(out) {
+		g.Office.Apply(now, c, out)
+		if isNew(out) {
 			g.Rooms.EventDeleted(now, out.Event, g.State.Deleted)
 			g.Rooms.MoveOpening(now, out.Event, g.firstSale(g.Rooms.EventsWith(out.Event)))
 			g.Rooms.FollowChannels(now, out.Event)
@@ -124,7 +133,8 @@ func (g *Group) applyToOffice(now int64, c boxoffice.Command, out *shard.Result)
 		return
 	}
 	before := g.State.Event(change.Event).OnsaleAt()
-	if g.Office.Apply(now, c, out); g.State.Event(change.Event).OnsaleAt() != before {
+	g.Office.Apply(now, c, out)
+	if g.State.Event(change.Event).OnsaleAt() != before {
 		g.Rooms.MoveOpening(now, change.Event, g.firstSale(g.Rooms.EventsWith(change.Event)))
 	}
 	g.followEvent(now, change.Event)
@@ -164,7 +174,8 @@ func (g *Group) enter(now int64, e *Envelope, out *shard.Result) bool {
 		}
 		if _, err := g.Rooms.Enter(now, e.Admission, event); err != nil {
 			out.Reset(now)
-			out.Event, out.Err = event, err
+			out.Event = event
+			out.Err = err
 			return false
 		}
 	}

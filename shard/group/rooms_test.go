@@ -304,7 +304,8 @@ func TestSnapshotWithRoomsCorrupt(t *testing.T) {
 	m := newWorld(t, commandtest.TightRoom())
 	m.ok(commandtest.Join(1, 2, 3))
 	m.admit()
-	raw, seats := machineBytes(t, m.Freeze()), len(machineBytes(t, m.State.Freeze()))
+	raw := machineBytes(t, m.Freeze())
+	seats := len(machineBytes(t, m.State.Freeze()))
 	back := new(group.New())
 	empty := back.Digest()
 	corrupt := func(what string, at int, raw []byte) {

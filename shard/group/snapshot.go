@@ -62,7 +62,8 @@ func (g *Group) Restore(r io.Reader, archive frame.Archive, archiveAfter int64) 
 	rest := bufio.NewReader(r) // buffered, to look ahead
 	var revoked apikey.Revoked
 	if nextPartIs(rest, apikey.Magic) {
-		if revoked, err = apikey.Restore(rest); err != nil {
+		revoked, err = apikey.Restore(rest)
+		if err != nil {
 			return err
 		}
 	}
@@ -90,7 +91,8 @@ func (g *Group) Restore(r io.Reader, archive frame.Archive, archiveAfter int64) 
 // restoreRooms reads the rooms that follow the seats in a snapshot, if there are any.
 func restoreRooms(rest *bufio.Reader, s *shard.State) (*waitroom.Rooms, error) {
 	none, err := atEnd(rest)
-	if none = none || nextPartIs(rest, boxoffice.Magic); none || err != nil {
+	none = none || nextPartIs(rest, boxoffice.Magic)
+	if none || err != nil {
 		return waitroom.New(seatsView{s}), err
 	}
 	rooms, err := waitroom.Restore(rest, seatsView{s}, s.ArchiveTo(), s.Archived)

@@ -27,9 +27,11 @@ func (g *Group) reconsider(now int64, e *Envelope, cmd *shard.Command, out *shar
 		return false
 	}
 	var other shard.Result
-	c, possible := *e.Cmd.(*shard.Claim), false
+	c := *e.Cmd.(*shard.Claim)
+	possible := false
 	if !c.Any {
-		if other.Reset(now); g.State.ReplayTxn(&c, &other) {
+		other.Reset(now)
+		if g.State.ReplayTxn(&c, &other) {
 			*out = other
 		}
 		return false

@@ -23,12 +23,14 @@ func newCappedWorld(t *testing.T) (m *world, first, second uint32) {
 
 // earlyBirds completes a claim with the same seat in each event.
 func earlyBirds(c shard.Claim, seat uint32, events ...uint32) group.Envelope {
-	terms, early := new(boxoffice.Terms), boxoffice.HoldTerms{Types: []boxoffice.TicketType{{Name: "early", Count: 1}}}
+	terms := new(boxoffice.Terms)
+	early := boxoffice.HoldTerms{Types: []boxoffice.TicketType{{Name: "early", Count: 1}}}
 	for _, event := range events {
 		c.Items = append(c.Items, inventory.Item{Event: event, Seats: []uint32{seat}})
 		terms.Events = append(terms.Events, boxoffice.EventTerms{Event: event, HoldTerms: early})
 	}
-	c.Holder, c.TTL = []byte("ann"), 60_000
+	c.Holder = []byte("ann")
+	c.TTL = 60_000
 	return group.Envelope{Cmd: &c, Terms: terms}
 }
 

@@ -212,7 +212,8 @@ func (e *Event) KeepPlaces(codes []uint32, label Label) uint32 {
 func (e *Event) ReleasePlaces(codes []uint32, label Label) (released uint32) {
 	for _, code := range codes {
 		no, n, _ := SplitCode(code)
-		if n = e.lots.Release(no, n, label); n > 0 {
+		n = e.lots.Release(no, n, label)
+		if n > 0 {
 			released += n
 			e.noteLotChange(no)
 			e.NoteFreed()

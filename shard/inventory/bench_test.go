@@ -14,7 +14,8 @@ func BenchmarkMemory(b *testing.B) {
 	const seats, holder = 90_000, "holder-1234567"
 	before := heap()
 	e := newEvent(seats)
-	t, out := Terms{TTL: MaxTTL, Holder: []byte(holder)}, Outcome{}
+	t := Terms{TTL: MaxTTL, Holder: []byte(holder)}
+	out := Outcome{}
 	for at := uint32(0); at < seats; at += 4 {
 		e.Grant(start, []uint32{at, at + 1, at + 2, at + 3}, &t, 0, &out)
 	}

@@ -159,11 +159,13 @@ func (e *Event) Sell(now int64, hold uint32, c *Sale) uint32 {
 // putBooking writes the booking's record, with the seats, holder and bundle of its hold.
 func (e *Event) putBooking(n uint32, now int64, hold uint32, c *Sale) {
 	b, i := e.ownBooking(n)
-	if b.used++; int(b.used) > len(b.recs) {
+	b.used++
+	if int(b.used) > len(b.recs) {
 		b.recs = table.Resized(b.recs, table.PageSize(n <= bookingsInPage, b.used))
 	}
 	h, hi := e.hold(hold)
-	seats, holder := h.seatsOf(hi), h.holder(hi)
+	seats := h.seatsOf(hi)
+	holder := h.holder(hi)
 	b.recs[i] = Booking{
 		Hold: hold, Bundle: h.bundle(hi), seatsAt: uint32(len(b.seats)), textAt: uint32(len(b.text)), count: uint16(len(seats)),
 		holderLen: uint16(len(holder)), paymentLen: uint8(len(c.Payment)), State: BookingBooked,
@@ -176,7 +178,9 @@ func (e *Event) putBooking(n uint32, now int64, hold uint32, c *Sale) {
 
 // AnswerBooking writes booking n, with its hold's fencing token, to out.
 func (e *Event) AnswerBooking(n uint32, out *Outcome) {
-	out.Number, out.Token, out.Version = n, e.Token(e.Booking(n).Hold), e.version
+	out.Number = n
+	out.Token = e.Token(e.Booking(n).Hold)
+	out.Version = e.version
 }
 
 // Vacate frees seats of a booking, but leaves them in its record.
@@ -204,7 +208,10 @@ func (e *Event) KeepSeats(n uint32, seats []uint32) {
 	}
 	at := uint32(len(p.seats))
 	p.seats = append(p.seats, seats...)
-	e.Amend(n, func(r *Booking) { r.seatsAt, r.count = at, uint16(len(seats)) })
+	e.Amend(n, func(r *Booking) {
+		r.seatsAt = at
+		r.count = uint16(len(seats))
+	})
 }
 
 // compact copies the page's lists of seats to new memory with room for more. It drops the lists that KeepSeats has replaced.
@@ -238,14 +245,16 @@ func (e *Event) WatchBookings(amended func(event, booking uint32)) { e.bookingAm
 // ownBooking returns a booking's page for writing, and the index of its record. For the newest booking it
 // adds a page if needed.
 func (e *Event) ownBooking(n uint32) (*bookingPage, uint32) {
-	pg, i := (n-1)/bookingsInPage, (n-1)%bookingsInPage
+	pg := (n - 1) / bookingsInPage
+	i := (n - 1) % bookingsInPage
 	if int(pg) == len(e.bookingPages) {
 		e.bookingPages = append(e.bookingPages, e.newBookingPage())
 	}
 	p := e.bookingPages[pg]
 	if p.gen != e.gen {
 		c := *p
-		c.gen, c.recs = e.gen, slices.Clone(p.recs)
+		c.gen = e.gen
+		c.recs = slices.Clone(p.recs)
 		p = &c
 		e.bookingPages[pg] = p
 	}
@@ -257,7 +266,8 @@ func (e *Event) newBookingPage() *bookingPage {
 	p := &bookingPage{gen: e.gen}
 	if n := len(e.bookingPages); n > 0 {
 		last := e.bookingPages[n-1]
-		p.text, p.seats = make([]byte, 0, len(last.text)*17/16), make([]uint32, 0, len(last.seats))
+		p.text = make([]byte, 0, len(last.text)*17/16)
+		p.seats = make([]uint32, 0, len(last.seats))
 	}
 	return p
 }

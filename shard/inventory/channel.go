@@ -155,7 +155,8 @@ func (e *Event) seatsOfChannel(no uint8) iter.Seq[uint32] {
 				if skip < 0 {
 					break
 				}
-				if i += skip; !yield(uint32(page<<seatShift + i)) {
+				i += skip
+				if !yield(uint32(page<<seatShift + i)) {
 					return
 				}
 			}
@@ -204,7 +205,8 @@ func (e *Event) setChannel(seat uint32, no uint8) {
 	case !p.ownsChannel:
 		p.channel = new(*p.channel)
 	}
-	p.channel[i], p.ownsChannel = no, true
+	p.channel[i] = no
+	p.ownsChannel = true
 	e.countAllotted(old, p.status(i), -1)
 	e.countAllotted(no, p.status(i), 1)
 	if no == 0 && p.channel[seatsInPage-1] == 0 && *p.channel == [seatsInPage]uint8{} {
@@ -239,7 +241,8 @@ func (e *Event) Channels() int { return len(e.channels) }
 // CanAllot reports whether Allot can use this name and hash of a key. The hash must not be zero or belong to
 // another channel, and there are at most MaxChannels.
 func (e *Event) CanAllot(name []byte, hash [16]byte) bool {
-	no, other := e.channelNamed(string(name)), e.channelOf(hash)
+	no := e.channelNamed(string(name))
+	other := e.channelOf(hash)
 	return len(name) > 0 && len(name) <= MaxChannelName && hash != [16]byte{} &&
 		(other == 0 || other == no) && (no != 0 || e.spareNumber() != 0)
 }

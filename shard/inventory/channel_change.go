@@ -160,7 +160,8 @@ func (e *Event) keysDifferAfter(changes ChannelChanges) bool {
 
 // hasNumbersFor reports whether there is a number for each new channel, and for each ended one that may have to keep seats.
 func (e *Event) hasNumbersFor(changes ChannelChanges) bool {
-	seats, spare := e.channelCounts(), MaxChannels
+	seats := e.channelCounts()
+	spare := MaxChannels
 	for i := range e.channels {
 		if !e.channels[i].ended() || seats[i+1] != (Counts{}) {
 			spare--
@@ -304,7 +305,8 @@ func (e *Event) ChannelSeats() map[string]Counts {
 	if len(e.channels) == 0 {
 		return nil
 	}
-	counts, byName := e.channelCounts(), make(map[string]Counts)
+	counts := e.channelCounts()
+	byName := make(map[string]Counts)
 	for i, c := range e.channels {
 		if !c.ended() {
 			byName[c.name] = counts[i+1]

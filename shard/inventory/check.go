@@ -87,7 +87,8 @@ func (c *checker) holdPage(p *holdPage, first uint32, blockDue int64) error {
 	if first > c.e.lastHold || p.used != min(holdsInPage, c.e.lastHold-first+1) {
 		return fmt.Errorf("page of hold %d has %d, the newest hold is %d", first, p.used, c.e.lastHold)
 	}
-	active, ended := uint32(0), int64(0)
+	active := uint32(0)
+	ended := int64(0)
 	for i := uint32(0); i < p.used; i++ {
 		end, err := c.hold(p, i, first+i)
 		if err != nil {
@@ -179,7 +180,8 @@ func (c *checker) seats() error {
 	var counts Counts
 	var versions []uint64
 	for seat := uint32(0); seat < e.seats; seat++ {
-		st, v := e.Status(seat), e.SeatVersion(seat)
+		st := e.Status(seat)
+		v := e.SeatVersion(seat)
 		*counts.of(st)++
 		c.sum += seatSum(seat, st, e.Owner(seat), v)
 		if (st == Held || st == Booked) != (c.holdOf[seat] != 0) {
@@ -285,7 +287,8 @@ func (c *checker) ends() error {
 	next := e.lots.NextEnd()
 	for seat, until := range e.allEnds() {
 		c.sum += untilSum(seat, until)
-		if next = min(next, until); !e.offers(seat) || e.Status(seat) != Blocked && e.Owner(seat) == 0 {
+		next = min(next, until)
+		if !e.offers(seat) || e.Status(seat) != Blocked && e.Owner(seat) == 0 {
 			return fmt.Errorf("seat %d is not blocked and was never held, but its block ends at %d", seat, until)
 		}
 	}
@@ -328,7 +331,8 @@ func (c *checker) rules() error {
 	if !maps.Equal(c.e.networkSeats, c.e.countNetworkSeats()) {
 		return errors.New("the seats of networks are not counted as they hold them")
 	}
-	stored, want := c.e.holders, c.e.countHolders()
+	want := c.e.countHolders()
+	stored := c.e.holders
 	if (stored == nil) != (want == nil) {
 		return errors.New("holders must be counted if, and only if, there is a limit")
 	}

@@ -42,7 +42,8 @@ var planted = map[string]struct {
 	"hold's end":                {func(e *Event) { e.pageOf(2).expires[1]++ }, "digest"},
 	"hold ended, seat kept": {func(e *Event) {
 		p := e.pageOf(2)
-		p.state[1], p.expires[1] = HoldReleased, p.lastEnded
+		p.state[1] = HoldReleased
+		p.expires[1] = p.lastEnded
 		p.active--
 	}, "seat 2"},
 	"page counts an ended hold": {func(e *Event) { e.pageOf(2).state[1] = HoldReleased }, "active"},

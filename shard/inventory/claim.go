@@ -47,8 +47,11 @@ func ItemFields(f *fields.Fields, it *Item) {
 	f.Limit((it.Versions == nil || len(it.Versions) == len(it.Seats)) && it.IfGone <= GoneSuggest && it.Orphans <= seating.OrphansForbid)
 	bits := fields.Pack(it.Versions != nil, it.IfSince, it.Best != nil, it.Channel != [16]byte{}) |
 		uint8(it.IfGone)<<itemIfGone | uint8(it.Orphans)<<itemOrphans
-	if fields.Fixed8(f, &bits); f.Reading() {
-		it.IfSince, it.IfGone, it.Orphans = bits&itemSince != 0, IfGone(bits>>itemIfGone&3), seating.Orphans(bits>>itemOrphans)
+	fields.Fixed8(f, &bits)
+	if f.Reading() {
+		it.IfSince = bits&itemSince != 0
+		it.IfGone = IfGone(bits >> itemIfGone & 3)
+		it.Orphans = seating.Orphans(bits >> itemOrphans)
 		if bits&itemVersions != 0 {
 			it.Versions = make([]uint64, len(it.Seats))
 		}
@@ -164,7 +167,8 @@ func (e *Event) ChooseItem(now int64, it *Item, t *Terms, together []uint32, s *
 	case it.IfGone != GoneRefuse && len(seatsOnly(it.Seats)) > 0:
 		seats, err = e.substitute(now, it, t, s, out)
 	default:
-		seats, err = it.Seats, e.refuseWanted(now, it, t, s, out)
+		err = e.refuseWanted(now, it, t, s, out)
+		seats = it.Seats
 	}
 	return seats, err
 }
@@ -185,7 +189,8 @@ func (e *Event) CheckItem(now int64, it *Item, t *Terms) error {
 			return err
 		}
 	}
-	if t.channelOnly = t.ByLine; e.limits.Presales != nil && it.Channel != [16]byte{} {
+	t.channelOnly = t.ByLine
+	if e.limits.Presales != nil && it.Channel != [16]byte{} {
 		reach, begun := e.ReachOf(now, it.Channel, t.ByLine)
 		if reach.Channel != 0 && !begun && !t.early {
 			return ErrNotOnSale
@@ -196,7 +201,8 @@ func (e *Event) CheckItem(now int64, it *Item, t *Terms) error {
 		return err
 	}
 	if it.Channel != [16]byte{} {
-		if t.Channel = e.channelOf(it.Channel); t.Channel == 0 {
+		t.Channel = e.channelOf(it.Channel)
+		if t.Channel == 0 {
 			return ErrUnknownChannel
 		}
 	}

@@ -7,7 +7,8 @@ package inventory
 // store what it likes in epoch and meta.
 func (e *Event) Tombstone(now int64, epoch [16]byte, meta []byte) *Event {
 	t := New(&Spec{ID: e.id, Epoch: epoch, Secret: e.secret, OffsaleAt: max(now, 1), Meta: meta}, e.no, 0, nil, e.created, e.gen)
-	t.maxKeys, t.dirty = 0, e.dirty
+	t.maxKeys = 0
+	t.dirty = e.dirty
 	return t
 }
 

@@ -47,7 +47,8 @@ func (e *Event) eraSum(h uint64) uint64 {
 	}
 	for _, a := range e.Eras() {
 		h = frame.Mix(frame.Mix(frame.Mix(h, a.Hold), a.Booking), a.Base)
-		if h = frame.MixBytes(h, a.Salt[:]); a.At != 0 {
+		h = frame.MixBytes(h, a.Salt[:])
+		if a.At != 0 {
 			h = frame.Mix(h, uint64(a.At))
 		}
 	}

@@ -203,7 +203,9 @@ func (e *Event) LastHold() uint32 { return e.lastHold }
 
 // ChangeSettings replaces the event's metadata, sale period and rules, which are as in Spec. The caller has validated them.
 func (e *Event) ChangeSettings(meta []byte, onsaleAt, offsaleAt int64, rules Rules) {
-	e.meta, e.onsale, e.offsale = append([]byte(nil), meta...), onsaleAt, orNever(offsaleAt)
+	e.meta = append([]byte(nil), meta...)
+	e.onsale = onsaleAt
+	e.offsale = orNever(offsaleAt)
 	counted := e.rules.PerHolder > 0
 	e.rules = rules
 	if counted != (rules.PerHolder > 0) {

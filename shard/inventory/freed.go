@@ -36,11 +36,15 @@ func Union(a, b []uint32) []uint32 {
 		y, m, bIsArea := SplitCode(b[0])
 		switch {
 		case aIsArea && bIsArea && x == y:
-			all, a, b = append(all, AreaCode(x, n+m)), a[1:], b[1:]
+			all = append(all, AreaCode(x, n+m))
+			a = a[1:]
+			b = b[1:]
 		case a[0] < b[0]:
-			all, a = append(all, a[0]), a[1:]
+			all = append(all, a[0])
+			a = a[1:]
 		default:
-			all, b = append(all, b[0]), b[1:]
+			all = append(all, b[0])
+			b = b[1:]
 		}
 	}
 	return append(append(all, a...), b...)

@@ -82,8 +82,12 @@ func (e *Event) ChangeChart(c *ChartChange) {
 		}
 		to := &e.areas[i]
 		e.lots.Shrink(uint32(i), a.Capacity-to.held-to.booked) // blocked and allotted places do not keep an area from shrinking
-		to.capacity, to.kept = a.Capacity, e.lots.Kept(uint32(i))
+		to.capacity = a.Capacity
+		to.kept = e.lots.Kept(uint32(i))
 	}
-	e.chart, e.epoch, e.planSum, e.plan = c.Chart, c.Epoch, c.Sum, c.Plan
+	e.chart = c.Chart
+	e.epoch = c.Epoch
+	e.planSum = c.Sum
+	e.plan = c.Plan
 	e.NoteFreed() // new seats and places are on sale
 }

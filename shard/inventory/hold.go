@@ -343,12 +343,19 @@ func (e *Event) Grant(now int64, seats []uint32, t *Terms, bundle uint32, out *O
 	e.addToHolder(t.Holder, seats)
 	e.sum += p.sum(i, n)
 	e.lowerDueOf(k, p, now+t.TTL)
-	out.Event, out.Number, out.Token, out.Version, out.Expires = e.no, n, e.Token(n), e.version, now+t.TTL
+	out.Number = n
+	out.Token = e.Token(n)
+	out.Event = e.no
+	out.Version = e.version
+	out.Expires = now + t.TTL
 }
 
 // AnswerHold writes hold n and its end, expires, to out.
 func (e *Event) AnswerHold(n uint32, expires int64, out *Outcome) {
-	out.Number, out.Token, out.Version, out.Expires = n, e.Token(n), e.version, expires
+	out.Number = n
+	out.Token = e.Token(n)
+	out.Version = e.version
+	out.Expires = expires
 }
 
 // MoneyElsewhere is the state of money that another system has taken. Usher cannot refund it.

@@ -152,7 +152,8 @@ func (e *Event) MarkOffer(n uint32) { e.setFlag(n, HoldOffer, true) }
 func (e *Event) setFlag(n uint32, flag HoldFlags, on bool) {
 	p, i := e.ownHold(n)
 	e.sum -= p.sum(i, n)
-	if p.flags[i] &^= flag; on {
+	p.flags[i] &^= flag
+	if on {
 		p.flags[i] |= flag
 	}
 	e.sum += p.sum(i, n)
@@ -167,7 +168,8 @@ func (e *Event) Sweep(now int64, limit int, out *Outcome) int {
 		if k != nil && k.due <= now && done < limit {
 			done += e.sweepBlock(uint32(b), now, limit-done, out)
 		}
-		if k = e.holdBlocks[b]; k != nil {
+		k = e.holdBlocks[b]
+		if k != nil {
 			due = min(due, k.due)
 		}
 	}

@@ -53,11 +53,14 @@ func (l *HoldLimits) MinVersion() uint32 {
 
 // ListNewer lists only the fields that need cluster version 17 or later.
 func (l *HoldLimits) ListNewer(f *fields.Fields) {
-	types, presales := l.types(), cmp.Or(l.Presales, new([]Presale))
-	if types.Fields(f); f.Reading() && len(types) > 0 {
+	types := l.types()
+	presales := cmp.Or(l.Presales, new([]Presale))
+	types.Fields(f)
+	if f.Reading() && len(types) > 0 {
 		l.Types = &types
 	}
-	if fields.List(f, presales, MaxPresales, presaleFields); f.Reading() && len(*presales) > 0 {
+	fields.List(f, presales, MaxPresales, presaleFields)
+	if f.Reading() && len(*presales) > 0 {
 		l.Presales = presales
 	}
 	ListOfferRules(f, &l.Offers)
@@ -142,7 +145,8 @@ func (e *Event) refuseBuyer(t *Terms, more uint32, out *Outcome) error {
 		limit = max(limit, n)
 	}
 	if has := e.buyerSeats[e.holderID(t.Holder)]; has+more > limit {
-		out.Count, out.Number = has, limit
+		out.Count = has
+		out.Number = limit
 		return ErrHeldLimit
 	}
 	return nil
@@ -179,7 +183,8 @@ func (t *tally) add(buyer uint64, n int) {
 	if *t == nil {
 		*t = make(tally)
 	}
-	if (*t)[buyer] += uint32(n); n < 0 && (*t)[buyer] == 0 {
+	(*t)[buyer] += uint32(n)
+	if n < 0 && (*t)[buyer] == 0 {
 		delete(*t, buyer)
 	}
 }

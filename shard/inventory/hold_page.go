@@ -91,7 +91,8 @@ func (e *Event) newHold(n uint32) (*holdBlock, *holdPage, uint32) {
 
 // newHoldPage returns an empty page. It has room for as many seats and as much text as the page before it, which may be nil.
 func newHoldPage(gen uint64, before *holdPage) *holdPage {
-	seats, text := 0, 0
+	seats := 0
+	text := 0
 	if before != nil {
 		seats, text = len(before.seats), len(before.text)
 	}

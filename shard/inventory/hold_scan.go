@@ -9,11 +9,13 @@ func (e *Event) HoldsOf(holder string, now int64, after uint32, budget int, buf 
 		first := next - uint64(i)
 		k := e.holdBlocks[b]
 		if k == nil {
-			next, budget = (uint64(b)+1)<<(pageShift+blockShift)+1, budget-1
+			next = (uint64(b)+1)<<(pageShift+blockShift) + 1
+			budget--
 			continue
 		}
 		p := k.pages[pg]
-		if next = first + holdsInPage; p == nil || p.active == 0 {
+		next = first + holdsInPage
+		if p == nil || p.active == 0 {
 			budget--
 			continue
 		}
@@ -46,7 +48,8 @@ func (e *Event) NextHeld(n uint32) uint32 {
 			continue
 		}
 		for ; slot < p.used; slot++ {
-			if n++; p.state[slot] == HoldHeld {
+			n++
+			if p.state[slot] == HoldHeld {
 				return n
 			}
 		}

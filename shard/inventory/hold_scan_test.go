@@ -15,7 +15,8 @@ func TestNextHeldFindsEachHoldInOrder(t *testing.T) {
 	fourth := d.ok(d.hold(4)).Number
 	at := uint32(0)
 	for _, want := range []uint32{first, second, fourth, 0} {
-		if at = d.e.NextHeld(at); at != want {
+		at = d.e.NextHeld(at)
+		if at != want {
 			t.Fatalf("the next hold is %d, want %d of %d", at, want, d.e.LastHold())
 		}
 	}

@@ -69,14 +69,16 @@ func (h *holderCounts) add(holder []byte, n int) {
 
 func (h *holderCounts) addHashed(holder []byte, n uint32) {
 	id := h.hash(holder)
-	if h.byHash[id] += n; h.byHash[id] == 0 {
+	h.byHash[id] += n
+	if h.byHash[id] == 0 {
 		delete(h.byHash, id)
 	}
 }
 
 // remove replaces entry i of the list by the last one.
 func (h *holderCounts) remove(i uint32) {
-	last, gone := uint32(len(h.list)-1), h.holder(h.list[i])
+	last := uint32(len(h.list) - 1)
+	gone := h.holder(h.list[i])
 	h.index.remove(hashHolder(gone), i)
 	if i != last {
 		h.index.find(hashHolder(h.holder(h.list[last])), func(record uint32) bool { return record == last }).record = i
@@ -85,9 +87,11 @@ func (h *holderCounts) remove(i uint32) {
 	if i < h.hashed && h.hashed <= last {
 		h.addHashed(h.holder(h.list[i]), h.list[i].seats)
 	}
-	h.list, h.hashed = h.list[:last], min(h.hashed, last)
+	h.list = h.list[:last]
+	h.hashed = min(h.hashed, last)
 	clear(gone) // the holder may have been erased
-	if h.gaps += len(gone); h.gaps > len(h.text)/2 {
+	h.gaps += len(gone)
+	if h.gaps > len(h.text)/2 {
 		h.closeGaps()
 	}
 }
@@ -98,7 +102,8 @@ func (h *holderCounts) closeGaps() {
 		h.list[i].at = len(text)
 		text = append(text, h.holder(c)...)
 	}
-	h.text, h.gaps = text, 0
+	h.text = text
+	h.gaps = 0
 }
 
 func (e *Event) addToHolder(holder []byte, seats []uint32) {
@@ -129,7 +134,8 @@ func (e *Event) HashHolders(hash func(holder []byte) [16]byte, limit int) (done 
 		return 0
 	}
 	if h.byHash == nil {
-		h.byHash, h.hash = make(map[[16]byte]uint32), hash
+		h.byHash = make(map[[16]byte]uint32)
+		h.hash = hash
 	}
 	for ; done < limit && int(h.hashed) < len(h.list); done, h.hashed = done+1, h.hashed+1 {
 		h.addHashed(h.holder(h.list[h.hashed]), h.list[h.hashed].seats)

@@ -8,7 +8,8 @@ import (
 func TestHoldersAreHashedWhileTheyChange(t *testing.T) {
 	hash := func(holder []byte) [16]byte { return [16]byte{holder[0]} }
 	for seed := range uint64(50) {
-		rng, e := rand.New(rand.NewPCG(seed, 0)), &Event{holders: new(holderCounts)}
+		rng := rand.New(rand.NewPCG(seed, 0))
+		e := &Event{holders: new(holderCounts)}
 		for step := range 100 {
 			holder := []byte{byte(rng.IntN(20))}
 			e.holders.add(holder, rng.IntN(3)-int(e.holders.of(holder)))

@@ -47,7 +47,8 @@ func (x *hashIndex) find(hash uint32, wanted func(record uint32) bool) *indexSlo
 
 // add adds a record whose key is not in the index.
 func (x *hashIndex) add(hash, record uint32) {
-	if x.used++; 4*x.used > 3*len(x.slots) {
+	x.used++
+	if 4*x.used > 3*len(x.slots) {
 		old := x.slots
 		x.slots = make([]indexSlot, max(8, 2*len(old)))
 		clear(x.slots) // writing fresh memory before reading it saves a page fault on each page
@@ -80,7 +81,8 @@ func (x *hashIndex) remove(hash, record uint32) {
 	}
 	for i := (gap + 1) & mask; x.slots[i].hash != 0; i = (i + 1) & mask {
 		if probeDistance := (i - x.slots[i].hash) & mask; probeDistance >= (i-gap)&mask {
-			x.slots[gap], gap = x.slots[i], i
+			x.slots[gap] = x.slots[i]
+			gap = i
 		}
 	}
 	x.slots[gap] = indexSlot{}

@@ -37,17 +37,20 @@ func TestHolderCountsAreAsAMap(t *testing.T) {
 	var h holderCounts
 	want := make(map[string]int)
 	for range 20_000 {
-		holder, n := strconv.Itoa(r.IntN(300)), 1+r.IntN(3)
+		holder := strconv.Itoa(r.IntN(300))
+		n := 1 + r.IntN(3)
 		if got := h.of([]byte(holder)); int(got) != want[holder] || len(h.list) != len(want) {
 			t.Fatalf("%s has %d, of %d holders; want %d, of %d", holder, got, len(h.list), want[holder], len(want))
 		}
 		if r.IntN(2) == 0 {
 			n = -min(n, want[holder])
 		}
-		if h.add([]byte(holder), n); len(h.text) > 2*len("299")*len(h.list) {
+		h.add([]byte(holder), n)
+		if len(h.text) > 2*len("299")*len(h.list) {
 			t.Fatalf("%d bytes are kept for %d holders", len(h.text), len(h.list))
 		}
-		if want[holder] += n; want[holder] == 0 {
+		want[holder] += n
+		if want[holder] == 0 {
 			delete(want, holder)
 		}
 	}
@@ -55,7 +58,8 @@ func TestHolderCountsAreAsAMap(t *testing.T) {
 
 // Among this many keys, some have the same hash in the index.
 func TestKeysWithEqualHashesStayApart(t *testing.T) {
-	e, h := newEvent(1), new(holderCounts)
+	e := newEvent(1)
+	h := new(holderCounts)
 	const n = 300_000
 	nth := func(i uint32) *Key { return &Key{Hash: [16]byte{1, byte(i), byte(i >> 8), byte(i >> 16)}} }
 	for i := range uint32(n) {

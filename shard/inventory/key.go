@@ -105,7 +105,8 @@ func (e *Event) Replay(now int64, k *Key, out *Outcome) bool {
 		return false
 	}
 	if a.count == isLink {
-		if a = e.recordOf(now, a.target()); a == nil || !a.key.SameRequest(k) {
+		a = e.recordOf(now, a.target())
+		if a == nil || !a.key.SameRequest(k) {
 			return false
 		}
 	}
@@ -116,11 +117,17 @@ func (e *Event) Replay(now int64, k *Key, out *Outcome) bool {
 		return true
 	}
 	if a.count == isRejection {
-		out.Version, out.Err = e.version, ErrRemembered
+		out.Version = e.version
+		out.Err = ErrRemembered
 		return true
 	}
-	out.Number, out.Token, out.Version, out.Expires, out.Count = a.number, a.token, a.version, a.expires, a.count
-	out.Now, out.Replayed = a.at, true
+	out.Number = a.number
+	out.Token = a.token
+	out.Version = a.version
+	out.Expires = a.expires
+	out.Count = a.count
+	out.Now = a.at
+	out.Replayed = true
 	return true
 }
 

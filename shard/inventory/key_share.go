@@ -158,7 +158,8 @@ func (t *keyTable) countShare(a *keyRecord, sign int) {
 	if buyer == 0 {
 		return
 	}
-	if t.ofBuyers += uint32(sign); a.count != isLink {
+	t.ofBuyers += uint32(sign)
+	if a.count != isLink {
 		t.shares.add(buyer, sign)
 	}
 	mark := a.key.Mark()

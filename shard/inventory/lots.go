@@ -128,7 +128,9 @@ func (l *Lots) End(match func(*Lot) bool) (areas []uint32) {
 			if lot.Free > 0 {
 				areas = append(areas, lot.Area)
 			}
-			lot.Free, lot.Ended, lot.Label = 0, true, Label{Channel: lot.Channel}
+			lot.Free = 0
+			lot.Ended = true
+			lot.Label = Label{Channel: lot.Channel}
 		}
 	}
 	l.dropEmpty()

@@ -17,7 +17,9 @@ func (l *Lots) Take(hold, area, places uint32, channel string) {
 			return
 		}
 		n := min(places, first.Free)
-		first.Free, first.Taken, places = first.Free-n, first.Taken+n, places-n
+		first.Free -= n
+		first.Taken += n
+		places -= n
 		l.setShares(hold, append(slices.Clip(l.shares[hold]), share{first.no, n}))
 	}
 }
@@ -34,7 +36,8 @@ func (l *Lots) Keep(hold, area, places uint32) {
 			back := s.places - min(s.places, places)
 			s.places -= back
 			places -= s.places
-			if lot.Taken -= back; !lot.Ended {
+			lot.Taken -= back
+			if !lot.Ended {
 				lot.Free += back
 			}
 		}
@@ -58,7 +61,8 @@ func (l *Lots) Move(from, to uint32) {
 func (l *Lots) Of(hold, area uint32) (places uint32, channel string) {
 	for _, s := range l.shares[hold] {
 		if lot := l.lot(s.lot); lot.Area == area {
-			places, channel = places+s.places, lot.Channel
+			places += s.places
+			channel = lot.Channel
 		}
 	}
 	return places, channel

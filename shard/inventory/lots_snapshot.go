@@ -54,7 +54,8 @@ func (l *Lots) Write(f *frame.Writer, kind frame.Kind) {
 // Read reads one of the frames that Write has written. Call Check after the last one.
 func (l *Lots) Read(f *frame.Reader) {
 	first, count := f.U32(), f.U32()
-	if f.InOrder(first); count == 0 || count > max(MaxLots, holdsInFrame) {
+	f.InOrder(first)
+	if count == 0 || count > max(MaxLots, holdsInFrame) {
 		f.Fail("a frame with %d lots or shares", count)
 	}
 	for ; count > 0 && f.Err == nil; count-- {
@@ -106,7 +107,8 @@ func sumOf(hold uint32, shares []share) (h uint64) {
 // Check verifies the invariants of the lots of an event with so many areas. placesOf, if not nil, returns how many places of an
 // area a hold or its booking has.
 func (l *Lots) Check(areas int, placesOf func(hold, area uint32) uint32) error {
-	taken, sum := make(map[uint32]uint32), uint64(0)
+	taken := make(map[uint32]uint32)
+	sum := uint64(0)
 	for _, hold := range slices.Sorted(maps.Keys(l.shares)) {
 		sum += sumOf(hold, l.shares[hold])
 		for _, s := range l.shares[hold] {

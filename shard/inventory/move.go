@@ -62,7 +62,8 @@ func (e *Event) HasFree(now int64, seats []uint32, r Reach) bool {
 func (e *Event) FromChannel(channel string, seats []uint32) (from []uint32) {
 	for _, code := range seats {
 		if no, n, inArea := SplitCode(code); inArea {
-			if n = min(n, e.ChannelPlaces(no, channel)); n > 0 {
+			n = min(n, e.ChannelPlaces(no, channel))
+			if n > 0 {
 				from = append(from, AreaCode(no, n))
 			}
 		} else if channel != "" && e.KeptFor(code) == channel {
@@ -161,7 +162,9 @@ func (e *Event) RefuseReplacement(now int64, n uint32, it *Item, t *Terms, out *
 		t.early = len(beyond(it.Seats, held)) == 0 // a hold from a presale can change its terms without the key
 	}
 	if h.Renewal() {
-		t.renewal, t.early, t.Admitted = true, true, true
+		t.renewal = true
+		t.early = true
+		t.Admitted = true
 	}
 	if err := e.CheckItem(now, it, t); err != nil {
 		return err
@@ -282,7 +285,8 @@ func (e *Event) refuseNewOrphans(held, wanted []uint32, t *Terms, out *Outcome) 
 	before := e.plan.NewOrphans(free, held, seating.OrphansForbid, nil)
 	for _, seat := range e.plan.NewOrphans(free, seatsOnly(wanted), e.rules.Orphans, nil) {
 		if !slices.Contains(before, seat) {
-			out.Conflicts, err = append(out.Conflicts, Conflict{Seat: seat, Status: Available}), ErrOrphanSeats
+			out.Conflicts = append(out.Conflicts, Conflict{Seat: seat, Status: Available})
+			err = ErrOrphanSeats
 		}
 	}
 	return err

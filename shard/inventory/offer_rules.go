@@ -61,7 +61,8 @@ func NameHash(name string) uint64 {
 // ListOfferRules lists the fields of rules that may be nil.
 func ListOfferRules(f *fields.Fields, rules **OfferRules) {
 	present := *rules != nil
-	if f.Bool(&present); !present {
+	f.Bool(&present)
+	if !present {
 		return
 	}
 	if f.Reading() {

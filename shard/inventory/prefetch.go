@@ -55,7 +55,9 @@ func (f *Prefetch) Read() {
 	}
 	clear(f.words)
 	clear(f.pages)
-	f.Sum, f.words, f.pages = sum, f.words[:0], f.pages[:0]
+	f.Sum = sum
+	f.words = f.words[:0]
+	f.pages = f.pages[:0]
 }
 
 // Touch is a Prefetch of a single claim, and returns its Sum. e may be nil. It is kept because the released Go API exposes it.

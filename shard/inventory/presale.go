@@ -74,10 +74,12 @@ func (e *Event) SaleOf(channel string, now int64) ChannelSale {
 	if no == 0 {
 		return ChannelSale{Over: true, OpensAt: never, ChangesAt: never}
 	}
-	p, own := e.presaleOf(no), e.allottedTo(no)
+	p := e.presaleOf(no)
+	own := e.allottedTo(no)
 	for i := 0; own.free == 0 && i < len(e.lots.list); i++ {
 		if lot := &e.lots.list[i]; lot.Channel == channel && !lot.Ended {
-			own.all, own.free = own.all+lot.Free+lot.Taken, own.free+lot.Free
+			own.all = own.all + lot.Free + lot.Taken
+			own.free += lot.Free
 		}
 	}
 	reach, begun := e.reachAt(now, no, true)
@@ -109,7 +111,8 @@ func (e *Event) countAllotted(channel uint8, st Status, by int32) {
 	if e.allotted == nil {
 		e.allotted = new([MaxChannels + 1]allotment)
 	}
-	if e.allotted[channel].all += uint32(by); st == Blocked {
+	e.allotted[channel].all += uint32(by)
+	if st == Blocked {
 		e.allotted[channel].free += uint32(by)
 	}
 }

@@ -36,7 +36,8 @@ func (e *Event) setReason(seat uint32, reason string) {
 		e.sum -= reasonSum(seat, old)
 		p.used--
 	}
-	if p.text[seat&(seatsInPage-1)] = reason; reason != "" {
+	p.text[seat&(seatsInPage-1)] = reason
+	if reason != "" {
 		e.sum += reasonSum(seat, reason)
 		p.used++
 	}
@@ -58,7 +59,8 @@ func (e *Event) ownReasons(page uint32) *reasonPage {
 	if e.reasons == nil {
 		e.reasons = make(map[uint32]*reasonPage)
 	}
-	p.gen, e.reasons[page] = e.gen, p
+	e.reasons[page] = p
+	p.gen = e.gen
 	return p
 }
 
@@ -97,7 +99,8 @@ func (e *Event) setUntil(seat uint32, until int64) {
 	}
 	p := e.ownReasons(seat >> seatShift)
 	e.sum += untilSum(seat, until) - untilSum(seat, old)
-	if p.until[seat&(seatsInPage-1)] = until; old == 0 {
+	p.until[seat&(seatsInPage-1)] = until
+	if old == 0 {
 		p.timed++
 	} else if until == 0 {
 		p.timed--

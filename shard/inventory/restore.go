@@ -42,7 +42,8 @@ func Read(f *frame.Reader, no uint32, gen uint64, plans PlanFinder) (*Event, fra
 		case frameLots:
 			e.lots.Read(f)
 		default:
-			if e.finishRestore(f); f.Err != nil {
+			e.finishRestore(f)
+			if f.Err != nil {
 				return nil, 0
 			}
 			return e, kind
@@ -72,7 +73,8 @@ func (e *Event) readHeader(f *frame.Reader, plans PlanFinder) {
 	e.keys.base = e.keys.head / keysInPage
 	last := -1
 	for n := f.U32(); n > 0 && f.Err == nil; n-- {
-		seat, reason := f.U32(), string(f.Str(MaxReasonLen))
+		seat := f.U32()
+		reason := string(f.Str(MaxReasonLen))
 		if int(seat) <= last || seat >= e.seats || reason == "" {
 			f.Fail("a reason for seat %d", seat)
 			return
@@ -103,7 +105,8 @@ func (e *Event) readRules(f *frame.Reader, plans PlanFinder) {
 		return
 	}
 	var err error
-	if e.plan, err = plans(e.planSum, e.seats); err != nil || !e.rules.Valid() {
+	e.plan, err = plans(e.planSum, e.seats)
+	if err != nil || !e.rules.Valid() {
 		f.Fail("event %q: its plan: %v; rules %+v", e.id, err, e.rules)
 		return
 	}
@@ -114,7 +117,9 @@ func (e *Event) readRules(f *frame.Reader, plans PlanFinder) {
 	}
 	for i := range e.areas {
 		a := &e.areas[i]
-		a.held, a.booked, a.version = f.U32(), f.U32(), f.U64()
+		a.held = f.U32()
+		a.booked = f.U32()
+		a.version = f.U64()
 		if uint64(a.held)+uint64(a.booked) > uint64(a.capacity) || a.version > e.version {
 			f.Fail("event %q: area %d: %+v", e.id, i, *a)
 			return
@@ -143,16 +148,19 @@ func (e *Event) readRules(f *frame.Reader, plans PlanFinder) {
 func (e *Event) readEras(f *frame.Reader) {
 	n := f.U32()
 	dated := n&datedEras != 0
-	if n &^= datedEras; n >= MaxEras {
+	n &^= datedEras
+	if n >= MaxEras {
 		f.Fail("event %q has had %d eras", e.id, n)
 		return
 	}
 	for range n {
 		a := Era{Hold: f.U64(), Booking: f.U64(), Base: f.U64()}
-		if copy(a.Salt[:], f.Take(16)); dated {
+		copy(a.Salt[:], f.Take(16))
+		if dated {
 			a.At = int64(f.U64())
 		}
-		e.pastEras, e.era = append(e.pastEras, e.era), a
+		e.pastEras = append(e.pastEras, e.era)
+		e.era = a
 	}
 	if what := e.eraProblem(); f.Err == nil && what != "" {
 		f.Fail("event %q: %s", e.id, what)
@@ -162,7 +170,9 @@ func (e *Event) readEras(f *frame.Reader) {
 func (e *Event) readSeats(f *frame.Reader) {
 	no := f.U32()
 	f.InOrder(no)
-	packed, owners, versions := f.Take(seatsInPage/4), f.Take(4*seatsInPage), f.Take(8*seatsInPage)
+	packed := f.Take(seatsInPage / 4)
+	owners := f.Take(4 * seatsInPage)
+	versions := f.Take(8 * seatsInPage)
 	if f.Err != nil || int(no) >= len(e.seatPages) {
 		f.Fail("seat page %d of %d", no, len(e.seatPages))
 		return
@@ -173,7 +183,8 @@ func (e *Event) readSeats(f *frame.Reader) {
 	}
 	copy(p.packed[:], packed)
 	for i := range uint32(seatsInPage) {
-		owner, version := binary.LittleEndian.Uint32(owners[4*i:]), binary.LittleEndian.Uint64(versions[8*i:])
+		owner := binary.LittleEndian.Uint32(owners[4*i:])
+		version := binary.LittleEndian.Uint64(versions[8*i:])
 		seat := no<<seatShift + i
 		if version == 0 && owner == 0 && p.status(i) == Available {
 			continue
@@ -247,7 +258,8 @@ func (e *Event) readHolds(f *frame.Reader) {
 func (e *Event) readHold(f *frame.Reader, p *holdPage, i uint32) {
 	p.state[i] = HoldState(f.U8())
 	p.heldAt[i], p.expires[i] = f.I64(), f.I64()
-	seats, holder := f.U32s(seating.MaxSeatsPerHold), f.Str(MaxHolderLen)
+	seats := f.U32s(seating.MaxSeatsPerHold)
+	holder := f.Str(MaxHolderLen)
 	if f.Err != nil {
 		return
 	}
@@ -300,16 +312,24 @@ func (e *Event) readBookings(f *frame.Reader) {
 	e.bookingPages = append(e.bookingPages, p)
 	for i := uint32(0); i < used && f.Err == nil; i++ {
 		r := &p.recs[i]
-		r.State, r.Hold = BookingState(f.U8()), f.U32()
-		r.BookedAt, r.CancelledAt, r.Amount = f.I64(), f.I64(), f.I64()
+		r.State = BookingState(f.U8())
+		r.Hold = f.U32()
+		r.BookedAt = f.I64()
+		r.CancelledAt = f.I64()
+		r.Amount = f.I64()
 		copy(r.Currency[:], f.Take(3))
-		seats, holder, payment := f.U32s(seating.MaxSeatsPerHold), f.Str(MaxHolderLen), f.Str(MaxPaymentLen)
+		seats := f.U32s(seating.MaxSeatsPerHold)
+		holder := f.Str(MaxHolderLen)
+		payment := f.Str(MaxPaymentLen)
 		e.wantSeats(f, seats)
 		if f.Err != nil {
 			return
 		}
-		r.seatsAt, r.textAt, r.count = uint32(len(p.seats)), uint32(len(p.text)), uint16(len(seats))
-		r.holderLen, r.paymentLen = uint16(len(holder)), uint8(len(payment))
+		r.seatsAt = uint32(len(p.seats))
+		r.textAt = uint32(len(p.text))
+		r.count = uint16(len(seats))
+		r.holderLen = uint16(len(holder))
+		r.paymentLen = uint8(len(payment))
 		p.seats = append(p.seats, seats...)
 		p.text = append(append(p.text, holder...), payment...)
 		r.Bundle = f.U32()
@@ -321,8 +341,12 @@ func (e *Event) readBookings(f *frame.Reader) {
 }
 
 func (r *Booking) readMoney(f *frame.Reader) {
-	r.Seq, r.Kind, r.ChangedAt = f.U64(), ChangeKind(f.U8()), f.I64()
-	r.Money, r.Refunded, r.Checkout = MoneyState(f.U8()), f.I64(), f.U32()
+	r.Seq = f.U64()
+	r.Kind = ChangeKind(f.U8())
+	r.ChangedAt = f.I64()
+	r.Money = MoneyState(f.U8())
+	r.Refunded = f.I64()
+	r.Checkout = f.U32()
 	if f.Err != nil {
 		return
 	}
@@ -332,7 +356,8 @@ func (r *Booking) readMoney(f *frame.Reader) {
 }
 
 func (e *Event) readKeys(f *frame.Reader) {
-	seq, n := f.U64(), f.U32()
+	seq := f.U64()
+	n := f.U32()
 	t := &e.keys
 	f.InOrder(uint32(len(t.pages)))
 	at := t.head
@@ -351,7 +376,10 @@ func (e *Event) readKeys(f *frame.Reader) {
 		a := &p.recs[seq%keysInPage]
 		copy(a.key.Hash[:], f.Take(16))
 		copy(a.key.Print[:], f.Take(32))
-		a.at, a.token, a.version, a.expires = f.I64(), f.U64(), f.U64(), f.I64()
+		a.at = f.I64()
+		a.token = f.U64()
+		a.version = f.U64()
+		a.expires = f.I64()
 		a.number, a.count = f.U32(), f.U32()
 		e.sum += a.sum(seq)
 		t.reindex(&a.key.Hash, seq)
@@ -361,7 +389,8 @@ func (e *Event) readKeys(f *frame.Reader) {
 
 func (e *Event) readLimits(f *frame.Reader) {
 	f.InOrder(0)
-	if e.limits = (HoldLimits{Life: f.U32(), BuyerSeats: f.U32()}); f.More() {
+	e.limits = (HoldLimits{Life: f.U32(), BuyerSeats: f.U32()})
+	if f.More() {
 		if err := fields.Read(f.Str(MaxMetaLen), (*newerLimits)(&e.limits)); err != nil || !e.limits.NeedVersion17() {
 			f.Fail("the limits of ticket types, presales and offers are empty or corrupt: %v", err)
 		}
@@ -375,7 +404,8 @@ func (e *Event) readEnds(f *frame.Reader) {
 	no := f.U32()
 	f.InOrder(no)
 	for i := uint32(0); i < seatsInPage && f.Err == nil; i++ {
-		seat, until := no<<seatShift+i, f.I64()
+		seat := no<<seatShift + i
+		until := f.I64()
 		if until != 0 && (until < 0 || int(no) >= len(e.seatPages) || seat >= e.seats) {
 			f.Fail("the block of seat %d ends at %d", seat, until)
 			return

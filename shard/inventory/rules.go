@@ -84,7 +84,8 @@ func (e *Event) RefuseLimit(t *Terms, more uint32, out *Outcome) error {
 	if has+more <= n {
 		return nil
 	}
-	if out.Count = has; n < e.rules.PerHolder {
+	out.Count = has
+	if n < e.rules.PerHolder {
 		out.Number = n
 	}
 	return ErrLimitExceeded
@@ -112,7 +113,8 @@ func (e *Event) FreeFor(buf seating.SeatSet, channel uint8) seating.SeatSet {
 
 // FreeIn is FreeFor for any reach.
 func (e *Event) FreeIn(buf seating.SeatSet, r Reach) seating.SeatSet {
-	if buf = e.available(buf); r.Only {
+	buf = e.available(buf)
+	if r.Only {
 		clear(buf)
 	}
 	if r.Channel == 0 {

@@ -101,7 +101,8 @@ func (s *Scratch) addSmall(key finderKey) {
 // account updates s.bytes after a search with f, and drops all other finders if that exceeds maxFinderBytes.
 func (s *Scratch) account(f *finder) {
 	size := f.Bytes()
-	s.bytes, f.bytes = s.bytes+size-f.bytes, size
+	s.bytes = s.bytes + size - f.bytes
+	f.bytes = size
 	if s.bytes <= maxFinderBytes {
 		return
 	}

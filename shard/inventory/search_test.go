@@ -46,7 +46,8 @@ func TestFinderNoticesAnEventThatWasReadAgain(t *testing.T) {
 		r := frame.NewReader(&b, 1<<20, errors.New("corrupt"))
 		r.Version = 7
 		r.Read()
-		if e, _ = Read(r, 0, 0, func([32]byte, uint32) (*seating.Plan, error) { return p, nil }); r.Err != nil {
+		e, _ = Read(r, 0, 0, func([32]byte, uint32) (*seating.Plan, error) { return p, nil })
+		if r.Err != nil {
 			t.Fatal(r.Err)
 		}
 		return e.Own(1)
@@ -55,7 +56,8 @@ func TestFinderNoticesAnEventThatWasReadAgain(t *testing.T) {
 	e := eventWith(p, 0)
 	e.Block([]uint32{0}, nil)
 	e.Allot([]uint32{1}, []byte("fans"), [16]byte{1}, nil)
-	if e = reread(e); !slices.Equal(e.best(&s, 1, 1), []uint32{1}) {
+	e = reread(e)
+	if !slices.Equal(e.best(&s, 1, 1), []uint32{1}) {
 		t.Fatal("the channel's seat was not found")
 	}
 	e.Allot([]uint32{0}, []byte("fans"), [16]byte{1}, nil)

@@ -83,7 +83,8 @@ func (e *Event) Packed(buf []byte) []byte {
 // setSeat sets a seat's status and last hold. Each call raises the event's version by one.
 func (e *Event) setSeat(seat uint32, st Status, owner uint32) {
 	p, i := e.ownSeat(seat)
-	c, old := &p.last[i], p.status(i)
+	old := p.status(i)
+	c := &p.last[i]
 	e.sum -= seatSum(seat, old, c.owner, c.version())
 	e.version++
 	shift := 2 * (i & 3)
@@ -105,7 +106,8 @@ func (e *Event) ownSeat(seat uint32) (*seatPage, uint32) {
 	p := e.seatPages[seat>>seatShift]
 	if p.gen != e.gen {
 		c := *p
-		c.gen, c.ownsChannel = e.gen, false
+		c.gen = e.gen
+		c.ownsChannel = false
 		p = &c
 		e.seatPages[seat>>seatShift] = p
 	}
@@ -201,7 +203,8 @@ func (e *Event) growRing() {
 	const smallest = 8
 	switch {
 	case e.ring == nil:
-		e.ring, e.ringFrom = make([]uint32, smallest), e.version-1
+		e.ring = make([]uint32, smallest)
+		e.ringFrom = e.version - 1
 	case e.version-e.ringFrom > uint64(len(e.ring)):
 		e.ring = slices.Concat(e.ring, e.ring) // each version is then at its place in one of the halves
 	}

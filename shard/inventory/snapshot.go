@@ -133,7 +133,8 @@ func (e *Event) writeReasons(f *frame.Writer) {
 }
 
 func (e *Event) writeEras(f *frame.Writer) {
-	n, dated := uint32(len(e.pastEras)), e.era.At != 0
+	n := uint32(len(e.pastEras))
+	dated := e.era.At != 0
 	if dated {
 		n |= datedEras
 	}
@@ -142,7 +143,8 @@ func (e *Event) writeEras(f *frame.Writer) {
 		f.U64(a.Hold)
 		f.U64(a.Booking)
 		f.U64(a.Base)
-		if f.Raw(a.Salt[:]); dated {
+		f.Raw(a.Salt[:])
+		if dated {
 			f.U64(uint64(a.At))
 		}
 	}

@@ -94,7 +94,8 @@ func Define[T any, P interface {
 		panic(fmt.Sprintf("opcode: %T needs a cluster version and an unused number, and has %+v", P(nil), op))
 	}
 	op.empty = func() Command { return P(new(T)) }
-	table[op.Number], defined = &op, append(defined, &op)
+	table[op.Number] = &op
+	defined = append(defined, &op)
 	return &op
 }
 

@@ -30,7 +30,8 @@ func bowlSpec(seats int) *PlanSpec {
 // addBowlRow adds a row on a ring. from and width are fractions of the whole circle.
 func (s *PlanSpec) addBowlRow(from, width float64, ring int) {
 	const middle, seats = MaxCoordinate / 2, 25
-	rx, ry := 230_000+float64(ring)*2_900, 170_000+float64(ring)*2_900
+	rx := 230_000 + float64(ring)*2_900
+	ry := 170_000 + float64(ring)*2_900
 	s.Categories = max(s.Categories, uint16(ring/8+1))
 	for k := range seats {
 		at := 2 * math.Pi * (from + width*(float64(k)+0.5+float64(k/12*2))/(seats+4))

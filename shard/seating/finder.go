@@ -102,14 +102,16 @@ func (f *Finder) flipInWord(w int, places uint64) {
 		f.passOnChanges()
 	}
 	f.free[w] ^= places
-	f.changedWord, f.changed = w, f.changed|places
+	f.changedWord = w
+	f.changed |= places
 }
 
 func (f *Finder) passOnChanges() {
 	if f.changed == 0 {
 		return
 	}
-	first, last := f.changedWord<<6+bits.TrailingZeros64(f.changed), f.changedWord<<6+bits.Len64(f.changed)-1
+	first := f.changedWord<<6 + bits.TrailingZeros64(f.changed)
+	last := f.changedWord<<6 + bits.Len64(f.changed) - 1
 	for _, r := range f.rankings {
 		r.invalidate(first, last)
 	}
@@ -256,7 +258,8 @@ func (f *Finder) ranking(c criteria, s *Buffers) *ranking {
 		for f.bytes += r.bytes(); len(f.rankings) == maxRankings || f.bytes > maxRankingBytes; {
 			f.evict(slices.MinFunc(f.rankings, func(a, b *ranking) int { return cmp.Compare(a.used, b.used) }))
 		}
-		f.rankings, f.byCriteria[c] = append(f.rankings, r), r
+		f.rankings = append(f.rankings, r)
+		f.byCriteria[c] = r
 	}
 	f.searches++
 	r.used = f.searches

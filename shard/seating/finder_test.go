@@ -32,7 +32,8 @@ func TestFinderIsAsThePlainSearch(t *testing.T) {
 			p, _ = renumbered(t, r, spec)
 		}
 		free := randomFree(r, p.Count())
-		f, requests := finderOf(p, free), []*Best{randomBest(r, spec), randomBest(r, spec), randomBest(r, spec)}
+		f := finderOf(p, free)
+		requests := []*Best{randomBest(r, spec), randomBest(r, spec), randomBest(r, spec)}
 		for range 100 {
 			q, o := requests[r.IntN(len(requests))], Orphans(r.IntN(3))
 			exhausted := f.Exhausted(q, o)
@@ -70,9 +71,11 @@ func TestRankingsAreNotBuiltAllAtOnce(t *testing.T) {
 func TestFinderForgetsAFailureWhenASeatChanges(t *testing.T) {
 	p := planFrom(t, &PlanSpec{Categories: 1, Sections: 1, Seats: make([]PlanSeat, 2*smallPlan)})
 	pair, one := NewSeatSet(p.Seats()), NewSeatSet(p.Seats())
-	pair[0], one[0] = 0b11, 0b01
+	pair[0] = 0b11
+	one[0] = 0b01
 	for name, sell := range map[string]func(*Finder){"Set": func(f *Finder) { f.Set(1, false) }, "SetAll": func(f *Finder) { f.SetAll(one) }} {
-		f, q := finderOf(p, pair), &Best{Quantity: 1}
+		f := finderOf(p, pair)
+		q := &Best{Quantity: 1}
 		if _, ok := f.FindBest(q, OrphansForbid, &Buffers{}); ok || len(f.failures) != 1 {
 			t.Fatalf("one seat of a pair: %t, with %d failures", ok, len(f.failures))
 		}
@@ -104,12 +107,14 @@ func TestFinderMemoryIsBounded(t *testing.T) {
 			spec.Seats = append(spec.Seats, PlanSeat{Row: i%30 == 0, X: i % 30, Y: i / 30})
 		}
 		p := planFrom(t, spec)
-		f, frequent := finderOf(p, NewSeatSet(p.Seats())), &Best{Quantity: 2}
+		f := finderOf(p, NewSeatSet(p.Seats()))
+		frequent := &Best{Quantity: 2}
 		var s Buffers
 		f.rank(frequent, OrphansAllow, &s)
 		kept := f.rankings[0]
 		for i := range uint32(maxCounted + 100) {
-			if f.FindBest(&Best{Quantity: 3, NearSeat: 1 + i}, OrphansAllow, &s); len(f.rankings) > 1 || len(f.counted) > maxCounted {
+			f.FindBest(&Best{Quantity: 3, NearSeat: 1 + i}, OrphansAllow, &s)
+			if len(f.rankings) > 1 || len(f.counted) > maxCounted {
 				t.Fatalf("%d different requests have %d rankings and %d counts", i, len(f.rankings)-1, len(f.counted))
 			}
 		}
@@ -128,7 +133,8 @@ func TestFinderMemoryIsBounded(t *testing.T) {
 
 func TestFinderCheckFindsCorruption(t *testing.T) {
 	p := planFrom(t, bowlSpec(1))
-	all, none := fullSet(nil, p.Seats()), NewSeatSet(p.Seats())
+	all := fullSet(nil, p.Seats())
+	none := NewSeatSet(p.Seats())
 	for want, corrupt := range map[string]func(*Finder, *ranking){
 		"free seats": func(f *Finder, _ *ranking) { f.Set(7, false) },
 		"leaf 3":     func(_ *Finder, r *ranking) { r.put(3, 1) },

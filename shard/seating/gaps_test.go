@@ -31,7 +31,8 @@ func (h *slowHouse) rank(q *Best, seats []int) (rank int) {
 
 func TestBestInSpanIsAsItsModel(t *testing.T) {
 	var buffers Buffers
-	changed, apart := 0, 0
+	changed := 0
+	apart := 0
 	eachHouse(t, func(r *rand.Rand, s *PlanSpec, p *Plan, free SeatSet) {
 		numbered, numbers := renumbered(t, r, s)
 		byNumber := func(places SeatSet) SeatSet {

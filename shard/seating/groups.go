@@ -18,7 +18,8 @@ func (f *search) qualify(accessible, companion uint16) {
 	} else {
 		copy(f.fit, from)
 	}
-	fit, plain := f.fit, p.plain[:len(f.fit)]
+	fit := f.fit
+	plain := p.plain[:len(f.fit)]
 	if accessible == 0 && companion == 0 {
 		fit.And(plain)
 		return
@@ -54,7 +55,9 @@ func (f *search) findGroups(n uint32, in window) bool {
 	groups := f.groups[in.from:in.to]
 	copy(groups, f.fit[in.from:])
 	if n > 1 {
-		follow, fit, starts := f.spare[in.from:in.reach(n, len(f.fit))], f.fit[in.from:], f.spans.starts[in.from:]
+		follow := f.spare[in.from:in.reach(n, len(f.fit))]
+		fit := f.fit[in.from:]
+		starts := f.spans.starts[in.from:]
 		for w := range follow {
 			follow[w] = fit[w] &^ starts[w]
 		}
@@ -77,7 +80,8 @@ func (f *search) keepExact(n uint32, accessible, companion uint16) bool {
 		f.keepTouching(f.plan.companion.SeatSet, n)
 	}
 	for i, end := uint32(0), f.plan.Seats(); ; i++ {
-		if i = f.groups.next(i, end); i == end {
+		i = f.groups.next(i, end)
+		if i == end {
 			return f.groups.notEmpty()
 		}
 		if f.plan.accessible.countBetween(i, i+n-1) != int(accessible) || f.plan.companion.countBetween(i, i+n-1) != int(companion) {

@@ -23,7 +23,8 @@ func draw(tb testing.TB, rows ...string) *house {
 	s := &PlanSpec{Categories: 2, Sections: uint16(len(rows)), FocalX: 100 + int32(len(rows[0])-1)*5, FocalY: 90}
 	free := SeatSet{0, 0, 0, 0}
 	for y, row := range rows {
-		begin, aisle := true, false
+		begin := true
+		aisle := false
 		for x, c := range row {
 			if c == '|' {
 				aisle = true
@@ -31,7 +32,8 @@ func draw(tb testing.TB, rows ...string) *house {
 			}
 			low := strings.ToLower(string(c))
 			seat := PlanSeat{Row: begin, Aisle: aisle, Section: uint16(y), X: 100 + int32(x)*10, Y: 100 + int32(y)*10}
-			seat.Accessible, seat.Companion = low == "a" || low == "b", low == "c" || low == "b"
+			seat.Accessible = low == "a" || low == "b"
+			seat.Companion = low == "c" || low == "b"
 			if c == ':' || c == 'X' {
 				seat.Category = 1
 			}
@@ -39,7 +41,8 @@ func draw(tb testing.TB, rows ...string) *house {
 				free.Add(uint32(len(s.Seats)))
 			}
 			s.Seats = append(s.Seats, seat)
-			begin, aisle = false, false
+			begin = false
+			aisle = false
 		}
 	}
 	p := planFrom(tb, s)
@@ -98,7 +101,8 @@ func largeHouse(r *rand.Rand) *PlanSpec {
 	s := randomRows(r, 40+r.IntN(40), 1+r.IntN(12))
 	if r.IntN(2) == 0 {
 		for i := range s.Seats {
-			s.Seats[i].X, s.Seats[i].Y = s.Seats[i].X%3, s.Seats[i].Y%3
+			s.Seats[i].X = s.Seats[i].X % 3
+			s.Seats[i].Y = s.Seats[i].Y % 3
 		}
 	}
 	return s
@@ -111,7 +115,8 @@ func randomRows(r *rand.Rand, rows, longest int) *PlanSpec {
 	for y := range rows {
 		seat := PlanSeat{Y: int32(y)}
 		for x := range 1 + r.IntN(longest) {
-			seat.Row, seat.X = x == 0, seat.X+1+r.Int32N(5)/4
+			seat.Row = x == 0
+			seat.X = seat.X + 1 + r.Int32N(5)/4
 			seat.Aisle = x > 0 && r.IntN(7) == 0
 			if x == 0 || r.IntN(5) == 0 {
 				seat.Category, seat.Section = uint16(r.IntN(int(s.Categories))), uint16(r.IntN(int(s.Sections)))
@@ -125,7 +130,8 @@ func randomRows(r *rand.Rand, rows, longest int) *PlanSpec {
 
 // randomFree returns random free seats. The chance of a seat to be free is drawn once for each house.
 func randomFree(r *rand.Rand, seats uint32) SeatSet {
-	free, most := NewSeatSet(seats), r.IntN(11)
+	free := NewSeatSet(seats)
+	most := r.IntN(11)
 	for seat := range seats {
 		if r.IntN(10) < most {
 			free.Add(seat)

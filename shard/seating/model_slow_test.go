@@ -24,9 +24,12 @@ func TestBestOfLargeHousesIsAsItsModel(t *testing.T) {
 		s := largeHouse(r)
 		p := planFrom(t, s)
 		free := randomFree(r, p.Seats())
-		q, o := randomBest(r, s), Orphans(r.IntN(3))
+		q := randomBest(r, s)
+		o := Orphans(r.IntN(3))
 		if r.IntN(3) > 0 {
-			q.Category, q.Section, q.Apart = 0, 0, true
+			q.Category = 0
+			q.Section = 0
+			q.Apart = true
 			q.Quantity = max(q.Quantity, uint16(1+r.IntN(24)))
 		}
 		got, ok := p.FindBest(q, free, o, &sc)

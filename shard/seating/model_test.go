@@ -122,13 +122,16 @@ func (h *slowHouse) group(q *Best, n, accessible, companion int, o Orphans) []in
 }
 
 func (h *slowHouse) best(q *Best, o Orphans) []int {
-	all, a, c := int(q.Quantity), int(q.Accessible), int(q.Companion)
+	all := int(q.Quantity)
+	a := int(q.Accessible)
+	c := int(q.Companion)
 	if g := h.group(q, all, a, c, o); g != nil || !q.Apart {
 		return g
 	}
 	var taken []int
 	if a+c > 0 {
-		if taken = h.group(q, a+c, a, c, o); taken == nil {
+		taken = h.group(q, a+c, a, c, o)
+		if taken == nil {
 			return nil
 		}
 	}
@@ -209,20 +212,23 @@ func (h *slowHouse) fanOut(wanted []int, o Orphans) []int {
 		}
 	}
 	q := &Best{Quantity: uint16(len(wanted)), Category: h.spec.Seats[wanted[0]].Category + 1, NearPoint: true}
-	x, y := 0, 0
+	x := 0
+	y := 0
 	for _, i := range wanted {
 		s := h.spec.Seats[i]
 		if s.Category+1 != q.Category || s.Accessible || s.Companion {
 			return nil
 		}
-		x, y = x+int(s.X), y+int(s.Y)
+		x += int(s.X)
+		y += int(s.Y)
 	}
 	q.X, q.Y = int32(x/len(wanted)), int32(y/len(wanted))
 	return h.group(q, len(wanted), 0, 0, o)
 }
 
 func (h *slowHouse) substitute(gone int, party []int) int {
-	best, least := -1, 0
+	best := -1
+	least := 0
 	g := h.spec.Seats[gone]
 	for j, s := range h.spec.Seats {
 		touches := slices.Contains(party, j-1) && h.beside(j-1, false) || slices.Contains(party, j+1) && h.beside(j, false)
@@ -231,7 +237,8 @@ func (h *slowHouse) substitute(gone int, party []int) int {
 		}
 		dx, dy := int(s.X-g.X), int(s.Y-g.Y)
 		if away := dx*dx + dy*dy; best < 0 || away < least {
-			best, least = j, away
+			best = j
+			least = away
 		}
 	}
 	return best
@@ -254,7 +261,9 @@ func randomBest(r *rand.Rand, s *PlanSpec) *Best {
 	case 0:
 		q.NearSeat = 1 + uint32(r.IntN(len(s.Seats)))
 	case 1:
-		q.NearPoint, q.X, q.Y = true, r.Int32N(30), r.Int32N(8)
+		q.NearPoint = true
+		q.X = r.Int32N(30)
+		q.Y = r.Int32N(8)
 	}
 	if r.IntN(3) == 0 {
 		q.Accessible = uint16(r.IntN(min(3, int(q.Quantity)+1)))
@@ -285,10 +294,12 @@ func eachHouse(t *testing.T, do func(r *rand.Rand, s *PlanSpec, p *Plan, free Se
 
 func TestBestIsAsItsModel(t *testing.T) {
 	var sc Buffers
-	found, apart := 0, 0
+	found := 0
+	apart := 0
 	eachHouse(t, func(r *rand.Rand, s *PlanSpec, p *Plan, free SeatSet) {
 		for range 8 {
-			q, o := randomBest(r, s), Orphans(r.IntN(3))
+			q := randomBest(r, s)
+			o := Orphans(r.IntN(3))
 			before := slices.Clone(free)
 			got, ok := p.FindBest(q, free, o, &sc)
 			want := slow(s, free).best(q, o)
@@ -329,10 +340,12 @@ func ints(seats []uint32) (list []int) {
 
 func TestFanOutIsAsItsModel(t *testing.T) {
 	var sc Buffers
-	found, patched := 0, 0
+	found := 0
+	patched := 0
 	eachHouse(t, func(r *rand.Rand, s *PlanSpec, p *Plan, free SeatSet) {
 		for range 8 {
-			wanted, o := someSeats(r, p.Seats(), 1+r.IntN(6)), Orphans(r.IntN(3))
+			wanted := someSeats(r, p.Seats(), 1+r.IntN(6))
+			o := Orphans(r.IntN(3))
 			got, ok := p.Substitute(wanted, free, o, &sc)
 			want := slow(s, free).fanOut(ints(wanted), o)
 			if ok != (want != nil) || !same(got, want) {

@@ -58,7 +58,8 @@ type placedRun struct {
 
 // newNumbering returns false if two seats have the same number, or one has a number out of range.
 func newNumbering(n *Numbers) (*numbering, bool) {
-	m, place := &numbering{Numbers: n, used: NewSeatSet(n.Count)}, uint32(0)
+	m := &numbering{Numbers: n, used: NewSeatSet(n.Count)}
+	place := uint32(0)
 	m.byPlace = make([]placedRun, 0, len(n.Runs))
 	for _, r := range n.Runs {
 		m.byPlace = append(m.byPlace, placedRun{r, place})
@@ -101,7 +102,8 @@ func (m *numbering) places(numbers []uint32) ([]uint32, bool) {
 	places := make([]uint32, len(numbers))
 	for i, n := range numbers {
 		var ok bool
-		if places[i], ok = m.placeOf(n); !ok {
+		places[i], ok = m.placeOf(n)
+		if !ok {
 			return nil, false
 		}
 	}
@@ -125,7 +127,8 @@ func (m *numbering) toNumbers(places []uint32) {
 
 // placeSet converts a set of numbers to one of places.
 func (m *numbering) placeSet(numbers SeatSet, seats uint32) SeatSet {
-	set, place := NewSeatSet(seats), uint32(0)
+	set := NewSeatSet(seats)
+	place := uint32(0)
 	for _, r := range m.Runs {
 		set.copyBits(place, numbers, r.First, r.Seats)
 		place += r.Seats
@@ -142,7 +145,9 @@ func (m SeatSet) copyBits(to uint32, other SeatSet, from, n uint32) {
 			bits &= 1<<step - 1
 		}
 		m[to>>6] |= bits << (to & 63)
-		to, from, n = to+step, from+step, n-step
+		to += step
+		from += step
+		n -= step
 	}
 }
 
@@ -200,7 +205,8 @@ func (p *Plan) placed(q *Best) Best {
 	placed := *q
 	if q.NearSeat > 0 {
 		near, ok := p.placeOf(q.NearSeat - 1)
-		if placed.NearSeat = near + 1; !ok {
+		placed.NearSeat = near + 1
+		if !ok {
 			placed.NearSeat = 0 // it was taken out a moment ago
 		}
 	}
@@ -218,7 +224,8 @@ func (p *Plan) findBestInPlaces(q *Best, free SeatSet, o Orphans, s *Buffers) ([
 // substituteInPlaces is Substitute for a set of free places.
 func (p *Plan) substituteInPlaces(wanted []uint32, free SeatSet, o Orphans, s *Buffers) (seats []uint32, ok bool) {
 	if p.numbers != nil {
-		if wanted, ok = p.numbers.places(wanted); !ok {
+		wanted, ok = p.numbers.places(wanted)
+		if !ok {
 			return nil, false
 		}
 	}

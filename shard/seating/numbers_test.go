@@ -55,7 +55,8 @@ func TestNumberedPlanFindsTheSameSeats(t *testing.T) {
 			slices.Sort(out)
 			return out
 		}
-		free, byNumber := randomFree(r, plain.Seats()), NewSeatSet(p.Count())
+		free := randomFree(r, plain.Seats())
+		byNumber := NewSeatSet(p.Count())
 		var all []uint32
 		for seat := range plain.Seats() {
 			if free.Has(seat) {
@@ -73,7 +74,8 @@ func TestNumberedPlanFindsTheSameSeats(t *testing.T) {
 		asked := q
 		if r.IntN(2) == 0 {
 			near := r.Uint32N(plain.Seats())
-			q.NearSeat, asked.NearSeat = near+1, numbers[near]+1
+			q.NearSeat = near + 1
+			asked.NearSeat = numbers[near] + 1
 		}
 		want, found := plain.FindBest(&q, free, o, nil)
 		got, ok := p.FindBest(&asked, byNumber, o, nil)
@@ -94,7 +96,8 @@ func TestNumberedPlanFindsTheSameSeats(t *testing.T) {
 		}
 		taken := all[:min(len(all), r.IntN(6))]
 		want = plain.NewOrphans(free.Has, taken, o, nil)
-		if got = p.NewOrphans(byNumber.Has, named(taken), o, nil); !slices.Equal(got, named(want)) {
+		got = p.NewOrphans(byNumber.Has, named(taken), o, nil)
+		if !slices.Equal(got, named(want)) {
 			t.Fatalf("orphans: %v, want %v", got, named(want))
 		}
 	}

@@ -230,6 +230,7 @@ func (p point) middle(q point) centre {
 }
 
 func (c centre) distance(d centre) int64 {
-	dx, dy := c.x-d.x, c.y-d.y
+	dx := c.x - d.x
+	dy := c.y - d.y
 	return dx*dx + dy*dy
 }

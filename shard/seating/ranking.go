@@ -32,7 +32,10 @@ func (p *Plan) criteriaOf(q *Best, o Orphans) criteria {
 
 // piece returns the criteria for one piece of a party.
 func (p *Plan) piece(c criteria, size, accessible, companion uint16) criteria {
-	c.size, c.accessible, c.companion, c.noWhole = size, accessible, companion, p.HasWhole()
+	c.size = size
+	c.accessible = accessible
+	c.companion = companion
+	c.noWhole = p.HasWhole()
 	return c
 }
 
@@ -68,12 +71,14 @@ func newRanking(p *Plan, c criteria, s *Buffers) *ranking {
 	r := &ranking{criteria: c}
 	groups := p.possibleGroups(c, s)
 	for len(groups) > 0 && groups[0] == 0 {
-		groups, r.from = groups[1:], r.from+1
+		groups = groups[1:]
+		r.from++
 	}
 	for len(groups) > 0 && groups[len(groups)-1] == 0 {
 		groups = groups[:len(groups)-1]
 	}
-	r.possible, r.stale = slices.Clone(groups), fullSet(nil, uint32(len(groups)))
+	r.possible = slices.Clone(groups)
+	r.stale = fullSet(nil, uint32(len(groups)))
 	r.inner = (len(groups) + fanOut - 3) / (fanOut - 1)
 	r.tree = slices.Repeat([]rank{noGroup}, r.inner*fanOut+1)
 	return r
@@ -100,7 +105,8 @@ func (r *ranking) bytes() int { return 256 + 8*(len(r.stale)+len(r.possible)+len
 // invalidate marks the leaves that depend on seats first…last. A group depends on its own seats and, because of orphans, on two
 // more at each end.
 func (r *ranking) invalidate(first, last int) {
-	from, to := (first-int(r.size)-1)>>6-r.from, (last+2)>>6-r.from
+	from := (first-int(r.size)-1)>>6 - r.from
+	to := (last+2)>>6 - r.from
 	for leaf := max(from, 0); leaf <= min(to, len(r.possible)-1); leaf++ {
 		r.stale.Add(uint32(leaf))
 	}
@@ -126,10 +132,12 @@ func (r *ranking) best(p *Plan, free SeatSet) (first uint32, ok bool) {
 func (r *ranking) put(leaf int, to rank) {
 	for i := r.inner + leaf; r.tree[i] != to; {
 		was := r.tree[i]
-		if r.tree[i] = to; i == 0 {
+		r.tree[i] = to
+		if i == 0 {
 			return
 		}
-		switch i = (i - 1) / fanOut; {
+		i = (i - 1) / fanOut
+		switch {
 		case to < r.tree[i]:
 		case was == r.tree[i]:
 			to = r.lowestChild(i)
@@ -146,7 +154,8 @@ func (r *ranking) lowestChild(node int) rank {
 
 // bestInLeaf computes a leaf.
 func (r *ranking) bestInLeaf(p *Plan, free SeatSet, leaf int) rank {
-	w, n := r.from+leaf, uint32(r.size)
+	w := r.from + leaf
+	n := uint32(r.size)
 	groups := r.possible[leaf] & free[w]
 	for i := uint32(1); i < n && groups != 0; i++ {
 		groups &= free.ahead(w, i)
@@ -192,7 +201,8 @@ func (p *Plan) leaveOrphan(free SeatSet, w int, n uint32) uint64 {
 // check verifies all nodes except stale leaves. If exhausted, there must be no group at all.
 func (r *ranking) check(p *Plan, free SeatSet, exhausted bool) error {
 	for leaf := range r.possible {
-		got, want := r.tree[r.inner+leaf], r.bestInLeaf(p, free, leaf)
+		want := r.bestInLeaf(p, free, leaf)
+		got := r.tree[r.inner+leaf]
 		if got != want && !r.stale.Has(uint32(leaf)) {
 			return fmt.Errorf("leaf %d has rank %d, recomputed %d", leaf, got, want)
 		}

@@ -128,11 +128,13 @@ func (b *closest) mayLoseTo(distance int64, first uint32) bool {
 // nearest tract (a block of consecutive spans with a bounding box) that has a group, because it can then skip most others.
 func (f *search) nearest(groups SeatSet, n uint32) (first uint32, ok bool) {
 	b := closest{distance: math.MaxInt64}
-	start, least := 0, int64(math.MaxInt64)
+	start := 0
+	least := int64(math.MaxInt64)
 	for t := range f.spans.tracts {
 		away := f.spans.tracts[t].distance(f.near)
 		if from, to := f.spans.tract(t); away < least && groups.next(from, to) < to {
-			start, least = t, away
+			start = t
+			least = away
 		}
 	}
 	if least == math.MaxInt64 {

@@ -106,11 +106,16 @@ func (m SeatSet) keepFollowed(other SeatSet, by uint32) bool {
 	if len(m) == 0 {
 		return false
 	}
-	last, left := len(m)-1, uint64(0)
-	word, down, up := other[0], by&63, (64-by)&63
+	last := len(m) - 1
+	left := uint64(0)
+	word := other[0]
+	down := by & 63
+	up := (64 - by) & 63
 	for w, next := range other[1:len(m)] {
 		kept := m[w] & (word>>down | next<<up)
-		m[w], left, word = kept, left|kept, next
+		m[w] = kept
+		left |= kept
+		word = next
 	}
 	m[last] &= other.ahead(last, by)
 	return left|m[last] != 0

@@ -32,7 +32,8 @@ func (p *Plan) substitute(wanted []uint32, free SeatSet, o Orphans, s *Buffers) 
 // replaceTaken keeps the wanted seats that are free, and replaces the others with seats next to them.
 func (p *Plan) replaceTaken(wanted []uint32, free SeatSet, o Orphans, s *Buffers) ([]uint32, bool) {
 	d := party{plan: p, Buffers: s}
-	s.taken, s.border = s.taken[:0], s.border[:0]
+	s.taken = s.taken[:0]
+	s.border = s.border[:0]
 	s.free = append(s.free[:0], free...)
 	for _, seat := range wanted {
 		if free.Has(seat) {
@@ -57,7 +58,8 @@ func (p *Plan) replaceTaken(wanted []uint32, free SeatSet, o Orphans, s *Buffers
 		}
 	}
 	slices.Sort(s.taken)
-	if s.border = p.newOrphans(free.Has, s.taken, o, s.border); len(s.border) > 0 {
+	s.border = p.newOrphans(free.Has, s.taken, o, s.border)
+	if len(s.border) > 0 {
 		return nil, false
 	}
 	return slices.Clone(s.taken), true
@@ -75,7 +77,8 @@ func (p *Plan) requestNearby(wanted []uint32) (Best, bool) {
 		if p.category[seat] != category || !p.plain.Has(seat) {
 			return Best{}, false
 		}
-		x, y = x+int64(p.positions[seat].x), y+int64(p.positions[seat].y)
+		x += int64(p.positions[seat].x)
+		y += int64(p.positions[seat].y)
 	}
 	n := int64(len(wanted))
 	return Best{
@@ -116,7 +119,8 @@ func (d *party) replace(gone uint32) bool {
 		}
 		away := d.plan.positions[seat].doubled().distance(d.plan.positions[gone].doubled())
 		if !found || away < b.distance || away == b.distance && seat < b.first {
-			b, found = closest{seat, away}, true
+			b = closest{seat, away}
+			found = true
 		}
 	}
 	if found {

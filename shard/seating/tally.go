@@ -19,7 +19,8 @@ func (p *Plan) Tally(free SeatSet) Tally {
 		if seat != after || !p.besidePrevious(seat) {
 			run = 0
 		}
-		run, after = run+1, seat+1
+		run++
+		after = seat + 1
 		t[0].add(p.traits[seat], run)
 		t[p.category[seat]+1].add(p.traits[seat], run)
 	}
@@ -27,7 +28,8 @@ func (p *Plan) Tally(free SeatSet) Tally {
 }
 
 func (t *tallied) add(seat trait, run uint32) {
-	switch t.longest = max(t.longest, run); {
+	t.longest = max(t.longest, run)
+	switch {
 	case seat&isAccessible != 0:
 		t.accessible++
 	case seat&isCompanion != 0:
@@ -44,7 +46,8 @@ func (t Tally) RulesOut(q *Best) bool {
 		return true
 	}
 	c := &t[q.Category]
-	special, together := uint32(q.Accessible)+uint32(q.Companion), uint32(q.Quantity)
+	special := uint32(q.Accessible) + uint32(q.Companion)
+	together := uint32(q.Quantity)
 	if q.Apart {
 		together = special
 	}

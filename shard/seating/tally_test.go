@@ -6,7 +6,8 @@ import (
 )
 
 func TestTallyRulesOutOnlyWhatIsNotFound(t *testing.T) {
-	r, ruledOut := rand.New(rand.NewPCG(1, 2)), 0
+	r := rand.New(rand.NewPCG(1, 2))
+	ruledOut := 0
 	for range 300 {
 		spec := randomHouse(r)
 		p := planFrom(t, spec)

@@ -69,7 +69,8 @@ func (f *search) removeUnfilled(size uint32) {
 	unfilled := f.spare[:len(f.plan.inWhole)]
 	copy(unfilled, f.plan.inWhole)
 	for _, row := range f.plan.whole {
-		from, to := row.First, row.First+row.Seats
+		from := row.First
+		to := row.First + row.Seats
 		fills := row.Seats == size
 		for at := from; fills && at < to; at = at&^63 + 64 {
 			fills = bitsUpTo(at, to)&^f.free[at>>6] == 0

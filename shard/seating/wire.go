@@ -50,7 +50,10 @@ type lastSeat struct {
 func (p *lastSeat) next() (x, y int64) { return p.x + p.dx, p.y + p.dy }
 
 func (p *lastSeat) move(x, y int64) {
-	p.x, p.y, p.dx, p.dy = x, y, x-p.x, y-p.y
+	p.dx = x - p.x
+	p.x = x
+	p.dy = y - p.y
+	p.y = y
 }
 
 // Encode writes the plan's document. It does not check the numbers; DecodePlan does.
@@ -108,7 +111,8 @@ func (p *lastSeat) append(b []byte, s *PlanSeat, first bool) []byte {
 		t &^= isAisle // the seat has no predecessor in its row
 	}
 	x, y := p.next()
-	dx, dy := int64(s.X)-x, int64(s.Y)-y
+	dx := int64(s.X) - x
+	dy := int64(s.Y) - y
 	t |= wireCategory.when(s.Category != p.category) | wireSection.when(s.Section != p.section) | wirePosition.when(dx != 0 || dy != 0)
 	b = append(b, byte(t))
 	if t&wireCategory != 0 {
@@ -160,7 +164,8 @@ func (r *planReader) plan() *Plan {
 	switch v := r.byte(); v {
 	case planVersion:
 	case extendedVersion:
-		numbers, whole = r.numbers(), r.whole()
+		numbers = r.numbers()
+		whole = r.whole()
 		if numbers == nil && whole == nil {
 			r.fail("nothing in it needs this version")
 		}
@@ -223,7 +228,8 @@ func (r *planReader) numbers() *numbering {
 		}
 	}
 	if size := r.length("bytes of a memo", math.MaxInt32, 1); size > 0 {
-		n.Memo, r.rest = append([]byte(nil), r.rest[:size]...), r.rest[size:]
+		n.Memo = append([]byte(nil), r.rest[:size]...)
+		r.rest = r.rest[size:]
 	}
 	m, ok := newNumbering(n)
 	if !ok {
@@ -233,8 +239,10 @@ func (r *planReader) numbers() *numbering {
 }
 
 func (r *planReader) seats(p *Plan, n int) {
-	p.positions, p.traits = make([]point, n), make([]trait, n)
-	p.category, p.section = make([]uint16, n), make([]uint16, n)
+	p.positions = make([]point, n)
+	p.traits = make([]trait, n)
+	p.category = make([]uint16, n)
+	p.section = make([]uint16, n)
 	var at lastSeat
 	for i := 0; i < n && r.err == nil; i++ {
 		t := trait(r.byte())
@@ -245,7 +253,8 @@ func (r *planReader) seats(p *Plan, n int) {
 		r.class(&at.section, t&wireSection != 0, p.sections, "section")
 		r.position(&at, t&wirePosition != 0)
 		p.category[i], p.section[i] = at.category, at.section
-		p.positions[i], p.traits[i] = point{int32(at.x), int32(at.y)}, t&wireTraits
+		p.positions[i] = point{int32(at.x), int32(at.y)}
+		p.traits[i] = t & wireTraits
 	}
 }
 
@@ -271,7 +280,8 @@ func (r *planReader) position(at *lastSeat, differs bool) {
 		if dx == 0 && dy == 0 {
 			r.fail("a distance of zero")
 		}
-		x, y = x+dx, y+dy
+		x += dx
+		y += dy
 	}
 	if x < 0 || x > MaxCoordinate || y < 0 || y > MaxCoordinate {
 		r.fail("a seat at %d, %d", x, y)

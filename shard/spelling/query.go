@@ -18,7 +18,8 @@ func NewQuery(text string) (q Query) {
 			return Query{}
 		}
 		t.Text = slices.Clone(t.Text)
-		q.terms, q.words = append(q.terms, t), max(q.words, t.To)
+		q.terms = append(q.terms, t)
+		q.words = max(q.words, t.To)
 	}
 	return q
 }

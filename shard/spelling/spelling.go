@@ -27,9 +27,11 @@ const lastAccent = 0x6ff
 
 // appendPlain appends a text in small letters without accents, with one space between its words.
 func appendPlain(to []byte, text string) []byte {
-	start, between := len(to), false
+	start := len(to)
+	between := false
 	for _, r := range norm.NFKD.String(text) {
-		switch r = unicode.ToLower(r); {
+		r = unicode.ToLower(r)
+		switch {
 		case 'a' <= r && r <= 'z':
 		case separates(r):
 			between = len(to) > start
@@ -38,7 +40,8 @@ func appendPlain(to []byte, text string) []byte {
 			continue
 		}
 		if between {
-			to, between = append(to, ' '), false
+			to = append(to, ' ')
+			between = false
 		}
 		if r >= utf8.RuneSelf && plainLetters[r] != "" {
 			to = append(to, plainLetters[r]...)
@@ -94,12 +97,14 @@ func Terms(name string) iter.Seq[Term] {
 		plain := appendPlain(make([]byte, 0, 64), name)
 		text := make([]byte, 0, 64)
 		for word, start := 0, 0; start < len(plain); word++ {
-			t, at := Term{Text: text, From: word, To: word}, start
+			t := Term{Text: text, From: word, To: word}
+			at := start
 			for ; at < len(plain) && t.To-t.From < maxJoined; at++ {
 				for ; at < len(plain) && plain[at] != ' '; at++ {
 					t.Text = appendLetter(t.Text, plain[at])
 				}
-				if t.To++; t.To == word+1 {
+				t.To++
+				if t.To == word+1 {
 					start = at + 1
 				}
 				if !yield(t) {

@@ -21,7 +21,8 @@ type Cursor struct {
 // Add records a change.
 func (c *Changes[T]) Add(changed T) {
 	if len(c.recent) == 2*changesKept {
-		c.recent, c.before = slices.Clone(c.recent[changesKept:]), c.before+changesKept
+		c.recent = slices.Clone(c.recent[changesKept:])
+		c.before += changesKept
 	}
 	c.recent = append(c.recent, changed)
 }

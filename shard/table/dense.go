@@ -63,7 +63,8 @@ func (m *DenseMap) Set(key uint64, value uint32) {
 	if r.values[key%runLen] != 0 {
 		m.len--
 	}
-	if r.values[key%runLen] = value; value != 0 {
+	r.values[key%runLen] = value
+	if value != 0 {
 		m.len++
 	} else if r.values == [runLen]uint32{} {
 		*link = r.next
@@ -77,7 +78,8 @@ func (m *DenseMap) grow() {
 	for _, r := range old {
 		for r != nil {
 			next := r.next
-			*m.link(r.no), r.next = r, nil
+			*m.link(r.no) = r
+			r.next = nil
 			r = next
 		}
 	}

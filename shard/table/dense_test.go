@@ -17,7 +17,8 @@ func TestMapAgainstBuiltIn(t *testing.T) {
 			t.Fatalf("key %d has the value %d, want %d; %d keys, want %d", key, m.Get(key), want[key], m.Len(), len(want))
 		}
 		m.Set(key, value)
-		if want[key] = value; value == 0 {
+		want[key] = value
+		if value == 0 {
 			delete(want, key)
 		}
 	}

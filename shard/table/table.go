@@ -93,7 +93,8 @@ func Add[R any, P record[R]](t *Table[R, P], gen uint64) uint32 {
 		t.Pages.Set((t.Last-1)/RecordsInPage, page)
 	}
 	p := own(t, t.Last, gen)
-	if p.used++; int(p.used) > len(p.Recs) {
+	p.used++
+	if int(p.used) > len(p.Recs) {
 		p.Recs = Resized(p.Recs, PageSize(true, p.used))
 	}
 	return t.Last
@@ -105,7 +106,8 @@ func own[R any, P record[R]](t *Table[R, P], n uint32, gen uint64) *recordPage[R
 	p := t.Pages.At(pg)
 	if p.gen != gen {
 		c := *p
-		c.gen, c.Recs = gen, slices.Clone(p.Recs)
+		c.gen = gen
+		c.Recs = slices.Clone(p.Recs)
 		p = &c
 		t.Pages.Set(pg, p)
 	}
@@ -133,7 +135,8 @@ func droppableAfterPut[R any, P record[R]](p *recordPage[R], n uint32) int64 {
 	}
 	at := int64(0)
 	for i := range uint32(RecordsInPage) {
-		if at = max(at, P(&p.Recs[(n-1+i)%RecordsInPage]).KeptUntil()); at >= p.Due {
+		at = max(at, P(&p.Recs[(n-1+i)%RecordsInPage]).KeptUntil())
+		if at >= p.Due {
 			break
 		}
 	}
@@ -147,7 +150,8 @@ func droppableAt[R any, P record[R]](p *recordPage[R]) int64 {
 	}
 	at := int64(0)
 	for i := range p.Recs {
-		if at = max(at, P(&p.Recs[i]).KeptUntil()); at == forever {
+		at = max(at, P(&p.Recs[i]).KeptUntil())
+		if at == forever {
 			break
 		}
 	}
@@ -165,7 +169,8 @@ func Forget[R any, P record[R]](t *Table[R, P], now int64, limit int, dropped fu
 		}
 		t.Pages.Drop(pg)
 		for i := range p.Recs {
-			n, r := pg*RecordsInPage+uint32(i)+1, P(&p.Recs[i])
+			n := pg*RecordsInPage + uint32(i) + 1
+			r := P(&p.Recs[i])
 			t.Sum -= r.Sum(n)
 			dropped(n, r)
 		}
@@ -232,7 +237,8 @@ func Read[R any, P record[R]](t *Table[R, P], f *frame.Reader, kind frame.Kind, 
 		lastPage = int(pg)
 		p := &recordPage[R]{gen: gen, used: used, Recs: make([]R, PageSize(pg == 0, used))}
 		for i := uint32(0); i < used && f.Err == nil; i++ {
-			n, r := pg*RecordsInPage+i+1, P(&p.Recs[i])
+			n := pg*RecordsInPage + i + 1
+			r := P(&p.Recs[i])
 			read(n, r)
 			t.Sum += r.Sum(n)
 		}

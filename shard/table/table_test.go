@@ -40,7 +40,8 @@ func TestFrozenTableStaysAsItWas(t *testing.T) {
 }
 
 func TestOnlyFullPagesAreForgotten(t *testing.T) {
-	table, dropped := notes(), 0
+	table := notes()
+	dropped := 0
 	count := func(uint32, *note) { dropped++ }
 	if Forget(table, RecordsInPage-1, 9, count) != 0 || table.Due != RecordsInPage {
 		t.Errorf("%d records were forgotten before the last one of a page may be; due at %d", dropped, table.Due)
@@ -54,7 +55,8 @@ func TestOnlyFullPagesAreForgotten(t *testing.T) {
 	Write(table, w, 1)
 	w.Begin(2)
 	w.End()
-	r, again := frame.NewReader(&b, 1<<20, errors.New("corrupt")), &Table[note, *note]{Last: table.Last, Due: forever}
+	r := frame.NewReader(&b, 1<<20, errors.New("corrupt"))
+	again := &Table[note, *note]{Last: table.Last, Due: forever}
 	next := Read(again, r, 1, 1, func(_ uint32, n *note) { *n = note(r.I64()) })
 	if err := errors.Join(r.Err, Check(again)); err != nil || next != 2 || again.Sum != table.Sum || again.Get(1) != nil {
 		t.Errorf("read again: %v, with the sum %d of %d", err, again.Sum, table.Sum)
@@ -63,7 +65,8 @@ func TestOnlyFullPagesAreForgotten(t *testing.T) {
 
 // Check computes each page's due time from all its records.
 func TestDueFollowsEveryPut(t *testing.T) {
-	table, rng := notes(), rand.New(rand.NewPCG(1, 2))
+	table := notes()
+	rng := rand.New(rand.NewPCG(1, 2))
 	for i := range 5000 {
 		until := note(1 + rng.IntN(1+i%200))
 		if rng.IntN(100) == 0 {

@@ -52,7 +52,8 @@ func (r *reader) noteAttendee(row spreadsheet.Row, b *draft) {
 		case attendeeHeader.MatchString(c.key):
 			note(c.at, "")
 		default:
-			if note(c.at, c.key); b.Metadata[c.key] != cell && !slices.Contains(b.varying, c.key) {
+			note(c.at, c.key)
+			if b.Metadata[c.key] != cell && !slices.Contains(b.varying, c.key) {
 				b.varying = append(b.varying, c.key)
 			}
 		}
@@ -70,11 +71,15 @@ func (r *reader) listAttendees(b *draft) {
 	if len(entries) == 0 {
 		return
 	}
-	room, size, n := max(1, min(maxAttendeeFields, maxFields-len(b.Metadata))), b.sizeOfDetails(), 0
+	room := max(1, min(maxAttendeeFields, maxFields-len(b.Metadata)))
+	size := b.sizeOfDetails()
+	n := 0
 	for some := range slices.Chunk(entries, (len(entries)+room-1)/room) {
 		n++
-		key, text := fmt.Sprint(engine.AttendeeKey, n), strings.Join(some, ", ")
-		if size += len(key) + len(text); size > maxDetails || len(text) > maxValue || len(b.Metadata) >= maxFields {
+		key := fmt.Sprint(engine.AttendeeKey, n)
+		text := strings.Join(some, ", ")
+		size += len(key) + len(text)
+		if size > maxDetails || len(text) > maxValue || len(b.Metadata) >= maxFields {
 			r.unlisted.Add(b.row, fmt.Sprintf("order %s has no room for the addresses of all its attendees, so an erasure by such an address will not find their names", b.OrderReference))
 			return
 		}

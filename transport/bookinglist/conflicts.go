@@ -47,7 +47,8 @@ func newConflicts(s *spreadsheet.Sheet) conflicts {
 // noteStatus records an invalid line in the first pass over the file, since it may cancel a line above it. invalidatedBy is the
 // column that makes the line invalid, or −1 if the line is valid.
 func (r *reader) noteStatus(row spreadsheet.Row, performance string, invalidatedBy int) {
-	c, reference := &r.conflicts, r.Text(row, colOrder)
+	reference := r.Text(row, colOrder)
+	c := &r.conflicts
 	first := reference != c.previous
 	if first {
 		c.previous = strings.Clone(reference)

@@ -35,7 +35,8 @@ func readPrices(t *testing.T, event, header, cells string, o Options) *List {
 	for i, cell := range strings.Split(cells, "|") {
 		file += fmt.Sprint(i+1, ";pit;", cell, "\n")
 	}
-	o.EventID, o.Event = event+":2030-05-01", abroad
+	o.EventID = event + ":2030-05-01"
+	o.Event = abroad
 	return read(t, file, o)
 }
 

@@ -33,7 +33,9 @@ func (r *reader) personal(row spreadsheet.Row, field int) string {
 
 // name returns the attendee's name for the line's tickets.
 func (r *reader) name(row spreadsheet.Row) string {
-	name, first, last := r.personal(row, colName), r.personal(row, colFirstName), r.personal(row, colLastName)
+	name := r.personal(row, colName)
+	first := r.personal(row, colFirstName)
+	last := r.personal(row, colLastName)
 	isBuyerColumn := func(field int) bool { return r.Has(field) && r.Columns[r.At(field)].Weak }
 	switch {
 	case name == "" || first+last != "" && isBuyerColumn(colName) && !isBuyerColumn(colFirstName):
@@ -94,7 +96,8 @@ func (r *reader) findKept() {
 	for at, c := range r.Columns {
 		isTitle := c.Field == colEvent && !eventIDForm.MatchString(c.First)
 		if key := spreadsheet.Clip(strings.Join(strings.Fields(strings.ReplaceAll(c.Header, ":", "")), " "), maxKey-4); key != "" && (c.Extra || c.Field == colStatus || isTitle) {
-			if used[key]++; used[key] > 1 {
+			used[key]++
+			if used[key] > 1 {
 				key = fmt.Sprint(key, " ", used[key])
 			}
 			r.kept = append(r.kept, keptColumn{at, key})
@@ -107,18 +110,21 @@ func (r *reader) addKept(row spreadsheet.Row, b *draft) error {
 	if text := r.Text(row, colJSON); text != "" && !b.hasJSON {
 		var all map[string]any
 		d := json.NewDecoder(bytes.NewReader([]byte(text)))
-		if d.UseNumber(); d.Decode(&all) != nil || all == nil {
+		d.UseNumber()
+		if d.Decode(&all) != nil || all == nil {
 			return fmt.Errorf("the metadata %s is not a JSON object", spreadsheet.Quote(text))
 		}
 		maps.Copy(all, b.Metadata)
-		b.Metadata, b.hasJSON = all, true
+		b.Metadata = all
+		b.hasJSON = true
 	}
 	for _, c := range r.kept {
 		text := spreadsheet.UnescapeFormula(row.Cell(c.at))
 		if first, has := b.Metadata[c.key]; !has {
 			r.addMetadata(b, c.key, text)
 		} else if text != "" && len(text) <= maxValue && first != text && !slices.Contains(r.differ, c.key) {
-			r.differ, r.firstDiffer = append(r.differ, c.key), cmp.Or(r.firstDiffer, row.Number)
+			r.differ = append(r.differ, c.key)
+			r.firstDiffer = cmp.Or(r.firstDiffer, row.Number)
 		}
 	}
 	return nil

@@ -72,7 +72,9 @@ func (r *reader) performanceOf(row spreadsheet.Row) (name string, p performance)
 	}
 	date, clock := r.Text(row, colEventDate), r.Text(row, colEventTime)
 	p.onlyTime = date == ""
-	if p.row, p.date = row.Number, cmp.Or(spreadsheet.WithClock(date, clock), clock); p.date != "" {
+	p.row = row.Number
+	p.date = cmp.Or(spreadsheet.WithClock(date, clock), clock)
+	if p.date != "" {
 		p.cells = append(p.cells, p.date)
 	}
 	return strings.Join(p.cells, " "), p
@@ -88,7 +90,8 @@ func (r *reader) matchEvents(names []string) error {
 			unmatched = append(unmatched, name)
 		} else if id != Skip {
 			var err error
-			if p.event, err = r.event(id); err != nil {
+			p.event, err = r.event(id)
+			if err != nil {
 				return err
 			}
 		}
@@ -166,7 +169,8 @@ func (r *reader) compareDate(p *performance, e *event) verdict {
 		case text == p.date && !p.onlyTime:
 			return r.compareTime(text, e)
 		case text == p.date && e.time != "":
-			if byTime = r.compareTime(spreadsheet.WithClock(e.date, text), e); byTime != accepted {
+			byTime = r.compareTime(spreadsheet.WithClock(e.date, text), e)
+			if byTime != accepted {
 				return byTime
 			}
 		case text == p.date, spreadsheet.IsAmount(text): // a number may be the event's id
@@ -228,13 +232,17 @@ func (r *reader) event(id string) (*event, error) {
 		} else if err != nil {
 			return nil, err
 		}
-		if e.zone, err = time.LoadLocation(info.Timezone); err != nil {
+		e.zone, err = time.LoadLocation(info.Timezone)
+		if err != nil {
 			return nil, fmt.Errorf("the time zone of %s: %w", id, err)
 		}
 		if r.charts[c] == nil {
 			r.charts[c] = indexChart(c)
 		}
-		e.date, e.time, e.places, e.currency = info.EventDate, info.ShowTime, r.charts[c], info.Currency()
+		e.places = r.charts[c]
+		e.currency = info.Currency()
+		e.date = info.EventDate
+		e.time = info.ShowTime
 	case r.o.Seats != nil && r.Has(colNumber) && e.date != "":
 		seats, err := r.o.Seats(id)
 		if err != nil {

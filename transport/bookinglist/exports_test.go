@@ -77,7 +77,8 @@ func outcome(t *testing.T, file, answer string) string {
 		if b.Amount != nil {
 			words = append(words, "="+b.Amount.String())
 		}
-		if words = append(words, b.Email); !b.BookedAt.IsZero() {
+		words = append(words, b.Email)
+		if !b.BookedAt.IsZero() {
 			words = append(words, b.BookedAt.UTC().Format(time.DateTime))
 		}
 		parts = append(parts, strings.Join(strings.Fields(strings.Join(words, " ")), " "))

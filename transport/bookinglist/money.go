@@ -44,26 +44,32 @@ func (r *reader) readCharge(row spreadsheet.Row, c *charge) error {
 			if row.Cell(at) == "" || field >= colFee && spreadsheet.IsBlank(row.Cell(at)) {
 				continue
 			}
-			known.Header, known.Chosen = r.currencies[at], cmp.Or(r.currency, c.currency)
+			known.Header = r.currencies[at]
+			known.Chosen = cmp.Or(r.currency, c.currency)
 			m, err := r.amounts.Read(row, at, known)
 			if err != nil {
 				return err
 			}
-			if c.currency = cmp.Or(c.currency, m.Currency); c.currency != m.Currency {
+			c.currency = cmp.Or(c.currency, m.Currency)
+			if c.currency != m.Currency {
 				return fmt.Errorf("it has amounts in %s and %s", c.currency, m.Currency)
 			}
-			sums[field], has[field] = sums[field]+m.Amount, true
+			sums[field] += m.Amount
+			has[field] = true
 		}
 	}
 	for _, field := range []int{colUnitPrice, colPrice, colLineTotal} { // the last is the most certain
 		if has[field] {
-			c.price, c.from = sums[field], field
+			c.price = sums[field]
+			c.from = field
 		}
 	}
 	if has[colTotal] {
 		c.total = sums[colTotal]
 	}
-	c.change, c.refund, c.orderRefund = sums[colFee]-sums[colDiscount], sums[colRefunded]+sums[colLineRefunded], sums[colOrderRefunded]
+	c.change = sums[colFee] - sums[colDiscount]
+	c.refund = sums[colRefunded] + sums[colLineRefunded]
+	c.orderRefund = sums[colOrderRefunded]
 	return r.readBookingFee(row, c)
 }
 
@@ -141,7 +147,8 @@ func (r *reader) settlePrices() {
 				c.price = min(c.price, maxAmount) * int64(c.count) // cannot overflow: 53 bits times 10 bits
 			}
 			if c.price != none {
-				if c.price += c.change; c.price < 0 && c.booking != nil {
+				c.price += c.change
+				if c.price < 0 && c.booking != nil {
 					r.reject(c.booking, c.row, errors.New("the discount is more than the price"))
 				}
 			}
@@ -162,13 +169,17 @@ func (r *reader) pricesAreForEach() bool {
 			if other, ok := seen[c.what]; !ok {
 				seen[c.what] = *c
 			} else if c.what != "" {
-				same, grows := c.price == other.price, c.price*int64(other.count) == other.price*int64(c.count)
-				e.perPart, e.forWhole, e.neither = e.perPart || same && !grows, e.forWhole || grows && !same, e.neither || !same && !grows
+				same := c.price == other.price
+				grows := c.price*int64(other.count) == other.price*int64(c.count)
+				e.perPart = e.perPart || same && !grows
+				e.forWhole = e.forWhole || grows && !same
+				e.neither = e.neither || !same && !grows
 			}
 			switch {
 			case c.count == 1:
 			case len(o.charges) == 1 && c.total != none: // the total is all that is needed
-				e.perPart, e.forWhole = e.perPart || c.price*int64(c.count) == c.total, e.forWhole || c.price == c.total
+				e.perPart = e.perPart || c.price*int64(c.count) == c.total
+				e.forWhole = e.forWhole || c.price == c.total
 				c.price = none
 			default:
 				ambiguous = append(ambiguous, c)
@@ -178,7 +189,8 @@ func (r *reader) pricesAreForEach() bool {
 	if len(ambiguous) == 0 {
 		return false
 	}
-	c, header := ambiguous[0], r.Columns[r.At(colPrice)].Header
+	c := ambiguous[0]
+	header := r.Columns[r.At(colPrice)].Header
 	const ofLine = "the price of the whole line, not of each ticket"
 	each, ok := r.decide(colPrice, e, c.row, ofLine)
 	switch {
@@ -204,11 +216,14 @@ func (r *reader) totalsAreForLines() bool {
 		if len(o.charges) < 2 {
 			continue
 		}
-		totals, differ, asPriced := 0, false, true
+		totals := 0
+		differ := false
+		asPriced := true
 		total := o.total()
 		for _, c := range o.charges {
 			if c.total != none {
-				totals, differ = totals+1, differ || c.total != total
+				totals++
+				differ = differ || c.total != total
 			}
 			asPriced = asPriced && c.price == c.total
 		}
@@ -238,7 +253,8 @@ func (r *reader) checkRefunds(totalsAreForLines bool) {
 	}
 	ambiguousRow := 0
 	for _, o := range r.orders {
-		first, hasTotal := int64(0), o.total() != none
+		first := int64(0)
+		hasTotal := o.total() != none
 		for _, c := range o.charges {
 			switch {
 			case c.refund == 0:
@@ -289,7 +305,8 @@ func (r *reader) settle() {
 		if forLines {
 			for i := range o.charges {
 				if c := &o.charges[i]; c.total != none {
-					c.price, c.total = c.total, none
+					c.price = c.total
+					c.total = none
 				}
 			}
 		}
@@ -306,7 +323,12 @@ func (r *reader) settle() {
 
 // settleBooking sets a booking's amount: the order's total if that covers only this booking, otherwise the sum of its lines.
 func (r *reader) settleBooking(o *order, b *draft) (row int, _ error) {
-	total, currency, refund, fee, hasOtherLines, unpriced := o.total(), "", int64(0), int64(0), false, 0
+	total := o.total()
+	currency := ""
+	refund := int64(0)
+	fee := int64(0)
+	hasOtherLines := false
+	unpriced := 0
 	var orderRefund int64
 	for i := range o.charges {
 		c := &o.charges[i]
@@ -317,30 +339,37 @@ func (r *reader) settleBooking(o *order, b *draft) (row int, _ error) {
 		if c.booking != b && total == none {
 			continue
 		}
-		if currency = cmp.Or(currency, c.currency); c.currency != "" && c.currency != currency {
+		currency = cmp.Or(currency, c.currency)
+		if c.currency != "" && c.currency != currency {
 			return c.row, fmt.Errorf("order %s is paid in %s and %s", b.OrderReference, currency, c.currency)
 		}
 		if c.orderRefund != 0 && orderRefund != 0 && c.orderRefund != orderRefund {
 			return c.row, fmt.Errorf("order %s has two refunds: if they are those of the lines, choose “line_paid_back” for their column", b.OrderReference)
 		}
 		orderRefund = max(orderRefund, c.orderRefund)
-		if hasOtherLines, refund = hasOtherLines || c.booking != b, min(refund+c.refund, maxAmount+1); total == none {
-			if fee = max(fee, c.fee); c.price == none {
+		hasOtherLines = hasOtherLines || c.booking != b
+		refund = min(refund+c.refund, maxAmount+1)
+		if total == none {
+			fee = max(fee, c.fee)
+			if c.price == none {
 				unpriced = c.row
 			}
-			if c.price = max(c.price, 0) - c.refund; c.price < 0 {
+			c.price = max(c.price, 0) - c.refund
+			if c.price < 0 {
 				return c.row, fmt.Errorf("more was paid back for order %s than was paid", b.OrderReference)
 			}
 		}
 	}
 	amount := sum(o.charges, b)
-	switch refund += orderRefund; {
+	refund += orderRefund
+	switch {
 	case currency == "":
 		return 0, nil
 	case total == none && orderRefund > 0 && slices.ContainsFunc(o.charges, func(c charge) bool { return c.booking != b }):
 		return b.row, fmt.Errorf("the refund of order %s may be for its lines that are left out or are for another event: give each line its own, and choose “line_paid_back” for their column", b.OrderReference)
 	case total == none:
-		if amount += fee - orderRefund; unpriced != 0 {
+		amount += fee - orderRefund
+		if unpriced != 0 {
 			r.free.Add(unpriced, fmt.Sprintf("it has no price, although other lines of order %s do: it counts as free", b.OrderReference))
 		}
 	case !hasOtherLines || refund > 0 && total-refund == amount:
@@ -377,11 +406,13 @@ func (r *reader) priceTickets(o *order, b *draft) {
 		if c.price > 0 && uint64(c.price) <= listed {
 			hi, lo := bits.Mul64(uint64(c.price), paid)
 			share, _ = bits.Div64(hi, lo, listed)
-			listed, paid = listed-uint64(c.price), paid-share
+			listed -= uint64(c.price)
+			paid -= share
 		}
 		for i := range c.tickets {
 			each := share / uint64(c.tickets-i)
-			b.Tickets[c.first+i].Amount, share = &engine.Money{Amount: int64(each), Currency: b.Amount.Currency}, share-each
+			b.Tickets[c.first+i].Amount = &engine.Money{Amount: int64(each), Currency: b.Amount.Currency}
+			share -= each
 		}
 	}
 }
@@ -400,7 +431,8 @@ func (r *reader) takeTotalsFromOtherSheet() {
 	s := r.Others[i]
 	at := s.At(colTotal)
 	r.totalHeader = s.Columns[at].Header
-	amounts, header := spreadsheet.Amounts{Decimal: r.o.Decimal}, s.Currency(at)
+	amounts := spreadsheet.Amounts{Decimal: r.o.Decimal}
+	header := s.Currency(at)
 	orderOf := func(row spreadsheet.Row) (*order, spreadsheet.Currencies) {
 		o := r.byReference[s.Text(row, colOrder)]
 		if o == nil || len(o.bookings) == 0 {
@@ -416,7 +448,8 @@ func (r *reader) takeTotalsFromOtherSheet() {
 		if o, known := orderOf(row); o != nil && row.Cell(at) != "" {
 			c := &o.charges[0]
 			m, err := amounts.Read(row, at, known)
-			if c.currency = cmp.Or(c.currency, m.Currency); err != nil || c.total != none || c.currency != m.Currency {
+			c.currency = cmp.Or(c.currency, m.Currency)
+			if err != nil || c.total != none || c.currency != m.Currency {
 				r.Ask(r.Header.Number, "sheet", r.Sheet.Sheet, "%s of order %s cannot be used, or is given twice. To go by the prices, choose the sheet %s",
 					s.Cell(row.Number, at), s.Text(row, colOrder), spreadsheet.Quote(r.Sheet.Sheet))
 			}

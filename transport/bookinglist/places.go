@@ -26,10 +26,12 @@ func (r *reader) goodsOf(row spreadsheet.Row, x *placeIndex) (g goods, err error
 	if r.products[spreadsheet.Key(r.Text(row, colProduct))] == Skip {
 		return goods{area: Skip}, nil
 	}
-	if g.seats, err = r.seatsOf(row, x); err == nil && g.seats == nil {
+	g.seats, err = r.seatsOf(row, x)
+	if err == nil && g.seats == nil {
 		g.area, err = r.areaOf(row, x)
 	}
-	if g.count = max(1, len(g.seats)); err != nil {
+	g.count = max(1, len(g.seats))
+	if err != nil {
 		return g, err
 	}
 	n, err := r.quantity(row)
@@ -43,8 +45,10 @@ func (r *reader) quantity(row spreadsheet.Row) (sum int, _ error) {
 	for _, at := range r.All(colQuantity) {
 		if cell := spreadsheet.UnescapeFormula(row.Cell(at)); !spreadsheet.IsBlank(cell) {
 			n, ok := spreadsheet.Count(cell, engine.MaxSeatsPerHold)
-			if sum += n; !ok {
-				text, sum = cell, 0
+			sum += n
+			if !ok {
+				text = cell
+				sum = 0
 				break
 			}
 		}
@@ -62,7 +66,8 @@ func (r *reader) quantity(row spreadsheet.Row) (sum int, _ error) {
 // seat is looked up by row and number instead.
 func (r *reader) seatsOf(row spreadsheet.Row, x *placeIndex) (ids []string, _ error) {
 	for id := range strings.FieldsFuncSeq(r.Text(row, colSeat), separatesSeats) {
-		if ids = append(ids, strings.Clone(strings.TrimSpace(id))); len(ids) > engine.MaxSeatsPerHold {
+		ids = append(ids, strings.Clone(strings.TrimSpace(id)))
+		if len(ids) > engine.MaxSeatsPerHold {
 			return nil, fmt.Errorf("it has more than %d seats", engine.MaxSeatsPerHold)
 		}
 	}
@@ -169,7 +174,8 @@ func (x *placeIndex) areaList() string {
 
 // addSeats adds a line's seats to its booking.
 func (r *reader) addSeats(row spreadsheet.Row, b *draft, seats []string) error {
-	name, kind := r.name(row), r.ticketType(row)
+	name := r.name(row)
+	kind := r.ticketType(row)
 	for _, id := range seats {
 		key := [2]string{b.EventID, id}
 		if other := r.seats[key]; other != 0 {

@@ -62,7 +62,8 @@ func ReadContext(ctx context.Context, data []byte, o Options) (*List, error) {
 func describe(s *spreadsheet.Sheet) *List {
 	list := &List{Sheet: s.Sheet, Sheets: s.Sheets, Columns: make([]Column, len(s.Columns)), Samples: make([][]string, len(s.Columns))}
 	for at, c := range s.Readings() {
-		list.Columns[at], list.Samples[at] = Column{c.Header, c.Field, c.Example}, c.Samples
+		list.Columns[at] = Column{c.Header, c.Field, c.Example}
+		list.Samples[at] = c.Samples
 	}
 	return list
 }
@@ -142,7 +143,8 @@ func (r *reader) read() error {
 	}
 	r.learnAmounts()
 	for row := range r.Lines() {
-		if r.line(row); r.o.MaxTickets > 0 && r.tickets > r.o.MaxTickets {
+		r.line(row)
+		if r.o.MaxTickets > 0 && r.tickets > r.o.MaxTickets {
 			return r.tooLong()
 		}
 		if len(r.problems) > maxProblems {
@@ -204,7 +206,8 @@ func (r *reader) checkHeader() bool {
 func (r *reader) survey() error {
 	var names []string
 	for row := range r.Lines() {
-		if r.lines++; r.o.MaxTickets > 0 && r.lines > r.o.MaxTickets {
+		r.lines++
+		if r.o.MaxTickets > 0 && r.lines > r.o.MaxTickets {
 			return r.tooLong()
 		}
 		if row.Flaw != "" || isHeading(row) {
@@ -224,7 +227,8 @@ func (r *reader) survey() error {
 				r.Ask(row.Number, "", "", "the file names more than %d events", maxPerformances)
 				break
 			}
-			names, r.performances[name] = append(names, name), &p
+			names = append(names, name)
+			r.performances[name] = &p
 		}
 	}
 	return r.matchEvents(names)
@@ -248,7 +252,8 @@ func (r *reader) line(row spreadsheet.Row) {
 	case spreadsheet.IsShortened(reference):
 		r.reject(nil, row.Number, fmt.Errorf("a spreadsheet has truncated the order number to %s: format the column as text, and save it again", reference))
 	default:
-		o, c := r.order(reference), charge{row: row.Number, count: 1, price: none, total: none}
+		o := r.order(reference)
+		c := charge{row: row.Number, count: 1, price: none, total: none}
 		err := r.addLine(row, o, &c)
 		if chargeErr := r.readCharge(row, &c); err == nil {
 			err = chargeErr
@@ -256,7 +261,8 @@ func (r *reader) line(row spreadsheet.Row) {
 		if err != nil && c.booking != nil && !errors.Is(err, errAsked) {
 			r.reject(c.booking, row.Number, err)
 		}
-		o.charges, r.last = append(o.charges, c), c.booking
+		o.charges = append(o.charges, c)
+		r.last = c.booking
 	}
 }
 
@@ -282,10 +288,12 @@ func (r *reader) addLine(row spreadsheet.Row, o *order, c *charge) error {
 	}
 	r.checkStillValid(row, name)
 	b := r.draft(o, row, p.event.id)
-	if c.booking = b; err != nil {
+	c.booking = b
+	if err != nil {
 		return err
 	}
-	c.first, c.count = len(b.Tickets), g.count
+	c.first = len(b.Tickets)
+	c.count = g.count
 	if product := r.Text(row, colProduct); product+g.area != "" {
 		c.what = product + "\n" + g.area
 	}
@@ -298,8 +306,10 @@ func (r *reader) addLine(row spreadsheet.Row, o *order, c *charge) error {
 	case g.area != "":
 		err = r.addPlaces(row, b, g.area, g.count)
 	default:
-		if c.count = len(g.seats); g.count != c.count {
-			b.quantity, b.quantityRow = g.count, row.Number
+		c.count = len(g.seats)
+		if g.count != c.count {
+			b.quantity = g.count
+			b.quantityRow = row.Number
 		}
 		err = r.addSeats(row, b, g.seats)
 	}
@@ -316,7 +326,8 @@ func (r *reader) order(reference string) *order {
 	o := r.byReference[reference]
 	if o == nil {
 		o = new(order)
-		r.orders, r.byReference[strings.Clone(reference)] = append(r.orders, o), o
+		r.orders = append(r.orders, o)
+		r.byReference[strings.Clone(reference)] = o
 	}
 	return o
 }
@@ -327,7 +338,9 @@ func (r *reader) draft(o *order, row spreadsheet.Row, eventID string) *draft {
 		return o.bookings[i]
 	}
 	b := &draft{row: row.Number, rejected: o.flawed}
-	b.Where, b.EventID, b.OrderReference = r.Place(row.Number), eventID, strings.Clone(r.Text(row, colOrder))
+	b.Where = r.Place(row.Number)
+	b.EventID = eventID
+	b.OrderReference = strings.Clone(r.Text(row, colOrder))
 	o.bookings, r.drafts = append(o.bookings, b), append(r.drafts, b)
 	return b
 }

@@ -30,7 +30,8 @@ type placeIndex struct {
 }
 
 func indexChart(c *chart.Chart) *placeIndex {
-	seats, seated := make([]Seat, 0, c.Seats()), map[string]bool{}
+	seats := make([]Seat, 0, c.Seats())
+	seated := map[string]bool{}
 	for _, section := range c.Sections {
 		for _, row := range section.Rows {
 			for i := range row.Seats {
@@ -46,7 +47,8 @@ func indexChart(c *chart.Chart) *placeIndex {
 			names = append(names, a.Category)
 		}
 		for _, name := range names {
-			if name = spreadsheet.Phrase(name); name != "" && !slices.Contains(x.byName[name], a.AreaID) && len(x.byName[name]) < 2 {
+			name = spreadsheet.Phrase(name)
+			if name != "" && !slices.Contains(x.byName[name], a.AreaID) && len(x.byName[name]) < 2 {
 				x.byName[name] = append(x.byName[name], a.AreaID)
 			}
 		}
@@ -60,7 +62,8 @@ func indexPlaces(seats []Seat, areas []chart.Area) *placeIndex {
 	for i := range seats {
 		s := &seats[i]
 		key := [2]string{label(s.Row), label(s.Number)}
-		x.ids[s.SeatID], x.byNumber[key] = true, append(x.byNumber[key], s)
+		x.ids[s.SeatID] = true
+		x.byNumber[key] = append(x.byNumber[key], s)
 	}
 	return x
 }
@@ -112,13 +115,15 @@ func (x *placeIndex) find(section, row, number string) (string, error) {
 
 // labelled returns the ids of up to two seats with these labels.
 func (x *placeIndex) labelled(section, row, number string) (found []string) {
-	whole, bare := label(section), ""
+	whole := label(section)
+	bare := ""
 	if strings.Contains(section, " ") {
 		bare = label(leadingWord.ReplaceAllString(section, ""))
 	}
 	for _, s := range x.byNumber[[2]string{label(row), label(number)}] {
 		if name := label(s.Section); section == "" || name == whole || name == bare {
-			if found = append(found, s.SeatID); len(found) == 2 {
+			found = append(found, s.SeatID)
+			if len(found) == 2 {
 				break
 			}
 		}

@@ -11,7 +11,8 @@ import (
 // fillCategories gives a category to the seats and areas of a third-party plan that have none. It is always a new one, so that they
 // do not get the price of other seats unnoticed.
 func (d *draft) fillCategories() {
-	c, name := d.chart, defaultCategory
+	c := d.chart
+	name := defaultCategory
 	taken := map[string]bool{}
 	for _, category := range c.Categories {
 		taken[strings.ToLower(category.Name)] = true
@@ -19,7 +20,8 @@ func (d *draft) fillCategories() {
 	for others := (rowNames{}); taken[strings.ToLower(name)]; {
 		name = others.makeUnique("No category")
 	}
-	filled, all := 0, c.Seats()+len(c.Areas)
+	filled := 0
+	all := c.Seats() + len(c.Areas)
 	fill := func(category *string) {
 		if *category == "" {
 			*category = name

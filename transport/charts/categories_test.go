@@ -18,7 +18,8 @@ func TestPlansWithoutCategories(t *testing.T) {
 		{seatsio, ``, `null`, "Standard:10 "},
 		{seatsio, `"categories":{"list":[{"key":1,"label":"VIP"}]},`, `1`, "VIP:1 Standard:9 "},
 	} {
-		r, got := mustRead(t, fmt.Appendf(nil, c.plan, c.categories, c.first)), ""
+		r := mustRead(t, fmt.Appendf(nil, c.plan, c.categories, c.first))
+		got := ""
 		for _, category := range r.Chart.Contents().Categories {
 			got += fmt.Sprintf("%s:%d ", category.Name, category.Seats+category.Standing)
 		}

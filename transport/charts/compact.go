@@ -115,7 +115,9 @@ func compactRowOf(c *chart.Chart, r *chart.Row, categoryIndex map[string]int) co
 	var numbers, ids []string
 	var categories []int
 	for i, s := range r.Seats {
-		numbers, ids, categories = append(numbers, s.Number), append(ids, s.SeatID), append(categories, categoryIndex[s.Category])
+		numbers = append(numbers, s.Number)
+		ids = append(ids, s.SeatID)
+		categories = append(categories, categoryIndex[s.Category])
 		if mark := markBits(s.Accessible, s.Companion, s.RestrictedView); mark != 0 {
 			if row.Marked == nil {
 				row.Marked = map[string]int{}
@@ -129,7 +131,9 @@ func compactRowOf(c *chart.Chart, r *chart.Row, categoryIndex map[string]int) co
 			row.Views[strconv.Itoa(i)] = c.Address(s.View)
 		}
 	}
-	row.Numbers, row.IDs, row.Category = consecutive(numbers), prefix(ids, numbers), shared(categories)
+	row.Numbers = consecutive(numbers)
+	row.IDs = prefix(ids, numbers)
+	row.Category = shared(categories)
 	row.X = coordinateSteps(r.Seats, func(s *chart.Seat) *float64 { return s.X })
 	row.Y = coordinateSteps(r.Seats, func(s *chart.Seat) *float64 { return s.Y })
 	return row

@@ -134,7 +134,8 @@ func (in *sheetReader) read() {
 		if len(in.problems) >= jsonread.MaxProblems {
 			excess = fmt.Sprintf("the rest of the file was not read: it has %d problems up to here", jsonread.MaxProblems)
 		}
-		if in.stopped = excess != ""; in.stopped {
+		in.stopped = excess != ""
+		if in.stopped {
 			in.problems = append(in.problems, chart.Problem{Where: in.table.Place(row.Number), Problem: excess})
 			return
 		}
@@ -169,7 +170,8 @@ func (in *sheetReader) line(row spreadsheet.Row) {
 	}
 	ids := in.idsOf(row.Number, seat.SeatID, numbers)
 	for i, n := range numbers {
-		seat.SeatID, seat.Number = ids[i], n
+		seat.SeatID = ids[i]
+		seat.Number = n
 		in.seat(row.Number, seat)
 	}
 }
@@ -177,7 +179,9 @@ func (in *sheetReader) line(row spreadsheet.Row) {
 // place returns the section, row and number that a row names. When a spreadsheet is saved as text, merged cells are
 // empty except for the first, so an empty cell takes the value above it.
 func (in *sheetReader) place(row spreadsheet.Row) (section, name, number string) {
-	section, name, number = in.sectionOf(row), in.label(row.Number, colRow, in.cell(row, colRow)), in.label(row.Number, colNumber, in.cell(row, colNumber))
+	section = in.sectionOf(row)
+	name = in.label(row.Number, colRow, in.cell(row, colRow))
+	number = in.label(row.Number, colNumber, in.cell(row, colNumber))
 	if strings.IndexByte(name, ' ') > 0 {
 		name = withoutLeadingWord(name, rowWords)
 	}
@@ -189,7 +193,8 @@ func (in *sheetReader) place(row spreadsheet.Row) (section, name, number string)
 		if !ok && number != "" {
 			in.noteCell(row.Number, in.at[colNumber], "number %s does not name one row and its seats, as A12 and A1-A12 do: correct it, or add a row column", spreadsheet.Quote(number))
 		}
-		name, number = seat.row, cmp.Or(seat.number, number)
+		name = seat.row
+		number = cmp.Or(seat.number, number)
 		if seat.section != "" && len(in.sectionAt) == 0 {
 			section = seat.section
 		}
@@ -252,18 +257,22 @@ func (in *sheetReader) warn(line int, format string, args ...any) {
 // its first seat, and for the chart the header. A category has the line of its first seat or area. If p names a field,
 // its column is included.
 func (in *sheetReader) name(p chart.Place) string {
-	line, c := in.table.Header.Number, slices.Index(columnNames[:], p.Field)
+	line := in.table.Header.Number
+	c := slices.Index(columnNames[:], p.Field)
 	switch p.Kind {
 	case chart.ASeat:
 		line = in.lines[p.I][p.J][p.K]
 	case chart.ARow:
-		line, c = in.lines[p.I][p.J][0], colRow
+		line = in.lines[p.I][p.J][0]
+		c = colRow
 	case chart.ASection:
-		line, c = in.lines[p.I][0][0], colSection
+		line = in.lines[p.I][0][0]
+		c = colSection
 	case chart.AnArea:
 		line = in.areas[p.I]
 	case chart.ACategory:
-		line, c = in.firstLineOf(in.chart.Categories[p.I].Name), colCategory
+		line = in.firstLineOf(in.chart.Categories[p.I].Name)
+		c = colCategory
 	}
 	if p.Field == "" || c < 0 || in.at[c] < 0 {
 		return in.table.Place(line)

@@ -87,10 +87,13 @@ func (in *sheetReader) enterSection(name, floor string) {
 		at = len(in.chart.Sections)
 		in.sections[name] = at
 		in.chart.Sections = append(in.chart.Sections, chart.Section{Name: name, Floor: floor})
-		in.lines, in.rows, in.rowsInterleaved = append(in.lines, nil), append(in.rows, map[string]int{}), append(in.rowsInterleaved, nil)
+		in.lines = append(in.lines, nil)
+		in.rows = append(in.rows, map[string]int{})
+		in.rowsInterleaved = append(in.rowsInterleaved, nil)
 	}
 	in.sectionsInterleaved = in.sectionsInterleaved || known
-	in.section, in.row = at, -1
+	in.section = at
+	in.row = -1
 }
 
 func (in *sheetReader) enterRow(name string) {
@@ -119,7 +122,8 @@ func (in *sheetReader) enterRow(name string) {
 // category returns the row's category, and adds it to the chart if it is new. Names that differ only in letter case are
 // one category.
 func (in *sheetReader) category(row spreadsheet.Row) string {
-	line, cell := row.Number, in.cell(row, colCategory)
+	cell := in.cell(row, colCategory)
+	line := row.Number
 	if in.at[colCategory] < 0 {
 		cell = defaultCategory
 	} else if cell == "" {

@@ -166,7 +166,8 @@ const maxLocations = 6
 // locations maps further columns to the section: those that clearly name one, and those without which many seats would occur twice.
 // A few duplicates are more likely typing errors, and must be reported.
 func (g *columnGuess) locations(row, number int) {
-	used, nouns := locationColumns(g.Sheet), map[string]bool{}
+	used := locationColumns(g.Sheet)
+	nouns := map[string]bool{}
 	for _, at := range used {
 		nouns[g.compound(at).noun] = true
 	}
@@ -177,7 +178,8 @@ func (g *columnGuess) locations(row, number int) {
 		c := g.compound(at)
 		isClear := c.noun != "" && !c.vague && !nouns[c.noun] && (c.rank < rankKey || len(used) == 0)
 		if isClear && (!g.complete || before == 0 && countDistinct(g.Sheet, -1, at) > 1) {
-			used, nouns[c.noun] = append(used, at), true
+			used = append(used, at)
+			nouns[c.noun] = true
 		} else {
 			doubtful = append(doubtful, at)
 		}
@@ -213,7 +215,8 @@ func locationColumns(t *spreadsheet.Sheet) []int {
 // column of seat numbers, or −1 to compare only the others.
 func countDistinct(t *spreadsheet.Sheet, number int, others ...int) int {
 	var h maphash.Hash
-	seen, above := map[uint64]bool{}, make([]string, len(others))
+	seen := map[uint64]bool{}
+	above := make([]string, len(others))
 	for row := range t.Below() {
 		seat := row.Cell(number)
 		if seat == "" && number >= 0 {

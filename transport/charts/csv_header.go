@@ -17,7 +17,8 @@ func (in *sheetReader) header() bool {
 		return false
 	}
 	for c := range columns {
-		if in.at[c] = t.At(c); c >= colAccessible {
+		in.at[c] = t.At(c)
+		if c >= colAccessible {
 			for _, at := range t.All(c) {
 				in.marksAt = append(in.marksAt, markColumn{at: at, meaning: c})
 			}
@@ -54,7 +55,8 @@ func (in *sheetReader) takeQuestions() {
 // floors, but only if there is a section column too.
 func (in *sheetReader) findSections() {
 	t := in.table
-	in.sectionAt, in.floors.at = locationColumns(t), -1
+	in.sectionAt = locationColumns(t)
+	in.floors.at = -1
 	if at := t.At(colSection); at >= 0 && !slices.Contains(in.sectionAt, at) {
 		in.warn(t.Header.Number, "unrecognized columns were ignored: %s", spreadsheet.Quote(t.Columns[at].Header))
 	} else if at >= 0 {
@@ -132,9 +134,11 @@ func (in *sheetReader) noHeader() {
 // and 12. A list has a few such cells too, but no equal marks side by side. It returns 0 if there is no such drawing.
 func (in *sheetReader) drawnHall() (first int) {
 	const minLines, minCells, wideRow, maxShortLen = 3, 3, 6, 3
-	drawn, isGrid := 0, false
+	drawn := 0
+	isGrid := false
 	for row := range in.table.Below() {
-		short, long := 0, 0
+		short := 0
+		long := 0
 		for _, cell := range row.Cells {
 			if n := utf8.RuneCountInString(cell); n > maxShortLen {
 				long++
@@ -149,7 +153,8 @@ func (in *sheetReader) drawnHall() (first int) {
 			first = row.Number
 		}
 		isGrid = isGrid || short >= wideRow || hasEqualMarks(row)
-		if drawn++; drawn >= minLines && isGrid {
+		drawn++
+		if drawn >= minLines && isGrid {
 			return first
 		}
 	}

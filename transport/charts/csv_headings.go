@@ -11,18 +11,21 @@ import (
 // with a single cell and seats below it. The first heading may be above the header.
 func (in *sheetReader) findHeadings() {
 	in.current = defaultSection
-	above, heading := "", spreadsheet.Row{}
+	above := ""
+	heading := spreadsheet.Row{}
 	for row := range in.table.Rows() {
 		switch {
 		case row.Number < in.table.Header.Number:
-			if above = ""; filledCells(row) == 1 {
+			above = ""
+			if filledCells(row) == 1 {
 				above = sectionIn(row)
 			}
 		case row.Number == in.table.Header.Number, slices.Equal(row.Cells, in.table.Header.Cells):
 		case in.isHeading(row) && !slices.ContainsFunc(row.Cells, spreadsheet.IsTotal):
 			heading = spreadsheet.Row{Number: row.Number, Cells: slices.Clone(row.Cells)}
 		case heading.Number > 0:
-			if in.underHeading = in.choose("headings", in.options.Headings, true, sectionIn(heading)); !in.underHeading {
+			in.underHeading = in.choose("headings", in.options.Headings, true, sectionIn(heading))
+			if !in.underHeading {
 				return
 			}
 			if above != "" {

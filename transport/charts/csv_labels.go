@@ -141,7 +141,8 @@ func isDate(s string) bool {
 	if len(parts) < 2 || len(parts) > 3 {
 		return false
 	}
-	letters, years := 0, 0
+	letters := 0
+	years := 0
 	for _, p := range parts {
 		switch {
 		case isDigits(p) && len(p) <= 2:
@@ -168,7 +169,8 @@ func shownWhole(s string) (string, bool) {
 	mantissa, power, _ := strings.Cut(strings.ToUpper(s), "E+")
 	digits := strings.NewReplacer(",", "", ".", "").Replace(mantissa)
 	end, err := strconv.Atoi(power)
-	if end++; err != nil || end > len(digits) || strings.Trim(digits[end:], "0") != "" || end > 1 && digits[end-1] == '0' {
+	end++
+	if err != nil || end > len(digits) || strings.Trim(digits[end:], "0") != "" || end > 1 && digits[end-1] == '0' {
 		return "", false
 	}
 	return digits[:end], true

@@ -51,7 +51,8 @@ func drawVenue(t *rapid.T, depth int, rowNames []string) (rows []venueRow) {
 // cells writes the seats with a prefix: as ranges unless dash is empty, and in one cell unless comma is.
 func (r venueRow) cells(prefix, dash, comma string) (cells []string) {
 	for i := 0; i < len(r.seats); i++ {
-		cell, first := prefix+strconv.Itoa(r.seats[i]), i
+		cell := prefix + strconv.Itoa(r.seats[i])
+		first := i
 		for dash != "" && i+1 < len(r.seats) && r.seats[i+1] == r.seats[i]+1 {
 			i++
 		}
@@ -76,7 +77,8 @@ func drawHeader(t *rapid.T, depth int) (header []string, mapping map[string]stri
 	space, letters := oneOf(t, "space", " ", "_", "", "-"), oneOf(t, "case", strings.Clone, strings.ToLower, strings.ToUpper)
 	mapping = map[string]string{}
 	for i, field := range append(slices.Repeat([]string{"section"}, depth), "row", "number", "category") {
-		if header[i] = letters(strings.ReplaceAll(header[i], " ", space)); rapid.IntRange(0, 7).Draw(t, "unknown") == 7 {
+		header[i] = letters(strings.ReplaceAll(header[i], " ", space))
+		if rapid.IntRange(0, 7).Draw(t, "unknown") == 7 {
 			header[i] = "Kolumna " + field + strconv.Itoa(i)
 			mapping[header[i]] = field
 		}
@@ -86,7 +88,8 @@ func drawHeader(t *rapid.T, depth int) (header []string, mapping map[string]stri
 
 func TestAnyLayoutGivesTheSameSeats(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		depth, rowNames := rapid.IntRange(0, 3).Draw(t, "location columns"), oneOf(t, "row names", []string{"A", "B", "AA"}, []string{"1", "2", "3"})
+		depth := rapid.IntRange(0, 3).Draw(t, "location columns")
+		rowNames := oneOf(t, "row names", []string{"A", "B", "AA"}, []string{"1", "2", "3"})
 		header, mapping := drawHeader(t, depth)
 		rowInSeat, hasCategory := rowNames[0] == "A" && rapid.Bool().Draw(t, "row in seat"), rapid.Bool().Draw(t, "has category")
 		var order []int
@@ -111,7 +114,8 @@ func TestAnyLayoutGivesTheSameSeats(t *testing.T) {
 		var want []string
 		dash, comma := oneOf(t, "dash", "", "-", " – ", " to ", ".."), oneOf(t, "comma", "", ",", ", ", "; ", " and ")
 		for _, row := range drawVenue(t, depth, rowNames) {
-			prefix, section := "", strings.Join(inOrder(row.location), " ")
+			prefix := ""
+			section := strings.Join(inOrder(row.location), " ")
 			if rowInSeat {
 				prefix = row.name
 			}
@@ -133,7 +137,8 @@ func TestAnyLayoutGivesTheSameSeats(t *testing.T) {
 		}
 		text := bytes.NewBufferString(oneOf(t, "start", "", "\ufeff", "Plan of 2030\n\n"))
 		w := csv.NewWriter(text)
-		w.Comma, w.UseCRLF = oneOf(t, "separator", ',', ';', '\t', '|'), rapid.Bool().Draw(t, "CRLF")
+		w.Comma = oneOf(t, "separator", ',', ';', '\t', '|')
+		w.UseCRLF = rapid.Bool().Draw(t, "CRLF")
 		if err := w.WriteAll(slices.Insert(lines, 0, inOrder(header))); err != nil {
 			t.Fatal(err)
 		}
@@ -151,7 +156,8 @@ func TestAnyLayoutGivesTheSameSeats(t *testing.T) {
 			}
 		}
 		slices.Sort(got)
-		if slices.Sort(want); !slices.Equal(got, want) {
+		slices.Sort(want)
+		if !slices.Equal(got, want) {
 			t.Fatalf("got  %q\nwant %q\n%s", got, want, text)
 		}
 	})

@@ -99,7 +99,9 @@ func (in *sheetReader) rejoined(row spreadsheet.Row) spreadsheet.Row {
 
 // isNoSeat reports whether a line has text but no seat: a heading, a remark or units.
 func (in *sheetReader) isNoSeat(row spreadsheet.Row) bool {
-	id, number, category := in.cell(row, colSeatID), in.numberOf(row), in.cell(row, colCategory)
+	id := in.cell(row, colSeatID)
+	number := in.numberOf(row)
+	category := in.cell(row, colCategory)
 	if category != "" {
 		in.underHeadings(row)
 		return false

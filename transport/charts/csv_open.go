@@ -38,13 +38,15 @@ func openSheet(ctx context.Context, data []byte, o spreadsheet.Options) (*spread
 // has a header once a column is mapped. A single column of seats such as A12 needs no mapping.
 func withoutHeader(t *spreadsheet.Sheet, mapping map[string]string) *spreadsheet.Sheet {
 	first := t.Likely(nil).Header
-	letters, keyed := make([]string, len(first.Cells)), spreadsheet.Keyed(mapping)
+	letters := make([]string, len(first.Cells))
+	keyed := spreadsheet.Keyed(mapping)
 	for i := range letters {
 		letters[i] = "column " + spreadsheet.ColumnLetters(i)
 	}
 	mapped := slices.ContainsFunc(letters, func(name string) bool { return keyed[spreadsheet.Key(name)] != "" })
 	if !mapped && len(letters) == 1 && namesRow(first.Cells[0]) {
-		keyed[spreadsheet.Key(letters[0])], mapped = columnNames[colNumber], true
+		keyed[spreadsheet.Key(letters[0])] = columnNames[colNumber]
+		mapped = true
 	}
 	if mapped || slices.ContainsFunc(first.Cells, func(cell string) bool { return isNumbers(cell) || namesRow(cell) }) {
 		t.Prepend(letters)
@@ -66,7 +68,8 @@ var looseLayout = &spreadsheet.Layout{
 }
 
 func looseFields() []spreadsheet.Field {
-	all, words := fields(), map[column][]string{}
+	all := fields()
+	words := map[column][]string{}
 	for word, c := range compounds {
 		if _, known := layout.Meaning(word); !known && (c.field == colNumber || c.field == colRow) {
 			words[c.field] = append(words[c.field], word)

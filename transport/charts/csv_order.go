@@ -58,8 +58,11 @@ func (in *sheetReader) orderSeats() {
 	found := orders(all)
 	for i := range in.chart.Sections {
 		for j := range in.chart.Sections[i].Rows {
-			row, s, o := &in.chart.Sections[i].Rows[j], all[0], found[0]
-			all, found = all[1:], found[1:]
+			row := &in.chart.Sections[i].Rows[j]
+			s := all[0]
+			o := found[0]
+			all = all[1:]
+			found = found[1:]
 			if o != nil {
 				row.Seats, in.lines[i][j] = permuted(row.Seats, o), permuted(in.lines[i][j], o)
 			} else if s.interleaved && !s.fixed && !s.allCountable() {
@@ -99,7 +102,8 @@ func (s *sequence) allCountable() bool {
 // was certainly sorted as text if it goes up by text, but neither up nor down by number. If there is such a sequence,
 // and all others go up by text too, the whole column was sorted as text. Then even 10, 9 becomes 9, 10.
 func orders(all []sequence) [][]int {
-	allSortedAsText, proven := true, false
+	allSortedAsText := true
+	proven := false
 	sortedAsText := make([]bool, len(all))
 	for i, s := range all {
 		if s.fixed {
@@ -132,7 +136,8 @@ func (s *sequence) monotone() bool {
 // hasSides reports whether all odd numbers come before all even ones, or after them. Many theatres number their seats
 // this way, from the middle to both sides.
 func (s *sequence) hasSides() bool {
-	changes, before := 0, byte(0)
+	changes := 0
+	before := byte(0)
 	for i, name := range s.names {
 		if !isDigits(name) {
 			return false

@@ -109,7 +109,8 @@ func (in *sheetReader) numbers(row spreadsheet.Row, cell string) []string {
 		}
 		return nil
 	}
-	n, count := 0, in.countOf(row)
+	n := 0
+	count := in.countOf(row)
 	for i := range ranges {
 		if len(ranges) == 1 && count > 1 {
 			ranges[i].skipTo(count)
@@ -158,7 +159,8 @@ func (in *sheetReader) countOf(row spreadsheet.Row) int {
 // on one side of an aisle.
 func (r *seatRange) skipTo(count int) {
 	if everySecond := *r; r.step == 1 && (r.last-r.first)%2 == 0 {
-		if everySecond.step = 2; everySecond.len() == count {
+		everySecond.step = 2
+		if everySecond.len() == count {
 			*r = everySecond
 		}
 	}

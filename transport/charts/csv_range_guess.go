@@ -31,7 +31,8 @@ func (in *sheetReader) rangesAreLabels() (labels bool, line int, example string)
 		previous                seatRange
 	)
 	otherEvidence := in.at[colSeatID] >= 0 || in.at[colX] >= 0
-	taken, placeAt := map[uint64][]seatRange{}, append(slices.Clone(in.sectionAt), in.at[colRow])
+	taken := map[uint64][]seatRange{}
+	placeAt := append(slices.Clone(in.sectionAt), in.at[colRow])
 	above := make([]string, len(placeAt))
 	for row := range in.table.Below() {
 		if in.underHeading && in.isHeading(row) {
@@ -43,20 +44,23 @@ func (in *sheetReader) rangesAreLabels() (labels bool, line int, example string)
 		hashCells(&h, row, placeAt, above)
 		cell := in.cell(in.rejoined(row), colNumber)
 		if example == "" && in.isRanges(cell) {
-			line, example = row.Number, cell
+			line = row.Number
+			example = cell
 		}
 		r, ok := parseRange(cell)
 		if !ok {
 			continue
 		}
 		place := h.Sum64()
-		if all++; slices.ContainsFunc(taken[place], r.overlaps) && !slices.Contains(taken[place], r) {
+		all++
+		if slices.ContainsFunc(taken[place], r.overlaps) && !slices.Contains(taken[place], r) {
 			overlaps++
 			if r.first == previous.first && r.last == previous.last+1 {
 				counting++
 			}
 		}
-		otherEvidence, previous = otherEvidence || r.last <= max(r.first, 2), r
+		otherEvidence = otherEvidence || r.last <= max(r.first, 2)
+		previous = r
 		if len(taken[place]) < 10 {
 			taken[place] = append(taken[place], r)
 		}

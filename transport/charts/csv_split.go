@@ -71,7 +71,10 @@ func (in *sheetReader) split(cell string) (seatLabel, bool) {
 // findRows decides, for a table without a row column, whether seat numbers include the row, as A12 does. It accepts seats without
 // rows only if their numbers are plain and unique. Otherwise the row column has probably not been recognized.
 func (in *sheetReader) findRows() {
-	all, withRow, example, other := 0, 0, "", ""
+	all := 0
+	withRow := 0
+	example := ""
+	other := ""
 	for row := range in.table.Below() {
 		cell := in.numberOf(row)
 		if cell == "" || cell == in.table.Header.Cell(in.at[colNumber]) || spreadsheet.IsTotal(cell) {
@@ -80,7 +83,8 @@ func (in *sheetReader) findRows() {
 		all++
 		if seat, ok := in.split(cell); ok {
 			in.sectionInNumber = in.sectionInNumber || seat.section != ""
-			withRow, example = withRow+1, cmp.Or(example, cell)
+			withRow++
+			example = cmp.Or(example, cell)
 		} else if _, whole := withoutZeroDecimals(cell); !whole && !isNumbers(withoutLeadingWord(cell, seatWords)) {
 			other = cmp.Or(other, cell)
 		}

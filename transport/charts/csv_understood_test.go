@@ -170,7 +170,8 @@ func TestSeatTypes(t *testing.T) {
 		t.Errorf("%+v, %v", seats, r.Warnings)
 	}
 	r = mustRead(t, []byte("section,row,seat,type\nS,1,1,regular\nS,1,2,companion\n"))
-	if seats = r.Chart.Sections[0].Rows[0].Seats; !seats[1].Companion || seats[1].Category != "companion" || len(r.Warnings) != 0 {
+	seats = r.Chart.Sections[0].Rows[0].Seats
+	if !seats[1].Companion || seats[1].Category != "companion" || len(r.Warnings) != 0 {
 		t.Errorf("%+v, %v", seats, r.Warnings)
 	}
 }
@@ -183,7 +184,9 @@ func TestStandingRoom(t *testing.T) {
 	}
 	want := []chart.Area{{AreaID: "Pit", Name: "Pit", Capacity: 500, Category: "x"}, {AreaID: "Lawn", Name: "Lawn", Capacity: 90, Category: "z"}}
 	for i, a := range r.Chart.Areas {
-		if a.X, a.Y = nil, nil; a != want[i] {
+		a.X = nil
+		a.Y = nil
+		if a != want[i] {
 			t.Errorf("%+v", a)
 		}
 	}

@@ -25,7 +25,8 @@ func (in *sheetReader) mark(row spreadsheet.Row, seat *chart.Seat) {
 		if m.at >= len(row.Cells) || row.Cells[m.at] == "" {
 			continue
 		}
-		cell, meaning := spreadsheet.Word(row.Cells[m.at]), m.meaning
+		cell := spreadsheet.Word(row.Cells[m.at])
+		meaning := m.meaning
 		if about, known := layout.Meaning(cell); known && about.Field >= colAccessible && about.Field < colKind {
 			meaning = about.Field // "companion" in the column of accessible seats
 		} else if meaning == colKind {

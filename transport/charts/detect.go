@@ -43,12 +43,14 @@ func detect(data []byte, named string) (string, error) {
 	if other := otherFile(data); other != "" {
 		return "", noChart("is " + other)
 	}
-	found, certain := "csv", true
+	found := "csv"
+	certain := true
 	if spreadsheet.IsZip(data) {
 		found = spreadsheet.WorkbookFormat(data)
 	} else if isJSON(data) {
 		var other string
-		if found, certain, other = detectJSON(data); other != "" {
+		found, certain, other = detectJSON(data)
+		if other != "" {
 			return "", noChart("is " + other)
 		}
 	}

@@ -14,7 +14,8 @@ func boxed(kind chart.DrawingKind, centre chart.Point, width, height, degrees fl
 // caption returns a drawing of a text.
 func caption(text string, centre chart.Point, size, degrees float64) chart.Drawing {
 	d := boxed(chart.DrawText, centre, 0, 0, degrees)
-	d.Text, d.TextSize = text, size
+	d.Text = text
+	d.TextSize = size
 	return d
 }
 

@@ -25,7 +25,8 @@ var rgb = regexp.MustCompile(`^rgba?\( ?(\d{1,3})[, ]+(\d{1,3})[, ]+(\d{1,3})(?:
 // paint converts a CSS colour. One in an unknown notation is left to the theme, with a warning.
 func (c *canvas) paint(path, css string) paint {
 	css = strings.ToLower(css)
-	hex, alpha := css, 1.0
+	hex := css
+	alpha := 1.0
 	switch m := rgb.FindStringSubmatch(css); {
 	case css == "":
 		return paint{alpha: 1}
@@ -42,7 +43,8 @@ func (c *canvas) paint(path, css string) paint {
 		}
 	case len(css) == len("#rrggbbaa") && css[0] == '#':
 		if a, err := strconv.ParseUint(css[7:], 16, 8); err == nil {
-			hex, alpha = css[:7], float64(a)/255
+			hex = css[:7]
+			alpha = float64(a) / 255
 		}
 	}
 	hex, ok := chart.LongColor(hex)
@@ -65,10 +67,14 @@ func (c *canvas) shape(it canvasItem, fill, stroke paint, label chart.Drawing) {
 	centred := it.X != nil && label.Rotation == it.Rotation && length(chart.Point{X: *label.X - *it.X, Y: *label.Y - *it.Y}) < 2
 	switch {
 	case fill.alpha > 0:
-		if it.Fill = fill.hex; fill.alpha < 1 {
+		it.Fill = fill.hex
+		if fill.alpha < 1 {
 			it.Opacity = &fill.alpha
 		} else if centred && label.Text != "" && label.Check() == nil {
-			it.Text, it.TextSize, it.TextColor, label.Text = label.Text, label.TextSize, label.TextColor, ""
+			it.Text = label.Text
+			it.TextSize = label.TextSize
+			it.TextColor = label.TextColor
+			label.Text = ""
 		}
 		c.add(it)
 	case it.Stroke != "":

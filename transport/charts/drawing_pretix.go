@@ -109,7 +109,9 @@ func (c *canvas) area(a *pretixShape, f drawingFrame, isStage func(string) bool,
 	if isStage(a.text) {
 		it.Role = chart.RoleStage
 	} else if owner, row := rows.around(&it.Drawing); row != nil {
-		it.Role, it.owner, row.Kind = chart.RoleTable, owner, chart.RowTable
+		it.Role = chart.RoleTable
+		it.owner = owner
+		row.Kind = chart.RowTable
 		if a.text == row.Name { // the seat map already labels a table with its row's name
 			label.Text = ""
 		}
@@ -176,9 +178,11 @@ func surround(seats []chart.Point, d *chart.Drawing) bool {
 			return false
 		}
 		if math.Abs(x) > math.Abs(y) {
-			left, right = left || x < 0, right || x > 0
+			left = left || x < 0
+			right = right || x > 0
 		} else {
-			above, below = above || y < 0, below || y > 0
+			above = above || y < 0
+			below = below || y > 0
 		}
 	}
 	return left && right || above && below

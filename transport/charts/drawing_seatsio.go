@@ -124,7 +124,8 @@ func (c *canvas) Scenery(s *sceneryObjects, f drawingFrame) {
 	})
 	drawEach(c, s.texts, func(o *seatsioShape) {
 		if d := caption(o.label, f.place(o.centre), o.size, o.rotation); d.Text != "" {
-			d.Floor, d.TextColor = f.Floor, c.paint(o.path, o.labelColour).hex
+			d.Floor = f.Floor
+			d.TextColor = c.paint(o.path, o.labelColour).hex
 			c.add(canvasItem{Drawing: d, layer: signsLayer, path: o.path})
 		}
 	})
@@ -135,7 +136,9 @@ func (c *canvas) Scenery(s *sceneryObjects, f drawingFrame) {
 func (c *canvas) picture(o *seatsioShape, f drawingFrame) {
 	scale := cmp.Or(o.scale, 100) / 100
 	d := boxed(chart.DrawImage, f.place(o.centre), o.width*scale, o.height*scale, o.rotation)
-	d.Floor, d.Opacity, d.URL = f.Floor, o.alpha(), o.url
+	d.Floor = f.Floor
+	d.Opacity = o.alpha()
+	d.URL = o.url
 	if o.url != "" {
 		c.add(canvasItem{Drawing: d, layer: backdropLayer, path: o.path})
 		return
@@ -194,13 +197,16 @@ func (c *canvas) labelledShape(o *seatsioShape, f drawingFrame) {
 	if o.foreground {
 		it.layer = signsLayer
 	}
-	size, stroke := cmp.Or(o.size, 16), paint{}
+	size := cmp.Or(o.size, 16)
+	stroke := paint{}
 	if o.strokeWidth > 0 {
-		stroke, it.StrokeWidth = c.paint(o.path, o.stroke), o.strokeWidth
+		stroke = c.paint(o.path, o.stroke)
+		it.StrokeWidth = o.strokeWidth
 	}
 	middle := boundsOf(outline(&d)).centre()
 	labelAt := chart.Point{X: middle.X + o.labelOffset.X, Y: middle.Y + o.labelOffset.Y}
-	iconAt, hasIcon := labelAt, o.icon != "" && o.icon != "stage"
+	iconAt := labelAt
+	hasIcon := o.icon != "" && o.icon != "stage"
 	if o.icon == "stage" {
 		it.Role = chart.RoleStage
 	} else if hasIcon && o.label != "" {
@@ -218,7 +224,8 @@ var icons = map[string]string{
 }
 
 func (c *canvas) icon(o *seatsioShape, d chart.Drawing, f drawingFrame, colour string) {
-	if d.Icon = cmp.Or(icons[o.icon], o.icon); !slices.Contains(chart.Icons, d.Icon) {
+	d.Icon = cmp.Or(icons[o.icon], o.icon)
+	if !slices.Contains(chart.Icons, d.Icon) {
 		c.lose("icon", o.path, "has the icon %.40q, which Usher does not have: it is not drawn", o.icon)
 		return
 	}
@@ -244,7 +251,9 @@ func (c *canvas) Section(o *seatsioShape, f drawingFrame, in *chart.Chart, i int
 	if !ok {
 		return
 	}
-	within, inside, outside := boundsOf(outline(&d)), 0, 0
+	within := boundsOf(outline(&d))
+	inside := 0
+	outside := 0
 	for j := range in.Sections[i].Rows {
 		for _, p := range positions(in.Sections[i].Rows[j].Seats) {
 			if within.has(p) {

@@ -31,7 +31,8 @@ func TestDrawingsNeverRejectAChart(t *testing.T) {
 		{`"texts":[` + strings.Repeat(`{"text":"a"},`, chart.MaxDrawings+2) + `{}]`, chart.MaxDrawings, "subChart.texts: 20000 drawings (3 times in all)"},
 	} {
 		r := mustRead(t, []byte(seatsioWith(c.fields)))
-		if checkWarned(t, r, c.warnings); len(r.Chart.Drawings) != c.kept {
+		checkWarned(t, r, c.warnings)
+		if len(r.Chart.Drawings) != c.kept {
 			t.Errorf("%.80s: %d drawings", c.fields, len(r.Chart.Drawings))
 		}
 	}

@@ -35,7 +35,8 @@ const (
 func seatID(labels ...string) string {
 	var parts []string
 	for _, l := range labels {
-		if l = strings.Join(strings.Fields(l), "_"); l != "" {
+		l = strings.Join(strings.Fields(l), "_")
+		if l != "" {
 			parts = append(parts, l)
 		}
 	}
@@ -100,7 +101,8 @@ func eachID(c *chart.Chart, do func(chart.Place, *string)) {
 // assignIDs sets the id of each text. Texts that would get the same id, or one that is taken, get a hash, which is as short
 // as possible. If even the longest hash does not help, the text gets no id.
 func assignIDs(ids map[string]string, taken map[string]bool) {
-	letters, left := alphabet{}, slices.Collect(maps.Keys(ids))
+	letters := alphabet{}
+	left := slices.Collect(maps.Keys(ids))
 	for _, digits := range []int{0, 6, 12, 24, 48} {
 		wanted := make(map[string]int, len(left))
 		for _, text := range left {

@@ -22,7 +22,8 @@ var sectionsOfTheWorld = [][2]string{
 
 func TestSectionsOfTheWorld(t *testing.T) {
 	for _, s := range sectionsOfTheWorld {
-		name, id := s[0], s[1]+"-1-2"
+		name := s[0]
+		id := s[1] + "-1-2"
 		for format, data := range map[string]string{
 			"seatsio": fmt.Sprintf(`{%s,"subChart":{"sections":[{"label":%q,"subChart":{"rows":[{"label":"1","seats":[{"label":"2","categoryKey":1,"x":1,"y":1}]}]}}]}}`, sioCategories, name),
 			"pretix": fmt.Sprintf(`{"categories":[{"name":%[1]q}],"zones":[{"name":%[1]q,"rows":[{"row_number":"1","seats":[
@@ -59,7 +60,8 @@ func TestSampleKeepsItsIDs(t *testing.T) {
 			want = append(want, fmt.Sprintf("%c-%d", row, seat+1))
 		}
 	}
-	if want = append(want, "GA1", "GA2"); !slices.Equal(got, want) {
+	want = append(want, "GA1", "GA2")
+	if !slices.Equal(got, want) {
 		t.Errorf("ids %v", got)
 	}
 }

@@ -64,7 +64,8 @@ func checkTribunes(t *testing.T, c *chart.Chart) {
 	t.Helper()
 	focus := c.FocalPoints[0]
 	for _, s := range c.Sections {
-		dx, dy := *s.X-focus.X, *s.Y-focus.Y
+		dx := *s.X - focus.X
+		dy := *s.Y - focus.Y
 		side, _, _ := strings.Cut(s.Name, "-")
 		if good := map[string]bool{"north": dy < -500, "south": dy > 500, "east": dx > 500, "west": dx < -500}[side]; !good {
 			t.Errorf("section %s is %v, %v from the middle of the pitch", s.Name, dx, dy)
@@ -138,11 +139,13 @@ func TestDirtyPretixIsRefused(t *testing.T) {
 	if err := json.Unmarshal(data, &doc); err != nil {
 		t.Fatal(err)
 	}
-	first, want := map[any]string{}, []chart.Problem{}
+	first := map[any]string{}
+	want := []chart.Problem{}
 	for i, z := range doc.Zones {
 		for j, r := range z.Rows {
 			for k, s := range r.Seats {
-				at, guid := fmt.Sprintf("zones[%d].rows[%d].seats[%d].seat_guid", i, j, k), s["seat_guid"]
+				at := fmt.Sprintf("zones[%d].rows[%d].seats[%d].seat_guid", i, j, k)
+				guid := s["seat_guid"]
 				if before, twice := first[guid]; twice {
 					want = append(want, chart.Problem{Where: at, Problem: fmt.Sprintf("%q is already the id at %s", guid, before)})
 				} else {
@@ -173,7 +176,8 @@ func TestCleanedPretix(t *testing.T) {
 			for _, s := range r.(map[string]any)["seats"].([]any) {
 				seat := s.(map[string]any)
 				seat["seat_guid"] = fmt.Sprintf("s-%d", n)
-				p, zone := seat["position"].(map[string]any), doc.Zones[i]
+				p := seat["position"].(map[string]any)
+				zone := doc.Zones[i]
 				want = append(want, chart.Point{
 					X: p["x"].(float64) + zone.Rows[j].Position.X + zone.Position.X,
 					Y: p["y"].(float64) + zone.Rows[j].Position.Y + zone.Position.Y,

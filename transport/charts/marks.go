@@ -67,7 +67,8 @@ func (d *draft) markByCategory() {
 		}
 		d.eachSeat(func(s *chart.Seat) {
 			if n, hasMark := seats[s.Category]; hasMark {
-				*mark.flag(s), seats[s.Category] = true, n+1
+				*mark.flag(s) = true
+				seats[s.Category] = n + 1
 			}
 		})
 		for i, c := range d.chart.Categories {

@@ -13,7 +13,8 @@ func compareNatural(a, b string) int {
 	if isRowLetter(a) && isRowLetter(b) && len(a) != len(b) {
 		return cmp.Compare(len(a), len(b)) // rows Y, Z, AA, BB
 	}
-	restA, restB := a, b
+	restA := a
+	restB := b
 	for restA != "" && restB != "" {
 		var x, y string
 		x, restA = splitPiece(restA)

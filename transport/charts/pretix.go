@@ -237,7 +237,8 @@ func (w *pretixRow) startsAtEnd() bool {
 	if n < 2 || w.seats[0].start != "" {
 		return false
 	}
-	last, before := &w.seats[n-1], &w.seats[n-2]
+	last := &w.seats[n-1]
+	before := &w.seats[n-2]
 	return strings.Contains(last.start, "<") && before.position.x < last.position.x || strings.Contains(last.start, ">") && before.position.x > last.position.x
 }
 

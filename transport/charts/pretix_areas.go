@@ -20,7 +20,8 @@ func hasPhrase(text string, word *regexp.Regexp) bool {
 
 // areas draws the areas of a plan whose seats are in the chart, and finds its focal points among them.
 func (b *pretixBuilder) areas(plan *pretixPlan) *canvas {
-	canvas, rows := new(canvas), newDrawnRows(b.chart)
+	canvas := new(canvas)
+	rows := newDrawnRows(b.chart)
 	isStage := func(text string) bool { return hasPhrase(text, stageWord) }
 	for i := range plan.zones {
 		z := &plan.zones[i]

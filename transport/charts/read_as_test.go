@@ -9,7 +9,8 @@ import (
 )
 
 func TestGuesses(t *testing.T) {
-	no, yes := new(false), new(true)
+	no := new(false)
+	yes := new(true)
 	for name, c := range map[string]struct {
 		data     string
 		options  Options

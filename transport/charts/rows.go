@@ -36,7 +36,8 @@ type lastRow struct {
 // add adds a row's seats to the row of the section that they belong to, or as a new row. It returns that row's index.
 func (c *rowCollector) add(s *chart.Section, o *originSection, row chart.Row, from rowPart) int {
 	if c.rows == nil {
-		c.rows, c.used = map[string]*lastRow{}, rowNames{}
+		c.rows = map[string]*lastRow{}
+		c.used = rowNames{}
 	}
 	last := c.rows[row.Name]
 	if last == nil || row.Whole || s.Rows[last.at].Whole || !last.canAppend(&s.Rows[last.at], row.Seats) {

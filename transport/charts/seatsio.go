@@ -182,7 +182,8 @@ var sioKinds = map[string]chart.RowKind{"table": chart.RowTable, "booth": chart.
 // readSioFurniture reads a list of tables or booths.
 func readSioFurniture(r *jsonread.Reader, kind chart.RowKind) []sioRow {
 	return jsonread.List(r, func(r *jsonread.Reader, w *sioRow) {
-		w.kind, w.look = kind, readSeatsioShape(r)
+		w.kind = kind
+		w.look = readSeatsioShape(r)
 		readSioRow(r, w)
 	})
 }
@@ -196,7 +197,8 @@ func readIfText(r *jsonread.Reader) (text string) {
 
 func readSioArea(r *jsonread.Reader, a *sioArea) {
 	r.Count("areas", maxAreas)
-	a.path, a.look = r.Where(), readSeatsioShape(r)
+	a.path = r.Where()
+	a.look = readSeatsioShape(r)
 	jsonread.Object(r, sioAreaFields, a)
 }
 
@@ -227,7 +229,8 @@ func readSioSub(r *jsonread.Reader, s *sioSub) {
 
 func readSioSection(r *jsonread.Reader, s *sioSection) {
 	r.Count("sections", maxSections)
-	s.path, s.look = r.Where(), readSeatsioShape(r)
+	s.path = r.Where()
+	s.look = readSeatsioShape(r)
 	jsonread.Object(r, []jsonread.Field[sioSection]{
 		jsonread.Need("label", func(r *jsonread.Reader, s *sioSection) { s.label = readText(r) }),
 		jsonread.May("displayLabel", func(r *jsonread.Reader, s *sioSection) { s.shown = readText(r) }),

@@ -230,7 +230,8 @@ func (b *sioBuilder) booth(w *sioRow, at sioPlace) {
 		return
 	}
 	b.notePicture(w.hasView, w.path)
-	name, category := cmp.Or(w.shown, w.label), b.category(w.category, at.category)
+	name := cmp.Or(w.shown, w.label)
+	category := b.category(w.category, at.category)
 	seat := chart.Seat{SeatID: seatID(at.section, w.label), Number: name, Category: category.label, Accessible: w.accessible || category.accessible}
 	for _, p := range []position{w.center, w.topLeft} {
 		if p.given && seat.X == nil {
@@ -245,14 +246,16 @@ func (b *sioBuilder) booth(w *sioRow, at sioPlace) {
 // section itself.
 func (at sioPlace) ofRow(w *sioRow) sioPlace {
 	if at.section == "" {
-		at.section, at.shown = w.section, cmp.Or(w.shownSection, w.section)
+		at.shown = cmp.Or(w.shownSection, w.section)
+		at.section = w.section
 	}
 	at.category = cmp.Or(w.category, at.category)
 	return at
 }
 
 func (b *sioBuilder) addRow(at sioPlace, look *seatsioShape, row chart.Row, from rowPart) {
-	label, key := cmp.Or(at.section, defaultSection), at.key()
+	label := cmp.Or(at.section, defaultSection)
+	key := at.key()
 	b.size.row(at.floor+at.shown, row.Name)
 	i, known := b.sections[key]
 	if !known {

@@ -51,8 +51,10 @@ func (d *draft) allWarnings() []chart.Problem {
 	if d.canvas == nil { // not for pretix and seats.io, whose files have no focal_points field
 		w.stage(d.chart)
 	}
-	if w.list = Group(w.list); len(w.list) > maxWarnings {
-		w.list, w.more = w.list[:maxWarnings], w.more+len(w.list)-maxWarnings
+	w.list = Group(w.list)
+	if len(w.list) > maxWarnings {
+		w.more = w.more + len(w.list) - maxWarnings
+		w.list = w.list[:maxWarnings]
 	}
 	if w.more > 0 {
 		w.list = append(w.list, chart.Problem{Where: d.name(chart.Place{}), Problem: fmt.Sprintf("has more warnings, not listed: %d", w.more)})
@@ -106,7 +108,8 @@ func (w *warner) sections(c *chart.Chart) {
 
 // floors warns of floors that are probably one, written in two ways.
 func (w *warner) floors(c *chart.Chart) {
-	first, floors := sameText{}, c.Floors()
+	first := sameText{}
+	floors := c.Floors()
 	for i, name := range floors {
 		if j, ok := first.addText(name, i); ok {
 			w.warn(chart.Place{}, "floor %q differs from %q in white space, letter case or punctuation only: the seat map shows them separately", name, floors[j])
@@ -116,7 +119,8 @@ func (w *warner) floors(c *chart.Chart) {
 
 // rows warns of rows and seats that tickets cannot distinguish.
 func (w *warner) rows(i int, s *chart.Section) {
-	rows, numbers := sameText{}, sameText{}
+	rows := sameText{}
+	numbers := sameText{}
 	for j := range s.Rows {
 		row := &s.Rows[j]
 		p := chart.Place{Kind: chart.ARow, I: i, J: j, Field: "name"}
@@ -127,7 +131,8 @@ func (w *warner) rows(i int, s *chart.Section) {
 		for k := range row.Seats {
 			p := chart.Place{Kind: chart.ASeat, I: i, J: j, K: k, Field: "number"}
 			if row.Seats[k].Number == "" {
-				if w.unnumbered++; w.unnumbered == 1 {
+				w.unnumbered++
+				if w.unnumbered == 1 {
 					w.first = p
 				}
 				continue
@@ -163,7 +168,8 @@ func (w *warner) positions(c *chart.Chart) {
 				if first, taken := at[here]; taken {
 					pair := [2]int{i, first.I}
 					if _, known := pairs[pair]; !known {
-						pairs[pair], overlaps = len(overlaps), append(overlaps, overlap{above: p, below: first})
+						pairs[pair] = len(overlaps)
+						overlaps = append(overlaps, overlap{above: p, below: first})
 					}
 					overlaps[pairs[pair]].seats++
 					continue
@@ -185,7 +191,8 @@ type overlap struct {
 }
 
 func (w *warner) overlap(c *chart.Chart, o overlap) {
-	above, below := c.Sections[o.above.I].Name, c.Sections[o.below.I].Name
+	above := c.Sections[o.above.I].Name
+	below := c.Sections[o.below.I].Name
 	switch {
 	case o.seats == 1:
 		w.warn(o.above, "has the same position as %s: one hides the other on the map", w.name(o.below))
@@ -226,7 +233,8 @@ func (t sameText) addText(text string, at int) (first int, again bool) {
 	if !isPlain(text) {
 		text = strings.ToLower(strings.Join(strings.Fields(strings.TrimRight(norm.NFKC.String(text), endings)), " "))
 	}
-	if first, again = t[text]; !again {
+	first, again = t[text]
+	if !again {
 		t[text] = at
 	}
 	return first, again

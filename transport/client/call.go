@@ -127,7 +127,8 @@ func (k *call) request(config Config, options []Option) (*http.Request, error) {
 		k.header.Set("Content-Type", k.fileType)
 	} else if k.body != nil {
 		var err error
-		if body, err = json.Marshal(k.body); err != nil {
+		body, err = json.Marshal(k.body)
+		if err != nil {
 			return nil, fmt.Errorf("usher: %w", err)
 		}
 		k.header.Set("Content-Type", "application/json")

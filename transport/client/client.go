@@ -34,7 +34,8 @@ type Client struct {
 
 // New returns a client. It does not call the server.
 func New(config Config) (*Client, error) {
-	config.Server, config.Key = strings.TrimRight(strings.TrimSpace(config.Server), "/"), strings.TrimSpace(config.Key)
+	config.Server = strings.TrimRight(strings.TrimSpace(config.Server), "/")
+	config.Key = strings.TrimSpace(config.Key)
 	if u, err := url.Parse(config.Server); err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
 		return nil, errors.New("usher: Server must be the server's URL, such as https://tickets.example.com")
 	}

@@ -157,7 +157,8 @@ func TestPaymentThatGoesOn(t *testing.T) {
 }
 
 func TestIDsQueriesAndHeaders(t *testing.T) {
-	ctx, booking := t.Context(), sold(t)
+	ctx := t.Context()
+	booking := sold(t)
 	must(usher.Booking(ctx, booking.BookingID, client.Header("usher-holder", booking.HolderID)))
 	for holder, code := range map[string]string{booking.HolderID: "", "bob": "unknown_booking", "": "bad_request"} {
 		if _, err := usher.Booking(ctx, booking.BookingID, client.BookingParams{HolderID: &holder}); client.Code(err) != code {
@@ -176,7 +177,8 @@ func TestIDsQueriesAndHeaders(t *testing.T) {
 		made := must(usher.CreateEvent(ctx, client.EventSpec{ChartID: "hall", VenueID: inn, EventDate: night}))
 		stay.Items = append(stay.Items, client.ItemRequest{EventID: made.EventID, SeatIDs: []string{"A-1-1"}})
 	}
-	hold, tokens := must(usher.Reserve(ctx, stay)), map[string]int64{}
+	hold := must(usher.Reserve(ctx, stay))
+	tokens := map[string]int64{}
 	for _, item := range hold.Items {
 		tokens[item.EventID] = item.FencingToken + 1
 	}

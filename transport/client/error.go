@@ -63,7 +63,8 @@ const proxyPrefix = "http_"
 func noAnswerError(ctx context.Context, err error) *Error {
 	p := Problem{Code: "network", Detail: "no response was received", Retryable: true, Outcome: ProblemOutcomeUnknown}
 	if errors.Is(context.Cause(ctx), context.DeadlineExceeded) {
-		p.Code, p.Detail = "timeout", "the server did not respond in time"
+		p.Code = "timeout"
+		p.Detail = "the server did not respond in time"
 	}
 	return &Error{Problem: p, Err: err}
 }

@@ -27,7 +27,9 @@ type Buyer struct {
 // BuyerToken signs a token that a buyer's browser uses to call Usher. It does not contact the server. keyID and
 // signingKey must belong to a key with the shop role.
 func BuyerToken(keyID, signingKey string, buyer Buyer) (string, error) {
-	keyID, signingKey, buyer.For = strings.TrimSpace(keyID), strings.TrimSpace(signingKey), cmp.Or(buyer.For, time.Hour)
+	keyID = strings.TrimSpace(keyID)
+	signingKey = strings.TrimSpace(signingKey)
+	buyer.For = cmp.Or(buyer.For, time.Hour)
 	switch {
 	case !strings.HasPrefix(keyID, "key_"):
 		return "", errors.New("usher: keyID must be the id of a key: key_…")

@@ -42,7 +42,8 @@ func TestWebhookNeedsAFreshSignature(t *testing.T) {
 		return "whsec_" + base64.StdEncoding.EncodeToString([]byte(strings.Repeat(fill, 32)))
 	}
 	signed := func(id string, age time.Duration, fills ...string) http.Header {
-		at, signatures := fmt.Sprint(time.Now().Add(-age).Unix()), ""
+		at := fmt.Sprint(time.Now().Add(-age).Unix())
+		signatures := ""
 		for _, fill := range fills {
 			mac := hmac.New(sha256.New, []byte(strings.Repeat(fill, 32)))
 			fmt.Fprintf(mac, "msg_1.%s.%s", at, body)

@@ -45,7 +45,8 @@ type handler struct {
 func (h handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	content.Secure(w.Header(), policy, content.NoPopups)
 	w.Header().Set("Permissions-Policy", "camera=(self), geolocation=(), microphone=()") // the door scans tickets
-	all, base := loaded(), proxy.BasePath(r)
+	all := loaded()
+	base := proxy.BasePath(r)
 	switch f, isFile := all[r.URL.Path]; {
 	case isFile:
 		f.Below(base).ServeHTTP(w, r)
@@ -79,7 +80,8 @@ var shared = regexp.MustCompile(`^(designer\.js|designer\.d\.ts|texts/.+)$`)
 // loaded has the files by their paths. They are compressed at the first request, so that a server starts no later for them. It
 // panics only if the build is broken.
 var loaded = sync.OnceValue(func() map[string]*content.File {
-	all, tree := map[string]*content.File{root + "icon.svg": content.NewFile("icon.svg", content.Icon)}, built()
+	all := map[string]*content.File{root + "icon.svg": content.NewFile("icon.svg", content.Icon)}
+	tree := built()
 	err := fs.WalkDir(tree, ".", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
 			return err

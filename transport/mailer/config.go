@@ -60,7 +60,8 @@ func (c *Config) sender() (netmail.Address, error) {
 }
 
 func (c *Config) site() (s letter.Site, err error) {
-	if s.Public, err = baseURL("PublicURL", c.PublicURL); err == nil {
+	s.Public, err = baseURL("PublicURL", c.PublicURL)
+	if err == nil {
 		s.Console, err = baseURL("ConsoleURL", cmp.Or(c.ConsoleURL, c.PublicURL))
 	}
 	return s, err
@@ -76,7 +77,8 @@ func baseURL(field, given string) (string, error) {
 
 func (c *Config) destination(from string) (destination, error) {
 	scheme, rest, _ := strings.Cut(strings.TrimSpace(c.URL), "://")
-	switch scheme = strings.ToLower(scheme); {
+	scheme = strings.ToLower(scheme)
+	switch {
 	case c.Connections < 0:
 		return nil, &ConfigError{"Connections", "must not be negative"}
 	case scheme == "file" && rest != "":
@@ -98,7 +100,8 @@ func (c *Config) server(from string) (*server, error) {
 	}
 	s := &server{port: cmp.Or(u.Port(), "587"), user: u.User.Username(), password: c.Password, roots: c.RootCAs, from: from}
 	if u.Scheme == "smtps" {
-		s.port, s.implicitTLS = cmp.Or(u.Port(), "465"), true
+		s.port = cmp.Or(u.Port(), "465")
+		s.implicitTLS = true
 	}
 	s.host, err = idna.ToASCII(strings.ToLower(u.Hostname()))
 	s.loopback = s.host == "localhost" || net.ParseIP(s.host).IsLoopback()

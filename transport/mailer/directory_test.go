@@ -12,7 +12,9 @@ import (
 func TestDirectory(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for _, dir := range []string{"new/mail", filepath.Join(t.TempDir(), "100% mail")} {
-		m, msg, ids := open(t, config("file://"+dir)), sample(mail.GuestCode), []string{"z", "a", "m", "b"}
+		m := open(t, config("file://"+dir))
+		msg := sample(mail.GuestCode)
+		ids := []string{"z", "a", "m", "b"}
 		for _, msg.ID = range ids {
 			if err := m.Send(t.Context(), msg); err != nil {
 				t.Fatal(err)

@@ -39,13 +39,16 @@ type destination interface {
 // New checks the configuration. It opens no connection and no file. Errors: *ConfigError.
 func New(c Config) (_ *Mailer, err error) {
 	m := &Mailer{}
-	if m.from, err = c.sender(); err != nil {
+	m.from, err = c.sender()
+	if err != nil {
 		return nil, err
 	}
-	if m.site, err = c.site(); err != nil {
+	m.site, err = c.site()
+	if err != nil {
 		return nil, err
 	}
-	if m.out, err = c.destination(m.from.Address); err != nil {
+	m.out, err = c.destination(m.from.Address)
+	if err != nil {
 		return nil, err
 	}
 	return m, nil

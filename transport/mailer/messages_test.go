@@ -61,27 +61,39 @@ func sample(kind mail.Kind) *mail.Message {
 	}
 	var logo bytes.Buffer
 	_ = png.Encode(&logo, image.NewGray(image.Rect(0, 0, 400, 100)))
-	m.Logo, m.Venue = venue.Logo{Type: "image/png", Data: logo.Bytes()}, venue.Profile{
+	m.Logo = venue.Logo{Type: "image/png", Data: logo.Bytes()}
+	m.Venue = venue.Profile{
 		VenueID: "riverside", Name: "Riverside Theatre", Address: "12 Mill Quay\nDublin 2", ContactEmail: "office@riverside.example",
 		TermsURL: "https://riverside.example/terms", PrivacyURL: "https://riverside.example/privacy",
 	}
 	ev := mail.Event{EventID: "riverside:2030-05-01:19:30", Name: "The Cherry Orchard", Venue: m.Venue, StartsAt: time.Date(2030, 5, 1, 19, 30, 0, 0, time.FixedZone("IST", 3600))}
 	switch kind {
 	case mail.GuestCode:
-		m.Event, m.Code, m.Name = &ev, "048213", ""
+		m.Event = &ev
+		m.Code = "048213"
+		m.Name = ""
 		return m
 	case mail.WaitlistOffer:
-		m.Event, m.Quantity, m.Link = &ev, 2, "OFFER"
+		m.Event = &ev
+		m.Quantity = 2
+		m.Link = "OFFER"
 		return m
 	case mail.RenewalOffer:
-		m.Package, m.Missed = mail.Package{Name: "all", DisplayName: "Season 2030"}, 1
+		m.Package = mail.Package{Name: "all", DisplayName: "Season 2030"}
+		m.Missed = 1
 		fallthrough
 	case mail.QueueAdmitted:
 		ev.Tickets = []mail.Ticket{{Section: "Stalls", Row: "F", Number: "117", Category: "Premium"}, {Section: "Stalls", Row: "F", Number: "118", Category: "Premium"}}
-		m.Event, m.Quantity, m.Link, m.Name, m.Amount = &ev, 2, "TURN", "", &payment.Money{Amount: 246_00, Currency: "EUR"}
+		m.Event = &ev
+		m.Quantity = 2
+		m.Link = "TURN"
+		m.Name = ""
+		m.Amount = &payment.Money{Amount: 246_00, Currency: "EUR"}
 		return m
 	case mail.EventCancelled:
-		ev.Cancelled, ev.Refunds, ev.CancelReason = true, true, "The leading actor is ill."
+		ev.Cancelled = true
+		ev.Refunds = true
+		ev.CancelReason = "The leading actor is ill."
 	case mail.OrderCancelled:
 	default:
 		ev.Tickets = tickets(2)
@@ -224,7 +236,9 @@ func TestQRCodesAreOpaqueAndHaveAQuietZone(t *testing.T) {
 		side := want.Bounds().Dx() + 8
 		scale := shown[i].Bounds().Dx() / side
 		for n := range side * side {
-			x, y, red := n%side, n/side, uint32(0xffff)
+			x := n % side
+			y := n / side
+			red := uint32(0xffff)
 			if image.Pt(x-4, y-4).In(want.Bounds()) {
 				red, _, _, _ = want.At(x-4, y-4).RGBA()
 			}
@@ -236,8 +250,11 @@ func TestQRCodesAreOpaqueAndHaveAQuietZone(t *testing.T) {
 }
 
 func TestLargeMessagesAreNotClipped(t *testing.T) {
-	many, wordy, links := sample(mail.Tickets), sample(mail.Tickets), sample(mail.OrderLinks)
-	many.Orders[0].Events[0].Tickets, links.Orders = tickets(500), slices.Repeat(links.Orders, 50)
+	many := sample(mail.Tickets)
+	wordy := sample(mail.Tickets)
+	links := sample(mail.OrderLinks)
+	many.Orders[0].Events[0].Tickets = tickets(500)
+	links.Orders = slices.Repeat(links.Orders, 50)
 	long := tickets(500)
 	for i := range long {
 		long[i].Name, long[i].Section = strings.Repeat("劇", 300), strings.Repeat("場", 300)
@@ -256,9 +273,11 @@ func TestLargeMessagesAreNotClipped(t *testing.T) {
 
 func TestCalendarFollowsTheOrder(t *testing.T) {
 	moved, off := sample(mail.EventPostponed), sample(mail.EventCancelled)
-	moved.Orders[0].Sequence, off.Orders[0].Sequence = 1, 2
+	moved.Orders[0].Sequence = 1
+	off.Orders[0].Sequence = 2
 	ev := &moved.Orders[0].Events[0]
-	ev.StartsAt, ev.AllDay = time.Date(2030, 6, 2, 0, 0, 0, 0, ev.StartsAt.Location()), true // in UTC, the day before
+	ev.StartsAt = time.Date(2030, 6, 2, 0, 0, 0, 0, ev.StartsAt.Location())
+	ev.AllDay = true // in UTC, the day before
 	uids := regexp.MustCompile(`UID:\S+`)
 	first := written(sample(mail.Tickets))
 	uid := uids.FindString(first.calendar)
@@ -282,14 +301,22 @@ func TestCalendarFollowsTheOrder(t *testing.T) {
 // withText puts a text wherever buyers and organizers can.
 func withText(kind mail.Kind, text string) *mail.Message {
 	m := sample(kind)
-	m.Name, m.Venue.Name, m.Venue.Address, m.Venue.ContactEmail, m.Venue.TermsURL, m.Language = text, text, text, text, text, text
+	m.Name = text
+	m.Venue.Name = text
+	m.Venue.Address = text
+	m.Venue.ContactEmail = text
+	m.Venue.TermsURL = text
+	m.Language = text
 	ev := m.Event
 	if m.Orders != nil {
 		ev = &m.Orders[0].Events[0]
 		m.Orders[0].Tax = &tax.Breakdown{Rates: []tax.Item{{Key: tax.Key{Name: text}}}}
 	}
 	if ev != nil {
-		ev.EventID, ev.Name, ev.CancelReason, ev.Venue = text, text, text, m.Venue
+		ev.EventID = text
+		ev.Name = text
+		ev.CancelReason = text
+		ev.Venue = m.Venue
 		for i := range ev.Tickets {
 			ev.Tickets[i] = mail.Ticket{QRCode: "code", Section: text, Row: text, Number: text, Area: strings.Repeat(text, i), Category: text, Type: text, Name: text}
 		}
@@ -344,15 +371,27 @@ func TestMessagesAboutASeason(t *testing.T) {
 		mail.Tickets:        {nil, 2, "season pass"},
 		mail.OrderChanged:   {func(ev *mail.Event) { ev.Tickets[0].Number = "99" }, 0, "Seat\u00a099"},
 		mail.EventPostponed: {func(*mail.Event) {}, 0, "moved to Wednesday, 8 May"},
-		mail.EventCancelled: {func(ev *mail.Event) { ev.Tickets, ev.Cancelled = nil, true }, 0, "the others stay valid"},
+		mail.EventCancelled: {func(ev *mail.Event) {
+			ev.Tickets = nil
+			ev.Cancelled = true
+		}, 0, "the others stay valid"},
 	} {
 		m := sample(mail.Tickets)
-		o, topic := &m.Orders[0], "Season 2030"
-		m.Kind, m.Logo, o.Package.DisplayName, o.Passes, o.Events = kind, venue.Logo{}, topic, tickets(2), slices.Repeat(o.Events, 19)
+		o := &m.Orders[0]
+		topic := "Season 2030"
+		m.Kind = kind
+		m.Logo = venue.Logo{}
+		o.Package.DisplayName = topic
+		o.Passes = tickets(2)
+		o.Events = slices.Repeat(o.Events, 19)
 		for i := range o.Events {
 			ev := &o.Events[i]
-			ev.Name, ev.StartsAt, ev.Tickets, ev.Unchanged = fmt.Sprint("Match ", i), ev.StartsAt.AddDate(0, 0, i), tickets(2), c.night != nil && i != 7
-			ev.Tickets[0].OnPass, ev.Tickets[1].OnPass = true, true
+			ev.StartsAt = ev.StartsAt.AddDate(0, 0, i)
+			ev.Name = fmt.Sprint("Match ", i)
+			ev.Tickets = tickets(2)
+			ev.Unchanged = c.night != nil && i != 7
+			ev.Tickets[0].OnPass = true
+			ev.Tickets[1].OnPass = true
 		}
 		if c.night != nil {
 			c.night(&o.Events[7])

@@ -39,7 +39,8 @@ func (p *pool) deliver(ctx context.Context, to string, message []byte) (err erro
 	for c := p.take(); ; c = nil {
 		reused := c != nil
 		if !reused {
-			if c, err = p.server.connect(ctx); err != nil {
+			c, err = p.server.connect(ctx)
+			if err != nil {
 				return err
 			}
 		}

@@ -54,11 +54,14 @@ func (s *testServer) start(t *testing.T) Config {
 	secure := &tls.Config{Certificates: []tls.Certificate{{Certificate: [][]byte{der}, PrivateKey: private}}}
 
 	server := smtp.NewServer(s)
-	server.AllowInsecureAuth, server.EnableSMTPUTF8, server.ErrorLog = true, s.utf8, log.New(io.Discard, "", 0)
+	server.AllowInsecureAuth = true
+	server.EnableSMTPUTF8 = s.utf8
+	server.ErrorLog = log.New(io.Discard, "", 0)
 	ln := must(net.Listen("tcp", "127.0.0.1:0"))
 	u := url.URL{Scheme: "smtp", Host: ln.Addr().String()}
 	if s.implicitTLS {
-		u.Scheme, ln = "smtps", tls.NewListener(ln, secure)
+		u.Scheme = "smtps"
+		ln = tls.NewListener(ln, secure)
 	} else if s.startTLS {
 		server.TLSConfig = secure
 	}
@@ -91,7 +94,10 @@ func (s *testServer) waitUntilUnused(t *testing.T) {
 }
 
 func (s *testServer) NewSession(c *smtp.Conn) (smtp.Session, error) {
-	s.change(func(now *serverState) { now.conns, now.open = append(now.conns, c), now.open+1 })
+	s.change(func(now *serverState) {
+		now.conns = append(now.conns, c)
+		now.open++
+	})
 	return &testSession{server: s, conn: c}, nil
 }
 
@@ -136,7 +142,8 @@ func (s *testSession) Next(response []byte) (challenge []byte, done bool, err er
 
 func (s *testSession) login(_, user, password string) error {
 	s.server.change(func(now *serverState) { now.logins++ })
-	if s.loggedIn = user == testUser && password == testPassword; !s.loggedIn {
+	s.loggedIn = user == testUser && password == testPassword
+	if !s.loggedIn {
 		return smtp.ErrAuthFailed
 	}
 	return s.reach(stepLogin)
@@ -146,7 +153,8 @@ func (s *testSession) Mail(from string, options *smtp.MailOptions) error {
 	if s.from != "" || s.server.mechanism != "" && !s.loggedIn {
 		return errors.New("nested MAIL, or no login")
 	}
-	s.from, s.utf8 = from, options.UTF8
+	s.from = from
+	s.utf8 = options.UTF8
 	_, s.secure = s.conn.TLSConnectionState()
 	return s.reach(stepSender)
 }
@@ -157,7 +165,8 @@ func (s *testSession) Rcpt(to string, _ *smtp.RcptOptions) error {
 }
 
 func (s *testSession) Data(r io.Reader) (err error) {
-	if s.data, err = io.ReadAll(r); err != nil {
+	s.data, err = io.ReadAll(r)
+	if err != nil {
 		return err
 	}
 	s.server.change(func(now *serverState) { now.received = append(now.received, s.envelope) })

@@ -60,7 +60,8 @@ func (s *server) connect(ctx context.Context) (*connection, error) {
 }
 
 func (c *connection) open(s *server) (_ step, err error) {
-	conn, config := c.tcp, &tls.Config{ServerName: s.host, RootCAs: s.roots}
+	conn := c.tcp
+	config := &tls.Config{ServerName: s.host, RootCAs: s.roots}
 	if s.implicitTLS {
 		secure := tls.Client(conn, config)
 		if err := secure.Handshake(); err != nil {
@@ -68,7 +69,8 @@ func (c *connection) open(s *server) (_ step, err error) {
 		}
 		conn = secure
 	}
-	if c.client, err = smtp.NewClient(conn, s.host); err == nil {
+	c.client, err = smtp.NewClient(conn, s.host)
+	if err == nil {
 		err = c.client.Hello(domainOf(s.from)) // servers want a qualified name, which few machines have
 	}
 	if err != nil {

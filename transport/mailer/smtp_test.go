@@ -72,7 +72,8 @@ func TestTLSAndLogin(t *testing.T) {
 			if c.remote {
 				m.out.(*pool).server.loopback = false
 			}
-			checked, sent := m.Check(t.Context()), send(t, m)
+			checked := m.Check(t.Context())
+			sent := send(t, m)
 			m.Close()
 			s.waitUntilUnused(t)
 			seen := s.seen()
@@ -95,16 +96,19 @@ func TestTLSAndLogin(t *testing.T) {
 }
 
 func TestPasswordCanChange(t *testing.T) {
-	cfg, password := (&testServer{mechanism: "PLAIN"}).start(t), "old"
+	cfg := (&testServer{mechanism: "PLAIN"}).start(t)
+	password := "old"
 	u := must(url.Parse(cfg.URL))
-	cfg.URL, cfg.Password = "smtp://"+testUser+"@"+u.Host, func() string { return password } // the user's @ needs no encoding
+	cfg.URL = "smtp://" + testUser + "@" + u.Host
+	cfg.Password = func() string { return password } // the user's @ needs no encoding
 	m := open(t, cfg)
 	if err := send(t, m); !isDown(err) {
 		t.Error(err)
 	}
 	password = testPassword
 	mustSend(t, m)
-	if password = "mistyped"; m.Check(t.Context()) == nil {
+	password = "mistyped"
+	if m.Check(t.Context()) == nil {
 		t.Error("the check did not log in again")
 	}
 }
@@ -154,7 +158,8 @@ func TestReplies(t *testing.T) {
 				t.Errorf("%q is in %v", private, err)
 			}
 		}
-		if mustSend(t, m); c.rejected && s.seen().logins != 1 {
+		mustSend(t, m)
+		if c.rejected && s.seen().logins != 1 {
 			t.Errorf("%+v: the connection was not reused", c)
 		}
 	}
@@ -188,7 +193,8 @@ func TestRejectionsThatMayBeAboutTheAccount(t *testing.T) {
 
 func TestRecipients(t *testing.T) {
 	s := &testServer{utf8: true}
-	m, msg := open(t, s.start(t)), sample(mail.StaffSignIn)
+	m := open(t, s.start(t))
+	msg := sample(mail.StaffSignIn)
 	for _, msg.To = range []string{
 		"", "ada", "ada@", "@a.example", "a@a.example,b@b.example", "a@a.example\r\nRCPT TO:<b@b.example>", "a\r\nb@a.example", "Eve <e@a.example>",
 		"a@a.example> NOTIFY=SUCCESS", "all:a@a.example;", "a(x)@a.example", `"a"@a.example`, "a..b@a.example", "a@a..example", "a@[127.0.0.1]",

@@ -133,7 +133,8 @@ func (p *Provider) discover(ctx context.Context, a identity.Attempt) (*gooidc.Pr
 	provider := p.discovered.Load()
 	if provider == nil {
 		var err error
-		if provider, err = gooidc.NewProvider(ctx, p.cfg.Issuer); err != nil {
+		provider, err = gooidc.NewProvider(ctx, p.cfg.Issuer)
+		if err != nil {
 			return nil, nil, fmt.Errorf("the configuration of %s could not be read: %.300s", p.cfg.Name, err.Error())
 		}
 		p.discovered.Store(provider)

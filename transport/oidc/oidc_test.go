@@ -40,7 +40,8 @@ func newKey() *ecdsa.PrivateKey {
 
 func newMock(t *testing.T) *mock {
 	m := &mock{key: newKey(), details: said{"sub": "7"}}
-	m.signer, m.Server = m.key, httptest.NewServer(m)
+	m.Server = httptest.NewServer(m)
+	m.signer = m.key
 	t.Cleanup(m.Close)
 	return m
 }
@@ -60,7 +61,8 @@ func (m *mock) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		text := base64.RawURLEncoding.EncodeToString
 		response = said{"keys": []said{{"kty": "EC", "crv": "P-256", "x": text(point[1:33]), "y": text(point[33:])}}}
 	case "/token":
-		if response = m.redeem(r); response["error"] != nil {
+		response = m.redeem(r)
+		if response["error"] != nil {
 			w.WriteHeader(http.StatusBadRequest)
 		}
 	}
@@ -105,7 +107,8 @@ func (m *mock) signIn(t *testing.T, c Config, meanwhile func(*identity.Attempt))
 		return access.Person{}, err
 	}
 	page, _ := url.Parse(address)
-	if m.asked = page.Query(); m.asked.Get("state") != a.State || m.asked.Get("code_challenge_method") != "S256" || strings.Contains(address, a.Verifier) {
+	m.asked = page.Query()
+	if m.asked.Get("state") != a.State || m.asked.Get("code_challenge_method") != "S256" || strings.Contains(address, a.Verifier) {
 		t.Errorf("the browser goes to %s", address)
 	}
 	if meanwhile != nil {

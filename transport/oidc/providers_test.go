@@ -55,8 +55,10 @@ func TestProviders(t *testing.T) {
 		maps.Copy(m.details, c.details)
 		var log strings.Builder
 		cfg := m.config(t)
-		cfg.Client, cfg.Logger = &http.Client{Transport: m}, slog.New(slog.NewTextHandler(&log, nil))
-		cfg.GroupsClaim, cfg.Groups = c.claim, []Group{{Name: c.group, Role: access.Admin}}
+		cfg.Client = &http.Client{Transport: m}
+		cfg.Logger = slog.New(slog.NewTextHandler(&log, nil))
+		cfg.GroupsClaim = c.claim
+		cfg.Groups = []Group{{Name: c.group, Role: access.Admin}}
 		got, err := m.signIn(t, cfg, nil)
 		if c.rejection == "" {
 			if err != nil || got.Role != access.Admin {

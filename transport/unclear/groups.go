@@ -37,7 +37,8 @@ type group struct {
 // Add adds a problem.
 func (g *Groups) Add(q Question) {
 	to := g.groupOf(q)
-	if to.count++; to.count <= maxSingle {
+	to.count++
+	if to.count <= maxSingle {
 		g.listed = append(g.listed, member{q, to, to.count == 1})
 	}
 	line, ok := lineOf(q.Where)
@@ -89,7 +90,8 @@ func withoutValues(text string) string {
 				kept = append(kept, word...)
 			}
 		}
-		previous, text = word, text[len(word):]
+		previous = word
+		text = text[len(word):]
 	}
 	return string(kept)
 }

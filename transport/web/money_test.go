@@ -19,7 +19,8 @@ func TestPageCountsMoneyAsTheEngine(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ofPage, ofEngine := map[string]int{}, map[string]int{}
+	ofPage := map[string]int{}
+	ofEngine := map[string]int{}
 	for _, m := range regexp.MustCompile(`([A-Z]{3}): (\d)`).FindAllStringSubmatch(string(source), -1) {
 		ofPage[m[1]], _ = strconv.Atoi(m[2])
 	}

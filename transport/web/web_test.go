@@ -233,7 +233,8 @@ func sources(t *testing.T) map[string][]byte {
 // TestBundlesAreOfToday checks that dist was made from the present sources. Only CI, which has the bundler, checks that
 // dist is what these sources give.
 func TestBundlesAreOfToday(t *testing.T) {
-	all, sum := sources(t), sha256.New()
+	all := sources(t)
+	sum := sha256.New()
 	// in the order of fs.WalkDir, which keeps the content of a folder together
 	for _, name := range slices.SortedFunc(maps.Keys(all), func(a, b string) int {
 		return slices.Compare(strings.Split(a, "/"), strings.Split(b, "/"))

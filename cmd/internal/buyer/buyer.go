@@ -88,7 +88,8 @@ func (b *Buyer) Next(h *Habits, rng *rand.Rand, last Outcome) (Step, time.Durati
 	case Done:
 		return Leave, 0
 	}
-	if b.Refusals++; h.Tries > 0 && int(b.Refusals) >= h.Tries {
+	b.Refusals++
+	if h.Tries > 0 && int(b.Refusals) >= h.Tries {
 		return Leave, 0
 	}
 	if last == NoRoom && b.Party > 1 && h.Shrinks > 0 && rng.Float64() < h.Shrinks {

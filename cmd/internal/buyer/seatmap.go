@@ -30,7 +30,8 @@ func (m Map) Free(first, n int) bool {
 
 // LongestRun returns how many free seats a row has side by side. 255 means 255 or more.
 func (m Map) LongestRun(r Row) uint8 {
-	longest, run := 0, 0
+	longest := 0
+	run := 0
 	for i := r.From; i < r.To; i++ {
 		if m.Free(i, 1) {
 			run++

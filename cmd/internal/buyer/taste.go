@@ -61,7 +61,8 @@ func (t *SectionTaste) section(rng *rand.Rand, now time.Time) *likedSection {
 	}
 	at := rng.Float64() * t.sum
 	for i := range t.sections {
-		if at -= t.sections[i].weight; at < 0 {
+		at -= t.sections[i].weight
+		if at < 0 {
 			return &t.sections[i]
 		}
 	}
@@ -97,7 +98,8 @@ func NewRowTaste(x *chart.Index) RowTaste {
 	t := RowTaste{RankOf: make([]uint16, x.Len())}
 	for at := uint32(0); int(at) < x.Len(); {
 		_, to := x.RowRange(at)
-		t.Rows, at = append(t.Rows, Row{int(at), int(to)}), to
+		t.Rows = append(t.Rows, Row{int(at), int(to)})
+		at = to
 	}
 	var focus chart.Point
 	if points := x.Chart().FocalPoints; len(points) > 0 {
@@ -141,7 +143,8 @@ func (t *RowTaste) Choose(rng *rand.Rand, m Map, room []uint8, party int, want f
 	const draws = 8
 	rank := 0
 	for range draws {
-		if rank = t.DrawRank(rng); int(room[rank]) >= party && want(t.Rows[rank]) {
+		rank = t.DrawRank(rng)
+		if int(room[rank]) >= party && want(t.Rows[rank]) {
 			return m.sideBySide(rng, t.Rows[rank], party)
 		}
 	}
@@ -169,7 +172,8 @@ func (b *Buyer) ChoosePair(m Map, seats int) int {
 	found := -1
 	for seat, skip := 0, rand.IntN(64<<min(b.Refusals, 10)); seat+1 < seats && skip >= 0; seat += 2 {
 		if m.Free(seat, 2) {
-			found, skip = seat, skip-1
+			found = seat
+			skip--
 		}
 	}
 	return found

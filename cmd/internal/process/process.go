@@ -34,8 +34,10 @@ func (l *Lab) command(ctx context.Context, stop syscall.Signal, program string, 
 	cmd := exec.CommandContext(ctx, path, args...)
 	// The settings of a real installation, such as its webhooks or payment provider, must not reach a benchmark's nodes.
 	env := slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "USHER_") })
-	cmd.Dir, cmd.Env = l.Dir, append(env, "TMPDIR="+l.Dir, "LC_ALL=C")
-	cmd.Cancel, cmd.WaitDelay = func() error { return cmd.Process.Signal(stop) }, stopTimeout
+	cmd.Env = append(env, "TMPDIR="+l.Dir, "LC_ALL=C")
+	cmd.Dir = l.Dir
+	cmd.Cancel = func() error { return cmd.Process.Signal(stop) }
+	cmd.WaitDelay = stopTimeout
 	cmd.SysProcAttr, err = childAttributes(stop, slices.Contains(refuseRoot, program))
 	return cmd, err
 }
@@ -83,10 +85,13 @@ func (l *Lab) Start(ctx context.Context, o Options, program string, args ...stri
 	}
 	defer log.Close() // the process has its own handle
 	ctx, p.signal = context.WithCancel(ctx)
-	if p.cmd, err = l.command(ctx, cmp.Or(o.Stop, syscall.SIGTERM), program, args); err != nil {
+	p.cmd, err = l.command(ctx, cmp.Or(o.Stop, syscall.SIGTERM), program, args)
+	if err != nil {
 		return nil, err
 	}
-	if p.cmd.Stdout, p.cmd.Stderr = log, log; o.Stdio != nil {
+	p.cmd.Stdout = log
+	p.cmd.Stderr = log
+	if o.Stdio != nil {
 		p.cmd.Stdin, p.cmd.Stdout = o.Stdio, o.Stdio
 	}
 	if err := p.cmd.Start(); err != nil {
@@ -119,7 +124,8 @@ func Await(ctx context.Context, name string, ready func(context.Context) error) 
 	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
 	for err := ready(ctx); err != nil; err = ready(ctx) {
-		if time.Sleep(25 * time.Millisecond); ctx.Err() != nil {
+		time.Sleep(25 * time.Millisecond)
+		if ctx.Err() != nil {
 			return fmt.Errorf("%s does not respond: %w", name, err)
 		}
 	}

@@ -47,7 +47,8 @@ func TestServer(t *testing.T) {
 	var p *Process
 	run := func(ready func(context.Context) error, script string, then func()) error {
 		return lab.Run(t.Context(), func(ctx context.Context, lab *Lab) (err error) {
-			if p, err = lab.Start(ctx, Options{Ready: ready}, "sh", "-c", script); err == nil {
+			p, err = lab.Start(ctx, Options{Ready: ready}, "sh", "-c", script)
+			if err == nil {
 				then()
 			}
 			return err

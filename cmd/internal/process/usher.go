@@ -65,12 +65,15 @@ func (l *Lab) Servers(ctx context.Context, binary, kind string, n int, args func
 	}
 	tier := make(Tier, n)
 	for i := range tier {
-		name, addr, admin := fmt.Sprint(kind, "-", i+1), addrs[2*i], addrs[2*i+1]
+		name := fmt.Sprint(kind, "-", i+1)
+		addr := addrs[2*i]
+		admin := addrs[2*i+1]
 		tier[i], err = l.Start(ctx, Options{Name: name, Stop: syscall.SIGKILL}, binary, append(args(i, name), "--listen", addr, "--admin-listen", admin)...)
 		if err != nil {
 			return nil, err
 		}
-		tier[i].Addr, tier[i].Admin = addr, admin
+		tier[i].Addr = addr
+		tier[i].Admin = admin
 	}
 	for _, p := range tier {
 		ready := func(ctx context.Context) error { _, err := p.get(ctx, "/readyz"); return err }

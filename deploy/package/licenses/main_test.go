@@ -49,7 +49,8 @@ const removed = "removed"
 
 // collect runs the command on the repository with these changes, and returns both outputs.
 func collect(t *testing.T, changes map[string]string) (notices, sbom string, err error) {
-	dir, files := t.TempDir(), maps.Clone(repository)
+	dir := t.TempDir()
+	files := maps.Clone(repository)
 	maps.Copy(files, changes)
 	for name, text := range files {
 		path := filepath.Join(dir, name)

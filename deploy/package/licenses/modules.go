@@ -59,7 +59,9 @@ func linkedPackages(repository string) (all []goPackage, err error) {
 func runGo(dir string, env []string, args ...string) ([]byte, error) {
 	var stderr bytes.Buffer
 	c := exec.Command("go", args...)
-	c.Dir, c.Env, c.Stderr = dir, append(os.Environ(), env...), &stderr
+	c.Dir = dir
+	c.Env = append(os.Environ(), env...)
+	c.Stderr = &stderr
 	out, err := c.Output()
 	if err != nil {
 		return nil, fmt.Errorf("%s go %s: %w: %s", strings.Join(env, " "), strings.Join(args, " "), err, &stderr)
@@ -74,7 +76,8 @@ func goComponents(repository string, packages []goPackage) ([]*component, error)
 	if err != nil {
 		return nil, err
 	}
-	modules, searched := map[string]*component{}, map[string]bool{}
+	modules := map[string]*component{}
+	searched := map[string]bool{}
 	for _, p := range packages {
 		m := p.Module
 		if m == nil || m.Main {

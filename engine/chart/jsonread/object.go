@@ -74,7 +74,8 @@ func List[T any](r *Reader, one func(*Reader, *T)) []T {
 	}
 	var list []T
 	for i := 0; r.more(']'); i++ {
-		if r.elements++; r.elements > MaxElements {
+		r.elements++
+		if r.elements > MaxElements {
 			r.Stop(fmt.Sprintf("has more elements than a chart can have: %d in all lists", MaxElements))
 			break
 		}
@@ -90,7 +91,8 @@ func List[T any](r *Reader, one func(*Reader, *T)) []T {
 }
 
 func (r *Reader) push(s step) {
-	if r.path = append(r.path, s); len(r.path) > maxPath {
+	r.path = append(r.path, s)
+	if len(r.path) > maxPath {
 		r.Stop(fmt.Sprintf("is nested too deeply: a chart may have %d levels", maxPath))
 	}
 }

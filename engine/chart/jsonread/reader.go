@@ -70,7 +70,8 @@ func (r *Reader) Stop(problem string) { r.stop(r.Where(), problem) }
 
 func (r *Reader) stop(where, problem string) {
 	if !r.stopped {
-		r.problems, r.stopped = append(r.problems, Problem{where, problem}), true
+		r.problems = append(r.problems, Problem{where, problem})
+		r.stopped = true
 	}
 }
 
@@ -82,7 +83,8 @@ func (r *Reader) Count(what string, limit int) {
 	if r.counts == nil {
 		r.counts = map[string]int{}
 	}
-	if r.counts[what]++; r.counts[what] > limit {
+	r.counts[what]++
+	if r.counts[what] > limit {
 		r.Stop(fmt.Sprintf("is one too many: a chart may have %d %s", limit, what))
 	}
 }

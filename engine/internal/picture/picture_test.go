@@ -15,7 +15,8 @@ func TestPixels(t *testing.T) {
 	if err := errors.Join(png.Encode(&asPNG, gray), jpeg.Encode(&asJPEG, gray, nil)); err != nil {
 		t.Fatal(err)
 	}
-	p, j := asPNG.String(), asJPEG.String()
+	p := asPNG.String()
+	j := asJPEG.String()
 	for name, file := range map[string]string{
 		"PNG":                   p,
 		"PNG of Apple":          p[:8] + "\x00\x00\x00\x04CgBIdata_crc" + p[8:],

@@ -18,7 +18,9 @@ func must[T any](v T, err error) T {
 }
 
 func TestEitherKeyDecrypts(t *testing.T) {
-	first, second, other := must(age.GenerateHybridIdentity()), must(age.GenerateHybridIdentity()), must(age.GenerateHybridIdentity())
+	first := must(age.GenerateHybridIdentity())
+	second := must(age.GenerateHybridIdentity())
+	other := must(age.GenerateHybridIdentity())
 	encrypt := must(agecrypt.Encrypter(first.Recipient().String(), " "+strings.ToUpper(second.Recipient().String())+"\n"))
 	plain := bytes.Repeat([]byte("ann@example.com"), 10_000)
 	sealed := must(encrypt(plain))

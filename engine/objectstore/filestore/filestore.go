@@ -113,7 +113,8 @@ func (s *Store) walk(ctx context.Context, dir, after string, visit func(string, 
 		case isDir:
 			err = s.walk(ctx, name, after, visit)
 		default:
-			if info, err = call(ctx, s, name, os.Stat); err == nil && !visit(name, info.ModTime()) {
+			info, err = call(ctx, s, name, os.Stat)
+			if err == nil && !visit(name, info.ModTime()) {
 				return fs.SkipAll
 			}
 		}

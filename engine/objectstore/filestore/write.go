@@ -72,7 +72,8 @@ func (s *Store) makeDir(dir string) error {
 
 // sweep removes abandoned temporary files, at most once per abandonedAfter. What it cannot remove waits for the next time.
 func (s *Store) sweep() {
-	now, last := time.Now(), s.swept.Load()
+	now := time.Now()
+	last := s.swept.Load()
 	if now.Sub(time.Unix(last, 0)) < abandonedAfter || !s.swept.CompareAndSwap(last, now.Unix()) {
 		return
 	}

@@ -114,7 +114,8 @@ func (c *Config) clientOptions(o *s3.Options) {
 	if c.Endpoint != "" {
 		o.BaseEndpoint = &c.Endpoint
 	}
-	if o.UsePathStyle = !c.atAmazon(); c.PathStyle != nil {
+	o.UsePathStyle = !c.atAmazon()
+	if c.PathStyle != nil {
 		o.UsePathStyle = *c.PathStyle
 	}
 	if !c.atAmazon() {
@@ -126,7 +127,8 @@ func (c *Config) clientOptions(o *s3.Options) {
 	o.ContinueHeaderThresholdBytes = -1
 	// The SDK's own backoff takes seconds, by which the backup would fall behind. The engine handles longer outages.
 	o.Retryer = retry.NewStandard(func(r *retry.StandardOptions) {
-		r.MaxBackoff, r.RateLimiter = 100*time.Millisecond, ratelimit.None
+		r.MaxBackoff = 100 * time.Millisecond
+		r.RateLimiter = ratelimit.None
 		r.Backoff = retry.NewExponentialJitterBackoff(r.MaxBackoff)
 	})
 }

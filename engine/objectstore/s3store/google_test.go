@@ -49,7 +49,8 @@ func isSigned(r *http.Request) bool {
 
 func TestGoogleCloudStorage(t *testing.T) {
 	t.Parallel()
-	ctx, g := t.Context(), new(google)
+	ctx := t.Context()
+	g := new(google)
 	s := open(t, g, func(c *s3store.Config) { c.Region = "auto" })
 	if err := s.Put(ctx, "log/a", []byte("data")); err != nil {
 		t.Fatal(err)
@@ -62,7 +63,10 @@ func TestGoogleCloudStorage(t *testing.T) {
 			t.Errorf("Delete: %v", err)
 		}
 	}
-	s = open(t, g, func(c *s3store.Config) { c.Region, c.SecretAccessKey = "auto", "old" })
+	s = open(t, g, func(c *s3store.Config) {
+		c.Region = "auto"
+		c.SecretAccessKey = "old"
+	})
 	if err := s.Put(ctx, "a", nil); err == nil || !strings.Contains(err.Error(), "AWS_SECRET_ACCESS_KEY") {
 		t.Errorf("with a wrong secret: %v", err)
 	}

@@ -64,7 +64,8 @@ func (s *Store) Get(ctx context.Context, name string) (data []byte, err error) {
 			return err
 		}
 		defer out.Body.Close()
-		if data, err = io.ReadAll(io.LimitReader(out.Body, maxObject+1)); len(data) > maxObject {
+		data, err = io.ReadAll(io.LimitReader(out.Body, maxObject+1))
+		if len(data) > maxObject {
 			return errors.New("the object is too large to belong to a backup")
 		}
 		return err
@@ -99,7 +100,8 @@ func (s *Store) Scan(ctx context.Context, dir, after string, visit func(string, 
 	for {
 		var page *s3.ListObjectsV2Output
 		err := s.call(ctx, strings.TrimSuffix(dir, "/"), func(ctx context.Context, _ *string) (err error) {
-			if page, err = s.client.ListObjectsV2(ctx, &in); err == nil && aws.ToBool(page.IsTruncated) && aws.ToString(page.NextContinuationToken) == "" {
+			page, err = s.client.ListObjectsV2(ctx, &in)
+			if err == nil && aws.ToBool(page.IsTruncated) && aws.ToString(page.NextContinuationToken) == "" {
 				return errors.New("the list is truncated and cannot be continued: the service does not support ListObjectsV2")
 			}
 			return err
@@ -115,7 +117,9 @@ func (s *Store) Scan(ctx context.Context, dir, after string, visit func(string, 
 		if !aws.ToBool(page.IsTruncated) {
 			return nil
 		}
-		in.ContinuationToken, in.StartAfter, in.MaxKeys = page.NextContinuationToken, nil, aws.Int32(laterPages)
+		in.ContinuationToken = page.NextContinuationToken
+		in.StartAfter = nil
+		in.MaxKeys = aws.Int32(laterPages)
 	}
 }
 

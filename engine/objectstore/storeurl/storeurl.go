@@ -81,7 +81,8 @@ func Parse(rawURL string) (Location, error) {
 }
 
 func parseFile(u *url.URL) (Location, error) {
-	dir, example := u.Path, "file:///mnt/backups/usher"
+	dir := u.Path
+	example := "file:///mnt/backups/usher"
 	if runtime.GOOS == "windows" {
 		dir, example = strings.TrimPrefix(dir, "/"), "file:///D:/backups/usher" // the drive follows the third slash (RFC 8089, E.2)
 	}

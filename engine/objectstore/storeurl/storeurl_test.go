@@ -12,9 +12,11 @@ import (
 )
 
 func TestParse(t *testing.T) {
-	url, dir := "/mnt", "/mnt"
+	url := "/mnt"
+	dir := "/mnt"
 	if runtime.GOOS == "windows" {
-		url, dir = "/D:/mnt", `D:\mnt`
+		url = "/D:/mnt"
+		dir = `D:\mnt`
 	}
 	for text, want := range map[string]storeurl.Location{
 		"file://" + url + "/a%20b/":     {Dir: filepath.Join(dir, "a b")},

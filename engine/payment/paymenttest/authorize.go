@@ -127,7 +127,8 @@ func (s *suite) chargeOfZero() {
 	id := p.ID
 	p, err = s.p.Capture(s.ctx, step(c, id, "capture", c.Amount))
 	s.checkPayment("capture", p, err, payment.Captured, 0)
-	if p, err = s.p.Refund(s.ctx, step(c, id, "refund", c.Amount)); err != nil || p.Refunded != 0 {
+	p, err = s.p.Refund(s.ctx, step(c, id, "refund", c.Amount))
+	if err != nil || p.Refunded != 0 {
 		s.Errorf("refund: %+v, %v", p, err)
 	}
 }

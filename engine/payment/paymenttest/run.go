@@ -116,7 +116,8 @@ func (s *suite) checkLookup(c payment.Charge, id string, want payment.Status, re
 	if p.ID != id {
 		s.Errorf("lookup by key: payment %q; want %q", p.ID, id)
 	}
-	c.PaymentID, c.Options = id, nil
+	c.PaymentID = id
+	c.Options = nil
 	p, err = s.p.Lookup(s.ctx, c)
 	s.checkPayment("lookup by id", p, err, want, refunded)
 }

@@ -49,7 +49,8 @@ func (s *suite) voidWithoutID() {
 // returns ErrUnknownPayment. Checkout then retries the same call, which must void a payment that has appeared since.
 func (s *suite) voidBefore() {
 	c := s.charge("hold_1")
-	void, promised := step(c, "", "void", c.Amount), false
+	void := step(c, "", "void", c.Amount)
+	promised := false
 	for range 2 {
 		if p, err := s.p.Void(s.ctx, void); promised || !errors.Is(err, payment.ErrUnknownPayment) {
 			s.checkPayment("void", p, err, payment.Voided, 0)

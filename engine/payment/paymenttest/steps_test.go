@@ -24,7 +24,8 @@ func (v *earlyVoid) Void(ctx context.Context, c payment.Call) (payment.Payment, 
 	if c.PaymentID != "" || missing == nil && !v.replays {
 		return v.Provider.Void(ctx, c)
 	}
-	if v.voided = c.Charge; v.err != nil {
+	v.voided = c.Charge
+	if v.err != nil {
 		return payment.Payment{}, v.err
 	}
 	return payment.Payment{Status: payment.Voided}, nil
@@ -63,7 +64,8 @@ func TestEarlyVoidsAgainstTheContractFail(t *testing.T) {
 		"never voids the late payment":   {err: payment.ErrUnknownPayment, replays: true},
 	} {
 		f := &failures{TB: t}
-		if begin(f, v.open(t), sandboxCharges).voidBefore(); f.n == 0 {
+		begin(f, v.open(t), sandboxCharges).voidBefore()
+		if f.n == 0 {
 			t.Errorf("a provider passes whose Void %s", name)
 		}
 	}

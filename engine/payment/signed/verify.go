@@ -32,7 +32,8 @@ var (
 // be the received bytes, unchanged. Signatures are compared in constant time. Errors wrap ErrNoSecret, ErrHeader,
 // ErrAge or ErrSignature, and contain neither a secret nor the expected signature.
 func Verify(secrets []Secret, h http.Header, body []byte, now time.Time) (id string, err error) {
-	if id, err = singleHeader(h, HeaderID); err != nil {
+	id, err = singleHeader(h, HeaderID)
+	if err != nil {
 		return "", err
 	}
 	if !validID(id) {

@@ -21,9 +21,11 @@ var _ payment.DisputeLister = (*Provider)(nil)
 func (p *Provider) Disputes(ctx context.Context, paymentID string) (all []payment.Dispute, err error) {
 	ctx, cancel := context.WithTimeout(ctx, p.cfg.Timeout)
 	defer cancel()
-	field, value := "payment_intent", paymentID
+	field := "payment_intent"
+	value := paymentID
 	if paymentID == "" {
-		field, value = "created[gte]", strconv.FormatInt(time.Now().Add(-disputesFor).Unix(), 10)
+		field = "created[gte]"
+		value = strconv.FormatInt(time.Now().Add(-disputesFor).Unix(), 10)
 	}
 	disputeID := func(d *stripego.Dispute) string { return d.ID }
 	for d, err := range list(ctx, p.api(), "/v1/disputes", disputeID, field, value, "expand[0]", "data.payment_intent") {

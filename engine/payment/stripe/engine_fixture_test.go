@@ -30,7 +30,10 @@ var fastStripe = stripe.Config{APIKey: "sk_live_1", Rate: 10_000}
 // openHall returns an engine with one event on sale, and the event's id. Its seats cost 50.00 EUR.
 func openHall(t *testing.T, providers map[string]payment.Provider, options ...enginetest.Option) (*engine.Engine, string) {
 	t.Helper()
-	e := enginetest.Open(t, append(options, func(c *engine.Config) { c.Groups, c.Payments = 1, providers })...)
+	e := enginetest.Open(t, append(options, func(c *engine.Config) {
+		c.Groups = 1
+		c.Payments = providers
+	})...)
 	return e, enginetest.Hall(t, e, func(s *engine.EventSpec) { s.Prices["seated"] = euros(5000) })
 }
 
@@ -48,12 +51,15 @@ func openEngine(t *testing.T, cfg stripe.Config, as fakestripe.Config, options .
 		}
 	}))
 	t.Cleanup(receiver.Close)
-	as.Webhook.URL, as.Webhook.Secret = receiver.URL, secretNew
+	as.Webhook.URL = receiver.URL
+	as.Webhook.Secret = secretNew
 	fake := fakestripe.New(as)
 	server := httptest.NewServer(fake)
 	t.Cleanup(server.Close)
 	t.Cleanup(fake.Close)
-	cfg.BaseURL, cfg.HTTPClient, cfg.WebhookSecrets = server.URL, server.Client(), []string{secretNew}
+	cfg.HTTPClient = server.Client()
+	cfg.BaseURL = server.URL
+	cfg.WebhookSecrets = []string{secretNew}
 	p := must(stripe.New(cfg))(t)
 	e, id := openHall(t, map[string]payment.Provider{"stripe": p}, options...)
 	opened.Store(e)

@@ -24,7 +24,8 @@ func mismatches(t *testing.T, e *engine.Engine, since time.Time) (all ledger.Mis
 		page := must(e.PaymentMismatches(t.Context(), q))(t)
 		all.Items, all.Unsupported = append(all.Items, page.Items...), append(all.Unsupported, page.Unsupported...)
 		all.Compared += page.Compared
-		if q.After = page.Next; q.After == "" {
+		q.After = page.Next
+		if q.After == "" {
 			return all
 		}
 	}

@@ -33,7 +33,10 @@ func openRedirectShop(t *testing.T, hooks bool, as fakestripe.Config) *redirectS
 	if !hooks {
 		as.Webhook.Sendings = func(fakestripe.Event) []time.Duration { return nil }
 	}
-	s.e, s.event, s.fake = openEngine(t, cfg, as, enginetest.WithClock(s.clock), func(c *engine.Config) { c.Mail, c.Registerer = &s.mail, s.metrics })
+	s.e, s.event, s.fake = openEngine(t, cfg, as, enginetest.WithClock(s.clock), func(c *engine.Config) {
+		c.Mail = &s.mail
+		c.Registerer = s.metrics
+	})
 	return s
 }
 
@@ -84,7 +87,8 @@ func (s *redirectShop) pass(d time.Duration) {
 
 // learn waits for Stripe's webhooks, during which no poll is due. Without webhooks, it lets the time until the next poll pass.
 func (s *redirectShop) learn(poll time.Duration) {
-	if s.fake.Drain(); !s.hooks {
+	s.fake.Drain()
+	if !s.hooks {
 		s.pass(poll)
 	}
 }
@@ -92,7 +96,8 @@ func (s *redirectShop) learn(poll time.Duration) {
 func (s *redirectShop) want(h engine.Hold, status engine.HoldStatus, paid engine.HoldPaymentStatus) engine.Hold {
 	s.Helper()
 	enginetest.Drain(s, s.e)
-	if h = must(s.e.HoldByID(s.Context(), h.HoldID))(s); h.Status != status || h.Payment.Status != paid {
+	h = must(s.e.HoldByID(s.Context(), h.HoldID))(s)
+	if h.Status != status || h.Payment.Status != paid {
 		s.Fatalf("the hold is %s with %+v, want %s and %s", h.Status, h.Payment, status, paid)
 	}
 	return h
@@ -121,7 +126,10 @@ func (s *redirectShop) finishRefunds(intent string) {
 
 func TestRedirectBuyerNeverReturns(t *testing.T) {
 	eachRedirect(t, func(s *redirectShop, method string) {
-		h := s.hold(enginetest.Hall(s, s.e, func(e *engine.EventSpec) { e.ShowTime, e.MailTo = "21:00", "everyone" }))
+		h := s.hold(enginetest.Hall(s, s.e, func(e *engine.EventSpec) {
+			e.ShowTime = "21:00"
+			e.MailTo = "everyone"
+		}))
 		noError(s, s.fake.Authenticate(s.goToBank(h, method), true))
 		s.learn(time.Second)
 		s.want(h, engine.HoldBooked, engine.HoldPaymentSucceeded)
@@ -268,7 +276,8 @@ func TestRedirectMethodDoesNotSuitThePrice(t *testing.T) {
 	for method, price := range map[string]engine.Money{"ideal": {Amount: 5000, Currency: "GBP"}, "klarna": euros(900_000)} {
 		s := openRedirectShop(t, false, fakestripe.Config{})
 		h := s.hold(enginetest.Hall(t, s.e, func(e *engine.EventSpec) {
-			e.ShowTime, e.Prices = "21:00", map[string]engine.Money{"seated": price, "standing": price}
+			e.ShowTime = "21:00"
+			e.Prices = map[string]engine.Money{"seated": price, "standing": price}
 		}))
 		if err := s.book(h, method); !errors.As(err, new(*engine.PaymentFailedError)) {
 			t.Fatal(method, err)

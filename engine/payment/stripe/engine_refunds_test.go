@@ -36,7 +36,8 @@ func TestRefundsArrive(t *testing.T) {
 	})
 	awaitMoney(t, e, b.BookingID, engine.PaymentRefunding)
 	noError(t, fake.SetRefund(refund, "succeeded", ""))
-	if b = awaitMoney(t, e, b.BookingID, engine.PaymentRefunded); b.Refunded == nil || b.Refunded.Amount != 5000 {
+	b = awaitMoney(t, e, b.BookingID, engine.PaymentRefunded)
+	if b.Refunded == nil || b.Refunded.Amount != 5000 {
 		t.Errorf("%+v", b)
 	}
 	noError(t, <-done)
@@ -73,7 +74,8 @@ func TestRefundsFailOnTheirWay(t *testing.T) {
 // refund stays in the list until an operator has ended it.
 func TestRefundsFailAfterAll(t *testing.T) {
 	t.Parallel()
-	said, clock := new(testkit.Log), enginetest.NewRunningClock()
+	said := new(testkit.Log)
+	clock := enginetest.NewRunningClock()
 	e, id, fake := openEngine(t, stripe.Config{APIKey: "sk_live_1"}, fakestripe.Config{}, enginetest.WithClock(clock), func(c *engine.Config) {
 		c.Logger = slog.New(slog.NewTextHandler(said, nil))
 	})
@@ -129,7 +131,8 @@ func (p *tooLate) Refund(context.Context, payment.Call) (payment.Payment, error)
 // TestRefusedRefundShowsInTheLedger: the ledger says that the money is not on its way until staff have paid it.
 func TestRefusedRefundShowsInTheLedger(t *testing.T) {
 	t.Parallel()
-	p, clock := &tooLate{Provider: payment.NewSandbox(0)}, enginetest.NewRunningClock()
+	p := &tooLate{Provider: payment.NewSandbox(0)}
+	clock := enginetest.NewRunningClock()
 	e, id := openHall(t, map[string]payment.Provider{"bank": p}, enginetest.WithClock(clock))
 	b := must(e.Book(t.Context(), engine.BookRequest{HoldID: hold(t, e, id, "A-1", "A-2").HoldID, PaymentMethod: "bank"}))(t)
 	awaitMoney(t, e, b.BookingID, engine.PaymentCaptured)

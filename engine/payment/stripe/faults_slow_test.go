@@ -20,14 +20,16 @@ func TestEveryRequestGoesWrongInEveryWay(t *testing.T) {
 			t.Run(fmt.Sprintf("%s before %s", name, op), func(t *testing.T) {
 				hook, went := once(op, kind)
 				p, fake := start(t, fakestripe.Config{Before: hook})
-				if life(t, p, fake); !went.Load() {
+				life(t, p, fake)
+				if !went.Load() {
 					t.Error("nothing went wrong")
 				}
 			})
 			t.Run(fmt.Sprintf("%s after %s", name, op), func(t *testing.T) {
 				hook, went := once(op, kind)
 				p, fake := start(t, fakestripe.Config{After: hook})
-				if life(t, p, fake); !went.Load() {
+				life(t, p, fake)
+				if !went.Load() {
 					t.Error("nothing went wrong")
 				}
 			})

@@ -75,7 +75,8 @@ func life(t *testing.T, p *stripe.Provider, fake *fakestripe.Server) {
 // A payment is voided while its confirmation is in progress. After Void has returned, no money may
 // be reserved.
 func TestAVoidIsDefinite(t *testing.T) {
-	reached, goOn := make(chan struct{}), make(chan struct{})
+	reached := make(chan struct{})
+	goOn := make(chan struct{})
 	p, fake := start(t, fakestripe.Config{Before: func(c fakestripe.Call) fakestripe.Fault {
 		if c.Op == fakestripe.Confirm {
 			close(reached)

@@ -66,9 +66,13 @@ func foreignOptions(t *testing.T, raw []byte) {
 		}
 		return
 	}
-	field, id, prefix := "payment_method", o.paymentMethod, "pm_"
+	field := "payment_method"
+	id := o.paymentMethod
+	prefix := "pm_"
 	if id == "" {
-		field, id, prefix = "confirmation_token", o.confirmationToken, "ctoken_"
+		field = "confirmation_token"
+		id = o.confirmationToken
+		prefix = "ctoken_"
 	}
 	if !strings.HasPrefix(id, prefix) || len(id) > maxPaymentMethod || strings.ContainsAny(id, "/?#%. \n") || len(o.returnURL) > maxReturnURL {
 		t.Fatalf("%q is %+v", raw, o)

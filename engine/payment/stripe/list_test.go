@@ -50,7 +50,8 @@ func TestPayments(t *testing.T) {
 		for _, l := range page {
 			got[l.Charge] = l.Refunded
 		}
-		if after = next; after == "" {
+		after = next
+		if after == "" {
 			break
 		}
 	}

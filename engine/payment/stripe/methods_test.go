@@ -47,7 +47,8 @@ func TestOnlyEnabledMethodsPassTheCheck(t *testing.T) {
 // TestCardRequestsNeverChange: Stripe refuses an idempotency key with other parameters, so a payment would not survive an upgrade.
 func TestCardRequestsNeverChange(t *testing.T) {
 	for _, methods := range [][]string{nil, {"ideal", "klarna"}} {
-		fake, sent := fakestripe.New(fakestripe.Config{}), make(chan string, 8)
+		fake := fakestripe.New(fakestripe.Config{})
+		sent := make(chan string, 8)
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			fake.ServeHTTP(w, r)
 			sent <- strings.NewReplacer("%5B", "[", "%5D", "]").Replace(r.PostForm.Encode())

@@ -81,7 +81,8 @@ func (p *Provider) RecentNotices(ctx context.Context, since time.Time) (all []pa
 func eventID(e *stripego.Event) string { return e.ID }
 
 func (p *Provider) verify(h http.Header, body []byte, now time.Time) error {
-	header, secrets := h.Get(signatureHeader), *p.secrets.ofNotices.Load()
+	header := h.Get(signatureHeader)
+	secrets := *p.secrets.ofNotices.Load()
 	switch {
 	case len(body) > maxNotice:
 		return fmt.Errorf("the body has %d bytes; at most %d are allowed", len(body), maxNotice)
@@ -192,7 +193,8 @@ func readRefund(raw json.RawMessage) (payment.Notice, error) {
 		n.Charge, _, _ = strings.Cut(r.Metadata[metaCall], ":") // for refunds made before metaCharge existed
 	}
 	if hasFailed(&r) && !wasOvertaken(&r) {
-		n.ID, n.RefundFailed = r.ID+" failed", failure(&r)
+		n.RefundFailed = failure(&r)
+		n.ID = r.ID + " failed"
 	}
 	if n.Charge != "" || n.RefundFailed != nil {
 		n.Payment = payment.Payment{ID: r.PaymentIntent.ID, Status: payment.Captured}

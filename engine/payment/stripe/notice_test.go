@@ -83,7 +83,8 @@ func TestNotices(t *testing.T) {
 	if _, err := p.Refund(ctx, part); err != nil {
 		t.Fatal(err)
 	}
-	part.Key, part.Amount.Amount = "hold_1:refund:500", 4000
+	part.Key = "hold_1:refund:500"
+	part.Amount.Amount = 4000
 	if _, err := p.Refund(ctx, part); err != nil {
 		t.Fatal(err)
 	}

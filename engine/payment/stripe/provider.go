@@ -31,7 +31,8 @@ func New(cfg Config) (*Provider, error) {
 		return nil, err
 	}
 	var err error
-	if cfg.Methods, err = ParseMethods(cfg.Methods); err != nil {
+	cfg.Methods, err = ParseMethods(cfg.Methods)
+	if err != nil {
 		return nil, fmt.Errorf("stripe: Methods: %w", err)
 	}
 	if cfg.Timeout == 0 {
@@ -150,9 +151,11 @@ func asPayment(pi *stripego.PaymentIntent) (payment.Payment, error) {
 		if pi.LastPaymentError == nil {
 			return payment.Payment{}, payment.ErrUnknownPayment
 		}
-		out.Status, out.Reason = payment.Declined, reason(pi.LastPaymentError)
+		out.Status = payment.Declined
+		out.Reason = reason(pi.LastPaymentError)
 	case stripego.PaymentIntentStatusRequiresAction:
-		out.Status, out.Next = payment.Pending, buyerAction(pi)
+		out.Status = payment.Pending
+		out.Next = buyerAction(pi)
 	case stripego.PaymentIntentStatusProcessing:
 		out.Status = payment.Pending
 	case stripego.PaymentIntentStatusRequiresCapture:
@@ -162,7 +165,8 @@ func asPayment(pi *stripego.PaymentIntent) (payment.Payment, error) {
 	case stripego.PaymentIntentStatusSucceeded:
 		out.Status = payment.Captured
 		if pi.LatestCharge != nil {
-			out.Refunded, out.Disputed = fromStripe(pi.LatestCharge.AmountRefunded, pi.Currency).Amount, pi.LatestCharge.Disputed
+			out.Refunded = fromStripe(pi.LatestCharge.AmountRefunded, pi.Currency).Amount
+			out.Disputed = pi.LatestCharge.Disputed
 		}
 		if out.Refunded >= out.Amount.Amount {
 			out.Status = payment.Refunded

@@ -79,12 +79,14 @@ func TestCurrenciesThatStripeCountsOtherwise(t *testing.T) {
 			t.Errorf("%s: %+v, %v; Stripe was asked for %+v", currency, now, err, fake.Payments())
 			continue
 		}
-		if now, err = p.Capture(t.Context(), call(c, now.ID, "capture")); err != nil || now.Amount != c.Amount {
+		now, err = p.Capture(t.Context(), call(c, now.ID, "capture"))
+		if err != nil || now.Amount != c.Amount {
 			t.Errorf("%s: capture: %+v, %v", currency, now, err)
 		}
 		some := call(c, now.ID, "refund")
 		some.Amount.Amount = 3000
-		if now, err = p.Refund(t.Context(), some); err != nil || now.Refunded != 3000 || fake.Payments()[0].Refunded != asked/3 {
+		now, err = p.Refund(t.Context(), some)
+		if err != nil || now.Refunded != 3000 || fake.Payments()[0].Refunded != asked/3 {
 			t.Errorf("%s: refund: %+v, %v; Stripe gave back %+v", currency, now, err, fake.Payments())
 		}
 	}
@@ -103,8 +105,11 @@ func TestCurrenciesThatStripeCountsOtherwise(t *testing.T) {
 func TestRefusalsHaveWordsForBuyers(t *testing.T) {
 	t.Parallel()
 	p, _ := start(t, fakestripe.Config{})
-	little, missing, invalid := charge("hold_1", "pm_card_visa"), charge("hold_2", "pm_missing"), charge("hold_3", "pm_card_visa")
-	little.Amount.Amount, invalid.Amount.Currency = 49, "EURO"
+	little := charge("hold_1", "pm_card_visa")
+	missing := charge("hold_2", "pm_missing")
+	invalid := charge("hold_3", "pm_card_visa")
+	invalid.Amount.Currency = "EURO"
+	little.Amount.Amount = 49
 	for _, tt := range []struct {
 		charge payment.Charge
 		says   string
@@ -163,7 +168,8 @@ func TestTheBankAsksTheBuyer(t *testing.T) {
 		if err := fake.Authenticate(now.ID, c.ok); err != nil {
 			t.Fatal(err)
 		}
-		if now, err = p.Authorize(t.Context(), ask); err != nil || now.Status != c.want || c.ok != (now.Reason == "") || c.ok == (now.Reason == payment.ReasonAuthenticationFailed) {
+		now, err = p.Authorize(t.Context(), ask)
+		if err != nil || now.Status != c.want || c.ok != (now.Reason == "") || c.ok == (now.Reason == payment.ReasonAuthenticationFailed) {
 			t.Errorf("after that: %+v, %v", now, err)
 		}
 	}
@@ -181,7 +187,8 @@ func TestACaptureThatIsRefused(t *testing.T) {
 			t.Errorf("capture: %v", err)
 		}
 	}
-	if now, err = p.Lookup(t.Context(), c); err != nil || now.Status != payment.Voided {
+	now, err = p.Lookup(t.Context(), c)
+	if err != nil || now.Status != payment.Voided {
 		t.Errorf("lookup: %+v, %v", now, err)
 	}
 }

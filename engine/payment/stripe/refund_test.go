@@ -51,7 +51,8 @@ func TestARefundIsMadeOnceItSucceeded(t *testing.T) {
 	if err := fake.SetRefund(re, "pending", "insufficient_funds"); err != nil {
 		t.Fatal(err)
 	}
-	if now, err = p.Lookup(t.Context(), c); err != nil || now.Stuck == "" {
+	now, err = p.Lookup(t.Context(), c)
+	if err != nil || now.Stuck == "" {
 		t.Errorf("the balance is too low: %+v, %v", now, err)
 	}
 	if err := fake.SetRefund(re, "succeeded", ""); err != nil {
@@ -100,7 +101,8 @@ func TestAFailedRefundIsNotMadeAgain(t *testing.T) {
 				t.Fatal(err)
 			}
 			c.PaymentID = id
-			if now, err = p.Lookup(t.Context(), c); err != nil || now.Refunded+now.Returning != 4500 {
+			now, err = p.Lookup(t.Context(), c)
+			if err != nil || now.Refunded+now.Returning != 4500 {
 				t.Errorf("given back by hand: %+v, %v", now, err)
 			}
 		}

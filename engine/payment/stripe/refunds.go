@@ -36,11 +36,13 @@ func (p *Provider) Refund(ctx context.Context, c payment.Call) (payment.Payment,
 	}
 	made := refundOfCall(refunds, c.Key)
 	if made == nil {
-		if made, err = p.makeRefund(ctx, id, c, refunds); err != nil {
+		made, err = p.makeRefund(ctx, id, c, refunds)
+		if err != nil {
 			return payment.Payment{}, err
 		}
 		if replayed(made.LastResponse) { // the response may be old
-			if current, refunds, err = p.retrieveWhole(ctx, id); err != nil {
+			current, refunds, err = p.retrieveWhole(ctx, id)
+			if err != nil {
 				return payment.Payment{}, err
 			}
 			made = cmp.Or(refundOfCall(refunds, c.Key), made)
@@ -91,7 +93,10 @@ func failure(r *stripego.Refund) *payment.RefundFailedError {
 // setRefunded sets how much is refunded and how much is still pending. The charge's amount_refunded
 // does not tell them apart.
 func setRefunded(current *payment.Payment, refunds []*stripego.Refund) {
-	current.Status, current.Refunded, current.Returning, current.Stuck = payment.Captured, 0, 0, ""
+	current.Status = payment.Captured
+	current.Refunded = 0
+	current.Returning = 0
+	current.Stuck = ""
 	for _, r := range refunds {
 		switch amount := fromStripe(r.Amount, r.Currency).Amount; {
 		case r.Status == stripego.RefundStatusSucceeded:

@@ -33,7 +33,8 @@ func withFreshKeys[T any](key string, request func(key string) (T, error)) (T, e
 // withKeysWhile is like withFreshKeys, but takes the next key while isStored(err). It also returns the number of the last key.
 func withKeysWhile[T any](isStored func(error) bool, key string, request func(key string) (T, error)) (out T, n int, err error) {
 	for n = 1; ; n++ {
-		if out, err = request(nthKey(key, n)); err == nil || n == maxKeys || !isStored(err) {
+		out, err = request(nthKey(key, n))
+		if err == nil || n == maxKeys || !isStored(err) {
 			return out, n, err
 		}
 	}
@@ -88,7 +89,8 @@ func (p *Provider) confirm(ctx context.Context, id, key string, o options) (*str
 			c.PaymentMethod = &o.paymentMethod
 		}
 		if o.redirect != "" {
-			c.PaymentMethodTypes, c.CaptureMethod = []*string{&o.redirect}, stripego.String(redirectMethods[o.redirect].capture)
+			c.PaymentMethodTypes = []*string{&o.redirect}
+			c.CaptureMethod = stripego.String(redirectMethods[o.redirect].capture)
 		}
 		if o.returnURL != "" {
 			c.ReturnURL = &o.returnURL
@@ -110,13 +112,15 @@ func (p *Provider) retrieveWhole(ctx context.Context, id string) (current paymen
 	if err != nil {
 		return current, nil, asError("retrieve", err)
 	}
-	if current, err = asPayment(pi); err != nil {
+	current, err = asPayment(pi)
+	if err != nil {
 		return current, nil, err
 	}
 	if current.Status != payment.Captured && current.Status != payment.Refunded {
 		return current, nil, nil
 	}
-	if refunds, err = p.refundsOf(ctx, pi); err != nil {
+	refunds, err = p.refundsOf(ctx, pi)
+	if err != nil {
 		return payment.Payment{}, nil, err
 	}
 	setRefunded(&current, refunds)

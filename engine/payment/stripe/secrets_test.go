@@ -51,7 +51,8 @@ func TestUseAPIKey(t *testing.T) {
 
 func TestTakeNotices(t *testing.T) {
 	p, _ := start(t, fakestripe.Config{})
-	at, body := time.Unix(1_900_000_000, 0), []byte(`{"id":"evt_1","type":"x","data":{"object":{}}}`)
+	at := time.Unix(1_900_000_000, 0)
+	body := []byte(`{"id":"evt_1","type":"x","data":{"object":{}}}`)
 	takes := func(secret string) bool {
 		_, err := p.ReadNotice(signature(secret, at, body), body, at)
 		return err == nil

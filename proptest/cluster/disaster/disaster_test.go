@@ -37,10 +37,12 @@ type disaster struct {
 func TestDisksLost(t *testing.T) {
 	t.Parallel()
 	d := &disaster{t: t, weed: startSeaweed(t, "backups")}
-	identity, keyFile := must(age.GenerateHybridIdentity()), filepath.Join(t.TempDir(), "backup.key")
+	identity := must(age.GenerateHybridIdentity())
+	keyFile := filepath.Join(t.TempDir(), "backup.key")
 	check(t, os.WriteFile(keyFile, []byte(identity.String()), 0o600))
 	location := d.weed.location("backups/sale")
-	d.store, d.restore = d.weed.open(t, "backups/sale"), []string{"restore", "--json", "--from", location, "--identity-file", keyFile}
+	d.store = d.weed.open(t, "backups/sale")
+	d.restore = []string{"restore", "--json", "--from", location, "--identity-file", keyFile}
 	d.Cluster = process.Start(t, process.Config{Flags: []string{
 		"--backup-to", location, "--backup-public-key", identity.Recipient().String(), "--backup-snapshot-interval", "10s",
 	}})
@@ -141,7 +143,8 @@ func (d *disaster) run(flags ...string) (rep engine.RestoreReport, err error) {
 // restored restores the backup, checks the data directory, and serves it.
 func (d *disaster) restored(flags ...string) (engine.RestoreReport, process.API) {
 	d.t.Helper()
-	disk, began := d.t.TempDir(), time.Now()
+	disk := d.t.TempDir()
+	began := time.Now()
 	dir := filepath.Join(disk, "n1")
 	rep, err := d.run(append(flags, "--data", dir)...)
 	check(d.t, err)

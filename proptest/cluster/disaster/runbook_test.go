@@ -106,7 +106,8 @@ func buy(t *testing.T, api process.API, seat string) (b engine.Booking) {
 // TestRunbook follows docs/operations/backup.md. The old region loses the store first and its node next, so that there is a
 // lost sale, a lost refund and a lost revocation to find. Later its node boots again.
 func TestRunbook(t *testing.T) {
-	weed, work := startSeaweed(t, "usher-dublin", "usher-stockholm"), t.TempDir()
+	weed := startSeaweed(t, "usher-dublin", "usher-stockholm")
+	work := t.TempDir()
 	stripe := httptest.NewServer(fakestripe.New(fakestripe.Config{}))
 	t.Cleanup(stripe.Close)
 	check(t, os.Symlink(process.Binary(t), filepath.Join(work, "usher")))
@@ -115,7 +116,8 @@ func TestRunbook(t *testing.T) {
 	t.Setenv("AWS_ENDPOINT_URL", weed.URL)
 	t.Setenv("USHER_STRIPE_URL", stripe.URL)
 
-	old, setUp := newMachine(t, work), blocks(t, "Continuous backup", 3)
+	old := newMachine(t, work)
+	setUp := blocks(t, "Continuous backup", 3)
 	old.run(setUp[0])
 	boot := "exec " + strings.TrimSpace(setUp[1]) + " --payments stripe --stripe-key-file stripe.key"
 	kill := background(t, old.command(boot))

@@ -101,7 +101,8 @@ func (s *sale) count() int {
 // goOn sells for at least d, and until some more bookings are acknowledged.
 func (s *sale) goOn(what string, d time.Duration) {
 	s.t.Helper()
-	began, before := time.Now(), s.count()
+	began := time.Now()
+	before := s.count()
 	process.Eventually(s.t, func() error {
 		return process.Unless(time.Since(began) >= d && s.count() >= before+50, "%s: only %d bookings", what, s.count()-before)
 	})
@@ -132,7 +133,9 @@ func (s *sale) compare(api process.API, from, until time.Time) (firstLost time.T
 		restored, err = wholeBookings(api)
 		return err
 	})
-	firstLost, due, several := until, 0, 0
+	firstLost = until
+	due := 0
+	several := 0
 	for _, a := range s.acked {
 		b, has := restored[a.BookingID]
 		switch {
@@ -149,7 +152,8 @@ func (s *sale) compare(api process.API, from, until time.Time) (firstLost time.T
 			several += min(len(a.Items), 1)
 		}
 	}
-	if s.t.Logf("restored %d bookings; %d were due, %d of them for two events", len(restored), due, several); several == 0 {
+	s.t.Logf("restored %d bookings; %d were due, %d of them for two events", len(restored), due, several)
+	if several == 0 {
 		s.t.Error("too few bookings to show anything")
 	}
 	return firstLost
@@ -157,7 +161,8 @@ func (s *sale) compare(api process.API, from, until time.Time) (firstLost time.T
 
 // wholeBookings returns all bookings by id, or an error unless their seats are exactly those that the seat maps show as booked.
 func wholeBookings(api process.API) (map[string]engine.Booking, error) {
-	all, unexplained := map[string]engine.Booking{}, map[string]bool{}
+	all := map[string]engine.Booking{}
+	unexplained := map[string]bool{}
 	for _, event := range events {
 		for after := ""; ; {
 			var page engine.BookingPage
@@ -167,7 +172,8 @@ func wholeBookings(api process.API) (map[string]engine.Booking, error) {
 			for _, b := range page.Items {
 				all[b.BookingID] = b
 			}
-			if after = page.Next; after == "" {
+			after = page.Next
+			if after == "" {
 				break
 			}
 		}

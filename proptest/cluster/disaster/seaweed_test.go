@@ -105,7 +105,8 @@ func startSeaweed(t *testing.T, buckets ...string) *seaweed {
 		t.Cleanup(func() { _ = os.Remove(fmt.Sprintf("/tmp/seaweedfs-%s-grpc-%d.sock", server, ports[2*i])) })
 	}
 	weed := exec.Command("weed", args...)
-	weed.Dir, weed.Env = dir, []string{"HOME=" + dir, "TMPDIR=" + dir}
+	weed.Dir = dir
+	weed.Env = []string{"HOME=" + dir, "TMPDIR=" + dir}
 	background(t, weed)
 
 	direct := must(url.Parse(fmt.Sprint("http://127.0.0.1:", ports[0])))
@@ -168,7 +169,8 @@ func freePorts(t *testing.T, n int) (ports []int) {
 func background(t *testing.T, c *exec.Cmd) (kill func()) {
 	t.Helper()
 	out := new(testkit.Text)
-	c.Stdout, c.Stderr = out, out
+	c.Stdout = out
+	c.Stderr = out
 	process.Tie(c)
 	check(t, c.Start())
 	kill = sync.OnceFunc(func() {

@@ -95,7 +95,8 @@ const noAnswer = "no answer"
 // answered retries a request until its result is known, because there may be an election.
 func (b *crowdBuyer) answered(w process.Request) (a process.Response, err error) {
 	for range 20 {
-		if a, err = b.do(w); err == nil && a.Status < 500 {
+		a, err = b.do(w)
+		if err == nil && a.Status < 500 {
 			break
 		}
 		time.Sleep(50 * time.Millisecond)

@@ -30,7 +30,8 @@ type checkoutCase struct {
 func (s *killStage) hold(n, ttl int) *checkoutCase {
 	s.t.Helper()
 	event := s.prices.events[s.next%len(s.prices.events)]
-	row, first := s.next/(s.prices.seats/4), 4*(s.next%(s.prices.seats/4))
+	row := s.next / (s.prices.seats / 4)
+	first := 4 * (s.next % (s.prices.seats / 4))
 	s.next++
 	var seats []string
 	for i := range n {
@@ -63,7 +64,8 @@ func (d *checkoutCase) request() process.Request {
 
 // pay starts a payment with a card. paid is closed when the call has ended.
 func (d *checkoutCase) pay(card string) {
-	s, n := d.s, d.nodeCalled()
+	n := d.nodeCalled()
+	s := d.s
 	d.card = card
 	s.buyers.Go(func() {
 		defer close(d.paid)
@@ -126,7 +128,8 @@ func (d *checkoutCase) cancel(seats ...string) {
 		}
 		body = string(raw)
 	}
-	s, n := d.s, d.nodeCalled()
+	n := d.nodeCalled()
+	s := d.s
 	s.buyers.Go(func() {
 		w := process.Post("/v1/bookings/"+d.booked+"/cancel", body)
 		a, err := n.Public().Do(w)

@@ -27,7 +27,8 @@ func TestTenThousandCheckouts(t *testing.T) {
 	t.Parallel()
 	n := property.Rounds(t, "USHER_PROPTEST_CHECKOUTS", 150, 500)
 	seed := uint64(property.FirstSeed(t))
-	b, day := newFakeProvider(t), newFaultyProvider(seed, 1+n/100)
+	b := newFakeProvider(t)
+	day := newFaultyProvider(seed, 1+n/100)
 	b.faults, b.repeat = day.fault, day.sendings
 	b.sendsNotices.Store(true)
 	c := b.startNodes(t, process.Config{})
@@ -100,14 +101,16 @@ func (x *crowd) pay(n int, seed uint64) {
 func (x *crowd) awaitNoOpen() {
 	x.t.Helper()
 	x.c.Eventually(func() error {
-		groups, open := 0, 0
+		groups := 0
+		open := 0
 		for _, n := range x.c.Nodes {
 			told, err := openCheckouts(n)
 			if err != nil {
 				return err
 			}
 			for _, k := range told {
-				groups, open = groups+1, open+k
+				groups++
+				open += k
 			}
 		}
 		if groups != x.c.Shards || open > 0 {
@@ -171,7 +174,8 @@ func (x *crowd) checkFinalStates() {
 func (x *crowd) verify(n int) {
 	x.t.Helper()
 	x.c.AwaitApplied(x.c.Nodes)
-	all, feed := newSums(), newFeedShop()
+	all := newSums()
+	feed := newFeedShop()
 	for i, event := range x.prices.events {
 		x.c.Eventually(func() error { return all.read(x.c.Nodes[i%len(x.c.Nodes)], event) })
 	}

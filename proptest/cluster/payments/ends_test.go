@@ -58,7 +58,8 @@ func (d *checkoutCase) endState() (e checkoutEnd, err error) {
 		}
 		e.booking = b.Status + " " + b.PaymentStatus
 	}
-	if e.seats, err = d.s.seatsOf(d); err != nil {
+	e.seats, err = d.s.seatsOf(d)
+	if err != nil {
 		return e, err
 	}
 	var said []string

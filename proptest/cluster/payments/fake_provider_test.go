@@ -123,7 +123,8 @@ func (w noticeTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 		if err != nil {
 			return nil, err
 		}
-		try.Body, try.URL.Host = body, process.HostOf(n.API)
+		try.Body = body
+		try.URL.Host = process.HostOf(n.API)
 		resp, err := http.DefaultTransport.RoundTrip(try)
 		if err == nil || r.Context().Err() != nil {
 			return resp, err

@@ -21,7 +21,8 @@ func TestBankThatForgetsIsDetected(t *testing.T) {
 	d := paying(after, fakestripe.Confirm, visa, false)(s)
 	var got checkoutEnd
 	s.c.Eventually(func() (err error) {
-		if got, err = d.endState(); err == nil && got.booking != endsSold.booking {
+		got, err = d.endState()
+		if err == nil && got.booking != endsSold.booking {
 			err = fmt.Errorf("the checkout has not ended yet: %+v", got)
 		}
 		return err

@@ -96,7 +96,8 @@ func (s *killStage) run(step *checkoutStep) string {
 func (s *killStage) end(d *checkoutCase, step *checkoutStep) (got checkoutEnd) {
 	s.t.Helper()
 	s.c.Eventually(func() (err error) {
-		if got, err = d.endState(); err == nil && got != step.end {
+		got, err = d.endState()
+		if err == nil && got != step.end {
 			err = fmt.Errorf("killed when %q (hold %s):\n got %+v\nwant %+v", step.at, d.hold, got, step.end)
 		}
 		if err != nil && s.shared != nil {
@@ -112,9 +113,11 @@ func (s *killStage) repeat(d *checkoutCase, step *checkoutStep) {
 	s.t.Helper()
 	<-d.paid
 	want := map[string]int{"booked": http.StatusCreated, "declined": http.StatusPaymentRequired}
-	status, ok := want["booked"], strings.HasPrefix(step.end.hold, "booked") && step.end != endsUnpaid
+	status := want["booked"]
+	ok := strings.HasPrefix(step.end.hold, "booked") && step.end != endsUnpaid
 	if step.end == endsDeclined {
-		status, ok = want["declined"], true
+		status = want["declined"]
+		ok = true
 	}
 	if d.err == nil && d.answer.Status == http.StatusCreated && step.end.booking == "" {
 		s.t.Errorf("%s: the buyer was told of a booking, but there is none: %s", step.at, d.answer.Body)

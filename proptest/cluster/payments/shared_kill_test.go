@@ -50,7 +50,8 @@ func (d *sharedKill) arrive(t *testing.T) {
 	t.Helper()
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.missing--; d.missing > 0 {
+	d.missing--
+	if d.missing > 0 {
 		return
 	}
 	d.at = time.Now()
@@ -67,7 +68,8 @@ func (d *sharedKill) arrive(t *testing.T) {
 func (s *killStage) runAll() []string {
 	s.t.Helper()
 	rows := make([]string, len(checkoutSteps))
-	fate, first := newSharedKill(len(rows)), s.next
+	fate := newSharedKill(len(rows))
+	first := s.next
 	s.next += len(rows)
 	var all sync.WaitGroup
 	for i := range checkoutSteps {

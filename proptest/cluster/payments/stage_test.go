@@ -34,7 +34,8 @@ func (s *killStage) must(status int, w process.Request) (a process.Response) {
 	s.t.Helper()
 	s.c.Eventually(func() (err error) {
 		for _, n := range s.c.Running() {
-			if a, err = n.Public().Expect(status, w, nil); err == nil {
+			a, err = n.Public().Expect(status, w, nil)
+			if err == nil {
 				return nil
 			}
 		}
@@ -83,7 +84,8 @@ func (s *killStage) kill(d *checkoutCase, answered ...*trap) {
 		s.reachedKill = true
 		s.at = s.shared.await(s.t, n, answered)
 	} else {
-		s.at, s.killed = time.Now(), n
+		s.at = time.Now()
+		s.killed = n
 		for _, tr := range answered {
 			tr.open(fakestripe.None)
 		}

@@ -39,8 +39,13 @@ func newSmallBooks() *smallBooks {
 		if refunded > 0 {
 			bk.Refunded = &cash{refunded, "EUR"}
 		}
-		p.ID, p.Hold, p.Amount, p.Currency, p.Refunded = bk.PaymentID, bk.HoldID, amount, "eur", refunded
-		b.all.bookings[id], b.payments[id] = bk, &p
+		p.ID = bk.PaymentID
+		p.Hold = bk.HoldID
+		p.Amount = amount
+		p.Currency = "eur"
+		p.Refunded = refunded
+		b.all.bookings[id] = bk
+		b.payments[id] = &p
 		b.shop.db[id] = change{ID: "msg", Type: "booking.captured", Data: bk}
 	}
 	taken := fakestripe.Payment{Status: "succeeded", Captures: 1}
@@ -90,14 +95,20 @@ func TestSumsDetectEveryFault(t *testing.T) {
 		"a cancelled booking's money kept": func(b *smallBooks) { b.payments["cancelled"].Refunded = 0 },
 		"an authorization left":            func(b *smallBooks) { b.payments["unpaid"].Status = "requires_capture" },
 		"an authorization of nobody left":  func(b *smallBooks) { b.payments["declined"].Status = "requires_capture" },
-		"booked and not taken":             func(b *smallBooks) { b.payments["stands"].Status, b.payments["stands"].Captures = "canceled", 0 },
+		"booked and not taken": func(b *smallBooks) {
+			b.payments["stands"].Status = "canceled"
+			b.payments["stands"].Captures = 0
+		},
 		"taken and not booked": func(b *smallBooks) {
 			delete(b.all.bookings, "stands")
 			delete(b.shop.db, "stands")
 			b.all.seats[b.prices.events[0]]["booked"] = 1
 		},
-		"a booking without payment":            func(b *smallBooks) { delete(b.payments, "stands") },
-		"uncollected and taken":                func(b *smallBooks) { b.payments["unpaid"].Status, b.payments["unpaid"].Captures = "succeeded", 1 },
+		"a booking without payment": func(b *smallBooks) { delete(b.payments, "stands") },
+		"uncollected and taken": func(b *smallBooks) {
+			b.payments["unpaid"].Status = "succeeded"
+			b.payments["unpaid"].Captures = 1
+		},
 		"two bookings of one payment":          func(b *smallBooks) { b.change("trimmed", func(k *booking) { k.PaymentID = "pi_stands" }) },
 		"a seat stuck":                         func(b *smallBooks) { b.all.seats[b.prices.events[0]]["held"] = 1 },
 		"a seat booked by none":                func(b *smallBooks) { b.all.seats[b.prices.events[0]]["booked"] = 4 },

@@ -80,7 +80,8 @@ func (s *sums) compare(t complainer, payments []fakestripe.Payment, h *priceList
 		if p.Captures > 0 {
 			holds[p.Hold] += int64(p.Captures)
 			l := byEvent[bk.EventID]
-			l.Captured, l.Refunded = l.Captured+p.Amount, l.Refunded+p.Refunded
+			l.Captured += p.Amount
+			l.Refunded += p.Refunded
 			byEvent[bk.EventID] = l
 		}
 		if booked && p.Currency != strings.ToLower(bk.Amount.Currency) {
@@ -125,7 +126,8 @@ func (s *sums) comparePayment(t complainer, said string, amount int64, captures 
 // the same seats, and that the money is the price of these seats.
 func (s *sums) compareEvents(t complainer, h *priceList, byEvent map[string]ledger) {
 	t.Helper()
-	kept, seats := map[string]int64{}, map[string]int{}
+	kept := map[string]int64{}
+	seats := map[string]int{}
 	for _, bk := range s.bookings {
 		if bk.Status != "booked" {
 			continue
@@ -154,7 +156,8 @@ func (s *shop) compare(t complainer, all *sums) {
 		t.Errorf("the shop got %d bookings from the feed, but there are %d", len(s.db), len(all.bookings))
 	}
 	for _, id := range slices.Sorted(maps.Keys(all.bookings)) {
-		want, got := all.bookings[id], s.db[id].Data
+		want := all.bookings[id]
+		got := s.db[id].Data
 		if fmt.Sprint(got.fields()) != fmt.Sprint(want.fields()) {
 			t.Errorf("the feed gave the shop\n%v\nbut the booking is\n%v", got.fields(), want.fields())
 		}

@@ -11,7 +11,8 @@ import (
 
 func TestClaimsAgainstModel(t *testing.T) {
 	t.Parallel()
-	s, first := oneNode(t), property.FirstSeed(t)
+	s := oneNode(t)
+	first := property.FirstSeed(t)
 	sales := property.Rounds(t, "USHER_PROPTEST_SALES", 4, enoughSales)
 	for seed := range sales {
 		s.newSale(t, uint64(first+seed)).play(100)

@@ -14,7 +14,8 @@ import (
 // leader of a group shuts down while claims are in flight, and starts again. Package cluster kills leaders with SIGKILL.
 func TestClaimsOnThreeNodes(t *testing.T) {
 	t.Parallel()
-	s, first := threeNodes(t), property.FirstSeed(t)
+	s := threeNodes(t)
+	first := property.FirstSeed(t)
 	for seed := range property.FromEnv(t, "USHER_PROPTEST_SALES", 3) {
 		x := s.newSale(t, uint64(first+seed))
 		if x.play(50) {

@@ -24,7 +24,8 @@ func serve(t *testing.T, e *engine.Engine) *node {
 	if err != nil {
 		t.Fatal(err)
 	}
-	web, sockets := httptest.NewServer(s.Handler()), &process.Sockets{}
+	web := httptest.NewServer(s.Handler())
+	sockets := &process.Sockets{}
 	n := &node{Engine: e, http: process.API{Base: web.URL}, socket: process.API{Base: web.URL, Sockets: sockets}}
 	n.stopServer = sync.OnceFunc(func() {
 		sockets.Close()
@@ -70,7 +71,8 @@ var entryPoints = []entryPoint{
 		return fromAPI(n.socket.Do(apiRequest(r)))
 	})},
 	{"batch", func(_ context.Context, n *node, rs []engine.HoldRequest) []response {
-		calls, out := make([]process.Request, len(rs)), make([]response, len(rs))
+		calls := make([]process.Request, len(rs))
+		out := make([]response, len(rs))
 		for i, r := range rs {
 			calls[i] = apiRequest(r)
 		}
@@ -98,7 +100,10 @@ func oneByOne(send func(context.Context, *node, engine.HoldRequest) response) fu
 // apiRequest returns a claim as a request to the API.
 func apiRequest(r engine.HoldRequest) process.Request {
 	type object = map[string]any
-	body, best, area, types := object{"event_id": r.EventID, "holder_id": r.HolderID}, object{}, object{}, map[string]string{}
+	body := object{"event_id": r.EventID, "holder_id": r.HolderID}
+	best := object{}
+	area := object{}
+	types := map[string]string{}
 	for _, t := range r.Tickets {
 		switch {
 		case t.SeatID != "":
@@ -111,14 +116,17 @@ func apiRequest(r engine.HoldRequest) process.Request {
 	}
 	switch {
 	case r.Best != nil:
-		body["best"], best["quantity"], best["near"] = best, r.Best.Quantity, r.Best.Near
+		body["best"] = best
+		best["quantity"] = r.Best.Quantity
+		best["near"] = r.Best.Near
 		if r.Best.Category != "" {
 			best["category"] = r.Best.Category
 		}
 	case len(types) > 0:
 		list := make([]object, len(r.SeatIDs))
 		for i, id := range r.SeatIDs {
-			if list[i] = (object{"seat_id": id}); types[id] != "" {
+			list[i] = (object{"seat_id": id})
+			if types[id] != "" {
 				list[i]["ticket_type"] = types[id]
 			}
 		}
@@ -127,7 +135,9 @@ func apiRequest(r engine.HoldRequest) process.Request {
 		body["seat_ids"] = r.SeatIDs
 	}
 	for _, a := range r.Areas {
-		body["areas"], area["area_id"], area["quantity"] = []object{area}, a.AreaID, a.Quantity
+		body["areas"] = []object{area}
+		area["area_id"] = a.AreaID
+		area["quantity"] = a.Quantity
 	}
 	if r.Voucher != "" {
 		body["voucher"] = r.Voucher

@@ -54,7 +54,9 @@ func hall() *chart.Chart {
 	return enginetest.Chart(enginetest.Layout{
 		Seats: seats, PerRow: perRow,
 		Seat: func(n int, s *chart.Seat) {
-			s.Category, s.X, s.Y = category(n), new(float64(n%perRow)), new(float64(n/perRow))
+			s.Category = category(n)
+			s.X = new(float64(n % perRow))
+			s.Y = new(float64(n / perRow))
 		},
 		Areas: []chart.Area{{AreaID: pit, Name: "Pit", Category: pit, Capacity: pitPlaces, X: new(4.0), Y: new(6.0)}},
 	})
@@ -89,7 +91,10 @@ func (s settings) writeTo(spec *engine.EventSpec) {
 	prices := func(child bool) map[string]engine.Money {
 		return map[string]engine.Money{"front": eur(s.price("front", child)), "rear": eur(s.price("rear", child)), pit: eur(s.price(pit, child))}
 	}
-	spec.Prices, spec.PriceSettings, spec.Orphans, spec.Limits = prices(false), engine.PriceSettings{}, s.orphans, nil
+	spec.Prices = prices(false)
+	spec.PriceSettings = engine.PriceSettings{}
+	spec.Orphans = s.orphans
+	spec.Limits = nil
 	if s.fee > 0 {
 		spec.Fees = map[string]pricing.Fee{"booking": {Per: pricing.PerBooking, Percent: 1000}, "service": {Per: pricing.PerTicket, Amount: new(eur(s.fee))}}
 	}

@@ -27,9 +27,11 @@ func TestLostClaimsStayOutOfTheLog(t *testing.T) {
 				for i := range claims {
 					c := &claim{event: e, HoldRequest: engine.HoldRequest{EventID: e.id, HolderID: holder, SeatIDs: []string{"A-1", "A-2"}}}
 					if e.children {
-						c.Tickets, c.Voucher = []engine.TicketRequest{{Type: "child", SeatID: "A-2"}}, tenth
+						c.Tickets = []engine.TicketRequest{{Type: "child", SeatID: "A-2"}}
+						c.Voucher = tenth
 					}
-					if claims[i] = c; i%2 == 0 {
+					claims[i] = c
+					if i%2 == 0 {
 						x.giveKey(c)
 					}
 					x.show(c, x.admissionOf(e, holder))

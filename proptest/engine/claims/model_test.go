@@ -78,8 +78,10 @@ func (c *claim) children(seatID, areaID string) (n int) {
 
 // repeats reports whether two claims are the same request. The admission is not part of a request.
 func (c *claim) repeats(first *claim) bool {
-	a, b := c.HoldRequest, first.HoldRequest
-	a.AdmissionToken, b.AdmissionToken = "", ""
+	a := c.HoldRequest
+	b := first.HoldRequest
+	a.AdmissionToken = ""
+	b.AdmissionToken = ""
 	return reflect.DeepEqual(a, b)
 }
 
@@ -115,7 +117,8 @@ func decide(c *claim) verdict {
 	v := verdict{begins: bySettings == nil && e.room != ""}
 	if first := e.keys[c.IdempotencyKey]; first != nil {
 		if c.repeats(first.claim) {
-			v.replay, v.responses = first, []response{first.first}
+			v.replay = first
+			v.responses = []response{first.first}
 		} else {
 			// A follower that has not applied the first claim yet knows only what is wrong with the second.
 			v.responses = append(bySettings, refusal("idempotency_mismatch"))
@@ -131,7 +134,8 @@ func decide(c *claim) verdict {
 		v.responses = append(v.responses, refusal(string(c.shown.state)))
 	}
 	var refused *response
-	if v.seats, refused = e.choose(c); refused != nil {
+	v.seats, refused = e.choose(c)
+	if refused != nil {
 		v.responses = append(v.responses, *refused)
 	}
 	if v.responses == nil {
@@ -284,7 +288,8 @@ func orphans(group []int, status [seats]string) (ids []string, lastOfRun bool) {
 // a group that leaves no orphan comes before all others.
 func (e *event) best(b *engine.BestRequest, status [seats]string) (best []int) {
 	const orphanPenalty = 1 << 20
-	least, near := math.MaxInt, seatNumber(b.Near)
+	least := math.MaxInt
+	near := seatNumber(b.Near)
 	for first := range seats {
 		var group []int
 		for n := first; n/perRow == first/perRow && len(group) < b.Quantity && status[n] == "available"; n++ {
@@ -293,7 +298,8 @@ func (e *event) best(b *engine.BestRequest, status [seats]string) (best []int) {
 		if len(group) < b.Quantity || b.Category != "" && b.Category != category(first) {
 			continue
 		}
-		dx, dy := 2*(first%perRow-near%perRow)+b.Quantity-1, 2*(first/perRow-near/perRow) // doubled, to stay whole numbers
+		dx := 2*(first%perRow-near%perRow) + b.Quantity - 1
+		dy := 2 * (first/perRow - near/perRow) // doubled, to stay whole numbers
 		cost := dx*dx + dy*dy
 		switch single, _ := orphans(group, status); {
 		case single != nil && e.orphans == engine.OrphansForbid:
@@ -302,7 +308,8 @@ func (e *event) best(b *engine.BestRequest, status [seats]string) (best []int) {
 			cost += orphanPenalty
 		}
 		if cost < least {
-			least, best = cost, group
+			least = cost
+			best = group
 		}
 	}
 	return best
@@ -313,10 +320,12 @@ func (e *event) quote(c *claim, chosen []int) response {
 	r := response{EventID: e.id, HolderID: c.HolderID, Status: "held", Areas: c.Areas, Price: &engine.Price{}}
 	sum := int64(0)
 	add := func(p pricing.PlacePrice, category string, child bool) {
-		if p.Price = eur(e.price(category, child)); child {
+		p.Price = eur(e.price(category, child))
+		if child {
 			p.TicketType = "child"
 		}
-		r.Price.Places, sum = append(r.Price.Places, p), sum+p.Price.Amount
+		r.Price.Places = append(r.Price.Places, p)
+		sum += p.Price.Amount
 	}
 	if c.Best == nil && c.Areas == nil && c.Tickets == nil && c.Voucher == "" && e.fee == 0 && !e.children {
 		chosen = nil // plain seats at their usual prices are listed as they were asked for
@@ -332,10 +341,12 @@ func (e *event) quote(c *claim, chosen []int) response {
 		add(pricing.PlacePrice{AreaID: pit}, pit, i >= c.places()-c.children("", pit))
 	}
 	if off := map[string]int64{scarce: scarceOff, tenth: sum / 10}[c.Voucher]; off > 0 {
-		r.Price.Discounts, sum = []pricing.Discount{{Voucher: c.Voucher, Amount: eur(off)}}, sum-off
+		r.Price.Discounts = []pricing.Discount{{Voucher: c.Voucher, Amount: eur(off)}}
+		sum -= off
 	}
 	if e.fee > 0 {
-		booking, service := sum/10, e.fee*int64(c.people())
+		booking := sum / 10
+		service := e.fee * int64(c.people())
 		r.Price.Fees = []pricing.FeePrice{{Name: "booking", Amount: eur(booking)}, {Name: "service", Amount: eur(service)}}
 		sum += booking + service
 	}

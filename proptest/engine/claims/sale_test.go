@@ -39,11 +39,13 @@ func (s *site) newSale(t *testing.T, seed uint64) *sale {
 	}
 	for i, e := range x.events {
 		spec := engine.EventSpec{VenueID: venue, EventDate: fmt.Sprintf("2099-05-%02d", i+1), ChartID: "hall", HoldSeconds: holdSeconds, IdempotencyKey: "create"}
-		if e.writeTo(&spec); e.room != "" {
+		e.writeTo(&spec)
+		if e.room != "" {
 			spec.Series = venue + e.room
 			spec.WaitingRoom = &engine.WaitingRoom{MaxActive: 1000, NewPerMinute: 1_000_000, SessionSeconds: sessionSeconds, FirstUseSeconds: firstUseSeconds}
 		}
-		e.id, e.keys = must(x, func(n *node) (engine.Event, error) { return n.CreateEvent(t.Context(), spec) }).EventID, map[string]*hold{}
+		e.id = must(x, func(n *node) (engine.Event, error) { return n.CreateEvent(t.Context(), spec) }).EventID
+		e.keys = map[string]*hold{}
 	}
 	return x
 }
@@ -61,7 +63,8 @@ func (x *sale) fail(format string, args ...any) {
 func must[T any](x *sale, call func(*node) (T, error)) (v T) {
 	x.t.Helper()
 	err := process.Poll(func() (err error) {
-		if v, err = call(property.Pick(x.dice, x.nodes...)); err != nil && len(x.nodes) == 1 {
+		v, err = call(property.Pick(x.dice, x.nodes...))
+		if err != nil && len(x.nodes) == 1 {
 			x.fail("%v", err) // only a cluster has elections to wait for
 		}
 		return err
@@ -111,7 +114,8 @@ func (x *sale) send(calls []call, meanwhile func()) (all []outcome, decided bool
 				}
 				x.seen["retry of an undecided claim"]++
 				got = must(x, func(n *node) (r response, err error) {
-					if r = c.send(ctx, n, []engine.HoldRequest{one.HoldRequest})[0]; r.Code == undecided {
+					r = c.send(ctx, n, []engine.HoldRequest{one.HoldRequest})[0]
+					if r.Code == undecided {
 						err = fmt.Errorf("%s: %s", c.name, r.Details)
 					}
 					return r, err
@@ -174,11 +178,13 @@ func (v *verdict) allows(o outcome) bool {
 
 // accept applies a claim whose response is correct.
 func (x *sale) accept(o outcome) {
-	v, e := decide(o.claim), o.event
+	v := decide(o.claim)
+	e := o.event
 	x.note("%s: %s%s %s", o, o.got.Code, o.got.Details, o.got.SeatIDs)
 	x.count(o, &v)
 	if v.begins && o.shown.state == unused {
-		o.shown.state, o.shown.deadline = inSession, x.now().Add(sessionSeconds*time.Second)
+		o.shown.state = inSession
+		o.shown.deadline = x.now().Add(sessionSeconds * time.Second)
 	}
 	if !v.grants() {
 		return
@@ -187,7 +193,8 @@ func (x *sale) accept(o outcome) {
 	if e.room != "" {
 		h.session = o.shown
 	}
-	if e.holds = append(e.holds, h); o.IdempotencyKey != "" {
+	e.holds = append(e.holds, h)
+	if o.IdempotencyKey != "" {
 		e.keys[o.IdempotencyKey] = h
 	}
 }
@@ -212,7 +219,8 @@ func (x *sale) place(a *admission) engine.Place {
 // compareSession checks what the waiting room says about an admission.
 func (x *sale) compareSession(a *admission) {
 	x.t.Helper()
-	p, got := x.place(a), over
+	p := x.place(a)
+	got := over
 	switch {
 	case p.State == engine.QueueAdmitted && p.SessionStarted:
 		got = inSession

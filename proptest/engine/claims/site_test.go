@@ -42,7 +42,8 @@ func oneNode(t *testing.T) *site {
 }
 
 func threeNodes(t *testing.T) *site {
-	s, dir := &site{nodes: make([]*node, 3), seen: map[string]int{}}, t.TempDir()
+	s := &site{nodes: make([]*node, 3), seen: map[string]int{}}
+	dir := t.TempDir()
 	addresses := []string{testkit.ReservePort(t), testkit.ReservePort(t), testkit.ReservePort(t)}
 	for i, id := range []string{"a", "b", "c"} {
 		c := &engine.Cluster{NodeID: id, Listen: addresses[i], Join: addresses, BootstrapExpect: 3, Insecure: true}

@@ -41,7 +41,8 @@ func (x *sale) play(steps int) bool {
 
 // someClaims returns one claim, or several: mostly of one event, so that they compete, and some of them twice.
 func (x *sale) someClaims() (claims []*claim) {
-	hot, size := x.anyEvent(), property.Pick(x.dice, 1, 1, 2, 4, 8)
+	hot := x.anyEvent()
+	size := property.Pick(x.dice, 1, 1, 2, 4, 8)
 	if property.OneIn(x.dice, 100) {
 		size = 100 // more than the engine prepares together
 	}
@@ -105,7 +106,8 @@ func (x *sale) claimSome(claims []*claim, meanwhile func()) (decided bool) {
 func (x *sale) newClaim(e *event) *claim {
 	d := x.dice
 	c := &claim{event: e, HoldRequest: engine.HoldRequest{EventID: e.id, HolderID: property.Pick(d, holders...)}}
-	party, kind := property.Pick(d, 1, 2, 2, 2, 3, 4), d.Roll(10)
+	party := property.Pick(d, 1, 2, 2, 2, 3, 4)
+	kind := d.Roll(10)
 	child := property.OneIn(d, 3) && (e.children || property.OneIn(d, 5))
 	switch {
 	case kind < 6:
@@ -153,7 +155,9 @@ func (x *sale) giveKey(c *claim) {
 }
 
 func (x *sale) show(c *claim, a *admission) {
-	if c.shown, c.AdmissionToken = a, ""; a != nil {
+	c.shown = a
+	c.AdmissionToken = ""
+	if a != nil {
 		c.AdmissionToken = a.token
 	}
 }
@@ -162,7 +166,8 @@ func (x *sale) show(c *claim, a *admission) {
 func (x *sale) spoil(c *claim) {
 	switch n := x.dice.Roll(9); {
 	case n == 0:
-		c.event, c.EventID = nil, "nowhere:2099-01-01"
+		c.event = nil
+		c.EventID = "nowhere:2099-01-01"
 	case n == 1 && c.SeatIDs != nil:
 		c.SeatIDs = append(c.SeatIDs, "Z-9")
 	case n == 2 && c.SeatIDs != nil && c.Tickets == nil:
@@ -175,7 +180,8 @@ func (x *sale) spoil(c *claim) {
 		token := []byte(c.AdmissionToken)
 		i := len(token) - 8 // in the signature
 		token[i] = map[bool]byte{true: 'B', false: 'A'}[token[i] == 'A']
-		c.shown, c.AdmissionToken = nil, string(token)
+		c.shown = nil
+		c.AdmissionToken = string(token)
 	case len(x.admissions) > 0: // most are another holder's, of another room, or have ended
 		x.show(c, property.Pick(x.dice, x.admissions...))
 	}
@@ -278,7 +284,8 @@ func (x *sale) endHold() {
 	if len(held) == 0 {
 		return
 	}
-	h, ctx := property.Pick(x.dice, held...), x.t.Context()
+	h := property.Pick(x.dice, held...)
+	ctx := x.t.Context()
 	defer func() { x.note("%s of %s is %s", h.first.SeatIDs, h.first.EventID, h.status) }()
 	if !property.OneIn(x.dice, 3) {
 		must(x, func(n *node) (any, error) { return nil, n.Release(ctx, engine.ReleaseRequest{HoldID: h.first.HoldID}) })
@@ -310,7 +317,8 @@ func (x *sale) leave() {
 
 // changeSettings changes one setting of an event, and returns the event.
 func (x *sale) changeSettings() *event {
-	d, e := x.dice, x.anyEvent()
+	e := x.anyEvent()
+	d := x.dice
 	n := d.Roll(8)
 	switch n {
 	case 0, 1:

@@ -15,7 +15,8 @@ func (r rate) key() string {
 
 // enterTax adds an entry to the items by rate, and its tax to the items with these keys.
 func (k *accounts) enterTax(currency string, e ledger.Entry, keys map[report.By]string) {
-	c, net := costOf(e.Tax, e.Amount), netOf(e)
+	c := costOf(e.Tax, e.Amount)
+	net := netOf(e)
 	for by, key := range keys {
 		k.taxes[item{currency, by, key}] = k.taxes[item{currency, by, key}].plus(net)
 	}
@@ -23,13 +24,16 @@ func (k *accounts) enterTax(currency string, e ledger.Entry, keys map[report.By]
 	var listedNet cost
 	add := func(key string, amount int64, ofNet cost) {
 		at := item{currency, report.ByTax, key}
-		e.Amount, listed, listedNet = amount, listed+amount, listedNet.plus(ofNet)
+		e.Amount = amount
+		listed += amount
+		listedNet = listedNet.plus(ofNet)
 		k.lines[at], k.taxes[at] = k.lines[at].plus(lineOfEntry(e)), k.taxes[at].plus(ofNet)
 	}
 	for i, r := range rates {
 		if c.base[i] != 0 || c.tax[i] != 0 {
 			one := cost{gross: net.base[i] + net.tax[i]}
-			one.base[i], one.tax[i] = net.base[i], net.tax[i]
+			one.base[i] = net.base[i]
+			one.tax[i] = net.tax[i]
 			add(r.key(), c.base[i]+c.tax[i], one)
 		}
 	}

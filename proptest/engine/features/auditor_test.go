@@ -125,7 +125,8 @@ func (k *accounts) enter(w *world, n *night, currency string, b *engine.Booking)
 		if t.EventID != n.id || n.cancelled {
 			continue
 		}
-		one, channel := line{tickets: 1}, ""
+		one := line{tickets: 1}
+		channel := ""
 		if t.CheckedInAt != nil {
 			one[checkedIn] = 1
 		}
@@ -141,7 +142,8 @@ func (k *accounts) enter(w *world, n *night, currency string, b *engine.Booking)
 			add(byTicket[i], key, one)
 			k.prices[item{currency, byTicket[i], key}] += price
 		}
-		whole, prices = whole.plus(one), prices+price
+		whole = whole.plus(one)
+		prices += price
 	}
 	addPayment(b.PaymentMethod, b.Seller, b.BookedAt, whole)
 	for _, e := range entries {
@@ -175,7 +177,8 @@ func (w *world) orderOf(bookingID string) *order {
 func (k *accounts) compare(w *world, r *report.Report) error {
 	unlisted := maps.Clone(k.lines)
 	for _, sales := range append([]report.Sales{r.Sales}, r.OtherCurrencies...) {
-		currency, sum := sales.Total.Paid.Currency, line{}
+		currency := sales.Total.Paid.Currency
+		sum := line{}
 		if got, want := lineOf(sales.Total), k.lines[item{currency, "", ""}]; got != want {
 			return fmt.Errorf("the total in %s is %v, and the ledgers have %v", currency, got, want)
 		}
@@ -190,7 +193,9 @@ func (k *accounts) compare(w *world, r *report.Report) error {
 				return fmt.Errorf("item %q in %s: %w", it.Key, currency, err)
 			}
 			delete(unlisted, at)
-			sum, fees, discounts = sum.plus(lineOf(it.Figures)), fees+it.Fees.Amount, discounts+it.Discounts.Amount
+			sum = sum.plus(lineOf(it.Figures))
+			fees += it.Fees.Amount
+			discounts += it.Discounts.Amount
 		}
 		if r.By == report.ByEvent {
 			sum[bookings] = int64(sales.Total.Bookings)
@@ -212,7 +217,8 @@ func (k *accounts) compare(w *world, r *report.Report) error {
 }
 
 func (k *accounts) compareItem(w *world, at item, f report.Figures) error {
-	got, want := lineOf(f), k.lines[at]
+	got := lineOf(f)
+	want := k.lines[at]
 	if at.by == report.ByTax {
 		clear(got[:paid]) // only the sums of its counts are checked
 	}
@@ -221,7 +227,8 @@ func (k *accounts) compareItem(w *world, at item, f report.Figures) error {
 		return fmt.Errorf("it is %+v", f)
 	}
 	if at.by == report.ByVoucher && k.mixedVouchers {
-		got, want = line{tickets: got[tickets]}, line{tickets: want[tickets]}
+		got = line{tickets: got[tickets]}
+		want = line{tickets: want[tickets]}
 	}
 	if !slices.Contains(byTicket, at.by) {
 		if got != want {
@@ -229,7 +236,9 @@ func (k *accounts) compareItem(w *world, at item, f report.Figures) error {
 		}
 		return nil
 	}
-	rest, surplus, deficit := got[paid]+got[transferred]-got[refunded]-got[kept]-k.prices[at], k.surplus[at.currency], k.deficit[at.currency]
+	rest := got[paid] + got[transferred] - got[refunded] - got[kept] - k.prices[at]
+	surplus := k.surplus[at.currency]
+	deficit := k.deficit[at.currency]
 	if got[tickets] != want[tickets] || got[checkedIn] != want[checkedIn] || rest > surplus || rest < -deficit || got[owed] > got[refunded] {
 		return fmt.Errorf("it is %v; want the counts of %v, and money for tickets of %d (+%d, -%d)", got, want, k.prices[at], surplus, deficit)
 	}
@@ -259,10 +268,12 @@ func (w *world) audit(spoil func(reports)) error {
 		}
 		return nil
 	}
-	ofVenue, main := newAccounts(), must(w.e.Reports().Venue(staff, report.VenueQuery{VenueID: "hall"})).Total.Paid.Currency
+	ofVenue := newAccounts()
+	main := must(w.e.Reports().Venue(staff, report.VenueQuery{VenueID: "hall"})).Total.Paid.Currency
 	ofVenue.ofVenue = true
 	for _, n := range w.nights {
-		listed, ofEvent := must(w.e.Bookings(staff, engine.BookingQuery{EventID: n.id, Limit: 1000})).Items, newAccounts()
+		listed := must(w.e.Bookings(staff, engine.BookingQuery{EventID: n.id, Limit: 1000})).Items
+		ofEvent := newAccounts()
 		currency := must(w.e.Event(staff, n.id)).Prices[n.names.of("stalls")].Currency
 		own := must(w.e.Reports().Event(staff, report.EventQuery{EventID: n.id})).Total.Paid.Currency
 		for i := range listed {
@@ -293,9 +304,12 @@ func (w *world) auditAttendance(n *night, listed []engine.Booking) error {
 		}
 	}
 	for by := range want {
-		a, got, sum := must(w.e.Reports().Attendance(staff, report.EventQuery{EventID: n.id, By: by})), map[string]int{}, 0
+		a := must(w.e.Reports().Attendance(staff, report.EventQuery{EventID: n.id, By: by}))
+		got := map[string]int{}
+		sum := 0
 		for _, it := range a.Items {
-			if sum += it.CheckedIn; it.CheckedIn > 0 {
+			sum += it.CheckedIn
+			if it.CheckedIn > 0 {
 				got[it.Key] = it.CheckedIn
 			}
 		}
@@ -309,7 +323,8 @@ func (w *world) auditAttendance(n *night, listed []engine.Booking) error {
 // auditLedgers checks that the ledgers since the beginning of today have all of today's money.
 func (w *world) auditLedgers(k *accounts) error {
 	now := w.clock.Wall().In(newYork)
-	today, got := time.Date(now.Year(), now.Month(), now.Day(), 0, 0, 0, 0, newYork), map[string]line{}
+	today := time.Date(now.Year(), now.Month(), now.Day(), 0, 0, 0, 0, newYork)
+	got := map[string]line{}
 	if err := w.e.Reports().Ledgers(staff, report.LedgerQuery{Since: today}, func(s report.Share) {
 		for _, e := range s.Entries {
 			if !e.At.Before(today) {
@@ -321,7 +336,8 @@ func (w *world) auditLedgers(k *accounts) error {
 	}
 	for _, currency := range []string{w.code, "USD", "CHF"} {
 		want := k.lines[item{currency, report.ByDay, today.Format(time.DateOnly)}]
-		if clear(want[:paid]); got[currency] != want {
+		clear(want[:paid])
+		if got[currency] != want {
 			return fmt.Errorf("today's ledgers have %v %s, want %v", got[currency], currency, want)
 		}
 	}

@@ -22,9 +22,12 @@ func survey(c *chart.Chart) {
 	for _, section := range c.Sections {
 		for _, row := range section.Rows {
 			for i := range row.Seats {
-				s, name := &row.Seats[i], row.Name+"-"+row.Seats[i].Number
-				s.X, s.Y = new(float64(i*seatWidth)), new(float64(rowY[row.Name]))
-				s.Accessible, s.Companion = name == wheelchairSpace, name == companionSeat
+				s := &row.Seats[i]
+				name := row.Name + "-" + row.Seats[i].Number
+				s.X = new(float64(i * seatWidth))
+				s.Y = new(float64(rowY[row.Name]))
+				s.Accessible = name == wheelchairSpace
+				s.Companion = name == companionSeat
 			}
 		}
 	}
@@ -53,12 +56,14 @@ func (s search) find(r *engine.SeatRequest, choices [][]string) []*place {
 }
 
 func (s search) seats(r *engine.SeatRequest, among []string) (found []*place) {
-	if found = s.group(r.Quantity, r.Accessible, r.Companion, among); found != nil || !r.Apart {
+	found = s.group(r.Quantity, r.Accessible, r.Companion, among)
+	if found != nil || !r.Apart {
 		return found
 	}
 	s.open = where(s.open, func(p *place) bool { return !p.whole })
 	if special := r.Accessible + r.Companion; special > 0 {
-		if found = s.group(special, r.Accessible, r.Companion, among); found == nil {
+		found = s.group(special, r.Accessible, r.Companion, among)
+		if found == nil {
 			return nil
 		}
 	}
@@ -88,7 +93,8 @@ func (s search) group(size, accessible, companion int, among []string) (best []*
 			count(wheelchairSpace) != accessible || count(companionSeat) != companion {
 			continue
 		}
-		x, y := (2*at+size-1)*seatWidth/2-stageX, rowY[first.row]
+		x := (2*at+size-1)*seatWidth/2 - stageX
+		y := rowY[first.row]
 		score := x*x + y*y
 		free := func(i int) bool { return i >= 0 && i < len(row) && slices.Contains(s.open, row[i]) }
 		switch orphan := free(at-1) && !free(at-2) || free(at+size) && !free(at+size+1); {
@@ -98,7 +104,8 @@ func (s search) group(size, accessible, companion int, among []string) (best []*
 			score += million
 		}
 		if best == nil || score < lowest {
-			best, lowest = group, score
+			best = group
+			lowest = score
 		}
 	}
 	return best

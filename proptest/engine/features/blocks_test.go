@@ -49,7 +49,8 @@ func TestFeaturesOfBlocks(t *testing.T) {
 		}
 		for _, one := range b.blocks {
 			r := b.request(one)
-			if r.Unblock = true; !one.place.isArea() {
+			r.Unblock = true
+			if !one.place.isArea() {
 				r.Channel = ""
 			}
 			must(w.e.Block(staff, r))
@@ -123,12 +124,16 @@ func (b *blockedNight) changeStart() {
 	date := property.Pick(b, "2030-05-13", "2030-05-20", "2030-12-20")
 	for _, name := range []string{property.Pick(b, zone, "Asia/Tokyo"), zone} {
 		b.log("new start", date+" "+name)
-		ev := b.changeEvent(b.n, func(s *engine.EventSpec) { s.EventDate, s.Timezone = date, name })
+		ev := b.changeEvent(b.n, func(s *engine.EventSpec) {
+			s.EventDate = date
+			s.Timezone = name
+		})
 		starts := must(time.ParseInLocation(time.DateTime, date+" 20:00:00", must(time.LoadLocation(name))))
 		timed := where(b.blocks, func(one *block) bool { return !one.until.IsZero() && !starts.Equal(b.starts) })
 		needWarnings(ev.Warnings, timed)
 		b.count("left behind", timed)
-		b.starts, b.n.offsale = starts, starts.Add(4*time.Hour)
+		b.n.offsale = starts.Add(4 * time.Hour)
+		b.starts = starts
 		same([2]int64{ev.StartsAt.Unix(), ev.OffsaleAt.Unix()}, [2]int64{starts.Unix(), b.n.offsale.Unix()}, "the start and the end of sale")
 	}
 }
@@ -153,7 +158,8 @@ func (b *blockedNight) verifyBlocks() {
 	for _, g := range must(b.e.Blocks(staff, b.n.id)).Items {
 		one := block{quantity: len(g.SeatIDs), reason: g.Reason, channel: g.Channel}
 		if len(g.Areas) > 0 {
-			one.place, one.quantity = b.n.layout.find(g.Areas[0].AreaID), g.Areas[0].Quantity
+			one.place = b.n.layout.find(g.Areas[0].AreaID)
+			one.quantity = g.Areas[0].Quantity
 		} else {
 			one.place = b.n.layout.find(g.SeatIDs[0])
 		}

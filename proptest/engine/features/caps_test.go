@@ -69,11 +69,14 @@ func (n *night) refusal(kind string, more int, at time.Time) *engine.TicketTypeE
 	case more <= 0:
 		return nil
 	case !at.IsZero() && at.Before(l.from):
-		e.Status, e.At = engine.TypeUpcoming, l.from.In(newYork)
+		e.Status = engine.TypeUpcoming
+		e.At = l.from.In(newYork)
 	case !l.until.IsZero() && !at.Before(l.until):
-		e.Status, e.At = engine.TypeEnded, l.until.In(newYork)
+		e.Status = engine.TypeEnded
+		e.At = l.until.In(newYork)
 	case l.tickets > 0 && more > n.left(kind):
-		e.Status, e.Left = engine.TypeSoldOut, n.left(kind)
+		e.Status = engine.TypeSoldOut
+		e.Left = n.left(kind)
 	default:
 		return nil
 	}
@@ -94,14 +97,16 @@ func (n *night) unavailable(wanted, has []*ticket, at time.Time) (why reasons) {
 func (w *world) verifyTypes(n *night) {
 	states := must(w.e.Event(staff, n.id)).TicketTypeStates
 	for _, kind := range []string{child, senior} {
-		got, want := states[kind], engine.TypeOnSale
+		got := states[kind]
+		want := engine.TypeOnSale
 		if e := n.refusal(kind, 1, w.clock.Now()); e != nil {
 			want = e.Status
 		} else if n.typeLimits[kind] == (typeLimit{}) {
 			want = ""
 		}
 		same(got.Status, want, "the status of", kind, "for", n.id)
-		if same(got.Left != nil, n.typeLimits[kind].tickets > 0, "the cap of", kind, "for", n.id); got.Left != nil {
+		same(got.Left != nil, n.typeLimits[kind].tickets > 0, "the cap of", kind, "for", n.id)
+		if got.Left != nil {
 			same(*got.Left, n.left(kind), "what is left of", kind, "for", n.id)
 		}
 	}

@@ -52,16 +52,19 @@ func (w *world) choose(o *order, tickets []*ticket) (s selection, meant []*ticke
 	lastFirst := n.of(o.with(valid))
 	s.eventIDs = w.nameNight(tickets[0])
 	if one := tickets[0]; one.place.isArea() && one.kind != "" && property.OneIn(w, 2) {
-		tickets, lastFirst = tickets[:1], where(lastFirst, func(t *ticket) bool { return t.kind == one.kind })
+		tickets = tickets[:1]
+		lastFirst = where(lastFirst, func(t *ticket) bool { return t.kind == one.kind })
 		s.typed = typesOf(tickets)
 		w.seen["ticket named by its type"]++
 	} else {
 		s.seatIDs, s.areas = n.layout.request(tickets)
 	}
 	slices.Reverse(lastFirst)
-	used, wanted := where(lastFirst, isInside), countPlaces(tickets)
+	used := where(lastFirst, isInside)
+	wanted := countPlaces(tickets)
 	for _, t := range append(without(lastFirst, used), used...) {
-		if wanted[t.place]--; wanted[t.place] >= 0 {
+		wanted[t.place]--
+		if wanted[t.place] >= 0 {
 			meant = append(meant, t)
 		}
 	}

@@ -68,7 +68,8 @@ func TestTaxesFromSeeds(t *testing.T) {
 		"change of hold: ended type", "smaller hold: old rates",
 	)
 	property.Seeds(t, 1, 60, reach, inWorld(t, func(w *world) error {
-		w.plainOdds, w.counterOdds = 4, 2
+		w.plainOdds = 4
+		w.counterOdds = 2
 		w.open()
 		for range 15 {
 			w.changeOutdatedHold()
@@ -89,12 +90,14 @@ func TestTaxesFromSeeds(t *testing.T) {
 func TestSeasonsFromSeeds(t *testing.T) {
 	t.Parallel()
 	property.Seeds(t, 1, 60, seasonReach(), inWorld(t, func(w *world) error {
-		w.longRun, w.plainOdds = true, 4
+		w.longRun = true
+		w.plainOdds = 4
 		w.open()
 		for range 6 {
 			w.buy()
 		}
-		if w.verify(); property.OneIn(w, 2) {
+		w.verify()
+		if property.OneIn(w, 2) {
 			w.renew()
 		}
 		for range 100 {
@@ -110,7 +113,9 @@ func TestSeasonsFromSeeds(t *testing.T) {
 func TestSpansFromSeeds(t *testing.T) {
 	t.Parallel()
 	property.Seeds(t, 1, 60, spanReach(), inWorld(t, func(w *world) error {
-		w.longRun, w.sellsSpans, w.surveyed = true, true, true
+		w.longRun = true
+		w.sellsSpans = true
+		w.surveyed = true
 		w.plainOdds = 4
 		w.open()
 		for range 5 {

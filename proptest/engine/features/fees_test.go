@@ -28,7 +28,8 @@ var feeChoices = []fee{
 func randomFees(d property.Dice) (fees []fee) {
 	for _, f := range feeChoices {
 		if property.OneIn(d, 2) {
-			f.only, f.skipFree = property.Pick(d, "", "", "", pricing.Online, pricing.Counter), property.OneIn(d, 2)
+			f.only = property.Pick(d, "", "", "", pricing.Online, pricing.Counter)
+			f.skipFree = property.OneIn(d, 2)
 			fees = append(fees, f)
 		}
 	}

@@ -47,7 +47,8 @@ func (n names) of(category string) string { return cmp.Or(n[category], category)
 func seats(like place, n int) (row []*place) {
 	for i := range n {
 		p := like
-		p.name, p.capacity = p.row+"-"+string(rune('1'+i)), 1
+		p.name = p.row + "-" + string(rune('1'+i))
+		p.capacity = 1
 		row = append(row, &p)
 	}
 	return row

@@ -282,13 +282,15 @@ func (w *world) unusable(n *night, v *voucher, more int, at time.Time) (why reas
 // end ends tickets without a refund.
 func end(tickets []*ticket) {
 	for _, t := range tickets {
-		t.state, t.night.resale = ended, without(t.night.resale, []*ticket{t})
+		t.night.resale = without(t.night.resale, []*ticket{t})
+		t.state = ended
 	}
 }
 
 // endHold ends a hold that has not become a booking.
 func (o *order) endHold(status engine.HoldStatus, at time.Time) {
-	o.hold, o.expires = status, at
+	o.hold = status
+	o.expires = at
 	end(o.tickets)
 }
 

@@ -110,7 +110,8 @@ func (o *order) refundable() (left int64) {
 // total adds up the payments with these methods, or all. A chargeback replaces the refunds of its payment.
 func (o *order) total(methods ...string) (sum books) {
 	for _, c := range where(o.payments, func(c *charge) bool { return len(methods) == 0 || slices.Contains(methods, c.method) }) {
-		if sum.paid += c.paid; c.isChargedBack() {
+		sum.paid += c.paid
+		if c.isChargedBack() {
 			sum.chargedBack += c.paid
 		} else {
 			sum.refunded += c.refunded
@@ -176,7 +177,9 @@ func (b *bank) Lookup(ctx context.Context, c payment.Charge) (payment.Payment, e
 
 func (b *bank) show(p payment.Payment, err error) (payment.Payment, error) {
 	if b.redirects.Load() && p.Status == payment.Authorized {
-		p.Status, p.Redirect, p.Next = payment.Pending, true, []byte(`{"type":"redirect"}`)
+		p.Status = payment.Pending
+		p.Redirect = true
+		p.Next = []byte(`{"type":"redirect"}`)
 	}
 	return p, err
 }
@@ -206,7 +209,8 @@ func (b *bank) total() (sum books) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for _, p := range b.payments {
-		sum.paid, sum.refunded = sum.paid+p.Amount.Amount, sum.refunded+p.Refunded
+		sum.paid += p.Amount.Amount
+		sum.refunded += p.Refunded
 	}
 	return sum
 }

@@ -58,7 +58,10 @@ func (s *onsale) end(v *visitor, as engine.QueueState) {
 	if v.isPending() {
 		v.offer.endHold(engine.HoldReleased, s.clock.Now())
 	}
-	v.state, v.started, v.holds, v.result = as, false, nil, result{}
+	v.state = as
+	v.started = false
+	v.holds = nil
+	v.result = result{}
 }
 
 // admit admits the visitors of a line one by one, so each sees what the earlier ones have left.
@@ -74,7 +77,9 @@ func (s *onsale) admit(channel string) {
 		if !hasRoom() || s.possible(v) == nil {
 			continue
 		}
-		if v.state, v.deadline = engine.QueueAdmitted, s.clock.Now().Add(s.firstUse); v.request != nil {
+		v.state = engine.QueueAdmitted
+		v.deadline = s.clock.Now().Add(s.firstUse)
+		if v.request != nil {
 			s.serve(v)
 		}
 	}
@@ -100,11 +105,13 @@ func (s *onsale) serve(v *visitor) {
 
 // offer holds the best places of a night for a visitor, or returns why not.
 func (s *onsale) offer(v *visitor, n *show) engine.NoHoldReason {
-	r, kind := v.request, kindOf(v.request)
+	r := v.request
+	kind := kindOf(v.request)
 	if n.refusal(kind, 1, s.clock.Now()) != nil {
 		kind = ""
 	}
-	reach, wanted := s.reach(n, v.channel), n.choices(r)
+	reach := s.reach(n, v.channel)
+	wanted := n.choices(r)
 	choices := s.affordable(wanted, n.prices, v.channel, r, kind)
 	found := reach.find(r, choices)
 	switch {
@@ -131,8 +138,10 @@ func (s *onsale) offer(v *visitor, n *show) engine.NoHoldReason {
 	} {
 		s.sawIf(happened, what)
 	}
-	v.offer, v.dropped = s.grant(s.place(v).HoldID, pendingFor(v.holder), n, found, kind), kind != kindOf(r)
-	v.offer.expires, v.holds = v.deadline, []*order{v.offer}
+	v.offer = s.grant(s.place(v).HoldID, pendingFor(v.holder), n, found, kind)
+	v.dropped = kind != kindOf(r)
+	v.holds = []*order{v.offer}
+	v.offer.expires = v.deadline
 	s.saw("offer", v.offer, v.offer.tickets...)
 	return ""
 }
@@ -161,13 +170,14 @@ func (n *show) choices(r *engine.SeatRequest) (choices [][]string) {
 // affordable removes the categories in which a ticket of the party may cost more than its maximum.
 func (s *onsale) affordable(choices [][]string, l *priceList, channel string, r *engine.SeatRequest, kind string) (left [][]string) {
 	for _, among := range choices {
-		if among = where(among, func(category string) bool {
+		among = where(among, func(category string) bool {
 			prices := s.firstPrices(l, category, channel, kind)
 			if r.Quantity > 1 {
 				prices = append(prices, s.firstPrices(l, category, channel, "")...)
 			}
 			return r.MaxPrice == nil || slices.Max(prices) <= r.MaxPrice.Amount
-		}); among != nil {
+		})
+		if among != nil {
 			left = append(left, among)
 		}
 	}
@@ -233,7 +243,8 @@ func (s *onsale) serveWaiters() (offered bool) {
 		p.tried = n.chances()
 		if found := s.reach(n, "").find(p.request, p.choices); found != nil && n.limits(p.holder, len(found)) == nil {
 			s.grant(must(s.e.WaitlistEntry(staff, p.id)).HoldID, p.holder, n, found, "")
-			n.waiter, offered = nil, true
+			n.waiter = nil
+			offered = true
 			s.seen["waiting list offer"]++
 		}
 	}
@@ -247,7 +258,8 @@ func (n *show) chances() int { return n.changes + len(where(n.tickets, is(ended)
 func (s *onsale) enter(v *visitor) reasons {
 	now := s.clock.Now()
 	if !v.started {
-		v.started, v.deadline = true, now.Add(s.session)
+		v.started = true
+		v.deadline = now.Add(s.session)
 	}
 	if !v.isPending() {
 		return nil
@@ -258,7 +270,9 @@ func (s *onsale) enter(v *visitor) reasons {
 		v.result = result{miss: engine.NoHoldLimit}
 		return why
 	}
-	o.holder, v.deadline, o.expires = v.holder, later(v.deadline, o.expires), later(o.expires, now.Add(s.life))
+	v.deadline = later(v.deadline, o.expires)
+	o.expires = later(o.expires, now.Add(s.life))
+	o.holder = v.holder
 	return nil
 }
 

@@ -13,7 +13,8 @@ import (
 func (s *onsale) randomRequest(n *show, holder, channel string) *engine.SeatRequest {
 	r := &engine.SeatRequest{Quantity: min(1+s.Roll(3), cmp.Or(s.room.invited[holder], 3)), Apart: property.OneIn(s, 2)}
 	if property.OneIn(s, 8) {
-		r.Accessible, r.Companion = 1, min(r.Quantity-1, s.Roll(2))
+		r.Accessible = 1
+		r.Companion = min(r.Quantity-1, s.Roll(2))
 	}
 	for range property.Pick(s, 0, 0, 1, 2, 4) {
 		if name := n.names.of(property.Pick(s, categories...)); !slices.Contains(r.Categories, name) {
@@ -39,13 +40,16 @@ func (s *onsale) join() {
 	v := &visitor{holder: property.Pick(s, holders...), shows: s.shows, state: engine.QueueWaiting}
 	r := engine.JoinRequest{EventID: s.shows[0].id, HolderID: v.holder}
 	if property.OneIn(s, 4) || s.inPresale() && !s.hasOpened("") {
-		v.channel, v.ranked, r.ChannelKey = fanClub, true, fanClubKey
+		v.channel = fanClub
+		v.ranked = true
+		r.ChannelKey = fanClubKey
 	}
 	if known := s.line(v.channel, func(other *visitor) bool { return other.holder == v.holder && other.live() }); known != nil {
 		v = known[0]
 	} else {
 		if !property.OneIn(s, 4) {
-			v.ranked, v.shows = true, property.Pick(s, s.shows[:1], s.shows[:1], s.shows[1:], s.shows, []*show{s.shows[1], s.shows[0]})
+			v.ranked = true
+			v.shows = property.Pick(s, s.shows[:1], s.shows[:1], s.shows[1:], s.shows, []*show{s.shows[1], s.shows[0]})
 			for _, n := range v.shows {
 				r.Nights = append(r.Nights, n.id)
 			}
@@ -61,11 +65,14 @@ func (s *onsale) join() {
 		s.visitors = append(s.visitors, v)
 	}
 	if s.room.invited != nil {
-		r.Invitation, s.room.used[v.holder] = invitationOf(v.holder), true
+		r.Invitation = invitationOf(v.holder)
+		s.room.used[v.holder] = true
 	}
 	if len(s.visitors) == 1 || !property.OneIn(s, 5) { // the log remembers the names of categories from the first request on
-		if r.Request = s.randomRequest(v.shows[0], v.holder, v.channel); v.waits() {
-			v.request, v.askedAt = r.Request, s.shows[0].prices
+		r.Request = s.randomRequest(v.shows[0], v.holder, v.channel)
+		if v.waits() {
+			v.request = r.Request
+			v.askedAt = s.shows[0].prices
 		}
 	}
 	s.log("join", r)
@@ -90,7 +97,8 @@ func (s *onsale) changeRequest() {
 	if _, err := s.e.SetRequest(buyer(v.holder), c); s.expect("request", err, why) {
 		s.sawIf(c.Request == nil, "request withdrawn")
 		s.sawIf(c.Request != nil && v.request != nil, "request changed")
-		v.request, v.askedAt = c.Request, s.shows[0].prices
+		v.request = c.Request
+		v.askedAt = s.shows[0].prices
 	}
 }
 
@@ -126,7 +134,8 @@ func (s *onsale) touch() {
 	}
 	s.expect("accept", accept("stranger", id), reasons{{"stranger", engine.ErrUnknownHold}})
 	why := s.enter(v)
-	if s.sawIf(why == nil, "offer accepted"); why == nil && property.OneIn(s, 2) {
+	s.sawIf(why == nil, "offer accepted")
+	if why == nil && property.OneIn(s, 2) {
 		same(must(s.e.HoldByID(buyer(v.holder), id)).HolderID, v.holder, "the holder of", id)
 	} else {
 		s.expect("accept", accept(v.holder, id), why)
@@ -139,7 +148,9 @@ func (s *onsale) shop() {
 	if !ok {
 		return
 	}
-	n, quantity, pending := v.shows[0], 1+s.Roll(3), v.isPending()
+	quantity := 1 + s.Roll(3)
+	pending := v.isPending()
+	n := v.shows[0]
 	r := engine.HoldRequest{
 		EventID: n.id, HolderID: v.holder, Best: &engine.BestRequest{Quantity: quantity}, AdmissionToken: s.place(v).AdmissionToken, IdempotencyKey: s.unique("key"),
 	}
@@ -147,7 +158,8 @@ func (s *onsale) shop() {
 		r.ChannelKey = fanClubKey
 	}
 	s.sawIf(s.enter(v) == nil && pending, "offer accepted by a claim")
-	found, why := s.reach(n, v.channel).group(quantity, 0, 0, categories), n.limits(v.holder, quantity)
+	found := s.reach(n, v.channel).group(quantity, 0, 0, categories)
+	why := n.limits(v.holder, quantity)
 	why.add(found == nil, "taken", engine.ErrSeatsUnavailable)
 	if h, ok := send(buyer(v.holder), s.world, "hold", (*engine.Engine).Hold, r, why); ok {
 		v.holds = append(v.holds, s.grant(h.HoldID, v.holder, n, found, ""))
@@ -187,7 +199,8 @@ func (s *onsale) wait() {
 	}
 	for range 10 {
 		r := s.randomRequest(n, p.holder, "")
-		p.request, p.choices = r, s.affordable(n.choices(r), n.prices, "", r, "")
+		p.request = r
+		p.choices = s.affordable(n.choices(r), n.prices, "", r, "")
 		empty := s.reach(&show{night: &night{layout: n.layout}}, "")
 		if s.reach(n, "").find(r, p.choices) != nil || empty.find(r, p.choices) == nil {
 			continue
@@ -198,7 +211,9 @@ func (s *onsale) wait() {
 		}, n.limits(p.holder, r.Quantity))
 		if ok {
 			p.behind = s.line("", func(v *visitor) bool { return v.holder != p.holder && slices.Contains(v.shows, n) })
-			if p.id, n.waiter = entry.EntryID, p; property.OneIn(s, 2) {
+			n.waiter = p
+			p.id = entry.EntryID
+			if property.OneIn(s, 2) {
 				s.compete(n, p)
 			}
 		}

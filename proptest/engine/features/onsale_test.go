@@ -32,7 +32,8 @@ func TestRequestsFromSeeds(t *testing.T) {
 		s.crowd()
 		for i := range 120 {
 			property.Pick(w, steps...)()
-			if s.verify(); i%40 == 30 {
+			s.verify()
+			if i%40 == 30 {
 				s.reopen()
 			}
 		}
@@ -123,7 +124,8 @@ func openOnsale(w *world) *onsale {
 	}
 	opens := start.Add(time.Minute)
 	if property.OneIn(w, 2) {
-		s.channels, s.allSeats = append(s.channels, fanClub), property.OneIn(w, 2)
+		s.channels = append(s.channels, fanClub)
+		s.allSeats = property.OneIn(w, 2)
 		s.presale, s.presaleEnd, opens = opens, property.Pick(w, time.Time{}, opens.Add(2*time.Minute)), opens.Add(4*time.Minute)
 	}
 	for i, at := range []time.Time{opens, opens.Add(minutes(0, 2))} {
@@ -133,8 +135,11 @@ func openOnsale(w *world) *onsale {
 		spec := engine.EventSpec{EventDate: fmt.Sprint("2030-05-2", i), Series: n.series, OnsaleAt: &at, Orphans: s.orphans, HoldSeconds: int(s.life.Seconds())}
 		w.create(n.night, spec, func(spec *engine.EventSpec) {
 			n.apply(spec)
-			r, fans := spec.WaitingRoom, spec.Channels[fanClub]
-			r.MaxActive, r.FirstUseSeconds, r.SessionSeconds = s.maxActive, int(s.firstUse.Seconds()), int(s.session.Seconds())
+			r := spec.WaitingRoom
+			fans := spec.Channels[fanClub]
+			r.FirstUseSeconds = int(s.firstUse.Seconds())
+			r.SessionSeconds = int(s.session.Seconds())
+			r.MaxActive = s.maxActive
 			r.Lobby = new(false) // the seed of a draw is random, so no run could be repeated. Package rooms has draws with requests
 			if !s.presale.IsZero() {
 				fans.Presale = &engine.Presale{From: timeSetting(s.presale), Until: timeSetting(s.presaleEnd), AllSeats: s.allSeats}

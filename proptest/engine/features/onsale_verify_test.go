@@ -96,14 +96,16 @@ func (s *onsale) reopen() {
 	s.world.reopen()
 	s.verify()
 	for _, channel := range where(s.channels, s.hasOpened) {
-		d, ahead := must(s.e.Progress(s.about(channel), s.shows[0].id)), 0
+		d := must(s.e.Progress(s.about(channel), s.shows[0].id))
+		ahead := 0
 		for _, v := range s.line(channel, (*visitor).waits) {
 			same(d.RequestedAhead(s.place(v).ProgressTicket()), ahead, "the tickets requested ahead of", v)
 			s.sawIf(ahead > 0, "requested ahead")
 			ahead += cmp.Or(v.request, new(engine.SeatRequest)).Quantity
 		}
 		for i, n := range s.shows {
-			left, ofFree := map[string]int{}, map[string][]int64{}
+			left := map[string]int{}
+			ofFree := map[string][]int64{}
 			for _, p := range s.reach(n, channel).open {
 				left[p.category] += n.free(p)
 				if n.free(p) > 0 {

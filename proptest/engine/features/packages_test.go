@@ -44,7 +44,8 @@ func (s *season) sells(t *ticket) bool { return s.usual[t.place.category] > 0 }
 
 // share returns the price of a ticket: each night takes its part of what the earlier ones have left, rounded up.
 func (s *season) share(t *ticket) (share int64) {
-	left, step := s.usual[t.place.category], t.night.prices.step
+	left := s.usual[t.place.category]
+	step := t.night.prices.step
 	if t.kind == child {
 		left = s.child
 	}
@@ -75,7 +76,8 @@ func (w *world) toCome() []*night {
 // addPackage gives an order the places of some tickets on all nights to come, and returns the reasons against that.
 func (w *world) addPackage(o *order, first []*ticket, v *voucher, at desk) (why reasons) {
 	nights := w.toCome()
-	tickets, prices := make([][]*ticket, len(nights)), make([]int64, len(nights))
+	tickets := make([][]*ticket, len(nights))
+	prices := make([]int64, len(nights))
 	for i, n := range nights {
 		for _, like := range first {
 			t := &ticket{order: o, night: n, state: held, place: n.layout.lookup(like.night.layout[like.place]), kind: like.kind}
@@ -83,7 +85,8 @@ func (w *world) addPackage(o *order, first []*ticket, v *voucher, at desk) (why 
 				why.add(true, "not in the package", engine.ErrNotInPackage)
 				continue
 			}
-			tickets[i], prices[i] = append(tickets[i], t), prices[i]+w.season.share(t)
+			tickets[i] = append(tickets[i], t)
+			prices[i] += w.season.share(t)
 		}
 	}
 	off := w.spread(v, prices)
@@ -117,7 +120,8 @@ func (w *world) replacePackageHold(old *order) {
 	if nights == nil {
 		return
 	}
-	n, next := nights[0], &order{holder: old.holder, renewal: old.renewal, terms: make(map[*night]terms)}
+	n := nights[0]
+	next := &order{holder: old.holder, renewal: old.renewal, terms: make(map[*night]terms)}
 	first := w.changedTickets(next, n, n.of(old.tickets))
 	item, v, _ := w.itemFor(first)
 	r := engine.HoldChange{

@@ -33,7 +33,8 @@ func (w *world) notePasses(o *order) {
 
 // verifyPasses checks which tickets the passes of a booking stand for.
 func (w *world) verifyPasses(o *order) {
-	got, want := make(map[string]string), make(map[string]string)
+	got := make(map[string]string)
+	want := make(map[string]string)
 	for _, p := range must(w.e.Passes(staff, o.bookingID)) {
 		for _, id := range p.TicketIDs {
 			got[id] = p.PassID

@@ -83,7 +83,8 @@ func (l *priceList) general(t *ticket) int64 {
 
 // apply writes the list into an event's settings.
 func (l *priceList) apply(s *engine.EventSpec, called names) {
-	s.Prices, s.Fees = make(map[string]engine.Money), make(map[string]engine.Fee)
+	s.Prices = make(map[string]engine.Money)
+	s.Fees = make(map[string]engine.Fee)
 	s.TicketTypes = map[string]map[string]engine.Money{child: {}, senior: {called.of("stalls"): l.money(1500)}}
 	s.ChannelPrices = map[string]engine.ChannelPrices{fanClub: {Prices: map[string]engine.Money{called.of("stalls"): l.money(1800)}}}
 	for category, amount := range l.usual {
@@ -164,7 +165,8 @@ func (v *voucher) off(sum int64, c currency) int64 {
 
 func (v *voucher) setting(n *night, c currency) engine.Voucher {
 	s := engine.Voucher{Percent: engine.Percent(100 * v.percent), Uses: v.uses, Tickets: v.tickets, TicketsPerUse: v.perUse}
-	if s.ValidUntil = timeSetting(v.until); v.spans(n) {
+	s.ValidUntil = timeSetting(v.until)
+	if v.spans(n) {
 		s.Scope = "series"
 	}
 	if v.amount > 0 {

@@ -24,7 +24,8 @@ func (w *world) renew() {
 		had := subscribers[it.HolderID]
 		free := where(had, func(t *ticket) bool { return w.freeInPackage(t.place.name) > 0 })
 		w.sawIf(len(free) < len(had), "a renewal misses a place")
-		if same(len(it.Missed), len(had)-len(free), "what the renewal of", it.HolderID, "misses"); free == nil {
+		same(len(it.Missed), len(had)-len(free), "what the renewal of", it.HolderID, "misses")
+		if free == nil {
 			continue
 		}
 		o := &order{holder: it.HolderID, renewal: true, terms: make(map[*night]terms)}
@@ -37,7 +38,8 @@ func (w *world) renew() {
 // sellLastSeason books two nights that the model does not follow. They have no prices, and are at another venue. It returns one of
 // them, and each subscriber's places as tickets for the new season.
 func (w *world) sellLastSeason() (eventID string, subscribers map[string][]*ticket) {
-	n, subscribers := w.nights[0], make(map[string][]*ticket)
+	n := w.nights[0]
+	subscribers = make(map[string][]*ticket)
 	var items []engine.ItemRequest
 	for _, date := range []string{"2030-04-01", "2030-04-02"} {
 		ev := must(w.e.CreateEvent(staff, engine.EventSpec{VenueID: "tent", EventDate: date, Series: "last", ChartID: w.store(n.layout.chart(nil))}))
@@ -47,7 +49,8 @@ func (w *world) sellLastSeason() (eventID string, subscribers map[string][]*tick
 	for _, holder := range holders[:3] {
 		for range 1 + w.Roll(2) {
 			p := property.Pick(w, left...)
-			left, subscribers[holder] = without(left, []*place{p}), append(subscribers[holder], &ticket{night: n, place: p})
+			left = without(left, []*place{p})
+			subscribers[holder] = append(subscribers[holder], &ticket{night: n, place: p})
 		}
 		for i := range items {
 			items[i].SeatIDs, items[i].Areas = n.layout.request(subscribers[holder])

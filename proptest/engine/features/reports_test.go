@@ -43,7 +43,8 @@ func TestReportsFromSeeds(t *testing.T) {
 func (w *world) playAudited(from []step, settle func()) {
 	for left := 50; left > 0; left-- {
 		w.pickStep(from).take(w)
-		if settle(); left == 1 || property.OneIn(w, 3) {
+		settle()
+		if left == 1 || property.OneIn(w, 3) {
 			check(w.audit(nil))
 		}
 	}

@@ -25,7 +25,8 @@ func (p pool) combine(other pool, f func(a, b cost) cost) pool {
 	for _, from := range other {
 		i := slices.IndexFunc(p, func(to part) bool { return to.isFee == from.isFee && to.taxed == from.taxed })
 		if i < 0 {
-			i, p = len(p), append(p, part{isFee: from.isFee, taxed: from.taxed})
+			i = len(p)
+			p = append(p, part{isFee: from.isFee, taxed: from.taxed})
 		}
 		p[i].cost = f(p[i].cost, from.cost)
 	}
@@ -63,10 +64,12 @@ func (p pool) share(amount int64) (taken pool) {
 			one.tax[i] = next(from.tax[i])
 		}
 		net := next(from.gross - from.allTax())
-		one.gross, one.untaxed = net+one.allTax(), net
+		one.gross = net + one.allTax()
+		one.untaxed = net
 		for i := range rates {
 			if one.taxed[i] {
-				one.base[i], one.untaxed = net, 0
+				one.base[i] = net
+				one.untaxed = 0
 			}
 		}
 		taken = append(taken, one)

@@ -152,7 +152,8 @@ func (c *spanClaim) askForBest(o *order) (tickets []*ticket, v *voucher) {
 
 // search returns the nearest group of the seats that are free on some nights of the span, and that pass a filter unless that is nil.
 func (c *spanClaim) search(nights []*night, filter func(*place) bool) []*place {
-	first, wanted := c.span[0], c.item.Best
+	first := c.span[0]
+	wanted := c.item.Best
 	open := where(first.layout.places(), func(p *place) bool {
 		return c.freeOn(nights, p, c.item.ChannelKey != "") > 0 && (filter == nil || filter(p))
 	})
@@ -229,7 +230,8 @@ func (w *world) shrinkNewSpan() {
 	if old == nil || old.span == nil || len(old.tickets) == len(old.span) {
 		return
 	}
-	n, bought := old.night(), old.terms[old.night()]
+	n := old.night()
+	bought := old.terms[old.night()]
 	first := n.of(old.tickets)
 	first = without(first, []*ticket{property.Pick(w, first...)})
 	seats, areas := n.layout.request(first)

@@ -87,30 +87,40 @@ func (w *world) replaceHold(old *order, admission string) {
 		w.replacePackageHold(old)
 		return
 	}
-	n, next := old.night(), &order{holder: old.holder, terms: make(map[*night]terms)}
+	n := old.night()
+	next := &order{holder: old.holder, terms: make(map[*night]terms)}
 	has := n.of(old.tickets)
-	tickets, bought := w.changedTickets(next, n, has), terms{prices: n.prices, voucher: old.terms[n].voucher}
+	tickets := w.changedTickets(next, n, has)
+	bought := terms{prices: n.prices, voucher: old.terms[n].voucher}
 	r := engine.HoldChange{HoldID: old.holdID, AdmissionToken: admission, Reprice: property.OneIn(w, 3), IdempotencyKey: w.unique("key")}
 	seats, areas := n.layout.request(tickets)
-	r.SeatIDs, r.Areas, r.Tickets = &seats, &areas, allTypesOf(tickets)
+	r.SeatIDs = &seats
+	r.Areas = &areas
+	r.Tickets = allTypesOf(tickets)
 	switch w.Roll(6) {
 	case 0:
 		bought.voucher = property.Pick(w, vouchers...)
 		r.Voucher = &bought.voucher.code
 	case 1:
-		bought.voucher, r.Voucher = nil, new("")
+		bought.voucher = nil
+		r.Voucher = new("")
 	}
 	before, after := countPlaces(has), countPlaces(tickets)
 	added := where(tickets, func(t *ticket) bool { return after[t.place] > before[t.place] })
 	offered, _ := pick(w, where(n.parties, func(p *party) bool { return p.offer == old }))
 
-	by, atCounter := buyer(old.holder), property.OneIn(w, 4) != old.terms[n].counter
+	by := buyer(old.holder)
+	atCounter := property.OneIn(w, 4) != old.terms[n].counter
 	sameWaivers := true
-	if r.AtCounter = atCounter || property.OneIn(w, 2); atCounter { // it does nothing for a buyer
-		by, r.AdmissionToken = staff, ""
-		if bought.desk = (desk{true, where(old.terms[n].waived, n.prices.hasFee)}); property.OneIn(w, 3) {
+	r.AtCounter = atCounter || property.OneIn(w, 2)
+	if atCounter { // it does nothing for a buyer
+		by = staff
+		r.AdmissionToken = ""
+		bought.desk = (desk{true, where(old.terms[n].waived, n.prices.hasFee)})
+		if property.OneIn(w, 3) {
 			r.WaiveFees = new(w.pickWaivers(n))
-			sameWaivers, bought.waived = slices.Equal(*r.WaiveFees, bought.waived), *r.WaiveFees
+			sameWaivers = slices.Equal(*r.WaiveFees, bought.waived)
+			bought.waived = *r.WaiveFees
 		}
 	}
 	shrinks := !r.Reprice && sameWaivers && bought.voucher == old.terms[n].voucher && isPartOf(tickets, has)
@@ -147,7 +157,8 @@ func (w *world) replaceHold(old *order, admission string) {
 
 	h, ok := send(by, w, "change of hold", (*engine.Engine).ChangeHold, r, why)
 	if !ok {
-		old.hold, old.expires = engine.HoldHeld, expires
+		old.hold = engine.HoldHeld
+		old.expires = expires
 		for _, t := range old.tickets {
 			t.state = held
 		}
@@ -157,10 +168,13 @@ func (w *world) replaceHold(old *order, admission string) {
 	same(was.ReplacedBy, h.HoldID, "what has replaced", old.holdID)
 	need(h.ExpiresAt.Equal(expires) && h.HeldAt.Equal(was.HeldAt) && h.FencingToken > was.FencingToken, "%+v is replaced by %+v", was, h)
 	next.add(n, bought, tickets)
-	if w.noteHold(next, &h); offered != nil {
-		offered.offer, offered.voucher = next, bought.voucher
+	w.noteHold(next, &h)
+	if offered != nil {
+		offered.offer = next
+		offered.voucher = bought.voucher
 	}
-	if w.saw("change of hold", next, tickets...); shrinks {
+	w.saw("change of hold", next, tickets...)
+	if shrinks {
 		w.saw("smaller hold", next, tickets...)
 	}
 	if onResale := countPlaces(n.resale); slices.ContainsFunc(added, func(t *ticket) bool { return onResale[t.place] > 0 }) {
@@ -217,7 +231,8 @@ func (w *world) changedTickets(o *order, n *night, has []*ticket) (tickets []*ti
 func hasRisen(o *order, n *night, next terms) bool {
 	old := o.terms[n]
 	if next.voucher != old.voucher {
-		next.voucher, old.voucher = nil, nil
+		next.voucher = nil
+		old.voucher = nil
 	}
 	if next.counter {
 		old.desk = desk{true, append(without(old.waived, where(old.waived, n.prices.hasFee)), next.waived...)}

@@ -36,7 +36,10 @@ func (w *world) scanTicket(t *ticket) {
 	}
 	what := "check-in"
 	if t.pass != nil && !property.OneIn(w, 3) {
-		what, later, r.Ticket, r.EventID = "pass", nil, property.Pick(w, t.pass.ids...), t.night.id
+		what = "pass"
+		later = nil
+		r.Ticket = property.Pick(w, t.pass.ids...)
+		r.EventID = t.night.id
 		admits = r.Ticket == t.pass.id() && !t.offPass
 	}
 	var why reasons
@@ -48,7 +51,9 @@ func (w *world) scanTicket(t *ticket) {
 		return
 	}
 	same(c.TicketID, t.id(), "the ticket of a check-in")
-	t.checkin, t.door, w.checkins = c.CheckinID, r.Door, append(w.checkins, &checkin{id: c.CheckinID, ticket: t})
+	w.checkins = append(w.checkins, &checkin{id: c.CheckinID, ticket: t})
+	t.checkin = c.CheckinID
+	t.door = r.Door
 	w.saw(what, t.order, t)
 	if len(later) > 0 {
 		w.seen["offline scan of a moved ticket"]++
@@ -62,7 +67,8 @@ func (w *world) undoCheckin() {
 	}
 	w.log("undo", c.id)
 	must(w.e.UndoCheckin(staff, c.id))
-	c.undoneAt, c.ticket.checkin = w.clock.Now(), ""
+	c.undoneAt = w.clock.Now()
+	c.ticket.checkin = ""
 }
 
 func (w *world) reissue() {
@@ -78,7 +84,8 @@ func (w *world) reissue() {
 		r.EventIDs = idsOf(nightsOf(tickets))
 		tickets = where(o.with(valid), func(t *ticket) bool { return slices.Contains(r.EventIDs, t.night.id) })
 	case 1:
-		if all = o.with(listed) == nil; all { // the model could not read the new codes of listed tickets
+		all = o.with(listed) == nil
+		if all { // the model could not read the new codes of listed tickets
 			tickets = o.with(valid)
 			break
 		}

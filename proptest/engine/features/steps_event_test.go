@@ -70,7 +70,8 @@ func (w *world) sendSettings(n *night) {
 // names, and with the second, two swap theirs.
 func (w *world) changeChart() {
 	n := w.pickNight()
-	next, called := maps.Clone(n.layout), names{}
+	next := maps.Clone(n.layout)
+	called := names{}
 	maps.Copy(called, n.names)
 	stalls := where(next.places(), func(p *place) bool { return p.row == "A" })
 	a, b := property.Pick(w, stalls...), property.Pick(w, stalls...)
@@ -115,7 +116,9 @@ func (w *world) changeChart() {
 		w.seen["category renamed while a party waits"] += len(where(w.active(n), func(p *party) bool {
 			return p.offer == nil && called.of(p.category) != n.names.of(p.category)
 		}))
-		n.layout, n.names, n.changes = next, called, n.changes+1
+		n.layout = next
+		n.names = called
+		n.changes++
 	}
 }
 
@@ -198,7 +201,8 @@ func (w *world) cancelEvent(n *night) {
 		if !o.isBooked() {
 			continue
 		}
-		if w.saw("event ends", o, n.of(o.with(valid))...); o.isFrozen() {
+		w.saw("event ends", o, n.of(o.with(valid))...)
+		if o.isFrozen() {
 			o.cancel()
 		} else {
 			o.cancellingNights(n).carryOut(0)

@@ -41,10 +41,12 @@ func (w *world) exchange() {
 
 // planExchange picks a night, places and types for some tickets of one night.
 func (w *world) planExchange(o *order, old []*ticket) *exchange {
-	from, before := old[0].night, o.with(valid)
+	from := old[0].night
+	before := o.with(valid)
 	to := property.Pick(w, without(w.nights, []*night{from})...)
 	x := &exchange{order: o, r: w.moveRequest(o), from: from, to: to, old: old, bought: o.terms[to]}
-	if x.r.EventID = to.id; !slices.Contains(o.nights, to) {
+	x.r.EventID = to.id
+	if !slices.Contains(o.nights, to) {
 		x.bought = terms{prices: to.prices, feeless: true}
 	}
 	lacksID := func(t *ticket) bool { return to.layout.lookup(from.layout[t.place]) == nil }
@@ -52,7 +54,8 @@ func (w *world) planExchange(o *order, old []*ticket) *exchange {
 	for _, was := range old {
 		key := was.id()
 		t := &ticket{order: o, night: to, state: valid, place: to.layout.lookup(from.layout[was.place]), kind: was.kind, name: was.name, channel: was.channel}
-		t.sold, t.charges = cmp.Or(was.sold, was), o.terms[was.saleNight()].on(x.bought.prices)
+		t.sold = cmp.Or(was.sold, was)
+		t.charges = o.terms[was.saleNight()].on(x.bought.prices)
 		if was.added {
 			t.added = true
 			t.first = cmp.Or(was.first, was)
@@ -62,13 +65,15 @@ func (w *world) planExchange(o *order, old []*ticket) *exchange {
 			x.r.EventIDs = w.nameNight(was)
 		} else {
 			if !was.place.isArea() && property.OneIn(w, 2) {
-				key, x.r.EventIDs = from.layout[was.place], w.nameNight(was)
+				x.r.EventIDs = w.nameNight(was)
+				key = from.layout[was.place]
 			}
 			t.place = w.pickPlace(to)
 			x.r.Seats[key] = to.layout[t.place]
 		}
 		if kind := w.pickKind(); kind != t.kind && property.OneIn(w, 4) {
-			t.kind, x.r.TicketTypes[key] = kind, kind
+			t.kind = kind
+			x.r.TicketTypes[key] = kind
 		}
 		x.why.add(!t.place.isArea() && countPlaces(append(to.of(before), x.next...))[t.place] > 0, "seat twice", errInvalid)
 		x.next = append(x.next, t)
@@ -97,7 +102,8 @@ func (x *exchange) price() {
 	for i, t := range x.next {
 		switch was := x.old[i]; {
 		case x.imported:
-			if t.keepDiscount(was); was.costsToday(t.today()) {
+			t.keepDiscount(was)
+			if was.costsToday(t.today()) {
 				t.amount = was.amount
 			} else if t.sold.costsToday(t.today()) {
 				t.amount = t.sold.amount
@@ -129,8 +135,11 @@ func (t *ticket) costsToday(price int64) bool {
 func priceArrivals(tickets, others []*ticket) {
 	sharing := make(map[*night][]*ticket) // those with a voucher for an amount, by the night of their sale
 	for _, t := range tickets {
-		sold, today, v := t.asSold(), t.today(), t.voucher()
-		single, isPackage := sold.night.prices.general(sold), t.order.terms[sold.night].isPackage()
+		sold := t.asSold()
+		today := t.today()
+		v := t.voucher()
+		single := sold.night.prices.general(sold)
+		isPackage := t.order.terms[sold.night].isPackage()
 		switch {
 		case sold.costsToday(today):
 			t.price = sold.price
@@ -141,7 +150,8 @@ func priceArrivals(tickets, others []*ticket) {
 		default:
 			t.price = today
 		}
-		if t.off = v.off(t.price, t.night.prices.currency); sold.costsToday(today) {
+		t.off = v.off(t.price, t.night.prices.currency)
+		if sold.costsToday(today) {
 			t.off = sold.off
 		}
 		switch {
@@ -156,13 +166,15 @@ func priceArrivals(tickets, others []*ticket) {
 	}
 	for n, group := range sharing {
 		left := voucherLeft(group[0].order, n, others)
-		each, asSold := n.prices.shares(group, left), int64(0)
+		each := n.prices.shares(group, left)
+		asSold := int64(0)
 		for _, t := range group {
 			asSold += t.asSold().off
 		}
 		fits := asSold == left.amount && !slices.ContainsFunc(group, func(t *ticket) bool { return t.asSold().off > t.price })
 		for _, t := range group {
-			if t.off = each[t]; fits {
+			t.off = each[t]
+			if fits {
 				t.off = t.asSold().off
 			}
 		}
@@ -186,17 +198,20 @@ func voucherLeft(o *order, n *night, tickets []*ticket) *voucher {
 }
 
 func (w *world) noteExchange(x *exchange, b *engine.Booking) {
-	o, before := x.order, x.with(valid)
+	before := x.with(valid)
+	o := x.order
 	w.saw("exchange", o, x.old...)
 	w.sawIf(o.ends[x.to] != "", "exchange for a night that was "+string(o.ends[x.to]))
-	if o.terms[x.to] = x.bought; !slices.Contains(o.nights, x.to) {
+	o.terms[x.to] = x.bought
+	if !slices.Contains(o.nights, x.to) {
 		o.nights = append(o.nights, x.to)
 	}
 	end(x.old)
 	for _, t := range x.old {
 		t.departed = true
 	}
-	if delete(o.ends, x.to); x.from.of(o.with(valid, listed)) == nil {
+	delete(o.ends, x.to)
+	if x.from.of(o.with(valid, listed)) == nil {
 		o.ends[x.from] = engine.ItemExchanged
 	}
 	o.tickets = append(o.tickets, x.next...)
@@ -215,7 +230,8 @@ func (w *world) noteExchange(x *exchange, b *engine.Booking) {
 
 	// The booking's amount loses the tax of the money that is transferred, and gains that of the new tickets. At the same rates, the
 	// two cancel out.
-	has, charged := o.worth(x.next).sum(), costOf(b.Tax, o.charged.gross+max(x.due(), 0))
+	has := o.worth(x.next).sum()
+	charged := costOf(b.Tax, o.charged.gross+max(x.due(), 0))
 	switch {
 	case o.imported:
 	case x.due() < 0 && o.worth(x.old).sum().applied() == has.applied():
@@ -277,7 +293,8 @@ func (w *world) sendSecondChange(r engine.MoveRequest) {
 // interrupt does something that concerns an exchange that is being paid. aside has the new places.
 func (w *world) interrupt(x *exchange, aside []*ticket) {
 	what := property.Pick(w, "another exchange", "new prices", "reopen", "check-in", "cancelled night", "cancelled event")
-	switch w.seen["pending exchange: "+what]++; what {
+	w.seen["pending exchange: "+what]++
+	switch what {
 	case "another exchange":
 		w.sendSecondChange(x.r)
 	case "new prices":

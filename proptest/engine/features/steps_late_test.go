@@ -20,7 +20,8 @@ func (w *world) payLate() {
 	due := o.cost()
 	w.expireWhilePaying(o)
 	t := property.Pick(w, o.tickets...)
-	if t.night.prices = w.randomPrices(); t.kind != "" {
+	t.night.prices = w.randomPrices()
+	if t.kind != "" {
 		w.limitType(t.night, t.kind)
 	}
 	w.sendSettings(t.night)
@@ -42,7 +43,9 @@ func (w *world) payLate() {
 	}
 	need(paid.BookingID != "", "the late payment of %s is %+v", o.holdID, paid)
 	b := must(w.e.BookingByID(staff, paid.BookingID))
-	o.holdID, o.hold, o.charged = b.HoldID, engine.HoldBooked, due
+	o.holdID = b.HoldID
+	o.hold = engine.HoldBooked
+	o.charged = due
 	o.pay(sandbox, due.gross)
 	w.noteBooking(o, &b)
 	w.saw("late sale", o, o.tickets...)

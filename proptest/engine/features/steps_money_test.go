@@ -34,7 +34,8 @@ func (w *world) cancelTickets() {
 		BookingID: o.bookingID, TicketIDs: s.ticketIDs, SeatIDs: s.seatIDs, Areas: s.areas, Tickets: s.typed, EventIDs: s.eventIDs,
 		Override: property.OneIn(w, 2), IdempotencyKey: w.unique("key"),
 	}
-	before, after := o.with(valid), without(o.with(valid), tickets)
+	before := o.with(valid)
+	after := without(o.with(valid), tickets)
 	var why reasons
 	if !r.Override {
 		why = w.splitTables(before, after)
@@ -57,7 +58,8 @@ func (w *world) cancelNights() {
 func (w *world) cancelNightsOf(o *order, nights ...*night) {
 	var why reasons
 	why.add(o.isFrozen(), "no series", errInvalid)
-	c, r := o.cancellingNights(nights...), engine.CancelRequest{BookingID: o.bookingID, EventIDs: idsOf(nights), IdempotencyKey: w.unique("key")}
+	c := o.cancellingNights(nights...)
+	r := engine.CancelRequest{BookingID: o.bookingID, EventIDs: idsOf(nights), IdempotencyKey: w.unique("key")}
 	if _, kept, ok := w.sendCancel(c, r, why); ok {
 		w.sawIf(c.isLast() && len(c.emptied) < len(o.nights), "the last night is cancelled")
 		c.carryOut(kept)
@@ -96,7 +98,8 @@ func (w *world) dispute() {
 	candidates := where(w.orders, func(o *order) bool { return o.bookingID != "" && o.payments[0].dispute == payment.DisputeOpen })
 	status := property.Pick(w, payment.DisputeWon, payment.DisputeLost)
 	if len(candidates) == 0 {
-		status, candidates = payment.DisputeOpen, where(w.orders, func(o *order) bool {
+		status = payment.DisputeOpen
+		candidates = where(w.orders, func(o *order) bool {
 			return o.bookingID != "" && o.payments[0].paid > 0 && o.payments[0].method == sandbox && o.payments[0].refunded == 0 && o.payments[0].dispute == ""
 		})
 		if rare := where(candidates, func(o *order) bool { return len(o.terms) > 1 || o.kept() > 0 }); len(rare) > 0 {
@@ -111,7 +114,8 @@ func (w *world) dispute() {
 // buyAndDispute makes a booking whose later changes all meet a chargeback.
 func (w *world) buyAndDispute() {
 	if o := w.hold(); o != nil {
-		if w.book(o); o.total(sandbox).paid > 0 {
+		w.book(o)
+		if o.total(sandbox).paid > 0 {
 			w.catchUp()
 			w.recordDispute(o, payment.DisputeOpen)
 		}
@@ -153,7 +157,9 @@ func (w *world) refundKept() {
 	w.saw("refund kept", o)
 	for _, c := range slices.Backward(o.payments) {
 		if part := min(left, c.kept); !c.isChargedBack() {
-			c.kept, c.refunded, left = c.kept-part, c.refunded+part, left-part
+			c.kept -= part
+			c.refunded += part
+			left -= part
 		}
 	}
 }

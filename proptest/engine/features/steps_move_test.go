@@ -20,12 +20,16 @@ func (w *world) move() {
 	if len(tickets) == 0 {
 		return
 	}
-	before, after, nights := o.with(valid), where(next, is(valid)), nightsOf(tickets)
+	before := o.with(valid)
+	after := where(next, is(valid))
+	nights := nightsOf(tickets)
 	enters := slices.ContainsFunc(nights, func(n *night) bool { return takesChannelSeat(n.of(before), n.of(after)) })
 	if enters {
 		r.Channel = property.Pick(w, fanClub, fanClub, "")
 	}
-	why, more, due := w.againstMove(&r, before, after, nights...), make(map[*night]cost), int64(0)
+	why := w.againstMove(&r, before, after, nights...)
+	more := make(map[*night]cost)
+	due := int64(0)
 	for _, n := range nights { // what one night costs less does not pay for another
 		w.reprice(o, n, next)
 		moved := *o
@@ -42,7 +46,8 @@ func (w *world) move() {
 		return
 	}
 	if surcharge := costOf(preview.Tax, cmp.Or(due, preview.Refund)); o.imported && due > 0 {
-		if o.charged = o.charged.plus(surcharge); len(nights) == 1 {
+		o.charged = o.charged.plus(surcharge)
+		if len(nights) == 1 {
 			w.verifySurcharge(o, next, surcharge)
 		}
 	}
@@ -74,7 +79,8 @@ func (w *world) moveRequest(o *order) engine.MoveRequest {
 func (w *world) againstMove(r *engine.MoveRequest, before, after []*ticket, nights ...*night) (why reasons) {
 	at := anyTime
 	if !r.Override {
-		at, why = w.clock.Now(), w.splitTables(before, after)
+		at = w.clock.Now()
+		why = w.splitTables(before, after)
 	}
 	for _, n := range nights {
 		why.add(n.cancelled, "cancelled", engine.ErrEventCancelled)
@@ -93,7 +99,9 @@ func (w *world) payFor(r *engine.MoveRequest, due int64, why reasons) reasons {
 	if due > 0 && property.OneIn(w, 10) {
 		why.add(true, "unpaid", engine.ErrPaymentRequired)
 	} else {
-		r.PaymentMethod, r.PaymentOptions, r.Seller = pay.method, pay.options, w.inTurn(sellers...)
+		r.PaymentMethod = pay.method
+		r.PaymentOptions = pay.options
+		r.Seller = w.inTurn(sellers...)
 		why.add(pay.declined, "declined", engine.ErrPaymentDeclined)
 	}
 	return why
@@ -138,16 +146,20 @@ func (w *world) replace(o *order, some []*ticket, r *engine.MoveRequest) (next, 
 		next = append(next, new(*t))
 	}
 	for _, old := range some {
-		t, key := next[slices.Index(o.tickets, old)], old.id()
+		key := old.id()
+		t := next[slices.Index(o.tickets, old)]
 		if !t.place.isArea() && len(nightsOf(some)) == 1 && property.OneIn(w, 2) {
-			key, r.EventIDs = t.night.layout[t.place], w.nameNight(old)
+			key = t.night.layout[t.place]
+			r.EventIDs = w.nameNight(old)
 		}
 		to := w.pickPlace(t.night)
 		if to != t.place && (to.isArea() || countPlaces(t.night.of(where(next, is(valid))))[to] == 0) && !property.OneIn(w, 4) {
-			t.place, r.Seats[key] = to, t.night.layout[to]
+			t.place = to
+			r.Seats[key] = t.night.layout[to]
 		}
 		if kind := w.pickKind(); kind != t.kind && property.OneIn(w, 3) {
-			t.kind, r.TicketTypes[key] = kind, kind
+			t.kind = kind
+			r.TicketTypes[key] = kind
 		}
 		if t.place != old.place || t.kind != old.kind {
 			changed = append(changed, old)
@@ -172,7 +184,8 @@ func (w *world) reprice(o *order, n *night, next []*ticket) {
 		case t.arrived():
 			arrivals = append(arrivals, t)
 		default:
-			t.price, repriced = price, append(repriced, t)
+			repriced = append(repriced, t)
+			t.price = price
 		}
 		t.amount = t.cost().gross // another type may have other taxes
 	}
@@ -180,9 +193,11 @@ func (w *world) reprice(o *order, n *night, next []*ticket) {
 		return
 	}
 	priceArrivals(arrivals, without(next, arrivals))
-	v, stayed := o.terms[n].voucher, where(where(n.of(next), wasSold), is(valid))
+	stayed := where(where(n.of(next), wasSold), is(valid))
+	v := o.terms[n].voucher
 	if v != nil && v.amount > 0 {
-		v, repriced = voucherLeft(o, n, without(next, stayed)), stayed
+		v = voucherLeft(o, n, without(next, stayed))
+		repriced = stayed
 	}
 	each := n.prices.shares(stayed, v)
 	for _, t := range repriced {
@@ -193,7 +208,8 @@ func (w *world) reprice(o *order, n *night, next []*ticket) {
 
 // priceAfterMove returns the price of a changed ticket before its discount; false: it keeps the one that it has.
 func (w *world) priceAfterMove(old, t *ticket) (price int64, differs bool) {
-	n, today := t.night, t.night.prices
+	n := t.night
+	today := t.night.prices
 	switch inPackage := t.pass != nil && t.terms().isPackage(); {
 	case inPackage && w.season.sells(t):
 		return w.season.share(t), !w.season.sells(old) || w.season.share(t) != w.season.share(old)

@@ -16,8 +16,10 @@ func (w *world) resell(what string, method resaleMethod, o *order, s selection, 
 		IdempotencyKey: w.unique("key"),
 	}
 	caller := staff
-	if r.Override = property.OneIn(w, 5); !r.Override {
-		caller, why = buyer(o.holder), append(why, broken...)
+	r.Override = property.OneIn(w, 5)
+	if !r.Override {
+		caller = buyer(o.holder)
+		why = append(why, broken...)
 	}
 	if result, ok := send(caller, w, what, method, r, why); ok {
 		apply()
@@ -44,7 +46,8 @@ func (w *world) giveBack() {
 		w.saw("give back", o, tickets...)
 		for _, t := range o.tickets {
 			if slices.Contains(tickets, t) {
-				t.state, t.night.resale = listed, append(t.night.resale, t)
+				t.night.resale = append(t.night.resale, t)
+				t.state = listed
 			}
 		}
 	})

@@ -82,7 +82,8 @@ func (w *world) admit(n *night, holder string) engine.Place {
 	}
 	r := engine.JoinRequest{EventID: n.id, HolderID: holder}
 	if n.room.invited != nil {
-		r.Invitation, n.room.used[holder] = invitationOf(holder), true
+		r.Invitation = invitationOf(holder)
+		n.room.used[holder] = true
 	}
 	w.log("join", r)
 	p := must(w.e.Join(buyer(holder), r))
@@ -119,14 +120,19 @@ func (w *world) hold() *order {
 	r := engine.HoldRequest{HolderID: o.holder, AdmissionToken: admission.AdmissionToken, IdempotencyKey: w.unique("key")}
 	by := buyer(o.holder)
 	if property.OneIn(w, w.counterOdds) {
-		by, r.AdmissionToken, r.AtCounter, r.WaiveFees = staff, "", true, w.pickWaivers(nights[0])
+		by = staff
+		r.AdmissionToken = ""
+		r.AtCounter = true
+		r.WaiveFees = w.pickWaivers(nights[0])
 	}
 	claim := w.claim
 	if asPackage {
-		claim, r.Package = w.claimPackage, packageName
+		claim = w.claimPackage
+		r.Package = packageName
 	}
 	if asSpan {
-		claim, r.Through = stay.claim, stay.last().id
+		r.Through = stay.last().id
+		claim = stay.claim
 	}
 	var why reasons
 	for _, n := range nights {
@@ -134,9 +140,16 @@ func (w *world) hold() *order {
 		r.Items, why = append(r.Items, item), append(why, against...)
 		why.add(n.room != nil && r.AdmissionToken == "" && !r.AtCounter, "no admission", engine.ErrAdmissionRequired)
 	}
-	if why = append(why, w.unusableFor(o, w.clock.Now())...); len(nights) == 1 {
+	why = append(why, w.unusableFor(o, w.clock.Now())...)
+	if len(nights) == 1 {
 		it := r.Items[0]
-		r.Items, r.EventID, r.SeatIDs, r.Areas, r.Tickets, r.Voucher, r.ChannelKey = nil, it.EventID, it.SeatIDs, it.Areas, it.Tickets, it.Voucher, it.ChannelKey
+		r.Items = nil
+		r.EventID = it.EventID
+		r.SeatIDs = it.SeatIDs
+		r.Areas = it.Areas
+		r.Tickets = it.Tickets
+		r.Voucher = it.Voucher
+		r.ChannelKey = it.ChannelKey
 		r.Best = it.Best
 		if len(why) == 0 {
 			w.quote(by, o, &r)
@@ -198,14 +211,18 @@ func (w *world) againstClaim(o *order, n *night, has []*ticket) reasons {
 // add prices the tickets of an order for one night.
 func (o *order) add(n *night, bought terms, tickets []*ticket) {
 	for _, t := range tickets {
-		if t.price = bought.prices.of(t); bought.isPackage() {
+		t.price = bought.prices.of(t)
+		if bought.isPackage() {
 			t.price = bought.share.share(t)
 		}
 	}
 	for t, share := range bought.prices.shares(tickets, bought.discount()) {
-		t.off, t.amount = share, bought.withFees(t.price-share, t.kind).gross
+		t.amount = bought.withFees(t.price-share, t.kind).gross
+		t.off = share
 	}
-	o.terms[n], o.nights, o.tickets = bought, append(o.nights, n), append(o.tickets, tickets...)
+	o.terms[n] = bought
+	o.nights = append(o.nights, n)
+	o.tickets = append(o.tickets, tickets...)
 }
 
 // due returns what a hold costs.
@@ -214,24 +231,30 @@ func (o *order) due() int64 {
 }
 
 func (w *world) noteHold(o *order, h *engine.Hold) {
-	o.holdID, o.hold, o.expires = h.HoldID, engine.HoldHeld, h.ExpiresAt
+	o.holdID = h.HoldID
+	o.hold = engine.HoldHeld
+	o.expires = h.ExpiresAt
 	if o.span != nil {
 		verifySpanHold(o, h)
 	}
-	if same(h.Amount.Amount, o.due(), "the amount of", h.HoldID); h.Status == engine.HoldHeld {
+	same(h.Amount.Amount, o.due(), "the amount of", h.HoldID)
+	if h.Status == engine.HoldHeld {
 		verifyPrice(o, h.Amount.Amount, h.Price(), h.HoldID)
 	}
 	w.noteOrder(o)
 }
 
 func (w *world) noteOrder(o *order) {
-	w.orders, o.ends, o.keptParts = append(w.orders, o), make(map[*night]engine.ItemStatus), []pool{nil}
+	w.orders = append(w.orders, o)
+	o.ends = make(map[*night]engine.ItemStatus)
+	o.keptParts = []pool{nil}
 	noteTickets(o.tickets)
 }
 
 func noteTickets(tickets []*ticket) {
 	for _, t := range tickets {
-		if t.night.tickets = append(t.night.tickets, t); !t.arrived() {
+		t.night.tickets = append(t.night.tickets, t)
+		if !t.arrived() {
 			t.channel = t.place.channel
 		}
 	}
@@ -279,7 +302,8 @@ func (w *world) book(o *order) {
 		}
 		return
 	}
-	o.hold, o.charged = engine.HoldBooked, o.cost()
+	o.charged = o.cost()
+	o.hold = engine.HoldBooked
 	same(costOf(b.Tax, cents(b.Amount)), o.charged, "the amount of the new booking", b.BookingID)
 	o.pay(pay.method, o.due())
 	w.noteBooking(o, &b)
@@ -331,14 +355,18 @@ func (w *world) issue(tickets []*ticket, b *engine.Booking, reissue bool) {
 func (w *world) importBooking() {
 	n := w.pickNight()
 	o := &order{holder: property.Pick(w, holders...), imported: true, terms: map[*night]terms{n: {prices: n.prices}}}
-	o.tickets, o.nights, o.surplus = w.wish(o, n), []*night{n}, property.Pick[int64](w, 0, 300)
+	o.tickets = w.wish(o, n)
+	o.nights = []*night{n}
+	o.surplus = property.Pick[int64](w, 0, 300)
 	item := engine.ImportItem{EventID: n.id, HolderID: o.holder, OrderDetails: engine.OrderDetails{OrderReference: w.unique("order")}}
 	item.SeatIDs, item.Areas = n.layout.request(o.tickets)
 	for _, t := range o.tickets {
-		t.amount, t.name = property.Pick[int64](w, 10000, 2500, 0), w.unique("Guest")
+		t.amount = property.Pick[int64](w, 10000, 2500, 0)
+		t.name = w.unique("Guest")
 		it := engine.ImportTicket{SeatID: n.layout[t.place], TicketType: t.kind, Name: t.name, Amount: new(w.money(t.amount))}
 		if t.place.isArea() {
-			it.SeatID, it.AreaID = "", it.SeatID
+			it.AreaID = it.SeatID
+			it.SeatID = ""
 		}
 		item.Tickets = append(item.Tickets, it)
 	}

@@ -317,7 +317,8 @@ func (w *world) verifyAddedNightsInTheWay(x *stayChange) {
 }
 
 func (w *world) noteStay(x *stayChange, b *engine.Booking) {
-	o, before := x.order, x.with(valid)
+	before := x.with(valid)
+	o := x.order
 	w.saw(x.kind(), o, slices.Concat(x.old, x.next)...)
 	w.sawIf(o.span == nil && x.added != nil, "a single night becomes a stay")
 	w.sawIf(x.kept == nil, "no night of a stay stays")
@@ -406,7 +407,8 @@ func (w *world) changeStaySlowly(x *stayChange) {
 	aside := w.beginToPay(&x.r, x.next)
 	had := x.nightsLeft()
 	what := property.Pick(w, "another change", "new prices", "reopen", "check-in", "cancelled night", "cancelled event")
-	switch w.seen["pending stay: "+what]++; what {
+	w.seen["pending stay: "+what]++
+	switch what {
 	case "another change":
 		w.sendSecondChange(x.r)
 	case "new prices":

@@ -41,7 +41,8 @@ var unpredictedSteps = []step{
 func unpredicted(name string, weight int, take func(*world, *night) error) step {
 	return step{name, weight, func(w *world) {
 		err := take(w, property.Pick(w, w.nights...))
-		if w.log(name, fmt.Sprint(err)); err == nil {
+		w.log(name, fmt.Sprint(err))
+		if err == nil {
 			w.seen[name]++
 		}
 	}}
@@ -63,14 +64,17 @@ func withBooking(take func(*world, engine.Booking) error) func(*world, *night) e
 
 // sellAny sells places for up to three nights, also at a counter, or with a payment whose capture fails.
 func (w *world) sellAny(n *night) error {
-	o, r := &order{terms: map[*night]terms{}}, engine.HoldRequest{HolderID: w.unique("buyer")}
+	o := &order{terms: map[*night]terms{}}
+	r := engine.HoldRequest{HolderID: w.unique("buyer")}
 	for _, n := range property.Pick(w, []*night{n}, []*night{n}, w.nights[1:3], w.nights[:3]) {
 		item := engine.ItemRequest{EventID: n.id}
 		tickets := w.wish(o, n)
-		if item.SeatIDs, item.Areas = n.layout.request(tickets); w.hasChannel(n) {
+		item.SeatIDs, item.Areas = n.layout.request(tickets)
+		if w.hasChannel(n) {
 			item.ChannelKey = fanClubKey
 		}
-		if o.terms[n] = (terms{voucher: property.Pick(w, nil, nil, vouchers[0], vouchers[3])}); o.terms[n].voucher != nil {
+		o.terms[n] = (terms{voucher: property.Pick(w, nil, nil, vouchers[0], vouchers[3])})
+		if o.terms[n].voucher != nil {
 			item.Voucher = o.terms[n].voucher.code
 		}
 		r.Items, o.tickets = append(r.Items, item), append(o.tickets, tickets...)
@@ -151,7 +155,10 @@ func (w *world) endChannel(n *night) error {
 	if n.cancelled || slices.ContainsFunc(n.tickets, func(t *ticket) bool { return t.order.imported && t.channel != t.place.channel }) {
 		return errSkipped
 	}
-	w.changeEvent(n, func(s *engine.EventSpec) { s.Channels, s.ChannelPrices = nil, nil })
+	w.changeEvent(n, func(s *engine.EventSpec) {
+		s.Channels = nil
+		s.ChannelPrices = nil
+	})
 	return nil
 }
 

@@ -43,7 +43,8 @@ func (w *world) joinWaitlist() {
 	r := engine.WaitRequest{EventID: n.id, HolderID: p.holder, Category: n.names.of(p.category), Quantity: p.quantity, Apart: true, IdempotencyKey: w.unique("key")}
 	usedBefore := n.room != nil && n.room.used[p.holder]
 	if n.room != nil && n.room.invited != nil {
-		r.Invitation, n.room.used[p.holder] = invitationOf(p.holder), true
+		r.Invitation = invitationOf(p.holder)
+		n.room.used[p.holder] = true
 	}
 	why := append(w.closed(n), n.limits(p.holder, p.quantity)...)
 	if property.OneIn(w, 2) {
@@ -53,7 +54,8 @@ func (w *world) joinWaitlist() {
 	why.add(free >= p.quantity, "seats left", engine.ErrSeatsLeft)
 	why.add(slices.ContainsFunc(w.active(n), func(other *party) bool { return other.holder == p.holder }), "waiting", engine.ErrAlreadyWaiting)
 	if entry, ok := send(buyer(p.holder), w, "wait", (*engine.Engine).JoinWaitlist, r, why); ok {
-		p.id, n.parties = entry.EntryID, append(n.parties, p)
+		n.parties = append(n.parties, p)
+		p.id = entry.EntryID
 	} else if n.room != nil {
 		n.room.used[p.holder] = usedBefore
 	}
@@ -61,7 +63,9 @@ func (w *world) joinWaitlist() {
 
 // ask makes a party ask for a voucher, and for a ticket type for one of its tickets.
 func (p *party) ask(v *voucher) engine.OfferTickets {
-	if p.kind, p.voucher = senior, v; p.quantity > 1 {
+	p.kind = senior
+	p.voucher = v
+	if p.quantity > 1 {
 		p.kind = child
 	}
 	return engine.OfferTickets{Types: map[string]int{p.kind: 1}, Voucher: v.code}
@@ -77,13 +81,15 @@ func (w *world) changeEntry() {
 	next := *p
 	r := engine.EntryChange{EntryID: p.id, OfferTickets: next.ask(property.Pick(w, without(vouchers, []*voucher{p.voucher})...)), IdempotencyKey: w.unique("key")}
 	why := append(w.closed(n), w.unusable(n, next.voucher, p.quantity, w.clock.Now())...)
-	if next.replaced = p.offer != nil; next.replaced {
+	next.replaced = p.offer != nil
+	if next.replaced {
 		why = append(why, n.unavailable([]*ticket{{kind: next.kind}}, p.offer.tickets, w.clock.Now())...)
 	}
 	if _, ok := send(buyer(p.holder), w, "change of entry", (*engine.Engine).ChangeWaitlistEntry, r, why); !ok {
 		return
 	}
-	if *p = next; p.offer != nil {
+	*p = next
+	if p.offer != nil {
 		p.offer.endHold(engine.HoldReleased, w.clock.Now())
 		p.offer = nil
 		w.seen["offer changed"]++
@@ -98,7 +104,8 @@ func (w *world) leaveWaitlist() {
 	}
 	w.log("stop waiting", p.id)
 	check(w.e.LeaveWaitlist(buyer(p.holder), p.id))
-	if p.leftAt = w.clock.Now(); p.offer != nil {
+	p.leftAt = w.clock.Now()
+	if p.offer != nil {
 		p.offer.endHold(engine.HoldReleased, p.leftAt)
 	}
 }
@@ -145,7 +152,8 @@ func (w *world) noteOffers(n *night) {
 		}
 		o.add(n, bought, tickets)
 		w.noteHold(o, &h)
-		if p.offer = o; over {
+		p.offer = o
+		if over {
 			o.endHold(engine.HoldExpired, h.ExpiresAt)
 		}
 		w.seen["offer"]++

@@ -95,14 +95,17 @@ func (c currency) charge(price int64, applied taxes) cost {
 	if len(applied) == 0 {
 		return untaxed(price)
 	}
-	included, sum := where(applied, func(i int) bool { return rates[i].included }), int64(0)
+	included := where(applied, func(i int) bool { return rates[i].included })
+	sum := int64(0)
 	for _, i := range included {
 		sum += rates[i].millionths
 	}
 	net := c.divide(price*million, million+sum)
-	line, unshared := cost{gross: price}, price-net
+	line := cost{gross: price}
+	unshared := price - net
 	for _, i := range applied {
-		switch line.base[i] = net; {
+		line.base[i] = net
+		switch {
 		case !rates[i].included:
 			line.tax[i] = c.divide(net*rates[i].millionths, million)
 			line.gross += line.tax[i]
@@ -161,11 +164,14 @@ func costOf(b *tax.Breakdown, gross int64) cost {
 	if b == nil {
 		return untaxed(gross)
 	}
-	c, last := cost{gross: gross, untaxed: b.Untaxed}, -1
+	c := cost{gross: gross, untaxed: b.Untaxed}
+	last := -1
 	for _, it := range b.Rates {
 		i := slices.Index(rates[:], rate{it.Name, int64(it.Percent), it.Included})
 		need(i > last, "%+v has an unknown rate, or one out of order", b)
-		c.base[i], c.tax[i], last = it.Base, it.Amount, i
+		c.base[i] = it.Base
+		c.tax[i] = it.Amount
+		last = i
 	}
 	need(b.Gross == gross && b.Net+b.Amount == gross && b.Amount == c.allTax(), "%+v does not add up to %d", b, gross)
 	return c

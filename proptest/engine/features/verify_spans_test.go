@@ -38,7 +38,8 @@ func (w *world) verifySpanSeats(s span, key string) {
 
 // verifyAvailability prices each free place as a claim of its own.
 func (w *world) verifyAvailability(s span) {
-	first, q := s[0], engine.SpanQuery{EventID: s[0].id, Through: s.last().id}
+	q := engine.SpanQuery{EventID: s[0].id, Through: s.last().id}
+	first := s[0]
 	got := must(w.e.Spans().Availability(staff, q))
 	offerOf := func(places []*place) (want engine.SpanOffer) {
 		var amounts []int64
@@ -71,7 +72,8 @@ func verifyEnds(o *order, b *engine.Booking, source string) {
 	if !o.isBooked() {
 		return
 	}
-	left, through := o.nightsLeft(), ""
+	left := o.nightsLeft()
+	through := ""
 	if o.span != nil {
 		left = byDate(left)
 		through = span(left).last().id

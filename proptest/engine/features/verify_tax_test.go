@@ -10,7 +10,8 @@ import (
 // verifyPrice compares the price of a quote or a new hold.
 func verifyPrice(o *order, amount int64, p *engine.Price, of string) {
 	worth := o.worth(o.tickets, o.nights...)
-	all, fees := worth.sum(), worth.fees().sum()
+	all := worth.sum()
+	fees := worth.fees().sum()
 	if p == nil {
 		p = new(engine.Price)
 	}
@@ -57,7 +58,8 @@ func flowsOf(b *engine.Booking) (f flows) {
 	}
 	for _, e := range l.Entries {
 		need(e.Method != imported || e.Tax == nil, "imported money of %s has tax", b.BookingID)
-		switch f.net = f.net.plus(netOf(e)); {
+		f.net = f.net.plus(netOf(e))
+		switch {
 		case e.Type == ledger.Payment:
 			f.paid = f.paid.plus(netOf(e))
 		case e.Type == ledger.Refund && e.Reason != ledger.Resale:
@@ -103,8 +105,10 @@ func (w *world) verifyTax(o *order, b *engine.Booking, source string) {
 
 // verifyPreview compares a preview with what its change has added to the ledger.
 func verifyPreview(o *order, p ledger.Preview, before, after flows) {
-	paid, made := after.paid.minus(before.paid), after.refunded.minus(before.refunded)
-	if same([2]int64{p.Due, p.Refund}, [2]int64{paid.gross, made.gross}, "the preview for", o.bookingID); p.Due > 0 {
+	paid := after.paid.minus(before.paid)
+	made := after.refunded.minus(before.refunded)
+	same([2]int64{p.Due, p.Refund}, [2]int64{paid.gross, made.gross}, "the preview for", o.bookingID)
+	if p.Due > 0 {
 		made = paid
 	}
 	same(costOf(p.Tax, made.gross), made, "the preview for", o.bookingID)
@@ -112,7 +116,8 @@ func verifyPreview(o *order, p ledger.Preview, before, after flows) {
 
 // sendCancel sends a cancellation that may keep money, and checks its preview and the tax of what it keeps.
 func (w *world) sendCancel(c cancellation, r engine.CancelRequest, why reasons) (_ engine.Booking, kept int64, ok bool) {
-	o, before := c.order, w.flows(c.order)
+	o := c.order
+	before := w.flows(c.order)
 	kept = w.keep(&r, c.released().sum().gross)
 	preview, err := w.e.PreviewCancel(staff, r)
 	b, ok := send(staff, w, "cancel", (*engine.Engine).CancelBooking, r, why)

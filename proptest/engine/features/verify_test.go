@@ -28,7 +28,8 @@ func (w *world) verify() {
 			verifyMoney(o, &b, "booking")
 			w.verifyTax(o, &b, "booking")
 			w.verifyCode(o, &b)
-			if b = w.feed.bookings[o.bookingID]; !slices.ContainsFunc(o.tickets, (*ticket).isRemote) {
+			b = w.feed.bookings[o.bookingID]
+			if !slices.ContainsFunc(o.tickets, (*ticket).isRemote) {
 				verifyTickets(o, &b, "the feed's copy of")
 			}
 			verifyMoney(o, &b, "the feed's copy of")
@@ -55,7 +56,8 @@ func (w *world) verify() {
 			same([2]int{v.Used, v.TicketsUsed}, [2]int{uses, tickets}, "the uses and tickets of", v.Code, "for", n.id)
 		}
 	}
-	if w.verified++; w.verified%auditEvery == 0 {
+	w.verified++
+	if w.verified%auditEvery == 0 {
 		check(w.audit(nil))
 	}
 }
@@ -107,7 +109,8 @@ func verifyMoney(o *order, b *engine.Booking, source string) {
 		books
 		net, owed, kept int64
 	}
-	l, want := b.Ledger, o.total()
+	l := b.Ledger
+	want := o.total()
 	if l == nil {
 		l = new(ledger.Ledger)
 	}
@@ -149,7 +152,8 @@ func (w *world) verifyDebts(n *night) {
 	waiting := where(owing, func(o *order) bool {
 		return o.payments[0].dispute == payment.DisputeOpen || !o.isFrozen() && share(o).Owed == 0
 	})
-	counted, ofShop := ev.Refunds.Owed+ev.Refunds.WithShop, where(owing, func(o *order) bool { return o.total(external).refunded > 0 })
+	counted := ev.Refunds.Owed + ev.Refunds.WithShop
+	ofShop := where(owing, func(o *order) bool { return o.total(external).refunded > 0 })
 	need(len(owing)-len(waiting) <= counted && counted <= len(owing) && ev.Refunds.WithShop <= len(ofShop),
 		"%s has the refunds %+v, and owes %d", n.id, *ev.Refunds, len(owing))
 	for _, o := range owing {

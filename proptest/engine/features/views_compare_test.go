@@ -82,7 +82,8 @@ func priceOfTickets(tickets []engine.Ticket) (sum cost) {
 }
 
 func (o *office) compareLedger(s *sale) {
-	b, l := &s.now, ledgerOf(&s.now)
+	l := ledgerOf(&s.now)
+	b := &s.now
 	flowsOf(b)
 	agree("the booking's amount", costOf(b.Tax, cents(b.Amount)),
 		"the ledger's payments", sumEntries(l, ledger.Payment, ledger.TaxAdjustment, ledger.TransferIn, ledger.TransferOut))
@@ -95,7 +96,8 @@ func (o *office) compareNights(s *sale) {
 	var forResale int64
 	for _, id := range s.eventIDs() {
 		share := shareOf(&s.now, id)
-		net, forResale = net.plus(flowsOf(share).net), forResale+share.Ledger.ForResale
+		net = net.plus(flowsOf(share).net)
+		forResale += share.Ledger.ForResale
 	}
 	agree("the net of the nights", net, "of the booking", flowsOf(&s.now).net)
 	agree("for resale on the nights", forResale, "in the booking", ledgerOf(&s.now).ForResale)
@@ -194,7 +196,8 @@ func (o *office) compareTills(s *sale) {
 			items = items.plus(costOf(it.Tax, it.Net))
 		}
 		for _, e := range r.Entries {
-			if entries = entries.plus(costOf(e.Tax, e.Amount)); e.BookingID == s.bookingID {
+			entries = entries.plus(costOf(e.Tax, e.Amount))
+			if e.BookingID == s.bookingID {
 				inTills = inTills.plus(costOf(e.Tax, e.Amount))
 			}
 		}
@@ -220,8 +223,12 @@ func (o *office) compareMail(s *sale) {
 	enginetest.Drain(o.t, o.e)
 	sent := where(o.mailbox.Take(), func(m *mail.Message) bool { return m.Orders[0].BookingID == s.bookingID })
 	need(len(sent) > 0, "no mail was sent")
-	m, b, l := sent[len(sent)-1].Orders[0], &s.now, ledgerOf(&s.now)
-	paid, refunded, owed := costOf(m.Tax, cents(m.Amount)), costOf(m.RefundedTax, cents(m.Refunded)), costOf(m.OwedTax, cents(m.Owed))
+	m := sent[len(sent)-1].Orders[0]
+	l := ledgerOf(&s.now)
+	b := &s.now
+	paid := costOf(m.Tax, cents(m.Amount))
+	refunded := costOf(m.RefundedTax, cents(m.Refunded))
+	owed := costOf(m.OwedTax, cents(m.Owed))
 	agree("paid in the mail", paid, "in the booking", costOf(b.Tax, cents(b.Amount)))
 	agree("owed in the mail", owed.gross, "in the ledger", l.Owed)
 	agree("what the mail leaves", paid.minus(refunded).minus(owed),
@@ -243,7 +250,8 @@ func (o *office) comparePreview(s *sale, what string, p ledger.Preview, before *
 	o.compare("preview: "+what, func() {
 		was, is := flowsOf(before), flowsOf(&s.now)
 		// The refunds of earlier resales count too, since a chargeback that has covered them may now cover this refund.
-		paid, refunded := is.paid.minus(was.paid), sumEntries(ledgerOf(before), ledger.Refund).minus(sumEntries(ledgerOf(&s.now), ledger.Refund))
+		paid := is.paid.minus(was.paid)
+		refunded := sumEntries(ledgerOf(before), ledger.Refund).minus(sumEntries(ledgerOf(&s.now), ledger.Refund))
 		kept := is.kept.gross - was.kept.gross
 		if kept < 0 && before.Disputes != nil { // a chargeback beyond its own payment takes what earlier changes have kept
 			agree("kept after the chargeback", is.kept.gross, "the net", max(is.net.gross, 0))
@@ -269,7 +277,8 @@ func (o *office) compareExchange(s *sale, before *engine.Booking, old, arrived [
 		moved := func(direction ledger.Type) cost {
 			return sumEntries(ledgerOf(&s.now), direction).minus(sumEntries(ledgerOf(before), direction))
 		}
-		in, out := moved(ledger.TransferIn), cost{}.minus(moved(ledger.TransferOut))
+		in := moved(ledger.TransferIn)
+		out := cost{}.minus(moved(ledger.TransferOut))
 		agree("transferred in", in.gross, "out", out.gross)
 		// Equal prices may consist of other parts, and then there is no surcharge or refund that could have the difference in tax.
 		if sameRates && (had.gross != has.gross || had == has) {
@@ -332,12 +341,15 @@ func (o *office) standing(s *sale) map[string]string {
 // compareReports compares what adds up all bookings.
 func (o *office) compareReports() {
 	type sold struct{ tickets, net int64 }
-	byVoucher, ofChannel, orders := make(map[string]sold), 0, 0
+	byVoucher := make(map[string]sold)
+	ofChannel := 0
+	orders := 0
 	for _, s := range o.sales {
 		sum := byVoucher[s.voucherCode()]
 		byVoucher[s.voucherCode()] = sold{sum.tickets + int64(len(s.now.Tickets)), sum.net + ledgerOf(&s.now).Net}
 		for _, t := range s.now.Tickets {
-			if o.codes[t.TicketID] = (&ticket{channel: t.Name}); t.Name != "" {
+			o.codes[t.TicketID] = (&ticket{channel: t.Name})
+			if t.Name != "" {
 				ofChannel++
 			}
 		}

@@ -63,7 +63,9 @@ func (o *office) compareExports(s *sale) {
 		shares["&event_id="+id] = shareOf(&s.now, id)
 	}
 	for query, b := range shares {
-		orders, entries, prices := o.export(s, query), o.export(s, query+"&ledger=true"), priceOfTickets(b.Tickets)
+		orders := o.export(s, query)
+		entries := o.export(s, query+"&ledger=true")
+		prices := priceOfTickets(b.Tickets)
 		for column, total := range totalsOf(ledgerOf(b)) {
 			agree(column+" in the orders"+query, orders.sum(column), "in the ledger", total)
 			agree(column+" in the entries"+query, entries.sum(column), "in the ledger", total)

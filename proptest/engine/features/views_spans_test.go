@@ -44,7 +44,8 @@ func (o *office) changeStayTo(s *sale, wanted span) bool {
 	r.Through = wanted.last().id
 	r.PaymentMethod = o.anyMethod()
 	r.Seller = property.Pick(o, tills...)
-	before, had := s.now, o.nightsLeft(s)
+	had := o.nightsLeft(s)
+	before := s.now
 	p, previewErr := o.e.PreviewMove(staff, r)
 	if _, err := o.e.MoveBooking(staff, r); !o.wasMade(s, "change of a stay", previewErr, err) {
 		return false

@@ -67,7 +67,9 @@ func ticketsOn(eventID string, tickets []engine.Ticket) []engine.Ticket {
 
 // count counts a step together with each feature of its booking.
 func (o *office) count(step string, s *sale) {
-	l, prices, v := ledgerOf(&s.now), s.terms[s.nights[0]].prices, cmp.Or(s.voucher, new(voucher))
+	l := ledgerOf(&s.now)
+	prices := s.terms[s.nights[0]].prices
+	v := cmp.Or(s.voucher, new(voucher))
 	for feature, present := range map[string]bool{
 		"online": s.now.PaymentMethod == sandbox, "cash": s.now.PaymentMethod == cash, "card": s.now.PaymentMethod == card,
 		"percent off": v.percent > 0, "amount off": v.amount > 0, "free": v.percent == 100, "limited voucher": v.tickets > 0,
@@ -146,7 +148,8 @@ func (o *office) sell(r engine.HoldRequest, nights []*night, places []*place) bo
 	}
 	var tickets []*ticket
 	pay := engine.BookRequest{PaymentMethod: o.anyMethod(), Seller: property.Pick(o, tills...)}
-	pay.Email, pay.Names = "buyer@example.org", make(map[string]string)
+	pay.Email = "buyer@example.org"
+	pay.Names = make(map[string]string)
 	for _, p := range places {
 		tickets = append(tickets, &ticket{night: nights[0], place: p, kind: o.pickKind()})
 		if p.channel != "" {
@@ -154,7 +157,8 @@ func (o *office) sell(r engine.HoldRequest, nights []*night, places []*place) bo
 		}
 	}
 	item := engine.ItemRequest{Tickets: typesOf(inPricingOrder(tickets)), Voucher: s.voucherCode()}
-	if item.SeatIDs, item.Areas = nights[0].layout.request(tickets); len(pay.Names) > 0 {
+	item.SeatIDs, item.Areas = nights[0].layout.request(tickets)
+	if len(pay.Names) > 0 {
 		item.ChannelKey = fanClubKey
 	}
 	r.HolderID = o.unique("buyer")
@@ -163,7 +167,12 @@ func (o *office) sell(r engine.HoldRequest, nights []*night, places []*place) bo
 		r.WaiveFees = o.pickWaivers(nights[0])
 	}
 	if r.Package != "" || r.Through != "" || len(nights) == 1 {
-		r.EventID, r.SeatIDs, r.Areas, r.Tickets, r.Voucher, r.ChannelKey = nights[0].id, item.SeatIDs, item.Areas, item.Tickets, item.Voucher, item.ChannelKey
+		r.EventID = nights[0].id
+		r.SeatIDs = item.SeatIDs
+		r.Areas = item.Areas
+		r.Tickets = item.Tickets
+		r.Voucher = item.Voucher
+		r.ChannelKey = item.ChannelKey
 	} else {
 		for _, n := range nights {
 			item.EventID = n.id
@@ -209,7 +218,8 @@ func (o *office) pickDestinations(tickets []engine.Ticket, to *night) (all []des
 		if old := to.layout.find(t.SeatID + t.AreaID); to.id != t.EventID && slices.Contains(free, old) && property.OneIn(o, 2) {
 			p = old
 		}
-		all, free = append(all, destination{p.name, property.Pick(o, t.TicketType, t.TicketType, o.pickKind())}), without(free, []*place{p})
+		all = append(all, destination{p.name, property.Pick(o, t.TicketType, t.TicketType, o.pickKind())})
+		free = without(free, []*place{p})
 	}
 	return all
 }
@@ -236,19 +246,24 @@ func (o *office) relocate(s *sale, tickets []engine.Ticket, to *night, places []
 		return nil
 	}
 	r := o.moveRequest(s.order)
-	r.PaymentMethod, r.Seller = o.anyMethod(), property.Pick(o, tills...)
-	what, told := "move", ""
+	r.PaymentMethod = o.anyMethod()
+	r.Seller = property.Pick(o, tills...)
+	what := "move"
+	told := ""
 	if to.id != tickets[0].EventID {
-		what, r.EventID = "exchange", to.id
+		what = "exchange"
+		r.EventID = to.id
 	}
 	for i, t := range tickets {
-		if r.Seats[t.TicketID] = places[i].place; places[i].kind != t.TicketType {
+		r.Seats[t.TicketID] = places[i].place
+		if places[i].kind != t.TicketType {
 			r.TicketTypes[t.TicketID] = places[i].kind
 		}
 		r.Channel = cmp.Or(r.Channel, to.layout.find(places[i].place).channel)
 		told += fmt.Sprintf(" %s → %s %s %s;", describeTicket(&t), day(to.id), places[i].place, places[i].kind)
 	}
-	before, uses := s.now, o.voucherUses(s, s.nights)
+	uses := o.voucherUses(s, s.nights)
+	before := s.now
 	p, previewErr := o.e.PreviewMove(staff, r)
 	if _, err := o.e.MoveBooking(staff, r); !o.wasMade(s, what, previewErr, err) {
 		return nil
@@ -283,14 +298,18 @@ func (o *office) thereAndBack(s *sale) {
 	if first.AreaID != "" && !slices.Contains(o.freePlaces(home), home.layout.find(first.AreaID)) { // it might buy a listed place
 		return
 	}
-	price, isShared := priceOfTickets(s.now.Tickets).gross, s.voucher != nil && s.voucher.amount > 0 && (s.places > 1 || s.now.Through != "") && s.relocated
-	before, tickets, kind := o.standing(s), []engine.Ticket{first}, "there and back"
+	price := priceOfTickets(s.now.Tickets).gross
+	isShared := s.voucher != nil && s.voucher.amount > 0 && (s.places > 1 || s.now.Through != "") && s.relocated
+	before := o.standing(s)
+	tickets := []engine.Ticket{first}
+	kind := "there and back"
 	for hop := range 1 + o.Roll(2) {
 		to := o.otherNight(home.id)
 		if hop > 0 {
 			kind = "there, on and back"
 		}
-		if tickets = o.relocate(s, tickets, to, o.pickDestinations(tickets, to)); len(tickets) != 1 {
+		tickets = o.relocate(s, tickets, to, o.pickDestinations(tickets, to))
+		if len(tickets) != 1 {
 			return
 		}
 	}
@@ -319,11 +338,13 @@ func (o *office) thereAndBack(s *sale) {
 }
 
 func (o *office) cancelSome(s *sale) {
-	r, told := engine.CancelRequest{BookingID: s.bookingID}, "all"
+	r := engine.CancelRequest{BookingID: s.bookingID}
+	told := "all"
 	if s.now.Series != "" && !property.OneIn(o, 3) {
 		told = ""
 		for _, t := range o.someOfANight(s) {
-			r.TicketIDs, told = append(r.TicketIDs, t.TicketID), told+describeTicket(&t)+";"
+			r.TicketIDs = append(r.TicketIDs, t.TicketID)
+			told = told + describeTicket(&t) + ";"
 		}
 	}
 	o.cancel(s, "cancel", told, r)
@@ -365,12 +386,15 @@ func (o *office) resellOne(s *sale) {
 	s.tell("list %s", describeTicket(&t))
 	o.settle()
 	o.compareBookings()
-	n, before, isOnly := o.night(t.EventID), ledgerOf(&s.now), len(o.listings(s)) == 1
+	n := o.night(t.EventID)
+	before := ledgerOf(&s.now)
+	isOnly := len(o.listings(s)) == 1
 	if t.SeatID == "" || property.OneIn(o, 3) || !o.sell(engine.HoldRequest{}, []*night{n}, []*place{n.layout.find(t.SeatID)}) {
 		return
 	}
 	s.tell("its seat is sold")
-	if o.count("resold", s); isOnly {
+	o.count("resold", s)
+	if isOnly {
 		o.compare("resale: refunds what was for resale", func() {
 			agree("for resale", before.ForResale, "refunded", ledgerOf(&s.now).Refunded-before.Refunded)
 		}, s)
@@ -387,7 +411,8 @@ func (o *office) disputeSome(s *sale) {
 	}
 	switch {
 	case s.now.Disputes != nil:
-		r.PaymentID, r.Status = s.now.Disputes[0].PaymentID, property.Pick(o, payment.DisputeWon, payment.DisputeLost)
+		r.PaymentID = s.now.Disputes[0].PaymentID
+		r.Status = property.Pick(o, payment.DisputeWon, payment.DisputeLost)
 	case property.OneIn(o, 2):
 		r.Amount = new(o.money(min(paid.Amount, property.Pick[int64](o, 770, 1500))))
 	}
@@ -455,7 +480,9 @@ func refundedByStaff(l *ledger.Ledger) int64 {
 func (o *office) cancelWithDryRun(n *night) {
 	var announced, made preview.Refunds
 	for _, r := range must(o.e.PreviewCancellation(staff, n.id)).Refunds {
-		announced.Bookings, announced.Amount, announced.ByStaff = r.Bookings, r.Amount, r.ByStaff
+		announced.Bookings = r.Bookings
+		announced.Amount = r.Amount
+		announced.ByStaff = r.ByStaff
 	}
 	var concerned []*sale
 	var before []*ledger.Ledger
@@ -474,7 +501,9 @@ func (o *office) cancelWithDryRun(n *night) {
 	for i, s := range concerned {
 		l := ledgerOf(&s.now)
 		refund := l.Refunded - before[i].Refunded
-		made.Bookings, made.Amount, made.ByStaff = made.Bookings+int(min(refund, 1)), made.Amount+refund, made.ByStaff+refundedByStaff(l)-refundedByStaff(before[i])
+		made.Bookings += int(min(refund, 1))
+		made.Amount += refund
+		made.ByStaff = made.ByStaff + refundedByStaff(l) - refundedByStaff(before[i])
 		o.sawIf(refund > 0 && l.ChargedBack > 0, "a cancelled event refunds a disputed booking")
 	}
 	o.compare("preview: an event's cancellation", func() { agree("the dry run", announced, "the ledgers", made) }, concerned...)

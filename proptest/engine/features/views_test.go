@@ -36,7 +36,8 @@ func TestViewsAgree(t *testing.T) {
 // steps happen.
 func TestViewsFromSeeds(t *testing.T) {
 	t.Parallel()
-	found, seed := disagreements{}, property.FirstSeed(t)
+	found := disagreements{}
+	seed := property.FirstSeed(t)
 	defer func() {
 		if err := found.err(); err != nil {
 			t.Error(err)
@@ -45,7 +46,8 @@ func TestViewsFromSeeds(t *testing.T) {
 	property.Seeds(t, 1, 40, viewsReach(), inWorld(t, func(w *world) error {
 		o := newOffice(w)
 		defer o.close()
-		o.found, o.name = found, fmt.Sprint("seed ", seed, ": ")
+		o.found = found
+		o.name = fmt.Sprint("seed ", seed, ": ")
 		seed++
 		o.open()
 		for range 60 {
@@ -120,7 +122,8 @@ func (s *sale) tell(format string, args ...any) {
 }
 
 func newOffice(w *world) *office {
-	w.longRun, w.mailbox = true, new(enginetest.Mailbox)
+	w.longRun = true
+	w.mailbox = new(enginetest.Mailbox)
 	return &office{world: w, found: disagreements{}}
 }
 
@@ -157,7 +160,9 @@ var ticketTaxes = []taxes{{lowVAT}, {highVAT}, {addedVAT}, {city, state}}
 
 func (o *office) taxedPrices() *priceList {
 	l := o.randomPrices()
-	l.taxes, l.typeTaxes, l.fees = property.Pick(o, ticketTaxes...), nil, randomFees(o)
+	l.taxes = property.Pick(o, ticketTaxes...)
+	l.typeTaxes = nil
+	l.fees = randomFees(o)
 	own := property.Pick(o, taxes{culture}, taxes{culture}, nil)
 	for i := range l.fees {
 		l.fees[i].taxes = own
@@ -195,7 +200,8 @@ func (o *office) take(s step) {
 	s.take(o.world)
 	o.settle()
 	o.compareBookings()
-	if o.verified++; o.verified%auditEvery == 0 {
+	o.verified++
+	if o.verified%auditEvery == 0 {
 		o.compareReports()
 	}
 }
@@ -236,7 +242,8 @@ func (o *office) compare(kind string, comparison func(), of ...*sale) {
 	if err == nil {
 		return
 	}
-	lines, steps := []string{o.name + err.Error()}, 0
+	lines := []string{o.name + err.Error()}
+	steps := 0
 	for _, s := range of {
 		steps += len(s.story)
 		lines = slices.Concat(lines, []string{s.bookingID + " has had these steps:"}, indent(s.story), []string{"and has now:"}, indent(describeBooking(&s.now)))

@@ -100,9 +100,11 @@ func (w *world) options() []enginetest.Option {
 func (w *world) open() {
 	w.e = enginetest.Open(w.t, w.options()...)
 	w.currency = property.Pick(w, currencies...)
-	series, dates := property.Pick(w, "", "run"), []string{"2030-05-20", "2030-05-21"}
+	series := property.Pick(w, "", "run")
+	dates := []string{"2030-05-20", "2030-05-21"}
 	if w.longRun {
-		series, dates = "run", append(dates, "2030-05-27", "2030-05-28")
+		series = "run"
+		dates = append(dates, "2030-05-27", "2030-05-28")
 	}
 	if w.sellsSpans {
 		dates = append([]string{"2030-03-12", "2030-03-13"}, dates...)
@@ -117,7 +119,8 @@ func (w *world) open() {
 	for _, date := range dates {
 		n := &night{layout: firstLayout(), prices: w.randomPrices(), limit: property.Pick(w, 0, 3, 5), childRule: property.OneIn(w, 2), series: series}
 		n.onDispute = property.Pick(w, "", "", payment.DisputeOpen, payment.DisputeLost)
-		if n.typeLimits = make(map[string]typeLimit); property.OneIn(w, 3) {
+		n.typeLimits = make(map[string]typeLimit)
+		if property.OneIn(w, 3) {
 			w.limitType(n, property.Pick(w, child, senior))
 		}
 		if series != "" || len(w.nights) == 0 {
@@ -145,7 +148,10 @@ func (w *world) invite(r *room) {
 func invitationOf(holder string) string { return "GUEST-" + holder }
 
 func (w *world) create(n *night, s engine.EventSpec, change func(*engine.EventSpec)) {
-	s.VenueID, s.ShowTime, s.Timezone, s.ChartID = "hall", "20:00", zone, w.store(n.layout.chart(n.names))
+	s.VenueID = "hall"
+	s.ShowTime = "20:00"
+	s.Timezone = zone
+	s.ChartID = w.store(n.layout.chart(n.names))
 	s.Channels = map[string]engine.Channel{fanClub: {Key: fanClubKey, SeatIDs: []string{"F-1", "F-2", "F-3"}}}
 	s.Vouchers = make(map[string]engine.Voucher)
 	for _, v := range vouchers {
@@ -160,7 +166,8 @@ func (w *world) create(n *night, s engine.EventSpec, change func(*engine.EventSp
 	change(&s)
 	w.log("create", s)
 	ev := must(w.e.CreateEvent(staff, s))
-	n.id, n.offsale = ev.EventID, *ev.OffsaleAt
+	n.id = ev.EventID
+	n.offsale = *ev.OffsaleAt
 	n.starts = must(time.ParseInLocation("2006-01-02 15:04", s.EventDate+" "+s.ShowTime, newYork))
 	if before := s.OffsaleBeforeSeconds; before != nil {
 		same(n.offsale.Unix(), n.starts.Unix()-int64(*before), "the end of the sale of", n.id)
@@ -180,7 +187,9 @@ func (n *night) apply(s *engine.EventSpec) {
 			s.TicketTypeInfo[kind] = info
 		}
 	}
-	s.Limits, s.TicketRules, s.Resale = nil, nil, n.resalePolicy
+	s.Limits = nil
+	s.TicketRules = nil
+	s.Resale = n.resalePolicy
 	if n.limit > 0 {
 		s.Limits = &engine.Limits{PerHolder: n.limit}
 	}
@@ -253,7 +262,8 @@ func (w *world) reopen() {
 		must(engine.Restore(staff, bytes.NewReader(backup.Bytes()), dir, engine.RestoreOptions{}))
 	}
 	w.close()
-	w.dir, w.feed = dir, feedCopy{} // a reader of the feed begins again after a restore
+	w.dir = dir
+	w.feed = feedCopy{} // a reader of the feed begins again after a restore
 	w.e = enginetest.OpenOnDisk(w.t, w.options()...)
 }
 

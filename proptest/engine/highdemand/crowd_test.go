@@ -59,14 +59,16 @@ func (s *stage) letBuy(b buyers) *turnout {
 
 func (o *turnout) buy(i int) {
 	r := o.who.wants(i)
-	holder, token := fmt.Sprintf("%s-%d", o.who.name, i), ""
+	holder := fmt.Sprintf("%s-%d", o.who.name, i)
+	token := ""
 	if o.who.door != nil {
 		var leave func()
 		token, leave = o.who.door.enter(holder)
 		defer leave()
 	}
 	for try := 1; ; try++ {
-		r.HolderID, r.AdmissionToken = holder, token
+		r.HolderID = holder
+		r.AdmissionToken = token
 		h, err := o.s.engine.Hold(o.s.ctx, r)
 		if o.note(i, h, err) {
 			return
@@ -138,7 +140,8 @@ func (o *turnout) checkRouted(pattern engine.Mode, because ...string) *turnout {
 		o.s.t.Errorf("%s: every attempt must say how it was routed, but only %d of %d do", o.who.name, len(o.routings), o.attempts)
 	}
 	for _, r := range o.routings {
-		if o.s.checkRouting(r, pattern, because...); o.s.t.Failed() {
+		o.s.checkRouting(r, pattern, because...)
+		if o.s.t.Failed() {
 			break
 		}
 	}

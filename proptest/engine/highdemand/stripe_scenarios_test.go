@@ -27,7 +27,8 @@ func TestStripeScenarios(t *testing.T) {
 		{"15/s, restart after 30 s", stripeScenario{perSecond: 15, lasts: minute, bank: bank, restartAt: minute / 2}, 2 * time.Second},
 	} {
 		r := playStripe(t, c.stripeScenario)
-		all, waits := 0.0, "| |"
+		all := 0.0
+		waits := "| |"
 		for op := range r.requests {
 			all += r.perSale(op)
 		}

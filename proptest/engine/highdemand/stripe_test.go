@@ -132,15 +132,19 @@ func (s *stripeSale) run() stripeResult {
 func (s *stripeSale) opener() func() *engine.Engine {
 	p, err := stripe.New(stripe.Config{APIKey: "sk_live_1", WebhookSecrets: []string{webhookSecret}, BaseURL: "http://stripe.test", HTTPClient: clientOf(s.fake)})
 	s.check(err)
-	cfg, open := engine.Config{Groups: 1, Payments: map[string]payment.Provider{"stripe": p}}, enginetest.Open
+	cfg := engine.Config{Groups: 1, Payments: map[string]payment.Provider{"stripe": p}}
+	open := enginetest.Open
 	if s.restartAt > 0 {
-		cfg.Dir, open = s.t.TempDir(), enginetest.OpenOnDisk
+		cfg.Dir = s.t.TempDir()
+		open = enginetest.OpenOnDisk
 	}
 	return func() *engine.Engine { return open(s.t, enginetest.WithConfig(cfg)) }
 }
 
 func (s *stripeSale) holdSeats() (event string, holds []engine.Hold) {
-	e, ctx, n := s.engine.Load(), s.t.Context(), s.perSecond*int(s.lasts.Seconds())
+	e := s.engine.Load()
+	ctx := s.t.Context()
+	n := s.perSecond * int(s.lasts.Seconds())
 	seats := enginetest.Chart(enginetest.Layout{Seats: n})
 	_, _, err := e.PutChart(ctx, "hall", seats)
 	s.check(err)
@@ -190,7 +194,8 @@ func (s *stripeSale) result(event string) (r stripeResult) {
 	page, err := s.engine.Load().Bookings(s.t.Context(), engine.BookingQuery{EventID: event, Limit: 1000})
 	for s.check(err); ; s.check(err) {
 		for _, b := range page.Items {
-			if r.sales++; s.bank > 0 {
+			r.sales++
+			if s.bank > 0 {
 				r.waits = append(r.waits, b.BookedAt.Sub(s.approved[b.PaymentID]))
 			}
 		}
@@ -229,7 +234,8 @@ func (s *stripeSale) count(c fakestripe.Call) fakestripe.Fault {
 func (s *stripeSale) sendings() func(fakestripe.Event) []time.Duration {
 	n := 0
 	return func(fakestripe.Event) []time.Duration {
-		if n++; s.loseEvery > 0 && n%s.loseEvery == 0 {
+		n++
+		if s.loseEvery > 0 && n%s.loseEvery == 0 {
 			return nil
 		}
 		return []time.Duration{0}
@@ -247,7 +253,8 @@ func (s *stripeSale) receive(w http.ResponseWriter, r *http.Request) {
 }
 
 func (s *stripeSale) check(err error) {
-	if s.t.Helper(); err != nil {
+	s.t.Helper()
+	if err != nil {
 		s.t.Error(err)
 	}
 }

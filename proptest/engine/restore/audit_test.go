@@ -31,7 +31,11 @@ func TestDamageIsRepairedAndReported(t *testing.T) {
 			t.Run(prefix+" "+how, func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
 					metrics := prometheus.NewRegistry()
-					s := openShop(t, func(c *engine.Config) { c.Dir, c.Registerer, c.Backup.Interval = t.TempDir(), metrics, 0 })
+					s := openShop(t, func(c *engine.Config) {
+						c.Dir = t.TempDir()
+						c.Registerer = metrics
+						c.Backup.Interval = 0
+					})
 					var moments []time.Time
 					names := prefix
 					for i := range 5 {
@@ -46,7 +50,8 @@ func TestDamageIsRepairedAndReported(t *testing.T) {
 					}
 					s.clock.Advance(time.Second)
 					for _, name := range s.store.Names(names) {
-						if s.store.Corrupt(name); how == "deleted" {
+						s.store.Corrupt(name)
+						if how == "deleted" {
 							noError(t, s.store.Delete(t.Context(), name))
 						}
 					}
@@ -72,7 +77,8 @@ func TestDamageIsRepairedAndReported(t *testing.T) {
 					}
 					noError(t, s.Close())
 					s.open()
-					if flush(t, s.Engine); !slices.Equal(s.BackupStatus().Gaps(), gaps) {
+					flush(t, s.Engine)
+					if !slices.Equal(s.BackupStatus().Gaps(), gaps) {
 						t.Errorf("after a restart the gaps are %v, want %v", s.BackupStatus().Gaps(), gaps)
 					}
 				})
@@ -120,7 +126,9 @@ func (m *mount) List(ctx context.Context, dir string) iter.Seq2[string, error] {
 
 // TestShipperHandsOver leaves the store to one node that does not ship. The others get errors, and the next time an empty store.
 func TestShipperHandsOver(t *testing.T) {
-	store, broken, mounts := new(storetest.Memory), new(storetest.Memory), make([]mount, 3)
+	store := new(storetest.Memory)
+	broken := new(storetest.Memory)
+	mounts := make([]mount, 3)
 	broken.SetFault(away)
 	for i := range mounts {
 		mounts[i].Store(store)

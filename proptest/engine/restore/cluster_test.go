@@ -26,14 +26,16 @@ func openCluster(t *testing.T, nodes, groups int, backups ...*engine.ContinuousB
 	for range nodes {
 		addrs = append(addrs, testkit.ReservePort(t))
 	}
-	all, errs := make([]*engine.Engine, nodes), make([]error, nodes)
+	all := make([]*engine.Engine, nodes)
+	errs := make([]error, nodes)
 	var wg sync.WaitGroup
 	for i := range all {
 		cfg := engine.Config{Dir: t.TempDir(), Groups: groups, Backup: backups[i%len(backups)], Cluster: &engine.Cluster{
 			NodeID: fmt.Sprint("n", i), Listen: addrs[i], Join: addrs, BootstrapExpect: nodes, Insecure: true,
 		}}
 		wg.Go(func() {
-			if all[i], errs[i] = engine.Open(t.Context(), cfg); errs[i] == nil {
+			all[i], errs[i] = engine.Open(t.Context(), cfg)
+			if errs[i] == nil {
 				t.Cleanup(func() { noError(t, all[i].Close()) })
 			}
 		})
@@ -66,7 +68,8 @@ func startCrowd(t *testing.T, nodes []*engine.Engine, events []string) *crowd {
 	t.Cleanup(c.stop)
 	for i := range 2 * len(nodes) {
 		home := i % len(events) // the first event's group decides
-		e, events := nodes[i/2], slices.Concat(events[home:], events[:home])
+		e := nodes[i/2]
+		events := slices.Concat(events[home:], events[:home])
 		wg.Go(func() {
 			for ctx.Err() == nil && e.Err() == nil {
 				begun := time.Now()
@@ -110,7 +113,8 @@ func TestCutsOfABusyCluster(t *testing.T) {
 	c := startCrowd(t, nodes, events)
 	c.await(t, 50)
 	store.SetFault(func(context.Context, storetest.Op, string) error {
-		if time.Sleep(rand.N(30 * time.Millisecond)); rand.N(5) == 0 {
+		time.Sleep(rand.N(30 * time.Millisecond))
+		if rand.N(5) == 0 {
 			return errors.New("503 Slow Down")
 		}
 		return nil
@@ -145,7 +149,8 @@ func TestCutsOfABusyCluster(t *testing.T) {
 			flush(t, e)
 		}
 	}
-	lost, span := store.Clone(), time.Since(began)
+	lost := store.Clone()
+	span := time.Since(began)
 
 	for range 150 {
 		from := engine.BackupSource{Store: lost, At: began.Add(rand.N(span))}

@@ -40,13 +40,15 @@ func TestOutageKeepsItsMoments(t *testing.T) {
 		s := openShop(t)
 		s.store.SetFault(away)
 		s.sell()
-		first, sold := s.clock.Now(), time.Now()
+		first := s.clock.Now()
+		sold := time.Now()
 		enginetest.Eventually(t, "a status that shows the outage", func() bool {
 			st := s.BackupStatus()
 			return strings.Contains(st.Error, "connection refused") && st.Restorable && st.Lag > 200*time.Millisecond && time.Since(sold) > 200*time.Millisecond
 		})
 		var st engine.BackupStatus
-		if noError(t, json.Unmarshal(must(json.Marshal(s.BackupStatus()))(t), &st)); st.Lag < 200*time.Millisecond || !st.Enabled {
+		noError(t, json.Unmarshal(must(json.Marshal(s.BackupStatus()))(t), &st))
+		if st.Lag < 200*time.Millisecond || !st.Enabled {
 			t.Errorf("through JSON: %+v", st)
 		}
 		s.sell()
@@ -69,7 +71,8 @@ func TestLagShowsASaleAtOnce(t *testing.T) {
 			s.store.SetFault(away)
 			must(s.Hold(t.Context(), engine.HoldRequest{EventID: s.event, HolderID: "ada", Best: &engine.BestRequest{Quantity: 1}}))(t)
 			var st engine.BackupStatus // through JSON, which rounds the lag
-			if noError(t, json.Unmarshal(must(json.Marshal(s.BackupStatus()))(t), &st)); st.Lag == 0 {
+			noError(t, json.Unmarshal(must(json.Marshal(s.BackupStatus()))(t), &st))
+			if st.Lag == 0 {
 				t.Fatalf("the store lacks a hold: %+v", st)
 			}
 		}
@@ -130,8 +133,12 @@ func TestCorruptObjects(t *testing.T) {
 		for _, name := range []string{bases[len(bases)-1], manifests[1]} {
 			store := s.store.Clone()
 			store.Corrupt(name)
-			done, total := 0, 0
-			r := wantBookings(t, engine.BackupSource{Store: store, Progress: func(d, n int) { done, total = d, n }}, 3)
+			done := 0
+			total := 0
+			r := wantBookings(t, engine.BackupSource{Store: store, Progress: func(d, n int) {
+				done = d
+				total = n
+			}}, 3)
 			if r.Partial || len(r.Warnings) != 1 || !strings.Contains(r.Warnings[0], name) || done != total || done == 0 {
 				t.Errorf("with corrupt %s: %+v, progress %d of %d", name, r, done, total)
 			}
@@ -195,7 +202,8 @@ func TestRetention(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := openShop(t, func(c *engine.Config) { c.Backup.Retention = 4 * time.Hour })
 		segment := s.sellAndShip()
-		early, first := s.clock.Now(), append(s.store.Names("base/"), segment)
+		early := s.clock.Now()
+		first := append(s.store.Names("base/"), segment)
 		for range 7 {
 			s.nextCheckpoint(time.Hour)
 			s.sellAndShip()
@@ -267,7 +275,8 @@ func TestTwoClustersClaimOnePlaceAtOnce(t *testing.T) {
 		cfg := enginetest.WithConfig(engine.Config{Backup: fast(store)})
 		a, b := enginetest.Open(t, cfg), enginetest.Open(t, cfg)
 		enginetest.Eventually(t, "one owner", func() bool {
-			sa, sb := a.BackupStatus(), b.BackupStatus()
+			sa := a.BackupStatus()
+			sb := b.BackupStatus()
 			if sa.Restorable && sb.Restorable {
 				t.Fatal("both clusters ship")
 			}

@@ -75,7 +75,9 @@ func buy(ctx context.Context, e *engine.Engine, holder string, events ...string)
 		r.Items = append(r.Items, engine.ItemRequest{EventID: id, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}})
 	}
 	if len(events) == 1 {
-		r.EventID, r.Areas, r.Items = events[0], r.Items[0].Areas, nil
+		r.EventID = events[0]
+		r.Areas = r.Items[0].Areas
+		r.Items = nil
 	}
 	h, err := e.Hold(ctx, r)
 	if err != nil {
@@ -95,7 +97,10 @@ func restore(t testing.TB, from engine.BackupSource, cfg engine.Config) (*engine
 // totals adds up the groups of events.
 func totals(r *engine.RestoreReport) (sum engine.Totals) {
 	for _, g := range r.Groups[1:] {
-		sum.Events, sum.Holds, sum.Held, sum.Booked = sum.Events+g.Events, sum.Holds+g.Holds, sum.Held+g.Held, sum.Booked+g.Booked
+		sum.Events += g.Events
+		sum.Holds += g.Holds
+		sum.Held += g.Held
+		sum.Booked += g.Booked
 		sum.Bookings += g.Bookings
 	}
 	return sum

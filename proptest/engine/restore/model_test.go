@@ -113,7 +113,8 @@ func (s *sale) step() {
 	held, booked := s.find("held"), s.find("booked")
 	switch n := s.d.Roll(20); {
 	case n < 6 && held != nil:
-		held.booking, held.state = must(s.e.Book(ctx, engine.BookRequest{HoldID: held.hold, PaymentMethod: "sandbox"}))(s.t).BookingID, "booked"
+		held.booking = must(s.e.Book(ctx, engine.BookRequest{HoldID: held.hold, PaymentMethod: "sandbox"}))(s.t).BookingID
+		held.state = "booked"
 	case n == 6 && held != nil:
 		noError(s.t, s.e.Release(ctx, engine.ReleaseRequest{HoldID: held.hold}))
 		held.state = "released"
@@ -165,7 +166,8 @@ func (s *sale) changeKeys() {
 
 // hold holds a seat that nobody has had, in up to three events.
 func (s *sale) hold() {
-	first, seat := s.d.Roll(len(s.events)), len(s.orders)
+	first := s.d.Roll(len(s.events))
+	seat := len(s.orders)
 	o := order{seat: seat, state: "held"}
 	r := engine.HoldRequest{HolderID: fmt.Sprint("buyer", seat)}
 	for i := range 1 + s.d.Roll(3) {
@@ -187,14 +189,17 @@ func (s *sale) source(i int) engine.BackupSource {
 
 // verify compares the totals of a rehearsal.
 func (s *sale) verify(i int) {
-	m, from := &s.past[i], s.source(i)
+	from := s.source(i)
+	m := &s.past[i]
 	want := engine.Totals{Events: len(m.events)}
 	for _, o := range m.orders {
 		switch n := uint64(len(o.events)); o.state {
 		case "held":
-			want.Holds, want.Held = want.Holds+n, want.Held+n
+			want.Holds += n
+			want.Held += n
 		case "booked":
-			want.Bookings, want.Booked = want.Bookings+n, want.Booked+n
+			want.Bookings += n
+			want.Booked += n
 		}
 	}
 	r := must(engine.VerifyFrom(s.t.Context(), from))(s.t)
@@ -205,7 +210,9 @@ func (s *sale) verify(i int) {
 
 // compare restores a moment, and compares every seat, order and key, also those of the future.
 func (s *sale) compare(i int) {
-	t, ctx, m := s.t, s.t.Context(), &s.past[i]
+	ctx := s.t.Context()
+	t := s.t
+	m := &s.past[i]
 	e, _ := restore(t, s.source(i), engine.Config{Clock: enginetest.NewClock(m.at)})
 	for n, event := range s.events {
 		got, err := e.SeatMap(ctx, event, 0)

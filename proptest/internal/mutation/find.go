@@ -128,7 +128,8 @@ func (m *Module) matches(f *file, d decl, p pair, same int) (all []place) {
 
 func (m *Module) place(f *file, d decl, p pair, nodes []ast.Node, names names) place {
 	text, err := names.rename(p.becomes)
-	from, to := nodes[0].Pos(), nodes[len(nodes)-1].End()
+	from := nodes[0].Pos()
+	to := nodes[len(nodes)-1].End()
 	e := edit{m.set.File(from).Offset(from), m.set.File(to).Offset(to), text}
 	switch {
 	case p.kind == "expression" && precedence(p.becomes.nodes[0]) < precedence(nodes[0]):

@@ -104,7 +104,9 @@ var (
 // fields compares two nodes of the same type, without positions and comments.
 func (m *names) fields(a, b reflect.Value) bool {
 	for i := range a.NumField() {
-		f, x, y := a.Type().Field(i), a.Field(i), b.Field(i)
+		f := a.Type().Field(i)
+		x := a.Field(i)
+		y := b.Field(i)
 		switch {
 		case f.Type == posType:
 			if (f.Name == "Ellipsis" || f.Name == "Assign") && x.Int() > 0 != (y.Int() > 0) {

@@ -29,7 +29,8 @@ func (m *Module) ApplySwitched(mutants ...Mutant) (map[string][]byte, error) {
 				return nil, fmt.Errorf("%s: %s: %w", b.Name, p.in.name, ErrNotSwitchable)
 			}
 			seen[p.in.node] = true
-			files[p.file.path], edits[p.file.path] = p.file, append(edits[p.file.path], m.switched(p, b.Name))
+			edits[p.file.path] = append(edits[p.file.path], m.switched(p, b.Name))
+			files[p.file.path] = p.file
 		}
 	}
 	changed := map[string][]byte{}

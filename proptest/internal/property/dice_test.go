@@ -8,7 +8,8 @@ import (
 // TestFuzzDiceRepeatEnds checks that a long input makes no more than fuzzSteps steps, and that the dice then
 // return zeros.
 func TestFuzzDiceRepeatEnds(t *testing.T) {
-	d, steps := &FuzzDice{Bytes: bytes.Repeat([]byte{7}, 10*fuzzSteps)}, 0
+	d := &FuzzDice{Bytes: bytes.Repeat([]byte{7}, 10*fuzzSteps)}
+	steps := 0
 	err := d.Repeat(func() error {
 		steps++
 		d.Roll(10)

@@ -52,7 +52,8 @@ func FromEnv(t testing.TB, name string, otherwise int) int {
 	n := otherwise
 	if text := os.Getenv(name); text != "" {
 		var err error
-		if n, err = strconv.Atoi(text); err != nil || n < 0 {
+		n, err = strconv.Atoi(text)
+		if err != nil || n < 0 {
 			t.Fatalf("%s is %q", name, text)
 		}
 	}

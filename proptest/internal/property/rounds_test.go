@@ -7,9 +7,11 @@ import (
 )
 
 func TestRoundsFollowTheBuildTag(t *testing.T) {
-	rounds, checks := 2, "10"
+	rounds := 2
+	checks := "10"
 	if full {
-		rounds, checks = 50, "600"
+		rounds = 50
+		checks = "600"
 	}
 	if got := Rounds(t, "USHER_PROPTEST_EXAMPLE", 2, 50); got != rounds {
 		t.Errorf("got %d rounds, want %d", got, rounds)

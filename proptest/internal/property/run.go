@@ -69,7 +69,8 @@ type Tally map[string]int
 // only for the fixed seeds: others may miss a rare case by chance.
 func Seeds(t *testing.T, few, many int, reach Tally, play func(d Dice) (Tally, error)) {
 	t.Helper()
-	first, seeds := FirstSeed(t), Rounds(t, "USHER_PROPTEST_SEEDS", few, many)
+	first := FirstSeed(t)
+	seeds := Rounds(t, "USHER_PROPTEST_SEEDS", few, many)
 	sum := Tally{}
 	for seed := first; seed < first+seeds; seed++ {
 		tally, err := play(Seeded(uint64(seed)))

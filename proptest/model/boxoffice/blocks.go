@@ -104,7 +104,8 @@ func (h *BlockHouse) compareLots() error {
 		label inventory.Label
 		taken bool
 	}
-	got, want := map[key]uint32{}, map[key]uint32{}
+	got := map[key]uint32{}
+	want := map[key]uint32{}
 	for _, lot := range h.event().Lots() {
 		if !lot.Ended {
 			got[key{inventory.AreaCode(lot.Area, 1), lot.Label, false}] += lot.Free
@@ -114,7 +115,8 @@ func (h *BlockHouse) compareLots() error {
 	for _, s := range h.where(func(s *spot) bool { return s.off && isPlace(s.code) }) {
 		want[key{s.code, s.label, s.owner != nil}]++
 	}
-	if maps.DeleteFunc(got, func(_ key, n uint32) bool { return n == 0 }); !maps.Equal(got, want) {
+	maps.DeleteFunc(got, func(_ key, n uint32) bool { return n == 0 })
+	if !maps.Equal(got, want) {
 		return fmt.Errorf("the lots are %v, want %v", got, want)
 	}
 	return nil

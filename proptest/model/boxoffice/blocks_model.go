@@ -54,7 +54,10 @@ func listOf(spots []*spot) (list []uint32) {
 	return list
 }
 
-func (s *spot) open() { s.off, s.label = false, inventory.Label{} }
+func (s *spot) open() {
+	s.off = false
+	s.label = inventory.Label{}
+}
 
 // end returns when the spot's block ends. Blocks without an end sort after all others, and spots on general sale last.
 func (s *spot) end() int64 {
@@ -86,7 +89,8 @@ func (m *blockModel) find(list []uint32, channel string) (found []*spot, ok bool
 
 func (o *blockOrder) take(spots []*spot) {
 	for _, s := range spots {
-		if s.owner = o; s.off {
+		s.owner = o
+		if s.off {
 			o.spots = slices.Insert(o.spots, o.ofChannel, s)
 			o.ofChannel++
 		} else {
@@ -102,7 +106,9 @@ func (o *blockOrder) give(list []uint32) {
 			if s.code != code {
 				continue
 			}
-			if s.owner, o.spots = nil, slices.Delete(o.spots, i, i+1); i < o.ofChannel {
+			s.owner = nil
+			o.spots = slices.Delete(o.spots, i, i+1)
+			if i < o.ofChannel {
 				o.ofChannel--
 			}
 			break
@@ -124,7 +130,8 @@ func (m *blockModel) takeOffSale(spots []*spot, label inventory.Label) {
 			m.ages++
 			s.age = m.ages
 		}
-		s.off, s.label = true, label
+		s.off = true
+		s.label = label
 	}
 }
 

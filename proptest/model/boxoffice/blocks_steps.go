@@ -50,7 +50,8 @@ func (h *BlockHouse) someSeatIsTaken(list []uint32) bool {
 
 func (h *BlockHouse) block() error {
 	c := &shard.Restrict{Label: h.someLabel(), Key: h.NewKey()}
-	if c.Seats, c.Places = h.randomSeats(); h.Roll(4) > 0 {
+	c.Seats, c.Places = h.randomSeats()
+	if h.Roll(4) > 0 {
 		c.Hash = channelKeyOf(c.Label.Channel)
 	}
 	spots, enough := h.find(c.Places, "")
@@ -69,7 +70,8 @@ func (h *BlockHouse) block() error {
 	}
 	changed := len(spots)
 	for _, seat := range c.Seats {
-		if spots = append(spots, h.spots[seat]); !h.spots[seat].off {
+		spots = append(spots, h.spots[seat])
+		if !h.spots[seat].off {
 			changed++
 		}
 	}
@@ -132,7 +134,8 @@ func (h *BlockHouse) endChannel() error {
 
 // changeChart gives the first area another capacity. Places on general sale go first, then the newest of the others.
 func (h *BlockHouse) changeChart() error {
-	place, capacity := inventory.AreaCode(0, 1), 3+h.Roll(5)
+	place := inventory.AreaCode(0, 1)
+	capacity := 3 + h.Roll(5)
 	inArea := func(s *spot) bool { return s.code == place }
 	chart, plan, err := h.PutChart(h.now, blockSeats, blockSeats, uint32(capacity), blockPlaces)
 	if err != nil {
@@ -199,7 +202,8 @@ func (h *BlockHouse) changeHold() error {
 		return nil
 	}
 	_, list := h.randomSeats()
-	if list = slices.Concat(slices.DeleteFunc(listOf(o.spots), isPlace), list); len(list) == 0 {
+	list = slices.Concat(slices.DeleteFunc(listOf(o.spots), isPlace), list)
+	if len(list) == 0 {
 		return nil
 	}
 	dropped, added := inventory.Difference(listOf(o.spots), list)
@@ -226,7 +230,8 @@ func (h *BlockHouse) book() error {
 
 // move moves a booking's seat to one on general sale, which gives the booking another hold.
 func (h *BlockHouse) move() error {
-	o, to := h.someOrder(true), h.spots[h.Roll(blockSeats)]
+	o := h.someOrder(true)
+	to := h.spots[h.Roll(blockSeats)]
 	if o == nil || h.hasTicketList(o) || isPlace(listOf(o.spots)[0]) || to.status() != inventory.Available {
 		return nil
 	}
@@ -264,7 +269,8 @@ func (h *BlockHouse) giveUp() (err error) {
 		} else {
 			_, _, err = h.expect(nil, &shard.CancelSeats{Booking: o.booking, Seats: one})
 		}
-		if o.give(one); len(o.spots) == 0 {
+		o.give(one)
+		if len(o.spots) == 0 {
 			h.remove(o)
 		}
 	}

@@ -18,8 +18,10 @@ func (h *BlockHouse) shrinkHold() error {
 	one := []uint32{property.Pick(h.Dice, o.spots...).code}
 	c := &boxoffice.ChangeHold{Hold: o.hold, Shrink: true, Key: h.NewKey()}
 	var want error
-	if c.Seats, _ = inventory.Without(listOf(o.spots), one); property.OneIn(h.Dice, 4) {
-		c.Seats, want = inventory.Union(listOf(o.spots), []uint32{inventory.AreaCode(1, 1)}), inventory.ErrBadRequest
+	c.Seats, _ = inventory.Without(listOf(o.spots), one)
+	if property.OneIn(h.Dice, 4) {
+		c.Seats = inventory.Union(listOf(o.spots), []uint32{inventory.AreaCode(1, 1)})
+		want = inventory.ErrBadRequest
 	}
 	out, done, err := h.expect(want, c)
 	if done {
@@ -31,7 +33,8 @@ func (h *BlockHouse) shrinkHold() error {
 
 // exchange moves a ticket to any seat or area, which may be a channel's, with or without a payment.
 func (h *BlockHouse) exchange() error {
-	o, to := h.someOrder(true), []uint32{property.Pick(h.Dice, h.spots...).code}
+	o := h.someOrder(true)
+	to := []uint32{property.Pick(h.Dice, h.spots...).code}
 	if o == nil {
 		return nil
 	}
@@ -40,14 +43,16 @@ func (h *BlockHouse) exchange() error {
 		return nil
 	}
 	c := h.changeOf(o, boxoffice.ActionExchange, from)
-	c.Changes[0].Seat, c.Channel = to[0], h.someChannel()
+	c.Changes[0].Seat = to[0]
+	c.Channel = h.someChannel()
 	spots, enough := h.find(to, c.Channel)
 	if enough && spots[0].off || !isPlace(to[0]) && c.Channel != "" && h.spots[to[0]].label.Channel == c.Channel {
 		c.FromChannel = 1
 	}
 	want := unavailableUnless(enough)
 	if property.OneIn(h.Dice, 8) { // it was priced before the channel changed
-		c.FromChannel, want = 1-c.FromChannel, boxoffice.ErrBookingChanged
+		c.FromChannel = 1 - c.FromChannel
+		want = boxoffice.ErrBookingChanged
 	}
 	if property.OneIn(h.Dice, 2) {
 		c.Payment = boxoffice.Payment{Amount: 100, Currency: [3]byte{'E', 'U', 'R'}, Method: []byte("bank"), TTL: minute}
@@ -67,8 +72,10 @@ func (h *BlockHouse) exchange() error {
 // settle ends the newest payment, and reports whether it has succeeded.
 func (h *BlockHouse) settle(p *boxoffice.Payment) (paid bool, err error) {
 	c := &shard.Settle{Checkout: h.Second.State.Checkouts(), Word: shard.ReportDeclined, Amount: p.Amount, Currency: p.Currency}
-	if paid = !property.OneIn(h.Dice, 4); paid {
-		c.Word, c.Payment = shard.ReportCaptured, []byte("payment")
+	paid = !property.OneIn(h.Dice, 4)
+	if paid {
+		c.Word = shard.ReportCaptured
+		c.Payment = []byte("payment")
 	}
 	_, _, err = h.expect(nil, c)
 	return paid, err

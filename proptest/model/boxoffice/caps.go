@@ -77,7 +77,8 @@ func (h *CapHouse) issued(name string) (n int) {
 // predict returns the rejection of somebody who has some tickets and wants others instead. Its Err is nil if they may have them.
 func (h *CapHouse) predict(wanted, has []string, dated bool) inventory.Outcome {
 	for i, l := range h.limits {
-		gain, left := countType(wanted, l.Name)-countType(has, l.Name), max(int(l.Tickets)-h.issued(l.Name), 0)
+		gain := countType(wanted, l.Name) - countType(has, l.Name)
+		left := max(int(l.Tickets)-h.issued(l.Name), 0)
 		switch {
 		case gain > 0 && dated && (h.now < l.From || l.Until != 0 && h.now >= l.Until):
 			return inventory.Outcome{Err: boxoffice.ErrTypeNotOnSale, Number: uint32(i)}
@@ -125,11 +126,13 @@ func (h *CapHouse) noteSales() {
 				s.types = s.pending
 				h.Seen["paid exchange"]++
 			}
-			s.move, s.pending = 0, nil
+			s.move = 0
+			s.pending = nil
 		}
 		for _, r := range h.First.Office.Resales(0, n) {
 			if i := r.Ticket - 1; r.Status == boxoffice.ResaleSold && s.types[i] != "" {
-				if s.types[i] = ""; s.pending != nil {
+				s.types[i] = ""
+				if s.pending != nil {
 					s.pending[i] = ""
 				}
 				h.Seen["resold"]++
@@ -150,11 +153,13 @@ func (h *CapHouse) noteOffers() error {
 		}
 	}
 	for _, hold := range slices.Sorted(maps.Keys(offered)) {
-		p, lost := offered[hold], false
+		p := offered[hold]
+		lost := false
 		types := h.wishes[p.Number]
 		for i := range types {
 			if h.predict(types[:i+1], nil, true).Err != nil {
-				types[i], lost = "", true
+				types[i] = ""
+				lost = true
 				h.Seen["offered without a type"]++
 			}
 		}
@@ -184,6 +189,7 @@ func (h *CapHouse) Verify() error {
 // Thaw completes all payments and cancels the event, after which no ticket may count.
 func (h *CapHouse) Thaw() error {
 	err := errors.Join(h.answerAll(), h.Verify(), h.do(&boxoffice.CancelEvent{Reason: "storm", Refund: true}))
-	h.granted, h.sales = nil, nil
+	h.granted = nil
+	h.sales = nil
 	return errors.Join(err, h.Verify(), h.twins.Thaw())
 }

@@ -44,7 +44,8 @@ func claimTerms(types []string) *boxoffice.Terms {
 func (h *CapHouse) typedPlaces(codes []uint32, types []string) []boxoffice.Place {
 	list := places(h.priced(codes))
 	for i := range list {
-		list[i].Type, list[i].Amount = types[i], ticketPrice
+		list[i].Type = types[i]
+		list[i].Amount = ticketPrice
 	}
 	return list
 }
@@ -60,7 +61,8 @@ func (h *CapHouse) changeLimits() error {
 			c.Limits.Types = &h.limits
 		}
 	}
-	if h.over = property.OneIn(h.Dice, 6); h.over {
+	h.over = property.OneIn(h.Dice, 6)
+	if h.over {
 		c.OffsaleAt = h.now
 	}
 	h.settings++
@@ -94,7 +96,8 @@ func (h *CapHouse) changeHold() error {
 	if !ok {
 		return nil
 	}
-	has, types := h.granted[hold.Number], h.randomTypes(inventory.People(hold.Seats))
+	types := h.randomTypes(inventory.People(hold.Seats))
+	has := h.granted[hold.Number]
 	var c command.Command = &boxoffice.ChangeHold{Hold: hold.Number, Seats: hold.Seats, Terms: typeTerms(types)}
 	parties := h.First.Office.Parties(0, 0, boxoffice.MaxWaiting)
 	switch i := slices.IndexFunc(parties, func(p boxoffice.Party) bool { return p.Hold == hold.Number }); {
@@ -141,7 +144,8 @@ func (h *CapHouse) answer(c shard.CheckoutInfo, outcome providerOutcome) error {
 		return err
 	}
 	hold, _ := h.event().HoldInfo(c.Hold)
-	types, before := h.granted[c.Hold], h.records
+	types := h.granted[c.Hold]
+	before := h.records
 	late := c.State == shard.CheckoutLapsed && outcome >= takenAtOnce && types != nil && !h.over && h.areFree(hold.Seats)
 	want := h.predict(types, nil, false).Err == nil
 	if err := h.do(&r); err != nil || !late {
@@ -156,7 +160,9 @@ func (h *CapHouse) answer(c shard.CheckoutInfo, outcome providerOutcome) error {
 
 // importTypes imports a ticket, which no limit prevents.
 func (h *CapHouse) importTypes() error {
-	codes, types, hold := h.randomSeats(1), h.randomTypes(1), h.event().LastHold()+1
+	codes := h.randomSeats(1)
+	types := h.randomTypes(1)
+	hold := h.event().LastHold() + 1
 	if !h.areFree(codes) || !property.OneIn(h.Dice, 3) {
 		return nil
 	}
@@ -173,7 +179,8 @@ func (h *CapHouse) joinWithTypes() error {
 	if h.over || h.hasRoomFor(size) {
 		return nil
 	}
-	types, key := h.randomTypes(size), h.NewKey()
+	types := h.randomTypes(size)
+	key := h.NewKey()
 	c := &boxoffice.JoinWaitlist{
 		Wish: boxoffice.Wish{Quantity: size, Apart: true}, Holder: fmt.Append(nil, "party ", h.Keys), Offer: 5 * minute, Key: key, Terms: *claimTerms(types),
 	}
@@ -188,11 +195,13 @@ func (h *CapHouse) someTicket(action boxoffice.Action) (*sale, *boxoffice.Change
 	}
 	c.Booking = property.Pick(h.Dice, slices.Sorted(maps.Keys(h.sales))...)
 	s := h.sales[c.Booking]
-	if c.Hold, c.From = h.event().Booking(c.Booking).Hold, h.First.Office.Tickets(0, c.Booking); c.From.Revision == 0 {
+	c.Hold, c.From = h.event().Booking(c.Booking).Hold, h.First.Office.Tickets(0, c.Booking)
+	if c.From.Revision == 0 {
 		for _, p := range h.typedPlaces(h.event().BookingSeats(c.Booking), s.types) {
 			t := boxoffice.SoldTicket(p.Seat)
 			t.Type, t.Amount = p.Type, p.Amount
-			c.From.SoldAs, c.From.List = c.Hold, append(c.From.List, t)
+			c.From.SoldAs = c.Hold
+			c.From.List = append(c.From.List, t)
 		}
 	}
 	if valid := c.From.List.Valid(); len(valid) > 0 {
@@ -208,8 +217,11 @@ func (h *CapHouse) exchange() error {
 	if c.Changes == nil || s.move != 0 {
 		return nil
 	}
-	change, types := &c.Changes[0], slices.Clone(s.types)
-	change.Type, c.Override, c.Tax = h.randomTypes(1)[0], property.OneIn(h.Dice, 3), "note"
+	change := &c.Changes[0]
+	types := slices.Clone(s.types)
+	change.Type = h.randomTypes(1)[0]
+	c.Override = property.OneIn(h.Dice, 3)
+	c.Tax = "note"
 	types[change.Index] = change.Type
 	if to := h.randomSeats(1); h.areFree(to) && property.OneIn(h.Dice, 2) {
 		change.Seat = to[0]
@@ -219,7 +231,8 @@ func (h *CapHouse) exchange() error {
 	}
 	return h.try(h.predict(types, s.types, !c.Override), command.Envelope{Cmd: c}, func(out *shard.Result) {
 		if c.Payment.Amount > 0 {
-			s.move, s.pending = out.Count, types
+			s.move = out.Count
+			s.pending = types
 		} else {
 			s.types = types
 		}
@@ -235,9 +248,11 @@ func (h *CapHouse) endTicket() error {
 	case c.Changes == nil || property.OneIn(h.Dice, 4):
 		return h.do(&shard.CancelSeats{Booking: c.Booking})
 	case !h.over && s.move == 0 && property.OneIn(h.Dice, 2):
-		c.Action, c.Tax = boxoffice.ActionGiveBack, "note"
+		c.Action = boxoffice.ActionGiveBack
+		c.Tax = "note"
 	default:
-		s.types[c.Changes[0].Index], s.pending = "", nil
+		s.types[c.Changes[0].Index] = ""
+		s.pending = nil
 	}
 	return h.do(c)
 }
@@ -247,7 +262,8 @@ func (h *CapHouse) withdraw() error {
 	s, c := h.someTicket(boxoffice.ActionTakeBack)
 	for _, r := range h.First.Office.Resales(0, c.Booking) {
 		if r.Status == boxoffice.ResaleOpen && s.move == 0 && h.areFree([]uint32{r.Seat}) {
-			c.Changes, c.Resales = nil, []uint32{r.Number}
+			c.Changes = nil
+			c.Resales = []uint32{r.Number}
 			h.Seen["taken back"]++
 			return h.do(c)
 		}

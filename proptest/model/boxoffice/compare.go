@@ -24,7 +24,8 @@ func (h *House) Verify() error {
 
 // compareBookings checks that the replica has exactly the model's active bookings.
 func (h *House) compareBookings(m *machine.Seats) error {
-	e, shown := m.State.Event(0), 0
+	e := m.State.Event(0)
+	shown := 0
 	for n := uint32(1); n <= e.Bookings(); n++ {
 		if e.Booking(n).State != inventory.BookingBooked || !m.State.BookingIsShown(0, n) {
 			continue
@@ -79,7 +80,8 @@ func (h *House) compareBooking(o *boxoffice.Office, n uint32, b *booking) error 
 		if r.Status != boxoffice.ResaleTakenBack {
 			continue
 		}
-		if takenBack[r.Seat]++; takenBack[r.Seat] > b.takenBack[r.Seat] {
+		takenBack[r.Seat]++
+		if takenBack[r.Seat] > b.takenBack[r.Seat] {
 			return fmt.Errorf("seat %d is listed as taken back more than %d times", r.Seat, b.takenBack[r.Seat])
 		}
 	}
@@ -96,10 +98,12 @@ func (h *House) compareDoors(o *boxoffice.Office) error {
 			return fmt.Errorf("check-in %d is %+v, want that of %+v", c.number, got, c.TicketRef)
 		}
 	}
-	came, inside := make(map[boxoffice.TicketRef]bool), 0
+	came := make(map[boxoffice.TicketRef]bool)
+	inside := 0
 	for _, c := range h.checkins {
 		if !c.exit && !came[c.TicketRef] {
-			if came[c.TicketRef] = true; h.isInside(c.TicketRef) {
+			came[c.TicketRef] = true
+			if h.isInside(c.TicketRef) {
 				inside++
 			}
 		}

@@ -93,7 +93,8 @@ func (h *House) must(c command.Envelope) (shard.Result, error) {
 // expect applies a command of the office, which must be refused with want, or succeed if that is nil. done says that it has
 // succeeded; it is then repeated, which must change nothing.
 func (h *House) expect(want error, c boxoffice.Command) (out shard.Result, done bool, err error) {
-	if out, err = h.apply(command.Envelope{Cmd: c}); err != nil {
+	out, err = h.apply(command.Envelope{Cmd: c})
+	if err != nil {
 		return out, false, err
 	}
 	if !errors.Is(out.Err, want) {

@@ -148,7 +148,8 @@ func (h *House) split(tickets []ticket) (going, staying []ticket) {
 		if staying[i].seat == place {
 			i = len(staying) - 1
 		}
-		going, staying = slices.Insert(going, 0, staying[i]), slices.Delete(staying, i, i+1)
+		going = slices.Insert(going, 0, staying[i])
+		staying = slices.Delete(staying, i, i+1)
 	}
 	return sorted(going), staying
 }
@@ -189,7 +190,8 @@ func (h *House) follow() error {
 		if mv := h.moves[record.Checkout]; mv != nil {
 			sold = mv.take
 		} else if b := h.holds[hold]; b != nil {
-			h.bookings[n], sold = b, codes(b.tickets)
+			h.bookings[n] = b
+			sold = codes(b.tickets)
 			delete(h.holds, hold)
 			h.Seen["sold"]++
 		} else {

@@ -56,15 +56,23 @@ func (p *provider) answer(c *shard.CheckoutInfo, l providerOutcome) (shard.Settl
 	case c.State == shard.CheckoutPaying, c.State == shard.CheckoutLapsed:
 		p.begin(&r, l)
 	case c.State == shard.CheckoutBooked && l == declined:
-		m.reserved, r.Word = 0, shard.ReportUncollected
+		m.reserved = 0
+		r.Word = shard.ReportUncollected
 	case c.State == shard.CheckoutBooked:
-		m.captured, m.reserved, r.Word = m.reserved, 0, shard.ReportCaptured
+		m.captured = m.reserved
+		m.reserved = 0
+		r.Word = shard.ReportCaptured
 	case c.State == shard.CheckoutUnwinding && c.Taken:
-		m.returned, r.Word, r.Step = m.captured, shard.ReportRefunded, c.Returned
+		m.returned = m.captured
+		r.Word = shard.ReportRefunded
+		r.Step = c.Returned
 	case c.State == shard.CheckoutUnwinding:
-		m.reserved, r.Word = 0, shard.ReportVoided
+		m.reserved = 0
+		r.Word = shard.ReportVoided
 	case c.State == shard.CheckoutRefunding:
-		m.returned, r.Word, r.Step = m.returned+c.Refunding, shard.ReportRefunded, c.Returned
+		m.returned += c.Refunding
+		r.Word = shard.ReportRefunded
+		r.Step = c.Returned
 	default:
 		return r, fmt.Errorf("checkout %d is open in state %d", c.Number, c.State)
 	}
@@ -84,11 +92,14 @@ func (p *provider) begin(r *shard.Settle, l providerOutcome) {
 		r.Word = shard.ReportFailed
 		return
 	case takenAtOnce:
-		m.captured, r.Word = r.Amount, shard.ReportCaptured
+		m.captured = r.Amount
+		r.Word = shard.ReportCaptured
 	default:
-		m.reserved, r.Word = r.Amount, shard.ReportAuthorized
+		m.reserved = r.Amount
+		r.Word = shard.ReportAuthorized
 	}
-	p.payments, r.Payment = append(p.payments, m), []byte(m.id)
+	p.payments = append(p.payments, m)
+	r.Payment = []byte(m.id)
 }
 
 // stepProvider lets the provider answer about one open checkout.

@@ -10,9 +10,11 @@ import (
 // sell sells listed seats and places to a booking record. Up to unsold places, which is what the area has left, stay on the list.
 func (h *House) sell(buyer uint32, codes []uint32, unsold uint32) {
 	for _, code := range codes {
-		seat, stay := code, 0
+		seat := code
+		stay := 0
 		if code >= seats {
-			seat, stay = place, int(unsold)
+			seat = place
+			stay = int(unsold)
 		}
 		listed := h.onSale(seat)
 		for _, i := range slices.Backward(listed[:max(len(listed)-stay, 0)]) { // the last ones stay

@@ -22,7 +22,8 @@ func (h *House) erase() error {
 	if b == nil || !property.OneIn(h.Dice, 3) {
 		return nil
 	}
-	b.buyer, b.mail = "", mailLog{}
+	b.buyer = ""
+	b.mail = mailLog{}
 	for i := range b.tickets {
 		b.tickets[i].name = ""
 	}
@@ -72,7 +73,8 @@ type holderOf struct {
 
 // holders returns the holders of all holds, bookings and parties of the second replica.
 func (h *House) holders() map[holderOf]string {
-	all, e := make(map[holderOf]string), h.Second.State.Event(0)
+	all := make(map[holderOf]string)
+	e := h.Second.State.Event(0)
 	for n, hold := range e.Holds() {
 		all[holderOf{group.EraseHold, n}] = string(hold.Holder())
 	}

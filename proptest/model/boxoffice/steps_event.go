@@ -31,12 +31,15 @@ func (h *House) change(base int64, over bool) error {
 	case h.cancelled:
 		want = boxoffice.ErrEventCancelled
 	case h.settings > 1 && property.OneIn(h.Dice, 8):
-		c.IfVersion, want = h.settings-1, boxoffice.ErrSettingsChanged
+		c.IfVersion = h.settings - 1
+		want = boxoffice.ErrSettingsChanged
 	}
 	if _, done, err := h.expect(want, c); !done {
 		return err
 	}
-	if h.base, h.over = base, over; c.DropOverrides {
+	h.base = base
+	h.over = over
+	if c.DropOverrides {
 		h.rewriteVouchers()
 	}
 	h.settings++
@@ -97,7 +100,8 @@ func (h *House) cancelEvent() error {
 	if _, _, err := h.expect(nil, &boxoffice.CancelEvent{Reason: "storm", Refund: refund}); err != nil {
 		return err
 	}
-	h.cancelled, h.over = true, true
+	h.cancelled = true
+	h.over = true
 	if refund {
 		for _, n := range slices.Collect(maps.Keys(h.bookings)) {
 			h.end(n)

@@ -26,7 +26,9 @@ func (h *House) sendMail() error {
 			h.Seen["mail without an address"]++
 		case property.OneIn(h.Dice, 3):
 			h.Seen["mail rejected"]++
-			note.Mail.Reply, b.mail.resends, b.mail.rejected = 550, b.mail.resends+1, true
+			note.Mail.Reply = 550
+			b.mail.resends++
+			b.mail.rejected = true
 		default:
 			h.Seen["mail accepted"]++
 			b.mail = mailLog{resends: b.mail.resends + 1, accepted: b.mail.accepted + 1, told: note.Mail.Content}

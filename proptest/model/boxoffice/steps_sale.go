@@ -30,7 +30,8 @@ func (h *House) randomSeats(count int) (list []uint32) {
 	from = append(from, slices.Repeat([]uint32{place}, max(count-len(from), 3))...)
 	for range count {
 		i := h.Roll(len(from))
-		list, from = inventory.Union(list, from[i:i+1]), slices.Delete(from, i, i+1)
+		list = inventory.Union(list, from[i:i+1])
+		from = slices.Delete(from, i, i+1)
 	}
 	return list
 }
@@ -143,17 +144,25 @@ func (h *House) payHold(n uint32) error {
 
 // newOrder gives a booking an order with the buyer's name, a name for each seat and accepted terms, or none.
 func (h *House) newOrder(b *booking, wanted bool) (order boxoffice.Order) {
-	if b.order, b.buyer, b.terms = "", "", nil; wanted {
-		b.order, b.buyer, b.terms = fmt.Sprint("order ", h.Keys), fmt.Sprint("buyer", h.Keys), []string{fmt.Sprint("/terms/", h.settings)}
+	b.order = ""
+	b.buyer = ""
+	b.terms = nil
+	if wanted {
+		b.order = fmt.Sprint("order ", h.Keys)
+		b.buyer = fmt.Sprint("buyer", h.Keys)
+		b.terms = []string{fmt.Sprint("/terms/", h.settings)}
 	}
 	for i := range b.tickets {
 		t := &b.tickets[i]
-		if t.name = ""; wanted && t.seat != place {
+		t.name = ""
+		if wanted && t.seat != place {
 			t.name = fmt.Sprint("guest ", i, " of ", b.order)
 			order.Names = append(order.Names, boxoffice.SeatName{Seat: t.seat, Name: t.name})
 		}
 	}
-	order.Reference, order.BuyerName, order.Terms = b.order, b.buyer, b.terms
+	order.Reference = b.order
+	order.BuyerName = b.buyer
+	order.Terms = b.terms
 	if wanted {
 		order.Email = b.buyer + "@example.org"
 	}
@@ -214,7 +223,8 @@ func (h *House) cancel() error {
 	if len(b.tickets) > 0 && !property.OneIn(h.Dice, 3) {
 		var going []ticket
 		going, staying = h.split(b.tickets)
-		c.Seats, c.Refund = codes(going), total(going)
+		c.Seats = codes(going)
+		c.Refund = total(going)
 	}
 	cmd := command.Envelope{Cmd: c}
 	if len(c.Seats) > 0 && property.OneIn(h.Dice, 2) {
@@ -223,7 +233,8 @@ func (h *House) cancel() error {
 		}
 		cmd = command.Envelope{Cmd: &boxoffice.CancelPlaces{Cancel: *c, Has: codes(b.tickets)}}
 	}
-	if b.tickets = staying; len(staying) == 0 && (len(c.Seats) == 0 || len(h.givenBack(n)) == 0) {
+	b.tickets = staying
+	if len(staying) == 0 && (len(c.Seats) == 0 || len(h.givenBack(n)) == 0) {
 		h.end(n)
 	} else {
 		h.Seen["some tickets cancelled"]++

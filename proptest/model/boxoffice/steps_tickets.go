@@ -32,7 +32,8 @@ func (h *House) move() error {
 		}
 	}
 	mv := &move{booking: n, has: sorted(slices.Concat(staying, coming)), take: codes(coming)}
-	from, to := places(slices.Concat(staying, going))[len(staying):], places(slices.Concat(staying, coming))[len(staying):]
+	from := places(slices.Concat(staying, going))[len(staying):]
+	to := places(slices.Concat(staying, coming))[len(staying):]
 	for i := range going {
 		mv.pairs = append(mv.pairs, boxoffice.Pair{From: from[i].Seat, To: to[i].Seat})
 	}
@@ -60,7 +61,8 @@ func (h *House) move() error {
 	default:
 		h.rebook(mv)
 		h.sell(mv.booking, mv.take, h.unsoldPlaces())
-		if h.Seen["move"]++; more < 0 {
+		h.Seen["move"]++
+		if more < 0 {
 			h.Seen["refunded move"]++
 		}
 	}
@@ -141,7 +143,8 @@ func (h *House) takeBack() error {
 		return err
 	}
 	b := h.bookings[n]
-	if b.tickets = sorted(slices.Concat(b.tickets, given)); b.takenBack == nil {
+	b.tickets = sorted(slices.Concat(b.tickets, given))
+	if b.takenBack == nil {
 		b.takenBack = make(map[uint32]int)
 	}
 	for _, t := range given {
@@ -164,12 +167,14 @@ func (h *House) checkIn() error {
 		t.Code = property.Pick(h.Dice, has...).Seat
 	}
 	if len(h.checkins) > 0 && property.OneIn(h.Dice, 3) {
-		t, has = property.Pick(h.Dice, h.checkins...).TicketRef, nil
+		t = property.Pick(h.Dice, h.checkins...).TicketRef
+		has = nil
 		if b := h.bookings[t.Booking]; b != nil {
 			has = places(b.tickets)
 		}
 	}
-	exit, came := property.OneIn(h.Dice, 3), h.checkinOf(t) >= 0
+	exit := property.OneIn(h.Dice, 3)
+	came := h.checkinOf(t) >= 0
 	var want error
 	switch {
 	case exit && came:
@@ -187,7 +192,8 @@ func (h *House) checkIn() error {
 	}
 	out, done, err := h.expect(want, c)
 	if done {
-		if h.checkins = append(h.checkins, checkin{out.Number, t, exit}); came && !exit {
+		h.checkins = append(h.checkins, checkin{out.Number, t, exit})
+		if came && !exit {
 			h.Seen["came back"]++
 		}
 	}
@@ -218,11 +224,13 @@ func (h *House) join() error {
 	if h.isolated() {
 		if !h.hasRoomFor(p.quantity) && property.OneIn(h.Dice, 4) {
 			var err error
-			if p.ticket, err = h.visit(key.Hash); err != nil {
+			p.ticket, err = h.visit(key.Hash)
+			if err != nil {
 				return err
 			}
 		}
-		c.Entrant, p.behind = key.Hash, h.queue.newest
+		c.Entrant = key.Hash
+		p.behind = h.queue.newest
 	}
 	var want error
 	switch {

@@ -20,14 +20,16 @@ const (
 // override those. Claims use only the voucher that is in the settings.
 func (h *House) changeVoucher() error {
 	v := boxoffice.Voucher{Code: property.Pick(h.Dice, voucher, "GIFT", "CARD"), Percent: uint32(1+h.Roll(3)) * 1000, Uses: maxVoucherUses}
-	v.InSettings, v.Withdrawn = v.Code == voucher, property.OneIn(h.Dice, 4)
+	v.InSettings = v.Code == voucher
+	v.Withdrawn = property.OneIn(h.Dice, 4)
 	v.Limits = boxoffice.VoucherLimits{Until: property.Pick(h.Dice, 0, 0, h.now, h.now+10*minute), Tickets: uint32(h.Roll(5)), PerUse: uint32(h.Roll(4))}
 	c := &boxoffice.ChangeVouchers{IfVersion: h.settings, Limit: voucherLimit, List: []boxoffice.Voucher{v}, Key: h.NewKey()}
 	was, listed := h.vouchers[v.Code]
 	var want error
 	switch {
 	case property.OneIn(h.Dice, 8):
-		c.IfVersion, want = h.settings+1, boxoffice.ErrSettingsChanged
+		c.IfVersion = h.settings + 1
+		want = boxoffice.ErrSettingsChanged
 	case !listed && !v.InSettings && !v.Withdrawn && len(h.vouchers) >= voucherLimit:
 		want = boxoffice.ErrTooManyVouchers
 	}
@@ -38,7 +40,8 @@ func (h *House) changeVoucher() error {
 	if wasValid := listed && !was.Withdrawn || !listed && v.InSettings; (out.Count == 1) != (wasValid == v.Withdrawn) {
 		return fmt.Errorf("%+v adds or withdraws %d codes, and the code was valid: %v", v, out.Count, wasValid)
 	}
-	if h.vouchers[v.Code] = v; v.InSettings {
+	h.vouchers[v.Code] = v
+	if v.InSettings {
 		h.settings++
 	} else if v.Withdrawn {
 		delete(h.vouchers, v.Code)
@@ -58,12 +61,14 @@ func (h *House) rewriteVouchers() {
 func (h *House) usage(except uint32) (u boxoffice.Usage) {
 	for n, b := range h.holds {
 		if b.voucher && h.isHeld(n) && n != except {
-			u.Uses, u.Tickets = u.Uses+1, u.Tickets+uint32(len(b.tickets))
+			u.Uses++
+			u.Tickets += uint32(len(b.tickets))
 		}
 	}
 	for n, b := range h.bookings {
 		if b.voucher {
-			u.Uses, u.Tickets = u.Uses+1, u.Tickets+uint32(len(b.tickets)+len(h.givenBack(n)))
+			u.Uses++
+			u.Tickets += uint32(len(b.tickets)+len(h.givenBack(n)))
 		}
 	}
 	return u
@@ -74,8 +79,10 @@ func (h *House) usage(except uint32) (u boxoffice.Usage) {
 func (h *House) currentTerms(tickets int, replaced uint32) (boxoffice.EventTerms, error) {
 	t := boxoffice.EventTerms{Settings: h.settings, HoldTerms: boxoffice.HoldTerms{Voucher: voucher}, VoucherUses: maxVoucherUses}
 	v, listed := h.vouchers[voucher]
-	if t.Limits.Tickets = voucherTickets; listed {
-		t.Discount, t.Limits = boxoffice.Discount{Listed: true, Percent: v.Percent}, v.Limits
+	t.Limits.Tickets = voucherTickets
+	if listed {
+		t.Discount = boxoffice.Discount{Listed: true, Percent: v.Percent}
+		t.Limits = v.Limits
 	}
 	t.SetTickets(uint32(tickets))
 	switch used, l := h.usage(replaced), t.Limits; {
@@ -97,9 +104,11 @@ func (h *House) voucherTerms(tickets int, replaced uint32) (*boxoffice.Terms, er
 	switch {
 	case !property.OneIn(h.Dice, 10):
 	case t.Discount.Listed && property.OneIn(h.Dice, 2):
-		t.Limits.Until, want = t.Limits.Until+1, boxoffice.ErrSettingsChanged
+		t.Limits.Until++
+		want = boxoffice.ErrSettingsChanged
 	default:
-		t.Discount, want = boxoffice.Discount{Listed: true, Percent: t.Discount.Percent + 1}, boxoffice.ErrSettingsChanged
+		t.Discount = boxoffice.Discount{Listed: true, Percent: t.Discount.Percent + 1}
+		want = boxoffice.ErrSettingsChanged
 	}
 	return &boxoffice.Terms{Events: []boxoffice.EventTerms{t}}, want
 }
@@ -132,11 +141,15 @@ func (h *House) setPartyVoucher() error {
 		return nil
 	}
 	p := property.Pick(h.Dice, open...)
-	c, source := &boxoffice.SetPartyTerms{Party: p.Number, Key: h.NewKey()}, noVoucher
+	c := &boxoffice.SetPartyTerms{Party: p.Number, Key: h.NewKey()}
+	source := noVoucher
 	var want error
 	if !property.OneIn(h.Dice, 5) {
 		terms, refusal := h.voucherTerms(int(p.Wish.Quantity), p.Hold)
-		if c.Terms, want, source = *terms, refusal, fromSettings; terms.Events[0].Discount.Listed {
+		c.Terms = *terms
+		want = refusal
+		source = fromSettings
+		if terms.Events[0].Discount.Listed {
 			source = fromList
 		}
 	}
@@ -167,7 +180,8 @@ func (h *House) offerOf(codes []uint32, source partyVoucher) *booking {
 		return b
 	}
 	if t, err := h.currentTerms(len(b.tickets), 0); err == nil && (t.Discount.Listed || source == fromSettings) {
-		b.voucher, b.discount = true, t.Discount
+		b.voucher = true
+		b.discount = t.Discount
 		h.Seen["offered with the voucher"]++
 	} else {
 		h.Seen["offered without the voucher"]++

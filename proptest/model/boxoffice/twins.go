@@ -50,7 +50,8 @@ func (p *twins[M]) Apply(now int64, c command.Envelope) (shard.Result, error) {
 			return shard.Result{}, fmt.Errorf("replica %d after %T: %w", i+1, c.Cmd, err)
 		}
 	}
-	a, b := results[0].Result, results[1].Result
+	a := results[0].Result
+	b := results[1].Result
 	if fmt.Sprint(a.Err) != fmt.Sprint(b.Err) || a.Number != b.Number || a.Count != b.Count {
 		return a, fmt.Errorf("%T: one replica returns %+v, the other %+v", c.Cmd, a, b)
 	}

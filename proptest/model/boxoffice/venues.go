@@ -107,9 +107,11 @@ func (w *Venues) used(venue string) (n directory.Amounts) {
 
 // exceeds returns ErrQuotaExceeded if a caller may not add so much to a venue.
 func (w *Venues) exceeds(venue string, by directory.Scope, r directory.Resource, more int64) error {
-	limit, total := w.limit(venue, r), w.used(venue)[r]+more
+	limit := w.limit(venue, r)
+	total := w.used(venue)[r] + more
 	if limit == directory.Default {
-		if limit = directory.Defaults[r]; len(by) == 0 {
+		limit = directory.Defaults[r]
+		if len(by) == 0 {
 			return nil
 		}
 		for _, other := range by {

@@ -47,8 +47,10 @@ func (w *Venues) saveDraft() error {
 	by, id, _ := w.pickChart()
 	n := len(w.saves) + 1
 	c := &directory.SaveDraft{ChartID: id, By: by, Revision: uint64(n), IfRevision: w.pickRevision(id), Key: [16]byte{byte(n), byte(n >> 8)}}
-	c.Name, c.Design = fmt.Sprint(n), w.pickDocument()
-	if c.KeepPictures = property.OneIn(w, 2); !c.KeepPictures && !property.OneIn(w, 3) {
+	c.Name = fmt.Sprint(n)
+	c.Design = w.pickDocument()
+	c.KeepPictures = property.OneIn(w, 2)
+	if !c.KeepPictures && !property.OneIn(w, 3) {
 		c.Pictures = w.pickDocument()
 	}
 	w.saves = append(w.saves, c)
@@ -70,7 +72,8 @@ func (w *Venues) saveAgain() error {
 
 func (w *Venues) save(c *directory.SaveDraft) error {
 	var want error
-	old, venue := w.drafts[c.ChartID], chartVenues[c.ChartID]
+	old := w.drafts[c.ChartID]
+	venue := chartVenues[c.ChartID]
 	switch {
 	case !inScope(c.By, venue):
 		want = directory.ErrForeignChart
@@ -99,7 +102,9 @@ func (w *Venues) save(c *directory.SaveDraft) error {
 		return fmt.Errorf("save %d returns revision %d", c.Revision, out.Token)
 	}
 	next := cmp.Or(old, &draft{first: c})
-	if next.last, w.drafts[c.ChartID] = c, next; !c.KeepPictures {
+	w.drafts[c.ChartID] = next
+	next.last = c
+	if !c.KeepPictures {
 		next.pictures = c.Pictures
 	}
 	return nil
@@ -141,7 +146,8 @@ func (w *Venues) sweep() error {
 
 // verifyDrafts compares the drafts with the model, and checks that the directory has exactly the documents that they need.
 func (w *Venues) verifyDrafts() error {
-	d, needed := w.directory(), make(map[uint32]bool)
+	d := w.directory()
+	needed := make(map[uint32]bool)
 	for _, by := range callerScopes {
 		var got []string
 		for _, r := range d.OwnedDrafts(by) {
@@ -157,7 +163,8 @@ func (w *Venues) verifyDrafts() error {
 		if err != nil || got.Revision != r.last.Revision || got.Design != r.last.Design || got.Pictures != r.pictures {
 			return fmt.Errorf("the draft of %s is %+v (%v), and the model says %+v with %v", id, got, err, r.last, r.pictures)
 		}
-		needed[r.last.Design.Bytes], needed[r.pictures.Bytes] = true, true
+		needed[r.last.Design.Bytes] = true
+		needed[r.pictures.Bytes] = true
 	}
 	for n := uint32(1); n <= 4; n++ {
 		if kept := d.Chart(draftDocument(n).Sum) != nil; kept != needed[n] {

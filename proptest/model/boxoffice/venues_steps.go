@@ -64,7 +64,8 @@ func (w *Venues) storeChart() error {
 	if versions := w.charts[id]; len(versions) > 0 {
 		current = versions[len(versions)-1]
 	}
-	if expected = uint32(w.Roll(4)); c.Conditional && expected > 0 {
+	expected = uint32(w.Roll(4))
+	if c.Conditional && expected > 0 {
 		c.If = chartDocument(expected).Sum
 	}
 	if want == nil && c.Conditional && current != expected && current != doc.Seats {
@@ -112,7 +113,8 @@ func (w *Venues) setQuota() error {
 	c := &directory.SetQuota{Venue: property.Pick(w, venueIDs...)}
 	limits := directory.Amounts{}
 	for r := range directory.Resources {
-		c.Limits[r], limits[r] = directory.Unchanged, w.limit(c.Venue, r)
+		limits[r] = w.limit(c.Venue, r)
+		c.Limits[r] = directory.Unchanged
 	}
 	r := property.Pick(w, directory.Events, directory.Seats, directory.Charts)
 	c.Limits[r] = property.Pick[int64](w, directory.Default, directory.Default, 1, 3)
@@ -135,7 +137,8 @@ func (w *Venues) place() error {
 	w.created++
 	doc := chartDocument(w.charts[chart][len(w.charts[chart])-1])
 	create := shard.CreateEvent{ID: fmt.Sprint(e.venue, ":", w.Roll(2)), Chart: doc.Sum, Epoch: [16]byte{w.created}, Secret: [32]byte{w.created}}
-	e.place, e.seats = directory.PlaceEvent{Series: "summer", ChartID: chart, Create: create, By: by}, int64(doc.Seats)
+	e.place = directory.PlaceEvent{Series: "summer", ChartID: chart, Create: create, By: by}
+	e.seats = int64(doc.Seats)
 	return w.admit(e)
 }
 
@@ -143,7 +146,8 @@ func (w *Venues) place() error {
 func (w *Venues) placeAgain(e *venueEvent) error {
 	var want error
 	if e.removedAt != 0 {
-		if want = shard.ErrEventDeleted; e.removedAt+inventory.Retention <= w.now {
+		want = shard.ErrEventDeleted
+		if e.removedAt+inventory.Retention <= w.now {
 			return nil
 		}
 	}
@@ -152,7 +156,8 @@ func (w *Venues) placeAgain(e *venueEvent) error {
 }
 
 func (w *Venues) admit(e *venueEvent) error {
-	id, by := e.place.Create.ID, e.place.By
+	id := e.place.Create.ID
+	by := e.place.By
 	want := shard.ErrEventExists
 	if w.events[id] == nil {
 		want = cmp.Or(w.exceeds(e.venue, by, directory.Events, 1), w.exceeds(e.venue, by, directory.Seats, e.seats))
@@ -164,7 +169,8 @@ func (w *Venues) admit(e *venueEvent) error {
 		w.Seen["id used again"]++
 	}
 	e.nonce, e.series = w.directory().Listed(id).Nonce, cmp.Or(w.seriesFor(e.venue, by), e)
-	w.events[id], w.all = e, append(w.all, e)
+	w.events[id] = e
+	w.all = append(w.all, e)
 	return nil
 }
 
@@ -175,10 +181,12 @@ func (w *Venues) seriesFor(venue string, by directory.Scope) *venueEvent {
 		return live[at].series
 	}
 	for _, e := range live {
-		mine, invited := true, false
+		mine := true
+		invited := false
 		for _, o := range live {
 			if o.series == e.series {
-				mine, invited = mine && inScope(by, o.venue), invited || inScope(o.place.By, venue)
+				mine = mine && inScope(by, o.venue)
+				invited = invited || inScope(o.place.By, venue)
 			}
 		}
 		if len(by) > 0 && mine || len(by) == 0 && invited {
@@ -199,7 +207,8 @@ func (w *Venues) create(e *venueEvent) error {
 		return err
 	}
 	out, err := w.expect(1, nil, &e.place.Create)
-	e.inGroup, e.no = true, out.Event
+	e.inGroup = true
+	e.no = out.Event
 	return err
 }
 
@@ -210,8 +219,10 @@ func (w *Venues) activate(e *venueEvent) error {
 	}
 	id := e.place.Create.ID
 	var want error
-	if e.active = e.removedAt == 0; !e.active {
-		if want = shard.ErrUnknownEvent; w.events[id] != nil {
+	e.active = e.removedAt == 0
+	if !e.active {
+		want = shard.ErrUnknownEvent
+		if w.events[id] != nil {
 			w.Seen["late activation"]++
 		}
 	}
@@ -232,7 +243,8 @@ func (w *Venues) sell(e *venueEvent) error {
 	if err != nil || e.deleted {
 		return err
 	}
-	if e.booked = property.OneIn(w, 3); e.booked {
+	e.booked = property.OneIn(w, 3)
+	if e.booked {
 		_, err = w.expect(1, nil, &shard.Book{Event: e.no, Hold: h.Number})
 	} else {
 		_, err = w.expect(1, nil, &shard.Release{Event: e.no, Hold: h.Number})
@@ -243,7 +255,9 @@ func (w *Venues) sell(e *venueEvent) error {
 // grow reserves seats for a change, so many that two venues of a key can exceed the default together.
 func (w *Venues) grow(e *venueEvent) error {
 	c := &directory.Reserve{By: e.place.By}
-	c.ID, c.Placement, c.Seats = e.place.Create.ID, e.nonce, property.Pick[uint32](w, 3, 6_000_000)
+	c.ID = e.place.Create.ID
+	c.Placement = e.nonce
+	c.Seats = property.Pick[uint32](w, 3, 6_000_000)
 	want := shard.ErrUnknownEvent
 	if e.removedAt == 0 {
 		want = w.exceeds(e.venue, c.By, directory.Seats, int64(c.Seats)-e.seats)

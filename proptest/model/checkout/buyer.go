@@ -31,7 +31,8 @@ func (x *Run) someSeats(event uint32) (seats []uint32) {
 
 // hold claims seats of one night, or of both.
 func (x *Run) hold() error {
-	holder, ttl := []byte(property.Pick(x.Dice, "ann", "bob", "cid")), property.Pick[int64](x.Dice, 1_000, 20_000, 60_000)
+	holder := []byte(property.Pick(x.Dice, "ann", "bob", "cid"))
+	ttl := property.Pick[int64](x.Dice, 1_000, 20_000, 60_000)
 	event := uint32(x.Roll(x.events))
 	if x.events == 1 || x.Roll(4) > 0 {
 		c := &shard.Hold{Event: event, Seats: x.someSeats(event), TTL: ttl, Holder: holder}
@@ -70,7 +71,8 @@ func (x *Run) pay() error {
 		return nil
 	}
 	c := &shard.Pay{Event: event, Hold: h.Number, Method: []byte("till"), Options: []byte("{}"), Grace: property.Pick[int64](x.Dice, 0, 5_000, 30_000)}
-	c.Amount, c.Currency = property.Pick[int64](x.Dice, 12_50, 12_50, 7, 0), [3]byte{'E', 'U', 'R'}
+	c.Amount = property.Pick[int64](x.Dice, 12_50, 12_50, 7, 0)
+	c.Currency = [3]byte{'E', 'U', 'R'}
 	if c.Amount == 0 && x.Roll(2) == 0 {
 		c.Currency = [3]byte{}
 	}

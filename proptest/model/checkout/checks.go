@@ -157,7 +157,8 @@ func (x *Run) checkTotals() error {
 	if open := slices.Collect(x.house.OpenCheckouts(0)); len(open) > 0 {
 		return fmt.Errorf("nothing may be open at the end, but %d checkouts are; the first is %s: %+v", len(open), checkoutNames[open[0].State], open[0])
 	}
-	cost, standing := map[string]int64{}, map[string]bool{}
+	cost := map[string]int64{}
+	standing := map[string]bool{}
 	for no := range uint32(x.events) {
 		e := x.house.Event(no)
 		if c := e.Counts(); c.Held > 0 || e.Areas() > 0 && e.Area(0).Held > 0 {
@@ -203,7 +204,8 @@ const maxCallDelay = 600_000
 // finish stops all failures: pending calls arrive, time passes, and the leader continues until nothing is
 // left to do. That must end, with the right result.
 func (x *Run) finish() error {
-	x.noFailures, x.chooseFate = true, nil
+	x.noFailures = true
+	x.chooseFate = nil
 	if x.Roll(3) > 0 || len(x.leaders) > 1 {
 		x.leaders = []*process{{since: x.now}}
 	}

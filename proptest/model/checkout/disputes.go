@@ -43,7 +43,8 @@ func (x *Run) disputePayment() error {
 			return x.decideDispute(d, dispute.Won)
 		}
 	}
-	late, before := &shard.RecordDispute{Report: d.chargeback}, x.digest()
+	late := &shard.RecordDispute{Report: d.chargeback}
+	before := x.digest()
 	late.Status = dispute.Open
 	if _, err := x.do(late); err != nil || x.digest() == before {
 		return err

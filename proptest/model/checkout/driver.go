@@ -105,7 +105,8 @@ func (x *Run) openJobs(l *process) []*job {
 		}
 		j := &job{n: info.Number, memory: saga.New(), info: info, mustLookUp: true}
 		if info.State == shard.CheckoutPaying && info.Began > l.since {
-			j.memory, j.mustLookUp = saga.Fresh(), false
+			j.memory = saga.Fresh()
+			j.mustLookUp = false
 			x.tally["fresh"]++
 		}
 		l.jobs = append(l.jobs, j)
@@ -130,7 +131,8 @@ func (x *Run) advance(l *process, j *job) (moved bool, err error) {
 					w.job = nil
 				}
 			}
-			j.answer, j.phase = saga.Answer{Err: errNoAnswer}, jobAnswered
+			j.answer = saga.Answer{Err: errNoAnswer}
+			j.phase = jobAnswered
 		}
 		return false, nil
 	case jobAnswered:
@@ -141,7 +143,8 @@ func (x *Run) advance(l *process, j *job) (moved bool, err error) {
 		v := saga.JudgeAnswer(&j.info, &j.memory, j.step, j.answer, x.times())
 		j.phase = jobIdle
 		if v.Settled {
-			j.report, j.phase = v.Settle, jobSettling
+			j.report = v.Settle
+			j.phase = jobSettling
 			if err := x.reserveAgain(j); err != nil {
 				return true, err
 			}

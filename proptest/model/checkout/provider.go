@@ -77,7 +77,8 @@ func (t *fakeProvider) do(s saga.Step) (p payment.Payment, err error) {
 	case saga.Authorize:
 		d, err = t.authorize(&s.Charge)
 	case saga.Lookup:
-		if d = t.find(s.Charge.Key, s.Charge.PaymentID); d == nil || d.id == "" {
+		d = t.find(s.Charge.Key, s.Charge.PaymentID)
+		if d == nil || d.id == "" {
 			err = payment.ErrUnknownPayment
 		}
 	case saga.Capture:
@@ -137,17 +138,21 @@ func (t *fakeProvider) decide(d *deposit, first bool) {
 	case roll == 5 || roll == 6:
 		d.status = payment.Declined
 	case t.x.Roll(4) < t.capturesAtOnce:
-		d.reserved, d.captures["at once"] = true, true
+		d.reserved = true
+		d.captures["at once"] = true
 		t.captureMoney(d)
 	default:
-		d.status, d.reserved = payment.Authorized, true
+		d.status = payment.Authorized
+		d.reserved = true
 	}
 	t.x.tally[string(d.status)]++
 	t.notify(d, false)
 }
 
 func (t *fakeProvider) captureMoney(d *deposit) {
-	d.status, d.captureCount, d.captured = payment.Captured, d.captureCount+1, d.captured+d.amount.Amount
+	d.status = payment.Captured
+	d.captureCount++
+	d.captured += d.amount.Amount
 }
 
 // notify sends a webhook. An essential one is never dropped, because nothing else would reveal the change.
@@ -236,7 +241,8 @@ func (x *Run) providerMoves() error {
 		x.tally["let go"]++
 		x.provider.notify(d, false)
 	case d.status == payment.Declined && x.Roll(2) == 0:
-		d.status, d.reserved = payment.Authorized, true
+		d.status = payment.Authorized
+		d.reserved = true
 		if x.provider.capturesAtOnce > 0 {
 			d.captures["at once"] = true
 			x.provider.captureMoney(d)

@@ -41,13 +41,17 @@ var stories = []story{
 	{name: "good for once", begin: func(x *Run) { x.provider.singleUse = true }, ends: "c"},
 	{name: "pending, then yes", dice: fixedDice{8: rollPending}, then: func(x *Run, step int, _ *shard.CheckoutInfo) error {
 		if d := x.provider.find(holdName(0, 1), ""); step > 3 && d != nil && d.status == payment.Pending {
-			d.status, d.reserved = payment.Authorized, true
+			d.status = payment.Authorized
+			d.reserved = true
 		}
 		return nil
 	}, ends: "c"},
 	{name: "pending permanently", dice: fixedDice{8: rollPending}, ends: "v"},
 	{name: "another amount", dice: fixedDice{5: 4}, begin: func(x *Run) { x.rates.call = 1 }, ends: "fv"},
-	{name: "another amount at once", dice: fixedDice{5: 4}, begin: func(x *Run) { x.rates.call, x.provider.capturesAtOnce = 1, 4 }, ends: "fr"},
+	{name: "another amount at once", dice: fixedDice{5: 4}, begin: func(x *Run) {
+		x.rates.call = 1
+		x.provider.capturesAtOnce = 4
+	}, ends: "fr"},
 	{name: "released at step 3", then: onStep(3, (*Run).releaseFirst), ends: "cv"},
 	{name: "released at step 1", then: onStep(1, (*Run).releaseFirst), ends: "v"},
 	{name: "late", then: onStep(2, func(x *Run) error { x.now += 60_000; return x.sweep() }), ends: "cv"},
@@ -138,7 +142,8 @@ func (k *tableCase) play() (byte, error) {
 		return fateAnswered
 	}
 	var held shard.Result
-	if held, err = x.do(&shard.Hold{Seats: []uint32{0, 1}, TTL: 20_000, Holder: []byte("ann")}); err != nil || held.Err != nil {
+	held, err = x.do(&shard.Hold{Seats: []uint32{0, 1}, TTL: 20_000, Holder: []byte("ann")})
+	if err != nil || held.Err != nil {
 		return 0, fmt.Errorf("hold: %w, %w", err, held.Err)
 	}
 	x.now++

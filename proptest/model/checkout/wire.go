@@ -86,7 +86,8 @@ func (x *Run) answer(j *job, s saga.Step) {
 }
 
 func (j *job) setAnswer(p payment.Payment, err error) {
-	j.answer, j.phase = saga.Answer{Payment: p, Err: err}, jobAnswered
+	j.answer = saga.Answer{Payment: p, Err: err}
+	j.phase = jobAnswered
 }
 
 // arrive lets a random pending call arrive.

@@ -51,7 +51,8 @@ func holderName(n int) string { return "person " + strconv.Itoa(n) }
 
 func (x *Run) entrant(m *Model) waitroom.Entrant {
 	e := waitroom.Entrant{ID: holderIDs[x.Roll(people)], Request: x.request(m)}
-	lanes, events := 4, 1
+	lanes := 4
+	events := 1
 	if m != nil {
 		lanes, events = len(m.Lanes), len(m.Events)
 	}
@@ -151,9 +152,12 @@ func (x *Run) openMore() error {
 	case 0:
 		c.ID = "event/one"
 	case 1:
-		c.ID, c.Event = "", 99
+		c.ID = ""
+		c.Event = 99
 	case 2:
-		c.ID, c.Event, c.Config.MaxActive = "event/none", 98, 0
+		c.ID = "event/none"
+		c.Event = 98
+		c.Config.MaxActive = 0
 	}
 	return x.open(c)
 }

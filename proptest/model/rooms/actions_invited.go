@@ -51,7 +51,8 @@ func (x *Run) withdraw() error {
 func (x *Run) joinGuests(no uint32, m *Model, n int) error {
 	c := &waitroom.JoinInvited{Room: no, Requests: true}
 	for range n {
-		e, code := x.entrant(m), x.code()
+		e := x.entrant(m)
+		code := x.code()
 		who := slices.Index(holderIDs[:], e.ID)
 		if x.Roll(3) > 0 {
 			code = fmt.Sprintf("guest%02d", who%codes)

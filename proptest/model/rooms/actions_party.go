@@ -11,13 +11,16 @@ import (
 // party lets somebody join the waiting list of an event whose sale is not over, as the box office would.
 func (x *Run) party() error {
 	m := property.Pick(x.Dice, x.models...).general()
-	event, who := property.Pick(x.Dice, m.Events...), x.Roll(people)
-	holder, code := holderName(who), property.Pick(x.Dice, "", x.code(), fmt.Sprintf("guest%02d", who%codes))
+	event := property.Pick(x.Dice, m.Events...)
+	who := x.Roll(people)
+	holder := holderName(who)
+	code := property.Pick(x.Dice, "", x.code(), fmt.Sprintf("guest%02d", who%codes))
 	if x.stock.Ended[event] {
 		return nil
 	}
 	a, b := both(x, func(rs *waitroom.Rooms) (r partyResult) {
-		if r.seats, r.err = rs.RefuseParty(event, []byte(holder), code); r.err == nil {
+		r.seats, r.err = rs.RefuseParty(event, []byte(holder), code)
+		if r.err == nil {
 			r.newest, r.own = rs.AddParty(x.now, event, holderIDs[who], []byte(holder), code)
 		}
 		return r
@@ -51,7 +54,8 @@ func (m *Model) addParty(now int64, id [16]byte, holder, code string) (r partyRe
 	if t := m.newest(id); t != nil {
 		r.own = t.No
 	}
-	r.seats, r.newest = m.seatsAllowed(holder), uint32(len(m.Tickets))
+	r.seats = m.seatsAllowed(holder)
+	r.newest = uint32(len(m.Tickets))
 	return r
 }
 

@@ -27,7 +27,8 @@ func (x *Run) apply(c waitroom.Command, m *Model, effect func() error) error {
 func (x *Run) allowRequests(no uint32, m *Model) error {
 	name := uint64(1 + x.Roll(4))
 	return x.apply(&waitroom.AllowRequests{Room: no, Names: waitroom.Names{Categories: []uint64{name}}}, m, func() error {
-		if m.TakesRequests = true; !slices.Contains(m.Names.Categories, name) {
+		m.TakesRequests = true
+		if !slices.Contains(m.Names.Categories, name) {
 			m.Names.Categories = append(slices.Clip(m.Names.Categories), name)
 		}
 		return nil
@@ -43,7 +44,8 @@ func (x *Run) request(m *Model) waitroom.PackedRequest {
 		Accessible: 7, Companion: 5, Categories: [4]uint8{63, 1, 32, 62}, HasMaxPrice: true, MaxPrice: 262_142_000,
 		Types: [3]waitroom.TypeCount{{Type: 1, Count: 15}, {Type: 8, Count: 1}, {Type: 15, Count: 9}},
 	})
-	q.Quantity, q.Apart = property.Pick[uint8](x.Dice, 1, 2, 4, 15), property.OneIn(x.Dice, 2)
+	q.Quantity = property.Pick[uint8](x.Dice, 1, 2, 4, 15)
+	q.Apart = property.OneIn(x.Dice, 2)
 	x.packed[q.Pack()] = q
 	return q.Pack()
 }
@@ -76,11 +78,14 @@ func (x *Run) useOffer() error {
 		next := x.stock.newHold(x.stock.Kept[h])
 		x.stock.release(h)
 		both(x, func(rs *waitroom.Rooms) int { rs.NoteReplacement(h.Event, h.Hold, next.Hold); return 0 })
-		t.Holds[0], t.Offer = next, waitroom.Offer{Event: h.Event, Hold: next.Hold}
+		t.Holds[0] = next
+		t.Offer = waitroom.Offer{Event: h.Event, Hold: next.Hold}
 		x.seen["offer replaced"]++
 		return nil
 	}
-	pass, until, miss := waitroom.Pass{Room: m.No, Ticket: t.No}, t.Deadline, property.Pick(x.Dice, 0, 0, 0, waitroom.MissLimit)
+	pass := waitroom.Pass{Room: m.No, Ticket: t.No}
+	until := t.Deadline
+	miss := property.Pick(x.Dice, 0, 0, 0, waitroom.MissLimit)
 	if property.OneIn(x.Dice, 4) { // a gate has let the buyer into the shop
 		if err := x.applyVisit(m, &waitroom.Visit{Pass: pass, Event: h.Event, Idle: 300}); err != nil {
 			return err
@@ -95,7 +100,9 @@ func (x *Run) useOffer() error {
 	x.sawIf(until > session, "offer extends the session")
 	m.sawIf(session < t.SessionEnd && t.SessionEnd < until, "offer extends an idle session")
 	t.SessionEnd = max(t.SessionEnd, until)
-	if t.Deadline, t.Offer.Pending = max(session, until), false; miss != 0 {
+	t.Deadline = max(session, until)
+	t.Offer.Pending = false
+	if miss != 0 {
 		t.Offer = waitroom.Offer{Miss: miss}
 		x.stock.release(h)
 	}

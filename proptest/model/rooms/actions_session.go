@@ -162,7 +162,8 @@ func (x *Run) announce() error {
 	no, m := x.room()
 	c := &waitroom.Set{Room: no, Announce: true, Message: property.Pick(x.Dice, "", "the stalls are sold out", strings.Repeat("x", 500), strings.Repeat("x", 501))}
 	if property.OneIn(x.Dice, 4) {
-		c.Mask, c.MaxActive = waitroom.SetMaxActive, property.Pick[uint32](x.Dice, 0, 9, 40)
+		c.Mask = waitroom.SetMaxActive
+		c.MaxActive = property.Pick[uint32](x.Dice, 0, 9, 40)
 	}
 	return x.setTo(m, c)
 }

@@ -61,7 +61,10 @@ func (x *Run) stepBy(limit int) error {
 		more     bool
 	}
 	x.beginEntry()
-	defer func() { x.shares, x.stock.Busy = 0, false }()
+	defer func() {
+		x.shares = 0
+		x.stock.Busy = false
+	}()
 	step := (*waitroom.Rooms).Step
 	if x.Roll(4) > 0 { // a run has too few rooms for them to share the limit too
 		step = (*waitroom.Rooms).StepShared
@@ -134,7 +137,8 @@ func (x *Run) crash() error {
 	}
 	sum := (*at).Digest()
 	in := bytes.NewReader(append(slices.Clone(b), "behind it"...))
-	if *at, err = waitroom.Restore(in, x.stock, nil, nil); err != nil {
+	*at, err = waitroom.Restore(in, x.stock, nil, nil)
+	if err != nil {
 		return err
 	}
 	(*at).SetSeller(x.stock)
@@ -172,7 +176,10 @@ func (x *Run) restore() error {
 	}
 	x.eras++
 	before := x.epochs()
-	x.models, x.now, x.watch, x.steps = nil, max(x.now, x.saved.now), watch{}, make([]int, len(x.saved.m))
+	x.models = nil
+	x.now = max(x.now, x.saved.now)
+	x.watch = watch{}
+	x.steps = make([]int, len(x.saved.m))
 	for _, at := range []**waitroom.Rooms{&x.rooms, &x.replica} {
 		rs, err := waitroom.Restore(bytes.NewReader(x.saved.bytes), x.stock, nil, nil)
 		if err == nil {

@@ -20,7 +20,8 @@ func TestEveryChangeIsListed(t *testing.T) {
 		}
 		step := property.Stepper(x)
 		for range 40 {
-			before, was := x.rooms.Room(0).Info(x.now), privateParts(x)
+			before := x.rooms.Room(0).Info(x.now)
+			was := privateParts(x)
 			if err := step(); err != nil {
 				t.Fatal(err)
 			}
@@ -55,7 +56,8 @@ func privateParts(x *Run) (list []privatePart) {
 		if !ok {
 			return list
 		}
-		if a.State = max(a.State, waitroom.Waiting); a.Deadline == 0 {
+		a.State = max(a.State, waitroom.Waiting)
+		if a.Deadline == 0 {
 			a.KeyNo = 0
 		}
 		t, _ := x.rooms.Room(0).Ticket(n, x.now)

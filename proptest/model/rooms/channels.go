@@ -36,7 +36,8 @@ func (x *Run) presale() error {
 		return nil
 	}
 	m := property.Pick(x.Dice, x.models...).general()
-	event, opens := property.Pick(x.Dice, m.Events...), int64(math.MaxInt64)
+	event := property.Pick(x.Dice, m.Events...)
+	opens := int64(math.MaxInt64)
 	x.stock.From[Pool{event, fans}] = x.now + property.Pick[int64](x.Dice, 0, 500, 20_000)
 	for _, e := range m.Events {
 		opens = min(opens, x.stock.Supply(e, fans, x.now).OpensAt)
@@ -49,7 +50,8 @@ func (x *Run) presale() error {
 		case len(lines) == 0:
 			x.addLine(m, opens)
 		case opens != math.MaxInt64:
-			if lines[0].openIfDue(x.now); lines[0].Phase == waitroom.Before {
+			lines[0].openIfDue(x.now)
+			if lines[0].Phase == waitroom.Before {
 				x.sawIf(lines[0].Cfg.OpensAt != opens, "presale moved")
 				lines[0].Cfg.OpensAt = opens
 			}
@@ -62,10 +64,18 @@ func (x *Run) presale() error {
 func (x *Run) addLine(m *Model, opens int64) {
 	info := x.rooms.Room(m.No).Info(x.now)
 	c := &waitroom.OpenRoom{ID: fmt.Sprint("channel/", len(x.models)), Config: m.Cfg}
-	c.Config.OpensAt, c.Seed = opens, sha256.Sum256(slices.Concat(info.Secret[:], info.Epoch[:], []byte("usher channel seed "+fans)))
+	c.Config.OpensAt = opens
+	c.Seed = sha256.Sum256(slices.Concat(info.Secret[:], info.Epoch[:], []byte("usher channel seed "+fans)))
 	line := newModelRoom(&x.group, c)
-	line.Channel, line.General, line.Events, line.Eras = fans, m.No, slices.Clone(m.Events), []uint32{0, 1}
-	if line.State, line.Reason, line.Message, line.KeyNo = m.State, m.Reason, m.Message, m.KeyNo; !m.isAdmitting() {
+	line.Channel = fans
+	line.General = m.No
+	line.Events = slices.Clone(m.Events)
+	line.Eras = []uint32{0, 1}
+	line.State = m.State
+	line.Reason = m.Reason
+	line.Message = m.Message
+	line.KeyNo = m.KeyNo
+	if !m.isAdmitting() {
 		line.Since = 0
 	}
 	x.models, x.steps = append(x.models, line), append(x.steps, 0)

@@ -31,7 +31,8 @@ func (x *Run) compare(rs *waitroom.Rooms) error {
 				return fmt.Errorf("room %s: %w", m.ID, err)
 			}
 		}
-		if due = due || m.due(x.now); m.Channel != "" {
+		due = due || m.due(x.now)
+		if m.Channel != "" {
 			continue
 		}
 		if err := cmp.Or(m.compareInvitations(rs), m.compareParties(rs)); err != nil {
@@ -45,7 +46,8 @@ func (x *Run) compare(rs *waitroom.Rooms) error {
 }
 
 func (m *Model) compareInfo(r *waitroom.Room, now int64) error {
-	got, invitations := r.Info(now), m.general().Invitations
+	got := r.Info(now)
+	invitations := m.general().Invitations
 	want := waitroom.RoomInfo{
 		No: m.No, ID: m.ID, Events: m.Events, Config: m.Cfg, State: m.State, Reason: m.Reason, Message: m.Message, Phase: m.Phase, Pace: m.Pace,
 		Version: got.Version, KeyNo: m.KeyNo, Epoch: got.Epoch, Secret: [32]byte{7}, Eras: got.Eras, Joined: uint32(len(m.Tickets)),
@@ -122,7 +124,11 @@ func (m *Model) compareDraw(r *waitroom.Room, _ int64) error {
 	var list []waitroom.DrawEntry
 	var places []uint32 // by ticket
 	if m.DrawAt != 0 && m.Phase == waitroom.Line {
-		want.Done, want.Seed, want.Entrants, want.Digest, want.At = true, m.Seed, uint32(len(m.Listed)), m.Digest, m.DrawAt
+		want.Done = true
+		want.Seed = m.Seed
+		want.Entrants = uint32(len(m.Listed))
+		want.Digest = m.Digest
+		want.At = m.DrawAt
 		for _, n := range m.Listed {
 			t := m.ticket(n)
 			list = append(list, waitroom.DrawEntry{ID: t.ID, Lane: t.Lane, Place: t.Place})

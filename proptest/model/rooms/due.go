@@ -19,7 +19,9 @@ type cachedDue struct {
 // check compares the cached time with a walk over all rooms.
 func (c *cachedDue) check(x *Run, rs *waitroom.Rooms) error {
 	if c.of != rs {
-		c.of, c.writes, c.left = rs, new(shard.Writes), make(map[Pool]waitroom.Supply)
+		c.of = rs
+		c.writes = new(shard.Writes)
+		c.left = make(map[Pool]waitroom.Supply)
 		rs.OnWrite(c.writes.Note)
 	}
 	events := 0

@@ -90,7 +90,8 @@ type Lane struct {
 }
 
 func newModelRoom(g *group, c *waitroom.OpenRoom) *Model {
-	no, now := uint32(len(g.models)), g.now
+	no := uint32(len(g.models))
+	now := g.now
 	m := &Model{
 		group: g, No: no, General: no, ID: c.ID, Events: []uint32{c.Event}, Cfg: c.Config, Seed: c.Seed, KeyNo: 1,
 		Eras: []uint32{0}, CreditAt: now, Lanes: []*Lane{{}},
@@ -106,7 +107,8 @@ func newModelRoom(g *group, c *waitroom.OpenRoom) *Model {
 
 func (m *Model) clone() *Model {
 	c := *m
-	c.Tickets, c.Lanes = nil, nil
+	c.Tickets = nil
+	c.Lanes = nil
 	for _, t := range m.Tickets {
 		u := *t
 		u.Holds = slices.Clone(t.Holds)
@@ -117,7 +119,10 @@ func (m *Model) clone() *Model {
 		k.Line = slices.Clone(l.Line)
 		c.Lanes = append(c.Lanes, &k)
 	}
-	c.Events, c.Eras, c.Admissions, c.GaveUp = slices.Clone(m.Events), slices.Clone(m.Eras), slices.Clone(m.Admissions), slices.Clone(m.GaveUp)
+	c.Events = slices.Clone(m.Events)
+	c.Eras = slices.Clone(m.Eras)
+	c.Admissions = slices.Clone(m.Admissions)
+	c.GaveUp = slices.Clone(m.GaveUp)
 	c.GaveUpNear = slices.Clone(m.GaveUpNear)
 	c.Invitations = nil
 	for _, v := range m.Invitations {
@@ -193,7 +198,11 @@ func (m *Model) end(t *Ticket, as waitroom.TicketState) {
 		m.sawIf(as == waitroom.GaveUp, "holder leaves an offer")
 		m.stock.EndOffer(m.now, t.Offer)
 	}
-	t.State, t.Deadline, t.Holds, t.Offer, t.Mailed = as, 0, nil, waitroom.Offer{}, false
+	t.State = as
+	t.Deadline = 0
+	t.Holds = nil
+	t.Offer = waitroom.Offer{}
+	t.Mailed = false
 	t.Session = 0
 	t.SessionEnd = 0
 }

@@ -115,7 +115,8 @@ func (m *Model) Enter(now int64, n, event uint32) (int64, error) {
 	case waitroom.TimedOut, waitroom.GaveUp, waitroom.Finished:
 		return 0, waitroom.ErrSessionOver
 	case waitroom.Admitted:
-		t.State, t.Deadline = waitroom.InShop, now+m.Cfg.Session
+		t.State = waitroom.InShop
+		t.Deadline = now + m.Cfg.Session
 		t.SessionEnd = t.Deadline
 	}
 	return t.Deadline, nil
@@ -208,7 +209,8 @@ func (m *Model) set(now int64, c *waitroom.Set) {
 	}
 	m.admit(now, admitOnTheWay)
 	shared := *c
-	if shared.Mask &^= waitroom.SetPace; shared.Mask != 0 || c.Announce {
+	shared.Mask &^= waitroom.SetPace
+	if shared.Mask != 0 || c.Announce {
 		for _, line := range m.channelLines() {
 			line.openIfDue(now)
 			line.set(now, &shared)

@@ -29,7 +29,8 @@ func (m *Model) openIfDue(now int64) {
 	if len(ids) == 0 {
 		return
 	}
-	m.Phase, m.DrawAt = waitroom.Drawing, now
+	m.Phase = waitroom.Drawing
+	m.DrawAt = now
 	order, digest := DrawOrder(m.Seed, ids)
 	m.Digest = digest
 	for i := range m.Lanes {

@@ -82,8 +82,10 @@ func (m *Model) JoinInvited(now int64, guests []waitroom.Guest) ([]waitroom.Join
 		if m.Channel != "" && v.Holder == "" && m.takesEntrants() && !m.general().useElsewhere(now, v, g.ID, g.Holder) {
 			continue
 		}
-		if list[i] = m.join(&g.Entrant); list[i].Ticket != 0 && v.Holder == "" && m.Channel == "" {
-			v.Holder, v.Ticket = g.Holder, list[i].Ticket
+		list[i] = m.join(&g.Entrant)
+		if list[i].Ticket != 0 && v.Holder == "" && m.Channel == "" {
+			v.Holder = g.Holder
+			v.Ticket = list[i].Ticket
 		}
 	}
 	m.admit(now, admitOnTheWay)
@@ -97,7 +99,9 @@ func (m *Model) useElsewhere(now int64, v *Invitation, id [16]byte, holder strin
 	if got.Ticket == 0 {
 		return false
 	}
-	if v.Holder, v.Ticket = holder, got.Ticket; got.New {
+	v.Holder = holder
+	v.Ticket = got.Ticket
+	if got.New {
 		m.giveUp(now, m.ticket(got.Ticket))
 	}
 	return true

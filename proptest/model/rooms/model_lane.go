@@ -18,13 +18,15 @@ func (m *Model) enqueue(t *Ticket) {
 	m.beginWaiting(int(t.Lane))
 	l := m.Lanes[t.Lane]
 	l.Line = append(l.Line, t.No)
-	t.State, t.Place = waitroom.Waiting, uint32(len(l.Line))
+	t.State = waitroom.Waiting
+	t.Place = uint32(len(l.Line))
 }
 
 // beginWaiting restarts the share of an empty lane, so that it cannot save up admissions while nobody waits in it.
 func (m *Model) beginWaiting(lane int) {
 	if l := m.Lanes[lane]; len(m.waitingIn(lane)) == 0 {
-		l.Base, l.Served = max(m.Clock, l.Last), 0
+		l.Base = max(m.Clock, l.Last)
+		l.Served = 0
 	}
 }
 
@@ -52,7 +54,8 @@ func (m *Model) advanceClock(lane int) {
 
 // earliest returns the eligible lane whose first ticket is due first, or -1 if there is none.
 func (m *Model) earliest(eligible func(lane int) bool) int {
-	best, at := -1, uint64(0)
+	best := -1
+	at := uint64(0)
 	for i, l := range m.Lanes {
 		if !eligible(i) {
 			continue
@@ -62,7 +65,8 @@ func (m *Model) earliest(eligible func(lane int) bool) int {
 			due = l.due()
 		}
 		if best < 0 || due < at {
-			best, at = i, due
+			best = i
+			at = due
 		}
 	}
 	return best

@@ -70,7 +70,8 @@ func (m *Model) admit(now int64, limit int) (done int) {
 			return done
 		}
 		m.advanceClock(int(t.Lane))
-		t.State, t.Deadline = waitroom.Admitted, now+m.Cfg.FirstUse
+		t.State = waitroom.Admitted
+		t.Deadline = now + m.Cfg.FirstUse
 		m.Admissions = append(m.Admissions, now)
 		m.Credit -= creditPerAdmission
 		m.sawIf(done > 0 && t.Request.Quantity > 0, "offer later in an entry")

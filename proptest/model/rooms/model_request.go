@@ -15,7 +15,8 @@ const (
 
 // outOfBudget reports whether the next request must wait for another entry. own is the room's work in this command.
 func (m *Model) outOfBudget(own int) bool {
-	all, share := m.worked >= offerBudget, m.shares > 0 && own > offerBudget/m.shares
+	all := m.worked >= offerBudget
+	share := m.shares > 0 && own > offerBudget/m.shares
 	m.sawIf(all, "budget is used up")
 	m.sawIf(share && !all, "share of the budget is used up")
 	return all || share
@@ -47,7 +48,8 @@ func (m *Model) SetContact(n uint32, mailed bool) error {
 		return waitroom.ErrUnknownTicket
 	}
 	was := t.Mailed
-	if t.Mailed = mailed && t.live(); !was && t.State == waitroom.Admitted {
+	t.Mailed = mailed && t.live()
+	if !was && t.State == waitroom.Admitted {
 		m.mail(t, m.ranked(t, func(s waitroom.Supply) bool { return !s.Over }))
 	}
 	return nil
@@ -72,7 +74,9 @@ func (m *Model) serve(t *Ticket) {
 		o, work := m.stock.Offer(m.now, &waitroom.Turn{
 			Request: t.Request, Names: m.Names, Events: events, Channel: m.Channel, Entrant: t.ID, MaxSeats: allowed, TTL: m.Cfg.FirstUse,
 		})
-		if t.Offer, m.worked = o, m.worked+work; o.Hold != 0 {
+		t.Offer = o
+		m.worked += work
+		if o.Hold != 0 {
 			t.Holds = []Hold{{o.Event, o.Hold}}
 			m.sawIf(!m.supply(o.Event).Left, "offer sells a night out")
 			m.sawIf(m.Channel != "", "offer in a channel's line")

@@ -150,7 +150,8 @@ func (x *Run) Verify() error {
 			return fmt.Errorf("copy %d has called its seller for\n%s\nmodel\n%s", i, strings.Join(calls, "\n"), strings.Join(x.stock.Calls, "\n"))
 		}
 	}
-	x.calls, x.stock.Calls = [2][]string{}, nil
+	x.calls = [2][]string{}
+	x.stock.Calls = nil
 	if a, b := x.rooms.Digest(), x.replica.Digest(); a != b {
 		return fmt.Errorf("the rooms and their replica must have the same digest, but have %016x and %016x", a, b)
 	}

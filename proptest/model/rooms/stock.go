@@ -48,7 +48,9 @@ func NewStock() *Stock {
 func (s *Stock) try(f func()) []string {
 	before := *s
 	defer func() { *s = before }()
-	s.Taken, s.Kept, s.Calls = maps.Clone(s.Taken), maps.Clone(s.Kept), nil
+	s.Taken = maps.Clone(s.Taken)
+	s.Kept = maps.Clone(s.Kept)
+	s.Calls = nil
 	f()
 	return s.Calls
 }

@@ -32,7 +32,8 @@ func (w *watch) check(x *Run) error {
 }
 
 func (w *watchedRoom) read(r *waitroom.Room, now int64) {
-	w.info, w.tickets = r.Info(now), w.tickets[:0]
+	w.info = r.Info(now)
+	w.tickets = w.tickets[:0]
 	for n := uint32(1); ; n++ {
 		t, ok := r.Ticket(n, now)
 		if !ok {
@@ -81,7 +82,8 @@ func (w *watchedRoom) checkVersion(was *watchedRoom) error {
 		w.info.Config.MaxActive != was.info.Config.MaxActive || w.info.Config.NewPerMinute != was.info.Config.NewPerMinute ||
 		w.info.Config.Session != was.info.Config.Session || w.info.Config.Auto != was.info.Config.Auto || w.info.Pacing != was.info.Pacing
 	for i := range min(len(w.tickets), len(was.tickets)) {
-		a, b := w.tickets[i], was.tickets[i]
+		a := w.tickets[i]
+		b := was.tickets[i]
 		a.Possible, b.Possible, a.Over, b.Over = false, false, false, false // these depend on the seats, not on the room
 		changed = changed || a != b
 	}

@@ -88,7 +88,9 @@ func (x *Run) Sweep() error {
 // prepare claims seats for a bundle (a multi-event hold) that is not decided yet, in this group or another.
 func (x *Run) prepare() error {
 	c := *x.claim().(*shard.Claim)
-	c.Any, c.Key, c.Txn = false, inventory.Key{}, x.txn()
+	c.Any = false
+	c.Key = inventory.Key{}
+	c.Txn = x.txn()
 	for _, b := range x.m.Bundles {
 		if b.State == shard.BundleOpen && b.Home == 0 && len(b.Parts) == 0 && x.Roll(2) == 0 {
 			c.Txn = shard.Txn{Bundle: b.Number}

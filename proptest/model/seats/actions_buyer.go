@@ -17,7 +17,8 @@ type BuyerRun struct{ *Run }
 // NewBuyerRun creates a world of three nights in one house.
 func NewBuyerRun(d property.Dice) (BuyerRun, error) {
 	x := newRun(d)
-	x.buyers, x.highest = true, make(map[string]uint64)
+	x.buyers = true
+	x.highest = make(map[string]uint64)
 	spec := drawHouse(uint64(x.Roll(1 << 12)))
 	spec.Areas = []seating.PlanArea{{Capacity: 900}}
 	chart, err := x.putChart(1, uint32(len(spec.Seats)), []byte("chart"))
@@ -58,7 +59,8 @@ func (g *gen) crowd() inventory.Item {
 
 // stand makes a buyer claim many places, and then seats, which count towards the same limit.
 func (x BuyerRun) stand() error {
-	it, holder := x.crowd(), x.Holder()
+	it := x.crowd()
+	holder := x.Holder()
 	if err := x.Do(&shard.Hold{Event: it.Event, Seats: it.Seats, TTL: x.TTL(), Holder: holder, Buyer: true}); err != nil {
 		return err
 	}
@@ -71,14 +73,17 @@ func (x BuyerRun) stand() error {
 // spendKeys makes one buyer use a new key for each of several commands, which is more than the share of a small table.
 func (x BuyerRun) spendKeys() error {
 	no, e := x.event()
-	buyer, holder := uint64(1+x.Roll(4)), x.Holder()
+	buyer := uint64(1 + x.Roll(4))
+	holder := x.Holder()
 	for range 3 {
-		seats, key := x.seats(e, 1), x.newKey()
+		seats := x.seats(e, 1)
+		key := x.newKey()
 		key.SetBuyer(buyer)
 		if err := x.Do(&shard.Hold{Event: no, Seats: seats, TTL: inventory.MaxTTL, Holder: holder, Buyer: true, Key: key}); err != nil {
 			return err
 		}
-		hold, key := x.last.Number, x.newKey()
+		key = x.newKey()
+		hold := x.last.Number
 		key.SetBuyer(buyer)
 		var next Op = &shard.Claim{Items: []inventory.Item{x.item(no, e)}, TTL: x.TTL(), Holder: holder, Buyer: true, Key: key}
 		if x.last.Err == nil && x.Roll(2) == 0 {
@@ -105,7 +110,8 @@ func (x BuyerRun) commit() error {
 	if err := x.Do(&shard.Claim{Items: []inventory.Item{it}, TTL: x.TTL(), Holder: x.Holder(), Buyer: x.buyer(), Txn: txn}); err != nil || x.last.Err != nil {
 		return err
 	}
-	hold, elsewhere := x.last.Number, inventory.HoldLimits{Life: x.life()}
+	elsewhere := inventory.HoldLimits{Life: x.life()}
+	hold := x.last.Number
 	parts := []shard.Part{{Event: x.last.Event, Hold: hold}, {Group: 2, Hold: 1}}
 	if err := x.Do(&shard.Decide{Bundle: txn.Bundle, Commit: true, TTL: x.TTL(), Parts: parts, Life: elsewhere.HoldLife()}); err != nil || x.Roll(2) == 0 {
 		return err
@@ -120,7 +126,8 @@ func (x BuyerRun) keep() error {
 
 // prolong extends a hold again and again just before it expires, and then begins to pay it.
 func (x BuyerRun) prolong(no, n uint32) error {
-	e, buyerTTL := x.m.Events[no], x.buyerTTL()
+	buyerTTL := x.buyerTTL()
+	e := x.m.Events[no]
 	for range 3 {
 		h := e.Find(n)
 		if h == nil || h.State != inventory.HoldHeld || h.Ends > x.Time()+inventory.MaxTTL {

@@ -136,7 +136,8 @@ func (x *Run) reserveAgain(k *ModelCheckout, c *shard.Settle) error {
 	if err := x.Do(again); err != nil {
 		return err
 	}
-	c.Anew, c.Gone = x.last.Number, x.last.Err != nil
+	c.Anew = x.last.Number
+	c.Gone = x.last.Err != nil
 	if property.OneIn(x.Dice, 3) {
 		return x.Wait()
 	}
@@ -232,7 +233,8 @@ func (x *Run) payAgain() Op {
 			continue
 		}
 		c := x.payFor(k.Event, x.m.Events[k.Event], k.Hold)
-		if c.Token = 0; x.m.Events[k.Event].Find(k.Hold).Lease {
+		c.Token = 0
+		if x.m.Events[k.Event].Find(k.Hold).Lease {
 			c.Token = x.m.Events[k.Event].token(k.Hold)
 		}
 		if x.Roll(4) > 0 {

@@ -56,7 +56,9 @@ func (x *Run) restore() error {
 	if err != nil {
 		return err
 	}
-	x.state, x.m, x.now = s, x.saved.m.clone(), x.saved.now
+	x.m = x.saved.m.clone()
+	x.state = s
+	x.now = x.saved.now
 	for _, e := range x.m.Events {
 		e.restored(at)
 	}
@@ -143,7 +145,8 @@ func (x *Run) reload() error {
 	if err != nil {
 		return err
 	}
-	if x.state, err = load(before); err != nil {
+	x.state, err = load(before)
+	if err != nil {
 		return err
 	}
 	if got := x.state.Digest(); got != digest {

@@ -101,7 +101,8 @@ func (x *BundleRun) advance(c *coordinator) (done bool, err error) {
 	case stepBegin:
 		out, ok, err := c.send(c.home, c.begin)
 		if ok {
-			c.bundle, c.step = out.Number, stepPrepare
+			c.bundle = out.Number
+			c.step = stepPrepare
 			done = out.Err != nil || out.Bundle != shard.BundleOpen // or it was decided before
 		}
 		return done, err
@@ -116,7 +117,8 @@ func (x *BundleRun) advance(c *coordinator) (done bool, err error) {
 func (x *BundleRun) prepare(c *coordinator) error {
 	w := c.wanted[c.next]
 	claim := c.claim
-	claim.Items, claim.Txn = w.items, shard.Txn{Home: c.home, Bundle: c.bundle}
+	claim.Items = w.items
+	claim.Txn = shard.Txn{Home: c.home, Bundle: c.bundle}
 	if w.group == c.home {
 		claim.Txn.Home = 0
 	}
@@ -126,7 +128,8 @@ func (x *BundleRun) prepare(c *coordinator) error {
 	}
 	if out.Err != nil {
 		x.tally["prepare refused"]++
-		c.failed, c.step = true, stepDecide
+		c.failed = true
+		c.step = stepDecide
 		return nil
 	}
 	var parts []shard.Part
@@ -142,7 +145,8 @@ func (x *BundleRun) prepare(c *coordinator) error {
 	} else {
 		c.parts = append(c.parts, parts...)
 	}
-	if c.next++; c.next == len(c.wanted) {
+	c.next++
+	if c.next == len(c.wanted) {
 		c.step = stepDecide
 	}
 	return nil
@@ -193,7 +197,8 @@ func (x *BundleRun) stateCommand(home uint16, n uint32, group uint16) pendingCom
 	h, _ := s.Event(first.Event).HoldInfo(first.Hold)
 	r.Expired = h.State == inventory.HoldExpired
 	if k, ok := s.Event(first.Event).BookingInfo(first.Booking); ok {
-		r.Currency, r.Payment = k.Currency, []byte(k.Payment)
+		r.Currency = k.Currency
+		r.Payment = []byte(k.Payment)
 	}
 	return pendingCommand{group, r}
 }

@@ -31,7 +31,10 @@ func (x *BundleRun) account(group uint16, c *shard.CheckoutInfo) *providerAccoun
 	if x.accounts[at] == nil {
 		a := &providerAccount{amount: c.Amount, steps: map[int64]bool{}}
 		if !x.runs[group-1].m.Checkouts[c.Number-1].Paid {
-			a.outcome, a.taken, a.captured, a.refunded = shard.ReportCaptured, true, c.Amount, c.Returned
+			a.outcome = shard.ReportCaptured
+			a.taken = true
+			a.captured = c.Amount
+			a.refunded = c.Returned
 		}
 		x.accounts[at] = a
 	}
@@ -64,7 +67,8 @@ func (x *BundleRun) callProvider(group uint16, c *shard.CheckoutInfo, send sende
 	case shard.CheckoutBooked:
 		report.Word = x.capture(a)
 	case shard.CheckoutLapsed:
-		if report.Word = a.outcome; !a.reserved && !a.taken {
+		report.Word = a.outcome
+		if !a.reserved && !a.taken {
 			report.Word = a.void()
 		}
 	case shard.CheckoutUnwinding:
@@ -72,7 +76,8 @@ func (x *BundleRun) callProvider(group uint16, c *shard.CheckoutInfo, send sende
 	case shard.CheckoutRefunding:
 		report.Word = a.refund(c.Returned, c.Refunding)
 	}
-	report.Amount, report.Currency = a.amount, c.Currency
+	report.Amount = a.amount
+	report.Currency = c.Currency
 	if c.State == shard.CheckoutLapsed && (a.reserved || a.taken) && a.amount == c.Amount {
 		if err := x.reserveAgain(group, c, report, send); err != nil {
 			return fmt.Errorf("reserving the seats of checkout %d of group %d again: %w", c.Number, group, err)
@@ -97,9 +102,12 @@ func (x *BundleRun) charge(a *providerAccount, c *shard.CheckoutInfo) shard.Repo
 	case 1:
 		a.outcome = shard.ReportFailed
 	case 2:
-		a.outcome, a.taken, a.captured = shard.ReportCaptured, true, a.amount
+		a.outcome = shard.ReportCaptured
+		a.taken = true
+		a.captured = a.amount
 	default:
-		a.outcome, a.reserved = shard.ReportAuthorized, true
+		a.outcome = shard.ReportAuthorized
+		a.reserved = true
 	}
 	return a.outcome
 }
@@ -114,13 +122,17 @@ func (x *BundleRun) capture(a *providerAccount) shard.Report {
 		return shard.ReportUncollected
 	}
 	if a.reserved {
-		a.reserved, a.taken, a.captured, a.outcome = false, true, a.amount, shard.ReportCaptured
+		a.reserved = false
+		a.taken = true
+		a.captured = a.amount
+		a.outcome = shard.ReportCaptured
 	}
 	return shard.ReportCaptured
 }
 
 func (a *providerAccount) void() shard.Report {
-	a.outcome, a.reserved = shard.ReportVoided, false
+	a.outcome = shard.ReportVoided
+	a.reserved = false
 	return shard.ReportVoided
 }
 

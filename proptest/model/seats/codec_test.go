@@ -135,7 +135,8 @@ func checkOneEncoding(t *testing.T, data []byte) {
 	data = withoutCauses(t, data)
 	again := commandtest.Entry(stamp, cmds)
 	copy(again[10:26], data[10:26]) // origin and sequence
-	if again = resum(again); !bytes.Equal(again, data) && !isShorterForm(again, data, cmds) {
+	again = resum(again)
+	if !bytes.Equal(again, data) && !isShorterForm(again, data, cmds) {
 		t.Fatalf("%x\nreads as %+v, which is written\n%x", data, cmds, again)
 	}
 }

@@ -106,7 +106,8 @@ func (m *Model) compareFeed(s *shard.State) error {
 	var got []inventory.FeedEntry
 	for seq := uint64(0); ; seq = got[len(got)-1].Seq {
 		had := len(got)
-		if got = s.Feed(seq, 7, got); len(got) > had+7 {
+		got = s.Feed(seq, 7, got)
+		if len(got) > had+7 {
 			return fmt.Errorf("the feed returned %d changes, but at most 7 were requested", len(got)-had)
 		}
 		if len(got) == had {

@@ -27,7 +27,8 @@ func (p *tiny) paymentMoves() []move {
 		for w := shard.ReportAuthorized; w <= shard.ReportUncollected; w++ {
 			c := &shard.Settle{Checkout: k.Number, Word: w, Payment: []byte("p"), Step: k.Returned}
 			if w <= shard.ReportCaptured {
-				c.Amount, c.Currency = 9, euros
+				c.Amount = 9
+				c.Currency = euros
 			}
 			all = append(all, move{fmt.Sprintf("report %d", w), -1, c})
 		}

@@ -36,7 +36,8 @@ type move struct {
 }
 
 func newTiny(t testing.TB) *tiny {
-	s, m := shard.New(), NewModel()
+	s := shard.New()
+	m := NewModel()
 	var out shard.Result
 	blob := []byte("tiny")
 	chart := &shard.ChartChunk{Sum: [32]byte{1}, Blob: sha256.Sum256(blob), Seats: tinySeats, Size: uint32(len(blob)), Data: blob}
@@ -81,7 +82,8 @@ func (p *tiny) moves() []move {
 func (p *tiny) after(mv move) (*tiny, error) {
 	n := &tiny{m: p.m, now: p.now, mine: p.mine, path: append(p.path[:len(p.path):len(p.path)], mv.name)}
 	if mv.op == nil {
-		n.snapshot, n.now = p.snapshot, p.now+tinyTick
+		n.snapshot = p.snapshot
+		n.now = p.now + tinyTick
 		return n, nil
 	}
 	s, err := load(p.snapshot)
@@ -171,7 +173,8 @@ func TestTinyWorldEveryState(t *testing.T) {
 func explore(t *testing.T, limit int, moves func(*tiny) []move, likeness func(*tiny) string, visit func(*tiny)) {
 	seen := map[string]bool{}
 	level := []*tiny{newTiny(t)}
-	made, depth := 0, 0
+	made := 0
+	depth := 0
 	for ; depth < limit && len(level) > 0; depth++ {
 		var next []*tiny
 		for _, p := range level {

@@ -183,7 +183,8 @@ func (g *gen) create() Op {
 	case 1:
 		c.Chart = [32]byte{99}
 	case 2:
-		c.ID, c.Chart = "nowhere:2026-01-01", [32]byte{99}
+		c.ID = "nowhere:2026-01-01"
+		c.Chart = [32]byte{99}
 	case 3:
 		c.ID = ""
 	case 4:
@@ -191,7 +192,8 @@ func (g *gen) create() Op {
 			c.ID = fmt.Sprintf("another:2026-01-0%d", len(g.m.Events))
 		}
 	case 5:
-		c.ID, c.Plan = "nowhere:2026-01-01", property.Pick(g.Dice, [32]byte{99}, c.Chart, [32]byte{101}, [32]byte{104})
+		c.Plan = property.Pick(g.Dice, [32]byte{99}, c.Chart, [32]byte{101}, [32]byte{104})
+		c.ID = "nowhere:2026-01-01"
 		if g.Roll(2) == 0 {
 			c.Rules.Orphans = 3
 		} else if len(g.m.Events) > 5 {

@@ -71,7 +71,8 @@ func (g *gen) moreItems(c *shard.Claim) {
 
 // sameOnAll asks for the same seats at all events, mostly at two with the same plan.
 func (g *gen) sameOnAll(c *shard.Claim) {
-	c.Same, c.Key = true, g.key()
+	c.Same = true
+	c.Key = g.key()
 	if g.Roll(4) > 0 {
 		c.Items = []inventory.Item{{Event: 0}, {Event: uint32(min(1, len(g.m.Events)-1))}}
 	}
@@ -124,7 +125,8 @@ func (g *gen) item(no uint32, e *ModelEvent) inventory.Item {
 // asRead sets the versions at which the caller read the seats, mostly the present ones.
 func (g *gen) asRead(e *ModelEvent, it *inventory.Item) {
 	if g.Roll(2) == 0 {
-		it.IfSince, it.Since = true, uint64(max(0, len(e.History)-g.Roll(4)))
+		it.IfSince = true
+		it.Since = uint64(max(0, len(e.History)-g.Roll(4)))
 		return
 	}
 	for _, what := range it.Seats {
@@ -155,7 +157,9 @@ func (g *gen) best(e *ModelEvent) *seating.Best {
 	case 4:
 		q.NearSeat = 1 + uint32(g.Roll(len(e.Seats)))
 	case 5:
-		q.NearPoint, q.X, q.Y = true, int32(g.Roll(14)), int32(g.Roll(5))
+		q.NearPoint = true
+		q.X = int32(g.Roll(14))
+		q.Y = int32(g.Roll(5))
 	}
 	return q
 }

@@ -104,7 +104,8 @@ func (g *gen) illegalClaim() Op {
 	case 2:
 		c.Items = append(c.Items, *it)
 	case 3:
-		c.Any, c.Same = true, true
+		c.Any = true
+		c.Same = true
 	case 4:
 		it.Orphans = 3
 	case 5:
@@ -113,9 +114,14 @@ func (g *gen) illegalClaim() Op {
 		it.Versions = []uint64{1, 2, 3, 4, 5, 6, 7, 8}
 	case 7:
 		it.Best = &seating.Best{Quantity: property.Pick[uint16](g.Dice, 0, 1_001, 101), Category: property.Pick[uint16](g.Dice, 0, 9), Apart: true}
-		it.Seats, it.IfGone, it.Versions, it.IfSince, it.Since = nil, 0, nil, false, 0
+		it.Seats = nil
+		it.IfGone = 0
+		it.Versions = nil
+		it.IfSince = false
+		it.Since = 0
 	case 8:
-		c.Txn, c.Key = shard.Txn{Home: property.Pick[uint16](g.Dice, 0, 65, 3), Bundle: uint32(g.Roll(2))}, property.Pick(g.Dice, inventory.Key{}, inventory.Key{Hash: [16]byte{9}})
+		c.Txn = shard.Txn{Home: property.Pick[uint16](g.Dice, 0, 65, 3), Bundle: uint32(g.Roll(2))}
+		c.Key = property.Pick(g.Dice, inventory.Key{}, inventory.Key{Hash: [16]byte{9}})
 	case 9:
 		c.TTL = g.badTTL()
 	case 10:

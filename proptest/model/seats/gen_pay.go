@@ -111,7 +111,8 @@ func (g *gen) reportFor(k *ModelCheckout, w shard.Report) *shard.Settle {
 		c.Currency = property.Pick(g.Dice, [3]byte{}, euros, [3]byte{'U', 'S', 'D'})
 	}
 	if late && money && g.Roll(3) == 0 {
-		c.Anew, c.Gone = uint32(max(0, len(g.m.Events[k.Event].Holds)-g.Roll(5))), property.OneIn(g.Dice, 4)
+		c.Anew = uint32(max(0, len(g.m.Events[k.Event].Holds)-g.Roll(5)))
+		c.Gone = property.OneIn(g.Dice, 4)
 	}
 	if g.Roll(4) == 0 {
 		c.Step = property.Pick[int64](g.Dice, 0, 1, k.Returned+k.Refunding, 900)
@@ -131,7 +132,9 @@ func (g *gen) cancelSome() Op {
 	n := len(e.Bookings)
 	booking := uint32(max(0, n-g.Roll(6)))
 	if k := g.someCheckout(); k != nil && k.Booking != 0 && g.Roll(3) > 0 {
-		no, e, booking = k.Event, g.m.Events[k.Event], k.Booking
+		no = k.Event
+		e = g.m.Events[k.Event]
+		booking = k.Booking
 	} else if property.OneIn(g.Dice, 8) {
 		booking = uint32(g.Roll(n + 2))
 	}
@@ -202,7 +205,8 @@ func (g *gen) deliver() Op {
 // setAside lets a webhook refuse a change, mostly the next one, or an operator handle refused ones.
 func (g *gen) setAside() Op {
 	c := &shard.SetAside{Subscriber: [16]byte{byte(g.Roll(3))}, Step: property.Pick(g.Dice, shard.AsideSet, shard.AsideSet, shard.AsideSet, shard.AsideRetry, shard.AsideDrop)}
-	next, refused := g.m.feedAfter(g.m.delivered(c.Subscriber)), g.m.aside(c.Subscriber)
+	next := g.m.feedAfter(g.m.delivered(c.Subscriber))
+	refused := g.m.aside(c.Subscriber)
 	switch {
 	case c.Step == shard.AsideSet && len(next) > 0 && !property.OneIn(g.Dice, 4):
 		c.Seq = next[g.Roll(min(len(next), 3))].Seq
@@ -235,7 +239,9 @@ func (g *gen) illegalPay() Op {
 	case 4:
 		c.Parts = property.Pick(g.Dice, []int64{c.Amount, -1}, []int64{c.Amount + 1}, make([]int64, shard.MaxAmounts+1))
 	case 5:
-		c.Amount, c.Currency, c.Parts = 5, [3]byte{}, nil
+		c.Amount = 5
+		c.Currency = [3]byte{}
+		c.Parts = nil
 	case 6:
 		c.Event += 9
 	default:
@@ -258,7 +264,8 @@ func (g *gen) illegalReport() Op {
 	case 4:
 		c.Payment = bytes.Repeat([]byte("p"), shard.MaxPaymentIDLen+1)
 	default:
-		c.Word, c.Payment = shard.ReportAuthorized, nil
+		c.Word = shard.ReportAuthorized
+		c.Payment = nil
 	}
 	return &c
 }

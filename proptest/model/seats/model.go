@@ -157,7 +157,8 @@ func (m *Model) create(now int64, c *shard.CreateEvent, out *shard.Result) {
 	}
 	for no, e := range m.Events {
 		if e.Create.ID == c.ID {
-			out.Event, out.Version = uint32(no), e.Version()
+			out.Event = uint32(no)
+			out.Version = e.Version()
 			if e.Create.Chart != c.Chart || !bytes.Equal(e.Create.Meta, c.Meta) {
 				out.Err = shard.ErrEventExists
 			}
@@ -203,7 +204,8 @@ func (m *Model) event(no uint32, out *shard.Result) *ModelEvent {
 		out.Err = shard.ErrUnknownEvent
 		return nil
 	}
-	out.Event, out.Version = no, m.Events[no].Version()
+	out.Event = no
+	out.Version = m.Events[no].Version()
 	return m.Events[no]
 }
 
@@ -256,7 +258,8 @@ func (e *ModelEvent) replay(now int64, k *inventory.Key, out *shard.Result) bool
 	a := e.newest(now, k.Hash)
 	if a != nil && a.Link != [16]byte{} {
 		// A link is only for the same command, and leads to a result, not to another link.
-		if a = e.newest(now, a.Link); a == nil || a.Link != [16]byte{} || !sameRequest(a.Key, *k) {
+		a = e.newest(now, a.Link)
+		if a == nil || a.Link != [16]byte{} || !sameRequest(a.Key, *k) {
 			return false
 		}
 	}
@@ -268,7 +271,8 @@ func (e *ModelEvent) replay(now int64, k *inventory.Key, out *shard.Result) bool
 		return true
 	}
 	*out = a.Out
-	out.Event, out.Replayed = e.No, true
+	out.Event = e.No
+	out.Replayed = true
 	return true
 }
 
@@ -292,7 +296,9 @@ func (e *ModelEvent) maxKeys() int {
 func (e *ModelEvent) remember(now int64, k *inventory.Key, out *shard.Result) {
 	if !k.IsZero() {
 		kept := *out
-		kept.Granted, kept.Bundle, kept.Checkout = nil, 0, 0
+		kept.Granted = nil
+		kept.Bundle = 0
+		kept.Checkout = 0
 		e.Answers = append(e.Answers, ModelAnswer{Key: *k, At: now, Out: kept})
 	}
 }
@@ -324,9 +330,11 @@ func (m *Model) clone() *Model {
 func (e *ModelEvent) clone() *ModelEvent {
 	n := *e
 	n.Seats, n.History = slices.Clone(e.Seats), slices.Clone(e.History)
-	n.Answers, n.Reasons = slices.Clone(e.Answers), maps.Clone(e.Reasons)
+	n.Answers = slices.Clone(e.Answers)
+	n.Reasons = maps.Clone(e.Reasons)
 	n.Channels = slices.Clone(e.Channels)
-	n.Holds, n.Bookings = nil, nil
+	n.Holds = nil
+	n.Bookings = nil
 	for _, h := range e.Holds {
 		c := *h
 		n.Holds = append(n.Holds, &c)

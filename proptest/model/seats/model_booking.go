@@ -52,7 +52,9 @@ func (m *Model) book(now int64, c *shard.Book, out *shard.Result) {
 	for _, sold := range m.bookedTogether(b) {
 		m.changed(now, sold, inventory.ChangeBooked)
 	}
-	out.Number, out.Token, out.Version = b.Number, e.token(h.Number), e.Version()
+	out.Token = e.token(h.Number)
+	out.Number = b.Number
+	out.Version = e.Version()
 	e.remember(now, &c.Key, out)
 }
 
@@ -72,7 +74,9 @@ func (e *ModelEvent) sell(now int64, h *ModelHold, c shard.Book) *ModelBooking {
 	b := &ModelBooking{Event: e.No, Number: uint32(len(e.Bookings) + 1), Hold: h, Seats: h.Seats, BookedAt: now, Book: c}
 	e.Bookings = append(e.Bookings, b)
 	e.setAll(h.Seats, inventory.Booked)
-	h.State, h.EndedAt, h.Booking = inventory.HoldBooked, now, b.Number
+	h.State = inventory.HoldBooked
+	h.EndedAt = now
+	h.Booking = b.Number
 	return b
 }
 
@@ -85,12 +89,14 @@ func (m *Model) sellRest(now int64, b *ModelBundle, first *ModelBooking, c *shar
 		}
 		switch {
 		case i == 0:
-			p.Amount, p.Booking = c.Amount, first.Number
+			p.Amount = c.Amount
+			p.Booking = first.Number
 		case p.Group == 0: // in this group
 			p.Booking = m.Events[p.Event].sell(now, p.Hold, shard.Book{Amount: p.Amount, Currency: c.Currency, Payment: c.Payment}).Number
 		}
 	}
-	b.State, b.Pending = shard.BundleBooked, b.otherGroups()
+	b.Pending = b.otherGroups()
+	b.State = shard.BundleBooked
 }
 
 func (m *Model) cancel(now int64, c *shard.Cancel, out *shard.Result) {
@@ -108,7 +114,9 @@ func (m *Model) cancel(now int64, c *shard.Cancel, out *shard.Result) {
 	default:
 		m.cancelTogether(now, b.Event, b.Number, inventory.ChangeCancelled, func(*ModelBooking) {})
 	}
-	out.Number, out.Token, out.Version = b.Number, e.token(b.Hold.Number), e.Version()
+	out.Token = e.token(b.Hold.Number)
+	out.Number = b.Number
+	out.Version = e.Version()
 	e.remember(now, &c.Key, out)
 }
 
@@ -116,7 +124,8 @@ func (m *Model) cancel(now int64, c *shard.Cancel, out *shard.Result) {
 func (m *Model) cancelBooking(now int64, b *ModelBooking, kind inventory.ChangeKind) {
 	if !b.Cancelled {
 		m.Events[b.Event].setAll(b.Seats, inventory.Available)
-		b.Cancelled, b.CancelledAt = true, now
+		b.Cancelled = true
+		b.CancelledAt = now
 		m.changed(now, b, kind)
 	}
 }
@@ -136,7 +145,8 @@ func (m *Model) cancelSeats(now int64, c *shard.CancelSeats, out *shard.Result) 
 	}
 	left := []uint32(nil)
 	if len(c.Seats) > 0 {
-		if left, out.Err = m.seatsKept(e, b, c); out.Err != nil {
+		left, out.Err = m.seatsKept(e, b, c)
+		if out.Err != nil {
 			return
 		}
 	}
@@ -149,7 +159,9 @@ func (m *Model) cancelSeats(now int64, c *shard.CancelSeats, out *shard.Result) 
 		m.beginFeed()
 		m.trim(now, e, b, c, left)
 	}
-	out.Number, out.Token, out.Version = b.Number, e.token(b.Hold.Number), e.Version()
+	out.Token = e.token(b.Hold.Number)
+	out.Number = b.Number
+	out.Version = e.Version()
 	out.Checkout = m.checkoutState(c)
 	e.remember(now, &c.Key, out)
 }
@@ -241,7 +253,8 @@ func (m *Model) startRefund(now int64, b *ModelBooking, amount int64) *ModelChec
 	if k == nil {
 		method, payment, ok := strings.Cut(string(b.Book.Payment), ":")
 		if !ok || len(method) < 1 || len(method) > shard.MaxMethodLen {
-			method, payment = "", string(b.Book.Payment)
+			method = ""
+			payment = string(b.Book.Payment)
 		}
 		k = m.addCheckout(ModelCheckout{CheckoutInfo: shard.CheckoutInfo{
 			State: shard.CheckoutCaptured, Event: b.Event, Hold: b.Hold.Number, Booking: b.Number, Amount: b.Price(),
@@ -250,7 +263,9 @@ func (m *Model) startRefund(now int64, b *ModelBooking, amount int64) *ModelChec
 		}})
 	}
 	if k.State == shard.CheckoutCaptured {
-		k.State, k.EndedAt, k.Refunding = shard.CheckoutRefunding, 0, amount
+		k.State = shard.CheckoutRefunding
+		k.EndedAt = 0
+		k.Refunding = amount
 	} else {
 		k.Next += amount
 	}
@@ -274,8 +289,10 @@ func (m *Model) cancelAll(now int64, b *ModelBooking) {
 	if b.Cancelled {
 		return
 	}
-	money, number := inventory.MoneyReturning, b.Checkout
-	k, amount := m.checkout(b.Checkout), m.refundable(b)
+	money := inventory.MoneyReturning
+	number := b.Checkout
+	k := m.checkout(b.Checkout)
+	amount := m.refundable(b)
 	switch {
 	case k != nil && k.State == shard.CheckoutBooked:
 		k.unwind()
@@ -287,7 +304,10 @@ func (m *Model) cancelAll(now int64, b *ModelBooking) {
 		k.finish(now, shard.CheckoutRefunded)
 		money = inventory.MoneyReturned
 	}
-	m.cancelTogether(now, b.Event, b.Number, inventory.ChangeCancelled, func(b *ModelBooking) { b.Money, b.Checkout = money, number })
+	m.cancelTogether(now, b.Event, b.Number, inventory.ChangeCancelled, func(b *ModelBooking) {
+		b.Money = money
+		b.Checkout = number
+	})
 }
 
 // bookedTogether returns this group's bookings that were made together.

@@ -117,7 +117,9 @@ func (m *Model) endBundles(now int64) {
 		h := m.ended[len(m.ended)-1]
 		m.ended = m.ended[:len(m.ended)-1]
 		if b := h.Bundle; b.State == shard.BundleHeld {
-			b.State, b.EndedAt, b.Pending = shard.BundleEnded, now, b.otherGroups()
+			b.Pending = b.otherGroups()
+			b.State = shard.BundleEnded
+			b.EndedAt = now
 			m.endParts(now, b, h.State)
 		}
 	}
@@ -138,14 +140,18 @@ func (m *Model) giveUp(now int64, b *ModelBundle, expired bool) {
 	if expired {
 		as = inventory.HoldExpired
 	}
-	b.State, b.EndedAt, b.Key, b.Since = shard.BundleEnded, now, inventory.Key{}, 0
+	b.State = shard.BundleEnded
+	b.EndedAt = now
+	b.Key = inventory.Key{}
+	b.Since = 0
 	m.endParts(now, b, as)
 	m.endBundles(now)
 }
 
 // cancelParts cancels this group's bookings of a bundle.
 func (m *Model) cancelParts(now int64, b *ModelBundle, kind inventory.ChangeKind) {
-	b.State, b.Pending = shard.BundleCancelled, b.otherGroups()
+	b.Pending = b.otherGroups()
+	b.State = shard.BundleCancelled
 	for _, p := range b.partsHere() {
 		m.cancelBooking(now, m.Events[p.Event].Bookings[p.Booking-1], kind)
 	}
@@ -197,9 +203,11 @@ func (m *Model) beginBundle(now int64, c *shard.Begin, out *shard.Result) {
 	out.Bundle = shard.BundleOpen
 	for _, b := range m.Bundles {
 		if !key.IsZero() && b.Home == 0 && b.State == shard.BundleOpen && b.Key.Hash == key.Hash {
-			out.Number, out.Replayed = b.Number, true
+			out.Number = b.Number
+			out.Replayed = true
 			if !sameRequest(b.Key, key) {
-				out.Number, out.Err = 0, inventory.ErrIdempotencyMismatch
+				out.Number = 0
+				out.Err = inventory.ErrIdempotencyMismatch
 			}
 			return
 		}
@@ -245,7 +253,11 @@ func (m *Model) replayTxn(c *shard.Claim, out *shard.Result) bool {
 		})
 	}
 	first := out.Granted[0]
-	out.Event, out.Number, out.Token, out.Version, out.Replayed = first.Event, first.Hold, first.Token, first.Version, true
+	out.Event = first.Event
+	out.Number = first.Hold
+	out.Token = first.Token
+	out.Version = first.Version
+	out.Replayed = true
 	return true
 }
 
@@ -271,7 +283,8 @@ func (m *Model) decide(now int64, c *shard.Decide, out *shard.Result) {
 
 // committed answers a repeated commit.
 func (m *Model) committed(b *ModelBundle, out *shard.Result) {
-	h, e := b.Parts[0].Hold, m.Events[b.Parts[0].Event]
+	h := b.Parts[0].Hold
+	e := m.Events[b.Parts[0].Event]
 	expires := int64(0)
 	if h.State == inventory.HoldHeld {
 		expires = h.Ends
@@ -291,7 +304,8 @@ func (m *Model) commit(now int64, c *shard.Decide, b *ModelBundle, out *shard.Re
 		out.Err = shard.ErrBundleEnded
 		return
 	}
-	e, k := m.Events[c.Parts[0].Event], b.Key
+	e := m.Events[c.Parts[0].Event]
+	k := b.Key
 	if out.Err = e.refuseKey(&k); out.Err != nil {
 		return
 	}
@@ -303,9 +317,13 @@ func (m *Model) commit(now int64, c *shard.Decide, b *ModelBundle, out *shard.Re
 		}
 		parts = append(parts, part)
 	}
-	b.State, b.Key, b.Since, b.Parts = shard.BundleHeld, inventory.Key{}, 0, parts
+	b.State = shard.BundleHeld
+	b.Key = inventory.Key{}
+	b.Since = 0
+	b.Parts = parts
 	b.Life = c.Life
-	h, end := b.Parts[0].Hold, now+c.TTL
+	h := b.Parts[0].Hold
+	end := now + c.TTL
 	if c.TTL <= hour {
 		end = min(end, m.lifeEnd(e, h, false))
 	}
@@ -352,7 +370,8 @@ func (m *Model) resolve(now int64, c *shard.Resolve, out *shard.Result) {
 	switch c.State {
 	case shard.BundleHeld:
 		if b.State == shard.BundleOpen {
-			b.State, b.Since = shard.BundleHeld, 0
+			b.State = shard.BundleHeld
+			b.Since = 0
 		}
 	case shard.BundleEnded:
 		if undecided {
@@ -383,7 +402,8 @@ func (m *Model) sellParts(now int64, b *ModelBundle, c *shard.Resolve) {
 		p.Booking = sold.Number
 		m.changed(now, sold, inventory.ChangeBooked)
 	}
-	b.State, b.Since = shard.BundleBooked, 0
+	b.State = shard.BundleBooked
+	b.Since = 0
 }
 
 func (m *Model) ack(c *shard.Ack, out *shard.Result) {

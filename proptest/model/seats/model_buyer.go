@@ -30,7 +30,8 @@ func (m *Model) offer(now int64, c *Offer, out *shard.Result) {
 
 // refuseBuyer refuses seats that a buyer may not hold besides those that it has claimed itself or was offered.
 func (e *ModelEvent) refuseBuyer(holder string, seats []uint32, out *shard.Result) error {
-	has, limit := uint32(0), max(100, e.Create.Limits.BuyerSeats, e.Create.Rules.PerHolder)
+	has := uint32(0)
+	limit := max(100, e.Create.Limits.BuyerSeats, e.Create.Rules.PerHolder)
 	for _, h := range e.Holds {
 		if h.Buyer && h.Holder == holder && h.State == inventory.HoldHeld {
 			has += people(h.Seats)
@@ -39,7 +40,8 @@ func (e *ModelEvent) refuseBuyer(holder string, seats []uint32, out *shard.Resul
 	if has+people(seats) <= limit {
 		return nil
 	}
-	out.Count, out.Number = has, limit
+	out.Count = has
+	out.Number = limit
 	return inventory.ErrHeldLimit
 }
 
@@ -83,7 +85,8 @@ func (m *Model) lifeEnd(e *ModelEvent, h *ModelHold, buyer bool) int64 {
 
 // extendedEnd returns the end of a hold after an extension; false: the extension is refused.
 func (m *Model) extendedEnd(now int64, e *ModelEvent, h *ModelHold, c *shard.Extend, out *shard.Result) (int64, bool) {
-	buyer, end := c.BuyerTTL > 0, now+c.TTL
+	buyer := c.BuyerTTL > 0
+	end := now + c.TTL
 	if c.TTL > hour && !buyer {
 		return end, true
 	}
@@ -98,7 +101,9 @@ func (m *Model) extendedEnd(now int64, e *ModelEvent, h *ModelHold, c *shard.Ext
 		return end, true
 	}
 	if h.Ends >= last {
-		out.Err, out.Expires, out.Count = inventory.ErrNotExtendable, h.Ends, uint32((last-h.HeldAt)/1000)
+		out.Err = inventory.ErrNotExtendable
+		out.Expires = h.Ends
+		out.Count = uint32((last - h.HeldAt) / 1000)
 		return 0, false
 	}
 	if buyer {
@@ -118,10 +123,13 @@ func (m *Model) payingEnd(e *ModelEvent, h *ModelHold, c *shard.Pay) int64 {
 
 // refuseKey returns why there is no room for this key's result, or nil.
 func (e *ModelEvent) refuseKey(k *inventory.Key) error {
-	own, buyers, size := 0, 0, e.maxKeys()
+	own := 0
+	buyers := 0
+	size := e.maxKeys()
 	for i := range e.Answers {
 		if id := e.Answers[i].Key.Buyer(); id != 0 {
-			if buyers++; id == k.Buyer() && e.Answers[i].Link == [16]byte{} {
+			buyers++
+			if id == k.Buyer() && e.Answers[i].Link == [16]byte{} {
 				own++
 			}
 		}

@@ -114,7 +114,9 @@ func isBadPay(c *shard.Pay) bool {
 func (m *Model) payAgain(e *ModelEvent, c *shard.Pay, k *ModelCheckout, out *shard.Result) {
 	switch {
 	case c.Key.IsZero() || c.Key.Hash != k.Key.Hash:
-		out.Err, out.Number, out.Checkout = shard.ErrPaymentOpen, k.Number, k.State
+		out.Err = shard.ErrPaymentOpen
+		out.Number = k.Number
+		out.Checkout = k.State
 	case !sameRequest(c.Key, k.Key):
 		out.Err = inventory.ErrIdempotencyMismatch
 	default:
@@ -160,7 +162,9 @@ func (m *Model) addCheckout(k ModelCheckout) *ModelCheckout {
 // checkNotPaying puts a rejection into out if the hold is being paid. It reports whether the command may proceed.
 func (h *ModelHold) checkNotPaying(out *shard.Result) bool {
 	if h.Paying != 0 {
-		out.Err, out.Number, out.Checkout = shard.ErrPaymentOpen, h.Paying, shard.CheckoutPaying
+		out.Err = shard.ErrPaymentOpen
+		out.Number = h.Paying
+		out.Checkout = shard.CheckoutPaying
 	}
 	return h.Paying == 0
 }
@@ -180,18 +184,30 @@ func (m *Model) endUnpaidCheckout(h *ModelHold) {
 }
 
 // forget removes the fields that are needed only while a payment is possible.
-func (k *ModelCheckout) forget() { k.Parts, k.Options, k.Key = nil, nil, inventory.Key{} }
+func (k *ModelCheckout) forget() {
+	k.Parts = nil
+	k.Options = nil
+	k.Key = inventory.Key{}
+}
 
 // unwind starts to return money that cannot buy seats.
 func (k *ModelCheckout) unwind() {
 	k.forget()
-	k.State, k.EndedAt, k.Refunding, k.Next, k.Reason = shard.CheckoutUnwinding, 0, 0, 0, anyReason
+	k.State = shard.CheckoutUnwinding
+	k.EndedAt = 0
+	k.Refunding = 0
+	k.Next = 0
+	k.Reason = anyReason
 }
 
 // finish completes a checkout.
 func (k *ModelCheckout) finish(now int64, st shard.CheckoutState) {
 	k.forget()
-	k.State, k.EndedAt, k.Taken, k.Refunding, k.Next = st, now, false, 0, 0
+	k.State = st
+	k.EndedAt = now
+	k.Taken = false
+	k.Refunding = 0
+	k.Next = 0
 }
 
 // checkoutsPerChunk is how many checkouts with consecutive numbers are forgotten together. All of them must

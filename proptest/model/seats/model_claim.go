@@ -72,7 +72,8 @@ func (m *Model) checkClaim(c *shard.Claim) error {
 		if it.Best != nil {
 			n += uint32(it.Best.Quantity)
 		}
-		if total += n; seen[it.Event] || isBadItem(it) || n > seating.MaxSeatsPerHold || !c.Any && total > seating.MaxSeatsPerHold {
+		total += n
+		if seen[it.Event] || isBadItem(it) || n > seating.MaxSeatsPerHold || !c.Any && total > seating.MaxSeatsPerHold {
 			return inventory.ErrBadRequest
 		}
 		seen[it.Event] = true
@@ -101,7 +102,8 @@ func endsInAreas(list []uint32) bool {
 func (m *Model) choose(now int64, c *shard.Claim, out *shard.Result) (picks []itemSeats) {
 	var together []uint32
 	if c.Same {
-		if together = m.sameSeats(now, c, out); out.Err != nil {
+		together = m.sameSeats(now, c, out)
+		if out.Err != nil {
 			return nil
 		}
 	}
@@ -116,7 +118,8 @@ func (m *Model) choose(now int64, c *shard.Claim, out *shard.Result) (picks []it
 		}
 		switch {
 		case err == nil && c.Any:
-			out.Conflicts, out.Granted = nil, nil
+			out.Conflicts = nil
+			out.Granted = nil
 			return []itemSeats{{i, seats}}
 		case err == nil:
 			picks = append(picks, itemSeats{i, seats})
@@ -158,7 +161,8 @@ func (e *ModelEvent) refuseItem(now int64, c *shard.Claim, it *inventory.Item) (
 		err = e.refuseTerms(now, &a)
 	}
 	if err == nil && it.Channel != [16]byte{} {
-		if a.channel = 1 + slices.IndexFunc(e.Channels, func(ch ModelChannel) bool { return ch.Hash == it.Channel }); a.channel == 0 {
+		a.channel = 1 + slices.IndexFunc(e.Channels, func(ch ModelChannel) bool { return ch.Hash == it.Channel })
+		if a.channel == 0 {
 			err = inventory.ErrUnknownChannel
 		}
 	}
@@ -224,7 +228,8 @@ func (e *ModelEvent) refuseUnavailable(now int64, seats []uint32, channel int, o
 // refuseChanged lists the seats that have changed since the holder read them.
 func (e *ModelEvent) refuseChanged(it *inventory.Item, out *shard.Result) (err error) {
 	for i, what := range it.Seats {
-		at, st := uint64(0), inventory.Available
+		at := uint64(0)
+		st := inventory.Available
 		if no, _, area := inventory.SplitCode(what); area {
 			at = e.changedAt(inventory.AreaCode(no, 0))
 		} else {
@@ -294,7 +299,8 @@ func (m *Model) grantAll(now int64, c *shard.Claim, picks []itemSeats, out *shar
 		b = m.newBundle(ModelBundle{State: shard.BundleHeld})
 	case c.Txn != shard.Txn{}:
 		ends = undecidedEnd
-		if b = m.bundle(c.Txn.Bundle); c.Txn.Home != 0 {
+		b = m.bundle(c.Txn.Bundle)
+		if c.Txn.Home != 0 {
 			b = m.newBundle(ModelBundle{State: shard.BundleOpen, Home: c.Txn.Home, At: c.Txn.Bundle, Since: now})
 		}
 	}

@@ -104,7 +104,8 @@ func (m *Model) subscriberAt(id [16]byte) int {
 
 // setDelivered records that a subscriber, perhaps a new one, has received all changes up to seq.
 func (m *Model) setDelivered(id [16]byte, seq uint64) error {
-	i, end := m.subscriberAt(id), m.Feed.Seq
+	i := m.subscriberAt(id)
+	end := m.Feed.Seq
 	if !m.Feed.Begun {
 		end = uint64(len(m.bookings()))
 	}

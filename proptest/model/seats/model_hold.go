@@ -65,7 +65,9 @@ func (m *Model) grant(now int64, e *ModelEvent, h ModelHold) *ModelHold {
 		}
 	}
 	m.endBundles(now)
-	h.Number, h.State, h.HeldAt = uint32(len(e.Holds)+1), inventory.HoldHeld, now
+	h.Number = uint32(len(e.Holds) + 1)
+	h.State = inventory.HoldHeld
+	h.HeldAt = now
 	e.Holds = append(e.Holds, &h)
 	e.setAll(h.Seats, inventory.Held)
 	for _, seat := range seatsIn(h.Seats) {
@@ -220,7 +222,8 @@ func (m *Model) end(now int64, e *ModelEvent, h *ModelHold, as inventory.HoldSta
 		return
 	}
 	e.setAll(h.Seats, inventory.Available)
-	h.State, h.EndedAt = as, now
+	h.State = as
+	h.EndedAt = now
 	m.endUnpaidCheckout(h)
 	if h.Bundle != nil {
 		m.ended = append(m.ended, h)
@@ -228,7 +231,10 @@ func (m *Model) end(now int64, e *ModelEvent, h *ModelHold, as inventory.HoldSta
 }
 
 func (e *ModelEvent) answerHold(h *ModelHold, expires int64, out *shard.Result) {
-	out.Number, out.Token, out.Version, out.Expires = h.Number, e.token(h.Number), e.Version(), expires
+	out.Token = e.token(h.Number)
+	out.Number = h.Number
+	out.Version = e.Version()
+	out.Expires = expires
 }
 
 // token returns a hold's fencing token: the base of its era plus its number.

@@ -115,7 +115,8 @@ func (h *house) distance(q *seating.Best, first, last int) int64 {
 	} else if q.NearPoint {
 		x, y = q.X, q.Y
 	}
-	dx, dy := int64(a.X)+int64(b.X)-2*int64(x), int64(a.Y)+int64(b.Y)-2*int64(y)
+	dx := int64(a.X) + int64(b.X) - 2*int64(x)
+	dy := int64(a.Y) + int64(b.Y) - 2*int64(y)
 	return dx*dx + dy*dy
 }
 
@@ -176,13 +177,16 @@ func seatsFrom(first, n int) (seats []uint32) {
 
 // best returns the best group, or with Apart the best smaller groups, or nil.
 func (h *house) best(q *seating.Best, o seating.Orphans) []uint32 {
-	all, a, c := int(q.Quantity), int(q.Accessible), int(q.Companion)
+	all := int(q.Quantity)
+	a := int(q.Accessible)
+	c := int(q.Companion)
 	if g := h.group(q, all, a, c, o); g != nil || !q.Apart {
 		return g
 	}
 	var taken []uint32
 	if a+c > 0 {
-		if taken = h.group(q, a+c, a, c, o); taken == nil {
+		taken = h.group(q, a+c, a, c, o)
+		if taken == nil {
 			return nil
 		}
 	}
@@ -237,13 +241,15 @@ func (h *house) substitutes(wanted []uint32, o seating.Orphans) []uint32 {
 func (h *house) moveParty(wanted []uint32, o seating.Orphans) []uint32 {
 	n := len(wanted)
 	q := &seating.Best{Quantity: uint16(n), Category: h.spec.Seats[wanted[0]].Category + 1, NearPoint: true}
-	x, y := 0, 0
+	x := 0
+	y := 0
 	for _, i := range wanted {
 		s := h.spec.Seats[i]
 		if s.Category+1 != q.Category || s.Accessible || s.Companion {
 			return nil
 		}
-		x, y = x+int(s.X), y+int(s.Y)
+		x += int(s.X)
+		y += int(s.Y)
 	}
 	q.X, q.Y = int32(x/n), int32(y/n)
 	return h.group(q, n, 0, 0, o)
@@ -251,7 +257,8 @@ func (h *house) moveParty(wanted []uint32, o seating.Orphans) []uint32 {
 
 // substitute returns the nearest free seat next to the group that is like the taken one, or -1.
 func (h *house) substitute(gone uint32, party []uint32) int {
-	best, least := -1, 0
+	best := -1
+	least := 0
 	g := h.spec.Seats[gone]
 	for j, s := range h.spec.Seats {
 		before, after := uint32(j-1), uint32(j+1)
@@ -261,7 +268,8 @@ func (h *house) substitute(gone uint32, party []uint32) int {
 		}
 		dx, dy := int(s.X-g.X), int(s.Y-g.Y)
 		if away := dx*dx + dy*dy; best < 0 || away < least {
-			best, least = j, away
+			best = j
+			least = away
 		}
 	}
 	return best

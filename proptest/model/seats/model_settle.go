@@ -32,7 +32,10 @@ func (m *Model) applyReport(now int64, c *shard.Settle, out *shard.Result) {
 		}
 		m.changeCheckout(now, e, k, c)
 	}
-	out.Event, out.Number, out.Version, out.Checkout = e.No, k.Booking, e.Version(), k.State
+	out.Number = k.Booking
+	out.Version = e.Version()
+	out.Event = e.No
+	out.Checkout = k.State
 	if !known && e.refuseKey(&c.Key) == nil { // repeating it does no harm, so it needs no room for its key
 		e.remember(now, &c.Key, out)
 	}
@@ -93,7 +96,8 @@ func (m *Model) onPaid(now int64, e *ModelEvent, k *ModelCheckout, c *shard.Sett
 			m.onCaptured(now, k)
 		}
 	case shard.CheckoutUnwinding:
-		k.Payment, k.Taken = string(c.Payment), k.Taken || captured
+		k.Payment = string(c.Payment)
+		k.Taken = k.Taken || captured
 	case shard.CheckoutFailed, shard.CheckoutVoided:
 		m.returnUnwanted(now, k, c)
 	case shard.CheckoutUncollected:
@@ -114,7 +118,8 @@ func (k *ModelCheckout) amountMatches(c *shard.Settle) bool {
 // startReturn starts to return the money.
 func (k *ModelCheckout) startReturn(c *shard.Settle) {
 	k.unwind()
-	k.Payment, k.Taken = string(c.Payment), c.Word == shard.ReportCaptured
+	k.Payment = string(c.Payment)
+	k.Taken = c.Word == shard.ReportCaptured
 }
 
 func (m *Model) returnUnwanted(now int64, k *ModelCheckout, c *shard.Settle) {
@@ -134,7 +139,9 @@ func (m *Model) onLatePaid(now int64, e *ModelEvent, k *ModelCheckout, c *shard.
 	case c.Gone:
 		h = nil
 	case c.Anew == 0:
-		k.State, k.EndedAt, k.Payment = shard.CheckoutLapsed, 0, string(c.Payment)
+		k.State = shard.CheckoutLapsed
+		k.EndedAt = 0
+		k.Payment = string(c.Payment)
 		return
 	default:
 		h = m.replacement(now, h, e.Find(c.Anew))
@@ -195,9 +202,13 @@ func (m *Model) sellPaid(now int64, e *ModelEvent, k *ModelCheckout, h *ModelHol
 		k.finish(now, shard.CheckoutCaptured)
 	} else {
 		k.forget()
-		k.State, k.EndedAt = shard.CheckoutBooked, 0
+		k.State = shard.CheckoutBooked
+		k.EndedAt = 0
 	}
-	m.setMoney(now, k, kind, func(b *ModelBooking) { b.Money, b.Checkout = money, k.Number })
+	m.setMoney(now, k, kind, func(b *ModelBooking) {
+		b.Money = money
+		b.Checkout = k.Number
+	})
 	answer := shard.Result{Outcome: inventory.Outcome{Now: now, Event: e.No, Number: k.Booking, Token: e.token(h.Number), Version: e.Version()}}
 	e.remember(now, &key, &answer)
 }
@@ -205,7 +216,10 @@ func (m *Model) sellPaid(now int64, e *ModelEvent, k *ModelCheckout, h *ModelHol
 func (m *Model) onCaptured(now int64, k *ModelCheckout) {
 	money := inventory.MoneyTaken
 	if k.Next > 0 {
-		k.State, k.Refunding, k.Next, money = shard.CheckoutRefunding, k.Next, 0, inventory.MoneyReturning
+		k.State = shard.CheckoutRefunding
+		k.Refunding = k.Next
+		k.Next = 0
+		money = inventory.MoneyReturning
 	} else {
 		k.finish(now, shard.CheckoutCaptured)
 	}
@@ -252,7 +266,9 @@ func (k *ModelCheckout) noteRefusal(c *shard.Settle) {
 }
 
 func (m *Model) onDeclined(now int64, e *ModelEvent, k *ModelCheckout, c *shard.Settle) {
-	h, key, parts := e.Find(k.Hold), k.Key, k.Parts
+	h := e.Find(k.Hold)
+	key := k.Key
+	parts := k.Parts
 	k.noteRefusal(c)
 	k.finish(now, shard.CheckoutDeclined)
 	k.Parts = parts // a late payment may still arrive
@@ -273,7 +289,9 @@ func (m *Model) onUncollected(now int64, k *ModelCheckout, c *shard.Settle) {
 
 // finishRefund completes the present refund and starts the next one, if there is one.
 func (m *Model) finishRefund(now int64, k *ModelCheckout) {
-	k.Returned, k.Refunding, k.Next = k.Returned+k.Refunding, k.Next, 0
+	k.Returned += k.Refunding
+	k.Refunding = k.Next
+	k.Next = 0
 	money := inventory.MoneyReturning
 	if k.Refunding == 0 {
 		if m.Events[k.Event].Bookings[k.Booking-1].Cancelled {
@@ -281,17 +299,24 @@ func (m *Model) finishRefund(now int64, k *ModelCheckout) {
 			return
 		}
 		k.finish(now, shard.CheckoutCaptured)
-		if money = inventory.MoneyTaken; k.Returned == k.Amount {
+		money = inventory.MoneyTaken
+		if k.Returned == k.Amount {
 			money = inventory.MoneyReturned
 		}
 	}
-	m.setMoney(now, k, inventory.ChangeRefunded, func(b *ModelBooking) { b.Money, b.Refunded = money, k.Returned })
+	m.setMoney(now, k, inventory.ChangeRefunded, func(b *ModelBooking) {
+		b.Money = money
+		b.Refunded = k.Returned
+	})
 }
 
 func (m *Model) finishReturn(now int64, k *ModelCheckout) {
 	k.Returned = k.Amount
 	k.finish(now, shard.CheckoutRefunded)
-	m.setMoney(now, k, inventory.ChangeRefunded, func(b *ModelBooking) { b.Money, b.Refunded = inventory.MoneyReturned, b.Book.Amount })
+	m.setMoney(now, k, inventory.ChangeRefunded, func(b *ModelBooking) {
+		b.Money = inventory.MoneyReturned
+		b.Refunded = b.Book.Amount
+	})
 }
 
 // setMoney changes the state of the money in all bookings of a checkout.
@@ -320,7 +345,8 @@ func (m *Model) endPayment(now int64, c *shard.EndPayment, out *shard.Result) {
 	ended := was.Returned == c.Step
 	switch {
 	case k.State == shard.CheckoutPaying, k.State == shard.CheckoutBooked:
-		out.Err, ended = shard.ErrMoneyWanted, false
+		out.Err = shard.ErrMoneyWanted
+		ended = false
 	case !k.Busy() || !ended:
 		ended = false
 	case k.State == shard.CheckoutRefunding:
@@ -332,7 +358,10 @@ func (m *Model) endPayment(now int64, c *shard.EndPayment, out *shard.Result) {
 		m.setMoney(now, k, inventory.ChangeRefunded, func(b *ModelBooking) { b.Money = inventory.MoneyReturned })
 	}
 	e := m.Events[k.Event]
-	out.Event, out.Number, out.Version, out.Checkout = e.No, k.Booking, e.Version(), k.State
+	out.Number = k.Booking
+	out.Version = e.Version()
+	out.Event = e.No
+	out.Checkout = k.State
 	if !ended {
 		return
 	}

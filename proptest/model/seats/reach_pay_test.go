@@ -64,7 +64,9 @@ type stateBefore struct {
 
 // stateBefore records what a command may change.
 func (x *Run) stateBefore(op Op) (was stateBefore) {
-	was.checkouts, was.begun, was.holds = len(x.m.Checkouts), x.m.Feed.Begun, x.m.holds()
+	was.checkouts = len(x.m.Checkouts)
+	was.holds = x.m.holds()
+	was.begun = x.m.Feed.Begun
 	switch c := op.(type) {
 	case *shard.Settle:
 		if k := x.m.checkout(c.Checkout); k != nil {

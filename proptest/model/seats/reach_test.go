@@ -88,7 +88,8 @@ func playAndCount(d property.Dice) (property.Tally, error) {
 	if err != nil {
 		return nil, err
 	}
-	counts, step := property.Tally{}, property.Stepper(x)
+	counts := property.Tally{}
+	step := property.Stepper(x)
 	var was stateBefore
 	x.OnOp = func(_ int64, op Op) { was = x.stateBefore(op) }
 	x.OnResult = func(op Op, out shard.Result) {
@@ -155,9 +156,11 @@ func (x *Run) count(op Op, out shard.Result, counts map[string]int) {
 
 // countRepeated counts first answers that a command got although it had another key than before.
 func (x *Run) countRepeated(op Op, out shard.Result, counts map[string]int) {
-	plain, former := op, ""
+	plain := op
+	former := ""
 	if c, ok := op.(*Repeated); ok {
-		plain, former = c.Op, "answered under the former key"
+		plain = c.Op
+		former = "answered under the former key"
 	}
 	no, ok := eventOf(plain)
 	if !ok || !out.Replayed {
@@ -212,7 +215,8 @@ func countClaim(c *shard.Claim, out shard.Result, counts map[string]int) {
 		return
 	}
 	for i, g := range out.Granted {
-		it, seats := &c.Items[i], seatsIn(g.Seats)
+		it := &c.Items[i]
+		seats := seatsIn(g.Seats)
 		counts["granted: areas"] += one(len(seats) < len(g.Seats))
 		counts["granted: by a channel"] += one(it.Channel != [16]byte{})
 		counts["granted: as read"] += one(it.IfSince || it.Versions != nil)

@@ -39,7 +39,8 @@ func (m *Model) repeated(now int64, c *Repeated) shard.Result {
 	if int(no) >= len(m.Events) {
 		return m.Apply(now, c.Op)
 	}
-	e, own := m.Events[no], *keyOf(c.Op)
+	e := m.Events[no]
+	own := *keyOf(c.Op)
 	former := inventory.Key{Hash: c.Former, Print: own.Print}
 	if known, _ := m.knows(now, e, e.linked(now, own)); !known {
 		if _, same := m.knows(now, e, former); same {

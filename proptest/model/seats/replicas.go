@@ -40,7 +40,8 @@ func NewReplicas(d property.Dice, followers int) (*Replicas, error) {
 	for i := range followers {
 		r.followers = append(r.followers, &follower{id: i, s: shard.New()})
 	}
-	r.leader.OnOp, r.lead = r.append, property.Stepper(r.leader)
+	r.lead = property.Stepper(r.leader)
+	r.leader.OnOp = r.append
 	return r, r.leader.addEvents()
 }
 
@@ -119,7 +120,8 @@ func (r *Replicas) agree(f *follower, results []shard.Result) error {
 	}
 	ops := r.log[i].Ops
 	for k := 0; k < len(ops) && len(results) == len(ops) && len(r.results[i]) == len(ops); k++ {
-		out, want := results[k], r.results[i][k]
+		out := results[k]
+		want := r.results[i][k]
 		out.More, want.More = false, false // computed from lower bounds, which may differ
 		if err := CompareResult(ops[k], out, want); err != nil {
 			return err
@@ -131,11 +133,14 @@ func (r *Replicas) agree(f *follower, results []shard.Result) error {
 // snapshot freezes the state or, if it is frozen already, writes that snapshot. Commands run in between.
 func (f *follower) snapshot() error {
 	if f.frozen == nil {
-		f.frozen, f.frozenAt = f.s.Freeze(), f.index
+		f.frozen = f.s.Freeze()
+		f.frozenAt = f.index
 		return nil
 	}
 	b, err := property.Snapshot(f.frozen)
-	f.disk, f.diskAt, f.frozen = b, f.frozenAt, nil
+	f.disk = b
+	f.diskAt = f.frozenAt
+	f.frozen = nil
 	return err
 }
 
@@ -144,7 +149,8 @@ func (f *follower) snapshot() error {
 func (f *follower) restart() error {
 	f.frozen = nil
 	if f.disk == nil {
-		f.s, f.index = shard.New(), 0
+		f.s = shard.New()
+		f.index = 0
 		return nil
 	}
 	return f.load(f.disk, f.diskAt)
@@ -152,7 +158,8 @@ func (f *follower) restart() error {
 
 func (f *follower) load(snapshot []byte, index int) error {
 	s, err := load(snapshot)
-	f.s, f.index = s, index
+	f.s = s
+	f.index = index
 	return err
 }
 
@@ -162,7 +169,9 @@ func (r *Replicas) install(to, from *follower) error {
 	if err != nil {
 		return err
 	}
-	to.frozen, to.disk, to.diskAt = nil, b, from.index
+	to.frozen = nil
+	to.disk = b
+	to.diskAt = from.index
 	return to.load(b, from.index)
 }
 

@@ -178,7 +178,8 @@ func (x *Run) compareUsable() error {
 	for no, e := range x.m.Events {
 		for n := uint32(max(0, len(e.Holds)-12)); int(n) <= len(e.Holds)+1; n++ {
 			for _, token := range []uint64{0, e.token(n), e.token(n + 1)} {
-				got, want := x.state.CheckUsable(x.now, uint32(no), n, token), e.checkUsable(x.now, n, token)
+				got := x.state.CheckUsable(x.now, uint32(no), n, token)
+				want := e.checkUsable(x.now, n, token)
 				if got != want {
 					return fmt.Errorf("hold %d with token %d: using it returns error %v, model %v", n, token, got, want)
 				}

@@ -141,7 +141,9 @@ func (x *SearchRun) request() inventory.Item {
 	case 0:
 		q.NearSeat = uint32(1 + near)
 	case 1:
-		q.NearPoint, q.X, q.Y = true, x.spec.Seats[near].X, property.Pick(x.Dice, x.spec.Seats[near].Y, seating.MaxCoordinate)
+		q.NearPoint = true
+		q.X = x.spec.Seats[near].X
+		q.Y = property.Pick(x.Dice, x.spec.Seats[near].Y, seating.MaxCoordinate)
 	}
 	if property.OneIn(x.Dice, 6) {
 		q.Accessible = uint16(x.Roll(2))
@@ -157,7 +159,8 @@ func (x *SearchRun) claim(it inventory.Item) error {
 	refused := x.S.RefuseClaim(x.now, c, &early)
 	x.S.EndExpired(x.now, it.Event)
 	e := x.S.Event(it.Event)
-	free, policy := seating.SeatSet(e.FreeForKey(it.Channel)), max(e.Rules().Orphans, it.Orphans)
+	free := seating.SeatSet(e.FreeForKey(it.Channel))
+	policy := max(e.Rules().Orphans, it.Orphans)
 	var want []uint32
 	if it.Best != nil {
 		want, _ = e.Plan().FindBest(it.Best, free, policy, nil)
@@ -212,7 +215,8 @@ func (x *SearchRun) overrunRing(event uint32) {
 	x.endHold()
 	x.endHold()
 	var out shard.Result
-	seats, until := x.seats(event, 12), x.S.Event(event).Version()+5000
+	seats := x.seats(event, 12)
+	until := x.S.Event(event).Version() + 5000
 	// Each command but the first changes a seat. The limit on i ends the loop if a mutant changes none.
 	for i := 0; i <= 5000 && out.Err == nil && x.S.Event(event).Version() < until; i++ {
 		x.S.Apply(x.now, &shard.Block{Event: event, Seats: seats, Unblock: i%2 == 1}, &out)
@@ -225,7 +229,8 @@ func (x *SearchRun) growChart(event uint32) error {
 	if e.ChartHasChanged() {
 		return nil
 	}
-	spec, old := x.spec, int(e.Seats())
+	spec := x.spec
+	old := int(e.Seats())
 	row := make([]seating.PlanSeat, 1+x.Roll(70))
 	for i := range row {
 		row[i] = seating.PlanSeat{Row: i == 0, X: int32(i), Y: spec.FocalY}
@@ -244,16 +249,21 @@ func (x *SearchRun) growChart(event uint32) error {
 // than a word of 64 seats.
 func DrawHall(d property.Dice, seats int) *seating.PlanSpec {
 	s := &seating.PlanSpec{Categories: 3, Sections: 4, FocalX: int32(d.Roll(30)), FocalY: int32(d.Roll(30))}
-	longest, special, tables := property.Pick(d, 6, 20, 20, 150), property.Pick(d, 4, 30, 1000), property.Pick(d, 4, 1000)
+	longest := property.Pick(d, 6, 20, 20, 150)
+	special := property.Pick(d, 4, 30, 1000)
+	tables := property.Pick(d, 4, 1000)
 	aisles, grid := property.Pick(d, 8, 200), property.Pick[int32](d, 3, 1000, 1000) // a small grid has many equal distances
 	for y, total := int32(0), 1+seats/2+d.Roll(seats/2); len(s.Seats) < total; y++ {
 		seat := seating.PlanSeat{Y: y % grid, Section: uint16(4 * len(s.Seats) / total), Category: uint16(d.Roll(3))}
-		whole, length := property.OneIn(d, tables), 1+d.Roll(longest)
+		whole := property.OneIn(d, tables)
+		length := 1 + d.Roll(longest)
 		if whole {
 			length = 1 + d.Roll(6)
 		}
 		for i := range length {
-			seat.Row, seat.Whole, seat.X = i == 0, whole && i == 0, int32(i)%grid
+			seat.Row = i == 0
+			seat.Whole = whole && i == 0
+			seat.X = int32(i) % grid
 			seat.Aisle = i > 0 && !whole && property.OneIn(d, aisles)
 			seat.Accessible, seat.Companion = property.OneIn(d, special), property.OneIn(d, special)
 			if property.OneIn(d, aisles) {

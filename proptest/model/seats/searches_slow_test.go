@@ -21,7 +21,8 @@ func TestSearchesUntilAStadiumIsSoldOut(t *testing.T) {
 	for i, c := range mixedClaims(spec, false) {
 		e := s.Event(0)
 		want, ok := e.Plan().FindBest(c.Items[0].Best, e.FreeFor(nil, 0), seating.OrphansAvoid, &buffers)
-		if s.Apply(runStart, &c, &out); ok != (out.Err == nil) || ok && !slices.Equal(out.Granted[0].Seats, want) {
+		s.Apply(runStart, &c, &out)
+		if ok != (out.Err == nil) || ok && !slices.Equal(out.Granted[0].Seats, want) {
 			t.Fatalf("claim %d, %+v: got %+v, %v, want %v", i, c.Items[0].Best, out.Granted, out.Err, want)
 		}
 	}

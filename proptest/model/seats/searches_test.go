@@ -73,7 +73,9 @@ func planOf(tb testing.TB, doc []byte, format string) *seating.PlanSpec {
 func gridStadium() *seating.PlanSpec {
 	s := &seating.PlanSpec{Categories: 1, Sections: 60, FocalX: 167_500, FocalY: 159_500}
 	for i := range int32(90_000) {
-		section, row, n := i/1500, i/30%50, i%30
+		section := i / 1500
+		row := i / 30 % 50
+		n := i % 30
 		s.Seats = append(s.Seats, seating.PlanSeat{Section: uint16(section), Row: n == 0, X: 1000 * (section%10*34 + n), Y: 1000 * (section/10*54 + row)})
 	}
 	return s
@@ -85,7 +87,8 @@ func newStadium(tb testing.TB, spec *seating.PlanSpec) *shard.State {
 	chart, plan, err := x.putPlan(spec)
 	var out shard.Result
 	rules := inventory.Rules{PerHolder: 6, Orphans: seating.OrphansAvoid}
-	if x.S.Apply(x.S.Advance(runStart), &shard.CreateEvent{ID: "final", Chart: chart, Plan: plan, Rules: rules}, &out); err != nil || out.Err != nil {
+	x.S.Apply(x.S.Advance(runStart), &shard.CreateEvent{ID: "final", Chart: chart, Plan: plan, Rules: rules}, &out)
+	if err != nil || out.Err != nil {
 		tb.Fatal(err, out.Err)
 	}
 	return x.S
@@ -93,7 +96,8 @@ func newStadium(tb testing.TB, spec *seating.PlanSpec) *shard.State {
 
 // realClaims returns n claims, each with its own holder and idempotency key.
 func realClaims(n int, item func(i int, r *rand.Rand) inventory.Item) []shard.Claim {
-	r, claims := rand.New(rand.NewPCG(1, 2)), make([]shard.Claim, n)
+	r := rand.New(rand.NewPCG(1, 2))
+	claims := make([]shard.Claim, n)
 	for i := range claims {
 		claims[i] = shard.Claim{Items: []inventory.Item{item(i, r)}, TTL: inventory.MaxTTL, Holder: []byte("buyer-" + strconv.Itoa(i))}
 		binary.LittleEndian.PutUint64(claims[i].Key.Hash[:], r.Uint64())
@@ -110,7 +114,8 @@ func mixedClaims(spec *seating.PlanSpec, apart bool) []shard.Claim {
 
 // BenchmarkSellOut sells a whole stadium. Each claim has an idempotency key, a per-holder limit and the orphan rule.
 func BenchmarkSellOut(b *testing.B) {
-	grid, metalist := gridStadium(), planOf(b, sample.Metalist, "csv")
+	grid := gridStadium()
+	metalist := planOf(b, sample.Metalist, "csv")
 	for _, c := range []struct {
 		name   string
 		spec   *seating.PlanSpec

@@ -34,7 +34,8 @@ func (w *watcher) follow(s *shard.State) error {
 			w.known[n] = c
 		}
 	}
-	w.begun, w.since = true, changes
+	w.begun = true
+	w.since = changes
 	for n := range s.Checkouts() {
 		c, ok := s.Checkout(n + 1)
 		if known := w.known[n+1]; ok && !sameCheckout(known, c) {
@@ -60,7 +61,9 @@ func (w *watcher) followFeed(s *shard.State, unnotified bool) error {
 		return fmt.Errorf("there was no notification since change %d, but the end of the feed went from %d to %d, the deliveries from %d to %d, the changes to send again from %d to %d",
 			w.since, w.end, s.FeedEnd(), w.delivered, delivered, w.retries, retries)
 	}
-	w.end, w.delivered, w.retries = s.FeedEnd(), delivered, retries
+	w.end = s.FeedEnd()
+	w.delivered = delivered
+	w.retries = retries
 	return nil
 }
 
@@ -68,7 +71,8 @@ func (w *watcher) followFeed(s *shard.State, unnotified bool) error {
 func (x *Run) compareEra() error {
 	era := x.state.FeedEra()
 	if x.eras == nil {
-		x.eras, x.era = map[uint64]bool{era: true}, era
+		x.eras = map[uint64]bool{era: true}
+		x.era = era
 	}
 	if era != x.era {
 		return fmt.Errorf("the feed's era may change only with a restore, but it went from %x to %x", x.era, era)

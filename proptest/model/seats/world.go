@@ -44,7 +44,8 @@ func (x *Run) addEvents() error {
 // some milliseconds ahead. The caller creates the bundles over several groups.
 func newGroup(d property.Dice, ahead int64, nights int) (*Run, error) {
 	x := newRun(d)
-	x.bundlesByCaller, x.stamp = true, runStart+ahead
+	x.bundlesByCaller = true
+	x.stamp = runStart + ahead
 	return x, x.addHouse(0, nights)
 }
 

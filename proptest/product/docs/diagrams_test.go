@@ -28,7 +28,8 @@ const mermaid = "mermaid@11.6.0"
 func TestDiagrams(t *testing.T) {
 	const folder = repository + "/docs/"
 	block := regexp.MustCompile("(?ms)^```mermaid\n(.*?)^```$")
-	missing, pictures := map[string]string{}, []string{}
+	missing := map[string]string{}
+	pictures := []string{}
 	err := fs.WalkDir(docs.Files, ".", func(name string, _ fs.DirEntry, err error) error {
 		if err != nil || filepath.Ext(name) != ".md" {
 			return err
@@ -93,7 +94,8 @@ func drawn(t *testing.T, diagrams map[string]string) (pictures map[string]string
 	run := func(command ...string) string {
 		var stderr strings.Builder
 		c := exec.CommandContext(t.Context(), command[0], command[1:]...)
-		c.Dir, c.Stderr = dir, &stderr
+		c.Dir = dir
+		c.Stderr = &stderr
 		out, err := c.Output()
 		if err != nil {
 			t.Fatalf("%v: %v\n%s", command, err, &stderr)

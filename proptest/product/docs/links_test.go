@@ -17,7 +17,8 @@ var fence = regexp.MustCompile("(?ms)^ *```.*?^ *```$")
 // TestDocsLinks checks that every link within the documents leads to an existing page and heading.
 func TestDocsLinks(t *testing.T) {
 	pages := manualPages(t)
-	texts, headings := map[string]string{}, map[string][]string{}
+	texts := map[string]string{}
+	headings := map[string][]string{}
 	for _, page := range pages {
 		raw := readFile(t, page)
 		texts[page] = fence.ReplaceAllString(raw, "")

@@ -135,7 +135,8 @@ func findBanned(file, text string) (found []string) {
 			}
 			prose := strings.ToLower(notProse.ReplaceAllString(paragraph, "_"))
 			for _, match := range p.FindAllStringSubmatchIndex(prose, -1) {
-				n, word := strings.Count(prose[:match[0]], "\n"), prose[match[2]:match[3]]
+				n := strings.Count(prose[:match[0]], "\n")
+				word := prose[match[2]:match[3]]
 				if line := strings.Split(prose, "\n")[n]; !strings.Contains(line, keepMarker) && !inCode(file, line, word) {
 					found = append(found, fmt.Sprintf("%s:%d: %q: write %s", file, first+n, word, p.use))
 				}

@@ -22,14 +22,19 @@ var (
 // Blocks returns the fenced blocks of a page, in order.
 func Blocks(page string) (all []Block) {
 	var b Block
-	open, indent := false, ""
+	open := false
+	indent := ""
 	for i, line := range strings.Split(page, "\n") {
 		switch f := fence.FindStringSubmatch(line); {
 		case f != nil && !open:
-			open, indent, b.Line, b.Language = true, f[1], i+1, f[2]
+			open = true
+			indent = f[1]
+			b.Line = i + 1
+			b.Language = f[2]
 		case f != nil:
 			all = append(all, b)
-			open, b = false, Block{Heading: b.Heading}
+			open = false
+			b = Block{Heading: b.Heading}
 		case open:
 			b.Text += strings.TrimPrefix(line, indent) + "\n"
 		case line != "":

@@ -59,7 +59,8 @@ func unindented(text string) string {
 }
 
 func TestEmbeddingManyClaims(t *testing.T) {
-	e, ctx := enginetest.Open(t), t.Context()
+	e := enginetest.Open(t)
+	ctx := t.Context()
 	event := enginetest.Hall(t, e)
 
 	results := e.HoldMany(ctx, []engine.HoldRequest{
@@ -90,7 +91,8 @@ func TestEmbeddingManyClaims(t *testing.T) {
 	}
 	answers.Wait()
 
-	first, second := results[0].Hold, results[1].Hold
+	first := results[0].Hold
+	second := results[1].Hold
 	errs := e.ReleaseMany(ctx, []engine.ReleaseRequest{{HoldID: first.HoldID}, {HoldID: second.HoldID}})
 	if err := errors.Join(errs...); err != nil || len(errs) != 2 {
 		t.Error(errs)
@@ -100,7 +102,8 @@ func TestEmbeddingManyClaims(t *testing.T) {
 func TestEmbeddingWatchAll(t *testing.T) {
 	e := enginetest.Open(t)
 	ctx, stop := context.WithCancel(t.Context())
-	cursors, shown := map[string]engine.Cursor{}, map[string]string{}
+	cursors := map[string]engine.Cursor{}
+	shown := map[string]string{}
 	forget := func(string) { clear(shown) }
 	show := func(_, seat string, status engine.SeatStatus) { shown[seat] = status.String() }
 	showArea := func(_, area string, free int) {
@@ -144,7 +147,10 @@ func TestEmbeddingWatchAll(t *testing.T) {
 }
 
 func TestEmbeddingSeveralEngines(t *testing.T) {
-	ctx, data, registry, houses := t.Context(), t.TempDir(), prometheus.NewRegistry(), map[string]*engine.Engine{}
+	ctx := t.Context()
+	data := t.TempDir()
+	registry := prometheus.NewRegistry()
+	houses := map[string]*engine.Engine{}
 	open := func() error {
 		for _, house := range []string{"opera", "club"} {
 			e, err := engine.Open(ctx, engine.Config{
@@ -174,8 +180,10 @@ func TestEmbeddingCluster(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	data, peers := t.TempDir(), []string{process.FreeAddress(t), process.FreeAddress(t), process.FreeAddress(t)}
-	engines, errs := make([]*engine.Engine, len(peers)), make([]error, len(peers))
+	data := t.TempDir()
+	peers := []string{process.FreeAddress(t), process.FreeAddress(t), process.FreeAddress(t)}
+	engines := make([]*engine.Engine, len(peers))
+	errs := make([]error, len(peers))
 	var opening sync.WaitGroup
 	for i, peer := range peers { // three addresses on loopback
 		opening.Go(func() {
@@ -265,7 +273,8 @@ func TestEmbeddingCallers(t *testing.T) {
 			r.SetBasicAuth(c.user, "")
 		}
 		answer := httptest.NewRecorder()
-		if api.Handler().ServeHTTP(answer, r); answer.Code != c.status {
+		api.Handler().ServeHTTP(answer, r)
+		if answer.Code != c.status {
 			t.Errorf("%s %s for %q: %d %s", c.method, c.path, c.user, answer.Code, answer.Body)
 		}
 	}
@@ -280,7 +289,8 @@ func TestEmbeddingTests(t *testing.T) {
 		t.Fatal(err)
 	}
 	clock.Advance(8 * time.Minute)
-	if hold, err = e.HoldByID(t.Context(), hold.HoldID); hold.Status != engine.HoldExpired {
+	hold, err = e.HoldByID(t.Context(), hold.HoldID)
+	if hold.Status != engine.HoldExpired {
 		t.Errorf("after eight minutes the hold is %s (%v)", hold.Status, err)
 	}
 }
@@ -293,7 +303,8 @@ func TestEmbeddingBubble(t *testing.T) {
 			t.Fatal(err)
 		}
 		time.Sleep(9 * time.Minute) // takes no time
-		if hold, err = e.HoldByID(t.Context(), hold.HoldID); hold.Status != engine.HoldExpired {
+		hold, err = e.HoldByID(t.Context(), hold.HoldID)
+		if hold.Status != engine.HoldExpired {
 			t.Errorf("after nine minutes the hold is %s (%v)", hold.Status, err)
 		}
 	})
@@ -368,7 +379,10 @@ func TestEmbeddingGateway(t *testing.T) {
 }
 
 func TestEmbeddingContinuousBackup(t *testing.T) {
-	ctx, dir, backups, newDir := t.Context(), t.TempDir(), t.TempDir(), t.TempDir()
+	ctx := t.Context()
+	dir := t.TempDir()
+	backups := t.TempDir()
+	newDir := t.TempDir()
 	e, err := engine.Open(ctx, engine.Config{Dir: dir, Backup: &engine.ContinuousBackup{
 		Store:     filestore.New(backups),
 		Retention: 30 * 24 * time.Hour,

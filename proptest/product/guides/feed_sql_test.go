@@ -16,7 +16,8 @@ import (
 func TestFeedSQL(t *testing.T) {
 	t.Parallel()
 	const holder = "ada@example.org"
-	api, nights := process.Start(t, process.Config{Alone: true}).Nodes[0].Public(), process.Events[:2]
+	api := process.Start(t, process.Config{Alone: true}).Nodes[0].Public()
+	nights := process.Events[:2]
 	api.Must(t, 201, process.PutChart(1, 2, func(int) string { return "seat" }), nil)
 	for _, id := range nights {
 		api.Must(t, 201, process.CreateEvent(id, `,"series":"run"`), nil)

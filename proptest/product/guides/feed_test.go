@@ -43,7 +43,8 @@ func startProgram(t *testing.T, name string, args ...string) *testkit.Text {
 	t.Helper()
 	out := &testkit.Text{}
 	c := exec.Command(name, args...)
-	c.Stdout, c.Stderr = out, out
+	c.Stdout = out
+	c.Stderr = out
 	if err := c.Start(); err != nil {
 		t.Fatal(err)
 	}

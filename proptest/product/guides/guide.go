@@ -124,7 +124,9 @@ func (g *Guide) Running() (left string) {
 func (g *Guide) startShell() {
 	g.t.Helper()
 	c := exec.Command("bash", "--noprofile", "--norc")
-	c.Dir, c.Stdout, c.Stderr = g.Dir, &g.out, &g.out
+	c.Dir = g.Dir
+	c.Stdout = &g.out
+	c.Stderr = &g.out
 	c.Env = append(os.Environ(), "USHER_LISTEN="+g.Address(API), "USHER_SERVER=http://"+g.Address(API),
 		"USHER_ADMIN_LISTEN="+g.Address(Operations), "USHER_ADMIN=http://"+g.Address(Operations),
 		"USHER_LOG_LEVEL=error") // warnings about this machine are not on the page

@@ -25,7 +25,9 @@ func runProgram(t *testing.T, dir, name string, args ...string) string {
 	t.Helper()
 	var out, wrong bytes.Buffer
 	c := exec.CommandContext(t.Context(), name, args...)
-	c.Dir, c.Stdout, c.Stderr = dir, &out, &wrong
+	c.Dir = dir
+	c.Stdout = &out
+	c.Stderr = &wrong
 	c.WaitDelay = 20 * time.Second
 	if err := c.Run(); err != nil {
 		t.Fatalf("%s %s: %v\n%s%s", name, strings.Join(args, " "), err, out.Bytes(), wrong.Bytes())
@@ -44,7 +46,8 @@ func newModule(t *testing.T) string {
 	if err := errors.Join(errRoot, errMod, errSums); err != nil {
 		t.Fatal(err)
 	}
-	dir, own := t.TempDir(), strings.Replace(string(mod), "module "+module, "module example.com/shop", 1)
+	dir := t.TempDir()
+	own := strings.Replace(string(mod), "module "+module, "module example.com/shop", 1)
 	writeText(t, filepath.Join(dir, "go.mod"), own+"\nrequire "+module+" v0.0.0\nreplace "+module+" => "+root+"\n")
 	writeText(t, filepath.Join(dir, "go.sum"), string(sums))
 	return dir
@@ -66,7 +69,8 @@ func TestReadmeNode(t *testing.T) {
 	if !strings.Contains(out, `"status":"booked"`) || !strings.Contains(out, `"amount":{"amount":24000,"currency":"EUR"},"tickets"`) {
 		t.Errorf("the commands said\n%s", out)
 	}
-	dir, addr := readme.Dir, readme.Address(API)
+	addr := readme.Address(API)
+	dir := readme.Dir
 	// The event of docs/guides/waiting-room.md, which lets everybody in at once.
 	runProgram(t, dir, "./usher", "event", "create", "--server", addr, "--chart-id", "metalist", "--venue-id", "metalist",
 		"--event-date", "2030-06-01", "--waiting-room", "500,3000")
@@ -207,7 +211,8 @@ func freeDecade(t *testing.T) string {
 		free := true
 		for n := 1; n <= 3 && free; n++ {
 			ln, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d%d", base, n))
-			if free = err == nil; free {
+			free = err == nil
+			if free {
 				if err := ln.Close(); err != nil {
 					t.Fatal(err)
 				}

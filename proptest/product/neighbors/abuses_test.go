@@ -104,11 +104,13 @@ var abuses = []abuse{
 		return a.leave(1000, a.json("GET /v1/feed?wait_seconds=30&after="+page.Next, ""))
 	}},
 	{name: "organizer: rejected calls for the audit log", prepare: func(w *world) round {
-		a, long := w.organizer(), strings.Repeat("x", 1000)
+		a := w.organizer()
+		long := strings.Repeat("x", 1000)
 		return a.send(1, a.batch(1000, same(`{"call":"DELETE /v1/bookings/`+long+`","headers":{"Usher-Reason":"`+long+`"}}`)))
 	}},
 	{name: "organizer: returns seats to a waiting list with 5,000 criteria", rounds: 12, prepare: func(w *world) round {
-		a, next := w.organizer(), 0
+		a := w.organizer()
+		next := 0
 		block := func(action string, from, to int) round {
 			var seats []string
 			for n := from; n < to; n++ {

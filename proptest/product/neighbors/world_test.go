@@ -129,15 +129,18 @@ func (w *world) sell(buyers int) (took []time.Duration) {
 
 func (w *world) buy() (took []time.Duration) {
 	n := int(w.sold.Add(1))
-	token, from := w.quiet.token("quiet", fmt.Sprint("buyer", n)), map[string]string{"X-Forwarded-For": fmt.Sprint("198.51.100.", n%250+1)}
+	token := w.quiet.token("quiet", fmt.Sprint("buyer", n))
+	from := map[string]string{"X-Forwarded-For": fmt.Sprint("198.51.100.", n%250+1)}
 	call := func(secret string, status int, r process.Request, into any) bool {
-		r.Secret, r.Header = secret, from
+		r.Secret = secret
+		r.Header = from
 		start := time.Now()
 		res, err := w.node.Public().Expect(status, r, into)
 		if res.Status == http.StatusAccepted {
 			err = nil // on a busy machine, a payment may outlast its call
 		}
-		if took = append(took, time.Since(start)); err != nil {
+		took = append(took, time.Since(start))
+		if err != nil {
 			w.Errorf("a call of the sale failed: %v", err)
 		}
 		return err == nil

@@ -351,11 +351,16 @@ func (p *pair) missing(format string, args ...any) {
 // calls makes all calls of the script.
 func (p *pair) calls() error {
 	for _, s := range []*server{p.old, p.now} {
-		s.kept["chart_id"], s.kept["method"], s.kept["node_id"], s.kept["code"] = "hall", "sandbox", "x", "SEASON-2"
-		s.kept["venue_id"], s.kept["other"] = "hall", "club" // other is a venue and its chart
+		s.kept["chart_id"] = "hall"
+		s.kept["method"] = "sandbox"
+		s.kept["node_id"] = "x"
+		s.kept["code"] = "SEASON-2"
+		s.kept["venue_id"] = "hall"
+		s.kept["other"] = "club" // other is a venue and its chart
 		s.kept["package"] = "season"
 		s.kept["deadline"] = time.Now().AddDate(0, 0, 14).Format(time.DateOnly)
-		s.kept["draw_id"], s.kept["chunk"] = strings.Repeat("0", 32), "0"
+		s.kept["draw_id"] = strings.Repeat("0", 32)
+		s.kept["chunk"] = "0"
 	}
 	for i := range script {
 		c := &script[i]

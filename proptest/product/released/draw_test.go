@@ -28,7 +28,8 @@ func TestReleaseVerifiesADrawWithDeferredGuests(t *testing.T) {
 		var guest struct{ Token string }
 		api.Must(t, 201, process.Post("/v1/guests", fmt.Sprintf(`{"event_id":%q}`, event)), &guest)
 		join := process.Post("/v1/events/"+event+"/queue", `{}`)
-		join.Secret, join.Header = guest.Token, map[string]string{"X-Forwarded-For": fmt.Sprint("203.0.113.", max(i, 39))}
+		join.Secret = guest.Token
+		join.Header = map[string]string{"X-Forwarded-For": fmt.Sprint("203.0.113.", max(i, 39))}
 		api.Must(t, 201, join, nil)
 	}
 

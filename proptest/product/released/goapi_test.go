@@ -116,7 +116,8 @@ func exportsOf(tree string, before map[types.Object]string) (*exports, error) {
 
 func golist(tree string, args ...string) (string, error) {
 	cmd := exec.Command("go", append(append([]string{"list"}, args...), "./engine/...", "./transport/...")...)
-	cmd.Dir, cmd.Stderr = tree, os.Stderr
+	cmd.Dir = tree
+	cmd.Stderr = os.Stderr
 	out, err := cmd.Output()
 	return string(out), err
 }
@@ -124,7 +125,8 @@ func golist(tree string, args ...string) (string, error) {
 func (e *exports) each(packages []*types.Package, do func(name string, o types.Object)) {
 	for _, p := range packages {
 		for _, name := range p.Scope().Names() {
-			o, full := p.Scope().Lookup(name), strings.TrimPrefix(p.Path(), e.module)+"."+name
+			o := p.Scope().Lookup(name)
+			full := strings.TrimPrefix(p.Path(), e.module) + "." + name
 			if o.Exported() && !slices.Contains(onlyForEngine, full) {
 				do(full, o)
 			}

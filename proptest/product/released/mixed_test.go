@@ -50,7 +50,8 @@ func runScript(t *testing.T, script, settings string, mixes []mix) {
 				node.Public().Must(t, 201, r, nil)
 			}
 			shop, key := c.CreateKey("shop"), c.CreateKey("gateway")
-			if c.Binary = binaries[mix.gateway]; c.Binary != "" {
+			c.Binary = binaries[mix.gateway]
+			if c.Binary != "" {
 				front = c.StartGateway(key, node)
 			}
 			token := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{"sub": "ada", "events": []string{event}, "exp": time.Now().Add(time.Hour).Unix()})

@@ -71,7 +71,8 @@ func (s *server) send(c *call) (process.Response, error) {
 	api := s.Public()
 	r := process.Request{Method: c.method, Path: s.fill(c.path + c.query), Body: s.fill(c.body), MediaType: c.mediaType, Header: map[string]string{}}
 	if c.operators {
-		api, r.Header["Usher-Operator"] = s.Admin(), "released"
+		api = s.Admin()
+		r.Header["Usher-Operator"] = "released"
 	}
 	for name, value := range c.header {
 		r.Header[name] = s.fill(value)

@@ -134,7 +134,8 @@ func TestSpansAcrossAnUpgrade(t *testing.T) {
 	}
 	checkRetry := func() {
 		var again process.Hold
-		if upgraded.Public().Must(t, 201, n.packageHold, &again); again.HoldID != n.held.HoldID {
+		upgraded.Public().Must(t, 201, n.packageHold, &again)
+		if again.HoldID != n.held.HoldID {
 			t.Errorf("the retry has the hold %s, want %s", again.HoldID, n.held.HoldID)
 		}
 	}

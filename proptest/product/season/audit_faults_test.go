@@ -70,7 +70,8 @@ func TestAuditDetectsEveryFault(t *testing.T) {
 		{"a place in the pit is lost", "seat maps", func(b *books) { b.maps["e"].Areas[0].Free-- }},
 		{"a seat is sold twice, and all other books agree", "seat maps", func(b *books) {
 			b.ledger[1].places = []place{{id: "S1-1"}}
-			b.bookings[1].Tickets, b.feed[1].Tickets = []ticket{{SeatID: "S1-1"}}, []ticket{{SeatID: "S1-1"}}
+			b.bookings[1].Tickets = []ticket{{SeatID: "S1-1"}}
+			b.feed[1].Tickets = []ticket{{SeatID: "S1-1"}}
 			b.guests["e"] = append(b.guests["e"], ticket{TicketID: "t3", BookingID: "bob", SeatID: "S1-1"})
 		}},
 		{"a check-in is lost", "doors", func(b *books) { b.guests["e"][0].CheckedInAt = "" }},

@@ -22,7 +22,8 @@ func (f faults) firstOfEachBook() string {
 	shown := map[string]int{}
 	for _, line := range f {
 		book, _, _ := strings.Cut(line, ":")
-		if shown[book]++; shown[book] <= 10 {
+		shown[book]++
+		if shown[book] <= 10 {
 			fmt.Fprintln(&text, line)
 		}
 	}
@@ -41,14 +42,17 @@ func (b *books) audit() (f faults) {
 
 // auditProvider checks that the provider took and returned the cents of each sale, and keeps no other money.
 func (b *books) auditProvider(f *faults) {
-	byHold, byBooking := map[string]*sale{}, map[string]*sale{}
+	byHold := map[string]*sale{}
+	byBooking := map[string]*sale{}
 	for _, s := range b.ledger {
-		byHold[s.holdID], byBooking[s.bookingID] = s, s
+		byHold[s.holdID] = s
+		byBooking[s.bookingID] = s
 	}
 	for hold, booking := range b.upgrades {
 		byHold[hold] = byBooking[booking]
 	}
-	took, returned := map[*sale]int64{}, map[*sale]int64{}
+	took := map[*sale]int64{}
+	returned := map[*sale]int64{}
 	for _, p := range b.payments {
 		switch s := byHold[p.Hold]; {
 		case p.Captures == 0 && (p.Status == "canceled" || p.Status == "requires_payment_method"): // voided or declined

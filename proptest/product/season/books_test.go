@@ -67,7 +67,8 @@ func (th *theatre) readBooks() *books {
 
 // findUpgrades asks Usher about the money that was taken for holds which the theatre did not make.
 func (th *theatre) findUpgrades(payments []fakestripe.Payment) map[string]string {
-	own, found := map[string]bool{}, map[string]string{}
+	own := map[string]bool{}
+	found := map[string]string{}
 	for _, s := range th.ledger.sales {
 		own[s.holdID] = true
 	}

@@ -8,7 +8,8 @@ import "net/http"
 
 // claim asks for seats of a night.
 func (th *theatre) claim(n night, holder string, wish object) answer {
-	wish["event_id"], wish["holder_id"] = n.id(), holder
+	wish["event_id"] = n.id()
+	wish["holder_id"] = holder
 	return th.call("POST /v1/reservations", wish)
 }
 
@@ -71,12 +72,14 @@ func (th *theatre) move(s *sale, from, to string) {
 // has the same price today.
 func (th *theatre) moved(s *sale, from, to string, a answer) {
 	a.is(http.StatusOK)
-	p, more := s.take(from), int64(0)
+	p := s.take(from)
+	more := int64(0)
 	if today := th.priceToday(s.eventID, to); today != th.priceToday(s.eventID, from) {
 		more = today - p.price
 	}
 	s.places = append(s.places, place{id: to, price: p.price + more, cameIn: p.cameIn})
-	s.paid, s.back = s.paid+max(more, 0), s.back+max(-more, 0)
+	s.paid += max(more, 0)
+	s.back += max(-more, 0)
 }
 
 // priceToday returns what a seat of an event costs now, in cents.

@@ -51,7 +51,8 @@ func (th *theatre) openDoors() {
 		g := guests[i]
 		th.call("DELETE /v1/checkins/"+g.checkin.CheckinID, nil).is(http.StatusOK)
 		next := (slices.Index(doors, g.checkin.Door) + 1) % len(doors)
-		g.place.cameIn, g.checkin = false, checkin{}
+		g.place.cameIn = false
+		g.checkin = checkin{}
 		if i%2 == 0 {
 			g.cameIn([]answer{th.scan(next, g.Signed)})
 		}

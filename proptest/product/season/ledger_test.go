@@ -65,5 +65,7 @@ func (s *sale) take(id string) place {
 
 // cancel notes that the buyer has no place any more, and gets all money back.
 func (s *sale) cancel() {
-	s.cancelled, s.places, s.back = true, nil, s.paid
+	s.cancelled = true
+	s.places = nil
+	s.back = s.paid
 }

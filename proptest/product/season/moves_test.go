@@ -11,7 +11,8 @@ import (
 // upgradeAndDowngrade moves bookings between the circle and the stalls, after the stalls have become more expensive.
 func (th *theatre) upgradeAndDowngrade() {
 	const couples = 10
-	circle, stalls := make([]*sale, couples), make([]*sale, couples)
+	circle := make([]*sale, couples)
+	stalls := make([]*sale, couples)
 	th.together(couples, func(i int) {
 		circle[i] = th.buy(moveNight, fmt.Sprint("up-", i), seats("C1", 1+2*i, 2)...)
 		stalls[i] = th.buy(moveNight, fmt.Sprint("down-", i), seats("S1", 1+2*i, 2)...)

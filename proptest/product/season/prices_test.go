@@ -20,7 +20,8 @@ func (th *theatre) changePrices() {
 	th.together(buyers, func(i int) {
 		least := list + step*answered.Load()
 		h := th.claim(priceNight, fmt.Sprint("bargain-", i), object{"seat_ids": []string{stallsSeat(i)}}).hold()
-		most, price := list+step*asked.Load(), h.Amount.Amount
+		most := list + step*asked.Load()
+		price := h.Amount.Amount
 		need(least <= price && price <= most && (price-list)%step == 0, "a hold costs %d cents while the price went from %d to %d", price, least, most)
 		if i%10 == 0 {
 			manager.Lock()

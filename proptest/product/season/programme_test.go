@@ -115,7 +115,8 @@ func (th *theatre) announce() {
 	th.storeChart("arena", append(rows("S", 1+th.gala/rowLength, rowLength), rows("C", 1, rowLength)...), 0)
 	sells := map[string][]string{"house": {"stalls", "circle", "standing"}, "studio": {"stalls"}, "arena": {"stalls", "circle"}}
 	th.together(nights, func(i int) {
-		n, prices := night(i), object{}
+		n := night(i)
+		prices := object{}
 		for _, category := range sells[n.chart()] {
 			prices[category] = euros(listPrices[category])
 		}
@@ -132,7 +133,8 @@ func (th *theatre) announce() {
 func (th *theatre) sellEveryNight() {
 	const pairs, house = 5, int(soldOutNight)
 	th.together(2*pairs*house, func(i int) {
-		n, row := night(i/2%house), i/2/house
+		n := night(i / 2 % house)
+		row := i / 2 / house
 		ids := seats(fmt.Sprint("S", 6+row), 1, 2)
 		a := th.claim(n, fmt.Sprint("regular-", i), object{"seat_ids": ids, "areas": []object{{"area_id": pit, "quantity": 1}}})
 		if a.Code == "seats_unavailable" {

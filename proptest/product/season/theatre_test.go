@@ -119,7 +119,8 @@ func (th *theatre) callAt(node int, route string, body object) answer {
 		api := th.cluster.Nodes[node%len(th.cluster.Nodes)].Public()
 		node++
 		var err error
-		if a.Response, err = api.Do(w); err != nil {
+		a.Response, err = api.Do(w)
+		if err != nil {
 			return err, false
 		}
 		paying := a.Status == http.StatusAccepted && strings.HasPrefix(w.Path, "/v1/bookings")

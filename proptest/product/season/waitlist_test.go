@@ -57,7 +57,11 @@ func (th *theatre) fillLastSeats() {
 	const n = soldOutNight
 	th.call("POST "+n.path()+"/waitlist", object{"holder_id": "too-early", "quantity": 2}).refused("seats_left")
 	couples := th.sellOut(n)
-	four, gone, hesitant, two, one := th.join(n, "four", 4), th.join(n, "gone", 2), th.join(n, "hesitant", 2), th.join(n, "two", 2), th.join(n, "one", 1)
+	four := th.join(n, "four", 4)
+	gone := th.join(n, "gone", 2)
+	hesitant := th.join(n, "hesitant", 2)
+	two := th.join(n, "two", 2)
+	one := th.join(n, "one", 1)
 	th.call("DELETE /v1/waitlist/"+gone.EntryID, nil).is(http.StatusNoContent)
 
 	// One seat suits only the last in the list, and nobody else can take it meanwhile.

@@ -61,7 +61,8 @@ func (s *session) keepAudited(ctx context.Context) error {
 		var all []checkpointName
 		var seq uint64
 		if err := s.await(ctx, s.cfg.Interval, func() bool {
-			all, seq = s.checkpoints, s.uploaded.name.seq
+			all = s.checkpoints
+			seq = s.uploaded.name.seq
 			return s.latest != nil && !s.needsRepair && seq != audited // an idle cluster audits as rarely as it writes
 		}); err != nil {
 			return err
@@ -71,8 +72,10 @@ func (s *session) keepAudited(ctx context.Context) error {
 			return cmp.Or(ctx.Err(), err)
 		}
 		pause := s.checkEvery() / 2
-		if s.setProblem("audit", err); err == nil {
-			audited, pause = seq, 2*s.checkEvery()
+		s.setProblem("audit", err)
+		if err == nil {
+			pause = 2 * s.checkEvery()
+			audited = seq
 		}
 		clock.Sleep(ctx, pause+time.Duration(a.listed)*delayPerName)
 	}
@@ -87,7 +90,8 @@ func (a *auditor) span(c checkpointName) *span {
 
 // audit is one round. The session has uploaded the segments up to seq.
 func (a *auditor) audit(ctx context.Context, all []checkpointName, seq uint64) error {
-	a.round, a.listed = a.round+1, 0
+	a.round++
+	a.listed = 0
 	maps.DeleteFunc(a.spans, func(id checkpointID, _ *span) bool { return id.number() < all[0].id.number() })
 	// A location without an owner object may be an unmounted network share. A repair would hide that, so end the session, and let
 	// the next one decide in session.claim.
@@ -163,7 +167,9 @@ func (a *auditor) examine(ctx context.Context, checkpoints []checkpointName, nex
 		switch p, err := a.verifiedPlan(ctx, c, next); {
 		case errors.Is(err, errAbandoned):
 		case isBad(err):
-			if r.bypassed, r.fault = true, err; !a.span(c).warned {
+			r.bypassed = true
+			r.fault = err
+			if !a.span(c).warned {
 				a.span(c).warned = true
 				_ = a.ignoreBadObject(err)
 			}
@@ -171,7 +177,8 @@ func (a *auditor) examine(ctx context.Context, checkpoints []checkpointName, nex
 			return r, err
 		default:
 			for _, s := range p.segments {
-				r.end, r.until = s.segmentName, later(r.until, s.at)
+				r.until = later(r.until, s.at)
+				r.end = s.segmentName
 			}
 			if p.broken != nil {
 				r.fault = p.broken
@@ -205,7 +212,9 @@ func (a *auditor) verifiedPlan(ctx context.Context, c checkpointName, next *mani
 	}
 	intact, err := a.span(c).log.verify(ctx, &a.store, log)
 	if fault, ok := errors.AsType[*badObject](err); ok && p.segments[intact].seq > p.Through {
-		p.segments, p.broken, err = p.segments[:intact], fault, nil
+		p.segments = p.segments[:intact]
+		p.broken = fault
+		err = nil
 	}
 	return p, err
 }
@@ -248,7 +257,8 @@ func (a *auditor) auditRecords(ctx context.Context) error {
 		lost[o.name] = a.recorded.bad[o.name] != nil
 	}
 	clear(a.recorded.bad)
-	if maps.DeleteFunc(lost, func(_ string, is bool) bool { return !is }); len(lost) == 0 {
+	maps.DeleteFunc(lost, func(_ string, is bool) bool { return !is })
+	if len(lost) == 0 {
 		return nil
 	}
 	a.cfg.Logger.Warn("usher: the continuous backup has lost erasures or revocations, which are uploaded again", "objects", len(lost))

@@ -62,7 +62,8 @@ func (s *session) keepCheckpoints(ctx context.Context) error {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
-		if s.setProblem("checkpoint", err); err == nil {
+		s.setProblem("checkpoint", err)
+		if err == nil {
 			backoff = retryAfter
 		} else if clock.Sleep(ctx, backoff) {
 			backoff = min(2*backoff, time.Minute)
@@ -81,12 +82,16 @@ func (s *session) isCheckpointDue() bool {
 // checkpoint uploads the states of all groups, while the stream goes on.
 func (s *session) checkpoint(ctx context.Context) (err error) {
 	s.state.Lock()
-	from, id, first, repairs := s.open, s.nextCheckpointID(), s.latest == nil, s.needsRepair
+	id := s.nextCheckpointID()
+	from := s.open
+	first := s.latest == nil
+	repairs := s.needsRepair
 	s.state.Unlock()
 	m := &manifest{Cluster: s.cluster, Run: s.run, From: from.name.seq + 1, LogBytes: from.Bytes, Revocations: true}
 	mustReach := make(command.Vector, len(s.logs)) // the stream must reach this
 	if first {
-		if mustReach, err = s.committed(ctx); err != nil {
+		mustReach, err = s.committed(ctx)
+		if err != nil {
 			return err
 		}
 	}
@@ -96,7 +101,8 @@ func (s *session) checkpoint(ctx context.Context) (err error) {
 		if err := w.write(ctx, p.Index); err != nil {
 			return fmt.Errorf("the snapshot of group %d: %w", group, err)
 		}
-		m.Groups, m.Bytes = append(m.Groups, w.base), m.Bytes+w.bytes
+		m.Groups = append(m.Groups, w.base)
+		m.Bytes += w.bytes
 		mustReach[group].Index = max(mustReach[group].Index, w.Index)
 	}
 	var through segmentName
@@ -121,8 +127,10 @@ func (s *session) checkpoint(ctx context.Context) (err error) {
 	}
 	s.state.Lock()
 	defer s.state.Unlock()
-	s.latest, s.checkpoints = m, append(s.checkpoints, name)
-	if s.report(); repairs {
+	s.latest = m
+	s.checkpoints = append(s.checkpoints, name)
+	s.report()
+	if repairs {
 		s.needsRepair = false
 		s.update(func(p *progress) { p.Broken = time.Time{} })
 		s.cfg.Logger.Info("usher: the continuous backup has new snapshots, and can be restored from them", "from", stamp(name.at))
@@ -183,11 +191,13 @@ func (w *baseWriter) writeEntries(ctx context.Context, upTo uint64) error {
 		if err := w.logs[w.group].ReadEntry(index, &l); err != nil {
 			return fmt.Errorf("entry %d: %w", index, err)
 		}
-		if part = appendEntry(part, w.group, &l); len(part) >= payloadBytes || index == upTo {
+		part = appendEntry(part, w.group, &l)
+		if len(part) >= payloadBytes || index == upTo {
 			if err := w.putPart(ctx, part, true); err != nil {
 				return err
 			}
-			w.Entries, part = w.Entries+1, part[:0]
+			w.Entries++
+			part = part[:0]
 		}
 	}
 	return nil

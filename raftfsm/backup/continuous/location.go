@@ -60,7 +60,8 @@ func (p *location) do(ctx context.Context, method, name string, size int, f func
 
 // retry is do for a function that applies the timeout itself.
 func (p *location) retry(ctx context.Context, method, name string, size int, f func(timeout time.Duration) error) error {
-	timeout, backoff := callTimeout+time.Duration(size)*time.Second/bytesPerSecond, firstBackoff
+	timeout := callTimeout + time.Duration(size)*time.Second/bytesPerSecond
+	backoff := firstBackoff
 	for try := 0; ; try++ {
 		call := func() error {
 			if err := f(timeout << min(try, maxDoublings)); err != nil {
@@ -101,7 +102,8 @@ func (p *location) get(ctx context.Context, name string) (o *object, err error) 
 		missing := false
 		err = p.do(ctx, "Get", name, payloadBytes/4, func(ctx context.Context) (err error) {
 			data, err = p.store.Get(ctx, name)
-			if missing = errors.Is(err, fs.ErrNotExist); missing {
+			missing = errors.Is(err, fs.ErrNotExist)
+			if missing {
 				return nil
 			}
 			return err
@@ -112,7 +114,8 @@ func (p *location) get(ctx context.Context, name string) (o *object, err error) 
 		case missing:
 			return nil, &badObject{name, "it is missing"}
 		}
-		if o, err = decodeObject(name, data); !isBad(err) {
+		o, err = decodeObject(name, data)
+		if !isBad(err) {
 			break
 		}
 	}
@@ -129,7 +132,8 @@ func (p *location) scan(ctx context.Context, dir, after string, visit func(liste
 		idleTimer := time.AfterFunc(timeout, func() { cancel(context.DeadlineExceeded) })
 		defer idleTimer.Stop()
 		next := func(name string, modified time.Time) bool {
-			if idleTimer.Reset(timeout); name <= after {
+			idleTimer.Reset(timeout)
+			if name <= after {
 				return true
 			}
 			after = name
@@ -201,7 +205,8 @@ func (p *location) chain(ctx context.Context, run checkpointID, from, upTo uint6
 	}
 	err = p.scan(ctx, runDir(run), after, func(o listed) bool {
 		name, ok := parseSegmentName(o.name)
-		s, n := listedSegment{name, o.modified}, len(chain)
+		s := listedSegment{name, o.modified}
+		n := len(chain)
 		switch {
 		case !ok:
 		case n > 0 && s.seq == chain[n-1].seq: // later than the one that is there, by the order of names

@@ -21,7 +21,8 @@ const pages = 5200 // a busy month
 func (s *slowPages) Scan(ctx context.Context, _, after string, visit func(string, time.Time) bool) error {
 	for i := range pages {
 		if name := fmt.Sprintf("log/%04d", i); name > after {
-			if s.fetched++; s.fetched == pages/2 {
+			s.fetched++
+			if s.fetched == pages/2 {
 				<-ctx.Done()
 			}
 			if !clock.Sleep(ctx, 250*time.Millisecond) || !visit(name, time.Time{}) {
@@ -42,7 +43,8 @@ func TestLongListFetchesEachPageOnce(t *testing.T) {
 }
 
 func TestScrubberReadsWhatWasOverwrittenFirst(t *testing.T) {
-	w, s := &written{objects: map[string][]byte{}}, new(scrubber)
+	w := &written{objects: map[string][]byte{}}
+	s := new(scrubber)
 	var all []listed
 	for i := range uint64(100 * scrubObjects) {
 		all = append(all, listed{fmt.Sprint(i), second(i)})
@@ -60,7 +62,8 @@ func TestScrubberReadsWhatWasOverwrittenFirst(t *testing.T) {
 	if n := rounds(1000); n < 50 || n > 100 {
 		t.Errorf("an object that has kept its time was found in round %d", n)
 	}
-	if all[5].modified = second(1e6); rounds(5) != 1 {
+	all[5].modified = second(1e6)
+	if rounds(5) != 1 {
 		t.Error("an overwritten object was not found at once")
 	}
 }

@@ -95,13 +95,15 @@ func (m *merger) certainUpTo(group int, p command.Position) uint64 {
 // peek returns a group's next entry, or nil if there is none up to limit. Committed entries without commands count beyond the limit
 // too: no replica reports them as applied, yet a snapshot may end with one.
 func (m *merger) peek(group int, limit uint64) (*head, error) {
-	h, index := &m.heads[group], m.at[group].Index+1
+	h := &m.heads[group]
+	index := m.at[group].Index + 1
 	if h.entry.Index != index {
 		if index > limit && index > m.logs[group].CommitIndex() {
 			return nil, nil
 		}
 		if err := h.read(m.logs[group], index); err != nil {
-			if h.entry = (raft.Log{}); index > limit {
+			h.entry = (raft.Log{})
+			if index > limit {
 				return nil, nil
 			}
 			return nil, fmt.Errorf("%w: group %d, entry %d: %w", errGap, group, index, err)
@@ -114,12 +116,14 @@ func (m *merger) peek(group int, limit uint64) (*head, error) {
 }
 
 func (h *head) read(log groupLog, index uint64) error {
-	h.entry, h.causes = raft.Log{}, h.causes[:0]
+	h.entry = raft.Log{}
+	h.causes = h.causes[:0]
 	if err := log.ReadEntry(index, &h.entry); err != nil || h.entry.Type != raft.LogCommand {
 		return err
 	}
 	var known bool
-	if h.causes, known = command.Causes(h.entry.Data, h.causes); !known {
+	h.causes, known = command.Causes(h.entry.Data, h.causes)
+	if !known {
 		return errors.New("it has no vector clock, because a node did not know yet that the cluster was upgraded")
 	}
 	return nil

@@ -53,7 +53,8 @@ func ignore(int, *raft.Log) error { return nil }
 func TestEveryPrefixIsACut(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		groups := rapid.IntRange(2, 5).Draw(t, "groups")
-		logs, causes := make([]*fakeLog, groups), make([][]command.Vector, groups)
+		logs := make([]*fakeLog, groups)
+		causes := make([][]command.Vector, groups)
 		for g := range logs {
 			logs[g] = new(fakeLog)
 		}
@@ -67,14 +68,16 @@ func TestEveryPrefixIsACut(t *testing.T) {
 		}
 		all := make([][]raft.Log, groups)
 		for g, l := range logs {
-			all[g], l.entries = l.entries, nil
+			all[g] = l.entries
+			l.entries = nil
 		}
 		m := mergerOf(logs...)
 		for range 4 {
 			var known command.Vector
 			for g, l := range logs {
 				l.applied = rapid.Uint64Range(l.applied, uint64(len(all[g]))).Draw(t, "applied")
-				l.entries, known = all[g][:l.applied], append(known, at(l.applied))
+				known = append(known, at(l.applied))
+				l.entries = all[g][:l.applied]
 			}
 			if err := m.advance(known, func(g int, l *raft.Log) error {
 				if !covers(indexes(m.at), causes[g][l.Index-1]) {
@@ -100,7 +103,8 @@ func largestCut(within command.Vector, causes [][]command.Vector) (cut []uint64)
 		again = false
 		for g := range cut {
 			if bad := slices.IndexFunc(causes[g][:cut[g]], func(v command.Vector) bool { return !covers(cut, v) }); bad >= 0 {
-				cut[g], again = uint64(bad), true
+				cut[g] = uint64(bad)
+				again = true
 			}
 		}
 	}
@@ -117,7 +121,8 @@ func TestGroupWithoutLeader(t *testing.T) {
 		"it lacks the entry":                       {[]uint64{1}, []uint64{1, 1}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			lost, selling := &fakeLog{applied: 1}, &fakeLog{applied: 3}
+			lost := &fakeLog{applied: 1}
+			selling := &fakeLog{applied: 3}
 			for _, term := range c.terms {
 				lost.add(term)
 			}

@@ -93,7 +93,8 @@ func (o *object) open(decrypt func([]byte) ([]byte, error)) (data []byte, err er
 		if decrypt == nil {
 			return nil, fmt.Errorf("%w, and no key was given", ErrEncrypted)
 		}
-		if data, err = decrypt(data); err != nil {
+		data, err = decrypt(data)
+		if err != nil {
 			return nil, fmt.Errorf("%w, and the key does not open object %s: %w", ErrEncrypted, o.name, err)
 		}
 	}
@@ -103,7 +104,8 @@ func (o *object) open(decrypt func([]byte) ([]byte, error)) (data []byte, err er
 	if n, err := s2.DecodedLen(data); err != nil || n > 2*payloadBytes {
 		return nil, &badObject{o.name, "the payload has an invalid length"}
 	}
-	if data, err = s2.Decode(nil, data); err != nil {
+	data, err = s2.Decode(nil, data)
+	if err != nil {
 		return nil, &badObject{o.name, err.Error()}
 	}
 	return data, nil

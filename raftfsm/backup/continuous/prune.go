@@ -21,7 +21,8 @@ func (s *session) keepPruned(ctx context.Context) error {
 			if s.latest == nil {
 				return false
 			}
-			first, cutoff := 0, s.retainedFrom()
+			first := 0
+			cutoff := s.retainedFrom()
 			for first+1 < len(s.checkpoints) && !s.checkpoints[first+1].at.After(cutoff) {
 				first++
 			}
@@ -46,7 +47,8 @@ func (s *session) prune(ctx context.Context, keep, drop []checkpointName) error 
 	for _, c := range slices.Backward(keep) {
 		m, err := s.location.manifest(ctx, c)
 		if err == nil {
-			neededFrom[m.Run], kept[c.id] = m.From, true
+			neededFrom[m.Run] = m.From
+			kept[c.id] = true
 		} else if err := s.ignoreBadObject(err); err != nil {
 			return err
 		}

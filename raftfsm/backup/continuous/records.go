@@ -49,7 +49,8 @@ func (l *recordList) missing(s *Shipper) ([]Record, error) {
 func (l *recordList) setStored(name string, stored bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.stored[name] = stored; !stored {
+	l.stored[name] = stored
+	if !stored {
 		l.applied = 0
 	}
 }
@@ -113,7 +114,8 @@ func (s *State) LoadRecords(ctx context.Context, src Source) error {
 		case !r.AllowPartial:
 			return fmt.Errorf("%w; %w leaves this erasure or revocation out", fault, ErrPartial)
 		default:
-			s.Partial, s.Warnings = true, append(s.Warnings, fault.what()+"; if this erasure or revocation was made after the cut, it is undone")
+			s.Partial = true
+			s.Warnings = append(s.Warnings, fault.what()+"; if this erasure or revocation was made after the cut, it is undone")
 		}
 	}
 	return ctx.Err()

@@ -69,7 +69,8 @@ func newPlan(ctx context.Context, in *location, c checkpointName, upTo uint64) (
 		if s.seq == m.Through && s.writer != m.Writer {
 			return nil, errAbandoned
 		}
-		p.segments, next = append(p.segments, s), next+1
+		p.segments = append(p.segments, s)
+		next++
 	}
 	if next <= m.Through {
 		return nil, missing(next)
@@ -82,7 +83,8 @@ func (p *plan) isAfterTarget(t time.Time) bool { return !p.until.IsZero() && t.A
 // needed returns the names of the segments that may have entries up to p.until.
 func (p *plan) needed() (names []string) {
 	for _, s := range p.segments {
-		if names = append(names, s.String()); s.seq >= p.Through && p.isAfterTarget(s.at) {
+		names = append(names, s.String())
+		if s.seq >= p.Through && p.isAfterTarget(s.at) {
 			break
 		}
 	}
@@ -115,7 +117,8 @@ func (r *restorer) replay(ctx context.Context, p *plan) (*State, error) {
 			return nil, err
 		}
 	}
-	seq, reached := p.From, false
+	seq := p.From
+	reached := false
 	for f := range r.fetch(ctx, names) {
 		records, err := f.records(len(p.Groups))
 		var head segmentHeader
@@ -152,7 +155,8 @@ func (r *restorer) replay(ctx context.Context, p *plan) (*State, error) {
 
 // noteComplete replaces the warning about groups that are behind the cut's time.
 func (rp *replayer) noteComplete(complete time.Time) {
-	if rp.Warnings = nil; complete.UnixMilli() > 0 && rp.Cut.Sub(complete) > incompleteAfter {
+	rp.Warnings = nil
+	if complete.UnixMilli() > 0 && rp.Cut.Sub(complete) > incompleteAfter {
 		rp.Warnings = []string{"the cut has everything only up to " + stamp(complete) + ": some later changes depend on entries that the node that shipped did not have"}
 	}
 }
@@ -232,7 +236,9 @@ func (r *restorer) loadBase(ctx context.Context, rp *replayer, group int) error 
 	}
 	m := machine.NewOffline(group, len(rp.Groups)-1)
 	fsm := machine.NewReplayFSM(group, m, rp.skips[group])
-	rp.Machines, rp.fsms, rp.Indexes = append(rp.Machines, m), append(rp.fsms, fsm), append(rp.Indexes, b.Index)
+	rp.Machines = append(rp.Machines, m)
+	rp.fsms = append(rp.fsms, fsm)
+	rp.Indexes = append(rp.Indexes, b.Index)
 	if b.Snapshot > 0 {
 		next, stop := iter.Pull(r.fetch(ctx, names[b.Entries:]))
 		defer stop()
@@ -305,7 +311,8 @@ func (r *restorer) fetch(ctx context.Context, names []string) iter.Seq[fetched] 
 		var ahead []chan fetched
 		for len(names)+len(ahead) > 0 && ctx.Err() == nil {
 			for ; len(names) > 0 && len(ahead) < fetchesAtOnce; names = names[1:] {
-				name, result := names[0], make(chan fetched, 1)
+				name := names[0]
+				result := make(chan fetched, 1)
 				ahead = append(ahead, result)
 				wg.Go(func() {
 					if o, err := r.location.get(ctx, name); err != nil {
@@ -316,10 +323,12 @@ func (r *restorer) fetch(ctx context.Context, names []string) iter.Seq[fetched] 
 				})
 			}
 			f := <-ahead[0]
-			if ahead = ahead[1:]; f.err == nil {
+			ahead = ahead[1:]
+			if f.err == nil {
 				f.payload, f.err = f.open(r.Decrypt)
 			}
-			if r.done++; r.Progress != nil {
+			r.done++
+			if r.Progress != nil {
 				r.Progress(r.done, r.total)
 			}
 			if !yield(f) {

@@ -97,7 +97,8 @@ func TestSkipInALaterSegment(t *testing.T) {
 
 // With a fixed binary nothing stops the replay at the skipped command.
 func TestSkipOfAFixedCommand(t *testing.T) {
-	w, bug := newWritten(), faulty.NewBug()
+	w := newWritten()
+	bug := faulty.NewBug()
 	bug.SetFixed(true)
 	blob := []byte("chart")
 	sum := sha256.Sum256(blob)
@@ -121,7 +122,8 @@ func TestSkipOfAFixedCommand(t *testing.T) {
 // TestTwoWritersFork: after a failover, the old shipper's last upload and checkpoint arrive although b has continued without them.
 func TestTwoWritersFork(t *testing.T) {
 	for _, old := range []string{"a", "c"} { // before and after b in a list
-		w, tick := newWritten(), entryOf(&shard.Tick{})
+		w := newWritten()
+		tick := entryOf(&shard.Tick{})
 		w.segment(2, old, "a", 2, tick, tick, tick)
 		w.add(checkpointName{newCheckpointID(2), second(2)}.String(), manifest{Run: testRun, From: 2, Through: 2, Writer: old, Groups: make([]base, 2)}, nil)
 		w.segment(2, "b", "a", 2, tick)

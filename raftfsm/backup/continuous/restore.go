@@ -189,10 +189,12 @@ func (r *restorer) loadFrom(ctx context.Context, c checkpointName) (*State, erro
 		return s, err
 	}
 	// The entry is half applied, so only another replay gives the state before it.
-	if p.until = entry.at.Add(-time.Millisecond); p.until.Before(c.at) {
+	p.until = entry.at.Add(-time.Millisecond)
+	if p.until.Before(c.at) {
 		return nil, &entry.badObject
 	}
-	if s, err = r.replay(ctx, p); err != nil {
+	s, err = r.replay(ctx, p)
+	if err != nil {
 		return nil, err
 	}
 	return s, &entry.badObject
@@ -201,7 +203,8 @@ func (r *restorer) loadFrom(ctx context.Context, c checkpointName) (*State, erro
 // findSpan sets s.Oldest and s.Newest.
 func (r *restorer) findSpan(ctx context.Context, s *State) error {
 	last := r.checkpoints[len(r.checkpoints)-1]
-	s.Oldest, s.Newest = r.checkpoints[0].at, last.at
+	s.Oldest = r.checkpoints[0].at
+	s.Newest = last.at
 	m, err := r.location.manifest(ctx, last)
 	var chain []listedSegment
 	if err == nil {

@@ -27,8 +27,10 @@ const (
 // Run ships the backup, or follows the progress of the node that does, until ctx ends.
 func (s *Shipper) Run(ctx context.Context) {
 	var coordinator, shipper string
-	self, noop := s.cfg.Node.ID(), func() {}
-	stopAsking, stopShipping := noop, noop
+	self := s.cfg.Node.ID()
+	noop := func() {}
+	stopAsking := noop
+	stopShipping := noop
 	defer func() { stopAsking(); stopShipping() }()
 	for clock.Sleep(ctx, s.tick) {
 		s.sample()
@@ -36,8 +38,10 @@ func (s *Shipper) Run(ctx context.Context) {
 		if next := s.chooseCoordinator(); next != coordinator {
 			stopAsking()
 			s.setProblem("shipper", nil)
-			coordinator, stopAsking = next, noop
-			switch s.assign(next); {
+			coordinator = next
+			stopAsking = noop
+			s.assign(next)
+			switch {
 			case next == "" || s.cfg.Alone:
 			case next == self:
 				stopAsking = start(ctx, s.coordinate)
@@ -47,8 +51,10 @@ func (s *Shipper) Run(ctx context.Context) {
 		}
 		if next := s.assignee(); next != shipper {
 			stopShipping()
-			shipper, stopShipping = next, noop
-			if s.setShipper(next); next == self {
+			shipper = next
+			stopShipping = noop
+			s.setShipper(next)
+			if next == self {
 				stopShipping = start(ctx, s.ship)
 			}
 		}
@@ -106,14 +112,19 @@ func (s *Shipper) follow(ctx context.Context, coordinator string) {
 
 // coordinate watches the node that ships, and replaces it if it keeps failing.
 func (s *Shipper) coordinate(ctx context.Context) {
-	shipper, segment, lastHealthyAt, limit := s.cfg.Node.ID(), "", time.Now(), handOverAfter
+	shipper := s.cfg.Node.ID()
+	segment := ""
+	lastHealthyAt := time.Now()
+	limit := handOverAfter
 	s.keepAsking(ctx, func() {
 		if shipper != s.cfg.Node.ID() {
 			s.copyProgress(ctx, shipper)
 		}
 		switch p := s.ownProgress(); {
 		case p.Segment != segment:
-			segment, lastHealthyAt, limit = p.Segment, time.Now(), handOverAfter
+			segment = p.Segment
+			lastHealthyAt = time.Now()
+			limit = handOverAfter
 		case !p.Failing:
 			lastHealthyAt = time.Now()
 		case time.Since(lastHealthyAt) > limit:
@@ -123,7 +134,8 @@ func (s *Shipper) coordinate(ctx context.Context) {
 			}
 			if next != "" {
 				s.cfg.Logger.Warn("usher: a node cannot ship the continuous backup, so another takes over", "node", shipper, "successor", next, "err", p.Error)
-				shipper, limit = next, min(2*limit, maxHandOverAfter)
+				shipper = next
+				limit = min(2*limit, maxHandOverAfter)
 				s.assign(next)
 			}
 			lastHealthyAt = time.Now()
@@ -166,7 +178,8 @@ func (s *Shipper) probe(ctx context.Context) access {
 	if err != nil {
 		return noAccess
 	}
-	p, ownerObject := s.quietLocation(1), object{name: ownerDir + id.String()}
+	p := s.quietLocation(1)
+	ownerObject := object{name: ownerDir + id.String()}
 	switch owners, err := p.names(ctx, ownerDir); {
 	case err == nil && len(owners) == 0 && s.ownProgress().Stored == nil:
 		return isEmpty
@@ -209,7 +222,9 @@ func (s *Shipper) copyProgress(ctx context.Context, id string) (theirs progress,
 		if theirs.Stored != nil || !theirs.Broken.IsZero() { // else it has yet to look at the store
 			*p = theirs
 		}
-		p.Conflict, p.Error, p.Failing = theirs.Conflict, theirs.Error, theirs.Failing || theirs.Shipper == ""
+		p.Conflict = theirs.Conflict
+		p.Error = theirs.Error
+		p.Failing = theirs.Failing || theirs.Shipper == ""
 	})
 	return theirs, true
 }

@@ -41,7 +41,8 @@ func (s *scrubber) verify(ctx context.Context, p *location, all []listed) (first
 		if err != nil {
 			return 0, err
 		}
-		s.left, s.credit = s.left-1, s.credit-size
+		s.left--
+		s.credit -= size
 	}
 	if i := slices.IndexFunc(all, func(o listed) bool { return s.bad[o.name] != nil }); i >= 0 {
 		return i, s.bad[all[i].name]

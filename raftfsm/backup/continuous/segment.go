@@ -32,8 +32,10 @@ type position struct {
 }
 
 func (p *position) advance(l *raft.Log) {
-	if p.Index = l.Index; l.Type == raft.LogCommand {
-		p.Command, p.CRC = l.Index, entryCRC(l)
+	p.Index = l.Index
+	if l.Type == raft.LogCommand {
+		p.CRC = entryCRC(l)
+		p.Command = l.Index
 	}
 }
 
@@ -78,7 +80,8 @@ func decodeRecords(name string, data []byte, groups int) (all []record, err erro
 	bad := false
 	readUvarint := func() uint64 {
 		v, n := binary.Uvarint(data)
-		bad, data = bad || n <= 0, data[max(n, 0):]
+		bad = bad || n <= 0
+		data = data[max(n, 0):]
 		return v
 	}
 	for len(data) > 1 && !bad {
@@ -91,7 +94,8 @@ func decodeRecords(name string, data []byte, groups int) (all []record, err erro
 		data = data[2:]
 		r.entry.Index, r.entry.Term = readUvarint(), readUvarint()
 		n := readUvarint()
-		if bad = bad || n > uint64(len(data)) || r.group >= groups; !bad {
+		bad = bad || n > uint64(len(data)) || r.group >= groups
+		if !bad {
 			r.entry.Data, data = data[:n:n], data[n:]
 			all = append(all, r)
 		}

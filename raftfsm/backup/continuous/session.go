@@ -94,11 +94,13 @@ type storeEnd struct {
 func (e storeEnd) time() time.Time { return cmp.Or(e.segment.at, e.checkpoints[0].at) }
 
 func (s *Shipper) findEnd(ctx context.Context) (end storeEnd, err error) {
-	if end.checkpoints, err = s.location.checkpoints(ctx); err != nil || len(end.checkpoints) == 0 {
+	end.checkpoints, err = s.location.checkpoints(ctx)
+	if err != nil || len(end.checkpoints) == 0 {
 		return end, err
 	}
 	for _, c := range slices.Backward(end.checkpoints) {
-		if end.latest, err = s.location.manifest(ctx, c); !isBad(err) { // else the audit reports it
+		end.latest, err = s.location.manifest(ctx, c)
+		if !isBad(err) { // else the audit reports it
 			break
 		}
 	}
@@ -134,7 +136,8 @@ func (s *session) begin(ctx context.Context, end storeEnd, gap error) error {
 	}
 	previous := s.ownProgress()
 	s.update(func(p *progress) {
-		if p.Gaps = stored; stored.covers(Gap{p.Broken, p.Broken.Add(time.Millisecond)}) { // another node has closed it
+		p.Gaps = stored
+		if stored.covers(Gap{p.Broken, p.Broken.Add(time.Millisecond)}) { // another node has closed it
 			p.Broken = time.Time{}
 		}
 		s.needsRepair = !p.Broken.IsZero()
@@ -147,12 +150,17 @@ func (s *session) begin(ctx context.Context, end storeEnd, gap error) error {
 	}
 	s.update(func(p *progress) { *p = progress{Gaps: p.Gaps, Broken: p.Broken} })
 	if last != nil {
-		s.run, s.latest, s.open, s.uploaded = end.latest.Run, end.latest, *last, *last
-		if s.report(); gap == nil {
+		s.run = end.latest.Run
+		s.latest = end.latest
+		s.open = *last
+		s.uploaded = *last
+		s.report()
+		if gap == nil {
 			return nil
 		}
 	}
-	s.run, s.latest = s.nextCheckpointID(), nil
+	s.run = s.nextCheckpointID()
+	s.latest = nil
 	s.open = cursor{name: segmentName{run: s.run, writer: s.writer}}
 	for _, l := range s.logs {
 		s.open.To = append(s.open.To, position{Index: l.Applied()})
@@ -191,9 +199,12 @@ func (s *session) report() {
 		return
 	}
 	s.update(func(p *progress) {
-		p.Stored, p.Newest, p.Segment = indexes(s.uploaded.To), s.uploaded.name.at, s.uploaded.name.String()
+		p.Stored = indexes(s.uploaded.To)
+		p.Segment = s.uploaded.name.String()
+		p.Newest = s.uploaded.name.at
 		p.Gaps = p.Gaps.after(s.retainedFrom())
-		p.Oldest, p.LastSnapshot = s.checkpoints[0].at, s.checkpoints[len(s.checkpoints)-1].at
+		p.Oldest = s.checkpoints[0].at
+		p.LastSnapshot = s.checkpoints[len(s.checkpoints)-1].at
 	})
 }
 
@@ -202,7 +213,8 @@ func (s *session) watchStore(ctx context.Context) error {
 	var checked uint64
 	for clock.Sleep(ctx, s.checkEvery()) {
 		s.state.Lock()
-		lastUploaded, hasCheckpoint := s.uploaded.name, s.latest != nil
+		lastUploaded := s.uploaded.name
+		hasCheckpoint := s.latest != nil
 		s.state.Unlock()
 		if !hasCheckpoint || lastUploaded.seq == checked { // check only after a new upload
 			continue
@@ -229,13 +241,15 @@ type uploader struct {
 func (u *uploader) put(ctx context.Context, name string, header any, payload []byte, compress bool) (err error) {
 	o := object{name: name, payload: payload}
 	if header != nil {
-		if o.header, err = json.Marshal(header); err != nil {
+		o.header, err = json.Marshal(header)
+		if err != nil {
 			return fmt.Errorf("usher: object %s: %w", name, err)
 		}
 	}
 	if compress {
 		u.compressed = s2.Encode(slices.Grow(u.compressed[:0], s2.MaxEncodedLen(len(payload))), payload)
-		o.flags, o.payload = flagCompressed, u.compressed
+		o.flags = flagCompressed
+		o.payload = u.compressed
 	}
 	if plain := o.payload; u.cfg.Encrypt != nil && len(payload) > 0 {
 		o.flags |= flagEncrypted

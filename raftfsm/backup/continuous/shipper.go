@@ -92,7 +92,8 @@ func (s *Shipper) sample() sample {
 	defer s.mu.Unlock()
 	now := sample{known: s.cfg.Node.Causes().Now()}
 	// The time is read last and rounded up, so that no entry is in a restore point from before its commit.
-	now.wall, now.taken = s.cfg.Wall().Add(time.Millisecond-1).Truncate(time.Millisecond).UTC(), time.Now()
+	now.wall = s.cfg.Wall().Add(time.Millisecond - 1).Truncate(time.Millisecond).UTC()
+	now.taken = time.Now()
 	if !covers(s.progress.Stored, now.known) {
 		s.samples.add(now)
 	}
@@ -104,11 +105,13 @@ func (s *Shipper) ship(ctx context.Context) {
 	for gap := error(nil); ; {
 		err := s.runSession(ctx, gap)
 		backoff := retryAfter
-		switch gap = nil; {
+		gap = nil
+		switch {
 		case ctx.Err() != nil:
 			return
 		case errors.Is(err, errGap):
-			gap, backoff = err, s.tick
+			gap = err
+			backoff = s.tick
 		case errors.Is(err, errSuperseded):
 			backoff = s.cfg.Interval
 		case errors.Is(err, raftfsm.ErrOldCluster):

@@ -55,7 +55,9 @@ func (s *Shipper) Status() Status {
 	defer s.mu.Unlock()
 	st := Status{s.shipper, p.Stored != nil, s.lag(), p.Oldest, p.Newest, p.LastSnapshot, p.Conflict, p.Error, p.Gaps}
 	if !p.Broken.IsZero() {
-		st.Restorable, st.Newest, st.Gaps = false, p.Broken, append(slices.Clip(p.Gaps), Gap{From: p.Broken})
+		st.Restorable = false
+		st.Newest = p.Broken
+		st.Gaps = append(slices.Clip(p.Gaps), Gap{From: p.Broken})
 		st.Lag = max(st.Lag, s.cfg.Wall().Sub(p.Broken), time.Millisecond)
 	}
 	return st
@@ -95,7 +97,9 @@ func (s *Shipper) update(change func(*progress)) {
 func (s *Shipper) setShipper(id string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.shipper, s.progress.Error, s.progress.Failing = id, "", false
+	s.shipper = id
+	s.progress.Error = ""
+	s.progress.Failing = false
 	clear(s.problems)
 }
 
@@ -104,7 +108,8 @@ func (s *Shipper) setShipper(id string) {
 func (s *Shipper) setProblem(what string, err error) {
 	s.mu.Lock()
 	_, had := s.problems[what]
-	if delete(s.problems, what); err != nil {
+	delete(s.problems, what)
+	if err != nil {
 		s.problems[what] = err.Error()
 	}
 	s.mu.Unlock()
@@ -123,7 +128,8 @@ func (s *Shipper) attempt(ctx context.Context, method string, call func() error)
 	if ctx.Err() != nil {
 		return err
 	}
-	if s.setProblem(method, err); err != nil {
+	s.setProblem(method, err)
+	if err != nil {
 		s.metrics.errors.Inc()
 	}
 	return err
@@ -132,13 +138,15 @@ func (s *Shipper) attempt(ctx context.Context, method string, call func() error)
 // quietLocation returns the store for calls that shipping does not depend on.
 func (s *Shipper) quietLocation(attempts int) location {
 	p := s.location
-	p.attempts, p.attempt = attempts, func(_ context.Context, method string, call func() error) error { return s.cfg.Guard(method, call) }
+	p.attempts = attempts
+	p.attempt = func(_ context.Context, method string, call func() error) error { return s.cfg.Guard(method, call) }
 	return p
 }
 
 // warn keeps the node's warning about the backup up to date.
 func (s *Shipper) warn() {
-	st, text := s.Status(), ""
+	st := s.Status()
+	text := ""
 	switch {
 	case st.Conflict:
 		text = "There is no continuous backup, because its location belongs to another cluster. Give this cluster an empty location."

@@ -45,9 +45,11 @@ type collector struct {
 
 // stream ships the log. After a gap, it uploads what it has read before it returns.
 func (s *session) stream(ctx context.Context) error {
-	queue, spare := make(chan segment, queuedSegments), make(chan []byte, 1)
+	queue := make(chan segment, queuedSegments)
+	spare := make(chan []byte, 1)
 	c := &collector{session: s, merger: newMerger(s.logs, slices.Clone(s.open.To)), queue: queue, spare: spare, complete: time.UnixMilli(s.open.Complete)}
-	if c.earliest = s.sample().wall; s.open.name.seq > 0 && s.open.name.at.Before(c.earliest) {
+	c.earliest = s.sample().wall
+	if s.open.name.seq > 0 && s.open.name.at.Before(c.earliest) {
 		c.earliest = s.open.name.at
 	}
 	var collectErr error
@@ -99,7 +101,8 @@ func (c *collector) collect(ctx context.Context) error {
 func (c *collector) merge(ctx context.Context, s sample) error {
 	err := c.merger.advance(s.known, func(group int, l *raft.Log) error {
 		c.setTime(s.wall)
-		if c.payload = appendEntry(c.payload, group, l); len(c.payload) < payloadBytes {
+		c.payload = appendEntry(c.payload, group, l)
+		if len(c.payload) < payloadBytes {
 			return nil
 		}
 		return c.seal(ctx)
@@ -116,7 +119,8 @@ func (c *collector) setTime(at time.Time) {
 		at = c.earliest
 	}
 	if len(c.payload) == 0 || !at.Equal(c.lastTime) {
-		c.payload, c.lastTime = appendTime(c.payload, at), at
+		c.payload = appendTime(c.payload, at)
+		c.lastTime = at
 	}
 }
 
@@ -153,7 +157,8 @@ func (c *collector) seal(ctx context.Context) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	c.payload, c.sealed = nil, time.Now()
+	c.payload = nil
+	c.sealed = time.Now()
 	select {
 	case c.payload = <-c.spare:
 	default:

@@ -49,7 +49,9 @@ func Pay(event, hold uint32) command.Envelope {
 func Report(checkout uint32, w shard.Report) command.Envelope {
 	s := &shard.Settle{Checkout: checkout, Word: w}
 	if w == shard.ReportAuthorized || w == shard.ReportCaptured {
-		s.Payment, s.Amount, s.Currency = []byte("p1"), 9000, [3]byte{'E', 'U', 'R'}
+		s.Payment = []byte("p1")
+		s.Amount = 9000
+		s.Currency = [3]byte{'E', 'U', 'R'}
 	}
 	return command.Envelope{Cmd: s}
 }

@@ -82,7 +82,8 @@ func ReadBatch(body []byte) (*Batch, error) {
 		if err != nil {
 			return nil, fmt.Errorf("%w: %w", outcome.ErrBadBatch, err)
 		}
-		b.Group, body = b.Group&^withCauses, body[:batchHeader+len(commands)]
+		b.Group = b.Group &^ withCauses
+		body = body[:batchHeader+len(commands)]
 	}
 	rd := command.NewReader(body[batchHeader:], n)
 	if n == 0 || n > maxBatchCommands || uint64(len(rd.Buf)) < uint64(n)*5 { // each has a 4-byte timeout and an op
@@ -164,7 +165,8 @@ func (a *responseReader) next(out *command.Result) (callErr, decodeErr error) {
 	case rd.Err != nil:
 	case kind == responseResult:
 		*out = command.Result{Result: shard.Result{Outcome: inventory.Outcome{Conflicts: out.Conflicts[:0]}}}
-		if rd.Buf, decodeErr = a.fields.Decode(rd.Buf, (*result)(out), 0); decodeErr != nil {
+		rd.Buf, decodeErr = a.fields.Decode(rd.Buf, (*result)(out), 0)
+		if decodeErr != nil {
 			rd.Fail("%v", decodeErr)
 		}
 	case kind == responseError:

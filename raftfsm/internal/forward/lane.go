@@ -107,7 +107,8 @@ func (l *lane) carry() {
 		if err := calls.Reach(calls.Context(), l.node); err != nil {
 			l.failPending(lostBatch(l.node, err))
 		}
-		if l.take(&b); len(b.requests) > 0 {
+		l.take(&b)
+		if len(b.requests) > 0 {
 			l.send(&b)
 		}
 	}
@@ -161,7 +162,11 @@ func (l *lane) take(b *outBatch) {
 
 // fill packs requests until the batch is full, and returns the rest.
 func (b *outBatch) fill(all []forwarded) (rest []forwarded) {
-	b.requests, b.budgets, b.commands, b.traces, b.longest = b.requests[:0], b.budgets[:0], b.commands[:0], b.traces[:0], 0
+	b.requests = b.requests[:0]
+	b.budgets = b.budgets[:0]
+	b.commands = b.commands[:0]
+	b.traces = b.traces[:0]
+	b.longest = 0
 	now := time.Now()
 	for i, f := range all {
 		if len(b.requests) == maxBatchCommands || len(b.commands) > command.MaxEntry-command.MaxCommand {
@@ -195,7 +200,8 @@ func (l *lane) encode(b *outBatch) []byte {
 	if len(b.traces) > 0 {
 		body = appendTraces(body, b.traces)
 	}
-	if b.hasCauses = l.forwarder.vectorClock.Enabled(); !b.hasCauses {
+	b.hasCauses = l.forwarder.vectorClock.Enabled()
+	if !b.hasCauses {
 		return append(appendBatch(body, l.group, b.budgets), b.commands...)
 	}
 	return l.forwarder.vectorClock.AppendTo(append(appendBatch(body, l.group|withCauses, b.budgets), b.commands...))
@@ -203,7 +209,8 @@ func (l *lane) encode(b *outBatch) []byte {
 
 // send sends a batch to the leader, waits for the response, and completes the requests.
 func (l *lane) send(b *outBatch) {
-	kind, body := uint8(CallBatch), l.encode(b)
+	kind := uint8(CallBatch)
+	body := l.encode(b)
 	if len(b.traces) > 0 {
 		kind = CallTracedBatch
 	}
@@ -225,7 +232,8 @@ func (l *lane) deliver(b *outBatch, reply []byte) (answered int, err error) {
 	var a responseReader
 	var term uint64
 	if end := len(reply) - termSize; b.hasCauses && end >= 0 {
-		reply, term = reply[:end], binary.LittleEndian.Uint64(reply[end:])
+		term = binary.LittleEndian.Uint64(reply[end:])
+		reply = reply[:end]
 	}
 	if err := a.open(reply, len(b.requests)); err != nil {
 		return 0, err

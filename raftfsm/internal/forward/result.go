@@ -81,7 +81,8 @@ func (r *result) Fields(f *fields.Fields) {
 	}
 	if has(resultConflicts) {
 		fields.FixedList(f, fields.Len16, &r.Conflicts, math.MaxUint16, func(f *fields.Fields, c *inventory.Conflict) {
-			if conflictFields(f, c); has(resultVersions) {
+			conflictFields(f, c)
+			if has(resultVersions) {
 				fields.Fixed64(f, &c.Version)
 			}
 		})
@@ -116,8 +117,10 @@ func errorField(f *fields.Fields, err *error) {
 	if !f.Reading() {
 		number = outcome.Number(*err)
 	}
-	if fields.Fixed16(f, &number); f.Reading() {
-		if *err = outcome.Numbered[number]; *err == nil {
+	fields.Fixed16(f, &number)
+	if f.Reading() {
+		*err = outcome.Numbered[number]
+		if *err == nil {
 			f.Fail("error %d is unknown to this release", number)
 		}
 	}
@@ -126,8 +129,10 @@ func errorField(f *fields.Fields, err *error) {
 func conflictFields(f *fields.Fields, c *inventory.Conflict) {
 	fields.Fixed32(f, &c.Seat)
 	status := uint8(c.Status) | wire.Bit(c.Undecided, conflictUndecided)
-	if fields.Fixed8(f, &status); f.Reading() {
-		c.Status, c.Undecided = inventory.Status(status&^conflictUndecided), status&conflictUndecided != 0
+	fields.Fixed8(f, &status)
+	if f.Reading() {
+		c.Status = inventory.Status(status &^ conflictUndecided)
+		c.Undecided = status&conflictUndecided != 0
 		f.Require(c.Status <= inventory.Blocked, "a seat's status is unknown")
 	}
 	fields.Fixed16(f, &c.Item)

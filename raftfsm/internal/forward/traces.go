@@ -24,7 +24,8 @@ type traced struct {
 func appendTraces(buf []byte, all []traced) []byte {
 	buf = wire.PutU32(buf, uint32(len(all)))
 	for _, t := range all {
-		traceID, spanID := t.span.TraceID(), t.span.SpanID()
+		traceID := t.span.TraceID()
+		spanID := t.span.SpanID()
 		buf = append(append(wire.PutU32(buf, uint32(t.index)), traceID[:]...), spanID[:]...)
 	}
 	return buf
@@ -42,7 +43,8 @@ func ReadTracedBatch(body []byte) (*Batch, error) {
 		return nil, err
 	}
 	for rd.Buf = list; len(rd.Buf) > 0; {
-		index, c := int(rd.U32()), trace.SpanContextConfig{TraceFlags: trace.FlagsSampled, Remote: true}
+		index := int(rd.U32())
+		c := trace.SpanContextConfig{TraceFlags: trace.FlagsSampled, Remote: true}
 		rd.Buf = rd.Buf[copy(c.TraceID[:], rd.Buf):]
 		rd.Buf = rd.Buf[copy(c.SpanID[:], rd.Buf):]
 		if index >= len(b.requests) {

@@ -18,8 +18,13 @@ import (
 // deadlines. A peer that is only slow keeps its connection.
 func TestPeerSilent(t *testing.T) {
 	defer goleak.VerifyNone(t)
-	soon := func(p *Calls) { p.quiet, p.silence = 100*time.Millisecond, 400*time.Millisecond }
-	a, b, proxy := testCalls(t, soon), testCalls(t), testkit.NewProxy(t)
+	soon := func(p *Calls) {
+		p.quiet = 100 * time.Millisecond
+		p.silence = 400 * time.Millisecond
+	}
+	a := testCalls(t, soon)
+	b := testCalls(t)
+	proxy := testkit.NewProxy(t)
 	defer b.end(t)
 	defer a.end(t)
 	defer proxy.Close()

@@ -179,7 +179,8 @@ func TestPeerOtherNode(t *testing.T) {
 // until the peer is back.
 func TestPeerDies(t *testing.T) {
 	defer goleak.VerifyNone(t)
-	a, proxy := testCalls(t), testkit.NewProxy(t)
+	a := testCalls(t)
+	proxy := testkit.NewProxy(t)
 	defer a.end(t)
 	defer proxy.Close()
 	b := testCalls(t)
@@ -253,7 +254,8 @@ func TestPeerCloseAnswers(t *testing.T) {
 		body []byte
 		err  error
 	}
-	fromA, fromB := make(chan answer, 1), make(chan answer, 1)
+	fromA := make(chan answer, 1)
+	fromB := make(chan answer, 1)
 	go func() { got, err := a.Call(t.Context(), b.id(), callWait, nil); fromA <- answer{got, err} }()
 	go func() { got, err := b.Call(t.Context(), a.id(), callWait, nil); fromB <- answer{got, err} }()
 	testkit.Eventually(t, "both calls to arrive", func() bool { return len(a.slots) == 1 && len(b.slots) == 1 })
@@ -324,7 +326,8 @@ func TestReturningPeerEndsTheBackoff(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	l.retry, l.err = time.Now().Add(time.Hour), errSilent
+	l.retry = time.Now().Add(time.Hour)
+	l.err = errSilent
 	if _, err := b.Call(t.Context(), a.id(), callEcho, nil); err != nil {
 		t.Fatal(err)
 	}

@@ -57,7 +57,8 @@ func readFrame(r *bufio.Reader) (f frame, err error) {
 	if _, err := io.ReadFull(r, body); err != nil {
 		return f, err
 	}
-	f.id, f.kind = binary.LittleEndian.Uint64(head[4:]), head[12]
+	f.id = binary.LittleEndian.Uint64(head[4:])
+	f.kind = head[12]
 	f.body = body[: len(body)-frameTrailer : len(body)-frameTrailer]
 	want := binary.LittleEndian.Uint32(body[len(f.body):])
 	if got := frameSum(head[:], f.body); got != want {
@@ -132,7 +133,8 @@ func (w *frameWriter) finish() {
 // close drops the queued frames and ends run.
 func (w *frameWriter) close() {
 	w.mu.Lock()
-	w.closed, w.queue = true, nil
+	w.closed = true
+	w.queue = nil
 	w.mu.Unlock()
 	w.signal()
 }

@@ -39,13 +39,15 @@ func (m *Mux) serverHandshake(ctx context.Context, raw net.Conn) (*inbound, erro
 	var secured *tls.Conn
 	if m.security != nil {
 		var err error
-		if secured, err = m.security.Server(ctx, raw); err != nil {
+		secured, err = m.security.Server(ctx, raw)
+		if err != nil {
 			return c, err
 		}
 		c.Conn = secured
 	}
 	var err error
-	if c.hello, err = readHeader(c.Conn); err != nil {
+	c.hello, err = readHeader(c.Conn)
+	if err != nil {
 		return c, err
 	}
 	if secured != nil {
@@ -96,7 +98,8 @@ func (m *Mux) clientHandshake(ctx context.Context, raw net.Conn, h *hello) (c ne
 	}
 	c = raw
 	if m.security != nil {
-		if c, err = m.security.Client(ctx, raw, h.to); err != nil {
+		c, err = m.security.Client(ctx, raw, h.to)
+		if err != nil {
 			return nil, err
 		}
 	}

@@ -67,10 +67,12 @@ func readHeader(r io.Reader) (h hello, err error) {
 	if _, err := io.ReadFull(r, h.from.Cluster[:]); err != nil {
 		return h, fmt.Errorf("%w: cluster id: %w", errHeader, err)
 	}
-	if h.from.Node, err = readNodeID(r); err != nil {
+	h.from.Node, err = readNodeID(r)
+	if err != nil {
 		return h, fmt.Errorf("%w: caller's node id: %w", errHeader, err)
 	}
-	if h.to, err = readNodeID(r); err != nil {
+	h.to, err = readNodeID(r)
+	if err != nil {
 		return h, fmt.Errorf("%w: called node's id: %w", errHeader, err)
 	}
 	if _, err := io.ReadFull(r, h.from.Incarnation[:]); err != nil {

@@ -85,7 +85,8 @@ func (l *link) dial(done chan struct{}) {
 		l.retry = time.Now().Add(backoff/2 + rand.N(backoff))
 		return
 	}
-	l.failures, l.conn = 0, c
+	l.failures = 0
+	l.conn = c
 	if l.owner.ctx.Err() != nil { // end was called before there was a connection
 		c.close(ErrClosed)
 	}
@@ -95,7 +96,8 @@ func (l *link) dial(done chan struct{}) {
 func (l *link) resetBackoff() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.failures, l.retry = 0, time.Time{}
+	l.failures = 0
+	l.retry = time.Time{}
 }
 
 // end closes the connection. After Calls.Close no other is made.

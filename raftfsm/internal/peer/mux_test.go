@@ -46,7 +46,8 @@ func TestMuxRoutesGroups(t *testing.T) {
 	defer testkit.Close(t, a)
 	defer testkit.Close(t, b)
 	for _, group := range []uint16{0, 1, 65535} {
-		from, to := a.Layer(group, nil), b.Layer(group, nil)
+		from := a.Layer(group, nil)
+		to := b.Layer(group, nil)
 		out, err := from.Dial(address(to), aWhile)
 		if err != nil {
 			t.Fatal(err)
@@ -215,10 +216,12 @@ func TestListenPlain(t *testing.T) {
 // TestMuxIdentity: which peers may connect to a group depends on this node's identity and on AllowFunc.
 func TestMuxIdentity(t *testing.T) {
 	defer goleak.VerifyNone(t)
-	a, b := newTestMux(t), NewMux(testkit.Listen(t))
+	a := newTestMux(t)
+	b := NewMux(testkit.Listen(t))
 	defer testkit.Close(t, a)
 	defer testkit.Close(t, b)
-	from, to := a.Layer(1, nil), b.Layer(1, nil)
+	from := a.Layer(1, nil)
+	to := b.Layer(1, nil)
 	dial := func(name string, want bool) {
 		t.Helper()
 		out, err := from.Dial(address(to), aWhile)
@@ -270,7 +273,8 @@ func (l *outOfFiles) Accept() (net.Conn, error) {
 }
 
 func TestMuxOutlastsAFailedAccept(t *testing.T) {
-	a, b := newTestMux(t), testMux(&outOfFiles{Listener: testkit.Listen(t)})
+	a := newTestMux(t)
+	b := testMux(&outOfFiles{Listener: testkit.Listen(t)})
 	defer testkit.Close(t, a)
 	defer testkit.Close(t, b)
 	out, err := a.Layer(1, nil).Dial(address(b.Layer(1, nil)), aWhile)

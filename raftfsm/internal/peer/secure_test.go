@@ -81,7 +81,9 @@ func secured(t *testing.T, name string) *Calls {
 // TestPeerSecurity: on both ends, a node must have the id that its certificate names.
 func TestPeerSecurity(t *testing.T) {
 	defer goleak.VerifyNone(t)
-	a, b, liar := secured(t, ""), secured(t, ""), secured(t, "other")
+	a := secured(t, "")
+	b := secured(t, "")
+	liar := secured(t, "other")
 	for _, p := range []*Calls{a, b, liar} {
 		defer p.end(t)
 	}

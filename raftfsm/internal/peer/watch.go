@@ -55,7 +55,8 @@ func (c *callConn) reply(f *frame) error {
 		if len(rest) != 0 {
 			return fmt.Errorf("%w: %d bytes follow its error", errBadReply, len(rest))
 		}
-		call.reply, call.err = nil, remoteErr
+		call.reply = nil
+		call.err = remoteErr
 	default:
 		return fmt.Errorf("%w: its status is %d", errBadReply, f.kind)
 	}
@@ -106,7 +107,8 @@ type silence struct {
 func (s *silence) lasts(heard uint64) time.Duration {
 	s.ticks += s.step
 	if heard != s.heard {
-		s.heard, s.ticks = heard, 0
+		s.heard = heard
+		s.ticks = 0
 	}
 	return s.ticks
 }

@@ -44,7 +44,9 @@ func (c *CatchUps) note(id raft.ServerID, has uint64, installing bool) {
 		c.followers[id] = new(catchUp)
 	}
 	f := c.followers[id]
-	f.has, f.installing, f.heardAt = has, installing, time.Now()
+	f.has = has
+	f.installing = installing
+	f.heardAt = time.Now()
 	c.behind.Store(true)
 }
 
@@ -57,7 +59,8 @@ func (c *CatchUps) notePipelined(id raft.ServerID, req *raft.AppendEntriesReques
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if f := c.followers[id]; f != nil {
-		f.has, f.heardAt = req.PrevLogEntry, time.Now()
+		f.has = req.PrevLogEntry
+		f.heardAt = time.Now()
 	}
 }
 

@@ -55,7 +55,8 @@ func TestSlowFollowersShareTheLimit(t *testing.T) {
 		}
 		catchUps.note("b", first, false)
 		err := log.DeleteRange(first, index-1)
-		if first, _ = log.FirstIndex(); err != nil || (index-first)*entryBytes > MaxKeptBytes {
+		first, _ = log.FirstIndex()
+		if err != nil || (index-first)*entryBytes > MaxKeptBytes {
 			t.Fatalf("the log has the entries from %d to %d: %v", first, index, err)
 		}
 	}

@@ -26,7 +26,9 @@ type lastSent struct {
 }
 
 func (s *lastSent) set(req *raft.AppendEntriesRequest, lostHeartbeats uint64) {
-	s.empty, s.at, s.lostHeartbeats = *req, time.Now(), lostHeartbeats
+	s.empty = *req
+	s.at = time.Now()
+	s.lostHeartbeats = lostHeartbeats
 	s.empty.Entries = nil
 	if n := len(req.Entries); n > 0 {
 		s.empty.PrevLogEntry, s.empty.PrevLogTerm = req.Entries[n-1].Index, req.Entries[n-1].Term

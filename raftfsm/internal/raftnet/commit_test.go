@@ -12,7 +12,8 @@ import (
 
 func TestOnlyNewsAreSent(t *testing.T) {
 	sent := heartbeat
-	sent.Entries, sent.LeaderCommitIndex = testkit.Entries(8, 2, 10), 7
+	sent.Entries = testkit.Entries(8, 2, 10)
+	sent.LeaderCommitIndex = 7
 	for name, c := range map[string]struct {
 		entries        uint64
 		commit         uint64
@@ -33,7 +34,8 @@ func TestOnlyNewsAreSent(t *testing.T) {
 		if next.PrevLogEntry != 9 || next.PrevLogTerm != sent.Entries[1].Term || len(next.Entries) > 0 {
 			t.Fatalf("after entries 8 and 9 comes %+v", next)
 		}
-		next.Entries, next.LeaderCommitIndex = testkit.Entries(10, c.entries, 10), c.commit
+		next.Entries = testkit.Entries(10, c.entries, 10)
+		next.LeaderCommitIndex = c.commit
 		if got := last.isRepeatedBy(&next, c.lostHeartbeats); got != c.repeats {
 			t.Errorf("%s: a repetition: %v", name, got)
 		}
@@ -48,7 +50,8 @@ func TestPipelineDropsRepetitions(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer testkit.Close(t, pipe)
-	inner, never := pipe.(*safePipeline), time.Now().Add(time.Hour) // so that no limit is reached on a slow machine
+	inner := pipe.(*safePipeline)
+	never := time.Now().Add(time.Hour) // so that no limit is reached on a slow machine
 	for i, c := range []struct {
 		commit        uint64
 		wasIdle, sent bool
@@ -58,12 +61,15 @@ func TestPipelineDropsRepetitions(t *testing.T) {
 		{commit: 1, sent: true}, // as in a leadership transfer
 		{commit: 2, wasIdle: true, sent: true},
 	} {
-		inner.last.at, inner.askedAt = never, never
+		inner.last.at = never
+		inner.askedAt = never
 		if c.wasIdle {
 			inner.askedAt = time.Now().Add(-minIdle)
 		}
 		req := heartbeat
-		req.PrevLogEntry, req.PrevLogTerm, req.LeaderCommitIndex = 2, 2, c.commit
+		req.PrevLogEntry = 2
+		req.PrevLogTerm = 2
+		req.LeaderCommitIndex = c.commit
 		future, err := pipe.AppendEntries(&req, new(raft.AppendEntriesResponse))
 		if err != nil || (future != nil) != c.sent {
 			t.Errorf("request %d: sent %v, %v", i, future != nil, err)
@@ -80,7 +86,9 @@ func TestAnnounceCommit(t *testing.T) {
 		}
 	}()
 	at := leaderOf(t, nodes)
-	leader, follower, id := nodes[at], nodes[(at+1)%3], raft.ServerID(addrs[(at+1)%3])
+	leader := nodes[at]
+	follower := nodes[(at+1)%3]
+	id := raft.ServerID(addrs[(at+1)%3])
 	testkit.Eventually(t, "the follower has caught up", func() bool {
 		applyMany(t, leader, 1, "first")
 		_, isPipelined := leader.trans.pipelines.Load(id)

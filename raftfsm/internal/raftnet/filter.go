@@ -33,7 +33,8 @@ func checkAppend(req *raft.AppendEntriesRequest, maxBytes int, check func([]byte
 	if req.PrevLogEntry == 0 && req.PrevLogTerm != 0 {
 		return malformed("entry 0 of term %d", req.PrevLogTerm)
 	}
-	index, term := req.PrevLogEntry, max(req.PrevLogTerm, 1)
+	index := req.PrevLogEntry
+	term := max(req.PrevLogTerm, 1)
 	for i, l := range req.Entries {
 		if l == nil {
 			return malformed("entry %d of %d is nil", i, len(req.Entries))
@@ -119,7 +120,8 @@ func checkConfiguration(raw []byte) error {
 		case s.Suffrage == raft.Voter:
 			voters++
 		}
-		ids[s.ID], addrs[s.Address] = true, true
+		ids[s.ID] = true
+		addrs[s.Address] = true
 	}
 	if voters == 0 {
 		return errors.New("configuration without a voter")

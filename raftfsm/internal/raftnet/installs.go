@@ -115,7 +115,8 @@ func (r *installReader) Read(b []byte) (int, error) {
 	}
 	n, err := r.Reader.Read(b)
 	if n > 0 {
-		if r.left -= int64(n); r.left == 0 {
+		r.left -= int64(n)
+		if r.left == 0 {
 			r.watch.noteComplete(r.seen)
 		}
 	}

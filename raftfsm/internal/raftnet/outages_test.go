@@ -102,18 +102,23 @@ func startOutage(t *testing.T) (leader, follower, absent *pipeNode) {
 		var running atomic.Pointer[raft.Raft]
 		log := raft.NewInmemStore()
 		cfg := raftConfig(n.id)
-		cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLeaseTimeout = time.Second, time.Second, time.Second
+		cfg.HeartbeatTimeout = time.Second
+		cfg.ElectionTimeout = time.Second
+		cfg.LeaderLeaseTimeout = time.Second
 		n.fsm = &tallyFSM{}
 		n.snaps = &countedSnapshots{SnapshotStore: raft.NewInmemSnapshotStore()}
 		n.trans = NewTransport(n, TransportConfig{Raft: running.Load, Log: log})
 		var err error
-		if n.raft, err = raft.NewRaft(cfg, n.fsm, log, log, n.snaps, n.trans); err != nil {
+		n.raft, err = raft.NewRaft(cfg, n.fsm, log, log, n.snaps, n.trans)
+		if err != nil {
 			t.Fatal(err)
 		}
 		running.Store(n.raft)
 		t.Cleanup(func() { succeed(t, n.raft.Shutdown()) })
 	}
-	leader, follower, absent = peers["a"], peers["b"], peers["c"]
+	leader = peers["a"]
+	follower = peers["b"]
+	absent = peers["c"]
 	succeed(t, leader.raft.BootstrapCluster(members))
 	<-leader.raft.LeaderCh()
 	time.Sleep(time.Second)

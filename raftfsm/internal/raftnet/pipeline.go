@@ -91,7 +91,8 @@ func (p *safePipeline) relay() {
 	var awaitingDisk bool          // this replica's own disk does not have the entries of queue[0] yet
 	var writeEnded <-chan struct{} // closed at the end of their write; nil if it failed
 	checkStored := func() {
-		if awaitingDisk = false; len(queue) > 0 {
+		awaitingDisk = false
+		if len(queue) > 0 {
 			var err error
 			writeEnded, err = p.t.storing(queue[0].Request().Entries)
 			awaitingDisk = writeEnded != nil || err != nil
@@ -102,7 +103,8 @@ func (p *safePipeline) relay() {
 			_ = p.AppendPipeline.Close() // Raft's next send fails, and it calls Close
 			return
 		}
-		out, next := p.responses, raft.AppendFuture(nil)
+		out := p.responses
+		next := raft.AppendFuture(nil)
 		if len(queue) > 0 {
 			next = queue[0]
 		}
@@ -111,7 +113,8 @@ func (p *safePipeline) relay() {
 		}
 		select {
 		case f := <-p.AppendPipeline.Consumer():
-			if queue = append(queue, f); len(queue) == 1 {
+			queue = append(queue, f)
+			if len(queue) == 1 {
 				checkStored()
 			}
 		case <-writeEnded:

@@ -98,7 +98,9 @@ func (s *stallingLog) IsMonotonic() bool {
 func raftConfig(id string) *raft.Config {
 	c := raft.DefaultConfig()
 	c.LocalID = raft.ServerID(id)
-	c.HeartbeatTimeout, c.ElectionTimeout, c.LeaderLeaseTimeout = 5*time.Second, 5*time.Second, 5*time.Second
+	c.HeartbeatTimeout = 5 * time.Second
+	c.ElectionTimeout = 5 * time.Second
+	c.LeaderLeaseTimeout = 5 * time.Second
 	c.Logger = hclog.NewNullLogger()
 	c.TrailingLogs = 50
 	return c
@@ -153,7 +155,8 @@ func startNode(t *testing.T, dir, addr string, kind store.Kind, changes ...func(
 // machine.
 func leaderOf(t *testing.T, nodes []*testNode) int {
 	t.Helper()
-	at, tries := -1, 0
+	at := -1
+	tries := 0
 	testkit.Eventually(t, "a leader", func() bool {
 		if tries%200 == 0 {
 			live := slices.DeleteFunc(slices.Clone(nodes), func(n *testNode) bool { return n == nil })
@@ -266,7 +269,9 @@ func crashers() map[string]func(to *raft.NetworkTransport, target raft.ServerAdd
 		"bad configuration": send(bad["bad configuration"]),
 		"bad snapshot": func(tr *raft.NetworkTransport, target raft.ServerAddress) {
 			req := goodInstall()
-			req.RPCHeader, req.Configuration, req.Size = heartbeat.RPCHeader, []byte{0xc1}, 0
+			req.RPCHeader = heartbeat.RPCHeader
+			req.Configuration = []byte{0xc1}
+			req.Size = 0
 			_ = tr.InstallSnapshot("x", target, &req, &raft.InstallSnapshotResponse{}, bytes.NewReader(nil))
 		},
 	}

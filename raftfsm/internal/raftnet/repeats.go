@@ -72,7 +72,8 @@ type recheck struct {
 
 func (r *recheck) Read(b []byte) (int, error) {
 	if !r.checked {
-		if r.checked = true; r.isRedundant() {
+		r.checked = true
+		if r.isRedundant() {
 			_, err := io.Copy(io.Discard, r.Reader) // see respond
 			return 0, errors.Join(errHasSnapshot, err)
 		}

@@ -148,7 +148,8 @@ func oneVoter() []byte {
 
 func appendOf(logs ...*raft.Log) *raft.AppendEntriesRequest {
 	req := heartbeat
-	req.Term, req.Entries = 5, logs
+	req.Term = 5
+	req.Entries = logs
 	return &req
 }
 
@@ -211,7 +212,8 @@ func TestTransportRefusesMalformedAppends(t *testing.T) {
 	sealed := testkit.Entry(8, "x")
 	sealed.Extensions = store.Seal(sealed)
 	good := appendOf(sealed, conf, &raft.Log{Index: 10, Term: 5, Type: raft.LogNoop}, &raft.Log{Index: 11, Term: 5, Type: raft.LogBarrier})
-	good.PrevLogEntry, good.PrevLogTerm = 7, 1
+	good.PrevLogEntry = 7
+	good.PrevLogTerm = 1
 	if err := p.a.AppendEntries("b", p.b.LocalAddr(), good, &raft.AppendEntriesResponse{}); err != nil {
 		t.Errorf("a good one: %v", err)
 	}
@@ -260,7 +262,8 @@ func TestTransportFence(t *testing.T) {
 	defer goleak.VerifyNone(t)
 	p := newTwoPeers(t, TransportConfig{}, respondOK)
 	defer p.close(t)
-	to, from := p.b.LocalAddr(), p.a.LocalAddr()
+	to := p.b.LocalAddr()
+	from := p.a.LocalAddr()
 	pipe, err := p.a.AppendEntriesPipeline("b", to)
 	if err != nil {
 		t.Fatal(err)
@@ -369,7 +372,8 @@ func TestTransportAnswersWaitForTheDisk(t *testing.T) {
 		t.Run(who, func(t *testing.T) {
 			defer goleak.VerifyNone(t)
 			var calls, served atomic.Int32
-			asked, stored := make(chan struct{}), make(chan struct{})
+			asked := make(chan struct{})
+			stored := make(chan struct{})
 			p := newTwoPeers(t, TransportConfig{Storing: func(index uint64) (<-chan struct{}, error) {
 				if index != 1 || calls.Add(1) != int32(call)+1 {
 					return nil, nil

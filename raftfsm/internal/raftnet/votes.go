@@ -58,7 +58,9 @@ func (g *voteGate) heard(leader []byte, term uint64) {
 	if g.contact.Leader != string(leader) { // the comparison does not allocate
 		g.contact.Leader = string(leader)
 	}
-	g.contact.Term, g.contact.At, g.stance = term, time.Now(), Loyal
+	g.contact.Term = term
+	g.contact.At = time.Now()
+	g.stance = Loyal
 }
 
 // heldFor returns for how much longer the last contact withholds the vote. The caller must hold mu.
@@ -90,7 +92,8 @@ func (g *voteGate) admitVote(req *raft.RequestVoteRequest) error {
 func (g *voteGate) standing(transfer *Position) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.transfer, g.stance = transfer, Electing
+	g.transfer = transfer
+	g.stance = Electing
 }
 
 // soliciting returns the vote request to send in place of Raft's, and how long to wait first. A candidate has already
@@ -103,7 +106,8 @@ func (g *voteGate) soliciting(req raft.RequestVoteRequest) (_ *raft.RequestVoteR
 		g.stance = Electing
 	}
 	exempt := g.transfer != nil && g.transfer.Compare(Position{req.LastLogTerm, req.LastLogIndex}) >= 0
-	if req.LeadershipTransfer = req.LeadershipTransfer && exempt; req.LeadershipTransfer {
+	req.LeadershipTransfer = req.LeadershipTransfer && exempt
+	if req.LeadershipTransfer {
 		return &req, 0
 	}
 	return &req, g.heldFor()

@@ -52,7 +52,8 @@ func TestVoteOverridesTheLeaderOnlyAfterGivingUp(t *testing.T) {
 			}
 			if c.hearsAgain {
 				tr.votes.heard(heartbeat.ID, heartbeat.Term)
-				if time.Sleep(testHold); tr.GiveUp(last) {
+				time.Sleep(testHold)
+				if tr.GiveUp(last) {
 					t.Errorf("%s: it gave up for an earlier silence", name)
 				}
 			}

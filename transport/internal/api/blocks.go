@@ -41,7 +41,8 @@ func readBlock(c *Request) engine.BlockRequest {
 	}
 	switch {
 	case action == "allot":
-		r.Channel, r.ChannelKey = body.Text("channel"), body.OptionalText("channel_key")
+		r.Channel = body.Text("channel")
+		r.ChannelKey = body.OptionalText("channel_key")
 	case action == "unblock" && len(r.Areas) > 0:
 		r.Channel = body.OptionalText("channel")
 		body.Forbid("is for action allot only", "channel_key")

@@ -88,7 +88,8 @@ func readBook(c *Request) bookRequest {
 	body := c.Body()
 	r := engine.BookRequest{HoldID: body.Text("hold_id"), IdempotencyKey: c.IdempotencyKey()}
 	r.FencingToken, r.FencingTokens = body.FencingTokens(false)
-	r.OrderDetails, r.Seller = readOrder(body), body.OptionalText("seller")
+	r.OrderDetails = readOrder(body)
+	r.Seller = body.OptionalText("seller")
 	r.Language = guestLanguage(c, r.Language)
 	r.PaymentOptions = body.Raw("payment")
 	// The payment's method is Usher's field. The payment provider reads all other fields, and refuses unknown ones too.
@@ -191,8 +192,11 @@ func readCancelAll(c *Request) engine.CancelRequest {
 func readCancel(c *Request) engine.CancelRequest {
 	s, body := readSelection(c)
 	r := engine.CancelRequest{BookingID: s.BookingID, SeatIDs: s.SeatIDs, Areas: s.Areas, TicketIDs: s.TicketIDs, Tickets: s.Tickets, Override: s.Override, IdempotencyKey: s.IdempotencyKey}
-	r.EventIDs, r.IfRevision = s.EventIDs, body.OptionalText("if_revision")
-	if r.Keep, r.KeepAll = optionalMoney(body, "keep"), !body.Flag("refund", true); r.Keep != nil && r.KeepAll {
+	r.EventIDs = s.EventIDs
+	r.IfRevision = body.OptionalText("if_revision")
+	r.Keep = optionalMoney(body, "keep")
+	r.KeepAll = !body.Flag("refund", true)
+	if r.Keep != nil && r.KeepAll {
 		body.Refuse("keep", "cannot be used if refund is false")
 	}
 	return r
@@ -203,7 +207,9 @@ func readSelection(c *Request) (engine.ResaleRequest, *request.Fields) {
 	holder := c.Query().Text("holder_id")
 	body := c.Body()
 	r := engine.ResaleRequest{BookingID: c.Path("booking_id"), IdempotencyKey: c.IdempotencyKey()}
-	r.SeatIDs, r.TicketIDs, r.Override = nonEmptyTexts(body, "seat_ids"), nonEmptyTexts(body, "ticket_ids"), readOverride(c, body.Flag("override", false))
+	r.SeatIDs = nonEmptyTexts(body, "seat_ids")
+	r.TicketIDs = nonEmptyTexts(body, "ticket_ids")
+	r.Override = readOverride(c, body.Flag("override", false))
 	r.EventIDs = readNights(body)
 	request.OptionalObjects(body, "areas", func(o *request.Fields) engine.AreaRequest {
 		a := request.Area(o)
@@ -232,7 +238,8 @@ func readNights(body *request.Fields) []string {
 // nonEmptyTexts reads an optional list of ids. It rejects an empty list, which would select the whole booking.
 func nonEmptyTexts(body *request.Fields, name string) (ids []string) {
 	if body.Has(name) {
-		if ids = body.Texts(name); len(ids) == 0 {
+		ids = body.Texts(name)
+		if len(ids) == 0 {
 			body.Refuse(name, "must not be empty; omit it to name all tickets")
 		}
 	}

@@ -99,7 +99,8 @@ const (
 // get one. Both lists are oldest first.
 func attribute(items []history.Item, actions []auditedAction) []history.Item {
 	for i := range items {
-		it, closest := &items[i], -1
+		it := &items[i]
+		closest := -1
 		distance := func(j int) time.Duration {
 			if d := it.At.Sub(actions[j].At); d >= 0 {
 				return d

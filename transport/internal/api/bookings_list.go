@@ -46,7 +46,8 @@ func readBookingQuery(c *Request) exportRequest[engine.BookingQuery] {
 		q.Refuse("event_id", "is missing, and so are holder_id, code, order_reference, email, name, metadata, q and sort: one of them is required")
 	}
 	format := readFormat(c, response.TypeJSON, response.TypeNDJSON, response.TypeCSV, response.TypeXLSX)
-	media, entries := format.Media, q.Flag("ledger")
+	media := format.Media
+	entries := q.Flag("ledger")
 	if entries && !format.IsSheet() {
 		q.Refuse("ledger", "is only for CSV and XLSX: in JSON each booking has its ledger")
 	}
@@ -75,9 +76,11 @@ func (a *API) listBookings(ctx context.Context, r exportRequest[engine.BookingQu
 	if kind == response.TypeCSV {
 		kind = csvWithHeader
 	}
-	name, begin := "bookings", exports.Bookings
+	name := "bookings"
+	begin := exports.Bookings
 	if r.entries {
-		name, begin = "ledger", exports.Ledgers
+		name = "ledger"
+		begin = exports.Ledgers
 	}
 	r.query.Scan = new(engine.BookingScan)
 	selection := exports.Selection{EventID: r.query.EventID, Event: func(id string) (engine.Event, error) { return a.Backend.Event(ctx, id) }}
@@ -85,7 +88,8 @@ func (a *API) listBookings(ctx context.Context, r exportRequest[engine.BookingQu
 	if r.Readable {
 		begin := (*exports.Names).Ledgers
 		if !r.entries {
-			name, begin = "orders", (*exports.Names).Orders
+			name = "orders"
+			begin = (*exports.Names).Orders
 		}
 		open = func(w io.Writer) (exports.Writer[engine.Booking], error) {
 			return begin(exports.NewNames(ctx, a.Backend), r.Format, w, r.query.EventID)
@@ -93,7 +97,8 @@ func (a *API) listBookings(ctx context.Context, r exportRequest[engine.BookingQu
 	}
 	return a.download("bookings", kind, attachment(name, r.Media), func(w io.Writer) error {
 		return exports.Pages(w, open, func(after string) ([]engine.Booking, string, error) {
-			r.query.After, r.query.Limit = cmp.Or(after, r.query.After), exportPage
+			r.query.After = cmp.Or(after, r.query.After)
+			r.query.Limit = exportPage
 			page, err := a.bookingPage(ctx, r.query)
 			if err == nil && page.Incomplete {
 				err = engine.ErrHalted // a file has no place to say that it is incomplete
@@ -108,7 +113,8 @@ func (a *API) bookingPage(ctx context.Context, q engine.BookingQuery) (page engi
 	list := scope.List[engine.Booking]{
 		Covers: func(b *engine.Booking) bool { return scope.Covers(q.Scope, b.HolderID, b.EventID, b.Items) },
 		Read: func(after string, limit int) ([]engine.Booking, string, error) {
-			q.After, q.Limit = after, limit
+			q.After = after
+			q.Limit = limit
 			part, err := a.Engine.Bookings(ctx, q)
 			page.Incomplete = page.Incomplete || part.Incomplete
 			return part.Items, part.Next, err

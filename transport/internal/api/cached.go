@@ -48,7 +48,8 @@ func (a *API) cached(pattern string, read func(*Request) *response.Wanted) Route
 		}
 		return Response{Status: form.Status, Header: form.Header, Body: form.Body}, nil
 	}).Tagged(func(c *Request) (string, error) {
-		want, head := read(c), http.Header{}
+		want := read(c)
+		head := http.Header{}
 		at, err := want.Now(c.Context())
 		want.Head(head, at)
 		return head.Get("ETag"), err

@@ -97,7 +97,8 @@ func readChartUpload(c *Request) chartUpload {
 	how := charts.Options{Format: c.Query().Text("format"), Ranges: flagIfGiven(c, "ranges"), Split: flagIfGiven(c, "split"), Headings: flagIfGiven(c, "headings")}
 	r := chartUpload{chartID: c.Path("chart_id"), dryRun: c.Query().Flag("dry_run"), withChart: c.Query().Flag("with_chart")}
 	r.drawings = flagIfGiven(c, "drawings")
-	r.ifSHA256, r.eventIDs = c.Query().Text("if_sha256"), c.Query().Texts("event_id")
+	r.ifSHA256 = c.Query().Text("if_sha256")
+	r.eventIDs = c.Query().Texts("event_id")
 	switch {
 	case len(r.eventIDs) > 0 && !r.dryRun:
 		c.Query().Refuse("event_id", "needs dry_run=true: storing a chart moves no event")
@@ -115,7 +116,9 @@ func readChartUpload(c *Request) chartUpload {
 	}
 	if data, o, ok := readUpload(c); ok {
 		var err error
-		how.ContentType, how.Sheet, how.Columns = kind, o.Sheet, o.Columns
+		how.ContentType = kind
+		how.Sheet = o.Sheet
+		how.Columns = o.Columns
 		r.Reading, r.readAs, err = charts.Inspect(c.Context(), data, how)
 		c.Reject(chartError(err, data, kind, r.readAs))
 	}
@@ -157,7 +160,9 @@ func (a *API) putChart(ctx context.Context, r chartUpload) (_ *chartReport, err 
 		return nil, err
 	}
 	report := reportOn(info, r.Reading)
-	report.DryRun, report.ReadAs, report.created = r.dryRun, r.readAs, created
+	report.DryRun = r.dryRun
+	report.ReadAs = r.readAs
+	report.created = created
 	if r.withChart {
 		report.Chart = r.Chart.Encode()
 	}
@@ -286,7 +291,8 @@ func chartError(err error, data []byte, contentType string, as charts.ReadAs) er
 	}
 	groups := charts.Group(bad.Problems)
 	p := problem.Of(&chart.BadChart{Problems: groups})
-	if p.Detail = bad.Error(); len(groups) < len(bad.Problems) {
+	p.Detail = bad.Error()
+	if len(groups) < len(bad.Problems) {
 		p.Extra["problems_total"] = len(bad.Problems)
 	}
 	if len(as.Columns)+len(as.Sheets) > 0 {
@@ -304,7 +310,8 @@ func (a *API) wantChart(c *Request) *response.Wanted {
 	if format != "" && format != "usher" && format != "compact" {
 		q.Refuse("format", "must be one of usher, compact")
 	}
-	id, suffix := c.Path("chart_id"), ""
+	id := c.Path("chart_id")
+	suffix := ""
 	want := &response.Wanted{
 		Type:    response.TypeJSON,
 		Vary:    []string{"Accept-Encoding"},

@@ -54,7 +54,8 @@ func readClaim(c *Request) engine.HoldRequest {
 		auditReservedTypes(c, r.Items[i].EventID, r.Items[i].Tickets)
 	}
 	if i := c.Caller.Identity; i != nil {
-		r.Channels, r.Tier = i.Channels, scope.Tier(i, r.Tier)
+		r.Tier = scope.Tier(i, r.Tier)
+		r.Channels = i.Channels
 	}
 	return r
 }
@@ -107,7 +108,8 @@ type charged struct {
 
 // decided must be told the claim's result. holdID is "" if it was rejected.
 func (c charged) decided(holdID string, err error) {
-	if c.hold(holdID); c.guess != nil {
+	c.hold(holdID)
+	if c.guess != nil {
 		c.guess(err)
 	}
 }
@@ -123,10 +125,12 @@ func (a *API) charge(ctx context.Context, caller engine.Caller, r *engine.HoldRe
 			return c, err
 		}
 	}
-	if c.hold, err = a.Limiter.Hold(caller); err != nil {
+	c.hold, err = a.Limiter.Hold(caller)
+	if err != nil {
 		return c, err
 	}
-	if c.guess, err = a.guess(caller, r); err != nil {
+	c.guess, err = a.guess(caller, r)
+	if err != nil {
 		c.hold("")
 	}
 	return c, err
@@ -135,9 +139,11 @@ func (a *API) charge(ctx context.Context, caller engine.Caller, r *engine.HoldRe
 // guess applies the limit on wrong vouchers and channel keys. decided must be told the claim's error, unless it is nil because
 // the claim has neither.
 func (a *API) guess(caller engine.Caller, r *engine.HoldRequest) (decided func(error), err error) {
-	voucher, key := r.Voucher != "", r.ChannelKey != ""
+	voucher := r.Voucher != ""
+	key := r.ChannelKey != ""
 	for i := range r.Items {
-		voucher, key = voucher || r.Items[i].Voucher != "", key || r.Items[i].ChannelKey != ""
+		voucher = voucher || r.Items[i].Voucher != ""
+		key = key || r.Items[i].ChannelKey != ""
 	}
 	if !voucher && !key || !a.Limiter.Limits(caller) {
 		return nil, nil
@@ -148,7 +154,8 @@ func (a *API) guess(caller engine.Caller, r *engine.HoldRequest) (decided func(e
 	mixed := false
 	for i := 0; r.AnyOf && i < min(len(r.Items), engine.MaxItems); i++ {
 		k := r.Items[i].ChannelKey
-		if mixed = mixed || k != r.Items[0].ChannelKey; k != "" && !slices.Contains(keys, k) {
+		mixed = mixed || k != r.Items[0].ChannelKey
+		if k != "" && !slices.Contains(keys, k) {
 			keys = append(keys, k)
 		}
 	}
@@ -213,11 +220,13 @@ func (a *API) HoldAsync(ctx context.Context, callers []context.Context, rs []eng
 		index int
 		charged
 	}
-	caller, all := engine.CallerFrom(ctx), make([]pending, 0, len(rs))
+	caller := engine.CallerFrom(ctx)
+	all := make([]pending, 0, len(rs))
 	for i := range rs {
 		own := ctx
 		if callers != nil {
-			own, caller = callers[i], engine.CallerFrom(callers[i])
+			own = callers[i]
+			caller = engine.CallerFrom(callers[i])
 			callers[len(all)] = own
 		}
 		cost, err := a.charge(own, caller, &rs[i])

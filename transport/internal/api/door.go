@@ -42,7 +42,8 @@ type bookingTickets struct {
 }
 
 func (a *API) listTickets(ctx context.Context, bookingID string) (all bookingTickets, err error) {
-	if all.Items, err = a.Backend.SignedTickets(ctx, bookingID); err == nil && a.Backend.Passes != nil {
+	all.Items, err = a.Backend.SignedTickets(ctx, bookingID)
+	if err == nil && a.Backend.Passes != nil {
 		all.Passes, err = a.Backend.Passes(ctx, bookingID)
 	}
 	all.Items = response.NeverNull(all.Items)
@@ -158,7 +159,8 @@ func readGuestQuery(c *Request) exportRequest[engine.GuestQuery] {
 
 // listGuests responds with a page of an event's valid tickets as JSON, or with all of them in another format.
 func (a *API) listGuests(ctx context.Context, r exportRequest[engine.GuestQuery]) (Response, error) {
-	kind, header := r.Media+"; charset=utf-8", attachment("tickets-"+r.query.EventID, r.Media)
+	kind := r.Media + "; charset=utf-8"
+	header := attachment("tickets-"+r.query.EventID, r.Media)
 	switch r.Media {
 	case response.TypeJSON:
 		page, err := a.Backend.Guests(ctx, r.query)
@@ -182,7 +184,8 @@ func (a *API) listGuests(ctx context.Context, r exportRequest[engine.GuestQuery]
 	}
 	return a.download("tickets", kind, header, func(w io.Writer) error {
 		return exports.Pages(w, open, func(after string) ([]engine.Guest, string, error) {
-			r.query.After, r.query.Limit = after, 1000
+			r.query.After = after
+			r.query.Limit = 1000
 			page, err := a.Backend.Guests(ctx, r.query)
 			return page.Items, page.Next, err
 		})

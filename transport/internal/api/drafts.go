@@ -69,8 +69,12 @@ func readDraftSave(c *Request, s *draft.Service) draft.Save {
 			body.Refuse(name, "is missing")
 		}
 	}
-	r.IfRevision, r.BaseSHA256, r.Name = body.OptionalText("if_revision"), body.OptionalText("base_sha256"), body.TextOrEmpty("name")
-	r.Seats, r.Edited, r.Design = int(body.Integer("seats", 0, draft.MaxSeats)), body.Flag("edited", false), body.Raw("design")
+	r.IfRevision = body.OptionalText("if_revision")
+	r.BaseSHA256 = body.OptionalText("base_sha256")
+	r.Name = body.TextOrEmpty("name")
+	r.Seats = int(body.Integer("seats", 0, draft.MaxSeats))
+	r.Edited = body.Flag("edited", false)
+	r.Design = body.Raw("design")
 	if body.Has("pictures") {
 		pictures := body.Object("pictures")
 		r.Pictures = make(map[string]string)

@@ -69,7 +69,8 @@ func readChange(c *Request) engine.EventChange {
 	r.IfVersion = uint32(body.OptionalInteger("if_version", 1, math.MaxUint32))
 	r.Override = readOverride(c, body.Flag("override", false))
 	patch := request.EventPatch(body)
-	r.Fingerprint, r.Vouchers = string(patch.Text()), patch.VoucherCodes()
+	r.Fingerprint = string(patch.Text())
+	r.Vouchers = patch.VoucherCodes()
 	// The engine calls Change again if the settings change meanwhile, and not at all for a retry that has its result.
 	matches := c.Precondition()
 	r.Change = func(spec *engine.EventSpec) error {
@@ -114,7 +115,8 @@ type previewedEvent struct {
 
 func (a *API) previewed(ctx context.Context, eventID string, p previewedEvent) (Response, error) {
 	event, err := a.Backend.Event(ctx, eventID)
-	p.Event, p.DryRun = response.Event(event), true
+	p.Event = response.Event(event)
+	p.DryRun = true
 	return dispatch.OK(p), err
 }
 
@@ -130,7 +132,8 @@ func readChartChange(c *Request) dryRunnable[engine.ChartChange] {
 		if !body.Has(field) {
 			return nil
 		}
-		object, renamed := body.Object(field), make(map[string]string)
+		object := body.Object(field)
+		renamed := make(map[string]string)
 		for _, was := range object.Names() {
 			renamed[was] = object.Text(was)
 		}
@@ -181,7 +184,8 @@ func (a *API) cancelEvent(ctx context.Context, r dryRunnable[engine.EventCancell
 	case a.Backend.PreviewCancellation == nil:
 		return Response{}, errNoDryRun
 	case !r.request.KeepBookings:
-		if would, err = a.Backend.PreviewCancellation(ctx, r.request.EventID); err != nil {
+		would, err = a.Backend.PreviewCancellation(ctx, r.request.EventID)
+		if err != nil {
 			return Response{}, err
 		}
 	}

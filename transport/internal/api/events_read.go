@@ -72,7 +72,8 @@ func pageState(page *engine.EventPage, own bool) (at response.State) {
 		fmt.Fprintf(d, "%s %s %d %t\n", e.EventID, settingsTag(e), e.Version, e.Stale)
 		at.Private = at.Private || e.Audience != ""
 	}
-	if fmt.Fprint(d, page.Next); page.Incomplete {
+	fmt.Fprint(d, page.Next)
+	if page.Incomplete {
 		fmt.Fprint(d, " incomplete")
 	}
 	at.Name = hex.EncodeToString(d.Sum(nil)[:16])

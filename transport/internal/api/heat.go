@@ -85,7 +85,8 @@ func (h *heatReports) get(ctx context.Context, e backend.Engine, eventID string)
 		if err != nil {
 			return engine.HeatReport{}, time.Time{}, err
 		}
-		slot.report, slot.made = report, time.Now()
+		slot.report = report
+		slot.made = time.Now()
 	}
 	return slot.report, slot.made, nil
 }

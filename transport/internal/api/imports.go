@@ -134,7 +134,8 @@ func (a *API) readBookingFile(c *Request) bookingFile {
 	}
 	if name := q.Text("timezone"); name != "" {
 		var err error
-		if o.Zone, err = time.LoadLocation(name); err != nil || name == "Local" {
+		o.Zone, err = time.LoadLocation(name)
+		if err != nil || name == "Local" {
 			q.Refuse("timezone", "must be a time zone such as Europe/Berlin")
 		}
 	}
@@ -149,7 +150,9 @@ func (a *API) readBookingFile(c *Request) bookingFile {
 	if !ok {
 		return r
 	}
-	o.Charset, o.Sheet, o.Columns = about.Charset, about.Sheet, about.Columns
+	o.Charset = about.Charset
+	o.Sheet = about.Sheet
+	o.Columns = about.Columns
 	lookUp := bookinglist.EventsOf(c.Context(), a.Backend)
 	o.Event = func(id string) (engine.Event, *chart.Chart, error) {
 		if err := scope.CheckEvents(c.Caller.Identity, id); err != nil {

@@ -88,7 +88,8 @@ func setIfGiven[T any](to, given *T) {
 func readNewWebhook(c *Request) integration.NewWebhook {
 	var given webhookPatch
 	body := c.Body()
-	if given.read(body); given.url == nil {
+	given.read(body)
+	if given.url == nil {
 		body.Refuse("url", "is missing")
 	}
 	n := integration.NewWebhook{VenueID: c.Path("venue_id"), IdempotencyKey: c.IdempotencyKey()}
@@ -102,7 +103,8 @@ func newWebhookInScope(c *Request, n integration.NewWebhook) error {
 
 func webhookCreated(w integration.Webhook) Response {
 	res := withSecret(w)
-	res.Status, res.Location = http.StatusCreated, "/v1/venues/"+w.VenueID+"/webhooks/"+w.WebhookID
+	res.Status = http.StatusCreated
+	res.Location = "/v1/venues/" + w.VenueID + "/webhooks/" + w.WebhookID
 	return res
 }
 

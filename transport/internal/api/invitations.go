@@ -57,7 +57,8 @@ func (a *API) invite(ctx context.Context, r codeListUpload[engine.Invitation]) (
 }
 
 func readInvitationQuery(c *Request) (r listRequest[engine.InvitationQuery]) {
-	r.query.EventID, r.media = c.Path("event_id"), c.Format(response.TypeJSON, response.TypeCSV)
+	r.query.EventID = c.Path("event_id")
+	r.media = c.Format(response.TypeJSON, response.TypeCSV)
 	r.query.After, r.query.Limit = readPaging(c, r.media)
 	return r
 }
@@ -69,7 +70,8 @@ func (a *API) listInvitations(ctx context.Context, r listRequest[engine.Invitati
 		return dispatch.OK(page), err
 	}
 	return downloadCodes(a, "invitations", r.query.EventID, codelist.NewInvitationWriter, func(after string) ([]engine.Invitation, string, error) {
-		r.query.After, r.query.Limit = after, 1000
+		r.query.After = after
+		r.query.Limit = 1000
 		page, err := a.Backend.Invitations(ctx, r.query)
 		return page.Items, page.Next, err
 	}), nil

@@ -48,7 +48,8 @@ func readNewKey(c *Request) access.NewKey {
 	if body.Has("expires_at") {
 		text := body.Text("expires_at")
 		var err error
-		if n.Expires, err = access.ParseExpiry(text); err != nil {
+		n.Expires, err = access.ParseExpiry(text)
+		if err != nil {
 			body.Refuse("expires_at", err.Error())
 		}
 	}
@@ -90,7 +91,8 @@ func readAuditQuery(c *Request) access.AuditQuery {
 	query.After, query.Limit = q.Page()
 	if since := q.Text("since"); since != "" {
 		var err error
-		if query.Since, err = time.Parse(time.RFC3339, since); err != nil {
+		query.Since, err = time.Parse(time.RFC3339, since)
+		if err != nil {
 			q.Refuse("since", "must be a time such as 2030-05-01T10:00:00Z")
 		}
 	}

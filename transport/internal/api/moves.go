@@ -49,17 +49,20 @@ func readMove(c *Request) engine.MoveRequest {
 	holder := c.Query().Text("holder_id")
 	body := c.Body()
 	r := engine.MoveRequest{BookingID: c.Path("booking_id"), IdempotencyKey: c.IdempotencyKey()}
-	r.EventID, r.EventIDs = body.OptionalText("event_id"), readNights(body)
+	r.EventID = body.OptionalText("event_id")
+	r.EventIDs = readNights(body)
 	r.Through = body.OptionalText("through")
 	r.Seats, r.TicketTypes = readTexts(body, "seats", (*request.Fields).Text), readTexts(body, "ticket_types", (*request.Fields).TextOrEmpty)
 	r.Override = readOverride(c, body.Flag("override", false))
 	r.Areas = request.OptionalObjects(body, "areas", readAreaMove)
 	r.Seller, r.IfRevision = body.OptionalText("seller"), body.OptionalText("if_revision")
-	if r.Channel = body.OptionalText("channel"); r.Channel != "" {
+	r.Channel = body.OptionalText("channel")
+	if r.Channel != "" {
 		c.Uses(dispatch.Override)
 	}
 	if body.Has("best") || body.Has("best_for") {
-		r.Best, r.BestFor = request.Best(body.Object("best")), body.Texts("best_for")
+		r.Best = request.Best(body.Object("best"))
+		r.BestFor = body.Texts("best_for")
 		c.Costly()
 	}
 	if body.Has("payment") {
@@ -75,7 +78,8 @@ func readTexts(body *request.Fields, name string, read func(*request.Fields, str
 	if !body.Has(name) {
 		return nil
 	}
-	object, texts := body.Object(name), make(map[string]string)
+	object := body.Object(name)
+	texts := make(map[string]string)
 	for _, key := range object.Names() {
 		texts[key] = read(object, key)
 	}

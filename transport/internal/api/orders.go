@@ -71,7 +71,8 @@ func readMetadata(body *request.Fields) (fields map[string]any, none bool) {
 // innerOrNull returns the object in a field. If the field is null, or not given, the object is empty.
 func innerOrNull(body *request.Fields, name string) (inner *request.Fields, null bool) {
 	raw := body.Any(name)
-	if null = string(raw) == "null"; null {
+	null = string(raw) == "null"
+	if null {
 		raw = nil
 	}
 	return body.Inner(name, raw), null
@@ -89,7 +90,9 @@ func textOrNull(f *request.Fields, name string) (text string) {
 func readOrderChange(c *Request) engine.BookingChange {
 	body := c.Body()
 	r := engine.BookingChange{BookingID: c.Path("booking_id"), IdempotencyKey: c.IdempotencyKey()}
-	r.OrderReference, r.Email, r.BuyerName = textChange(body, "order_reference"), textChange(body, "email"), textChange(body, "buyer_name")
+	r.OrderReference = textChange(body, "order_reference")
+	r.Email = textChange(body, "email")
+	r.BuyerName = textChange(body, "buyer_name")
 	r.Names, r.NoNames = readNames(body)
 	r.Metadata, r.NoMetadata = readMetadata(body)
 	r.IfRevision = body.OptionalText("if_revision")

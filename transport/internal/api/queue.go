@@ -63,7 +63,8 @@ type joinRequest struct {
 func readJoin(c *Request) joinRequest {
 	body := c.Body()
 	r := joinRequest{JoinRequest: engine.JoinRequest{EventID: c.Path("event_id"), HolderID: c.Claimant()}}
-	r.Tier, r.Invitation = scope.Tier(c.Caller.Identity, body.OptionalText("tier")), body.TextOrEmpty("invitation")
+	r.Tier = scope.Tier(c.Caller.Identity, body.OptionalText("tier"))
+	r.Invitation = body.TextOrEmpty("invitation")
 	if body.Has("nights") {
 		r.Nights = body.Texts("nights")
 	}

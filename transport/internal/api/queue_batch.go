@@ -36,7 +36,9 @@ func (a *API) JoinAll(ctx context.Context, eventID string, all []*Request, respo
 		returnURL string
 		guessed   func(error)
 	}
-	sent, callers, rs := make([]pending, 0, len(all)), make([]context.Context, 0, len(all)), make([]engine.JoinRequest, 0, len(all))
+	sent := make([]pending, 0, len(all))
+	callers := make([]context.Context, 0, len(all))
+	rs := make([]engine.JoinRequest, 0, len(all))
 	public := a.isPublicHere(ctx, eventID)
 	for i, c := range all {
 		if c == nil {
@@ -51,7 +53,9 @@ func (a *API) JoinAll(ctx context.Context, eventID string, all []*Request, respo
 			respond(i, Response{}, err)
 			continue
 		}
-		sent, callers, rs = append(sent, pending{i, r.returnURL, r.guessed}), append(callers, c.Context()), append(rs, r.JoinRequest)
+		callers = append(callers, c.Context())
+		sent = append(sent, pending{i, r.returnURL, r.guessed})
+		rs = append(rs, r.JoinRequest)
 	}
 	a.Backend.Core.JoinEach(ctx, callers, rs, func(k int, p engine.Place, err error) {
 		if sent[k].guessed != nil {
@@ -105,7 +109,9 @@ func forReturnURL(c *Request, returnURL string) context.Context {
 
 // ReadPlaces is JoinAll for reads of places.
 func (a *API) ReadPlaces(ctx context.Context, all []*Request, respond Respond) {
-	indexes, tickets, returnURLs := make([]int, 0, len(all)), make([]string, 0, len(all)), make([]string, 0, len(all))
+	indexes := make([]int, 0, len(all))
+	tickets := make([]string, 0, len(all))
+	returnURLs := make([]string, 0, len(all))
 	for i, c := range all {
 		if c == nil {
 			continue
@@ -115,7 +121,9 @@ func (a *API) ReadPlaces(ctx context.Context, all []*Request, respond Respond) {
 			respond(i, Response{}, err)
 			continue
 		}
-		indexes, tickets, returnURLs = append(indexes, i), append(tickets, r.ticket), append(returnURLs, r.returnURL)
+		indexes = append(indexes, i)
+		tickets = append(tickets, r.ticket)
+		returnURLs = append(returnURLs, r.returnURL)
 	}
 	a.Backend.Core.QueuePlaces(ctx, tickets, func(k int, p engine.Place, err error) {
 		var res Response

@@ -44,7 +44,8 @@ func (a *API) startRenewals(ctx context.Context, r renewal.Request) (Response, e
 func readRenewalQuery(c *Request) (r exportRequest[renewal.Query]) {
 	q := c.Query()
 	r.query = renewal.Query{EventID: c.Path("event_id"), Package: c.Path("name"), Status: renewal.Status(q.Text("status"))}
-	if r.Format = readFormat(c, response.TypeJSON, response.TypeCSV, response.TypeXLSX); r.Readable {
+	r.Format = readFormat(c, response.TypeJSON, response.TypeCSV, response.TypeXLSX)
+	if r.Readable {
 		q.Refuse("readable", "is not available for renewals")
 	}
 	r.query.After, r.query.Limit = readPaging(c, r.Media)

@@ -54,7 +54,8 @@ func (a *API) listHolds(ctx context.Context, q engine.HoldQuery) (page engine.Ho
 	list := scope.List[engine.Hold]{
 		Covers: func(h *engine.Hold) bool { return scope.Covers(q.Scope, h.HolderID, h.EventID, h.Items) },
 		Read: func(after string, limit int) ([]engine.Hold, string, error) {
-			q.After, q.Limit = after, limit
+			q.After = after
+			q.Limit = limit
 			part, err := a.Backend.Holds(ctx, q)
 			page.Incomplete = page.Incomplete || part.Incomplete
 			return part.Items, part.Next, err
@@ -100,7 +101,8 @@ func readQuote(c *Request) engine.QuoteRequest {
 	if i := c.Caller.Identity; i != nil {
 		r.Channels = i.Channels
 	}
-	if r.AdmissionToken = admissionToken(c); r.Best != nil {
+	r.AdmissionToken = admissionToken(c)
+	if r.Best != nil {
 		c.Costly()
 	}
 	return r
@@ -113,7 +115,9 @@ func readCounterClaim(c *Request) engine.HoldRequest {
 	channels := c.Query().Texts("channel") // before the body
 	r := readClaim(c)
 	r.Override = c.Body().Flag("override", false)
-	r.AtCounter, r.Channels, r.WaiveFees = true, channels, readWaivedFees(c)
+	r.AtCounter = true
+	r.Channels = channels
+	r.WaiveFees = readWaivedFees(c)
 	return r
 }
 
@@ -122,7 +126,9 @@ func readCounterChange(c *Request) engine.HoldChange {
 	channels := c.Query().Texts("channel")
 	r := readHoldChange(c)
 	r.Override = c.Body().Flag("override", false)
-	if r.AtCounter, r.Channels = true, channels; c.Body().Has("waive_fees") {
+	r.AtCounter = true
+	r.Channels = channels
+	if c.Body().Has("waive_fees") {
 		r.WaiveFees = new(readWaivedFees(c))
 	}
 	return r
@@ -131,7 +137,9 @@ func readCounterChange(c *Request) engine.HoldChange {
 func readCounterQuote(c *Request) engine.QuoteRequest {
 	channels := c.Query().Texts("channel")
 	r := readQuote(c)
-	r.AtCounter, r.Channels, r.WaiveFees = true, channels, readWaivedFees(c)
+	r.AtCounter = true
+	r.Channels = channels
+	r.WaiveFees = readWaivedFees(c)
 	return r
 }
 
@@ -192,7 +200,9 @@ func (a *API) countGuess(ctx context.Context, voucher, channelKey string, call f
 
 func readHoldChange(c *Request) engine.HoldChange {
 	r := request.HoldChange(c.Body())
-	r.HoldID, r.IdempotencyKey, r.AdmissionToken = c.Path("hold_id"), c.IdempotencyKey(), admissionToken(c)
+	r.HoldID = c.Path("hold_id")
+	r.IdempotencyKey = c.IdempotencyKey()
+	r.AdmissionToken = admissionToken(c)
 	if r.Best != nil {
 		c.Costly()
 	}
@@ -216,7 +226,8 @@ func readHoldChange(c *Request) engine.HoldChange {
 
 // changeHold gives a change a claim's bot check and limit on guesses. The new hold counts as the old one did.
 func (a *API) changeHold(ctx context.Context, r engine.HoldChange) (h engine.Hold, err error) {
-	if h, err = a.Engine.HoldByID(ctx, r.HoldID); err == nil {
+	h, err = a.Engine.HoldByID(ctx, r.HoldID)
+	if err == nil {
 		err = a.People.Check(ctx, botcheck.Hold, h.HolderID, h.EventID)
 	}
 	if err == nil && h.IsOffer() { // as in changeEntry: the shop gets a message

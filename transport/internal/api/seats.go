@@ -57,7 +57,8 @@ func (req *seatsRequest) wanted(subject string) *response.Wanted {
 		Once:    req.minVersion > 0,
 	}
 	if req.packed {
-		want.Type, want.Codings = packedType, []string{response.Gzip}
+		want.Type = packedType
+		want.Codings = []string{response.Gzip}
 	}
 	if req.level != engine.Stale || req.negotiated {
 		want.Caching = response.Unshared

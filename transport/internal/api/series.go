@@ -30,7 +30,8 @@ func (a *API) seriesRoutes() []Route {
 		dispatch.Define("GET", path, access.See, scope.None, readCalendarQuery, a.Backend.Calendar, dispatch.OK).Costly().Then(shareCalendar).If(a.Backend.Calendar != nil),
 		change("PATCH", "", access.Make, readSeriesSettings),
 		change("POST", "/seats", access.Run, func(c *Request, r *seriesChange) {
-			r.ShiftUntil, r.Block = c.Query().Flag("shift_until"), new(readBlock(c))
+			r.ShiftUntil = c.Query().Flag("shift_until")
+			r.Block = new(readBlock(c))
 		}),
 		change("POST", "/vouchers", access.Make, func(c *Request, r *seriesChange) {
 			r.file = a.readNewVouchers(c).voucherList
@@ -78,11 +79,13 @@ func readNightFilter(c *Request) (r seriesChange) {
 	r.Nights = engine.NightFilter{EventIDs: q.Texts("night"), From: q.Text("from"), To: q.Text("to"), ShowTime: q.Text("show_time")}
 	for _, name := range q.Texts("weekday") {
 		day := slices.Index(weekdayNames, name)
-		if r.Nights.Weekdays = append(r.Nights.Weekdays, time.Weekday(day)); day < 0 {
+		r.Nights.Weekdays = append(r.Nights.Weekdays, time.Weekday(day))
+		if day < 0 {
 			q.Refuse("weekday", "must be one of "+request.Joined(weekdayNames))
 		}
 	}
-	if r.DryRun = q.Flag("dry_run"); r.DryRun {
+	r.DryRun = q.Flag("dry_run")
+	if r.DryRun {
 		c.SkipAudit()
 	}
 	return r
@@ -102,13 +105,15 @@ func readSeriesSettings(c *Request, r *seriesChange) {
 	body.Forbid(why, "event_date", "show_time", "if_version")
 	change, patch := readPatch(c, body)
 	change.Override = readOverride(c, body.Flag("override", false))
-	if r.Settings = &change; patch["offsale_at"] != nil {
+	r.Settings = &change
+	if patch["offsale_at"] != nil {
 		body.Refuse("offsale_at", why+", or set offsale_before_seconds")
 	}
 }
 
 func readEventCopy(c *Request) engine.EventCopy {
-	body, caller := c.BodyOf(request.MaxList), c.Caller.Identity
+	body := c.BodyOf(request.MaxList)
+	caller := c.Caller.Identity
 	change, patch := readPatch(c, body)
 	if patch["event_date"] == nil {
 		body.Refuse("event_date", "is missing")
@@ -138,7 +143,8 @@ type changedNight struct {
 // against each night's settings.
 func (a *API) changeSeries(ctx context.Context, r seriesChange) (changedSeries, error) {
 	res, err := a.Backend.ChangeSeries(ctx, r.SeriesChange)
-	out, alike := changedSeries{SeriesResult: res, Warnings: r.file.Warnings}, true
+	out := changedSeries{SeriesResult: res, Warnings: r.file.Warnings}
+	alike := true
 	var last *problem.Problem
 	for _, n := range res.Items {
 		item := changedNight{NightResult: n}
@@ -148,7 +154,8 @@ func (a *API) changeSeries(ctx context.Context, r seriesChange) (changedSeries, 
 				return out, n.Err
 			}
 			alike = alike && p.Status == http.StatusBadRequest && (last == nil || last.Detail == p.Detail)
-			item.Error, last = p.Body(engine.OutcomeNotApplied), p
+			item.Error = p.Body(engine.OutcomeNotApplied)
+			last = p
 		} else if n.Status != engine.ChangeSkipped {
 			alike = false
 		}

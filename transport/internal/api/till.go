@@ -49,15 +49,19 @@ type tillQuery struct {
 
 func readTillQuery(c *Request) tillQuery {
 	q := tillQuery{Format: readFormat(c, response.TypeJSON, response.TypeCSV, response.TypeXLSX), limit: int(c.Query().Integer("limit", 1, maxLimit))}
-	if q.Seller = c.Query().Text("seller"); q.limit == 0 && !q.IsSheet() {
+	q.Seller = c.Query().Text("seller")
+	if q.limit == 0 && !q.IsSheet() {
 		q.limit = defaultTillLimit
 	}
 	return q
 }
 
 func readTillReport(c *Request) tillQuery {
-	q, in := readTillQuery(c), c.Query()
-	q.From, q.To, q.entries = parseTime(in.Refuse, "from", in.Text("from")), parseTime(in.Refuse, "to", in.Text("to")), in.Flag("entries")
+	q := readTillQuery(c)
+	in := c.Query()
+	q.From = parseTime(in.Refuse, "from", in.Text("from"))
+	q.To = parseTime(in.Refuse, "to", in.Text("to"))
+	q.entries = in.Flag("entries")
 	return q
 }
 
@@ -70,7 +74,9 @@ func readTillClosings(c *Request) tillQuery {
 func readTillClose(c *Request) till.CloseRequest {
 	body := c.Body()
 	r := till.CloseRequest{Reason: c.Reason()}
-	r.Seller, r.From, r.To = body.OptionalText("seller"), parseTime(body.Refuse, "from", body.OptionalText("from")), parseTime(body.Refuse, "to", body.Text("to"))
+	r.Seller = body.OptionalText("seller")
+	r.From = parseTime(body.Refuse, "from", body.OptionalText("from"))
+	r.To = parseTime(body.Refuse, "to", body.Text("to"))
 	if !body.TakeEmptyList("counts") {
 		r.Counts = request.Objects(body, "counts", func(o *request.Fields) till.Count {
 			return till.Count{

@@ -25,7 +25,8 @@ func (a *API) guardUnpublished(t Route) Route {
 
 // private returns a response that no cache may keep.
 func private(res Response) Response {
-	if res.Header = res.Header.Clone(); res.Header == nil {
+	res.Header = res.Header.Clone()
+	if res.Header == nil {
 		res.Header = http.Header{}
 	}
 	res.Header.Set("Cache-Control", response.Private)

@@ -28,7 +28,8 @@ var fileTypes = []string{
 
 // readUpload reads a body that may be a spreadsheet, and what the request says about it.
 func readUpload(c *Request) (data []byte, o spreadsheet.Options, ok bool) {
-	o.Sheet, o.Columns = c.Query().Text("sheet"), readMapping(c, "column")
+	o.Sheet = c.Query().Text("sheet")
+	o.Columns = readMapping(c, "column")
 	_, params, _ := mime.ParseMediaType(request.First(c.Header.Values("Content-Type")))
 	o.Charset = params["charset"] // without one, the encoding is detected
 	c.Reject(request.CheckContentType(c.Header, fileTypes...))

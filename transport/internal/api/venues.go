@@ -47,7 +47,8 @@ func (a *API) wantProfile(c *Request) *response.Wanted {
 		return at, err
 	}
 	want.Head = func(h http.Header, at response.State) {
-		if h.Set("ETag", `"`+at.Name+`"`); level == engine.Stale {
+		h.Set("ETag", `"`+at.Name+`"`)
+		if level == engine.Stale {
 			shareBriefly(h)
 		}
 	}
@@ -76,7 +77,8 @@ func readProfile(c *Request) venue.Profile {
 var errNoLogo = &problem.Problem{Kind: problem.NotFound, Detail: "the venue has no logo, or none with this sha256"}
 
 func (a *API) wantLogo(c *Request) *response.Wanted {
-	id, sum := c.Path("venue_id"), c.Query().Text("sha256")
+	id := c.Path("venue_id")
+	sum := c.Query().Text("sha256")
 	want := &response.Wanted{Name: "logo " + id + " " + sum, Caching: "public, " + response.Revalidated}
 	if sum != "" {
 		want.Caching = response.Immutable

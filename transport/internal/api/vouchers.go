@@ -107,8 +107,11 @@ func (a *API) previewVouchers(ctx context.Context, r newVouchers) (out addedVouc
 	} else {
 		out.Warnings, err = a.Backend.PreviewVouchers(ctx, engine.VoucherAddition{EventID: r.EventID, List: r.Items})
 	}
-	out.Made, out.Warnings = []engine.CodedVoucher{}, response.NeverNull(append(out.Warnings, r.Warnings...))
-	out.Reading, out.Read, out.Preview = r.Reading, len(r.Items), r.Items[:min(len(r.Items), maxPreview)]
+	out.Warnings = response.NeverNull(append(out.Warnings, r.Warnings...))
+	out.Made = []engine.CodedVoucher{}
+	out.Reading = r.Reading
+	out.Read = len(r.Items)
+	out.Preview = r.Items[:min(len(r.Items), maxPreview)]
 	for i := range r.Items {
 		if r.Items[i].Amount == nil && r.Items[i].Percent == 0 {
 			out.WithoutDiscount++

@@ -34,12 +34,17 @@ func readWait(c *Request) engine.WaitRequest {
 	body := c.Body()
 	r := engine.WaitRequest{EventID: c.Path("event_id"), HolderID: c.Claimant()}
 	party := request.Party(body, engine.MaxParty)
-	r.Quantity, r.Apart, r.Accessible, r.Companion = party.Quantity, party.Apart, party.Accessible, party.Companion
-	if r.Category = body.OptionalText("category"); len(party.Categories) > 0 || party.MaxPrice != nil {
+	r.Quantity = party.Quantity
+	r.Apart = party.Apart
+	r.Accessible = party.Accessible
+	r.Companion = party.Companion
+	r.Category = body.OptionalText("category")
+	if len(party.Categories) > 0 || party.MaxPrice != nil {
 		r.Choices = &engine.WaitChoices{Categories: party.Categories, MaxPrice: party.MaxPrice}
 	}
 	r.Invitation = body.TextOrEmpty("invitation")
-	r.Email, r.Language = body.TextOrEmpty("email"), guestLanguage(c, body.TextOrEmpty("language"))
+	r.Email = body.TextOrEmpty("email")
+	r.Language = guestLanguage(c, body.TextOrEmpty("language"))
 	r.IdempotencyKey = c.IdempotencyKey()
 	if t := readOfferTickets(c); len(t.Types) > 0 || t.Voucher != "" {
 		r.Tickets = &t

@@ -119,7 +119,8 @@ func (d *description) validate(pointer string, value any) error {
 	s := d.compiled[pointer]
 	if s == nil {
 		var err error
-		if s, err = d.schemas.Compile(d.name + pointer); err != nil {
+		s, err = d.schemas.Compile(d.name + pointer)
+		if err != nil {
 			return err
 		}
 		d.compiled[pointer] = s

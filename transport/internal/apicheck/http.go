@@ -163,7 +163,8 @@ func (c *Checker) body(at, kind string, media map[string]any, x *Exchange) error
 		if err != nil {
 			return err
 		}
-		if body, err = io.ReadAll(r); err != nil {
+		body, err = io.ReadAll(r)
+		if err != nil {
 			return err
 		}
 	default:

@@ -65,7 +65,8 @@ func Resolve(e Engine, ownAuth bool) *Backend {
 	}
 	var cores []*engine.Engine
 	if b.Core == nil && !ownAuth {
-		if cores = unwrap(e); len(cores) == 1 && !hasUnwrap {
+		cores = unwrap(e)
+		if len(cores) == 1 && !hasUnwrap {
 			b.Core = cores[0]
 		}
 	}
@@ -85,13 +86,17 @@ func Resolve(e Engine, ownAuth bool) *Backend {
 
 // bindMethods sets the functions of b. A method of e replaces that of Core, which replaces a fallback.
 func (b *Backend) bindMethods(e Engine) {
-	b.Published, b.Settings, b.FindChart, b.Voting = b.publishedByReading, b.readSettings, b.findByReading, b.readyAndVoting
+	b.Published = b.publishedByReading
+	b.Settings = b.readSettings
+	b.FindChart = b.findByReading
+	b.Voting = b.readyAndVoting
 	if b.Core != nil {
 		b.bind(b.Core)
 	}
 	b.bind(e)
 	var ofWrapper Optional
-	if ofWrapper.bind(e); ofWrapper.Vouchers != nil && ofWrapper.ListVouchers == nil {
+	ofWrapper.bind(e)
+	if ofWrapper.Vouchers != nil && ofWrapper.ListVouchers == nil {
 		b.ListVouchers = b.vouchersAsOnePage // Core's newer method would bypass the wrapper's
 	}
 	if own, ok := e.(batcher); ok {

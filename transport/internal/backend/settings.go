@@ -46,12 +46,14 @@ func (b *Backend) readSettings(ctx context.Context, eventID string, known engine
 // readRevision reads all but Settings.Limited. Without EventRevision, which is cheap, each call reads the whole event.
 func (b *Backend) readRevision(asStaff context.Context, eventID string, known engine.EventRevision) (s Settings, err error) {
 	if b.EventRevision != nil {
-		if s.Revision, err = b.EventRevision(asStaff, eventID); err != nil || !s.Newer(known) {
+		s.Revision, err = b.EventRevision(asStaff, eventID)
+		if err != nil || !s.Newer(known) {
 			return s, err
 		}
 	}
 	e, err := b.Event(asStaff, eventID)
-	if s.Private = e.Audience != ""; err == nil && s.Private {
+	s.Private = e.Audience != ""
+	if err == nil && s.Private {
 		var public engine.Event
 		public, err = b.Event(engine.WithCaller(asStaff, engine.Caller{Identity: &access.Identity{Role: access.Nobody}}), eventID)
 		if errors.Is(err, engine.ErrUnknownEvent) {
@@ -60,10 +62,12 @@ func (b *Backend) readRevision(asStaff context.Context, eventID string, known en
 		e = public
 	}
 	e = response.Event(e)
-	if s.Revision = revisionOf(&e); err != nil || e.Unpublished || !s.Newer(known) {
+	s.Revision = revisionOf(&e)
+	if err != nil || e.Unpublished || !s.Newer(known) {
 		return s, err
 	}
-	if s.Event, err = json.Marshal(e); len(s.Event) > maxSettings {
+	s.Event, err = json.Marshal(e)
+	if len(s.Event) > maxSettings {
 		s.Event = nil
 	}
 	return s, err

@@ -126,7 +126,8 @@ func (c *Checker) Check(ctx context.Context, to Action, holderID, eventID string
 	with, _ := ctx.Value(exchangeKey{}).(*exchange)
 	why := errNoSolution
 	if with != nil && with.answer != "" {
-		if why = c.judge(ctx, secret, caller, with); why == nil {
+		why = c.judge(ctx, secret, caller, with)
+		if why == nil {
 			c.outcomes.WithLabelValues(passed).Inc()
 			return nil
 		}

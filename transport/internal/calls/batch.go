@@ -59,15 +59,20 @@ type batch struct {
 // runBatch makes all calls, and returns their responses.
 func runBatch(ctx context.Context, b *batch) ([]Frame, error) {
 	texts := b.texts
-	b.begun, b.answers = time.Now(), make([]Frame, len(texts))
-	calls, claims := make([]*Call, len(texts)), make([]*Call, 0, len(texts))
-	claimIndexes, otherIndexes := make([]int, 0, len(texts)), []int(nil)
-	ids, base := callIDs(b.request.RequestID(), len(texts)), b.request.BasePath()
+	b.begun = time.Now()
+	b.answers = make([]Frame, len(texts))
+	calls := make([]*Call, len(texts))
+	claims := make([]*Call, 0, len(texts))
+	claimIndexes := make([]int, 0, len(texts))
+	otherIndexes := []int(nil)
+	ids := callIDs(b.request.RequestID(), len(texts))
+	base := b.request.BasePath()
 	for i, text := range texts {
 		var id string
 		id, ids, _ = strings.Cut(ids, " ")
 		calls[i] = readCall(request.ReadObject(text), b.inherited, id)
-		if calls[i].Base = base; b.server.IsClaim(calls[i]) {
+		calls[i].Base = base
+		if b.server.IsClaim(calls[i]) {
 			claims, claimIndexes = append(claims, calls[i]), append(claimIndexes, i)
 		} else {
 			otherIndexes = append(otherIndexes, i)
@@ -162,7 +167,8 @@ func batchReply(responses []Frame) dispatch.Response {
 	res := dispatch.Response{Status: http.StatusOK, Type: response.TypeJSON}
 	text := append(make([]byte, 0, size), `{"answers":[`...)
 	for _, frame := range responses {
-		if text = append(text, frame.Text...); frame.Body != nil {
+		text = append(text, frame.Text...)
+		if frame.Body != nil {
 			res.Parts = append(res.Parts, text, frame.Body)
 			text = append(text[len(text):], FrameEnd...)
 		}

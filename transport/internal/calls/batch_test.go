@@ -21,7 +21,8 @@ type posted struct {
 func (*posted) CanStream() error { return nil }
 
 func (p *posted) Send() error {
-	p.sent, p.Sent = bytes.Join(append(p.Response.Parts, p.Response.Body), nil), p.Response.Status
+	p.sent = bytes.Join(append(p.Response.Parts, p.Response.Body), nil)
+	p.Sent = p.Response.Status
 	return nil
 }
 
@@ -74,7 +75,8 @@ func FuzzBatch(f *testing.F) {
 }
 
 func TestCallsAreCountedBeforeTheyAreListed(t *testing.T) {
-	s, body := batchServer(), `{"calls":[`+strings.Repeat("0,", 1<<20)+`0]}`
+	s := batchServer()
+	body := `{"calls":[` + strings.Repeat("0,", 1<<20) + `0]}`
 	testutil.AllocatesAtMost(t, 0, func() {
 		if got := post(t.Context(), s, body); !bytes.Contains(got, []byte(`"field":"calls"`)) {
 			t.Errorf("%.200s", got)

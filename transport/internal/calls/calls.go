@@ -50,7 +50,8 @@ func (s *Server) do(ctx context.Context, c *Call, backlog func() <-chan struct{}
 	}
 	x := &exchange{server: s, ctx: ctx}
 	x.begin(c)
-	x.Backlog, x.Span = backlog, span
+	x.Backlog = backlog
+	x.Span = span
 	x.Method = strings.Clone(c.Method) // routes may keep strings, and these are parts of the frame
 	if !x.SetTarget(strings.Clone(c.target)) || x.URL.Host != "" {
 		return s.Refuse(c, problem.BadField("call", badRoute))

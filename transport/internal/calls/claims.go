@@ -52,7 +52,8 @@ func (s *Server) Decide(ctx context.Context, calls []*Call, answered func(i int,
 			}
 		}
 	}()
-	rs, callIndexes := make([]engine.HoldRequest, len(calls)), make([]int, 0, len(calls))
+	rs := make([]engine.HoldRequest, len(calls))
+	callIndexes := make([]int, 0, len(calls))
 	for i, call := range calls {
 		x.begin(call)
 		x.Resource = c.resource
@@ -82,13 +83,16 @@ func (c *claims) decided(i int, r *engine.HoldRequest, res engine.HoldResult) {
 		go c.refuseWithSeats(i, *r, res.Err) // at most a few each second
 		return
 	}
-	to, status, call := make([]byte, 0, response.UsualSize), http.StatusCreated, c.calls[i]
+	to := make([]byte, 0, response.UsualSize)
+	status := http.StatusCreated
+	call := c.calls[i]
 	if res.Err == nil {
 		to = append(append(appendHead(to, call.ID, status), `,"headers":{"Location":"`...), call.Base...)
 		to = append(append(to, api.ClaimPath+"/"...), res.Hold.HoldID...)
 		to = response.AppendGranted(call.endHeaders(append(to, `",`...)), res.Hold)
 	} else if taken, ok := response.AppendTaken(call.endHeaders(append(appendHead(to, call.ID, http.StatusConflict), `,"headers":{`...)), res.Err); ok {
-		to, status = problem.HelpBelow(call.Base, taken), http.StatusConflict
+		to = problem.HelpBelow(call.Base, taken)
+		status = http.StatusConflict
 	} else {
 		c.refuse(i, c.API.Refusal(&c.ctx, *r, res.Err, false))
 		return
@@ -134,6 +138,8 @@ func (c *claims) refuse(i int, err error) {
 func (c *claims) exchangeOf(i int) *exchange {
 	x := &exchange{server: c.Server, ctx: &c.ctx}
 	x.begin(c.calls[i])
-	x.Resource, x.Times, x.Caller = c.resource, &c.ctx, engine.CallerFrom(x.ctx)
+	x.Caller = engine.CallerFrom(x.ctx)
+	x.Resource = c.resource
+	x.Times = &c.ctx
 	return x
 }

@@ -60,7 +60,8 @@ func (oracle) Alternatives(context.Context, string, []string, int) ([][]string, 
 }
 
 func serverOf(e backend.Engine) *Server {
-	b, log := backend.Resolve(e, false), slog.New(slog.DiscardHandler)
+	b := backend.Resolve(e, false)
+	log := slog.New(slog.DiscardHandler)
 	s := &Server{
 		Pipeline: dispatch.New(dispatch.Config{Backend: b, Latency: dispatch.NewLatency(), Observer: observe.New(log, time.Second, nil)}),
 		API:      api.New(api.Config{Backend: b, Log: log, CacheBytes: 1 << 20}),

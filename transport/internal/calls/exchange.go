@@ -57,7 +57,8 @@ func (x *exchange) CanStream() error {
 //
 //	{"id":7,"status":201,"headers":{"Location":"…","X-Request-Id":"…"},"body":{…}}
 func (x *exchange) Send() error {
-	res, h := &x.Response, http.Header{}
+	res := &x.Response
+	h := http.Header{}
 	res.MoveBelow(x.base)
 	x.CopyHeaders(h)
 	if media, _, _ := strings.Cut(cmp.Or(res.Type, h.Get("Content-Type")), ";"); media != "" && media != response.TypeJSON && media != problem.Type {
@@ -75,7 +76,8 @@ func (x *exchange) Send() error {
 	}
 	copied := body
 	if len(body) > limits.SmallBody && res.Type != problem.Type && !res.Pooled() {
-		copied, x.frame.Body = nil, body
+		copied = nil
+		x.frame.Body = body
 	}
 	to := appendHead(make([]byte, 0, len(copied)+256), x.id, res.Status)
 	to = response.AppendValue(to, `,"headers":`, shown)
@@ -85,7 +87,8 @@ func (x *exchange) Send() error {
 	if x.frame.Body == nil {
 		to = append(to, FrameEnd...)
 	}
-	x.frame.Text, x.Sent = to, res.Status
+	x.frame.Text = to
+	x.Sent = res.Status
 	return nil
 }
 

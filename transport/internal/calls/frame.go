@@ -48,7 +48,8 @@ func readCall(f *request.Fields, inherited []string, requestID string) *Call {
 		c.ID = ID{uint64(n), f.Failed() == nil}
 	}
 	c.readRoute(f)
-	if c.body = f.AnyText("body"); c.body != "" {
+	c.body = f.AnyText("body")
+	if c.body != "" {
 		c.header.Add("Content-Type", "application/json")
 	}
 	if f.Has("idempotency_key") {
@@ -57,7 +58,8 @@ func readCall(f *request.Fields, inherited []string, requestID string) *Call {
 	if f.Has("headers") {
 		c.readHeaders(f.Object("headers"))
 	}
-	if c.requestID = cmp.Or(observe.GivenID(&c.header), requestID); c.requestID == "" {
+	c.requestID = cmp.Or(observe.GivenID(&c.header), requestID)
+	if c.requestID == "" {
 		c.requestID = observe.NewID()
 	}
 	if c.err = f.Done(); c.err == nil {
@@ -95,7 +97,8 @@ func (c *Call) readRoute(f *request.Fields) {
 		f.Refuse("call", badRoute)
 		return
 	}
-	c.Method, c.target = method, target
+	c.Method = method
+	c.target = target
 }
 
 // readHeaders reads the call's headers. Those that are about an HTTP connection or its body's form mean nothing here.

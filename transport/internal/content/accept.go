@@ -25,10 +25,12 @@ func AcceptedType(header []string, offers ...string) (string, bool) {
 	if len(ranges) == 0 {
 		return offers[0], true
 	}
-	best, bestRank := "", rank{}
+	best := ""
+	bestRank := rank{}
 	for _, offer := range offers {
 		if r := rankOf(offer, ranges); r.q > 0 && (best == "" || r.before(bestRank)) {
-			best, bestRank = offer, r
+			best = offer
+			bestRank = r
 		}
 	}
 	return best, best != ""
@@ -74,14 +76,17 @@ func rankOf(offer string, ranges []weighted) rank {
 // AcceptedEncoding picks one of the offered codings by an Accept-Encoding header: the one with the highest q, then the first. It
 // returns "" if the client accepts none.
 func AcceptedEncoding(header []string, offers ...string) string {
-	best, bestQ := "", 0.0
+	best := ""
+	bestQ := 0.0
 	given := parseWeighted(header)
 	for _, offer := range offers {
-		q, named := 0.0, false
+		q := 0.0
+		named := false
 		for _, w := range given {
 			switch strings.TrimPrefix(w.name, "x-") { // x-gzip is an old name of gzip
 			case offer:
-				q, named = w.q, true
+				q = w.q
+				named = true
 			case "*":
 				if !named {
 					q = w.q
@@ -89,7 +94,8 @@ func AcceptedEncoding(header []string, offers ...string) string {
 			}
 		}
 		if q > bestQ {
-			best, bestQ = offer, q
+			best = offer
+			bestQ = q
 		}
 	}
 	return best

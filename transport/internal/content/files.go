@@ -74,7 +74,8 @@ func (f *File) pack() {
 		return
 	}
 	if packed := compress(f.Plain); len(packed) < len(f.Plain)*9/10 {
-		f.packed, f.packedTag = packed, tagOf(packed)
+		f.packed = packed
+		f.packedTag = tagOf(packed)
 	}
 }
 
@@ -103,7 +104,10 @@ func (f *File) Below(base string) *File {
 	if base == "" || f.kind != fileTypes[".html"] {
 		return f
 	}
-	f.mounting.Do(func() { f.base, f.mounted = base, NewFile(".html", LinksBelow(base, f.Plain)) })
+	f.mounting.Do(func() {
+		f.mounted = NewFile(".html", LinksBelow(base, f.Plain))
+		f.base = base
+	})
 	if base == f.base {
 		return f.mounted
 	}

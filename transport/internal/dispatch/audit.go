@@ -44,7 +44,8 @@ const (
 // requests that buyers may not make. It does nothing for a buyer, whom the engine refuses.
 func (r *Request) Uses(privilege string) {
 	if i := r.Caller.Identity; i == nil || i.Role != access.Buyer {
-		r.audited, r.privilege = true, privilege
+		r.audited = true
+		r.privilege = privilege
 	}
 }
 
@@ -66,7 +67,8 @@ func (r *Request) beginAudit() (uint32, error) {
 	}
 	target, privilege := r.URL, r.privilege
 	if r.fromBody != "" { // before the caller's own parameters, because a long action is truncated
-		target.RawQuery, privilege = strings.TrimSuffix(r.fromBody+"&"+target.RawQuery, "&"), ""
+		target.RawQuery = strings.TrimSuffix(r.fromBody+"&"+target.RawQuery, "&")
+		privilege = ""
 	}
 	return BeginAudit(r.Context(), r.Backend.Keys, r.Header, access.AuditEntry{Action: r.Method + " " + target.RequestURI(), Reason: r.reason, Privilege: privilege})
 }
@@ -76,7 +78,8 @@ func (r *Request) failAudit(entry uint32, err error) {
 	if entry == 0 {
 		return
 	}
-	audit, status := r.Backend.Keys, problem.Of(err).Status
+	audit := r.Backend.Keys
+	status := problem.Of(err).Status
 	if Outcome(http.MethodPost, false, status, err) == engine.OutcomeNotApplied {
 		audit.Reject(entry, status)
 	} else {
@@ -91,12 +94,14 @@ func BeginAudit(ctx context.Context, audit *access.Access, h request.Header, e a
 		return 0, nil
 	}
 	if e.Reason == "" {
-		if e.Reason, err = readReason(h); err != nil {
+		e.Reason, err = readReason(h)
+		if err != nil {
 			return 0, err
 		}
 	}
 	caller := engine.CallerFrom(ctx)
-	if e.HolderID = caller.Holder; caller.Address.IsValid() {
+	e.HolderID = caller.Holder
+	if caller.Address.IsValid() {
 		e.Address = caller.Address.String()
 	}
 	if i := caller.Identity; i != nil {
@@ -112,7 +117,8 @@ func readReason(h request.Header) (string, error) {
 		return "", err
 	}
 	if encoded, ok := cutRFC8187(text); ok {
-		if text, err = url.PathUnescape(encoded); err != nil {
+		text, err = url.PathUnescape(encoded)
+		if err != nil {
 			return "", problem.BadField(ReasonHeader, "begins as RFC 8187 text, but "+err.Error())
 		}
 	}

@@ -121,7 +121,8 @@ func (r *Request) readBody(limit int64, timeout time.Duration) ([]byte, error) {
 		n, err := from.Read(body[len(body):cap(body)])
 		wait.End()
 		_, over := err.(*http.MaxBytesError)
-		switch body = body[:len(body)+n]; {
+		body = body[:len(body)+n]
+		switch {
 		case over || int64(len(body)) > limit:
 			return nil, request.TooLarge(limit)
 		case err == io.EOF:
@@ -142,7 +143,8 @@ func (r *Request) readBody(limit int64, timeout time.Duration) ([]byte, error) {
 				}
 				paid = larger
 			}
-			body, size = append(make([]byte, 0, larger+1), body...), larger
+			body = append(make([]byte, 0, larger+1), body...)
+			size = larger
 		}
 	}
 }
@@ -159,7 +161,8 @@ func tooSlow(timeout time.Duration, cause error) error {
 // holds until the call has ended. So an upload that is slow to arrive blocks no other.
 func (r *Request) Upload(limit int64, timeout time.Duration) (body []byte, ok bool) {
 	r.upload = true
-	if body, ok = r.RawBody(limit, timeout); ok {
+	body, ok = r.RawBody(limit, timeout)
+	if ok {
 		r.err = r.takeUploadSlot()
 	}
 	return body, ok && r.err == nil
@@ -169,7 +172,8 @@ func (r *Request) Upload(limit int64, timeout time.Duration) (body []byte, ok bo
 // neither a slot nor a turn. A larger body calls ready first, so that it holds neither while it waits for that.
 func (r *Request) UploadJSON(limit int64, timeout time.Duration, ready func(context.Context) error) (body []byte, ok bool) {
 	r.upload = true
-	if body, ok = r.RawBody(limit, timeout); !ok || len(body) <= limits.SmallBody {
+	body, ok = r.RawBody(limit, timeout)
+	if !ok || len(body) <= limits.SmallBody {
 		return body, ok
 	}
 	if len(body) <= largeBody {
@@ -185,7 +189,8 @@ func (r *Request) takeUploadSlot() (err error) {
 	r.costlyWrite = true
 	wait := r.Times.Begin(timing.Queue)
 	r.held.slot, err = r.pipeline.Budget.Uploads.Wait(r.Context(), r.Party(), 1, uploadTimeout)
-	if wait.End(); err != nil {
+	wait.End()
+	if err != nil {
 		return err
 	}
 	return r.takeWriteTurn()
@@ -205,7 +210,10 @@ func (r *Request) WaitsForFeed() {
 // countStall counts a request that holds n bytes if it still waits for its client after stallTime, until end is called. The
 // limit on connections does not bound such requests if each connection can have a hundred.
 func (r *Request) countStall(n int) (end func()) {
-	pool, party, cut, counted := r.pipeline.Budget.Responses, r.Party(), r.Conn.Breaker(), make(chan *limits.Grant, 1)
+	party := r.Party()
+	cut := r.Conn.Breaker()
+	pool := r.pipeline.Budget.Responses
+	counted := make(chan *limits.Grant, 1)
 	timer := time.AfterFunc(stallTime, func() { counted <- pool.Stalled(party, cut, streamCost+n) })
 	return func() {
 		if !timer.Stop() {
@@ -217,7 +225,8 @@ func (r *Request) countStall(n int) (end func()) {
 // send sends the response. Sending takes as long as the client likes, so the request first gives back all that it held, and
 // then holds only what the response needs.
 func (r *Request) send() (err error) {
-	res, b := &r.Response, &r.pipeline.Budget
+	res := &r.Response
+	b := &r.pipeline.Budget
 	result := r.held.turn.end()
 	r.giveBack()
 	switch {

@@ -20,7 +20,8 @@ import (
 // Query returns the query parameters. Asking for the body rejects all that have not been read by then.
 func (r *Request) Query() *request.Query {
 	if !r.parsed { // a cached response needs no parsing
-		r.query, r.parsed = request.ParseQuery(r.URL.RawQuery), true
+		r.query = request.ParseQuery(r.URL.RawQuery)
+		r.parsed = true
 	}
 	return &r.query
 }
@@ -44,7 +45,8 @@ func (r *Request) Body() *request.Fields { return r.BodyOf(request.MaxBody) }
 func (r *Request) BodyOf(limit int64) *request.Fields {
 	if r.body == nil {
 		var err error
-		if r.body, err = r.readJSON(limit); err != nil {
+		r.body, err = r.readJSON(limit)
+		if err != nil {
 			r.body = request.Unreadable(err)
 		}
 	}
@@ -55,7 +57,8 @@ func (r *Request) readJSON(limit int64) (_ *request.Fields, err error) {
 	if err := r.Query().Done(); err != nil {
 		return nil, err
 	}
-	if r.key, err = request.IdempotencyKey(r.Header); err != nil {
+	r.key, err = request.IdempotencyKey(r.Header)
+	if err != nil {
 		return nil, err
 	}
 	allowed := request.JSONTypes[:1]
@@ -145,7 +148,8 @@ func (r *Request) Format(offers ...string) string {
 	}
 	names := make([]string, len(offers))
 	for i, media := range offers {
-		if names[i] = formats[media]; names[i] == format {
+		names[i] = formats[media]
+		if names[i] == format {
 			return media
 		}
 	}

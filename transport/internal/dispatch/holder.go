@@ -23,8 +23,10 @@ const HolderHeader = "Usher-Holder"
 // rejects the request, if the token, the header and named disagree.
 func (r *Request) ActFor(named string) bool {
 	holder, err := actingHolder(r.Caller.Holder, r.Header, named)
-	if r.Reject(err); err == nil && holder != r.Caller.Holder {
-		r.Caller.Holder, r.acting = holder, true
+	r.Reject(err)
+	if err == nil && holder != r.Caller.Holder {
+		r.Caller.Holder = holder
+		r.acting = true
 	}
 	return err == nil
 }
@@ -32,7 +34,8 @@ func (r *Request) ActFor(named string) bool {
 // Claimant returns the holder for whom a request takes seats or joins a queue: the body's holder_id, which may be left out if
 // the token or the header names the holder.
 func (r *Request) Claimant() string {
-	known, body := r.Caller.Holder, r.Body()
+	body := r.Body()
+	known := r.Caller.Holder
 	if known == "" {
 		var err error
 		known, err = headerHolder(r.Header)
@@ -89,7 +92,8 @@ func headerHolder(h request.Header) (string, error) {
 	}
 	if encoded, ok := cutRFC8187(text); ok {
 		var err error
-		if text, err = url.PathUnescape(encoded); err != nil {
+		text, err = url.PathUnescape(encoded)
+		if err != nil {
 			return "", problem.BadField(HolderHeader, "begins as RFC 8187 text, but "+err.Error())
 		}
 	}

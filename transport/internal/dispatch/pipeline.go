@@ -77,7 +77,8 @@ func (p *Pipeline) respond(r *Request) (Response, error) {
 	if solution := r.Header.Values(botcheck.Header); len(solution) > 0 || botcheck.InContext(r.ctx) {
 		r.ctx = botcheck.With(r.ctx, request.First(solution), r.ResponseHeader())
 	}
-	r.audited, r.costlyWrite = t.audited, t.costly && t.Method != http.MethodGet
+	r.audited = t.audited
+	r.costlyWrite = t.costly && t.Method != http.MethodGet
 	var err error
 	if t.costly && !r.costlyWrite {
 		r.ctx = r.WithTurn(r.ctx)
@@ -99,9 +100,13 @@ func (p *Pipeline) Admit(r *Request, needs access.Right) error {
 func (p *Pipeline) admit(r *Request, needs access.Right, evenIfClosed bool, by links) error {
 	ctx, rejected := r.Conn.Authenticate()
 	r.pipeline = p
-	r.ctx, r.Caller, r.Backend, r.Limiter = ctx, engine.CallerFrom(ctx), p.Backend, p.Limiter
+	r.ctx = ctx
+	r.Caller = engine.CallerFrom(ctx)
+	r.Backend = p.Backend
+	r.Limiter = p.Limiter
 	if rejected != nil { // whoever tries tokens is limited like a caller without one
-		r.Caller, r.acting = engine.Caller{Identity: &access.Identity{Role: access.Nobody}, Address: r.Caller.Address}, true
+		r.Caller = engine.Caller{Identity: &access.Identity{Role: access.Nobody}, Address: r.Caller.Address}
+		r.acting = true
 	}
 	if !r.Counted {
 		if err := p.Limiter.Call(r.Caller); err != nil {
@@ -163,7 +168,8 @@ func (r *Request) try(respond func(*Request) (Response, error)) (err error) {
 			err = problem.OfPanic(v)
 		}
 	}()
-	if r.Response, err = respond(r); err != nil {
+	r.Response, err = respond(r)
+	if err != nil {
 		return err
 	}
 	if err := r.countEncoding(); err != nil {
@@ -195,7 +201,8 @@ func (p *Pipeline) Fail(r *Request, err error) {
 		outcome = engine.OutcomeUnknown
 	}
 	r.Response = Response{Status: doc.Status, Type: problem.Type, Header: doc.Header(), Body: doc.Body(outcome)}
-	r.pipeline, r.Failure = p, err
+	r.pipeline = p
+	r.Failure = err
 	_ = r.send() // every transport can send a problem document
 }
 

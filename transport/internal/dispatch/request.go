@@ -115,7 +115,8 @@ func (r *Request) SetTarget(target string) bool {
 // Context returns the context for engine calls. It has the caller and the consistency level.
 func (r *Request) Context() context.Context {
 	if r.acting {
-		r.ctx, r.acting = engine.WithCaller(r.ctx, r.Caller), false
+		r.ctx = engine.WithCaller(r.ctx, r.Caller)
+		r.acting = false
 	}
 	return r.ctx
 }

@@ -22,7 +22,8 @@ type result struct {
 // half of a share: the rest is for what cannot wait, such as the finished responses of a batch.
 func (t *turn) grow(ctx context.Context, n int) (err error) {
 	m := &t.result
-	if m.bytes += n; m.budget == nil || m.slot != nil || m.bytes <= max(freeCost, m.counted) {
+	m.bytes += n
+	if m.budget == nil || m.slot != nil || m.bytes <= max(freeCost, m.counted) {
 		return nil
 	}
 	if m.memory == nil {

@@ -73,7 +73,8 @@ func newRoute(method, pattern string, permission access.Right, hasScope, served 
 	t := Route{Method: method, Pattern: pattern, Needs: permission, handle: handle}
 	t.audited = method != http.MethodGet && needsOperator(permission)
 	if permission == Signed {
-		t.Needs, t.FromServers = "", true
+		t.Needs = ""
+		t.FromServers = true
 	}
 	return t.If(served)
 }
@@ -85,7 +86,8 @@ func (r *Request) afterRead() (entry uint32, err error) {
 		return 0, err
 	}
 	r.endParsing()
-	if entry, err = r.beginAudit(); err != nil {
+	entry, err = r.beginAudit()
+	if err != nil {
 		return 0, err
 	}
 	return entry, r.denied
@@ -95,7 +97,8 @@ func (r *Request) afterRead() (entry uint32, err error) {
 func (r *Request) beforeCall() error {
 	if r.conditional {
 		err := r.checkIfMatch()
-		if r.mayRepeat = err != nil && r.mayBeRetry(); err != nil {
+		r.mayRepeat = err != nil && r.mayBeRetry()
+		if err != nil {
 			return err
 		}
 	}

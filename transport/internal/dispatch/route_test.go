@@ -50,7 +50,8 @@ func FuzzMatch(f *testing.F) {
 	} {
 		f.Add(target)
 	}
-	p, mux := New(Config{}), http.NewServeMux()
+	p := New(Config{})
+	mux := http.NewServeMux()
 	for _, pattern := range []string{"/a", "/a/b", "/a/{x}", "/a/{x}/c", "/a/{x}/c/{y}"} {
 		p.Add(routeOf("GET", pattern, access.See, anywhere))
 		mux.HandleFunc(pattern, func(http.ResponseWriter, *http.Request) {})
@@ -64,7 +65,8 @@ func FuzzMatch(f *testing.F) {
 		if err != nil || target[0] != '/' || strings.HasSuffix(strings.ToUpper(u.EscapedPath()), "/%2F") { // the mux takes that for a final slash
 			return
 		}
-		want, w := &http.Request{Method: "GET", URL: u}, httptest.NewRecorder()
+		want := &http.Request{Method: "GET", URL: u}
+		w := httptest.NewRecorder()
 		mux.ServeHTTP(w, want)
 		found := p.Match(&got)
 		if found != (w.Code == http.StatusOK) || (got.redirect != "") != (w.Code/100 == 3) || found && got.Resource.Pattern != want.Pattern {

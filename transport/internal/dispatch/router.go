@@ -41,7 +41,8 @@ func (p *Pipeline) Add(routes ...Route) {
 		if !t.Served() {
 			continue
 		}
-		n, params := &p.root, []string(nil)
+		n := &p.root
+		params := []string(nil)
 		for segment := range strings.SplitSeq(t.Pattern[1:], "/") {
 			if strings.HasPrefix(segment, "{") {
 				params = append(params, strings.Trim(segment, "{}"))
@@ -78,12 +79,14 @@ func (n *node) child(segment string) *node {
 // Match sets the request's Resource. It returns false if there is none at that path: the response is then a 404, or a
 // redirect to the canonical path.
 func (p *Pipeline) Match(r *Request) bool {
-	target, escaped := r.URL.Path, r.URL.RawPath != ""
+	target := r.URL.Path
+	escaped := r.URL.RawPath != ""
 	if escaped {
 		target = r.URL.EscapedPath() // %2F does not end a segment
 	}
 	if cleanPath(target) != target {
-		if r.redirect = cleanPath(r.URL.EscapedPath()); r.URL.RawQuery != "" {
+		r.redirect = cleanPath(r.URL.EscapedPath())
+		if r.URL.RawQuery != "" {
 			r.redirect += "?" + r.URL.RawQuery
 		}
 	} else if r.Resource = p.root.match(target, escaped, r.params[:]); r.Resource != nil {
@@ -153,7 +156,8 @@ func (res *Resource) IsLong(method string) bool {
 func (r *Request) noRoute() error {
 	var allowed []string
 	for _, t := range r.Resource.routes {
-		if allowed = append(allowed, t.Method); t.Method == http.MethodGet {
+		allowed = append(allowed, t.Method)
+		if t.Method == http.MethodGet {
 			allowed = append(allowed, http.MethodHead)
 		}
 	}

@@ -43,7 +43,8 @@ func (r *Request) needsTurns() bool { return r.Caller.Identity != nil || r.Neste
 func (r *Request) WithTurn(ctx context.Context) context.Context {
 	b := &r.pipeline.Budget
 	t := &turn{party: r.Party(), backlog: r.Backlog, result: result{budget: b}}
-	if r.held.turn = t; r.needsTurns() {
+	r.held.turn = t
+	if r.needsTurns() {
 		t.pool = b.Turns
 	}
 	return engine.WithPauser(ctx, t)
@@ -79,10 +80,13 @@ func (t *turn) take(ctx context.Context, resuming bool) error {
 		grant := t.pool.Open(t.party)
 		err := t.await(ctx, grant, resuming)
 		if err == nil && (t.backlog == nil || t.backlog() == nil) {
-			t.grant, t.expires, t.expiry = grant, time.Now().Add(length), time.AfterFunc(length, grant.Release)
+			t.grant = grant
+			t.expires = time.Now().Add(length)
+			t.expiry = time.AfterFunc(length, grant.Release)
 			return nil
 		}
-		if grant.Release(); err == nil {
+		grant.Release()
+		if err == nil {
 			err = awaitBacklog(ctx, t.backlog)
 		}
 		if err != nil {
@@ -146,7 +150,9 @@ func (t *turn) end() (size int) {
 	t.release()
 	t.result.memory.Release()
 	t.result.slot.Release()
-	size, t.result, t.resumes = t.result.bytes, result{}, false
+	size = t.result.bytes
+	t.result = result{}
+	t.resumes = false
 	return size
 }
 

@@ -45,7 +45,8 @@ func (g *Workers) take(wasSpare bool) (task func()) {
 		g.spare = false
 	}
 	if len(g.tasks) > 0 {
-		task, g.tasks[0] = g.tasks[0], nil
+		task = g.tasks[0]
+		g.tasks[0] = nil
 		g.tasks = g.tasks[1:]
 		g.keepSpare()
 	}

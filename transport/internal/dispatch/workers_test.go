@@ -17,11 +17,13 @@ func TestTasksThatBlockOrExitDelayNoOthers(t *testing.T) {
 			g.Go(runtime.Goexit)
 			g.Go(func() { done.Add(1) })
 		}
-		if synctest.Wait(); done.Load() != 100 {
+		synctest.Wait()
+		if done.Load() != 100 {
 			t.Errorf("%d of 100 quick tasks have run", done.Load())
 		}
 		close(release)
-		if g.Wait(); done.Load() != 200 {
+		g.Wait()
+		if done.Load() != 200 {
 			t.Errorf("Wait returned after %d of 200 tasks", done.Load())
 		}
 	})

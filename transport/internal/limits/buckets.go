@@ -45,7 +45,8 @@ func (b *buckets) take(id uint64, now int64, interval, burst time.Duration) (wai
 	s := &b[id>>(64-stripeBits)]
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	found, full := s.find(id), now
+	found := s.find(id)
+	full := now
 	for found.id != id && found.full > now && len(s.rows) < maxRows {
 		s.grow()
 		found = s.find(id)
@@ -54,7 +55,8 @@ func (b *buckets) take(id uint64, now int64, interval, burst time.Duration) (wai
 		full = max(found.full, now)
 	}
 	full += int64(interval)
-	if wait = time.Duration(full-now) - burst; wait > 0 {
+	wait = time.Duration(full-now) - burst
+	if wait > 0 {
 		return wait
 	}
 	*found = bucket{id, full}

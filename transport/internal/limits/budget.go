@@ -72,8 +72,12 @@ func NewBudget(s BudgetSizes, log *slog.Logger, r prometheus.Registerer) (Budget
 		Sockets:   pool("websockets", "slots for websockets", s.Sockets),
 		SpanMaps:  pool("span-maps", "slots for live maps of spans and packages", spanMapSlots),
 	}
-	b.Requests.sharing, b.Responses.sharing, b.Sockets.sharing = strict, strict, wide
-	b.Turns.sharing, b.Writes.sharing, b.Oversized.sharing = soft, soft, soft
+	b.Requests.sharing = strict
+	b.Responses.sharing = strict
+	b.Sockets.sharing = wide
+	b.Turns.sharing = soft
+	b.Writes.sharing = soft
+	b.Oversized.sharing = soft
 	b.Sockets.reserve = s.Sockets / reservePart
 	if r == nil {
 		return b, nil

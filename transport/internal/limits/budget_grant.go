@@ -91,7 +91,8 @@ func (g *Grant) release() {
 			key := heldBody{a, first}
 			use := p.bodies[key]
 			use.grants--
-			if p.bodies[key] = use; use.grants == 0 {
+			p.bodies[key] = use
+			if use.grants == 0 {
 				a.used -= use.size
 				delete(p.bodies, key)
 			}
@@ -101,11 +102,15 @@ func (g *Grant) release() {
 		p.unread.Remove(g.place)
 	}
 	p.leave(g.account)
-	g.account, g.bodies, g.cut, g.place = nil, nil, nil, nil
+	g.account = nil
+	g.bodies = nil
+	g.cut = nil
+	g.place = nil
 }
 
 func (g *Grant) add(n int) {
-	if g.n += n; g.pool.watcher != nil {
+	g.n += n
+	if g.pool.watcher != nil {
 		g.pool.watcher(n)
 	}
 	for a := g.account; a != nil; a = a.parent {
@@ -129,7 +134,8 @@ func (g *Grant) addBody(body []byte) {
 	for a := g.account; a != nil; a = a.parent {
 		key := heldBody{a, &body[0]}
 		use := g.pool.bodies[key]
-		if use.grants++; use.grants == 1 {
+		use.grants++
+		if use.grants == 1 {
 			use.size = len(body)
 			a.used += use.size
 		}

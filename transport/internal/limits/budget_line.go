@@ -31,7 +31,8 @@ func (l *line) push(member any) *list.Element {
 }
 
 func (l *line) remove(place *list.Element) {
-	if l.members.Remove(place); l.members.Len() == 0 && l.parent != nil {
+	l.members.Remove(place)
+	if l.members.Len() == 0 && l.parent != nil {
 		l.parent.remove(l.place)
 	}
 }
@@ -71,7 +72,8 @@ func (g *Grant) wait(ctx context.Context, n int, timeout time.Duration, first bo
 // await reports whether g has got n units in time. The caller holds mu, which is unlocked meanwhile.
 func (p *Pool) await(ctx context.Context, g *Grant, n int, timeout time.Duration, first bool) bool {
 	w := &waiter{grant: g, n: n, line: &g.account.own, ready: make(chan struct{})}
-	if w.place = w.line.push(w); first {
+	w.place = w.line.push(w)
+	if first {
 		w.line.members.MoveToFront(w.place)
 	}
 	p.mu.Unlock()
@@ -109,12 +111,14 @@ func (p *Pool) next(l *line) (w *waiter, full *account) {
 	for e := l.members.Front(); e != nil; e = e.Next() {
 		switch member := e.Value.(type) {
 		case *waiter:
-			if full = p.exceeded(l.account, member.n); full != nil {
+			full = p.exceeded(l.account, member.n)
+			if full != nil {
 				return nil, full
 			}
 			return member, nil
 		case *line:
-			if w, full = p.next(member); w != nil {
+			w, full = p.next(member)
+			if w != nil {
 				l.members.MoveToBack(e)
 				return w, nil
 			}

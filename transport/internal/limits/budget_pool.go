@@ -207,7 +207,8 @@ func (p *Pool) join(party Party) *account {
 
 func (p *Pool) leave(a *account) {
 	for ; a != &p.root; a = a.parent {
-		if a.grants--; a.grants > 0 {
+		a.grants--
+		if a.grants > 0 {
 			return
 		}
 		delete(p.accounts, a.party)

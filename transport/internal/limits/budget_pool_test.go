@@ -65,7 +65,8 @@ func TestVisitorsLeaveSomeWebsockets(t *testing.T) {
 func TestReserveIsForTickets(t *testing.T) {
 	for _, first := range []Party{{}, from("::1"), organizer("a")} {
 		p := poolOf(1000)
-		p.sharing, p.reserve = wide, 40
+		p.sharing = wide
+		p.reserve = 40
 		if n := fill(p, first) + fill(p, from("203.0.113.1")) + fill(p, Party{}); n != 960 {
 			t.Errorf("%v and others get %d of 1000", first, n)
 		}
@@ -102,13 +103,15 @@ func TestOthersAlwaysHaveRoom(t *testing.T) {
 
 func TestOneSubscriberHasOneShare(t *testing.T) {
 	p := poolOf(900)
-	if fill(p, from("2001:db8:0:1::1")); fill(p, from("2001:db8:0:2::1")) > 0 || fill(p, from("2001:db8:0:100::1")) == 0 {
+	fill(p, from("2001:db8:0:1::1"))
+	if fill(p, from("2001:db8:0:2::1")) > 0 || fill(p, from("2001:db8:0:100::1")) == 0 {
 		t.Error("the addresses of a /56 must share, and no others")
 	}
 }
 
 func TestASharedBodyCountsOnce(t *testing.T) {
-	p, body := poolOf(1000), make([]byte, 100)
+	p := poolOf(1000)
+	body := make([]byte, 100)
 	var grants []*Grant
 	for _, party := range []Party{organizer("a"), organizer("a"), from("203.0.113.1"), from("203.0.113.2")} {
 		grants = append(grants, p.Unread(party, func() { t.Error("a response was dropped") }, body))
@@ -178,7 +181,8 @@ func TestAShopAlternatesWithAllItsBuyers(t *testing.T) {
 			wait(organizer("a"), 's')
 		}
 		first.Release()
-		if synctest.Wait(); string(order) != "bsbsbs"+strings.Repeat("b", 97) {
+		synctest.Wait()
+		if string(order) != "bsbsbs"+strings.Repeat("b", 97) {
 			t.Errorf("the order is %s", order)
 		}
 	})
@@ -198,7 +202,8 @@ func TestOnlySlotsAreGrantedBeyondAShare(t *testing.T) {
 
 // The innocent responses are older, and the shared body is larger than all that any other visitor holds.
 func TestTheLargestBurdenIsDropped(t *testing.T) {
-	p, shared := poolOf(9000), make([]byte, 600)
+	p := poolOf(9000)
+	shared := make([]byte, 600)
 	visitor := func(i int) Party { return VisitorParty(netip.AddrFrom4([4]byte{203, 0, 113, byte(i)})) }
 	innocent := func() { t.Error("an innocent reader was cut off") }
 	p.Unread(visitor(0), innocent, make([]byte, 100))
@@ -232,7 +237,8 @@ func TestWaitingEnds(t *testing.T) {
 		if _, err := p.Wait(ctx, Party{}, 1, time.Hour); err != context.DeadlineExceeded {
 			t.Errorf("after the caller has gone: %v", err)
 		}
-		if g.Release(); len(p.accounts)+p.root.all.members.Len()+p.root.used != 0 {
+		g.Release()
+		if len(p.accounts)+p.root.all.members.Len()+p.root.used != 0 {
 			t.Errorf("the pool is not empty: %+v", p)
 		}
 	})
@@ -243,7 +249,8 @@ func TestPoolKeepsItsBooks(t *testing.T) {
 	const size, longest = 1000, 300
 	parties := []Party{{}, organizer("a"), buyerOf("a", "ann"), buyerOf("a", "bob"), buyerOf("", "ann"), from("203.0.113.1"), from("::1")}
 	rapid.Check(t, func(t *rapid.T) {
-		p, shared := poolOf(size), [][]byte{make([]byte, 50), make([]byte, longest)}
+		p := poolOf(size)
+		shared := [][]byte{make([]byte, 50), make([]byte, longest)}
 		var grants []*Grant
 		party, body := rapid.SampledFrom(parties), rapid.SampledFrom(append(shared, nil))
 		anyGrant := func() *Grant { return rapid.SampledFrom(append(grants, nil)).Draw(t, "grant") }
@@ -258,7 +265,8 @@ func TestPoolKeepsItsBooks(t *testing.T) {
 			},
 			"release": func(*rapid.T) { anyGrant().Release() },
 			"": func(t *rapid.T) {
-				want, counted := 0, map[*byte]bool{}
+				want := 0
+				counted := map[*byte]bool{}
 				for _, g := range slices.DeleteFunc(slices.Clone(grants), func(g *Grant) bool { return g == nil }) {
 					want += g.n
 					for _, first := range g.bodies {

@@ -31,7 +31,8 @@ func (p *Pool) droppable(party Party, cut func(), n int, parts [][]byte) *Grant 
 			full = a
 		}
 	}
-	g.cut, g.place = cut, p.unread.PushBack(g)
+	g.place = p.unread.PushBack(g)
+	g.cut = cut
 	p.mu.Unlock()
 	if full != nil {
 		p.warn(full.party)
@@ -67,7 +68,8 @@ func (p *Pool) victim(owner *account, grants []*Grant) *Grant {
 	for _, g := range grants {
 		a := g.branch(owner)
 		burden, _ := g.burden(owner)
-		if a.burden += burden; a.burden > largest.burden {
+		a.burden += burden
+		if a.burden > largest.burden {
 			largest = a
 		}
 	}
@@ -95,10 +97,12 @@ func (g *Grant) branch(owner *account) *account {
 // burden returns a grant's part of what an account holds, with each body divided among its readers. frees reports whether
 // the account would hold less without the grant.
 func (g *Grant) burden(owner *account) (n int, frees bool) {
-	n, frees = g.n, g.n > 0
+	n = g.n
+	frees = g.n > 0
 	for _, first := range g.bodies {
 		use := g.pool.bodies[heldBody{owner, first}]
-		n, frees = n+use.size/use.grants, frees || use.grants == 1
+		n += use.size/use.grants
+		frees = frees || use.grants == 1
 	}
 	return n, frees
 }

@@ -26,7 +26,8 @@ func (l *Limiter) Guess(c engine.Caller, n int) (decided func(wrong bool), err e
 		return nil, err
 	}
 	return func(wrong bool) {
-		if rest(wrong); !wrong {
+		rest(wrong)
+		if !wrong {
 			l.giveBack(s)
 		}
 	}, nil

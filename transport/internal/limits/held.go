@@ -62,7 +62,8 @@ func (h *held) put(hold uint64, s spent) bool {
 		return false
 	}
 	if h.now == nil || len(h.now) >= heldKept {
-		h.old, h.now = h.now, map[uint64]spent{}
+		h.old = h.now
+		h.now = map[uint64]spent{}
 	}
 	h.now[hold] = s
 	return true

@@ -111,7 +111,8 @@ func TestCalls(t *testing.T) {
 func TestHolds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLimiter(t, map[Limit]int{HolderHolds: 12})
-		ann, made := buyerCaller("ann", "198.51.100.1"), 0
+		ann := buyerCaller("ann", "198.51.100.1")
+		made := 0
 		hold := func() string {
 			decided, err := l.Hold(ann)
 			if err != nil {
@@ -227,7 +228,10 @@ func TestOrganizersWithOneKeyNameCountApart(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			l := newLimiter(t, map[Limit]int{HolderCalls: 1, KeyCalls: 1})
 			a, b := buyerCaller("42", "192.0.2.1"), buyerCaller("42", "192.0.2.2")
-			a.Identity.Role, a.Identity.Organizer, b.Identity.Role, b.Identity.Organizer = role, "arena", role, "club"
+			a.Identity.Role = role
+			a.Identity.Organizer = "arena"
+			b.Identity.Role = role
+			b.Identity.Organizer = "club"
 			for l.Call(a) == nil {
 			}
 			if err := l.Call(b); err != nil {

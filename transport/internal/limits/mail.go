@@ -44,7 +44,8 @@ func (l *Limiter) MailCode(c engine.Caller, address string) error {
 
 // takeOfAllNetworks counts a code for a mailbox, whoever has asked for it. Somebody with many networks could otherwise guess a code.
 func (l *Limiter) takeOfAllNetworks(c engine.Caller, mailbox string) error {
-	allowed, rule := l.figures[RecipientCodes], rules[RecipientCodes]
+	allowed := l.figures[RecipientCodes]
+	rule := rules[RecipientCodes]
 	if allowed == 0 {
 		return nil
 	}

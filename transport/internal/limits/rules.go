@@ -68,7 +68,8 @@ func (l Limit) String() string { return rules[l].name }
 func Named(name string) (Limit, error) {
 	names := make([]string, count)
 	for l := range count {
-		if names[l] = rules[l].name; names[l] == name {
+		names[l] = rules[l].name
+		if names[l] == name {
 			return l, nil
 		}
 	}

@@ -50,7 +50,8 @@ func (s *sockets) add(ids [2]uint64, by int) {
 		if id == 0 {
 			continue
 		}
-		if s.open[id] += by; s.open[id] == 0 {
+		s.open[id] += by
+		if s.open[id] == 0 {
 			delete(s.open, id)
 		}
 	}

@@ -97,7 +97,8 @@ func (s *Front) remove(c *frontConn) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	_, known := s.open[c]
-	if delete(s.open, c); known && s.stopping.Load() && len(s.open) == 0 {
+	delete(s.open, c)
+	if known && s.stopping.Load() && len(s.open) == 0 {
 		close(s.drained)
 	}
 }

@@ -76,13 +76,15 @@ func (c *frontConn) outer() net.Conn {
 func (c *frontConn) changed(state http.ConnState) {
 	switch state {
 	case http.StateNew:
-		c.between, c.tracked = true, c.server.tracker.Find(c.outer())
+		c.tracked = c.server.tracker.Find(c.outer())
+		c.between = true
 		c.server.add(c)
 	case http.StateActive:
 		c.headBy = time.Time{}
 	case http.StateIdle:
 		c.responding.Store(false)
-		if c.between = c.left == 0; !c.between {
+		c.between = c.left == 0
+		if !c.between {
 			c.left = unframed
 		}
 	case http.StateHijacked:
@@ -100,7 +102,8 @@ func (c *frontConn) Read(to []byte) (int, error) {
 	case c.between:
 		c.between = false
 		if err := c.serveRequests(to); err != nil {
-			c.unread, c.left = nil, unframed
+			c.unread = nil
+			c.left = unframed
 			_ = c.Close()
 			return 0, io.EOF // net/http would answer most other errors with a 400
 		}
@@ -118,7 +121,8 @@ func (c *frontConn) pass(to []byte) (n int, err error) {
 	}
 	if len(c.unread) > 0 {
 		n = copy(to, c.unread)
-		if c.unread = c.unread[n:]; len(c.unread) == 0 {
+		c.unread = c.unread[n:]
+		if len(c.unread) == 0 {
 			c.unread = nil
 		}
 	} else {
@@ -153,14 +157,16 @@ func (c *frontConn) serveRequests(buffer []byte) error {
 	}()
 	c.idleFrom = time.Time{}
 	for {
-		if c.phase.Store(waiting); c.server.stopping.Load() {
+		c.phase.Store(waiting)
+		if c.server.stopping.Load() {
 			return io.EOF
 		}
 		h, err := c.readHead(buffer)
 		if err != nil {
 			return err
 		}
-		if c.reused = true; h.size <= 0 {
+		c.reused = true
+		if h.size <= 0 {
 			c.left = unframed
 			return nil
 		}
@@ -176,7 +182,9 @@ func (c *frontConn) serveRequests(buffer []byte) error {
 			return err
 		}
 		if sent.IsZero() {
-			if c.left, c.passedPost = int64(h.size)+h.body, c.afterPost; h.upgrade || h.last {
+			c.left = int64(h.size) + h.body
+			c.passedPost = c.afterPost
+			if h.upgrade || h.last {
 				c.left = unframed
 			}
 			return nil
@@ -260,7 +268,8 @@ func (c *frontConn) fill(n int) error {
 	for len(c.unread) < n {
 		c.unread = slices.Grow(c.unread, 1<<10)
 		more, err := from.Read(c.unread[len(c.unread):cap(c.unread)])
-		if c.unread = c.unread[:len(c.unread)+more]; err != nil && len(c.unread) < n {
+		c.unread = c.unread[:len(c.unread)+more]
+		if err != nil && len(c.unread) < n {
 			return err
 		}
 	}

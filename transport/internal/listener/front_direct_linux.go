@@ -55,7 +55,8 @@ func (d *direct) set(i int, b []byte) {
 func (d *direct) Read(to []byte) (int, error) {
 	d.set(0, to)
 	err := d.raw.Read(d.read)
-	switch d.set(0, nil); {
+	d.set(0, nil)
+	switch {
 	case err != nil:
 		return 0, err
 	case d.errno != 0:
@@ -74,7 +75,8 @@ func (d *direct) tryWrite(head, body []byte) (_, _ []byte) {
 	d.set(0, head)
 	d.set(1, body[:min(len(body), maxDirect)])
 	err := d.raw.Write(d.write)
-	if clear(d.vector[:]); err != nil || d.errno != 0 {
+	clear(d.vector[:])
+	if err != nil || d.errno != 0 {
 		return head, body
 	}
 	ofHead := min(int(d.n), len(head))

@@ -59,15 +59,20 @@ func (h *head) servable() string {
 // offer lets the server's function serve a request, if it is one for the front. sent is zero if it was not served. After an error,
 // no request follows.
 func (c *frontConn) offer(h *head) (sent time.Time, err error) {
-	method, after := h.servable(), int64(len(c.unread)-h.size)
+	method := h.servable()
+	after := int64(len(c.unread) - h.size)
 	if method == "" || h.upgrade && after > 0 || h.last && after < h.body { // net/http has its own rules for the last two
 		return sent, nil
 	}
 	c.tracked.SetBusy(true)
 	x := exchanges.Get().(*Exchange)
-	x.conn, x.Method, x.Target, x.head = c, method, string(h.target), *h
+	x.conn = c
+	x.Method = method
+	x.Target = string(h.target)
+	x.head = *h
 	c.server.serve(x)
-	if sent, err = x.sent, x.err; x.head.last && !sent.IsZero() {
+	sent, err = x.sent, x.err
+	if x.head.last && !sent.IsZero() {
 		err = io.EOF
 	}
 	*x = Exchange{header: x.header[:0], text: x.text, date: x.date, dated: x.dated}
@@ -86,10 +91,12 @@ func (x *Exchange) Context() context.Context { return x.conn.tracked.Context() }
 func (x *Exchange) ReadHeader(to *request.HeaderList) (host string, ok bool) {
 	hosts := 0
 	for rest := bytes.Clone(x.head.lines); len(rest) > 0; {
-		colon, end := canonicalize(rest), bytes.IndexByte(rest, '\r')
+		colon := canonicalize(rest)
+		end := bytes.IndexByte(rest, '\r')
 		line := unsafe.String(&rest[0], end) // this part of the copy does not change again
 		if name, value := line[:colon], textproto.TrimString(line[colon+1:]); name == "Host" {
-			host, hosts = value, hosts+1
+			host = value
+			hosts++
 		} else {
 			to.Add(name, value)
 		}
@@ -106,7 +113,8 @@ func canonicalize(line []byte) (n int) {
 		if b-wrong < 26 {
 			line[n] = b ^ ('a' - 'A')
 		}
-		if wrong = 'A'; b == '-' {
+		wrong = 'A'
+		if b == '-' {
 			wrong = 'a'
 		}
 	}
@@ -122,7 +130,8 @@ func (x *Exchange) Arrived() bool { return len(x.conn.unread) >= x.head.size+int
 // ReadBody returns the body, and waits for it for up to [request.BodyTimeout]. The request can no longer be left to net/http.
 // After an error, the connection ends with the response.
 func (x *Exchange) ReadBody() (string, error) {
-	c, h := x.conn, &x.head
+	c := x.conn
+	h := &x.head
 	if h.body == 0 || x.body != "" || x.bodyErr != nil {
 		return x.body, x.bodyErr
 	}

@@ -36,10 +36,12 @@ func scan(text []byte) head {
 	if len(method) == 0 || tokenLength(method) < len(method) || len(target) == 0 || target[0] != '/' || !isText(target) || string(version) != "HTTP/1.1" {
 		return head{size: unusual}
 	}
-	h, first := head{method: method, target: target}, size
+	h := head{method: method, target: target}
+	first := size
 	var f framing
 	for {
-		if line, rest, size = cutLine(rest); size <= 0 {
+		line, rest, size = cutLine(rest)
+		if size <= 0 {
 			return head{size: size}
 		}
 		if len(line) == 0 {
@@ -50,7 +52,8 @@ func scan(text []byte) head {
 		}
 	}
 	h.size = len(text) - len(rest)
-	if h.lines = text[first : h.size-len("\r\n")]; !f.apply(&h) {
+	h.lines = text[first : h.size-len("\r\n")]
+	if !f.apply(&h) {
 		return head{size: unusual}
 	}
 	return h
@@ -79,13 +82,15 @@ func (f *framing) note(name, value []byte) bool {
 
 // apply completes h. It returns false if the values are unusual.
 func (f *framing) apply(h *head) bool {
-	if h.upgrade = f.upgrade != nil; h.upgrade {
+	h.upgrade = f.upgrade != nil
+	if h.upgrade {
 		return string(h.method) == "GET" && f.length == nil && equalFold(f.upgrade, "websocket") &&
 			(equalFold(f.connection, "Upgrade") || equalFold(f.connection, "keep-alive, Upgrade"))
 	}
 	if f.length != nil {
 		n, err := strconv.ParseUint(string(f.length), 10, 62)
-		if h.body = int64(n); err != nil {
+		h.body = int64(n)
+		if err != nil {
 			return false
 		}
 	}

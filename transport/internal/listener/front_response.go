@@ -48,16 +48,19 @@ const tlsRecord = 16 << 10
 // the client. If writing fails, the connection is closed.
 func (x *Exchange) Send(status int, body []byte, mayWait func()) {
 	_, _ = x.ReadBody() // the next request begins after it
-	c, now := x.conn, time.Now()
+	c := x.conn
+	now := time.Now()
 	if !hasBody(status) {
 		body = nil
 	}
-	x.sent, x.text = now, x.appendHead(x.text[:0], status, len(body), now)
+	x.text = x.appendHead(x.text[:0], status, len(body), now)
+	x.sent = now
 	var first []byte
 	if c.direct == nil {
 		n := min(len(body), max(0, tlsRecord-len(x.text)))
 		x.text = append(x.text, body[:n]...)
-		first, body = x.text, body[n:]
+		first = x.text
+		body = body[n:]
 	} else if first, body = c.direct.tryWrite(x.text, body); len(first)+len(body) == 0 {
 		return
 	}

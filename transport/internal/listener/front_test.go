@@ -118,7 +118,9 @@ func connect(t *testing.T, s server) net.Conn {
 // converse sends text in pieces of at most step bytes, with a pause of two seconds at each "~". It returns all responses, and when
 // the server closed the connection.
 func converse(t *testing.T, s server, text string, step int) (transcript []string) {
-	c, start, sent := connect(t, s), time.Now(), make(chan struct{})
+	c := connect(t, s)
+	start := time.Now()
+	sent := make(chan struct{})
 	go func() {
 		defer close(sent)
 		for part := range strings.SplitSeq(text, "~") {
@@ -151,7 +153,8 @@ func compare(t *testing.T, text string, step int) int {
 	synctest.Test(t, func(t *testing.T) { want = converse(t, newHTTP(echo), text, step) })
 	synctest.Test(t, func(t *testing.T) {
 		got = converse(t, NewFront(newHTTP(echo), new(Tracker), func(x *Exchange) {
-			if echoHot(x); !x.sent.IsZero() {
+			echoHot(x)
+			if !x.sent.IsZero() {
 				served.Add(1)
 			}
 		}), text, step)
@@ -314,8 +317,10 @@ func FuzzConversation(f *testing.F) {
 func TestIsTextSeesEveryByte(t *testing.T) {
 	for _, other := range []byte(" ~\x80\xff") {
 		for i := range 256 * 17 {
-			text, b := slices.Repeat([]byte{other}, 17), byte(i)
-			if text[i/256] = b; isText(text) != (b >= ' ' && b != 0x7f) {
+			text := slices.Repeat([]byte{other}, 17)
+			b := byte(i)
+			text[i/256] = b
+			if isText(text) != (b >= ' ' && b != 0x7f) {
 				t.Fatalf("%q: %v", text, isText(text))
 			}
 		}
@@ -330,7 +335,8 @@ func FuzzScan(f *testing.F) {
 		}
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		h, in := scan([]byte(text)), bufio.NewReader(strings.NewReader(text))
+		h := scan([]byte(text))
+		in := bufio.NewReader(strings.NewReader(text))
 		if h.size <= 0 {
 			return
 		}
@@ -427,7 +433,8 @@ func TestShutdown(t *testing.T) {
 		{message("GET /cold", "") + slow, time.Second, time.Second, 1, context.DeadlineExceeded},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			h, tracker := newHTTP(echo), new(Tracker)
+			h := newHTTP(echo)
+			tracker := new(Tracker)
 			h.ConnState = func(c net.Conn, state http.ConnState) {
 				if state == http.StateNew {
 					tracker.Opened(c)
@@ -442,7 +449,8 @@ func TestShutdown(t *testing.T) {
 				}
 				echoHot(x)
 			})
-			client, read := connect(t, s), make(chan string)
+			client := connect(t, s)
+			read := make(chan string)
 			go func() {
 				io.WriteString(client, c.text)
 				all, _ := io.ReadAll(client)
@@ -451,10 +459,12 @@ func TestShutdown(t *testing.T) {
 			synctest.Wait()
 			ctx, cancel := context.WithTimeout(t.Context(), c.drain)
 			defer cancel()
-			start, err := time.Now(), s.Shutdown(ctx)
+			start := time.Now()
+			err := s.Shutdown(ctx)
 			s.Close()
 			<-s.drained
-			got, took := <-read, time.Since(start).Truncate(time.Second)
+			got := <-read
+			took := time.Since(start).Truncate(time.Second)
 			if !errors.Is(err, c.err) || took != c.took || strings.Count(got, "200 OK") != c.responses || strings.Contains(got, "Connection: close") != (took == takes) {
 				t.Errorf("%+v: %v after %v, with %q", c, err, took, got)
 			}
@@ -487,7 +497,8 @@ func TestUpgradeGetsTheBareConnection(t *testing.T) {
 		}
 		dial := net.Dial
 		if secure {
-			l, dial = tls.NewListener(l, pair.TLS), (&tls.Dialer{Config: pair.Client().Transport.(*http.Transport).TLSClientConfig}).Dial
+			l = tls.NewListener(l, pair.TLS)
+			dial = (&tls.Dialer{Config: pair.Client().Transport.(*http.Transport).TLSClientConfig}).Dial
 		}
 		s := NewFront(newHTTP(func(w http.ResponseWriter, r *http.Request) {
 			c, _, _ := http.NewResponseController(w).Hijack()

@@ -24,7 +24,8 @@ func (x *Exchange) Upgrade(r *http.Request) {
 		}
 	}
 	w := &handshakeWriter{x: x, header: http.Header{}}
-	if x.conn.server.http.Handler.ServeHTTP(w, r); x.err == http.ErrHijacked {
+	x.conn.server.http.Handler.ServeHTTP(w, r)
+	if x.err == http.ErrHijacked {
 		return
 	}
 	for name, value := range request.Lines(w.header) {

@@ -81,7 +81,10 @@ func (c *sniffedConn) refuse(begun []byte, plain func(*http.Request) *http.Respo
 		return err
 	}
 	res := plain(r)
-	res.ProtoMajor, res.ProtoMinor, res.Request, res.Close = 1, 1, r, true
+	res.ProtoMajor = 1
+	res.ProtoMinor = 1
+	res.Request = r
+	res.Close = true
 	if err := errors.Join(res.Write(c.Conn), c.CloseWrite()); err != nil {
 		return err
 	}

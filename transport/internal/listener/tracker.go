@@ -132,7 +132,8 @@ func (t *Tracker) sweep() (n int) {
 		n++
 		e := v.(*TrackedConn)
 		if phase := e.phase.Load(); phase != e.seen {
-			e.seen, e.since = phase, now
+			e.seen = phase
+			e.since = now
 		} else if ctx := e.ctx.Load(); ctx != nil && phase%2 == 1 && hungUp(e.below) {
 			ctx.cancel()
 		}
@@ -145,7 +146,8 @@ func (t *Tracker) sweep() (n int) {
 func (t *Tracker) Shed() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	byNetwork, total := map[netip.Prefix][]*TrackedConn{}, 0
+	byNetwork := map[netip.Prefix][]*TrackedConn{}
+	total := 0
 	for _, v := range t.all.Range {
 		e := v.(*TrackedConn)
 		network := t.networkOf(e)
@@ -153,7 +155,8 @@ func (t *Tracker) Shed() {
 		total++
 	}
 	networks := slices.SortedFunc(maps.Keys(byNetwork), func(a, b netip.Prefix) int { return cmp.Compare(len(byNetwork[b]), len(byNetwork[a])) })
-	wanted, now := total/shedPart+1, time.Now()
+	wanted := total/shedPart + 1
+	now := time.Now()
 	for _, network := range networks {
 		list := byNetwork[network]
 		hoards := network.IsValid() && len(list) > max(total/2, fewConns)
@@ -161,7 +164,8 @@ func (t *Tracker) Shed() {
 		for _, e := range list {
 			if hoards || e.seen%2 == 0 && e.phase.Load() == e.seen && now.Sub(e.since) >= minIdle {
 				_ = e.below.Close() // its server notices, and calls Closed
-				if wanted--; wanted == 0 {
+				wanted--
+				if wanted == 0 {
 					return
 				}
 			}

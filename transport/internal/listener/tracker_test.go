@@ -62,7 +62,8 @@ func TestShedBeginsWithTheAddressThatHasMost(t *testing.T) {
 			tracker.sweep()
 			time.Sleep(minIdle)
 			working = append(working, open(tracker, "203.0.113.3", 1, false)...) // has just connected
-			if tracker.Shed(); isClosed(many) != x.many || isClosed(others) != x.others || isClosed(working) > 0 {
+			tracker.Shed()
+			if isClosed(many) != x.many || isClosed(others) != x.others || isClosed(working) > 0 {
 				t.Errorf("%s: closed %d of its connections, %d idle ones of others, and %d in use", x.name, isClosed(many), isClosed(others), isClosed(working))
 			}
 		})

@@ -48,7 +48,8 @@ func (h *hub) advance() error {
 	sinceVersions := append([]uint64{h.version}, n.versions...)
 	var snapshot *engine.SeatMap
 	if len(n.fresh) > 0 || len(n.versions) > 0 && h.areas == nil {
-		if snapshot, err = h.seats.SeatMap(h.ctx, h.eventID, 0); err != nil {
+		snapshot, err = h.seats.SeatMap(h.ctx, h.eventID, 0)
+		if err != nil {
 			return err
 		}
 		sinceVersions = append(sinceVersions, snapshot.Version)
@@ -69,7 +70,8 @@ func (h *hub) advance() error {
 func (h *hub) updateAreas(snapshot *engine.SeatMap, changes engine.Changes) {
 	newer := changes.Deltas[0].Areas // the first delta is since the hub's version, the last since the snapshot's
 	if snapshot != nil {
-		h.areas, newer = AllAreas(snapshot), changes.Deltas[len(changes.Deltas)-1].Areas
+		h.areas = AllAreas(snapshot)
+		newer = changes.Deltas[len(changes.Deltas)-1].Areas
 	}
 	if h.areas == nil {
 		return
@@ -82,7 +84,9 @@ func (h *hub) updateAreas(snapshot *engine.SeatMap, changes engine.Changes) {
 // restart switches to a new epoch. A version of the old epoch means nothing in it, so all followers need a snapshot. Perhaps
 // the event has moved to another chart.
 func (h *hub) restart(cursor engine.Cursor) {
-	h.epoch, h.version, h.areas = cursor.Epoch, cursor.Version, nil
+	h.epoch = cursor.Epoch
+	h.version = cursor.Version
+	h.areas = nil
 	for _, s := range h.turns.all() {
 		h.turns.remove(s)
 		h.pending = append(h.pending, s)
@@ -159,7 +163,8 @@ func (h *hub) sendSince(subs []*sub, d engine.Delta) {
 		h.pending = append(h.pending, subs...)
 		return
 	}
-	delta, areas := newDelta(h.eventID, d), newAreas(h.eventID, h.version, h.areas)
+	delta := newDelta(h.eventID, d)
+	areas := newAreas(h.eventID, h.version, h.areas)
 	for _, s := range subs {
 		f := jsonFrame("recovered", recoveredMessage{s.id, RecoveredBody{h.eventID, h.epoch, h.version}})
 		f.sub = s
@@ -176,7 +181,8 @@ func (h *hub) sendSince(subs []*sub, d engine.Delta) {
 
 // sendSnapshots sends newcomers the whole seat map and the changes since it was read, and makes them followers.
 func (h *hub) sendSnapshots(subs []*sub, m *engine.SeatMap, since engine.Delta) {
-	snapshot, delta := newSnapshot(m), newDelta(h.eventID, since)
+	snapshot := newSnapshot(m)
+	delta := newDelta(h.eventID, since)
 	if h.nights != nil {
 		snapshot.text = func(id uint64) []byte { return appendCountedSnapshot(nil, id, m) }
 	}
@@ -280,7 +286,9 @@ func (b *broadcast) sendForm(s *sub, key form, fresh bool, build func() frame) {
 	f, ok := b.frames[key]
 	if !ok {
 		f = build()
-		f.seats, f.fresh, f.deferred = true, fresh, b.deferred
+		f.seats = true
+		f.fresh = fresh
+		f.deferred = b.deferred
 		b.frames[key] = f
 	}
 	if f.message == nil {

@@ -38,7 +38,8 @@ func (req *clientFrame) readToken(body *request.Fields) {
 	if scheme, rest, found := strings.Cut(token, " "); found && strings.EqualFold(scheme, "Bearer") {
 		token = strings.TrimSpace(rest)
 	}
-	if req.token = token; token == "" {
+	req.token = token
+	if token == "" {
 		body.Refuse("token", "must be a key's secret or a buyer's token")
 	}
 	_ = body.Done() // the frame's Done returns this error too
@@ -66,7 +67,8 @@ func (c *conn) authenticate(req clientFrame) error {
 	}
 	was := engine.CallerFrom(c.ctx)
 	c.uncount()
-	if c.uncount, err = c.server.callers.Count(caller); err != nil {
+	c.uncount, err = c.server.callers.Count(caller)
+	if err != nil {
 		c.uncount = func() {}
 		if again, failed := c.server.callers.Count(was); failed == nil {
 			c.uncount = again

@@ -66,7 +66,8 @@ func (c *conn) callsOf() *connCalls {
 // takeCall starts the call in a frame. Claims gather until the reader has nothing more to read; any other call has a goroutine of
 // its own.
 func (c *conn) takeCall(body *request.Fields, size int) {
-	q, call := c.callsOf(), calls.ReadCall(body, c.opened)
+	q := c.callsOf()
+	call := calls.ReadCall(body, c.opened)
 	call.Base = c.base
 	isClaim := c.server.calls.IsClaim(call)
 	if !isClaim {
@@ -88,7 +89,8 @@ func (c *conn) takeCall(body *request.Fields, size int) {
 
 // startCall starts the goroutine of a call whose frame has size bytes.
 func (c *conn) startCall(ctx context.Context, call *calls.Call, size int) {
-	q, cost := c.calls, calls.CallCost+size
+	q := c.calls
+	cost := calls.CallCost + size
 	if size <= limits.SmallBody && int(q.free.Load())+cost <= freeBytes {
 		q.free.Add(int64(cost))
 		c.server.running.Go(func() {
@@ -297,7 +299,8 @@ func (c *conn) answersSent(n, size int) {
 	defer c.mu.Unlock()
 	q := c.calls
 	q.unsent -= n
-	if q.size -= size; q.size < callBytes && q.drained != nil {
+	q.size -= size
+	if q.size < callBytes && q.drained != nil {
 		close(q.drained)
 		q.drained = nil
 	}
@@ -313,7 +316,8 @@ func (c *conn) closeAfterCalls(code int, reason string) {
 		c.end(code, reason)
 		return
 	}
-	c.calls.closing, c.calls.closed = &closeFrame{code, reason}, len(c.calls.inFlight) == 0
+	c.calls.closing = &closeFrame{code, reason}
+	c.calls.closed = len(c.calls.inFlight) == 0
 	c.endIfAnswered()
 }
 

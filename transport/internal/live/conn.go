@@ -166,7 +166,8 @@ func (c *conn) enqueue(f frame) {
 		return
 	}
 	c.queue = append(c.queue, f)
-	if c.bytes += f.size; f.urgent || c.noteOwnChange(f) {
+	c.bytes += f.size
+	if f.urgent || c.noteOwnChange(f) {
 		c.hurryWriter()
 	} else if !f.deferred && !c.waitsForOpening(f) {
 		c.wakeWriter()
@@ -248,7 +249,8 @@ func (c *conn) end(code int, reason string) {
 		c.sink.end(code, reason)
 		return
 	}
-	c.queue, c.needSnapshots = nil, nil
+	c.queue = nil
+	c.needSnapshots = nil
 	if c.calls != nil {
 		release(c.calls.answers)
 		c.calls.answers = nil

@@ -134,7 +134,8 @@ var (
 
 func TestIdleWebsocketsHaveNoGoroutines(t *testing.T) {
 	overEachLink(t, func(l listening) {
-		before, all := runtime.NumGoroutine(), make([]*websocket.Conn, 30)
+		before := runtime.NumGoroutine()
+		all := make([]*websocket.Conn, 30)
 		for i := range all {
 			all[i] = l.dial()
 		}
@@ -157,7 +158,8 @@ func TestIdleWebsocketsHaveNoGoroutines(t *testing.T) {
 
 func TestFramesMayPauseAnywhere(t *testing.T) {
 	overEachLink(t, func(l listening) {
-		ws, stream := l.dial(), slices.Concat(aPong, aRequest)
+		ws := l.dial()
+		stream := slices.Concat(aPong, aRequest)
 		for _, at := range []int{1, 3, len(aPong), len(aPong) + 1, len(stream) - 1} {
 			must(ws.NetConn().Write(stream[:at]))
 			time.Sleep(2 * linger)
@@ -170,7 +172,9 @@ func TestFramesMayPauseAnywhere(t *testing.T) {
 
 func TestParkedWebsocketsEnd(t *testing.T) {
 	overEachLink(t, func(l listening) {
-		l.server.Timing.Ping, l.server.Timing.Pong, l.server.Timing.Farewell = time.Hour, time.Hour, time.Millisecond
+		l.server.Timing.Ping = time.Hour
+		l.server.Timing.Pong = time.Hour
+		l.server.Timing.Farewell = time.Millisecond
 		for name, end := range map[string]func(*websocket.Conn){
 			"hung up": func(ws *websocket.Conn) { ws.Close() },
 			"cut off": func(ws *websocket.Conn) { l.connOf(ws).cutOff() },
@@ -226,7 +230,8 @@ func TestBlockedWritesDelayNobodyElse(t *testing.T) {
 // TestAdmissionsDoNotWaitForBroadcasts keeps the shared writers from running, as a broadcast to many others would.
 func TestAdmissionsDoNotWaitForBroadcasts(t *testing.T) {
 	overEachLink(t, func(l listening) {
-		ws, w := l.dial(), &l.server.writers
+		ws := l.dial()
+		w := &l.server.writers
 		l.await("the writers have ended", func() bool {
 			w.mu.Lock()
 			defer w.mu.Unlock()
@@ -240,7 +245,8 @@ func TestAdmissionsDoNotWaitForBroadcasts(t *testing.T) {
 			w.spare = false
 			w.keepSpare(l.server)
 		}()
-		delta, admission := binaryFrame("ok", []byte{1}), queueFrame(nil, engine.Place{State: engine.QueueAdmitted}, "")
+		delta := binaryFrame("ok", []byte{1})
+		admission := queueFrame(nil, engine.Place{State: engine.QueueAdmitted}, "")
 		l.connOf(ws).send(delta)
 		l.connOf(ws).send(admission)
 		l.expect(ws, delta.message.data)

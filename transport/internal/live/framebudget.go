@@ -25,7 +25,8 @@ func (b *frameBudget) share(total int, eventID string, due int, now time.Time) f
 	defer b.mu.Unlock()
 	if window := now.Sub(b.since); window >= demandWindow {
 		b.limit = fairLimit(float64(total), slices.Sorted(maps.Values(b.demand)), window)
-		b.since, b.demand = now, map[string]int{}
+		b.since = now
+		b.demand = map[string]int{}
 	}
 	b.demand[eventID] += due
 	return b.limit

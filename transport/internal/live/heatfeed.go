@@ -50,14 +50,18 @@ func (f *heatFeed) handleOp(o op) {
 	switch o.verb {
 	case join:
 		if f.subs == nil {
-			f.subs, f.waiting = map[*sub]struct{}{}, map[*sub]struct{}{}
+			f.subs = map[*sub]struct{}{}
+			f.waiting = map[*sub]struct{}{}
 		}
-		f.subs[s], f.waiting[s] = struct{}{}, struct{}{}
+		f.subs[s] = struct{}{}
+		f.waiting[s] = struct{}{}
 	case leave:
 		delete(f.subs, s)
 		delete(f.waiting, s)
 	case look:
-		s.heat.focus, s.heat.hasFocus, s.heat.lookSent = o.focus, o.hasFocus, false
+		s.heat.focus = o.focus
+		s.heat.hasFocus = o.hasFocus
+		s.heat.lookSent = false
 		if _, in := f.subs[s]; in {
 			f.waiting[s] = struct{}{}
 		}
@@ -81,7 +85,8 @@ func (f *heatFeed) sendUpdates(h *hub) error {
 	}
 	if delayed, ok := f.frames.(backend.DelayedHeat); ok { // the upstream's responses set the pace, so that none waits for the ticker
 		asOf := delayed.AsOf()
-		f.due, f.asOf = asOf.After(f.asOf), asOf
+		f.due = asOf.After(f.asOf)
+		f.asOf = asOf
 	}
 	if f.due {
 		return f.sendToAll(h)
@@ -97,7 +102,8 @@ func (f *heatFeed) sendToAll(h *hub) error {
 	if err != nil {
 		return err
 	}
-	change, deferred := f.frames.Next(), h.server.Crowded()
+	change := f.frames.Next()
+	deferred := h.server.Crowded()
 	changed := len(change.Seats)+len(change.Sections) > 0 || viewers != f.viewers
 	if changed {
 		shared := textFrame("heat", appendHeatChange(nil, h.eventID, change, viewers))
@@ -182,7 +188,8 @@ type seatHeats struct {
 // send sends each subscription its look, unless the client has it already. Equal looks share a frame. It reports whether there
 // were any.
 func (v seatHeats) send(eventID string, deferred bool) bool {
-	now, made := time.Now(), map[engine.HeatLook]frame{}
+	now := time.Now()
+	made := map[engine.HeatLook]frame{}
 	for i, s := range v.subs {
 		look := v.heat[i]
 		if s.heat.lookSent && s.heat.look == look {
@@ -194,7 +201,9 @@ func (v seatHeats) send(eventID string, deferred bool) bool {
 			made[look] = f
 		}
 		f.deferred = deferred && s.heat.lookSent // a buyer is waiting for the first look at a new focus
-		s.heat.lookSent, s.heat.look, s.heat.lookSentAt = s.conn.sendHeat(s, f), look, now
+		s.heat.lookSent = s.conn.sendHeat(s, f)
+		s.heat.look = look
+		s.heat.lookSentAt = now
 	}
 	return len(made) > 0
 }
@@ -205,10 +214,12 @@ func (f *heatFeed) start(h *hub) error {
 	if err != nil {
 		return err
 	}
-	if _, f.viewers, err = frames.Looks(nil); err != nil {
+	_, f.viewers, err = frames.Looks(nil)
+	if err != nil {
 		return err
 	}
-	f.frames, f.ticker = frames, time.NewTicker(h.server.Timing.Heat)
+	f.frames = frames
+	f.ticker = time.NewTicker(h.server.Timing.Heat)
 	return nil
 }
 
@@ -219,9 +230,11 @@ func (f *heatFeed) restart() {
 	if len(subs) == 0 {
 		return
 	}
-	f.subs, f.waiting = subs, maps.Clone(subs)
+	f.subs = subs
+	f.waiting = maps.Clone(subs)
 	for s := range subs {
-		s.heat.upToDate, s.heat.lookSent = false, false
+		s.heat.upToDate = false
+		s.heat.lookSent = false
 	}
 }
 
@@ -265,7 +278,8 @@ func (c *conn) heatOf(req clientFrame) *heatFollow {
 	}
 	f := &heatFollow{}
 	if v := c.viewers[req.eventID]; v != nil {
-		f.focus, f.hasFocus = v.Focus(), true
+		f.focus = v.Focus()
+		f.hasFocus = true
 	}
 	return f
 }
@@ -274,7 +288,8 @@ func (c *conn) heatOf(req clientFrame) *heatFollow {
 // if the subscription missed a frame, now or before. The subscription then needs all of the heat, which a fresh frame
 // has.
 func (c *conn) sendHeat(s *sub, f frame) bool {
-	f.sub, f.heat = s, true
+	f.sub = s
+	f.heat = true
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.ending != nil || s.unsubscribed {

@@ -67,11 +67,13 @@ func (f *holderFeed) add(h *hub, s *sub) {
 }
 
 func (f *holderFeed) remove(s *sub) {
-	if f.subs[s.holderID] = slices.DeleteFunc(f.subs[s.holderID], func(other *sub) bool { return other == s }); len(f.subs[s.holderID]) > 0 {
+	f.subs[s.holderID] = slices.DeleteFunc(f.subs[s.holderID], func(other *sub) bool { return other == s })
+	if len(f.subs[s.holderID]) > 0 {
 		return
 	}
 	f.watcher.Unfollow(s.holderID)
-	if delete(f.subs, s.holderID); len(f.subs) == 0 {
+	delete(f.subs, s.holderID)
+	if len(f.subs) == 0 {
 		*f = holderFeed{}
 	}
 }
@@ -98,7 +100,8 @@ func (f *holderFeed) sendUpdates(h *hub) error {
 		}
 	}
 	if err == nil {
-		f.due, f.timer = false, time.NewTimer(pause)
+		f.due = false
+		f.timer = time.NewTimer(pause)
 	}
 	return err
 }
@@ -117,9 +120,11 @@ func holderFrame(id uint64, eventID string, holdings *engine.Holdings) frame {
 }
 
 func appendRevisions(to []byte, prefix string, items []engine.Holding) []byte {
-	to, comma := append(to, prefix...), ""
+	to = append(to, prefix...)
+	comma := ""
 	for _, item := range items {
-		to, comma = response.AppendString(response.AppendString(to, comma, item.ID), ":", item.Revision), ","
+		to = response.AppendString(response.AppendString(to, comma, item.ID), ":", item.Revision)
+		comma = ","
 	}
 	return append(to, '}')
 }

@@ -134,10 +134,12 @@ func (h *hub) run() {
 		case <-h.heat.C():
 			h.heat.due = true
 		case <-h.stale.ticker.C:
-			h.stale.due, h.settings.due = true, true
+			h.stale.due = true
+			h.settings.due = true
 		case <-h.rung:
 		}
-		start, pause := time.Now(), h.server.limits.Tick
+		start := time.Now()
+		pause := h.server.limits.Tick
 		err := h.tick()
 		h.server.metrics.tick.Observe(time.Since(start).Seconds())
 		switch {

@@ -51,7 +51,10 @@ func benchHub(b *testing.B, n int) (*hub, *engine.Engine) {
 	if _, _, err := e.PutChart(b.Context(), "bench", enginetest.Chart(enginetest.Layout{Seats: n, PerRow: 100, PerSection: 100})); err != nil {
 		b.Fatal(err)
 	}
-	id := enginetest.Hall(b, e, func(s *engine.EventSpec) { s.ChartID, s.Prices = "bench", nil })
+	id := enginetest.Hall(b, e, func(s *engine.EventSpec) {
+		s.ChartID = "bench"
+		s.Prices = nil
+	})
 	cursor := must(e.SeatVersion(b.Context(), id))
 	h := newHub(serve(b, e, 1<<20), id, cursor, must(e.Watch(b.Context(), id, cursor)))
 	b.Cleanup(h.stop)
@@ -72,7 +75,8 @@ func BenchmarkBroadcast(b *testing.B) {
 	for b.Loop() {
 		b.StopTimer()
 		for _, c := range conns {
-			c.queue, c.bytes = nil, 0
+			c.queue = nil
+			c.bytes = 0
 		}
 		must(e.Block(b.Context(), change))
 		change.Unblock = !change.Unblock
@@ -115,7 +119,8 @@ func TestHeatGivesWay(t *testing.T) {
 	if heat(1, true) {
 		t.Error("heat in a queue that is more than half full")
 	}
-	c.queue, c.bytes = nil, 0
+	c.queue = nil
+	c.bytes = 0
 	if heat(1, false) || !heat(900, true) || s.heat.missed {
 		t.Error("everything, into an empty queue")
 	}
@@ -163,7 +168,9 @@ func BenchmarkHeatRound(b *testing.B) {
 	for round := 0; b.Loop(); round++ {
 		b.StopTimer()
 		for _, s := range subs {
-			s.conn.queue, s.conn.bytes, s.heat.lookSent = nil, 0, false
+			s.conn.queue = nil
+			s.conn.bytes = 0
+			s.heat.lookSent = false
 		}
 		if round%2 == 0 {
 			for range 4 {

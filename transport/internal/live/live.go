@@ -218,8 +218,11 @@ func (l *Server) upgrade(w http.ResponseWriter, r *http.Request, protocol string
 	}
 	c := newConn(l.ctx, l, ws, protocol == ProtocolBin)
 	c.ctx = engine.WithCaller(c.life, engine.CallerFrom(r.Context())) // not in life, which would keep it beside the next caller
-	c.opened, c.base = calls.Inherited(r.Header), proxy.BasePath(r)
-	c.recognise, c.uncount, c.slot = l.callers.Opened(r), uncount, slot
+	c.opened = calls.Inherited(r.Header)
+	c.base = proxy.BasePath(r)
+	c.recognise = l.callers.Opened(r)
+	c.uncount = uncount
+	c.slot = slot
 	c.watchToken()
 	l.start(c)
 	return nil
@@ -354,7 +357,8 @@ func (l *Server) join(eventID string, candidate *hub) *hub {
 func (l *Server) detach(h *hub) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if h.refs--; h.refs == 0 {
+	h.refs--
+	if h.refs == 0 {
 		h.stop()
 		l.forget(h)
 	}

@@ -35,7 +35,8 @@ func subscribeFrame(id uint64, n *nights) []byte {
 // openUpstreamFeed returns once the feed has a map. ctx must have no caller.
 func openUpstreamFeed(ctx context.Context, tunnels Tunnels, n *nights) (_ *upstreamFeed, err error) {
 	f := &upstreamFeed{signal: make(chan struct{}, 1)}
-	if f.tunnel, err = tunnels.OpenTunnel(ctx, subscribeFrame(1, n), false, false, f.receive, f.ended); err != nil {
+	f.tunnel, err = tunnels.OpenTunnel(ctx, subscribeFrame(1, n), false, false, f.receive, f.ended)
+	if err != nil {
 		return nil, err
 	}
 	select {
@@ -111,7 +112,8 @@ func (f *upstreamFeed) apply(version uint64, seats, areas [][2]uint32) error {
 		return errUpstreamLost
 	}
 	for _, pair := range seats {
-		i, shift := pair[0]/4, 2*(pair[0]%4)
+		i := pair[0] / 4
+		shift := 2 * (pair[0] % 4)
 		m.Packed[i] = m.Packed[i]&^(3<<shift) | byte(pair[1]&3)<<shift
 	}
 	for _, pair := range areas {

@@ -41,7 +41,8 @@ func (c *conn) handleBatch(body *request.Fields) {
 
 func (c *conn) rejectMalformed(id *uint64, err error) {
 	c.send(errorFrame(id, err))
-	if c.malformed++; c.malformed >= MaxMalformed {
+	c.malformed++
+	if c.malformed >= MaxMalformed {
 		c.close(CloseMisuse, "too many malformed frames")
 	}
 }
@@ -65,7 +66,8 @@ func (c *conn) endOpening() {
 	if c.opening {
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		if c.opening = false; len(c.queue) > 0 {
+		c.opening = false
+		if len(c.queue) > 0 {
 			c.wakeWriter()
 		}
 	}
@@ -75,5 +77,6 @@ func (c *conn) endOpening() {
 func (c *conn) beginOpening() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.begun, c.opening = true, true
+	c.begun = true
+	c.opening = true
 }

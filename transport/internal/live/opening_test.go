@@ -11,9 +11,11 @@ func TestFirstResponsesShareAWrite(t *testing.T) {
 	const request = `{"id":1,"unsubscribe":{"event_id":"e"}}`
 	overEachLink(t, func(l listening) {
 		for _, first := range [][]byte{bytes.Repeat(aRequest, 2), masked(websocket.TextMessage, `{"id":2,"batch":[`+request+`,`+request+`]}`)} {
-			ws, got := l.dial(), make([]byte, 1000)
+			ws := l.dial()
+			got := make([]byte, 1000)
 			must(ws.NetConn().Write(first))
-			if got = got[:must(ws.NetConn().Read(got))]; bytes.Count(got, aResponse) != 2 {
+			got = got[:must(ws.NetConn().Read(got))]
+			if bytes.Count(got, aResponse) != 2 {
 				l.Errorf("the first read has %q", got)
 			}
 			must(ws.NetConn().Write(aRequest))

@@ -79,7 +79,9 @@ func (c *conn) noteOwnChange(f frame) (changed bool) {
 		return false
 	}
 	// Every page follows a holder, whose first frame only responds to the subscription.
-	if changed, s.responded = s.responded || s.isSwept(), true; changed {
+	changed = s.responded || s.isSwept()
+	s.responded = true
+	if changed {
 		c.hurryMaps()
 	}
 	return changed
@@ -125,7 +127,8 @@ func (c *conn) removeSeatSub(s *sub) {
 	c.mu.Lock()
 	c.seatSubs = slices.DeleteFunc(c.seatSubs, func(other *sub) bool { return other == s })
 	c.mu.Unlock()
-	if c.server.watchers.count.Add(-1); len(c.seatSubs) == 0 {
+	c.server.watchers.count.Add(-1)
+	if len(c.seatSubs) == 0 {
 		c.server.watchers.move(c, "")
 	}
 }
@@ -149,10 +152,12 @@ func (w *watchers) move(c *conn, holder string) {
 	if w.byHolder == nil {
 		w.byHolder = map[string][]*conn{}
 	}
-	if w.byHolder[was] = slices.DeleteFunc(w.byHolder[was], func(other *conn) bool { return other == c }); len(w.byHolder[was]) == 0 {
+	w.byHolder[was] = slices.DeleteFunc(w.byHolder[was], func(other *conn) bool { return other == c })
+	if len(w.byHolder[was]) == 0 {
 		delete(w.byHolder, was)
 	}
-	if c.indexedAs = holder; holder != "" {
+	c.indexedAs = holder
+	if holder != "" {
 		w.byHolder[holder] = append(w.byHolder[holder], c)
 	}
 }

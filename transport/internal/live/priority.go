@@ -36,7 +36,8 @@ func (c *conn) setPriority(req clientFrame) {
 // setPriority moves a subscription to the end of the queue for p. Queues are ordered by version, so it first sends the backlog.
 func (h *hub) setPriority(s *sub, p priority) {
 	follows := h.turns.remove(s)
-	if s.priority = p; follows {
+	s.priority = p
+	if follows {
 		h.sendBacklog(s, true)
 		h.turns.add(s, h.version)
 		s.hurry() // the client may have written through another server

@@ -46,14 +46,16 @@ func (c *conn) startReader() {
 func (c *conn) read() {
 	growStack(0)
 	parked := false
-	if c.server.RunGuarded(func() { parked = c.readFrames() }); parked {
+	c.server.RunGuarded(func() { parked = c.readFrames() })
+	if parked {
 		return
 	}
 	defer c.server.running.Done()
 	c.server.RunGuarded(c.finish)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.readerEnded = true; c.farewell != nil {
+	c.readerEnded = true
+	if c.farewell != nil {
 		close(c.farewell)
 	}
 	c.wakeWriter()
@@ -108,7 +110,8 @@ func (c *conn) readFrames() (parked bool) {
 			c.awaitCloseRead(err)
 			return false
 		}
-		if c.linger = linger; !c.begun {
+		c.linger = linger
+		if !c.begun {
 			c.beginOpening()
 		}
 		rateLimited := false

@@ -106,7 +106,8 @@ func (l *Server) detachRoom(f *ticketFollow) {
 	releaseTicket(h.line, f.n)
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if h.refs--; h.refs == 0 {
+	h.refs--
+	if h.refs == 0 {
 		h.stop()
 		l.forgetRoom(h)
 	}

@@ -44,7 +44,8 @@ func (h *roomHub) compareFacts(f *ticketFollow) {
 	case f.state == engine.QueueAdmitted: // these facts matter only to those who still queue
 	case facts == nil:
 		facts = newRoomFacts(f.first)
-		h.facts[f.eventID], f.factsRevision = facts, facts.revision
+		f.factsRevision = facts.revision
+		h.facts[f.eventID] = facts
 	case facts.commonFacts == f.first:
 		f.factsRevision = facts.revision
 	case f.state == engine.QueueLobby:
@@ -110,11 +111,13 @@ func (h *roomHub) noteFacts(eventID string, p engine.Place) {
 		h.facts[eventID] = facts
 	}
 	if facts.message != current.message {
-		facts.message, facts.lobbyBehind = current.message, true
+		facts.message = current.message
+		facts.lobbyBehind = true
 		h.sendToAll(eventID, engine.QueueWaiting, announcementFrame(eventID, p))
 	}
 	if facts.commonFacts != current {
-		facts.commonFacts, facts.lobbyBehind = current, true
+		facts.commonFacts = current
+		facts.lobbyBehind = true
 		facts.revision++
 		h.dirty = len(h.subs) // the sweep checks every follower again
 	}
@@ -131,7 +134,9 @@ func (h *roomHub) sendToLobby(eventID string, facts *roomFacts, p engine.Place) 
 	if !countIsDue && !facts.lobbyBehind {
 		return
 	}
-	facts.inLobby, facts.lobbySentAt, facts.lobbyBehind = p.InLobby, time.Now(), false
+	facts.inLobby = p.InLobby
+	facts.lobbySentAt = time.Now()
+	facts.lobbyBehind = false
 	h.sendToAll(eventID, engine.QueueLobby, lobbyFrame(p))
 }
 

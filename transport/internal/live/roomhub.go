@@ -114,7 +114,8 @@ func (h *roomHub) handleOps() {
 			continue
 		}
 		f := o.sub.ticket
-		f.index, f.tick = len(h.subs), h.tick
+		f.index = len(h.subs)
+		f.tick = h.tick
 		h.compareFacts(f)
 		h.add(o.sub)
 	}
@@ -127,14 +128,16 @@ func (h *roomHub) add(s *sub) {
 	}
 	h.admissionsLeft = h.admissionsLeft || h.dirty > placesPerTick // its signal may have come before it
 	h.subs = append(h.subs, s)
-	if h.dirty++; h.next+h.dirty != len(h.subs) { // the dirty ones must be adjacent
+	h.dirty++
+	if h.next+h.dirty != len(h.subs) { // the dirty ones must be adjacent
 		h.dirty = len(h.subs)
 	}
 }
 
 // remove removes a follower, if the hub has it.
 func (h *roomHub) remove(s *sub) {
-	i, last := s.ticket.index, len(h.subs)-1
+	i := s.ticket.index
+	last := len(h.subs) - 1
 	if i < 0 {
 		return
 	}

@@ -23,7 +23,8 @@ func newTestRoom(t *testing.T, n int, saleIn time.Duration) testRoom {
 	r := testRoom{clock: enginetest.NewClock(time.Now())}
 	r.engine = enginetest.Open(t, enginetest.WithClock(r.clock))
 	r.event = enginetest.Hall(t, r.engine, func(s *engine.EventSpec) {
-		s.OnsaleAt, s.WaitingRoom = new(r.clock.Now().Add(saleIn)), &engine.WaitingRoom{MaxActive: 1, NewPerMinute: 10_000_000}
+		s.OnsaleAt = new(r.clock.Now().Add(saleIn))
+		s.WaitingRoom = &engine.WaitingRoom{MaxActive: 1, NewPerMinute: 10_000_000}
 	})
 	r.clock.Advance(time.Second)
 	must(r.engine.Join(t.Context(), engine.JoinRequest{EventID: r.event, HolderID: "first"}))
@@ -196,16 +197,20 @@ func TestACrowdIsCheckedLessOftenButAdmittedAtOnce(t *testing.T) {
 	must(0, h.advance())
 	must(0, h.advance())
 	h.post(roomOp{sub: h.follower(c, manyFollowers+3)})
-	if h.handleOps(); h.dirty != 1 {
+	h.handleOps()
+	if h.dirty != 1 {
 		t.Errorf("a newcomer has %d followers checked", h.dirty)
 	}
 	must(h.engine.SetRoom(h.ctx, h.event, engine.RoomChange{MaxActive: new(2)}))
 	h.clock.Advance(time.Second)
-	first, second := h.subs[0].ticket, h.subs[1].ticket
-	if must(0, h.advance()); first.token == "" || second.position != 2 {
+	first := h.subs[0].ticket
+	second := h.subs[1].ticket
+	must(0, h.advance())
+	if first.token == "" || second.position != 2 {
 		t.Errorf("after a tick, the first is %s, and the second at %d", first.state, second.position)
 	}
-	if must(0, h.advance()); second.position != 1 {
+	must(0, h.advance())
+	if second.position != 1 {
 		t.Errorf("after two ticks, the second is at %d", second.position)
 	}
 }
@@ -242,11 +247,14 @@ func TestSignalledAdmissionsBeyondATickAreSent(t *testing.T) {
 		h.post(roomOp{sub: h.follower(c, i+2)})
 	}
 	h.handleOps()
-	h.admissions, h.dirty, h.admissionsLeft = make(chan struct{}), 0, false
+	h.admissions = make(chan struct{})
+	h.dirty = 0
+	h.admissionsLeft = false
 	must(h.engine.SetRoom(h.ctx, h.event, engine.RoomChange{MaxActive: new(all + 1)}))
 	h.clock.Advance(5 * time.Second)
 	must(h.sendAdmissions())
-	if must(0, h.sweep(false)); len(c.queue) != all || h.admissionsLeft {
+	must(0, h.sweep(false))
+	if len(c.queue) != all || h.admissionsLeft {
 		t.Errorf("%d of %d were told; the next tick searches again: %v", len(c.queue), all, h.admissionsLeft)
 	}
 }

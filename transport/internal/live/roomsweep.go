@@ -52,7 +52,8 @@ func (h *roomHub) advance() error {
 	}
 	h.version = version
 	if changed || h.deferred {
-		h.dirty, h.deferred = len(h.subs), false
+		h.dirty = len(h.subs)
+		h.deferred = false
 	}
 	// Some facts change without a new version, for example that nothing is left to sell. So they are also read once a
 	// second.
@@ -71,7 +72,8 @@ func (h *roomHub) sweep(admitting bool) error {
 	// The sweep may need several ticks to reach the newly admitted. A mirror signals them, so its hub need not search.
 	if h.admissionsLeft || h.admissions == nil && (admitting || h.dirty > budget) {
 		sent, err := h.sendAdmissions()
-		if budget -= sent; err != nil {
+		budget -= sent
+		if err != nil {
 			return err
 		}
 	}
@@ -173,7 +175,10 @@ func (h *roomHub) update(l ticketStatus) (read bool, err error) {
 	}
 	quiet := v == maybeStarted && !f.differs(p)
 	milestone := f.noteSent(p)
-	f.tick, f.version, f.factsRevision, f.stamp = h.tick, h.version, h.factsRevision(f), l.stamp
+	f.factsRevision = h.factsRevision(f)
+	f.tick = h.tick
+	f.version = h.version
+	f.stamp = l.stamp
 	if !quiet {
 		h.send(l.sub, queueFrame(nil, p, milestone))
 	}

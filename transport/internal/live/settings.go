@@ -56,7 +56,8 @@ type settingsFeed struct {
 
 func (f *settingsFeed) add(s *sub) {
 	if f.subs == nil {
-		f.subs, f.pending = map[*sub]struct{}{}, map[*sub]struct{}{}
+		f.subs = map[*sub]struct{}{}
+		f.pending = map[*sub]struct{}{}
 	}
 	f.pending[s] = struct{}{}
 }
@@ -79,13 +80,16 @@ func (f *settingsFeed) sendUpdates(h *hub) error {
 		return err
 	}
 	f.unsent = len(f.subs) > 0 && (f.unsent || !maps.Equal(current.Limited, f.limited))
-	f.due, f.limited = false, current.Limited
+	f.due = false
+	f.limited = current.Limited
 	switch {
 	case current.Newer(f.revision):
-		f.revision, f.unsent = current.Revision, false
+		f.revision = current.Revision
+		f.unsent = false
 		broadcastSettings(f.subs, h.eventID, &current)
 	case f.unsent && !time.Now().Before(f.sendAt): // otherwise the hub's check for staleness makes the feed due again
-		f.unsent, f.sendAt = false, time.Now().Add(max(limitedPause, time.Duration(len(f.subs))*time.Second/limitedPerSecond))
+		f.sendAt = time.Now().Add(max(limitedPause, time.Duration(len(f.subs))*time.Second/limitedPerSecond))
+		f.unsent = false
 		broadcastRevision(f.subs, h.eventID, &current)
 	}
 	if len(f.pending) == 0 {
@@ -100,7 +104,8 @@ func (f *settingsFeed) sendUpdates(h *hub) error {
 		} else if current.Newer(s.settings.Revision) || !maps.Equal(current.Limited, s.settings.Limited) {
 			behind[s] = struct{}{}
 		}
-		f.subs[s], s.settings = struct{}{}, nil
+		f.subs[s] = struct{}{}
+		s.settings = nil
 	}
 	broadcastSettings(behind, h.eventID, &current)
 	f.pending = map[*sub]struct{}{}

@@ -82,7 +82,8 @@ func TestBuyersReplaceWatchers(t *testing.T) {
 		t.Fatalf("%d buyers, %d lookups, %d rejections", buyers, s.lookedUp, rejected)
 	}
 	for i, slot := range s.watchers[:200] {
-		if slot.Release(); s.connect("::1", "") != nil {
+		slot.Release()
+		if s.connect("::1", "") != nil {
 			t.Fatalf("a watcher got the slot of watcher %d", i)
 		}
 		if s.connect("::1", fmt.Sprint(buyers)) != nil {
@@ -103,7 +104,8 @@ func TestAnOutageLocksNobodyOut(t *testing.T) {
 	for range 2 * failuresAtOnce {
 		s.connect("203.0.113.1", "1")
 	}
-	if s.lookup = working; s.connect("203.0.113.1", "1") == nil {
+	s.lookup = working
+	if s.connect("203.0.113.1", "1") == nil {
 		t.Error("the first in line has no slot")
 	}
 }

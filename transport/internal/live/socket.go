@@ -108,9 +108,11 @@ func (s *socket) Read(to []byte) (int, error) {
 		}
 	}
 	n := copy(to, s.unread)
-	if s.unread = s.unread[n:]; len(s.unread) == 0 {
+	s.unread = s.unread[n:]
+	if len(s.unread) == 0 {
 		buffers.Put(s.read)
-		s.read, s.unread = nil, nil
+		s.read = nil
+		s.unread = nil
 	}
 	return n, nil
 }

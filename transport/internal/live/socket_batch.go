@@ -54,7 +54,10 @@ func (s *socket) Batch(timeout time.Duration) *writeBatch {
 }
 
 // SetTimeout gives the rest of the batch a new timeout.
-func (b *writeBatch) SetTimeout(timeout time.Duration) { b.timeout, b.deadline = timeout, time.Time{} }
+func (b *writeBatch) SetTimeout(timeout time.Duration) {
+	b.timeout = timeout
+	b.deadline = time.Time{}
+}
 
 // Add adds a frame whose payload is all parts. kind is a message type of package websocket. Add may block, and does not
 // keep the parts.
@@ -69,7 +72,8 @@ func (b *writeBatch) Add(kind int, parts ...[]byte) {
 	b.gathered = appendFrameHeader(b.gathered, kind, size)
 	for i, part := range parts {
 		n := min(len(part), SocketBufferSize-len(b.gathered))
-		if b.gathered = append(b.gathered, part[:n]...); n < len(part) {
+		b.gathered = append(b.gathered, part[:n]...)
+		if n < len(part) {
 			b.send(part[n:], parts[i+1:]...)
 			return
 		}
@@ -80,7 +84,8 @@ func (b *writeBatch) Add(kind int, parts ...[]byte) {
 func (b *writeBatch) Flush() error {
 	b.send(nil)
 	err := b.err
-	b.to, b.err = nil, nil
+	b.to = nil
+	b.err = nil
 	batches.Put(b)
 	return err
 }
@@ -108,7 +113,8 @@ func (b *writeBatch) write(data []byte) {
 	if b.err == nil && len(data) > 0 && b.to.plain {
 		b.unsent = data
 		b.err = b.to.raw.Control(b.try)
-		data, b.unsent = b.unsent, nil
+		data = b.unsent
+		b.unsent = nil
 	}
 	if b.err != nil || len(data) == 0 {
 		return
@@ -133,7 +139,8 @@ func (s *socket) writeBy(deadline time.Time, data []byte) (n int, err error) {
 // Write sends the library's response to the handshake, or one control frame. The time that it waits for a batch does not
 // count, or a client that pings during a long response would lose its connection.
 func (s *socket) Write(data []byte) (int, error) {
-	deadline, called := s.deadline, time.Now()
+	deadline := s.deadline
+	called := time.Now()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !deadline.IsZero() {

@@ -43,7 +43,8 @@ func (p *poller) Park(s *socket, deadline time.Time, resume func()) bool {
 		if err != nil {
 			return false
 		}
-		p.events, p.parked = e, map[uint64]parked{}
+		p.events = e
+		p.parked = map[uint64]parked{}
 		p.running.Go(func() { e.run(p.wake) })
 	}
 	id := s.id
@@ -55,7 +56,8 @@ func (p *poller) Park(s *socket, deadline time.Time, resume func()) bool {
 	if s.raw.Control(func(fd uintptr) { err = p.events.arm(fd, id, s.id == 0) }) != nil || err != nil {
 		return false
 	}
-	s.id, s.input = id, bufio.Reader{}
+	s.id = id
+	s.input = bufio.Reader{}
 	p.parked[id] = parked{s, resume, time.AfterFunc(time.Until(deadline), func() { p.wake(id) })}
 	return true
 }

@@ -27,7 +27,8 @@ func (s *socket) fill() error {
 	failed := s.raw.Read(func(fd uintptr) bool {
 		s.read = buffers.Get().(*buffer)
 		for {
-			if n, err = syscall.Read(int(fd), s.read[:]); err != syscall.EINTR {
+			n, err = syscall.Read(int(fd), s.read[:])
+			if err != syscall.EINTR {
 				break
 			}
 		}

@@ -120,7 +120,8 @@ func (req *clientFrame) readSubject(body *request.Fields, verb string) {
 }
 
 func (req *clientFrame) readTopic(subject *request.Fields) {
-	switch req.topic = topic(subject.OptionalText("topic")); req.topic {
+	req.topic = topic(subject.OptionalText("topic"))
+	switch req.topic {
 	case topicSeats, topicSettings:
 	case topicHolder:
 		req.holderID = subject.Text("holder_id")
@@ -211,7 +212,8 @@ func (c *conn) subscribe(req clientFrame) error {
 	s := &sub{conn: c, caller: c.ctx, id: req.id, holdID: req.holdID, entryID: req.entryID, topic: req.topic, since: req.since, heat: c.heatOf(req)}
 	var err error
 	if s.topic == topicHolder {
-		if s.holderID, err = c.followableHolder(ctx, req); err != nil {
+		s.holderID, err = c.followableHolder(ctx, req)
+		if err != nil {
 			return err
 		}
 	}
@@ -243,11 +245,13 @@ func (c *conn) subscribe(req clientFrame) error {
 		return err
 	}
 	if s.topic == topicSettings {
-		if s.settings, err = c.server.mirroredSettings(ctx, eventID); err != nil {
+		s.settings, err = c.server.mirroredSettings(ctx, eventID)
+		if err != nil {
 			return err
 		}
 	}
-	if s.hub, err = c.server.attach(eventID, cursor); err != nil {
+	s.hub, err = c.server.attach(eventID, cursor)
+	if err != nil {
 		return err
 	}
 	c.add(req.key(), s)
@@ -275,7 +279,8 @@ func (c *conn) subscribe(req clientFrame) error {
 // add puts a subscription in place of an earlier one to the same thing. The caller holds following.
 func (c *conn) add(key string, s *sub) {
 	c.unsubscribe(key)
-	s.key, c.subs[key] = key, s
+	c.subs[key] = s
+	s.key = key
 	c.server.metrics.subscriptions.WithLabelValues(s.label()).Inc()
 }
 

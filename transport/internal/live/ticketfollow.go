@@ -127,8 +127,13 @@ func (f *ticketFollow) noteSent(p engine.Place) (milestone string) {
 		}
 		f.crossedSoFar = near
 	}
-	f.eventID, f.state, f.position, f.holdID = p.EventID, p.State, position, p.HoldID
-	f.sessionStarted, f.token, f.expires = p.SessionStarted, p.AdmissionToken, time.Time{}
+	f.eventID = p.EventID
+	f.state = p.State
+	f.position = position
+	f.holdID = p.HoldID
+	f.sessionStarted = p.SessionStarted
+	f.token = p.AdmissionToken
+	f.expires = time.Time{}
 	if p.Guaranteed != nil {
 		f.guaranteed = uint16(*p.Guaranteed)
 	}

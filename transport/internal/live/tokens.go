@@ -97,18 +97,21 @@ func (c *conn) watchToken() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.held == nil {
-		w.held, w.groups = map[*conn]*heldToken{}, map[tokenKind]*tokenGroup{}
+		w.held = map[*conn]*heldToken{}
+		w.groups = map[tokenKind]*tokenGroup{}
 	}
 	w.remove(c)
 	kind := kindOf(engine.CallerFrom(c.ctx).Identity)
-	if h.group = w.groups[kind]; h.group == nil {
+	h.group = w.groups[kind]
+	if h.group == nil {
 		h.group = &tokenGroup{kind: kind, held: map[*conn]*heldToken{}, first: h}
 		w.groups[kind] = h.group
 	}
 	if h.group.first != nil {
 		h.group.note(h)
 	}
-	w.held[c], h.group.held[c] = h, h
+	w.held[c] = h
+	h.group.held[c] = h
 	w.once.Do(func() { w.running.Go(func() { c.server.watchTokens() }) })
 }
 
@@ -132,7 +135,8 @@ func (w *tokenWatch) remove(c *conn) {
 		return
 	}
 	delete(w.held, c)
-	if delete(h.group.held, c); len(h.group.held) == 0 {
+	delete(h.group.held, c)
+	if len(h.group.held) == 0 {
 		delete(w.groups, h.group.kind)
 	} else if h.group.first == h {
 		h.group.first = nil
@@ -170,7 +174,8 @@ func (l *Server) lookAtTokens(now time.Time) {
 				continue
 			}
 		}
-		g.first, g.warn = nil, time.Time{}
+		g.first = nil
+		g.warn = time.Time{}
 		for c, h := range g.held {
 			if _, err := l.callers.Now(h.ctx); err != nil {
 				ended[c] = h

@@ -28,9 +28,11 @@ func (c *countedChecks) Now(ctx context.Context) (context.Context, error) {
 
 // TestTokensAreCheckedByGroup checks that each client is warned and ended in the right second, although few tokens are checked.
 func TestTokensAreCheckedByGroup(t *testing.T) {
-	l, start := serve(t, enginetest.Open(t), 1000), time.Now().Add(time.Hour)
+	l := serve(t, enginetest.Open(t), 1000)
+	start := time.Now().Add(time.Hour)
 	callers := &countedChecks{}
-	l.callers, l.Timing.Tokens = callers, time.Hour
+	l.callers = callers
+	l.Timing.Tokens = time.Hour
 	conns := make([]*conn, 10_000)
 	for n := range conns {
 		i := &access.Identity{Role: access.Buyer, KeyID: []string{"a", "b"}[n%2], Expires: start.Add(time.Duration(n*7%901) * time.Second)}
@@ -42,14 +44,18 @@ func TestTokensAreCheckedByGroup(t *testing.T) {
 			c.finish()
 		}
 		conns = conns[20:]
-		if callers.now, callers.checks = start.Add(time.Duration(second)*time.Second), 0; second == 25 {
+		callers.now = start.Add(time.Duration(second) * time.Second)
+		callers.checks = 0
+		if second == 25 {
 			callers.revoked = "b"
 		}
-		if l.lookAtTokens(callers.now); callers.revoked == "" && callers.checks > 1000 {
+		l.lookAtTokens(callers.now)
+		if callers.revoked == "" && callers.checks > 1000 {
 			t.Errorf("second %d: %d checks", second, callers.checks)
 		}
 		for _, c := range conns {
-			i, want := engine.CallerFrom(c.ctx).Identity, 0
+			i := engine.CallerFrom(c.ctx).Identity
+			want := 0
 			left := i.Expires.Sub(callers.now)
 			if left < warnBefore || left == warnBefore && i.KeyID != callers.revoked {
 				want++

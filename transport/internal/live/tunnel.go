@@ -97,10 +97,12 @@ func (c *conn) followUpstream(ctx context.Context, req clientFrame) error {
 func (c *conn) subscribeUpstream(ctx context.Context, req clientFrame) (err error) {
 	s := &sub{conn: c, id: req.id, holdID: req.holdID, entryID: req.entryID, topic: req.topic}
 	t := &tunnel{sub: s, key: req.key(), silent: req.handedOver}
-	if s.tunnel = t; req.topic != topicHolder || !c.server.hasHub(req.eventID) {
+	s.tunnel = t
+	if req.topic != topicHolder || !c.server.hasHub(req.eventID) {
 		t.first = make(chan error, 1)
 	}
-	if t.Tunnel, err = c.server.Tunnels.OpenTunnel(ctx, req.text, c.binary, req.topic == topicHolder, t.receive, t.ended); err != nil {
+	t.Tunnel, err = c.server.Tunnels.OpenTunnel(ctx, req.text, c.binary, req.topic == topicHolder, t.receive, t.ended)
+	if err != nil {
 		return err
 	}
 	if t.first != nil {
@@ -120,7 +122,8 @@ func (c *conn) subscribeUpstream(ctx context.Context, req clientFrame) (err erro
 	for _, f := range t.early {
 		c.send(f)
 	}
-	t.early, t.flowing = nil, true
+	t.early = nil
+	t.flowing = true
 	return nil
 }
 
@@ -160,7 +163,9 @@ func (t *tunnel) receive(from TunnelFrame) {
 
 // answer reports the result of the subscription. It returns false if nobody waits for it any more.
 func (t *tunnel) answer(err error) (first bool) {
-	if first, t.answered = !t.answered && t.first != nil, true; first {
+	first = !t.answered && t.first != nil
+	t.answered = true
+	if first {
 		t.first <- err
 	}
 	return first

@@ -62,7 +62,9 @@ func (t *turns) all() []*sub {
 
 // add adds a subscription that has the hub's version.
 func (t *turns) add(s *sub, version uint64) {
-	s.version, s.round, s.inLane = version, t.round, t.lanes[s.priority].queue.PushBack(s)
+	s.inLane = t.lanes[s.priority].queue.PushBack(s)
+	s.version = version
+	s.round = t.round
 }
 
 // remove reports whether s was a follower.
@@ -113,7 +115,8 @@ func (t *turns) pay(rate float64, tick time.Duration, now time.Time) {
 
 // sendTurns serves the prompt followers, and as many others as the budget allows.
 func (h *hub) sendTurns() {
-	t, limits := &h.turns, &h.server.limits
+	t := &h.turns
+	limits := &h.server.limits
 	due := t.due()
 	if due == 0 {
 		return
@@ -127,7 +130,8 @@ func (h *hub) sendTurns() {
 			t.requeue(l.first())
 		}
 	}
-	if t.backwards = !t.backwards; t.backwards { // so that nobody is always the last to learn of a change
+	t.backwards = !t.backwards
+	if t.backwards { // so that nobody is always the last to learn of a change
 		slices.Reverse(t.batch)
 	}
 	for _, s := range t.batch {
@@ -136,7 +140,8 @@ func (h *hub) sendTurns() {
 		}
 	}
 	clear(t.batch)
-	if t.batch = t.batch[:0]; t.due() > 0 {
+	t.batch = t.batch[:0]
+	if t.due() > 0 {
 		h.server.metrics.throttled.Inc()
 		h.ring()
 	} else {
@@ -159,7 +164,8 @@ func (h *hub) sendBacklog(s *sub, urgent bool) bool {
 		delta := h.deltas[s.version]
 		if delta == nil {
 			delta = newDelta(h.eventID, h.turns.backlog.delta(s.version, h.version))
-			delta.deferred, h.deltas[s.version] = true, delta
+			h.deltas[s.version] = delta
+			delta.deferred = true
 		}
 		delta.send(s)
 		s.version = h.version

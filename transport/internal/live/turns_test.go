@@ -45,7 +45,8 @@ func (c *mapClient) frame(f frame) {
 	}
 	err := json.Unmarshal(f.message.data, &m)
 	for i, s := range m.Delta.Seats {
-		if c.has[s[0]] = s[1]; i > 0 && s[0] <= m.Delta.Seats[i-1][0] {
+		c.has[s[0]] = s[1]
+		if i > 0 && s[0] <= m.Delta.Seats[i-1][0] {
 			c.Fatalf("the seats of %s do not ascend", f.message.data)
 		}
 	}
@@ -62,8 +63,10 @@ func (c *mapClient) frame(f frame) {
 
 func withBudget(t *testing.T, frames int, test func(t *testing.T, crowdOf func(normal, low int) *crowd)) {
 	synctest.Test(t, func(t *testing.T) {
-		l, events := serve(t, enginetest.Open(t), 1<<20), 0
-		l.limits.Frames, l.limits.Tick = frames, testTick
+		l := serve(t, enginetest.Open(t), 1<<20)
+		events := 0
+		l.limits.Frames = frames
+		l.limits.Tick = testTick
 		test(t, func(n, m int) *crowd {
 			events++
 			c := &crowd{T: t, hub: newHub(l, fmt.Sprint(events), engine.Cursor{}, nil), rng: rand.New(rand.NewPCG(1, 2)), state: map[int]int{}}
@@ -87,8 +90,13 @@ func (c *crowd) tick(change bool) {
 	c.hub.handleOps()
 	d := engine.Delta{From: c.hub.version, To: c.hub.version}
 	if change {
-		seat, status, area, free := c.rng.IntN(16), c.rng.IntN(4), c.rng.IntN(3), c.rng.IntN(99)
-		c.state[seat], c.state[^area], d.To = status, free, d.From+2
+		seat := c.rng.IntN(16)
+		status := c.rng.IntN(4)
+		area := c.rng.IntN(3)
+		free := c.rng.IntN(99)
+		c.state[seat] = status
+		c.state[^area] = free
+		d.To = d.From + 2
 		d.Seats = []engine.SeatChange{{Seat: uint32(seat), Status: engine.SeatStatus(status)}}
 		d.Areas = []engine.AreaFree{{Index: uint32(area), Free: free}}
 	}
@@ -151,11 +159,13 @@ func TestOnlyALoneChangeGoesToAllAtOnce(t *testing.T) {
 	withBudget(t, 400, func(t *testing.T, crowdOf func(int, int) *crowd) {
 		c := crowdOf(200, 0)
 		for range 2 {
-			if sell(testTick, c); c.sent != 200 {
+			sell(testTick, c)
+			if c.sent != 200 {
 				t.Fatalf("a lone change went to %d", c.sent)
 			}
 			for range 30 {
-				if sell(testTick, c); c.sent != 20 {
+				sell(testTick, c)
+				if c.sent != 20 {
 					t.Fatalf("%d deltas in a tick of a busy sale, want 20", c.sent)
 				}
 			}
@@ -170,15 +180,18 @@ func TestPromptnessEnds(t *testing.T) {
 		sell(time.Second, c)
 		buyer := c.clients[0]
 		buyer.sub.hurry()
-		if sell(time.Second, c); buyer.deltas != promptDeltas {
+		sell(time.Second, c)
+		if buyer.deltas != promptDeltas {
 			t.Errorf("%d deltas after a write", buyer.deltas)
 		}
 		buyer.sub.hurry()
-		if c.idle(testTick); buyer.version != c.hub.version {
+		c.idle(testTick)
+		if buyer.version != c.hub.version {
 			t.Error("the map is old after a write that changed nothing")
 		}
 		c.idle(promptFor)
-		if sell(time.Second, c); buyer.deltas != 0 {
+		sell(time.Second, c)
+		if buyer.deltas != 0 {
 			t.Errorf("%d deltas long after a write", buyer.deltas)
 		}
 	})
@@ -189,7 +202,8 @@ func TestTurnsLoseNothing(t *testing.T) {
 		c := crowdOf(20, 20)
 		for range 8 {
 			for range 100 {
-				i, p := c.rng.IntN(len(c.clients)), priority(c.rng.IntN(2))
+				i := c.rng.IntN(len(c.clients))
+				p := priority(c.rng.IntN(2))
 				switch s := c.clients[i].sub; c.rng.IntN(6) {
 				case 0:
 					s.hurry()

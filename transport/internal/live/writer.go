@@ -28,7 +28,8 @@ func (c *conn) startWriter() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.ping = time.AfterFunc(c.server.Timing.Ping-rand.N(c.server.Timing.Ping/2), c.sendPing) // jitter spreads the pings
-	if c.writer = writerIdle; c.flushAgain {
+	c.writer = writerIdle
+	if c.flushAgain {
 		c.wakeWriter()
 	}
 }
@@ -105,7 +106,8 @@ func (c *conn) write() {
 			return
 		}
 		c.mu.Lock()
-		if again = c.flushAgain; !again {
+		again = c.flushAgain
+		if !again {
 			c.writer = writerIdle
 		}
 		c.mu.Unlock()
@@ -131,8 +133,12 @@ func (c *conn) cutOff() {
 // flush sends queued frames in order, and then the responses to calls. It returns false when the connection is over.
 func (c *conn) flush() bool {
 	c.mu.Lock()
-	ending, readerEnded, ping, hasCalls := c.ending, c.readerEnded, c.pingDue, c.calls != nil
-	c.flushAgain, c.pingDue = false, false
+	ending := c.ending
+	readerEnded := c.readerEnded
+	ping := c.pingDue
+	hasCalls := c.calls != nil
+	c.flushAgain = false
+	c.pingDue = false
 	c.mu.Unlock()
 	if ending != nil {
 		c.sendClose(ending)
@@ -144,7 +150,9 @@ func (c *conn) flush() bool {
 	if ping {
 		b.Add(websocket.PingMessage)
 	}
-	size, answers, bytes := c.writeFrames(b), 0, 0
+	size := c.writeFrames(b)
+	answers := 0
+	bytes := 0
 	if hasCalls {
 		answers, bytes = c.writeAnswers(b)
 	}
@@ -163,7 +171,8 @@ const framesPerFlush = 64
 func (c *conn) writeFrames(b *writeBatch) (size int) {
 	for n, more := 0, true; more && n < framesPerFlush; n++ {
 		var m *message
-		if m, more = c.next(); m != nil {
+		m, more = c.next()
+		if m != nil {
 			b.Add(m.kind, m.data)
 			size += len(m.data)
 		}
@@ -200,10 +209,12 @@ func (c *conn) next() (m *message, more bool) {
 func (c *conn) framesSent(size int) {
 	var stale []*sub
 	c.mu.Lock()
-	if c.bytes -= size; len(c.queue) > 0 {
+	c.bytes -= size
+	if len(c.queue) > 0 {
 		c.flushAgain = true
 	} else {
-		stale, c.needSnapshots = c.needSnapshots, nil
+		stale = c.needSnapshots
+		c.needSnapshots = nil
 	}
 	c.mu.Unlock()
 	for _, s := range stale {

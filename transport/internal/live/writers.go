@@ -54,13 +54,15 @@ func (w *writers) take(wasSpare bool) *conn {
 		w.spare = false
 	}
 	if w.next == len(w.serving) {
-		if w.serving, w.added, w.next = w.added, w.serving[:0], 0; len(w.serving) == 0 {
+		w.serving, w.added, w.next = w.added, w.serving[:0], 0
+		if len(w.serving) == 0 {
 			return nil
 		}
 	}
 	c := w.serving[w.next]
 	w.serving[w.next] = nil
-	if w.next++; w.next < len(w.serving) || len(w.added) > 0 {
+	w.next++
+	if w.next < len(w.serving) || len(w.added) > 0 {
 		w.keepSpare(c.server)
 	}
 	return c

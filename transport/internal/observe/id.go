@@ -77,9 +77,11 @@ func NewID() string {
 func newBlock() string { // not inlined, so that its buffer does not grow the stack of every request
 	var text [blockIDs * idLength]byte
 	for i := 0; i < len(text); i += 8 {
-		bits, part := rand.Uint64(), text[i:i+8]
+		bits := rand.Uint64()
+		part := text[i : i+8]
 		for k := range part {
-			part[k], bits = alphabet[bits&31], bits>>5
+			part[k] = alphabet[bits&31]
+			bits = bits >> 5
 		}
 	}
 	return string(text[:])

@@ -30,7 +30,8 @@ type limit struct {
 }
 
 func (l *limit) init(why reason, log *slog.Logger, metric *prometheus.CounterVec) {
-	l.why, l.log = why, log
+	l.why = why
+	l.log = log
 	l.written, l.leftOut = metric.WithLabelValues(lines[why].name, "written"), metric.WithLabelValues(lines[why].name, "left_out")
 }
 

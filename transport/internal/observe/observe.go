@@ -123,7 +123,8 @@ func (o *Observer) Log(r *Request) {
 	}
 	message := lines[why].message
 	if r.Cause != nil {
-		if attrs = append(attrs, slog.Any("error", r.Cause)); r.Status < http.StatusInternalServerError {
+		attrs = append(attrs, slog.Any("error", r.Cause))
+		if r.Status < http.StatusInternalServerError {
 			message += " after its response had begun"
 		}
 	}

@@ -51,7 +51,8 @@ func (o *Ops) changeNode(change func(context.Context, engine.NodeChange) error) 
 	return o.write(clusterWait, func(_ http.ResponseWriter, r *http.Request) (_ action, err error) {
 		c := engine.NodeChange{NodeID: r.PathValue("node_id")}
 		for name, flag := range map[string]*bool{"during_sales": &c.DuringSales, "force": &c.Force} {
-			if *flag, err = strconv.ParseBool(cmp.Or(r.URL.Query().Get(name), "false")); err != nil {
+			*flag, err = strconv.ParseBool(cmp.Or(r.URL.Query().Get(name), "false"))
+			if err != nil {
 				return action{}, &engine.InvalidError{Field: name, Problem: "must be true or false"}
 			}
 		}
@@ -65,7 +66,8 @@ func (o *Ops) changeNode(change func(context.Context, engine.NodeChange) error) 
 func (o *Ops) transfer(_ http.ResponseWriter, r *http.Request) (_ action, err error) {
 	q, group := r.URL.Query(), -1 // -1: no group is named
 	if text := q.Get("group"); text != "" {
-		if group, err = strconv.Atoi(text); err != nil || group < 0 {
+		group, err = strconv.Atoi(text)
+		if err != nil || group < 0 {
 			return action{}, &engine.InvalidError{Field: "group", Problem: "must be the number of a group"}
 		}
 	}

@@ -92,14 +92,17 @@ func (o *Ops) NotReady() error {
 // readyz responds with 200 if NotReady returns nil, otherwise 503. With ?verbose it adds the state of every group,
 // warnings, and how this node sees the others. These do not change the status.
 func (o *Ops) readyz(w http.ResponseWriter, r *http.Request) {
-	status, state := http.StatusOK, readiness{Status: "ready"}
+	status := http.StatusOK
+	state := readiness{Status: "ready"}
 	if err := o.NotReady(); err != nil {
-		status, state.Status = http.StatusServiceUnavailable, err.Error()
+		status = http.StatusServiceUnavailable
+		state.Status = err.Error()
 	}
 	if r.URL.Query().Has("verbose") {
 		state.Groups = o.backend.Status()
 		if o.backend.Warnings != nil && o.backend.Seen != nil {
-			state.Warnings, state.Nodes = o.backend.Warnings(), o.backend.Seen()
+			state.Warnings = o.backend.Warnings()
+			state.Nodes = o.backend.Seen()
 		}
 	}
 	_ = response.JSON(w, status, state) // strings and numbers cannot fail

@@ -43,7 +43,10 @@ func namedProfile(w http.ResponseWriter, r *http.Request) {
 		n, _ := strconv.Atoi(r.FormValue(parameter)) // anything else counts as 0
 		return n
 	}
-	switch p, debug, seconds := pprof.Lookup(name), number("debug"), number("seconds"); {
+	p := pprof.Lookup(name)
+	debug := number("debug")
+	seconds := number("seconds")
+	switch {
 	case name == "":
 		listProfiles(w)
 	case p == nil:
@@ -97,7 +100,8 @@ func changeOf(p *pprof.Profile, wait func()) (*profile.Profile, error) {
 	before.Scale(-1)
 	change, err := profile.Merge([]*profile.Profile{before, after})
 	if err == nil {
-		change.TimeNanos, change.DurationNanos = end.UnixNano(), int64(end.Sub(start))
+		change.TimeNanos = end.UnixNano()
+		change.DurationNanos = int64(end.Sub(start))
 	}
 	return change, err
 }

@@ -400,7 +400,8 @@ func ResetHeader(h http.Header) {
 
 // Write sends the problem, for handlers outside of package dispatch.
 func (p *Problem) Write(w http.ResponseWriter, outcome engine.Outcome) {
-	data, h := p.Body(outcome), w.Header()
+	data := p.Body(outcome)
+	h := w.Header()
 	ResetHeader(h)
 	maps.Copy(h, p.Header())
 	h.Set("Content-Type", Type)

@@ -36,7 +36,8 @@ func withExtra(p *Problem) *Problem {
 	var booked *engine.AlreadyBookedError
 	switch err := p.Cause; {
 	case errors.Is(err, engine.ErrTicketLost):
-		p.Title, p.Extra = "The ticket was lost in a restore", map[string]any{"lost": true}
+		p.Title = "The ticket was lost in a restore"
+		p.Extra = map[string]any{"lost": true}
 	case errors.Is(err, engine.ErrOtherCluster):
 		p.Title = "This node has yielded to another cluster"
 	case errors.Is(err, engine.ErrHoldNotAccepted):
@@ -48,7 +49,8 @@ func withExtra(p *Problem) *Problem {
 	case errors.As(err, &checkedIn):
 		p.Extra = map[string]any{"checkin_id": checkedIn.Checkin.CheckinID, "event_id": checkedIn.Checkin.EventID, "checked_in_at": checkedIn.Checkin.CheckedInAt.UTC(), "door": checkedIn.Checkin.Door}
 	case errors.As(err, &taken):
-		p.Extra, p.Retryable = unavailable(taken), taken.Undecided
+		p.Extra = unavailable(taken)
+		p.Retryable = taken.Undecided
 		if span, ok := errors.AsType[*engine.SpanUnavailableError](err); ok {
 			p.Extra["event_ids"] = span.EventIDs
 		}

@@ -43,7 +43,8 @@ func ClientAddrOfPeer(peer net.Addr, header func(name string) []string, trusted 
 	if tcp == nil && peer != nil { // of an application's listener
 		from, _ = netip.ParseAddrPort(peer.String())
 	}
-	if addr = plain(from.Addr()); !addr.IsValid() {
+	addr = plain(from.Addr())
+	if !addr.IsValid() {
 		return addr, false
 	}
 	if Within(trusted, addr) {
@@ -113,17 +114,22 @@ var googleFrontEnds = []netip.Prefix{netip.MustParsePrefix("35.191.0.0/16"), net
 
 // walk follows the proxies back from the last one, at addr, to the client.
 func walk(addr netip.Addr, trusted []netip.Prefix, forwardedFor, forwarded []string) (netip.Addr, bool) {
-	lines, read := forwardedFor, address
+	lines := forwardedFor
+	read := address
 	if len(lines) == 0 {
-		lines, read = forwarded, forwardedElement
+		lines = forwarded
+		read = forwardedElement
 	}
 	skipped := false // the last entry was the public address of the proxy at addr
 	for i := len(lines) - 1; i >= 0; i-- {
 		for rest, more := lines[i], true; more; {
 			var element string
 			comma := strings.LastIndexByte(rest, ',')
-			element, rest, more = rest[comma+1:], rest[:max(comma, 0)], comma >= 0
-			if element = strings.Trim(element, " \t"); element == "" {
+			element = rest[comma+1:]
+			rest = rest[:max(comma, 0)]
+			more = comma >= 0
+			element = strings.Trim(element, " \t")
+			if element == "" {
 				continue // empty elements of a list do not count (RFC 9110, 5.6.1.2)
 			}
 			before, ok := read(element)
@@ -131,10 +137,12 @@ func walk(addr netip.Addr, trusted []netip.Prefix, forwardedFor, forwarded []str
 				return addr, false
 			}
 			// An operator can replace Google's header with one that has only the client, so the first entry is never skipped.
-			if skipped = !skipped && (more || i > 0) && len(forwardedFor) > 0 && Within(googleFrontEnds, addr); skipped {
+			skipped = !skipped && (more || i > 0) && len(forwardedFor) > 0 && Within(googleFrontEnds, addr)
+			if skipped {
 				continue
 			}
-			if addr = before; !Within(trusted, addr) {
+			addr = before
+			if !Within(trusted, addr) {
 				return addr, true
 			}
 		}
@@ -174,7 +182,8 @@ func forwardedElement(s string) (addr netip.Addr, ok bool) {
 			if ok { // a second one
 				return netip.Addr{}, false
 			}
-			if addr, ok = address(value); !ok {
+			addr, ok = address(value)
+			if !ok {
 				return netip.Addr{}, false
 			}
 		}

@@ -30,7 +30,8 @@ func New(text string) (*Code, error) {
 	}
 	side := code.Bounds().Dx()
 	return &Code{side + 2*quietZone, func(x, y int) bool {
-		x, y = x-quietZone, y-quietZone
+		x -= quietZone
+		y -= quietZone
 		if x < 0 || y < 0 || x >= side || y >= side {
 			return false
 		}

@@ -37,7 +37,8 @@ func TestEveryPixelHasTheColorOfItsModule(t *testing.T) {
 			t.Fatalf("%d pixels a module: %v", each, err)
 		}
 		for i := range each * code.side * each * code.side {
-			x, y := i%(each*code.side), i/(each*code.side)
+			x := i % (each * code.side)
+			y := i / (each * code.side)
 			if red, _, _, _ := picture.At(x, y).RGBA(); (red == 0) != code.dark(x/each, y/each) {
 				t.Fatalf("%d pixels a module: the pixel at %d, %d is wrong", each, x, y)
 			}

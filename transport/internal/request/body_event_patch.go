@@ -106,7 +106,8 @@ func (d EventDocument) Apply(spec *engine.EventSpec) error {
 
 // replaceSaleEnd removes the event's other kind of end of sale if the patch sets one kind. The engine rejects a patch that sets both.
 func (d EventDocument) replaceSaleEnd(spec *engine.EventSpec) {
-	fixed, relative := d["offsale_at"] != nil, d["offsale_before_seconds"] != nil
+	fixed := d["offsale_at"] != nil
+	relative := d["offsale_before_seconds"] != nil
 	switch {
 	case fixed && !relative:
 		spec.OffsaleBeforeSeconds = nil

@@ -28,7 +28,8 @@ func TestSettingNames(t *testing.T) {
 // TestPatchKeepsWhatProgramsHaveSet: Go can give an event nil maps, and more prices than one request may have.
 func TestPatchKeepsWhatProgramsHaveSet(t *testing.T) {
 	spec := engine.EventSpec{VenueID: "v", EventDate: "2030-01-01", ChartID: "c", Timezone: "UTC"}
-	spec.TicketTypes, spec.SeatPrices = map[string]map[string]engine.Money{"member": nil}, map[string]engine.SeatPrice{}
+	spec.TicketTypes = map[string]map[string]engine.Money{"member": nil}
+	spec.SeatPrices = map[string]engine.SeatPrice{}
 	for i := range 1500 {
 		spec.SeatPrices[strings.Repeat("s", i+1)] = engine.SeatPrice{Money: engine.Money{Amount: 1<<53 - 1, Currency: "EUR"}}
 	}
@@ -76,7 +77,9 @@ func FuzzEventPatch(f *testing.F) {
 		var err error
 		testutil.AllocatesAtMost(t, 250*len(text), func() {
 			body := ReadObject(text)
-			if patch, err = EventPatch(body), body.Done(); err == nil {
+			patch = EventPatch(body)
+			err = body.Done()
+			if err == nil {
 				err = patch.Apply(&spec)
 			}
 		})

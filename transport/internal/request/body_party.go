@@ -20,7 +20,8 @@ func Party(body *Fields, maxQuantity int64) engine.SeatRequest {
 	}
 	both := body.Has("adjacent") && body.Has("apart")
 	adjacent := body.Flag("adjacent", true)
-	if r.Apart = body.Flag("apart", !adjacent); both && r.Apart == adjacent {
+	r.Apart = body.Flag("apart", !adjacent)
+	if both && r.Apart == adjacent {
 		body.Refuse("apart", "contradicts adjacent: give only one of them")
 	}
 	if body.Has("categories") {

@@ -35,7 +35,8 @@ func named[T any](body *Fields, name string, read func(*Fields) T) map[string]T 
 	if !body.Has(name) {
 		return nil
 	}
-	all, fields := map[string]T{}, body.Object(name)
+	all := map[string]T{}
+	fields := body.Object(name)
 	for _, key := range fields.Names() {
 		value := fields.Object(key)
 		all[key] = read(value)
@@ -72,7 +73,9 @@ func readFee(body *Fields) engine.Fee {
 		body.Refuse("per", "is missing: ticket or booking")
 	}
 	fee.Amount, fee.Percent = readAmountOrPercent(body)
-	fee.Only, fee.SkipFree, fee.Taxes = Choice(body, "only", pricing.Online, pricing.Counter), body.Flag("skip_free", false), readOwnTaxes(body)
+	fee.Only = Choice(body, "only", pricing.Online, pricing.Counter)
+	fee.SkipFree = body.Flag("skip_free", false)
+	fee.Taxes = readOwnTaxes(body)
 	return fee
 }
 
@@ -162,7 +165,8 @@ func readSeats(body *Fields, it *engine.ItemRequest) {
 	for i := range seats {
 		it.SeatIDs[i] = seats[i].SeatID
 	}
-	if seats = slices.DeleteFunc(seats, func(s engine.TicketRequest) bool { return s.Type == "" }); len(seats) > 0 {
+	seats = slices.DeleteFunc(seats, func(s engine.TicketRequest) bool { return s.Type == "" })
+	if len(seats) > 0 {
 		it.Tickets = seats
 	}
 }
@@ -203,7 +207,8 @@ func readTicketTypes(body *Fields, areaID string) (tickets []engine.TicketReques
 
 // AreaByType reads the ticket types of some places in an area. As in a claim, the remaining places are those without a type.
 func AreaByType(body *Fields, a engine.AreaRequest) []engine.TicketRequest {
-	tickets, rest := readTicketTypes(body, a.AreaID), a.Quantity
+	tickets := readTicketTypes(body, a.AreaID)
+	rest := a.Quantity
 	for _, t := range tickets {
 		rest -= t.Count
 	}

@@ -32,9 +32,16 @@ func Reservation(body *Fields, claimant func() string) engine.HoldRequest {
 	} else {
 		body.Forbid("is for requests with items only", "any_of", "same_seats")
 		it := readItem(body)
-		req.EventID, req.SeatIDs, req.Areas, req.Best = it.EventID, it.SeatIDs, it.Areas, it.Best
-		req.Expected, req.IfVersion, req.ChannelKey = it.Expected, it.IfVersion, it.ChannelKey
-		req.Tickets, req.Voucher, req.Package = it.Tickets, it.Voucher, body.OptionalText("package")
+		req.EventID = it.EventID
+		req.SeatIDs = it.SeatIDs
+		req.Areas = it.Areas
+		req.Best = it.Best
+		req.Expected = it.Expected
+		req.IfVersion = it.IfVersion
+		req.ChannelKey = it.ChannelKey
+		req.Tickets = it.Tickets
+		req.Voucher = it.Voucher
+		req.Package = body.OptionalText("package")
 		req.Through = body.OptionalText("through")
 	}
 	req.HolderID = claimant()
@@ -92,7 +99,8 @@ func HoldChange(body *Fields) (r engine.HoldChange) {
 	if body.Has("voucher") {
 		r.Voucher = new(body.TextOrEmpty("voucher"))
 	}
-	r.Reprice, r.ChannelKey = body.Flag("reprice", false), body.OptionalText("channel_key")
+	r.Reprice = body.Flag("reprice", false)
+	r.ChannelKey = body.OptionalText("channel_key")
 	r.FencingToken = uint64(body.OptionalInteger("fencing_token", 1, MaxExact))
 	return r
 }

@@ -60,12 +60,14 @@ var documents = sync.Pool{New: func() any { return new(document) }}
 
 // ReadObject reads text as one JSON object. If text is not one, Done says why.
 func ReadObject[T string | []byte](text T) *Fields {
-	s, d := string(text), documents.Get().(*document)
+	s := string(text)
+	d := documents.Get().(*document)
 	d.size = len(s)
 	f := d.object(nil, "body", noIndex)
 	if end := f.split(s, scan.Space(s, 0)); scan.Space(s, end) != len(s) || !utf8.ValidString(s) {
 		if err := wellFormed([]byte(s)); err != nil {
-			d.err, f.members = err, nil
+			d.err = err
+			f.members = nil
 		}
 	}
 	return f
@@ -128,7 +130,8 @@ func (f *Fields) split(text string, at int) int {
 		f.fail(f.path(), "must be an object, not "+jsonread.Kind(c))
 		return scan.Malformed
 	}
-	d, first := f.doc, len(f.doc.members)
+	d := f.doc
+	first := len(f.doc.members)
 	at, more := scan.First(text, at, '}')
 	for more {
 		nameEnd := scan.String(text, at)
@@ -145,8 +148,10 @@ func (f *Fields) split(text string, at int) int {
 		if len(f.members) < fewMembers && f.Has(name) {
 			f.Refuse(name, "is given twice")
 		}
-		d.members, f.names = append(d.members, member{name, text[value:end], uint16(firstEnd), uint16(len(d.ends) - firstEnd)}), f.names|nameBit(name)
-		if f.members = d.members[first:]; len(f.members) > maxMembers {
+		d.members = append(d.members, member{name, text[value:end], uint16(firstEnd), uint16(len(d.ends) - firstEnd)})
+		f.names |= nameBit(name)
+		f.members = d.members[first:]
+		if len(f.members) > maxMembers {
 			f.fail(f.path(), fmt.Sprintf("has more than %d fields", maxMembers))
 			return scan.Malformed
 		}
@@ -168,7 +173,8 @@ func (d *document) skipValue(text string, start int) int {
 	}
 	at, more := scan.First(text, start, ']')
 	for more {
-		if at = scan.Value(text, at, MaxDepth-2); len(d.ends) < maxEnds {
+		at = scan.Value(text, at, MaxDepth-2)
+		if len(d.ends) < maxEnds {
 			d.ends = append(d.ends, at-start)
 		}
 		at, more = scan.Next(text, at, ']')

@@ -27,7 +27,9 @@ func FuzzBody(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
 		body := ReadObject(data)
-		eventID, seats, holder := body.Text("event_id"), body.Texts("seat_ids"), body.Text("holder_id")
+		eventID := body.Text("event_id")
+		seats := body.Texts("seat_ids")
+		holder := body.Text("holder_id")
 		ttl := body.OptionalInteger("ttl_seconds", 1, 3600)
 		err := body.Done()
 		var p *problem.Problem

@@ -69,7 +69,8 @@ func (h *HeaderList) Values(name string) (values []string) {
 // Reset removes all lines, and keeps their memory.
 func (h *HeaderList) Reset() {
 	clear(h.lines)
-	h.lines, h.names = h.lines[:0], 0
+	h.lines = h.lines[:0]
+	h.names = 0
 }
 
 // HTTPHeader returns h, which is an http.Header or a *HeaderList, as an http.Header.
@@ -78,7 +79,8 @@ func HTTPHeader(h Header) http.Header {
 	if !ok {
 		return h.(http.Header)
 	}
-	all, values := make(http.Header, len(list.lines)), make([]string, len(list.lines))
+	all := make(http.Header, len(list.lines))
+	values := make([]string, len(list.lines))
 	for i, line := range list.lines {
 		name := http.CanonicalHeaderKey(line.name)
 		earlier := all[name]

@@ -59,7 +59,8 @@ func Objects[T any](f *Fields, name string, read func(*Fields) T) []T {
 		list = append(list, read(inner))
 		_ = inner.Done()        // f's Done returns this error too
 		if d.size > maxShared { // the next element reuses the memory; that of a short body is cleared by Free
-			d.objects, d.members = d.objects[:objects], d.members[:members]
+			d.objects = d.objects[:objects]
+			d.members = d.members[:members]
 		}
 	}
 	if len(list) == 0 {
@@ -189,7 +190,8 @@ func (f *Fields) Scalar(name string) any {
 
 // Value is like Scalar, but decodes objects and lists as encoding/json does. It returns false if the field is not given.
 func (f *Fields) Value(name string) (v any, given bool) {
-	given, v = f.Has(name), f.Scalar(name)
+	given = f.Has(name)
+	v = f.Scalar(name)
 	if raw, nested := v.(json.RawMessage); nested && f.admitUntyped(name, string(raw)) {
 		d := json.NewDecoder(bytes.NewReader(raw))
 		d.UseNumber()

@@ -125,7 +125,8 @@ func appendPrice(to []byte, price *engine.Price) []byte {
 	for _, d := range price.Discounts {
 		to = append(appendAmount(to, d.EventID, `"voucher":`, d.Voucher, d.Amount), "},"...)
 	}
-	if to = CloseList(to); price.Tax != nil {
+	to = CloseList(to)
+	if price.Tax != nil {
 		to = appendTax(append(to, `,"tax":`...), price.Tax)
 	}
 	return append(to, '}')
@@ -133,7 +134,8 @@ func appendPrice(to []byte, price *engine.Price) []byte {
 
 func appendTax(to []byte, b *tax.Breakdown) []byte {
 	to = AppendInt(AppendInt(AppendInt(to, `{"net":`, b.Net), `,"amount":`, b.Amount), `,"gross":`, b.Gross)
-	if to = appendNonzero(to, `,"untaxed":`, b.Untaxed); len(b.Rates) == 0 {
+	to = appendNonzero(to, `,"untaxed":`, b.Untaxed)
+	if len(b.Rates) == 0 {
 		return append(to, '}')
 	}
 	to = append(to, `,"rates":[`...)

@@ -87,7 +87,8 @@ func fill(v reflect.Value, random *rand.Rand, text string) {
 	case kind == reflect.Map:
 		v.Set(reflect.MakeMap(v.Type()))
 		for range random.IntN(4) {
-			key, value := reflect.New(v.Type().Key()).Elem(), reflect.New(v.Type().Elem()).Elem()
+			key := reflect.New(v.Type().Key()).Elem()
+			value := reflect.New(v.Type().Elem()).Elem()
 			fill(key, random, text)
 			fill(value, random, text)
 			v.SetMapIndex(key, value)

@@ -85,7 +85,8 @@ func (c *Cache) Answer(ctx context.Context, want *Wanted, coding string, ifNoneM
 		}
 	}
 	if e == nil {
-		if e, err = c.get(ctx, want, now); err != nil {
+		e, err = c.get(ctx, want, now)
+		if err != nil {
 			return nil, 0, err
 		}
 	}

@@ -67,7 +67,8 @@ func appendRequest(to []byte, r *engine.SeatRequest) []byte {
 	if len(r.Types) > 0 {
 		prefix := `,"ticket_types":{`
 		for _, name := range slices.Sorted(maps.Keys(r.Types)) {
-			to, prefix = AppendInt(AppendString(to, prefix, name), ":", r.Types[name]), ","
+			to = AppendInt(AppendString(to, prefix, name), ":", r.Types[name])
+			prefix = ","
 		}
 		to = append(to, '}')
 	}
@@ -90,7 +91,8 @@ func optionalTexts(to []byte, prefix string, list []string) []byte {
 		return to
 	}
 	for _, text := range list {
-		to, prefix = AppendString(to, prefix, text), ","
+		to = AppendString(to, prefix, text)
+		prefix = ","
 	}
 	return append(to, ']')
 }

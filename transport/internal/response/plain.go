@@ -84,7 +84,8 @@ func Event(e engine.Event) engine.Event {
 	e.StartsAt, e.CreatedAt = e.StartsAt.UTC(), e.CreatedAt.UTC()
 	e.OnsaleAt, e.OffsaleAt, e.PresaleAt, e.CancelledAt = UTC(e.OnsaleAt), UTC(e.OffsaleAt), UTC(e.PresaleAt), UTC(e.CancelledAt)
 	if e.Status == "" { // from an application's own engine, whose events neither change nor end
-		e.Status, e.SettingsVersion = engine.EventOpen, max(e.SettingsVersion, 1)
+		e.Status = engine.EventOpen
+		e.SettingsVersion = max(e.SettingsVersion, 1)
 	}
 	return e
 }

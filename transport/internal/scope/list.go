@@ -26,7 +26,8 @@ func (l List[T]) Page(ctx context.Context, after string, limit int) (items []T, 
 	items, next, err = l.Fill(ctx, after, limit)
 	if err == nil && next != "" && !Unlimited(Of(ctx)) {
 		var later []T
-		if later, _, err = l.Fill(ctx, next, 1); len(later) == 0 {
+		later, _, err = l.Fill(ctx, next, 1)
+		if len(later) == 0 {
 			next = ""
 		}
 	}
@@ -39,7 +40,8 @@ func (l List[T]) Fill(ctx context.Context, after string, limit int) (items []T, 
 	items = []T{}
 	for want := cmp.Or(limit, defaultLimit); ; after, limit = next, want-len(items) {
 		var got []T
-		if got, next, err = l.Read(after, limit); err != nil {
+		got, next, err = l.Read(after, limit)
+		if err != nil {
 			return nil, "", err
 		}
 		for i := range got {
@@ -58,7 +60,8 @@ func (l List[T]) Fill(ctx context.Context, after string, limit int) (items []T, 
 
 // Feed returns a page of the feed with only the items in q.Scope. Other items neither make a page nor end a wait.
 func Feed(ctx context.Context, read func(context.Context, engine.FeedQuery) (engine.FeedPage, error), q engine.FeedQuery) (engine.FeedPage, error) {
-	start, end := q.After, time.Now().Add(q.Wait)
+	start := q.After
+	end := time.Now().Add(q.Wait)
 	for dropped := false; ; {
 		page, err := read(ctx, q)
 		if err != nil || Unlimited(q.Scope) {
@@ -67,13 +70,16 @@ func Feed(ctx context.Context, read func(context.Context, engine.FeedQuery) (eng
 		all := len(page.Items)
 		page.Items = slices.DeleteFunc(slices.Clone(page.Items), func(it engine.FeedItem) bool { return !it.InScope(q.Scope) })
 		// An empty page with More can be due to a change of anybody that a later one has replaced.
-		if dropped = dropped || all > 0; len(page.Items) > 0 || !dropped && !page.More {
+		dropped = dropped || all > 0
+		if len(page.Items) > 0 || !dropped && !page.More {
 			return page, nil
 		}
-		if q.Wait = max(time.Until(end), 0); page.Next == q.After || !page.More && q.Wait == 0 {
+		q.Wait = max(time.Until(end), 0)
+		if page.Next == q.After || !page.More && q.Wait == 0 {
 			return engine.FeedPage{Next: cmp.Or(start, page.Next)}, nil
 		}
-		if q.After = page.Next; ctx.Err() != nil {
+		q.After = page.Next
+		if ctx.Err() != nil {
 			return engine.FeedPage{}, ctx.Err()
 		}
 	}

@@ -122,7 +122,9 @@ func (s *Service) readLink(c *dispatch.Request, guessed string) linkRequest {
 	}
 	body := c.Body()
 	r := linkRequest{origin: cmp.Or(strings.TrimSuffix(body.OptionalText("origin"), "/"), s.URL, guessed)}
-	r.Name, r.Role, r.Venues = body.Text("name"), access.Role(body.Text("role")), readVenues(body)
+	r.Name = body.Text("name")
+	r.Role = access.Role(body.Text("role"))
+	r.Venues = readVenues(body)
 	r.Validity = time.Duration(body.OptionalInteger("valid_seconds", 1, int64(access.MaxLinkValidity/time.Second))) * time.Second
 	r.Length = cmp.Or(time.Duration(body.OptionalInteger("session_seconds", 1, int64(access.MaxSessionLength/time.Second)))*time.Second, s.Length)
 	if s.RequireURL && r.origin == "" {

@@ -36,7 +36,8 @@ type options struct {
 }
 
 func (s *Service) options(context.Context, dispatch.None) (o options, err error) {
-	if o.Sessions = s.Access != nil; o.Sessions && s.Provider != nil {
+	o.Sessions = s.Access != nil
+	if o.Sessions && s.Provider != nil {
 		o.Provider = s.Provider.Name()
 	}
 	o.Mail = o.Sessions && s.Access.MailsLinks()

@@ -15,7 +15,8 @@ func Filled[T any]() (v T) {
 }
 
 func fill(v reflect.Value, n *int) {
-	switch *n++; {
+	*n++
+	switch {
 	case v.Type() == reflect.TypeFor[time.Time]():
 		v.Set(reflect.ValueOf(time.Unix(int64(*n), 1).UTC()))
 	case v.Type() == reflect.TypeFor[netip.Addr]():
@@ -31,7 +32,8 @@ func fill(v reflect.Value, n *int) {
 		v.Set(reflect.MakeSlice(v.Type(), 1, 1))
 		fill(v.Index(0), n)
 	case v.Kind() == reflect.Map:
-		key, value := reflect.New(v.Type().Key()).Elem(), reflect.New(v.Type().Elem()).Elem()
+		key := reflect.New(v.Type().Key()).Elem()
+		value := reflect.New(v.Type().Elem()).Elem()
 		fill(key, n)
 		fill(value, n)
 		v.Set(reflect.MakeMap(v.Type()))

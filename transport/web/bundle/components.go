@@ -26,7 +26,8 @@ func components(sources string) (map[string][]byte, error) {
 		name, source, banner string
 		plugins              []api.Plugin
 	}
-	files, versions := map[string][]byte{}, map[string]string{}
+	files := map[string][]byte{}
+	versions := map[string]string{}
 	for _, folder := range []string{"onsale", "season"} {
 		name := folder + ".js"
 		made, err := build(api.BuildOptions{EntryPoints: []string{filepath.Join(sources, folder, name)}, Plugins: []api.Plugin{stylesAsText}})
@@ -35,7 +36,8 @@ func components(sources string) (map[string][]byte, error) {
 		}
 		// The version is that of content.File, so that browsers keep the file, and never pair it with another release's.
 		sum := sha256.Sum256(made[0].Contents)
-		files[name], versions[name] = made[0].Contents, "?v="+base64.RawURLEncoding.EncodeToString(sum[:16])
+		files[name] = made[0].Contents
+		versions[name] = "?v=" + base64.RawURLEncoding.EncodeToString(sum[:16])
 	}
 	whole := []api.Plugin{stylesAsText, onDemand("./", versions)}
 	bundles := []bundle{

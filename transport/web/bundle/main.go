@@ -83,9 +83,15 @@ const clientBanner = `/* Usher's client for browsers and Node 20 or later. See d
 
 // build bundles modules for all browsers that have been current since 2022.
 func build(o api.BuildOptions) ([]api.OutputFile, error) {
-	o.Bundle, o.Format, o.Target, o.Charset = true, api.FormatESModule, api.ES2022, api.CharsetUTF8
-	o.MinifyWhitespace, o.MinifySyntax, o.MinifyIdentifiers = true, true, true
-	o.Outdir, o.LogLevel = "out", api.LogLevelWarning
+	o.Bundle = true
+	o.Format = api.FormatESModule
+	o.Target = api.ES2022
+	o.Charset = api.CharsetUTF8
+	o.MinifyWhitespace = true
+	o.MinifySyntax = true
+	o.MinifyIdentifiers = true
+	o.Outdir = "out"
+	o.LogLevel = api.LogLevelWarning
 	made := api.Build(o)
 	if len(made.Errors) > 0 {
 		return nil, errors.New(made.Errors[0].Text)

@@ -43,7 +43,9 @@ func serve(address string, lean bool) error {
 	}
 	sockets := centrifuge.WebsocketConfig{PingPongConfig: centrifuge.PingPongConfig{PingInterval: time.Hour}} // none during a run
 	if lean {
-		sockets.ReadBufferSize, sockets.UseWriteBufferPool, sockets.ProcessCommandsOffReadLoop = 256, true, true
+		sockets.ReadBufferSize = 256
+		sockets.UseWriteBufferPool = true
+		sockets.ProcessCommandsOffReadLoop = true
 	}
 	mux := http.NewServeMux()
 	mux.Handle("GET /live", centrifuge.NewWebsocketHandler(node, sockets))

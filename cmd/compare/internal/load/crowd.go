@@ -49,7 +49,8 @@ func parseCrowd(out []byte) (Figures, error) {
 		if p.Unit == "seconds" {
 			scale = 1 / p.Seconds
 		}
-		f.Costs[p.Name+", gateway"], f.Costs[p.Name+", nodes"] = scale*p.Gateway, scale*p.Nodes
+		f.Costs[p.Name+", gateway"] = scale * p.Gateway
+		f.Costs[p.Name+", nodes"] = scale * p.Nodes
 		if p.Name == "lobby" {
 			f.PerSecond = p.Units / p.Seconds
 		}

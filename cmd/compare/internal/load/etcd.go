@@ -82,7 +82,8 @@ type etcdCallers struct {
 func (c *etcdCallers) run(ctx context.Context, callers int, d time.Duration) (Figures, error) {
 	ctx, cancel := context.WithTimeout(ctx, d+30*time.Second)
 	defer cancel()
-	took, errs := make([][]time.Duration, callers), make([]error, callers)
+	took := make([][]time.Duration, callers)
+	errs := make([]error, callers)
 	start := time.Now()
 	var wg sync.WaitGroup
 	for i := range callers {

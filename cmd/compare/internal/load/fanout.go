@@ -135,7 +135,8 @@ func watch(ws *websocket.Conn, watcher int, changes []delivery) error {
 	var frame bytes.Buffer
 	for n := 0; ; n++ {
 		_, r, err := ws.NextReader()
-		if frame.Reset(); err == nil {
+		frame.Reset()
+		if err == nil {
 			_, err = frame.ReadFrom(r)
 		}
 		if err != nil {
@@ -145,7 +146,8 @@ func watch(ws *websocket.Conn, watcher int, changes []delivery) error {
 			return fmt.Errorf("watcher %d got %s in place of change %d", watcher, &frame, n)
 		}
 		c := &changes[n]
-		if c.arrived[watcher] = time.Now(); int(c.count.Add(1)) == len(c.arrived) {
+		c.arrived[watcher] = time.Now()
+		if int(c.count.Add(1)) == len(c.arrived) {
 			close(c.done)
 		}
 	}

@@ -31,7 +31,8 @@ func gatewayFanOut(ctx context.Context, lab *process.Lab, watchers, seats int, d
 	}
 	keys := map[string]usherKey{}
 	for _, role := range []string{"admin", "shop"} {
-		if keys[role], err = createKey(ctx, lab, node, role); err != nil {
+		keys[role], err = createKey(ctx, lab, node, role)
+		if err != nil {
 			return Figures{}, err
 		}
 	}

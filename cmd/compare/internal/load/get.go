@@ -44,7 +44,9 @@ func parseWrk(out []byte) (Figures, error) {
 	if failed := wrkError.Find(out); failed != nil {
 		return Figures{}, fmt.Errorf("wrk: %s", failed)
 	}
-	rate, p50, p99 := wrkRate.FindSubmatch(out), wrkP50.FindSubmatch(out), wrkP99.FindSubmatch(out)
+	rate := wrkRate.FindSubmatch(out)
+	p50 := wrkP50.FindSubmatch(out)
+	p99 := wrkP99.FindSubmatch(out)
 	if rate == nil || p50 == nil || p99 == nil {
 		return Figures{}, fmt.Errorf("wrk printed an unknown report: %q", out)
 	}

@@ -44,7 +44,8 @@ func startPostgres(ctx context.Context, lab *process.Lab, settings ...string) (p
 	if err != nil {
 		return 0, err
 	}
-	if port, err = lab.Port(); err != nil {
+	port, err = lab.Port()
+	if err != nil {
 		return 0, err
 	}
 	if _, err := lab.Output(ctx, "initdb", "--no-sync", "--auth", "trust", "--username", "postgres", "--pgdata", dir); err != nil {
@@ -113,7 +114,8 @@ func pgbench(ctx context.Context, lab *process.Lab, to []string, clients int, d 
 		if err != nil {
 			return Figures{}, err
 		}
-		if took, err = pgbenchLog(took, lines); err != nil {
+		took, err = pgbenchLog(took, lines)
+		if err != nil {
 			return Figures{}, err
 		}
 	}

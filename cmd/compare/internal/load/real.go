@@ -97,7 +97,8 @@ func (r Real) sell(ctx context.Context, inv inventory, d time.Duration) (Figures
 		if err != nil {
 			return Figures{}, err
 		}
-		elapsed, latencies = elapsed+time.Since(start), append(latencies, took...)
+		elapsed += time.Since(start)
+		latencies = append(latencies, took...)
 		free, err := inv.free(ctx, event)
 		if err != nil {
 			return Figures{}, err

@@ -94,7 +94,8 @@ func (p *postgresInventory) claim(ctx context.Context, connection int, claims []
 	responses := make([]response, len(claims))
 	var batch pgx.Batch
 	for i := range claims {
-		c, r := &claims[i], &responses[i]
+		c := &claims[i]
+		r := &responses[i]
 		query := batch.Queue("SELECT * FROM claim($1, $2, $3, $4, $5, $6, $7)", c.event, c.holder, c.admission, c.key, c.request(), c.quantity, c.seats)
 		query.QueryRow(func(row pgx.Row) error {
 			var expires time.Time

@@ -131,7 +131,8 @@ func (r *redisInventory) command(client rueidis.Client, c *claim, now, expires s
 	}
 	seats := make([]string, len(c.seats))
 	for k, seat := range c.seats {
-		keys, seats[k] = append(keys, seatKey(c.event, seat)), strconv.Itoa(seat)
+		keys = append(keys, seatKey(c.event, seat))
+		seats[k] = strconv.Itoa(seat)
 	}
 	return client.B().Evalsha().Sha1(r.script).Numkeys(int64(len(keys))).Key(keys...).
 		Arg(c.request(), c.admission, now, expires, strconv.Itoa(c.quantity), strings.Join(seats, " ")).Build()

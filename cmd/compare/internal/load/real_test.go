@@ -71,7 +71,9 @@ func (s *sale) buyer(d time.Duration) claim {
 
 // wants returns a claim of the buyer, with a new key, for the n seats from first on, or for the best n.
 func (s *sale) wants(c claim, first, n int) claim {
-	c.key, c.quantity, c.seats = s.newName(), n, nil
+	c.key = s.newName()
+	c.quantity = n
+	c.seats = nil
 	for i := 0; i < n && !s.Best; i++ {
 		c.seats = append(c.seats, first+i)
 	}
@@ -95,9 +97,12 @@ func (s *sale) expect(c claim, refused string, sold int) response {
 }
 
 func testAdmission(s *sale) {
-	good, other := s.wants(s.buyer(time.Hour), 0, 2), s.buyer(time.Hour)
-	stranger, borrowed := good, good
-	stranger.holder, borrowed.admission = "stranger", other.admission
+	good := s.wants(s.buyer(time.Hour), 0, 2)
+	other := s.buyer(time.Hour)
+	stranger := good
+	borrowed := good
+	stranger.holder = "stranger"
+	borrowed.admission = other.admission
 	s.expect(stranger, notAdmitted, 0)
 	s.expect(borrowed, notAdmitted, 0)
 	s.expect(s.wants(s.buyer(-time.Minute), 0, 2), notAdmitted, 0)

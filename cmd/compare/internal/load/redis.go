@@ -44,12 +44,14 @@ func startRedis(ctx context.Context, lab *process.Lab, program string, flags ...
 	if err != nil {
 		return nil, 0, err
 	}
-	if port, err = lab.Port(); err != nil {
+	port, err = lab.Port()
+	if err != nil {
 		return nil, 0, err
 	}
 	args := []string{"--port", strconv.Itoa(port), "--bind", "127.0.0.1", "--dir", dir, "--save", "", "--appendonly", "yes", "--appendfsync", "always"}
 	options := process.Options{Name: fmt.Sprint(program, "-", port), Ready: process.Listening(port)}
-	if server, err = lab.Start(ctx, options, program, append(args, flags...)...); err != nil {
+	server, err = lab.Start(ctx, options, program, append(args, flags...)...)
+	if err != nil {
 		return nil, 0, err
 	}
 	server.Addr = fmt.Sprint("127.0.0.1:", port)

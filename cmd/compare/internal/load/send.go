@@ -16,7 +16,8 @@ func send[Claim, Response any](
 	ctx context.Context, connections, batch int, claim func(ctx context.Context, connection int, claims []Claim) ([]Response, error),
 	claims []Claim, deadline time.Time,
 ) ([]Response, []time.Duration, error) {
-	responses, took := make([]Response, len(claims)), make([]time.Duration, len(claims))
+	responses := make([]Response, len(claims))
+	took := make([]time.Duration, len(claims))
 	errs := make([]error, connections)
 	var next atomic.Int64
 	var wg sync.WaitGroup
@@ -31,7 +32,8 @@ func send[Claim, Response any](
 				got, errs[c] = claim(ctx, c, claims[from:min(from+batch, len(claims))])
 				latency := time.Since(start)
 				for i := range got {
-					responses[from+i], took[from+i] = got[i], latency
+					responses[from+i] = got[i]
+					took[from+i] = latency
 				}
 			}
 		})

@@ -69,12 +69,15 @@ func (t RoundTrips) sell(ctx context.Context, s seller, claims []claim, d time.D
 		return Figures{}, err
 	}
 
-	cpuBefore, start := s.servers.CPU(), time.Now()
+	cpuBefore := s.servers.CPU()
+	start := time.Now()
 	responses, latencies, err := clients.run(ctx, rest, t.Rate, d)
 	if err != nil {
 		return Figures{}, err
 	}
-	elapsed, cpu, n := time.Since(start), s.servers.CPU()-cpuBefore, float64(len(responses))
+	elapsed := time.Since(start)
+	cpu := s.servers.CPU() - cpuBefore
+	n := float64(len(responses))
 	f := Figures{PerSecond: n / elapsed.Seconds(), Costs: map[string]float64{CPU: float64(cpu.Microseconds()) / n}}
 	f.latencies(latencies)
 	return f, t.audit(ctx, s, claims, slices.Concat(early, responses))

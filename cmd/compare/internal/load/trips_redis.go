@@ -68,7 +68,8 @@ func (g *redisGroup) disconnect() {
 
 // prepare admits the buyers, and encodes their claims.
 func (g *redisGroup) prepare(ctx context.Context, claims []claim) (seller, error) {
-	primary, replicated := g.copies[0], len(g.copies) > 1
+	primary := g.copies[0]
+	replicated := len(g.copies) > 1
 	for _, replica := range g.copies[1:] {
 		if err := process.Await(ctx, "a replica", replica.following); err != nil {
 			return seller{}, err

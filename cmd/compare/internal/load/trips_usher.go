@@ -71,7 +71,8 @@ func (c Cluster) start(ctx context.Context, lab *process.Lab, n int) (process.Ti
 	advertised := slices.Clone(peers)
 	if c.Delay > 0 {
 		for i, peer := range peers {
-			if advertised[i], err = startRelay(ctx, peer, c.Delay/2); err != nil {
+			advertised[i], err = startRelay(ctx, peer, c.Delay/2)
+			if err != nil {
 				return nil, err
 			}
 		}
@@ -104,7 +105,8 @@ func (u *usherSale) open(ctx context.Context, lab *process.Lab, claims []claim) 
 	if err := importChart(ctx, lab, "http://"+leader.Addr, "stadium", u.seats); err != nil {
 		return err
 	}
-	if u.event, err = postEvent(ctx, leader.Addr, realEvent); err != nil {
+	u.event, err = postEvent(ctx, leader.Addr, realEvent)
+	if err != nil {
 		return err
 	}
 	if err := u.admit(ctx, leader.Addr, claims); err != nil {
@@ -176,7 +178,8 @@ func (u *usherSale) free(ctx context.Context, node int) (free []int, _ error) {
 
 // readHold reads the HTTP response to a claim.
 func readHold(in *bufio.Reader) (got response, _ error) {
-	created, size := false, 0
+	created := false
+	size := 0
 	for {
 		line, err := in.ReadSlice('\n')
 		if err != nil {

@@ -127,7 +127,8 @@ func startNode(ctx context.Context, lab *process.Lab, seats int, flags ...string
 	if err != nil {
 		return nil, "", err
 	}
-	if event, err = createEvent(ctx, lab, "http://"+nodes[0].Addr, seats); err == nil {
+	event, err = createEvent(ctx, lab, "http://"+nodes[0].Addr, seats)
+	if err == nil {
 		_, err = lab.Output(ctx, "usher", "key", "create", "--name", "gateway", "--role", "gateway", "--out", gatewayKey, "--admin", nodes[0].Admin)
 	}
 	return nodes[0], event, err

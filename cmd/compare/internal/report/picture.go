@@ -106,11 +106,16 @@ func (p Picture) legend(c draw.Canvas) {
 // panel returns an empty chart whose scales are logarithmic.
 func (p Picture) panel(title string) *plot.Plot {
 	c := plot.New()
-	c.Title.Text, c.Title.TextStyle, c.Title.Padding = title, style(labelSize, text.XCenter), gap/2
-	c.X.Scale, c.Y.Scale = plot.LogScale{}, plot.LogScale{}
+	c.Title.Text = title
+	c.Title.TextStyle = style(labelSize, text.XCenter)
+	c.Title.Padding = gap / 2
+	c.X.Scale = plot.LogScale{}
+	c.Y.Scale = plot.LogScale{}
 	xs := p.xs()
-	c.X.Tick.Marker, c.Y.Tick.Marker = at(xs), steps{}
-	if c.X.Min, c.X.Max = xs[0], xs[len(xs)-1]; len(xs) == 1 {
+	c.X.Tick.Marker = at(xs)
+	c.Y.Tick.Marker = steps{}
+	c.X.Min, c.X.Max = xs[0], xs[len(xs)-1]
+	if len(xs) == 1 {
 		widen(&c.X)
 	}
 	for _, a := range []*plot.Axis{&c.X, &c.Y} {
@@ -164,8 +169,10 @@ func (l Line) add(c *plot.Plot, value func(Point) Spread) error {
 	if err != nil {
 		return err
 	}
-	line.LineStyle, marks.GlyphStyle = l.stroke(), l.glyph()
-	whiskers.LineStyle, whiskers.CapWidth = l.stroke(), 5
+	line.LineStyle = l.stroke()
+	marks.GlyphStyle = l.glyph()
+	whiskers.LineStyle = l.stroke()
+	whiskers.CapWidth = 5
 	whiskers.LineStyle.Width = 0.8
 	c.Add(line, whiskers, marks)
 	return nil
@@ -213,9 +220,11 @@ func (steps) Ticks(low, high float64) (ticks []plot.Tick) {
 func widen(a *plot.Axis) {
 	switch {
 	case a.Min > a.Max: // without data
-		a.Min, a.Max = 1, 10
+		a.Min = 1
+		a.Max = 10
 	case a.Min == a.Max:
-		a.Min, a.Max = a.Min/2, a.Max*2
+		a.Min = a.Min / 2
+		a.Max = a.Max * 2
 	}
 	ten := math.Pow(10, math.Floor(math.Log10(a.Min)))
 	for _, f := range []float64{5, 2, 1} {

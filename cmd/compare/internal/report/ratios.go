@@ -19,22 +19,28 @@ type Ratio struct {
 // WriteRatios writes a picture with a bar for each ratio, from 1 to its median, and a mark at its goal.
 func WriteRatios(path string, ratios []Ratio) error {
 	c := plot.New()
-	c.X.Scale, c.X.Tick.Marker = plot.LogScale{}, at{0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1000}
+	c.X.Scale = plot.LogScale{}
+	c.X.Tick.Marker = at{0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1000}
 	c.X.Tick.Label.Font = style(labelSize-1, 0).Font
-	c.X.Min, c.X.Max = 0.5, 2
-	c.Y.Min, c.Y.Max = -0.5, float64(len(ratios))-0.5
+	c.X.Min = 0.5
+	c.X.Max = 2
+	c.Y.Min = -0.5
+	c.Y.Max = float64(len(ratios)) - 0.5
 	c.HideY()
 	grid := plotter.NewGrid()
-	grid.Horizontal.Width, grid.Vertical.Color = 0, color.Gray{0xCC}
+	grid.Horizontal.Width = 0
+	grid.Vertical.Color = color.Gray{0xCC}
 	c.Add(grid, bars(ratios))
 	for _, r := range ratios {
 		for _, x := range []float64{r.Times.Low, r.Times.High, r.Goal} {
 			if x > 0 {
-				c.X.Min, c.X.Max = min(c.X.Min, x), max(c.X.Max, x)
+				c.X.Min = min(c.X.Min, x)
+				c.X.Max = max(c.X.Max, x)
 			}
 		}
 	}
-	c.X.Min, c.X.Max = c.X.Min/1.1, c.X.Max*1.1
+	c.X.Min = c.X.Min / 1.1
+	c.X.Max = c.X.Max * 1.1
 	var names, numbers vg.Length
 	for _, r := range ratios {
 		names, numbers = max(names, style(labelSize, 0).Width(r.Name)), max(numbers, style(labelSize, 0).Width(r.text()))

@@ -51,7 +51,8 @@ func (c *Config) Option() kong.Option {
 		if flag == nil {
 			return nil
 		}
-		c.ctx, c.file = ctx, string(ctx.FlagValue(flag).(configPath))
+		c.file = string(ctx.FlagValue(flag).(configPath))
+		c.ctx = ctx
 		if c.file == "" {
 			return nil
 		}
@@ -118,7 +119,8 @@ func (c *Config) add(p yamlPair, dir string) (err error) {
 		return fmt.Errorf("%s is already set in line %d", flag.Name, first.line)
 	}
 	e := configEntry{line: p.key.Line}
-	if e.texts, err = textsOf(p.value, flag, dir); err == nil {
+	e.texts, err = textsOf(p.value, flag, dir)
+	if err == nil {
 		e.value, err = decodeValue(e.texts, flag)
 	}
 	c.entries[flag] = e

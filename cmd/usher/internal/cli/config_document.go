@@ -63,13 +63,15 @@ func readConfigFile(file string) (raw []byte, dir string, err error) {
 	if info.IsDir() {
 		return nil, "", fmt.Errorf("%s is a directory", file)
 	}
-	if raw, err = io.ReadAll(io.LimitReader(f, maxConfigFile+1)); err != nil {
+	raw, err = io.ReadAll(io.LimitReader(f, maxConfigFile+1))
+	if err != nil {
 		return nil, "", err
 	}
 	if len(raw) > maxConfigFile {
 		return nil, "", fmt.Errorf("%s has more than %d MiB, so it is not a configuration file", file, maxConfigFile>>20)
 	}
-	if dir = filepath.Dir(file); !info.Mode().IsRegular() || dir == "/dev" || dir == "/dev/fd" {
+	dir = filepath.Dir(file)
+	if !info.Mode().IsRegular() || dir == "/dev" || dir == "/dev/fd" {
 		dir = "."
 	}
 	dir, err = filepath.Abs(dir)

@@ -28,15 +28,22 @@ const byDefault = "default"
 func (c *Config) settings() (all []setting) {
 	for _, flag := range ConfigKeys(c.ctx.Selected()) {
 		s := setting{flag: flag}
-		switch given, variable, e := c.onCommandLine(flag), variableOf(flag), c.inFile(flag); {
+		given := c.onCommandLine(flag)
+		variable := variableOf(flag)
+		e := c.inFile(flag)
+		switch {
 		case given != nil:
-			s.source, s.texts = "--"+flag.Name, given[len(given)-1:]
+			s.source = "--" + flag.Name
+			s.texts = given[len(given)-1:]
 		case variable != "":
-			s.source, s.texts = variable, []string{os.Getenv(variable)}
+			s.source = variable
+			s.texts = []string{os.Getenv(variable)}
 		case e.value != nil:
-			s.source, s.texts = fmt.Sprintf("%s:%d", c.file, e.line), e.texts
+			s.source = fmt.Sprintf("%s:%d", c.file, e.line)
+			s.texts = e.texts
 		case flag.Default != "":
-			s.source, s.texts = byDefault, []string{flag.Default}
+			s.source = byDefault
+			s.texts = []string{flag.Default}
 		default:
 			continue
 		}
@@ -94,7 +101,8 @@ func (c *Config) Show(w io.Writer) error {
 	for _, s := range c.settings() {
 		key := &yaml.Node{Kind: yaml.ScalarNode, Value: s.flag.Name}
 		if s.flag.Tag.Group != group {
-			if key.HeadComment = "# " + s.flag.Tag.Group; group != "" {
+			key.HeadComment = "# " + s.flag.Tag.Group
+			if group != "" {
 				key.HeadComment = "\n" + key.HeadComment
 			}
 			group = s.flag.Tag.Group
@@ -125,7 +133,8 @@ func (s setting) node() (*yaml.Node, error) {
 		text = redact(s.flag, text)
 		if IsPath(s.flag) && text != "" && !isRedacted(text) {
 			var err error
-			if text, err = filepath.Abs(text); err != nil {
+			text, err = filepath.Abs(text)
+			if err != nil {
 				return nil, err
 			}
 		}
@@ -167,7 +176,8 @@ func (c *Config) Explain(err error) error {
 	if c.ctx == nil {
 		return err
 	}
-	text, named := err.Error(), flagInText.FindAllString(err.Error(), -1)
+	text := err.Error()
+	named := flagInText.FindAllString(err.Error(), -1)
 	var sources []string
 	for _, s := range c.settings() {
 		for _, value := range s.texts {

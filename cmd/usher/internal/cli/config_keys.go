@@ -14,7 +14,8 @@ import (
 
 // flagOf returns the flag that a key names. A key has one spelling, so that a search for it finds every file that sets it.
 func flagOf(p yamlPair, command *kong.Node, app *kong.Application) (*kong.Flag, error) {
-	key, flags := p.key.Value, ConfigKeys(command)
+	key := p.key.Value
+	flags := ConfigKeys(command)
 	if f := flagNamed(flags, key); f != nil && p.key.Kind == yaml.ScalarNode {
 		return f, nil
 	}
@@ -80,7 +81,8 @@ const maxSuggestions = 4
 // suggestKeys returns the names that a key was probably meant to be: another spelling, the nearest ones after a typo, or else those
 // that contain it or that it begins with.
 func suggestKeys(flags []*kong.Flag, key string) (meant []string) {
-	if meant = spelledLike(flags, key); meant != nil {
+	meant = spelledLike(flags, key)
+	if meant != nil {
 		return meant
 	}
 	key = letters(key)
@@ -90,7 +92,8 @@ func suggestKeys(flags []*kong.Flag, key string) (meant []string) {
 		name := letters(f.Name)
 		switch d := editDistance(name, key); {
 		case d < least:
-			meant, least = []string{f.Name}, d
+			meant = []string{f.Name}
+			least = d
 		case d == least:
 			meant = append(meant, f.Name)
 		case len(key) >= 3 && strings.Contains(name, key), strings.HasPrefix(key, name):

@@ -74,7 +74,12 @@ func redact(flag *kong.Flag, text string) string {
 // redactURL removes a URL's user, password, parameters and fragment, and its path if that is a secret, as a webhook's often is.
 func redactURL(text string, secretPath bool) string {
 	m := urlParts.FindStringSubmatch(text)
-	scheme, user, host, path, query, fragment := m[1], m[2], m[3], m[4], m[5], m[6]
+	scheme := m[1]
+	user := m[2]
+	host := m[3]
+	path := m[4]
+	query := m[5]
+	fragment := m[6]
 	switch {
 	case strings.EqualFold(scheme, "file://") || filepath.IsAbs(text):
 		return text

@@ -22,7 +22,8 @@ import (
 // YAML does not, so 0123, 1.10 and off stay as they are written.
 func textsOf(n *yaml.Node, flag *kong.Flag, dir string) (texts []string, err error) {
 	items := []*yaml.Node{n}
-	switch n = unaliased(n); {
+	n = unaliased(n)
+	switch {
 	case isNull(n):
 		return nil, nil
 	case n.Kind == yaml.SequenceNode && flag.IsSlice():

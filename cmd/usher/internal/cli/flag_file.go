@@ -24,7 +24,8 @@ func (f File) ChartID() string {
 	name := filepath.Base(string(f))
 	name = strings.ToLower(unidecode.Unidecode(strings.TrimSuffix(name, filepath.Ext(name))))
 	id := strings.Trim(notInID.ReplaceAllString(name, "-"), "-.")
-	if id = id[:min(len(id), chart.MaxID)]; id == "" {
+	id = id[:min(len(id), chart.MaxID)]
+	if id == "" {
 		return "hall"
 	}
 	return id

@@ -26,7 +26,8 @@ func ValueList(values []string, begins func(string) bool) (all []string) {
 }
 
 func appendValue(all []string, v string) []string {
-	if v = strings.TrimSpace(v); v != "" {
+	v = strings.TrimSpace(v)
+	if v != "" {
 		all = append(all, v)
 	}
 	return all

@@ -12,7 +12,8 @@ func Pairs(texts []string, want string) (map[string]string, error) {
 	all := make(map[string]string, len(texts))
 	for _, text := range texts {
 		name, value, ok := strings.Cut(text, "=")
-		if name = strings.TrimSpace(name); !ok || name == "" {
+		name = strings.TrimSpace(name)
+		if !ok || name == "" {
 			return nil, fmt.Errorf("%q: want %s", text, want)
 		}
 		if _, twice := all[name]; twice {
@@ -31,7 +32,8 @@ func Counts(texts []string, want string) (map[string]int, error) {
 	}
 	all := make(map[string]int, len(given))
 	for name, text := range given {
-		if all[name], err = strconv.Atoi(text); err != nil {
+		all[name], err = strconv.Atoi(text)
+		if err != nil {
 			return nil, fmt.Errorf("%q: want %s", name+"="+text, want)
 		}
 	}

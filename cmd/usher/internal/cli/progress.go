@@ -32,7 +32,9 @@ func (t *Term) Progress(units string) *Progress {
 func (p *Progress) Set(done, total int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.done, p.total = done, max(total, done, 1); time.Since(p.drawnAt) >= p.every {
+	p.done = done
+	p.total = max(total, done, 1)
+	if time.Since(p.drawnAt) >= p.every {
 		p.draw()
 	}
 }
@@ -44,7 +46,8 @@ func (p *Progress) End() {
 	if p.drawn == "" {
 		return
 	}
-	if p.draw(); p.live {
+	p.draw()
+	if p.live {
 		fmt.Fprintln(p.out)
 	}
 }
@@ -59,5 +62,6 @@ func (p *Progress) draw() {
 	default:
 		fmt.Fprintln(p.out, bar)
 	}
-	p.drawn, p.drawnAt = bar, time.Now()
+	p.drawn = bar
+	p.drawnAt = time.Now()
 }

@@ -161,13 +161,15 @@ func (a *API) request(ctx context.Context, r Request) (req *http.Request, err er
 	body, isRaw := r.Body.([]byte)
 	isJSON := !isRaw && r.Body != nil
 	if isJSON {
-		if body, err = json.Marshal(r.Body); err != nil {
+		body, err = json.Marshal(r.Body)
+		if err != nil {
 			return nil, err
 		}
 	}
 	// The URL is parsed as a whole, because ids in the path are escaped already.
 	target := strings.TrimSuffix(a.Base.String(), "/") + r.Path
-	if req, err = http.NewRequestWithContext(ctx, r.Method, target, bytes.NewReader(body)); err != nil {
+	req, err = http.NewRequestWithContext(ctx, r.Method, target, bytes.NewReader(body))
+	if err != nil {
 		return nil, err
 	}
 	maps.Copy(req.Header, a.header)

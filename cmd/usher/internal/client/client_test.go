@@ -19,7 +19,8 @@ func TestServerThatStarts(t *testing.T) {
 		if err != nil {
 			t.Error(err)
 		}
-		if bodies = append(bodies, string(body)); len(bodies) < 3 {
+		bodies = append(bodies, string(body))
+		if len(bodies) < 3 {
 			w.Header().Set("Content-Type", "application/problem+json")
 			w.WriteHeader(http.StatusServiceUnavailable)
 			fmt.Fprint(w, `{"status":503,"code":"starting","retryable":true,"outcome":"not_applied"}`)
@@ -79,7 +80,8 @@ func TestAddressesAsPeopleWriteThem(t *testing.T) {
 	} {
 		a, err := At("--server", text, DefaultServer)
 		if got := ""; err == nil {
-			if got = a.Base.String(); got != want {
+			got = a.Base.String()
+			if got != want {
 				t.Errorf("%q became %q, want %q", text, got, want)
 			}
 		} else if want != "" {

@@ -30,7 +30,8 @@ var drawColumns = []string{"entrant", "tier", "place"}
 // ReadDrawList reads the CSV of GET /v1/events/{event_id}/room/entrants. sizeHint is the expected number of entrants.
 func ReadDrawList(r io.Reader, sizeHint int) (*DrawList, error) {
 	in := csv.NewReader(r)
-	in.ReuseRecord, in.FieldsPerRecord = true, len(drawColumns)
+	in.ReuseRecord = true
+	in.FieldsPerRecord = len(drawColumns)
 	head, err := in.Read()
 	if err != nil || !slices.Equal(head, drawColumns) {
 		return nil, fmt.Errorf("line 1 is not %q: this is not the list of a draw: %w", drawColumns, cmp.Or(err, errNoDrawList))
@@ -63,7 +64,8 @@ func (d *DrawList) add(fields []string) error {
 	}
 	lane := slices.Index(d.Tiers, fields[1])
 	if lane < 0 {
-		if lane = len(d.Tiers); lane > waitroom.MaxTiers {
+		lane = len(d.Tiers)
+		if lane > waitroom.MaxTiers {
 			return fmt.Errorf("tier %q is one too many: at most %d are allowed", fields[1], waitroom.MaxTiers)
 		}
 		d.Tiers = append(d.Tiers, strings.Clone(fields[1])) // the field would keep its whole line in memory
@@ -72,7 +74,8 @@ func (d *DrawList) add(fields []string) error {
 	if err != nil {
 		return fmt.Errorf("place %q is not a number", fields[2])
 	}
-	e.Lane, e.Place = uint8(lane), uint32(place)
+	e.Lane = uint8(lane)
+	e.Place = uint32(place)
 	d.Entrants = append(d.Entrants, e)
 	d.places = append(d.places, e.Place)
 	return nil

@@ -288,7 +288,8 @@ func printBooking(t *cli.Term, b *engine.Booking) {
 		return
 	}
 	for _, ticket := range b.Tickets {
-		event, in := "", ""
+		event := ""
+		in := ""
 		if len(b.Items) > 1 {
 			event = t.Event(ticket.EventID)
 		}

@@ -132,7 +132,8 @@ func (c *bookingsImportCmd) Run(ctx context.Context, t *cli.Term) error {
 func (c *bookingsImportCmd) options() (o bookinglist.Options, err error) {
 	o = bookinglist.Options{EventID: c.Event, Currency: c.Currency, Decimal: c.Decimal, Dates: c.Dates, Sheet: c.Sheet, AreaID: c.Area}
 	if c.Timezone != "" {
-		if o.Zone, err = time.LoadLocation(c.Timezone); err != nil {
+		o.Zone, err = time.LoadLocation(c.Timezone)
+		if err != nil {
 			return o, fmt.Errorf("--timezone: %w", err)
 		}
 	}

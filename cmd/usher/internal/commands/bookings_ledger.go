@@ -71,7 +71,9 @@ func (c *bookingsCorrectPaymentCmd) Run(ctx context.Context, t *cli.Term) error 
 
 // printMoney prints a booking's payment and sums. Only what has reached the buyer counts as refunded.
 func printMoney(t *cli.Term, b *engine.Booking) {
-	l, status, refunded := cmp.Or(b.Ledger, &ledger.Ledger{}), b.PaymentStatus, int64(0)
+	l := cmp.Or(b.Ledger, &ledger.Ledger{})
+	status := b.PaymentStatus
+	refunded := int64(0)
 	if l.Owed > 0 && status == engine.PaymentRefunded {
 		status = engine.PaymentRefunding
 	}

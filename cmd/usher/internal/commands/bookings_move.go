@@ -43,7 +43,8 @@ func (c *bookingsMoveCmd) Run(ctx context.Context, t *cli.Term) error {
 	body := object{"seats": seats}
 	addGiven(body, object{"override": c.Override, "ticket_types": types, "channel": c.Channel, "event_id": c.ToNight, "event_ids": c.Night, "through": c.Through})
 	if len(c.BestFor) > 0 {
-		body["best"], body["best_for"] = bestRequest{Quantity: len(c.BestFor), Category: c.Category}, c.BestFor
+		body["best"] = bestRequest{Quantity: len(c.BestFor), Category: c.Category}
+		body["best_for"] = c.BestFor
 	} else if c.Category != "" {
 		return errors.New("--category needs --best-for")
 	}

@@ -41,7 +41,8 @@ func (c *checkinScanCmd) Run(ctx context.Context, t *cli.Term) error {
 	checkIn, err := c.online()
 	if c.Offline != "" {
 		var s *offlineScanner
-		if s, err = openScanner(c.Offline); err != nil {
+		s, err = openScanner(c.Offline)
+		if err != nil {
 			return fmt.Errorf("--offline: %w", err)
 		}
 		defer s.Close()
@@ -141,7 +142,8 @@ func (c *checkinSendCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err != nil {
 		return err
 	}
-	refused, local := 0, venueTime(c.Folder)
+	refused := 0
+	local := venueTime(c.Folder)
 	for _, s := range scans {
 		key := sha256.Sum256([]byte(s.At.Format(time.RFC3339Nano) + s.Door + s.Ticket))
 		in, err := postCheckin(ctx, server.Keyed(hex.EncodeToString(key[:])), checkinBody{Ticket: s.Ticket, Door: s.Door, Scanned: s.At, Exit: s.Exit})

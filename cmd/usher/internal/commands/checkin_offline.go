@@ -112,7 +112,10 @@ func (s *offlineScanner) readKeys(path string) error {
 }
 
 func (s *offlineScanner) readList(path string) error {
-	return eachLine(path, func(g *engine.Guest) { s.tickets[g.TicketID], s.passes[g.PassHash] = g, g.TicketID })
+	return eachLine(path, func(g *engine.Guest) {
+		s.tickets[g.TicketID] = g
+		s.passes[g.PassHash] = g.TicketID
+	})
 }
 
 // readScans returns the scans that a directory has, in order.
@@ -183,7 +186,8 @@ func (s *offlineScanner) CheckIn(text, door string, exit bool) (*engine.Checkin,
 
 func (s *offlineScanner) admit(text, door string, exit bool) (*engine.Guest, error) {
 	if pass, ok := engine.PassID(text); ok { // the scan is stored as its ticket's, since the pass would admit to other nights too
-		if text = s.passes[engine.PassHash(pass)]; text == "" {
+		text = s.passes[engine.PassHash(pass)]
+		if text == "" {
 			return nil, &refusedScanError{"the pass is not in the list: it does not include this event, or no longer, or was issued after the list was made"}
 		}
 	}
@@ -220,6 +224,8 @@ func (s *offlineScanner) enter(g *engine.Guest, scan offlineScan) {
 	if scan.Exit {
 		g.LeftAt = &scan.At
 	} else {
-		g.CheckedInAt, g.Door, g.LeftAt = &scan.At, scan.Door, nil
+		g.CheckedInAt = &scan.At
+		g.Door = scan.Door
+		g.LeftAt = nil
 	}
 }

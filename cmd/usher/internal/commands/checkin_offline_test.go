@@ -11,7 +11,8 @@ import (
 )
 
 func TestOfflineScanOfAPass(t *testing.T) {
-	folder, pass := t.TempDir(), "pass_"+strings.Repeat("0", 36)
+	folder := t.TempDir()
+	pass := "pass_" + strings.Repeat("0", 36)
 	for name, text := range map[string]string{
 		keysFile: `{"keys":[{"x":"` + strings.Repeat("A", 43) + `"}]}`,
 		listFile: fmt.Sprintf(`{"ticket_id":"tkt_1","pass_hash":%q}`+"\n"+`{"ticket_id":"tkt_2"}`, engine.PassHash(pass)),

@@ -33,7 +33,8 @@ func (c *EraseCmd) Run(ctx context.Context, t *cli.Term) error {
 	var to client.Target = c
 	request := client.Post("/v1/erasures", body)
 	if c.Status != "" {
-		to, request = c.ServerFlag, client.Get(erasurePath(c.Status))
+		to = c.ServerFlag
+		request = client.Get(erasurePath(c.Status))
 	}
 	var e engine.Erasure
 	raw, err := client.Send(ctx, to, request, &e)
@@ -44,7 +45,8 @@ func (c *EraseCmd) Run(ctx context.Context, t *cli.Term) error {
 		if !cli.Sleep(ctx, erasureProgressEvery) {
 			return ctx.Err()
 		}
-		request, e = client.Get(erasurePath(e.ErasureID)), engine.Erasure{}
+		request = client.Get(erasurePath(e.ErasureID))
+		e = engine.Erasure{}
 		raw, err = client.Send(ctx, c.ServerFlag, request, &e)
 	}
 	if err != nil {

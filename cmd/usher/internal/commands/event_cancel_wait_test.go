@@ -39,7 +39,8 @@ func TestCancelSaysWhatItWaitsFor(t *testing.T) {
 			t.Parallel()
 			var out, notes strings.Builder
 			c := eventCancelCmd{Event: "gala", Reason: "rain", Wait: true}
-			c.ServerFlag, c.JSON = refundServer(t), inJSON
+			c.ServerFlag = refundServer(t)
+			c.JSON = inJSON
 			if err := c.Run(t.Context(), cli.NewTerm(nil, &out, &notes)); err != nil || out.String() != result {
 				t.Errorf("the result is %q, %v; want %q", out.String(), err, result)
 			}

@@ -54,12 +54,14 @@ func (f *channelFlags) addPresales(body object) error {
 		presale(name)["all_seats"] = which == "all"
 	}
 	for name, at := range until {
-		if presale(name)["until"] = at; at == "" {
+		presale(name)["until"] = at
+		if at == "" {
 			presale(name)["until"] = nil
 		}
 	}
 	for name, at := range from {
-		if presale(name)["from"] = at; at == "" {
+		presale(name)["from"] = at
+		if at == "" {
 			channel(name)["presale"] = nil
 		}
 	}
@@ -76,7 +78,8 @@ func printChannels(t *cli.Term, e *engine.Event) {
 // presaleWords describes each presale that the caller may see, or else when the first one begins.
 func presaleWords(e *engine.Event) (lines []string) {
 	for _, name := range slices.Sorted(maps.Keys(e.Presales)) {
-		p, seats := e.Presales[name], "its own seats"
+		p := e.Presales[name]
+		seats := "its own seats"
 		if p.AllSeats {
 			seats = "all seats"
 		}

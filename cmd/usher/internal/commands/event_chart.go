@@ -35,14 +35,17 @@ func (c *eventChartCmd) Run(ctx context.Context, t *cli.Term) (err error) {
 		DryRun            bool                    `json:"dry_run,omitempty"`
 		Override          bool                    `json:"override,omitempty"`
 	}{ChartID: c.ChartID, ChartSHA256: c.ChartSHA256, IfVersion: c.IfVersion, DryRun: c.DryRun, Override: c.Override}
-	if body.Renamed, err = cli.Pairs(c.Rename, "--rename OLD=NEW, e.g. A-1=A-101"); err != nil {
+	body.Renamed, err = cli.Pairs(c.Rename, "--rename OLD=NEW, e.g. A-1=A-101")
+	if err != nil {
 		return err
 	}
-	if body.RenamedCategories, err = cli.Pairs(c.RenameCategory, "--rename-category OLD=NEW, e.g. Stalls=Orchestra"); err != nil {
+	body.RenamedCategories, err = cli.Pairs(c.RenameCategory, "--rename-category OLD=NEW, e.g. Stalls=Orchestra")
+	if err != nil {
 		return err
 	}
 	c.Price = client.InCurrencyOf(ctx, c, client.EventPath(c.Event)).Prices(c.Price)
-	if body.Prices, err = parsePrices(c.Price); err != nil {
+	body.Prices, err = parsePrices(c.Price)
+	if err != nil {
 		return err
 	}
 	request := client.Post(client.EventPath(c.Event)+"/chart", body)

@@ -92,7 +92,8 @@ func (c *eventInviteCmd) makeCodes(ctx context.Context, t *cli.Term, server *cli
 	if err := c.checkRoomFor(ctx, server); err != nil {
 		return err
 	}
-	to, discard := io.Writer(t.Out), func() error { return nil }
+	to := io.Writer(t.Out)
+	discard := func() error { return nil }
 	if c.Out != "" {
 		file, err := os.OpenFile(c.Out, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600) // whoever has a code can use it
 		if err != nil {
@@ -101,7 +102,8 @@ func (c *eventInviteCmd) makeCodes(ctx context.Context, t *cli.Term, server *cli
 		defer file.Close()
 		to, discard = file, func() error { return errors.Join(file.Close(), os.Remove(c.Out)) } // Windows removes no open file
 	}
-	out, made := csv.NewWriter(to), 0
+	out := csv.NewWriter(to)
+	made := 0
 	for made < c.Count {
 		got, err := c.send(ctx, server, fmt.Appendf(nil, `{"count":%d}`, min(c.Count-made, codesAtOnce)))
 		if err != nil {
@@ -121,7 +123,8 @@ func (c *eventInviteCmd) makeCodes(ctx context.Context, t *cli.Term, server *cli
 			_ = out.Write([]string{v.Code, seats})
 		}
 		made += len(got.Made)
-		if out.Flush(); out.Error() != nil {
+		out.Flush()
+		if out.Error() != nil {
 			return out.Error()
 		}
 		if len(got.Made) == 0 {

@@ -78,7 +78,8 @@ func printRequests(t *cli.Term, d *onsale.Requests, byNight bool) {
 	if d.Requests == 0 {
 		return
 	}
-	tickets, parties := map[string]int{}, map[int]int{}
+	tickets := map[string]int{}
+	parties := map[int]int{}
 	for _, item := range d.Items {
 		choice := cmp.Or(item.Category, "any category")
 		if byNight {

@@ -77,7 +77,11 @@ func printRoomSettings(t *cli.Term, e *engine.Event) {
 
 // fill copies the flags into room.
 func (f *roomFlags) fill(room *engine.WaitingRoom) error {
-	room.Scope, room.SessionSeconds, room.FirstUseSeconds, room.Pace, room.ReturnURLs = f.Scope, f.Session, f.FirstUse, f.Pace, cli.URLList(f.ReturnURL)
+	room.Scope = f.Scope
+	room.SessionSeconds = f.Session
+	room.FirstUseSeconds = f.FirstUse
+	room.Pace = f.Pace
+	room.ReturnURLs = cli.URLList(f.ReturnURL)
 	room.InvitedOnly = f.InvitedOnly
 	room.PerHolder = f.PerHolder
 	room.Guarantee = f.Guarantee

@@ -83,7 +83,8 @@ func printChangedNights(t *cli.Term, res *changedNights) {
 			details = append(details, fmt.Sprintf("%d in all", n.Changed))
 		}
 		text := cmp.Or(n.Error.Detail, n.Reason, strings.Join(details, "; "))
-		if table.Add(n.EventID, n.Status, text); len(res.Made) > 0 && n.Status != engine.ChangeApplied {
+		table.Add(n.EventID, n.Status, text)
+		if len(res.Made) > 0 && n.Status != engine.ChangeApplied {
 			t.Notef("%s %s: %s", n.EventID, n.Status, text)
 		}
 		res.Warnings = withNewWarnings(res.Warnings, n.Warnings)

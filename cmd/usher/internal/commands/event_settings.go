@@ -106,7 +106,8 @@ func addDisplayNames(body object, setting string, texts []string, want string) e
 	names, err := cli.Pairs(texts, want)
 	for key, name := range names {
 		entry := nestedObject(nestedObject(body, setting), key)
-		if entry["display_name"] = name; name == "" {
+		entry["display_name"] = name
+		if name == "" {
 			entry["display_name"] = nil
 		}
 	}

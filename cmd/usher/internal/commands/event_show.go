@@ -35,7 +35,9 @@ type eventListCmd struct {
 // Run prints the events by date. Places in areas count like seats.
 func (c *eventListCmd) Run(ctx context.Context, t *cli.Term) error {
 	filters := client.Query{"q": c.Words, "venue_id": c.VenueID, "series": c.Series, "from": c.From, "to": c.To, "status": c.Status}
-	filters["own"], filters["unpublished"], filters["descending"] = client.IfSet(c.Own), client.IfSet(c.Unpublished), client.IfSet(c.Descending)
+	filters["own"] = client.IfSet(c.Own)
+	filters["unpublished"] = client.IfSet(c.Unpublished)
+	filters["descending"] = client.IfSet(c.Descending)
 	filters["chart_id"], filters["chart_sha256"] = c.ChartID, c.ChartSHA256
 	return client.Show(ctx, t, c, c.Page("/v1/events", filters), printEvents)
 }
@@ -43,9 +45,13 @@ func (c *eventListCmd) Run(ctx context.Context, t *cli.Term) error {
 func printEvents(t *cli.Term, page *engine.EventPage) {
 	table := cli.Table{Next: page.Next, Incomplete: page.Incomplete, Empty: "No events found.", Header: "EVENT\tDATE\tSTATUS\tBOOKED\tHELD\tFREE\tNAME"}
 	for _, e := range page.Items {
-		booked, held, free := e.Seats.Booked, e.Seats.Held, e.Seats.Available
+		booked := e.Seats.Booked
+		held := e.Seats.Held
+		free := e.Seats.Available
 		for _, a := range e.Areas {
-			booked, held, free = booked+a.Booked, held+a.Held, free+a.Free
+			booked += a.Booked
+			held += a.Held
+			free += a.Free
 		}
 		status := string(e.Status)
 		if e.Unpublished {
@@ -126,7 +132,8 @@ func printPriceList(t *cli.Term, e *engine.Event) {
 }
 
 func typeWords(e *engine.Event, name string) string {
-	info, state := e.TicketTypeInfo[name], e.TicketTypeStates[name]
+	info := e.TicketTypeInfo[name]
+	state := e.TicketTypeStates[name]
 	words := []string{cmp.Or(name, "(base)"), strings.ReplaceAll(string(state.Status), "_", " "), periodWords(e, info.From, info.Until)}
 	if state.Left != nil {
 		words = append(words, fmt.Sprintf("%d of %d left", *state.Left, info.Tickets))

@@ -146,10 +146,12 @@ func explainFile(t *cli.Term, file cli.File, err error) error {
 
 func (c *addVouchersCmd) request(t *cli.Term) (r client.Request, err error) {
 	// A file gets its defaults from the query, in the form of its cells.
-	body, query := object{"count": c.Count}, client.Query{"dates": c.Dates, "decimal": c.Decimal, "currency": c.Currency, "dry_run": client.IfSet(c.DryRun)}
+	body := object{"count": c.Count}
+	query := client.Query{"dates": c.Dates, "decimal": c.Decimal, "currency": c.Currency, "dry_run": client.IfSet(c.DryRun)}
 	for name, n := range map[string]int{"uses": c.Uses, "tickets": c.Tickets, "tickets_per_use": c.TicketsPerUse} {
 		if n != 0 {
-			body[name], query[name] = n, strconv.Itoa(n)
+			body[name] = n
+			query[name] = strconv.Itoa(n)
 		}
 	}
 	if c.Scope != "" || c.several() { // a single-use code must not become one for each night by accident
@@ -160,7 +162,8 @@ func (c *addVouchersCmd) request(t *cli.Term) (r client.Request, err error) {
 	}
 	if c.Percent != 0 {
 		text := strconv.FormatFloat(c.Percent, 'f', -1, 64)
-		body["percent"], query["percent"] = json.Number(text), text+"%"
+		body["percent"] = json.Number(text)
+		query["percent"] = text + "%"
 	}
 	if c.Amount != "" {
 		m, problem := cli.ParseAmount(c.Amount)
@@ -168,7 +171,8 @@ func (c *addVouchersCmd) request(t *cli.Term) (r client.Request, err error) {
 			return r, fmt.Errorf("--amount %q: %s", c.Amount, problem)
 		}
 		body["amount"] = m
-		query["amount"], query["currency"] = m.String(), cmp.Or(c.Currency, m.Currency)
+		query["amount"] = m.String()
+		query["currency"] = cmp.Or(c.Currency, m.Currency)
 	}
 	if c.Count > 0 {
 		return client.Post(vouchersPath(c.Event), body), nil
@@ -203,7 +207,8 @@ func (c *withdrawVouchersCmd) Run(ctx context.Context, t *cli.Term) (err error) 
 	}
 	var body any = object{"items": list}
 	if c.File != "" {
-		if body, err = c.File.Read(t); err != nil {
+		body, err = c.File.Read(t)
+		if err != nil {
 			return err
 		}
 	}

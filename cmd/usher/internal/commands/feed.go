@@ -45,7 +45,8 @@ func (c *FeedCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err != nil {
 		return err
 	}
-	cursor, limit := c.After, feedLimit
+	cursor := c.After
+	limit := feedLimit
 	defer func() {
 		if cursor != "" {
 			t.Notef("continue with --after %s", cursor)

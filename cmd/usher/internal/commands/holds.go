@@ -100,7 +100,9 @@ func (c *holdsCreateCmd) Run(ctx context.Context, t *cli.Term) error {
 	}
 	body.Override = c.Override
 	c.Counter = c.Counter || c.Override
-	body.HolderID, body.TTLSeconds, body.WaiveFees = c.Holder, c.For.Seconds(), c.WaiveFee
+	body.TTLSeconds = c.For.Seconds()
+	body.HolderID = c.Holder
+	body.WaiveFees = c.WaiveFee
 	return client.Show(ctx, t, c, client.Post(c.path("/reservations"), body), printPricedHold)
 }
 
@@ -126,7 +128,8 @@ func (c *selectionFlags) request() (r holdRequest, err error) {
 	}
 	r = holdRequest{EventID: c.Event, Package: c.Package, Seats: seatRequests(c.Seats), Best: bestRequest{Quantity: c.Best, Category: c.Category}, Voucher: c.Voucher, ChannelKey: c.ChannelKey}
 	r.Through = c.Through
-	if r.Areas, err = c.areas(); err != nil {
+	r.Areas, err = c.areas()
+	if err != nil {
 		return r, err
 	}
 	r.TicketTypes, err = cli.Counts(c.TicketType, "--ticket-type TYPE=N, e.g. child=1")

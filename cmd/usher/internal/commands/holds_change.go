@@ -104,13 +104,16 @@ func (c *holdsChangeCmd) keepTypes(body object, h *pricedHold) error {
 	shrinks := c.NoAreas && len(h.Areas) > 0 || len(areas) > 0 && len(areas) < len(h.Areas) || body["seats"] != nil && len(c.Seats) < len(h.SeatIDs)
 	var typed []object
 	for _, a := range areas {
-		types, held := map[string]int{}, 0
+		types := map[string]int{}
+		held := 0
 		for _, p := range h.Parts.Places {
 			if p.AreaID == a.AreaID {
-				types[p.TicketType], held = min(types[p.TicketType]+1, a.Quantity), held+1
+				types[p.TicketType] = min(types[p.TicketType]+1, a.Quantity)
+				held++
 			}
 		}
-		switch shrinks = shrinks || a.Quantity < held; {
+		shrinks = shrinks || a.Quantity < held
+		switch {
 		case a.Quantity > held:
 			return nil
 		case a.Quantity < held && types[""] == a.Quantity: // the places without a type stay
@@ -119,7 +122,8 @@ func (c *holdsChangeCmd) keepTypes(body object, h *pricedHold) error {
 			return fmt.Errorf("%s has tickets of several types: say with --ticket-type which of them stay", a.AreaID)
 		}
 		area := object{"area_id": a.AreaID, "quantity": a.Quantity}
-		if delete(types, ""); len(types) > 0 {
+		delete(types, "")
+		if len(types) > 0 {
 			area["ticket_types"] = types
 		}
 		typed = append(typed, area)

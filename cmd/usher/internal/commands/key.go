@@ -52,7 +52,8 @@ func (c *keyCreateCmd) Run(ctx context.Context, t *cli.Term) error {
 	}
 	var out *os.File
 	if c.Out != "" {
-		if out, err = os.OpenFile(c.Out, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600); err != nil {
+		out, err = os.OpenFile(c.Out, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+		if err != nil {
 			return fmt.Errorf("--out: %w", err)
 		}
 	}

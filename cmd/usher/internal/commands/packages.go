@@ -42,10 +42,12 @@ type packagesSetCmd struct {
 
 // Run stores the package.
 func (c *packagesSetCmd) Run(ctx context.Context, t *cli.Term) error {
-	currency, byType := client.InCurrencyOf(ctx, c, client.EventPath(c.Event)), map[string][]string{"": c.Price}
+	currency := client.InCurrencyOf(ctx, c, client.EventPath(c.Event))
+	byType := map[string][]string{"": c.Price}
 	for _, text := range c.TypePrice {
 		name, price, _ := strings.Cut(text, ":")
-		if byType[name] = append(byType[name], price); name == "" || price == "" {
+		byType[name] = append(byType[name], price)
+		if name == "" || price == "" {
 			return fmt.Errorf("%q: want --type-price TYPE:CATEGORY=AMOUNT, e.g. 'child:Stalls=200.00 EUR'", text)
 		}
 	}
@@ -60,7 +62,8 @@ func (c *packagesSetCmd) Run(ctx context.Context, t *cli.Term) error {
 		if err != nil {
 			return err
 		}
-		if printWarnings(t, new(engine.Event), texts); name == "" {
+		printWarnings(t, new(engine.Event), texts)
+		if name == "" {
 			body["prices"] = prices
 		} else {
 			nestedObject(body, "ticket_types")[name] = prices

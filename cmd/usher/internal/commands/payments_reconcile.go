@@ -64,13 +64,16 @@ func (c *paymentsReconcileCmd) collect(ctx context.Context) (all *ledger.Mismatc
 			return nil, false, err
 		}
 		listed = listed || page.Next != "" || page.Compared > 0 || len(page.Unsupported) == 0
-		all.Compared, all.Unsupported = all.Compared+page.Compared, append(all.Unsupported, page.Unsupported...)
+		all.Compared += page.Compared
+		all.Unsupported = append(all.Unsupported, page.Unsupported...)
 		for _, m := range page.Items {
 			if id := [2]string{m.Method, m.PaymentID}; !seen[id] {
-				seen[id], all.Items = true, append(all.Items, m)
+				seen[id] = true
+				all.Items = append(all.Items, m)
 			}
 		}
-		if after = page.Next; after == "" {
+		after = page.Next
+		if after == "" {
 			return all, listed, nil
 		}
 	}

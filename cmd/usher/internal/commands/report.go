@@ -30,7 +30,8 @@ type reportOutput struct {
 }
 
 func showReport[T any](ctx context.Context, t *cli.Term, o *reportOutput, path string, q client.Query, print func(*cli.Term, *T)) error {
-	switch q["bom"], q["readable"] = client.IfSet(o.BOM), client.IfSet(o.Readable); {
+	q["bom"], q["readable"] = client.IfSet(o.BOM), client.IfSet(o.Readable)
+	switch {
 	case o.Format == "" && !o.Readable:
 		return client.Show(ctx, t, o, client.Get(q.On(path)), print)
 	case o.WantsJSON():
@@ -78,7 +79,8 @@ func firstColumn(by report.By) string { return strings.ToUpper(string(cmp.Or(by,
 
 func printReport(t *cli.Term, r *report.Report) {
 	table := cli.Table{Header: firstColumn(r.By) + "\tTICKETS\tPAID\tREFUNDED\tCHARGED_BACK\tNET\tTO_PAY_OUT"}
-	all, rates := append([]report.Sales{r.Sales}, r.OtherCurrencies...), newRateTable("OF")
+	all := append([]report.Sales{r.Sales}, r.OtherCurrencies...)
+	rates := newRateTable("OF")
 	taxed := slices.ContainsFunc(all, func(s report.Sales) bool { return s.Total.Tax != nil })
 	if taxed {
 		table.Header += "\tTAX_IN_NET"

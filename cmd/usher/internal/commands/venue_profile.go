@@ -82,12 +82,14 @@ func (c *venueSetCmd) Run(ctx context.Context, t *cli.Term) error {
 
 // applyTo copies the given flags other than --logo, and reports whether there are any.
 func (c *venueSetCmd) applyTo(p *venue.Profile) (given bool) {
-	if given = len(c.Address) > 0; given {
+	given = len(c.Address) > 0
+	if given {
 		p.Address = strings.Join(c.Address, "\n")
 	}
 	for field, flag := range map[*string]*string{&p.Name: c.Name, &p.ContactEmail: c.ContactEmail, &p.TermsURL: c.TermsURL, &p.PrivacyURL: c.PrivacyURL, &p.Language: c.Language} {
 		if flag != nil {
-			*field, given = *flag, true
+			*field = *flag
+			given = true
 		}
 	}
 	return given

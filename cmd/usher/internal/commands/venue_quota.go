@@ -63,7 +63,8 @@ func (c *venueQuotaCmd) Run(ctx context.Context, t *cli.Term) error {
 func printQuotaUsage(t *cli.Term, u *quota.Usage) {
 	table := cli.Table{Header: "QUOTA\tUSED\tLIMIT\tNOTE"}
 	for _, name := range quota.Names() {
-		use, note := u.Quotas[name], ""
+		use := u.Quotas[name]
+		note := ""
 		if use.Default {
 			note = "default"
 		}

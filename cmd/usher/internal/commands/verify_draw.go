@@ -111,7 +111,8 @@ func (c *VerifyDrawCmd) locate(ctx context.Context) (id [16]byte, err error) {
 		return id, errors.New("--server needs --event, and replaces --draw and --entrants")
 	}
 	server := client.ServerFlag{Server: c.Server, KeyFlag: c.KeyFlag}
-	if c.server, err = server.API(); err != nil {
+	c.server, err = server.API()
+	if err != nil {
 		return id, err
 	}
 	line, _ := lineQuery(ctx, server, c.Event, c.Line) // a buyer may not read the room, and gives the id
@@ -121,7 +122,8 @@ func (c *VerifyDrawCmd) locate(ctx context.Context) (id [16]byte, err error) {
 }
 
 func (c *VerifyDrawCmd) read(ctx context.Context) (*engine.Draw, *client.DrawList, error) {
-	draw, list := &engine.Draw{}, &client.DrawList{}
+	draw := &engine.Draw{}
+	list := &client.DrawList{}
 	err := c.readFrom(ctx, c.Draw, func(r io.Reader) error {
 		return json.NewDecoder(io.LimitReader(r, client.MaxResponse)).Decode(draw)
 	})

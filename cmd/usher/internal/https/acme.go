@@ -65,7 +65,8 @@ func OpenACME(a Authority, log *slog.Logger) (*ACME, error) {
 	}
 	recorder := &problemRecorder{next: http.DefaultTransport.(*http.Transport).Clone()}
 	if a.CA != "" {
-		if recorder.next.TLSClientConfig, err = Trusting("--acme-ca", a.CA); err != nil {
+		recorder.next.TLSClientConfig, err = Trusting("--acme-ca", a.CA)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -184,7 +185,8 @@ func (m *ACME) keep(ctx context.Context, domain string, tried func()) {
 	if state.cert.Load() == nil {
 		m.log.Info("usher: requesting an HTTPS certificate. The certificate authority must reach this node on port 443 of the domain", "domain", domain, "authority", m.manager.Client.DirectoryURL)
 	}
-	failed, next := 0, time.Time{}
+	failed := 0
+	next := time.Time{}
 	every(ctx, func() {
 		if time.Now().Before(next) {
 			return
@@ -198,7 +200,8 @@ func (m *ACME) keep(ctx context.Context, domain string, tried func()) {
 		defer tried()
 		if err != nil {
 			pause := backoff[min(failed, len(backoff)-1)]
-			failed, next = failed+1, time.Now().Add(pause)
+			failed++
+			next = time.Now().Add(pause)
 			why := cmp.Or(m.recorder.problem(), err.Error())
 			state.problem.Store(&why)
 			m.log.Warn("usher: no HTTPS certificate was issued", "domain", domain, "cause", why, "next_try_in", pause)
@@ -215,7 +218,8 @@ func (m *ACME) keep(ctx context.Context, domain string, tried func()) {
 func (m *ACME) warning(now time.Time) string {
 	for _, d := range m.domains {
 		state := m.byDomain[d]
-		cert, problem := state.cert.Load(), state.problem.Load()
+		cert := state.cert.Load()
+		problem := state.problem.Load()
 		switch {
 		case cert == nil && problem != nil:
 			return fmt.Sprintf("There is no HTTPS certificate for %s: %s", d, *problem)

@@ -55,7 +55,8 @@ func (f *Files) read() (text string, pair *tls.Certificate, err error) {
 }
 
 func (f *Files) use(text string, pair *tls.Certificate) {
-	f.used, f.last = text, text
+	f.used = text
+	f.last = text
 	f.inUse.Store(pair)
 	if why := fault(pair, time.Now()); why != "" {
 		f.log.Warn("usher: browsers will refuse the HTTPS certificate", "cause", why, "file", f.cert, "certificate", nameOf(pair.Leaf))

@@ -25,7 +25,8 @@ func TestRunWarnsOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	ctx, stop := context.WithCancel(t.Context())
-	warned, ended := make(chan string, 10), make(chan bool)
+	warned := make(chan string, 10)
+	ended := make(chan bool)
 	go func() {
 		f.Run(ctx, func(text string) { warned <- text })
 		close(ended)

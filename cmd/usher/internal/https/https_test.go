@@ -48,7 +48,8 @@ func issue(t *testing.T, host string, by *identity, change ...func(*x509.Certifi
 	}
 	if by == nil {
 		by = &identity{cert: template, key: key}
-		template.IsCA, template.BasicConstraintsValid = true, true
+		template.IsCA = true
+		template.BasicConstraintsValid = true
 	}
 	der, err := x509.CreateCertificate(rand.Reader, template, by.cert, key.Public(), by.key)
 	if err != nil {
@@ -81,7 +82,10 @@ func (l *logged) logger() *slog.Logger { return slog.New(slog.NewTextHandler(l, 
 // TestFilesAsPeopleHaveThem checks that files work, or that the message names what is wrong with them.
 func TestFilesAsPeopleHaveThem(t *testing.T) {
 	ca := issue(t, "ca", nil)
-	middle := issue(t, "middle", ca, func(c *x509.Certificate) { c.IsCA, c.BasicConstraintsValid = true, true })
+	middle := issue(t, "middle", ca, func(c *x509.Certificate) {
+		c.IsCA = true
+		c.BasicConstraintsValid = true
+	})
 	shop, other := issue(t, "shop.example", middle), issue(t, "other.example", middle)
 	ec, err := x509.MarshalECPrivateKey(shop.key)
 	if err != nil {

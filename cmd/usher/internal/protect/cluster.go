@@ -24,7 +24,8 @@ func (c *Cmd) useCluster(ctx context.Context, config *gate.Config) error {
 	config.EventID = c.Event
 	config.QueueURL = c.QueueURL
 	if c.KeyFile != "" {
-		if config.Key, err = client.ReadKey(c.KeyFile); err != nil {
+		config.Key, err = client.ReadKey(c.KeyFile)
+		if err != nil {
 			return err
 		}
 	}

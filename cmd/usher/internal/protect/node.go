@@ -106,7 +106,8 @@ func (n *node) prepare(ctx context.Context, config *gate.Config) (err error) {
 	if _, err := n.key(ctx, adminKeyFile, access.NewKey{Name: "admin", Role: access.Admin}); err != nil {
 		return err
 	}
-	if config.Key, err = n.key(ctx, gateKeyFile, access.NewKey{Name: "gate", Role: access.BoxOffice}); err != nil {
+	config.Key, err = n.key(ctx, gateKeyFile, access.NewKey{Name: "gate", Role: access.BoxOffice})
+	if err != nil {
 		return err
 	}
 	config.Server = n.URL()

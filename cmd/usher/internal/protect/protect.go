@@ -105,7 +105,8 @@ func (c *Cmd) Run(ctx context.Context, t *cli.Term) (err error) {
 	if leadsTo(site, front.Listener) {
 		return fmt.Errorf("--site %s is the gate's own address: give --listen another port", site)
 	}
-	if front.HTTPS, err = c.Certificates(c.Data, log); err != nil {
+	front.HTTPS, err = c.Certificates(c.Data, log)
+	if err != nil {
 		return err
 	}
 
@@ -114,7 +115,8 @@ func (c *Cmd) Run(ctx context.Context, t *cli.Term) (err error) {
 	defer stop()
 	var embedded *node
 	if c.Event == "" {
-		if embedded, err = c.startNode(ctx, c.Data, log, stop); err != nil {
+		embedded, err = c.startNode(ctx, c.Data, log, stop)
+		if err != nil {
 			return err
 		}
 		defer func() { err = errors.Join(err, embedded.close()) }()
@@ -194,7 +196,8 @@ var loopback = []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8"), netip.MustPa
 // gateConfig returns the gate's configuration, except for its waiting room.
 func (c *Cmd) gateConfig(log *slog.Logger) (config gate.Config, err error) {
 	config = gate.Config{Guard: c.Guard, Except: c.Except, Done: c.Done, LongPoll: c.LongPoll, Idle: c.Idle, Slow: c.Slow, FailOpen: c.FailOpen, Logger: log}
-	if config.TrustedProxies, err = c.Proxies(); err != nil {
+	config.TrustedProxies, err = c.Proxies()
+	if err != nil {
 		return config, err
 	}
 	if c.ForwardAuth {

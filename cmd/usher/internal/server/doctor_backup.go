@@ -35,7 +35,8 @@ func checkBackup(f *nodeFacts) transport.Finding {
 func checkContinuousBackup(id string, f *nodeFacts) transport.Finding {
 	b := &f.Backup
 	// Rounded up, because operators wait for 0.0 before they leave a region.
-	behind, cause := fmt.Sprintf("The continuous backup is %.1f s behind.", math.Ceil(b.Lag.Seconds()*10)/10), ""
+	behind := fmt.Sprintf("The continuous backup is %.1f s behind.", math.Ceil(b.Lag.Seconds()*10)/10)
+	cause := ""
 	if b.Error != "" {
 		cause = " It fails: " + b.Error
 	}

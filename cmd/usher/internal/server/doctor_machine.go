@@ -76,7 +76,8 @@ func checkZones(f *nodeFacts) transport.Finding {
 	for _, g := range f.Cluster.Groups {
 		votes := map[string]int{}
 		for _, v := range g.Voters {
-			if votes[zoneOf[v]]++; 2*votes[zoneOf[v]] > len(g.Voters) {
+			votes[zoneOf[v]]++
+			if 2*votes[zoneOf[v]] > len(g.Voters) {
 				return shouldDo(id, fmt.Sprintf("A majority of the voters of group %d is in zone %s. If that fails, the group has no leader, and its events are not sold.", g.Group, zoneOf[v]), "Put the nodes into three zones.")
 			}
 		}

@@ -43,7 +43,8 @@ func (n *Doctor) look(ctx context.Context) *nodeFacts {
 	f.Capacity, err = n.Engine.Capacity(ctx)
 	note("capacity", err)
 	f.Memory = readMemory()
-	if f.Backup = n.Engine.BackupStatus(); !f.Backup.Enabled {
+	f.Backup = n.Engine.BackupStatus()
+	if !f.Backup.Enabled {
 		f.LastBackup, err = lastBackup(ctx, n.Engine.Access())
 		note("backup", err)
 	}
@@ -60,7 +61,8 @@ func (n *Doctor) look(ctx context.Context) *nodeFacts {
 	note("root_certificates", err)
 	f.Clock, err = system.ReadClock()
 	note("clock", err)
-	f.Keyless, f.UnlistedProxy = n.metric("usher_keyless_calls_total"), n.metric("usher_unlisted_proxy") > 0
+	f.Keyless = n.metric("usher_keyless_calls_total")
+	f.UnlistedProxy = n.metric("usher_unlisted_proxy") > 0
 	if limit, err := system.FileLimit(); err == nil {
 		f.Files = limit
 	}
@@ -94,7 +96,8 @@ func lastBackup(ctx context.Context, a *access.Access) (time.Time, error) {
 				return entry.At, nil
 			}
 		}
-		if q.After = page.Next; q.After == "" {
+		q.After = page.Next
+		if q.After == "" {
 			return time.Time{}, nil
 		}
 	}

@@ -30,7 +30,8 @@ func checkCertificate(f *nodeFacts) transport.Finding {
 	if f.Certificate == nil {
 		return mustDo(id, "There is no HTTPS certificate yet.", "Check the log for why the certificate authority has not issued one.")
 	}
-	end, overdue := f.Certificate.NotAfter, certs.Overdue(f.Certificate)
+	end := f.Certificate.NotAfter
+	overdue := certs.Overdue(f.Certificate)
 	switch left := end.Sub(f.Now); {
 	case left <= 0:
 		return mustDo(id, fmt.Sprintf("The HTTPS certificate expired on %s, so browsers refuse the node.", when(end)), renew)

@@ -30,7 +30,8 @@ func (n *Doctor) saleWarnings(ctx context.Context, now time.Time) (map[guest.War
 			}
 			found[c.Warning] = append(found[c.Warning], e.EventID)
 		}
-		if filter.After = page.Next; page.Next == "" {
+		filter.After = page.Next
+		if page.Next == "" {
 			return found, nil
 		}
 	}

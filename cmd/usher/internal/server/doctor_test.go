@@ -60,7 +60,8 @@ func backupJSON(status string) func(*nodeFacts) {
 // shipping replaces the backup files by a healthy continuous backup, and then changes something.
 func shipping(change func(*nodeFacts)) func(*nodeFacts) {
 	return func(f *nodeFacts) {
-		f.LastBackup, f.BackupEncrypted = time.Time{}, true
+		f.LastBackup = time.Time{}
+		f.BackupEncrypted = true
 		f.Backup = engine.BackupStatus{Enabled: true, Restorable: true, Lag: 400 * time.Millisecond, Oldest: now.Add(-day)}
 		change(f)
 	}
@@ -95,58 +96,88 @@ func TestWhatIsOpen(t *testing.T) {
 		change           func(*nodeFacts)
 		check, is, words string
 	}{
-		"closed without keys":      {func(f *nodeFacts) { f.Keys = nil }, "keys", mustNot, "only health checks"},
-		"open without keys":        {func(f *nodeFacts) { f.Keys, f.Public = nil, false }, "keys", mustNot, "every caller may do everything"},
-		"all keys ended":           {func(f *nodeFacts) { f.Keys[0].Status, f.Keys[1].Status = access.Expired, access.Revoked }, "keys", mustNot, "expired or revoked"},
-		"keys cannot be read":      {func(f *nodeFacts) { f.Keys, f.Unknown["keys"] = nil, broken }, "keys", unknown, "broken"},
-		"much live data":           {func(f *nodeFacts) { f.Memory.Live = 6 << 30 }, "memory", open, "6.0 of 16.0 GiB"},
-		"an event never ends":      {func(f *nodeFacts) { f.Capacity.NeverEnding = []string{"a:2020-01-01"} }, "past_events", open, "change a:2020-01-01 --offsale-at"},
-		"a group is nearly full":   {func(f *nodeFacts) { f.Capacity.GroupEvents[1] = 900_000 }, "full_groups", open, "Group 2 has had 900000"},
-		"no admin":                 {func(f *nodeFacts) { f.Keys = f.Keys[:1] }, "admin_key", open, "--role admin"},
-		"calls without a key":      {func(f *nodeFacts) { f.TrustCallers, f.Keyless = true, 17 }, "trust_callers", mustNot, "17 calls without a key came"},
-		"no more without a key":    {func(f *nodeFacts) { f.TrustCallers = true }, "trust_callers", mustNot, "None came to this node since 2030-04-21 12:00 UTC"},
-		"a key ends":               {func(f *nodeFacts) { f.Keys[0].ExpiresAt = now.Add(13 * day) }, "ending_keys", open, "web (shop)"},
-		"a key never ends":         {func(f *nodeFacts) { f.Keys[0].ExpiresAt = time.Time{} }, "endless_keys", open, "web (shop)"},
-		"a key is not used":        {func(f *nodeFacts) { f.Keys[0].LastUsedAt = time.Time{} }, "unused_keys", unknown, "may have been on others"},
-		"a node that just began":   {func(f *nodeFacts) { f.Started = now.Add(-time.Hour) }, "unused_keys", unknown, "has run for a week"},
-		"the sandbox":              {func(f *nodeFacts) { f.Payments = []string{"stripe", "sandbox"} }, "sandbox", mustNot, "for free"},
-		"the default payments":     {func(f *nodeFacts) { f.Payments = []string{"card", "cash", "sandbox"} }, "sandbox", mustNot, "stripe,cash,card"},
-		"the mail server is down":  {func(f *nodeFacts) { f.Mail.Err = broken }, "mail", mustNot, "broken"},
-		"mail goes into files":     {func(f *nodeFacts) { f.Mail.Dir = "outgoing" }, "mail", mustNot, "outgoing"},
-		"links to loopback":        {func(f *nodeFacts) { f.Mail.PublicURL = "https://[::1]:8443" }, "mail_links", mustNot, "--public-url"},
-		"links to a wildcard":      {func(f *nodeFacts) { f.Mail.PublicURL = "https://0.0.0.0" }, "mail_links", mustNot, "--public-url"},
-		"links without HTTPS":      {func(f *nodeFacts) { f.Mail.PublicURL = "http://tickets.example" }, "mail_links", open, "https://"},
-		"local sign-in links":      {func(f *nodeFacts) { f.Mail.ConsoleURL = "http://Localhost:8080" }, "mail_links", open, "--console-url"},
-		"a test key":               {func(f *nodeFacts) { f.StripeTestKey = true }, "stripe_key", mustNot, "test key"},
-		"no secret for notices":    {func(f *nodeFacts) { f.Unsigned = []string{"stripe"} }, "notices", open, "--stripe-webhook-secret-file"},
-		"HTTP in public":           {func(f *nodeFacts) { f.HTTPS = false }, "https", mustNot, "--acme-domain"},
-		"HTTP on this machine":     {func(f *nodeFacts) { f.HTTPS, f.Public = false, false }, "https", unknown, "does not know whether a proxy"},
-		"no certificate":           {func(f *nodeFacts) { f.Certificate = nil }, "certificate", mustNot, "no HTTPS certificate yet"},
-		"a certificate ended":      {func(f *nodeFacts) { f.Certificate = valid(90*day, 0) }, "certificate", mustNot, "expired on 2030-05-01"},
-		"a certificate ends":       {func(f *nodeFacts) { f.Certificate = valid(90*day, 2*day) }, "certificate", mustNot, "expires on"},
-		"a certificate ends soon":  {func(f *nodeFacts) { f.Certificate = valid(90*day, 14*day) }, "certificate", open, "expires on"},
-		"a short one ends soon":    {func(f *nodeFacts) { f.Certificate = valid(6*day, day) }, "certificate", open, "expires on"},
-		"no roots for Stripe":      {func(f *nodeFacts) { f.NoRoots, f.CallsOut = true, []string{"Stripe"} }, "root_certificates", mustNot, "cannot reach Stripe"},
-		"no roots":                 {func(f *nodeFacts) { f.NoRoots = true }, "root_certificates", open, "ca-certificates"},
-		"tokens of any site":       {func(f *nodeFacts) { f.AnyHostname = true }, "people", open, "--check-hostname"},
-		"a proxy is not listed":    {func(f *nodeFacts) { f.TrustedProxies, f.UnlistedProxy = 1, true }, "trusted_proxy", open, "--trusted-proxy"},
-		"a proxy is not trusted":   {func(f *nodeFacts) { f.HTTPS, f.HTTPSByProxy = false, true }, "trusted_proxy", open, "--trusted-proxy"},
-		"a limit is off":           {func(f *nodeFacts) { f.LimitsOff = []string{"holder-calls"} }, "limits", open, "--limit holder-calls=off"},
-		"nobody is checked":        {func(f *nodeFacts) { f.PeopleChecked = false }, "people", open, "--check-people join"},
-		"open operations":          {func(f *nodeFacts) { f.OpenOperations = true }, "operations_listener", open, "over HTTP"},
-		"no backup":                {func(f *nodeFacts) { f.LastBackup = time.Time{} }, "backup", open, "usher backup"},
-		"an old backup":            {func(f *nodeFacts) { f.LastBackup = now.Add(-25 * time.Hour) }, "backup", open, "2030-04-30 11:00"},
-		"backup is unknown":        {func(f *nodeFacts) { f.Unknown["backup"] = broken }, "backup", unknown, "broken"},
-		"a backup is behind":       {shipping(func(f *nodeFacts) { f.Backup.Lag = 90 * time.Second }), "backup", open, "90.0 s behind"},
-		"a backup fails":           {shipping(func(f *nodeFacts) { f.Backup.Error = "refused" }), "backup", open, "refused"},
-		"a gap":                    {backupJSON(`{"gaps":[{"from":"2030-05-01T10:00:00.5Z","to":"2030-05-01T10:00:20.5Z"}]}`), "backup", open, "10:00:00Z to 2030-05-01T10:00:21Z"},
-		"an open gap":              {backupJSON(`{"restorable":false,"gaps":[{"from":"2030-05-01T10:00:00.5Z"}]}`), "backup", mustNot, "10:00:00Z to now"},
-		"a backup begins":          {shipping(func(f *nodeFacts) { f.Backup.Restorable = false }), "backup", open, "not complete yet"},
-		"a backup never worked":    {shipping(func(f *nodeFacts) { f.Backup.Restorable, f.Backup.Error = false, "no bucket" }), "backup", mustNot, "no bucket"},
-		"a foreign backup":         {shipping(func(f *nodeFacts) { f.Backup.Conflict = true }), "backup", mustNot, "another cluster"},
-		"a readable backup":        {shipping(func(f *nodeFacts) { f.BackupEncrypted = false }), "backup_encryption", open, "--backup-public-key"},
-		"a backup beside the data": {shipping(func(f *nodeFacts) { f.BackupDir, f.BackupOnDataDisk = "/b", true }), "backup_location", open, "same file system"},
-		"an unknown file system":   {shipping(func(f *nodeFacts) { f.BackupDir, f.Unknown["backup_location"] = "/b", broken }), "backup_location", unknown, "broken"},
+		"closed without keys": {func(f *nodeFacts) { f.Keys = nil }, "keys", mustNot, "only health checks"},
+		"open without keys": {func(f *nodeFacts) {
+			f.Keys = nil
+			f.Public = false
+		}, "keys", mustNot, "every caller may do everything"},
+		"all keys ended": {func(f *nodeFacts) { f.Keys[0].Status, f.Keys[1].Status = access.Expired, access.Revoked }, "keys", mustNot, "expired or revoked"},
+		"keys cannot be read": {func(f *nodeFacts) {
+			f.Keys = nil
+			f.Unknown["keys"] = broken
+		}, "keys", unknown, "broken"},
+		"much live data":         {func(f *nodeFacts) { f.Memory.Live = 6 << 30 }, "memory", open, "6.0 of 16.0 GiB"},
+		"an event never ends":    {func(f *nodeFacts) { f.Capacity.NeverEnding = []string{"a:2020-01-01"} }, "past_events", open, "change a:2020-01-01 --offsale-at"},
+		"a group is nearly full": {func(f *nodeFacts) { f.Capacity.GroupEvents[1] = 900_000 }, "full_groups", open, "Group 2 has had 900000"},
+		"no admin":               {func(f *nodeFacts) { f.Keys = f.Keys[:1] }, "admin_key", open, "--role admin"},
+		"calls without a key": {func(f *nodeFacts) {
+			f.TrustCallers = true
+			f.Keyless = 17
+		}, "trust_callers", mustNot, "17 calls without a key came"},
+		"no more without a key":   {func(f *nodeFacts) { f.TrustCallers = true }, "trust_callers", mustNot, "None came to this node since 2030-04-21 12:00 UTC"},
+		"a key ends":              {func(f *nodeFacts) { f.Keys[0].ExpiresAt = now.Add(13 * day) }, "ending_keys", open, "web (shop)"},
+		"a key never ends":        {func(f *nodeFacts) { f.Keys[0].ExpiresAt = time.Time{} }, "endless_keys", open, "web (shop)"},
+		"a key is not used":       {func(f *nodeFacts) { f.Keys[0].LastUsedAt = time.Time{} }, "unused_keys", unknown, "may have been on others"},
+		"a node that just began":  {func(f *nodeFacts) { f.Started = now.Add(-time.Hour) }, "unused_keys", unknown, "has run for a week"},
+		"the sandbox":             {func(f *nodeFacts) { f.Payments = []string{"stripe", "sandbox"} }, "sandbox", mustNot, "for free"},
+		"the default payments":    {func(f *nodeFacts) { f.Payments = []string{"card", "cash", "sandbox"} }, "sandbox", mustNot, "stripe,cash,card"},
+		"the mail server is down": {func(f *nodeFacts) { f.Mail.Err = broken }, "mail", mustNot, "broken"},
+		"mail goes into files":    {func(f *nodeFacts) { f.Mail.Dir = "outgoing" }, "mail", mustNot, "outgoing"},
+		"links to loopback":       {func(f *nodeFacts) { f.Mail.PublicURL = "https://[::1]:8443" }, "mail_links", mustNot, "--public-url"},
+		"links to a wildcard":     {func(f *nodeFacts) { f.Mail.PublicURL = "https://0.0.0.0" }, "mail_links", mustNot, "--public-url"},
+		"links without HTTPS":     {func(f *nodeFacts) { f.Mail.PublicURL = "http://tickets.example" }, "mail_links", open, "https://"},
+		"local sign-in links":     {func(f *nodeFacts) { f.Mail.ConsoleURL = "http://Localhost:8080" }, "mail_links", open, "--console-url"},
+		"a test key":              {func(f *nodeFacts) { f.StripeTestKey = true }, "stripe_key", mustNot, "test key"},
+		"no secret for notices":   {func(f *nodeFacts) { f.Unsigned = []string{"stripe"} }, "notices", open, "--stripe-webhook-secret-file"},
+		"HTTP in public":          {func(f *nodeFacts) { f.HTTPS = false }, "https", mustNot, "--acme-domain"},
+		"HTTP on this machine": {func(f *nodeFacts) {
+			f.HTTPS = false
+			f.Public = false
+		}, "https", unknown, "does not know whether a proxy"},
+		"no certificate":          {func(f *nodeFacts) { f.Certificate = nil }, "certificate", mustNot, "no HTTPS certificate yet"},
+		"a certificate ended":     {func(f *nodeFacts) { f.Certificate = valid(90*day, 0) }, "certificate", mustNot, "expired on 2030-05-01"},
+		"a certificate ends":      {func(f *nodeFacts) { f.Certificate = valid(90*day, 2*day) }, "certificate", mustNot, "expires on"},
+		"a certificate ends soon": {func(f *nodeFacts) { f.Certificate = valid(90*day, 14*day) }, "certificate", open, "expires on"},
+		"a short one ends soon":   {func(f *nodeFacts) { f.Certificate = valid(6*day, day) }, "certificate", open, "expires on"},
+		"no roots for Stripe": {func(f *nodeFacts) {
+			f.NoRoots = true
+			f.CallsOut = []string{"Stripe"}
+		}, "root_certificates", mustNot, "cannot reach Stripe"},
+		"no roots":           {func(f *nodeFacts) { f.NoRoots = true }, "root_certificates", open, "ca-certificates"},
+		"tokens of any site": {func(f *nodeFacts) { f.AnyHostname = true }, "people", open, "--check-hostname"},
+		"a proxy is not listed": {func(f *nodeFacts) {
+			f.TrustedProxies = 1
+			f.UnlistedProxy = true
+		}, "trusted_proxy", open, "--trusted-proxy"},
+		"a proxy is not trusted": {func(f *nodeFacts) {
+			f.HTTPS = false
+			f.HTTPSByProxy = true
+		}, "trusted_proxy", open, "--trusted-proxy"},
+		"a limit is off":     {func(f *nodeFacts) { f.LimitsOff = []string{"holder-calls"} }, "limits", open, "--limit holder-calls=off"},
+		"nobody is checked":  {func(f *nodeFacts) { f.PeopleChecked = false }, "people", open, "--check-people join"},
+		"open operations":    {func(f *nodeFacts) { f.OpenOperations = true }, "operations_listener", open, "over HTTP"},
+		"no backup":          {func(f *nodeFacts) { f.LastBackup = time.Time{} }, "backup", open, "usher backup"},
+		"an old backup":      {func(f *nodeFacts) { f.LastBackup = now.Add(-25 * time.Hour) }, "backup", open, "2030-04-30 11:00"},
+		"backup is unknown":  {func(f *nodeFacts) { f.Unknown["backup"] = broken }, "backup", unknown, "broken"},
+		"a backup is behind": {shipping(func(f *nodeFacts) { f.Backup.Lag = 90 * time.Second }), "backup", open, "90.0 s behind"},
+		"a backup fails":     {shipping(func(f *nodeFacts) { f.Backup.Error = "refused" }), "backup", open, "refused"},
+		"a gap":              {backupJSON(`{"gaps":[{"from":"2030-05-01T10:00:00.5Z","to":"2030-05-01T10:00:20.5Z"}]}`), "backup", open, "10:00:00Z to 2030-05-01T10:00:21Z"},
+		"an open gap":        {backupJSON(`{"restorable":false,"gaps":[{"from":"2030-05-01T10:00:00.5Z"}]}`), "backup", mustNot, "10:00:00Z to now"},
+		"a backup begins":    {shipping(func(f *nodeFacts) { f.Backup.Restorable = false }), "backup", open, "not complete yet"},
+		"a backup never worked": {shipping(func(f *nodeFacts) {
+			f.Backup.Restorable = false
+			f.Backup.Error = "no bucket"
+		}), "backup", mustNot, "no bucket"},
+		"a foreign backup":  {shipping(func(f *nodeFacts) { f.Backup.Conflict = true }), "backup", mustNot, "another cluster"},
+		"a readable backup": {shipping(func(f *nodeFacts) { f.BackupEncrypted = false }), "backup_encryption", open, "--backup-public-key"},
+		"a backup beside the data": {shipping(func(f *nodeFacts) {
+			f.BackupDir = "/b"
+			f.BackupOnDataDisk = true
+		}), "backup_location", open, "same file system"},
+		"an unknown file system": {shipping(func(f *nodeFacts) {
+			f.BackupDir = "/b"
+			f.Unknown["backup_location"] = broken
+		}), "backup_location", unknown, "broken"},
 		"a directory in a cluster": {shipping(func(f *nodeFacts) { f.BackupDir = "/b" }), "backup_location", unknown, "shared"},
 		"a node is silent":         {func(f *nodeFacts) { f.Cluster.Nodes[1].Health = "silent" }, "cluster", open, "Node b is not ready: silent"},
 		"one voter a group":        {func(f *nodeFacts) { f.Cluster.Voters = 1 }, "cluster", open, "If one node fails"},
@@ -192,7 +223,10 @@ func TestWhatIsOpen(t *testing.T) {
 // A new server with one node has much to do, and the most important comes first.
 func TestOrder(t *testing.T) {
 	f := fit()
-	f.Keys, f.Payments, f.LastBackup, f.OpenOperations = nil, []string{"sandbox"}, time.Time{}, true
+	f.Keys = nil
+	f.Payments = []string{"sandbox"}
+	f.LastBackup = time.Time{}
+	f.OpenOperations = true
 	f.Cluster = &engine.ClusterView{Nodes: f.Cluster.Nodes[:1], Voters: 1}
 	var got []string
 	for _, found := range examine(f).Findings {

@@ -44,14 +44,17 @@ func (f *BackupFlags) Backup(ctx context.Context, data string) (*engine.Continuo
 		return nil, fmt.Errorf("--backup-to: %w", err)
 	}
 	if len(keys) > 0 {
-		if b.Encrypt, err = agecrypt.Encrypter(keys...); err != nil {
+		b.Encrypt, err = agecrypt.Encrypter(keys...)
+		if err != nil {
 			return nil, fmt.Errorf("--backup-public-key: %w", err)
 		}
 	}
-	if b.Retention, err = positive("--backup-retention", f.BackupRetention); err != nil {
+	b.Retention, err = positive("--backup-retention", f.BackupRetention)
+	if err != nil {
 		return nil, err
 	}
-	if b.SnapshotEvery, err = positive("--backup-snapshot-interval", f.BackupSnapshotInterval); err != nil {
+	b.SnapshotEvery, err = positive("--backup-snapshot-interval", f.BackupSnapshotInterval)
+	if err != nil {
 		return nil, err
 	}
 	return b, nil

@@ -41,7 +41,8 @@ func (f *ClusterFlags) Config() (*engine.Cluster, error) {
 	}
 	var join []string
 	for _, addr := range f.Join {
-		if addr = strings.TrimSpace(addr); addr != "" {
+		addr = strings.TrimSpace(addr)
+		if addr != "" {
 			join = append(join, addr)
 		}
 	}

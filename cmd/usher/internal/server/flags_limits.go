@@ -21,7 +21,8 @@ func (f *LimitFlags) Limits() (l transport.CallerLimits, err error) {
 		off := strings.EqualFold(value, "off")
 		n, err := strconv.Atoi(value)
 		if off {
-			n, err = -1, nil
+			n = -1
+			err = nil
 		}
 		if err != nil || n == 0 || n < 0 && !off {
 			return l, fmt.Errorf("--limit %s: want a name and a number above 0, such as holder-calls=50, or holder-calls=off", given)

@@ -63,7 +63,8 @@ func (f *MailFlags) Mailing(secrets *Secrets, domains []string, consoleURL strin
 	}
 	if f.MailPasswordFile != "" {
 		var err error
-		if c.Password, err = secrets.current("--mail-password-file", f.MailPasswordFile); err != nil {
+		c.Password, err = secrets.current("--mail-password-file", f.MailPasswordFile)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -80,7 +81,8 @@ func (f *MailFlags) Mailing(secrets *Secrets, domains []string, consoleURL strin
 // error, it closes the site's listeners.
 func (m *Mail) Open(ctx context.Context, s *Site) (err error) {
 	m.config.PublicURL = cmp.Or(m.config.PublicURL, s.URL())
-	if m.Sender, err = mailer.New(m.config); err == nil && m.Sender.Dir() != "" {
+	m.Sender, err = mailer.New(m.config)
+	if err == nil && m.Sender.Dir() != "" {
 		err = m.Sender.Check(ctx)
 	}
 	if err != nil {

@@ -54,7 +54,8 @@ func TestMailPasswordIsReloaded(t *testing.T) {
 		t.Fatal(err)
 	}
 	write("a new one\r\n")
-	if shop.poll(); m.config.Password() != "a new one" {
+	shop.poll()
+	if m.config.Password() != "a new one" {
 		t.Errorf("the password is %q", m.config.Password())
 	}
 }

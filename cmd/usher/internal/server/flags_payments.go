@@ -50,16 +50,19 @@ type PaymentFlags struct {
 
 // Fill copies the flags into an engine's configuration. It reads secret files through secrets, which reloads them on a change.
 func (f *PaymentFlags) Fill(cfg *engine.Config, secrets *Secrets) (err error) {
-	if cfg.PaymentGrace = f.PaymentGrace; f.PaymentGrace == 0 {
+	cfg.PaymentGrace = f.PaymentGrace
+	if f.PaymentGrace == 0 {
 		cfg.PaymentGrace = -1 // no grace; 0 would select the engine's default
 	}
 	if f.PaymentGrace < 0 {
 		return fmt.Errorf("--payment-grace %v is negative", f.PaymentGrace)
 	}
-	if cfg.Payments, err = f.providers(secrets); err != nil {
+	cfg.Payments, err = f.providers(secrets)
+	if err != nil {
 		return err
 	}
-	if cfg.WebhookNetworks, err = networks("--webhook-network", f.WebhookNetwork, "that lets every organizer send requests to every private address"); err != nil {
+	cfg.WebhookNetworks, err = networks("--webhook-network", f.WebhookNetwork, "that lets every organizer send requests to every private address")
+	if err != nil {
 		return err
 	}
 	cfg.PauseVenueWebhooks = f.PauseVenueWebhooks
@@ -158,7 +161,8 @@ func (f *PaymentFlags) stripe(secrets *Secrets) (payment.Provider, error) {
 		return nil, fmt.Errorf("--stripe-rate %d is not between 1 and %d", f.StripeRate, maxStripeRate)
 	}
 	cfg := stripe.Config{APIKey: keys[0], BaseURL: f.StripeURL, Rate: f.StripeRate}
-	if cfg.Methods, err = stripeMethods(f.StripeMethod); err != nil {
+	cfg.Methods, err = stripeMethods(f.StripeMethod)
+	if err != nil {
 		return nil, err
 	}
 	if f.StripeWebhookSecretFile != "" {
@@ -170,7 +174,8 @@ func (f *PaymentFlags) stripe(secrets *Secrets) (payment.Provider, error) {
 			return nil, err
 		}
 	}
-	if p, err = stripe.New(cfg); err != nil {
+	p, err = stripe.New(cfg)
+	if err != nil {
 		return nil, fmt.Errorf("--payments stripe: %w", err)
 	}
 	return p, nil
@@ -194,7 +199,8 @@ func inFile(flag, path string, err error) error {
 
 // hooks returns the outgoing webhooks with their secrets.
 func (f *PaymentFlags) hooks(secrets *Secrets) ([]engine.Hook, error) {
-	urls, files := cli.URLList(f.Hook), cli.PathList(f.HookSecretFile)
+	urls := cli.URLList(f.Hook)
+	files := cli.PathList(f.HookSecretFile)
 	if n := len(files); n != len(urls) && (n != 1 || len(urls) == 0) {
 		return nil, fmt.Errorf("--hook and --hook-secret-file do not match (%d and %d): give one file for each --hook, or one for all", len(urls), n)
 	}
@@ -218,7 +224,8 @@ func (f *PaymentFlags) hooks(secrets *Secrets) ([]engine.Hook, error) {
 		path := files[min(i, len(files)-1)]
 		if read[path] == nil {
 			var err error
-			if read[path], err = hookSecrets(path, urlsOf(path, urls, files), secrets); err != nil {
+			read[path], err = hookSecrets(path, urlsOf(path, urls, files), secrets)
+			if err != nil {
 				return nil, err
 			}
 		}
@@ -266,7 +273,8 @@ func hookSecrets(path string, urls []string, secrets *Secrets) ([]signed.Secret,
 func webhookSecrets(flag, path string, lines []string) (secrets []signed.Secret, err error) {
 	secrets = make([]signed.Secret, len(lines))
 	for i, line := range lines {
-		if secrets[i], err = signed.ParseSecret(line); err != nil {
+		secrets[i], err = signed.ParseSecret(line)
+		if err != nil {
 			return nil, fmt.Errorf("%s %s, secret %d: %s", flag, path, i+1, strings.TrimPrefix(err.Error(), "signed: "))
 		}
 	}

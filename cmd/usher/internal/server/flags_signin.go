@@ -32,7 +32,9 @@ func (f *SignInFlags) SignIn(secrets *Secrets, domains []string) (s transport.Si
 	if f.SessionLength < time.Second || f.SessionLength > access.MaxSessionLength {
 		return s, fmt.Errorf("--session-length %v: want 1s to 720h", f.SessionLength)
 	}
-	s.SessionLength, s.URL, s.RequireURL = f.SessionLength, OriginOf(f.ConsoleURL), f.NoConsole
+	s.SessionLength = f.SessionLength
+	s.URL = OriginOf(f.ConsoleURL)
+	s.RequireURL = f.NoConsole
 	if s.URL == "" && len(domains) > 0 && !f.NoConsole {
 		s.URL = "https://" + domains[0]
 	}
@@ -61,7 +63,8 @@ func (f *SignInFlags) provider(secrets *Secrets) (identity.Provider, error) {
 	}
 	if f.OIDCSecretFile != "" {
 		var err error
-		if c.ClientSecret, err = secrets.current("--oidc-secret-file", f.OIDCSecretFile); err != nil {
+		c.ClientSecret, err = secrets.current("--oidc-secret-file", f.OIDCSecretFile)
+		if err != nil {
 			return nil, err
 		}
 	}

@@ -35,10 +35,12 @@ func (f *SiteFlags) Server(stripeKey string, methods []string) (cfg transport.Co
 	for _, given := range f.AllowedOrigin {
 		cfg.AllowedOrigins = append(cfg.AllowedOrigins, OriginOf(given))
 	}
-	if cfg.Page, err = page(stripeKey, methods); err != nil {
+	cfg.Page, err = page(stripeKey, methods)
+	if err != nil {
 		return cfg, err
 	}
-	if cfg.TrustedProxies, err = f.Proxies(); err != nil {
+	cfg.TrustedProxies, err = f.Proxies()
+	if err != nil {
 		return cfg, err
 	}
 	cfg.Limits.RequestBytes, cfg.Limits.ResponseBytes = int(f.RequestMemory), int(f.ResponseMemory)

@@ -28,11 +28,13 @@ type TraceFlags struct {
 // Traces returns the provider of a process's spans, nil if tracing is off, and a function to call before the process ends.
 func (f *TraceFlags) Traces(ctx context.Context, service, instance string, log *slog.Logger) (_ trace.TracerProvider, stop func(), err error) {
 	c := exportConfig{Service: service, Version: cli.ThisBuild().Version(), Instance: instance, Log: log}
-	if c.Ratio, err = f.ratio(); err != nil {
+	c.Ratio, err = f.ratio()
+	if err != nil {
 		return nil, func() {}, err
 	}
 	if strings.TrimSpace(f.OTLPEndpoint) != "" {
-		if c.URL, err = f.url(); err != nil {
+		c.URL, err = f.url()
+		if err != nil {
 			return nil, nil, err
 		}
 	} else if c.URL, err = collectorFromEnv(); err != nil {

@@ -45,7 +45,8 @@ func TestCollectorFromEnvironment(t *testing.T) {
 	paths := make(chan string, 1)
 	collector := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { paths <- r.URL.Path }))
 	defer collector.Close()
-	base, traces := "OTEL_EXPORTER_OTLP_ENDPOINT="+collector.URL, " OTEL_EXPORTER_OTLP_TRACES_ENDPOINT="+collector.URL
+	base := "OTEL_EXPORTER_OTLP_ENDPOINT=" + collector.URL
+	traces := " OTEL_EXPORTER_OTLP_TRACES_ENDPOINT=" + collector.URL
 	for name, c := range map[string]struct {
 		flag, env, path string
 		warns           bool

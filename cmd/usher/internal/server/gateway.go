@@ -16,7 +16,8 @@ type Gateway struct{ *Site }
 func (g Gateway) Open(cfg gateway.Config) (err error) {
 	g.openRegistry()
 	cfg.Server = g.serverConfig()
-	if g.server, err = gateway.New(cfg); err != nil {
+	g.server, err = gateway.New(cfg)
+	if err != nil {
 		g.closeListeners()
 		return errors.Join(err, g.monitor.close())
 	}
@@ -41,7 +42,8 @@ func (g Gateway) WaitReady(ctx context.Context) error {
 	handler := g.server.MonitorHandler()
 	for tick := time.Tick(readyInterval); ; {
 		status := statusWriter(http.StatusOK)
-		if handler.ServeHTTP(&status, probe); status == http.StatusOK {
+		handler.ServeHTTP(&status, probe)
+		if status == http.StatusOK {
 			return nil
 		}
 		select {

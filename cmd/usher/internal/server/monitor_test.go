@@ -40,7 +40,8 @@ func TestMonitorKeepsNoConnection(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if res.Body.Close(); !res.Close {
+	res.Body.Close()
+	if !res.Close {
 		t.Error("the connection stays open")
 	}
 }

@@ -23,7 +23,8 @@ func (n *Node) Open(ctx context.Context, cfg engine.Config) error {
 	n.openRegistry()
 	cfg.Registerer = n.Registry
 	var err error
-	if n.Engine, err = n.start(ctx, cfg); err != nil {
+	n.Engine, err = n.start(ctx, cfg)
+	if err != nil {
 		n.closeListeners()
 		return errors.Join(err, n.monitor.close())
 	}

@@ -60,7 +60,8 @@ func (f *flagFile) lines() ([]string, fs.FileMode, error) {
 	}
 	var lines []string
 	for line := range strings.Lines(string(raw)) {
-		if line = strings.TrimSpace(line); line != "" {
+		line = strings.TrimSpace(line)
+		if line != "" {
 			lines = append(lines, line)
 		}
 	}

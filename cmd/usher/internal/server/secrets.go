@@ -36,7 +36,8 @@ func (s *Secrets) read(flag, path string, maxSecrets int, use func(lines []strin
 		s.log.Info("usher: a secret comes from a pipe, so it is replaced only by a restart", "flag", flag, "file", path)
 		return lines, nil
 	}
-	f.inUse, f.last = lines, strings.Join(lines, "\n")
+	f.inUse = lines
+	f.last = strings.Join(lines, "\n")
 	s.files = append(s.files, f)
 	return lines, nil
 }

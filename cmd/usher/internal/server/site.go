@@ -40,16 +40,19 @@ type Site struct {
 func Listen(log *slog.Logger, main, api, operators, monitoring string) (*Site, error) {
 	s := &Site{Log: log}
 	var err error
-	if s.Listener, err = listen("--listen", main, portTimeout); err != nil {
+	s.Listener, err = listen("--listen", main, portTimeout)
+	if err != nil {
 		return nil, err
 	}
 	if api != "" {
-		if s.API, err = listen("--api-listen", api, portTimeout); err != nil {
+		s.API, err = listen("--api-listen", api, portTimeout)
+		if err != nil {
 			CloseListeners(s.Listener)
 			return nil, err
 		}
 	}
-	if s.Operators, err = ListenAdmin(operators, func(what string) { log.Warn("usher: " + what) }); err == nil {
+	s.Operators, err = ListenAdmin(operators, func(what string) { log.Warn("usher: " + what) })
+	if err == nil {
 		s.monitor, err = openMonitor(monitoring, log)
 	}
 	if err != nil {
@@ -76,7 +79,8 @@ func (s *Site) serverConfig() transport.Config {
 	if cfg.Page == nil {
 		cfg.Page = web.Handler()
 	}
-	cfg.Logger, cfg.TLS = s.Log, s.tls()
+	cfg.TLS = s.tls()
+	cfg.Logger = s.Log
 	cfg.Registerer, cfg.Gatherer = s.Registry, s.Registry
 	cfg.Limits = boundConnections(s.Log, cfg.Limits)
 	return cfg

@@ -23,7 +23,8 @@ func TestFiguresArePlausible(t *testing.T) {
 }
 
 func TestCPUTimeGrowsWithWork(t *testing.T) {
-	start, before := time.Now(), CPUTime()
+	start := time.Now()
+	before := CPUTime()
 	for CPUTime()-before < 20*time.Millisecond {
 		if time.Since(start) > time.Minute {
 			t.Fatalf("a minute of work took %v", CPUTime()-before)

@@ -50,7 +50,8 @@ func Value(text string, at, maxDepth int) int {
 				return Malformed
 			}
 			closing := c + ('}' - '{') // ']' is as far from '[' in ASCII
-			if at, more = First(text, at, closing); more {
+			at, more = First(text, at, closing)
+			if more {
 				open = append(open, closing)
 			}
 		default:
@@ -60,7 +61,8 @@ func Value(text string, at, maxDepth int) int {
 			if at == Malformed || len(open) == 0 {
 				return at
 			}
-			if at, more = Next(text, at, open[len(open)-1]); !more {
+			at, more = Next(text, at, open[len(open)-1])
+			if !more {
 				open = open[:len(open)-1]
 			}
 		}
@@ -72,7 +74,8 @@ func Value(text string, at, maxDepth int) int {
 
 // First skips an opening bracket, and the closing one if nothing is between them.
 func First(text string, at int, closing byte) (_ int, more bool) {
-	if at = Space(text, at+1); ByteAt(text, at) == closing {
+	at = Space(text, at+1)
+	if ByteAt(text, at) == closing {
 		return at + 1, false
 	}
 	return at, true
@@ -80,7 +83,8 @@ func First(text string, at int, closing byte) (_ int, more bool) {
 
 // Next skips the comma or the closing bracket after an element.
 func Next(text string, at int, closing byte) (_ int, more bool) {
-	switch at = Space(text, at); ByteAt(text, at) {
+	at = Space(text, at)
+	switch ByteAt(text, at) {
 	case ',':
 		return Space(text, at+1), true
 	case closing:
@@ -91,7 +95,8 @@ func Next(text string, at int, closing byte) (_ int, more bool) {
 
 // Colon skips a colon, and the white space around it.
 func Colon(text string, at int) int {
-	if at = Space(text, at); ByteAt(text, at) != ':' {
+	at = Space(text, at)
+	if ByteAt(text, at) != ':' {
 		return Malformed
 	}
 	return Space(text, at+1)

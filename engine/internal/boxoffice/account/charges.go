@@ -23,7 +23,8 @@ func (c Charges) AmountOf(price int64, ticketType string) int64 {
 
 // priceIn is the inverse of AmountOf. An amount grows at least as fast as its price, so each guess bounds the result from both sides.
 func (c Charges) priceIn(amount int64, ticketType string) int64 {
-	low, high := int64(0), amount
+	low := int64(0)
+	high := amount
 	for low < high {
 		middle := low + (high-low)/2
 		lacking := amount - c.AmountOf(middle, ticketType)

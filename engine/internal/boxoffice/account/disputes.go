@@ -108,7 +108,10 @@ func (k *books) divideChargebacks() {
 // last what was refunded: the buyer has got that money twice.
 func (k *books) chargebackLimits() [][]int64 {
 	n := len(k.Nights)
-	replaced, unkept, net, paid := make([]int64, n), make([]int64, n), make([]int64, n), make([]int64, n)
+	replaced := make([]int64, n)
+	unkept := make([]int64, n)
+	net := make([]int64, n)
+	paid := make([]int64, n)
 	for i := range k.lines {
 		l := &k.lines[i]
 		if l.Type == ledger.Refund && l.State == ledger.Cancelled {

@@ -233,7 +233,8 @@ func (f *future) keep(night int, amount int64) {
 // paymentsFor returns the sale and a night's own surcharges, and apart from them the surcharges of other nights.
 func (f *future) paymentsFor(night int) (own, others []*Payment) {
 	for p := range f.spentPayments() {
-		hasShares, paysForNight := false, false
+		hasShares := false
+		paysForNight := false
 		for _, r := range f.journalOf(p) {
 			if r.Kind == shard.JournalShare {
 				hasShares = true
@@ -252,7 +253,8 @@ func (f *future) paymentsFor(night int) (own, others []*Payment) {
 // apportion divides an amount among the refundable money of some payments, in their order. It takes either the disputed money of
 // all payments first, or the undisputed.
 func apportion(payments []*Payment, amount int64, disputedFirst bool) []int64 {
-	first, all := make([]int64, len(payments)), make([]int64, len(payments))
+	first := make([]int64, len(payments))
+	all := make([]int64, len(payments))
 	for i, p := range payments {
 		disputed := -p.Refunding
 		for _, d := range p.Disputes {
@@ -298,7 +300,8 @@ func (f *future) sharesOf(p *Payment, night int, amount int64) []int64 {
 		shares[max(night, 0)] = amount
 		return shares
 	}
-	own, balances := make([]int64, len(f.Nights)), f.balances()
+	own := make([]int64, len(f.Nights))
+	balances := f.balances()
 	for _, r := range f.journalOf(p) {
 		isRefund := r.Kind == shard.JournalRefund && r.Reason != shard.RefundOfKept
 		if r.Kind == shard.JournalShare {

@@ -25,7 +25,8 @@ func (b *Booking) Preview(command any) ledger.Preview {
 	case *boxoffice.ChangeNights:
 		f.changeNights(c)
 	}
-	before, after := b.keepBooks().lines, f.settle()
+	before := b.keepBooks().lines
+	after := f.settle()
 	was, is := figuresOfLines(before), figuresOfLines(after)
 
 	p := ledger.Preview{Currency: b.Currency(), Due: f.due, Refund: max(is.Refunded-was.Refunded, 0), Kept: max(is.Kept-was.Kept, 0)}

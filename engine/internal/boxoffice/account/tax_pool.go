@@ -135,7 +135,8 @@ func (p Pool) breakdown(amount int64) *tax.Breakdown {
 
 // hasRatesOf reports whether two pools have the same tax rates, and any at all.
 func (p Pool) hasRatesOf(other Pool) bool {
-	own, others := p.breakdown(0).Rates, other.breakdown(0).Rates
+	own := p.breakdown(0).Rates
+	others := other.breakdown(0).Rates
 	return len(own) > 0 && slices.EqualFunc(own, others, func(x, y tax.Item) bool { return x.Key == y.Key })
 }
 

@@ -159,7 +159,8 @@ func balanceExchanges(journal []Record) []Record {
 			journal = slices.Clone(journal)
 			isCopy = true
 		}
-		out, in := &journal[i], &journal[i+1]
+		out := &journal[i]
+		in := &journal[i+1]
 		hasSurcharge := i >= 2 && journal[i-2].Kind == shard.JournalShare && journal[i-2].Night == in.Night && journal[i-2].At == in.At
 		hasRefund := oldTickets.gross() > out.Amount
 		switch {

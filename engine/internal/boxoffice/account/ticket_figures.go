@@ -40,7 +40,8 @@ func (b *Booking) TicketFigures(night int, share *ledger.Ledger) []TicketFigures
 	all := make(division, max(len(n.Tickets), 1))
 	all[0].ticket = &noTicket
 	for i := range n.Tickets {
-		t, f := &n.Tickets[i], &all[i]
+		t := &n.Tickets[i]
+		f := &all[i]
 		awaitsResale := t.Resale == Listed && n.IsBooked()
 		f.ticket = t
 		f.Cancelled = (t.Ended || !n.IsBooked()) && t.Resale != Resold && !awaitsResale

@@ -26,7 +26,8 @@ func ImportTickets(ref *catalog.Event, tickets []ImportedTicket, total *payment.
 	}
 	codes := eachPlace(b.Seats)
 	b.Places = make([]boxoffice.Place, len(codes))
-	named, priced := make([]bool, len(codes)), make([]bool, len(codes))
+	named := make([]bool, len(codes))
+	priced := make([]bool, len(codes))
 	var sum payment.Money
 	if total != nil {
 		sum.Currency = total.Currency
@@ -40,7 +41,8 @@ func ImportTickets(ref *catalog.Event, tickets []ImportedTicket, total *payment.
 		case !input.Printable(t.TicketType, boxoffice.MaxTypeName):
 			return nil, input.Invalid(field+".ticket_type", "is longer than %d bytes, or has characters that cannot be printed", boxoffice.MaxTypeName)
 		}
-		named[i], b.Places[i].Type = true, input.NFC(t.TicketType)
+		named[i] = true
+		b.Places[i].Type = input.NFC(t.TicketType)
 		if err := setName(&b.Order, field+".name", codes[i], t.Name); err != nil {
 			return nil, err
 		}
@@ -48,7 +50,9 @@ func ImportTickets(ref *catalog.Event, tickets []ImportedTicket, total *payment.
 			if a.Amount < 0 || a.Amount > pricing.MaxAmount || !payment.IsCurrency(a.Currency) || sum.Currency != "" && a.Currency != sum.Currency {
 				return nil, input.Invalid(field+".amount", "%d %s is not 0 to %d minor units of the item's currency", a.Amount, a.Currency, int64(pricing.MaxAmount))
 			}
-			priced[i], b.Places[i].Amount, sum = true, a.Amount, payment.Money{Amount: sum.Amount + a.Amount, Currency: a.Currency}
+			priced[i] = true
+			sum = payment.Money{Amount: sum.Amount + a.Amount, Currency: a.Currency}
+			b.Places[i].Amount = a.Amount
 		}
 	}
 	if total == nil && sum.Currency != "" {
@@ -56,16 +60,20 @@ func ImportTickets(ref *catalog.Event, tickets []ImportedTicket, total *payment.
 	}
 	rest, unpriced := int64(0), int64(len(slices.DeleteFunc(slices.Clone(priced), func(hasAmount bool) bool { return hasAmount }))) // places without an amount share the rest
 	if total != nil {
-		if rest = total.Amount - sum.Amount; rest < 0 {
+		rest = total.Amount - sum.Amount
+		if rest < 0 {
 			return nil, input.Invalid("amount", "%v is less than the %v of its tickets", *total, sum)
 		}
 	}
 	for i, code := range codes {
-		if b.Places[i].Seat = code; !priced[i] {
-			if b.Places[i].Amount = rest / unpriced; unpriced > 1 { // round down to a chargeable amount, for the surcharge of a later move
+		b.Places[i].Seat = code
+		if !priced[i] {
+			b.Places[i].Amount = rest / unpriced
+			if unpriced > 1 { // round down to a chargeable amount, for the surcharge of a later move
 				b.Places[i].Amount -= b.Places[i].Amount % payment.Step(sum.Currency)
 			}
-			rest, unpriced = rest-b.Places[i].Amount, unpriced-1
+			rest -= b.Places[i].Amount
+			unpriced--
 		}
 	}
 	return total, nil

@@ -110,7 +110,8 @@ func addNights(v txn.View, b *account.Booking, bundle *shard.BundleInfo) {
 
 // loadPayment reads the record of a sale or a surcharge. b must have its journal. bundle is that of the record.
 func loadPayment(v txn.View, b *account.Booking, n uint32, bundle *shard.BundleInfo) account.Payment {
-	s, record := v.Seats(), v.Inventory().Booking(n)
+	s := v.Seats()
+	record := v.Inventory().Booking(n)
 	p := account.Payment{
 		Number: n, Currency: record.Currency, Money: record.Money,
 		Cancelled: record.State == inventory.BookingCancelled, CancelledAt: record.CancelledAt,

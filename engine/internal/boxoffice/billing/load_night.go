@@ -20,7 +20,8 @@ func loadDetail(v txn.View, n uint32) (*account.Detail, error) {
 	if err != nil {
 		return nil, err
 	}
-	record, terms := v.Inventory().Booking(n), v.Office.PriceTerms(v.No, stored.SoldAs)
+	record := v.Inventory().Booking(n)
+	terms := v.Office.PriceTerms(v.No, stored.SoldAs)
 	d := &account.Detail{
 		Charges: account.NoCharges, Voucher: terms.Voucher, Tickets: make([]account.Ticket, len(stored.List)),
 		Cancelled: record.State == inventory.BookingCancelled, EventCancelled: v.Office.IsCancelled(v.No), InSpan: terms.Package.IsSpan(),

@@ -35,7 +35,8 @@ type Link struct {
 
 // LoadShare reads record n, which must not be that of a surcharge.
 func LoadShare(v txn.View, n uint32) (s Share, err error) {
-	record, bundle := v.Inventory().Booking(n), v.Bundle(n)
+	record := v.Inventory().Booking(n)
+	bundle := v.Bundle(n)
 	if record.Bundle != 0 {
 		s.Link = &Link{Group: v.Group, bundle: record.Bundle, hold: record.Hold}
 	}

@@ -92,7 +92,8 @@ func readGroup(v txn.View, n uint32, bundle *shard.BundleInfo, visit Visitor) (W
 		at := v.At(night.Event)
 		if bundle.InOneGroup() {
 			ev := at.Inventory()
-			seats, token := slices.Clone(ev.BookingSeats(night.Record)), ev.Token(ev.Booking(night.Record).Hold)
+			seats := slices.Clone(ev.BookingSeats(night.Record))
+			token := ev.Token(ev.Booking(night.Record).Hold)
 			w.Items = append(w.Items, records.Part{Event: at.Event, Booking: night.Record, Seats: seats, Token: token, Version: ev.Version()})
 		}
 		if err := visit(at, b, i); err != nil {

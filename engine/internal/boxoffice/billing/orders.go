@@ -83,22 +83,28 @@ func (s *OrderSeats) key(ctx context.Context, c *catalog.Catalog, id string) (ke
 // Empty names, and metadata without a value, remove what is there. If the address is new, the caller must pass it to
 // input.CheckRecipient.
 func ConvertOrder(ctx context.Context, c *catalog.Catalog, d *OrderDetails, seats []OrderSeats) (o boxoffice.Order, err error) {
-	if o.Reference, err = orderText("order_reference", d.OrderReference, boxoffice.MaxOrderReference); err != nil {
+	o.Reference, err = orderText("order_reference", d.OrderReference, boxoffice.MaxOrderReference)
+	if err != nil {
 		return o, err
 	}
-	if o.Email, err = StoredEmail(d.Email); err != nil {
+	o.Email, err = StoredEmail(d.Email)
+	if err != nil {
 		return o, err
 	}
-	if o.BuyerName, err = orderText("buyer_name", d.BuyerName, boxoffice.MaxOrderName); err != nil {
+	o.BuyerName, err = orderText("buyer_name", d.BuyerName, boxoffice.MaxOrderName)
+	if err != nil {
 		return o, err
 	}
-	if o.Language, err = input.Language(d.Language); err != nil {
+	o.Language, err = input.Language(d.Language)
+	if err != nil {
 		return o, err
 	}
-	if o.Terms, err = acceptedTerms(d.AcceptedTerms); err != nil {
+	o.Terms, err = acceptedTerms(d.AcceptedTerms)
+	if err != nil {
 		return o, err
 	}
-	if o.Names, err = seatNames(ctx, c, d.Names, seats); err != nil {
+	o.Names, err = seatNames(ctx, c, d.Names, seats)
+	if err != nil {
 		return o, err
 	}
 	if len(d.Metadata) > boxoffice.MaxOrderFields {
@@ -142,7 +148,8 @@ var ErrOrderTooLarge = input.Invalid("metadata", "the booking would have more th
 
 // orderText returns a text as it is stored.
 func orderText(field, v string, limit int) (string, error) {
-	if v = input.NFC(v); hasOddSpace(v) {
+	v = input.NFC(v)
+	if hasOddSpace(v) {
 		v = strings.Join(strings.Fields(v), " ")
 	}
 	if !input.Printable(v, limit) {
@@ -178,7 +185,8 @@ func seatNames(ctx context.Context, c *catalog.Catalog, names map[string]string,
 				return nil, err
 			}
 			if ok {
-				list, known = append(list, boxoffice.SeatName{Part: uint32(part), Seat: key, Name: name}), true
+				list = append(list, boxoffice.SeatName{Part: uint32(part), Seat: key, Name: name})
+				known = true
 			}
 		}
 		if !known {
@@ -192,7 +200,8 @@ func seatNames(ctx context.Context, c *catalog.Catalog, names map[string]string,
 // metadataField converts a field of the metadata. Without a value it is to be removed.
 func metadataField(key string, v any) (f boxoffice.OrderField, err error) {
 	field := "metadata." + key
-	if f.Key, err = orderText(field, key, boxoffice.MaxOrderKey); err != nil {
+	f.Key, err = orderText(field, key, boxoffice.MaxOrderKey)
+	if err != nil {
 		return f, err
 	}
 	if f.Key != key || key == "" || strings.Contains(key, ":") {
@@ -202,13 +211,16 @@ func metadataField(key string, v any) (f boxoffice.OrderField, err error) {
 	case nil:
 		return f, nil
 	case string:
-		f.Kind, f.Value = boxoffice.FreeText, input.NFC(v)
+		f.Kind = boxoffice.FreeText
+		f.Value = input.NFC(v)
 	default:
 		text, err := json.Marshal(v)
 		if err != nil || len(text) == 0 || strings.ContainsAny(string(text[:1]), `{["n`) {
 			return f, input.Invalid(field, "must be a string, a number or a boolean")
 		}
-		if f.Kind, f.Value = boxoffice.FreeJSON, string(text); OrderOverflows(f.Value) {
+		f.Kind = boxoffice.FreeJSON
+		f.Value = string(text)
+		if OrderOverflows(f.Value) {
 			return f, input.Invalid(field, "is a number beyond ±1.8e308, which clients cannot read: send it as a string")
 		}
 	}
@@ -272,7 +284,8 @@ func OrderQuery(reference, email, name, metadata string) (o boxoffice.OrderQuery
 	}
 	if metadata != "" {
 		var ok bool
-		if o.Key, o.Value, ok = strings.Cut(input.NFC(metadata), ":"); !ok || o.Key == "" {
+		o.Key, o.Value, ok = strings.Cut(input.NFC(metadata), ":")
+		if !ok || o.Key == "" {
 			return o, input.Invalid("metadata", "%q is not a key and a value with a colon between them, such as crm_id:4711", metadata)
 		}
 	}
@@ -282,7 +295,8 @@ func OrderQuery(reference, email, name, metadata string) (o boxoffice.OrderQuery
 // setName puts a name on one place of a single event's order. An empty name changes nothing.
 func setName(o *boxoffice.Order, field string, code uint32, name string) (err error) {
 	n := boxoffice.SeatName{Seat: code}
-	if n.Name, err = orderText(field, name, boxoffice.MaxOrderName); err != nil || n.Name == "" {
+	n.Name, err = orderText(field, name, boxoffice.MaxOrderName)
+	if err != nil || n.Name == "" {
 		return err
 	}
 	if i, known := slices.BinarySearchFunc(o.Names, n, boxoffice.CompareSeats); known {

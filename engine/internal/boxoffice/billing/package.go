@@ -20,14 +20,16 @@ func addNight(sum, night *pricing.Price) {
 		if to.SeatID != p.SeatID || to.AreaID != p.AreaID || to.TicketType != p.TicketType {
 			return false
 		}
-		to.Price.Amount, to.TaxAmount = to.Price.Amount+p.Price.Amount, to.TaxAmount+p.TaxAmount
+		to.Price.Amount += p.Price.Amount
+		to.TaxAmount += p.TaxAmount
 		return true
 	})
 	sum.Fees = mergeLines(sum.Fees, night.Fees, func(to *pricing.FeePrice, f pricing.FeePrice) bool {
 		if to.Name != f.Name {
 			return false
 		}
-		to.Amount.Amount, to.TaxAmount = to.Amount.Amount+f.Amount.Amount, to.TaxAmount+f.TaxAmount
+		to.Amount.Amount += f.Amount.Amount
+		to.TaxAmount += f.TaxAmount
 		return true
 	})
 	sum.Discounts = mergeLines(sum.Discounts, night.Discounts, func(to *pricing.Discount, d pricing.Discount) bool {

@@ -38,7 +38,8 @@ func RefunderOf(v txn.View, n uint32) Refunder {
 // Owes reports whether a payment that is refunded by hand has a refund still to be paid out. A booking that cannot be read counts as
 // owing.
 func Owes(v txn.View, n uint32) bool {
-	journal, record := v.Office.Journal(v.No, n), v.Inventory().Booking(n)
+	journal := v.Office.Journal(v.No, n)
+	record := v.Inventory().Booking(n)
 	refunds := shard.JournalSum(journal, shard.JournalRefund)
 	undisputed := v.Seats().Disputes().Totals(dispute.Payment{Event: v.No, Booking: n}) == dispute.Totals{}
 	hasAllRefunds := refunds == v.Seats().Refunded(record) || record.Money == inventory.MoneyElsewhere && refunds == record.Amount

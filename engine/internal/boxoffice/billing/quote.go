@@ -37,11 +37,14 @@ func Quote(v txn.View, seats []uint32, terms boxoffice.HoldTerms, channel string
 func HasRisen(v txn.View, hold *inventory.HoldInfo, next *boxoffice.HoldTerms, atCounter bool) (bool, error) {
 	oldTerms := v.Office.PriceTerms(v.No, hold.Number)
 	newTerms := oldTerms
-	if newTerms.Hold, newTerms.Discount = nextHold, next.Discount; oldTerms.Voucher != next.Voucher {
+	newTerms.Hold = nextHold
+	newTerms.Discount = next.Discount
+	if oldTerms.Voucher != next.Voucher {
 		oldTerms.HoldTerms = boxoffice.HoldTerms{Types: oldTerms.Types, Counter: oldTerms.Counter, Package: oldTerms.Package}
 		newTerms.HoldTerms = oldTerms.HoldTerms
 	}
-	if newTerms.Counter = next.Counter; atCounter { // staff choose the fees themselves
+	newTerms.Counter = next.Counter
+	if atCounter { // staff choose the fees themselves
 		oldTerms.Counter = withWaivers(v, oldTerms.Counter, next.Counter)
 	}
 	oldSale, err := Compute(v.Event, hold.Seats, &oldTerms)

@@ -116,7 +116,8 @@ func (p *pricer) checkNewType(name string) error {
 func (p *pricer) reprice(after []account.Ticket) (more int64, err error) {
 	prices := make(map[int]int64) // today's prices of the tickets whose price changes, by index
 	for i := range after {
-		old, t := &p.tickets[i], &after[i]
+		old := &p.tickets[i]
+		t := &after[i]
 		if price, differs := p.newPrice(old, t, p.channels[i]); differs {
 			prices[i] = price
 		} else if t.Type != old.Type && !p.foreign && p.charges.Taxed() { // the new type may have other taxes

@@ -38,7 +38,8 @@ func (p *pricer) findChannels() {
 	ev := p.Inventory()
 	hold := ev.Booking(p.booking.Nights[p.night].Record).Hold
 	for i := range p.tickets {
-		t, in := &p.tickets[i], &p.channels[i]
+		t := &p.tickets[i]
+		in := &p.channels[i]
 		area, _, inArea := inventory.SplitCode(t.Seat)
 		hasChanged := t.Code != t.Key || t.Arrived()
 		if !inArea {
@@ -64,7 +65,8 @@ func (p *pricer) followChannels(after []account.Ticket, channel string, taken []
 		left[boxoffice.TicketPlace(code)]++
 	}
 	for i := range after {
-		t, in := &after[i], &p.channels[i]
+		t := &after[i]
+		in := &p.channels[i]
 		in.after = p.soldThrough(t.Seat, t.Key)
 		switch {
 		case p.foreign:
@@ -94,7 +96,8 @@ func (p *pricer) soldThrough(place, key uint32) string {
 // costsAsMuch reports whether a price of today is also that of the place which ticket i has. A ticket that was sold through a channel
 // has both that channel's price and the general price. A ticket that has only moved into a channel has just the former.
 func (p *pricer) costsAsMuch(i int, today int64) bool {
-	t, in := &p.tickets[i], p.channels[i]
+	t := &p.tickets[i]
+	in := p.channels[i]
 	hasChannelPrice := in.joined || in.before == t.Channel
 	return hasChannelPrice && today == p.priceOf(t, in.before) || !in.joined && today == p.priceOf(t, "")
 }

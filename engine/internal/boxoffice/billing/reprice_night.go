@@ -46,14 +46,16 @@ func PriceExchange(to txn.View, b *account.Booking, x Exchange) error {
 
 	// Each new ticket gets its fees, and keeps its price if the new place costs what the old one does.
 	changes := x.Arrival.Night.Changes
-	old, arrived := make([]account.Ticket, len(changes)), make([]account.Ticket, len(changes))
+	old := make([]account.Ticket, len(changes))
+	arrived := make([]account.Ticket, len(changes))
 	var journeys []journey
 	for i, change := range changes {
 		if err := target.checkNewType(change.Type); err != nil {
 			return err
 		}
 		index := int(x.Leave.Changes[i].Index)
-		was, t := &source.tickets[index], &arrived[i]
+		was := &source.tickets[index]
+		t := &arrived[i]
 		old[i] = b.Nights[source.night].Tickets[index]
 		*t = account.Ticket{Ticket: boxoffice.Ticket{Seat: change.Seat, Type: change.Type}, Charges: target.charges}
 		if x.WithOrigins {
@@ -150,7 +152,8 @@ func (p *pricer) passOnTerms(index int, t *account.Ticket, target *pricer, newIn
 	if err != nil {
 		return err
 	}
-	was, sold := &p.tickets[index], &soldIn.tickets[soldAs]
+	was := &p.tickets[index]
+	sold := &soldIn.tickets[soldAs]
 	origin := boxoffice.Origin{Night: uint8(was.SoldOn), Voucher: was.Voucher, Channel: was.Channel}
 	if !soldIn.foreign && !target.foreign { // the fees of a foreign ticket are unknown
 		fees := target.withOwnTaxes(sold.Charges.TicketFees())
@@ -206,7 +209,8 @@ func (p *pricer) priceImported(index int, t *account.Ticket, target *pricer) err
 	if err != nil {
 		return err
 	}
-	was, sold := &p.tickets[index], &soldIn.tickets[soldAs]
+	was := &p.tickets[index]
+	sold := &soldIn.tickets[soldAs]
 	today := target.priceOf(t, "")
 	t.Off = p.seemingDiscount(was)
 	switch today {
@@ -301,7 +305,8 @@ func (p *pricer) shareVoucher(night int, group []journey) {
 	slices.SortStableFunc(group, func(a, b journey) int { return cmp.Compare(a.to.Seat, b.to.Seat) })
 	var indexes []int
 	var discounted []int64
-	sumSold, allFit := int64(0), true
+	sumSold := int64(0)
+	allFit := true
 	for _, j := range group {
 		indexes = append(indexes, j.index)
 		discounted = append(discounted, j.full)

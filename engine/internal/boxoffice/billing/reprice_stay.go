@@ -35,7 +35,8 @@ type stayPricer struct {
 // PriceStay completes the command that changes a stay, and returns the currency of its amounts. v is from txn.WithNights.
 func PriceStay(v txn.View, b *account.Booking, x StayChange) (currency string, err error) {
 	s := stayPricer{StayChange: x}
-	if s.first, err = newPricer(v, b, 0); err != nil {
+	s.first, err = newPricer(v, b, 0)
+	if err != nil {
 		return "", err
 	}
 	s.voucher = VoucherOf(b.Nights[0].Charges.Settings, &s.first.terms.HoldTerms)
@@ -188,7 +189,8 @@ func (s *stayPricer) discountKept(discount int64) {
 
 // settle lets the dropped nights pay for the added nights as far as their money reaches. The rest is charged or refunded.
 func (s *stayPricer) settle() {
-	b, cmd := s.first.booking, s.Command
+	b := s.first.booking
+	cmd := s.Command
 	var pool int64
 	for _, dropped := range cmd.Nights {
 		if dropped.Action == boxoffice.ActionCancel {

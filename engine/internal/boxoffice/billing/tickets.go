@@ -38,7 +38,9 @@ func ticketsOf(v txn.View, booking uint32, withOff bool) (boxoffice.Tickets, err
 		tickets.List = make(boxoffice.TicketList, len(places))
 		for i, p := range places {
 			tickets.List[i] = boxoffice.SoldTicket(p.Seat)
-			tickets.List[i].Type, tickets.List[i].Amount, tickets.List[i].Off = p.Type, p.Amount, max(p.Off, 0)
+			tickets.List[i].Type = p.Type
+			tickets.List[i].Amount = p.Amount
+			tickets.List[i].Off = max(p.Off, 0)
 		}
 		return tickets, nil
 	}
@@ -59,18 +61,23 @@ func ticketsAsSold(v txn.View, b *inventory.Booking, seats []uint32, withOff boo
 	}
 	undiscounted := s
 	if withOff && terms.Voucher != "" {
-		terms.Voucher, terms.Discount = "", boxoffice.Discount{}
-		if undiscounted, err = Compute(v.Event, terms.Seats, &terms); err != nil {
+		terms.Voucher = ""
+		terms.Discount = boxoffice.Discount{}
+		undiscounted, err = Compute(v.Event, terms.Seats, &terms)
+		if err != nil {
 			return nil, err
 		}
 	}
 	left := eachPlace(seats)
-	valid, ended := make(boxoffice.TicketList, 0, len(s.codes)), boxoffice.TicketList(nil)
+	valid := make(boxoffice.TicketList, 0, len(s.codes))
+	ended := boxoffice.TicketList(nil)
 	for i, code := range s.codes {
 		t := boxoffice.SoldTicket(code)
 		if s.Bill != nil {
-			if t.Type = s.Places[i].TicketType; b.Money != inventory.MoneyElsewhere {
-				t.Amount, t.Off = s.Paid[i], undiscounted.Paid[i]-s.Paid[i]
+			t.Type = s.Places[i].TicketType
+			if b.Money != inventory.MoneyElsewhere {
+				t.Amount = s.Paid[i]
+				t.Off = undiscounted.Paid[i] - s.Paid[i]
 			}
 		}
 		if _, stillBooked := slices.BinarySearch(left, code); stillBooked {

@@ -101,7 +101,8 @@ func (c *PlannedChange) Preview() ledger.Preview {
 
 // Refuse returns the log's rejection of the change, whose Err may be nil.
 func (c *PlannedChange) Refuse(v txn.View) (res shard.Result) {
-	if res.Event = v.No; c.Nights != nil {
+	res.Event = v.No
+	if c.Nights != nil {
 		res.Err = v.Office.RefuseNights(v.Now, c.Nights, &res)
 	} else {
 		res.Err = v.Office.RefuseChange(v.Now, &c.ChangeTickets, &res)
@@ -182,10 +183,12 @@ func newPlanner(v txn.View, r *Change) (p *planner, cmd boxoffice.ChangeTickets,
 	if r.Booking == 0 {
 		return p, cmd, nil
 	}
-	if p.tickets, err = billing.TicketsToChange(v, r.Booking); p.tickets.Revision == 0 {
+	p.tickets, err = billing.TicketsToChange(v, r.Booking)
+	if p.tickets.Revision == 0 {
 		cmd.From = p.tickets
 	}
-	cmd.Hold, cmd.From.Revision = v.Inventory().Booking(r.Booking).Hold, p.tickets.Revision
+	cmd.Hold = v.Inventory().Booking(r.Booking).Hold
+	cmd.From.Revision = p.tickets.Revision
 	return p, cmd, err
 }
 

@@ -45,10 +45,12 @@ func (r *Change) planArrival(cmd *boxoffice.ChangeNights, s selected, nights []N
 	there.Booking = to.Booking
 	source, leave, errSource := newPlanner(s.View, one)
 	target, arrive, errTarget := newPlanner(to.View, &there)
-	if source.to = to.View; errSource != nil || errTarget != nil {
+	source.to = to.View
+	if errSource != nil || errTarget != nil {
 		return cmp.Or(errSource, errTarget)
 	}
-	if arrive.Changes, err = source.valid().departures(); err != nil {
+	arrive.Changes, err = source.valid().departures()
+	if err != nil {
 		return err
 	}
 	leave.Action = boxoffice.ActionCancel
@@ -147,7 +149,8 @@ func (c *candidates) departures() (changes []boxoffice.TicketChange, _ error) {
 		} else if placed[i] == nil {
 			change.Seat, err = placeIn(c.to, c.PlaceID(change.Seat))
 		}
-		if changes = append(changes, change); err != nil {
+		changes = append(changes, change)
+		if err != nil {
 			return nil, err
 		}
 	}

@@ -184,7 +184,8 @@ func (c *candidates) changeTypes(x exchanged) error {
 		offered = c.to.Prices.ForBuyers
 	}
 	for _, id := range ticketIDsFirst(c.Types) {
-		field, name := "ticket_types."+id, strings.TrimSpace(c.Types[id])
+		field := "ticket_types." + id
+		name := strings.TrimSpace(c.Types[id])
 		if p, unknown := errors.AsType[*pricing.Problem](offered.CheckType(field, name)); unknown && name != "" {
 			return input.Invalid(field, "%s", p.What)
 		}

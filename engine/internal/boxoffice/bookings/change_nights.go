@@ -149,7 +149,8 @@ func (r *Change) selectNights(nights []Night) (all []selected, _ error) {
 
 // only returns the part of the request that is about one night. seatsIn is the event whose chart Resolve needs.
 func (r *Change) only(s selected, seatsIn txn.View) (*Change, error) {
-	if r.Night = s.Event; s.byPlace || r.Best != nil {
+	r.Night = s.Event
+	if s.byPlace || r.Best != nil {
 		if err := r.resolve(seatsIn); err != nil {
 			return nil, err
 		}
@@ -157,10 +158,16 @@ func (r *Change) only(s selected, seatsIn txn.View) (*Change, error) {
 	isOthers := func(id string) bool { return !s.hasTicket(id) && (isTicketID(id) || !s.byPlace) }
 	one := *r
 	if !s.byPlace {
-		one.Selection, one.Areas = Selection{}, nil
+		one.Selection = Selection{}
+		one.Areas = nil
 	}
-	one.Booking, one.Keep, one.KeepAll, one.Payment = s.Booking, nil, false, boxoffice.Payment{}
-	one.Selection.TicketIDs, one.Seats, one.Types = slices.DeleteFunc(slices.Clone(r.Selection.TicketIDs), isOthers), maps.Clone(r.Seats), maps.Clone(r.Types)
+	one.Booking = s.Booking
+	one.Keep = nil
+	one.KeepAll = false
+	one.Payment = boxoffice.Payment{}
+	one.Selection.TicketIDs = slices.DeleteFunc(slices.Clone(r.Selection.TicketIDs), isOthers)
+	one.Seats = maps.Clone(r.Seats)
+	one.Types = maps.Clone(r.Types)
 	for _, m := range []map[string]string{one.Seats, one.Types} {
 		maps.DeleteFunc(m, func(id, _ string) bool { return isOthers(id) })
 	}

@@ -96,7 +96,8 @@ func (c *candidates) pickNamed() error {
 		t.picked = true
 	}
 	for _, typed := range c.Selection.Types {
-		typed.Type, typed.Count = strings.TrimSpace(typed.Type), cmp.Or(typed.Count, 1)
+		typed.Type = strings.TrimSpace(typed.Type)
+		typed.Count = cmp.Or(typed.Count, 1)
 		area, err := areaIn(c.View, typed.AreaID)
 		if err != nil {
 			return err
@@ -125,7 +126,8 @@ func (c *candidates) take(place uint32, n int, ofType *string) (taken []*candida
 	for _, evenIfUsed := range []bool{c.positional, true} { // the commands of older nodes take the last ones, used or not
 		for i := len(c.list) - 1; i >= 0 && len(taken) < n; i-- {
 			if t := &c.list[i]; t.Seat == place && !t.picked && (evenIfUsed || !t.used) && (ofType == nil || t.Type == *ofType) {
-				t.picked, t.unused = true, !evenIfUsed && t.InArea()
+				t.unused = !evenIfUsed && t.InArea()
+				t.picked = true
 				taken = append(taken, t)
 			}
 		}

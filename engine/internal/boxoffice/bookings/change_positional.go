@@ -23,7 +23,8 @@ func (r *Change) isPositional() bool {
 
 // asPositional translates a change to a positional command. The booking must not have a stored ticket list yet.
 func (p *planner) asPositional(c *boxoffice.ChangeTickets) command.Command {
-	before, after := p.tickets.List, c.After(p.Office, p.Now, p.tickets.List)
+	before := p.tickets.List
+	after := c.After(p.Office, p.Now, p.tickets.List)
 	free, _ := boxoffice.TicketDifference(before, after)
 	switch p.Action {
 	case boxoffice.ActionCancel:

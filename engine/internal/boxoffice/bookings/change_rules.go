@@ -25,7 +25,8 @@ func violationsOf(v txn.View, tickets boxoffice.TicketList) (b violations) {
 	for _, t := range tickets.Valid() {
 		count[t.Type]++
 	}
-	b.missing, b.unaccompanied = v.Prices.Company(count), v.Prices.Unaccompanied(count)
+	b.missing = v.Prices.Company(count)
+	b.unaccompanied = v.Prices.Unaccompanied(count)
 	if plan := v.Inventory().Plan(); plan != nil {
 		b.restOfTables = plan.RestOfWhole(billing.SeatsOf(tickets.Seats()), nil)
 		b.restOfTables = slices.DeleteFunc(b.restOfTables, func(seat uint32) bool { return int(seat) >= v.Chart.Len() })
@@ -46,7 +47,8 @@ func (p *planner) checkRules(tickets boxoffice.TicketList) error {
 		return err
 	}
 	before, after := violationsOf(p.View, p.tickets.List), violationsOf(p.View, tickets)
-	field, mayHave := "seat_ids", func(uint32) bool { return true }
+	field := "seat_ids"
+	mayHave := func(uint32) bool { return true }
 	switch p.Action {
 	case boxoffice.ActionExchange:
 		field = "seats"

@@ -81,7 +81,8 @@ func (r *Change) openNights(v txn.View) ([]Night, error) {
 	if !v.Seats().BookingIsShown(v.No, r.Booking) {
 		return nil, inventory.ErrUnknownBooking
 	}
-	record, share := v.Inventory().Booking(r.Booking), billing.TermsOfSale(v, r.Booking).Package
+	record := v.Inventory().Booking(r.Booking)
+	share := billing.TermsOfSale(v, r.Booking).Package
 	soldNights := len(v.Bundle(r.Booking).AsSold().Parts)
 	switch {
 	case record.State != inventory.BookingBooked:
@@ -235,7 +236,8 @@ func (r *Change) addNights(v txn.View, change *billing.StayChange, kept, open []
 	passes := make([]tickets.Night, len(nights))
 	for i, night := range nights {
 		var err error
-		if passes[i], err = tickets.NightOf(night.View, night.Booking); err != nil {
+		passes[i], err = tickets.NightOf(night.View, night.Booking)
+		if err != nil {
 			return err
 		}
 		change.Command.Stay.Issue = max(change.Command.Stay.Issue, passes[i].Issue())
@@ -278,7 +280,8 @@ func (r *Change) addNight(change *billing.StayChange, model, to Night, passes []
 	}
 	source.to = to.View
 	var err error
-	if arrive.Changes, err = source.valid().departures(); err != nil {
+	arrive.Changes, err = source.valid().departures()
+	if err != nil {
 		return err
 	}
 	after := target.tickets.List.Receive(arrive.Changes, 1)

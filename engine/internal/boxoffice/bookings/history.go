@@ -42,7 +42,8 @@ func History(ctx context.Context, ref *catalog.Event, booking uint32) (history.H
 		if !v.Seats().BookingIsShown(v.No, booking) {
 			return inventory.ErrUnknownBooking
 		}
-		t.History, t.index = history.History{BookingID: v.BookingID(booking), EventID: v.ID, Ended: []history.Place{}}, map[itemKey]int{}
+		t.History = history.History{BookingID: v.BookingID(booking), EventID: v.ID, Ended: []history.Place{}}
+		t.index = map[itemKey]int{}
 		money, err := billing.LoadMoney(v, booking)
 		if err == nil {
 			t.addSale(v, booking, money)
@@ -78,7 +79,8 @@ func (t *timeline) logged(kind history.Type, at int64) *history.Item {
 
 // addSale adds what belongs to the booking as a whole.
 func (t *timeline) addSale(v txn.View, booking uint32, money *account.Booking) {
-	b, order := v.Inventory().Booking(booking), v.Office.Order(v.No, booking)
+	b := v.Inventory().Booking(booking)
+	order := v.Office.Order(v.No, booking)
 	if order.Imported {
 		t.logged(history.Booked, order.BookedAt)
 		t.logged(history.Imported, b.BookedAt)
@@ -120,14 +122,16 @@ func (t *timeline) addLedger(money *account.Booking, l *ledger.Ledger) {
 		}
 		*sum = &payment.Money{Amount: cmp.Or(*sum, &payment.Money{}).Amount + e.Amount, Currency: l.Currency}
 	}
-	sale, unspent := money.Sale(), unspentPayments(money)
+	sale := money.Sale()
+	unspent := unspentPayments(money)
 	for _, e := range l.Entries {
 		kind := typeByReason[e.Reason]
 		switch {
 		case kind == "" || e.At.IsZero() || e.Type == ledger.Chargeback || e.Type == ledger.ChargebackReversal:
 			continue // disputes have items of their own, and refunds by older releases have no time
 		case kind != history.Booked && slices.Contains(unspent, e.PaymentID):
-			if kind = history.Returned; e.Type == ledger.Payment {
+			kind = history.Returned
+			if e.Type == ledger.Payment {
 				continue
 			}
 		case kind == history.TicketsCancelled && sale.Cancelled && e.At.UnixMilli() == sale.CancelledAt:

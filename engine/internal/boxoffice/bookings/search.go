@@ -43,7 +43,8 @@ type Scan struct {
 func (k *Scan) resume(q *Query) *searcher {
 	was := *k
 	s, _ := was.searcher.(*searcher)
-	if *k = (Scan{}); s == nil || was.next != q.After || s.Scope != q.Scope {
+	*k = (Scan{})
+	if s == nil || was.next != q.After || s.Scope != q.Scope {
 		return nil
 	}
 	return s
@@ -144,14 +145,17 @@ func Search[T any](ctx context.Context, c *catalog.Catalog, secrets *access.Acce
 				return page, err
 			case !ok:
 			case len(page.Items) == q.Limit:
-				page.Next, page.Incomplete = last.cursor(list), s.partial
+				page.Next = last.cursor(list)
+				page.Incomplete = s.partial
 				*q.Scan = Scan{s, page.Next}
 				return page, nil
 			default:
-				page.Items, last = append(page.Items, item), after
+				page.Items = append(page.Items, item)
+				last = after
 			}
 		}
-		if page.Incomplete = s.partial; len(found) < want {
+		page.Incomplete = s.partial
+		if len(found) < want {
 			return page, nil
 		}
 	}
@@ -174,7 +178,8 @@ func (s *searcher) prepare(ctx context.Context, secrets *access.Access) (err err
 	case !s.Scope.Reaches(s.EventID):
 		err = fmt.Errorf("%w: %s", shard.ErrUnknownEvent, s.EventID)
 	default:
-		if s.onlyEvent, err = s.catalog.Visible(ctx, s.EventID); err == nil {
+		s.onlyEvent, err = s.catalog.Visible(ctx, s.EventID)
+		if err == nil {
 			s.sources = sources{sourceOf(s.onlyEvent.Group, s.onlyEvent.No, math.MaxInt64)}
 			err = s.catalog.Replicas.AwaitFreshness(ctx, s.onlyEvent.Group)
 		}

@@ -76,7 +76,12 @@ func ignoreUnknown(err error) error {
 
 // listed looks bookings up in the indexes of records.Bookings, with the filters of the search.
 func (s *searcher) listed(ctx context.Context, q records.BookingQuery) ([]records.Ref, error) {
-	q.EventID, q.HolderID, q.State, q.Scope, q.List, q.Limit = s.EventID, s.HolderID, s.State, s.Scope, s.List, maxExact
+	q.EventID = s.EventID
+	q.HolderID = s.HolderID
+	q.State = s.State
+	q.Scope = s.Scope
+	q.List = s.List
+	q.Limit = maxExact
 	page, err := records.Bookings(ctx, s.catalog, q, func(r records.Ref) (records.Ref, bool, error) { return r, true, nil })
 	return page.Items, err
 }

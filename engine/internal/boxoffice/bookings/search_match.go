@@ -132,7 +132,8 @@ func seatsNamed(x *chart.Index, text string) (ids []string) {
 		return ids
 	}
 	for _, section := range x.Shown().Chart().Sections {
-		name, ofSection := tokens(section.Name), 0
+		name := tokens(section.Name)
+		ofSection := 0
 		for ofSection < len(query) && slices.Contains(name, query[ofSection]) {
 			ofSection++
 		}

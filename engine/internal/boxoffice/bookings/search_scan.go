@@ -110,7 +110,8 @@ func (s *searcher) highest(ctx context.Context, below rank, want int) ([]rank, e
 			return nil, err
 		}
 		if first != (rank{}) {
-			src.rank, unfinished = first, append(unfinished, src)
+			unfinished = append(unfinished, src)
+			src.rank = first
 		}
 	}
 	for _, src := range unfinished {
@@ -134,7 +135,8 @@ func (s *searcher) scan(ctx context.Context, src *source, below rank, found *top
 	for next := -1; next != 0; {
 		batch := s.buf[:0]
 		if err := cmp.Or(ctx.Err(), replicas.Use(ctx, 0), s.catalog.Replicas.Reader(src.group).ViewOffice(func(o *boxoffice.Office) {
-			facts, ev := o.Seats().Facts(src.event), o.Seats().Event(src.event)
+			facts := o.Seats().Facts(src.event)
+			ev := o.Seats().Event(src.event)
 			rankOf := func(n int) rank {
 				return rank{at: sortTime(facts, ev.Booking(uint32(n)).BookedAt), location: location{src.group, src.event, uint32(n)}}
 			}
@@ -144,7 +146,8 @@ func (s *searcher) scan(ctx context.Context, src *source, below rank, found *top
 			for end := max(next-copiedAtOnce, 0); next > end; next-- {
 				c := searchCandidate{rank: rankOf(next)}
 				if found.excludes(c.rank) {
-					excluded, next = c.rank, 0
+					excluded = c.rank
+					next = 0
 					return
 				}
 				if s.passesFilters(o, ev, &c) {
@@ -161,7 +164,8 @@ func (s *searcher) scan(ctx context.Context, src *source, below rank, found *top
 			if err = replicas.SkipHalted(ignoreUnknown(err), &s.partial); err != nil {
 				return first, err
 			} else if matches {
-				found.ranks, first = append(found.ranks, batch[i].rank), cmp.Or(first, batch[i].rank)
+				found.ranks = append(found.ranks, batch[i].rank)
+				first = cmp.Or(first, batch[i].rank)
 			}
 		}
 		if len(found.ranks) > had {
@@ -176,7 +180,8 @@ func (s *searcher) passesFilters(o *boxoffice.Office, ev *inventory.Event, c *se
 	if !s.hasHolderAndState(ev, c.number) {
 		return false
 	}
-	if c.isPart = !o.Seats().BookingIsShown(c.event, c.number); c.isPart && (s.onlyEvent == nil || o.PaidFor(c.event, c.number) != 0) {
+	c.isPart = !o.Seats().BookingIsShown(c.event, c.number)
+	if c.isPart && (s.onlyEvent == nil || o.PaidFor(c.event, c.number) != 0) {
 		return false
 	}
 	if s.Owed && !mayOwe(o, ev, c.number) {

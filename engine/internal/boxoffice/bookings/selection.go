@@ -54,7 +54,8 @@ func (s *Selection) Check() error {
 // KeyFields returns what identifies the change for its idempotency key: with the places as they were sent or, if numbered is set,
 // with Selection.Places. The fields' hash is in the log, so their order and spelling never change.
 func (r *Change) KeyFields(bookingID string, numbered bool) []string {
-	s, fields := &r.Selection, []string{bookingID}
+	s := &r.Selection
+	fields := []string{bookingID}
 	if numbered {
 		for _, code := range s.Places {
 			fields = append(fields, strconv.FormatUint(uint64(code), 10))

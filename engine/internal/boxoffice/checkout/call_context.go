@@ -23,7 +23,8 @@ func (c *callContext) started() context.Context {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.real == nil {
-		if c.real, c.stop = context.WithDeadline(c.parent, c.deadline); c.cancelled {
+		c.real, c.stop = context.WithDeadline(c.parent, c.deadline)
+		if c.cancelled {
 			c.stop()
 		}
 	}
@@ -33,7 +34,8 @@ func (c *callContext) started() context.Context {
 func (c *callContext) cancel() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.cancelled = true; c.real != nil {
+	c.cancelled = true
+	if c.real != nil {
 		c.stop()
 	}
 }

@@ -60,7 +60,8 @@ func (s *Service) syncDisputes(ctx context.Context, method, paymentID, charge st
 	for i := range all {
 		all[i].Charge = cmp.Or(all[i].Charge, charge)
 		ours, failed := s.syncDispute(ctx, method, &all[i])
-		known, err = known || ours, errors.Join(err, failed)
+		known = known || ours
+		err = errors.Join(err, failed)
 	}
 	return known, err
 }
@@ -104,7 +105,8 @@ func (s *Service) syncDispute(ctx context.Context, method string, d *payment.Dis
 	if err := s.Replicas.Reader(ref.Group).View(func(st *shard.State) {
 		for _, recorded := range st.Disputes().All() {
 			if recorded.Event == ref.No && recorded.Method == method && recorded.PaymentID == r.PaymentID && recorded.ID == r.ID {
-				if r.Payment = recorded.Payment; recorded.Reason == dispute.ErasedReason {
+				r.Payment = recorded.Payment
+				if recorded.Reason == dispute.ErasedReason {
 					r.Reason = recorded.Reason
 				}
 				changed = recorded.ChangedBy(&r)
@@ -114,7 +116,8 @@ func (s *Service) syncDispute(ctx context.Context, method string, d *payment.Dis
 		return true, err
 	}
 	if r.Payment == (dispute.Payment{}) {
-		if r.Payment, err = s.findPayment(ctx, ref, method+":"+d.PaymentID, n, try); err != nil {
+		r.Payment, err = s.findPayment(ctx, ref, method+":"+d.PaymentID, n, try)
+		if err != nil {
 			return true, err
 		}
 	}
@@ -135,12 +138,14 @@ func (s *Service) syncDispute(ctx context.Context, method string, d *payment.Dis
 // findPayment finds a payment among an event's bookings. Disputes come months after the sale, when neither the hold nor the
 // checkout is remembered.
 func (s *Service) findPayment(ctx context.Context, ref *catalog.Event, methodAndID string, hold, try uint32) (p dispute.Payment, err error) {
-	p.Event, err = ref.No, s.Replicas.CatchUp(ctx, ref.Group, replicas.Linearizable)
+	p.Event = ref.No
+	err = s.Replicas.CatchUp(ctx, ref.Group, replicas.Linearizable)
 	for n, more := uint32(0), true; more && p.Booking == 0 && err == nil; {
 		err = s.Replicas.Reader(ref.Group).View(func(st *shard.State) {
 			e := st.Event(ref.No)
 			for end := min(n+bookingsAtOnce, e.Bookings()); n < end && p.Booking == 0; {
-				if n++; string(e.BookingPayment(n)) == methodAndID {
+				n++
+				if string(e.BookingPayment(n)) == methodAndID {
 					p.Booking = n
 				}
 			}
@@ -148,7 +153,8 @@ func (s *Service) findPayment(ctx context.Context, ref *catalog.Event, methodAnd
 		})
 	}
 	if p.Booking == 0 {
-		p.Hold, p.Try = hold, try
+		p.Hold = hold
+		p.Try = try
 	}
 	return p, err
 }

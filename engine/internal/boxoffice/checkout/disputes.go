@@ -113,7 +113,8 @@ func DisputeReport(v txn.View, booking uint32, q *ledger.DisputeRequest) (r disp
 		return r, err
 	}
 	for _, one := range money.Payments {
-		p, paid := dispute.Payment{Event: v.No, Booking: one.Number}, one.Entry
+		p := dispute.Payment{Event: v.No, Booking: one.Number}
+		paid := one.Entry
 		if q.PaymentID != "" && q.PaymentID != paid.PaymentID {
 			continue
 		}
@@ -133,7 +134,8 @@ func DisputeReport(v txn.View, booking uint32, q *ledger.DisputeRequest) (r disp
 	case q.Amount != nil:
 		r.Amount = q.Amount.Amount
 	}
-	if r.Status = disputeStatuses[q.Status]; r.Reason != dispute.ErasedReason {
+	r.Status = disputeStatuses[q.Status]
+	if r.Reason != dispute.ErasedReason {
 		r.Reason = cmp.Or(q.Reason, r.Reason)
 	}
 	return r, nil

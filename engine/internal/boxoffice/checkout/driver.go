@@ -122,13 +122,15 @@ func (d *driver) read(info *shard.CheckoutInfo) (busy bool) {
 	w.mu.Lock()
 	d.changed = false
 	if d.uncertain {
-		d.uncertain, d.mem.Doubt = false, true
+		d.uncertain = false
+		d.mem.Doubt = true
 	}
 	d.mem.Cancelled = d.mem.Cancelled || d.cancelled
 	if d.update != nil {
 		d.mem.PaymentID = cmp.Or(d.mem.PaymentID, d.update.paymentID)
 		d.mem.Wake()
-		d.update, d.updated = nil, true
+		d.update = nil
+		d.updated = true
 	}
 	w.mu.Unlock()
 	if !d.mayWork() {
@@ -199,7 +201,8 @@ func (d *driver) step(info *shard.CheckoutInfo) bool {
 	}
 	d.w.noteResponse(d.number, answer.Err)
 	if answer.Err == nil {
-		d.inherited, d.updated = false, false
+		d.inherited = false
+		d.updated = false
 	}
 	if answer.Payment.Disputed && !d.synced || errors.Is(answer.Err, payment.ErrDisputed) {
 		d.disputed = &payment.Charge{Key: saga.ChargeKey(d.names.Hold, info.Try), PaymentID: cmp.Or(info.Payment, answer.Payment.ID)}
@@ -231,7 +234,8 @@ func (d *driver) syncDisputes() {
 	if _, err := s.syncDisputes(s.ctx, d.method, d.disputed.PaymentID, d.disputed.Key); err != nil && s.ctx.Err() == nil {
 		s.logFailedCall(d.method, "disputes", err)
 	}
-	d.disputed, d.synced = nil, true
+	d.disputed = nil
+	d.synced = true
 }
 
 func (d *driver) now() saga.Times {
@@ -288,7 +292,9 @@ func (s *Service) logFailedCall(method, call string, err error) {
 func (d *driver) noteCall(asked shard.CheckoutState, cancel context.CancelFunc) {
 	d.w.mu.Lock()
 	defer d.w.mu.Unlock()
-	d.asked, d.cancel, d.polls = asked, cancel, false
+	d.asked = asked
+	d.cancel = cancel
+	d.polls = false
 }
 
 // callProvider makes a step's call to the provider of a method, and counts it.
@@ -395,7 +401,9 @@ func (d *driver) publish() {
 	w := d.w
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	d.buyer, d.refundInFlight, d.redirected = d.mem.Buyer, d.mem.OnItsWay, d.mem.Redirected
+	d.buyer = d.mem.Buyer
+	d.refundInFlight = d.mem.OnItsWay
+	d.redirected = d.mem.Redirected
 	if len(d.buyer) > 0 && len(w.waiting[d.number]) > 0 {
 		w.toInform = append(w.toInform, d.number)
 		w.sleep.Wake()

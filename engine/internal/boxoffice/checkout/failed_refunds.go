@@ -148,7 +148,9 @@ func (f *FailedRefunds) cached() (found []FailedRefund, err error, fresh bool) {
 func (f *FailedRefunds) cache(found []FailedRefund, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.freshUntil, f.found, f.err = f.s.Jobs.Now()+failedFresh, found, err
+	f.freshUntil = f.s.Jobs.Now() + failedFresh
+	f.found = found
+	f.err = err
 }
 
 // ofProvider returns the failed refunds of one provider, without those that a checkout still retries.

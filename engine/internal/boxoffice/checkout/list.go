@@ -52,7 +52,8 @@ func (c *Open) Place() shard.Place { return shard.Place{At: c.Since, Number: c.N
 // LongestWaiting returns up to limit of a group's open checkouts after a position; those that have waited longest come first. It
 // scans all open checkouts, and releases the group's lock after every atOnce of them.
 func LongestWaiting(g *raftfsm.Group, after shard.Place, limit, atOnce int) (found []Open, err error) {
-	last, scanned := uint32(0), atOnce
+	last := uint32(0)
+	scanned := atOnce
 	for scanned == atOnce && err == nil {
 		scanned = 0
 		err = g.View(func(st *shard.State) {
@@ -61,7 +62,8 @@ func LongestWaiting(g *raftfsm.Group, after shard.Place, limit, atOnce int) (fou
 					found = append(found, c)
 				}
 				last = info.Number
-				if scanned++; scanned == atOnce {
+				scanned++
+				if scanned == atOnce {
 					break
 				}
 			}
@@ -95,9 +97,10 @@ func page[T any](ctx context.Context, s *Service, q PaymentQuery, list string,
 		if !ok || len(b) != 13 {
 			return nil, "", false, input.ErrCursor
 		}
-		after.group, after.Place = int(b[0]), shard.Place{At: int64(binary.BigEndian.Uint64(b[1:])), Number: binary.BigEndian.Uint32(b[9:])}
+		after.group = int(b[0])
+		after.Place = shard.Place{At: int64(binary.BigEndian.Uint64(b[1:])), Number: binary.BigEndian.Uint32(b[9:])}
 	}
-	if incomplete, err = s.Replicas.EachRunningGroup(ctx, func(group int) error {
+	incomplete, err = s.Replicas.EachRunningGroup(ctx, func(group int) error {
 		from := after.Place
 		switch { // entries with the cursor's time are ordered by group
 		case group < after.group:
@@ -111,7 +114,8 @@ func page[T any](ctx context.Context, s *Service, q PaymentQuery, list string,
 			found = append(found, PaymentEntry[T]{Item: got[i], group: group, Place: at})
 		}
 		return err
-	}); err != nil {
+	})
+	if err != nil {
 		return nil, "", false, err
 	}
 	slices.SortFunc(found, func(a, b PaymentEntry[T]) int { return a.compare(&b) })
@@ -123,7 +127,8 @@ func page[T any](ctx context.Context, s *Service, q PaymentQuery, list string,
 	}
 	for i := range found {
 		no, _ := locate(&found[i].Item)
-		if found[i].Event, err = s.Catalog.ByNumber(ctx, found[i].group, no); err != nil {
+		found[i].Event, err = s.Catalog.ByNumber(ctx, found[i].group, no)
+		if err != nil {
 			return nil, "", false, err
 		}
 	}

@@ -178,7 +178,8 @@ func (s *Service) findCharge(ctx context.Context, charge string) (*catalog.Event
 	read := func() error {
 		found := false
 		if err := s.Replicas.Reader(ref.Group).View(func(st *shard.State) {
-			if info, found = st.CheckoutTry(ref.No, n, try); found {
+			info, found = st.CheckoutTry(ref.No, n, try)
+			if found {
 				return
 			}
 			if h, _ := st.Event(ref.No).HoldInfo(n); h.State == inventory.HoldBooked {

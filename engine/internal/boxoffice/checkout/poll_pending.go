@@ -68,7 +68,8 @@ func (d *driver) watch(info *shard.CheckoutInfo) {
 func (p *pendingPayments) add(d *driver, unseen time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.byCharge[d.watched], p.newest = &pendingPayment{d: d}, p.s.Jobs.Now()
+	p.newest = p.s.Jobs.Now()
+	p.byCharge[d.watched] = &pendingPayment{d: d}
 	p.reachBack(p.s.Wall().Add(-unseen))
 	if !p.running {
 		p.running = true
@@ -116,7 +117,8 @@ func (p *pendingPayments) run() {
 func (p *pendingPayments) interval(now time.Duration) (d time.Duration, more bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.running = len(p.byCharge) > 0; !p.running {
+	p.running = len(p.byCharge) > 0
+	if !p.running {
 		p.since = time.Time{}
 	}
 	return min((now-p.newest)/60, listMax), p.running
@@ -131,7 +133,8 @@ func (p *pendingPayments) list() error {
 		return err
 	}
 	p.mu.Lock()
-	now, since := p.s.Wall(), p.since
+	now := p.s.Wall()
+	since := p.since
 	p.since = now
 	p.mu.Unlock()
 	notices, err := p.lister.RecentNotices(ctx, now.Add(-min(now.Sub(since), listBack)-listOverlap))

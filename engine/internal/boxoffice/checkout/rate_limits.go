@@ -19,11 +19,13 @@ func (s *Service) hasLimits(method string) bool { return s.turns[method] != nil 
 // groups led here make up the share. Every node sees the same numbers, so the shares of all nodes
 // add up to 1.
 func (s *Service) share() float64 {
-	here, all := 0, 0
+	here := 0
+	all := 0
 	for group := 1; group < s.Replicas.Groups(); group++ {
 		weight := 1
 		_ = s.Replicas.Reader(group).View(func(st *shard.State) { weight += st.CountOpenCheckouts() }) // an error: the replica has halted, so another node leads the group
-		if all += weight; s.Replicas.Leader(group) != nil {
+		all += weight
+		if s.Replicas.Leader(group) != nil {
 			here += weight
 		}
 	}
@@ -59,7 +61,8 @@ func (d *driver) takeTurn(info *shard.CheckoutInfo, step *saga.Step) bool {
 	}
 	defer d.noteCall(0, nil)
 	var err error
-	if d.turn, err = s.turns[d.method].Take(ctx, call, p); err == nil {
+	d.turn, err = s.turns[d.method].Take(ctx, call, p)
+	if err == nil {
 		d.turnFor = call
 	}
 	return !d.turn.Waited
@@ -95,7 +98,9 @@ func (d *driver) noteWait(asked shard.CheckoutState, cancel context.CancelFunc, 
 	if d.changed {
 		return false
 	}
-	d.asked, d.cancel, d.polls = asked, cancel, d.paying && p == turns.Background
+	d.asked = asked
+	d.cancel = cancel
+	d.polls = d.paying && p == turns.Background
 	return true
 }
 

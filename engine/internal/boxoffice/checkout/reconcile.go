@@ -37,7 +37,8 @@ func (s *Service) Reconcile(ctx context.Context, q ledger.MismatchQuery) (ledger
 		listed, next, err := s.listPayments(ctx, method, &q, after)
 		switch {
 		case errors.Is(err, errors.ErrUnsupported):
-			page.Unsupported, after = append(page.Unsupported, method), ""
+			page.Unsupported = append(page.Unsupported, method)
+			after = ""
 			continue
 		case errors.Is(err, payment.ErrRejected) && after != "":
 			return ledger.MismatchPage{}, input.ErrCursor
@@ -53,7 +54,8 @@ func (s *Service) Reconcile(ctx context.Context, q ledger.MismatchQuery) (ledger
 			if err != nil {
 				return ledger.MismatchPage{}, err
 			}
-			if page.Compared++; m != nil {
+			page.Compared++
+			if m != nil {
 				page.Items = append(page.Items, *m)
 			}
 		}
@@ -96,10 +98,12 @@ func (s *Service) compare(ctx context.Context, method string, p *payment.Listed)
 	case samePayment && c.Busy() && c.State != shard.CheckoutRefunding, samePayment && c.State == shard.CheckoutRefunded:
 		return nil, nil // the checkout is still in progress, or has nothing left to refund
 	case samePayment && (c.State == shard.CheckoutCaptured || c.State == shard.CheckoutRefunding):
-		m.Kind, m.Difference.Amount = ledger.UnknownRefund, p.Refunded-c.Returned-c.Refunding
+		m.Kind = ledger.UnknownRefund
+		m.Difference.Amount = p.Refunded - c.Returned - c.Refunding
 		m.BookingID = Describe(ref, c).BookingID
 	case ref == nil && m.HoldID != "": // the hold may be older than the backup, and only its payment newer
-		if ref, _, err = catalog.HoldID(m.HoldID)(ctx, s.Catalog); err != nil && !errors.Is(err, inventory.ErrUnknownHold) {
+		ref, _, err = catalog.HoldID(m.HoldID)(ctx, s.Catalog)
+		if err != nil && !errors.Is(err, inventory.ErrUnknownHold) {
 			return nil, err
 		}
 	}

@@ -39,7 +39,8 @@ type recorder struct {
 func (r *recorder) add(d *driver) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.pending, r.newest = append(r.pending, d), time.Now()
+	r.pending = append(r.pending, d)
+	r.newest = time.Now()
 	if len(r.pending) == 1 && r.inFlight < batchesInFlight {
 		r.inFlight++
 		r.w.s.Jobs.Go(func() {
@@ -55,7 +56,9 @@ func (r *recorder) add(d *driver) {
 func (r *recorder) take() (batch []*driver, newest time.Time) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if batch, r.pending = r.pending, nil; len(batch) == 0 {
+	batch = r.pending
+	r.pending = nil
+	if len(batch) == 0 {
 		r.inFlight--
 	}
 	return batch, r.newest
@@ -75,7 +78,8 @@ func (r *recorder) record(batch []*driver, deadline time.Time) {
 	awaitErr := s.Replicas.AwaitWrites(ctx, group)
 	for i, d := range batch {
 		if d.report.err = proposed.Err(requests[i]); d.report.err == nil {
-			d.report.res, d.report.err = requests[i].Result.Result, awaitErr
+			d.report.res = requests[i].Result.Result
+			d.report.err = awaitErr
 			requests[i].Free()
 		}
 	}

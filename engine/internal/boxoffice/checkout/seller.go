@@ -14,7 +14,8 @@ import (
 // Seller returns the name to record for who takes a payment or pays out a refund: stated, which only staff may set, or else the
 // name of the caller's key. For a buyer that is the key that signed the token. field is the request's field, for errors.
 func (s *Service) Seller(caller *access.Identity, field, stated string) (string, error) {
-	switch stated = input.NFC(strings.TrimSpace(stated)); {
+	stated = input.NFC(strings.TrimSpace(stated))
+	switch {
 	case stated != "" && !caller.May(access.Run):
 		return "", fmt.Errorf("%w: stating a seller needs the permission to run sales", access.ErrForbidden)
 	case !input.Printable(stated, shard.MaxJournalName):

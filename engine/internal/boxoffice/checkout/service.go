@@ -134,7 +134,8 @@ func (s *Service) providerQueueOf(method string) *providerQueue {
 func (s *Service) mayLogFailedCall(method string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	q, now := s.providerQueueOf(method), s.Jobs.Now()
+	q := s.providerQueueOf(method)
+	now := s.Jobs.Now()
 	if now < q.quietUntil {
 		return false
 	}
@@ -156,7 +157,8 @@ func (s *Service) finished(d *driver) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	q := s.providerQueueOf(d.method)
-	if q.active--; !d.forBuyer {
+	q.active--
+	if !d.forBuyer {
 		q.background--
 	}
 	s.beginNext(q)
@@ -166,7 +168,8 @@ func (s *Service) finished(d *driver) {
 func (s *Service) beginNext(q *providerQueue) {
 	for len(q.queue) > 0 && q.active < s.maxActive {
 		next := q.queue[0]
-		if next.forBuyer = next.paying; !next.forBuyer && !s.admitBackground(q) {
+		next.forBuyer = next.paying
+		if !next.forBuyer && !s.admitBackground(q) {
 			return // no buyer waits for the drivers behind it either
 		}
 		heap.Pop(&q.queue)

@@ -75,7 +75,8 @@ func (c *causes) put(about subject, why cause) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.newer == nil || len(c.newer) == maxCauses {
-		c.newer, c.older = map[subject]cause{}, c.newer
+		c.older = c.newer
+		c.newer = map[subject]cause{}
 	}
 	c.newer[about] = why
 }

@@ -35,7 +35,8 @@ func (s *Service) Await(ctx context.Context, ref *catalog.Event, number uint32, 
 	defer wait.End(nil)
 	w := s.workers[ref.Group].wait(number)
 	defer w.leave()
-	began, poll := time.Now(), w.after(firstPoll)
+	began := time.Now()
+	poll := w.after(firstPoll)
 	for done == nil || !done() {
 		select {
 		case u = <-w.updates:

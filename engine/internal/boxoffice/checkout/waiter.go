@@ -63,7 +63,8 @@ func (u *Update) endsWait() bool {
 // at once. End the wait with leave.
 func (w *worker) wait(number uint32) *waiter {
 	a := waiters.Get().(*waiter)
-	a.w, a.number = w, number
+	a.w = w
+	a.number = number
 	w.mu.Lock()
 	w.waiting[number] = append(w.waiting[number], a)
 	w.toInform = append(w.toInform, number)
@@ -95,7 +96,8 @@ func (w *worker) remove(a *waiter) {
 func (w *worker) takeToInform() (numbers []uint32) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	numbers, w.toInform = w.toInform, nil
+	numbers = w.toInform
+	w.toInform = nil
 	return numbers
 }
 

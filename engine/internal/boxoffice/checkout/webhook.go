@@ -70,7 +70,8 @@ func (s *Service) HandleWebhook(ctx context.Context, method string, h http.Heade
 			if c.State == shard.CheckoutPaying {
 				priority = turns.Paid
 			}
-			if turn, err = s.awaitTurn(ctx, method, saga.Lookup.String(), priority); err != nil {
+			turn, err = s.awaitTurn(ctx, method, saga.Lookup.String(), priority)
+			if err != nil {
 				return WebhookResult{Known: true}, err
 			}
 			if turn.Waited {
@@ -78,7 +79,8 @@ func (s *Service) HandleWebhook(ctx context.Context, method string, h http.Heade
 			}
 		}
 		report, err := s.lookUpPayment(ctx, p, ref, c, &n.Payment)
-		if turn.End(); err != nil || report == nil {
+		turn.End()
+		if err != nil || report == nil {
 			return WebhookResult{Known: true}, err
 		}
 		if refused := saga.RefusedFirst(c, report); refused != nil {
@@ -102,7 +104,8 @@ func (s *Service) handleRefundFailure(ctx context.Context, method string, p paym
 	charge := n.Charge
 	if charge == "" { // an operator made this refund at the provider, perhaps to replace a failed one
 		var err error
-		if charge, err = s.chargeOf(ctx, method, p, n.Payment.ID); err != nil {
+		charge, err = s.chargeOf(ctx, method, p, n.Payment.ID)
+		if err != nil {
 			return WebhookResult{}, err
 		}
 	}

@@ -75,7 +75,8 @@ func newWorker(s *Service, group int) *worker {
 		waits: make(map[uint32]providerWait), waitCounts: make(map[uint32]pace.Counts),
 		last: pollState{seen: make(map[*raftfsm.Group]uint64)},
 	}
-	w.runners.jobs, w.recorder.w = s.Jobs, w
+	w.recorder.w = w
+	w.runners.jobs = s.Jobs
 	return w
 }
 
@@ -108,7 +109,9 @@ func (w *worker) poll() {
 	l := &w.last
 	toInform := w.takeToInform()
 	g := w.s.Replicas.Reader(w.group)
-	l.changed, l.waited, l.gone = l.changed[:0], l.waited[:0], l.gone[:0]
+	l.changed = l.changed[:0]
+	l.waited = l.waited[:0]
+	l.gone = l.gone[:0]
 	if err := g.View(func(s *shard.State) { w.read(g, s, toInform) }); err != nil {
 		w.dropResting() // the replica has halted, so this process learns nothing more about the group's checkouts
 		l.leads = false
@@ -128,7 +131,8 @@ func (w *worker) poll() {
 
 // checkLeadership updates whether this process leads the group. It returns true if a new term has begun.
 func (w *worker) checkLeadership() (gained bool) {
-	l, g := &w.last, w.s.Replicas.Leader(w.group)
+	g := w.s.Replicas.Leader(w.group)
+	l := &w.last
 	if g == nil {
 		if l.leads {
 			l.leads = false
@@ -137,7 +141,10 @@ func (w *worker) checkLeadership() (gained bool) {
 		return false
 	}
 	if term := g.Term(); !l.leads || term != l.term {
-		l.leads, l.first, l.term, l.since = true, l.term == 0, term, g.Now()
+		l.leads = true
+		l.first = l.term == 0
+		l.term = term
+		l.since = g.Now()
 		w.markUncertain()
 		return true
 	}
@@ -153,7 +160,8 @@ func (w *worker) read(g *raftfsm.Group, s *shard.State, toInform []uint32) {
 	if known && count != since {
 		l.numbers, known = s.ChangedCheckouts(since, l.numbers)
 	}
-	l.seen[g], l.missed = count, !known
+	l.seen[g] = count
+	l.missed = !known
 	for _, n := range l.numbers {
 		if l.leads || w.hasWaiters(n) {
 			l.changed = w.collect(s, n, l.changed)
@@ -182,7 +190,8 @@ func (w *worker) collect(s *shard.State, n uint32, buf []shard.CheckoutInfo) []s
 // scan gives a driver to each busy checkout, and stores for the metrics since when the oldest has waited. The next poll
 // finds whatever changes meanwhile.
 func (w *worker) scan(g *raftfsm.Group) {
-	l, oldest := &w.last, int64(0)
+	l := &w.last
+	oldest := int64(0)
 	atBank := w.atBank()
 	for after := uint32(0); ; after = l.open[scanAtOnce-1].Number {
 		l.open = l.open[:0]
@@ -191,7 +200,8 @@ func (w *worker) scan(g *raftfsm.Group) {
 				if since := s.OwedSince(&info); !atBank[info.Number] && !info.Disputes.Open && (oldest == 0 || since < oldest) {
 					oldest = since
 				}
-				if l.open = append(l.open, info); len(l.open) == scanAtOnce {
+				l.open = append(l.open, info)
+				if len(l.open) == scanAtOnce {
 					break
 				}
 			}
@@ -259,7 +269,8 @@ func (w *worker) drive(infos []shard.CheckoutInfo, changed bool) {
 			} else if d.paying && w.s.hasLimits(d.method) {
 				// Stagger the lookups, newest first. An older payment probably waits for its buyer, and the provider reports its update.
 				age := time.Duration(w.last.since-info.Began) * time.Millisecond
-				d.inherited, d.mem.At = true, w.s.Jobs.Now()+min(age/10, takeOverWithin)
+				d.inherited = true
+				d.mem.At = w.s.Jobs.Now() + min(age/10, takeOverWithin)
 			}
 			w.drivers[d.number] = d
 			w.s.begin(d)
@@ -289,7 +300,8 @@ type update struct{ paymentID string }
 
 // noteUpdate makes a driver look its payment up as soon as it may. The caller holds mu.
 func (w *worker) noteUpdate(d *driver, paymentID string) {
-	d.update, d.changed = &update{paymentID}, true
+	d.update = &update{paymentID}
+	d.changed = true
 	if len(d.buyer) > 0 {
 		w.beginWait(d)
 	}
@@ -321,7 +333,8 @@ func (w *worker) noteProblem(number uint32, what string, err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if d := w.drivers[number]; d != nil {
-		if d.problem = what; err != nil {
+		d.problem = what
+		if err != nil {
 			d.problem += ": " + err.Error()
 		}
 	}
@@ -336,7 +349,8 @@ func (w *worker) dropResting() {
 		delete(w.drivers, d.number)
 		d.watch(nil)
 	}
-	w.resting, w.oldest = nil, 0
+	w.resting = nil
+	w.oldest = 0
 }
 
 // markUncertain tells the drivers that another node may have led the group meanwhile and called the
@@ -361,7 +375,8 @@ func (h restingDrivers) Len() int           { return len(h) }
 func (h restingDrivers) Less(i, j int) bool { return h[i].mem.At < h[j].mem.At }
 func (h restingDrivers) Swap(i, j int) {
 	h[i], h[j] = h[j], h[i]
-	h[i].heapIndex, h[j].heapIndex = i, j
+	h[i].heapIndex = i
+	h[j].heapIndex = j
 }
 
 // Push implements heap.Interface.
@@ -375,7 +390,8 @@ func (h *restingDrivers) Push(x any) {
 func (h *restingDrivers) Pop() any {
 	old := *h
 	d := old[len(old)-1]
-	old[len(old)-1], d.heapIndex = nil, -1
+	old[len(old)-1] = nil
+	d.heapIndex = -1
 	*h = old[:len(old)-1]
 	return d
 }

@@ -79,7 +79,8 @@ func (f *findings) visitMentions(o *boxoffice.Office, n uint32) {
 		m.Change = f.withoutAttendee(&order.Order)
 	case !f.canNote() && !f.erased[record{f.at, true, n}] && f.isNoted(o, ofAttendee, n):
 		// In this restored state the person has another address, and can be any of the attendees.
-		m.attends, m.Change = true, boxoffice.OrderChange{NoNames: true, NoFree: true}
+		m.attends = true
+		m.Change = boxoffice.OrderChange{NoNames: true, NoFree: true}
 	case len(m.Change.Order.Free) == 0:
 		return
 	}
@@ -129,7 +130,8 @@ func (f *findings) eraseMentions(ctx context.Context) error {
 		if err := f.commit(ctx, f.at.group, &m.ChangeOrder); err != nil {
 			return err
 		}
-		if f.progress.Found.Bookings++; m.attends {
+		f.progress.Found.Bookings++
+		if m.attends {
 			f.erased[record{f.at, true, m.Booking}] = true // reasons in the audit log may name the person
 		}
 	}

@@ -81,7 +81,8 @@ func (r *run) refersTo(path string) (searched, erased bool, err error) {
 			if err != nil {
 				return false, false, err
 			}
-			searched, erased = true, erased || checkinErased
+			searched = true
+			erased = erased || checkinErased
 		}
 	}
 	return searched, erased, nil
@@ -111,8 +112,10 @@ func (r *run) redacted(e directory.AuditRecord, isAbout bool) directory.AuditRec
 		return r.isMentioned([]byte(part)) || err == nil && r.isMentioned([]byte(plain))
 	}
 	path, query, _ := strings.Cut(e.Action, "?")
-	if isAbout = isAbout || r.is([]byte(e.Holder)); isAbout || mentions(query) {
-		e.Action, e.Holder = path, ""
+	isAbout = isAbout || r.is([]byte(e.Holder))
+	if isAbout || mentions(query) {
+		e.Action = path
+		e.Holder = ""
 	}
 	if isAbout || r.isMentioned([]byte(e.Reason)) || r.is([]byte(e.Reason)) {
 		e.Reason = ""

@@ -81,7 +81,8 @@ func (s *auditSearch) mayReferTo(text string) bool {
 	for part := range strings.FieldsFuncSeq(text, func(c rune) bool { return c == '/' || c == '?' || c == '"' }) {
 		if previous == "events" {
 			id, _, _ := strings.Cut(part, "%3A") // the venue is enough, and rarely needs a copy
-			if id, _ = url.PathUnescape(id); s.hasVenueOf(id) {
+			id, _ = url.PathUnescape(id)
+			if s.hasVenueOf(id) {
 				return true
 			}
 		}

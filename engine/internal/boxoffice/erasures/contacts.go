@@ -54,7 +54,8 @@ func (r *run) eraseContacts(ctx context.Context, g int, events []eventRef) error
 		if err := r.viewRooms(g, func(rs *waitroom.Rooms) {
 			for _, no := range rs.Family(at.event) {
 				if !seen[no] {
-					lines, seen[no] = appendLine(lines, rs, g, no), true
+					lines = appendLine(lines, rs, g, no)
+					seen[no] = true
 				}
 			}
 		}); err != nil {
@@ -83,7 +84,8 @@ func (r *run) eraseInLine(ctx context.Context, l *line) error {
 	var notes []directory.ErasedRecord
 	items, err := l.find(ctx, r, func(room *waitroom.Room, n uint32) bool {
 		ticket, _ := room.Admission(n)
-		c, tag := room.Contact(n), binary.LittleEndian.Uint64(ticket.Entrant[:])
+		c := room.Contact(n)
+		tag := binary.LittleEndian.Uint64(ticket.Entrant[:])
 		note := eventRef{l.group, l.room}.record(group.EraseContact, n) // by its room, whose events can change
 		if !r.owns([]byte(c.Holder), c.Email) && !slices.Contains(r.noted[note], tag) {
 			return false

@@ -100,7 +100,8 @@ func (s *Service) idOf(ctx context.Context, k key, r *Request) (id [16]byte, exi
 		case d.Erasure(id) != nil:
 			exists = true
 		case old != nil && slices.Equal(old.Venues, r.Venues):
-			id, exists = old.ID, true
+			id = old.ID
+			exists = true
 		case old == nil && version < shard.LineageVersion:
 			id = [16]byte(unscoped[:])
 		}
@@ -155,7 +156,8 @@ func (s *Service) await(ctx context.Context, id [16]byte) (p Progress, err error
 	for timedOut := false; ; {
 		dir := s.Replicas.Reader(0)
 		seen := dir.Applied()
-		if p, err = s.progress(id); err != nil || timedOut && !p.Erased {
+		p, err = s.progress(id)
+		if err != nil || timedOut && !p.Erased {
 			return p, errors.Join(err, ctx.Err())
 		}
 		if p.Erased {
@@ -175,7 +177,10 @@ func (s *Service) key(ctx context.Context) (k key, err error) {
 		return k, err
 	}
 	var events []*directory.Listed
-	read := func(d *directory.Directory) { k, events = d.ErasureKey(), d.Events() }
+	read := func(d *directory.Directory) {
+		k = d.ErasureKey()
+		events = d.Events()
+	}
 	if err := s.catchUp(ctx, 0); err != nil {
 		return k, err
 	}
@@ -202,7 +207,8 @@ func (s *Service) key(ctx context.Context) (k key, err error) {
 func (s *Service) Get(ctx context.Context, publicID string) (Progress, error) {
 	raw, err := publicid.Encoding.DecodeString(strings.TrimPrefix(publicID, idPrefix))
 	var id [16]byte
-	if copy(id[:], raw); err != nil || PublicID(id) != publicID {
+	copy(id[:], raw)
+	if err != nil || PublicID(id) != publicID {
 		return Progress{}, ErrUnknown
 	}
 	if err := s.Replicas.AwaitFreshness(ctx, 0); err != nil {
@@ -220,7 +226,8 @@ func (s *Service) Get(ctx context.Context, publicID string) (Progress, error) {
 
 func (s *Service) progress(id [16]byte) (p Progress, err error) {
 	err = s.viewDirectory(func(d *directory.Directory) {
-		if p.Erasure = d.Erasure(id); p.Erasure != nil {
+		p.Erasure = d.Erasure(id)
+		if p.Erasure != nil {
 			p.Unpurged = s.Replicas.Node().Unpurged(d, p.Erasure)
 		}
 	})
@@ -239,7 +246,8 @@ func PublicID(id [16]byte) string { return idPrefix + publicid.Encoding.EncodeTo
 func (s *Service) open() (k key, open []*directory.Erasure) {
 	_ = s.viewDirectory(func(d *directory.Directory) {
 		all := d.Erasures()
-		k, open = d.ErasureKey(), make([]*directory.Erasure, d.OpenErasures())
+		k = d.ErasureKey()
+		open = make([]*directory.Erasure, d.OpenErasures())
 		for i, left := len(all)-1, len(open); left > 0; i-- {
 			if all[i].Sequence == 0 { // it is not finished
 				left--

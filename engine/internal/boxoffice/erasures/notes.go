@@ -21,12 +21,14 @@ func (at eventRef) record(kind group.EraseKind, n uint32) directory.ErasedRecord
 // tagOf returns a value that tells a record from another one that got the same number after a restore. A hold's tag does not
 // depend on the hold itself, which is forgotten a day after it ends.
 func tagOf(o *boxoffice.Office, r directory.ErasedRecord) uint64 {
-	kind, e := group.EraseKind(r.Kind), o.Seats().Event(r.Event)
+	kind := group.EraseKind(r.Kind)
+	e := o.Seats().Event(r.Event)
 	if kind == group.EraseParty {
 		p, _ := o.Party(r.Event, r.Number)
 		return uint64(p.JoinedAt)
 	}
-	secret, salt := e.Secret(), [16]byte{}
+	secret := e.Secret()
+	salt := [16]byte{}
 	for _, era := range e.Eras() {
 		if n := uint64(r.Number); kind == group.EraseHold && n >= era.Hold || kind != group.EraseHold && n >= era.Booking {
 			salt = era.Salt
@@ -68,7 +70,8 @@ func (f *findings) note(ctx context.Context) error {
 		c := &directory.NoteErased{ID: f.ID}
 		add := func(o *boxoffice.Office, kind group.EraseKind, n uint32) {
 			r := f.at.record(kind, n)
-			if r.Tag = tagOf(o, r); n != 0 && !slices.Contains(c.Records, r) {
+			r.Tag = tagOf(o, r)
+			if n != 0 && !slices.Contains(c.Records, r) {
 				c.Records = append(c.Records, r)
 			}
 		}

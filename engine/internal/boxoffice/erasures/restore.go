@@ -28,7 +28,11 @@ func (s *Service) Records(stored func(name string) bool) (records []continuous.R
 	var all []*directory.Erasure
 	var keys []*directory.Key
 	var staff []string
-	err = s.viewDirectory(func(d *directory.Directory) { all, keys, staff = d.Erasures(), d.Keys(), d.FormerStaff() })
+	err = s.viewDirectory(func(d *directory.Directory) {
+		all = d.Erasures()
+		keys = d.Keys()
+		staff = d.FormerStaff()
+	})
 	add := func(name string, c command.Command) {
 		if !stored(name) {
 			data, _ := new(fields.Fields).Encode([]byte{c.Op().Number}, c, 0) // it was in the log, so it fits
@@ -142,7 +146,8 @@ func (r *restored) erase(c *directory.PutErasure, notes []command.Command) error
 		}
 	}
 	e := r.dir.Erasure(c.ID)
-	if r.done.Erasures++; c.Kind == directory.OfEmail && len(e.Notes) == 0 {
+	r.done.Erasures++
+	if c.Kind == directory.OfEmail && len(e.Notes) == 0 {
 		warn("has no list of what it had found: if the person's e-mail address was changed after the cut, erase the earlier one too")
 	}
 	return apply(context.Background(), r, k, e, r.dir.Now())

@@ -112,7 +112,8 @@ func (f *findings) commitAll(ctx context.Context) error {
 // ownsBooking reports whether booking n is the person's, and older than the erasure.
 func (f *findings) ownsBooking(o *boxoffice.Office, n uint32) bool {
 	e := o.Seats().Event(f.at.event)
-	b, order := e.Booking(n), o.Order(f.at.event, n)
+	b := e.Booking(n)
+	order := o.Order(f.at.event, n)
 	switch {
 	case f.isNoted(o, group.EraseBooking, n), f.isNoted(o, group.EraseHold, b.Hold):
 		return true
@@ -145,14 +146,16 @@ func (f *findings) visitBooking(o *boxoffice.Office, n uint32) {
 // addBooking reports whether the booking has anything to erase.
 func (f *findings) addBooking(o *boxoffice.Office, n uint32) bool {
 	f.linkedBookings[n] = true
-	holder, order := o.Seats().Event(f.at.event).BookingHolder(n), o.Order(f.at.event, n)
+	holder := o.Seats().Event(f.at.event).BookingHolder(n)
+	order := o.Order(f.at.event, n)
 	it := group.EraseItem{Kind: group.EraseBooking, Number: n, Holder: f.pseudonym(holder)}
 	if f.isPersonal(&order.Order, holder) {
 		it.Kind = group.EraseReference
 	} else if isErased(holder) && !order.HasPersonalData() {
 		return false
 	}
-	if f.bookings = append(f.bookings, it); o.Seats().BookingIsShown(f.at.event, n) {
+	f.bookings = append(f.bookings, it)
+	if o.Seats().BookingIsShown(f.at.event, n) {
 		f.shown++
 	}
 	return true
@@ -179,7 +182,8 @@ func (f *findings) visitParty(o *boxoffice.Office, n uint32) {
 func (f *findings) visitHold(o *boxoffice.Office, n uint32) {
 	h, ok := o.Seats().Event(f.at.event).Hold(n)
 	if ok && (f.isNoted(o, group.EraseHold, n) || f.predatesErasure(h.HeldAt()) && f.owns(h.Holder(), "") && !f.inRunningSeason(o, h.Bundle())) {
-		if f.addHold(h, n); f.Kind == directory.OfEvent && h.State() != inventory.HoldBooked && h.Bundle() != 0 && o.PriceTerms(f.at.event, n).Package != nil {
+		f.addHold(h, n)
+		if f.Kind == directory.OfEvent && h.State() != inventory.HoldBooked && h.Bundle() != 0 && o.PriceTerms(f.at.event, n).Package != nil {
 			f.bundles = append(f.bundles, h.Bundle()) // the erasures of its earlier nights may have spared it
 		}
 	} else {
@@ -207,7 +211,8 @@ func (f *findings) eraseOtherParts(ctx context.Context) error {
 	in := func(at eventRef) *findings {
 		i := slices.IndexFunc(others, func(other *findings) bool { return other.at == at })
 		if i < 0 {
-			i, others = len(others), append(others, f.newFindings(at))
+			i = len(others)
+			others = append(others, f.newFindings(at))
 		}
 		return others[i]
 	}
@@ -251,7 +256,8 @@ func (f *findings) findOtherParts(n uint32, in func(eventRef) *findings) error {
 	for i := 0; i < len(groups); i++ {
 		g := groups[i]
 		if err := f.viewOffice(g, func(o *boxoffice.Office) {
-			if b, _ = o.Seats().JoinedBundle(home); i == 0 {
+			b, _ = o.Seats().JoinedBundle(home)
+			if i == 0 {
 				b, _ = o.Seats().Bundle(home.Bundle)
 			}
 			for _, p := range b.Parts {
@@ -270,7 +276,8 @@ func (f *findings) findOtherParts(n uint32, in func(eventRef) *findings) error {
 }
 
 func (f *findings) addPart(o *boxoffice.Office, p shard.Part) {
-	if f.linkedHolds[p.Hold] = true; p.Booking != 0 {
+	f.linkedHolds[p.Hold] = true
+	if p.Booking != 0 {
 		for _, n := range append(slices.Clip(o.PaymentsOf(p.Event, p.Booking)), p.Booking) {
 			f.addBooking(o, n)
 		}
@@ -297,7 +304,8 @@ func (r *run) eraseCheckouts(ctx context.Context, g int) error {
 	known := len(r.progress.Payments)
 	if err := walk(ctx, g, r.viewOffice, func(*boxoffice.Office) uint32 { return uint32(len(numbers)) }, func(o *boxoffice.Office, i uint32) {
 		var hold *findings
-		if items, hold = r.visitCheckout(o, g, numbers[i-1], items); hold != nil {
+		items, hold = r.visitCheckout(o, g, numbers[i-1], items)
+		if hold != nil {
 			holds = append(holds, hold)
 		}
 	}); err != nil {
@@ -336,7 +344,8 @@ func (r *run) visitCheckout(o *boxoffice.Office, g int, n uint32, items []group.
 		if !r.isMentioned(c.Options) && (order == nil || !r.owns(nil, order.Email)) && !f.isNoted(o, group.EraseHold, c.Hold) {
 			return items, nil
 		}
-		if f.addHold(h, c.Hold); h.Bundle() != 0 {
+		f.addHold(h, c.Hold)
+		if h.Bundle() != 0 {
 			f.bundles = append(f.bundles, h.Bundle())
 		}
 		hold = f
@@ -368,7 +377,9 @@ func (r *run) eraseInvitations(ctx context.Context, g int, events []eventRef) er
 		if err := r.viewRooms(g, func(rs *waitroom.Rooms) {
 			no, ok := rs.ForEvent(at.event)
 			if left, archived := rs.Archived(no); ok && !seen[no] && (!archived || left.Invitations > 0) {
-				room, roomEvents, seen[no] = no, slices.Clone(rs.EventsWith(at.event)), true
+				room = no
+				roomEvents = slices.Clone(rs.EventsWith(at.event))
+				seen[no] = true
 			}
 		}); err != nil {
 			return err

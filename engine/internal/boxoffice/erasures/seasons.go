@@ -118,7 +118,8 @@ func (r *run) appendRenewal(holds []*findings, o *boxoffice.Office, g int, of *b
 	for event, n := range o.HoldsOfRenewal(of) {
 		if h, ok := o.Seats().Event(event).Hold(n); ok && (ownsBooking || h.State() != inventory.HoldBooked) && r.events[eventRef{g, event}] != "" {
 			f := r.newFindings(eventRef{g, event})
-			if f.addHold(h, n); h.Bundle() != 0 {
+			f.addHold(h, n)
+			if h.Bundle() != 0 {
 				f.bundles = append(f.bundles, h.Bundle())
 			}
 			holds = append(holds, f)

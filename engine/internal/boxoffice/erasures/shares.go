@@ -23,7 +23,8 @@ const reservedSlots = directory.MaxOpenErasures / 10
 // checkShare returns an error unless an organizer may open another erasure. It may take half of what the others leave free.
 // Erasures in some of its venues count as its own, because a page's origin narrows the venues of a key.
 func checkShare(organizer []string, open []*directory.Erasure) error {
-	own, free := 0, directory.MaxOpenErasures-len(open)
+	own := 0
+	free := directory.MaxOpenErasures - len(open)
 	isForeign := func(venue string) bool { return !slices.Contains(organizer, venue) }
 	for _, e := range open {
 		if (len(e.Venues) == 0) == (len(organizer) == 0) && !slices.ContainsFunc(e.Venues, isForeign) {
@@ -65,8 +66,10 @@ type rotation struct {
 
 // next returns the erasure whose turn it is. Of one list it takes the first. waiting must not be empty.
 func (r *rotation) next(waiting []*directory.Erasure) *directory.Erasure {
-	if r.turns++; r.turns == 1 {
-		r.venues, r.lists = make(map[string]int), make(map[string]int)
+	r.turns++
+	if r.turns == 1 {
+		r.venues = make(map[string]int)
+		r.lists = make(map[string]int)
 	}
 	venue := func(e *directory.Erasure) string { return cmp.Or(e.Venues...) }
 	list := func(e *directory.Erasure) string { return strings.Join(e.Venues, ",") }

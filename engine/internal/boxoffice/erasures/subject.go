@@ -81,7 +81,8 @@ func (s *subject) isMentioned(text []byte) bool {
 		return false
 	}
 	for word := range bytes.FieldsFuncSeq(text, func(r rune) bool { return r <= ' ' || strings.ContainsRune(`"<>()[]{},;:/\?&=`, r) }) {
-		if word = bytes.Trim(word, ".!'"); isAddress(word) && s.is(word) {
+		word = bytes.Trim(word, ".!'")
+		if isAddress(word) && s.is(word) {
 			return true
 		}
 	}

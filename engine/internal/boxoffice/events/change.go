@@ -65,10 +65,13 @@ func (m *Manager) plan(ctx context.Context, ref *catalog.Event, change Change) (
 	if err != nil {
 		return nil, err
 	}
-	if cmd.OffsaleAt, err = saleEndAfter(ref, next); err != nil {
+	cmd.OffsaleAt, err = saleEndAfter(ref, next)
+	if err != nil {
 		return nil, err
 	}
-	cmd.OnsaleAt, cmd.Rules, cmd.Priced = next.Onsale(), next.Rules(), !ref.Settings.SamePrices(next)
+	cmd.OnsaleAt = next.Onsale()
+	cmd.Rules = next.Rules()
+	cmd.Priced = !ref.Settings.SamePrices(next)
 	cmd.Limits = m.holdLimits(next)
 	cmd.Limits.Offers = m.offerRules(next, ref.Chart)
 	room, err := m.planRoom(ctx, ref, next, change.Nights)
@@ -144,7 +147,8 @@ func (m *Manager) changed(ctx context.Context, ref *catalog.Event, change func(*
 	if err := cmp.Or(ref.Settings.CheckImmutable(next), next.CheckPrices(ref.Chart.Shown()), next.CheckGuarantee(ref.Chart.Shown()), m.setRounding(ctx, next)); err != nil {
 		return nil, err
 	}
-	if *channels, err = settings.ChannelChanges(ref.ID, ref.Chart, existingChannels, spec.Channels); err != nil {
+	*channels, err = settings.ChannelChanges(ref.ID, ref.Chart, existingChannels, spec.Channels)
+	if err != nil {
 		return nil, err
 	}
 	return next, m.checkChange(ctx, ref, next)

@@ -48,14 +48,18 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, to Move) (_
 	if err != nil {
 		return nil, nil, err
 	}
-	plan, x, next := move.plan, move.index, move.next
+	plan := move.plan
+	x := move.index
+	next := move.next
 	cmd.Chart = move.sum
 	cmd.Priced = !ref.Settings.SamePrices(next) || !sameCategories(ref.Chart, x)
 	cmd.Priced = cmd.Priced || len(to.Renamed) > 0 && ref.Settings.Series != "" // season passes go by the seat ids of their sale
-	if cmd.Meta, err = next.Encode(); err != nil {
+	cmd.Meta, err = next.Encode()
+	if err != nil {
 		return nil, nil, err
 	}
-	cmd.Plan, cmd.Offers = plan.Sum, m.offerRules(next, x)
+	cmd.Plan = plan.Sum
+	cmd.Offers = m.offerRules(next, x)
 	if m.Replicas.Supports(raftfsm.Version16) {
 		cmd.SetRenamed(renamedPlaces(ref.Chart, x))
 		cmd.Merged = move.merged
@@ -144,7 +148,8 @@ func (m *Manager) destination(ctx context.Context, to Move) (sum [32]byte, x *ch
 	if to.Upload != nil {
 		return sum, to.Upload, nil
 	}
-	if sum, err = m.Catalog.ChartForEvent(ctx, to.ChartID, to.SHA256); err == nil {
+	sum, err = m.Catalog.ChartForEvent(ctx, to.ChartID, to.SHA256)
+	if err == nil {
 		x, err = m.Charts.Index(sum)
 	}
 	return sum, x, err

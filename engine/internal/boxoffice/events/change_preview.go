@@ -28,14 +28,16 @@ func (m *Manager) PreviewChange(ctx context.Context, ref *catalog.Event, change 
 		return nil, nil, err
 	}
 	was := ref.Settings
-	if _, was.Vouchers, err = vouchers.Begin(ctx, ref, change.Vouchers); err != nil {
+	_, was.Vouchers, err = vouchers.Begin(ctx, ref, change.Vouchers)
+	if err != nil {
 		return nil, nil, err
 	}
 	from, fromErr := documentOf(&was)
 	to, toErr := documentOf(p.next)
 	found := differences(nil, from, to)
 	err = txn.Local(ctx, ref, func(v txn.View) error {
-		if p.cmd.Preview(v.Office, res); res.Err == nil && len(p.cmd.Channels) > 0 {
+		p.cmd.Preview(v.Office, res)
+		if res.Err == nil && len(p.cmd.Channels) > 0 {
 			found = append(found, channelDifferences(v.Inventory(), p.cmd.Channels)...)
 		}
 		return nil
@@ -91,7 +93,8 @@ func channelDifferences(ev *inventory.Event, changes inventory.ChannelChanges) (
 				seats = append(seats, seat)
 			}
 		}
-		had, after := counts[c.Name], len(seats)
+		had := counts[c.Name]
+		after := len(seats)
 		added := len(slices.DeleteFunc(seats, func(seat uint32) bool { return ev.KeptFor(seat) == c.Name }))
 		if added > 0 {
 			note("seats_added", strconv.Itoa(added))

@@ -18,7 +18,8 @@ import (
 
 // setRounding turns on rounding to amounts that a card can be charged, if the currency needs it and all nodes support it.
 func (m *Manager) setRounding(ctx context.Context, s *settings.Settings) (err error) {
-	if s.Rounded = payment.Step(s.Pricing().Currency()) > 1; s.Rounded {
+	s.Rounded = payment.Step(s.Pricing().Currency()) > 1
+	if s.Rounded {
 		s.Rounded, err = m.clusterSupports(ctx, shard.LineageVersion)
 	}
 	return err

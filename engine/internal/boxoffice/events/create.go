@@ -119,16 +119,19 @@ func (m *Manager) create(ctx context.Context, set *settings.Settings, spec *even
 	if err != nil {
 		return nil, nil, err
 	}
-	if place.By, err = m.Scope(ctx); err != nil {
+	place.By, err = m.Scope(ctx)
+	if err != nil {
 		return nil, nil, err
 	}
 	if err := m.checkPossible(ctx, set, place.By); err != nil {
 		return nil, nil, err
 	}
-	if place.Create.OffsaleAt, err = m.saleEnd(ctx, set); err != nil {
+	place.Create.OffsaleAt, err = m.saleEnd(ctx, set)
+	if err != nil {
 		return nil, nil, err
 	}
-	if place.Create.Plan, err = m.Charts.PutPlan(ctx, x); err != nil {
+	place.Create.Plan, err = m.Charts.PutPlan(ctx, x)
+	if err != nil {
 		return nil, nil, err
 	}
 	priceWarnings := slices.Concat(set.PriceWarnings(x.Chart()), set.PresalePriceWarnings(nil, m.Wall()), m.chargeWarnings(set))
@@ -324,9 +327,11 @@ func (m *Manager) Finish(ctx context.Context, p *directory.Placement) error {
 	}
 	activate := &directory.ActivateEvent{EventID: create.ID}
 	if m.Replicas.Supports(raftfsm.Version16) { // from then on, an id can be used again
-		create.Epoch, activate.Placement = directory.UniqueEpoch(&create), p.Nonce()
+		create.Epoch = directory.UniqueEpoch(&create)
+		activate.Placement = p.Nonce()
 	}
-	if create.Channels, err = set.InitialChannels(); err != nil {
+	create.Channels, err = set.InitialChannels()
+	if err != nil {
 		return fmt.Errorf("%w: channels of event %s: %w", disk.ErrDamaged, create.ID, err)
 	}
 	var res shard.Result

@@ -29,7 +29,8 @@ func (m *Manager) Delete(ctx context.Context, id string, key txn.Key) error {
 	var p *directory.Placement
 	done := false
 	if err := m.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
-		p, done = d.Placement(id), d.HasDeleted(d.Now(), cmd.Key)
+		p = d.Placement(id)
+		done = d.HasDeleted(d.Now(), cmd.Key)
 	}); err != nil || done {
 		return err
 	}

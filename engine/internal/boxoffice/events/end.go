@@ -26,7 +26,8 @@ const notifyWithin = 7 * 24 * time.Hour
 // Watch starts the job that publishes the end of a group's events. The job also cancels those multi-event bookings (bundles) of
 // cancelled events that another group, their home, coordinates.
 func (m *Manager) Watch(term *jobs.Runner, group int) {
-	ctx, starts := term.Context(), make(map[uint32]cachedStart)
+	ctx := term.Context()
+	starts := make(map[uint32]cachedStart)
 	term.Poll(PollInterval, func() time.Duration {
 		if version, err := m.Replicas.Version(ctx, raftfsm.BoxOfficeVersion); err == nil && version >= raftfsm.BoxOfficeVersion {
 			m.endEvents(ctx, group, starts)
@@ -58,7 +59,8 @@ func (m *Manager) endEvents(ctx context.Context, group int, starts map[uint32]ca
 				continue
 			}
 			ev := o.Seats().Event(no)
-			if over = append(over, event{no, version, ev.Meta(), ev.OffsaleAt()}); len(over) == boxoffice.MaxEnded {
+			over = append(over, event{no, version, ev.Meta(), ev.OffsaleAt()})
+			if len(over) == boxoffice.MaxEnded {
 				break // the next poll finds the others
 			}
 		}

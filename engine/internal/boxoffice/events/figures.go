@@ -29,7 +29,8 @@ const (
 func ReadFigures(ctx context.Context, ref *catalog.Event, latency func(ctx context.Context, group int) (time.Duration, error)) (onsale.Figures, error) {
 	claimed := false
 	f, err := txn.Get(ctx, ref, func(v txn.View) (onsale.Figures, error) {
-		ev, now := v.Inventory(), time.UnixMilli(max(v.Now, v.Seats().Now())).UTC()
+		ev := v.Inventory()
+		now := time.UnixMilli(max(v.Now, v.Seats().Now())).UTC()
 		newest, ok := ev.Hold(ev.LastHold())
 		claimed = ok && now.Sub(time.UnixMilli(newest.HeldAt())) < latencyWindow
 		return onsale.Figures{

@@ -30,12 +30,15 @@ type saleSeries struct {
 func (c saleSeries) span(now int64, minutes int) (first, last int64, begun bool) {
 	first = math.MaxInt64
 	for m := range c.movements {
-		if last = max(last, m.At); m.Bookings > 0 {
+		last = max(last, m.At)
+		if m.Bookings > 0 {
 			first = min(first, m.At)
 		}
 	}
 	if n := len(c.line); n > 0 {
-		if first, last = min(first, c.line[0].At), max(last, c.line[n-1].At); c.line[n-1].Waiting > 0 {
+		first = min(first, c.line[0].At)
+		last = max(last, c.line[n-1].At)
+		if c.line[n-1].Waiting > 0 {
 			last = now
 		}
 	}
@@ -69,7 +72,9 @@ func (c saleSeries) history(now int64, minutes int) (_ []onsale.Point, stepSecon
 	points := make([]onsale.Point, pointAfter(last)+1)
 	for m := range c.movements {
 		p := &points[pointAfter(m.At)]
-		if p.Tickets, p.Bookings = p.Tickets+int(m.Tickets), p.Bookings+int(m.Bookings); m.Net.Currency == c.currency {
+		p.Tickets += int(m.Tickets)
+		p.Bookings += int(m.Bookings)
+		if m.Net.Currency == c.currency {
 			p.Revenue += m.Net.Amount
 		}
 	}

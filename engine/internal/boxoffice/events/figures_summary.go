@@ -32,10 +32,14 @@ func (sale SummarizedSale) Summary(ctx context.Context, minutes int) (onsale.Sum
 	if err != nil {
 		return onsale.Summary{}, err
 	}
-	s, c := onsale.Summary{Revenue: revenueOf(&totals)}, saleSeries{movements: movements, currency: totals.Total.Net.Currency}
+	s := onsale.Summary{Revenue: revenueOf(&totals)}
+	c := saleSeries{movements: movements, currency: totals.Total.Net.Currency}
 	for m := range movements {
-		if s.Tickets, s.Bookings = s.Tickets+int(m.Tickets), s.Bookings+int(m.Bookings); m.At > now-60 {
-			s.TicketsLastMinute, s.BookingsLastMinute = s.TicketsLastMinute+int(m.Tickets), s.BookingsLastMinute+int(m.Bookings)
+		s.Tickets += int(m.Tickets)
+		s.Bookings += int(m.Bookings)
+		if m.At > now-60 {
+			s.TicketsLastMinute += int(m.Tickets)
+			s.BookingsLastMinute += int(m.Bookings)
 		}
 	}
 	if sale.Room != nil {
@@ -43,7 +47,8 @@ func (sale SummarizedSale) Summary(ctx context.Context, minutes int) (onsale.Sum
 		if err != nil {
 			return onsale.Summary{}, err
 		}
-		c.line, s.Demand = sale.Room.Samples(&info, at), demandOf(&info, &sale.Requests, &s, sale.LeftInRoom)
+		c.line = sale.Room.Samples(&info, at)
+		s.Demand = demandOf(&info, &sale.Requests, &s, sale.LeftInRoom)
 	}
 	s.SellOutSeconds = sellOut(&s, sale.Left)
 	s.History, s.StepSeconds = c.history(now, minutes)

@@ -30,7 +30,8 @@ import (
 
 // PutPackage creates or replaces a package of a series.
 func (m *Manager) PutPackage(ctx context.Context, s *catalog.Season, name string, spec eventspec.Package) (err error) {
-	if spec.EventIDs, err = nightsByDate(s, spec.EventIDs, s.Packages[name].EventIDs); err != nil {
+	spec.EventIDs, err = nightsByDate(s, spec.EventIDs, s.Packages[name].EventIDs)
+	if err != nil {
 		return err
 	}
 	if err := m.checkPackage(ctx, s, &spec); err != nil {
@@ -44,7 +45,8 @@ func (m *Manager) PutPackage(ctx context.Context, s *catalog.Season, name string
 		return err
 	}
 	// A revision is a counter, followed by a hash that tells concurrent definitions apart. A retry gets the same revision.
-	sum, revision := sha256.Sum256(text), s.Packages[name].Revision
+	sum := sha256.Sum256(text)
+	revision := s.Packages[name].Revision
 	if hash := binary.LittleEndian.Uint32(sum[:]); revision == 0 || uint32(revision) != hash {
 		revision = (revision>>32+1)<<32 | uint64(hash)
 	}
@@ -162,15 +164,18 @@ var errUnchanged = errors.New("usher: the event already has this package, or a n
 // planPackage returns the command that gives an event its copy of a package, or removes that if the event is not one of the nights.
 func (m *Manager) planPackage(ctx context.Context, ref *catalog.Event, name string, p settings.Package) (_ *boxoffice.ChangeEvent, err error) {
 	next := ref.Settings
-	next.FirstChannels, next.Packages = nil, make(map[string]settings.Package)
+	next.FirstChannels = nil
+	next.Packages = make(map[string]settings.Package)
 	maps.Copy(next.Packages, ref.Settings.Packages)
 	delete(next.Packages, name)
-	if p.Night = slices.Index(p.EventIDs, ref.ID); p.Night >= 0 {
+	p.Night = slices.Index(p.EventIDs, ref.ID)
+	if p.Night >= 0 {
 		currency := (&pricing.Settings{Prices: p.Prices}).Currency()
 		if own := next.Pricing().Currency(); own != "" && own != currency {
 			return nil, input.Invalid("prices", "are in %s, but those of %s are in %s", currency, ref.ID, own)
 		}
-		if next.Packages[name] = p; len(next.Packages) > settings.MaxPackages {
+		next.Packages[name] = p
+		if len(next.Packages) > settings.MaxPackages {
 			return nil, input.Invalid("event_ids", "%s is already in %d packages, which is the maximum", ref.ID, settings.MaxPackages)
 		}
 	}
@@ -185,7 +190,8 @@ func (m *Manager) planPackage(ctx context.Context, ref *catalog.Event, name stri
 		Priced: !ref.Settings.SamePrices(&next), Limits: m.holdLimits(&next),
 	}
 	cmd.Limits.Offers = m.offerRules(&next, ref.Chart)
-	if cmd.Meta, err = next.Encode(); err != nil {
+	cmd.Meta, err = next.Encode()
+	if err != nil {
 		return nil, err
 	}
 	return cmd, m.reserve(ctx, ref, cmd.Meta, cmd.Priced, directory.Footprint{})

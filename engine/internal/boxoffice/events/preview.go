@@ -133,9 +133,11 @@ func (c *cancellation) addBundles(ctx context.Context, ref *catalog.Event) error
 
 // partsInScope says for each part of a bundle whether the caller may know its money.
 func partsInScope(ctx context.Context, first *catalog.Event, bundle *shard.BundleInfo) ([]bool, error) {
-	inScope, caller := make([]bool, len(bundle.Parts)), first.Catalog.Identity(ctx)
+	inScope := make([]bool, len(bundle.Parts))
+	caller := first.Catalog.Identity(ctx)
 	for i, p := range bundle.Parts {
-		if inScope[i] = !caller.Limited(); !inScope[i] {
+		inScope[i] = !caller.Limited()
+		if !inScope[i] {
 			ref, err := first.Catalog.ByNumber(ctx, cmp.Or(int(p.Group), first.Group), p.Event)
 			if err != nil {
 				return nil, err
@@ -154,7 +156,8 @@ func (c *cancellation) add(tickets int, left account.Refunds) {
 	}
 	i := slices.IndexFunc(c.Refunds, func(r preview.Refunds) bool { return r.Currency == left.Currency })
 	if i < 0 {
-		i, c.Refunds = len(c.Refunds), append(c.Refunds, preview.Refunds{Currency: left.Currency})
+		i = len(c.Refunds)
+		c.Refunds = append(c.Refunds, preview.Refunds{Currency: left.Currency})
 	}
 	r := &c.Refunds[i]
 	r.Bookings++
@@ -179,11 +182,13 @@ func (m *Manager) PreviewChart(ctx context.Context, ref *catalog.Event, to Move)
 	if err != nil {
 		return p, res, err
 	}
-	if p.Warnings, err = moveWarnings(ctx, ref, move, to.RenamedCategories); err != nil {
+	p.Warnings, err = moveWarnings(ctx, ref, move, to.RenamedCategories)
+	if err != nil {
 		return p, res, err
 	}
 	shown := move.index.Shown()
-	p.Seats, p.Warnings = shown.Len(), append(p.Warnings, m.chargeWarnings(move.next)...)
+	p.Seats = shown.Len()
+	p.Warnings = append(p.Warnings, m.chargeWarnings(move.next)...)
 	for _, a := range shown.Areas() {
 		p.Standing += a.Capacity
 	}
@@ -199,7 +204,8 @@ func (m *Manager) PreviewChart(ctx context.Context, ref *catalog.Event, to Move)
 	}
 	p.AddedSeats = p.Seats - ref.Chart.Shown().Len() + p.RemovedSeats
 	err = txn.Read(ctx, ref, func(v txn.View) error {
-		if res = (shard.Result{}); v.Version != ref.Version {
+		res = (shard.Result{})
+		if v.Version != ref.Version {
 			res.Err = boxoffice.ErrSettingsChanged // the plan was built from ref's chart, which may be outdated
 			return nil
 		}

@@ -42,9 +42,11 @@ func (m *Manager) reserve(ctx context.Context, ref *catalog.Event, meta []byte, 
 	if err != nil {
 		return err
 	}
-	want.Version, want.Settings = ref.Version, want.Settings+uint32(len(meta))
+	want.Version = ref.Version
+	want.Settings += uint32(len(meta))
 	if err := m.Replicas.Reader(ref.Group).ViewOffice(func(o *boxoffice.Office) {
-		if want.Settings += extraBytes(o, ref.No); priced && o.Seats().Event(ref.No).LastHold() > 0 {
+		want.Settings += extraBytes(o, ref.No)
+		if priced && o.Seats().Event(ref.No).LastHold() > 0 {
 			want.Settings += uint32(len(o.Seats().Meta(ref.No)))
 		}
 	}); err != nil {
@@ -194,8 +196,10 @@ func corrections(o *boxoffice.Office, group int, events []*directory.Listed, now
 		if !differs {
 			continue
 		}
-		if charts += len(p.Charts); batch == nil || charts > directory.MaxMeasured {
-			batch, charts = new(directory.Measure), len(p.Charts)
+		charts += len(p.Charts)
+		if batch == nil || charts > directory.MaxMeasured {
+			batch = new(directory.Measure)
+			charts = len(p.Charts)
 			cmds = append(cmds, batch)
 		}
 		batch.Events = append(batch.Events, directory.EventFootprint{ID: l.ID, Placement: l.Nonce, Footprint: p})
@@ -210,7 +214,8 @@ func measure(o *boxoffice.Office, l *directory.Listed, now int64) (p directory.F
 		return p, false
 	}
 	p = l.Footprint
-	p.Version, p.Archived = o.SettingsVersion(no), o.Seats().Archived(no)
+	p.Version = o.SettingsVersion(no)
+	p.Archived = o.Seats().Archived(no)
 	// The voucher list changes without the version.
 	if p.Version == l.Version && l.ReservedAt == 0 && (p.Archived || uint32(len(o.Seats().Meta(no)))+extraBytes(o, no) == l.Settings) {
 		return p, p.Archived != l.Archived
@@ -221,7 +226,8 @@ func measure(o *boxoffice.Office, l *directory.Listed, now int64) (p directory.F
 		return p, false
 	}
 	set, _ := settings.Read(l.ID, ev.Meta()) // an event whose settings are corrupt keeps its chart without the id
-	p.Seats, p.Settings = ev.Seats(), uint32(len(ev.Meta()))+extraBytes(o, no)
+	p.Seats = ev.Seats()
+	p.Settings = uint32(len(ev.Meta())) + extraBytes(o, no)
 	p.Charts = []directory.ChartUse{{ChartID: set.ChartID, Sum: ev.Chart(), Plan: ev.PlanSum(), Changed: ev.ChartHasChanged()}}
 	for _, past := range o.PastSettings(no) {
 		if !slices.ContainsFunc(p.Charts, func(u directory.ChartUse) bool { return u.Sum == past.Chart && u.Plan == past.Plan }) {

@@ -67,7 +67,8 @@ type bundleRefund struct {
 
 // add counts a booking with the payments for its moves, or appends it to bundles.
 func (c *Refunds) add(v txn.View, n uint32, at int64, bundles []bundleRefund) []bundleRefund {
-	s, ev := v.Seats(), v.Inventory()
+	s := v.Seats()
+	ev := v.Inventory()
 	if s.PaidFor(v.No, n) != 0 {
 		return bundles // the payment for a move, which is counted with its booking
 	}
@@ -77,7 +78,8 @@ func (c *Refunds) add(v txn.View, n uint32, at int64, bundles []bundleRefund) []
 	}
 	b := ev.Booking(n)
 	cancelled := b.State == inventory.BookingCancelled
-	r, settled := refundStatus{}, true
+	r := refundStatus{}
+	settled := true
 	for _, record := range append(s.ExtraPayments(v.No, n), n) {
 		if p := ev.Booking(record); p.Amount > 0 && p.Money != inventory.MoneyUncollected {
 			r.ofEvent = r.ofEvent || p.Money != inventory.MoneyElsewhere && (!cancelled || b.CancelledAt >= at)
@@ -107,12 +109,15 @@ func (c *Refunds) addNight(v txn.View, n uint32, at int64) {
 		return // a read of the booking reports the damage
 	}
 	night := b.NightOf(v.No)
-	imported, l := b.Imported(), b.LedgerOf(night)
+	imported := b.Imported()
+	l := b.LedgerOf(night)
 	open := !b.Sale().Cancelled && b.Nights[night].End == 0
-	r, pending := refundStatus{ofEvent: open && l.Net > l.Kept && !imported}, open
+	r := refundStatus{ofEvent: open && l.Net > l.Kept && !imported}
+	pending := open
 	for _, e := range l.Entries {
 		if e.Type == ledger.Refund && e.Reason == ledger.Cancellation && e.At.UnixMilli() >= at && !imported {
-			r.ofEvent, pending = true, pending || e.State == ledger.Pending
+			r.ofEvent = true
+			pending = pending || e.State == ledger.Pending
 		}
 	}
 	if l.Owed > 0 && !open {
@@ -130,11 +135,14 @@ func (c *Refunds) addNight(v txn.View, n uint32, at int64) {
 func (c *Refunds) count(r refundStatus) {
 	switch {
 	case r.ofEvent && r.owedBy == billing.ByShop:
-		c.Total, c.Done, c.WithShop = c.Total+1, c.Done+1, c.WithShop+1
+		c.Total++
+		c.Done++
+		c.WithShop++
 	case r.owedBy != billing.ByProvider:
 		c.Owed++
 	case r.ofEvent:
-		c.Total, c.Done = c.Total+1, c.Done+1
+		c.Total++
+		c.Done++
 	}
 }
 

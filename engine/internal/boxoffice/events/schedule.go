@@ -36,7 +36,8 @@ func saleEndAfter(ref *catalog.Event, next *settings.Settings) (int64, error) {
 // scheduleWarnings lists what a change to the settings next, with this end of sale in unix ms, does to the event's sale, its holds,
 // its blocks and its waiting room.
 func (m *Manager) scheduleWarnings(ctx context.Context, ref *catalog.Event, next *settings.Settings, offsale int64) ([]chart.Problem, error) {
-	was, now := settings.Schedule{Settings: &ref.Settings, Offsale: ref.Offsale}, m.Replicas.Reader(ref.Group).Now()
+	was := settings.Schedule{Settings: &ref.Settings, Offsale: ref.Offsale}
+	now := m.Replicas.Reader(ref.Group).Now()
 	all := settings.Schedule{Settings: next, Offsale: offsale}.Warnings(was, time.UnixMilli(now))
 	if next.MovedFrom(was.Settings) {
 		stay, err := postponementWarnings(ctx, ref, next)
@@ -131,9 +132,12 @@ const scannedAtMost = 512
 // eventsPossiblyAt returns the ids of the events that may take place at the venue, date and time of these settings: those that were
 // created so, and the venue's events whose settings were changed.
 func eventsPossiblyAt(c *catalog.Catalog, s *settings.Settings) (ids []string, err error) {
-	idPrefix, byGroup, isLarge := s.Slot(), make([][]*directory.Listed, c.Replicas.Groups()), false
+	idPrefix := s.Slot()
+	byGroup := make([][]*directory.Listed, c.Replicas.Groups())
+	isLarge := false
 	if err := c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
-		if isLarge = len(d.EventsAt(s.VenueID)) > scannedAtMost; isLarge {
+		isLarge = len(d.EventsAt(s.VenueID)) > scannedAtMost
+		if isLarge {
 			return
 		}
 		for _, id := range d.EventsAt(s.VenueID) {

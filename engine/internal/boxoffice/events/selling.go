@@ -46,7 +46,8 @@ func (s *Sales) IsSelling(group int) bool {
 		if err != nil {
 			return true // unknown: the group may be selling
 		}
-		s.groups, s.at = groups, now
+		s.groups = groups
+		s.at = now
 	}
 	return s.groups[group]
 }
@@ -60,7 +61,8 @@ func (s *Sales) Groups(now time.Time) (map[int]bool, error) {
 	groups := make(map[int]bool)
 	for _, p := range all {
 		if g := int(p.Group); !groups[g] && !s.Catalog.Replicas.Halted(g) {
-			if groups[g], err = s.sells(p, now); err != nil {
+			groups[g], err = s.sells(p, now)
+			if err != nil {
 				return nil, err
 			}
 		}
@@ -80,7 +82,8 @@ func (s *Sales) sells(p *directory.Listed, now time.Time) (selling bool, err err
 				selling = selling || ev.SaleOf(presale.Channel, now.UnixMilli()).Left
 			}
 			if ev.OffsaleAt() == 0 {
-				meta, version = ev.Meta(), o.SettingsVersion(no)
+				meta = ev.Meta()
+				version = o.SettingsVersion(no)
 			}
 		}
 	}); err != nil || !selling || version == 0 {

@@ -36,7 +36,8 @@ func (bs *blocks) of(label inventory.Label) *block {
 			bs.byLabel = make(map[inventory.Label]*block)
 		}
 		b = &block{Label: label}
-		bs.list, bs.byLabel[label] = append(bs.list, b), b
+		bs.list = append(bs.list, b)
+		bs.byLabel[label] = b
 	}
 	return b
 }
@@ -60,9 +61,11 @@ func (bs *blocks) warnings(what func(*block) string) (all []chart.Problem) {
 		if i == maxNamedBlocks {
 			return append(all, chart.Problem{Where: "blocks", Problem: fmt.Sprintf("the same applies to %d more of the blocks and channels", len(bs.list)-i)})
 		}
-		where, name := "blocks", "a block"
+		where := "blocks"
+		name := "a block"
 		if b.Channel != "" {
-			where, name = "channels."+b.Channel, fmt.Sprintf("the channel %q", b.Channel)
+			where = "channels." + b.Channel
+			name = fmt.Sprintf("the channel %q", b.Channel)
 		} else if b.Reason != "" {
 			name = fmt.Sprintf("the block %q", b.Reason)
 		}

@@ -62,14 +62,16 @@ func moveWarnings(ctx context.Context, ref *catalog.Event, move *chartMove, rena
 // channel's places in one area. As in inventory.Lots.Shrink, the newest lots lose theirs first.
 func lostPlaces(v txn.View, next *chart.Index) []blocks {
 	ev := v.Inventory()
-	lost, room := make([]blocks, ev.Areas()), make([]int, ev.Areas())
+	lost := make([]blocks, ev.Areas())
+	room := make([]int, ev.Areas())
 	for i := range room {
 		room[i] = max(next.Areas()[i].Capacity-int(ev.Area(i).Held+ev.Area(i).Booked), 0)
 	}
 	for _, lot := range ev.Lots() {
 		if inForce(lot.Label, v.Now) {
 			stay := min(int(lot.Free), room[lot.Area])
-			if room[lot.Area] -= stay; stay < int(lot.Free) {
+			room[lot.Area] -= stay
+			if stay < int(lot.Free) {
 				lost[lot.Area].of(lot.Label).places += int(lot.Free) - stay
 			}
 		}
@@ -158,7 +160,8 @@ func countWaiting(ctx context.Context, ref *catalog.Event) (map[uint32]int, erro
 			return counts, err
 		}
 		for _, p := range page {
-			if after = p.Number; p.Status == boxoffice.PartyWaiting {
+			after = p.Number
+			if p.Status == boxoffice.PartyWaiting {
 				counts[p.Wish.Category]++
 			}
 		}

@@ -18,7 +18,9 @@ func postponementWarnings(ctx context.Context, ref *catalog.Event, next *setting
 	var vouchers, checkedIn int
 	var now, firstEnd int64
 	if err := txn.Read(ctx, ref, func(v txn.View) error {
-		now, timed, checkedIn = v.Now, timedBlocks(v), v.Office.Inside(v.No)
+		timed = timedBlocks(v)
+		checkedIn = v.Office.Inside(v.No)
+		now = v.Now
 		vouchers, firstEnd = timedVouchers(v, next)
 		return nil
 	}); err != nil {
@@ -69,7 +71,8 @@ func timedVouchers(v txn.View, next *settings.Settings) (count int, first int64)
 		if changed, inNext := next.Vouchers[code]; (own || inNext) && settings.VoucherLimits(&changed).Until != end {
 			return
 		}
-		if count++; count == 1 || end < first {
+		count++
+		if count == 1 || end < first {
 			first = end
 		}
 	}

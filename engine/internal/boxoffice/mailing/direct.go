@@ -125,10 +125,13 @@ func (s *Service) OrderLinks(ctx context.Context, q mail.OrderSearch, found []re
 		if b == nil || b.over || b.content.Tickets == 0 || b.content.Address != addressHash(b.order.BookingID, q.Email) {
 			continue
 		}
-		if b.order.Link, err = s.Link(ctx, b.order.BookingID, b.linkSubject()); err != nil {
+		b.order.Link, err = s.Link(ctx, b.order.BookingID, b.linkSubject())
+		if err != nil {
 			return nil, err
 		}
-		m.To, m.Language, m.Orders = b.stored.Email, cmp.Or(m.Language, b.stored.Language), append(m.Orders, b.order)
+		m.To = b.stored.Email
+		m.Language = cmp.Or(m.Language, b.stored.Language)
+		m.Orders = append(m.Orders, b.order)
 	}
 	if len(m.Orders) == 0 {
 		return nil, nil

@@ -67,10 +67,13 @@ func isFollowed(v txn.View, n uint32) bool {
 
 // read returns nil if the buyer gets no mail. Only for the others does it wait until the replicas are as fresh as ctx asks.
 func (s *Service) read(ctx context.Context, ref records.Ref, signed bool) (_ *booking, err error) {
-	b, followed := &booking{Ref: ref}, false
+	b := &booking{Ref: ref}
+	followed := false
 	for _, reader := range []txn.Reader{txn.AsIs, txn.Fresh} {
 		if err := reader.View(ctx, ref.Event, func(v txn.View) error {
-			followed, b.stored, b.log = isFollowed(v, ref.Number), v.Office.Order(v.No, ref.Number), v.Office.MailLog(v.No, ref.Number)
+			followed = isFollowed(v, ref.Number)
+			b.stored = v.Office.Order(v.No, ref.Number)
+			b.log = v.Office.MailLog(v.No, ref.Number)
 			b.over = settings.HasEnded(v.Settings.StartsAt, v.Offsale, s.Wall())
 			if followed {
 				b.first = firstKind(v, ref.Number)
@@ -86,7 +89,8 @@ func (s *Service) read(ctx context.Context, ref records.Ref, signed bool) (_ *bo
 	} else if err != nil {
 		return nil, err
 	}
-	b.order.Sequence, b.content = int(b.log.Accepted), contentOf(&b.order, b.stored.Email, b.log.Resends)
+	b.content = contentOf(&b.order, b.stored.Email, b.log.Resends)
+	b.order.Sequence = int(b.log.Accepted)
 	b.over = b.over && !slices.ContainsFunc(b.order.Events, func(ev mail.Event) bool { return s.Wall().Before(ev.StartsAt.Add(settings.EndsAfter)) })
 	b.compareNights(s.Wall())
 	return b, nil

@@ -25,7 +25,8 @@ import (
 // DescribeEvent returns an event as messages have it, without tickets.
 func DescribeEvent(ctx context.Context, ref *catalog.Event) (ev mail.Event, err error) {
 	if err = txn.Read(ctx, ref, func(v txn.View) error {
-		s, c := &v.Settings, v.Office.Cancellation(v.No)
+		c := v.Office.Cancellation(v.No)
+		s := &v.Settings
 		ev = mail.Event{
 			EventID: v.ID, Name: s.Name, StartsAt: s.StartsAt.In(localtime.Zone(s.Timezone)), AllDay: s.ShowTime == "",
 			Cancelled: c.At != 0, CancelReason: c.Reason, Refunds: c.Refund,
@@ -60,7 +61,8 @@ func (s *Service) offer(ctx context.Context, ref *catalog.Event, f *webhooks.Ent
 	}
 	m, err := AboutEvent(ctx, ref, mail.WaitlistOffer)
 	m.To, m.Language = p.Contact.Email, p.Contact.Language
-	m.Quantity, m.ExpiresAt = int(p.Wish.Quantity), time.UnixMilli(p.Expires).In(m.Event.StartsAt.Location())
+	m.ExpiresAt = time.UnixMilli(p.Expires).In(m.Event.StartsAt.Location())
+	m.Quantity = int(p.Wish.Quantity)
 	m.TypesDropped = p.TypesLost
 	if err == nil && guests.IsHolder(p.Holder) { // a shop's buyer signs in at the shop
 		ciphers := ref.Ciphers.At(p.FirstHold, p.Salt)
@@ -93,7 +95,8 @@ func (s *Service) turn(ctx context.Context, ref *catalog.Event, f *webhooks.Entr
 		return nil, err
 	}
 	if guests.IsHolder(t.Holder) {
-		if t.Message.Link, err = s.Link(ctx, guests.TurnID(t.Ticket, t.Holder, t.Message.To), t.Message.To); err != nil {
+		t.Message.Link, err = s.Link(ctx, guests.TurnID(t.Ticket, t.Holder, t.Message.To), t.Message.To)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -127,8 +130,10 @@ func (s *Service) queueAffected(ctx context.Context, ref *catalog.Event, seq uin
 					candidates = append(candidates, n)
 				}
 			}
-			if more = n <= e.Bookings(); v.Office.Cancellation(v.No).Refund { // each booking is about to change, and gets its refund then
-				candidates, more = nil, false
+			more = n <= e.Bookings()
+			if v.Office.Cancellation(v.No).Refund { // each booking is about to change, and gets its refund then
+				candidates = nil
+				more = false
 			}
 			return ctx.Err()
 		}); err != nil {

@@ -58,7 +58,8 @@ type Service struct {
 
 // Message is webhooks.Config.Mail.
 func (s *Service) Message(ctx context.Context, f *webhooks.Entry) (*webhooks.Message, error) {
-	relevant, laterPart := false, false
+	relevant := false
+	laterPart := false
 	defer s.Catalog.Replicas.Reader(f.Group).Pin(f.Event)()
 	if err := s.Catalog.Replicas.Reader(f.Group).ViewOffice(func(o *boxoffice.Office) {
 		switch seats := o.Seats(); {
@@ -113,10 +114,12 @@ func (s *Service) aboutBooking(ctx context.Context, ref records.Ref, f *webhooks
 	}
 	m := &mail.Message{ID: b.messageID(), Kind: kind, To: b.stored.Email, Name: b.stored.BuyerName, Language: b.stored.Language, Orders: []mail.Order{b.order}}
 	m.ZoneCorrected = b.onlyZoneChanged()
-	if m.Orders[0].Link, err = s.Link(ctx, b.order.BookingID, b.linkSubject()); err != nil {
+	m.Orders[0].Link, err = s.Link(ctx, b.order.BookingID, b.linkSubject())
+	if err != nil {
 		return nil, err
 	}
-	if m.Venue, m.Logo, err = venues.Read(s.Catalog.Replicas, ref.Event.Settings.VenueID); err != nil {
+	m.Venue, m.Logo, err = venues.Read(s.Catalog.Replicas, ref.Event.Settings.VenueID)
+	if err != nil {
 		return nil, err
 	}
 	return &webhooks.Message{ID: f.ID(), Type: string(kind), Event: ref.Event.ID, Booking: b.order.BookingID, SendMail: func(ctx context.Context) error {
@@ -159,7 +162,8 @@ func (s *Service) note(ctx context.Context, b *booking, kind mail.Kind, reply in
 			case <-ctx.Done():
 			}
 		}
-		if cancel(); err == nil || ctx.Err() != nil {
+		cancel()
+		if err == nil || ctx.Err() != nil {
 			return err
 		}
 	}
@@ -184,7 +188,8 @@ func (s *Service) Log(ctx context.Context, ref records.Ref) (mail.Log, error) {
 		if !v.Seats().BookingIsShown(v.No, ref.Number) {
 			return inventory.ErrUnknownBooking
 		}
-		log, email = v.Office.MailLog(v.No, ref.Number), v.Office.Order(v.No, ref.Number).Email
+		log = v.Office.MailLog(v.No, ref.Number)
+		email = v.Office.Order(v.No, ref.Number).Email
 		return nil
 	}); err != nil {
 		return mail.Log{}, err

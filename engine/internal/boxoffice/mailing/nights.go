@@ -30,7 +30,8 @@ type part struct {
 func readParts(ctx context.Context, whole records.Ref) (map[string]part, error) {
 	parts := make(map[string]part)
 	return parts, records.EachPart(ctx, whole, func(v txn.View, n uint32) error {
-		bundle, end := v.Seats().BundleOf(v.No, n), v.Seats().NightOf(v.No, n).End
+		bundle := v.Seats().BundleOf(v.No, n)
+		end := v.Seats().NightOf(v.No, n).End
 		p := part{exchanged: end == shard.NightExchanged, endsAll: v.Office.CancelsWhole(v.No, &bundle), inSeries: v.SameSeries(whole.Event), stamp: stampOf(v)}
 		p.change, p.reissues = v.Inventory().Booking(n).Seq, v.Office.Reissues(v.No, n)
 		// A cancellation leaves the records of its listings open.
@@ -68,9 +69,11 @@ func knowsNight(ctx context.Context, ref *catalog.Event, n uint32) bool {
 
 // addParts completes the order, and sets b.nights and b.reissues.
 func (b *booking) addParts(parts map[string]part) {
-	endsAll, inSeries := false, true
+	endsAll := false
+	inSeries := true
 	for _, p := range parts {
-		endsAll, inSeries = endsAll || p.endsAll, inSeries && p.inSeries
+		endsAll = endsAll || p.endsAll
+		inSeries = inSeries && p.inSeries
 		b.reissues += p.reissues
 	}
 	var passes []string
@@ -80,10 +83,14 @@ func (b *booking) addParts(parts map[string]part) {
 	for i := range b.order.Events {
 		ev := &b.order.Events[i]
 		p := parts[ev.EventID]
-		if ev.ForResale, ev.Resold, ev.Exchanged = p.forResale, p.resold, p.exchanged; endsAll { // the whole booking is about to be cancelled
+		ev.ForResale = p.forResale
+		ev.Resold = p.resold
+		ev.Exchanged = p.exchanged
+		if endsAll { // the whole booking is about to be cancelled
 			ev.Tickets = nil
 		}
-		if b.order.ForResale += ev.ForResale; inSeries {
+		b.order.ForResale += ev.ForResale
+		if inSeries {
 			c := contentOf(&mail.Order{Events: []mail.Event{*ev}, ForResale: ev.ForResale}, "", 0)
 			b.nights = append(b.nights, boxoffice.MailedNight{Tickets: uint32(c.Tickets), Date: uint32(c.Dates), Event: p.stamp})
 		}

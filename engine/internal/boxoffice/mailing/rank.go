@@ -15,7 +15,8 @@ func (s *Service) Rank(o *boxoffice.Office, f *inventory.FeedEntry) webhooks.Mai
 	case f.Kind.IsNews() || f.Kind == inventory.ChangeImported || o.Seats().Archived(f.Event) || o.IsCancelled(f.Event):
 		return webhooks.RankBulk
 	}
-	b, log := o.Seats().Event(f.Event).Booking(f.Booking), o.MailLog(f.Event, f.Booking)
+	b := o.Seats().Event(f.Event).Booking(f.Booking)
+	log := o.MailLog(f.Event, f.Booking)
 	order := o.Order(f.Event, f.Booking)
 	told, before := log.Told()
 	asked := log.Resends > told.Resends || before && f.Kind == inventory.ChangeDetails && s.hasOtherAddress(o, f, told.Address)

@@ -23,7 +23,8 @@ func SetRefunds(o *mail.Order, l *ledger.Ledger, disputed bool) {
 	}
 	o.ChargedBack, o.Kept = unlessZero(l.ChargedBack), unlessZero(l.Kept)
 	if l.Net != l.Paid {
-		o.Net, o.NetTax = &payment.Money{Amount: l.Net, Currency: l.Currency}, l.Tax
+		o.Net = &payment.Money{Amount: l.Net, Currency: l.Currency}
+		o.NetTax = l.Tax
 	}
 	for i := range o.Events {
 		ev := &o.Events[i]
@@ -32,6 +33,7 @@ func SetRefunds(o *mail.Order, l *ledger.Ledger, disputed bool) {
 		if len(o.Events) > 1 { // a package's fees per booking outlast the refund of the night that has them
 			left -= l.TermsOf(ev.EventID).BookingFees
 		}
-		ev.Refunded, ev.Refundable = unlessZero(share.Refunds.Succeeded), left > 0
+		ev.Refunded = unlessZero(share.Refunds.Succeeded)
+		ev.Refundable = left > 0
 	}
 }

@@ -137,7 +137,8 @@ func (r *round) step(ctx context.Context, p *catalog.Package, left []*Subscriber
 		if err != nil {
 			return nil, err
 		}
-		cmd.Subscribers, seats = append(cmd.Subscribers, s), seats+len(s.Places)*len(p.Nights)
+		cmd.Subscribers = append(cmd.Subscribers, s)
+		seats += len(s.Places)*len(p.Nights)
 		bytes += len(fields.Append(nil, &boxoffice.Renew{Subscribers: []boxoffice.Subscriber{s}}))
 	}
 	for i, ref := range p.Nights {
@@ -156,7 +157,8 @@ func (r *round) plan(ctx context.Context, p *catalog.Package, sub *Subscriber) (
 		case person.Erased:
 			w.Reason = boxoffice.MissErased
 		case had.lost:
-			w.Reason, w.Event = boxoffice.MissTaken, p.Nights[0].No
+			w.Reason = boxoffice.MissTaken
+			w.Event = p.Nights[0].No
 		case (i+1)*len(p.Nights) > seating.MaxSeatsPerHold:
 			w.Reason = boxoffice.MissTooMany
 		}
@@ -178,10 +180,13 @@ func resolve(p *catalog.Package, had place) (w boxoffice.WantedPlace) {
 		code, found := ref.Chart.Find(had.id)
 		if had.inArea {
 			area, ok := ref.Chart.FindArea(had.id)
-			code, found = inventory.AreaCode(uint32(area), 1), ok
+			code = inventory.AreaCode(uint32(area), 1)
+			found = ok
 		}
-		if w.Codes = append(w.Codes, code); !found {
-			w.Reason, w.Event = boxoffice.MissNotInChart, ref.No
+		w.Codes = append(w.Codes, code)
+		if !found {
+			w.Reason = boxoffice.MissNotInChart
+			w.Event = ref.No
 			return w
 		}
 	}

@@ -24,7 +24,8 @@ type Person struct {
 
 // PersonOf reads last season's booking.
 func PersonOf(ctx context.Context, c *catalog.Catalog, from boxoffice.Subscription) (p Person, err error) {
-	if p.Ref, err = recordOf(ctx, c, from); err != nil {
+	p.Ref, err = recordOf(ctx, c, from)
+	if err != nil {
 		return p, err
 	}
 	err = txn.Read(ctx, p.Event, func(v txn.View) error {
@@ -32,7 +33,8 @@ func PersonOf(ctx context.Context, c *catalog.Catalog, from boxoffice.Subscripti
 		if !ok {
 			return inventory.ErrUnknownBooking
 		}
-		p.Holder, p.Order = b.Holder, v.Office.Order(v.No, p.Number).Order
+		p.Order = v.Office.Order(v.No, p.Number).Order
+		p.Holder = b.Holder
 		_, p.Erased = group.PseudonymOf([]byte(p.Holder))
 		return nil
 	})

@@ -72,7 +72,8 @@ func (owners seatOwners) add(c *candidate) {
 	if len(c.choices) == 0 || c.choices[0].inArea {
 		return
 	}
-	seat, loser := c.choices[0].id, c
+	seat := c.choices[0].id
+	loser := c
 	if owner := owners[seat]; owner == nil || c.hadItAfter(owner) {
 		owners[seat] = c
 		loser = owner
@@ -97,7 +98,8 @@ func assignPlaces(all []*Subscriber) {
 		}
 	}
 	for _, c := range candidates {
-		s, lost := all[c.subscriber], placeToHold{place: c.favorite, lost: true}
+		s := all[c.subscriber]
+		lost := placeToHold{place: c.favorite, lost: true}
 		switch {
 		case len(c.choices) > 0:
 			s.places = append(s.places, placeToHold{place: c.choices[0].place})

@@ -29,7 +29,8 @@ var reasons = [...]renewal.Reason{
 
 // Read returns a report without items, and the records for them.
 func Read(ctx context.Context, ref *catalog.Event, nights []uint32, q *renewal.Query) (out renewal.Report, page []boxoffice.Renewal, err error) {
-	list, start := []string{"renewals", q.EventID, q.Package, string(q.Status)}, 0
+	list := []string{"renewals", q.EventID, q.Package, string(q.Status)}
+	start := 0
 	if at, ok := publicid.OpenPosition(q.After, list...); ok && len(at) == 4 {
 		start = int(binary.BigEndian.Uint32(at))
 	} else if q.After != "" {
@@ -42,7 +43,8 @@ func Read(ctx context.Context, ref *catalog.Event, nights []uint32, q *renewal.Q
 		c = *cmp.Or(found, &c)
 		for i, n := range v.Office.RenewalsOf(number) {
 			r := v.Office.Renewal(n)
-			switch count(&out.Counts, r); {
+			count(&out.Counts, r)
+			switch {
 			case i < start || !selects(q.Status, r):
 			case len(page) < q.Limit:
 				page = append(page, *r)
@@ -54,7 +56,10 @@ func Read(ctx context.Context, ref *catalog.Event, nights []uint32, q *renewal.Q
 	}); err != nil || c.Round == 0 {
 		return out, nil, err
 	}
-	out.Status, out.FromPackage, out.Channel, out.Deadline = progress[c.Status], c.FromPackage, c.Channel, time.UnixMilli(c.Deadline).UTC()
+	out.Status = progress[c.Status]
+	out.FromPackage = c.FromPackage
+	out.Channel = c.Channel
+	out.Deadline = time.UnixMilli(c.Deadline).UTC()
 	out.FromEventID, _, err = ref.Catalog.IDOf(ctx, int(c.FromGroup), c.FromEvent)
 	return out, page, err
 }
@@ -69,7 +74,8 @@ func count(c *renewal.Counts, r *boxoffice.Renewal) {
 		boxoffice.RenewalDeclined: &c.Declined, boxoffice.RenewalExpired: &c.Expired,
 	}
 	*byStatus[r.Status]++
-	if c.Total++; len(r.Missed) > 0 {
+	c.Total++
+	if len(r.Missed) > 0 {
 		c.Incomplete++
 	}
 }
@@ -78,8 +84,10 @@ func count(c *renewal.Counts, r *boxoffice.Renewal) {
 func Missed(ctx context.Context, c *catalog.Catalog, g int, r *boxoffice.Renewal) (all []renewal.Missed, err error) {
 	for _, m := range r.Missed {
 		out := renewal.Missed{Reason: reasons[m.Reason]}
-		if out.SeatID, out.AreaID = idsOf(&m); m.Reason != boxoffice.MissUnpriced && m.Reason != boxoffice.MissErased && m.Reason != boxoffice.MissTooMany {
-			if out.EventID, _, err = c.IDOf(ctx, g, m.Event); err != nil {
+		out.SeatID, out.AreaID = idsOf(&m)
+		if m.Reason != boxoffice.MissUnpriced && m.Reason != boxoffice.MissErased && m.Reason != boxoffice.MissTooMany {
+			out.EventID, _, err = c.IDOf(ctx, g, m.Event)
+			if err != nil {
 				return nil, err
 			}
 		}

@@ -66,7 +66,8 @@ func Check(ctx context.Context, ref *catalog.Event, r *renewal.Request, caller *
 		return c, nil, input.Invalid("from_event_id", "is a night of the new package: name one of last season")
 	}
 	c = boxoffice.Campaign{Package: r.Package, Nights: nights, FromGroup: uint32(last.From.Group), FromEvent: last.From.No, FromPackage: last.Package, Channel: r.Channel}
-	if c.Deadline, err = ref.Settings.ParseEnd("deadline", r.Deadline); err != nil {
+	c.Deadline, err = ref.Settings.ParseEnd("deadline", r.Deadline)
+	if err != nil {
 		return c, nil, err
 	}
 	return c, last, txn.Local(ctx, ref, func(v txn.View) error { return checkCampaign(v, &c, p) })

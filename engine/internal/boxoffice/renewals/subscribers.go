@@ -110,7 +110,8 @@ func isResale(listings []boxoffice.Listing, index int, place uint32) bool {
 // firstRecord returns the first record that a booking has in this group, and whether the booking is a subscriber's.
 func (s *Season) firstRecord(v txn.View, n uint32) (first shard.Part, ok bool) {
 	b := v.Seats().BundleOf(v.No, n).AsSold()
-	if first = (shard.Part{Event: v.No, Booking: n}); len(b.Parts) > 0 {
+	first = (shard.Part{Event: v.No, Booking: n})
+	if len(b.Parts) > 0 {
 		first = b.Parts[0]
 	}
 	switch {
@@ -134,7 +135,8 @@ func (s *Season) complete(ctx context.Context, found []*Subscriber) (all []*Subs
 			return nil, err
 		}
 		if ref := whole.Event; err == nil && (ref.SameSeries(s.From) || ref.Settings.VenueID == s.From.Settings.VenueID) {
-			sub.from, all = boxoffice.Subscription{Group: uint32(ref.Group), Event: ref.No, Booking: whole.Number}, append(all, sub)
+			all = append(all, sub)
+			sub.from = boxoffice.Subscription{Group: uint32(ref.Group), Event: ref.No, Booking: whole.Number}
 		}
 	}
 	assignPlaces(all)

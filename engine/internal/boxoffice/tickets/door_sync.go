@@ -70,7 +70,8 @@ func Resume(v txn.View, cursor string) (*Round, error) {
 			return nil, input.ErrCursor
 		}
 	}
-	key, epoch := v.Seats().FeedKey(), v.Inventory().Epoch()
+	key := v.Seats().FeedKey()
+	epoch := v.Inventory().Epoch()
 	p := &Round{Reset: cursor == "" || c.Epoch != epoch || c.Keyed == key.IsZero(), at: roundPosition{Epoch: epoch, First: true}}
 	if !p.Reset {
 		cursorCipher(key).Decrypt(c.Places[:], c.Places[:])
@@ -104,11 +105,13 @@ func lastChange(v txn.View, n uint32, exactAfter uint64) uint64 {
 func (p *Round) Changed(v txn.View, yield func(booking uint32) (more bool)) {
 	ev := v.Inventory()
 	for scanned, more := 0, true; more && p.at.Booking < ev.Bookings() && scanned < maxScanned; scanned++ {
-		if p.at.Booking++; p.wants(v, p.at.Booking) {
+		p.at.Booking++
+		if p.wants(v, p.at.Booking) {
 			more = yield(p.at.Booking)
 		}
 	}
-	if p.Done = p.at.Booking >= ev.Bookings(); p.Done {
+	p.Done = p.at.Booking >= ev.Bookings()
+	if p.Done {
 		p.at = roundPosition{Epoch: p.at.Epoch, Since: p.at.Until}
 	}
 }
@@ -162,7 +165,8 @@ func recordOn(v txn.View, first boxoffice.OrderAt) uint32 {
 
 // withOrders returns the events of the group that have the orders of an event's bookings.
 func withOrders(v txn.View) []uint32 {
-	ev, events := v.Inventory(), []uint32{v.No}
+	ev := v.Inventory()
+	events := []uint32{v.No}
 	for n := range ev.Bookings() {
 		if ev.Booking(n+1).Bundle == 0 {
 			continue
@@ -206,7 +210,8 @@ func Named(v txn.View, name string, yield func(booking uint32) (more bool)) {
 
 // DisplayNames returns what buyers see in place of the names of sections and the ids of areas, where that differs.
 func DisplayNames(c *chart.Chart) (sections, areas map[string]string) {
-	sections, areas = make(map[string]string), make(map[string]string)
+	sections = make(map[string]string)
+	areas = make(map[string]string)
 	for _, s := range c.Sections {
 		if s.DisplayName != "" || s.Unnamed {
 			sections[s.Name] = s.DisplayName

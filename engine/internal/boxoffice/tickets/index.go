@@ -52,7 +52,9 @@ func (l *Lists) index(v txn.View) *index {
 func (x *index) catchUp(v txn.View) {
 	ev := v.Inventory()
 	if len(x.bySeat) != int(ev.Seats()) || len(x.byArea) != ev.Areas() || !x.addRebooked(v) {
-		x.bookings, x.bySeat, x.byArea = 0, make([]uint32, ev.Seats()), make([][]uint32, ev.Areas())
+		x.bookings = 0
+		x.bySeat = make([]uint32, ev.Seats())
+		x.byArea = make([][]uint32, ev.Areas())
 	}
 	for x.holds = ev.LastHold(); x.bookings < ev.Bookings(); {
 		x.bookings++

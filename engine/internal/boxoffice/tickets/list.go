@@ -43,7 +43,9 @@ func (l *lister) ticketsOf(booking uint32) boxoffice.TicketList {
 	list, known := l.tickets[booking]
 	if !known && booking != 0 && l.v.Inventory().Booking(booking).State == inventory.BookingBooked {
 		all, err := billing.Tickets(l.v, booking)
-		list, l.tickets[booking], l.err = all.List, all.List, cmp.Or(l.err, err)
+		list = all.List
+		l.tickets[booking] = all.List
+		l.err = cmp.Or(l.err, err)
 	}
 	return list
 }
@@ -69,7 +71,8 @@ func (l *Lists) List(v txn.View, sections []string, cursor string, limit int) (p
 	x.catchUp(v)
 	lister := &lister{index: x, v: v, tickets: make(map[uint32]boxoffice.TicketList)}
 	for t := range lister.after(last, places, areas) {
-		if page = append(page, t); len(page) > limit {
+		page = append(page, t)
+		if len(page) > limit {
 			break
 		}
 	}
@@ -85,7 +88,8 @@ func (l *Lists) List(v txn.View, sections []string, cursor string, limit int) (p
 // are ascending.
 func (l *lister) after(last position, places []span, areas []uint32) iter.Seq[Listed] {
 	return func(yield func(Listed) bool) {
-		ev, c := l.v.Inventory(), l.v.Chart
+		ev := l.v.Inventory()
+		c := l.v.Chart
 		for _, s := range places {
 			for place := max(s.from, placeOf(c, last)); place < s.to; place++ {
 				seat := c.Number(place)
@@ -124,7 +128,8 @@ func (l *lister) inArea(area uint32, last position, yield func(Listed) bool) boo
 			if t.Seat != inventory.AreaCode(area, 1) {
 				continue
 			}
-			if at.code++; !t.Ended && (booking != last.Booking || at.code > last.code) && !yield(Listed{at, t}) {
+			at.code++
+			if !t.Ended && (booking != last.Booking || at.code > last.code) && !yield(Listed{at, t}) {
 				return false
 			}
 		}
@@ -145,7 +150,8 @@ type span struct{ from, to uint32 }
 
 // inSections returns the seat ranges and areas with these names, both ascending. Without names it returns the whole chart.
 func inSections(c *chart.Index, names []string) (places []span, areas []uint32, err error) {
-	if names = splitSections(c, names); len(names) == 0 {
+	names = splitSections(c, names)
+	if len(names) == 0 {
 		for i := range c.Areas() {
 			areas = append(areas, uint32(i))
 		}

@@ -109,7 +109,8 @@ func Nameable(ctx context.Context, ref *catalog.Event, booking uint32) ([]billin
 // keysOf returns billing.OrderSeats.Keys for a booking's record.
 func keysOf(v txn.View, booking uint32) (map[string]uint32, error) {
 	all, err := billing.Tickets(v, booking)
-	keys, inArea := make(map[string]uint32), make(map[string]int)
+	keys := make(map[string]uint32)
+	inArea := make(map[string]int)
 	for _, t := range all.List.Valid() {
 		id := v.PlaceID(t.Seat)
 		if t.InArea() {

@@ -42,10 +42,12 @@ var errOtherNight = fmt.Errorf("%w: the pass does not include this one", ErrFore
 // PassID is engine.PassID.
 func PassID(text string) (id string, ok bool) {
 	text, _ = keyboard.Recover(strings.TrimSpace(text))
-	if id = strings.ToLower(text); strings.Contains(text, ".") {
+	id = strings.ToLower(text)
+	if strings.Contains(text, ".") {
 		id, _ = signedTicketID(text)
 	}
-	if _, ok = publicid.ParsePass(id); !ok {
+	_, ok = publicid.ParsePass(id)
+	if !ok {
 		return "", false
 	}
 	return id, true
@@ -238,7 +240,8 @@ func ResolvePass(v txn.View, pass boxoffice.TicketRef) (t boxoffice.TicketRef, r
 	if p.Place >= len(n.Places) || n.Places[p.Place] < 0 {
 		return t, "", cmp.Or(err, errOtherNight)
 	}
-	if refusal = n.Refusal(p); refusal == "" && p.Issue > n.Ticket(p).Reissue && v.Inventory().WasRestored() && !LongOver(v) {
+	refusal = n.Refusal(p)
+	if refusal == "" && p.Issue > n.Ticket(p).Reissue && v.Inventory().WasRestored() && !LongOver(v) {
 		return t, "", lostError{boxoffice.ErrTicketEnded}
 	}
 	return boxoffice.TicketRef{Event: v.No, Booking: booking, Code: n.List.CodeFor(n.Places[p.Place], p)}, refusal, nil

@@ -64,12 +64,14 @@ func find(ctx context.Context, c *catalog.Catalog, secrets *access.Access, text 
 	}
 	signed, id := strings.Contains(text, "."), strings.ToLower(text) // people type ids in capitals
 	if signed {
-		if id, err = signedTicketID(text); err != nil {
+		id, err = signedTicketID(text)
+		if err != nil {
 			return nil, t, ErrInvalid
 		}
 	}
 	raw, ok := parse(id)
-	if ref, err = c.Owner(ctx, raw.Group, raw.Event, ok, ErrInvalid); err != nil {
+	ref, err = c.Owner(ctx, raw.Group, raw.Event, ok, ErrInvalid)
+	if err != nil {
 		return nil, t, err
 	}
 	current := raw.MadeWith(&ref.Ciphers) // false if the id is forged, or was issued for a sale that a restore has lost

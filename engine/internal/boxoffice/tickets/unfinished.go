@@ -20,10 +20,12 @@ func Unfinished(group int, o *boxoffice.Office) (all []Sale) {
 		ciphers, _ := publicid.NewCiphers(e.Secret(), e.Eras()) // the keys have a valid size
 		s := Sale{EventID: e.ID()}
 		if booking != 0 {
-			s.BookingID, s.HolderID = ciphers.ID(publicid.Booking, group, event, booking), string(e.BookingHolder(booking))
+			s.BookingID = ciphers.ID(publicid.Booking, group, event, booking)
+			s.HolderID = string(e.BookingHolder(booking))
 			order = new(o.Order(event, booking).Order)
 		} else if h, ok := e.Hold(hold); ok {
-			s.HoldID, s.HolderID = ciphers.ID(publicid.Hold, group, event, hold), string(h.Holder())
+			s.HoldID = ciphers.ID(publicid.Hold, group, event, hold)
+			s.HolderID = string(h.Holder())
 		} else {
 			return // it can no longer be booked
 		}

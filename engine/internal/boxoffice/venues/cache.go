@@ -29,7 +29,8 @@ func (c *Cache) Profile(set *replicas.Set, venueID string) (venue.Profile, error
 	defer c.mu.Unlock()
 	known := c.byVenue[venueID]
 	if known.from != stored { // takes constant time while both share their strings
-		if known.profile, _, err = decode(stored); err != nil {
+		known.profile, _, err = decode(stored)
+		if err != nil {
 			return venue.Profile{}, err
 		}
 	}

@@ -54,7 +54,8 @@ func cleanLine(text string) string {
 func cleanLines(text string) string {
 	var lines []string
 	for line := range strings.FieldsFuncSeq(text, func(c rune) bool { return strings.ContainsRune("\n\r\v\f\u0085\u2028\u2029", c) }) {
-		if line = cleanLine(line); line != "" {
+		line = cleanLine(line)
+		if line != "" {
 			lines = append(lines, line)
 		}
 	}

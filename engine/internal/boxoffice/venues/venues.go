@@ -36,7 +36,8 @@ func decode(stored directory.Profile) (p venue.Profile, logo venue.Logo, err err
 	if stored.Details != "" {
 		err = json.Unmarshal([]byte(stored.Details), &p)
 	}
-	if p.VenueID = stored.Venue; stored.Logo != "" {
+	p.VenueID = stored.Venue
+	if stored.Logo != "" {
 		file := picture.File(stored.Logo)
 		logo, p.LogoSHA256 = venue.Logo{Type: file.Type(), Data: file}, fmt.Sprintf("%x", sha256.Sum256(file))
 	}

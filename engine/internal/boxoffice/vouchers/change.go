@@ -79,7 +79,8 @@ func planAddition(ctx context.Context, ref *catalog.Event, list []pricing.CodedV
 	if err != nil {
 		return nil, err
 	}
-	a, known := &addition{ref: ref, entries: make([]boxoffice.Voucher, len(list))}, make(map[string]bool, len(list))
+	a := &addition{ref: ref, entries: make([]boxoffice.Voucher, len(list))}
+	known := make(map[string]bool, len(list))
 	for i, v := range list {
 		if err := ref.Settings.NormalizeVoucher(&v.Voucher, ""); err != nil {
 			return nil, input.WithPath(fmt.Sprintf("items[%d].", i), err)
@@ -92,7 +93,8 @@ func planAddition(ctx context.Context, ref *catalog.Event, list []pricing.CodedV
 		if err := check(&v, ref.Prices.Currency, known[v.Code]); err != nil && a.invalid == nil {
 			a.invalid = input.WithPath(fmt.Sprintf("items[%d].", i), err)
 		}
-		known[v.Code], a.entries[i] = true, entryOf(ref, v.Code, v.Voucher)
+		known[v.Code] = true
+		a.entries[i] = entryOf(ref, v.Code, v.Voucher)
 	}
 	// Wait before the first batch is added, even if only a later one needs the cluster version.
 	if since := opcode.Since(&boxoffice.ChangeVouchers{List: a.entries}); since > raftfsm.FloorsVersion {
@@ -111,7 +113,8 @@ func (a *addition) check(ctx context.Context, reserve Reserve) error {
 
 // makeRoom rejects a list that is too long before any part of it is added.
 func makeRoom(ctx context.Context, ref *catalog.Event, entries []boxoffice.Voucher, reserve Reserve) error {
-	existing, fresh := 0, 0
+	existing := 0
+	fresh := 0
 	for part := range slices.Chunk(entries, perCommand) { // so that the group's lock is held briefly
 		if err := txn.Local(ctx, ref, func(v txn.View) error {
 			existing = v.Office.VoucherEntries(v.No)
@@ -165,7 +168,8 @@ func check(v *pricing.CodedVoucher, currency string, twice bool) error {
 func Withdraw(ctx context.Context, ref *catalog.Event, typed []string, key txn.Key) (int, error) {
 	var entries []boxoffice.Voucher
 	for _, code := range typed {
-		if code = pricing.Code(code); code != "" && len(code) <= boxoffice.MaxVoucher {
+		code = pricing.Code(code)
+		if code != "" && len(code) <= boxoffice.MaxVoucher {
 			entries = append(entries, boxoffice.Voucher{Code: code, Withdrawn: true})
 		}
 	}
@@ -175,7 +179,8 @@ func Withdraw(ctx context.Context, ref *catalog.Event, typed []string, key txn.K
 // commit sends changes in as many commands as they need, one after the other, so that other commands of the group come between
 // them. It returns how many codes were added or withdrawn. check precedes each command that is not a retry.
 func commit(ctx context.Context, ref *catalog.Event, entries []boxoffice.Voucher, key txn.Key, check func() error) (count int, _ error) {
-	request, operation := fingerprint(entries), key.Operation
+	request := fingerprint(entries)
+	operation := key.Operation
 	for from := 0; from < len(entries); from += perCommand {
 		key.Operation = fmt.Sprint(operation, " ", from)
 		n, err := txn.Commit(ctx, txn.Op[int]{

@@ -30,7 +30,8 @@ type Edit struct {
 // Begin begins an edit of the vouchers in an event's settings, and of those in its list that have the named codes. It returns
 // them for the change.
 func Begin(ctx context.Context, ref *catalog.Event, named []string) (e *Edit, shown map[string]pricing.Voucher, err error) {
-	e, shown = &Edit{ref, map[string]pricing.Voucher{}}, map[string]pricing.Voucher{}
+	e = &Edit{ref, map[string]pricing.Voucher{}}
+	shown = map[string]pricing.Voucher{}
 	err = txn.Local(ctx, ref, func(v txn.View) error {
 		for _, code := range slices.AppendSeq(slices.Clone(named), maps.Keys(ref.Settings.Vouchers)) {
 			code = pricing.Code(code)
@@ -56,7 +57,8 @@ func (e *Edit) Warnings(next *settings.Settings) []chart.Problem {
 
 // Finish writes the changed settings to a command, whose Priced says whether other prices than vouchers have changed.
 func (e *Edit) Finish(ctx context.Context, next *settings.Settings, cmd *boxoffice.ChangeEvent) error {
-	ref, after := e.ref, next.Vouchers
+	ref := e.ref
+	after := next.Vouchers
 	listed := map[string]boxoffice.Voucher{}
 	if err := txn.Local(ctx, ref, func(v txn.View) error {
 		for _, code := range e.codes(after) {
@@ -68,7 +70,8 @@ func (e *Edit) Finish(ctx context.Context, next *settings.Settings, cmd *boxoffi
 	}); err != nil {
 		return err
 	}
-	stored, err := *next, error(nil)
+	stored := *next
+	err := error(nil)
 	if !cmd.Priced {
 		stored.Vouchers, cmd.Vouchers = e.plan(after, listed, false)
 		cmd.Meta, err = stored.Encode()
@@ -77,7 +80,8 @@ func (e *Edit) Finish(ctx context.Context, next *settings.Settings, cmd *boxoffi
 		}
 	}
 	stored.Vouchers, cmd.Vouchers = e.plan(after, listed, true)
-	cmd.Priced, cmd.DropOverrides = true, ref.OverridesVouchers || e.rewrites(stored.Vouchers)
+	cmd.Priced = true
+	cmd.DropOverrides = ref.OverridesVouchers || e.rewrites(stored.Vouchers)
 	if len(cmd.Vouchers) > boxoffice.MaxVoucherChanges {
 		return input.Invalid("vouchers", "changes %d vouchers, at most %d are allowed", len(cmd.Vouchers), boxoffice.MaxVoucherChanges)
 	}
@@ -124,7 +128,8 @@ func (e *Edit) plan(after map[string]pricing.Voucher, listed map[string]boxoffic
 				stored[code] = own
 			}
 			if entry := entryOf(e.ref, code, changed); existed != exists || entry != entryOf(e.ref, code, old) {
-				entry.InSettings, entry.Withdrawn = inSettings, !exists
+				entry.InSettings = inSettings
+				entry.Withdrawn = !exists
 				changes = append(changes, entry)
 			}
 			continue

@@ -31,7 +31,8 @@ func PreviewWithdraw(ctx context.Context, ref *catalog.Event, typed []string) (i
 	return countWhere(ctx, ref, typed, func(v txn.View, code string) bool {
 		code = pricing.Code(code)
 		_, has := Find(v, code)
-		has, counted[code] = has && !counted[code], true
+		has = has && !counted[code]
+		counted[code] = true
 		return has
 	})
 }

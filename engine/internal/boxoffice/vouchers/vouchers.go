@@ -28,7 +28,8 @@ const Max = 200_000
 // SetTerms fills in a claim's terms from the voucher whose code is t.Voucher. It returns false if the event has no such voucher.
 func SetTerms(ref *catalog.Event, t *boxoffice.EventTerms) (found bool, err error) {
 	own, found := ref.Settings.Vouchers[t.Voucher]
-	t.VoucherUses, t.Limits = uint32(own.Uses), limitsOf(ref, &own)
+	t.VoucherUses = uint32(own.Uses)
+	t.Limits = limitsOf(ref, &own)
 	if found && !ref.OverridesVouchers {
 		return true, nil
 	}
@@ -138,7 +139,8 @@ func Page(v txn.View, cursor string, limit int) (page []pricing.CodedVoucher, ne
 				if len(page) == limit {
 					return page, next, nil
 				}
-				page, next = append(page, pricing.CodedVoucher{Code: code, Voucher: one}), codeCursor+base64.RawURLEncoding.EncodeToString([]byte(code))
+				page = append(page, pricing.CodedVoucher{Code: code, Voucher: one})
+				next = codeCursor + base64.RawURLEncoding.EncodeToString([]byte(code))
 			}
 		}
 	}
@@ -147,7 +149,8 @@ func Page(v txn.View, cursor string, limit int) (page []pricing.CodedVoucher, ne
 			if len(page) == limit {
 				return page, next, nil
 			}
-			page, next = append(page, pricing.CodedVoucher{Code: entry.Code, Voucher: voucherOf(v, entry)}), strconv.FormatUint(uint64(n), 10)
+			page = append(page, pricing.CodedVoucher{Code: entry.Code, Voucher: voucherOf(v, entry)})
+			next = strconv.FormatUint(uint64(n), 10)
 		}
 	}
 	return page, "", nil

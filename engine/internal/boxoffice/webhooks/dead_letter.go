@@ -99,7 +99,8 @@ func (d *delivery) deadLetter(ctx context.Context, item *Message, out *outgoing,
 	if !d.canDeadLetter(ctx, out.again) {
 		return false
 	}
-	status, run := a.status, runOf(a.err)
+	status := a.status
+	run := runOf(a.err)
 	if run.isLong() && !RetriesMail(int(status)) {
 		status = codeInLongRun
 	}

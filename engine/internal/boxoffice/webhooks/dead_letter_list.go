@@ -53,7 +53,8 @@ const failedList = "failed messages"
 
 func (p failedPosition) seal() string {
 	b := binary.BigEndian.AppendUint64([]byte{byte(p.group), byte(p.hook)}, uint64(p.since))
-	if b = binary.BigEndian.AppendUint64(b, p.tail); p.at != 0 {
+	b = binary.BigEndian.AppendUint64(b, p.tail)
+	if p.at != 0 {
 		b = binary.BigEndian.AppendUint64(b, uint64(p.at))
 	}
 	return publicid.SealPosition(b, failedList)
@@ -89,13 +90,14 @@ func (o *Outbox) Failed(ctx context.Context, hooks [][16]byte, scope *access.Ide
 	if err != nil {
 		return nil, "", false, err
 	}
-	if incomplete, err = o.Replicas.EachRunningGroup(ctx, func(group int) error {
+	incomplete, err = o.Replicas.EachRunningGroup(ctx, func(group int) error {
 		more, err := o.deadLetters(group, hooks)
 		found = append(found, slices.DeleteFunc(more, func(f Failed) bool { return f.position.compare(from) <= 0 || !scope.Reaches(f.EventID) })...)
 		slices.SortFunc(found, func(a, b Failed) int { return a.position.compare(b.position) })
 		found = found[:min(len(found), limit+1)]
 		return err
-	}); err != nil {
+	})
+	if err != nil {
 		return nil, "", false, err
 	}
 	if len(found) > limit {

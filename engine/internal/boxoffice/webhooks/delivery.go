@@ -109,7 +109,9 @@ func (d *delivery) findPosition(ctx context.Context) bool {
 			err = d.outbox.Replicas.Reader(d.group).View(func(s *shard.State) { d.at = s.DeliveredUpTo(d.to.id) })
 		}
 		if err == nil {
-			d.stored, d.storedAt, d.probed = d.at, d.outbox.Jobs.Now(), make(map[uint64]bool)
+			d.storedAt = d.outbox.Jobs.Now()
+			d.stored = d.at
+			d.probed = make(map[uint64]bool)
 			d.to.lastSeq[d.group].Store(d.at)
 			return true
 		}
@@ -122,7 +124,8 @@ func (d *delivery) findPosition(ctx context.Context) bool {
 func (d *delivery) readNext(seq uint64) (feed Feed) {
 	d.buf = d.buf[:0]
 	_ = d.view.lockNext(d.outbox.Replicas.Reader(d.group), seq, pageSize, func(s *shard.State) {
-		feed, d.buf = feedOf(d.group, s), d.view.next(s, seq, pageSize, d.buf)
+		feed = feedOf(d.group, s)
+		d.buf = d.view.next(s, seq, pageSize, d.buf)
 	})
 	return feed
 }
@@ -144,7 +147,9 @@ func (d *delivery) deliver(ctx context.Context, feed Feed, f *inventory.FeedEntr
 	case resultAccepted:
 		d.since++
 	case resultDeadLettered: // dead-lettering has moved the position in the log
-		d.stored, d.storedAt, d.since = f.Seq, d.outbox.Jobs.Now(), 0
+		d.storedAt = d.outbox.Jobs.Now()
+		d.stored = f.Seq
+		d.since = 0
 	}
 	d.at = f.Seq
 	d.to.lastSeq[d.group].Store(d.at)
@@ -182,7 +187,8 @@ func (d *delivery) storeProgress(ctx context.Context) {
 		d.to.log.Debug("usher: could not store the progress of a webhook", "group", d.group, "err", err)
 		return
 	}
-	d.stored, d.since = d.at, 0
+	d.stored = d.at
+	d.since = 0
 }
 
 // writeToLog writes a command about the hook to the log. If the log has no room for a new hook,
@@ -203,7 +209,8 @@ func (d *delivery) makeRoom(ctx context.Context) (made bool) {
 	if d.to.webhook != nil {
 		return d.outbox.forgetDeleted(ctx, d.group)
 	}
-	known, configured := slices.DeleteFunc(d.outbox.subscribers(d.group), shard.IsVenueSubscriber), append(d.outbox.Configured(), MailSubscriber)
+	known := slices.DeleteFunc(d.outbox.subscribers(d.group), shard.IsVenueSubscriber)
+	configured := append(d.outbox.Configured(), MailSubscriber)
 	return len(known) >= shard.MaxSubscribers &&
 		d.outbox.forget(ctx, d.group, slices.DeleteFunc(known, func(id [16]byte) bool { return slices.Contains(configured, id) }))
 }

@@ -43,7 +43,8 @@ func (v *view) lockPage(g *raftfsm.Group, seq uint64, limit int, read func(*shar
 		ready := false
 		err := g.View(func(s *shard.State) {
 			v.addEvents(s)
-			if ready = v.past.Prepare(s, v.events, seq, limit) || loads == maxLoads; ready {
+			ready = v.past.Prepare(s, v.events, seq, limit) || loads == maxLoads
+			if ready {
 				read(s)
 			}
 		})
@@ -62,7 +63,8 @@ func (v *view) lockNext(g *raftfsm.Group, seq uint64, limit int, read func(*shar
 // next appends up to limit changes after seq, which must not be less than in the previous call.
 func (v *view) next(s *shard.State, seq uint64, limit int, buf []inventory.FeedEntry) []inventory.FeedEntry {
 	had := len(buf)
-	if buf = v.after(s, max(seq, v.scanned), limit, buf); len(buf) == had {
+	buf = v.after(s, max(seq, v.scanned), limit, buf)
+	if len(buf) == had {
 		v.scanned = max(v.scanned, s.FeedEnd())
 	}
 	return buf
@@ -91,7 +93,8 @@ func (o *Outbox) firstChange(group int, v *view, seq uint64, matches func(*inven
 			return nil, err
 		}
 		for i := range page {
-			if seq = page[i].Seq; matches(&page[i]) {
+			seq = page[i].Seq
+			if matches(&page[i]) {
 				return &page[i], nil
 			}
 		}

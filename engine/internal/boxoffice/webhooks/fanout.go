@@ -55,7 +55,8 @@ func (f *fanout) follow(hooks *venueHooks) {
 			delete(f.running, r)
 		}
 	}
-	if f.hooks = hooks; len(hooks.byID) == 0 {
+	f.hooks = hooks
+	if len(hooks.byID) == 0 {
 		return
 	}
 	venues := map[string]bool{}
@@ -80,7 +81,8 @@ func (f *fanout) wakeDeliveries() (more bool) {
 	retries := f.retries
 	f.buf = f.buf[:0]
 	_ = f.group.View(func(s *shard.State) {
-		f.buf, retries = s.Feed(f.at, pageSize, f.buf), s.RetryCount()
+		f.buf = s.Feed(f.at, pageSize, f.buf)
+		retries = s.RetryCount()
 		for _, change := range f.buf {
 			if venue := access.VenueOf(s.Facts(change.Event).ID); !slices.Contains(venues, venue) {
 				venues = append(venues, venue)
@@ -120,7 +122,8 @@ const forgetInterval = 10 * time.Second
 // forgetDeleted removes the positions and dead letters of deleted webhooks from a group, and the marks that mail no longer needs.
 // It reports whether there were any.
 func (o *Outbox) forgetDeleted(ctx context.Context, group int) (forgot bool) {
-	ids, running := o.subscribers(group), o.venues.Load()
+	ids := o.subscribers(group)
+	running := o.venues.Load()
 	marks := o.marksInUse(group)
 	ids = slices.DeleteFunc(ids, func(id [16]byte) bool {
 		return !shard.IsVenueSubscriber(id) || running.byID[id] != nil || slices.Contains(marks, id)

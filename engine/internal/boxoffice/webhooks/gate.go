@@ -63,7 +63,8 @@ func (g *Gate) Enter(ctx context.Context, fresh bool) (Pass, bool) {
 	g.line = append(g.line, w)
 	for ctx.Err() == nil {
 		w.until = jobs.Never
-		if g.admitFor(w); w.pass.gate != nil {
+		g.admitFor(w)
+		if w.pass.gate != nil {
 			return w.pass, true
 		}
 		until := w.until
@@ -106,7 +107,8 @@ func (p Pass) Up() (back bool) {
 		return false // the response is older than the receiver's request to wait
 	}
 	back = g.failed >= triesBeforeAlert
-	g.failed, g.changes = 0, g.changes+1
+	g.failed = 0
+	g.changes++
 	g.admit()
 	return back
 }
@@ -120,7 +122,8 @@ func (p Pass) Down(wait time.Duration) (held, alert bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.end(&p)
-	was, now := g.failed, g.jobs.Now()
+	now := g.jobs.Now()
+	was := g.failed
 	counts := p.since == g.changes && (was == 0 || !p.fresh)
 	if counts {
 		g.nextTry = now + g.pause.Next(g.failed)
@@ -129,7 +132,8 @@ func (p Pass) Down(wait time.Duration) (held, alert bool) {
 	if wait > 0 {
 		wait = max(wait, g.pause.Min)
 		g.notBefore = max(g.notBefore, now+wait+rand.N(wait/10+1))
-		g.nextTry, g.failed = g.notBefore, max(g.failed, 1)
+		g.nextTry = g.notBefore
+		g.failed = max(g.failed, 1)
 	}
 	if counts || wait > 0 {
 		g.changes++
@@ -178,9 +182,11 @@ func (g *Gate) admitFor(self *waiter) {
 	if g.trying || len(g.line) == 0 {
 		return
 	}
-	i, at := slices.IndexFunc(g.line, func(w *waiter) bool { return w.fresh }), g.notBefore
+	i := slices.IndexFunc(g.line, func(w *waiter) bool { return w.fresh })
+	at := g.notBefore
 	if i < 0 {
-		i, at = 0, g.nextTry
+		i = 0
+		at = g.nextTry
 	}
 	w := g.line[i]
 	if at > g.jobs.Now() {

@@ -38,7 +38,8 @@ func TestGateTriesOneAtATime(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		const groups = 64
-		g, began := NewGate(slow, jobs.New(nil)), time.Now()
+		g := NewGate(slow, jobs.New(nil))
+		began := time.Now()
 		var inside, tries, done atomic.Int32
 		var turns [groups]atomic.Int32
 		var all sync.WaitGroup
@@ -52,7 +53,8 @@ func TestGateTriesOneAtATime(t *testing.T) {
 					time.Sleep(10 * time.Millisecond)
 					inside.Add(-1)
 					tries.Add(1)
-					if turns[group].Add(1); time.Since(began) > time.Hour {
+					turns[group].Add(1)
+					if time.Since(began) > time.Hour {
 						done.Add(1)
 						p.Up()
 						return
@@ -102,7 +104,8 @@ func TestGateWaitsAsTold(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		g := NewGate(slow, jobs.New(nil))
-		older, at := enter(t, g, true), time.Now()
+		older := enter(t, g, true)
+		at := time.Now()
 		if held, _ := enter(t, g, true).Down(time.Minute); !held {
 			t.Error("who was told to wait is not held back")
 		}

@@ -35,7 +35,8 @@ func RetriesMail(code int) bool { return code < 500 }
 
 func (o *Outbox) newMailReceiver() *receiver {
 	r := o.newReceiver(MailSubscriber, &Hook{News: true, Imported: true}, nil)
-	r.log, r.setAsideAfter = o.Logger, 0
+	r.log = o.Logger
+	r.setAsideAfter = 0
 	return r
 }
 
@@ -50,13 +51,15 @@ func (o *Outbox) startMail(term *jobs.Runner, group int) {
 	var due int64
 	var newest *deadLetterRecord
 	term.Poll(time.Second, func() time.Duration {
-		last, now := o.mail.lastDeadLetter.Load(), o.Replicas.Reader(group).Now()
+		last := o.mail.lastDeadLetter.Load()
+		now := o.Replicas.Reader(group).Now()
 		if !o.mail.delivers[group].Load() {
 			return jobs.Never
 		}
 		deferred := d.deferLongRuns(term.Context())
 		if deferred || now >= due || last != newest {
-			due, newest = d.reviewDeadMail(term.Context(), now), last
+			due = d.reviewDeadMail(term.Context(), now)
+			newest = last
 		}
 		return jobs.Never
 	})
@@ -68,9 +71,12 @@ func (d *delivery) reviewDeadMail(ctx context.Context, now int64) (next int64) {
 	next = now + time.Minute.Milliseconds()
 	letters, _ := d.outbox.deadLetters(d.group, [][16]byte{MailSubscriber}) // a halted replica has none
 	for i := range letters {
-		a, step, wait := &letters[i].Aside, shard.AsideDrop, rejectedMailKept
+		a := &letters[i].Aside
+		step := shard.AsideDrop
+		wait := rejectedMailKept
 		if RetriesMail(int(a.Status)) {
-			step, wait = shard.AsideRetry, min(max(ageAtFailure(a), minMailBackoff), maxMailBackoff)
+			step = shard.AsideRetry
+			wait = min(max(ageAtFailure(a), minMailBackoff), maxMailBackoff)
 		}
 		switch due := a.Since + wait.Milliseconds(); {
 		case a.Retry:
@@ -135,7 +141,8 @@ func ageAtFailure(a *shard.AsideInfo) time.Duration {
 // setUnreadableMailAside dead-letters a mail that cannot be written, as when a part of its booking is in a halted group. It reports
 // whether it did.
 func (out *outgoing) setUnreadableMailAside(ctx context.Context, err error) bool {
-	if out.unreadable++; !out.d.to.isMail() || out.unreadable < maxUnreadable && !errors.Is(err, outcome.ErrHalted) {
+	out.unreadable++
+	if !out.d.to.isMail() || out.unreadable < maxUnreadable && !errors.Is(err, outcome.ErrHalted) {
 		return false
 	}
 	entry := Entry{out.feed, *out.change}

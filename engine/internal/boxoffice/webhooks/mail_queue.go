@@ -154,12 +154,14 @@ func (q *mailQueue) advance(ctx context.Context) (busy bool) {
 
 // pass moves the position past the first letter.
 func (q *mailQueue) pass() {
-	d, l := q.d, q.letters[0]
+	d := q.d
+	l := q.letters[0]
 	l.done = true
 	q.letters[0] = nil
 	q.letters = q.letters[1:]
 	q.first = nil
-	q.stall.active, q.stall.noRoom = false, false
+	q.stall.active = false
+	q.stall.noRoom = false
 	if l.attempts > 0 {
 		d.since++
 	}

@@ -66,7 +66,8 @@ func (d *delivery) leastMissed(o *boxoffice.Office, letters []shard.AsideInfo) (
 	least := worthPaid
 	for _, a := range byVenue[largest] {
 		if w := d.worthOf(o, a); w < least {
-			least, seq = w, a.Seq
+			least = w
+			seq = a.Seq
 		}
 		if least == worthHopeless {
 			break

@@ -54,7 +54,8 @@ func (s *stall) backOff(now time.Duration) {
 
 // deadLetterOrStall dead-letters the first letter, which was rejected. If the letter must wait instead, it returns false.
 func (q *mailQueue) deadLetterOrStall(ctx context.Context, l *letter) bool {
-	d, r := q.d, l.rejection
+	d := q.d
+	r := l.rejection
 	if !q.mustWait(l) && !q.stall.noRoom {
 		if d.deadLetter(ctx, &r.item, &outgoing{change: &l.FeedEntry}, &r.result) {
 			return true
@@ -84,7 +85,8 @@ func (q *mailQueue) mustWait(l *letter) bool {
 // the first letter and one for each venue, to find out whether the server is back.
 func (q *mailQueue) retryStalled() {
 	s := &q.stall
-	now, accepted := q.d.outbox.Jobs.Now(), q.d.to.accepted.Load()
+	now := q.d.outbox.Jobs.Now()
+	accepted := q.d.to.accepted.Load()
 	recovered := s.probing && accepted > s.accepted
 	if !s.active || now < s.retryAt && !recovered {
 		return

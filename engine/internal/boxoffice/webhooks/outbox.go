@@ -129,7 +129,8 @@ func NewOutbox(cfg Config, add func(...prometheus.Collector) error) (*Outbox, er
 
 // newReceiver returns the receiver of a hook. name has the attributes that name it in the log.
 func (o *Outbox) newReceiver(id [16]byte, h *Hook, sender *Sender, name ...any) *receiver {
-	groups, scope := o.Replicas.Groups(), &access.Identity{Venues: h.Venues}
+	groups := o.Replicas.Groups()
+	scope := &access.Identity{Venues: h.Venues}
 	delivering := make([]*semaphore.Weighted, groups)
 	for i := range delivering {
 		delivering[i] = semaphore.NewWeighted(1)

@@ -53,7 +53,8 @@ func FormatPositions(at []Position) string {
 	var b []byte
 	var mask uint64
 	for i, p := range at {
-		if b = binary.AppendUvarint(binary.AppendUvarint(b, p.Era), p.Seq); p.Encrypted {
+		b = binary.AppendUvarint(binary.AppendUvarint(b, p.Era), p.Seq)
+		if p.Encrypted {
 			mask |= 1 << i
 		}
 	}

@@ -50,7 +50,9 @@ func NewReader(set *replicas.Set, scope *access.Identity, after string) (*Reader
 		if err := replicas.SkipHalted(err, &g.stalled); err != nil {
 			return nil, err
 		}
-		if g.scope, g.at = scope, unread; after != "" {
+		g.scope = scope
+		g.at = unread
+		if after != "" {
 			g.at = at[i]
 		}
 		if g.stalled {
@@ -74,7 +76,8 @@ func NewReader(set *replicas.Set, scope *access.Identity, after string) (*Reader
 // check decrypts the position if it can, and returns ErrReset if that is not one in the feed. A snapshot may have replaced
 // the replica's state with one of another era.
 func (g *groupReader) check(feed Feed) error {
-	if g.feed = feed; g.at.Encrypted && !feed.key.IsZero() {
+	g.feed = feed
+	if g.at.Encrypted && !feed.key.IsZero() {
 		g.at = g.at.decrypt(&feed.key)
 	}
 	if !g.at.Encrypted && g.at.Era != feed.Era {
@@ -88,7 +91,8 @@ func (r *Reader) Position() string {
 	at := make([]Position, len(r.groups))
 	for i := range r.groups {
 		g := &r.groups[i]
-		if at[i] = g.at; g.scope.Limited() && !g.at.Encrypted {
+		at[i] = g.at
+		if g.scope.Limited() && !g.at.Encrypted {
 			at[i] = g.at.encrypt(&g.feed.key)
 		}
 	}
@@ -123,7 +127,8 @@ func (r *Reader) awaitGroup(ctx context.Context, group int, wait time.Duration) 
 // reads no more of the entry's group. The caller must drop the later entries of that group too.
 func (r *Reader) Stall(e *Entry) {
 	g := &r.groups[e.Group-1]
-	g.at.Seq, g.stalled = e.Seq-1, true
+	g.at.Seq = e.Seq - 1
+	g.stalled = true
 }
 
 // Stalled reports whether the reader reads no more of a group, because it or another one has halted.
@@ -138,7 +143,10 @@ func (r *Reader) Incomplete() bool {
 func (r *Reader) ahead(group int) (bool, error) {
 	var feed Feed
 	var end uint64
-	if err := r.replicas.Reader(group).View(func(s *shard.State) { feed, end = feedOf(group, s), s.FeedEnd() }); err != nil {
+	if err := r.replicas.Reader(group).View(func(s *shard.State) {
+		feed = feedOf(group, s)
+		end = s.FeedEnd()
+	}); err != nil {
 		return false, err
 	}
 	g := &r.groups[group-1]
@@ -193,7 +201,9 @@ func (r *Reader) Next(limit int) (entries []Entry, more bool, err error) {
 // read reads the next changes of a group.
 func (r *Reader) read(i, limit int) (err error) {
 	g := &r.groups[i]
-	if g.entries, g.next = g.entries[:0], 0; g.stalled {
+	g.entries = g.entries[:0]
+	g.next = 0
+	if g.stalled {
 		return nil
 	}
 	halted := g.view.lockNext(r.replicas.Reader(i+1), g.at.Seq, limit, func(s *shard.State) {
@@ -206,14 +216,16 @@ func (r *Reader) read(i, limit int) (err error) {
 
 // oldest returns the index of the group whose next change is the oldest; -1: there are no changes.
 func oldest(groups []groupReader) int {
-	best, at := -1, int64(0)
+	best := -1
+	at := int64(0)
 	for i := range groups {
 		g := &groups[i]
 		if g.next == len(g.entries) {
 			continue
 		}
 		if t := g.entries[g.next].At; best < 0 || t < at {
-			best, at = i, t
+			best = i
+			at = t
 		}
 	}
 	return best

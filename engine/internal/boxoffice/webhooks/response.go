@@ -118,7 +118,8 @@ func responseText(res *http.Response) string {
 		}
 		return r
 	}, string(raw))
-	if text = strings.TrimSpace(withoutSecrets(text, res.Request)); len(text) > maxResponseText {
+	text = strings.TrimSpace(withoutSecrets(text, res.Request))
+	if len(text) > maxResponseText {
 		text = strings.TrimSpace(strings.ToValidUTF8(text[:maxResponseText], "")) + "…"
 	}
 	return text

@@ -71,7 +71,8 @@ func (out *outgoing) try(ctx context.Context) {
 	case item == nil, got.accepted:
 		out.result = resultAccepted
 	case got.refused && d.mail != nil && !out.again:
-		out.result, out.rejection = resultRejected, d.newRejection(item, &got)
+		out.result = resultRejected
+		out.rejection = d.newRejection(item, &got)
 	case !got.gone && ctx.Err() == nil:
 		out.fail(ctx, item, acceptedBefore, &got)
 	}
@@ -85,7 +86,8 @@ func (out *outgoing) fail(ctx context.Context, item *Message, acceptedBefore uin
 	if out.failed == 0 {
 		out.began = out.now()
 	}
-	out.failed, out.acceptedBefore = out.failed+1, acceptedBefore
+	out.failed++
+	out.acceptedBefore = acceptedBefore
 	if res.suspect && !out.mustDeadLetter(res) && out.blocksTooLong() && !out.again && out.d.canDeadLetter(ctx, out.again) {
 		out.d.probe(ctx, out.feed, out.change)
 	}
@@ -173,9 +175,12 @@ func (d *delivery) send(ctx context.Context, pass Pass, item *Message) (res send
 	var rejected *mail.RejectedError
 	switch {
 	case errors.As(err, &response):
-		res.status, res.refused, res.suspect = uint16(response.Status), response.Refuses(), response.Refuses() || response.Fails()
+		res.status = uint16(response.Status)
+		res.refused = response.Refuses()
+		res.suspect = response.Refuses() || response.Fails()
 	case errors.As(err, &rejected):
-		res.status, res.refused = uint16(rejected.Code), true
+		res.status = uint16(rejected.Code)
+		res.refused = true
 	default:
 		res.suspect = !Unreachable(err)
 	}

@@ -54,13 +54,15 @@ func (o *Outbox) WatchVenues() {
 }
 
 func (o *Outbox) setVenueHooks(all []*directory.Webhook) {
-	old, next := o.venues.Load(), newVenueHooks()
+	old := o.venues.Load()
+	next := newVenueHooks()
 	for _, w := range all {
 		r := old.byID[shard.VenueSubscriber(w.ID)]
 		if r == nil || r.webhook.Revision != w.Revision || r.webhook.Secret != w.Secret {
 			r = o.newVenueReceiver(w, r)
 		}
-		next.byID[r.id], next.byVenue[w.Venue] = r, append(next.byVenue[w.Venue], r)
+		next.byID[r.id] = r
+		next.byVenue[w.Venue] = append(next.byVenue[w.Venue], r)
 	}
 	o.venues.Store(next)
 	close(old.replaced)
@@ -83,7 +85,8 @@ func (o *Outbox) newVenueReceiver(w *directory.Webhook, before *receiver) *recei
 		}
 	}
 	r := o.newReceiver(shard.VenueSubscriber(w.ID), &h, o.Networks.NewSender(h, responseTimeout), "venue", w.Venue, "webhook", WebhookID(w))
-	r.webhook, r.counts = w, o.counters("venues")
+	r.webhook = w
+	r.counts = o.counters("venues")
 	r.whole = &access.Identity{Venues: slices.Concat(h.Venues, w.OtherVenues)}
 	if len(h.Secrets) > 1 {
 		r.lastingSecrets = h.Secrets[:1]

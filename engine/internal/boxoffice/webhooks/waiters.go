@@ -40,7 +40,8 @@ func (w *Waiters) Join(set *replicas.Set, scope *access.Identity) (changed func(
 	defer w.mu.Unlock()
 	x := w.byVenues[key]
 	if x == nil {
-		if x = startWatch(set, venues); w.byVenues == nil {
+		x = startWatch(set, venues)
+		if w.byVenues == nil {
 			w.byVenues = map[string]*watch{}
 		}
 		w.byVenues[key] = x
@@ -49,7 +50,8 @@ func (w *Waiters) Join(set *replicas.Set, scope *access.Identity) (changed func(
 	return x.changed.Wait, func() {
 		w.mu.Lock()
 		defer w.mu.Unlock()
-		if x.readers--; x.readers == 0 {
+		x.readers--
+		if x.readers == 0 {
 			delete(w.byVenues, key)
 			close(x.stop)
 		}
@@ -71,7 +73,8 @@ func venuesOf(scope *access.Identity) []string {
 // startWatch returns a watch that reports every change after the call.
 func startWatch(set *replicas.Set, venues []string) *watch {
 	x := &watch{stop: make(chan struct{}), views: make([]view, set.Groups()-1), feeds: make([]Feed, set.Groups()-1)}
-	scope, changed := &access.Identity{Venues: venues}, set.Changes.AnyGroup()
+	scope := &access.Identity{Venues: venues}
+	changed := set.Changes.AnyGroup()
 	x.poll(set, scope)
 	go func() {
 		for {
@@ -80,7 +83,8 @@ func startWatch(set *replicas.Set, venues []string) *watch {
 			case <-x.stop:
 				return
 			}
-			if changed = set.Changes.AnyGroup(); x.poll(set, scope) {
+			changed = set.Changes.AnyGroup()
+			if x.poll(set, scope) {
 				x.changed.Open()
 			}
 		}
@@ -94,7 +98,9 @@ func (x *watch) poll(set *replicas.Set, scope *access.Identity) (found bool) {
 		v := &x.views[i]
 		halted := set.Reader(i + 1).View(func(s *shard.State) {
 			if feed := feedOf(i+1, s); feed != x.feeds[i] { // at first, after a restore, or when the feed has got its key
-				x.feeds[i], *v, found = feed, view{scope: scope}, true
+				x.feeds[i] = feed
+				*v = view{scope: scope}
+				found = true
 			} else if !found && s.FeedEnd() > v.scanned {
 				found = len(v.after(s, v.scanned, 1, nil)) > 0
 			}

@@ -113,10 +113,12 @@ func (c *Catalog) Prune() {
 	inUse := make(map[*chart.Index]bool)
 	for _, entry := range c.events.Range {
 		ref := entry.(*Event)
-		archived, version := false, uint64(0)
+		archived := false
+		version := uint64(0)
 		_ = c.Replicas.Reader(ref.Group).View(func(s *shard.State) { // a halted replica is skipped
 			if int(ref.No) < s.Events() { // the state may have been replaced
-				archived, version = s.Archived(ref.No), s.Facts(ref.No).Version
+				archived = s.Archived(ref.No)
+				version = s.Facts(ref.No).Version
 			}
 		})
 		isIdle := ref.prunedAt.Swap(version+1) == version+1
@@ -237,7 +239,8 @@ func (c *Catalog) ByNumber(ctx context.Context, group int, no uint32) (*Event, e
 		return nil, err
 	}
 	c.SettingsChanged(ref.Group, []uint32{ref.No})
-	if ref, err = c.Event(ctx, id); err == nil && (ref.Group != group || ref.No != no) {
+	ref, err = c.Event(ctx, id)
+	if err == nil && (ref.Group != group || ref.No != no) {
 		return nil, unknownEvent(id)
 	}
 	return ref, err
@@ -287,21 +290,26 @@ func (c *Catalog) loadOnce(ctx context.Context, ref *Event) (*Event, error) {
 	}
 	ref.Gated = ref.Settings.Rules().Gated
 	var err error
-	if ref.Ciphers, err = publicid.NewCiphers(secret, eras); err != nil {
+	ref.Ciphers, err = publicid.NewCiphers(secret, eras)
+	if err != nil {
 		return nil, err
 	}
-	if ref.Chart, err = c.Charts.Numbered(ref.Group, ref.ChartSum, ref.PlanSum); err != nil {
+	ref.Chart, err = c.Charts.Numbered(ref.Group, ref.ChartSum, ref.PlanSum)
+	if err != nil {
 		return nil, err
 	}
-	if ref.Shape, err = c.Charts.Shape(ref.Chart.Shown()); err != nil {
+	ref.Shape, err = c.Charts.Shape(ref.Chart.Shown())
+	if err != nil {
 		return nil, err
 	}
 	ref.Scale = c.Charts.Scale(ref.Chart.Shown())
 	ref.Attempts = c.Heat.Counter(ref.HeatKey(), ref.Shape)
-	ref.Prices, ref.pastLists = newPriceList(&ref.Settings, ref.Chart), make(pastPrices, len(ref.past))
+	ref.Prices = newPriceList(&ref.Settings, ref.Chart)
+	ref.pastLists = make(pastPrices, len(ref.past))
 	ref.pastCharts = make([]*chart.Index, len(ref.past))
 	for i := range ref.past {
-		if ref.pastCharts[i], err = c.Charts.Numbered(ref.Group, ref.past[i].Chart, ref.past[i].Plan); err != nil {
+		ref.pastCharts[i], err = c.Charts.Numbered(ref.Group, ref.past[i].Chart, ref.past[i].Plan)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -317,20 +325,27 @@ func (c *Catalog) loadOnce(ctx context.Context, ref *Event) (*Event, error) {
 
 // readFromGroup reads the event's settings and constants from its group. It sets secret and eras, which make the event's ciphers.
 func (ref *Event) readFromGroup(secret *[32]byte, eras *[]inventory.Era) error {
-	found, deleted := false, false
+	found := false
+	deleted := false
 	var meta []byte
 	if err := ref.Replicas.Reader(ref.Group).ViewOffice(func(o *boxoffice.Office) {
 		s := o.Seats()
-		if _, deleted = s.FindDeleted(ref.ID, ref.Nonce); deleted {
+		_, deleted = s.FindDeleted(ref.ID, ref.Nonce)
+		if deleted {
 			return
 		}
-		if ref.No, found = s.Find(ref.ID); found {
+		ref.No, found = s.Find(ref.ID)
+		if found {
 			ev := s.Head(ref.No)
 			ref.Evicted, ref.hasVoucherList = o.Archived(ref.No), o.VoucherEntries(ref.No) > 0
 			meta, ref.Version, ref.past = ev.Meta(), o.SettingsVersion(ref.No), o.PastSettings(ref.No)
-			ref.RawEpoch, ref.ChartSum, ref.PlanSum, ref.Created = ev.Epoch(), ev.Chart(), ev.PlanSum(), ev.CreatedAt()
+			ref.RawEpoch = ev.Epoch()
+			ref.ChartSum = ev.Chart()
+			ref.PlanSum = ev.PlanSum()
+			ref.Created = ev.CreatedAt()
 			ref.Offsale = ev.OffsaleAt()
-			*secret, *eras = ev.Secret(), ev.Eras()
+			*secret = ev.Secret()
+			*eras = ev.Eras()
 		}
 	}); err != nil {
 		return err
@@ -356,7 +371,8 @@ func (ref *Event) findOverrides() error {
 	defer g.Pin(ref.No)()
 	return g.ViewOffice(func(o *boxoffice.Office) {
 		for code := range ref.Settings.Vouchers {
-			if _, ref.OverridesVouchers = o.Voucher(ref.No, code); ref.OverridesVouchers {
+			_, ref.OverridesVouchers = o.Voucher(ref.No, code)
+			if ref.OverridesVouchers {
 				return
 			}
 		}

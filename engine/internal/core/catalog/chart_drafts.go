@@ -46,7 +46,8 @@ func (s *ChartStore) SaveDraft(ctx context.Context, cmd *directory.SaveDraft, de
 func (s *ChartStore) Draft(ctx context.Context, chartID string, by directory.Scope) (r *directory.Draft, design, pictures []byte, err error) {
 	var packedDesign, packedPictures *shard.Chart
 	if err := s.readLatest(ctx, func(d *directory.Directory) (err error) {
-		if r, err = d.Draft(chartID, by); err == nil { // under one lock, since the next save drops the documents
+		r, err = d.Draft(chartID, by)
+		if err == nil { // under one lock, since the next save drops the documents
 			packedDesign, packedPictures = d.Chart(r.Design.Sum), d.Chart(r.Pictures.Sum)
 		}
 		return err
@@ -57,7 +58,8 @@ func (s *ChartStore) Draft(ctx context.Context, chartID string, by directory.Sco
 	if err := replicas.Use(ctx, int(r.Design.Bytes+2*r.Pictures.Bytes)); err != nil {
 		return nil, nil, nil, err
 	}
-	if design, err = unpackDraft(chartID, packedDesign); err == nil && packedPictures != nil {
+	design, err = unpackDraft(chartID, packedDesign)
+	if err == nil && packedPictures != nil {
 		pictures, err = unpackDraft(chartID, packedPictures)
 	}
 	return r, design, pictures, err

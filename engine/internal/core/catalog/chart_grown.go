@@ -48,7 +48,8 @@ func (s *ChartStore) number(group int, sum, plan ChartSum) (*grown, error) {
 	if numbers == nil {
 		g.Grown = chart.NewGrown(x)
 	} else {
-		if g.Grown, err = chart.ReadGrown(x, numbers.Seats(), numbers.Memo); err != nil {
+		g.Grown, err = chart.ReadGrown(x, numbers.Seats(), numbers.Memo)
+		if err != nil {
 			return nil, fmt.Errorf("%w: plan %x: %w", disk.ErrDamaged, plan[:4], err)
 		}
 		g.index = g.Index()

@@ -70,7 +70,8 @@ func (s *ChartStore) Prune(inUse map[*chart.Index]bool) {
 	s.pruneWarm(inUse)
 	kept := make(map[any]bool)
 	for sum, x := range s.charts.Range {
-		if kept[x] = s.hasDocument(0, sum.(ChartSum)); !kept[x] {
+		kept[x] = s.hasDocument(0, sum.(ChartSum))
+		if !kept[x] {
 			s.charts.Delete(sum)
 		}
 	}
@@ -231,7 +232,8 @@ func (s *ChartStore) findHere(chartID, hexSum string) (sum ChartSum, err error) 
 		if hexSum == "" {
 			sum, found = d.ChartNamed(chartID)
 		} else if b, _ := hex.DecodeString(hexSum); len(b) == len(sum) && hex.EncodeToString(b) == hexSum {
-			sum, found = ChartSum(b), d.HasChartVersion(chartID, ChartSum(b))
+			sum = ChartSum(b)
+			found = d.HasChartVersion(chartID, ChartSum(b))
 		}
 	}); err != nil || found {
 		return sum, err

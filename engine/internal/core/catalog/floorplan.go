@@ -67,11 +67,13 @@ func (m *planMaker) row(section uint16, n uint32, whole bool) {
 // limit.
 func grownPlan(g *chart.Grown) *seating.PlanSpec {
 	x := g.Index()
-	c, spec := x.Chart(), FloorPlan(x.Shown())
+	c := x.Chart()
+	spec := FloorPlan(x.Shown())
 	if spec == nil || tooLargeForPlan(c) {
 		return nil
 	}
-	categories, sections := make(map[string]uint16), make(map[string]uint16)
+	categories := make(map[string]uint16)
+	sections := make(map[string]uint16)
 	for n := range c.Categories {
 		categories[c.Categories[n].Name] = uint16(n)
 	}
@@ -81,9 +83,12 @@ func grownPlan(g *chart.Grown) *seating.PlanSpec {
 	shown := x.Shown().Chart()
 	for i := range spec.Seats {
 		s := &spec.Seats[i]
-		s.Category, s.Section = categories[shown.Categories[s.Category].Name], sections[shown.Sections[s.Section].Name]
+		s.Category = categories[shown.Categories[s.Category].Name]
+		s.Section = sections[shown.Sections[s.Section].Name]
 	}
-	spec.Categories, spec.Sections, spec.Areas = uint16(len(c.Categories)), uint16(len(c.Sections)), nil
+	spec.Categories = uint16(len(c.Categories))
+	spec.Sections = uint16(len(c.Sections))
+	spec.Areas = nil
 	for i := range c.Areas {
 		spec.Areas = append(spec.Areas, seating.PlanArea{Capacity: uint32(c.Areas[i].Capacity), Category: categories[c.Areas[i].Category]})
 	}

@@ -45,7 +45,8 @@ func Neighbours(x *chart.Index, apart []bool, free func(seat uint32) bool, wante
 	s := &neighbourSearch{chart: x, free: free, apart: apart, size: uint32(len(wanted)), max: max, category: x.Category(wanted[0]), floor: x.Floor(wanted[0])}
 	for _, i := range wanted {
 		x, y := coordinates(s.chart, i)
-		s.x, s.y = s.x+x/float64(len(wanted)), s.y+y/float64(len(wanted))
+		s.x += x/float64(len(wanted))
+		s.y += y/float64(len(wanted))
 	}
 	for i := uint32(0); i < uint32(x.Len()); {
 		from, to := x.RowRange(i)
@@ -73,7 +74,8 @@ func (s *neighbourSearch) row(from, to uint32, whole bool) {
 		if s.apart[i] && !whole {
 			together = 0
 		}
-		if together++; together < s.size {
+		together++
+		if together < s.size {
 			continue
 		}
 		g := s.group(i+1-s.size, otherFloor)
@@ -87,7 +89,8 @@ func (s *neighbourSearch) row(from, to uint32, whole bool) {
 func (s *neighbourSearch) group(first uint32, otherFloor bool) seatGroup {
 	ax, ay := coordinates(s.chart, first)
 	bx, by := coordinates(s.chart, first+s.size-1)
-	dx, dy := (ax+bx)/2-s.x, (ay+by)/2-s.y
+	dx := (ax+bx)/2 - s.x
+	dy := (ay+by)/2 - s.y
 	return seatGroup{first, float64(dx*dx) + float64(dy*dy), otherFloor} // float64() prevents FMA, so all CPUs round alike
 }
 

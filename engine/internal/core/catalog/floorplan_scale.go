@@ -38,8 +38,10 @@ func (s *Scale) include(x, y *float64) {
 	if x == nil || y == nil {
 		return
 	}
-	s.left, s.right = min(s.left, *x), max(s.right, *x)
-	s.top, s.bottom = min(s.top, *y), max(s.bottom, *y)
+	s.left = min(s.left, *x)
+	s.right = max(s.right, *x)
+	s.top = min(s.top, *y)
+	s.bottom = max(s.bottom, *y)
 }
 
 // focus returns the chart's first focal point, or the middle of the chart if there is none.

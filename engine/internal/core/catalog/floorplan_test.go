@@ -17,9 +17,12 @@ func seatAt(id, category string, x, y float64) chart.Seat {
 
 // twoBlocks returns a chart of two sections: a row with an aisle and an empty row, and a short row.
 func twoBlocks() *chart.Chart {
-	x, y := 200.0, 50.0
+	x := 200.0
+	y := 50.0
 	a := []chart.Seat{seatAt("a1", "near", 100, 10), seatAt("a2", "near", 110, 10), seatAt("a3", "far", 130, 10), seatAt("a4", "far", 140, 10)}
-	a[0].Accessible, a[1].Companion, a[3].RestrictedView = true, true, true
+	a[0].Accessible = true
+	a[1].Companion = true
+	a[3].RestrictedView = true
 	return &chart.Chart{
 		Name: "two blocks", Categories: []chart.Category{{Name: "far"}, {Name: "near"}},
 		Sections: []chart.Section{
@@ -56,12 +59,14 @@ func TestPlanOfAChart(t *testing.T) {
 
 func TestPlanWithoutPlaces(t *testing.T) {
 	c := twoBlocks()
-	c.FocalPoints, c.Areas = nil, nil
+	c.FocalPoints = nil
+	c.Areas = nil
 	for i := range c.Sections {
 		for j := range c.Sections[i].Rows {
 			for k := range c.Sections[i].Rows[j].Seats {
 				s := &c.Sections[i].Rows[j].Seats[k]
-				s.X, s.Y = nil, nil
+				s.X = nil
+				s.Y = nil
 			}
 		}
 	}
@@ -109,7 +114,8 @@ func TestPlanOfTheRealStadium(t *testing.T) {
 	if int(p.Seats()) != x.Len() {
 		t.Fatalf("%d seats of %d", p.Seats(), x.Len())
 	}
-	rows, aisles := 0, 0
+	rows := 0
+	aisles := 0
 	for i := range p.Seats() {
 		s := p.Seat(i)
 		from, _ := x.RowRange(i)

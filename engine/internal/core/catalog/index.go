@@ -104,7 +104,8 @@ func (c *Catalog) indexOfGroup(group int) (*index, error) {
 func (c *Catalog) forgetIndex() {
 	c.indexer.Lock()
 	defer c.indexer.Unlock()
-	c.indexer.byID, c.indexer.last = nil, nil
+	c.indexer.byID = nil
+	c.indexer.last = nil
 	c.listed.Store(nil)
 }
 
@@ -122,7 +123,10 @@ func (c *Catalog) stampOf(group int) (stamp, error) {
 		err := s.replica.ViewDirectory(func(d *directory.Directory) { s.changes = d.Changes().End() })
 		return s, err
 	}
-	err := s.replica.ViewOffice(func(o *boxoffice.Office) { s.events, s.changes = o.Seats().Events(), o.Changes().End() })
+	err := s.replica.ViewOffice(func(o *boxoffice.Office) {
+		s.events = o.Seats().Events()
+		s.changes = o.Changes().End()
+	})
 	err = replicas.SkipHalted(err, &s.halted)
 	return s, err
 }
@@ -166,9 +170,13 @@ func (c *Catalog) nextIndex(old *index, now []stamp) (*index, error) {
 
 	if rebuild {
 		c.indexer.byID = btree.NewBTreeGOptions(func(a, b *Listing) bool { return a.ID < b.ID }, btree.Options{NoLocks: true})
-		x.byKey, x.byVenue, x.bySeries = newListings(noPrefix), newListings(venueOf), newListings(seriesOf)
+		x.byKey = newListings(noPrefix)
+		x.byVenue = newListings(venueOf)
+		x.bySeries = newListings(seriesOf)
 	} else {
-		x.byKey, x.byVenue, x.bySeries = old.byKey.Copy(), old.byVenue.Copy(), old.bySeries.Copy()
+		x.byKey = old.byKey.Copy()
+		x.byVenue = old.byVenue.Copy()
+		x.bySeries = old.bySeries.Copy()
 		x.halted = slices.DeleteFunc(slices.Clone(old.halted), func(l *Listing) bool {
 			_, changed := slices.BinarySearch(ids, l.ID)
 			return changed
@@ -211,7 +219,8 @@ func (c *Catalog) changedSince(old *index, now []stamp) (ids []string, _ error) 
 		}
 		err = now[group].replica.ViewOffice(func(o *boxoffice.Office) {
 			var numbers []uint32
-			if numbers, known = o.Changes().Since(was.changes); !known {
+			numbers, known = o.Changes().Since(was.changes)
+			if !known {
 				return
 			}
 			for no := was.events; no < o.Seats().Events(); no++ {

@@ -41,12 +41,15 @@ func (c *Catalog) List(f Filter) (iter.Seq[*Listing], error) {
 
 // list is Catalog.List for this index.
 func (x *index) list(f Filter) iter.Seq[*Listing] {
-	tree, prefix := x.byKey, noPrefix
+	tree := x.byKey
+	prefix := noPrefix
 	switch {
 	case f.Series != "":
-		tree, prefix = x.bySeries, seriesOf
+		tree = x.bySeries
+		prefix = seriesOf
 	case f.VenueID != "":
-		tree, prefix = x.byVenue, venueOf
+		tree = x.byVenue
+		prefix = venueOf
 	}
 	walk := tree.Ascend
 	if f.Descending {

@@ -35,7 +35,9 @@ func listingOf(o *boxoffice.Office, p *directory.Listed, old *Listing) *Listing 
 	if !found {
 		return &Listing{Listed: p}
 	}
-	facts, cancelled, version := o.Seats().Facts(no), o.IsCancelled(no), o.SettingsVersion(no)
+	facts := o.Seats().Facts(no)
+	cancelled := o.IsCancelled(no)
+	version := o.SettingsVersion(no)
 	sameSettings := old != nil && old.epoch == facts.Epoch && old.version == version && version > 0
 	if sameSettings && old.Listed == p && old.Offsale == facts.OffsaleAt && old.Cancelled == cancelled {
 		return old
@@ -59,7 +61,8 @@ func (c *Catalog) setKey(l *Listing) error {
 		}
 		date, showTime = s.EventDate, s.ShowTime
 	}
-	l.Key, l.LowerID = date+"!"+showTime+"!"+l.ID, strings.ToLower(l.ID)
+	l.Key = date + "!" + showTime + "!" + l.ID
+	l.LowerID = strings.ToLower(l.ID)
 	return nil
 }
 
@@ -121,7 +124,8 @@ func (c *Catalog) Summary(l *Listing) (*Summary, error) {
 	var chart [32]byte
 	if err := c.Replicas.Reader(int(l.Group)).ViewOffice(func(o *boxoffice.Office) {
 		if no, found := o.Seats().Find(l.ID); found {
-			meta, chart = o.Seats().Meta(no), o.Seats().ChartsOf(no)[0]
+			meta = o.Seats().Meta(no)
+			chart = o.Seats().ChartsOf(no)[0]
 		}
 	}); err != nil {
 		return nil, err

@@ -51,7 +51,8 @@ func (c *Catalog) OwnCharts(ctx context.Context, query, after string, limit int)
 	matches := ChartSearch(query)
 	for i := 0; i < len(owned) && len(list) < limit; i++ {
 		one := ListedChart{ChartVersion: owned[i], Events: uses[owned[i].ChartID]}
-		if one.Sum, err = c.listedSum(c.Identity(ctx), &owned[i]); err == nil {
+		one.Sum, err = c.listedSum(c.Identity(ctx), &owned[i])
+		if err == nil {
 			one.Name, err = c.Charts.Name(one.Sum)
 		}
 		found := matches(one.ChartID, one.Name)
@@ -85,7 +86,8 @@ func (c *Catalog) listedSum(i *access.Identity, current *directory.ChartVersion)
 
 // ChartSearch returns a function that reports whether a chart or a draft has query in its id or name.
 func ChartSearch(query string) func(chartID, name string) bool {
-	lower, folded := strings.ToLower(query), spelling.Fold(query)
+	lower := strings.ToLower(query)
+	folded := spelling.Fold(query)
 	return func(chartID, name string) bool {
 		return strings.Contains(strings.ToLower(chartID+"\n"+name), lower) || folded != "" && strings.Contains(spelling.Fold(name), folded)
 	}

@@ -36,7 +36,8 @@ func (p *Package) matchSeats() *packageSeats {
 		if twin := slices.IndexFunc(p.Nights, ref.NumbersSeatsLike); p.IsSpan() && twin < i {
 			m.numbers[i] = m.numbers[twin] // a span matches no prices, so one scan for each chart is enough
 		} else if !ref.NumbersSeatsLike(p.Nights[0]) {
-			distinct, m.numbers[i] = append(distinct, i), make([]uint32, first.Len())
+			distinct = append(distinct, i)
+			m.numbers[i] = make([]uint32, first.Len())
 		} else if slices.ContainsFunc(first.Chart().Categories, func(c chart.Category) bool { return p.samePrice(i, c.Name, c.Name) != p.samePrice(0, c.Name, c.Name) }) {
 			distinct = append(distinct, i)
 		}
@@ -44,7 +45,9 @@ func (p *Package) matchSeats() *packageSeats {
 	for place := range uint32(first.Shown().Len()) {
 		seat := first.Number(place)
 		if category := first.Category(seat); slices.ContainsFunc(distinct, func(i int) bool {
-			x, there, found := p.Nights[i].Chart, seat, true
+			x := p.Nights[i].Chart
+			there := seat
+			found := true
 			if m.numbers[i] != nil {
 				there, found = x.Find(first.ID(seat))
 				m.numbers[i][seat] = there
@@ -62,7 +65,8 @@ func (p *Package) matchSeats() *packageSeats {
 			there, found := p.Nights[i].Chart.FindArea(a.AreaID)
 			return !found || !p.samePrice(i, a.Category, p.Nights[i].Chart.Areas()[there].Category)
 		})
-		m.areas, m.offered[a.Category] = append(m.areas, sold), m.offered[a.Category] || sold
+		m.areas = append(m.areas, sold)
+		m.offered[a.Category] = m.offered[a.Category] || sold
 	}
 	return m
 }
@@ -73,9 +77,11 @@ func (p *Package) samePrice(i int, category, other string) bool {
 	if p.IsSpan() {
 		return true
 	}
-	a, b := p.Nights[0].Prices.Packages[p.Name], p.Nights[i].Prices.Packages[p.Name]
+	a := p.Nights[0].Prices.Packages[p.Name]
+	b := p.Nights[i].Prices.Packages[p.Name]
 	price, same := a.Prices[category]
-	if same = same && price == b.Prices[other]; i == 0 {
+	same = same && price == b.Prices[other]
+	if i == 0 {
 		return same
 	}
 	for name := range a.TicketTypes {

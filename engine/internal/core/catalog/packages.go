@@ -198,7 +198,8 @@ func newPackage(name string, revision uint64, nights []*Event) *Package {
 	}
 	for _, ref := range nights {
 		own := ref.Settings.Packages[name]
-		p.Complete, p.sold = p.Complete && own.Revision == revision, p.sold|1<<own.Night
+		p.Complete = p.Complete && own.Revision == revision
+		p.sold |= 1<<own.Night
 	}
 	return p
 }

@@ -114,7 +114,8 @@ func (ref *Event) CurrencyInUse() (currency string, err error) {
 	}
 	list := ref.Prices
 	for i := len(ref.past) - 1; i >= 0 && list.Currency == ""; i-- { // the holds may be from before all prices were removed
-		if list, err = ref.PricesAt(ref.past[i].LastHold); err != nil {
+		list, err = ref.PricesAt(ref.past[i].LastHold)
+		if err != nil {
 			return "", err
 		}
 	}

@@ -46,7 +46,8 @@ func (c *Catalog) Span(ctx context.Context, firstID, lastID string) (*Package, e
 	if err := c.Replicas.CatchUp(ctx, 0, replicas.Linearizable); err != nil {
 		return nil, err
 	}
-	if first, err = c.Current(ctx, first); err != nil {
+	first, err = c.Current(ctx, first)
+	if err != nil {
 		return nil, err
 	}
 	p, err = c.readSpan(ctx, first, lastID, true)

@@ -42,7 +42,8 @@ func (c *Catalog) ChartVersions(ctx context.Context, chartID, after string, limi
 	}
 	for i := first; i < len(versions) && len(list) < limit; i++ {
 		one := ListedVersion{ListedChart{ChartVersion: versions[i], Events: events[versions[i].Sum]}, i == 0}
-		if one.Name, err = c.Charts.Name(one.Sum); err == nil {
+		one.Name, err = c.Charts.Name(one.Sum)
+		if err == nil {
 			one.ChartSummary, err = c.Charts.Summary(one.Sum)
 		}
 		switch err = cmp.Or(err, ctx.Err()); {
@@ -72,7 +73,8 @@ func (c *Catalog) visibleVersions(ctx context.Context, chartID string, venues []
 	if err != nil {
 		return nil, err
 	}
-	if versions = users.onlyVisible(i, versions); len(versions) == 0 {
+	versions = users.onlyVisible(i, versions)
+	if len(versions) == 0 {
 		return nil, unknownChart(chartID, "")
 	}
 	return versions, nil

@@ -32,7 +32,8 @@ func (c *Catalog) checkAtLeader(ctx context.Context, ref *Event) (err error) {
 		return nil
 	}
 	if !c.Replicas.Alone() && replicas.LevelOf(ctx) != replicas.Local {
-		if ref, err = c.Current(ctx, ref); err != nil {
+		ref, err = c.Current(ctx, ref)
+		if err != nil {
 			return err
 		}
 	}

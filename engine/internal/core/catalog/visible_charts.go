@@ -16,7 +16,8 @@ import (
 // VisibleChart returns the SHA-256 of a chart's version: of the one with hexSum, or else of the newest that the caller may see.
 // private means that other callers may get another result. The error for a hidden version is that for an unknown one.
 func (c *Catalog) VisibleChart(ctx context.Context, chartID, hexSum string) (sum [32]byte, private bool, err error) {
-	if sum, err = c.ChartSum(ctx, chartID, hexSum); err != nil {
+	sum, err = c.ChartSum(ctx, chartID, hexSum)
+	if err != nil {
 		return sum, false, err
 	}
 	users, err := c.usersOf(chartID)
@@ -42,7 +43,8 @@ func (c *Catalog) newestShown(i *access.Identity, chartID string, users *chartUs
 	if err := c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { versions, _ = d.ChartVersions(chartID, nil) }); err != nil {
 		return sum, err
 	}
-	if versions = users.onlyVisible(i, versions); len(versions) == 0 {
+	versions = users.onlyVisible(i, versions)
+	if len(versions) == 0 {
 		return sum, unknownChart(chartID, "")
 	}
 	return versions[0].Sum, nil
@@ -64,7 +66,8 @@ func (c *Catalog) hasEventOn(i *access.Identity, chartID string, sum [32]byte) (
 	_ = c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { // a halted replica shows nothing
 		for _, venue := range i.Venues {
 			for _, id := range slices.Backward(d.EventsAt(venue)) {
-				if found = slices.ContainsFunc(d.Listed(id).Charts, isChart) && i.IsStaffOf(id); found {
+				found = slices.ContainsFunc(d.Listed(id).Charts, isChart) && i.IsStaffOf(id)
+				if found {
 					return
 				}
 			}
@@ -148,7 +151,8 @@ func (c *Catalog) usersOf(chartID string) (*chartUsers, error) {
 	for _, l := range x.halted {
 		for _, use := range l.Charts {
 			if undecided(use) {
-				u.hidden[use.Sum], u.halted = append(u.hidden[use.Sum], l.ID), true
+				u.hidden[use.Sum] = append(u.hidden[use.Sum], l.ID)
+				u.halted = true
 			}
 		}
 	}

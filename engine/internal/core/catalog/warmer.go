@@ -135,7 +135,9 @@ func (w *Warmer) run(ctx context.Context) {
 func (w *Warmer) readChanges() {
 	w.mu.Lock()
 	changed, reset := w.changed, w.reset
-	w.changed, w.reset, w.busy = make(map[Key]struct{}), make(map[int]bool), true
+	w.changed = make(map[Key]struct{})
+	w.reset = make(map[int]bool)
+	w.busy = true
 	w.mu.Unlock()
 
 	for group := range reset {
@@ -173,7 +175,8 @@ func (w *Warmer) readSale(event Key) (s sale, ok bool) {
 			return
 		}
 		ev := o.Seats().Event(event.No)
-		id, meta = ev.ID(), ev.Meta()
+		id = ev.ID()
+		meta = ev.Meta()
 		s = sale{openings: []int64{max(ev.OnsaleAt(), ev.CreatedAt())}, ends: ev.OffsaleAt(), seats: int(ev.Seats()), charts: []numberedBy{{ev.Chart(), ev.PlanSum()}}}
 		for _, presale := range ev.Presales() {
 			s.openings = append(s.openings, max(presale.From, ev.CreatedAt()))

@@ -26,7 +26,8 @@ func TestWarmChartsAreBounded(t *testing.T) {
 
 func TestSaleAfterAPresaleIsWarmedAgain(t *testing.T) {
 	const day = 24 * 3600 * 1000
-	stadium, other := ChartSum{1}, ChartSum{2}
+	stadium := ChartSum{1}
+	other := ChartSum{2}
 	w := &Warmer{sales: map[Key]sale{
 		{1, 0}: {openings: []int64{1 * day, 5 * day}, ends: 9 * day, seats: warmSeats, charts: []numberedBy{{chart: stadium}}},
 		{1, 1}: {openings: []int64{2 * day}, ends: 9 * day, seats: warmSeats, charts: []numberedBy{{chart: other}}},

@@ -65,7 +65,10 @@ var batches = sync.Pool{New: func() any { return &Batch{packed: new(propose.Hold
 // NewBatch returns an empty batch.
 func NewBatch(ctx context.Context, set *replicas.Set, group int, done BlockDone) *Batch {
 	b := batches.Get().(*Batch)
-	b.set, b.group, b.done, b.round = set, group, done, 0
+	b.set = set
+	b.group = group
+	b.done = done
+	b.round = 0
 	b.check, b.checking = earlyCheck(ctx, set, group)
 	return b
 }
@@ -105,16 +108,21 @@ func (b *Batch) Propose(ctx context.Context) bool {
 	b.check.Count()
 	// Each round proposes at least one claim. Its result comes after those of all earlier proposals, and starts the next round.
 	keep := len(b.waiting)
-	if b.round++; b.round >= maxRounds || keep <= fewWaiting {
+	b.round++
+	if b.round >= maxRounds || keep <= fewWaiting {
 		keep = 0
 	} else if len(b.sent) == 0 {
 		keep--
 	}
-	b.sent, b.waiting = append(b.sent, b.waiting[keep:]...), b.waiting[:keep]
+	b.sent = append(b.sent, b.waiting[keep:]...)
+	b.waiting = b.waiting[:keep]
 	if len(b.sent) == 0 {
 		clear(b.sent[:cap(b.sent)])
 		clear(b.waiting[:cap(b.waiting)])
-		b.set, b.check, b.command, b.wait = nil, propose.EarlyCheck{}, command.Buffer{}, timing.Wait{}
+		b.set = nil
+		b.check = propose.EarlyCheck{}
+		b.command = command.Buffer{}
+		b.wait = timing.Wait{}
 		batches.Put(b)
 		return false
 	}
@@ -132,7 +140,8 @@ func (b *Batch) pack() bool {
 		return false
 	}
 	for _, c := range b.sent {
-		if c.Command(&b.command); !b.packed.Add(&b.command.Envelope) {
+		c.Command(&b.command)
+		if !b.packed.Add(&b.command.Envelope) {
 			return false
 		}
 	}
@@ -186,5 +195,6 @@ func (b *Batch) finishRound(ctx context.Context) {
 		b.sent[i].Done(&r.Result.Result, b.many.Err(r))
 		r.Free()
 	}
-	b.many, b.requests = nil, nil
+	b.many = nil
+	b.requests = nil
 }

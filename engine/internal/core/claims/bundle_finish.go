@@ -43,7 +43,8 @@ func (c *Coordinator) Start(term *jobs.Runner, g *raftfsm.Group) {
 func (c *Coordinator) Finish(ctx context.Context, g *raftfsm.Group, before map[uint32]bool) (seen map[uint32]bool, next time.Duration) {
 	var busy []shard.BundleInfo
 	_ = g.View(func(s *shard.State) { busy = s.BusyBundles(nil) }) // a halted replica has none
-	seen, next = make(map[uint32]bool, len(busy)), jobs.Never
+	seen = make(map[uint32]bool, len(busy))
+	next = jobs.Never
 	for i := range busy {
 		b := &busy[i]
 		seen[b.Number] = true
@@ -183,7 +184,8 @@ func fillState(s *shard.State, b *shard.BundleInfo, out *shard.Resolve) {
 		out.Expired = info.State == inventory.HoldExpired
 	}
 	if info, ok := ev.BookingInfo(b.Parts[0].Booking); ok {
-		out.Currency, out.Payment = info.Currency, []byte(info.Payment)
+		out.Currency = info.Currency
+		out.Payment = []byte(info.Payment)
 	}
 }
 

@@ -115,13 +115,15 @@ func (c *Coordinator) Reserve(ctx context.Context, r *Bundle) (res shard.Result,
 
 // Begin opens the bundle in its home. If the key was used before, earlier is the result of that first reservation.
 func (c *Coordinator) Begin(ctx context.Context, r *Bundle) (earlier *shard.Result, err error) {
-	r.parts, r.Granted = make([]shard.Part, len(r.Items)), make([]inventory.Granted, len(r.Items))
+	r.parts = make([]shard.Part, len(r.Items))
+	r.Granted = make([]inventory.Granted, len(r.Items))
 	b := &shard.Begin{Event: r.Items[0].Event, Wait: waitToDecide.Milliseconds(), Key: r.Key}
 	for _, g := range r.Groups(false) {
 		b.Groups = append(b.Groups, uint16(g))
 	}
 	req := propose.NewRequest()
-	req.Cmd, req.FormerKey = b, r.FormerKey
+	req.Cmd = b
+	req.FormerKey = r.FormerKey
 	// If a retry opens a second bundle, that one is given up after waitToDecide.
 	res, err := c.replicas.Propose(ctx, r.Home(), req, true)
 	if err = cmp.Or(err, res.Err); err != nil {
@@ -149,13 +151,15 @@ func (c *Coordinator) Prepare(ctx context.Context, r *Bundle, group int) error {
 		}
 	}
 	cmd := r.Command(group, items)
-	cmd.Any, cmd.Same = false, false
+	cmd.Any = false
+	cmd.Same = false
 	cmd.Txn = shard.Txn{Home: uint16(r.Home()), Bundle: r.bundle}
 	if group == r.Home() {
 		cmd.Txn.Home = 0 // 0 means the group that gets the command
 	}
 	req := propose.NewRequest()
-	req.Cmd, req.Admission = cmd, r.Pass(group)
+	req.Cmd = cmd
+	req.Admission = r.Pass(group)
 	if r.Terms != nil {
 		req.Terms = r.Terms(group)
 	}

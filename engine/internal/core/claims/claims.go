@@ -19,7 +19,8 @@ func Decide(ctx context.Context, set *replicas.Set, group int, r *propose.Reques
 	if check, ok := earlyCheck(ctx, set, group); ok && !r.NeedsLog {
 		var verdict [1]propose.Verdict
 		check.Run(verdict[:], nil, func(int) (*command.Envelope, *shard.Result) { return &r.Envelope, &r.Result.Result })
-		if check.Count(); verdict[0] == propose.Decided {
+		check.Count()
+		if verdict[0] == propose.Decided {
 			return r, nil
 		}
 	}

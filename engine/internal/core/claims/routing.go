@@ -36,19 +36,26 @@ type Router struct {
 func (m *Router) Choose(events iter.Seq[*catalog.Event], request router.Inputs) (router.Decision, error) {
 	var in router.Inputs
 	var state router.State
-	first, gated := true, false
+	first := true
+	gated := false
 	for ref := range events {
 		x, s, err := m.recentSignals(ref)
 		if err != nil {
 			return router.Decision{}, err
 		}
 		if first || x.Contention > in.Contention {
-			in, state = x, s
+			in = x
+			state = s
 		}
-		first, gated = false, gated || ref.Gated
+		first = false
+		gated = gated || ref.Gated
 	}
 	in.WaitingRoom = in.WaitingRoom || gated
-	in.Tier, in.Accept, in.Nights, in.Party, in.NamedSeats = request.Tier, request.Accept, request.Nights, request.Party, request.NamedSeats
+	in.Tier = request.Tier
+	in.Accept = request.Accept
+	in.Nights = request.Nights
+	in.Party = request.Party
+	in.NamedSeats = request.NamedSeats
 	d := router.Choose(&in, state, m.Table)
 	if gated {
 		d.Because += "; every claim of this event needs an admission, whatever the load and the tier"
@@ -73,13 +80,15 @@ func (m *Router) recentSignals(ref *catalog.Event) (router.Inputs, router.State,
 		return in, rt.State, err
 	}
 	if in.Series && (rt.CountedAt == 0 || now-rt.CountedAt >= countEvery) {
-		if rt.Shows, err = showsAround(ref); err != nil {
+		rt.Shows, err = showsAround(ref)
+		if err != nil {
 			return in, rt.State, err
 		}
 		rt.CountedAt = now
 	}
 	in.SeriesShows = rt.Shows
-	rt.Inputs, rt.ReadAt = in, now
+	rt.Inputs = in
+	rt.ReadAt = now
 	rt.State = router.Sense(&in, rt.State, now.Milliseconds(), m.Table)
 	return in, rt.State, nil
 }

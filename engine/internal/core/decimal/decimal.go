@@ -11,7 +11,8 @@ import (
 // exceeds 31 bits.
 func Parse(text string, decimals int) (int, bool) {
 	whole, part, _ := strings.Cut(text, ".")
-	if part = strings.TrimRight(part, "0"); whole == "" || len(part) > decimals {
+	part = strings.TrimRight(part, "0")
+	if whole == "" || len(part) > decimals {
 		return 0, false
 	}
 	n, err := strconv.ParseUint(whole+part+strings.Repeat("0", decimals-len(part)), 10, 31)
@@ -22,9 +23,11 @@ func Parse(text string, decimals int) (int, bool) {
 func Append(to []byte, n int, unit uint64) []byte {
 	size := uint64(n)
 	if n < 0 {
-		to, size = append(to, '-'), -size
+		to = append(to, '-')
+		size = -size
 	}
-	if to = strconv.AppendUint(to, size/unit, 10); size%unit != 0 {
+	to = strconv.AppendUint(to, size/unit, 10)
+	if size%unit != 0 {
 		to = append(to, '.')
 	}
 	for size %= unit; size != 0; size %= unit {

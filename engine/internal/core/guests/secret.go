@@ -51,7 +51,8 @@ func EnsureSecret(ctx context.Context, set *replicas.Set, now time.Time) (*direc
 // Verify returns the secret if valid accepts it, and otherwise the error invalid. A lagging node catches up before it rejects.
 func Verify(ctx context.Context, set *replicas.Set, invalid error, valid func(*directory.GuestSecret) bool) (s *directory.GuestSecret, err error) {
 	err = set.RetryAfterCatchUp(ctx, 0, func() (err error) {
-		if s, err = localSecret(set); err == nil && (s == nil || !valid(s)) {
+		s, err = localSecret(set)
+		if err == nil && (s == nil || !valid(s)) {
 			return invalid
 		}
 		return err
@@ -72,15 +73,18 @@ func Rotate(ctx context.Context, set *replicas.Set, now time.Time, overlap time.
 	was, err := EnsureSecret(ctx, set, now)
 	for err == nil && was.Rotation != request {
 		next := directory.GuestSecret{Identity: was.Identity, Rotation: request, Created: now.UnixMilli(), Revision: was.Revision + 1}
-		if rand.Read(next.Signing[:]); overlap > 0 {
-			next.Old, next.OldUntil = was.Signing, next.Created+overlap.Milliseconds()
+		rand.Read(next.Signing[:])
+		if overlap > 0 {
+			next.Old = was.Signing
+			next.OldUntil = next.Created + overlap.Milliseconds()
 		}
 		if _, err = set.Commit(ctx, 0, &directory.PutGuestSecret{GuestSecret: next, Replaces: was.Revision}); err == nil {
 			return &next, replicas.Applied(set.AwaitWrites(ctx, 0)) // so that this node no longer signs with the old key
 		} else if !errors.Is(err, directory.ErrConflict) {
 			return nil, err
 		}
-		if was, err = currentSecret(ctx, set); err != nil {
+		was, err = currentSecret(ctx, set)
+		if err != nil {
 			return nil, replicas.MaybeApplied(err)
 		}
 	}

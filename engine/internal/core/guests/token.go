@@ -23,7 +23,8 @@ func IsToken(token string) bool { return strings.HasPrefix(token, tokenPrefix) }
 // Keys returns the secret, which may be nil, in the form of shops' keys, so that the same code verifies the tokens of both.
 func Keys(s *directory.GuestSecret) (keys []*directory.Key) {
 	if s != nil {
-		if keys = append(keys, keyOf(&s.Signing, s.Revision, 0)); s.OldUntil != 0 {
+		keys = append(keys, keyOf(&s.Signing, s.Revision, 0))
+		if s.OldUntil != 0 {
 			keys = append(keys, keyOf(&s.Old, s.Revision-1, s.OldUntil))
 		}
 	}
@@ -46,7 +47,8 @@ type Claims struct {
 
 // Sign returns a buyer's token.
 func Sign(s *directory.GuestSecret, c Claims) (string, error) {
-	key, token := keyOf(&s.Signing, s.Revision, 0), jwt.NewWithClaims(jwt.SigningMethodHS256, c)
+	key := keyOf(&s.Signing, s.Revision, 0)
+	token := jwt.NewWithClaims(jwt.SigningMethodHS256, c)
 	token.Header["kid"] = key.ID
 	return token.SignedString([]byte(key.Signing))
 }

@@ -17,7 +17,8 @@ var plainAddress = regexp.MustCompile(`^` + addressAtom + `(\.` + addressAtom + 
 
 // PlainAddress returns one e-mail address without a display name, quotes or comments. Its error does not repeat the text.
 func PlainAddress(field, text string) (string, error) {
-	if text = NFC(strings.TrimSpace(text)); len(text) > maxPlainAddress || !plainAddress.MatchString(text) {
+	text = NFC(strings.TrimSpace(text))
+	if len(text) > maxPlainAddress || !plainAddress.MatchString(text) {
 		return "", Invalid(field, "must be one e-mail address without a name, such as ann@example.org")
 	}
 	return text, nil

@@ -61,8 +61,10 @@ func (c Code) String() string {
 	bits = bits<<5 | checkDigit(bits)
 	var text [codeDigits + 1]byte
 	for i := len(text) - 1; i >= 0; i-- {
-		if text[i] = '-'; i != codeDigits/2 {
-			text[i], bits = codeAlphabet[bits&31], bits>>5
+		text[i] = '-'
+		if i != codeDigits/2 {
+			text[i] = codeAlphabet[bits&31]
+			bits = bits >> 5
 		}
 	}
 	return string(text[:])
@@ -74,7 +76,8 @@ var codeAlphabet = strings.ToUpper(alphabet)
 // own that is not zero, as in a Reed-Solomon code with one check symbol.
 func checkDigit(bits uint64) (sum uint64) {
 	for shift := bodyBits + tagBits - 5; shift >= 0; shift -= 5 {
-		if sum = (sum ^ bits>>shift&31) << 1; sum >= 32 {
+		sum = (sum ^ bits>>shift&31) << 1
+		if sum >= 32 {
 			sum ^= 0b100101
 		}
 	}
@@ -90,7 +93,8 @@ func ParseCode(text string) (Code, error) {
 	digits := 0
 	for _, r := range lookAlikes.Replace(strings.ToUpper(norm.NFKC.String(text))) {
 		if v := strings.IndexRune(codeAlphabet, r); v >= 0 {
-			bits, digits = bits<<5|uint64(v), digits+1
+			bits = bits<<5 | uint64(v)
+			digits++
 		} else if !unicode.In(r, unicode.White_Space, unicode.Dash, unicode.Cf) {
 			return Code{}, ErrCodeForm
 		}
@@ -130,7 +134,8 @@ func (c *Ciphers) Bookings(code Code, buf []uint32) []uint32 {
 // permute encrypts or decrypts a number of bodyBits, with a Feistel network of ten rounds whose halves differ by one bit.
 func permute(c cipher.Block, v uint64, decrypt bool) uint64 {
 	const rounds, lowBits = 10, bodyBits / 2
-	halves, widths := [2]uint32{uint32(v >> lowBits), uint32(v % (1 << lowBits))}, [2]int{bodyBits - lowBits, lowBits}
+	halves := [2]uint32{uint32(v >> lowBits), uint32(v % (1 << lowBits))}
+	widths := [2]int{bodyBits - lowBits, lowBits}
 	block := new([aes.BlockSize]byte)
 	for round := range rounds {
 		if decrypt {

@@ -29,7 +29,8 @@ func TestCodesFindTheirBookings(t *testing.T) {
 	c, other := ciphersOf(t, 1), ciphersOf(t, 2)
 	var seen [codeDigits][32]bool
 	for n := uint32(1); n <= 2000; n++ {
-		group, event := int(n%9), n*7
+		group := int(n % 9)
+		event := n * 7
 		text := c.Code(group, event, n).String()
 		code, err := ParseCode(text)
 		if err != nil || !slices.Equal(c.Bookings(code, nil), []uint32{n}) || code.FirstEvent(group) != event%CodeTags {
@@ -55,7 +56,8 @@ func TestTyposAreRejected(t *testing.T) {
 		digits := strings.ReplaceAll(c.Code(1, 3, n).String(), "-", "")
 		reject := func(change func(typed []byte)) {
 			typed := []byte(digits)
-			if change(typed); string(typed) == digits {
+			change(typed)
+			if string(typed) == digits {
 				return
 			}
 			if _, err := ParseCode(string(typed)); !errors.Is(err, ErrCodeTypo) {
@@ -74,7 +76,8 @@ func TestTyposAreRejected(t *testing.T) {
 }
 
 func TestCodesAsPeopleTypeThem(t *testing.T) {
-	c, n := ciphersOf(t, 1), uint32(1)
+	c := ciphersOf(t, 1)
+	n := uint32(1)
 	for has := func(digit string) bool { return strings.Contains(c.Code(1, 0, n).String(), digit) }; !has("0") || !has("1") || !has("V"); {
 		n++
 	}
@@ -98,7 +101,9 @@ func TestCodesAsPeopleTypeThem(t *testing.T) {
 // TestCodesOfEras: the code of a booking that a restore has lost does not name the booking that has its number now.
 func TestCodesOfEras(t *testing.T) {
 	before, after := ciphersOf(t, 1), ciphersOf(t, 1, inventory.Era{Hold: 5, Booking: 3, Salt: [16]byte{2}})
-	kept, lost, again := before.Code(1, 0, 2), before.Code(1, 0, 3), after.Code(1, 0, 3)
+	kept := before.Code(1, 0, 2)
+	lost := before.Code(1, 0, 3)
+	again := after.Code(1, 0, 3)
 	if !slices.Contains(after.Bookings(kept, nil), 2) || slices.Contains(after.Bookings(lost, nil), 3) || !slices.Contains(after.Bookings(again, nil), 3) {
 		t.Errorf("kept %v, lost %v, assigned again %v", after.Bookings(kept, nil), after.Bookings(lost, nil), after.Bookings(again, nil))
 	}

@@ -76,7 +76,9 @@ func (c *Ciphers) Checkin(group int, event, number, booking uint32, at int64) st
 	c.cipherFor(Booking, booking).Encrypt(mac[:], mac[:])
 	var raw [plainLen + macLen]byte
 	raw[0] = byte(group)
-	raw[1], raw[2], raw[3] = byte(event>>16), byte(event>>8), byte(event)
+	raw[1] = byte(event >> 16)
+	raw[2] = byte(event >> 8)
+	raw[3] = byte(event)
 	binary.BigEndian.PutUint32(raw[4:], number)
 	copy(raw[plainLen:], mac[:macLen])
 	var text [checkinLen]byte

@@ -20,11 +20,13 @@ const (
 // GenerateCodes returns n different codes such as ACDE-FGHJ-KMNP. The same secret key and seed give the same codes.
 func GenerateCodes(key [32]byte, seed string, n int) []string {
 	rng := rand.NewChaCha8(sha256.Sum256(append(key[:], seed...)))
-	codes, known := make([]string, 0, n), make(map[string]bool, n)
+	codes := make([]string, 0, n)
+	known := make(map[string]bool, n)
 	for len(codes) < n {
 		var b [codeBlocks*(blockLen+1) - 1]byte
 		for i := range b {
-			if b[i] = '-'; (i+1)%(blockLen+1) != 0 {
+			b[i] = '-'
+			if (i+1)%(blockLen+1) != 0 {
 				b[i] = letters[rng.Uint64()%uint64(len(letters))]
 			}
 		}

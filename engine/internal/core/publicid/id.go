@@ -91,7 +91,8 @@ func NewCiphers(secret [32]byte, eras []inventory.Era) (c Ciphers, err error) {
 			c.past = append(c.past, c.now)
 		}
 		c.now = era{hold: e.Hold, booking: e.Booking, at: e.At}
-		if c.now.cipher, err = aes.NewCipher(key[:16]); err != nil {
+		c.now.cipher, err = aes.NewCipher(key[:16])
+		if err != nil {
 			return c, err
 		}
 	}
@@ -151,7 +152,9 @@ func (c *Ciphers) Put(text *[Len]byte, kind Kind, group int, event, number uint3
 	var raw [plainLen + macLen]byte
 	mac := macOf(c.cipherFor(kind, number), (*[aes.BlockSize]byte)(text[:]), kind, group, event, number)
 	raw[0] = byte(group)
-	raw[1], raw[2], raw[3] = byte(event>>16), byte(event>>8), byte(event)
+	raw[1] = byte(event >> 16)
+	raw[2] = byte(event >> 8)
+	raw[3] = byte(event)
 	binary.BigEndian.PutUint32(raw[4:], number)
 	copy(raw[plainLen:], mac[:])
 	n := copy(text[:], prefixes[kind])
@@ -163,12 +166,20 @@ func encode(dst, raw []byte) {
 	for ; len(raw) >= 5; dst, raw = dst[8:], raw[5:] {
 		acc := uint64(raw[0])<<32 | uint64(binary.BigEndian.Uint32(raw[1:]))
 		d := dst[:8]
-		d[0], d[1], d[2], d[3] = alphabet[acc>>35&31], alphabet[acc>>30&31], alphabet[acc>>25&31], alphabet[acc>>20&31]
-		d[4], d[5], d[6], d[7] = alphabet[acc>>15&31], alphabet[acc>>10&31], alphabet[acc>>5&31], alphabet[acc&31]
+		d[0] = alphabet[acc>>35&31]
+		d[1] = alphabet[acc>>30&31]
+		d[2] = alphabet[acc>>25&31]
+		d[3] = alphabet[acc>>20&31]
+		d[4] = alphabet[acc>>15&31]
+		d[5] = alphabet[acc>>10&31]
+		d[6] = alphabet[acc>>5&31]
+		d[7] = alphabet[acc&31]
 	}
-	acc, bits := uint64(0), 0
+	acc := uint64(0)
+	bits := 0
 	for _, b := range raw {
-		acc, bits = acc<<8|uint64(b), bits+8
+		acc = acc<<8 | uint64(b)
+		bits += 8
 	}
 	for k := 0; bits > 0; k++ {
 		dst[k] = alphabet[acc<<5>>bits&31]
@@ -193,13 +204,15 @@ func decode(dst []byte, digits string) bool {
 	if len(digits) != Encoding.EncodedLen(len(dst)) {
 		return false
 	}
-	acc, bits := uint32(0), 0
+	acc := uint32(0)
+	bits := 0
 	for i := range len(digits) {
 		v := digitValues[digits[i]]
 		if v == 255 {
 			return false
 		}
-		acc, bits = acc<<5|uint32(v), bits+5
+		acc = acc<<5 | uint32(v)
+		bits += 5
 		if bits >= 8 {
 			bits -= 8
 			dst[0], dst = byte(acc>>bits), dst[1:]

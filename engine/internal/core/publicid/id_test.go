@@ -72,7 +72,9 @@ func TestEncode(t *testing.T) {
 // A restore before cluster version 17 has no time. Its tickets keep their ids, among which the lost ones sort.
 func TestTicketsOfAnUndatedEra(t *testing.T) {
 	undated := inventory.Era{Booking: 3, Salt: [16]byte{2}}
-	old, restored, again := ciphersOf(t, 1), ciphersOf(t, 1, undated), ciphersOf(t, 1, undated, inventory.Era{Booking: 5, At: 1})
+	old := ciphersOf(t, 1)
+	restored := ciphersOf(t, 1, undated)
+	again := ciphersOf(t, 1, undated, inventory.Era{Booking: 5, At: 1})
 	if kept := restored.Ticket(64, 1, 4, 0); len(kept) != ticketLen || again.Ticket(64, 1, 4, 0) != kept {
 		t.Errorf("%s has changed", kept)
 	}

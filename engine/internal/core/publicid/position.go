@@ -25,7 +25,8 @@ func OpenPosition(text string, list ...string) (numbers []byte, ok bool) {
 	if err != nil || len(b) < 5 || b[0] != positionVersion {
 		return nil, false
 	}
-	rest, sum := b[:len(b)-4], binary.BigEndian.Uint32(b[len(b)-4:])
+	rest := b[:len(b)-4]
+	sum := binary.BigEndian.Uint32(b[len(b)-4:])
 	return rest[1:], positionSum(rest, list) == sum
 }
 

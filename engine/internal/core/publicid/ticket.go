@@ -34,7 +34,8 @@ func (c *Ciphers) Pass(group int, event, booking, code uint32) string {
 // ticketStart appends what the era's ticket ids begin with. Those of a later restore sort after those of all earlier eras, also of
 // eras that the restored data has never heard of. So no lost ticket looks like one that was sold after a scanner got its list.
 func (a *era) ticketStart(text []byte) []byte {
-	if text = append(text, ticketPrefix...); a.at == 0 {
+	text = append(text, ticketPrefix...)
+	if a.at == 0 {
 		return text
 	}
 	const aboveGroups = 1 << (5*eraDigits - 1) // the top bit sorts these ids after those that start with a group's number
@@ -53,7 +54,9 @@ func (a *era) ticket(kind Kind, group int, event, booking, code uint32) string {
 	a.cipher.Encrypt(mac[:], in[:])
 	var raw [ticketPlain + macLen]byte
 	raw[0] = byte(group)
-	raw[1], raw[2], raw[3] = byte(event>>16), byte(event>>8), byte(event)
+	raw[1] = byte(event >> 16)
+	raw[2] = byte(event >> 8)
+	raw[3] = byte(event)
 	copy(raw[4:], in[8:16])
 	copy(raw[ticketPlain:], mac[:macLen])
 	var text [ticketLen + eraDigits]byte

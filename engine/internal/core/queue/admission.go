@@ -38,7 +38,8 @@ func (r *Room) Read(ctx context.Context, event, holder, token string) (Admission
 	if err := r.q.Replicas.CatchUp(ctx, r.Group, replicas.Linearizable); err != nil {
 		return a, err
 	}
-	if a, err = r.ReadLocal(event, holder, token); err == errBehind {
+	a, err = r.ReadLocal(event, holder, token)
+	if err == errBehind {
 		err = fmt.Errorf("%w: its ticket or its key is unknown", ErrInvalid)
 	}
 	return a, err

@@ -81,7 +81,8 @@ func (f *estimateInput) pace() progress.Pace {
 	rate, measured := f.rate()
 	p := progress.Pace{PerSecond: rate, FreePerSecond: rate, Share: 1, Steady: measured && f.Measured >= steadyAfter}
 	if !measured {
-		p.Free, p.FreePerSecond = f.Free, f.PerMin/60
+		p.Free = f.Free
+		p.FreePerSecond = f.PerMin / 60
 	}
 	if f.Waiting > 0 {
 		p.Share = float64(f.Possible) / float64(f.Waiting)
@@ -99,7 +100,8 @@ func (f *estimateInput) eta() *Span { return f.pace().Wait(f.Position, f.Base) }
 // wait, and while nobody is admitted. In the lobby the range covers all places that the draw may
 // give.
 func Estimate(s *TicketView) *Span {
-	t, info := &s.Ticket, &s.Room
+	t := &s.Ticket
+	info := &s.Room
 	if IsPaused(info) || !t.Possible {
 		return nil
 	}
@@ -121,7 +123,8 @@ func Estimate(s *TicketView) *Span {
 // nobody waits, and while nobody is admitted.
 func LongestWait(info *waitroom.RoomInfo) *Span {
 	f := inputOf(info)
-	if f.Position = int(info.InLobby + info.Waiting); f.Position == 0 || IsPaused(info) {
+	f.Position = int(info.InLobby + info.Waiting)
+	if f.Position == 0 || IsPaused(info) {
 		return nil
 	}
 	return f.eta()

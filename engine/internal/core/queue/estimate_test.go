@@ -19,14 +19,28 @@ func TestETA(t *testing.T) {
 		f         estimateInput
 		low, high int
 	}{
-		"as measured":                          {line, 54, 71}, // 600 tickets at 10 a second
-		"next":                                 {with(func(f *estimateInput) { f.Position = 1 }), 0, 6},
-		"half is passed over":                  {with(func(f *estimateInput) { f.Possible = 500 }), 27, 38},
-		"measured for a moment":                {with(func(f *estimateInput) { f.Admitted, f.Measured = 100, 10*time.Second }), 45, 105},
-		"not measured yet":                     {with(func(f *estimateInput) { f.Admitted, f.Measured = 40, 4*time.Second }), 4, 24},
-		"nobody was admitted":                  {with(func(f *estimateInput) { f.Admitted, f.Turnover = 0, 600 }), 45, 105},
-		"as many as are free come at the pace": {with(func(f *estimateInput) { f.Admitted, f.Turnover, f.Free, f.Position = 0, 60, 100, 160 }), 45, 107},
-		"before it opens":                      {with(func(f *estimateInput) { f.Base = 90 * time.Second }), 144, 161},
+		"as measured":         {line, 54, 71}, // 600 tickets at 10 a second
+		"next":                {with(func(f *estimateInput) { f.Position = 1 }), 0, 6},
+		"half is passed over": {with(func(f *estimateInput) { f.Possible = 500 }), 27, 38},
+		"measured for a moment": {with(func(f *estimateInput) {
+			f.Admitted = 100
+			f.Measured = 10 * time.Second
+		}), 45, 105},
+		"not measured yet": {with(func(f *estimateInput) {
+			f.Admitted = 40
+			f.Measured = 4 * time.Second
+		}), 4, 24},
+		"nobody was admitted": {with(func(f *estimateInput) {
+			f.Admitted = 0
+			f.Turnover = 600
+		}), 45, 105},
+		"as many as are free come at the pace": {with(func(f *estimateInput) {
+			f.Admitted = 0
+			f.Turnover = 60
+			f.Free = 100
+			f.Position = 160
+		}), 45, 107},
+		"before it opens": {with(func(f *estimateInput) { f.Base = 90 * time.Second }), 144, 161},
 	} {
 		if got := c.f.eta(); got == nil || *got != (Span{Low: c.low, High: c.high}) {
 			t.Errorf("%s: %v, want %d…%d", name, got, c.low, c.high)
@@ -35,7 +49,10 @@ func TestETA(t *testing.T) {
 	if got := with(func(f *estimateInput) { f.Possible = 0 }); got.eta() != nil {
 		t.Errorf("nothing is left: %v", got.eta())
 	}
-	if got := with(func(f *estimateInput) { f.Admitted, f.PerMin = 0, 0 }); got.eta() != nil {
+	if got := with(func(f *estimateInput) {
+		f.Admitted = 0
+		f.PerMin = 0
+	}); got.eta() != nil {
 		t.Errorf("nobody is admitted: %v", got.eta())
 	}
 }
@@ -45,7 +62,9 @@ func TestETA(t *testing.T) {
 func TestETAContention(t *testing.T) {
 	for _, gaveUp := range []int{1, 60, 600, 6000} {
 		f := estimateInput{Position: 9000, Waiting: 20_000, Possible: 20_000, Near: 10_000, Admitted: 600, GaveUp: gaveUp, Measured: time.Minute}
-		left, seconds, g := 9000.0, 0.0, float64(gaveUp)/60/10_000
+		left := 9000.0
+		seconds := 0.0
+		g := float64(gaveUp) / 60 / 10_000
 		for ; left > 0; seconds += 0.01 {
 			left -= (10 + g*left) * 0.01
 		}
@@ -70,21 +89,28 @@ func TestETAOfTicket(t *testing.T) {
 	}
 	for _, state := range []waitroom.State{waitroom.Paused, waitroom.Closed} {
 		stopped := s
-		if stopped.Room.State = state; Estimate(&stopped) != nil {
+		stopped.Room.State = state
+		if Estimate(&stopped) != nil {
 			t.Errorf("state %d: %v", state, Estimate(&stopped))
 		}
 	}
 	gone := s
-	if gone.Ticket.Possible = false; Estimate(&gone) != nil {
+	gone.Ticket.Possible = false
+	if Estimate(&gone) != nil {
 		t.Error("nothing is left, and there is an estimate")
 	}
 	in := s
-	if in.Ticket.State = waitroom.InShop; Estimate(&in) != nil {
+	in.Ticket.State = waitroom.InShop
+	if Estimate(&in) != nil {
 		t.Error("who is in the shop waits")
 	}
 	lobby := s
-	lobby.Ticket.State, lobby.Ticket.Position = waitroom.InLobby, 0
-	lobby.Room.Phase, lobby.Room.InLobby, lobby.Room.AdmittedMinute, lobby.Room.WindowMS = waitroom.Before, 601, 0, 0
+	lobby.Ticket.State = waitroom.InLobby
+	lobby.Ticket.Position = 0
+	lobby.Room.Phase = waitroom.Before
+	lobby.Room.InLobby = 601
+	lobby.Room.AdmittedMinute = 0
+	lobby.Room.WindowMS = 0
 	if got := Estimate(&lobby); got == nil || *got != (Span{Low: 30, High: 136}) {
 		t.Errorf("lobby: %v, want 30 s until it opens and up to 90 s more", got)
 	}

@@ -90,7 +90,8 @@ func (r *Room) checkCapacity(ctx context.Context, list []waitroom.Invitation) er
 	if err := r.q.Replicas.AwaitWrites(ctx, r.Group); err != nil {
 		return err
 	}
-	existing, added := 0, 0
+	existing := 0
+	added := 0
 	for part := range slices.Chunk(list, waitroom.MaxInvite) { // the group's lock is released between parts
 		if err := r.View(func(room *waitroom.Room, now int64) {
 			existing = int(room.Info(now).Invitations)
@@ -131,13 +132,18 @@ func (r *Room) CheckInvitation(ctx context.Context, code, holder string) error {
 func (r *Room) JoinGuests(ctx context.Context, guests []waitroom.Guest) ([]waitroom.Joined, error) {
 	all := make([]waitroom.Joined, 0, len(guests))
 	for len(guests) > 0 {
-		n, size, requests, wide := 0, 0, false, false
+		n := 0
+		size := 0
+		requests := false
+		wide := false
 		marked := false
 		for n < min(len(guests), waitroom.MaxGuests) {
-			if size += waitroom.JoinBytes(&guests[n]) + waitroom.MaxOptionalBytes; size > waitroom.MaxJoinBytes {
+			size += waitroom.JoinBytes(&guests[n]) + waitroom.MaxOptionalBytes
+			if size > waitroom.MaxJoinBytes {
 				break
 			}
-			requests, wide = requests || guests[n].Request.Quantity() > 0, wide || guests[n].HighNights != 0
+			requests = requests || guests[n].Request.Quantity() > 0
+			wide = wide || guests[n].HighNights != 0
 			marked = marked || guests[n].Mark != 0
 			n++
 		}
@@ -145,7 +151,8 @@ func (r *Room) JoinGuests(ctx context.Context, guests []waitroom.Guest) ([]waitr
 		if err != nil {
 			return nil, err
 		}
-		all, guests = append(all, joined...), guests[n:]
+		all = append(all, joined...)
+		guests = guests[n:]
 	}
 	return all, nil
 }

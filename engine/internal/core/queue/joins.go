@@ -76,10 +76,12 @@ func (q *joinQueue) take() []*joiner {
 		q.senders--
 		return nil
 	}
-	batch, key := make([]*joiner, 0, min(len(q.waiting), waitroom.MaxJoin)), q.waiting[0].key
+	batch := make([]*joiner, 0, min(len(q.waiting), waitroom.MaxJoin))
+	key := q.waiting[0].key
 	q.waiting = slices.DeleteFunc(q.waiting, func(j *joiner) bool {
 		if j.key == key && len(batch) < waitroom.MaxJoin {
-			j.state, batch = joinTaken, append(batch, j)
+			batch = append(batch, j)
+			j.state = joinTaken
 		}
 		return j.state == joinTaken
 	})
@@ -105,7 +107,10 @@ func (q *joinQueue) giveUp(j *joiner, cause error) (waitroom.Joined, error) {
 // Joins of many callers share a command.
 func (r *Room) Join(ctx context.Context, guest waitroom.Guest) (waitroom.Joined, error) {
 	j := joiners.Get().(*joiner)
-	j.guest, j.got, j.err, j.state = guest, waitroom.Joined{}, nil, joinWaits
+	j.guest = guest
+	j.got = waitroom.Joined{}
+	j.err = nil
+	j.state = joinWaits
 	j.key = r.q.Replicas.APIKey(ctx)
 	added, start := r.joins.add(r.q.MaxWaiting, j)
 	if added == 0 {
@@ -144,9 +149,12 @@ func (b *Joins) Guest(i int) *waitroom.Guest { return &b.all[i].guest }
 
 // Send waits for all joins, and then calls each with what Room.Join would return, in the order of Add.
 func (b *Joins) Send(ctx context.Context, each func(i int, got waitroom.Joined, err error)) {
-	r, done, list := b.room, make(chan struct{}, len(b.all)), make([]*joiner, len(b.all))
+	r := b.room
+	done := make(chan struct{}, len(b.all))
+	list := make([]*joiner, len(b.all))
 	for i := range list {
-		list[i], b.all[i].done = &b.all[i], done
+		list[i] = &b.all[i]
+		b.all[i].done = done
 	}
 	added, start := r.joins.add(r.q.MaxWaiting, list...)
 	if start {
@@ -221,7 +229,9 @@ func (r *Room) sendBatch(batch []*joiner) ([]waitroom.Joined, error) {
 func (q *joinQueue) deliver(batch []*joiner, joined []waitroom.Joined, err error) {
 	q.mu.Lock()
 	for i, j := range batch {
-		if j.state, j.err = joinDone, err; err == nil {
+		j.state = joinDone
+		j.err = err
+		if err == nil {
 			j.got = joined[i]
 		}
 	}
@@ -245,7 +255,8 @@ func (s *joinSenders) close() {
 func (r *Room) JoinAll(ctx context.Context, entrants []waitroom.Entrant) ([]waitroom.Joined, error) {
 	c := &waitroom.Join{Room: r.No, Entrants: entrants}
 	for i := range entrants {
-		c.Requests, c.Wide = c.Requests || entrants[i].Request.Quantity() > 0, c.Wide || entrants[i].HighNights != 0
+		c.Requests = c.Requests || entrants[i].Request.Quantity() > 0
+		c.Wide = c.Wide || entrants[i].HighNights != 0
 		c.Marked = c.Marked || entrants[i].Mark != 0
 	}
 	if len(entrants) <= c.MaxEntrants() {

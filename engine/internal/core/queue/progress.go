@@ -54,21 +54,25 @@ func (r *Room) Progress(maxAge time.Duration, describe func(event uint32, at int
 	var at int64
 	err := r.View(func(room *waitroom.Room, now int64) {
 		info := room.Info(now)
-		events, at = info.Events, max(now, info.Config.OpensAt)
+		events = info.Events
+		at = max(now, info.Config.OpensAt)
 	})
 	if err != nil {
 		return Report{}, err
 	}
-	ids, stocks := make(map[uint32]string, len(events)), make(map[string]*progress.Stock)
+	ids := make(map[uint32]string, len(events))
+	stocks := make(map[string]*progress.Stock)
 	for _, event := range events {
 		id, stock, err := describe(event, at)
 		if err != nil {
 			return Report{}, err
 		}
-		ids[event], stocks[id] = id, stock
+		ids[event] = id
+		stocks[id] = stock
 	}
 	err = r.View(func(room *waitroom.Room, now int64) {
-		latest.Report, latest.made = latest.next(room, now, ids), time.Now()
+		latest.Report = latest.next(room, now, ids)
+		latest.made = time.Now()
 		latest.Document.LineID = r.LineID
 		for i, night := range latest.Document.Nights {
 			latest.Document.Nights[i].Stock = stocks[night.EventID]
@@ -79,9 +83,11 @@ func (r *Room) Progress(maxAge time.Duration, describe func(event uint32, at int
 
 // next returns the report that follows r, which may be zero. It lists the events that have an id in ids.
 func (r Report) next(room *waitroom.Room, now int64, ids map[uint32]string) Report {
-	info, outline := room.Info(now), room.Outline(now, r.outline)
+	info := room.Info(now)
+	outline := room.Outline(now, r.outline)
 	d := newDocument(&info, now)
-	d.Clock, d.DrawID = int64(outline.Clock), DrawID(room, info.Epoch)
+	d.Clock = int64(outline.Clock)
+	d.DrawID = DrawID(room, info.Epoch)
 	d.Requested = requestedAhead(room, &info)
 	basis := append([]byte("usher progress"), info.Secret[:]...) // keyed, because it covers unpublished nights
 	var listed []int
@@ -98,7 +104,11 @@ func (r Report) next(room *waitroom.Room, now int64, ids map[uint32]string) Repo
 		l := newLane(from, listed)
 		if i > 0 {
 			t := info.Config.Tiers[i-1]
-			l.Tier, l.Every, l.Share, l.Base, l.Served = t.Name, int64(t.General), int64(t.Lane), int64(from.Base), int64(from.Served)
+			l.Tier = t.Name
+			l.Every = int64(t.General)
+			l.Share = int64(t.Lane)
+			l.Base = int64(from.Base)
+			l.Served = int64(from.Served)
 		}
 		d.Lanes = append(d.Lanes, l)
 	}
@@ -117,7 +127,9 @@ func (r Report) next(room *waitroom.Room, now int64, ids map[uint32]string) Repo
 // newDocument returns a document without nights and lanes. Its polling intervals are short enough that a holder learns of an
 // admission with at least half of the time to use it left.
 func newDocument(info *waitroom.RoomInfo, now int64) *progress.Document {
-	f, firstUse, rate := inputOf(info), int(info.Config.FirstUse/1000), PerMinute(info)
+	f := inputOf(info)
+	firstUse := int(info.Config.FirstUse / 1000)
+	rate := PerMinute(info)
 	d := &progress.Document{
 		Epoch: hex.EncodeToString(info.Epoch[:]), Version: info.Version, ServerTime: time.UnixMilli(now).UTC(),
 		Phase: PhaseNames[info.Phase], OpensAt: localtime.Optional(info.Config.OpensAt),
@@ -130,7 +142,8 @@ func newDocument(info *waitroom.RoomInfo, now int64) *progress.Document {
 	}
 	d.HeldByGuarantee = info.HeldByGuarantee
 	if IsPaused(info) {
-		d.Paused, d.PausedReason = true, info.Reason
+		d.Paused = true
+		d.PausedReason = info.Reason
 	}
 	return d
 }

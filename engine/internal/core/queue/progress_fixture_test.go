@@ -80,7 +80,8 @@ func (s *sale) join(people int, choosy bool) {
 		}
 		binary.LittleEndian.PutUint64(e.ID[:], s.rng.Uint64())
 		binary.LittleEndian.PutUint64(e.ID[8:], s.rng.Uint64())
-		if e.Lane = uint8(s.rng.IntN(len(s.tiers))); choosy {
+		e.Lane = uint8(s.rng.IntN(len(s.tiers)))
+		if choosy {
 			wanted, _ := waitroom.Prefer(s.rng.Perm(saleNights)[:1+s.rng.IntN(2)]...)
 			*e = e.Wanting(wanted)
 		}

@@ -19,21 +19,25 @@ var update = flag.Bool("update", false, "rewrite the test vectors of package pro
 
 // compare checks what each holder computes from the document against the room.
 func (s *sale) compare(t rapid.TB) {
-	d, info, allListed := s.document(), s.Info(s.now), len(s.ids) == saleNights
+	d := s.document()
+	info := s.Info(s.now)
+	allListed := len(s.ids) == saleNights
 	s.compareDraw(t, d)
 	for n := uint32(1); n <= s.joined; n++ {
 		exact, _ := s.Ticket(n, s.now)
 		if exact.State > waitroom.Admitted {
 			continue
 		}
-		k, admitted := s.known(exact), exact.State == waitroom.Admitted
+		k := s.known(exact)
+		admitted := exact.State == waitroom.Admitted
 		if d.Passed(k) != admitted && (admitted || allListed) {
 			t.Fatalf("Passed is %v for %+v", !admitted, exact)
 		}
 		if admitted {
 			continue
 		}
-		got, want := d.Position(k), int(exact.Position)
+		got := d.Position(k)
+		want := int(exact.Position)
 		if off := max(got-want, want-got); 100*off > want || off > 0 && min(got, want) <= 1000 {
 			t.Fatalf("position %d for %+v", got, exact)
 		}
@@ -55,7 +59,8 @@ func (s *sale) compare(t rapid.TB) {
 // compareDraw checks that the chunks have the places of the draw's entrants and no others, and only once it is complete.
 func (s *sale) compareDraw(t rapid.TB, d *progress.Document) {
 	var chunk []byte
-	draw, found := s.Draw(), uint32(0)
+	draw := s.Draw()
+	found := uint32(0)
 	for n := uint32(1); n <= s.joined; n++ {
 		if n%progress.ChunkTickets == 1 {
 			chunk = DrawChunk(s.Room, progress.ChunkOf(n))
@@ -75,7 +80,8 @@ func (s *sale) compareDraw(t rapid.TB, d *progress.Document) {
 func TestEachDrawHasItsOwnID(t *testing.T) {
 	drawn := func(entrants uint64, restored bool) string {
 		s := newSale(entrants, 60)
-		if s.join(10, false); restored {
+		s.join(10, false)
+		if restored {
 			orPanic(0, s.rooms.BeginEra([32]byte{1}))
 		}
 		s.run(3)
@@ -96,7 +102,8 @@ func TestProgressDuringALongDraw(t *testing.T) {
 		s.run(1)
 		s.join(2000, true)
 		s.leave(0, 40_000, 10)
-		if s.compare(t); s.last.Document.Phase != phase {
+		s.compare(t)
+		if s.last.Document.Phase != phase {
 			t.Fatalf("step %d: phase %s", step, s.last.Document.Phase)
 		}
 	}
@@ -126,7 +133,8 @@ func TestProgressVectors(t *testing.T) {
 	s.leave(0, 4000, 5)
 	s.leave(1500, 1900, 90)
 	note("a night is sold out, and people have left")
-	s.soldOut[0], s.over[2] = false, true
+	s.soldOut[0] = false
+	s.over[2] = true
 	s.run(3)
 	note("the night is back, and the sale of another has ended")
 	delete(s.ids, 1)
@@ -145,7 +153,8 @@ func TestProgressVectors(t *testing.T) {
 
 // vector returns the document, and one case for each kind of ticket, each on a line.
 func (s *sale) vector(name string) []byte {
-	d, seen := s.document(), map[string]bool{}
+	d := s.document()
+	seen := map[string]bool{}
 	var cases [][]byte
 	for n := uint32(1); n <= s.joined; n++ {
 		exact, _ := s.Ticket(n, s.now)

@@ -68,7 +68,9 @@ func (q *Queues) ForgetArchived() {
 func (q *Queues) RoomOfEvent(ctx context.Context, group int, event uint32) (room *Room, night int, err error) {
 	var info waitroom.RoomInfo
 	err = q.Replicas.RetryAfterCatchUp(ctx, group, func() error {
-		g, no, found := q.Replicas.Reader(group), uint32(0), false
+		g := q.Replicas.Reader(group)
+		no := uint32(0)
+		found := false
 		if err := g.ViewRooms(func(rs *waitroom.Rooms) { no, found = rs.ForEvent(event) }); err != nil {
 			return err
 		}

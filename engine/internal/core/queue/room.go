@@ -49,10 +49,13 @@ func newRoom(q *Queues, group int, info *waitroom.RoomInfo) (*Room, error) {
 		eras[i] = inventory.Era{Hold: uint64(era.First), Salt: era.Salt}
 	}
 	var err error
-	if r.tickets, err = publicid.NewCiphers(r.derive("ticket ids"), eras); err != nil {
+	r.tickets, err = publicid.NewCiphers(r.derive("ticket ids"), eras)
+	if err != nil {
 		return nil, err
 	}
-	r.entrants, r.Channel, r.General = waitroom.NewEntrantKey(r.secret), info.Channel, info.General
+	r.entrants = waitroom.NewEntrantKey(r.secret)
+	r.Channel = info.Channel
+	r.General = info.General
 	if sum := r.derive("line " + r.Channel); r.Channel != "" {
 		r.LineID = hex.EncodeToString(sum[:12])
 	}
@@ -79,7 +82,8 @@ func viewRoom(g *raftfsm.Group, no uint32, fn func(*waitroom.Room)) error {
 	var room *waitroom.Room
 	defer g.PinRoom(no)()
 	err := g.ViewRooms(func(rs *waitroom.Rooms) {
-		if room = rs.Room(no); room != nil {
+		room = rs.Room(no)
+		if room != nil {
 			fn(room)
 		}
 	})
@@ -95,7 +99,10 @@ func (r *Room) Info(ctx context.Context) (info waitroom.RoomInfo, now int64, err
 		return info, 0, err
 	}
 	err = r.q.Replicas.RetryAfterCatchUp(ctx, r.Group, func() error {
-		return r.View(func(room *waitroom.Room, at int64) { info, now = room.Info(at), at })
+		return r.View(func(room *waitroom.Room, at int64) {
+			info = room.Info(at)
+			now = at
+		})
 	})
 	return info, now, err
 }
@@ -119,7 +126,8 @@ func (r *Room) ReadTicket(ctx context.Context, n uint32) (s TicketView, err erro
 		found := false
 		if err := r.View(func(room *waitroom.Room, now int64) {
 			s.Ticket, found = room.Ticket(n, now)
-			s.Room, s.Now = room.Info(now), now
+			s.Room = room.Info(now)
+			s.Now = now
 		}); err != nil || found {
 			return err
 		}

@@ -85,15 +85,18 @@ func withSample(list []Sample, s Sample) []Sample {
 func (s *samples) add(next Sample) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.list = withSample(s.list, next); len(s.list) <= maxSamples {
+	s.list = withSample(s.list, next)
+	if len(s.list) <= maxSamples {
 		return
 	}
-	drop, least := 0, int64(math.MaxInt64)
+	drop := 0
+	least := int64(math.MaxInt64)
 	diff := func(a, b int) int64 { return int64(max(a-b, b-a)) }
 	for i := 1; i < len(s.list)-newestSamples; i++ {
 		a, b := s.list[i-1], s.list[i]
 		if area := (s.list[i+1].At - b.At) * (diff(a.Waiting, b.Waiting) + diff(a.Inside, b.Inside) + diff(a.AdmittedMinute, b.AdmittedMinute)); area < least {
-			drop, least = i, area
+			drop = i
+			least = area
 		}
 	}
 	s.list = slices.Delete(s.list, drop, drop+1)

@@ -52,7 +52,8 @@ func (s *signer) stateAfter(key []byte, pad byte, text []byte) []byte {
 func (s *signer) sign(text []byte) []byte {
 	state := s.inner
 	if rest, ok := bytes.CutPrefix(text, s.head); ok {
-		state, text = s.afterHead, rest
+		state = s.afterHead
+		text = rest
 	}
 	return s.finish(s.outer, s.finish(state, text))
 }

@@ -93,18 +93,23 @@ func (c *codec) parse(text string) (t token, ok bool) {
 	all := append(c.signed[:0], text...)
 	c.signed = all[:dot]
 	var err error
-	if c.mac, err = tokenEncoding.AppendDecode(c.mac[:0], all[dot+1:]); err != nil {
+	c.mac, err = tokenEncoding.AppendDecode(c.mac[:0], all[dot+1:])
+	if err != nil {
 		return t, false
 	}
-	decoded, encoded := c.payload[:0], c.signed[len(tokenPrefix):]
+	decoded := c.payload[:0]
+	encoded := c.signed[len(tokenPrefix):]
 	if s := c.last; s != nil && bytes.HasPrefix(c.signed, s.head) {
-		decoded, encoded = append(decoded, s.headPayload...), c.signed[len(s.head):]
+		decoded = append(decoded, s.headPayload...)
+		encoded = c.signed[len(s.head):]
 	}
-	if c.payload, err = tokenEncoding.AppendDecode(decoded, encoded); err != nil {
+	c.payload, err = tokenEncoding.AppendDecode(decoded, encoded)
+	if err != nil {
 		return t, false
 	}
 	rest, ok := bytes.CutPrefix(c.payload, []byte(`{"v":1,"k":`))
-	keyEnd, entrantEnd := bytes.IndexByte(rest, ','), bytes.LastIndexByte(rest, ',')-1
+	keyEnd := bytes.IndexByte(rest, ',')
+	entrantEnd := bytes.LastIndexByte(rest, ',') - 1
 	entrant := entrantEnd - hex.EncodedLen(len(t.entrant))
 	ticket := entrant - len(`","e":"`) - publicid.Len
 	if !ok || keyEnd < 0 || ticket < keyEnd {
@@ -112,7 +117,8 @@ func (c *codec) parse(text string) (t token, ok bool) {
 	}
 	key, keyErr := strconv.ParseUint(string(rest[:keyEnd]), 10, 32)
 	_, err = hex.Decode(t.entrant[:], rest[entrant:entrantEnd])
-	t.key, c.room = uint32(key), rest[keyEnd:ticket]
+	t.key = uint32(key)
+	c.room = rest[keyEnd:ticket]
 	t.ticket, ok = publicid.Parse(publicid.QueueTicket, string(rest[ticket:][:publicid.Len]))
 	return t, ok && keyErr == nil && err == nil
 }

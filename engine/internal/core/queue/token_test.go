@@ -144,7 +144,8 @@ func FuzzToken(f *testing.F) {
 // TestSignerIsHMAC signs texts that have all, some or none of the beginning that the signer has hashed already.
 func TestSignerIsHMAC(t *testing.T) {
 	r := testRoom(t, 2, 1)
-	s, token := newSigner(r, 7), []byte(r.Token(7, 42, [16]byte{1}, 0))
+	s := newSigner(r, 7)
+	token := []byte(r.Token(7, 42, [16]byte{1}, 0))
 	if !strings.HasPrefix(string(token), string(s.head)) || len(s.head) < 2*sha256.BlockSize {
 		t.Errorf("the signer expects %s at the beginning of %s", s.head, token)
 	}

@@ -45,7 +45,8 @@ type bookingWalk struct {
 // orders or a code it also gets bookings of other events than the query's, since their later parts may be in that event.
 func Bookings[T any](ctx context.Context, c *catalog.Catalog, q BookingQuery, read Read[T]) (out Page[T], err error) {
 	w := bookingWalk{BookingQuery: q}
-	if w.walk, err = newWalk(ctx, c, q.Scope, q.EventID); err == nil && (!q.Order.IsZero() || q.Code != nil) {
+	w.walk, err = newWalk(ctx, c, q.Scope, q.EventID)
+	if err == nil && (!q.Order.IsZero() || q.Code != nil) {
 		w.walk, err = newWalk(ctx, c, q.Scope, "")
 	}
 	if err == nil && q.After != "" {
@@ -85,7 +86,9 @@ func Bookings[T any](ctx context.Context, c *catalog.Catalog, q BookingQuery, re
 // scan sets found to the next bookings of a group, and advances past them.
 func (w *bookingWalk) scan(ctx context.Context, g *raftfsm.Group, want int) error {
 	w.sieve.Load()
-	switch w.found, w.want = w.found[:0], want; {
+	w.found = w.found[:0]
+	w.want = want
+	switch {
 	case w.SeatID != "":
 		return w.scanSeat(ctx)
 	case w.Code != nil:
@@ -107,7 +110,8 @@ func (w *bookingWalk) scanBookings(o *boxoffice.Office) {
 		case boxoffice.Wait:
 			return
 		case boxoffice.Skip:
-			w.at.event, w.at.number = w.at.event+1, 0
+			w.at.event++
+			w.at.number = 0
 			continue
 		}
 		scan := shard.BookingScan{
@@ -120,7 +124,8 @@ func (w *bookingWalk) scanBookings(o *boxoffice.Office) {
 		}
 		budget, w.at.number = scan.Look, scan.After
 		if scan.After >= s.Event(w.at.event).Bookings() {
-			w.at.event, w.at.number = w.at.event+1, 0
+			w.at.event++
+			w.at.number = 0
 		}
 	}
 }
@@ -128,13 +133,16 @@ func (w *bookingWalk) scanBookings(o *boxoffice.Office) {
 // scanOrders scans up to ScanAtOnce orders. It starts small and doubles, because matches beyond the page are wasted work.
 func (w *bookingWalk) scanOrders(o *boxoffice.Office) {
 	w.orders = min(max(2*w.orders, w.want), ScanAtOnce)
-	w.Order.After, w.Order.Budget, w.Order.Done = boxoffice.OrderAt{Event: w.at.event, Booking: w.at.number}, w.orders, false
+	w.Order.After = boxoffice.OrderAt{Event: w.at.event, Booking: w.at.number}
+	w.Order.Budget = w.orders
+	w.Order.Done = false
 	for _, at := range o.FindOrders(&w.Order, w.sieve, nil) {
 		if w.selects(o, at) {
 			w.found = append(w.found, position{w.at.group, at.Event, at.Booking})
 		}
 	}
-	if w.at.event, w.at.number = w.Order.After.Event, w.Order.After.Booking; w.Order.Done {
+	w.at.event, w.at.number = w.Order.After.Event, w.Order.After.Booking
+	if w.Order.Done {
 		w.at = position{group: w.at.group + 1}
 	}
 }

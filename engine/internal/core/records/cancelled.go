@@ -17,7 +17,8 @@ import (
 // one of its events was cancelled with refunds. The part's own record learns that only later, in the background. The groups of
 // all parts are read at the consistency level of ctx. A booking of one event costs one local read.
 func CancelledElsewhere(ctx context.Context, b Ref) (cancelled bool, err error) {
-	ref, set := b.Event, b.Event.Replicas
+	ref := b.Event
+	set := b.Event.Replicas
 	var info inventory.BookingInfo
 	var bundle shard.BundleInfo // links the parts of a multi-event booking
 	err = set.RetryAfterCatchUp(ctx, ref.Group, func() error {
@@ -44,7 +45,8 @@ func CancelledElsewhere(ctx context.Context, b Ref) (cancelled bool, err error) 
 	}
 	home, at := ref.Group, bundle.Number // the group that lists all parts, and the bundle's number there
 	if bundle.Home != 0 {                // here and in Part.Group, 0 means the group that stores the record
-		home, at = int(bundle.Home), bundle.At
+		home = int(bundle.Home)
+		at = bundle.At
 	}
 	err = view(home, func(o *boxoffice.Office) { bundle, _ = o.Seats().Bundle(at) })
 	isPart := func(p shard.Part) bool {

@@ -19,11 +19,15 @@ import (
 func (w *bookingWalk) scanCode(ctx context.Context, g *raftfsm.Group) error {
 	at := w.at
 	if skipped := (w.Code.FirstEvent(at.group) - at.event) % publicid.CodeTags; skipped > 0 { // only every CodeTags-th event can
-		at.event, at.number = at.event+skipped, 0
+		at.event += skipped
+		at.number = 0
 	}
-	exists, wanted, bookings := false, false, uint32(0)
+	exists := false
+	wanted := false
+	bookings := uint32(0)
 	if err := g.View(func(s *shard.State) {
-		if exists = int(at.event) < s.Events(); exists {
+		exists = int(at.event) < s.Events()
+		if exists {
 			wanted = !s.Deleted(at.event) && w.scope.Reaches(s.Facts(at.event).ID)
 		}
 		if wanted {
@@ -32,7 +36,8 @@ func (w *bookingWalk) scanCode(ctx context.Context, g *raftfsm.Group) error {
 	}); err != nil {
 		return err
 	}
-	if w.at = (position{group: at.group, event: at.event + 1}); !exists {
+	w.at = (position{group: at.group, event: at.event + 1})
+	if !exists {
 		w.at = position{group: at.group + 1}
 	}
 	if !wanted {

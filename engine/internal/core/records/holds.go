@@ -29,7 +29,8 @@ func Holds[T any](ctx context.Context, c *catalog.Catalog, q HoldQuery, read Rea
 	cursorScope := []string{"holds", q.EventID, q.HolderID} // a cursor is valid only for the same query
 	if q.After != "" {
 		var valid bool
-		if w.at, valid = parseCursor(q.After, cursorScope); !valid || !c.Replicas.Has(w.at.group) {
+		w.at, valid = parseCursor(q.After, cursorScope)
+		if !valid || !c.Replicas.Has(w.at.group) {
 			return out, input.ErrCursor
 		}
 	}
@@ -53,7 +54,9 @@ func Holds[T any](ctx context.Context, c *catalog.Catalog, q HoldQuery, read Rea
 		}
 		return true, nil
 	})
-	if out.Items, out.Incomplete = p.items, w.partial; p.more {
+	out.Items = p.items
+	out.Incomplete = w.partial
+	if p.more {
 		out.Next = p.last.cursor(cursorScope)
 	}
 	return out, err
@@ -78,13 +81,16 @@ func (w *walk) scanHolds(s *shard.State, holder string, now int64) (event uint32
 		if w.skipEvent(s) {
 			continue // out of the caller's scope
 		}
-		if event = w.at.event; !s.Archived(event) { // an archived event has no holds
+		event = w.at.event
+		if !s.Archived(event) { // an archived event has no holds
 			ev := s.Event(event)
-			if w.buf, w.at.number, budget = ev.HoldsOf(holder, now, w.at.number, budget, w.buf); w.at.number < ev.LastHold() {
+			w.buf, w.at.number, budget = ev.HoldsOf(holder, now, w.at.number, budget, w.buf)
+			if w.at.number < ev.LastHold() {
 				continue
 			}
 		}
-		w.at.event, w.at.number = event+1, 0
+		w.at.event = event + 1
+		w.at.number = 0
 	}
 	return event
 }

@@ -33,7 +33,8 @@ func Parts(ctx context.Context, home *catalog.Event, b *shard.BundleInfo) ([]Par
 	for i, p := range b.Parts {
 		ref, err := home.Catalog.ByNumber(ctx, cmp.Or(int(p.Group), home.Group), p.Event)
 		if errors.Is(err, shard.ErrUnknownEvent) && b.State == shard.BundleCancelled {
-			if parts[i], err = deletedPart(ctx, home, p); err == nil {
+			parts[i], err = deletedPart(ctx, home, p)
+			if err == nil {
 				continue
 			}
 		}
@@ -45,7 +46,8 @@ func Parts(ctx context.Context, home *catalog.Event, b *shard.BundleInfo) ([]Par
 		}
 		err = txn.Read(ctx, ref, func(v txn.View) error {
 			parts[i] = Part{Event: v.Event, Hold: p.Hold, Token: v.Inventory().Token(p.Hold), Version: v.Inventory().Version()}
-			if parts[i].Seats, parts[i].Booking = partSeats(v.Seats(), shard.Txn{Home: uint16(home.Group), Bundle: b.Number}, p); len(parts[i].Seats) == 0 && parts[i].Booking == 0 {
+			parts[i].Seats, parts[i].Booking = partSeats(v.Seats(), shard.Txn{Home: uint16(home.Group), Bundle: b.Number}, p)
+			if len(parts[i].Seats) == 0 && parts[i].Booking == 0 {
 				return inventory.ErrUnknownHold // this replica may be behind
 			}
 			return nil
@@ -94,7 +96,8 @@ type Ref struct {
 // WholeBooking returns the booking that contains one event's booking: the first part of its bundle, or else b itself. The
 // error is ErrUnknownBooking if the group of the first event does not know the bundle, or not yet.
 func WholeBooking(ctx context.Context, b Ref) (Ref, error) {
-	ref, set := b.Event, b.Event.Replicas
+	ref := b.Event
+	set := b.Event.Replicas
 	var info inventory.BookingInfo
 	var bundle shard.BundleInfo
 	if err := txn.Event(set, ref.Group, ref.No, func(s *shard.State) {
@@ -103,7 +106,8 @@ func WholeBooking(ctx context.Context, b Ref) (Ref, error) {
 	}); err != nil || bundle.Number == 0 {
 		return b, err
 	}
-	home, at := ref.Group, bundle.At
+	home := ref.Group
+	at := bundle.At
 	if bundle.Home != 0 {
 		home = int(bundle.Home)
 		if err := set.RetryAfterCatchUp(ctx, home, func() error {
@@ -169,7 +173,8 @@ func EachPart(ctx context.Context, whole Ref, fn func(v txn.View, booking uint32
 	var bundle shard.BundleInfo
 	if err := txn.Local(ctx, whole.Event, func(v txn.View) error {
 		info, _ := v.Inventory().BookingInfo(whole.Number)
-		if bundle, _ = v.Seats().Bundle(info.Bundle); info.Bundle != 0 {
+		bundle, _ = v.Seats().Bundle(info.Bundle)
+		if info.Bundle != 0 {
 			return nil
 		}
 		return fn(v, whole.Number)

@@ -34,7 +34,8 @@ func BookedParts(ctx context.Context, home *catalog.Event, b *shard.BundleInfo) 
 
 // awaitGroup waits until this node's replica of a part's group has the state that a bundle has in its home.
 func awaitGroup(ctx context.Context, home *catalog.Event, b *shard.BundleInfo, p shard.Part) error {
-	set, group := home.Replicas, int(p.Group)
+	set := home.Replicas
+	group := int(p.Group)
 	state, err := stateIn(home, b, group)
 	if err != nil || state == b.State {
 		return err
@@ -50,7 +51,8 @@ func awaitGroup(ctx context.Context, home *catalog.Event, b *shard.BundleInfo, p
 	if err := set.CatchUp(ctx, group, replicas.Linearizable); err != nil {
 		return err
 	}
-	if state, err = stateIn(home, b, group); err != nil {
+	state, err = stateIn(home, b, group)
+	if err != nil {
 		return err
 	}
 
@@ -60,7 +62,8 @@ func awaitGroup(ctx context.Context, home *catalog.Event, b *shard.BundleInfo, p
 		if err := set.CatchUp(ctx, group, replicas.Linearizable); err != nil {
 			return err
 		}
-		if state, err = stateIn(home, b, group); err != nil {
+		state, err = stateIn(home, b, group)
+		if err != nil {
 			return err
 		}
 	}

@@ -58,8 +58,10 @@ func newWalk(ctx context.Context, c *catalog.Catalog, scope *access.Identity, ev
 		if !scope.Reaches(eventID) {
 			return w, fmt.Errorf("%w: %s", shard.ErrUnknownEvent, eventID)
 		}
-		if w.onlyEvent, err = c.Visible(ctx, eventID); err == nil {
-			w.last, w.at = w.onlyEvent.Group, position{group: w.onlyEvent.Group, event: w.onlyEvent.No}
+		w.onlyEvent, err = c.Visible(ctx, eventID)
+		if err == nil {
+			w.last = w.onlyEvent.Group
+			w.at = position{group: w.onlyEvent.Group, event: w.onlyEvent.No}
 		}
 	}
 	return w, err
@@ -70,7 +72,8 @@ func newWalk(ctx context.Context, c *catalog.Catalog, scope *access.Identity, ev
 func (w *walk) run(ctx context.Context, step func(*raftfsm.Group) (more bool, err error)) error {
 	set := w.catalog.Replicas
 	for freshGroup := 0; w.at.group <= w.last; {
-		more, err := false, cmp.Or(ctx.Err(), replicas.Use(ctx, 0))
+		more := false
+		err := cmp.Or(ctx.Err(), replicas.Use(ctx, 0))
 		if err == nil && freshGroup != w.at.group {
 			freshGroup = w.at.group
 			err = set.AwaitFreshness(ctx, freshGroup)
@@ -79,7 +82,8 @@ func (w *walk) run(ctx context.Context, step func(*raftfsm.Group) (more bool, er
 			more, err = step(set.Reader(freshGroup))
 		}
 		if w.onlyEvent == nil && errors.Is(err, outcome.ErrHalted) {
-			w.at, w.partial = position{group: freshGroup + 1}, true
+			w.at = position{group: freshGroup + 1}
+			w.partial = true
 		} else if err != nil || !more {
 			return err
 		}
@@ -100,7 +104,8 @@ func (w *walk) leaveGroup(s *shard.State) bool {
 func (w *walk) skipEvent(s *shard.State) bool {
 	skip := !w.scope.Reaches(s.Facts(w.at.event).ID)
 	if skip {
-		w.at.event, w.at.number = w.at.event+1, 0
+		w.at.event++
+		w.at.number = 0
 	}
 	return skip
 }
@@ -133,7 +138,8 @@ func (p *page[T]) offer(at position, r Ref) error {
 	case len(p.items) == p.limit:
 		p.more = true
 	default:
-		p.items, p.last = append(p.items, item), at
+		p.items = append(p.items, item)
+		p.last = at
 	}
 	return err
 }

@@ -135,7 +135,8 @@ func (id *Identity) rename(dir, to string) error {
 	if err := backup.RenameVoter(dir, id.Groups, id.LogStore, to); err != nil {
 		return fmt.Errorf("usher: the node of %s could not be renamed to %q: %w", dir, to, err)
 	}
-	id.NodeIDs, id.RenameTo = []string{to}, ""
+	id.NodeIDs = []string{to}
+	id.RenameTo = ""
 	return id.Save(dir)
 }
 

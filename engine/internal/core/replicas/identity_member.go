@@ -44,7 +44,8 @@ func loadMember(w *DirSettings) (*Identity, error) {
 	} else {
 		alone := *w
 		alone.Replicas = 0
-		if id, err = loadIdentity(&alone); err != nil {
+		id, err = loadIdentity(&alone)
+		if err != nil {
 			return nil, err
 		}
 	}

@@ -35,7 +35,11 @@ func wantMismatch(t *testing.T, err error, field string) {
 // TestLoad: a new directory gets the wanted settings, and keeps them.
 func TestLoad(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "data")
-	made, err := loadIdentity(wanted(dir, func(w *DirSettings) { w.Replicas, w.Groups, w.LogStore = 3, 5, store.Bolt }))
+	made, err := loadIdentity(wanted(dir, func(w *DirSettings) {
+		w.Replicas = 3
+		w.Groups = 5
+		w.LogStore = store.Bolt
+	}))
 	if err != nil || !slices.Equal(made.NodeIDs, []string{"replica-0", "replica-1", "replica-2"}) || made.Groups != 5 || made.LogStore != store.Bolt {
 		t.Fatalf("made %+v, %v", made, err)
 	}
@@ -103,7 +107,10 @@ func TestLoadMember(t *testing.T) {
 	}
 	_, err = loadMember(as("n3"))
 	wantMismatch(t, err, "Cluster.NodeID")
-	if again, err := loadMember(wanted(dir, func(w *DirSettings) { w.Groups, w.Voters = 3, 5 })); err != nil || again.NodeIDs[0] != "n2" || again.Groups != defaultGroups || again.Member.Voters != 3 {
+	if again, err := loadMember(wanted(dir, func(w *DirSettings) {
+		w.Groups = 3
+		w.Voters = 5
+	})); err != nil || again.NodeIDs[0] != "n2" || again.Groups != defaultGroups || again.Member.Voters != 3 {
 		t.Errorf("settings for new folders changed one: %+v, %v", again, err)
 	}
 }

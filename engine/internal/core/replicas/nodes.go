@@ -45,12 +45,16 @@ func OpenNodes(ctx context.Context, cfg NodeConfig, set *Set) (*disk.DirLock, er
 
 func (o *opener) open(ctx context.Context) (err error) {
 	if cfg := o.Node; cfg.InMemory {
-		cfg.NodeID, cfg.Voters, cfg.Groups, cfg.LogStore = "memory", []string{"memory"}, cmp.Or(cfg.Groups, 1), ""
+		cfg.NodeID = "memory"
+		cfg.Voters = []string{"memory"}
+		cfg.Groups = cmp.Or(cfg.Groups, 1)
+		cfg.LogStore = ""
 		return o.add(cfg)
 	}
 	// The lock comes first: without it, two engines could create an identity at the same moment, and one
 	// would then use a log that belongs to the other.
-	if o.lock, err = disk.LockDir(o.Node.Dir); err != nil {
+	o.lock, err = disk.LockDir(o.Node.Dir)
+	if err != nil {
 		return err
 	}
 	if why := disk.Misplaced(o.Node.Dir); why != "" {
@@ -69,7 +73,10 @@ func (o *opener) open(ctx context.Context) (err error) {
 		return o.openSeveral(id)
 	}
 	cfg := o.nodeConfig(id, 0)
-	cfg.Voters, cfg.Resolve, cfg.Lock, o.lock = id.NodeIDs, func(string) (string, error) { return "", nil }, o.lock, nil
+	cfg.Voters = id.NodeIDs
+	cfg.Resolve = func(string) (string, error) { return "", nil }
+	cfg.Lock = o.lock
+	o.lock = nil
 	return o.add(cfg)
 }
 
@@ -85,7 +92,9 @@ func (o *opener) wanted() *DirSettings {
 // nodeConfig returns the settings of replica i of a data directory.
 func (o *opener) nodeConfig(id *Identity, i int) raftfsm.Config {
 	cfg := o.Node
-	cfg.NodeID, cfg.Groups, cfg.LogStore = id.NodeIDs[i], id.Groups, id.LogStore
+	cfg.NodeID = id.NodeIDs[i]
+	cfg.Groups = id.Groups
+	cfg.LogStore = id.LogStore
 	return cfg
 }
 
@@ -109,10 +118,14 @@ func (o *opener) openSeveral(id *Identity) error {
 	var wg sync.WaitGroup
 	for i := range nodes {
 		cfg := o.nodeConfig(id, i)
-		cfg.Dir, cfg.Voters, cfg.Listener, cfg.SameProcess = filepath.Join(cfg.Dir, cfg.NodeID), id.NodeIDs, listeners[i], true
+		cfg.Dir = filepath.Join(cfg.Dir, cfg.NodeID)
+		cfg.Voters = id.NodeIDs
+		cfg.Listener = listeners[i]
+		cfg.SameProcess = true
 		cfg.Resolve = func(n string) (string, error) { return addrs[n], nil }
 		wg.Go(func() {
-			if nodes[i], errs[i] = raftfsm.OpenNode(cfg); errs[i] != nil {
+			nodes[i], errs[i] = raftfsm.OpenNode(cfg)
+			if errs[i] != nil {
 				errs[i] = fmt.Errorf("%s: %w", cfg.NodeID, errs[i])
 			}
 		})

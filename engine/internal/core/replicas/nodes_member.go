@@ -52,7 +52,9 @@ func (o *opener) openMember(ctx context.Context) error {
 		return errors.Join(err, port.Close())
 	}
 	cfg := o.nodeConfig(id, 0)
-	cfg.Lock, cfg.MustExist, o.lock = o.lock, true, nil
+	cfg.Lock = o.lock
+	cfg.MustExist = true
+	o.lock = nil
 	cfg.Cluster = &raftfsm.ClusterConfig{
 		Port: port, Join: c.Join, ReplaceAfter: c.ReplaceAfter, Selling: c.Selling, Joined: id.Joined(),
 	}
@@ -66,7 +68,8 @@ func (o *opener) openPort(c *Cluster, id *Identity) (*bootstrap.Port, error) {
 	ln := c.Listener
 	var err error
 	if ln == nil {
-		if ln, err = bootstrap.Listen(c.Listen, c.Insecure); err != nil {
+		ln, err = bootstrap.Listen(c.Listen, c.Insecure)
+		if err != nil {
 			return nil, fmt.Errorf("usher: cannot open the port for other nodes: %w", err)
 		}
 	}
@@ -123,7 +126,10 @@ func (o *opener) assemble(ctx context.Context, port *bootstrap.Port, id *Identit
 		o.Node.Logger.Info("usher: this node has lost its data, so it joins the cluster under a new name", "was", id.NodeIDs[0], "node", j.NodeID)
 		id.NodeIDs = []string{j.NodeID}
 	}
-	id.Groups, id.Member.Cluster, id.Member.Founders, id.Member.Voters = j.Groups, j.Cluster, j.Founders, j.Voters
+	id.Groups = j.Groups
+	id.Member.Cluster = j.Cluster
+	id.Member.Founders = j.Founders
+	id.Member.Voters = j.Voters
 	o.Node.Logger.Info("usher: this node belongs to a cluster", "cluster", j.Cluster, "founded_it", len(j.Founders) > 0, "groups", j.Groups)
 	if err := id.Save(o.Node.Dir); err != nil {
 		return err

@@ -18,7 +18,10 @@ func TestSignal(t *testing.T) {
 	t.Parallel()
 	var m Signal
 	m.Raise(3) // nobody waits, so this has no effect
-	one, same, other, every := m.Group(3), m.Group(3), m.Group(4), m.AnyGroup()
+	one := m.Group(3)
+	same := m.Group(3)
+	other := m.Group(4)
+	every := m.AnyGroup()
 	if closedNow(one) || closedNow(every) {
 		t.Fatal("a raise before the wait woke it")
 	}

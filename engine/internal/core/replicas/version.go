@@ -34,7 +34,8 @@ func (s *Set) AwaitVersion(ctx context.Context, want uint32, feature string) err
 		if err != nil || version >= want {
 			return err
 		}
-		if Pause(ctx); time.Now().After(end) || !s.backOff(ctx) {
+		Pause(ctx)
+		if time.Now().After(end) || !s.backOff(ctx) {
 			return &versionError{feature, want, version}
 		}
 	}
@@ -63,7 +64,8 @@ func (s *Set) Version(ctx context.Context, want uint32) (version uint32, err err
 	if s.alone {
 		return want, nil
 	}
-	if version = s.version.Load(); version >= want {
+	version = s.version.Load()
+	if version >= want {
 		return version, nil
 	}
 	read := func(d *directory.Directory) { version = d.ClusterVersion() }

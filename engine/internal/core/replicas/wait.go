@@ -26,7 +26,8 @@ func (s *Set) BeginWait(ctx context.Context, stage timing.Stage, group int) (con
 
 // End ends the wait. err is nil or an error of consensus.
 func (w Wait) End(err error) {
-	if w.timed.End(); w.span != nil {
+	w.timed.End()
+	if w.span != nil {
 		telemetry.EndSpan(w.span, err)
 	}
 }

@@ -23,14 +23,16 @@ type numberedSeat struct {
 
 // CategoryPrices takes a scan of the chart, which is indexed by the log's numbers.
 func (s *Settings) CategoryPrices(x *chart.Index) *CategoryPrices {
-	c, shown := &CategoryPrices{s, s.Pricing().List(), map[string][]numberedSeat{}, map[string]bool{}}, x.Shown()
+	c := &CategoryPrices{s, s.Pricing().List(), map[string][]numberedSeat{}, map[string]bool{}}
+	shown := x.Shown()
 	last := ""
 	for i := range uint32(shown.Len()) {
 		seat := shown.Seat(i)
 		if _, own := s.SeatPrices[seat.SeatID]; own {
 			c.ownPrice[seat.Category] = append(c.ownPrice[seat.Category], numberedSeat{seat.SeatID, x.Number(i)})
 		} else if i == 0 || seat.Category != last {
-			c.plain[seat.Category], last = true, seat.Category
+			c.plain[seat.Category] = true
+			last = seat.Category
 		}
 	}
 	for _, a := range shown.Areas() {
@@ -62,7 +64,8 @@ type PriceRange struct {
 // Low is the price of the cheapest of the free places, or of all places if none is free. High is always that of all places, because
 // the log compares a request's maximum price with it.
 func (c *CategoryPrices) Range(category, channel, ticketType string, free ...FreePlaces) PriceRange {
-	r, lowestFree := PriceRange{Low: math.MaxInt64}, int64(math.MaxInt64)
+	r := PriceRange{Low: math.MaxInt64}
+	lowestFree := int64(math.MaxInt64)
 	add := func(seatID, channel string) int64 {
 		price, plusTax := c.list.FirstPrice(pricing.Place{SeatID: seatID, Category: category, Channel: channel, Type: ticketType})
 		r = PriceRange{min(r.Low, price), max(r.High, price), r.PlusTax || plusTax}

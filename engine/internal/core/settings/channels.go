@@ -71,9 +71,11 @@ func (d *channelEditor) change(name string, want eventspec.Channel) (c inventory
 		if other, twice := d.keys[want.Key]; twice {
 			return c, input.Invalid("key", "is that of the channel %s as well", other)
 		}
-		d.keys[want.Key], c.Hash = name, ChannelHash(d.eventID, want.Key)
+		c.Hash = ChannelHash(d.eventID, want.Key)
+		d.keys[want.Key] = name
 	}
-	if c.Seats, err = d.namedSeats(name, want.SeatIDs); err != nil {
+	c.Seats, err = d.namedSeats(name, want.SeatIDs)
+	if err != nil {
 		return c, err
 	}
 	c.IfFree, err = d.seatsOfSections(name, want.Sections)
@@ -136,7 +138,8 @@ func (s *Settings) SetInitialChannels(want map[string]eventspec.Channel, x *char
 	if len(changes) == 0 {
 		return err
 	}
-	if s.FirstChannels = fields.Append(nil, &changes); len(s.FirstChannels) > inventory.MaxMetaLen/2 {
+	s.FirstChannels = fields.Append(nil, &changes)
+	if len(s.FirstChannels) > inventory.MaxMetaLen/2 {
 		return ErrChannelsTooLarge
 	}
 	return nil

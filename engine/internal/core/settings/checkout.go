@@ -20,7 +20,8 @@ func (s *Settings) fillCheckout() error {
 		return nil
 	}
 	c := *s.Checkout // a copy, so that the caller's struct is not modified
-	c.TermsURL, s.Checkout = strings.TrimSpace(c.TermsURL), &c
+	s.Checkout = &c
+	c.TermsURL = strings.TrimSpace(c.TermsURL)
 	ask := func(field string, v eventspec.Ask) error {
 		return input.OneOf("checkout."+field, v, eventspec.Optional, eventspec.Required)
 	}

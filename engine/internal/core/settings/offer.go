@@ -48,11 +48,15 @@ func (s *Settings) StaffPrices() eventspec.PriceSettings {
 func (s *Settings) BuyerPrices(channels []string) eventspec.PriceSettings {
 	p := s.StaffPrices()
 	maps.DeleteFunc(p.ChannelPrices, func(name string, _ pricing.ChannelPrices) bool { return !slices.Contains(channels, name) })
-	if p.ReservedTypes = nil; len(s.ReservedTypes) == 0 {
+	p.ReservedTypes = nil
+	if len(s.ReservedTypes) == 0 {
 		return p
 	}
-	hidden, types := s.hides(channels), s.TypesFor(channels)
-	p.TicketTypes, p.TicketRules, p.TicketTypeInfo = types.TicketTypes, types.TicketRules, without(p.TicketTypeInfo, hidden)
+	hidden := s.hides(channels)
+	types := s.TypesFor(channels)
+	p.TicketTypeInfo = without(p.TicketTypeInfo, hidden)
+	p.TicketTypes = types.TicketTypes
+	p.TicketRules = types.TicketRules
 	for name, c := range p.ChannelPrices {
 		c.TicketTypes = without(c.TicketTypes, hidden)
 		p.ChannelPrices[name] = c
@@ -74,7 +78,8 @@ func without[V any](m map[string]V, hidden func(name string) bool) map[string]V 
 // checkReserved validates ReservedTypes. Each ticket type must exist, but its channels may be created later.
 func (s *Settings) checkReserved() error {
 	for _, name := range input.SortedKeys(s.ReservedTypes) {
-		field, channels := "reserved_types."+name, s.ReservedTypes[name].Channels
+		field := "reserved_types." + name
+		channels := s.ReservedTypes[name].Channels
 		if err := s.Pricing().CheckType(field, name); err != nil {
 			return err
 		}

@@ -16,7 +16,8 @@ func (s *Settings) OfferRules(x *chart.Index) *inventory.OfferRules {
 	if s.Limits != nil {
 		r.Min, r.Max = uint32(s.Limits.MinPerClaim), uint32(s.Limits.MaxPerClaim)
 	}
-	prices, categories := s.CategoryPrices(x), x.Chart().Categories
+	prices := s.CategoryPrices(x)
+	categories := x.Chart().Categories
 	categories = categories[:min(len(categories), inventory.MaxOfferCategories)]
 	for i, c := range categories {
 		if prices.Has(c.Name) {
@@ -26,7 +27,8 @@ func (s *Settings) OfferRules(x *chart.Index) *inventory.OfferRules {
 	channels := s.channelsWithOwnOffers()
 	r.Types = input.SortedKeys(without(s.TicketTypes, s.hides(channels)))
 	r.Types = r.Types[:min(len(r.Types), inventory.MaxOfferTypes)]
-	types, room := append([]string{""}, r.Types...), inventory.MaxOfferPrices
+	types := append([]string{""}, r.Types...)
+	room := inventory.MaxOfferPrices
 	for i := 0; i < len(r.Types) && len(s.TicketRules) > 0; i++ {
 		r.Company = append(r.Company, s.companyOf(r.Types[i], types))
 	}
@@ -37,7 +39,8 @@ func (s *Settings) OfferRules(x *chart.Index) *inventory.OfferRules {
 				l.Hidden |= 1 << i
 			}
 		}
-		if room -= len(categories) * len(types); room >= 0 {
+		room -= len(categories) * len(types)
+		if room >= 0 {
 			l.Prices = prices.highest(categories, channel, types)
 		}
 		r.Lists = append(r.Lists, l)

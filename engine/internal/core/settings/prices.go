@@ -43,9 +43,11 @@ func (s *Settings) SamePrices(t *Settings) bool {
 	if s.onlyByCategory() && t.onlyByCategory() {
 		return maps.Equal(s.Prices, t.Prices) && s.Rounded == t.Rounded
 	}
-	a, b := s.Pricing(), t.Pricing()
+	a := s.Pricing()
+	b := t.Pricing()
 	sameCurrency := a.Currency() == b.Currency()
-	a.Vouchers, b.Vouchers = nil, nil
+	a.Vouchers = nil
+	b.Vouchers = nil
 	a.Fees, b.Fees = withoutDisplayNames(a.Fees), withoutDisplayNames(b.Fees)
 	return sameCurrency && sameJSON(a, b)
 }
@@ -112,7 +114,9 @@ func CheckRenamedCategories(renamed map[string]string, from, to *chart.Chart) er
 	if len(renamed) == 0 {
 		return nil
 	}
-	old, next, renamedFrom := categoryNames(from), categoryNames(to), make(map[string]string)
+	old := categoryNames(from)
+	next := categoryNames(to)
+	renamedFrom := make(map[string]string)
 	for _, oldName := range input.SortedKeys(renamed) {
 		newName := renamed[oldName]
 		switch other, twice := renamedFrom[newName]; {
@@ -140,7 +144,8 @@ func categoryNames(c *chart.Chart) map[string]bool {
 // new ids of seats, and categories the new names of categories.
 func (s *Settings) OnChart(chartID string, x *chart.Index, renamed, categories map[string]string, newPrices map[string]payment.Money) *Settings {
 	next := *s
-	next.ChartID, next.PriceSettings = chartID, clonePrices(&s.PriceSettings)
+	next.ChartID = chartID
+	next.PriceSettings = clonePrices(&s.PriceSettings)
 	inChart := categoryNames(x.Shown().Chart())
 	fit := func(old map[string]payment.Money) map[string]payment.Money {
 		prices := maps.Clone(old)
@@ -170,7 +175,8 @@ func (s *Settings) OnChart(chartID string, x *chart.Index, renamed, categories m
 		next.Packages[name] = p
 	}
 	next.renameSeatPrices(renamed, x)
-	if next.Prices = fit(s.Prices); next.Prices == nil && len(newPrices) > 0 {
+	next.Prices = fit(s.Prices)
+	if next.Prices == nil && len(newPrices) > 0 {
 		next.Prices = make(map[string]payment.Money)
 	}
 	maps.Copy(next.Prices, newPrices)

@@ -40,7 +40,8 @@ func (s *Settings) starts() ([]time.Time, error) {
 		if err != nil || len(s.ShowTime) != 5 || strings.Contains(s.ShowTime, " ") {
 			return nil, input.Invalid("show_time", "%q is not a real time as HH:MM", s.ShowTime)
 		}
-		if found = localtime.Occurrences(clock, zone); len(found) == 0 {
+		found = localtime.Occurrences(clock, zone)
+		if len(found) == 0 {
 			return nil, input.Invalid("show_time", "%s does not exist on %s in %s: clocks go forward", s.ShowTime, s.EventDate, s.Timezone)
 		}
 	}
@@ -89,7 +90,8 @@ func (s *Settings) checkSale() error {
 			continue
 		}
 		t := (*f.at).UTC().Truncate(time.Millisecond)
-		if *f.at = &t; t.Year() < 1970 || t.Year() > 9999 {
+		*f.at = &t
+		if t.Year() < 1970 || t.Year() > 9999 {
 			return input.Invalid(f.name, "is not between the years 1970 and 9999")
 		}
 	}

@@ -126,7 +126,8 @@ func (s *Settings) Relative(t time.Time) string {
 func distance(t, start time.Time) string {
 	minutes, side := (t.Unix()-start.Unix())/60, "after" // a Duration ends at 292 years
 	if minutes < 0 {
-		minutes, side = -minutes, "before"
+		minutes = -minutes
+		side = "before"
 	}
 	var span string
 	switch {

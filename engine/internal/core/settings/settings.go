@@ -49,10 +49,13 @@ func (s *Settings) Changed(spec *eventspec.Spec) (*Settings, error) { return fro
 
 func fromSpec(spec *eventspec.Spec, old *Settings) (*Settings, error) {
 	s := &Settings{Spec: *spec}
-	if s.Channels = nil; old != nil {
+	s.Channels = nil
+	if old != nil {
 		s.Packages = old.Packages
 	}
-	s.Timezone, s.HoldSeconds, s.Strategy = cmp.Or(s.Timezone, "UTC"), cmp.Or(s.HoldSeconds, defaultHoldSeconds), cmp.Or(s.Strategy, eventspec.ModeDirect)
+	s.Timezone = cmp.Or(s.Timezone, "UTC")
+	s.HoldSeconds = cmp.Or(s.HoldSeconds, defaultHoldSeconds)
+	s.Strategy = cmp.Or(s.Strategy, eventspec.ModeDirect)
 	if err := cmp.Or(input.CheckID("venue_id", s.VenueID), s.fillStandalone(old), input.CheckOptionalID("series", s.Series)); err != nil {
 		return nil, err
 	}
@@ -93,7 +96,8 @@ func tooLarge(meta []byte) error {
 	var all map[string]json.RawMessage
 	_ = json.Unmarshal(meta, &all) // it was just encoded
 	field := slices.MaxFunc(input.SortedKeys(all), func(a, b string) int { return len(all[a]) - len(all[b]) })
-	size, advice := len(all[field]), ""
+	size := len(all[field])
+	advice := ""
 	switch field {
 	case "first_channels":
 		field = "channels"

@@ -22,7 +22,8 @@ func isLimited(t *eventspec.TicketTypeInfo) bool {
 func (s *Settings) fillTypeLimits() error {
 	s.TicketTypeInfo = maps.Clone(s.TicketTypeInfo)
 	for _, name := range input.SortedKeys(s.TicketTypeInfo) {
-		t, field := s.TicketTypeInfo[name], "ticket_type_info."+name
+		t := s.TicketTypeInfo[name]
+		field := "ticket_type_info." + name
 		if name == "" && (isLimited(&t) || t.Preselect) {
 			return input.Invalid(field, "is the base type, which is on sale whenever the event is: it cannot have from, until, tickets or preselect")
 		}

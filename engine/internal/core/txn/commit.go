@@ -82,7 +82,8 @@ func Commit[T any](ctx context.Context, op Op[T], explain func(*catalog.Event, *
 		}
 	}
 	if err != nil {
-		if res, err = r.Reject(ctx, err); err != nil {
+		res, err = r.Reject(ctx, err)
+		if err != nil {
 			return none, err
 		}
 	}
@@ -119,7 +120,8 @@ func (op *Op[T]) decide(ctx context.Context, r *Request) (res shard.Result, err 
 			if err := op.setFingerprint(r); err != nil {
 				return err
 			}
-			if replayed = op.Optimistic && r.Recall(&res); replayed {
+			replayed = op.Optimistic && r.Recall(&res)
+			if replayed {
 				return nil
 			}
 			if op.Optimistic && op.IfVersion != 0 && op.IfVersion != ref.Version {
@@ -135,7 +137,8 @@ func (op *Op[T]) decide(ctx context.Context, r *Request) (res shard.Result, err 
 		case err != nil || replayed:
 			return res, err
 		}
-		if res, err = r.Propose(ctx, cmd, !op.AtMostOnce); err != nil || !mayRetry || !isConflict(res.Err) {
+		res, err = r.Propose(ctx, cmd, !op.AtMostOnce)
+		if err != nil || !mayRetry || !isConflict(res.Err) {
 			return res, err
 		}
 	}

@@ -54,7 +54,8 @@ func (k Key) OfSubject(subject string) (hash [16]byte) {
 
 // OrRandom is OfSubject, but random for an empty key, so that the command can be proposed again if its result is lost.
 func (k Key) OrRandom(subject string) (hash [16]byte) {
-	if hash = k.OfSubject(subject); k.Value == "" {
+	hash = k.OfSubject(subject)
+	if k.Value == "" {
 		rand.Read(hash[:])
 	}
 	return hash
@@ -74,7 +75,8 @@ func (k *Key) For(ctx context.Context, ref *catalog.Event, fields ...string) (ke
 // Request returns a request whose key has no fingerprint yet: SetFields or SetNumberedFields follows. An empty key gives the zero
 // inventory.Key, and a request that is not prepaid.
 func (k *Key) Request(ctx context.Context, ref *catalog.Event, prepaid bool) (r Request, err error) {
-	if r.Event = ref; k.Value != "" {
+	r.Event = ref
+	if k.Value != "" {
 		r.Prepaid = prepaid
 		r.Key.Hash, r.Former, err = k.Hash(ctx, ref)
 	}
@@ -92,10 +94,12 @@ func (k *Key) SetFields(r *Request, fields ...string) {
 // SetNumberedFields is SetFields for a request with two fingerprints: see Op.NumberedFields. resolved is false if the request names
 // something that has no number now.
 func (k *Key) SetNumberedFields(r *Request, asSent, numbered []string, resolved bool) {
-	if r.unresolved = !resolved; r.unresolved {
+	r.unresolved = !resolved
+	if r.unresolved {
 		numbered = asSent
 	}
-	if k.SetFields(r, numbered...); k.Value != "" && r.Event.Replicas.Supports(raftfsm.Version16) {
+	k.SetFields(r, numbered...)
+	if k.Value != "" && r.Event.Replicas.Supports(raftfsm.Version16) {
 		r.Key.AddPrint(input.Fingerprint(asSent...))
 	}
 }

@@ -33,7 +33,8 @@ func WithNightsAnd(ctx context.Context, ref *catalog.Event, booking uint32, also
 					missing = append(missing, no)
 				}
 			}
-			v.others, others[v.No] = others, v.Event
+			v.others = others
+			others[v.No] = v.Event
 			if b := v.Bundle(booking); b.InOneGroup() {
 				for _, p := range b.Parts {
 					need(p.Event)

@@ -53,7 +53,8 @@ func Confirm(ctx context.Context, ref *catalog.Event, fn func(*catalog.Event) er
 	again := false
 	return ref.Replicas.RetryAfterCatchUp(ctx, ref.Group, func() (err error) {
 		if again {
-			if ref, err = ref.Catalog.Local(ctx, ref); err != nil {
+			ref, err = ref.Catalog.Local(ctx, ref)
+			if err != nil {
 				return err
 			}
 		}
@@ -75,14 +76,16 @@ func local(ctx context.Context, ref *catalog.Event, fn func(View) error) error {
 		stale := false
 		g := ref.Replicas.Reader(ref.Group)
 		viewErr := g.ViewOffice(func(o *boxoffice.Office) {
-			if stale = o.SettingsVersion(ref.No) != ref.Version; !stale {
+			stale = o.SettingsVersion(ref.No) != ref.Version
+			if !stale {
 				err = fn(View{ref, o, g.Now(), nil})
 			}
 		})
 		if !stale {
 			return cmp.Or(viewErr, err)
 		}
-		if ref, err = ref.Catalog.Reload(ctx, ref); err != nil {
+		ref, err = ref.Catalog.Reload(ctx, ref)
+		if err != nil {
 			return err
 		}
 	}

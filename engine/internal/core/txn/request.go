@@ -71,7 +71,8 @@ func (r *Request) Reject(ctx context.Context, cause error) (res shard.Result, er
 			return res, cmp.Or(err, cause)
 		}
 		reason := encodeRejection(cause)
-		if res, err = r.Propose(ctx, &shard.Reject{Event: r.Event.No, Key: r.Key, Reason: reason}, true); err != nil {
+		res, err = r.Propose(ctx, &shard.Reject{Event: r.Event.No, Key: r.Key, Reason: reason}, true)
+		if err != nil {
 			return res, err
 		}
 		if res.Err == nil && !res.Replayed {

@@ -75,9 +75,11 @@ func (t *Tracker) Follow(holder string) {
 	f := t.followers[holder]
 	if f == nil {
 		f = &follower{holder: holder}
-		t.followers[holder], t.newcomers[holder] = f, f
+		t.followers[holder] = f
+		t.newcomers[holder] = f
 	}
-	f.reported, t.dirty[f] = nil, struct{}{}
+	f.reported = nil
+	t.dirty[f] = struct{}{}
 }
 
 // Unfollow ends all Follows of a holder.
@@ -132,8 +134,10 @@ func (t *Tracker) Poll(ctx context.Context, ref *catalog.Event) (changed []Holdi
 		if err != nil {
 			return changed, err
 		}
-		if delete(t.dirty, f); f.reported == nil || !current.equal(f.reported) {
-			f.reported, changed = current, append(changed, *current)
+		delete(t.dirty, f)
+		if f.reported == nil || !current.equal(f.reported) {
+			f.reported = current
+			changed = append(changed, *current)
 		}
 	}
 	t.dirty = set{} // iterating over a map takes as long as when it was largest

@@ -47,7 +47,8 @@ func (t *Tracker) begin(ctx context.Context, ref *catalog.Event) error {
 		return err
 	}
 	t.reset(ref.Epoch)
-	t.at, t.seq = at, seq
+	t.at = at
+	t.seq = seq
 	return nil
 }
 
@@ -69,9 +70,11 @@ func (t *Tracker) scanNewRecords(ctx context.Context, ref *catalog.Event) error 
 
 // scan adds the records after at to their holders in among, and advances at. It returns true if there may be more.
 func (t *Tracker) scan(v txn.View, among map[string]*follower, at *position) bool {
-	ev, budget := v.Inventory(), records.ScanAtOnce
+	ev := v.Inventory()
+	budget := records.ScanAtOnce
 	for ; at.hold < ev.LastHold() && budget > 0; budget-- {
-		if at.hold = ev.NextHeld(at.hold); at.hold == 0 {
+		at.hold = ev.NextHeld(at.hold)
+		if at.hold == 0 {
 			at.hold = ev.LastHold()
 			break
 		}
@@ -107,7 +110,8 @@ func (t *Tracker) findAccepted(ctx context.Context, ref *catalog.Event) error {
 	if len(t.pending) == 0 {
 		return nil
 	}
-	kept, left := t.pending[:0], t.pending
+	kept := t.pending[:0]
+	left := t.pending
 	err := inSteps(ctx, ref, func(v txn.View) bool {
 		step := min(len(left), records.ScanAtOnce)
 		for _, n := range left[:step] {
@@ -133,7 +137,8 @@ func (t *Tracker) noteBooking(v txn.View, among map[string]*follower, n uint32) 
 		return
 	}
 	var dropped uint32
-	t.owners[n], t.dirty[f] = f, struct{}{}
+	t.owners[n] = f
+	t.dirty[f] = struct{}{}
 	f.bookings, dropped = f.add(f.bookings, n)
 	t.disown(f, dropped)
 }
@@ -146,7 +151,8 @@ func (f *follower) add(list []uint32, n uint32) (_ []uint32, dropped uint32) {
 	if len(list) <= MaxHoldings {
 		return list, 0
 	}
-	f.truncated, dropped = true, list[0]
+	f.truncated = true
+	dropped = list[0]
 	return slices.Delete(list, 0, 1), dropped
 }
 
@@ -162,7 +168,8 @@ func (t *Tracker) readFeed(ctx context.Context, ref *catalog.Event) error {
 		}
 		changes = v.Seats().FeedOf(onlyEvent, t.seq, comparedAtOnce, changes[:0])
 		for _, c := range changes {
-			if t.seq = c.Seq; c.Booking == 0 {
+			t.seq = c.Seq
+			if c.Booking == 0 {
 				continue
 			}
 			if f := t.owners[c.Booking]; f != nil {

@@ -30,14 +30,17 @@ func (s *Server) SetDispute(intentID, status string, amount int64) error {
 func (s *Server) setDispute(pi *intent, status string, amount int64) {
 	kind := "charge.dispute.updated"
 	if pi.dispute == nil {
-		kind, pi.dispute = "charge.dispute.created", &dispute{dueBy: time.Now().AddDate(0, 0, 7).Unix()}
+		kind = "charge.dispute.created"
+		pi.dispute = &dispute{dueBy: time.Now().AddDate(0, 0, 7).Unix()}
 	} else if status == "won" || status == "lost" {
 		kind = "charge.dispute.closed"
 	}
-	pi.dispute.status, pi.dispute.amount = status, amount
+	pi.dispute.status = status
+	pi.dispute.amount = amount
 	for _, r := range pi.refunds {
 		if r.status == refundPending && pi.inDispute() {
-			r.status, r.why = refundFailed, "charge_for_pending_refund_disputed"
+			r.status = refundFailed
+			r.why = "charge_for_pending_refund_disputed"
 			s.sendRefundEvent("refund.failed", pi, r)
 		}
 	}

@@ -100,7 +100,8 @@ func (s *Server) create(form url.Values) response {
 		return failed(http.StatusBadRequest, apiError{Type: invalid, Param: "capture_method", Message: "only manual is done here"})
 	}
 	pi := &intent{id: s.nextID("pi"), status: requiresMethod, amount: amount, currency: form.Get("currency"), metadata: metadataOf(form), created: time.Now().Unix()}
-	pi.methodType, pi.captureMethod = "card", "manual"
+	pi.methodType = "card"
+	pi.captureMethod = "manual"
 	s.intents[pi.id] = pi
 	s.order = append(s.order, pi)
 	return done(pi.id, pi.object(chargeID))
@@ -120,7 +121,9 @@ func (s *Server) confirm(pi *intent, form url.Values) response {
 	if e := pi.setMethodType(method, form); e != nil {
 		return failed(http.StatusBadRequest, *e)
 	}
-	pi.method, pi.lastError, pi.sdk = method, nil, form.Get("use_stripe_sdk") == "true"
+	pi.method = method
+	pi.lastError = nil
+	pi.sdk = form.Get("use_stripe_sdk") == "true"
 	if why, ok := strings.CutPrefix(method, "pm_card_chargeDeclined"); ok {
 		e := apiError{Type: cardError, Code: "card_declined", DeclineCode: declineCode(why), Message: "Your card was declined."}
 		s.decline(pi, e)
@@ -152,7 +155,8 @@ func declineCode(why string) string {
 }
 
 func (s *Server) authorize(pi *intent) {
-	pi.status, pi.charge = requiresCapture, s.nextID("ch")
+	pi.status = requiresCapture
+	pi.charge = s.nextID("ch")
 	if pi.captureMethod != "manual" {
 		s.capture(pi)
 		return
@@ -161,7 +165,8 @@ func (s *Server) authorize(pi *intent) {
 }
 
 func (s *Server) decline(pi *intent, e apiError) {
-	pi.status, pi.lastError = requiresMethod, &e
+	pi.status = requiresMethod
+	pi.lastError = &e
 	s.sendEvent("payment_intent.payment_failed", pi)
 }
 

@@ -27,7 +27,8 @@ type usage struct {
 func (s *Server) limited(op Op, now time.Time) (reason string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	u, l := &s.usage, &s.cfg.Limits
+	u := &s.usage
+	l := &s.cfg.Limits
 	recent := func(all []time.Time) []time.Time {
 		for len(all) > 0 && now.Sub(all[0]) >= time.Second {
 			all = all[1:]

@@ -41,6 +41,8 @@ func (pi *intent) setMethodType(method string, form url.Values) *apiError {
 	case form.Get("return_url") == "":
 		return &apiError{Type: invalid, Param: "return_url", Message: "A return_url is required."}
 	}
-	pi.methodType, pi.captureMethod, pi.returnURL = used, capture, form.Get("return_url")
+	pi.methodType = used
+	pi.captureMethod = capture
+	pi.returnURL = form.Get("return_url")
 	return nil
 }

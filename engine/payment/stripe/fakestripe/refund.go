@@ -71,7 +71,8 @@ func (s *Server) refund(pi *intent, form url.Values) response {
 func (s *Server) newRefund(pi *intent, amount int64, metadata map[string]string) *refund {
 	r := &refund{id: s.nextID("re"), amount: amount, status: refundSucceeded, metadata: metadata, created: time.Now().Unix()}
 	if pi.method == "pm_card_pendingRefund" || pi.isRedirect() {
-		r.status, r.why = refundPending, "processing"
+		r.status = refundPending
+		r.why = "processing"
 	}
 	pi.refunds = append(pi.refunds, r)
 	s.sendRefundEvent("refund.created", pi, r)
@@ -148,7 +149,8 @@ func (s *Server) SetRefund(refundID, status, why string) error {
 	case !r.counts():
 		return fmt.Errorf("fakestripe: refund %s is %s and can no longer change", refundID, r.status)
 	}
-	r.status, r.why = status, why
+	r.status = status
+	r.why = why
 	s.sendRefundEvent("refund.updated", pi, r)
 	s.sendRefundEvent("charge.refund.updated", pi, r)
 	if status == refundFailed {

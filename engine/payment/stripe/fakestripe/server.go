@@ -219,20 +219,25 @@ func (s *Server) call(r *http.Request) (c Call, ok bool) {
 	parts := strings.Split(path, "/")
 	switch {
 	case r.Method == http.MethodPost && path == "payment_intents":
-		c.Op, c.Charge = Create, r.PostForm.Get("metadata[usher_charge]")
+		c.Op = Create
+		c.Charge = r.PostForm.Get("metadata[usher_charge]")
 	case r.Method == http.MethodGet && path == "payment_intents/search":
 		c.Op = SearchIntents
 	case r.Method == http.MethodGet && len(parts) == 2 && parts[0] == "payment_intents":
-		c.Op, c.Intent = Retrieve, parts[1]
+		c.Op = Retrieve
+		c.Intent = parts[1]
 	case r.Method == http.MethodPost && len(parts) == 3 && parts[0] == "payment_intents":
-		c.Op, c.Intent = Op(parts[2]), parts[1]
+		c.Op = Op(parts[2])
+		c.Intent = parts[1]
 		if c.Op != Confirm && c.Op != Capture && c.Op != Cancel {
 			return Call{}, false
 		}
 	case r.Method == http.MethodPost && path == "refunds":
-		c.Op, c.Intent = Refund, r.PostForm.Get("payment_intent")
+		c.Op = Refund
+		c.Intent = r.PostForm.Get("payment_intent")
 	case r.Method == http.MethodGet && path == "refunds":
-		c.Op, c.Intent = ListRefunds, r.Form.Get("payment_intent")
+		c.Op = ListRefunds
+		c.Intent = r.Form.Get("payment_intent")
 	case r.Method == http.MethodPost && len(parts) == 2 && parts[0] == "refunds":
 		c.Op = UpdateRefund
 	case r.Method == http.MethodGet && path == "payment_intents":

@@ -91,7 +91,8 @@ func TestUnknownRequests(t *testing.T) {
 		}
 	}
 	w := httptest.NewRecorder()
-	if s.ServeHTTP(w, httptest.NewRequest("GET", "/v1/payment_intents/pi_1", nil)); w.Code != 401 {
+	s.ServeHTTP(w, httptest.NewRequest("GET", "/v1/payment_intents/pi_1", nil))
+	if w.Code != 401 {
 		t.Errorf("without a key: %d", w.Code)
 	}
 	if err := s.Authenticate("pi_1", true); err == nil {
@@ -146,7 +147,8 @@ func TestEvents(t *testing.T) {
 		}
 		mu.Lock()
 		defer mu.Unlock()
-		if got[e.ID]++; got[e.ID] == 1 {
+		got[e.ID]++
+		if got[e.ID] == 1 {
 			w.WriteHeader(http.StatusInternalServerError)
 		}
 	}))

@@ -118,7 +118,9 @@ func (s *Server) listEvents(query url.Values) response {
 		}
 	}
 	since, _ := strconv.ParseInt(query.Get("created[gte]"), 10, 64) // 0 if it is absent
-	after, data, more := query.Get("starting_after"), []json.RawMessage{}, false
+	after := query.Get("starting_after")
+	data := []json.RawMessage{}
+	more := false
 	for _, e := range slices.Backward(s.events) {
 		if e.created < since {
 			break
@@ -128,7 +130,8 @@ func (s *Server) listEvents(query url.Values) response {
 				after = ""
 			}
 		} else if slices.Contains(types, e.Type) {
-			if more = len(data) == pageSize; more {
+			more = len(data) == pageSize
+			if more {
 				break
 			}
 			data = append(data, e.body)
@@ -168,7 +171,8 @@ func (o *outbox) run() {
 		}
 		err := o.send(s)
 		o.mu.Lock()
-		if s.tries++; err != nil && s.tries < maxTries {
+		s.tries++
+		if err != nil && s.tries < maxTries {
 			s.at = time.Now().Add(retryAfter << s.tries)
 			o.push(s)
 		} else if err != nil {

@@ -45,7 +45,8 @@ func newMock(t *testing.T, status string) *mock {
 		t.Fatal(err)
 	}
 	m := &mock{}
-	if m.stub, err = server.NewStubServer(fixtures, description, false, false); err != nil {
+	m.stub, err = server.NewStubServer(fixtures, description, false, false)
+	if err != nil {
 		t.Fatal(err)
 	}
 	s := httptest.NewServer(m)
@@ -62,7 +63,8 @@ func examples(t *testing.T, status string) []byte {
 		t.Fatal(err)
 	}
 	intent := all["resources"].(map[string]any)["payment_intent"].(map[string]any)
-	intent["status"], intent["last_payment_error"] = status, nil
+	intent["status"] = status
+	intent["last_payment_error"] = nil
 	raw, err := json.Marshal(all)
 	if err != nil {
 		t.Fatal(err)
@@ -120,7 +122,8 @@ func (m *mock) check(t *testing.T, want ...string) {
 	for _, f := range m.failed {
 		t.Errorf("refused: %s", f)
 	}
-	m.asked, m.failed = nil, nil
+	m.asked = nil
+	m.failed = nil
 }
 
 func (m *mock) provider(t *testing.T) *stripe.Provider {

@@ -62,7 +62,8 @@ func (c *conn) armReader() { arm(c.reader, min(c.readBy, c.nextArrival())) }
 func (c *conn) send(data []byte, err error) {
 	to := c.peer
 	to.unread += len(data)
-	if to.inbox = append(to.inbox, packet{Now() + latency(c.process.Host, to.process.Host), data, err}); len(to.inbox) == 1 {
+	to.inbox = append(to.inbox, packet{Now() + latency(c.process.Host, to.process.Host), data, err})
+	if len(to.inbox) == 1 {
 		to.armReader()
 	}
 }
@@ -90,11 +91,14 @@ func (c *conn) take(b []byte) (n int, err error) {
 	for n < len(b) && Now() >= c.nextArrival() && c.inbox[0].err == nil {
 		p := &c.inbox[0]
 		copied := copy(b[n:], p.data)
-		if n, p.data = n+copied, p.data[copied:]; len(p.data) == 0 {
+		n += copied
+		p.data = p.data[copied:]
+		if len(p.data) == 0 {
 			c.inbox = c.inbox[1:]
 		}
 	}
-	if c.unread -= n; n == 0 {
+	c.unread -= n
+	if n == 0 {
 		err = c.inbox[0].err
 	}
 	return n, err
@@ -129,7 +133,8 @@ func (c *conn) Close() error {
 
 func (c *conn) close() {
 	if !c.closed {
-		c.closed, c.inbox = true, nil
+		c.closed = true
+		c.inbox = nil
 		c.send(nil, io.EOF)
 		c.wake()
 		arm(c.peer.writer, 0)
@@ -138,7 +143,8 @@ func (c *conn) close() {
 
 // reset breaks the connection at once. Its error packet has the arrival time 0, which nextArrival lets pass a blocked link.
 func (c *conn) reset() {
-	c.broken, c.inbox = true, []packet{{err: &net.OpError{Op: "read", Net: "tcp", Err: syscall.ECONNRESET}}}
+	c.broken = true
+	c.inbox = []packet{{err: &net.OpError{Op: "read", Net: "tcp", Err: syscall.ECONNRESET}}}
 	c.wake()
 }
 
@@ -162,7 +168,8 @@ func (c *conn) SetReadDeadline(t time.Time) error {
 }
 
 func (c *conn) SetWriteDeadline(t time.Time) error {
-	if c.writeBy = trueDeadline(t); c.peer.isFull() {
+	c.writeBy = trueDeadline(t)
+	if c.peer.isFull() {
 		arm(c.writer, c.writeBy)
 	}
 	return nil

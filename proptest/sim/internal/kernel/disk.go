@@ -84,7 +84,8 @@ func onFileCall(op string, fd int, path string, off, n int64) (replaced bool, er
 	case op == "lock": // a dead process never closes its files
 		return true, nil
 	case op == "sync":
-		replaced, err = true, d.sync(fd)
+		err = d.sync(fd)
+		replaced = true
 	default:
 		if path != "" && fd != unix.AT_FDCWD {
 			path = filepath.Join(pathOf(fd), path)
@@ -202,7 +203,8 @@ func (d *Disk) noteWrite(fd int, off, n int64) {
 		readAt(fd, old, first)
 	}
 	for at := first; len(old) > 0; at, old = at+sectorSize, old[sectorSize:] {
-		if delete(u.lost, at); u.sectors[at] == nil {
+		delete(u.lost, at)
+		if u.sectors[at] == nil {
 			u.sectors[at] = old[:sectorSize]
 		}
 	}
@@ -242,7 +244,8 @@ func (d *Disk) sync(fd int) (err error) {
 		time.Sleep(d.HangsUntil - Now() + Between(0, d.SyncTime))
 	}
 	if d.OnSync != nil {
-		if outside(d.OnSync); current().Dead() {
+		outside(d.OnSync)
+		if current().Dead() {
 			select {}
 		}
 	}

@@ -120,7 +120,8 @@ func (h *Host) PowerOff() {
 
 // PowerOn boots a host that is off.
 func (h *Host) PowerOn() {
-	h.off, h.booted = false, Now()
+	h.off = false
+	h.booted = Now()
 	rewire()
 }
 

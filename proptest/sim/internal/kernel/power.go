@@ -98,7 +98,9 @@ func (d *Disk) forget() {
 	for _, dir := range d.dirs {
 		must(syscall.Close(dir.fd))
 	}
-	d.files, d.dirs, d.kept = map[inode]*unsynced{}, map[inode]*directory{}, map[inode]bool{}
+	d.files = map[inode]*unsynced{}
+	d.dirs = map[inode]*directory{}
+	d.kept = map[inode]bool{}
 	attic := filepath.Dir(d.attic(0))
 	must(errors.Join(os.RemoveAll(attic), os.Mkdir(attic, 0o700)))
 }
@@ -138,7 +140,9 @@ func (u *unsynced) revert(path, name string) {
 	f, err := os.OpenFile(path, os.O_WRONLY, 0)
 	must(err)
 	// Each unsynced change is lost with a probability of halves/2.
-	size, halves, lost := stat(int(f.Fd())).Size, rand.N(3), 0
+	size := stat(int(f.Fd())).Size
+	halves := rand.N(3)
+	lost := 0
 	for _, at := range slices.Sorted(maps.Keys(u.sectors)) {
 		if rand.N(2) < halves || u.lost[at] {
 			_, err = f.WriteAt(u.sectors[at], at)

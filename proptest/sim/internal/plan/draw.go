@@ -126,7 +126,8 @@ func Draw(seed uint64) Plan {
 	var at time.Duration
 	for range oneOf(r, 5, 10, 20) {
 		// A fault often follows another closely, so that it hits the recovery.
-		if at += time.Duration(r.Int64N(int64(2 * time.Second))); r.IntN(3) > 0 || at > p.Length {
+		at += time.Duration(r.Int64N(int64(2 * time.Second)))
+		if r.IntN(3) > 0 || at > p.Length {
 			at = time.Duration(r.Int64N(int64(p.Length)))
 		}
 		p.Faults = append(p.Faults, p.drawFault(r, oneOf(r, pool...), at.Round(ms)))

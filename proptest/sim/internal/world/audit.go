@@ -61,7 +61,8 @@ func audit() {
 
 // inspect runs a check in a node's process, with linearizable reads and no timeout for all of them together.
 func inspect(n *node, check func(context.Context, *engine.Engine) error) error {
-	e, p := n.running(), n.process
+	e := n.running()
+	p := n.process
 	if e == nil {
 		return fmt.Errorf("%s: %w", n.Name, errRefused)
 	}
@@ -143,7 +144,8 @@ func (ev *event) compare(m *engine.SeatMap) error {
 		}
 	}
 	for _, got := range m.Areas {
-		held, booked := standing[engine.SeatHeld][got.AreaID], standing[engine.SeatBooked][got.AreaID]
+		held := standing[engine.SeatHeld][got.AreaID]
+		booked := standing[engine.SeatBooked][got.AreaID]
 		if got.Held != held || got.Booked != booked || got.Free != got.Capacity-held-booked {
 			return fmt.Errorf("an area of %s is %+v, but buyers hold %d places and have booked %d", ev.id, got, held, booked)
 		}

@@ -29,7 +29,8 @@ var bucket = new(storetest.Memory)
 // startServices starts what the plan has besides the cluster.
 func startServices() {
 	bucket.SetFault(func(context.Context, storetest.Op, string) error {
-		if time.Sleep(kernel.Between(time.Millisecond, 50*time.Millisecond)); outages[plan.StoreDown] > 0 || kernel.OneIn(50) {
+		time.Sleep(kernel.Between(time.Millisecond, 50*time.Millisecond))
+		if outages[plan.StoreDown] > 0 || kernel.OneIn(50) {
 			return errors.New("the object store is down")
 		}
 		return nil
@@ -54,7 +55,8 @@ func damageBackup(f plan.Fault) {
 	}
 	name := names[rand.N(len(names))]
 	announce(f, name)
-	if backupFaulted = true; f.Kind == plan.CorruptObject {
+	backupFaulted = true
+	if f.Kind == plan.CorruptObject {
 		bucket.Corrupt(name)
 		return
 	}
@@ -101,7 +103,9 @@ func checkRestores() {
 	eventually("backup", func() error {
 		return inspect(anyNode(), func(ctx context.Context, e *engine.Engine) error {
 			err := e.FlushBackup(ctx)
-			if store, status = bucket.Clone(), e.BackupStatus(); err != nil || !backupFaulted {
+			store = bucket.Clone()
+			status = e.BackupStatus()
+			if err != nil || !backupFaulted {
 				return err
 			}
 			return checkPromises(ctx, store, status, moments)
@@ -126,10 +130,12 @@ func checkRestores() {
 
 // restoreDisk creates the data directory of a node that is down.
 func (n *node) restoreDisk(from engine.BackupSource, o engine.RestoreOptions) (report *engine.RestoreReport) {
-	n.engine, n.process = nil, n.NewProcess()
+	n.process = n.NewProcess()
+	n.engine = nil
 	n.process.Go(func() {
 		var err error
-		if report, err = engine.RestoreFrom(context.Background(), from, n.dataDir(), o); err != nil {
+		report, err = engine.RestoreFrom(context.Background(), from, n.dataDir(), o)
+		if err != nil {
 			fail("restore", "to %v: %v", from.At, err)
 		}
 		note("restored to %v", report.Cut.Sub(kernel.Start))

@@ -36,9 +36,11 @@ func remote(ctx context.Context, f func(context.Context) (payment.Payment, error
 		if outages[plan.ProviderDown] == 0 {
 			p, err = f(context.Background())
 		}
-		if time.Sleep(kernel.Between(time.Millisecond, 30*time.Millisecond)); kernel.OneIn(40) {
+		time.Sleep(kernel.Between(time.Millisecond, 30*time.Millisecond))
+		if kernel.OneIn(40) {
 			count("provider response lost")
-			p, err = payment.Payment{}, errLost
+			p = payment.Payment{}
+			err = errLost
 		}
 		done <- err
 	})

@@ -200,14 +200,16 @@ func (b *buyer) take(seat string, s span) {
 
 // move exchanges a ticket for a seat that may cost more or less.
 func (b *buyer) move() {
-	from, to := b.parts[0].SeatIDs[rand.N(2)], seatID(firstMoveTarget+rand.N(2*seatsPerRow))
+	from := b.parts[0].SeatIDs[rand.N(2)]
+	to := seatID(firstMoveTarget + rand.N(2*seatsPerRow))
 	if slices.Contains(b.parts[0].SeatIDs, to) {
 		return
 	}
 	r := engine.MoveRequest{BookingID: b.booking.BookingID, Seats: map[string]string{from: to}, PaymentMethod: "bank", IdempotencyKey: b.holder + "-move"}
 	b.tryMove = func() (span, error) {
 		moved, s, err := call(r.IdempotencyKey, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.MoveBooking(ctx, r) })
-		if expect(r.IdempotencyKey, err, engine.ErrSeatsUnavailable); err != nil {
+		expect(r.IdempotencyKey, err, engine.ErrSeatsUnavailable)
+		if err != nil {
 			return s, err
 		}
 		if b.unsureMove != 0 {

@@ -119,7 +119,8 @@ func randomClaim(ev *event, manyNights bool) engine.HoldRequest {
 	case kind < 4:
 		r.Areas = []engine.AreaRequest{{AreaID: "pit", Quantity: 2}}
 	case kind < 6:
-		r.Best, r.Tickets = &engine.BestRequest{Quantity: 2}, []engine.TicketRequest{{Type: "child"}}
+		r.Best = &engine.BestRequest{Quantity: 2}
+		r.Tickets = []engine.TicketRequest{{Type: "child"}}
 	default:
 		r.SeatIDs = pair(rand.N([]int{hotSeats - 1, seatCount - 1}[rand.N(2)]))
 		r.Tickets = []engine.TicketRequest{{Type: "child", SeatID: r.SeatIDs[1]}}
@@ -238,7 +239,8 @@ func places(areas []engine.AreaRequest) (n int) {
 func (b *buyer) got(h engine.Hold, start, end time.Duration) {
 	b.status = engine.SeatHeld
 	if t := b.request.Tickets; len(t) > 0 && t[0].Type == earlyBird {
-		b.earlySeat, b.earlyIn = t[0].SeatID, h.EventID
+		b.earlySeat = t[0].SeatID
+		b.earlyIn = h.EventID
 	}
 	b.parts = holdParts(h)
 	for _, p := range b.parts {
@@ -247,10 +249,12 @@ func (b *buyer) got(h engine.Hold, start, end time.Duration) {
 		if b.request.TTL == shortTTL {
 			continue // it may have expired already
 		}
-		if ev.inPit += places(p.Areas); ev.inPit > pitCapacity {
+		ev.inPit += places(p.Areas)
+		if ev.inPit > pitCapacity {
 			fail("oversold", "%s got places in the pit of %s, where buyers now have %d of %d", b.holder, ev.id, ev.inPit, pitCapacity)
 		}
-		if ev.earlyBirds += b.earlyBirdsIn(ev); ev.earlyBirds > earlyBirdCap {
+		ev.earlyBirds += b.earlyBirdsIn(ev)
+		if ev.earlyBirds > earlyBirdCap {
 			fail("oversold", "%s got an early-bird ticket of %s, where buyers now have %d of %d", b.holder, ev.id, ev.earlyBirds, earlyBirdCap)
 		}
 		ev.vouchers += b.vouchersIn(ev)
@@ -349,7 +353,8 @@ func (b *buyer) resolveClaim() {
 	if err != nil {
 		return
 	}
-	if b.got(h, b.unsureClaim, never); b.request.TTL == shortTTL {
+	b.got(h, b.unsureClaim, never)
+	if b.request.TTL == shortTTL {
 		b.abandon(b.unsureClaim)
 	}
 }

@@ -37,7 +37,8 @@ func anyNode() *node { return oneOf(members()) }
 // attempt calls f in a node's process. A node that is paused calls it late, as it would read a request from its socket.
 func attempt[T any](n *node, f func(context.Context, *engine.Engine) (T, error)) (v T, err error) {
 	time.Sleep(kernel.Between(100*time.Microsecond, time.Millisecond))
-	e, p := n.running(), n.process
+	e := n.running()
+	p := n.process
 	if e == nil {
 		return v, errRefused
 	}
@@ -73,14 +74,16 @@ type span struct {
 
 // retry repeats a call, with backoff, until it has a final response. A write must have an idempotency key.
 func retry[T any](what string, try func() (v T, where string, err error)) (T, span, error) {
-	s, w := span{start: kernel.Now()}, wait(what)
+	s := span{start: kernel.Now()}
+	w := wait(what)
 	for backoff := 100 * time.Millisecond; ; backoff = min(2*backoff, 2*time.Second) {
 		s.lastAttempt = kernel.Now()
 		v, where, err := try()
 		*w = kernel.Trace("%s at %s: %v", what, where, err)
 		count(plan.Calls)
 		if !isAny(err, retryable...) {
-			s.end, *w = kernel.Now(), ""
+			s.end = kernel.Now()
+			*w = ""
 			return v, s, err
 		}
 		if isAny(err, errNoResponse, context.DeadlineExceeded) || engine.OutcomeOf(err) != engine.OutcomeNotApplied {

@@ -42,7 +42,8 @@ type server struct {
 // supervise runs a program until the server is gone. When the program returns, its process ends.
 func (s *server) supervise(program func(*kernel.Process)) {
 	for {
-		if until(s.Name+" may start", func() bool { return s.keptDown == 0 }); s.gone {
+		until(s.Name+" may start", func() bool { return s.keptDown == 0 })
+		if s.gone {
 			return
 		}
 		p := s.NewProcess()
@@ -169,7 +170,8 @@ func (n *node) serve(p *kernel.Process) {
 	p.OnPanic = func(report string) { n.stopped(p, started, fmt.Errorf("%w: %s", errPanic, report)) }
 	ctx, stop := context.WithCancel(context.Background())
 	defer stop()
-	n.engine, n.stop = nil, stop
+	n.engine = nil
+	n.stop = stop
 	// A dead process keeps its lock. Unlike that of bbolt, this one does not pass through package syscall.
 	_ = os.Remove(filepath.Join(n.dataDir(), disk.LockFile))
 	e, err := engine.Start(ctx, n.config(p))
@@ -278,7 +280,8 @@ func (n *node) compareDigest(group int, index uint64, m machine.Machine) {
 	if index%digestEvery != 0 || n.restored {
 		return
 	}
-	at, digest := logPosition{group, index}, m.Digest()
+	at := logPosition{group, index}
+	digest := m.Digest()
 	first, ok := digests[at]
 	switch {
 	case !ok:

@@ -200,7 +200,8 @@ func probe(n *node, ev *event) error {
 
 // checkRecovery checks that every node sells every event within recoveryLimit, except those that the operator is replacing or removing.
 func checkRecovery() {
-	start, limit := kernel.Now(), recoveryLimit
+	start := kernel.Now()
+	limit := recoveryLimit
 	if script.Erasure {
 		limit += purgeTime
 	}

@@ -21,7 +21,8 @@ func (b *buyer) inSeries() bool { return slices.Contains(series, eventByID(b.par
 // changeNights exchanges a booking's two tickets back and forth. If they end up on different nights, it may cancel one of these.
 func (b *buyer) changeNights() {
 	for i := range 1 + rand.N(3) {
-		if b.exchange(fmt.Sprint(b.holder, "-exchange-", i)); b.unsureMove != 0 {
+		b.exchange(fmt.Sprint(b.holder, "-exchange-", i))
+		if b.unsureMove != 0 {
 			return
 		}
 		think()
@@ -42,7 +43,8 @@ func (b *buyer) exchange(key string) {
 	var wanted []string
 	for i, no := range rand.Perm(exchangeTargets)[:1+rand.N(len(from.SeatIDs))] {
 		wanted = append(wanted, seatID(firstPremium-exchangeTargets/2+no))
-		if r.Seats[from.SeatIDs[i]] = wanted[i]; slices.Contains(seatsIn(to, b.parts), wanted[i]) {
+		r.Seats[from.SeatIDs[i]] = wanted[i]
+		if slices.Contains(seatsIn(to, b.parts), wanted[i]) {
 			return
 		}
 	}
@@ -53,7 +55,8 @@ func (b *buyer) exchange(key string) {
 			count("exchange contested")
 			return s, err
 		}
-		if expect(key, err, engine.ErrPaymentDeclined); b.unsureMove != 0 {
+		expect(key, err, engine.ErrPaymentDeclined)
+		if b.unsureMove != 0 {
 			s.start = b.unsureMove
 		}
 		outcome := book
@@ -77,10 +80,13 @@ func (b *buyer) exchange(key string) {
 
 // exchanged records that the first seats of the buyer's first part have become these seats of another night.
 func (b *buyer) exchanged(moved engine.Booking, to *event, seats []string, s span) {
-	from, there := b.parts[0], engine.HoldItem{EventID: to.id, SeatIDs: append(seatsIn(to, b.parts), seats...)}
+	from := b.parts[0]
+	there := engine.HoldItem{EventID: to.id, SeatIDs: append(seatsIn(to, b.parts), seats...)}
 	for i, old := range from.SeatIDs[:len(seats)] {
-		if b.giveUp(old, s); b.earlyIn == from.EventID && b.earlySeat == old {
-			b.earlyIn, b.earlySeat = to.id, seats[i]
+		b.giveUp(old, s)
+		if b.earlyIn == from.EventID && b.earlySeat == old {
+			b.earlyIn = to.id
+			b.earlySeat = seats[i]
 		}
 	}
 	b.parts = slices.DeleteFunc([]engine.HoldItem{b.parts[0], there}, func(p engine.HoldItem) bool { return len(p.SeatIDs) == 0 })

@@ -23,7 +23,8 @@ func expiryWindow() (shortest, longest time.Duration) {
 	}
 	var cutOff, delays time.Duration // how long a replica may get no entries, and how long it may get them late
 	for _, f := range script.Faults {
-		if cutOff += f.For; f.Kind == plan.SlowDisk || f.Kind == plan.HungDisk || f.Kind == plan.Delay || f.Kind == plan.Pause {
+		cutOff += f.For
+		if f.Kind == plan.SlowDisk || f.Kind == plan.HungDisk || f.Kind == plan.Delay || f.Kind == plan.Pause {
 			delays += f.For
 		}
 	}

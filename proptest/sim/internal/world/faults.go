@@ -168,8 +168,10 @@ func (s *server) crash(power bool, d time.Duration) (await func()) {
 	}
 	return func() {
 		time.Sleep(d)
-		if s.keptDown--; power {
-			if s.poweroff--; s.poweroff == 0 {
+		s.keptDown--
+		if power {
+			s.poweroff--
+			if s.poweroff == 0 {
 				s.PowerOn()
 			}
 		}
@@ -254,7 +256,8 @@ func (n *node) crashInSync(power bool, oneIn int, within, down time.Duration) {
 	n.Disk.OnSync = func() {
 		if kernel.OneIn(oneIn) {
 			note("%s dies in an fsync", n.Name)
-			n.Disk.OnSync, await = nil, n.crash(power, down)
+			await = n.crash(power, down)
+			n.Disk.OnSync = nil
 		}
 	}
 	time.Sleep(within)

@@ -177,7 +177,8 @@ func (w *watcher) follow() error {
 			Snapshot any
 			Error    struct{ Code string }
 		}
-		if must(json.Unmarshal(frame, &response)); slices.Contains(transientErrors, response.Error.Code) {
+		must(json.Unmarshal(frame, &response))
+		if slices.Contains(transientErrors, response.Error.Code) {
 			return fmt.Errorf("%s", frame)
 		}
 		if response.ID != 0 && response.Snapshot != nil { // a lagging server may restart the subscription at an older version

@@ -32,7 +32,8 @@ func runGreedyNetwork() {
 		GuestCheckout: true, HoldSeconds: 3600, Limits: &engine.Limits{NetworkPercent: 1},
 	}
 	hall := createUnaudited(spec)
-	spec.EventDate, spec.IdempotencyKey = "2099-12-31", "greedy-lobby"
+	spec.EventDate = "2099-12-31"
+	spec.IdempotencyKey = "greedy-lobby"
 	spec.OnsaleAt = new(time.Date(2099, 1, 1, 0, 0, 0, 0, time.UTC))
 	spec.WaitingRoom = &engine.WaitingRoom{MaxActive: 1, NewPerMinute: 1}
 	lobby := createUnaudited(spec)
@@ -46,7 +47,8 @@ func runGreedyNetwork() {
 			token, _ := mustCall(name+" gets a token", func(ctx context.Context, e *engine.Engine) (guest.Token, error) {
 				return e.GuestToken(ctx, guest.Request{EventID: hall})
 			})
-			places, entries := claimGreedily(name, token, hall), joinGreedily(name, token, lobby)
+			places := claimGreedily(name, token, hall)
+			entries := joinGreedily(name, token, lobby)
 			held += places
 			inLobby += entries
 		})

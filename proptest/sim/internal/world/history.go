@@ -181,7 +181,8 @@ func (ev *event) sawMap(who string, version uint64, packed []byte) {
 
 // readAt tries a linearizable read of the seat map at a node.
 func (ev *event) readAt(n *node) {
-	start, what := kernel.Now(), "a linearizable read at "+n.Name
+	start := kernel.Now()
+	what := "a linearizable read at " + n.Name
 	m, err := attempt(n, linearizable(ev.seatMap))
 	if err != nil {
 		expect(what, err, retryable...)

@@ -71,7 +71,8 @@ func (s mailServer) Send(ctx context.Context, m *mail.Message) error {
 	}
 	checkRepeat(m.To, l)
 	mailboxes[m.To] = append(mailboxes[m.To], l)
-	if time.Sleep(rand.N(200 * time.Millisecond)); l.replyLost {
+	time.Sleep(rand.N(200 * time.Millisecond))
+	if l.replyLost {
 		return errors.New("the connection was reset")
 	}
 	return nil

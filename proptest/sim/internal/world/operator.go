@@ -45,7 +45,9 @@ func replaceCorruptDisk(n *node) {
 func replaceDisk(n *node) {
 	note("%s gets a new disk", n.Name)
 	n.Disk.Wipe()
-	n.Disk.SyncFails, n.corrupt, n.joining = false, false, true
+	n.Disk.SyncFails = false
+	n.corrupt = false
+	n.joining = true
 	n.replaced++
 	go finishChange(n, "disk replaced")
 }
@@ -96,12 +98,14 @@ func finishChange(n *node, counter string) {
 		w := wait("")
 		for {
 			_, err := attempt(n, func(_ context.Context, e *engine.Engine) (any, error) { return nil, e.Voting() })
-			if *w = fmt.Sprintf("%s votes: %v", n.Name, err); err == nil {
+			*w = fmt.Sprintf("%s votes: %v", n.Name, err)
+			if err == nil {
 				break
 			}
 			time.Sleep(500 * time.Millisecond)
 		}
-		*w, n.joining = "", false
+		*w = ""
+		n.joining = false
 	}
 	operate("all groups have their voters", func(ctx context.Context, e *engine.Engine) error {
 		v, err := e.ClusterStatus(ctx)
@@ -126,7 +130,8 @@ func operate(what string, f func(context.Context, *engine.Engine) error) {
 	for {
 		n := anyNode()
 		_, err := attempt(n, func(ctx context.Context, e *engine.Engine) (any, error) { return nil, f(ctx, e) })
-		if *w = kernel.Trace("operator: %s at %s: %v", what, n.Name, err); err == nil {
+		*w = kernel.Trace("operator: %s at %s: %v", what, n.Name, err)
+		if err == nil {
 			break
 		}
 		time.Sleep(500 * time.Millisecond)

@@ -62,7 +62,8 @@ func withPricing(spec *engine.EventSpec) {
 	spec.TicketTypes[earlyBird] = spec.TicketTypes["child"]
 	spec.TicketTypeInfo = map[string]eventspec.TicketTypeInfo{earlyBird: {Tickets: earlyBirdCap}}
 	fee := spec.Fees["service"]
-	spec.Taxes, fee.Taxes = tax.Rates{"VAT": {Percent: 7_0000, Included: true}}, &tax.Rates{"VAT": {Percent: 19_0000}}
+	spec.Taxes = tax.Rates{"VAT": {Percent: 7_0000, Included: true}}
+	fee.Taxes = &tax.Rates{"VAT": {Percent: 19_0000}}
 	spec.Fees["service"] = fee
 }
 
@@ -108,7 +109,8 @@ func (ev *event) checkVoucher(ctx context.Context, e *engine.Engine) error {
 	if err != nil {
 		return err
 	}
-	uses, tickets := 0, 0
+	uses := 0
+	tickets := 0
 	for _, b := range buyers {
 		uses += b.vouchersIn(ev)
 		tickets += b.vouchersIn(ev) * len(placeNames(b.parts))
@@ -136,7 +138,8 @@ func (b *buyer) checkTax(booking engine.Booking) error {
 		if entry.Tax == nil {
 			continue
 		}
-		if inEntries += entry.Sign() * entry.Tax.Amount; entry.Sign() < 0 {
+		inEntries += entry.Sign() * entry.Tax.Amount
+		if entry.Sign() < 0 {
 			count("tax refunded")
 		}
 	}

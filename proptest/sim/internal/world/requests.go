@@ -87,7 +87,8 @@ func (a *asker) visit() {
 	}
 	elections := kernel.Counters[plan.Elections]
 	for (a.place.State == engine.QueueLobby || a.place.State == engine.QueueWaiting) && !a.place.NothingLeft {
-		if a.poll(); kernel.OneIn(8) {
+		a.poll()
+		if kernel.OneIn(8) {
 			a.changeRequest()
 		}
 	}
@@ -113,7 +114,8 @@ func (a *asker) join() (s span) {
 	if script.Ballot {
 		r.Email = a.email()
 	}
-	if a.place, s = mustCall(a.holder+" asks", func(ctx context.Context, e *engine.Engine) (engine.Place, error) { return e.Join(ctx, r) }); !s.unsure {
+	a.place, s = mustCall(a.holder+" asks", func(ctx context.Context, e *engine.Engine) (engine.Place, error) { return e.Join(ctx, r) })
+	if !s.unsure {
 		a.wanted = r.Request
 	}
 	return s
@@ -129,11 +131,13 @@ func (a *asker) poll() {
 func (a *asker) changeRequest() {
 	c := engine.RequestChange{Ticket: a.place.Ticket, Request: randomRequest()}
 	p, s, err := call(a.holder+" changes the request", func(ctx context.Context, e *engine.Engine) (engine.Place, error) { return e.SetRequest(ctx, c) })
-	if expect(a.holder+"'s new request", err, engine.ErrNotWaiting); s.unsure {
+	expect(a.holder+"'s new request", err, engine.ErrNotWaiting)
+	if s.unsure {
 		a.wanted = nil
 	} else if err == nil && a.wanted != nil {
 		count("request changed")
-		a.place, a.wanted = p, c.Request
+		a.place = p
+		a.wanted = c.Request
 	}
 }
 
@@ -231,7 +235,8 @@ func (a *asker) useOffer(joined span) {
 	if script.Ballot && script.Mail && !joined.unsure && kernel.OneIn(3) {
 		a.awaitMail()
 	}
-	switch think(); {
+	think()
+	switch {
 	case kernel.OneIn(5):
 		a.leave()
 	case !script.Ballot && kernel.OneIn(5) || !a.accept():
@@ -240,7 +245,8 @@ func (a *asker) useOffer(joined span) {
 		}
 		count("offer expired")
 	default:
-		if count("offer accepted"); !a.accept() {
+		count("offer accepted")
+		if !a.accept() {
 			fail("idempotency", "%s cannot accept the offer again", a.holder)
 		}
 		if !kernel.OneIn(3) && a.pay() {
@@ -264,7 +270,8 @@ func (a *asker) accept() bool {
 	if errors.Is(err, engine.ErrHoldExpired) {
 		return false
 	}
-	if expect(a.holder+"'s acceptance", err); h.HolderID != a.holder || h.ExpiresAt.Sub(*a.place.ExpiresAt) < time.Hour-offerTime {
+	expect(a.holder+"'s acceptance", err)
+	if h.HolderID != a.holder || h.ExpiresAt.Sub(*a.place.ExpiresAt) < time.Hour-offerTime {
 		fail("requests", "%s has accepted an offer, which %s now holds until %v", a.holder, h.HolderID, h.ExpiresAt)
 	}
 	return true

@@ -16,7 +16,8 @@ import (
 
 // resell lists the ticket of the buyer's first seat for resale, and may try to take it back. Other buyers find the seat by chance.
 func (b *buyer) resell() {
-	ev, seat := eventByID(b.parts[0].EventID), b.parts[0].SeatIDs[0]
+	ev := eventByID(b.parts[0].EventID)
+	seat := b.parts[0].SeatIDs[0]
 	tickets := ev.filter(b.tickets())
 	ticket := tickets[slices.IndexFunc(tickets, func(t engine.Ticket) bool { return t.SeatID == seat })]
 

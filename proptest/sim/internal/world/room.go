@@ -76,13 +76,15 @@ func (f *fan) visit() {
 	}
 	count("admission")
 	lastAdmitted = max(lastAdmitted, f.place.Drawn)
-	if inside++; inside > maxActive && !timeMayJump() {
+	inside++
+	if inside > maxActive && !timeMayJump() {
 		fail("waiting room", "%s is admitted while %d others are inside", f.holder, maxActive)
 	}
 	r := randomClaim(roomEvent, false)
 	r.AdmissionToken = f.place.AdmissionToken
 	held := f.claim(r)
-	if inside--; held { // a booking ends the admission
+	inside--
+	if held { // a booking ends the admission
 		f.proceed()
 	}
 	mustCall(f.holder+" leaves", func(ctx context.Context, e *engine.Engine) (any, error) {
@@ -99,7 +101,10 @@ func (f *fan) join() {
 		if !f.usesBatches() {
 			return e.Join(ctx, r)
 		}
-		e.JoinEach(ctx, []context.Context{ctx}, []engine.JoinRequest{r}, func(_ int, got engine.Place, failed error) { p, err = got, failed })
+		e.JoinEach(ctx, []context.Context{ctx}, []engine.JoinRequest{r}, func(_ int, got engine.Place, failed error) {
+			p = got
+			err = failed
+		})
 		return p, err
 	})
 	f.update(p)
@@ -111,7 +116,10 @@ func (f *fan) poll() {
 		if !f.usesBatches() {
 			return e.QueuePlace(ctx, f.place.Ticket)
 		}
-		e.QueuePlaces(ctx, []string{f.place.Ticket}, func(_ int, got engine.Place, failed error) { p, err = got, failed })
+		e.QueuePlaces(ctx, []string{f.place.Ticket}, func(_ int, got engine.Place, failed error) {
+			p = got
+			err = failed
+		})
 		return p, err
 	})
 	if p.State == engine.QueueWaiting && p.Drawn < admitted {
@@ -131,7 +139,8 @@ func (f *fan) update(p engine.Place) {
 			fail("waiting room", "%s and %s both have place %d", f.holder, other.holder, p.Drawn)
 		}
 	}
-	f.place, lobbyUsed = p, lobbyUsed || p.State == engine.QueueLobby
+	f.place = p
+	lobbyUsed = lobbyUsed || p.State == engine.QueueLobby
 }
 
 // checkDraw repeats the draw from its public data, and compares it with the places that the fans were told.

@@ -11,9 +11,14 @@ import (
 
 func init() {
 	rt.run, rt.now = runtime.SimRun, runtime.SimNow
-	rt.process, rt.enter, rt.setState, rt.setDrift = runtime.SimProcess, runtime.SimEnter, runtime.SimSetState, runtime.SimSetDrift
+	rt.process = runtime.SimProcess
+	rt.enter = runtime.SimEnter
+	rt.setState = runtime.SimSetState
+	rt.setDrift = runtime.SimSetDrift
 	rt.install = func(h hooks) {
 		runtime.SimOnLock, runtime.SimOnPanic = h.onLock, h.onPanic
-		net.SimDial, net.SimListen, syscall.SimFile = h.dial, h.listen, h.onFileCall
+		net.SimDial = h.dial
+		net.SimListen = h.listen
+		syscall.SimFile = h.onFileCall
 	}
 }

@@ -12,10 +12,13 @@ var SimNumber func(unsafe.Pointer) uint64
 
 // simHash hashes a pointer, or an interface with one, by its number instead of its address.
 func simHash(typ *abi.MapType, key unsafe.Pointer, seed uintptr) uintptr {
-	t, words := typ.Key, (*[2]unsafe.Pointer)(key)
+	t := typ.Key
+	words := (*[2]unsafe.Pointer)(key)
 	p := &words[0]
 	if t.Kind() == abi.Interface && words[0] != nil {
-		if t, p = (*abi.Type)(words[0]), &words[1]; typ.Key.InterfaceType().NumMethod() > 0 {
+		t = (*abi.Type)(words[0])
+		p = &words[1]
+		if typ.Key.InterfaceType().NumMethod() > 0 {
 			t = (*abi.ITab)(words[0]).Type
 		}
 	}

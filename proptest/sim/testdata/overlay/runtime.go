@@ -40,7 +40,8 @@ func (l *simList) add(gp *g) { l.gs[l.n].set(gp); l.n++ }
 
 // SimRun runs f in a bubble, as process 0.
 func SimRun(seed uint64, f func()) {
-	simOn, simSeeds[1] = true, simMix(&seed)
+	simSeeds[1] = simMix(&seed)
+	simOn = true
 	synctestRun(f)
 }
 
@@ -109,14 +110,18 @@ func SimSetState(p int32, state uint8) {
 }
 
 // SimSetDrift makes the clock and the timers of a new process run faster by ppm millionths.
-func SimSetDrift(p int32, ppm int64) { simProcs[p].since, simProcs[p].ppm = SimNow(), ppm }
+func SimSetDrift(p int32, ppm int64) {
+	simProcs[p].since = SimNow()
+	simProcs[p].ppm = ppm
+}
 
 // SimNow returns the true time, in nanoseconds.
 func SimNow() int64 { return getg().bubble.now }
 
 // simLocalNow returns the time by the clock of this goroutine's process.
 func simLocalNow() int64 {
-	p, now := &simProcs[getg().simProc], SimNow()
+	p := &simProcs[getg().simProc]
+	now := SimNow()
 	return now + (now-p.since)*p.ppm/1e6
 }
 
@@ -174,10 +179,12 @@ func simNumber(p unsafe.Pointer) uint64 {
 	i := uint64(uintptr(p)) * 0x9e3779b97f4a7c15 >> (64 - simKeyBits)
 	for ; k.objects[i] != p; i = (i + 1) % uint64(len(k.objects)) {
 		if k.objects[i] == nil {
-			if k.n++; k.n == uint32(len(k.objects)) {
+			k.n++
+			if k.n == uint32(len(k.objects)) {
 				throw("sim: too many pointers as keys")
 			}
-			k.objects[i], k.numbers[i] = p, k.n
+			k.objects[i] = p
+			k.numbers[i] = k.n
 			break
 		}
 	}

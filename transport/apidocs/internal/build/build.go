@@ -45,10 +45,12 @@ func Build(sources fs.FS) (*Output, error) {
 		return nil, err
 	}
 	out := &Output{Pages: map[string]string{}}
-	if out.OpenAPI, err = fileOf(api); err != nil {
+	out.OpenAPI, err = fileOf(api)
+	if err != nil {
 		return nil, err
 	}
-	if out.AsyncAPI, err = fileOf(withoutSiblings(copyOf(live))); err != nil {
+	out.AsyncAPI, err = fileOf(withoutSiblings(copyOf(live)))
+	if err != nil {
 		return nil, err
 	}
 	return out, out.writePages(api, live, pages, Map[problem](errors))

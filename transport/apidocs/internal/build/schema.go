@@ -191,12 +191,15 @@ func (s *schema) rows(path string, l linker) (all []row) {
 		if what != "" || mark != "" || p.Value.Type != "object" || len(p.Value.Properties) == 0 { // otherwise its own fields are description enough
 			all = append(all, row{"`" + path + p.Name + mark + "`", p.Value.words(l), inLine(what)})
 		}
-		inner, at := p.Value, path+p.Name
+		inner := p.Value
+		at := path + p.Name
 		for inner.Type == "array" && inner.Items != nil {
-			inner, at = inner.Items, at+"[]"
+			inner = inner.Items
+			at += "[]"
 		}
 		if of := inner.members(); of != nil && len(inner.Properties) == 0 {
-			inner, at = of, at+".…"
+			inner = of
+			at += ".…"
 		}
 		if inner.Ref == "" {
 			all = append(all, inner.rows(at+".", l)...)

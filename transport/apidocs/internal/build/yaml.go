@@ -98,7 +98,8 @@ func object(members ...any) *yaml.Node {
 // only one of them.
 func merge(into, from *yaml.Node, path string) error {
 	for i := 0; i < len(from.Content); i += 2 {
-		key, value := from.Content[i].Value, from.Content[i+1]
+		key := from.Content[i].Value
+		value := from.Content[i+1]
 		had := member(into, key)
 		switch {
 		case had == nil:
@@ -130,7 +131,8 @@ func appendJSON(to []byte, n *yaml.Node, space string) ([]byte, error) {
 				to = append(append(to, ','), space...)
 			}
 			to = append(append(appendText(to, n.Content[i].Value), ':'), space...)
-			if to, err = appendJSON(to, n.Content[i+1], space); err != nil {
+			to, err = appendJSON(to, n.Content[i+1], space)
+			if err != nil {
 				return nil, err
 			}
 		}
@@ -141,7 +143,8 @@ func appendJSON(to []byte, n *yaml.Node, space string) ([]byte, error) {
 			if i > 0 {
 				to = append(append(to, ','), space...)
 			}
-			if to, err = appendJSON(to, element, space); err != nil {
+			to, err = appendJSON(to, element, space)
+			if err != nil {
 				return nil, err
 			}
 		}
@@ -184,9 +187,13 @@ func wideJSON(n *yaml.Node, indent string) (string, error) {
 	}
 	var out bytes.Buffer
 	inner := indent + "  "
-	step, open, end := 1, "[", "]"
+	step := 1
+	open := "["
+	end := "]"
 	if n.Kind == yaml.MappingNode {
-		step, open, end = 2, "{", "}"
+		step = 2
+		open = "{"
+		end = "}"
 	}
 	out.WriteString(open)
 	for i := 0; i < len(n.Content); i += step {

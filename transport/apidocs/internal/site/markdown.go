@@ -144,7 +144,8 @@ func (r reader) headings(doc ast.Node) {
 		}
 		words := r.text(h)
 		id := Anchor(words)
-		if r.ids[id]++; r.ids[id] > 1 {
+		r.ids[id]++
+		if r.ids[id] > 1 {
 			id = fmt.Sprintf("%s-%d", id, r.ids[id]-1)
 		}
 		h.SetAttributeString("id", []byte(id))
@@ -190,10 +191,12 @@ func (r reader) table(n ast.Node) {
 		}
 		return
 	}
-	around.open, around.end = `<dl class="fields">`, "</dl>\n"
+	around.open = `<dl class="fields">`
+	around.end = "</dl>\n"
 	for row := head.NextSibling(); row != nil; row = row.NextSibling() {
 		entry := &markup{open: "<div>", end: "</div>\n"}
-		name, kind := &markup{open: "<dt>", end: "</dt>"}, &markup{open: ` <span class="kind">`, end: "</span>"}
+		name := &markup{open: "<dt>", end: "</dt>"}
+		kind := &markup{open: ` <span class="kind">`, end: "</span>"}
 		what := &markup{open: "<dd>", end: "</dd>"}
 		for _, to := range []*markup{name, kind, what} {
 			cell := row.FirstChild()

@@ -182,10 +182,12 @@ func navigation(pages map[string]*page) []*group {
 		if p == nil || seen[p] {
 			return
 		}
-		seen[p], p.Short = true, short
+		seen[p] = true
+		p.Short = short
 		i := slices.IndexFunc(groups, func(g *group) bool { return g.Title == title })
 		if i < 0 {
-			i, groups = len(groups), append(groups, &group{Title: title})
+			i = len(groups)
+			groups = append(groups, &group{Title: title})
 		}
 		groups[i].Pages = append(groups[i].Pages, p)
 	}

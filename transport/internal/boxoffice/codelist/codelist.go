@@ -115,12 +115,14 @@ func (k Kind[T]) readSheet(ctx context.Context, data []byte, o spreadsheet.Optio
 	if err := ctx.Err(); err != nil {
 		return List[T]{}, err
 	}
-	if l.Reading = readingOf(s); finish != nil {
+	l.Reading = readingOf(s)
+	if finish != nil {
 		l.Guessed = finish()
 	}
 	s.Finish()
 	s.Discard()
-	l.Warnings, l.place = s.Warnings, func(i int) string { return s.Place(lines[i]) }
+	l.Warnings = s.Warnings
+	l.place = func(i int) string { return s.Place(lines[i]) }
 	return l, s.Err()
 }
 

@@ -74,7 +74,9 @@ var voucherHeader = []string{"code", "percent", "amount", "currency", "uses", "u
 // NewVoucherWriter returns a writer of CSV that has written the header.
 func NewVoucherWriter(w io.Writer) (Writer[engine.VoucherUse], error) {
 	return newWriter(w, voucherHeader, func(v *engine.VoucherUse) []string {
-		percent, amount, currency := "", "", ""
+		percent := ""
+		amount := ""
+		currency := ""
 		switch {
 		case v.Amount != nil:
 			amount, currency, _ = strings.Cut(v.Amount.String(), " ")

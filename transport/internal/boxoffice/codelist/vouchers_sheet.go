@@ -101,7 +101,8 @@ func (r *voucherReader) finish() spreadsheet.Guessed {
 }
 
 func (r *voucherReader) line(code string, row spreadsheet.Row) (v engine.CodedVoucher, err error) {
-	v.Code, v.Scope = code, strings.ToLower(cmp.Or(r.Text(row, colScope), r.defaults.Scope))
+	v.Code = code
+	v.Scope = strings.ToLower(cmp.Or(r.Text(row, colScope), r.defaults.Scope))
 	for _, limit := range []struct {
 		field, maximum int
 		fallback       string
@@ -111,11 +112,13 @@ func (r *voucherReader) line(code string, row spreadsheet.Row) (v engine.CodedVo
 		{colTickets, request.MaxUses, r.defaults.Tickets, &v.Tickets},
 		{colTicketsPerUse, engine.MaxSeatsPerHold, r.defaults.TicketsPerUse, &v.TicketsPerUse},
 	} {
-		if *limit.to, err = parseCount(voucherLayout.Fields[limit.field].Name, cmp.Or(r.Text(row, limit.field), limit.fallback), limit.maximum); err != nil {
+		*limit.to, err = parseCount(voucherLayout.Fields[limit.field].Name, cmp.Or(r.Text(row, limit.field), limit.fallback), limit.maximum)
+		if err != nil {
 			return v, err
 		}
 	}
-	if v.ValidUntil, err = r.validUntil(row); err != nil {
+	v.ValidUntil, err = r.validUntil(row)
+	if err != nil {
 		return v, err
 	}
 	return v, r.discount(row, &v.Voucher)
@@ -155,7 +158,8 @@ func (r *voucherReader) discount(row spreadsheet.Row, v *engine.Voucher) (err er
 		percent = strconv.FormatFloat(n*100, 'g', 12, 64) + "%"
 	}
 	if percent != "" {
-		if v.Percent, err = parsePercent(percent); err != nil {
+		v.Percent, err = parsePercent(percent)
+		if err != nil {
 			return err
 		}
 	}

@@ -40,9 +40,11 @@ func ticketRows(b *engine.Booking, event string, times venueTimes) (all [][]any,
 		tickets = slices.DeleteFunc(slices.Clone(tickets), func(t engine.Ticket) bool { return t.EventID != event })
 	}
 	l := ledgerOf(b, event)
-	money, currency := make([]any, len(totalColumns)+3), ""
+	money := make([]any, len(totalColumns)+3)
+	currency := ""
 	if l != nil {
-		money, currency = moneyCells(l, b.Ledger.TermsOf(event)), l.Currency
+		money = moneyCells(l, b.Ledger.TermsOf(event))
+		currency = l.Currency
 	}
 	if len(tickets) == 0 {
 		tickets = []engine.Ticket{{EventID: cmp.Or(event, b.EventID)}}
@@ -65,7 +67,9 @@ func ticketRows(b *engine.Booking, event string, times venueTimes) (all [][]any,
 func ticketCells(b *engine.Booking, t *engine.Ticket, currency string) []any {
 	var price, priceText, imported any
 	if t.Price != nil {
-		price, currency, priceText = *t.Price, t.Price.Currency, t.Price.String()
+		priceText = t.Price.String()
+		price = *t.Price
+		currency = t.Price.Currency
 	}
 	if b.Imported {
 		imported = "true"

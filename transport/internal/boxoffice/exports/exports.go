@@ -25,7 +25,8 @@ func Pages[T any](w io.Writer, open func(io.Writer) (Writer[T], error), read fun
 	}
 	for after, more := "", true; more; more = after != "" {
 		var page []T
-		if page, after, err = read(after); err != nil {
+		page, after, err = read(after)
+		if err != nil {
 			return err
 		}
 		if err := list.Write(page); err != nil {

@@ -27,9 +27,11 @@ var columns = []string{
 }
 
 func guestRows(g *engine.Guest, event *engine.Event) [][]any {
-	at, local := "", ""
+	at := ""
+	local := ""
 	if g.CheckedInAt != nil {
-		at, local = g.CheckedInAt.UTC().Format(time.RFC3339), engine.FormatTime(event.Local(*g.CheckedInAt))
+		at = g.CheckedInAt.UTC().Format(time.RFC3339)
+		local = engine.FormatTime(event.Local(*g.CheckedInAt))
 	}
 	return [][]any{{g.TicketID, g.Section, g.Row, g.Number, g.SeatID, g.AreaID, g.Category, g.HolderID, g.BookingID, at, g.Door, g.TicketType, g.Name, g.OrderReference, local, g.BookingCode}}
 }

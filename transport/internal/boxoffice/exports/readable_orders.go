@@ -34,7 +34,8 @@ var orderHeadings = slices.Concat(
 // Orders is the readable form of Bookings. If eventID is set, it has only that event's tickets and money.
 func (n *Names) Orders(f Format, to io.Writer, eventID string) (Writer[engine.Booking], error) {
 	return newRows(f, to, orderHeadings, func(b *engine.Booking) (all [][]any, _ error) {
-		events, fees := []string{cmp.Or(eventID, b.EventID)}, n.feesOf(b)
+		fees := n.feesOf(b)
+		events := []string{cmp.Or(eventID, b.EventID)}
 		for _, it := range b.Items {
 			if eventID == "" && !slices.Contains(events, it.EventID) {
 				events = append(events, it.EventID)
@@ -49,8 +50,10 @@ func (n *Names) Orders(f Format, to io.Writer, eventID string) (Writer[engine.Bo
 
 // orderRows returns a booking's rows in one event. Only the first has the money, so that the columns can be added up.
 func (n *Names) orderRows(b *engine.Booking, eventID string, fees map[string]int64) (all [][]any) {
-	e, l := n.event(eventID), cmp.Or(ledgerOf(b, eventID), &ledger.Ledger{})
-	money, voucher := append(readableMoney(l), nil), cmp.Or(b.Ledger, l).TermsOf(eventID).Voucher
+	e := n.event(eventID)
+	l := cmp.Or(ledgerOf(b, eventID), &ledger.Ledger{})
+	money := append(readableMoney(l), nil)
+	voucher := cmp.Or(b.Ledger, l).TermsOf(eventID).Voucher
 	if fee, known := fees[eventID]; known {
 		money[len(money)-1] = engine.Money{Amount: fee, Currency: l.Currency}
 	}
@@ -60,7 +63,8 @@ func (n *Names) orderRows(b *engine.Booking, eventID string, fees map[string]int
 			methods = append(methods, methodName(entry.Method))
 		}
 	}
-	order, details := []any{b.Code, b.BuyerName, b.Email, orderStatus(b, eventID, e, l), e.name, e.when}, detailsCell(b.Metadata)
+	order := []any{b.Code, b.BuyerName, b.Email, orderStatus(b, eventID, e, l), e.name, e.when}
+	details := detailsCell(b.Metadata)
 	tax := taxOfLedger(l).cells(true)
 	add := func(t *engine.Ticket, place []any) {
 		var price any
@@ -109,7 +113,9 @@ func (n *Names) Ledgers(f Format, to io.Writer, eventID string) (Writer[engine.B
 	return newRows(f, to, ledgerHeadings, func(b *engine.Booking) (all [][]any, _ error) {
 		l := cmp.Or(ledgerOf(b, eventID), &ledger.Ledger{})
 		for i, entry := range l.Entries {
-			e, by, state := n.event(entry.EventID), entry.PaidOutBy, entryStates[entry.State]
+			e := n.event(entry.EventID)
+			by := entry.PaidOutBy
+			state := entryStates[entry.State]
 			if entry.Type == ledger.Payment {
 				by = entry.Seller
 			}

@@ -13,7 +13,8 @@ import (
 func (n *Names) TillEntries(f Format, to io.Writer, r *till.Report) error {
 	headings := []string{"Time", "Order", "Entry", "Event", "Event date", "Tickets", "Payment", "Amount", "Currency", "Till", "Time zone"}
 	return taxedSheet[till.Entry]{columns: headings, of: "Amount", amount: taxOfTillEntry, row: func(entry *till.Entry) ([]any, error) {
-		e, order := n.event(entry.EventID), n.order(entry.BookingID)
+		e := n.event(entry.EventID)
+		order := n.order(entry.BookingID)
 		return []any{
 			entry.At.In(e.zone), order.code, cmp.Or(tillEntryNames[entry.Type], capitalized(entry.Type)), e.name, e.when, count(entry.Tickets),
 			methodName(entry.Method), engine.Money{Amount: entry.Amount, Currency: entry.Currency}, entry.Currency, r.Seller, e.zone.String(),

@@ -25,7 +25,8 @@ func Renewals(f Format, to io.Writer) (Writer[renewal.Item], error) {
 		}
 		var amount, currency, dropped any
 		if it.Amount != nil {
-			amount, currency = *it.Amount, it.Amount.Currency
+			amount = *it.Amount
+			currency = it.Amount.Currency
 		}
 		if it.TypesDropped {
 			dropped = "true"

@@ -68,7 +68,8 @@ func (s csvSheet) row(cells []any) error {
 		switch cell := cell.(type) {
 		case nil:
 		case engine.Money:
-			if line[i] = strconv.FormatInt(cell.Amount, 10); s.readable {
+			line[i] = strconv.FormatInt(cell.Amount, 10)
+			if s.readable {
 				line[i] = majorUnits(cell)
 			}
 		case time.Time:

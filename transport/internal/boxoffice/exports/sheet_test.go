@@ -62,7 +62,8 @@ func TestColumnsAddUp(t *testing.T) {
 		}
 		want := map[string]int{"paid": 14500, "refunded": 9750, "net": 4750, "owed": 9750, "kept": 500}
 		if name == "tickets" {
-			want["price"], want["booking_fee"] = 4000, 250
+			want["price"] = 4000
+			want["booking_fee"] = 250
 		}
 		for column, sum := range want {
 			for _, line := range lines[1:] {

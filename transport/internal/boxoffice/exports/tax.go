@@ -84,7 +84,8 @@ type taxedSheet[T any] struct {
 
 // write writes the whole sheet. A readable one has two more columns for each rate, or no tax at all if no item has any.
 func (s taxedSheet[T]) write(f Format, to io.Writer, items []T) error {
-	more, rates := taxColumns, []tax.Key(nil)
+	more := taxColumns
+	rates := []tax.Key(nil)
 	if f.Readable {
 		more, rates = s.headings(items)
 	}
@@ -120,7 +121,8 @@ func (s taxedSheet[T]) headings(items []T) (headings []string, rates []tax.Key) 
 	if len(seen) == 0 {
 		return nil, nil
 	}
-	if headings = taxHeadings(s.of); len(seen) <= maxRateColumns {
+	headings = taxHeadings(s.of)
+	if len(seen) <= maxRateColumns {
 		rates = slices.SortedFunc(maps.Keys(seen), tax.Key.Compare)
 	}
 	for _, k := range rates {

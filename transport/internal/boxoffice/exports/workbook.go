@@ -65,7 +65,8 @@ var styleByDecimals = map[int]string{2: ` s="1"`, 3: ` s="2"`}
 func newWorkbook(to io.Writer, readable bool, columns []string) (_ *workbook, err error) {
 	w := &workbook{zip: zip.NewWriter(to), bold: readable}
 	for _, part := range workbookParts {
-		if w.sheet, err = w.zip.Create(part[0]); err != nil {
+		w.sheet, err = w.zip.Create(part[0])
+		if err != nil {
 			return nil, err
 		}
 		if _, err = io.WriteString(w.sheet, xml.Header+part[1]); err != nil {

@@ -128,7 +128,8 @@ func (a *Amounts) read(line int, text string, isNumber bool, c Currencies) (paym
 // markOf returns the decimal mark of an amount, and whether it could also be the other one.
 func (a *Amounts) markOf(w amountText, currency string) (mark byte, guessed bool, _ error) {
 	at := strings.IndexAny(w.number, ".,")
-	switch mark = decimalMark(w.number); {
+	mark = decimalMark(w.number)
+	switch {
 	case w.exact || at < 0:
 		return '.', false, nil
 	case a.Decimal != "" && mark != 0 && markNames[mark] != a.Decimal:
@@ -138,7 +139,9 @@ func (a *Amounts) markOf(w amountText, currency string) (mark byte, guessed bool
 	case a.Decimal == "point":
 		return '.', false, nil
 	case mark == 0:
-		if mark, guessed = a.styles[currency].markFor(w.number[at], currency), true; mark == 0 {
+		mark = a.styles[currency].markFor(w.number[at], currency)
+		guessed = true
+		if mark == 0 {
 			return 0, false, Needs("decimal", "the amount %s is ambiguous: choose the decimal mark, or write it without a thousands separator", Quote(w.text))
 		}
 	}

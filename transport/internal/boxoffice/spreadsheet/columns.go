@@ -48,7 +48,8 @@ func newSheet(t *Table, l *Layout, mapped map[string]string) *Sheet {
 	firsts, hasLines := s.firstCells()
 	headers := make([]string, len(firsts))
 	for i := range headers {
-		if headers[i] = t.Header.Cell(i); headers[i] == "" {
+		headers[i] = t.Header.Cell(i)
+		if headers[i] == "" {
 			headers[i] = "column " + ColumnLetters(i)
 		}
 	}
@@ -79,7 +80,8 @@ func (s *Sheet) firstCells() (firsts []string, hasLines bool) {
 		}
 		for i, cell := range row.Cells[:min(len(row.Cells), len(firsts))] {
 			if cell != "" && firsts[i] == "" {
-				firsts[i], hasLines = strings.Clone(cell), true
+				firsts[i] = strings.Clone(cell)
+				hasLines = true
 				left--
 			}
 		}
@@ -147,7 +149,8 @@ func (s *Sheet) settle(field *Field, all []int) []int {
 	best = &s.Columns[all[0]]
 	for _, at := range all[1:] {
 		c := &s.Columns[at]
-		switch c.Extra = false; {
+		c.Extra = false
+		switch {
 		case Word(c.Header) == Word(best.Header) && c.Unit() == best.Unit():
 			s.Ask(line, "", "", "column %s appears twice", Quote(c.Header))
 		case best.Header == field.Name && Word(c.Header) != Word(best.Header):
@@ -177,13 +180,14 @@ func (s *Sheet) settleSum(field *Field, all []int) []int {
 func (s *Sheet) checkAgreement(field *Field, all []int) {
 	others := slices.Clone(all[1:])
 	for row := range s.Below() {
-		if others = slices.DeleteFunc(others, func(at int) bool {
+		others = slices.DeleteFunc(others, func(at int) bool {
 			differs := row.Cell(at) != "" && row.Cell(at) != row.Cell(all[0]) && row.Cell(at) != s.Header.Cell(at)
 			if differs {
 				s.askWhichColumn(row.Number, field, &s.Columns[all[0]], &s.Columns[at])
 			}
 			return differs
-		}); len(others) == 0 {
+		})
+		if len(others) == 0 {
 			return
 		}
 	}
@@ -245,7 +249,8 @@ func (s *Sheet) checkExtras() {
 			continue
 		}
 		suspects = slices.DeleteFunc(suspects, func(x suspect) bool {
-			c, cell := &s.Columns[x.at], row.Cell(x.at)
+			c := &s.Columns[x.at]
+			cell := row.Cell(x.at)
 			if cell == "" || !x.risk.Matters(cell, c.First) {
 				return false
 			}

@@ -36,11 +36,14 @@ func (c Currencies) resolve(w amountText) (code string, assumed bool, _ error) {
 			return "", false, fmt.Errorf("%s is not a currency such as EUR", Quote(unit))
 		}
 		if candidates != nil {
-			if meant = slices.DeleteFunc(slices.Clone(meant), func(code string) bool { return !slices.Contains(candidates, code) }); len(meant) == 0 {
+			meant = slices.DeleteFunc(slices.Clone(meant), func(code string) bool { return !slices.Contains(candidates, code) })
+			if len(meant) == 0 {
 				return "", false, w.notIn(unit)
 			}
 		}
-		if candidates, unit = meant, plainSign(unit); sign == "" || payment.IsCurrency(unit) {
+		unit = plainSign(unit)
+		candidates = meant
+		if sign == "" || payment.IsCurrency(unit) {
 			sign = unit
 		}
 	}

@@ -45,7 +45,8 @@ var bySign = func() map[string][]string {
 				forms = append(forms, code+sign, sign+code, code[:2]+sign, sign+code[:2])
 			}
 			for _, form := range forms {
-				if form = plainSign(form); !slices.Contains(all[form], code) {
+				form = plainSign(form)
+				if !slices.Contains(all[form], code) {
 					all[form] = append(all[form], code)
 				}
 			}
@@ -66,7 +67,8 @@ func plainSign(sign string) string {
 
 // currenciesOfSign returns the codes that a sign or a code can stand for, nil if it is neither. The caller must not change them.
 func currenciesOfSign(sign string) []string {
-	if sign = plainSign(sign); payment.IsCurrency(sign) {
+	sign = plainSign(sign)
+	if payment.IsCurrency(sign) {
 		return []string{sign}
 	}
 	return bySign[sign]

@@ -63,11 +63,14 @@ func (d *Dates) Learn(text string) {
 	}
 	switch a, b, ok := threeNumbers(text); {
 	case ok && a > 12:
-		d.order, d.learned = dayFirst, "day"
+		d.order = dayFirst
+		d.learned = "day"
 	case ok && b > 12:
-		d.order, d.learned = monthFirst, "month"
+		d.order = monthFirst
+		d.learned = "month"
 	case ok && strings.Contains(strings.Fields(text)[0], "."): // dates with dots never put the month first
-		d.order, d.learned = dayFirst, "day"
+		d.order = dayFirst
+		d.learned = "day"
 	}
 }
 
@@ -84,7 +87,8 @@ func (d *Dates) Read(text string, zone *time.Location) (time.Time, error) {
 		seconds := math.Round((days - math.Floor(days)) * 86_400)
 		return time.Date(1899, 12, 30+d.day0+int(days), 0, 0, int(seconds), 0, zone), nil
 	}
-	plain, forms := strings.ToUpper(norm.NFKC.String(text[:min(len(text), maxDate)])), dateForms
+	plain := strings.ToUpper(norm.NFKC.String(text[:min(len(text), maxDate)]))
+	forms := dateForms
 	plain = strings.TrimSuffix(strings.Replace(weekday.ReplaceAllString(plain, ""), " AT ", " ", 1), " UHR")
 	if a, b, ok := threeNumbers(plain); ok {
 		if d.order == dayUnknown && a <= 12 && b <= 12 && a != b {
@@ -97,9 +101,11 @@ func (d *Dates) Read(text string, zone *time.Location) (time.Time, error) {
 		}
 		forms = []string{form + "2006", form + "06"}
 	}
-	day, clocks := plain, []string{""}
+	day := plain
+	clocks := []string{""}
 	if at := clockStart.FindStringIndex(plain); at != nil {
-		day, clocks = plain[:at[0]], clockForms
+		day = plain[:at[0]]
+		clocks = clockForms
 	}
 	if i := slices.IndexFunc(forms, func(form string) bool { _, err := time.Parse(form, day); return err == nil }); i >= 0 {
 		for _, clock := range clocks {

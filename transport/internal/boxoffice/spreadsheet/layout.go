@@ -103,7 +103,8 @@ type Meaning struct {
 const maxHeader = 200
 
 func (l *Layout) index() {
-	l.words, l.harmless = map[string]Meaning{}, WordSet(l.Harmless)
+	l.harmless = WordSet(l.Harmless)
+	l.words = map[string]Meaning{}
 	for w := range l.harmless {
 		l.words[w] = Meaning{Field: harmless}
 	}
@@ -159,7 +160,8 @@ func (l *Layout) meaning(header string) Meaning {
 
 // target returns what a value of a mapping stands for.
 func (l *Layout) target(name string) int {
-	switch name = Key(name); {
+	name = Key(name)
+	switch {
 	case name == Ignore:
 		return ignored
 	case name == Metadata && l.Metadata:
@@ -214,7 +216,8 @@ const (
 
 // countNamed returns how many fields a row names, 0 if it is not a header.
 func (l *Layout) countNamed(cells []string, mapped map[string]string) int {
-	has, n := make([]bool, len(l.Fields)), 0
+	has := make([]bool, len(l.Fields))
+	n := 0
 	for _, m := range l.meanings(cells, mapped) {
 		if m.Field >= 0 && !has[m.Field] {
 			has[m.Field] = true

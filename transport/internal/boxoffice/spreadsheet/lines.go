@@ -23,7 +23,9 @@ func (s *Sheet) Below() iter.Seq[Row] {
 // has a Flaw. The rows can be iterated more than once; Finish reports what the last iteration has left out.
 func (s *Sheet) Lines() iter.Seq[Row] {
 	return func(yield func(Row) bool) {
-		s.Totals, s.remarks, s.ragged = Repeated{}, Repeated{}, Repeated{}
+		s.Totals = Repeated{}
+		s.remarks = Repeated{}
+		s.ragged = Repeated{}
 		end := s.lastLine()
 		for row := range s.Below() {
 			if row.Flaw == "" && s.Skips(row) {
@@ -160,7 +162,8 @@ const maxSubtotalColumns = 4
 
 // TotalOf returns "Stalls" for "Total Stalls" or "Stalls total", and "" without such a word. A match may be an ordinary name.
 func TotalOf(cell string) string {
-	first, last := strings.IndexByte(cell, ' '), strings.LastIndexByte(cell, ' ')
+	first := strings.IndexByte(cell, ' ')
+	last := strings.LastIndexByte(cell, ' ')
 	switch {
 	case first < 0:
 		return ""

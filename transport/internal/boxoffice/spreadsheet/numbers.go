@@ -31,7 +31,8 @@ type amountText struct {
 func splitAmount(text string) (w amountText, ok bool) {
 	w = amountText{text: text, exact: strings.Contains(text, "٫")}
 	if n, err := strconv.ParseFloat(text, 64); err == nil && n >= 0 && strings.ContainsAny(text, "Ee") { // a cell in scientific notation
-		text, w.exact = strconv.FormatFloat(n, 'f', -1, 64), true
+		text = strconv.FormatFloat(n, 'f', -1, 64)
+		w.exact = true
 	}
 	text = strings.TrimSpace(strings.Map(latin, norm.NFKC.String(text)))
 	if i := strings.IndexAny(text, "0123456789"); i > 0 && text[i-1] == '.' {
@@ -41,7 +42,9 @@ func splitAmount(text string) (w amountText, ok bool) {
 	if parts == nil {
 		return w, false
 	}
-	w.before, w.number, w.after = parts[1], parts[2], parts[3]
+	w.before = parts[1]
+	w.number = parts[2]
+	w.after = parts[3]
 	return w, true
 }
 

@@ -12,14 +12,16 @@ const (
 
 // Samples returns the first few different values of each column, by which a person can tell what it is.
 func (s *Sheet) Samples() [][]string {
-	samples, seen := make([][]string, len(s.Columns)), 0
+	samples := make([][]string, len(s.Columns))
+	seen := 0
 	for at, c := range s.Columns {
 		if c.First != "" {
 			samples[at] = []string{c.First}
 		}
 	}
 	for row := range s.Below() {
-		if seen++; seen > sampleRows {
+		seen++
+		if seen > sampleRows {
 			break
 		}
 		if isRule(row) {
@@ -37,13 +39,17 @@ func (s *Sheet) Samples() [][]string {
 // Likely is for a sheet in which no header was recognized. It returns a copy whose header is the first row that is about as full as
 // any, so that the user can see the columns and map them. mapping is Options.Columns.
 func (s *Sheet) Likely(mapping map[string]string) *Sheet {
-	t, headerCells, seen := *s.Table, 0, 0
+	t := *s.Table
+	headerCells := 0
+	seen := 0
 	for row := range s.Rows() {
 		filled := len(slices.DeleteFunc(slices.Clone(row.Cells), func(cell string) bool { return cell == "" }))
 		if 2*filled > 3*headerCells { // a header may lack a name or two, but a title lacks most
-			t.Header, headerCells = Row{Number: row.Number, Cells: slices.Clone(row.Cells)}, filled
+			t.Header = Row{Number: row.Number, Cells: slices.Clone(row.Cells)}
+			headerCells = filled
 		}
-		if seen++; seen == sampleRows {
+		seen++
+		if seen == sampleRows {
 			break
 		}
 	}

@@ -119,8 +119,10 @@ type Repeated struct {
 
 // Add counts a line.
 func (r *Repeated) Add(line int, text string) {
-	if r.Count++; r.Count == 1 {
-		r.Line, r.Text = line, text
+	r.Count++
+	if r.Count == 1 {
+		r.Line = line
+		r.Text = text
 	}
 }
 

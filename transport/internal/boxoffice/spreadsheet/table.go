@@ -141,12 +141,15 @@ func ColumnLetters(column int) string {
 
 // findHeader sets the header and returns how many columns it names.
 func (t *Table) findHeader(named func([]string) int) int {
-	best, seen := 0, 0
+	best := 0
+	seen := 0
 	for row := range t.Rows() {
 		if n := named(row.Cells); n > best {
-			best, t.Header = n, Row{Number: row.Number, Cells: append([]string(nil), row.Cells...)}
+			best = n
+			t.Header = Row{Number: row.Number, Cells: append([]string(nil), row.Cells...)}
 		}
-		if seen++; seen == headerRows {
+		seen++
+		if seen == headerRows {
 			break
 		}
 	}

@@ -39,7 +39,8 @@ func readWorkbook(data []byte, o tableOptions, b *budget) (*Table, error) {
 		if len(s.name) > maxName {
 			s.name = strings.ToValidUTF8(s.name[:maxName], "") + "…"
 		}
-		switch names = append(names, s.name); {
+		names = append(names, s.name)
+		switch {
 		case o.Sheet != "" && named == nil && strings.EqualFold(Clean(s.name), Clean(o.Sheet)):
 			named = []unreadSheet{s}
 		case s.hidden:
@@ -48,7 +49,8 @@ func readWorkbook(data []byte, o tableOptions, b *budget) (*Table, error) {
 			visible = append(visible, s)
 		}
 	}
-	if sheets = append(visible, hidden...); named != nil {
+	sheets = append(visible, hidden...)
+	if named != nil {
 		sheets = named
 	} else if o.Sheet != "" {
 		return nil, fileError("workbook", "has no sheet %q, only %s", o.Sheet, namesOf(sheets))
@@ -74,8 +76,10 @@ func choose(sheets []unreadSheet, o tableOptions) (*Table, error) {
 		if t.findHeader(o.Header) == 0 {
 			t.unpack(o.Header)
 		}
-		if first = cmp.Or(first, t); t.Header.Number > 0 {
-			found, named[t] = append(found, t), o.Header(t.Header.Cells)
+		first = cmp.Or(first, t)
+		if t.Header.Number > 0 {
+			found = append(found, t)
+			named[t] = o.Header(t.Header.Cells)
 		}
 	}
 	if len(found) == 0 {
@@ -83,7 +87,8 @@ func choose(sheets []unreadSheet, o tableOptions) (*Table, error) {
 	}
 	slices.SortStableFunc(found, func(a, b *Table) int { return named[b] - named[a] })
 	t := found[0]
-	if t.Others = found[1:]; len(sheets) > 0 {
+	t.Others = found[1:]
+	if len(sheets) > 0 {
 		t.Warnings = append(t.Warnings, chart.Problem{Where: "sheet " + t.Sheet, Problem: "was read; the other sheets were not, so all lines must be in this one: " + namesOf(sheets)})
 	}
 	return t, nil

@@ -29,7 +29,8 @@ func toUTF8(data []byte, charset string) ([]byte, []chart.Problem, error) {
 	if named, err := htmlindex.Get(charset); err == nil && named != unicode.UTF8 {
 		return decode(data, named), nil, nil
 	}
-	name, guessed := "Windows-1252", charmap.Windows1252
+	name := "Windows-1252"
+	guessed := charmap.Windows1252
 	if !bytes.ContainsRune(data, '\n') {
 		name, guessed = "Mac OS Roman", charmap.Macintosh // only old Mac applications end lines with CR alone
 	}

@@ -47,7 +47,8 @@ func (w *workbook) readStyles(part string) error {
 	w.formats = make([]cellFormat, len(doc.Cells))
 	for i, c := range doc.Cells {
 		var known bool
-		if w.formats[i], known = own[c.Format]; !known {
+		w.formats[i], known = own[c.Format]
+		if !known {
 			w.formats[i] = formatOf(c.Format, "")
 		}
 	}

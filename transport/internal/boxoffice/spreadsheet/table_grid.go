@@ -36,7 +36,8 @@ func (g *grid) begin(number int, hidden bool) error {
 	if err := g.end(1); err != nil {
 		return err
 	}
-	if g.row.Number++; number > 0 {
+	g.row.Number++
+	if number > 0 {
 		g.row.Number = min(number, math.MaxInt32)
 	}
 	if hidden {
@@ -106,7 +107,8 @@ func (g *grid) finish() error {
 		if !known || m.column >= len(g.runs[i].cells) {
 			continue // an empty cell
 		}
-		text, kind := g.runs[i].cells[m.column], Row{typed: g.runs[i].typed}.Type(m.column)
+		text := g.runs[i].cells[m.column]
+		kind := Row{typed: g.runs[i].typed}.Type(m.column)
 		for i++; i < len(g.runs) && g.runs[i].number <= m.bottom; i++ {
 			r := &g.runs[i]
 			if err := cmp.Or(g.cost.cells.take(r.rows*max(1, m.column+1-len(r.cells))), g.cost.text.take(r.rows*len(text))); err != nil {

@@ -13,7 +13,11 @@ import (
 // smallBudget has the limits of a workbook in miniature.
 func smallBudget(ctx context.Context) *budget {
 	b := newBudget(ctx)
-	b.sheets.limit, b.rows.limit, b.cells.limit, b.text.limit, b.shared.limit = 10, 2000, 10_000, 200_000, 1000
+	b.sheets.limit = 10
+	b.rows.limit = 2000
+	b.cells.limit = 10_000
+	b.text.limit = 200_000
+	b.shared.limit = 1000
 	return b
 }
 
@@ -128,9 +132,13 @@ func checkBounded(t *testing.T, data []byte) {
 	if table == nil {
 		return
 	}
-	rows, cells, text := 0, 0, 0
+	rows := 0
+	cells := 0
+	text := 0
 	for row := range table.Rows() {
-		rows, cells, text = rows+1, cells+len(row.Cells), text+len(strings.Join(row.Cells, ""))
+		rows++
+		cells += len(row.Cells)
+		text += len(strings.Join(row.Cells, ""))
 		if len(row.Cells) > maxColumns || rows > b.rows.limit || cells > b.cells.limit || text > b.text.limit {
 			t.Fatalf("row %d has %d cells; up to it there are %d rows, %d cells and %d bytes", row.Number, len(row.Cells), rows, cells, text)
 		}

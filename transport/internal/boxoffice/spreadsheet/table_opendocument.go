@@ -52,7 +52,8 @@ func (d *document) element(x *decoder, start xml.StartElement) error {
 
 // row reads a row and repeats it as often as it says. Equal rows in a series are written only once.
 func (d *document) row(x *decoder, e xml.StartElement) error {
-	g, times := d.grid, repeated(e, "number-rows-repeated")
+	g := d.grid
+	times := repeated(e, "number-rows-repeated")
 	visible := attribute(e, "visibility")
 	if err := g.begin(0, visible == "collapse" || visible == "filter"); err != nil {
 		return err
@@ -141,7 +142,8 @@ func (d *document) cell(x *decoder, e xml.StartElement) (string, CellType, error
 	case "float", "percentage", "currency":
 		v, err := strconv.ParseFloat(attribute(e, "value"), 64)
 		if err == nil && !strings.Contains(text, "E+") && !zeroPadded.MatchString(text) {
-			text, unit := cellFormat{}.number(v, 0), attribute(e, "currency")
+			text := cellFormat{}.number(v, 0)
+			unit := attribute(e, "currency")
 			if kind == "percentage" {
 				unit = "%"
 			}

@@ -60,7 +60,8 @@ func (s *sheet) cell(d *decoder, e xml.StartElement) error {
 // to pronounce the text.
 func (w *workbook) content(d *decoder, element string) (string, error) {
 	w.buffer = w.buffer[:0]
-	reading, skipping := false, 0
+	reading := false
+	skipping := 0
 	for {
 		token, err := d.Token()
 		if err != nil {
@@ -80,7 +81,8 @@ func (w *workbook) content(d *decoder, element string) (string, error) {
 			reading = false
 		case xml.CharData:
 			if reading {
-				if w.buffer, err = appendText(w.buffer, token); err != nil {
+				w.buffer, err = appendText(w.buffer, token)
+				if err != nil {
 					return "", err
 				}
 			}

@@ -68,14 +68,17 @@ func excelSeparator(text []byte) (separator rune, rest []byte, found bool) {
 // guessSeparator chooses the separator that gives the header the most recognized columns, and in a tie the most cells. Without a
 // header it chooses the most frequent separator, so that error messages quote the cells as they were meant.
 func (t *Table) guessSeparator(text []byte, o tableOptions) {
-	bestCount, bestNamed := -1, 0
+	bestCount := -1
+	bestNamed := 0
 	head := text[:min(len(text), 4096)]
 	for _, separator := range ",;\t|" {
 		try := &Table{ctx: t.ctx, rows: separated(text, separator, 0)}
-		named, count := try.findHeader(o.Header), bytes.Count(head, []byte(string(separator)))
+		named := try.findHeader(o.Header)
+		count := bytes.Count(head, []byte(string(separator)))
 		if named > bestNamed || named == bestNamed && len(try.Header.Cells) > len(t.Header.Cells) || bestNamed == 0 && count > bestCount {
 			t.rows, t.Header = try.rows, try.Header
-			bestNamed, bestCount = named, count
+			bestNamed = named
+			bestCount = count
 		}
 	}
 }
@@ -84,10 +87,12 @@ func (t *Table) guessSeparator(text []byte, o tableOptions) {
 func separated(text []byte, separator rune, skipped int) func(func(Row) bool) {
 	return func(yield func(Row) bool) {
 		in := &rowReader{rest: text, separator: []byte{byte(separator)}}
-		r, lax := newReader(in, separator), newSplitter(separator)
+		r := newReader(in, separator)
+		lax := newSplitter(separator)
 		for {
 			start := r.InputOffset()
-			in.bytes, in.separators = 0, 0
+			in.bytes = 0
+			in.separators = 0
 			cells, err := r.Read()
 			parse, isParseErr := errors.AsType[*csv.ParseError](err)
 			switch {
@@ -118,17 +123,22 @@ type rowReader struct {
 }
 
 func (r *rowReader) Read(p []byte) (int, error) {
-	if r.tooLong = r.bytes > maxLine+len(p) || r.separators > maxSeparators; r.tooLong || len(r.rest) == 0 {
+	r.tooLong = r.bytes > maxLine+len(p) || r.separators > maxSeparators
+	if r.tooLong || len(r.rest) == 0 {
 		return 0, io.EOF
 	}
 	n := copy(p, r.rest)
-	r.rest, r.bytes, r.separators = r.rest[n:], r.bytes+n, r.separators+bytes.Count(p[:n], r.separator)
+	r.rest = r.rest[n:]
+	r.bytes += n
+	r.separators += bytes.Count(p[:n], r.separator)
 	return n, nil
 }
 
 func newReader(from io.Reader, separator rune) *csv.Reader {
 	r := csv.NewReader(from)
-	r.Comma, r.FieldsPerRecord, r.ReuseRecord = separator, -1, true
+	r.Comma = separator
+	r.FieldsPerRecord = -1
+	r.ReuseRecord = true
 	return r
 }
 

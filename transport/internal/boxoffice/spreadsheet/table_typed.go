@@ -51,7 +51,8 @@ func unitOf(code string) string {
 	literal := ""
 	for _, part := range quotedInFormat.FindAllString(code, -1) {
 		if unit, named := strings.CutPrefix(part, "[$"); named {
-			if unit, _, _ = strings.Cut(strings.TrimSuffix(unit, "]"), "-"); unit != "" {
+			unit, _, _ = strings.Cut(strings.TrimSuffix(unit, "]"), "-")
+			if unit != "" {
 				return plainSign(unit)
 			}
 		} else if part[0] == '"' || part[0] == '\\' {

@@ -40,7 +40,8 @@ func (d *decoder) Token() (xml.Token, error) {
 	token, err := d.raw.RawToken()
 	switch token.(type) {
 	case xml.StartElement:
-		if d.depth++; d.depth > maxDepth {
+		d.depth++
+		if d.depth > maxDepth {
 			return nil, exceeds(maxDepth, "levels of XML elements")
 		}
 	case xml.EndElement:

@@ -39,16 +39,23 @@ func DecodeClient(encoded string) (c Client, _ error) {
 	r.flags(&c.Foreign, &c.Socket)
 	c.Authorization, c.Origin = r.text(), r.text()
 	c.Address, _ = netip.AddrFromSlice([]byte(r.text()))
-	c.Host, c.Header = r.text(), r.header()
+	c.Host = r.text()
+	c.Header = r.header()
 	return c, r.err
 }
 
 // Complete returns a request as the client has sent it, given one with its method, URL and body.
 func (c *Client) Complete(ctx context.Context, r *http.Request) *http.Request {
 	r = r.WithContext(ctx)
-	r.Proto, r.ProtoMajor, r.ProtoMinor, r.RequestURI = "HTTP/1.1", 1, 1, r.URL.RequestURI()
+	r.RequestURI = r.URL.RequestURI()
+	r.Proto = "HTTP/1.1"
+	r.ProtoMajor = 1
+	r.ProtoMinor = 1
 	r.TLS = nil // the gateway's certificate is not the client's
-	if r.Host, r.Header, r.RemoteAddr = c.Host, c.Header, ""; r.Header == nil {
+	r.Host = c.Host
+	r.Header = c.Header
+	r.RemoteAddr = ""
+	if r.Header == nil {
 		r.Header = http.Header{}
 	}
 	if c.Authorization != "" {
@@ -126,7 +133,10 @@ func Travels(name string) bool {
 func DecodeCall(payload []byte, h *request.HeaderList) (c Call, _ error) {
 	r := reader[string]{rest: string(payload)}
 	r.flags(&c.Nested, &c.Counted)
-	c.Client, c.Method, c.Target, c.Header = r.text(), r.text(), r.text(), h
+	c.Client = r.text()
+	c.Method = r.text()
+	c.Target = r.text()
+	c.Header = h
 	r.lines(h.Add)
 	c.Body = r.text()
 	return c, r.err

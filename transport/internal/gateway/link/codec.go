@@ -48,19 +48,22 @@ type reader[T string | []byte] struct {
 func (r *reader[T]) number() (n uint64) {
 	for i := range min(len(r.rest), binary.MaxVarintLen64) {
 		b := r.rest[i]
-		if n |= uint64(b&0x7f) << (7 * i); b < 0x80 {
+		n |= uint64(b&0x7f) << (7 * i)
+		if b < 0x80 {
 			r.rest = r.rest[i+1:]
 			return n
 		}
 	}
-	r.rest, r.err = r.rest[:0], errMalformed
+	r.rest = r.rest[:0]
+	r.err = errMalformed
 	return 0
 }
 
 func (r *reader[T]) text() (text T) {
 	n := r.number()
 	if n > uint64(len(r.rest)) {
-		r.rest, r.err = r.rest[:0], errMalformed
+		r.rest = r.rest[:0]
+		r.err = errMalformed
 		return text
 	}
 	text, r.rest = r.rest[:n], r.rest[n:]
@@ -85,7 +88,8 @@ func (r *reader[T]) lines(add func(name, value T)) {
 		}
 		add(name, r.text())
 	}
-	r.rest, r.err = r.rest[:0], errMalformed
+	r.rest = r.rest[:0]
+	r.err = errMalformed
 }
 
 // header returns nil if there are no lines.

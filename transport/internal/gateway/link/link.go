@@ -115,7 +115,8 @@ func (c *Conn) Backlog() int {
 // Close ends the link at once.
 func (c *Conn) Close() {
 	c.mu.Lock()
-	c.closed, c.out = true, nil
+	c.closed = true
+	c.out = nil
 	c.mu.Unlock()
 	_ = listener.Below(c.ws.NetConn()).Close() // TLS would first write to a peer that may not read
 }
@@ -133,15 +134,18 @@ func (c *Conn) Run(receive func([]Record), linger func() time.Duration) error {
 	var records []Record
 	for {
 		var err error
-		if message, err = c.read(message[:0]); err != nil {
+		message, err = c.read(message[:0])
+		if err != nil {
 			return err
 		}
-		if records, err = split(records[:0], message); err != nil {
+		records, err = split(records[:0], message)
+		if err != nil {
 			return err
 		}
 		receive(records)
 		if cap(message) > keptBuffer {
-			message, records = nil, nil
+			message = nil
+			records = nil
 		}
 	}
 }
@@ -156,7 +160,8 @@ func (c *Conn) read(to []byte) ([]byte, error) {
 	for {
 		to = slices.Grow(to, BufferSize)
 		n, err := from.Read(to[len(to):cap(to)])
-		if to = to[:len(to)+n]; err == io.EOF {
+		to = to[:len(to)+n]
+		if err == io.EOF {
 			return to, nil
 		} else if err != nil {
 			return nil, err
@@ -169,7 +174,8 @@ func (c *Conn) read(to []byte) ([]byte, error) {
 
 func split(records []Record, message []byte) ([]Record, error) {
 	for r := (reader[[]byte]{rest: message}); len(r.rest) > 0; {
-		if records = append(records, Record{Kind(r.number()), r.number(), r.text()}); r.err != nil {
+		records = append(records, Record{Kind(r.number()), r.number(), r.text()})
+		if r.err != nil {
 			return nil, r.err
 		}
 	}

@@ -23,7 +23,8 @@ type Pace struct {
 func (p *Pace) Add() time.Duration {
 	now := time.Now()
 	if !now.Before(p.due) {
-		p.due, p.size = p.due.Add(min(minInterval+time.Duration(p.size-1)*perRequest, maxInterval)), 0
+		p.due = p.due.Add(min(minInterval+time.Duration(p.size-1)*perRequest, maxInterval))
+		p.size = 0
 		if p.due.Before(now) {
 			p.due = now
 		}

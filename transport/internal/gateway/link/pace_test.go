@@ -13,10 +13,12 @@ func TestOnlyACrowdWaits(t *testing.T) {
 	}{{500, 500, 0}, {5000, 55, maxInterval}} {
 		synctest.Test(t, func(t *testing.T) {
 			var p Pace
-			batches, longest := map[int64]bool{}, time.Duration(0)
+			batches := map[int64]bool{}
+			longest := time.Duration(0)
 			for range c.perSecond {
 				wait := p.Add()
-				batches[time.Now().Add(wait).UnixNano()], longest = true, max(longest, wait)
+				batches[time.Now().Add(wait).UnixNano()] = true
+				longest = max(longest, wait)
 				time.Sleep(time.Second / time.Duration(c.perSecond))
 			}
 			if len(batches) > c.batches || longest > c.longest {

@@ -28,7 +28,8 @@ func DecodeCaller(payload []byte) (caller engine.Caller, _ error) {
 }
 
 func callerFields(c *Packer, caller *engine.Caller) {
-	trusted, address := caller.Identity == nil, caller.Address.AsSlice()
+	address := caller.Address.AsSlice()
+	trusted := caller.Identity == nil
 	c.Flags(&trusted, &caller.MayRepeatKeyless)
 	c.Text(&caller.Holder)
 	c.Bytes(&address)

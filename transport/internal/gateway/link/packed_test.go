@@ -24,7 +24,8 @@ func TestPackedCallersHaveEveryField(t *testing.T) {
 }
 
 func TestTunnelFormats(t *testing.T) {
-	request, frame := &TunnelRequest{[]byte("c"), []byte("f"), true}, &TunnelFrame{"ok", []byte("p"), false}
+	request := &TunnelRequest{[]byte("c"), []byte("f"), true}
+	frame := &TunnelFrame{"ok", []byte("p"), false}
 	for payload, want := range map[string]TunnelRecord{
 		"\x01\x01c\x01f": request, `{"Client":"Yw==","Frame":"Zg==","Binary":true}`: request,
 		"\x00\x02ok\x01p": frame, `{"Label":"ok","Payload":"cA=="}`: frame,

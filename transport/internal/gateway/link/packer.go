@@ -28,7 +28,10 @@ type Packer struct {
 // Unpacker returns a Packer that reads data.
 func Unpacker(data []byte) *Packer { return &Packer{Data: data, Reading: true} }
 
-func (c *Packer) fail() { c.Data, c.Err = nil, errMalformedPack }
+func (c *Packer) fail() {
+	c.Data = nil
+	c.Err = errMalformedPack
+}
 
 // PackNumber writes or reads an integer as a uvarint. A negative one takes ten bytes.
 func PackNumber[T ~int | ~int64 | ~uint32 | ~uint64](c *Packer, v *T) {
@@ -37,7 +40,8 @@ func PackNumber[T ~int | ~int64 | ~uint32 | ~uint64](c *Packer, v *T) {
 		return
 	}
 	n, size := binary.Uvarint(c.Data)
-	if *v = T(n); size > 0 {
+	*v = T(n)
+	if size > 0 {
 		c.Data = c.Data[size:]
 	} else if len(c.Data) > 0 {
 		c.fail()
@@ -52,7 +56,8 @@ func (c *Packer) Flags(all ...*bool) {
 			bits |= 1 << i
 		}
 	}
-	if PackNumber(c, &bits); c.Reading {
+	PackNumber(c, &bits)
+	if c.Reading {
 		for i, set := range all {
 			*set = bits>>i&1 == 1
 		}
@@ -61,7 +66,8 @@ func (c *Packer) Flags(all ...*bool) {
 
 // length writes n, or reads a count of things that take at least a byte each.
 func (c *Packer) length(n int) int {
-	if PackNumber(c, &n); c.Reading && (n < 0 || n > len(c.Data)) {
+	PackNumber(c, &n)
+	if c.Reading && (n < 0 || n > len(c.Data)) {
 		c.fail()
 		return 0
 	}
@@ -84,7 +90,8 @@ func (c *Packer) Bytes(v *[]byte) {
 func (c *Packer) Text(all ...*string) {
 	for _, v := range all {
 		if n := c.length(len(*v)); c.Reading {
-			*v, c.Data = string(c.Data[:n]), c.Data[n:]
+			*v = string(c.Data[:n])
+			c.Data = c.Data[n:]
 		} else {
 			c.Data = append(c.Data, *v...)
 		}
@@ -94,7 +101,8 @@ func (c *Packer) Text(all ...*string) {
 // TextLike writes or reads a string. If it equals usual, which both sides know, it takes one byte and no allocation.
 func (c *Packer) TextLike(v *string, usual string) {
 	same := *v == usual
-	if c.Flags(&same); !same {
+	c.Flags(&same)
+	if !same {
 		c.Text(v)
 	} else if c.Reading {
 		*v = usual
@@ -104,7 +112,8 @@ func (c *Packer) TextLike(v *string, usual string) {
 // Texts writes or reads a list of strings, and preserves the difference between nil and empty.
 func (c *Packer) Texts(v *[]string) {
 	given := *v != nil
-	if c.Flags(&given); !given {
+	c.Flags(&given)
+	if !given {
 		return
 	}
 	if n := c.length(len(*v)); c.Reading {
@@ -121,12 +130,14 @@ func (c *Packer) Counts(v *map[string]int) {
 	if len(*v) > 0 {
 		names = slices.Sorted(maps.Keys(*v))
 	}
-	if c.Texts(&names); c.Reading && len(names) > 0 {
+	c.Texts(&names)
+	if c.Reading && len(names) > 0 {
 		*v = map[string]int{}
 	}
 	for _, name := range names {
 		n := (*v)[name]
-		if PackNumber(c, &n); c.Reading {
+		PackNumber(c, &n)
+		if c.Reading {
 			(*v)[name] = n
 		}
 	}
@@ -137,7 +148,8 @@ func (c *Packer) Time(v *time.Time) {
 	zero := time.Time{}.Unix()
 	seconds, nanos := v.Unix()-zero, int64(v.Nanosecond())
 	PackNumber(c, &seconds)
-	if PackNumber(c, &nanos); c.Reading {
+	PackNumber(c, &nanos)
+	if c.Reading {
 		*v = time.Unix(seconds+zero, nanos).UTC()
 	}
 }
@@ -145,7 +157,8 @@ func (c *Packer) Time(v *time.Time) {
 // PackPresent writes or reads whether *v is set, and allocates it when reading. If it returns true, pack the value next.
 func PackPresent[T any](c *Packer, v **T) bool {
 	given := *v != nil
-	if c.Flags(&given); given && c.Reading {
+	c.Flags(&given)
+	if given && c.Reading {
 		*v = new(T)
 	}
 	return given

@@ -18,17 +18,20 @@ type schedule struct {
 // add notes a record, which may be the first of its message.
 func (s *schedule) add(kind Kind, first bool, wake chan<- struct{}) {
 	if first {
-		s.woken, s.timed = false, false
+		s.woken = false
+		s.timed = false
 	}
 	switch wait := s.waitFor(kind); {
 	case s.woken:
 	case wait == 0:
-		if s.woken = true; s.timed {
+		s.woken = true
+		if s.timed {
 			s.timer.Stop()
 		}
 		ring(wake)
 	case !s.timed:
-		s.timed, s.timer = true, time.AfterFunc(wait, func() { ring(wake) })
+		s.timed = true
+		s.timer = time.AfterFunc(wait, func() { ring(wake) })
 	}
 }
 

@@ -33,7 +33,8 @@ func encode(x *chart.Index) *encodedChart {
 		runtime.AddCleanup(x, encodedCharts.Delete, any(key))
 		canonical := x.Chart().Encode()
 		w, _ := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(1<<18)) // the options are valid
-		c.sum, c.zstd = sumOf(canonical), w.EncodeAll(canonical, nil)
+		c.sum = sumOf(canonical)
+		c.zstd = w.EncodeAll(canonical, nil)
 	})
 	return c
 }

@@ -156,7 +156,8 @@ func (l *eventLink) connect(b *backend.Backend) {
 	if l.src != nil {
 		l.src.Close()
 	}
-	if l.src = nil; b != nil {
+	l.src = nil
+	if b != nil {
 		l.src = NewSeatSource(b, tick)
 	}
 }

@@ -100,10 +100,12 @@ func (f *follower) refresh() {
 
 // update makes a request, and stores the state that results. The response shows all writes up to the given one.
 func (f *follower) update(ctx context.Context, wait bool, writes uint64) error {
-	old, sent := f.state.Load(), time.Now()
+	old := f.state.Load()
+	sent := time.Now()
 	req := SeatsRequest{EventID: f.id, Wait: wait, Stale: !old.staleSince.IsZero(), Settings: &old.settings.Revision, Limited: old.settings.Limited}
 	if old.table != nil {
-		req.Epoch, req.Version = old.table.epoch, old.table.version.Load()
+		req.Version = old.table.version.Load()
+		req.Epoch = old.table.epoch
 	}
 	within, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
@@ -114,7 +116,9 @@ func (f *follower) update(ctx context.Context, wait bool, writes uint64) error {
 	}
 	switch {
 	case err == nil:
-		st.writes, f.backoff, f.pollAt = max(st.writes, writes), 0, time.Now().Add(res.Tick)
+		st.writes = max(st.writes, writes)
+		f.backoff = 0
+		f.pollAt = time.Now().Add(res.Tick)
 	case ctx.Err() != nil, st.status == loading:
 		return err
 	case errors.Is(err, engine.ErrUnknownEvent):
@@ -153,7 +157,8 @@ func (f *follower) apply(st *state, res *SeatsResponse) (err error) {
 		err = f.replaceTable(st, res)
 	case st.table != nil && res.Unpublished:
 		if st.status == published {
-			st.status, f.goneAt = unpublished, received.Add(unpublishedFor)
+			st.status = unpublished
+			f.goneAt = received.Add(unpublishedFor)
 		}
 		return nil
 	case st.table != nil && res.Epoch == st.table.epoch:
@@ -168,7 +173,9 @@ func (f *follower) apply(st *state, res *SeatsResponse) (err error) {
 		st.settings = *res.Settings
 	}
 	st.settings.Limited = res.Limited
-	if st.status, st.staleSince = published, (time.Time{}); res.Stale > 0 {
+	st.status = published
+	st.staleSince = (time.Time{})
+	if res.Stale > 0 {
 		st.staleSince = received.Add(-res.Stale)
 	}
 	return nil
@@ -198,7 +205,8 @@ func (f *follower) replaceTable(st *state, res *SeatsResponse) error {
 		return err
 	}
 	seen = slices.DeleteFunc(seen, func(c engine.Cursor) bool { return c.Epoch == res.Epoch })
-	st.table, f.former = t, seen[max(0, len(seen)-maxFormer):]
+	st.table = t
+	f.former = seen[max(0, len(seen)-maxFormer):]
 	return nil
 }
 

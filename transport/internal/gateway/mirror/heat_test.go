@@ -50,7 +50,8 @@ func (n *node) checkHeat(f backend.HeatFrames, viewers int, foci ...engine.HeatF
 
 func TestHeatThroughAChain(t *testing.T) {
 	inBubble(t, func(t *testing.T, n *node, g *gateway) {
-		edge, start := newGateway(t, g.b), time.Now()
+		edge := newGateway(t, g.b)
+		start := time.Now()
 		f := edge.followHeat()
 		crowd := []backend.HeatViewer{edge.look(engine.Sight{Section: "S1"}), g.look(onSeats("A-2"))}
 		for range 1000 {
@@ -99,7 +100,8 @@ func TestRareSightsCountInTheirSections(t *testing.T) {
 	inBubble(t, func(t *testing.T, n *node, g *gateway) {
 		const seats = 3000
 		n.moveTo("larger", seats)
-		f, x := g.followHeat(), must(g.SeatMap(bg, show, 0)).Chart
+		f := g.followHeat()
+		x := must(g.SeatMap(bg, show, 0)).Chart
 		var foci []engine.HeatFocus
 		for i := range uint32(seats) {
 			foci = append(foci, g.look(onSeats(x.ID(i))).Focus())

@@ -71,7 +71,8 @@ func (f *frames) Next() engine.HeatChange {
 }
 
 func (f *frames) Looks(foci []engine.HeatFocus) ([]engine.HeatLook, int, error) {
-	r, looks := f.latest(), make([]engine.HeatLook, len(foci))
+	r := f.latest()
+	looks := make([]engine.HeatLook, len(foci))
 	for i, focus := range foci {
 		s := f.table.sight(focus)
 		look, ok := r.looks[s.key()]

@@ -32,7 +32,8 @@ type eventHeat struct {
 func (h *eventHeat) start() {
 	if h.wake == nil {
 		wake := make(chan struct{}, 1)
-		h.wake, h.tallies = wake, map[tallyID]*tally{}
+		h.wake = wake
+		h.tallies = map[tallyID]*tally{}
 		h.ev.m.goPinned(h.ev, func() { h.run(wake) })
 	}
 }
@@ -45,7 +46,8 @@ func (h *eventHeat) read(t *table) *reading {
 		notify(h.wake)
 	}
 	h.readAt = time.Now()
-	if h.start(); h.latest == nil || h.latest.epoch != t.epoch {
+	h.start()
+	if h.latest == nil || h.latest.epoch != t.epoch {
 		return nil
 	}
 	return h.latest
@@ -55,7 +57,8 @@ func (h *eventHeat) followed() bool { return time.Since(h.readAt) < heatExpiry }
 
 func (h *eventHeat) run(wake <-chan struct{}) {
 	for {
-		due, st := time.After(heatInterval), h.ev.state.Load()
+		due := time.After(heatInterval)
+		st := h.ev.state.Load()
 		asOf := time.Now()
 		req, before := h.collect(st.table)
 		if st.status == published {
@@ -82,7 +85,9 @@ func (h *eventHeat) stopIfIdle() bool {
 	if len(h.tallies) > 0 || h.followed() {
 		return false
 	}
-	h.wake, h.tallies, h.latest = nil, nil, nil
+	h.wake = nil
+	h.tallies = nil
+	h.latest = nil
 	return true
 }
 
@@ -91,7 +96,8 @@ func (h *eventHeat) collect(t *table) (req HeatRequest, before *reading) {
 	h.mu.Lock()
 	req = HeatRequest{EventID: t.eventID, Epoch: t.epoch, Follow: h.followed()}
 	if h.latest != nil && h.latest.epoch == t.epoch && req.Follow {
-		before, req.Frame = h.latest, h.latest.frame
+		before = h.latest
+		req.Frame = h.latest.frame
 	}
 	h.latest = before
 	sights := make([]Sight, 0, len(h.tallies))
@@ -113,7 +119,8 @@ func (l *layout) condense(sights []Sight) []Sight {
 		return cmp.Or(cmp.Compare(b.Viewers, a.Viewers), cmp.Compare(a.Section, b.Section), slices.Compare(a.Seats, b.Seats))
 	}
 	slices.SortFunc(sights, popular)
-	out, sections := sights[:0], map[int]int{}
+	out := sights[:0]
+	sections := map[int]int{}
 	for _, s := range sights {
 		if len(s.Seats) > 0 && len(out) < exactSights {
 			out = append(out, s)

@@ -119,7 +119,8 @@ func (s *BackendSource) count(ctx context.Context, a *audience, req HeatRequest)
 	if s.sights-len(a.crowds)+len(req.Sights) > maxLinkSights {
 		return nil, fmt.Errorf("%w: a gateway may report %d sights", engine.ErrOverloaded, maxLinkSights)
 	}
-	foci, reported := make([]engine.HeatFocus, len(req.Sights)), make(map[*crowd]bool, len(req.Sights))
+	foci := make([]engine.HeatFocus, len(req.Sights))
+	reported := make(map[*crowd]bool, len(req.Sights))
 	for i, sight := range req.Sights {
 		key := sight.key()
 		c := a.crowds[key]
@@ -135,7 +136,8 @@ func (s *BackendSource) count(ctx context.Context, a *audience, req HeatRequest)
 		if err := c.look(sight, a.chart); err != nil {
 			return nil, err
 		}
-		foci[i], reported[c] = c.viewer.Focus(), true
+		foci[i] = c.viewer.Focus()
+		reported[c] = true
 	}
 	s.keepOnly(a, reported)
 	return foci, nil
@@ -184,7 +186,8 @@ func (s *BackendSource) nextFrame(ctx context.Context, a *audience, req HeatRequ
 		} else if err != nil {
 			return res, err
 		}
-		a.frames, res.Classes = frames, new(frames.Classes())
+		res.Classes = new(frames.Classes())
+		a.frames = frames
 	}
 	a.frame = rand.Uint64() | 1 // never 0, which marks an empty response
 	res.Frame = a.frame

@@ -79,17 +79,20 @@ func (h *eventHeat) move(v *viewer, l *layout, to Sight, people int) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if t := v.tally; t != nil {
-		if t.Viewers -= v.people; t.Viewers == 0 {
+		t.Viewers -= v.people
+		if t.Viewers == 0 {
 			delete(h.tallies, t.id)
 		}
 	}
-	if v.tally = nil; to.Section == 0 && len(to.Seats) == 0 {
+	v.tally = nil
+	if to.Section == 0 && len(to.Seats) == 0 {
 		return
 	}
 	h.start()
 	if h.tallies[id] == nil {
 		h.tallies[id] = &tally{to, id}
 	}
-	v.tally, v.people = h.tallies[id], people
+	v.tally = h.tallies[id]
+	v.people = people
 	v.tally.Viewers += people
 }

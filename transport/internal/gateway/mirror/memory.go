@@ -61,7 +61,8 @@ func (m *Seats) reserve(ev *event, l *layout) error {
 		var oldest *event
 		now := time.Now()
 		for other := range m.loaded {
-			if other.noteRead(now); other != ev && other.pins == 0 && (oldest == nil || other.readAt.Before(oldest.readAt)) {
+			other.noteRead(now)
+			if other != ev && other.pins == 0 && (oldest == nil || other.readAt.Before(oldest.readAt)) {
 				oldest = other
 			}
 		}
@@ -79,10 +80,14 @@ func (m *Seats) reserve(ev *event, l *layout) error {
 
 // fits reports whether the limits hold if ev gets this chart. The caller holds mu.
 func (m *Seats) fits(ev *event, l *layout) bool {
-	events, bytes, charts := 1, l.index.Len()*tableSeatBytes, map[*layout]struct{}{l: {}}
+	events := 1
+	bytes := l.index.Len() * tableSeatBytes
+	charts := map[*layout]struct{}{l: {}}
 	for other, otherLayout := range m.loaded {
 		if other != ev {
-			events, bytes, charts[otherLayout] = events+1, bytes+otherLayout.index.Len()*tableSeatBytes, struct{}{}
+			events++
+			bytes += otherLayout.index.Len()*tableSeatBytes
+			charts[otherLayout] = struct{}{}
 		}
 	}
 	for c := range charts {
@@ -103,7 +108,8 @@ func (m *Seats) dropIfIdle(ev *event, idle time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	now := time.Now()
-	if ev.noteRead(now); ev.pins == 0 && now.Sub(ev.readAt) >= idle {
+	ev.noteRead(now)
+	if ev.pins == 0 && now.Sub(ev.readAt) >= idle {
 		m.drop(ev)
 	}
 }
@@ -113,7 +119,8 @@ func (m *Seats) drop(ev *event) {
 	if ev.dropped {
 		return
 	}
-	if ev.dropped = true; m.loaded[ev] == nil {
+	ev.dropped = true
+	if m.loaded[ev] == nil {
 		m.loading--
 	}
 	delete(m.loaded, ev)

@@ -17,7 +17,8 @@ func TestMirrorsAgainstEngine(t *testing.T) {
 		rapid.SyncTest(rt, func(rt *rapid.T) {
 			w := &world{n: newNode(rapidTB{t, rt}), history: map[engine.Cursor]*engine.SeatMap{}}
 			for i := range w.gateways {
-				w.gateways[i], w.newest[i] = newGateway(w.n.t, w.n.b), map[string]uint64{}
+				w.gateways[i] = newGateway(w.n.t, w.n.b)
+				w.newest[i] = map[string]uint64{}
 			}
 			w.gateways[2].link.connect(w.gateways[0].b)
 			rt.Repeat(rapid.StateMachineActions(w))

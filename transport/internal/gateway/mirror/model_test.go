@@ -45,7 +45,9 @@ func drawSeat(t *rapid.T) []string {
 }
 
 func (w *world) claim(r engine.HoldRequest) {
-	r.EventID, r.HolderID, r.TTL = show, "ann", time.Hour
+	r.EventID = show
+	r.HolderID = "ann"
+	r.TTL = time.Hour
 	if h, err := w.n.Hold(bg, r); !errors.Is(err, engine.ErrSeatsUnavailable) {
 		w.holds = append(w.holds, must(h, err).HoldID)
 	}
@@ -108,7 +110,8 @@ func (w *world) Wait(t *rapid.T) {
 
 func (w *world) ReadOwnWrites(t *rapid.T) {
 	g := w.gateways[rapid.IntRange(0, 1).Draw(t, "gateway")]
-	if g.writes.Add(1); g.link.source() != nil {
+	g.writes.Add(1)
+	if g.link.source() != nil {
 		w.n.checkCopy(g)
 	}
 }

@@ -63,14 +63,17 @@ func (r *room) add(ticket string, found *FoundPlace) uint32 {
 func (r *room) store(f *ticketFollower, found *FoundPlace) {
 	delete(r.admitted, f.handle)
 	if found == nil {
-		f.state, f.fetched = engine.QueueLeft, nil
+		f.state = engine.QueueLeft
+		f.fetched = nil
 		return
 	}
-	if f.set(found); f.state == engine.QueueAdmitted {
+	f.set(found)
+	if f.state == engine.QueueAdmitted {
 		r.admitted[f.handle] = f
 	}
 	// The place may be older than the last poll, so the next poll must ask for the changes since its version.
-	r.since, r.unsettled = min(r.since, found.Version), true
+	r.since = min(r.since, found.Version)
+	r.unsettled = true
 }
 
 // Release ends the subscription n. The last one ends the polling.

@@ -27,11 +27,15 @@ func (r *room) startDrawLookup() {
 		return
 	}
 	r.lookingUp = true
-	doc, byChunk, n := r.doc, map[int][]*ticketFollower{}, 0
+	doc := r.doc
+	byChunk := map[int][]*ticketFollower{}
+	n := 0
 	for _, f := range r.followers {
 		if f.awaitsChunk() {
 			chunk := progress.ChunkOf(f.number)
-			if byChunk[chunk], n = append(byChunk[chunk], f), n+1; n == maxBatch {
+			byChunk[chunk] = append(byChunk[chunk], f)
+			n++
+			if n == maxBatch {
 				break
 			}
 		}
@@ -73,7 +77,10 @@ func (r *room) takeChunk(drawID string, chunk []byte, followers []*ticketFollowe
 		case place == 0 || r.doc.DrawID != drawID:
 			f.due = paced // a later poll fetches the place instead
 		default:
-			f.state, f.place.Drawn, f.fetched, f.due = engine.QueueWaiting, place, nil, current
+			f.state = engine.QueueWaiting
+			f.place.Drawn = place
+			f.fetched = nil
+			f.due = current
 			r.revision++
 		}
 	}

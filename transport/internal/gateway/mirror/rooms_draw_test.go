@@ -29,7 +29,8 @@ func (s withDraw) DrawChunk(ctx context.Context, path string) []byte {
 }
 
 func opensSoon(s *engine.EventSpec) {
-	s.Series, s.OnsaleAt = "tour", new(time.Now().Truncate(time.Minute).Add(5*time.Second))
+	s.Series = "tour"
+	s.OnsaleAt = new(time.Now().Truncate(time.Minute).Add(5 * time.Second))
 }
 
 func TestDrawnPlacesComeFromChunks(t *testing.T) {
@@ -43,7 +44,8 @@ func TestDrawnPlacesComeFromChunks(t *testing.T) {
 			w.same(subs[0])
 			w.places.Store(0)
 			pass(8 * time.Second)
-			if w.same(subs...); w.places.Load() != fetched || subs[0].place().Drawn == 0 {
+			w.same(subs...)
+			if w.places.Load() != fetched || subs[0].place().Drawn == 0 {
 				w.Errorf("without chunk %d, %d places were fetched, want %d: %+v", missing, w.places.Load(), fetched, subs[0].place())
 			}
 			w.set(engine.RoomChange{State: new("open")})

@@ -131,11 +131,14 @@ func (w *roomWorld) follow(tickets ...string) []subscription {
 func (w *roomWorld) same(subs ...subscription) {
 	w.Helper()
 	text := func(p engine.Place) string {
-		if p.ServerTime, p.RatePerMinute = (time.Time{}), 0; p.ETA != nil {
+		p.ServerTime = (time.Time{})
+		p.RatePerMinute = 0
+		if p.ETA != nil {
 			p.ETA = &engine.Span{}
 		}
 		if p.State != engine.QueueLobby && p.State != engine.QueueWaiting { // the hub tells only those who queue of a pause
-			p.Paused, p.PausedReason = false, ""
+			p.Paused = false
+			p.PausedReason = ""
 		}
 		return string(must(json.Marshal(p)))
 	}

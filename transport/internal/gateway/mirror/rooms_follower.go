@@ -51,14 +51,24 @@ type ticketFollower struct {
 
 func (f *ticketFollower) set(found *FoundPlace) {
 	p := &found.Place
-	f.number, f.fetched, f.state, f.entrant, f.place = found.Number, p, p.State, p.Entrant, p.ProgressTicket()
-	f.origin, f.version, f.needs, f.due = originOf(found.Epoch, found.Basis), found.Version, found.Version, current
-	f.series, f.nothingLeft, f.saleOver = len(p.Events) > 0, p.NothingLeft, p.SaleOver
+	f.number = found.Number
+	f.place = p.ProgressTicket()
+	f.fetched = p
+	f.state = p.State
+	f.entrant = p.Entrant
+	f.origin = originOf(found.Epoch, found.Basis)
+	f.version = found.Version
+	f.needs = found.Version
+	f.due = current
+	f.series = len(p.Events) > 0
+	f.nothingLeft = p.NothingLeft
+	f.saleOver = p.SaleOver
 	var wish link.Packer
 	if p.Request != nil || p.HasEmail {
 		wishFields(&wish, p)
 	}
-	f.line, f.wish = unique.Make(lineName{p.Channel, p.LineID}), string(wish.Data)
+	f.line = unique.Make(lineName{p.Channel, p.LineID})
+	f.wish = string(wish.Data)
 }
 
 func (f *ticketFollower) queues() bool {
@@ -101,15 +111,19 @@ func (f *ticketFollower) compute(d *progress.Document, lobby int) engine.Place {
 	}
 	switch {
 	case f.state == engine.QueueWaiting && f.place.Drawn == 0: // deferred: its promotion is reported as a change
-		p.Reason, p.ETA = engine.ReasonNetworkLimit, nil
+		p.Reason = engine.ReasonNetworkLimit
+		p.ETA = nil
 	case f.state == engine.QueueWaiting:
 		position := d.Position(f.place)
-		p.Position, p.Ahead = &position, new(position-1)
+		p.Position = &position
+		p.Ahead = new(position - 1)
 		if d.HeldByGuarantee {
 			p.Reason = engine.ReasonGuarantee
 		}
 	case d.Phase == "line": // for this holder the draw lasts until the place is fetched
-		p.Phase, p.InLobby, p.ETA = "drawing", lobby, nil
+		p.Phase = "drawing"
+		p.InLobby = lobby
+		p.ETA = nil
 	default:
 		p.InLobby = d.InLobby
 	}

@@ -52,7 +52,8 @@ func (m *Rooms) lookUp(ctx context.Context, ticket string) (found *FoundPlace, e
 		if b.err != nil {
 			return nil, b.err
 		}
-		if found, err = b.places.at(i); found != nil {
+		found, err = b.places.at(i)
+		if found != nil {
 			break
 		}
 	}

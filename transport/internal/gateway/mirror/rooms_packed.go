@@ -7,23 +7,30 @@ import (
 
 // pack moves Places into Packed: a string of bytes for each ticket, which is empty for nil.
 func (r *PlacesResponse) pack(tickets []string) {
-	all, one, last := link.Packer{Data: make([]byte, 0, 128*len(tickets))}, link.Packer{}, &FoundPlace{}
+	all := link.Packer{Data: make([]byte, 0, 128*len(tickets))}
+	one := link.Packer{}
+	last := &FoundPlace{}
 	for i, f := range r.Places {
-		if one.Data = one.Data[:0]; f != nil {
+		one.Data = one.Data[:0]
+		if f != nil {
 			f.fields(&one, tickets[i], last)
 			last = f
 		}
 		all.Bytes(&one.Data)
 	}
-	r.Places, r.Packed = nil, all.Data
+	r.Places = nil
+	r.Packed = all.Data
 }
 
 // unpack reverses pack, if the upstream has used it.
 func (r *PlacesResponse) unpack(tickets []string) error {
-	all, one, last := link.Unpacker(r.Packed), link.Unpacker(nil), &FoundPlace{}
+	all := link.Unpacker(r.Packed)
+	one := link.Unpacker(nil)
+	last := &FoundPlace{}
 	for i := 0; i < len(tickets) && len(all.Data) > 0; i++ {
 		var f *FoundPlace
-		if all.Bytes(&one.Data); one.Data != nil {
+		all.Bytes(&one.Data)
+		if one.Data != nil {
 			f = new(FoundPlace)
 			f.fields(one, tickets[i], last)
 			last = f
@@ -44,7 +51,8 @@ func (f *FoundPlace) fields(c *link.Packer, ticket string, last *FoundPlace) {
 	c.TextLike(&f.Epoch, last.Epoch)
 	c.TextLike(&f.Basis, last.Basis)
 
-	p, like := &f.Place, &last.Place
+	p := &f.Place
+	like := &last.Place
 	c.TextLike(&p.Ticket, ticket)
 	c.TextLike(&p.EventID, like.EventID)
 	c.TextLike((*string)(&p.State), string(like.State))
@@ -87,7 +95,8 @@ func (f *FoundPlace) fields(c *link.Packer, ticket string, last *FoundPlace) {
 
 // wishFields encodes or decodes what a holder can change while waiting. Equal values have equal bytes.
 func wishFields(c *link.Packer, p *engine.Place) {
-	if c.Flags(&p.HasEmail); !link.PackPresent(c, &p.Request) {
+	c.Flags(&p.HasEmail)
+	if !link.PackPresent(c, &p.Request) {
 		return
 	}
 	r := p.Request

@@ -11,7 +11,8 @@ import (
 func TestPackedPlacesHaveEveryField(t *testing.T) {
 	full := testutil.Filled[*FoundPlace]()
 	full.Place.New = false // only of a join
-	places, tickets := []*FoundPlace{full, nil, full, {}, nil}, []string{"a", "b", full.Place.Ticket, "d", "e"}
+	places := []*FoundPlace{full, nil, full, {}, nil}
+	tickets := []string{"a", "b", full.Place.Ticket, "d", "e"}
 	res := PlacesResponse{Places: places}
 	res.pack(tickets)
 	if err := res.unpack(tickets); err != nil || !reflect.DeepEqual(res.Places, places) {

@@ -100,7 +100,8 @@ func (r *room) askProgress(ticket string) (urgent, later []*ticketFollower, err 
 		return nil, nil, err
 	}
 	r.since = min(r.since, u.Version)
-	if r.takeDocument(&u); r.unsettled || u.Gap || len(u.Changed) > 0 {
+	r.takeDocument(&u)
+	if r.unsettled || u.Gap || len(u.Changed) > 0 {
 		urgent, later = r.review(&u)
 	}
 	return urgent, later, nil
@@ -108,7 +109,8 @@ func (r *room) askProgress(ticket string) (urgent, later []*ticketFollower, err 
 
 // takeDocument replaces the document, unless the upstream is behind an earlier one. The caller holds mu.
 func (r *room) takeDocument(u *engine.LineUpdate) {
-	d, from := u.Document, originOf(u.Document.Epoch, u.Basis)
+	d := u.Document
+	from := originOf(u.Document.Epoch, u.Basis)
 	if from.epoch == r.origin.epoch && d.Version < r.doc.Version {
 		return
 	}
@@ -118,7 +120,10 @@ func (r *room) takeDocument(u *engine.LineUpdate) {
 	if from != r.origin || d.Version != r.doc.Version {
 		r.revision++
 	}
-	r.doc, r.origin, r.lobby, r.skew = d, from, cmp.Or(d.InLobby, r.lobby), time.Until(u.ServerTime)
+	r.doc = d
+	r.origin = from
+	r.lobby = cmp.Or(d.InLobby, r.lobby)
+	r.skew = time.Until(u.ServerTime)
 }
 
 // review returns all followers whose places are needed at once, and the foremost of those that can wait. The caller holds mu.
@@ -137,11 +142,14 @@ func (r *room) review(u *engine.LineUpdate) (urgent, later []*ticketFollower) {
 		r.settle(f)
 		switch f.due {
 		case atOnce:
-			urgent, r.unsettled = append(urgent, f), true
+			urgent = append(urgent, f)
+			r.unsettled = true
 		case drawn:
-			r.unsettled, anyDrawn = true, true
+			r.unsettled = true
+			anyDrawn = true
 		case paced:
-			later, r.unsettled = append(later, f), true
+			later = append(later, f)
+			r.unsettled = true
 		}
 	}
 	if anyDrawn {
@@ -177,7 +185,8 @@ func (r *room) settle(f *ticketFollower) {
 	case f.origin != r.origin || r.doc.Version < f.version || r.doc.ServerTime.Before(f.fetched.ServerTime):
 		r.unsettled = true
 	default:
-		if f.fetched = nil; r.doc.Version != f.version {
+		f.fetched = nil
+		if r.doc.Version != f.version {
 			r.revision++
 		}
 	}

@@ -33,7 +33,8 @@ func TestARestore(t *testing.T) {
 		_, err := subs[1].Place(t.Context(), subs[1].n)
 		return errors.Is(err, engine.ErrUnknownTicket) && !subs[0].Ahead(subs[0].n) && !heir.Ahead(heir.n)
 	})
-	if w.same(subs[0], heir); heir.Number(heir.n) != 3 || subs[1].Number(subs[1].n) != 3 {
+	w.same(subs[0], heir)
+	if heir.Number(heir.n) != 3 || subs[1].Number(subs[1].n) != 3 {
 		t.Error("the two tickets do not share a number")
 	}
 }

@@ -120,8 +120,10 @@ func (s nodeRooms) Places(ctx context.Context, req PlacesRequest) (PlacesRespons
 
 // findAll returns a place or an error for each ticket, as this replica has it.
 func (s nodeRooms) findAll(ctx context.Context, tickets []string) ([]*FoundPlace, []error) {
-	places, errs := make([]*FoundPlace, len(tickets)), make([]error, len(tickets))
-	local, updates := engine.WithConsistency(ctx, engine.Local), map[backend.Line]engine.LineUpdate{}
+	places := make([]*FoundPlace, len(tickets))
+	errs := make([]error, len(tickets))
+	local := engine.WithConsistency(ctx, engine.Local)
+	updates := map[backend.Line]engine.LineUpdate{}
 	for i, ticket := range tickets {
 		places[i], errs[i] = s.find(local, ticket, updates)
 	}
@@ -159,7 +161,8 @@ func (s nodeRooms) find(ctx context.Context, ticket string, updates map[backend.
 	}
 	u, ok := updates[line]
 	if !ok {
-		if u, err = s.update(ctx, ticket, never); err != nil {
+		u, err = s.update(ctx, ticket, never)
+		if err != nil {
 			return nil, err
 		}
 		updates[line] = u

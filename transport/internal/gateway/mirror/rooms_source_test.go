@@ -78,7 +78,8 @@ func TestUnknownTicketsDoNotHoldUpABatch(t *testing.T) {
 						wrong = append(wrong, text)
 					}
 				}
-				if slices.Sort(wrong); len(wrong) > 0 {
+				slices.Sort(wrong)
+				if len(wrong) > 0 {
 					w.Errorf("%d wrong results, such as %s", len(wrong), wrong[0])
 				}
 			})
@@ -130,7 +131,8 @@ func TestAdmissionsDuringAGapComeFirst(t *testing.T) {
 		w.use(sourceOf(w.engine))
 		pass(onePoll)
 		told := slices.DeleteFunc(subs, func(s subscription) bool { return s.place().State != engine.QueueAdmitted })
-		if w.same(told...); len(told) != admitted {
+		w.same(told...)
+		if len(told) != admitted {
 			w.Errorf("one poll after the gap, %d of %d know that they are admitted", len(told), admitted)
 		}
 	}, func(s *engine.EventSpec) { s.OnsaleAt = new(time.Now().Add(3 * time.Second)) })

@@ -20,7 +20,8 @@ func TestOnlyChangedTicketsAreFetchedThroughAChain(t *testing.T) {
 		fetched := func(want int64) {
 			w.Helper()
 			pass(time.Second)
-			if w.same(subs...); w.places.Load() != want {
+			w.same(subs...)
+			if w.places.Load() != want {
 				w.Fatalf("%d places were fetched, want %d", w.places.Load(), want)
 			}
 			w.places.Store(0)
@@ -45,7 +46,8 @@ func TestOnlyChangedTicketsAreFetchedThroughAChain(t *testing.T) {
 			s.Release(s.n)
 		}
 		w.polls.Store(0)
-		if pass(time.Second); w.polls.Load() != 0 || len(w.mirror.rooms) != 0 {
+		pass(time.Second)
+		if w.polls.Load() != 0 || len(w.mirror.rooms) != 0 {
 			w.Errorf("without followers: %d polls, %d rooms", w.polls.Load(), len(w.mirror.rooms))
 		}
 	})
@@ -75,7 +77,8 @@ func TestAfterTheDrawTheAdmittedComeFirst(t *testing.T) {
 			w.Errorf("a holder whose place is not fetched yet: %+v", last)
 		}
 		pass(3 * time.Second)
-		if w.same(subs...); w.places.Load() > 2*people+admitted {
+		w.same(subs...)
+		if w.places.Load() > 2*people+admitted {
 			w.Errorf("%d places were fetched for %d people", w.places.Load(), people)
 		}
 	}, func(s *engine.EventSpec) { s.OnsaleAt = new(time.Now().Add(3 * time.Second)) })
@@ -84,7 +87,8 @@ func TestAfterTheDrawTheAdmittedComeFirst(t *testing.T) {
 func TestSubscriptionsShareBatches(t *testing.T) {
 	withRoomWorld(t, func(w *roomWorld) {
 		w.delay.Store(int64(time.Millisecond))
-		if w.follow(w.queueUp(maxBatch + 100)...); w.batches.Load() > 2*fetchers {
+		w.follow(w.queueUp(maxBatch + 100)...)
+		if w.batches.Load() > 2*fetchers {
 			w.Errorf("%d batches", w.batches.Load())
 		}
 	})
@@ -107,7 +111,8 @@ func TestAFollowerTakesLittleMemory(t *testing.T) {
 		pass(time.Second)
 		each := (heap() - before) / len(tickets)
 		runtime.KeepAlive(tickets)
-		if w.Logf("%d bytes for each follower", each); each > 400 {
+		w.Logf("%d bytes for each follower", each)
+		if each > 400 {
 			w.Fail()
 		}
 	})
@@ -170,7 +175,8 @@ func TestALaggingUpstreamTakesNothingBack(t *testing.T) {
 		pass(time.Second)
 		old.progress = update(since)
 		w.use(old)
-		if pass(time.Second); *subs[2].place().Position != 1 {
+		pass(time.Second)
+		if *subs[2].place().Position != 1 {
 			w.Errorf("the position went back to %d", *subs[2].place().Position)
 		}
 		w.use(src)

@@ -63,7 +63,8 @@ func (m *Seats) Close() {
 
 // find returns an event, and a state of it that the caller may read. Usually it takes no lock and allocates nothing.
 func (m *Seats) find(ctx context.Context, id string) (*event, *state, error) {
-	local, write := engine.ConsistencyFrom(ctx) == engine.Local, uint64(0)
+	local := engine.ConsistencyFrom(ctx) == engine.Local
+	write := uint64(0)
 	if !local {
 		write = m.writes.Of(ctx)
 	}

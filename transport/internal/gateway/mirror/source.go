@@ -143,10 +143,12 @@ func (s *BackendSource) read(ctx context.Context, req SeatsRequest, at engine.Cu
 		return SeatsResponse{}, err
 	}
 	res.Tick = s.tick
-	if res.Stale, err = s.b.Stale(ctx, req.EventID); err != nil {
+	res.Stale, err = s.b.Stale(ctx, req.EventID)
+	if err != nil {
 		return SeatsResponse{}, err
 	}
-	if res.Settings, res.Limited, err = s.settings(ctx, req, at); err != nil {
+	res.Settings, res.Limited, err = s.settings(ctx, req, at)
+	if err != nil {
 		return SeatsResponse{}, err
 	}
 	return res, nil

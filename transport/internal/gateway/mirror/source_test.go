@@ -14,7 +14,8 @@ func TestWhenLimitedTypesEndALongPoll(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newNode(t)
 		at, revision := must(n.SeatVersion(bg, show)), must(n.EventRevision(bg, show))
-		onSale, soldOut := backend.LimitedTypes{"early": engine.TypeOnSale}, backend.LimitedTypes{"early": engine.TypeSoldOut}
+		onSale := backend.LimitedTypes{"early": engine.TypeOnSale}
+		soldOut := backend.LimitedTypes{"early": engine.TypeSoldOut}
 		n.b.Settings = func(context.Context, string, engine.EventRevision) (backend.Settings, error) {
 			return backend.Settings{Revision: revision, Limited: soldOut}, nil
 		}
@@ -30,7 +31,8 @@ func TestWhenLimitedTypesEndALongPoll(t *testing.T) {
 			"newer seats":    {has: onSale, gets: onSale, seatsAhead: 1, waits: pollTimeout},
 			"newer settings": {has: onSale, gets: onSale, settingsAhead: 1, waits: pollTimeout},
 		} {
-			known, start := revision, time.Now()
+			known := revision
+			start := time.Now()
 			known.SettingsVersion += c.settingsAhead
 			res := must(NewSeatSource(n.b, tick).Seats(bg, SeatsRequest{EventID: show, Epoch: at.Epoch, Version: at.Version + c.seatsAhead, Settings: &known, Limited: c.has, Wait: true}))
 			equal(t, name, res.Limited, c.gets)

@@ -48,7 +48,9 @@ func newTable(eventID string, l *layout, res *SeatsResponse) (*table, error) {
 		if n <= 0 {
 			return nil, errMalformed
 		}
-		t.versions[i], t.pages[i/pageSeats], rest = v, max(v, t.pages[i/pageSeats]), rest[n:]
+		t.versions[i] = v
+		t.pages[i/pageSeats] = max(v, t.pages[i/pageSeats])
+		rest = rest[n:]
 	}
 	return t, nil
 }
@@ -82,9 +84,11 @@ func (t *table) apply(res *SeatsResponse) error {
 
 // encodeChanges makes SeatsResponse.Changed.
 func encodeChanges(seats []engine.SeatChange) []byte {
-	out, last := make([]byte, 0, 2*len(seats)), uint32(0)
+	out := make([]byte, 0, 2*len(seats))
+	last := uint32(0)
 	for _, c := range seats {
-		out, last = binary.AppendUvarint(out, uint64(c.Seat-last)<<2|uint64(c.Status)), c.Seat
+		out = binary.AppendUvarint(out, uint64(c.Seat-last)<<2|uint64(c.Status))
+		last = c.Seat
 	}
 	return out
 }
@@ -92,10 +96,12 @@ func encodeChanges(seats []engine.SeatChange) []byte {
 func decodeChanges(data []byte, seats int) (out []engine.SeatChange, ok bool) {
 	for seat := uint64(0); len(data) > 0; {
 		v, n := binary.Uvarint(data)
-		if seat += v >> 2; n <= 0 || seat >= uint64(seats) {
+		seat += v >> 2
+		if n <= 0 || seat >= uint64(seats) {
 			return nil, false
 		}
-		out, data = append(out, engine.SeatChange{Seat: uint32(seat), Status: engine.SeatStatus(v & 3)}), data[n:]
+		out = append(out, engine.SeatChange{Seat: uint32(seat), Status: engine.SeatStatus(v & 3)})
+		data = data[n:]
 	}
 	return out, true
 }
@@ -110,7 +116,8 @@ func (t *table) seatMap(withVersions bool) *engine.SeatMap {
 		m.Areas = append(m.Areas, a.AreaCount)
 	}
 	if withVersions {
-		m.Versions, m.AreaVersions = slices.Clone(t.versions), make([]uint64, len(t.areas))
+		m.Versions = slices.Clone(t.versions)
+		m.AreaVersions = make([]uint64, len(t.areas))
 		for i, a := range t.areas {
 			m.AreaVersions[i] = a.Version
 		}
@@ -133,7 +140,8 @@ func (t *table) changes(since []uint64) (engine.Changes, error) {
 
 // delta returns the changes since a version. The caller holds mu.
 func (t *table) delta(from uint64) engine.Delta {
-	d, m := engine.Delta{From: from, To: t.version.Load()}, engine.SeatMap{Packed: t.packed}
+	d := engine.Delta{From: from, To: t.version.Load()}
+	m := engine.SeatMap{Packed: t.packed}
 	for page, newest := range t.pages {
 		if newest <= from {
 			continue

@@ -77,7 +77,8 @@ func (b *batch) respond(i int, res dispatch.Response, err error) {
 	} else if x := b.take(i); x != nil {
 		span := x.Span
 		x.begin()
-		x.Counted, x.Span = x.Counted || x.caller != nil, span
+		x.Counted = x.Counted || x.caller != nil
+		x.Span = span
 		b.start(x.id, x.serve)
 	}
 }
@@ -109,7 +110,9 @@ func (b *batch) readPlaces() { b.Batches.ReadPlaces(b.times, b.admit(api.QueuePe
 
 // claim submits a batch of claims, and returns without waiting for their results.
 func (b *batch) claim() {
-	indexes, callers, rs := make([]int, 0, len(b.calls)), make([]context.Context, 0, len(b.calls)), make([]engine.HoldRequest, 0, len(b.calls))
+	indexes := make([]int, 0, len(b.calls))
+	callers := make([]context.Context, 0, len(b.calls))
+	rs := make([]engine.HoldRequest, 0, len(b.calls))
 	for i, c := range b.admit(api.ClaimPermission) {
 		if c == nil {
 			continue
@@ -117,7 +120,9 @@ func (b *batch) claim() {
 		if r, err := api.ReadClaim(c); err != nil {
 			b.respond(i, dispatch.Response{}, err)
 		} else {
-			indexes, callers, rs = append(indexes, i), append(callers, c.Context()), append(rs, r)
+			callers = append(callers, c.Context())
+			indexes = append(indexes, i)
+			rs = append(rs, r)
 		}
 	}
 	b.Batches.HoldAsync(b.times, callers, rs, func(k int, r *engine.HoldRequest, res engine.HoldResult) {

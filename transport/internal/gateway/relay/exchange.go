@@ -38,8 +38,11 @@ var exchanges = sync.Pool{New: func() any { return new(exchange) }}
 
 func (l *session) newExchange(r link.Record) (x *exchange, err error) {
 	x = exchanges.Get().(*exchange)
-	x.session, x.id, x.ctx = l, r.ID, l.ctx
-	if x.call, err = link.DecodeCall(r.Payload, &x.header); err != nil {
+	x.session = l
+	x.id = r.ID
+	x.ctx = l.ctx
+	x.call, err = link.DecodeCall(r.Payload, &x.header)
+	if err != nil {
 		return nil, err
 	}
 	if !x.begin() {
@@ -51,7 +54,11 @@ func (l *session) newExchange(r link.Record) (x *exchange, err error) {
 // free lets another call use the exchange.
 func (x *exchange) free() {
 	x.header.Reset()
-	x.Request, x.session, x.call, x.ctx, x.caller = dispatch.Request{}, nil, link.Call{}, nil, nil
+	x.Request = dispatch.Request{}
+	x.session = nil
+	x.call = link.Call{}
+	x.ctx = nil
+	x.caller = nil
 	exchanges.Put(x)
 }
 
@@ -67,7 +74,8 @@ func (x *exchange) begin() bool {
 }
 
 func (x *exchange) serve(ctx context.Context) error {
-	if x.ctx = ctx; x.caller != nil {
+	x.ctx = ctx
+	if x.caller != nil {
 		x.caller = engine.WithCaller(ctx, engine.CallerFrom(x.caller))
 	}
 	x.session.Pipeline.Serve(&x.Request)
@@ -101,10 +109,12 @@ var errStream = &problem.Problem{Kind: problem.OnlyHTTP, Detail: "an upload or a
 func (*exchange) CanStream() error { return errStream }
 
 func (x *exchange) Send() error {
-	res, conn := &x.Response, x.session.conn
+	res := &x.Response
+	conn := x.session.conn
 	out := link.Response{Status: res.Status, Type: res.Type, Location: res.Location, Header: res.Header, Body: res.Body}
 	long := len(res.Body) > maxRead || len(res.Body) > limits.SmallFrame && conn.Backlog() > congested
-	if x.Sent = res.Status; x.call.IsRead() && (long || res.Stream != nil || x.Failure == errStream) {
+	x.Sent = res.Status
+	if x.call.IsRead() && (long || res.Stream != nil || x.Failure == errStream) {
 		out, x.Sent = link.Response{Status: link.UseHTTP}, http.StatusContinue // the repeated call is the one to measure
 	}
 	var buffer [1 << 10]byte

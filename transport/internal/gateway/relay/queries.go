@@ -74,7 +74,8 @@ func (l *session) answer(r link.Record) {
 
 // identify authenticates the client of a websocket.
 func (l *session) identify(r link.Record) {
-	id, client := r.ID, string(r.Payload)
+	id := r.ID
+	client := string(r.Payload)
 	l.start(id, func(ctx context.Context) error {
 		caller, err := l.Callers.OfSocket(ctx, client)
 		if err == nil {

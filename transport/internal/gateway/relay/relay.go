@@ -75,7 +75,8 @@ type Server struct {
 func New(c Config) *Server {
 	s := &Server{Config: c, Links: prometheus.NewGauge(prometheus.GaugeOpts{Name: "usher_gateway_links", Help: "Gateways that are connected to this process."})}
 	if s.Lines == nil {
-		s.Lines, s.CatchUp = mirror.NewRoomSource(c.Backend), s.catchUp
+		s.Lines = mirror.NewRoomSource(c.Backend)
+		s.CatchUp = s.catchUp
 	}
 	s.stopping, s.stop = context.WithCancel(context.Background())
 	return s
@@ -122,7 +123,8 @@ const maxListed = 256
 func (s *Server) list(g *engine.Gateway, connected bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.gateways = slices.DeleteFunc(s.gateways, func(other *engine.Gateway) bool { return other == g }); connected {
+	s.gateways = slices.DeleteFunc(s.gateways, func(other *engine.Gateway) bool { return other == g })
+	if connected {
 		s.gateways = append(s.gateways, g)
 	}
 	s.Links.Set(float64(len(s.gateways)))

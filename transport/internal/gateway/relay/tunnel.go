@@ -41,7 +41,8 @@ func (l *session) openTunnel(r link.Record) {
 	}
 	t := &tunnel{session: l, id: r.ID, packed: link.IsPacked(r.Payload)}
 	t.ctx, t.end = context.WithCancelCause(l.ctx)
-	l.tunnels[r.ID], l.cancels[r.ID] = t, func() { t.end(errAbandoned) }
+	l.tunnels[r.ID] = t
+	l.cancels[r.ID] = func() { t.end(errAbandoned) }
 	l.working.Add(1)
 	context.AfterFunc(t.ctx, func() { l.working.Go(t.close) })
 	t.post(r.Payload)
@@ -77,7 +78,8 @@ func (t *tunnel) post(request []byte) {
 func (t *tunnel) next() (request []byte, ok bool) {
 	t.queueing.Lock()
 	defer t.queueing.Unlock()
-	if t.requests = t.requests[1:]; len(t.requests) == 0 {
+	t.requests = t.requests[1:]
+	if len(t.requests) == 0 {
 		t.requests = nil
 		return nil, false
 	}
@@ -111,7 +113,8 @@ func (t *tunnel) serve(request []byte) error {
 			return err
 		}
 		if t.client == nil {
-			if t.client, err = t.Live.Attach(caller, r.Binary, t.send, t.stop); err != nil {
+			t.client, err = t.Live.Attach(caller, r.Binary, t.send, t.stop)
+			if err != nil {
 				return err
 			}
 		}

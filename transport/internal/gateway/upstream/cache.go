@@ -87,7 +87,8 @@ func keyOf(r *dispatch.Request) (cacheKey, bool) {
 	usual = usual && strings.Count(target, "/") == strings.Count(r.Resource.Pattern, "/")
 	if usual && r.URL.RawQuery != "" {
 		query, err := url.ParseQuery(r.URL.RawQuery)
-		target, usual = target+"?"+query.Encode(), err == nil
+		target = target + "?" + query.Encode()
+		usual = err == nil
 	}
 	return cacheKey{target: target, coding: content.AcceptedEncoding(r.Header.Values("Accept-Encoding"), response.Zstd, response.Gzip)}, usual && wantsJSON
 }
@@ -148,27 +149,34 @@ func (c *cache) refresh(e *cacheEntry, old cached, f *fetch) {
 	switch now := time.Now(); {
 	case old.shareable && (err != nil || res.Status >= http.StatusInternalServerError):
 		f.copy = old
-		f.copy.checked, f.copy.stale = now, true
+		f.copy.checked = now
+		f.copy.stale = true
 	case err != nil:
 		f.err = err
 	default:
 		f.copy = newCopy(old, res)
-		f.copy.checked, f.copy.validated = now, now
+		f.copy.checked = now
+		f.copy.validated = now
 	}
 	f.copy.writes = f.writes
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if e.copy, e.pending = f.copy, nil; e.place == nil {
+	e.copy = f.copy
+	e.pending = nil
+	if e.place == nil {
 		return
 	}
 	size := entryBytes + len(e.key.target) + len(e.copy.Body)
-	if c.used, e.size = c.used+size-e.size, size; !e.copy.shareable {
+	c.used = c.used + size - e.size
+	e.size = size
+	if !e.copy.shareable {
 		c.recent.MoveToBack(e.place) // so that requests for invented paths evict only each other
 	}
 	for c.used > c.max {
 		last := c.recent.Remove(c.recent.Back()).(*cacheEntry)
 		delete(c.entries, last.key)
-		c.used, last.place = c.used-last.size, nil
+		c.used -= last.size
+		last.place = nil
 	}
 }
 

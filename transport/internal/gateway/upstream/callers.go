@@ -118,7 +118,8 @@ func (u *Upstream) Presume(ctx context.Context, token string) *access.Identity {
 	case !access.IsSecret(token):
 		return visitor
 	}
-	c, sum := &u.callers, sha256.Sum256([]byte(token))
+	c := &u.callers
+	sum := sha256.Sum256([]byte(token))
 	c.mu.RLock()
 	i := c.secrets[sum]
 	c.mu.RUnlock()
@@ -132,7 +133,8 @@ func (u *Upstream) Presume(ctx context.Context, token string) *access.Identity {
 	if err != nil {
 		return visitor
 	}
-	if i = caller.Identity; i != nil && i.KeyID != "" && !u.Policy().OwnAuth {
+	i = caller.Identity
+	if i != nil && i.KeyID != "" && !u.Policy().OwnAuth {
 		c.mu.Lock()
 		c.secrets[sum] = i
 		c.mu.Unlock()
@@ -159,11 +161,13 @@ func (u *Upstream) VenuesOf(origin string) (venues []string, anyOrigin bool) {
 
 // PolicyFor returns the policy for a gateway behind this one. From now on, this one asks about that gateway's keys too.
 func (u *Upstream) PolicyFor(ctx context.Context, r link.PolicyRequest) (link.Policy, error) {
-	p, c := *u.Policy(), &u.callers
+	p := *u.Policy()
+	c := &u.callers
 	if s := u.state.Load().session; s != nil && p.Lineage != nil && anyReplaces(r.Restored, *p.Lineage) {
 		_, _ = askOn(ctx, s, link.GetPolicy, link.PolicyRequest{Restored: r.Restored}) // only a node can verify it; the caller repeats it
 	}
-	p.Path, p.InvalidKeys = append(slices.Clip(p.Path), u.id), map[string]string{}
+	p.Path = append(slices.Clip(p.Path), u.id)
+	p.InvalidKeys = map[string]string{}
 	if !u.Connected() {
 		p.NotReady = cmp.Or(p.NotReady, errNoUpstream.Detail)
 	}

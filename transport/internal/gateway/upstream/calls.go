@@ -129,7 +129,8 @@ func (u *Upstream) wrote(ctx context.Context, s *session, from netip.Addr, answe
 // Ask makes a query. It is not repeated if the link breaks, so that mirrors learn when their upstream has lost their state.
 func Ask[Request, Result any](ctx context.Context, u *Upstream, q link.Query[Request, Result], r Request) (result Result, _ error) {
 	err := u.attempt(ctx, false, func(s *session) (err error) {
-		if result, err = askOn(ctx, s, q, r); errors.Is(err, engine.ErrClosed) {
+		result, err = askOn(ctx, s, q, r)
+		if errors.Is(err, engine.ErrClosed) {
 			return errNoUpstream // hubs would take it for the end of this process
 		}
 		return err

@@ -163,7 +163,8 @@ func awaitUpstream(r *dispatch.Request, c *link.Call) (w upstreamWait) {
 }
 
 func (w upstreamWait) end() {
-	if w.timed.End(); w.span != nil {
+	w.timed.End()
+	if w.span != nil {
 		w.span.End()
 	}
 }
@@ -171,7 +172,8 @@ func (w upstreamWait) end() {
 // call passes a call upstream, in a batch if it fits into one.
 func (f *Forwarder) call(r *dispatch.Request) (dispatch.Response, error) {
 	client, encoded := f.clientOf(r)
-	c, class := callOf(r, encoded), Write
+	c := callOf(r, encoded)
+	class := Write
 	switch {
 	case c.IsRead():
 		class = Read
@@ -198,7 +200,8 @@ func (f *Forwarder) call(r *dispatch.Request) (dispatch.Response, error) {
 	res, err := f.Mirrors.Upstream.Call(r.Context(), class, client.Address, c)
 	wait.end()
 	if err == nil && res.Status == link.UseHTTP {
-		r.Counted, c.Counted = true, true
+		r.Counted = true
+		c.Counted = true
 		return f.longRead(r, client.Address, c)
 	}
 	f.throttle.note(&client, class, res)

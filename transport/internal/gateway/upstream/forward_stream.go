@@ -32,7 +32,8 @@ const (
 // stream passes a request and its response through without keeping either. The node applies its limits to their sizes.
 func (f *Forwarder) stream(r *dispatch.Request) (dispatch.Response, error) {
 	client, encoded := f.clientOf(r)
-	c, party := callOf(r, encoded), r.Party()
+	c := callOf(r, encoded)
+	party := r.Party()
 	c.Base = r.BasePath()
 	return dispatch.Response{Stream: func(w http.ResponseWriter, in *http.Request) error {
 		share, err := f.Budget.Requests.Wait(in.Context(), party, streamCost, streamWait)
@@ -40,7 +41,8 @@ func (f *Forwarder) stream(r *dispatch.Request) (dispatch.Response, error) {
 			return err
 		}
 		defer share.Release()
-		body, length := &upload{from: in.Body, control: http.NewResponseController(w)}, in.ContentLength
+		body := &upload{from: in.Body, control: http.NewResponseController(w)}
+		length := in.ContentLength
 		if c.IsRead() {
 			length = 0
 		}
@@ -118,7 +120,8 @@ func download(w http.ResponseWriter, res *http.Response) {
 		w.Header()[name] = values
 	}
 	w.WriteHeader(res.StatusCode)
-	control, piece := http.NewResponseController(w), make([]byte, 2*limits.SmallBody)
+	control := http.NewResponseController(w)
+	piece := make([]byte, 2*limits.SmallBody)
 	for {
 		n, err := res.Body.Read(piece)
 		if n > 0 {

@@ -47,7 +47,8 @@ func (t *throttle) find(c *link.Client, class Class) (link.Response, bool) {
 	if len(t.refusals) == 0 || c.Authorization == "" {
 		return link.Response{}, false
 	}
-	r, now := t.refusals[throttleKey{class: class, authorization: c.Authorization}], time.Now()
+	r := t.refusals[throttleKey{class: class, authorization: c.Authorization}]
+	now := time.Now()
 	if !now.Before(r.until) && !access.IsSecret(request.BearerToken(c.Authorization)) { // keys have no limit by address
 		r = t.refusals[throttleKey{class: class, network: guest.NetworkOf(c.Address)}]
 	}
@@ -82,7 +83,8 @@ func (t *throttle) note(c *link.Client, class Class, res link.Response) {
 		return
 	}
 	seconds, _ := strconv.Atoi(res.Header.Get("Retry-After"))
-	now, wait := time.Now(), time.Duration(max(seconds, 1))*time.Second
+	now := time.Now()
+	wait := time.Duration(max(seconds, 1)) * time.Second
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.refusals == nil || len(t.refusals) >= maxRefusals { // those who still flood are back after one call

@@ -35,7 +35,8 @@ func newTransport(c *Config) *http.Transport {
 // not known. The response has only the headers that are meant for the client, and its body must be closed.
 func (u *Upstream) RoundTrip(ctx context.Context, from netip.Addr, c *link.Call, body io.Reader, length int64) (res *http.Response, err error) {
 	err = u.attempt(ctx, c.IsRead(), func(s *session) (err error) {
-		if res, err = s.roundTrip(ctx, c, body, length); !c.IsRead() {
+		res, err = s.roundTrip(ctx, c, body, length)
+		if !c.IsRead() {
 			u.wrote(ctx, s, from, err == nil)
 		}
 		return err
@@ -54,13 +55,16 @@ func (s *session) roundTrip(ctx context.Context, c *link.Call, body io.Reader, l
 		end()
 		return nil, err
 	}
-	if r.Header = s.u.headerOf(c); length != 0 {
-		r.Body, r.ContentLength = io.NopCloser(body), length
+	r.Header = s.u.headerOf(c)
+	if length != 0 {
+		r.Body = io.NopCloser(body)
+		r.ContentLength = length
 		r.Header.Set("Expect", "100-continue") // a node rejects most requests before it reads their bodies
 	}
 	res, err := s.u.http.RoundTrip(r)
 	if err != nil {
-		if end(); connected.Load() {
+		end()
+		if connected.Load() {
 			return nil, errBroken
 		}
 		return nil, errNotSent
@@ -90,7 +94,8 @@ func dropOwnHeaders(h http.Header) {
 		"Access-Control-Allow-Origin", "Access-Control-Expose-Headers", observe.IDHeader} {
 		delete(h, name)
 	}
-	if h["Vary"] = slices.DeleteFunc(h["Vary"], func(v string) bool { return strings.EqualFold(v, "Origin") }); len(h["Vary"]) == 0 {
+	h["Vary"] = slices.DeleteFunc(h["Vary"], func(v string) bool { return strings.EqualFold(v, "Origin") })
+	if len(h["Vary"]) == 0 {
 		delete(h, "Vary")
 	}
 }

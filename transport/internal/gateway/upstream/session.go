@@ -58,7 +58,8 @@ func (u *Upstream) dial(ctx context.Context, base string) (*session, error) {
 	if u.reached.Load() {
 		s.catchUp(ctx)
 	}
-	if s.firstPolicy, err = s.policy(ctx); err != nil {
+	s.firstPolicy, err = s.policy(ctx)
+	if err != nil {
 		s.conn.Close()
 		return nil, err
 	}
@@ -180,7 +181,8 @@ func (s *session) countCalls(change int) {
 func (s *session) begin(kind link.Kind, payload []byte, deliver func(link.Record)) (id uint64, _ error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.lastID++; s.usable.Err() != nil {
+	s.lastID++
+	if s.usable.Err() != nil {
 		return 0, errNotSent
 	}
 	if !s.conn.Send(kind, s.lastID, payload) {

@@ -117,7 +117,8 @@ func (u *Upstream) accepts(base string, p *link.Policy) bool {
 // isOtherCluster reports whether s leads to another cluster than the last link did, and not to one that replaces it. For the first
 // link, it reports whether s leads to a copy of another upstream's cluster.
 func (u *Upstream) isOtherCluster(s *session) bool {
-	previous, lineage := u.Policy().Lineage, s.firstPolicy.Lineage
+	previous := u.Policy().Lineage
+	lineage := s.firstPolicy.Lineage
 	if lineage == nil || previous != nil {
 		return lineage != nil && lineage.Differs(*previous) && !lineage.Replaces(*previous)
 	}

@@ -54,7 +54,8 @@ func (t *tunnelCounts) take(i *access.Identity) (release func(), _ error) {
 		t.mu.Lock()
 		defer t.mu.Unlock()
 		t.all--
-		if t.byCaller[who]--; t.byCaller[who] == 0 {
+		t.byCaller[who]--
+		if t.byCaller[who] == 0 {
 			delete(t.byCaller, who)
 		}
 	}, nil

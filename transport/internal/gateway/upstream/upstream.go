@@ -127,7 +127,8 @@ func New(c Config, log *slog.Logger, r prometheus.Registerer) (*Upstream, error)
 	c.URLs = slices.Clone(c.URLs)
 	u := &Upstream{config: c, id: rand.Text(), log: log, http: newTransport(&c), polling: make(chan struct{}, 1), callers: newCallers()}
 	u.tunnels.byCaller = map[string]int{}
-	u.holderTunnels.byCaller, u.holderTunnels.manyKeyless = map[string]int{}, true
+	u.holderTunnels.byCaller = map[string]int{}
+	u.holderTunnels.manyKeyless = true
 	u.ctx, u.cancel = context.WithCancel(context.Background())
 	u.state.Store(&state{lost: time.Now(), why: errors.New("connecting"), replaced: make(chan struct{})})
 	u.policy.Store(&link.Policy{})
@@ -174,7 +175,9 @@ func (u *Upstream) run() {
 		}
 		if err == nil {
 			began := time.Now()
-			if s, logged = u.use(s), ""; s != nil || time.Since(began) > maxBackoff {
+			s = u.use(s)
+			logged = ""
+			if s != nil || time.Since(began) > maxBackoff {
 				backoff = minBackoff
 				continue
 			}
@@ -220,7 +223,8 @@ func (u *Upstream) use(s *session) (next *session) {
 		if err := u.RefreshPolicy(s.usable); err == nil && u.Policy().NotReady == "" {
 			healthy = time.Now()
 		} else if time.Since(healthy) > maxUnready && s.usable.Err() == nil {
-			if next, _ = u.connect(s); next != nil {
+			next, _ = u.connect(s)
+			if next != nil {
 				u.log.Warn("leaving an upstream that is not ready", "upstream", s.base, "reason", u.Policy().NotReady)
 				s.retire()
 				next.catchUp(u.ctx) // again, for the writes that s has acknowledged meanwhile
@@ -262,7 +266,8 @@ func (u *Upstream) connect(replacing *session) (*session, error) {
 	var dialling sync.WaitGroup
 	errs := make([]error, len(u.config.URLs))
 	for _, i := range mathrand.Perm(len(errs)) {
-		base, ended := strings.TrimRight(u.config.URLs[i], "/"), make(chan struct{})
+		base := strings.TrimRight(u.config.URLs[i], "/")
+		ended := make(chan struct{})
 		if replacing != nil && replacing.base == base || ctx.Err() != nil {
 			continue
 		}
@@ -301,7 +306,8 @@ func (u *Upstream) connect(replacing *session) (*session, error) {
 // current returns the link, and waits for one during a failover.
 func (u *Upstream) current(ctx context.Context) (*session, error) {
 	for {
-		st, wait := u.state.Load(), failoverWait
+		st := u.state.Load()
+		wait := failoverWait
 		if st.session == nil {
 			wait -= time.Since(st.lost)
 		} else if st.session.usable.Err() == nil {

@@ -18,7 +18,8 @@ func Calendar(m *mail.Message, site Site, organizer string, now time.Time) strin
 	if !isAboutOrder(m) {
 		return ""
 	}
-	o, calendar := &m.Orders[0], ics.NewCalendar()
+	o := &m.Orders[0]
+	calendar := ics.NewCalendar()
 	calendar.SetProductId("-//Usher//Tickets//EN")
 	calendar.SetMethod(ics.MethodPublish)
 	for _, e := range entriesOf(o) {

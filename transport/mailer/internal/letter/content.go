@@ -68,9 +68,14 @@ type writer struct {
 }
 
 func (w *writer) write() error {
-	w.Language, w.Dir, w.Align, w.AlignEnd = w.t.Tag, "ltr", "left", "right"
+	w.Language = w.t.Tag
+	w.Dir = "ltr"
+	w.Align = "left"
+	w.AlignEnd = "right"
 	if w.rightToLeft() {
-		w.Dir, w.Align, w.AlignEnd = "rtl", "right", "left"
+		w.Dir = "rtl"
+		w.Align = "right"
+		w.AlignEnd = "left"
 	}
 	w.venue()
 	switch m := w.m; {
@@ -100,7 +105,9 @@ func hasOrders(m *mail.Message) bool {
 
 func (w *writer) venue() {
 	v := &w.m.Venue
-	w.Logo, w.Sender, w.Address = w.logo(), Line(v.Name), lines(v.Address)
+	w.Logo = w.logo()
+	w.Sender = Line(v.Name)
+	w.Address = lines(v.Address)
 	if contact := Line(v.ContactEmail); contact != "" {
 		w.Contact = &link{contact, "mailto:" + url.PathEscape(contact)}
 	}
@@ -113,7 +120,9 @@ func (w *writer) venue() {
 
 // begin sets the title, the subject and the first paragraphs. topic may be empty.
 func (w *writer) begin(title, topic, intro string) {
-	if w.Title, w.Subject = title, title; topic != "" {
+	w.Title = title
+	w.Subject = title
+	if topic != "" {
 		w.Subject += w.t.Colon + topic
 	}
 	if name := Line(w.m.Name); name != "" {
@@ -149,17 +158,20 @@ func (w *writer) turn() {
 func (w *writer) renewal() {
 	m := w.m
 	w.begin(w.t.Renew, Line(m.Package.DisplayName), w.t.RenewIntro)
-	if w.held(w.t.RenewEnds, w.t.RenewTypes); m.Missed > 0 {
+	w.held(w.t.RenewEnds, w.t.RenewTypes)
+	if m.Missed > 0 {
 		w.Notices = append(w.Notices, w.t.RenewMissed)
 	}
 	w.Events[0].Name, w.Events[0].When = Line(m.Package.DisplayName), w.fill(w.t.FirstDate, w.when(m.Event))
 	address := w.site.eventURL(m.Event.EventID, "", "") + "&package=" + url.QueryEscape(m.Package.Name) + "#offer=" + url.QueryEscape(m.Link)
-	w.Button, w.Notes = &link{w.t.RenewNow, address}, []string{w.t.KeepPrivate}
+	w.Button = &link{w.t.RenewNow, address}
+	w.Notes = []string{w.t.KeepPrivate}
 }
 
 // held says what is held, and until when. The places are a plain list, so that nobody takes them for tickets.
 func (w *writer) held(ends, typesDropped string) {
-	m, card := w.m, w.event(w.m.Event)
+	card := w.event(w.m.Event)
+	m := w.m
 	w.Notices = []string{w.fill(ends, w.deadline())}
 	if m.TypesDropped {
 		w.Notices = append(w.Notices, typesDropped)
@@ -167,7 +179,8 @@ func (w *writer) held(ends, typesDropped string) {
 	for _, t := range slices.Compact(slices.Clone(m.Event.Tickets)) { // the places of an area are alike
 		card.Held = append(card.Held, strings.Join(nonEmpty(w.place(&t), w.facts(Line(t.Category))), " · "))
 	}
-	w.Events, w.Summary = []eventCard{card}, []summaryRow{{Label: w.t.Quantity, Value: strconv.Itoa(m.Quantity)}}
+	w.Events = []eventCard{card}
+	w.Summary = []summaryRow{{Label: w.t.Quantity, Value: strconv.Itoa(m.Quantity)}}
 	if m.Amount != nil {
 		w.Summary = append(w.Summary, summaryRow{Label: w.t.Total, Value: w.money(m.Amount)})
 	}
@@ -179,7 +192,8 @@ func (w *writer) leadBack(label, inShop string) {
 		w.Intro = append(w.Intro, inShop)
 		return
 	}
-	w.Button, w.Notes = &link{label, w.site.eventURL(w.m.Event.EventID, "offer", w.m.Link)}, []string{w.t.KeepPrivate, w.t.NotAsked}
+	w.Button = &link{label, w.site.eventURL(w.m.Event.EventID, "offer", w.m.Link)}
+	w.Notes = []string{w.t.KeepPrivate, w.t.NotAsked}
 }
 
 func (w *writer) orderLinks() {

@@ -46,9 +46,12 @@ func (w *writer) qrCode(text string, number int) (*Image, error) {
 
 // logo returns nil if the venue has none that can be read.
 func (w *writer) logo() *Image {
-	i, decode := &Image{Name: "logo.png", Type: "image/png", Data: w.m.Logo.Data}, png.DecodeConfig
+	i := &Image{Name: "logo.png", Type: "image/png", Data: w.m.Logo.Data}
+	decode := png.DecodeConfig
 	if w.m.Logo.Type == "image/jpeg" {
-		i.Name, i.Type, decode = "logo.jpg", "image/jpeg", jpeg.DecodeConfig
+		i.Name = "logo.jpg"
+		i.Type = "image/jpeg"
+		decode = jpeg.DecodeConfig
 	}
 	size, err := decode(bytes.NewReader(i.Data))
 	if err != nil {

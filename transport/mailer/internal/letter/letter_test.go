@@ -29,7 +29,8 @@ func TestEveryLanguageOfThePageHasAllTexts(t *testing.T) {
 			t.Errorf("%s is missing, or some of its days or months", tag)
 		}
 		for field, value := range reflect.ValueOf(*own).Fields() {
-			text, original := value.String(), reflect.ValueOf(english).FieldByIndex(field.Index).String()
+			text := value.String()
+			original := reflect.ValueOf(english).FieldByIndex(field.Index).String()
 			if text == "" || !slices.Equal(verbs.FindAllString(text, -1), verbs.FindAllString(original, -1)) {
 				t.Errorf("%s in %s: %q", field.Name, tag, text)
 			}
@@ -49,7 +50,8 @@ func TestDatesAndMoney(t *testing.T) {
 		{"ar-EG", "", "EUR", "الجمعة، 3 مايو 2030، الساعة 19:30", "12,345.67 €"},
 	} {
 		l := localeOf(&mail.Message{Language: c.buyer, Venue: venue.Profile{Language: c.venue}})
-		date, money := l.dateAndTime(time.Date(2030, 5, 3, 19, 30, 0, 0, time.UTC)), l.money(&payment.Money{Amount: 1234567, Currency: c.currency})
+		date := l.dateAndTime(time.Date(2030, 5, 3, 19, 30, 0, 0, time.UTC))
+		money := l.money(&payment.Money{Amount: 1234567, Currency: c.currency})
 		if Line(date) != c.date || Line(money) != c.money {
 			t.Errorf("%+v: %q, %q", c, date, money)
 		}
@@ -121,7 +123,9 @@ func TestReceiptHasTaxByRate(t *testing.T) {
 	check("fr", "City 8,8755 % sur 49,50 € 4,39 €")
 	check("ar", "City 8.8755% على 49.50 € 4.39 €")
 
-	o.Tax, o.Refunded, o.Owed = &tax.Breakdown{Net: paid.Gross, Gross: paid.Gross, Untaxed: paid.Gross}, nil, nil
+	o.Tax = &tax.Breakdown{Net: paid.Gross, Gross: paid.Gross, Untaxed: paid.Gross}
+	o.Refunded = nil
+	o.Owed = nil
 	check("en", "Paid €78.89 Keep this")
 }
 

@@ -93,7 +93,8 @@ func (l locale) money(m *payment.Money) string {
 	if m.Amount < 0 { // the sign goes before the symbol
 		return "−" + l.money(&payment.Money{Amount: -m.Amount, Currency: m.Currency})
 	}
-	symbol, digits := Line(m.Currency), payment.Decimals(m.Currency)
+	symbol := Line(m.Currency)
+	digits := payment.Decimals(m.Currency)
 	if unit, err := currency.ParseISO(m.Currency); err == nil {
 		symbol = message.NewPrinter(l.tag).Sprint(currency.Symbol(unit))
 	}

@@ -39,7 +39,8 @@ func (w *writer) order(whole *mail.Order) error {
 		w.Notices = append(w.Notices, w.forResale(o))
 	}
 	if all+whole.ForResale > 0 {
-		w.Button, w.Notes = w.orderLink(whole), append(w.Notes, w.t.KeepPrivate)
+		w.Button = w.orderLink(whole)
+		w.Notes = append(w.Notes, w.t.KeepPrivate)
 	}
 	if o.IsSpan {
 		return w.stay(o, codes)
@@ -61,7 +62,9 @@ func newsOf(whole *mail.Order) *mail.Order {
 	if len(o.Events) == 0 || len(o.Events) == len(whole.Events) {
 		return whole
 	}
-	o.Package, o.Passes, o.ForResale = mail.Package{}, nil, 0
+	o.Package = mail.Package{}
+	o.Passes = nil
+	o.ForResale = 0
 	for i := range o.Events {
 		o.ForResale += o.Events[i].ForResale
 	}
@@ -72,7 +75,8 @@ func newsOf(whole *mail.Order) *mail.Order {
 func countTickets(o *mail.Order) (valid, codes int) {
 	for i := range o.Events {
 		for _, t := range o.Events[i].Tickets {
-			if valid++; !t.OnPass {
+			valid++
+			if !t.OnPass {
 				codes++
 			}
 		}
@@ -90,7 +94,8 @@ func (w *writer) night(o *mail.Order, ev *mail.Event) eventCard {
 	case ev.Exchanged && len(ev.Tickets) == 0:
 		card.Status = w.t.Exchanged
 	case ev.Cancelled:
-		card.Status, card.Note = w.t.EventIsOff, unlimitedLine(ev.CancelReason)
+		card.Status = w.t.EventIsOff
+		card.Note = unlimitedLine(ev.CancelReason)
 	case len(ev.Tickets) > 0:
 	case ev.ForResale > 0, len(o.Events) == 1 && o.ForResale > 0:
 		card.Status = w.t.ForResale
@@ -135,7 +140,8 @@ func (w *writer) addCard(card eventCard, tickets []mail.Ticket, total int) error
 		if err != nil {
 			return err
 		}
-		card.Tickets, w.ticketsLeft = append(card.Tickets, t), w.ticketsLeft-1
+		card.Tickets = append(card.Tickets, t)
+		w.ticketsLeft--
 	}
 	w.Events = append(w.Events, card)
 	return nil
@@ -147,12 +153,14 @@ func topicOf(o *mail.Order) string {
 
 // introduce begins a message about some nights of an order. hasOthers says whether it has tickets for more.
 func (w *writer) introduce(o *mail.Order, tickets int, hasOthers bool) {
-	topic, changed := topicOf(o), w.t.ChangedIntro
+	topic := topicOf(o)
+	changed := w.t.ChangedIntro
 	if o.IsSpan {
 		topic = w.facts(w.stayTopic(o))
 	}
 	if hasOthers && w.m.Kind != mail.EventCancelled {
-		w.Notices, changed = append(w.Notices, w.t.OthersStay), w.t.NightsIntro
+		w.Notices = append(w.Notices, w.t.OthersStay)
+		changed = w.t.NightsIntro
 	}
 	if w.m.ZoneCorrected {
 		w.begin(w.t.Zone, topic, w.t.ZoneIntro)

@@ -55,7 +55,8 @@ func TestNoRefundIsPromisedThatWillNotCome(t *testing.T) {
 			[]string{say(english.RefundNote, 10), say(english.RefusedNote, 40)},
 		},
 	} {
-		c.order.Amount, c.order.Events = euros(50), []mail.Event{c.event}
+		c.order.Amount = euros(50)
+		c.order.Events = []mail.Event{c.event}
 		m := &mail.Message{Kind: mail.OrderCancelled, Orders: []mail.Order{c.order}}
 		if c.event.Cancelled {
 			m.Kind = mail.EventCancelled
@@ -94,7 +95,8 @@ func TestResaleNamesItsPlaces(t *testing.T) {
 }
 
 func TestAnOrderIsNotNamedAfterNightsThatHaveEnded(t *testing.T) {
-	old, valid := mail.Event{Name: "Old", Exchanged: true}, mail.Event{Name: "New", Tickets: make([]mail.Ticket, 1)}
+	old := mail.Event{Name: "Old", Exchanged: true}
+	valid := mail.Event{Name: "New", Tickets: make([]mail.Ticket, 1)}
 	for _, c := range []struct {
 		kind   mail.Kind
 		events []mail.Event

@@ -94,7 +94,8 @@ func (c *APICmd) newLoad(ctx context.Context, e *engine.Engine) (l *apiLoad, err
 	l = &apiLoad{resume: c.TLS == "resumed"}
 	var shop access.Created
 	if c.WithKey || c.Real {
-		if shop, err = e.Access().Create(ctx, access.NewKey{Name: "bench", Role: access.Shop}); err != nil {
+		shop, err = e.Access().Create(ctx, access.NewKey{Name: "bench", Role: access.Shop})
+		if err != nil {
 			return nil, err
 		}
 		l.headers = "Authorization: Bearer " + shop.Secret + "\r\n"
@@ -105,7 +106,8 @@ func (c *APICmd) newLoad(ctx context.Context, e *engine.Engine) (l *apiLoad, err
 		return l, err
 	}
 	sale, err := newRealStage(ctx, e, Stadium(c.Seats&^1), 1, false)
-	l.stage, l.sale = sale.stage, &apiSale{sale, shop, c.Best}
+	l.stage = sale.stage
+	l.sale = &apiSale{sale, shop, c.Best}
 	return l, err
 }
 
@@ -118,7 +120,8 @@ func (c *APICmd) measure(ctx context.Context, e *engine.Engine) (rep *apiReport,
 	cfg := transport.Config{Engine: transport.View(e)}
 	cfg.Limits.Callers = transport.CallerLimits{AddressCalls: maxAPIRate, AddressHolds: maxRealSeats} // all buyers have one address
 	if c.TLS != "off" {
-		if cfg.TLS, load.tls, err = loopbackTLS(); err != nil {
+		cfg.TLS, load.tls, err = loopbackTLS()
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -128,7 +131,8 @@ func (c *APICmd) measure(ctx context.Context, e *engine.Engine) (rep *apiReport,
 	}
 	var listeners [2]net.Listener
 	for i := range listeners {
-		if listeners[i], err = net.Listen("tcp", "127.0.0.1:0"); err != nil {
+		listeners[i], err = net.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
 			return nil, err
 		}
 		defer listeners[i].Close()
@@ -169,7 +173,10 @@ func (c *APICmd) measure(ctx context.Context, e *engine.Engine) (rep *apiReport,
 	if err != nil {
 		return nil, err
 	}
-	rep.Seats, rep.Attempts, rep.faults, rep.SoldOut = len(load.SeatIDs), load.claims, load.faults, load.soldOut
+	rep.Seats = len(load.SeatIDs)
+	rep.Attempts = load.claims
+	rep.faults = load.faults
+	rep.SoldOut = load.soldOut
 	rep.Audit, err = load.Audit(ctx, maxLag, seatTaken, load.Events...)
 	return rep, err
 }

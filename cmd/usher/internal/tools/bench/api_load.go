@@ -51,7 +51,8 @@ func (l *apiLoad) run(ctx context.Context, d time.Duration, clients int, way api
 	}
 	// Real buyers are admitted one event after the other, with the clock stopped.
 	for l.sale != nil && l.Elapsed < d && l.Err() == nil && ctx.Err() == nil {
-		if l.soldOut = l.sale.isFull(); l.soldOut {
+		l.soldOut = l.sale.isFull()
+		if l.soldOut {
 			break
 		}
 		_, signed := way.(httpCaller)
@@ -158,10 +159,12 @@ func (h httpCaller) call(l *apiLoad, c net.Conn, w worker) error {
 	for {
 		var claim apiClaim
 		var ok bool
-		if body, claim, ok = l.claim(body[:0]); !ok {
+		body, claim, ok = l.claim(body[:0])
+		if !ok {
 			return nil
 		}
-		begun, headers := time.Now(), l.headers
+		begun := time.Now()
+		headers := l.headers
 		if claim.buyer != nil {
 			headers = claim.buyer.headers
 		}
@@ -175,7 +178,8 @@ func (h httpCaller) call(l *apiLoad, c net.Conn, w worker) error {
 		if err := l.granted(claim, res.Status, res.Body); err != nil {
 			return err
 		}
-		if w.Count(time.Since(begun), 1, 0); h.once {
+		w.Count(time.Since(begun), 1, 0)
+		if h.once {
 			return nil
 		}
 	}
@@ -218,7 +222,8 @@ func readResponse(text []byte) (id, status int, rest []byte, ok bool) {
 
 func leadingNumber(text []byte) (n int, rest []byte) {
 	for len(text) > 0 && text[0] >= '0' && text[0] <= '9' {
-		n, text = 10*n+int(text[0]-'0'), text[1:]
+		n = 10*n + int(text[0]-'0')
+		text = text[1:]
 	}
 	return n, text
 }
@@ -227,8 +232,10 @@ func leadingNumber(text []byte) (n int, rest []byte) {
 type batchCaller struct{ size int }
 
 func (b batchCaller) call(l *apiLoad, c net.Conn, w worker) error {
-	in, claims := bufio.NewReaderSize(c, 4<<10), make([]apiClaim, b.size)
-	out, body := make([]byte, 0, b.size*callBytes), make([]byte, 0, b.size*callBytes)
+	in := bufio.NewReaderSize(c, 4<<10)
+	claims := make([]apiClaim, b.size)
+	out := make([]byte, 0, b.size*callBytes)
+	body := make([]byte, 0, b.size*callBytes)
 	var res Response
 	for {
 		begun := time.Now()
@@ -274,13 +281,18 @@ func (s socketCaller) call(l *apiLoad, c net.Conn, w worker) error {
 	if err := l.openWebsocket(c, in); err != nil {
 		return err
 	}
-	claims, open := make([]apiClaim, s.inFlight), 0
-	begun, now := make([]time.Time, s.inFlight), time.Now()
-	out, frame := make([]byte, 0, s.inFlight*callBytes), []byte(nil)
+	claims := make([]apiClaim, s.inFlight)
+	open := 0
+	begun := make([]time.Time, s.inFlight)
+	now := time.Now()
+	out := make([]byte, 0, s.inFlight*callBytes)
+	frame := []byte(nil)
 	send := func(id int) {
 		var ok bool
-		if frame, claims[id], ok = l.appendCall(frame[:0], id); ok {
-			out, begun[id] = appendFrame(out, frame), now
+		frame, claims[id], ok = l.appendCall(frame[:0], id)
+		if ok {
+			out = appendFrame(out, frame)
+			begun[id] = now
 			open++
 		}
 	}
@@ -343,12 +355,16 @@ func readFrame(in *bufio.Reader) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	kind, length, skip := head[0], int(head[1]), 2
+	kind := head[0]
+	length := int(head[1])
+	skip := 2
 	if length == 126 {
-		if head, err = in.Peek(4); err != nil {
+		head, err = in.Peek(4)
+		if err != nil {
 			return nil, err
 		}
-		length, skip = int(binary.BigEndian.Uint16(head[2:])), 4
+		length = int(binary.BigEndian.Uint16(head[2:]))
+		skip = 4
 	}
 	text, err := in.Peek(skip + length)
 	if err != nil {

@@ -62,7 +62,8 @@ func claimBody(b *realBuyer) string {
 func (s *apiSale) record(buyers []apiBuyer) error {
 	for i := range buyers {
 		b := &buyers[i]
-		got, want := strings.Split(strings.Trim(b.got, `"`), `","`), b.seats
+		got := strings.Split(strings.Trim(b.got, `"`), `","`)
+		want := b.seats
 		if first, ok := s.Index.Find(got[0]); ok && s.best && (first+1)%buyer.RowSeats != 0 {
 			want = s.SeatIDs[first:min(int(first)+2, len(s.SeatIDs))]
 		}

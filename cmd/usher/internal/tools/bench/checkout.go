@@ -67,7 +67,8 @@ func (c *CheckoutCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err := c.validate(); err != nil {
 		return err
 	}
-	provider, reg := newProvider(int(maxCheckoutRate*c.Duration.Seconds())+c.Callers, c.Delay), prometheus.NewRegistry()
+	provider := newProvider(int(maxCheckoutRate*c.Duration.Seconds())+c.Callers, c.Delay)
+	reg := prometheus.NewRegistry()
 	cfg := engine.Config{Payments: map[string]payment.Provider{"sandbox": provider}, Registerer: reg}
 	return runBenchmark(ctx, t, &c.engineFlags, c.Callers, cfg, func(e *engine.Engine) (*checkoutReport, error) {
 		return c.measure(ctx, e, provider, reg)
@@ -93,11 +94,16 @@ func (c *CheckoutCmd) measure(ctx context.Context, e *engine.Engine, provider *p
 	r := &checkoutReport{Bench: "checkout", CheckoutCmd: *c, Events: len(stage.Events), Orders: !c.NoOrder, DelayMS: float64(c.Delay.Microseconds()) / 1000}
 	l := &checkoutLoad{stage: stage, orders: r.Orders}
 	err = c.Profiled(func() error {
-		before, start, used := entries(e), time.Now(), system.CPUTime()
+		before := entries(e)
+		start := time.Now()
+		used := system.CPUTime()
 		l.Run(ctx, c.Callers, c.Duration, l.caller)
 		sales := l.Totals()
 		captured, err := awaitCaptures(ctx, reg, sales.Wins)
-		r.Bookings, r.BookingsPerSecond, r.Latency, r.Seconds = sales.Wins, sales.WinsPerSecond, sales.Won, sales.Seconds
+		r.Bookings = sales.Wins
+		r.BookingsPerSecond = sales.WinsPerSecond
+		r.Latency = sales.Won
+		r.Seconds = sales.Seconds
 		r.CapturedPerSecond = math.Round(float64(captured) / time.Since(start).Seconds())
 		r.CPU = microsEach(system.CPUTime()-used, captured)
 		r.Entries = math.Round(1e4*float64(entries(e)-before)/float64(max(r.Bookings, 1))) / 1e4
@@ -108,7 +114,8 @@ func (c *CheckoutCmd) measure(ctx context.Context, e *engine.Engine, provider *p
 	}
 	r.SoldOut = stage.SoldOut(&l.load)
 	r.AddErrors(&l.load)
-	if r.Audit, err = stage.Audit(ctx, maxLag, seatBooked, stage.Events...); err != nil {
+	r.Audit, err = stage.Audit(ctx, maxLag, seatBooked, stage.Events...)
+	if err != nil {
 		return nil, err
 	}
 	r.moneyAudit = newMoneyAudit(provider)

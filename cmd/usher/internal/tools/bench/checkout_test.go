@@ -29,7 +29,8 @@ func TestCheckoutVerdict(t *testing.T) {
 		"mismatch":       func(r *checkoutReport) { r.WrongMoney = 1 },
 	} {
 		r := good
-		if spoil(&r); r.Verdict() == nil {
+		spoil(&r)
+		if r.Verdict() == nil {
 			t.Errorf("%s: no error", name)
 		}
 	}
@@ -83,7 +84,8 @@ func TestCheckoutAudit(t *testing.T) {
 		c.change(&second)
 		a.booking(&first)
 		a.booking(&second)
-		if a.countUnbooked(); a.WrongMoney != c.wrong || a.Captured != c.captured || a.Taken != 5000 || a.Listed != 2 {
+		a.countUnbooked()
+		if a.WrongMoney != c.wrong || a.Captured != c.captured || a.Taken != 5000 || a.Listed != 2 {
 			t.Errorf("%s: %+v, want %d wrong and %d captured", name, a, c.wrong, c.captured)
 		}
 	}

@@ -104,7 +104,8 @@ func (c *ClaimsCmd) realChart(t *cli.Term) (venue *chart.Chart, err error) {
 	case c.Chart == "":
 		venue = Stadium(c.Seats &^ 1) // with an odd number, the last pair would leave an orphan
 	default:
-		if venue, err = c.Chart.Chart(t); err != nil {
+		venue, err = c.Chart.Chart(t)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -152,8 +153,11 @@ func (c *ClaimsCmd) measure(ctx context.Context, e *engine.Engine, venue *chart.
 	if err != nil {
 		return nil, err
 	}
-	r.totals, r.Seats, r.Events = l.Totals(), len(l.SeatIDs), len(l.Events)
-	r.Latency, r.CPUPerWin = r.All, microsEach(l.CPU, r.Wins)
+	r.totals = l.Totals()
+	r.Seats = len(l.SeatIDs)
+	r.Events = len(l.Events)
+	r.CPUPerWin = microsEach(l.CPU, r.Wins)
+	r.Latency = r.All
 	r.AddErrors(&l.load)
 	r.Audit, err = l.Audit(ctx, maxLag, seatTaken, l.Events...)
 	return r, err

@@ -60,7 +60,8 @@ func newDiskLimit(dir string, nodes int) (*diskLimit, error) {
 		return nil, errors.Join(err, l.close())
 	}
 	defer ln.Close()
-	if l.conn, err = net.Dial("tcp", ln.Addr().String()); err != nil {
+	l.conn, err = net.Dial("tcp", ln.Addr().String())
+	if err != nil {
 		return nil, errors.Join(err, l.close())
 	}
 	other, err := ln.Accept()
@@ -90,13 +91,15 @@ func (l *diskLimit) follow(c net.Conn) {
 
 // measure takes limitSamples samples.
 func (l *diskLimit) measure() (err error) {
-	begin, used := time.Now(), system.CPUTime()
+	begin := time.Now()
+	used := system.CPUTime()
 	for i := 0; i < limitSamples && err == nil; i++ {
 		start := time.Now()
 		err = l.once()
 		l.latency.Add(time.Since(start), 1)
 	}
-	l.spent, l.cpu = l.spent+time.Since(begin), l.cpu+system.CPUTime()-used
+	l.spent += time.Since(begin)
+	l.cpu = l.cpu + system.CPUTime() - used
 	return err
 }
 

@@ -22,14 +22,16 @@ type claimLoad struct {
 
 func (l *claimLoad) measurePlain(ctx context.Context, e *engine.Engine, r *claimsReport) (err error) {
 	c := l.cmd
-	if l.stage, err = newStage(ctx, e, plainChart(c.Seats), engine.EventSpec{}, c.OnSale, c.events()); err != nil {
+	l.stage, err = newStage(ctx, e, plainChart(c.Seats), engine.EventSpec{}, c.OnSale, c.events())
+	if err != nil {
 		return err
 	}
 	client := l.client
 	if c.Batch > 0 {
 		client = l.batchClient
 	} else if *c.Clients == 1 {
-		if l.limit, err = newDiskLimit(c.Dir, c.Nodes); err != nil {
+		l.limit, err = newDiskLimit(c.Dir, c.Nodes)
+		if err != nil {
 			return err
 		}
 		defer l.limit.close()
@@ -40,7 +42,9 @@ func (l *claimLoad) measurePlain(ctx context.Context, e *engine.Engine, r *claim
 	})
 	r.SoldOut = l.SoldOut(&l.load)
 	if l.limit != nil {
-		l.Elapsed, l.CPU, r.LimitP50 = l.Elapsed-l.limit.spent, l.CPU-l.limit.cpu, l.limit.latency.Latency().P50
+		r.LimitP50 = l.limit.latency.Latency().P50
+		l.Elapsed -= l.limit.spent
+		l.CPU -= l.limit.cpu
 	}
 	return err
 }
@@ -49,7 +53,8 @@ func holderName(w worker) string { return fmt.Sprintf("client-%d", w.No) }
 
 // client claims until the time is up.
 func (l *claimLoad) client(ctx context.Context, w worker) error {
-	rng, holder := rand.New(rand.NewPCG(uint64(w.No), 42)), holderName(w)
+	rng := rand.New(rand.NewPCG(uint64(w.No), 42))
+	holder := holderName(w)
 	for n := 0; l.Running(); n++ {
 		if l.limit != nil && n%limitSamples == 0 {
 			if err := l.limit.measure(); err != nil {
@@ -69,7 +74,8 @@ func (l *claimLoad) client(ctx context.Context, w worker) error {
 		} else if err != nil {
 			continue
 		}
-		if event.Grant(seat); l.cmd.Hot > 0 {
+		event.Grant(seat)
+		if l.cmd.Hot > 0 {
 			event.Free(seat)
 			l.Fail(l.Engine.Release(ctx, engine.ReleaseRequest{HoldID: h.HoldID, FencingToken: h.FencingToken}))
 		}
@@ -79,16 +85,20 @@ func (l *claimLoad) client(ctx context.Context, w worker) error {
 
 // batchClient is like client, but sends --batch claims in each call of HoldMany.
 func (l *claimLoad) batchClient(ctx context.Context, w worker) error {
-	rng, size := rand.New(rand.NewPCG(uint64(w.No), 42)), l.cmd.Batch
-	events, seats := make([]*Event, size), make([]int, size)
+	rng := rand.New(rand.NewPCG(uint64(w.No), 42))
+	size := l.cmd.Batch
+	events := make([]*Event, size)
+	seats := make([]int, size)
 	rs := slices.Repeat([]engine.HoldRequest{{HolderID: holderName(w), TTL: buyer.HoldTTL}}, size)
 	for l.Running() {
 		n := 0
 		for ; n < size; n++ {
-			if events[n], seats[n] = l.pick(rng); events[n] == nil {
+			events[n], seats[n] = l.pick(rng)
+			if events[n] == nil {
 				break
 			}
-			rs[n].EventID, rs[n].SeatIDs = events[n].ID, l.SeatIDs[seats[n]:seats[n]+1]
+			rs[n].EventID = events[n].ID
+			rs[n].SeatIDs = l.SeatIDs[seats[n] : seats[n]+1]
 		}
 		if n == 0 {
 			break

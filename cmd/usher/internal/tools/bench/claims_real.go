@@ -49,7 +49,8 @@ func (claims *claimLoad) measureReal(ctx context.Context, e *engine.Engine, venu
 	l := &realLoad{claimLoad: claims, sale: sale}
 	return l.cmd.Profiled(func() (err error) {
 		for rng := rand.New(rand.NewPCG(1, 42)); err == nil && l.Elapsed < l.cmd.Duration && l.Err() == nil; {
-			if r.SoldOut = sale.isFull(); r.SoldOut {
+			r.SoldOut = sale.isFull()
+			if r.SoldOut {
 				break
 			}
 			if l.cmd.Chart == "" {
@@ -58,7 +59,8 @@ func (claims *claimLoad) measureReal(ctx context.Context, e *engine.Engine, venu
 				err = l.sellOut(ctx, rng)
 			}
 		}
-		r.Unsold, r.Admitting = l.unsold, l.admitted.Seconds()
+		r.Admitting = l.admitted.Seconds()
+		r.Unsold = l.unsold
 		return err
 	})
 }
@@ -118,7 +120,9 @@ func (l *realLoad) sellOut(ctx context.Context, rng *rand.Rand) error {
 			for left := s.free; left > 0 && s.largest > 0; {
 				size := min(int(sellOutHabits.New(rng).Party), s.largest, left)
 				b := l.sale.party(s.event, size, s.category)
-				wave, from[b.best], left = append(wave, b), s, left-size
+				wave = append(wave, b)
+				from[b.best] = s
+				left -= size
 			}
 		}
 		if len(wave) == 0 {
@@ -151,7 +155,8 @@ func (l *realLoad) sell(ctx context.Context, wave []realBuyer, d time.Duration) 
 		return err
 	}
 	l.admitted += time.Since(start)
-	l.wave, l.granted = wave, make([][]string, len(wave))
+	l.wave = wave
+	l.granted = make([][]string, len(wave))
 	l.Run(ctx, *l.cmd.Clients, d, l.client)
 	l.wave = wave[:min(l.Rewind(), len(wave))]
 	for i, b := range l.wave {

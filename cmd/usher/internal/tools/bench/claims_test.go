@@ -9,7 +9,8 @@ import (
 )
 
 func TestPickHotSeats(t *testing.T) {
-	hot, rng := &claimLoad{cmd: &ClaimsCmd{Hot: 3}, stage: &stage{Events: []*Event{{}}}}, rand.New(rand.NewPCG(1, 1))
+	hot := &claimLoad{cmd: &ClaimsCmd{Hot: 3}, stage: &stage{Events: []*Event{{}}}}
+	rng := rand.New(rand.NewPCG(1, 1))
 	for range 100 {
 		if event, seat := hot.pick(rng); event == nil || seat > 2 {
 			t.Fatalf("hot seat %d of %v", seat, event)

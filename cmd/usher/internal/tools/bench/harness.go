@@ -72,8 +72,12 @@ func runBenchmark[R Report](ctx context.Context, t *cli.Term, f *engineFlags, in
 		return err
 	}
 	defer remove()
-	cfg.Dir, cfg.Replicas, cfg.LogStore, cfg.MaxInFlight = dir, f.Nodes, engine.LogStore(f.LogStore), max(1<<16, 2*inFlight)
-	if cfg.Backup, err = f.backup(ctx, dir); err != nil {
+	cfg.Dir = dir
+	cfg.Replicas = f.Nodes
+	cfg.LogStore = engine.LogStore(f.LogStore)
+	cfg.MaxInFlight = max(1<<16, 2*inFlight)
+	cfg.Backup, err = f.backup(ctx, dir)
+	if err != nil {
 		return err
 	}
 	e, err := engine.Open(ctx, cfg)

@@ -51,7 +51,8 @@ func whileBackingUp(ctx context.Context, t *cli.Term, e *engine.Engine, measure 
 	if err == nil {
 		err = flush()
 	}
-	if stop(); err == nil {
+	stop()
+	if err == nil {
 		t.Notef("the backup was at most %.2f s behind", (<-worst).Seconds())
 	}
 	return err

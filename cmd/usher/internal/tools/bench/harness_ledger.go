@@ -61,7 +61,8 @@ func (s *stage) Audit(ctx context.Context, lag time.Duration, granted func(engin
 		if err != nil {
 			return a, err
 		}
-		a.DoubleAllocations, a.LostGrants = a.DoubleAllocations+e.doubles.Load(), a.LostGrants+lost
+		a.DoubleAllocations += e.doubles.Load()
+		a.LostGrants += lost
 	}
 	return a, nil
 }

@@ -72,11 +72,13 @@ func (l *load) Run(ctx context.Context, n int, d time.Duration, work func(contex
 			w.flush()
 		})
 	}
-	start, used := time.Now(), system.CPUTime()
+	start := time.Now()
+	used := system.CPUTime()
 	close(gate)
 	defer time.AfterFunc(d, l.Stop).Stop()
 	workers.Wait()
-	l.Elapsed, l.CPU = l.Elapsed+time.Since(start), l.CPU+system.CPUTime()-used
+	l.Elapsed += time.Since(start)
+	l.CPU = l.CPU + system.CPUTime() - used
 }
 
 // Running reports whether workers may begin another call.
@@ -117,7 +119,8 @@ func (w worker) Count(took time.Duration, won, refused int) {
 		w.shard.mu.Unlock()
 	}
 	if refused > 0 {
-		if *w.pending = append(*w.pending, refusalSample{took, refused}); len(*w.pending) == maxPending {
+		*w.pending = append(*w.pending, refusalSample{took, refused})
+		if len(*w.pending) == maxPending {
 			w.flush()
 		}
 	}
@@ -138,7 +141,8 @@ func (w worker) Record(took time.Duration, err error) error {
 
 // RecordMany is Record for a call of HoldMany.
 func (w worker) RecordMany(took time.Duration, results []engine.HoldResult) (failed error) {
-	won, refused := 0, 0
+	won := 0
+	refused := 0
 	for i := range results {
 		switch err := results[i].Err; {
 		case err == nil:

@@ -15,7 +15,8 @@ const stadiumSection = 50 // rows
 // RealSpec returns the settings of a real on-sale: a waiting room, prices, a fee, a ticket type, a per-holder limit and the
 // orphan rule.
 func RealSpec(c *chart.Chart) engine.EventSpec {
-	full, reduced := map[string]engine.Money{}, map[string]engine.Money{}
+	full := map[string]engine.Money{}
+	reduced := map[string]engine.Money{}
 	for _, category := range c.Categories {
 		full[category.Name], reduced[category.Name] = inEuros(8000), inEuros(4000)
 	}
@@ -45,7 +46,9 @@ func addTaxAndCap(spec *engine.EventSpec, seats int) {
 func Stadium(seats int) *chart.Chart {
 	c := &chart.Chart{Name: "Stadium", Categories: []chart.Category{{Name: "seat"}}}
 	for i := range seats {
-		s, r, n := i/(buyer.RowSeats*stadiumSection), i/buyer.RowSeats%stadiumSection, i%buyer.RowSeats
+		s := i / (buyer.RowSeats * stadiumSection)
+		r := i / buyer.RowSeats % stadiumSection
+		n := i % buyer.RowSeats
 		if r == 0 && n == 0 {
 			c.Sections = append(c.Sections, chart.Section{Name: fmt.Sprint("s", s)})
 		}

@@ -31,19 +31,22 @@ func (r *Response) Read(in *bufio.Reader) error {
 	var length uint64
 	var chunked bool
 	for len(line) > len("\r\n") {
-		if line, err = in.ReadSlice('\n'); err != nil {
+		line, err = in.ReadSlice('\n')
+		if err != nil {
 			return err
 		}
 		chunked = chunked || string(line) == "Transfer-Encoding: chunked\r\n"
 		r.Last = r.Last || string(line) == "Connection: close\r\n"
 		if n, ok := bytes.CutPrefix(line, []byte("Content-Length: ")); ok {
-			if length, err = strconv.ParseUint(string(bytes.TrimSpace(n)), 10, 31); err != nil {
+			length, err = strconv.ParseUint(string(bytes.TrimSpace(n)), 10, 31)
+			if err != nil {
 				return err
 			}
 		}
 	}
 	if chunked {
-		if r.Body, err = io.ReadAll(httputil.NewChunkedReader(in)); err == nil {
+		r.Body, err = io.ReadAll(httputil.NewChunkedReader(in))
+		if err == nil {
 			_, err = in.Discard(len("\r\n")) // there are no trailers
 		}
 		return err

@@ -30,7 +30,9 @@ func (l *load) Totals() totals {
 	}
 	t := totals{Wins: won.TotalCount(), Refused: all.TotalCount(), Seconds: max(l.Elapsed, 1).Seconds()}
 	all.Merge(won.Histogram)
-	t.Attempts, t.All, t.Won = t.Wins+t.Refused+l.errors.Load(), all.Latency(), won.Latency()
+	t.Attempts = t.Wins + t.Refused + l.errors.Load()
+	t.All = all.Latency()
+	t.Won = won.Latency()
 	t.AttemptsPerSecond, t.WinsPerSecond = math.Round(float64(t.Attempts)/t.Seconds), math.Round(float64(t.Wins)/t.Seconds)
 	return t
 }
@@ -74,7 +76,8 @@ type faults struct {
 // AddErrors adds the errors of a load.
 func (f *faults) AddErrors(l *load) {
 	if err := l.Err(); err != nil {
-		f.Errors, f.FirstError = f.Errors+l.errors.Load(), cmp.Or(f.FirstError, err.Error())
+		f.Errors += l.errors.Load()
+		f.FirstError = cmp.Or(f.FirstError, err.Error())
 	}
 }
 

@@ -72,7 +72,10 @@ func (s *stage) Open(ctx context.Context, n int) error {
 func (s *stage) create(ctx context.Context, i int) error {
 	day := s.firstDay.AddDate(0, 0, i)
 	spec := s.Spec
-	spec.VenueID, spec.EventDate, spec.ChartID, spec.Series = stageName, day.Format(time.DateOnly), stageName, stageName
+	spec.VenueID = stageName
+	spec.EventDate = day.Format(time.DateOnly)
+	spec.ChartID = stageName
+	spec.Series = stageName
 	if n := i % s.Series; n > 0 {
 		spec.Series = fmt.Sprint(stageName, "-", n)
 	}

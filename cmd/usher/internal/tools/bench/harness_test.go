@@ -31,10 +31,12 @@ func TestLedger(t *testing.T) {
 		t.Errorf("%d of 3000 double grants were noticed", n)
 	}
 	e.Free(70)
-	if e.Grant(70); e.doubles.Load() != 0 {
+	e.Grant(70)
+	if e.doubles.Load() != 0 {
 		t.Error("a released seat counts as taken")
 	}
-	if e.Grant(71); e.doubles.Load() != 1 {
+	e.Grant(71)
+	if e.doubles.Load() != 1 {
 		t.Error("releasing a seat freed its neighbour")
 	}
 }
@@ -94,7 +96,8 @@ func TestLoad(t *testing.T) {
 		t.Errorf("%+v", s)
 	}
 	var f faults
-	if f.AddErrors(&l); f.Errors != 1 || f.FirstError != "broken" {
+	f.AddErrors(&l)
+	if f.Errors != 1 || f.FirstError != "broken" {
 		t.Errorf("%+v", f)
 	}
 }

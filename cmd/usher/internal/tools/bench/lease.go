@@ -91,11 +91,16 @@ func (c *LeaseCmd) measure(ctx context.Context, e *engine.Engine) (*leaseReport,
 		})
 		return nil
 	})
-	if finishing.Wait(); err != nil {
+	finishing.Wait()
+	if err != nil {
 		return nil, err
 	}
 	r := &leaseReport{Bench: "lease", totals: l.Totals(), leaseCounts: l.counts, LeaseCmd: *c, LeaseMS: leaseTTL.Milliseconds()}
-	r.P50, r.P99, r.AllP50, r.AllP99, r.Max = r.Won.P50, r.Won.P99, r.All.P50, r.All.P99, r.All.Max
+	r.AllP50 = r.All.P50
+	r.P50 = r.Won.P50
+	r.AllP99 = r.All.P99
+	r.P99 = r.Won.P99
+	r.Max = r.All.Max
 	r.Audit = l.ledger.verify()
 	r.AddErrors(&l.load)
 	// Leases are not recorded in the stage's ledger, so each difference from the seat map is a seat that is still taken.

@@ -50,7 +50,8 @@ type leaseClient struct {
 }
 
 func (l *leaseLoad) client(ctx context.Context, w worker) *leaseClient {
-	n, holder := max(1, l.cmd.Batch), holderName(w)
+	n := max(1, l.cmd.Batch)
+	holder := holderName(w)
 	c := &leaseClient{leaseLoad: l, worker: w, ctx: ctx, rng: rand.New(rand.NewPCG(uint64(w.No), 43)), seats: make([]int, n), seatIDs: make([]string, n)}
 	for k := range n {
 		c.requests = append(c.requests, engine.HoldRequest{EventID: l.Events[0].ID, SeatIDs: c.seatIDs[k : k+1], HolderID: holder, TTL: leaseTTL, Mode: engine.ModeLease})
@@ -124,7 +125,8 @@ func (c *leaseClient) finish() {
 // attempt calls Hold, or HoldMany with up to limit claims, and returns how many it made. A claim that loses takes less than
 // a microsecond, so the clock is read once for each call: an attempt begins where the one before it ended.
 func (c *leaseClient) attempt(limit int) int {
-	n, began := min(limit, len(c.requests)), c.now
+	n := min(limit, len(c.requests))
+	began := c.now
 	for i := range n {
 		c.seats[i] = c.rng.IntN(len(c.SeatIDs))
 		// Format the id here, so that it is in the CPU cache as a real caller's would be. One from SeatIDs would not be.
@@ -134,7 +136,8 @@ func (c *leaseClient) attempt(limit int) int {
 		// No deadline, as in claimLoad.client.
 		h, err := c.Engine.Hold(context.Background(), c.requests[0])
 		c.now = time.Since(c.start)
-		if c.Fail(c.Record(c.now-began, err)); err == nil {
+		c.Fail(c.Record(c.now-began, err))
+		if err == nil {
 			c.granted(c.now, c.seats[0], &h)
 		}
 		return 1
@@ -196,7 +199,8 @@ func (c *leaseClient) renew(l scheduledCall) {
 
 // release gives a lease back early.
 func (c *leaseClient) release(l scheduledCall) {
-	seen, asked := c.seen, micros(time.Since(c.start))
+	seen := c.seen
+	asked := micros(time.Since(c.start))
 	if err := c.Engine.Release(context.Background(), engine.ReleaseRequest{HoldID: l.holdID, FencingToken: l.token}); err != nil {
 		c.Fail(err)
 	} else if h, err := c.Engine.HoldByID(c.ctx, l.holdID); err != nil {

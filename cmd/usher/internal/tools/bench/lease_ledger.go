@@ -87,7 +87,8 @@ func (l *leaseLedger) verify() (a Audit) {
 func (l *leaseLedger) sorted() []leaseRecord {
 	var chunks [][]leaseRecord
 	for i := range l.shards {
-		chunks, l.shards[i].chunks = append(chunks, l.shards[i].chunks...), nil
+		chunks = append(chunks, l.shards[i].chunks...)
+		l.shards[i].chunks = nil
 	}
 	all := slices.Concat(chunks...)
 	slices.SortFunc(all, func(a, b leaseRecord) int { return cmp.Or(cmp.Compare(a.seat, b.seat), cmp.Compare(a.token, b.token)) })
@@ -117,7 +118,8 @@ func tokenFaults(all []leaseRecord) (repeated, lost int64) {
 	}
 	low, high := all[0].token, all[0].token
 	for i := range all {
-		low, high = min(low, all[i].token), max(high, all[i].token)
+		low = min(low, all[i].token)
+		high = max(high, all[i].token)
 	}
 	span := int64(high-low) + 1
 	if span > int64(len(all))*64+1024 { // no consecutive numbers: do not allocate a bitmap for them

@@ -18,7 +18,8 @@ type scheduledCall struct {
 type leaseSchedule []scheduledCall
 
 func (g *leaseSchedule) add(a scheduledCall, do func(*leaseClient, scheduledCall), at time.Duration) {
-	a.do, a.at = do, at
+	a.do = do
+	a.at = at
 	i, _ := slices.BinarySearchFunc(*g, at, func(x scheduledCall, at time.Duration) int { return int(at - x.at) })
 	*g = slices.Insert(*g, i, a)
 }

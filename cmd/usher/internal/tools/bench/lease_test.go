@@ -69,15 +69,20 @@ func TestLeaseLedger(t *testing.T) {
 			"a millisecond early": func(a, b *leaseRecord) { a.end = b.held + 1 },
 			"not ended at all":    func(a, b *leaseRecord) { a.end = a.held + 5000 },
 			"known before the holder asked": func(a, b *leaseRecord) {
-				a.end, a.releaseAskedAt = b.held, b.learnedAt+1
+				a.end = b.held
+				a.releaseAskedAt = b.learnedAt + 1
 			},
-			"granted at the same moment": func(a, b *leaseRecord) { a.end, b.held = a.held+1, a.held },
+			"granted at the same moment": func(a, b *leaseRecord) {
+				a.end = a.held + 1
+				b.held = a.held
+			},
 		} {
 			bad := slices.Clone(all)
 			i := rng.IntN(200)
 			k := nextOf(bad, i)
 			bad[i].releaseAskedAt = 0
-			if plant(&bad[i], &bad[k]); judge(rng, bad).DoubleAllocations == 0 {
+			plant(&bad[i], &bad[k])
+			if judge(rng, bad).DoubleAllocations == 0 {
 				t.Errorf("seed %d, %s: not found", seed, name)
 			}
 		}
@@ -187,7 +192,8 @@ func TestLeaseVerdict(t *testing.T) {
 		"failed":   func(r *leaseReport) { r.Errors = 1 },
 	} {
 		var r leaseReport
-		if spoil(&r); r.Verdict() == nil {
+		spoil(&r)
+		if r.Verdict() == nil {
 			t.Errorf("%s: no error", name)
 		}
 	}

@@ -86,7 +86,8 @@ func (s *onsale) call(ctx context.Context, x *engineCall) (err error) {
 		x.place, x.hold, err = readOffer(ctx, e, s.line, x.ticket)
 	case enterCall:
 		var p engine.Place
-		if p, err = s.line.Place(ctx, x.ticket); err != nil {
+		p, err = s.line.Place(ctx, x.ticket)
+		if err != nil {
 			return err
 		}
 		if p.AdmissionToken == "" {

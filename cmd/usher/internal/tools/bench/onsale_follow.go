@@ -129,7 +129,8 @@ func (s *onsale) joined(x *engineCall, now int64) {
 
 // placed schedules what a person does after learning their place.
 func (s *onsale) placed(who uint32, f *fan, now int64) {
-	f.state, f.placedAt = fanWaits, int32(now)
+	f.state = fanWaits
+	f.placedAt = int32(now)
 	s.schedule.add(now+minute, who, toAskETA)
 	s.schedule.add(now+s.rng.Int64N(s.reconsiderInterval()), who, toReconsider)
 }

@@ -101,7 +101,8 @@ type fan struct {
 
 // newCrowdOf returns the people for a seed. Both sales get the same people.
 func newCrowdOf(scale float64, seed uint64) []fan {
-	rng, habits := rand.New(rand.NewPCG(seed, 1)), onsaleHabits(true)
+	rng := rand.New(rand.NewPCG(seed, 1))
+	habits := onsaleHabits(true)
 	var fans []fan
 	for night, n := range onsaleCrowd {
 		for range int(math.Ceil(n * scale)) {

@@ -59,14 +59,17 @@ type onsaleColumn struct {
 
 // sumUp completes the results of the sale.
 func (s *onsale) sumUp() *onsaleColumn {
-	c, latency := s.onsaleColumn, s.latency.Latency()
+	latency := s.latency.Latency()
+	c := s.onsaleColumn
 	c.P50, c.P99 = latency.P50, latency.P99
 	for _, n := range s.perSec {
 		c.PeakArrivals = max(c.PeakArrivals, n)
 	}
-	if c.ETAs = len(s.etaErrors); c.ETAs > 0 {
+	c.ETAs = len(s.etaErrors)
+	if c.ETAs > 0 {
 		slices.Sort(s.etaErrors)
-		c.ETAsWithin, c.ETAMedian = float64(s.etasWithin)/float64(c.ETAs), s.etaErrors[c.ETAs/2]
+		c.ETAsWithin = float64(s.etasWithin) / float64(c.ETAs)
+		c.ETAMedian = s.etaErrors[c.ETAs/2]
 	}
 	slices.Sort(s.admissions)
 	c.AdmittedPeak, c.MinuteMost = mostWithin(s.admissions, second), mostWithin(s.admissions, minute)

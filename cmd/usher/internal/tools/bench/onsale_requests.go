@@ -29,7 +29,9 @@ func (s *onsale) offered(x *engineCall, who uint32, now int64) {
 // accepted handles a person who has entered the shop with a hold. They look at its seats for as long as they would have taken to
 // choose some, so that the model does not make a sale with requests faster by assumption.
 func (s *onsale) accepted(x *engineCall, who uint32, f *fan, now int64) {
-	f.state, x.night, s.holds[who] = fanInside, slices.Index(s.events, x.hold.EventID), x
+	f.state = fanInside
+	s.holds[who] = x
+	x.night = slices.Index(s.events, x.hold.EventID)
 	s.setHeldUntil(x, x.hold.ExpiresAt.UnixMilli())
 	_, looking := f.Next(s.habits, s.rng, buyer.Entered)
 	_, deciding := f.Next(s.habits, s.rng, buyer.Held)
@@ -37,7 +39,8 @@ func (s *onsale) accepted(x *engineCall, who uint32, f *fan, now int64) {
 }
 
 func (s *onsale) countRefusal(who uint32) {
-	if s.Refused++; s.line != nil && s.cmd.HasRequest(int(who)) {
+	s.Refused++
+	if s.line != nil && s.cmd.HasRequest(int(who)) {
 		s.RefusedNoFit++
 	}
 }

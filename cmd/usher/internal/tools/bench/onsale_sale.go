@@ -81,7 +81,8 @@ func newOnsale(ctx context.Context, e *engine.Engine, clock *fastClock, c *Onsal
 	s.opens = clock.Wall().Add(time.Duration(lobbyOpens+minute) * time.Millisecond).Truncate(time.Millisecond)
 	series := "open"
 	if gated {
-		series, s.room = "gated", c.roomOf()
+		series = "gated"
+		s.room = c.roomOf()
 	}
 	for night := range onsaleNights {
 		spec := engine.EventSpec{
@@ -198,7 +199,8 @@ func (s *onsale) refreshViews(ctx context.Context, now int64) error {
 			if err != nil {
 				return err
 			}
-			s.maps[night], s.free[night] = m, countFree(m)
+			s.maps[night] = m
+			s.free[night] = countFree(m)
 		}
 		s.seenAt = time.Now()
 		if s.NoneFree == 0 && s.free == [onsaleNights]int{} {
@@ -232,7 +234,8 @@ func (s *onsale) endIfOver(now int64) {
 	}
 	switch {
 	case left == 0:
-		s.SoldOut, s.Ended = float64(now)/1000, "all seats are sold"
+		s.SoldOut = float64(now) / 1000
+		s.Ended = "all seats are sold"
 	case len(s.schedule) == 0 && s.callsInProgress == 0 && len(s.queue) == 0 && len(s.pending) == 0 && now > 0 && !s.hasWaiting():
 		s.Ended = "no buyers are left"
 	case now > saleEnds:

@@ -10,7 +10,8 @@ import (
 
 // returned handles the response to a call.
 func (s *onsale) returned(x *engineCall) {
-	who, now := x.who[0], s.now()
+	who := x.who[0]
+	now := s.now()
 	f := &s.fans[who]
 	switch x.what {
 	case joinCall:

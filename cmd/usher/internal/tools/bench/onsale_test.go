@@ -14,13 +14,16 @@ import (
 
 // The crowd has the scenario's results, and is the same for the same seed.
 func TestOnsaleCrowd(t *testing.T) {
-	fans, same, other := newCrowdOf(0.01, 7), newCrowdOf(0.01, 7), newCrowdOf(0.01, 8)
+	fans := newCrowdOf(0.01, 7)
+	same := newCrowdOf(0.01, 7)
+	other := newCrowdOf(0.01, 8)
 	if len(fans) != 55_000 {
 		t.Fatalf("%d people", len(fans))
 	}
 	differs := 0
 	var first [onsaleNights]int
-	early, gold := 0, 0
+	early := 0
+	gold := 0
 	for i, f := range fans {
 		if f != same[i] {
 			t.Fatalf("person %d is %+v, then %+v", i, f, same[i])
@@ -88,7 +91,8 @@ func TestSchedule(t *testing.T) {
 	for i := range 2000 {
 		d.add(rng.Int64N(1000), uint32(i), toReconsider)
 	}
-	last, n := int64(-1), 0
+	last := int64(-1)
+	n := 0
 	for now := int64(0); now <= 1000; now += 100 {
 		for {
 			e, ok := d.due(now)

@@ -50,7 +50,8 @@ func (b *flashBuyer) shop() (err error) {
 		}()
 	}
 	if b.kind.over > 0 {
-		if b.viewer, err = b.Engine.HeatViewer(b.ctx, b.event.ID); err != nil {
+		b.viewer, err = b.Engine.HeatViewer(b.ctx, b.event.ID)
+		if err != nil {
 			return err
 		}
 		defer b.viewer.Close()
@@ -134,7 +135,8 @@ func (b *flashBuyer) claim() (buyer.Outcome, error) {
 
 // pay books the seats. A lease is renewed first, and may have ended by then.
 func (b *flashBuyer) pay() (_ buyer.Outcome, err error) {
-	h, leased := &b.hold, b.kind.mode == engine.ModeLease
+	h := &b.hold
+	leased := b.kind.mode == engine.ModeLease
 	if leased {
 		b.think()
 		if _, err = b.Engine.Extend(context.Background(), engine.ExtendRequest{HoldID: h.HoldID, FencingToken: h.FencingToken, TTL: leaseFor}); err == nil {

@@ -42,7 +42,8 @@ func (b *board) sections(ctx context.Context, chance float64) (map[string]bool, 
 			contended[s.Section] = true
 		}
 	}
-	h.read, h.contended = time.Now(), contended
+	h.read = time.Now()
+	h.contended = contended
 	return contended, nil
 }
 
@@ -87,7 +88,8 @@ func (b *flashBuyer) chooseByHeat(v *boardView) (best []int, err error) {
 			return nil, err
 		}
 		if chance > highest {
-			best, highest = seats, chance
+			best = seats
+			highest = chance
 		}
 		if chance >= b.cmd.HeatChance {
 			return best, nil

@@ -128,10 +128,12 @@ func (c *PatternsCmd) sumUp(h *rankedStadium, kinds []saleKind, held [][]pattern
 	if r.Maps != nil {
 		return r
 	}
-	direct, skip := &r.Patterns[0], &r.Patterns[1]
+	direct := &r.Patterns[0]
+	skip := &r.Patterns[1]
 	r.FanOut, r.FanOutFirst = rounded(skip.Conversion-direct.Conversion, 4), rounded(skip.FirstTry-direct.FirstTry, 4)
 	if len(r.Heat) == 2 {
-		withoutHeat, withHeat := &r.Heat[0], &r.Heat[1]
+		withoutHeat := &r.Heat[0]
+		withHeat := &r.Heat[1]
 		if retries := withoutHeat.AttemptsPerBuyer - 1; retries > 0 {
 			r.HeatRetries = rounded((withoutHeat.AttemptsPerBuyer-withHeat.AttemptsPerBuyer)/retries, 4)
 		}

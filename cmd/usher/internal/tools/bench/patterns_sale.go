@@ -85,7 +85,8 @@ func newStadium(ctx context.Context, e *engine.Engine) (*rankedStadium, error) {
 
 // open creates an event, and returns its sale.
 func (h *rankedStadium) open(ctx context.Context, c *PatternsCmd, k saleKind, gate *admissions) (*flashSale, error) {
-	if h.Spec.WaitingRoom = nil; k.mode == engine.ModeQueue {
+	h.Spec.WaitingRoom = nil
+	if k.mode == engine.ModeQueue {
 		h.Spec.WaitingRoom = &engine.WaitingRoom{MaxActive: c.Inside, NewPerMinute: 1_000_000}
 	}
 	if err := h.Open(ctx, 1); err != nil {
@@ -97,7 +98,8 @@ func (h *rankedStadium) open(ctx context.Context, c *PatternsCmd, k saleKind, ga
 		habits: buyer.Habits{Parties: buyer.UsualParties, Tries: c.Tries},
 		board:  &board{stadium: h, event: event.ID, stale: c.Stale},
 	}
-	if s.first = s.board; k.mapEvery > 0 { // a rejected buyer's newer map must not help the others
+	s.first = s.board
+	if k.mapEvery > 0 { // a rejected buyer's newer map must not help the others
 		s.first = &board{stadium: h, event: event.ID, stale: k.mapEvery}
 	}
 	_, err := s.board.look(ctx, 0)

@@ -97,7 +97,8 @@ func TestPatternRows(t *testing.T) {
 	for range n {
 		drawn[h.DrawRank(rng)]++
 	}
-	sum, first := 0.0, 0.0
+	sum := 0.0
+	first := 0.0
 	for rank := range drawn {
 		sum += 1 / float64(rank+buyer.ZipfShift)
 	}
@@ -254,7 +255,8 @@ func TestPatternsReport(t *testing.T) {
 	if err := cmd.sumUp(testHouse(t), kinds, held).Verdict(); err == nil || !strings.Contains(err.Error(), "queue: 1 seat") {
 		t.Errorf("a seat sold twice: %v", err)
 	}
-	held[4][2].DoubleAllocations, held[5][0].LostGrants = 0, 2
+	held[4][2].DoubleAllocations = 0
+	held[5][0].LostGrants = 2
 	if err := cmd.sumUp(testHouse(t), kinds, held).Verdict(); err == nil {
 		t.Error("two seats that the map knows nothing of are no error")
 	}

@@ -23,10 +23,13 @@ func queuePrice(category string) int64 {
 
 // queueEvent returns a chart whose rows take the categories in turn, and its prices.
 func queueEvent(seats int) (*chart.Chart, engine.EventSpec) {
-	c, spec := plainChart(seats), engine.EventSpec{Prices: map[string]engine.Money{}}
-	c.Categories, spec.TicketTypes = nil, map[string]map[string]engine.Money{}
+	c := plainChart(seats)
+	spec := engine.EventSpec{Prices: map[string]engine.Money{}}
+	c.Categories = nil
+	spec.TicketTypes = map[string]map[string]engine.Money{}
 	for _, name := range queueCategories {
-		c.Categories, spec.Prices[name] = append(c.Categories, chart.Category{Name: name}), inEuros(queuePrice(name))
+		c.Categories = append(c.Categories, chart.Category{Name: name})
+		spec.Prices[name] = inEuros(queuePrice(name))
 	}
 	for _, name := range queueTypes {
 		spec.TicketTypes[name] = spec.Prices
@@ -45,7 +48,9 @@ func queueEvent(seats int) (*chart.Chart, engine.EventSpec) {
 type queueParties [509]engine.SeatRequest
 
 func newQueueParties() *queueParties {
-	parties, rng, habits := new(queueParties), rand.New(rand.NewPCG(3, 3)), onsaleHabits(true)
+	parties := new(queueParties)
+	rng := rand.New(rand.NewPCG(3, 3))
+	habits := onsaleHabits(true)
 	for i := range parties {
 		r := engine.SeatRequest{Quantity: int(habits.New(rng).Party), Apart: rng.IntN(5) == 0, Types: map[string]int{}}
 		for _, n := range rng.Perm(len(queueCategories))[:1+rng.IntN(engine.MaxRequestCategories)] {
@@ -69,7 +74,8 @@ func (q *queueStage) request(person int, b *requestBuffer) *engine.SeatRequest {
 	if !q.HasRequest(person) {
 		return nil
 	}
-	b.request, b.price = q.parties[person%len(q.parties)], inEuros(6000+int64(person)*7919%250_000)
+	b.request = q.parties[person%len(q.parties)]
+	b.price = inEuros(6000 + int64(person)*7919%250_000)
 	b.request.MaxPrice = &b.price
 	return &b.request
 }
@@ -122,13 +128,15 @@ func (q *queueStage) checkOffers(ctx context.Context, rep *queueReport) error {
 
 // readOffer returns the place of ticket n, and the hold that its admission has made, if any. It does not accept the hold.
 func readOffer(ctx context.Context, e *engine.Engine, line *engine.Line, n uint32) (p engine.Place, h engine.Hold, err error) {
-	if p, err = line.Place(ctx, n); err != nil || p.Request == nil || p.State != engine.QueueAdmitted {
+	p, err = line.Place(ctx, n)
+	if err != nil || p.Request == nil || p.State != engine.QueueAdmitted {
 		return p, h, err
 	}
 	if p.HoldID == "" {
 		return p, h, Fault(p.NoHold == "", "the admission of ticket %d has ignored its request", n)
 	}
-	if h, err = e.HoldByID(ctx, p.HoldID); err != nil || h.Status != engine.HoldHeld {
+	h, err = e.HoldByID(ctx, p.HoldID)
+	if err != nil || h.Status != engine.HoldHeld {
 		return p, h, err
 	}
 	return p, h, Fault(len(h.SeatIDs) != p.Request.Quantity, "%d seats are held for a request of %d", len(h.SeatIDs), p.Request.Quantity)

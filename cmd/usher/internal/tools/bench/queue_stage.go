@@ -53,14 +53,17 @@ func newQueueStage(ctx context.Context, e *engine.Engine, clock *fastClock, c *Q
 
 // nameAll sets holder ids as FanName does, but as parts of one string, so that allocations do not distort the measurement.
 func nameAll(rs []engine.JoinRequest, from int) {
-	names, ends := make([]byte, 0, 16*len(rs)), make([]int, len(rs))
+	names := make([]byte, 0, 16*len(rs))
+	ends := make([]int, len(rs))
 	for i := range rs {
 		names = strconv.AppendInt(append(names, "fan-"...), int64(from+i), 10)
 		ends[i] = len(names)
 	}
-	all, start := string(names), 0
+	all := string(names)
+	start := 0
 	for i, end := range ends {
-		rs[i].HolderID, start = all[start:end], end
+		rs[i].HolderID = all[start:end]
+		start = end
 	}
 }
 
@@ -68,7 +71,8 @@ func nameAll(rs []engine.JoinRequest, from int) {
 func (q *queueStage) join(ctx context.Context, from, n int) (*load, error) {
 	var l load
 	l.Run(ctx, queueCallers, time.Hour, func(ctx context.Context, _ worker) (err error) { // ctx has the real limit
-		rs, buffers := make([]engine.JoinRequest, queueBatch), make([]requestBuffer, queueBatch)
+		rs := make([]engine.JoinRequest, queueBatch)
+		buffers := make([]requestBuffer, queueBatch)
 		for at := l.Take(queueBatch); at < n && err == nil; at = l.Take(queueBatch) {
 			for i := range rs {
 				rs[i].Request = q.request(from+at+i, &buffers[i])
@@ -100,7 +104,8 @@ func (q *queueStage) call(ctx context.Context, rs []engine.JoinRequest, from, n 
 // joinLobby joins the people who come before the opening.
 func (q *queueStage) joinLobby(ctx context.Context, rep *queueReport) error {
 	l, err := q.join(ctx, 0, rep.Tickets)
-	rep.JoiningSeconds, rep.JoinsPerSecond = l.Elapsed.Seconds(), float64(rep.Tickets)/l.Elapsed.Seconds()
+	rep.JoiningSeconds = l.Elapsed.Seconds()
+	rep.JoinsPerSecond = float64(rep.Tickets) / l.Elapsed.Seconds()
 	rep.JoinCPU = microsEach(l.CPU, int64(rep.Tickets))
 	return err
 }
@@ -117,7 +122,8 @@ func (q *queueStage) joinAgain(ctx context.Context, rep *queueReport) error {
 		return err
 	}
 	for i, p := range places {
-		if rep.Sampled++; p.New || p.Ticket != had[i] {
+		rep.Sampled++
+		if p.New || p.Ticket != had[i] {
 			rep.SecondTickets++
 		}
 	}
@@ -133,7 +139,10 @@ func (q *queueStage) open(ctx context.Context, rep *queueReport) error {
 			return err
 		}
 		inside := 0
-		if err := q.line.View(func(v engine.LineView) { drawn, inside = v.Drawn(), v.Inside() }); err != nil {
+		if err := q.line.View(func(v engine.LineView) {
+			drawn = v.Drawn()
+			inside = v.Inside()
+		}); err != nil {
 			return err
 		}
 		passed := float64(time.Since(start).Microseconds()) / 1000
@@ -162,6 +171,7 @@ func (q *queueStage) joinLine(ctx context.Context, rep *queueReport) error {
 func (q *queueStage) pause(ctx context.Context, rep *queueReport) error {
 	paused := "paused"
 	room, err := q.engine.SetRoom(ctx, q.event, engine.RoomChange{State: &paused, Reason: "counting"})
-	rep.UnknownTickets, rep.AdmittedAtCheck = room.Joined-q.joined, room.Admitted
+	rep.UnknownTickets = room.Joined - q.joined
+	rep.AdmittedAtCheck = room.Admitted
 	return err
 }

@@ -36,7 +36,10 @@ func TestRealClaimsAreChecked(t *testing.T) {
 			engine.ErrOrphanSeats:       func(r *engine.HoldRequest) { r.SeatIDs = s.SeatIDs[1:3] },
 		} {
 			r := s.request(&buyers[0])
-			r.SeatIDs, r.Best, r.Tickets, r.IdempotencyKey = s.SeatIDs[:2], nil, nil, ""
+			r.SeatIDs = s.SeatIDs[:2]
+			r.Best = nil
+			r.Tickets = nil
+			r.IdempotencyKey = ""
 			change(&r)
 			if _, err := e.Hold(ctx, r); !errors.Is(err, want) {
 				t.Errorf("got %v, want %v", err, want)

@@ -88,7 +88,8 @@ func (y *years) measurePast(ctx context.Context, r *yearsReport) (err error) {
 	if err := y.awaitEvicted(ctx, y.stadiums); err != nil {
 		return err
 	}
-	if r.PastSnapshot, err = measureCost(func() error { return y.snapshot(ctx) }); err != nil {
+	r.PastSnapshot, err = measureCost(func() error { return y.snapshot(ctx) })
+	if err != nil {
 		return err
 	}
 	if err := y.close(); err != nil {
@@ -111,10 +112,12 @@ func (y *years) measurePresent(ctx context.Context, r *yearsReport) (err error) 
 	y.term.Notef("measuring the running node")
 	r.LiveMB = liveMB()
 	r.BookingKB, r.ScreeningKB = kilobytesEach(withBookings-r.PastLiveMB, r.Current), kilobytesEach(r.LiveMB-withBookings, r.Events)
-	if r.afterCreation, err = y.measureAfterCreation(ctx); err != nil {
+	r.afterCreation, err = y.measureAfterCreation(ctx)
+	if err != nil {
 		return err
 	}
-	if r.claimWaits, err = y.measureClaimWaits(ctx); err != nil {
+	r.claimWaits, err = y.measureClaimWaits(ctx)
+	if err != nil {
 		return err
 	}
 	r.Snapshot, err = measureCost(func() error { return y.snapshot(ctx) })
@@ -127,10 +130,12 @@ func (y *years) measureBackups(ctx context.Context, r *yearsReport) (err error) 
 	if err := y.close(); err != nil {
 		return err
 	}
-	if y.config.Backup, err = (&backupFlags{BackupTo: fileURL(y.path("store"))}).backup(ctx, y.config.Dir); err != nil {
+	y.config.Backup, err = (&backupFlags{BackupTo: fileURL(y.path("store"))}).backup(ctx, y.config.Dir)
+	if err != nil {
 		return err
 	}
-	if r.Start, err = measureCost(func() error { return y.open(ctx) }); err != nil {
+	r.Start, err = measureCost(func() error { return y.open(ctx) })
+	if err != nil {
 		return err
 	}
 	if err := y.FlushBackup(ctx); err != nil {

@@ -88,7 +88,8 @@ func (y *years) open(ctx context.Context) error {
 
 func (y *years) close() error {
 	e := y.Engine
-	if y.Engine = nil; e == nil {
+	y.Engine = nil
+	if e == nil {
 		return nil
 	}
 	return e.Close()
@@ -192,7 +193,8 @@ func orderReference(n int) string { return fmt.Sprintf("ORD-%09d", n) }
 
 // newOrder returns order number n, which is for a pair of seats.
 func newOrder(eventID string, n, pair int) engine.ImportItem {
-	first, last := givenNames[rand.N(len(givenNames))], familyNames[rand.N(len(familyNames))]
+	first := givenNames[rand.N(len(givenNames))]
+	last := familyNames[rand.N(len(familyNames))]
 	return engine.ImportItem{
 		EventID: eventID, SeatIDs: []string{strconv.Itoa(2 * pair), strconv.Itoa(2*pair + 1)},
 		HolderID: fmt.Sprintf("customer-%08x", rand.Uint32()), PaymentID: fmt.Sprintf("pay_%016x", rand.Uint64()),

@@ -36,7 +36,8 @@ func measureCost(do func() error) (cost, error) {
 		}
 		peak <- max(most, memoryInUse())
 	}()
-	start, cpu := time.Now(), system.CPUTime()
+	start := time.Now()
+	cpu := system.CPUTime()
 	err := do()
 	c := cost{Seconds: time.Since(start).Seconds(), CPUSeconds: (system.CPUTime() - cpu).Seconds()}
 	stop()
@@ -132,7 +133,8 @@ func (y *years) measureClaimWaits(ctx context.Context) (w claimWaits, err error)
 	}
 	var erasure engine.Erasure
 	w.ErasureMS, err = y.longestClaim(ctx, func() (err error) {
-		if erasure, err = y.Erase(ctx, engine.EraseRequest{EventID: y.oldest[1]}); err != nil {
+		erasure, err = y.Erase(ctx, engine.EraseRequest{EventID: y.oldest[1]})
+		if err != nil {
 			return err
 		}
 		return y.awaitErasure(ctx, erasure.ErasureID, engine.ErasurePurging)

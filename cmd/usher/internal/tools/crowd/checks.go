@@ -30,7 +30,8 @@ type checks struct {
 
 func (c *checks) add(o *outcome) {
 	o.auditSeats(&c.Audit, engine.SeatBooked)
-	c.Maps, c.WrongMaps = c.Maps+o.maps, c.WrongMaps+o.wrongMaps
+	c.Maps += o.maps
+	c.WrongMaps += o.wrongMaps
 	c.addPlaces(o)
 }
 

@@ -36,16 +36,20 @@ func TestChecksFindFaults(t *testing.T) {
 		"a changed place":      {func(o *outcome) { o.records[2].Moved = true }, faults{places: 1}},
 		"a wrong position":     {func(o *outcome) { o.records[2].Position = 3 }, faults{places: 1}},
 		"out of the line":      {func(o *outcome) { o.records[2].Position = 0 }, faults{places: 1}},
-		"overtaken":            {func(o *outcome) { o.records[1].Drawn, o.records[3].Drawn = 3, 1 }, faults{places: 2}},
-		"a forgotten ticket":   {func(o *outcome) { o.room = engine.Room{Joined: 3, Waiting: 1} }, faults{places: 1}},
-		"a second ticket":      {func(o *outcome) { o.room = engine.Room{Joined: 5, Waiting: 3} }, faults{places: 1}},
-		"a seat sold twice":    {func(o *outcome) { o.records[1].Seats = []int{1, 2, 3} }, faults{doubles: 1}},
-		"a paid seat is free":  {func(o *outcome) { o.seats.Packed[0] = 0b10_10_10_00 }, faults{grants: 1}},
-		"a paid seat is held":  {func(o *outcome) { o.seats.Packed[0] = 0b10_10_10_01 }, faults{grants: 1}},
-		"a retry held again":   {func(o *outcome) { o.seats.Packed[1] = 0b11_00_01_01 }, faults{grants: 2}},
-		"a wrong map":          {func(o *outcome) { o.wrongMaps = 1 }, faults{maps: 1}},
+		"overtaken": {func(o *outcome) {
+			o.records[1].Drawn = 3
+			o.records[3].Drawn = 1
+		}, faults{places: 2}},
+		"a forgotten ticket":  {func(o *outcome) { o.room = engine.Room{Joined: 3, Waiting: 1} }, faults{places: 1}},
+		"a second ticket":     {func(o *outcome) { o.room = engine.Room{Joined: 5, Waiting: 3} }, faults{places: 1}},
+		"a seat sold twice":   {func(o *outcome) { o.records[1].Seats = []int{1, 2, 3} }, faults{doubles: 1}},
+		"a paid seat is free": {func(o *outcome) { o.seats.Packed[0] = 0b10_10_10_00 }, faults{grants: 1}},
+		"a paid seat is held": {func(o *outcome) { o.seats.Packed[0] = 0b10_10_10_01 }, faults{grants: 1}},
+		"a retry held again":  {func(o *outcome) { o.seats.Packed[1] = 0b11_00_01_01 }, faults{grants: 2}},
+		"a wrong map":         {func(o *outcome) { o.wrongMaps = 1 }, faults{maps: 1}},
 	} {
-		o, r := soundOutcome(), onsaleReport{}
+		o := soundOutcome()
+		r := onsaleReport{}
 		c.spoil(o)
 		r.add(o)
 		got := faults{r.LostPlaces, int(r.DoubleAllocations), int(r.LostGrants), r.WrongMaps}
@@ -69,7 +73,10 @@ func TestARunMustShowSomething(t *testing.T) {
 		t.Error("a run without bookings passes")
 	}
 	r.add(soundOutcome())
-	if r.Connected, r.OpenBefore, r.OpenAfter = 3, 3, 2; r.Verdict() == nil {
+	r.Connected = 3
+	r.OpenBefore = 3
+	r.OpenAfter = 2
+	if r.Verdict() == nil {
 		t.Error("a run passes although somebody did not come back")
 	}
 }

@@ -58,7 +58,8 @@ func (s *site) claims(ctx context.Context) (bench.Report, error) {
 		enter := x.measure(way.name, "connections", &x.tally.Connections, func() { x.order(order{Step: stepEnter, Websocket: way.websocket}) })
 		claim := x.measure(way.name, "claims", &x.tally.Claims, func() { x.runStep(stepClaim, 0) })
 		x.readSeats()
-		if x.leave(); x.err != nil {
+		x.leave()
+		if x.err != nil {
 			return nil, x.err
 		}
 		x.outcome.auditSeats(&r.Audit, engine.SeatHeld)

@@ -64,7 +64,8 @@ func (s *site) claimCosts(ctx context.Context, r *costsReport) *sale {
 	x.runStep(stepEnter, 0)
 	x.measure("claims", "claims", &x.tally.Claims, func() { x.runStep(stepClaim, 0) })
 	x.readSeats()
-	if x.leave(); x.err == nil {
+	x.leave()
+	if x.err == nil {
 		x.outcome.auditSeats(&r.Audit, engine.SeatHeld)
 	}
 	return x
@@ -89,7 +90,8 @@ func (s *site) mapCosts(ctx context.Context, r *costsReport) *sale {
 	x.compareMaps(s.Watchers) // the tally gets the last arrivals too
 	r.MapAge = mapAge(x.tally.Changes, x.tally.Arrivals)
 	r.Maps, r.WrongMaps = x.outcome.maps, x.outcome.wrongMaps
-	if x.leave(); x.err == nil {
+	x.leave()
+	if x.err == nil {
 		x.outcome.auditSeats(&r.Audit, engine.SeatHeld)
 	}
 	return x

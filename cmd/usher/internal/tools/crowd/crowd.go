@@ -76,7 +76,8 @@ func (c *Cmd) Run(ctx context.Context, t *cli.Term) error {
 	}
 	defer remove()
 	s := &site{Cmd: c, term: t}
-	if s.dir, err = filepath.Abs(dir); err != nil {
+	s.dir, err = filepath.Abs(dir)
+	if err != nil {
 		return err
 	}
 	var report bench.Report

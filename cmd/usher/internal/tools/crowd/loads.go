@@ -26,12 +26,17 @@ func (l *loads) start(ctx context.Context, lab *process.Lab, binary string, n in
 			return err
 		}
 		// Keep the child's end open too. A crash is then reported by process.Lab, with the child's log, and not as an EOF here.
-		context.AfterFunc(ctx, func() { _, _ = ours.Close(), theirs.Close() })
+		context.AfterFunc(ctx, func() {
+			_ = ours.Close()
+			_ = theirs.Close()
+		})
 		p, err := lab.Start(ctx, process.Options{Name: name, Stop: syscall.SIGKILL, Stdio: theirs}, binary, "bench", "crowd-load")
 		if err != nil {
 			return err
 		}
-		l.Tier, l.orders, l.tallies = append(l.Tier, p), append(l.orders, gob.NewEncoder(ours)), append(l.tallies, gob.NewDecoder(ours))
+		l.Tier = append(l.Tier, p)
+		l.orders = append(l.orders, gob.NewEncoder(ours))
+		l.tallies = append(l.tallies, gob.NewDecoder(ours))
 	}
 	return nil
 }
@@ -39,7 +44,8 @@ func (l *loads) start(ctx context.Context, lab *process.Lab, binary string, n in
 // order lets all processes carry out an order at the same time, and adds their tallies to sum.
 func (l *loads) order(o order, sum *tally) error {
 	for i, to := range l.orders {
-		o.Plan.Process, o.Plan.Processes = i, len(l.orders)
+		o.Plan.Process = i
+		o.Plan.Processes = len(l.orders)
 		if err := to.Encode(o); err != nil {
 			return err
 		}

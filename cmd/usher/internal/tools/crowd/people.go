@@ -28,7 +28,8 @@ type PeopleCmd struct{}
 
 // Run carries out orders until the process is killed.
 func (*PeopleCmd) Run(ctx context.Context, t *cli.Term) error {
-	in, out := gob.NewDecoder(t.In), gob.NewEncoder(t.Out)
+	in := gob.NewDecoder(t.In)
+	out := gob.NewEncoder(t.Out)
 	s := newShare(ctx, crowdPlan{})
 	for {
 		var o order

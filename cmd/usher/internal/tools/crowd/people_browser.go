@@ -42,7 +42,9 @@ func (s *share) open(p *person, position int) {
 		for {
 			err := b.session()
 			b.mu.Lock()
-			b.ws, b.following, b.lost = nil, time.Time{}, err
+			b.ws = nil
+			b.following = time.Time{}
+			b.lost = err
 			delay := b.reconnectDelay()
 			b.mu.Unlock()
 			if err == nil || !cli.Sleep(s.ctx, delay) {
@@ -92,7 +94,8 @@ func (s *share) await(people []*person, what string, done func(*browser) bool) e
 		var lost error
 		if b := people[0].browser.Load(); b != nil {
 			b.mu.Lock()
-			isDone, lost = done(b), b.lost
+			isDone = done(b)
+			lost = b.lost
 			b.mu.Unlock()
 		}
 		if isDone {
@@ -170,7 +173,8 @@ func (b *browser) onReply(frame []byte) error {
 	case r.Error != nil:
 		return b.onRefusal(r.ID, r.Error.Code, frame)
 	case r.Settings != nil, r.Holder != nil:
-		b.hasSettings, b.hasHolder = b.hasSettings || r.Settings != nil, b.hasHolder || r.Holder != nil
+		b.hasSettings = b.hasSettings || r.Settings != nil
+		b.hasHolder = b.hasHolder || r.Holder != nil
 		b.share.record(func(t *tally) { t.TopicFrames++ })
 	case r.ID == authID:
 		b.resume()

@@ -41,7 +41,8 @@ func (s *share) enter(p *person, overWebsocket bool) error {
 
 // keepClaiming lets perSecond more people claim each second, however slow the responses, with up to Callers calls in flight.
 func (s *share) keepClaiming(perSecond, seconds int) error {
-	start, first := time.Now(), s.Connected+s.paced
+	start := time.Now()
+	first := s.Connected + s.paced
 	s.paced += perSecond * seconds
 	return s.each(s.first(s.Connected + s.paced)[s.portion(first):], func(p *person) error {
 		cli.Sleep(s.ctx, time.Duration(p.No-first+1)*time.Second/time.Duration(perSecond)-time.Since(start))

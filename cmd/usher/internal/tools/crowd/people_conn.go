@@ -34,7 +34,8 @@ func (s *share) dial(servers []string, secure *tls.Config) (net.Conn, error) {
 	for order := rand.Perm(len(servers)); ; order = order[1:] {
 		c, err := d.DialContext(s.ctx, "tcp", servers[order[0]])
 		if err == nil {
-			if c = (&countedConn{c, &s.received}); secure != nil {
+			c = (&countedConn{c, &s.received})
+			if secure != nil {
 				c = tls.Client(c, secure)
 			}
 			return c, nil

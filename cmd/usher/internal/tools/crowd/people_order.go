@@ -145,7 +145,8 @@ func (t *tally) Add(o tally) {
 	t.WrongMaps += o.WrongMaps
 	t.Delays, t.AwayDelays = append(t.Delays, o.Delays...), append(t.AwayDelays, o.AwayDelays...)
 	t.Changes, t.Arrivals = append(t.Changes, o.Changes...), append(t.Arrivals, o.Arrivals...)
-	t.Records, t.Error = append(t.Records, o.Records...), cmp.Or(t.Error, o.Error)
+	t.Records = append(t.Records, o.Records...)
+	t.Error = cmp.Or(t.Error, o.Error)
 }
 
 // recorder collects a tally from many goroutines.
@@ -169,7 +170,10 @@ func (r *recorder) fail(err error) {
 }
 
 func (r *recorder) takeTally() (taken tally) {
-	r.record(func(t *tally) { taken, *t = *t, tally{} })
+	r.record(func(t *tally) {
+		taken = *t
+		*t = tally{}
+	})
 	taken.Bytes = r.received.Swap(0)
 	return taken
 }

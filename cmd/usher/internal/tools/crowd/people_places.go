@@ -25,7 +25,8 @@ func (s *share) fetchPlaces() error {
 
 func (s *share) readTicket(c *httpConn, p *person) error {
 	place, err := s.fetchPlace(c, p)
-	if p.notePlace(place); err == nil && number(place, `"drawn_place":`) == 0 {
+	p.notePlace(place)
+	if err == nil && number(place, `"drawn_place":`) == 0 {
 		return fmt.Errorf("no drawn place in %s", place)
 	}
 	return err

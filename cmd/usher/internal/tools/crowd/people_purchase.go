@@ -23,7 +23,8 @@ type purchase struct {
 func (b *browser) isBuying() bool { return b.admission != "" && !b.Paid && !b.share.Browsing }
 
 func (b *browser) onAdmission(frame []byte) error {
-	if b.admission = string(field(frame, `"admission_token":`)); !b.isBuying() {
+	b.admission = string(field(frame, `"admission_token":`))
+	if !b.isBuying() {
 		return nil
 	}
 	expires, err := time.Parse(time.RFC3339, string(field(frame, `"expires_at":`)))
@@ -39,7 +40,8 @@ func (b *browser) onAdmission(frame []byte) error {
 		}
 	})
 	b.holdID = string(field(frame, `"hold_id":`))
-	if b.offered = b.holdID != ""; b.offered != b.share.getsOffer(b.person) {
+	b.offered = b.holdID != ""
+	if b.offered != b.share.getsOffer(b.person) {
 		return fmt.Errorf("%s has joined with %s, but got %s", b.holder(), b.share.joinBody(b.person), frame)
 	}
 	if b.offered {
@@ -98,12 +100,14 @@ func (b *browser) onResponse(status int, body []byte) (err error) {
 	case status != http.StatusCreated && (status != http.StatusOK || !b.offered):
 		return b.pending.rejected(status, body)
 	case b.Seats == nil:
-		if b.holdID, err = s.granted(b.person, body); err != nil {
+		b.holdID, err = s.granted(b.person, body)
+		if err != nil {
 			return err
 		}
 		return b.advance(buyer.Held)
 	default:
-		b.Paid, b.pending = true, nil
+		b.Paid = true
+		b.pending = nil
 		s.record(func(t *tally) { t.Bookings++ })
 		if !b.watcher && !b.offered {
 			b.low = false

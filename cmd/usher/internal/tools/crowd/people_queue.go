@@ -52,7 +52,8 @@ func (s *share) recheck(c *httpConn, p *person) error {
 		defer b.mu.Unlock()
 	}
 	p.notePlace(place)
-	p.Rechecked, p.Position = true, number(place, `"position":`)
+	p.Rechecked = true
+	p.Position = number(place, `"position":`)
 	return err
 }
 

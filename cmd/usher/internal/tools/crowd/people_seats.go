@@ -20,7 +20,10 @@ type seatMap engine.SeatMap
 
 func (m *seatMap) apply(f transport.BinFrame) error {
 	if f.Delta == nil {
-		m.Epoch, m.Version, m.Seats, m.Packed = hex.EncodeToString(f.Epoch[:]), f.Version, f.Seats, append(m.Packed[:0], f.Packed...)
+		m.Epoch = hex.EncodeToString(f.Epoch[:])
+		m.Version = f.Version
+		m.Seats = f.Seats
+		m.Packed = append(m.Packed[:0], f.Packed...)
 		return nil
 	}
 	if f.Delta.From != m.Version {

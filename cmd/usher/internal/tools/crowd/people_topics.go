@@ -38,7 +38,9 @@ func (b *browser) greet() {
 	if b.followsSeats() {
 		requests = append(requests, b.seatsRequest())
 	}
-	b.low, b.hasSettings, b.hasHolder = false, false, false
+	b.low = false
+	b.hasSettings = false
+	b.hasHolder = false
 	b.request(requests...)
 	b.prioritize()
 }
@@ -56,11 +58,13 @@ func (b *browser) request(requests ...string) {
 
 // prioritize asks for seat updates at normal priority while the buyer is choosing seats, and at low priority otherwise.
 func (b *browser) prioritize() {
-	low, level := b.admission == "" || b.holdID != "", "normal"
+	low := b.admission == "" || b.holdID != ""
+	level := "normal"
 	if low == b.low || !b.followsSeats() || b.share.noPriority.Load() {
 		return
 	}
-	if b.low = low; low {
+	b.low = low
+	if low {
 		level = "low"
 	}
 	b.request(fmt.Sprintf(`{"id":%d,"priority":{"event_id":"%s","level":"%s"}}`, priorityID, b.share.EventID, level))

@@ -56,13 +56,18 @@ func (x *sale) measure(name, unit string, units *int64, steps func()) (p phase) 
 }
 
 func (x *sale) timed(name, unit string, units *int64, steps func()) phase {
-	if x.runStep(stepReport, 0); x.err != nil {
+	x.runStep(stepReport, 0)
+	if x.err != nil {
 		return phase{}
 	}
 	x.tally = tally{}
-	start, gateways, nodes, loads := time.Now(), x.gateways.CPU(), x.nodes.CPU(), x.loads.CPU()
+	start := time.Now()
+	gateways := x.gateways.CPU()
+	nodes := x.nodes.CPU()
+	loads := x.loads.CPU()
 	steps()
-	if x.runStep(stepReport, 0); x.err != nil {
+	x.runStep(stepReport, 0)
+	if x.err != nil {
 		x.err = fmt.Errorf("%s: %w", name, x.err)
 		return phase{}
 	}

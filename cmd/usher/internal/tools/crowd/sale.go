@@ -38,9 +38,12 @@ type sale struct {
 func (s *site) newSale(ctx context.Context, crowd size, servers process.Tier, lobby bool) *sale {
 	s.events++
 	spec := bench.RealSpec(bench.Stadium(0))
-	spec.VenueID, spec.ChartID, spec.EventDate = venue, venue, time.Now().AddDate(1, 0, s.events).Format(time.DateOnly)
+	spec.VenueID = venue
+	spec.ChartID = venue
+	spec.EventDate = time.Now().AddDate(1, 0, s.events).Format(time.DateOnly)
 	if lobby {
-		spec.OnsaleAt, spec.WaitingRoom.NewPerMinute = new(time.Now().Add(24*time.Hour)), 60*s.Admissions
+		spec.OnsaleAt = new(time.Now().Add(24 * time.Hour))
+		spec.WaitingRoom.NewPerMinute = 60 * s.Admissions
 	}
 	var event engine.Event
 	x := &sale{site: s, size: crowd, ctx: ctx}
@@ -168,7 +171,8 @@ func (x *sale) compareMaps(n int) {
 	x.readSeats()
 	x.tally.WrongMaps = 0
 	x.order(order{Step: stepCompareMaps, N: n, Map: x.outcome.seats.Packed})
-	x.outcome.maps, x.outcome.wrongMaps = n, max(x.outcome.wrongMaps, x.tally.WrongMaps)
+	x.outcome.maps = n
+	x.outcome.wrongMaps = max(x.outcome.wrongMaps, x.tally.WrongMaps)
 }
 
 func (x *sale) recheck() { x.runStep(stepRecheck, x.connected+maxSample) }

@@ -43,11 +43,13 @@ func (s *site) scaling(ctx context.Context) (bench.Report, error) {
 		})
 		x.compareMaps(x.watchers)
 		x.recheck()
-		if x.leave(); x.err != nil {
+		x.leave()
+		if x.err != nil {
 			return nil, x.err
 		}
 		r.add(&x.outcome)
-		r.Phases, cost[i] = append(r.Phases, p), p.each(p.NodeCPU)
+		r.Phases = append(r.Phases, p)
+		cost[i] = p.each(p.NodeCPU)
 	}
 	r.Ratio = ratio(cost[1], (cost[0]+cost[2])/2)
 	return r, nil

@@ -42,10 +42,12 @@ func (s *site) start(ctx context.Context, lab *process.Lab) (err error) {
 	if err := cmp.Or(err, os.MkdirAll(s.dir, 0o700)); err != nil {
 		return err
 	}
-	if s.nodes, err = lab.Nodes(ctx, cmp.Or(s.NodeBinary, s.self), s.Nodes, noAddressLimits); err != nil {
+	s.nodes, err = lab.Nodes(ctx, cmp.Or(s.NodeBinary, s.self), s.Nodes, noAddressLimits)
+	if err != nil {
 		return err
 	}
-	if s.shop, err = s.createKey(ctx, "shop"); err != nil {
+	s.shop, err = s.createKey(ctx, "shop")
+	if err != nil {
 		return err
 	}
 	if err := s.call(ctx, client.Put("/v1/charts/"+venue, bench.Stadium(s.Seats).Encode()), nil); err != nil {
@@ -75,10 +77,12 @@ func (s *site) startGateways(ctx context.Context, lab *process.Lab) (err error) 
 	flags := []string{"--key-file", s.keyFile("gateway"), noAddressLimits}
 	if s.TLS {
 		var key []byte
-		if s.certificate, key, err = bench.Certificate(); err != nil {
+		s.certificate, key, err = bench.Certificate()
+		if err != nil {
 			return err
 		}
-		certFile, keyFile := filepath.Join(s.dir, "tls.crt"), s.keyFile("tls")
+		certFile := filepath.Join(s.dir, "tls.crt")
+		keyFile := s.keyFile("tls")
 		if err := errors.Join(os.WriteFile(certFile, s.certificate, 0o600), os.WriteFile(keyFile, key, 0o600)); err != nil {
 			return err
 		}

@@ -92,7 +92,8 @@ func (b *shopper) claim(ctx context.Context) (buyer.Outcome, error) {
 		b.crowd.add(func(t *crowdCounts) { t.NoSeats++ })
 		return buyer.Done, nil
 	}
-	if seats = closeGap(m, seats); !areOrdinary(m, seats) {
+	seats = closeGap(m, seats)
+	if !areOrdinary(m, seats) {
 		return buyer.Refused, nil
 	}
 	// Between looking and clicking, another buyer may take the seats.

@@ -8,7 +8,8 @@ import "github.com/usherhq/usher/engine/chart"
 // putSeat gives a seat its position.
 func putSeat(s *chart.Seat, at chart.Point) {
 	x, y := chart.Round(at.X), chart.Round(at.Y)
-	s.X, s.Y = &x, &y
+	s.X = &x
+	s.Y = &y
 }
 
 // outline returns the drawing of a section's border.

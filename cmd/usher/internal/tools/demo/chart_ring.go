@@ -73,7 +73,8 @@ func (r ring) legAt(s float64) leg {
 // point returns the position at the given length along the row at the distance d.
 func (r ring) point(length, d float64) chart.Point {
 	_, i, share := r.find(length, d)
-	x, y := r.long/2, r.short/2
+	x := r.long / 2
+	y := r.short / 2
 	// The ring is the set of points at the distance radius + d from this rectangle. A corner piece begins and ends at one vertex.
 	path := [...]chart.Point{{X: 0, Y: y}, {X: -x, Y: y}, {X: -x, Y: y}, {X: -x, Y: -y}, {X: -x, Y: -y}, {X: x, Y: -y}, {X: x, Y: -y}, {X: x, Y: y}, {X: x, Y: y}, {X: 0, Y: y}}
 	quarters := float64(i / 2)

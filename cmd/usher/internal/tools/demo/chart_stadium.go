@@ -50,7 +50,8 @@ func stadiumChart() (*chart.Chart, error) {
 	if err != nil {
 		return nil, fmt.Errorf("the sample stadium: %w", err)
 	}
-	c.Name, c.FocalPoints = "Metalist Stadium", []chart.Point{{}}
+	c.Name = "Metalist Stadium"
+	c.FocalPoints = []chart.Point{{}}
 	c.Categories = []chart.Category{
 		{Name: categoryClub, DisplayName: "Club and boxes", Color: "#e69f00"},
 		{Name: categoryLongSide, DisplayName: "Long side", Color: "#2f5fd0"},
@@ -68,7 +69,8 @@ func stadiumChart() (*chart.Chart, error) {
 		}
 	}
 	// The boxes overlook the middle of the west stand, in two storeys.
-	from, to := wedges[len(wedges)-1].from-front.around(0), wedges[1].to
+	from := wedges[len(wedges)-1].from - front.around(0)
+	to := wedges[1].to
 	c.Drawings = append(c.Drawings, stands.placeBoxes(front, from, to, 22, "1", "2", "3_5", "6", "7")...)
 	c.Drawings = append(c.Drawings, stands.placeBoxes(front, from, to, 27, "8", "9", "10", "11")...)
 	return c, nil
@@ -92,7 +94,9 @@ func standsOf(c *chart.Chart) stands {
 	all := stands{}
 	for i := range c.Sections {
 		s := &c.Sections[i]
-		s.DisplayName, s.X, s.Y = displayName(s.Name), nil, nil
+		s.DisplayName = displayName(s.Name)
+		s.X = nil
+		s.Y = nil
 		all[s.Name] = s
 	}
 	return all
@@ -155,12 +159,14 @@ func fit(wedges []wedge) (front ring, pitch float64) {
 		s := start
 		for i := range wedges {
 			w := &wedges[i]
-			w.from, w.to = s, w.end(front, s)
+			w.to = w.end(front, s)
+			w.from = s
 			s = w.to
 		}
 		return s <= start+front.around(0)
 	}
-	small, large := 1000.0, 10_000.0
+	small := 1000.0
+	large := 10_000.0
 	for large-small > 0.1 {
 		if middle := (small + large) / 2; run(middle) {
 			large = middle
@@ -219,7 +225,8 @@ func (s stands) placeBoxes(front ring, from, to float64, row int, numbers ...str
 	needed := 0.0
 	for _, n := range numbers {
 		box := wedge{blocks: []block{s.block("west-SB_"+n, row-1)}}
-		boxes, needed = append(boxes, box), needed+box.end(front, 0)
+		boxes = append(boxes, box)
+		needed += box.end(front, 0)
 	}
 	stretch := (to - from) / needed
 	for _, box := range boxes {

@@ -76,7 +76,8 @@ func TestStadium(t *testing.T) {
 			t.Fatalf("seat %d is %s, want %s", i, is.ID(i), was.ID(i))
 		}
 		seat := is.Seat(i)
-		behindGoal, atHalfway := math.Abs(*seat.Y) < pitch.Height/8, math.Abs(*seat.X) < pitch.Width/4
+		behindGoal := math.Abs(*seat.Y) < pitch.Height/8
+		atHalfway := math.Abs(*seat.X) < pitch.Width/4
 		if behindGoal && seat.Category != categoryEnd || atHalfway && seat.Category != categoryLongSide && (seat.Category != categoryClub || *seat.Y < 0) {
 			t.Fatalf("%s at (%v, %v) is in the category %s", seat.SeatID, *seat.X, *seat.Y, seat.Category)
 		}

@@ -94,8 +94,10 @@ func addStalls(c *chart.Chart) {
 		}
 		row := arcRow(stalls.Name, string(name), category, stallsRadius+rowSpacing*float64(i), centred(firstWidth+i, 0))
 		if last := len(row.Seats) - 1; i == 0 || i == len(names)-1 { // the rows that have no steps
-			row.Seats[0].Accessible, row.Seats[1].Companion = true, true
-			row.Seats[last].Accessible, row.Seats[last-1].Companion = true, true
+			row.Seats[0].Accessible = true
+			row.Seats[1].Companion = true
+			row.Seats[last].Accessible = true
+			row.Seats[last-1].Companion = true
 		}
 		stalls.Rows = append(stalls.Rows, row)
 	}
@@ -129,7 +131,8 @@ func addBalcony(c *chart.Chart) {
 		balcony.Rows = append(balcony.Rows, arcRow(balcony.Name, string(name), categoryBalcony, balconyRadius+rowSpacing*float64(i), lengths))
 	}
 	seats := balcony.Rows[len(names)-1].Seats
-	seats[0].RestrictedView, seats[len(seats)-1].RestrictedView = true, true
+	seats[0].RestrictedView = true
+	seats[len(seats)-1].RestrictedView = true
 	const half = wingAt + chart.SeatPitch*(wing-1)/2
 	c.Sections = append(c.Sections, balcony)
 	c.Drawings = append(c.Drawings, arcOutline(balcony.Name, balconyRadius, half, balconyRadius+rowSpacing*float64(len(names)-1), half))

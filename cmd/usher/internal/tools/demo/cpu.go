@@ -24,15 +24,19 @@ type cpuUse struct {
 }
 
 func (b *cpuUse) start() {
-	b.begun, b.used, b.pace = time.Now(), system.CPUTime(), 1
+	b.begun = time.Now()
+	b.used = system.CPUTime()
+	b.pace = 1
 	b.last, b.lastCPU = b.begun, b.used
 }
 
 // measure returns the pace for the next second. Call it about once a second.
 func (b *cpuUse) measure() float64 {
-	now, cpu := time.Now(), system.CPUTime()
+	now := time.Now()
+	cpu := system.CPUTime()
 	cores := (cpu - b.lastCPU).Seconds() / max(now.Sub(b.last), time.Millisecond).Seconds() // the clock of Windows may not have moved
-	b.last, b.lastCPU = now, cpu
+	b.last = now
+	b.lastCPU = cpu
 	b.cores += 0.3 * (cores - b.cores)
 	switch {
 	case b.cores > maxCores:

@@ -149,7 +149,8 @@ func (c *crowd) shop(ctx context.Context) {
 func (c *crowd) pickShow(rng *rand.Rand) int {
 	at := rng.Float64()
 	for i, s := range c.shows {
-		if at -= s.share; at < 0 {
+		at -= s.share
+		if at < 0 {
 			return i
 		}
 	}
@@ -193,7 +194,8 @@ func (c *crowd) takeBooking(rng *rand.Rand, no int) string {
 	if len(list) == 0 {
 		return ""
 	}
-	i, last := rng.IntN(len(list)), len(list)-1
+	i := rng.IntN(len(list))
+	last := len(list) - 1
 	id := list[i]
 	list[i] = list[last]
 	c.bookings[no] = list[:last]

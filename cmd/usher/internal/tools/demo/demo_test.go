@@ -35,7 +35,8 @@ func TestTaste(t *testing.T) {
 	m := emptyStadium(t)
 	taste := buyer.NewSectionTaste(m.Chart)
 	rng := rand.New(rand.NewPCG(1, 2))
-	sold, now := 0, time.Unix(1_700_000_000, 0)
+	sold := 0
+	now := time.Unix(1_700_000_000, 0)
 	for i := range 20_000 {
 		party := 1 + i%6
 		now = now.Add(time.Second)
@@ -79,7 +80,8 @@ func TestBuyersMakeRealClaims(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	rng, best := rand.New(rand.NewPCG(1, 2)), 0
+	rng := rand.New(rand.NewPCG(1, 2))
+	best := 0
 	for i := range 40 {
 		m, err := e.SeatMap(ctx, shows[0].id, 0)
 		if err != nil {
@@ -104,7 +106,8 @@ func TestBuyersMakeRealClaims(t *testing.T) {
 
 // TestCrowdRate: the wanted number of buyers comes from the start, even if every timer is late.
 func TestCrowdRate(t *testing.T) {
-	c, rng := newCrowd(nil, nil, 40), rand.New(rand.NewPCG(1, 2))
+	c := newCrowd(nil, nil, 40)
+	rng := rand.New(rand.NewPCG(1, 2))
 	for pace, want := range map[float64]float64{1: 40, 0.5: 20} {
 		c.setPace(pace)
 		const seconds = 100
@@ -129,7 +132,8 @@ func TestPaceFollowsCPU(t *testing.T) {
 	}
 	for range 200 {
 		b.cores = 0
-		b.last, b.lastCPU = time.Now().Add(-time.Second), system.CPUTime()
+		b.last = time.Now().Add(-time.Second)
+		b.lastCPU = system.CPUTime()
 		slow = b.measure()
 	}
 	if slow != 1 {

@@ -84,7 +84,8 @@ func (h *demoHall) priceSettings() engine.PriceSettings {
 		TicketTypeInfo: map[string]engine.TicketTypeInfo{childTicket: {DisplayName: "Child"}},
 	}
 	if h.students {
-		s.TicketTypes[studentTicket], s.TicketTypeInfo[studentTicket] = h.pricesAt(75), engine.TicketTypeInfo{DisplayName: "Student"}
+		s.TicketTypes[studentTicket] = h.pricesAt(75)
+		s.TicketTypeInfo[studentTicket] = engine.TicketTypeInfo{DisplayName: "Student"}
 	}
 	if h.voucher != "" {
 		s.Vouchers = map[string]pricing.Voucher{h.voucher: {Percent: 100 * voucherPercent}}

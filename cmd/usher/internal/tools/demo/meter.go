@@ -167,7 +167,8 @@ func (m *meter) add(event watched, s measurement) {
 	s.Refused = math.Round(float64(m.refused) / elapsed.Seconds())
 	if m.granted+m.refused > 0 {
 		latency := m.latency.Latency()
-		s.P50, s.P99 = &latency.P50, &latency.P99
+		s.P50 = &latency.P50
+		s.P99 = &latency.P99
 	}
 	m.restartCounts(now)
 	if len(m.samples) == samplesKept {

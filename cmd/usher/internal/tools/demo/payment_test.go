@@ -14,7 +14,8 @@ import (
 // Book waits.
 func TestDemoPayments(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 4))
-	declined, slow := 0, 0
+	declined := 0
+	slow := 0
 	const n = 10_000
 	for range n {
 		p := drawCard(rng)

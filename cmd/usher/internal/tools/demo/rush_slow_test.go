@@ -160,7 +160,8 @@ func TestRushSurvivesFaults(t *testing.T) {
 // changeBookings cancels one booking of the crowd, and moves a ticket of another one, as staff might.
 func (v *visit) changeBookings(event string) {
 	v.t.Helper()
-	ctx, e := v.t.Context(), v.cluster.Engine()
+	ctx := v.t.Context()
+	e := v.cluster.Engine()
 	page, err := e.Bookings(ctx, engine.BookingQuery{EventID: event})
 	if err != nil {
 		v.t.Fatal(err)
@@ -180,7 +181,8 @@ func (v *visit) changeBookings(event string) {
 // Staff may change the rules of a rush, or cancel its event.
 func TestRushFollowsStaff(t *testing.T) {
 	v := startVisit(t, t.TempDir())
-	ctx, e := t.Context(), v.cluster.Engine()
+	ctx := t.Context()
+	e := v.cluster.Engine()
 	event := v.press("/demo/rush?waiting_room=false", http.StatusOK).EventID
 	if _, err := e.ChangeEvent(ctx, engine.EventChange{EventID: event, Change: func(spec *engine.EventSpec) error {
 		spec.Limits.PerHolder = 2

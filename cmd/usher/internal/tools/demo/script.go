@@ -114,7 +114,8 @@ func awaitSold(r *rush.Rush, share float64) bool {
 }
 
 func newRushResult(r *rush.Rush, audit *rush.Audit, lost *failover) *rushResult {
-	state, seats := r.State(), r.Seats()
+	state := r.State()
+	seats := r.Seats()
 	result := &rushResult{
 		People: state.People, WaitingRoom: state.WaitingRoom, Seats: seats.Total, SeatsSold: seats.Sold,
 		SoldOut: state.Phase == rush.SoldOut, SaleSeconds: max(state.Seconds, 0),

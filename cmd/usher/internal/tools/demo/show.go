@@ -147,7 +147,8 @@ func (h *demoHall) eventSpec(b *showSpec, date time.Time) engine.EventSpec {
 	}
 	if b.gated {
 		opens := time.Now().Add(roomOpensIn).Truncate(time.Second)
-		spec.OnsaleAt, spec.WaitingRoom = &opens, demoWaitingRoom()
+		spec.OnsaleAt = &opens
+		spec.WaitingRoom = demoWaitingRoom()
 		spec.Orphans = engine.OrphansAvoid // at the other shows a visitor may click any seats
 	}
 	return spec
@@ -180,7 +181,8 @@ func (s *show) look(ctx context.Context) (*engine.SeatMap, error) {
 	}
 	m, err := s.engine().SeatMap(ctx, s.id, 0)
 	if err == nil {
-		s.seen, s.at = m, time.Now()
+		s.seen = m
+		s.at = time.Now()
 	}
 	return m, err
 }

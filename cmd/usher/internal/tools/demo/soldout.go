@@ -39,7 +39,8 @@ func newSoldOut(ctx context.Context, c *crowd, event string) (*soldOut, error) {
 		for i := range page.Items {
 			s.own(&page.Items[i])
 		}
-		if q.After = page.Next; q.After == "" {
+		q.After = page.Next
+		if q.After == "" {
 			return s, nil
 		}
 	}

@@ -22,7 +22,8 @@ func theatre(t *testing.T) *crowd {
 
 // Whatever a visitor asks for, the offer comes after those of the simulated parties ahead, and the night stays sold out.
 func TestVisitorGetsAnOffer(t *testing.T) {
-	ctx, c := t.Context(), theatre(t)
+	ctx := t.Context()
+	c := theatre(t)
 	id := c.shows[1].id
 	night, err := newSoldOut(ctx, c, id)
 	if err != nil {
@@ -42,13 +43,15 @@ func TestVisitorGetsAnOffer(t *testing.T) {
 		{Quantity: 3, Accessible: 1, Companion: 1}, {Quantity: 1, Accessible: 1}, {Quantity: 3, Accessible: 1, Apart: true},
 	} {
 		steps(2)
-		r.EventID, r.HolderID = id, fmt.Sprint("visitor-", i)
+		r.EventID = id
+		r.HolderID = fmt.Sprint("visitor-", i)
 		entry, err := c.engine().JoinWaitlist(ctx, r)
 		if err != nil || *entry.Ahead != fansWaiting {
 			t.Fatalf("%+v: got %+v, %v", r, entry, err)
 		}
 		steps(fansWaiting + 1)
-		if entry, err = c.engine().WaitlistEntry(ctx, entry.EntryID); err != nil || entry.Status != engine.WaitOffered {
+		entry, err = c.engine().WaitlistEntry(ctx, entry.EntryID)
+		if err != nil || entry.Status != engine.WaitOffered {
 			t.Fatalf("%+v: got %+v, %v", r, entry, err)
 		}
 		if _, err := c.engine().Book(ctx, engine.BookRequest{HoldID: entry.HoldID, PaymentMethod: demoMethod}); err != nil {
@@ -74,7 +77,8 @@ func TestVisitorGetsAnOffer(t *testing.T) {
 func TestBanner(t *testing.T) {
 	c := theatre(t)
 	shows := append([]*show{{id: "metalist:2030-05-01", showSpec: showSpec{tab: "Stadium"}}}, c.shows...)
-	followed, quorum := shows[0].id, true
+	followed := shows[0].id
+	quorum := true
 	check := func(crowd *crowd, query string, want ...string) {
 		t.Helper()
 		sale := &onSale{shows: shows, crowd: crowd}
@@ -91,7 +95,8 @@ func TestBanner(t *testing.T) {
 	check(nil, "?event="+shows[2].id, "</strong> Payments are simulated.</p>")
 	c.setPace(0.5)
 	check(c, "", "About 15 simulated buyers", "/demo/panel.js", `href="/console/events/metalist:2030-05-01/onsale"`)
-	followed, quorum = "metalist:2030-07-01:"+rushShow.time, false
+	followed = "metalist:2030-07-01:" + rushShow.time
+	quorum = false
 	check(c, "?event="+followed, "/demo/panel.js", `2030-07-01%3A20%3A45" aria-current="page">Stadium`)
 	check(c, "?event="+shows[1].id, "Two of the three nodes are down")
 }

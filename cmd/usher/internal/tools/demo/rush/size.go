@@ -28,7 +28,8 @@ func crowdFor(cores float64) int {
 // spareCores tries to keep two cores busy, and returns how much of them the process got. Unlike the load average, this works on
 // every system, and within a container's CPU quota.
 func spareCores() float64 {
-	begun, used := time.Now(), system.CPUTime()
+	begun := time.Now()
+	used := system.CPUTime()
 	var spinning sync.WaitGroup
 	for range min(2, runtime.GOMAXPROCS(0)) {
 		spinning.Go(func() {
