@@ -38,9 +38,9 @@ type claimAdmission struct {
 
 // passFor returns the admission pass that a claim sends to a group; empty for groups other than the
 // waiting room's.
-func (a *claimAdmission) passFor(group int) waitroom.Pass {
+func (a *claimAdmission) passFor(group int) waitroom.TicketRef {
 	if a.room == nil || a.room.Group != group {
-		return waitroom.Pass{}
+		return waitroom.TicketRef{}
 	}
 	return a.room.Pass(a.ticket)
 }

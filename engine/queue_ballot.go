@@ -55,7 +55,7 @@ type announcedAdmission struct {
 // announced returns the admission that an entry of the feed is about, as this replica has it. It returns nil if the admission has
 // ended, or its address was erased.
 func (e *instance) announced(ctx context.Context, ref *catalog.Event, about uint32) (*announcedAdmission, error) {
-	var pass waitroom.Pass
+	var pass waitroom.TicketRef
 	var contact *waitroom.Contact
 	var t waitroom.TicketInfo
 	g := e.replicas.Reader(ref.Group)

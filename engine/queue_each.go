@@ -220,7 +220,7 @@ func (c *joinCall) join(room *catalog.Room, indexes []int) {
 			c.alone(i)
 			continue
 		}
-		var guest waitroom.Guest
+		var guest waitroom.Invitee
 		entrant, err := c.e.entrant(visitor, room, r, codec)
 		if guests.IsHolder(r.HolderID) { // spares all other joins the lookup of their caller
 			entrant.Mark = markOf(c.callers[i], c.e.replicas)

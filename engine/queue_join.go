@@ -104,7 +104,7 @@ func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 		}
 	}
 	if contact.Email != "" {
-		if _, err := e.replicas.Commit(ctx, room.Group, &waitroom.SetContact{Pass: room.Pass(got.Ticket), Contact: contact}); err != nil {
+		if _, err := e.replicas.Commit(ctx, room.Group, &waitroom.SetContact{TicketRef: room.Pass(got.Ticket), Contact: contact}); err != nil {
 			return Place{}, replicas.AfterSteps(1, err)
 		}
 	}
@@ -157,9 +157,9 @@ func (e *instance) checkOwnAddress(ctx context.Context, ref *catalog.Event, hold
 }
 
 // checkedGuest returns the guest to send to the log: the entrant plus, in an invitation-only room, its checked invitation.
-func checkedGuest(ctx context.Context, r *catalog.Room, entrant waitroom.Entrant, q *JoinRequest) (waitroom.Guest, error) {
+func checkedGuest(ctx context.Context, r *catalog.Room, entrant waitroom.Entrant, q *JoinRequest) (waitroom.Invitee, error) {
 	if !r.Invited {
-		return waitroom.Guest{Entrant: entrant}, nil
+		return waitroom.Invitee{Entrant: entrant}, nil
 	}
 	guest, err := guestOf(entrant, q)
 	if err != nil {
@@ -182,7 +182,7 @@ func checkInvitedSeats(room *queue.Room, entrant [16]byte, code string, r *SeatR
 }
 
 // whyNoTicket returns the error for a guest to whom the log has given no ticket.
-func whyNoTicket(ctx context.Context, r *catalog.Room, g *waitroom.Guest) error {
+func whyNoTicket(ctx context.Context, r *catalog.Room, g *waitroom.Invitee) error {
 	if r.Invited { // perhaps somebody else has used the code meanwhile
 		if err := checkGuest(ctx, r, g); err != nil {
 			return err
@@ -192,7 +192,7 @@ func whyNoTicket(ctx context.Context, r *catalog.Room, g *waitroom.Guest) error 
 }
 
 // checkGuest returns why a guest's code is rejected, or nil.
-func checkGuest(ctx context.Context, r *catalog.Room, g *waitroom.Guest) error {
+func checkGuest(ctx context.Context, r *catalog.Room, g *waitroom.Invitee) error {
 	err := r.CheckInvitation(ctx, g.Code, g.Holder)
 	if errors.Is(err, ErrUnknownInvitation) {
 		return ErrInvitationInvalid
@@ -201,16 +201,16 @@ func checkGuest(ctx context.Context, r *catalog.Room, g *waitroom.Guest) error {
 }
 
 // guestOf adds the invitation to an entrant.
-func guestOf(entrant waitroom.Entrant, q *JoinRequest) (waitroom.Guest, error) {
+func guestOf(entrant waitroom.Entrant, q *JoinRequest) (waitroom.Invitee, error) {
 	if strings.TrimSpace(q.Invitation) == "" {
-		return waitroom.Guest{}, ErrInvitationRequired
+		return waitroom.Invitee{}, ErrInvitationRequired
 	}
 	code, problem := queue.CleanCode(q.Invitation)
 	if problem != "" {
-		return waitroom.Guest{}, fmt.Errorf("%w: it %s", ErrInvitationInvalid, problem)
+		return waitroom.Invitee{}, fmt.Errorf("%w: it %s", ErrInvitationInvalid, problem)
 	}
 	holder, err := CanonicalHolderID(q.HolderID)
-	return waitroom.Guest{Entrant: entrant, Code: code, Holder: holder}, err
+	return waitroom.Invitee{Entrant: entrant, Code: code, Holder: holder}, err
 }
 
 // joinRejection returns the reason why the room has not taken a new entrant.
@@ -219,7 +219,7 @@ func joinRejection(r *catalog.Room, e *waitroom.Entrant) error {
 	err := r.View(func(room *waitroom.Room, now int64) {
 		_, deferred := room.NetworkTickets(e.Mark.Network())
 		switch {
-		case room.SalesOver(e.Wanted(), now):
+		case room.SalesOver(e.Wanted, now):
 			why = ErrSaleOver
 		case deferred > 0 && room.TakesEntrants():
 			why = network.ErrQueue
@@ -250,7 +250,7 @@ func (e *instance) entrant(ctx context.Context, room *catalog.Room, q *JoinReque
 		}
 	}
 	nights, err := e.nights(ctx, room, q.Nights)
-	out := waitroom.Entrant{ID: room.EntrantID(holder), Lane: uint8(lane)}.Wanting(nights)
+	out := waitroom.Entrant{ID: room.EntrantID(holder), Lane: uint8(lane), Wanted: nights}
 	switch {
 	case err != nil || q.Request == nil:
 		return out, err

@@ -173,7 +173,7 @@ func (m *manyJoins) join(ctx context.Context, entrants []waitroom.Entrant, from 
 	if !m.room.Invited {
 		return m.room.JoinAll(ctx, entrants)
 	}
-	guests := make([]waitroom.Guest, len(entrants))
+	guests := make([]waitroom.Invitee, len(entrants))
 	for i, one := range entrants {
 		var err error
 		guests[i], err = guestOf(one, &m.rs[from+i])

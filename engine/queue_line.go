@@ -129,7 +129,7 @@ func (v *LineView) Admitted(fn func(n uint32, deadline int64, started bool)) {
 }
 
 // Drawn reports whether the draw is done. It is also true if nobody took part.
-func (v *LineView) Drawn() bool { return v.room.Info(v.now).Phase == waitroom.Line }
+func (v *LineView) Drawn() bool { return v.room.Info(v.now).Phase == waitroom.Opened }
 
 // Inside returns the number of admitted holders, including those who have not begun their session.
 func (v *LineView) Inside() int {

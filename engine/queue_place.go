@@ -184,7 +184,7 @@ func setQueueTicket(p *Place, room *queue.Room, s *queue.TicketView, n uint32) {
 	p.Ticket = room.TicketID(n)
 	p.Tier = room.Tier(t.Lane)
 	p.Entrant = hex.EncodeToString(t.Entrant[:])
-	p.Drawn = int(t.Place)
+	p.Drawn = int(t.Ordinal)
 	p.NothingLeft = !t.Possible
 	p.SaleOver = t.Over
 	p.HasEmail = t.Mailed

@@ -77,7 +77,7 @@ func (eng *Engine) SetRequest(ctx context.Context, c RequestChange) (Place, erro
 	if err != nil {
 		return Place{}, err
 	}
-	cmd := &waitroom.SetRequest{Pass: room.Pass(n)}
+	cmd := &waitroom.SetRequest{TicketRef: room.Pass(n)}
 	if c.Request != nil {
 		if e.cfg.Admission != nil {
 			return Place{}, errOwnAdmission
@@ -204,7 +204,7 @@ func (eng *Engine) RoomDemand(ctx context.Context, eventID string) (onsale.Reque
 		if d.Night > 0 && c.nights[d.Night-1] != nil {
 			item.EventID = c.nights[d.Night-1].ID
 		}
-		out.Tickets += d.Requests*d.Quantity
+		out.Tickets += d.Requests * d.Quantity
 		out.Requests += d.Requests
 		out.Items = append(out.Items, item)
 	}

@@ -340,7 +340,7 @@ func (eng *Engine) DrawChunk(ctx context.Context, eventID, drawID string, chunk 
 				if id := queue.DrawID(r, info.Epoch); id != "" && id == drawID {
 					data = queue.DrawChunk(r, chunk)
 					found = true
-				} else if id == "" && (room.Channel == "" || info.Phase != waitroom.Line) {
+				} else if id == "" && (room.Channel == "" || info.Phase != waitroom.Opened) {
 					done = false
 				}
 			}))
@@ -394,7 +394,7 @@ func (eng *Engine) WriteEntrants(ctx context.Context, eventID string, w io.Write
 			return err
 		}
 		for _, x := range batch {
-			if err := out.Write([]string{hex.EncodeToString(x.ID[:]), room.Tier(x.Lane), strconv.Itoa(int(x.Place))}); err != nil {
+			if err := out.Write([]string{hex.EncodeToString(x.ID[:]), room.Tier(x.Lane), strconv.Itoa(int(x.Ordinal))}); err != nil {
 				return err
 			}
 		}

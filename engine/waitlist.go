@@ -233,7 +233,7 @@ func (eng *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEnt
 			if err != nil || cmd.Invitation == "" {
 				return cmd, err
 			}
-			return cmd, checkGuest(ctx, room, &waitroom.Guest{Code: cmd.Invitation, Holder: holder})
+			return cmd, checkGuest(ctx, room, &waitroom.Invitee{Code: cmd.Invitation, Holder: holder})
 		},
 		Rejected: func(ref *catalog.Event, res *shard.Result) error {
 			if errors.Is(res.Err, ErrUnknownInvitation) {

@@ -52,7 +52,7 @@ func TestActive(t *testing.T) {
 			t.Fatalf("ticket %d has until %d", ticket, end)
 		}
 		if ticket%3 == 0 {
-			if _, err := rs.Enter(20, Pass{no, ticket}, 1); err != nil {
+			if _, err := rs.Enter(20, TicketRef{no, ticket}, 1); err != nil {
 				t.Fatal(err)
 			}
 		}

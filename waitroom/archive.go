@@ -141,7 +141,7 @@ func (rs *Rooms) EvictableRooms(archived func(event uint32) bool, limit int) (li
 }
 
 func (r *Room) evictable(archived func(event uint32) bool) bool {
-	return r.phase == Line && r.countInside() == 0 && !slices.ContainsFunc(r.events, func(e uint32) bool { return !archived(e) }) &&
+	return r.phase == Opened && r.countInside() == 0 && !slices.ContainsFunc(r.events, func(e uint32) bool { return !archived(e) }) &&
 		r.LastContact() == 0 // the job that removes contacts does not read the archive
 }
 

@@ -91,12 +91,12 @@ func BenchmarkJoinInvited(b *testing.B) {
 		runtime.ReadMemStats(&m)
 		return m.HeapAlloc
 	}
-	guests := make([]Guest, codes)
+	guests := make([]Invitee, codes)
 	list := make([]Invitation, codes)
 	for i := range guests {
 		code := fmt.Sprintf("ACDE-%04d-%04d", i/10_000, i%10_000)
 		list[i].Code = code
-		guests[i] = Guest{Entrant{ID: ident(uint64(i))}, code, fmt.Sprintf("0190f3c2-%08d-7abc", i)}
+		guests[i] = Invitee{Entrant{ID: ident(uint64(i))}, code, fmt.Sprintf("0190f3c2-%08d-7abc", i)}
 	}
 	var unused, used uint64
 	for b.Loop() {
@@ -115,7 +115,7 @@ func BenchmarkJoinInvited(b *testing.B) {
 		unused = heap() - before
 		b.StartTimer()
 		for at := 0; at < codes; at += 1000 {
-			if _, err := rs.JoinInvited(1, &JoinInvited{Room: no, Guests: guests[at : at+1000]}); err != nil {
+			if _, err := rs.JoinInvited(1, &JoinInvited{Room: no, Invitees: guests[at : at+1000]}); err != nil {
 				b.Fatal(err)
 			}
 		}

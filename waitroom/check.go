@@ -135,7 +135,7 @@ func (r *Room) checkTicket(c *recount, n uint32) error {
 	switch state {
 	case InLobby:
 		lane.lobby++
-		if slot != noSlot || r.phase == Line {
+		if slot != noSlot || r.phase == Opened {
 			return fmt.Errorf("in the lobby in phase %d, with place %d", r.phase, slot)
 		}
 	case Waiting:
@@ -238,7 +238,7 @@ func (r *Room) checkPhase(c *recount) error {
 		if r.entrants-r.drawn != undrawn {
 			return fmt.Errorf("of %d entrants %d are drawn, but %d are not", r.entrants, r.drawn, undrawn)
 		}
-	case Line:
+	case Opened:
 		if c.entered != r.entrants {
 			return fmt.Errorf("%d entrants, but %d tickets entered", r.entrants, c.entered)
 		}

@@ -179,7 +179,7 @@ func (c *Join) MaxEntrants() int {
 func entrantFields(f *fields.Fields, e *Entrant) {
 	f.Array(e.ID[:])
 	fields.Fixed8(f, &e.Lane)
-	fields.Fixed32(f, &e.Nights)
+	fields.Fixed32(f, &e.Wanted.Low)
 }
 
 // MaxOptionalBytes is the most that Requests, Wide and Marked add to an encoded entrant.
@@ -192,11 +192,11 @@ const (
 
 // optionalFields lists the fields that only some ops have, and returns their size.
 func optionalFields(f *fields.Fields, e *Entrant, requests, wide bool) int {
-	f.Limit(wide || e.HighNights == 0)
+	f.Limit(wide || e.Wanted.High == 0)
 	switch {
 	case wide:
 		f.Array(e.Request[:])
-		fields.Fixed64(f, &e.HighNights)
+		fields.Fixed64(f, &e.Wanted.High)
 		return wideBytes
 	case requests:
 		f.Array(e.Request[:])
@@ -214,12 +214,11 @@ func (c *Join) apply(rs *Rooms, now int64) (r Result) {
 
 // Entrant is a holder who wants to join.
 type Entrant struct {
-	ID         [16]byte // a keyed hash of the holder; the index needs it to be uniform
-	Lane       uint8
-	Request    PackedRequest // also replaces that of a ticket that the entrant waits with, unless it is none
-	Nights     Narrow        // see Wanted
-	HighNights uint64
-	Mark       network.Mark // that of a guest, see deferred.go
+	ID      [16]byte // a keyed hash of the holder; the index needs it to be uniform
+	Lane    uint8
+	Request PackedRequest // also replaces that of a ticket that the entrant waits with, unless it is none
+	Mark    network.Mark  // that of a guest, see deferred.go
+	Wanted  Nights
 }
 
 // Joined is the result for an entrant. Ticket is 0 if there is none: the room takes nobody, the sales of all wanted
@@ -245,11 +244,11 @@ func (c *Leave) Fields(f *fields.Fields) {
 func (c *Leave) apply(rs *Rooms, now int64) Result { return Result{Err: rs.Leave(now, c)} }
 
 // Pass is an admission, as shown with a command about an event.
-type Pass struct{ Room, Ticket uint32 }
+type TicketRef struct{ Room, Ticket uint32 }
 
 // Enter begins the session of an admission, or checks that the session is still valid, without a claim.
 type Enter struct {
-	Pass
+	TicketRef
 	Event uint32
 }
 
@@ -265,7 +264,7 @@ func (c *Enter) Fields(f *fields.Fields) {
 }
 
 func (c *Enter) apply(rs *Rooms, now int64) (r Result) {
-	r.Expires, r.Err = rs.Enter(now, c.Pass, c.Event)
+	r.Expires, r.Err = rs.Enter(now, c.TicketRef, c.Event)
 	return r
 }
 

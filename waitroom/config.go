@@ -86,5 +86,5 @@ type Phase uint8
 const (
 	Before  Phase = 0 // until OpensAt
 	Drawing Phase = 1 // the draw is in progress: some tickets have their places already
-	Line    Phase = 2 // the room has opened, and any draw is complete
+	Opened  Phase = 2 // the room has opened, and any draw is complete
 )

@@ -16,12 +16,12 @@ type Contact struct{ Holder, Email, Language string }
 const (
 	maxEmail    = 254
 	maxLanguage = 35
-	maxContact  = MaxGuest + maxEmail + maxLanguage + 5 // encoded
+	maxContact  = MaxHolder + maxEmail + maxLanguage + 5 // encoded
 )
 
 // Fields lists the fields of the contact.
 func (c *Contact) Fields(f *fields.Fields) {
-	f.Text(&c.Holder, MaxGuest)
+	f.Text(&c.Holder, MaxHolder)
 	f.Text(&c.Email, maxEmail)
 	f.Text(&c.Language, maxLanguage)
 }
@@ -37,7 +37,7 @@ func (c *Contact) sum(n uint32) uint64 {
 // SetContact replaces the contact of a ticket, or removes it if Contact is zero. A ticket that has ended gets no new contact.
 // It is idempotent.
 type SetContact struct {
-	Pass
+	TicketRef
 	Contact Contact
 }
 
@@ -52,7 +52,7 @@ func (c *SetContact) Fields(f *fields.Fields) {
 }
 
 func (c *SetContact) apply(rs *Rooms, now int64) Result {
-	r, err := rs.roomOfPass(c.Pass)
+	r, err := rs.roomOfTicket(c.TicketRef)
 	if err != nil {
 		return Result{Err: err}
 	}
@@ -138,20 +138,20 @@ func (r *Room) announce(now int64, n uint32, set uint64) {
 }
 
 // Announced returns the ticket of a TicketSubject, as Seller.Announce gets it; false if it is gone. Read-only.
-func (rs *Rooms) Announced(event, about uint32) (Pass, bool) {
+func (rs *Rooms) Announced(event, about uint32) (TicketRef, bool) {
 	family := rs.Family(event)
 	at := int(about &^ announced / maxTickets)
 	n := about%maxTickets + 1
 	if about < announced || at >= len(family) || !rs.Room(family[at]).hasTicket(n) {
-		return Pass{}, false
+		return TicketRef{}, false
 	}
-	return Pass{family[at], n}, true
+	return TicketRef{family[at], n}, true
 }
 
 // EraseContact removes the contact of a TicketSubject, if it has one. The ticket keeps its place.
 func (rs *Rooms) EraseContact(now int64, event, subject uint32) {
 	if pass, ok := rs.Announced(event, subject); ok && rs.Room(pass.Room).Contact(pass.Ticket) != nil {
-		(&SetContact{Pass: pass}).apply(rs, now)
+		(&SetContact{TicketRef: pass}).apply(rs, now)
 	}
 }
 

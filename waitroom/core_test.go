@@ -87,7 +87,7 @@ func walk(t testing.TB, seed uint64, steps int) *Rooms {
 				if rng.IntN(2) == 0 {
 					n, _ = Prefer(rng.Perm(3)[:1+rng.IntN(3)]...)
 				}
-				entrant := Entrant{ID: ident(rng.Uint64N(400)), Lane: uint8(rng.IntN(4))}.Wanting(n)
+				entrant := Entrant{ID: ident(rng.Uint64N(400)), Lane: uint8(rng.IntN(4)), Wanted: n}
 				if withGuests {
 					entrant.Mark = network.NewMark(network.ID(rng.IntN(4)), rng.IntN(2) == 0)
 				}
@@ -102,10 +102,10 @@ func walk(t testing.TB, seed uint64, steps int) *Rooms {
 			}
 		case k < 14 && r.tickets > 0:
 			n := 1 + rng.Uint32N(r.tickets)
-			if _, err := rs.Enter(now, Pass{0, n}, rng.Uint32N(3)); err == nil {
+			if _, err := rs.Enter(now, TicketRef{0, n}, rng.Uint32N(3)); err == nil {
 				h := holdRef{rng.Uint32N(3), uint32(i)}
 				inv.held[h] = true
-				rs.NoteHold(Pass{0, n}, h.event, h.hold)
+				rs.NoteHold(TicketRef{0, n}, h.event, h.hold)
 				if rng.IntN(2) == 0 {
 					delete(inv.held, h)
 					rs.NoteBooking(now, h.event, h.hold)
@@ -196,7 +196,7 @@ func checkOrder(t testing.TB, rs *Rooms, inv *stock, now int64) {
 			told[pos] = n
 		}
 	}
-	r.phase = Line
+	r.phase = Opened
 	r.state = Open
 	r.cfg.MaxActive = MaxCount
 	r.cfg.NewPerMinute = MaxCount

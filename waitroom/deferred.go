@@ -97,7 +97,7 @@ func (r *Room) promoteIfLifted(now int64, limit int) {
 // promised half of the free places, so that the buyers of other networks are still admitted when they come.
 func (r *Room) spare(now int64) uint32 {
 	half := (r.cfg.MaxActive + 1) / 2
-	if r.phase != Line || r.states[Deferred] == 0 || r.countInside() >= half {
+	if r.phase != Opened || r.states[Deferred] == 0 || r.countInside() >= half {
 		return 0
 	}
 	return min(half-r.countInside(), r.coveredByHalf(now))

@@ -111,7 +111,7 @@ func TestDeferredTicketsAreNotDrawn(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.reload()
-	if info, _ := c.rs.Room(0).Ticket(neighbors[7], c.now); info.State != Waiting || int(info.Place) != drawn+1 {
+	if info, _ := c.rs.Room(0).Ticket(neighbors[7], c.now); info.State != Waiting || int(info.Ordinal) != drawn+1 {
 		t.Errorf("the deferred neighbor is %+v", info)
 	}
 	c.want(Deferred, 2000-network.LeastEntries/2, bots)

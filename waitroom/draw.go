@@ -124,7 +124,7 @@ func (r *Room) drawPlaces(piece uint32) {
 	}
 	r.version++
 	if r.drawn == r.entrants {
-		r.phase = Line
+		r.phase = Opened
 		r.draw = drawing{}
 	}
 }
@@ -194,7 +194,7 @@ type DrawInfo struct {
 // Draw returns what is public about the room's draw.
 func (r *Room) Draw() DrawInfo {
 	d := DrawInfo{Commitment: sha256.Sum256(r.seed[:])}
-	if r.drawAt != 0 && r.phase == Line {
+	if r.drawAt != 0 && r.phase == Opened {
 		d.Done = true
 		d.Seed = r.seed
 		d.Entrants = r.entrants
@@ -206,16 +206,16 @@ func (r *Room) Draw() DrawInfo {
 
 // DrawEntry is an entrant in a draw's list.
 type DrawEntry struct {
-	ID    [16]byte
-	Lane  uint8
-	Place uint32 // in its lane, from 1
+	ID      [16]byte
+	Lane    uint8
+	Ordinal uint32 // in its lane, from 1
 }
 
 // Entrants calls each with the draw's entrants in the order of their tickets, beginning with ticket from (1 at first).
 // It scans at most limit tickets, and returns the one to continue with; 0: this was the end. Before the draw is done
 // there are no entrants.
 func (r *Room) Entrants(from uint32, limit int, each func(DrawEntry)) (next uint32) {
-	if r.phase != Line || r.drawAt == 0 || from == 0 {
+	if r.phase != Opened || r.drawAt == 0 || from == 0 {
 		return 0
 	}
 	for n := from; n <= r.scanned; n++ {
@@ -232,8 +232,8 @@ func (r *Room) Entrants(from uint32, limit int, each func(DrawEntry)) (next uint
 
 // DrawnPlaces fills places with those that the draw gave the tickets after the first skip, and returns the part that it has filled:
 // nothing before the draw is done, or beyond its last ticket. A ticket that took no part has 0. The places never change.
-func (r *Room) DrawnPlaces(skip uint32, places []uint32) []uint32 {
-	if r.phase != Line || skip >= r.scanned {
+func (r *Room) DrawnOrdinals(skip uint32, places []uint32) []uint32 {
+	if r.phase != Opened || skip >= r.scanned {
 		return nil
 	}
 	places = places[:min(len(places), int(r.scanned-skip))]
@@ -262,7 +262,7 @@ func Redraw(seed [32]byte, list []DrawEntry) (digest [32]byte) {
 	for _, i := range order {
 		e := &list[i]
 		places[e.Lane]++
-		e.Place = places[e.Lane]
+		e.Ordinal = places[e.Lane]
 	}
 	return digest
 }

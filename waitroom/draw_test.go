@@ -23,7 +23,7 @@ func TestDrawNeverDrifts(t *testing.T) {
 	digest := Redraw([32]byte{5}, list)
 	var places []uint32
 	for _, e := range list {
-		places = append(places, e.Place)
+		places = append(places, e.Ordinal)
 	}
 	if !slices.Equal(places, goldenDraw) {
 		t.Fatalf("places %#v, digest %x", places, digest)
@@ -42,7 +42,7 @@ func TestDrawIsEven(t *testing.T) {
 		list := listOf(4)
 		Redraw([32]byte{byte(n), byte(n >> 8)}, list)
 		for i, e := range list {
-			at[i][e.Place-1]++
+			at[i][e.Ordinal-1]++
 		}
 	}
 	for i := range at {

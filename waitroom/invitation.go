@@ -12,7 +12,7 @@ import (
 const (
 	MaxInvitations = 500_000 // that are not withdrawn
 	MaxCode        = 40      // bytes of a code as it is written
-	MaxGuest       = 512     // bytes of a holder's name
+	MaxHolder      = 512     // bytes of a holder's name
 	MaxSeats       = 1000    // of Invitation.Seats
 )
 
@@ -97,18 +97,18 @@ func (c *Withdraw) apply(rs *Rooms, now int64) Result { return Result{Err: rs.Wi
 // JoinInvited is Join for a room with Config.Invited.
 type JoinInvited struct {
 	Room                   uint32
-	Guests                 []Guest
+	Invitees               []Invitee
 	Requests, Wide, Marked bool // as in Join
 }
 
 // Limits of one JoinInvited.
 const (
-	MaxGuests    = 1024
+	MaxInvitees  = 1024
 	MaxJoinBytes = opcode.MaxBytes - 10 // of the sum of the guests' JoinBytes; op, room, flags and count take 10 bytes
 )
 
 // JoinBytes returns the largest size that the encoded guest may have, without MaxOptionalBytes.
-func JoinBytes(g *Guest) int { return entrantBytes + 1 + len(g.Code) + 3 + len(g.Holder) }
+func JoinBytes(g *Invitee) int { return entrantBytes + 1 + len(g.Code) + 3 + len(g.Holder) }
 
 var (
 	opJoinInvited         = opcode.Define[JoinInvited](opcode.Op{Number: 52, Since: 7})
@@ -142,16 +142,16 @@ func (c *JoinInvited) Fields(f *fields.Fields) {
 		listMarked(f, &c.Marked, &c.Requests, &c.Wide)
 	}
 	size := 0
-	fields.FixedList(f, fields.Len32, &c.Guests, MaxGuests, func(f *fields.Fields, g *Guest) {
+	fields.FixedList(f, fields.Len32, &c.Invitees, MaxInvitees, func(f *fields.Fields, g *Invitee) {
 		entrantFields(f, &g.Entrant)
 		fields.Blob(f, fields.Len8, &g.Code, MaxCode)
-		fields.Blob(f, fields.Len8Or16, &g.Holder, MaxGuest)
+		fields.Blob(f, fields.Len8Or16, &g.Holder, MaxHolder)
 		size += JoinBytes(g) + optionalFields(f, &g.Entrant, c.Requests, c.Wide) + markField(f, &g.Entrant, c.Marked)
 	})
 	f.Limit(size <= MaxJoinBytes)
 }
 
-func (c *JoinInvited) Work() int { return 1 + len(c.Guests)/entrantsInWork }
+func (c *JoinInvited) Work() int { return 1 + len(c.Invitees)/entrantsInWork }
 
 func (c *JoinInvited) apply(rs *Rooms, now int64) (r Result) {
 	r.Joined, r.Err = rs.JoinInvited(now, c)
@@ -159,7 +159,7 @@ func (c *JoinInvited) apply(rs *Rooms, now int64) (r Result) {
 }
 
 // Guest is an entrant with the code of an invitation.
-type Guest struct {
+type Invitee struct {
 	Entrant
 	Code   string
 	Holder string // 1…MaxGuest bytes; Entrant.ID is its hash
@@ -265,16 +265,16 @@ func (rs *Rooms) JoinInvited(now int64, c *JoinInvited) ([]Joined, error) {
 		return nil, ErrBadRequest
 	}
 	r.openIfDue(now)
-	if uint64(r.tickets)+uint64(len(c.Guests)) > maxTickets {
+	if uint64(r.tickets)+uint64(len(c.Invitees)) > maxTickets {
 		return nil, ErrRoomFull
 	}
-	list := make([]Joined, len(c.Guests))
+	list := make([]Joined, len(c.Invitees))
 	all := r.nights()
 	onSale := r.onSale(now)
 	tickets := r.tickets
 	used := r.guests.used
-	for i := range c.Guests {
-		list[i] = r.joinInvited(now, &c.Guests[i], all, onSale)
+	for i := range c.Invitees {
+		list[i] = r.joinInvited(now, &c.Invitees[i], all, onSale)
 	}
 	if r.tickets != tickets || r.guests.used != used {
 		r.version++
@@ -283,9 +283,9 @@ func (rs *Rooms) JoinInvited(now int64, c *JoinInvited) ([]Joined, error) {
 	return list, nil
 }
 
-func (r *Room) joinInvited(now int64, g *Guest, all, onSale uint64) Joined {
+func (r *Room) joinInvited(now int64, g *Invitee, all, onSale uint64) Joined {
 	n, err := r.general().usable(g.Code, g.Holder)
-	if err != nil || g.Holder == "" || len(g.Holder) > MaxGuest {
+	if err != nil || g.Holder == "" || len(g.Holder) > MaxHolder {
 		return Joined{}
 	}
 	if r.channel != "" {
@@ -312,7 +312,7 @@ func (r *Room) useInvitation(now int64, entrant [16]byte, holder, code string) b
 		return v.Holder != ""
 	}
 	r.openIfDue(now)
-	got := r.joinInvited(now, &Guest{Entrant: Entrant{ID: entrant}, Code: code, Holder: holder}, r.nights(), r.onSale(now))
+	got := r.joinInvited(now, &Invitee{Entrant: Entrant{ID: entrant}, Code: code, Holder: holder}, r.nights(), r.onSale(now))
 	if got.New {
 		r.leave(now, got.Ticket)
 	}

@@ -21,7 +21,7 @@ func addInvited(t testing.TB, rs *Rooms) *Room {
 	if err := rs.Withdraw(1, &Withdraw{no, "TWO2"}); err != nil {
 		t.Fatal(err)
 	}
-	if got, err := rs.JoinInvited(1, &JoinInvited{Room: no, Guests: []Guest{{Entrant{ID: ident(1)}, "One 1", "ann"}}}); err != nil || got[0] != (Joined{1, true}) {
+	if got, err := rs.JoinInvited(1, &JoinInvited{Room: no, Invitees: []Invitee{{Entrant{ID: ident(1)}, "One 1", "ann"}}}); err != nil || got[0] != (Joined{1, true}) {
 		t.Fatal(got, err)
 	}
 	return rs.Room(no)

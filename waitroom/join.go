@@ -43,7 +43,7 @@ func (rs *Rooms) Join(now int64, c *Join) ([]Joined, error) {
 // join returns the entrant's live ticket, or a new one. line is what the index has preloaded for the entrant.
 // all is the bit set of the room's events, and onSale that of those whose sale has not ended. rules are the result of shareRules.
 func (r *Room) join(e *Entrant, line *indexLine, all, onSale uint64, rules network.Rules) Joined {
-	if int(e.Lane) >= len(r.lanes) || !e.Wanted().valid(all) || !r.allows(&e.Request) {
+	if int(e.Lane) >= len(r.lanes) || !e.Wanted.valid(all) || !r.allows(&e.Request) {
 		return Joined{}
 	}
 	newest := r.index.entry(r, &e.ID, line)
@@ -53,7 +53,7 @@ func (r *Room) join(e *Entrant, line *indexLine, all, onSale uint64, rules netwo
 		}
 		return Joined{Ticket: n}
 	}
-	if !r.TakesEntrants() || !e.Wanted().within(onSale) {
+	if !r.TakesEntrants() || !e.Wanted.within(onSale) {
 		return Joined{}
 	}
 	deferred := e.Mark != 0 && r.mustDefer(e.Mark, rules)
@@ -64,9 +64,9 @@ func (r *Room) join(e *Entrant, line *indexLine, all, onSale uint64, rules netwo
 	newest.set(n)
 	if deferred {
 		t.state = wasDeferred | uint8(Deferred)
-		r.deferred.add(e.Mark, n, e.Wanted())
+		r.deferred.add(e.Mark, n, e.Wanted)
 	} else {
-		r.enqueue(n, t, e.Wanted(), &e.Request, e.Mark)
+		r.enqueue(n, t, e.Wanted, &e.Request, e.Mark)
 	}
 	r.states[t.current()]++
 	r.sum += t.sum(n)

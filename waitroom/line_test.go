@@ -67,7 +67,7 @@ func TestFirstLooksAcrossBlocks(t *testing.T) {
 		if second[i] {
 			n, _ = Prefer(1)
 		}
-		if _, err := rs.Join(1, &Join{Room: 0, Entrants: []Entrant{Entrant{ID: ident(uint64(i))}.Wanting(n)}}); err != nil {
+		if _, err := rs.Join(1, &Join{Room: 0, Entrants: []Entrant{Entrant{ID: ident(uint64(i)), Wanted: n}}}); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -52,7 +52,7 @@ func TestPassedOverKeepsThePlace(t *testing.T) {
 	inv.gone[0] = true
 	for i, nights := range [][]int{{0}, {0, 1}, {1}, {0}} {
 		n, _ := Prefer(nights...)
-		if _, err := rs.Join(1, &Join{Room: 0, Entrants: []Entrant{Entrant{ID: ident(uint64(i))}.Wanting(n)}}); err != nil {
+		if _, err := rs.Join(1, &Join{Room: 0, Entrants: []Entrant{Entrant{ID: ident(uint64(i)), Wanted: n}}}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -93,7 +93,7 @@ func TestReusedNightIsNotWanted(t *testing.T) {
 		join := new(Join)
 		for i, wanted := range [][]int{{gone}, {3, gone, 0}, nil} {
 			n, _ := Prefer(wanted...)
-			join.Entrants = append(join.Entrants, Entrant{ID: ident(uint64(i + 1))}.Wanting(n))
+			join.Entrants = append(join.Entrants, Entrant{ID: ident(uint64(i + 1)), Wanted: n})
 		}
 		if res := rs.Apply(1, join); res.Err != nil {
 			t.Fatal(res.Err)
@@ -121,10 +121,10 @@ func TestSeasonsNeedTheirVersion(t *testing.T) {
 		rs, r := newRoomOf(t, newStock(), wide())
 		rs.FollowVersion(func() uint32 { return c.version })
 		joinMany(t, rs, 1, 0, 1, 0)
-		rs.Apply(1, &Enter{Pass: Pass{0, 1}})
+		rs.Apply(1, &Enter{TicketRef: TicketRef{0, 1}})
 		for n := uint32(1); n <= 70; n++ {
 			rs.Apply(1, &OpenRoom{ID: r.id, Event: n})
-			rs.NoteHold(Pass{0, 1}, 0, n) // and it ends at once
+			rs.NoteHold(TicketRef{0, 1}, 0, n) // and it ends at once
 		}
 		rs.NoteBooking(1, 0, 70)
 		if len(r.events) != c.nights || stateOf(r, 1) != c.booked {

@@ -106,7 +106,7 @@ func (r *Room) wantedEvents(n uint32, left uint64) (events []uint32) {
 func (r *Room) offer(now int64, n uint32, left uint64, o Offer) uint64 {
 	r.sum += r.active.change(r.rooms.gen, n, func(a *active) { a.offer = o })
 	if o.Hold != 0 {
-		r.rooms.NoteHold(Pass{r.no, n}, o.Event, o.Hold)
+		r.rooms.NoteHold(TicketRef{r.no, n}, o.Event, o.Hold)
 		if !r.hasSeats(o.Event, now) {
 			left &^= 1 << slices.Index(r.events, o.Event)
 		}
@@ -115,7 +115,7 @@ func (r *Room) offer(now int64, n uint32, left uint64, o Offer) uint64 {
 }
 
 // PendingOffer returns the offer of an admission; false if it has none that is pending. Read-only.
-func (rs *Rooms) PendingOffer(pass Pass) (Offer, bool) {
+func (rs *Rooms) PendingOffer(pass TicketRef) (Offer, bool) {
 	if int(pass.Room) < len(rs.list) && rs.list[pass.Room] != nil && rs.list[pass.Room].takesRequests {
 		if a := rs.list[pass.Room].active.get(pass.Ticket); a != nil {
 			return a.offer, a.offer.Pending
@@ -125,16 +125,16 @@ func (rs *Rooms) PendingOffer(pass Pass) (Offer, bool) {
 }
 
 // AdmissionOf returns the admission that has a hold; false if there is none, or it is another holder's. Read-only.
-func (rs *Rooms) AdmissionOf(event, hold uint32, holder []byte) (Pass, bool) {
+func (rs *Rooms) AdmissionOf(event, hold uint32, holder []byte) (TicketRef, bool) {
 	if r, n := rs.sessionOf(holdRef{event, hold}); n != 0 && r.ticket(n).id == HashHolder(&r.entrantKey, holder) {
-		return Pass{r.no, n}, true
+		return TicketRef{r.no, n}, true
 	}
-	return Pass{}, false
+	return TicketRef{}, false
 }
 
 // SettleOffer notes that the pending offer of a session was accepted, or has ended for a reason. The session then lasts at least
 // until a time in unix ms, so that the place names the hold for as long as it was offered.
-func (rs *Rooms) SettleOffer(pass Pass, miss Miss, until int64) {
+func (rs *Rooms) SettleOffer(pass TicketRef, miss Miss, until int64) {
 	r := rs.own(pass.Room)
 	r.sum += r.active.change(rs.gen, pass.Ticket, func(a *active) {
 		a.offer.Pending = false

@@ -13,8 +13,6 @@ type Outline struct {
 	Selling   uint64 // the set of nights whose sale has not ended
 	Lanes     []LaneOutline
 
-	Left, OnSale uint16 // the low bits of WithSeats and Selling, see narrow.go
-
 	epoch   [16]byte
 	version uint64
 }
@@ -31,14 +29,13 @@ type LaneOutline struct {
 
 // Run is a stretch of a lane in which the waiting tickets may be taken as evenly spread: ⌊k·Waiting/Places⌋ of them are at
 // its first k places.
-type Run struct{ Places, Waiting uint32 }
+type Run struct{ Slots, Waiting uint32 }
 
 // Outline returns the outline of the line at now. last is zero, or an outline of this room from any replica. No ticket ever
 // gains a night or returns to the line, so the search for the fronts continues from there.
 func (r *Room) Outline(now int64, last Outline) Outline {
 	o := Outline{Clock: r.clock, WithSeats: r.eventsWithSeats(now), Selling: r.onSale(now), Lanes: make([]LaneOutline, len(r.lanes))}
 	o.epoch, o.version = r.epoch, r.version
-	o.Left, o.OnSale = uint16(o.WithSeats), uint16(o.Selling)
 	for i := range r.lanes {
 		l := &r.lanes[i]
 		c := runCutter{room: r, lane: uint8(i)}
@@ -81,7 +78,7 @@ func (c *runCutter) markAt(slot uint32) mark {
 // cut adds the runs between two marks, halving them until each is accurate enough.
 func (c *runCutter) cut(from, to mark) {
 	run := Run{to.slot - from.slot, to.before - from.before}
-	if run.Waiting != run.Places && !c.accurate(from, run, from, to) {
+	if run.Waiting != run.Slots && !c.accurate(from, run, from, to) {
 		middle := c.markAt((from.slot + to.slot) / 2)
 		c.cut(from, middle)
 		c.cut(middle, to)
@@ -89,7 +86,7 @@ func (c *runCutter) cut(from, to mark) {
 	}
 	if n := len(c.runs); n > 0 {
 		last := &c.runs[n-1]
-		if both := (Run{last.Places + run.Places, last.Waiting + run.Waiting}); both.Waiting == 0 || both.Waiting == both.Places {
+		if both := (Run{last.Slots + run.Slots, last.Waiting + run.Waiting}); both.Waiting == 0 || both.Waiting == both.Slots {
 			*last = both
 			return
 		}
@@ -105,7 +102,7 @@ func (c *runCutter) accurate(start mark, run Run, from, to mark) bool {
 	}
 	position := func(rank uint32) uint64 { return uint64(c.room.positionOfRank(c.lane, rank)) }
 	estimate := func(slot uint32) uint64 {
-		return position(start.before + uint32(uint64(slot-start.slot)*uint64(run.Waiting)/uint64(run.Places)) + 1)
+		return position(start.before + uint32(uint64(slot-start.slot)*uint64(run.Waiting)/uint64(run.Slots)) + 1)
 	}
 	first, last := position(from.before+1), position(to.before)
 	switch {

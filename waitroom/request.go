@@ -164,7 +164,7 @@ func (c *AllowRequests) apply(rs *Rooms, _ int64) Result {
 
 // SetRequest replaces or removes the request of a ticket, which keeps its place. It is idempotent.
 type SetRequest struct {
-	Pass
+	TicketRef
 	Request PackedRequest
 }
 
@@ -180,7 +180,7 @@ func (c *SetRequest) Fields(f *fields.Fields) {
 
 // apply returns ErrNotWaiting for a ticket whose turn has come, or that has left, unless it has this request already.
 func (c *SetRequest) apply(rs *Rooms, _ int64) Result {
-	r, err := rs.roomOfPass(c.Pass)
+	r, err := rs.roomOfTicket(c.TicketRef)
 	switch {
 	case err != nil, r.request(c.Ticket) == c.Request:
 	case !r.allows(&c.Request):

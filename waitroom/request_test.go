@@ -36,7 +36,7 @@ func addRequests(t testing.TB, rs *Rooms) {
 		&AllowRequests{Room: no, Names: Names{Categories: []uint64{7}, Types: []uint64{8}}},
 		&Set{Room: no, Mask: SetMaxActive, MaxActive: 1},
 		&Join{Room: no, Requests: true, Entrants: []Entrant{{ID: ident(1), Request: PackedRequest{2}}, {ID: ident(2), Request: fullRequest.Pack()}}},
-		&SetContact{Pass{no, 2}, Contact{"ada", "a@example.org", "de"}},
+		&SetContact{TicketRef{no, 2}, Contact{"ada", "a@example.org", "de"}},
 	} {
 		if err := rs.Apply(2, c).Err; err != nil {
 			t.Fatalf("%T: %v", c, err)

@@ -182,7 +182,7 @@ func (h *head) read(f *frame.Reader) {
 // valid reports whether the head's values are possible, without reading the tickets.
 func (h *head) valid() bool {
 	return h.id != "" && len(h.events) > 0 && h.cfg.valid() && len(h.eras) > 0 && h.eras[0] == Era{} &&
-		h.state <= Draining && h.phase <= Line && h.tickets <= maxTickets && h.pace >= 1 && h.pace <= h.cfg.NewPerMinute && h.keyNo >= 1 &&
+		h.state <= Draining && h.phase <= Opened && h.tickets <= maxTickets && h.pace >= 1 && h.pace <= h.cfg.NewPerMinute && h.keyNo >= 1 &&
 		h.entrants <= h.tickets && h.scanned <= h.tickets && h.listed <= min(h.entrants, h.scanned) && h.drawn <= h.listed &&
 		h.credit >= 0 && h.credit <= creditCap(h.pace) && (h.phase == Drawing || h.drawn == h.entrants) &&
 		(h.phase != Drawing || h.drawn < h.entrants) && (h.drawn == 0 || h.listed == h.entrants) &&
@@ -382,7 +382,7 @@ func (r *Room) readGuests(f *frame.Reader) {
 	r.invitations = given
 	for ; n > 0 && f.Err == nil; n-- {
 		no := f.U32()
-		v := invitation{seats: f.U32(), ticket: f.U32(), code: string(f.Str(MaxCode)), holder: string(f.Str(MaxGuest))}
+		v := invitation{seats: f.U32(), ticket: f.U32(), code: string(f.Str(MaxCode)), holder: string(f.Str(MaxHolder))}
 		public := Invitation{v.code, v.seats}
 		key := CodeKey(v.code)
 		if no <= g.restored || no > given || !public.valid() || g.byCode[key] != 0 || (v.holder == "") != (v.ticket == 0) || v.ticket != 0 && !r.hasTicket(v.ticket) {

@@ -71,7 +71,7 @@ func use(t *testing.T, rs *Rooms) {
 		}
 		if r.cfg.Invited {
 			join = func() (err error) {
-				_, err = rs.JoinInvited(now, &JoinInvited{Room: no, Guests: []Guest{{Entrant{ID: ident(99)}, "three3", "cyd"}}})
+				_, err = rs.JoinInvited(now, &JoinInvited{Room: no, Invitees: []Invitee{{Entrant{ID: ident(99)}, "three3", "cyd"}}})
 				return err
 			}
 		}

@@ -30,10 +30,10 @@ func small(t testing.TB) []byte {
 			t.Fatal(err)
 		}
 	}
-	if _, err := rs.Enter(2, Pass{1, 2}, 1); err != nil {
+	if _, err := rs.Enter(2, TicketRef{1, 2}, 1); err != nil {
 		t.Fatal(err)
 	}
-	rs.NoteHold(Pass{1, 2}, 1, 77)
+	rs.NoteHold(TicketRef{1, 2}, 1, 77)
 	addInvited(t, rs)
 	addRequests(t, rs)
 	r := rs.Room(0)
@@ -158,7 +158,7 @@ func TestWhatCannotBeIsRefused(t *testing.T) {
 			unplace(p)
 		},
 		"a minute at the end of time": func(h *head, _ []ticket) { h.admissions.newest = 1<<63 - 1 - buckets },
-		"a lobby without a draw":      func(h *head, p []ticket) { h.phase = Line },
+		"a lobby without a draw":      func(h *head, p []ticket) { h.phase = Opened },
 		"more listed than there are":  func(h *head, _ []ticket) { h.listed++ },
 		"less than no credit":         func(h *head, _ []ticket) { h.credit = -1 },
 		"more than a second's credit": func(h *head, _ []ticket) { h.credit = creditCap(h.pace) + 1 },

@@ -149,7 +149,7 @@ func (r *Room) openIfDue(now int64) {
 		r.since = now
 	}
 	if r.states[InLobby] == 0 {
-		r.phase = Line
+		r.phase = Opened
 		return
 	}
 	r.startDraw(now)

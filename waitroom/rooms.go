@@ -102,7 +102,7 @@ func (rs *Rooms) room(no uint32) (*Room, error) {
 }
 
 // roomOfPass is room for a command about a ticket: it returns ErrUnknownTicket if there is no such ticket.
-func (rs *Rooms) roomOfPass(pass Pass) (*Room, error) {
+func (rs *Rooms) roomOfTicket(pass TicketRef) (*Room, error) {
 	r, err := rs.room(pass.Room)
 	if err == nil && !r.hasTicket(pass.Ticket) {
 		return nil, ErrUnknownTicket
@@ -230,7 +230,7 @@ func (rs *Rooms) StepShared(now int64, limit int) (admitted uint32, more bool) {
 			continue
 		}
 		due++
-		if r.phase != Line {
+		if r.phase != Opened {
 			draws++
 		}
 		if r.demand.requests > 0 {

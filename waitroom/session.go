@@ -5,7 +5,7 @@ import "slices"
 // Enter checks a holder's admission for an event. The first call begins the session. It returns when
 // the session ends, in unix ms. Errors: ErrUnknownRoom, ErrUnknownTicket, ErrOtherEvent,
 // ErrNotAdmitted, ErrLapsed, ErrSessionOver.
-func (rs *Rooms) Enter(now int64, pass Pass, event uint32) (int64, error) {
+func (rs *Rooms) Enter(now int64, pass TicketRef, event uint32) (int64, error) {
 	if r, a := rs.inside(pass); a != nil && a.deadline > now && slices.Contains(r.events, event) {
 		if r.ticket(pass.Ticket).current() == InShop {
 			return a.deadline, nil
@@ -43,7 +43,7 @@ func (rs *Rooms) Enter(now int64, pass Pass, event uint32) (int64, error) {
 
 // inside returns the record of an admission with its room, or nil. Unlike Rooms.room it notes no write, which costs a call for each
 // event of the room.
-func (rs *Rooms) inside(pass Pass) (*Room, *active) {
+func (rs *Rooms) inside(pass TicketRef) (*Room, *active) {
 	if int(pass.Room) >= len(rs.list) || rs.list[pass.Room] == nil { // nobody is inside an archived room
 		return nil, nil
 	}
@@ -53,7 +53,7 @@ func (rs *Rooms) inside(pass Pass) (*Room, *active) {
 
 // Settled reports whether Enter would change nothing at now, because the session continues or the admission has ended. err is
 // then the error of Enter. Read-only.
-func (rs *Rooms) Settled(now int64, pass Pass, event uint32) (settled bool, err error) {
+func (rs *Rooms) Settled(now int64, pass TicketRef, event uint32) (settled bool, err error) {
 	r := rs.Room(pass.Room)
 	if r == nil || !slices.Contains(r.events, event) {
 		return false, nil
@@ -70,7 +70,7 @@ func (rs *Rooms) Settled(now int64, pass Pass, event uint32) (settled bool, err 
 }
 
 // Touch reads the memory that Enter needs, as inventory.Prefetch does for seats.
-func (rs *Rooms) Touch(pass Pass) uint64 {
+func (rs *Rooms) Touch(pass TicketRef) uint64 {
 	if int(pass.Room) >= len(rs.list) || rs.list[pass.Room] == nil {
 		return 0
 	}
@@ -114,7 +114,7 @@ func (r *Room) startSession(now int64, n uint32) int64 {
 }
 
 // NoteHold notes a hold that was granted to a session. A hold that another session has stays there.
-func (rs *Rooms) NoteHold(pass Pass, event, hold uint32) {
+func (rs *Rooms) NoteHold(pass TicketRef, event, hold uint32) {
 	r, a := rs.inside(pass)
 	if a == nil || len(a.holds) > maxHolds {
 		return

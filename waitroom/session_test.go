@@ -38,7 +38,7 @@ func TestStepsEndTheSameSessionsAfterARestore(t *testing.T) {
 	rs, _ := newRoomOf(t, inv, wide())
 	joinMany(t, rs, 1, 0, 4, 0)
 	for n := uint32(1); n <= 3; n++ { // their deadlines for the first use, at 101, are outdated now
-		if _, err := rs.Enter(1, Pass{0, n}, 0); err != nil {
+		if _, err := rs.Enter(1, TicketRef{0, n}, 0); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -61,15 +61,15 @@ func TestAHoldIsNotedOnce(t *testing.T) {
 	rs, r := newRoomOf(t, inv, wide())
 	joinMany(t, rs, 1, 0, 2, 0)
 	for n := uint32(1); n <= 2; n++ {
-		if _, err := rs.Enter(1, Pass{0, n}, 0); err != nil {
+		if _, err := rs.Enter(1, TicketRef{0, n}, 0); err != nil {
 			t.Fatal(err)
 		}
 	}
 	inv.held[holdRef{0, 9}] = true
-	rs.NoteHold(Pass{0, 1}, 0, 9)
+	rs.NoteHold(TicketRef{0, 1}, 0, 9)
 	sum := rs.Digest()
-	rs.NoteHold(Pass{0, 1}, 0, 9)
-	rs.NoteHold(Pass{0, 2}, 0, 9)
+	rs.NoteHold(TicketRef{0, 1}, 0, 9)
+	rs.NoteHold(TicketRef{0, 2}, 0, 9)
 	if err := rs.Check(); err != nil || rs.Digest() != sum {
 		t.Fatalf("a hold that is noted again changes the room: %v", err)
 	}

@@ -28,10 +28,9 @@ type TicketInfo struct {
 	State    TicketState
 	Lane     uint8
 	Wanted   Nights // the events that the entrant wants
-	Nights   Narrow // its Low
 	Entrant  [16]byte
 	Position uint32 // from 1, in the order of admissions among all lanes; 0: it does not wait
-	Place    uint32 // from 1, in its lane, by the draw or by arrival; it never changes; 0: not drawn yet
+	Ordinal  uint32 // from 1, in its lane, by the draw or by arrival; it never changes; 0: not drawn yet
 	Deadline int64  // when the admission or session ends, unix ms; 0: it has none
 	Possible bool   // one of those events has seats left
 	Over     bool   // the sales of all those events have ended
@@ -126,10 +125,10 @@ func (r *Room) newTicket(e *Entrant) (n uint32, t *ticket) {
 	}
 	p, i := r.ownPage(n)
 	t = &p.tickets[i]
-	*t = ticket{id: e.ID, slot: noSlot, lowNights: e.Wanted().Low, lane: e.Lane}
-	if e.Wanted().High != 0 {
-		p.setWanted(i, e.Wanted())
-		r.sum += e.Wanted().highSum(n)
+	*t = ticket{id: e.ID, slot: noSlot, lowNights: e.Wanted.Low, lane: e.Lane}
+	if e.Wanted.High != 0 {
+		p.setWanted(i, e.Wanted)
+		r.sum += e.Wanted.highSum(n)
 	}
 	if e.Request.Quantity() > 0 {
 		p.setRequest(i, &e.Request)
@@ -186,11 +185,11 @@ func (r *Room) Ticket(n uint32, now int64) (TicketInfo, bool) {
 	}
 	t := r.ticket(n)
 	nights := r.wanted(n)
-	info := TicketInfo{State: t.current(), Lane: t.lane, Wanted: nights, Nights: Narrow(nights.Low), Entrant: t.id, Possible: nights.within(r.eventsWithSeats(now)), Over: r.SalesOver(nights, now)}
+	info := TicketInfo{State: t.current(), Lane: t.lane, Wanted: nights, Entrant: t.id, Possible: nights.within(r.eventsWithSeats(now)), Over: r.SalesOver(nights, now)}
 	info.Request, info.Mailed = r.request(n), info.State.live() && r.Contact(n) != nil
 	info.Mark = r.mark(n)
 	if t.slot != noSlot {
-		info.Place = t.slot + 1
+		info.Ordinal = t.slot + 1
 	}
 	switch info.State {
 	case Waiting:

@@ -10,7 +10,7 @@ import (
 // Visit is Enter for a shop with its own inventory. Such a shop makes no claims, so it says itself who uses an admission, and that
 // the visitor is still there. Errors: those of Rooms.Enter, ErrInUse, ErrBadRequest.
 type Visit struct {
-	Pass
+	TicketRef
 	Event uint32
 	// Session is a hash of the shop's id for one browser; 0: the shop has named none. The first one binds the admission, and any other
 	// gets ErrInUse.
@@ -36,11 +36,11 @@ func (c *Visit) apply(rs *Rooms, now int64) Result {
 	if c.Idle < 0 || c.Idle > maxSpan {
 		return Result{Err: ErrBadRequest}
 	}
-	deadline, err := rs.Enter(now, c.Pass, c.Event)
+	deadline, err := rs.Enter(now, c.TicketRef, c.Event)
 	if err != nil {
 		return Result{Err: err}
 	}
-	r, a := rs.inside(c.Pass)
+	r, a := rs.inside(c.TicketRef)
 	if c.Session != 0 && a.session != 0 && c.Session != a.session {
 		return Result{Err: ErrInUse}
 	}

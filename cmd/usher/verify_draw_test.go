@@ -32,7 +32,7 @@ func madeDraw(t *testing.T, n int) (engine.Draw, string) {
 	var b strings.Builder
 	b.WriteString("entrant,tier,place\n")
 	for _, e := range list {
-		fmt.Fprintf(&b, "%x,%s,%d\n", e.ID, []string{"", "gold"}[e.Lane], e.Place)
+		fmt.Fprintf(&b, "%x,%s,%d\n", e.ID, []string{"", "gold"}[e.Lane], e.Ordinal)
 	}
 	return engine.Draw{
 		Done: true, Commitment: hex.EncodeToString(commitment[:]), Seed: hex.EncodeToString(seed[:]),

@@ -76,7 +76,7 @@ func TestSinceFollowsFieldsAndPrefixes(t *testing.T) {
 		{Envelope{Cmd: &shard.Claim{Holder: long, TTL: inventory.MaxTTL + 1}}, 8},
 		{Envelope{Cmd: &shard.Extend{TTL: inventory.MaxTTL + 1}}, 8},
 		{Envelope{Cmd: &shard.Decide{TTL: inventory.MaxTTL + 1}}, 8},
-		{Envelope{Cmd: &shard.Hold{Admitted: true}, Admission: waitroom.Pass{Ticket: 1}}, 3},
+		{Envelope{Cmd: &shard.Hold{Admitted: true}, Admission: waitroom.TicketRef{Ticket: 1}}, 3},
 		{Envelope{Cmd: &shard.Pay{}, FormerKey: &[16]byte{1}}, 7},
 		{Envelope{Cmd: &shard.Hold{}, FormerKey: &[16]byte{1}, Terms: reduced}, 8},
 		{Envelope{Cmd: &shard.CreateEvent{OffsaleAt: 1}}, 6},

@@ -48,8 +48,8 @@ func everyCommand() []Envelope {
 	ruled.Rules = inventory.Rules{PerHolder: 8, Orphans: seating.OrphansAvoid, Gated: true}
 	until := ruled
 	until.OffsaleAt = 1_800_000_000_000
-	asking := waitroom.Entrant{ID: [16]byte{2}, Lane: 4, Nights: 0x00210005, Request: waitroom.PackedRequest{1, 2, 9: 3}}
-	wide := waitroom.Entrant{Nights: 15 << 16, HighNights: 1<<63 | 3, Request: asking.Request}
+	asking := waitroom.Entrant{ID: [16]byte{2}, Lane: 4, Wanted: waitroom.Nights{Low: 0x00210005}, Request: waitroom.PackedRequest{1, 2, 9: 3}}
+	wide := waitroom.Entrant{Wanted: waitroom.Nights{Low: 15 << 16, High: 1<<63 | 3}, Request: asking.Request}
 	footprint := directory.EventFootprint{ID: "a:1", Placement: [16]byte{1}, Footprint: directory.Footprint{
 		Version: 2, Seats: 3, Settings: 4, Charts: []directory.ChartUse{{ChartID: "a", Sum: [32]byte{5}, Plan: [32]byte{6}, Changed: true}}, Archived: true,
 	}}
@@ -98,13 +98,13 @@ func everyCommand() []Envelope {
 				Tiers: []waitroom.Tier{{Name: "fans", General: 9, Lane: 10}, {Name: "members", General: 11, Lane: 12}},
 			},
 		}},
-		{Cmd: &waitroom.Join{Room: 1, Entrants: []waitroom.Entrant{{ID: [16]byte{2, 15: 3}, Lane: 4, Nights: 0x00210005}, {ID: [16]byte{6}}}}},
+		{Cmd: &waitroom.Join{Room: 1, Entrants: []waitroom.Entrant{{ID: [16]byte{2, 15: 3}, Lane: 4, Wanted: waitroom.Nights{Low: 0x00210005}}, {ID: [16]byte{6}}}}},
 		{Cmd: &waitroom.Leave{Room: 1, Ticket: 2}},
-		{Cmd: &waitroom.Enter{Pass: waitroom.Pass{Room: 1, Ticket: 2}, Event: 3}},
+		{Cmd: &waitroom.Enter{TicketRef: waitroom.TicketRef{Room: 1, Ticket: 2}, Event: 3}},
 		{Cmd: &waitroom.Set{Room: 1, Mask: 31, MaxActive: 2, NewPerMinute: 3, Pace: 4, State: waitroom.Draining, Reason: "a storm"}},
 		{Cmd: &waitroom.Admit{Limit: 4096}},
-		{Cmd: &shard.Hold{Event: 1, Seats: []uint32{3}, TTL: 1000, Holder: []byte("b"), Admitted: true, Key: key}, Admission: waitroom.Pass{Room: 1, Ticket: 2}},
-		{Cmd: &shard.Claim{Items: []inventory.Item{{Event: 1, Seats: []uint32{2}}}, Admitted: true, TTL: 1000, Holder: []byte("b")}, Admission: waitroom.Pass{Ticket: 1}},
+		{Cmd: &shard.Hold{Event: 1, Seats: []uint32{3}, TTL: 1000, Holder: []byte("b"), Admitted: true, Key: key}, Admission: waitroom.TicketRef{Room: 1, Ticket: 2}},
+		{Cmd: &shard.Claim{Items: []inventory.Item{{Event: 1, Seats: []uint32{2}}}, Admitted: true, TTL: 1000, Holder: []byte("b")}, Admission: waitroom.TicketRef{Ticket: 1}},
 		{Cmd: &shard.Pay{
 			Event: 1, Hold: 2, Token: 1 << 40, Amount: 9000, Currency: [3]byte{'E', 'U', 'R'}, Parts: []int64{8999, 1}, Method: []byte("sandbox"),
 			Options: []byte(`{"card":"4242"}`), Grace: 30_000, Key: key,
@@ -126,16 +126,16 @@ func everyCommand() []Envelope {
 		{Cmd: &waitroom.OpenRoom{ID: "event/a", Config: waitroom.Config{MaxActive: 5, NewPerMinute: 6, FirstUse: 7, Session: 8, Invited: true}}},
 		{Cmd: &waitroom.Invite{Room: 1, List: []waitroom.Invitation{{Code: "ACDE-FGHJ-KMNP", Seats: 4}, {Code: "season 17"}}}},
 		{Cmd: &waitroom.Withdraw{Room: 1, Code: "season 17"}},
-		{Cmd: &waitroom.JoinInvited{Room: 1, Guests: []waitroom.Guest{
-			{Entrant: waitroom.Entrant{ID: [16]byte{2}, Lane: 4, Nights: 0x00210005}, Code: "season17", Holder: "ada"},
-			{Entrant: waitroom.Entrant{ID: [16]byte{3}}, Code: "ACDEFGHJKMNP", Holder: strings.Repeat("x", waitroom.MaxGuest)},
+		{Cmd: &waitroom.JoinInvited{Room: 1, Invitees: []waitroom.Invitee{
+			{Entrant: waitroom.Entrant{ID: [16]byte{2}, Lane: 4, Wanted: waitroom.Nights{Low: 0x00210005}}, Code: "season17", Holder: "ada"},
+			{Entrant: waitroom.Entrant{ID: [16]byte{3}}, Code: "ACDEFGHJKMNP", Holder: strings.Repeat("x", waitroom.MaxHolder)},
 		}}},
 		{Cmd: &shard.Hold{Event: 1, Seats: []uint32{3}, TTL: 1000, Holder: []byte("b"), Key: key}, FormerKey: &[16]byte{9}},
-		{Cmd: &shard.Hold{Event: 1, Seats: []uint32{3}, TTL: 1000, Holder: []byte("b"), Admitted: true, Key: key}, Admission: waitroom.Pass{Room: 1, Ticket: 2}, FormerKey: &[16]byte{9}},
+		{Cmd: &shard.Hold{Event: 1, Seats: []uint32{3}, TTL: 1000, Holder: []byte("b"), Admitted: true, Key: key}, Admission: waitroom.TicketRef{Room: 1, Ticket: 2}, FormerKey: &[16]byte{9}},
 		{Cmd: &shard.Pay{Event: 1, Hold: 2, Method: []byte("sandbox"), Parts: []int64{0}, Options: []byte("{}"), Key: key}, FormerKey: &[16]byte{9}},
 		{Cmd: &boxoffice.Step{Limit: 9}},
 		{Cmd: &shard.Hold{Event: 1, Seats: []uint32{3}, TTL: 1000, Holder: []byte("b"), Key: key}, Terms: reduced, FormerKey: &[16]byte{9}},
-		{Cmd: &shard.Hold{Event: 1, Seats: []uint32{3}, TTL: 1000, Holder: []byte("b"), Admitted: true}, Terms: reduced, Admission: waitroom.Pass{Room: 1, Ticket: 2}},
+		{Cmd: &shard.Hold{Event: 1, Seats: []uint32{3}, TTL: 1000, Holder: []byte("b"), Admitted: true}, Terms: reduced, Admission: waitroom.TicketRef{Room: 1, Ticket: 2}},
 		{Cmd: &shard.CreateEvent{ID: "a", Meta: []byte("{}"), Channels: inventory.ChannelChanges{
 			{Name: "fans", Hash: [16]byte{7}, SetSeats: true, Seats: inventory.RunsOf([]uint32{3, 4, 9}), IfFree: inventory.SeatRuns{{First: 200, Count: 300}}},
 		}}},
@@ -204,26 +204,26 @@ func everyCommand() []Envelope {
 		{Cmd: &directory.PutStaffLink{Session: directory.Session{ID: "ses_a", Name: "ada", Role: "door", Venues: []string{"o2"}, Subject: "stf_a", Link: true, Expires: 1}, Revision: 2}},
 		{Cmd: &directory.PutErasure{ID: [16]byte{1}, Kind: directory.OfEmail, Subject: [16]byte{2}, Guest: [32]byte{3}, Venues: directory.Scope{"a"}, Until: []int64{4}}},
 		{Cmd: &waitroom.AllowRequests{Room: 1, Names: waitroom.Names{Categories: []uint64{2, 1 << 63}, Types: []uint64{3}}}},
-		{Cmd: &waitroom.SetRequest{Pass: waitroom.Pass{Room: 1, Ticket: 2}, Request: asking.Request}},
-		{Cmd: &waitroom.SetContact{Pass: waitroom.Pass{Room: 1, Ticket: 2}, Contact: waitroom.Contact{Holder: "ada", Email: "a@example.org", Language: "de"}}},
+		{Cmd: &waitroom.SetRequest{TicketRef: waitroom.TicketRef{Room: 1, Ticket: 2}, Request: asking.Request}},
+		{Cmd: &waitroom.SetContact{TicketRef: waitroom.TicketRef{Room: 1, Ticket: 2}, Contact: waitroom.Contact{Holder: "ada", Email: "a@example.org", Language: "de"}}},
 		{Cmd: &waitroom.OpenChannel{Event: 1, Channel: "fans"}},
 		{Cmd: &waitroom.Join{Room: 1, Requests: true, Entrants: []waitroom.Entrant{asking, {ID: [16]byte{6}}}}},
-		{Cmd: &waitroom.JoinInvited{Room: 1, Requests: true, Guests: []waitroom.Guest{{Entrant: asking, Code: "season17", Holder: "ada"}}}},
+		{Cmd: &waitroom.JoinInvited{Room: 1, Requests: true, Invitees: []waitroom.Invitee{{Entrant: asking, Code: "season17", Holder: "ada"}}}},
 		{Cmd: &group.Accept{Event: 1, Hold: 2, Holder: []byte("ada")}},
 		{Cmd: &group.IndexHolders{Room: 1}},
 		{Cmd: &shard.Claim{Items: []inventory.Item{{Event: 1, Seats: []uint32{3}}}, TTL: 1000, Holder: []byte("b"), ByLine: true}},
 		{Cmd: &shard.CreateEvent{ID: "a", Meta: []byte("{}"), Limits: inventory.HoldLimits{Offers: &inventory.OfferRules{HoldSeconds: 1}}}},
 		{Cmd: &waitroom.Join{Room: 1, Wide: true, Entrants: []waitroom.Entrant{wide}}},
-		{Cmd: &waitroom.JoinInvited{Room: 1, Wide: true, Guests: []waitroom.Guest{{Entrant: wide, Code: "season17", Holder: "ada"}}}},
+		{Cmd: &waitroom.JoinInvited{Room: 1, Wide: true, Invitees: []waitroom.Invitee{{Entrant: wide, Code: "season17", Holder: "ada"}}}},
 		{Cmd: &directory.Isolate{}},
 		{Cmd: &shard.Hold{Event: 1, Seats: []uint32{3}, TTL: 1000, Holder: []byte("b"), Buyer: true, Mark: marked.Mark, Key: key}},
 		{Cmd: &shard.Claim{Items: []inventory.Item{{Event: 1, Seats: []uint32{3}}}, TTL: 1000, Holder: []byte("b"), Buyer: true, Mark: marked.Mark}},
 		{Cmd: &shard.CreateEvent{ID: "a", Meta: []byte("{}"), Limits: inventory.HoldLimits{Guests: network.Rules{Percent: 7, NoAnonymous: true}}}},
 		{Cmd: &waitroom.Join{Room: 1, Marked: true, Entrants: []waitroom.Entrant{marked, {ID: [16]byte{6}}}}},
-		{Cmd: &waitroom.JoinInvited{Room: 1, Marked: true, Wide: true, Guests: []waitroom.Guest{{Entrant: marked, Code: "season17", Holder: "ada"}}}},
+		{Cmd: &waitroom.JoinInvited{Room: 1, Marked: true, Wide: true, Invitees: []waitroom.Invitee{{Entrant: marked, Code: "season17", Holder: "ada"}}}},
 		{Cmd: &shard.CancelSeats{Event: 1, Booking: 2, Keep: 3, KeepByNight: []int64{1, 0, 2}, Key: key}},
 		{Cmd: &waitroom.OpenRoom{ID: "a", Event: 1, Config: waitroom.Config{Standalone: true, PerHolder: 2, Guarantee: true}}},
-		{Cmd: &waitroom.Visit{Pass: waitroom.Pass{Room: 1, Ticket: 2}, Event: 3, Session: 4, Idle: 5}},
+		{Cmd: &waitroom.Visit{TicketRef: waitroom.TicketRef{Room: 1, Ticket: 2}, Event: 3, Session: 4, Idle: 5}},
 		{Cmd: &boxoffice.ChangeEvent{Event: 1, Room: &boxoffice.RoomChange{
 			Open: []byte("a"), Others: []boxoffice.RoomEvent{{Event: 2, IfVersion: 3, From: 4, To: 5, PerHolder: 6}}, Text: []byte("b"),
 		}}},
@@ -369,7 +369,7 @@ func FuzzEntry(f *testing.F) {
 func TestJoinsAreRead(t *testing.T) {
 	full := Envelope{Cmd: &waitroom.Join{Room: 1, Entrants: make([]waitroom.Entrant, waitroom.MaxJoin)}}
 	for i := range full.Cmd.(*waitroom.Join).Entrants {
-		full.Cmd.(*waitroom.Join).Entrants[i] = waitroom.Entrant{ID: [16]byte{byte(i), byte(i >> 8)}, Lane: byte(i % 5), Nights: waitroom.Narrow(i)}
+		full.Cmd.(*waitroom.Join).Entrants[i] = waitroom.Entrant{ID: [16]byte{byte(i), byte(i >> 8)}, Lane: byte(i % 5), Wanted: waitroom.Nights{Low: uint32(i)}}
 	}
 	small := Envelope{Cmd: &waitroom.Join{Entrants: []waitroom.Entrant{{ID: [16]byte{1}}, {ID: [16]byte{2}}}}}
 	raw := entryOf(full, small, full)
@@ -407,8 +407,8 @@ func TestJoinsAreRead(t *testing.T) {
 // TestPassIsOneCommands checks that an admission does not stay in a reused Command when the next command is decoded
 // into it.
 func TestPassIsOneCommands(t *testing.T) {
-	hold := Envelope{Cmd: &shard.Hold{Seats: []uint32{2}, Holder: []byte("ann"), Admitted: true}, Admission: waitroom.Pass{Ticket: 1}}
-	claim := Envelope{Cmd: &shard.Claim{Items: []inventory.Item{{Seats: []uint32{3}}}, Admitted: true}, Admission: waitroom.Pass{Ticket: 2}}
+	hold := Envelope{Cmd: &shard.Hold{Seats: []uint32{2}, Holder: []byte("ann"), Admitted: true}, Admission: waitroom.TicketRef{Ticket: 1}}
+	claim := Envelope{Cmd: &shard.Claim{Items: []inventory.Item{{Seats: []uint32{3}}}, Admitted: true}, Admission: waitroom.TicketRef{Ticket: 2}}
 	bare := Envelope{Cmd: hold.Cmd}
 	var r Reader
 	var c Buffer
@@ -421,10 +421,10 @@ func TestPassIsOneCommands(t *testing.T) {
 		}
 	}
 	for _, bad := range [][]byte{
-		AppendCommand(appendAdmission(nil, &Envelope{Admission: waitroom.Pass{Ticket: 1}}), &hold),   // twice
-		append([]byte{opcode.PrefixAdmission, 0, 0, 0, 0, 0, 0, 0, 0}, AppendCommand(nil, &bare)...), // of zeros
-		AppendCommand(appendAdmission(nil, &Envelope{Admission: waitroom.Pass{Ticket: 1}}), &Envelope{Cmd: &shard.Tick{}}),
-		AppendCommand(appendAdmission(nil, &Envelope{Admission: waitroom.Pass{Ticket: 1}}), &Envelope{Cmd: &shard.Hold{}}),
+		AppendCommand(appendAdmission(nil, &Envelope{Admission: waitroom.TicketRef{Ticket: 1}}), &hold), // twice
+		append([]byte{opcode.PrefixAdmission, 0, 0, 0, 0, 0, 0, 0, 0}, AppendCommand(nil, &bare)...),    // of zeros
+		AppendCommand(appendAdmission(nil, &Envelope{Admission: waitroom.TicketRef{Ticket: 1}}), &Envelope{Cmd: &shard.Tick{}}),
+		AppendCommand(appendAdmission(nil, &Envelope{Admission: waitroom.TicketRef{Ticket: 1}}), &Envelope{Cmd: &shard.Hold{}}),
 	} {
 		raw := End(append(Begin(nil), bad...), Head{Count: 1})
 		if _, err := readEntry(raw); !errors.Is(err, wire.ErrBadEntry) {
@@ -436,12 +436,12 @@ func TestPassIsOneCommands(t *testing.T) {
 // TestLongestInvitedJoins checks that commands about invitations stay within MaxCommand with the longest texts, and
 // that longer lists may not be proposed.
 func TestLongestInvitedJoins(t *testing.T) {
-	guest := waitroom.Guest{Code: strings.Repeat("c", waitroom.MaxCode), Holder: strings.Repeat("h", waitroom.MaxGuest)}
+	guest := waitroom.Invitee{Code: strings.Repeat("c", waitroom.MaxCode), Holder: strings.Repeat("h", waitroom.MaxHolder)}
 	joins := Envelope{Cmd: &waitroom.JoinInvited{}}
 	for fits(&joins) {
-		joins.Cmd.(*waitroom.JoinInvited).Guests = append(joins.Cmd.(*waitroom.JoinInvited).Guests, guest)
+		joins.Cmd.(*waitroom.JoinInvited).Invitees = append(joins.Cmd.(*waitroom.JoinInvited).Invitees, guest)
 	}
-	joins.Cmd.(*waitroom.JoinInvited).Guests = joins.Cmd.(*waitroom.JoinInvited).Guests[1:]
+	joins.Cmd.(*waitroom.JoinInvited).Invitees = joins.Cmd.(*waitroom.JoinInvited).Invitees[1:]
 	invites := Envelope{Cmd: &waitroom.Invite{}}
 	for range waitroom.MaxInvite {
 		invites.Cmd.(*waitroom.Invite).List = append(invites.Cmd.(*waitroom.Invite).List, waitroom.Invitation{Code: guest.Code, Seats: waitroom.MaxSeats})
@@ -498,7 +498,7 @@ func TestFormerKeyIsOneCommands(t *testing.T) {
 		AppendCommand(bytes.Clone(prefix), &Envelope{Cmd: &shard.Tick{}}),
 		AppendCommand(bytes.Clone(prefix), &Envelope{Cmd: &shard.Hold{}}),
 		AppendCommand(bytes.Clone(prefix), &Envelope{Cmd: &shard.Claim{}}),
-		appendKeys(appendAdmission(nil, &Envelope{Admission: waitroom.Pass{Ticket: 1}}), &repeated),
+		appendKeys(appendAdmission(nil, &Envelope{Admission: waitroom.TicketRef{Ticket: 1}}), &repeated),
 	} {
 		raw := End(append(Begin(nil), bad...), Head{Count: 1})
 		if _, err := readEntry(raw); !errors.Is(err, wire.ErrBadEntry) {

@@ -153,7 +153,7 @@ func (r *Reader) prefixes(e *Envelope, claim *claimMemory) (number uint8) {
 		e.FormerKey = nil
 		e.Terms = nil
 	}
-	e.Admission = waitroom.Pass{}
+	e.Admission = waitroom.TicketRef{}
 	e.APIKey = 0
 	number = r.U8()
 	if number == opcode.PrefixAPIKey {
@@ -176,7 +176,7 @@ func (r *Reader) prefixes(e *Envelope, claim *claimMemory) (number uint8) {
 		number = r.U8()
 	}
 	if number == opcode.PrefixAdmission {
-		e.Admission, number = waitroom.Pass{Room: r.U32(), Ticket: r.U32()}, r.U8()
+		e.Admission, number = waitroom.TicketRef{Room: r.U32(), Ticket: r.U32()}, r.U8()
 		if !e.HasAdmission() || number != opHoldFlags && !isClaimOp(number) {
 			r.Fail("the admission is all zeros, or command %d cannot have one", number)
 		}

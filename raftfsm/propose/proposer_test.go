@@ -460,9 +460,9 @@ func TestProposeRefusesWhatDoesNotFit(t *testing.T) {
 		"ended by nobody":       {Cmd: &shard.EndPayment{Reason: []byte("so")}},
 		"nobody refuses":        {Cmd: &shard.SetAside{Seq: 1, Step: shard.AsideSet}},
 		"aside in no step":      {Cmd: &shard.SetAside{Subscriber: [16]byte{1}, Seq: 1}},
-		"a pass and no word":    {Cmd: &shard.Hold{Lease: true}, Admission: waitroom.Pass{Ticket: 1}},
-		"a pass in short":       {Cmd: &shard.Hold{}, Admission: waitroom.Pass{Ticket: 1}},
-		"a pass to book":        {Cmd: &shard.Book{}, Admission: waitroom.Pass{Room: 1}},
+		"a pass and no word":    {Cmd: &shard.Hold{Lease: true}, Admission: waitroom.TicketRef{Ticket: 1}},
+		"a pass in short":       {Cmd: &shard.Hold{}, Admission: waitroom.TicketRef{Ticket: 1}},
+		"a pass to book":        {Cmd: &shard.Book{}, Admission: waitroom.TicketRef{Room: 1}},
 		"no command":            {},
 		"only for snapshots":    {Cmd: &directory.AuditChunk{}},
 	} {
@@ -564,9 +564,9 @@ func TestLargestEntry(t *testing.T) {
 // TestFreedRequestHasNoAdmission checks that a request from the pool has no admission of an earlier caller.
 func TestFreedRequestHasNoAdmission(t *testing.T) {
 	q := NewRequest()
-	q.Envelope = command.Envelope{Cmd: &shard.Hold{Seats: []uint32{2}, Admitted: true}, Admission: waitroom.Pass{Ticket: 1}}
+	q.Envelope = command.Envelope{Cmd: &shard.Hold{Seats: []uint32{2}, Admitted: true}, Admission: waitroom.TicketRef{Ticket: 1}}
 	q.Free()
-	if q.Admission != (waitroom.Pass{}) {
+	if q.Admission != (waitroom.TicketRef{}) {
 		t.Error("a request that was given back keeps its admission")
 	}
 }

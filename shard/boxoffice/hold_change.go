@@ -37,7 +37,7 @@ type ChangeHold struct {
 	Terms   EventTerms
 	Buyer   bool // as in shard.Hold
 	Long    bool // the caller may hold seats for longer than inventory.MaxTTL
-	// Admitted is as in shard.Hold, and needed only if seats are added. Room and Ticket are the admission's waitroom.Pass, if an
+	// Admitted is as in shard.Hold, and needed only if seats are added. Room and Ticket are the admission's waitroom.TicketRef, if an
 	// event's own waiting room has given it.
 	Admitted     bool
 	Room, Ticket uint32

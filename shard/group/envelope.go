@@ -14,7 +14,7 @@ import (
 type Envelope struct {
 	Cmd opcode.Command
 	// Admission is the one that a claim with Admitted presents. The zero value means none.
-	Admission waitroom.Pass
+	Admission waitroom.TicketRef
 	// FormerKey is the hash of the idempotency key under which the same request may have been made before. It then gets its
 	// first result. nil: none.
 	FormerKey *[16]byte
@@ -50,7 +50,7 @@ func (e *Envelope) Since() uint32 {
 }
 
 // HasAdmission reports whether the command presents an admission.
-func (e *Envelope) HasAdmission() bool { return e.Admission != waitroom.Pass{} }
+func (e *Envelope) HasAdmission() bool { return e.Admission != waitroom.TicketRef{} }
 
 // RequestKey returns the command's idempotency key, and the event that remembers the result. The key is nil for commands
 // that cannot have a former key.

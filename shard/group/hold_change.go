@@ -8,7 +8,7 @@ import (
 
 // changeHold checks the admission that a change presents, as for a claim, and keeps the new hold in its session.
 func (g *Group) changeHold(now int64, c *boxoffice.ChangeHold, out *shard.Result) {
-	if event, pass := c.Terms.Event, passOf(c); pass != (waitroom.Pass{}) && !g.State.Replay(now, event, &c.Key, out) {
+	if event, pass := c.Terms.Event, passOf(c); pass != (waitroom.TicketRef{}) && !g.State.Replay(now, event, &c.Key, out) {
 		if !g.enterToChange(now, c, out) {
 			return
 		}
@@ -27,7 +27,7 @@ func (g *Group) changeHold(now int64, c *boxoffice.ChangeHold, out *shard.Result
 func (g *Group) changePackageHold(now int64, c *boxoffice.ChangePackageHold, out *shard.Result) {
 	retry := g.State.Replay(now, c.Event, &c.Key, out)
 	for i := range c.Nights {
-		if night := &c.Nights[i]; !retry && passOf(night) != (waitroom.Pass{}) && !g.enterToChange(now, night, out) {
+		if night := &c.Nights[i]; !retry && passOf(night) != (waitroom.TicketRef{}) && !g.enterToChange(now, night, out) {
 			return
 		}
 	}
@@ -39,8 +39,8 @@ func (g *Group) changePackageHold(now int64, c *boxoffice.ChangePackageHold, out
 	}
 }
 
-func passOf(c *boxoffice.ChangeHold) waitroom.Pass {
-	return waitroom.Pass{Room: c.Room, Ticket: c.Ticket}
+func passOf(c *boxoffice.ChangeHold) waitroom.TicketRef {
+	return waitroom.TicketRef{Room: c.Room, Ticket: c.Ticket}
 }
 
 // enterToChange is enter for a change of a hold.
@@ -56,7 +56,7 @@ func (g *Group) noteChanged(c *boxoffice.ChangeHold) {
 	event := c.Terms.Event
 	next := g.Office.ReplacedBy(c.Terms.Event, c.Hold)
 	g.Rooms.NoteReplacement(event, c.Hold, next)
-	if passOf(c) != (waitroom.Pass{}) {
+	if passOf(c) != (waitroom.TicketRef{}) {
 		g.Rooms.NoteHold(passOf(c), event, next)
 	}
 }

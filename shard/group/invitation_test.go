@@ -26,7 +26,7 @@ func newInvitedMachine(t *testing.T) *world {
 	}
 	m.ok(group.Envelope{Cmd: &waitroom.Invite{Room: 1, List: []waitroom.Invitation{{Code: "three", Seats: 3}}}})
 	ann := commandtest.Join(1).Cmd.(*waitroom.Join).Entrants[0]
-	res := m.ok(group.Envelope{Cmd: &waitroom.JoinInvited{Room: 1, Guests: []waitroom.Guest{{Entrant: ann, Code: "THREE", Holder: "ann"}}}})
+	res := m.ok(group.Envelope{Cmd: &waitroom.JoinInvited{Room: 1, Invitees: []waitroom.Invitee{{Entrant: ann, Code: "THREE", Holder: "ann"}}}})
 	if len(res.Joined) != 1 || res.Joined[0].Ticket != 1 {
 		t.Fatalf("%+v", res.Joined)
 	}

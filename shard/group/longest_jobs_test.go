@@ -161,13 +161,13 @@ var jobs = map[string]func(r *run, n int){
 		r.create(hall(50), 1)
 		r.queue(0, waitroom.Config{Invited: true}, 0)
 		r.begin()
-		for part := range slices.Chunk(seats(0, n/2), waitroom.MaxGuests) {
+		for part := range slices.Chunk(seats(0, n/2), waitroom.MaxInvitees) {
 			invite := new(waitroom.Invite)
 			join := new(waitroom.JoinInvited)
 			for _, i := range part {
 				code := fmt.Sprint("code-", i)
 				invite.List = append(invite.List, waitroom.Invitation{Code: code})
-				join.Guests = append(join.Guests, waitroom.Guest{Entrant: entrant(int(i)), Code: code, Holder: code})
+				join.Invitees = append(join.Invitees, waitroom.Invitee{Entrant: entrant(int(i)), Code: code, Holder: code})
 			}
 			r.must(invite)
 			r.must(join)

@@ -234,7 +234,7 @@ func (g *Group) checkOffers() (err error) {
 			continue
 		}
 		g.Rooms.Room(no).EachAdmission(func(ticket uint32, _ int64, _ bool) {
-			o, pending := g.Rooms.PendingOffer(waitroom.Pass{Room: no, Ticket: ticket})
+			o, pending := g.Rooms.PendingOffer(waitroom.TicketRef{Room: no, Ticket: ticket})
 			hold := [2]uint32{o.Event, o.Hold}
 			if int(o.Event) >= g.State.Events() || offered[hold] {
 				err = fmt.Errorf("ticket %d of room %d has the offer %+v", ticket, no, o)

@@ -66,7 +66,7 @@ func TestAdmitDoesNotWaitForTheWaitingListsStep(t *testing.T) {
 	for range 5 {
 		r.must(&waitroom.Admit{Limit: stepLimit, Shared: true})
 	}
-	if o, _ := r.Rooms.PendingOffer(waitroom.Pass{Ticket: 1}); o.Hold != 3001 {
+	if o, _ := r.Rooms.PendingOffer(waitroom.TicketRef{Ticket: 1}); o.Hold != 3001 {
 		t.Errorf("the request has got %+v", o)
 	}
 }
@@ -92,7 +92,7 @@ func TestOfferAcceptedAtTheLastMomentCanBePaid(t *testing.T) {
 func TestEndedEventsForgetTheirAdmissions(t *testing.T) {
 	for _, end := range []opcode.Command{&boxoffice.CancelEvent{}, &boxoffice.DeleteEvent{ID: "event 0"}} {
 		r := ballot(t)
-		r.must(&waitroom.SetContact{Pass: waitroom.Pass{Ticket: 1}, Contact: waitroom.Contact{Email: "a@example.org"}})
+		r.must(&waitroom.SetContact{TicketRef: waitroom.TicketRef{Ticket: 1}, Contact: waitroom.Contact{Email: "a@example.org"}})
 		r.must(&shard.Release{Hold: 1})
 		r = r.restored()
 		news := r.State.Feed(0, 1, nil)[0]
@@ -106,7 +106,7 @@ func TestEndedEventsForgetTheirAdmissions(t *testing.T) {
 func TestCheckComparesPendingHoldsWithAdmissions(t *testing.T) {
 	for name, corrupt := range map[string]func(*run){
 		"a hold without an admission": func(r *run) { r.State.Own(0).MarkPending(r.hold(0, []uint32{40})) },
-		"only the room has accepted":  func(r *run) { r.Rooms.SettleOffer(waitroom.Pass{Ticket: 1}, 0, 0) },
+		"only the room has accepted":  func(r *run) { r.Rooms.SettleOffer(waitroom.TicketRef{Ticket: 1}, 0, 0) },
 		"only the event has accepted": func(r *run) { _ = r.State.Accept(r.now, 0, 1, []byte("0"), new(inventory.Outcome)) },
 	} {
 		r := ballot(t)
@@ -119,8 +119,8 @@ func TestCheckComparesPendingHoldsWithAdmissions(t *testing.T) {
 
 func TestClaimWithoutItemsAcceptsNothing(t *testing.T) {
 	r := ballot(t)
-	pass := waitroom.Pass{Ticket: 1}
-	r.must(&waitroom.Enter{Pass: pass})
+	pass := waitroom.TicketRef{Ticket: 1}
+	r.must(&waitroom.Enter{TicketRef: pass})
 	var out group.Result
 	r.Apply(r.Advance(r.now+1000), &group.Envelope{Cmd: &shard.Claim{Admitted: true, Holder: []byte("0")}, Admission: pass}, &out)
 	if out.Err != inventory.ErrBadRequest {
@@ -182,13 +182,13 @@ func (r *run) randomCommand(rng *rand.Rand) *group.Envelope {
 	who := rng.IntN(6)
 	event := uint32(rng.IntN(min(r.State.Events(), 3)))
 	holder := fmt.Append(nil, who)
-	pass := waitroom.Pass{Room: uint32(rng.IntN(r.Rooms.Len()))}
+	pass := waitroom.TicketRef{Room: uint32(rng.IntN(r.Rooms.Len()))}
 	entrant := asker(who, ranked(1+rng.IntN(4), rng.IntN(6)))
 	if rng.IntN(2) == 0 {
 		entrant.Request[rng.IntN(len(entrant.Request))] = byte(rng.Uint32())
 	}
 	wanted, _ := waitroom.Prefer(rng.Perm(min(r.State.Events(), 3))[rng.IntN(2):]...)
-	entrant = entrant.Wanting(wanted)
+	entrant.Wanted = wanted
 	pass.Ticket, _ = r.Rooms.Room(pass.Room).Find(entrant.ID)
 	ticket, _ := r.Rooms.Room(pass.Room).Ticket(pass.Ticket, r.now)
 	o := ticket.Offer
@@ -198,11 +198,11 @@ func (r *run) randomCommand(rng *rand.Rand) *group.Envelope {
 	commands := []opcode.Command{
 		join, join, join, join,
 		&waitroom.AllowRequests{Room: pass.Room, Names: names},
-		&waitroom.SetRequest{Pass: pass, Request: entrant.Request},
-		&waitroom.SetContact{Pass: pass, Contact: waitroom.Contact{Email: "a@example.org"}},
+		&waitroom.SetRequest{TicketRef: pass, Request: entrant.Request},
+		&waitroom.SetContact{TicketRef: pass, Contact: waitroom.Contact{Email: "a@example.org"}},
 		&waitroom.Set{Room: pass.Room, Mask: waitroom.SetMaxActive, MaxActive: uint32(1 + who)},
 		&waitroom.Leave{Room: pass.Room, Ticket: pass.Ticket},
-		&waitroom.Enter{Pass: pass, Event: event},
+		&waitroom.Enter{TicketRef: pass, Event: event},
 		&waitroom.Admit{Limit: 2, Shared: true},
 		&group.Accept{Event: o.Event, Hold: o.Hold, Holder: holder},
 		&shard.Claim{Items: best(1, 3).Items, TTL: hour, Holder: holder, Admitted: true, ByLine: pass.Room > 0},

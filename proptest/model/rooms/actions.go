@@ -70,12 +70,12 @@ func (x *Run) entrant(m *Model) waitroom.Entrant {
 		}
 	}
 	wanted, _ := waitroom.Prefer(nights...)
-	e = e.Wanting(wanted)
+	e.Wanted = wanted
 	if property.OneIn(x.Dice, 30) {
 		if bit := x.Roll(96); bit < 32 {
-			e.Nights ^= 1 << bit
+			e.Wanted.Low ^= 1 << bit
 		} else {
-			e.HighNights ^= 1 << (bit - 32)
+			e.Wanted.High ^= 1 << (bit - 32)
 		}
 	}
 	return e

@@ -57,7 +57,7 @@ func (x *Run) joinGuests(no uint32, m *Model, n int) error {
 		if x.Roll(3) > 0 {
 			code = fmt.Sprintf("guest%02d", who%codes)
 		}
-		c.Guests = append(c.Guests, waitroom.Guest{Entrant: e, Code: code, Holder: holderName(who)})
+		c.Invitees = append(c.Invitees, waitroom.Invitee{Entrant: e, Code: code, Holder: holderName(who)})
 	}
 	type result struct {
 		list []waitroom.Joined
@@ -66,10 +66,10 @@ func (x *Run) joinGuests(no uint32, m *Model, n int) error {
 	a, b := both(x, func(rs *waitroom.Rooms) result { list, err := rs.JoinInvited(x.now, c); return result{list, err} })
 	want := result{err: waitroom.ErrUnknownRoom}
 	if m != nil {
-		want.list, want.err = m.JoinInvited(x.now, c.Guests)
+		want.list, want.err = m.JoinInvited(x.now, c.Invitees)
 	}
 	if a.err != want.err || b.err != want.err || !slices.Equal(a.list, want.list) || !slices.Equal(b.list, want.list) {
-		return fmt.Errorf("joining as %v\nreturned %v\nreplica  %v\nmodel    %v", c.Guests, a, b, want)
+		return fmt.Errorf("joining as %v\nreturned %v\nreplica  %v\nmodel    %v", c.Invitees, a, b, want)
 	}
 	return nil
 }

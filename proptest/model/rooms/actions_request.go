@@ -52,13 +52,13 @@ func (x *Run) request(m *Model) waitroom.PackedRequest {
 
 func (x *Run) setRequest() error {
 	no, m := x.room()
-	c := &waitroom.SetRequest{Pass: waitroom.Pass{Room: no, Ticket: x.ticket(m, waitroom.InLobby, waitroom.Waiting)}, Request: x.request(m)}
+	c := &waitroom.SetRequest{TicketRef: waitroom.TicketRef{Room: no, Ticket: x.ticket(m, waitroom.InLobby, waitroom.Waiting)}, Request: x.request(m)}
 	return x.apply(c, m, func() error { return m.SetRequest(c.Ticket, x.packed[c.Request]) })
 }
 
 func (x *Run) setContact() error {
 	no, m := x.room()
-	c := &waitroom.SetContact{Pass: waitroom.Pass{Room: no, Ticket: x.ticket(m, waitroom.InLobby, waitroom.Waiting, waitroom.Admitted)}}
+	c := &waitroom.SetContact{TicketRef: waitroom.TicketRef{Room: no, Ticket: x.ticket(m, waitroom.InLobby, waitroom.Waiting, waitroom.Admitted)}}
 	c.Contact.Email = property.Pick(x.Dice, "a@example.com", "b@example.com", "")
 	return x.apply(c, m, func() error { return m.SetContact(c.Ticket, c.Contact.Email != "") })
 }
@@ -83,11 +83,11 @@ func (x *Run) useOffer() error {
 		x.seen["offer replaced"]++
 		return nil
 	}
-	pass := waitroom.Pass{Room: m.No, Ticket: t.No}
+	pass := waitroom.TicketRef{Room: m.No, Ticket: t.No}
 	until := t.Deadline
 	miss := property.Pick(x.Dice, 0, 0, 0, waitroom.MissLimit)
 	if property.OneIn(x.Dice, 4) { // a gate has let the buyer into the shop
-		if err := x.applyVisit(m, &waitroom.Visit{Pass: pass, Event: h.Event, Idle: 300}); err != nil {
+		if err := x.applyVisit(m, &waitroom.Visit{TicketRef: pass, Event: h.Event, Idle: 300}); err != nil {
 			return err
 		}
 	}

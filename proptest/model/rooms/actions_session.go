@@ -19,7 +19,7 @@ func (x *Run) event(m *Model) uint32 {
 
 func (x *Run) enter() error {
 	no, m := x.room()
-	pass := waitroom.Pass{Room: no, Ticket: x.ticket(m, waitroom.Admitted, waitroom.InShop)}
+	pass := waitroom.TicketRef{Room: no, Ticket: x.ticket(m, waitroom.Admitted, waitroom.InShop)}
 	event := x.event(m)
 	type result struct {
 		until int64
@@ -55,7 +55,7 @@ func (x *Run) grantOne(no uint32, m *Model) {
 
 func (x *Run) noteHold(no uint32, m *Model, n uint32, h Hold) {
 	both(x, func(rs *waitroom.Rooms) int {
-		rs.NoteHold(waitroom.Pass{Room: no, Ticket: n}, h.Event, h.Hold)
+		rs.NoteHold(waitroom.TicketRef{Room: no, Ticket: n}, h.Event, h.Hold)
 		return 0
 	})
 	if m != nil {

@@ -98,7 +98,7 @@ func (x *Run) countDrawn(m *Model) (n int) {
 		if !ok {
 			return n
 		}
-		if t.Place > 0 && (m.DrawAt == 0 && t.State == waitroom.InLobby || slices.Contains(m.Listed, i)) {
+		if t.Ordinal > 0 && (m.DrawAt == 0 && t.State == waitroom.InLobby || slices.Contains(m.Listed, i)) {
 			n++
 		}
 	}

@@ -88,7 +88,7 @@ func (m *Model) compareTickets(r *waitroom.Room, now int64) error {
 	newest := map[[16]byte]uint32{}
 	for _, t := range m.Tickets {
 		want := waitroom.TicketInfo{
-			State: t.State, Lane: t.Lane, Wanted: t.Nights, Nights: waitroom.Narrow(t.Nights.Low), Entrant: t.ID, Place: t.Place, Deadline: t.Deadline, Possible: m.isPossible(t), Over: m.over(t.Nights),
+			State: t.State, Lane: t.Lane, Wanted: t.Nights, Entrant: t.ID, Ordinal: t.Place, Deadline: t.Deadline, Possible: m.isPossible(t), Over: m.over(t.Nights),
 			Request: t.Request.Pack(), Offer: t.Offer, Mailed: t.Mailed,
 		}
 		if t.State == waitroom.Waiting {
@@ -123,7 +123,7 @@ func (m *Model) compareDraw(r *waitroom.Room, _ int64) error {
 	want := waitroom.DrawInfo{Commitment: sha256.Sum256(m.Seed[:])}
 	var list []waitroom.DrawEntry
 	var places []uint32 // by ticket
-	if m.DrawAt != 0 && m.Phase == waitroom.Line {
+	if m.DrawAt != 0 && m.Phase == waitroom.Opened {
 		want.Done = true
 		want.Seed = m.Seed
 		want.Entrants = uint32(len(m.Listed))
@@ -131,7 +131,7 @@ func (m *Model) compareDraw(r *waitroom.Room, _ int64) error {
 		want.At = m.DrawAt
 		for _, n := range m.Listed {
 			t := m.ticket(n)
-			list = append(list, waitroom.DrawEntry{ID: t.ID, Lane: t.Lane, Place: t.Place})
+			list = append(list, waitroom.DrawEntry{ID: t.ID, Lane: t.Lane, Ordinal: t.Place})
 			places = append(append(places, make([]uint32, int(n)-1-len(places))...), t.Place)
 		}
 	}
@@ -139,7 +139,7 @@ func (m *Model) compareDraw(r *waitroom.Room, _ int64) error {
 		return fmt.Errorf("its draw is\n%+v\nmodel\n%+v", got, want)
 	}
 	for skip := 0; skip <= len(places); skip += 3 {
-		if got, want := r.DrawnPlaces(uint32(skip), make([]uint32, 3)), places[skip:min(skip+3, len(places))]; !slices.Equal(got, want) {
+		if got, want := r.DrawnOrdinals(uint32(skip), make([]uint32, 3)), places[skip:min(skip+3, len(places))]; !slices.Equal(got, want) {
 			return fmt.Errorf("the drawn places after ticket %d are %v, model %v", skip, got, want)
 		}
 	}
@@ -154,7 +154,7 @@ func (m *Model) compareDraw(r *waitroom.Room, _ int64) error {
 		return nil
 	}
 	for i := range got {
-		got[i].Place = 0
+		got[i].Ordinal = 0
 	}
 	if digest := waitroom.Redraw(want.Seed, got); digest != want.Digest || !slices.Equal(got, list) {
 		return fmt.Errorf("repeating the draw from its public data gives\n%v\nnot\n%v", got, list)

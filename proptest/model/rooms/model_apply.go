@@ -25,7 +25,7 @@ func (m *Model) Join(now int64, entrants []waitroom.Entrant) (list []waitroom.Jo
 
 func (m *Model) join(e *waitroom.Entrant) waitroom.Joined {
 	request := m.packed[e.Request]
-	if int(e.Lane) >= len(m.Lanes) || !m.validNights(e.Wanted()) || request.Quantity > 0 && !m.TakesRequests {
+	if int(e.Lane) >= len(m.Lanes) || !m.validNights(e.Wanted) || request.Quantity > 0 && !m.TakesRequests {
 		return waitroom.Joined{}
 	}
 	if t := m.newest(e.ID); t != nil && t.live() {
@@ -35,10 +35,10 @@ func (m *Model) join(e *waitroom.Entrant) waitroom.Joined {
 		}
 		return waitroom.Joined{Ticket: t.No}
 	}
-	if !m.takesEntrants() || m.over(e.Wanted()) {
+	if !m.takesEntrants() || m.over(e.Wanted) {
 		return waitroom.Joined{}
 	}
-	t := &Ticket{No: uint32(len(m.Tickets) + 1), ID: e.ID, Lane: e.Lane, Nights: e.Wanted(), Request: request}
+	t := &Ticket{No: uint32(len(m.Tickets) + 1), ID: e.ID, Lane: e.Lane, Nights: e.Wanted, Request: request}
 	if m.Phase == waitroom.Before && m.Cfg.Lobby {
 		m.Tickets = append(m.Tickets, t)
 	} else {

@@ -18,7 +18,7 @@ func (m *Model) openIfDue(now int64) {
 	if m.isAdmitting() {
 		m.Since = now
 	}
-	m.Phase = waitroom.Line
+	m.Phase = waitroom.Opened
 	var ids [][16]byte
 	for _, t := range m.Tickets {
 		if t.State == waitroom.InLobby {
@@ -84,7 +84,7 @@ func (m *Model) revealPlaces(drawn int) {
 		}
 	}
 	if m.Phase == waitroom.Drawing && m.Drawn == len(m.Order) {
-		m.Phase = waitroom.Line
+		m.Phase = waitroom.Opened
 	}
 }
 

@@ -67,7 +67,7 @@ func (m *Model) Withdraw(now int64, code string) error {
 }
 
 // JoinInvited gives places to guests with an invitation that is free or theirs.
-func (m *Model) JoinInvited(now int64, guests []waitroom.Guest) ([]waitroom.Joined, error) {
+func (m *Model) JoinInvited(now int64, guests []waitroom.Invitee) ([]waitroom.Joined, error) {
 	if !m.Cfg.Invited {
 		return nil, waitroom.ErrBadRequest
 	}

@@ -61,8 +61,8 @@ func (w *watchedRoom) check(r *waitroom.Room, x *Run) error {
 		case before <= waitroom.Waiting && (t.State == waitroom.Admitted || t.State == waitroom.InShop):
 			justAdmitted = append(justAdmitted, i)
 			w.admitted = append(w.admitted, x.now)
-		case i < len(was.tickets) && was.tickets[i].Place != 0 && was.tickets[i].Place != t.Place:
-			return fmt.Errorf("a place in line may not change, but ticket %d had place %d and now has %d", i+1, was.tickets[i].Place, t.Place)
+		case i < len(was.tickets) && was.tickets[i].Ordinal != 0 && was.tickets[i].Ordinal != t.Ordinal:
+			return fmt.Errorf("a place in line may not change, but ticket %d had place %d and now has %d", i+1, was.tickets[i].Ordinal, t.Ordinal)
 		}
 	}
 	if len(justAdmitted) == 0 {
@@ -118,11 +118,11 @@ func (w *watchedRoom) checkLimits(now int64) error {
 func (w *watchedRoom) checkOrder(r *waitroom.Room, justAdmitted []int) error {
 	last := map[uint8]uint32{}
 	for _, i := range justAdmitted {
-		last[w.tickets[i].Lane] = max(last[w.tickets[i].Lane], w.tickets[i].Place)
+		last[w.tickets[i].Lane] = max(last[w.tickets[i].Lane], w.tickets[i].Ordinal)
 	}
 	for i, t := range w.tickets {
-		if t.State == waitroom.Waiting && t.Possible && t.Place < last[t.Lane] {
-			return fmt.Errorf("place %d of lane %d was admitted, though ticket %d with the lower place %d still waits", last[t.Lane], t.Lane, i+1, t.Place)
+		if t.State == waitroom.Waiting && t.Possible && t.Ordinal < last[t.Lane] {
+			return fmt.Errorf("place %d of lane %d was admitted, though ticket %d with the lower place %d still waits", last[t.Lane], t.Lane, i+1, t.Ordinal)
 		}
 	}
 	return nil

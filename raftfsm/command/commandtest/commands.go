@@ -32,12 +32,12 @@ func Join(people ...byte) command.Envelope {
 
 // PassedHold returns a hold that presents an admission.
 func PassedHold(ticket, event uint32, seats ...uint32) command.Envelope {
-	return command.Envelope{Cmd: &shard.Hold{Event: event, Seats: seats, TTL: inventory.MaxTTL, Holder: []byte("ann"), Admitted: true}, Admission: waitroom.Pass{Ticket: ticket}}
+	return command.Envelope{Cmd: &shard.Hold{Event: event, Seats: seats, TTL: inventory.MaxTTL, Holder: []byte("ann"), Admitted: true}, Admission: waitroom.TicketRef{Ticket: ticket}}
 }
 
 // PassedClaim returns a claim that presents an admission.
 func PassedClaim(ticket uint32, items ...inventory.Item) command.Envelope {
-	return command.Envelope{Cmd: &shard.Claim{Items: items, TTL: inventory.MaxTTL, Holder: []byte("ann"), Admitted: true}, Admission: waitroom.Pass{Ticket: ticket}}
+	return command.Envelope{Cmd: &shard.Claim{Items: items, TTL: inventory.MaxTTL, Holder: []byte("ann"), Admitted: true}, Admission: waitroom.TicketRef{Ticket: ticket}}
 }
 
 // Pay returns the command that begins the checkout of a hold.

@@ -92,14 +92,14 @@ func checkoutCommands() []command.Envelope {
 // roomCommands returns the forwarded commands of waiting rooms.
 func roomCommands() []command.Envelope {
 	return []command.Envelope{
-		{Cmd: &waitroom.Join{Room: 1, Entrants: []waitroom.Entrant{{ID: [16]byte{1}, Lane: 2, Nights: 3}, {ID: [16]byte{4}}}}},
+		{Cmd: &waitroom.Join{Room: 1, Entrants: []waitroom.Entrant{{ID: [16]byte{1}, Lane: 2, Wanted: waitroom.Nights{Low: 3}}, {ID: [16]byte{4}}}}},
 		{Cmd: &waitroom.Join{Room: 2, Entrants: []waitroom.Entrant{{ID: [16]byte{5}}}}},
-		{Cmd: &shard.Hold{Event: 1, Seats: []uint32{3}, TTL: 1000, Holder: []byte("b"), Admitted: true}, Admission: waitroom.Pass{Room: 1, Ticket: 2}},
-		{Cmd: &shard.Claim{Items: []inventory.Item{{Event: 1, Seats: []uint32{2}}}, Admitted: true, TTL: 1000}, Admission: waitroom.Pass{Room: 3, Ticket: 4}},
+		{Cmd: &shard.Hold{Event: 1, Seats: []uint32{3}, TTL: 1000, Holder: []byte("b"), Admitted: true}, Admission: waitroom.TicketRef{Room: 1, Ticket: 2}},
+		{Cmd: &shard.Claim{Items: []inventory.Item{{Event: 1, Seats: []uint32{2}}}, Admitted: true, TTL: 1000}, Admission: waitroom.TicketRef{Room: 3, Ticket: 4}},
 		{Cmd: &shard.Hold{Event: 1, Seats: []uint32{4}, TTL: 1000, Lease: true}},
 		{Cmd: &waitroom.OpenRoom{ID: "event/x", Config: waitroom.Config{Tiers: []waitroom.Tier{{Name: "fans", General: 1, Lane: 2}}}}},
 		{Cmd: &waitroom.Leave{Room: 1, Ticket: 2}},
-		{Cmd: &waitroom.Enter{Pass: waitroom.Pass{Room: 1, Ticket: 2}, Event: 3}},
+		{Cmd: &waitroom.Enter{TicketRef: waitroom.TicketRef{Room: 1, Ticket: 2}, Event: 3}},
 		{Cmd: &waitroom.Set{Room: 1, Mask: waitroom.SetState, State: waitroom.Paused, Reason: "a storm"}},
 	}
 }
@@ -149,7 +149,7 @@ func TestBatchRefuses(t *testing.T) {
 		"a sweep":                batchOf(1, []command.Envelope{{Cmd: &shard.Expire{Limit: 1}}}),
 		"a tick":                 batchOf(1, []command.Envelope{{Cmd: &shard.Tick{}}}),
 		"an admission of many":   batchOf(1, []command.Envelope{{Cmd: &waitroom.Admit{Limit: 1}}}),
-		"a pass and no word":     batchOf(1, []command.Envelope{{Cmd: &shard.Hold{Lease: true}, Admission: waitroom.Pass{Ticket: 1}}}),
+		"a pass and no word":     batchOf(1, []command.Envelope{{Cmd: &shard.Hold{Lease: true}, Admission: waitroom.TicketRef{Ticket: 1}}}),
 		"a join in group 0":      batchOf(0, roomCommands()[:1]),
 		"a hold in group 0":      batchOf(0, []command.Envelope{hold}),
 		"a placement in group 1": batchOf(1, []command.Envelope{{Cmd: &directory.PlaceEvent{}}}),

@@ -75,9 +75,9 @@ func (d *DrawList) add(fields []string) error {
 		return fmt.Errorf("place %q is not a number", fields[2])
 	}
 	e.Lane = uint8(lane)
-	e.Place = uint32(place)
+	e.Ordinal = uint32(place)
 	d.Entrants = append(d.Entrants, e)
-	d.places = append(d.places, e.Place)
+	d.places = append(d.places, e.Ordinal)
 	return nil
 }
 
@@ -110,7 +110,7 @@ func (d *DrawList) Verify(draw *engine.Draw) error {
 		return fmt.Errorf("the list does not match the draw: its digest is %x, the digest of the draw is %x", got, digest)
 	}
 	for i := range d.Entrants {
-		if got := d.Entrants[i].Place; got != d.places[i] {
+		if got := d.Entrants[i].Ordinal; got != d.places[i] {
 			return fmt.Errorf("line %d, entrant %x: the list says place %d, the draw gives %d", i+2, d.Entrants[i].ID, d.places[i], got)
 		}
 	}

@@ -78,7 +78,7 @@ func (c *VerifyDrawCmd) Run(ctx context.Context, t *cli.Term) error {
 			return fmt.Errorf("--entrant %s was not in the draw", c.Entrant)
 		}
 		e := list.Entrants[at]
-		v.Entrant = &drawEntrant{c.Entrant, list.Tiers[e.Lane], e.Place}
+		v.Entrant = &drawEntrant{c.Entrant, list.Tiers[e.Lane], e.Ordinal}
 	}
 	if c.JSON {
 		return errors.Join(t.JSON(v), mismatch)

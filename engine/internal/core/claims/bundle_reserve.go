@@ -64,7 +64,7 @@ type Bundle struct {
 	// Terms returns the terms of the claim in a group; nil: it has none.
 	Terms func(group int) *boxoffice.Terms
 	// Pass returns the admission for the claim in a group.
-	Pass func(group int) waitroom.Pass
+	Pass func(group int) waitroom.TicketRef
 	// OnAnswer receives each group's result. If the group refused, it returns the error for the caller.
 	OnAnswer func(group int, res *shard.Result) error
 

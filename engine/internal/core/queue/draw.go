@@ -27,7 +27,7 @@ func DrawChunk(room *waitroom.Room, chunk int) []byte {
 	if chunk < 0 || chunk > math.MaxUint32/progress.ChunkTickets {
 		return nil
 	}
-	places := room.DrawnPlaces(uint32(chunk)*progress.ChunkTickets, make([]uint32, progress.ChunkTickets))
+	places := room.DrawnOrdinals(uint32(chunk)*progress.ChunkTickets, make([]uint32, progress.ChunkTickets))
 	data := make([]byte, 4*len(places))
 	for i, place := range places {
 		binary.BigEndian.PutUint32(data[4*i:], place)

@@ -79,7 +79,7 @@ func TestETAOfTicket(t *testing.T) {
 	s := TicketView{
 		Ticket: waitroom.TicketInfo{State: waitroom.Waiting, Position: 601, Possible: true},
 		Room: waitroom.RoomInfo{
-			Waiting: 1000, Possible: 1000, AdmittedMinute: 600, WindowMS: 60_000, Pace: 600, Phase: waitroom.Line,
+			Waiting: 1000, Possible: 1000, AdmittedMinute: 600, WindowMS: 60_000, Pace: 600, Phase: waitroom.Opened,
 			Config: waitroom.Config{MaxActive: 1000, Session: 60_000, OpensAt: 90_000},
 		},
 		Now: 60_000,
@@ -131,7 +131,7 @@ func TestETAOfStandaloneRoom(t *testing.T) {
 	} {
 		info := waitroom.RoomInfo{
 			Config: waitroom.Config{Standalone: true, MaxActive: c.size, Session: time.Hour.Milliseconds()},
-			Phase:  waitroom.Line, Pace: 600, WindowMS: 60_000,
+			Phase:  waitroom.Opened, Pace: 600, WindowMS: 60_000,
 			InShop: c.inside, Waiting: c.waiting, Possible: c.waiting, Over: c.over, AdmittedMinute: c.admitted,
 		}
 		perMinute := PerMinute(&info)

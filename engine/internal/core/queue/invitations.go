@@ -129,7 +129,7 @@ func (r *Room) CheckInvitation(ctx context.Context, code, holder string) error {
 }
 
 // JoinGuests sends guests in as many commands as are needed. The result is in their order.
-func (r *Room) JoinGuests(ctx context.Context, guests []waitroom.Guest) ([]waitroom.Joined, error) {
+func (r *Room) JoinGuests(ctx context.Context, guests []waitroom.Invitee) ([]waitroom.Joined, error) {
 	all := make([]waitroom.Joined, 0, len(guests))
 	for len(guests) > 0 {
 		n := 0
@@ -137,17 +137,17 @@ func (r *Room) JoinGuests(ctx context.Context, guests []waitroom.Guest) ([]waitr
 		requests := false
 		wide := false
 		marked := false
-		for n < min(len(guests), waitroom.MaxGuests) {
+		for n < min(len(guests), waitroom.MaxInvitees) {
 			size += waitroom.JoinBytes(&guests[n]) + waitroom.MaxOptionalBytes
 			if size > waitroom.MaxJoinBytes {
 				break
 			}
 			requests = requests || guests[n].Request.Quantity() > 0
-			wide = wide || guests[n].HighNights != 0
+			wide = wide || guests[n].Wanted.High != 0
 			marked = marked || guests[n].Mark != 0
 			n++
 		}
-		joined, err := r.proposeJoin(ctx, &waitroom.JoinInvited{Room: r.No, Guests: guests[:n:n], Requests: requests, Wide: wide, Marked: marked}, n)
+		joined, err := r.proposeJoin(ctx, &waitroom.JoinInvited{Room: r.No, Invitees: guests[:n:n], Requests: requests, Wide: wide, Marked: marked}, n)
 		if err != nil {
 			return nil, err
 		}

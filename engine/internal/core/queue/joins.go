@@ -28,7 +28,7 @@ var errJoinResult = fmt.Errorf("%w: the result of a batch of joins has the wrong
 
 // joiner is one join that waits for its result.
 type joiner struct {
-	guest waitroom.Guest
+	guest waitroom.Invitee
 	key   apikey.ID // the caller's
 	got   waitroom.Joined
 	err   error
@@ -105,7 +105,7 @@ func (q *joinQueue) giveUp(j *joiner, cause error) (waitroom.Joined, error) {
 
 // Join gives a guest a place, or returns the place that it already has. The guest's code matters only in an invitation-only room.
 // Joins of many callers share a command.
-func (r *Room) Join(ctx context.Context, guest waitroom.Guest) (waitroom.Joined, error) {
+func (r *Room) Join(ctx context.Context, guest waitroom.Invitee) (waitroom.Joined, error) {
 	j := joiners.Get().(*joiner)
 	j.guest = guest
 	j.got = waitroom.Joined{}
@@ -140,12 +140,12 @@ type Joins struct {
 func (r *Room) NewJoins(n int) *Joins { return &Joins{r, make([]joiner, 0, n)} }
 
 // Add adds the join of the caller in ctx.
-func (b *Joins) Add(ctx context.Context, guest waitroom.Guest) {
+func (b *Joins) Add(ctx context.Context, guest waitroom.Invitee) {
 	b.all = append(b.all, joiner{guest: guest, key: b.room.q.Replicas.APIKey(ctx)})
 }
 
 // Guest returns what was added as join i.
-func (b *Joins) Guest(i int) *waitroom.Guest { return &b.all[i].guest }
+func (b *Joins) Guest(i int) *waitroom.Invitee { return &b.all[i].guest }
 
 // Send waits for all joins, and then calls each with what Room.Join would return, in the order of Add.
 func (b *Joins) Send(ctx context.Context, each func(i int, got waitroom.Joined, err error)) {
@@ -213,7 +213,7 @@ func (r *Room) sendWaiting() {
 func (r *Room) sendBatch(batch []*joiner) ([]waitroom.Joined, error) {
 	ctx := replicas.WithAPIKey(r.q.ctx, batch[0].key)
 	if r.Invited {
-		guests := make([]waitroom.Guest, len(batch))
+		guests := make([]waitroom.Invitee, len(batch))
 		for i, j := range batch {
 			guests[i] = j.guest
 		}
@@ -256,7 +256,7 @@ func (r *Room) JoinAll(ctx context.Context, entrants []waitroom.Entrant) ([]wait
 	c := &waitroom.Join{Room: r.No, Entrants: entrants}
 	for i := range entrants {
 		c.Requests = c.Requests || entrants[i].Request.Quantity() > 0
-		c.Wide = c.Wide || entrants[i].HighNights != 0
+		c.Wide = c.Wide || entrants[i].Wanted.High != 0
 		c.Marked = c.Marked || entrants[i].Mark != 0
 	}
 	if len(entrants) <= c.MaxEntrants() {

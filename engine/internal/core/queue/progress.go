@@ -24,7 +24,7 @@ const (
 )
 
 // PhaseNames are the names of a room's phases in the API.
-var PhaseNames = map[waitroom.Phase]string{waitroom.Before: "before", waitroom.Drawing: "drawing", waitroom.Line: "line"}
+var PhaseNames = map[waitroom.Phase]string{waitroom.Before: "before", waitroom.Drawing: "drawing", waitroom.Opened: "line"}
 
 // Report is a progress document, which its readers share.
 type Report struct {
@@ -163,7 +163,7 @@ func requestedAhead(room *waitroom.Room, info *waitroom.RoomInfo) (pairs []int) 
 func newLane(from waitroom.LaneOutline, listed []int) progress.Lane {
 	l := progress.Lane{Waiting: int(from.Waiting), Runs: make([]int, 0, 2*len(from.Runs)), Fronts: make([]int, len(listed))}
 	for _, run := range from.Runs {
-		l.Runs = append(l.Runs, int(run.Places), int(run.Waiting))
+		l.Runs = append(l.Runs, int(run.Slots), int(run.Waiting))
 	}
 	for i, night := range listed {
 		l.Fronts[i] = int(from.Fronts[night])

@@ -83,7 +83,7 @@ func (s *sale) join(people int, choosy bool) {
 		e.Lane = uint8(s.rng.IntN(len(s.tiers)))
 		if choosy {
 			wanted, _ := waitroom.Prefer(s.rng.Perm(saleNights)[:1+s.rng.IntN(2)]...)
-			*e = e.Wanting(wanted)
+			e.Wanted = wanted
 		}
 	}
 	orPanic(s.rooms.Join(s.now, &waitroom.Join{Entrants: list}))
@@ -95,7 +95,7 @@ func (s *sale) leave(from, to uint32, percent int) {
 		if s.rng.IntN(100) >= percent {
 			continue
 		}
-		if t, _ := s.Ticket(n, s.now); t.Place >= from && t.Place <= to {
+		if t, _ := s.Ticket(n, s.now); t.Ordinal >= from && t.Ordinal <= to {
 			orPanic(0, s.rooms.Leave(s.now, &waitroom.Leave{Ticket: n}))
 		}
 	}
@@ -118,7 +118,7 @@ func (s *sale) document() (d *progress.Document) {
 
 // known returns what the holder of a ticket knows of it.
 func (s *sale) known(t waitroom.TicketInfo) progress.Ticket {
-	k := progress.Ticket{Tier: s.tiers[t.Lane], Drawn: int(t.Place)}
+	k := progress.Ticket{Tier: s.tiers[t.Lane], Drawn: int(t.Ordinal)}
 	nights := []int{0, 1, 2}
 	if t.Wanted.Set() != 0 {
 		nights = t.Wanted.Preferred()

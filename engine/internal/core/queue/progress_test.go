@@ -67,7 +67,7 @@ func (s *sale) compareDraw(t rapid.TB, d *progress.Document) {
 		}
 		if got := progress.DrawnPlace(chunk, n); got != 0 {
 			found++
-			if exact, _ := s.Ticket(n, s.now); got != int(exact.Place) {
+			if exact, _ := s.Ticket(n, s.now); got != int(exact.Ordinal) {
 				t.Fatalf("the chunk has place %d for %+v", got, exact)
 			}
 		}

@@ -167,7 +167,7 @@ func checkDraw() {
 	}
 	drawn := map[string]int{}
 	for i, row := range list {
-		drawn[row[0]] = int(entrants[i].Place)
+		drawn[row[0]] = int(entrants[i].Ordinal)
 	}
 	for _, f := range fans {
 		if want, ok := drawn[f.place.Entrant]; ok && want != f.place.Drawn || !ok && f.place.Drawn <= len(list) {
