@@ -159,7 +159,7 @@ func (s *State) cancelBooking(now int64, e *inventory.Event, n uint32, kind inve
 		r.State = inventory.BookingCancelled
 		r.CancelledAt = now
 	})
-	s.caps.BookingChanged(e.No(), n)
+	s.office.BookingChanged(e.No(), n)
 	s.cancelExtraPayments(now, e.No(), n)
 }
 

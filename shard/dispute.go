@@ -142,10 +142,6 @@ func (s *State) disputed(e *inventory.Event, n uint32) (amount int64) {
 	return max(amount-s.Refunding(e.Booking(n)), 0)
 }
 
-// Disputed returns how much of a payment's next refunds chargebacks withhold or replace. Read-only. It is kept because the
-// released Go API exposes it through package quota.
-func (s *State) Disputed(event, payment uint32) int64 { return s.disputed(s.at(event), payment) }
-
 // coverRefund lets lost disputes replace the current refund, as far as they reach. It ignores reports about an earlier state.
 func (s *State) coverRefund(t *step) {
 	key := t.r.disputeKey()

@@ -58,11 +58,6 @@ func (s *State) TakeFollowed() (n uint32, ok bool) {
 	return n, true
 }
 
-// HoldAndPay is HoldAndPayIn without a channel. It is kept because the released Go API exposes it through package quota.
-func (s *State) HoldAndPay(now int64, c *Pay, seats []uint32, holder []byte, ttl int64, out *Result) {
-	s.HoldAndPayIn(now, c, seats, "", holder, ttl, out)
-}
-
 // HoldAndPayIn grants seats, which may be none, to a holder and begins the checkout that pays for them. The hold ends ttl + c.Grace from now,
 // at the end of its life, or as soon as its payment fails. out.Number is the checkout. The caller has ended expired holds, and
 // checked that the seats are available, on general sale or in the named channel.

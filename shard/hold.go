@@ -357,8 +357,3 @@ func (s *State) checkUsable(now int64, e *inventory.Event, n uint32, token uint6
 	}
 	return err
 }
-
-// Touch is [inventory.Event.Touch] for the event with a number.
-func (s *State) Touch(event uint32, seats []uint32, holder []byte, key *inventory.Key) uint64 {
-	return s.Event(event).Touch(seats, holder, key)
-}

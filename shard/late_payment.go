@@ -69,7 +69,7 @@ func (s *State) grantAgain(t *step) (hold uint32, why string) {
 	if s.office.VoucherIsGone(e.No(), t.r.hold) {
 		return 0, "paid after the hold had ended, and others have used up its voucher"
 	}
-	if s.caps.TypesAreGone(e.No(), t.r.hold) {
+	if s.office.TypesAreGone(e.No(), t.r.hold) {
 		return 0, "paid after the hold had ended, and its ticket type is sold out"
 	}
 	e = s.own(e.No())

@@ -28,11 +28,7 @@ type Office interface {
 	Record(event uint32, e JournalEntry)
 	// Journal returns the entries about a booking record, the oldest first. Callers must not change them.
 	Journal(event, payment uint32) iter.Seq[*JournalEntry]
-}
 
-// Caps is the part of the box office that counts the tickets of limited types. Office can get no more methods, because the
-// released Go API exposes it through package quota.
-type Caps interface {
 	// TypesAreGone reports whether too few tickets are left of the ticket types that an ended hold had.
 	TypesAreGone(event, hold uint32) bool
 	// HoldEnded is called when a hold is booked, released or has expired.
@@ -41,7 +37,7 @@ type Caps interface {
 	BookingChanged(event, booking uint32)
 }
 
-// noOffice is the Office and the Caps of a state that has none.
+// noOffice is the Office of a state that has none.
 type noOffice struct{}
 
 func (noOffice) IsUnspent(_, _, _ uint32) bool      { return false }
@@ -65,10 +61,7 @@ func (s *State) SetOffice(o Office) {
 	s.watchSales = true
 }
 
-// SetCaps connects the counts of limited ticket types.
-func (s *State) SetCaps(c Caps) { s.caps = c }
-
-func (s *State) holdEnded(event, hold uint32) { s.caps.HoldEnded(event, hold) }
+func (s *State) holdEnded(event, hold uint32) { s.office.HoldEnded(event, hold) }
 
 // WatchBookings makes the state call amended after each change of a booking's record or of its seats.
 func (s *State) WatchBookings(amended func(event, booking uint32)) { s.amended = amended }
@@ -168,7 +161,7 @@ func (s *State) SellerOf(sale Sale) string {
 // sell books a hold, and returns the booking's number.
 func (s *State) sell(now int64, e *inventory.Event, hold uint32, c *inventory.Sale) uint32 {
 	n := e.Sell(now, hold, c)
-	s.caps.BookingChanged(e.No(), n)
+	s.office.BookingChanged(e.No(), n)
 	if s.watchSales {
 		s.sales = append(s.sales, Sale{e.No(), hold, n})
 	}
@@ -245,14 +238,10 @@ func (s *State) EndSale(now int64, event uint32) {
 	}
 }
 
-// ReleaseNext releases the first hold of an event after a number, with the holds of other events that it is bundled
-// with. A payment for it that is in progress is refunded. The result is the hold's number; 0: there is none. Holds
-// about which another group decides, and those of bundles that are not complete yet, stay: they can still be booked.
-func (s *State) ReleaseNext(now int64, event, after uint32) uint32 {
-	return s.ReleaseNextUnless(now, event, after, func(inventory.Hold) bool { return false })
-}
-
-// ReleaseNextUnless is ReleaseNext, but only returns the number of a hold that is to stay.
+// ReleaseNextUnless finds the first hold of an event whose number is above after, and releases it unless stays returns true for
+// it. The holds of other events that it is bundled with are released too, and a payment in progress is refunded. The result is
+// the hold's number, or 0 if no hold is left. The search skips holds about which another group decides, and those of bundles
+// that are not complete yet: they can still be booked.
 func (s *State) ReleaseNextUnless(now int64, event, after uint32, stays func(inventory.Hold) bool) uint32 {
 	for {
 		e := s.own(event)

@@ -26,7 +26,6 @@ type State struct {
 	allowances Allowances // nil: there are none
 	tours      Tours      // nil: there are none
 	office     Office
-	caps       Caps
 	amended    func(event, booking uint32) // see WatchBookings; may be nil
 	watchSales bool                        // the box office wants to know of sales
 	sales      []Sale                      // since TakeSales
@@ -53,7 +52,7 @@ type State struct {
 
 // New returns an empty state.
 func New() *State {
-	return &State{gen: 1, writes: new(Writes), byID: make(map[string]uint32), bundles: newBundles(), checkouts: newCheckouts(), endings: endingTable{Due: never}, disputes: dispute.New(), office: noOffice{}, caps: noOffice{}}
+	return &State{gen: 1, writes: new(Writes), byID: make(map[string]uint32), bundles: newBundles(), checkouts: newCheckouts(), endings: endingTable{Due: never}, disputes: dispute.New(), office: noOffice{}}
 }
 
 // Allowances says how many seats single holders may have. It is replicated by the same log as the state, and locked with

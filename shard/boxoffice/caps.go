@@ -45,7 +45,7 @@ func (o *Office) refuseTypes(now int64, event uint32, wanted, has []TicketType, 
 	return nil
 }
 
-// TypesAreGone implements shard.Caps. The dates do not count: the hold was made within them.
+// TypesAreGone implements shard.Office. The dates do not count: the hold was made within them.
 func (o *Office) TypesAreGone(event, hold uint32) bool {
 	return o.refuseTypes(0, event, o.read(event).terms.typesOf(hold), nil, false, new(inventory.Outcome)) != nil
 }
@@ -198,15 +198,16 @@ func (o *Office) addTerms(f *file, r termsRecord) {
 	}
 }
 
-// HoldEnded implements shard.Caps.
+// HoldEnded implements shard.Office.
 func (o *Office) HoldEnded(event, hold uint32) {
 	if f := o.counting(event); f != nil {
 		f.issued.add(f.terms.typesOf(hold), -1)
 	}
 	o.recountHoldsUse(event, hold) // last, because it may load the file, whose counts then lack the hold already
+	o.noteEndedRenewal(event, hold)
 }
 
-// BookingChanged implements shard.Caps.
+// BookingChanged implements shard.Office.
 func (o *Office) BookingChanged(event, booking uint32) {
 	if f := o.counting(event); f != nil {
 		f.recount(booking)

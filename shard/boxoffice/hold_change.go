@@ -94,7 +94,8 @@ func (c *ChangeHold) apply(o *Office, now int64, out *shard.Result) {
 	event := c.Terms.Event
 	o.seats.Once(now, event, &c.Key, out, func(*inventory.Event) {
 		o.seats.EndExpired(now, event)
-		if out.Err = o.RefuseHoldChange(now, event, c.Hold, c.Token); out.Err != nil {
+		const asPackage = false
+		if out.Err = o.RefuseHoldChangeAs(now, event, c.Hold, c.Token, asPackage); out.Err != nil {
 			return
 		}
 		if out.Err = c.refuse(o, now, out); out.Err != nil {
@@ -168,7 +169,7 @@ func (c *ChangeHold) refuseShrink(o *Office, out *shard.Result) error {
 	}
 }
 
-// refuse returns why the change cannot be made, or nil. RefuseHoldChange has accepted the hold.
+// refuse returns why the change cannot be made, or nil. RefuseHoldChangeAs has accepted the hold.
 func (c *ChangeHold) refuse(o *Office, now int64, out *shard.Result) (err error) {
 	t := c.newTerms()
 	if err := o.seats.Event(t.Event).CheckSeats(c.Seats, seating.MaxSeatsPerHold); err != nil {
@@ -199,11 +200,6 @@ func (c *ChangeHold) refuse(o *Office, now int64, out *shard.Result) (err error)
 		return ErrChangeOfChannel
 	}
 	return err
-}
-
-// RefuseHoldChange is RefuseHoldChangeAs for a hold of one event.
-func (o *Office) RefuseHoldChange(now int64, event, hold uint32, token uint64) error {
-	return o.RefuseHoldChangeAs(now, event, hold, token, false)
 }
 
 // RefuseHoldChangeAs returns why a hold allows no change at all at now, or nil. asPackage says whether it would be a

@@ -51,7 +51,6 @@ func New(seats *shard.State) *Office {
 	o.renewals.init()
 	o.mailed.init()
 	seats.SetOffice(o)
-	seats.SetCaps(renewalWatcher{o})
 	seats.WatchBookings(o.recountBookingsUse)
 	return o
 }

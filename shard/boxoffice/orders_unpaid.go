@@ -99,12 +99,8 @@ func (o *Office) UnpaidOrder(checkout uint32) *Order {
 	return nil
 }
 
-// UnpaidCheckouts returns the checkouts that have an UnpaidOrder, in no order. Some may be forgotten. Read-only.
-func (o *Office) UnpaidCheckouts() []uint32 {
-	return o.UnpaidCheckoutsOf(func(uint32) bool { return true })
-}
-
-// UnpaidCheckoutsOf is UnpaidCheckouts for some events. A forgotten checkout may be of any. Read-only.
+// UnpaidCheckoutsOf returns the checkouts of the wanted events that have an UnpaidOrder, in no particular order. It includes
+// forgotten checkouts, because their event is no longer known. Read-only.
 func (o *Office) UnpaidCheckoutsOf(wanted func(event uint32) bool) (checkouts []uint32) {
 	for n := range o.unpaid.byCheckout {
 		if event, known := o.seats.EventOfCheckout(n); !known || wanted(event) {

@@ -273,13 +273,10 @@ func (o *Office) RefuseRenewalGrowth(event, hold uint32, seats []uint32) error {
 	return nil
 }
 
-// renewalWatcher is the office's shard.Caps, which hears of the end of renewals too.
-type renewalWatcher struct{ *Office }
-
-func (w renewalWatcher) HoldEnded(event, hold uint32) {
-	w.Office.HoldEnded(event, hold)
-	if n := w.renewals.byHold[holdRef{event, hold}]; n != 0 {
-		w.renewals.ended = append(w.renewals.ended, n)
+// noteEndedRenewal remembers the renewal that an ended hold belongs to, if any, for followRenewals.
+func (o *Office) noteEndedRenewal(event, hold uint32) {
+	if n := o.renewals.byHold[holdRef{event, hold}]; n != 0 {
+		o.renewals.ended = append(o.renewals.ended, n)
 	}
 }
 

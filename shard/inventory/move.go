@@ -331,8 +331,3 @@ func (e *Event) ReplaceIn(now int64, n uint32, it *Item, buyer bool, bundle uint
 		e.MarkRenewal(out.Number)
 	}
 }
-
-// Replace is ReplaceIn without a bundle. It is kept because the released Go API exposes it through package quota.
-func (e *Event) Replace(now int64, n uint32, it *Item, buyer bool, out *Outcome) {
-	e.ReplaceIn(now, n, it, buyer, 0, out)
-}

@@ -59,11 +59,3 @@ func (f *Prefetch) Read() {
 	f.words = f.words[:0]
 	f.pages = f.pages[:0]
 }
-
-// Touch is a Prefetch of a single claim, and returns its Sum. e may be nil. It is kept because the released Go API exposes it.
-func (e *Event) Touch(seats []uint32, holder []byte, key *Key) uint64 {
-	var f Prefetch
-	f.Add(e, seats, holder, key, nil)
-	f.Read()
-	return f.Sum
-}

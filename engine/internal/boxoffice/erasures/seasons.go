@@ -78,7 +78,8 @@ func (f *findings) eraseRenewalsIn(ctx context.Context, g int) (found bool, _ er
 func (f *findings) eraseOrdersOfRenewals(ctx context.Context, g int) error {
 	var items []group.EraseItem
 	if err := f.viewOffice(g, func(o *boxoffice.Office) {
-		for _, n := range slices.Sorted(slices.Values(o.UnpaidCheckouts())) {
+		everyEvent := func(uint32) bool { return true }
+		for _, n := range slices.Sorted(slices.Values(o.UnpaidCheckoutsOf(everyEvent))) {
 			c, known := o.Seats().Checkout(n)
 			if !known || f.events[eventRef{g, c.Event}] == "" || !f.ownsRenewed(o.UnpaidOrder(n).Email) {
 				continue
