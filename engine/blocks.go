@@ -235,8 +235,8 @@ type blockGroup struct {
 }
 
 func (b *blockGroups) read(x *chart.Index, ev *inventory.Event) {
-	for place := range uint32(x.Shown().Len()) {
-		seat := x.Number(place)
+	for position := range uint32(x.Shown().Len()) {
+		seat := x.Number(position)
 		if channel := ev.KeptFor(seat); channel != "" || ev.Status(seat) == inventory.Blocked {
 			g := b.group(inventory.Label{Channel: channel, Reason: ev.Reason(seat), Until: ev.Until(seat)})
 			g.seats = append(g.seats, seat)

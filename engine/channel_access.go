@@ -64,8 +64,8 @@ func (eng *Engine) ChannelAccess(ctx context.Context, r ChannelRequest) (a Chann
 // placesKeptFor returns a channel's seats in chart order, and its free places.
 func placesKeptFor(v txn.View, channel string) (seats []uint32, areas []AreaRequest) {
 	ev := v.Inventory()
-	for place := range uint32(v.Chart.Shown().Len()) {
-		if seat := v.Chart.Number(place); ev.KeptFor(seat) == channel {
+	for position := range uint32(v.Chart.Shown().Len()) {
+		if seat := v.Chart.Number(position); ev.KeptFor(seat) == channel {
 			seats = append(seats, seat)
 		}
 	}

@@ -42,7 +42,7 @@ func (a *claimAdmission) passFor(group int) waitroom.TicketRef {
 	if a.room == nil || a.room.Group != group {
 		return waitroom.TicketRef{}
 	}
-	return a.room.Pass(a.ticket)
+	return a.room.TicketRef(a.ticket)
 }
 
 // covers reports whether the claim counts as admitted in a group. An event in another group than the waiting room's may have got a

@@ -221,8 +221,8 @@ func (c *eventCopier) copyBlocks(ctx context.Context, ref *catalog.Event) error 
 				missing = append(missing, a.AreaID)
 			}
 		}
-		for part := 0; len(seats)+len(r.Areas) > 0; part++ {
-			r.IdempotencyKey = c.key(r.Channel, r.Reason, r.Until, part)
+		for chunk := 0; len(seats)+len(r.Areas) > 0; chunk++ {
+			r.IdempotencyKey = c.key(r.Channel, r.Reason, r.Until, chunk)
 			r.SeatIDs = seats[:min(len(seats), inventory.MaxBlockSeats)]
 			_, err := c.eng.Block(ctx, r)
 			if err = c.afterStep(ctx, "blocks", err); err != nil {

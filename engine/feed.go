@@ -158,7 +158,7 @@ func (e *instance) feedPage(ctx context.Context, r *webhooks.Reader, q *FeedQuer
 			continue
 		}
 		// If the booking has changed again since r.Next, there is more to read. The next read reports a halted replica.
-		_ = txn.Event(e.replicas, f.Group, f.Event, func(s *shard.State) { page.More = page.More || s.NewestPlace(&f.FeedEntry) > f.Seq })
+		_ = txn.Event(e.replicas, f.Group, f.Event, func(s *shard.State) { page.More = page.More || s.NewestPosition(&f.FeedEntry) > f.Seq })
 	}
 	if stalled && len(page.Items) == 0 { // the changes that are held back may have filled the page
 		return e.feedPage(ctx, r, q)
@@ -182,7 +182,7 @@ func afterEntries(ctx context.Context) context.Context {
 func (e *instance) feedItem(ctx context.Context, f *webhooks.Entry, scope *access.Identity) (*FeedItem, error) {
 	isLatest := false
 	check := func(s *shard.State) {
-		isLatest = s.NewestPlace(&f.FeedEntry) == f.Seq && s.FeedEra() == f.Era && (f.Kind.IsNews() || s.BookingIsShown(f.Event, f.Booking))
+		isLatest = s.NewestPosition(&f.FeedEntry) == f.Seq && s.FeedEra() == f.Era && (f.Kind.IsNews() || s.BookingIsShown(f.Event, f.Booking))
 	}
 	if err := txn.Event(e.replicas, f.Group, f.Event, check); err != nil || !isLatest || f.Kind == inventory.NewsRenewal { // that is only for mail
 		return nil, err

@@ -185,7 +185,7 @@ func (e *instance) turnLinkTarget(ctx context.Context, room *queue.Room, n uint3
 	if err := e.replicas.AwaitFreshness(ctx, room.Group); err != nil {
 		return t, err
 	}
-	p, err := e.placeOf(ctx, room, n)
+	p, err := e.positionOf(ctx, room, n)
 	if entrant := room.EntrantID(holder); err != nil || p.Entrant != hex.EncodeToString(entrant[:]) {
 		return t, cmp.Or(err, guest.ErrLinkInvalid)
 	}

@@ -255,7 +255,7 @@ func (eng *Engine) Heat(ctx context.Context, eventID string, seats int) (HeatRep
 
 // availability returns a function that reports whether the seat at a place of the chart was available, for all seats at one
 // moment.
-func availability(ref *catalog.Event) (func(place uint32) bool, error) {
+func availability(ref *catalog.Event) (func(position uint32) bool, error) {
 	var packed []byte
 	err := txn.Local(context.Background(), ref, func(v txn.View) error {
 		packed = v.Inventory().Packed(make([]byte, 0, packedCapacity(ref.Chart.Len())))
@@ -265,5 +265,5 @@ func availability(ref *catalog.Event) (func(place uint32) bool, error) {
 		return nil, err
 	}
 	m := SeatMap{Packed: packed}
-	return func(place uint32) bool { return m.Status(int(ref.Chart.Number(place))) == SeatAvailable }, nil
+	return func(position uint32) bool { return m.Status(int(ref.Chart.Number(position))) == SeatAvailable }, nil
 }

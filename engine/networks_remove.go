@@ -110,9 +110,9 @@ func (r *networkRemoval) endHolds(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	for part := range slices.Chunk(numbers, removedAtOnce) {
+	for chunk := range slices.Chunk(numbers, removedAtOnce) {
 		var releases []ReleaseRequest
-		for _, n := range part {
+		for _, n := range chunk {
 			release, kept, err := r.releaseOf(ctx, n)
 			if err != nil {
 				return err

@@ -71,11 +71,11 @@ func packNights(p *catalog.Package, free seating.SeatSet) []byte {
 	first := p.Nights[0].Chart
 	sold := p.Seats()
 	packed := make([]byte, (first.Shown().Len()+3)/4)
-	for place := range uint32(first.Shown().Len()) {
-		if seat := first.Number(place); !sold.Has(seat) {
-			packed[place>>2] |= byte(SeatBlocked) << (2 * (place & 3))
+	for position := range uint32(first.Shown().Len()) {
+		if seat := first.Number(position); !sold.Has(seat) {
+			packed[position>>2] |= byte(SeatBlocked) << (2 * (position & 3))
 		} else if !free.Has(seat) {
-			packed[place>>2] |= byte(SeatBooked) << (2 * (place & 3))
+			packed[position>>2] |= byte(SeatBooked) << (2 * (position & 3))
 		}
 	}
 	return packed

@@ -138,13 +138,13 @@ func (e *instance) passes(ctx context.Context, first *catalog.Event, booking uin
 	if share == nil {
 		return nil, err
 	}
-	byPlace := make(map[int][]passTicket)
+	byPosition := make(map[int][]passTicket)
 	var issue uint32 // the newest: nights that are long over may have an earlier one
 	if err := records.EachPart(ctx, records.Ref{Event: first, Number: booking}, func(v txn.View, n uint32) error {
 		night, err := tickets.NightOf(v, n)
 		issue = max(issue, night.Issue())
-		for place, t := range night.Tickets {
-			if p := (boxoffice.Pass{Place: place, Issue: t.Reissue}); boxoffice.IsPassIssue(p.Issue) && night.Refusal(p) == "" {
+		for position, t := range night.Tickets {
+			if p := (boxoffice.Pass{Position: position, Issue: t.Reissue}); boxoffice.IsPassIssue(p.Issue) && night.Refusal(p) == "" {
 				weight := 0
 				if t.Seat == boxoffice.TicketPlace(t.Key) { // the place that was sold wins a tie
 					weight++
@@ -152,7 +152,7 @@ func (e *instance) passes(ctx context.Context, first *catalog.Event, booking uin
 				if !v.Inventory().SaleOver(v.Now) {
 					weight += MaxItems
 				}
-				byPlace[place] = append(byPlace[place], passTicket{ticketAtDoor(v, n, t), v.Event, weight})
+				byPosition[position] = append(byPosition[position], passTicket{ticketAtDoor(v, n, t), v.Event, weight})
 			}
 		}
 		return err
@@ -163,15 +163,15 @@ func (e *instance) passes(ctx context.Context, first *catalog.Event, booking uin
 	if err != nil {
 		return nil, err
 	}
-	for _, place := range slices.Sorted(maps.Keys(byPlace)) {
-		pass := boxoffice.Pass{Place: place, Issue: issue}
+	for _, position := range slices.Sorted(maps.Keys(byPosition)) {
+		pass := boxoffice.Pass{Position: position, Issue: issue}
 		if !wanted(pass) {
 			continue
 		}
 		if share.IsSpan() { // a stay may have gained earlier nights
-			slices.SortFunc(byPlace[place], func(a, b passTicket) int { return catalog.ByTime(a.event, b.event) })
+			slices.SortFunc(byPosition[position], func(a, b passTicket) int { return catalog.ByTime(a.event, b.event) })
 		}
-		p := passFor(byPlace[place])
+		p := passFor(byPosition[position])
 		p.PassID = first.Ciphers.Pass(first.Group, first.No, booking, pass.Code())
 		p.Package = share.Name
 		p.BookingCode = first.BookingCode(booking)

@@ -55,26 +55,26 @@ type announcedAdmission struct {
 // announced returns the admission that an entry of the feed is about, as this replica has it. It returns nil if the admission has
 // ended, or its address was erased.
 func (e *instance) announced(ctx context.Context, ref *catalog.Event, about uint32) (*announcedAdmission, error) {
-	var pass waitroom.TicketRef
+	var ticketRef waitroom.TicketRef
 	var contact *waitroom.Contact
 	var t waitroom.TicketInfo
 	g := e.replicas.Reader(ref.Group)
 	now := g.Now()
 	if err := g.ViewRooms(func(rs *waitroom.Rooms) {
 		var ok bool
-		pass, ok = rs.Announced(ref.No, about)
-		if _, archived := rs.Archived(pass.Room); ok && !archived { // nobody is admitted in an evicted room
-			contact = rs.Room(pass.Room).Contact(pass.Ticket)
-			t, _ = rs.Room(pass.Room).Ticket(pass.Ticket, now)
+		ticketRef, ok = rs.Announced(ref.No, about)
+		if _, archived := rs.Archived(ticketRef.Room); ok && !archived { // nobody is admitted in an evicted room
+			contact = rs.Room(ticketRef.Room).Contact(ticketRef.Ticket)
+			t, _ = rs.Room(ticketRef.Room).Ticket(ticketRef.Ticket, now)
 		}
 	}); err != nil || contact == nil || t.Deadline <= now {
 		return nil, err
 	}
-	room, err := e.queues.RoomByNumber(ctx, ref.Group, pass.Room)
+	room, err := e.queues.RoomByNumber(ctx, ref.Group, ticketRef.Room)
 	if err != nil {
 		return nil, err
 	}
-	a := &announcedAdmission{ticket: room.TicketID(pass.Ticket), hold: t.Offer.Hold, guaranteed: t.Guaranteed, mark: t.Mark, QueueAdmission: QueueAdmission{
+	a := &announcedAdmission{ticket: room.TicketID(ticketRef.Ticket), hold: t.Offer.Hold, guaranteed: t.Guaranteed, mark: t.Mark, QueueAdmission: QueueAdmission{
 		EventID: ref.ID, HolderID: contact.Holder, Email: contact.Email, Language: contact.Language,
 		Channel: room.Channel, NoHold: noHoldReasons[t.Offer.Miss], TypesDropped: t.Offer.TypesLost, ExpiresAt: unixMilli(t.Deadline),
 	}}

@@ -22,7 +22,7 @@ import (
 // block, and must not change what a place points to. JoinEach returns after the last call.
 func (eng *Engine) JoinEach(ctx context.Context, callers []context.Context, rs []JoinRequest, answer func(i int, p Place, err error)) {
 	e := instanceOf(eng)
-	c := &joinCall{placesCall{e: e, ctx: ctx, method: "JoinEach", answer: answer}, callers, rs}
+	c := &joinCall{positionsCall{e: e, ctx: ctx, method: "JoinEach", answer: answer}, callers, rs}
 	err := e.check(ctx)
 	if err == nil && (len(callers) != len(rs) || slices.Contains(callers, nil)) {
 		err = input.Invalid("callers", "must have a context for each of the %d requests", len(rs))
@@ -43,7 +43,7 @@ func (eng *Engine) JoinEach(ctx context.Context, callers []context.Context, rs [
 // QueuePlaces is QueuePlace for many tickets, of any waiting rooms. It calls answer as JoinEach does.
 func (eng *Engine) QueuePlaces(ctx context.Context, tickets []string, answer func(i int, p Place, err error)) {
 	e := instanceOf(eng)
-	c := &placesCall{e: e, ctx: ctx, method: "QueuePlaces", answer: answer}
+	c := &positionsCall{e: e, ctx: ctx, method: "QueuePlaces", answer: answer}
 	var rooms byRoom[*queue.Room, queued]
 	err := e.check(ctx)
 	for i, ticket := range tickets {
@@ -100,8 +100,8 @@ func (b *byRoom[Room, Item]) run(w *workers, serve func(Room, []Item)) {
 	}
 }
 
-// placesCall is a call of QueuePlaces, or a part of a joinCall.
-type placesCall struct {
+// positionsCall is a call of QueuePlaces, or a part of a joinCall.
+type positionsCall struct {
 	e       *instance
 	ctx     context.Context
 	method  string
@@ -116,35 +116,35 @@ type queued struct {
 	isNew  bool
 }
 
-func (c *placesCall) deliver(i int, p Place, err error) {
+func (c *positionsCall) deliver(i int, p Place, err error) {
 	if c.answer != nil { // the guard logs a panic of answer, and there is no caller to return it to
 		_ = c.e.guard.Run(c.method, "answer", func() error { c.answer(i, p, err); return nil })
 	}
 }
 
 // later delivers the result of an item that may wait for the leader.
-func (c *placesCall) later(i int, result func() (Place, error)) {
+func (c *positionsCall) later(i int, result func() (Place, error)) {
 	c.workers.later(func() {
 		p, err := result()
 		c.deliver(i, p, err)
 	})
 }
 
-// placesPerView is how many tickets are read under one lock, during which the group cannot apply entries.
-const placesPerView = 128
+// positionsPerView is how many tickets are read under one lock, during which the group cannot apply entries.
+const positionsPerView = 128
 
 // read delivers the places of a room's tickets, or err unless that is nil. wrap gives errors their outcome.
-func (c *placesCall) read(room *queue.Room, list []queued, err error, wrap func(error) error) {
+func (c *positionsCall) read(room *queue.Room, list []queued, err error, wrap func(error) error) {
 	var s queue.TicketView
-	var tickets [placesPerView]waitroom.TicketInfo
-	var found [placesPerView]bool
-	for part := range slices.Chunk(list, placesPerView) {
+	var tickets [positionsPerView]waitroom.TicketInfo
+	var found [positionsPerView]bool
+	for chunk := range slices.Chunk(list, positionsPerView) {
 		clear(found[:])
 		if err == nil {
-			_ = room.View(func(r *waitroom.Room, now int64) { // after an error, placeOf decides
+			_ = room.View(func(r *waitroom.Room, now int64) { // after an error, positionOf decides
 				s.Room = r.Info(now)
 				s.Now = now
-				for k, q := range part {
+				for k, q := range chunk {
 					tickets[k], found[k] = r.Ticket(q.ticket, now)
 				}
 			})
@@ -152,7 +152,7 @@ func (c *placesCall) read(room *queue.Room, list []queued, err error, wrap func(
 		var common Place
 		var codec *requestCodec
 		haveCommon := false // common is valid for tickets that want the same events as s.Ticket
-		for k, q := range part {
+		for k, q := range chunk {
 			if err != nil {
 				c.deliver(q.index, Place{}, wrap(err))
 				continue
@@ -161,12 +161,12 @@ func (c *placesCall) read(room *queue.Room, list []queued, err error, wrap func(
 			s.Ticket = tickets[k]
 			if found[k] && !haveCommon {
 				var commonErr error
-				common, commonErr = c.e.commonPlace(c.ctx, room, &s)
+				common, commonErr = c.e.commonPosition(c.ctx, room, &s)
 				haveCommon = commonErr == nil
 			}
 			if !haveCommon {
 				c.later(q.index, func() (Place, error) {
-					p, err := c.e.placeOf(c.ctx, room, q.ticket)
+					p, err := c.e.positionOf(c.ctx, room, q.ticket)
 					p.New = q.isNew
 					return p, wrap(err)
 				})
@@ -186,7 +186,7 @@ func (c *placesCall) read(room *queue.Room, list []queued, err error, wrap func(
 
 // joinCall is a call of JoinEach.
 type joinCall struct {
-	placesCall
+	positionsCall
 	callers []context.Context
 	rs      []JoinRequest
 }
@@ -220,19 +220,19 @@ func (c *joinCall) join(room *catalog.Room, indexes []int) {
 			c.alone(i)
 			continue
 		}
-		var guest waitroom.Invitee
+		var invitee waitroom.Invitee
 		entrant, err := c.e.entrant(visitor, room, r, codec)
 		if guests.IsHolder(r.HolderID) { // spares all other joins the lookup of their caller
 			entrant.Mark = markOf(c.callers[i], c.e.replicas)
 		}
 		if err == nil {
-			guest, err = checkedGuest(visitor, room, entrant, r)
+			invitee, err = checkedInvitee(visitor, room, entrant, r)
 		}
 		if err != nil {
 			c.alone(i)
 			continue
 		}
-		batch.Add(c.callers[i], guest)
+		batch.Add(c.callers[i], invitee)
 		sent = append(sent, i)
 	}
 	joined := make([]queued, 0, len(sent))
@@ -255,7 +255,7 @@ func (c *joinCall) join(room *catalog.Room, indexes []int) {
 	c.e.metrics.Joins(len(joined), fresh, nil)
 	c.read(room.Room, joined, c.e.replicas.AwaitWrites(c.ctx, room.Group), replicas.Applied)
 	for _, k := range rejected { // this replica now has the state that has rejected them
-		c.reject(sent[k], whyNoTicket(visitor, room, batch.Guest(k)))
+		c.reject(sent[k], whyNoTicket(visitor, room, batch.Invitee(k)))
 	}
 }
 

@@ -87,28 +87,28 @@ func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 		entrant.Mark = guests.VisitorMark(e.replicas, r.VisitorAddress)
 	}
 	var got waitroom.Joined
-	guest, err := checkedGuest(ctx, room, entrant, &r)
+	invitee, err := checkedInvitee(ctx, room, entrant, &r)
 	if err == nil {
-		got, err = room.Join(ctx, guest)
+		got, err = room.Join(ctx, invitee)
 	}
 	if err == nil && got.Ticket == 0 {
-		err = whyNoTicket(ctx, room, &guest)
+		err = whyNoTicket(ctx, room, &invitee)
 	}
 	e.metrics.Joins(1, countIf(got.New), err)
 	if err != nil {
 		return Place{}, err
 	}
 	if contact.Email != "" && !emailGiven && !got.New { // the token's address must not replace a contact that the guest has given
-		if p, err := e.placeAfterWrite(ctx, room.Room, got.Ticket); err != nil || p.HasEmail {
+		if p, err := e.positionAfterWrite(ctx, room.Room, got.Ticket); err != nil || p.HasEmail {
 			return p, err
 		}
 	}
 	if contact.Email != "" {
-		if _, err := e.replicas.Commit(ctx, room.Group, &waitroom.SetContact{TicketRef: room.Pass(got.Ticket), Contact: contact}); err != nil {
+		if _, err := e.replicas.Commit(ctx, room.Group, &waitroom.SetContact{TicketRef: room.TicketRef(got.Ticket), Contact: contact}); err != nil {
 			return Place{}, replicas.AfterSteps(1, err)
 		}
 	}
-	p, err := e.placeAfterWrite(ctx, room.Room, got.Ticket)
+	p, err := e.positionAfterWrite(ctx, room.Room, got.Ticket)
 	p.New = got.New
 	return p, err
 }
@@ -156,19 +156,19 @@ func (e *instance) checkOwnAddress(ctx context.Context, ref *catalog.Event, hold
 	return err
 }
 
-// checkedGuest returns the guest to send to the log: the entrant plus, in an invitation-only room, its checked invitation.
-func checkedGuest(ctx context.Context, r *catalog.Room, entrant waitroom.Entrant, q *JoinRequest) (waitroom.Invitee, error) {
+// checkedInvitee returns the guest to send to the log: the entrant plus, in an invitation-only room, its checked invitation.
+func checkedInvitee(ctx context.Context, r *catalog.Room, entrant waitroom.Entrant, q *JoinRequest) (waitroom.Invitee, error) {
 	if !r.Invited {
 		return waitroom.Invitee{Entrant: entrant}, nil
 	}
-	guest, err := guestOf(entrant, q)
+	invitee, err := inviteeOf(entrant, q)
 	if err != nil {
-		return guest, err
+		return invitee, err
 	}
-	if err := checkGuest(ctx, r, &guest); err != nil || q.Request == nil {
-		return guest, err
+	if err := checkInvitee(ctx, r, &invitee); err != nil || q.Request == nil {
+		return invitee, err
 	}
-	return guest, input.WithPath("request.", checkInvitedSeats(r.Room, entrant.ID, guest.Code, q.Request))
+	return invitee, input.WithPath("request.", checkInvitedSeats(r.Room, entrant.ID, invitee.Code, q.Request))
 }
 
 // checkInvitedSeats rejects a request that the holder's invitations do not allow, so that nobody waits to be told that.
@@ -184,15 +184,15 @@ func checkInvitedSeats(room *queue.Room, entrant [16]byte, code string, r *SeatR
 // whyNoTicket returns the error for a guest to whom the log has given no ticket.
 func whyNoTicket(ctx context.Context, r *catalog.Room, g *waitroom.Invitee) error {
 	if r.Invited { // perhaps somebody else has used the code meanwhile
-		if err := checkGuest(ctx, r, g); err != nil {
+		if err := checkInvitee(ctx, r, g); err != nil {
 			return err
 		}
 	}
 	return joinRejection(r, &g.Entrant)
 }
 
-// checkGuest returns why a guest's code is rejected, or nil.
-func checkGuest(ctx context.Context, r *catalog.Room, g *waitroom.Invitee) error {
+// checkInvitee returns why a guest's code is rejected, or nil.
+func checkInvitee(ctx context.Context, r *catalog.Room, g *waitroom.Invitee) error {
 	err := r.CheckInvitation(ctx, g.Code, g.Holder)
 	if errors.Is(err, ErrUnknownInvitation) {
 		return ErrInvitationInvalid
@@ -200,8 +200,8 @@ func checkGuest(ctx context.Context, r *catalog.Room, g *waitroom.Invitee) error
 	return err
 }
 
-// guestOf adds the invitation to an entrant.
-func guestOf(entrant waitroom.Entrant, q *JoinRequest) (waitroom.Invitee, error) {
+// inviteeOf adds the invitation to an entrant.
+func inviteeOf(entrant waitroom.Entrant, q *JoinRequest) (waitroom.Invitee, error) {
 	if strings.TrimSpace(q.Invitation) == "" {
 		return waitroom.Invitee{}, ErrInvitationRequired
 	}

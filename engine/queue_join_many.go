@@ -48,7 +48,7 @@ func (eng *Engine) JoinMany(ctx context.Context, eventID string, rs []JoinReques
 	if len(rs) > maxJoinMany {
 		return nil, input.Invalid("entrants", "%d, at most %d are allowed", len(rs), maxJoinMany)
 	}
-	m := &manyJoins{e: e, room: room, eventID: eventID, rs: rs, perCommand: waitroom.MaxJoin, places: make([]Joined, len(rs))}
+	m := &manyJoins{e: e, room: room, eventID: eventID, rs: rs, perCommand: waitroom.MaxJoin, positions: make([]Joined, len(rs))}
 	// Check everything cheap before the first command is sent.
 	if err := m.check(); err != nil {
 		return nil, err
@@ -68,9 +68,9 @@ func (eng *Engine) JoinMany(ctx context.Context, eventID string, rs []JoinReques
 		return nil, err
 	}
 	if m.someRejected.Load() {
-		return m.places, m.rejection()
+		return m.positions, m.rejection()
 	}
-	return m.places, nil
+	return m.positions, nil
 }
 
 // manyJoins is the state of one call of JoinMany.
@@ -79,7 +79,7 @@ type manyJoins struct {
 	room         *catalog.Room
 	eventID      string
 	rs           []JoinRequest
-	places       []Joined
+	positions    []Joined
 	perCommand   int
 	codec        *requestCodec // nil: there are no requests
 	next         atomic.Int64  // number of the next command
@@ -165,7 +165,7 @@ func (m *manyJoins) send(ctx context.Context, from, to int) error {
 	if err := m.e.replicas.AwaitWrites(ctx, m.room.Group); err != nil {
 		return replicas.Applied(err)
 	}
-	return replicas.Applied(m.describe(joined, m.places[from:to]))
+	return replicas.Applied(m.describe(joined, m.positions[from:to]))
 }
 
 // join sends the entrants of the requests from number from on.
@@ -173,15 +173,15 @@ func (m *manyJoins) join(ctx context.Context, entrants []waitroom.Entrant, from 
 	if !m.room.Invited {
 		return m.room.JoinAll(ctx, entrants)
 	}
-	guests := make([]waitroom.Invitee, len(entrants))
+	invitees := make([]waitroom.Invitee, len(entrants))
 	for i, one := range entrants {
 		var err error
-		guests[i], err = guestOf(one, &m.rs[from+i])
+		invitees[i], err = inviteeOf(one, &m.rs[from+i])
 		if err != nil {
 			return nil, fmt.Errorf("usher: entrants[%d]: %w", from+i, err)
 		}
 	}
-	return m.room.JoinGuests(ctx, guests)
+	return m.room.JoinInvitees(ctx, invitees)
 }
 
 func (m *manyJoins) count(n int, joined []waitroom.Joined, err error) {

@@ -58,7 +58,7 @@ func (line *Line) View(fn func(v LineView)) error {
 // Place returns the state of ticket n, with its admission token once it is admitted.
 func (line *Line) Place(ctx context.Context, n uint32) (Place, error) {
 	l := line.impl.(*roomLine)
-	return l.e.placeOf(ctx, l.room, n)
+	return l.e.positionOf(ctx, l.room, n)
 }
 
 // LineView is the state of a line at one moment.

@@ -77,7 +77,7 @@ func (eng *Engine) SetRequest(ctx context.Context, c RequestChange) (Place, erro
 	if err != nil {
 		return Place{}, err
 	}
-	cmd := &waitroom.SetRequest{TicketRef: room.Pass(n)}
+	cmd := &waitroom.SetRequest{TicketRef: room.TicketRef(n)}
 	if c.Request != nil {
 		if e.cfg.Admission != nil {
 			return Place{}, errOwnAdmission
@@ -90,7 +90,7 @@ func (eng *Engine) SetRequest(ctx context.Context, c RequestChange) (Place, erro
 	if _, err := e.replicas.Commit(ctx, room.Group, cmd); err != nil {
 		return Place{}, err
 	}
-	return e.placeAfterWrite(ctx, room, n)
+	return e.positionAfterWrite(ctx, room, n)
 }
 
 // AcceptRequest names the holder of a hold that a waiting room has made.

@@ -24,7 +24,7 @@ func TestRetryAfterRebootWithWrongClock(t *testing.T) {
 	clock.Jump(30 * 24 * time.Hour)
 	e = must(engine.Open(t.Context(), cfg))(t)
 	defer testkit.Close(t, e)
-	clock.Pass(50 * time.Minute)
+	clock.Elapse(50 * time.Minute)
 	if retry := must(e.Hold(t.Context(), claim))(t); retry.HoldID != first.HoldID {
 		t.Errorf("the retry has the hold %s, and the first attempt had %s", retry.HoldID, first.HoldID)
 	}

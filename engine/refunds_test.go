@@ -315,7 +315,7 @@ func TestOpenPaymentsInPieces(t *testing.T) {
 	for most := 1; most < 8; most++ {
 		for atOnce := 1; atOnce < 8; atOnce++ {
 			var got []uint32
-			for after := (shard.Place{}); ; {
+			for after := (shard.Cursor{}); ; {
 				page, err := checkout.LongestWaiting(e.Parts().Replicas.Reader(ref.Group), after, most, atOnce)
 				if err != nil || len(page) > most {
 					t.Fatal(page, err)
@@ -325,7 +325,7 @@ func TestOpenPaymentsInPieces(t *testing.T) {
 				}
 				for _, c := range page {
 					got = append(got, c.Number)
-					after = c.Place()
+					after = c.Cursor()
 				}
 			}
 			if !slices.Equal(got, []uint32{2, 3, 5, 6, 7, 1}) {

@@ -97,13 +97,13 @@ func (eng *Engine) SeatMap(ctx context.Context, eventID string, minVersion uint6
 func (eng *Engine) SeatVersions(ctx context.Context, eventID string, minVersion uint64) (*SeatMap, error) {
 	return instanceOf(eng).seatMap(ctx, eventID, minVersion, func(ref *catalog.Event, m *SeatMap, ev *inventory.Event) {
 		m.Versions = make([]uint64, m.Seats)
-		for place := range m.Versions {
-			m.Versions[place] = ev.SeatVersion(ref.Chart.Number(uint32(place)))
+		for position := range m.Versions {
+			m.Versions[position] = ev.SeatVersion(ref.Chart.Number(uint32(position)))
 		}
 		m.AreaVersions = make([]uint64, len(m.Areas))
 		for i := range ev.Areas() {
-			if place := ref.Chart.AreaPlace(uint32(i)); place != chart.NoSeat {
-				m.AreaVersions[place] = ev.Area(i).Version
+			if position := ref.Chart.AreaPlace(uint32(i)); position != chart.NoSeat {
+				m.AreaVersions[position] = ev.Area(i).Version
 			}
 		}
 	})
@@ -207,11 +207,11 @@ func areaCounts(ref *catalog.Event, ev inventory.Head) []AreaCount {
 	out := make([]AreaCount, len(ref.Chart.Shown().Areas()))
 	for i := range ev.Areas() {
 		a := ev.Area(i)
-		place := ref.Chart.AreaPlace(uint32(i))
-		if place == chart.NoSeat {
+		position := ref.Chart.AreaPlace(uint32(i))
+		if position == chart.NoSeat {
 			continue
 		}
-		out[place] = AreaCount{
+		out[position] = AreaCount{
 			AreaID: ref.Chart.Areas()[i].AreaID, Capacity: int(a.Capacity), Free: int(a.Free()),
 			Held: int(a.Held), Booked: int(a.Booked), Blocked: int(a.Blocked),
 		}
@@ -222,8 +222,8 @@ func areaCounts(ref *catalog.Event, ev inventory.Head) []AreaCount {
 func areasSince(ref *catalog.Event, ev *inventory.Event, version uint64) []AreaFree {
 	var out []AreaFree
 	for _, no := range ev.AreasChangedSince(version, nil) {
-		if place := ref.Chart.AreaPlace(no); place != chart.NoSeat {
-			out = append(out, AreaFree{Index: place, Free: int(ev.Area(int(no)).Free())})
+		if position := ref.Chart.AreaPlace(no); position != chart.NoSeat {
+			out = append(out, AreaFree{Index: position, Free: int(ev.Area(int(no)).Free())})
 		}
 	}
 	slices.SortFunc(out, func(a, b AreaFree) int { return cmp.Compare(a.Index, b.Index) })
@@ -274,8 +274,8 @@ func (eng *Engine) Alternatives(ctx context.Context, eventID string, seatIDs []s
 func seatChanges(ref *catalog.Event, raw []inventory.Change) []SeatChange {
 	out := make([]SeatChange, 0, len(raw))
 	for _, c := range raw {
-		if place := ref.Chart.Place(c.Seat); place != chart.NoSeat {
-			out = append(out, SeatChange{Seat: place, Status: SeatStatus(c.Status)})
+		if position := ref.Chart.Place(c.Seat); position != chart.NoSeat {
+			out = append(out, SeatChange{Seat: position, Status: SeatStatus(c.Status)})
 		}
 	}
 	if ref.Chart.Shown() != ref.Chart {

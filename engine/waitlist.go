@@ -233,7 +233,7 @@ func (eng *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEnt
 			if err != nil || cmd.Invitation == "" {
 				return cmd, err
 			}
-			return cmd, checkGuest(ctx, room, &waitroom.Invitee{Code: cmd.Invitation, Holder: holder})
+			return cmd, checkInvitee(ctx, room, &waitroom.Invitee{Code: cmd.Invitation, Holder: holder})
 		},
 		Rejected: func(ref *catalog.Event, res *shard.Result) error {
 			if errors.Is(res.Err, ErrUnknownInvitation) {
@@ -342,8 +342,8 @@ func (e *instance) joinThroughRoom(ctx context.Context, ref *catalog.Event, r *W
 	if !room.Invited || strings.TrimSpace(r.Invitation) == "" {
 		return room, nil
 	}
-	guest, err := guestOf(waitroom.Entrant{}, &JoinRequest{HolderID: r.HolderID, Invitation: r.Invitation})
-	cmd.Invitation = guest.Code
+	invitee, err := inviteeOf(waitroom.Entrant{}, &JoinRequest{HolderID: r.HolderID, Invitation: r.Invitation})
+	cmd.Invitation = invitee.Code
 	return room, err
 }
 

@@ -246,7 +246,7 @@ func (n *Node) panicWarnings() (all []string) {
 		if s.Objection != "" {
 			remedy = fmt.Sprintf("Deploy a fixed binary. No command can be skipped, because this node %s.", s.Objection)
 		}
-		all = append(all, fmt.Sprintf("Group %d has halted, and its events are not sold: it panicked %s: %s. %s", g.no, s.Place(), s.Cause, remedy))
+		all = append(all, fmt.Sprintf("Group %d has halted, and its events are not sold: it panicked %s: %s. %s", g.no, s.Location(), s.Cause, remedy))
 	}
 	return all
 }

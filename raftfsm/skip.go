@@ -152,7 +152,7 @@ func (r SkipRequest) objection(s *Status) string {
 	case s == nil:
 		return "does not respond, and may have applied the entry: start it, or remove it from the cluster"
 	case s.Panic != nil && (s.Panic.Index != r.Index || s.Panic.Position != r.Position):
-		return "has halted " + s.Panic.Place()
+		return "has halted " + s.Panic.Location()
 	case s.Panic != nil:
 		return s.Panic.Objection
 	case s.FSM >= r.Index: // FSM is the last entry that its state machine has applied

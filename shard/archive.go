@@ -260,7 +260,7 @@ func (s *State) reload(no uint32) *inventory.Event {
 	s.archive.count--
 	s.archive.changes++
 	s.archive.reloaded += uint64(e.Bookings())
-	s.feed.insertPlaces(e)
+	s.feed.insertPositions(e)
 	return e
 }
 

@@ -87,7 +87,7 @@ func (s *State) Evict(list []Eviction) (done int) {
 	}
 	if done > 0 {
 		s.feed.notifications.list = slices.Clone(slices.Collect(s.feed.notifications.live(s.feed.notifications.list))) // without room to spare
-		s.feed.order = slices.Clone(slices.DeleteFunc(s.feed.order, func(p feedPlace) bool { return s.events[p.event] == nil }))
+		s.feed.order = slices.Clone(slices.DeleteFunc(s.feed.order, func(p feedPosition) bool { return s.events[p.event] == nil }))
 	}
 	return done
 }

@@ -115,19 +115,19 @@ func (p *PastChanges) entries(s *State, events EventSet, seq uint64, limit int) 
 	return p.found
 }
 
-// insertPlaces adds the bookings of an event that comes back from the archive to the order.
-func (f *feed) insertPlaces(e *inventory.Event) {
-	places := make([]feedPlace, e.Bookings())
+// insertPositions adds the bookings of an event that comes back from the archive to the order.
+func (f *feed) insertPositions(e *inventory.Event) {
+	positions := make([]feedPosition, e.Bookings())
 	for n := range e.Bookings() {
-		places[n] = feedPlace{e.Booking(n + 1).Seq, e.No(), n + 1}
+		positions[n] = feedPosition{e.Booking(n + 1).Seq, e.No(), n + 1}
 	}
-	slices.SortFunc(places, func(x, y feedPlace) int { return cmp.Compare(x.seq, y.seq) })
+	slices.SortFunc(positions, func(x, y feedPosition) int { return cmp.Compare(x.seq, y.seq) })
 
 	// Merge from the end, so that each place moves only once.
 	unmoved := len(f.order)
-	f.order = append(f.order, places...)
-	for i, p := range slices.Backward(places) {
-		later := placesAfter(f.order[:unmoved], p.seq)
+	f.order = append(f.order, positions...)
+	for i, p := range slices.Backward(positions) {
+		later := positionsAfter(f.order[:unmoved], p.seq)
 		unmoved -= len(later)
 		copy(f.order[unmoved+i+1:], later)
 		f.order[unmoved+i] = p

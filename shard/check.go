@@ -25,8 +25,8 @@ func (s *State) CheckLive() error { return (&checker{State: s}).check() }
 // checker is one run of Check or CheckLive.
 type checker struct {
 	*State
-	deferred map[uint32][]func() error // by archived event: see about; nil in CheckLive
-	places   placeSet                  // of the bookings and notifications that were checked
+	deferred  map[uint32][]func() error // by archived event: see about; nil in CheckLive
+	positions positionSet               // of the bookings and notifications that were checked
 }
 
 // skips reports whether an event is left out.
@@ -105,7 +105,7 @@ func (c *checker) checkEvents() error {
 		if err := c.checkArchived(no, e); err != nil {
 			return err
 		}
-		if err := cmp.Or(c.checkLinks(e), c.checkPaying(e), c.checkPlaces(e)); err != nil {
+		if err := cmp.Or(c.checkLinks(e), c.checkPaying(e), c.checkPositions(e)); err != nil {
 			return err
 		}
 	}

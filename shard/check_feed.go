@@ -9,32 +9,32 @@ import (
 
 // This file has the invariants of the feed.
 
-// placeSet is a set of places in the feed. It takes a few bits for each, since it may have those of all history.
-type placeSet map[uint64]uint64
+// positionSet is a set of places in the feed. It takes a few bits for each, since it may have those of all history.
+type positionSet map[uint64]uint64
 
-func (x placeSet) has(seq uint64) bool { return x[seq/64]>>(seq%64)&1 != 0 }
+func (x positionSet) has(seq uint64) bool { return x[seq/64]>>(seq%64)&1 != 0 }
 
-func (x *placeSet) add(seq uint64) {
+func (x *positionSet) add(seq uint64) {
 	if *x == nil {
-		*x = make(placeSet)
+		*x = make(positionSet)
 	}
 	(*x)[seq/64] |= 1 << (seq % 64)
 }
 
-// checkPlaces verifies that every booking of an event has its own place in the feed.
-func (c *checker) checkPlaces(e *inventory.Event) error {
+// checkPositions verifies that every booking of an event has its own place in the feed.
+func (c *checker) checkPositions(e *inventory.Event) error {
 	f := &c.feed
 	for n := uint32(1); n <= e.Bookings(); n++ {
 		seq := e.Booking(n).Seq
-		if (seq != 0) != f.begun || seq > f.seq || seq != 0 && c.places.has(seq) {
+		if (seq != 0) != f.begun || seq > f.seq || seq != 0 && c.positions.has(seq) {
 			return fmt.Errorf("event %s: booking %d has place %d of %d in the feed (begun: %v)", e.ID(), n, seq, f.seq, f.begun)
 		}
-		c.places.add(seq)
+		c.positions.add(seq)
 	}
 	return nil
 }
 
-// checkFeed verifies the feed's order, its notifications, and that no subscriber is ahead of it. It comes after checkPlaces.
+// checkFeed verifies the feed's order, its notifications, and that no subscriber is ahead of it. It comes after checkPositions.
 func (c *checker) checkFeed() error {
 	f := &c.feed
 	if !f.begun && (f.seq != 0 || f.era != 0 || len(f.subscribers) > 0 || c.checkouts.Last > 0) {
@@ -43,13 +43,13 @@ func (c *checker) checkFeed() error {
 	if c.archive.last > f.seq {
 		return fmt.Errorf("an evicted booking has place %d of %d in the feed", c.archive.last, f.seq)
 	}
-	if err := c.checkNotifications(&c.places); err != nil {
+	if err := c.checkNotifications(&c.positions); err != nil {
 		return err
 	}
 	if err := c.checkOrder(); err != nil {
 		return err
 	}
-	isNewest := func(seq uint64) bool { return c.places.has(seq) || c.deferred == nil && seq <= c.archive.last }
+	isNewest := func(seq uint64) bool { return c.positions.has(seq) || c.deferred == nil && seq <= c.archive.last }
 	for i, h := range f.subscribers {
 		if h.id == [16]byte{} || h.seq > f.seq || slices.ContainsFunc(f.subscribers[:i], func(o subscriber) bool { return o.id == h.id }) {
 			return fmt.Errorf("subscriber %x has received %d of %d changes, or is listed twice", h.id, h.seq, f.seq)
@@ -75,7 +75,7 @@ func (s *State) checkOrder() error {
 			return fmt.Errorf("the feed has place %d of event %d after %d", p.seq, p.event, last)
 		}
 		last = p.seq
-		if s.isNewestPlace(p) {
+		if s.isNewestPosition(p) {
 			missing--
 		}
 	}

@@ -251,14 +251,14 @@ func (s *State) Ending(n uint32) (EndingInfo, bool) {
 	}, true
 }
 
-// Place is a pagination cursor for checkouts or endings. The next page begins after this time and, within it, this number.
-type Place struct {
+// Cursor is a pagination cursor for checkouts or endings. The next page begins after this time and, within it, this number.
+type Cursor struct {
 	At     int64
 	Number uint32
 }
 
 // Compare compares by time, then by number.
-func (p Place) Compare(q Place) int {
+func (p Cursor) Compare(q Cursor) int {
 	return cmp.Or(cmp.Compare(p.At, q.At), cmp.Compare(p.Number, q.Number))
 }
 
@@ -285,10 +285,10 @@ func (c *CheckoutInfo) Owes() int64 {
 
 // EndingsAfter returns up to limit endings after a cursor, the oldest first. Their times ascend with their
 // numbers, because a group's time never goes back.
-func (s *State) EndingsAfter(after Place, limit int) (found []EndingInfo) {
+func (s *State) EndingsAfter(after Cursor, limit int) (found []EndingInfo) {
 	before := sort.Search(int(s.endings.Last), func(i int) bool {
 		n := uint32(i) + 1
-		return Place{s.endings.Get(n).at, n}.Compare(after) > 0
+		return Cursor{s.endings.Get(n).at, n}.Compare(after) > 0
 	})
 	for n := uint32(before) + 1; n <= s.endings.Last && len(found) < limit; n++ {
 		e, _ := s.Ending(n)

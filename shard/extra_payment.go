@@ -128,21 +128,21 @@ func (s *State) Refund(now int64, event, booking uint32, amount int64, why Refun
 	}
 	at := s.NightOf(event, booking)
 	e := s.own(at.Event)
-	payments, parts := s.SourcesOfRefund(at, amount)
+	payments, shares := s.SourcesOfRefund(at, amount)
 	for i, n := range payments {
-		s.refundRecord(now, e, n, parts[i], why, at.Index)
+		s.refundRecord(now, e, n, shares[i], why, at.Index)
 	}
 }
 
 // SourcesOfRefund returns how much of a night's refund comes from each payment. Disputed money goes first, because the buyer
 // already has it back. Then the night's last payment is refunded first. Read-only.
-func (s *State) SourcesOfRefund(at Night, amount int64) (payments []uint32, parts []int64) {
+func (s *State) SourcesOfRefund(at Night, amount int64) (payments []uint32, shares []int64) {
 	own, others := s.paymentsFor(at)
 	payments = append(others, own...)
 	slices.Reverse(payments)
-	parts, rest := s.apportion(s.at(at.Event), payments, amount, true)
-	parts[len(own)-1] += rest // the tickets of an imported booking may be worth more than was paid
-	return payments, parts
+	shares, rest := s.apportion(s.at(at.Event), payments, amount, true)
+	shares[len(own)-1] += rest // the tickets of an imported booking may be worth more than was paid
+	return payments, shares
 }
 
 // Keep makes up to amount of a night's money the organizer's: only RefundKept refunds it. Undisputed money is kept
@@ -159,9 +159,9 @@ func (s *State) keep(now int64, at Night, amount int64) {
 	}
 	e := s.own(at.Event)
 	payments := slices.Concat(s.paymentsFor(at))
-	parts, _ := s.apportion(e, payments, amount, false)
+	shares, _ := s.apportion(e, payments, amount, false)
 	for i, n := range payments {
-		s.record(now, e, JournalEntry{Payment: n, Kind: JournalKept, Reason: RefundForCancellation, Night: at.Index, Amount: parts[i]})
+		s.record(now, e, JournalEntry{Payment: n, Kind: JournalKept, Reason: RefundForCancellation, Night: at.Index, Amount: shares[i]})
 	}
 }
 
@@ -188,8 +188,8 @@ func (s *State) RefundKept(now int64, event, payment uint32, amount int64) {
 
 // apportion divides an amount among the refundable money of some payments, in their order: first the money that is disputed, or
 // first the money that is not. rest is what they cannot cover.
-func (s *State) apportion(e *inventory.Event, payments []uint32, amount int64, disputedFirst bool) (parts []int64, rest int64) {
-	parts = make([]int64, len(payments))
+func (s *State) apportion(e *inventory.Event, payments []uint32, amount int64, disputedFirst bool) (shares []int64, rest int64) {
+	shares = make([]int64, len(payments))
 	for _, disputed := range [...]bool{disputedFirst, !disputedFirst} {
 		for i, n := range payments {
 			all := s.refundable(e, n)
@@ -197,12 +197,12 @@ func (s *State) apportion(e *inventory.Event, payments []uint32, amount int64, d
 			if !disputed {
 				available = all - available
 			}
-			part := min(amount, available)
-			parts[i] += part
-			amount -= part
+			share := min(amount, available)
+			shares[i] += share
+			amount -= share
 		}
 	}
-	return parts, amount
+	return shares, amount
 }
 
 func (s *State) refundRecord(now int64, e *inventory.Event, booking uint32, amount int64, why RefundReason, night uint8) {

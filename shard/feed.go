@@ -44,13 +44,13 @@ func (s *State) beginFeed() {
 	s.feed.begun = true
 	for no, e := range s.events {
 		for n := uint32(1); n <= e.Bookings(); n++ {
-			s.own(uint32(no)).Amend(n, s.setFirstPlace)
-			s.appendPlace(s.events[no], n)
+			s.own(uint32(no)).Amend(n, s.setFirstPosition)
+			s.appendPosition(s.events[no], n)
 		}
 	}
 }
 
-func (s *State) setFirstPlace(r *inventory.Booking) {
+func (s *State) setFirstPosition(r *inventory.Booking) {
 	s.feed.seq++
 	r.Seq = s.feed.seq
 	r.Kind = inventory.ChangeBooked
@@ -66,7 +66,7 @@ func (s *State) noteChange(now int64, e *inventory.Event, n uint32, kind invento
 	if s.feed.begun {
 		s.feed.dropDeadLetter(e.Booking(n).Seq)
 		s.feed.seq++
-		s.appendPlace(e, n)
+		s.appendPosition(e, n)
 		s.changes.add(0) // 0: the feed has changed, not a checkout
 	} else if change == nil {
 		return
@@ -137,13 +137,13 @@ func (s *State) FeedWith(past *PastChanges, events EventSet, seq uint64, limit i
 	notifications := s.feed.notifications.after(seq)
 	archived := past.entries(s, events, seq, limit)
 	// mergeUpTo appends the notifications, and the changes of archived events, before a place.
-	mergeUpTo := func(place uint64) {
+	mergeUpTo := func(position uint64) {
 		for len(buf) < end {
 			switch {
-			case len(archived) > 0 && archived[0].Seq < place && (len(notifications) == 0 || archived[0].Seq < notifications[0].Seq):
+			case len(archived) > 0 && archived[0].Seq < position && (len(notifications) == 0 || archived[0].Seq < notifications[0].Seq):
 				buf = append(buf, archived[0])
 				archived = archived[1:]
-			case len(notifications) > 0 && notifications[0].Seq < place:
+			case len(notifications) > 0 && notifications[0].Seq < position:
 				if events.has(notifications[0].Event) && s.feed.notifications.isNewest(&notifications[0]) {
 					buf = append(buf, notifications[0])
 				}
@@ -153,7 +153,7 @@ func (s *State) FeedWith(past *PastChanges, events EventSet, seq uint64, limit i
 			}
 		}
 	}
-	for _, p := range placesAfter(s.feed.order, seq) {
+	for _, p := range positionsAfter(s.feed.order, seq) {
 		if len(buf) >= end {
 			return buf
 		}
@@ -199,7 +199,7 @@ type feed struct {
 	past          *PastEra
 	key           FeedKey
 	subscribers   []subscriber // in the order in which they were added; replaced, never changed in place
-	order         []feedPlace
+	order         []feedPosition
 	notifications notifications
 }
 
@@ -210,8 +210,8 @@ type subscriber struct {
 	aside []aside // changes that it refused, in the order of the feed; replaced, never changed in place
 }
 
-// feedPlace is a booking's place in the feed. It is stale if the booking has a later one.
-type feedPlace struct {
+// feedPosition is a booking's place in the feed. It is stale if the booking has a later one.
+type feedPosition struct {
 	seq            uint64
 	event, booking uint32
 }
@@ -242,41 +242,41 @@ func (f *feed) sum(h uint64) uint64 {
 	return h
 }
 
-// isNewestPlace reports whether the booking has no later place.
-func (s *State) isNewestPlace(p feedPlace) bool {
+// isNewestPosition reports whether the booking has no later place.
+func (s *State) isNewestPosition(p feedPosition) bool {
 	return s.events[p.event].Booking(p.booking).Seq == p.seq
 }
 
-// appendPlace puts a booking at the end of the order. Before the order grows, it removes the stale places.
-func (s *State) appendPlace(e *inventory.Event, booking uint32) {
+// appendPosition puts a booking at the end of the order. Before the order grows, it removes the stale places.
+func (s *State) appendPosition(e *inventory.Event, booking uint32) {
 	f := &s.feed
 	if len(f.order) >= 256 && len(f.order) == cap(f.order) {
-		f.order = slices.DeleteFunc(f.order, func(p feedPlace) bool { return !s.isNewestPlace(p) })
+		f.order = slices.DeleteFunc(f.order, func(p feedPosition) bool { return !s.isNewestPosition(p) })
 		f.order = slices.Grow(f.order, len(f.order)+256)
 	}
-	f.order = append(f.order, feedPlace{f.seq, e.No(), booking})
+	f.order = append(f.order, feedPosition{f.seq, e.No(), booking})
 }
 
 // orderFeed rebuilds the order from the bookings in memory. Feed finds those in the archive without it.
 func (s *State) orderFeed() {
-	var order []feedPlace
+	var order []feedPosition
 	for _, e := range s.events {
 		if e == nil {
 			continue // archived
 		}
 		for n := uint32(1); n <= e.Bookings(); n++ {
 			if seq := e.Booking(n).Seq; seq != 0 {
-				order = append(order, feedPlace{seq, e.No(), n})
+				order = append(order, feedPosition{seq, e.No(), n})
 			}
 		}
 	}
-	slices.SortFunc(order, func(a, b feedPlace) int { return cmp.Compare(a.seq, b.seq) })
+	slices.SortFunc(order, func(a, b feedPosition) int { return cmp.Compare(a.seq, b.seq) })
 	s.feed.order = order
 }
 
-// placesAfter returns the places of an ascending list that are after seq.
-func placesAfter(order []feedPlace, seq uint64) []feedPlace {
-	at, _ := slices.BinarySearchFunc(order, seq, func(p feedPlace, seq uint64) int {
+// positionsAfter returns the places of an ascending list that are after seq.
+func positionsAfter(order []feedPosition, seq uint64) []feedPosition {
+	at, _ := slices.BinarySearchFunc(order, seq, func(p feedPosition, seq uint64) int {
 		if p.seq <= seq {
 			return -1
 		}

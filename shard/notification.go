@@ -101,10 +101,10 @@ func (w *notifications) after(seq uint64) []inventory.FeedEntry {
 func (w *notifications) isNewest(f *inventory.FeedEntry) bool { return w.newest[subjectOf(f)] == f.Seq }
 
 // live returns those entries of a part of the list that are the newest about their subjects.
-func (w *notifications) live(part []inventory.FeedEntry) iter.Seq[inventory.FeedEntry] {
+func (w *notifications) live(entries []inventory.FeedEntry) iter.Seq[inventory.FeedEntry] {
 	return func(yield func(inventory.FeedEntry) bool) {
-		for i := range part {
-			if w.isNewest(&part[i]) && !yield(part[i]) {
+		for i := range entries {
+			if w.isNewest(&entries[i]) && !yield(entries[i]) {
 				return
 			}
 		}
@@ -160,7 +160,7 @@ func (s *State) readNotifications(f *frame.Reader) frame.Kind {
 }
 
 // checkNotifications verifies that the notifications are in the order of the feed, and adds their places to seen.
-func (s *State) checkNotifications(seen *placeSet) error {
+func (s *State) checkNotifications(seen *positionSet) error {
 	w := &s.feed.notifications
 	last := uint64(0)
 	sum := uint64(0)
@@ -189,8 +189,8 @@ func (s *State) NewestNews(event uint32) inventory.FeedEntry {
 	return inventory.FeedEntry{}
 }
 
-// NewestPlace returns the newest place in the feed of what an entry is about; 0: it has none. Read-only.
-func (s *State) NewestPlace(f *inventory.FeedEntry) uint64 {
+// NewestPosition returns the newest place in the feed of what an entry is about; 0: it has none. Read-only.
+func (s *State) NewestPosition(f *inventory.FeedEntry) uint64 {
 	if f.Kind.IsNews() {
 		return s.feed.notifications.newest[subjectOf(f)]
 	}

@@ -28,7 +28,7 @@ func TestNewsStandsAmongBookings(t *testing.T) {
 		}
 		w.reload()
 	}
-	if f := w.s.NewestNews(0); f.Seq != 5 || w.s.NewestPlace(&f) != 5 {
+	if f := w.s.NewestNews(0); f.Seq != 5 || w.s.NewestPosition(&f) != 5 {
 		t.Errorf("the newest news is %+v", f)
 	}
 }

@@ -36,11 +36,11 @@ func TestEndingsAfter(t *testing.T) {
 		w.ok(w.release(seat+1, 0))
 		w.ok(w.endPayment(EndPayment{Checkout: seat + 1}))
 	}
-	first := w.s.EndingsAfter(Place{}, 2)
+	first := w.s.EndingsAfter(Cursor{}, 2)
 	if len(first) != 2 || first[0].Hold != 1 || first[1].Hold != 2 {
 		t.Fatalf("the first two are %+v", first)
 	}
-	if rest := w.s.EndingsAfter(Place{first[1].At, first[1].Number}, 2); len(rest) != 1 || rest[0].Hold != 3 {
+	if rest := w.s.EndingsAfter(Cursor{first[1].At, first[1].Number}, 2); len(rest) != 1 || rest[0].Hold != 3 {
 		t.Errorf("the rest is %+v", rest)
 	}
 }
@@ -49,15 +49,15 @@ func TestEndingsAfter(t *testing.T) {
 // anywhere.
 func TestEndingsAfterAnyPlace(t *testing.T) {
 	w := manyEndings(t)
-	if first := w.s.EndingsAfter(Place{}, 3); len(first) != 3 || first[2].Number != 3 {
+	if first := w.s.EndingsAfter(Cursor{}, 3); len(first) != 3 || first[2].Number != 3 {
 		t.Errorf("the first three are %+v", first)
 	}
 	for n := uint32(1); n <= w.s.endings.Last; n++ {
 		e, _ := w.s.Ending(n)
-		for _, after := range []Place{{e.At, n - 1}, {e.At - 1, ^uint32(0)}, {e.At, n}, {e.At, ^uint32(0)}, {e.At + 1, 0}} {
+		for _, after := range []Cursor{{e.At, n - 1}, {e.At - 1, ^uint32(0)}, {e.At, n}, {e.At, ^uint32(0)}, {e.At + 1, 0}} {
 			want := uint32(1)
 			for ; want <= w.s.endings.Last; want++ {
-				if e, _ := w.s.Ending(want); (Place{e.At, want}).Compare(after) > 0 {
+				if e, _ := w.s.Ending(want); (Cursor{e.At, want}).Compare(after) > 0 {
 					break
 				}
 			}

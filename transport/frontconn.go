@@ -26,7 +26,7 @@ var hotReads = map[string]bool{
 	"/v1/events/{event_id}/room/progress": true,
 	"/v1/events/{event_id}/room/draw":     true,
 	api.DrawChunkPath:                     true,
-	api.PlacePath:                         true,
+	api.PositionPath:                      true,
 	api.SeatsPath:                         true,
 }
 

@@ -159,14 +159,14 @@ func IsSecret(token string) bool { return strings.HasPrefix(token, secretPrefix)
 // SeesOnlyPublic reports whether a bearer token, even if it is valid, shows no more of an event than a caller without one sees. It
 // verifies nothing.
 func SeesOnlyPublic(token string) bool {
-	parts := strings.SplitN(token, ".", 3)
-	if len(parts) < 3 {
+	segments := strings.SplitN(token, ".", 3)
+	if len(segments) < 3 {
 		return token == ""
 	}
 	var c struct {
 		Channels texts `json:"channels"`
 	}
-	text, err := base64.RawURLEncoding.DecodeString(parts[1])
+	text, err := base64.RawURLEncoding.DecodeString(segments[1])
 	return err == nil && json.Unmarshal(text, &c) == nil && len(c.Channels) == 0
 }
 

@@ -28,14 +28,14 @@ func (x *Index) Apart() []bool {
 	for _, r := range x.rows {
 		seats := x.chart.Sections[r.section].Rows[r.row].Seats
 		usual := min(median(append(sorted[:0], gaps[r.from+1:r.to]...)), maxUsualGap)
-		mayHaveLines := len(seats) > 2 && len(seats) <= longestRow && h.place(seats) && !straight(h.at) // the seats may sit in several lines
-		if mayHaveLines {
+		mayHaveStrips := len(seats) > 2 && len(seats) <= longestRow && h.locate(seats) && !straight(h.at) // the seats may sit in several lines
+		if mayHaveStrips {
 			h.findPairs()
 		}
 		for k := 1; k < len(seats); k++ {
 			gap := gaps[int(r.from)+k]
 			far := gap > maxGap*usual && !(gap <= 2.05*usual && fromTheMiddle(seats, k))
-			behind := mayHaveLines && gap <= maxGap*h.medianGap && gap > 0 && !h.touch(k-1, k)
+			behind := mayHaveStrips && gap <= maxGap*h.medianGap && gap > 0 && !h.touch(k-1, k)
 			apart[int(r.from)+k] = far || behind
 		}
 	}

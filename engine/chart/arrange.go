@@ -43,7 +43,7 @@ type walk struct {
 
 // load loads a row. It reports whether another order could be better than the current one.
 func (w *walk) load(seats []Seat) bool {
-	if !w.place(seats) || straight(w.at) {
+	if !w.locate(seats) || straight(w.at) {
 		return false
 	}
 	w.findPairs()

@@ -152,8 +152,8 @@ func (o owners) floor(d *Drawing) (string, bool) {
 	return "", false
 }
 
-// placeDrawings puts each drawing of a section, table or area on the floor of that section or area.
-func (c *Chart) placeDrawings() {
+// arrangeDrawings puts each drawing of a section, table or area on the floor of that section or area.
+func (c *Chart) arrangeDrawings() {
 	if len(c.Drawings) == 0 {
 		return
 	}

@@ -96,8 +96,8 @@ func (g *Grown) GrowRenaming(x *Index, renamed, categories map[string]string) (*
 		return nil, err
 	}
 	taken := make([]bool, g.Seats)
-	for place := range uint32(x.Len()) {
-		n, ok := seats[x.ID(place)]
+	for position := range uint32(x.Len()) {
+		n, ok := seats[x.ID(position)]
 		if !ok {
 			n = next.Seats
 			next.Seats++

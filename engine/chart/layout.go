@@ -47,9 +47,9 @@ func (c *Chart) Layout() {
 			p.writePositions()
 		}
 	}
-	c.placeAreas()
-	c.placeLabels()
-	c.placeDrawings()
+	c.arrangeAreas()
+	c.arrangeLabels()
+	c.arrangeDrawings()
 }
 
 // layoutFromScratch draws a chart whose seats and areas have no coordinates. If the chart has a focal point, the drawing is moved so that its own focus lies there.
@@ -63,7 +63,7 @@ func (c *Chart) layoutFromScratch(unplaced []*Section) {
 	}
 	p.writePositions()
 	if !p.inner.empty() {
-		c.placeOnPitch(p.inner)
+		c.arrangeOnPitch(p.inner)
 	}
 }
 
@@ -81,8 +81,8 @@ func draw(sections []*Section) *plan {
 	return drawHall(sections)
 }
 
-// placeOnPitch spreads the areas without coordinates over the pitch, side by side.
-func (c *Chart) placeOnPitch(pitch box) {
+// arrangeOnPitch spreads the areas without coordinates over the pitch, side by side.
+func (c *Chart) arrangeOnPitch(pitch box) {
 	var unplaced []*Area
 	for i := range c.Areas {
 		if c.Areas[i].X == nil && c.Areas[i].Y == nil {
@@ -95,8 +95,8 @@ func (c *Chart) placeOnPitch(pitch box) {
 	}
 }
 
-// placeAreas puts the areas that still have no coordinates in a line below everything else on their floor.
-func (c *Chart) placeAreas() {
+// arrangeAreas puts the areas that still have no coordinates in a line below everything else on their floor.
+func (c *Chart) arrangeAreas() {
 	const step = 200.0
 	boundsOf := c.floorBounds()
 	next := map[string]float64{}
@@ -116,8 +116,8 @@ func (c *Chart) placeAreas() {
 	}
 }
 
-// placeLabels fills in missing label positions of sections and a missing focal point.
-func (c *Chart) placeLabels() {
+// arrangeLabels fills in missing label positions of sections and a missing focal point.
+func (c *Chart) arrangeLabels() {
 	for i := range c.Sections {
 		if s := &c.Sections[i]; s.X == nil && s.Y == nil {
 			s.X, s.Y = s.middle()

@@ -9,7 +9,7 @@ import (
 // A block is a section measured in seats: the width of each row, and its distance from the front.
 type block struct {
 	section *Section
-	lines   []line
+	strips  []strip
 	width   int  // of the widest row, in seats
 	depth   int  // in rows from the front to the last one, including gaps
 	numbers bool // the row names are numbers that rise or fall throughout
@@ -19,9 +19,9 @@ type block struct {
 	front    float64 // distance from the stadium's front line to the block's first row
 }
 
-// A line is one row. slots has the position of each seat, counted from 0 at the first seat. depth is counted in rows
+// A strip is one row. slots has the position of each seat, counted from 0 at the first seat. depth is counted in rows
 // from the front of the block.
-type line struct {
+type strip struct {
 	row    *Row
 	slots  []int
 	width  int
@@ -35,21 +35,21 @@ func measure(s *Section) *block {
 		if len(s.Rows[j].Seats) == 0 {
 			continue
 		}
-		l := line{row: &s.Rows[j], slots: slots(s.Rows[j].Seats), depth: len(b.lines)}
+		l := strip{row: &s.Rows[j], slots: slots(s.Rows[j].Seats), depth: len(b.strips)}
 		l.width = l.slots[len(l.slots)-1] + 1
 		b.width = max(b.width, l.width)
-		b.lines = append(b.lines, l)
+		b.strips = append(b.strips, l)
 	}
-	b.depth = len(b.lines)
+	b.depth = len(b.strips)
 	b.readNumbers()
 	return b
 }
 
 // readNumbers reads the row names as numbers. If they fall, the chart lists the last row first, and the row with the lowest number is the front.
 func (b *block) readNumbers() {
-	numbers := make([]int, len(b.lines))
-	for i := range b.lines {
-		n, err := strconv.Atoi(b.lines[i].row.Name)
+	numbers := make([]int, len(b.strips))
+	for i := range b.strips {
+		n, err := strconv.Atoi(b.strips[i].row.Name)
 		if err != nil || n < 0 || n > MaxSeats {
 			return
 		}
@@ -61,10 +61,10 @@ func (b *block) readNumbers() {
 	}
 	b.numbers = true
 	b.lowest = min(numbers[0], numbers[len(numbers)-1])
-	for i := range b.lines {
-		b.lines[i].number = numbers[i]
+	for i := range b.strips {
+		b.strips[i].number = numbers[i]
 		if steps < 0 {
-			b.lines[i].depth = len(b.lines) - 1 - i
+			b.strips[i].depth = len(b.strips) - 1 - i
 		}
 	}
 }
@@ -72,14 +72,14 @@ func (b *block) readNumbers() {
 // byNumber sets the depth of each row to its number, counted from first. It does nothing if the numbers span more than three times as many rows as there are.
 func (b *block) byNumber(first int) {
 	last := 0
-	for i := range b.lines {
-		last = max(last, b.lines[i].number-first)
+	for i := range b.strips {
+		last = max(last, b.strips[i].number-first)
 	}
-	if !b.numbers || last > 3*len(b.lines) {
+	if !b.numbers || last > 3*len(b.strips) {
 		return
 	}
-	for i := range b.lines {
-		b.lines[i].depth = b.lines[i].number - first
+	for i := range b.strips {
+		b.strips[i].depth = b.strips[i].number - first
 	}
 	b.depth = last + 1
 }
@@ -104,15 +104,15 @@ func slots(seats []Seat) []int {
 	for i := range numbers[1:] {
 		step = gcd(step, max(numbers[i+1]-numbers[i], numbers[i]-numbers[i+1]))
 	}
-	places := make([]int, len(seats))
+	columns := make([]int, len(seats))
 	first := numbers[0]
 	for i, n := range numbers {
-		places[i] = max(n-first, first-n) / step
+		columns[i] = max(n-first, first-n) / step
 	}
-	if places[len(places)-1] >= 2*len(seats)+4 {
+	if columns[len(columns)-1] >= 2*len(seats)+4 {
 		return dense
 	}
-	return places
+	return columns
 }
 
 // direction returns +1 if the numbers rise throughout, −1 if they fall throughout, and otherwise 0.

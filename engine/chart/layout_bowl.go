@@ -136,7 +136,7 @@ func skyline(blocks []*block, from, to float64) float64 {
 func (s *stand) draw(p *plan, c curve) {
 	for _, tier := range s.tiers {
 		for _, b := range tier {
-			for _, l := range b.lines {
+			for _, l := range b.strips {
 				d := b.front + RowPitch*float64(l.depth)
 				first := (c.along(b.from, d)+c.along(b.to, d))/2 - SeatPitch*float64(l.width-1)/2
 				for k, slot := range l.slots {
@@ -159,7 +159,7 @@ func (c curve) run(tier []*block, front, start, aisle float64) float64 {
 		b.from = s
 		b.to = s
 		b.front = front
-		for _, l := range b.lines {
+		for _, l := range b.strips {
 			d := front + RowPitch*float64(l.depth)
 			b.to = max(b.to, c.back(c.along(s, d)+SeatPitch*float64(l.width), d))
 		}

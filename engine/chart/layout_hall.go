@@ -21,7 +21,7 @@ func drawHall(sections []*Section) *plan {
 		x := -(runLength(sideBySide) - Aisle) / 2
 		deepest := 0
 		for _, b := range sideBySide {
-			b.placeSeats(p, x, y)
+			b.arrangeSeats(p, x, y)
 			x += SeatPitch*float64(b.width) + Aisle
 			deepest = max(deepest, b.depth)
 		}
@@ -33,10 +33,10 @@ func drawHall(sections []*Section) *plan {
 	return p
 }
 
-// placeSeats places a section's seats, with its left end at x, its front at y, and each row in the middle.
-func (b *block) placeSeats(p *plan, x, y float64) {
+// arrangeSeats places a section's seats, with its left end at x, its front at y, and each row in the middle.
+func (b *block) arrangeSeats(p *plan, x, y float64) {
 	middle := x + SeatPitch*float64(b.width)/2
-	for _, l := range b.lines {
+	for _, l := range b.strips {
 		first := middle - SeatPitch*float64(l.width-1)/2
 		for k, slot := range l.slots {
 			p.put(&l.row.Seats[k], first+SeatPitch*float64(slot), y+RowPitch*float64(l.depth))
@@ -59,7 +59,7 @@ func groupSideBySide(sections []*Section) [][]*block {
 		w := SeatPitch*float64(b.width) + Aisle
 		d := RowPitch*float64(b.depth) + Aisle
 		blocks[i] = b
-		area += w*d
+		area += w * d
 		widest = max(widest, w)
 	}
 	breadth := max(widest, math.Sqrt(1.6*area)) // makes the hall about 1.6 times as wide as deep

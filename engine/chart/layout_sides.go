@@ -159,13 +159,13 @@ func spreadOverSides(sections []*Section) *stadium {
 }
 
 // sideAt returns the side of a section whose middle lies at this fraction of the way around the pitch.
-func sideAt(part float64) side {
+func sideAt(fraction float64) side {
 	switch {
-	case part < 0.3:
+	case fraction < 0.3:
 		return north
-	case part < 0.5:
+	case fraction < 0.5:
 		return east
-	case part < 0.8:
+	case fraction < 0.8:
 		return south
 	}
 	return west

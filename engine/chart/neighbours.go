@@ -27,8 +27,8 @@ type pair struct {
 	slant    int // 0 for a pair drawn side by side, 1 for one above the other
 }
 
-// place loads a row. It returns false if a seat has no coordinates.
-func (h *neighbourhood) place(seats []Seat) bool {
+// locate loads a row. It returns false if a seat has no coordinates.
+func (h *neighbourhood) locate(seats []Seat) bool {
 	h.at = h.at[:0]
 	for i := range seats {
 		if seats[i].X == nil || seats[i].Y == nil {

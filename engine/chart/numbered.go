@@ -5,11 +5,11 @@ import "slices"
 // numbering maps between seats' stable numbers and their positions in the chart. The two differ once an event has moved to another
 // chart: see Grown.
 type numbering struct {
-	shown      *Index
-	places     []uint32 // the position of each number; NoSeat if the seat was removed
-	areaPlaces []uint32 // the position of each area number; NoSeat if the area was removed
-	numbers    []uint32 // the number at each position
-	gone       []goneSeat
+	shown         *Index
+	positions     []uint32 // the position of each number; NoSeat if the seat was removed
+	areaPositions []uint32 // the position of each area number; NoSeat if the area was removed
+	numbers       []uint32 // the number at each position
+	gone          []goneSeat
 }
 
 // Index returns an index of the chart by stable number. It includes removed seats and areas, but does not find them by
@@ -19,11 +19,11 @@ func (g *Grown) Index() *Index {
 	c := g.shown.chart
 	x := &Index{
 		seats: make([]*Seat, g.Seats), areas: make(map[string]int, len(g.areas)),
-		numbered: &numbering{shown: g.shown, places: noSeats(g.Seats), areaPlaces: noSeats(g.Areas), numbers: g.seats, gone: g.GoneSeats},
+		numbered: &numbering{shown: g.shown, positions: noSeats(g.Seats), areaPositions: noSeats(g.Areas), numbers: g.seats, gone: g.GoneSeats},
 	}
-	for place, n := range g.seats {
-		x.seats[n] = x.numbered.shown.seats[place]
-		x.numbered.places[n] = uint32(place)
+	for position, n := range g.seats {
+		x.seats[n] = x.numbered.shown.seats[position]
+		x.numbered.positions[n] = uint32(position)
 	}
 	x.find = newSeatTable(slices.Clone(x.seats))
 	for i := range g.GoneSeats {
@@ -43,10 +43,10 @@ func (g *Grown) Index() *Index {
 	for n, name := range g.Sections {
 		x.chart.Sections[n].Name = name
 	}
-	for place, n := range g.areas {
-		a := &c.Areas[place]
+	for position, n := range g.areas {
+		a := &c.Areas[position]
 		x.chart.Areas[n] = *a
-		x.numbered.areaPlaces[n] = uint32(place)
+		x.numbered.areaPositions[n] = uint32(position)
 		x.areas[a.AreaID] = int(n)
 	}
 	for _, a := range g.GoneAreas {
@@ -69,15 +69,15 @@ func (x *Index) Place(number uint32) uint32 {
 	if x.numbered == nil {
 		return number
 	}
-	return x.numbered.places[number]
+	return x.numbered.positions[number]
 }
 
 // Number returns the number of the seat at this position in Shown.
-func (x *Index) Number(place uint32) uint32 {
+func (x *Index) Number(position uint32) uint32 {
 	if x.numbered == nil {
-		return place
+		return position
 	}
-	return x.numbered.numbers[place]
+	return x.numbered.numbers[position]
 }
 
 // Places returns the positions in Shown of the seats with these numbers, in the same order, omitting removed seats. The
@@ -86,13 +86,13 @@ func (x *Index) Places(numbers []uint32) []uint32 {
 	if x.numbered == nil {
 		return numbers
 	}
-	places := make([]uint32, 0, len(numbers))
+	positions := make([]uint32, 0, len(numbers))
 	for _, n := range numbers {
 		if int(n) < len(x.seats) && x.Place(n) != NoSeat {
-			places = append(places, x.Place(n))
+			positions = append(positions, x.Place(n))
 		}
 	}
-	return places
+	return positions
 }
 
 // AreaPlace is Place for an area.
@@ -100,13 +100,13 @@ func (x *Index) AreaPlace(number uint32) uint32 {
 	if x.numbered == nil {
 		return number
 	}
-	return x.numbered.areaPlaces[number]
+	return x.numbered.areaPositions[number]
 }
 
 // names returns the names of the section and row of seat i.
 func (m *numbering) names(i uint32) (section, row string) {
-	if place := m.places[i]; place != NoSeat {
-		r := m.shown.rowOf(place)
+	if position := m.positions[i]; position != NoSeat {
+		r := m.shown.rowOf(position)
 		s := &m.shown.chart.Sections[r.section]
 		return s.Name, s.Rows[r.row].Name
 	}

@@ -65,7 +65,7 @@ type Place struct {
 // String returns the path of the place in Usher's JSON format, e.g. "sections[3].rows[0].seats[7].category", or "chart"
 // for the chart itself.
 func (p Place) String() string {
-	path := p.part()
+	path := p.elementPath()
 	switch {
 	case p.Field == "" && path == "":
 		return "chart"
@@ -77,7 +77,7 @@ func (p Place) String() string {
 	return path + "." + p.Field
 }
 
-func (p Place) part() string {
+func (p Place) elementPath() string {
 	switch p.Kind {
 	case ACategory:
 		return at("categories", p.I)

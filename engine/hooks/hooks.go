@@ -17,7 +17,7 @@ type (
 	Backoff     = webhooks.Backoff
 	Gate        = webhooks.Gate
 	Hook        = engine.Hook
-	Pass        = webhooks.Pass
+	Pass        = webhooks.Permit
 	Sender      = webhooks.Sender
 )
 

@@ -27,7 +27,7 @@ type record struct {
 	disputes     bool             // the capture opens a dispute
 	voidedFirst  bool             // voided before it was authorized: its amount is unknown
 	refunds      map[string]int64 // refunded amounts by Call.Key
-	place        *list.Element    // in Sandbox.open or Sandbox.settled
+	element      *list.Element    // in Sandbox.open or Sandbox.settled
 }
 
 func (p *Payment) isOpen() bool { return p.Status == Pending || p.Status == Authorized }
@@ -81,9 +81,9 @@ func (s *Sandbox) add(r *record) error {
 	delete(s.begun, r.payment.ID)
 	s.byID[r.payment.ID] = r
 	if r.payment.isOpen() {
-		r.place = s.open.PushBack(r)
+		r.element = s.open.PushBack(r)
 	} else {
-		r.place = s.settled.PushBack(r)
+		r.element = s.settled.PushBack(r)
 	}
 	return nil
 }
@@ -110,13 +110,13 @@ func (s *Sandbox) makeRoom(now time.Time) error {
 // settle sets a record's final status and moves the record to the end of settled.
 func (s *Sandbox) settle(r *record, to Status) {
 	if r.payment.isOpen() {
-		s.open.Remove(r.place)
+		s.open.Remove(r.element)
 	} else {
-		s.settled.Remove(r.place)
+		s.settled.Remove(r.element)
 	}
 	r.payment.Status = to
 	r.payment.Next = nil
-	r.place = s.settled.PushBack(r)
+	r.element = s.settled.PushBack(r)
 }
 
 // sandboxID derives a payment's id from its charge's key, so that it is the same after a restart.

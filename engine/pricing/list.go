@@ -95,46 +95,46 @@ type Line struct {
 func (l Line) IsFee() bool { return l.fee >= 0 }
 
 // TicketLines appends the lines of a ticket with a discounted price: the ticket, and then its fees.
-func (s *List) TicketLines(lines []Line, price int64, ticketType string) []Line {
+func (s *List) TicketLines(charges []Line, price int64, ticketType string) []Line {
 	taxes := s.taxes
 	if len(s.typeTaxes) > 0 {
 		if own, ok := s.typeTaxes[ticketType]; ok {
 			taxes = own
 		}
 	}
-	return s.feeLines(append(lines, Line{price, taxes, -1}), price, false)
+	return s.feeCharges(append(charges, Line{price, taxes, -1}), price, false)
 }
 
 // BookingLines appends the fees per booking, for tickets whose discounted prices add up to sum.
 // A package or a span has the fees on the total of its sale, whatever sum is.
-func (s *List) BookingLines(lines []Line, sum int64) []Line {
+func (s *List) BookingLines(charges []Line, sum int64) []Line {
 	if s.share != nil {
 		sum = s.share.total
 	}
-	return s.feeLines(lines, sum, true)
+	return s.feeCharges(charges, sum, true)
 }
 
-func (s *List) feeLines(lines []Line, price int64, perBooking bool) []Line {
+func (s *List) feeCharges(charges []Line, price int64, perBooking bool) []Line {
 	for i := range s.fees {
 		if fee := &s.fees[i]; (fee.Per == PerBooking) == perBooking && !fee.waived && (price > 0 || !fee.SkipFree) {
-			lines = append(lines, Line{fee.on(price, s.step), fee.taxes, i})
+			charges = append(charges, Line{fee.on(price, s.step), fee.taxes, i})
 		}
 	}
-	return lines
+	return charges
 }
 
 // Total returns what some lines cost, with their taxes.
-func (s *List) Total(lines ...Line) (total tax.Breakdown) {
-	for _, line := range lines {
-		total.Charge(line.price, line.taxes, s.step)
+func (s *List) Total(charges ...Line) (total tax.Breakdown) {
+	for _, charge := range charges {
+		total.Charge(charge.price, charge.taxes, s.step)
 	}
 	return total
 }
 
 // Gross returns Total(lines...).Gross without allocating.
-func (s *List) Gross(lines ...Line) (gross int64) {
-	for _, line := range lines {
-		gross += line.taxes.Gross(line.price, s.step)
+func (s *List) Gross(charges ...Line) (gross int64) {
+	for _, charge := range charges {
+		gross += charge.taxes.Gross(charge.price, s.step)
 	}
 	return gross
 }
@@ -142,11 +142,11 @@ func (s *List) Gross(lines ...Line) (gross int64) {
 // FeesOn returns the fees on a discounted price, without added tax. Use perTicket if price is that of one ticket, and perBooking
 // if it is the total of a booking.
 func (s *List) FeesOn(price int64) (perTicket, perBooking int64) {
-	for _, line := range s.feeLines(nil, price, false) {
-		perTicket += line.price
+	for _, charge := range s.feeCharges(nil, price, false) {
+		perTicket += charge.price
 	}
-	for _, line := range s.BookingLines(nil, price) {
-		perBooking += line.price
+	for _, charge := range s.BookingLines(nil, price) {
+		perBooking += charge.price
 	}
 	return perTicket, perBooking
 }
@@ -155,11 +155,11 @@ func (s *List) FeesOn(price int64) (perTicket, perBooking int64) {
 // plusTax reports whether a tax is added to it.
 func (s *List) FirstPrice(p Place) (amount int64, plusTax bool) {
 	price := s.of(&p)
-	lines := s.BookingLines(s.TicketLines(make([]Line, 0, 4), price, p.Type), price)
-	for _, line := range lines {
-		amount += line.price
+	charges := s.BookingLines(s.TicketLines(make([]Line, 0, 4), price, p.Type), price)
+	for _, charge := range charges {
+		amount += charge.price
 	}
-	return amount, s.Gross(lines...) > amount
+	return amount, s.Gross(charges...) > amount
 }
 
 // on returns the fee on a price.

@@ -97,13 +97,13 @@ func (s *List) PriceWith(places []Place, v CodedVoucher) *Bill {
 	for i := range s.fees {
 		b.Fees = append(b.Fees, FeePrice{Name: s.fees[i].name, Amount: money(0), Waived: s.fees[i].waived})
 	}
-	lines := make([]Line, 0, 4)
+	charges := make([]Line, 0, 4)
 	total := int64(0)
 	for i := range places {
-		b.Paid[i] = s.charge(b, &b.Places[i], s.TicketLines(lines, b.Paid[i], places[i].Type))
+		b.Paid[i] = s.charge(b, &b.Places[i], s.TicketLines(charges, b.Paid[i], places[i].Type))
 		total += b.Paid[i]
 	}
-	b.Amount = money(total + s.charge(b, nil, s.BookingLines(lines, sum)))
+	b.Amount = money(total + s.charge(b, nil, s.BookingLines(charges, sum)))
 	if sum == 0 {
 		b.Fees = slices.DeleteFunc(b.Fees, func(f FeePrice) bool { return s.Fees[f.Name].SkipFree && !f.Waived && f.Amount.Amount == 0 })
 	}
@@ -111,17 +111,17 @@ func (s *List) PriceWith(places []Place, v CodedVoucher) *Bill {
 }
 
 // charge adds the lines of a place, or of the booking, to a bill. It returns what they cost with their taxes.
-func (s *List) charge(b *Bill, place *PlacePrice, lines []Line) (total int64) {
-	for _, line := range lines {
-		gross := line.price
+func (s *List) charge(b *Bill, place *PlacePrice, charges []Line) (total int64) {
+	for _, charge := range charges {
+		gross := charge.price
 		taxAmount := int64(0)
 		if b.Tax != nil {
-			gross, taxAmount = b.Tax.Charge(line.price, line.taxes, s.step)
+			gross, taxAmount = b.Tax.Charge(charge.price, charge.taxes, s.step)
 		}
 		total += gross
-		if line.IsFee() {
-			fee := &b.Fees[line.fee]
-			fee.Amount.Amount += line.price
+		if charge.IsFee() {
+			fee := &b.Fees[charge.fee]
+			fee.Amount.Amount += charge.price
 			fee.TaxAmount += taxAmount
 		} else {
 			place.TaxAmount = taxAmount

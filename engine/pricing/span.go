@@ -23,16 +23,16 @@ func (s *List) InSpan(night SpanShare) *List {
 // lists would make. It does not allocate. Both slices are by night.
 func SpanAmount(nights []*List, places []Place) (amount int64) {
 	var prices int64
-	lines := make([]Line, 0, 8)
+	charges := make([]Line, 0, 8)
 	for i, list := range nights {
 		if list.currency != "" {
 			price := list.of(&places[i])
 			prices += price
-			amount += list.Gross(list.TicketLines(lines, price, places[i].Type)...)
+			amount += list.Gross(list.TicketLines(charges, price, places[i].Type)...)
 		}
 	}
 	if first := nights[0]; first.currency != "" {
-		amount += first.Gross(first.BookingLines(lines, prices)...)
+		amount += first.Gross(first.BookingLines(charges, prices)...)
 	}
 	return amount
 }

@@ -23,8 +23,8 @@ func (d *Document) laneOf(t Ticket) (int, bool) {
 }
 
 // position adds to a place's rank all tickets of other lanes that are due before it. Package waitroom defines that order.
-func (d *Document) position(lane, place int) int {
-	rank := d.rank(lane, place)
+func (d *Document) position(lane, drawn int) int {
+	rank := d.rank(lane, drawn)
 	due, n := d.Clock+rank, rank       // due is the value of Clock at which the place is admitted
 	if l := &d.Lanes[lane]; lane > 0 { // a tier's line; lane 0 is the general one
 		due = l.Base + ((l.Served+rank)*l.Every+l.Share-1)/max(l.Share, 1)
@@ -47,27 +47,27 @@ func (l *Lane) dueBy(at int64) int64 {
 }
 
 // mark counts the places of a lane up to some point, and the waiting ones among them.
-type mark struct{ places, waiting int64 }
+type mark struct{ tickets, waiting int64 }
 
 // rank returns the rank of a place among those that wait in its lane, from 1.
-func (d *Document) rank(lane, place int) int64 {
+func (d *Document) rank(lane, drawn int) int64 {
 	d.indexed.Do(d.index)
 	marks := d.marks[lane]
-	ahead := int64(max(place-1, 0))
-	i := sort.Search(len(marks)-1, func(i int) bool { return marks[i+1].places > ahead })
+	ahead := int64(max(drawn-1, 0))
+	i := sort.Search(len(marks)-1, func(i int) bool { return marks[i+1].tickets > ahead })
 	from := marks[i]
 	if i == len(marks)-1 { // the place is newer than the document
-		return from.waiting + ahead - from.places + 1
+		return from.waiting + ahead - from.tickets + 1
 	}
 	to := marks[i+1]
-	return from.waiting + (ahead-from.places)*(to.waiting-from.waiting)/(to.places-from.places) + 1
+	return from.waiting + (ahead-from.tickets)*(to.waiting-from.waiting)/(to.tickets-from.tickets) + 1
 }
 
 func (d *Document) index() {
 	for _, l := range d.Lanes {
 		marks := make([]mark, 1+len(l.Runs)/2)
 		for i := range len(l.Runs) / 2 {
-			marks[i+1] = mark{marks[i].places + int64(l.Runs[2*i]), marks[i].waiting + int64(l.Runs[2*i+1])}
+			marks[i+1] = mark{marks[i].tickets + int64(l.Runs[2*i]), marks[i].waiting + int64(l.Runs[2*i+1])}
 		}
 		d.marks = append(d.marks, marks)
 	}

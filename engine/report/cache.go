@@ -82,11 +82,11 @@ func (c *cache) resize(eventID string, e *entry, size int) {
 // layout has the categories and sections of a chart, in its order.
 type layout struct {
 	capacity int
-	places   map[By][]place
+	zones    map[By][]zone
 }
 
-// place is a category or a section.
-type place struct {
+// zone is a category or a section.
+type zone struct {
 	key, name string
 	capacity  int
 }
@@ -110,10 +110,10 @@ func (c *cache) layoutOf(ref *catalog.Event) *layout {
 
 func newLayout(ref *catalog.Event) *layout {
 	c := ref.Chart.Shown().Chart()
-	l := &layout{places: make(map[By][]place)}
+	l := &layout{zones: make(map[By][]zone)}
 	ofCategory := make(map[string]int)
 	add := func(by By, key, name string, capacity int) {
-		l.places[by] = append(l.places[by], place{key, cmp.Or(name, key), capacity})
+		l.zones[by] = append(l.zones[by], zone{key, cmp.Or(name, key), capacity})
 	}
 	for _, s := range c.Sections {
 		seats := 0

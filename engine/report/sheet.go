@@ -51,11 +51,11 @@ func (s *sheet) addEvent(t *tally) {
 	if !t.basis.cancelled {
 		s.total.capacity += t.layout.capacity
 	}
-	places := t.layout.places[s.by]
+	zones := t.layout.zones[s.by]
 	if s.by == ByEvent {
-		places = []place{{t.id, t.title, t.layout.capacity}}
+		zones = []zone{{t.id, t.title, t.layout.capacity}}
 	}
-	for _, p := range places {
+	for _, p := range zones {
 		r := s.row(p.key)
 		r.name = p.name
 		r.ordered = true

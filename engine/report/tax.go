@@ -76,8 +76,8 @@ func (a *adder) addTaxByVoucher(b *booking, figures []account.TicketFigures, has
 		a.taxes.add(heading{ByVoucher, b.Detail.Voucher, l.Currency}, l.Tax, 1)
 		return
 	}
-	for i, part := range account.DivideTax(l.Tax, figures) {
-		a.taxes.add(heading{ByVoucher, b.Detail.Tickets[i].Voucher, l.Currency}, &part, 1)
+	for i, share := range account.DivideTax(l.Tax, figures) {
+		a.taxes.add(heading{ByVoucher, b.Detail.Tickets[i].Voucher, l.Currency}, &share, 1)
 	}
 }
 

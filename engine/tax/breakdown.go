@@ -90,14 +90,14 @@ func (b *Breakdown) AddUntaxed(amount int64) {
 
 // Add adds another breakdown (sign 1), or subtracts it (sign -1). Rates of which nothing is left are removed.
 func (b *Breakdown) Add(other *Breakdown, sign int64) {
-	b.Net += sign*other.Net
-	b.Amount += sign*other.Amount
-	b.Gross += sign*other.Gross
+	b.Net += sign * other.Net
+	b.Amount += sign * other.Amount
+	b.Gross += sign * other.Gross
 	b.Untaxed += sign * other.Untaxed
 	for _, from := range other.Rates {
 		it := b.item(&from.Key)
-		it.Base += sign*from.Base
-		it.Amount += sign*from.Amount
+		it.Base += sign * from.Base
+		it.Amount += sign * from.Amount
 	}
 	b.Rates = slices.DeleteFunc(b.Rates, func(it Item) bool { return it.Base == 0 && it.Amount == 0 })
 	if len(b.Rates) == 0 {
@@ -107,15 +107,15 @@ func (b *Breakdown) Add(other *Breakdown, sign int64) {
 
 // Sum returns the breakdown of gross, given those of some of its parts, which may be nil. The rest is untaxed. The result is nil
 // if all parts are.
-func Sum(gross int64, parts ...*Breakdown) (sum *Breakdown) {
-	for _, part := range parts {
-		if part == nil {
+func Sum(gross int64, shares ...*Breakdown) (sum *Breakdown) {
+	for _, share := range shares {
+		if share == nil {
 			continue
 		}
 		if sum == nil {
 			sum = new(Breakdown)
 		}
-		sum.Add(part, 1)
+		sum.Add(share, 1)
 	}
 	if sum != nil {
 		sum.AddUntaxed(gross - sum.Gross)

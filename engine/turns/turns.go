@@ -45,24 +45,24 @@ type Turns struct {
 	kinds       map[string]*rate.Limiter
 	current     float64   // the share that the limiters are set to
 	shareReadAt time.Time // when share was last called
-	lines       [Idle + 1]line
+	queues      [Idle + 1]queue
 	inFlight    int // turns that have not ended
 	buyerStreak int // turns in a row that went to buyers while others waited
 	arrivals    uint64
 	wake        *time.Timer
 }
 
-// line has the waiting calls by name. They are served in FIFO order, but a call whose kinds of requests are at their
+// queue has the waiting calls by name. They are served in FIFO order, but a call whose kinds of requests are at their
 // limit lets later calls go first.
-type line map[string][]*call
+type queue map[string][]*call
 
 // call is a call that waits for its turn.
 type call struct {
-	name    string
-	line    Priority
-	arrival uint64
-	kinds   []string
-	turn    chan struct{} // closed when it is its turn
+	name     string
+	priority Priority
+	arrival  uint64
+	kinds    []string
+	turn     chan struct{} // closed when it is its turn
 }
 
 // New returns the turns for a provider, or nil if it has no limits. share returns this node's share of the limits, 0…1.
@@ -77,7 +77,7 @@ func New(l payment.Limits, share func() float64) *Turns {
 	for _, kinds := range l.Kinds {
 		burst = max(burst, len(kinds))
 	}
-	return &Turns{limits: l, share: share, all: rate.NewLimiter(0, burst), kinds: make(map[string]*rate.Limiter), lines: [...]line{{}, {}, {}, {}}}
+	return &Turns{limits: l, share: share, all: rate.NewLimiter(0, burst), kinds: make(map[string]*rate.Limiter), queues: [...]queue{{}, {}, {}, {}}}
 }
 
 // Turn is the permission to make one call. The call counts as in flight until End.
@@ -92,14 +92,14 @@ func (t *Turns) Take(ctx context.Context, name string, p Priority) (Turn, error)
 	if t == nil {
 		return Turn{}, nil
 	}
-	c := &call{name: name, line: p, kinds: t.limits.Kinds[name], turn: make(chan struct{})}
+	c := &call{name: name, priority: p, kinds: t.limits.Kinds[name], turn: make(chan struct{})}
 	if len(c.kinds) == 0 {
 		c.kinds = []string{name}
 	}
 	t.mu.Lock()
 	t.arrivals++
 	c.arrival = t.arrivals
-	t.lines[p][name] = append(t.lines[p][name], c)
+	t.queues[p][name] = append(t.queues[p][name], c)
 	t.dispatch()
 	t.mu.Unlock()
 	select {
@@ -151,10 +151,10 @@ func (t *Turns) Waiting() int {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.lines[Background].length() + t.lines[Buyer].length() + t.lines[Paid].length() + t.lines[Idle].length()
+	return t.queues[Background].length() + t.queues[Buyer].length() + t.queues[Paid].length() + t.queues[Idle].length()
 }
 
-func (l line) length() (n int) {
+func (l queue) length() (n int) {
 	for _, calls := range l {
 		n += len(calls)
 	}
@@ -165,15 +165,15 @@ func (l line) length() (n int) {
 func (t *Turns) leave(c *call) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if i := slices.Index(t.lines[c.line][c.name], c); i >= 0 {
-		t.lines[c.line].remove(c.name, i)
+	if i := slices.Index(t.queues[c.priority][c.name], c); i >= 0 {
+		t.queues[c.priority].remove(c.name, i)
 	} else {
 		t.inFlight-- // its turn has just come
 	}
 	t.dispatch() // the call may have held up those behind it
 }
 
-func (l line) remove(name string, i int) {
+func (l queue) remove(name string, i int) {
 	l[name] = slices.Delete(l[name], i, i+1)
 	if len(l[name]) == 0 {
 		delete(l, name)
@@ -191,14 +191,14 @@ func (t *Turns) dispatch() {
 			order = [...]Priority{Background, Paid, Buyer}
 		}
 		for _, p := range order {
-			delay, exhausted := t.dispatchFirst(t.lines[p], now)
+			delay, exhausted := t.dispatchFirst(t.queues[p], now)
 			wait = min(wait, delay)
 			if wait == 0 || exhausted {
 				break // otherwise only some kinds are at their limit, and a call of another line may still go
 			}
 		}
 		if wait == noCallWaits {
-			wait, _ = t.dispatchFirst(t.lines[Idle], now)
+			wait, _ = t.dispatchFirst(t.queues[Idle], now)
 		}
 		switch {
 		case wait == 0:
@@ -224,7 +224,7 @@ const noCallWaits = time.Duration(1<<63 - 1)
 // dispatchFirst lets the first call of a line go whose kinds of requests are below their limits. If there is none, dispatchFirst
 // returns how long it takes until a call can go. exhausted means that a limit for all kinds together is reached.
 // Then calls behind this one must not use up what becomes free.
-func (t *Turns) dispatchFirst(l line, now time.Time) (wait time.Duration, exhausted bool) {
+func (t *Turns) dispatchFirst(l queue, now time.Time) (wait time.Duration, exhausted bool) {
 	wait = noCallWaits
 	var next *call
 	for _, calls := range l {
@@ -255,7 +255,7 @@ func (t *Turns) dispatchFirst(l line, now time.Time) (wait time.Duration, exhaus
 		t.kind(kind).AllowN(now, 1)
 	}
 	t.buyerStreak++
-	if next.line == Background || len(t.lines[Background]) == 0 {
+	if next.priority == Background || len(t.queues[Background]) == 0 {
 		t.buyerStreak = 0
 	}
 	l.remove(next.name, 0)

@@ -41,12 +41,12 @@ func Start(t testing.TB, cfg Config) *Cluster {
 	t.Cleanup(c.end)
 	flags := append([]string{"--groups", strconv.Itoa(c.Shards)}, c.Flags...)
 	if c.Alone {
-		n := c.place("n1")
+		n := c.allocate("n1")
 		n.Raft = ""
 		n.peers = nil
 		c.Nodes = []*Node{n}
 	} else {
-		c.Nodes = []*Node{c.place("n1"), c.place("n2"), c.place("n3")}
+		c.Nodes = []*Node{c.allocate("n1"), c.allocate("n2"), c.allocate("n3")}
 		c.join = c.Nodes[0].Raft + "," + c.Nodes[1].Raft + "," + c.Nodes[2].Raft
 		flags = append(flags, "--join", c.join, "--bootstrap-expect", "3")
 	}
@@ -75,9 +75,9 @@ func clusterFolder(t testing.TB) string {
 // clusterHosts counts the loopback addresses that nodes were given.
 var clusterHosts atomic.Int32
 
-// place gives a node a directory and addresses. They are on a loopback IP of its own, so that no outgoing
+// allocate gives a node a directory and addresses. They are on a loopback IP of its own, so that no outgoing
 // connection takes one of its ports while the node is down.
-func (c *Cluster) place(id string) *Node {
+func (c *Cluster) allocate(id string) *Node {
 	pid := os.Getpid()
 	host := fmt.Sprintf("127.%d.%d.%d", 64+pid%128, pid/128%256, 1+clusterHosts.Add(1)%250)
 	dir := filepath.Join(cmp.Or(c.Disks[id], c.Folder), id)
@@ -114,7 +114,7 @@ func (c *Cluster) place(id string) *Node {
 // Grow adds a node to the bootstrapped cluster, and waits until it is ready.
 func (c *Cluster) Grow(id string) *Node {
 	c.T.Helper()
-	n := c.place(id)
+	n := c.allocate(id)
 	n.Flags = []string{"--join", c.join}
 	c.Nodes = append(c.Nodes, n)
 	n.Start(c.T)

@@ -19,7 +19,7 @@ func (c *Cluster) StartGatewayWith(flags []string, key Key, upstreams ...*Node) 
 	for _, n := range upstreams {
 		urls = append(urls, n.API)
 	}
-	g := c.place(fmt.Sprint("g", len(c.Gateways)+1))
+	g := c.allocate(fmt.Sprint("g", len(c.Gateways)+1))
 	g.Dir = ""
 	g.Raft = ""
 	g.peers = nil

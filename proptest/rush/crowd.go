@@ -146,8 +146,8 @@ func (c *crowd) awaitTurn(ctx context.Context, v *visitor) error {
 	}
 	v.token = guest.Token
 	for {
-		var place struct{ State string }
-		if err := c.send(ctx, v, "GET", api+"/queue/"+v.ticket, "", &place); err != nil || place.State != "waiting" {
+		var position struct{ State string }
+		if err := c.send(ctx, v, "GET", api+"/queue/"+v.ticket, "", &position); err != nil || position.State != "waiting" {
 			return err
 		}
 		time.Sleep(time.Second)

@@ -22,25 +22,25 @@ func TestBootClock(t *testing.T) {
 	}{
 		{"first", func() {}, 1, 0},
 		{"at once", func() {}, 0, 0},
-		{"a moment", func() { c.Pass(400 * time.Microsecond) }, 0, 0},
-		{"another", func() { c.Pass(400 * time.Microsecond) }, 0, 0},
-		{"trust has run out", func() { c.Pass(400 * time.Microsecond) }, 1, 0},
+		{"a moment", func() { c.Elapse(400 * time.Microsecond) }, 0, 0},
+		{"another", func() { c.Elapse(400 * time.Microsecond) }, 0, 0},
+		{"trust has run out", func() { c.Elapse(400 * time.Microsecond) }, 1, 0},
 		{"sleep", func() {
 			c.Now = c.Now.Add(time.Minute)
 			c.Since += time.Minute
 		}, 1, 0},
-		{"after it", func() { c.Pass(10 * time.Microsecond) }, 0, 0},
+		{"after it", func() { c.Elapse(10 * time.Microsecond) }, 0, 0},
 		{"wall clock set", func() { c.Jump(-time.Hour) }, 1, 0},
 		{"wall clock put right", func() { c.Jump(time.Hour) }, 1, time.Hour},
-		{"an hour", func() { c.Pass(time.Hour) }, 1, 0},
+		{"an hour", func() { c.Elapse(time.Hour) }, 1, 0},
 		{"sleep, and the wall clock set back later", func() {
 			c.Now = c.Now.Add(time.Minute)
 			c.Since += time.Minute
 			b.Latest()
 			c.Jump(-time.Minute)
 		}, 2, 0},
-		{"boot clock set back", func() { c.Pass(time.Second); c.Since -= time.Hour }, 1, time.Hour + bootLost},
-		{"after that", func() { c.Pass(time.Second) }, 1, 0},
+		{"boot clock set back", func() { c.Elapse(time.Second); c.Since -= time.Hour }, 1, time.Hour + bootLost},
+		{"after that", func() { c.Elapse(time.Second) }, 1, 0},
 	} {
 		lost += step.lost
 		step.do()
@@ -74,7 +74,7 @@ func TestHoldsOfAMachineThatStoodStill(t *testing.T) {
 			if dice.IntN(8) == 0 {
 				c.Standstill(dice, d)
 			} else {
-				c.Pass(d)
+				c.Elapse(d)
 			}
 			real += d
 			now := l.Stamp()

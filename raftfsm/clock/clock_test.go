@@ -26,7 +26,7 @@ func TestClockFirstStartIsWall(t *testing.T) {
 	start := Load(filepath.Join(t.TempDir(), FileName), c, 0)
 	l := NewLogical(c, start)
 	wantTime(t, "now", l.Now(), c.Wall().UnixMilli())
-	c.Pass(90 * time.Second)
+	c.Elapse(90 * time.Second)
 	wantTime(t, "stamp", l.Stamp(), c.Wall().UnixMilli())
 }
 
@@ -37,7 +37,7 @@ func TestClockWallJumpMovesNothing(t *testing.T) {
 		begin := l.Now()
 		c.Jump(by)
 		for range 480 { // a hold of eight minutes, with a stamp each second
-			c.Pass(time.Second)
+			c.Elapse(time.Second)
 			l.Applied(l.Stamp())
 		}
 		off := l.Now() - begin - 480_000
@@ -57,7 +57,7 @@ func TestClockSlewsToWallAndStaysThere(t *testing.T) {
 		c.Jump(by)
 		last := int64(0)
 		for range 115_000 { // 230 s in steps of almost 2 ms: lost fractions of a millisecond would show
-			c.Pass(1999 * time.Microsecond)
+			c.Elapse(1999 * time.Microsecond)
 			s := l.Stamp()
 			if s < last {
 				t.Fatalf("stamp went back by %d ms", last-s)
@@ -77,16 +77,16 @@ func TestClockFailoverLosesNoTime(t *testing.T) {
 	follower.EndReplay()
 	for range 1000 {
 		stamp := leader.Stamp()
-		a.Pass(5 * time.Millisecond) // the entry's way to the follower
-		b.Pass(5 * time.Millisecond)
+		a.Elapse(5 * time.Millisecond) // the entry's way to the follower
+		b.Elapse(5 * time.Millisecond)
 		leader.Applied(stamp)
 		follower.Applied(stamp)
 	}
 	if lost := leader.Now() - follower.Now(); lost < 0 || lost > 5 {
 		t.Errorf("the follower is %d ms behind", lost)
 	}
-	a.Pass(20 * time.Second)
-	b.Pass(20 * time.Second)
+	a.Elapse(20 * time.Second)
+	b.Elapse(20 * time.Second)
 	if lost := leader.Now() - follower.Stamp(); lost < -50 || lost > 50 { // 0.1 % toward its own wall clock
 		t.Errorf("20 s without entries: the new leader is %d ms behind", lost)
 	}
@@ -98,8 +98,8 @@ func TestClockFollowsASlowerLeader(t *testing.T) {
 		leader, follower := NewLogical(a, 0), NewLogical(b, 0)
 		follower.EndReplay()
 		for range 10_000 {
-			a.Pass(interval)
-			b.Pass(interval * 109 / 100)
+			a.Elapse(interval)
+			b.Elapse(interval * 109 / 100)
 			follower.Now()
 			stamp := leader.Stamp()
 			follower.Follow(stamp, false)
@@ -119,15 +119,15 @@ func TestClockLosesNoTimeToLateEntries(t *testing.T) {
 		leader, follower := NewLogical(c, 0), NewLogical(c, 0)
 		follower.EndReplay()
 		follower.Applied(leader.Stamp())
-		c.Pass(time.Hour)
+		c.Elapse(time.Hour)
 		var stamps []int64
 		for range 100 {
-			c.Pass(time.Second)
+			c.Elapse(time.Second)
 			stamps = append(stamps, leader.Stamp())
 		}
-		c.Pass(5 * time.Minute)
+		c.Elapse(5 * time.Minute)
 		for _, stamp := range stamps {
-			c.Pass(toApply)
+			c.Elapse(toApply)
 			follower.Follow(stamp, false)
 			follower.Applied(stamp)
 		}
@@ -146,7 +146,7 @@ func TestClockApplyLagDoesNotSlow(t *testing.T) {
 	l.EndReplay()
 	for range 10_000 {
 		stamp := l.Stamp()
-		c.Pass(time.Millisecond)
+		c.Elapse(time.Millisecond)
 		l.Applied(stamp)
 	}
 	wantTime(t, "after 10 s", l.Now(), begin+10_000)
@@ -161,7 +161,7 @@ func TestClockReplayAndAdopt(t *testing.T) {
 	l.EndReplay()
 	l.Applied(real)
 	wantTime(t, "after the first live entry", l.Now(), real)
-	c.Pass(3 * time.Second)
+	c.Elapse(3 * time.Second)
 	l.Applied(real)
 	wantTime(t, "a late entry", l.Now(), real+3_000)
 }
@@ -211,17 +211,17 @@ func TestClockRestart(t *testing.T) {
 		down func(*testkit.Clock) // what happens while the node is down
 		want int64                // milliseconds that pass
 	}{
-		"same boot":             {func(c *testkit.Clock) { c.Pass(time.Hour) }, hour},
-		"same boot, wall jumps": {func(c *testkit.Clock) { c.Pass(time.Hour); c.Jump(-9 * time.Hour) }, hour},
-		"boot clock set back":   {func(c *testkit.Clock) { c.Pass(time.Hour); c.Since -= 2 * time.Hour }, 0},
+		"same boot":             {func(c *testkit.Clock) { c.Elapse(time.Hour) }, hour},
+		"same boot, wall jumps": {func(c *testkit.Clock) { c.Elapse(time.Hour); c.Jump(-9 * time.Hour) }, hour},
+		"boot clock set back":   {func(c *testkit.Clock) { c.Elapse(time.Hour); c.Since -= 2 * time.Hour }, 0},
 		"reboot": {func(c *testkit.Clock) {
-			c.Pass(time.Hour)
+			c.Elapse(time.Hour)
 			c.ID = "b2"
 			c.Since = 0
 		}, hour},
 		"reboot, wall back":    {func(c *testkit.Clock) { c.Jump(-9 * time.Hour); c.ID = "b2" }, 0},
 		"reboot, wall far off": {func(c *testkit.Clock) { c.Jump(9999 * time.Hour); c.ID = "b2" }, 23 * hour},
-		"boot unknown":         {func(c *testkit.Clock) { c.Pass(time.Hour); c.ID = "" }, hour},
+		"boot unknown":         {func(c *testkit.Clock) { c.Elapse(time.Hour); c.ID = "" }, hour},
 	} {
 		t.Run(name, func(t *testing.T) {
 			clock := testkit.NewClock()

@@ -58,7 +58,7 @@ func bundleProblems(states []*shard.State) (problems []string) {
 			if b.Home == 0 { // this group is the home
 				why = homeProblem(states, group, &b)
 			} else {
-				why = guestProblem(states, group, &b)
+				why = participantProblem(states, group, &b)
 			}
 			if why != "" {
 				problems = append(problems, fmt.Sprintf("group %d: bundle %d: %s", group, n, why))
@@ -86,9 +86,9 @@ func homeProblem(states []*shard.State, home int, b *shard.BundleInfo) string {
 	return ""
 }
 
-// guestProblem checks a group's part of a bundle with its home in another group. The states must be equal, unless the home has yet
+// participantProblem checks a group's part of a bundle with its home in another group. The states must be equal, unless the home has yet
 // to tell this group, which is then in home.Pending. It returns "" if there is no problem.
-func guestProblem(states []*shard.State, group int, b *shard.BundleInfo) string {
+func participantProblem(states []*shard.State, group int, b *shard.BundleInfo) string {
 	if int(b.Home) >= len(states) || states[b.Home] == nil {
 		return ""
 	}

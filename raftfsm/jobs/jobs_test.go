@@ -78,7 +78,7 @@ func TestSleepEndsByTheFasterClock(t *testing.T) {
 			pass func(time.Duration)
 			d    time.Duration
 			woke int32
-		}{{c.Pass, 0, 0}, {c.Pass, time.Minute - 1, 0}, {c.Pass, 1, 1}, {time.Sleep, time.Minute - 1, 1}, {time.Sleep, 1, 2}} {
+		}{{c.Elapse, 0, 0}, {c.Elapse, time.Minute - 1, 0}, {c.Elapse, 1, 1}, {time.Sleep, time.Minute - 1, 1}, {time.Sleep, 1, 2}} {
 			step.pass(step.d)
 			drain(t, r)
 			if woke.Load() != step.woke {
@@ -105,7 +105,7 @@ func TestCatchUp(t *testing.T) {
 		if next := r.CatchUp(); next != time.Second {
 			t.Errorf("next in %v", next)
 		}
-		c.Pass(time.Minute)
+		c.Elapse(time.Minute)
 		r.CatchUp()
 		if want := []string{"poll", "poll", "poll", "poll", "every"}; !slices.Equal(ran, want) {
 			t.Errorf("ran %v, want %v", ran, want)
@@ -171,7 +171,7 @@ func TestCoarseClockDoesNotRunAhead(t *testing.T) {
 		for range 100 {
 			time.Sleep(10 * time.Millisecond)
 			r.Now()
-			c.Pass(10 * time.Millisecond)
+			c.Elapse(10 * time.Millisecond)
 			r.Now()
 		}
 		if now := r.Now(); now != time.Second {

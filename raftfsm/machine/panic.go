@@ -29,8 +29,8 @@ type Panic struct {
 	Stack    string `json:"-"`       // functions and lines, without the values of arguments
 }
 
-// Place says where the state machine panicked, e.g. "at entry 17, command 2 of 3 (boxoffice.CheckIn)".
-func (p *Panic) Place() string {
+// Location says where the state machine panicked, e.g. "at entry 17, command 2 of 3 (boxoffice.CheckIn)".
+func (p *Panic) Location() string {
 	switch {
 	case p.Index == 0:
 		return "outside a log entry"
@@ -42,7 +42,7 @@ func (p *Panic) Place() string {
 
 // Error leaves out the cause, because buyers see the text.
 func (p *Panic) Error() string {
-	return fmt.Sprintf("%v: group %d panicked %s", outcome.ErrHalted, p.Group, p.Place())
+	return fmt.Sprintf("%v: group %d panicked %s", outcome.ErrHalted, p.Group, p.Location())
 }
 
 func (*Panic) Unwrap() error { return outcome.ErrHalted }

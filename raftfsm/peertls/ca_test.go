@@ -160,7 +160,7 @@ func TestWriteKeepsWhatIsThere(t *testing.T) {
 	}
 	wantError(t, more.Write(cert, filepath.Join(dir, "new-key.pem"), false), ErrExists, cert)
 	wantError(t, more.Write(filepath.Join(dir, "new.pem"), key, false), ErrExists, key)
-	wantError(t, place(cert, key, false), ErrExists)
+	wantError(t, install(cert, key, false), ErrExists)
 	wantError(t, next.WriteCert(cert, false), ErrExists, cert)
 	if err := ca.WriteCert(cert, false); err != nil {
 		t.Errorf("the same again: %v", err)

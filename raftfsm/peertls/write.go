@@ -64,7 +64,7 @@ func writeFile(path string, text []byte, mode fs.FileMode, force bool) error {
 	_, err = f.Write(text)
 	err = errors.Join(err, f.Chmod(mode), f.Sync(), f.Close())
 	if err == nil {
-		err = place(f.Name(), path, force)
+		err = install(f.Name(), path, force)
 	}
 	if err != nil {
 		return errors.Join(fmt.Errorf("%s: %w", path, err), remove(f.Name()))
@@ -72,9 +72,9 @@ func writeFile(path string, text []byte, mode fs.FileMode, force bool) error {
 	return disk.SyncDir(filepath.Dir(path))
 }
 
-// place gives a complete file its name. Without force it uses a link, because only a link fails when the name
+// install gives a complete file its name. Without force it uses a link, because only a link fails when the name
 // is taken.
-func place(from, to string, force bool) error {
+func install(from, to string, force bool) error {
 	if force {
 		return disk.Rename(from, to)
 	}

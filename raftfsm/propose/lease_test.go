@@ -26,13 +26,13 @@ func TestEvidenceOfAMachineThatStoodStill(t *testing.T) {
 			switch dice.IntN(4) {
 			case 0:
 				d := time.Duration(dice.Int64N(int64(400 * time.Millisecond)))
-				c.Pass(d)
+				c.Elapse(d)
 				real += d
 			case 1:
 				at := b.Earliest()
 				began := real
 				d := time.Duration(dice.Int64N(int64(100 * time.Millisecond)))
-				c.Pass(d) // the time until the entry is committed
+				c.Elapse(d) // the time until the entry is committed
 				real += d
 				e.confirm(at)
 				if e.provedAt.Load() == int64(at) {
@@ -41,7 +41,7 @@ func TestEvidenceOfAMachineThatStoodStill(t *testing.T) {
 			case 2:
 				d := time.Second + time.Duration(dice.Int64N(int64(2*time.Hour)))
 				c.Standstill(dice, d)
-				c.Pass(time.Millisecond)
+				c.Elapse(time.Millisecond)
 				real += d + time.Millisecond
 			}
 			if !e.valid(b.Latest()) {

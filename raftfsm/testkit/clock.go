@@ -38,8 +38,8 @@ func (c *Clock) Boot() (string, time.Duration) {
 	return c.ID, c.Since
 }
 
-// Pass lets time go by on all clocks.
-func (c *Clock) Pass(d time.Duration) {
+// Elapse lets time go by on all clocks.
+func (c *Clock) Elapse(d time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.Now = c.Now.Add(d)

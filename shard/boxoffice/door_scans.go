@@ -31,14 +31,14 @@ type Scan struct {
 // ScanTimeline has the scans of a ticket, oldest first.
 type ScanTimeline []Scan
 
-// place returns the index that a scan has, or would get.
-func (t ScanTimeline) place(s Scan) (int, bool) {
+// indexFor returns the index that a scan has, or would get.
+func (t ScanTimeline) indexFor(s Scan) (int, bool) {
 	return slices.BinarySearchFunc(t, s, func(a, b Scan) int { return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Number, b.Number)) })
 }
 
 // With returns the timeline with a scan added or replaced. It may change t.
 func (t ScanTimeline) With(s Scan) ScanTimeline {
-	i, found := t.place(s)
+	i, found := t.indexFor(s)
 	if !found {
 		return slices.Insert(t, i, s)
 	}
@@ -48,7 +48,7 @@ func (t ScanTimeline) With(s Scan) ScanTimeline {
 
 // Without returns the timeline without a scan. It may change t.
 func (t ScanTimeline) Without(s Scan) ScanTimeline {
-	if i, found := t.place(s); found {
+	if i, found := t.indexFor(s); found {
 		return slices.Delete(t, i, i+1)
 	}
 	return t
@@ -80,13 +80,13 @@ func (t ScanTimeline) Inside() bool {
 
 // Before returns the scans that were made before s.
 func (t ScanTimeline) Before(s Scan) ScanTimeline {
-	i, _ := t.place(s)
+	i, _ := t.indexFor(s)
 	return t[:i]
 }
 
 // after returns the scans that were made after s.
 func (t ScanTimeline) after(s Scan) ScanTimeline {
-	i, found := t.place(s)
+	i, found := t.indexFor(s)
 	if found {
 		i++
 	}

@@ -119,7 +119,7 @@ func (o *Office) install(f *file) {
 	for _, buyer := range slices.Sorted(maps.Keys(f.resale.awaiting)) {
 		o.followBuyer(f.event, buyer)
 	}
-	if len(f.waitlist.lines) > 0 {
+	if len(f.waitlist.queues) > 0 {
 		o.seats.WatchFreed(f.event)
 	}
 }

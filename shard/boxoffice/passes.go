@@ -16,16 +16,16 @@ import (
 
 // Pass names a season pass within its booking.
 type Pass struct {
-	Place int // from 0, the same on all nights
-	Issue uint32
+	Position int // from 0, the same on all nights
+	Issue    uint32
 }
 
 // Code returns the number that is in the pass's id.
-func (p Pass) Code() uint32 { return codeOf(p.Place, p.Issue) }
+func (p Pass) Code() uint32 { return codeOf(p.Position, p.Issue) }
 
 // PassWith is the inverse of Pass.Code.
 func PassWith(code uint32) (p Pass) {
-	p.Place, p.Issue, _ = split(code)
+	p.Position, p.Issue, _ = split(code)
 	return p
 }
 

@@ -321,7 +321,7 @@ type waitlist struct {
 	byHolder  map[string]uint32       // a holder's newest party
 	byHold    map[uint32]uint32       // by the hold that was offered
 	waiting   []uint32                // the parties who wait, ascending
-	lines     map[Wish][]uint32       // the same by their criteria
+	queues    map[Wish][]uint32       // the same by their criteria
 	byNetwork map[network.ID][]uint32 // those of them whose network is known; nil until there is one
 	rounds    ledger[round]
 }
@@ -335,7 +335,7 @@ func (w *waitlist) reindex(n uint32, r *partyRecord) {
 	if w.byHolder == nil {
 		w.byHolder = make(map[string]uint32)
 		w.byHold = make(map[uint32]uint32)
-		w.lines = make(map[Wish][]uint32)
+		w.queues = make(map[Wish][]uint32)
 	}
 	w.byHolder[string(r.Holder)] = max(w.byHolder[string(r.Holder)], n)
 	if r.Hold != 0 {
@@ -343,10 +343,10 @@ func (w *waitlist) reindex(n uint32, r *partyRecord) {
 	}
 	if r.waits() {
 		w.waiting = with(w.waiting, n)
-		addTo(w.lines, r.Wish, n)
+		addTo(w.queues, r.Wish, n)
 	} else {
 		w.waiting = without(w.waiting, n)
-		removeFrom(w.lines, r.Wish, n)
+		removeFrom(w.queues, r.Wish, n)
 	}
 	w.indexNetwork(n, r)
 }
@@ -360,11 +360,11 @@ func (w *waitlist) unindex(n uint32, r *partyRecord) {
 
 // merge gives the waiting parties of some categories other ones, all at once. They keep their turns, which follow from their numbers.
 func (w *waitlist) merge(gen uint64, into map[uint32]uint32) {
-	clear(w.lines) // filling them in order is faster than inserting into them
+	clear(w.queues) // filling them in order is faster than inserting into them
 	for _, n := range w.waiting {
 		p := *w.get(n)
 		if wish := p.Wish.merged(into); wish == p.Wish {
-			addTo(w.lines, p.Wish, n)
+			addTo(w.queues, p.Wish, n)
 		} else {
 			p.Wish = wish
 			w.put(gen, n, p)
@@ -537,12 +537,12 @@ func (w *waitlist) check(e *inventory.Event) error {
 			waiting++
 		}
 	}
-	inLines := 0
-	for _, line := range w.lines {
-		inLines += len(line)
+	inQueues := 0
+	for _, queue := range w.queues {
+		inQueues += len(queue)
 	}
-	if waiting != len(w.waiting) || waiting != inLines {
-		return fmt.Errorf("%d parties wait, %d are listed, and %d are in line", waiting, len(w.waiting), inLines)
+	if waiting != len(w.waiting) || waiting != inQueues {
+		return fmt.Errorf("%d parties wait, %d are listed, and %d are in line", waiting, len(w.waiting), inQueues)
 	}
 	if r := w.round(); w.rounds.last() > 1 || r.Next > w.last() {
 		return fmt.Errorf("of %d records of rounds the first is at party %d of %d", w.rounds.last(), r.Next, w.last())

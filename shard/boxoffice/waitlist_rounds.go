@@ -26,9 +26,9 @@ const (
 	seatsInWork    = 2048   // seats searched per unit
 	piecesInSearch = 4      // pieces of a split party that cost as much as one search
 	talliedInWork  = 256    // free seats or areas counted per unit
-	linesInWork    = 8      // lines scanned per unit
+	queuesInWork   = 8      // lines scanned per unit
 	usesInWork     = 32     // records with a party's voucher that count as one unit
-	linesToTally   = 16     // up to this many lines, searches cost no more than a tally of the free seats
+	queuesToTally  = 16     // up to this many lines, searches cost no more than a tally of the free seats
 )
 
 // round says how far the last round has come. The zero value means that it has ended.
@@ -92,7 +92,7 @@ func (o *Office) isolated() bool { return o.seats.Version() >= shard.IsolationVe
 // isAwaited reports whether a party waits for seats of an event that is on sale. An archived file has no such party.
 func (o *Office) isAwaited(now int64, event uint32) bool {
 	f := o.slot(event).file
-	return f != nil && len(f.waitlist.lines) > 0 && !o.seats.Event(event).SaleOver(now)
+	return f != nil && len(f.waitlist.queues) > 0 && !o.seats.Event(event).SaleOver(now)
 }
 
 // BeforeClaim offers seats whose holds have expired to those who wait for them, so that the claim does not get them. It
@@ -165,7 +165,7 @@ func (o *Office) serve(now int64, f *file, r round, work int) round {
 		passed[wish] = true
 	}
 	r.Passed = slices.Clone(r.Passed)
-	next := o.firstInLines(f, r.Next, passed)
+	next := o.firstInQueues(f, r.Next, passed)
 	limit := o.worked + work
 	for first := true; len(next) > 0; first = false {
 		n := heap.Pop(&next).(uint32)
@@ -193,35 +193,35 @@ func (o *Office) serve(now int64, f *file, r round, work int) round {
 			delete(passed, wish)
 			continue
 		}
-		line := w.lines[wish]
-		if i, _ := slices.BinarySearch(line, n+1); i < len(line) {
-			heap.Push(&next, line[i])
+		queue := w.queues[wish]
+		if i, _ := slices.BinarySearch(queue, n+1); i < len(queue) {
+			heap.Push(&next, queue[i])
 		}
 	}
 	return round{}
 }
 
-// firstInLines returns, for each line that the free seats may suit, its first party with a number of at least from.
-func (o *Office) firstInLines(f *file, from uint32, passed map[Wish]bool) (next turns) {
+// firstInQueues returns, for each line that the free seats may suit, its first party with a number of at least from.
+func (o *Office) firstInQueues(f *file, from uint32, passed map[Wish]bool) (next turns) {
 	e := o.seats.Event(f.event)
 	w := &f.waitlist
 	if !e.HasSeatsLeft() {
 		return nil
 	}
 	free := supplyOf(e)
-	if len(w.lines) > linesToTally && free.seats > 0 {
+	if len(w.queues) > queuesToTally && free.seats > 0 {
 		free.tally = e.Plan().Tally(e.FreeFor(nil, 0))
 		o.worked += int(e.Seats()/seatsInWork) + (int(free.seats)+len(free.tally))/talliedInWork
 	}
-	for wish, line := range w.lines { // the heap makes the order of the map irrelevant
+	for wish, queue := range w.queues { // the heap makes the order of the map irrelevant
 		if !free.mayMeet(&wish) {
 			continue
 		}
-		if i, _ := slices.BinarySearch(line, from); i < len(line) && (i == 0 || passed[wish]) {
-			next = append(next, line[i])
+		if i, _ := slices.BinarySearch(queue, from); i < len(queue) && (i == 0 || passed[wish]) {
+			next = append(next, queue[i])
 		}
 	}
-	o.worked += len(w.lines)/linesInWork + e.Areas()/talliedInWork
+	o.worked += len(w.queues)/queuesInWork + e.Areas()/talliedInWork
 	heap.Init(&next)
 	return next
 }

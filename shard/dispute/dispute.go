@@ -189,10 +189,10 @@ func (t *Table) index(n uint32, r *Record) {
 // Cover uses up to amount of a payment's credit, and returns how much it has used.
 func (t *Table) Cover(p Payment, amount int64, gen uint64) (used int64) {
 	for n, r := range t.Of(p) {
-		part := min(amount-used, r.Lost()-r.Covered)
+		share := min(amount-used, r.Lost()-r.Covered)
 		next := *r
-		next.Covered += part
-		used += part
+		next.Covered += share
+		used += share
 		table.Put(&t.records, n, next, gen)
 	}
 	return used

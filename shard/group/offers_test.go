@@ -97,7 +97,7 @@ func TestEndedEventsForgetTheirAdmissions(t *testing.T) {
 		r = r.restored()
 		news := r.State.Feed(0, 1, nil)[0]
 		r.must(end)
-		if news.Kind != inventory.NewsAdmitted || r.State.NewestPlace(&news) != 0 {
+		if news.Kind != inventory.NewsAdmitted || r.State.NewestPosition(&news) != 0 {
 			t.Errorf("after %T the feed has %+v", end, news)
 		}
 	}

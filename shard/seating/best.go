@@ -62,7 +62,7 @@ func (p *Plan) FindBest(q *Best, free SeatSet, o Orphans, s *Buffers) ([]uint32,
 	if s == nil {
 		s = &Buffers{}
 	}
-	return p.findBestInPlaces(q, p.placeSet(free), o, s)
+	return p.findBestByPosition(q, p.positionSet(free), o, s)
 }
 
 // findBest is FindBest for a request that fits.

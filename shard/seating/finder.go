@@ -73,8 +73,8 @@ func (f *Finder) Bytes() int {
 
 // Set says whether a seat is free.
 func (f *Finder) Set(seat uint32, free bool) {
-	if place, ok := f.plan.placeOf(seat); ok && f.free.Has(place) != free {
-		f.flip(place)
+	if position, ok := f.plan.positionOf(seat); ok && f.free.Has(position) != free {
+		f.flip(position)
 		f.failures = f.failures[:0] // with orphans forbidden, even a sale can make room for a party
 		if free {
 			f.freed++
@@ -84,7 +84,7 @@ func (f *Finder) Set(seat uint32, free bool) {
 
 // SetAll replaces the free seats. Rankings remain valid where nothing has changed.
 func (f *Finder) SetAll(free SeatSet) {
-	for w, now := range f.plan.placeSet(free) {
+	for w, now := range f.plan.positionSet(free) {
 		if now&^f.free[w] != 0 {
 			f.freed++
 		}
@@ -95,18 +95,18 @@ func (f *Finder) SetAll(free SeatSet) {
 	}
 }
 
-func (f *Finder) flip(place uint32) { f.flipInWord(int(place>>6), 1<<(place&63)) }
+func (f *Finder) flip(position uint32) { f.flipInWord(int(position>>6), 1<<(position&63)) }
 
-func (f *Finder) flipInWord(w int, places uint64) {
+func (f *Finder) flipInWord(w int, positions uint64) {
 	if w != f.changedWord {
-		f.passOnChanges()
+		f.forwardChanges()
 	}
-	f.free[w] ^= places
+	f.free[w] ^= positions
 	f.changedWord = w
-	f.changed |= places
+	f.changed |= positions
 }
 
-func (f *Finder) passOnChanges() {
+func (f *Finder) forwardChanges() {
 	if f.changed == 0 {
 		return
 	}
@@ -120,7 +120,7 @@ func (f *Finder) passOnChanges() {
 
 // Substitute is [Plan.Substitute] for the finder's free seats.
 func (f *Finder) Substitute(wanted []uint32, o Orphans, s *Buffers) ([]uint32, bool) {
-	return f.plan.substituteInPlaces(wanted, f.free, o, s)
+	return f.plan.substituteByPosition(wanted, f.free, o, s)
 }
 
 // FindBest is [Plan.FindBest] for the finder's free seats, which it leaves as they are. The result is valid until the finder's next
@@ -153,7 +153,7 @@ func (f *Finder) searchPlainly(q *Best, c criteria, s *Buffers) ([]uint32, bool)
 	if slices.Contains(f.failures, search) {
 		return nil, false
 	}
-	seats, ok := f.plan.findBestInPlaces(q, f.free, c.orphans, s)
+	seats, ok := f.plan.findBestByPosition(q, f.free, c.orphans, s)
 	if !ok && len(f.failures) < maxFailures {
 		f.failures = append(f.failures, search)
 	}
@@ -174,7 +174,7 @@ func (f *Finder) exhausted(c criteria) bool {
 
 // takeGroup appends the best group to f.taken, if there is one.
 func (f *Finder) takeGroup(c criteria, s *Buffers) bool {
-	f.passOnChanges()
+	f.forwardChanges()
 	r := f.ranking(c, s)
 	first, ok := r.best(f.plan, f.free)
 	if !ok {
@@ -183,8 +183,8 @@ func (f *Finder) takeGroup(c criteria, s *Buffers) bool {
 		}
 		return false
 	}
-	for place := first; place < first+uint32(c.size); place++ {
-		f.taken = append(f.taken, place)
+	for position := first; position < first+uint32(c.size); position++ {
+		f.taken = append(f.taken, position)
 	}
 	return true
 }
@@ -221,8 +221,8 @@ func (f *Finder) takePieces(c criteria, s *Buffers) bool {
 		}
 		ok = size > 0
 	}
-	for _, place := range f.taken[:removed] {
-		f.flip(place)
+	for _, position := range f.taken[:removed] {
+		f.flip(position)
 	}
 	slices.Sort(f.taken)
 	return ok
@@ -275,8 +275,8 @@ func (f *Finder) evict(r *ranking) {
 // Check verifies the rankings, and that the finder agrees with free. Seats in pending are left out of the comparison: the
 // caller has yet to Set them. Read-only.
 func (f *Finder) Check(free, pending SeatSet) error {
-	skip := f.plan.placeSet(pending)
-	for w, want := range f.plan.placeSet(free) {
+	skip := f.plan.positionSet(pending)
+	for w, want := range f.plan.positionSet(free) {
 		if (want^f.free[w])&^skip[w] != 0 {
 			return fmt.Errorf("the free seats from place %d on are %016x, the finder has %016x", w<<6, want, f.free[w])
 		}
@@ -287,7 +287,7 @@ func (f *Finder) Check(free, pending SeatSet) error {
 		c.stale = slices.Clone(r.stale)
 		passedOn.rankings = append(passedOn.rankings, &c)
 	}
-	passedOn.passOnChanges()
+	passedOn.forwardChanges()
 	for _, r := range passedOn.rankings {
 		if err := r.check(f.plan, f.free, r.exhaustedAt == f.freed); err != nil {
 			return fmt.Errorf("ranking for %+v: %w", r.criteria, err)

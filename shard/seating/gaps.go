@@ -17,7 +17,7 @@ func (p *Plan) FindBestInSpan(q *Best, free SeatSet, adjacent []SeatSet, o Orpha
 	s.takenInOne = s.takenInOne.Sized(len(s.takenInAll))
 	clear(s.takenInOne)
 	for _, freeThere := range adjacent {
-		for w, word := range p.placeSet(freeThere) {
+		for w, word := range p.positionSet(freeThere) {
 			s.takenInAll[w] &^= word
 			s.takenInOne[w] |= ^word
 		}

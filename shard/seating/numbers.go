@@ -46,26 +46,26 @@ func (n *Numbers) Seats() (seats []uint32) {
 // numbering converts between numbers and places.
 type numbering struct {
 	*Numbers
-	byNumber []placedRun // sorted by First
-	byPlace  []placedRun // sorted by place
-	used     SeatSet     // the numbers that have a seat
+	byNumber   []placedRun // sorted by First
+	byPosition []placedRun // sorted by place
+	used       SeatSet     // the numbers that have a seat
 }
 
 type placedRun struct {
 	Run
-	place uint32 // of the first seat
+	position uint32 // of the first seat
 }
 
 // newNumbering returns false if two seats have the same number, or one has a number out of range.
 func newNumbering(n *Numbers) (*numbering, bool) {
 	m := &numbering{Numbers: n, used: NewSeatSet(n.Count)}
-	place := uint32(0)
-	m.byPlace = make([]placedRun, 0, len(n.Runs))
+	position := uint32(0)
+	m.byPosition = make([]placedRun, 0, len(n.Runs))
 	for _, r := range n.Runs {
-		m.byPlace = append(m.byPlace, placedRun{r, place})
-		place += r.Seats
+		m.byPosition = append(m.byPosition, placedRun{r, position})
+		position += r.Seats
 	}
-	m.byNumber = slices.Clone(m.byPlace)
+	m.byNumber = slices.Clone(m.byPosition)
 	slices.SortFunc(m.byNumber, func(a, b placedRun) int { return cmp.Compare(a.First, b.First) })
 	next := uint32(0)
 	for _, r := range m.byNumber {
@@ -88,50 +88,50 @@ func (m *numbering) seats() (n uint64) {
 	return n
 }
 
-// placeOf returns the place of a seat; false: the number is unused.
-func (m *numbering) placeOf(number uint32) (uint32, bool) {
+// positionOf returns the place of a seat; false: the number is unused.
+func (m *numbering) positionOf(number uint32) (uint32, bool) {
 	i := sort.Search(len(m.byNumber), func(i int) bool { return m.byNumber[i].First > number }) - 1
 	if i < 0 || number >= m.byNumber[i].First+m.byNumber[i].Seats {
 		return 0, false
 	}
-	return m.byNumber[i].place + number - m.byNumber[i].First, true
+	return m.byNumber[i].position + number - m.byNumber[i].First, true
 }
 
-// places returns the places of seats, ascending; false: one of the numbers is unused.
-func (m *numbering) places(numbers []uint32) ([]uint32, bool) {
-	places := make([]uint32, len(numbers))
+// positions returns the places of seats, ascending; false: one of the numbers is unused.
+func (m *numbering) positions(numbers []uint32) ([]uint32, bool) {
+	positions := make([]uint32, len(numbers))
 	for i, n := range numbers {
 		var ok bool
-		places[i], ok = m.placeOf(n)
+		positions[i], ok = m.positionOf(n)
 		if !ok {
 			return nil, false
 		}
 	}
-	slices.Sort(places)
-	return places, true
+	slices.Sort(positions)
+	return positions, true
 }
 
 // numberOf returns the number of the seat at a place.
-func (m *numbering) numberOf(place uint32) uint32 {
-	r := m.byPlace[sort.Search(len(m.byPlace), func(i int) bool { return m.byPlace[i].place > place })-1]
-	return r.First + place - r.place
+func (m *numbering) numberOf(position uint32) uint32 {
+	r := m.byPosition[sort.Search(len(m.byPosition), func(i int) bool { return m.byPosition[i].position > position })-1]
+	return r.First + position - r.position
 }
 
 // toNumbers replaces places by their numbers, and sorts these.
-func (m *numbering) toNumbers(places []uint32) {
-	for i, place := range places {
-		places[i] = m.numberOf(place)
+func (m *numbering) toNumbers(positions []uint32) {
+	for i, position := range positions {
+		positions[i] = m.numberOf(position)
 	}
-	slices.Sort(places)
+	slices.Sort(positions)
 }
 
-// placeSet converts a set of numbers to one of places.
-func (m *numbering) placeSet(numbers SeatSet, seats uint32) SeatSet {
+// positionSet converts a set of numbers to one of places.
+func (m *numbering) positionSet(numbers SeatSet, seats uint32) SeatSet {
 	set := NewSeatSet(seats)
-	place := uint32(0)
+	position := uint32(0)
 	for _, r := range m.Runs {
-		set.copyBits(place, numbers, r.First, r.Seats)
-		place += r.Seats
+		set.copyBits(position, numbers, r.First, r.Seats)
+		position += r.Seats
 	}
 	return set
 }
@@ -177,26 +177,26 @@ func (p *Plan) Has(number uint32) bool {
 	return number < p.numbers.Count && p.numbers.used.Has(number)
 }
 
-// placeOf returns the place of a seat; false: the number is unused.
-func (p *Plan) placeOf(number uint32) (uint32, bool) {
+// positionOf returns the place of a seat; false: the number is unused.
+func (p *Plan) positionOf(number uint32) (uint32, bool) {
 	if p.numbers == nil {
 		return number, true
 	}
-	return p.numbers.placeOf(number)
+	return p.numbers.positionOf(number)
 }
 
-// placeSet converts a set of numbers to one of places. The result may be the same memory.
-func (p *Plan) placeSet(numbers SeatSet) SeatSet {
+// positionSet converts a set of numbers to one of places. The result may be the same memory.
+func (p *Plan) positionSet(numbers SeatSet) SeatSet {
 	if p.numbers == nil {
 		return numbers
 	}
-	return p.numbers.placeSet(numbers, p.Seats())
+	return p.numbers.positionSet(numbers, p.Seats())
 }
 
 // toNumbers replaces ascending places by their numbers, ascending.
-func (p *Plan) toNumbers(places []uint32) {
+func (p *Plan) toNumbers(positions []uint32) {
 	if p.numbers != nil {
-		p.numbers.toNumbers(places)
+		p.numbers.toNumbers(positions)
 	}
 }
 
@@ -204,7 +204,7 @@ func (p *Plan) toNumbers(places []uint32) {
 func (p *Plan) placed(q *Best) Best {
 	placed := *q
 	if q.NearSeat > 0 {
-		near, ok := p.placeOf(q.NearSeat - 1)
+		near, ok := p.positionOf(q.NearSeat - 1)
 		placed.NearSeat = near + 1
 		if !ok {
 			placed.NearSeat = 0 // it was taken out a moment ago
@@ -213,18 +213,18 @@ func (p *Plan) placed(q *Best) Best {
 	return placed
 }
 
-// findBestInPlaces is FindBest for a set of free places.
-func (p *Plan) findBestInPlaces(q *Best, free SeatSet, o Orphans, s *Buffers) ([]uint32, bool) {
+// findBestByPosition is FindBest for a set of free places.
+func (p *Plan) findBestByPosition(q *Best, free SeatSet, o Orphans, s *Buffers) ([]uint32, bool) {
 	placed := p.placed(q)
 	seats, ok := p.findBest(&placed, free, o, s)
 	p.toNumbers(seats)
 	return seats, ok
 }
 
-// substituteInPlaces is Substitute for a set of free places.
-func (p *Plan) substituteInPlaces(wanted []uint32, free SeatSet, o Orphans, s *Buffers) (seats []uint32, ok bool) {
+// substituteByPosition is Substitute for a set of free places.
+func (p *Plan) substituteByPosition(wanted []uint32, free SeatSet, o Orphans, s *Buffers) (seats []uint32, ok bool) {
 	if p.numbers != nil {
-		wanted, ok = p.numbers.places(wanted)
+		wanted, ok = p.numbers.positions(wanted)
 		if !ok {
 			return nil, false
 		}
@@ -236,11 +236,11 @@ func (p *Plan) substituteInPlaces(wanted []uint32, free SeatSet, o Orphans, s *B
 
 // newOrphansByNumber is NewOrphans for a plan with Numbers.
 func (p *Plan) newOrphansByNumber(free func(seat uint32) bool, taken []uint32, o Orphans, buf []uint32) []uint32 {
-	places, ok := p.numbers.places(taken)
+	positions, ok := p.numbers.positions(taken)
 	if !ok {
 		return buf[:0]
 	}
-	buf = p.newOrphans(func(place uint32) bool { return free(p.numbers.numberOf(place)) }, places, o, buf)
+	buf = p.newOrphans(func(position uint32) bool { return free(p.numbers.numberOf(position)) }, positions, o, buf)
 	p.numbers.toNumbers(buf)
 	return buf
 }

@@ -22,7 +22,7 @@ func (p *Plan) NewOrphans(free func(seat uint32) bool, taken []uint32, o Orphans
 	return p.newOrphans(free, taken, o, buf)
 }
 
-func (p *Plan) newOrphans(free func(place uint32) bool, taken []uint32, o Orphans, buf []uint32) []uint32 {
+func (p *Plan) newOrphans(free func(position uint32) bool, taken []uint32, o Orphans, buf []uint32) []uint32 {
 	buf = buf[:0]
 	if o == OrphansAllow {
 		return buf
@@ -40,7 +40,7 @@ func (p *Plan) newOrphans(free func(place uint32) bool, taken []uint32, o Orphan
 // freeRun returns the run of free neighbours, from ≤ s < to, that the first taken seat belongs to, and how many taken
 // seats it has. It cuts the run after two seats that stay free: they are not orphans, and make every orphan of the run
 // avoidable.
-func (p *Plan) freeRun(free func(place uint32) bool, taken []uint32) (from, to uint32, n int) {
+func (p *Plan) freeRun(free func(position uint32) bool, taken []uint32) (from, to uint32, n int) {
 	for from = taken[0]; taken[0]-from < 2 && p.besidePrevious(from) && free(from-1); {
 		from--
 	}

@@ -15,7 +15,7 @@ import "slices"
 // must be of one category, and none an accessible or companion seat. The result is ascending and belongs to
 // the caller; false: there is none.
 func (p *Plan) Substitute(wanted []uint32, free SeatSet, o Orphans, s *Buffers) ([]uint32, bool) {
-	return p.substituteInPlaces(wanted, p.placeSet(free), o, s)
+	return p.substituteByPosition(wanted, p.positionSet(free), o, s)
 }
 
 func (p *Plan) substitute(wanted []uint32, free SeatSet, o Orphans, s *Buffers) ([]uint32, bool) {

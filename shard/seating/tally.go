@@ -13,7 +13,7 @@ type tallied struct {
 // Tally counts the free seats, one by one.
 func (p *Plan) Tally(free SeatSet) Tally {
 	t := make(Tally, int(p.categories)+1)
-	free = p.placeSet(free)
+	free = p.positionSet(free)
 	run, after := uint32(0), uint32(0)
 	for seat := free.next(0, p.Seats()); seat < p.Seats(); seat = free.next(after, p.Seats()) {
 		if seat != after || !p.besidePrevious(seat) {
@@ -58,7 +58,7 @@ func (t Tally) RulesOut(q *Best) bool {
 // CountByCategory returns how many of the seats, given by their numbers, each category has.
 func (p *Plan) CountByCategory(seats SeatSet) []uint32 {
 	counts := make([]uint32, p.categories)
-	seats = p.placeSet(seats)
+	seats = p.positionSet(seats)
 	for _, w := range p.inCategory {
 		counts[w.class] += uint32(bits.OnesCount64(seats[w.word] & w.mask))
 	}

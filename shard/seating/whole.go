@@ -20,38 +20,38 @@ func (p *Plan) RestOfWhole(seats, buf []uint32) []uint32 {
 	if p.numbers == nil {
 		return p.restOfWhole(seats, buf)
 	}
-	places, ok := p.numbers.places(seats)
+	positions, ok := p.numbers.positions(seats)
 	if !ok {
 		return buf // a seat was taken out of the chart, so the claim fails anyway
 	}
 	from := len(buf)
-	buf = p.restOfWhole(places, buf)
+	buf = p.restOfWhole(positions, buf)
 	p.numbers.toNumbers(buf[from:])
 	return buf
 }
 
-func (p *Plan) restOfWhole(places, buf []uint32) []uint32 {
-	for len(places) > 0 {
-		row, ok := p.wholeWith(places[0])
+func (p *Plan) restOfWhole(positions, buf []uint32) []uint32 {
+	for len(positions) > 0 {
+		row, ok := p.wholeWith(positions[0])
 		if !ok {
-			places = places[1:]
+			positions = positions[1:]
 			continue
 		}
-		n := sort.Search(len(places), func(i int) bool { return places[i] >= row.First+row.Seats })
-		for place := row.First; n < int(row.Seats) && place < row.First+row.Seats; place++ {
-			if _, has := slices.BinarySearch(places[:n], place); !has {
-				buf = append(buf, place)
+		n := sort.Search(len(positions), func(i int) bool { return positions[i] >= row.First+row.Seats })
+		for position := row.First; n < int(row.Seats) && position < row.First+row.Seats; position++ {
+			if _, has := slices.BinarySearch(positions[:n], position); !has {
+				buf = append(buf, position)
 			}
 		}
-		places = places[n:]
+		positions = positions[n:]
 	}
 	return buf
 }
 
 // wholeWith returns the row that has a seat, if it is sold whole.
-func (p *Plan) wholeWith(place uint32) (Run, bool) {
-	i := sort.Search(len(p.whole), func(i int) bool { return p.whole[i].First > place }) - 1
-	if i < 0 || place >= p.whole[i].First+p.whole[i].Seats {
+func (p *Plan) wholeWith(position uint32) (Run, bool) {
+	i := sort.Search(len(p.whole), func(i int) bool { return p.whole[i].First > position }) - 1
+	if i < 0 || position >= p.whole[i].First+p.whole[i].Seats {
 		return Run{}, false
 	}
 	return p.whole[i], true
@@ -93,8 +93,8 @@ func (p *Plan) wholeSeats() (set SeatSet) {
 		set = NewSeatSet(p.Seats())
 	}
 	for _, row := range p.whole {
-		for place := range row.Seats {
-			set.Add(row.First + place)
+		for position := range row.Seats {
+			set.Add(row.First + position)
 		}
 	}
 	return set

@@ -175,7 +175,7 @@ var risks = []spreadsheet.Risk{
 		Could: "say how many tickets there are", Fields: "quantity",
 	},
 	{ // These add to another quantity, so 1 matters too.
-		Header:  header(spreadsheet.KindsOfGuests),
+		Header:  header(spreadsheet.KindsOfAttendees),
 		Matters: func(cell, _ string) bool { return spreadsheet.IsAmount(cell) && !spreadsheet.IsBlank(cell) },
 		Could:   "say how many tickets there are", Fields: "quantity (several such columns are added up)",
 	},

@@ -105,13 +105,13 @@ func (r *reader) checkStillValid(row spreadsheet.Row, performance string) {
 	}
 	if reversal != 0 {
 		r.Ask(row.Number, "", "", "%s may cancel this line of order %s. Export the tickets and not the transactions, or keep only the lines of valid tickets",
-			r.Place(reversal), spreadsheet.Quote(reference))
+			r.Location(reversal), spreadsheet.Quote(reference))
 		return
 	}
 	for _, at := range slices.Concat(r.All(colStatus), r.All(colVoid)) {
 		if line := e.statuses[at]; line != 0 && row.Cell(at) == "" && (!r.conflicts.optional[at] || r.isAboutOrder(at)) {
 			r.Ask(row.Number, "", "", "column %s is empty, but in %s it may end the whole of order %s. Fill it in on each line of the order",
-				spreadsheet.Quote(r.Columns[at].Header), r.Place(line), spreadsheet.Quote(reference))
+				spreadsheet.Quote(r.Columns[at].Header), r.Location(line), spreadsheet.Quote(reference))
 		}
 	}
 }
@@ -125,7 +125,7 @@ func (r *reader) checkTicketNumber(row spreadsheet.Row, performance string) {
 		key := cellKey{at, strings.Join([]string{r.Text(row, colOrder), performance, r.Text(row, colProduct), row.Cell(at)}, "\n")}
 		if line, name := r.conflicts.numbers[key], r.Columns[at].Header; line != 0 {
 			r.Ask(row.Number, "column", name, "column %s has %s, as in %s. Keep one line for each valid ticket, or choose %s if these are different tickets",
-				spreadsheet.Quote(name), spreadsheet.Quote(row.Cell(at)), r.Place(line), spreadsheet.Choice(spreadsheet.Metadata))
+				spreadsheet.Quote(name), spreadsheet.Quote(row.Cell(at)), r.Location(line), spreadsheet.Choice(spreadsheet.Metadata))
 		}
 		r.conflicts.numbers[key] = row.Number
 	}

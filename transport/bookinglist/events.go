@@ -221,8 +221,8 @@ func (r *reader) event(id string) (*event, error) {
 	}
 	e := &event{id: id, zone: time.UTC, places: indexPlaces(nil, nil)}
 	r.events[id] = e
-	if parts := eventIDForm.FindStringSubmatch(id); parts != nil {
-		e.date, e.time = parts[1], parts[2]
+	if groups := eventIDForm.FindStringSubmatch(id); groups != nil {
+		e.date, e.time = groups[1], groups[2]
 	}
 	switch {
 	case r.o.Event != nil:

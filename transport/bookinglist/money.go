@@ -111,19 +111,19 @@ func (r *reader) checkPaid() {
 // evidence records whether a column's amounts seem to be per part or for the whole. For a price, that is per ticket or for the line.
 // For a total, it is per line or for the order.
 type evidence struct {
-	perPart, forWhole bool // some lines support this reading
+	perItem, forWhole bool // some lines support this reading
 	neither           bool // some lines fit neither reading, so others may fit one by chance
 }
 
-func (e evidence) isClear() bool { return e.perPart != e.forWhole && !e.neither }
+func (e evidence) isClear() bool { return e.perItem != e.forWhole && !e.neither }
 
 // decide reports whether a column's amounts are per part. Without evidence of that, a column with Usher's own header is read as for
 // the whole, with a warning that quotes rule. ok is false if the user must be asked.
-func (r *reader) decide(field int, e evidence, row int, rule string) (perPart, ok bool) {
+func (r *reader) decide(field int, e evidence, row int, rule string) (perItem, ok bool) {
 	if e.isClear() {
-		return e.perPart, true
+		return e.perItem, true
 	}
-	if header := r.Columns[r.At(field)].Header; header == fields[field].Name && !e.perPart {
+	if header := r.Columns[r.At(field)].Header; header == fields[field].Name && !e.perItem {
 		r.Warn(row, "column %s was read as %s", spreadsheet.Quote(header), rule)
 		return false, true
 	}
@@ -171,14 +171,14 @@ func (r *reader) pricesAreForEach() bool {
 			} else if c.what != "" {
 				same := c.price == other.price
 				grows := c.price*int64(other.count) == other.price*int64(c.count)
-				e.perPart = e.perPart || same && !grows
+				e.perItem = e.perItem || same && !grows
 				e.forWhole = e.forWhole || grows && !same
 				e.neither = e.neither || !same && !grows
 			}
 			switch {
 			case c.count == 1:
 			case len(o.charges) == 1 && c.total != none: // the total is all that is needed
-				e.perPart = e.perPart || c.price*int64(c.count) == c.total
+				e.perItem = e.perItem || c.price*int64(c.count) == c.total
 				e.forWhole = e.forWhole || c.price == c.total
 				c.price = none
 			default:
@@ -231,7 +231,7 @@ func (r *reader) totalsAreForLines() bool {
 			continue // both readings give the same sum
 		}
 		ambiguousRow = cmp.Or(ambiguousRow, o.charges[1].row)
-		e.perPart = e.perPart || differ || asPriced
+		e.perItem = e.perItem || differ || asPriced
 		e.forWhole = e.forWhole || !differ && !asPriced && sum(o.charges, nil) == total
 	}
 	if ambiguousRow == 0 {

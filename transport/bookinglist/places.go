@@ -179,7 +179,7 @@ func (r *reader) addSeats(row spreadsheet.Row, b *draft, seats []string) error {
 	for _, id := range seats {
 		key := [2]string{b.EventID, id}
 		if other := r.seats[key]; other != 0 {
-			return fmt.Errorf("seat %s is also in %s", id, r.Place(other))
+			return fmt.Errorf("seat %s is also in %s", id, r.Location(other))
 		}
 		r.seats[key] = row.Number
 		b.SeatIDs, b.Tickets = append(b.SeatIDs, id), append(b.Tickets, engine.ImportTicket{SeatID: id, TicketType: kind})

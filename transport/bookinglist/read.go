@@ -338,7 +338,7 @@ func (r *reader) draft(o *order, row spreadsheet.Row, eventID string) *draft {
 		return o.bookings[i]
 	}
 	b := &draft{row: row.Number, rejected: o.flawed}
-	b.Where = r.Place(row.Number)
+	b.Where = r.Location(row.Number)
 	b.EventID = eventID
 	b.OrderReference = strings.Clone(r.Text(row, colOrder))
 	o.bookings, r.drafts = append(o.bookings, b), append(r.drafts, b)

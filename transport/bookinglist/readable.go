@@ -14,7 +14,7 @@ func isReadableExport(s *spreadsheet.Sheet) bool {
 
 func errReadableExport(s *spreadsheet.Sheet) error {
 	return &UnclearError{Questions: []Question{{
-		Where:   s.Place(s.Header.Number),
+		Where:   s.Location(s.Header.Number),
 		Problem: "this is Usher's readable export, which does not identify events and seats exactly. Export the orders again in the format for programs, and import that file",
 	}}}
 }

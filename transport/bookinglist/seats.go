@@ -99,8 +99,8 @@ func (x *placeIndex) find(section, row, number string) (string, error) {
 		return strings.Clone(number), nil
 	default:
 		bareRow, bareNumber := leadingWord.ReplaceAllString(row, ""), leadingWord.ReplaceAllString(number, "")
-		if parts := rowAndNumber.FindStringSubmatch(bareNumber); parts != nil && row == "" { // A12
-			bareRow, bareNumber = parts[1], parts[2]
+		if groups := rowAndNumber.FindStringSubmatch(bareNumber); groups != nil && row == "" { // A12
+			bareRow, bareNumber = groups[1], groups[2]
 		}
 		found = x.labelled(section, bareRow, bareNumber)
 	}

@@ -25,8 +25,8 @@ var (
 
 // isInvalidStatus reports whether a status means that the tickets are not valid. It may have several words: Refunded/Canceled.
 func isInvalidStatus(status string) bool {
-	for part := range strings.SplitSeq(status, "/") {
-		if !ended[spreadsheet.Word(part)] {
+	for word := range strings.SplitSeq(status, "/") {
+		if !ended[spreadsheet.Word(word)] {
 			return false
 		}
 	}

@@ -136,7 +136,7 @@ func (in *sheetReader) read() {
 		}
 		in.stopped = excess != ""
 		if in.stopped {
-			in.problems = append(in.problems, chart.Problem{Where: in.table.Place(row.Number), Problem: excess})
+			in.problems = append(in.problems, chart.Problem{Where: in.table.Location(row.Number), Problem: excess})
 			return
 		}
 	}
@@ -153,7 +153,7 @@ func (in *sheetReader) cell(row spreadsheet.Row, c column) string { return row.C
 
 // line reads the seats of a row.
 func (in *sheetReader) line(row spreadsheet.Row) {
-	section, name, number := in.place(row)
+	section, name, number := in.labelsOf(row)
 	numbers := in.numbers(row, number)
 	floor := in.floorOf(row, section)
 	in.enterSection(section, floor)
@@ -176,9 +176,9 @@ func (in *sheetReader) line(row spreadsheet.Row) {
 	}
 }
 
-// place returns the section, row and number that a row names. When a spreadsheet is saved as text, merged cells are
+// labelsOf returns the section, row and number that a row names. When a spreadsheet is saved as text, merged cells are
 // empty except for the first, so an empty cell takes the value above it.
-func (in *sheetReader) place(row spreadsheet.Row) (section, name, number string) {
+func (in *sheetReader) labelsOf(row spreadsheet.Row) (section, name, number string) {
 	section = in.sectionOf(row)
 	name = in.label(row.Number, colRow, in.cell(row, colRow))
 	number = in.label(row.Number, colNumber, in.cell(row, colNumber))
@@ -235,7 +235,7 @@ func (in *sheetReader) sectionOf(row spreadsheet.Row) string {
 }
 
 func (in *sheetReader) addProblem(line int, format string, args ...any) {
-	in.add(in.table.Place(line), format, args...)
+	in.add(in.table.Location(line), format, args...)
 }
 
 // noteCell is like addProblem, for an error in one column.
@@ -275,7 +275,7 @@ func (in *sheetReader) name(p chart.Place) string {
 		c = colCategory
 	}
 	if p.Field == "" || c < 0 || in.at[c] < 0 {
-		return in.table.Place(line)
+		return in.table.Location(line)
 	}
 	return in.table.Cell(line, in.at[c])
 }

@@ -37,7 +37,7 @@ func (in *sheetReader) makeID(line int, labels ...string) string {
 		} else if in.ignored != "" {
 			cause += ". If a column that was ignored (" + in.ignored + ") tells them apart, have it read as the section"
 		}
-		in.addProblem(line, "duplicates seat %s at %s: %s", spreadsheet.Quote(id), in.table.Place(before), cause)
+		in.addProblem(line, "duplicates seat %s at %s: %s", spreadsheet.Quote(id), in.table.Location(before), cause)
 		return fmt.Sprintf("%s-%d", id, line) // lets the rest of the table be checked
 	}
 	in.made[id] = line

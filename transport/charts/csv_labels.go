@@ -137,13 +137,13 @@ func isDate(s string) bool {
 		return false
 	}
 	s, _, _ = strings.Cut(s, " 00:00") // a date may have a time
-	parts := strings.FieldsFunc(s, func(r rune) bool { return strings.ContainsRune("-. /", r) })
-	if len(parts) < 2 || len(parts) > 3 {
+	fields := strings.FieldsFunc(s, func(r rune) bool { return strings.ContainsRune("-. /", r) })
+	if len(fields) < 2 || len(fields) > 3 {
 		return false
 	}
 	letters := 0
 	years := 0
-	for _, p := range parts {
+	for _, p := range fields {
 		switch {
 		case isDigits(p) && len(p) <= 2:
 		case isDigits(p) && len(p) == 4 && (p[:2] == "19" || p[:2] == "20"):
@@ -154,7 +154,7 @@ func isDate(s string) bool {
 			return false
 		}
 	}
-	return letters == 1 || letters == 0 && years == 1 && len(parts) == 3
+	return letters == 1 || letters == 0 && years == 1 && len(fields) == 3
 }
 
 // isExponential reports whether s is a number such as 1.23E+12. A label such as 1E3 is not one.

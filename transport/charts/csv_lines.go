@@ -78,8 +78,8 @@ func (in *sheetReader) numberOf(row spreadsheet.Row) string {
 	}
 	word, _, _ := strings.Cut(cell, " ")
 	m, _ := layout.Meaning(word)
-	isPlace := (m.Field == colSection || m.Field == colFloor) && strings.Count(cell, " ") == 1 // Block 2
-	if isPlace || !strings.ContainsFunc(cell, unicode.IsDigit) || strings.Contains(cell, ": ") {
+	namesSection := (m.Field == colSection || m.Field == colFloor) && strings.Count(cell, " ") == 1 // Block 2
+	if namesSection || !strings.ContainsFunc(cell, unicode.IsDigit) || strings.Contains(cell, ": ") {
 		return ""
 	}
 	return cell

@@ -197,17 +197,17 @@ func isNumbers(cell string) bool {
 	return isDigits(cell) || ranges != nil && !slices.ContainsFunc(ranges, func(r seatRange) bool { return r.prefix != "" })
 }
 
-func parseList(parts []string) (ranges []seatRange) {
-	for _, part := range parts {
-		part = strings.TrimSpace(part)
-		r, ok := parseRange(part)
+func parseList(pieces []string) (ranges []seatRange) {
+	for _, piece := range pieces {
+		piece = strings.TrimSpace(piece)
+		r, ok := parseRange(piece)
 		if !ok {
-			digits := strings.TrimLeft(part, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz")
+			digits := strings.TrimLeft(piece, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz")
 			n, err := strconv.Atoi(digits)
-			if err != nil || len(parts) == 1 || !isDigits(digits) || len(digits) > 6 {
+			if err != nil || len(pieces) == 1 || !isDigits(digits) || len(digits) > 6 {
 				return nil
 			}
-			r = seatRange{prefix: part[:len(part)-len(digits)], first: n, last: n, step: 1}
+			r = seatRange{prefix: piece[:len(piece)-len(digits)], first: n, last: n, step: 1}
 			if digits[0] == '0' {
 				r.digits = len(digits)
 			}

@@ -32,8 +32,8 @@ func (in *sheetReader) rangesAreLabels() (labels bool, line int, example string)
 	)
 	otherEvidence := in.at[colSeatID] >= 0 || in.at[colX] >= 0
 	taken := map[uint64][]seatRange{}
-	placeAt := append(slices.Clone(in.sectionAt), in.at[colRow])
-	above := make([]string, len(placeAt))
+	labelColumns := append(slices.Clone(in.sectionAt), in.at[colRow])
+	above := make([]string, len(labelColumns))
 	for row := range in.table.Below() {
 		if in.underHeading && in.isHeading(row) {
 			heading = shortened(sectionIn(row))
@@ -41,7 +41,7 @@ func (in *sheetReader) rangesAreLabels() (labels bool, line int, example string)
 		}
 		h.Reset()
 		h.WriteString(heading)
-		hashCells(&h, row, placeAt, above)
+		hashCells(&h, row, labelColumns, above)
 		cell := in.cell(in.rejoined(row), colNumber)
 		if example == "" && in.isRanges(cell) {
 			line = row.Number
@@ -51,9 +51,9 @@ func (in *sheetReader) rangesAreLabels() (labels bool, line int, example string)
 		if !ok {
 			continue
 		}
-		place := h.Sum64()
+		rowHash := h.Sum64()
 		all++
-		if slices.ContainsFunc(taken[place], r.overlaps) && !slices.Contains(taken[place], r) {
+		if slices.ContainsFunc(taken[rowHash], r.overlaps) && !slices.Contains(taken[rowHash], r) {
 			overlaps++
 			if r.first == previous.first && r.last == previous.last+1 {
 				counting++
@@ -61,8 +61,8 @@ func (in *sheetReader) rangesAreLabels() (labels bool, line int, example string)
 		}
 		otherEvidence = otherEvidence || r.last <= max(r.first, 2)
 		previous = r
-		if len(taken[place]) < 10 {
-			taken[place] = append(taken[place], r)
+		if len(taken[rowHash]) < 10 {
+			taken[rowHash] = append(taken[rowHash], r)
 		}
 	}
 	return overlaps > 0 && 2*overlaps >= all && (otherEvidence || 2*counting > all), line, example

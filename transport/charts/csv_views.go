@@ -61,16 +61,16 @@ func shareViews(c *chart.Chart) {
 }
 
 // takeShared returns the view that all parts have, and clears it on them. It returns 0 if they differ.
-func takeShared[T any](parts []T, viewField func(*T) *chart.View) (shared chart.View) {
-	for i := range parts {
-		view := *viewField(&parts[i])
+func takeShared[T any](elements []T, viewField func(*T) *chart.View) (shared chart.View) {
+	for i := range elements {
+		view := *viewField(&elements[i])
 		if view == 0 || i > 0 && view != shared {
 			return 0
 		}
 		shared = view
 	}
-	for i := range parts {
-		*viewField(&parts[i]) = 0
+	for i := range elements {
+		*viewField(&elements[i]) = 0
 	}
 	return shared
 }

@@ -27,7 +27,7 @@ type drawingFrame struct {
 	X, Y  float64
 }
 
-func (f drawingFrame) place(p chart.Point) chart.Point {
+func (f drawingFrame) transform(p chart.Point) chart.Point {
 	return chart.Point{X: p.X + f.X, Y: p.Y + f.Y}
 }
 

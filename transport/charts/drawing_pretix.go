@@ -64,7 +64,7 @@ func readPretixShapes(r *jsonread.Reader) pretixShapes {
 // rotation on purpose: moving a focal point would change the hash of a chart that is imported again.
 func (l pretixShapes) Labelled(f drawingFrame, match func(text string) bool) (points []chart.Point) {
 	for _, a := range l.items {
-		p := f.place(chart.Point{X: a.position.X + a.textAt.X, Y: a.position.Y + a.textAt.Y})
+		p := f.transform(chart.Point{X: a.position.X + a.textAt.X, Y: a.position.Y + a.textAt.Y})
 		if a.text != "" && match(a.text) && math.Abs(p.X) <= chart.MaxCoordinate && math.Abs(p.Y) <= chart.MaxCoordinate {
 			points = append(points, chart.Point{X: chart.Round(p.X), Y: chart.Round(p.Y)})
 		}
@@ -79,7 +79,7 @@ func (c *canvas) Areas(l pretixShapes, f drawingFrame, isStage func(text string)
 
 func (c *canvas) area(a *pretixShape, f drawingFrame, isStage func(string) bool, rows *drawnRows) {
 	const defaultSize = 16 // by the schema
-	pivot := f.place(a.position)
+	pivot := f.transform(a.position)
 	label := caption(a.text, rotated(pivot, a.textAt, a.rotation), cmp.Or(a.textSize, defaultSize), a.rotation)
 	label.TextColor = c.paint(a.path, a.textColour).hex
 	it := canvasItem{layer: sceneryLayer, path: a.path}

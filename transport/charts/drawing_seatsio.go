@@ -120,10 +120,10 @@ func (c *canvas) Scenery(s *sceneryObjects, f drawingFrame) {
 	drawEach(c, s.images, func(o *seatsioShape) { c.picture(o, f) })
 	drawEach(c, s.shapes, func(o *seatsioShape) { c.labelledShape(o, f) })
 	drawEach(c, s.icons, func(o *seatsioShape) {
-		c.icon(o, boxed(chart.DrawIcon, f.place(o.centre), o.size, o.size, o.rotation), f, o.fill)
+		c.icon(o, boxed(chart.DrawIcon, f.transform(o.centre), o.size, o.size, o.rotation), f, o.fill)
 	})
 	drawEach(c, s.texts, func(o *seatsioShape) {
-		if d := caption(o.label, f.place(o.centre), o.size, o.rotation); d.Text != "" {
+		if d := caption(o.label, f.transform(o.centre), o.size, o.rotation); d.Text != "" {
 			d.Floor = f.Floor
 			d.TextColor = c.paint(o.path, o.labelColour).hex
 			c.add(canvasItem{Drawing: d, layer: signsLayer, path: o.path})
@@ -135,7 +135,7 @@ func (c *canvas) Scenery(s *sceneryObjects, f drawingFrame) {
 // has the drawing that the venue needs to add.
 func (c *canvas) picture(o *seatsioShape, f drawingFrame) {
 	scale := cmp.Or(o.scale, 100) / 100
-	d := boxed(chart.DrawImage, f.place(o.centre), o.width*scale, o.height*scale, o.rotation)
+	d := boxed(chart.DrawImage, f.transform(o.centre), o.width*scale, o.height*scale, o.rotation)
 	d.Floor = f.Floor
 	d.Opacity = o.alpha()
 	d.URL = o.url
@@ -167,14 +167,14 @@ func (c *canvas) form(o *seatsioShape, f drawingFrame) (d chart.Drawing, ok bool
 	}
 	switch {
 	case o.kind == "circle" || o.kind == "round":
-		d = boxed(chart.DrawEllipse, f.place(o.centre), 2*o.radiusX, 2*cmp.Or(o.radiusY, o.radiusX), o.rotation)
+		d = boxed(chart.DrawEllipse, f.transform(o.centre), 2*o.radiusX, 2*cmp.Or(o.radiusY, o.radiusX), o.rotation)
 	case o.kind == "rectangle" || o.kind == "rectangular" || o.kind == "" && o.width != 0:
-		d = boxed(chart.DrawRect, f.place(o.centre), o.width, o.height, o.rotation)
+		d = boxed(chart.DrawRect, f.transform(o.centre), o.width, o.height, o.rotation)
 		d.CornerRadius = min(o.corner, o.width/2, o.height/2)
 	case o.kind == "polygon" || o.kind == "" && len(o.points) > 0:
 		d.Kind = chart.DrawPolygon
 		for _, p := range rounded(o.points, cmp.Or(o.cutoffAngle, 180)) {
-			d.Points = append(d.Points, f.place(p))
+			d.Points = append(d.Points, f.transform(p))
 		}
 	case o.kind == "":
 		return d, false
@@ -295,7 +295,7 @@ func (c *canvas) Zones(names map[string]string, sections []*seatsioShape, f draw
 	size := max(whole.right-whole.left, whole.bottom-whole.top) / 32 // legible when a phone shows the whole chart
 	for _, key := range keys {
 		b := boundsOf(corners[key])
-		d := caption(names[key], f.place(chart.Point{X: b.centre().X, Y: b.top - 1.75*size}), size, 0) // leaves room for the sections' names
+		d := caption(names[key], f.transform(chart.Point{X: b.centre().X, Y: b.top - 1.75*size}), size, 0) // leaves room for the sections' names
 		d.Floor = f.Floor
 		c.add(canvasItem{Drawing: d, layer: signsLayer, path: "zones"})
 	}

@@ -33,14 +33,14 @@ const (
 // to a valid id once the whole chart is known (safeIDs), because no two seats may get the same id. A draft with such
 // ids sets ids to idsMade.
 func seatID(labels ...string) string {
-	var parts []string
+	var pieces []string
 	for _, l := range labels {
 		l = strings.Join(strings.Fields(l), "_")
 		if l != "" {
-			parts = append(parts, l)
+			pieces = append(pieces, l)
 		}
 	}
-	return strings.Join(parts, "-")
+	return strings.Join(pieces, "-")
 }
 
 // safeIDs changes every text that is not a valid id to one. Valid ids stay as they are. The new ids depend on the

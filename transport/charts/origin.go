@@ -21,11 +21,11 @@ type originSection struct {
 }
 
 // originRow is where the seats of a row came from: one row of the document, or several that were joined.
-type originRow []rowPart
+type originRow []rowSource
 
-// A rowPart is a row of the document. Its seats are in the field named list. If list is empty, the row itself is a
+// A rowSource is a row of the document. Its seats are in the field named list. If list is empty, the row itself is a
 // single seat (a booth).
-type rowPart struct {
+type rowSource struct {
 	path, list string
 	first      int // index of its first seat in the chart's row
 	reversed   int // how many seats it has if the chart has them in reverse order, otherwise 0
@@ -45,7 +45,7 @@ func (o originRow) seat(k int) string {
 
 // name returns the document's path of a place in the chart, such as zones[0].rows[3].seats[2].seat_guid, for messages.
 func (o *origin) name(p chart.Place) string {
-	path := o.part(p)
+	path := o.elementPath(p)
 	field := p.Field
 	if theirs, ok := o.fields[p.Kind][field]; ok {
 		field = theirs
@@ -61,7 +61,7 @@ func (o *origin) name(p chart.Place) string {
 	return path + "." + field
 }
 
-func (o *origin) part(p chart.Place) string {
+func (o *origin) elementPath(p chart.Place) string {
 	switch p.Kind {
 	case chart.ACategory:
 		return element(o.categories, p.I)

@@ -200,7 +200,7 @@ func (b *pretixBuilder) zone(z *pretixZone, path string) {
 			b.from.sections = append(b.from.sections, originSection{path: path})
 			b.rows = append(b.rows, rowCollector{})
 		}
-		from := rowPart{path: element(path+".rows", j), list: "seats"}
+		from := rowSource{path: element(path+".rows", j), list: "seats"}
 		for k := range row.seats {
 			if row.seats[k].start != "" {
 				b.left.note("start_direction", element(from.path+".seats", k), "has no effect in Usher: the row is listed from its start, and buyers may begin anywhere")

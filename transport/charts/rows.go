@@ -34,7 +34,7 @@ type lastRow struct {
 }
 
 // add adds a row's seats to the row of the section that they belong to, or as a new row. It returns that row's index.
-func (c *rowCollector) add(s *chart.Section, o *originSection, row chart.Row, from rowPart) int {
+func (c *rowCollector) add(s *chart.Section, o *originSection, row chart.Row, from rowSource) int {
 	if c.rows == nil {
 		c.rows = map[string]*lastRow{}
 		c.used = rowNames{}

@@ -37,7 +37,7 @@ func readSeatsio(data []byte) (*draft, error) {
 	const betweenFloors = 100.0
 	names := rowNames{}
 	for i := range doc.floors {
-		at := sioPlace{y: y}
+		at := sioContext{y: y}
 		if f := &doc.floors[i]; len(doc.floors) > 1 {
 			at.floor = names.makeUnique(cmp.Or(f.shown, f.name, strconv.Itoa(i+1)))
 		}
@@ -73,19 +73,19 @@ type sioBuilder struct {
 	problems   []chart.Problem
 }
 
-// sioPlace is where a sub-chart belongs: the label of its section ("" for none), the text shown for it, its floor, path and
+// sioContext is where a sub-chart belongs: the label of its section ("" for none), the text shown for it, its floor, path and
 // category, and the offset of its coordinates.
-type sioPlace struct {
+type sioContext struct {
 	section, shown string
 	floor          string
 	path, category string
 	x, y           float64
 }
 
-func (at sioPlace) frame() drawingFrame { return drawingFrame{Floor: at.floor, X: at.x, Y: at.y} }
+func (at sioContext) frame() drawingFrame { return drawingFrame{Floor: at.floor, X: at.x, Y: at.y} }
 
 // key identifies the section in sioBuilder.sections.
-func (at sioPlace) key() string {
+func (at sioContext) key() string {
 	return at.floor + "\x00" + at.path + "\x00" + cmp.Or(at.section, defaultSection)
 }
 
@@ -115,7 +115,7 @@ func newSioBuilder(doc *sioChart) *sioBuilder {
 }
 
 // zones draws the names of the zones of a floor.
-func (b *sioBuilder) zones(floor *sioSub, at sioPlace) {
+func (b *sioBuilder) zones(floor *sioSub, at sioContext) {
 	var sections []*seatsioShape
 	for i := range floor.sections {
 		sections = append(sections, floor.sections[i].look)
@@ -123,7 +123,7 @@ func (b *sioBuilder) zones(floor *sioSub, at sioPlace) {
 	b.canvas.Zones(b.zoneNames, sections, at.frame())
 }
 
-func (b *sioBuilder) sub(s *sioSub, at sioPlace) {
+func (b *sioBuilder) sub(s *sioSub, at sioContext) {
 	b.canvas.Scenery(&s.scenery, at.frame())
 	for i := range s.rows {
 		b.row(&s.rows[i], at)
@@ -143,8 +143,8 @@ func (b *sioBuilder) sub(s *sioSub, at sioPlace) {
 	b.focus(s.focus, at.y)
 }
 
-func (b *sioBuilder) section(s *sioSection, at sioPlace) {
-	inner := sioPlace{
+func (b *sioBuilder) section(s *sioSection, at sioContext) {
+	inner := sioContext{
 		section: s.label, shown: cmp.Or(s.shown, s.label), path: s.path, category: cmp.Or(s.category, at.category),
 		floor: at.floor, x: at.x + s.topLeft.x, y: at.y + s.topLeft.y,
 	}
@@ -188,7 +188,7 @@ func within(outer, name string) string {
 }
 
 // row adds a row or table.
-func (b *sioBuilder) row(w *sioRow, at sioPlace) {
+func (b *sioBuilder) row(w *sioRow, at sioContext) {
 	if len(w.seats) == 0 {
 		b.canvas.Owned(w.look, at.frame(), "", drawingOwner{}) // a table without chairs
 		return
@@ -221,11 +221,11 @@ func (b *sioBuilder) row(w *sioRow, at sioPlace) {
 			b.left.note("entrance", element(w.path+".seats", k), noEquivalent)
 		}
 	}
-	b.addRow(at, w.look, chart.Row{Name: cmp.Or(w.shown, w.label), Kind: w.kind, Whole: w.whole, Seats: seats}, rowPart{path: w.path, list: "seats"})
+	b.addRow(at, w.look, chart.Row{Name: cmp.Or(w.shown, w.label), Kind: w.kind, Whole: w.whole, Seats: seats}, rowSource{path: w.path, list: "seats"})
 }
 
 // booth adds a booth: one seat in a row, both named by the booth's own label.
-func (b *sioBuilder) booth(w *sioRow, at sioPlace) {
+func (b *sioBuilder) booth(w *sioRow, at sioContext) {
 	if b.size.excess(b.chart) != "" {
 		return
 	}
@@ -239,12 +239,12 @@ func (b *sioBuilder) booth(w *sioRow, at sioPlace) {
 		}
 	}
 	b.size.seat(&seat)
-	b.addRow(at, w.look, chart.Row{Name: name, Kind: w.kind, Seats: []chart.Seat{seat}}, rowPart{path: w.path})
+	b.addRow(at, w.look, chart.Row{Name: name, Kind: w.kind, Seats: []chart.Seat{seat}}, rowSource{path: w.path})
 }
 
-// ofRow returns the sioPlace of a row's seats. A row may have its own category. Outside all sections, it may name a
+// ofRow returns the sioContext of a row's seats. A row may have its own category. Outside all sections, it may name a
 // section itself.
-func (at sioPlace) ofRow(w *sioRow) sioPlace {
+func (at sioContext) ofRow(w *sioRow) sioContext {
 	if at.section == "" {
 		at.shown = cmp.Or(w.shownSection, w.section)
 		at.section = w.section
@@ -253,7 +253,7 @@ func (at sioPlace) ofRow(w *sioRow) sioPlace {
 	return at
 }
 
-func (b *sioBuilder) addRow(at sioPlace, look *seatsioShape, row chart.Row, from rowPart) {
+func (b *sioBuilder) addRow(at sioContext, look *seatsioShape, row chart.Row, from rowSource) {
 	label := cmp.Or(at.section, defaultSection)
 	key := at.key()
 	b.size.row(at.floor+at.shown, row.Name)
@@ -295,7 +295,7 @@ func (b *sioBuilder) addToEqualNames(textOf func(section int) string) {
 	}
 }
 
-func (b *sioBuilder) area(a *sioArea, at sioPlace) {
+func (b *sioBuilder) area(a *sioArea, at sioContext) {
 	if a.whole {
 		b.note(a.path+".bookAsAWhole", "seats.io sells this area only as a whole, but Usher sells it per person: if that is acceptable, set bookAsAWhole to false")
 	}

@@ -85,9 +85,9 @@ func (c *connection) redact(reply, to string) string {
 	}
 	reply = anyAddress.ReplaceAllString(reply, "[address]")
 	if user, domain, ok := strings.Cut(to, "@"); ok {
-		part := regexp.MustCompile(`(?i)(^|[^\pL\d])(?:` + regexp.QuoteMeta(domain) + `|` + regexp.QuoteMeta(user) + `)($|[^\pL\d])`)
+		addressPieces := regexp.MustCompile(`(?i)(^|[^\pL\d])(?:` + regexp.QuoteMeta(domain) + `|` + regexp.QuoteMeta(user) + `)($|[^\pL\d])`)
 		for range 2 { // neighbors share a separator
-			reply = part.ReplaceAllString(reply, "${1}[address]${2}")
+			reply = addressPieces.ReplaceAllString(reply, "${1}[address]${2}")
 		}
 	}
 	return letter.Line(reply)

@@ -114,16 +114,16 @@ func (g *group) lines() string {
 	if len(g.ranges) == 0 {
 		return ""
 	}
-	var parts []string
+	var pieces []string
 	for _, r := range g.ranges {
 		text := strconv.Itoa(r[0])
 		if r[1] > r[0] {
 			text += "–" + strconv.Itoa(r[1])
 		}
-		parts = append(parts, text)
+		pieces = append(pieces, text)
 	}
 	if g.cut {
-		parts = append(parts, "…")
+		pieces = append(pieces, "…")
 	}
-	return ", in lines " + strings.Join(parts, ", ")
+	return ", in lines " + strings.Join(pieces, ", ")
 }

@@ -45,11 +45,11 @@ func (m Map) LongestRun(r Row) uint8 {
 
 // sideBySide finds free seats for a party in a row, starting near its middle.
 func (m Map) sideBySide(rng *rand.Rand, r Row, party int) []int {
-	places := r.To - r.From - party + 1
-	if places < 1 {
+	starts := r.To - r.From - party + 1
+	if starts < 1 {
 		return nil
 	}
-	start := r.From + int((rng.Float64()+rng.Float64())/2*float64(places))
+	start := r.From + int((rng.Float64()+rng.Float64())/2*float64(starts))
 	if seats := m.firstFree(Row{start, r.To}, party); seats != nil {
 		return seats
 	}

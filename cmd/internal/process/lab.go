@@ -62,9 +62,9 @@ func (l *Lab) Room() (room *Lab, remove func() error, err error) {
 	if err := os.Chmod(dir, 0o755); err != nil {
 		return nil, nil, errors.Join(err, remove())
 	}
-	part := *l
-	part.Dir = dir
-	return &part, remove, nil
+	sub := *l
+	sub.Dir = dir
+	return &sub, remove, nil
 }
 
 // Folder makes a new directory. If this process is root's, the directory belongs to the user of programs that refuse to run as

@@ -122,9 +122,9 @@ func longList(t *testing.T, s objectstore.Store) {
 		want = append(want, fmt.Sprintf("log/%d/%03d", i/50, i))
 	}
 	var puts sync.WaitGroup
-	for part := range slices.Chunk(want, 10) {
+	for chunk := range slices.Chunk(want, 10) {
 		puts.Go(func() {
-			for _, name := range part {
+			for _, name := range chunk {
 				put(t, s, name, []byte{1})
 			}
 		})

@@ -32,7 +32,7 @@ const testTimeout = 20 * time.Second
 
 var (
 	price = payment.Money{Amount: 4500, Currency: "EUR"}
-	part  = payment.Money{Amount: 1500, Currency: "EUR"}
+	share = payment.Money{Amount: 1500, Currency: "EUR"}
 	rest  = payment.Money{Amount: 3000, Currency: "EUR"}
 )
 
@@ -51,7 +51,7 @@ func Run(t *testing.T, open func(t *testing.T) payment.Provider, c Charges) {
 		"void":                   (*suite).void,
 		"void before the charge": (*suite).voidBefore,
 		"void without an id":     (*suite).voidWithoutID,
-		"refund in parts":        (*suite).refundInParts,
+		"refund in parts":        (*suite).refundInSteps,
 		"refund of everything":   (*suite).refundAll,
 		"refunds refused":        (*suite).refundsRefused,
 		"unknown payments":       (*suite).unknown,

@@ -87,27 +87,27 @@ func (s *suite) staysVoided(c payment.Charge, id string) {
 	s.checkLookup(c, id, payment.Voided, 0)
 }
 
-func (s *suite) refundInParts() {
+func (s *suite) refundInSteps() {
 	c := s.charge("hold_1")
 	id := s.authorizeAndCapture(c)
 	for range 2 {
-		p, err := s.p.Refund(s.ctx, step(c, id, "refund:0", part))
-		s.checkPayment("refund of a part", p, err, payment.Captured, part.Amount)
-		s.checkLookup(c, id, payment.Captured, part.Amount)
+		p, err := s.p.Refund(s.ctx, step(c, id, "refund:0", share))
+		s.checkPayment("refund of a part", p, err, payment.Captured, share.Amount)
+		s.checkLookup(c, id, payment.Captured, share.Amount)
 	}
 	p, err := s.p.Refund(s.ctx, step(c, id, "refund:0", rest))
 	s.checkError("refund with the same key and another amount", p, err, payment.ErrRejected)
 	p, err = s.p.Refund(s.ctx, step(c, id, "refund:too-much", price))
 	s.checkError("refund of more than is left", p, err, payment.ErrRejected)
-	s.checkLookup(c, id, payment.Captured, part.Amount)
+	s.checkLookup(c, id, payment.Captured, share.Amount)
 	for range 2 {
 		p, err = s.p.Refund(s.ctx, step(c, id, "refund:1500", rest))
 		s.checkPayment("refund of the rest", p, err, payment.Refunded, price.Amount)
 		s.checkLookup(c, id, payment.Refunded, price.Amount)
 	}
-	p, err = s.p.Refund(s.ctx, step(c, id, "refund:0", part))
+	p, err = s.p.Refund(s.ctx, step(c, id, "refund:0", share))
 	s.checkPayment("repeated refund of the part", p, err, payment.Refunded, price.Amount)
-	p, err = s.p.Refund(s.ctx, step(c, id, "refund:4500", part))
+	p, err = s.p.Refund(s.ctx, step(c, id, "refund:4500", share))
 	s.checkError("refund when nothing is left", p, err, payment.ErrRejected)
 	s.checkLookup(c, id, payment.Refunded, price.Amount)
 }

@@ -108,8 +108,8 @@ func (p *Provider) verify(h http.Header, body []byte, now time.Time) error {
 // checkTimestamp checks the timestamp: the header must have exactly one "t=<seconds>".
 func checkTimestamp(header string, now time.Time) error {
 	var stamps []string
-	for part := range strings.SplitSeq(header, ",") {
-		if t, ok := strings.CutPrefix(part, "t="); ok {
+	for field := range strings.SplitSeq(header, ",") {
+		if t, ok := strings.CutPrefix(field, "t="); ok {
 			stamps = append(stamps, t)
 		}
 	}

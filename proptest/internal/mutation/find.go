@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// place is a place in the source that matches a mutant's code.
-type place struct {
+// location is a place in the source that matches a mutant's code.
+type location struct {
 	file  *file
 	in    decl
 	edit  edit
@@ -23,14 +23,14 @@ type place struct {
 // - If that function exists without a match, a match elsewhere needs all names equal: the code was moved.
 // - If that function does not exist, it was renamed, and all matches count.
 // - The match with the most equal names is used. A tie is an error.
-func (m *Module) find(b Mutant) (place, error) {
+func (m *Module) find(b Mutant) (location, error) {
 	pairs, err := b.parse()
 	if err != nil {
-		return place{}, err
+		return location{}, err
 	}
 	files, err := m.files(b.Dir)
 	if err != nil {
-		return place{}, err
+		return location{}, err
 	}
 	for _, p := range pairs {
 		switch found := m.bestMatches(files, b.In, p); len(found) {
@@ -38,13 +38,13 @@ func (m *Module) find(b Mutant) (place, error) {
 		case 1:
 			return found[0], found[0].err
 		default:
-			return place{}, fmt.Errorf("the code was found in several places, %s:\n%s", list(found), b.Code)
+			return location{}, fmt.Errorf("the code was found in several places, %s:\n%s", list(found), b.Code)
 		}
 	}
-	return place{}, fmt.Errorf("the code of this mutant was not found in %s, nor elsewhere in %s:\n%s", b.In, b.Dir, b.Code)
+	return location{}, fmt.Errorf("the code of this mutant was not found in %s, nor elsewhere in %s:\n%s", b.In, b.Dir, b.Code)
 }
 
-func list(all []place) string {
+func list(all []location) string {
 	var where []string
 	for _, p := range all {
 		line := 1 + strings.Count(string(p.file.text[:p.edit.from]), "\n")
@@ -54,8 +54,8 @@ func list(all []place) string {
 }
 
 // bestMatches returns the best matches.
-func (m *Module) bestMatches(files []*file, function string, p pair) []place {
-	var here, elsewhere, moved []place
+func (m *Module) bestMatches(files []*file, function string, p pair) []location {
+	var here, elsewhere, moved []location
 	there := false // the function exists
 	for _, f := range files {
 		for _, d := range f.decls {
@@ -84,7 +84,7 @@ func (m *Module) bestMatches(files []*file, function string, p pair) []place {
 	return mostNames(elsewhere)
 }
 
-func mostNames(all []place) (found []place) {
+func mostNames(all []location) (found []location) {
 	for _, p := range all {
 		if len(found) > 0 && p.names.same > found[0].names.same {
 			found = found[:0]
@@ -98,7 +98,7 @@ func mostNames(all []place) (found []place) {
 
 // matches returns the matches of some code in a declaration. same is 1 if the declaration's name is equal,
 // else 0.
-func (m *Module) matches(f *file, d decl, p pair, same int) (all []place) {
+func (m *Module) matches(f *file, d decl, p pair, same int) (all []location) {
 	try := func(nodes []ast.Node) {
 		names := names{imports: f.imports, all: 1, same: same}
 		for i, n := range p.is.nodes {
@@ -107,7 +107,7 @@ func (m *Module) matches(f *file, d decl, p pair, same int) (all []place) {
 			}
 		}
 		if 2*names.same >= names.all {
-			all = append(all, m.place(f, d, p, nodes, names))
+			all = append(all, m.locationOf(f, d, p, nodes, names))
 		}
 	}
 	ast.Inspect(d.node, func(n ast.Node) bool {
@@ -126,7 +126,7 @@ func (m *Module) matches(f *file, d decl, p pair, same int) (all []place) {
 	return all
 }
 
-func (m *Module) place(f *file, d decl, p pair, nodes []ast.Node, names names) place {
+func (m *Module) locationOf(f *file, d decl, p pair, nodes []ast.Node, names names) location {
 	text, err := names.rename(p.becomes)
 	from := nodes[0].Pos()
 	to := nodes[len(nodes)-1].End()
@@ -138,7 +138,7 @@ func (m *Module) place(f *file, d decl, p pair, nodes []ast.Node, names names) p
 		rest := string(f.text[e.to:])
 		e.to += len(rest) - len(strings.TrimPrefix(strings.TrimLeft(rest, " \t\n"), ","))
 	}
-	return place{f, d, e, names, err}
+	return location{f, d, e, names, err}
 }
 
 // listOf returns the statements, cases or elements directly in a node.

@@ -43,7 +43,7 @@ func (m *Module) ApplySwitched(mutants ...Mutant) (map[string][]byte, error) {
 }
 
 // switched returns the edit that inserts the changed copy of a function's body or a variable's value.
-func (m *Module) switched(p place, name string) edit {
+func (m *Module) switched(p location, name string) edit {
 	span := func(n ast.Node) (from, to int) { return m.set.Position(n.Pos()).Offset, m.set.Position(n.End()).Offset }
 	text := p.file.text
 	changed := func(n ast.Node) string {

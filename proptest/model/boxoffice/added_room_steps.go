@@ -19,13 +19,13 @@ func (r *Rush) Actions() map[string]func() error {
 	return map[string]func() error{
 		"create": r.createNight, "rename": r.renameNight, "end": r.endNight,
 		"plan": r.planChange, "plan too": r.planChange, "send": r.sendChange, "send too": r.sendChange,
-		"claim": r.claim, "claim too": r.claim, "use a hold": r.useHold, "time passes": r.passTime, "restart": r.Restart,
+		"claim": r.claim, "claim too": r.claim, "use a hold": r.useHold, "time passes": r.advanceTime, "restart": r.Restart,
 	}
 }
 
 func (r *Rush) anyNight() *rushNight { return property.Pick(r.Dice, r.liveNights()...) }
 
-func (r *Rush) passTime() error {
+func (r *Rush) advanceTime() error {
 	r.now += int64(r.Roll(2000))
 	return nil
 }

@@ -47,7 +47,7 @@ func (h *CapHouse) Actions() map[string]func() error {
 	return map[string]func() error{
 		"claim": h.claimTypes, "claim too": h.claimTypes, "claim again": h.claimTypes, "change a hold": h.changeHold, "end a hold": h.payOrRelease,
 		"end a hold too": h.payOrRelease, "provider": h.answerOne, "import": h.importTypes, "join": h.joinWithTypes, "exchange": h.exchange,
-		"exchange too": h.exchange, "end a ticket": h.endTicket, "take back": h.withdraw, "limits": h.changeLimits, "time passes": h.passTime,
+		"exchange too": h.exchange, "end a ticket": h.endTicket, "take back": h.withdraw, "limits": h.changeLimits, "time passes": h.advanceTime,
 		"restart": h.Restart,
 	}
 }

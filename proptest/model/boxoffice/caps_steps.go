@@ -271,8 +271,8 @@ func (h *CapHouse) withdraw() error {
 	return nil
 }
 
-// passTime lets holds expire. Sometimes so much time passes that they are forgotten, and the event can be archived.
-func (h *CapHouse) passTime() error {
+// advanceTime lets holds expire. Sometimes so much time passes that they are forgotten, and the event can be archived.
+func (h *CapHouse) advanceTime() error {
 	err := h.sweepAfter(int64(1+h.Roll(7)) * minute)
 	if h.over || property.OneIn(h.Dice, 10) {
 		err = errors.Join(err, h.answerAll(), h.sweepAfter(3*inventory.Retention), h.sweepAfter(3*inventory.Retention))

@@ -39,17 +39,17 @@ type Venues struct {
 
 // venueEvent is the model of one event, from its placement on.
 type venueEvent struct {
-	place     directory.PlaceEvent
-	venue     string
-	nonce     [16]byte
-	no        uint32
-	series    *venueEvent // the first event of its series
-	seats     int64       // counted against the quota, including seats reserved for a change
-	inGroup   bool
-	active    bool // in the directory
-	booked    bool
-	deleted   bool  // in its group
-	removedAt int64 // from the directory
+	assignment directory.PlaceEvent
+	venue      string
+	nonce      [16]byte
+	no         uint32
+	series     *venueEvent // the first event of its series
+	seats      int64       // counted against the quota, including seats reserved for a change
+	inGroup    bool
+	active     bool // in the directory
+	booked     bool
+	deleted    bool  // in its group
+	removedAt  int64 // from the directory
 }
 
 // NewVenues returns an empty cluster, except for an API key of the venue a.b.
@@ -148,7 +148,7 @@ func (w *Venues) Verify() error {
 		}
 	}
 	for id, e := range w.events {
-		if d.Chart(e.place.Create.Chart) == nil {
+		if d.Chart(e.assignment.Create.Chart) == nil {
 			return fmt.Errorf("%s has lost its chart", id)
 		}
 		if _, found := w.group().State.Find(id); found != (e.inGroup && !e.deleted) {

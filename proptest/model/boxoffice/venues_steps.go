@@ -18,7 +18,7 @@ import (
 func (w *Venues) Actions() map[string]func() error {
 	return map[string]func() error{
 		"store a chart": w.storeChart, "delete a chart": w.deleteChart, "set a quota": w.setQuota,
-		"place": w.place, "place too": w.place, "place again": w.withEvent(w.placeAgain), "create": w.withEvent(w.create), "create too": w.withEvent(w.create),
+		"place": w.assign, "place too": w.assign, "place again": w.withEvent(w.assignAgain), "create": w.withEvent(w.create), "create too": w.withEvent(w.create),
 		"sell": w.withEvent(w.sell), "grow": w.withEvent(w.grow), "delete": w.withEvent(w.delete), "delete too": w.withEvent(w.delete),
 		"remove": w.withEvent(w.remove), "remove too": w.withEvent(w.remove), "activate": w.withEvent(w.activate),
 		"save": w.saveDraft, "save again": w.saveAgain, "delete a draft": w.deleteDraft, "sweep": w.sweep,
@@ -90,7 +90,7 @@ func (w *Venues) deleteChart() error {
 	versions := w.charts[id]
 	inUse := func(seats uint32) bool {
 		return slices.ContainsFunc(slices.Collect(maps.Values(w.events)), func(e *venueEvent) bool {
-			return e.place.ChartID == id && inScope(by, e.venue) && (seats == 0 || e.place.Create.Chart == chartDocument(seats).Sum)
+			return e.assignment.ChartID == id && inScope(by, e.venue) && (seats == 0 || e.assignment.Create.Chart == chartDocument(seats).Sum)
 		})
 	}
 	switch {
@@ -124,8 +124,8 @@ func (w *Venues) setQuota() error {
 	return err
 }
 
-// place makes the first step of creating an event: the directory assigns it to a group. All events use the same series name.
-func (w *Venues) place() error {
+// assign makes the first step of creating an event: the directory assigns it to a group. All events use the same series name.
+func (w *Venues) assign() error {
 	if len(w.charts) == 0 {
 		return nil
 	}
@@ -137,13 +137,13 @@ func (w *Venues) place() error {
 	w.created++
 	doc := chartDocument(w.charts[chart][len(w.charts[chart])-1])
 	create := shard.CreateEvent{ID: fmt.Sprint(e.venue, ":", w.Roll(2)), Chart: doc.Sum, Epoch: [16]byte{w.created}, Secret: [32]byte{w.created}}
-	e.place = directory.PlaceEvent{Series: "summer", ChartID: chart, Create: create, By: by}
+	e.assignment = directory.PlaceEvent{Series: "summer", ChartID: chart, Create: create, By: by}
 	e.seats = int64(doc.Seats)
 	return w.admit(e)
 }
 
-// placeAgain is the retry of a creation. Once its deletion is forgotten, it counts as a new one, which the model leaves out.
-func (w *Venues) placeAgain(e *venueEvent) error {
+// assignAgain is the retry of a creation. Once its deletion is forgotten, it counts as a new one, which the model leaves out.
+func (w *Venues) assignAgain(e *venueEvent) error {
 	var want error
 	if e.removedAt != 0 {
 		want = shard.ErrEventDeleted
@@ -151,21 +151,21 @@ func (w *Venues) placeAgain(e *venueEvent) error {
 			return nil
 		}
 	}
-	_, err := w.expect(0, want, &e.place)
+	_, err := w.expect(0, want, &e.assignment)
 	return err
 }
 
 func (w *Venues) admit(e *venueEvent) error {
-	id := e.place.Create.ID
-	by := e.place.By
+	id := e.assignment.Create.ID
+	by := e.assignment.By
 	want := shard.ErrEventExists
 	if w.events[id] == nil {
 		want = cmp.Or(w.exceeds(e.venue, by, directory.Events, 1), w.exceeds(e.venue, by, directory.Seats, e.seats))
 	}
-	if _, err := w.expect(0, want, &e.place); err != nil || want != nil {
+	if _, err := w.expect(0, want, &e.assignment); err != nil || want != nil {
 		return err
 	}
-	if slices.ContainsFunc(w.all, func(old *venueEvent) bool { return old.place.Create.ID == id }) {
+	if slices.ContainsFunc(w.all, func(old *venueEvent) bool { return old.assignment.Create.ID == id }) {
 		w.Seen["id used again"]++
 	}
 	e.nonce, e.series = w.directory().Listed(id).Nonce, cmp.Or(w.seriesFor(e.venue, by), e)
@@ -186,7 +186,7 @@ func (w *Venues) seriesFor(venue string, by directory.Scope) *venueEvent {
 		for _, o := range live {
 			if o.series == e.series {
 				mine = mine && inScope(by, o.venue)
-				invited = invited || inScope(o.place.By, venue)
+				invited = invited || inScope(o.assignment.By, venue)
 			}
 		}
 		if len(by) > 0 && mine || len(by) == 0 && invited {
@@ -199,14 +199,14 @@ func (w *Venues) seriesFor(venue string, by directory.Scope) *venueEvent {
 
 func (w *Venues) create(e *venueEvent) error {
 	if e.deleted {
-		_, err := w.expect(1, shard.ErrEventDeleted, &e.place.Create)
+		_, err := w.expect(1, shard.ErrEventDeleted, &e.assignment.Create)
 		return err
 	}
-	c := w.directory().Chart(e.place.Create.Chart)
+	c := w.directory().Chart(e.assignment.Create.Chart)
 	if _, err := w.expect(1, nil, chartDocument(c.Seats)); err != nil {
 		return err
 	}
-	out, err := w.expect(1, nil, &e.place.Create)
+	out, err := w.expect(1, nil, &e.assignment.Create)
 	e.inGroup = true
 	e.no = out.Event
 	return err
@@ -217,7 +217,7 @@ func (w *Venues) activate(e *venueEvent) error {
 	if !e.inGroup {
 		return nil
 	}
-	id := e.place.Create.ID
+	id := e.assignment.Create.ID
 	var want error
 	e.active = e.removedAt == 0
 	if !e.active {
@@ -254,8 +254,8 @@ func (w *Venues) sell(e *venueEvent) error {
 
 // grow reserves seats for a change, so many that two venues of a key can exceed the default together.
 func (w *Venues) grow(e *venueEvent) error {
-	c := &directory.Reserve{By: e.place.By}
-	c.ID = e.place.Create.ID
+	c := &directory.Reserve{By: e.assignment.By}
+	c.ID = e.assignment.Create.ID
 	c.Placement = e.nonce
 	c.Seats = property.Pick[uint32](w, 3, 6_000_000)
 	want := shard.ErrUnknownEvent
@@ -279,7 +279,7 @@ func (w *Venues) delete(e *venueEvent) error {
 	default:
 		e.deleted = true
 	}
-	_, err := w.expect(1, want, &boxoffice.DeleteEvent{ID: e.place.Create.ID, Placement: e.nonce})
+	_, err := w.expect(1, want, &boxoffice.DeleteEvent{ID: e.assignment.Create.ID, Placement: e.nonce})
 	return err
 }
 
@@ -289,8 +289,8 @@ func (w *Venues) remove(e *venueEvent) error {
 	}
 	if e.removedAt == 0 {
 		e.removedAt = w.now
-		delete(w.events, e.place.Create.ID)
+		delete(w.events, e.assignment.Create.ID)
 	}
-	_, err := w.expect(0, nil, &directory.RemoveEvent{ID: e.place.Create.ID, Placement: e.nonce})
+	_, err := w.expect(0, nil, &directory.RemoveEvent{ID: e.assignment.Create.ID, Placement: e.nonce})
 	return err
 }

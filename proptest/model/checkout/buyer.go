@@ -77,8 +77,8 @@ func (x *Run) pay() error {
 		c.Currency = [3]byte{}
 	}
 	if h.Bundle != 0 && x.Roll(4) > 0 {
-		part := int64(x.Roll(int(c.Amount) + 1))
-		c.Parts = []int64{part, c.Amount - part}
+		share := int64(x.Roll(int(c.Amount) + 1))
+		c.Parts = []int64{share, c.Amount - share}
 	}
 	if x.Roll(3) > 0 {
 		c.Key = x.key(1000 + len(x.purchases))

@@ -92,7 +92,7 @@ func (x *Run) joinSome(n int) error {
 
 func (x *Run) joinRoom(no uint32, m *Model, n int) error {
 	if m != nil && m.Cfg.Invited != property.OneIn(x.Dice, 20) { // one time in 20, the wrong kind of join for this room
-		return x.joinGuests(no, m, n)
+		return x.joinInvitees(no, m, n)
 	}
 	c := &waitroom.Join{Room: no, Requests: true}
 	for range n {

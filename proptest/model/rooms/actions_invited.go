@@ -47,8 +47,8 @@ func (x *Run) withdraw() error {
 	return x.apply(c, m, func() error { return m.Withdraw(x.now, c.Code) })
 }
 
-// joinGuests lets people join with codes. Most have a code of their own, so that not only the first ones get in.
-func (x *Run) joinGuests(no uint32, m *Model, n int) error {
+// joinInvitees lets people join with codes. Most have a code of their own, so that not only the first ones get in.
+func (x *Run) joinInvitees(no uint32, m *Model, n int) error {
 	c := &waitroom.JoinInvited{Room: no, Requests: true}
 	for range n {
 		e := x.entrant(m)

@@ -83,17 +83,17 @@ func (x *Run) useOffer() error {
 		x.seen["offer replaced"]++
 		return nil
 	}
-	pass := waitroom.TicketRef{Room: m.No, Ticket: t.No}
+	ticketRef := waitroom.TicketRef{Room: m.No, Ticket: t.No}
 	until := t.Deadline
 	miss := property.Pick(x.Dice, 0, 0, 0, waitroom.MissLimit)
 	if property.OneIn(x.Dice, 4) { // a gate has let the buyer into the shop
-		if err := x.applyVisit(m, &waitroom.Visit{TicketRef: pass, Event: h.Event, Idle: 300}); err != nil {
+		if err := x.applyVisit(m, &waitroom.Visit{TicketRef: ticketRef, Event: h.Event, Idle: 300}); err != nil {
 			return err
 		}
 	}
 	a, b := both(x, func(rs *waitroom.Rooms) error {
-		_, err := rs.Enter(x.now, pass, h.Event)
-		rs.SettleOffer(pass, miss, until)
+		_, err := rs.Enter(x.now, ticketRef, h.Event)
+		rs.SettleOffer(ticketRef, miss, until)
 		return err
 	})
 	session, want := m.Enter(x.now, t.No, h.Event)

@@ -19,19 +19,22 @@ func (x *Run) event(m *Model) uint32 {
 
 func (x *Run) enter() error {
 	no, m := x.room()
-	pass := waitroom.TicketRef{Room: no, Ticket: x.ticket(m, waitroom.Admitted, waitroom.InShop)}
+	ticketRef := waitroom.TicketRef{Room: no, Ticket: x.ticket(m, waitroom.Admitted, waitroom.InShop)}
 	event := x.event(m)
 	type result struct {
 		until int64
 		err   error
 	}
-	a, b := both(x, func(rs *waitroom.Rooms) result { until, err := rs.Enter(x.now, pass, event); return result{until, err} })
+	a, b := both(x, func(rs *waitroom.Rooms) result {
+		until, err := rs.Enter(x.now, ticketRef, event)
+		return result{until, err}
+	})
 	want := result{err: waitroom.ErrUnknownRoom}
 	if m != nil {
-		want.until, want.err = m.Enter(x.now, pass.Ticket, event)
+		want.until, want.err = m.Enter(x.now, ticketRef.Ticket, event)
 	}
 	if a != want || b != want {
-		return fmt.Errorf("entering with ticket %d for event %d returned %v, on the replica %v, model %v", pass.Ticket, event, a, b, want)
+		return fmt.Errorf("entering with ticket %d for event %d returned %v, on the replica %v, model %v", ticketRef.Ticket, event, a, b, want)
 	}
 	return nil
 }

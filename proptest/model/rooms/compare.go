@@ -88,7 +88,7 @@ func (m *Model) compareTickets(r *waitroom.Room, now int64) error {
 	newest := map[[16]byte]uint32{}
 	for _, t := range m.Tickets {
 		want := waitroom.TicketInfo{
-			State: t.State, Lane: t.Lane, Wanted: t.Nights, Entrant: t.ID, Ordinal: t.Place, Deadline: t.Deadline, Possible: m.isPossible(t), Over: m.over(t.Nights),
+			State: t.State, Lane: t.Lane, Wanted: t.Nights, Entrant: t.ID, Ordinal: t.Position, Deadline: t.Deadline, Possible: m.isPossible(t), Over: m.over(t.Nights),
 			Request: t.Request.Pack(), Offer: t.Offer, Mailed: t.Mailed,
 		}
 		if t.State == waitroom.Waiting {
@@ -122,7 +122,7 @@ func (m *Model) compareTickets(r *waitroom.Room, now int64) error {
 func (m *Model) compareDraw(r *waitroom.Room, _ int64) error {
 	want := waitroom.DrawInfo{Commitment: sha256.Sum256(m.Seed[:])}
 	var list []waitroom.DrawEntry
-	var places []uint32 // by ticket
+	var positions []uint32 // by ticket
 	if m.DrawAt != 0 && m.Phase == waitroom.Opened {
 		want.Done = true
 		want.Seed = m.Seed
@@ -131,15 +131,15 @@ func (m *Model) compareDraw(r *waitroom.Room, _ int64) error {
 		want.At = m.DrawAt
 		for _, n := range m.Listed {
 			t := m.ticket(n)
-			list = append(list, waitroom.DrawEntry{ID: t.ID, Lane: t.Lane, Ordinal: t.Place})
-			places = append(append(places, make([]uint32, int(n)-1-len(places))...), t.Place)
+			list = append(list, waitroom.DrawEntry{ID: t.ID, Lane: t.Lane, Ordinal: t.Position})
+			positions = append(append(positions, make([]uint32, int(n)-1-len(positions))...), t.Position)
 		}
 	}
 	if got := r.Draw(); got != want {
 		return fmt.Errorf("its draw is\n%+v\nmodel\n%+v", got, want)
 	}
-	for skip := 0; skip <= len(places); skip += 3 {
-		if got, want := r.DrawnOrdinals(uint32(skip), make([]uint32, 3)), places[skip:min(skip+3, len(places))]; !slices.Equal(got, want) {
+	for skip := 0; skip <= len(positions); skip += 3 {
+		if got, want := r.DrawnOrdinals(uint32(skip), make([]uint32, 3)), positions[skip:min(skip+3, len(positions))]; !slices.Equal(got, want) {
 			return fmt.Errorf("the drawn places after ticket %d are %v, model %v", skip, got, want)
 		}
 	}

@@ -71,7 +71,7 @@ type Ticket struct {
 	Lane     uint8
 	Nights   waitroom.Nights
 	State    waitroom.TicketState
-	Place    uint32 // in its lane, as far as it is known
+	Position uint32 // in its lane, as far as it is known
 	Deadline int64
 	Holds    []Hold
 	Request  waitroom.Request

@@ -231,6 +231,6 @@ func (m *Model) validSet(c *waitroom.Set) bool {
 func (m *Model) Step(now int64, limit, drawn int) int {
 	m.openIfDue(now)
 	m.expire(now, limit)
-	m.revealPlaces(drawn)
+	m.revealPositions(drawn)
 	return m.admit(now, limit)
 }

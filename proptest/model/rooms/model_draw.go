@@ -74,11 +74,11 @@ func below(next func() uint64, n int) int {
 	}
 }
 
-// revealPlaces reveals the places of the draw up to drawn.
-func (m *Model) revealPlaces(drawn int) {
+// revealPositions reveals the places of the draw up to drawn.
+func (m *Model) revealPositions(drawn int) {
 	for ; m.Drawn < drawn; m.Drawn++ {
 		t := m.ticket(m.Order[m.Drawn])
-		t.Place = uint32(slices.Index(m.Lanes[t.Lane].Line, t.No)) + 1
+		t.Position = uint32(slices.Index(m.Lanes[t.Lane].Line, t.No)) + 1
 		if t.State == waitroom.InLobby {
 			t.State = waitroom.Waiting
 		}

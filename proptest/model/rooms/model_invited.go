@@ -67,14 +67,14 @@ func (m *Model) Withdraw(now int64, code string) error {
 }
 
 // JoinInvited gives places to guests with an invitation that is free or theirs.
-func (m *Model) JoinInvited(now int64, guests []waitroom.Invitee) ([]waitroom.Joined, error) {
+func (m *Model) JoinInvited(now int64, invitees []waitroom.Invitee) ([]waitroom.Joined, error) {
 	if !m.Cfg.Invited {
 		return nil, waitroom.ErrBadRequest
 	}
 	m.openIfDue(now)
-	list := make([]waitroom.Joined, len(guests))
-	for i := range guests {
-		g := &guests[i]
+	list := make([]waitroom.Joined, len(invitees))
+	for i := range invitees {
+		g := &invitees[i]
 		v := m.general().invitation(g.Code)
 		if v == nil || v.Holder != "" && v.Holder != g.Holder {
 			continue

@@ -19,7 +19,7 @@ func (m *Model) enqueue(t *Ticket) {
 	l := m.Lanes[t.Lane]
 	l.Line = append(l.Line, t.No)
 	t.State = waitroom.Waiting
-	t.Place = uint32(len(l.Line))
+	t.Position = uint32(len(l.Line))
 }
 
 // beginWaiting restarts the share of an empty lane, so that it cannot save up admissions while nobody waits in it.

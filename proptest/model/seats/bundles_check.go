@@ -38,7 +38,7 @@ func (x *BundleRun) Check() error {
 			if b.Home == 0 {
 				err = x.checkHome(group, b)
 			} else {
-				err = x.checkGuest(b)
+				err = x.checkParticipant(b)
 			}
 			if err != nil {
 				return fmt.Errorf("group %d: %+v: %w", group, b, err)
@@ -48,7 +48,7 @@ func (x *BundleRun) Check() error {
 	return nil
 }
 
-func (x *BundleRun) checkGuest(b shard.BundleInfo) error {
+func (x *BundleRun) checkParticipant(b shard.BundleInfo) error {
 	home, ok := x.state(b.Home).Bundle(b.At)
 	if !ok {
 		home.State = shard.BundleEnded // it has ended and was forgotten
@@ -119,8 +119,8 @@ func (x *BundleRun) checkTold(b shard.BundleInfo) error {
 
 // checkPrices checks that the prices of another group's bookings are those that were paid in the home
 // group.
-func (x *BundleRun) checkPrices(home, guest shard.BundleInfo) error {
-	for _, p := range guest.Parts {
+func (x *BundleRun) checkPrices(home, participant shard.BundleInfo) error {
+	for _, p := range participant.Parts {
 		ok := slices.ContainsFunc(home.Parts, func(q shard.Part) bool {
 			return q.Group != 0 && q.Event == p.Event && q.Hold == p.Hold && q.Amount == p.Amount
 		})

@@ -38,7 +38,7 @@ type sender func(to uint16, op Op) (shard.Result, bool, error)
 func (x *BundleRun) advanceBundle(group uint16, b shard.BundleInfo, send sender) error {
 	switch {
 	case b.Home != 0: // another group, its home, decides it
-		return x.advanceGuest(group, b, send)
+		return x.advanceParticipant(group, b, send)
 	case b.State == shard.BundleOpen:
 		_, _, err := send(group, &shard.Decide{Bundle: b.Number, Late: true})
 		return err
@@ -57,8 +57,8 @@ func (x *BundleRun) tellAndAck(home uint16, n uint32, to uint16, send sender) er
 	return err
 }
 
-// advanceGuest asks the home group for the state of a bundle, and lets it decide an open one.
-func (x *BundleRun) advanceGuest(group uint16, b shard.BundleInfo, send sender) error {
+// advanceParticipant asks the home group for the state of a bundle, and lets it decide an open one.
+func (x *BundleRun) advanceParticipant(group uint16, b shard.BundleInfo, send sender) error {
 	out, ok, err := send(b.Home, &shard.Decide{Bundle: b.At, Late: true})
 	if err != nil || !ok || out.Bundle == shard.BundleOpen {
 		return err

@@ -151,7 +151,7 @@ func (m *Model) compareAside(s *shard.State, subscriber [16]byte) error {
 
 // compareEndings compares all ended payments.
 func (m *Model) compareEndings(s *shard.State) error {
-	if got := s.EndingsAfter(shard.Place{}, len(m.Endings)+1); !slices.Equal(got, m.Endings) {
+	if got := s.EndingsAfter(shard.Cursor{}, len(m.Endings)+1); !slices.Equal(got, m.Endings) {
 		return fmt.Errorf("operators ended %+v\nmodel %+v", got, m.Endings)
 	}
 	return nil

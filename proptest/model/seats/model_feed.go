@@ -38,9 +38,9 @@ func (m *Model) beginFeed() {
 	m.Feed.Begun = true
 	for _, b := range m.bookings() {
 		if b.Cancelled {
-			m.place(b.CancelledAt, b, inventory.ChangeCancelled)
+			m.appendToFeed(b.CancelledAt, b, inventory.ChangeCancelled)
 		} else {
-			m.place(b.BookedAt, b, inventory.ChangeBooked)
+			m.appendToFeed(b.BookedAt, b, inventory.ChangeBooked)
 		}
 	}
 }
@@ -58,11 +58,11 @@ func (m *Model) changed(now int64, b *ModelBooking, kind inventory.ChangeKind) {
 		now = b.Last.At + 1
 	}
 	if m.Feed.Begun {
-		m.place(now, b, kind)
+		m.appendToFeed(now, b, kind)
 	}
 }
 
-func (m *Model) place(at int64, b *ModelBooking, kind inventory.ChangeKind) {
+func (m *Model) appendToFeed(at int64, b *ModelBooking, kind inventory.ChangeKind) {
 	m.Feed.Seq++
 	b.Last = inventory.FeedEntry{Seq: m.Feed.Seq, Kind: kind, At: at, Event: b.Event, Booking: b.Number}
 }

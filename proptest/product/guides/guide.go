@@ -229,11 +229,11 @@ func (o *output) match(printed string) bool {
 	if o.json {
 		want, printed = strings.Join(strings.Fields(want), ""), strings.Join(strings.Fields(printed), "")
 	}
-	parts := strings.Split(want, "…")
-	for i := range parts {
-		parts[i] = regexp.QuoteMeta(parts[i])
+	pieces := strings.Split(want, "…")
+	for i := range pieces {
+		pieces[i] = regexp.QuoteMeta(pieces[i])
 	}
-	return regexp.MustCompile(`^(?s:` + strings.Join(parts, `.*`) + `)$`).MatchString(printed)
+	return regexp.MustCompile(`^(?s:` + strings.Join(pieces, `.*`) + `)$`).MatchString(printed)
 }
 
 var fileName = regexp.MustCompile("as `([^`]+)`:$")

@@ -13,9 +13,9 @@ import (
 const (
 	replyOK    = 0
 	replyError = 1 // the body is an error, see Errors
-	replyPart  = 2 // a part of a reply that is longer than a frame; more follows
+	replyChunk = 2 // a part of a reply that is longer than a frame; more follows
 
-	partBytes = 512 << 10
+	chunkBytes = 512 << 10
 	// MaxReply bounds a reply in all its parts, in bytes.
 	MaxReply = 64 << 20
 )

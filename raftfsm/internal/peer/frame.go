@@ -180,8 +180,8 @@ func (w *frameWriter) write(f *frame) error {
 	head[12] = f.kind
 	sum := w.head[frameHeader:]
 	binary.LittleEndian.PutUint32(sum, frameSum(head, f.body))
-	for _, part := range [...][]byte{head, f.body, sum} {
-		if _, err := w.out.Write(part); err != nil {
+	for _, piece := range [...][]byte{head, f.body, sum} {
+		if _, err := w.out.Write(piece); err != nil {
 			return err
 		}
 	}

@@ -92,7 +92,7 @@ func (s *servedConn) answer(id uint64, reply []byte, err error) {
 		err = fmt.Errorf("%w: it has %d bytes; the maximum is %d", errBadReply, len(reply), MaxReply)
 	}
 	if err == nil {
-		err = s.out.put(parts(id, reply)...)
+		err = s.out.put(chunks(id, reply)...)
 	} else {
 		err = s.refuse(id, err)
 	}
@@ -102,12 +102,12 @@ func (s *servedConn) answer(id uint64, reply []byte, err error) {
 	}
 }
 
-// parts returns the frames of a reply.
-func parts(id uint64, reply []byte) []frame {
+// chunks returns the frames of a reply.
+func chunks(id uint64, reply []byte) []frame {
 	var out []frame
-	for len(reply) > partBytes {
-		out = append(out, frame{id: id, kind: replyPart, body: reply[:partBytes]})
-		reply = reply[partBytes:]
+	for len(reply) > chunkBytes {
+		out = append(out, frame{id: id, kind: replyChunk, body: reply[:chunkBytes]})
+		reply = reply[chunkBytes:]
 	}
 	return append(out, frame{id: id, kind: replyOK, body: reply})
 }

@@ -38,7 +38,7 @@ func (c *callConn) reply(f *frame) error {
 		return fmt.Errorf("%w: it has more than %d bytes", errBadReply, MaxReply)
 	}
 	switch f.kind {
-	case replyPart:
+	case replyChunk:
 		call.reply = append(call.reply, f.body...)
 		return nil
 	case replyOK:

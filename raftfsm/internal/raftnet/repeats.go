@@ -56,7 +56,7 @@ func (t *Transport) handleSnapshot(rpc raft.RPC, req *raft.InstallSnapshotReques
 		rpc.Reader = t.cfg.Installing(req, rpc.Reader, needed)
 	}
 	if needed {
-		t.pass(rpc)
+		t.forward(rpc)
 		return
 	}
 	t.respond(rpc, &raft.InstallSnapshotResponse{RPCHeader: raft.RPCHeader{ProtocolVersion: req.ProtocolVersion}, Term: req.Term, Success: true}, nil)

@@ -264,11 +264,11 @@ func (t *Transport) handle(rpc raft.RPC) {
 	case *raft.AppendEntriesRequest:
 		t.skipApplied(req)
 	}
-	t.pass(rpc)
+	t.forward(rpc)
 }
 
-// pass hands an RPC to Raft.
-func (t *Transport) pass(rpc raft.RPC) {
+// forward hands an RPC to Raft.
+func (t *Transport) forward(rpc raft.RPC) {
 	select {
 	case t.out <- rpc:
 	case <-t.cutCh:

@@ -153,5 +153,5 @@ func (t *Transport) RequestVote(id raft.ServerID, target raft.ServerAddress, arg
 func (t *Transport) Stand() {
 	t.votes.standing(nil)
 	req := raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}}
-	t.pass(raft.RPC{Command: &req, RespChan: make(chan raft.RPCResponse, 1)})
+	t.forward(raft.RPC{Command: &req, RespChan: make(chan raft.RPCResponse, 1)})
 }

@@ -115,9 +115,9 @@ func (a *API) bookingPage(ctx context.Context, q engine.BookingQuery) (page engi
 		Read: func(after string, limit int) ([]engine.Booking, string, error) {
 			q.After = after
 			q.Limit = limit
-			part, err := a.Engine.Bookings(ctx, q)
-			page.Incomplete = page.Incomplete || part.Incomplete
-			return part.Items, part.Next, err
+			batch, err := a.Engine.Bookings(ctx, q)
+			page.Incomplete = page.Incomplete || batch.Incomplete
+			return batch.Items, batch.Next, err
 		},
 		Show: response.Booking,
 	}

@@ -25,7 +25,7 @@ func (a *API) doorRoutes() []Route {
 		dispatch.Define("GET", "/v1/events/{event_id}/ticket-keys", access.See, scope.None, dispatch.ReadID("event_id"), a.Backend.TicketKeys, ticketKeys),
 		// Whoever has a ticket may see its code, as with a paper ticket.
 		dispatch.Define("GET", "/v1/tickets/{ticket}/code", access.See, scope.None, readCodeRequest, a.drawCode, dispatch.AsIs).Long().Costly(),
-		dispatch.Define("GET", "/v1/events/{event_id}/tickets", access.ReadDoor, scope.Event, readGuestQuery, a.listGuests, dispatch.AsIs).Long().Costly(),
+		dispatch.Define("GET", "/v1/events/{event_id}/tickets", access.ReadDoor, scope.Event, readAttendeeQuery, a.listAttendees, dispatch.AsIs).Long().Costly(),
 		dispatch.Define("GET", "/v1/events/{event_id}/door-list", access.ReadDoor, scope.Event, readDoorListQuery, a.Backend.DoorList, dispatch.OK).Costly(),
 		dispatch.Define("GET", "/v1/events/{event_id}/checkins", access.ReadDoor, scope.Event, dispatch.ReadID("event_id"), a.Backend.Checkins, dispatch.OK),
 		// The engine checks the scope, since only it knows the night that a season pass is scanned for.
@@ -141,7 +141,7 @@ func readDoorListQuery(c *Request) engine.DoorListQuery {
 	return query
 }
 
-func readGuestQuery(c *Request) exportRequest[engine.GuestQuery] {
+func readAttendeeQuery(c *Request) exportRequest[engine.GuestQuery] {
 	q := c.Query()
 	query := engine.GuestQuery{EventID: c.Path("event_id")}
 	query.After, query.Limit = q.Page()
@@ -157,8 +157,8 @@ func readGuestQuery(c *Request) exportRequest[engine.GuestQuery] {
 	return exportRequest[engine.GuestQuery]{query: query, Format: format}
 }
 
-// listGuests responds with a page of an event's valid tickets as JSON, or with all of them in another format.
-func (a *API) listGuests(ctx context.Context, r exportRequest[engine.GuestQuery]) (Response, error) {
+// listAttendees responds with a page of an event's valid tickets as JSON, or with all of them in another format.
+func (a *API) listAttendees(ctx context.Context, r exportRequest[engine.GuestQuery]) (Response, error) {
 	kind := r.Media + "; charset=utf-8"
 	header := attachment("tickets-"+r.query.EventID, r.Media)
 	switch r.Media {
@@ -168,7 +168,7 @@ func (a *API) listGuests(ctx context.Context, r exportRequest[engine.GuestQuery]
 	case response.TypeNDJSON, response.TypeXLSX:
 		kind = r.Media
 	case response.TypeHTML:
-		header = http.Header{"Content-Security-Policy": {exports.GuestsPolicy}}
+		header = http.Header{"Content-Security-Policy": {exports.AttendeesPolicy}}
 	}
 	event, err := a.Backend.Event(ctx, r.query.EventID)
 	if err != nil {
@@ -177,10 +177,10 @@ func (a *API) listGuests(ctx context.Context, r exportRequest[engine.GuestQuery]
 	open := func(w io.Writer) (exports.Writer[engine.Guest], error) {
 		names := exports.NewNames(ctx, a.Backend)
 		if r.Readable {
-			return names.Guests(r.Format, w)
+			return names.Attendees(r.Format, w)
 		}
 		event.Name = names.Title(&event)
-		return exports.Guests(r.Format, w, &event)
+		return exports.Attendees(r.Format, w, &event)
 	}
 	return a.download("tickets", kind, header, func(w io.Writer) error {
 		return exports.Pages(w, open, func(after string) ([]engine.Guest, string, error) {

@@ -188,7 +188,7 @@ type importedFile struct {
 	Warnings []chart.Problem `json:"warnings"`
 	Problems []chart.Problem `json:"problems"`
 	Unread   int             `json:"problems_total,omitempty"`
-	Items    []importedLine  `json:"items"`
+	Items    []importedRow   `json:"items"`
 }
 
 func readingOf(list *bookinglist.List) codelist.Reading {
@@ -202,8 +202,8 @@ func readingOf(list *bookinglist.List) codelist.Reading {
 	return codelist.Reading{Columns: columns, Guessed: list.Guessed, Sheet: list.Sheet, Sheets: list.Sheets}
 }
 
-// importedLine is the result for a booking in a file, with enough of the booking for a preview.
-type importedLine struct {
+// importedRow is the result for a booking in a file, with enough of the booking for a preview.
+type importedRow struct {
 	Where   string               `json:"where"`
 	EventID string               `json:"event_id"`
 	SeatIDs []string             `json:"seat_ids,omitempty"`
@@ -213,7 +213,7 @@ type importedLine struct {
 }
 
 func (a *API) importFile(ctx context.Context, r bookingFile) (*importedFile, error) {
-	out := &importedFile{r.Sheet, r.Sheets, readingOf(r.List), response.NeverNull(r.Warnings), []chart.Problem{}, len(r.Problems), make([]importedLine, 0, len(r.Bookings))}
+	out := &importedFile{r.Sheet, r.Sheets, readingOf(r.List), response.NeverNull(r.Warnings), []chart.Problem{}, len(r.Problems), make([]importedRow, 0, len(r.Bookings))}
 	for _, q := range r.Grouped {
 		out.Problems = append(out.Problems, chart.Problem{Where: q.Where, Problem: q.Problem})
 	}
@@ -233,7 +233,7 @@ func (a *API) importFile(ctx context.Context, r bookingFile) (*importedFile, err
 			if !r.override {
 				it.Warning = "" // the file's warnings have it, once
 			}
-			out.Items = append(out.Items, importedLine{b.Where, b.EventID, b.SeatIDs, b.Areas, b.Amount, it})
+			out.Items = append(out.Items, importedRow{b.Where, b.EventID, b.SeatIDs, b.Areas, b.Amount, it})
 		}
 	}
 	return out, nil

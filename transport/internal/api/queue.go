@@ -20,8 +20,8 @@ import (
 
 // The patterns at which holders join a queue, and read their place.
 const (
-	JoinPath  = "/v1/events/{event_id}/queue"
-	PlacePath = "/v1/queue/{ticket}"
+	JoinPath     = "/v1/events/{event_id}/queue"
+	PositionPath = "/v1/queue/{ticket}"
 )
 
 // QueuePermission is what both need.
@@ -30,10 +30,10 @@ const QueuePermission = access.Buy
 func (a *API) queueRoutes() []Route {
 	return []Route{
 		dispatch.Define("POST", JoinPath, QueuePermission, joinInScope, readJoin, a.join, joinReply),
-		dispatch.Define("GET", PlacePath, QueuePermission, scope.None, readTicket, a.place, placeReply), // checkPlace checks the scope
-		dispatch.Define("DELETE", PlacePath, access.Buy, scope.QueueTicket, readLeave, dispatch.WithoutResult(a.Engine.LeaveQueue), dispatch.NoContent),
-		dispatch.Define("PUT", PlacePath+"/request", access.Buy, scope.QueueTicket, readNewRequest, a.setRequest, placeReply).If(a.Backend.SetRequest != nil),
-		dispatch.Define("DELETE", PlacePath+"/request", access.Buy, scope.QueueTicket, readWithdrawal, a.setRequest, placeReply).If(a.Backend.SetRequest != nil),
+		dispatch.Define("GET", PositionPath, QueuePermission, scope.None, readTicket, a.position, positionReply), // checkPosition checks the scope
+		dispatch.Define("DELETE", PositionPath, access.Buy, scope.QueueTicket, readLeave, dispatch.WithoutResult(a.Engine.LeaveQueue), dispatch.NoContent),
+		dispatch.Define("PUT", PositionPath+"/request", access.Buy, scope.QueueTicket, readNewRequest, a.setRequest, positionReply).If(a.Backend.SetRequest != nil),
+		dispatch.Define("DELETE", PositionPath+"/request", access.Buy, scope.QueueTicket, readWithdrawal, a.setRequest, positionReply).If(a.Backend.SetRequest != nil),
 		dispatch.Define("POST", "/v1/admissions", access.Run, admissionInScope, readAdmission, a.verifyAdmission, dispatch.OK).Unaudited(),
 	}
 }
@@ -45,7 +45,7 @@ type placed struct {
 }
 
 func (p *placed) appendJSON(to []byte) []byte {
-	to = response.AppendPlace(to, &p.Place)
+	to = response.AppendPosition(to, &p.Place)
 	if p.returnURL != "" && p.State == engine.QueueAdmitted {
 		to = append(response.AppendString(to[:len(to)-1], `,"redirect_url":`, withToken(p.returnURL, p.Place)), '}')
 	}
@@ -157,24 +157,24 @@ func readTicket(c *Request) ticketRequest {
 	return ticketRequest{c.Path("ticket"), c.Query().Text("return_url")}
 }
 
-// place returns the state of a queue ticket. Anyone who has the ticket gets its admission token too.
-func (a *API) place(ctx context.Context, r ticketRequest) (placed, error) {
+// position returns the state of a queue ticket. Anyone who has the ticket gets its admission token too.
+func (a *API) position(ctx context.Context, r ticketRequest) (placed, error) {
 	p, err := a.Engine.QueuePlace(ctx, r.ticket)
 	if err != nil {
 		return placed{}, err
 	}
-	return placed{p, r.returnURL}, a.checkPlace(ctx, p.EventID, r.returnURL)
+	return placed{p, r.returnURL}, a.checkPosition(ctx, p.EventID, r.returnURL)
 }
 
-// checkPlace is scope.QueueTicket for a place that has been read already, and checks the return URL.
-func (a *API) checkPlace(ctx context.Context, eventID, returnURL string) error {
+// checkPosition is scope.QueueTicket for a place that has been read already, and checks the return URL.
+func (a *API) checkPosition(ctx context.Context, eventID, returnURL string) error {
 	if !scope.Of(ctx).Reaches(eventID) {
 		return engine.ErrUnknownTicket
 	}
 	return a.checkReturn(ctx, eventID, returnURL)
 }
 
-func placeReply(p placed) Response { return dispatch.Rendered(http.StatusOK, "", p.appendJSON) }
+func positionReply(p placed) Response { return dispatch.Rendered(http.StatusOK, "", p.appendJSON) }
 
 func readLeave(c *Request) string {
 	c.IdempotencyKey() // checked, but not used: leaving twice changes nothing

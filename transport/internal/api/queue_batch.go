@@ -11,7 +11,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// A gateway's link brings hundreds of joins and reads of places at once. JoinAll and ReadPlaces take them through the same steps
+// A gateway's link brings hundreds of joins and reads of places at once. JoinAll and ReadPositions take them through the same steps
 // as their routes, with one call of Usher's own engine. No buyer's own step may wait, or it would delay the others.
 
 // Respond gets the response to request i of a batch, or its error. That is [ErrNotAsync] if the request has had no effect, and must
@@ -23,10 +23,10 @@ func IsQuickJoin(c *Request) bool {
 	return c.Method == http.MethodPost && c.Resource.Pattern == JoinPath && c.Header.Values("If-Match") == nil && len(c.Text) <= limits.SmallBody
 }
 
-// IsQuickPlace reports whether a request is for ReadPlaces, which reads all at the default consistency.
-func IsQuickPlace(c *Request) bool {
+// IsQuickPosition reports whether a request is for ReadPositions, which reads all at the default consistency.
+func IsQuickPosition(c *Request) bool {
 	query := c.URL.RawQuery
-	return c.Method == http.MethodGet && c.Resource.Pattern == PlacePath && (query == "" || strings.HasPrefix(query, "return_url=") && !strings.Contains(query, "&"))
+	return c.Method == http.MethodGet && c.Resource.Pattern == PositionPath && (query == "" || strings.HasPrefix(query, "return_url=") && !strings.Contains(query, "&"))
 }
 
 // JoinAll serves joins for one event that the pipeline has admitted, and returns when all have their response. It skips nil requests.
@@ -107,8 +107,8 @@ func forReturnURL(c *Request, returnURL string) context.Context {
 	return engine.WithConsistency(c.Context(), engine.Local)
 }
 
-// ReadPlaces is JoinAll for reads of places.
-func (a *API) ReadPlaces(ctx context.Context, all []*Request, respond Respond) {
+// ReadPositions is JoinAll for reads of places.
+func (a *API) ReadPositions(ctx context.Context, all []*Request, respond Respond) {
 	indexes := make([]int, 0, len(all))
 	tickets := make([]string, 0, len(all))
 	returnURLs := make([]string, 0, len(all))
@@ -128,8 +128,8 @@ func (a *API) ReadPlaces(ctx context.Context, all []*Request, respond Respond) {
 	a.Backend.Core.QueuePlaces(ctx, tickets, func(k int, p engine.Place, err error) {
 		var res Response
 		if err == nil {
-			if a.checkPlace(forReturnURL(all[indexes[k]], returnURLs[k]), p.EventID, returnURLs[k]) == nil {
-				res = placeReply(placed{p, returnURLs[k]})
+			if a.checkPosition(forReturnURL(all[indexes[k]], returnURLs[k]), p.EventID, returnURLs[k]) == nil {
+				res = positionReply(placed{p, returnURLs[k]})
 			} else {
 				err = ErrNotAsync // the route asks the leader before it rejects
 			}

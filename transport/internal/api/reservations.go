@@ -56,9 +56,9 @@ func (a *API) listHolds(ctx context.Context, q engine.HoldQuery) (page engine.Ho
 		Read: func(after string, limit int) ([]engine.Hold, string, error) {
 			q.After = after
 			q.Limit = limit
-			part, err := a.Backend.Holds(ctx, q)
-			page.Incomplete = page.Incomplete || part.Incomplete
-			return part.Items, part.Next, err
+			batch, err := a.Backend.Holds(ctx, q)
+			page.Incomplete = page.Incomplete || batch.Incomplete
+			return batch.Items, batch.Next, err
 		},
 		Show: response.Hold,
 	}

@@ -70,15 +70,15 @@ func (d *description) at(pointer string) map[string]any {
 		return m.(map[string]any)
 	}
 	var v any = d.root
-	for part := range strings.SplitSeq(strings.TrimPrefix(pointer, "#/"), "/") {
+	for segment := range strings.SplitSeq(strings.TrimPrefix(pointer, "#/"), "/") {
 		if list, ok := v.([]any); ok {
-			if i, err := strconv.Atoi(part); err == nil && i < len(list) {
+			if i, err := strconv.Atoi(segment); err == nil && i < len(list) {
 				v = list[i]
 				continue
 			}
 		}
 		m, _ := v.(map[string]any)
-		v = m[unescape.Replace(part)]
+		v = m[unescape.Replace(segment)]
 	}
 	m, _ := v.(map[string]any)
 	d.found.Store(pointer, m)

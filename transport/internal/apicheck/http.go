@@ -287,12 +287,12 @@ func (c *Checker) Unseen() []string {
 		all["#/components/examples/"+code] = true
 	}
 	for name := range c.at("#/webhooks") {
-		c.requestParts(below("#/webhooks", name, "post"), all)
+		c.requestElements(below("#/webhooks", name, "post"), all)
 	}
 	for _, call := range c.Calls() {
 		method, path, _ := strings.Cut(call, " ")
 		at := below("#/paths", path, strings.ToLower(method))
-		c.requestParts(at, all)
+		c.requestElements(at, all)
 		responses, _ := c.at(at)["responses"].(map[string]any)
 		for status, response := range responses {
 			if status >= "400" {
@@ -315,8 +315,8 @@ func (c *Checker) Unseen() []string {
 	return c.unseen(all)
 }
 
-// requestParts adds the pointers of a request's parameters and of the members of its body.
-func (c *Checker) requestParts(at string, into map[string]bool) {
+// requestElements adds the pointers of a request's parameters and of the members of its body.
+func (c *Checker) requestElements(at string, into map[string]bool) {
 	described := c.at(at)
 	list, _ := described["parameters"].([]any)
 	for i := range list {

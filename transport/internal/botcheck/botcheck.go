@@ -108,7 +108,7 @@ func (c *Checker) Asks(caller engine.Caller, to Action) bool {
 }
 
 // IsQuick reports whether Check verifies a solution by itself, without waiting for a service.
-func IsQuick(solution string) bool { return isPass(solution) || isWork(solution) }
+func IsQuick(solution string) bool { return isExemption(solution) || isWork(solution) }
 
 // Check returns nil if the caller may do this for the holder. Its error contains the challenge to solve.
 func (c *Checker) Check(ctx context.Context, to Action, holderID, eventID string) error {
@@ -150,8 +150,8 @@ func (c *Checker) judge(ctx context.Context, secret [32]byte, caller engine.Call
 	switch {
 	case len(with.answer) > maxSolution:
 		return errWrong
-	case isPass(with.answer):
-		return judgePass(secret, with.answer, time.Now())
+	case isExemption(with.answer):
+		return judgeExemption(secret, with.answer, time.Now())
 	case isWork(with.answer):
 		return judgeWork(secret, with.answer)
 	case c.verifier == nil:
@@ -161,7 +161,7 @@ func (c *Checker) judge(ctx context.Context, secret [32]byte, caller engine.Call
 		return err
 	}
 	// The service accepts each of its tokens only once, so the client gets one that it can reuse.
-	with.header.Set(Header, newPass(secret, time.Now().Add(solutionTTL)))
+	with.header.Set(Header, newExemption(secret, time.Now().Add(solutionTTL)))
 	return nil
 }
 

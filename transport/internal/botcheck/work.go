@@ -80,17 +80,17 @@ func signature(secret [32]byte, text []byte) []byte {
 }
 
 // A pass exempts its holder from further challenges until it expires.
-const passPrefix = "pass."
+const exemptionPrefix = "pass."
 
-func isPass(solution string) bool { return strings.HasPrefix(solution, passPrefix) }
+func isExemption(solution string) bool { return strings.HasPrefix(solution, exemptionPrefix) }
 
-func newPass(secret [32]byte, expires time.Time) string {
+func newExemption(secret [32]byte, expires time.Time) string {
 	text := binary.BigEndian.AppendUint64(nil, uint64(expires.Unix()))
-	return passPrefix + base64.RawURLEncoding.EncodeToString(append(text, signature(secret, text)...))
+	return exemptionPrefix + base64.RawURLEncoding.EncodeToString(append(text, signature(secret, text)...))
 }
 
-func judgePass(secret [32]byte, pass string, now time.Time) error {
-	text, err := base64.RawURLEncoding.DecodeString(pass[len(passPrefix):])
+func judgeExemption(secret [32]byte, exemption string, now time.Time) error {
+	text, err := base64.RawURLEncoding.DecodeString(exemption[len(exemptionPrefix):])
 	switch {
 	case err != nil || len(text) != 8+sha256.Size || !hmac.Equal(text[8:], signature(secret, text[:8])):
 		return errForeign

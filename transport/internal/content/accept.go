@@ -40,7 +40,7 @@ func AcceptedType(header []string, offers ...string) (string, bool) {
 type rank struct {
 	q        float64
 	specific int // 3 type/subtype, 2 type/*, 1 */*
-	place    int // index of the range in the header
+	index    int // index of the range in the header
 }
 
 func (r rank) before(other rank) bool {
@@ -50,7 +50,7 @@ func (r rank) before(other rank) bool {
 	if r.specific != other.specific {
 		return r.specific > other.specific
 	}
-	return r.place < other.place
+	return r.index < other.index
 }
 
 func rankOf(offer string, ranges []weighted) rank {
@@ -112,8 +112,8 @@ const maxRanges = 64
 func parseWeighted(header []string) []weighted {
 	var list []weighted
 	for _, line := range header {
-		for part := range strings.SplitSeq(line, ",") {
-			if w, ok := parseElement(part); ok && len(list) < maxRanges {
+		for element := range strings.SplitSeq(line, ",") {
+			if w, ok := parseElement(element); ok && len(list) < maxRanges {
 				list = append(list, w)
 			}
 		}
@@ -121,8 +121,8 @@ func parseWeighted(header []string) []weighted {
 	return list
 }
 
-func parseElement(part string) (weighted, bool) {
-	name, params, _ := strings.Cut(part, ";")
+func parseElement(element string) (weighted, bool) {
+	name, params, _ := strings.Cut(element, ";")
 	w := weighted{strings.ToLower(strings.TrimSpace(name)), 1}
 	for param := range strings.SplitSeq(params, ";") {
 		key, value, _ := strings.Cut(param, "=")

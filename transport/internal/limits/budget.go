@@ -47,9 +47,9 @@ const downloadsPerExport = 4
 // spanMapSlots sizes the pool of live maps of spans and packages, so that all of them can be read in about a second.
 const spanMapSlots = 4096
 
-// reservePart reserves 1/25 of the websockets for queue tickets near the front. That is less than the 1/20 that visitors must
+// reserveDivisor reserves 1/25 of the websockets for queue tickets near the front. That is less than the 1/20 that visitors must
 // leave free (see wideShare), so shops can still connect when visitors have all of theirs.
-const reservePart = 25
+const reserveDivisor = 25
 
 // NewBudget returns a budget. The only errors are the Registerer's, which may be nil.
 func NewBudget(s BudgetSizes, log *slog.Logger, r prometheus.Registerer) (Budget, error) {
@@ -78,7 +78,7 @@ func NewBudget(s BudgetSizes, log *slog.Logger, r prometheus.Registerer) (Budget
 	b.Turns.sharing = soft
 	b.Writes.sharing = soft
 	b.Oversized.sharing = soft
-	b.Sockets.reserve = s.Sockets / reservePart
+	b.Sockets.reserve = s.Sockets / reserveDivisor
 	if r == nil {
 		return b, nil
 	}

@@ -11,7 +11,7 @@ type Grant struct {
 	n       int           // units held, besides the bodies
 	bodies  []*byte       // the first byte of each body held; see heldBody
 	cut     func()        // aborts the response; see Pool.Unread
-	place   *list.Element // in pool.unread
+	element *list.Element // in pool.unread
 }
 
 // heldBody is a body that an account holds. Cached bodies are shared, so each counts once, however many clients it is
@@ -98,14 +98,14 @@ func (g *Grant) release() {
 			}
 		}
 	}
-	if g.place != nil {
-		p.unread.Remove(g.place)
+	if g.element != nil {
+		p.unread.Remove(g.element)
 	}
 	p.leave(g.account)
 	g.account = nil
 	g.bodies = nil
 	g.cut = nil
-	g.place = nil
+	g.element = nil
 }
 
 func (g *Grant) add(n int) {

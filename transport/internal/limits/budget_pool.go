@@ -58,8 +58,8 @@ type account struct {
 	parent *account // nil for the root
 	grants int      // its own open grants, and its children
 	used   int      // including what its children hold
-	own    line     // its own waiters
-	all    line     // own, and the lines of its children
+	own    queue    // its own waiters
+	all    queue    // own, and the lines of its children
 	burden int      // scratch space of Pool.victim
 }
 

@@ -7,14 +7,14 @@ import "slices"
 // cannot keep out those that do.
 //
 // cut drops the response. It is called at most once, never after Release has returned, and must not use the pool.
-func (p *Pool) Unread(party Party, cut func(), parts ...[]byte) *Grant {
-	return p.droppable(party, cut, 0, parts)
+func (p *Pool) Unread(party Party, cut func(), chunks ...[]byte) *Grant {
+	return p.droppable(party, cut, 0, chunks)
 }
 
 // Stalled is like Unread, for the n bytes that a request keeps while it waits for its client.
 func (p *Pool) Stalled(party Party, cut func(), n int) *Grant { return p.droppable(party, cut, n, nil) }
 
-func (p *Pool) droppable(party Party, cut func(), n int, parts [][]byte) *Grant {
+func (p *Pool) droppable(party Party, cut func(), n int, chunks [][]byte) *Grant {
 	if p == nil {
 		return nil
 	}
@@ -22,8 +22,8 @@ func (p *Pool) droppable(party Party, cut func(), n int, parts [][]byte) *Grant 
 	g := p.open(party)
 	before := g.account.used
 	g.add(n)
-	for _, part := range parts {
-		g.addBody(part)
+	for _, chunk := range chunks {
+		g.addBody(chunk)
 	}
 	var full *account
 	for a, grown := g.account, g.account.used > before; grown && a != &p.root; a = a.parent {
@@ -31,7 +31,7 @@ func (p *Pool) droppable(party Party, cut func(), n int, parts [][]byte) *Grant 
 			full = a
 		}
 	}
-	g.place = p.unread.PushBack(g)
+	g.element = p.unread.PushBack(g)
 	g.cut = cut
 	p.mu.Unlock()
 	if full != nil {
@@ -101,7 +101,7 @@ func (g *Grant) burden(owner *account) (n int, frees bool) {
 	frees = g.n > 0
 	for _, first := range g.bodies {
 		use := g.pool.bodies[heldBody{owner, first}]
-		n += use.size/use.grants
+		n += use.size / use.grants
 		frees = frees || use.grants == 1
 	}
 	return n, frees

@@ -53,7 +53,7 @@ type (
 const ReasonUnknown = "unknown"
 
 func queueFrame(id *uint64, p engine.Place, milestone string) frame {
-	text := response.AppendPlace(append(beginFrame(make([]byte, 0, 768), id), `"queue":`...), &p)
+	text := response.AppendPosition(append(beginFrame(make([]byte, 0, 768), id), `"queue":`...), &p)
 	if milestone != "" {
 		text = append(response.AppendString(text[:len(text)-1], `,"milestone":`, milestone), '}')
 	}
@@ -63,7 +63,7 @@ func queueFrame(id *uint64, p engine.Place, milestone string) frame {
 }
 
 func lobbyFrame(p engine.Place) frame {
-	p = response.Place(p)
+	p = response.Position(p)
 	return jsonFrame("queue", lobbyMessage{lobbyBody{p.EventID, p.LineID, p.State, p.Phase, p.OpensAt, p.InLobby, p.RatePerMinute,
 		p.Paused, p.PausedReason, p.Message, p.ServerTime}})
 }

@@ -78,9 +78,9 @@ func newBlock() string { // not inlined, so that its buffer does not grow the st
 	var text [blockIDs * idLength]byte
 	for i := 0; i < len(text); i += 8 {
 		bits := rand.Uint64()
-		part := text[i : i+8]
-		for k := range part {
-			part[k] = alphabet[bits&31]
+		chunk := text[i : i+8]
+		for k := range chunk {
+			chunk[k] = alphabet[bits&31]
 			bits = bits >> 5
 		}
 	}

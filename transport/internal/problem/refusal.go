@@ -19,7 +19,7 @@ func withExtra(p *Problem) *Problem {
 	var notExtendable *engine.NotExtendableError
 	var pricesChanged *engine.PricesChangedError
 	var size *engine.ClaimSizeError
-	var part *engine.PartOfWholeError
+	var incomplete *engine.PartOfWholeError
 	var orphans *engine.OrphanError
 	var saleOver *engine.SaleOverError
 	var cancelled *engine.EventCancelledError
@@ -77,8 +77,8 @@ func withExtra(p *Problem) *Problem {
 		p.Extra = map[string]any{"event_id": pricesChanged.EventID, "amount": pricesChanged.Amount}
 	case errors.As(err, &size):
 		p.Extra = map[string]any{"event_id": size.EventID, "quantity": size.Quantity, "min_per_claim": size.Min, "max_per_claim": size.Max}
-	case errors.As(err, &part):
-		p.Extra = map[string]any{"event_id": part.EventID, "seat_ids": part.SeatIDs}
+	case errors.As(err, &incomplete):
+		p.Extra = map[string]any{"event_id": incomplete.EventID, "seat_ids": incomplete.SeatIDs}
 	case errors.As(err, &orphans):
 		p.Extra = map[string]any{"event_id": orphans.EventID, "seat_ids": orphans.SeatIDs}
 	case errors.As(err, &due):

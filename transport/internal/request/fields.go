@@ -100,11 +100,11 @@ func (f *Fields) Free() {
 }
 
 // keep returns a part of the text for the caller to keep.
-func (f *Fields) keep(part string) string {
+func (f *Fields) keep(piece string) string {
 	if f.doc.shared {
-		return part
+		return piece
 	}
-	return strings.Clone(part)
+	return strings.Clone(piece)
 }
 
 func wellFormed(text []byte) error {

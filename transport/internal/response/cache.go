@@ -35,8 +35,8 @@ type Entry struct {
 	code  sync.Mutex // held while a coding is made
 
 	// Guarded by cache.mu.
-	size  int
-	place *list.Element // nil once the entry has left the cache
+	size    int
+	element *list.Element // nil once the entry has left the cache
 }
 
 // Form is a response ready to be sent. It is shared, and never changes.
@@ -58,7 +58,7 @@ func (c *Cache) find(want *Wanted, now State) *Entry {
 	if e == nil || !e.at.covers(now) {
 		return nil
 	}
-	c.recent.MoveToFront(e.place)
+	c.recent.MoveToFront(e.element)
 	return e
 }
 
@@ -97,14 +97,14 @@ func (c *Cache) keep(e *Entry) {
 	if old := c.entries[e.want.Name]; old != nil {
 		c.drop(old)
 	}
-	e.place = c.recent.PushFront(e)
+	e.element = c.recent.PushFront(e)
 	c.entries[e.want.Name] = e
 	c.grow(e, len(e.plain.Body)+len(e.want.Name)+2*headerSize)
 }
 
 // grow adds n bytes to an entry's size, and drops old entries to make room for them. The caller holds mu.
 func (c *Cache) grow(e *Entry, n int) {
-	if e.place == nil {
+	if e.element == nil {
 		return
 	}
 	e.size += n
@@ -114,10 +114,10 @@ func (c *Cache) grow(e *Entry, n int) {
 }
 
 func (c *Cache) drop(e *Entry) {
-	c.recent.Remove(e.place)
+	c.recent.Remove(e.element)
 	delete(c.entries, e.want.Name)
 	c.used -= e.size
-	e.place = nil
+	e.element = nil
 }
 
 // minCompressedSize is the size in bytes below which compressing costs more than it saves: about one packet.

@@ -64,8 +64,8 @@ func Room(room engine.Room) engine.Room {
 	return room
 }
 
-// Place returns a place in a queue as JSON shows it: times in UTC.
-func Place(p engine.Place) engine.Place {
+// Position returns a place in a queue as JSON shows it: times in UTC.
+func Position(p engine.Place) engine.Place {
 	p.ServerTime = p.ServerTime.UTC()
 	p.OpensAt, p.ExpiresAt = UTC(p.OpensAt), UTC(p.ExpiresAt)
 	return p

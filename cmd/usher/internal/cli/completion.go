@@ -62,7 +62,7 @@ func (c *Candidates) offer(typed, word, help string) {
 func Complete(app *kong.Node, before []string, typed string) Candidates {
 	at := completionPosition{command: app}
 	for _, word := range before {
-		at.pass(word)
+		at.consume(word)
 	}
 	c := Candidates{kind: completeWords}
 	switch name, value, joined := strings.Cut(typed, "="); {
@@ -96,7 +96,7 @@ type completionPosition struct {
 	flagsEnd    bool       // after --
 }
 
-func (p *completionPosition) pass(word string) {
+func (p *completionPosition) consume(word string) {
 	child := slices.IndexFunc(p.command.Children, func(n *kong.Node) bool { return n.Name == word })
 	switch {
 	case p.pendingFlag != nil:

@@ -39,9 +39,9 @@ func isSecretAsPath(flag *kong.Flag, name string) bool {
 }
 
 var (
-	// urlParts matches a URL's scheme, user, host, path, query and fragment, also where url.Parse would fail. The user ends
+	// urlComponents matches a URL's scheme, user, host, path, query and fragment, also where url.Parse would fail. The user ends
 	// at the last @, since people do not escape a / or a # in a password.
-	urlParts = regexp.MustCompile(`(?s)^(\s*[a-zA-Z][\w+.-]*://)?(.*@)?([^/?#]*)([^?#]*)(?:\?([^#]*))?(#.*)?$`)
+	urlComponents = regexp.MustCompile(`(?s)^(\s*[a-zA-Z][\w+.-]*://)?(.*@)?([^/?#]*)([^?#]*)(?:\?([^#]*))?(#.*)?$`)
 
 	// harmlessPaths are the same for everybody, so they are shown even in a URL that is a secret.
 	harmlessPaths = []string{"", "/", "/v1/traces", "/directory"}
@@ -73,7 +73,7 @@ func redact(flag *kong.Flag, text string) string {
 
 // redactURL removes a URL's user, password, parameters and fragment, and its path if that is a secret, as a webhook's often is.
 func redactURL(text string, secretPath bool) string {
-	m := urlParts.FindStringSubmatch(text)
+	m := urlComponents.FindStringSubmatch(text)
 	scheme := m[1]
 	user := m[2]
 	host := m[3]

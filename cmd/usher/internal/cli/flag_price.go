@@ -43,8 +43,8 @@ func ParseAmount(text string) (m engine.Money, problem string) {
 	digits := strings.Trim(text, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz ")
 	before, behind, _ := strings.Cut(text, digits)
 	code := strings.TrimSpace(before + behind)
-	parts := numberForm.FindStringSubmatch(digits)
-	if parts == nil || !payment.IsCurrency(strings.ToUpper(code)) {
+	groups := numberForm.FindStringSubmatch(digits)
+	if groups == nil || !payment.IsCurrency(strings.ToUpper(code)) {
 		// Accept local notations, as in spreadsheets. Exceptions: ¥, which may be yen or yuan, and a whole number directly before
 		// letters, which may be meant as minor units.
 		local, err := bookinglist.ParseAmount(typed, "")
@@ -52,21 +52,21 @@ func ParseAmount(text string) (m engine.Money, problem string) {
 			return local, ""
 		}
 	}
-	if parts == nil || !currencyForm.MatchString(code) {
+	if groups == nil || !currencyForm.MatchString(code) {
 		return m, "want an amount and its currency, e.g. 25.00EUR, with no more decimals than the currency has"
 	}
 	m.Currency = strings.ToUpper(code)
 	decimals := payment.Decimals(m.Currency)
 	switch minor := before == "" && behind == code; {
-	case parts[2] == "" && decimals > 0 && !minor:
+	case groups[2] == "" && decimals > 0 && !minor:
 		whole := digits + "." + strings.Repeat("0", decimals)
 		return m, fmt.Sprintf("write %s%s, or %s%s for minor units", whole, m.Currency, digits, m.Currency)
-	case len(parts[3]) > decimals:
+	case len(groups[3]) > decimals:
 		return m, fmt.Sprintf("%s has %d decimals: write e.g. %v, without a thousands separator", m.Currency, decimals, engine.Money{Amount: 2500 * int64(math.Pow10(decimals)), Currency: m.Currency})
-	case parts[2] == "," && len(parts[3]) == 3:
-		return m, fmt.Sprintf("write %s.%s%s or %s%s.%s%s: a comma could be a thousands separator", parts[1], parts[3], m.Currency, parts[1], parts[3], strings.Repeat("0", decimals), m.Currency)
-	case parts[2] != "":
-		digits = parts[1] + parts[3] + strings.Repeat("0", decimals-len(parts[3]))
+	case groups[2] == "," && len(groups[3]) == 3:
+		return m, fmt.Sprintf("write %s.%s%s or %s%s.%s%s: a comma could be a thousands separator", groups[1], groups[3], m.Currency, groups[1], groups[3], strings.Repeat("0", decimals), m.Currency)
+	case groups[2] != "":
+		digits = groups[1] + groups[3] + strings.Repeat("0", decimals-len(groups[3]))
 	}
 	amount, err := strconv.ParseInt(digits, 10, 64)
 	if err != nil {

@@ -81,12 +81,12 @@ func (r Reading) Print(t *Term) {
 			read = append(read, c.Header+"="+c.Field)
 		}
 	}
-	for _, line := range [][3]string{
+	for _, row := range [][3]string{
 		{"columns", strings.Join(read, ", "), "column"}, {"currency", r.Guessed.Currency, "currency"},
 		{"decimal mark", r.Guessed.Decimal, "decimal"}, {"first in dates", r.Guessed.Dates, "dates"},
 	} {
-		if line[1] != "" {
-			t.Notef("%s: %s (change with --%s)", line[0], line[1], line[2])
+		if row[1] != "" {
+			t.Notef("%s: %s (change with --%s)", row[0], row[1], row[2])
 		}
 	}
 }

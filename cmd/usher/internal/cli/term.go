@@ -111,12 +111,12 @@ func (t *Term) JSON(v any) error {
 
 // PrintError writes an error on one line, as text or as JSON like the log.
 func (t *Term) PrintError(err error) {
-	var parts []string
+	var pieces []string
 	for line := range strings.Lines(err.Error()) { // joined errors have a line each
 		line = strings.TrimPrefix(strings.TrimSpace(line), "usher: ")
-		parts = append(parts, strings.ReplaceAll(line, ": usher: ", ": "))
+		pieces = append(pieces, strings.ReplaceAll(line, ": usher: ", ": "))
 	}
-	line := strings.Join(slices.Compact(parts), "; ")
+	line := strings.Join(slices.Compact(pieces), "; ")
 	if t.LogsJSON {
 		slog.New(slog.NewJSONHandler(t.Err, nil)).Error("usher: exiting", "err", line)
 		return

@@ -20,9 +20,9 @@ import (
 // DrawList is the published list of a draw. Its CSV has a line of column names, then a line for
 // each entrant with tier and place.
 type DrawList struct {
-	Entrants []waitroom.DrawEntry // their places as published; Verify replaces them by the drawn ones
-	Tiers    []string             // by lane, in order of appearance
-	places   []uint32             // as published
+	Entrants  []waitroom.DrawEntry // their places as published; Verify replaces them by the drawn ones
+	Tiers     []string             // by lane, in order of appearance
+	positions []uint32             // as published
 }
 
 var drawColumns = []string{"entrant", "tier", "place"}
@@ -37,7 +37,7 @@ func ReadDrawList(r io.Reader, sizeHint int) (*DrawList, error) {
 		return nil, fmt.Errorf("line 1 is not %q: this is not the list of a draw: %w", drawColumns, cmp.Or(err, errNoDrawList))
 	}
 	sizeHint = min(max(sizeHint, 0), 1<<24) // the number may come from a server: limit the memory for it
-	d := &DrawList{Entrants: make([]waitroom.DrawEntry, 0, sizeHint), places: make([]uint32, 0, sizeHint)}
+	d := &DrawList{Entrants: make([]waitroom.DrawEntry, 0, sizeHint), positions: make([]uint32, 0, sizeHint)}
 	for {
 		fields, err := in.Read()
 		if errors.Is(err, io.EOF) {
@@ -70,14 +70,14 @@ func (d *DrawList) add(fields []string) error {
 		}
 		d.Tiers = append(d.Tiers, strings.Clone(fields[1])) // the field would keep its whole line in memory
 	}
-	place, err := strconv.ParseUint(fields[2], 10, 32)
+	position, err := strconv.ParseUint(fields[2], 10, 32)
 	if err != nil {
 		return fmt.Errorf("place %q is not a number", fields[2])
 	}
 	e.Lane = uint8(lane)
-	e.Ordinal = uint32(place)
+	e.Ordinal = uint32(position)
 	d.Entrants = append(d.Entrants, e)
-	d.places = append(d.places, e.Ordinal)
+	d.positions = append(d.positions, e.Ordinal)
 	return nil
 }
 
@@ -110,8 +110,8 @@ func (d *DrawList) Verify(draw *engine.Draw) error {
 		return fmt.Errorf("the list does not match the draw: its digest is %x, the digest of the draw is %x", got, digest)
 	}
 	for i := range d.Entrants {
-		if got := d.Entrants[i].Ordinal; got != d.places[i] {
-			return fmt.Errorf("line %d, entrant %x: the list says place %d, the draw gives %d", i+2, d.Entrants[i].ID, d.places[i], got)
+		if got := d.Entrants[i].Ordinal; got != d.positions[i] {
+			return fmt.Errorf("line %d, entrant %x: the list says place %d, the draw gives %d", i+2, d.Entrants[i].ID, d.positions[i], got)
 		}
 	}
 	return nil

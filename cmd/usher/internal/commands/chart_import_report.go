@@ -66,21 +66,21 @@ func warned(n int) string {
 
 func (c *chartImportCmd) printContents(t *cli.Term, a *transport.ChartReport) {
 	in := &a.Contents
-	var parts []string
+	var pieces []string
 	if a.Seats > 0 {
-		parts = append(parts, fmt.Sprintf("%s in %s, %s", countedWithCommas(a.Seats, "seat"), countedWithCommas(a.Rows, "row"), countedWithCommas(a.Sections, "section")))
+		pieces = append(pieces, fmt.Sprintf("%s in %s, %s", countedWithCommas(a.Seats, "seat"), countedWithCommas(a.Rows, "row"), countedWithCommas(a.Sections, "section")))
 	}
 	standing := 0
 	for _, area := range in.Areas {
 		standing += area.Capacity
 	}
 	if standing > 0 {
-		parts = append(parts, fmt.Sprintf("%s in %s", countedWithCommas(standing, "standing place"), countedWithCommas(a.ChartInfo.Areas, "area")))
+		pieces = append(pieces, fmt.Sprintf("%s in %s", countedWithCommas(standing, "standing place"), countedWithCommas(a.ChartInfo.Areas, "area")))
 	}
 	if in.Drawings > 0 {
-		parts = append(parts, countedWithCommas(in.Drawings, "drawing"))
+		pieces = append(pieces, countedWithCommas(in.Drawings, "drawing"))
 	}
-	t.Printf("%s, read as %s: %s\n\n", c.File.Name(), a.Format, strings.Join(parts, "; "))
+	t.Printf("%s, read as %s: %s\n\n", c.File.Name(), a.Format, strings.Join(pieces, "; "))
 
 	categories := cli.NewGrid("CATEGORY", "SEATS", "STANDING", "ACCESSIBLE", "COMPANION", "RESTRICTED VIEW")
 	for i := range in.Categories {

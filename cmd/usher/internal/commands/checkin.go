@@ -114,13 +114,13 @@ func postCheckin(ctx context.Context, server *client.API, b checkinBody) (*engin
 
 // placeOf says where a ticket's holder sits or stands. It adds the ticket's type and name, which the door may want to verify.
 func placeOf(t *engine.Ticket) string {
-	var parts []string
+	var pieces []string
 	for _, p := range [][2]string{{"", t.AreaID}, {"", t.Section}, {"row ", t.Row}, {"seat ", t.Number}, {"", t.TicketType}, {"", t.Name}} {
 		if p[1] != "" {
-			parts = append(parts, p[0]+p[1])
+			pieces = append(pieces, p[0]+p[1])
 		}
 	}
-	place := strings.Join(parts, ", ")
+	place := strings.Join(pieces, ", ")
 	if t.SeatID != "" {
 		place += "  (" + t.SeatID + ")"
 	}

@@ -189,14 +189,14 @@ var timeRangeForm = regexp.MustCompile(`^(.+?)(?:\.\.|-|–)(.+)/(.+)$`)
 
 // parseTimeRange reads a time, or a range with its step. The results are in minutes.
 func parseTimeRange(text string) (first, last, step int, ok bool) {
-	parts := timeRangeForm.FindStringSubmatch(text)
-	if parts == nil {
+	groups := timeRangeForm.FindStringSubmatch(text)
+	if groups == nil {
 		first, ok = parseTimeOfDay(text)
 		return first, first, 1, ok
 	}
-	first, firstOK := parseTimeOfDay(parts[1])
-	last, lastOK := parseTimeOfDay(parts[2])
-	every, err := time.ParseDuration(strings.Replace(parts[3], "min", "m", 1))
+	first, firstOK := parseTimeOfDay(groups[1])
+	last, lastOK := parseTimeOfDay(groups[2])
+	every, err := time.ParseDuration(strings.Replace(groups[3], "min", "m", 1))
 	wholeMinutes := err == nil && every > 0 && every%time.Minute == 0
 	return first, last, int(every / time.Minute), firstOK && lastOK && first <= last && wholeMinutes
 }
@@ -206,13 +206,13 @@ var timeOfDayForm = regexp.MustCompile(`^(\d{1,2})(?:[:.h]?(\d\d)|h)?(am|pm)?$`)
 
 // parseTimeOfDay returns the minutes since midnight.
 func parseTimeOfDay(text string) (minutes int, ok bool) {
-	parts := timeOfDayForm.FindStringSubmatch(text)
-	if parts == nil {
+	groups := timeOfDayForm.FindStringSubmatch(text)
+	if groups == nil {
 		return 0, false
 	}
-	hour, _ := strconv.Atoi(parts[1])
-	minute, _ := strconv.Atoi(parts[2]) // 0 if it is empty
-	if half := parts[3]; half != "" {
+	hour, _ := strconv.Atoi(groups[1])
+	minute, _ := strconv.Atoi(groups[2]) // 0 if it is empty
+	if half := groups[3]; half != "" {
 		if hour < 1 || hour > 12 {
 			return 0, false
 		}

@@ -109,12 +109,12 @@ func (c *holdsCreateCmd) Run(ctx context.Context, t *cli.Term) error {
 // pricedHold is a hold with the parts of its amount.
 type pricedHold struct {
 	engine.Hold
-	Parts engine.Price `json:"price"`
+	Breakdown engine.Price `json:"price"`
 }
 
 func printPricedHold(t *cli.Term, h *pricedHold) {
 	printHold(t, &h.Hold)
-	printBill(t, &h.Parts, h.Amount)
+	printBill(t, &h.Breakdown, h.Amount)
 }
 
 func (c *selectionFlags) request() (r holdRequest, err error) {

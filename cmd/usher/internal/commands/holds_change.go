@@ -106,7 +106,7 @@ func (c *holdsChangeCmd) keepTypes(body object, h *pricedHold) error {
 	for _, a := range areas {
 		types := map[string]int{}
 		held := 0
-		for _, p := range h.Parts.Places {
+		for _, p := range h.Breakdown.Places {
 			if p.AreaID == a.AreaID {
 				types[p.TicketType] = min(types[p.TicketType]+1, a.Quantity)
 				held++

@@ -53,9 +53,9 @@ type drawVerdict struct {
 }
 
 type drawEntrant struct {
-	Entrant string `json:"entrant"`
-	Tier    string `json:"tier,omitempty"`
-	Place   uint32 `json:"place"` // in the lane of the tier
+	Entrant  string `json:"entrant"`
+	Tier     string `json:"tier,omitempty"`
+	Position uint32 `json:"place"` // in the lane of the tier
 }
 
 // Run reports the result, and fails if the draw differs from what was published.
@@ -184,6 +184,6 @@ func (v *drawVerdict) print(t *cli.Term) {
 		if e.Tier != "" {
 			tier = " of " + e.Tier
 		}
-		t.Printf("  %s has place %d%s\n", e.Entrant, e.Place, tier)
+		t.Printf("  %s has place %d%s\n", e.Entrant, e.Position, tier)
 	}
 }

@@ -39,9 +39,9 @@ func (c Charges) priceIn(amount int64, ticketType string) int64 {
 	return low
 }
 
-// bookingLines returns the fees per booking on a night's tickets. Tickets that have ended count, because these fees were not
+// bookingItems returns the fees per booking on a night's tickets. Tickets that have ended count, because these fees were not
 // refunded with them. Tickets from other nights do not, because they count on the night of their sale.
-func (c Charges) bookingLines(tickets []Ticket) []pricing.Line {
+func (c Charges) bookingItems(tickets []Ticket) []pricing.Line {
 	sum := int64(0)
 	for i := range tickets {
 		if !tickets[i].Arrived() {
@@ -52,7 +52,7 @@ func (c Charges) bookingLines(tickets []Ticket) []pricing.Line {
 }
 
 // BookingFees returns the fees per booking on a night's tickets, with their taxes.
-func (c Charges) BookingFees(tickets []Ticket) int64 { return c.Gross(c.bookingLines(tickets)...) }
+func (c Charges) BookingFees(tickets []Ticket) int64 { return c.Gross(c.bookingItems(tickets)...) }
 
 // Ticket is a ticket that a booking has or had, with the terms of its sale.
 type Ticket struct {
@@ -99,15 +99,15 @@ func (t *Ticket) SetPrice(full, discount int64) {
 	t.Off = t.Charges.AmountOf(full, t.Type) - t.Amount
 }
 
-// lines returns the line of the ticket itself, and then those of its fees.
-func (t *Ticket) lines() []pricing.Line { return t.Charges.TicketLines(nil, t.Price(), t.Type) }
+// items returns the line of the ticket itself, and then those of its fees.
+func (t *Ticket) items() []pricing.Line { return t.Charges.TicketLines(nil, t.Price(), t.Type) }
 
 // Fees returns the part of the ticket's amount that was paid as fees, with their taxes.
 func (t *Ticket) Fees() int64 {
 	if len(t.Charges.Fees) == 0 {
 		return 0
 	}
-	return t.Amount - t.Charges.Gross(t.lines()[0])
+	return t.Amount - t.Charges.Gross(t.items()[0])
 }
 
 // Tax returns the tax in the ticket's amount; nil if no tax applies to its sale.
@@ -115,7 +115,7 @@ func (t *Ticket) Tax() *tax.Breakdown {
 	if !t.Charges.Taxed() {
 		return nil
 	}
-	return new(t.Charges.Total(t.lines()...))
+	return new(t.Charges.Total(t.items()...))
 }
 
 // amountOfAll adds up the amounts of some tickets.

@@ -102,7 +102,7 @@ func (b *Booking) PlanKeptRefund(amount *payment.Money) ([]shard.JournalEntry, e
 	if slices.ContainsFunc(k.Disputes, func(d dispute.Record) bool { return d.Status == dispute.Open }) {
 		return nil, input.Invalid("amount", "cannot be refunded while a chargeback is open")
 	}
-	kept := payment.Money{Amount: figuresOfLines(k.lines).Kept, Currency: b.Currency()}
+	kept := payment.Money{Amount: figuresOfRows(k.rows).Kept, Currency: b.Currency()}
 	left := kept.Amount
 	if amount != nil {
 		if amount.Amount <= 0 || amount.Amount > kept.Amount || amount.Currency != kept.Currency {
@@ -114,28 +114,28 @@ func (b *Booking) PlanKeptRefund(amount *payment.Money) ([]shard.JournalEntry, e
 	var refunds []shard.JournalEntry
 	for i := range slices.Backward(b.Payments) {
 		p := &b.Payments[i]
-		sums, lines := b.figuresOfPayment(p)
-		part := min(left, sums.Kept)
-		if part == 0 {
+		sums, rows := b.figuresOfPayment(p)
+		share := min(left, sums.Kept)
+		if share == 0 {
 			continue
 		}
-		if sums.ChargedBack > replacedRefunds(lines) {
+		if sums.ChargedBack > replacedRefunds(rows) {
 			return nil, input.Invalid("amount", "cannot be refunded, because a lost chargeback would replace the refund")
 		}
-		if err := checkRefundable("amount", part, payment.Money{Amount: sums.Kept, Currency: kept.Currency}); err != nil && !p.byHand() {
+		if err := checkRefundable("amount", share, payment.Money{Amount: sums.Kept, Currency: kept.Currency}); err != nil && !p.byHand() {
 			return nil, err
 		}
-		refunds = slices.Insert(refunds, 0, shard.JournalEntry{Payment: p.Number, Kind: shard.JournalRefund, Reason: shard.RefundOfKept, Amount: part})
-		left -= part
+		refunds = slices.Insert(refunds, 0, shard.JournalEntry{Payment: p.Number, Kind: shard.JournalRefund, Reason: shard.RefundOfKept, Amount: share})
+		left -= share
 	}
 	return refunds, nil
 }
 
 // replacedRefunds adds up the refunds that chargebacks have replaced.
-func replacedRefunds(lines []line) (sum int64) {
-	for i := range lines {
-		if lines[i].Type == ledger.Refund && lines[i].State == ledger.Cancelled {
-			sum += lines[i].Amount
+func replacedRefunds(rows []row) (sum int64) {
+	for i := range rows {
+		if rows[i].Type == ledger.Refund && rows[i].State == ledger.Cancelled {
+			sum += rows[i].Amount
 		}
 	}
 	return sum

@@ -12,7 +12,7 @@ import (
 
 // addDisputes lists the chargebacks of a payment, and offsets them against its outstanding refunds. template is a line of the
 // payment. The result is what the bank has taken.
-func (k *books) addDisputes(template line, r *refunds) (chargedBack int64) {
+func (k *books) addDisputes(template row, r *refunds) (chargedBack int64) {
 	p := template.payment
 	toOffset := int64(0) // what the bank has taken, less the refunds that the log has replaced already
 	isOpen := false
@@ -24,12 +24,12 @@ func (k *books) addDisputes(template line, r *refunds) (chargedBack int64) {
 		l.State = ledger.Succeeded
 		l.Amount = d.Amount
 		l.At = localtime.FromLog(d.OpenedAt)
-		k.lines = append(k.lines, l)
+		k.rows = append(k.rows, l)
 
 		if d.Status == dispute.Won {
 			l.Type = ledger.ChargebackReversal
 			l.At = localtime.FromLog(d.ClosedAt)
-			k.lines = append(k.lines, l)
+			k.rows = append(k.rows, l)
 			continue
 		}
 		chargedBack += d.Amount
@@ -39,8 +39,8 @@ func (k *books) addDisputes(template line, r *refunds) (chargedBack int64) {
 
 	// The last refunds are replaced first. While a dispute is open, nothing is owed, because all refunds wait for its outcome.
 	replaced := int64(0)
-	for i := len(r.lines) - 1; i >= 0 && (toOffset > 0 || isOpen); i-- {
-		l := &r.lines[i]
+	for i := len(r.rows) - 1; i >= 0 && (toOffset > 0 || isOpen); i-- {
+		l := &r.rows[i]
 		isOutstanding := l.Type == ledger.Refund && (l.State == ledger.Owed || l.State == ledger.Pending)
 		if !isOutstanding {
 			continue
@@ -48,11 +48,11 @@ func (k *books) addDisputes(template line, r *refunds) (chargedBack int64) {
 		if isOpen {
 			l.State = ledger.Pending
 		}
-		if part := min(toOffset, l.Amount); part > 0 {
-			toOffset -= part
-			replaced += part
-			last := r.split(i, l.Amount-part)
-			r.lines[last].State = ledger.Cancelled
+		if share := min(toOffset, l.Amount); share > 0 {
+			toOffset -= share
+			replaced += share
+			last := r.split(i, l.Amount-share)
+			r.rows[last].State = ledger.Cancelled
 		}
 	}
 	r.returned -= max(replaced-p.Refunding, 0) // a shop's refund is complete for the checkout before the shop has paid it
@@ -61,11 +61,11 @@ func (k *books) addDisputes(template line, r *refunds) (chargedBack int64) {
 
 // limitKeptToNet cancels kept money that the organizer no longer has, because a chargeback exceeds what was left of its own payment.
 func (k *books) limitKeptToNet() {
-	sums := figuresOfLines(k.lines)
+	sums := figuresOfRows(k.rows)
 	if sums.Kept > max(sums.Net(), 0) {
-		all := refunds{lines: k.lines}
+		all := refunds{rows: k.rows}
 		all.limitKept(sums.Kept, sums.Paid-sums.ChargedBack)
-		k.lines = all.lines
+		k.rows = all.rows
 	}
 }
 
@@ -78,8 +78,8 @@ func (k *books) divideChargebacks() {
 	limits := k.chargebackLimits()
 	reversed := k.reversedChargebacks()
 	taken := make([]int64, len(k.Nights))
-	var divided []line
-	for i, l := range k.lines {
+	var divided []row
+	for i, l := range k.rows {
 		if _, isReversed := reversed[i]; l.Type != ledger.Chargeback || isReversed {
 			divided = append(divided, l)
 			continue
@@ -100,7 +100,7 @@ func (k *books) divideChargebacks() {
 			}
 		}
 	}
-	k.lines = divided
+	k.rows = divided
 }
 
 // chargebackLimits returns rising limits for each night's share of the chargebacks. All nights reach one limit before any night
@@ -112,8 +112,8 @@ func (k *books) chargebackLimits() [][]int64 {
 	unkept := make([]int64, n)
 	net := make([]int64, n)
 	paid := make([]int64, n)
-	for i := range k.lines {
-		l := &k.lines[i]
+	for i := range k.rows {
+		l := &k.rows[i]
 		if l.Type == ledger.Refund && l.State == ledger.Cancelled {
 			replaced[l.night] += l.Amount
 		}
@@ -137,23 +137,23 @@ func fill(shares, limits []int64, amount int64) (rest int64) {
 
 // reversedChargebacks is pairReversals for all lines.
 func (k *books) reversedChargebacks() map[int]int {
-	lines := make([]*line, len(k.lines))
-	for i := range k.lines {
-		lines[i] = &k.lines[i]
+	rows := make([]*row, len(k.rows))
+	for i := range k.rows {
+		rows[i] = &k.rows[i]
 	}
-	return pairReversals(lines)
+	return pairReversals(rows)
 }
 
 // pairReversals maps the index of each chargeback that was reversed to the index of its reversal.
-func pairReversals(lines []*line) (pairs map[int]int) {
-	for j, reversal := range lines {
+func pairReversals(rows []*row) (pairs map[int]int) {
+	for j, reversal := range rows {
 		if reversal.Type != ledger.ChargebackReversal {
 			continue
 		}
 		if pairs == nil {
 			pairs = make(map[int]int)
 		}
-		for i, l := range lines {
+		for i, l := range rows {
 			_, isPaired := pairs[i]
 			matches := l.Type == ledger.Chargeback && l.Amount == reversal.Amount && l.PaymentID == reversal.PaymentID
 			if matches && !isPaired {

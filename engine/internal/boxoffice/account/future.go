@@ -37,7 +37,7 @@ func (b *Booking) future() *future {
 }
 
 // settle lets lost disputes replace the refunds that wait, as the checkout's driver will, and returns the lines of the ledger.
-func (f *future) settle() []line {
+func (f *future) settle() []row {
 	for p := range f.spentPayments() {
 		if slices.ContainsFunc(p.Disputes, func(d dispute.Record) bool { return d.Status == dispute.Open }) {
 			continue
@@ -52,7 +52,7 @@ func (f *future) settle() []line {
 			}
 		}
 	}
-	return f.keepBooks().lines
+	return f.keepBooks().rows
 }
 
 // changeTickets follows boxoffice.ChangeTickets.carryOut.
@@ -217,16 +217,16 @@ func (f *future) refund(night int, amount int64, why shard.RefundReason) {
 	own, others := f.paymentsFor(night)
 	payments := append(others, own...)
 	slices.Reverse(payments)
-	for i, part := range apportion(payments, min(amount, f.refundableFor(night)), true) {
-		f.giveBack(payments[i], shard.JournalRefund, why, night, part)
+	for i, share := range apportion(payments, min(amount, f.refundableFor(night)), true) {
+		f.giveBack(payments[i], shard.JournalRefund, why, night, share)
 	}
 }
 
 // keep follows shard.State.keep. Undisputed money is kept first, from the first payment on.
 func (f *future) keep(night int, amount int64) {
 	payments := slices.Concat(f.paymentsFor(night))
-	for i, part := range apportion(payments, amount, false) {
-		f.giveBack(payments[i], shard.JournalKept, shard.RefundForCancellation, night, part)
+	for i, share := range apportion(payments, amount, false) {
+		f.giveBack(payments[i], shard.JournalKept, shard.RefundForCancellation, night, share)
 	}
 }
 
@@ -268,10 +268,10 @@ func apportion(payments []*Payment, amount int64, disputedFirst bool) []int64 {
 			first[i] = p.Refundable - first[i]
 		}
 	}
-	parts := make([]int64, len(payments))
-	rest := fill(parts, first, amount)
-	fill(parts, all, rest)
-	return parts
+	shares := make([]int64, len(payments))
+	rest := fill(shares, first, amount)
+	fill(shares, all, rest)
+	return shares
 }
 
 // giveBack refunds or keeps an amount of one payment.

@@ -13,12 +13,12 @@ import (
 
 // addShares lists a payment, with one line for each night that it has paid for.
 func (k *books) addShares(p *Payment) {
-	first := len(k.lines)
+	first := len(k.rows)
 	add := func(night int, amount int64) {
-		l := line{Entry: p.Entry, night: night, payment: p, source: k.taxes.ofPayment(night, p)}
+		l := row{Entry: p.Entry, night: night, payment: p, source: k.taxes.ofPayment(night, p)}
 		l.Amount = amount
 		l.Voucher = p.Voucher
-		k.lines = append(k.lines, l)
+		k.rows = append(k.rows, l)
 	}
 	if p == k.Sale() {
 		for i := range k.Nights {
@@ -32,7 +32,7 @@ func (k *books) addShares(p *Payment) {
 			add(int(r.Night), r.Amount)
 		}
 	}
-	if len(k.lines) == first { // a surcharge from the time when the booking had only one night
+	if len(k.rows) == first { // a surcharge from the time when the booking had only one night
 		add(0, p.Entry.Amount)
 	}
 }
@@ -47,13 +47,13 @@ func (k *books) addTransfers() {
 		if !isTransfer {
 			continue
 		}
-		l := line{Entry: sale.Entry, night: int(r.Night), payment: sale, source: k.taxes.ofRecord(i)}
+		l := row{Entry: sale.Entry, night: int(r.Night), payment: sale, source: k.taxes.ofRecord(i)}
 		l.Type = kind
 		l.Reason = ledger.Move
 		l.State = ledger.Succeeded
 		l.Amount = r.Amount
 		l.At = localtime.FromLog(r.At)
-		k.lines = append(k.lines, l)
+		k.rows = append(k.rows, l)
 	}
 }
 
@@ -138,16 +138,16 @@ func (k *books) dividePooled() {
 
 	// A cancellation may have said which nights keep money. The other lines get what that leaves.
 	used := make([]int64, len(shares))
-	keptIsDivided := slices.ContainsFunc(k.lines, func(l line) bool { return l.Type == ledger.Kept && l.night > 0 })
-	for i := range k.lines {
-		if l := &k.lines[i]; keptIsDivided && l.counts(ledger.Kept) {
+	keptIsDivided := slices.ContainsFunc(k.rows, func(l row) bool { return l.Type == ledger.Kept && l.night > 0 })
+	for i := range k.rows {
+		if l := &k.rows[i]; keptIsDivided && l.counts(ledger.Kept) {
 			used[l.night] += l.Amount
 		}
 	}
 
 	reversed := k.reversedChargebacks()
-	var divided []line
-	for i, l := range k.lines {
+	var divided []row
+	for i, l := range k.rows {
 		if l.Type == ledger.Payment || l.Type == ledger.Kept && keptIsDivided {
 			divided = append(divided, l)
 			continue
@@ -164,13 +164,13 @@ func (k *books) dividePooled() {
 			}
 		}
 	}
-	k.lines = divided
+	k.rows = divided
 }
 
 // useUp divides an amount among nights that have used some of their shares already, and adds the result to used. A chargeback of
 // money that was refunded exceeds the shares. It then uses them up a second time, and the last night gets any rest.
 func useUp(used, shares []int64, amount int64) []int64 {
-	parts := slices.Clone(used)
+	amounts := slices.Clone(used)
 	twice := make([]int64, len(shares))
 	for i, share := range shares {
 		twice[i] = 2 * share
@@ -178,8 +178,8 @@ func useUp(used, shares []int64, amount int64) []int64 {
 	amount = fill(used, shares, amount)
 	amount = fill(used, twice, amount)
 	used[len(used)-1] += amount
-	for i := range parts {
-		parts[i] = used[i] - parts[i]
+	for i := range amounts {
+		amounts[i] = used[i] - amounts[i]
 	}
-	return parts
+	return amounts
 }

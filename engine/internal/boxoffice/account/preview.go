@@ -25,9 +25,9 @@ func (b *Booking) Preview(command any) ledger.Preview {
 	case *boxoffice.ChangeNights:
 		f.changeNights(c)
 	}
-	before := b.keepBooks().lines
+	before := b.keepBooks().rows
 	after := f.settle()
-	was, is := figuresOfLines(before), figuresOfLines(after)
+	was, is := figuresOfRows(before), figuresOfRows(after)
 
 	p := ledger.Preview{Currency: b.Currency(), Due: f.due, Refund: max(is.Refunded-was.Refunded, 0), Kept: max(is.Kept-was.Kept, 0)}
 	p.Covered = max(f.givenBack-p.Refund-p.Kept, 0)
@@ -40,16 +40,16 @@ func (b *Booking) Preview(command any) ledger.Preview {
 }
 
 // addedTax returns the tax in an amount that a change adds to the lines of one type; nil if the new lines have no tax.
-func addedTax(before, after []line, kind ledger.Type, amount int64) *tax.Breakdown {
+func addedTax(before, after []row, kind ledger.Type, amount int64) *tax.Breakdown {
 	then := localtime.FromLog(later)
-	isNewAndTaxed := func(l line) bool { return l.Type == kind && l.Tax != nil && l.At.Equal(then) }
+	isNewAndTaxed := func(l row) bool { return l.Type == kind && l.Tax != nil && l.At.Equal(then) }
 	if !slices.ContainsFunc(after, isNewAndTaxed) {
 		return nil
 	}
 	added := new(tax.Breakdown)
-	add := func(lines []line, sign int64) {
-		for i := range lines {
-			if l := &lines[i]; l.counts(kind) && l.Tax != nil {
+	add := func(rows []row, sign int64) {
+		for i := range rows {
+			if l := &rows[i]; l.counts(kind) && l.Tax != nil {
 				added.Add(l.Tax, sign)
 			}
 		}
@@ -84,9 +84,9 @@ func (b *Booking) RefundsOfAll(counted []bool) Refunds {
 
 func (b *Booking) addedRefunds(f *future, counted []bool) Refunds {
 	r := Refunds{Currency: b.Currency()}
-	add := func(lines []line, sign int64) {
-		for i := range lines {
-			switch l := &lines[i]; {
+	add := func(rows []row, sign int64) {
+		for i := range rows {
+			switch l := &rows[i]; {
 			case !l.counts(ledger.Refund), counted != nil && !counted[l.night]:
 			case l.payment.byHand():
 				r.ByHand += sign * l.Amount
@@ -96,7 +96,7 @@ func (b *Booking) addedRefunds(f *future, counted []bool) Refunds {
 		}
 	}
 	add(f.settle(), 1)
-	add(b.keepBooks().lines, -1)
+	add(b.keepBooks().rows, -1)
 	r.ByHand = max(r.ByHand, 0)
 	r.ByProvider = max(r.ByProvider, 0)
 	return r
@@ -125,11 +125,11 @@ func (b *Booking) forResale() (byNight []int64) {
 	for night := range f.Nights {
 		f.Nights[night].Detail = nil
 	}
-	before := figuresOfLines(f.keepBooks().lines).Refunded
+	before := figuresOfRows(f.keepBooks().rows).Refunded
 	for night, listed := range byNight {
 		if listed > 0 {
 			f.refund(night, listed, shard.RefundForResale)
-			after := figuresOfLines(f.settle()).Refunded
+			after := figuresOfRows(f.settle()).Refunded
 			byNight[night] = max(after-before, 0)
 			before = after
 		}

@@ -15,7 +15,7 @@ import (
 
 // refunds builds the lines for the refunds and the kept money of one payment.
 type refunds struct {
-	lines    []line
+	rows     []row
 	returned int64 // how much the checkout has refunded
 
 	done, pending int64     // how much of the checkout's totals is not listed yet
@@ -27,7 +27,7 @@ type covered struct{ from, amount int64 }
 
 // newRefunds starts the list with the refunds that early releases made without a journal record. earlier is the template for
 // their line.
-func (b *Booking) newRefunds(earlier line) refunds {
+func (b *Booking) newRefunds(earlier row) refunds {
 	p := earlier.payment
 	r := refunds{returned: p.Refunded, done: p.Refunded, pending: p.Refunding, covered: b.coveredRefunds(p)}
 	journaled, _ := b.Journaled(p)
@@ -60,7 +60,7 @@ func (b *Booking) coveredRefunds(p *Payment) (all []covered) {
 }
 
 // add lists a refund, in several lines if its parts have different states. byHand means that no provider moves its money.
-func (r *refunds) add(refund line, byHand bool) {
+func (r *refunds) add(refund row, byHand bool) {
 	rest := refund.Amount
 	refund.Type = ledger.Refund
 	// list gives up to limit of the rest a state, and returns how much that was.
@@ -69,7 +69,7 @@ func (r *refunds) add(refund line, byHand bool) {
 		refund.Refused = state == ledger.Pending && refund.payment.Refused
 		refund.Amount = max(min(rest, limit), 0)
 		if refund.Amount > 0 {
-			r.lines = append(r.lines, refund)
+			r.rows = append(r.rows, refund)
 		}
 		rest -= refund.Amount
 		return refund.Amount
@@ -102,10 +102,10 @@ func (r *refunds) add(refund line, byHand bool) {
 }
 
 // each yields the refunds that are not cancelled, each with the sum of those before it.
-func (r *refunds) each(yield func(from int64, l *line) bool) {
+func (r *refunds) each(yield func(from int64, l *row) bool) {
 	from := int64(0)
-	for i := range r.lines {
-		l := &r.lines[i]
+	for i := range r.rows {
+		l := &r.rows[i]
 		if !l.counts(ledger.Refund) {
 			continue
 		}
@@ -121,10 +121,10 @@ func (r *refunds) split(i int, amount int64) int {
 	if amount == 0 {
 		return i
 	}
-	rest := r.lines[i]
+	rest := r.rows[i]
 	rest.Amount -= amount
-	r.lines[i].Amount = amount
-	r.lines = slices.Insert(r.lines, i+1, rest)
+	r.rows[i].Amount = amount
+	r.rows = slices.Insert(r.rows, i+1, rest)
 	return i + 1
 }
 
@@ -135,14 +135,14 @@ func (r *refunds) limitKept(kept, left int64) {
 		left -= l.Amount
 	}
 	kept = max(min(kept, left), 0)
-	for i := 0; i < len(r.lines); i++ {
-		if !r.lines[i].counts(ledger.Kept) {
+	for i := 0; i < len(r.rows); i++ {
+		if !r.rows[i].counts(ledger.Kept) {
 			continue
 		}
-		amount := r.lines[i].Amount
+		amount := r.rows[i].Amount
 		if amount > kept {
 			i = r.split(i, kept)
-			r.lines[i].State = ledger.Cancelled
+			r.rows[i].State = ledger.Cancelled
 		}
 		kept = max(kept-amount, 0)
 	}
@@ -150,13 +150,13 @@ func (r *refunds) limitKept(kept, left int64) {
 
 // cancelKept cancels the last lines of the money that was kept for one night, because an amount of it has been refunded.
 func (r *refunds) cancelKept(night int, amount int64) {
-	for i := len(r.lines) - 1; i >= 0 && amount > 0; i-- {
-		if !r.lines[i].counts(ledger.Kept) || r.lines[i].night != night {
+	for i := len(r.rows) - 1; i >= 0 && amount > 0; i-- {
+		if !r.rows[i].counts(ledger.Kept) || r.rows[i].night != night {
 			continue
 		}
-		kept := r.lines[i].Amount
+		kept := r.rows[i].Amount
 		refunded := r.split(i, max(kept-amount, 0))
-		r.lines[refunded].State = ledger.Cancelled
+		r.rows[refunded].State = ledger.Cancelled
 		amount -= kept
 	}
 }
@@ -165,14 +165,14 @@ func (r *refunds) cancelKept(night int, amount int64) {
 func (r *refunds) payOut(payout *shard.JournalEntry, method string) {
 	end := payout.From + payout.Amount
 	from := int64(0)
-	for i := 0; i < len(r.lines) && from < end; i++ {
-		if !r.lines[i].counts(ledger.Refund) {
+	for i := 0; i < len(r.rows) && from < end; i++ {
+		if !r.rows[i].counts(ledger.Refund) {
 			continue
 		}
-		if r.lines[i].Amount > end-from { // a chargeback had lowered what was owed
+		if r.rows[i].Amount > end-from { // a chargeback had lowered what was owed
 			r.split(i, end-from)
 		}
-		l := &r.lines[i]
+		l := &r.rows[i]
 		if payout.From <= from {
 			l.State = ledger.Succeeded
 			l.PaidOutAt = localtime.FromLog(payout.At)

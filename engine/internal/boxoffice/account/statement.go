@@ -36,7 +36,7 @@ func (b *Booking) Statement() Statement {
 	if currency == "" {
 		return k.Statement
 	}
-	k.Ledger = ledgerOf(currency, k.lines)
+	k.Ledger = ledgerOf(currency, k.rows)
 	k.Ledger.Terms = b.terms()
 	for night, amount := range b.forResale() {
 		if amount == 0 {
@@ -84,16 +84,16 @@ func (b *Booking) LedgerOf(night int) *ledger.Ledger {
 	if currency == "" {
 		return nil
 	}
-	lines := slices.DeleteFunc(b.keepBooks().lines, func(l line) bool { return l.night != night })
-	share := ledgerOf(currency, lines)
+	rows := slices.DeleteFunc(b.keepBooks().rows, func(l row) bool { return l.night != night })
+	share := ledgerOf(currency, rows)
 	if forResale := b.forResale(); forResale != nil {
 		share.ForResale = forResale[night]
 	}
 	return share
 }
 
-// line is a ledger entry with what is needed to complete it.
-type line struct {
+// row is a ledger entry with what is needed to complete it.
+type row struct {
 	ledger.Entry
 	night   int
 	payment *Payment
@@ -103,12 +103,12 @@ type line struct {
 }
 
 // counts reports whether the line has a type, and is part of the ledger's totals.
-func (l *line) counts(kind ledger.Type) bool { return l.Type == kind && l.State != ledger.Cancelled }
+func (l *row) counts(kind ledger.Type) bool { return l.Type == kind && l.State != ledger.Cancelled }
 
-func ledgerOf(currency string, lines []line) *ledger.Ledger {
-	entries := make([]ledger.Entry, len(lines))
-	for i := range lines {
-		entries[i] = lines[i].Entry
+func ledgerOf(currency string, rows []row) *ledger.Ledger {
+	entries := make([]ledger.Entry, len(rows))
+	for i := range rows {
+		entries[i] = rows[i].Entry
 	}
 	return ledger.New(currency, entries)
 }
@@ -117,13 +117,13 @@ func ledgerOf(currency string, lines []line) *ledger.Ledger {
 type books struct {
 	*Booking
 	Statement
-	lines []line
+	rows  []row
 	taxes taxes
 }
 
 // keepBooks lists the booking's money, with the night and the tax of each line.
 func (b *Booking) keepBooks() books {
-	k := books{Booking: b, lines: make([]line, 0, len(b.Nights)+len(b.Journal)), taxes: b.followTax()}
+	k := books{Booking: b, rows: make([]row, 0, len(b.Nights)+len(b.Journal)), taxes: b.followTax()}
 
 	sale := b.Sale()
 	k.Amount = sale.Entry.Amount
@@ -152,8 +152,8 @@ func (b *Booking) keepBooks() books {
 		k.limitKeptToNet()
 	}
 	k.dividePooled()
-	for i := range k.lines {
-		k.lines[i].EventID = b.Nights[k.lines[i].night].EventID
+	for i := range k.rows {
+		k.rows[i].EventID = b.Nights[k.rows[i].night].EventID
 	}
 	k.addTax()
 	return k
@@ -178,13 +178,13 @@ func (k *books) forgetNights() {
 // sortByTime puts the oldest line first. Within a millisecond, payments come first.
 func (k *books) sortByTime() {
 	soldAt := k.Sale().Entry.At
-	rank := func(l *line) int {
+	rank := func(l *row) int {
 		if l.Type == ledger.Payment {
 			return 0
 		}
 		return 1
 	}
-	slices.SortStableFunc(k.lines, func(x, y line) int {
+	slices.SortStableFunc(k.rows, func(x, y row) int {
 		return cmp.Or(cmp.Or(x.At, soldAt).Compare(cmp.Or(y.At, soldAt)), rank(&x)-rank(&y))
 	})
 }
@@ -217,11 +217,11 @@ func (k *books) addPayment(p *Payment) {
 		return
 	}
 
-	unjournaled := line{Entry: p.Entry, payment: p, source: k.taxes.ofUnjournaled(p)}
+	unjournaled := row{Entry: p.Entry, payment: p, source: k.taxes.ofUnjournaled(p)}
 	r := k.newRefunds(unjournaled)
 	methodThen := p.EnteredAs
 	for i, record := range k.journalOf(p) {
-		next := line{Entry: p.Entry, night: int(record.Night), payment: p, source: k.taxes.ofRecord(i)}
+		next := row{Entry: p.Entry, night: int(record.Night), payment: p, source: k.taxes.ofRecord(i)}
 		next.Reason = reasons[record.Reason]
 		next.Amount = record.Amount
 		next.At = localtime.FromLog(record.At)
@@ -230,7 +230,7 @@ func (k *books) addPayment(p *Payment) {
 		case shard.JournalKept:
 			next.Type = ledger.Kept
 			next.State = ledger.Succeeded
-			r.lines = append(r.lines, next)
+			r.rows = append(r.rows, next)
 		case shard.JournalRefund:
 			if record.Reason == shard.RefundOfKept && k.namesNights() {
 				r.cancelKept(next.night, next.Amount)
@@ -246,7 +246,7 @@ func (k *books) addPayment(p *Payment) {
 	chargedBack := k.addDisputes(unjournaled, &r)
 	_, kept := k.Journaled(p)
 	r.limitKept(kept, p.Entry.Amount-chargedBack)
-	k.lines = append(k.lines, r.lines...)
+	k.rows = append(k.rows, r.rows...)
 
 	debt := r.debt(p.Number)
 	if debt.Amount > 0 {
@@ -269,26 +269,26 @@ func (b *Booking) isUntouched(p *Payment) bool {
 func (k *books) addTaxAdjustments() {
 	for night := range k.taxes.trails {
 		for _, adjustment := range k.taxes.trails[night].adjustments {
-			l := line{Entry: k.Sale().Entry, night: night, payment: k.Sale(), source: &adjustment.change}
+			l := row{Entry: k.Sale().Entry, night: night, payment: k.Sale(), source: &adjustment.change}
 			l.Type = ledger.TaxAdjustment
 			l.Reason = ledger.Move
 			l.Amount = 0
 			l.At = localtime.FromLog(adjustment.at)
-			k.lines = append(k.lines, l)
+			k.rows = append(k.rows, l)
 		}
 	}
 }
 
 // figuresOfPayment returns the sums of one payment alone. A chargeback of one payment is not set off against another.
-func (b *Booking) figuresOfPayment(p *Payment) (sums Figures, lines []line) {
+func (b *Booking) figuresOfPayment(p *Payment) (sums Figures, rows []row) {
 	k := books{Booking: b}
 	k.addPayment(p)
-	return figuresOfLines(k.lines), k.lines
+	return figuresOfRows(k.rows), k.rows
 }
 
-func figuresOfLines(lines []line) (sums Figures) {
-	for i := range lines {
-		sums.Add(FiguresOfEntry(&lines[i].Entry, lines[i].Amount), 1)
+func figuresOfRows(rows []row) (sums Figures) {
+	for i := range rows {
+		sums.Add(FiguresOfEntry(&rows[i].Entry, rows[i].Amount), 1)
 	}
 	return sums
 }

@@ -23,17 +23,17 @@ func (b *bucket) isLike(other *bucket) bool {
 	return b.Fee == other.Fee && slices.EqualFunc(b.Rates, other.Rates, func(x, y tax.Item) bool { return x.Key == y.Key })
 }
 
-// addLines adds lines of a price list.
-func (p *Pool) addLines(c Charges, lines []pricing.Line) {
-	for _, line := range lines {
-		p.add(Pool{{line.IsFee(), c.Total(line)}}, 1)
+// addItems adds lines of a price list.
+func (p *Pool) addItems(c Charges, items []pricing.Line) {
+	for _, item := range items {
+		p.add(Pool{{item.IsFee(), c.Total(item)}}, 1)
 	}
 }
 
 // addTickets adds the amounts of some tickets.
 func (p *Pool) addTickets(tickets []Ticket) {
 	for i := range tickets {
-		p.addLines(tickets[i].Charges, tickets[i].lines())
+		p.addItems(tickets[i].Charges, tickets[i].items())
 	}
 }
 
@@ -45,7 +45,7 @@ func poolOf(tickets []Ticket) (p Pool) {
 
 // poolOfNight returns the amounts of a night's tickets, and the fees per booking on them.
 func poolOfNight(c Charges, tickets []Ticket) (p Pool) {
-	p.addLines(c, c.bookingLines(tickets))
+	p.addItems(c, c.bookingItems(tickets))
 	p.addTickets(tickets)
 	return p
 }

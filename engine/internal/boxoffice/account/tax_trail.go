@@ -78,14 +78,14 @@ func (x *taxes) trailOf(night int) *trail {
 
 // TaxOfSale returns the tax in the sale's payment; nil if it had no taxes. All nights must be loaded.
 func (b *Booking) TaxOfSale() *tax.Breakdown {
-	var parts []*tax.Breakdown
+	var shares []*tax.Breakdown
 	for i := range b.Nights {
 		if n := &b.Nights[i]; n.Sold && n.Detail != nil && n.Charges.Taxed() {
 			sold := poolOfNight(n.Charges, n.AsSold)
-			parts = append(parts, sold.breakdown(sold.gross()))
+			shares = append(shares, sold.breakdown(sold.gross()))
 		}
 	}
-	return tax.Sum(b.Sale().Entry.Amount, parts...)
+	return tax.Sum(b.Sale().Entry.Amount, shares...)
 }
 
 // begin starts the trail with the night's share of the sale, which is empty if an exchange has added the night.

@@ -54,7 +54,7 @@ func (b *Booking) TicketFigures(night int, share *ledger.Ledger) []TicketFigures
 			f.Discount = t.Off
 		}
 	}
-	all.ofSale().divide(b.feesPerBooking(night), byAmount, func(f *TicketFigures, part int64) { f.Fees += part })
+	all.ofSale().divide(b.feesPerBooking(night), byAmount, func(f *TicketFigures, share int64) { f.Fees += share })
 	if share != nil {
 		all.divideLedger(share, b.refundedByExchanges(night))
 	}
@@ -91,7 +91,7 @@ type division []TicketFigures
 
 type (
 	weigher func(*TicketFigures) int64
-	giver   func(f *TicketFigures, part int64)
+	giver   func(f *TicketFigures, share int64)
 )
 
 func byAmount(f *TicketFigures) int64 { return f.ticket.Amount }
@@ -135,34 +135,34 @@ func (d division) divideLedger(l *ledger.Ledger, forExchanges int64) {
 
 	// The tickets' amounts do not include what moves have refunded, so the tickets that have moved share that money. Tickets from other
 	// nights get their amounts. The rest of what came in, which includes the fees per booking, goes to the sale's tickets in proportion.
-	pay := func(f *TicketFigures, part int64) { f.Paid += part }
+	pay := func(f *TicketFigures, share int64) { f.Paid += share }
 	sold := d.ofSale()
 	rest := d[len(sold):].divideUpTo(l.Paid+transferredIn-forMoves, byAmount, pay)
 	sold.divide(rest, byAmount, pay)
-	d.divide(forMoves, func(f *TicketFigures) int64 { return onlyIf(f.ticket.Moved, 1) }, func(f *TicketFigures, part int64) {
-		f.Paid += part
-		f.Refunded = part
-		f.forMoves = part
+	d.divide(forMoves, func(f *TicketFigures) int64 { return onlyIf(f.ticket.Moved, 1) }, func(f *TicketFigures, share int64) {
+		f.Paid += share
+		f.Refunded = share
+		f.forMoves = share
 	})
 
 	// A resale refunds its own ticket, and an exchange takes the money of the tickets that it has ended. All other money that has left
 	// the night is taken back from any tickets that have ended.
-	refund := func(f *TicketFigures, part int64) { f.Refunded += part }
+	refund := func(f *TicketFigures, share int64) { f.Refunded += share }
 	excess := d.divideUpTo(forResales, func(f *TicketFigures) int64 { return onlyIf(f.ticket.Resale == Resold, f.ticket.Amount) }, refund)
-	transferOut := func(f *TicketFigures, part int64) { f.Transferred -= part }
+	transferOut := func(f *TicketFigures, share int64) { f.Transferred -= share }
 	departed := func(f *TicketFigures) int64 { return onlyIf(f.ticket.Departed, f.amountLeft()) }
 	transferredOut = d.divideUpTo(transferredOut, departed, transferOut)
 	excess += d.divideUpTo(forExchanges, departed, refund)
 	d.takeBack(l.Refunded-forMoves-forExchanges-forResales+excess, refund)
 	d.takeBack(transferredOut, transferOut)
-	d.takeBack(l.Kept, func(f *TicketFigures, part int64) { f.Kept += part })
-	d.takeBack(l.ChargedBack, func(f *TicketFigures, part int64) { f.ChargedBack += part })
-	d.divide(l.Owed, func(f *TicketFigures) int64 { return f.Refunded }, func(f *TicketFigures, part int64) { f.Owed += part })
+	d.takeBack(l.Kept, func(f *TicketFigures, share int64) { f.Kept += share })
+	d.takeBack(l.ChargedBack, func(f *TicketFigures, share int64) { f.ChargedBack += share })
+	d.divide(l.Owed, func(f *TicketFigures) int64 { return f.Refunded }, func(f *TicketFigures, share int64) { f.Owed += share })
 
 	// So far, money from other nights has counted as paid. It belongs to the tickets that have arrived with it.
-	transfer := func(f *TicketFigures, part int64) {
-		f.Paid -= part
-		f.Transferred += part
+	transfer := func(f *TicketFigures, share int64) {
+		f.Paid -= share
+		f.Transferred += share
 	}
 	excess = d.divideUpTo(transferredIn, func(f *TicketFigures) int64 { return onlyIf(f.ticket.Arrived(), f.Paid) }, transfer)
 	d.divide(excess, byPaid, transfer)
@@ -187,9 +187,9 @@ func (d division) divideUpTo(amount int64, weight weigher, give giver) (rest int
 		return 0
 	}
 	sum := d.weigh(weight)
-	part := max(min(amount, sum), 0)
-	d.spread(part, sum, give)
-	return amount - part
+	share := max(min(amount, sum), 0)
+	d.spread(share, sum, give)
+	return amount - share
 }
 
 // divide divides the whole amount: evenly, if no ticket has a weight.
@@ -234,24 +234,24 @@ func (d division) spread(amount, sum int64, give giver) {
 // DivideTax divides a night's tax among its tickets, in proportion to their net money. The result has an element for each ticket.
 func DivideTax(whole *tax.Breakdown, tickets []TicketFigures) []tax.Breakdown {
 	d := division(tickets)
-	parts := make([]tax.Breakdown, len(d))
+	shares := make([]tax.Breakdown, len(d))
 	// each divides one value of the breakdown, and calls set with each ticket's breakdown and its share of the value.
-	each := func(value int64, set func(part *tax.Breakdown, share int64)) {
+	each := func(value int64, set func(portion *tax.Breakdown, share int64)) {
 		i := 0
 		d.divide(value, func(f *TicketFigures) int64 { return f.Net() }, func(_ *TicketFigures, share int64) {
-			set(&parts[i], share)
+			set(&shares[i], share)
 			i++
 		})
 	}
-	each(whole.Net, func(part *tax.Breakdown, share int64) { part.Add(&tax.Breakdown{Net: share, Gross: share}, 1) })
-	each(whole.Untaxed, func(part *tax.Breakdown, share int64) { part.Untaxed += share })
+	each(whole.Net, func(portion *tax.Breakdown, share int64) { portion.Add(&tax.Breakdown{Net: share, Gross: share}, 1) })
+	each(whole.Untaxed, func(portion *tax.Breakdown, share int64) { portion.Untaxed += share })
 	for _, rate := range whole.Rates {
-		each(rate.Base, func(part *tax.Breakdown, share int64) {
-			part.Add(&tax.Breakdown{Rates: []tax.Item{{Key: rate.Key, Base: share}}}, 1)
+		each(rate.Base, func(portion *tax.Breakdown, share int64) {
+			portion.Add(&tax.Breakdown{Rates: []tax.Item{{Key: rate.Key, Base: share}}}, 1)
 		})
-		each(rate.Amount, func(part *tax.Breakdown, share int64) {
-			part.Add(&tax.Breakdown{Amount: share, Gross: share, Rates: []tax.Item{{Key: rate.Key, Amount: share}}}, 1)
+		each(rate.Amount, func(portion *tax.Breakdown, share int64) {
+			portion.Add(&tax.Breakdown{Amount: share, Gross: share, Rates: []tax.Item{{Key: rate.Key, Amount: share}}}, 1)
 		})
 	}
-	return parts
+	return shares
 }

@@ -16,7 +16,7 @@ func (s Sale) packageFees() int64 {
 
 // addNight adds the price of one night to that of a package, which has one line for each place, fee and voucher.
 func addNight(sum, night *pricing.Price) {
-	sum.Places = mergeLines(sum.Places, night.Places, func(to *pricing.PlacePrice, p pricing.PlacePrice) bool {
+	sum.Places = mergeItems(sum.Places, night.Places, func(to *pricing.PlacePrice, p pricing.PlacePrice) bool {
 		if to.SeatID != p.SeatID || to.AreaID != p.AreaID || to.TicketType != p.TicketType {
 			return false
 		}
@@ -24,7 +24,7 @@ func addNight(sum, night *pricing.Price) {
 		to.TaxAmount += p.TaxAmount
 		return true
 	})
-	sum.Fees = mergeLines(sum.Fees, night.Fees, func(to *pricing.FeePrice, f pricing.FeePrice) bool {
+	sum.Fees = mergeItems(sum.Fees, night.Fees, func(to *pricing.FeePrice, f pricing.FeePrice) bool {
 		if to.Name != f.Name {
 			return false
 		}
@@ -32,24 +32,24 @@ func addNight(sum, night *pricing.Price) {
 		to.TaxAmount += f.TaxAmount
 		return true
 	})
-	sum.Discounts = mergeLines(sum.Discounts, night.Discounts, func(to *pricing.Discount, d pricing.Discount) bool {
+	sum.Discounts = mergeItems(sum.Discounts, night.Discounts, func(to *pricing.Discount, d pricing.Discount) bool {
 		to.Amount.Amount += d.Amount.Amount
 		return true
 	})
 }
 
-// mergeLines adds each of some lines to a different one of sum, and appends those for which add finds none.
-func mergeLines[T any](sum, lines []T, add func(to *T, line T) bool) []T {
+// mergeItems adds each of some lines to a different one of sum, and appends those for which add finds none.
+func mergeItems[T any](sum, items []T, add func(to *T, item T) bool) []T {
 	used := make([]bool, len(sum))
 next:
-	for _, line := range lines {
+	for _, item := range items {
 		for i := range used {
-			if !used[i] && add(&sum[i], line) {
+			if !used[i] && add(&sum[i], item) {
 				used[i] = true
 				continue next
 			}
 		}
-		sum = append(sum, line)
+		sum = append(sum, item)
 	}
 	return sum
 }

@@ -59,7 +59,7 @@ func PriceExchange(to txn.View, b *account.Booking, x Exchange) error {
 		old[i] = b.Nights[source.night].Tickets[index]
 		*t = account.Ticket{Ticket: boxoffice.Ticket{Seat: change.Seat, Type: change.Type}, Charges: target.charges}
 		if x.WithOrigins {
-			if err := source.passOnTerms(index, t, target, uint32(len(target.tickets)+i), x.Arrival); err != nil {
+			if err := source.forwardTerms(index, t, target, uint32(len(target.tickets)+i), x.Arrival); err != nil {
 				return err
 			}
 		}
@@ -145,9 +145,9 @@ func (p *pricer) pricerOf(night int) (other *pricer, err error) {
 	return other, nil
 }
 
-// passOnTerms gives the new ticket t the fees of the sale of the old ticket with an index, and records that sale in the arrival.
+// forwardTerms gives the new ticket t the fees of the sale of the old ticket with an index, and records that sale in the arrival.
 // newIndex is the index that t will have in the target's list.
-func (p *pricer) passOnTerms(index int, t *account.Ticket, target *pricer, newIndex uint32, arrival *boxoffice.Arrival) error {
+func (p *pricer) forwardTerms(index int, t *account.Ticket, target *pricer, newIndex uint32, arrival *boxoffice.Arrival) error {
 	_, soldIn, soldAs, err := p.saleOf(index)
 	if err != nil {
 		return err

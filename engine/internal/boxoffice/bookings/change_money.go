@@ -84,10 +84,10 @@ func (r *Change) cancel(nights ...*boxoffice.ChangeTickets) (account.Refund, err
 		c.Endings = append(c.Endings, ending)
 	}
 	refund, err := r.booking.Cancel(c)
-	for i, part := range refund.Nights {
-		nights[i].Refund = part.Refund
-		nights[i].Keep = part.Keep
-		nights[i].Tax = part.Tax
+	for i, share := range refund.Nights {
+		nights[i].Refund = share.Refund
+		nights[i].Keep = share.Keep
+		nights[i].Tax = share.Tax
 	}
 	return refund, err
 }
@@ -108,8 +108,8 @@ func (r *Change) refundNights(plan *PlannedChange) error {
 		nights = append(nights, &plan.Nights.Nights[i])
 	}
 	refund, err := r.cancel(nights...)
-	for i, part := range refund.Nights {
-		if part.EndsNight {
+	for i, share := range refund.Nights {
+		if share.EndsNight {
 			nights[i].Changes = nil // the command then also ends what the night has for resale
 		}
 	}

@@ -296,15 +296,15 @@ func (r *Change) addNight(change *billing.StayChange, model, to Night, passes []
 	var sold []string
 	for _, c := range arrive.Changes {
 		t := &r.booking.Nights[index].Tickets[c.Index]
-		place := passes[index].PlaceOf(int(c.Index))
-		if place < 0 && t.SoldAs >= 0 { // an exchange has taken the ticket off its pass
-			place = passes[t.SoldOn].PlaceOf(t.SoldAs)
+		position := passes[index].PositionOf(int(c.Index))
+		if position < 0 && t.SoldAs >= 0 { // an exchange has taken the ticket off its pass
+			position = passes[t.SoldOn].PositionOf(t.SoldAs)
 		}
 		hasForgottenPass := !boxoffice.IsPassIssue(t.Reissue) && !boxoffice.IsPassIssue(t.Revoked)
 		if hasForgottenPass && change.Command.Stay.Issue == 0 { // the passes may have been replaced, and the first must not admit
-			place = -1
+			position = -1
 		}
-		added.Copies = append(added.Copies, boxoffice.Model{Key: t.Key, Pass: uint32(place + 1)})
+		added.Copies = append(added.Copies, boxoffice.Model{Key: t.Key, Pass: uint32(position + 1)})
 		sold = append(sold, t.Channel)
 	}
 	change.Sold = append(change.Sold, sold)

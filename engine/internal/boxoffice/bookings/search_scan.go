@@ -150,7 +150,7 @@ func (s *searcher) scan(ctx context.Context, src *source, below rank, found *top
 					next = 0
 					return
 				}
-				if s.passesFilters(o, ev, &c) {
+				if s.matchesFilters(o, ev, &c) {
 					batch = append(batch, c)
 				}
 			}
@@ -175,8 +175,8 @@ func (s *searcher) scan(ctx context.Context, src *source, below rank, found *top
 	return cmp.Or(first, excluded), nil
 }
 
-// passesFilters applies the filters to a booking, and completes its candidate.
-func (s *searcher) passesFilters(o *boxoffice.Office, ev *inventory.Event, c *searchCandidate) bool {
+// matchesFilters applies the filters to a booking, and completes its candidate.
+func (s *searcher) matchesFilters(o *boxoffice.Office, ev *inventory.Event, c *searchCandidate) bool {
 	if !s.hasHolderAndState(ev, c.number) {
 		return false
 	}

@@ -22,21 +22,21 @@ type PaymentQuery struct {
 // ListOpen returns a page of the checkouts that need another step by their provider, the longest waiting first.
 func (s *Service) ListOpen(ctx context.Context, q PaymentQuery) (found []PaymentEntry[Open], next string, incomplete bool, err error) {
 	return page(ctx, s, q, "open payments",
-		func(g *raftfsm.Group, after shard.Place, limit int) ([]Open, error) {
+		func(g *raftfsm.Group, after shard.Cursor, limit int) ([]Open, error) {
 			return LongestWaiting(g, after, limit, scanAtOnce)
 		},
-		func(c *Open) (uint32, shard.Place) { return c.Event, c.Place() })
+		func(c *Open) (uint32, shard.Cursor) { return c.Event, c.Cursor() })
 }
 
 // ListEnded returns a page of the payments that operators have ended, the oldest first.
 func (s *Service) ListEnded(ctx context.Context, q PaymentQuery) (found []PaymentEntry[shard.EndingInfo], next string, incomplete bool, err error) {
 	return page(ctx, s, q, "ended payments",
-		func(g *raftfsm.Group, after shard.Place, limit int) (found []shard.EndingInfo, err error) {
+		func(g *raftfsm.Group, after shard.Cursor, limit int) (found []shard.EndingInfo, err error) {
 			err = g.View(func(st *shard.State) { found = st.EndingsAfter(after, limit) })
 			return found, err
 		},
-		func(d *shard.EndingInfo) (uint32, shard.Place) {
-			return d.Event, shard.Place{At: d.At, Number: d.Number}
+		func(d *shard.EndingInfo) (uint32, shard.Cursor) {
+			return d.Event, shard.Cursor{At: d.At, Number: d.Number}
 		})
 }
 
@@ -46,19 +46,19 @@ type Open struct {
 	Since int64 // unix ms
 }
 
-// Place returns the position of the checkout in the list of its group.
-func (c *Open) Place() shard.Place { return shard.Place{At: c.Since, Number: c.Number} }
+// Cursor returns the position of the checkout in the list of its group.
+func (c *Open) Cursor() shard.Cursor { return shard.Cursor{At: c.Since, Number: c.Number} }
 
 // LongestWaiting returns up to limit of a group's open checkouts after a position; those that have waited longest come first. It
 // scans all open checkouts, and releases the group's lock after every atOnce of them.
-func LongestWaiting(g *raftfsm.Group, after shard.Place, limit, atOnce int) (found []Open, err error) {
+func LongestWaiting(g *raftfsm.Group, after shard.Cursor, limit, atOnce int) (found []Open, err error) {
 	last := uint32(0)
 	scanned := atOnce
 	for scanned == atOnce && err == nil {
 		scanned = 0
 		err = g.View(func(st *shard.State) {
 			for info := range st.OpenCheckouts(last) {
-				if c := (Open{info, st.OwedSince(&info)}); c.Place().Compare(after) > 0 {
+				if c := (Open{info, st.OwedSince(&info)}); c.Cursor().Compare(after) > 0 {
 					found = append(found, c)
 				}
 				last = info.Number
@@ -68,7 +68,7 @@ func LongestWaiting(g *raftfsm.Group, after shard.Place, limit, atOnce int) (fou
 				}
 			}
 		})
-		slices.SortFunc(found, func(a, b Open) int { return a.Place().Compare(b.Place()) })
+		slices.SortFunc(found, func(a, b Open) int { return a.Cursor().Compare(b.Cursor()) })
 		found = found[:min(limit, len(found))]
 	}
 	return found, err
@@ -79,7 +79,7 @@ type PaymentEntry[T any] struct {
 	Item  T
 	Event *catalog.Event
 	group int
-	shard.Place
+	shard.Cursor
 }
 
 func (p *PaymentEntry[T]) compare(q *PaymentEntry[T]) int {
@@ -89,7 +89,7 @@ func (p *PaymentEntry[T]) compare(q *PaymentEntry[T]) int {
 // page merges the entries of all running groups after a position. read returns one page from a group, and locate returns an
 // entry's event and its position in the group.
 func page[T any](ctx context.Context, s *Service, q PaymentQuery, list string,
-	read func(*raftfsm.Group, shard.Place, int) ([]T, error), locate func(*T) (uint32, shard.Place),
+	read func(*raftfsm.Group, shard.Cursor, int) ([]T, error), locate func(*T) (uint32, shard.Cursor),
 ) (found []PaymentEntry[T], next string, incomplete bool, err error) {
 	var after PaymentEntry[T]
 	if q.After != "" {
@@ -98,10 +98,10 @@ func page[T any](ctx context.Context, s *Service, q PaymentQuery, list string,
 			return nil, "", false, input.ErrCursor
 		}
 		after.group = int(b[0])
-		after.Place = shard.Place{At: int64(binary.BigEndian.Uint64(b[1:])), Number: binary.BigEndian.Uint32(b[9:])}
+		after.Cursor = shard.Cursor{At: int64(binary.BigEndian.Uint64(b[1:])), Number: binary.BigEndian.Uint32(b[9:])}
 	}
 	incomplete, err = s.Replicas.EachRunningGroup(ctx, func(group int) error {
-		from := after.Place
+		from := after.Cursor
 		switch { // entries with the cursor's time are ordered by group
 		case group < after.group:
 			from.Number = ^uint32(0)
@@ -111,7 +111,7 @@ func page[T any](ctx context.Context, s *Service, q PaymentQuery, list string,
 		got, err := read(s.Replicas.Reader(group), from, q.Limit+1)
 		for i := range got {
 			_, at := locate(&got[i])
-			found = append(found, PaymentEntry[T]{Item: got[i], group: group, Place: at})
+			found = append(found, PaymentEntry[T]{Item: got[i], group: group, Cursor: at})
 		}
 		return err
 	})

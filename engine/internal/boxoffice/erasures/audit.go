@@ -63,20 +63,20 @@ var kindsInPaths = []publicid.Kind{publicid.Hold, publicid.Booking, publicid.Par
 // refersTo examines the ids in a request's path. searched reports whether one belongs to an event that the erasure searches, and
 // erased whether one is a hold or booking that it has erased, or a check-in of such a booking.
 func (r *run) refersTo(path string) (searched, erased bool, err error) {
-	parts := strings.FieldsFunc(path, func(c rune) bool { return c == '/' || c == '?' })
-	for i, part := range parts {
-		if i > 0 && parts[i-1] == "events" {
-			id, _ := url.PathUnescape(part) // "" is no event's id
+	segments := strings.FieldsFunc(path, func(c rune) bool { return c == '/' || c == '?' })
+	for i, segment := range segments {
+		if i > 0 && segments[i-1] == "events" {
+			id, _ := url.PathUnescape(segment) // "" is no event's id
 			searched = searched || r.hasVenueOf(id) && (r.Kind != directory.OfEvent || id == r.EventID)
 		}
 		for _, kind := range kindsInPaths {
-			if id, ok := publicid.Parse(kind, part); ok {
+			if id, ok := publicid.Parse(kind, segment); ok {
 				at := eventRef{id.Group, id.Event}
 				searched = searched || r.searches(at)
 				erased = erased || kind != publicid.Party && r.erased[record{at, kind == publicid.Booking, id.Number}]
 			}
 		}
-		if id, ok := publicid.ParseCheckin(part); ok && r.searches(eventRef{id.Group, id.Event}) {
+		if id, ok := publicid.ParseCheckin(segment); ok && r.searches(eventRef{id.Group, id.Event}) {
 			checkinErased, err := r.isErasedCheckin(id)
 			if err != nil {
 				return false, false, err
@@ -107,9 +107,9 @@ func (r *run) isErasedCheckin(id publicid.CheckinID) (bool, error) {
 
 // redacted returns a record without the person's data. No text gets longer. A reason is free text, so it is removed entirely.
 func (r *run) redacted(e directory.AuditRecord, isAbout bool) directory.AuditRecord {
-	mentions := func(part string) bool {
-		plain, err := url.PathUnescape(part)
-		return r.isMentioned([]byte(part)) || err == nil && r.isMentioned([]byte(plain))
+	mentions := func(segment string) bool {
+		plain, err := url.PathUnescape(segment)
+		return r.isMentioned([]byte(segment)) || err == nil && r.isMentioned([]byte(plain))
 	}
 	path, query, _ := strings.Cut(e.Action, "?")
 	isAbout = isAbout || r.is([]byte(e.Holder))
@@ -120,9 +120,9 @@ func (r *run) redacted(e directory.AuditRecord, isAbout bool) directory.AuditRec
 	if isAbout || r.isMentioned([]byte(e.Reason)) || r.is([]byte(e.Reason)) {
 		e.Reason = ""
 	}
-	for part := range strings.SplitSeq(path, "/") {
-		if mentions(part) {
-			e.Action = strings.Replace(e.Action, part, "-", 1)
+	for segment := range strings.SplitSeq(path, "/") {
+		if mentions(segment) {
+			e.Action = strings.Replace(e.Action, segment, "-", 1)
 		}
 	}
 	return e

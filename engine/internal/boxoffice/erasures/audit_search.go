@@ -78,23 +78,23 @@ func rawField(text, opening string) string {
 // mayReferTo is a prefilter on JSON text: it is true whenever refersTo would find something in the decoded path.
 func (s *auditSearch) mayReferTo(text string) bool {
 	previous := ""
-	for part := range strings.FieldsFuncSeq(text, func(c rune) bool { return c == '/' || c == '?' || c == '"' }) {
+	for segment := range strings.FieldsFuncSeq(text, func(c rune) bool { return c == '/' || c == '?' || c == '"' }) {
 		if previous == "events" {
-			id, _, _ := strings.Cut(part, "%3A") // the venue is enough, and rarely needs a copy
+			id, _, _ := strings.Cut(segment, "%3A") // the venue is enough, and rarely needs a copy
 			id, _ = url.PathUnescape(id)
 			if s.hasVenueOf(id) {
 				return true
 			}
 		}
 		for _, kind := range kindsInPaths {
-			if id, ok := publicid.Parse(kind, part); ok && s.knows(eventRef{id.Group, id.Event}) {
+			if id, ok := publicid.Parse(kind, segment); ok && s.knows(eventRef{id.Group, id.Event}) {
 				return true
 			}
 		}
-		if id, ok := publicid.ParseCheckin(part); ok && s.knows(eventRef{id.Group, id.Event}) {
+		if id, ok := publicid.ParseCheckin(segment); ok && s.knows(eventRef{id.Group, id.Event}) {
 			return true
 		}
-		previous = part
+		previous = segment
 	}
 	return false
 }

@@ -15,9 +15,9 @@ import (
 // key is the cluster's secret for everything that an erasure stores about a person.
 type key [32]byte
 
-func (k key) sum(purpose string, parts ...string) [32]byte {
+func (k key) sum(purpose string, pieces ...string) [32]byte {
 	h := hmac.New(sha256.New, k[:])
-	h.Write([]byte(strings.Join(append([]string{purpose}, parts...), "\x00")))
+	h.Write([]byte(strings.Join(append([]string{purpose}, pieces...), "\x00")))
 	return [32]byte(h.Sum(nil))
 }
 

@@ -115,27 +115,27 @@ func (m *Manager) create(ctx context.Context, set *settings.Settings, spec *even
 	if err := cmp.Or(set.CheckPrices(x), set.CheckGuarantee(x), set.SetInitialChannels(spec.Channels, x), m.setRounding(ctx, set)); err != nil {
 		return nil, nil, err
 	}
-	place, err := newPlacement(set, sum, key)
+	assignment, err := newPlacement(set, sum, key)
 	if err != nil {
 		return nil, nil, err
 	}
-	place.By, err = m.Scope(ctx)
+	assignment.By, err = m.Scope(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
-	if err := m.checkPossible(ctx, set, place.By); err != nil {
+	if err := m.checkPossible(ctx, set, assignment.By); err != nil {
 		return nil, nil, err
 	}
-	place.Create.OffsaleAt, err = m.saleEnd(ctx, set)
+	assignment.Create.OffsaleAt, err = m.saleEnd(ctx, set)
 	if err != nil {
 		return nil, nil, err
 	}
-	place.Create.Plan, err = m.Charts.PutPlan(ctx, x)
+	assignment.Create.Plan, err = m.Charts.PutPlan(ctx, x)
 	if err != nil {
 		return nil, nil, err
 	}
 	priceWarnings := slices.Concat(set.PriceWarnings(x.Chart()), set.PresalePriceWarnings(nil, m.Wall()), m.chargeWarnings(set))
-	return set, slices.Concat(priceWarnings, vouchers.WarningsOf(set.Vouchers), set.GuestWarnings(), set.GuaranteeWarnings(x)), m.place(ctx, place, key)
+	return set, slices.Concat(priceWarnings, vouchers.WarningsOf(set.Vouchers), set.GuestWarnings(), set.GuaranteeWarnings(x)), m.assignGroup(ctx, assignment, key)
 }
 
 // chartOf returns the chart of a new event. A standalone event gets an empty one, so that nothing else needs a case for it.
@@ -154,14 +154,14 @@ func (m *Manager) chartOf(ctx context.Context, set *settings.Settings) (catalog.
 	return empty.Sum, m.Replicas.AwaitWrites(ctx, 0)
 }
 
-// place commits a placement: the directory's record of a new event and its group. It is safe to retry: a second placement with the
+// assignment commits a placement: the directory's record of a new event and its group. It is safe to retry: a second placement with the
 // same epoch finds the first one's event.
-func (m *Manager) place(ctx context.Context, place *directory.PlaceEvent, key txn.Key) error {
-	id := place.Create.ID
+func (m *Manager) assignGroup(ctx context.Context, assignGroup *directory.PlaceEvent, key txn.Key) error {
+	id := assignGroup.Create.ID
 	if halted := m.Replicas.HaltedGroups(); halted != 0 && m.Replicas.Supports(raftfsm.Version16) {
-		place.Avoid = halted
+		assignGroup.Avoid = halted
 	}
-	commit := func() error { return catalog.ExplainQuota(m.Replicas.Commit(ctx, 0, place)) }
+	commit := func() error { return catalog.ExplainQuota(m.Replicas.Commit(ctx, 0, assignGroup)) }
 	err := commit()
 	if errors.Is(err, shard.ErrEventExists) {
 		if free, _ := m.finishDeletion(ctx, id); free { // after an error the id counts as taken
@@ -170,7 +170,7 @@ func (m *Manager) place(ctx context.Context, place *directory.PlaceEvent, key tx
 	}
 	if errors.Is(err, shard.ErrEventExists) && key.MayRetryAnonymous && key.Value != "" {
 		// The first attempt may have derived the epoch from the caller's name, which newPlacement left out this time.
-		place.Create.Epoch = keyEpoch(key.Caller, id, key.Value)
+		assignGroup.Create.Epoch = keyEpoch(key.Caller, id, key.Value)
 		err = commit()
 	}
 	if errors.Is(err, shard.ErrEventExists) {

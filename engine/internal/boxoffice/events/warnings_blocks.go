@@ -75,14 +75,14 @@ func (bs *blocks) warnings(what func(*block) string) (all []chart.Problem) {
 }
 
 func (b *block) size() string {
-	var parts []string
+	var pieces []string
 	if len(b.seats) > 0 {
-		parts = append(parts, plural(len(b.seats), "seat"))
+		pieces = append(pieces, plural(len(b.seats), "seat"))
 	}
 	if b.places > 0 {
-		parts = append(parts, plural(b.places, "standing place"))
+		pieces = append(pieces, plural(b.places, "standing place"))
 	}
-	return strings.Join(parts, " and ")
+	return strings.Join(pieces, " and ")
 }
 
 func plural(n int, what string) string {

@@ -21,9 +21,9 @@ import (
 // moveWarnings lists what an event loses on another chart, and the categories without a price. renamed has the new names of categories.
 func moveWarnings(ctx context.Context, ref *catalog.Event, move *chartMove, renamed map[string]string) ([]chart.Problem, error) {
 	var removed, priced []uint32
-	for place := range uint32(ref.Chart.Shown().Len()) {
+	for position := range uint32(ref.Chart.Shown().Len()) {
 		// A seat keeps its number across charts. place is its position in the displayed chart.
-		if seat := ref.Chart.Number(place); move.index.Place(seat) == chart.NoSeat {
+		if seat := ref.Chart.Number(position); move.index.Place(seat) == chart.NoSeat {
 			removed = append(removed, seat)
 			if _, has := ref.Settings.SeatPrices[ref.Chart.ID(seat)]; has {
 				priced = append(priced, seat)

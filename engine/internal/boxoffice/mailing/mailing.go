@@ -63,7 +63,7 @@ func (s *Service) Message(ctx context.Context, f *webhooks.Entry) (*webhooks.Mes
 	defer s.Catalog.Replicas.Reader(f.Group).Pin(f.Event)()
 	if err := s.Catalog.Replicas.Reader(f.Group).ViewOffice(func(o *boxoffice.Office) {
 		switch seats := o.Seats(); {
-		case f.Kind == inventory.NewsEventDeleted || seats.NewestPlace(&f.FeedEntry) != f.Seq:
+		case f.Kind == inventory.NewsEventDeleted || seats.NewestPosition(&f.FeedEntry) != f.Seq:
 		case f.Kind.IsNews():
 			relevant = true
 		case seats.BookingIsShown(f.Event, f.Booking):

@@ -51,7 +51,7 @@ type roundCursor struct {
 	Epoch   [16]byte
 	First   bool
 	Keyed   bool     // the feed had its encryption key when the cursor was made
-	Places  [16]byte // Since and Until, encrypted: the feed also counts the changes of other organizers
+	Range   [16]byte // Since and Until, encrypted: the feed also counts the changes of other organizers
 	Booking uint32
 }
 
@@ -74,8 +74,8 @@ func Resume(v txn.View, cursor string) (*Round, error) {
 	epoch := v.Inventory().Epoch()
 	p := &Round{Reset: cursor == "" || c.Epoch != epoch || c.Keyed == key.IsZero(), at: roundPosition{Epoch: epoch, First: true}}
 	if !p.Reset {
-		cursorCipher(key).Decrypt(c.Places[:], c.Places[:])
-		p.at = roundPosition{epoch, c.First, binary.BigEndian.Uint64(c.Places[:]), binary.BigEndian.Uint64(c.Places[8:]), c.Booking}
+		cursorCipher(key).Decrypt(c.Range[:], c.Range[:])
+		p.at = roundPosition{epoch, c.First, binary.BigEndian.Uint64(c.Range[:]), binary.BigEndian.Uint64(c.Range[8:]), c.Booking}
 	}
 	if p.at.Booking == 0 || v.Seats().FeedEnd() < p.at.Until {
 		p.at.Until = 0
@@ -128,9 +128,9 @@ func (p *Round) wants(v txn.View, n uint32) bool {
 func (p *Round) Cursor(v txn.View) string {
 	key := v.Seats().FeedKey()
 	c := roundCursor{Epoch: p.at.Epoch, First: p.at.First, Keyed: !key.IsZero(), Booking: p.at.Booking}
-	binary.BigEndian.PutUint64(c.Places[:], p.at.Since)
-	binary.BigEndian.PutUint64(c.Places[8:], p.at.Until)
-	cursorCipher(key).Encrypt(c.Places[:], c.Places[:])
+	binary.BigEndian.PutUint64(c.Range[:], p.at.Since)
+	binary.BigEndian.PutUint64(c.Range[8:], p.at.Until)
+	cursorCipher(key).Encrypt(c.Range[:], c.Range[:])
 	b, _ := binary.Append(nil, binary.BigEndian, &c) // it fails only for types of no fixed size
 	return publicid.SealPosition(b, "door list", v.ID)
 }

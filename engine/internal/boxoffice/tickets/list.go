@@ -86,13 +86,13 @@ func (l *Lists) List(v txn.View, sections []string, cursor string, limit int) (p
 
 // after yields the valid tickets that follow a position, in the list's order; the zero position is before all. places and areas
 // are ascending.
-func (l *lister) after(last position, places []span, areas []uint32) iter.Seq[Listed] {
+func (l *lister) after(last position, spans []span, areas []uint32) iter.Seq[Listed] {
 	return func(yield func(Listed) bool) {
 		ev := l.v.Inventory()
 		c := l.v.Chart
-		for _, s := range places {
-			for place := max(s.from, placeOf(c, last)); place < s.to; place++ {
-				seat := c.Number(place)
+		for _, s := range spans {
+			for index := max(s.from, chartIndexOf(c, last)); index < s.to; index++ {
+				seat := c.Number(index)
 				at := position{l.bySeat[seat], seat}
 				if ev.Status(seat) != inventory.Booked || seat == last.code && at.Booking <= last.Booking {
 					continue
@@ -137,8 +137,8 @@ func (l *lister) inArea(area uint32, last position, yield func(Listed) bool) boo
 	return true
 }
 
-// placeOf returns the place of a ticket's seat in the chart. Areas come behind all seats, and so does a seat that was removed.
-func placeOf(c *chart.Index, t position) uint32 {
+// chartIndexOf returns the place of a ticket's seat in the chart. Areas come behind all seats, and so does a seat that was removed.
+func chartIndexOf(c *chart.Index, t position) uint32 {
 	if t.Booking == 0 || int(t.code) >= c.Len() {
 		return t.code
 	}
@@ -149,7 +149,7 @@ func placeOf(c *chart.Index, t position) uint32 {
 type span struct{ from, to uint32 }
 
 // inSections returns the seat ranges and areas with these names, both ascending. Without names it returns the whole chart.
-func inSections(c *chart.Index, names []string) (places []span, areas []uint32, err error) {
+func inSections(c *chart.Index, names []string) (spans []span, areas []uint32, err error) {
 	names = splitSections(c, names)
 	if len(names) == 0 {
 		for i := range c.Areas() {
@@ -161,14 +161,14 @@ func inSections(c *chart.Index, names []string) (places []span, areas []uint32, 
 		if i, ok := c.FindArea(name); ok {
 			areas = append(areas, uint32(i))
 		} else if from, to, ok := c.Shown().SectionRange(name); ok {
-			places = append(places, span{from, to})
+			spans = append(spans, span{from, to})
 		} else {
 			return nil, nil, fmt.Errorf("%w: %s", input.ErrUnknownSection, name)
 		}
 	}
-	slices.SortFunc(places, func(a, b span) int { return cmp.Or(cmp.Compare(a.from, b.from), cmp.Compare(a.to, b.to)) })
+	slices.SortFunc(spans, func(a, b span) int { return cmp.Or(cmp.Compare(a.from, b.from), cmp.Compare(a.to, b.to)) })
 	slices.Sort(areas)
-	return slices.Compact(places), slices.Compact(areas), nil
+	return slices.Compact(spans), slices.Compact(areas), nil
 }
 
 // maxCommas bounds the search for a name that has commas.
@@ -177,17 +177,17 @@ const maxCommas = 8
 // splitSections splits lists of names at their commas, except for those within the name of a section, as in "Stalls, left".
 func splitSections(c *chart.Index, lists []string) (names []string) {
 	for _, list := range lists {
-		for parts := strings.Split(list, ","); len(parts) > 0; {
-			n := min(len(parts), maxCommas+1)
+		for pieces := strings.Split(list, ","); len(pieces) > 0; {
+			n := min(len(pieces), maxCommas+1)
 			for ; n > 1; n-- {
-				if _, _, ok := c.Shown().SectionRange(strings.TrimSpace(strings.Join(parts[:n], ","))); ok {
+				if _, _, ok := c.Shown().SectionRange(strings.TrimSpace(strings.Join(pieces[:n], ","))); ok {
 					break
 				}
 			}
-			if name := strings.TrimSpace(strings.Join(parts[:n], ",")); name != "" {
+			if name := strings.TrimSpace(strings.Join(pieces[:n], ",")); name != "" {
 				names = append(names, name)
 			}
-			parts = parts[n:]
+			pieces = pieces[n:]
 		}
 	}
 	return names

@@ -85,8 +85,8 @@ func LongOver(v txn.View) bool {
 
 // Night has the tickets of a package's booking on one of its nights. It is valid as long as its view.
 type Night struct {
-	List   boxoffice.TicketList
-	Places []int // for each boxoffice.Pass.Place, the index in List; -1: the night has no ticket for that pass
+	List    boxoffice.TicketList
+	Indexes []int // for each boxoffice.Pass.Place, the index in List; -1: the night has no ticket for that pass
 
 	v       txn.View
 	booking uint32
@@ -110,7 +110,7 @@ func NightOf(v txn.View, booking uint32) (Night, error) {
 	n := Night{List: all.List, v: v, booking: booking}
 	for i, t := range n.List {
 		if !t.Arrived() {
-			n.Places = append(n.Places, i)
+			n.Indexes = append(n.Indexes, i)
 		}
 	}
 	// Nights may number their seats differently, and rename them later. Only the ids at the time of the sale are the same on all.
@@ -120,35 +120,35 @@ func NightOf(v txn.View, booking uint32) (Night, error) {
 		}
 		return sale.Chart.ID(n.List[i].Key), 0
 	}
-	slices.SortFunc(n.Places, func(i, j int) int {
+	slices.SortFunc(n.Indexes, func(i, j int) int {
 		a, nthA := soldAs(i)
 		b, nthB := soldAs(j)
 		return cmp.Or(strings.Compare(a, b), cmp.Compare(nthA, nthB))
 	})
 
 	// A change of the stay may have given the passes new tickets.
-	for place, ticket := range added {
-		if place == len(n.Places) {
-			n.Places = append(n.Places, -1)
+	for position, ticket := range added {
+		if position == len(n.Indexes) {
+			n.Indexes = append(n.Indexes, -1)
 		}
 		if ticket != 0 {
-			n.Places[place] = int(ticket) - 1
+			n.Indexes[position] = int(ticket) - 1
 		}
 	}
 	return n, nil
 }
 
 // Tickets yields each boxoffice.Pass.Place that has a ticket on the night, with that ticket.
-func (n *Night) Tickets(yield func(place int, t *boxoffice.Ticket) bool) {
-	for place, i := range n.Places {
-		if i >= 0 && !yield(place, &n.List[i]) {
+func (n *Night) Tickets(yield func(position int, t *boxoffice.Ticket) bool) {
+	for position, i := range n.Indexes {
+		if i >= 0 && !yield(position, &n.List[i]) {
 			return
 		}
 	}
 }
 
-// PlaceOf returns the boxoffice.Pass.Place of the ticket with an index; -1: it is on no pass.
-func (n *Night) PlaceOf(index int) int { return slices.Index(n.Places, index) }
+// PositionOf returns the boxoffice.Pass.Place of the ticket with an index; -1: it is on no pass.
+func (n *Night) PositionOf(index int) int { return slices.Index(n.Indexes, index) }
 
 // Issue returns the newest issue of the passes that the night's tickets know of.
 func (n *Night) Issue() (issue uint32) {
@@ -163,7 +163,7 @@ func (n *Night) Issue() (issue uint32) {
 }
 
 // Ticket returns the ticket of a pass's place.
-func (n *Night) Ticket(p boxoffice.Pass) *boxoffice.Ticket { return &n.List[n.Places[p.Place]] }
+func (n *Night) Ticket(p boxoffice.Pass) *boxoffice.Ticket { return &n.List[n.Indexes[p.Position]] }
 
 // Refusal returns why a pass does not admit, or "".
 func (n *Night) Refusal(p boxoffice.Pass) string {
@@ -173,7 +173,7 @@ func (n *Night) Refusal(p boxoffice.Pass) string {
 	case p.Issue < t.Reissue && boxoffice.IsPassIssue(t.Reissue), p.Issue < t.Revoked && boxoffice.IsPassIssue(t.Revoked):
 		return PassReplaced
 	case t.Ended:
-		return n.whyEnded(n.Places[p.Place])
+		return n.whyEnded(n.Indexes[p.Position])
 	case p.Issue < t.Reissue:
 		return PassReissued
 	}
@@ -204,15 +204,15 @@ func (n *Night) whyEnded(index int) string {
 
 // Passes yields the passes that the night's tickets know of, with their ids: the present ones, and those before the last reissue.
 func (n *Night) Passes(yield func(id string, p boxoffice.Pass) bool) {
-	if len(n.Places) == 0 {
+	if len(n.Indexes) == 0 {
 		return
 	}
 	first := orderRecordOf(n.v, n.booking)
 	e := n.v.Seats().Event(first.Event)
 	ciphers, _ := publicid.NewCiphers(e.Secret(), e.Eras()) // the keys have a valid size
-	for place, t := range n.Tickets {
+	for position, t := range n.Tickets {
 		for _, issue := range slices.Compact([]uint32{t.Reissue, t.Revoked}) {
-			p := boxoffice.Pass{Place: place, Issue: issue}
+			p := boxoffice.Pass{Position: position, Issue: issue}
 			if boxoffice.IsPassIssue(issue) && !yield(ciphers.Pass(n.v.Group, first.Event, first.Booking, p.Code()), p) {
 				return
 			}
@@ -237,14 +237,14 @@ func ResolvePass(v txn.View, pass boxoffice.TicketRef) (t boxoffice.TicketRef, r
 	}
 	n, err := NightOf(v, booking)
 	p := boxoffice.PassWith(pass.Code)
-	if p.Place >= len(n.Places) || n.Places[p.Place] < 0 {
+	if p.Position >= len(n.Indexes) || n.Indexes[p.Position] < 0 {
 		return t, "", cmp.Or(err, errOtherNight)
 	}
 	refusal = n.Refusal(p)
 	if refusal == "" && p.Issue > n.Ticket(p).Reissue && v.Inventory().WasRestored() && !LongOver(v) {
 		return t, "", lostError{boxoffice.ErrTicketEnded}
 	}
-	return boxoffice.TicketRef{Event: v.No, Booking: booking, Code: n.List.CodeFor(n.Places[p.Place], p)}, refusal, nil
+	return boxoffice.TicketRef{Event: v.No, Booking: booking, Code: n.List.CodeFor(n.Indexes[p.Position], p)}, refusal, nil
 }
 
 // NightAt returns the event that a result of FindPass is scanned for. Without an eventID, that is the only event in the caller's

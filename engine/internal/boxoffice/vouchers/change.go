@@ -115,12 +115,12 @@ func (a *addition) check(ctx context.Context, reserve Reserve) error {
 func makeRoom(ctx context.Context, ref *catalog.Event, entries []boxoffice.Voucher, reserve Reserve) error {
 	existing := 0
 	fresh := 0
-	for part := range slices.Chunk(entries, perCommand) { // so that the group's lock is held briefly
+	for chunk := range slices.Chunk(entries, perCommand) { // so that the group's lock is held briefly
 		if err := txn.Local(ctx, ref, func(v txn.View) error {
 			existing = v.Office.VoucherEntries(v.No)
-			for i := range part {
-				_, inSettings := v.Settings.Vouchers[part[i].Code]
-				if _, listed := v.Office.Voucher(v.No, part[i].Code); !listed && !inSettings {
+			for i := range chunk {
+				_, inSettings := v.Settings.Vouchers[chunk[i].Code]
+				if _, listed := v.Office.Voucher(v.No, chunk[i].Code); !listed && !inSettings {
 					fresh++
 				}
 			}
@@ -186,11 +186,11 @@ func commit(ctx context.Context, ref *catalog.Event, entries []boxoffice.Voucher
 		n, err := txn.Commit(ctx, txn.Op[int]{
 			Event: ref, Key: key, Fields: []string{request}, Optimistic: true,
 			Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
-				part := slices.Clone(entries[from:min(from+perCommand, len(entries))])
-				for i := range part {
-					_, part[i].InSettings = ref.Settings.Vouchers[part[i].Code]
+				chunk := slices.Clone(entries[from:min(from+perCommand, len(entries))])
+				for i := range chunk {
+					_, chunk[i].InSettings = ref.Settings.Vouchers[chunk[i].Code]
 				}
-				return &boxoffice.ChangeVouchers{Event: ref.No, IfVersion: ref.Version, Limit: Max, List: part, Key: key}, check()
+				return &boxoffice.ChangeVouchers{Event: ref.No, IfVersion: ref.Version, Limit: Max, List: chunk, Key: key}, check()
 			},
 			Result: func(res *shard.Result) int { return int(res.Count) },
 		}, func(_ *catalog.Event, res *shard.Result) error { return res.Err })
@@ -205,8 +205,8 @@ func commit(ctx context.Context, ref *catalog.Event, entries []boxoffice.Voucher
 // fingerprint hashes the entries, to detect an idempotency key that is reused for different ones.
 func fingerprint(entries []boxoffice.Voucher) string {
 	h := sha256.New()
-	for part := range slices.Chunk(entries, perCommand) {
-		h.Write(fields.Append(nil, &boxoffice.ChangeVouchers{List: part}))
+	for chunk := range slices.Chunk(entries, perCommand) {
+		h.Write(fields.Append(nil, &boxoffice.ChangeVouchers{List: chunk}))
 	}
 	return string(h.Sum(nil))
 }

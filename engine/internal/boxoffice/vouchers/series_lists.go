@@ -38,9 +38,9 @@ func PreviewWithdraw(ctx context.Context, ref *catalog.Event, typed []string) (i
 }
 
 func countWhere[T any](ctx context.Context, ref *catalog.Event, list []T, matches func(txn.View, T) bool) (n int, _ error) {
-	for part := range slices.Chunk(list, perCommand) { // so that the group's lock is held briefly
+	for chunk := range slices.Chunk(list, perCommand) { // so that the group's lock is held briefly
 		if err := txn.Local(ctx, ref, func(v txn.View) error {
-			for _, one := range part {
+			for _, one := range chunk {
 				if matches(v, one) {
 					n++
 				}

@@ -25,23 +25,23 @@ type Gate struct {
 	nextTry   time.Duration // while it is down: no message that was tried before is tried again earlier
 	notBefore time.Duration // the receiver wants to get no messages until then
 	trying    bool          // while it is down: a try is in progress
-	line      []*waiter     // waiting messages, in the order in which they came
+	waiting   []*waiter     // waiting messages, in the order in which they came
 	changes   uint64        // counts the changes to what is known of the receiver
 }
 
 type waiter struct {
-	fresh bool
-	sleep *jobs.Waiter
-	until time.Duration // when to call admit again
-	pass  Pass          // set when it may go on
+	fresh  bool
+	sleep  *jobs.Waiter
+	until  time.Duration // when to call admit again
+	permit Permit        // set when it may go on
 }
 
 // triesBeforeAlert is how many attempts in a row must fail before a warning is logged. A short outage, or one message
 // that fails, is not worth one.
 const triesBeforeAlert = 4
 
-// Pass is permission to send one message. The caller must call exactly one of its methods, once.
-type Pass struct {
+// Permit is permission to send one message. The caller must call exactly one of its methods, once.
+type Permit struct {
 	gate  *Gate
 	fresh bool
 	alone bool   // the receiver is down, and this is the only try
@@ -53,39 +53,39 @@ func NewGate(pause Backoff, s *jobs.Scheduler) *Gate { return &Gate{pause: pause
 
 // Enter waits until a message may be sent. fresh means that it has not been tried yet. Enter returns
 // false if ctx has ended.
-func (g *Gate) Enter(ctx context.Context, fresh bool) (Pass, bool) {
+func (g *Gate) Enter(ctx context.Context, fresh bool) (Permit, bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.failed == 0 {
-		return Pass{gate: g, fresh: fresh, since: g.changes}, ctx.Err() == nil
+		return Permit{gate: g, fresh: fresh, since: g.changes}, ctx.Err() == nil
 	}
 	w := &waiter{fresh: fresh, sleep: g.jobs.NewWaiter()}
-	g.line = append(g.line, w)
+	g.waiting = append(g.waiting, w)
 	for ctx.Err() == nil {
 		w.until = jobs.Never
 		g.admitFor(w)
-		if w.pass.gate != nil {
-			return w.pass, true
+		if w.permit.gate != nil {
+			return w.permit, true
 		}
 		until := w.until
 		g.mu.Unlock()
 		w.sleep.Wait(ctx, nil, until)
 		g.mu.Lock()
 	}
-	if i := slices.Index(g.line, w); i >= 0 {
-		g.line = slices.Delete(g.line, i, i+1)
+	if i := slices.Index(g.waiting, w); i >= 0 {
+		g.waiting = slices.Delete(g.waiting, i, i+1)
 	} else {
-		g.end(&w.pass) // the message was let in at the same moment
+		g.end(&w.permit) // the message was let in at the same moment
 	}
 	g.admit()
-	return Pass{}, false
+	return Permit{}, false
 }
 
 // EnterIfUp is Enter for a fresh message that does not wait. It returns false while the receiver is down.
-func (g *Gate) EnterIfUp() (Pass, bool) {
+func (g *Gate) EnterIfUp() (Permit, bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return Pass{gate: g, fresh: true, since: g.changes}, g.failed == 0
+	return Permit{gate: g, fresh: true, since: g.changes}, g.failed == 0
 }
 
 // IsUp reports whether all messages may be sent now.
@@ -97,7 +97,7 @@ func (g *Gate) IsUp() bool {
 
 // Up tells the gate that the receiver responded as one that is up, whether it accepted the message or not. back is true
 // if a warning had said that it was down.
-func (p Pass) Up() (back bool) {
+func (p Permit) Up() (back bool) {
 	g := p.gate
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -117,7 +117,7 @@ func (p Pass) Up() (back bool) {
 // get no messages, or 0. If held is true, the next Enter waits as long as it should. Otherwise the receiver has
 // responded to other messages meanwhile, and the caller must wait by itself. alert is true when the receiver has been
 // down for so long that operators should be warned.
-func (p Pass) Down(wait time.Duration) (held, alert bool) {
+func (p Permit) Down(wait time.Duration) (held, alert bool) {
 	g := p.gate
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -143,7 +143,7 @@ func (p Pass) Down(wait time.Duration) (held, alert bool) {
 }
 
 // Drop returns the pass because nothing was sent.
-func (p Pass) Drop() {
+func (p Permit) Drop() {
 	p.gate.mu.Lock()
 	defer p.gate.mu.Unlock()
 	p.gate.end(&p)
@@ -160,7 +160,7 @@ func (g *Gate) Hurry() {
 }
 
 // end ends a try.
-func (g *Gate) end(p *Pass) {
+func (g *Gate) end(p *Permit) {
 	if p.alone {
 		g.trying = false
 	}
@@ -173,22 +173,22 @@ func (g *Gate) admit() { g.admitFor(nil) }
 // admitFor is admit for the goroutine of a waiter, which needs no waking.
 func (g *Gate) admitFor(self *waiter) {
 	if g.failed == 0 {
-		for _, w := range g.line {
+		for _, w := range g.waiting {
 			g.letIn(w, false)
 		}
-		g.line = nil
+		g.waiting = nil
 		return
 	}
-	if g.trying || len(g.line) == 0 {
+	if g.trying || len(g.waiting) == 0 {
 		return
 	}
-	i := slices.IndexFunc(g.line, func(w *waiter) bool { return w.fresh })
+	i := slices.IndexFunc(g.waiting, func(w *waiter) bool { return w.fresh })
 	at := g.notBefore
 	if i < 0 {
 		i = 0
 		at = g.nextTry
 	}
-	w := g.line[i]
+	w := g.waiting[i]
 	if at > g.jobs.Now() {
 		if w != self && w.until != at {
 			w.sleep.Wake()
@@ -196,12 +196,12 @@ func (g *Gate) admitFor(self *waiter) {
 		w.until = at
 		return
 	}
-	g.line = slices.Delete(g.line, i, i+1)
+	g.waiting = slices.Delete(g.waiting, i, i+1)
 	g.trying = true
 	g.letIn(w, true)
 }
 
 func (g *Gate) letIn(w *waiter, alone bool) {
-	w.pass = Pass{gate: g, fresh: w.fresh, alone: alone, since: g.changes}
+	w.permit = Permit{gate: g, fresh: w.fresh, alone: alone, since: g.changes}
 	w.sleep.Wake()
 }

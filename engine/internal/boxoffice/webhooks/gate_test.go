@@ -13,7 +13,7 @@ import (
 
 var slow = Backoff{Min: time.Second, Max: 5 * time.Minute}
 
-func enter(t *testing.T, g *Gate, fresh bool) Pass {
+func enter(t *testing.T, g *Gate, fresh bool) Permit {
 	t.Helper()
 	p, ok := g.Enter(t.Context(), fresh)
 	if !ok {

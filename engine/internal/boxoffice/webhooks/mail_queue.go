@@ -137,7 +137,7 @@ func (q *mailQueue) advance(ctx context.Context) (busy bool) {
 		}
 		busy = true
 		unlogged = unlogged || isUnlogged(l.Kind)
-		q.pass()
+		q.runRound()
 	}
 	if len(q.letters) == 0 {
 		q.stall = stall{}
@@ -152,8 +152,8 @@ func (q *mailQueue) advance(ctx context.Context) (busy bool) {
 	return busy
 }
 
-// pass moves the position past the first letter.
-func (q *mailQueue) pass() {
+// runRound moves the position past the first letter.
+func (q *mailQueue) runRound() {
 	d := q.d
 	l := q.letters[0]
 	l.done = true

@@ -34,16 +34,16 @@ func (q *mailQueue) sendRound(ctx context.Context) {
 func (r *round) send(ctx context.Context) {
 	var unused *letter
 	for ctx.Err() == nil {
-		pass, up := r.q.d.to.gate.EnterIfUp()
+		permit, up := r.q.d.to.gate.EnterIfUp()
 		if !up {
 			return
 		}
 		l := r.take(unused)
 		if l == nil {
-			pass.Drop()
+			permit.Drop()
 			return
 		}
-		item, res, err := r.q.d.attempt(ctx, pass, r.q.feed, &l.FeedEntry)
+		item, res, err := r.q.d.attempt(ctx, permit, r.q.feed, &l.FeedEntry)
 		r.record(l, item, &res, err)
 		unused = nil
 		if item == nil {

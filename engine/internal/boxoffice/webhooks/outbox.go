@@ -214,8 +214,8 @@ func (o *Outbox) Close() {
 
 // markUp tells the receiver's gate that the receiver is up. Receivers on the same host are often down
 // together, so the others are tried at once.
-func (o *Outbox) markUp(r *receiver, pass Pass) {
-	if !pass.Up() {
+func (o *Outbox) markUp(r *receiver, permit Permit) {
+	if !permit.Up() {
 		return
 	}
 	r.log.Info("usher: " + r.noun() + " is up again")
@@ -228,8 +228,8 @@ func (o *Outbox) markUp(r *receiver, pass Pass) {
 
 // markDown tells the receiver's gate that the receiver did not respond, or responded as if it were down. It returns
 // true if the gate delays the next attempt long enough.
-func (o *Outbox) markDown(r *receiver, pass Pass, wait time.Duration, err error) bool {
-	held, alert := pass.Down(wait)
+func (o *Outbox) markDown(r *receiver, permit Permit, wait time.Duration, err error) bool {
+	held, alert := permit.Down(wait)
 	if alert {
 		r.log.Warn("usher: "+r.noun()+" is down: one message at a time is retried until it responds", "err", err)
 	}

@@ -16,11 +16,11 @@ func (d *delivery) probe(ctx context.Context, feed Feed, blocking *inventory.Fee
 	if change == nil {
 		return
 	}
-	pass, ok := d.to.gate.Enter(ctx, true)
+	permit, ok := d.to.gate.Enter(ctx, true)
 	if !ok {
 		return
 	}
-	_, res, _ := d.attempt(ctx, pass, feed, change)
+	_, res, _ := d.attempt(ctx, permit, feed, change)
 	d.probed[change.Seq] = res.accepted // one without a message counts as tried, or chooseProbe would never start a new round
 }
 

@@ -143,9 +143,9 @@ func withoutSecrets(text string, r *http.Request) string {
 	}
 	u := r.URL
 	secrets := []string{u.RequestURI(), u.EscapedPath(), u.Path, u.RawQuery}
-	for _, part := range strings.FieldsFunc(u.Path, func(c rune) bool { return c == '/' }) {
-		if len(part) >= minToken {
-			secrets = append(secrets, part)
+	for _, segment := range strings.FieldsFunc(u.Path, func(c rune) bool { return c == '/' }) {
+		if len(segment) >= minToken {
+			secrets = append(secrets, segment)
 		}
 	}
 	for _, values := range u.Query() {

@@ -54,14 +54,14 @@ func (out *outgoing) try(ctx context.Context) {
 		out.result = resultAccepted
 		return
 	}
-	pass, ok := d.to.gate.Enter(ctx, out.failed == 0)
+	permit, ok := d.to.gate.Enter(ctx, out.failed == 0)
 	if !ok {
 		return
 	}
 	acceptedBefore := d.to.accepted.Load()
 	// Read the booking at every try. If it changes meanwhile, a later entry of the feed reports that. After a long outage, the
 	// receiver therefore gets each booking only once, in its present state.
-	item, got, err := d.attempt(ctx, pass, out.feed, out.change)
+	item, got, err := d.attempt(ctx, permit, out.feed, out.change)
 	switch {
 	case err != nil && out.setUnreadableMailAside(ctx, err):
 		out.result = resultDeadLettered
@@ -144,7 +144,7 @@ type sendResult struct {
 }
 
 // attempt writes the message for a change, and sends it once. item is nil if the receiver needs none, or with the error of a read.
-func (d *delivery) attempt(ctx context.Context, pass Pass, feed Feed, change *inventory.FeedEntry) (item *Message, res sendResult, err error) {
+func (d *delivery) attempt(ctx context.Context, permit Permit, feed Feed, change *inventory.FeedEntry) (item *Message, res sendResult, err error) {
 	if entry := (&Entry{feed, *change}); d.to.isMail() {
 		one := &d.mail.sending[(change.Booking+change.About)%uint32(len(d.mail.sending))]
 		one.Lock()
@@ -154,14 +154,14 @@ func (d *delivery) attempt(ctx context.Context, pass Pass, feed Feed, change *in
 		item, err = d.outbox.Message(ctx, entry, d.to.whole)
 	}
 	if err != nil || item == nil {
-		pass.Drop()
+		permit.Drop()
 		return nil, res, err
 	}
-	return item, d.send(ctx, pass, item), nil
+	return item, d.send(ctx, permit, item), nil
 }
 
 // send sends a message once, and tells the receiver's gate whether the receiver is up.
-func (d *delivery) send(ctx context.Context, pass Pass, item *Message) (res sendResult) {
+func (d *delivery) send(ctx context.Context, permit Permit, item *Message) (res sendResult) {
 	var err error
 	if d.to.isMail() {
 		err = item.SendMail(ctx)
@@ -189,19 +189,19 @@ func (d *delivery) send(ctx context.Context, pass Pass, item *Message) (res send
 		res.accepted = true
 		d.to.counts.delivered.Inc()
 		d.to.accepted.Add(1)
-		d.outbox.markUp(d.to, pass)
+		d.outbox.markUp(d.to, permit)
 	case errors.Is(err, ErrGone):
 		res.gone = true
 		d.to.counts.gone.Inc()
-		d.outbox.markUp(d.to, pass)
+		d.outbox.markUp(d.to, permit)
 		if !d.to.gone.Swap(true) {
 			d.to.alert("usher: a webhook receiver responded with 410 (Gone): delivery stops", " until this process restarts")
 		}
 	case ctx.Err() != nil:
-		pass.Drop()
+		permit.Drop()
 	case res.refused:
 		d.to.counts.failed.Inc()
-		d.outbox.markUp(d.to, pass)
+		d.outbox.markUp(d.to, permit)
 	default:
 		d.to.counts.failed.Inc()
 		wait := time.Duration(0)
@@ -211,7 +211,7 @@ func (d *delivery) send(ctx context.Context, pass Pass, item *Message) (res send
 				wait = max(wait, retryBackoff.Min)
 			}
 		}
-		res.held = d.outbox.markDown(d.to, pass, wait, err)
+		res.held = d.outbox.markDown(d.to, permit, wait, err)
 	}
 	return res
 }

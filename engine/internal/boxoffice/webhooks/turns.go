@@ -15,13 +15,13 @@ const (
 // Turns is a queue in which venues take turns. A venue's items leave by rank, and then in the order in which they came. The zero
 // value is empty. It is not safe for concurrent use.
 type Turns[T any] struct {
-	byVenue map[string]*venueLine[T]
-	order   []*venueLine[T] // the first has the next turn; PopOf may have emptied some
+	byVenue map[string]*venueQueue[T]
+	order   []*venueQueue[T] // the first has the next turn; PopOf may have emptied some
 	count   int
 }
 
-// venueLine has the items of one venue.
-type venueLine[T any] struct {
+// venueQueue has the items of one venue.
+type venueQueue[T any] struct {
 	venue  string
 	byRank [mailRanks][]T
 	count  int
@@ -32,8 +32,8 @@ func (t *Turns[T]) Len() int { return t.count }
 
 // LenOf returns the number of a venue's items.
 func (t *Turns[T]) LenOf(venue string) int {
-	if line := t.byVenue[venue]; line != nil {
-		return line.count
+	if queue := t.byVenue[venue]; queue != nil {
+		return queue.count
 	}
 	return 0
 }
@@ -41,47 +41,47 @@ func (t *Turns[T]) LenOf(venue string) int {
 // Push adds an item.
 func (t *Turns[T]) Push(venue string, rank MailRank, item T) {
 	if t.byVenue == nil {
-		t.byVenue = make(map[string]*venueLine[T])
+		t.byVenue = make(map[string]*venueQueue[T])
 	}
-	line := t.byVenue[venue]
-	if line == nil {
-		line = &venueLine[T]{venue: venue}
-		t.byVenue[venue] = line
-		t.order = append(t.order, line)
+	queue := t.byVenue[venue]
+	if queue == nil {
+		queue = &venueQueue[T]{venue: venue}
+		t.byVenue[venue] = queue
+		t.order = append(t.order, queue)
 	}
-	line.byRank[rank] = append(line.byRank[rank], item)
-	line.count++
+	queue.byRank[rank] = append(queue.byRank[rank], item)
+	queue.count++
 	t.count++
 }
 
 // Pop removes the next item of the venue whose turn it is. It returns false if the queue is empty.
 func (t *Turns[T]) Pop() (item T, ok bool) {
 	for len(t.order) > 0 {
-		line := t.order[0]
+		queue := t.order[0]
 		t.order = t.order[1:]
-		if line.count > 0 {
-			t.order = append(t.order, line)
-			return t.PopOf(line.venue)
+		if queue.count > 0 {
+			t.order = append(t.order, queue)
+			return t.PopOf(queue.venue)
 		}
-		delete(t.byVenue, line.venue)
+		delete(t.byVenue, queue.venue)
 	}
 	return item, false
 }
 
 // PopOf removes a venue's next item, out of turn. It returns false if the venue has none.
 func (t *Turns[T]) PopOf(venue string) (item T, ok bool) {
-	line := t.byVenue[venue]
-	if line == nil {
+	queue := t.byVenue[venue]
+	if queue == nil {
 		return item, false
 	}
-	for rank, items := range line.byRank {
+	for rank, items := range queue.byRank {
 		if len(items) == 0 {
 			continue
 		}
 		item = items[0]
 		clear(items[:1])
-		line.byRank[rank] = items[1:]
-		line.count--
+		queue.byRank[rank] = items[1:]
+		queue.count--
 		t.count--
 		return item, true
 	}

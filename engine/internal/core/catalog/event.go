@@ -156,9 +156,9 @@ func (ref *Event) InChartOrder(packed []byte) []byte {
 		return packed
 	}
 	out := make([]byte, (x.Shown().Len()+3)/4)
-	for place := range uint32(x.Shown().Len()) {
-		n := x.Number(place)
-		out[place>>2] |= packed[n>>2] >> (2 * (n & 3)) & 3 << (2 * (place & 3))
+	for position := range uint32(x.Shown().Len()) {
+		n := x.Number(position)
+		out[position>>2] |= packed[n>>2] >> (2 * (n & 3)) & 3 << (2 * (position & 3))
 	}
 	return out
 }

@@ -162,9 +162,9 @@ func summarize(l *Listing, meta []byte, chart [32]byte) *Summary {
 }
 
 // sharedSubstring returns part as a slice of whole if that contains it, so that it needs no memory of its own.
-func sharedSubstring(whole, part string) string {
-	if at := strings.Index(whole, part); at >= 0 {
-		return whole[at : at+len(part)]
+func sharedSubstring(whole, piece string) string {
+	if at := strings.Index(whole, piece); at >= 0 {
+		return whole[at : at+len(piece)]
 	}
-	return part
+	return piece
 }

@@ -42,8 +42,8 @@ func (p *Package) matchSeats() *packageSeats {
 			distinct = append(distinct, i)
 		}
 	}
-	for place := range uint32(first.Shown().Len()) {
-		seat := first.Number(place)
+	for position := range uint32(first.Shown().Len()) {
+		seat := first.Number(position)
 		if category := first.Category(seat); slices.ContainsFunc(distinct, func(i int) bool {
 			x := p.Nights[i].Chart
 			there := seat

@@ -10,12 +10,12 @@ import (
 // Parse reads a number such as 12.5, scaled by 10^decimals. It returns false if the number is negative, has more decimals, or
 // exceeds 31 bits.
 func Parse(text string, decimals int) (int, bool) {
-	whole, part, _ := strings.Cut(text, ".")
-	part = strings.TrimRight(part, "0")
-	if whole == "" || len(part) > decimals {
+	whole, fraction, _ := strings.Cut(text, ".")
+	fraction = strings.TrimRight(fraction, "0")
+	if whole == "" || len(fraction) > decimals {
 		return 0, false
 	}
-	n, err := strconv.ParseUint(whole+part+strings.Repeat("0", decimals-len(part)), 10, 31)
+	n, err := strconv.ParseUint(whole+fraction+strings.Repeat("0", decimals-len(fraction)), 10, 31)
 	return int(n), err == nil
 }
 
@@ -38,17 +38,17 @@ func Append(to []byte, n int, unit uint64) []byte {
 }
 
 // Share returns (amount × part + half) / whole, without overflow. No operand is negative, and part is at most whole.
-func Share(amount, part, whole, half int64) int64 {
-	hi, lo := bits.Mul64(uint64(amount), uint64(part))
+func Share(amount, numerator, whole, half int64) int64 {
+	hi, lo := bits.Mul64(uint64(amount), uint64(numerator))
 	lo, carry := bits.Add64(lo, uint64(half), 0)
 	n, _ := bits.Div64(hi+carry, lo, uint64(whole))
 	return int64(n)
 }
 
 // Round returns amount × part / whole, rounded half away from zero to a multiple of step. 0 ≤ part ≤ whole.
-func Round(amount, part, whole, step int64) int64 {
+func Round(amount, numerator, whole, step int64) int64 {
 	if amount < 0 {
-		return -Round(-amount, part, whole, step)
+		return -Round(-amount, numerator, whole, step)
 	}
-	return Share(amount, part, whole*step, whole*step/2) * step
+	return Share(amount, numerator, whole*step, whole*step/2) * step
 }

@@ -45,23 +45,23 @@ func parse(text, timezone string) (time.Time, error) {
 	if at, err := time.Parse(time.RFC3339, text); err == nil {
 		return at.UTC(), nil
 	}
-	parts := localTime.FindStringSubmatch(strings.Join(strings.Fields(text), " "))
-	if parts == nil {
+	groups := localTime.FindStringSubmatch(strings.Join(strings.Fields(text), " "))
+	if groups == nil {
 		return time.Time{}, errNoTime
 	}
 	for _, layout := range []string{minutes, seconds} {
-		clock, err := time.Parse(layout, parts[1]+" "+parts[2])
+		clock, err := time.Parse(layout, groups[1]+" "+groups[2])
 		if err != nil {
 			continue
 		}
-		if strings.EqualFold(parts[3], "UTC") {
+		if strings.EqualFold(groups[3], "UTC") {
 			return clock, nil
 		}
 		zone, ok := load(timezone)
 		if !ok {
 			return clock, fmt.Errorf("is a local time, and %w", CheckZone(timezone))
 		}
-		return inZone(clock, zone, parts[3])
+		return inZone(clock, zone, groups[3])
 	}
 	return time.Time{}, errNoTime
 }

@@ -61,12 +61,12 @@ var systemZones = os.DirFS("/usr/share/zoneinfo")
 // which is no time zone on any other node.
 func isMiscased(dir fs.FS, name string) bool {
 	at := "."
-	for part := range strings.SplitSeq(name, "/") {
+	for segment := range strings.SplitSeq(name, "/") {
 		entries, _ := fs.ReadDir(dir, at) // without it, the zone came from elsewhere
-		if !slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() == part }) {
-			return slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return strings.EqualFold(e.Name(), part) })
+		if !slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() == segment }) {
+			return slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return strings.EqualFold(e.Name(), segment) })
 		}
-		at = path.Join(at, part)
+		at = path.Join(at, segment)
 	}
 	return false
 }

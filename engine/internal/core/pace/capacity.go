@@ -8,9 +8,9 @@ const (
 	retreat      = 0.95 // each further overload leaves at most this part of the target
 
 	// If the load before an overload was below steep times its first load, the average of that first window understates the capacity.
-	// The estimate is then at least peakPart of the overload's highest load.
-	steep    = 0.7
-	peakPart = 0.95
+	// The estimate is then at least peakFraction of the overload's highest load.
+	steep        = 0.7
+	peakFraction = 0.95
 
 	// The target creeps up to find capacity that was added. That causes overloads, which must be rare.
 	restWindows = 12    // healthy windows after a severe overload in which the target stays
@@ -79,7 +79,7 @@ func (c *capacityEstimate) endOverload() {
 
 	c.slowAt = max(o.before, o.first, o.last)
 	if o.before < o.first*steep {
-		c.slowAt = max(c.slowAt, o.peak*peakPart)
+		c.slowAt = max(c.slowAt, o.peak*peakFraction)
 	}
 	if o.worstShare < briefShare { // an alarm has ended it within a window, whose average load therefore says little
 		c.slowAt = max(c.slowAt, c.target)

@@ -101,15 +101,15 @@ func (r *Room) AdmissionOf(ticket uint32) (Admission, error) {
 	return a, err
 }
 
-// Pass returns the proof of admission that a claim carries into the log.
-func (r *Room) Pass(ticket uint32) waitroom.TicketRef {
+// TicketRef returns the proof of admission that a claim carries into the log.
+func (r *Room) TicketRef(ticket uint32) waitroom.TicketRef {
 	return waitroom.TicketRef{Room: r.No, Ticket: ticket}
 }
 
 // Enter starts a queue ticket's session, or checks that it continues. It returns the session's end
 // in unix ms. event must belong to the room.
 func (r *Room) Enter(ctx context.Context, ticket, event uint32) (until int64, err error) {
-	res, err := r.q.Replicas.Commit(ctx, r.Group, &waitroom.Enter{TicketRef: r.Pass(ticket), Event: event})
+	res, err := r.q.Replicas.Commit(ctx, r.Group, &waitroom.Enter{TicketRef: r.TicketRef(ticket), Event: event})
 	return res.Expires, AdmissionError(err)
 }
 
@@ -127,7 +127,7 @@ func AdmissionError(err error) error {
 // Visit is Enter for a shop that names its visitor's session, or an idle timeout in ms: see waitroom.Visit. It also returns the
 // latest end that the session can get. A call that would change nothing stays out of the log.
 func (r *Room) Visit(ctx context.Context, a *Admission, event uint32, session string, idle int64) (until, lastEnd int64, err error) {
-	cmd := &waitroom.Visit{TicketRef: r.Pass(a.Ticket), Event: event, Idle: idle}
+	cmd := &waitroom.Visit{TicketRef: r.TicketRef(a.Ticket), Event: event, Idle: idle}
 	if session != "" {
 		hash := r.derive("session " + session)
 		cmd.Session = binary.LittleEndian.Uint64(hash[:]) | 1 // 0 would mean none

@@ -27,10 +27,10 @@ func DrawChunk(room *waitroom.Room, chunk int) []byte {
 	if chunk < 0 || chunk > math.MaxUint32/progress.ChunkTickets {
 		return nil
 	}
-	places := room.DrawnOrdinals(uint32(chunk)*progress.ChunkTickets, make([]uint32, progress.ChunkTickets))
-	data := make([]byte, 4*len(places))
-	for i, place := range places {
-		binary.BigEndian.PutUint32(data[4*i:], place)
+	positions := room.DrawnOrdinals(uint32(chunk)*progress.ChunkTickets, make([]uint32, progress.ChunkTickets))
+	data := make([]byte, 4*len(positions))
+	for i, position := range positions {
+		binary.BigEndian.PutUint32(data[4*i:], position)
 	}
 	return data
 }

@@ -92,11 +92,11 @@ func (r *Room) checkCapacity(ctx context.Context, list []waitroom.Invitation) er
 	}
 	existing := 0
 	added := 0
-	for part := range slices.Chunk(list, waitroom.MaxInvite) { // the group's lock is released between parts
+	for chunk := range slices.Chunk(list, waitroom.MaxInvite) { // the group's lock is released between parts
 		if err := r.View(func(room *waitroom.Room, now int64) {
 			existing = int(room.Info(now).Invitations)
-			for i := range part {
-				if _, known := room.Invitation(part[i].Code); !known {
+			for i := range chunk {
+				if _, known := room.Invitation(chunk[i].Code); !known {
 					added++
 				}
 			}
@@ -128,31 +128,31 @@ func (r *Room) CheckInvitation(ctx context.Context, code, holder string) error {
 	})
 }
 
-// JoinGuests sends guests in as many commands as are needed. The result is in their order.
-func (r *Room) JoinGuests(ctx context.Context, guests []waitroom.Invitee) ([]waitroom.Joined, error) {
-	all := make([]waitroom.Joined, 0, len(guests))
-	for len(guests) > 0 {
+// JoinInvitees sends guests in as many commands as are needed. The result is in their order.
+func (r *Room) JoinInvitees(ctx context.Context, invitees []waitroom.Invitee) ([]waitroom.Joined, error) {
+	all := make([]waitroom.Joined, 0, len(invitees))
+	for len(invitees) > 0 {
 		n := 0
 		size := 0
 		requests := false
 		wide := false
 		marked := false
-		for n < min(len(guests), waitroom.MaxInvitees) {
-			size += waitroom.JoinBytes(&guests[n]) + waitroom.MaxOptionalBytes
+		for n < min(len(invitees), waitroom.MaxInvitees) {
+			size += waitroom.JoinBytes(&invitees[n]) + waitroom.MaxOptionalBytes
 			if size > waitroom.MaxJoinBytes {
 				break
 			}
-			requests = requests || guests[n].Request.Quantity() > 0
-			wide = wide || guests[n].Wanted.High != 0
-			marked = marked || guests[n].Mark != 0
+			requests = requests || invitees[n].Request.Quantity() > 0
+			wide = wide || invitees[n].Wanted.High != 0
+			marked = marked || invitees[n].Mark != 0
 			n++
 		}
-		joined, err := r.proposeJoin(ctx, &waitroom.JoinInvited{Room: r.No, Invitees: guests[:n:n], Requests: requests, Wide: wide, Marked: marked}, n)
+		joined, err := r.proposeJoin(ctx, &waitroom.JoinInvited{Room: r.No, Invitees: invitees[:n:n], Requests: requests, Wide: wide, Marked: marked}, n)
 		if err != nil {
 			return nil, err
 		}
 		all = append(all, joined...)
-		guests = guests[n:]
+		invitees = invitees[n:]
 	}
 	return all, nil
 }

@@ -28,12 +28,12 @@ var errJoinResult = fmt.Errorf("%w: the result of a batch of joins has the wrong
 
 // joiner is one join that waits for its result.
 type joiner struct {
-	guest waitroom.Invitee
-	key   apikey.ID // the caller's
-	got   waitroom.Joined
-	err   error
-	state joinState // guarded by joinQueue.mu
-	done  chan struct{}
+	invitee waitroom.Invitee
+	key     apikey.ID // the caller's
+	got     waitroom.Joined
+	err     error
+	state   joinState // guarded by joinQueue.mu
+	done    chan struct{}
 }
 
 type joinState uint8
@@ -105,9 +105,9 @@ func (q *joinQueue) giveUp(j *joiner, cause error) (waitroom.Joined, error) {
 
 // Join gives a guest a place, or returns the place that it already has. The guest's code matters only in an invitation-only room.
 // Joins of many callers share a command.
-func (r *Room) Join(ctx context.Context, guest waitroom.Invitee) (waitroom.Joined, error) {
+func (r *Room) Join(ctx context.Context, invitee waitroom.Invitee) (waitroom.Joined, error) {
 	j := joiners.Get().(*joiner)
-	j.guest = guest
+	j.invitee = invitee
 	j.got = waitroom.Joined{}
 	j.err = nil
 	j.state = joinWaits
@@ -140,12 +140,12 @@ type Joins struct {
 func (r *Room) NewJoins(n int) *Joins { return &Joins{r, make([]joiner, 0, n)} }
 
 // Add adds the join of the caller in ctx.
-func (b *Joins) Add(ctx context.Context, guest waitroom.Invitee) {
-	b.all = append(b.all, joiner{guest: guest, key: b.room.q.Replicas.APIKey(ctx)})
+func (b *Joins) Add(ctx context.Context, invitee waitroom.Invitee) {
+	b.all = append(b.all, joiner{invitee: invitee, key: b.room.q.Replicas.APIKey(ctx)})
 }
 
-// Guest returns what was added as join i.
-func (b *Joins) Guest(i int) *waitroom.Invitee { return &b.all[i].guest }
+// Invitee returns what was added as join i.
+func (b *Joins) Invitee(i int) *waitroom.Invitee { return &b.all[i].invitee }
 
 // Send waits for all joins, and then calls each with what Room.Join would return, in the order of Add.
 func (b *Joins) Send(ctx context.Context, each func(i int, got waitroom.Joined, err error)) {
@@ -213,15 +213,15 @@ func (r *Room) sendWaiting() {
 func (r *Room) sendBatch(batch []*joiner) ([]waitroom.Joined, error) {
 	ctx := replicas.WithAPIKey(r.q.ctx, batch[0].key)
 	if r.Invited {
-		guests := make([]waitroom.Invitee, len(batch))
+		invitees := make([]waitroom.Invitee, len(batch))
 		for i, j := range batch {
-			guests[i] = j.guest
+			invitees[i] = j.invitee
 		}
-		return r.JoinGuests(ctx, guests)
+		return r.JoinInvitees(ctx, invitees)
 	}
 	entrants := make([]waitroom.Entrant, len(batch))
 	for i, j := range batch {
-		entrants[i] = j.guest.Entrant
+		entrants[i] = j.invitee.Entrant
 	}
 	return r.JoinAll(ctx, entrants)
 }

@@ -17,10 +17,10 @@ import (
 // is one of the room's events, and a lane is the line of one tier; lane 0 is the general one.
 
 const (
-	// placesPerSecond is the target rate at which buyers fetch their places after the draw: see Document.SpreadSeconds.
-	placesPerSecond = 5000
-	maxPollSeconds  = 30
-	minNear         = 100 // positions
+	// positionsPerSecond is the target rate at which buyers fetch their places after the draw: see Document.SpreadSeconds.
+	positionsPerSecond = 5000
+	maxPollSeconds     = 30
+	minNear            = 100 // positions
 )
 
 // PhaseNames are the names of a room's phases in the API.
@@ -113,10 +113,12 @@ func (r Report) next(room *waitroom.Room, now int64, ids map[uint32]string) Repo
 		d.Lanes = append(d.Lanes, l)
 	}
 	if len(info.Events) > len(listed) { // holders who were admitted for an unpublished event cannot see that in the document
-		room.EachUnusedAdmission(func(lane uint8, place uint32, n waitroom.Nights) {
-			shows := func(i int) bool { return (n.Set() == 0 || n.Set()>>i&1 == 1) && place < outline.Lanes[lane].Fronts[i] }
+		room.EachUnusedAdmission(func(lane uint8, position uint32, n waitroom.Nights) {
+			shows := func(i int) bool {
+				return (n.Set() == 0 || n.Set()>>i&1 == 1) && position < outline.Lanes[lane].Fronts[i]
+			}
 			if l := &d.Lanes[lane]; !slices.ContainsFunc(listed, shows) {
-				l.CheckUpTo = max(l.CheckUpTo, int(place))
+				l.CheckUpTo = max(l.CheckUpTo, int(position))
 			}
 		})
 	}
@@ -137,7 +139,7 @@ func newDocument(info *waitroom.RoomInfo, now int64) *progress.Document {
 		Message:         info.Message,
 		FirstUseSeconds: firstUse,
 		PollSeconds:     max(min(firstUse/4, maxPollSeconds), 1),
-		SpreadSeconds:   max(min(int(info.InLobby+info.Waiting)/placesPerSecond, firstUse/2), 1),
+		SpreadSeconds:   max(min(int(info.InLobby+info.Waiting)/positionsPerSecond, firstUse/2), 1),
 		Near:            max(min(int(info.Pace), f.Free+rate), minNear),
 	}
 	d.HeldByGuarantee = info.HeldByGuarantee

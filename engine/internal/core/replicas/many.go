@@ -104,9 +104,9 @@ const committedAtOnce = 128
 
 // CommitMany is Commit for a list of commands, which share log entries. It returns how many were accepted; a rejection is no error.
 func (s *Set) CommitMany(ctx context.Context, group int, commands []command.Command) (accepted int, _ error) {
-	for part := range slices.Chunk(commands, committedAtOnce) {
-		requests := make([]*propose.Request, len(part))
-		for i, c := range part {
+	for chunk := range slices.Chunk(commands, committedAtOnce) {
+		requests := make([]*propose.Request, len(chunk))
+		for i, c := range chunk {
 			requests[i] = propose.NewRequest()
 			requests[i].Cmd = c
 		}

@@ -111,8 +111,8 @@ func (d *channelEditor) seatsOfSections(name string, sections []string) (invento
 			return nil, input.Invalid(field, "section %q is also listed for channel %s", section, other)
 		}
 		d.sections[section] = name
-		for place := from; place < to; place++ {
-			seats = append(seats, d.chart.Number(place))
+		for position := from; position < to; position++ {
+			seats = append(seats, d.chart.Number(position))
 		}
 	}
 	slices.Sort(seats)

@@ -92,9 +92,9 @@ func (w *room) checkTiers() error {
 func parseRatio(s string) (general, lane uint16, ok bool) {
 	a, b, ok := strings.Cut(s, ":")
 	var n [2]uint16
-	for i, part := range []string{a, b} {
-		v, err := strconv.Atoi(part)
-		if !ok || err != nil || v < 1 || v > waitroom.MaxRatio || part != strconv.Itoa(v) {
+	for i, text := range []string{a, b} {
+		v, err := strconv.Atoi(text)
+		if !ok || err != nil || v < 1 || v > waitroom.MaxRatio || text != strconv.Itoa(v) {
 			return 0, 0, false
 		}
 		n[i] = uint16(v)

@@ -216,19 +216,19 @@ func (s *Server) call(r *http.Request) (c Call, ok bool) {
 		return Call{}, false
 	}
 	c.Key = r.Header.Get("Idempotency-Key")
-	parts := strings.Split(path, "/")
+	segments := strings.Split(path, "/")
 	switch {
 	case r.Method == http.MethodPost && path == "payment_intents":
 		c.Op = Create
 		c.Charge = r.PostForm.Get("metadata[usher_charge]")
 	case r.Method == http.MethodGet && path == "payment_intents/search":
 		c.Op = SearchIntents
-	case r.Method == http.MethodGet && len(parts) == 2 && parts[0] == "payment_intents":
+	case r.Method == http.MethodGet && len(segments) == 2 && segments[0] == "payment_intents":
 		c.Op = Retrieve
-		c.Intent = parts[1]
-	case r.Method == http.MethodPost && len(parts) == 3 && parts[0] == "payment_intents":
-		c.Op = Op(parts[2])
-		c.Intent = parts[1]
+		c.Intent = segments[1]
+	case r.Method == http.MethodPost && len(segments) == 3 && segments[0] == "payment_intents":
+		c.Op = Op(segments[2])
+		c.Intent = segments[1]
 		if c.Op != Confirm && c.Op != Capture && c.Op != Cancel {
 			return Call{}, false
 		}
@@ -238,7 +238,7 @@ func (s *Server) call(r *http.Request) (c Call, ok bool) {
 	case r.Method == http.MethodGet && path == "refunds":
 		c.Op = ListRefunds
 		c.Intent = r.Form.Get("payment_intent")
-	case r.Method == http.MethodPost && len(parts) == 2 && parts[0] == "refunds":
+	case r.Method == http.MethodPost && len(segments) == 2 && segments[0] == "refunds":
 		c.Op = UpdateRefund
 	case r.Method == http.MethodGet && path == "payment_intents":
 		c.Op = ListIntents

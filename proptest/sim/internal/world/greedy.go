@@ -77,10 +77,10 @@ func claimGreedily(name string, token guest.Token, eventID string) int {
 
 // joinGreedily returns 1 if the guest is in the lobby, and 0 if the guest is deferred.
 func joinGreedily(name string, token guest.Token, eventID string) int {
-	place, _ := mustCall(name+" joins", fromGreedyAddress(token, func(ctx context.Context, e *engine.Engine) (engine.Place, error) {
+	position, _ := mustCall(name+" joins", fromGreedyAddress(token, func(ctx context.Context, e *engine.Engine) (engine.Place, error) {
 		return e.Join(ctx, engine.JoinRequest{EventID: eventID, HolderID: token.HolderID})
 	}))
-	if place.Reason == engine.ReasonNetworkLimit {
+	if position.Reason == engine.ReasonNetworkLimit {
 		return 0
 	}
 	return 1

@@ -84,15 +84,17 @@ func (c *cellar) sellAtCounter() {
 // visit waits until the end of the sale at most, since the cellar may sell out.
 func (c *cellar) visit(holder string) {
 	time.Sleep(rand.N(script.Length / 2))
-	place := awaitTurn(holder, c.id, saleEnd)
-	if place.State == engine.QueueAdmitted {
-		c.usePromise(holder, place)
+	position := awaitTurn(holder, c.id, saleEnd)
+	if position.State == engine.QueueAdmitted {
+		c.usePromise(holder, position)
 	}
-	mustCall(holder+" leaves", func(ctx context.Context, e *engine.Engine) (any, error) { return nil, e.LeaveQueue(ctx, place.Ticket) })
+	mustCall(holder+" leaves", func(ctx context.Context, e *engine.Engine) (any, error) {
+		return nil, e.LeaveQueue(ctx, position.Ticket)
+	})
 }
 
-func (c *cellar) usePromise(holder string, place engine.Place) {
-	promise := *place.Guaranteed
+func (c *cellar) usePromise(holder string, position engine.Place) {
+	promise := *position.Guaranteed
 	if promise < 1 || promise > cellarLimit || c.kept+c.promised+promise > cellarSeats {
 		fail("guarantee", "%s is promised %d of %d seats, while %d are kept and %d promised to others", holder, promise, cellarSeats, c.kept, c.promised)
 	}
@@ -104,7 +106,7 @@ func (c *cellar) usePromise(holder string, place engine.Place) {
 	var holds []string
 	for i := range promise {
 		time.Sleep(rand.N(time.Second))
-		h, s, err := c.claimSeat(engine.HoldRequest{HolderID: holder, IdempotencyKey: fmt.Sprint(holder, "-", i), AdmissionToken: place.AdmissionToken})
+		h, s, err := c.claimSeat(engine.HoldRequest{HolderID: holder, IdempotencyKey: fmt.Sprint(holder, "-", i), AdmissionToken: position.AdmissionToken})
 		if err != nil {
 			fail("guarantee", "%s was promised %d seats, and is refused after %d: %v", holder, promise, i, err)
 		}

@@ -29,8 +29,8 @@ const (
 // asker is a buyer who waits with a request.
 type asker struct {
 	*buyer
-	member bool
-	place  engine.Place // the latest
+	member   bool
+	position engine.Place // the latest
 	// wanted is the request that was acknowledged last. It is nil if a delayed attempt may have replaced it.
 	wanted *engine.SeatRequest
 }
@@ -86,21 +86,21 @@ func (a *asker) visit() {
 		a.resolve = a.leaveAllLines
 	}
 	elections := kernel.Counters[plan.Elections]
-	for (a.place.State == engine.QueueLobby || a.place.State == engine.QueueWaiting) && !a.place.NothingLeft {
+	for (a.position.State == engine.QueueLobby || a.position.State == engine.QueueWaiting) && !a.position.NothingLeft {
 		a.poll()
 		if kernel.OneIn(8) {
 			a.changeRequest()
 		}
 	}
-	if a.wanted != nil && !reflect.DeepEqual(a.place.Request, a.wanted) {
-		fail("requests", "%s has asked for %+v, but the place has %+v", a.holder, a.wanted, a.place.Request)
+	if a.wanted != nil && !reflect.DeepEqual(a.position.Request, a.wanted) {
+		fail("requests", "%s has asked for %+v, but the place has %+v", a.holder, a.wanted, a.position.Request)
 	}
-	if a.place.HoldID != "" {
+	if a.position.HoldID != "" {
 		if kernel.Counters[plan.Elections] > elections {
 			count("offer after a failover")
 		}
 		a.useOffer(joined)
-	} else if a.place.State == engine.QueueAdmitted {
+	} else if a.position.State == engine.QueueAdmitted {
 		a.checkMiss()
 	}
 	a.leave()
@@ -114,7 +114,7 @@ func (a *asker) join() (s span) {
 	if script.Ballot {
 		r.Email = a.email()
 	}
-	a.place, s = mustCall(a.holder+" asks", func(ctx context.Context, e *engine.Engine) (engine.Place, error) { return e.Join(ctx, r) })
+	a.position, s = mustCall(a.holder+" asks", func(ctx context.Context, e *engine.Engine) (engine.Place, error) { return e.Join(ctx, r) })
 	if !s.unsure {
 		a.wanted = r.Request
 	}
@@ -123,39 +123,39 @@ func (a *asker) join() (s span) {
 
 func (a *asker) poll() {
 	time.Sleep(kernel.Between(time.Second/4, time.Second))
-	a.place = read(a.holder+" polls", func(ctx context.Context, e *engine.Engine) (engine.Place, error) {
-		return e.QueuePlace(ctx, a.place.Ticket)
+	a.position = read(a.holder+" polls", func(ctx context.Context, e *engine.Engine) (engine.Place, error) {
+		return e.QueuePlace(ctx, a.position.Ticket)
 	})
 }
 
 func (a *asker) changeRequest() {
-	c := engine.RequestChange{Ticket: a.place.Ticket, Request: randomRequest()}
+	c := engine.RequestChange{Ticket: a.position.Ticket, Request: randomRequest()}
 	p, s, err := call(a.holder+" changes the request", func(ctx context.Context, e *engine.Engine) (engine.Place, error) { return e.SetRequest(ctx, c) })
 	expect(a.holder+"'s new request", err, engine.ErrNotWaiting)
 	if s.unsure {
 		a.wanted = nil
 	} else if err == nil && a.wanted != nil {
 		count("request changed")
-		a.place = p
+		a.position = p
 		a.wanted = c.Request
 	}
 }
 
 func (a *asker) leave() {
 	mustCall(a.holder+" leaves", func(ctx context.Context, e *engine.Engine) (any, error) {
-		return nil, e.LeaveQueue(ctx, a.place.Ticket)
+		return nil, e.LeaveQueue(ctx, a.position.Ticket)
 	})
 }
 
 // inClubLine reports whether the asker waits in the line of the presale. A member who comes after the presale joins the general
 // line if the club has no free seats.
-func (a *asker) inClubLine() bool { return a.place.Channel != "" }
+func (a *asker) inClubLine() bool { return a.position.Channel != "" }
 
 // checkLine checks the line that a join has chosen.
 func (a *asker) checkLine() {
-	afterPresale := !a.place.ServerTime.Before(onsaleAt)
+	afterPresale := !a.position.ServerTime.Before(onsaleAt)
 	if a.inClubLine() != a.member && !(a.member && afterPresale) {
-		fail("requests", "%s (member: %t) is in the line %q at %v of the presale", a.holder, a.member, a.place.Channel, a.place.ServerTime.Sub(presaleAt))
+		fail("requests", "%s (member: %t) is in the line %q at %v of the presale", a.holder, a.member, a.position.Channel, a.position.ServerTime.Sub(presaleAt))
 	}
 }
 
@@ -188,7 +188,7 @@ func (a *asker) awaitMail() {
 
 // accepts reports whether a category fits the request.
 func (a *asker) accepts(category string) bool {
-	return slices.Contains(a.place.Request.Categories, category) && (category == "seated" || a.place.Request.MaxPrice == nil)
+	return slices.Contains(a.position.Request.Categories, category) && (category == "seated" || a.position.Request.MaxPrice == nil)
 }
 
 // checkMiss checks why nothing was held. The category "seated" never sells out.
@@ -198,19 +198,19 @@ func (a *asker) checkMiss() {
 	if !a.accepts("seated") && !a.accepts("premium") {
 		want = engine.NoHoldPrice
 	}
-	if a.place.NoHold != want || !a.inClubLine() && a.accepts("seated") {
-		fail("requests", "%s has asked for %+v, and got nothing because of %q", a.holder, a.place.Request, a.place.NoHold)
+	if a.position.NoHold != want || !a.inClubLine() && a.accepts("seated") {
+		fail("requests", "%s has asked for %+v, and got nothing because of %q", a.holder, a.position.Request, a.position.NoHold)
 	}
 }
 
 // checkOffer checks the hold against the request, the presale, and the order of the line.
 func (a *asker) checkOffer() {
-	admitted := a.place.ExpiresAt.Add(-offerTime) // by the log's clock
+	admitted := a.position.ExpiresAt.Add(-offerTime) // by the log's clock
 	early := admitted.Before(onsaleAt)
 	if early {
 		count("offer in a presale")
 	}
-	fits := len(a.hold.SeatIDs) == a.place.Request.Quantity
+	fits := len(a.hold.SeatIDs) == a.position.Request.Quantity
 	allowed := !admitted.Before(presaleAt) && (a.member || !early)
 	for i, id := range a.hold.SeatIDs {
 		no := seatNumber(id)
@@ -218,18 +218,18 @@ func (a *asker) checkOffer() {
 		allowed = allowed && (a.inClubLine() == (no >= firstClubSeat) || early && presaleOfAllSeats)
 	}
 	if !fits || !allowed {
-		fail("requests", "%s (member: %t) has asked for %+v, and got %v at %v of the presale", a.holder, a.member, a.place.Request, a.hold.SeatIDs, admitted.Sub(presaleAt))
+		fail("requests", "%s (member: %t) has asked for %+v, and got %v at %v of the presale", a.holder, a.member, a.position.Request, a.hold.SeatIDs, admitted.Sub(presaleAt))
 	}
 	for _, b := range askers {
-		if b.inClubLine() == a.inClubLine() && b.hold.HoldID != "" && (b.place.Drawn < a.place.Drawn) != (b.hold.FencingToken < a.hold.FencingToken) {
-			fail("requests", "%s at place %d and %s at place %d were served out of order", a.holder, a.place.Drawn, b.holder, b.place.Drawn)
+		if b.inClubLine() == a.inClubLine() && b.hold.HoldID != "" && (b.position.Drawn < a.position.Drawn) != (b.hold.FencingToken < a.hold.FencingToken) {
+			fail("requests", "%s at place %d and %s at place %d were served out of order", a.holder, a.position.Drawn, b.holder, b.position.Drawn)
 		}
 	}
 }
 
 // useOffer accepts the hold, or leaves, or waits until the admission has expired.
 func (a *asker) useOffer(joined span) {
-	a.hold = a.readHold(a.place.HoldID)
+	a.hold = a.readHold(a.position.HoldID)
 	a.got(a.hold, joined.start, kernel.Now())
 	a.checkOffer()
 	if script.Ballot && script.Mail && !joined.unsure && kernel.OneIn(3) {
@@ -240,7 +240,7 @@ func (a *asker) useOffer(joined span) {
 	case kernel.OneIn(5):
 		a.leave()
 	case !script.Ballot && kernel.OneIn(5) || !a.accept():
-		for a.place.State == engine.QueueAdmitted {
+		for a.position.State == engine.QueueAdmitted {
 			a.poll()
 		}
 		count("offer expired")
@@ -271,7 +271,7 @@ func (a *asker) accept() bool {
 		return false
 	}
 	expect(a.holder+"'s acceptance", err)
-	if h.HolderID != a.holder || h.ExpiresAt.Sub(*a.place.ExpiresAt) < time.Hour-offerTime {
+	if h.HolderID != a.holder || h.ExpiresAt.Sub(*a.position.ExpiresAt) < time.Hour-offerTime {
 		fail("requests", "%s has accepted an offer, which %s now holds until %v", a.holder, h.HolderID, h.ExpiresAt)
 	}
 	return true

@@ -27,7 +27,7 @@ const (
 // fan is a buyer who goes through the waiting room.
 type fan struct {
 	*buyer
-	place engine.Place // the latest
+	position engine.Place // the latest
 }
 
 var (
@@ -63,8 +63,8 @@ func runFans() {
 func (f *fan) visit() {
 	time.Sleep(rand.N(lobbyTime * 3 / 2))
 	f.join()
-	for f.place.State != engine.QueueAdmitted {
-		if f.place.State == engine.QueueExpired && timeMayJump() {
+	for f.position.State != engine.QueueAdmitted {
+		if f.position.State == engine.QueueExpired && timeMayJump() {
 			return
 		}
 		time.Sleep(kernel.Between(time.Second/2, 2*time.Second))
@@ -75,20 +75,20 @@ func (f *fan) visit() {
 		}
 	}
 	count("admission")
-	lastAdmitted = max(lastAdmitted, f.place.Drawn)
+	lastAdmitted = max(lastAdmitted, f.position.Drawn)
 	inside++
 	if inside > maxActive && !timeMayJump() {
 		fail("waiting room", "%s is admitted while %d others are inside", f.holder, maxActive)
 	}
 	r := randomClaim(roomEvent, false)
-	r.AdmissionToken = f.place.AdmissionToken
+	r.AdmissionToken = f.position.AdmissionToken
 	held := f.claim(r)
 	inside--
 	if held { // a booking ends the admission
 		f.proceed()
 	}
 	mustCall(f.holder+" leaves", func(ctx context.Context, e *engine.Engine) (any, error) {
-		return nil, e.LeaveQueue(ctx, f.place.Ticket)
+		return nil, e.LeaveQueue(ctx, f.position.Ticket)
 	})
 }
 
@@ -114,9 +114,9 @@ func (f *fan) poll() {
 	admitted := lastAdmitted
 	p := read(f.holder+" polls", func(ctx context.Context, e *engine.Engine) (p engine.Place, err error) {
 		if !f.usesBatches() {
-			return e.QueuePlace(ctx, f.place.Ticket)
+			return e.QueuePlace(ctx, f.position.Ticket)
 		}
-		e.QueuePlaces(ctx, []string{f.place.Ticket}, func(_ int, got engine.Place, failed error) {
+		e.QueuePlaces(ctx, []string{f.position.Ticket}, func(_ int, got engine.Place, failed error) {
 			p = got
 			err = failed
 		})
@@ -131,15 +131,15 @@ func (f *fan) poll() {
 // update stores the fan's place. It checks that the ticket and the drawn place have not changed, and that no other fan has that
 // place.
 func (f *fan) update(p engine.Place) {
-	if old := f.place; old.Ticket != "" && old.Ticket != p.Ticket || old.Drawn != 0 && p.Drawn != old.Drawn {
+	if old := f.position; old.Ticket != "" && old.Ticket != p.Ticket || old.Drawn != 0 && p.Drawn != old.Drawn {
 		fail("waiting room", "%s had ticket %s at place %d, and now has %s at %d", f.holder, old.Ticket, old.Drawn, p.Ticket, p.Drawn)
 	}
 	for _, other := range fans {
-		if other != f && p.Drawn != 0 && other.place.Drawn == p.Drawn {
+		if other != f && p.Drawn != 0 && other.position.Drawn == p.Drawn {
 			fail("waiting room", "%s and %s both have place %d", f.holder, other.holder, p.Drawn)
 		}
 	}
-	f.place = p
+	f.position = p
 	lobbyUsed = lobbyUsed || p.State == engine.QueueLobby
 }
 
@@ -170,8 +170,8 @@ func checkDraw() {
 		drawn[row[0]] = int(entrants[i].Ordinal)
 	}
 	for _, f := range fans {
-		if want, ok := drawn[f.place.Entrant]; ok && want != f.place.Drawn || !ok && f.place.Drawn <= len(list) {
-			fail("waiting room", "%s has place %d, but the draw of %d entrants gives %d", f.holder, f.place.Drawn, len(list), want)
+		if want, ok := drawn[f.position.Entrant]; ok && want != f.position.Drawn || !ok && f.position.Drawn <= len(list) {
+			fail("waiting room", "%s has place %d, but the draw of %d entrants gives %d", f.holder, f.position.Drawn, len(list), want)
 		}
 	}
 	checkDrawChunk(drawn)
@@ -193,8 +193,8 @@ func checkDrawChunk(drawn map[string]int) {
 		return e.DrawChunk(ctx, roomEvent.id, doc.DrawID, 0)
 	})
 	for _, f := range fans {
-		n, _ := progress.TicketNumber(f.place.Ticket)
-		if got, want := progress.DrawnPlace(chunk, n), drawn[f.place.Entrant]; got != want {
+		n, _ := progress.TicketNumber(f.position.Ticket)
+		if got, want := progress.DrawnPlace(chunk, n), drawn[f.position.Entrant]; got != want {
 			fail("waiting room", "%s has drawn place %d, but the chunk has %d", f.holder, want, got)
 		}
 	}

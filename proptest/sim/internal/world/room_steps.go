@@ -58,27 +58,27 @@ func readEvent(id string) engine.Event {
 
 // awaitTurn joins a queue, and returns the holder's place when it no longer waits, or at the deadline.
 func awaitTurn(holder, eventID string, deadline time.Duration) engine.Place {
-	place, _ := mustCall(holder+" joins", func(ctx context.Context, e *engine.Engine) (engine.Place, error) {
+	position, _ := mustCall(holder+" joins", func(ctx context.Context, e *engine.Engine) (engine.Place, error) {
 		return e.Join(ctx, engine.JoinRequest{EventID: eventID, HolderID: holder})
 	})
-	ticket := place.Ticket
-	for place.State == engine.QueueWaiting && kernel.Now() < deadline {
-		if place.Reason == engine.ReasonGuarantee {
+	ticket := position.Ticket
+	for position.State == engine.QueueWaiting && kernel.Now() < deadline {
+		if position.Reason == engine.ReasonGuarantee {
 			count("line held by a guarantee")
 		}
 		time.Sleep(kernel.Between(time.Second/2, time.Second))
-		place = read(holder+" polls", func(ctx context.Context, e *engine.Engine) (engine.Place, error) { return e.QueuePlace(ctx, ticket) })
+		position = read(holder+" polls", func(ctx context.Context, e *engine.Engine) (engine.Place, error) { return e.QueuePlace(ctx, ticket) })
 	}
-	return place
+	return position
 }
 
 // admit returns an admission token of an event's wideRoom.
 func admit(holder string, ev *event) string {
-	place := awaitTurn(holder, ev.id, never)
-	if place.State != engine.QueueAdmitted {
-		fail("waiting room", "%s has joined the queue of %s, and is %s: %s", holder, ev.id, place.State, place.Reason)
+	position := awaitTurn(holder, ev.id, never)
+	if position.State != engine.QueueAdmitted {
+		fail("waiting room", "%s has joined the queue of %s, and is %s: %s", holder, ev.id, position.State, position.Reason)
 	}
-	return place.AdmissionToken
+	return position.AdmissionToken
 }
 
 func claimOfPair(ev *event, firstSeat int) engine.HoldRequest {

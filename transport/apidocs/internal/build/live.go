@@ -60,7 +60,7 @@ func (b *book) livePage(live *yaml.Node) (string, error) {
 	}
 	first := true
 	for _, s := range d.Components.Schemas {
-		if _, elsewhere := b.places[s.Name]; elsewhere || len(s.Value.Properties) == 0 {
+		if _, elsewhere := b.schemaURLs[s.Name]; elsewhere || len(s.Value.Properties) == 0 {
 			continue
 		}
 		if first {
@@ -120,7 +120,7 @@ type liveLinker struct {
 }
 
 func (l liveLinker) link(name string) string {
-	if s, own := l.schemas.Get(name); own && l.places[name] == "" {
+	if s, own := l.schemas.Get(name); own && l.schemaURLs[name] == "" {
 		if len(s.Properties) == 0 {
 			return s.words(l)
 		}
@@ -130,7 +130,7 @@ func (l liveLinker) link(name string) string {
 }
 
 func (l liveLinker) about(name string) string {
-	if s, own := l.schemas.Get(name); own && l.places[name] == "" {
+	if s, own := l.schemas.Get(name); own && l.schemaURLs[name] == "" {
 		return s.Description
 	}
 	return l.book.about(name)

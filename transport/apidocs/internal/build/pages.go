@@ -17,10 +17,10 @@ const generatedHeader = "<!-- Generated from transport/apidocs/source by `.ci/ru
 
 // book writes the pages of docs/api.
 type book struct {
-	api    document
-	errors Map[problem]
-	places map[string]string // the URL of each schema's section, keyed by schema name
-	errs   []error
+	api        document
+	errors     Map[problem]
+	schemaURLs map[string]string // the URL of each schema's section, keyed by schema name
+	errs       []error
 }
 
 // document is the part of a description that the pages show.
@@ -86,7 +86,7 @@ type response struct {
 }
 
 func (out *Output) writePages(api, live *yaml.Node, pages []source, errors Map[problem]) error {
-	b := &book{errors: errors, places: map[string]string{}}
+	b := &book{errors: errors, schemaURLs: map[string]string{}}
 	if err := api.Decode(&b.api); err != nil {
 		return err
 	}
@@ -99,7 +99,7 @@ func (out *Output) writePages(api, live *yaml.Node, pages []source, errors Map[p
 			return fmt.Errorf("%s.yaml needs one tag", page.name)
 		}
 		for _, s := range own[i].Components.Schemas {
-			b.places[s.Name] = "/docs/api/" + page.name + "#" + site.Anchor(s.Name)
+			b.schemaURLs[s.Name] = "/docs/api/" + page.name + "#" + site.Anchor(s.Name)
 		}
 	}
 	var index strings.Builder
@@ -177,7 +177,7 @@ func (b *book) page(d *document) string {
 	})
 	first := true
 	for _, s := range d.Components.Schemas {
-		if bodies[s.Name] && !strings.Contains(out.String(), "]("+b.places[s.Name]+")") { // unless another object links to it
+		if bodies[s.Name] && !strings.Contains(out.String(), "]("+b.schemaURLs[s.Name]+")") { // unless another object links to it
 			continue
 		}
 		if first {
@@ -234,11 +234,11 @@ func (b *book) call(out *strings.Builder, method, address string, op *operation,
 }
 
 func (b *book) parameters(out *strings.Builder, op *operation) {
-	places := map[string]string{"header": "header", "query": "query parameter"}
+	locations := map[string]string{"header": "header", "query": "query parameter"}
 	first := true
 	for _, p := range op.Parameters {
 		p = b.parameter(p)
-		if places[p.In] == "" {
+		if locations[p.In] == "" {
 			continue // path parameters need no explanation
 		}
 		if first {
@@ -249,7 +249,7 @@ func (b *book) parameters(out *strings.Builder, op *operation) {
 		if p.Required {
 			mark = ""
 		}
-		fmt.Fprintf(out, "| %s `%s%s` | %s | %s |\n", places[p.In], p.Name, mark, p.Schema.words(b), inLine(p.Description))
+		fmt.Fprintf(out, "| %s `%s%s` | %s | %s |\n", locations[p.In], p.Name, mark, p.Schema.words(b), inLine(p.Description))
 	}
 }
 
@@ -362,18 +362,18 @@ func (b *book) errorsPage() string {
 }
 
 func (b *book) about(name string) string {
-	if b.places[name] != "" {
+	if b.schemaURLs[name] != "" {
 		return ""
 	}
 	return b.schema(name).Description
 }
 
 func (b *book) link(name string) string {
-	place, ok := b.places[name]
+	location, ok := b.schemaURLs[name]
 	if !ok {
 		return b.schema(name).words(b) // the small shared schemas in openapi.yaml are described inline
 	}
-	return fmt.Sprintf("[%s](%s)", name, place)
+	return fmt.Sprintf("[%s](%s)", name, location)
 }
 
 func (b *book) schema(name string) *schema {

@@ -114,12 +114,12 @@ func (r reader) links(doc ast.Node) {
 }
 
 func (r reader) address(link string) string {
-	file, place, _ := strings.Cut(link, "#")
+	file, fragment, _ := strings.Cut(link, "#")
 	if file == "" || file[0] == '/' || strings.Contains(file, ":") {
 		return link
 	}
-	if place != "" {
-		place = "#" + place
+	if fragment != "" {
+		fragment = "#" + fragment
 	}
 	file = path.Join("docs", path.Dir(r.Name), file)
 	below, ours := strings.CutPrefix(file, "docs/")
@@ -127,12 +127,12 @@ func (r reader) address(link string) string {
 		return "/" + name // a description, which every server has
 	}
 	if !ours {
-		return repository + file + place
+		return repository + file + fragment
 	}
 	if info, err := fs.Stat(r.all, below); err == nil && info.IsDir() {
 		below += "/README.md"
 	}
-	return urlOf(below) + place
+	return urlOf(below) + fragment
 }
 
 // headings gives each heading its anchor, and a link to itself.

@@ -67,7 +67,7 @@ type List[T any] struct {
 	Reading
 	Items    []T
 	Warnings []chart.Problem
-	place    func(i int) string // returns the line of item i, for messages; nil for JSON
+	location func(i int) string // returns the line of item i, for messages; nil for JSON
 }
 
 // Read reads a list, and detects from its content whether it is JSON or a spreadsheet. It stops when ctx ends.
@@ -122,7 +122,7 @@ func (k Kind[T]) readSheet(ctx context.Context, data []byte, o spreadsheet.Optio
 	s.Finish()
 	s.Discard()
 	l.Warnings = s.Warnings
-	l.place = func(i int) string { return s.Place(lines[i]) }
+	l.location = func(i int) string { return s.Location(lines[i]) }
 	return l, s.Err()
 }
 
@@ -151,7 +151,7 @@ func parseCount(name, cell string, limit int) (int, error) {
 // Explain adds the line to the engine's error about an item, whose field is named like items[3].code.
 func (l *List[T]) Explain(err error) error {
 	invalid, ok := errors.AsType[*engine.InvalidError](err)
-	if !ok || l.place == nil {
+	if !ok || l.location == nil {
 		return err
 	}
 	i := 0
@@ -160,5 +160,5 @@ func (l *List[T]) Explain(err error) error {
 		return err
 	}
 	_, field, _ := strings.Cut(rest, ".")
-	return problem.BadField("body", fmt.Sprintf("%s: %s: %s", l.place(i), field, invalid.Problem))
+	return problem.BadField("body", fmt.Sprintf("%s: %s: %s", l.location(i), field, invalid.Problem))
 }

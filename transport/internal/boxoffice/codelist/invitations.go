@@ -57,7 +57,7 @@ var invitationLayout = &spreadsheet.Layout{
 		Header:  regexp.MustCompile(`\b(seats?|tickets?|max\w*|limit|allowance|allocation|quota|uses|guests|persons|count|number of)\b|anzahl|platz|kontingent`),
 		Matters: spreadsheet.Filled, Could: "limit the seats of an invitation", Fields: "seats",
 	}, {
-		Header:  regexp.MustCompile(spreadsheet.Quantities + "|" + spreadsheet.KindsOfGuests),
+		Header:  regexp.MustCompile(spreadsheet.Quantities + "|" + spreadsheet.KindsOfAttendees),
 		Matters: func(cell, _ string) bool { return spreadsheet.IsAmount(cell) && !spreadsheet.IsBlank(cell) },
 		Could:   "limit the seats of an invitation", Fields: "seats",
 	}}, commonRisks...),

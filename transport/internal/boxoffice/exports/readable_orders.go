@@ -137,11 +137,11 @@ func (n *Names) Ledgers(f Format, to io.Writer, eventID string) (Writer[engine.B
 	})
 }
 
-var guestHeadings = slices.Concat([]string{"Name on ticket", "Buyer", "Order"}, placeHeadings, []string{"Checked in", "Door", "Time zone", "Reference"})
+var attendeeHeadings = slices.Concat([]string{"Name on ticket", "Buyer", "Order"}, placeHeadings, []string{"Checked in", "Door", "Time zone", "Reference"})
 
-// Guests is the readable form of the function Guests. It omits ticket ids, since they grant entry.
-func (n *Names) Guests(f Format, to io.Writer) (Writer[engine.Guest], error) {
-	return newRows(f, to, guestHeadings, func(g *engine.Guest) ([][]any, error) {
+// Attendees is the readable form of the function Guests. It omits ticket ids, since they grant entry.
+func (n *Names) Attendees(f Format, to io.Writer) (Writer[engine.Guest], error) {
+	return newRows(f, to, attendeeHeadings, func(g *engine.Guest) ([][]any, error) {
 		zone := n.event(g.EventID).zone
 		row := slices.Concat([]any{g.Name, n.order(g.BookingID).buyer, g.BookingCode}, n.place(&g.Ticket),
 			[]any{localCell(g.CheckedInAt, zone), g.Door, zone.String(), g.OrderReference})

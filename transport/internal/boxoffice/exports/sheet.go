@@ -63,22 +63,22 @@ func majorUnits(m engine.Money) string {
 }
 
 func (s csvSheet) row(cells []any) error {
-	line := make([]string, len(cells))
+	record := make([]string, len(cells))
 	for i, cell := range cells {
 		switch cell := cell.(type) {
 		case nil:
 		case engine.Money:
-			line[i] = strconv.FormatInt(cell.Amount, 10)
+			record[i] = strconv.FormatInt(cell.Amount, 10)
 			if s.readable {
-				line[i] = majorUnits(cell)
+				record[i] = majorUnits(cell)
 			}
 		case time.Time:
-			line[i] = cell.Format("2006-01-02 15:04")
+			record[i] = cell.Format("2006-01-02 15:04")
 		default:
-			line[i] = spreadsheet.EscapeFormula(fmt.Sprint(cell))
+			record[i] = spreadsheet.EscapeFormula(fmt.Sprint(cell))
 		}
 	}
-	return s.to.Write(line)
+	return s.to.Write(record)
 }
 
 func (s csvSheet) Close() error {

@@ -24,10 +24,10 @@ type workbook struct {
 }
 
 const (
-	xmlMain    = `xmlns="http://schemas.openxmlformats.org/spreadsheetml/2006/main"`
-	xmlRels    = `<Relationships xmlns="http://schemas.openxmlformats.org/package/2006/relationships">`
-	xmlRelType = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
-	xmlPart    = "application/vnd.openxmlformats-officedocument.spreadsheetml"
+	xmlMain       = `xmlns="http://schemas.openxmlformats.org/spreadsheetml/2006/main"`
+	xmlRels       = `<Relationships xmlns="http://schemas.openxmlformats.org/package/2006/relationships">`
+	xmlRelType    = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
+	xmlTypePrefix = "application/vnd.openxmlformats-officedocument.spreadsheetml"
 
 	maxCell = 32_767 // characters; Excel rejects a file with more
 )
@@ -35,13 +35,13 @@ const (
 // looksEscaped matches the start of text such as _x0020_, which stands for a character unless its own underscore is escaped.
 var looksEscaped = regexp.MustCompile(`_x[0-9A-Fa-f]{4}`)
 
-// workbookParts are the files of the archive. The sheet's rows continue the last one.
-var workbookParts = [][2]string{
+// workbookEntries are the files of the archive. The sheet's rows continue the last one.
+var workbookEntries = [][2]string{
 	{"[Content_Types].xml", `<Types xmlns="http://schemas.openxmlformats.org/package/2006/content-types">` +
 		`<Default Extension="rels" ContentType="application/vnd.openxmlformats-package.relationships+xml"/>` +
-		`<Override PartName="/xl/workbook.xml" ContentType="` + xmlPart + `.sheet.main+xml"/>` +
-		`<Override PartName="/xl/styles.xml" ContentType="` + xmlPart + `.styles+xml"/>` +
-		`<Override PartName="/xl/worksheets/sheet1.xml" ContentType="` + xmlPart + `.worksheet+xml"/></Types>`},
+		`<Override PartName="/xl/workbook.xml" ContentType="` + xmlTypePrefix + `.sheet.main+xml"/>` +
+		`<Override PartName="/xl/styles.xml" ContentType="` + xmlTypePrefix + `.styles+xml"/>` +
+		`<Override PartName="/xl/worksheets/sheet1.xml" ContentType="` + xmlTypePrefix + `.worksheet+xml"/></Types>`},
 	{"_rels/.rels", xmlRels + `<Relationship Id="rId1" Type="` + xmlRelType + `/officeDocument" Target="xl/workbook.xml"/></Relationships>`},
 	{"xl/workbook.xml", `<workbook ` + xmlMain + ` xmlns:r="` + xmlRelType + `"><sheets><sheet name="Usher" sheetId="1" r:id="rId1"/></sheets></workbook>`},
 	{"xl/_rels/workbook.xml.rels", xmlRels + `<Relationship Id="rId1" Type="` + xmlRelType + `/worksheet" Target="worksheets/sheet1.xml"/>` +
@@ -64,12 +64,12 @@ var styleByDecimals = map[int]string{2: ` s="1"`, 3: ` s="2"`}
 
 func newWorkbook(to io.Writer, readable bool, columns []string) (_ *workbook, err error) {
 	w := &workbook{zip: zip.NewWriter(to), bold: readable}
-	for _, part := range workbookParts {
-		w.sheet, err = w.zip.Create(part[0])
+	for _, entry := range workbookEntries {
+		w.sheet, err = w.zip.Create(entry[0])
 		if err != nil {
 			return nil, err
 		}
-		if _, err = io.WriteString(w.sheet, xml.Header+part[1]); err != nil {
+		if _, err = io.WriteString(w.sheet, xml.Header+entry[1]); err != nil {
 			return nil, err
 		}
 	}

@@ -82,9 +82,9 @@ var (
 
 // cutCurrency splits a header such as "Price in €" or "price_usd". sign is empty if it does not end with a currency.
 func cutCurrency(header string) (rest, sign string) {
-	if parts := lastWord.FindStringSubmatch(header); parts != nil && currenciesOfSign(parts[2]) != nil {
-		if word := Word(parts[2]); len(word) != 1 && !notCurrencies[word] || symbol.MatchString(parts[2]) {
-			return parts[1], parts[2]
+	if groups := lastWord.FindStringSubmatch(header); groups != nil && currenciesOfSign(groups[2]) != nil {
+		if word := Word(groups[2]); len(word) != 1 && !notCurrencies[word] || symbol.MatchString(groups[2]) {
+			return groups[1], groups[2]
 		}
 	}
 	return header, ""

@@ -147,12 +147,12 @@ func threeNumbers(text string) (a, b int, ok bool) {
 	if i := strings.IndexAny(text, " ,"); i >= 0 {
 		text = text[:i]
 	}
-	parts := strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune("./-", r) })
-	if len(parts) != 3 || len(parts[0]) > 2 || len(parts[1]) > 2 {
+	fields := strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune("./-", r) })
+	if len(fields) != 3 || len(fields[0]) > 2 || len(fields[1]) > 2 {
 		return 0, 0, false
 	}
-	a, errA := strconv.Atoi(parts[0])
-	b, errB := strconv.Atoi(parts[1])
-	_, errC := strconv.Atoi(parts[2])
+	a, errA := strconv.Atoi(fields[0])
+	b, errB := strconv.Atoi(fields[1])
+	_, errC := strconv.Atoi(fields[2])
 	return a, b, errA == nil && errB == nil && errC == nil
 }

@@ -143,8 +143,8 @@ func (l *Layout) meaning(header string) Meaning {
 		return m
 	}
 	if strings.Contains(header, "/") {
-		for part := range strings.SplitSeq(header, "/") {
-			if m, ok := l.words[Word(part)]; ok {
+		for piece := range strings.SplitSeq(header, "/") {
+			if m, ok := l.words[Word(piece)]; ok {
 				return m
 			}
 		}

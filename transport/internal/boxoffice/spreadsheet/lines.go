@@ -89,7 +89,7 @@ func (s *Sheet) Skips(row Row) bool {
 			return slices.ContainsFunc(all, func(at int) bool { return row.Cell(at) != s.Header.Cell(at) })
 		}
 		if slices.ContainsFunc(s.at, moved) && !s.asked[[2]string{}] {
-			s.Ask(row.Number, "", "", "is a header with other columns than that in %s: put each list into a file of its own", s.Place(s.Header.Number))
+			s.Ask(row.Number, "", "", "is a header with other columns than that in %s: put each list into a file of its own", s.Location(s.Header.Number))
 		}
 	case s.isTotal(row):
 		s.Totals.Add(row.Number, ListNames(QuoteAll(row.Cells))+" is a total and was ignored")

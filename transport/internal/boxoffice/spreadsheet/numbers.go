@@ -38,13 +38,13 @@ func splitAmount(text string) (w amountText, ok bool) {
 	if i := strings.IndexAny(text, "0123456789"); i > 0 && text[i-1] == '.' {
 		text = noWhole.ReplaceAllString(text, "${1}0$2")
 	}
-	parts := amountForm.FindStringSubmatch(text)
-	if parts == nil {
+	groups := amountForm.FindStringSubmatch(text)
+	if groups == nil {
 		return w, false
 	}
-	w.before = parts[1]
-	w.number = parts[2]
-	w.after = parts[3]
+	w.before = groups[1]
+	w.number = groups[2]
+	w.after = groups[3]
 	return w, true
 }
 

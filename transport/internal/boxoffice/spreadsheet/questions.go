@@ -52,7 +52,7 @@ func (s *Sheet) Ask(row int, option, key, format string, args ...any) {
 		return
 	}
 	q := newQuestion(option, key, format, args...)
-	q.Where = s.Place(row)
+	q.Where = s.Location(row)
 	s.asked[[2]string{option, q.Key}] = true
 	s.Questions = append(s.Questions, q)
 }
@@ -94,7 +94,7 @@ func (s *Sheet) About(row int, err error) (q Question) {
 	if e, ok := errors.AsType[*optionError](err); ok {
 		q = e.Question
 	}
-	q.Where = s.Place(row)
+	q.Where = s.Location(row)
 	q.Problem = err.Error()
 	return q
 }

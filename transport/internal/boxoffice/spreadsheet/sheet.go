@@ -82,7 +82,7 @@ func Explain(err error) error {
 
 // Warn adds a warning about a row.
 func (s *Sheet) Warn(row int, format string, args ...any) {
-	s.Warnings = append(s.Warnings, chart.Problem{Where: s.Place(row), Problem: fmt.Sprintf(format, args...)})
+	s.Warnings = append(s.Warnings, chart.Problem{Where: s.Location(row), Problem: fmt.Sprintf(format, args...)})
 }
 
 // All returns the columns that have a field, the most certain first. With Join they are in the order of the file.

@@ -112,8 +112,8 @@ func (r Row) blank() bool {
 	return r.Flaw == ""
 }
 
-// Place returns where a row is, for messages: "line 17", "sheet Plan, row 17".
-func (t *Table) Place(row int) string {
+// Location returns where a row is, for messages: "line 17", "sheet Plan, row 17".
+func (t *Table) Location(row int) string {
 	row = max(row, 1)
 	if t.Sheet == "" {
 		return "line " + strconv.Itoa(row)
@@ -125,9 +125,9 @@ func (t *Table) Place(row int) string {
 // only the line, because text shows no columns.
 func (t *Table) Cell(row, column int) string {
 	if t.Sheet == "" {
-		return t.Place(row)
+		return t.Location(row)
 	}
-	return t.Place(row) + ", column " + ColumnLetters(column)
+	return t.Location(row) + ", column " + ColumnLetters(column)
 }
 
 // ColumnLetters returns the name of a column: A…Z, AA…ZZ and so on.

@@ -40,42 +40,42 @@ func openArchive(data []byte, b *budget) (archive, error) {
 	return a, nil
 }
 
-func (a archive) decode(part string, into any) error {
-	return a.walk(part, maxIndex, func(d *decoder) error { return xml.NewTokenDecoder(d).Decode(into) })
+func (a archive) decode(entry string, into any) error {
+	return a.walk(entry, maxIndex, func(d *decoder) error { return xml.NewTokenDecoder(d).Decode(into) })
 }
 
 // walk calls visit with a decoder for a part of at most limit bytes. If the part is longer than it says, archive/zip
 // returns an error.
-func (a archive) walk(part string, limit int, visit func(*decoder) error) error {
-	f, exists := a.files[strings.ToLower(part)]
+func (a archive) walk(entry string, limit int, visit func(*decoder) error) error {
+	f, exists := a.files[strings.ToLower(entry)]
 	switch {
 	case !exists:
-		return fmt.Errorf("has no part %q, which it needs", part)
+		return fmt.Errorf("has no part %q, which it needs", entry)
 	case f == nil:
-		return fmt.Errorf("uses the part %q twice", part)
+		return fmt.Errorf("uses the part %q twice", entry)
 	case f.UncompressedSize64 > uint64(limit):
-		return exceeds(limit, "uncompressed bytes of "+part)
+		return exceeds(limit, "uncompressed bytes of "+entry)
 	}
-	a.files[strings.ToLower(part)] = nil
+	a.files[strings.ToLower(entry)] = nil
 	if err := a.unpacked.take(int(f.UncompressedSize64)); err != nil {
 		return err
 	}
 	in, err := f.Open()
 	if err != nil {
-		return fmt.Errorf("%s: %w", part, err)
+		return fmt.Errorf("%s: %w", entry, err)
 	}
 	defer in.Close()
 	err = visit(newDecoder(a.ctx, in))
 	if _, limited := errors.AsType[limitError](err); err != nil && !limited {
-		return fmt.Errorf("%s is corrupt: %w", part, err)
+		return fmt.Errorf("%s is corrupt: %w", entry, err)
 	}
 	return err
 }
 
 // eachElement calls visit with the start of each element of a part. visit may read further; eachElement then continues
 // after that.
-func (a archive) eachElement(part string, visit func(*decoder, xml.StartElement) error) error {
-	return a.walk(part, maxUnpacked, func(d *decoder) error {
+func (a archive) eachElement(entry string, visit func(*decoder, xml.StartElement) error) error {
+	return a.walk(entry, maxUnpacked, func(d *decoder) error {
 		for {
 			token, err := d.Token()
 			if errors.Is(err, io.EOF) {

@@ -27,7 +27,7 @@ var (
 )
 
 // readStyles reads the format of each style that a cell can have.
-func (w *workbook) readStyles(part string) error {
+func (w *workbook) readStyles(entry string) error {
 	var doc struct {
 		Formats []struct {
 			ID   int    `xml:"numFmtId,attr"`
@@ -37,7 +37,7 @@ func (w *workbook) readStyles(part string) error {
 			Format int `xml:"numFmtId,attr"`
 		} `xml:"cellXfs>xf"`
 	}
-	if err := w.decode(part, &doc); err != nil {
+	if err := w.decode(entry, &doc); err != nil {
 		return err
 	}
 	own := map[int]cellFormat{}
@@ -125,8 +125,8 @@ func (f cellFormat) number(v float64, date0 int) string {
 }
 
 // readStrings reads the texts that cells refer to by number.
-func (w *workbook) readStrings(part string) error {
-	return w.eachElement(part, func(d *decoder, start xml.StartElement) error {
+func (w *workbook) readStrings(entry string) error {
+	return w.eachElement(entry, func(d *decoder, start xml.StartElement) error {
 		if start.Name.Local != "si" {
 			return nil
 		}

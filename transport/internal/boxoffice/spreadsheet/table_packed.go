@@ -21,7 +21,7 @@ func (t *Table) unpack(named func([]string) int) {
 			continue
 		}
 		t.rows, t.Header = try.rows, try.Header
-		t.Warnings = append(t.Warnings, chart.Problem{Where: t.Place(t.Header.Number), Problem: "all columns were in the first one: they were split at \"" + string(separator) + "\""})
+		t.Warnings = append(t.Warnings, chart.Problem{Where: t.Location(t.Header.Number), Problem: "all columns were in the first one: they were split at \"" + string(separator) + "\""})
 		return
 	}
 }

@@ -13,9 +13,9 @@ type sheet struct {
 	grid
 }
 
-func (w *workbook) read(part string) (*grid, error) {
+func (w *workbook) read(entry string) (*grid, error) {
 	s := &sheet{w, grid{cost: w.budget, date1904: w.date0 != 0}}
-	if err := w.eachElement(part, s.element); err != nil {
+	if err := w.eachElement(entry, s.element); err != nil {
 		return nil, err
 	}
 	return &s.grid, s.finish()
@@ -32,8 +32,8 @@ func (s *sheet) element(d *decoder, start xml.StartElement) error {
 		return s.cell(d, start)
 	case "mergeCell":
 		first, last, _ := strings.Cut(attribute(start, "ref"), ":")
-		column, top := place(first)
-		_, bottom := place(last)
+		column, top := parseCellRef(first)
+		_, bottom := parseCellRef(last)
 		return s.cover(merged{column, top, bottom})
 	}
 	return nil
@@ -46,7 +46,7 @@ func (s *sheet) cell(d *decoder, e xml.StartElement) error {
 	}
 	column := len(s.row.Cells)
 	if ref := attribute(e, "r"); ref != "" {
-		column, _ = place(ref)
+		column, _ = parseCellRef(ref)
 	}
 	text, err := s.content(d, e.Name.Local)
 	if err != nil {
@@ -90,8 +90,8 @@ func (w *workbook) content(d *decoder, element string) (string, error) {
 	}
 }
 
-// place returns column 1 and row 7 for "B7". The column is −1 if ref is not a cell.
-func place(ref string) (column, row int) {
+// parseCellRef returns column 1 and row 7 for "B7". The column is −1 if ref is not a cell.
+func parseCellRef(ref string) (column, row int) {
 	ref = strings.ReplaceAll(ref, "$", "")
 	i := 0
 	for ; i < len(ref) && i < 3 && 'A' <= ref[i] && ref[i] <= 'Z'; i++ {

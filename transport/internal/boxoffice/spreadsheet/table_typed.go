@@ -49,15 +49,15 @@ func withType(cells []typedCell, column int, t CellType) []typedCell {
 func unitOf(code string) string {
 	code, _, _ = strings.Cut(code, ";") // the first section is the format of positive numbers
 	literal := ""
-	for _, part := range quotedInFormat.FindAllString(code, -1) {
-		if unit, named := strings.CutPrefix(part, "[$"); named {
+	for _, piece := range quotedInFormat.FindAllString(code, -1) {
+		if unit, named := strings.CutPrefix(piece, "[$"); named {
 			unit, _, _ = strings.Cut(strings.TrimSuffix(unit, "]"), "-")
 			if unit != "" {
 				return plainSign(unit)
 			}
-		} else if part[0] == '"' || part[0] == '\\' {
-			text := strings.Trim(part, `"\ `)
-			if part[0] == '"' && isCurrency(text) {
+		} else if piece[0] == '"' || piece[0] == '\\' {
+			text := strings.Trim(piece, `"\ `)
+			if piece[0] == '"' && isCurrency(text) {
 				return plainSign(text)
 			}
 			literal += strings.Trim(text, "-,()") // a sign may be escaped letter by letter

@@ -84,8 +84,8 @@ func (w *workbook) link(main string, sheets []sheetRef) ([]unreadSheet, error) {
 	}
 	var all []unreadSheet
 	for _, s := range sheets {
-		if part := targets[s.Rel]; strings.Contains(part, "worksheets/") { // leaves out sheets that are diagrams
-			all = append(all, unreadSheet{name: s.Name, hidden: s.State != "" && s.State != "visible", read: func() (*grid, error) { return w.read(part) }})
+		if entry := targets[s.Rel]; strings.Contains(entry, "worksheets/") { // leaves out sheets that are diagrams
+			all = append(all, unreadSheet{name: s.Name, hidden: s.State != "" && s.State != "visible", read: func() (*grid, error) { return w.read(entry) }})
 		}
 	}
 	return all, nil
@@ -99,8 +99,8 @@ type relation struct {
 
 // relations returns the relationships of a part, or of the whole archive if part is "". Targets are paths from the
 // archive's root.
-func (w *workbook) relations(part string) ([]relation, error) {
-	folder, name := path.Split(part)
+func (w *workbook) relations(entry string) ([]relation, error) {
+	folder, name := path.Split(entry)
 	var doc struct {
 		All []relation `xml:"Relationship"`
 	}

@@ -73,8 +73,8 @@ var (
 // Quantities is a pattern for the Phrase of a header that counts people or tickets.
 const Quantities = `\b(qty|quantity|count|number of|no of|num|positions|positionen|guests|persons|people|party size|group size|pax|adults|children|plus ones?|personnes|personas|quantite|cantidad)\b|anzahl|menge|personen`
 
-// KindsOfGuests is a pattern for the Phrase of a header that counts some of a party, such as "Child tickets".
-const KindsOfGuests = `^((number of|no of|num|qty|anzahl|tickets?) )?(adults?|child|children|kids?|infants?|youths?|juniors?|seniors?|students?|concessions?|companions?|carers?|plus ones?|` +
+// KindsOfAttendees is a pattern for the Phrase of a header that counts some of a party, such as "Child tickets".
+const KindsOfAttendees = `^((number of|no of|num|qty|anzahl|tickets?) )?(adults?|child|children|kids?|infants?|youths?|juniors?|seniors?|students?|concessions?|companions?|carers?|plus ones?|` +
 	`(additional|extra) (guests?|tickets?)|erwachsene|kind|kinder|ermassigte?|senioren|begleitpersonen|adultes?|enfants?|adultos?|ninos?)( (tickets?|qty|quantity|count))?$`
 
 // IsBlank reports whether a cell says that there is nothing: it is empty, a dash, no, or an amount of zero.

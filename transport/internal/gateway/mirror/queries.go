@@ -4,9 +4,9 @@ import "github.com/usherhq/usher/transport/internal/gateway/link"
 
 // The queries that carry the methods of [SeatSource] and [RoomSource] over a link.
 const (
-	SeatsQuery    link.Query[SeatsRequest, SeatsResponse]       = "seats"
-	ChartQuery    link.Query[ChartRequest, ChartResponse]       = "chart"
-	HeatQuery     link.Query[HeatRequest, HeatResponse]         = "heat"
-	PlacesQuery   link.Query[PlacesRequest, PlacesResponse]     = "places"
-	ProgressQuery link.Query[ProgressRequest, ProgressResponse] = "progress"
+	SeatsQuery     link.Query[SeatsRequest, SeatsResponse]         = "seats"
+	ChartQuery     link.Query[ChartRequest, ChartResponse]         = "chart"
+	HeatQuery      link.Query[HeatRequest, HeatResponse]           = "heat"
+	PositionsQuery link.Query[PositionsRequest, PositionsResponse] = "places"
+	ProgressQuery  link.Query[ProgressRequest, ProgressResponse]   = "progress"
 )

@@ -46,7 +46,7 @@ func newRoom(m *Rooms, id string) *room {
 }
 
 // add returns the handle of a new follower.
-func (r *room) add(ticket string, found *FoundPlace) uint32 {
+func (r *room) add(ticket string, found *FoundPosition) uint32 {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for r.handles++; r.followers[r.handles] != nil; { // after an overflow
@@ -55,12 +55,12 @@ func (r *room) add(ticket string, found *FoundPlace) uint32 {
 	f := &ticketFollower{ticket: ticket, handle: r.handles}
 	r.followers[f.handle] = f
 	r.store(f, found)
-	r.skew = time.Until(found.Place.ServerTime)
+	r.skew = time.Until(found.Position.ServerTime)
 	return f.handle
 }
 
 // store gives a follower its place; nil means that its ticket does not exist. The caller holds mu.
-func (r *room) store(f *ticketFollower, found *FoundPlace) {
+func (r *room) store(f *ticketFollower, found *FoundPosition) {
 	delete(r.admitted, f.handle)
 	if found == nil {
 		f.state = engine.QueueLeft
@@ -148,7 +148,7 @@ func (v roomView) At(n uint32) (engine.QueueState, int) {
 	case f == nil:
 		return engine.QueueLeft, 0
 	case f.fetched == nil && f.state == engine.QueueWaiting:
-		return f.state, v.r.doc.Position(f.place)
+		return f.state, v.r.doc.Position(f.position)
 	case f.fetched != nil && f.fetched.Position != nil:
 		return f.state, *f.fetched.Position
 	default:

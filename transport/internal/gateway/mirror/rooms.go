@@ -22,7 +22,7 @@ const (
 	maxTicketLen = 128
 )
 
-var errMalformedPlaces = errors.New("the upstream's response about a waiting room is malformed")
+var errMalformedPositions = errors.New("the upstream's response about a waiting room is malformed")
 
 // Rooms has the waiting rooms of the queue tickets that a gateway's clients follow. It is safe for concurrent use.
 type Rooms struct {
@@ -81,15 +81,15 @@ func (m *Rooms) Line(ctx context.Context, ticket string) (line backend.Line, n u
 	return r, r.add(ticket, found), nil
 }
 
-func (m *Rooms) fetch(ctx context.Context, tickets []string) (PlacesResponse, error) {
-	return m.ask(ctx, PlacesRequest{Tickets: tickets})
+func (m *Rooms) fetch(ctx context.Context, tickets []string) (PositionsResponse, error) {
+	return m.ask(ctx, PositionsRequest{Tickets: tickets})
 }
 
-func (m *Rooms) ask(ctx context.Context, req PlacesRequest) (PlacesResponse, error) {
+func (m *Rooms) ask(ctx context.Context, req PositionsRequest) (PositionsResponse, error) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	req.Packed = true
-	res, err := m.Places(ctx, req)
+	res, err := m.Positions(ctx, req)
 	if err == nil {
 		err = res.unpack(req.Tickets)
 	}

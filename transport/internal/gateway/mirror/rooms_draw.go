@@ -72,13 +72,13 @@ func (r *room) takeChunk(drawID string, chunk []byte, followers []*ticketFollowe
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, f := range followers {
-		switch place := progress.DrawnPlace(chunk, f.number); {
+		switch position := progress.DrawnPlace(chunk, f.number); {
 		case !f.awaitsChunk(): // it has changed meanwhile
-		case place == 0 || r.doc.DrawID != drawID:
+		case position == 0 || r.doc.DrawID != drawID:
 			f.due = paced // a later poll fetches the place instead
 		default:
 			f.state = engine.QueueWaiting
-			f.place.Drawn = place
+			f.position.Drawn = position
 			f.fetched = nil
 			f.due = current
 			r.revision++

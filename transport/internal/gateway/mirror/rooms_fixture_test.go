@@ -33,11 +33,11 @@ type roomLink struct {
 
 func (l *roomLink) use(s RoomSource) { l.upstream.Store(&s) }
 
-func (l *roomLink) Places(ctx context.Context, req PlacesRequest) (PlacesResponse, error) {
+func (l *roomLink) Positions(ctx context.Context, req PositionsRequest) (PositionsResponse, error) {
 	l.batches.Add(1)
 	l.places.Add(int64(len(req.Tickets)))
 	defer time.Sleep(time.Duration(l.delay.Load()))
-	return resultViaJSON((*l.upstream.Load()).Places(ctx, req))
+	return resultViaJSON((*l.upstream.Load()).Positions(ctx, req))
 }
 
 func (l *roomLink) Progress(ctx context.Context, req ProgressRequest) (ProgressResponse, error) {
@@ -47,12 +47,14 @@ func (l *roomLink) Progress(ctx context.Context, req ProgressRequest) (ProgressR
 
 // stuck is an upstream that always gives the same responses.
 type stuck struct {
-	places   PlacesResponse
+	places   PositionsResponse
 	progress ProgressResponse
 	err      error
 }
 
-func (s stuck) Places(context.Context, PlacesRequest) (PlacesResponse, error) { return s.places, s.err }
+func (s stuck) Positions(context.Context, PositionsRequest) (PositionsResponse, error) {
+	return s.places, s.err
+}
 
 func (s stuck) Progress(context.Context, ProgressRequest) (ProgressResponse, error) {
 	return s.progress, s.err

@@ -34,25 +34,25 @@ type ticketFollower struct {
 
 	// fetched is the whole place. For a ticket that queues, it is dropped once the room's progress document is as new, and the
 	// place is then computed from that. Otherwise nil means that the ticket does not exist.
-	fetched *engine.Place
-	state   engine.QueueState
-	entrant string
-	place   progress.Ticket
-	line    unique.Handle[lineName]
-	wish    string // as wishFields packs it: a request's own lists and map would double a follower's size
-	origin  origin
-	version uint64 // of the waiting room; the place is at least as new
-	needs   uint64 // a place older than this version is of no use; >= version
-	due     urgency
+	fetched  *engine.Place
+	state    engine.QueueState
+	entrant  string
+	position progress.Ticket
+	line     unique.Handle[lineName]
+	wish     string // as wishFields packs it: a request's own lists and map would double a follower's size
+	origin   origin
+	version  uint64 // of the waiting room; the place is at least as new
+	needs    uint64 // a place older than this version is of no use; >= version
+	due      urgency
 
 	series                bool
 	nothingLeft, saleOver bool // as fetched; for events that the document does not list
 }
 
-func (f *ticketFollower) set(found *FoundPlace) {
-	p := &found.Place
+func (f *ticketFollower) set(found *FoundPosition) {
+	p := &found.Position
 	f.number = found.Number
-	f.place = p.ProgressTicket()
+	f.position = p.ProgressTicket()
 	f.fetched = p
 	f.state = p.State
 	f.entrant = p.Entrant
@@ -87,12 +87,12 @@ func (f *ticketFollower) outdate(version uint64, u urgency) {
 
 // compute returns the place of a ticket that queues, without ServerTime.
 func (f *ticketFollower) compute(d *progress.Document, lobby int) engine.Place {
-	night, listed := d.Night(f.place) // a night is one event of a series
+	night, listed := d.Night(f.position) // a night is one event of a series
 	if !listed {
-		night = progress.Night{EventID: f.place.Events[0], NothingLeft: f.nothingLeft, SaleOver: f.saleOver}
+		night = progress.Night{EventID: f.position.Events[0], NothingLeft: f.nothingLeft, SaleOver: f.saleOver}
 	}
 	p := engine.Place{
-		Ticket: f.ticket, State: f.state, Entrant: f.entrant, Tier: f.place.Tier, Drawn: f.place.Drawn,
+		Ticket: f.ticket, State: f.state, Entrant: f.entrant, Tier: f.position.Tier, Drawn: f.position.Drawn,
 		EventID: night.EventID, NothingLeft: night.NothingLeft, SaleOver: night.SaleOver,
 		Phase: d.Phase, OpensAt: d.OpensAt, Paused: d.Paused, PausedReason: d.PausedReason, Message: d.Message, RatePerMinute: d.RatePerMinute,
 		Channel: f.line.Value().channel, LineID: f.line.Value().id,
@@ -104,17 +104,17 @@ func (f *ticketFollower) compute(d *progress.Document, lobby int) engine.Place {
 		p.Epoch = f.origin.epoch.Value()
 	}
 	if f.series {
-		p.Events = f.place.Events
+		p.Events = f.position.Events
 	}
 	if !night.NothingLeft {
-		p.ETA = (*engine.Span)(d.ETA(f.place))
+		p.ETA = (*engine.Span)(d.ETA(f.position))
 	}
 	switch {
-	case f.state == engine.QueueWaiting && f.place.Drawn == 0: // deferred: its promotion is reported as a change
+	case f.state == engine.QueueWaiting && f.position.Drawn == 0: // deferred: its promotion is reported as a change
 		p.Reason = engine.ReasonNetworkLimit
 		p.ETA = nil
 	case f.state == engine.QueueWaiting:
-		position := d.Position(f.place)
+		position := d.Position(f.position)
 		p.Position = &position
 		p.Ahead = new(position - 1)
 		if d.HeldByGuarantee {

@@ -14,7 +14,7 @@ const fetchers = 4
 
 // lookups fetches the places of new subscriptions in batches.
 type lookups struct {
-	local    bool          // see PlacesRequest
+	local    bool          // see PositionsRequest
 	inFlight chan struct{} // a semaphore
 
 	mu   sync.Mutex // taken before Rooms.mu
@@ -27,15 +27,15 @@ func newLookups(local bool) *lookups {
 }
 
 type batch struct {
-	tickets []string
-	done    chan struct{} // closed when the rest is set
-	places  PlacesResponse
-	err     error
+	tickets   []string
+	done      chan struct{} // closed when the rest is set
+	positions PositionsResponse
+	err       error
 }
 
 // lookUp returns the place of a queue ticket, or nil if it is unknown. It first asks the upstream's replica alone. If that lacks
 // the ticket, it retries in a separate batch, which may wait for the leader without delaying the other lookups.
-func (m *Rooms) lookUp(ctx context.Context, ticket string) (found *FoundPlace, err error) {
+func (m *Rooms) lookUp(ctx context.Context, ticket string) (found *FoundPosition, err error) {
 	if len(ticket) > maxTicketLen {
 		return nil, nil
 	}
@@ -52,7 +52,7 @@ func (m *Rooms) lookUp(ctx context.Context, ticket string) (found *FoundPlace, e
 		if b.err != nil {
 			return nil, b.err
 		}
-		found, err = b.places.at(i)
+		found, err = b.positions.at(i)
 		if found != nil {
 			break
 		}
@@ -88,5 +88,5 @@ func (l *lookups) send(m *Rooms, b *batch, after time.Duration) {
 		l.open = nil
 	}
 	l.mu.Unlock()
-	b.places, b.err = m.ask(m.ctx, PlacesRequest{Tickets: b.tickets, Local: l.local})
+	b.positions, b.err = m.ask(m.ctx, PositionsRequest{Tickets: b.tickets, Local: l.local})
 }

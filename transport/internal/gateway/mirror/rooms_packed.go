@@ -6,11 +6,11 @@ import (
 )
 
 // pack moves Places into Packed: a string of bytes for each ticket, which is empty for nil.
-func (r *PlacesResponse) pack(tickets []string) {
+func (r *PositionsResponse) pack(tickets []string) {
 	all := link.Packer{Data: make([]byte, 0, 128*len(tickets))}
 	one := link.Packer{}
-	last := &FoundPlace{}
-	for i, f := range r.Places {
+	last := &FoundPosition{}
+	for i, f := range r.Positions {
 		one.Data = one.Data[:0]
 		if f != nil {
 			f.fields(&one, tickets[i], last)
@@ -18,41 +18,41 @@ func (r *PlacesResponse) pack(tickets []string) {
 		}
 		all.Bytes(&one.Data)
 	}
-	r.Places = nil
+	r.Positions = nil
 	r.Packed = all.Data
 }
 
 // unpack reverses pack, if the upstream has used it.
-func (r *PlacesResponse) unpack(tickets []string) error {
+func (r *PositionsResponse) unpack(tickets []string) error {
 	all := link.Unpacker(r.Packed)
 	one := link.Unpacker(nil)
-	last := &FoundPlace{}
+	last := &FoundPosition{}
 	for i := 0; i < len(tickets) && len(all.Data) > 0; i++ {
-		var f *FoundPlace
+		var f *FoundPosition
 		all.Bytes(&one.Data)
 		if one.Data != nil {
-			f = new(FoundPlace)
+			f = new(FoundPosition)
 			f.fields(one, tickets[i], last)
 			last = f
 		}
-		r.Places = append(r.Places, f)
+		r.Positions = append(r.Positions, f)
 	}
-	if all.Err != nil || one.Err != nil || len(r.Places) != len(tickets) {
-		return errMalformedPlaces
+	if all.Err != nil || one.Err != nil || len(r.Positions) != len(tickets) {
+		return errMalformedPositions
 	}
 	return nil
 }
 
 // fields encodes or decodes a place; see link.Packer. Strings that equal those of last, the previous place, take one byte.
-func (f *FoundPlace) fields(c *link.Packer, ticket string, last *FoundPlace) {
+func (f *FoundPosition) fields(c *link.Packer, ticket string, last *FoundPosition) {
 	link.PackNumber(c, &f.Number)
 	link.PackNumber(c, &f.Version)
 	c.TextLike(&f.Line, last.Line)
 	c.TextLike(&f.Epoch, last.Epoch)
 	c.TextLike(&f.Basis, last.Basis)
 
-	p := &f.Place
-	like := &last.Place
+	p := &f.Position
+	like := &last.Position
 	c.TextLike(&p.Ticket, ticket)
 	c.TextLike(&p.EventID, like.EventID)
 	c.TextLike((*string)(&p.State), string(like.State))

@@ -9,17 +9,17 @@ import (
 )
 
 func TestPackedPlacesHaveEveryField(t *testing.T) {
-	full := testutil.Filled[*FoundPlace]()
-	full.Place.New = false // only of a join
-	places := []*FoundPlace{full, nil, full, {}, nil}
-	tickets := []string{"a", "b", full.Place.Ticket, "d", "e"}
-	res := PlacesResponse{Places: places}
+	full := testutil.Filled[*FoundPosition]()
+	full.Position.New = false // only of a join
+	places := []*FoundPosition{full, nil, full, {}, nil}
+	tickets := []string{"a", "b", full.Position.Ticket, "d", "e"}
+	res := PositionsResponse{Positions: places}
 	res.pack(tickets)
-	if err := res.unpack(tickets); err != nil || !reflect.DeepEqual(res.Places, places) {
-		t.Errorf("got %+v, %v\nwant %+v", res.Places[0], err, full)
+	if err := res.unpack(tickets); err != nil || !reflect.DeepEqual(res.Positions, places) {
+		t.Errorf("got %+v, %v\nwant %+v", res.Positions[0], err, full)
 	}
 	for n := range res.Packed {
-		if short := (PlacesResponse{Packed: res.Packed[:n]}); short.unpack(tickets) == nil {
+		if short := (PositionsResponse{Packed: res.Packed[:n]}); short.unpack(tickets) == nil {
 			t.Errorf("the first %d bytes were accepted", n)
 		}
 	}
@@ -28,8 +28,8 @@ func TestPackedPlacesHaveEveryField(t *testing.T) {
 // older is an upstream that knows neither Local nor Packed.
 type older struct{ RoomSource }
 
-func (s older) Places(ctx context.Context, req PlacesRequest) (PlacesResponse, error) {
-	return s.RoomSource.Places(ctx, PlacesRequest{Tickets: req.Tickets})
+func (s older) Positions(ctx context.Context, req PositionsRequest) (PositionsResponse, error) {
+	return s.RoomSource.Positions(ctx, PositionsRequest{Tickets: req.Tickets})
 }
 
 func TestPlacesOfAnOlderUpstream(t *testing.T) {

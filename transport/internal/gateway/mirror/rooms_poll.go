@@ -90,7 +90,7 @@ func (r *room) askProgress(ticket string) (urgent, later []*ticketFollower, err 
 	defer cancel()
 	u, err := r.mirror.Progress(ctx, ProgressRequest{ticket, since})
 	if err == nil && u.Document == nil {
-		err = errMalformedPlaces
+		err = errMalformedPositions
 	}
 
 	r.mu.Lock()
@@ -155,7 +155,7 @@ func (r *room) review(u *engine.LineUpdate) (urgent, later []*ticketFollower) {
 	if anyDrawn {
 		r.startDrawLookup()
 	}
-	slices.SortFunc(later, func(a, b *ticketFollower) int { return cmp.Compare(a.place.Drawn, b.place.Drawn) })
+	slices.SortFunc(later, func(a, b *ticketFollower) int { return cmp.Compare(a.position.Drawn, b.position.Drawn) })
 	share := len(r.followers)/(max(r.doc.SpreadSeconds, 1)*pollsPerSecond) + 1
 	return urgent, later[:min(max(share, minPaced), maxBatch, len(later))]
 }
@@ -173,7 +173,7 @@ func (r *room) markDue(f *ticketFollower, u *engine.LineUpdate, changed bool) {
 	if f.origin != r.origin {
 		f.due = max(f.due, paced)
 	}
-	if f.due == paced && (changed || f.state == engine.QueueAdmitted || r.doc.Passed(f.place)) {
+	if f.due == paced && (changed || f.state == engine.QueueAdmitted || r.doc.Passed(f.position)) {
 		f.due = atOnce
 	}
 }
@@ -198,14 +198,14 @@ func (r *room) refetch(batch []*ticketFollower) error {
 	for i, f := range batch {
 		tickets[i] = f.ticket
 	}
-	places, err := r.mirror.fetch(r.ctx, tickets)
+	positions, err := r.mirror.fetch(r.ctx, tickets)
 	if err != nil {
 		return err
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for i, f := range batch {
-		found, err := places.at(i)
+		found, err := positions.at(i)
 		behind := found != nil && found.Epoch == f.origin.epoch.Value() && found.Version < f.needs
 		if err != nil || behind || r.followers[f.handle] != f {
 			continue

@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	maxBatch = 1024 // tickets in a PlacesRequest
+	maxBatch = 1024 // tickets in a PositionsRequest
 	// never is a version that no waiting room reaches.
 	never = math.MaxUint64
 	// retryTimeout is how long the tickets that a replica lacks may delay the rest of their batch.
@@ -29,51 +29,51 @@ const (
 // RoomSource is the upstream of a mirror. It keeps no state about its callers, and is safe for concurrent use. The id of a queue
 // ticket is the only credential, as it is for the ticket's holder.
 type RoomSource interface {
-	// Places reads the places of queue tickets, which may belong to different waiting rooms.
-	Places(context.Context, PlacesRequest) (PlacesResponse, error)
+	// Positions reads the places of queue tickets, which may belong to different waiting rooms.
+	Positions(context.Context, PositionsRequest) (PositionsResponse, error)
 	// Progress returns what has happened in a waiting room, without waiting. Errors: engine.ErrUnknownTicket, and read errors.
 	Progress(context.Context, ProgressRequest) (ProgressResponse, error)
 }
 
-// PlacesRequest names at most 1,024 queue tickets.
-type PlacesRequest struct {
+// PositionsRequest names at most 1,024 queue tickets.
+type PositionsRequest struct {
 	Tickets []string `json:"tickets"`
 	// Local says that no ticket may wait for the leader, so that one which seems unknown may exist. Packed asks for
-	// PlacesResponse.Packed. Older releases ignore both.
+	// PositionsResponse.Packed. Older releases ignore both.
 	Local  bool `json:"local,omitempty"`
 	Packed bool `json:"packed,omitempty"`
 }
 
-// PlacesResponse has one element for each ticket of the request: nil for one that is unknown or has failed.
-type PlacesResponse struct {
-	Places []*FoundPlace `json:"places"`
-	Packed []byte        `json:"packed,omitempty"` // in place of Places
+// PositionsResponse has one element for each ticket of the request: nil for one that is unknown or has failed.
+type PositionsResponse struct {
+	Positions []*FoundPosition `json:"places"`
+	Packed    []byte           `json:"packed,omitempty"` // in place of Places
 	// Failed has the tickets that could not be read and may well exist, by their index.
-	Failed map[int]PlaceFailure `json:"failed,omitempty"`
+	Failed map[int]PositionFailure `json:"failed,omitempty"`
 }
 
-// PlaceFailure is what clients may know of the error of one ticket.
-type PlaceFailure struct {
+// PositionFailure is what clients may know of the error of one ticket.
+type PositionFailure struct {
 	Kind   problem.Kind `json:"kind"`
 	Detail string       `json:"detail"`
 }
 
 // at returns the place of ticket i: nil without an error for an unknown one.
-func (r PlacesResponse) at(i int) (*FoundPlace, error) {
+func (r PositionsResponse) at(i int) (*FoundPosition, error) {
 	if f, failed := r.Failed[i]; failed {
 		return nil, &problem.Problem{Kind: f.Kind, Detail: f.Detail, Cause: problem.Sentinel(f.Kind.Code)}
 	}
-	return r.Places[i], nil
+	return r.Positions[i], nil
 }
 
-// FoundPlace is a place, with the values that [engine.LineUpdate] had just before it was read.
-type FoundPlace struct {
-	Place   engine.Place `json:"place"`
-	Number  uint32       `json:"number"` // of the ticket in its waiting room
-	Line    string       `json:"line"`
-	Epoch   string       `json:"epoch"`
-	Basis   string       `json:"basis"`
-	Version uint64       `json:"version"`
+// FoundPosition is a place, with the values that [engine.LineUpdate] had just before it was read.
+type FoundPosition struct {
+	Position engine.Place `json:"place"`
+	Number   uint32       `json:"number"` // of the ticket in its waiting room
+	Line     string       `json:"line"`
+	Epoch    string       `json:"epoch"`
+	Basis    string       `json:"basis"`
+	Version  uint64       `json:"version"`
 }
 
 // ProgressRequest asks about the waiting room of a queue ticket.
@@ -93,24 +93,24 @@ type nodeRooms struct{ b *backend.Backend }
 
 var errNoCore = fmt.Errorf("%w: to serve waiting rooms through gateways, give Config.Engine a method Unwrap", errors.ErrUnsupported)
 
-func (s nodeRooms) Places(ctx context.Context, req PlacesRequest) (PlacesResponse, error) {
+func (s nodeRooms) Positions(ctx context.Context, req PositionsRequest) (PositionsResponse, error) {
 	if len(req.Tickets) > maxBatch {
-		return PlacesResponse{}, problem.BadField("tickets", "has too many elements")
+		return PositionsResponse{}, problem.BadField("tickets", "has too many elements")
 	}
-	places, errs := s.findAll(ctx, req.Tickets)
+	positions, errs := s.findAll(ctx, req.Tickets)
 	if !req.Local {
-		s.retry(ctx, req.Tickets, places, errs)
+		s.retry(ctx, req.Tickets, positions, errs)
 	}
-	res := PlacesResponse{Places: places, Failed: map[int]PlaceFailure{}}
+	res := PositionsResponse{Positions: positions, Failed: map[int]PositionFailure{}}
 	for i, err := range errs {
 		if err == nil || errors.Is(err, engine.ErrUnknownTicket) {
 			continue
 		}
 		p := problem.Of(err)
 		if p.Kind == problem.Internal || errors.Is(err, engine.ErrClosed) { // the node has failed, not the ticket
-			return PlacesResponse{}, err
+			return PositionsResponse{}, err
 		}
-		res.Failed[i] = PlaceFailure{p.Kind, p.Detail}
+		res.Failed[i] = PositionFailure{p.Kind, p.Detail}
 	}
 	if req.Packed {
 		res.pack(req.Tickets)
@@ -119,19 +119,19 @@ func (s nodeRooms) Places(ctx context.Context, req PlacesRequest) (PlacesRespons
 }
 
 // findAll returns a place or an error for each ticket, as this replica has it.
-func (s nodeRooms) findAll(ctx context.Context, tickets []string) ([]*FoundPlace, []error) {
-	places := make([]*FoundPlace, len(tickets))
+func (s nodeRooms) findAll(ctx context.Context, tickets []string) ([]*FoundPosition, []error) {
+	positions := make([]*FoundPosition, len(tickets))
 	errs := make([]error, len(tickets))
 	local := engine.WithConsistency(ctx, engine.Local)
 	updates := map[backend.Line]engine.LineUpdate{}
 	for i, ticket := range tickets {
-		places[i], errs[i] = s.find(local, ticket, updates)
+		positions[i], errs[i] = s.find(local, ticket, updates)
 	}
-	return places, errs
+	return positions, errs
 }
 
 // retry lets the tickets that this replica has rejected wait for the leader: they may be newer than the replica.
-func (s nodeRooms) retry(ctx context.Context, tickets []string, places []*FoundPlace, errs []error) {
+func (s nodeRooms) retry(ctx context.Context, tickets []string, positions []*FoundPosition, errs []error) {
 	ctx, cancel := context.WithTimeout(ctx, retryTimeout)
 	defer cancel()
 	var retries errgroup.Group
@@ -146,7 +146,7 @@ func (s nodeRooms) retry(ctx context.Context, tickets []string, places []*FoundP
 					errs[i] = problem.OfPanic(v)
 				}
 			}()
-			places[i], errs[i] = s.find(ctx, ticket, map[backend.Line]engine.LineUpdate{})
+			positions[i], errs[i] = s.find(ctx, ticket, map[backend.Line]engine.LineUpdate{})
 			return nil
 		})
 	}
@@ -154,7 +154,7 @@ func (s nodeRooms) retry(ctx context.Context, tickets []string, places []*FoundP
 }
 
 // find reads a place. updates has the state of each waiting room before the first of its places was read.
-func (s nodeRooms) find(ctx context.Context, ticket string, updates map[backend.Line]engine.LineUpdate) (*FoundPlace, error) {
+func (s nodeRooms) find(ctx context.Context, ticket string, updates map[backend.Line]engine.LineUpdate) (*FoundPosition, error) {
 	line, n, err := s.b.Line(ctx, ticket)
 	if err != nil {
 		return nil, err
@@ -171,7 +171,7 @@ func (s nodeRooms) find(ctx context.Context, ticket string, updates map[backend.
 	if err != nil {
 		return nil, err
 	}
-	return &FoundPlace{p, n, u.Line, u.Document.Epoch, u.Basis, u.Version}, nil
+	return &FoundPosition{p, n, u.Line, u.Document.Epoch, u.Basis, u.Version}, nil
 }
 
 func (s nodeRooms) Progress(ctx context.Context, req ProgressRequest) (ProgressResponse, error) {

@@ -93,8 +93,8 @@ type placesFrom struct {
 	places RoomSource
 }
 
-func (s placesFrom) Places(ctx context.Context, req PlacesRequest) (PlacesResponse, error) {
-	return s.places.Places(ctx, req)
+func (s placesFrom) Positions(ctx context.Context, req PositionsRequest) (PositionsResponse, error) {
+	return s.places.Positions(ctx, req)
 }
 
 func TestAPlaceThatCannotBeReadIsKept(t *testing.T) {

@@ -162,7 +162,7 @@ func TestALaggingUpstreamTakesNothingBack(t *testing.T) {
 		update := func(since uint64) ProgressResponse {
 			return must(src.Progress(w.Context(), ProgressRequest{subs[2].ticket, since}))
 		}
-		old := stuck{places: must(src.Places(w.Context(), PlacesRequest{Tickets: []string{subs[2].ticket}})), progress: update(never)}
+		old := stuck{places: must(src.Positions(w.Context(), PositionsRequest{Tickets: []string{subs[2].ticket}})), progress: update(never)}
 		w.set(engine.RoomChange{MaxActive: new(2)})
 		pass(time.Second)
 		w.use(old)
@@ -228,10 +228,10 @@ func TestBadRequests(t *testing.T) {
 				w.Errorf("%q: %v, %v", bad, err, err2)
 			}
 		}
-		if got := must(w.mirror.Places(w.Context(), PlacesRequest{Tickets: []string{"x", ticket}})).Places; got[0] != nil || got[1] == nil {
+		if got := must(w.mirror.Positions(w.Context(), PositionsRequest{Tickets: []string{"x", ticket}})).Positions; got[0] != nil || got[1] == nil {
 			w.Errorf("an unknown ticket and a known one: %v", got)
 		}
-		if _, err := w.mirror.Places(w.Context(), PlacesRequest{Tickets: make([]string, maxBatch+1)}); err == nil {
+		if _, err := w.mirror.Positions(w.Context(), PositionsRequest{Tickets: make([]string, maxBatch+1)}); err == nil {
 			w.Error("a batch above the limit was served")
 		}
 		w.mirror.Close()

@@ -106,7 +106,9 @@ func (b *batch) join() {
 	b.Batches.JoinAll(b.times, eventID, b.admit(api.QueuePermission), b.respond)
 }
 
-func (b *batch) readPlaces() { b.Batches.ReadPlaces(b.times, b.admit(api.QueuePermission), b.respond) }
+func (b *batch) readPositions() {
+	b.Batches.ReadPositions(b.times, b.admit(api.QueuePermission), b.respond)
+}
 
 // claim submits a batch of claims, and returns without waiting for their results.
 func (b *batch) claim() {

@@ -33,7 +33,7 @@ func (s *Server) queries(seats mirror.SeatSource) map[string]query {
 	define(all, mirror.SeatsQuery, seats.Seats)
 	define(all, mirror.ChartQuery, seats.Chart)
 	define(all, mirror.HeatQuery, seats.Heat)
-	define(all, mirror.PlacesQuery, s.Lines.Places)
+	define(all, mirror.PositionsQuery, s.Lines.Positions)
 	define(all, mirror.ProgressQuery, s.Lines.Progress)
 	return all
 }

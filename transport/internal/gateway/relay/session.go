@@ -84,7 +84,7 @@ func (l *session) drain() {
 }
 
 func (l *session) receive(records []link.Record) {
-	var claims, places []*exchange
+	var claims, positions []*exchange
 	joins := map[string][]*exchange{} // by event, since one may first have to be loaded
 	for _, r := range records {
 		switch {
@@ -111,8 +111,8 @@ func (l *session) receive(records []link.Record) {
 			case api.IsQuickJoin(&x.Request):
 				id := x.Path("event_id")
 				joins[id] = l.addTo(joins[id], x)
-			case api.IsQuickPlace(&x.Request):
-				places = l.addTo(places, x)
+			case api.IsQuickPosition(&x.Request):
+				positions = l.addTo(positions, x)
 			default:
 				l.start(x.id, x.serve)
 			}
@@ -124,8 +124,8 @@ func (l *session) receive(records []link.Record) {
 	for _, calls := range joins {
 		l.working.Go(func() { l.serveTogether(calls, (*batch).join) })
 	}
-	if places != nil {
-		l.working.Go(func() { l.serveTogether(places, (*batch).readPlaces) })
+	if positions != nil {
+		l.working.Go(func() { l.serveTogether(positions, (*batch).readPositions) })
 	}
 }
 

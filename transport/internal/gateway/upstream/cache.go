@@ -54,7 +54,7 @@ type cacheKey struct {
 // cacheEntry is guarded by cache.mu.
 type cacheEntry struct {
 	key     cacheKey
-	place   *list.Element // nil once it is evicted
+	element *list.Element // nil once it is evicted
 	size    int
 	copy    cached
 	pending *fetch // nil if there is none
@@ -129,9 +129,9 @@ func (c *cache) lookUp(key cacheKey, minWrite uint64) (cached, *fetch) {
 	e := c.entries[key]
 	if e == nil {
 		e = &cacheEntry{key: cacheKey{strings.Clone(key.target), key.coding, key.immutable}}
-		c.entries[e.key], e.place = e, c.recent.PushFront(e)
+		c.entries[e.key], e.element = e, c.recent.PushFront(e)
 	}
-	c.recent.MoveToFront(e.place)
+	c.recent.MoveToFront(e.element)
 	if key.immutable && e.copy.shareable || e.copy.writes >= minWrite && time.Since(e.copy.checked) < freshFor {
 		return e.copy, nil
 	}
@@ -163,20 +163,20 @@ func (c *cache) refresh(e *cacheEntry, old cached, f *fetch) {
 	defer c.mu.Unlock()
 	e.copy = f.copy
 	e.pending = nil
-	if e.place == nil {
+	if e.element == nil {
 		return
 	}
 	size := entryBytes + len(e.key.target) + len(e.copy.Body)
 	c.used = c.used + size - e.size
 	e.size = size
 	if !e.copy.shareable {
-		c.recent.MoveToBack(e.place) // so that requests for invented paths evict only each other
+		c.recent.MoveToBack(e.element) // so that requests for invented paths evict only each other
 	}
 	for c.used > c.max {
 		last := c.recent.Remove(c.recent.Back()).(*cacheEntry)
 		delete(c.entries, last.key)
 		c.used -= last.size
-		last.place = nil
+		last.element = nil
 	}
 }
 

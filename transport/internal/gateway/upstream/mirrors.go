@@ -109,8 +109,8 @@ func (s mirrorSource) Heat(ctx context.Context, r mirror.HeatRequest) (mirror.He
 	return Ask(ctx, s.u, mirror.HeatQuery, r)
 }
 
-func (s mirrorSource) Places(ctx context.Context, r mirror.PlacesRequest) (mirror.PlacesResponse, error) {
-	return Ask(ctx, s.u, mirror.PlacesQuery, r)
+func (s mirrorSource) Positions(ctx context.Context, r mirror.PositionsRequest) (mirror.PositionsResponse, error) {
+	return Ask(ctx, s.u, mirror.PositionsQuery, r)
 }
 
 func (s mirrorSource) Progress(ctx context.Context, r mirror.ProgressRequest) (mirror.ProgressResponse, error) {

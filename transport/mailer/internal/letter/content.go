@@ -39,7 +39,7 @@ type fact struct{ Label, Value string }
 
 type summaryRow struct {
 	Label, Value string
-	Parts        []fact // that add up to Value
+	Breakdown    []fact // that add up to Value
 }
 
 type eventCard struct {

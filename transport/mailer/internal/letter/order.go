@@ -227,16 +227,16 @@ func (w *writer) place(t *mail.Ticket) string {
 	if t.Area != "" {
 		return w.facts(w.t.Standing, Line(t.Area))
 	}
-	var parts []string
+	var pieces []string
 	row := cmp.Or(map[string]string{"table": w.t.Table, "booth": w.t.Booth, "box": w.t.Box}[t.RowKind], w.t.Row)
 	for _, f := range []fact{{w.t.Section, t.Section}, {row, t.Row}, {w.t.Seat, t.Number}} {
 		if f.Label == w.t.Section && hasWord.MatchString(f.Value) || f.Label == row && t.RowKind != "" && saysItsKind.MatchString(f.Value) {
-			parts = append(parts, w.isolate(Line(f.Value)))
+			pieces = append(pieces, w.isolate(Line(f.Value)))
 		} else if f.Value != "" {
-			parts = append(parts, f.Label+"\u00a0"+w.isolate(Line(f.Value)))
+			pieces = append(pieces, f.Label+"\u00a0"+w.isolate(Line(f.Value)))
 		}
 	}
-	return strings.Join(parts, " · ")
+	return strings.Join(pieces, " · ")
 }
 
 func (w *writer) orderLink(o *mail.Order) *link {

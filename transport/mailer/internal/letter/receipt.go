@@ -24,7 +24,7 @@ func (w *writer) receipt(o *mail.Order) {
 	add(w.t.ChargedBack, o.ChargedBack, nil)
 	add(w.t.Total, o.Net, o.NetTax)
 	add(w.t.Kept, o.Kept, nil)
-	if slices.ContainsFunc(w.Summary, func(row summaryRow) bool { return len(row.Parts) > 0 }) {
+	if slices.ContainsFunc(w.Summary, func(row summaryRow) bool { return len(row.Breakdown) > 0 }) {
 		w.Notes = append(w.Notes, w.t.NoInvoice)
 	}
 }
@@ -36,13 +36,13 @@ func (w *writer) withTax(label string, total *payment.Money, b *tax.Breakdown) s
 		return row
 	}
 	money := func(amount int64) string { return w.money(&payment.Money{Amount: amount, Currency: total.Currency}) }
-	row.Parts = []fact{{w.t.Net, money(b.Net)}}
+	row.Breakdown = []fact{{w.t.Net, money(b.Net)}}
 	for _, r := range b.Rates {
 		name := w.isolate(Line(r.Name)) + " " + w.isolate(w.percent(r.Percent))
 		if r.Base != b.Net {
 			name += " " + w.fill(w.t.TaxBase, money(r.Base))
 		}
-		row.Parts = append(row.Parts, fact{name, money(r.Amount)})
+		row.Breakdown = append(row.Breakdown, fact{name, money(r.Amount)})
 	}
 	return row
 }

@@ -25,11 +25,11 @@ type engineCall struct {
 	joins  []engine.JoinRequest
 	ticket uint32
 
-	hold   engine.Hold  // the granted hold, or the one to book or release
-	place  engine.Place // of offerCall and enterCall
-	places []engine.Joined
-	took   time.Duration
-	err    error
+	hold      engine.Hold  // the granted hold, or the one to book or release
+	position  engine.Place // of offerCall and enterCall
+	positions []engine.Joined
+	took      time.Duration
+	err       error
 }
 
 type callKind uint8
@@ -81,9 +81,9 @@ func (s *onsale) call(ctx context.Context, x *engineCall) (err error) {
 	e := s.engine
 	switch x.what {
 	case joinCall:
-		x.places, err = e.JoinMany(ctx, s.events[0], x.joins)
+		x.positions, err = e.JoinMany(ctx, s.events[0], x.joins)
 	case offerCall:
-		x.place, x.hold, err = readOffer(ctx, e, s.line, x.ticket)
+		x.position, x.hold, err = readOffer(ctx, e, s.line, x.ticket)
 	case enterCall:
 		var p engine.Place
 		p, err = s.line.Place(ctx, x.ticket)
@@ -93,7 +93,7 @@ func (s *onsale) call(ctx context.Context, x *engineCall) (err error) {
 		if p.AdmissionToken == "" {
 			return engine.ErrAdmissionExpired
 		}
-		x.place = p
+		x.position = p
 		if p.HoldID != "" {
 			x.hold, err = e.AcceptHold(ctx, engine.AcceptRequest{HoldID: p.HoldID, HolderID: FanName(x.who[0])})
 			return err

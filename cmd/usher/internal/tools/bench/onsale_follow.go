@@ -106,7 +106,7 @@ func (s *onsale) sendJoins() {
 func (s *onsale) joined(x *engineCall, now int64) {
 	for i, who := range x.who {
 		f := &s.fans[who]
-		n, ok := s.line.Number(x.places[i].Ticket)
+		n, ok := s.line.Number(x.positions[i].Ticket)
 		if !ok {
 			s.failed(engine.ErrUnknownTicket)
 			return
@@ -116,7 +116,7 @@ func (s *onsale) joined(x *engineCall, now int64) {
 			s.fanByTicket = append(s.fanByTicket, 0)
 		}
 		s.fanByTicket[n] = who
-		if x.places[i].State == engine.QueueLobby && !s.drawn {
+		if x.positions[i].State == engine.QueueLobby && !s.drawn {
 			f.state = fanInLobby
 			if at := now + exponential(s.rng, int64(float64(minute)/lobbyLeaves)); at < 0 {
 				s.schedule.add(at, who, toGiveUp)

@@ -13,11 +13,11 @@ func (s *onsale) offered(x *engineCall, who uint32, now int64) {
 	switch {
 	case x.err != nil:
 		s.failed(x.err)
-	case x.place.NoHold != "":
+	case x.position.NoHold != "":
 		s.NoFit++
 	case x.hold.Status != engine.HoldHeld: // the admission has ended meanwhile
-	case !slices.Contains(x.place.Events, x.hold.EventID):
-		s.failed(fmt.Errorf("%s wants %v, but has a hold at %s", FanName(who), x.place.Events, x.hold.EventID))
+	case !slices.Contains(x.position.Events, x.hold.EventID):
+		s.failed(fmt.Errorf("%s wants %v, but has a hold at %s", FanName(who), x.position.Events, x.hold.EventID))
 	default:
 		s.Offers++
 		x.night = slices.Index(s.events, x.hold.EventID)

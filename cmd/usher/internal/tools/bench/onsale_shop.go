@@ -49,8 +49,8 @@ func (s *onsale) entered(x *engineCall, who uint32, f *fan, now int64) {
 		s.accepted(x, who, f, now)
 	case x.err == nil:
 		f.state = fanInside
-		s.tokens[who] = x.place.AdmissionToken
-		if x.place.NoHold != "" {
+		s.tokens[who] = x.position.AdmissionToken
+		if x.position.NoHold != "" {
 			f.Refusals++ // the buyer knows as much as after a rejected claim
 		}
 		s.advance(who, f, buyer.Entered, now)

@@ -115,7 +115,7 @@ func (c *PatternsCmd) measure(ctx context.Context, e *engine.Engine, gate *admis
 		return nil, err
 	}
 	kinds := c.saleKinds()
-	held := make([][]patternLine, len(kinds))
+	held := make([][]patternRow, len(kinds))
 	for range c.Rounds {
 		for i, k := range kinds {
 			s, err := stadium.open(ctx, c, k, gate)

@@ -42,11 +42,11 @@ func (s *flashSale) buyer(ctx context.Context, w worker, no int) *flashBuyer {
 func (b *flashBuyer) shop() (err error) {
 	atomic.AddInt64(&b.visits.buyers, 1)
 	if b.kind.mode == engine.ModeQueue {
-		b.places <- struct{}{}
+		b.slots <- struct{}{}
 		b.token = b.gate.enter(b.event.ID, b.holder)
 		defer func() {
 			b.gate.leave(b.event.ID, b.holder)
-			<-b.places
+			<-b.slots
 		}()
 	}
 	if b.kind.over > 0 {

@@ -12,8 +12,8 @@ import (
 const (
 	// heatEvery is how old a heat report may be. Making one reads every seat.
 	heatEvery = 250 * time.Millisecond
-	// heatPlaces is how many sets of seats a buyer considers, at most, to find one with the wanted chance.
-	heatPlaces = 8
+	// heatChoices is how many sets of seats a buyer considers, at most, to find one with the wanted chance.
+	heatChoices = 8
 )
 
 // heatBoard caches the heat map for a sale's buyers. The heat map estimates the chance that a claim for given seats wins.
@@ -66,7 +66,7 @@ func (b *board) chance(ctx context.Context, at engine.HeatFocus) (float64, error
 	return looks[0].Chance, nil
 }
 
-// chooseByHeat looks at up to heatPlaces places. It takes the first that has the wanted chance, else the one with the best
+// chooseByHeat looks at up to heatChoices places. It takes the first that has the wanted chance, else the one with the best
 // chance. The buyer keeps looking at the chosen seats.
 func (b *flashBuyer) chooseByHeat(v *boardView) (best []int, err error) {
 	contended, err := b.board.sections(b.ctx, b.cmd.HeatChance)
@@ -75,7 +75,7 @@ func (b *flashBuyer) chooseByHeat(v *boardView) (best []int, err error) {
 	}
 	want := func(r buyer.Row) bool { return !contended[b.Index.Section(uint32(r.From))] }
 	highest := -1.0
-	for range heatPlaces {
+	for range heatChoices {
 		seats := b.Choose(b.rng, v.seats.Packed, v.room, int(b.Party), want)
 		if seats == nil {
 			return best, nil

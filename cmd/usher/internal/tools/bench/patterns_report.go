@@ -11,19 +11,19 @@ import (
 
 // patternsReport has the medians of all rounds, and the sums of all faults.
 type patternsReport struct {
-	Bench    string        `json:"bench"`
-	Patterns []patternLine `json:"patterns,omitempty"`
+	Bench    string       `json:"bench"`
+	Patterns []patternRow `json:"patterns,omitempty"`
 	// FanOut is by how much substitutes raise the share of buyers who leave with seats:
 	// skip_locked minus direct.
 	FanOut float64 `json:"fan_out_adds_conversion"`
 	// FanOutFirst is the same for the first attempt of each buyer.
 	FanOutFirst float64 `json:"fan_out_adds_first_try"`
 	// Heat has the two sales that compare buyers with and without heat; none with --over 0s.
-	Heat        []patternLine `json:"heat,omitempty"`
-	HeatRetries float64       `json:"heat_takes_retries,omitempty"` // share of the attempts after the first that heat avoids
-	HeatAdds    float64       `json:"heat_adds_conversion,omitempty"`
+	Heat        []patternRow `json:"heat,omitempty"`
+	HeatRetries float64      `json:"heat_takes_retries,omitempty"` // share of the attempts after the first that heat avoids
+	HeatAdds    float64      `json:"heat_adds_conversion,omitempty"`
 	// Maps has the sales of --map-every, which replace all others.
-	Maps []patternLine `json:"maps,omitempty"`
+	Maps []patternRow `json:"maps,omitempty"`
 
 	PatternsCmd
 	Seats   int     `json:"seats"`
@@ -32,8 +32,8 @@ type patternsReport struct {
 	ThinkS  float64 `json:"think_s"`
 }
 
-// patternLine has the results of one kind of sale.
-type patternLine struct {
+// patternRow has the results of one kind of sale.
+type patternRow struct {
 	Pattern           string  `json:"pattern"`
 	AttemptsPerSecond float64 `json:"attempts_per_second"`
 	P50               float64 `json:"p50_ms"` // of an attempt, won or lost
@@ -53,9 +53,9 @@ type patternLine struct {
 	Audit
 }
 
-// lineOf sums up one sale.
-func lineOf(t totals, v visits) patternLine {
-	return patternLine{
+// rowOf sums up one sale.
+func rowOf(t totals, v visits) patternRow {
+	return patternRow{
 		AttemptsPerSecond: t.AttemptsPerSecond, P50: t.All.P50, P99: t.All.P99, GrantedP50: t.Won.P50, GrantedP99: t.Won.P99,
 		Conversion: share(v.seated, v.buyers), FirstTry: share(v.firstTry, v.buyers),
 		AttemptsPerBuyer: share(t.Attempts, v.buyers), Refused: share(t.Refused, t.Attempts),
@@ -77,24 +77,24 @@ type metric struct {
 	decimals int
 }
 
-func (l *patternLine) measured() []metric {
+func (l *patternRow) measured() []metric {
 	return []metric{
 		{&l.AttemptsPerSecond, 0}, {&l.P50, 3}, {&l.P99, 3}, {&l.GrantedP50, 3}, {&l.GrantedP99, 3}, {&l.Conversion, 4}, {&l.FirstTry, 4},
 		{&l.AttemptsPerBuyer, 3}, {&l.Refused, 4}, {&l.SeatsSold, 0}, {&l.Substituted, 0}, {&l.GaveUp, 0}, {&l.FoundNothing, 0}, {&l.LeasesLost, 0}, {&l.Duration, 2},
 	}
 }
 
-// medianLine returns the median of each number, and the sums of the faults.
-func medianLine(name string, lines []patternLine) patternLine {
-	out := patternLine{Pattern: name}
-	for i := range lines {
-		out.DoubleAllocations += lines[i].DoubleAllocations
-		out.LostGrants += lines[i].LostGrants
+// medianRow returns the median of each number, and the sums of the faults.
+func medianRow(name string, rows []patternRow) patternRow {
+	out := patternRow{Pattern: name}
+	for i := range rows {
+		out.DoubleAllocations += rows[i].DoubleAllocations
+		out.LostGrants += rows[i].LostGrants
 	}
 	for f, m := range out.measured() {
 		var all []float64
-		for i := range lines {
-			all = append(all, *lines[i].measured()[f].v)
+		for i := range rows {
+			all = append(all, *rows[i].measured()[f].v)
 		}
 		*m.v = rounded(median(all), m.decimals)
 	}
@@ -112,17 +112,17 @@ func median(x []float64) float64 {
 }
 
 // sumUp makes the report of all rounds.
-func (c *PatternsCmd) sumUp(h *rankedStadium, kinds []saleKind, held [][]patternLine) *patternsReport {
+func (c *PatternsCmd) sumUp(h *rankedStadium, kinds []saleKind, held [][]patternRow) *patternsReport {
 	r := &patternsReport{Bench: "patterns", PatternsCmd: *c, Seats: h.Index.Len(), StaleMS: float64(c.Stale.Microseconds()) / 1000, OverS: c.Over.Seconds(), ThinkS: c.Think.Seconds()}
 	for i, k := range kinds {
-		line := medianLine(k.name, held[i])
+		row := medianRow(k.name, held[i])
 		switch {
 		case k.mapEvery > 0:
-			r.Maps = append(r.Maps, line)
+			r.Maps = append(r.Maps, row)
 		case k.over > 0:
-			r.Heat = append(r.Heat, line)
+			r.Heat = append(r.Heat, row)
 		default:
-			r.Patterns = append(r.Patterns, line)
+			r.Patterns = append(r.Patterns, row)
 		}
 	}
 	if r.Maps != nil {
@@ -162,7 +162,7 @@ func (r *patternsReport) Print(t *cli.Term) {
 	}
 	t.Printf("%d buyers for %d seats, %d at once (%d behind the waiting room), maps up to %v ms old, %d tries; %s, %s\n",
 		r.Buyers, r.Seats, r.Clients, r.Inside, r.StaleMS, r.Tries, r.Setup(), cli.Counted(r.Rounds, "round"))
-	printLines(t, r.Patterns)
+	printRows(t, r.Patterns)
 	t.Printf("  accepting other seats (skip_locked instead of direct) adds %.1f percentage points to the buyers who leave with seats, and %.1f to those who get them at the first attempt\n", 100*r.FanOut, 100*r.FanOutFirst)
 	if len(r.Heat) != 2 {
 		return
@@ -173,9 +173,9 @@ func (r *patternsReport) Print(t *cli.Term) {
 }
 
 // printTimed prints sales that should have lasted for --over.
-func (r *patternsReport) printTimed(t *cli.Term, lines []patternLine) {
-	printLines(t, lines)
-	for _, l := range lines {
+func (r *patternsReport) printTimed(t *cli.Term, rows []patternRow) {
+	printRows(t, rows)
+	for _, l := range rows {
 		if l.Duration > r.OverS+float64(r.Tries)*r.ThinkS+paceSlack {
 			t.Printf("  %s: the machine was too slow, so buyers came later than they should; give a longer --over\n", l.Pattern)
 		}
@@ -185,10 +185,10 @@ func (r *patternsReport) printTimed(t *cli.Term, lines []patternLine) {
 // paceSlack is how many seconds the sale may go on after the last buyer should have left.
 const paceSlack = 2
 
-func printLines(t *cli.Term, lines []patternLine) {
+func printRows(t *cli.Term, rows []patternRow) {
 	t.Printf("  %-13s %11s %8s %8s %8s %11s %9s %15s %8s %8s %7s %8s\n", "", "attempts/s", "p50 ms", "p99 ms", "won p50", "with seats", "first try", "attempts/buyer", "refused", "seats", "took s", "doubles")
-	for i := range lines {
-		l := &lines[i]
+	for i := range rows {
+		l := &rows[i]
 		t.Printf("  %-13s %11.0f %8.2f %8.2f %8.2f %9.1f %% %7.1f %% %15.2f %6.1f %% %8.0f %7.1f %8d\n",
 			l.Pattern, l.AttemptsPerSecond, l.P50, l.P99, l.GrantedP50, 100*l.Conversion, 100*l.FirstTry, l.AttemptsPerBuyer, 100*l.Refused, l.SeatsSold, l.Duration, l.DoubleAllocations)
 	}

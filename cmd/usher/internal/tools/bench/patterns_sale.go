@@ -34,7 +34,7 @@ type flashSale struct {
 	board  *board
 	first  *board // for first attempts
 	gate   *admissions
-	places chan struct{} // a semaphore for the buyers whom the waiting room has admitted
+	slots  chan struct{} // a semaphore for the buyers whom the waiting room has admitted
 	visits visits
 }
 
@@ -46,7 +46,7 @@ type visits struct {
 }
 
 // run lets the buyers in, with no more in the shop than there are clients, and waits until the last one has left.
-func (s *flashSale) run(ctx context.Context) (patternLine, error) {
+func (s *flashSale) run(ctx context.Context) (patternRow, error) {
 	start := time.Now()
 	s.load.Run(ctx, s.cmd.Clients, MaxDuration, func(ctx context.Context, w worker) error {
 		for i := s.load.Take(1); i < s.cmd.Buyers && s.load.Running(); i = s.load.Take(1) {
@@ -58,7 +58,7 @@ func (s *flashSale) run(ctx context.Context) (patternLine, error) {
 		}
 		return nil
 	})
-	l := lineOf(s.load.Totals(), s.visits)
+	l := rowOf(s.load.Totals(), s.visits)
 	var err error
 	l.Audit, err = s.Audit(ctx, maxLag, seatBooked, s.event)
 	return l, cmp.Or(s.load.Err(), err)
@@ -94,7 +94,7 @@ func (h *rankedStadium) open(ctx context.Context, c *PatternsCmd, k saleKind, ga
 	}
 	event := h.Events[len(h.Events)-1]
 	s := &flashSale{
-		rankedStadium: h, cmd: c, kind: k, event: event, gate: gate, places: make(chan struct{}, c.Inside),
+		rankedStadium: h, cmd: c, kind: k, event: event, gate: gate, slots: make(chan struct{}, c.Inside),
 		habits: buyer.Habits{Parties: buyer.UsualParties, Tries: c.Tries},
 		board:  &board{stadium: h, event: event.ID, stale: c.Stale},
 	}

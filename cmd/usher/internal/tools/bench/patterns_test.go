@@ -231,16 +231,16 @@ func TestAdmissions(t *testing.T) {
 // makes the command fail.
 func TestPatternsReport(t *testing.T) {
 	cmd := &PatternsCmd{Over: time.Second, Rounds: 3}
-	sale := func(attempts, seated, first int64) patternLine {
-		return lineOf(totals{Attempts: attempts, AttemptsPerSecond: float64(attempts)}, visits{buyers: 100, seated: seated, firstTry: first})
+	sale := func(attempts, seated, first int64) patternRow {
+		return rowOf(totals{Attempts: attempts, AttemptsPerSecond: float64(attempts)}, visits{buyers: 100, seated: seated, firstTry: first})
 	}
 	kinds := cmd.saleKinds()
-	held := make([][]patternLine, len(kinds))
+	held := make([][]patternRow, len(kinds))
 	for i := range held {
-		held[i] = []patternLine{sale(300, 60, 50), sale(200, 90, 50), sale(250, 80, 50)}
+		held[i] = []patternRow{sale(300, 60, 50), sale(200, 90, 50), sale(250, 80, 50)}
 	}
-	held[1] = []patternLine{sale(100, 95, 90), sale(100, 95, 90), sale(100, 95, 90)}
-	held[6] = []patternLine{sale(175, 90, 80), sale(175, 90, 80), sale(175, 90, 80)}
+	held[1] = []patternRow{sale(100, 95, 90), sale(100, 95, 90), sale(100, 95, 90)}
+	held[6] = []patternRow{sale(175, 90, 80), sale(175, 90, 80), sale(175, 90, 80)}
 	r := cmd.sumUp(testHouse(t), kinds, held)
 	if d := r.Patterns[0]; d.AttemptsPerBuyer != 2.5 || d.Conversion != 0.8 || d.AttemptsPerSecond != 250 || d.GaveUp != 20 {
 		t.Errorf("%+v", d)

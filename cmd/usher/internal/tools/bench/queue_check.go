@@ -13,9 +13,9 @@ import (
 )
 
 const (
-	positionLookups = 200_000
-	positionShared  = 1000 // lookups in one view; bounded, because a view blocks the room's writers
-	placesCompared  = 100_000
+	positionLookups   = 200_000
+	positionShared    = 1000 // lookups in one view; bounded, because a view blocks the room's writers
+	positionsCompared = 100_000
 )
 
 // heapInUse returns the bytes of reachable objects. It collects twice, because the memory of objects
@@ -73,7 +73,7 @@ func (q *queueStage) timePositions(_ context.Context, rep *queueReport) error {
 // compare checks that all replicas have the same places.
 func (q *queueStage) compare(ctx context.Context, rep *queueReport) error {
 	rng := rand.New(rand.NewPCG(2, 2))
-	tickets := make([]uint32, min(placesCompared, q.joined))
+	tickets := make([]uint32, min(positionsCompared, q.joined))
 	for i := range tickets {
 		tickets[i] = 1 + rng.Uint32N(uint32(q.joined))
 	}
@@ -82,18 +82,18 @@ func (q *queueStage) compare(ctx context.Context, rep *queueReport) error {
 	return err
 }
 
-type placeSeen struct {
+type positionSeen struct {
 	state    engine.QueueState
 	position int
 }
 
 func (q *queueStage) differing(tickets []uint32) (n int64, err error) {
-	first := make([]placeSeen, len(tickets))
+	first := make([]positionSeen, len(tickets))
 	for r := range q.line.Replicas() {
 		err := q.line.ViewReplica(r, func(v engine.LineView) {
 			for i, ticket := range tickets {
 				state, position := v.At(ticket)
-				if seen := (placeSeen{state, position}); r == 0 {
+				if seen := (positionSeen{state, position}); r == 0 {
 					first[i] = seen
 				} else if seen != first[i] {
 					n++

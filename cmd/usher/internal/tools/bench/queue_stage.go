@@ -88,15 +88,15 @@ func (q *queueStage) join(ctx context.Context, from, n int) (*load, error) {
 // call joins one batch of people, out of n in all, and keeps a sample of their tickets.
 func (q *queueStage) call(ctx context.Context, rs []engine.JoinRequest, from, n int) error {
 	nameAll(rs, from)
-	places, err := q.engine.JoinMany(ctx, q.event, rs)
+	positions, err := q.engine.JoinMany(ctx, q.event, rs)
 	if err != nil {
 		return fmt.Errorf("joining: %w", err)
 	}
 	stride := max(n/queueSample, 1)
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	for i := (stride - from%stride) % stride; i < len(places); i += stride {
-		q.sample[from+i] = strings.Clone(places[i].Ticket) // a substring would keep the whole response in memory
+	for i := (stride - from%stride) % stride; i < len(positions); i += stride {
+		q.sample[from+i] = strings.Clone(positions[i].Ticket) // a substring would keep the whole response in memory
 	}
 	return nil
 }
@@ -117,11 +117,11 @@ func (q *queueStage) joinAgain(ctx context.Context, rep *queueReport) error {
 	for i, ticket := range q.sample {
 		rs, had = append(rs, engine.JoinRequest{HolderID: FanName(uint32(i))}), append(had, ticket)
 	}
-	places, err := q.engine.JoinMany(ctx, q.event, rs)
+	positions, err := q.engine.JoinMany(ctx, q.event, rs)
 	if err != nil {
 		return err
 	}
-	for i, p := range places {
+	for i, p := range positions {
 		rep.Sampled++
 		if p.New || p.Ticket != had[i] {
 			rep.SecondTickets++

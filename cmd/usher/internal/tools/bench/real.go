@@ -115,14 +115,14 @@ func (s *realStage) admitTo(ctx context.Context, eventID string, buyers []*realB
 		return err
 	}
 	for i := 0; i < len(buyers); {
-		place, err := s.Engine.QueuePlace(ctx, joined[i].Ticket)
+		position, err := s.Engine.QueuePlace(ctx, joined[i].Ticket)
 		switch {
 		case err != nil:
 			return err
-		case place.AdmissionToken == "":
+		case position.AdmissionToken == "":
 			time.Sleep(10 * time.Millisecond)
 		default:
-			buyers[i].admission = place.AdmissionToken
+			buyers[i].admission = position.AdmissionToken
 			i++
 		}
 	}

@@ -21,26 +21,26 @@ func (o *outcome) admitted() int { return o.room.Joined - o.room.Waiting }
 // checks is the part of a report that judges sales.
 type checks struct {
 	bench.Audit
-	Bookings   int `json:"bookings"`
-	Rechecked  int `json:"rechecked_places"`
-	LostPlaces int `json:"lost_places"`
-	Maps       int `json:"compared_maps"`
-	WrongMaps  int `json:"wrong_maps"`
+	Bookings      int `json:"bookings"`
+	Rechecked     int `json:"rechecked_places"`
+	LostPositions int `json:"lost_places"`
+	Maps          int `json:"compared_maps"`
+	WrongMaps     int `json:"wrong_maps"`
 }
 
 func (c *checks) add(o *outcome) {
 	o.auditSeats(&c.Audit, engine.SeatBooked)
 	c.Maps += o.maps
 	c.WrongMaps += o.wrongMaps
-	c.addPlaces(o)
+	c.addPositions(o)
 }
 
-func (c *checks) addPlaces(o *outcome) {
-	c.LostPlaces += max(o.room.Joined-len(o.records), len(o.records)-o.room.Joined)
+func (c *checks) addPositions(o *outcome) {
+	c.LostPositions += max(o.room.Joined-len(o.records), len(o.records)-o.room.Joined)
 	taken := make([]bool, len(o.records)+1)
 	for _, r := range o.records {
-		if r.Drawn < 1 || r.Drawn >= len(taken) || taken[r.Drawn] || !keptPlace(r, o.admitted()) {
-			c.LostPlaces++
+		if r.Drawn < 1 || r.Drawn >= len(taken) || taken[r.Drawn] || !keptPosition(r, o.admitted()) {
+			c.LostPositions++
 		} else {
 			taken[r.Drawn] = true
 		}
@@ -53,9 +53,9 @@ func (c *checks) addPlaces(o *outcome) {
 	}
 }
 
-// keptPlace reports whether a person kept their drawn place. The queue has one lane and nobody leaves it, so exactly the places up
+// keptPosition reports whether a person kept their drawn place. The queue has one lane and nobody leaves it, so exactly the places up
 // to admitted must have paid, and all others must have moved forward by admitted.
-func keptPlace(r personRecord, admitted int) bool {
+func keptPosition(r personRecord, admitted int) bool {
 	return !r.Moved && r.Paid == (r.Drawn <= admitted) && (!r.Rechecked || r.Position == max(0, r.Drawn-admitted))
 }
 
@@ -81,12 +81,12 @@ func (c checks) Verdict() error {
 
 func (c checks) faults() error {
 	return errors.Join(c.Audit.Verdict(),
-		bench.Fault(c.LostPlaces > 0, "%s lost", cli.Counted(c.LostPlaces, "place")),
+		bench.Fault(c.LostPositions > 0, "%s lost", cli.Counted(c.LostPositions, "place")),
 		bench.Fault(c.WrongMaps > 0, "%s wrong at the end", cli.Counted(c.WrongMaps, "seat map")),
 	)
 }
 
 func (c checks) print(t *cli.Term) {
-	t.Printf("  %d bookings; lost places %d (%d fetched again); wrong maps %d of %d\n", c.Bookings, c.LostPlaces, c.Rechecked, c.WrongMaps, c.Maps)
+	t.Printf("  %d bookings; lost places %d (%d fetched again); wrong maps %d of %d\n", c.Bookings, c.LostPositions, c.Rechecked, c.WrongMaps, c.Maps)
 	c.PrintAudit(t, false)
 }

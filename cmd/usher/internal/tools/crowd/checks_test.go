@@ -52,7 +52,7 @@ func TestChecksFindFaults(t *testing.T) {
 		r := onsaleReport{}
 		c.spoil(o)
 		r.add(o)
-		got := faults{r.LostPlaces, int(r.DoubleAllocations), int(r.LostGrants), r.WrongMaps}
+		got := faults{r.LostPositions, int(r.DoubleAllocations), int(r.LostGrants), r.WrongMaps}
 		if err := r.Verdict(); got != c.want || (err == nil) != (c.want == faults{}) {
 			t.Errorf("%s: found %+v with the verdict %v, want %+v", name, got, err, c.want)
 		}

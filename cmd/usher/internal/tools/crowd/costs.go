@@ -28,8 +28,8 @@ type costsReport struct {
 // costs measures each thing that a crowd does, with as little else going on as possible.
 func (s *site) costs(ctx context.Context) (bench.Report, error) {
 	r := &costsReport{heading: s.heading()}
-	for _, part := range []func(context.Context, *costsReport) *sale{s.lineCosts, s.claimCosts, s.mapCosts} {
-		x := part(ctx, r)
+	for _, measure := range []func(context.Context, *costsReport) *sale{s.lineCosts, s.claimCosts, s.mapCosts} {
+		x := measure(ctx, r)
 		if x.err != nil {
 			return nil, x.err
 		}
@@ -50,12 +50,12 @@ func (s *site) lineCosts(ctx context.Context, r *costsReport) *sale {
 	x.measure("connect", "websockets", &n.Connections, func() { x.runStep(stepConnect, 0) })
 	x.draw()
 	x.runStep(stepAwaitLine, 0)
-	overHTTP("places", "fetches", &n.PlaceFetches, stepFetchPlaces)
-	overHTTP("tickets", "fetches", &n.PlaceFetches, stepFetchTickets)
+	overHTTP("places", "fetches", &n.PositionFetches, stepFetchPositions)
+	overHTTP("tickets", "fetches", &n.PositionFetches, stepFetchTickets)
 	x.readRoom()
-	x.verifyPlaces()
+	x.verifyPositions()
 	x.leave()
-	r.addPlaces(&x.outcome)
+	r.addPositions(&x.outcome)
 	return x
 }
 

@@ -102,8 +102,8 @@ func (s *share) do(o order) error {
 		return s.await(s.first(s.Connected), "a drawn place", func(b *browser) bool { return b.Drawn > 0 })
 	case stepAwaitLine:
 		return s.awaitLine()
-	case stepFetchPlaces:
-		return s.fetchPlaces()
+	case stepFetchPositions:
+		return s.fetchPositions()
 	case stepFetchTickets:
 		return s.eachOverHTTP(s.unconnected(), s.readTicket)
 	case stepApproach:
@@ -122,8 +122,8 @@ func (s *share) do(o order) error {
 		return s.compareMaps(o.N, o.Map, maxWait)
 	case stepRecheck:
 		return s.eachOverHTTP(s.first(o.N), s.recheck)
-	case stepVerifyPlaces:
-		return s.verifyPlaces(o.N)
+	case stepVerifyPositions:
+		return s.verifyPositions(o.N)
 	case stepEnter:
 		return s.each(s.unconnected(), func(p *person) error { return s.enter(p, o.Websocket) })
 	case stepClaim:

@@ -71,8 +71,8 @@ func (b *browser) reconnectDelay() time.Duration {
 func (s *share) connectAll() error {
 	people := s.first(s.Connected)
 	first := min(1, len(people))
-	for _, part := range [][]*person{people[:first], people[first:]} {
-		if err := s.each(part, s.connect); err != nil {
+	for _, batch := range [][]*person{people[:first], people[first:]} {
+		if err := s.each(batch, s.connect); err != nil {
 			return err
 		}
 	}
@@ -151,7 +151,7 @@ func (b *browser) receive(ws *websocket.Conn) error {
 	case kind == websocket.BinaryMessage:
 		b.share.fail(b.onSeats(frame))
 	case bytes.Contains(frame, []byte(`"queue":{`)):
-		b.share.fail(b.onPlace(frame))
+		b.share.fail(b.onPosition(frame))
 	default:
 		return b.onReply(frame)
 	}
@@ -195,11 +195,11 @@ func (b *browser) resume() {
 	}
 }
 
-func (b *browser) onPlace(frame []byte) error {
+func (b *browser) onPosition(frame []byte) error {
 	if !b.isConnected() {
 		b.following = time.Now()
 	}
-	b.notePlace(frame)
+	b.notePosition(frame)
 	b.position = number(frame, `"position":`)
 	b.share.record(func(t *tally) { t.QueueFrames++ })
 	if b.admission != "" {

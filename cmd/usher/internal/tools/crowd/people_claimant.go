@@ -33,8 +33,8 @@ func (s *share) enter(p *person, overWebsocket bool) error {
 		context.AfterFunc(s.ctx, conn.close)
 		p.claimant.do = func(c call) ([]byte, error) { return conn.do(p.token, c) }
 	}
-	place, err := p.claimant.do(p.placeCall())
-	p.claimant.admission = string(field(place, `"admission_token":`))
+	position, err := p.claimant.do(p.positionCall())
+	p.claimant.admission = string(field(position, `"admission_token":`))
 	s.record(func(t *tally) { t.Connections++ })
 	return err
 }

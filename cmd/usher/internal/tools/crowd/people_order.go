@@ -14,29 +14,29 @@ import (
 type step int
 
 const (
-	stepBegin        step = iota // replace the people with those of Plan
-	stepDial                     // open the connections for the next step over HTTP
-	stepJoin                     // everybody joins the queue
-	stepConnect                  // the first Plan.Connected open a websocket, and subscribe to their tickets
-	stepFollowTopics             // open and future websockets also subscribe to the settings and their holder
-	stepAwaitDraw                // wait until the connected people know their drawn places
-	stepAwaitLine                // wait until the progress document shows the draw
-	stepFetchPlaces              // unconnected people fetch their places, as the page does
-	stepFetchTickets             // unconnected people fetch their places by queue ticket
-	stepApproach                 // wait until the unconnected people whose turn is near have connected
-	stepPoll                     // fetch the progress document N times
-	stepKeepPolling              // from now on, fetch it N times a second
-	stepAwaitBuyers              // wait until the first N in line have paid, and stop polling
-	stepWatch                    // the first N subscribe to the seats
-	stepTimeMaps                 // about N of the connected report their Arrivals from now on
-	stepCompareMaps              // count the first N people's seat maps that do not converge to Map
-	stepRecheck                  // the first N fetch their places again
-	stepVerifyPlaces             // a sample of about N people fetch their places directly from the nodes
-	stepEnter                    // everybody but the connected opens a connection, and fetches an admission token over it
-	stepClaim                    // the people of stepEnter each claim a pair of seats
-	stepKeepClaiming             // like stepClaim, but N people a second, for Seconds
-	stepLeave                    // close all connections, and report the Records
-	stepReport                   // do nothing but return the tally
+	stepBegin           step = iota // replace the people with those of Plan
+	stepDial                        // open the connections for the next step over HTTP
+	stepJoin                        // everybody joins the queue
+	stepConnect                     // the first Plan.Connected open a websocket, and subscribe to their tickets
+	stepFollowTopics                // open and future websockets also subscribe to the settings and their holder
+	stepAwaitDraw                   // wait until the connected people know their drawn places
+	stepAwaitLine                   // wait until the progress document shows the draw
+	stepFetchPositions              // unconnected people fetch their places, as the page does
+	stepFetchTickets                // unconnected people fetch their places by queue ticket
+	stepApproach                    // wait until the unconnected people whose turn is near have connected
+	stepPoll                        // fetch the progress document N times
+	stepKeepPolling                 // from now on, fetch it N times a second
+	stepAwaitBuyers                 // wait until the first N in line have paid, and stop polling
+	stepWatch                       // the first N subscribe to the seats
+	stepTimeMaps                    // about N of the connected report their Arrivals from now on
+	stepCompareMaps                 // count the first N people's seat maps that do not converge to Map
+	stepRecheck                     // the first N fetch their places again
+	stepVerifyPositions             // a sample of about N people fetch their places directly from the nodes
+	stepEnter                       // everybody but the connected opens a connection, and fetches an admission token over it
+	stepClaim                       // the people of stepEnter each claim a pair of seats
+	stepKeepClaiming                // like stepClaim, but N people a second, for Seconds
+	stepLeave                       // close all connections, and report the Records
+	stepReport                      // do nothing but return the tally
 )
 
 // order is an instruction to all load processes. Its numbers count the whole crowd, not one process's share.
@@ -78,24 +78,24 @@ type personRecord struct {
 
 // Counts says what people have done.
 type Counts struct {
-	Joins        int64 `json:"joins"`
-	Connections  int64 `json:"connections"`    // those of single people, including reconnections
-	OneStepOpens int64 `json:"one_step_opens"` // websockets whose first frame had all requests
-	Drops        int64 `json:"dropped_connections"`
-	PlaceFetches int64 `json:"place_fetches"` // over HTTP
-	ChunkFetches int64 `json:"chunk_fetches"` // those of them that read a chunk of the draw
-	Polls        int64 `json:"polls"`
-	QueueFrames  int64 `json:"queue_frames"`
-	TopicFrames  int64 `json:"topic_frames"` // of settings and holders
-	Snapshots    int64 `json:"snapshots"`
-	Deltas       int64 `json:"deltas"`
-	MapBytes     int64 `json:"map_bytes"` // of snapshots and deltas
-	Offers       int64 `json:"offers"`    // accepted holds that admissions have made
-	Claims       int64 `json:"claims"`    // granted
-	Conflicts    int64 `json:"conflicts"` // claims for seats that another buyer had
-	Bookings     int64 `json:"bookings"`
-	Retries      int64 `json:"retries"`    // of calls and of connection attempts
-	Bytes        int64 `json:"bytes_sent"` // by the servers, without TCP and IP headers
+	Joins           int64 `json:"joins"`
+	Connections     int64 `json:"connections"`    // those of single people, including reconnections
+	OneStepOpens    int64 `json:"one_step_opens"` // websockets whose first frame had all requests
+	Drops           int64 `json:"dropped_connections"`
+	PositionFetches int64 `json:"place_fetches"` // over HTTP
+	ChunkFetches    int64 `json:"chunk_fetches"` // those of them that read a chunk of the draw
+	Polls           int64 `json:"polls"`
+	QueueFrames     int64 `json:"queue_frames"`
+	TopicFrames     int64 `json:"topic_frames"` // of settings and holders
+	Snapshots       int64 `json:"snapshots"`
+	Deltas          int64 `json:"deltas"`
+	MapBytes        int64 `json:"map_bytes"` // of snapshots and deltas
+	Offers          int64 `json:"offers"`    // accepted holds that admissions have made
+	Claims          int64 `json:"claims"`    // granted
+	Conflicts       int64 `json:"conflicts"` // claims for seats that another buyer had
+	Bookings        int64 `json:"bookings"`
+	Retries         int64 `json:"retries"`    // of calls and of connection attempts
+	Bytes           int64 `json:"bytes_sent"` // by the servers, without TCP and IP headers
 }
 
 // seatChange is a granted claim: the version of the seats that it made, and the node's time.
@@ -127,7 +127,7 @@ func (t *tally) Add(o tally) {
 	t.Joins += o.Joins
 	t.Connections += o.Connections
 	t.Drops += o.Drops
-	t.PlaceFetches += o.PlaceFetches
+	t.PositionFetches += o.PositionFetches
 	t.ChunkFetches += o.ChunkFetches
 	t.TopicFrames += o.TopicFrames
 	t.OneStepOpens += o.OneStepOpens

@@ -11,11 +11,11 @@ import (
 
 func (s *share) join(c *httpConn, p *person) error {
 	p.token = buyer.Token(s.Shop.KeyID, s.Shop.SigningKey, p.holder(), s.EventID)
-	place, err := c.do(p.token, call{method: http.MethodPost, path: "/v1/events/" + s.EventID + "/queue", body: s.joinBody(p)})
+	position, err := c.do(p.token, call{method: http.MethodPost, path: "/v1/events/" + s.EventID + "/queue", body: s.joinBody(p)})
 	if err != nil {
 		return err
 	}
-	p.ticket = string(field(place, `"ticket":`))
+	p.ticket = string(field(position, `"ticket":`))
 	s.record(func(t *tally) { t.Joins++ })
 	return nil
 }
@@ -38,28 +38,30 @@ func (p *person) bidsTooLow() bool { return p.No%20 == 19 }
 
 func (s *share) getsOffer(p *person) bool { return s.HasRequest(p.No) && !p.bidsTooLow() }
 
-func (p *person) placeCall() call { return call{method: http.MethodGet, path: "/v1/queue/" + p.ticket} }
+func (p *person) positionCall() call {
+	return call{method: http.MethodGet, path: "/v1/queue/" + p.ticket}
+}
 
-func (s *share) fetchPlace(c *httpConn, p *person) ([]byte, error) {
-	s.record(func(t *tally) { t.PlaceFetches++ })
-	return c.do(p.token, p.placeCall())
+func (s *share) fetchPosition(c *httpConn, p *person) ([]byte, error) {
+	s.record(func(t *tally) { t.PositionFetches++ })
+	return c.do(p.token, p.positionCall())
 }
 
 func (s *share) recheck(c *httpConn, p *person) error {
-	place, err := s.fetchPlace(c, p)
+	position, err := s.fetchPosition(c, p)
 	if b := p.browser.Load(); b != nil {
 		b.mu.Lock()
 		defer b.mu.Unlock()
 	}
-	p.notePlace(place)
+	p.notePosition(position)
 	p.Rechecked = true
-	p.Position = number(place, `"position":`)
+	p.Position = number(position, `"position":`)
 	return err
 }
 
-// notePlace records the drawn place in a response or frame, if it has one.
-func (r *personRecord) notePlace(place []byte) {
-	if drawn := number(place, `"drawn_place":`); r.Drawn == 0 {
+// notePosition records the drawn place in a response or frame, if it has one.
+func (r *personRecord) notePosition(position []byte) {
+	if drawn := number(position, `"drawn_place":`); r.Drawn == 0 {
 		r.Drawn = drawn
 	} else if drawn != 0 && drawn != r.Drawn {
 		r.Moved = true

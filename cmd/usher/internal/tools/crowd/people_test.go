@@ -47,14 +47,14 @@ func TestLostPlacesAreNoticed(t *testing.T) {
 	s, browsers := offline(t, 1)
 	b := browsers[0]
 	for _, frame := range []string{`{"queue":{"state":"lobby"}}`, `{"queue":{"state":"waiting","drawn_place":7}}`} {
-		if err := b.onPlace([]byte(frame)); err != nil || b.Moved {
+		if err := b.onPosition([]byte(frame)); err != nil || b.Moved {
 			t.Fatalf("%s: %+v, %v", frame, b.personRecord, err)
 		}
 	}
-	if err := b.onPlace([]byte(`{"queue":{"drawn_place":8,"state":"waiting"}}`)); err != nil || b.Drawn != 7 || !b.Moved {
+	if err := b.onPosition([]byte(`{"queue":{"drawn_place":8,"state":"waiting"}}`)); err != nil || b.Drawn != 7 || !b.Moved {
 		t.Errorf("after another drawn place: %+v, %v", b.personRecord, err)
 	}
-	if b.onPlace([]byte(`{"queue":{"state":"expired"}}`)) == nil {
+	if b.onPosition([]byte(`{"queue":{"state":"expired"}}`)) == nil {
 		t.Error("a ticket may expire without an admission")
 	}
 	if b.onReply([]byte(`{"id":2,"error":{"code":"unknown_ticket"}}`)) == nil || s.tally.Error == "" {

@@ -177,8 +177,8 @@ func (x *sale) compareMaps(n int) {
 
 func (x *sale) recheck() { x.runStep(stepRecheck, x.connected+maxSample) }
 
-// verifyPlaces checks a sample of queue places directly at the nodes. It is large enough to cover each chunk of the draw.
-func (x *sale) verifyPlaces() { x.runStep(stepVerifyPlaces, max(2000, x.people/200)) }
+// verifyPositions checks a sample of queue places directly at the nodes. It is large enough to cover each chunk of the draw.
+func (x *sale) verifyPositions() { x.runStep(stepVerifyPositions, max(2000, x.people/200)) }
 
 // leave disconnects the crowd, and waits until the servers have closed its websockets, so that the next sale does not measure that.
 func (x *sale) leave() {

@@ -32,7 +32,7 @@ func (s *site) scaling(ctx context.Context) (bench.Report, error) {
 		x.runStep(stepConnect, 0)
 		x.draw()
 		x.runStep(stepAwaitLine, 0)
-		x.runStep(stepFetchPlaces, 0)
+		x.runStep(stepFetchPositions, 0)
 		x.runStep(stepApproach, 0)
 		x.runStep(stepWatch, x.watchers)
 		x.read(s.nodes.LiveMemory) // forces a garbage collection before the measurement

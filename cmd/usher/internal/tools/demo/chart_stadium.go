@@ -65,14 +65,14 @@ func stadiumChart() (*chart.Chart, error) {
 	for _, w := range wedges {
 		category := categoryAt(front.point(front.project((w.from+w.to)/2, 0, standDepth/2), standDepth/2), pitch)
 		for _, b := range w.blocks {
-			c.Drawings = append(c.Drawings, b.place(front, w.from, w.to, category))
+			c.Drawings = append(c.Drawings, b.layOut(front, w.from, w.to, category))
 		}
 	}
 	// The boxes overlook the middle of the west stand, in two storeys.
 	from := wedges[len(wedges)-1].from - front.around(0)
 	to := wedges[1].to
-	c.Drawings = append(c.Drawings, stands.placeBoxes(front, from, to, 22, "1", "2", "3_5", "6", "7")...)
-	c.Drawings = append(c.Drawings, stands.placeBoxes(front, from, to, 27, "8", "9", "10", "11")...)
+	c.Drawings = append(c.Drawings, stands.layOutBoxes(front, from, to, 22, "1", "2", "3_5", "6", "7")...)
+	c.Drawings = append(c.Drawings, stands.layOutBoxes(front, from, to, 27, "8", "9", "10", "11")...)
 	return c, nil
 }
 
@@ -190,8 +190,8 @@ func (w *wedge) end(front ring, s float64) float64 {
 	return end
 }
 
-// place puts the block's seats between the aisles at from and to, and returns its outline.
-func (b block) place(front ring, from, to float64, category string) chart.Drawing {
+// layOut puts the block's seats between the aisles at from and to, and returns its outline.
+func (b block) layOut(front ring, from, to float64, category string) chart.Drawing {
 	if strings.HasPrefix(b.Name, "west-VIP_") || slices.Contains([]string{"west-4", "west-5", "west-6"}, b.Name) {
 		category = categoryClub
 	}
@@ -219,8 +219,8 @@ func (b block) place(front ring, from, to float64, category string) chart.Drawin
 	return outline(b.Name, band(edge(b.depths[0]-margin), edge(b.depths[len(b.depths)-1]+margin), pieces))
 }
 
-// placeBoxes puts boxes side by side between from and to, on a straight side of the ring, and returns their outlines.
-func (s stands) placeBoxes(front ring, from, to float64, row int, numbers ...string) (outlines []chart.Drawing) {
+// layOutBoxes puts boxes side by side between from and to, on a straight side of the ring, and returns their outlines.
+func (s stands) layOutBoxes(front ring, from, to float64, row int, numbers ...string) (outlines []chart.Drawing) {
 	var boxes []wedge
 	needed := 0.0
 	for _, n := range numbers {
@@ -231,7 +231,7 @@ func (s stands) placeBoxes(front ring, from, to float64, row int, numbers ...str
 	stretch := (to - from) / needed
 	for _, box := range boxes {
 		width := box.end(front, 0) * stretch
-		outlines = append(outlines, box.blocks[0].place(front, from, from+width, categoryClub))
+		outlines = append(outlines, box.blocks[0].layOut(front, from, from+width, categoryClub))
 		from += width
 	}
 	return outlines

@@ -85,7 +85,7 @@ func (l *demoLine) join(ctx context.Context) error {
 		}
 		l.joined++
 	}
-	places, err := l.crowd.engine().JoinMany(ctx, l.crowd.shows[l.no].id, rs)
+	positions, err := l.crowd.engine().JoinMany(ctx, l.crowd.shows[l.no].id, rs)
 	if err != nil {
 		return err
 	}
@@ -93,7 +93,7 @@ func (l *demoLine) join(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	for i, p := range places {
+	for i, p := range positions {
 		if no, ok := line.Number(p.Ticket); ok {
 			l.names[no] = rs[i].HolderID
 		}

@@ -83,7 +83,7 @@ func (r *Rush) join(ctx context.Context, rng *rand.Rand, people []person, waitin
 			joins[i].Request = &engine.SeatRequest{Quantity: int(people[i].Party)}
 		}
 	}
-	places, err := cluster.Retry(ctx, r.cfg.Cluster, func(ctx context.Context, e *engine.Engine) ([]engine.Joined, error) {
+	positions, err := cluster.Retry(ctx, r.cfg.Cluster, func(ctx context.Context, e *engine.Engine) ([]engine.Joined, error) {
 		return e.JoinMany(ctx, r.EventID, joins)
 	})
 	if err != nil {
@@ -93,8 +93,8 @@ func (r *Rush) join(ctx context.Context, rng *rand.Rand, people []person, waitin
 	if err != nil {
 		return err
 	}
-	for i, place := range places {
-		number, ok := line.Number(place.Ticket)
+	for i, position := range positions {
+		number, ok := line.Number(position.Ticket)
 		if !ok {
 			return engine.ErrUnknownTicket
 		}

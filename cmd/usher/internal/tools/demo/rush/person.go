@@ -146,20 +146,20 @@ func (r *Rush) enter(ctx context.Context, p *person) (buyer.Outcome, error) {
 		if err != nil {
 			return buyer.Done, err
 		}
-		place, err := line.Place(ctx, p.ticket)
+		position, err := line.Place(ctx, p.ticket)
 		switch {
 		case err != nil:
 			return buyer.Done, err
-		case place.State == engine.QueueWaiting || place.State == engine.QueueLobby:
+		case position.State == engine.QueueWaiting || position.State == engine.QueueLobby:
 			return buyer.Done, engine.ErrStarting // this node is behind the one that has reported the admission
-		case place.AdmissionToken == "":
+		case position.AdmissionToken == "":
 			return buyer.Done, engine.ErrAdmissionExpired
 		}
-		p.token = place.AdmissionToken
-		if place.HoldID == "" {
+		p.token = position.AdmissionToken
+		if position.HoldID == "" {
 			return buyer.Entered, nil
 		}
-		p.holdID = place.HoldID
+		p.holdID = position.HoldID
 		_, err = e.AcceptHold(ctx, engine.AcceptRequest{HoldID: p.holdID, HolderID: p.name()})
 		return buyer.Held, err
 	})

@@ -7,8 +7,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// AppendPlace appends the JSON of a place. FuzzPlace compares it with encoding/json, and fails for a field that is forgotten here.
-func AppendPlace(to []byte, p *engine.Place) []byte {
+// AppendPosition appends the JSON of a place. FuzzPlace compares it with encoding/json, and fails for a field that is forgotten here.
+func AppendPosition(to []byte, p *engine.Place) []byte {
 	to = AppendString(to, `{"ticket":`, p.Ticket)
 	to = AppendString(to, `,"event_id":`, p.EventID)
 	to = optionalTexts(to, `,"events":[`, p.Events)

@@ -17,8 +17,8 @@ func FuzzPlace(f *testing.F) {
 	f.Fuzz(func(t *testing.T, seed uint64, text string) {
 		var p engine.Place
 		fill(reflect.ValueOf(&p).Elem(), rand.New(rand.NewPCG(seed, 0)), text)
-		want, err := json.Marshal(Place(p))
-		if got := AppendPlace(nil, &p); err != nil || string(got) != string(want) {
+		want, err := json.Marshal(Position(p))
+		if got := AppendPosition(nil, &p); err != nil || string(got) != string(want) {
 			t.Errorf("got  %s\nwant %s, %v", got, want, err)
 		}
 	})

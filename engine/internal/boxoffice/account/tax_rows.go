@@ -55,15 +55,15 @@ func (k *books) addTax() {
 	if k.Pooled {
 		k.followPooled()
 	}
-	var lines []*line
+	var rows []*row
 	for night := range k.taxes.trails {
 		t := &k.taxes.trails[night]
 		if t.payments == nil {
 			continue
 		}
-		lines = lines[:0]
-		for i := range k.lines {
-			l := &k.lines[i]
+		rows = rows[:0]
+		for i := range k.rows {
+			l := &k.rows[i]
 			if l.source == nil || l.night != night && !k.taxes.oneTrail {
 				continue
 			}
@@ -71,16 +71,16 @@ func (k *books) addTax() {
 			if t.waived && l.counts(ledger.Kept) {
 				l.source = &t.kept
 			}
-			lines = append(lines, l)
+			rows = append(rows, l)
 		}
-		takeTax(lines)
+		takeTax(rows)
 	}
 }
 
 // followPooled gives sources to the lines of a pooled booking. Its journal names no nights, so each night's trail follows the lines.
 func (k *books) followPooled() {
-	for i := range k.lines {
-		l := &k.lines[i]
+	for i := range k.rows {
+		l := &k.rows[i]
 		t := k.taxes.trailOf(l.night)
 		switch {
 		case l.Type == ledger.Payment:
@@ -97,14 +97,14 @@ func (k *books) followPooled() {
 }
 
 // takeTax sets the Tax of the lines of one trail, which are in the order of their times.
-func takeTax(lines []*line) {
-	taken := make([]Pool, len(lines))
-	reversalOf := pairReversals(lines)
+func takeTax(rows []*row) {
+	taken := make([]Pool, len(rows))
+	reversalOf := pairReversals(rows)
 
 	// Each line takes from its own source. A chargeback that was reversed has the tax of its reversal, so the two change nothing.
 	var left Pool     // the total of the lines so far
 	var replaced Pool // the refunds that chargebacks have replaced
-	for i, l := range lines {
+	for i, l := range rows {
 		if reversal, isReversed := reversalOf[i]; isReversed {
 			taken[i] = new(left.times(1)).take(l.Amount)
 			taken[reversal] = taken[i]
@@ -123,7 +123,7 @@ func takeTax(lines []*line) {
 	// Chargebacks have empty sources. They take the tax of the refunds that they have replaced, and then a share of what is left.
 	rest := trail{open: left, ending: replaced}
 	lastOutflow := -1
-	for i, l := range lines {
+	for i, l := range rows {
 		if _, isReversed := reversalOf[i]; l.Sign() >= 0 || isReversed {
 			continue
 		}
@@ -136,7 +136,7 @@ func takeTax(lines []*line) {
 		taken[lastOutflow].add(rest.open, 1)
 	}
 
-	for i, l := range lines {
+	for i, l := range rows {
 		l.Tax = taken[i].breakdown(l.Amount)
 	}
 }

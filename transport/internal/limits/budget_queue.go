@@ -6,34 +6,34 @@ import (
 	"time"
 )
 
-// line is a queue of requests that wait for room in a pool. Lines form the same tree as parties, and the members of each are
+// queue is a queue of requests that wait for room in a pool. Lines form the same tree as parties, and the members of each are
 // served in rotation. So a shop alternates with all of its buyers together, however many they are.
-type line struct {
+type queue struct {
 	members list.List // of *waiter, or of the *line that are not empty
 	account *account
-	parent  *line         // nil for the root
-	place   *list.Element // in parent, unless the line is empty
+	parent  *queue        // nil for the root
+	element *list.Element // in parent, unless the line is empty
 }
 
 type waiter struct {
-	grant *Grant
-	n     int
-	line  *line
-	place *list.Element // nil once it is served
-	ready chan struct{}
+	grant   *Grant
+	n       int
+	queue   *queue
+	element *list.Element // nil once it is served
+	ready   chan struct{}
 }
 
-func (l *line) push(member any) *list.Element {
+func (l *queue) push(member any) *list.Element {
 	if l.members.Len() == 0 && l.parent != nil {
-		l.place = l.parent.push(l)
+		l.element = l.parent.push(l)
 	}
 	return l.members.PushBack(member)
 }
 
-func (l *line) remove(place *list.Element) {
-	l.members.Remove(place)
+func (l *queue) remove(element *list.Element) {
+	l.members.Remove(element)
 	if l.members.Len() == 0 && l.parent != nil {
-		l.parent.remove(l.place)
+		l.parent.remove(l.element)
 	}
 }
 
@@ -71,10 +71,10 @@ func (g *Grant) wait(ctx context.Context, n int, timeout time.Duration, first bo
 
 // await reports whether g has got n units in time. The caller holds mu, which is unlocked meanwhile.
 func (p *Pool) await(ctx context.Context, g *Grant, n int, timeout time.Duration, first bool) bool {
-	w := &waiter{grant: g, n: n, line: &g.account.own, ready: make(chan struct{})}
-	w.place = w.line.push(w)
+	w := &waiter{grant: g, n: n, queue: &g.account.own, ready: make(chan struct{})}
+	w.element = w.queue.push(w)
 	if first {
-		w.line.members.MoveToFront(w.place)
+		w.queue.members.MoveToFront(w.element)
 	}
 	p.mu.Unlock()
 	timer := time.NewTimer(timeout)
@@ -85,10 +85,10 @@ func (p *Pool) await(ctx context.Context, g *Grant, n int, timeout time.Duration
 	}
 	timer.Stop()
 	p.mu.Lock()
-	if w.place != nil {
-		w.line.remove(w.place)
+	if w.element != nil {
+		w.queue.remove(w.element)
 	}
-	return w.place == nil
+	return w.element == nil
 }
 
 // wake serves the waiters that fit. The caller holds mu.
@@ -98,8 +98,8 @@ func (p *Pool) wake() {
 		if w == nil {
 			return
 		}
-		w.line.remove(w.place)
-		w.place = nil
+		w.queue.remove(w.element)
+		w.element = nil
 		w.grant.add(w.n)
 		close(w.ready)
 	}
@@ -107,7 +107,7 @@ func (p *Pool) wake() {
 
 // next returns the waiter of a line who is to be served, and rotates the lines that lead to it. If there is none, full may be
 // the account that has no room. A member is passed over only if its own share is used up, so a full group is not searched.
-func (p *Pool) next(l *line) (w *waiter, full *account) {
+func (p *Pool) next(l *queue) (w *waiter, full *account) {
 	for e := l.members.Front(); e != nil; e = e.Next() {
 		switch member := e.Value.(type) {
 		case *waiter:
@@ -116,7 +116,7 @@ func (p *Pool) next(l *line) (w *waiter, full *account) {
 				return nil, full
 			}
 			return member, nil
-		case *line:
+		case *queue:
 			w, full = p.next(member)
 			if w != nil {
 				l.members.MoveToBack(e)

@@ -110,16 +110,16 @@ func (eng *Engine) QueuePlace(ctx context.Context, ticket string) (Place, error)
 	if err := e.replicas.AwaitFreshness(ctx, room.Group); err != nil {
 		return Place{}, err
 	}
-	return e.placeOf(ctx, room, n)
+	return e.positionOf(ctx, room, n)
 }
 
-// placeOf returns the state of a queue ticket on this process's replica.
-func (e *instance) placeOf(ctx context.Context, room *queue.Room, n uint32) (Place, error) {
+// positionOf returns the state of a queue ticket on this process's replica.
+func (e *instance) positionOf(ctx context.Context, room *queue.Room, n uint32) (Place, error) {
 	s, err := room.ReadTicket(ctx, n)
 	if err != nil {
 		return Place{}, err
 	}
-	p, err := e.commonPlace(ctx, room, &s)
+	p, err := e.commonPosition(ctx, room, &s)
 	setQueueTicket(&p, room, &s, n)
 	if err == nil {
 		err = e.setRequest(ctx, &p, room, &s, new(*requestCodec))
@@ -127,12 +127,12 @@ func (e *instance) placeOf(ctx context.Context, room *queue.Room, n uint32) (Pla
 	return p, err
 }
 
-// placeAfterWrite is placeOf for a ticket that the caller has just changed.
-func (e *instance) placeAfterWrite(ctx context.Context, room *queue.Room, n uint32) (Place, error) {
+// positionAfterWrite is positionOf for a ticket that the caller has just changed.
+func (e *instance) positionAfterWrite(ctx context.Context, room *queue.Room, n uint32) (Place, error) {
 	if err := e.replicas.AwaitWrites(ctx, room.Group); err != nil {
 		return Place{}, replicas.Applied(err)
 	}
-	p, err := e.placeOf(ctx, room, n)
+	p, err := e.positionOf(ctx, room, n)
 	return p, replicas.Applied(err)
 }
 
@@ -159,8 +159,8 @@ func (e *instance) setRequest(ctx context.Context, p *Place, room *queue.Room, s
 	return nil
 }
 
-// commonPlace returns what is the same for all tickets of a room that want the same nights (events of the room).
-func (e *instance) commonPlace(ctx context.Context, room *queue.Room, s *queue.TicketView) (p Place, err error) {
+// commonPosition returns what is the same for all tickets of a room that want the same nights (events of the room).
+func (e *instance) commonPosition(ctx context.Context, room *queue.Room, s *queue.TicketView) (p Place, err error) {
 	info := &s.Room
 	p = Place{
 		RatePerMinute: queue.PerMinute(info), Phase: queue.PhaseNames[info.Phase], OpensAt: localtime.Optional(info.Config.OpensAt),
@@ -177,7 +177,7 @@ func (e *instance) commonPlace(ctx context.Context, room *queue.Room, s *queue.T
 	return p, err
 }
 
-// setQueueTicket completes a result of commonPlace for ticket n.
+// setQueueTicket completes a result of commonPosition for ticket n.
 func setQueueTicket(p *Place, room *queue.Room, s *queue.TicketView, n uint32) {
 	t := &s.Ticket
 	info := &s.Room

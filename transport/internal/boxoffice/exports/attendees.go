@@ -9,11 +9,11 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// Guests writes the header of an event's guest list, and returns a writer for its tickets.
-func Guests(f Format, to io.Writer, event *engine.Event) (Writer[engine.Guest], error) {
+// Attendees writes the header of an event's guest list, and returns a writer for its tickets.
+func Attendees(f Format, to io.Writer, event *engine.Event) (Writer[engine.Guest], error) {
 	switch f.Media {
 	case response.TypeCSV, response.TypeXLSX:
-		return newRows(f, to, columns, func(g *engine.Guest) ([][]any, error) { return guestRows(g, event), nil })
+		return newRows(f, to, columns, func(g *engine.Guest) ([][]any, error) { return attendeeRows(g, event), nil })
 	case response.TypeHTML:
 		return page{to}, top.Execute(to, event)
 	}
@@ -26,7 +26,7 @@ var columns = []string{
 	"ticket_type", "name", "order_reference", "checked_in_local", "booking_code",
 }
 
-func guestRows(g *engine.Guest, event *engine.Event) [][]any {
+func attendeeRows(g *engine.Guest, event *engine.Event) [][]any {
 	at := ""
 	local := ""
 	if g.CheckedInAt != nil {
@@ -39,8 +39,8 @@ func guestRows(g *engine.Guest, event *engine.Event) [][]any {
 // page is a table with a box to tick for each ticket. Printers repeat its head on each sheet.
 type page struct{ to io.Writer }
 
-// GuestsPolicy is the Content-Security-Policy of the HTML guest list. It allows only inline styles.
-const GuestsPolicy = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+// AttendeesPolicy is the Content-Security-Policy of the HTML guest list. It allows only inline styles.
+const AttendeesPolicy = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
 var top = template.Must(template.New("top").Parse(`{{define "title"}}{{or .Name .VenueID}}, {{.EventDate}}{{with .ShowTime}} {{.}}{{end}}{{end}}<!doctype html>
 <html lang="en"><meta charset="utf-8"><title>{{template "title" .}}</title>
@@ -65,10 +65,10 @@ type row struct{ *engine.Guest }
 // Tail returns the end of the ticket's id, enough to tell a seat's tickets apart. The full id is secret, since it grants entry.
 func (r row) Tail() string { return r.TicketID[max(0, len(r.TicketID)-6):] }
 
-func (p page) Write(guests []engine.Guest) error {
-	list := make([]row, len(guests))
-	for i := range guests {
-		list[i] = row{&guests[i]}
+func (p page) Write(attendees []engine.Guest) error {
+	list := make([]row, len(attendees))
+	for i := range attendees {
+		list[i] = row{&attendees[i]}
 	}
 	return rows.Execute(p.to, list)
 }

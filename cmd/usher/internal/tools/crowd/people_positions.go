@@ -9,9 +9,9 @@ import (
 
 func (s *share) unconnected() []*person { return s.people[len(s.first(s.Connected)):] }
 
-// fetchPlaces lets each of the people without a connection fetch their drawn place: from a chunk of the draw if the servers
+// fetchPositions lets each of the people without a connection fetch their drawn place: from a chunk of the draw if the servers
 // publish it, and otherwise by ticket. No CDN is in between.
-func (s *share) fetchPlaces() error {
+func (s *share) fetchPositions() error {
 	drawID := string(field(s.away.document, `"draw_id":`))
 	err := s.eachOverHTTP(s.unconnected(), func(c *httpConn, p *person) error {
 		if drawID == "" {
@@ -24,16 +24,16 @@ func (s *share) fetchPlaces() error {
 }
 
 func (s *share) readTicket(c *httpConn, p *person) error {
-	place, err := s.fetchPlace(c, p)
-	p.notePlace(place)
-	if err == nil && number(place, `"drawn_place":`) == 0 {
-		return fmt.Errorf("no drawn place in %s", place)
+	position, err := s.fetchPosition(c, p)
+	p.notePosition(position)
+	if err == nil && number(position, `"drawn_place":`) == 0 {
+		return fmt.Errorf("no drawn place in %s", position)
 	}
 	return err
 }
 
 // readChunk reads a person's place from the published draw, which has 4 bytes per ticket, in chunks. It shares no code with the
-// servers, so that verifyPlaces also checks the documented format.
+// servers, so that verifyPositions also checks the documented format.
 func (s *share) readChunk(c *httpConn, p *person, drawID string) error {
 	const perChunk = 1024
 	var digits uint64
@@ -51,12 +51,12 @@ func (s *share) readChunk(c *httpConn, p *person, drawID string) error {
 	if p.Drawn == 0 {
 		return fmt.Errorf("the chunk of ticket number %d has no place for it", index+1)
 	}
-	s.record(func(t *tally) { t.PlaceFetches++; t.ChunkFetches++ })
+	s.record(func(t *tally) { t.PositionFetches++; t.ChunkFetches++ })
 	return nil
 }
 
-// verifyPlaces asks the nodes themselves for the places of about n people, evenly spread.
-func (s *share) verifyPlaces(n int) error {
+// verifyPositions asks the nodes themselves for the places of about n people, evenly spread.
+func (s *share) verifyPositions(n int) error {
 	var sample []*person
 	for i := 0; i < len(s.people); i += max(1, s.People/n) {
 		sample = append(sample, s.people[i])
