@@ -7,76 +7,86 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// claimsKept is how many events keep their bitmap while none of their seats is marked. A new
-// bitmap for every claim of a busy event would cost more than the memory it saves.
-const claimsKept = 64
+// This file tracks the seats that undecided log entries claim. A later claim of such a seat has probably lost, so the proposer
+// parks it: the claim waits until the entry is decided, instead of taking room in the log. Only the run goroutine uses the marks.
 
-// claims is a bitmap of the seats of one event that log entries in flight claim. A seat is marked only once: the proposer holds
-// further claims of it back (parks them) until that entry is decided.
-type claims struct {
-	bits  []uint64 // by seat number
-	marks int      // bits that are set
-}
-
-type seatMark struct{ event, seat uint32 }
-
-func (c *claims) has(seat uint32) bool {
-	w := int(seat >> 6)
-	return w < len(c.bits) && c.bits[w]>>(seat&63)&1 != 0
-}
-
-func (c *claims) mark(seat uint32) {
-	if w := int(seat >> 6); w >= len(c.bits) {
-		c.bits = append(c.bits, make([]uint64, w+1-len(c.bits))...)
-	}
-	c.bits[seat>>6] |= 1 << (seat & 63)
-	c.marks++
-}
-
-func (c *claims) clear(seat uint32) {
-	c.bits[seat>>6] &^= 1 << (seat & 63)
-	c.marks--
-}
-
-// isClaimed reports whether a claim has probably lost, because an undecided entry claims a seat that it needs.
-func (p *Proposer) isClaimed(c *command.Envelope) bool {
-	for i := range c.ClaimedItems() {
-		if marks := p.claimed[c.ClaimedEvent(i)]; marks != nil && slices.ContainsFunc(c.NeededSeats(i), marks.has) {
+// isClaimed reports whether an undecided entry claims a seat that this claim needs.
+func (p *Proposer) isClaimed(claim *command.Envelope) bool {
+	for item := range claim.ClaimedItems() {
+		marked := p.claimed[claim.ClaimedEvent(item)]
+		if marked != nil && slices.ContainsFunc(claim.NeededSeats(item), marked.has) {
 			return true
 		}
 	}
 	return false
 }
 
-// claim marks the seats that a claim needs, until raft has completed its entry.
-func (p *Proposer) claim(e *entry, c *command.Envelope) {
-	for i := range c.ClaimedItems() {
-		p.mark(e, c.ClaimedEvent(i), c.NeededSeats(i))
+// markSeats marks the seats that a claim needs, until raft has completed the claim's entry e.
+func (p *Proposer) markSeats(e *entry, claim *command.Envelope) {
+	for item := range claim.ClaimedItems() {
+		p.markInEvent(e, claim.ClaimedEvent(item), claim.NeededSeats(item))
 	}
 }
 
-func (p *Proposer) mark(e *entry, event uint32, seats []uint32) {
-	c := p.claimed[event]
-	if c == nil {
-		c = &claims{}
-		p.claimed[event] = c
+// markInEvent marks seats of one event, and lists in e the marks that are new. So each mark belongs to exactly one entry.
+func (p *Proposer) markInEvent(e *entry, event uint32, seats []uint32) {
+	marked := p.claimed[event]
+	if marked == nil {
+		marked = &claims{}
+		p.claimed[event] = marked
 	}
 	for _, seat := range seats {
-		if seat < seating.MaxSeats && !c.has(seat) {
-			c.mark(seat)
+		if seat < seating.MaxSeats && !marked.has(seat) { // higher numbers stand for places in standing areas
+			marked.mark(seat)
 			e.marks = append(e.marks, seatMark{event, seat})
 		}
 	}
 }
 
-// unclaim removes the marks of an entry that raft has completed.
-func (p *Proposer) unclaim(e *entry) {
-	for _, m := range e.marks {
-		c := p.claimed[m.event]
-		c.clear(m.seat)
-		if c.marks == 0 && len(p.claimed) > claimsKept {
-			delete(p.claimed, m.event)
+// unmarkSeats removes the marks of an entry that raft has completed.
+func (p *Proposer) unmarkSeats(e *entry) {
+	for _, mark := range e.marks {
+		marked := p.claimed[mark.event]
+		marked.clear(mark.seat)
+		if marked.marks == 0 && len(p.claimed) > claimsKept {
+			delete(p.claimed, mark.event)
 		}
 	}
 	e.marks = e.marks[:0]
+}
+
+// claimsKept is how many events keep their bitmap while none of their seats is marked. A new
+// bitmap for every claim of a busy event would cost more than the memory it saves.
+const claimsKept = 64
+
+// seatMark names a seat that an entry has marked.
+type seatMark struct{ event, seat uint32 }
+
+// claims is a bitmap of the marked seats of one event.
+type claims struct {
+	bits  []uint64 // one bit for each seat number
+	marks int      // the number of bits that are set
+}
+
+const bitsPerWord = 64
+
+func (c *claims) has(seat uint32) bool {
+	word := int(seat / bitsPerWord)
+	return word < len(c.bits) && c.bits[word]>>(seat%bitsPerWord)&1 != 0
+}
+
+// mark sets the bit of a seat that is not marked, and grows the bitmap if necessary.
+func (c *claims) mark(seat uint32) {
+	word := int(seat / bitsPerWord)
+	if word >= len(c.bits) {
+		c.bits = append(c.bits, make([]uint64, word+1-len(c.bits))...)
+	}
+	c.bits[word] |= 1 << (seat % bitsPerWord)
+	c.marks++
+}
+
+// clear clears the bit of a seat that is marked.
+func (c *claims) clear(seat uint32) {
+	c.bits[seat/bitsPerWord] &^= 1 << (seat % bitsPerWord)
+	c.marks--
 }

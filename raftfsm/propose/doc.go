@@ -1,8 +1,8 @@
-// Package propose writes the commands of many callers to the log of one group, on the group's leader.
+// Package propose writes the commands of many callers to the Raft log of one group of events. It runs on the group's leader.
 //
-// A Proposer packs all pending commands into one log entry. A claim that has already lost is refused from committed state, without
-// the log: on its caller's goroutine (EarlyCheck), or when the next entry is made (Proposer.refuseLost). Both ask group.Group.Decided
-// under the leader lease. lease.go has the lease check, and explains why such a result is as reliable as one from the log.
+// A Proposer packs all pending commands into one log entry. A claim (a request for seats) that has already lost is refused from
+// committed state, without the log: either on its caller's goroutine (early.go), or when the next entry is built (refuse.go). Both
+// ask group.Group.Decided under the leader lease. lease.go explains why such a result is as reliable as a result from the log.
 //
-// Begin reading at Request and at Proposer.Propose.
+// Begin reading at Proposer.Propose in proposer.go. A request then travels through queue.go, entry.go and flight.go.
 package propose

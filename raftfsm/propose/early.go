@@ -2,32 +2,23 @@ package propose
 
 import (
 	"runtime"
+	"sync/atomic"
 
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
 )
 
-// earlyYield: after every earlyYield early refusals, the caller's goroutine yields the CPU. Callers that retry at once
-// must not starve raft's heartbeats. But each switch to another of thousands of callers costs more than several
-// refusals, because that caller's memory is not in the CPU's cache.
-const earlyYield = 16
+// This file lets a caller find out on its own goroutine that its claim (a request for seats) has already lost. Such a claim is
+// never queued, so in a rush the proposer handles only the claims that may win.
 
-// The early check compares claims with committed state before they are queued. This pays off only where
-// many claims lose, because the proposer or the log checks the others again. So a claim that passes it
-// costs one credit, and each refusal gives creditPerRefusal. Without credit the check is off. It stays on
-// while more than one claim in seventeen is refused.
-const (
-	creditPerRefusal = 16
-	maxEarlyCredit   = 4096
-)
-
-// EarlyCheck finds claims that committed state has already decided, on their caller's goroutine. Such claims need no other
-// goroutine, and the proposer handles only those that may win.
+// EarlyCheck compares claims with the leader's committed state. Get one from Proposer.EarlyCheck, call Run, and then call Count.
 type EarlyCheck struct {
-	p               *Proposer
-	term            uint64
-	committed       uint64
-	decided, passed int // claims that are not counted yet
+	p         *Proposer
+	term      uint64 // raft's term when the check was created
+	committed uint64 // raft's commit index when the check was created
+
+	// These count the claims that were checked since the last call of Count.
+	decided, undecided int
 }
 
 // EarlyCheck returns a check that is valid for the claims that arrived before this call. It returns false while the check is off,
@@ -49,57 +40,92 @@ const (
 	Decided                // the claim has its result
 )
 
-// Run checks len(verdicts) claims, and fills in their verdicts. claim returns the command of claim i and the memory for its result.
-// Unless marks is nil, a claim is to be proposed only if no concurrent caller has marked one of its seats. No entry is applied
-// meanwhile, so claim must not block, and there should not be more than some dozens. The caller must call Count afterwards.
+// Run checks len(verdicts) claims, and fills in their verdicts. The function claim returns the command of claim i and the memory
+// for its result. If marks is not nil, a claim gets the verdict Propose only if no concurrent caller has marked one of its seats.
+//
+// No entry is applied while Run works, so claim must not block, and there should be at most some dozens of claims. The caller must
+// call Count afterwards.
 func (c *EarlyCheck) Run(verdicts []Verdict, marks *Marks, claim func(i int) (*command.Envelope, *shard.Result)) {
-	clear(verdicts)
-	// If an entry is being applied, waiting for the lock is cheaper than proposing several claims, but not than proposing one.
+	clear(verdicts) // every verdict is Wait until its claim has been checked
 	p := c.p
-	wait := len(verdicts) > 1
-	if wait && p.fsm.Applied() < c.committed {
+
+	// Lock the state. If an entry is being applied, waiting for the lock is cheaper than proposing several claims, but not
+	// cheaper than proposing one.
+	worthWaiting := len(verdicts) > 1
+	if worthWaiting && p.fsm.Applied() < c.committed {
 		runtime.Gosched() // let the entry be applied that was just committed
 	}
-	s, ok := p.lockLeased(c.term, wait)
-	if !ok {
+	state, leased := p.lockLeased(c.term, worthWaiting)
+	if !leased {
 		return
 	}
 	defer p.fsm.UnlockSeats()
 	defer leaveToLog()
-	for i := 0; s.fresh && s.applied >= c.committed && i < len(verdicts); i++ { // needs a recent lease and an up-to-date state
-		cmd, out := claim(i)
-		if s.Decided(s.now, cmd, out) {
+
+	// The lease must be recent, and the state must include everything that was committed when the claims arrived.
+	if !state.fresh || state.applied < c.committed {
+		return
+	}
+
+	for i := range verdicts {
+		cmd, result := claim(i)
+		if state.Decided(state.now, cmd, result) {
 			verdicts[i] = Decided
 			c.decided++
 			continue
 		}
-		c.passed++
+		c.undecided++
 		if marks == nil || marks.set(&p.wanted, cmd) {
 			verdicts[i] = Propose
 		}
 	}
 }
 
-// leaveToLog is deferred while claims are compared with committed state. If one of them panics, it and the remaining ones go
-// through the log, where a panic halts the group and not the process.
-func leaveToLog() { _ = recover() }
+// The early check pays off only while many claims lose, because the proposer or the log checks the other claims again. So it runs
+// on credit: an undecided claim costs one credit, and a refusal earns creditPerRefusal. Without credit the check is off. It stays
+// on while more than one claim in seventeen is refused.
+const (
+	creditPerRefusal = 16
+	maxEarlyCredit   = 4096
+)
 
-// Count counts the claims that were checked since its last call, so that the proposer knows whether checks pay. From time to time it
-// lets other goroutines run.
+// earlyYield is the number of early refusals after which a caller's goroutine yields the CPU, so that callers who retry at once
+// do not starve raft's heartbeats. Yielding more often would be slow: a switch to another of thousands of callers costs more than
+// several refusals, because that caller's memory is not in the CPU's cache.
+const earlyYield = 16
+
+// earlyChecks is the state that all early checks of a Proposer share.
+type earlyChecks struct {
+	earlyRefusals atomic.Uint32 // counts the claims that early checks have decided
+	earlyCredit   atomic.Int64  // the early check is on while this is positive
+
+	// Being large, wanted also keeps the fields above, which every caller reads, off the cache line of the queue, which every
+	// caller writes.
+	wanted wanted
+}
+
+// Count reports to the proposer the claims that were checked since the last call, so that the proposer knows whether early checks
+// pay off. From time to time it lets other goroutines run.
 func (c *EarlyCheck) Count() {
 	p := c.p
 	decided := c.decided
-	passed := c.passed
+	undecided := c.undecided
 	c.decided = 0
-	c.passed = 0
-	if passed > 0 {
-		p.earlyCredit.Add(-int64(passed))
+	c.undecided = 0
+
+	// Charge for the claims that were checked in vain.
+	if undecided > 0 {
+		p.earlyCredit.Add(-int64(undecided))
 	}
 	if decided == 0 {
 		return
 	}
+
+	// Each time the total of all callers' refusals crosses a multiple of earlyYield, add the credit for them and yield.
 	p.observer.Refused(decided)
-	if before := p.earlyRefusals.Add(uint32(decided)) - uint32(decided); before%earlyYield+uint32(decided) >= earlyYield {
+	totalBefore := p.earlyRefusals.Add(uint32(decided)) - uint32(decided)
+	crossedMultiple := totalBefore%earlyYield+uint32(decided) >= earlyYield
+	if crossedMultiple {
 		p.addCredit(max(decided, earlyYield))
 		runtime.Gosched()
 	}

@@ -8,56 +8,98 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 )
 
-// entry is a log entry that is being built or is in flight. It has the requests in the entry, in
-// order, and the requests that wait for its decision.
+// This file holds a log entry while the proposer fills it with commands, and encodes it for raft.
+
+// entry is a log entry that is being built or is in flight, which means that raft has not completed it yet. Entries are reused.
 type entry struct {
-	head      command.Head
-	data      []byte // the commands of requests
-	requests  []*Request
-	results   []command.Result // of requests; written by the FSM's goroutine before the future ends
-	holds     []*Request       // requests that each carry many claims (Holds); their commands follow data
-	holdBytes int              // length of these commands
-	parked    []*Request       // claims that wait for this entry, because it or an earlier one claims their seats
-	marks     []seatMark       // the seats that this entry claims
-	work      int              // cost of applying the entry, see commandsInEntry
-	proposed  time.Duration    // boot clock, before raft got the entry
-	future    raft.ApplyFuture
-	causes    *command.VectorClock // gives the entry its vector clock; may be nil
-	overhead  int                  // bytes that followed the commands when this memory was last encoded
+	head     command.Head
+	data     []byte           // the encoded commands of requests
+	requests []*Request       // the requests with one command each, in the order of the log
+	results  []command.Result // one for each of requests; the state machine writes them before future completes
+
+	holds     []*Request // the bulk requests, which carry many claims each (Holds); their commands follow data
+	holdBytes int        // the total length of the bulk requests' commands
+
+	parked []*Request // the claims that wait for this entry, because it or an earlier entry claims their seats
+	marks  []seatMark // the seats that this entry claims
+	work   int        // the cost of applying the entry, in the unit of commandsInEntry
+
+	proposed time.Duration // the boot clock just before raft got the entry
+	future   raft.ApplyFuture
+	causes   *command.VectorClock // gives the entry its vector clock; may be nil
+	overhead int                  // how many bytes followed the commands when this memory was last encoded
+}
+
+const (
+	// commandsInEntry limits the cost of applying an entry. Its unit is the cost of one plain command.
+	commandsInEntry = 8192
+	// fullEntryBytes is the size above which an entry may lack room for the largest command and the largest vector clock.
+	fullEntryBytes = command.MaxEntry - command.MaxCommand - command.MaxVectorBytes
+	// initialEntryBytes is the capacity of a new entry's data. A reused entry keeps the capacity that it has grown to.
+	initialEntryBytes = 4 << 10
+	// vectorGrowth is room, in bytes, for a vector clock that is longer than the previous one. If that room does not suffice,
+	// the entry is copied.
+	vectorGrowth = 8
+)
+
+// newEntry returns an empty entry. It reuses the memory of a completed entry if there is one.
+func (p *Proposer) newEntry() *entry {
+	if len(p.spare) == 0 {
+		return &entry{causes: p.causes, data: command.Begin(make([]byte, 0, initialEntryBytes))}
+	}
+	last := len(p.spare) - 1
+	e := p.spare[last]
+	p.spare = p.spare[:last]
+	e.data = command.Begin(e.data)
+	e.work = 0
+	e.holdBytes = 0
+	return e
+}
+
+// addHolds adds a bulk request. Its commands are copied only when the entry is encoded.
+func (e *entry) addHolds(r *Request) {
+	e.work += r.holds.work
+	e.holdBytes += len(r.holds.commands)
+	e.holds = append(e.holds, r)
 }
 
 func (e *entry) isEmpty() bool { return len(e.requests)+len(e.holds) == 0 }
 
 // isFull reports whether the entry has no room for another request.
 func (e *entry) isFull() bool {
-	return e.work >= commandsInEntry || len(e.data)+e.holdBytes > command.MaxEntry-command.MaxCommand-command.MaxVectorBytes
+	return e.work >= commandsInEntry || len(e.data)+e.holdBytes > fullEntryBytes
 }
 
-// vectorGrowth is room, in bytes, for a vector clock that is longer than the last one. If it does not suffice, the entry is copied.
-const vectorGrowth = 8
-
-// encode returns the entry for the log, under this head, and where the results of its commands go.
-func (e *entry) encode(h command.Head) (data []byte, results [][]command.Result) {
+// encode returns the bytes of the entry for the log, and the slices into which the state machine is to write the results of its
+// commands, in order. It sets the head's Count itself.
+func (e *entry) encode(head command.Head) (data []byte, results [][]command.Result) {
+	// The single requests come first. Their results go into the entry's own memory.
 	if cap(e.results) < len(e.requests) {
 		e.results = make([]command.Result, len(e.requests))
 	}
 	e.results = e.results[:len(e.requests)]
 	results = append(make([][]command.Result, 0, 1+len(e.holds)), e.results)
+	head.Count = uint32(len(e.requests))
+
 	// raft and its log keep a reference to the data, so each entry needs a new slice.
 	data = append(make([]byte, 0, len(e.data)+e.holdBytes+e.overhead+vectorGrowth), e.data...)
-	h.Count = uint32(len(e.requests))
+
+	// The bulk requests follow. Each brings the memory for its own results.
 	for _, r := range e.holds {
-		data, results = append(data, r.holds.commands...), append(results, r.holds.Results)
-		h.Count += uint32(len(r.holds.Results))
+		data = append(data, r.holds.commands...)
+		results = append(results, r.holds.Results)
+		head.Count += uint32(len(r.holds.Results))
 	}
-	e.head = h
+
+	// Finish the entry, and remember how much that added, to size the next slice.
+	e.head = head
 	commandsEnd := len(data)
-	data = command.EndAfter(data, h, e.causes)
+	data = command.EndAfter(data, head, e.causes)
 	e.overhead = len(data) - commandsEnd
 	return data, results
 }
 
-// forget removes the requests, which are complete.
+// forget drops the entry's references to its requests, which must be complete.
 func (e *entry) forget() {
 	clear(e.requests)
 	clear(e.holds)

@@ -6,6 +6,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 )
 
+// This file is the bulk path for claims (requests for seats). A caller calls Holds.Add for each claim, then ProposeHolds and
+// Holds.Await, reads the results, and calls Holds.Reset to use the memory again.
+
 // Holds are claims that are proposed as one request. They are in one entry of the log, so either all have a result or all have the
 // same error. Only the encoded command and the result of each claim are kept: with a Request for each, a busy sale would not fit
 // into the CPU's cache.
@@ -21,42 +24,50 @@ type Holds struct {
 	request  *Request
 }
 
-// Add adds a claim and copies all that it refers to. It returns false, and adds nothing, if the claim must be proposed as a Request:
-// there is no room for it, or it does not fit the log.
-func (h *Holds) Add(c *command.Envelope) bool {
+// Add adds a claim, and copies everything that the claim refers to. It returns false, and adds nothing, if the Holds are full or
+// the claim does not fit the log. The claim must then be proposed as a Request.
+func (h *Holds) Add(claim *command.Envelope) bool {
 	if h.work >= commandsInEntry {
 		return false
 	}
-	more, fits := command.Encode(h.commands, c)
-	if !fits || len(more) > command.MaxCommand {
+	commands, fits := command.Encode(h.commands, claim)
+	if !fits || len(commands) > command.MaxCommand {
 		return false
 	}
-	h.commands = more
-	h.work += c.Work()
-	if n := len(h.Results); n < cap(h.Results) {
-		h.Results = h.Results[:n+1] // the slices of an old result are used again
+	h.commands = commands
+	h.work += claim.Work()
+
+	// Make room for the result. Reslicing keeps the result from before Reset, so that its slices are used again.
+	if count := len(h.Results); count < cap(h.Results) {
+		h.Results = h.Results[:count+1]
 	} else {
 		h.Results = append(h.Results, command.Result{})
 	}
 	return true
 }
 
-// ProposeHolds proposes holds, and does not wait for their results. The caller must call Await. It returns false if they cannot be
-// queued, for example because only some of them are within the limit. Then nothing has happened, and ProposeMany can tell what
-// becomes of each.
+// ProposeHolds queues the claims of h, and does not wait for their results. After it has returned true, the caller must call Await.
+//
+// It returns false if the claims cannot be queued, for example because only some of them are within the limit of requests in
+// progress. Nothing has happened then, and the caller can use ProposeMany to get a result or an error for each claim.
 func (p *Proposer) ProposeHolds(h *Holds) bool {
-	n := int64(len(h.Results))
+	count := int64(len(h.Results))
 	if p.fsm.HaltedErr() != nil {
 		return false
 	}
+
+	// One request carries all the claims through the queue, but each claim counts against the limit.
 	h.p = p
 	h.request = NewRequest()
 	h.request.holds = h
 	h.request.arrivedAt = p.latency.sample(p.bootNow())
-	if p.outstanding.Add(n) <= int64(p.limit) && p.enqueue(h.request) == nil {
+	withinLimit := p.outstanding.Add(count) <= int64(p.limit)
+	if withinLimit && p.enqueue(h.request) == nil {
 		return true
 	}
-	p.outstanding.Add(-n)
+
+	// The request was not queued, so undo the steps above.
+	p.outstanding.Add(-count)
 	h.request.Free()
 	h.p = nil
 	return false
@@ -71,19 +82,24 @@ func (h *Holds) Await(ctx context.Context) error {
 	return err
 }
 
-// Reset removes all claims, so that others can be added. If many were rejected, the EarlyCheck begins to find such claims.
+// Reset removes all claims, so that others can be added. Rejected claims earn credit for the EarlyCheck, which thus turns on when
+// many claims lose.
 func (h *Holds) Reset() {
-	lost := 0
-	for i := 0; h.p != nil && i < len(h.Results); i++ {
-		if r := &h.Results[i]; r.Err != nil {
+	if wasProposed := h.p != nil; wasProposed {
+		lost := 0
+		for i := range h.Results {
+			result := &h.Results[i]
+			if result.Err == nil {
+				continue
+			}
 			lost++
-			if cap(r.Conflicts) > conflictsKept {
-				r.Conflicts = nil
+			if cap(result.Conflicts) > conflictsKept {
+				result.Conflicts = nil
 			}
 		}
-	}
-	if lost > 0 {
-		h.p.addCredit(lost)
+		if lost > 0 {
+			h.p.addCredit(lost)
+		}
 	}
 	*h = Holds{Results: h.Results[:0], commands: h.commands[:0]}
 }

@@ -7,6 +7,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
+// This file proves that a leader is still the leader without asking the other nodes. All times are readings of the boot clock.
+
 // lease is the leader lease, under which a leader may reject a claim from memory, without the log.
 //
 // An entry that was proposed at time t, and then was committed and applied here, proves
@@ -42,18 +44,19 @@ type lease struct {
 	suspensions  atomic.Int32  // suspends that have not been resumed; above 0 the lease is invalid
 }
 
+// newLease returns a lease that is not valid yet. Its span leaves a tenth of the vote hold, and one tick, as a margin.
 func newLease(voteHold, tick time.Duration) *lease {
 	return &lease{span: voteHold*9/10 - tick, tick: tick}
 }
 
-// confirm notes that an entry proposed at t has been committed and applied here.
-func (e *lease) confirm(t time.Duration) {
-	if int64(t) < e.ignoreBefore.Load() {
+// confirm extends the lease, because an entry that was proposed at the given time has been committed and applied here.
+func (l *lease) confirm(proposed time.Duration) {
+	if int64(proposed) < l.ignoreBefore.Load() {
 		return
 	}
-	for {
-		old := e.provedAt.Load()
-		if int64(t) <= old || e.provedAt.CompareAndSwap(old, int64(t)) {
+	for { // raise provedAt, and never lower it
+		old := l.provedAt.Load()
+		if int64(proposed) <= old || l.provedAt.CompareAndSwap(old, int64(proposed)) {
 			return
 		}
 	}
@@ -61,54 +64,75 @@ func (e *lease) confirm(t time.Duration) {
 
 // suspend invalidates the lease until resume has been called as often as suspend. It is called before a leadership
 // transfer, and when the proposer closes or fails.
-func (e *lease) suspend() { e.suspensions.Add(1) }
+func (l *lease) suspend() { l.suspensions.Add(1) }
 
 // resume ends one suspend. Only entries proposed after now renew the lease.
-func (e *lease) resume(now time.Duration) {
-	e.forget(now)
-	e.suspensions.Add(-1)
+func (l *lease) resume(now time.Duration) {
+	l.forget(now)
+	l.suspensions.Add(-1)
 }
 
 // forget drops the lease that entries proposed before now have established.
-func (e *lease) forget(now time.Duration) {
-	e.ignoreBefore.Store(int64(now + e.tick))
-	e.provedAt.Store(0)
+func (l *lease) forget(now time.Duration) {
+	l.ignoreBefore.Store(int64(now + l.tick))
+	l.provedAt.Store(0)
 }
 
 // valid reports whether state that was read before now may be used for results.
-func (e *lease) valid(now time.Duration) bool { return e.isWithin(now, e.span) }
+func (l *lease) valid(now time.Duration) bool { return l.isWithin(now, l.span) }
 
-// fresh returns false when an entry is needed to renew the lease: after half of its span.
-func (e *lease) fresh(now time.Duration) bool { return e.isWithin(now, e.span/2) }
+// fresh reports whether less than half of the lease's span has elapsed. After that, an entry is needed to renew the lease.
+func (l *lease) fresh(now time.Duration) bool { return l.isWithin(now, l.span/2) }
 
-func (e *lease) isWithin(now, span time.Duration) bool {
-	at := time.Duration(e.provedAt.Load())
-	return at != 0 && e.suspensions.Load() == 0 && now < at+span
+// isWithin reports whether the lease is not suspended, and was last confirmed less than span ago.
+func (l *lease) isWithin(now, span time.Duration) bool {
+	at := time.Duration(l.provedAt.Load())
+	return at != 0 && l.suspensions.Load() == 0 && now < at+span
 }
 
 // leasedState is committed state that the leader lease covers: no other replica has committed anything that it lacks.
 type leasedState struct {
 	*machine.Seats
-	now     int64         // the group's time, unix ms
-	boot    time.Duration // of the check
-	applied uint64        // a claim may be decided only if no later entry was committed when it arrived
-	fresh   bool          // false: an entry should renew the lease
+	now     int64         // the group's time, in unix ms
+	boot    time.Duration // when the lease was checked
+	applied uint64        // the last entry in the state. A claim may be decided only if no later entry was committed when it arrived
+	fresh   bool          // if false, an entry should renew the lease
 }
 
-// lockLeased is the leader lease check. It read-locks the state until FSM.UnlockSeats, if this replica has a valid
-// lease and has led since raft had the term. The check is made while the state is locked, so all that is read of it was
-// true at that moment. wait is as for FSM.LockSeats.
+// waitForLock makes lockLeased wait while an entry is being applied.
+const waitForLock = true
+
+// lockLeased read-locks the state, if this replica has a valid lease and has led without a break in the given term. If it returns
+// true, the caller must call FSM.UnlockSeats. Unless wait is set, it gives up if the state cannot be locked at once.
 func (p *Proposer) lockLeased(term uint64, wait bool) (leasedState, bool) {
-	m, applied := p.fsm.LockSeats(wait)
-	if m == nil {
+	seats, applied := p.fsm.LockSeats(wait)
+	if seats == nil {
 		return leasedState{}, false
 	}
+
+	// Check the lease while the state is locked, so that everything that the caller reads was true at this moment.
 	boot := p.bootNow()
 	valid := p.lease.valid(boot)
 	fresh := p.lease.fresh(boot)
-	if !valid || !p.leads() || p.term() != term || p.fsm.AppliedTerm() != term {
+	if !valid || !p.stillLeadsIn(term) {
 		p.fsm.UnlockSeats()
 		return leasedState{}, false
 	}
-	return leasedState{m, max(p.clock.Now(), m.Now()), boot, applied, fresh}, true
+	return leasedState{Seats: seats, now: max(p.clock.Now(), seats.Now()), boot: boot, applied: applied, fresh: fresh}, true
+}
+
+// stillLeadsIn reports whether this replica leads in the given term, and has applied an entry of that term.
+func (p *Proposer) stillLeadsIn(term uint64) bool {
+	return p.leads() && p.term() == term && p.fsm.AppliedTerm() == term
+}
+
+// Current reports whether this replica certainly leads the group. If so, what the caller reads afterwards includes everything
+// that was decided before the call.
+func (p *Proposer) Current() bool { return p.leads() && p.lease.valid(p.bootNow()) }
+
+// SuspendEvidence suspends the leader lease, so that all claims go through the log until resume is called. A leadership transfer
+// needs this, because followers then vote without waiting for a timeout.
+func (p *Proposer) SuspendEvidence() (resume func()) {
+	p.lease.suspend()
+	return func() { p.lease.resume(p.bootNow()) }
 }

@@ -2,7 +2,6 @@ package propose
 
 import (
 	"context"
-	"slices"
 	"sync/atomic"
 	"time"
 
@@ -11,85 +10,129 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Batch has requests that are proposed together. Their caller is woken once, when all are complete.
+// This file lets one caller propose several requests and be woken only once. Each request still has a result or an error of its
+// own, and the requests may end up in different log entries.
+
+// ProposeMany queues the requests of a batch, and does not wait for their results. The caller must call Batch.Await.
+func (p *Proposer) ProposeMany(b *Batch) {
+	if err := p.fsm.HaltedErr(); err != nil {
+		b.Refuse(b.Requests, err)
+		return
+	}
+
+	// Complete at once the requests that exceed the limit, and the requests whose commands cannot be logged.
+	withinLimit := b.Enter(&p.outstanding, p.limit)
+	queue := make([]*Request, 0, len(withinLimit))
+	for _, r := range withinLimit {
+		if r.Prepare() {
+			queue = append(queue, r)
+			continue
+		}
+		r.Result = command.Refusal(p.clock.Now(), inventory.ErrBadRequest)
+		r.finishUnqueued(nil)
+	}
+	if len(queue) == 0 {
+		return
+	}
+
+	// Time a sample of the claims for the latency metric, and queue the remaining requests together.
+	now := p.bootNow()
+	for _, r := range queue {
+		if r.IsClaim() {
+			r.arrivedAt = p.latency.sample(now)
+		}
+	}
+	p.enqueueMany(b, queue)
+}
+
+// Batch holds requests that are proposed together. Their caller is woken once, when all are complete.
 type Batch struct {
 	Requests []*Request
 	// Failed is called by Await with each error, for metrics. It may be nil.
 	Failed func(error)
 
-	remaining   atomic.Int64
-	done        chan struct{} // capacity 1; gets a value when remaining becomes 0
+	remaining   atomic.Int64  // the number of requests that are neither complete nor withdrawn
+	done        chan struct{} // capacity 1; gets a value when the last remaining request completes
 	outstanding *atomic.Int64 // counts the requests until Await returns; nil if they are not counted
 }
 
 // NewBatch returns a batch of requests that have not been proposed yet.
-func NewBatch(rs []*Request) *Batch {
-	b := &Batch{Requests: rs, done: make(chan struct{}, 1)}
-	b.remaining.Store(int64(len(rs)))
-	for _, r := range rs {
+func NewBatch(requests []*Request) *Batch {
+	b := &Batch{Requests: requests, done: make(chan struct{}, 1)}
+	b.remaining.Store(int64(len(requests)))
+	for _, r := range requests {
 		r.batch = b
 	}
 	return b
 }
 
-// Enter counts the requests in outstanding until Await returns. It refuses the last ones if that makes more than
-// limit, and returns the others.
+// Enter adds the requests to the counter outstanding until Await returns. If the counter then exceeds limit, Enter refuses the
+// excess from the end of the batch. It returns the requests that are within the limit.
 func (b *Batch) Enter(outstanding *atomic.Int64, limit int) []*Request {
 	b.outstanding = outstanding
-	n := len(b.Requests)
-	excess := min(int(outstanding.Add(int64(n)))-limit, n)
+	count := len(b.Requests)
+	inProgress := int(outstanding.Add(int64(count)))
+	excess := min(inProgress-limit, count)
 	if excess <= 0 {
 		return b.Requests
 	}
-	b.Refuse(b.Requests[n-excess:], outcome.ErrOverload)
-	return b.Requests[:n-excess]
+	accepted := count - excess
+	b.Refuse(b.Requests[accepted:], outcome.ErrOverload)
+	return b.Requests[:accepted]
 }
 
-// Refuse fails requests of the batch that were not queued.
-func (b *Batch) Refuse(rs []*Request, why error) {
-	b.Fail(rs, &outcome.Error{Outcome: outcome.NotApplied, Err: why})
+// Refuse fails requests of the batch that were never queued. Their error has the outcome NotApplied.
+func (b *Batch) Refuse(requests []*Request, why error) {
+	b.Fail(requests, notApplied(why))
 }
 
-// Fail is Refuse with an error that has an outcome, for requests that failed in another way before.
-func (b *Batch) Fail(rs []*Request, err error) {
-	for _, r := range rs {
+// Fail completes requests of the batch that are in no queue with err, which must already carry an outcome. It is for requests
+// that have failed in another way before.
+func (b *Batch) Fail(requests []*Request, err error) {
+	for _, r := range requests {
 		r.finishUnqueued(err)
 	}
 }
 
+// finishUnqueued completes a request that is in no queue, so that no other goroutine can take it.
 func (r *Request) finishUnqueued(err error) {
 	r.state.Store(requestTaken)
 	r.Finish(err)
 }
 
-// Await waits until all requests are complete or ctx ends. A request that has no result by then is withdrawn. until has
-// a deadline for each request; nil means that there is none.
-func (b *Batch) Await(ctx context.Context, until []time.Time) {
-	b.await(ctx, until)
+// Await waits until all requests are complete or ctx ends. deadlines is nil, or holds a deadline for each request. A request that
+// has no result in time is withdrawn, and Request.Err then says whether it may have been applied.
+func (b *Batch) Await(ctx context.Context, deadlines []time.Time) {
+	b.await(ctx, deadlines)
 	if b.outstanding != nil {
 		b.outstanding.Add(-int64(len(b.Requests)))
 	}
+
+	// Report the errors. Withdrawn requests are skipped, because the proposer may be setting their errors at this moment.
 	if b.Failed == nil {
 		return
 	}
 	for _, r := range b.Requests {
-		if r.state.Load() == requestDone && r.err != nil { // the proposer may be setting the error of one that was withdrawn
+		if r.state.Load() == requestDone && r.err != nil {
 			b.Failed(r.err)
 		}
 	}
 }
 
-func (b *Batch) await(ctx context.Context, until []time.Time) {
-	if until == nil && ctx.Done() == nil {
+// await blocks until every request is complete or withdrawn.
+func (b *Batch) await(ctx context.Context, deadlines []time.Time) {
+	if deadlines == nil && ctx.Done() == nil {
 		<-b.done // much cheaper than a select
 		return
 	}
+
+	// Each round waits for the earliest deadline that is left, and withdraws the requests that are overdue by then.
 	var timeout <-chan time.Time
 	for {
-		if until != nil {
-			t := time.NewTimer(time.Until(b.nextDeadline(until)))
-			defer t.Stop()
-			timeout = t.C
+		if deadlines != nil {
+			timer := time.NewTimer(time.Until(b.nextDeadline(deadlines)))
+			defer timer.Stop()
+			timeout = timer.C
 		}
 		select {
 		case <-b.done:
@@ -98,7 +141,8 @@ func (b *Batch) await(ctx context.Context, until []time.Time) {
 			b.withdraw(ctx.Err(), func(int) bool { return true })
 			return
 		case now := <-timeout:
-			b.withdraw(context.DeadlineExceeded, func(i int) bool { return !until[i].After(now) })
+			isOverdue := func(i int) bool { return !deadlines[i].After(now) }
+			b.withdraw(context.DeadlineExceeded, isOverdue)
 			if b.remaining.Load() == 0 {
 				return
 			}
@@ -106,11 +150,11 @@ func (b *Batch) await(ctx context.Context, until []time.Time) {
 	}
 }
 
-// nextDeadline returns the first deadline of an unanswered request.
-func (b *Batch) nextDeadline(until []time.Time) (next time.Time) {
+// nextDeadline returns the earliest deadline of a request that is still waiting, or the zero time if no request is.
+func (b *Batch) nextDeadline(deadlines []time.Time) (next time.Time) {
 	for i, r := range b.Requests {
-		if !r.isOver() && (next.IsZero() || until[i].Before(next)) {
-			next = until[i]
+		if !r.isOver() && (next.IsZero() || deadlines[i].Before(next)) {
+			next = deadlines[i]
 		}
 	}
 	return next
@@ -122,51 +166,5 @@ func (b *Batch) withdraw(why error, selects func(i int) bool) {
 		if !r.isOver() && selects(i) && r.abandon(why) {
 			b.remaining.Add(-1)
 		}
-	}
-}
-
-// ProposeMany proposes the requests of a batch, and does not wait for their results. The caller must call Await.
-func (p *Proposer) ProposeMany(b *Batch) {
-	if err := p.fsm.HaltedErr(); err != nil {
-		b.Refuse(b.Requests, err)
-		return
-	}
-	queue := slices.DeleteFunc(slices.Clone(b.Enter(&p.outstanding, p.limit)), func(r *Request) bool {
-		if r.Prepare() {
-			return false
-		}
-		r.Result = command.Refusal(p.clock.Now(), inventory.ErrBadRequest)
-		r.finishUnqueued(nil)
-		return true
-	})
-	if len(queue) == 0 {
-		return
-	}
-	now := p.bootNow()
-	for _, r := range queue {
-		if r.IsClaim() {
-			r.arrivedAt = p.latency.sample(now)
-		}
-	}
-	p.enqueueMany(b, queue)
-}
-
-// enqueueMany queues all requests, or refuses all of them.
-func (p *Proposer) enqueueMany(b *Batch, rs []*Request) {
-	p.mu.Lock()
-	err := p.closed
-	if err == nil && p.queued+len(rs) > p.limit {
-		err = outcome.ErrOverload
-	}
-	if err != nil {
-		p.mu.Unlock()
-		b.Refuse(rs, err)
-		return
-	}
-	p.pending = append(p.pending, rs...)
-	filled := p.addQueued(len(rs))
-	p.mu.Unlock()
-	if filled {
-		p.signal()
 	}
 }

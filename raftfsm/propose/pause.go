@@ -6,25 +6,28 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// Pause is a period in which a Proposer proposes nothing, so that a backup can freeze the state. Requests wait in its queue.
+// This file lets a backup stop a group's proposals for a moment. The backup calls Proposer.Pause, waits for Pause.Quiet, freezes
+// the state, and calls Pause.End.
+
+// Pause is a period in which a Proposer proposes nothing. Requests wait in its queue meanwhile.
 type Pause struct {
 	p           *Proposer
 	quiet       chan struct{} // closed by run when nothing is in flight
 	ended       chan struct{} // closed when the pause ends, which may be before quiet is closed
-	quietClosed bool          // quiet is closed; only run uses this field
-	lease       *time.Timer   // ends the pause if its caller does not; unrelated to the leader lease
+	quietClosed bool          // whether quiet is closed; only run uses this field
+	timeout     *time.Timer   // ends the pause if its caller does not
 }
 
-// Pause begins a pause. The pause ends by itself after the lease, because its caller may have failed. The error is
+// Pause begins a pause. The pause ends by itself after timeout, because its caller may have failed. The error is
 // outcome.ErrPaused if there already is a pause.
-func (p *Proposer) Pause(lease time.Duration) (*Pause, error) {
-	m := &Pause{p: p, quiet: make(chan struct{}), ended: make(chan struct{})}
-	if !p.paused.CompareAndSwap(nil, m) {
+func (p *Proposer) Pause(timeout time.Duration) (*Pause, error) {
+	pause := &Pause{p: p, quiet: make(chan struct{}), ended: make(chan struct{})}
+	if !p.paused.CompareAndSwap(nil, pause) {
 		return nil, outcome.ErrPaused
 	}
-	m.lease = time.AfterFunc(lease, m.end)
-	p.signal()
-	return m, nil
+	pause.timeout = time.AfterFunc(timeout, pause.end)
+	p.signal() // if nothing is in flight, run closes quiet at once
+	return pause, nil
 }
 
 // Quiet returns a channel that is closed when raft has completed all entries in flight, if the pause lasts until then.
@@ -36,12 +39,13 @@ func (m *Pause) Ended() <-chan struct{} { return m.ended }
 // Lasts reports whether the pause has not ended yet.
 func (m *Pause) Lasts() bool { return m.p.paused.Load() == m }
 
-// End ends the pause. It may be called several times, and after the lease.
+// End ends the pause. It may be called several times, and after the timeout.
 func (m *Pause) End() {
-	m.lease.Stop()
+	m.timeout.Stop()
 	m.end()
 }
 
+// end lets the proposer continue, unless this pause has ended already.
 func (m *Pause) end() {
 	if m.p.paused.CompareAndSwap(m, nil) {
 		close(m.ended)
@@ -49,10 +53,15 @@ func (m *Pause) end() {
 	}
 }
 
-// signalQuiet closes Pause.quiet if no entry is in flight. No new one follows until the pause ends. Only run calls it.
+// signalQuiet closes the quiet channel of the current pause once no entry is in flight. No new entry follows until the pause
+// ends. Only run calls it.
 func (p *Proposer) signalQuiet() {
-	if m := p.paused.Load(); m != nil && !m.quietClosed && len(p.inFlight) == 0 {
-		m.quietClosed = true
-		close(m.quiet)
+	pause := p.paused.Load()
+	if pause == nil || pause.quietClosed {
+		return
+	}
+	if len(p.inFlight) == 0 {
+		pause.quietClosed = true
+		close(pause.quiet)
 	}
 }

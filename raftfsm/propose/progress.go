@@ -7,7 +7,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Progress has counts of a Proposer's work, for a watchdog.
+// Progress counts a Proposer's work. A Watchdog compares successive values to detect a leader that is stuck.
 type Progress struct {
 	Callers  int64  // callers that wait for a result
 	InFlight int64  // entries that raft has not completed yet
@@ -17,10 +17,15 @@ type Progress struct {
 
 // Progress returns the present counts. It may be called from any goroutine. The counts are not read at one moment.
 func (p *Proposer) Progress() Progress {
-	return Progress{p.outstanding.Load(), p.progress.outstanding.Load(), p.progress.done.Load(), p.progress.refused.Load()}
+	return Progress{
+		Callers:  p.outstanding.Load(),
+		InFlight: p.progress.outstanding.Load(),
+		Done:     p.progress.done.Load(),
+		Refused:  p.progress.refused.Load(),
+	}
 }
 
-// progress counts entries for Progress.
+// progress holds the live counters of entries behind Progress.InFlight, Progress.Done and Progress.Refused.
 type progress struct {
 	outstanding atomic.Int64
 	done        atomic.Uint64

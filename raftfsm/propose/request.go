@@ -14,38 +14,53 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Request is a command to be proposed, and then its result. Get one from NewRequest, and call
-// Free when the result has been read.
+// This file has the Request, which carries one command from its caller to the proposer and the result back. The two sides run on
+// different goroutines, and the caller may stop waiting at any moment. They agree on what has happened through the request's state:
+//
+//	queued --Take--> taken --Finish--> done
+//	   |               |
+//	   +----abandon----+-------------> abandoned
+
+// Request is a command to be proposed, and then its result. Get one from NewRequest, and call Free when the result has been read.
 type Request struct {
 	state        atomic.Uint32
-	fetched      uint8         // has no meaning, but keeps the compiler from leaving out the reads of fetch
-	mayBeApplied bool          // an earlier proposal of the request may have been applied, see Again
-	NeedsLog     bool          // the claim goes through the log even if it has lost, so the proposer need not check it
-	batch        *Batch        // nil: the caller waits for this request alone
-	holds        *Holds        // proposed in place of Cmd; nil: Cmd is
-	done         chan struct{} // capacity 1; unused in a batch
-	err          error         // valid in state requestDone
-	withdrawn    error         // valid in state requestAbandoned
-	arrivedAt    time.Duration // arrival of a claim that is timed, boot clock; else 0
-	commitIndex  uint64        // raft's commit index when refuseLost first saw this claim; 0: it has not
-	seats        []uint32      // reusable memory for the seats of a hold, at first fewSeats
-	fewSeats     [4]uint32
-	shortHolder  [40]byte // inline memory for the holder: see OwnHold
+	fetched      uint8 // has no meaning, but keeps the compiler from leaving out the reads of fetch
+	mayBeApplied bool  // an earlier proposal of the request may have been applied; see Again
+	NeedsLog     bool  // the claim goes through the log even if it has lost, so the proposer need not check it
 
-	Result command.Result // valid when Propose returned nil
-	// The Buffer has the command. It is last, because claims use only its first fields.
+	batch *Batch        // the batch that the caller waits for, or nil if the caller waits for this request alone
+	holds *Holds        // if not nil, these claims are proposed instead of Cmd
+	done  chan struct{} // wakes the caller; capacity 1; unused in a batch
+
+	err       error // valid in the state requestDone
+	withdrawn error // valid in the state requestAbandoned
+
+	arrivedAt   time.Duration // when a timed claim arrived, on the boot clock; otherwise notTimed
+	commitIndex uint64        // raft's commit index when refuseLost first saw this claim, or 0 before that
+
+	// This memory keeps the seats and the holder of a hold next to the request; see OwnHold.
+	seats       []uint32 // begins as a slice of fewSeats
+	fewSeats    [4]uint32
+	shortHolder [40]byte
+
+	Result command.Result // valid when Propose has returned nil
+	// The Buffer holds the command. It is last, because claims use only its first fields.
 	command.Buffer
 }
 
-// What has become of a request.
+// The states of a request.
 const (
-	requestQueued    = 0
+	requestQueued    = 0 // the request is certainly not in the log
 	requestTaken     = 1 // the request may be in the log
-	requestDone      = 2
+	requestDone      = 2 // the request has its result or its error
 	requestAbandoned = 3 // its caller has stopped waiting
 )
 
-var requests = reuse.Pool{Pool: sync.Pool{New: func() any {
+// conflictsKept is the largest capacity at which a slice of conflicts or seats is reused. Larger slices are freed.
+const conflictsKept = 64
+
+// requestPool holds freed requests, so that a claim allocates nothing.
+var requestPool = reuse.Pool{Pool: sync.Pool{New: func() any {
 	r := &Request{done: make(chan struct{}, 1)}
 	r.seats = r.fewSeats[:0]
 	return r
@@ -53,14 +68,14 @@ var requests = reuse.Pool{Pool: sync.Pool{New: func() any {
 
 // NewRequest returns an empty request.
 func NewRequest() *Request {
-	r := requests.Get().(*Request)
+	r := requestPool.Get().(*Request)
 	r.state.Store(requestQueued)
 	r.err = nil
 	r.withdrawn = nil
 	r.mayBeApplied = false
 	r.NeedsLog = false
 	r.batch = nil
-	r.arrivedAt = 0
+	r.arrivedAt = notTimed
 	r.commitIndex = 0
 	return r
 }
@@ -71,11 +86,11 @@ func (r *Request) Again() {
 	r.mayBeApplied = r.mayBeApplied || outcome.Of(r.err) == outcome.Unknown
 	r.state.Store(requestQueued)
 	r.err = nil
-	r.arrivedAt = 0
+	r.arrivedAt = notTimed
 	r.commitIndex = 0
 }
 
-// Err returns the error of a request whose batch Await has returned. If it is nil, Result is valid.
+// Err returns the error of a request in a batch, after Batch.Await has returned. If the error is nil, Result is valid.
 func (r *Request) Err() error {
 	var err error
 	if r.state.Load() == requestAbandoned {
@@ -83,13 +98,19 @@ func (r *Request) Err() error {
 	} else {
 		err = r.err
 	}
-	if r.mayBeApplied && err == nil && r.Result.Err == apikey.ErrRevoked {
-		err = r.Result.Err // unlike other rejections, it says nothing of the earlier proposal
+	if !r.mayBeApplied {
+		return err
 	}
-	if err != nil && r.mayBeApplied {
+
+	// An earlier proposal may have been applied, so no failure of this proposal can promise that nothing has happened. The same
+	// goes for a revoked API key, which, unlike other rejections, says nothing about the earlier proposal.
+	if err == nil && r.Result.Err == apikey.ErrRevoked {
+		err = r.Result.Err
+	}
+	if err != nil {
 		return &outcome.Error{Outcome: outcome.Unknown, Err: err}
 	}
-	return err
+	return nil
 }
 
 // mayHaveLost reports whether the request is a claim that could be rejected without the log.
@@ -111,20 +132,33 @@ func (r *Request) Seats(n int) []uint32 {
 	return r.seats[:n]
 }
 
-// OwnHold moves the seats and the holder of a hold into the request, so that the proposer finds them in the same cache lines.
+// OwnHold copies the seats and the holder of a hold into the request, so that the proposer finds them in the same cache lines.
 func (r *Request) OwnHold() {
-	if h, ok := r.Cmd.(*shard.Hold); ok {
-		h.Seats, h.Holder = append(r.Seats(len(h.Seats))[:0], h.Seats...), append(r.shortHolder[:0], h.Holder...)
+	if hold, ok := r.Cmd.(*shard.Hold); ok {
+		hold.Seats = append(r.Seats(len(hold.Seats))[:0], hold.Seats...)
+		hold.Holder = append(r.shortHolder[:0], hold.Holder...)
 	}
 }
 
-// Free returns the request to the pool. The caller must not use it afterwards. A request whose caller stopped waiting
-// early does not go to the pool, because the proposer may still use it.
+// Read decodes the next command of reader into the request. It returns what command.Reader.Next returns: false if no command
+// was read.
+func (r *Request) Read(reader *command.Reader) bool {
+	// Most commands are holds, so lend the request's memory for their seats, and keep that memory if it has grown.
+	hold := r.SetHold()
+	hold.Seats = r.seats
+	ok := reader.Next(&r.Buffer)
+	r.seats = hold.Seats[:0]
+	return ok
+}
+
+// Free returns the request to the pool. The caller must not use it afterwards. An abandoned request is left to the garbage
+// collector instead, because the proposer may still use it.
 func (r *Request) Free() {
 	if r.state.Load() == requestAbandoned {
 		return
 	}
-	r.holds = nil
+
+	// Keep the slices for the next use, unless they have grown large.
 	conflicts := r.Result.Conflicts[:0]
 	if cap(conflicts) > conflictsKept {
 		conflicts = nil
@@ -132,12 +166,14 @@ func (r *Request) Free() {
 	if cap(r.seats) > conflictsKept {
 		r.seats = nil
 	}
+
+	r.holds = nil
 	r.Clear()
 	r.Result = command.Result{Result: shard.Result{Outcome: inventory.Outcome{Conflicts: conflicts}}}
-	requests.Put(r)
+	requestPool.Put(r)
 }
 
-// Await waits until the request is complete or ctx ends.
+// Await waits until the request is complete, and returns its error. If ctx ends first, Await abandons the request.
 func (r *Request) Await(ctx context.Context) error {
 	if ctx.Done() == nil {
 		<-r.done // much cheaper than a select
@@ -155,28 +191,8 @@ func (r *Request) Await(ctx context.Context) error {
 	return r.withdrawn
 }
 
-// fetch returns the error of a request that is complete. Another core has just written the result, so fetch reads each
-// of its cache lines now: the CPU then waits for all at once, and not for one after the other.
-func (r *Request) fetch() error {
-	if res := &r.Result; res.Err != nil || res.Now+int64(cap(res.Conflicts)+len(res.Joined)+r.Prefetch()) != 0 {
-		r.fetched++
-	}
-	return r.err
-}
-
-// prefetchCommands reads the cache lines of commands that other cores have written. In a loop without branches the CPU waits
-// for many lines at once. Without it, the proposer would wait for each command, and then again for its seats.
-//
-//go:noinline
-func prefetchCommands(rs []*Request) (meaningless int) {
-	for _, r := range rs {
-		meaningless += int(r.state.Load()) + int(r.commitIndex) + int(r.shortHolder[len(r.shortHolder)-1]) + r.Prefetch()
-	}
-	return meaningless
-}
-
-// abandon ends the wait for a request, and reports false if it has already completed. A request that has not been taken
-// yet never will be: it is NotApplied.
+// abandon ends the wait for a request. It returns false if the request has already completed. A request that has not been taken
+// yet never will be, so its outcome is NotApplied. The outcome of a taken request is Unknown.
 func (r *Request) abandon(why error) bool {
 	withdrawn := &outcome.Error{Outcome: outcome.NotApplied, Err: why}
 	if !r.state.CompareAndSwap(requestQueued, requestAbandoned) {
@@ -206,13 +222,5 @@ func (r *Request) Finish(err error) {
 	}
 }
 
+// isOver reports whether the request is done or abandoned.
 func (r *Request) isOver() bool { return r.state.Load() >= requestDone }
-
-// Read sets the command to the next one of rd, see command.Reader.Next.
-func (r *Request) Read(rd *command.Reader) bool {
-	h := r.SetHold()
-	h.Seats = r.seats
-	ok := rd.Next(&r.Buffer)
-	r.seats = h.Seats[:0] // it may have grown
-	return ok
-}

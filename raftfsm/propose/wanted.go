@@ -6,31 +6,43 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 )
 
-// wanted is a hashed bitmap of the seats that callers of an EarlyCheck are claiming, so that concurrent callers need not propose
-// claims of the same seats. It is a hint and decides nothing: seats of different events may share a mark, and a mark may be removed
-// too early.
-type wanted [1 << 10]atomic.Uint64
+// This file lets concurrent callers of an EarlyCheck see that they want the same seats, so that only the first of them proposes its
+// claim while the others wait for the outcome. The marks are only a hint, and decide nothing: seats of different events may share a
+// mark, and a mark may be removed too early.
 
-// Marks are the marks that one caller has set. The zero value has none.
+// Marks lists the marks that one caller has set. The zero value has none.
 type Marks struct {
-	in   *wanted
-	bits []uint32
+	in   *wanted  // the bitmap that has the marks
+	bits []uint32 // the numbers of their bits
 }
 
-// set marks the seats of a claim that the caller is about to propose. If one has a mark already, it sets none and returns false:
-// another claim is probably first, and is decided soon. The caller must clear the marks after its claim has been decided.
-func (m *Marks) set(in *wanted, cmd *command.Envelope) bool {
-	before := len(m.bits)
+// wanted is the hashed bitmap of seats that all callers share.
+type wanted [wantedBits / bitsPerWord]atomic.Uint64
+
+const (
+	// wantedBits is the size of the bitmap. Within one event, seat numbers below it never collide.
+	wantedBits = 1 << 16
+	// eventHashFactor is a multiplicative hash, which gives each event a different offset in the bitmap.
+	eventHashFactor = 0x9E3779B1
+)
+
+// set marks the seats of a claim that the caller is about to propose. The caller must call Clear once the claim has been decided.
+// If a seat is marked already, set marks nothing and returns false: another claim is probably first, and will be decided soon.
+func (m *Marks) set(in *wanted, claim *command.Envelope) bool {
+	marksBefore := len(m.bits)
 	m.in = in
-	for i := range cmd.ClaimedItems() {
-		for _, seat := range cmd.NeededSeats(i) {
-			// The factor is a multiplicative hash of the event. Within an event, seat numbers below 65,536 never collide.
-			n := (seat + cmd.ClaimedEvent(i)*0x9E3779B1) % (64 * uint32(len(m.in)))
-			if word, bit := &m.in[n/64], uint64(1)<<(n%64); word.Load()&bit != 0 || word.Or(bit)&bit != 0 {
-				m.clearFrom(before)
+	for item := range claim.ClaimedItems() {
+		for _, seat := range claim.NeededSeats(item) {
+			bit := (seat + claim.ClaimedEvent(item)*eventHashFactor) % wantedBits
+			word := &in[bit/bitsPerWord]
+			mask := uint64(1) << (bit % bitsPerWord)
+
+			// Read before writing, which is cheaper if the seat is marked. Or returns the word as it was before.
+			if word.Load()&mask != 0 || word.Or(mask)&mask != 0 {
+				m.clearFrom(marksBefore)
 				return false
 			}
-			m.bits = append(m.bits, n)
+			m.bits = append(m.bits, bit)
 		}
 	}
 	return true
@@ -42,9 +54,10 @@ func (m *Marks) Clear() {
 	m.in = nil
 }
 
+// clearFrom removes the marks in m.bits[first:].
 func (m *Marks) clearFrom(first int) {
-	for _, n := range m.bits[first:] {
-		m.in[n/64].And(^(1 << (n % 64)))
+	for _, bit := range m.bits[first:] {
+		m.in[bit/bitsPerWord].And(^(1 << (bit % bitsPerWord)))
 	}
 	m.bits = m.bits[:first]
 }

@@ -16,6 +16,40 @@ type Watchdog struct {
 	transferFailed  bool
 }
 
+// Advise returns what to do now, given whether this replica leads and its proposer's counts. It must be called once every Step.
+func (w *Watchdog) Advise(leads bool, now Progress) Advice {
+	// Compare the counts with those of the previous call.
+	hasRequests := now.InFlight > 0 || now.Refused != w.refused
+	committed := now.Done != w.done
+	w.done = now.Done
+	w.refused = now.Refused
+
+	// A follower is not stuck, nor is a leader that commits. An idle leader proves nothing either way, so Stuck keeps its value.
+	if !leads || committed {
+		w.Stuck = 0
+		w.transferAdvised = false
+		w.transferFailed = false
+		return DoNothing
+	}
+	if !hasRequests {
+		return DoNothing
+	}
+
+	// The leader has work but commits nothing. At the limit, first try to transfer leadership, and stop the node if that is no help.
+	w.Stuck += w.Step
+	transferDeadline := w.Limit + w.Limit/2
+	switch {
+	case w.Stuck < w.Limit:
+		return DoNothing
+	case !w.transferAdvised:
+		w.transferAdvised = true
+		return GiveLeadAway
+	case w.transferFailed, w.Stuck >= transferDeadline:
+		return EndNode
+	}
+	return DoNothing
+}
+
 // Advice is what the caller of a Watchdog should do.
 type Advice uint8
 
@@ -24,33 +58,6 @@ const (
 	GiveLeadAway        // transfer leadership to another node
 	EndNode             // stop this node: still nothing is committed after TransferFailed, or half of Limit after GiveLeadAway
 )
-
-// Advise returns what to do now. It must be called once every Step.
-func (w *Watchdog) Advise(leads bool, p Progress) Advice {
-	hasRequests := p.InFlight > 0 || p.Refused != w.refused
-	progressed := !leads || p.Done != w.done
-	w.done, w.refused = p.Done, p.Refused
-	switch {
-	case progressed:
-		w.Stuck = 0
-		w.transferAdvised = false
-		w.transferFailed = false
-		return DoNothing
-	case !hasRequests:
-		return DoNothing // no requests: Stuck keeps its value
-	}
-	w.Stuck += w.Step
-	switch {
-	case w.Stuck < w.Limit:
-		return DoNothing
-	case !w.transferAdvised:
-		w.transferAdvised = true
-		return GiveLeadAway
-	case w.transferFailed, w.Stuck >= w.Limit+w.Limit/2:
-		return EndNode
-	}
-	return DoNothing
-}
 
 // TransferFailed reports that GiveLeadAway has failed, although the group has other voters. They can elect a leader as soon
 // as this node stops, so the watchdog waits no longer.

@@ -1,0 +1,125 @@
+package propose
+
+import (
+	"sync"
+	"sync/atomic"
+
+	"github.com/usherhq/usher/raftfsm/outcome"
+)
+
+// This file is the queue between the callers, who add requests, and the proposer's run goroutine, which takes all of them at once
+// to build a log entry.
+
+// intake holds the requests that wait for an entry. Every caller writes to it.
+type intake struct {
+	mu      sync.Mutex // guards the next four fields
+	pending []*Request // oldest first
+	queued  int        // the number of commands in pending; a request may carry many
+	wakeAt  int        // run is woken when queued reaches this number
+	closed  error      // why no more requests are accepted, or nil while they are
+
+	outstanding atomic.Int64 // the commands whose callers are waiting: pending, parked or in flight
+	_           [64]byte     // keeps the fields that follow, which run writes, off the callers' cache line
+}
+
+// enqueue adds a request to the queue. It fails if the proposer is closed or the queue is full.
+func (p *Proposer) enqueue(r *Request) error {
+	p.mu.Lock()
+	switch {
+	case p.closed != nil:
+		err := p.closed
+		p.mu.Unlock()
+		return notApplied(err)
+	case p.queued+r.commands() > p.limit: // unlike outstanding, queued includes requests whose callers have left
+		p.mu.Unlock()
+		return notApplied(outcome.ErrOverload)
+	}
+	p.pending = append(p.pending, r)
+	filled := p.addQueued(r.commands())
+	p.mu.Unlock()
+
+	if filled {
+		p.signal()
+	}
+	return nil
+}
+
+// enqueueMany queues all the given requests of a batch, or refuses all of them.
+func (p *Proposer) enqueueMany(b *Batch, requests []*Request) {
+	p.mu.Lock()
+	err := p.closed
+	if err == nil && p.queued+len(requests) > p.limit {
+		err = outcome.ErrOverload
+	}
+	if err != nil {
+		p.mu.Unlock()
+		b.Refuse(requests, err)
+		return
+	}
+	p.pending = append(p.pending, requests...)
+	filled := p.addQueued(len(requests))
+	p.mu.Unlock()
+
+	if filled {
+		p.signal()
+	}
+}
+
+// addQueued counts commands that were added to pending, and reports whether run must be woken. The caller must hold mu.
+func (p *Proposer) addQueued(commands int) (filled bool) {
+	before := p.queued
+	p.queued += commands
+	return before < p.wakeAt && p.queued >= p.wakeAt
+}
+
+// signal wakes run. It never blocks, because one signal that is waiting already is enough.
+func (p *Proposer) signal() {
+	select {
+	case p.wake <- struct{}{}:
+	default:
+	}
+}
+
+// takePending moves all pending requests to p.batch, if they are enough for an entry. Otherwise it returns false, and arranges
+// for run to be woken when they are enough.
+func (p *Proposer) takePending() bool {
+	needed := p.commandsForEntry()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.wakeAt = needed
+	if p.queued < needed {
+		return false
+	}
+
+	// The queue and the batch trade their memory, so that neither allocates.
+	emptied := p.batch[:0]
+	p.batch = p.pending
+	p.pending = emptied
+	p.queued = 0
+	return true
+}
+
+// requeue puts requests back at the front of the queue, so that they keep their turn. It skips nil elements.
+func (p *Proposer) requeue(requests []*Request) {
+	if len(requests) == 0 {
+		return
+	}
+
+	// Build the new queue in spare memory: first the returning requests, then the requests that arrived meanwhile.
+	p.mu.Lock()
+	queue := p.lastSpare[:0]
+	for _, r := range requests {
+		if r != nil {
+			queue = append(queue, r)
+			p.queued += r.commands()
+		}
+	}
+	queue = append(queue, p.pending...)
+
+	// The old queue becomes the spare memory for the next call.
+	clear(p.pending)
+	p.lastSpare = p.pending[:0]
+	p.pending = queue
+	p.mu.Unlock()
+	p.signal()
+}

@@ -1,0 +1,84 @@
+package propose
+
+import (
+	"cmp"
+	"slices"
+)
+
+// This file keeps claims (requests for seats) out of the next log entry if they have already lost. The leader refuses them from
+// its committed state, which is safe while it holds the leader lease (lease.go). Most losers were already refused on their callers'
+// goroutines (early.go). The losers here came from other nodes, were not checked early, or were parked, which means that they
+// waited for an entry in flight.
+
+// refuseLost completes the claims of a batch that committed state has already decided. It parks a lost claim if the state is not
+// yet recent enough to refuse it. In both cases it sets the claim's element of batch to nil.
+func (p *Proposer) refuseLost(batch []*Request) {
+	if !slices.ContainsFunc(batch, (*Request).mayHaveLost) {
+		return
+	}
+
+	// Find the losers while the state is locked. Without a valid lease, every claim goes through the log.
+	term := p.term()
+	committed := p.committed()
+	state, leased := p.lockLeased(term, waitForLock)
+	if !leased {
+		return
+	}
+	p.findLost(batch, &state, committed)
+	p.fsm.UnlockSeats()
+	if len(p.refused) == 0 {
+		return
+	}
+
+	// Wake their callers, now that the lock is released.
+	for _, r := range p.refused {
+		if r.Take() {
+			p.latency.record(r.arrivedAt, state.boot)
+			r.Finish(nil)
+		}
+	}
+
+	// Count the refusals. They also show that checking claims early pays off.
+	p.observer.Refused(len(p.refused))
+	p.addCredit(len(p.refused))
+	clear(p.refused)
+	p.refused = p.refused[:0]
+}
+
+// findLost writes the result of each lost claim into its request, and moves the request from batch to p.refused, or parks it.
+// committed is raft's commit index from before the state was locked.
+func (p *Proposer) findLost(batch []*Request, state *leasedState, committed uint64) {
+	defer leaveToLog()
+	mustRenewLease := !state.fresh
+	for i, r := range batch {
+		if !r.mayHaveLost() {
+			continue
+		}
+
+		// The caller may have seen on a follower every entry that was committed when the claim arrived. So the claim may be
+		// refused only from a state that includes those entries. A claim that returns from parking keeps its first index.
+		r.commitIndex = cmp.Or(r.commitIndex, committed)
+
+		switch {
+		case p.isClaimed(&r.Envelope):
+			continue // its seat was free a moment ago, and pack parks it
+		case !state.Decided(state.now, &r.Envelope, &r.Result.Result):
+			continue // it may win
+		case mustRenewLease:
+			mustRenewLease = false
+			continue // one lost claim goes through the log, which renews the lease before it expires
+		case r.commitIndex <= state.applied:
+			p.refused = append(p.refused, r)
+		case len(p.inFlight) > 0: // the state lags, so try again after the oldest entry in flight
+			oldest := p.inFlight[0]
+			oldest.parked = append(oldest.parked, r)
+		default:
+			continue // the state lags and there is no entry to wait for, so the log decides
+		}
+		batch[i] = nil
+	}
+}
+
+// leaveToLog is deferred while claims are compared with committed state. If a claim causes a panic, that claim and the remaining
+// claims go through the log, where a panic halts only the group and not the process.
+func leaveToLog() { _ = recover() }
