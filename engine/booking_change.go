@@ -237,7 +237,8 @@ func (e *instance) afterChange(ctx context.Context, ref *catalog.Event, r *booki
 // prepare, which may be nil, runs before each attempt is planned. A retry gets its first response even if that fails.
 func changeTickets[T any](ctx context.Context, e *instance, r *bookings.Change, prepare func(*catalog.Event) error, op txn.Op[T]) (T, error) {
 	r.Buyer = buyerOf(identityFrom(ctx)) != ""
-	op.Optimistic, op.MaxTries = true, MaxSeatsPerHold // each ticket may be changed by a request of its own, all at once
+	op.Optimistic = true
+	op.MaxTries = MaxSeatsPerHold // each ticket may be changed by a request of its own, all at once
 	op.Rejected = func(ref *catalog.Event, res *shard.Result) error {
 		return e.nameAddedNightsInTheWay(ctx, ref, r, changeRejection(ctx, ref, res))
 	}

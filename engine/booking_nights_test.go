@@ -57,7 +57,8 @@ func (h *nightsHouse) move(r engine.MoveRequest) (engine.Booking, error) {
 func (h *nightsHouse) cancel(r engine.CancelRequest) {
 	h.Helper()
 	r.BookingID = h.b.BookingID
-	before, p := must(h.e.BookingByID(h.Context(), r.BookingID))(h).Ledger, must(h.e.PreviewCancel(h.Context(), r))(h)
+	before := must(h.e.BookingByID(h.Context(), r.BookingID))(h).Ledger
+	p := must(h.e.PreviewCancel(h.Context(), r))(h)
 	if after := must(h.e.CancelBooking(h.Context(), r))(h).Ledger; after.Refunded-before.Refunded != p.Refund || after.Kept-before.Kept != p.Kept {
 		h.Errorf("the preview is %+v, and the ledger went from %+v to %+v", p, before, after)
 	}

@@ -406,7 +406,8 @@ func TestKeptMoneyIsTheFeesOfAllNightsFirst(t *testing.T) {
 			t.Errorf("%s: the preview is %+v", what, p)
 		}
 		r.Keep = new(euros(fees))
-		before, p := n.read(r.BookingID).Ledger, must(n.e.PreviewCancel(t.Context(), r))(t)
+		before := n.read(r.BookingID).Ledger
+		p := must(n.e.PreviewCancel(t.Context(), r))(t)
 		must(n.e.CancelBooking(t.Context(), r))(t)
 		l := n.read(r.BookingID).Ledger
 		if got, want := taxByRate(l.Tax), fmt.Sprintf("%d, 19%% of %d is %d", fees, fees-taxAmount, taxAmount); got != want || l.Kept != fees {
@@ -455,7 +456,8 @@ func TestPreviewOfANightCountsAChargebackOnce(t *testing.T) {
 	id := n.sellAtTill(engine.HoldRequest{Package: "season"}, "card", "A-1")
 	must(n.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: id, EventIDs: n.ids[:1]}))(t)
 	n.loseDispute(id, 15_00)
-	before, p := n.read(id).Ledger, must(n.e.PreviewCancellation(t.Context(), n.ids[1]))(t)
+	before := n.read(id).Ledger
+	p := must(n.e.PreviewCancellation(t.Context(), n.ids[1]))(t)
 	n.cancelEvent(1)
 	if more := n.read(id).Ledger.Refunded - before.Refunded; more != 60_00 || p.Refunds[0].ByStaff != more {
 		t.Errorf("the preview is %+v, and %d was refunded", p.Refunds, more)

@@ -128,7 +128,8 @@ func TestHoldsThatOutlastTheEvent(t *testing.T) {
 	e, clock := inApril(t)
 	const day = 24 * time.Hour
 	ctx := t.Context()
-	soon, later := must(e.CreateEvent(ctx, inBerlin("a", "2030-04-03")))(t).EventID, must(e.CreateEvent(ctx, inBerlin("b", "2030-05-01")))(t).EventID
+	soon := must(e.CreateEvent(ctx, inBerlin("a", "2030-04-03")))(t).EventID
+	later := must(e.CreateEvent(ctx, inBerlin("b", "2030-05-01")))(t).EventID
 	want := func(what string, h engine.Hold, events ...string) {
 		t.Helper()
 		if !slices.EqualFunc(h.Warnings, events, func(w chart.Problem, id string) bool { return strings.Contains(w.Problem, id) }) {

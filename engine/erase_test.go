@@ -149,7 +149,9 @@ func TestEraseHolder(t *testing.T) {
 	must(h.Invite(h.ctx, engine.InviteRequest{EventID: invited, List: []engine.Invitation{{Code: "FRIEND"}}}))(t)
 	must(h.Join(h.ctx, engine.JoinRequest{EventID: invited, HolderID: zeb, Invitation: "FRIEND"}))(t)
 	must(h.Access().Begin(h.ctx, access.AuditEntry{Action: "POST /v1/bookings?holder_id=Zebulon+Quux", HolderID: zeb, Reason: "for Zebulon"}))(t)
-	before, ticket, feed := h.read(moved), must(h.SignedTickets(h.ctx, moved.BookingID))(t)[0], must(h.Feed(h.ctx, engine.FeedQuery{}))(t)
+	before := h.read(moved)
+	ticket := must(h.SignedTickets(h.ctx, moved.BookingID))(t)[0]
+	feed := must(h.Feed(h.ctx, engine.FeedQuery{}))(t)
 
 	e := h.erase(engine.EraseRequest{HolderID: zeb, IdempotencyKey: "request-1"})
 	if want := (engine.ErasedCounts{Bookings: 2, Holds: 5, WaitlistEntries: 1, Invitations: 1, AuditEntries: 1}); e.Erased != want || e.Status != engine.ErasurePurging {

@@ -224,7 +224,8 @@ func (e *instance) describe(ctx context.Context, ref *catalog.Event, reader txn.
 		ev = eventOf(v, now)
 		cancelled = v.Office.Cancellation(v.No)
 		ev.PriceSettings, ev.Audience = pricesFor(identityFrom(ctx), v.Event)
-		ev.Uniform, ev.TicketTypeStates = isUniform(v.Event), typeStates(v, ev.TicketTypeInfo)
+		ev.Uniform = isUniform(v.Event)
+		ev.TicketTypeStates = typeStates(v, ev.TicketTypeInfo)
 		ev.Presales = presalesFor(identityFrom(ctx), v.Event)
 		ev.ResaleClosed = bookings.WhyResaleIsClosed(v) != ""
 		if withChannels {
@@ -254,7 +255,8 @@ func (e *instance) describe(ctx context.Context, ref *catalog.Event, reader txn.
 func eventOf(v txn.View, now time.Time) Event {
 	seats := v.Head()
 	s := &v.Settings
-	c, removed := seats.Counts(), seats.Seats()-seats.SeatsInChart() // the log counts seats that a new chart lacks as blocked
+	c := seats.Counts()
+	removed := seats.Seats() - seats.SeatsInChart() // the log counts seats that a new chart lacks as blocked
 	ev := Event{
 		EventID: v.ID, VenueID: s.VenueID, EventDate: s.EventDate, ShowTime: s.ShowTime, Timezone: s.Timezone,
 		StartsAt: s.StartsAt, ChartID: s.ChartID, ChartSHA256: v.ChartSHA, Name: s.Name, Series: s.Series, OffsaleAt: localtime.Optional(v.Offsale),

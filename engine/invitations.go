@@ -98,12 +98,15 @@ func newInvitations(ctx context.Context, r *catalog.Room, q *InviteRequest) (lis
 	made = make([]Invitation, 0, missing)
 	seen := make(map[string]bool, len(q.List))
 	for i, v := range q.List {
-		problem := ""
 		if v.Code == "" {
 			v.Code = codes[len(made)]
 			made = append(made, Invitation{Code: v.Code, Seats: v.Seats})
-		} else if v.Code, problem = queue.CleanCode(v.Code); problem != "" {
-			return nil, nil, input.Invalid(fmt.Sprintf("invitations[%d].code", i), "%s", problem)
+		} else {
+			code, problem := queue.CleanCode(v.Code)
+			if problem != "" {
+				return nil, nil, input.Invalid(fmt.Sprintf("invitations[%d].code", i), "%s", problem)
+			}
+			v.Code = code
 		}
 		if v.Seats < 0 || v.Seats > MaxInvitationSeats {
 			return nil, nil, input.Invalid(fmt.Sprintf("invitations[%d].seats", i), "%d is not between 1 and %d", v.Seats, MaxInvitationSeats)

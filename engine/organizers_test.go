@@ -183,7 +183,8 @@ func TestVenuesOfAKeyShareTheDefault(t *testing.T) {
 	for _, venue := range []string{"a", "b", "c"} {
 		must(e.CreateEvent(ctx, eventAt(venue, 1)))(t)
 	}
-	a, c := must(e.Quotas().Usage(ctx, "a"))(t).Quotas, must(e.Quotas().Usage(ctx, "c"))(t).Quotas
+	a := must(e.Quotas().Usage(ctx, "a"))(t).Quotas
+	c := must(e.Quotas().Usage(ctx, "c"))(t).Quotas
 	if a[quota.Events] != (quota.Use{Used: 1, Counted: 2, Limit: 5000, Default: true}) || a[quota.Seats].Counted != 90 ||
 		c[quota.Events] != (quota.Use{Used: 1, Counted: 1, Limit: 7}) {
 		t.Errorf("a: %+v\nc: %+v", a, c)

@@ -192,7 +192,8 @@ func describePackage(ctx context.Context, s *catalog.Season, name string) (Packa
 	case !p.Complete:
 		out.Status = PackageIncomplete
 	default:
-		spec, out.Offers = p.Nights[0].Settings.Packages[name], packageOffers(p, types) // its categories may have been renamed
+		spec = p.Nights[0].Settings.Packages[name] // its categories may have been renamed
+		out.Offers = packageOffers(p, types)
 		if err := markUnavailable(ctx, p, out.Offers); err != nil {
 			return Package{}, err
 		}

@@ -104,7 +104,8 @@ func (s *turnstiles) sync(night int) []engine.DoorBooking {
 	for _, g := range must(s.Guests(ctx, engine.GuestQuery{EventID: id, Limit: 1000}))(s.t).Items {
 		guests[g.TicketID] = g.Name + g.PassHash
 	}
-	found, count := must(s.DoorList(ctx, engine.DoorListQuery{EventID: id, Name: "lovelace"}))(s.t).Items, must(s.Checkins(ctx, id))(s.t).Tickets
+	found := must(s.DoorList(ctx, engine.DoorListQuery{EventID: id, Name: "lovelace"}))(s.t).Items
+	count := must(s.Checkins(ctx, id))(s.t).Tickets
 	if !reflect.DeepEqual(synced, guests) || count != len(guests) || len(found) != adas {
 		s.t.Errorf("night %d: the scanner has %v, the guest list %v; %d are counted, and %d of %d found by name", night, synced, guests, count, len(found), adas)
 	}

@@ -194,7 +194,8 @@ func TestBallotMailOutlastsAnOutageAndARestart(t *testing.T) {
 
 func TestWaitlistOffersOvertakeABallot(t *testing.T) {
 	t.Parallel()
-	r, ctx := &mailroom{T: t, box: new(enginetest.Mailbox), clock: enginetest.NewClock(time.Now())}, t.Context()
+	r := &mailroom{T: t, box: new(enginetest.Mailbox), clock: enginetest.NewClock(time.Now())}
+	ctx := t.Context()
 	r.e = start(t, engine.Config{Groups: 1, Mail: r.box, Clock: r.clock})
 	event := r.ballot(1000)
 	soldOut := r.night("19:00")

@@ -277,7 +277,10 @@ func (c *joinCall) withNights(ctx context.Context, i int, sharing *[]*catalog.Ev
 	}
 	if !caller.IsGuest() {
 		r.Nights = nightsInScope(caller, *sharing)
-	} else if r.Nights, err = chooseGuestNights(ref, *sharing, guests.IsConfirmed(caller.Holder), r.Nights); err != nil {
+		return &r
+	}
+	r.Nights, err = chooseGuestNights(ref, *sharing, guests.IsConfirmed(caller.Holder), r.Nights)
+	if err != nil {
 		return nil
 	}
 	return &r

@@ -191,7 +191,10 @@ func (eng *Engine) RoomDemand(ctx context.Context, eventID string) (onsale.Reque
 	}
 	var info waitroom.RoomInfo
 	var list []waitroom.Demand
-	if err := room.View(func(r *waitroom.Room, now int64) { info, list = r.Info(now), r.Demand() }); err != nil {
+	if err := room.View(func(r *waitroom.Room, now int64) {
+		info = r.Info(now)
+		list = r.Demand()
+	}); err != nil {
 		return out, err
 	}
 	c, err := e.codecOf(ctx, room.Room, &info)

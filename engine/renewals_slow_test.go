@@ -30,7 +30,8 @@ type renewalStadium struct {
 }
 
 func newRenewalStadium(t testing.TB, subscribers int) *renewalStadium {
-	s, ctx := &renewalStadium{TB: t, clock: enginetest.NewClock(time.Now())}, t.Context()
+	s := &renewalStadium{TB: t, clock: enginetest.NewClock(time.Now())}
+	ctx := t.Context()
 	s.cfg = engine.Config{Dir: t.TempDir(), Groups: 1, Clock: s.clock}
 	s.Engine = start(t, s.cfg)
 	_, _, err := s.PutChart(ctx, "stadium", enginetest.Chart(enginetest.Layout{

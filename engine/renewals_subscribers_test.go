@@ -139,7 +139,8 @@ func TestRenewedBookingHasTheSubscribersDetails(t *testing.T) {
 	}
 	c.want("ada tickets 3", "bob tickets 3", "cyd tickets 3", "heir tickets 3")
 
-	c.last, c.next = c.next, renewalSeason(t, c.e, "third", c.clock.Now().Add(200*renewalDay), 2, nil)
+	c.last = c.next
+	c.next = renewalSeason(t, c.e, "third", c.clock.Now().Add(200*renewalDay), 2, nil)
 	c.renew(c.request(3), " not_held A-5:erased", "ada held A-1", "bob held A-2", "cyd held A-3", "heir held A-4")
 	if name := c.items["ada"].BuyerName; name != "Dr ada" {
 		t.Errorf("a year later, the subscriber is %q", name)

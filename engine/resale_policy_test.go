@@ -18,7 +18,8 @@ func (c *counter) giveBack(b engine.Booking, seats ...string) error {
 // wantResale compares Event.ResaleClosed, and checks that it predicts what happens to a listing of one of a booking's seats.
 func (c *counter) wantResale(when string, b engine.Booking, seat string, closed bool) {
 	c.Helper()
-	shown, err := readCounts(c, c.e, c.event).ResaleClosed, c.giveBack(b, seat)
+	shown := readCounts(c, c.e, c.event).ResaleClosed
+	err := c.giveBack(b, seat)
 	if shown != closed || errors.Is(err, engine.ErrResaleClosed) != closed || !closed && err != nil {
 		c.Fatalf("%s: resale_closed is %v, and a listing gets %v; want closed: %v", when, shown, err, closed)
 	}

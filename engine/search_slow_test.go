@@ -191,8 +191,10 @@ func (t *adjacency) row(x *chart.Index, from, to uint32) {
 	// closer one is beside the seat. If both are equally close, it is the one to the left or right.
 	behind := func(i, j uint32) bool {
 		return slices.ContainsFunc(near[i], func(k uint32) bool {
-			ax, ay := *x.Seat(j).X-*x.Seat(i).X, *x.Seat(j).Y-*x.Seat(i).Y
-			bx, by := *x.Seat(k).X-*x.Seat(i).X, *x.Seat(k).Y-*x.Seat(i).Y
+			ax := *x.Seat(j).X - *x.Seat(i).X
+			ay := *x.Seat(j).Y - *x.Seat(i).Y
+			bx := *x.Seat(k).X - *x.Seat(i).X
+			by := *x.Seat(k).Y - *x.Seat(i).Y
 			a, b := math.Hypot(ax, ay), math.Hypot(bx, by)
 			return math.Abs(ax*bx+ay*by) < 0.5*a*b && (b < 0.9*a || b < 1.1*a && math.Abs(by) < 0.9*math.Abs(ay))
 		})

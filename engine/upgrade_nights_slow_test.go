@@ -64,7 +64,8 @@ func TestCancellationKeepsMoneyBesideOldNodes(t *testing.T) {
 	cancel := func(id string, keptOfFirstNight int64) {
 		t.Helper()
 		r := engine.CancelRequest{BookingID: id, Keep: new(euros(4_00))}
-		before, p := n.read(id).Ledger, must(n.e.PreviewCancel(t.Context(), r))(t)
+		before := n.read(id).Ledger
+		p := must(n.e.PreviewCancel(t.Context(), r))(t)
 		must(n.e.CancelBooking(t.Context(), r))(t)
 		l := n.read(id).Ledger
 		if l.Kept != 4_00 || l.Net != 4_00 || l.OfEvent(n.ids[0]).Kept != keptOfFirstNight {

@@ -203,7 +203,8 @@ func TestBuyersAreLimitedOnceAllNodesAreNew(t *testing.T) {
 	spec := engine.EventSpec{VenueID: "large", EventDate: "2099-01-01", ChartID: "large", Limits: &engine.Limits{MaxHoldSeconds: 60}}
 	wantRefusal(t, "max_hold_seconds", errOf(e.CreateEvent(t.Context(), spec)), engine.ErrStarting)
 	spec.Limits = &engine.Limits{MaxPerClaim: 200}
-	event, eve := must(e.CreateEvent(t.Context(), spec))(t).EventID, asBuyer(t, "eve")
+	event := must(e.CreateEvent(t.Context(), spec))(t).EventID
+	eve := asBuyer(t, "eve")
 	r := engine.HoldRequest{EventID: event, Best: &engine.BestRequest{Quantity: 150}, HolderID: "eve", IdempotencyKey: "one"}
 	first := must(e.Hold(eve, r))(t)
 

@@ -172,7 +172,8 @@ func (c *Config) fill() error {
 		c.Metrics, _ = NewMetrics(nil) // without a registerer it cannot fail
 	}
 	if c.SameProcess {
-		c.Heartbeat, c.votesHeld = cmp.Or(c.Heartbeat, sameProcessHeartbeat), 1 // 1 ns, because 0 would mean Heartbeat
+		c.Heartbeat = cmp.Or(c.Heartbeat, sameProcessHeartbeat)
+		c.votesHeld = 1 // 1 ns, because 0 would mean Heartbeat
 	}
 	if c.Heartbeat == 0 {
 		c.Heartbeat = time.Second

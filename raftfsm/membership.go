@@ -207,7 +207,10 @@ func (n *Node) registerOnce(ctx context.Context) error {
 		return directory.ErrNodeRemoved
 	}
 	registered := *m
-	registered.State, registered.Urgent, registered.Since = self.State, self.Urgent, self.Since // set by the cluster, so not compared
+	// The cluster sets these fields, so they are not compared.
+	registered.State = self.State
+	registered.Urgent = self.Urgent
+	registered.Since = self.Since
 	if registered == self {
 		return nil
 	}

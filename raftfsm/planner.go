@@ -55,7 +55,11 @@ type view struct {
 func (n *Node) viewCluster(ctx context.Context) (*view, error) {
 	v := &view{groups: n.Groups()}
 	err := n.Group(0).ViewDirectory(func(d *directory.Directory) {
-		v.members, v.voters, v.votersPerGroup, v.version, v.events = d.Members(), d.Membership().Voters, d.VotersWanted(), d.ClusterVersion(), d.Len()
+		v.members = d.Members()
+		v.voters = d.Membership().Voters
+		v.votersPerGroup = d.VotersWanted()
+		v.version = d.ClusterVersion()
+		v.events = d.Len()
 	})
 	if err != nil {
 		return nil, err

@@ -78,9 +78,12 @@ func (n *Node) SpreadLeads(ctx context.Context) (*LeadSpread, error) {
 		move := LeadMove{Group: g, From: leads[g].Leader, To: to}
 		if err := n.moveLead(ctx, g, to); err == nil {
 			out.Moved = append(out.Moved, move)
-		} else if tries[g]++; tries[g] == spreadTries {
-			move.Problem = err.Error()
-			out.NotMoved = append(out.NotMoved, move)
+		} else {
+			tries[g]++
+			if tries[g] == spreadTries {
+				move.Problem = err.Error()
+				out.NotMoved = append(out.NotMoved, move)
+			}
 		}
 		if !clock.Sleep(ctx, spreadInterval) {
 			return out, fmt.Errorf("usher: timed out after moving the leadership of %d groups: %w", len(out.Moved), ctx.Err())

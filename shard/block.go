@@ -174,7 +174,9 @@ func (c *Restrict) apply(s *State, now int64, out *Result) {
 	}
 	e = s.endAllExpired(now, e)
 	hash := cmp.Or(c.Hash, e.KeyOf(c.Label.Channel))
-	out.Version, out.Err = e.Version(), c.refuse(e, now, hash, out)
+	version := e.Version()
+	out.Err = c.refuse(e, now, hash, out)
+	out.Version = version
 	if out.Err != nil {
 		return
 	}
@@ -222,7 +224,10 @@ func (c *Restrict) refuse(e *inventory.Event, now int64, hash [16]byte, out *Res
 // Preview sets out as applying the command would, and reports whether it would change anything, if only a reason. Read-only.
 func (c *Restrict) Preview(e *inventory.Event, now int64, out *Result) (changes bool) {
 	hash := cmp.Or(c.Hash, e.KeyOf(c.Label.Channel))
-	out.Now, out.Version, out.Err = now, e.Version(), c.refuse(e, now, hash, out)
+	version := e.Version()
+	out.Err = c.refuse(e, now, hash, out)
+	out.Now = now
+	out.Version = version
 	if out.Err != nil {
 		return false
 	}

@@ -167,7 +167,8 @@ func (s *State) cancelAndRefund(now int64, e *inventory.Event, n uint32) {
 
 // cancelPayment is cancelAndRefund for a record that is booked.
 func (s *State) cancelPayment(now int64, e *inventory.Event, n uint32, why RefundReason) {
-	b, left := *e.Booking(n), s.refundable(e, n)
+	b := *e.Booking(n)
+	left := s.refundable(e, n)
 	if b.Money == inventory.MoneyElsewhere || s.journaled(e, n, JournalKept) > 0 { // the payment stands, and is not voided
 		s.refundRecord(now, e, n, left, why, everyNight)
 		s.cancelWithBundle(now, e, n, inventory.ChangeCancelled)

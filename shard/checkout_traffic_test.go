@@ -44,7 +44,8 @@ func (p *twins) step() {
 		if r.IntN(3) == 0 {
 			c.Items = append(c.Items, night(1-ev, r.Uint32N(6)))
 		}
-		c.TTL, c.Holder = inventory.MinTTL+r.Int64N(9_000), []byte{'a' + byte(r.IntN(3))}
+		c.TTL = inventory.MinTTL + r.Int64N(9_000)
+		c.Holder = []byte{'a' + byte(r.IntN(3))}
 		p.both(func(s *State, out *Result) { s.Apply(p.now, &c, out) })
 	case 2, 3, 4:
 		c := Pay{Event: ev, Hold: p.upTo(e.LastHold()), Amount: 10, Currency: eur, Method: []byte("m"), Grace: r.Int64N(3_000), Key: key(byte(r.IntN(40)), 1)}
@@ -64,7 +65,8 @@ func (p *twins) step() {
 	case 10:
 		c := CancelSeats{Event: ev, Booking: p.upTo(e.Bookings())}
 		if b, ok := e.BookingInfo(c.Booking); ok && r.IntN(2) == 0 {
-			c.Seats, c.Refund = b.Seats[r.IntN(len(b.Seats)):], r.Int64N(6)
+			c.Seats = b.Seats[r.IntN(len(b.Seats)):]
+			c.Refund = r.Int64N(6)
 		}
 		p.both(func(s *State, out *Result) { s.Apply(p.now, &c, out) })
 	case 11:

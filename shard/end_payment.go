@@ -95,7 +95,8 @@ func (c *EndPayment) valid() bool {
 }
 
 func (s *State) endPayment(now int64, c *EndPayment, r checkout) {
-	report, was := Settle{Checkout: c.Checkout, Word: r.endedAs(), Step: c.Step}, s.describe(c.Checkout, &r)
+	report := Settle{Checkout: c.Checkout, Word: r.endedAs(), Step: c.Step}
+	was := s.describe(c.Checkout, &r)
 	effects[r.state][report.Word](s, &step{now: now, n: c.Checkout, r: r, settle: &report})
 	if r.booking != 0 && report.Word == ReportRefunded {
 		from := r.returned

@@ -69,7 +69,8 @@ func TestRestoringTwiceIsNotTheSame(t *testing.T) {
 	w := newWorld(t, 3)
 	w.ok(w.hold(0))
 	b := snapshotOf(t, w.s)
-	first, second := &world{t, restored(t, b), w.now}, &world{t, restored(t, b), w.now}
+	first := &world{t, restored(t, b), w.now}
+	second := &world{t, restored(t, b), w.now}
 	first.restoredAt(1, 5)
 	second.restoredAt(2, 6)
 	if x, y := first.ok(first.hold(1)).Token, second.ok(second.hold(1)).Token; x+1<<32 > y {

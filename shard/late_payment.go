@@ -32,7 +32,8 @@ func (s *State) sellLate(t *step) {
 
 // awaitSeats records the payment, and leaves it to the checkout's driver to reserve the seats again.
 func (s *State) awaitSeats(t *step) {
-	t.r.state, t.r.endedAt = CheckoutLapsed, 0 // the checkout may have been declined
+	t.r.state = CheckoutLapsed // the checkout may have been declined
+	t.r.endedAt = 0
 	t.r.payment = string(t.settle.Payment)
 	if t.r.pending == nil {
 		t.r.pending = &pendingPayment{}

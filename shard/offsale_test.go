@@ -39,7 +39,10 @@ func TestSaleOver(t *testing.T) {
 		return out
 	}
 	w.wait(19_999)
-	booked, extended, released, late := w.ok(hold(0)).Number, w.ok(hold(1)).Number, w.ok(hold(2)).Number, w.ok(hold(3)).Number
+	booked := w.ok(hold(0)).Number
+	extended := w.ok(hold(1)).Number
+	released := w.ok(hold(2)).Number
+	late := w.ok(hold(3)).Number
 	pay := w.ok(w.payFor(Pay{Event: n, Hold: late})).Number
 	w.wait(1)
 	for name, c := range claims {

@@ -129,7 +129,9 @@ func (r *results) compared(p *plan) (lines [][]string) {
 				continue
 			}
 			lines = append(lines, []string{work, figure, o.name + ": " + theirs.Text(row.value.unit()) + r.memoryText(row, o.load), ratios.Text(" ×"), o.verdict(row, ratios.Median)})
-			work, figure = "", "" // once
+			// Only the first rival's row names the work and the metric.
+			work = ""
+			figure = ""
 		}
 	}
 	return lines

@@ -182,7 +182,10 @@ func (acc *Access) AwaitEnds() {
 // cut further than others.
 func (r record) text() ([]byte, error) {
 	for max := maxText; ; max /= 2 {
-		r.Action, r.Reason, r.Made, r.Holder = truncate(r.Action, max), truncate(r.Reason, max), truncate(r.Made, max), truncate(r.Holder, max)
+		r.Action = truncate(r.Action, max)
+		r.Reason = truncate(r.Reason, max)
+		r.Made = truncate(r.Made, max)
+		r.Holder = truncate(r.Holder, max)
 		text, err := json.Marshal(r)
 		if err != nil || len(text) <= directory.MaxAuditRecord || max == 0 {
 			return text, err

@@ -78,7 +78,9 @@ func normalizeStaff(p *directory.Staff) (err error) {
 	}
 	s, err := personOf(p).session(time.Time{})
 	if err == nil {
-		p.Name, p.Role, p.Venues = s.Name, s.Role, slices.Sorted(slices.Values(s.Venues)) // another order must not end sessions
+		p.Name = s.Name
+		p.Role = s.Role
+		p.Venues = slices.Sorted(slices.Values(s.Venues)) // another order must not end sessions
 	}
 	return err
 }

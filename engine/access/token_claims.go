@@ -92,10 +92,13 @@ func (c *claims) identity(r *ring, k *directory.Key, audience string, now time.T
 		Tier:   c.Tier, Channels: c.Channels, Origin: strings.TrimSuffix(c.Origin, "/"), Expires: c.ExpiresAt.Time,
 	}
 	if len(k.Venues) > 0 {
-		own := func(venue string) bool { return slices.Contains(k.Venues, venue) }
+		isForeign := func(venue string) bool { return !slices.Contains(k.Venues, venue) }
 		if len(i.Venues) == 0 {
 			i.Venues = k.Venues
-		} else if i.Venues = slices.DeleteFunc(slices.Clone(i.Venues), func(v string) bool { return !own(v) }); len(i.Venues) == 0 {
+		} else {
+			i.Venues = slices.DeleteFunc(slices.Clone(i.Venues), isForeign)
+		}
+		if len(i.Venues) == 0 {
 			return nil, errors.New("the token names venues outside its key's scope")
 		}
 	}

@@ -78,9 +78,11 @@ func scattered(r *rand.Rand) Row {
 			x = 10 * float64(i/2)
 			y = 12 * float64(i%2)
 		case 3:
-			x, y = 100*r.Float64(), 100*r.Float64()
+			x = 100 * r.Float64()
+			y = 100 * r.Float64()
 		}
-		x, y = x+noise*r.Float64(), y+noise*r.Float64()
+		x = x + noise*r.Float64()
+		y = y + noise*r.Float64()
 		seats[i] = Seat{SeatID: fmt.Sprint(i), X: &x, Y: &y}
 	}
 	if r.IntN(4) > 0 {
@@ -129,7 +131,9 @@ func arrangeTwice(t *testing.T, rows int) {
 func TestArrangeFindsTheWay(t *testing.T) {
 	r := rand.New(rand.NewPCG(2, 2))
 	for range 500 {
-		n, aisle, bend := 5+r.IntN(50), r.IntN(50), r.Float64()/40
+		n := 5 + r.IntN(50)
+		aisle := r.IntN(50)
+		bend := r.Float64() / 40
 		seats := make([]Seat, n)
 		for i := range seats {
 			at := float64(i)

@@ -30,10 +30,17 @@ func TestValidate(t *testing.T) {
 		"infinite":         {func(c *Chart) { seat(c, 0).X = v(math.Inf(1)); c.FocalPoints[0].Y = math.NaN() }, []string{"sections[0].rows[0].seats[0].x: finite", "focal_points[0].y: finite"}},
 		"far away":         {func(c *Chart) { c.Sections[0].Y = v(-1.1e9) }, []string{"sections[0].y: at most"}},
 		"half a place":     {func(c *Chart) { seat(c, 0).Y = nil; c.Areas[0].X = nil }, []string{"sections[0].rows[0].seats[0].y: needs both", "areas[0].x: needs both"}},
-		"some places":      {func(c *Chart) { seat(c, 1).X, seat(c, 1).Y = nil, nil }, []string{"sections[0].rows[0].seats[1].x: other seats of the section"}},
-		"long text":        {func(c *Chart) { seat(c, 0).Number = strings.Repeat("é", 129) }, []string{"sections[0].rows[0].seats[0].number: 129 characters"}},
-		"not UTF-8":        {func(c *Chart) { c.Sections[0].Rows[0].Name = "\xff" }, []string{"sections[0].rows[0].name: not valid UTF-8"}},
-		"all at once":      {func(c *Chart) { seat(c, 0).SeatID, seat(c, 1).Category, c.Areas[0].Capacity = "", "x", -1 }, []string{"sections[0].rows[0].seats[0].seat_id: not a valid id", "sections[0].rows[0].seats[1].category: not a category", "areas[0].capacity: -1"}},
+		"some places": {func(c *Chart) {
+			seat(c, 1).X = nil
+			seat(c, 1).Y = nil
+		}, []string{"sections[0].rows[0].seats[1].x: other seats of the section"}},
+		"long text": {func(c *Chart) { seat(c, 0).Number = strings.Repeat("é", 129) }, []string{"sections[0].rows[0].seats[0].number: 129 characters"}},
+		"not UTF-8": {func(c *Chart) { c.Sections[0].Rows[0].Name = "\xff" }, []string{"sections[0].rows[0].name: not valid UTF-8"}},
+		"all at once": {func(c *Chart) {
+			seat(c, 0).SeatID = ""
+			seat(c, 1).Category = "x"
+			c.Areas[0].Capacity = -1
+		}, []string{"sections[0].rows[0].seats[0].seat_id: not a valid id", "sections[0].rows[0].seats[1].category: not a category", "areas[0].capacity: -1"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c, _ := Decode([]byte(small))

@@ -25,7 +25,8 @@ func (d *Document) laneOf(t Ticket) (int, bool) {
 // position adds to a place's rank all tickets of other lanes that are due before it. Package waitroom defines that order.
 func (d *Document) position(lane, drawn int) int {
 	rank := d.rank(lane, drawn)
-	due, n := d.Clock+rank, rank       // due is the value of Clock at which the place is admitted
+	due := d.Clock + rank // due is the value of Clock at which the place is admitted
+	n := rank
 	if l := &d.Lanes[lane]; lane > 0 { // a tier's line; lane 0 is the general one
 		due = l.Base + ((l.Served+rank)*l.Every+l.Share-1)/max(l.Share, 1)
 		n += min(max(due-d.Clock, 0), int64(d.Lanes[0].Waiting))

@@ -200,7 +200,8 @@ func (b *booking) ticket(i int) (*account.Ticket, *seat) {
 func (a *adder) dayOf(t time.Time) string {
 	if t.Before(a.dayFrom) || !t.Before(a.dayTo) {
 		a.dayFrom = t.Truncate(entryPeriod)
-		a.dayTo, a.day = a.dayFrom.Add(entryPeriod), t.In(a.zone).Format(time.DateOnly)
+		a.dayTo = a.dayFrom.Add(entryPeriod)
+		a.day = t.In(a.zone).Format(time.DateOnly)
 	}
 	return a.day
 }

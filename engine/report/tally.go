@@ -108,7 +108,9 @@ func (s *service) newTally(ctx context.Context, ref *catalog.Event, old *tally, 
 		w.resume(old, partsChanged)
 	}
 	// If changes outpace the walk, it stops following them. Each booking then still counts once, as it was when it was read.
-	for steps, following, done := 0, true, false; !done; steps++ {
+	following := true
+	done := false
+	for steps := 0; !done; steps++ {
 		following = following && steps <= 3*len(w.blocks)+32
 		var read map[int][]booking
 		err := txn.Local(ctx, w.ref, func(v txn.View) (err error) {

@@ -339,7 +339,9 @@ func (h *judge) partlyRefunded() Verdict {
 	h.noteLeft()
 	h.m.Doubt = false
 	if h.m.Refused != "" && !h.m.Short && h.m.Left < h.c.Refunding {
-		h.m.Short, h.m.Refused = true, "" // less is left than was requested, which explains the rejection
+		// Less is left than was requested, which explains the rejection.
+		h.m.Short = true
+		h.m.Refused = ""
 		return Verdict{}
 	}
 	return h.refundAgain()
@@ -403,7 +405,10 @@ func (h *judge) unknownPayment(ask Ask) Verdict {
 	case h.c.State == shard.CheckoutPaying:
 		return h.lookUpAgain("")
 	case h.c.State == shard.CheckoutBooked && ask == Lookup && !h.m.Unknown:
-		h.m.Doubt, h.m.Unknown, h.m.Refused = false, true, "" // the provider may still know the id, so try the capture
+		// The provider may still know the id, so try the capture.
+		h.m.Doubt = false
+		h.m.Unknown = true
+		h.m.Refused = ""
 		return Verdict{}
 	case h.c.State == shard.CheckoutRefunding && ask == Lookup, h.c.State == shard.CheckoutUnwinding && h.c.Taken && ask == Lookup:
 		if h.c.Disputes.Withholds() {

@@ -127,7 +127,8 @@ func (q *Span) complete(ctx context.Context) (err error) {
 	if !localtime.InRange(q.To) {
 		return input.Invalid("to", "%v", localtime.ErrRange)
 	}
-	q.From, q.To = q.From.UTC().Truncate(time.Millisecond), q.To.UTC().Truncate(time.Millisecond)
+	q.From = q.From.UTC().Truncate(time.Millisecond)
+	q.To = q.To.UTC().Truncate(time.Millisecond)
 	q.Seller, err = sellerOf(ctx, q.Seller)
 	if err == nil && q.To.Before(q.From) {
 		err = input.Invalid("from", "is after the end of the span")

@@ -147,7 +147,8 @@ func TestShopMovesToKeys(t *testing.T) {
 	selling.Wait()
 	sold, crossed := int64(0), int64(0)
 	for _, p := range programs {
-		sold, crossed = sold+p.sold.Load(), crossed+p.crossed.Load()
+		sold = sold + p.sold.Load()
+		crossed = crossed + p.crossed.Load()
 	}
 	t.Logf("%d seats sold, %d requests repeated across the step", sold, crossed)
 	if sold == 0 || crossed == 0 {

@@ -69,9 +69,13 @@ func newRunner(s suite, dir string, mutants []mutation.Mutant) (*runner, error) 
 	for _, m := range mutants {
 		if _, err := module.ApplySwitched(m); !errors.Is(err, mutation.ErrNotSwitchable) {
 			switched = append(switched, m)
-		} else if r.ownBuild[m.Name], err = module.Apply(m); err != nil {
+			continue
+		}
+		changed, err := module.Apply(m)
+		if err != nil {
 			return nil, err
 		}
+		r.ownBuild[m.Name] = changed
 	}
 	changed, err := module.ApplySwitched(switched...)
 	if err != nil {

@@ -92,7 +92,8 @@ func (w *world) run(ctx context.Context, p plan.Plan, env ...string) (r plan.Res
 	if *trace {
 		cmd.Stderr = os.Stderr
 	}
-	cmd.Cancel, cmd.WaitDelay = func() error { return cmd.Process.Signal(syscall.SIGQUIT) }, 10*time.Second // Go then prints the stacks
+	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGQUIT) }
+	cmd.WaitDelay = 10 * time.Second // Go then prints the stacks
 	out, err := cmd.Output()
 	if s := cmd.ProcessState; s != nil {
 		w.cpu.Add(int64(s.UserTime() + s.SystemTime()))

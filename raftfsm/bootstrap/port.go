@@ -164,7 +164,9 @@ func (p *Port) Self() directory.Member { return p.hello.Load().Self }
 func (p *Port) SetCluster(j Joined) {
 	p.changeHello(func(h *Hello) {
 		if j.NodeID != "" {
-			h.Self.NodeID, j.NodeID = j.NodeID, "" // the other fields are the same for all nodes
+			// Without the node id, the remaining fields are the same for all nodes.
+			h.Self.NodeID = j.NodeID
+			j.NodeID = ""
 		}
 		h.Joined = j
 		h.Assembling = false

@@ -135,7 +135,9 @@ func TestHoldCodecMatchesFields(t *testing.T) {
 				admitted.Key = inventory.Key{Hash: [16]byte{1}, Print: [32]byte{2}}
 				guest := admitted
 				noBuyer := h
-				guest.Buyer, guest.Mark, noBuyer.Mark = true, marked.Mark, marked.Mark
+				guest.Buyer = true
+				guest.Mark = marked.Mark
+				noBuyer.Mark = marked.Mark
 				holds = append(holds, h, lease, admitted, guest, noBuyer)
 			}
 		}

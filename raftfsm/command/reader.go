@@ -157,7 +157,8 @@ func (r *Reader) prefixes(e *Envelope, claim *claimMemory) (number uint8) {
 	e.APIKey = 0
 	number = r.U8()
 	if number == opcode.PrefixAPIKey {
-		e.APIKey, number = apikey.ID(r.U32())|apikey.ID(r.U32())<<32, r.U8()
+		e.APIKey = apikey.ID(r.U32()) | apikey.ID(r.U32())<<32
+		number = r.U8()
 		if e.APIKey == 0 {
 			r.Fail("the API key is 0")
 		}
@@ -176,7 +177,8 @@ func (r *Reader) prefixes(e *Envelope, claim *claimMemory) (number uint8) {
 		number = r.U8()
 	}
 	if number == opcode.PrefixAdmission {
-		e.Admission, number = waitroom.TicketRef{Room: r.U32(), Ticket: r.U32()}, r.U8()
+		e.Admission = waitroom.TicketRef{Room: r.U32(), Ticket: r.U32()}
+		number = r.U8()
 		if !e.HasAdmission() || number != opHoldFlags && !isClaimOp(number) {
 			r.Fail("the admission is all zeros, or command %d cannot have one", number)
 		}

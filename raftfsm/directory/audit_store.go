@@ -104,7 +104,8 @@ func (l *auditStore) End(number uint32, rejected bool, result string) {
 	e := *l.pending[at]
 	l.notes.remove(&e)
 	copy(l.pending[1:], l.pending[:at]) // most entries end in order, so this moves few
-	l.pending[0], l.pending = nil, l.pending[1:]
+	l.pending[0] = nil
+	l.pending = l.pending[1:]
 	e.Pending = false
 	e.Result = result
 	if rejected {
@@ -143,7 +144,8 @@ func (p *pool) evict() *AuditEntry {
 	}
 	oldest := largest.entries[0]
 	size := oldest.size()
-	largest.entries[0], largest.entries = nil, largest.entries[1:]
+	largest.entries[0] = nil
+	largest.entries = largest.entries[1:]
 	largest.bytes -= size
 	p.bytes -= size
 	if len(largest.entries) == 0 {

@@ -45,7 +45,8 @@ func (c *chartLists) share(charts []ChartUse) []ChartUse {
 		}
 	}
 	charts = slices.Clone(charts)
-	c.recent[c.next], c.next = charts, (c.next+1)%len(c.recent)
+	c.recent[c.next] = charts
+	c.next = (c.next + 1) % len(c.recent)
 	return charts
 }
 
@@ -210,7 +211,10 @@ func (d *Directory) RestoreFootprint(r *StoredFootprint) bool {
 	}
 	count(d.totals, l, -1)
 	d.eventsSum -= l.sum()
-	l.Footprint, l.ReservedAt, l.measured = r.Footprint, r.ReservedAt, true // nobody else has l yet
+	// Nobody else refers to l yet, so it can be changed.
+	l.Footprint = r.Footprint
+	l.ReservedAt = r.ReservedAt
+	l.measured = true
 	l.Charts = d.chartLists.share(r.Charts)
 	d.eventsSum += l.sum()
 	count(d.totals, l, 1)

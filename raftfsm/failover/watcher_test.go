@@ -209,7 +209,8 @@ func TestNoElectionDuringALease(t *testing.T) {
 			}
 		}
 		for range 30 {
-			leader, followers := c.leader().Node, c.followers()
+			leader := c.leader().Node
+			followers := c.followers()
 			rand.Shuffle(2, func(i, j int) { followers[i], followers[j] = followers[j], followers[i] })
 			for _, node := range followers {
 				run(rand.N(2 * voteHold))

@@ -160,7 +160,10 @@ func archiveAll[M archiver, L any, P eviction[L]](f *FSM, choose func(M) []L, re
 	var to frame.Archive
 	for removed := 1; removed > 0 && err == nil; done += removed {
 		var list []L
-		if err := changeArchived(f, func(m M) { to, list = m.archiveTo(), choose(m) }); err != nil || len(list) == 0 {
+		if err := changeArchived(f, func(m M) {
+			to = m.archiveTo()
+			list = choose(m)
+		}); err != nil || len(list) == 0 {
 			return done, err
 		}
 		for i := range list {

@@ -147,7 +147,8 @@ func (f *FSM) applyOne(l *raft.Log) (err error) {
 	if err = f.HaltedErr(); err == nil && l.Type == raft.LogCommand {
 		f.digestAsked = false
 		err = f.applyEntry(l)
-		f.dirty, f.changed = f.machine.takeDirty(f.dirty), f.machine.takeChanged(f.changed)
+		f.dirty = f.machine.takeDirty(f.dirty)
+		f.changed = f.machine.takeChanged(f.changed)
 		if err == nil && f.digestAsked {
 			f.Notes.Add(l.Index, f.machine.Digest())
 		}

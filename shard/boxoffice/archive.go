@@ -188,7 +188,8 @@ func (o *Office) Evict(list []Eviction) (done int) {
 		if f := o.slot(l.was.event).file; f != nil && l.into.stored != nil && f.digest() == l.was.digest && o.seats.Archived(f.event) {
 			into := l.into // a copy, which does not keep the frozen file in memory
 			into.fileSummary = o.summarize(f)
-			into.linked, into.rareSummary = o.seats.IsLinked(f.event), into.shared()
+			into.rareSummary = into.shared()
+			into.linked = o.seats.IsLinked(f.event)
 			o.setSlot(f.event, slot{archived: &into})
 			done++
 		}

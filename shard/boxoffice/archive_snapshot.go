@@ -16,7 +16,9 @@ import (
 
 // freezeFile returns the function that writes an event's file, which must exist, as it is now.
 func (o *Office) freezeFile(event uint32) func(*frame.Writer) {
-	s, id, withBlocks := o.slots[event], o.seats.Facts(event).ID, o.seats.CopiesHistory()
+	s := o.slots[event]
+	id := o.seats.Facts(event).ID
+	withBlocks := o.seats.CopiesHistory()
 	switch f := s.file; {
 	case f == nil && withBlocks:
 		return func(w *frame.Writer) { s.archived.writeBlocks(w, event, id) }
@@ -146,7 +148,8 @@ func (o *Office) readEvicted(r *frame.Reader) frame.Kind {
 		return 0
 	}
 	if staysArchived {
-		a.linked, a.rareSummary = o.seats.IsLinked(event), a.shared()
+		a.rareSummary = a.shared()
+		a.linked = o.seats.IsLinked(event)
 		o.setSlot(event, slot{archived: a})
 		return r.Read()
 	}

@@ -341,7 +341,8 @@ func (o *Office) storeTerms(now int64, hold uint32, t *EventTerms) {
 	}
 	if ended := f.terms.of(t.Instead); ended != nil {
 		m := r.change()
-		m.Channel, m.Instead = ended.more().Channel, cmp.Or(ended.more().Instead, t.Instead)
+		m.Channel = ended.more().Channel
+		m.Instead = cmp.Or(ended.more().Instead, t.Instead)
 		m.Series = ended.more().Series
 		if m.Series != 0 {
 			m.Tickets = ended.more().Tickets

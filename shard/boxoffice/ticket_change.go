@@ -96,7 +96,9 @@ func (l TicketList) Reissue(changes []TicketChange, now int64, step IssueStep) T
 	for _, c := range changes {
 		l.renew(int(c.Index), step)
 		t := &l[c.Index]
-		t.Revoked, t.Reissue, t.ReissuedAt = t.Reissue, issueOf(t.Code), now
+		t.Revoked = t.Reissue
+		t.Reissue = issueOf(t.Code)
+		t.ReissuedAt = now
 	}
 	return l
 }

@@ -41,7 +41,8 @@ func TestCodesNeverComeBack(t *testing.T) {
 			case action == 1:
 				l = l.Reissue(change, 1, step)
 			default:
-				l, renewed = l.Exchange(change, step), change[0].Seat != l[i].Seat
+				renewed = change[0].Seat != l[i].Seat
+				l = l.Exchange(change, step)
 			}
 			if _, issued := owners[l[i].Code]; issued == renewed {
 				t.Fatalf("%+v has become %+v", before[i], l[i])

@@ -458,7 +458,8 @@ func (o *Office) saltParties(event uint32) {
 		}
 	}
 	for _, n := range afterLastHold {
-		w, salt := &o.write(event).waitlist, o.seats.Event(event).Salt()
+		w := &o.write(event).waitlist
+		salt := o.seats.Event(event).Salt()
 		p := *w.get(n)
 		p.Salt = salt[:]
 		w.put(o.gen, n, p)

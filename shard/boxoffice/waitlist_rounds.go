@@ -170,7 +170,8 @@ func (o *Office) serve(now int64, f *file, r round, work int) round {
 	for first := true; len(next) > 0; first = false {
 		n := heap.Pop(&next).(uint32)
 		p := w.get(n)
-		wish, err := p.Wish, inventory.ErrLimitExceeded // an uninvited holder is skipped like one at the limit
+		wish := p.Wish
+		err := inventory.ErrLimitExceeded // an uninvited holder is skipped like one at the limit
 		switch {
 		case o.isolated() && !first && o.worked >= limit:
 			return round{roundInterrupted, n, slices.DeleteFunc(r.Passed, func(wish Wish) bool { return !passed[wish] })}

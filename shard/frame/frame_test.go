@@ -42,11 +42,19 @@ func TestWhatIsWrittenIsRead(t *testing.T) {
 	if k := r.Read(); k != 3 {
 		t.Fatalf("kind %d, %v", k, r.Err)
 	}
-	if a, b, c, d, e := r.U8(), r.U16(), r.U32(), r.U64(), r.I64(); a != 200 || b != 60_000 || c != 1<<31 || d != 1<<63 || e != -5 {
-		t.Error(a, b, c, d, e)
+	u8 := r.U8()
+	u16 := r.U16()
+	u32 := r.U32()
+	u64 := r.U64()
+	i64 := r.I64()
+	if u8 != 200 || u16 != 60_000 || u32 != 1<<31 || u64 != 1<<63 || i64 != -5 {
+		t.Error(u8, u16, u32, u64, i64)
 	}
-	if a, b, s := r.Flag(), r.Flag(), r.Str(6); !a || b || string(s) != "a name" {
-		t.Error(a, b, s)
+	firstFlag := r.Flag()
+	secondFlag := r.Flag()
+	text := r.Str(6)
+	if !firstFlag || secondFlag || string(text) != "a name" {
+		t.Error(firstFlag, secondFlag, text)
 	}
 	if list, raw := r.U32s(3), r.Take(2); !slices.Equal(list, []uint32{7, 0, 9}) || !bytes.Equal(raw, []byte{1, 2}) {
 		t.Error(list, raw)

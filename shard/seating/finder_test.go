@@ -35,7 +35,8 @@ func TestFinderIsAsThePlainSearch(t *testing.T) {
 		f := finderOf(p, free)
 		requests := []*Best{randomBest(r, spec), randomBest(r, spec), randomBest(r, spec)}
 		for range 100 {
-			q, o := requests[r.IntN(len(requests))], Orphans(r.IntN(3))
+			q := requests[r.IntN(len(requests))]
+			o := Orphans(r.IntN(3))
 			exhausted := f.Exhausted(q, o)
 			want, _ := p.FindBest(q, free, o, &s)
 			s.plainSearches = r.IntN(2) // so that most requests soon have their rankings

@@ -121,7 +121,8 @@ func randomRows(r *rand.Rand, rows, longest int) *PlanSpec {
 			if x == 0 || r.IntN(5) == 0 {
 				seat.Category, seat.Section = uint16(r.IntN(int(s.Categories))), uint16(r.IntN(int(s.Sections)))
 			}
-			seat.Accessible, seat.Companion = r.IntN(8) < special, r.IntN(8) < special
+			seat.Accessible = r.IntN(8) < special
+			seat.Companion = r.IntN(8) < special
 			s.Seats = append(s.Seats, seat)
 		}
 	}

@@ -158,7 +158,9 @@ func (p *Plan) build() *Plan {
 		}
 	}
 	p.accessible, p.companion = counted(accessible), counted(companion)
-	p.inCategory, p.inSection, p.inWhole = newClassSets(p.category), newClassSets(p.section), p.wholeSeats()
+	p.inCategory = newClassSets(p.category)
+	p.inSection = newClassSets(p.section)
+	p.inWhole = p.wholeSeats()
 	return p
 }
 
@@ -208,8 +210,10 @@ func (s *spans) tract(t int) (from, to uint32) {
 type box struct{ min, max point }
 
 func (b *box) include(p point) {
-	b.min.x, b.max.x = min(b.min.x, p.x), max(b.max.x, p.x)
-	b.min.y, b.max.y = min(b.min.y, p.y), max(b.max.y, p.y)
+	b.min.x = min(b.min.x, p.x)
+	b.max.x = max(b.max.x, p.x)
+	b.min.y = min(b.min.y, p.y)
+	b.max.y = max(b.max.y, p.y)
 }
 
 // distance returns the squared distance, in doubled coordinates, from c to the nearest point of the box. No

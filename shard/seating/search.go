@@ -27,7 +27,10 @@ func (p *Plan) search(q *Best, free SeatSet, o Orphans, s *Buffers) search {
 	}
 	words := wordsOf(p.Seats())
 	s.free = append(s.free[:0], free...)
-	s.fit, s.groups, s.clean, s.spare = s.fit.Sized(words), s.groups.Sized(words), s.clean.Sized(words), s.spare.Sized(words)
+	s.fit = s.fit.Sized(words)
+	s.groups = s.groups.Sized(words)
+	s.clean = s.clean.Sized(words)
+	s.spare = s.spare.Sized(words)
 	s.taken = s.taken[:0]
 	return f
 }

@@ -12,7 +12,8 @@ func TestMapAgainstBuiltIn(t *testing.T) {
 	var m DenseMap
 	want := map[uint64]uint32{}
 	for range 20_000 {
-		key, value := rng.Uint64N(30)<<32|13*rng.Uint64N(20), rng.Uint32N(3)
+		key := rng.Uint64N(30)<<32 | 13*rng.Uint64N(20)
+		value := rng.Uint32N(3)
 		if m.Get(key) != want[key] || m.Len() != len(want) {
 			t.Fatalf("key %d has the value %d, want %d; %d keys, want %d", key, m.Get(key), want[key], m.Len(), len(want))
 		}

@@ -91,7 +91,8 @@ func TestAnyLayoutGivesTheSameSeats(t *testing.T) {
 		depth := rapid.IntRange(0, 3).Draw(t, "location columns")
 		rowNames := oneOf(t, "row names", []string{"A", "B", "AA"}, []string{"1", "2", "3"})
 		header, mapping := drawHeader(t, depth)
-		rowInSeat, hasCategory := rowNames[0] == "A" && rapid.Bool().Draw(t, "row in seat"), rapid.Bool().Draw(t, "has category")
+		rowInSeat := rowNames[0] == "A" && rapid.Bool().Draw(t, "row in seat")
+		hasCategory := rapid.Bool().Draw(t, "has category")
 		var order []int
 		for i, name := range header {
 			if i == depth && rowInSeat || i == depth+2 && !hasCategory {

@@ -169,7 +169,9 @@ func surround(seats []chart.Point, d *chart.Drawing) bool {
 	var left, right, above, below bool
 	for _, seat := range seats {
 		p := rotated(chart.Point{}, minus(seat, chart.Point{X: *d.X, Y: *d.Y}), -d.Rotation)
-		x, y := p.X/(d.Width/2), p.Y/(d.Height/2) // ±1 at the edges
+		// The coordinates x and y are ±1 at the edges.
+		x := p.X / (d.Width / 2)
+		y := p.Y / (d.Height / 2)
 		gap := max(math.Abs(p.X)-d.Width/2, math.Abs(p.Y)-d.Height/2)
 		if d.Kind == chart.DrawEllipse {
 			gap = length(p) * (1 - 1/math.Hypot(x, y))

@@ -229,7 +229,9 @@ func (c *canvas) icon(o *seatsioShape, d chart.Drawing, f drawingFrame, colour s
 		c.lose("icon", o.path, "has the icon %.40q, which Usher does not have: it is not drawn", o.icon)
 		return
 	}
-	d.Floor, d.Fill, d.Opacity = f.Floor, c.paint(o.path, colour).hex, o.alpha()
+	d.Floor = f.Floor
+	d.Fill = c.paint(o.path, colour).hex
+	d.Opacity = o.alpha()
 	c.add(canvasItem{Drawing: d, layer: signsLayer, path: o.path})
 }
 

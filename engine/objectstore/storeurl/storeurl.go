@@ -84,7 +84,8 @@ func parseFile(u *url.URL) (Location, error) {
 	dir := u.Path
 	example := "file:///mnt/backups/usher"
 	if runtime.GOOS == "windows" {
-		dir, example = strings.TrimPrefix(dir, "/"), "file:///D:/backups/usher" // the drive follows the third slash (RFC 8089, E.2)
+		dir = strings.TrimPrefix(dir, "/") // the drive follows the third slash (RFC 8089, E.2)
+		example = "file:///D:/backups/usher"
 	}
 	switch {
 	case u.Host != "" && !strings.EqualFold(u.Host, "localhost"), !filepath.IsAbs(dir):

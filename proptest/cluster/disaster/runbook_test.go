@@ -164,7 +164,8 @@ func TestRunbook(t *testing.T) {
 	kill()
 	weed.set(nil)
 
-	nodes, move := []*machine{newMachine(t, work), newMachine(t, work), newMachine(t, work)}, blocks(t, "Move a sale to another region", 7)
+	nodes := []*machine{newMachine(t, work), newMachine(t, work), newMachine(t, work)}
+	move := blocks(t, "Move a sale to another region", 7)
 	first := nodes[0]
 	report := first.run(move[0], "may be lost", "replaces the old cluster")
 	first.run(move[1])

@@ -27,7 +27,8 @@ func (k *accounts) enterTax(currency string, e ledger.Entry, keys map[report.By]
 		e.Amount = amount
 		listed += amount
 		listedNet = listedNet.plus(ofNet)
-		k.lines[at], k.taxes[at] = k.lines[at].plus(lineOfEntry(e)), k.taxes[at].plus(ofNet)
+		k.lines[at] = k.lines[at].plus(lineOfEntry(e))
+		k.taxes[at] = k.taxes[at].plus(ofNet)
 	}
 	for i, r := range rates {
 		if c.base[i] != 0 || c.tax[i] != 0 {

@@ -42,7 +42,8 @@ type books struct{ paid, refunded, chargedBack int64 }
 // atBank returns what the sandbox has captured and refunded for some orders.
 func atBank(orders []*order) (sum books) {
 	for _, o := range orders {
-		sum.paid, sum.refunded = sum.paid+o.total(sandbox).paid, sum.refunded+o.total(sandbox).refunded
+		sum.paid = sum.paid + o.total(sandbox).paid
+		sum.refunded = sum.refunded + o.total(sandbox).refunded
 	}
 	return sum
 }

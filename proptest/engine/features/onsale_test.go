@@ -118,7 +118,9 @@ func openOnsale(w *world) *onsale {
 		firstUse: minutes(1, 3), session: minutes(2, 4), life: minutes(2, 5),
 		orphans: property.Pick(w, engine.OrphansAllow, engine.OrphansAvoid, engine.OrphansForbid),
 	}
-	w.e, w.currency, w.surveyed = enginetest.Open(w.t, w.options()...), property.Pick(w, currencies...), true
+	w.e = enginetest.Open(w.t, w.options()...)
+	w.currency = property.Pick(w, currencies...)
+	w.surveyed = true
 	if property.OneIn(w, 3) {
 		s.room.invited = map[string]int{}
 	}
@@ -126,7 +128,9 @@ func openOnsale(w *world) *onsale {
 	if property.OneIn(w, 2) {
 		s.channels = append(s.channels, fanClub)
 		s.allSeats = property.OneIn(w, 2)
-		s.presale, s.presaleEnd, opens = opens, property.Pick(w, time.Time{}, opens.Add(2*time.Minute)), opens.Add(4*time.Minute)
+		s.presale = opens
+		s.presaleEnd = property.Pick(w, time.Time{}, opens.Add(2*time.Minute))
+		opens = opens.Add(4 * time.Minute)
 	}
 	for i, at := range []time.Time{opens, opens.Add(minutes(0, 2))} {
 		n := &show{onsale: at, meaning: map[string]string{}, night: &night{

@@ -102,7 +102,8 @@ func TestAuditorDetectsEveryFault(t *testing.T) {
 	}
 	money := func(each int) func(*report.Figures, int) {
 		return func(f *report.Figures, n int) {
-			f.Paid.Amount, f.Net.Amount = f.Paid.Amount+int64(n*each), f.Net.Amount+int64(n*each)
+			f.Paid.Amount = f.Paid.Amount + int64(n*each)
+			f.Net.Amount = f.Net.Amount + int64(n*each)
 		}
 	}
 	if err := w.audit(nil); err != nil {

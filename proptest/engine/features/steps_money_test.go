@@ -144,7 +144,8 @@ func (w *world) refundKept() {
 	if !ok {
 		return
 	}
-	r, left := ledger.KeptRefund{BookingID: o.bookingID, IdempotencyKey: w.unique("key")}, o.kept()
+	r := ledger.KeptRefund{BookingID: o.bookingID, IdempotencyKey: w.unique("key")}
+	left := o.kept()
 	if property.OneIn(w, 2) {
 		left = min(left, 300)
 		r.Amount = new(w.money(left))

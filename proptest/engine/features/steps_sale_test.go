@@ -347,7 +347,8 @@ func (w *world) issue(tickets []*ticket, b *engine.Booking, reissue bool) {
 			need(false, "%s has no ticket %+v with a new id, but %+v", b.BookingID, t.view(), viewsOf(b.Tickets))
 		}
 		id := b.Tickets[i].TicketID
-		t.codes, w.codes[id] = append(t.codes, code{id, reissue}), t
+		t.codes = append(t.codes, code{id, reissue})
+		w.codes[id] = t
 	}
 }
 

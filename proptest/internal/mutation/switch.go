@@ -17,7 +17,9 @@ var ErrNotSwitchable = errors.New("only functions and variables can be switched,
 // ApplySwitched is like Apply, but each mutant is off unless Switch has its name, so one build serves all of them. A changed function
 // begins by calling a changed copy of its body, and a changed variable is assigned again at the start.
 func (m *Module) ApplySwitched(mutants ...Mutant) (map[string][]byte, error) {
-	files, edits := map[string]*file{}, map[string][]edit{} // by path: a file is read again for each directory that mutants name
+	// Both maps are keyed by path, since a file is read again for each directory that mutants name.
+	files := map[string]*file{}
+	edits := map[string][]edit{}
 	for _, b := range mutants {
 		seen := map[ast.Node]bool{}
 		for _, c := range append([]Mutant{b}, b.Also...) {

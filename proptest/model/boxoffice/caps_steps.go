@@ -195,7 +195,8 @@ func (h *CapHouse) someTicket(action boxoffice.Action) (*sale, *boxoffice.Change
 	}
 	c.Booking = property.Pick(h.Dice, slices.Sorted(maps.Keys(h.sales))...)
 	s := h.sales[c.Booking]
-	c.Hold, c.From = h.event().Booking(c.Booking).Hold, h.First.Office.Tickets(0, c.Booking)
+	c.Hold = h.event().Booking(c.Booking).Hold
+	c.From = h.First.Office.Tickets(0, c.Booking)
 	if c.From.Revision == 0 {
 		for _, p := range h.typedPlaces(h.event().BookingSeats(c.Booking), s.types) {
 			t := boxoffice.SoldTicket(p.Seat)

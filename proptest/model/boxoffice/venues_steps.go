@@ -168,7 +168,8 @@ func (w *Venues) admit(e *venueEvent) error {
 	if slices.ContainsFunc(w.all, func(old *venueEvent) bool { return old.assignment.Create.ID == id }) {
 		w.Seen["id used again"]++
 	}
-	e.nonce, e.series = w.directory().Listed(id).Nonce, cmp.Or(w.seriesFor(e.venue, by), e)
+	e.nonce = w.directory().Listed(id).Nonce
+	e.series = cmp.Or(w.seriesFor(e.venue, by), e)
 	w.events[id] = e
 	w.all = append(w.all, e)
 	return nil

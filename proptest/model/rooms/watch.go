@@ -84,7 +84,11 @@ func (w *watchedRoom) checkVersion(was *watchedRoom) error {
 	for i := range min(len(w.tickets), len(was.tickets)) {
 		a := w.tickets[i]
 		b := was.tickets[i]
-		a.Possible, b.Possible, a.Over, b.Over = false, false, false, false // these depend on the seats, not on the room
+		// These fields depend on the seats, not on the room.
+		a.Possible = false
+		b.Possible = false
+		a.Over = false
+		b.Over = false
 		changed = changed || a != b
 	}
 	if w.info.Version < was.info.Version || changed && w.info.Version == was.info.Version {

@@ -200,7 +200,8 @@ func (g *gen) create() Op {
 			c.Chart = [32]byte{99}
 		}
 	}
-	c.Epoch, c.Secret = [16]byte{byte(g.Roll(250))}, [32]byte{byte(g.Roll(250))}
+	c.Epoch = [16]byte{byte(g.Roll(250))}
+	c.Secret = [32]byte{byte(g.Roll(250))}
 	return &c
 }
 

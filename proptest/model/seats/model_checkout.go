@@ -50,7 +50,8 @@ func (m *Model) pay(now int64, c *shard.Pay, out *shard.Result) {
 		return
 	}
 	linked := *c
-	linked.Key, c = e.linked(now, c.Key), &linked
+	linked.Key = e.linked(now, c.Key)
+	c = &linked
 	if h := e.Find(c.Hold); h != nil && h.Lease && c.Token == 0 {
 		out.Err = inventory.ErrTokenRequired
 		return

@@ -122,7 +122,9 @@ func (r *Replicas) agree(f *follower, results []shard.Result) error {
 	for k := 0; k < len(ops) && len(results) == len(ops) && len(r.results[i]) == len(ops); k++ {
 		out := results[k]
 		want := r.results[i][k]
-		out.More, want.More = false, false // computed from lower bounds, which may differ
+		// More is computed from lower bounds, which may differ.
+		out.More = false
+		want.More = false
 		if err := CompareResult(ops[k], out, want); err != nil {
 			return err
 		}

@@ -205,7 +205,10 @@ func (x *SearchRun) endHold() {
 	h := property.Pick(x.Dice, x.holds...)
 	if property.OneIn(x.Dice, 2) {
 		x.S.Apply(x.now, &shard.Release{Event: h.Event, Hold: h.Hold}, &out)
-	} else if x.S.Apply(x.now, &shard.Book{Event: h.Event, Hold: h.Hold}, &out); out.Err == nil && property.OneIn(x.Dice, 2) {
+		return
+	}
+	x.S.Apply(x.now, &shard.Book{Event: h.Event, Hold: h.Hold}, &out)
+	if out.Err == nil && property.OneIn(x.Dice, 2) {
 		x.S.Apply(x.now, &shard.Cancel{Event: h.Event, Booking: out.Number}, &out)
 	}
 }
@@ -252,7 +255,8 @@ func DrawHall(d property.Dice, seats int) *seating.PlanSpec {
 	longest := property.Pick(d, 6, 20, 20, 150)
 	special := property.Pick(d, 4, 30, 1000)
 	tables := property.Pick(d, 4, 1000)
-	aisles, grid := property.Pick(d, 8, 200), property.Pick[int32](d, 3, 1000, 1000) // a small grid has many equal distances
+	aisles := property.Pick(d, 8, 200)
+	grid := property.Pick[int32](d, 3, 1000, 1000) // a small grid has many equal distances
 	for y, total := int32(0), 1+seats/2+d.Roll(seats/2); len(s.Seats) < total; y++ {
 		seat := seating.PlanSeat{Y: y % grid, Section: uint16(4 * len(s.Seats) / total), Category: uint16(d.Roll(3))}
 		whole := property.OneIn(d, tables)

@@ -106,11 +106,14 @@ func drawHouse(seed uint64) *seating.PlanSpec {
 	for y := range 1 + r.IntN(4) {
 		seat := seating.PlanSeat{Y: int32(y), Section: uint16(r.IntN(2))}
 		for x := range 3 + r.IntN(8) {
-			seat.Row, seat.X, seat.Aisle = x == 0, seat.X+1+r.Int32N(5)/4, x > 0 && r.IntN(6) == 0
+			seat.Row = x == 0
+			seat.X = seat.X + 1 + r.Int32N(5)/4
+			seat.Aisle = x > 0 && r.IntN(6) == 0
 			if r.IntN(5) == 0 {
 				seat.Category = uint16(r.IntN(2))
 			}
-			seat.Accessible, seat.Companion = r.IntN(9) < special, r.IntN(9) < special
+			seat.Accessible = r.IntN(9) < special
+			seat.Companion = r.IntN(9) < special
 			s.Seats = append(s.Seats, seat)
 		}
 	}

@@ -32,7 +32,9 @@ func (t *Transport) skipApplied(req *raft.AppendEntriesRequest) {
 	}
 	end := req.PrevLogEntry + uint64(len(req.Entries))
 	req.Entries = req.Entries[min(applied, end)-req.PrevLogEntry:]
-	req.PrevLogEntry, req.PrevLogTerm = 0, 0                // Raft then compares no previous entry
+	// With these fields zero, Raft compares no previous entry.
+	req.PrevLogEntry = 0
+	req.PrevLogTerm = 0
 	req.LeaderCommitIndex = min(req.LeaderCommitIndex, end) // later entries here may be a deposed leader's
 }
 

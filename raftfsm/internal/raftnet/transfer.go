@@ -15,7 +15,9 @@ var errNoResponse = errors.New("the node has not responded in time")
 // returns, so it waits only for TransferTimeout. The request may still arrive later, when this replica has a lease again.
 // It therefore carries the end of this replica's log: see voteGate.
 func (t *Transport) TimeoutNow(id raft.ServerID, target raft.ServerAddress, args *raft.TimeoutNowRequest, resp *raft.TimeoutNowResponse) error {
-	req, ownResp := *args, new(raft.TimeoutNowResponse) // copies, because the goroutine may outlive this call
+	// The goroutine may outlive this call, so it gets its own request and response.
+	req := *args
+	ownResp := new(raft.TimeoutNowResponse)
 	if t.cfg.LastEntry != nil {
 		end := t.cfg.LastEntry()
 		req.Addr = fmt.Appendf(nil, transferFormat, end.Term, end.Index)

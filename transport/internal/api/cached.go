@@ -20,7 +20,8 @@ func (a *API) cached(pattern string, read func(*Request) *response.Wanted) Route
 		if hasKey {
 			asked = a.asked.Find(key)
 		}
-		ctx, known := c.Context(), asked != nil // read's consistency level is for Wanted.Now alone
+		ctx := c.Context() // read's consistency level is for Wanted.Now alone
+		known := asked != nil
 		if !known {
 			want := read(c)
 			if err := c.Decoded(); err != nil {

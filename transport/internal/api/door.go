@@ -85,7 +85,8 @@ func checkinCreated(c engine.Checkin) Response {
 func checkinReply(c engine.Checkin) Response { return dispatch.OK(utcCheckin(c)) }
 
 func utcCheckin(c engine.Checkin) engine.Checkin {
-	c.CheckedInAt, c.UndoneAt = c.CheckedInAt.UTC(), response.UTC(c.UndoneAt)
+	c.CheckedInAt = c.CheckedInAt.UTC()
+	c.UndoneAt = response.UTC(c.UndoneAt)
 	return c
 }
 

@@ -46,7 +46,8 @@ func (a *API) getFeed(ctx context.Context, r listRequest[engine.FeedQuery]) (Res
 	}
 	shown := make([]engine.FeedItem, 0, len(page.Items)) // never null in JSON
 	for _, it := range page.Items {
-		it.At, it.Booking = it.At.UTC(), response.Booking(it.Booking)
+		it.At = it.At.UTC()
+		it.Booking = response.Booking(it.Booking)
 		if e, ok := it.News.(*engine.Event); ok {
 			it.News = new(response.Event(*e))
 		}

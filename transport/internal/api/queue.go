@@ -236,7 +236,8 @@ type verified struct {
 // does not rely on what the token says. With start, the admission's session begins.
 func (a *API) verifyAdmission(ctx context.Context, r engine.VerifyRequest) (verified, error) {
 	v, err := a.Engine.VerifyAdmission(ctx, r)
-	v.ExpiresAt, v.ServerTime = v.ExpiresAt.UTC(), v.ServerTime.UTC()
+	v.ExpiresAt = v.ExpiresAt.UTC()
+	v.ServerTime = v.ServerTime.UTC()
 	v.SessionEndsAt = v.SessionEndsAt.UTC()
 	return verified{true, v}, err
 }

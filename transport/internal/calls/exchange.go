@@ -33,7 +33,9 @@ type exchange struct {
 
 func (x *exchange) begin(c *Call) {
 	x.Request = dispatch.Request{Conn: x, Method: c.Method, Header: &c.header, Text: c.body, Nested: true, ID: c.requestID}
-	x.URL.Path, x.id, x.base = api.ClaimPath, c.ID, c.Base // Do sets the URL of other calls
+	x.URL.Path = api.ClaimPath // Do sets the URL of other calls
+	x.id = c.ID
+	x.base = c.Base
 }
 
 func (x *exchange) BaseContext() context.Context { return x.ctx }

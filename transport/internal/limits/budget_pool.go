@@ -198,7 +198,10 @@ func (p *Pool) join(party Party) *account {
 		if parent, ok := party.parent(); ok {
 			a.parent = p.join(parent)
 		}
-		a.own.parent, a.all.parent, a.own.account, a.all.account = &a.all, &a.parent.all, a, a
+		a.own.parent = &a.all
+		a.all.parent = &a.parent.all
+		a.own.account = a
+		a.all.account = a
 		p.accounts[party] = a
 	}
 	a.grants++

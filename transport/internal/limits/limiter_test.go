@@ -72,8 +72,11 @@ func TestCalls(t *testing.T) {
 		// Others at the address have what is left of it, and a refusal costs them nothing of their own.
 		bob := buyerCaller("bob", "198.51.100.1")
 		time.Sleep(time.Hour)
-		if a, b, c := made(ann), made(bob), made(buyerCaller("cid", "198.51.100.1")); a != 20 || b != 20 || c != 10 {
-			t.Error(a, b, c)
+		byAnn := made(ann)
+		byBob := made(bob)
+		byCid := made(buyerCaller("cid", "198.51.100.1"))
+		if byAnn != 20 || byBob != 20 || byCid != 10 {
+			t.Error(byAnn, byBob, byCid)
 		}
 		if by, _ := refusedBy(t, l.Call(buyerCaller("cid", "198.51.100.1"))); by != "address-calls" {
 			t.Error(by)
@@ -85,8 +88,11 @@ func TestCalls(t *testing.T) {
 		visitor := func(address string) engine.Caller {
 			return engine.Caller{Identity: &access.Identity{}, Address: netip.MustParseAddr(address)}
 		}
-		if a, b, c := made(visitor("2001:db8::1")), made(visitor("2001:db8:0:ff::2:3")), made(visitor("2001:db8:0:100::1")); a != 50 || b != 0 || c != 50 {
-			t.Error(a, b, c)
+		byFirst := made(visitor("2001:db8::1"))
+		bySameNetwork := made(visitor("2001:db8:0:ff::2:3"))
+		byOtherNetwork := made(visitor("2001:db8:0:100::1"))
+		if byFirst != 50 || bySameNetwork != 0 || byOtherNetwork != 50 {
+			t.Error(byFirst, bySameNetwork, byOtherNetwork)
 		}
 		// Behind a proxy that does not tell them apart, there is room for many.
 		if a, b := made(visitor("10.0.0.1")), made(engine.Caller{Identity: &access.Identity{}}); a != crowd*50 || b != 0 {

@@ -64,7 +64,8 @@ func (o *Ops) changeNode(change func(context.Context, engine.NodeChange) error) 
 
 // transfer moves the leadership of groups. The query has group=N or from=NODE, and may have to=NODE.
 func (o *Ops) transfer(_ http.ResponseWriter, r *http.Request) (_ action, err error) {
-	q, group := r.URL.Query(), -1 // -1: no group is named
+	q := r.URL.Query()
+	group := -1 // -1: no group is named
 	if text := q.Get("group"); text != "" {
 		group, err = strconv.Atoi(text)
 		if err != nil || group < 0 {

@@ -65,7 +65,9 @@ func (c *Code) SVG() []byte {
 func (c *Code) PNG(size int) []byte {
 	each := max(1, size/c.side)
 	side := c.side * each
-	row, same := make([]byte, 1+(side+7)/8), make([]byte, 1+(side+7)/8) // each begins with its filter type
+	// Each row begins with its filter type.
+	row := make([]byte, 1+(side+7)/8)
+	same := make([]byte, 1+(side+7)/8)
 	same[0] = filterUp
 	var pixels bytes.Buffer
 	z := pngCompressors.Get().(*zlib.Writer)

@@ -9,9 +9,12 @@ import (
 
 // Hold returns a hold as JSON shows it: times in UTC, and no list null.
 func Hold(h engine.Hold) engine.Hold {
-	h.HeldAt, h.ExpiresAt, h.ServerTime = h.HeldAt.UTC(), h.ExpiresAt.UTC(), h.ServerTime.UTC()
+	h.HeldAt = h.HeldAt.UTC()
+	h.ExpiresAt = h.ExpiresAt.UTC()
+	h.ServerTime = h.ServerTime.UTC()
 	h.ExtendableUntil = h.ExtendableUntil.UTC()
-	h.SeatIDs, h.Items = NeverNull(h.SeatIDs), items(h.Items)
+	h.SeatIDs = NeverNull(h.SeatIDs)
+	h.Items = items(h.Items)
 	h.Payment = Payment(h.Payment, nil)
 	return h
 }
@@ -48,8 +51,10 @@ func NeverNull[T any](list []T) []T {
 
 // Booking returns a booking as JSON shows it: times in UTC, and no list null.
 func Booking(b engine.Booking) engine.Booking {
-	b.SeatIDs, b.Items = NeverNull(b.SeatIDs), items(b.Items)
-	b.BookedAt, b.TermsAcceptedAt = b.BookedAt.UTC(), UTC(b.TermsAcceptedAt)
+	b.SeatIDs = NeverNull(b.SeatIDs)
+	b.Items = items(b.Items)
+	b.BookedAt = b.BookedAt.UTC()
+	b.TermsAcceptedAt = UTC(b.TermsAcceptedAt)
 	if b.CancelledAt != nil {
 		t := b.CancelledAt.UTC()
 		b.CancelledAt = &t
@@ -59,7 +64,8 @@ func Booking(b engine.Booking) engine.Booking {
 
 // Room returns a waiting room's statistics as JSON shows them: times in UTC, and no list null.
 func Room(room engine.Room) engine.Room {
-	room.Opens, room.ServerTime = UTC(room.Opens), room.ServerTime.UTC()
+	room.Opens = UTC(room.Opens)
+	room.ServerTime = room.ServerTime.UTC()
 	room.Events = NeverNull(room.Events)
 	return room
 }
@@ -81,8 +87,12 @@ func UTC(t *time.Time) *time.Time {
 }
 
 func Event(e engine.Event) engine.Event {
-	e.StartsAt, e.CreatedAt = e.StartsAt.UTC(), e.CreatedAt.UTC()
-	e.OnsaleAt, e.OffsaleAt, e.PresaleAt, e.CancelledAt = UTC(e.OnsaleAt), UTC(e.OffsaleAt), UTC(e.PresaleAt), UTC(e.CancelledAt)
+	e.StartsAt = e.StartsAt.UTC()
+	e.CreatedAt = e.CreatedAt.UTC()
+	e.OnsaleAt = UTC(e.OnsaleAt)
+	e.OffsaleAt = UTC(e.OffsaleAt)
+	e.PresaleAt = UTC(e.PresaleAt)
+	e.CancelledAt = UTC(e.CancelledAt)
 	if e.Status == "" { // from an application's own engine, whose events neither change nor end
 		e.Status = engine.EventOpen
 		e.SettingsVersion = max(e.SettingsVersion, 1)

@@ -52,7 +52,8 @@ type signInRequest struct {
 }
 
 func (s *Service) readSignIn(c *dispatch.Request) signInRequest {
-	r, body := signInRequest{browser: s.readBrowser(c)}, c.Body()
+	r := signInRequest{browser: s.readBrowser(c)}
+	body := c.Body()
 	switch {
 	case body.Has("key"):
 		body.Forbid("cannot be used with key", "link", "code", "state")

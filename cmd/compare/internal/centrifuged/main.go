@@ -29,7 +29,8 @@ func serve(address string, lean bool) error {
 	node.OnConnecting(func(_ context.Context, e centrifuge.ConnectEvent) (centrifuge.ConnectReply, error) {
 		reply := centrifuge.ConnectReply{Credentials: &centrifuge.Credentials{UserID: e.Token}}
 		if lean {
-			reply.WriteDelay, reply.WriteWithTimer = time.Millisecond, true // no writer's goroutine
+			reply.WriteDelay = time.Millisecond
+			reply.WriteWithTimer = true // no writer's goroutine
 		}
 		return reply, nil
 	})

@@ -65,7 +65,10 @@ func At(flag, addr, example string) (*API, error) {
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
 		return nil, fmt.Errorf("%s %q: want an address such as %s", flag, WithoutUser(addr), example)
 	}
-	u.Path, u.RawQuery, u.Fragment = strings.TrimSuffix(u.Path, "/"), "", "" // the address may be copied from a page
+	// The address may have been copied from a page.
+	u.Path = strings.TrimSuffix(u.Path, "/")
+	u.RawQuery = ""
+	u.Fragment = ""
 	return &API{Base: u, client: &http.Client{Timeout: apiTimeout}, hint: wrongServer, header: http.Header{}}, nil
 }
 

@@ -96,7 +96,8 @@ func (f *orderFlags) order() (object, error) {
 		}
 		inner := object{}
 		for key, text := range given {
-			inner[key], body[flag.field] = orNull(text), inner
+			inner[key] = orNull(text)
+			body[flag.field] = inner
 		}
 	}
 	return body, nil

@@ -100,7 +100,8 @@ func (c *eventInviteCmd) makeCodes(ctx context.Context, t *cli.Term, server *cli
 			return err
 		}
 		defer file.Close()
-		to, discard = file, func() error { return errors.Join(file.Close(), os.Remove(c.Out)) } // Windows removes no open file
+		to = file
+		discard = func() error { return errors.Join(file.Close(), os.Remove(c.Out)) } // Windows removes no open file
 	}
 	out := csv.NewWriter(to)
 	made := 0

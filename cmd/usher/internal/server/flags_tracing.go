@@ -37,9 +37,12 @@ func (f *TraceFlags) Traces(ctx context.Context, service, instance string, log *
 		if err != nil {
 			return nil, nil, err
 		}
-	} else if c.URL, err = collectorFromEnv(); err != nil {
-		// A platform may set these variables for all its processes, so they never keep a server from starting.
-		log.Warn("usher: no traces are sent: correct the variable, or use --otlp-endpoint", "err", err)
+	} else {
+		c.URL, err = collectorFromEnv()
+		if err != nil {
+			// A platform may set these variables for all its processes, so they never keep a server from starting.
+			log.Warn("usher: no traces are sent: correct the variable, or use --otlp-endpoint", "err", err)
+		}
 	}
 	if c.URL == "" {
 		return nil, func() {}, nil

@@ -183,7 +183,8 @@ func (s *Service) findCharge(ctx context.Context, charge string) (*catalog.Event
 				return
 			}
 			if h, _ := st.Event(ref.No).HoldInfo(n); h.State == inventory.HoldBooked {
-				info, found = st.CheckoutOfBooking(ref.No, h.Booking), true // the checkout's record is gone
+				info = st.CheckoutOfBooking(ref.No, h.Booking) // the checkout's record is gone
+				found = true
 			}
 		}); err != nil {
 			return err

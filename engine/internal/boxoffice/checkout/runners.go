@@ -48,7 +48,8 @@ func (r *runners) next() *driver {
 		return nil
 	}
 	d := r.ready[0]
-	r.ready[0], r.ready = nil, r.ready[1:]
+	r.ready[0] = nil
+	r.ready = r.ready[1:]
 	return d
 }
 

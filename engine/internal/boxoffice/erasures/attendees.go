@@ -94,7 +94,8 @@ func (s *subject) withoutAttendee(order *boxoffice.Order) (c boxoffice.OrderChan
 	isBuyer := false // under a second address
 	for _, d := range order.Free {
 		if s.isIn(d.Value) {
-			own, isBuyer = append(own, namesIn(d)...), isBuyer || aboutBuyer.MatchString(d.Key)
+			own = append(own, namesIn(d)...)
+			isBuyer = isBuyer || aboutBuyer.MatchString(d.Key)
 		}
 	}
 	isOwn := func(name string) bool {

@@ -196,7 +196,9 @@ func (s *Service) Log(ctx context.Context, ref records.Ref) (mail.Log, error) {
 	}
 	b, err := s.read(ctx, ref, false)
 	if b != nil {
-		log, email = b.log, b.stored.Email // a message may have been sent between the two reads
+		// A message may have been sent between the two reads.
+		log = b.log
+		email = b.stored.Email
 	}
 	for _, m := range log.Mails {
 		if kindOf(m.Kind) != baseline {

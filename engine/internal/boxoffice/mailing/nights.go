@@ -33,7 +33,8 @@ func readParts(ctx context.Context, whole records.Ref) (map[string]part, error) 
 		bundle := v.Seats().BundleOf(v.No, n)
 		end := v.Seats().NightOf(v.No, n).End
 		p := part{exchanged: end == shard.NightExchanged, endsAll: v.Office.CancelsWhole(v.No, &bundle), inSeries: v.SameSeries(whole.Event), stamp: stampOf(v)}
-		p.change, p.reissues = v.Inventory().Booking(n).Seq, v.Office.Reissues(v.No, n)
+		p.change = v.Inventory().Booking(n).Seq
+		p.reissues = v.Office.Reissues(v.No, n)
 		// A cancellation leaves the records of its listings open.
 		booked := end == 0 && v.Inventory().Booking(n).State == inventory.BookingBooked
 		for _, r := range v.Office.Resales(v.No, n) {

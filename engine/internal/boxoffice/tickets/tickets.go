@@ -62,7 +62,8 @@ func find(ctx context.Context, c *catalog.Catalog, secrets *access.Access, text 
 	if text == "" {
 		return nil, t, input.Missing("ticket", ErrInvalid)
 	}
-	signed, id := strings.Contains(text, "."), strings.ToLower(text) // people type ids in capitals
+	signed := strings.Contains(text, ".")
+	id := strings.ToLower(text) // people type ids in capitals
 	if signed {
 		id, err = signedTicketID(text)
 		if err != nil {

@@ -39,7 +39,8 @@ func decode(stored directory.Profile) (p venue.Profile, logo venue.Logo, err err
 	p.VenueID = stored.Venue
 	if stored.Logo != "" {
 		file := picture.File(stored.Logo)
-		logo, p.LogoSHA256 = venue.Logo{Type: file.Type(), Data: file}, fmt.Sprintf("%x", sha256.Sum256(file))
+		logo = venue.Logo{Type: file.Type(), Data: file}
+		p.LogoSHA256 = fmt.Sprintf("%x", sha256.Sum256(file))
 	}
 	return p, logo, err
 }

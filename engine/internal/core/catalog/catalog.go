@@ -254,7 +254,8 @@ func (c *Catalog) IDOf(ctx context.Context, group int, no uint32) (id string, de
 	err = c.Replicas.RetryAfterCatchUp(ctx, group, func() error {
 		if err := c.Replicas.Reader(group).View(func(s *shard.State) {
 			if int(no) < s.Events() {
-				id, deleted = s.Facts(no).ID, s.Deleted(no)
+				id = s.Facts(no).ID
+				deleted = s.Deleted(no)
 			}
 		}); err != nil || id != "" {
 			return err
@@ -337,8 +338,11 @@ func (ref *Event) readFromGroup(secret *[32]byte, eras *[]inventory.Era) error {
 		ref.No, found = s.Find(ref.ID)
 		if found {
 			ev := s.Head(ref.No)
-			ref.Evicted, ref.hasVoucherList = o.Archived(ref.No), o.VoucherEntries(ref.No) > 0
-			meta, ref.Version, ref.past = ev.Meta(), o.SettingsVersion(ref.No), o.PastSettings(ref.No)
+			ref.Evicted = o.Archived(ref.No)
+			ref.hasVoucherList = o.VoucherEntries(ref.No) > 0
+			meta = ev.Meta()
+			ref.Version = o.SettingsVersion(ref.No)
+			ref.past = o.PastSettings(ref.No)
 			ref.RawEpoch = ev.Epoch()
 			ref.ChartSum = ev.Chart()
 			ref.PlanSum = ev.PlanSum()

@@ -34,7 +34,11 @@ func (c *Catalog) OwnCharts(ctx context.Context, query, after string, limit int)
 	}
 	var owned []directory.ChartVersion
 	var events []*directory.Listed
-	if err := c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { owned, events = d.OwnedCharts(venues), d.Events() }); err != nil {
+	err = c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
+		owned = d.OwnedCharts(venues)
+		events = d.Events()
+	})
+	if err != nil {
 		return nil, err
 	}
 	owned = slices.DeleteFunc(owned, func(v directory.ChartVersion) bool { return v.ChartID <= after })

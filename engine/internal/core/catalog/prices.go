@@ -35,7 +35,8 @@ func newPriceList(s *settings.Settings, c *chart.Index) *PriceList {
 	p.OfferRules = sync.OnceValue(func() *inventory.OfferRules { return s.OfferRules(c) })
 	p.firstNight = sync.OnceValue(func() *pricing.List { return p.InSpan(pricing.SpanShare{First: true}) })
 	p.laterNight = sync.OnceValue(func() *pricing.List { return p.InSpan(pricing.SpanShare{}) })
-	p.Currency, p.NeedsTerms = p.List.Currency(), !p.OnlyByPlace()
+	p.Currency = p.List.Currency()
+	p.NeedsTerms = !p.OnlyByPlace()
 	if p.Currency == "" || p.NeedsTerms {
 		return p
 	}

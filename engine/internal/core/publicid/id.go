@@ -215,7 +215,8 @@ func decode(dst []byte, digits string) bool {
 		bits += 5
 		if bits >= 8 {
 			bits -= 8
-			dst[0], dst = byte(acc>>bits), dst[1:]
+			dst[0] = byte(acc >> bits)
+			dst = dst[1:]
 		}
 	}
 	return acc&(1<<bits-1) == 0

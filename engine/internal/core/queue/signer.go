@@ -29,12 +29,15 @@ type resumable interface {
 }
 
 func newSigner(r *Room, keyNo uint32) *signer {
-	s, key := &signer{secret: r.secret, key: keyNo, hash: sha256.New().(resumable)}, r.Key(keyNo)
+	s := &signer{secret: r.secret, key: keyNo, hash: sha256.New().(resumable)}
+	key := r.Key(keyNo)
 	payload := r.beginPayload(nil, keyNo)
 	s.headPayload = payload[:len(payload)/3*3] // whole groups of base64
 	s.head = tokenEncoding.AppendEncode([]byte(tokenPrefix), s.headPayload)
 	// 0x36 and 0x5c are HMAC's ipad and opad.
-	s.inner, s.afterHead, s.outer = s.stateAfter(key, 0x36, nil), s.stateAfter(key, 0x36, s.head), s.stateAfter(key, 0x5c, nil)
+	s.inner = s.stateAfter(key, 0x36, nil)
+	s.afterHead = s.stateAfter(key, 0x36, s.head)
+	s.outer = s.stateAfter(key, 0x5c, nil)
 	return s
 }
 

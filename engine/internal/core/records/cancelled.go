@@ -43,8 +43,10 @@ func CancelledElsewhere(ctx context.Context, b Ref) (cancelled bool, err error) 
 		}
 		return set.Reader(group).ViewOffice(fn)
 	}
-	home, at := ref.Group, bundle.Number // the group that lists all parts, and the bundle's number there
-	if bundle.Home != 0 {                // here and in Part.Group, 0 means the group that stores the record
+	// home is the group that lists all parts, and at is the bundle's number there.
+	home := ref.Group
+	at := bundle.Number
+	if bundle.Home != 0 { // here and in Part.Group, 0 means the group that stores the record
 		home = int(bundle.Home)
 		at = bundle.At
 	}

@@ -171,7 +171,8 @@ func (s *Settings) OnChart(chartID string, x *chart.Index, renamed, categories m
 	}
 	next.Packages = maps.Clone(s.Packages)
 	for name, p := range next.Packages {
-		p.Prices, p.TicketTypes = fit(p.Prices), fitTypes(p.TicketTypes)
+		p.Prices = fit(p.Prices)
+		p.TicketTypes = fitTypes(p.TicketTypes)
 		next.Packages[name] = p
 	}
 	next.renameSeatPrices(renamed, x)

@@ -124,7 +124,8 @@ func (s *Settings) Relative(t time.Time) string {
 
 // distance says how long before or after start a time is, e.g. "31 days before the start of".
 func distance(t, start time.Time) string {
-	minutes, side := (t.Unix()-start.Unix())/60, "after" // a Duration ends at 292 years
+	minutes := (t.Unix() - start.Unix()) / 60 // a Duration ends at 292 years
+	side := "after"
 	if minutes < 0 {
 		minutes = -minutes
 		side = "before"

@@ -36,8 +36,11 @@ func (s *Settings) normalizeTime(text *string, field string, isEnd bool) error {
 			at = at.AddDate(0, 0, -1)
 		}
 		at = localtime.NextDay(at, localtime.Zone(s.Timezone))
-	} else if at, err = localtime.Parse(*text, s.Timezone); err != nil {
-		return input.Invalid(field, "%q %v. A date such as 2026-12-01 includes that day", *text, err)
+	} else {
+		at, err = localtime.Parse(*text, s.Timezone)
+		if err != nil {
+			return input.Invalid(field, "%q %v. A date such as 2026-12-01 includes that day", *text, err)
+		}
 	}
 	if year := s.Local(at).Year(); year < 2000 || year > 9999 {
 		return input.Invalid(field, "%q is not between the years 2000 and 9999. For no limit, leave it out", *text)

@@ -64,7 +64,8 @@ func (t *Tracker) describe(ctx context.Context, ref *catalog.Event, f *follower)
 				h.Bookings = append(h.Bookings, Holding{v.BookingID(n), revision(&secret, bookingStamp(b))})
 			}
 		}
-		f.holdStamp, f.partyStamp = holdsStamp(v, f.holds), partyStamp(v, f.holder)
+		f.holdStamp = holdsStamp(v, f.holds)
+		f.partyStamp = partyStamp(v, f.holder)
 		if p, ok := v.Office.Party(v.No, v.Office.PartyOf(v.No, f.holder)); ok {
 			ciphers := v.Ciphers.At(p.FirstHold, p.Salt)
 			h.Entries = []Holding{{ciphers.ID(publicid.Party, v.Group, v.No, p.Number), revision(&secret, frame.Mix(f.partyStamp, uint64(p.Expires)))}}

@@ -41,7 +41,8 @@ func (t *Tracker) begin(ctx context.Context, ref *catalog.Event) error {
 	var at position
 	var seq uint64
 	if err := inSteps(ctx, ref, func(v txn.View) bool {
-		at, seq = position{v.Inventory().LastHold(), v.Inventory().Bookings(), v.Office.LastParty(v.No)}, v.Seats().FeedEnd()
+		at = position{v.Inventory().LastHold(), v.Inventory().Bookings(), v.Office.LastParty(v.No)}
+		seq = v.Seats().FeedEnd()
 		return false
 	}); err != nil {
 		return err

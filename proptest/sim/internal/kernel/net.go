@@ -146,7 +146,8 @@ func dial(ctx context.Context, address string) (net.Conn, error) {
 		}
 		nextPort++
 		client, server := newConn(from, &net.TCPAddr{IP: net.ParseIP(from.Host.IP), Port: nextPort}), newConn(l.process, l.addr)
-		client.peer, server.peer = server, client
+		client.peer = server
+		server.peer = client
 		conns = append(conns, client, server)
 		l.backlog <- server
 		return client, nil

@@ -43,7 +43,8 @@ var (
 )
 
 func withPresale(spec *engine.EventSpec) {
-	presaleAt, presaleOfAllSeats = kernel.Start.Add(kernel.Now()+lobbyTime/2).Truncate(time.Second), kernel.OneIn(2)
+	presaleAt = kernel.Start.Add(kernel.Now() + lobbyTime/2).Truncate(time.Second)
+	presaleOfAllSeats = kernel.OneIn(2)
 	onsaleAt = presaleAt.Add(lobbyTime / 2)
 	club := engine.Channel{Key: clubKey, Presale: &engine.Presale{From: presaleAt.Format(time.RFC3339), AllSeats: presaleOfAllSeats}}
 	for no := firstClubSeat; no < seatCount; no++ {

@@ -427,10 +427,13 @@ func inRepository(page, text string) string {
 			name += "README"
 		}
 		name += ".md"
-		if rest, ok := strings.CutPrefix(name, "api/"); !ok {
+		switch rest, inAPI := strings.CutPrefix(name, "api/"); {
+		case !inAPI:
 			name = path.Join("..", name)
-		} else if name = rest; name == page && m[2] != "" {
+		case rest == page && m[2] != "":
 			name = ""
+		default:
+			name = rest
 		}
 		return "](" + name + m[2] + ")"
 	})

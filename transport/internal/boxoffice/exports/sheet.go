@@ -37,8 +37,11 @@ type sheet interface {
 func newSheet(f Format, to io.Writer, columns []string) (s sheet, err error) {
 	if f.Media == response.TypeXLSX {
 		s, err = newWorkbook(to, f.Readable, columns)
-	} else if s = (csvSheet{csv.NewWriter(to), f.Readable}); f.BOM || f.Readable {
-		_, err = io.WriteString(to, "\ufeff")
+	} else {
+		s = csvSheet{csv.NewWriter(to), f.Readable}
+		if f.BOM || f.Readable {
+			_, err = io.WriteString(to, "\ufeff")
+		}
 	}
 	if err != nil {
 		return nil, err

@@ -32,7 +32,8 @@ func toUTF8(data []byte, charset string) ([]byte, []chart.Problem, error) {
 	name := "Windows-1252"
 	guessed := charmap.Windows1252
 	if !bytes.ContainsRune(data, '\n') {
-		name, guessed = "Mac OS Roman", charmap.Macintosh // only old Mac applications end lines with CR alone
+		name = "Mac OS Roman"
+		guessed = charmap.Macintosh // only old Mac applications end lines with CR alone
 	}
 	if at := foreignWord(data); at >= 0 {
 		return nil, nil, fileError(lineOf(data, at), "the text is neither UTF-8 nor in a Western encoding: save it as \"CSV UTF-8\" or .xlsx, or name its charset in the content type")
@@ -56,7 +57,10 @@ func foreignWord(data []byte) int {
 	for i, b := range data {
 		if b < 0x80 {
 			run = 0
-		} else if run++; run == 4 {
+			continue
+		}
+		run++
+		if run == 4 {
 			return i - 3
 		}
 	}

@@ -114,7 +114,8 @@ func (g *grid) finish() error {
 			if err := cmp.Or(g.cost.cells.take(r.rows*max(1, m.column+1-len(r.cells))), g.cost.text.take(r.rows*len(text))); err != nil {
 				return err
 			}
-			r.cells, r.typed = withCell(r.cells, m.column, text), withType(r.typed, m.column, kind)
+			r.cells = withCell(r.cells, m.column, text)
+			r.typed = withType(r.typed, m.column, kind)
 		}
 	}
 	return nil

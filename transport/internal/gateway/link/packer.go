@@ -146,7 +146,8 @@ func (c *Packer) Counts(v *map[string]int) {
 // Time writes or reads a time as seconds and nanoseconds since the zero time.Time. A time that is read is in UTC.
 func (c *Packer) Time(v *time.Time) {
 	zero := time.Time{}.Unix()
-	seconds, nanos := v.Unix()-zero, int64(v.Nanosecond())
+	seconds := v.Unix() - zero
+	nanos := int64(v.Nanosecond())
 	PackNumber(c, &seconds)
 	PackNumber(c, &nanos)
 	if c.Reading {

@@ -79,7 +79,9 @@ func (f *follower) refresh() {
 	f.refreshAt = time.Now().Add(refreshInterval)
 	f.mu.Lock()
 	r := f.next
-	f.current, f.next, r.writes = r, nil, f.m.writes.Count()
+	f.current = r
+	f.next = nil
+	r.writes = f.m.writes.Count()
 	f.mu.Unlock()
 
 	r.err = f.update(f.ctx, false, r.writes)

@@ -115,7 +115,8 @@ func (x *exchange) Send() error {
 	long := len(res.Body) > maxRead || len(res.Body) > limits.SmallFrame && conn.Backlog() > congested
 	x.Sent = res.Status
 	if x.call.IsRead() && (long || res.Stream != nil || x.Failure == errStream) {
-		out, x.Sent = link.Response{Status: link.UseHTTP}, http.StatusContinue // the repeated call is the one to measure
+		out = link.Response{Status: link.UseHTTP}
+		x.Sent = http.StatusContinue // the repeated call is the one to measure
 	}
 	var buffer [1 << 10]byte
 	conn.Send(link.KindResult, x.id, out.Append(buffer[:0], x.Headers()[0]))

@@ -64,7 +64,10 @@ func (t *tunnel) post(request []byte) {
 	defer t.queueing.Unlock()
 	if len(t.requests) > tunnelBacklog {
 		t.stop()
-	} else if t.requests = append(t.requests, bytes.Clone(request)); len(t.requests) == 1 {
+		return
+	}
+	t.requests = append(t.requests, bytes.Clone(request))
+	if len(t.requests) == 1 {
 		first := t.requests[0]
 		t.working.Go(func() {
 			for request, more := first, true; more; request, more = t.next() {

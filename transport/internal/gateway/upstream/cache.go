@@ -129,7 +129,8 @@ func (c *cache) lookUp(key cacheKey, minWrite uint64) (cached, *fetch) {
 	e := c.entries[key]
 	if e == nil {
 		e = &cacheEntry{key: cacheKey{strings.Clone(key.target), key.coding, key.immutable}}
-		c.entries[e.key], e.element = e, c.recent.PushFront(e)
+		c.entries[e.key] = e
+		e.element = c.recent.PushFront(e)
 	}
 	c.recent.MoveToFront(e.element)
 	if key.immutable && e.copy.shareable || e.copy.writes >= minWrite && time.Since(e.copy.checked) < freshFor {

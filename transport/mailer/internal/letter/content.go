@@ -151,7 +151,8 @@ func (w *writer) turn() {
 		choose = w.fill(w.t.TurnKept, strconv.Itoa(m.Guaranteed))
 	}
 	w.begin(w.t.Turn, eventName(m.Event), strings.TrimSpace(why[m.NoHoldReason]+" "+choose))
-	w.Notices, w.Events = []string{w.fill(w.t.TurnEnds, w.deadline())}, []eventCard{w.event(m.Event)}
+	w.Notices = []string{w.fill(w.t.TurnEnds, w.deadline())}
+	w.Events = []eventCard{w.event(m.Event)}
 	w.leadBack(w.t.Choose, w.t.TurnInShop)
 }
 
@@ -162,7 +163,8 @@ func (w *writer) renewal() {
 	if m.Missed > 0 {
 		w.Notices = append(w.Notices, w.t.RenewMissed)
 	}
-	w.Events[0].Name, w.Events[0].When = Line(m.Package.DisplayName), w.fill(w.t.FirstDate, w.when(m.Event))
+	w.Events[0].Name = Line(m.Package.DisplayName)
+	w.Events[0].When = w.fill(w.t.FirstDate, w.when(m.Event))
 	address := w.site.eventURL(m.Event.EventID, "", "") + "&package=" + url.QueryEscape(m.Package.Name) + "#offer=" + url.QueryEscape(m.Link)
 	w.Button = &link{w.t.RenewNow, address}
 	w.Notes = []string{w.t.KeepPrivate}

@@ -76,8 +76,11 @@ func (b *flashBuyer) pick() (seats []int, version uint64, err error) {
 	}
 	if b.kind.heat {
 		seats, err = b.chooseByHeat(v)
-	} else if seats = b.Choose(b.rng, v.seats.Packed, v.room, int(b.Party), anyRow); seats != nil && b.viewer != nil {
-		err = b.lookAt(seats)
+	} else {
+		seats = b.Choose(b.rng, v.seats.Packed, v.room, int(b.Party), anyRow)
+		if seats != nil && b.viewer != nil {
+			err = b.lookAt(seats)
+		}
 	}
 	return seats, v.seats.Version, err
 }

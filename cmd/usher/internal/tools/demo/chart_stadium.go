@@ -197,7 +197,8 @@ func (b block) layOut(front ring, from, to float64, category string) chart.Drawi
 	}
 	for i, d := range b.depths {
 		seats := b.Rows[i].Seats
-		left, right := front.project(from, 0, d)+aisle/2, front.project(to, 0, d)-aisle/2
+		left := front.project(from, 0, d) + aisle/2
+		right := front.project(to, 0, d) - aisle/2
 		step := min((right-left)/float64(len(seats)-1), widestPitch)
 		for k := range seats {
 			length := left + step*float64(k)
@@ -209,7 +210,8 @@ func (b block) layOut(front ring, from, to float64, category string) chart.Drawi
 		}
 	}
 	edge := func(d float64) func(float64) chart.Point {
-		left, right := front.project(from, 0, d)+aisle/2-margin, front.project(to, 0, d)-aisle/2+margin
+		left := front.project(from, 0, d) + aisle/2 - margin
+		right := front.project(to, 0, d) - aisle/2 + margin
 		return func(t float64) chart.Point { return front.point(left+t*(right-left), d) }
 	}
 	pieces := 1

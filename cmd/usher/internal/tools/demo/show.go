@@ -138,7 +138,8 @@ func (h *demoHall) eventSpec(b *showSpec, date time.Time) engine.EventSpec {
 		PriceSettings: h.priceSettings(), Limits: &engine.Limits{PerHolder: perHolder}, Checkout: h.checkout, MailTo: engine.MailToEveryone,
 	}
 	if h.checkout != nil {
-		spec.HoldSeconds, spec.KeepAfterDecline = 300, true // there is a form to fill in
+		spec.HoldSeconds = 300 // there is a form to fill in
+		spec.KeepAfterDecline = true
 	}
 	end := date.AddDate(1, 0, 0) // a demo may be left running beyond its nights
 	spec.OffsaleAt = &end
