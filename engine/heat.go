@@ -253,7 +253,7 @@ func (eng *Engine) Heat(ctx context.Context, eventID string, seats int) (HeatRep
 	return r, nil
 }
 
-// availability returns a function that reports whether the seat at a place of the chart was available, for all seats at one
+// availability returns a function that reports whether the seat at a position of the chart was available, for all seats at one
 // moment.
 func availability(ref *catalog.Event) (func(position uint32) bool, error) {
 	var packed []byte

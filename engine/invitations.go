@@ -121,7 +121,7 @@ func newInvitations(ctx context.Context, r *catalog.Room, q *InviteRequest) (lis
 	return list, made, nil
 }
 
-// WithdrawInvitation removes an invitation. If its holder has used no other one, the holder's place in the queue or
+// WithdrawInvitation removes an invitation. If its holder has used no other one, the holder's position in the queue or
 // admission ends. What the holder has held or booked stays. Errors: ErrUnknownInvitation, and those of Invite.
 func (eng *Engine) WithdrawInvitation(ctx context.Context, eventID, code string) error {
 	room, err := instanceOf(eng).invitedRoom(ctx, eventID)

@@ -16,7 +16,7 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// Remove ends what the guests of a network have of an event: their entries on its waiting list, their places in its waiting room, which
+// Remove ends what the guests of a network have of an event: their entries on its waiting list, their positions in its waiting room, which
 // the nights of a series may share, and their unpaid holds. Bookings stay, and so do holds that are being paid for. The guests can come
 // back, behind everybody who waits. It is safe to retry. Errors: *InvalidError, ErrUnknownEvent, and consensus errors.
 func (n *Networks) Remove(ctx context.Context, r guest.NetworkRemoval) (guest.RemovedNetwork, error) {

@@ -19,7 +19,7 @@ import (
 //
 // answer is called once for each request, with its index and what Join would return. So a request that is rejected, or whose event
 // has no leader, neither fails nor delays the others. answer may be called on several goroutines at the same time, should not
-// block, and must not change what a place points to. JoinEach returns after the last call.
+// block, and must not change what a position points to. JoinEach returns after the last call.
 func (eng *Engine) JoinEach(ctx context.Context, callers []context.Context, rs []JoinRequest, answer func(i int, p Place, err error)) {
 	e := instanceOf(eng)
 	c := &joinCall{positionsCall{e: e, ctx: ctx, method: "JoinEach", answer: answer}, callers, rs}
@@ -133,7 +133,7 @@ func (c *positionsCall) later(i int, result func() (Place, error)) {
 // positionsPerView is how many tickets are read under one lock, during which the group cannot apply entries.
 const positionsPerView = 128
 
-// read delivers the places of a room's tickets, or err unless that is nil. wrap gives errors their outcome.
+// read delivers the positions of a room's tickets, or err unless that is nil. wrap gives errors their outcome.
 func (c *positionsCall) read(room *queue.Room, list []queued, err error, wrap func(error) error) {
 	var s queue.TicketView
 	var tickets [positionsPerView]waitroom.TicketInfo

@@ -21,7 +21,7 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// JoinRequest asks for a place in the waiting room of an event or of its series.
+// JoinRequest asks for a position in the waiting room of an event or of its series.
 type JoinRequest struct {
 	EventID  string
 	HolderID string // 1–128 characters: see CanonicalHolderID
@@ -156,7 +156,7 @@ func (e *instance) checkOwnAddress(ctx context.Context, ref *catalog.Event, hold
 	return err
 }
 
-// checkedInvitee returns the guest to send to the log: the entrant plus, in an invitation-only room, its checked invitation.
+// checkedInvitee returns the invitee to send to the log: the entrant plus, in an invitation-only room, its checked invitation.
 func checkedInvitee(ctx context.Context, r *catalog.Room, entrant waitroom.Entrant, q *JoinRequest) (waitroom.Invitee, error) {
 	if !r.Invited {
 		return waitroom.Invitee{Entrant: entrant}, nil
@@ -181,7 +181,7 @@ func checkInvitedSeats(room *queue.Room, entrant [16]byte, code string, r *SeatR
 	return err
 }
 
-// whyNoTicket returns the error for a guest to whom the log has given no ticket.
+// whyNoTicket returns the error for an invitee to whom the log has given no ticket.
 func whyNoTicket(ctx context.Context, r *catalog.Room, g *waitroom.Invitee) error {
 	if r.Invited { // perhaps somebody else has used the code meanwhile
 		if err := checkInvitee(ctx, r, g); err != nil {
@@ -191,7 +191,7 @@ func whyNoTicket(ctx context.Context, r *catalog.Room, g *waitroom.Invitee) erro
 	return joinRejection(r, &g.Entrant)
 }
 
-// checkInvitee returns why a guest's code is rejected, or nil.
+// checkInvitee returns why an invitee's code is rejected, or nil.
 func checkInvitee(ctx context.Context, r *catalog.Room, g *waitroom.Invitee) error {
 	err := r.CheckInvitation(ctx, g.Code, g.Holder)
 	if errors.Is(err, ErrUnknownInvitation) {
@@ -267,7 +267,7 @@ func (e *instance) entrant(ctx context.Context, room *catalog.Room, q *JoinReque
 	return out, err
 }
 
-// LeaveQueue gives up a place in the queue, or ends an admission. It is safe to retry. Errors: ErrUnknownTicket, and
+// LeaveQueue gives up a position in the queue, or ends an admission. It is safe to retry. Errors: ErrUnknownTicket, and
 // consensus errors.
 func (eng *Engine) LeaveQueue(ctx context.Context, ticket string) error {
 	e := instanceOf(eng)

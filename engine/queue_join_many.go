@@ -29,7 +29,7 @@ const (
 type Joined struct {
 	Ticket string // part of one string with all tickets: clone a few tickets to free the rest
 	State  QueueState
-	New    bool // the holder had no place before
+	New    bool // the holder had no position before
 }
 
 // JoinMany joins many holders at once, at most 1,048,576. It is meant for imports and benchmarks. The
@@ -38,7 +38,7 @@ type Joined struct {
 // holders in the line is not defined.
 //
 // After an error some holders may have joined, unless the outcome is OutcomeNotApplied. The call is safe
-// to retry. With ErrRoomClosed the result is valid too: holders that got no place have an empty Ticket.
+// to retry. With ErrRoomClosed the result is valid too: holders that got no position have an empty Ticket.
 func (eng *Engine) JoinMany(ctx context.Context, eventID string, rs []JoinRequest) ([]Joined, error) {
 	e := instanceOf(eng)
 	_, room, err := e.eventRoom(ctx, eventID)
@@ -84,7 +84,7 @@ type manyJoins struct {
 	codec        *requestCodec // nil: there are no requests
 	next         atomic.Int64  // number of the next command
 	sent         atomic.Int64  // how many commands were applied
-	someRejected atomic.Bool   // some holder got no place
+	someRejected atomic.Bool   // some holder got no position
 	mu           sync.Mutex
 	err          error // the first error
 	maybeApplied bool  // a failed command may have been applied

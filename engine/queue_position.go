@@ -24,14 +24,14 @@ type QueueState string
 // The states of a queue ticket. The last two are final: to come back, a holder must join again.
 const (
 	QueueLobby    QueueState = "lobby"   // waits for the draw
-	QueueWaiting  QueueState = "waiting" // waits in line or, with ReasonNetworkLimit, for a place in it
+	QueueWaiting  QueueState = "waiting" // waits in line or, with ReasonNetworkLimit, for a position in it
 	QueueAdmitted QueueState = "admitted"
 	QueueExpired  QueueState = "expired" // Reason: not_used, timed_out, not_eligible
 	QueueLeft     QueueState = "left"    // Reason: left, booked
 )
 
 // ReasonNetworkLimit is the Place.Reason of a deferred guest, whose network has its share of the lobby or the line. The guest waits
-// without a position, takes no part in the draw, and gets a place when the network is below its share, or nobody else is waiting.
+// without a position, takes no part in the draw, and gets a position when the network is below its share, or nobody else is waiting.
 const ReasonNetworkLimit = "network_limit"
 
 // Place is the current state of a queue ticket.
@@ -73,7 +73,7 @@ type Place struct {
 	NothingLeft  bool       `json:"nothing_left,omitempty"`  // nothing is left of the wanted events at the moment
 	SaleOver     bool       `json:"sale_over,omitempty"`     // the sale of all wanted events has ended: nobody is admitted for them any more
 	InLobby      int        `json:"in_lobby,omitempty"`      // how many holders wait for the draw
-	Epoch        string     `json:"epoch,omitempty"`         // Room.Epoch, while the holder is in the lobby: whose published draw will have the place
+	Epoch        string     `json:"epoch,omitempty"`         // Room.Epoch, while the holder is in the lobby: whose published draw will have the position
 
 	AdmissionToken string     `json:"admission_token,omitempty"` // for HoldRequest; empty until the holder is admitted
 	ExpiresAt      *time.Time `json:"expires_at,omitempty"`      // the end of the session or, before it has begun, the latest time to begin it
@@ -82,10 +82,10 @@ type Place struct {
 	Guaranteed *int      `json:"guaranteed,omitempty"`
 	ServerTime time.Time `json:"server_time"`
 
-	New bool `json:"-"` // set by Join: the holder had no place before
+	New bool `json:"-"` // set by Join: the holder had no position before
 }
 
-// ProgressTicket returns what a progress document needs to know of the place.
+// ProgressTicket returns what a progress document needs to know of the position.
 func (p Place) ProgressTicket() progress.Ticket {
 	t := progress.Ticket{Tier: p.Tier, Drawn: p.Drawn, Events: p.Events}
 	if len(t.Events) == 0 {
@@ -136,7 +136,7 @@ func (e *instance) positionAfterWrite(ctx context.Context, room *queue.Room, n u
 	return p, replicas.Applied(err)
 }
 
-// setRequest adds a ticket's request and its result to a place. codec keeps the codec for other tickets with the same s.Room.
+// setRequest adds a ticket's request and its result to a position. codec keeps the codec for other tickets with the same s.Room.
 func (e *instance) setRequest(ctx context.Context, p *Place, room *queue.Room, s *queue.TicketView, codec **requestCodec) (err error) {
 	t := &s.Ticket
 	if t.Request.Quantity() == 0 {

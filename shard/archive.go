@@ -155,7 +155,7 @@ type archive struct {
 	to     frame.Archive
 	events []*archivedEvent // by number; nil for those in memory; it may be shorter than State.events
 	count  int
-	last   uint64 // no archived booking has a later place in the feed
+	last   uint64 // no archived booking has a later position in the feed
 
 	watched map[uint32]struct{} // events for which WatchFreed was called, archived or not
 

@@ -123,7 +123,7 @@ func (f *feed) insertPositions(e *inventory.Event) {
 	}
 	slices.SortFunc(positions, func(x, y feedPosition) int { return cmp.Compare(x.seq, y.seq) })
 
-	// Merge from the end, so that each place moves only once.
+	// Merge from the end, so that each position moves only once.
 	unmoved := len(f.order)
 	f.order = append(f.order, positions...)
 	for i, p := range slices.Backward(positions) {

@@ -9,7 +9,7 @@ import (
 
 // This file has the invariants of the feed.
 
-// positionSet is a set of places in the feed. It takes a few bits for each, since it may have those of all history.
+// positionSet is a set of positions in the feed. It takes a few bits for each, since it may have those of all history.
 type positionSet map[uint64]uint64
 
 func (x positionSet) has(seq uint64) bool { return x[seq/64]>>(seq%64)&1 != 0 }
@@ -21,7 +21,7 @@ func (x *positionSet) add(seq uint64) {
 	(*x)[seq/64] |= 1 << (seq % 64)
 }
 
-// checkPositions verifies that every booking of an event has its own place in the feed.
+// checkPositions verifies that every booking of an event has its own position in the feed.
 func (c *checker) checkPositions(e *inventory.Event) error {
 	f := &c.feed
 	for n := uint32(1); n <= e.Bookings(); n++ {

@@ -112,7 +112,7 @@ func (s *State) addDeadLetter(now int64, c *SetAside, at int, out *Result) {
 		list = slices.Clone(list)
 		list[i] = next
 	case !s.isNewestChange(c.Seq):
-		return // the booking has changed since, and has a later place in the feed
+		return // the booking has changed since, and has a later position in the feed
 	default:
 		list = append(slices.Clip(list), next) // at the end, because changes are refused in the order of the feed
 	}

@@ -34,7 +34,7 @@
 //	a bundle and its holds in this group name each other, and their states match
 //	a hold is being paid ⇔ its newest checkout is paying
 //	a booking's money state matches its checkout's state, and the refunds add up
-//	every booking has its own place in the feed, once the feed has begun
+//	every booking has its own position in the feed, once the feed has begun
 //	digest == digest recomputed from scratch
 //
 // A bundle's holds in this group expire at the same time. While the bundle is undecided, or if another group decides it, they

@@ -13,7 +13,7 @@ import (
 )
 
 // The feed lists a group's bookings in the order of their last change. A reader sees each booking at least
-// once after its newest change, and can resume where it stopped. A booking's "place" is its position in the feed: the Seq of its
+// once after its newest change, and can resume where it stopped. A booking's position in the feed is the Seq of its
 // last change. Earlier changes are not stored, so the feed never has to be truncated.
 
 // Deliver records that a subscriber has received all changes up to Seq.
@@ -34,7 +34,7 @@ func (c *Deliver) Fields(f *fields.Fields) {
 	f.Require(c.Subscriber != [16]byte{}, "the subscriber's id is all zeros")
 }
 
-// beginFeed starts the feed, and gives the existing bookings their places. Commands from releases without a feed never call it, so
+// beginFeed starts the feed, and gives the existing bookings their positions. Commands from releases without a feed never call it, so
 // their logs still produce the same states.
 func (s *State) beginFeed() {
 	if s.feed.begun {
@@ -136,7 +136,7 @@ func (s *State) FeedWith(past *PastChanges, events EventSet, seq uint64, limit i
 	end := len(buf) + limit
 	notifications := s.feed.notifications.after(seq)
 	archived := past.entries(s, events, seq, limit)
-	// mergeUpTo appends the notifications, and the changes of archived events, before a place.
+	// mergeUpTo appends the notifications, and the changes of archived events, before a position.
 	mergeUpTo := func(position uint64) {
 		for len(buf) < end {
 			switch {
@@ -210,7 +210,7 @@ type subscriber struct {
 	aside []aside // changes that it refused, in the order of the feed; replaced, never changed in place
 }
 
-// feedPosition is a booking's place in the feed. It is stale if the booking has a later one.
+// feedPosition is a booking's position in the feed. It is stale if the booking has a later one.
 type feedPosition struct {
 	seq            uint64
 	event, booking uint32
@@ -242,12 +242,12 @@ func (f *feed) sum(h uint64) uint64 {
 	return h
 }
 
-// isNewestPosition reports whether the booking has no later place.
+// isNewestPosition reports whether the booking has no later position.
 func (s *State) isNewestPosition(p feedPosition) bool {
 	return s.events[p.event].Booking(p.booking).Seq == p.seq
 }
 
-// appendPosition puts a booking at the end of the order. Before the order grows, it removes the stale places.
+// appendPosition puts a booking at the end of the order. Before the order grows, it removes the stale positions.
 func (s *State) appendPosition(e *inventory.Event, booking uint32) {
 	f := &s.feed
 	if len(f.order) >= 256 && len(f.order) == cap(f.order) {
@@ -274,7 +274,7 @@ func (s *State) orderFeed() {
 	s.feed.order = order
 }
 
-// positionsAfter returns the places of an ascending list that are after seq.
+// positionsAfter returns the positions of an ascending list that are after seq.
 func positionsAfter(order []feedPosition, seq uint64) []feedPosition {
 	at, _ := slices.BinarySearchFunc(order, seq, func(p feedPosition, seq uint64) int {
 		if p.seq <= seq {

@@ -10,7 +10,7 @@ import (
 )
 
 // The feed also has notifications that are not about one booking: about an event, or about an entry of its waiting
-// list. Like a booking, each subject has one position ("place") in the feed, that of its newest notification.
+// list. Like a booking, each subject has one position in the feed, that of its newest notification.
 
 // maxNotifications is the maximum number of subjects in a snapshot: one for each event, and those of the waiting lists.
 const maxNotifications = 64 << 20
@@ -21,7 +21,7 @@ type subject struct{ event, about uint32 }
 func subjectOf(f *inventory.FeedEntry) subject { return subject{f.Event, f.About} }
 
 type notifications struct {
-	list   []inventory.FeedEntry // ascending by Seq; old places stay until there are many. Snapshots share it: it only grows, or is replaced
+	list   []inventory.FeedEntry // ascending by Seq; old positions stay until there are many. Snapshots share it: it only grows, or is replaced
 	newest map[subject]uint64    // Seq of the subject's newest notification; derived
 	sum    uint64                // of the newest ones
 
@@ -100,7 +100,7 @@ func (w *notifications) after(seq uint64) []inventory.FeedEntry {
 // isNewest reports whether there is no newer notification about the subject.
 func (w *notifications) isNewest(f *inventory.FeedEntry) bool { return w.newest[subjectOf(f)] == f.Seq }
 
-// live returns those entries of a part of the list that are the newest about their subjects.
+// live returns those entries of a piece of the list that are the newest about their subjects.
 func (w *notifications) live(entries []inventory.FeedEntry) iter.Seq[inventory.FeedEntry] {
 	return func(yield func(inventory.FeedEntry) bool) {
 		for i := range entries {
@@ -159,7 +159,7 @@ func (s *State) readNotifications(f *frame.Reader) frame.Kind {
 	return f.Read()
 }
 
-// checkNotifications verifies that the notifications are in the order of the feed, and adds their places to seen.
+// checkNotifications verifies that the notifications are in the order of the feed, and adds their positions to seen.
 func (s *State) checkNotifications(seen *positionSet) error {
 	w := &s.feed.notifications
 	last := uint64(0)
@@ -189,7 +189,7 @@ func (s *State) NewestNews(event uint32) inventory.FeedEntry {
 	return inventory.FeedEntry{}
 }
 
-// NewestPosition returns the newest place in the feed of what an entry is about; 0: it has none. Read-only.
+// NewestPosition returns the newest position in the feed of what an entry is about; 0: it has none. Read-only.
 func (s *State) NewestPosition(f *inventory.FeedEntry) uint64 {
 	if f.Kind.IsNews() {
 		return s.feed.notifications.newest[subjectOf(f)]

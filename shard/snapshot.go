@@ -173,7 +173,7 @@ func versionFor(events []*inventory.Event, f *feed, hasBlocks bool) uint16 {
 }
 
 // Since version 4, snapshots also have the feed and the checkouts, and bookings have their money and their
-// place in the feed.
+// position in the feed.
 
 // write writes the feed's frame. It includes the number of checkouts ever created, as the newest may be
 // forgotten.

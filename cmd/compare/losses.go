@@ -25,7 +25,7 @@ func isLoss(ratios []float64) bool {
 func (r *results) judge(benchmarks []benchmark) (text string, losses error) {
 	text = r.heading(strings.Join(r.Against, " and "))
 	for i, binary := range r.Against {
-		var lines [][]string
+		var rows [][]string
 		for _, b := range benchmarks {
 			for _, m := range b.metrics {
 				ours, theirs, ratios := r.pairs(b, m, binary)
@@ -38,12 +38,12 @@ func (r *results) judge(benchmarks []benchmark) (text string, losses error) {
 					ratio += ", a loss"
 				}
 				if len(ratios) > 0 {
-					lines = append(lines, []string{m.name, report.NewSpread(ours).Text(m.unit), report.NewSpread(theirs).Text(m.unit), ratio})
+					rows = append(rows, []string{m.name, report.NewSpread(ours).Text(m.unit), report.NewSpread(theirs).Text(m.unit), ratio})
 				}
 			}
 		}
-		if lines != nil {
-			text += report.Table([]string{"work", "this binary", binary, "ratio"}, lines) + "\n"
+		if rows != nil {
+			text += report.Table([]string{"work", "this binary", binary, "ratio"}, rows) + "\n"
 		}
 	}
 	if len(r.Rounds) < minPairs {

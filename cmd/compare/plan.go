@@ -57,12 +57,12 @@ type picture struct {
 	id, title string
 	work      string // what is counted each second
 	x         string // with its unit
-	lines     []line
+	curves    []curve
 	// The points of a headline picture are measured as long as headline rows.
 	headline bool
 }
 
-type line struct {
+type curve struct {
 	name   string
 	system int // its colour
 	points []point
@@ -73,7 +73,7 @@ type point struct {
 	load *load.Load
 }
 
-// Colours of the lines, see [report.Line].
+// Colours of the curves, see [report.Curve].
 const (
 	ofUsher = iota
 	ofUsherAlone
@@ -166,7 +166,7 @@ func newPlan(size size) *plan {
 		pictures: []picture{
 			{
 				id: "callers", title: "Claims by callers, with Usher as a library", work: "claims", x: "callers, each with one claim at a time",
-				lines: []line{
+				curves: []curve{
 					series("Usher, 3 replicas", ofUsher, func(n int) *load.Load { return usherCallers(n, 3) }, 1, 8, 64, 512, 4096),
 					series("Usher, 1 replica", ofUsherAlone, func(n int) *load.Load { return usherCallers(n, 1) }, 1, 8, 64, 512, 4096),
 					series("Redis", ofRedis, redisCallers, 1, 8, 64, 512, 4096),
@@ -175,19 +175,19 @@ func newPlan(size size) *plan {
 				},
 			}, {
 				id: "seats", title: "All callers want the same seats, with Usher as a library", work: "attempts", x: "seats that 4,096 callers want",
-				lines: []line{
+				curves: []curve{
 					series("Usher, 3 replicas", ofUsher, usherHot, 5, 500, 50_000),
 					series("Redis", ofRedis, redisHot, 5, 500, 50_000),
 				},
 			}, {
 				id: "events", title: "Claims by events on sale at a time", work: "claims", x: "events, spread over 8 groups of 3 replicas",
-				lines: []line{
+				curves: []curve{
 					series("Usher, 256 claims in a call", ofUsher, usherMany, 1, 8, 64),
 					series("Usher, 4,096 callers", ofUsherAlone, usherEvents, 1, 8, 64),
 				},
 			}, {
 				id: "replicas", title: "Claims by replicas, with Usher as a library", work: "claims", x: "replicas, each with its own log on disk",
-				lines: []line{
+				curves: []curve{
 					series("Usher, 4,096 callers", ofUsher, func(n int) *load.Load { return usherCallers(4096, n) }, 1, 3, 5),
 					series("etcd, 512 callers", ofEtcd, func(n int) *load.Load { return etcdNodes(n, 512) }, 1, 3, 5),
 				},
@@ -206,21 +206,21 @@ func (p *plan) only(ids []string) (*plan, error) {
 		ids = slices.Concat(ids[:i], ids[i+1:], strings.Split((&plan{rows: realRows()}).ids(), ", "))
 		ids = slices.Compact(slices.Sorted(slices.Values(ids)))
 	}
-	part := &plan{}
+	subset := &plan{}
 	for _, r := range p.rows {
 		if slices.Contains(ids, r.id) {
-			part.rows = append(part.rows, r)
+			subset.rows = append(subset.rows, r)
 		}
 	}
 	for _, o := range p.pictures {
 		if slices.Contains(ids, o.id) {
-			part.pictures = append(part.pictures, o)
+			subset.pictures = append(subset.pictures, o)
 		}
 	}
-	if len(part.rows)+len(part.pictures) < len(ids) {
+	if len(subset.rows)+len(subset.pictures) < len(ids) {
 		return nil, fmt.Errorf("--only %s: there are only %s", strings.Join(ids, ","), p.ids())
 	}
-	return part, nil
+	return subset, nil
 }
 
 // ids returns the names for --only.
@@ -266,7 +266,7 @@ func (p *plan) loads(size size) (all []timedLoad) {
 		if p.headline {
 			d = forHeadline
 		}
-		for _, l := range p.lines {
+		for _, l := range p.curves {
 			for _, at := range l.points {
 				add(at.load, d)
 			}
@@ -275,8 +275,8 @@ func (p *plan) loads(size size) (all []timedLoad) {
 	return all
 }
 
-func series(name string, system int, at func(int) *load.Load, xs ...int) line {
-	l := line{name: name, system: system}
+func series(name string, system int, at func(int) *load.Load, xs ...int) curve {
+	l := curve{name: name, system: system}
 	for _, x := range xs {
 		l.points = append(l.points, point{x, at(x)})
 	}
@@ -329,7 +329,7 @@ func usherLeases(name string, attempts int, args ...string) *load.Load {
 }
 
 func usherAPI(way, name string) *load.Load {
-	return load.UsherBench{Args: []string{"api", "--over", way}, Timed: true, Part: strings.ReplaceAll(way, "-", "_"), Rate: "claims_per_second"}.Load(name)
+	return load.UsherBench{Args: []string{"api", "--over", way}, Timed: true, Section: strings.ReplaceAll(way, "-", "_"), Rate: "claims_per_second"}.Load(name)
 }
 
 // redisCallers has callers who share connections, each of which pipelines up to 128 requests.

@@ -19,7 +19,7 @@ type way struct {
 
 // overSocket has a shop with 4,000 claims in flight, about as many as Redis gets, or 64 buyers over http.
 func overSocket(over string) load.UsherBench {
-	return load.UsherBench{Args: []string{"api", "--real", "--nodes", "3", "--over", over, "--senders", "4"}, Timed: true, Part: over, Rate: "claims_per_second"}
+	return load.UsherBench{Args: []string{"api", "--real", "--nodes", "3", "--over", over, "--senders", "4"}, Timed: true, Section: over, Rate: "claims_per_second"}
 }
 
 func asLibrary(args ...string) load.UsherBench {
@@ -81,23 +81,23 @@ func (w way) row(id string, best bool, goal float64) row {
 
 // realTable returns the table of the README, or "" if the plan has none of its rows.
 func (r *results) realTable(p *plan) string {
-	var lines [][]string
+	var rows [][]string
 	for _, real := range realRows() {
 		if !slices.ContainsFunc(p.rows, func(o row) bool { return o.id == real.id }) {
 			continue
 		}
-		line := []string{real.work}
+		cells := []string{real.work}
 		for _, l := range []*load.Load{real.usher, real.rivals[0].load, real.rivals[1].load} {
 			cell := "not measured"
 			if rate := r.spread(l, perSecond).Median; rate > 0 {
 				cell = report.Number(rate) + " /s"
 			}
-			line = append(line, cell)
+			cells = append(cells, cell)
 		}
-		lines = append(lines, line)
+		rows = append(rows, cells)
 	}
-	if lines == nil {
+	if rows == nil {
 		return ""
 	}
-	return report.Table([]string{"Successful real claims", "Usher, three replicas", "Redis, no replicas", "PostgreSQL, no replicas"}, lines) + "\n"
+	return report.Table([]string{"Successful real claims", "Usher, three replicas", "Redis, no replicas", "PostgreSQL, no replicas"}, rows) + "\n"
 }

@@ -38,7 +38,7 @@ func cost(name string) func(load.Figures) float64 {
 
 func benchmarks(size size) []benchmark {
 	api := func(over, nodes string) load.UsherBench {
-		return load.UsherBench{Args: []string{"api", "--real", "--over", over, "--nodes", nodes}, Timed: true, Part: over, Rate: "claims_per_second"}
+		return load.UsherBench{Args: []string{"api", "--real", "--over", over, "--nodes", nodes}, Timed: true, Section: over, Rate: "claims_per_second"}
 	}
 	return append([]benchmark{
 		crowdBenchmark("crowd", size, false),

@@ -111,8 +111,8 @@ func (r *results) systems() string {
 	return strings.Join(names, ", ")
 }
 
-// compared returns a line for each rival of each row. Rows that were not measured are left out.
-func (r *results) compared(p *plan) (lines [][]string) {
+// compared returns a table with the figures of each rival of each row. Rows that were not measured are left out.
+func (r *results) compared(p *plan) (table [][]string) {
 	for _, row := range p.rows {
 		ours := r.spread(row.usher, row.value.of)
 		if ours.Median == 0 {
@@ -128,13 +128,13 @@ func (r *results) compared(p *plan) (lines [][]string) {
 			if theirs.Median == 0 {
 				continue
 			}
-			lines = append(lines, []string{work, figure, o.name + ": " + theirs.Text(row.value.unit()) + r.memoryText(row, o.load), ratios.Text(" ×"), o.verdict(row, ratios.Median)})
+			table = append(table, []string{work, figure, o.name + ": " + theirs.Text(row.value.unit()) + r.memoryText(row, o.load), ratios.Text(" ×"), o.verdict(row, ratios.Median)})
 			// Only the first rival's row names the work and the metric.
 			work = ""
 			figure = ""
 		}
 	}
-	return lines
+	return table
 }
 
 // against returns the rival's results, and the ratio of Usher's number to them in each round.
@@ -173,18 +173,18 @@ func (r *results) pictures(p *plan) map[string]report.Picture {
 	all := map[string]report.Picture{}
 	for _, from := range p.pictures {
 		to := report.Picture{Title: from.title, Work: from.work, X: from.x}
-		for _, l := range from.lines {
-			line := report.Line{Name: l.name, System: l.system}
+		for _, l := range from.curves {
+			drawn := report.Curve{Name: l.name, System: l.system}
 			for _, at := range l.points {
 				if s := r.spread(at.load, perSecond); s.Median > 0 {
-					line.Points = append(line.Points, report.Point{X: float64(at.x), Rate: s, P50: r.spread(at.load, p50), P99: r.spread(at.load, p99)})
+					drawn.Points = append(drawn.Points, report.Point{X: float64(at.x), Rate: s, P50: r.spread(at.load, p50), P99: r.spread(at.load, p99)})
 				}
 			}
-			if len(line.Points) > 0 {
-				to.Lines = append(to.Lines, line)
+			if len(drawn.Points) > 0 {
+				to.Curves = append(to.Curves, drawn)
 			}
 		}
-		if len(to.Lines) > 0 {
+		if len(to.Curves) > 0 {
 			all[from.id] = to
 		}
 	}

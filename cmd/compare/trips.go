@@ -54,13 +54,13 @@ func tripRows() []row {
 
 // latencyPicture raises the offered load until both systems fall behind.
 func latencyPicture() picture {
-	offers := func(name string, system int, at func(rate int) *load.Load) line {
+	offers := func(name string, system int, at func(rate int) *load.Load) curve {
 		return series(name, system, func(thousands int) *load.Load { return at(1000 * thousands) }, 1, 2, 4, 8, 16, 32)
 	}
 	return picture{
 		id: "latency", title: "Real claims that arrive at random, timed from when each was due", work: "claims", x: "thousands of claims offered a second",
 		headline: true,
-		lines:    []line{offers("Usher, 3 nodes", ofUsher, usherOffered), offers(replicatedValkey, ofRedis, valkeyOffered)},
+		curves:   []curve{offers("Usher, 3 nodes", ofUsher, usherOffered), offers(replicatedValkey, ofRedis, valkeyOffered)},
 	}
 }
 

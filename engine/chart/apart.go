@@ -28,7 +28,7 @@ func (x *Index) Apart() []bool {
 	for _, r := range x.rows {
 		seats := x.chart.Sections[r.section].Rows[r.row].Seats
 		usual := min(median(append(sorted[:0], gaps[r.from+1:r.to]...)), maxUsualGap)
-		mayHaveStrips := len(seats) > 2 && len(seats) <= longestRow && h.locate(seats) && !straight(h.at) // the seats may sit in several lines
+		mayHaveStrips := len(seats) > 2 && len(seats) <= longestRow && h.locate(seats) && !straight(h.at) // the seats may sit in several strips
 		if mayHaveStrips {
 			h.findPairs()
 		}

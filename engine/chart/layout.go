@@ -23,7 +23,8 @@ const (
 //     seats already had coordinates, the middle of everything.
 //   - Drawings stay where they are. A drawing of a section, table or area gets the floor of what it refers to.
 //
-// Seats are SeatPitch apart and rows RowPitch. Sections of a floor never overlap, and no two seats that Layout places there share a position.
+// Seats are SeatPitch apart and rows RowPitch. Sections of a floor never overlap, and no two seats that Layout arranges there share
+// a position.
 // All new coordinates have two decimals.
 func (c *Chart) Layout() {
 	var unplaced []*Section

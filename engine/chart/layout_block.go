@@ -139,9 +139,9 @@ func gcd(a, b int) int {
 	return a
 }
 
-// align puts the rows of neighbouring sections on common lines by their numbers: row 6 of a corner section continues row 6 of the section beside it,
-// and the space of rows 1 to 5 stays empty. It does so only if all sections have row numbers and at least half of them begin with the same, lowest
-// number. Otherwise each section has its own numbering, and all stay as they are.
+// align puts the rows of neighbouring sections on common strips by their numbers: row 6 of a corner section continues row 6
+// of the section beside it, and the space of rows 1 to 5 stays empty. It does so only if all sections have row numbers and at least
+// half of them begin with the same, lowest number. Otherwise each section has its own numbering, and all stay as they are.
 func align(blocks []*block) {
 	lowest := 0
 	same := 0

@@ -33,7 +33,7 @@ func drawHall(sections []*Section) *plan {
 	return p
 }
 
-// arrangeSeats places a section's seats, with its left end at x, its front at y, and each row in the middle.
+// arrangeSeats arranges a section's seats, with its left end at x, its front at y, and each row in the middle.
 func (b *block) arrangeSeats(p *plan, x, y float64) {
 	middle := x + SeatPitch*float64(b.width)/2
 	for _, l := range b.strips {

@@ -40,7 +40,7 @@ func bad(problems []Problem) error {
 	return &BadChart{Problems: problems}
 }
 
-// Kind is the kind of part that a Place points at. It determines which of the indexes I, J and K are used.
+// Kind is the kind of element that a Place points at. It determines which of the indexes I, J and K are used.
 type Kind uint8
 
 const (
@@ -54,8 +54,8 @@ const (
 	ADrawing                // I
 )
 
-// Place points at a part of a chart by its indexes I, J and K, counted from 0. Field is the name of a field in Usher's
-// JSON format, or empty for the whole part.
+// Place points at an element of a chart by its indexes I, J and K, counted from 0. Field is the name of a field in Usher's
+// JSON format, or empty for the whole element.
 type Place struct {
 	Kind    Kind
 	I, J, K int
@@ -97,7 +97,7 @@ func (p Place) elementPath() string {
 	return ""
 }
 
-// of returns the place of one field of the same part.
+// of returns the place of one field of the same element.
 func (p Place) of(field string) Place {
 	p.Field = field
 	return p

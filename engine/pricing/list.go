@@ -91,10 +91,10 @@ type Line struct {
 	fee   int // index in List.fees; -1: the line is a ticket
 }
 
-// IsFee reports whether the line is a fee.
+// IsFee reports whether the charge is a fee.
 func (l Line) IsFee() bool { return l.fee >= 0 }
 
-// TicketLines appends the lines of a ticket with a discounted price: the ticket, and then its fees.
+// TicketLines appends the charges of a ticket with a discounted price: the ticket, and then its fees.
 func (s *List) TicketLines(charges []Line, price int64, ticketType string) []Line {
 	taxes := s.taxes
 	if len(s.typeTaxes) > 0 {
@@ -123,7 +123,7 @@ func (s *List) feeCharges(charges []Line, price int64, perBooking bool) []Line {
 	return charges
 }
 
-// Total returns what some lines cost, with their taxes.
+// Total returns what some charges cost, with their taxes.
 func (s *List) Total(charges ...Line) (total tax.Breakdown) {
 	for _, charge := range charges {
 		total.Charge(charge.price, charge.taxes, s.step)
@@ -131,7 +131,7 @@ func (s *List) Total(charges ...Line) (total tax.Breakdown) {
 	return total
 }
 
-// Gross returns Total(lines...).Gross without allocating.
+// Gross returns Total(charges...).Gross without allocating.
 func (s *List) Gross(charges ...Line) (gross int64) {
 	for _, charge := range charges {
 		gross += charge.taxes.Gross(charge.price, s.step)

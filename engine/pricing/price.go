@@ -110,7 +110,7 @@ func (s *List) PriceWith(places []Place, v CodedVoucher) *Bill {
 	return b
 }
 
-// charge adds the lines of a place, or of the booking, to a bill. It returns what they cost with their taxes.
+// charge adds the charges of a place, or of the booking, to a bill. It returns what they cost with their taxes.
 func (s *List) charge(b *Bill, place *PlacePrice, charges []Line) (total int64) {
 	for _, charge := range charges {
 		gross := charge.price

@@ -2,7 +2,7 @@
 // is the same for everybody, so any cache can serve it, and the nodes' work does not grow with the number of people who wait.
 //
 // Get a [Document] from Engine.Progress, or decode the response of GET /v1/events/{event_id}/room/progress into one. Get the
-// [Ticket] from the holder's place, and after a draw complete it with [DrawnPlace].
+// [Ticket] from the holder's position, and after a draw complete it with [DrawnPlace].
 // docs/reference/waiting-room.md says when to read which.
 package progress
 
@@ -14,10 +14,10 @@ import (
 // Document is the state of a waiting room at one moment, without anything that belongs to one holder. Its methods are safe
 // for concurrent use. Do not copy it, change it or decode into it after calling one of them.
 type Document struct {
-	Epoch      string    `json:"epoch"`             // changes only after a restore from a backup; places must then be read again
+	Epoch      string    `json:"epoch"`             // changes only after a restore from a backup; positions must then be read again
 	Version    uint64    `json:"version"`           // of the waiting room; grows within an epoch
 	ServerTime time.Time `json:"server_time"`       // when the document was made
-	LineID     string    `json:"line_id,omitempty"` // as in the places of its line; empty: the general line
+	LineID     string    `json:"line_id,omitempty"` // as in the positions of its line; empty: the general line
 
 	Phase         string     `json:"phase"` // before, drawing, line
 	OpensAt       *time.Time `json:"opens_at,omitempty"`
@@ -34,7 +34,7 @@ type Document struct {
 
 	FirstUseSeconds int `json:"first_use_seconds"` // how long an admission waits for its holder
 	PollSeconds     int `json:"poll_seconds"`      // the longest safe interval between two reads of the document
-	SpreadSeconds   int `json:"spread_seconds"`    // holders read their drawn places at random within this time from OpensAt
+	SpreadSeconds   int `json:"spread_seconds"`    // holders read their drawn positions at random within this time from OpensAt
 	Near            int `json:"near"`              // positions, see IsNear
 
 	Pace   Pace    `json:"pace"`
@@ -66,19 +66,19 @@ type Lane struct {
 	Base   int64  `json:"base,omitempty"`
 	Served int64  `json:"served,omitempty"`
 
-	Waiting int `json:"waiting"` // including those whose place is being drawn
-	// Runs has pairs of numbers: the length of a stretch of places, and how many of them still wait. The stretches follow each
-	// other from place 1.
+	Waiting int `json:"waiting"` // including those whose position is being drawn
+	// Runs has pairs of numbers: the length of a stretch of positions, and how many of them still wait. The stretches follow each
+	// other from position 1.
 	Runs []int `json:"runs"`
-	// Fronts has, for each of the document's nights, the first place that waits for it, or else the first one not given yet.
+	// Fronts has, for each of the document's nights, the first position that waits for it, or else the first one not given yet.
 	Fronts []int `json:"fronts"`
-	// CheckUpTo is the last place with an unused admission that Fronts do not show, because its night is not published.
+	// CheckUpTo is the last position with an unused admission that Fronts do not show, because its night is not published.
 	CheckUpTo int `json:"check_up_to,omitempty"`
 }
 
-// Ticket is what a holder must know of their own place to use a Document.
+// Ticket is what a holder must know of their own position to use a Document.
 type Ticket struct {
 	Tier   string   // empty: the general lane
-	Drawn  int      // the place in the lane, from 1; 0: in the lobby
+	Drawn  int      // the position in the lane, from 1; 0: in the lobby
 	Events []string // the wanted events in order of preference; at least one
 }

@@ -9,7 +9,7 @@ import (
 )
 
 // ChunkTickets is how many queue tickets a chunk of the draw covers. The draw's result is published in such chunks. Each has the
-// drawn places in the order of the tickets' numbers, as big-endian uint32s.
+// drawn positions in the order of the tickets' numbers, as big-endian uint32s.
 const ChunkTickets = 1024
 
 // TicketNumber returns the number in the id of a queue ticket, from 1. It does not verify the id.
@@ -21,7 +21,7 @@ func TicketNumber(ticket string) (n uint32, ok bool) {
 // ChunkOf returns the chunk that covers ticket n, from 0.
 func ChunkOf(n uint32) int { return int((n - 1) / ChunkTickets) }
 
-// ChunkPath returns the URL path of the chunk that covers ticket n, or "" if no draw is published. Use it only for a place in the
+// ChunkPath returns the URL path of the chunk that covers ticket n, or "" if no draw is published. Use it only for a position in the
 // lobby that has the document's Epoch: after a restore, the number may be somebody else's.
 func (d *Document) ChunkPath(n uint32) string {
 	if d.DrawID == "" || len(d.Nights) == 0 {

@@ -12,7 +12,7 @@ func (d *Document) Position(t Ticket) int {
 	return d.position(lane, t.Drawn)
 }
 
-// laneOf returns false for a ticket without a place in any lane.
+// laneOf returns false for a ticket without a position in any lane.
 func (d *Document) laneOf(t Ticket) (int, bool) {
 	for i := range d.Lanes {
 		if d.Lanes[i].Tier == t.Tier {
@@ -22,10 +22,10 @@ func (d *Document) laneOf(t Ticket) (int, bool) {
 	return 0, false
 }
 
-// position adds to a place's rank all tickets of other lanes that are due before it. Package waitroom defines that order.
+// position adds to a ticket's rank all tickets of other lanes that are due before it. Package waitroom defines that order.
 func (d *Document) position(lane, drawn int) int {
 	rank := d.rank(lane, drawn)
-	due := d.Clock + rank // due is the value of Clock at which the place is admitted
+	due := d.Clock + rank // due is the value of Clock at which the position is admitted
 	n := rank
 	if l := &d.Lanes[lane]; lane > 0 { // a tier's line; lane 0 is the general one
 		due = l.Base + ((l.Served+rank)*l.Every+l.Share-1)/max(l.Share, 1)
@@ -47,17 +47,17 @@ func (l *Lane) dueBy(at int64) int64 {
 	return min(max((at-l.Base)*l.Share/max(l.Every, 1)-l.Served, 0), int64(l.Waiting))
 }
 
-// mark counts the places of a lane up to some point, and the waiting ones among them.
+// mark counts the positions of a lane up to some point, and the waiting ones among them.
 type mark struct{ tickets, waiting int64 }
 
-// rank returns the rank of a place among those that wait in its lane, from 1.
+// rank returns the rank of a drawn position among those that wait in its lane, from 1.
 func (d *Document) rank(lane, drawn int) int64 {
 	d.indexed.Do(d.index)
 	marks := d.marks[lane]
 	ahead := int64(max(drawn-1, 0))
 	i := sort.Search(len(marks)-1, func(i int) bool { return marks[i+1].tickets > ahead })
 	from := marks[i]
-	if i == len(marks)-1 { // the place is newer than the document
+	if i == len(marks)-1 { // the position is newer than the document
 		return from.waiting + ahead - from.tickets + 1
 	}
 	to := marks[i+1]

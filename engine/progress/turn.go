@@ -20,7 +20,7 @@ func (d *Document) Night(t Ticket) (n Night, ok bool) {
 	return n, ok
 }
 
-// Passed reports whether the front of the line has moved past a ticket, whose holder must then fetch their place at once. It is
+// Passed reports whether the front of the line has moved past a ticket, whose holder must then fetch their position at once. It is
 // true for every unused admission. It is false for a ticket that still waits, even one that was skipped, except within
 // Lane.CheckUpTo.
 func (d *Document) Passed(t Ticket) bool {
@@ -37,7 +37,7 @@ func (d *Document) IsNear(t Ticket) bool {
 	})
 }
 
-// anyFront reports whether matches is true for one of the ticket's events. front is the first place that waits for that event.
+// anyFront reports whether matches is true for one of the ticket's events. front is the first position that waits for that event.
 func (d *Document) anyFront(lane int, t Ticket, matches func(n Night, front int) bool) bool {
 	for i, front := range d.Lanes[lane].Fronts {
 		if i < len(d.Nights) && slices.Contains(t.Events, d.Nights[i].EventID) && matches(d.Nights[i], front) {

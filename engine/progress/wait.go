@@ -61,7 +61,7 @@ func (p Pace) Wait(position int, opensIn time.Duration) *Span {
 	return &Span{Low: seconds(math.Floor(base + low)), High: seconds(math.Ceil(base + high))}
 }
 
-// LobbyWait is Wait for a lobby of this many people. It covers all places that the draw may give.
+// LobbyWait is Wait for a lobby of this many people. It covers all positions that the draw may give.
 func (p Pace) LobbyWait(people int, opensIn time.Duration) *Span {
 	p.Share = 1
 	p.GiveUp = 0

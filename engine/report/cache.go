@@ -24,7 +24,7 @@ type cache struct {
 	layouts map[[32]byte]*layout
 }
 
-// entry is an event's place in the cache.
+// entry is an event's slot in the cache.
 type entry struct {
 	turn  chan struct{} // a lock: full while the tally is recomputed, so that concurrent callers share the work
 	tally *tally        // guarded by turn

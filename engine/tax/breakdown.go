@@ -13,7 +13,7 @@ type Breakdown struct {
 	Net     int64  `json:"net"`
 	Amount  int64  `json:"amount"` // the sum of the taxes in Rates
 	Gross   int64  `json:"gross"`
-	Untaxed int64  `json:"untaxed,omitempty"` // the part of Net that no tax applies to
+	Untaxed int64  `json:"untaxed,omitempty"` // the share of Net that no tax applies to
 	Rates   []Item `json:"rates,omitempty"`   // by name, then by rate
 }
 
@@ -105,8 +105,8 @@ func (b *Breakdown) Add(other *Breakdown, sign int64) {
 	}
 }
 
-// Sum returns the breakdown of gross, given those of some of its parts, which may be nil. The rest is untaxed. The result is nil
-// if all parts are.
+// Sum returns the breakdown of gross, given those of some of its shares, which may be nil. The rest is untaxed. The result is nil
+// if all shares are.
 func Sum(gross int64, shares ...*Breakdown) (sum *Breakdown) {
 	for _, share := range shares {
 		if share == nil {

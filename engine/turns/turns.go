@@ -194,7 +194,7 @@ func (t *Turns) dispatch() {
 			delay, exhausted := t.dispatchFirst(t.queues[p], now)
 			wait = min(wait, delay)
 			if wait == 0 || exhausted {
-				break // otherwise only some kinds are at their limit, and a call of another line may still go
+				break // otherwise only some kinds are at their limit, and a call of another queue may still go
 			}
 		}
 		if wait == noCallWaits {
@@ -221,7 +221,7 @@ func (t *Turns) dispatch() {
 // noCallWaits is the wait that dispatchFirst returns if no call waits.
 const noCallWaits = time.Duration(1<<63 - 1)
 
-// dispatchFirst lets the first call of a line go whose kinds of requests are below their limits. If there is none, dispatchFirst
+// dispatchFirst lets the first call of a queue go whose kinds of requests are below their limits. If there is none, dispatchFirst
 // returns how long it takes until a call can go. exhausted means that a limit for all kinds together is reached.
 // Then calls behind this one must not use up what becomes free.
 func (t *Turns) dispatchFirst(l queue, now time.Time) (wait time.Duration, exhausted bool) {

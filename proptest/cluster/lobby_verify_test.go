@@ -43,7 +43,7 @@ func (l *lobby) verify() {
 		l.T.Errorf("%d of %d people joined the draw, which has %d entrants; the test needs some in it and some after it", lobbied, lobbyPeople, len(drawn))
 	}
 	for i, n := range l.Nodes {
-		l.verifyPlaces(n)
+		l.verifyPositions(n)
 		for k := i; k < lobbyPeople; k += 97 {
 			l.joinsAgain(k)
 		}
@@ -106,9 +106,9 @@ func (l *lobby) redraw(n *process.Node) map[string]int {
 	return places
 }
 
-// verifyPlaces checks that everybody has the acknowledged place, and that the admitted people were
+// verifyPositions checks that everybody has the acknowledged position, and that the admitted people were
 // the first of their lanes.
-func (l *lobby) verifyPlaces(n *process.Node) {
+func (l *lobby) verifyPositions(n *process.Node) {
 	l.T.Helper()
 	last := map[string]int{}
 	first := map[string]int{}

@@ -33,7 +33,7 @@ type visitor struct {
 	address string // for X-Forwarded-For, so that each visitor has a network of their own
 	ticket  string // set when the gate sends the visitor to the queue page
 	event   string // likewise
-	token   string // a guest's, with which the page reads the place
+	token   string // a guest's, with which the page reads the position
 }
 
 func newCrowd(gate string) *crowd {
@@ -121,7 +121,7 @@ func (c *crowd) visit(ctx context.Context, v *visitor) {
 	}
 }
 
-// followLine stands in for the queue page. To save CPU time, only the visitors near the front poll their places.
+// followLine stands in for the queue page. To save CPU time, only the visitors near the front poll their positions.
 func (c *crowd) followLine(ctx context.Context) {
 	polling := make(chan struct{}, 100)
 	for v := range c.line {

@@ -8,7 +8,7 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// A bundle is a reservation over several events. Its home group decides its state and tells the other groups, the guests, which
+// A bundle is a reservation over several events. Its home group decides its state and tells the other groups, the participants, which
 // each keep a record of their own holds. This file checks that these records agree.
 
 // checkBundles checks that the groups of a node agree on their bundles. It checks only clusters

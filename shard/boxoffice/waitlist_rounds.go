@@ -11,7 +11,7 @@ import (
 )
 
 // Whenever seats come back, a round offers the free seats to the parties that they suit, in the order in which the parties
-// joined. Parties with equal criteria form a "line". Nearly every round ends in the command that began it. One that uses up the
+// joined. Parties with equal criteria form a queue. Nearly every round ends in the command that began it. One that uses up the
 // work budget of its log entry is continued by Step, and until it ends nobody else gets seats of the event.
 
 // ErrOffering means that seats of the event are still being offered to its waiting list. Nothing has changed, and the command
@@ -26,16 +26,16 @@ const (
 	seatsInWork    = 2048   // seats searched per unit
 	piecesInSearch = 4      // pieces of a split party that cost as much as one search
 	talliedInWork  = 256    // free seats or areas counted per unit
-	queuesInWork   = 8      // lines scanned per unit
+	queuesInWork   = 8      // queues scanned per unit
 	usesInWork     = 32     // records with a party's voucher that count as one unit
-	queuesToTally  = 16     // up to this many lines, searches cost no more than a tally of the free seats
+	queuesToTally  = 16     // up to this many queues, searches cost no more than a tally of the free seats
 )
 
 // round says how far the last round has come. The zero value means that it has ended.
 type round struct {
 	State roundState
 	Next  uint32 // the first party that has not had its turn
-	// Passed has the lines in which a party was passed over because of its holder. In any other line with a party before Next,
+	// Passed has the queues in which a party was passed over because of its holder. In any other queue with a party before Next,
 	// the search has failed.
 	Passed []Wish
 }
@@ -156,7 +156,7 @@ func (o *Office) continueRounds(now int64) {
 }
 
 // serve continues a round for so much work, but for at least one turn, and returns its new state. A search that fails for one
-// party fails for all with the same criteria, so the number of failed searches depends on the number of lines, and not on
+// party fails for all with the same criteria, so the number of failed searches depends on the number of queues, and not on
 // their lengths.
 func (o *Office) serve(now int64, f *file, r round, work int) round {
 	w := &f.waitlist
@@ -182,7 +182,7 @@ func (o *Office) serve(now int64, f *file, r round, work int) round {
 		}
 		o.worked++
 		switch err {
-		case nil: // the party has left its line
+		case nil: // the party has left its queue
 		case inventory.ErrLimitExceeded: // the holder may have no more seats
 			if !passed[wish] {
 				passed[wish] = true
@@ -202,7 +202,7 @@ func (o *Office) serve(now int64, f *file, r round, work int) round {
 	return round{}
 }
 
-// firstInQueues returns, for each line that the free seats may suit, its first party with a number of at least from.
+// firstInQueues returns, for each queue that the free seats may suit, its first party with a number of at least from.
 func (o *Office) firstInQueues(f *file, from uint32, passed map[Wish]bool) (next turns) {
 	e := o.seats.Event(f.event)
 	w := &f.waitlist

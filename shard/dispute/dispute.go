@@ -76,7 +76,7 @@ func (r *Report) Valid() bool {
 type Record struct {
 	Report
 	OpenedAt, ClosedAt int64 // log time, unix ms; ClosedAt is 0 while it is open
-	// Covered is the part of Amount that has replaced refunds. It is 0 unless the dispute is lost.
+	// Covered is the share of Amount that has replaced refunds. It is 0 unless the dispute is lost.
 	Covered int64
 }
 

@@ -34,7 +34,7 @@ const (
 // Seats are named by their numbers. Only the methods that are marked read-only may run concurrently, with each other.
 type Finder struct {
 	plan *Plan
-	free SeatSet // by place: a seat's index in the chart, see Numbers
+	free SeatSet // by position: a seat's index in the chart, see Numbers
 
 	// Changes are passed on to the rankings a word at a time. These are the ones that have not been passed on yet.
 	changedWord int

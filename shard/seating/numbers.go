@@ -8,9 +8,9 @@ import (
 
 // Numbers are the numbers that seats have in an event whose chart has changed. There a seat keeps its number forever:
 // new seats get numbers after the old ones, and the numbers of removed seats stay unused. So a seat's number may differ from its
-// "place", which is its index in the order of the chart.
+// "position", which is its index in the order of the chart.
 //
-// This file converts between the two. Searches work on places.
+// This file converts between the two. Searches work on positions.
 type Numbers struct {
 	Count uint32 // how many numbers there are, with unused ones
 	Runs  []Run  // together as many as the plan has seats, in their order
@@ -43,11 +43,11 @@ func (n *Numbers) Seats() (seats []uint32) {
 	return seats
 }
 
-// numbering converts between numbers and places.
+// numbering converts between numbers and positions.
 type numbering struct {
 	*Numbers
 	byNumber   []placedRun // sorted by First
-	byPosition []placedRun // sorted by place
+	byPosition []placedRun // sorted by position
 	used       SeatSet     // the numbers that have a seat
 }
 
@@ -88,7 +88,7 @@ func (m *numbering) seats() (n uint64) {
 	return n
 }
 
-// positionOf returns the place of a seat; false: the number is unused.
+// positionOf returns the position of a seat; false: the number is unused.
 func (m *numbering) positionOf(number uint32) (uint32, bool) {
 	i := sort.Search(len(m.byNumber), func(i int) bool { return m.byNumber[i].First > number }) - 1
 	if i < 0 || number >= m.byNumber[i].First+m.byNumber[i].Seats {
@@ -97,7 +97,7 @@ func (m *numbering) positionOf(number uint32) (uint32, bool) {
 	return m.byNumber[i].position + number - m.byNumber[i].First, true
 }
 
-// positions returns the places of seats, ascending; false: one of the numbers is unused.
+// positions returns the positions of seats, ascending; false: one of the numbers is unused.
 func (m *numbering) positions(numbers []uint32) ([]uint32, bool) {
 	positions := make([]uint32, len(numbers))
 	for i, n := range numbers {
@@ -111,13 +111,13 @@ func (m *numbering) positions(numbers []uint32) ([]uint32, bool) {
 	return positions, true
 }
 
-// numberOf returns the number of the seat at a place.
+// numberOf returns the number of the seat at a position.
 func (m *numbering) numberOf(position uint32) uint32 {
 	r := m.byPosition[sort.Search(len(m.byPosition), func(i int) bool { return m.byPosition[i].position > position })-1]
 	return r.First + position - r.position
 }
 
-// toNumbers replaces places by their numbers, and sorts these.
+// toNumbers replaces positions by their numbers, and sorts these.
 func (m *numbering) toNumbers(positions []uint32) {
 	for i, position := range positions {
 		positions[i] = m.numberOf(position)
@@ -125,7 +125,7 @@ func (m *numbering) toNumbers(positions []uint32) {
 	slices.Sort(positions)
 }
 
-// positionSet converts a set of numbers to one of places.
+// positionSet converts a set of numbers to one of positions.
 func (m *numbering) positionSet(numbers SeatSet, seats uint32) SeatSet {
 	set := NewSeatSet(seats)
 	position := uint32(0)
@@ -152,7 +152,7 @@ func (m SeatSet) copyBits(to uint32, other SeatSet, from, n uint32) {
 }
 
 // Numbers returns the numbers of the plan's seats in an event whose chart has changed; nil: the seats are numbered by
-// their places. Callers must not change it.
+// their positions. Callers must not change it.
 func (p *Plan) Numbers() *Numbers {
 	if p.numbers == nil {
 		return nil
@@ -177,7 +177,7 @@ func (p *Plan) Has(number uint32) bool {
 	return number < p.numbers.Count && p.numbers.used.Has(number)
 }
 
-// positionOf returns the place of a seat; false: the number is unused.
+// positionOf returns the position of a seat; false: the number is unused.
 func (p *Plan) positionOf(number uint32) (uint32, bool) {
 	if p.numbers == nil {
 		return number, true
@@ -185,7 +185,7 @@ func (p *Plan) positionOf(number uint32) (uint32, bool) {
 	return p.numbers.positionOf(number)
 }
 
-// positionSet converts a set of numbers to one of places. The result may be the same memory.
+// positionSet converts a set of numbers to one of positions. The result may be the same memory.
 func (p *Plan) positionSet(numbers SeatSet) SeatSet {
 	if p.numbers == nil {
 		return numbers
@@ -193,14 +193,14 @@ func (p *Plan) positionSet(numbers SeatSet) SeatSet {
 	return p.numbers.positionSet(numbers, p.Seats())
 }
 
-// toNumbers replaces ascending places by their numbers, ascending.
+// toNumbers replaces ascending positions by their numbers, ascending.
 func (p *Plan) toNumbers(positions []uint32) {
 	if p.numbers != nil {
 		p.numbers.toNumbers(positions)
 	}
 }
 
-// placed returns the request with the place of its NearSeat.
+// placed returns the request with the position of its NearSeat.
 func (p *Plan) placed(q *Best) Best {
 	placed := *q
 	if q.NearSeat > 0 {
@@ -213,7 +213,7 @@ func (p *Plan) placed(q *Best) Best {
 	return placed
 }
 
-// findBestByPosition is FindBest for a set of free places.
+// findBestByPosition is FindBest for a set of free positions.
 func (p *Plan) findBestByPosition(q *Best, free SeatSet, o Orphans, s *Buffers) ([]uint32, bool) {
 	placed := p.placed(q)
 	seats, ok := p.findBest(&placed, free, o, s)
@@ -221,7 +221,7 @@ func (p *Plan) findBestByPosition(q *Best, free SeatSet, o Orphans, s *Buffers) 
 	return seats, ok
 }
 
-// substituteByPosition is Substitute for a set of free places.
+// substituteByPosition is Substitute for a set of free positions.
 func (p *Plan) substituteByPosition(wanted []uint32, free SeatSet, o Orphans, s *Buffers) (seats []uint32, ok bool) {
 	if p.numbers != nil {
 		wanted, ok = p.numbers.positions(wanted)

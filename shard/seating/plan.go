@@ -39,7 +39,7 @@ type PlanSpec struct {
 	FocalX, FocalY       int32 // the best seats are near this point, unless a request names another
 	// Numbers are those of the Seats in an event whose chart has changed. Its Areas, Categories and Sections are in the
 	// order of their numbers, with those that were taken out.
-	Numbers *Numbers // nil: the seats are numbered by their places
+	Numbers *Numbers // nil: the seats are numbered by their positions
 }
 
 // Plan is the geometry of a chart, as far as the state machine needs it. It never changes, so all events of
@@ -48,8 +48,8 @@ type Plan struct {
 	categories, sections uint16
 	focal                point
 	areas                []PlanArea
-	numbers              *numbering // nil: a seat's number is its place, which is its index in the chart
-	whole                []Run      // rows that are sold whole, by the places of their seats, ascending
+	numbers              *numbering // nil: a seat's number is its position, which is its index in the chart
+	whole                []Run      // rows that are sold whole, by the positions of their seats, ascending
 	inWhole              SeatSet    // their seats; nil: there are none
 
 	positions []point

@@ -5,7 +5,7 @@ import (
 	"sort"
 )
 
-// A claim must have all or none of the seats of a row that is sold whole, such as a table or a box. A "place" here is a seat's
+// A claim must have all or none of the seats of a row that is sold whole, such as a table or a box. A "position" here is a seat's
 // index in the chart, which differs from its number once the chart has changed: see Numbers.
 
 // HasWhole reports whether a row of the plan is sold whole.

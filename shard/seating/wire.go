@@ -23,7 +23,7 @@ import (
 //
 //   - how many numbers there are; 0: the seats are numbered in the chart's order, and the next line is left out
 //   - the number of runs, for each run its first number and how many seats it has; the length of the memo, and the memo
-//   - the number of rows that are sold whole, and for each the place of its first seat
+//   - the number of rows that are sold whole, and for each the position of its first seat
 const (
 	planVersion     = 1
 	extendedVersion = 2
@@ -81,7 +81,7 @@ func (s *PlanSpec) Encode() []byte {
 	return b
 }
 
-// whole returns the places of the first seats of rows that are sold whole.
+// whole returns the positions of the first seats of rows that are sold whole.
 func (s *PlanSpec) whole() (first []uint32) {
 	for i := range s.Seats {
 		if s.Seats[i].Whole && (s.Seats[i].Row || i == 0) {
@@ -211,7 +211,7 @@ func (r *planReader) whole() (rows []Run) {
 	return rows
 }
 
-// numbers reads the numbers of the seats; nil: they are numbered by their places.
+// numbers reads the numbers of the seats; nil: they are numbered by their positions.
 func (r *planReader) numbers() *numbering {
 	n := &Numbers{Count: uint32(r.number("numbers", MaxSeats))}
 	if n.Count == 0 {

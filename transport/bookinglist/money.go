@@ -108,7 +108,7 @@ func (r *reader) checkPaid() {
 		spreadsheet.Quote(header), spreadsheet.Choice("status"), spreadsheet.Choice("total"))
 }
 
-// evidence records whether a column's amounts seem to be per part or for the whole. For a price, that is per ticket or for the line.
+// evidence records whether a column's amounts seem to be per item or for the whole. For a price, that is per ticket or for the line.
 // For a total, it is per line or for the order.
 type evidence struct {
 	perItem, forWhole bool // some lines support this reading
@@ -117,7 +117,7 @@ type evidence struct {
 
 func (e evidence) isClear() bool { return e.perItem != e.forWhole && !e.neither }
 
-// decide reports whether a column's amounts are per part. Without evidence of that, a column with Usher's own header is read as for
+// decide reports whether a column's amounts are per item. Without evidence of that, a column with Usher's own header is read as for
 // the whole, with a warning that quotes rule. ok is false if the user must be asked.
 func (r *reader) decide(field int, e evidence, row int, rule string) (perItem, ok bool) {
 	if e.isClear() {

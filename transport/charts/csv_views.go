@@ -60,7 +60,7 @@ func shareViews(c *chart.Chart) {
 	}
 }
 
-// takeShared returns the view that all parts have, and clears it on them. It returns 0 if they differ.
+// takeShared returns the view that all elements have, and clears it on them. It returns 0 if they differ.
 func takeShared[T any](elements []T, viewField func(*T) *chart.View) (shared chart.View) {
 	for i := range elements {
 		view := *viewField(&elements[i])

@@ -7,7 +7,7 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// An origin remembers where in a third-party document the parts of a chart came from, as paths in that document.
+// An origin remembers where in a third-party document the elements of a chart came from, as paths in that document.
 type origin struct {
 	categories string // the path of their list
 	sections   []originSection

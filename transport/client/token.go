@@ -46,11 +46,11 @@ func BuyerToken(keyID, signingKey string, buyer Buyer) (string, error) {
 		Buyer
 		End int64 `json:"exp"`
 	}{buyer, time.Now().Add(buyer.For).Unix()}
-	signed := tokenPart(map[string]string{"alg": "HS256", "typ": "JWT", "kid": keyID}) + "." + tokenPart(claims)
+	signed := tokenSegment(map[string]string{"alg": "HS256", "typ": "JWT", "kid": keyID}) + "." + tokenSegment(claims)
 	return signed + "." + base64.RawURLEncoding.EncodeToString(sign([]byte(signingKey), signed)), nil
 }
 
-func tokenPart(v any) string {
+func tokenSegment(v any) string {
 	text, _ := json.Marshal(v) // cannot fail: there are only strings and a number
 	return base64.RawURLEncoding.EncodeToString(text)
 }

@@ -27,7 +27,7 @@ func (x *sale) play(steps int) bool {
 		case n < 19:
 			x.leave()
 		case x.clock != nil:
-			x.passTime()
+			x.advanceTime()
 		}
 		if !x.claimSome(claims, func() {}) {
 			return false
@@ -251,7 +251,7 @@ func (x *sale) tick() {
 	x.advance(50 * time.Millisecond)
 }
 
-func (x *sale) passTime() {
+func (x *sale) advanceTime() {
 	d := property.Pick(x.dice, 1, 2, 6) * int(time.Minute)
 	x.note("%v pass", time.Duration(d))
 	x.advance(time.Duration(d))

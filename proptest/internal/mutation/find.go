@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// location is a place in the source that matches a mutant's code.
+// location is a stretch of the source that matches a mutant's code.
 type location struct {
 	file  *file
 	in    decl
@@ -17,7 +17,7 @@ type location struct {
 	err   error // set if the new code does not fit here
 }
 
-// find returns the one place that matches the mutant's code. A match must have the same form, and at least
+// find returns the one location that matches the mutant's code. A match must have the same form, and at least
 // half of its names must be equal; the function's name counts as one. If there are several matches:
 // - Matches in the function that the mutant names come first.
 // - If that function exists without a match, a match elsewhere needs all names equal: the code was moved.

@@ -64,7 +64,7 @@ type Model struct {
 	GaveUpNear         []int64 // times at which a holder near the front left
 }
 
-// Ticket is a place in a waiting room.
+// Ticket is a position in a waiting room.
 type Ticket struct {
 	No       uint32
 	ID       [16]byte
@@ -82,11 +82,11 @@ type Ticket struct {
 	SessionEnd int64  // once the session has begun: the latest that Deadline can become
 }
 
-// Lane has a lane's places and its share of the admissions.
+// Lane has a lane's positions and its share of the admissions.
 type Lane struct {
 	General, Lane      uint64   // the ratio: this lane gets Lane admissions for every General admissions of the general lane
 	Base, Served, Last uint64   // the Clock from which its share counts; its admissions since; when the last one was due
-	Line               []uint32 // tickets in the order of their places, including those that have left
+	Line               []uint32 // tickets in the order of their positions, including those that have left
 }
 
 func newModelRoom(g *group, c *waitroom.OpenRoom) *Model {

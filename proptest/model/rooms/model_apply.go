@@ -10,7 +10,7 @@ import (
 // admitOnTheWay is the most holders that a command other than Step admits as a side effect.
 const admitOnTheWay = 64
 
-// Join gives places in the queue.
+// Join gives positions in the queue.
 func (m *Model) Join(now int64, entrants []waitroom.Entrant) (list []waitroom.Joined, err error) {
 	if m.Cfg.Invited {
 		return nil, waitroom.ErrInvitationRequired
@@ -227,7 +227,7 @@ func (m *Model) validSet(c *waitroom.Set) bool {
 		(!has(waitroom.SetState) || c.State <= 3 && len(c.Reason) <= 200 && (!silent || c.Reason == ""))
 }
 
-// Step does what is due. drawn is how many places of the draw are known after it.
+// Step does what is due. drawn is how many positions of the draw are known after it.
 func (m *Model) Step(now int64, limit, drawn int) int {
 	m.openIfDue(now)
 	m.expire(now, limit)

@@ -10,7 +10,7 @@ import (
 )
 
 // openIfDue opens the waiting room when its time has come. The model makes the whole draw at once, and reveals
-// it place by place.
+// it position by position.
 func (m *Model) openIfDue(now int64) {
 	if m.Phase != waitroom.Before || now < m.Cfg.OpensAt {
 		return
@@ -74,7 +74,7 @@ func below(next func() uint64, n int) int {
 	}
 }
 
-// revealPositions reveals the places of the draw up to drawn.
+// revealPositions reveals the positions of the draw up to drawn.
 func (m *Model) revealPositions(drawn int) {
 	for ; m.Drawn < drawn; m.Drawn++ {
 		t := m.ticket(m.Order[m.Drawn])
@@ -88,10 +88,10 @@ func (m *Model) revealPositions(drawn int) {
 	}
 }
 
-// drawn reports whether the ticket's place in the draw is known.
+// drawn reports whether the ticket's position in the draw is known.
 func (m *Model) drawn(n uint32) bool { return slices.Contains(m.Order[:m.Drawn], n) }
 
-// isUndrawn reports whether some places of a lane are still unknown, including those of holders who have left.
+// isUndrawn reports whether some positions of a lane are still unknown, including those of holders who have left.
 func (m *Model) isUndrawn(lane int) bool {
 	return slices.ContainsFunc(m.Order[m.Drawn:], func(n uint32) bool { return int(m.ticket(n).Lane) == lane })
 }

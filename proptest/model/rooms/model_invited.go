@@ -66,7 +66,7 @@ func (m *Model) Withdraw(now int64, code string) error {
 	return nil
 }
 
-// JoinInvited gives places to guests with an invitation that is free or theirs.
+// JoinInvited gives places to invitees with an invitation that is free or theirs.
 func (m *Model) JoinInvited(now int64, invitees []waitroom.Invitee) ([]waitroom.Joined, error) {
 	if !m.Cfg.Invited {
 		return nil, waitroom.ErrBadRequest

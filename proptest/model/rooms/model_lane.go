@@ -13,7 +13,7 @@ func (m *Model) waitingIn(lane int) (list []*Ticket) {
 	return list
 }
 
-// enqueue gives a ticket the next place in its lane.
+// enqueue gives a ticket the next position in its lane.
 func (m *Model) enqueue(t *Ticket) {
 	m.beginWaiting(int(t.Lane))
 	l := m.Lanes[t.Lane]

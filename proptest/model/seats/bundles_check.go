@@ -9,7 +9,7 @@ import (
 )
 
 // allowedStates maps the state of a bundle (a multi-event hold) in its home group, which decides it, to the states that it may have
-// in the other groups, its guests. A guest may be behind, but never ahead.
+// in the other groups, its participants. A participant may be behind, but never ahead.
 var allowedStates = map[shard.BundleState][]shard.BundleState{
 	shard.BundleOpen:      {shard.BundleOpen},
 	shard.BundleHeld:      {shard.BundleOpen, shard.BundleHeld},

@@ -13,10 +13,10 @@ import (
 const (
 	replyOK    = 0
 	replyError = 1 // the body is an error, see Errors
-	replyChunk = 2 // a part of a reply that is longer than a frame; more follows
+	replyChunk = 2 // a chunk of a reply that is longer than a frame; more follows
 
 	chunkBytes = 512 << 10
-	// MaxReply bounds a reply in all its parts, in bytes.
+	// MaxReply bounds a reply in all its chunks, in bytes.
 	MaxReply = 64 << 20
 )
 

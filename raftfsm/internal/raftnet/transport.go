@@ -239,7 +239,7 @@ func (t *Transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress,
 	})
 }
 
-// filter passes on the RPCs that Raft may see, and refuses the others.
+// filter forwards on the RPCs that Raft may see, and refuses the others.
 func (t *Transport) filter() {
 	defer close(t.done)
 	for {

@@ -18,7 +18,7 @@ const (
 	nginxHeader    = "Usher-Request" // "$scheme $request"
 )
 
-// ForwardAuth returns a handler for a proxy that asks before each request whether to pass it on. The proxy must also route the paths
+// ForwardAuth returns a handler for a proxy that asks before each request whether to forward it on. The proxy must also route the paths
 // below [Prefix] to it. The handler does not see the site's responses, so it reports no health.
 func (g *Gate) ForwardAuth() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -88,7 +88,7 @@ func describedRequest(r *http.Request, method, target string) *http.Request {
 // authorize reports whether a request may reach the site. A path of Config.Done ends the turn at once.
 func (g *Gate) authorize(w http.ResponseWriter, r *http.Request) bool {
 	kind := g.paths.classify(r.URL)
-	p := g.passOf(r)
+	p := g.permitOf(r)
 	if kind.done && g.isJustDone(p) {
 		return true // nginx asks about the same request again after an internal redirect
 	}

@@ -13,7 +13,7 @@ import (
 
 const (
 	visitorCookie = "usher_visitor"
-	passCookie    = "usher_pass"
+	permitCookie  = "usher_pass"
 
 	// visitorLifetime covers a long wait in a lobby. Each entry renews it.
 	visitorLifetime = 7 * 24 * time.Hour
@@ -50,10 +50,10 @@ func (v visitor) set(w http.ResponseWriter, r *http.Request) {
 	setCookie(w, r, visitorCookie, string(v), "/", visitorLifetime)
 }
 
-// pass is the content of an admitted visitor's cookie: all that any gate needs to renew or end the session. It never changes, because
+// permit is the content of an admitted visitor's cookie: all that any gate needs to renew or end the session. It never changes, because
 // forward auth cannot set a cookie on a request that it allows.
-type pass struct {
-	Ticket  string    `json:"-"` // "" for a provisional pass, which is given while Usher is unavailable
+type permit struct {
+	Ticket  string    `json:"-"` // "" for a provisional permit, which is given while Usher is unavailable
 	Token   string    `json:"t"`
 	Session string    `json:"s"`
 	Lease   time.Time `json:"l"` // the end of the first lease
@@ -62,27 +62,27 @@ type pass struct {
 	cookie string // ticket.payload.mac
 }
 
-func (p *pass) isProvisional() bool { return p.Ticket == "" }
+func (p *permit) isProvisional() bool { return p.Ticket == "" }
 
-// issue signs a pass, and gives it to the request's visitor.
-func (g *Gate) issue(w http.ResponseWriter, r *http.Request, p *pass) {
+// issue signs a permit, and gives it to the request's visitor.
+func (g *Gate) issue(w http.ResponseWriter, r *http.Request, p *permit) {
 	payload, _ := json.Marshal(p) // it has only text and times of this century
 	p.cookie = g.withMAC(p.Ticket + "." + encoding.EncodeToString(payload))
-	setCookie(w, r, passCookie, p.cookie, "/", time.Until(p.Ends)+time.Second)
+	setCookie(w, r, permitCookie, p.cookie, "/", time.Until(p.Ends)+time.Second)
 }
 
 func (g *Gate) withMAC(text string) string {
-	return text + "." + encoding.EncodeToString(sign(g.passKey, text))
+	return text + "." + encoding.EncodeToString(sign(g.permitKey, text))
 }
 
-// passOf returns the request's pass if it is genuine, or else nil. The pass may have expired.
-func (g *Gate) passOf(r *http.Request) *pass {
-	cookie := cookieValue(r, passCookie)
+// permitOf returns the request's permit if it is genuine, or else nil. The permit may have expired.
+func (g *Gate) permitOf(r *http.Request) *permit {
+	cookie := cookieValue(r, permitCookie)
 	if cookie == "" {
 		return nil
 	}
 	ticket, rest, _ := strings.Cut(cookie, ".")
-	known := g.sessions.passOf(ticket)
+	known := g.sessions.permitOf(ticket)
 	if known != nil && hmac.Equal([]byte(known.cookie), []byte(cookie)) {
 		return known
 	}
@@ -92,8 +92,8 @@ func (g *Gate) passOf(r *http.Request) *pass {
 	if !hmac.Equal([]byte(genuine), []byte(cookie)) {
 		return nil
 	}
-	// The pass must not point into the request's header, which it would keep in memory.
-	p := &pass{Ticket: genuine[:len(ticket)], cookie: genuine}
+	// The permit must not point into the request's header, which it would keep in memory.
+	p := &permit{Ticket: genuine[:len(ticket)], cookie: genuine}
 	text, err := encoding.DecodeString(payload)
 	if err != nil || json.Unmarshal(text, p) != nil {
 		return nil
@@ -110,7 +110,7 @@ func cookieValue(r *http.Request, name string) string {
 }
 
 // setCookie sets a cookie for this host only. Over HTTPS, browsers also send it with the POST that comes back from a payment page. That
-// is safe, because a pass authorizes nothing at the site.
+// is safe, because a permit authorizes nothing at the site.
 func setCookie(w http.ResponseWriter, r *http.Request, name, value, path string, lifetime time.Duration) {
 	cookie := http.Cookie{Name: name, Value: value, Path: path, MaxAge: int(lifetime.Seconds()), HttpOnly: true, SameSite: http.SameSiteLaxMode}
 	if isHTTPS(r) {

@@ -161,11 +161,11 @@ func TestProvisionalPassEndsWithTheOutage(t *testing.T) {
 func TestForgedPasses(t *testing.T) {
 	inWorld(t, Config{}, func(w *world) {
 		ada := w.admitted()
-		genuine := cookieValue(ada.request("GET", "/"), passCookie)
+		genuine := cookieValue(ada.request("GET", "/"), permitCookie)
 		eve := w.browser()
 		for i := range genuine {
 			for _, forged := range []string{genuine[:i], genuine[:i] + "~" + genuine[i+1:]} {
-				w.equal(forged, eve.send(eve.request("POST", "/", "Cookie", passCookie+"="+forged)).Code, 401)
+				w.equal(forged, eve.send(eve.request("POST", "/", "Cookie", permitCookie+"="+forged)).Code, 401)
 			}
 		}
 		w.config.EventID = "other:2030-01-01"

@@ -92,9 +92,9 @@ func (m *room) serve(w http.ResponseWriter, r *http.Request) {
 	case r.Method == http.MethodDelete:
 		k.left = true
 	case name != "admissions" && k.admitted:
-		respond(w, place{Ticket: k.id, State: "admitted", Token: k.id})
+		respond(w, position{Ticket: k.id, State: "admitted", Token: k.id})
 	case name != "admissions":
-		respond(w, place{Ticket: k.id, State: "waiting", Phase: "line", Position: 1})
+		respond(w, position{Ticket: k.id, State: "waiting", Phase: "line", Position: 1})
 	case k == nil || !k.admitted || !k.isLive() || body.Holder != "" && body.Holder != k.holder:
 		refuse(403, "admission_invalid", "")(w, r)
 	case k.session != "" && k.session != body.Session:

@@ -1,13 +1,13 @@
 // Package gate puts Usher's waiting room in front of a website. It is the code of `usher protect`, as net/http middleware.
 //
-// A visitor without a pass is redirected to /.usher/enter, where the gate joins the queue for them. If the room has space, they return
-// at once. Otherwise they wait on Usher's queue page. An admitted visitor gets a pass: a signed cookie that the gate checks by itself.
+// A visitor without a permit is redirected to /.usher/enter, where the gate joins the queue for them. If the room has space, they return
+// at once. Otherwise they wait on Usher's queue page. An admitted visitor gets a permit: a signed cookie that the gate checks by itself.
 //
 //	gate      decides whether a request passes; start reading here
 //	paths     which paths are guarded
 //	enter     takes a visitor through the queue
 //	target    carries the visitor's URL on that way
-//	cookies   the visitor's id, and the pass
+//	cookies   the visitor's id, and the permit
 //	sessions  who is inside, and whose lease must be renewed
 //	health    measures the site for the room's pace
 //	auth      forward auth for nginx, Caddy and Traefik
@@ -29,13 +29,13 @@ const Prefix = "/.usher/"
 
 // Gate guards one site with one waiting room. It is safe for concurrent use.
 type Gate struct {
-	config   Config
-	paths    paths
-	usher    *usher
-	passKey  []byte
-	sessions *sessions
-	health   *health
-	polling  chan struct{} // has an element for each visitor in awaitTurn
+	config    Config
+	paths     paths
+	usher     *usher
+	permitKey []byte
+	sessions  *sessions
+	health    *health
+	polling   chan struct{} // has an element for each visitor in awaitTurn
 
 	proxyWarning sync.Once
 	stop         context.CancelFunc
@@ -51,14 +51,14 @@ func New(config Config) (*Gate, error) {
 	ctx, stop := context.WithCancel(context.Background())
 	usher := newUsher(config)
 	g := &Gate{
-		config:   config,
-		paths:    newPaths(config),
-		usher:    usher,
-		passKey:  sign([]byte(config.Secret), "usher gate pass 1 "+config.EventID),
-		sessions: newSessions(usher, config.Idle),
-		health:   &health{usher: usher, threshold: config.Slow, slow: map[string]int{}, waiting: map[*probe]struct{}{}},
-		polling:  make(chan struct{}, maxPolling),
-		stop:     stop,
+		config:    config,
+		paths:     newPaths(config),
+		usher:     usher,
+		permitKey: sign([]byte(config.Secret), "usher gate pass 1 "+config.EventID),
+		sessions:  newSessions(usher, config.Idle),
+		health:    &health{usher: usher, threshold: config.Slow, slow: map[string]int{}, waiting: map[*probe]struct{}{}},
+		polling:   make(chan struct{}, maxPolling),
+		stop:      stop,
 	}
 	g.every(ctx, flushInterval, g.sessions.flush)
 	g.every(ctx, time.Minute, func(context.Context) { g.sessions.prune() })
@@ -83,7 +83,7 @@ func (g *Gate) every(ctx context.Context, interval time.Duration, job func(conte
 	}()
 }
 
-// Close stops the background work, and sends the pending renewals and departures within Config.Timeout. Passes stay valid.
+// Close stops the background work, and sends the pending renewals and departures within Config.Timeout. Permits stay valid.
 func (g *Gate) Close() {
 	g.stop()
 	g.background.Wait()
@@ -102,7 +102,7 @@ func (g *Gate) Wrap(site http.Handler) http.Handler {
 			return
 		}
 		kind := g.paths.classify(r.URL)
-		p := g.passOf(r)
+		p := g.permitOf(r)
 		lastPage := kind.done && isRead(r) && g.isJustDone(p) // as after a redirect from /thanks to /thanks/
 		if kind.guarded && !lastPage && !g.admits(r, p) {
 			g.turnAway(w, r)
@@ -126,24 +126,24 @@ func (g *Gate) Wrap(site http.Handler) http.Handler {
 }
 
 // Done ends the turn of the request's visitor, and frees their place in the background. Call it before the response's header is
-// written. The page can still load its images and scripts for ten seconds. Done does nothing for a request without a pass.
+// written. The page can still load its images and scripts for ten seconds. Done does nothing for a request without a permit.
 func (g *Gate) Done(w http.ResponseWriter, r *http.Request) {
-	p := g.passOf(r)
+	p := g.permitOf(r)
 	if p == nil || p.isProvisional() {
 		return
 	}
 	g.sessions.finish(p)
-	setCookie(w, r, passCookie, p.cookie, "/", doneGrace)
+	setCookie(w, r, permitCookie, p.cookie, "/", doneGrace)
 	w.Header().Set("Cache-Control", "no-store")
 }
 
-// isJustDone reports whether the turn of a pass, which may be nil, has ended within doneGrace.
-func (g *Gate) isJustDone(p *pass) bool {
+// isJustDone reports whether the turn of a permit, which may be nil, has ended within doneGrace.
+func (g *Gate) isJustDone(p *permit) bool {
 	return p != nil && time.Since(g.sessions.doneAt(p.Ticket)) < doneGrace
 }
 
-// admits reports whether a request's pass, which may be nil, is valid, and notes that its visitor is active.
-func (g *Gate) admits(r *http.Request, p *pass) bool {
+// admits reports whether a request's permit, which may be nil, is valid, and notes that its visitor is active.
+func (g *Gate) admits(r *http.Request, p *permit) bool {
 	now := time.Now()
 	switch {
 	case p == nil || !now.Before(p.Ends):

@@ -85,7 +85,7 @@ func isNavigation(r *http.Request) bool {
 	}
 }
 
-// isStaticFile reports whether a browser loads a part of a page. A page can have a hundred such parts, whose fast responses would hide
+// isStaticFile reports whether a browser loads a page's resource. A page can have a hundred resources, whose fast responses would hide
 // that every page is slow.
 func isStaticFile(r *http.Request) bool {
 	switch r.Header.Get("Sec-Fetch-Dest") { // browsers send it only over HTTPS and to localhost

@@ -35,7 +35,7 @@ func TestActiveVisitorStaysUntilTheSessionEnds(t *testing.T) {
 		w.sleep(time.Minute)
 		w.equal("after an hour", ada.call(), 401)
 		w.sleep(time.Minute)
-		w.equal("forgotten", w.gate.sessions.passOf("tick_0") == nil, true)
+		w.equal("forgotten", w.gate.sessions.permitOf("tick_0") == nil, true)
 	})
 }
 
@@ -127,7 +127,7 @@ func TestDoneVisitorQueuesBehindOthers(t *testing.T) {
 func TestSessionsAreBounded(t *testing.T) {
 	all := newSessions(nil, time.Minute)
 	for i := range maxSessions + 10 {
-		all.finish(&pass{Ticket: fmt.Sprint(i)})
+		all.finish(&permit{Ticket: fmt.Sprint(i)})
 	}
 	if len(all.byTicket) != maxSessions || len(all.due) != maxSessions {
 		t.Errorf("%d sessions, %d due", len(all.byTicket), len(all.due))

@@ -86,7 +86,7 @@ func needsPage(err error) bool {
 	return code == "check_required" || code == "invitation_required" || code == "confirmation_required"
 }
 
-type place struct {
+type position struct {
 	Ticket   string `json:"ticket"`
 	State    string `json:"state"`
 	Phase    string `json:"phase"`
@@ -97,13 +97,13 @@ type place struct {
 
 // join sends the return URL although the gate does not need the redirect. So a wrong return_urls shows with the first visitor, and not
 // with the first rush.
-func (u *usher) join(ctx context.Context, holder string, from netip.Addr, returnURL string) (p place, err error) {
+func (u *usher) join(ctx context.Context, holder string, from netip.Addr, returnURL string) (p position, err error) {
 	body := map[string]any{"holder_id": holder, "visitor_address": from, "return_url": returnURL}
 	err = u.call(ctx, http.MethodPost, u.eventPath()+"/queue", body, &p)
 	return p, err
 }
 
-func (u *usher) place(ctx context.Context, ticket string) (p place, err error) {
+func (u *usher) position(ctx context.Context, ticket string) (p position, err error) {
 	err = u.call(ctx, http.MethodGet, "/v1/queue/"+url.PathEscape(ticket), nil, &p)
 	return p, err
 }
@@ -118,8 +118,8 @@ type admission struct {
 	Holder         string // "" accepts the token of any holder
 }
 
-// verify begins a session or renews its lease. The pass has times of this machine's clock, and is not signed yet.
-func (u *usher) verify(ctx context.Context, a admission, lease time.Duration) (*pass, error) {
+// verify begins a session or renews its lease. The permit has times of this machine's clock, and is not signed yet.
+func (u *usher) verify(ctx context.Context, a admission, lease time.Duration) (*permit, error) {
 	body := map[string]any{"event_id": u.config.EventID, "admission_token": a.Token, "session": a.Session, "idle_seconds": int(lease.Seconds())}
 	if a.Holder != "" {
 		body["holder_id"] = a.Holder
@@ -134,7 +134,7 @@ func (u *usher) verify(ctx context.Context, a admission, lease time.Duration) (*
 		return nil, err
 	}
 	skew := time.Since(verified.Now)
-	return &pass{Ticket: verified.Ticket, Token: a.Token, Session: a.Session, Lease: verified.Lease.Add(skew), Ends: verified.Ends.Add(skew)}, nil
+	return &permit{Ticket: verified.Ticket, Token: a.Token, Session: a.Session, Lease: verified.Lease.Add(skew), Ends: verified.Ends.Add(skew)}, nil
 }
 
 func (u *usher) report(ctx context.Context, c counts) error {

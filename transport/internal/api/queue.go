@@ -18,7 +18,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// The patterns at which holders join a queue, and read their place.
+// The patterns at which holders join a queue, and read their position.
 const (
 	JoinPath     = "/v1/events/{event_id}/queue"
 	PositionPath = "/v1/queue/{ticket}"
@@ -59,7 +59,7 @@ type joinRequest struct {
 }
 
 // readJoin reads a request to join the queue. It needs no idempotency key: a holder who joins again keeps the same
-// place.
+// position.
 func readJoin(c *Request) joinRequest {
 	body := c.Body()
 	r := joinRequest{JoinRequest: engine.JoinRequest{EventID: c.Path("event_id"), HolderID: c.Claimant()}}
@@ -139,7 +139,7 @@ func (a *API) checkJoiner(ctx context.Context, action botcheck.Action, holderID,
 	return a.Limiter.Join(engine.CallerFrom(ctx))
 }
 
-// joinReply responds 201 with a new place, or 200 with the place that the holder already has.
+// joinReply responds 201 with a new position, or 200 with the position that the holder already has.
 func joinReply(p placed) Response {
 	r := dispatch.Rendered(http.StatusCreated, "/v1/queue/"+p.Ticket, p.appendJSON)
 	if !p.New {
@@ -166,7 +166,7 @@ func (a *API) position(ctx context.Context, r ticketRequest) (placed, error) {
 	return placed{p, r.returnURL}, a.checkPosition(ctx, p.EventID, r.returnURL)
 }
 
-// checkPosition is scope.QueueTicket for a place that has been read already, and checks the return URL.
+// checkPosition is scope.QueueTicket for a position that has been read already, and checks the return URL.
 func (a *API) checkPosition(ctx context.Context, eventID, returnURL string) error {
 	if !scope.Of(ctx).Reaches(eventID) {
 		return engine.ErrUnknownTicket

@@ -11,7 +11,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// A gateway's link brings hundreds of joins and reads of places at once. JoinAll and ReadPositions take them through the same steps
+// A gateway's link brings hundreds of joins and reads of positions at once. JoinAll and ReadPositions take them through the same steps
 // as their routes, with one call of Usher's own engine. No buyer's own step may wait, or it would delay the others.
 
 // Respond gets the response to request i of a batch, or its error. That is [ErrNotAsync] if the request has had no effect, and must
@@ -107,7 +107,7 @@ func forReturnURL(c *Request, returnURL string) context.Context {
 	return engine.WithConsistency(c.Context(), engine.Local)
 }
 
-// ReadPositions is JoinAll for reads of places.
+// ReadPositions is JoinAll for reads of positions.
 func (a *API) ReadPositions(ctx context.Context, all []*Request, respond Respond) {
 	indexes := make([]int, 0, len(all))
 	tickets := make([]string, 0, len(all))

@@ -77,7 +77,7 @@ func inItems(h engine.Hold) []engine.HoldItem {
 	}}
 }
 
-// pricedHold is a hold with the parts of its amount.
+// pricedHold is a hold with the components of its amount.
 type pricedHold struct {
 	engine.Hold
 	Price *engine.Price `json:"price,omitempty"`

@@ -79,7 +79,7 @@ func signature(secret [32]byte, text []byte) []byte {
 	return h.Sum(nil)
 }
 
-// A pass exempts its holder from further challenges until it expires.
+// An exemption exempts its holder from further challenges until it expires.
 const exemptionPrefix = "pass."
 
 func isExemption(solution string) bool { return strings.HasPrefix(solution, exemptionPrefix) }

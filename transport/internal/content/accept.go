@@ -36,7 +36,7 @@ func AcceptedType(header []string, offers ...string) (string, bool) {
 	return best, best != ""
 }
 
-// rank is how well an offer fits. It is compared by q, then specific, then place.
+// rank is how well an offer fits. It is compared by q, then specific, then index.
 type rank struct {
 	q        float64
 	specific int // 3 type/subtype, 2 type/*, 1 */*

@@ -6,13 +6,13 @@ import (
 	"time"
 )
 
-// queue is a queue of requests that wait for room in a pool. Lines form the same tree as parties, and the members of each are
+// queue is a queue of requests that wait for room in a pool. Queues form the same tree as parties, and the members of each are
 // served in rotation. So a shop alternates with all of its buyers together, however many they are.
 type queue struct {
-	members list.List // of *waiter, or of the *line that are not empty
+	members list.List // of *waiter, or of the *queue that are not empty
 	account *account
 	parent  *queue        // nil for the root
-	element *list.Element // in parent, unless the line is empty
+	element *list.Element // in parent, unless the queue is empty
 }
 
 type waiter struct {
@@ -105,7 +105,7 @@ func (p *Pool) wake() {
 	}
 }
 
-// next returns the waiter of a line who is to be served, and rotates the lines that lead to it. If there is none, full may be
+// next returns the waiter of a queue who is to be served, and rotates the queues that lead to it. If there is none, full may be
 // the account that has no room. A member is passed over only if its own share is used up, so a full group is not searched.
 func (p *Pool) next(l *queue) (w *waiter, full *account) {
 	for e := l.members.Front(); e != nil; e = e.Next() {

@@ -2,7 +2,7 @@ package limits
 
 import "slices"
 
-// Unread counts the parts of a response until the grant is released. A response cannot be rejected, because its call has
+// Unread counts the chunks of a response until the grant is released. A response cannot be rejected, because its call has
 // had its effect. Instead, earlier unread responses in a share that it exceeds are dropped, so clients that do not read
 // cannot keep out those that do.
 //
@@ -94,7 +94,7 @@ func (g *Grant) branch(owner *account) *account {
 	return a
 }
 
-// burden returns a grant's part of what an account holds, with each body divided among its readers. frees reports whether
+// burden returns a grant's share of what an account holds, with each body divided among its readers. frees reports whether
 // the account would hold less without the grant.
 func (g *Grant) burden(owner *account) (n int, frees bool) {
 	n = g.n

@@ -16,7 +16,7 @@
 //	budget         the pools of a server, and their metrics
 //	budget_party   whose share a caller uses
 //	budget_pool    decides what fits
-//	budget_line    decides who is next
+//	budget_queue   decides who is next
 //	budget_grant   what one request holds
 //	budget_unread  decides which unread response is dropped
 package limits

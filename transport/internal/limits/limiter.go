@@ -68,7 +68,7 @@ func (l *Limiter) Call(c engine.Caller) error {
 	return err
 }
 
-// Join counts a request for a place in a queue.
+// Join counts a request for a position in a queue.
 func (l *Limiter) Join(c engine.Caller) error {
 	if !l.Limits(c) || c.Identity.Role != access.Buyer {
 		return nil

@@ -99,7 +99,7 @@ func (f *Fields) Free() {
 	}
 }
 
-// keep returns a part of the text for the caller to keep.
+// keep returns a piece of the text for the caller to keep.
 func (f *Fields) keep(piece string) string {
 	if f.doc.shared {
 		return piece

@@ -70,7 +70,7 @@ func Room(room engine.Room) engine.Room {
 	return room
 }
 
-// Position returns a place in a queue as JSON shows it: times in UTC.
+// Position returns a position in a queue as JSON shows it: times in UTC.
 func Position(p engine.Place) engine.Place {
 	p.ServerTime = p.ServerTime.UTC()
 	p.OpensAt, p.ExpiresAt = UTC(p.OpensAt), UTC(p.ExpiresAt)

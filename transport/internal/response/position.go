@@ -7,7 +7,7 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// AppendPosition appends the JSON of a place. FuzzPlace compares it with encoding/json, and fails for a field that is forgotten here.
+// AppendPosition appends the JSON of a position. FuzzPosition compares it with encoding/json, and fails for a field that is forgotten here.
 func AppendPosition(to []byte, p *engine.Place) []byte {
 	to = AppendString(to, `{"ticket":`, p.Ticket)
 	to = AppendString(to, `,"event_id":`, p.EventID)

@@ -9,8 +9,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// FuzzPlace fills every field of a place at random, including fields that are added later.
-func FuzzPlace(f *testing.F) {
+// FuzzPosition fills every field of a position at random, including fields that are added later.
+func FuzzPosition(f *testing.F) {
 	for seed := range uint64(100) {
 		f.Add(seed, "Åsa \"<&>\\ \u2028\x7f\xff\n"[seed%18:])
 	}

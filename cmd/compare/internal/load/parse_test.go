@@ -17,7 +17,7 @@ func TestParse(t *testing.T) {
 	wrk := "  Thread Stats   Avg      Stdev     Max   +/- Stdev\n  Latency Distribution\n     50%  812.00us\n     75%    1.51ms\n     90%    2.05ms\n" +
 		"     99%    3.71ms\n  45812 requests in 1.00s, 0.98GB read\nRequests/sec:  45800.50\nTransfer/sec:      0.98GB\n"
 	usher := UsherBench{Rate: "attempts_per_second"}
-	api := UsherBench{Part: "http", Rate: "claims_per_second"}
+	api := UsherBench{Section: "http", Rate: "claims_per_second"}
 	for _, c := range []struct {
 		name  string
 		parse func([]byte) (Figures, error)

@@ -127,7 +127,7 @@ func (s Stays) stays(seed uint64) (stays []stay) {
 // audit checks the rooms that the clients were told, which may be those of only the first stays. No room may have two guests on
 // a night, no stay that still fits may have been refused, and the system must have stored exactly what it has granted.
 func (s Stays) audit(stays []stay, rooms []int, taken []roomNight) error {
-	guests := make(map[roomNight]string)
+	occupants := make(map[roomNight]string)
 	for i, room := range rooms {
 		wanted := stays[i]
 		if room == noRoom {
@@ -137,34 +137,34 @@ func (s Stays) audit(stays []stay, rooms []int, taken []roomNight) error {
 			return fmt.Errorf("%s got the wrong room: %d", wanted.holder, room)
 		}
 		for night := wanted.first; night <= wanted.last; night++ {
-			if other, booked := guests[roomNight{room, night}]; booked {
+			if other, booked := occupants[roomNight{room, night}]; booked {
 				return fmt.Errorf("room %d was booked twice on night %d: by %s and %s", room, night, other, wanted.holder)
 			}
-			guests[roomNight{room, night}] = wanted.holder
+			occupants[roomNight{room, night}] = wanted.holder
 		}
 	}
 
 	for i, room := range rooms {
-		if room == noRoom && s.fits(stays[i], guests) {
+		if room == noRoom && s.fits(stays[i], occupants) {
 			return fmt.Errorf("%s was refused, although a room is free", stays[i].holder)
 		}
 	}
 
-	if i := slices.IndexFunc(taken, func(at roomNight) bool { return guests[at] == "" }); i >= 0 {
+	if i := slices.IndexFunc(taken, func(at roomNight) bool { return occupants[at] == "" }); i >= 0 {
 		return fmt.Errorf("room %d is taken on night %d, but no guest has got it", taken[i].room, taken[i].night)
 	}
-	if len(taken) != len(guests) {
-		return fmt.Errorf("guests have got %d room nights, but %d are taken", len(guests), len(taken))
+	if len(taken) != len(occupants) {
+		return fmt.Errorf("guests have got %d room nights, but %d are taken", len(occupants), len(taken))
 	}
 	return nil
 }
 
 // fits reports whether a room that the stay accepts has no guest on its nights.
-func (s Stays) fits(wanted stay, guests map[roomNight]string) bool {
+func (s Stays) fits(wanted stay, occupants map[roomNight]string) bool {
 	for room := range s.Rooms {
 		free := wanted.room == noRoom || wanted.room == room
 		for night := wanted.first; free && night <= wanted.last; night++ {
-			free = guests[roomNight{room, night}] == ""
+			free = occupants[roomNight{room, night}] == ""
 		}
 		if free {
 			return true

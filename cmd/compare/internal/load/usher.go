@@ -23,7 +23,7 @@ type UsherBench struct {
 	// Timed benchmarks run for --duration. Others run for a number of attempts that Args has.
 	Timed bool
 	// Part names the part of the report that has the results. "": the whole report.
-	Part string
+	Section string
 	// Rate names the field with the rate, such as attempts_per_second.
 	Rate string
 	// Binary is another usher than the lab's, by its absolute path.
@@ -56,8 +56,8 @@ func (u UsherBench) parse(out []byte) (Figures, error) {
 	if err := json.Unmarshal(out, &report); err != nil {
 		return Figures{}, fmt.Errorf("usher bench: %w", err)
 	}
-	if u.Part != "" {
-		report, _ = report[u.Part].(map[string]any)
+	if u.Section != "" {
+		report, _ = report[u.Section].(map[string]any)
 	}
 	number := func(name string) float64 { n, _ := report[name].(float64); return n }
 	f := Figures{

@@ -19,14 +19,14 @@ import (
 
 // Picture shows how throughput and latency depend on x, in two panels side by side.
 type Picture struct {
-	Title string
-	Work  string // what is counted each second
-	X     string // what x is
-	Lines []Line
+	Title  string
+	Work   string // what is counted each second
+	X      string // what x is
+	Curves []Curve
 }
 
-// Line belongs to one system.
-type Line struct {
+// Curve belongs to one system.
+type Curve struct {
 	Name   string
 	System int // chooses the colour, so that a system has the same one in all pictures
 	Points []Point
@@ -70,7 +70,7 @@ func (p Picture) WriteSVG(path string) error {
 		{"milliseconds, 99th percentile", func(p Point) Spread { return p.P99 }},
 	} {
 		c := p.panel(of.title)
-		for _, l := range p.Lines {
+		for _, l := range p.Curves {
 			if err := l.add(c, of.value); err != nil {
 				return err
 			}
@@ -89,11 +89,11 @@ func (p Picture) WriteSVG(path string) error {
 	})
 }
 
-// legend writes the names of the lines beside each other, at the top of the canvas.
+// legend writes the names of the curves beside each other, at the top of the canvas.
 func (p Picture) legend(c draw.Canvas) {
 	style := style(labelSize, 0)
 	at := vg.Point{X: c.Min.X, Y: c.Max.Y - labelSize}
-	for _, l := range p.Lines {
+	for _, l := range p.Curves {
 		mark := vg.Point{X: at.X + gap, Y: at.Y + labelSize/3}
 		c.StrokeLine2(l.stroke(), at.X, mark.Y, at.X+2*gap, mark.Y)
 		c.DrawGlyph(l.glyph(), mark)
@@ -135,7 +135,7 @@ func style(size font.Length, x text.XAlignment) text.Style {
 }
 
 func (p Picture) xs() (xs []float64) {
-	for _, l := range p.Lines {
+	for _, l := range p.Curves {
 		for _, at := range l.Points {
 			xs = append(xs, at.X)
 		}
@@ -144,8 +144,8 @@ func (p Picture) xs() (xs []float64) {
 	return slices.Compact(xs)
 }
 
-// add draws a line through the medians, and bars from the lowest to the highest value.
-func (l Line) add(c *plot.Plot, value func(Point) Spread) error {
+// add draws a curve through the medians, and bars from the lowest to the highest value.
+func (l Curve) add(c *plot.Plot, value func(Point) Spread) error {
 	var points plotter.XYs
 	bars := &struct {
 		plotter.XYs
@@ -161,7 +161,7 @@ func (l Line) add(c *plot.Plot, value func(Point) Spread) error {
 		return nil
 	}
 	bars.XYs = points
-	line, marks, err := plotter.NewLinePoints(points)
+	stroke, marks, err := plotter.NewLinePoints(points)
 	if err != nil {
 		return err
 	}
@@ -169,20 +169,20 @@ func (l Line) add(c *plot.Plot, value func(Point) Spread) error {
 	if err != nil {
 		return err
 	}
-	line.LineStyle = l.stroke()
+	stroke.LineStyle = l.stroke()
 	marks.GlyphStyle = l.glyph()
 	whiskers.LineStyle = l.stroke()
 	whiskers.CapWidth = 5
 	whiskers.LineStyle.Width = 0.8
-	c.Add(line, whiskers, marks)
+	c.Add(stroke, whiskers, marks)
 	return nil
 }
 
-func (l Line) stroke() draw.LineStyle {
+func (l Curve) stroke() draw.LineStyle {
 	return draw.LineStyle{Color: colours[l.System%len(colours)], Width: 2}
 }
 
-func (l Line) glyph() draw.GlyphStyle {
+func (l Curve) glyph() draw.GlyphStyle {
 	return draw.GlyphStyle{Color: colours[l.System%len(colours)], Radius: 3.5, Shape: shapes[l.System%len(shapes)]}
 }
 

@@ -47,7 +47,7 @@ func TestTable(t *testing.T) {
 // TestPictures looks for what people read in a picture. How it looks is for people to judge.
 func TestPictures(t *testing.T) {
 	dir := t.TempDir()
-	p := Picture{Title: "Claims by callers", Work: "claims", X: "callers", Lines: []Line{
+	p := Picture{Title: "Claims by callers", Work: "claims", X: "callers", Curves: []Curve{
 		{Name: "Usher", Points: []Point{
 			{1, Spread{1000, 900, 1100}, Spread{1, 1, 1}, Spread{2, 2, 3}},
 			{4096, Spread{200_000, 150_000, 250_000}, Spread{20, 20, 20}, Spread{}},
@@ -55,7 +55,7 @@ func TestPictures(t *testing.T) {
 		{Name: "Redis", System: 2, Points: []Point{{1, Spread{500, 500, 500}, Spread{1, 1, 1}, Spread{2, 2, 2}}}},
 	}}
 	ratios := []Ratio{{"claims: Redis", Spread{2.5, 2, 3}, 2}, {"map: nginx", Spread{0.4, 0.4, 0.4}, 0}}
-	alone := Picture{Lines: []Line{{Name: "one point", Points: []Point{{X: 1, Rate: Spread{1, 1, 1}}}}}}
+	alone := Picture{Curves: []Curve{{Name: "one point", Points: []Point{{X: 1, Rate: Spread{1, 1, 1}}}}}}
 	if err := alone.WriteSVG(filepath.Join(dir, "alone.svg")); err != nil {
 		t.Error(err)
 	}

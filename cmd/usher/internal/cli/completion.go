@@ -10,7 +10,7 @@ import (
 	"github.com/alecthomas/kong"
 )
 
-// This file completes command lines in shells. A shell's [CompletionScript] only passes the words to usher __complete, which
+// This file completes command lines in shells. A shell's [CompletionScript] only forwards the words to usher __complete, which
 // calls [Complete]. So all shells behave alike, and a script that was saved once also fits later releases.
 //
 // The libraries for kong have no script for PowerShell.

@@ -18,9 +18,9 @@ import (
 )
 
 // DrawList is the published list of a draw. Its CSV has a line of column names, then a line for
-// each entrant with tier and place.
+// each entrant with tier and position.
 type DrawList struct {
-	Entrants  []waitroom.DrawEntry // their places as published; Verify replaces them by the drawn ones
+	Entrants  []waitroom.DrawEntry // their positions as published; Verify replaces them by the drawn ones
 	Tiers     []string             // by lane, in order of appearance
 	positions []uint32             // as published
 }

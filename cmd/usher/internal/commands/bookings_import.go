@@ -64,7 +64,7 @@ type importTicket struct {
 	Amount     *engine.Money `json:"amount,omitempty"`
 }
 
-// importedItem is an item of the response, with its place in the file.
+// importedItem is an item of the response, with its location in the file.
 type importedItem struct {
 	Where          string              `json:"where"`
 	OrderReference string              `json:"order_reference"`

@@ -106,7 +106,7 @@ func (c *holdsCreateCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Post(c.path("/reservations"), body), printPricedHold)
 }
 
-// pricedHold is a hold with the parts of its amount.
+// pricedHold is a hold with the components of its amount.
 type pricedHold struct {
 	engine.Hold
 	Breakdown engine.Price `json:"price"`
@@ -173,7 +173,7 @@ func printHold(t *cli.Term, h *engine.Hold) {
 	t.Warn(h.Warnings)
 }
 
-// printBill prints the parts of an amount, if there is one. The lines above the total add up to it.
+// printBill prints the components of an amount, if there is one. The lines above the total add up to it.
 func printBill(t *cli.Term, p *engine.Price, amount engine.Money) {
 	if amount.Currency == "" {
 		return

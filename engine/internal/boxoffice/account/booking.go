@@ -10,7 +10,7 @@
 //   - ticket_figures.go divides a night's money among its tickets, and receipt.go sums a ledger up for buyers and tills.
 //
 // Three lists are easily confused. The journal is what the state stores: a [Record] for each refund, transfer or tax note. The ledger
-// is what callers see, and is derived from the payments, the journal and the disputes. A line is a ledger entry while it is being built.
+// is what callers see, and is derived from the payments, the journal and the disputes. A row is a ledger entry while it is being built.
 //
 // All amounts are in minor units, and all times in unix ms.
 package account
@@ -45,9 +45,9 @@ type Night struct {
 	Event   uint32 // the event's number in its group
 	Record  uint32 // the number of the booking's record in that event
 
-	Sold  bool  // the night was part of the sale, and not added by an exchange
+	Sold  bool  // the night was share of the sale, and not added by an exchange
 	Share int64 // of the sale's payment
-	// PackageFees is the part of Share that is refunded only with the whole booking: the fees per booking of a package.
+	// PackageFees is the share of Share that is refunded only with the whole booking: the fees per booking of a package.
 	PackageFees int64
 	End         shard.NightEnd
 

@@ -99,10 +99,10 @@ func (t *Ticket) SetPrice(full, discount int64) {
 	t.Off = t.Charges.AmountOf(full, t.Type) - t.Amount
 }
 
-// items returns the line of the ticket itself, and then those of its fees.
+// items returns the item of the ticket itself, and then those of its fees.
 func (t *Ticket) items() []pricing.Line { return t.Charges.TicketLines(nil, t.Price(), t.Type) }
 
-// Fees returns the part of the ticket's amount that was paid as fees, with their taxes.
+// Fees returns the share of the ticket's amount that was paid as fees, with their taxes.
 func (t *Ticket) Fees() int64 {
 	if len(t.Charges.Fees) == 0 {
 		return 0

@@ -10,7 +10,7 @@ import (
 
 // This file lists chargebacks. A chargeback has already returned money to the buyer, so it replaces refunds that are still to be made.
 
-// addDisputes lists the chargebacks of a payment, and offsets them against its outstanding refunds. template is a line of the
+// addDisputes lists the chargebacks of a payment, and offsets them against its outstanding refunds. template is a row of the
 // payment. The result is what the bank has taken.
 func (k *books) addDisputes(template row, r *refunds) (chargedBack int64) {
 	p := template.payment
@@ -135,7 +135,7 @@ func fill(shares, limits []int64, amount int64) (rest int64) {
 	return amount
 }
 
-// reversedChargebacks is pairReversals for all lines.
+// reversedChargebacks is pairReversals for all rows.
 func (k *books) reversedChargebacks() map[int]int {
 	rows := make([]*row, len(k.rows))
 	for i := range k.rows {

@@ -12,13 +12,13 @@ func FiguresOf(l *ledger.Ledger) Figures {
 	return Figures{Paid: l.Paid, Refunded: l.Refunded, ChargedBack: l.ChargedBack, Owed: l.Owed, Kept: l.Kept, Transferred: l.Transferred}
 }
 
-// FiguresOfEntry returns what an entry's amount, or a part of it, adds to the totals of its ledger.
+// FiguresOfEntry returns what an entry's amount, or a share of it, adds to the totals of its ledger.
 func FiguresOfEntry(e *ledger.Entry, amount int64) (f Figures) {
 	if e.State == ledger.Cancelled {
 		return f
 	}
 	switch e.Type {
-	case ledger.Payment, ledger.TaxAdjustment: // the parts of an adjustment move a payment from one rate to another
+	case ledger.Payment, ledger.TaxAdjustment: // the pieces of an adjustment move a payment from one rate to another
 		f.Paid = amount
 	case ledger.Refund:
 		f.Refunded = amount

@@ -36,7 +36,7 @@ func (b *Booking) future() *future {
 	return f
 }
 
-// settle lets lost disputes replace the refunds that wait, as the checkout's driver will, and returns the lines of the ledger.
+// settle lets lost disputes replace the refunds that wait, as the checkout's driver will, and returns the rows of the ledger.
 func (f *future) settle() []row {
 	for p := range f.spentPayments() {
 		if slices.ContainsFunc(p.Disputes, func(d dispute.Record) bool { return d.Status == dispute.Open }) {

@@ -11,7 +11,7 @@ import (
 // This file divides a booking's money among its nights. Payments and nights are independent: a night has a balance, and any payment
 // of the booking can refund it.
 
-// addShares lists a payment, with one line for each night that it has paid for.
+// addShares lists a payment, with one row for each night that it has paid for.
 func (k *books) addShares(p *Payment) {
 	first := len(k.rows)
 	add := func(night int, amount int64) {
@@ -112,7 +112,7 @@ func (b *Booking) Discounts() (sum int64) {
 	return sum
 }
 
-// OwnFees returns the part of a night's refundable money that belongs to none of its tickets: the fees per booking that it was
+// OwnFees returns the share of a night's refundable money that belongs to none of its tickets: the fees per booking that it was
 // sold with, other than those of a package. The night must be loaded.
 func (b *Booking) OwnFees(night int) int64 {
 	n := &b.Nights[night]
@@ -125,7 +125,7 @@ func (b *Booking) OwnFees(night int) int64 {
 	return max(left, 0)
 }
 
-// dividePooled gives nights to the lines of a booking whose journal names none. Refunds, chargebacks and kept money use up the
+// dividePooled gives nights to the rows of a booking whose journal names none. Refunds, chargebacks and kept money use up the
 // nights' shares of the sale in order.
 func (k *books) dividePooled() {
 	if !k.Pooled {
@@ -136,7 +136,7 @@ func (k *books) dividePooled() {
 		shares[i] = k.Nights[i].Share
 	}
 
-	// A cancellation may have said which nights keep money. The other lines get what that leaves.
+	// A cancellation may have said which nights keep money. The other rows get what that leaves.
 	used := make([]int64, len(shares))
 	keptIsDivided := slices.ContainsFunc(k.rows, func(l row) bool { return l.Type == ledger.Kept && l.night > 0 })
 	for i := range k.rows {
@@ -154,7 +154,7 @@ func (k *books) dividePooled() {
 		}
 		taken := used
 		if _, isReversed := reversed[i]; isReversed || l.Type == ledger.ChargebackReversal || l.State == ledger.Cancelled {
-			taken = make([]int64, len(shares)) // the line leaves the totals as they are, so it uses nothing up
+			taken = make([]int64, len(shares)) // the row leaves the totals as they are, so it uses nothing up
 		}
 		for night, amount := range useUp(taken, shares, l.Amount) {
 			l.night = night

@@ -39,7 +39,7 @@ func (b *Booking) Preview(command any) ledger.Preview {
 	return p
 }
 
-// addedTax returns the tax in an amount that a change adds to the lines of one type; nil if the new lines have no tax.
+// addedTax returns the tax in an amount that a change adds to the rows of one type; nil if the new rows have no tax.
 func addedTax(before, after []row, kind ledger.Type, amount int64) *tax.Breakdown {
 	then := localtime.FromLog(later)
 	isNewAndTaxed := func(l row) bool { return l.Type == kind && l.Tax != nil && l.At.Equal(then) }

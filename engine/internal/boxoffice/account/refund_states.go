@@ -13,7 +13,7 @@ import (
 // This file lists the refunds of a payment, each with its state. The journal stores their amounts but not their states, so that it
 // cannot disagree with the checkout. A provider makes refunds in order, so the checkout's totals tell which are done.
 
-// refunds builds the lines for the refunds and the kept money of one payment.
+// refunds builds the rows for the refunds and the kept money of one payment.
 type refunds struct {
 	rows     []row
 	returned int64 // how much the checkout has refunded
@@ -26,7 +26,7 @@ type refunds struct {
 type covered struct{ from, amount int64 }
 
 // newRefunds starts the list with the refunds that early releases made without a journal record. earlier is the template for
-// their line.
+// their row.
 func (b *Booking) newRefunds(earlier row) refunds {
 	p := earlier.payment
 	r := refunds{returned: p.Refunded, done: p.Refunded, pending: p.Refunding, covered: b.coveredRefunds(p)}
@@ -59,7 +59,7 @@ func (b *Booking) coveredRefunds(p *Payment) (all []covered) {
 	return all
 }
 
-// add lists a refund, in several lines if its parts have different states. byHand means that no provider moves its money.
+// add lists a refund, in several rows if its pieces have different states. byHand means that no provider moves its money.
 func (r *refunds) add(refund row, byHand bool) {
 	rest := refund.Amount
 	refund.Type = ledger.Refund
@@ -79,7 +79,7 @@ func (r *refunds) add(refund row, byHand bool) {
 		made = ledger.Owed
 	}
 
-	// The parts that chargebacks have replaced lie between the parts that were made.
+	// The pieces that chargebacks have replaced lie between the pieces that were made.
 	for len(r.covered) > 0 && rest > 0 {
 		next := &r.covered[0]
 		listed := r.returned - r.done
@@ -116,7 +116,7 @@ func (r *refunds) each(yield func(from int64, l *row) bool) {
 	}
 }
 
-// split splits line i in two, the first of which has amount. It returns the index of the second, or i if amount is 0.
+// split splits row i in two, the first of which has amount. It returns the index of the second, or i if amount is 0.
 func (r *refunds) split(i int, amount int64) int {
 	if amount == 0 {
 		return i
@@ -128,7 +128,7 @@ func (r *refunds) split(i int, amount int64) int {
 	return i + 1
 }
 
-// limitKept cancels the lines of kept money that has since been refunded or charged back. kept is the journal's sum, and left is
+// limitKept cancels the rows of kept money that has since been refunded or charged back. kept is the journal's sum, and left is
 // what was paid less the chargebacks.
 func (r *refunds) limitKept(kept, left int64) {
 	for _, l := range r.each {
@@ -148,7 +148,7 @@ func (r *refunds) limitKept(kept, left int64) {
 	}
 }
 
-// cancelKept cancels the last lines of the money that was kept for one night, because an amount of it has been refunded.
+// cancelKept cancels the last rows of the money that was kept for one night, because an amount of it has been refunded.
 func (r *refunds) cancelKept(night int, amount int64) {
 	for i := len(r.rows) - 1; i >= 0 && amount > 0; i-- {
 		if !r.rows[i].counts(ledger.Kept) || r.rows[i].night != night {

@@ -23,7 +23,7 @@ type Statement struct {
 	Disputes []dispute.Record
 }
 
-// Debt is the part of one payment's refunds that the shop, or the system that a booking was imported from, has yet to pay out.
+// Debt is the share of one payment's refunds that the shop, or the system that a booking was imported from, has yet to pay out.
 type Debt struct {
 	Method string
 	Payout shard.JournalEntry // the entry that settles it
@@ -97,12 +97,12 @@ type row struct {
 	ledger.Entry
 	night   int
 	payment *Payment
-	// source is the money that the entry takes its tax from; nil if it has no tax. The parts of an entry that is split share one
+	// source is the money that the entry takes its tax from; nil if it has no tax. The pieces of an entry that is split share one
 	// source. If the source is empty, the entry takes a share of the tax that the night's other entries leave.
 	source *Pool
 }
 
-// counts reports whether the line has a type, and is part of the ledger's totals.
+// counts reports whether the row has a type, and is part of the ledger's totals.
 func (l *row) counts(kind ledger.Type) bool { return l.Type == kind && l.State != ledger.Cancelled }
 
 func ledgerOf(currency string, rows []row) *ledger.Ledger {
@@ -121,7 +121,7 @@ type books struct {
 	taxes taxes
 }
 
-// keepBooks lists the booking's money, with the night and the tax of each line.
+// keepBooks lists the booking's money, with the night and the tax of each row.
 func (b *Booking) keepBooks() books {
 	k := books{Booking: b, rows: make([]row, 0, len(b.Nights)+len(b.Journal)), taxes: b.followTax()}
 
@@ -175,7 +175,7 @@ func (k *books) forgetNights() {
 	k.taxes.forgetJournal()
 }
 
-// sortByTime puts the oldest line first. Within a millisecond, payments come first.
+// sortByTime puts the oldest row first. Within a millisecond, payments come first.
 func (k *books) sortByTime() {
 	soldAt := k.Sale().Entry.At
 	rank := func(l *row) int {

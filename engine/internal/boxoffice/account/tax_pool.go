@@ -23,7 +23,7 @@ func (b *bucket) isLike(other *bucket) bool {
 	return b.Fee == other.Fee && slices.EqualFunc(b.Rates, other.Rates, func(x, y tax.Item) bool { return x.Key == y.Key })
 }
 
-// addItems adds lines of a price list.
+// addItems adds items of a price list.
 func (p *Pool) addItems(c Charges, items []pricing.Line) {
 	for _, item := range items {
 		p.add(Pool{{item.IsFee(), c.Total(item)}}, 1)

@@ -4,8 +4,8 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 )
 
-// This file gives the lines of a ledger their tax. A line first gets a source, because it may yet be split by its states. Once all
-// lines are complete, each takes its amount from its source.
+// This file gives the rows of a ledger their tax. A row first gets a source, because it may yet be split by its states. Once all
+// rows are complete, each takes its amount from its source.
 
 // ofPayment returns the source for a night's share of a payment.
 func (x *taxes) ofPayment(night int, p *Payment) *Pool {
@@ -31,7 +31,7 @@ func (x *taxes) ofUnjournaled(p *Payment) *Pool {
 	return new(Pool)
 }
 
-// ofShare returns the source for a line that takes a share of whatever tax a night has.
+// ofShare returns the source for a row that takes a share of whatever tax a night has.
 func (x *taxes) ofShare(night int) *Pool {
 	if x.trails == nil || x.trailOf(night).payments == nil {
 		return nil
@@ -39,7 +39,7 @@ func (x *taxes) ofShare(night int) *Pool {
 	return new(Pool)
 }
 
-// forgetJournal leaves the lines that are yet to be listed without tax.
+// forgetJournal leaves the rows that are yet to be listed without tax.
 func (x *taxes) forgetJournal() {
 	x.byRecord = nil
 	for i := range x.trails {
@@ -47,7 +47,7 @@ func (x *taxes) forgetJournal() {
 	}
 }
 
-// addTax sets the Tax of all lines that have a source.
+// addTax sets the Tax of all rows that have a source.
 func (k *books) addTax() {
 	if k.taxes.trails == nil {
 		return
@@ -67,7 +67,7 @@ func (k *books) addTax() {
 			if l.source == nil || l.night != night && !k.taxes.oneTrail {
 				continue
 			}
-			// The ledger cancels the last lines of kept money, whichever money was refunded. So the others share what is left.
+			// The ledger cancels the last rows of kept money, whichever money was refunded. So the others share what is left.
 			if t.waived && l.counts(ledger.Kept) {
 				l.source = &t.kept
 			}
@@ -77,14 +77,14 @@ func (k *books) addTax() {
 	}
 }
 
-// followPooled gives sources to the lines of a pooled booking. Its journal names no nights, so each night's trail follows the lines.
+// followPooled gives sources to the rows of a pooled booking. Its journal names no nights, so each night's trail follows the rows.
 func (k *books) followPooled() {
 	for i := range k.rows {
 		l := &k.rows[i]
 		t := k.taxes.trailOf(l.night)
 		switch {
 		case l.Type == ledger.Payment:
-		case t.payments == nil, l.State == ledger.Cancelled: // the night of a cancelled line is arbitrary
+		case t.payments == nil, l.State == ledger.Cancelled: // the night of a cancelled row is arbitrary
 			l.source = nil
 		case l.Type == ledger.Kept:
 			l.source = new(t.keep(l.Amount))
@@ -96,13 +96,13 @@ func (k *books) followPooled() {
 	}
 }
 
-// takeTax sets the Tax of the lines of one trail, which are in the order of their times.
+// takeTax sets the Tax of the rows of one trail, which are in the order of their times.
 func takeTax(rows []*row) {
 	taken := make([]Pool, len(rows))
 	reversalOf := pairReversals(rows)
 
-	// Each line takes from its own source. A chargeback that was reversed has the tax of its reversal, so the two change nothing.
-	var left Pool     // the total of the lines so far
+	// Each row takes from its own source. A chargeback that was reversed has the tax of its reversal, so the two change nothing.
+	var left Pool     // the total of the rows so far
 	var replaced Pool // the refunds that chargebacks have replaced
 	for i, l := range rows {
 		if reversal, isReversed := reversalOf[i]; isReversed {

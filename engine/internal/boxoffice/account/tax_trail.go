@@ -24,8 +24,8 @@ type trail struct {
 	adjustments []adjustment
 
 	open        Pool // neither refunded nor kept
-	ending      Pool // the part of open that the current change refunds or keeps
-	packageFees Pool // the part of open that is refunded only with the whole booking
+	ending      Pool // the share of open that the current change refunds or keeps
+	packageFees Pool // the share of open that is refunded only with the whole booking
 	kept        Pool
 	waived      bool // some kept money has been refunded
 }
@@ -48,7 +48,7 @@ func (b *Booking) followTax() taxes {
 			x.trails[i].begin(b.Sale(), n)
 		}
 	}
-	if b.Pooled { // its lines get their tax once they have their nights: see followPooled
+	if b.Pooled { // its rows get their tax once they have their nights: see followPooled
 		return x
 	}
 

@@ -21,7 +21,7 @@ type TicketFigures struct {
 	Discount  int64 // how much more it would have cost without its voucher, if it is valid
 
 	ticket   *Ticket
-	forMoves int64 // the part of Refunded that is for moves to a cheaper seat
+	forMoves int64 // the share of Refunded that is for moves to a cheaper seat
 	weight   int64 // in the division that is in progress
 }
 

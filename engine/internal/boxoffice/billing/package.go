@@ -14,7 +14,7 @@ func (s Sale) packageFees() int64 {
 	return fees
 }
 
-// addNight adds the price of one night to that of a package, which has one line for each place, fee and voucher.
+// addNight adds the price of one night to that of a package, which has one item for each place, fee and voucher.
 func addNight(sum, night *pricing.Price) {
 	sum.Places = mergeItems(sum.Places, night.Places, func(to *pricing.PlacePrice, p pricing.PlacePrice) bool {
 		if to.SeatID != p.SeatID || to.AreaID != p.AreaID || to.TicketType != p.TicketType {
@@ -38,7 +38,7 @@ func addNight(sum, night *pricing.Price) {
 	})
 }
 
-// mergeItems adds each of some lines to a different one of sum, and appends those for which add finds none.
+// mergeItems adds each of some items to a different one of sum, and appends those for which add finds none.
 func mergeItems[T any](sum, items []T, add func(to *T, item T) bool) []T {
 	used := make([]bool, len(sum))
 next:

@@ -154,14 +154,14 @@ func (m *Manager) chartOf(ctx context.Context, set *settings.Settings) (catalog.
 	return empty.Sum, m.Replicas.AwaitWrites(ctx, 0)
 }
 
-// assignment commits a placement: the directory's record of a new event and its group. It is safe to retry: a second placement with the
+// assignGroup commits a placement: the directory's record of a new event and its group. It is safe to retry: a second placement with the
 // same epoch finds the first one's event.
-func (m *Manager) assignGroup(ctx context.Context, assignGroup *directory.PlaceEvent, key txn.Key) error {
-	id := assignGroup.Create.ID
+func (m *Manager) assignGroup(ctx context.Context, assignment *directory.PlaceEvent, key txn.Key) error {
+	id := assignment.Create.ID
 	if halted := m.Replicas.HaltedGroups(); halted != 0 && m.Replicas.Supports(raftfsm.Version16) {
-		assignGroup.Avoid = halted
+		assignment.Avoid = halted
 	}
-	commit := func() error { return catalog.ExplainQuota(m.Replicas.Commit(ctx, 0, assignGroup)) }
+	commit := func() error { return catalog.ExplainQuota(m.Replicas.Commit(ctx, 0, assignment)) }
 	err := commit()
 	if errors.Is(err, shard.ErrEventExists) {
 		if free, _ := m.finishDeletion(ctx, id); free { // after an error the id counts as taken
@@ -170,7 +170,7 @@ func (m *Manager) assignGroup(ctx context.Context, assignGroup *directory.PlaceE
 	}
 	if errors.Is(err, shard.ErrEventExists) && key.MayRetryAnonymous && key.Value != "" {
 		// The first attempt may have derived the epoch from the caller's name, which newPlacement left out this time.
-		assignGroup.Create.Epoch = keyEpoch(key.Caller, id, key.Value)
+		assignment.Create.Epoch = keyEpoch(key.Caller, id, key.Value)
 		err = commit()
 	}
 	if errors.Is(err, shard.ErrEventExists) {

@@ -22,7 +22,7 @@ import (
 func moveWarnings(ctx context.Context, ref *catalog.Event, move *chartMove, renamed map[string]string) ([]chart.Problem, error) {
 	var removed, priced []uint32
 	for position := range uint32(ref.Chart.Shown().Len()) {
-		// A seat keeps its number across charts. place is its position in the displayed chart.
+		// A seat keeps its number across charts. Its position is its index in the displayed chart.
 		if seat := ref.Chart.Number(position); move.index.Place(seat) == chart.NoSeat {
 			removed = append(removed, seat)
 			if _, has := ref.Settings.SeatPrices[ref.Chart.ID(seat)]; has {

@@ -86,7 +86,7 @@ func Resume(v txn.View, cursor string) (*Round, error) {
 	return p, nil
 }
 
-// lastChange returns the place in the feed of a booking's last change. The feed has the changes of a multi-event booking under
+// lastChange returns the position in the feed of a booking's last change. The feed has the changes of a multi-event booking under
 // its first event. If that is archived, and has no change after exactAfter, the result is an upper bound, so that the polls of
 // a season's doors do not read the archive.
 func lastChange(v txn.View, n uint32, exactAfter uint64) uint64 {

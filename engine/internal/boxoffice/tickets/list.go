@@ -23,7 +23,7 @@ type Listed struct {
 	boxoffice.Ticket
 }
 
-// position is a place in a door list.
+// position is a cursor in a door list.
 type position struct {
 	Booking uint32
 	// code is the seat's number. For the booking's nth ticket in an area, counting ended ones, it is inventory.AreaCode(area, n).
@@ -84,7 +84,7 @@ func (l *Lists) List(v txn.View, sections []string, cursor string, limit int) (p
 	return page[:limit], publicid.SealPosition(binary.BigEndian.AppendUint32(b, last.code), "guests", v.ID), nil
 }
 
-// after yields the valid tickets that follow a position, in the list's order; the zero position is before all. places and areas
+// after yields the valid tickets that follow a position, in the list's order; the zero position is before all. spans and areas
 // are ascending.
 func (l *lister) after(last position, spans []span, areas []uint32) iter.Seq[Listed] {
 	return func(yield func(Listed) bool) {
@@ -137,7 +137,7 @@ func (l *lister) inArea(area uint32, last position, yield func(Listed) bool) boo
 	return true
 }
 
-// chartIndexOf returns the place of a ticket's seat in the chart. Areas come behind all seats, and so does a seat that was removed.
+// chartIndexOf returns the index of a ticket's seat in the chart. Areas come behind all seats, and so does a seat that was removed.
 func chartIndexOf(c *chart.Index, t position) uint32 {
 	if t.Booking == 0 || int(t.code) >= c.Len() {
 		return t.code
@@ -145,7 +145,7 @@ func chartIndexOf(c *chart.Index, t position) uint32 {
 	return c.Place(t.code)
 }
 
-// span has the places of a chart with from ≤ place < to.
+// span has the indexes of a chart with from ≤ index < to.
 type span struct{ from, to uint32 }
 
 // inSections returns the seat ranges and areas with these names, both ascending. Without names it returns the whole chart.

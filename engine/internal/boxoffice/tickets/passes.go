@@ -86,7 +86,7 @@ func LongOver(v txn.View) bool {
 // Night has the tickets of a package's booking on one of its nights. It is valid as long as its view.
 type Night struct {
 	List    boxoffice.TicketList
-	Indexes []int // for each boxoffice.Pass.Place, the index in List; -1: the night has no ticket for that pass
+	Indexes []int // for each boxoffice.Pass.Position, the index in List; -1: the night has no ticket for that pass
 
 	v       txn.View
 	booking uint32
@@ -138,7 +138,7 @@ func NightOf(v txn.View, booking uint32) (Night, error) {
 	return n, nil
 }
 
-// Tickets yields each boxoffice.Pass.Place that has a ticket on the night, with that ticket.
+// Tickets yields each boxoffice.Pass.Position that has a ticket on the night, with that ticket.
 func (n *Night) Tickets(yield func(position int, t *boxoffice.Ticket) bool) {
 	for position, i := range n.Indexes {
 		if i >= 0 && !yield(position, &n.List[i]) {
@@ -147,7 +147,7 @@ func (n *Night) Tickets(yield func(position int, t *boxoffice.Ticket) bool) {
 	}
 }
 
-// PositionOf returns the boxoffice.Pass.Place of the ticket with an index; -1: it is on no pass.
+// PositionOf returns the boxoffice.Pass.Position of the ticket with an index; -1: it is on no pass.
 func (n *Night) PositionOf(index int) int { return slices.Index(n.Indexes, index) }
 
 // Issue returns the newest issue of the passes that the night's tickets know of.

@@ -142,7 +142,7 @@ func (p Permit) Down(wait time.Duration) (held, alert bool) {
 	return g.failed > 0, was < triesBeforeAlert && g.failed >= triesBeforeAlert
 }
 
-// Drop returns the pass because nothing was sent.
+// Drop returns the permit because nothing was sent.
 func (p Permit) Drop() {
 	p.gate.mu.Lock()
 	defer p.gate.mu.Unlock()

@@ -127,7 +127,7 @@ func responseText(res *http.Response) string {
 
 const (
 	hidden = "[hidden]"
-	// minToken is the length from which a part of a URL may be a secret, in bytes. To hide shorter ones could make the
+	// minToken is the length from which a segment of a URL may be a secret, in bytes. To hide shorter ones could make the
 	// text unreadable.
 	minToken = 12
 )

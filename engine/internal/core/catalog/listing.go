@@ -161,7 +161,7 @@ func summarize(l *Listing, meta []byte, chart [32]byte) *Summary {
 	}
 }
 
-// sharedSubstring returns part as a slice of whole if that contains it, so that it needs no memory of its own.
+// sharedSubstring returns piece as a slice of whole if that contains it, so that it needs no memory of its own.
 func sharedSubstring(whole, piece string) string {
 	if at := strings.Index(whole, piece); at >= 0 {
 		return whole[at : at+len(piece)]

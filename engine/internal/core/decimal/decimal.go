@@ -37,7 +37,7 @@ func Append(to []byte, n int, unit uint64) []byte {
 	return to
 }
 
-// Share returns (amount × part + half) / whole, without overflow. No operand is negative, and part is at most whole.
+// Share returns (amount × numerator + half) / whole, without overflow. No operand is negative, and numerator is at most whole.
 func Share(amount, numerator, whole, half int64) int64 {
 	hi, lo := bits.Mul64(uint64(amount), uint64(numerator))
 	lo, carry := bits.Add64(lo, uint64(half), 0)
@@ -45,7 +45,7 @@ func Share(amount, numerator, whole, half int64) int64 {
 	return int64(n)
 }
 
-// Round returns amount × part / whole, rounded half away from zero to a multiple of step. 0 ≤ part ≤ whole.
+// Round returns amount × numerator / whole, rounded half away from zero to a multiple of step. 0 ≤ numerator ≤ whole.
 func Round(amount, numerator, whole, step int64) int64 {
 	if amount < 0 {
 		return -Round(-amount, numerator, whole, step)

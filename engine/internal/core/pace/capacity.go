@@ -3,9 +3,9 @@ package pace
 const (
 	severeShare  = 0.15 // an overload is severe if a window has more than this share of slow responses
 	briefShare   = 0.4  // and brief if none has this share
-	severeMargin = 0.87 // the target after a severe overload, as a part of the load at which the shop became slow
+	severeMargin = 0.87 // the target after a severe overload, as a fraction of the load at which the shop became slow
 	mildMargin   = 1.05 // the same after a mild one, which may have been chance
-	retreat      = 0.95 // each further overload leaves at most this part of the target
+	retreat      = 0.95 // each further overload leaves at most this fraction of the target
 
 	// If the load before an overload was below steep times its first load, the average of that first window understates the capacity.
 	// The estimate is then at least peakFraction of the overload's highest load.
@@ -14,7 +14,7 @@ const (
 
 	// The target creeps up to find capacity that was added. That causes overloads, which must be rare.
 	restWindows = 12    // healthy windows after a severe overload in which the target stays
-	creep       = 0.001 // in the nth window after those, the target rises by n times this part
+	creep       = 0.001 // in the nth window after those, the target rises by n times this fraction
 	outgrown    = 1.25  // the estimate is dropped once the shop is healthy at this multiple of the load at which it was slow
 )
 

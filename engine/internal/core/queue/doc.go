@@ -2,7 +2,7 @@
 // (package waitroom). This package sends commands to the logs and reads the results:
 //
 //   - Queues finds rooms by event or queue ticket, and adjusts their pace.
-//   - Room.Join gives a buyer a place. Joins that arrive together share one command.
+//   - Room.Join gives a buyer a position. Joins that arrive together share one command.
 //   - Room.Token makes an admission token, and Room.Read verifies one.
 //   - Estimate tells how long a ticket will wait.
 //

@@ -24,7 +24,7 @@ type Span = progress.Span
 
 // estimateInput has what the estimate of a wait is computed from. The shop is the set of admitted buyers, at most MaxActive.
 type estimateInput struct {
-	Position int           // place in the line, from 1
+	Position int           // position in the line, from 1
 	Waiting  int           // tickets in the whole line
 	Possible int           // those of Waiting for whom something is left; the others are skipped
 	Base     time.Duration // time until admission begins

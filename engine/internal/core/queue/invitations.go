@@ -92,7 +92,7 @@ func (r *Room) checkCapacity(ctx context.Context, list []waitroom.Invitation) er
 	}
 	existing := 0
 	added := 0
-	for chunk := range slices.Chunk(list, waitroom.MaxInvite) { // the group's lock is released between parts
+	for chunk := range slices.Chunk(list, waitroom.MaxInvite) { // the group's lock is released between chunks
 		if err := r.View(func(room *waitroom.Room, now int64) {
 			existing = int(room.Info(now).Invitations)
 			for i := range chunk {
@@ -110,7 +110,7 @@ func (r *Room) checkCapacity(ctx context.Context, list []waitroom.Invitation) er
 	return nil
 }
 
-// Withdraw removes an invitation, and ends the place of its holder. Errors: waitroom.ErrUnknownInvitation, and those of
+// Withdraw removes an invitation, and ends the position of its holder. Errors: waitroom.ErrUnknownInvitation, and those of
 // consensus.
 func (r *Room) Withdraw(ctx context.Context, code string) error {
 	req := propose.NewRequest()
@@ -128,7 +128,7 @@ func (r *Room) CheckInvitation(ctx context.Context, code, holder string) error {
 	})
 }
 
-// JoinInvitees sends guests in as many commands as are needed. The result is in their order.
+// JoinInvitees sends invitees in as many commands as are needed. The result is in their order.
 func (r *Room) JoinInvitees(ctx context.Context, invitees []waitroom.Invitee) ([]waitroom.Joined, error) {
 	all := make([]waitroom.Joined, 0, len(invitees))
 	for len(invitees) > 0 {

@@ -103,7 +103,7 @@ func (q *joinQueue) giveUp(j *joiner, cause error) (waitroom.Joined, error) {
 	}
 }
 
-// Join gives a guest a place, or returns the place that it already has. The guest's code matters only in an invitation-only room.
+// Join gives an invitee a position, or returns the position that it already has. The invitee's code matters only in an invitation-only room.
 // Joins of many callers share a command.
 func (r *Room) Join(ctx context.Context, invitee waitroom.Invitee) (waitroom.Joined, error) {
 	j := joiners.Get().(*joiner)
@@ -277,7 +277,7 @@ func (r *Room) JoinAll(ctx context.Context, entrants []waitroom.Entrant) ([]wait
 func (r *Room) proposeJoin(ctx context.Context, cmd command.Command, n int) ([]waitroom.Joined, error) {
 	req := propose.NewRequest()
 	req.Cmd = cmd
-	res, err := r.q.Replicas.ProposeFull(ctx, r.Group, req, true) // idempotent: an entrant with a place keeps it
+	res, err := r.q.Replicas.ProposeFull(ctx, r.Group, req, true) // idempotent: an entrant with a position keeps it
 	err = cmp.Or(err, res.Err)
 	if err == nil && len(res.Joined) != n {
 		err = replicas.Applied(errJoinResult)

@@ -17,7 +17,7 @@ import (
 // is one of the room's events, and a lane is the line of one tier; lane 0 is the general one.
 
 const (
-	// positionsPerSecond is the target rate at which buyers fetch their places after the draw: see Document.SpreadSeconds.
+	// positionsPerSecond is the target rate at which buyers fetch their positions after the draw: see Document.SpreadSeconds.
 	positionsPerSecond = 5000
 	maxPollSeconds     = 30
 	minNear            = 100 // positions
@@ -29,7 +29,7 @@ var PhaseNames = map[waitroom.Phase]string{waitroom.Before: "before", waitroom.D
 // Report is a progress document, which its readers share.
 type Report struct {
 	Document *progress.Document
-	Basis    string // a hash that changes when cached places must be read again: see engine.LineUpdate
+	Basis    string // a hash that changes when cached positions must be read again: see engine.LineUpdate
 
 	outline waitroom.Outline
 }

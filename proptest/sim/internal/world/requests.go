@@ -160,7 +160,7 @@ func (a *asker) checkLine() {
 	}
 }
 
-// leaveAllLines ends any place that a delayed attempt to join has got. In a ballot, its offer would outlast the run.
+// leaveAllLines ends any position that a delayed attempt to join has got. In a ballot, its offer would outlast the run.
 func (a *asker) leaveAllLines() {
 	a.join()
 	a.leave()

@@ -34,7 +34,7 @@ var (
 	fans       []*fan
 	commitment string // to the draw's seed, from before anybody has joined
 	lobbyUsed  bool
-	// lastAdmitted is the highest place that a fan has been told is admitted. All before it are admitted too.
+	// lastAdmitted is the highest position that a fan has been told is admitted. All before it are admitted too.
 	lastAdmitted int
 	inside       int // fans that are certainly admitted
 )
@@ -128,8 +128,8 @@ func (f *fan) poll() {
 	f.update(p)
 }
 
-// update stores the fan's place. It checks that the ticket and the drawn place have not changed, and that no other fan has that
-// place.
+// update stores the fan's position. It checks that the ticket and the drawn position have not changed, and that no other fan has that
+// position.
 func (f *fan) update(p engine.Place) {
 	if old := f.position; old.Ticket != "" && old.Ticket != p.Ticket || old.Drawn != 0 && p.Drawn != old.Drawn {
 		fail("waiting room", "%s had ticket %s at place %d, and now has %s at %d", f.holder, old.Ticket, old.Drawn, p.Ticket, p.Drawn)
@@ -143,7 +143,7 @@ func (f *fan) update(p engine.Place) {
 	lobbyUsed = lobbyUsed || p.State == engine.QueueLobby
 }
 
-// checkDraw repeats the draw from its public data, and compares it with the places that the fans were told.
+// checkDraw repeats the draw from its public data, and compares it with the positions that the fans were told.
 func checkDraw() {
 	draw := readDraw()
 	if !draw.Done && !lobbyUsed { // faults have delayed all joins beyond the opening
@@ -181,7 +181,7 @@ func checkDraw() {
 }
 
 // checkDrawChunk looks the fans up as their clients would: the document and the chunk may come from different nodes. drawn has the
-// places by entrant.
+// positions by entrant.
 func checkDrawChunk(drawn map[string]int) {
 	doc := read("the progress", func(ctx context.Context, e *engine.Engine) (*progress.Document, error) {
 		return e.Progress(ctx, roomEvent.id)

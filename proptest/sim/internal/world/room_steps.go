@@ -56,7 +56,7 @@ func readEvent(id string) engine.Event {
 	return read("read "+id, func(ctx context.Context, e *engine.Engine) (engine.Event, error) { return e.Event(ctx, id) })
 }
 
-// awaitTurn joins a queue, and returns the holder's place when it no longer waits, or at the deadline.
+// awaitTurn joins a queue, and returns the holder's position when it no longer waits, or at the deadline.
 func awaitTurn(holder, eventID string, deadline time.Duration) engine.Place {
 	position, _ := mustCall(holder+" joins", func(ctx context.Context, e *engine.Engine) (engine.Place, error) {
 		return e.Join(ctx, engine.JoinRequest{EventID: eventID, HolderID: holder})

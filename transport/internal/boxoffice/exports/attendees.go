@@ -9,7 +9,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// Attendees writes the header of an event's guest list, and returns a writer for its tickets.
+// Attendees writes the header of an event's attendee list, and returns a writer for its tickets.
 func Attendees(f Format, to io.Writer, event *engine.Event) (Writer[engine.Guest], error) {
 	switch f.Media {
 	case response.TypeCSV, response.TypeXLSX:
@@ -39,7 +39,7 @@ func attendeeRows(g *engine.Guest, event *engine.Event) [][]any {
 // page is a table with a box to tick for each ticket. Printers repeat its head on each sheet.
 type page struct{ to io.Writer }
 
-// AttendeesPolicy is the Content-Security-Policy of the HTML guest list. It allows only inline styles.
+// AttendeesPolicy is the Content-Security-Policy of the HTML attendee list. It allows only inline styles.
 const AttendeesPolicy = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
 var top = template.Must(template.New("top").Parse(`{{define "title"}}{{or .Name .VenueID}}, {{.EventDate}}{{with .ShowTime}} {{.}}{{end}}{{end}}<!doctype html>

@@ -139,7 +139,7 @@ func (n *Names) Ledgers(f Format, to io.Writer, eventID string) (Writer[engine.B
 
 var attendeeHeadings = slices.Concat([]string{"Name on ticket", "Buyer", "Order"}, placeHeadings, []string{"Checked in", "Door", "Time zone", "Reference"})
 
-// Attendees is the readable form of the function Guests. It omits ticket ids, since they grant entry.
+// Attendees is the readable form of the function Attendees. It omits ticket ids, since they grant entry.
 func (n *Names) Attendees(f Format, to io.Writer) (Writer[engine.Guest], error) {
 	return newRows(f, to, attendeeHeadings, func(g *engine.Guest) ([][]any, error) {
 		zone := n.event(g.EventID).zone

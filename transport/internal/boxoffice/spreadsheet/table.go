@@ -90,10 +90,10 @@ func (t *Table) Rows() iter.Seq[Row] {
 	}
 }
 
-// Discard frees the rows, which for a workbook can take hundreds of megabytes. Header, Place and Cell still work.
+// Discard frees the rows, which for a workbook can take hundreds of megabytes. Header, Location and Cell still work.
 func (t *Table) Discard() { t.rows = func(func(Row) bool) {} }
 
-// Prepend adds a header row to a table that has none. The row's Number is −1, and Place reports it as row 1.
+// Prepend adds a header row to a table that has none. The row's Number is −1, and Location reports it as row 1.
 func (t *Table) Prepend(cells []string) {
 	rows := t.rows
 	t.rows = func(yield func(Row) bool) {

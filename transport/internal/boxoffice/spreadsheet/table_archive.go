@@ -22,7 +22,7 @@ func Unzip(data []byte) (*zip.Reader, error) {
 	return r, nil
 }
 
-// An archive has the XML files of a workbook's ZIP, which are called parts. Each can be read only once.
+// An archive holds the entries of a workbook's ZIP, which are XML files. Each can be read only once.
 type archive struct {
 	*budget
 	files map[string]*zip.File // by their names in lower case; nil once they have been read
@@ -44,7 +44,7 @@ func (a archive) decode(entry string, into any) error {
 	return a.walk(entry, maxIndex, func(d *decoder) error { return xml.NewTokenDecoder(d).Decode(into) })
 }
 
-// walk calls visit with a decoder for a part of at most limit bytes. If the part is longer than it says, archive/zip
+// walk calls visit with a decoder for an entry of at most limit bytes. If the entry is longer than it says, archive/zip
 // returns an error.
 func (a archive) walk(entry string, limit int, visit func(*decoder) error) error {
 	f, exists := a.files[strings.ToLower(entry)]
@@ -72,7 +72,7 @@ func (a archive) walk(entry string, limit int, visit func(*decoder) error) error
 	return err
 }
 
-// eachElement calls visit with the start of each element of a part. visit may read further; eachElement then continues
+// eachElement calls visit with the start of each element of an entry. visit may read further; eachElement then continues
 // after that.
 func (a archive) eachElement(entry string, visit func(*decoder, xml.StartElement) error) error {
 	return a.walk(entry, maxUnpacked, func(d *decoder) error {

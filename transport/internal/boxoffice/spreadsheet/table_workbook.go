@@ -63,7 +63,7 @@ func openWorkbook(a archive) ([]unreadSheet, error) {
 	return w.link(main, doc.Sheets)
 }
 
-// link finds the parts to which the workbook's relationships lead, and reads those that all sheets share.
+// link finds the entries to which the workbook's relationships lead, and reads those that all sheets share.
 func (w *workbook) link(main string, sheets []sheetRef) ([]unreadSheet, error) {
 	targets := map[string]string{}
 	relations, err := w.relations(main)
@@ -97,7 +97,7 @@ type relation struct {
 	Target string `xml:"Target,attr"`
 }
 
-// relations returns the relationships of a part, or of the whole archive if part is "". Targets are paths from the
+// relations returns the relationships of an entry, or of the whole archive if entry is "". Targets are paths from the
 // archive's root.
 func (w *workbook) relations(entry string) ([]relation, error) {
 	folder, name := path.Split(entry)
@@ -109,7 +109,7 @@ func (w *workbook) relations(entry string) ([]relation, error) {
 		return nil, err
 	}
 	if err != nil || len(folder) > maxName { // a long folder name would be copied into every target
-		return nil, nil // the code that needs a missing part reports it
+		return nil, nil // the code that needs a missing entry reports it
 	}
 	for i, r := range doc.All {
 		if rest, absolute := strings.CutPrefix(r.Target, "/"); absolute {

@@ -18,7 +18,7 @@ type room struct {
 	id     string
 	ctx    context.Context // ends with the last follower
 	stop   context.CancelFunc
-	pacing atomic.Bool // a batch of places that can wait is in flight
+	pacing atomic.Bool // a batch of positions that can wait is in flight
 	// admissions wakes the hub. It holds one value.
 	admissions chan struct{}
 
@@ -59,7 +59,7 @@ func (r *room) add(ticket string, found *FoundPosition) uint32 {
 	return f.handle
 }
 
-// store gives a follower its place; nil means that its ticket does not exist. The caller holds mu.
+// store gives a follower its position; nil means that its ticket does not exist. The caller holds mu.
 func (r *room) store(f *ticketFollower, found *FoundPosition) {
 	delete(r.admitted, f.handle)
 	if found == nil {
@@ -71,7 +71,7 @@ func (r *room) store(f *ticketFollower, found *FoundPosition) {
 	if f.state == engine.QueueAdmitted {
 		r.admitted[f.handle] = f
 	}
-	// The place may be older than the last poll, so the next poll must ask for the changes since its version.
+	// The position may be older than the last poll, so the next poll must ask for the changes since its version.
 	r.since = min(r.since, found.Version)
 	r.unsettled = true
 }
@@ -101,7 +101,7 @@ func (r *room) Number(n uint32) uint32 {
 	return 0
 }
 
-// Ahead reports whether the place of n is newer than the progress document.
+// Ahead reports whether the position of n is newer than the progress document.
 func (r *room) Ahead(n uint32) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -112,7 +112,7 @@ func (r *room) Ahead(n uint32) bool {
 // Admissions has a value when followers that queued have been admitted.
 func (r *room) Admissions() <-chan struct{} { return r.admissions }
 
-// Place returns the place of n. One that no longer queues is as it was when its ticket last changed.
+// Place returns the position of n. One that no longer queues is as it was when its ticket last changed.
 func (r *room) Place(_ context.Context, n uint32) (p engine.Place, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

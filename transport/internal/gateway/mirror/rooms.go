@@ -11,8 +11,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
-// The mirror of waiting rooms fetches a place when somebody subscribes to it (rooms_lookups.go), and when the upstream says that
-// its ticket has changed (rooms_poll.go). Drawn places come from the published draw (rooms_draw.go). Everything else is computed
+// The mirror of waiting rooms fetches a position when somebody subscribes to it (rooms_lookups.go), and when the upstream says that
+// its ticket has changed (rooms_poll.go). Drawn positions come from the published draw (rooms_draw.go). Everything else is computed
 // from the progress document (rooms_follower.go). So a person who only waits costs the nodes nothing. The room hub of package live
 // reads memory, and never waits for the upstream (room.go).
 
@@ -55,7 +55,7 @@ func (m *Rooms) Close() {
 	m.running.Wait()
 }
 
-// Line fetches the place of a queue ticket, which therefore shows the caller's earlier writes. It keeps the place current until
+// Line fetches the position of a queue ticket, which therefore shows the caller's earlier writes. It keeps the position current until
 // the line's method Release is called with n.
 //
 // n names this subscription, and is not the ticket's number on the nodes: after a restore, that may be somebody else's.

@@ -9,7 +9,7 @@ import (
 	"github.com/usherhq/usher/engine/progress"
 )
 
-// chunksAtOnce bounds the concurrent reads of chunks. A draw is published in chunks, each with the places of a range of tickets.
+// chunksAtOnce bounds the concurrent reads of chunks. A draw is published in chunks, each with the positions of a range of tickets.
 const chunksAtOnce = 32
 
 // DrawSource is a RoomSource that also has the published draws.
@@ -20,7 +20,7 @@ type DrawSource interface {
 
 func (f *ticketFollower) awaitsChunk() bool { return f.due == drawn && f.state == engine.QueueLobby }
 
-// startDrawLookup looks up a batch of drawn places in the background. One batch for each poll keeps their frames from delaying
+// startDrawLookup looks up a batch of drawn positions in the background. One batch for each poll keeps their frames from delaying
 // admissions. The caller holds mu.
 func (r *room) startDrawLookup() {
 	if r.lookingUp {
@@ -67,7 +67,7 @@ func (r *room) lookUpDraw(doc *progress.Document, byChunk map[int][]*ticketFollo
 	_ = reads.Wait() // none fails
 }
 
-// takeChunk gives followers their drawn places. Those that the chunk lacks are fetched.
+// takeChunk gives followers their drawn positions. Those that the chunk lacks are fetched.
 func (r *room) takeChunk(drawID string, chunk []byte, followers []*ticketFollower) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -75,7 +75,7 @@ func (r *room) takeChunk(drawID string, chunk []byte, followers []*ticketFollowe
 		switch position := progress.DrawnPlace(chunk, f.number); {
 		case !f.awaitsChunk(): // it has changed meanwhile
 		case position == 0 || r.doc.DrawID != drawID:
-			f.due = paced // a later poll fetches the place instead
+			f.due = paced // a later poll fetches the position instead
 		default:
 			f.state = engine.QueueWaiting
 			f.position.Drawn = position

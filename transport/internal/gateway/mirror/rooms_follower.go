@@ -16,7 +16,7 @@ func originOf(epoch, basis string) origin { return origin{unique.Make(epoch), un
 // lineName is empty for the general line.
 type lineName struct{ channel, id string }
 
-// urgency says whether a place must be fetched again.
+// urgency says whether a position must be fetched again.
 type urgency uint8
 
 const (
@@ -32,8 +32,8 @@ type ticketFollower struct {
 	handle uint32
 	number uint32 // of the ticket on the nodes
 
-	// fetched is the whole place. For a ticket that queues, it is dropped once the room's progress document is as new, and the
-	// place is then computed from that. Otherwise nil means that the ticket does not exist.
+	// fetched is the whole position. For a ticket that queues, it is dropped once the room's progress document is as new, and the
+	// position is then computed from that. Otherwise nil means that the ticket does not exist.
 	fetched  *engine.Place
 	state    engine.QueueState
 	entrant  string
@@ -41,8 +41,8 @@ type ticketFollower struct {
 	line     unique.Handle[lineName]
 	wish     string // as wishFields packs it: a request's own lists and map would double a follower's size
 	origin   origin
-	version  uint64 // of the waiting room; the place is at least as new
-	needs    uint64 // a place older than this version is of no use; >= version
+	version  uint64 // of the waiting room; the position is at least as new
+	needs    uint64 // a position older than this version is of no use; >= version
 	due      urgency
 
 	series                bool
@@ -78,14 +78,14 @@ func (f *ticketFollower) queues() bool {
 // live reports whether the ticket may still change.
 func (f *ticketFollower) live() bool { return f.queues() || f.state == engine.QueueAdmitted }
 
-// outdate notes that the place must be fetched again, unless it is as new as version.
+// outdate notes that the position must be fetched again, unless it is as new as version.
 func (f *ticketFollower) outdate(version uint64, u urgency) {
 	if f.version < version {
 		f.needs, f.due = max(f.needs, version), max(f.due, u)
 	}
 }
 
-// compute returns the place of a ticket that queues, without ServerTime.
+// compute returns the position of a ticket that queues, without ServerTime.
 func (f *ticketFollower) compute(d *progress.Document, lobby int) engine.Place {
 	night, listed := d.Night(f.position) // a night is one event of a series
 	if !listed {
@@ -120,7 +120,7 @@ func (f *ticketFollower) compute(d *progress.Document, lobby int) engine.Place {
 		if d.HeldByGuarantee {
 			p.Reason = engine.ReasonGuarantee
 		}
-	case d.Phase == "line": // for this holder the draw lasts until the place is fetched
+	case d.Phase == "line": // for this holder the draw lasts until the position is fetched
 		p.Phase = "drawing"
 		p.InLobby = lobby
 		p.ETA = nil

@@ -12,7 +12,7 @@ import (
 // fetchers is how many batches of a kind may be in flight. Later ones gather meanwhile.
 const fetchers = 4
 
-// lookups fetches the places of new subscriptions in batches.
+// lookups fetches the positions of new subscriptions in batches.
 type lookups struct {
 	local    bool          // see PositionsRequest
 	inFlight chan struct{} // a semaphore
@@ -33,7 +33,7 @@ type batch struct {
 	err       error
 }
 
-// lookUp returns the place of a queue ticket, or nil if it is unknown. It first asks the upstream's replica alone. If that lacks
+// lookUp returns the position of a queue ticket, or nil if it is unknown. It first asks the upstream's replica alone. If that lacks
 // the ticket, it retries in a separate batch, which may wait for the leader without delaying the other lookups.
 func (m *Rooms) lookUp(ctx context.Context, ticket string) (found *FoundPosition, err error) {
 	if len(ticket) > maxTicketLen {

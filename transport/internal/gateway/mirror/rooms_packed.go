@@ -5,7 +5,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 )
 
-// pack moves Places into Packed: a string of bytes for each ticket, which is empty for nil.
+// pack moves Positions into Packed: a string of bytes for each ticket, which is empty for nil.
 func (r *PositionsResponse) pack(tickets []string) {
 	all := link.Packer{Data: make([]byte, 0, 128*len(tickets))}
 	one := link.Packer{}
@@ -43,7 +43,7 @@ func (r *PositionsResponse) unpack(tickets []string) error {
 	return nil
 }
 
-// fields encodes or decodes a place; see link.Packer. Strings that equal those of last, the previous place, take one byte.
+// fields encodes or decodes a position; see link.Packer. Strings that equal those of last, the previous position, take one byte.
 func (f *FoundPosition) fields(c *link.Packer, ticket string, last *FoundPosition) {
 	link.PackNumber(c, &f.Number)
 	link.PackNumber(c, &f.Version)

@@ -12,7 +12,7 @@ import (
 
 const (
 	pollsPerSecond = 4
-	// minPaced is the minimum batch size per poll for outdated places that are not urgent.
+	// minPaced is the minimum batch size per poll for outdated positions that are not urgent.
 	minPaced = 64
 )
 
@@ -34,7 +34,7 @@ func (r *room) run() {
 	}
 }
 
-// poll reads the waiting room's progress document, and fetches the places that have become outdated. What fails stays due for the
+// poll reads the waiting room's progress document, and fetches the positions that have become outdated. What fails stays due for the
 // next poll.
 func (r *room) poll() error {
 	witness := r.someLive(1) // any ticket identifies the waiting room to the upstream
@@ -79,11 +79,11 @@ func (r *room) someLive(n int) (list []*ticketFollower) {
 	return list
 }
 
-// askProgress brings the document up to date, and returns the followers whose places should be fetched now.
+// askProgress brings the document up to date, and returns the followers whose positions should be fetched now.
 func (r *room) askProgress(ticket string) (urgent, later []*ticketFollower, err error) {
 	r.mu.Lock()
 	since := r.since
-	r.since = never // places that arrive during the call lower it
+	r.since = never // positions that arrive during the call lower it
 	r.mu.Unlock()
 
 	ctx, cancel := context.WithTimeout(r.ctx, callTimeout)
@@ -126,7 +126,7 @@ func (r *room) takeDocument(u *engine.LineUpdate) {
 	r.skew = time.Until(u.ServerTime)
 }
 
-// review returns all followers whose places are needed at once, and the foremost of those that can wait. The caller holds mu.
+// review returns all followers whose positions are needed at once, and the foremost of those that can wait. The caller holds mu.
 func (r *room) review(u *engine.LineUpdate) (urgent, later []*ticketFollower) {
 	changed := make(map[uint32]bool, len(u.Changed))
 	for _, n := range u.Changed {
@@ -160,7 +160,7 @@ func (r *room) review(u *engine.LineUpdate) (urgent, later []*ticketFollower) {
 	return urgent, later[:min(max(share, minPaced), maxBatch, len(later))]
 }
 
-// markDue decides whether an update outdates a follower's place.
+// markDue decides whether an update outdates a follower's position.
 func (r *room) markDue(f *ticketFollower, u *engine.LineUpdate, changed bool) {
 	switch {
 	case changed:
@@ -178,7 +178,7 @@ func (r *room) markDue(f *ticketFollower, u *engine.LineUpdate, changed bool) {
 	}
 }
 
-// settle drops a fetched place once the progress document is as new. From then on the place is computed from the document.
+// settle drops a fetched position once the progress document is as new. From then on the position is computed from the document.
 func (r *room) settle(f *ticketFollower) {
 	switch {
 	case f.fetched == nil || !f.queues():
@@ -192,7 +192,7 @@ func (r *room) settle(f *ticketFollower) {
 	}
 }
 
-// refetch fetches the places of at most maxBatch followers again. One whose ticket fails keeps its place, and stays due.
+// refetch fetches the positions of at most maxBatch followers again. One whose ticket fails keeps its position, and stays due.
 func (r *room) refetch(batch []*ticketFollower) error {
 	tickets := make([]string, len(batch))
 	for i, f := range batch {

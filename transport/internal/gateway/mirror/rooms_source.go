@@ -29,7 +29,7 @@ const (
 // RoomSource is the upstream of a mirror. It keeps no state about its callers, and is safe for concurrent use. The id of a queue
 // ticket is the only credential, as it is for the ticket's holder.
 type RoomSource interface {
-	// Positions reads the places of queue tickets, which may belong to different waiting rooms.
+	// Positions reads the positions of queue tickets, which may belong to different waiting rooms.
 	Positions(context.Context, PositionsRequest) (PositionsResponse, error)
 	// Progress returns what has happened in a waiting room, without waiting. Errors: engine.ErrUnknownTicket, and read errors.
 	Progress(context.Context, ProgressRequest) (ProgressResponse, error)
@@ -47,7 +47,7 @@ type PositionsRequest struct {
 // PositionsResponse has one element for each ticket of the request: nil for one that is unknown or has failed.
 type PositionsResponse struct {
 	Positions []*FoundPosition `json:"places"`
-	Packed    []byte           `json:"packed,omitempty"` // in place of Places
+	Packed    []byte           `json:"packed,omitempty"` // in place of Positions
 	// Failed has the tickets that could not be read and may well exist, by their index.
 	Failed map[int]PositionFailure `json:"failed,omitempty"`
 }
@@ -58,7 +58,7 @@ type PositionFailure struct {
 	Detail string       `json:"detail"`
 }
 
-// at returns the place of ticket i: nil without an error for an unknown one.
+// at returns the position of ticket i: nil without an error for an unknown one.
 func (r PositionsResponse) at(i int) (*FoundPosition, error) {
 	if f, failed := r.Failed[i]; failed {
 		return nil, &problem.Problem{Kind: f.Kind, Detail: f.Detail, Cause: problem.Sentinel(f.Kind.Code)}
@@ -66,7 +66,7 @@ func (r PositionsResponse) at(i int) (*FoundPosition, error) {
 	return r.Positions[i], nil
 }
 
-// FoundPosition is a place, with the values that [engine.LineUpdate] had just before it was read.
+// FoundPosition is a position, with the values that [engine.LineUpdate] had just before it was read.
 type FoundPosition struct {
 	Position engine.Place `json:"place"`
 	Number   uint32       `json:"number"` // of the ticket in its waiting room
@@ -118,7 +118,7 @@ func (s nodeRooms) Positions(ctx context.Context, req PositionsRequest) (Positio
 	return res, nil
 }
 
-// findAll returns a place or an error for each ticket, as this replica has it.
+// findAll returns a position or an error for each ticket, as this replica has it.
 func (s nodeRooms) findAll(ctx context.Context, tickets []string) ([]*FoundPosition, []error) {
 	positions := make([]*FoundPosition, len(tickets))
 	errs := make([]error, len(tickets))
@@ -153,7 +153,7 @@ func (s nodeRooms) retry(ctx context.Context, tickets []string, positions []*Fou
 	_ = retries.Wait() // the errors are in errs
 }
 
-// find reads a place. updates has the state of each waiting room before the first of its places was read.
+// find reads a position. updates has the state of each waiting room before the first of its positions was read.
 func (s nodeRooms) find(ctx context.Context, ticket string, updates map[backend.Line]engine.LineUpdate) (*FoundPosition, error) {
 	line, n, err := s.b.Line(ctx, ticket)
 	if err != nil {
@@ -195,7 +195,7 @@ func (s nodeRooms) update(ctx context.Context, ticket string, since uint64) (eng
 		return engine.LineUpdate{}, err
 	}
 	u, err := line.Update(ctx, since)
-	if err == nil && u.Gap { // the document cannot show a follower without a drawn place that its turn has come
+	if err == nil && u.Gap { // the document cannot show a follower without a drawn position that its turn has come
 		err = line.View(func(v engine.LineView) { u.Changed = admissions(&v) })
 	}
 	return u, err

@@ -25,12 +25,12 @@ type Config struct {
 	// QueueURL is where browsers reach Usher's page; Server if empty. It is a path if the site serves that page itself, and the event's
 	// return_urls then need only Prefix.
 	QueueURL string
-	// Secret signs the passes. It has at least 16 bytes, and is the same for all gates of a site. The default is Key, or else a random
-	// secret. After a change, visitors get a new pass with their next page, and keep their turn.
+	// Secret signs the permits. It has at least 16 bytes, and is the same for all gates of a site. The default is Key, or else a random
+	// secret. After a change, visitors get a new permit with their next page, and keep their turn.
 	Secret string
 
 	// Each of these paths also stands for the paths below it. There are no wildcards.
-	Guard    []string // need a pass, in any letter case; all paths if empty
+	Guard    []string // need a permit, in any letter case; all paths if empty
 	Except   []string // need none, unless a longer path of Guard matches too
 	Done     []string // end the visitor's turn, unless the site responds with an error
 	LongPoll []string // are slow on purpose, and so are not measured

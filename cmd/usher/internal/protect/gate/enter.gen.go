@@ -26,14 +26,14 @@ const (
 	// A line that stands still for this long waits for visitors to leave, and not for the pace.
 	standstill = 1250 * time.Millisecond
 
-	// A provisional pass lasts for provisionalLease, and then as long as the outage, up to provisionalSession.
+	// A provisional permit lasts for provisionalLease, and then as long as the outage, up to provisionalSession.
 	provisionalLease   = time.Minute
 	provisionalSession = time.Hour
 
 	maxToken = 1024
 )
 
-// turnAway responds to a request that needs a pass and has none. It does not call Usher, so a client without cookies takes no place.
+// turnAway responds to a request that needs a permit and has none. It does not call Usher, so a client without cookies takes no position.
 func (g *Gate) turnAway(w http.ResponseWriter, r *http.Request) {
 	v := visitorOf(r)
 	// The form of a known visitor is redirected too, so that it is not lost after a long pause if the room has space.
@@ -59,7 +59,7 @@ func (g *Gate) enter(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case !isNavigation(r):
 		requireAdmission(w, r)
-	case g.admits(r, g.passOf(r)):
+	case g.admits(r, g.permitOf(r)):
 		redirect(w, r, originOf(r)+target)
 	case v == "" && r.URL.Query().Has(cookieSent):
 		cookiesNeeded.write(w, originOf(r)+target)
@@ -79,7 +79,7 @@ func (g *Gate) enterVisitor(w http.ResponseWriter, r *http.Request, v visitor, t
 	}
 	p, ticket, err := g.takeTurn(r, v, returnURL)
 	if codeOf(err) == "admission_in_use" && !r.URL.Query().Has(asGuest) {
-		// Another browser has taken this visitor's own turn, and only a new holder gets a new place. A guest's link may be anybody's.
+		// Another browser has taken this visitor's own turn, and only a new holder gets a new position. A guest's link may be anybody's.
 		v = newVisitor()
 	}
 	v.set(w, r)
@@ -90,7 +90,7 @@ func (g *Gate) enterVisitor(w http.ResponseWriter, r *http.Request, v visitor, t
 		g.sessions.add(p)
 		redirect(w, r, destination)
 	case errors.Is(err, errOutage) && g.config.FailOpen:
-		g.issue(w, r, &pass{Lease: time.Now().Add(provisionalLease), Ends: time.Now().Add(provisionalSession)})
+		g.issue(w, r, &permit{Lease: time.Now().Add(provisionalLease), Ends: time.Now().Add(provisionalSession)})
 		redirect(w, r, destination)
 	case !isRead(r): // a form's body would not survive the queue
 		requireAdmission(w, r)
@@ -107,8 +107,8 @@ func (g *Gate) queuePage(returnURL string) string {
 	return g.config.QueueURL + "?" + url.Values{"event": {g.config.EventID}, "return_url": {returnURL}}.Encode()
 }
 
-// takeTurn returns a pass if it is the visitor's turn, or else the queue ticket with which they must wait.
-func (g *Gate) takeTurn(r *http.Request, v visitor, returnURL string) (p *pass, ticket string, err error) {
+// takeTurn returns a permit if it is the visitor's turn, or else the queue ticket with which they must wait.
+func (g *Gate) takeTurn(r *http.Request, v visitor, returnURL string) (p *permit, ticket string, err error) {
 	ctx := r.Context()
 	holder := v.holder()
 
@@ -126,9 +126,9 @@ func (g *Gate) takeTurn(r *http.Request, v visitor, returnURL string) (p *pass, 
 		}
 	}
 
-	// The first join can return an admission that is just ending. The second one then gives a new place.
+	// The first join can return an admission that is just ending. The second one then gives a new position.
 	for range 2 {
-		var at place
+		var at position
 		at, err = g.usher.join(ctx, holder, g.VisitorAddress(r), returnURL)
 		if err != nil {
 			break
@@ -145,8 +145,8 @@ func (g *Gate) takeTurn(r *http.Request, v visitor, returnURL string) (p *pass, 
 	return p, "", err
 }
 
-// awaitTurn polls a place whose turn is near, and returns its latest state.
-func (g *Gate) awaitTurn(ctx context.Context, at place) place {
+// awaitTurn polls a position whose turn is near, and returns its latest state.
+func (g *Gate) awaitTurn(ctx context.Context, at position) position {
 	select {
 	case g.polling <- struct{}{}:
 		defer func() { <-g.polling }()
@@ -162,7 +162,7 @@ func (g *Gate) awaitTurn(ctx context.Context, at place) place {
 		case <-ctx.Done():
 			return at
 		}
-		latest, err := g.usher.place(ctx, at.Ticket)
+		latest, err := g.usher.position(ctx, at.Ticket)
 		if err != nil {
 			break // the queue page retries
 		}
@@ -174,8 +174,8 @@ func (g *Gate) awaitTurn(ctx context.Context, at place) place {
 	return at
 }
 
-// isNear reports whether a place may be reached within shortWait. That includes a deferred ticket, which has no position, and is
+// isNear reports whether the turn may come within shortWait. That includes a deferred ticket, which has no position, and is
 // admitted soon if nobody else waits.
-func (p place) isNear() bool {
+func (p position) isNear() bool {
 	return p.State == "waiting" && p.Phase == "line" && !p.Paused && p.Position <= nearPosition
 }

@@ -17,7 +17,7 @@ import (
 const (
 	flushInterval = 500 * time.Millisecond
 	flushWorkers  = 64
-	// renewalMargin is the part of a lease that is for getting the renewal to Usher.
+	// renewalMargin is the fraction of a lease that is for getting the renewal to Usher.
 	renewalMargin = 2 * time.Second
 	// doneGrace is how long the last page of a visitor who is done can load its images and scripts.
 	doneGrace = 10 * time.Second
@@ -25,7 +25,7 @@ const (
 	maxSessions = 100_000
 )
 
-// sessions is what this gate knows of the passes that it has seen.
+// sessions is what this gate knows of the permits that it has seen.
 type sessions struct {
 	usher      *usher
 	renewAfter time.Duration // the age of a lease from which a request renews it
@@ -36,9 +36,9 @@ type sessions struct {
 	due      map[*session]bool // the sessions of byTicket whose renewal or departure Usher has yet to get
 }
 
-// session is guarded by sessions.mu, except for pass, which is constant.
+// session is guarded by sessions.mu, except for permit, which is constant.
 type session struct {
-	pass     *pass
+	permit   *permit
 	seen     time.Time     // the latest request that was let in; zero: none at this gate
 	renewed  time.Time     // the latest renewal by this gate; zero: none
 	lease    time.Time     // Usher keeps the session at least until then, unless the visitor is done
@@ -53,8 +53,8 @@ func newSessions(u *usher, idle time.Duration) *sessions {
 	return &sessions{usher: u, renewAfter: renewAfter, lease: lease, byTicket: map[string]*session{}, due: map[*session]bool{}}
 }
 
-// start binds an admission to a visitor, and returns its pass, which is not signed yet.
-func (all *sessions) start(ctx context.Context, a admission) (*pass, error) {
+// start binds an admission to a visitor, and returns its permit, which is not signed yet.
+func (all *sessions) start(ctx context.Context, a admission) (*permit, error) {
 	p, err := all.usher.verify(ctx, a, all.lease)
 	if err != nil || all.doneAt(p.Ticket).IsZero() {
 		return p, err
@@ -77,8 +77,8 @@ func (all *sessions) doneAt(ticket string) time.Time {
 	return s.doneAt
 }
 
-// add records a pass that this gate has just issued.
-func (all *sessions) add(p *pass) {
+// add records a permit that this gate has just issued.
+func (all *sessions) add(p *permit) {
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	old := all.byTicket[p.Ticket]
@@ -90,23 +90,23 @@ func (all *sessions) add(p *pass) {
 	s.seen = s.renewed
 }
 
-// passOf returns the pass of a known session, or nil.
-func (all *sessions) passOf(ticket string) *pass {
+// permitOf returns the permit of a known session, or nil.
+func (all *sessions) permitOf(ticket string) *permit {
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	s := all.byTicket[ticket]
 	if s == nil {
 		return nil
 	}
-	return s.pass
+	return s.permit
 }
 
-// of returns the session of a pass, which it adds if necessary. The caller holds mu.
-func (all *sessions) of(p *pass) *session {
+// of returns the session of a permit, which it adds if necessary. The caller holds mu.
+func (all *sessions) of(p *permit) *session {
 	s := all.byTicket[p.Ticket]
-	if s != nil && s.over && s.doneAt.IsZero() && p.Lease.After(s.pass.Lease) {
-		// Another gate has issued a newer pass. Usher may have refused only the old token, after the room's keys were rotated.
-		s = &session{pass: p}
+	if s != nil && s.over && s.doneAt.IsZero() && p.Lease.After(s.permit.Lease) {
+		// Another gate has issued a newer permit. Usher may have refused only the old token, after the room's keys were rotated.
+		s = &session{permit: p}
 		all.byTicket[p.Ticket] = s
 	}
 	if s != nil {
@@ -118,19 +118,19 @@ func (all *sessions) of(p *pass) *session {
 		}
 		all.remove(other)
 	}
-	s = &session{pass: p, lease: p.Lease}
+	s = &session{permit: p, lease: p.Lease}
 	all.byTicket[p.Ticket] = s
 	return s
 }
 
 // remove forgets a session. The caller holds mu.
 func (all *sessions) remove(s *session) {
-	delete(all.byTicket, s.pass.Ticket)
+	delete(all.byTicket, s.permit.Ticket)
 	delete(all.due, s)
 }
 
-// admits reports whether the session of a genuine pass continues, and notes that its visitor is active.
-func (all *sessions) admits(r *http.Request, p *pass, now time.Time) bool {
+// admits reports whether the session of a genuine permit continues, and notes that its visitor is active.
+func (all *sessions) admits(r *http.Request, p *permit, now time.Time) bool {
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	s := all.of(p)
@@ -162,7 +162,7 @@ func (all *sessions) isActive(s *session, now time.Time) bool {
 }
 
 // finish notes that a visitor is done.
-func (all *sessions) finish(p *pass) {
+func (all *sessions) finish(p *permit) {
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	s := all.of(p)
@@ -206,12 +206,12 @@ func (all *sessions) update(ctx context.Context, s *session) bool {
 	leaving := !s.doneAt.IsZero()
 	all.mu.Unlock()
 
-	var renewed *pass
+	var renewed *permit
 	var err error
 	if leaving {
-		err = all.usher.leave(ctx, s.pass.Ticket)
+		err = all.usher.leave(ctx, s.permit.Ticket)
 	} else {
-		renewed, err = all.usher.verify(ctx, admission{Token: s.pass.Token, Session: s.pass.Session}, all.lease)
+		renewed, err = all.usher.verify(ctx, admission{Token: s.permit.Token, Session: s.permit.Session}, all.lease)
 	}
 
 	all.mu.Lock()
@@ -232,13 +232,13 @@ func (all *sessions) update(ctx context.Context, s *session) bool {
 	return true
 }
 
-// prune forgets the sessions whose passes have expired.
+// prune forgets the sessions whose permits have expired.
 func (all *sessions) prune() {
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	now := time.Now()
 	for _, s := range all.byTicket {
-		if now.After(s.pass.Ends) {
+		if now.After(s.permit.Ends) {
 			all.remove(s)
 		}
 	}

@@ -48,13 +48,13 @@ func entranceTo(w http.ResponseWriter, r *http.Request, target string) string {
 	if len(target) <= maxShortTarget {
 		return enterPath + "?to=" + encoding.EncodeToString([]byte(target))
 	}
-	parts := slices.Collect(slices.Chunk(escapeTarget(target), cookieBytes))
-	if len(parts) > len(targetCookies) {
+	chunks := slices.Collect(slices.Chunk(escapeTarget(target), cookieBytes))
+	if len(chunks) > len(targetCookies) {
 		return ""
 	}
 	path := longEntrance(target)
-	for i, part := range parts {
-		setCookie(w, r, targetCookies[i], string(part), path, targetLifetime)
+	for i, chunk := range chunks {
+		setCookie(w, r, targetCookies[i], string(chunk), path, targetLifetime)
 	}
 	return path + "?to="
 }

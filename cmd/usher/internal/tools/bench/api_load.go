@@ -196,7 +196,7 @@ func appendPost(to []byte, path, headers string, body []byte) []byte {
 // callBytes is room for a real claim in a batch or a frame, so that buffers need not grow while the clock runs.
 const callBytes = 768
 
-// appendCall appends a call whose id is the claim's place in a list.
+// appendCall appends a call whose id is the claim's index in a list.
 func (l *apiLoad) appendCall(to []byte, id int) ([]byte, apiClaim, bool) {
 	to = strconv.AppendInt(append(to, `{"id":`...), int64(id), 10)
 	to, claim, ok := l.claim(append(to, `,"call":"POST /v1/reservations","body":`...))

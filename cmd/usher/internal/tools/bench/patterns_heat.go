@@ -66,7 +66,7 @@ func (b *board) chance(ctx context.Context, at engine.HeatFocus) (float64, error
 	return looks[0].Chance, nil
 }
 
-// chooseByHeat looks at up to heatChoices places. It takes the first that has the wanted chance, else the one with the best
+// chooseByHeat looks at up to heatChoices choices. It takes the first that has the wanted chance, else the one with the best
 // chance. The buyer keeps looking at the chosen seats.
 func (b *flashBuyer) chooseByHeat(v *boardView) (best []int, err error) {
 	contended, err := b.board.sections(b.ctx, b.cmd.HeatChance)

@@ -35,7 +35,7 @@ func (q *queueStage) measureMemory(_ context.Context, rep *queueReport) error {
 	return q.line.View(func(v engine.LineView) { rep.StructureBytes = float64(v.Bytes()) / float64(q.joined) })
 }
 
-// timePositions measures how long it takes to find a random ticket's place.
+// timePositions measures how long it takes to find a random ticket's position.
 func (q *queueStage) timePositions(_ context.Context, rep *queueReport) error {
 	rng := rand.New(rand.NewPCG(1, 1))
 	tickets := make([]uint32, positionLookups)
@@ -70,7 +70,7 @@ func (q *queueStage) timePositions(_ context.Context, rep *queueReport) error {
 	return nil
 }
 
-// compare checks that all replicas have the same places.
+// compare checks that all replicas have the same positions.
 func (q *queueStage) compare(ctx context.Context, rep *queueReport) error {
 	rng := rand.New(rand.NewPCG(2, 2))
 	tickets := make([]uint32, min(positionsCompared, q.joined))

@@ -130,7 +130,7 @@ func (q *queueStage) joinAgain(ctx context.Context, rep *queueReport) error {
 	return nil
 }
 
-// open steps the clock to the opening, and waits until all places are drawn and somebody is admitted.
+// open steps the clock to the opening, and waits until all positions are drawn and somebody is admitted.
 func (q *queueStage) open(ctx context.Context, rep *queueReport) error {
 	start := time.Now()
 	q.clock.AdvanceTo(q.clock.Monotonic() + queueLead)

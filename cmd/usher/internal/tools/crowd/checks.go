@@ -53,7 +53,7 @@ func (c *checks) addPositions(o *outcome) {
 	}
 }
 
-// keptPosition reports whether a person kept their drawn place. The queue has one lane and nobody leaves it, so exactly the places up
+// keptPosition reports whether a person kept their drawn position. The queue has one lane and nobody leaves it, so exactly the positions up
 // to admitted must have paid, and all others must have moved forward by admitted.
 func keptPosition(r personRecord, admitted int) bool {
 	return !r.Moved && r.Paid == (r.Drawn <= admitted) && (!r.Rechecked || r.Position == max(0, r.Drawn-admitted))

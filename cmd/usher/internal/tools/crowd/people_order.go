@@ -19,10 +19,10 @@ const (
 	stepJoin                        // everybody joins the queue
 	stepConnect                     // the first Plan.Connected open a websocket, and subscribe to their tickets
 	stepFollowTopics                // open and future websockets also subscribe to the settings and their holder
-	stepAwaitDraw                   // wait until the connected people know their drawn places
+	stepAwaitDraw                   // wait until the connected people know their drawn positions
 	stepAwaitLine                   // wait until the progress document shows the draw
-	stepFetchPositions              // unconnected people fetch their places, as the page does
-	stepFetchTickets                // unconnected people fetch their places by queue ticket
+	stepFetchPositions              // unconnected people fetch their positions, as the page does
+	stepFetchTickets                // unconnected people fetch their positions by queue ticket
 	stepApproach                    // wait until the unconnected people whose turn is near have connected
 	stepPoll                        // fetch the progress document N times
 	stepKeepPolling                 // from now on, fetch it N times a second
@@ -30,8 +30,8 @@ const (
 	stepWatch                       // the first N subscribe to the seats
 	stepTimeMaps                    // about N of the connected report their Arrivals from now on
 	stepCompareMaps                 // count the first N people's seat maps that do not converge to Map
-	stepRecheck                     // the first N fetch their places again
-	stepVerifyPositions             // a sample of about N people fetch their places directly from the nodes
+	stepRecheck                     // the first N fetch their positions again
+	stepVerifyPositions             // a sample of about N people fetch their positions directly from the nodes
 	stepEnter                       // everybody but the connected opens a connection, and fetches an admission token over it
 	stepClaim                       // the people of stepEnter each claim a pair of seats
 	stepKeepClaiming                // like stepClaim, but N people a second, for Seconds
@@ -67,8 +67,8 @@ type crowdPlan struct {
 // personRecord is what one person was told.
 type personRecord struct {
 	No    int
-	Drawn int   // the place in the draw
-	Moved bool  // a later response had a different drawn place
+	Drawn int   // the position in the draw
+	Moved bool  // a later response had a different drawn position
 	Seats []int // granted, by index in the chart
 	Paid  bool
 

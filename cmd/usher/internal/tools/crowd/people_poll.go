@@ -22,7 +22,7 @@ const maxPollers = 32
 // that it fetches, and only those fetches count as polls.
 type away struct {
 	mu       sync.Mutex
-	people   []*person          // by drawn place
+	people   []*person          // by drawn position
 	document []byte             // the latest
 	stop     context.CancelFunc // ends keepPolling
 }

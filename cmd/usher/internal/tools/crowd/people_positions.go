@@ -9,7 +9,7 @@ import (
 
 func (s *share) unconnected() []*person { return s.people[len(s.first(s.Connected)):] }
 
-// fetchPositions lets each of the people without a connection fetch their drawn place: from a chunk of the draw if the servers
+// fetchPositions lets each of the people without a connection fetch their drawn position: from a chunk of the draw if the servers
 // publish it, and otherwise by ticket. No CDN is in between.
 func (s *share) fetchPositions() error {
 	drawID := string(field(s.away.document, `"draw_id":`))
@@ -32,7 +32,7 @@ func (s *share) readTicket(c *httpConn, p *person) error {
 	return err
 }
 
-// readChunk reads a person's place from the published draw, which has 4 bytes per ticket, in chunks. It shares no code with the
+// readChunk reads a person's position from the published draw, which has 4 bytes per ticket, in chunks. It shares no code with the
 // servers, so that verifyPositions also checks the documented format.
 func (s *share) readChunk(c *httpConn, p *person, drawID string) error {
 	const perChunk = 1024
@@ -55,7 +55,7 @@ func (s *share) readChunk(c *httpConn, p *person, drawID string) error {
 	return nil
 }
 
-// verifyPositions asks the nodes themselves for the places of about n people, evenly spread.
+// verifyPositions asks the nodes themselves for the positions of about n people, evenly spread.
 func (s *share) verifyPositions(n int) error {
 	var sample []*person
 	for i := 0; i < len(s.people); i += max(1, s.People/n) {

@@ -59,7 +59,7 @@ func (s *share) recheck(c *httpConn, p *person) error {
 	return err
 }
 
-// notePosition records the drawn place in a response or frame, if it has one.
+// notePosition records the drawn position in a response or frame, if it has one.
 func (r *personRecord) notePosition(position []byte) {
 	if drawn := number(position, `"drawn_place":`); r.Drawn == 0 {
 		r.Drawn = drawn
@@ -69,7 +69,7 @@ func (r *personRecord) notePosition(position []byte) {
 }
 
 // field returns the value after a key in compact JSON, or nothing. The value must be a number or an identifier. Decoding
-// millions of places in full would cost as much as serving them.
+// millions of positions in full would cost as much as serving them.
 func field(text []byte, key string) []byte {
 	_, value, _ := bytes.Cut(text, []byte(key))
 	value = bytes.TrimPrefix(value, []byte(`"`))

@@ -14,7 +14,7 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// maxSample bounds the polls that are timed, and the people without a connection who fetch their place again at the end.
+// maxSample bounds the polls that are timed, and the people without a connection who fetch their position again at the end.
 const maxSample = 100_000
 
 // size is the size of a crowd.
@@ -113,7 +113,7 @@ func (x *sale) awaitRoom(what string, done func(engine.Room) bool) {
 	}
 }
 
-// draw moves the opening to now, and waits until the connected people know their places.
+// draw moves the opening to now, and waits until the connected people know their positions.
 func (x *sale) draw() {
 	x.request(client.Patch(x.path, map[string]time.Time{"onsale_at": time.Now()}), nil)
 	x.awaitRoom("the draw", func(r engine.Room) bool { return r.Phase == "line" })
@@ -177,7 +177,7 @@ func (x *sale) compareMaps(n int) {
 
 func (x *sale) recheck() { x.runStep(stepRecheck, x.connected+maxSample) }
 
-// verifyPositions checks a sample of queue places directly at the nodes. It is large enough to cover each chunk of the draw.
+// verifyPositions checks a sample of queue positions directly at the nodes. It is large enough to cover each chunk of the draw.
 func (x *sale) verifyPositions() { x.runStep(stepVerifyPositions, max(2000, x.people/200)) }
 
 // leave disconnects the crowd, and waits until the servers have closed its websockets, so that the next sale does not measure that.

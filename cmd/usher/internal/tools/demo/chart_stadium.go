@@ -43,7 +43,7 @@ type wedge struct {
 	from, to float64 // distances along the front of the stands: see ring
 }
 
-// stadiumChart returns the sample stadium with coordinates, which its CSV lacks. It places the seats around a football pitch, with
+// stadiumChart returns the sample stadium with coordinates, which its CSV lacks. It arranges the seats around a football pitch, with
 // the west stand at the bottom, and sets the categories by the view.
 func stadiumChart() (*chart.Chart, error) {
 	c, err := charts.Import(sample.Metalist, "csv", "")
@@ -152,7 +152,7 @@ func (s stands) wedges() (all []wedge) {
 
 // fit returns the smallest ring that the wedges fit on, and the length of its pitch. It sets the wedges' from and to.
 func fit(wedges []wedge) (front ring, pitch float64) {
-	// run places the wedges side by side, and reports whether the last one ends before the first begins.
+	// run arranges the wedges side by side, and reports whether the last one ends before the first begins.
 	run := func(pitch float64) bool {
 		front = ring{long: longFront * pitch, short: shortFront * pitch, radius: cornerRadius * pitch}
 		start := -wedges[0].end(front, 0) / 2

@@ -71,7 +71,7 @@ func (r *Rush) awaitOpening(ctx context.Context, rng *rand.Rand, people []person
 	}
 }
 
-// join lets people join the waiting room, and adds them to waiting. A retry gets the same places.
+// join lets people join the waiting room, and adds them to waiting. A retry gets the same positions.
 func (r *Rush) join(ctx context.Context, rng *rand.Rand, people []person, waiting map[uint32]*person) error {
 	if len(people) == 0 {
 		return nil
