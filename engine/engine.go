@@ -1,50 +1,129 @@
-// Package engine sells the seats of events, inside your application. Each seat is sold exactly once, however many buyers
-// want it at the same instant.
+// Package engine sells the seats of events, inside your application. Each seat is sold exactly once, however many buyers want
+// it at the same instant.
+//
+// [Open] starts an engine, and fifteen of its methods are enough to sell seats:
+//
+//   - [Engine.PutChart] stores a chart, which is a venue's seat map.
+//   - [Engine.CreateEvent] puts one performance on a chart on sale, and [Engine.Event] reads its settings.
+//   - [Engine.SeatMap] returns the state of every seat, and [Engine.Watch] delivers each later change.
+//   - [Engine.Hold] claims seats for a buyer, all or none, and keeps them for some minutes. [Engine.HoldMany] makes many claims
+//     at once.
+//   - [Engine.Extend] gives a hold more time, and [Engine.Release] puts its seats back on sale.
+//   - [Engine.Book] takes the payment for a hold, and turns the hold into a booking.
+//   - [Engine.BookingByID] reads a booking, and [Engine.CancelBooking] cancels and refunds it.
+//   - [Engine.Join] queues a buyer if the event has a waiting room. [Engine.QueuePlace] reports the buyer's position and, once
+//     it is their turn, the token that their claim must carry.
+//   - [Engine.Close] stops the engine.
+//
+// The shortest sale is this:
 //
 //	e, err := engine.Open(ctx, engine.Config{Dir: dir}) // one durable node, no open port
 //	event, err := e.CreateEvent(ctx, engine.EventSpec{VenueID: "scala", EventDate: "2027-06-01", ChartID: "scala"})
 //	hold, err := e.Hold(ctx, engine.HoldRequest{EventID: event.EventID, SeatIDs: []string{"A-1"}, HolderID: "ada"})
 //	booking, err := e.Book(ctx, engine.BookRequest{HoldID: hold.HoldID, PaymentMethod: "sandbox"})
 //
-// The package's first example is the whole program, with a chart. [Open], [Config], [Engine.CreateEvent],
-// [Engine.Hold], [Engine.HoldMany], [Engine.Book], [Engine.Watch], [Engine.Feed] and [Engine.Join] have examples of
-// their own. All of them are in example_test.go.
+// The package's first example is the whole program, with a chart. Package transport serves an engine over HTTP and websockets,
+// and package enginetest provides an engine in memory for your tests.
 //
-// # How the parts fit
+// # How a sale works
 //
-// A chart is a venue's seat map; package chart defines it. An [Event] is one performance on a chart. A claim, which is a
-// [HoldRequest], gets all of its seats or none. The [Hold] keeps them for some minutes. A payment turns it into a
-// [Booking], which has a [Ticket] for each seat; otherwise the seats are on sale again when the hold ends.
+// Package chart defines seat maps, and an [Event] is one performance on a chart. A claim, which is a [HoldRequest], gets all of
+// its seats or none. The [Hold] keeps them for some minutes. A payment turns the hold into a [Booking], which has a [Ticket]
+// for each seat. Without a payment, the seats are on sale again when the hold ends.
 //
 // Each change is an entry of a replicated log. A method that writes returns once its entry is on disk and, with several
-// replicas, on a majority of them. Everything is read from memory.
+// replicas, on a majority of them. Everything is read from memory. One engine is one node; with [Config.Cluster] it joins a
+// cluster, in which every node accepts every call.
 //
-// # What to call
+// # More about seats and holds
 //
-//   - Start and stop: [Open], [Engine.Close]. One engine is one node; [Config.Cluster] makes it part of a cluster, in
-//     which every node accepts every call.
-//   - Put events on sale: [Engine.PutChart], [Engine.CreateEvent], [Engine.Events], [Engine.Block].
-//   - Show seats: [Engine.SeatMap], and [Engine.Watch] for each change since; [Engine.WatchAll] follows all events.
-//   - Sell: [Engine.Hold], or [Engine.HoldMany] for many claims at once; [Engine.Extend], [Engine.Release], [Engine.Book],
-//     [Engine.CancelBooking]. [Config.Payments] has the payment providers; pass their webhooks to [Engine.PaymentNotice].
-//   - Sell stays and journeys: [Engine.Spans] says what is free throughout, and [HoldRequest.Through] claims it.
-//   - Change what is on sale: [Engine.ChangeEvent], [Engine.ChangeChart], [Engine.CancelEvent]. Package pricing has ticket
-//     types, fees and vouchers.
-//   - Edit charts: [Engine.Drafts], [Engine.PreviewUpload], [WithChartCondition], [Engine.ChartVersions].
-//   - Clean up: [Engine.DeleteEvent], [Engine.DeleteChart], and [Engine.Erase] for personal data. [Engine.Quotas] limits what
-//     one organizer can store.
-//   - Serve buyers: [Engine.MoveBooking], [Engine.ChangeBooking], [Engine.ImportBookings], [Engine.JoinWaitlist],
-//     [Engine.GiveBack].
-//   - Check tickets in: [Engine.SignedTickets], [Engine.CheckIn], [Engine.Guests].
-//   - Follow what was sold: [Engine.Bookings] and [Engine.Feed], or [Config.Hooks], which sends each change to a shop.
-//     [Engine.Integrations] has the webhooks of single venues, and [Engine.Reports] the sums of sales and attendance.
-//   - Queue buyers: with [EventSpec.WaitingRoom], an event sells only to holders that it has admitted. [Engine.Join]
-//     gives a place in the queue, and [Engine.QueuePlace] the token that a claim must carry.
-//   - Operate: [Engine.Ready], [Engine.Warnings], [Engine.ClusterStatus], [Engine.Groups], [Engine.Backup], [Restore],
-//     [Config.Backup], [RestoreFrom], [Engine.OpenPayments], [Engine.FailedMessages].
+//   - Read seats: [Engine.SeatVersion], [Engine.SeatVersions], [Engine.Changes] and [Engine.Alternatives]. [Engine.Stale] says
+//     how old a read may be.
+//   - Follow changes: [Engine.WatchAll] covers all events, from the positions that [Engine.Cursors] returns.
+//     [Engine.WatchHolders] follows what single buyers hold, and [Engine.EventRevision] identifies a version of an event's
+//     settings.
+//   - See where buyers compete: [Engine.Heat], [Engine.HeatFrames], [Engine.HeatViewer].
+//   - Claim without waiting: [Engine.HoldAsync], [Engine.HoldAsyncFor].
+//   - Read and change holds: [Engine.HoldByID], [Engine.Holds], [Engine.ChangeHold], [Engine.ReleaseMany]. [Engine.Fence]
+//     checks a hold's fencing token.
+//   - Keep seats off general sale: [Engine.Block], [Engine.Blocks]. [Engine.ChannelAccess] says what a presale's key opens.
 //
-// Package transport serves all of this over HTTP and websockets. Package enginetest has an engine in memory, for your
-// tests.
+// # Charts, events and venues
+//
+//   - Charts: [Engine.Chart], [Engine.Charts], [Engine.FindChart], [Engine.ChartVersions], [Engine.Drafts],
+//     [Engine.PreviewUpload], [Engine.DeleteChart]. [WithChartCondition] guards against concurrent uploads.
+//   - Events: [Engine.Events], [Engine.Published], [Engine.ChangeEvent], [Engine.PreviewChartChange], [Engine.ChangeChart],
+//     [Engine.PreviewCancellation], [Engine.CancelEvent], [Engine.DeleteEvent].
+//   - Runs of many nights: [Engine.CopyEvent], [Engine.ChangeSeries], [Engine.Calendar].
+//   - Season tickets: [Engine.PutPackage] defines a package of nights, and has an example. See also [Engine.Packages],
+//     [Engine.PackageNights], [Engine.PackageSeats] and [Engine.DeletePackage]. [Engine.StartRenewals] and [Engine.Renewals]
+//     offer subscribers last season's seats.
+//   - Stays and journeys: [Engine.Spans] says what is free throughout, and [HoldRequest.Through] claims it.
+//   - Venues: [Engine.Venues], [Engine.VenueProfile], [Engine.SetVenueProfile], [Engine.VenueLogo], [Engine.SetVenueLogo],
+//     [Engine.DeleteVenueLogo].
+//
+// # Prices, payments and bookings
+//
+//   - Prices: [Engine.Quote], [Engine.LimitedTypes], [Engine.HasReservedType]. Package pricing defines ticket types, fees and
+//     vouchers. Package tax defines tax rates, and [EventSpec] has an example with tax.
+//   - Vouchers: [Engine.PreviewVouchers], [Engine.AddVouchers], [Engine.Vouchers], [Engine.ListVouchers],
+//     [Engine.WithdrawVouchers].
+//   - Payments: [Config.Payments] lists the providers, whose webhooks you hand to [Engine.PaymentNotice]. See also
+//     [Engine.CancelPayment], [Engine.TrustsCaller] and [Engine.WarnOfDefaultSandbox].
+//   - Payments that need an operator: [Engine.OpenPayments], [Engine.PaymentMismatches], [Engine.EndPayment],
+//     [Engine.EndedPayments].
+//   - Read bookings: [Engine.Bookings], [Engine.BookingOfHold], [Engine.BookingHistory].
+//   - Change bookings: [Engine.ChangeBooking], [Engine.PreviewCancel], [Engine.PreviewMove], [Engine.MoveBooking],
+//     [Engine.ImportBookings].
+//   - Settle money: [Engine.PayOut], [Engine.CorrectTender], [Engine.RefundKept], [Engine.RecordDispute], [Engine.Disputes].
+//   - Resale: [Engine.GiveBack], [Engine.TakeBack], [Engine.Resale].
+//   - Waiting lists of sold-out events: [Engine.JoinWaitlist], [Engine.ChangeWaitlistEntry], [Engine.LeaveWaitlist],
+//     [Engine.WaitlistEntry], [Engine.WaitlistEntries], [Engine.Waitlist].
+//
+// # Waiting rooms
+//
+// With [EventSpec.WaitingRoom], an event sells only to the buyers that its room has admitted.
+//
+//   - Buyers: [Engine.JoinMany], [Engine.JoinEach], [Engine.QueuePlaces], [Engine.LeaveQueue]. [Engine.Progress], [Engine.Line]
+//     and [Engine.LineOf] report on a whole line.
+//   - Requests, which have seats held when the buyer's turn comes: [Engine.SetRequest], [Engine.RoomDemand], and
+//     [Engine.AcceptHold], which has an example.
+//   - Operators: [Engine.Room], [Engine.SetRoom], [Engine.Pacing], [Engine.Invite], [Engine.Invitations],
+//     [Engine.WithdrawInvitation].
+//   - Verify admissions and the draw: [Engine.VerifyAdmission], [Engine.RoomKeys], [Engine.DrawOf], [Engine.DrawChunk],
+//     [Engine.WriteEntrants].
+//
+// # Guests, mail and the door
+//
+//   - Guests, who buy without an account: [Engine.GuestToken], which has an example, [Engine.SendGuestCode], [Engine.OpenLink],
+//     [Engine.RotateGuestSecret], [Engine.CheckSale], [Engine.Networks].
+//   - Mail: [Engine.SendsMail], [Engine.MailLog], [Engine.ResendMail], [Engine.SendOrderLinks], [Engine.FailedMail],
+//     [Engine.RetryMail].
+//   - Tickets: [Engine.SignedTickets], [Engine.TicketByText], [Engine.TicketKeys], [Engine.ReissueTickets]. [Engine.Passes] and
+//     [Engine.PassByText] return passes, which admit to every night of a package or span.
+//   - The door: [Engine.CheckIn], [Engine.UndoCheckin], [Engine.CheckinByID], [Engine.Checkins], [Engine.DoorList].
+//     [Engine.Guests] lists an event's attendees, whether or not they bought as guests.
+//
+// # Following sales
+//
+//   - Changes of bookings: read [Engine.Feed], or have [Config.Hooks] send them to a shop. [Engine.Integrations] manages the
+//     webhooks of single venues. See also [Engine.ReplaceHookSecrets], [Engine.FailedMessages], [Engine.RetryMessages] and
+//     [Engine.DropMessages].
+//   - Totals: [Engine.Reports] sums up sales and attendance. [Engine.OnSale] and [Engine.SaleSummary] show a sale in progress.
+//
+// # Operating an engine
+//
+//   - Health: [Engine.Ready], [Engine.WaitReady], [Engine.Voting], [Engine.Done], [Engine.Err], [Engine.Warnings],
+//     [Engine.SetWarning], [Engine.Capacity].
+//   - Read the cluster's state: [Engine.ClusterStatus], [Engine.Status], [Engine.Seen], [Engine.Groups]. Package transport adds
+//     its gateways with [Engine.SetGateways].
+//   - Change the cluster: [Engine.AddNode], [Engine.DrainNode], [Engine.RemoveNode], [Engine.TransferLead],
+//     [Engine.SpreadLeads], [Engine.SkipCommand].
+//   - Backups: [Engine.Backup] writes one, which [Restore] reads. [Config.Backup] turns on the continuous backup, which
+//     [RestoreFrom] reads; see [Engine.BackupStatus] and [Engine.FlushBackup]. [Engine.Isolated] and [Engine.Meet] concern
+//     restored clusters.
+//   - Keys and limits: [Engine.Access] manages API keys and the audit log. [Engine.Quotas] limits what one organizer can store.
+//   - Personal data: [Engine.Erase], [Engine.Erasure].
 //
 // # Calls and errors
 //
@@ -82,7 +161,6 @@ import (
 //	claims     takes claims to their group's log, alone, in batches or over several groups
 //	queue      the waiting rooms
 //	pace       their automatic pace
-//	guests     the credentials of buyers without an account
 //	watch      live changes of seats and holdings
 //	guests     the ids, tokens, codes and links of buyers without an account
 //	txn        reads and commits: freshness, idempotency keys, version gates, retries
@@ -90,16 +168,19 @@ import (
 //	catalog    finds and caches events and charts; package settings validates an event's settings
 //	records    lists holds and bookings
 //	input      validates what callers send; localtime and publicid parse times and ids
+//	decimal    exact arithmetic of percentages and shares of money
 //	metrics    counts the results of calls
 //
 // internal/boxoffice is everything around the sale:
 //
 //	events     creates, changes, ends and deletes events
 //	billing    what holds cost, and what was paid for bookings
+//	account    computes a booking's ledger, receipt and refunds
 //	vouchers   an event's vouchers
 //	checkout   the calls to payment providers, and their webhooks
 //	bookings   search, history, and changes with their refunds
 //	tickets    signs, finds and lists tickets
+//	renewals   holds last season's seats for its subscribers
 //	webhooks   the feed of bookings, and its delivery to shops
 //	mailing    which mail is due
 //	venues     the profiles of venues

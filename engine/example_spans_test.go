@@ -32,7 +32,7 @@ func openInnExample() (e *engine.Engine, done func()) {
 	return e, done
 }
 
-// A guest books three nights, and then stays one more.
+// A traveller books three nights, and then stays one more.
 func ExampleSpans() {
 	e, done := openInnExample()
 	defer done()

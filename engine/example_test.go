@@ -328,19 +328,19 @@ func ExampleEngine_Join() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	p, err := e.Join(ctx, engine.JoinRequest{EventID: ev.EventID, HolderID: "ada"})
-	for err == nil && p.State == engine.QueueWaiting {
-		time.Sleep(10 * time.Millisecond) // a server follows many places with Engine.Line
-		p, err = e.QueuePlace(ctx, p.Ticket)
+	position, err := e.Join(ctx, engine.JoinRequest{EventID: ev.EventID, HolderID: "ada"})
+	for err == nil && position.State == engine.QueueWaiting {
+		time.Sleep(10 * time.Millisecond) // a server follows many positions with Engine.Line
+		position, err = e.QueuePlace(ctx, position.Ticket)
 	}
 	if err != nil {
 		log.Fatal(err)
 	}
-	h, err := e.Hold(ctx, engine.HoldRequest{EventID: ev.EventID, SeatIDs: []string{"A-1"}, HolderID: "ada", AdmissionToken: p.AdmissionToken})
+	h, err := e.Hold(ctx, engine.HoldRequest{EventID: ev.EventID, SeatIDs: []string{"A-1"}, HolderID: "ada", AdmissionToken: position.AdmissionToken})
 	if err != nil {
 		log.Fatal(err)
 	}
-	fmt.Println(p.State, h.Status)
+	fmt.Println(position.State, h.Status)
 	// Output: admitted held
 }
 
