@@ -18,7 +18,8 @@ info:
     ## Seat maps
 
     A **snapshot** is base64 with two bits per seat: 0 available, 1 held, 2 booked, 3 blocked. Seats are in chart order, as in
-    `GET /v1/charts/{chart_id}`. Seat *i* is in byte ⌊*i*/4⌋, starting at bit 2·(*i* mod 4). 90,000 seats take 22,500 bytes.
+    `GET /v1/charts/{chart_id}?sha256=…` with the event's `chart_sha256`. Without `sha256`, you may get a newer chart with another
+    order. Seat *i* is in byte ⌊*i*/4⌋, starting at bit 2·(*i* mod 4). 90,000 seats take 22,500 bytes.
 
     A **delta** lists pairs of a seat index and its new state. Its `from` should equal your current version. If it does not, you
     missed an update and should resubscribe with `since`.

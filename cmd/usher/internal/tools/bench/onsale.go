@@ -12,7 +12,7 @@ import (
 )
 
 // In usher bench onsale, a simulated crowd buys from the real engine until all is sold. onsale_model.go has the crowd,
-// onsale_sale.go the loop that advances it, and docs/internals/performance.md the numbers.
+// and onsale_sale.go the loop that advances it.
 
 // OnsaleCmd holds an on-sale with a simulated crowd and the real engine, once with the
 // waiting room and once without.
