@@ -187,7 +187,7 @@ func (f *frontConn) CanStream() error {
 
 func (f *frontConn) Send() error {
 	res := &f.Response
-	if res.Stream != nil || res.Parts != nil {
+	if res.Stream != nil || res.Chunks != nil {
 		return f.CanStream()
 	}
 	f.Sent = res.Status

@@ -154,8 +154,8 @@ func (c *httpConn) write() error {
 	}
 	c.begin(res.Status)
 	c.w.WriteHeader(res.Status)
-	for _, part := range res.Parts {
-		_, _ = c.w.Write(part) // an error means that the client has gone
+	for _, chunk := range res.Chunks {
+		_, _ = c.w.Write(chunk) // an error means that the client has gone
 	}
 	if len(res.Body) > 0 {
 		_, _ = c.w.Write(res.Body)

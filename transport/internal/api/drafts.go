@@ -39,7 +39,7 @@ func (a *API) draftRoutes() []Route {
 func wholeDraft(d draft.WithDesign) Response {
 	head, _ := json.Marshal(d.Draft) // strings, numbers and times of the log can always be encoded
 	res := dispatch.OK(map[string]any{"pictures": d.Pictures})
-	res.Parts = [][]byte{append(head[:len(head)-1], `,"design":`...), d.Design}
+	res.Chunks = [][]byte{append(head[:len(head)-1], `,"design":`...), d.Design}
 	return res
 }
 

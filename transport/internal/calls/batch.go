@@ -169,7 +169,7 @@ func batchReply(responses []Frame) dispatch.Response {
 	for _, frame := range responses {
 		text = append(text, frame.Text...)
 		if frame.Body != nil {
-			res.Parts = append(res.Parts, text, frame.Body)
+			res.Chunks = append(res.Chunks, text, frame.Body)
 			text = append(text[len(text):], FrameEnd...)
 		}
 		text = append(text, ',')

@@ -21,7 +21,7 @@ type posted struct {
 func (*posted) CanStream() error { return nil }
 
 func (p *posted) Send() error {
-	p.sent = bytes.Join(append(p.Response.Parts, p.Response.Body), nil)
+	p.sent = bytes.Join(append(p.Response.Chunks, p.Response.Body), nil)
 	p.Sent = p.Response.Status
 	return nil
 }

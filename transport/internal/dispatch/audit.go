@@ -12,13 +12,24 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// ReasonHeader says why an operator does something, for the audit log. Bodies with a field for that need no header.
+// The audit log records what operators change: who did it, from where, and why. An entry is begun before the engine is called, and
+// completed with the response's status. This file decides what a request's entry says.
+
+// auditNote collects what a request's entry in the audit log will say.
+type auditNote struct {
+	enabled   bool   // the request gets an entry
+	reason    string // from the body; if it is "", the header's reason is used
+	privilege string // set by Uses
+	details   string // fields of the body, encoded as a query
+}
+
+// ReasonHeader says why an operator does something, for the audit log. Bodies with a field for the reason need no header.
 const ReasonHeader = "Usher-Reason"
 
 const maxReason = 1000 // characters
 
 // Because sets the reason for the audit log, in place of the header's.
-func (r *Request) Because(reason string) { r.reason = reason }
+func (r *Request) Because(reason string) { r.audit.reason = reason }
 
 // Reason returns the header's reason, for a call that writes its own entry in the audit log.
 func (r *Request) Reason() string {
@@ -28,9 +39,9 @@ func (r *Request) Reason() string {
 }
 
 // SkipAudit leaves a request out of the audit log, because it changes nothing.
-func (r *Request) SkipAudit() { r.audited = false }
+func (r *Request) SkipAudit() { r.audit.enabled = false }
 
-// The privileges of [Request.Uses].
+// These are the privileges that [Request.Uses] can record.
 const (
 	ExternalPayment = "external_payment"
 	LongHold        = "long_hold"
@@ -40,55 +51,60 @@ const (
 	SignIn          = "sign_in"
 )
 
-// Uses records the request in the audit log as a routine use of an operator's permission. Routes that buyers may call do so for
-// requests that buyers may not make. It does nothing for a buyer, whom the engine refuses.
+// Uses records the request in the audit log as a routine use of an operator's privilege. It is for a route that buyers may call too,
+// when a request asks for more than a buyer may have. It does nothing for a buyer, whom the engine refuses.
 func (r *Request) Uses(privilege string) {
-	if i := r.Caller.Identity; i == nil || i.Role != access.Buyer {
-		r.audited = true
-		r.privilege = privilege
+	if identity := r.Caller.Identity; identity == nil || identity.Role != access.Buyer {
+		r.audit.enabled = true
+		r.audit.privilege = privilege
 	}
 }
 
 // AuditDetails adds fields of the body to the request's entry in the audit log, as query parameters of its action, where searches
 // find them. Such an entry is retained as a change, whatever [Request.Uses] says.
-func (r *Request) AuditDetails(fields url.Values) { r.fromBody = fields.Encode() }
+func (r *Request) AuditDetails(fields url.Values) { r.audit.details = fields.Encode() }
 
 // Audited reports whether a decoded request must be recorded in the audit log.
-func (r *Request) Audited() bool { return r.audited }
+func (r *Request) Audited() bool { return r.audit.enabled }
 
-// needsOperator reports whether only operators have a permission to change something.
+// needsOperator reports whether a write that needs this permission can be made only by operators.
 func needsOperator(permission access.Right) bool {
 	return permission != Signed && !access.Buyer.May(permission)
 }
 
+// beginAudit begins the request's entry in the audit log, and returns the entry's number. It returns 0 if the request is not audited.
 func (r *Request) beginAudit() (uint32, error) {
-	if !r.audited {
+	if !r.audit.enabled {
 		return 0, nil
 	}
-	target, privilege := r.URL, r.privilege
-	if r.fromBody != "" { // before the caller's own parameters, because a long action is truncated
-		target.RawQuery = strings.TrimSuffix(r.fromBody+"&"+target.RawQuery, "&")
-		privilege = ""
+	target := r.URL
+	privilege := r.audit.privilege
+	if r.audit.details != "" {
+		// The details go before the caller's own parameters, because a long action is truncated.
+		target.RawQuery = strings.TrimSuffix(r.audit.details+"&"+target.RawQuery, "&")
+		privilege = "" // the entry is retained as a change, and not as a routine use
 	}
-	return BeginAudit(r.Context(), r.Backend.Keys, r.Header, access.AuditEntry{Action: r.Method + " " + target.RequestURI(), Reason: r.reason, Privilege: privilege})
+	entry := access.AuditEntry{Action: r.Method + " " + target.RequestURI(), Reason: r.audit.reason, Privilege: privilege}
+	return BeginAudit(r.Context(), r.Backend.Keys, r.Header, entry)
 }
 
-// failAudit records that the action of an entry has failed with err.
+// failAudit completes the entry of a request that has failed with err. It does nothing for entry 0.
 func (r *Request) failAudit(entry uint32, err error) {
 	if entry == 0 {
 		return
 	}
+	const applied = false // the engine's method has not reported a success
 	audit := r.Backend.Keys
 	status := problem.Of(err).Status
-	if Outcome(http.MethodPost, false, status, err) == engine.OutcomeNotApplied {
+	if Outcome(http.MethodPost, applied, status, err) == engine.OutcomeNotApplied {
 		audit.Reject(entry, status)
 	} else {
-		audit.End(entry, status, "")
+		audit.End(entry, status, "") // the change may have been made
 	}
 }
 
-// BeginAudit records what the caller is about to do, and returns the entry's number for [access.Access.End]. If e
-// has no reason, it gets the header's. Nothing is recorded, and the number is 0, if audit is nil.
+// BeginAudit records what the caller in ctx is about to do, and returns the entry's number for [access.Access.End]. If e has no
+// reason, it gets the reason in the header. If audit is nil, nothing is recorded and the number is 0.
 func BeginAudit(ctx context.Context, audit *access.Access, h request.Header, e access.AuditEntry) (_ uint32, err error) {
 	if audit == nil {
 		return 0, nil
@@ -104,15 +120,16 @@ func BeginAudit(ctx context.Context, audit *access.Access, h request.Header, e a
 	if caller.Address.IsValid() {
 		e.Address = caller.Address.String()
 	}
-	if i := caller.Identity; i != nil {
-		e.KeyID, e.Name = i.KeyID, i.Name
+	if identity := caller.Identity; identity != nil {
+		e.KeyID, e.Name = identity.KeyID, identity.Name
 	}
 	return audit.Begin(ctx, e)
 }
 
-// readReason reads the header, which can have any characters as RFC 8187 text.
+// readReason returns the reason in ReasonHeader. Characters outside ASCII are sent percent-encoded, as RFC 8187 text.
 func readReason(h request.Header) (string, error) {
-	text, err := request.HeaderText(h, ReasonHeader, 3*maxReason+len("UTF-8''"))
+	const maxEncoded = len("%XX")*maxReason + len("UTF-8''")
+	text, err := request.HeaderText(h, ReasonHeader, maxEncoded)
 	if err != nil {
 		return "", err
 	}

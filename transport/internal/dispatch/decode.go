@@ -13,17 +13,28 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// A route's read function takes the query first, then the body, then the headers. A query parameter or a body field that it
-// does not read is rejected, but a body is ignored if it is never asked for. The function does not check for errors: the
-// first one becomes the response, and the engine is not called.
+// This file has the methods with which a route's read function decodes a request. That function takes the query first, then the
+// body, then the headers. It does not check for errors: the request remembers the first one, which becomes the response, and the
+// engine is not called. A query parameter or a body field that the function does not read is rejected as unknown, but a body is
+// ignored if the function never asks for it.
 
-// Query returns the query parameters. Asking for the body rejects all that have not been read by then.
+// input is the state of a request's decoding.
+type input struct {
+	query          request.Query
+	queryParsed    bool            // query is set
+	body           *request.Fields // nil until Body or BodyOf is called, and again after Decoded
+	idempotencyKey string          // set when the JSON body is read
+	err            error           // the first error outside the query and the JSON body, which keep their own
+	denied         error           // set if what the path names is unknown or out of the caller's scope
+}
+
+// Query returns the query parameters. Asking for the body rejects all parameters that have not been read by then.
 func (r *Request) Query() *request.Query {
-	if !r.parsed { // a cached response needs no parsing
-		r.query = request.ParseQuery(r.URL.RawQuery)
-		r.parsed = true
+	if !r.input.queryParsed { // parsed on demand, since a cached response does not need it
+		r.input.query = request.ParseQuery(r.URL.RawQuery)
+		r.input.queryParsed = true
 	}
-	return &r.query
+	return &r.input.query
 }
 
 // Consistency makes the engine read at the level that ?consistency= names.
@@ -41,38 +52,42 @@ func (r *Request) Line() string {
 // Body returns the body, one JSON object of at most [request.MaxBody] bytes.
 func (r *Request) Body() *request.Fields { return r.BodyOf(request.MaxBody) }
 
-// BodyOf is like Body, but for a body of at most limit bytes.
+// BodyOf returns the body, one JSON object of at most limit bytes. Only the first call reads it.
 func (r *Request) BodyOf(limit int64) *request.Fields {
-	if r.body == nil {
+	if r.input.body == nil {
 		var err error
-		r.body, err = r.readJSON(limit)
+		r.input.body, err = r.readJSON(limit)
 		if err != nil {
-			r.body = request.Unreadable(err)
+			r.input.body = request.Unreadable(err)
 		}
 	}
-	return r.body
+	return r.input.body
 }
 
+// readJSON reads and parses a JSON body of at most limit bytes.
 func (r *Request) readJSON(limit int64) (_ *request.Fields, err error) {
+	// First check everything that needs no body, so that the body of an invalid request is never read.
 	if err := r.Query().Done(); err != nil {
 		return nil, err
 	}
-	r.key, err = request.IdempotencyKey(r.Header)
+	r.input.idempotencyKey, err = request.IdempotencyKey(r.Header)
 	if err != nil {
 		return nil, err
 	}
-	allowed := request.JSONTypes[:1]
+	allowedTypes := request.JSONTypes[:1] // plain JSON; only PATCH may also send a merge patch
 	if r.Method == http.MethodPatch {
-		allowed = request.JSONTypes
+		allowedTypes = request.JSONTypes
 	}
-	if err := request.CheckContentType(r.Header, allowed...); err != nil {
+	if err := request.CheckContentType(r.Header, allowedTypes...); err != nil {
 		return nil, err
 	}
 	if err := r.checkSubject(); err != nil {
 		return nil, err
 	}
+
+	// If the body has already arrived as a string, parse it without a copy. Otherwise read it from the connection.
 	if r.Text != "" && int64(len(r.Text)) <= limit {
-		if err := r.reserve(r.costOf(len(r.Text))); err != nil {
+		if err := r.reserve(r.bodyCost(len(r.Text))); err != nil {
 			return nil, err
 		}
 		return parse(r, r.Text)
@@ -84,6 +99,7 @@ func (r *Request) readJSON(limit int64) (_ *request.Fields, err error) {
 	return parse(r, text)
 }
 
+// parse parses a JSON object. A large one first waits for a turn on a CPU.
 func parse[Text string | []byte](r *Request, text Text) (*request.Fields, error) {
 	if len(text) > largeBody {
 		if err := r.takeWriteTurn(); err != nil {
@@ -98,48 +114,51 @@ func (r *Request) RawBody(limit int64, timeout time.Duration) (body []byte, ok b
 	if r.Err() != nil || r.checkSubject() != nil {
 		return nil, false
 	}
-	body, r.err = r.readBody(limit, timeout)
-	return body, r.err == nil
+	body, r.input.err = r.readBody(limit, timeout)
+	return body, r.input.err == nil
 }
 
-// OpaqueBody returns the body without examining the rest of the request, for a gateway.
+// OpaqueBody returns the body without examining the rest of the request. A gateway uses it to forward a call.
 func (r *Request) OpaqueBody(limit int64) ([]byte, error) {
 	return r.readBody(limit, request.BodyTimeout)
 }
 
-// Deny rejects a request whose subject is out of the caller's scope, unless err is nil. Its body is not read. Unlike invalid
-// input, such an attempt is recorded in the audit log.
+// Deny rejects a request because its path names something outside the caller's scope. It does nothing if err is nil. The body is
+// then not read. Unlike invalid input, such an attempt is recorded in the audit log.
 func (r *Request) Deny(err error) {
-	if r.denied == nil {
-		r.denied = err
+	if r.input.denied == nil {
+		r.input.denied = err
 	}
 }
 
-// checkSubject returns an error if the body must not be read.
+// checkSubject returns an error if the request's subject, which is what its path names, does not exist for the caller. The body must
+// then not be read.
 func (r *Request) checkSubject() error {
-	if r.denied == nil && r.params[0] != "" && !r.SubjectFound && r.pipeline.Subject != nil {
-		r.denied = r.pipeline.Subject(r)
+	hasUncheckedSubject := r.params[0] != "" && !r.SubjectFound
+	if r.input.denied == nil && hasUncheckedSubject && r.pipeline.Subject != nil {
+		r.input.denied = r.pipeline.Subject(r)
 	}
-	return r.denied
+	return r.input.denied
 }
 
 // IdempotencyKey returns the key that makes a write safe to retry, "" if the request has none.
 func (r *Request) IdempotencyKey() string {
-	if r.body != nil {
-		return r.key
+	if r.input.body != nil {
+		return r.input.idempotencyKey
 	}
 	key, err := request.IdempotencyKey(r.Header)
 	r.Reject(err)
 	return key
 }
 
-// formats are the values of ?format=, by media type.
+// formats maps each media type to its name in ?format=.
 var formats = map[string]string{
 	response.TypeJSON: "json", response.TypeNDJSON: "ndjson", response.TypeCSV: "csv", response.TypeHTML: "html",
 	response.TypeSVG: "svg", response.TypePNG: "png", response.TypeXLSX: "xlsx",
 }
 
-// Format returns the media type that ?format= names or, without it, the one that the Accept header prefers.
+// Format chooses the response's media type among offers: by ?format= or, without that parameter, by the Accept header. If no offer
+// fits, it rejects the request and returns the first offer.
 func (r *Request) Format(offers ...string) string {
 	format := r.Query().Text("format")
 	if format == "" {
@@ -157,7 +176,8 @@ func (r *Request) Format(offers ...string) string {
 	return offers[0]
 }
 
-// Accepted returns the media type that the Accept header prefers.
+// Accepted returns the offered media type that the Accept header prefers. If the header allows none, Accepted rejects the request
+// and returns the first offer.
 func (r *Request) Accepted(offers ...string) string {
 	media, ok := content.AcceptedType(r.Header.Values("Accept"), offers...)
 	if !ok {
@@ -169,25 +189,25 @@ func (r *Request) Accepted(offers ...string) string {
 
 // Reject makes err the response, unless it is nil or there was an earlier error.
 func (r *Request) Reject(err error) {
-	if r.err == nil {
-		r.err = err
+	if r.input.err == nil {
+		r.input.err = err
 	}
 }
 
-// Err returns the first error in the request. What has not been read by now counts as unknown.
+// Err returns the first error in the request. A parameter or field that has not been read by now counts as unknown.
 func (r *Request) Err() error {
-	if r.body == nil {
-		return cmp.Or(r.Query().Done(), r.err)
+	if r.input.body == nil {
+		return cmp.Or(r.Query().Done(), r.input.err)
 	}
-	return cmp.Or(r.body.Done(), r.err)
+	return cmp.Or(r.input.body.Done(), r.input.err)
 }
 
-// Decoded is Err at the end of decoding. The body must not be used afterwards.
+// Decoded ends the decoding, and returns the first error in the request. It frees the body, which must not be used afterwards.
 func (r *Request) Decoded() error {
 	err := r.Err()
-	if r.body != nil {
-		r.body.Free()
-		r.body = nil
+	if r.input.body != nil {
+		r.input.body.Free()
+		r.input.body = nil
 	}
 	return err
 }

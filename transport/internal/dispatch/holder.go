@@ -12,67 +12,83 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// This file alone decides which holder a request acts for. Only a booking's holder or an operator may see or cancel the
-// booking. A buyer's token names the holder. Any other request may name one in the Usher-Holder header, or as holder_id in
-// the query or the body. One that names none acts as an operator.
+// A holder is the buyer who owns a hold or a booking, under the ID that the shop has given them. Only that holder or an operator may
+// see or cancel a booking. This file alone decides which holder a request acts for. A holder can be named in three ways, which must agree:
+//
+//   - by a buyer's token
+//   - in the Usher-Holder header
+//   - as holder_id, in the query or the body
+//
+// A request that names no holder acts as an operator.
 
 // HolderHeader names the holder that a request acts for.
 const HolderHeader = "Usher-Holder"
 
-// ActFor makes the request act for the holder that it names. named is its holder_id, "" if it has none. It returns false, and
-// rejects the request, if the token, the header and named disagree.
-func (r *Request) ActFor(named string) bool {
-	holder, err := actingHolder(r.Caller.Holder, r.Header, named)
-	r.Reject(err)
-	if err == nil && holder != r.Caller.Holder {
-		r.Caller.Holder = holder
-		r.acting = true
+// ActFor makes the request act for the holder that it names. fromField is the request's holder_id, or "" if it has none. If the
+// token, the header and fromField disagree, ActFor rejects the request and returns false.
+func (r *Request) ActFor(fromField string) bool {
+	holder, err := agreedHolder(r.Caller.Holder, r.Header, fromField)
+	if err != nil {
+		r.Reject(err)
+		return false
 	}
-	return err == nil
+	if holder != r.Caller.Holder {
+		r.Caller.Holder = holder
+		r.callerChanged = true
+	}
+	return true
 }
 
-// Claimant returns the holder for whom a request takes seats or joins a queue: the body's holder_id, which may be left out if
+// Claimant returns the holder for whom a request takes seats or joins a queue. That is the body's holder_id, which may be left out if
 // the token or the header names the holder.
 func (r *Request) Claimant() string {
 	body := r.Body()
-	known := r.Caller.Holder
-	if known == "" {
+	holder := r.Caller.Holder
+	if holder == "" {
 		var err error
-		known, err = headerHolder(r.Header)
+		holder, err = headerHolder(r.Header)
 		r.Reject(err)
 	}
-	holder := known
-	if known == "" || body.Has("holder_id") {
+
+	// If neither the token nor the header names a holder, the body must. The request then acts as an operator.
+	if holder == "" {
+		return body.Text("holder_id")
+	}
+
+	// Otherwise the request acts for the holder, and a holder_id in the body must agree.
+	if body.Has("holder_id") {
 		holder = body.Text("holder_id")
 	}
-	if known != "" {
-		r.ActFor(holder)
-	}
+	r.ActFor(holder)
 	return holder
 }
 
-// SocketHolder returns the holder that a subscription is for. own is the holder of the caller, opened has the values of the header
-// with which its websocket was opened, and named is the subscription's holder_id. They must agree.
-func SocketHolder(own string, opened []string, named string) (string, error) {
-	return actingHolder(own, http.Header{HolderHeader: opened}, named)
+// SocketHolder returns the holder that a websocket's subscription is for. It takes the holder of the caller's token, the values of
+// HolderHeader with which the websocket was opened, and the subscription's holder_id. It returns an error if they disagree.
+func SocketHolder(fromToken string, headerValues []string, fromField string) (string, error) {
+	return agreedHolder(fromToken, http.Header{HolderHeader: headerValues}, fromField)
 }
 
-// actingHolder returns the holder that a request acts for. own is the holder that the caller's token names, "" if there is none.
-func actingHolder(own string, h request.Header, named string) (string, error) {
-	header, err := headerHolder(h)
-	if err == nil && named != "" {
-		named, err = holderID("holder_id", named)
+// agreedHolder returns the holder that the token, the header and the holder_id field name, or "" if none of them names one. It returns
+// an error if a name is invalid, or if two names differ.
+func agreedHolder(fromToken string, h request.Header, fromField string) (string, error) {
+	fromHeader, err := headerHolder(h)
+	if err == nil && fromField != "" {
+		fromField, err = holderID("holder_id", fromField)
 	}
 	switch {
 	case err != nil:
 		return "", err
-	case own != "" && (header != "" && header != own || named != "" && named != own):
+	case disagree(fromToken, fromHeader) || disagree(fromToken, fromField):
 		return "", &problem.Problem{Kind: problem.Forbidden, Detail: "the token is for another holder"}
-	case header != "" && named != "" && header != named:
+	case disagree(fromHeader, fromField):
 		return "", problem.BadField("holder_id", "is not the holder that "+HolderHeader+" names")
 	}
-	return cmp.Or(own, header, named), nil
+	return cmp.Or(fromToken, fromHeader, fromField), nil
 }
+
+// disagree reports whether two holders are both given, and differ.
+func disagree(a, b string) bool { return a != "" && b != "" && a != b }
 
 // headerHolder returns the holder that the header names, "" if there is no header. Headers contain only ASCII, so a
 // name with other characters, or with spaces at its ends, is sent as RFC 8187 text:
@@ -103,14 +119,14 @@ func headerHolder(h request.Header) (string, error) {
 // cutRFC8187 returns the encoded value of RFC 8187 text in UTF-8, without the charset and the language before it. It
 // returns false for other text.
 func cutRFC8187(text string) (string, bool) {
-	parts := strings.SplitN(text, "'", 3)
-	if len(parts) < 3 || !strings.EqualFold(parts[0], "UTF-8") {
+	fields := strings.SplitN(text, "'", 3) // charset'language'value
+	if len(fields) < 3 || !strings.EqualFold(fields[0], "UTF-8") {
 		return "", false
 	}
-	return parts[2], true
+	return fields[2], true
 }
 
-// holderID returns a holder's id in the form in which the engine compares ids. Errors name field.
+// holderID returns a holder's id in the form in which the engine compares ids. An error blames the given field.
 func holderID(field, text string) (string, error) {
 	id, err := engine.CanonicalHolderID(text)
 	var invalid *engine.InvalidError

@@ -10,7 +10,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// NewLatency returns the histogram for Pipeline.Latency. No label has a value for each event, seat or holder.
+// This file records the latency of requests in a Prometheus histogram, by route, method and class of status.
+
+// NewLatency returns the histogram for Pipeline.Latency. Its labels have few values: none names an event, a seat or a holder.
 func NewLatency() *prometheus.HistogramVec {
 	return prometheus.NewHistogramVec(prometheus.HistogramOpts{
 		Name:    "usher_http_request_duration_seconds",
@@ -19,7 +21,7 @@ func NewLatency() *prometheus.HistogramVec {
 	}, []string{"route", "method", "code"})
 }
 
-// methods are the values of the label "method". All others count as the last one, so that clients cannot invent values.
+// methods are the values of the label "method". Any other method counts as "other", so that clients cannot invent values.
 var methods = [...]string{
 	http.MethodPost, http.MethodGet, http.MethodHead, http.MethodPut, http.MethodDelete, http.MethodPatch, http.MethodOptions, "other",
 }
@@ -33,15 +35,17 @@ func methodIndex(method string) int {
 
 func methodName(method string) string { return methods[methodIndex(method)] }
 
-// latencies caches a resource's time series, by method and by the first digit of the status.
+// latencies caches a resource's time series, by method and by the first digit of the status. That saves a lookup by labels for
+// each request.
 type latencies [len(methods)][10]atomic.Pointer[prometheus.Observer]
 
-// Series returns the time series for such responses, and creates it if necessary.
+// Series returns the time series for a resource's responses with this method and class of status. It creates the series if necessary.
 func (p *Pipeline) Series(res *Resource, method string, status int) prometheus.Observer {
-	i := methodIndex(method)
-	cached := &res.latency[i][status/100]
+	index := methodIndex(method)
+	class := status / 100
+	cached := &res.latency[index][class]
 	if cached.Load() == nil {
-		series := p.Latency.WithLabelValues(res.Pattern, methods[i], strconv.Itoa(status/100)+"xx")
+		series := p.Latency.WithLabelValues(res.Pattern, methods[index], strconv.Itoa(class)+"xx")
 		cached.Store(&series)
 	}
 	return *cached.Load()

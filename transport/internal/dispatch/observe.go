@@ -17,6 +17,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
+// This file reports requests to operators: as trace spans, in the latency metric and, if they were slow or have failed, in the log.
+
 // RequestID returns the request's ID, which it chooses if the adapter has not.
 func (r *Request) RequestID() string {
 	if r.ID == "" {
@@ -25,17 +27,18 @@ func (r *Request) RequestID() string {
 	return r.ID
 }
 
-// StartSpan gives a request that has its Resource a span, unless tracing is off or it has one. It reports whether that is sampled.
+// StartSpan starts the request's trace span, unless tracing is off or the request already has a span. The request's Resource must be
+// set. StartSpan reports whether the span is sampled.
 func (p *Pipeline) StartSpan(r *Request) (sampled bool) {
-	// A websocket can last for hours, and each of its calls has its own trace.
+	// The opening of a websocket gets no span: the websocket can last for hours, and each of its calls has its own trace.
 	if r.Span == nil && p.Observer.Traces() && r.Header.Values("Upgrade") == nil {
 		r.Span = p.Observer.Start(r.Conn.BaseContext(), r.Header, methodName(r.Method), r.Resource.Pattern)
 	}
 	return r.Span != nil && r.Span.IsRecording()
 }
 
-// observeContext gives the context of an admitted request its span, and measures its waits.
-func (r *Request) observeContext() {
+// addTracingToContext puts the request's span into its context, and starts to measure where the request waits.
+func (r *Request) addTracingToContext() {
 	if r.Span != nil {
 		r.ctx = trace.ContextWithSpan(r.ctx, r.Span)
 	}
@@ -53,39 +56,52 @@ func (p *Pipeline) End(r *Request, took time.Duration) {
 	p.LogRequest(r, took)
 }
 
-// Refuse sends an error to a request that is not served.
+// Refuse sends and logs the error for a request that never reaches Serve.
 func (p *Pipeline) Refuse(r *Request, err error) {
 	p.Fail(r, err)
 	p.LogRequest(r, 0)
 }
 
-// LogRequest is the part of End that logs.
+// LogRequest logs a request whose response has been sent, if the request was slow or has failed.
 func (p *Pipeline) LogRequest(r *Request, took time.Duration) {
 	status := cmp.Or(r.Sent, http.StatusOK)
-	if r.cause == nil && (status < http.StatusOK || !p.Observer.MayLog(status, took)) {
+	isInformational := status < http.StatusOK // such as the opening of a websocket
+	worthLogging := r.cause != nil || !isInformational && p.Observer.MayLog(status, took)
+	if !worthLogging {
 		return
 	}
 	p.Observer.Log(&observe.Request{
-		ID: r.RequestID(), Method: methodName(r.Method), Route: cmp.Or(r.Resource, &p.unknown).Pattern, Status: status,
-		Took: took, Expected: r.expected(took), Cause: r.cause, Times: r.Times, Details: r.details,
+		ID:        r.RequestID(),
+		Method:    methodName(r.Method),
+		Route:     cmp.Or(r.Resource, &p.unknown).Pattern,
+		Status:    status,
+		Took:      took,
+		Expected:  r.timeChosenByClient(took),
+		Cause:     r.cause,
+		Times:     r.Times,
+		Details:   r.logAttributes,
 		Abandoned: r.abandoned(),
 	})
 }
 
 // abandoned reports whether the request has ended because its client has gone.
 func (r *Request) abandoned() bool {
-	return r.cause == nil && r.Sent == http.StatusServiceUnavailable && r.Times != nil && errors.Is(r.Times.Err(), context.Canceled)
+	if r.cause != nil || r.Sent != http.StatusServiceUnavailable {
+		return false
+	}
+	return r.Times != nil && errors.Is(r.Times.Err(), context.Canceled) // Times wraps the request's context
 }
 
-// expected returns how much of a request's time is its client's choice. It goes by the request alone, since a gateway does not decode it.
-func (r *Request) expected(took time.Duration) time.Duration {
+// timeChosenByClient returns how much of a request's duration does not count as slowness: a download, the arrival of an upload, or a
+// long poll. It uses no decoded parameters, since a gateway does not decode requests.
+func (r *Request) timeChosenByClient(took time.Duration) time.Duration {
 	switch {
 	case r.Response.Stream != nil:
 		return took
 	case r.upload:
 		return r.Times.In(timing.Receive)
 	case r.Resource != nil && r.Resource.Pattern == "/v1/feed":
-		seconds, _ := strconv.ParseUint(r.URL.Query().Get("wait_seconds"), 10, 8) // 0 without it
+		seconds, _ := strconv.ParseUint(r.URL.Query().Get("wait_seconds"), 10, 8) // 0 if the parameter is missing
 		return time.Duration(seconds) * time.Second
 	}
 	return 0
@@ -94,7 +110,8 @@ func (r *Request) expected(took time.Duration) time.Duration {
 // loggedParams are the wildcards whose values are logged. Others can be secrets, such as a queue ticket or a voucher's code.
 var loggedParams = map[string]bool{"event_id": true, "hold_id": true, "booking_id": true}
 
-func (r *Request) details() (attrs []slog.Attr) {
+// logAttributes returns the details for the request's record in the log. Empty values are left out.
+func (r *Request) logAttributes() (attrs []slog.Attr) {
 	add := func(name, value string) {
 		if value != "" {
 			attrs = append(attrs, slog.String(name, value))
@@ -110,14 +127,15 @@ func (r *Request) details() (attrs []slog.Attr) {
 			}
 		}
 	}
-	if i := r.Caller.Identity; i != nil {
-		add("key_id", i.KeyID)
+	if identity := r.Caller.Identity; identity != nil {
+		add("key_id", identity.KeyID)
 	}
 	add("trace_id", observe.TraceID(r.Span, r.Header))
 	return attrs
 }
 
-// problem reads the response's problem document, which on a gateway is the node's. The fields are empty if there is none.
+// problem parses the JSON body of an error response. It reads the body and not r.Failure, because a gateway has only the body that a
+// node has sent. The fields are empty if the response is not an error.
 func (r *Request) problem() (doc struct{ Code, Outcome string }) {
 	if r.Response.Type == problem.Type {
 		_ = json.Unmarshal(r.Response.Body, &doc)

@@ -1,243 +1,204 @@
 package dispatch
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"net/http"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
-
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/botcheck"
-	"github.com/usherhq/usher/transport/internal/limits"
-	"github.com/usherhq/usher/transport/internal/observe"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// Config has what a pipeline needs besides its routes.
-type Config struct {
-	Backend  *backend.Backend
-	Latency  *prometheus.HistogramVec
-	Observer *observe.Observer
-	Limiter  *limits.Limiter // nil for no rate limits
-	Budget   limits.Budget
-	// Closed reports whether even public routes are refused, because the server waits for its first key.
-	Closed func() bool
-	// Subject rejects a request whose path names something that does not exist for its caller. It precedes the body.
-	Subject func(*Request) error
-	// Served is called when Serve has sent a response. It may be nil.
-	Served func(*Request)
-}
+// Every API request goes through this file, whether it has arrived over HTTP, in a batch of calls or in a websocket frame. Before
+// the request's body is parsed, the pipeline asks three questions about its sender, the caller:
+//
+//  1. Authentication: who is the caller? An API key or a buyer's token gives the caller an identity, which has a role.
+//  2. Rate limit: has the caller made too many calls?
+//  3. Authorization: does the caller's role have the permission that the route needs? A route is one method at one path.
+//
+// Two callers are special. The role access.Nobody is an anonymous visitor, who has only the public permissions. A nil identity is
+// a trusted caller, who has full access: that is every caller until the first API key is created.
 
-// Pipeline serves requests. Once its routes are added, it may be used from many goroutines at once.
-type Pipeline struct {
-	Config
-	root    node
-	unknown Resource
-}
-
-// New returns a pipeline without routes.
-func New(c Config) *Pipeline { return &Pipeline{Config: c, unknown: Resource{Pattern: "unknown"}} }
-
-// Serve serves a request that has its Resource, and sends the response.
+// Serve serves one request and sends its response. [Pipeline.Match] must have looked up the request's path.
 func (p *Pipeline) Serve(r *Request) {
 	start := time.Now()
-	p.StartSpan(r)
+	p.StartSpan(r) // for tracing
+
+	// Run calls respond and sends the result to the client, whether that is a response, an error or a panic.
 	p.Run(r, p.respond)
+
+	// The response has been sent. Report it to the server's hook, and then to the metrics, the trace and the log.
 	if p.Served != nil {
 		p.Served(r)
 	}
 	p.End(r, time.Since(start))
 }
 
+// respond finds the request's route, checks that the caller may use the route, and returns the response of the route's handler.
 func (p *Pipeline) respond(r *Request) (Response, error) {
+	// Find the route. A path that contains "//" or ".." is redirected to its clean form instead.
 	if r.redirect != "" {
 		return Response{Status: http.StatusTemporaryRedirect, Location: r.redirect}, nil
 	}
-	t := r.Resource.route(r.Method)
-	if t == nil {
-		return Response{}, r.noRoute()
+	route := r.Resource.route(r.Method)
+	if route == nil {
+		return Response{}, r.noRouteError()
 	}
-	if t.long {
+
+	// Some routes stream a large upload or download. Not every transport can carry that: a websocket frame cannot.
+	if route.streams {
 		if err := r.Conn.CanStream(); err != nil {
 			return Response{}, err
 		}
 	}
-	if t.FromServers && !r.Nested {
-		r.ctx, r.Backend = engine.WithCaller(r.Conn.BaseContext(), engine.Caller{}), p.Backend // the route verifies a signature instead
-	} else if err := p.admit(r, t.Needs, t.always, t.links); err != nil {
+
+	// Check the caller. The exception is a payment provider's webhook, which has no API key: its handler verifies the provider's
+	// signature instead. A webhook that is nested in a batch or a websocket frame is checked like any other call.
+	isDirectWebhook := route.FromServers && !r.Nested
+	if isDirectWebhook {
+		r.ctx = engine.WithCaller(r.Conn.BaseContext(), engine.Caller{})
+		r.Backend = p.Backend
+	} else if err := p.checkCaller(r, route.Needs, route.exemptions); err != nil {
 		return Response{}, err
 	}
-	r.observeContext()
-	if solution := r.Header.Values(botcheck.Header); len(solution) > 0 || botcheck.InContext(r.ctx) {
-		r.ctx = botcheck.With(r.ctx, request.First(solution), r.ResponseHeader())
-	}
-	r.audited = t.audited
-	r.costlyWrite = t.costly && t.Method != http.MethodGet
-	var err error
-	if t.costly && !r.costlyWrite {
-		r.ctx = r.WithTurn(r.ctx)
-		err = r.TakeTurn()
-	} else if r.Backlog != nil && t.Method == http.MethodGet {
-		err = awaitBacklog(r.ctx, r.Backlog)
-	}
-	if err != nil {
+
+	// Give the handler what it needs besides the caller.
+	r.addTracingToContext()
+	r.addBotSolutionToContext()
+	r.audit.enabled = route.audited
+
+	// A request that is expensive to serve waits here until the server has capacity for it.
+	if err := r.waitForCapacity(route); err != nil {
 		return Response{}, err
 	}
-	return t.handle(r)
+
+	// The handler decodes the body and calls the engine.
+	return route.handle(r)
 }
 
-// Admit authenticates, rate-limits and authorizes a request. Every request passes it before its body is parsed.
-func (p *Pipeline) Admit(r *Request, needs access.Right) error {
-	return p.admit(r, needs, false, links{})
-}
-
-func (p *Pipeline) admit(r *Request, needs access.Right, evenIfClosed bool, by links) error {
-	ctx, rejected := r.Conn.Authenticate()
-	r.pipeline = p
+// checkCaller authenticates, rate-limits and authorizes the caller of a route that needs the given permission. It returns the
+// error for the client, or nil if the request may proceed. Either way, it stores the caller in r.Caller.
+func (p *Pipeline) checkCaller(r *Request, needs access.Right, exempt exemptions) error {
+	// Authenticate. The connection verifies the key or token, and returns a context that carries the caller.
+	ctx, authErr := r.Conn.Authenticate()
 	r.ctx = ctx
 	r.Caller = engine.CallerFrom(ctx)
+	if authErr != nil {
+		// The error is not returned yet. The caller continues as an anonymous visitor, so that guessing tokens is rate-limited.
+		r.Caller = engine.Caller{Identity: &access.Identity{Role: access.Nobody}, Address: r.Caller.Address}
+		r.callerChanged = true
+	}
+
+	// The later steps reach the server through the request.
+	r.pipeline = p
 	r.Backend = p.Backend
 	r.Limiter = p.Limiter
-	if rejected != nil { // whoever tries tokens is limited like a caller without one
-		r.Caller = engine.Caller{Identity: &access.Identity{Role: access.Nobody}, Address: r.Caller.Address}
-		r.acting = true
-	}
+
+	// Apply the rate limit, unless the request has already been counted elsewhere, as by the gateway that has forwarded it.
 	if !r.Counted {
 		if err := p.Limiter.Call(r.Caller); err != nil {
 			return err
 		}
 	}
-	if rejected != nil && (needs != access.See || !evenIfClosed && p.Closed()) { // a page whose token has expired still shows the seats
-		return rejected
+
+	// Now reject a bad key or token, unless the route is so public that it does not matter.
+	if authErr != nil && !p.toleratesBadCredentials(needs, exempt) {
+		return authErr
 	}
-	if i := r.Caller.Identity; i != nil && i.Booking != "" && (by.renewal && i.IsRenewalLink() || by.order && i.Booking == r.Path("booking_id")) {
+
+	// Authorize. The caller needs either a link that opens this route, or a role with the permission.
+	if r.isOpenedByLink(exempt) {
 		return nil
 	}
 	return Authorize(ctx, r.Caller.Identity, needs)
 }
 
-// Authorize returns an error if the caller lacks a permission.
-func Authorize(ctx context.Context, i *access.Identity, needs access.Right) error {
-	if i.May(needs) {
+// exemptions lists the ways in which a route relaxes the checks of its caller. Most routes have none.
+type exemptions struct {
+	// evenIfClosed makes a public route available on a closed server, which is one that rejects all callers until its first API
+	// key has been created.
+	evenIfClosed bool
+	// orderLinks allows the token in an order link, with which a buyer opens one booking without signing in.
+	orderLinks bool
+	// renewalLinks allows the token in a renewal link, with which a subscriber renews a season ticket.
+	renewalLinks bool
+}
+
+// toleratesBadCredentials reports whether a route is served even though authentication has failed. That is so for the routes that
+// only show public data (access.See), so that a page whose token has expired still shows the seat map.
+func (p *Pipeline) toleratesBadCredentials(needs access.Right, exempt exemptions) bool {
+	if needs != access.See {
+		return false
+	}
+	return exempt.evenIfClosed || !p.Closed()
+}
+
+// isOpenedByLink reports whether the caller has the token of an order link or a renewal link, and the route accepts that token in
+// place of a permission.
+func (r *Request) isOpenedByLink(exempt exemptions) bool {
+	identity := r.Caller.Identity
+	isLink := identity != nil && identity.Booking != "" // only the token of a link names a booking
+	if !isLink {
+		return false
+	}
+	if exempt.renewalLinks && identity.IsRenewalLink() {
+		return true
+	}
+	return exempt.orderLinks && identity.Booking == r.Path("booking_id")
+}
+
+// Authorize returns nil if identity has the permission. Otherwise it returns an error that tells the client what is missing.
+func Authorize(ctx context.Context, identity *access.Identity, needs access.Right) error {
+	if identity.May(needs) { // a nil identity, the trusted caller, may do everything
 		return nil
 	}
-	if why, expired := ctx.Value(expiredKey{}).(error); expired {
-		return why
+
+	// The caller is refused. Choose the most helpful explanation. A Problem is an error with an HTTP status and a text for the client.
+	if reason, expired := ctx.Value(expiredKey{}).(error); expired {
+		return reason
 	}
-	if i.Booking != "" {
+	if identity.Booking != "" {
 		return &problem.Problem{Kind: problem.Forbidden, Detail: "the token of a link reaches only its own booking or renewal"}
 	}
-	if i.Role == access.Nobody {
+	if identity.Role == access.Nobody {
 		return fmt.Errorf("%w: send a key or a buyer's token, as Authorization: Bearer …", access.ErrUnauthenticated)
 	}
-	return &problem.Problem{Kind: problem.Forbidden, Detail: fmt.Sprintf("a caller with the role %s may not do this; it needs one of %s", i.Role, request.Joined(access.RolesWith(needs)))}
+	allowedRoles := request.Joined(access.RolesWith(needs))
+	detail := fmt.Sprintf("a caller with the role %s may not do this; it needs one of %s", identity.Role, allowedRoles)
+	return &problem.Problem{Kind: problem.Forbidden, Detail: detail}
 }
 
+// Expired returns a context in which the caller of ctx has become an anonymous visitor. It is for a websocket that stays open after
+// its token has expired. Public calls still work, and Authorize rejects all others with reason.
+func Expired(ctx context.Context, reason error) context.Context {
+	former := engine.CallerFrom(ctx)
+	visitor := engine.Caller{
+		Name:     former.Name, // a gateway needs the name to forward the visitor's calls
+		Identity: &access.Identity{Role: access.Nobody},
+		Address:  former.Address,
+	}
+	return context.WithValue(engine.WithCaller(ctx, visitor), expiredKey{}, reason)
+}
+
+// expiredKey is the context key under which Expired stores its reason.
 type expiredKey struct{}
 
-// Expired returns a context whose caller has lost its credentials, as on a websocket that outlives its token. That caller may
-// do only what everybody may, and Authorize returns why for the rest.
-func Expired(ctx context.Context, why error) context.Context {
-	was := engine.CallerFrom(ctx) // a gateway needs the name to pass calls on
-	nobody := engine.Caller{Name: was.Name, Identity: &access.Identity{Role: access.Nobody}, Address: was.Address}
-	return context.WithValue(engine.WithCaller(ctx, nobody), expiredKey{}, why)
+// Admit authenticates, rate-limits and authorizes a request's caller, without any exemptions. It is for requests that bypass
+// Serve, such as the claims of a batch, which are handed to the engine together.
+func (p *Pipeline) Admit(r *Request, needs access.Right) error {
+	return p.checkCaller(r, needs, exemptions{})
 }
 
-// Run sends the response that respond returns. An error or a panic becomes a problem document.
-func (p *Pipeline) Run(r *Request, respond func(*Request) (Response, error)) {
-	r.pipeline = p
-	defer r.release()
-	if err := r.try(respond); err != nil {
-		p.Fail(r, err)
+// addBotSolutionToContext puts the client's solution to a bot challenge, which arrives in a header, into the request's context.
+// The routes that are protected against bots verify it there. If the context already has the solution of an enclosing request,
+// this request's own replaces it, even if that is empty.
+func (r *Request) addBotSolutionToContext() {
+	solution := r.Header.Values(botcheck.Header)
+	if len(solution) > 0 || botcheck.InContext(r.ctx) {
+		r.ctx = botcheck.With(r.ctx, request.First(solution), r.ResponseHeader())
 	}
-}
-
-func (r *Request) try(respond func(*Request) (Response, error)) (err error) {
-	defer func() {
-		v := recover()
-		if v == http.ErrAbortHandler && r.Conn.CanStream() == nil {
-			panic(v) // net/http's way to drop a connection
-		}
-		if v != nil {
-			err = problem.OfPanic(v)
-		}
-	}()
-	r.Response, err = respond(r)
-	if err != nil {
-		return err
-	}
-	if err := r.countEncoding(); err != nil {
-		return err
-	}
-	if err := r.Response.encode(); err != nil {
-		return err
-	}
-	return r.send()
-}
-
-// Fail sends an error's problem document. That of an internal error has the request's id, under which LogRequest logs the details
-// that clients must not see.
-func (p *Pipeline) Fail(r *Request, err error) {
-	doc, err := describe(err)
-	if doc.Status == http.StatusInternalServerError || r.Sent != 0 {
-		r.cause = cmp.Or(doc.Cause, err) // doc itself has only what clients may see
-	}
-	if r.Sent != 0 {
-		return
-	}
-	if doc.Status == http.StatusInternalServerError {
-		own := *doc // requests that have failed together share doc
-		own.Extra = map[string]any{"id": r.RequestID()}
-		doc = &own
-	}
-	outcome := Outcome(r.Method, r.applied, doc.Status, err)
-	if r.mayRepeat {
-		outcome = engine.OutcomeUnknown
-	}
-	r.Response = Response{Status: doc.Status, Type: problem.Type, Header: doc.Header(), Body: doc.Body(outcome)}
-	r.pipeline = p
-	r.Failure = err
-	_ = r.send() // every transport can send a problem document
-}
-
-// Outcome says whether a write that failed with this status was applied; "" for a read. done means that the engine's method had
-// succeeded. An internal error can come from any step, so it never means that nothing has changed.
-func Outcome(method string, done bool, status int, err error) engine.Outcome {
-	switch {
-	case method == http.MethodGet || method == http.MethodHead:
-		return ""
-	case done:
-		return engine.OutcomeApplied
-	}
-	outcome := problem.OutcomeOf(err)
-	if outcome == engine.OutcomeNotApplied && status == http.StatusInternalServerError {
-		return engine.OutcomeUnknown
-	}
-	return outcome
-}
-
-// release gives back what the request has held.
-func (r *Request) release() {
-	r.giveBack()
-	if r.Response.buffer != nil {
-		buffers.Put(r.Response.buffer)
-	}
-}
-
-// describe is problem.Of for an error whose methods may panic, such as a nil pointer from an application's engine. It then
-// replaces the error.
-func describe(err error) (doc *problem.Problem, cause error) {
-	defer func() {
-		if v := recover(); v != nil {
-			cause = problem.OfPanic(v)
-			doc = problem.Of(cause)
-		}
-	}()
-	return problem.Of(err), err
 }

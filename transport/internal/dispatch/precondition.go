@@ -13,45 +13,76 @@ import (
 // A write with an If-Match header is applied only if the header has the ETag that GET returns for the same path, or is "*"
 // (RFC 9110, 13.1.1). Define checks that just before it calls the engine.
 
-// Tagged gives a GET route the function that returns its current ETag. Writes to a path without one match only "*".
+// checkIfMatch returns an error if the request has an If-Match header that the resource does not satisfy.
+func (r *Request) checkIfMatch() error {
+	values := r.Header.Values("If-Match")
+	if len(values) == 0 {
+		return nil
+	}
+	isSeparator := func(c rune) bool { return c == ',' || c == ' ' || c == '\t' } // no ETag of Usher contains these
+	tags := strings.FieldsFunc(strings.Join(values, ","), isSeparator)
+	acceptsAny := slices.Equal(tags, []string{"*"})
+
+	// A resource without ETags satisfies only "*". A resource with ETags must exist, even for "*".
+	satisfied := acceptsAny
+	if get := r.Resource.taggedRoute(); get != nil {
+		current, err := get.etag(r.asLeaderRead())
+		if err != nil && problem.Of(err).Status != http.StatusNotFound {
+			return err
+		}
+		exists := err == nil
+		satisfied = exists && (acceptsAny || slices.Contains(tags, current))
+	}
+	if !satisfied {
+		return &problem.Problem{Kind: problem.PreconditionFailed, Detail: "If-Match does not have the current ETag of " + r.URL.Path}
+	}
+	return nil
+}
+
+// asLeaderRead returns a GET request for the same path and caller. It reads from the leader, because a stale replica could still have
+// an old ETag.
+func (r *Request) asLeaderRead() *Request {
+	return &Request{
+		Conn:     r.Conn,
+		Method:   http.MethodGet,
+		URL:      url.URL{Path: r.URL.Path},
+		Header:   r.Header,
+		Resource: r.Resource,
+		params:   r.params,
+		Caller:   r.Caller,
+		Backend:  r.Backend,
+		pipeline: r.pipeline,
+		ctx:      engine.WithConsistency(r.Context(), engine.Leader),
+	}
+}
+
+// taggedRoute returns the resource's GET route if that route has ETags, and otherwise nil.
+func (res *Resource) taggedRoute() *Route {
+	if get := res.route(http.MethodGet); get != nil && get.etag != nil {
+		return get
+	}
+	return nil
+}
+
+// mayBeRetry reports whether a write whose If-Match has failed may be the retry of a write that was applied. The first attempt would
+// have changed the ETag, and If-Match is checked before the engine can recognize a retry.
+func (r *Request) mayBeRetry() bool {
+	if len(r.Header.Values("Idempotency-Key")) > 0 {
+		return true
+	}
+	needsNoKey := r.Method == http.MethodPut || r.Method == http.MethodDelete // clients may retry these without an idempotency key
+	return needsNoKey && r.Resource.taggedRoute() != nil
+}
+
+// Tagged gives a GET route the function that returns its current ETag.
 func (t Route) Tagged(etag func(*Request) (string, error)) Route {
 	t.etag = etag
 	return t
 }
 
-// Precondition returns the check of If-Match, and leaves it to the route. That is for a route whose engine method can make the
-// check atomic with the write.
+// Precondition returns the check of If-Match, which the route must then run itself. It is for a route whose engine method can make
+// the check atomic with the write.
 func (r *Request) Precondition() func() error {
 	r.conditional = false
 	return r.checkIfMatch
-}
-
-// mayBeRetry reports whether a write may repeat one that was applied. Define checks If-Match before the engine can tell. A
-// PUT or DELETE may be repeated without an idempotency key, and changes the ETag that its retry is checked against.
-func (r *Request) mayBeRetry() bool {
-	get := r.Resource.route(http.MethodGet)
-	return len(r.Header.Values("Idempotency-Key")) > 0 || get != nil && get.etag != nil && (r.Method == http.MethodPut || r.Method == http.MethodDelete)
-}
-
-func (r *Request) checkIfMatch() error {
-	lines := r.Header.Values("If-Match")
-	if len(lines) == 0 {
-		return nil
-	}
-	tags := strings.FieldsFunc(strings.Join(lines, ","), func(c rune) bool { return c == ',' || c == ' ' || c == '\t' }) // no ETag of ours has these
-	matches := slices.Equal(tags, []string{"*"})
-	if get := r.Resource.route(http.MethodGet); get != nil && get.etag != nil {
-		current, err := get.etag(&Request{
-			Conn: r.Conn, Method: http.MethodGet, URL: url.URL{Path: r.URL.Path}, Header: r.Header, Resource: r.Resource, params: r.params,
-			Caller: r.Caller, Backend: r.Backend, pipeline: r.pipeline, ctx: engine.WithConsistency(r.Context(), engine.Leader),
-		})
-		if err != nil && problem.Of(err).Status != http.StatusNotFound {
-			return err
-		}
-		matches = err == nil && (matches || slices.Contains(tags, current))
-	}
-	if !matches {
-		return &problem.Problem{Kind: problem.PreconditionFailed, Detail: "If-Match does not have the current ETag of " + r.URL.Path}
-	}
-	return nil
 }

@@ -8,24 +8,25 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// Response is what a route returns. It has at most one of Value, Body and Stream.
+// Response is what a route returns. Its content is in at most one of Value, Body and Stream.
 type Response struct {
 	Status   int
-	Type     string      // Content-Type. If it is set, so is Cache-Control: no-store, unless Header has another.
+	Type     string      // Content-Type. It implies Cache-Control: no-store, unless Header sets another value.
 	Location string      // "" for none
 	Header   http.Header // further headers; may be nil, and is never modified
 
 	Value  any                    // is encoded as JSON
 	Encode func() ([]byte, error) // encodes Value as Type instead; may be nil
 	Body   []byte                 // must not change afterwards
-	// Parts are sent before Body, so that shared bodies need not be copied into one. Only the main listener supports them.
-	// With a Value, which must then be an object that has fields, they are its opening brace and its first fields.
-	Parts [][]byte
+	// Chunks are sent before Body, so that shared bodies need not be copied into one. Only the main listener supports them.
+	// Together with a Value, they are the opening brace and the first fields of a JSON object. Value must then encode to an object
+	// with at least one field, and supplies the remaining fields.
+	Chunks [][]byte
 	// Stream takes the connection over, for a download or a websocket. Only the main listener supports it. It sets its own
 	// headers. An error that it returns before it has written anything becomes the response.
 	Stream func(w http.ResponseWriter, r *http.Request) error
 
-	buffer *buffer // that Body was appended to
+	buffer *buffer // the pooled memory that Body was appended to; may be nil
 }
 
 type buffer [response.UsualSize]byte
@@ -41,31 +42,34 @@ func Rendered(status int, location string, render func([]byte) []byte) Response 
 // Pooled reports whether Body is reused after Send returns.
 func (res *Response) Pooled() bool { return res.buffer != nil }
 
+// size returns the length of the encoded response body, in bytes.
 func (res *Response) size() int {
 	n := len(res.Body)
-	for _, part := range res.Parts {
-		n += len(part)
+	for _, chunk := range res.Chunks {
+		n += len(chunk)
 	}
 	return n
 }
 
+// encode sets Body from Encode or Value, if the response has either.
 func (res *Response) encode() (err error) {
 	if res.Encode != nil {
 		res.Body, err = res.Encode()
 	} else if res.Value != nil {
 		res.Type = response.TypeJSON
 		res.Body, err = response.Marshal(res.Value)
-		if res.Parts != nil {
-			res.Body[0] = ','
+		if res.Chunks != nil {
+			res.Body[0] = ',' // replaces the opening brace, since the chunks have begun the object
 		}
 	}
 	return err
 }
 
-// Headers returns the response's headers other than those in its fields Type and Location. Either may be nil.
+// Headers returns the response's headers except for Type and Location: first those of ResponseHeader, then Response.Header.
+// Either map may be nil.
 func (r *Request) Headers() [2]http.Header { return [...]http.Header{r.header, r.Response.Header} }
 
-// CopyHeaders adds the response's headers to h, which may already have those of an application's middleware.
+// CopyHeaders adds the response's headers to h, which may already contain headers from an application's middleware.
 func (r *Request) CopyHeaders(h http.Header) {
 	for _, from := range r.Headers() {
 		for name, values := range from {
@@ -75,17 +79,23 @@ func (r *Request) CopyHeaders(h http.Header) {
 			h[name] = values
 		}
 	}
+
+	// The values of the four usual headers share one allocation. Each header gets a slice of it without spare capacity, so that
+	// appending to one header cannot overwrite the next.
+	const location, contentType, contentLength, cacheControl = 0, 1, 2, 3
 	res := &r.Response
-	values := []string{res.Location, res.Type, "", "no-store"} // one allocation for all
+	values := []string{location: res.Location, contentType: res.Type, cacheControl: "no-store"}
+	only := func(i int) []string { return values[i : i+1 : i+1] }
 	if res.Location != "" {
-		h["Location"] = values[0:1:1]
+		h["Location"] = only(location)
 	}
 	if res.Type == "" || res.Stream != nil {
 		return
 	}
-	values[2] = strconv.Itoa(res.size())
-	h["Content-Type"], h["Content-Length"] = values[1:2:2], values[2:3:3]
+	values[contentLength] = strconv.Itoa(res.size())
+	h["Content-Type"] = only(contentType)
+	h["Content-Length"] = only(contentLength)
 	if h["Cache-Control"] == nil {
-		h["Cache-Control"] = values[3:4:4]
+		h["Cache-Control"] = only(cacheControl)
 	}
 }

@@ -8,45 +8,60 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// result charges a costly read (see Route.Costly) for the memory of its result and its JSON, before either is built.
-type result struct {
-	budget  *limits.Budget // nil for a write, which counts nothing
-	bytes   int            // the size that the read has announced so far
-	counted int            // bytes that have been granted in memory
-	memory  *limits.Grant  // nil while the result is small
-	slot    *limits.Grant  // of Budget.Oversized; nil unless the memory budget had no room
+// A costly read, such as a report, can build a large result. The engine announces the bytes that it is about to allocate, and this
+// file takes them from the caller's share of the server's memory budget. The result's JSON is counted in the same way.
+
+// resultMemory is the memory account of one costly read. It belongs to the read's turn (its permission to use a CPU), whose mutex
+// guards it.
+type resultMemory struct {
+	budget    *limits.Budget // nil for a write, whose result is not counted
+	announced int            // bytes that the read has announced so far
+	granted   int            // bytes that the grant in memory covers
+	memory    *limits.Grant  // nil while the result is small
+	oversized *limits.Grant  // a slot of Budget.Oversized; nil unless the memory budget had no room
 }
 
-// grow counts n more bytes. It never waits for memory, since half-built results would wait for each other. Those that do not fit
-// are finished one at a time instead, so none is too large to be read. They keep their memory until then, so results may take only
-// half of a share: the rest is for what cannot wait, such as the finished responses of a batch.
-func (t *turn) grow(ctx context.Context, n int) (err error) {
-	m := &t.result
-	m.bytes += n
-	if m.budget == nil || m.slot != nil || m.bytes <= max(freeCost, m.counted) {
+// growResult counts more bytes of the read's result. The caller holds t.mu.
+func (t *turn) growResult(ctx context.Context, bytes int) (err error) {
+	result := &t.result
+	result.announced += bytes
+	isCounted := result.budget != nil && result.oversized == nil
+	if !isCounted || result.announced <= max(freeCost, result.granted) {
 		return nil
 	}
-	if m.memory == nil {
-		m.memory = m.budget.Requests.Open(t.party)
+
+	// Ask for the missing memory, with room for the next items of a list. Results may take only half of a share: the other half is
+	// for what cannot wait, such as the finished responses of a batch.
+	if result.memory == nil {
+		result.memory = result.budget.Requests.Open(t.party)
 	}
-	more := m.bytes + freeCost - m.counted // with room for the next items of a list
-	if m.memory.GrowWithinHalf(more) {
-		m.counted += more
-	} else if m.slot = m.budget.Oversized.TryTake(t.party, 1); m.slot == nil {
-		t.release() // the slot's holder needs a turn to finish
-		defer timing.Begin(ctx, timing.Queue).End()
-		m.slot, err = m.budget.Oversized.Wait(ctx, t.party, 1, turnTimeout)
+	more := result.announced + freeCost - result.granted
+	if result.memory.GrowWithinHalf(more) {
+		result.granted += more
+		return nil
 	}
+
+	// The memory is not available. Waiting for it could deadlock, since half-built results keep their memory and would wait for each
+	// other. Instead, results that do not fit are finished one at a time, in a slot. So no result is too large to be read.
+	result.oversized = result.budget.Oversized.TryTake(t.party, 1)
+	if result.oversized != nil {
+		return nil
+	}
+	t.release() // the read that has the slot needs a turn to finish
+	defer timing.Begin(ctx, timing.Queue).End()
+	result.oversized, err = result.budget.Oversized.Wait(ctx, t.party, 1, turnTimeout)
 	return err
 }
 
-// encodingFactor is the memory for each byte of JSON: the encoder's buffer may be twice as large, and is then copied.
+// encodingFactor is the bytes of memory for each byte of JSON: the encoder's buffer may be twice as large, and is then copied.
 const encodingFactor = 3
 
-// countEncoding waits until a costly read may encode its response.
-func (r *Request) countEncoding() error {
-	if t := r.held.turn; t != nil && !t.write && r.Response.Value != nil {
-		return t.Use(r.Context(), encodingFactor*response.Size(r.Response.Value))
+// reserveForEncoding waits until a costly read has the memory and the turn to encode its response. Other requests do not wait.
+func (r *Request) reserveForEncoding() error {
+	t := r.held.turn
+	isCostlyRead := t != nil && !t.write
+	if !isCostlyRead || r.Response.Value == nil {
+		return nil
 	}
-	return nil
+	return t.Use(r.Context(), encodingFactor*response.Size(r.Response.Value))
 }

@@ -7,44 +7,29 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
-// Route is one call that clients can make. Only Define, Public and Relayed make routes.
-type Route struct {
-	Method  string
-	Pattern string       // a path, in which {name} stands for one segment
-	Needs   access.Right // "" if FromServers
-	// FromServers marks a webhook. Its signature authenticates the sender, and pages of other origins may not call it.
-	FromServers bool
+// A route is one call that clients can make: a method at a path. Define builds a route's handler from four small functions, so that
+// every route decodes, audits and checks its requests in the same order.
 
-	long    bool
-	costly  bool
-	audited bool
-	always  bool // see EvenIfClosed
-	links   links
-	etag    func(*Request) (string, error)   // see Tagged
-	handle  func(*Request) (Response, error) // nil if the engine lacks the operation
-}
-
-// Signed is the permission of a route that verifies the sender's signature itself. In a batch or over a websocket, only
-// callers who are trusted with everything may use it.
-const Signed access.Right = "signed"
-
-// Define makes a route.
+// Define makes a route. Its handler runs after the caller has been authenticated and found to have the permission.
 //
-//   - permission says which roles may call it, and scope which events, holds or bookings; see package scope.
-//   - read decodes everything that a request may contain. It gets no body if the path's subject is unknown or out of scope.
+//   - read decodes everything that a request may contain. It gets no body if what the path names is unknown or out of scope.
+//   - scope checks that the caller may touch these particular events, holds or bookings; see package scope.
 //   - call is the engine's method, and knows nothing of HTTP. If it is nil, the route is not served.
-//   - reply makes the response.
+//   - reply turns the engine's result into the response.
 //
 // A write that needs an operator's permission is recorded in the audit log. Define panics if permission or scope is missing.
 //
 //go:noinline
 func Define[In, Out any](method, pattern string, permission access.Right, scope func(*Request, In) error,
 	read func(*Request) In, call func(context.Context, In) (Out, error), reply func(Out) Response) Route {
-	// This function is compiled again for each route, so it has only the steps that need In or Out. Inlining would add a copy.
+	// This function is compiled again for each route, so it contains only the steps that need In or Out. Inlining would add a copy.
 	return newRoute(method, pattern, permission, scope != nil, call != nil, func(r *Request) (Response, error) {
+		// Decode the request. read may take over the check of If-Match.
 		r.conditional = method != http.MethodGet
 		in := read(r)
-		entry, err := r.afterRead()
+
+		// Run the checks, and then call the engine. The first error skips the remaining steps.
+		auditEntry, err := r.afterRead()
 		if err == nil {
 			err = scope(r, in)
 		}
@@ -56,44 +41,49 @@ func Define[In, Out any](method, pattern string, permission access.Right, scope 
 			out, err = call(r.Context(), in)
 		}
 		if err != nil {
-			r.failAudit(entry, err)
+			r.failAudit(auditEntry, err)
 			return Response{}, err
 		}
+
+		// Build the response, and complete the entry in the audit log with its status.
 		r.applied = true
 		res := reply(out)
-		r.Backend.Keys.End(entry, res.Status, res.Location)
+		r.Backend.Keys.End(auditEntry, res.Status, res.Location)
 		return res, nil
 	})
 }
 
+// newRoute checks the arguments of Define, and builds the route.
 func newRoute(method, pattern string, permission access.Right, hasScope, served bool, handle func(*Request) (Response, error)) Route {
-	if !hasScope || permission != Signed && len(access.RolesWith(permission)) == 0 {
+	isKnownPermission := permission == Signed || len(access.RolesWith(permission)) > 0
+	if !hasScope || !isKnownPermission {
 		panic("dispatch: " + method + " " + pattern + " needs a permission and a scope")
 	}
-	t := Route{Method: method, Pattern: pattern, Needs: permission, handle: handle}
-	t.audited = method != http.MethodGet && needsOperator(permission)
+	route := Route{Method: method, Pattern: pattern, Needs: permission, handle: handle}
+	route.audited = method != http.MethodGet && needsOperator(permission)
 	if permission == Signed {
-		t.Needs = ""
-		t.FromServers = true
+		route.Needs = ""
+		route.FromServers = true
 	}
-	return t.If(served)
+	return route.If(served)
 }
 
-// afterRead rejects a request that is invalid or denied, and returns its entry in the audit log, or 0. The entry is written before
-// the scope check, so that the log has rejected attempts too.
-func (r *Request) afterRead() (entry uint32, err error) {
-	if err := r.Decoded(); err != nil && r.denied == nil {
+// afterRead returns an error if the decoded request is invalid or has been denied. It begins the request's entry in the audit log
+// and returns the entry's number, or 0 if there is none. The entry precedes the scope check, so that the log shows rejected attempts too.
+func (r *Request) afterRead() (auditEntry uint32, err error) {
+	// Invalid input is not audited. A denied request is, although its unread body makes it invalid as well.
+	if err := r.Decoded(); err != nil && r.input.denied == nil {
 		return 0, err
 	}
-	r.endParsing()
-	entry, err = r.beginAudit()
+	r.endParsingTurn()
+	auditEntry, err = r.beginAudit()
 	if err != nil {
 		return 0, err
 	}
-	return entry, r.denied
+	return auditEntry, r.input.denied
 }
 
-// beforeCall checks the request's If-Match header, and waits for its turn.
+// beforeCall checks the request's If-Match header, and makes a costly write wait for a turn on a CPU.
 func (r *Request) beforeCall() error {
 	if r.conditional {
 		err := r.checkIfMatch()
@@ -102,8 +92,28 @@ func (r *Request) beforeCall() error {
 			return err
 		}
 	}
-	return r.turnForCall()
+	return r.takeTurnIfCostlyWrite()
 }
+
+// Route is one call that clients can make. Only Define, Public and Relayed make routes.
+type Route struct {
+	Method  string
+	Pattern string       // a path, in which {name} stands for one segment
+	Needs   access.Right // the permission that a caller needs; "" if FromServers
+	// FromServers marks a provider's webhook. Its signature authenticates the sender, and pages of other origins may not call it.
+	FromServers bool
+
+	streams    bool // the request or the response can be a long stream
+	costly     bool // a call can take milliseconds of CPU
+	audited    bool // calls are recorded in the audit log
+	exemptions exemptions
+	etag       func(*Request) (string, error)   // returns the current ETag of a GET route; may be nil
+	handle     func(*Request) (Response, error) // nil if the engine lacks the operation
+}
+
+// Signed is the permission of a route that verifies the sender's signature itself. In a batch or over a websocket, only
+// callers who are trusted with everything may use such a route.
+const Signed access.Right = "signed"
 
 // Public makes a GET route that is open to everybody, and so has no scope. It panics for a permission that needs a key.
 func Public(pattern string, permission access.Right, handle func(*Request) (Response, error)) Route {
@@ -113,7 +123,18 @@ func Public(pattern string, permission access.Right, handle func(*Request) (Resp
 	return Route{Method: http.MethodGet, Pattern: pattern, Needs: permission, handle: handle}
 }
 
-// If returns a route that is served only if the engine has all the methods that it calls.
+// Handle runs the route's handler. The request's caller must have been checked, as by [Pipeline.Admit].
+func (t Route) Handle(r *Request) (Response, error) { return t.handle(r) }
+
+// IsLong reports whether the route's request or response can be a long stream.
+func (t Route) IsLong() bool { return t.streams }
+
+// Served reports whether the engine supports the route.
+func (t Route) Served() bool { return t.handle != nil }
+
+// The remaining methods each return a modified copy of the route, so that they can be chained after Define.
+
+// If withdraws the route unless supported is true. It is for a route that needs optional methods of the engine.
 func (t Route) If(supported bool) Route {
 	if !supported {
 		t.handle = nil
@@ -121,64 +142,53 @@ func (t Route) If(supported bool) Route {
 	return t
 }
 
-// Then returns a route that passes each successful response through f.
-func (t Route) Then(f func(*Request, Response) (Response, error)) Route {
+// Then lets amend change each successful response of the route.
+func (t Route) Then(amend func(*Request, Response) (Response, error)) Route {
 	handle := t.handle
 	t.handle = func(r *Request) (Response, error) {
 		res, err := handle(r)
 		if err != nil {
 			return res, err
 		}
-		return f(r, res)
+		return amend(r, res)
 	}
 	return t
 }
 
-// Relayed returns the route that a gateway has for t. It is open to everybody, because handle leaves all checks to a node.
+// Relayed returns a gateway's version of the route. It is open to everybody, because handle leaves all checks to a node.
 func (t Route) Relayed(handle func(*Request) (Response, error)) Route {
-	return Route{Method: t.Method, Pattern: t.Pattern, Needs: access.See, FromServers: t.FromServers, long: t.long, handle: handle}
+	return Route{Method: t.Method, Pattern: t.Pattern, Needs: access.See, FromServers: t.FromServers, streams: t.streams, handle: handle}
 }
-
-// Handle serves a request that has been admitted.
-func (t Route) Handle(r *Request) (Response, error) { return t.handle(r) }
-
-// IsLong reports whether the route was marked by Long.
-func (t Route) IsLong() bool { return t.long }
-
-// Served reports whether the engine supports the route.
-func (t Route) Served() bool { return t.handle != nil }
 
 // Long marks a route whose request or response can be a long stream. Only the main listener serves it.
 func (t Route) Long() Route {
-	t.long = true
+	t.streams = true
 	return t
 }
 
-// EvenIfClosed marks a public route that is served even while the server waits for its first key.
+// EvenIfClosed marks a public route that is served even while the server waits for its first API key.
 func (t Route) EvenIfClosed() Route {
-	t.always = true
+	t.exemptions.evenIfClosed = true
 	return t
 }
 
-// ForOrderLinks marks a route that the token of an order link may call for its own {booking_id}, though it lacks the permission.
-// So may that of a renewal link.
+// ForOrderLinks opens the route to the token of an order link, although that token lacks the permission. The path's {booking_id}
+// must be the link's own booking. The route is also opened to renewal links.
 func (t Route) ForOrderLinks() Route {
-	t.links = links{order: true, renewal: true}
+	t.exemptions.orderLinks = true
+	t.exemptions.renewalLinks = true
 	return t
 }
 
-// ForRenewalLinks marks a route that the token of a renewal link may call, though it lacks the permission. The engine hides the
-// holder's other holds and bookings from that token.
+// ForRenewalLinks opens the route to the token of a renewal link, although that token lacks the permission. The engine hides the
+// holder's other holds and bookings from the token.
 func (t Route) ForRenewalLinks() Route {
-	t.links.renewal = true
+	t.exemptions.renewalLinks = true
 	return t
 }
-
-// links says which link tokens may call a route.
-type links struct{ order, renewal bool }
 
 // Costly marks a call that can take milliseconds of CPU, at most in proportion to its organizer's data. Such calls take turns, so
-// that nobody can take all CPUs. Any other call must have a small, constant cost.
+// that nobody can occupy all CPUs. Any other call must have a small, constant cost.
 func (t Route) Costly() Route {
 	t.costly = true
 	return t

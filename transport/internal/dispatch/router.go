@@ -11,52 +11,92 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// Resource has the routes of one pattern.
+// The router maps a path to a resource, which holds the routes of one pattern, such as /v1/events/{event_id}. The patterns form a tree
+// with one level for each segment. [http.ServeMux] is not used, because it routes only an http.Request, which three of the four
+// transports would have to build for every call.
+
+// Match looks up the request's path, and sets r.Resource. It returns false if no pattern matches. Serve then responds with 404, or with
+// a redirect if the path is not in its clean form.
+func (p *Pipeline) Match(r *Request) bool {
+	// If unescaping has made the path ambiguous, match it as it was sent: %2F does not end a segment.
+	target := r.URL.Path
+	escaped := r.URL.RawPath != ""
+	if escaped {
+		target = r.URL.EscapedPath()
+	}
+
+	if cleanPath(target) != target {
+		r.redirect = cleanPath(r.URL.EscapedPath())
+		if r.URL.RawQuery != "" {
+			r.redirect += "?" + r.URL.RawQuery
+		}
+		r.Resource = &p.unknown
+		return false
+	}
+
+	r.Resource = p.root.match(target, escaped, r.params[:])
+	if r.Resource == nil {
+		r.Resource = &p.unknown
+		return false
+	}
+	return true
+}
+
+// node is one segment in the tree of all patterns.
+type node struct {
+	literals map[string]*node // the children for fixed segments
+	wildcard *node            // the child for a {name} segment; may be nil
+	resource *Resource        // nil unless a pattern ends here
+}
+
+// Resource holds the routes of one pattern, one for each method.
 type Resource struct {
 	Pattern     string
 	Params      []string // the names of the pattern's wildcards
-	FromServers bool
+	FromServers bool     // the routes are a provider's webhooks
 
 	routes  []Route
 	latency latencies
 }
 
 // NewResource returns a resource that no path matches. An adapter can give it to a request for which Match has found none.
-func NewResource(t Route) *Resource { return &Resource{Pattern: t.Pattern, routes: []Route{t}} }
+func NewResource(route Route) *Resource {
+	return &Resource{Pattern: route.Pattern, routes: []Route{route}}
+}
 
 // maxParams is how many wildcards a pattern may have.
 const maxParams = 3
 
-// node is one segment in the tree of all patterns. [http.ServeMux] is not used, because it routes only an http.Request, which
-// three of the four transports would have to build for every call.
-type node struct {
-	literals map[string]*node
-	wildcard *node
-	resource *Resource
+// Add adds the routes that the engine supports, and skips the others. It panics if two routes conflict.
+func (p *Pipeline) Add(routes ...Route) {
+	for _, route := range routes {
+		if route.Served() {
+			p.add(route)
+		}
+	}
 }
 
-// Add adds the routes that the engine supports. It panics if one is defined twice.
-func (p *Pipeline) Add(routes ...Route) {
-	for _, t := range routes {
-		if !t.Served() {
-			continue
+func (p *Pipeline) add(route Route) {
+	// Walk down the tree to the pattern's last segment, and collect the names of the wildcards on the way.
+	leaf := &p.root
+	var params []string
+	for segment := range strings.SplitSeq(route.Pattern[1:], "/") {
+		if strings.HasPrefix(segment, "{") {
+			params = append(params, strings.Trim(segment, "{}"))
 		}
-		n := &p.root
-		params := []string(nil)
-		for segment := range strings.SplitSeq(t.Pattern[1:], "/") {
-			if strings.HasPrefix(segment, "{") {
-				params = append(params, strings.Trim(segment, "{}"))
-			}
-			n = n.child(segment)
-		}
-		if n.resource == nil {
-			n.resource = &Resource{Pattern: t.Pattern, Params: params, FromServers: t.FromServers}
-		}
-		if n.resource.Pattern != t.Pattern || n.resource.route(t.Method) != nil || len(params) > maxParams {
-			panic("dispatch: " + t.Method + " " + t.Pattern + " conflicts with another route, or has too many wildcards")
-		}
-		n.resource.routes = append(n.resource.routes, t)
+		leaf = leaf.child(segment)
 	}
+	if leaf.resource == nil {
+		leaf.resource = &Resource{Pattern: route.Pattern, Params: params, FromServers: route.FromServers}
+	}
+
+	resource := leaf.resource
+	renamesWildcard := resource.Pattern != route.Pattern
+	isDuplicate := resource.route(route.Method) != nil
+	if renamesWildcard || isDuplicate || len(params) > maxParams {
+		panic("dispatch: " + route.Method + " " + route.Pattern + " conflicts with another route, or has too many wildcards")
+	}
+	resource.routes = append(resource.routes, route)
 }
 
 // child returns the node for a pattern's next segment, and adds it if necessary.
@@ -76,33 +116,13 @@ func (n *node) child(segment string) *node {
 	return n.literals[segment]
 }
 
-// Match sets the request's Resource. It returns false if there is none at that path: the response is then a 404, or a
-// redirect to the canonical path.
-func (p *Pipeline) Match(r *Request) bool {
-	target := r.URL.Path
-	escaped := r.URL.RawPath != ""
-	if escaped {
-		target = r.URL.EscapedPath() // %2F does not end a segment
-	}
-	if cleanPath(target) != target {
-		r.redirect = cleanPath(r.URL.EscapedPath())
-		if r.URL.RawQuery != "" {
-			r.redirect += "?" + r.URL.RawQuery
-		}
-	} else if r.Resource = p.root.match(target, escaped, r.params[:]); r.Resource != nil {
-		return true
-	}
-	r.Resource = &p.unknown
-	return false
-}
-
 // cleanPath resolves "//", "." and "..". It keeps a final slash.
 func cleanPath(target string) string {
 	if !strings.HasPrefix(target, "/") {
 		target = "/" + target
 	}
 	if !strings.Contains(target, "//") && !strings.Contains(target, "/.") {
-		return target // as nearly all paths, and much faster than path.Clean
+		return target // nearly all paths are clean, and this test is much faster than path.Clean
 	}
 	clean := path.Clean(target)
 	if clean != "/" && strings.HasSuffix(target, "/") {
@@ -111,7 +131,8 @@ func cleanPath(target string) string {
 	return clean
 }
 
-// match finds the resource for the rest of a path, and stores the wildcards' values in params. A literal beats a wildcard.
+// match finds the resource for the rest of a path, which is empty or begins with a slash. It stores the wildcards' values in
+// params, and returns nil if nothing matches. escaped says that the segments have yet to be unescaped.
 func (n *node) match(rest string, escaped bool, params []string) *Resource {
 	if rest == "" {
 		return n.resource
@@ -121,6 +142,8 @@ func (n *node) match(rest string, escaped bool, params []string) *Resource {
 	if escaped {
 		segment, _ = url.PathUnescape(segment) // cannot fail: the URL has been parsed
 	}
+
+	// Try the fixed segment first, and the wildcard only if that leads nowhere.
 	if next := n.literals[segment]; next != nil {
 		if found := next.match(rest, escaped, params); found != nil {
 			return found
@@ -133,7 +156,7 @@ func (n *node) match(rest string, escaped bool, params []string) *Resource {
 	return n.wildcard.match(rest, escaped, params[1:])
 }
 
-// route returns the route for a method, nil if there is none. HEAD has the route of GET, and the transport omits the body.
+// route returns the route for a method, nil if there is none. HEAD uses the route of GET, and the transport omits the body.
 func (res *Resource) route(method string) *Route {
 	if method == http.MethodHead {
 		method = http.MethodGet
@@ -146,18 +169,18 @@ func (res *Resource) route(method string) *Route {
 	return nil
 }
 
-// IsLong reports whether the route for a method was marked by [Route.Long].
+// IsLong reports whether the route for a method can stream a long request or response.
 func (res *Resource) IsLong(method string) bool {
-	t := res.route(method)
-	return t != nil && t.long
+	route := res.route(method)
+	return route != nil && route.streams
 }
 
-// noRoute returns the 404 or 405 for a request without a route.
-func (r *Request) noRoute() error {
+// noRouteError returns the 404 or 405 for a request without a route.
+func (r *Request) noRouteError() error {
 	var allowed []string
-	for _, t := range r.Resource.routes {
-		allowed = append(allowed, t.Method)
-		if t.Method == http.MethodGet {
+	for _, route := range r.Resource.routes {
+		allowed = append(allowed, route.Method)
+		if route.Method == http.MethodGet {
 			allowed = append(allowed, http.MethodHead)
 		}
 	}

@@ -11,64 +11,69 @@ import (
 	"github.com/usherhq/usher/transport/internal/limits"
 )
 
-// A turn (see the type) expires after these times, because its call may be blocked, as on a disk. A long scan then takes another
-// one.
+// Go's scheduler has no priorities: while all CPUs are busy with reports or uploads, each step of a claim waits for a time slice of
+// 10 ms. So a costly call, which is one that can take milliseconds of CPU, runs only while it has a turn, and there are only a few
+// turns. This file is the life of one call's turn. request_turn.go decides which requests need one.
+
+// turn is a costly call's permission to use a CPU. It is an [engine.Meter], through which the engine gives the turn up while it
+// waits for replication, and takes it again afterwards. It is separate from the Request, because the context that carries it can
+// outlive the request.
+type turn struct {
+	write   bool                   // the call is a write
+	pool    *limits.Pool           // the turns to choose from; nil for a caller who needs none
+	party   limits.Party           // whose share of the pool the call uses
+	backlog func() <-chan struct{} // Request.Backlog: whether the client is behind with reading responses; may be nil
+
+	mu      sync.Mutex
+	grant   *limits.Grant // the unit of the pool; nil before the turn and during a pause, but not after the turn has expired
+	expires time.Time
+	expiry  *time.Timer // releases grant when the turn expires
+	resumes bool        // the call needs a turn again after a pause
+	result  resultMemory
+}
+
+var _ engine.Meter = (*turn)(nil)
+
+// A turn expires after these times, because its call may be blocked, as on a disk. A long scan then takes another turn.
 const (
 	readTurn  = time.Second
 	writeTurn = 10 * time.Second // an upload can take seconds
 )
 
-// turn is a costly call's permission to use a CPU. It is an [engine.Meter], so a call gives it up while it waits for
-// replication, and takes it again afterwards. It is apart from its Request, because a context can outlive that.
-type turn struct {
-	write   bool
-	pool    *limits.Pool // nil for a caller who needs no turns
-	party   limits.Party
-	backlog func() <-chan struct{} // see Request.Backlog
+// afterPause says whether a call needs a turn again when it continues after a pause.
+type afterPause bool
 
-	mu      sync.Mutex
-	grant   *limits.Grant // nil unless the call has its turn, or that has expired
-	expires time.Time
-	expiry  *time.Timer // releases grant
-	resumes bool        // the call needs a turn again after a pause
-	result  result      // of a read
-}
+const (
+	resumeWithTurn    afterPause = true
+	resumeWithoutTurn afterPause = false
+)
 
-var _ engine.Meter = (*turn)(nil)
+// priority says where a call waits among the other calls of its party. A call that resumes goes before new calls, so that an
+// overloaded server rejects work that it has not begun.
+type priority bool
 
-// needsTurns is false for the HTTP requests of trusted callers: these callers cannot be told apart.
-func (r *Request) needsTurns() bool { return r.Caller.Identity != nil || r.Nested }
+const (
+	asNewCall      priority = false
+	asResumingCall priority = true
+)
 
-// WithTurn prepares a read for TakeTurn and TakeTurnOnce, and returns the context for the engine.
-func (r *Request) WithTurn(ctx context.Context) context.Context {
-	b := &r.pipeline.Budget
-	t := &turn{party: r.Party(), backlog: r.Backlog, result: result{budget: b}}
-	r.held.turn = t
-	if r.needsTurns() {
-		t.pool = b.Turns
-	}
-	return engine.WithPauser(ctx, t)
-}
-
-// TakeTurn waits until a read may use a CPU, and until its client has read enough of the earlier responses.
-func (r *Request) TakeTurn() error { return r.held.turn.begin(r.Context(), true) }
-
-// TakeTurnOnce is like TakeTurn, but the read continues without a turn after a pause. It is for a read that holds something
-// for which others wait during their turns.
-func (r *Request) TakeTurnOnce() error { return r.held.turn.begin(r.Context(), false) }
-
-func (t *turn) begin(ctx context.Context, resumes bool) error {
+// begin waits for the call's first turn. It does nothing if t is nil.
+func (t *turn) begin(ctx context.Context, then afterPause) error {
 	if t == nil {
 		return nil
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.resumes = resumes
-	return t.take(ctx, false)
+	t.resumes = then == resumeWithTurn
+	return t.take(ctx, asNewCall)
 }
 
-func (t *turn) take(ctx context.Context, resuming bool) error {
-	if t.pool == nil || t.grant != nil && time.Until(t.expires) > 0 {
+// take waits until the call has a turn that has not expired. The caller holds t.mu.
+func (t *turn) take(ctx context.Context, rank priority) error {
+	if t.pool == nil {
+		return nil
+	}
+	if t.grant != nil && time.Until(t.expires) > 0 {
 		return nil
 	}
 	defer timing.Begin(ctx, timing.Queue).End()
@@ -76,39 +81,46 @@ func (t *turn) take(ctx context.Context, resuming bool) error {
 	if t.write {
 		length = writeTurn
 	}
-	for t.release(); ; {
+
+	t.release() // the expired turn, if there is one
+	for {
 		grant := t.pool.Open(t.party)
-		err := t.await(ctx, grant, resuming)
-		if err == nil && (t.backlog == nil || t.backlog() == nil) {
+		if err := t.await(ctx, grant, rank); err != nil {
+			grant.Release()
+			return err
+		}
+
+		clientKeepsUp := t.backlog == nil || t.backlog() == nil
+		if clientKeepsUp {
 			t.grant = grant
 			t.expires = time.Now().Add(length)
 			t.expiry = time.AfterFunc(length, grant.Release)
 			return nil
 		}
+
+		// The client has not read its earlier responses. Leave the turn to others until it has, and then queue again.
 		grant.Release()
-		if err == nil {
-			err = awaitBacklog(ctx, t.backlog)
-		}
-		if err != nil {
+		if err := awaitBacklog(ctx, t.backlog); err != nil {
 			return err
 		}
 	}
 }
 
-// await waits for one unit of the pool. A call that resumes goes before its party's new ones, so under overload it is these that
-// are rejected.
-func (t *turn) await(ctx context.Context, g *limits.Grant, resuming bool) error {
+// await waits until grant holds one unit of the pool.
+func (t *turn) await(ctx context.Context, grant *limits.Grant, rank priority) error {
+	const noTimeout = math.MaxInt64
 	switch {
-	case t.write && resuming: // it may have been applied, and so must not fail for lack of a turn
-		return g.WaitFirst(context.WithoutCancel(ctx), 1, math.MaxInt64)
+	case t.write && rank == asResumingCall: // the write may have been applied, and so must not fail for lack of a turn
+		return grant.WaitFirst(context.WithoutCancel(ctx), 1, noTimeout)
 	case t.write:
-		return g.Wait(ctx, 1, uploadTimeout)
-	case resuming:
-		return g.WaitFirst(ctx, 1, turnTimeout)
+		return grant.Wait(ctx, 1, uploadTimeout)
+	case rank == asResumingCall:
+		return grant.WaitFirst(ctx, 1, turnTimeout)
 	}
-	return g.Wait(ctx, 1, turnTimeout)
+	return grant.Wait(ctx, 1, turnTimeout)
 }
 
+// release returns the turn to the pool, if the call has one. The caller holds t.mu.
 func (t *turn) release() {
 	if t.grant != nil {
 		t.expiry.Stop()
@@ -117,31 +129,37 @@ func (t *turn) release() {
 	}
 }
 
-// Pause implements [engine.Pauser].
+// Pause gives the turn up while the call waits for something other than a CPU.
 func (t *turn) Pause() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.release()
 }
 
-// Resume implements [engine.Pauser].
+// Resume waits for a new turn after a pause.
 func (t *turn) Resume(ctx context.Context) error { return t.Use(ctx, 0) }
 
-// Use implements [engine.Meter].
+// Use counts more bytes of the call's result, and waits for a new turn if the call has paused or its turn has expired.
 func (t *turn) Use(ctx context.Context, bytes int) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if !t.resumes {
 		return nil
 	}
-	if err := t.grow(ctx, bytes); err != nil {
+	if err := t.growResult(ctx, bytes); err != nil {
 		return err
 	}
-	return t.take(ctx, t.grant == nil || t.write) // a read that has used its turn up queues behind the short ones
+
+	// A read that has used its turn up queues like a new call, so that short reads get ahead of it.
+	hasPaused := t.grant == nil
+	if hasPaused || t.write {
+		return t.take(ctx, asResumingCall)
+	}
+	return t.take(ctx, asNewCall)
 }
 
-// end gives the turn up permanently. It returns the size of the result in bytes, which it no longer counts.
-func (t *turn) end() (size int) {
+// end gives the turn up permanently, and releases the memory of the call's result. It returns the size of that result, or 0 if t is nil.
+func (t *turn) end() (resultBytes int) {
 	if t == nil {
 		return 0
 	}
@@ -149,11 +167,11 @@ func (t *turn) end() (size int) {
 	defer t.mu.Unlock()
 	t.release()
 	t.result.memory.Release()
-	t.result.slot.Release()
-	size = t.result.bytes
-	t.result = result{}
+	t.result.oversized.Release()
+	resultBytes = t.result.announced
+	t.result = resultMemory{}
 	t.resumes = false
-	return size
+	return resultBytes
 }
 
 // awaitBacklog waits while a client is behind with reading earlier responses.
@@ -166,37 +184,4 @@ func awaitBacklog(ctx context.Context, backlog func() <-chan struct{}) error {
 		}
 	}
 	return nil
-}
-
-// largeBody is the size in bytes above which JSON takes about a millisecond to parse, and so needs a turn.
-const largeBody = 256 << 10
-
-// takeWriteTurn waits until a write may use a CPU. Go's scheduler has no priorities: while all CPUs have such work, each step of
-// a claim waits for a time slice of 10 ms. These turns are apart from those of reads, so that an organizer's upload, which can take
-// seconds, does not keep its buyers from the seat map.
-func (r *Request) takeWriteTurn() error {
-	if r.held.turn == nil && r.needsTurns() {
-		r.held.turn = &turn{write: true, pool: r.pipeline.Budget.Writes, party: r.Party()}
-	}
-	return r.TakeTurn()
-}
-
-// endParsing gives up the turn of a large body, unless the call needs it too.
-func (r *Request) endParsing() {
-	if t := r.held.turn; t != nil && t.write && !r.costlyWrite {
-		t.Pause()
-	}
-}
-
-// Costly is Route.Costly for a POST of which only some requests are costly. A route calls it when it has read such a body.
-func (r *Request) Costly() { r.costlyWrite = true }
-
-// turnForCall gives a costly write its turn.
-func (r *Request) turnForCall() error {
-	if !r.costlyWrite || !r.needsTurns() {
-		return nil
-	}
-	err := r.takeWriteTurn()
-	r.ctx = engine.WithPauser(r.ctx, r.held.turn)
-	return err
 }

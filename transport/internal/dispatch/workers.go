@@ -11,8 +11,8 @@ type Workers struct {
 	sync.WaitGroup
 
 	mu    sync.Mutex
-	tasks []func()
-	spare bool
+	tasks []func() // wait for a goroutine, oldest first
+	spare bool     // a goroutine has been started and has not taken a task yet
 }
 
 // Go runs task concurrently, and never waits.
@@ -31,17 +31,22 @@ func (g *Workers) keepSpare() {
 	}
 }
 
+// run is one goroutine. It begins as the spare, and runs tasks until none is waiting.
 func (g *Workers) run() {
-	for task := g.take(true); task != nil; task = g.take(false) {
+	for isSpare := true; ; isSpare = false {
+		task := g.take(isSpare)
+		if task == nil {
+			return
+		}
 		task()
 	}
 }
 
-// take returns the task that has waited longest, or nil.
-func (g *Workers) take(wasSpare bool) (task func()) {
+// take returns the task that has waited longest, or nil. isSpare says that the calling goroutine has been the spare until now.
+func (g *Workers) take(isSpare bool) (task func()) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if wasSpare {
+	if isSpare {
 		g.spare = false
 	}
 	if len(g.tasks) > 0 {

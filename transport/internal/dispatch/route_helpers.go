@@ -7,21 +7,22 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// This file has the read and reply functions that many routes give to [dispatch.Define].
+// Define builds a route from a read function, which decodes the request, an engine method, and a reply function, which makes the
+// response. This file has the read and reply functions that many routes share.
 
-// ReadNothing is for a request without parameters.
+// ReadNothing is the read function for a request without parameters.
 func ReadNothing(*Request) None { return None{} }
 
-// ReadID returns a read function for a request that has only this part of its path, and a consistency level.
+// ReadID returns a read function for a request whose only inputs are the path's wildcard {name} and ?consistency=.
 func ReadID(name string) func(*Request) string {
-	return func(c *Request) string {
-		c.Consistency()
-		return c.Path(name)
+	return func(r *Request) string {
+		r.Consistency()
+		return r.Path(name)
 	}
 }
 
-// ReadEventOnly is for a request that has only {event_id}, and no consistency level.
-func ReadEventOnly(c *Request) string { return c.Path("event_id") }
+// ReadEventOnly is the read function for a request whose only input is the path's {event_id}.
+func ReadEventOnly(r *Request) string { return r.Path("event_id") }
 
 // WithoutResult adapts an engine method that returns only an error to the signature that Define needs. It returns nil for nil.
 func WithoutResult[In any](method func(context.Context, In) error) func(context.Context, In) (None, error) {
@@ -52,5 +53,5 @@ func Items[T any](list []T) Response {
 	return OK(map[string][]T{"items": response.NeverNull(list)})
 }
 
-// AsIs is for a call that chooses among several formats, and so makes its own response.
+// AsIs is the reply function for a call that chooses among several formats, and so makes its own response.
 func AsIs(res Response) Response { return res }

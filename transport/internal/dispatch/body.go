@@ -1,0 +1,167 @@
+package dispatch
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"time"
+
+	"github.com/usherhq/usher/engine/timing"
+	"github.com/usherhq/usher/transport/internal/limits"
+	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/request"
+)
+
+// This file reads the bytes of a request's body. It reserves their memory in the budget, of which each caller has a share, so that
+// no caller can exhaust the server with large or slow bodies. A small body reserves nothing.
+
+// readBody reads a body of at most limit bytes. The body must arrive within the timeout, and may not pause for longer than
+// [request.BodyTimeout]. A body whose declared length is too large is not read at all.
+func (r *Request) readBody(limit int64, timeout time.Duration) ([]byte, error) {
+	reader, declared := r.Conn.OpenBody(limit)
+	if max(declared, int64(len(r.Text))) > limit {
+		return nil, request.TooLarge(limit)
+	}
+	if r.Text != "" { // the adapter has read the body already
+		return []byte(r.Text), r.reserve(r.bodyCost(len(r.Text)))
+	}
+
+	// Start with a small buffer, because declaring a large length costs the sender nothing. The length is only a hint anyway: an
+	// application's middleware may have decompressed the body.
+	capacity := int(min(declared, limits.SmallBody))
+	if capacity < 0 { // no length was declared
+		capacity = usualBody
+	}
+	if r.Multiplexed && !r.upload {
+		defer r.countIfStalled(capacity)()
+	}
+	body := make([]byte, 0, capacity+1) // the extra byte shows whether the body goes on
+	reserved := 0                       // bytes of the budget
+
+	deadline := time.Now().Add(timeout)
+	r.Conn.SetReadDeadline(deadline)
+	for {
+		// Read what has arrived. With a long timeout, each single read gets a shorter deadline, which limits a pause.
+		if timeout > request.BodyTimeout {
+			r.Conn.SetReadDeadline(time.Now().Add(min(request.BodyTimeout, time.Until(deadline))))
+		}
+		wait := r.Times.Begin(timing.Receive)
+		n, err := reader.Read(body[len(body):cap(body)])
+		wait.End()
+		body = body[:len(body)+n]
+
+		// Stop at the end or at an error. The memory for parsing is reserved only when the whole body is here.
+		_, readerHitLimit := err.(*http.MaxBytesError)
+		switch {
+		case readerHitLimit || int64(len(body)) > limit:
+			return nil, request.TooLarge(limit)
+		case err == io.EOF:
+			r.Conn.SetReadDeadline(time.Time{}) // net/http would otherwise cancel the request's context
+			return body, r.reserve(r.bodyCost(len(body)) - reserved)
+		case errors.Is(err, os.ErrDeadlineExceeded):
+			return nil, tooSlow(timeout, err)
+		case err != nil:
+			return nil, problem.BadField("body", "ended before it was complete")
+		}
+		if len(body) <= capacity {
+			continue
+		}
+
+		// The buffer is full. Make it four times as large, but no larger than the limit or a declared length that still holds.
+		capacity = min(max(4*capacity, usualBody), int(limit))
+		if int(declared) >= len(body) {
+			capacity = min(capacity, int(declared))
+		}
+		if capacity > limits.SmallBody {
+			if err := r.reserve(capacity - reserved); err != nil {
+				return nil, err
+			}
+			reserved = capacity
+		}
+		body = append(make([]byte, 0, capacity+1), body...)
+	}
+}
+
+// usualBody is the first size of the buffer for a body of unknown length, in bytes.
+const usualBody = 512
+
+func tooSlow(timeout time.Duration, cause error) error {
+	detail := fmt.Sprintf("the body did not arrive within %v", timeout)
+	if timeout > request.BodyTimeout {
+		detail += fmt.Sprintf(", or paused for %v", request.BodyTimeout)
+	}
+	return &problem.Problem{Kind: problem.BodyTooSlow, Detail: detail, Cause: cause}
+}
+
+// These constants estimate the memory of a body, including the values that are parsed from it.
+const (
+	bodyFactor  = 16                            // bytes of memory for each byte of a body
+	patchFactor = 100                           // the factor for a merge patch, which is decoded into maps
+	maxBodyCost = 48 << 20                      // the highest estimate for any body, in bytes
+	freeCost    = bodyFactor * limits.SmallBody // up to this many bytes, nothing is reserved
+)
+
+// bodyCost returns how many bytes of memory to reserve for a body of the given length.
+func (r *Request) bodyCost(length int) int {
+	factor := bodyFactor
+	switch {
+	case r.upload: // the upload slots bound the memory for parsing
+		factor = 1
+	case r.Method == http.MethodPatch:
+		factor = patchFactor
+	}
+	if length <= min(limits.SmallBody, freeCost/factor) {
+		return 0
+	}
+	return min(length, maxBodyCost/factor) * factor
+}
+
+// Upload reads a file that can take far more memory than its size to parse, such as a chart. Only a few uploads may be parsed at
+// once, so the request then waits for an upload slot, which it holds until the call has ended. Since the slot is taken after the
+// body has arrived, a slow upload blocks no other. Upload returns false if the request is rejected.
+func (r *Request) Upload(limit int64, timeout time.Duration) (body []byte, ok bool) {
+	r.upload = true
+	body, ok = r.RawBody(limit, timeout)
+	if ok {
+		r.input.err = r.takeUploadSlot()
+	}
+	return body, ok && r.input.err == nil
+}
+
+// UploadJSON reads an upload of JSON that is sent often, and is mostly small. Up to largeBody bytes, the body costs the same memory
+// as other JSON, and needs no upload slot. For a larger body, UploadJSON calls ready before it takes a slot, so that the request
+// holds neither a slot nor a CPU turn while ready waits. It returns false if the request is rejected.
+func (r *Request) UploadJSON(limit int64, timeout time.Duration, ready func(context.Context) error) (body []byte, ok bool) {
+	r.upload = true
+	body, ok = r.RawBody(limit, timeout)
+	if !ok || len(body) <= limits.SmallBody {
+		return body, ok
+	}
+	if len(body) <= largeBody {
+		r.input.err = r.reserve((bodyFactor - 1) * len(body)) // RawBody has reserved each byte once
+		return body, r.input.err == nil
+	}
+	r.input.err = ready(r.Context())
+	if r.input.err == nil {
+		r.input.err = r.takeUploadSlot()
+	}
+	return body, r.input.err == nil
+}
+
+// takeUploadSlot waits for an upload slot, and then for a turn on a CPU.
+func (r *Request) takeUploadSlot() (err error) {
+	r.costlyWrite = true
+	wait := r.Times.Begin(timing.Queue)
+	r.held.slot, err = r.pipeline.Budget.Uploads.Wait(r.Context(), r.Party(), 1, uploadTimeout)
+	wait.End()
+	if err != nil {
+		return err
+	}
+	return r.takeWriteTurn()
+}
+
+// IsUpload reports whether the body is read by Upload or UploadJSON.
+func (r *Request) IsUpload() bool { return r.upload }
