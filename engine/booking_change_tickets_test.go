@@ -49,17 +49,17 @@ func TestStandingTicketsAreIndividuals(t *testing.T) {
 			t.Errorf("%s: the door sees %+v", what, in)
 		}
 	}
-	var guests []engine.Guest
+	var attendees []engine.Guest
 	for q := (engine.GuestQuery{EventID: h.event, Limit: 1}); ; {
 		page := must(h.e.Guests(t.Context(), q))(h)
-		guests = append(guests, page.Items...)
+		attendees = append(attendees, page.Items...)
 		q.After = page.Next
 		if page.Next == "" {
 			break
 		}
 	}
-	if len(guests) != 4 || guests[1].Name != "Di" || guests[1].CheckedInAt == nil || guests[2].Name != "Ada" {
-		t.Errorf("the door list: %+v", guests)
+	if len(attendees) != 4 || attendees[1].Name != "Di" || attendees[1].CheckedInAt == nil || attendees[2].Name != "Ada" {
+		t.Errorf("the door list: %+v", attendees)
 	}
 }
 

@@ -151,7 +151,7 @@ func TestBookingsRefuses(t *testing.T) {
 	if err != nil || page.Next == "" {
 		t.Fatalf("%+v, %v", page, err)
 	}
-	place := page.Next
+	cursor := page.Next
 	for field, q := range map[string]engine.BookingQuery{
 		"event_id":  {},
 		"holder_id": {HolderID: "a\x7f"},
@@ -164,19 +164,19 @@ func TestBookingsRefuses(t *testing.T) {
 	for what, q := range map[string]engine.BookingQuery{
 		"no place":            {EventID: id, After: "x!"},
 		"a short place":       {EventID: id, After: "AQ"},
-		"a place cut off":     {EventID: id, After: place[:len(place)-1]},
-		"a changed place":     {EventID: id, After: "AQ" + "I" + place[3:]},
-		"another event's":     {EventID: other, After: place},
-		"another holder's":    {EventID: id, HolderID: "ada", After: place},
-		"with another filter": {EventID: id, Status: engine.BookingBooked, After: place},
-		"of all events":       {HolderID: "ada", After: place},
+		"a place cut off":     {EventID: id, After: cursor[:len(cursor)-1]},
+		"a changed place":     {EventID: id, After: "AQ" + "I" + cursor[3:]},
+		"another event's":     {EventID: other, After: cursor},
+		"another holder's":    {EventID: id, HolderID: "ada", After: cursor},
+		"with another filter": {EventID: id, Status: engine.BookingBooked, After: cursor},
+		"of all events":       {HolderID: "ada", After: cursor},
 	} {
 		_, err := e.Bookings(ctx, q)
 		wantInvalid(t, what, err, "after")
 	}
 	wantIs(t, "an event that there is not", errOf(e.Bookings(ctx, engine.BookingQuery{EventID: "hall:2020-01-01"})), engine.ErrUnknownEvent)
 	r, _ := restore(t, backupOf(t, e), engine.RestoreOptions{})
-	_, err = r.Bookings(ctx, engine.BookingQuery{EventID: id, After: place})
+	_, err = r.Bookings(ctx, engine.BookingQuery{EventID: id, After: cursor})
 	wantInvalid(t, "a place of before a restore", err, "after")
 }
 

@@ -16,8 +16,8 @@ func nights(t testing.TB, cfg engine.Config, series string) (*engine.Engine, []s
 	return openHouse(t, cfg, engine.EventSpec{Series: series}, engine.EventSpec{Series: series}, engine.EventSpec{Series: series})
 }
 
-// everyPlace runs a test with the nights in one group, and with the nights in three groups.
-func everyPlace(t *testing.T, f func(t *testing.T, e *engine.Engine, ids []string, clock *enginetest.Clock)) {
+// everyLayout runs a test with the nights in one group, and with the nights in three groups.
+func everyLayout(t *testing.T, f func(t *testing.T, e *engine.Engine, ids []string, clock *enginetest.Clock)) {
 	for name, series := range map[string]string{"one group": "run", "three groups": ""} {
 		t.Run(name, func(t *testing.T) {
 			clock := enginetest.NewRunningClock()
@@ -47,7 +47,7 @@ func wantHeld(t testing.TB, e *engine.Engine, ids []string, held, booked int) {
 
 func TestNightsHeldBookedCancelled(t *testing.T) {
 	t.Parallel()
-	everyPlace(t, func(t *testing.T, e *engine.Engine, ids []string, clock *enginetest.Clock) {
+	everyLayout(t, func(t *testing.T, e *engine.Engine, ids []string, clock *enginetest.Clock) {
 		ctx := t.Context()
 		r := engine.HoldRequest{Items: items(ids, "A-1", "A-2"), IdempotencyKey: "nights"}
 		h := claim(t, e, r)
@@ -81,7 +81,7 @@ func TestNightsHeldBookedCancelled(t *testing.T) {
 
 func TestNightsAllOrNone(t *testing.T) {
 	t.Parallel()
-	everyPlace(t, func(t *testing.T, e *engine.Engine, ids []string, _ *enginetest.Clock) {
+	everyLayout(t, func(t *testing.T, e *engine.Engine, ids []string, _ *enginetest.Clock) {
 		hold(t, e, ids[1], "A-2")
 		var taken *engine.SeatsUnavailableError
 		err := refused(t, e, engine.HoldRequest{Items: items(ids, "A-1", "A-2")}, engine.ErrSeatsUnavailable)
@@ -94,7 +94,7 @@ func TestNightsAllOrNone(t *testing.T) {
 
 func TestNightsReleasedAndExpired(t *testing.T) {
 	t.Parallel()
-	everyPlace(t, func(t *testing.T, e *engine.Engine, ids []string, clock *enginetest.Clock) {
+	everyLayout(t, func(t *testing.T, e *engine.Engine, ids []string, clock *enginetest.Clock) {
 		h := claim(t, e, engine.HoldRequest{Items: items(ids, "A-1")})
 		noError(t, e.Release(t.Context(), engine.ReleaseRequest{HoldID: h.HoldID}))
 		wantHeld(t, e, ids, 0, 0)
@@ -110,7 +110,7 @@ func TestNightsReleasedAndExpired(t *testing.T) {
 
 func TestAnyOfTheseNights(t *testing.T) {
 	t.Parallel()
-	everyPlace(t, func(t *testing.T, e *engine.Engine, ids []string, _ *enginetest.Clock) {
+	everyLayout(t, func(t *testing.T, e *engine.Engine, ids []string, _ *enginetest.Clock) {
 		hold(t, e, ids[0], "A-1")
 		r := engine.HoldRequest{Items: items(ids, "A-1"), AnyOf: true, IdempotencyKey: "any"}
 		h := claim(t, e, r)
@@ -126,7 +126,7 @@ func TestAnyOfTheseNights(t *testing.T) {
 
 func TestSameSeatsOnAllNights(t *testing.T) {
 	t.Parallel()
-	everyPlace(t, func(t *testing.T, e *engine.Engine, ids []string, _ *enginetest.Clock) {
+	everyLayout(t, func(t *testing.T, e *engine.Engine, ids []string, _ *enginetest.Clock) {
 		hold(t, e, ids[0], "A-1")
 		hold(t, e, ids[1], "A-4")
 		hold(t, e, ids[2], "A-6")

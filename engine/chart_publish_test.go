@@ -104,9 +104,9 @@ func TestPublishingKeepsThePlacesInAWaitingRoom(t *testing.T) {
 	ann := admittedTo(t, e, id, "ann")
 	ben, cat := join(t, e, id, "ben"), join(t, e, id, "cat")
 	publishRedesigned(t, e, id)
-	wantPlace(t, place(t, e, ann.Ticket), engine.QueueAdmitted, 0)
-	wantPlace(t, place(t, e, ben.Ticket), engine.QueueWaiting, 1)
-	wantPlace(t, place(t, e, cat.Ticket), engine.QueueWaiting, 2)
+	wantPosition(t, positionOf(t, e, ann.Ticket), engine.QueueAdmitted, 0)
+	wantPosition(t, positionOf(t, e, ben.Ticket), engine.QueueWaiting, 1)
+	wantPosition(t, positionOf(t, e, cat.Ticket), engine.QueueWaiting, 2)
 	refused(t, e, engine.HoldRequest{EventID: id, HolderID: "ben", SeatIDs: []string{"D-2"}}, engine.ErrAdmissionRequired)
 	buy := func(holder, token, seat string) {
 		t.Helper()

@@ -34,7 +34,7 @@ func TestSameKeyWhileTheMoneyIsLate(t *testing.T) {
 	}
 	r := bookRequest(h, "")
 	r.IdempotencyKey = "order-1"
-	for _, passes := range []time.Duration{time.Hour, 0} {
+	for _, elapsed := range []time.Duration{time.Hour, 0} {
 		ctx, leave := context.WithCancel(t.Context())
 		left := make(chan error)
 		go func() {
@@ -44,7 +44,7 @@ func TestSameKeyWhileTheMoneyIsLate(t *testing.T) {
 		eventually(t, "it waits for the provider", func() bool { return e.Waited(1) == 1 && p.count("lookup") > 0 })
 		leave()
 		wantErr(t, "nobody knows", <-left, engine.ErrPaymentPending, engine.OutcomeUnknown)
-		clock.Advance(passes)
+		clock.Advance(elapsed)
 		awaitPayment(t, e, h.HoldID, engine.HoldPaymentLate)
 	}
 	_, err := e.Book(t.Context(), bookRequest(h, ""))

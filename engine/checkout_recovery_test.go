@@ -19,17 +19,17 @@ func (p *provider) interruptAt(stop string, happens func(context.Context) error)
 	var once sync.Once
 	around := func(name string, ctx context.Context, do func() (payment.Payment, error)) (payment.Payment, error) {
 		var err error
-		pass := func(when string) {
+		advance := func(when string) {
 			if name+" "+when == stop {
 				once.Do(func() { err = happens(ctx) })
 			}
 		}
-		pass("before")
+		advance("before")
 		if err != nil {
 			return payment.Payment{}, err
 		}
 		got, doErr := do()
-		pass("after")
+		advance("after")
 		if err != nil {
 			return payment.Payment{}, err
 		}

@@ -181,12 +181,12 @@ func TestWaitingRoomOfACluster(t *testing.T) {
 	var tickets []string
 	for i := range 9 {
 		p := join(t, all[i%3], event, fmt.Sprint("holder-", i))
-		wantPlace(t, p, engine.QueueWaiting, i+1)
+		wantPosition(t, p, engine.QueueWaiting, i+1)
 		if again := join(t, all[(i+1)%3], event, fmt.Sprint("holder-", i)); again.Ticket != p.Ticket || again.New {
 			t.Errorf("holder-%d at another node: %+v, %+v", i, p, again)
 		}
 		// A node that does not know the ticket yet asks the leader.
-		if q := place(t, all[(i+2)%3], p.Ticket); q.Ticket != p.Ticket {
+		if q := positionOf(t, all[(i+2)%3], p.Ticket); q.Ticket != p.Ticket {
 			t.Errorf("at a third node: %+v", q)
 		}
 		tickets = append(tickets, p.Ticket)
@@ -202,10 +202,10 @@ func TestWaitingRoomOfACluster(t *testing.T) {
 	noError(t, all[0].Close())
 	for i, ticket := range tickets {
 		p := must(all[1+i%2].QueuePlace(engine.WithConsistency(ctx, engine.Leader), ticket))(t)
-		wantPlace(t, p, engine.QueueWaiting, i+1)
+		wantPosition(t, p, engine.QueueWaiting, i+1)
 	}
 	noError(t, all[1].LeaveQueue(ctx, ada.Ticket))
-	eventually(t, "the next one is admitted", func() bool { return place(t, all[2], tickets[0]).State == engine.QueueAdmitted })
+	eventually(t, "the next one is admitted", func() bool { return positionOf(t, all[2], tickets[0]).State == engine.QueueAdmitted })
 	wantIs(t, "who has left", errOf(all[2].Hold(ctx, keyed(seat(event, "ada", ada.AdmissionToken, "C-1")))), engine.ErrAdmissionReplayed)
 }
 

@@ -232,7 +232,7 @@ func TestDeletedNightLeavesItsSeries(t *testing.T) {
 	}
 	ada := joinWith(t, e, engine.JoinRequest{EventID: ids[0], HolderID: "ada", Nights: ids[:2]})
 	noError(t, deleteEvent(t, e, ids[0]))
-	if p, r := place(t, e, ada.Ticket), roomOf(t, e, ids[1]); !slices.Equal(p.Events, ids[1:2]) || !slices.Equal(r.Events, ids[1:]) {
+	if p, r := positionOf(t, e, ada.Ticket), roomOf(t, e, ids[1]); !slices.Equal(p.Events, ids[1:2]) || !slices.Equal(r.Events, ids[1:]) {
 		t.Errorf("ada wants %v of %v", p.Events, r.Events)
 	}
 	last := must(e.CreateEvent(t.Context(), tourAt("hall", 17, "run")))(t).EventID

@@ -37,9 +37,9 @@ func TestScannersCheckTicketsOffline(t *testing.T) {
 			t.Error("the key of another night accepts the ticket")
 		}
 	}
-	parts := strings.Split(tickets[0].Signed, ".")
+	segments := strings.Split(tickets[0].Signed, ".")
 	other := strings.Split(tickets[1].Signed, ".")
-	if _, err := checkOffline(t, e, ids[0], parts[0]+"."+other[1]+"."+parts[2]); err == nil {
+	if _, err := checkOffline(t, e, ids[0], segments[0]+"."+other[1]+"."+segments[2]); err == nil {
 		t.Error("a changed ticket is accepted")
 	}
 	again, err := e.SignedTickets(t.Context(), b.BookingID)

@@ -68,8 +68,8 @@ func (y *years) playNight(ctx context.Context, i int) (b engine.Booking, err err
 	}
 	claim := engine.HoldRequest{EventID: ev.EventID, SeatIDs: []string{"A-1", "A-2"}, HolderID: "ann", Tickets: []engine.TicketRequest{{Type: "child", SeatID: "A-2"}}}
 	if spec.WaitingRoom != nil {
-		place, err := y.Join(ctx, engine.JoinRequest{EventID: ev.EventID, HolderID: "ann"})
-		claim.AdmissionToken = place.AdmissionToken
+		position, err := y.Join(ctx, engine.JoinRequest{EventID: ev.EventID, HolderID: "ann"})
+		claim.AdmissionToken = position.AdmissionToken
 		if err != nil {
 			return b, err
 		}
@@ -144,8 +144,8 @@ func TestEndedEventsAreAsBefore(t *testing.T) {
 	if list := must(y.Events(ctx, engine.EventFilter{From: "2031-01-01", To: "2031-12-31", Status: engine.EventOpen}))(t); len(list.Items) != 1 {
 		t.Errorf("these are next year: %+v", list)
 	}
-	place := must(y.Join(ctx, engine.JoinRequest{EventID: b.EventID, HolderID: "bob"}))(t)
-	must(y.Hold(ctx, engine.HoldRequest{EventID: b.EventID, SeatIDs: []string{"C-1"}, HolderID: "bob", AdmissionToken: place.AdmissionToken}))(t)
+	position := must(y.Join(ctx, engine.JoinRequest{EventID: b.EventID, HolderID: "bob"}))(t)
+	must(y.Hold(ctx, engine.HoldRequest{EventID: b.EventID, SeatIDs: []string{"C-1"}, HolderID: "bob", AdmissionToken: position.AdmissionToken}))(t)
 	b = must(y.CancelBooking(ctx, engine.CancelRequest{BookingID: b.BookingID, SeatIDs: []string{"B-2"}}))(t)
 	if kept(b) != 6300 {
 		t.Errorf("%d are kept for an adult at the old price", kept(b))

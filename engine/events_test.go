@@ -160,10 +160,10 @@ func TestWaitingRoomOfASaleThatEnds(t *testing.T) {
 		t.Errorf("during the sale: %+v", first)
 	}
 	clock.Advance(time.Hour + time.Minute)
-	if p := place(t, e, first.Ticket); !p.SaleOver || !p.NothingLeft || p.State != engine.QueueWaiting || p.ETA != nil {
+	if p := positionOf(t, e, first.Ticket); !p.SaleOver || !p.NothingLeft || p.State != engine.QueueWaiting || p.ETA != nil {
 		t.Errorf("after it: %+v", p)
 	}
-	if p := place(t, e, any.Ticket); p.SaleOver || p.NothingLeft || p.EventID != ids[1] {
+	if p := positionOf(t, e, any.Ticket); p.SaleOver || p.NothingLeft || p.EventID != ids[1] {
 		t.Errorf("who wants any night: %+v", p)
 	}
 	_, err := e.Join(ctx, engine.JoinRequest{EventID: ids[0], HolderID: "new", Nights: ids[:1]})
@@ -172,9 +172,9 @@ func TestWaitingRoomOfASaleThatEnds(t *testing.T) {
 		t.Errorf("who has a place is given another: %+v", again)
 	}
 	clock.Advance(time.Hour)
-	places, err := e.JoinMany(ctx, ids[0], []engine.JoinRequest{{HolderID: "bob"}, {HolderID: "new"}})
-	if !errors.Is(err, engine.ErrRoomClosed) || !errors.Is(err, engine.ErrSaleOver) || len(places) != 2 || places[0].Ticket != first.Ticket || places[1].Ticket != "" {
-		t.Errorf("many: %+v, %v", places, err)
+	positions, err := e.JoinMany(ctx, ids[0], []engine.JoinRequest{{HolderID: "bob"}, {HolderID: "new"}})
+	if !errors.Is(err, engine.ErrRoomClosed) || !errors.Is(err, engine.ErrSaleOver) || len(positions) != 2 || positions[0].Ticket != first.Ticket || positions[1].Ticket != "" {
+		t.Errorf("many: %+v, %v", positions, err)
 	}
 }
 

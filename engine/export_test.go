@@ -186,8 +186,8 @@ func (eng *Engine) Delivered(group int, hook [16]byte) (had, end uint64, known i
 }
 
 // FeedAhead returns a feed position that is ahead of place by this many changes in every group.
-func FeedAhead(place string, by uint64) string {
-	at, ok := webhooks.ParsePositions(place)
+func FeedAhead(cursor string, by uint64) string {
+	at, ok := webhooks.ParsePositions(cursor)
 	if !ok {
 		panic("no place")
 	}

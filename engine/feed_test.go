@@ -18,7 +18,7 @@ import (
 type shop struct {
 	t         testing.TB
 	e         *engine.Engine
-	place     string
+	cursor    string
 	has       map[string]engine.Booking
 	changeIDs []string // ids of the changes
 }
@@ -30,12 +30,12 @@ func newShop(t testing.TB, e *engine.Engine) *shop {
 // read reads one page of the feed.
 func (s *shop) read(limit int, wait time.Duration) engine.FeedPage {
 	s.t.Helper()
-	page := must(s.e.Feed(s.t.Context(), engine.FeedQuery{After: s.place, Limit: limit, Wait: wait}))(s.t)
+	page := must(s.e.Feed(s.t.Context(), engine.FeedQuery{After: s.cursor, Limit: limit, Wait: wait}))(s.t)
 	for _, it := range page.Items {
 		s.has[it.Booking.BookingID] = it.Booking
 		s.changeIDs = append(s.changeIDs, it.ID)
 	}
-	s.place = page.Next
+	s.cursor = page.Next
 	return page
 }
 
@@ -168,7 +168,7 @@ func TestFeedWaits(t *testing.T) {
 	}
 	got := make(chan answer, 1)
 	go func() {
-		page, err := awaitChange(t.Context(), e, engine.FeedQuery{After: s.place})
+		page, err := awaitChange(t.Context(), e, engine.FeedQuery{After: s.cursor})
 		got <- answer{page, err}
 	}()
 	b := bookFor(t, e, "ada", id, "A-3")
@@ -182,9 +182,9 @@ func TestFeedWaits(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	wantIs(t, "who was called off", errOf(e.Feed(ctx, engine.FeedQuery{After: s.place, Wait: 30 * time.Second})), context.Canceled)
+	wantIs(t, "who was called off", errOf(e.Feed(ctx, engine.FeedQuery{After: s.cursor, Wait: 30 * time.Second})), context.Canceled)
 	go func() {
-		_, err := e.Feed(t.Context(), engine.FeedQuery{After: s.place, Wait: 30 * time.Second})
+		_, err := e.Feed(t.Context(), engine.FeedQuery{After: s.cursor, Wait: 30 * time.Second})
 		got <- answer{err: err}
 	}()
 	wantIs(t, "Close", e.Close(), nil)
@@ -248,17 +248,17 @@ func TestFeedRefuses(t *testing.T) {
 		_, err := e.Feed(ctx, q)
 		wantInvalid(t, field, err, field)
 	}
-	for i := range s.place {
-		wrong := s.place[:i] + map[bool]string{true: "A", false: "B"}[s.place[i] != 'A'] + s.place[i+1:]
+	for i := range s.cursor {
+		wrong := s.cursor[:i] + map[bool]string{true: "A", false: "B"}[s.cursor[i] != 'A'] + s.cursor[i+1:]
 		if _, err := e.Feed(ctx, engine.FeedQuery{After: wrong}); err == nil {
-			t.Errorf("place %s with another character %d was taken", s.place, i)
+			t.Errorf("place %s with another character %d was taken", s.cursor, i)
 		}
 	}
 	other, _ := open(t, engine.Config{Groups: 3})
-	_, err := other.Feed(ctx, engine.FeedQuery{After: s.place})
+	_, err := other.Feed(ctx, engine.FeedQuery{After: s.cursor})
 	wantInvalid(t, "a place of another number of groups", err, "after")
-	wantIs(t, "a place that nobody has been at", errOf(e.Feed(ctx, engine.FeedQuery{After: engine.FeedAhead(s.place, 5)})), engine.ErrFeedReset)
-	if page, err := e.Feed(engine.WithConsistency(ctx, engine.Local), engine.FeedQuery{After: engine.FeedAhead(s.place, 5)}); err != nil || page.Next != engine.FeedAhead(s.place, 5) {
+	wantIs(t, "a place that nobody has been at", errOf(e.Feed(ctx, engine.FeedQuery{After: engine.FeedAhead(s.cursor, 5)})), engine.ErrFeedReset)
+	if page, err := e.Feed(engine.WithConsistency(ctx, engine.Local), engine.FeedQuery{After: engine.FeedAhead(s.cursor, 5)}); err != nil || page.Next != engine.FeedAhead(s.cursor, 5) {
 		t.Errorf("one who asks this replica alone, of what it may not have yet: %+v, %v", page, err)
 	}
 }
@@ -275,8 +275,8 @@ func TestFeedReset(t *testing.T) {
 	bookFor(t, e, "ada", id, "A-3") // lost by the restore
 	settled(t, e, []string{id})
 	r, _ := restore(t, raw, engine.RestoreOptions{})
-	for _, place := range []string{s.place, engine.FeedAhead(s.place, 1)} {
-		wantIs(t, "a place of before the restore", errOf(r.Feed(t.Context(), engine.FeedQuery{After: place})), engine.ErrFeedReset)
+	for _, cursor := range []string{s.cursor, engine.FeedAhead(s.cursor, 1)} {
+		wantIs(t, "a place of before the restore", errOf(r.Feed(t.Context(), engine.FeedQuery{After: cursor})), engine.ErrFeedReset)
 	}
 	again := newShop(t, r)
 	again.readAll(10)

@@ -34,7 +34,7 @@ func (r *mailroom) winBallot() (event, ticket, link string, h engine.Hold) {
 	ticket = r.enterBallot(event, "ada", engine.JoinRequest{Request: &engine.SeatRequest{Quantity: 2}})
 	r.drawBallot()
 	link = r.want("ada queue_admitted 0")[0].Link
-	accept := engine.AcceptRequest{HoldID: place(r.T, r.e, ticket).HoldID, HolderID: guests.HolderPrefix + "ada"}
+	accept := engine.AcceptRequest{HoldID: positionOf(r.T, r.e, ticket).HoldID, HolderID: guests.HolderPrefix + "ada"}
 	return event, ticket, link, must(r.e.AcceptHold(r.Context(), accept))(r)
 }
 

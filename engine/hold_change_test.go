@@ -105,7 +105,7 @@ func TestChangeKeepsWhatItDoesNotName(t *testing.T) {
 		Tickets: []engine.TicketRequest{{Type: "child", SeatID: "A-2"}},
 	})
 	h = must(e.ChangeHold(t.Context(), toSeats(h, "A-1", "A-2", "A-3")))(t)
-	if got, want := parts(h.Price()), "A-1 4000, A-2 child 2000, A-3 4000, HALF -5000"; got != want {
+	if got, want := components(h.Price()), "A-1 4000, A-2 child 2000, A-3 4000, HALF -5000"; got != want {
 		t.Errorf("it costs %s, want %s", got, want)
 	}
 	press := toSeats(h, "A-1", "A-9")
@@ -132,7 +132,7 @@ func TestChangeKeepsReservedTypes(t *testing.T) {
 	wantInvalid(t, "two places at once", errOf(e.ChangeHold(ann, change(engine.TicketRequest{Type: "child", AreaID: "pit", Count: 2}))), "areas[0].ticket_types.child")
 	h = must(e.ChangeHold(ann, change(inPit)))(t)
 	if h.Amount != euros(2*2000+3*4000) {
-		t.Errorf("it costs %s", parts(h.Price()))
+		t.Errorf("it costs %s", components(h.Price()))
 	}
 	noError(t, changeSpec(t, e, ev.EventID, func(s *engine.EventSpec) {
 		s.TicketTypes = map[string]map[string]engine.Money{"crew": {"stalls": euros(0)}}
@@ -213,7 +213,7 @@ func TestCounterChangesAHoldBehindAWaitingRoom(t *testing.T) {
 	wantIs(t, "too many", errOf(e.ChangeHold(t.Context(), best)), engine.ErrSeatsUnavailable)
 	best.Best = &engine.BestRequest{Quantity: 1, Category: "stalls", Near: "A-2"}
 	h = must(e.ChangeHold(t.Context(), best))(t)
-	if got, want := parts(h.Price()), "A-1 3000, A-2 3000, A-3 child 2000"; got != want {
+	if got, want := components(h.Price()), "A-1 3000, A-2 3000, A-3 child 2000"; got != want {
 		t.Errorf("it costs %s, want %s", got, want)
 	}
 }

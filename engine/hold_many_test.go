@@ -368,7 +368,7 @@ func TestWinsShareAllocations(t *testing.T) {
 // of a hold over several events.
 func TestReleaseMany(t *testing.T) {
 	t.Parallel()
-	everyPlace(t, func(t *testing.T, e *engine.Engine, ids []string, _ *enginetest.Clock) {
+	everyLayout(t, func(t *testing.T, e *engine.Engine, ids []string, _ *enginetest.Clock) {
 		ctx := t.Context()
 		several := must(e.Hold(ctx, engine.HoldRequest{HolderID: "ada", Items: items(ids, "A-1")}))(t)
 		lease := must(e.Hold(ctx, engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"A-2"}, HolderID: "ada", Mode: engine.ModeLease}))(t)

@@ -48,7 +48,7 @@ func TestGivingBackIsNoSale(t *testing.T) {
 			first.AdmissionToken = "expired"
 			h = must(e.ChangeHold(ann, first))(t)
 			h = must(e.ChangeHold(ann, engine.HoldChange{HoldID: h.HoldID, Areas: new(pit(2)), Tickets: []engine.TicketRequest{inPit}}))(t)
-			if got, want := parts(h.Price()), "A-1 3000, B-1 2500, pit 3000, pit child 2000, HALF -5250"; got != want {
+			if got, want := components(h.Price()), "A-1 3000, B-1 2500, pit 3000, pit child 2000, HALF -5250"; got != want {
 				t.Errorf("it costs %s, want %s", got, want)
 			}
 			if b := book(t, e, h); b.Amount.Amount != 5250 || *b.Tickets[1].Price != euros(1250) {

@@ -153,7 +153,7 @@ func (s *incidentSale) claim(venue string) {
 	p := join(s.t, s.e, r.EventID, r.HolderID)
 	eventually(s.t, "the admission", func() bool {
 		s.clock.Advance(10 * time.Millisecond)
-		p = place(s.t, s.e, p.Ticket)
+		p = positionOf(s.t, s.e, p.Ticket)
 		return p.State == engine.QueueAdmitted
 	})
 	r.AdmissionToken = p.AdmissionToken

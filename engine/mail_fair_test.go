@@ -38,8 +38,8 @@ func (r *mailroom) arena(venue string) string {
 // sellPlaces sells one place each to n guests, whose names are numbered.
 func (r *mailroom) sellPlaces(event, name string, n int) {
 	for i := range n {
-		guest := fmt.Sprint(name, i)
-		r.pay(guest, engine.HoldRequest{EventID: event, HolderID: guests.HolderPrefix + guest, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}})
+		buyer := fmt.Sprint(name, i)
+		r.pay(buyer, engine.HoldRequest{EventID: event, HolderID: guests.HolderPrefix + buyer, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}})
 	}
 }
 

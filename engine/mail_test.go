@@ -197,9 +197,9 @@ func TestMailIsOffForShops(t *testing.T) {
 		s.MailTo = engine.MailToNobody
 		s.ShowTime = "21:00"
 	})
-	guest := r.sell("bob", "B-1")
+	buyer := r.sell("bob", "B-1")
 	r.want()
-	must(r.e.ResendMail(ctx, mail.Resend{BookingID: guest.BookingID}))(t)
+	must(r.e.ResendMail(ctx, mail.Resend{BookingID: buyer.BookingID}))(t)
 	r.want("bob tickets 1")
 }
 

@@ -25,7 +25,7 @@ func TestLateGuestIsNotCheckedInForTheWrongNight(t *testing.T) {
 		s.Timezone = "UTC"
 		s.OffsaleBeforeSeconds = new(-28 * 3600)
 	})
-	scan := func(s guestStay) error {
+	scan := func(s hotelStay) error {
 		return errOf(n.CheckIn(t.Context(), engine.CheckinRequest{Ticket: must(n.Passes(t.Context(), s.id))(t)[0].Signed}))
 	}
 	n.clock.Advance(time.Date(2030, 1, 3, 1, 0, 0, 0, time.UTC).Sub(n.clock.Now()))

@@ -20,25 +20,25 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
-// guestStay is a booking at an inn.
-type guestStay struct {
+// hotelStay is a booking at an inn.
+type hotelStay struct {
 	*inn
 	id string
 }
 
-func (n *inn) sell(r engine.HoldRequest) guestStay {
+func (n *inn) sell(r engine.HoldRequest) hotelStay {
 	n.t.Helper()
-	return guestStay{n, book(n.t, n.Engine, claim(n.t, n.Engine, r)).BookingID}
+	return hotelStay{n, book(n.t, n.Engine, claim(n.t, n.Engine, r)).BookingID}
 }
 
-func (s guestStay) read() engine.Booking {
+func (s hotelStay) read() engine.Booking {
 	s.t.Helper()
 	enginetest.Drain(s.t, s.Engine)
 	return must(s.BookingByID(s.t.Context(), s.id))(s.t)
 }
 
 // nights asks for a stay from night first through night last. With -1, the first night stays.
-func (s guestStay) nights(first, last int) engine.MoveRequest {
+func (s hotelStay) nights(first, last int) engine.MoveRequest {
 	r := engine.MoveRequest{BookingID: s.id, Through: s.ids[last], PaymentMethod: "sandbox"}
 	if first >= 0 {
 		r.EventID = s.ids[first]
@@ -47,7 +47,7 @@ func (s guestStay) nights(first, last int) engine.MoveRequest {
 }
 
 // move makes a change that costs more, which may be negative, and compares its preview with the ledger.
-func (s guestStay) move(r engine.MoveRequest, more int64) {
+func (s hotelStay) move(r engine.MoveRequest, more int64) {
 	s.t.Helper()
 	r.BookingID = s.id
 	r.PaymentMethod = "sandbox"
@@ -62,7 +62,7 @@ func (s guestStay) move(r engine.MoveRequest, more int64) {
 }
 
 // has compares the nights and places of the tickets, and what the booking has cost. The tickets' tax and the reports must agree.
-func (s guestStay) has(places string, net int64) {
+func (s hotelStay) has(places string, net int64) {
 	s.t.Helper()
 	b := s.read()
 	var got []string
@@ -81,7 +81,7 @@ func (s guestStay) has(places string, net int64) {
 	}
 }
 
-func (s guestStay) refuses(r engine.MoveRequest) error {
+func (s hotelStay) refuses(r engine.MoveRequest) error {
 	s.t.Helper()
 	before := s.read()
 	_, ofPreview := s.PreviewMove(s.t.Context(), r)
@@ -92,7 +92,7 @@ func (s guestStay) refuses(r engine.MoveRequest) error {
 	return err
 }
 
-func (s guestStay) cancel(nights ...int) {
+func (s hotelStay) cancel(nights ...int) {
 	s.t.Helper()
 	r := engine.CancelRequest{BookingID: s.id}
 	for _, night := range nights {
@@ -101,7 +101,7 @@ func (s guestStay) cancel(nights ...int) {
 	must(s.CancelBooking(s.t.Context(), r))(s.t)
 }
 
-func (s guestStay) scan(pass engine.Pass, night int) error {
+func (s hotelStay) scan(pass engine.Pass, night int) error {
 	return errOf(s.CheckIn(s.t.Context(), engine.CheckinRequest{Ticket: pass.Signed, EventID: s.ids[night]}))
 }
 

@@ -87,7 +87,7 @@ func (s *turnstiles) sync(night int) []engine.DoorBooking {
 		return page.Reset || page.Cancelled || slices.ContainsFunc(page.Items, func(c engine.DoorBooking) bool { return c.BookingID == b.BookingID })
 	}), page.Items...)
 	synced := map[string]string{}
-	guests := map[string]string{}
+	attendees := map[string]string{}
 	adas := 0
 	for _, b := range kept.Items {
 		for _, t := range b.Tickets {
@@ -102,12 +102,12 @@ func (s *turnstiles) sync(night int) []engine.DoorBooking {
 	}
 	delete(synced, "")
 	for _, g := range must(s.Guests(ctx, engine.GuestQuery{EventID: id, Limit: 1000}))(s.t).Items {
-		guests[g.TicketID] = g.Name + g.PassHash
+		attendees[g.TicketID] = g.Name + g.PassHash
 	}
 	found := must(s.DoorList(ctx, engine.DoorListQuery{EventID: id, Name: "lovelace"}))(s.t).Items
 	count := must(s.Checkins(ctx, id))(s.t).Tickets
-	if !reflect.DeepEqual(synced, guests) || count != len(guests) || len(found) != adas {
-		s.t.Errorf("night %d: the scanner has %v, the guest list %v; %d are counted, and %d of %d found by name", night, synced, guests, count, len(found), adas)
+	if !reflect.DeepEqual(synced, attendees) || count != len(attendees) || len(found) != adas {
+		s.t.Errorf("night %d: the scanner has %v, the guest list %v; %d are counted, and %d of %d found by name", night, synced, attendees, count, len(found), adas)
 	}
 	return kept.Items
 }

@@ -86,7 +86,7 @@ func TestPreviewOfCancellationAgreesWithLedgers(t *testing.T) {
 
 func TestPreviewOfCancellationWithOtherNights(t *testing.T) {
 	t.Parallel()
-	everyPlace(t, func(t *testing.T, e *engine.Engine, ids []string, _ *enginetest.Clock) {
+	everyLayout(t, func(t *testing.T, e *engine.Engine, ids []string, _ *enginetest.Clock) {
 		book(t, e, claim(t, e, engine.HoldRequest{Items: items(ids, "A-1", "A-2")}))
 		book(t, e, claim(t, e, engine.HoldRequest{Items: items(ids[1:], "A-3")}))
 		cancelSeats(t, e, book(t, e, claim(t, e, engine.HoldRequest{Items: items(ids, "A-4")})))

@@ -16,8 +16,8 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// parts writes a price as people would.
-func parts(p *engine.Price) string {
+// components writes a price as people would.
+func components(p *engine.Price) string {
 	if p == nil {
 		return "none"
 	}
@@ -59,12 +59,12 @@ func TestTicketTypes(t *testing.T) {
 	r := engine.HoldRequest{EventID: ev.EventID, SeatIDs: seats[:2], HolderID: "ann", Tickets: []engine.TicketRequest{{Type: "child", SeatID: seats[1]}}, Voucher: " Summer"}
 	h := must(e.Hold(t.Context(), r))(t)
 	want := fmt.Sprintf("%s 4000, %s child 2000, post 300, service 300, SUMMER -3000", seats[0], seats[1])
-	if got := parts(h.Price()); got != want || h.Amount != euros(3600) {
+	if got := components(h.Price()); got != want || h.Amount != euros(3600) {
 		t.Errorf("%v: %s, want %s", h.Amount, got, want)
 	}
 	read, err := e.HoldByID(t.Context(), h.HoldID)
-	if err != nil || parts(read.Price()) != want || read.Amount != h.Amount {
-		t.Errorf("read again: %v, %s, %v", read.Amount, parts(read.Price()), err)
+	if err != nil || components(read.Price()) != want || read.Amount != h.Amount {
+		t.Errorf("read again: %v, %s, %v", read.Amount, components(read.Price()), err)
 	}
 	r.SeatIDs = seats[2:3]
 	r.Tickets = nil
@@ -104,7 +104,7 @@ func TestPricesOfPlainClaims(t *testing.T) {
 		}
 		read, err := e.HoldByID(t.Context(), res.Hold.HoldID)
 		if err != nil || res.Hold.Amount != euros(sum) || read.Amount != res.Hold.Amount || sum == 0 {
-			t.Errorf("%d: %v, its parts %s; read: %v, %v", i, res.Hold.Amount, parts(res.Hold.Price()), read.Amount, err)
+			t.Errorf("%d: %v, its parts %s; read: %v, %v", i, res.Hold.Amount, components(res.Hold.Price()), read.Amount, err)
 		}
 		if want := []int64{4000, 8000, 8000, 6000}[i]; sum != want {
 			t.Errorf("%d costs %d, want %d", i, sum, want)

@@ -103,8 +103,8 @@ func TestAddedNightAtALaggingNode(t *testing.T) {
 	asking := forSecond("cyd")
 	asking.Request = &engine.SeatRequest{Quantity: 1}
 	ticket := joinWith(t, other, asking).Ticket
-	eventually(t, "the request is served", func() bool { return place(t, other, ticket).HoldID != "" })
-	offer := place(t, other, ticket).HoldID
+	eventually(t, "the request is served", func() bool { return positionOf(t, other, ticket).HoldID != "" })
+	offer := positionOf(t, other, ticket).HoldID
 
 	var calls sync.WaitGroup
 	calls.Go(func() { wantIs(t, "a join for the night", errOf(lagging.Join(ctx, forSecond("ada"))), nil) })

@@ -55,7 +55,7 @@ func TestRoomAddedDuringTheSale(t *testing.T) {
 
 	bob.AdmissionToken = admittedTo(t, e, ids[0], "bob").AdmissionToken
 	admittedTo(t, e, ids[0], "cyd")
-	wantPlace(t, join(t, e, ids[0], "dan"), engine.QueueWaiting, 1)
+	wantPosition(t, join(t, e, ids[0], "dan"), engine.QueueWaiting, 1)
 	claim(t, e, bob)
 }
 
@@ -80,7 +80,7 @@ func TestRoomAddedToASeries(t *testing.T) {
 	token := admittedTo(t, e, ids[2], "ada").AdmissionToken
 	claim(t, e, engine.HoldRequest{EventID: ids[0], Package: "both", SeatIDs: []string{"A-1"}, AdmissionToken: token})
 	asking := joinWith(t, e, engine.JoinRequest{EventID: ids[2], HolderID: "bob", Nights: ids[2:3], Request: &engine.SeatRequest{Quantity: 2}})
-	eventually(t, "a request is served at another night", func() bool { return place(t, e, asking.Ticket).HoldID != "" })
+	eventually(t, "a request is served at another night", func() bool { return positionOf(t, e, asking.Ticket).HoldID != "" })
 
 	// A new night must have the room's present settings.
 	must(e.ChangeEvent(ctx, editRoom(ids[0], func(w *engine.WaitingRoom) { w.SessionSeconds = 60 })))(t)
@@ -134,8 +134,8 @@ func TestAddedNightServesThoseWhoWait(t *testing.T) {
 	}
 	asking := joinWith(t, s.Engine, engine.JoinRequest{EventID: first, HolderID: "ada", Request: &engine.SeatRequest{Quantity: 2}})
 	must(s.ChangeEvent(ctx, addRoom(second, nil)))(t)
-	s.pass(time.Second)
-	if p := place(t, s.Engine, asking.Ticket); p.HoldID == "" {
+	s.advance(time.Second)
+	if p := positionOf(t, s.Engine, asking.Ticket); p.HoldID == "" {
 		t.Errorf("no hold at %s: %+v", third, p)
 	}
 }

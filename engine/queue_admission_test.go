@@ -83,7 +83,7 @@ func TestAdmissionClaims(t *testing.T) {
 	with(engine.HoldRequest{EventID: ids[0], Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 2}}})
 	with(engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"B-1"}, Mode: engine.ModeAuto})
 	with(engine.HoldRequest{Items: items(ids[:1], "B-2")})
-	p = place(t, e, p.Ticket)
+	p = positionOf(t, e, p.Ticket)
 	if p.State != engine.QueueAdmitted || !p.SessionStarted || p.ExpiresAt.Sub(p.ServerTime) < 500*time.Second {
 		t.Errorf("in session: %+v", p)
 	}
@@ -149,11 +149,11 @@ func TestAdmissionOnce(t *testing.T) {
 		}
 		second := claim(t, e, seat(ids[0], "ada", p.AdmissionToken, "A-2"))
 		book(t, e, won[0])
-		if p := place(t, e, p.Ticket); p.State != engine.QueueAdmitted {
+		if p := positionOf(t, e, p.Ticket); p.State != engine.QueueAdmitted {
 			t.Errorf("one of two is booked: %+v", p)
 		}
 		book(t, e, second)
-		if p := place(t, e, p.Ticket); p.State != engine.QueueLeft || p.Reason != "booked" || p.AdmissionToken != "" || p.ExpiresAt != nil {
+		if p := positionOf(t, e, p.Ticket); p.State != engine.QueueLeft || p.Reason != "booked" || p.AdmissionToken != "" || p.ExpiresAt != nil {
 			t.Errorf("all is booked: %+v", p)
 		}
 		turnedAway(t, "after booking", e, seat(ids[0], "ada", p.AdmissionToken, "A-3"), engine.ErrAdmissionReplayed)
@@ -195,17 +195,17 @@ func TestAdmissionTimes(t *testing.T) {
 	claim(t, e, seat(ids[0], "ada", ada.AdmissionToken, "A-1"))
 	clock.Advance(301 * time.Second)
 	turnedAway(t, "not used in time", e, seat(ids[0], "late", late.AdmissionToken, "A-2"), engine.ErrAdmissionExpired)
-	eventually(t, "it expires", func() bool { return place(t, e, late.Ticket).State == engine.QueueExpired })
+	eventually(t, "it expires", func() bool { return positionOf(t, e, late.Ticket).State == engine.QueueExpired })
 	turnedAway(t, "expired", e, seat(ids[0], "late", late.AdmissionToken, "A-2"), engine.ErrAdmissionExpired)
-	if p := place(t, e, late.Ticket); p.Reason != "not_used" || p.AdmissionToken != "" {
+	if p := positionOf(t, e, late.Ticket); p.Reason != "not_used" || p.AdmissionToken != "" {
 		t.Errorf("expired: %+v", p)
 	}
 	claim(t, e, seat(ids[0], "ada", ada.AdmissionToken, "A-2")) // the time for the first use is over, but the session continues
 	clock.Advance(3000 * time.Second)
 	turnedAway(t, "the session's time is over", e, seat(ids[0], "ada", ada.AdmissionToken, "A-3"), engine.ErrAdmissionReplayed)
-	eventually(t, "it ends", func() bool { return place(t, e, ada.Ticket).State == engine.QueueExpired })
+	eventually(t, "it ends", func() bool { return positionOf(t, e, ada.Ticket).State == engine.QueueExpired })
 	turnedAway(t, "over", e, seat(ids[0], "ada", ada.AdmissionToken, "A-3"), engine.ErrAdmissionReplayed)
-	if p := place(t, e, ada.Ticket); p.Reason != "timed_out" {
+	if p := positionOf(t, e, ada.Ticket); p.Reason != "timed_out" {
 		t.Errorf("over: %+v", p)
 	}
 }
@@ -258,7 +258,7 @@ func TestVerifyAdmission(t *testing.T) {
 		keys = now
 	}
 	wantAlone(t, "after two", err, engine.ErrAdmissionInvalid)
-	r.Token = place(t, e, p.Ticket).AdmissionToken
+	r.Token = positionOf(t, e, p.Ticket).AdmissionToken
 	wantIs(t, "signed anew", errOf(e.VerifyAdmission(ctx, r)), nil)
 	noError(t, e.LeaveQueue(ctx, p.Ticket))
 	_, err = e.VerifyAdmission(ctx, r)

@@ -59,7 +59,7 @@ func TestBallotMailsTurns(t *testing.T) {
 	r.drawBallot()
 	sent := r.want("ada queue_admitted 0", "bob queue_admitted 0", "cat queue_admitted 0", "dan queue_admitted 0")
 	slices.SortFunc(sent, func(a, b *mail.Message) int { return strings.Compare(a.To, b.To) })
-	h := readHold(t, r.e, place(t, r.e, ada).HoldID)
+	h := readHold(t, r.e, positionOf(t, r.e, ada).HoldID)
 	if m := sent[0]; m.Language != "fr" || *m.Amount != h.Amount || m.Event.Tickets[1].SeatID != h.SeatIDs[1] || !m.ExpiresAt.Equal(h.ExpiresAt) {
 		t.Errorf("%+v for %+v", m, h)
 	}
@@ -75,7 +75,7 @@ func TestBallotMailsTurns(t *testing.T) {
 
 	r.clock.Advance(6 * ballotDay)
 	opened := must(r.e.OpenLink(ctx, sent[0].Link))(t)
-	if opened.Ticket != ada || place(t, r.e, ada).SessionStarted {
+	if opened.Ticket != ada || positionOf(t, r.e, ada).SessionStarted {
 		t.Errorf("the link gives %+v, or has started the session", opened)
 	}
 	dead("another guest's name", strings.Replace(sent[0].Link, "-ada.", "-bob.", 1))
@@ -150,11 +150,11 @@ func TestBallotLinkOutlastsItsSession(t *testing.T) {
 			ticket := r.enterBallot(event, "ada", engine.JoinRequest{HolderID: holder})
 			r.drawBallot()
 			link := r.want("ada queue_admitted 0")[0].Link
-			claim := engine.HoldRequest{EventID: event, HolderID: holder, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}, AdmissionToken: place(t, r.e, ticket).AdmissionToken}
+			claim := engine.HoldRequest{EventID: event, HolderID: holder, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}, AdmissionToken: positionOf(t, r.e, ticket).AdmissionToken}
 			pay := bookRequest(must(r.e.Hold(ctx, claim))(t), "")
 			r.clock.Advance(2 * time.Minute)
 			enginetest.Drain(t, r.e)
-			if got, p := must(r.e.OpenLink(ctx, link))(t), place(t, r.e, ticket); got.Email != "ada@example.org" || p.State == engine.QueueAdmitted {
+			if got, p := must(r.e.OpenLink(ctx, link))(t), positionOf(t, r.e, ticket); got.Email != "ada@example.org" || p.State == engine.QueueAdmitted {
 				t.Errorf("%+v for %+v", got, p)
 			}
 			pay.Email = "office@example.org"
@@ -239,7 +239,7 @@ func TestBallotAddressesAreRemoved(t *testing.T) {
 		t.Helper()
 		enginetest.Drain(t, r.e)
 		for name, ticket := range tickets {
-			if p := place(t, r.e, ticket); p.HasEmail == slices.Contains(names, name) || p.Reason != "" {
+			if p := positionOf(t, r.e, ticket); p.HasEmail == slices.Contains(names, name) || p.Reason != "" {
 				t.Errorf("%s has %+v", name, p)
 			} else if !p.HasEmail {
 				delete(tickets, name)
@@ -253,7 +253,7 @@ func TestBallotAddressesAreRemoved(t *testing.T) {
 		}
 		wantGone(names...)
 	}
-	held := place(t, r.e, tickets["winner"]).HoldID
+	held := positionOf(t, r.e, tickets["winner"]).HoldID
 	erase(engine.EraseRequest{Email: "ADA@example.org"}, "ada", "fan")
 	erase(engine.EraseRequest{EventID: nights[0]}, "winner")
 	must(r.e.AcceptHold(ctx, engine.AcceptRequest{HoldID: held, HolderID: guests.HolderPrefix + "winner"}))(t)

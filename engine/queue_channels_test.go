@@ -99,7 +99,7 @@ func TestAPresaleHasItsOwnLine(t *testing.T) {
 
 	h.clock.Advance(10 * time.Minute)
 	h.want(cat, "night 0: 2 seats, 100 €")
-	wantPlace(t, place(t, h.e, general.Ticket), engine.QueueLobby, 0)
+	wantPosition(t, positionOf(t, h.e, general.Ticket), engine.QueueLobby, 0)
 	for _, key := range []string{"bank-key", "fans-key"} { // the one has ended by 18:40, and the other is sold out at 19:00
 		h.clock.Advance(20 * time.Minute)
 		if late := joinWith(t, h.e, engine.JoinRequest{EventID: night, HolderID: "dan", ChannelKey: key}); late.Channel != "" {
@@ -124,7 +124,7 @@ func TestAChannelsLineIsNoWayPastTheGeneralOne(t *testing.T) {
 	fan.Invitation = "ANN-1"
 	setRoom(t, h.e, night, engine.RoomChange{State: new("paused")})
 	ann := joinWith(t, h.e, fan)
-	wantPlace(t, ann, engine.QueueWaiting, 1)
+	wantPosition(t, ann, engine.QueueWaiting, 1)
 	setRoom(t, h.e, night, engine.RoomChange{State: new("open")})
 	ann = h.admitted(ann)
 
@@ -138,7 +138,7 @@ func TestAChannelsLineIsNoWayPastTheGeneralOne(t *testing.T) {
 	r.SeatIDs = []string{"A-1"}
 	claim(t, h.e, r)
 	noError(t, h.e.WithdrawInvitation(ctx, night, "ANN-1"))
-	wantPlace(t, place(t, h.e, ann.Ticket), engine.QueueLeft, 0)
+	wantPosition(t, positionOf(t, h.e, ann.Ticket), engine.QueueLeft, 0)
 }
 
 func TestARetryFindsThePlaceThatHasAChannelsLastSeats(t *testing.T) {

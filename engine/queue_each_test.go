@@ -14,17 +14,17 @@ import (
 	"github.com/usherhq/usher/engine/enginetest"
 )
 
-type placeResult struct {
+type positionResult struct {
 	engine.Place
 	err     error
 	answers int
 }
 
 // collect returns the results of a call of JoinEach or QueuePlaces with n items.
-func collect(t *testing.T, n int, call func(answer func(int, engine.Place, error))) []placeResult {
+func collect(t *testing.T, n int, call func(answer func(int, engine.Place, error))) []positionResult {
 	t.Helper()
-	all := make([]placeResult, n)
-	call(func(i int, p engine.Place, err error) { all[i] = placeResult{p, err, all[i].answers + 1} })
+	all := make([]positionResult, n)
+	call(func(i int, p engine.Place, err error) { all[i] = positionResult{p, err, all[i].answers + 1} })
 	for i, r := range all {
 		if r.answers != 1 {
 			t.Fatalf("item %d has %d results", i, r.answers)
@@ -33,7 +33,7 @@ func collect(t *testing.T, n int, call func(answer func(int, engine.Place, error
 	return all
 }
 
-func joinEach(ctx context.Context, t *testing.T, e *engine.Engine, rs ...engine.JoinRequest) []placeResult {
+func joinEach(ctx context.Context, t *testing.T, e *engine.Engine, rs ...engine.JoinRequest) []positionResult {
 	t.Helper()
 	callers := make([]context.Context, len(rs))
 	for i, r := range rs {
@@ -42,7 +42,7 @@ func joinEach(ctx context.Context, t *testing.T, e *engine.Engine, rs ...engine.
 	return collect(t, len(rs), func(answer func(int, engine.Place, error)) { e.JoinEach(ctx, callers, rs, answer) })
 }
 
-func (r placeResult) wantSame(t *testing.T, what any, p engine.Place, err error) {
+func (r positionResult) wantSame(t *testing.T, what any, p engine.Place, err error) {
 	t.Helper()
 	p.New, p.ServerTime = r.New, r.ServerTime
 	if !reflect.DeepEqual(r.Place, p) || fmt.Sprint(r.err) != fmt.Sprint(err) {

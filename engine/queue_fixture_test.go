@@ -28,7 +28,7 @@ func joinWith(t testing.TB, e *engine.Engine, r engine.JoinRequest) engine.Place
 	return must(e.Join(t.Context(), r))(t)
 }
 
-func place(t testing.TB, e *engine.Engine, ticket string) engine.Place {
+func positionOf(t testing.TB, e *engine.Engine, ticket string) engine.Place {
 	t.Helper()
 	return must(e.QueuePlace(t.Context(), ticket))(t)
 }
@@ -38,7 +38,7 @@ func admittedTo(t testing.TB, e *engine.Engine, event, holder string) engine.Pla
 	t.Helper()
 	p := join(t, e, event, holder)
 	eventually(t, holder+" is admitted", func() bool {
-		p = place(t, e, p.Ticket)
+		p = positionOf(t, e, p.Ticket)
 		return p.State == engine.QueueAdmitted
 	})
 	if p.AdmissionToken == "" || p.ExpiresAt == nil {
@@ -57,8 +57,8 @@ func setRoom(t testing.TB, e *engine.Engine, event string, c engine.RoomChange) 
 	return must(e.SetRoom(t.Context(), event, c))(t)
 }
 
-// wantPlace checks the state and position of a place; position 0 means none.
-func wantPlace(t testing.TB, p engine.Place, state engine.QueueState, position int) {
+// wantPosition checks the state and position of a queue ticket; position 0 means none.
+func wantPosition(t testing.TB, p engine.Place, state engine.QueueState, position int) {
 	t.Helper()
 	got := 0
 	if p.Position != nil {

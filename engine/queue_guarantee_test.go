@@ -39,12 +39,12 @@ func (s *guaranteedSale) queue(holders ...string) {
 	}
 }
 
-func (s *guaranteedSale) placeOf(holder string) engine.Place {
-	return place(s.t, s.Engine, s.tickets[holder])
+func (s *guaranteedSale) positionOf(holder string) engine.Place {
+	return positionOf(s.t, s.Engine, s.tickets[holder])
 }
 
 func (s *guaranteedSale) best(holder string, quantity int) engine.HoldRequest {
-	return engine.HoldRequest{EventID: s.id, HolderID: holder, AdmissionToken: s.placeOf(holder).AdmissionToken, Best: &engine.BestRequest{Quantity: quantity, Apart: true}}
+	return engine.HoldRequest{EventID: s.id, HolderID: holder, AdmissionToken: s.positionOf(holder).AdmissionToken, Best: &engine.BestRequest{Quantity: quantity, Apart: true}}
 }
 
 // wantInside checks who is admitted, and how many places each of them is guaranteed.
@@ -54,7 +54,7 @@ func (s *guaranteedSale) wantInside(want map[string]int) {
 	sum := 0
 	for holder, places := range want {
 		sum += places
-		if p := s.placeOf(holder); p.Guaranteed == nil || *p.Guaranteed != places {
+		if p := s.positionOf(holder); p.Guaranteed == nil || *p.Guaranteed != places {
 			s.t.Fatalf("%s is not guaranteed %d: %+v", holder, places, p)
 		}
 	}
@@ -75,9 +75,9 @@ func TestGuaranteeSellsOut(t *testing.T) {
 	s := newGuaranteedSale(t, func(e *engine.EventSpec) { e.HoldSeconds = 30 })
 	s.queue("ada", "bob", "cy", "dee")
 	s.queue(holders(96)...)
-	s.pass(10 * time.Second)
+	s.advance(10 * time.Second)
 	s.wantInside(map[string]int{"ada": 4, "bob": 4})
-	if p := s.placeOf("cy"); p.Reason != engine.ReasonGuarantee || p.NothingLeft || p.ETA == nil || p.ETA.Low < 60 || p.ETA.High > 600 {
+	if p := s.positionOf("cy"); p.Reason != engine.ReasonGuarantee || p.NothingLeft || p.ETA == nil || p.ETA.Low < 60 || p.ETA.High > 600 {
 		t.Errorf("the next in line must wait for a session to end: %+v, %+v", p, p.ETA)
 	}
 	if got := roomOf(t, s.Engine, s.id).LimitedBy; got != "guarantee" {
@@ -86,7 +86,7 @@ func TestGuaranteeSellsOut(t *testing.T) {
 
 	claim(t, s.Engine, s.best("bob", 3))
 	s.wantInside(map[string]int{"ada": 4, "bob": 1})
-	s.pass(31 * time.Second)
+	s.advance(31 * time.Second)
 	s.wantInside(map[string]int{"ada": 4, "bob": 4})
 
 	s.sell(s.best("ada", 2))
@@ -97,7 +97,7 @@ func TestGuaranteeSellsOut(t *testing.T) {
 	s.wantInside(map[string]int{"dee": 3})
 	s.sell(s.best("dee", 3))
 	s.wantInside(nil)
-	if p := s.placeOf("holder-0"); !p.NothingLeft || p.Reason != "" {
+	if p := s.positionOf("holder-0"); !p.NothingLeft || p.Reason != "" {
 		t.Errorf("%+v", p)
 	}
 }
@@ -212,12 +212,12 @@ func TestGuaranteeAndWaitingList(t *testing.T) {
 	party := must(s.JoinWaitlist(t.Context(), engine.WaitRequest{EventID: s.id, HolderID: "pat", Quantity: 4}))(t)
 	s.queue("cy", "dee")
 	noError(t, s.LeaveQueue(t.Context(), s.tickets["ada"]))
-	s.sell(engine.HoldRequest{EventID: s.id, HolderID: "bob", SeatIDs: []string{"A-1", "A-2", "A-3"}, AdmissionToken: s.placeOf("bob").AdmissionToken})
+	s.sell(engine.HoldRequest{EventID: s.id, HolderID: "bob", SeatIDs: []string{"A-1", "A-2", "A-3"}, AdmissionToken: s.positionOf("bob").AdmissionToken})
 	s.wantInside(map[string]int{"cy": 4})
 	if s.hasOffer(party) {
 		t.Fatal("the party has got one of Cy's places")
 	}
-	s.pass(121 * time.Second)
+	s.advance(121 * time.Second)
 	s.wantInside(map[string]int{"dee": 3})
 	if !s.hasOffer(party) {
 		t.Error("the party has not got the places that Cy has left")
@@ -231,7 +231,7 @@ func TestGuaranteeAdmitsNobodyBelowTheSmallestClaim(t *testing.T) {
 	s.sell(s.best("ada", 4))
 	s.sell(s.best("bob", 4))
 	s.wantInside(nil)
-	if p := s.placeOf("cy"); !p.NothingLeft {
+	if p := s.positionOf("cy"); !p.NothingLeft {
 		t.Errorf("%+v", p)
 	}
 }
@@ -320,7 +320,7 @@ func TestGuaranteeKeepsThePlacesOfAnEarlierHold(t *testing.T) {
 	claim(t, s.Engine, counterClaim(s.id, "ada", "A-1", "A-2", "A-3", "A-4"))
 	s.queue("ada", "bob", "cy")
 	s.wantInside(map[string]int{"ada": 0, "bob": 4})
-	s.pass(31 * time.Second)
+	s.advance(31 * time.Second)
 	s.wantInside(map[string]int{"ada": 4, "bob": 4})
 }
 
@@ -334,14 +334,14 @@ func TestPresaleWaitsForPlacesThatAreNotPromised(t *testing.T) {
 		e.Channels["fans"] = engine.Channel{Key: "fan-club-key", Presale: &engine.Presale{From: s.clock.Wall().Format(time.RFC3339), AllSeats: true}}
 	})
 	s.tickets["fan"] = joinWith(t, s.Engine, engine.JoinRequest{EventID: s.id, HolderID: "fan", ChannelKey: "fan-club-key"}).Ticket
-	s.pass(time.Second)
-	if p := s.placeOf("fan"); p.State != engine.QueueWaiting || p.Channel != "fans" {
+	s.advance(time.Second)
+	if p := s.positionOf("fan"); p.State != engine.QueueWaiting || p.Channel != "fans" {
 		t.Fatalf("while all places are promised: %+v", p)
 	}
 
 	noError(t, s.LeaveQueue(t.Context(), s.tickets["ada"]))
-	s.pass(time.Second)
-	if p := s.placeOf("fan"); p.State != engine.QueueAdmitted || p.Guaranteed != nil {
+	s.advance(time.Second)
+	if p := s.positionOf("fan"); p.State != engine.QueueAdmitted || p.Guaranteed != nil {
 		t.Fatalf("with spare places: %+v", p)
 	}
 	block := engine.BlockRequest{EventID: s.id, SeatIDs: []string{"A-1"}}

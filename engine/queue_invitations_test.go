@@ -71,7 +71,7 @@ func TestInvitations(t *testing.T) {
 		back := joinInvited(t, e, ids[0], "ada", "season-2030/17")
 		// Withdrawn and added anew, it is free, and ada is out.
 		noError(t, e.WithdrawInvitation(ctx, ids[0], "Season 2030/17"))
-		if p := place(t, e, back.Ticket); p.State != engine.QueueLeft {
+		if p := positionOf(t, e, back.Ticket); p.State != engine.QueueLeft {
 			t.Errorf("ada's code is withdrawn, and she is %s", p.State)
 		}
 		wantRefusal(t, "withdrawn twice", e.WithdrawInvitation(ctx, ids[0], "Season 2030/17"), engine.ErrUnknownInvitation)

@@ -21,36 +21,36 @@ func TestJoin(t *testing.T) {
 		cfg := engine.Config{Dir: t.TempDir(), Replicas: replicas, Groups: 1}
 		e, ids := openHouse(t, cfg, engine.EventSpec{WaitingRoom: room}, engine.EventSpec{})
 		ada := join(t, e, ids[0], "ada")
-		wantPlace(t, ada, engine.QueueAdmitted, 0)
+		wantPosition(t, ada, engine.QueueAdmitted, 0)
 		if !ada.New || ada.EventID != ids[0] || ada.Events != nil || ada.SessionStarted || ada.AdmissionToken == "" {
 			t.Errorf("ada: %+v", ada)
 		}
 		bob, cyd := join(t, e, ids[0], "bob"), join(t, e, ids[0], "cyd")
-		wantPlace(t, bob, engine.QueueWaiting, 1)
-		wantPlace(t, cyd, engine.QueueWaiting, 2)
+		wantPosition(t, bob, engine.QueueWaiting, 1)
+		wantPosition(t, cyd, engine.QueueWaiting, 2)
 		if again := join(t, e, ids[0], "bob"); again.New || again.Ticket != bob.Ticket || bob.ETA == nil || bob.AdmissionToken != "" {
 			t.Errorf("bob is %+v, and then %+v", bob, again)
 		}
 
 		ctx := t.Context()
 		e = reopen(t, e, cfg)
-		wantPlace(t, place(t, e, cyd.Ticket), engine.QueueWaiting, 2)
+		wantPosition(t, positionOf(t, e, cyd.Ticket), engine.QueueWaiting, 2)
 		for range 2 {
 			noError(t, e.LeaveQueue(ctx, bob.Ticket))
 		}
-		wantPlace(t, place(t, e, cyd.Ticket), engine.QueueWaiting, 1)
-		if p := place(t, e, bob.Ticket); p.State != engine.QueueLeft || p.Reason != "left" {
+		wantPosition(t, positionOf(t, e, cyd.Ticket), engine.QueueWaiting, 1)
+		if p := positionOf(t, e, bob.Ticket); p.State != engine.QueueLeft || p.Reason != "left" {
 			t.Errorf("bob has left: %+v", p)
 		}
 		back := join(t, e, ids[0], "bob")
-		wantPlace(t, back, engine.QueueWaiting, 2)
+		wantPosition(t, back, engine.QueueWaiting, 2)
 		if !back.New || back.Ticket == bob.Ticket || back.Entrant != bob.Entrant {
 			t.Errorf("bob is back: %+v", back)
 		}
 		// A session ends, so the next holder is admitted.
 		noError(t, e.LeaveQueue(ctx, ada.Ticket))
-		eventually(t, "cyd is admitted", func() bool { return place(t, e, cyd.Ticket).State == engine.QueueAdmitted })
-		wantPlace(t, place(t, e, back.Ticket), engine.QueueWaiting, 1)
+		eventually(t, "cyd is admitted", func() bool { return positionOf(t, e, cyd.Ticket).State == engine.QueueAdmitted })
+		wantPosition(t, positionOf(t, e, back.Ticket), engine.QueueWaiting, 1)
 		r := roomOf(t, e, ids[0])
 		if r.Joined != 4 || r.Waiting != 1 || r.Admitted != 1 || r.Over != 2 || r.InShop != 0 || r.RoomID != "event/"+ids[0] {
 			t.Errorf("figures: %+v", r)
@@ -128,7 +128,7 @@ func TestJoinTogether(t *testing.T) {
 		}
 		seen := make(map[int]bool)
 		for holder, ticket := range tickets {
-			if p := place(t, e, ticket); p.State == engine.QueueWaiting {
+			if p := positionOf(t, e, ticket); p.State == engine.QueueWaiting {
 				if seen[*p.Position] || *p.Position > people-1 {
 					t.Errorf("%s: position %d", holder, *p.Position)
 				}

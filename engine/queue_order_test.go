@@ -35,7 +35,7 @@ func TestDraw(t *testing.T) {
 				r.Tier = "gold, \"the best\""
 			}
 			p := joinWith(t, e, r)
-			wantPlace(t, p, engine.QueueLobby, 0)
+			wantPosition(t, p, engine.QueueLobby, 0)
 			if p.InLobby != i+1 || p.Phase != "before" || p.OpensAt == nil || p.Drawn != 0 || p.ETA == nil || p.ETA.Low < 3500 || p.ETA.Low > 3600 {
 				t.Fatalf("in the lobby: %+v, %+v", p, p.ETA)
 			}
@@ -76,24 +76,24 @@ func checkDraw(t *testing.T, e *engine.Engine, event, commitment string, d engin
 		t.Fatalf("the list: %v, %d lines", err, len(rows))
 	}
 	digest := sha256.New()
-	places := make(map[string][]int)
+	positions := make(map[string][]int)
 	for i, row := range rows[1:] {
 		id, err := hex.DecodeString(row[0])
 		n, err2 := strconv.Atoi(row[2])
 		noError(t, errors.Join(err, err2))
 		digest.Write(id)
-		places[row[1]] = append(places[row[1]], n)
-		if p := place(t, e, tickets[i]); p.Entrant != row[0] || p.Tier != row[1] || p.Drawn != n {
+		positions[row[1]] = append(positions[row[1]], n)
+		if p := positionOf(t, e, tickets[i]); p.Entrant != row[0] || p.Tier != row[1] || p.Drawn != n {
 			t.Errorf("line %d is %q, its ticket %+v", i+2, row, p)
 		}
 	}
 	if hex.EncodeToString(digest.Sum(nil)) != d.Digest {
 		t.Error("the digest is not that of the list")
 	}
-	if len(places) != 2 {
-		t.Errorf("%d lanes", len(places))
+	if len(positions) != 2 {
+		t.Errorf("%d lanes", len(positions))
 	}
-	for tier, got := range places {
+	for tier, got := range positions {
 		slices.Sort(got)
 		for i, n := range got {
 			if n != i+1 {
@@ -122,11 +122,11 @@ func TestTiers(t *testing.T) {
 	}
 	at := make([]bool, 17) // true at the positions of gold tickets
 	for _, ticket := range gold {
-		at[*place(t, e, ticket).Position] = true
+		at[*positionOf(t, e, ticket).Position] = true
 	}
 	for _, ticket := range general {
-		if at[*place(t, e, ticket).Position] {
-			t.Errorf("two have position %d", *place(t, e, ticket).Position)
+		if at[*positionOf(t, e, ticket).Position] {
+			t.Errorf("two have position %d", *positionOf(t, e, ticket).Position)
 		}
 	}
 	for from := 1; from <= 13; from += 4 {
@@ -168,7 +168,7 @@ func TestSeriesHasOneRoom(t *testing.T) {
 			t.Errorf("ada at another night: %+v", again)
 		}
 		bob := joinWith(t, e, engine.JoinRequest{EventID: ids[1], HolderID: "bob"})
-		wantPlace(t, bob, engine.QueueWaiting, 1)
+		wantPosition(t, bob, engine.QueueWaiting, 1)
 		if bob.EventID != ids[0] || !slices.Equal(bob.Events, ids) {
 			t.Errorf("bob wants all: %+v", bob)
 		}
@@ -179,7 +179,7 @@ func TestSeriesHasOneRoom(t *testing.T) {
 			t.Errorf("%+v", r)
 		}
 		sellOut(t, e, ids[2], "ada", ada.AdmissionToken)
-		if p := place(t, e, ada.Ticket); p.EventID != ids[0] || p.State != engine.QueueAdmitted {
+		if p := positionOf(t, e, ada.Ticket); p.EventID != ids[0] || p.State != engine.QueueAdmitted {
 			t.Errorf("the third night is sold out: %+v", p)
 		}
 		h := claim(t, e, engine.HoldRequest{HolderID: "ada", AdmissionToken: ada.AdmissionToken, Items: items(ids[:2], "A-1")})
@@ -187,8 +187,8 @@ func TestSeriesHasOneRoom(t *testing.T) {
 			t.Errorf("two nights at once: %+v", h)
 		}
 		e = reopen(t, e, cfg)
-		wantPlace(t, place(t, e, bob.Ticket), engine.QueueWaiting, 1)
-		if p := place(t, e, ada.Ticket); !p.SessionStarted || !slices.Equal(p.Events, []string{ids[2], ids[0]}) {
+		wantPosition(t, positionOf(t, e, bob.Ticket), engine.QueueWaiting, 1)
+		if p := positionOf(t, e, ada.Ticket); !p.SessionStarted || !slices.Equal(p.Events, []string{ids[2], ids[0]}) {
 			t.Errorf("ada, later: %+v", p)
 		}
 	})
@@ -218,15 +218,15 @@ func TestSoldOutIsPassedOver(t *testing.T) {
 	first := joinWith(t, e, engine.JoinRequest{EventID: ids[0], HolderID: "bob", Nights: ids[:1]})
 	second := joinWith(t, e, engine.JoinRequest{EventID: ids[0], HolderID: "cyd", Nights: ids[1:]})
 	holds := sellOut(t, e, ids[0], "ada", ada.AdmissionToken)
-	if p := place(t, e, first.Ticket); !p.NothingLeft || p.ETA != nil || p.State != engine.QueueWaiting {
+	if p := positionOf(t, e, first.Ticket); !p.NothingLeft || p.ETA != nil || p.State != engine.QueueWaiting {
 		t.Errorf("bob: %+v", p)
 	}
 	noError(t, e.LeaveQueue(ctx, ada.Ticket))
-	eventually(t, "cyd is admitted", func() bool { return place(t, e, second.Ticket).State == engine.QueueAdmitted })
-	wantPlace(t, place(t, e, first.Ticket), engine.QueueWaiting, 1)
+	eventually(t, "cyd is admitted", func() bool { return positionOf(t, e, second.Ticket).State == engine.QueueAdmitted })
+	wantPosition(t, positionOf(t, e, first.Ticket), engine.QueueWaiting, 1)
 	noError(t, e.LeaveQueue(ctx, second.Ticket))
 	noError(t, e.Release(ctx, engine.ReleaseRequest{HoldID: holds[0].HoldID}))
-	eventually(t, "bob is admitted, as a hold was released", func() bool { return place(t, e, first.Ticket).State == engine.QueueAdmitted })
+	eventually(t, "bob is admitted, as a hold was released", func() bool { return positionOf(t, e, first.Ticket).State == engine.QueueAdmitted })
 }
 
 // TestSeriesRoomsAreEqual: an event with other waiting room settings than its series is refused before it

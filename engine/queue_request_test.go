@@ -89,7 +89,7 @@ func TestRequestsAreServedByNightAndCategory(t *testing.T) {
 		s.Unpublished = night == 2
 		s.Orphans = engine.OrphansForbid
 	})
-	var places []engine.Place
+	var positions []engine.Place
 	cases := []struct {
 		r      *engine.SeatRequest
 		nights []string
@@ -107,9 +107,9 @@ func TestRequestsAreServedByNightAndCategory(t *testing.T) {
 		{nil, nil, ""},
 	}
 	for i, c := range cases {
-		places = append(places, h.ask(fmt.Sprint("buyer", i), c.r, c.nights...))
-		if !reflect.DeepEqual(places[i].Request, c.r) {
-			t.Errorf("the request %+v reads as %+v", c.r, places[i].Request)
+		positions = append(positions, h.ask(fmt.Sprint("buyer", i), c.r, c.nights...))
+		if !reflect.DeepEqual(positions[i].Request, c.r) {
+			t.Errorf("the request %+v reads as %+v", c.r, positions[i].Request)
 		}
 	}
 	demand := must(h.e.RoomDemand(t.Context(), h.nights[0]))(t)
@@ -118,13 +118,13 @@ func TestRequestsAreServedByNightAndCategory(t *testing.T) {
 	}
 	d := must(h.e.Progress(t.Context(), h.nights[0]))(t)
 	stock := []progress.Category{{Name: "stalls", Left: 30, Price: 5000}, {Name: "circle", Left: 20, Price: 2000}}
-	if ahead := d.RequestedAhead(places[3].ProgressTicket()); ahead != 29 || d.Left() != 100 || !slices.Equal(d.Nights[1].Stock.Categories, stock) {
+	if ahead := d.RequestedAhead(positions[3].ProgressTicket()); ahead != 29 || d.Left() != 100 || !slices.Equal(d.Nights[1].Stock.Categories, stock) {
 		t.Errorf("%d are requested ahead, and %d left: %+v", ahead, d.Left(), d.Nights[1].Stock)
 	}
 	h.e = reopen(t, h.e, h.cfg)
 	h.clock.Advance(time.Hour)
 	for i, c := range cases {
-		h.want(places[i], c.want)
+		h.want(positions[i], c.want)
 	}
 }
 
@@ -165,7 +165,7 @@ func TestARequestChangesAndKeepsItsPlace(t *testing.T) {
 		return h.e.SetRequest(t.Context(), engine.RequestChange{Ticket: p.Ticket, Request: r})
 	}
 	ann, ben := h.ask("ann", nil), h.ask("ben", seatsIn(1))
-	wantPlace(t, must(set(ann, seatsIn(3, "circle")))(t), engine.QueueWaiting, 1)
+	wantPosition(t, must(set(ann, seatsIn(3, "circle")))(t), engine.QueueWaiting, 1)
 	must(set(ben, nil))(t)
 	h.ask("ann", nil)
 	var cat engine.Place
@@ -255,7 +255,7 @@ func TestAcceptingAHold(t *testing.T) {
 	must(engine.Restore(t.Context(), bytes.NewReader(backup.Bytes()), h.cfg.Dir, engine.RestoreOptions{}))(t)
 	h.e = start(t, h.cfg)
 
-	if b := book(t, h.e, must(h.accept(ann, "ann"))(t)); b.HolderID != "ann" || place(t, h.e, ann.Ticket).Reason != "booked" {
+	if b := book(t, h.e, must(h.accept(ann, "ann"))(t)); b.HolderID != "ann" || positionOf(t, h.e, ann.Ticket).Reason != "booked" {
 		t.Errorf("ann has booked %+v", b)
 	}
 	must(h.accept(ann, "ann"))(t) // a late retry
@@ -268,11 +268,11 @@ func TestAcceptingAHold(t *testing.T) {
 		}
 	}
 	changed := must(h.e.ChangeHold(t.Context(), engine.HoldChange{HoldID: ben.HoldID, SeatIDs: new(readHold(t, h.e, ben.HoldID).SeatIDs[:1])}))(t)
-	if p := place(t, h.e, ben.Ticket); p.HoldID != changed.HoldID || !p.SessionStarted || changed.ExpiresAt.Before(h.clock.Wall().Add(7*time.Minute)) {
+	if p := positionOf(t, h.e, ben.Ticket); p.HoldID != changed.HoldID || !p.SessionStarted || changed.ExpiresAt.Before(h.clock.Wall().Add(7*time.Minute)) {
 		t.Errorf("ben has the place %+v, and the hold %+v", p, changed)
 	}
 
-	more := engine.HoldRequest{EventID: h.nights[0], HolderID: "cat", SeatIDs: []string{"A-1", "A-2"}, AdmissionToken: place(t, h.e, cat.Ticket).AdmissionToken}
+	more := engine.HoldRequest{EventID: h.nights[0], HolderID: "cat", SeatIDs: []string{"A-1", "A-2"}, AdmissionToken: positionOf(t, h.e, cat.Ticket).AdmissionToken}
 	wantIs(t, "a claim beside the hold", errOf(h.e.Hold(t.Context(), more)), engine.ErrLimitExceeded)
 
 	h.atCounter("dan", "A-1", "A-2")
@@ -290,7 +290,7 @@ func TestUntouchedSeatsGoToTheNextInLine(t *testing.T) {
 	ann := h.want(h.ask("ann", seatsIn(2)), last)
 	ben := h.ask("ben", seatsIn(2))
 	cat := h.ask("cat", seatsIn(2))
-	wantPlace(t, ben, engine.QueueWaiting, 1)
+	wantPosition(t, ben, engine.QueueWaiting, 1)
 	party := func(holder string, c engine.WaitChoices) engine.WaitlistEntry {
 		return wait(t, h.e, engine.WaitRequest{EventID: h.nights[0], HolderID: holder, Quantity: 2, Choices: &c})
 	}

@@ -31,7 +31,7 @@ func TestOperateRoom(t *testing.T) {
 	if r.MaxActive != 2 || r.NewPerMinute != 60_000 || r.Pace != 60_000 || r.State != "paused" {
 		t.Errorf("wider: %+v", r)
 	}
-	if p := place(t, e, bob.Ticket); p.State != engine.QueueWaiting || !p.Paused || p.PausedReason != "fire drill" || p.ETA != nil {
+	if p := positionOf(t, e, bob.Ticket); p.State != engine.QueueWaiting || !p.Paused || p.PausedReason != "fire drill" || p.ETA != nil {
 		t.Errorf("bob while it is paused: %+v", p)
 	}
 	if cyd := join(t, e, ids[0], "cyd"); !cyd.New {
@@ -41,7 +41,7 @@ func TestOperateRoom(t *testing.T) {
 	_, err := e.Join(ctx, engine.JoinRequest{EventID: ids[0], HolderID: "dan"})
 	wantRefusal(t, "closed", err, engine.ErrRoomClosed)
 	setRoom(t, e, ids[0], engine.RoomChange{State: new("draining")})
-	eventually(t, "bob is admitted", func() bool { return place(t, e, bob.Ticket).State == engine.QueueAdmitted })
+	eventually(t, "bob is admitted", func() bool { return positionOf(t, e, bob.Ticket).State == engine.QueueAdmitted })
 	_, err = e.Join(ctx, engine.JoinRequest{EventID: ids[0], HolderID: "dan"})
 	wantRefusal(t, "draining", err, engine.ErrRoomClosed)
 	r = setRoom(t, e, ids[0], engine.RoomChange{State: new("open")})
@@ -135,7 +135,7 @@ func TestLine(t *testing.T) {
 		}
 		look(func(v engine.LineView) {
 			state, position := v.At(n)
-			wantPlace(t, p, state, position)
+			wantPosition(t, p, state, position)
 			if v.Version() <= before {
 				t.Errorf("version %d, %d before", v.Version(), before)
 			}
@@ -319,7 +319,7 @@ func TestWaitingRoomRestored(t *testing.T) {
 	raw := backupOf(t, e)
 	after := join(t, e, ids[0], "after")
 	again, _ := restore(t, raw, engine.RestoreOptions{})
-	if p := place(t, again, bob.Ticket); p.Ticket != bob.Ticket || p.Entrant != bob.Entrant {
+	if p := positionOf(t, again, bob.Ticket); p.Ticket != bob.Ticket || p.Entrant != bob.Entrant {
 		t.Errorf("bob: %+v, and restored %+v", bob, p)
 	}
 	other := join(t, again, ids[0], "other")
@@ -376,14 +376,14 @@ func TestRoomOfOldEvent(t *testing.T) {
 	set.WaitingRoom.Scope = "" // this field did not exist then
 	sum := must(e.Parts().Catalog.ChartSum(ctx, "one", ""))(t)
 	meta := must(set.Encode())(t)
-	place := &directory.PlaceEvent{Series: set.Series, ChartID: set.ChartID, Create: shard.CreateEvent{
+	assignment := &directory.PlaceEvent{Series: set.Series, ChartID: set.ChartID, Create: shard.CreateEvent{
 		ID: set.EventID(), Chart: sum, Meta: meta, Rules: set.Rules(), Epoch: [16]byte{1}, Secret: [32]byte{2},
 	}}
-	commit(t, e, 0, place)
+	commit(t, e, 0, assignment)
 	var p *directory.Placement
 	var create shard.CreateEvent
 	noError(t, e.Parts().Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
-		p = d.Placement(place.Create.ID)
+		p = d.Placement(assignment.Create.ID)
 		create = d.CreationOf(p)
 		wantIs(t, "Send", e.Parts().Charts.Send(ctx, int(p.Group), d.Chart(sum)), nil)
 	}))

@@ -46,7 +46,7 @@ func TestOneAdmissionBuysASeason(t *testing.T) {
 		noError(t, e.Release(ctx, engine.ReleaseRequest{HoldID: must(e.Hold(ctx, r))(t).HoldID}))
 		book(t, e, must(e.Hold(ctx, r))(t))
 		e = reopen(t, e, cfg)
-		p = place(t, e, p.Ticket)
+		p = positionOf(t, e, p.Ticket)
 		if p.Reason != "booked" || len(p.Events) != 63 {
 			t.Fatalf("after booking %d nights: %+v", len(nights), p)
 		}
@@ -74,7 +74,7 @@ func TestJoinsNameLateNights(t *testing.T) {
 			invite(t, e, ids[0], codes...)
 		}
 		joined := must(e.JoinMany(t.Context(), ids[0], joins))(t)
-		first, last := place(t, e, joined[0].Ticket), place(t, e, joined[2699].Ticket)
+		first, last := positionOf(t, e, joined[0].Ticket), positionOf(t, e, joined[2699].Ticket)
 		if first.HoldID == "" || first.EventID != ids[63] || !slices.Equal(last.Events, wanted) {
 			t.Errorf("invited: %v; the places are %+v and %+v", invited, first, last)
 		}

@@ -73,7 +73,7 @@ func TestAdmissionIsBoundToASession(t *testing.T) {
 
 	// An idle visitor makes room.
 	must(e.VerifyAdmission(ctx, engine.VerifyRequest{EventID: event, Token: admittedTo(t, e, event, "bob").AdmissionToken, Idle: time.Minute}))(t)
-	wantPlace(t, join(t, e, event, "cyd"), engine.QueueWaiting, 1)
+	wantPosition(t, join(t, e, event, "cyd"), engine.QueueWaiting, 1)
 	clock.Advance(time.Minute)
 	admittedTo(t, e, event, "cyd")
 }

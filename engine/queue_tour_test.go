@@ -28,7 +28,7 @@ func newLimitedSale(t *testing.T) limitedSale {
 	return s
 }
 
-func (s limitedSale) pass(d time.Duration) {
+func (s limitedSale) advance(d time.Duration) {
 	s.clock.Advance(d)
 	enginetest.Drain(s.t, s.Engine)
 }
@@ -175,7 +175,7 @@ func TestAddedTourCountsEarlierSales(t *testing.T) {
 	three := counterClaim(last, "ada", "A-1", "A-2", "A-3")
 	wantTourLimit(t, "after the room was added", errOf(s.Hold(ctx, three)), 3)
 
-	s.pass(100 * renewalDay)
+	s.advance(100 * renewalDay)
 	noError(t, s.DeleteEvent(ctx, engine.EventDeletion{EventID: nights[2]}))
 	wantTourLimit(t, "long after the first night", errOf(s.Hold(ctx, three)), 2)
 	must(s.CancelEvent(ctx, engine.EventCancellation{EventID: nights[0], Reason: "rain", KeepBookings: true}))(t)
@@ -207,7 +207,7 @@ func (s limitedSale) exchangeSlowly(b engine.Booking, night string, meanwhile fu
 		return paid, err
 	}
 	_, err := s.MoveBooking(s.t.Context(), engine.MoveRequest{BookingID: b.BookingID, Seats: map[string]string{"C-1": "A-9"}, EventID: night, PaymentMethod: "sandbox"})
-	s.pass(time.Minute)
+	s.advance(time.Minute)
 	if seats := readCounts(s.t, s.Engine, night).Seats; seats.Booked != 0 || s.bank.count("refund")+s.bank.count("void") != 1 {
 		s.t.Errorf("the new night has %+v, and the bank was told %v: %v", seats, s.bank.callList(), err)
 	}

@@ -36,8 +36,8 @@ func issueIDs(t *testing.T, e *engine.Engine, event, room, holder, seat string) 
 		in, err := e.CheckinByID(ctx, in.CheckinID)
 		return in.Door, err
 	}
-	place := must(e.Join(ctx, engine.JoinRequest{EventID: room, HolderID: holder}))(t)
-	ids[place.Ticket] = func(e *engine.Engine) (string, error) { return holder, errOf(e.QueuePlace(ctx, place.Ticket)) }
+	position := must(e.Join(ctx, engine.JoinRequest{EventID: room, HolderID: holder}))(t)
+	ids[position.Ticket] = func(e *engine.Engine) (string, error) { return holder, errOf(e.QueuePlace(ctx, position.Ticket)) }
 	maps.Copy(ids, joinList(t, e, event, holder))
 	enginetest.Drain(t, e)
 	changes := func(e *engine.Engine) []engine.FeedItem { return must(e.Feed(ctx, engine.FeedQuery{}))(t).Items }

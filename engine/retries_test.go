@@ -118,15 +118,15 @@ func TestNoTicketOfACancelledBookingAdmits(t *testing.T) {
 		must(e.CancelEvent(ctx, engine.EventCancellation{EventID: nights[c.cancelled], Reason: "flood", KeepBookings: c.keep}))(t)
 
 		want := engine.ErrTicketEnded
-		guests := 0
+		attendees := 0
 		what := strings.Trim(fmt.Sprintf("%+v", c), "{}")
 		if c.keep {
 			want = nil
-			guests = 2
+			attendees = 2
 		}
 		wantIs(t, what+", the ticket", errOf(e.TicketByText(ctx, tickets[1].TicketID)), want)
-		if page := must(e.Guests(ctx, engine.GuestQuery{EventID: other}))(t); len(page.Items) != guests {
-			t.Errorf("%s: %d guests, want %d", what, len(page.Items), guests)
+		if page := must(e.Guests(ctx, engine.GuestQuery{EventID: other}))(t); len(page.Items) != attendees {
+			t.Errorf("%s: %d guests, want %d", what, len(page.Items), attendees)
 		}
 		wantIs(t, what+", a scan", errOf(e.CheckIn(ctx, engine.CheckinRequest{Ticket: tickets[1].TicketID})), want)
 		if again := must(e.CheckIn(ctx, early))(t); again.CheckinID != in.CheckinID {

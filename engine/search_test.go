@@ -13,8 +13,8 @@ import (
 	"github.com/usherhq/usher/engine/quota"
 )
 
-// importGuests gives some seats of an event a booking each. The order numbers count from first.
-func importGuests(t testing.TB, e *engine.Engine, eventID string, seats []string, first int) {
+// importAttendees gives some seats of an event a booking each. The order numbers count from first.
+func importAttendees(t testing.TB, e *engine.Engine, eventID string, seats []string, first int) {
 	names := []string{"Ada Müller", "Seán O’Brien", "Mary Smith", "Jürgen van der Berg", "Li Wei"}
 	for some := range slices.Chunk(seats, engine.MaxImport) {
 		var r engine.ImportRequest
@@ -69,7 +69,7 @@ func TestSearchPagesThroughManyEvents(t *testing.T) {
 		events = append(events, must(e.CreateEvent(organizer(t, "arena"), engine.EventSpec{VenueID: "arena", EventDate: fmt.Sprint("2030-01-0", day), ChartID: "small"}))(t).EventID)
 	}
 	for round, n := range []int{3, 600, 5, 2, 590, 1, 4} { // the events sell in turn
-		importGuests(t, e.Engine, events[round%3], seats[sold[round%3]:][:n], len(all))
+		importAttendees(t, e.Engine, events[round%3], seats[sold[round%3]:][:n], len(all))
 		sold[round%3] += n
 		for range n {
 			all = append(all, fmt.Sprint("W-", len(all)))
@@ -113,11 +113,11 @@ func BenchmarkSearch(b *testing.B) {
 	putChart(b, e, "large", smallChart(5000))
 	for i := range 3000 {
 		spec := engine.EventSpec{VenueID: fmt.Sprint("hall-", i/28), EventDate: fmt.Sprintf("2099-01-%02d", 1+i%28), ChartID: "small"}
-		importGuests(b, e, must(e.CreateEvent(b.Context(), spec))(b).EventID, seatsOfSmallChart(1)[:5], 100_000+5*i)
+		importAttendees(b, e, must(e.CreateEvent(b.Context(), spec))(b).EventID, seatsOfSmallChart(1)[:5], 100_000+5*i)
 	}
 	large := must(e.CreateEvent(b.Context(), engine.EventSpec{VenueID: "arena", EventDate: "2099-01-01", ChartID: "large"}))(b).EventID
 	seats := seatsOfSmallChart(5000)
-	importGuests(b, e, large, seats, 0)
+	importAttendees(b, e, large, seats, 0)
 	for _, in := range [][2]string{{"one", large}, {"all", ""}} {
 		for _, text := range []string{"", "mull", "nobody", "guest17@example.org", seats[17]} {
 			b.Run(in[0]+"/"+text, func(b *testing.B) {

@@ -57,8 +57,8 @@ func (x *venueRig) sell(venues ...string) string {
 	return awaitMoney(x, x.e, book(x, x.e, must(x.e.Hold(x.Context(), r))(x)).BookingID, engine.PaymentCaptured).BookingID
 }
 
-// pass lets time pass in steps, so that retries are made.
-func (x *venueRig) pass(d time.Duration) {
+// advance lets time pass in steps, so that retries are made.
+func (x *venueRig) advance(d time.Duration) {
 	for range 20 {
 		enginetest.Drain(x, x.e)
 		x.clock.Advance(d / 20)
@@ -193,7 +193,7 @@ func TestHungWebhooksDelayNoOther(t *testing.T) {
 	sold := x.sell("a")
 	eventually(t, "the neighbor's message", func() bool { return a.has(sold) })
 	close(release)
-	x.pass(time.Minute)
+	x.advance(time.Minute)
 	if _, _, known := x.e.Delivered(1, [16]byte{}); known != len(hung)+1 || known <= shard.MaxSubscribers {
 		t.Errorf("the log has the positions of %d webhooks", known)
 	}
@@ -201,7 +201,7 @@ func TestHungWebhooksDelayNoOther(t *testing.T) {
 		noError(t, x.e.Integrations().DeleteWebhook(t.Context(), in.Ref))
 	}
 	x.sell("c")
-	x.pass(time.Minute)
+	x.advance(time.Minute)
 	if _, _, known := x.e.Delivered(1, [16]byte{}); known != 1 || len(hung[0].bookings) != 1 {
 		t.Errorf("after the deletions the log has %d positions, and a receiver %d bookings", known, len(hung[0].bookings))
 	}
@@ -238,13 +238,13 @@ func TestWebhookIsChangedAndRotated(t *testing.T) {
 	x.wantGot(old, x.sell("a"))
 	old.status.Store(http.StatusGone)
 	pending := x.sell("a")
-	x.pass(time.Minute)
+	x.advance(time.Minute)
 	if must(s.Webhook(t.Context(), old.Ref))(t).PendingSince.IsZero() {
 		t.Error("nothing is pending after a 410")
 	}
 	must(s.ChangeWebhook(t.Context(), old.Ref, func(s *integration.Settings) error { s.URL = moved.url; return nil }))(t)
 	x.wantGot(moved, pending)
-	x.pass(time.Minute)
+	x.advance(time.Minute)
 	if !must(s.Webhook(t.Context(), old.Ref))(t).PendingSince.IsZero() {
 		t.Error("something is pending")
 	}
@@ -272,7 +272,7 @@ func TestDeadLettersOfAVenue(t *testing.T) {
 	a, b := x.subscribe(newInbox(t), "a"), x.subscribe(newInbox(t), "b")
 	a.status.Store(http.StatusUnprocessableEntity)
 	first, second := x.sell("a"), x.sell("a")
-	x.pass(time.Hour)
+	x.advance(time.Hour)
 	must(x.e.Integrations().SetOrigins(t.Context(), integration.Origins{VenueID: "a", Origins: []string{"https://a.example"}}))(t)
 
 	cfg.Clock = x.clock
@@ -309,7 +309,7 @@ func TestWebhookMessagesWait(t *testing.T) {
 	cfg.Clock = x.clock
 	x.e = reopen(t, x.e, cfg)
 	sold := x.sell("a")
-	x.pass(time.Minute)
+	x.advance(time.Minute)
 	x.wantGot(a)
 
 	cfg.WebhookNetworks = testLoopback

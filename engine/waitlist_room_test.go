@@ -90,7 +90,7 @@ func TestWaitlistDoesNotOvertakeTheQueue(t *testing.T) {
 	wantEntry(t, e, "the second is admitted", late, engine.WaitWaiting)
 
 	join(t, e, hall, "last")
-	clock.Advance(place(t, e, waiting.Ticket).ExpiresAt.Sub(clock.Now()))
+	clock.Advance(positionOf(t, e, waiting.Ticket).ExpiresAt.Sub(clock.Now()))
 	wantEntry(t, e, "only a later visitor is left", late, engine.WaitOffered)
 }
 

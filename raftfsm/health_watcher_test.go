@@ -47,9 +47,9 @@ func wantSaid(t *testing.T, when, got string, want ...string) {
 		t.Fatalf("%s: %d lines, want %d:\n%s", when, len(lines), len(want), got)
 	}
 	for i := range want {
-		for _, part := range strings.Split(want[i], "…") {
-			if !strings.Contains(lines[i], part) {
-				t.Errorf("%s: %s\nlacks %s", when, lines[i], part)
+		for _, piece := range strings.Split(want[i], "…") {
+			if !strings.Contains(lines[i], piece) {
+				t.Errorf("%s: %s\nlacks %s", when, lines[i], piece)
 			}
 		}
 	}

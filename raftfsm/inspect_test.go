@@ -61,18 +61,18 @@ func inspectFolders(t *testing.T, dirs ...string) *inspect.Report {
 }
 
 // wantProblem checks that one problem of the report contains all the parts.
-func wantProblem(t *testing.T, rep *inspect.Report, parts ...string) {
+func wantProblem(t *testing.T, rep *inspect.Report, pieces ...string) {
 	t.Helper()
 	for _, p := range rep.Problems {
 		found := true
-		for _, part := range parts {
-			found = found && strings.Contains(p, part)
+		for _, piece := range pieces {
+			found = found && strings.Contains(p, piece)
 		}
 		if found {
 			return
 		}
 	}
-	t.Errorf("no problem tells of %q: %q", parts, rep.Problems)
+	t.Errorf("no problem tells of %q: %q", pieces, rep.Problems)
 }
 
 func TestInspectSound(t *testing.T) {

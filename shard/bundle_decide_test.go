@@ -10,15 +10,15 @@ import (
 // pair has two groups, 1 (home) and 2 (guest), and a reservation of seat 1 of the home's event and seat 2 of
 // the guest's.
 type pair struct {
-	home, guest *world
-	n           uint32 // the bundle's number in the home group
+	home, participant *world
+	n                 uint32 // the bundle's number in the home group
 }
 
 const wait = 5_000
 
 func newPair(t *testing.T) *pair {
 	t.Helper()
-	p := &pair{home: theatre(t, inventory.Rules{}, 2, "...."), guest: theatre(t, inventory.Rules{PerHolder: 3}, 1, "....")}
+	p := &pair{home: theatre(t, inventory.Rules{}, 2, "...."), participant: theatre(t, inventory.Rules{PerHolder: 3}, 1, "....")}
 	p.n = p.home.ok(p.begin()).Number
 	return p
 }
@@ -34,10 +34,10 @@ func (p *pair) prepareHome() Result {
 	return p.home.claim(c)
 }
 
-func (p *pair) prepareGuest() Result {
+func (p *pair) prepareParticipant() Result {
 	c := items(night(0, 2, inventory.AreaCode(0, 1)))
 	c.Txn = Txn{Home: 1, Bundle: p.n}
-	return p.guest.claim(c)
+	return p.participant.claim(c)
 }
 
 func (p *pair) decide(c Decide) (out Result) {
@@ -63,7 +63,7 @@ func (p *pair) resolveAndAck() {
 func (p *pair) resolve(st BundleState) (out Result) {
 	c := Resolve{Txn: Txn{Home: 1, Bundle: p.n}, State: st, Currency: [3]byte{'E'}, Payment: []byte("pay")}
 	c.Parts = []Part{{Group: 2, Event: 0, Hold: 1, Amount: 30}}
-	p.guest.s.Apply(p.guest.now, &c, &out)
+	p.participant.s.Apply(p.participant.now, &c, &out)
 	return out
 }
 
@@ -76,8 +76,8 @@ func (p *pair) ack(st BundleState) (out Result) {
 func (p *pair) wantSeats(want string, held, booked uint32) {
 	p.home.Helper()
 	p.home.wantSeatsOf(0, "0"+want+"00")
-	p.guest.wantSeatsOf(0, "00"+want+"0")
-	p.guest.wantArea(0, held, booked)
+	p.participant.wantSeatsOf(0, "00"+want+"0")
+	p.participant.wantArea(0, held, booked)
 }
 
 // heldPair returns a pair whose bundle is held, which both groups know.
@@ -85,7 +85,7 @@ func heldPair(t *testing.T) *pair {
 	t.Helper()
 	p := newPair(t)
 	p.home.ok(p.prepareHome())
-	p.guest.ok(p.prepareGuest())
+	p.participant.ok(p.prepareParticipant())
 	p.home.ok(p.commit())
 	p.resolveAndAck()
 	return p
@@ -93,7 +93,7 @@ func heldPair(t *testing.T) *pair {
 
 func (p *pair) wantNothingPending() {
 	p.home.Helper()
-	if busy := append(p.home.s.BusyBundles(nil), p.guest.s.BusyBundles(nil)...); len(busy) > 0 {
+	if busy := append(p.home.s.BusyBundles(nil), p.participant.s.BusyBundles(nil)...); len(busy) > 0 {
 		p.home.Fatalf("somebody still waits: %+v", busy)
 	}
 }
@@ -101,19 +101,19 @@ func (p *pair) wantNothingPending() {
 func TestTxnOfTwoGroups(t *testing.T) {
 	p := newPair(t)
 	a := p.home.ok(p.prepareHome())
-	b := p.guest.ok(p.prepareGuest())
+	b := p.participant.ok(p.prepareParticipant())
 	if a.Expires != never || b.Expires != never {
 		t.Fatalf("a prepared hold ends by itself: %+v, %+v", a, b)
 	}
 	p.home.wantError(inventory.ErrUnknownHold, p.home.book(a.Number, a.Token))
-	p.guest.wantError(inventory.ErrUnknownHold, p.guest.release(b.Number, b.Token))
+	p.participant.wantError(inventory.ErrUnknownHold, p.participant.release(b.Number, b.Token))
 	out := p.home.ok(p.commit())
 	if out.Number != 1 || out.Token != a.Token || out.Expires != p.home.now+10_000 || out.Bundle != BundleHeld {
 		t.Fatalf("answer is %+v", out)
 	}
 	p.resolveAndAck()
 	p.wantNothingPending()
-	if j, ok := p.guest.s.JoinedBundle(Txn{Home: 1, Bundle: p.n}); !ok || j.State != BundleHeld || j.Home != 1 || j.At != p.n {
+	if j, ok := p.participant.s.JoinedBundle(Txn{Home: 1, Bundle: p.n}); !ok || j.State != BundleHeld || j.Home != 1 || j.At != p.n {
 		t.Fatalf("at the guest it is %+v", j)
 	}
 	p.wantSeats("1", 1, 0)
@@ -123,7 +123,7 @@ func TestTxnOfTwoGroups(t *testing.T) {
 func TestTxnUndecidedConflict(t *testing.T) {
 	p := newPair(t)
 	p.home.ok(p.prepareHome())
-	p.guest.ok(p.prepareGuest())
+	p.participant.ok(p.prepareParticipant())
 	undecided := func(w *world, seat uint32, want bool) {
 		t.Helper()
 		var settled Result
@@ -135,17 +135,17 @@ func TestTxnUndecidedConflict(t *testing.T) {
 		}
 	}
 	undecided(p.home, 1, true)
-	undecided(p.guest, 2, true)
+	undecided(p.participant, 2, true)
 	p.home.ok(p.commit())
 	p.resolveAndAck()
 	undecided(p.home, 1, false)
-	undecided(p.guest, 2, false)
+	undecided(p.participant, 2, false)
 }
 
 func TestTxnGuestNeverEndsByItself(t *testing.T) {
 	p := heldPair(t)
-	p.guest.wait(10 * inventory.Retention)
-	p.guest.expire(1 << 20)
+	p.participant.wait(10 * inventory.Retention)
+	p.participant.expire(1 << 20)
 	p.wantSeats("1", 1, 0)
 	p.home.wait(10_000)
 	p.home.expire(9)
@@ -155,7 +155,7 @@ func TestTxnGuestNeverEndsByItself(t *testing.T) {
 	p.resolveAndAck()
 	p.wantNothingPending()
 	p.wantSeats("0", 0, 0)
-	p.guest.wantHold(1, inventory.HoldReleased)
+	p.participant.wantHold(1, inventory.HoldReleased)
 }
 
 func TestTxnBookedAndCancelled(t *testing.T) {
@@ -168,21 +168,21 @@ func TestTxnBookedAndCancelled(t *testing.T) {
 		t.Fatalf("bundle is %+v", b)
 	}
 	p.resolveAndAck()
-	p.guest.ok(p.resolve(BundleBooked))
-	p.guest.ok(p.resolve(BundleHeld))
-	p.guest.ok(p.resolve(BundleEnded))
+	p.participant.ok(p.resolve(BundleBooked))
+	p.participant.ok(p.resolve(BundleHeld))
+	p.participant.ok(p.resolve(BundleEnded))
 	p.wantNothingPending()
 	p.wantSeats("2", 0, 1)
-	if b, _ := p.guest.event().BookingInfo(1); b.Amount != 30 || b.Payment != "pay" || b.Holder != "ann" || p.guest.event().Bookings() != 1 {
+	if b, _ := p.participant.event().BookingInfo(1); b.Amount != 30 || b.Payment != "pay" || b.Holder != "ann" || p.participant.event().Bookings() != 1 {
 		t.Fatalf("the guest's booking is %+v", b)
 	}
-	p.guest.s.Apply(p.guest.now, &Cancel{Booking: 1}, &out)
-	p.guest.wantError(inventory.ErrUnknownBooking, out)
+	p.participant.s.Apply(p.participant.now, &Cancel{Booking: 1}, &out)
+	p.participant.wantError(inventory.ErrUnknownBooking, out)
 	p.home.ok(p.home.cancel(1))
 	p.resolveAndAck()
 	p.wantNothingPending()
 	p.wantSeats("0", 0, 0)
-	p.guest.ok(p.resolve(BundleBooked))
+	p.participant.ok(p.resolve(BundleBooked))
 	p.wantSeats("0", 0, 0)
 }
 
@@ -190,7 +190,7 @@ func TestTxnBookedAndCancelled(t *testing.T) {
 func TestTxnCancelledBeforeTheGuestHeard(t *testing.T) {
 	p := newPair(t)
 	p.home.ok(p.prepareHome())
-	p.guest.ok(p.prepareGuest())
+	p.participant.ok(p.prepareParticipant())
 	p.home.ok(p.commit())
 	p.home.ok(p.home.book(1, 0))
 	p.home.ok(p.home.cancel(1))
@@ -202,7 +202,7 @@ func TestTxnCancelledBeforeTheGuestHeard(t *testing.T) {
 func TestTxnGivenUp(t *testing.T) {
 	p := newPair(t)
 	p.home.ok(p.prepareHome())
-	p.guest.ok(p.prepareGuest())
+	p.participant.ok(p.prepareParticipant())
 	if out := p.home.ok(p.decide(Decide{Late: true})); out.Bundle != BundleOpen {
 		t.Fatalf("given up too early: %+v", out)
 	}
@@ -215,14 +215,14 @@ func TestTxnGivenUp(t *testing.T) {
 	p.resolveAndAck()
 	p.wantNothingPending()
 	p.wantSeats("0", 0, 0)
-	p.guest.wantError(ErrBundleEnded, p.prepareGuest())
+	p.participant.wantError(ErrBundleEnded, p.prepareParticipant())
 }
 
 // A commit after the deadline gives the bundle up, even if no command has done so before.
 func TestTxnCommittedTooLate(t *testing.T) {
 	p := newPair(t)
 	p.home.ok(p.prepareHome())
-	p.guest.ok(p.prepareGuest())
+	p.participant.ok(p.prepareParticipant())
 	p.home.wait(wait)
 	p.home.wantError(ErrBundleEnded, p.commit())
 	p.home.wantBundle(p.n, BundleEnded)
@@ -235,18 +235,18 @@ func TestTxnCommittedTooLate(t *testing.T) {
 func TestTxnPreparedAfterGiveUp(t *testing.T) {
 	p := newPair(t)
 	p.home.ok(p.decide(Decide{}))
-	if out := p.guest.ok(p.resolve(BundleEnded)); out.Bundle != BundleEnded {
+	if out := p.participant.ok(p.resolve(BundleEnded)); out.Bundle != BundleEnded {
 		t.Fatalf("answer is %+v", out)
 	}
 	p.home.ok(p.ack(BundleEnded))
 	p.wantNothingPending()
-	p.guest.ok(p.prepareGuest())
-	busy := p.guest.s.BusyBundles(nil)
-	if len(busy) != 1 || busy[0].Home != 1 || busy[0].At != p.n || busy[0].Since != p.guest.now {
+	p.participant.ok(p.prepareParticipant())
+	busy := p.participant.s.BusyBundles(nil)
+	if len(busy) != 1 || busy[0].Home != 1 || busy[0].At != p.n || busy[0].Since != p.participant.now {
 		t.Fatalf("busy: %+v", busy)
 	}
 	answer := p.home.ok(p.decide(Decide{Late: true}))
-	p.guest.ok(p.resolve(answer.Bundle))
+	p.participant.ok(p.resolve(answer.Bundle))
 	p.wantNothingPending()
 	p.wantSeats("0", 0, 0)
 }
@@ -258,21 +258,21 @@ func TestTxnReplays(t *testing.T) {
 		t.Helper()
 		a := step()
 		p.home.reload()
-		p.guest.reload()
+		p.participant.reload()
 		home := p.home.s.Digest()
-		guest := p.guest.s.Digest()
+		participant := p.participant.s.Digest()
 		b := step()
 		if a.Err != nil || b.Err != nil || a.Number != b.Number || a.Token != b.Token || a.Bundle != b.Bundle || len(a.Granted) != len(b.Granted) {
 			t.Fatalf("first %+v, again %+v", a, b)
 		}
-		if p.home.s.Digest() != home || p.guest.s.Digest() != guest {
+		if p.home.s.Digest() != home || p.participant.s.Digest() != participant {
 			t.Fatal("the second time changed something")
 		}
 		return a
 	}
 	twice(p.begin)
 	twice(p.prepareHome)
-	twice(p.prepareGuest)
+	twice(p.prepareParticipant)
 	twice(p.commit)
 	if out := p.home.ok(p.begin()); !out.Replayed || out.Bundle != 0 || out.Number != 1 {
 		t.Fatalf("begun again after the end: %+v", out)
@@ -282,14 +282,14 @@ func TestTxnReplays(t *testing.T) {
 	p.home.ok(p.home.book(1, 0))
 	twice(func() Result { return p.resolve(BundleBooked) })
 	twice(func() Result { return p.ack(BundleBooked) })
-	p.guest.ok(p.prepareGuestAgain())
+	p.participant.ok(p.prepareParticipantAgain())
 	p.wantNothingPending()
 	p.wantSeats("2", 0, 1)
 }
 
-// prepareGuestAgain repeats the guest's claim after the end, and fails unless it is refused.
-func (p *pair) prepareGuestAgain() Result {
-	if out := p.prepareGuest(); out.Err != ErrBundleEnded {
+// prepareParticipantAgain repeats the participant's claim after the end, and fails unless it is refused.
+func (p *pair) prepareParticipantAgain() Result {
+	if out := p.prepareParticipant(); out.Err != ErrBundleEnded {
 		return Result{Outcome: inventory.Outcome{Err: inventory.ErrBadRequest}}
 	}
 	return Result{}
@@ -322,7 +322,7 @@ func TestTxnBeginRefusals(t *testing.T) {
 func TestTxnCommitRefusals(t *testing.T) {
 	p := newPair(t)
 	p.home.ok(p.prepareHome())
-	p.guest.ok(p.prepareGuest())
+	p.participant.ok(p.prepareParticipant())
 	first, second := bothParts[0], bothParts[1]
 	for name, c := range map[string]Decide{
 		"no parts":          {TTL: inventory.MinTTL},
@@ -345,9 +345,9 @@ func TestTxnCommitRefusals(t *testing.T) {
 	p.n = 99
 	p.home.wantError(ErrUnknownBundle, p.commit())
 	p.home.wantError(ErrUnknownBundle, p.ack(BundleHeld))
-	if out := p.guest.ok(p.resolve(BundleBooked)); out.Bundle != BundleEnded {
+	if out := p.participant.ok(p.resolve(BundleBooked)); out.Bundle != BundleEnded {
 		t.Errorf("one that never came: %+v", out)
 	}
-	p.guest.s.Apply(p.guest.now, &Decide{Bundle: 1}, &Result{})
+	p.participant.s.Apply(p.participant.now, &Decide{Bundle: 1}, &Result{})
 	p.wantSeats("1", 1, 0)
 }

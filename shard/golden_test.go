@@ -59,12 +59,12 @@ func richWorld(tb testing.TB) *world {
 	open := items(night(1, 6, 7))
 	open.Txn.Bundle = w.ok(out).Number
 	admitted(open)
-	guest := items(night(2, 18, 19))
+	participant := items(night(2, 18, 19))
 	for i, st := range []BundleState{BundleOpen, BundleHeld, BundleEnded} {
-		guest.Txn = Txn{Home: 7, Bundle: uint32(i + 1)}
-		guest.Items[0].Seats[0], guest.Items[0].Seats[1] = uint32(18+2*i), uint32(19+2*i)
-		admitted(guest)
-		w.s.Apply(w.now, &Resolve{Txn: guest.Txn, State: st}, &out)
+		participant.Txn = Txn{Home: 7, Bundle: uint32(i + 1)}
+		participant.Items[0].Seats[0], participant.Items[0].Seats[1] = uint32(18+2*i), uint32(19+2*i)
+		admitted(participant)
+		w.s.Apply(w.now, &Resolve{Txn: participant.Txn, State: st}, &out)
 		w.ok(out)
 	}
 	return w

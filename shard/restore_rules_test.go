@@ -19,9 +19,9 @@ func snapshotWithBundles(tb testing.TB) []byte {
 	var out Result
 	w.s.Apply(w.now, &Book{Event: 1, Hold: 2}, &out)
 	w.ok(out)
-	guest := items(night(0, 2))
-	guest.Txn = Txn{Home: 3, Bundle: 1}
-	w.ok(w.claim(guest))
+	participant := items(night(0, 2))
+	participant.Txn = Txn{Home: 3, Bundle: 1}
+	w.ok(w.claim(participant))
 	w.s.Apply(w.now, &Begin{Groups: []uint16{2}, Wait: 1_000, Key: key(1, 1)}, &out)
 	w.ok(out)
 	w.restoredAt(1, 1)

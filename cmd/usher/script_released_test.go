@@ -42,7 +42,7 @@ func answersAsBefore(ts *testscript.TestScript, neg bool, args []string) {
 		if err := json.Unmarshal([]byte(body), &got); status != http.StatusOK || err != nil {
 			ts.Fatalf("%s: %d, %v: %s", fields[1], status, err, body)
 		}
-		for _, lost := range lostParts(fields[1]+" ", want, got, append(args[2:], ofTheMoment...)) {
+		for _, lost := range lostMembers(fields[1]+" ", want, got, append(args[2:], ofTheMoment...)) {
 			if !corrected[lost] {
 				unexpected = append(unexpected, lost)
 			}
@@ -59,7 +59,7 @@ func answersAsBefore(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// correctionsOf returns the values in a file of responses that the release had wrong, as lostParts describes them. They are the
+// correctionsOf returns the values in a file of responses that the release had wrong, as lostMembers describes them. They are the
 // lines of FILE.corrected, if that exists, where comments name the fault.
 func correctionsOf(ts *testscript.TestScript, file string) map[string]bool {
 	text, err := os.ReadFile(ts.MkAbs(file + ".corrected"))
@@ -102,7 +102,7 @@ func retriesAsBefore(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Check(err)
 		var got any
 		ts.Check(errors.Join(json.NewDecoder(res.Body).Decode(&got), res.Body.Close()))
-		if lost := lostParts("response", first.Response, got, nil); lost != nil {
+		if lost := lostMembers("response", first.Response, got, nil); lost != nil {
 			ts.Fatalf("the retry of %s: %q\n%v", first.Request, lost, got)
 		}
 	}
@@ -131,14 +131,14 @@ func noDowntime(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// lostParts describes each part of an old response that a new one lacks or changes. path says where in the responses old and now are.
-func lostParts(path string, old, now any, but []string) (lost []string) {
+// lostMembers describes each member of an old response that a new one lacks or changes. path says where in the responses old and now are.
+func lostMembers(path string, old, now any, but []string) (lost []string) {
 	switch old := old.(type) {
 	case map[string]any:
 		have, _ := now.(map[string]any)
 		for _, name := range slices.Sorted(maps.Keys(old)) {
 			if !slices.Contains(but, name) || have[name] == nil {
-				lost = append(lost, lostParts(path+"."+name, old[name], have[name], but)...)
+				lost = append(lost, lostMembers(path+"."+name, old[name], have[name], but)...)
 			}
 		}
 	case []any:
@@ -147,7 +147,7 @@ func lostParts(path string, old, now any, but []string) (lost []string) {
 			return []string{fmt.Sprintf("%s: %d, were %d", path, len(have), len(old))}
 		}
 		for i := range old {
-			lost = append(lost, lostParts(fmt.Sprintf("%s[%d]", path, i), old[i], have[i], but)...)
+			lost = append(lost, lostMembers(fmt.Sprintf("%s[%d]", path, i), old[i], have[i], but)...)
 		}
 	default:
 		if old != now {

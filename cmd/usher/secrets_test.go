@@ -266,26 +266,26 @@ func (s *secretShop) notices() {
 // queue joins a queue, and uses ticket and token in wrong places. Both are secrets of the buyer's.
 func (s *secretShop) queue() {
 	event := s.api + "/v1/events/hall:2030-05-02"
-	var place struct {
+	var position struct {
 		Ticket string `json:"ticket"`
 		Token  string `json:"admission_token"`
 	}
-	for end := time.Now().Add(30 * time.Second); place.Token == "" && time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
-		if err := json.Unmarshal([]byte(s.call(http.MethodPost, event+"/queue", `{"holder_id":"ann"}`)), &place); err != nil {
+	for end := time.Now().Add(30 * time.Second); position.Token == "" && time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
+		if err := json.Unmarshal([]byte(s.call(http.MethodPost, event+"/queue", `{"holder_id":"ann"}`)), &position); err != nil {
 			s.t.Fatal(err)
 		}
 	}
-	if place.Ticket == "" || place.Token == "" {
-		s.t.Fatalf("no one is let in: %+v", place)
+	if position.Ticket == "" || position.Token == "" {
+		s.t.Fatalf("no one is let in: %+v", position)
 	}
-	s.secrets["a queue ticket"], s.secrets["an admission token"] = place.Ticket, place.Token
-	s.call(http.MethodPost, s.api+"/v1/reservations", `{"event_id":"hall:2030-05-02","seat_ids":["A-1"],"holder_id":"bob"}`, "Admission-Token", place.Token)
-	s.call(http.MethodPost, s.api+"/v1/reservations", `{"event_id":"hall:2030-05-02","seat_ids":["A-1"],"holder_id":"ann"}`, "Admission-Token", place.Token+"x")
+	s.secrets["a queue ticket"], s.secrets["an admission token"] = position.Ticket, position.Token
+	s.call(http.MethodPost, s.api+"/v1/reservations", `{"event_id":"hall:2030-05-02","seat_ids":["A-1"],"holder_id":"bob"}`, "Admission-Token", position.Token)
+	s.call(http.MethodPost, s.api+"/v1/reservations", `{"event_id":"hall:2030-05-02","seat_ids":["A-1"],"holder_id":"ann"}`, "Admission-Token", position.Token+"x")
 	s.call(http.MethodPatch, event+"/room", `{"rotate_key":true}`)
 	s.call(http.MethodPatch, event+"/room", `{"rotate_key":true}`)
-	s.call(http.MethodPost, s.api+"/v1/reservations", `{"event_id":"hall:2030-05-02","seat_ids":["A-1"],"holder_id":"ann"}`, "Admission-Token", place.Token)
-	s.call(http.MethodPatch, s.api+"/v1/queue/"+place.Ticket, "")
-	s.call(http.MethodDelete, s.api+"/v1/queue/"+place.Ticket, "")
+	s.call(http.MethodPost, s.api+"/v1/reservations", `{"event_id":"hall:2030-05-02","seat_ids":["A-1"],"holder_id":"ann"}`, "Admission-Token", position.Token)
+	s.call(http.MethodPatch, s.api+"/v1/queue/"+position.Ticket, "")
+	s.call(http.MethodDelete, s.api+"/v1/queue/"+position.Ticket, "")
 }
 
 // keys makes a key, and uses its secrets rightly and wrongly.

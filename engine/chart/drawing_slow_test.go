@@ -10,8 +10,8 @@ import (
 
 func TestLimitsOfDrawings(t *testing.T) {
 	c := decodeDrawn(t)
-	image, line := c.Drawings[0], c.Drawings[6]
-	long := line
+	image, stroke := c.Drawings[0], c.Drawings[6]
+	long := stroke
 	large := image
 	long.Points = make([]Point, MaxPoints/2)
 	large.URL = "data:image/jpeg;base64,/9j/" + strings.Repeat("AAAA", MaxImageBytes/8-8)
@@ -20,7 +20,7 @@ func TestLimitsOfDrawings(t *testing.T) {
 		most int
 		want string
 	}{
-		{line, MaxDrawings, "drawings[20000]: 20000 drawings"}, {long, 2, "drawings[2]: 200000"},
+		{stroke, MaxDrawings, "drawings[20000]: 20000 drawings"}, {long, 2, "drawings[2]: 200000"},
 		{image, MaxImages, "drawings[32]: 32 images"}, {large, 2, "drawings[2]: 1048576 bytes"},
 	} {
 		c.Drawings = slices.Repeat([]Drawing{l.one}, l.most)

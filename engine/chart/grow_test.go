@@ -155,14 +155,14 @@ func checkGrown(t *rapid.T, before, x, to *Index, renamed map[string]string) {
 	if x.Shown().Len() != to.Len() || len(x.Shown().Areas()) != len(to.Areas()) {
 		t.Fatalf("%d seats are shown, want %d", x.Shown().Len(), to.Len())
 	}
-	for place := range uint32(to.Len()) {
-		n, ok := x.Find(to.ID(place))
-		if !ok || x.Place(n) != place || x.ID(n) != to.ID(place) || x.Section(n) != to.Section(place) || x.Row(n) != to.Row(place) || x.Category(n) != to.Category(place) {
-			t.Fatalf("seat %s has number %d, %v", to.ID(place), n, ok)
+	for position := range uint32(to.Len()) {
+		n, ok := x.Find(to.ID(position))
+		if !ok || x.Place(n) != position || x.ID(n) != to.ID(position) || x.Section(n) != to.Section(position) || x.Row(n) != to.Row(position) || x.Category(n) != to.Category(position) {
+			t.Fatalf("seat %s has number %d, %v", to.ID(position), n, ok)
 		}
 	}
-	for place, a := range to.Areas() {
-		if n, ok := x.FindArea(a.AreaID); !ok || x.AreaPlace(uint32(n)) != uint32(place) || x.Areas()[n] != a {
+	for position, a := range to.Areas() {
+		if n, ok := x.FindArea(a.AreaID); !ok || x.AreaPlace(uint32(n)) != uint32(position) || x.Areas()[n] != a {
 			t.Fatalf("area %s has number %d, %v", a.AreaID, n, ok)
 		}
 	}

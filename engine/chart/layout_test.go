@@ -151,14 +151,14 @@ func TestTiers(t *testing.T) {
 
 func TestUndrawnSectionGoesBelow(t *testing.T) {
 	c := makeChart(3000, numbered)
-	place := func(s *Section) {
+	arrange := func(s *Section) {
 		for j := range s.Rows {
 			for k := range s.Rows[j].Seats {
 				s.Rows[j].Seats[k].X, s.Rows[j].Seats[k].Y = coordinates(1000+float64(k), 500+float64(j))
 			}
 		}
 	}
-	place(&c.Sections[0])
+	arrange(&c.Sections[0])
 	c.Layout()
 	if top := *c.Sections[1].Rows[0].Seats[0].Y; top < 549+Aisle {
 		t.Errorf("the second section begins at %v, among the first", top)

@@ -108,7 +108,7 @@ func TestRetriesFollowBothClocks(t *testing.T) {
 		provider := &flaky{Sandbox: payment.NewSandbox(0)}
 		e := enginetest.Open(t, enginetest.WithConfig(engine.Config{Clock: clock, Payments: map[string]payment.Provider{"sandbox": provider}}))
 		hall := enginetest.Hall(t, e)
-		for seat, pass := range map[string]func(time.Duration){"A-1": clock.Advance, "A-2": time.Sleep} {
+		for seat, advance := range map[string]func(time.Duration){"A-1": clock.Advance, "A-2": time.Sleep} {
 			provider.down.Store(true)
 			b, err := e.Book(t.Context(), engine.BookRequest{HoldID: hold(t, e, hall, seat).HoldID, PaymentMethod: "sandbox"})
 			if err != nil {
@@ -124,7 +124,7 @@ func TestRetriesFollowBothClocks(t *testing.T) {
 			if isCaptured() {
 				t.Errorf("%s: captured before the backoff ended", seat)
 			}
-			pass(time.Second)
+			advance(time.Second)
 			if !isCaptured() {
 				t.Errorf("%s: not captured after the backoff", seat)
 			}

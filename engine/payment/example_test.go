@@ -182,8 +182,8 @@ func ExampleProvider() {
 	}
 	_, err = provider.Void(ctx, payment.Call{Key: "hold_1:void", Charge: charge.Key, PaymentID: p.ID, Amount: charge.Amount})
 	fmt.Println(errors.Is(err, payment.ErrWrongState))
-	part := payment.Call{Key: "hold_1:refund:0", Charge: charge.Key, PaymentID: p.ID, Amount: payment.Money{Amount: 1500, Currency: "GBP"}}
-	p, err = provider.Refund(ctx, part)
+	partial := payment.Call{Key: "hold_1:refund:0", Charge: charge.Key, PaymentID: p.ID, Amount: payment.Money{Amount: 1500, Currency: "GBP"}}
+	p, err = provider.Refund(ctx, partial)
 	if err != nil {
 		log.Fatal(err)
 	}

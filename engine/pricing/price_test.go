@@ -73,14 +73,14 @@ func TestFeesAndVouchers(t *testing.T) {
 			code = "SUMMER"
 		}
 		b := s.Price(family, code)
-		var parts []string
+		var pieces []string
 		for _, f := range b.Fees {
-			parts = append(parts, fmt.Sprint(f.Name, " ", f.Amount))
+			pieces = append(pieces, fmt.Sprint(f.Name, " ", f.Amount))
 		}
 		for _, d := range b.Discounts {
-			parts = append(parts, fmt.Sprint("off ", d.Amount))
+			pieces = append(pieces, fmt.Sprint("off ", d.Amount))
 		}
-		if got := fmt.Sprint(b.Amount, ": ", strings.Join(parts, ", ")); got != tt.want || fmt.Sprint(b.Paid) != fmt.Sprint(tt.paidEach) {
+		if got := fmt.Sprint(b.Amount, ": ", strings.Join(pieces, ", ")); got != tt.want || fmt.Sprint(b.Paid) != fmt.Sprint(tt.paidEach) {
 			t.Errorf("%s: %s, each %v; want %s, each %v", tt.name, got, b.Paid, tt.want, tt.paidEach)
 		}
 	}

@@ -24,7 +24,7 @@ func TestErasureOfArchivedEvent(t *testing.T) {
 			clock := enginetest.NewClock(time.Now())
 			cfg := engine.Config{Dir: t.TempDir(), Groups: 1, LogStore: store, ArchiveAfter: time.Hour}
 			e := enginetest.OpenOnDisk(t, enginetest.WithConfig(cfg), enginetest.WithClock(clock))
-			pass := func(d time.Duration) {
+			advance := func(d time.Duration) {
 				clock.Advance(d)
 				enginetest.Drain(t, e)
 			}
@@ -36,19 +36,19 @@ func TestErasureOfArchivedEvent(t *testing.T) {
 			items[3].Metadata = map[string]any{"Attendee Email": "yolanda@example.org"}
 			sold := must(e.ImportBookings(ctx, engine.ImportRequest{Items: items}))
 			for i := range 2 {
-				pass(48 * time.Hour)
+				advance(48 * time.Hour)
 				enginetest.Hall(t, e, func(s *engine.EventSpec) { s.ShowTime = fmt.Sprintf("1%d:00", i) }) // an entry moves the log's time on
-				pass(time.Minute)
+				advance(time.Minute)
 				if err := enginetest.Snapshot(e); err != nil {
 					t.Fatal(err)
 				}
 			}
-			for _, part := range []string{"archive", "state.bin", map[engine.LogStore]string{engine.LogStoreWAL: ".wal", engine.LogStoreBolt: "log.db"}[store]} {
-				wantOnDisk(t, cfg.Dir, part, "yolanda")
+			for _, piece := range []string{"archive", "state.bin", map[engine.LogStore]string{engine.LogStoreWAL: ".wal", engine.LogStoreBolt: "log.db"}[store]} {
+				wantOnDisk(t, cfg.Dir, piece, "yolanda")
 			}
 
 			erasure := must(e.Erase(ctx, engine.EraseRequest{Email: "yolanda@example.org"}))
-			pass(13 * time.Hour)
+			advance(13 * time.Hour)
 			if got := must(e.Erasure(ctx, erasure.ErasureID)); got.Status != engine.ErasureDone || got.Erased.Bookings != 2 {
 				t.Errorf("%+v", got)
 			}
@@ -56,8 +56,8 @@ func TestErasureOfArchivedEvent(t *testing.T) {
 			wantOnDisk(t, cfg.Dir, "archive", "wilhelmina")
 
 			must(e.ChangeBooking(ctx, engine.BookingChange{BookingID: sold[2].BookingID, Email: new("")}))
-			pass(time.Second)
-			pass(13 * time.Hour)
+			advance(time.Second)
+			advance(13 * time.Hour)
 			wantErased(t, cfg.Dir, "wilhelmina")
 
 			if err := e.Close(); err != nil {

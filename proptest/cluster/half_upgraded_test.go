@@ -114,10 +114,10 @@ func TestClusterHalfUpgradedWaitingRoom(t *testing.T) {
 	buy := func(holder, ticket string) {
 		var hold string
 		c.Eventually(func() error {
-			place := c.answered(old, process.Request{Method: http.MethodGet, Path: "/v1/queue/" + ticket})
-			hold = field(place, "hold_id")
+			position := c.answered(old, process.Request{Method: http.MethodGet, Path: "/v1/queue/" + ticket})
+			hold = field(position, "hold_id")
 			if hold == "" {
-				return fmt.Errorf("%s has no hold: %s", holder, place.Body)
+				return fmt.Errorf("%s has no hold: %s", holder, position.Body)
 			}
 			return nil
 		})

@@ -32,8 +32,8 @@ func (l *lobby) verify() {
 			l.T.Errorf("%s and %s have the same ticket", other, p.holder)
 		}
 		tickets[p.first.Ticket] = p.holder
-		if place := drawn[p.first.Entrant]; place != 0 {
-			p.seen = place
+		if position := drawn[p.first.Entrant]; position != 0 {
+			p.seen = position
 			lobbied++
 		} else if p.first.State == engine.QueueLobby {
 			l.T.Errorf("%s was in the lobby, but is not in the draw", p.holder)
@@ -55,7 +55,7 @@ func (l *lobby) verify() {
 func (l *lobby) joinsAgain(i int) {
 	l.T.Helper()
 	p := l.people[i]
-	now, err := l.place(l.Nodes[0], p.first.Ticket)
+	now, err := l.position(l.Nodes[0], p.first.Ticket)
 	if err != nil || now.State != engine.QueueWaiting {
 		return
 	}
@@ -93,7 +93,7 @@ func (l *lobby) redraw(n *process.Node) map[string]int {
 	if hex.EncodeToString(digest[:]) != d.Digest || d.Entrants != len(rows) {
 		l.T.Fatalf("%d rows of digest %x, published is %+v", len(rows), digest, d)
 	}
-	places := map[string]int{}
+	positions := map[string]int{}
 	next := map[string]int{}
 	for _, i := range order {
 		tier := rows[i][1]
@@ -101,9 +101,9 @@ func (l *lobby) redraw(n *process.Node) map[string]int {
 		if rows[i][2] != strconv.Itoa(next[tier]) {
 			l.T.Fatalf("entrant %v has place %d", rows[i], next[tier])
 		}
-		places[rows[i][0]] = next[tier]
+		positions[rows[i][0]] = next[tier]
 	}
-	return places
+	return positions
 }
 
 // verifyPositions checks that everybody has the acknowledged position, and that the admitted people were
@@ -115,7 +115,7 @@ func (l *lobby) verifyPositions(n *process.Node) {
 	at := map[int]string{}
 	taken := map[string]string{}
 	for _, p := range l.people {
-		now, err := l.place(n, p.first.Ticket)
+		now, err := l.position(n, p.first.Ticket)
 		if err != nil || now.Entrant != p.first.Entrant || now.Tier != p.tier || now.Drawn == 0 {
 			l.T.Errorf("%s was told %+v, and now %+v: %v", p.holder, p.first, now, err)
 			continue
@@ -153,9 +153,9 @@ func (l *lobby) verifyPositions(n *process.Node) {
 			l.T.Errorf("%s is in state %s (%s)", p.holder, now.State, now.Reason)
 		}
 	}
-	for tier, place := range last {
-		if first[tier] != 0 && first[tier] < place {
-			l.T.Errorf("node %s: place %d of tier %q was let in, and %d waits", n.ID, place, tier, first[tier])
+	for tier, position := range last {
+		if first[tier] != 0 && first[tier] < position {
+			l.T.Errorf("node %s: place %d of tier %q was let in, and %d waits", n.ID, position, tier, first[tier])
 		}
 	}
 	for i := range len(at) {

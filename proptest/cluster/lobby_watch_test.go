@@ -37,14 +37,14 @@ func (l *lobby) lineUp() {
 	l.T.Helper()
 	drawn := l.redraw(l.Nodes[0])
 	turn := func(p *lobbyPerson) int {
-		place := drawn[p.first.Entrant]
+		position := drawn[p.first.Entrant]
 		switch {
-		case place == 0: // joined after the draw
+		case position == 0: // joined after the draw
 			return 3 * lobbyPeople
 		case p.tier == "gold":
-			return 3 * place
+			return 3 * position
 		}
-		return place
+		return position
 	}
 	l.line = slices.SortedFunc(slices.Values(l.people), func(a, b *lobbyPerson) int { return cmp.Compare(turn(a), turn(b)) })
 }
@@ -60,7 +60,7 @@ func (l *lobby) next() *lobbyPerson {
 func (l *lobby) serve() {
 	for ; !l.stopped.Load(); time.Sleep(time.Millisecond) {
 		p := l.next()
-		now, err := l.place(l.Nodes[rand.IntN(len(l.Nodes))], p.first.Ticket)
+		now, err := l.position(l.Nodes[rand.IntN(len(l.Nodes))], p.first.Ticket)
 		if err != nil || now.State != engine.QueueAdmitted || now.AdmissionToken == "" {
 			continue
 		}
@@ -84,7 +84,7 @@ func (l *lobby) note(ticket string, left bool) {
 	l.admitted[ticket] = l.admitted[ticket] || left
 }
 
-func (l *lobby) place(n *process.Node, ticket string) (p engine.Place, err error) {
+func (l *lobby) position(n *process.Node, ticket string) (p engine.Place, err error) {
 	err = n.Public().Read("/v1/queue/"+ticket, &p)
 	return p, err
 }

@@ -71,11 +71,11 @@ func (c *cluster) newRealLoad() *load {
 func (c *clusterClient) admitted() bool {
 	if c.admission == "" {
 		join := process.Request{Method: http.MethodPost, Path: "/v1/events/" + c.load.sale.event + "/queue", Body: fmt.Sprintf(`{"holder_id":%q}`, c.holder())}
-		var place struct {
+		var position struct {
 			Token string `json:"admission_token"`
 		}
-		if a, err := c.node().Public().Do(join); err == nil && json.Unmarshal([]byte(a.Body), &place) == nil {
-			c.admission = place.Token
+		if a, err := c.node().Public().Do(join); err == nil && json.Unmarshal([]byte(a.Body), &position) == nil {
+			c.admission = position.Token
 		}
 	}
 	return c.admission != ""

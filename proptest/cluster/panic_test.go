@@ -180,11 +180,11 @@ func TestClusterPanic(t *testing.T) {
 		for _, n := range []*process.Node{n1, n2, n3, gateway} {
 			r.wantOthersServed(n.Public())
 		}
-		place := fmt.Sprintf("at entry %d, command %d", p.Entry, p.Command)
+		location := fmt.Sprintf("at entry %d, command %d", p.Entry, p.Command)
 		status, _, err := r.follow("Find the command", p)
 		_, doctor := r.Usher("doctor", "--admin", n1.Ops)
 		entry, _ := n3.Metric(fmt.Sprintf(`usher_group_panic_entry{command="%d",group="1",type="boxoffice.CheckIn"}`, p.Command))
-		if err != nil || !strings.Contains(status, place) || !strings.Contains(status, "HALTED") || doctor == nil || entry != float64(p.Entry) {
+		if err != nil || !strings.Contains(status, location) || !strings.Contains(status, "HALTED") || doctor == nil || entry != float64(p.Entry) {
 			t.Errorf("%s: metric %v, doctor: %v, status: %v\n%s", when, entry, doctor, err, status)
 		}
 		if log := n1.LogFrom(0); !strings.Contains(log, "boxoffice.(*CheckIn).apply") || strings.Contains(log+status, badDoor) {

@@ -436,15 +436,15 @@ func TestPassIsOneCommands(t *testing.T) {
 // TestLongestInvitedJoins checks that commands about invitations stay within MaxCommand with the longest texts, and
 // that longer lists may not be proposed.
 func TestLongestInvitedJoins(t *testing.T) {
-	guest := waitroom.Invitee{Code: strings.Repeat("c", waitroom.MaxCode), Holder: strings.Repeat("h", waitroom.MaxHolder)}
+	invitee := waitroom.Invitee{Code: strings.Repeat("c", waitroom.MaxCode), Holder: strings.Repeat("h", waitroom.MaxHolder)}
 	joins := Envelope{Cmd: &waitroom.JoinInvited{}}
 	for fits(&joins) {
-		joins.Cmd.(*waitroom.JoinInvited).Invitees = append(joins.Cmd.(*waitroom.JoinInvited).Invitees, guest)
+		joins.Cmd.(*waitroom.JoinInvited).Invitees = append(joins.Cmd.(*waitroom.JoinInvited).Invitees, invitee)
 	}
 	joins.Cmd.(*waitroom.JoinInvited).Invitees = joins.Cmd.(*waitroom.JoinInvited).Invitees[1:]
 	invites := Envelope{Cmd: &waitroom.Invite{}}
 	for range waitroom.MaxInvite {
-		invites.Cmd.(*waitroom.Invite).List = append(invites.Cmd.(*waitroom.Invite).List, waitroom.Invitation{Code: guest.Code, Seats: waitroom.MaxSeats})
+		invites.Cmd.(*waitroom.Invite).List = append(invites.Cmd.(*waitroom.Invite).List, waitroom.Invitation{Code: invitee.Code, Seats: waitroom.MaxSeats})
 	}
 	for _, c := range []Envelope{joins, invites} {
 		if n := len(AppendCommand(nil, &c)); n > MaxCommand || !fits(&c) {

@@ -25,9 +25,9 @@ func TestQuarantinedFolderIsRefused(t *testing.T) {
 	if !errors.Is(err, outcome.ErrDiverged) {
 		t.Fatalf("%v", err)
 	}
-	for _, part := range []string{dir, "entry 42 of group 3", `node "n1"`, "000000000000000a", "000000000000000b", "remove the node", "new id"} {
-		if !strings.Contains(err.Error(), part) {
-			t.Errorf("%q is not in %q", part, err)
+	for _, piece := range []string{dir, "entry 42 of group 3", `node "n1"`, "000000000000000a", "000000000000000b", "remove the node", "new id"} {
+		if !strings.Contains(err.Error(), piece) {
+			t.Errorf("%q is not in %q", piece, err)
 		}
 	}
 	for _, torn := range []string{"", "{", `{"digest":"x"}`} { // the file counts whatever its content is

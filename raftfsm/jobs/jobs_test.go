@@ -75,11 +75,11 @@ func TestSleepEndsByTheFasterClock(t *testing.T) {
 			}
 		})
 		for i, step := range []struct {
-			pass func(time.Duration)
-			d    time.Duration
-			woke int32
+			advance func(time.Duration)
+			d       time.Duration
+			woke    int32
 		}{{c.Elapse, 0, 0}, {c.Elapse, time.Minute - 1, 0}, {c.Elapse, 1, 1}, {time.Sleep, time.Minute - 1, 1}, {time.Sleep, 1, 2}} {
-			step.pass(step.d)
+			step.advance(step.d)
 			drain(t, r)
 			if woke.Load() != step.woke {
 				t.Fatalf("step %d: the task woke %d times", i, woke.Load())

@@ -160,23 +160,23 @@ func TestPlacementCountsDeletedEvents(t *testing.T) {
 	sum := sha256.Sum256([]byte("x"))
 	do(&shard.ChartChunk{Sum: sum, Blob: sum, Seats: 1, Size: 1, Data: []byte("x")})
 	do(&directory.NameChart{ChartID: "x", Sum: sum})
-	place := func(id, series string) command.Result {
+	assign := func(id, series string) command.Result {
 		return do(&directory.PlaceEvent{Series: series, Create: shard.CreateEvent{ID: id, Chart: sum}})
 	}
-	place("hall:1", "run")
+	assign("hall:1", "run")
 	m.Dir.RestoreTombstones(directory.Tombstones{Group: 1, Count: shard.MaxEvents - 2})
-	if out := place("hall:2", "run"); out.Err != nil {
+	if out := assign("hall:2", "run"); out.Err != nil {
 		t.Fatal(out.Err)
 	}
 	do(&directory.RemoveEvent{ID: "hall:2", Placement: m.Dir.Listed("hall:2").Nonce})
 	if err := m.Restore(bytes.NewReader(directoryBytes(t, m))); err != nil {
 		t.Fatal(err)
 	}
-	if out := place("hall:3", "run"); !errors.Is(out.Err, directory.ErrGroupFull) {
+	if out := assign("hall:3", "run"); !errors.Is(out.Err, directory.ErrGroupFull) {
 		t.Errorf("the series in the full group: %v", out.Err)
 	}
 	for i := range 3 {
-		if out := place(fmt.Sprint("club:", i), ""); out.Err != nil || out.Number != 2 {
+		if out := assign(fmt.Sprint("club:", i), ""); out.Err != nil || out.Number != 2 {
 			t.Errorf("another event is in group %d: %v", out.Number, out.Err)
 		}
 	}

@@ -69,19 +69,19 @@ func TestMembersComeOnce(t *testing.T) {
 func TestVotersAreMembers(t *testing.T) {
 	m, do := roster(t)
 	was := m.Dir.Voters(2)
-	place := func(voters, was []string) error {
+	assign := func(voters, was []string) error {
 		return do(command.Envelope{Cmd: &directory.PlaceVoters{Group: 2, Voters: voters, Was: was}})
 	}
-	if err := place([]string{"n1", "n4"}, was); !errors.Is(err, directory.ErrUnknownNode) {
+	if err := assign([]string{"n1", "n4"}, was); !errors.Is(err, directory.ErrUnknownNode) {
 		t.Errorf("a stranger votes: %v", err)
 	}
-	if err := place([]string{"n1", "n1"}, was); !errors.Is(err, directory.ErrUnknownNode) {
+	if err := assign([]string{"n1", "n1"}, was); !errors.Is(err, directory.ErrUnknownNode) {
 		t.Errorf("a node votes twice: %v", err)
 	}
-	if err := place([]string{"n1", "n2"}, []string{"n1"}); !errors.Is(err, directory.ErrConflict) {
+	if err := assign([]string{"n1", "n2"}, []string{"n1"}); !errors.Is(err, directory.ErrConflict) {
 		t.Errorf("a plan made from what is no longer so: %v", err)
 	}
-	if err := place([]string{"n2", "n1"}, was); err != nil || !slices.Equal(m.Dir.Voters(2), []string{"n2", "n1"}) {
+	if err := assign([]string{"n2", "n1"}, was); err != nil || !slices.Equal(m.Dir.Voters(2), []string{"n2", "n1"}) {
 		t.Errorf("%v, %v", err, m.Dir.Voters(2))
 	}
 	if err := do(set("n2", directory.MemberRemoved)); err != nil {
@@ -95,7 +95,7 @@ func TestVotersAreMembers(t *testing.T) {
 	if err := do(command.Envelope{Cmd: &directory.PutMember{Member: directory.Member{NodeID: "r", ReadReplica: true}}}); err != nil {
 		t.Fatal(err)
 	}
-	if err := place([]string{"n1", "r"}, []string{"n1"}); !errors.Is(err, directory.ErrUnknownNode) {
+	if err := assign([]string{"n1", "r"}, []string{"n1"}); !errors.Is(err, directory.ErrUnknownNode) {
 		t.Errorf("a read replica votes: %v", err)
 	}
 }

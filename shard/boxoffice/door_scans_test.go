@@ -30,16 +30,16 @@ func TestTheOrderOfReportsDoesNotMatter(t *testing.T) {
 			kinds[i] = ScanKind(dice.IntN(2))
 			entered = entered || kinds[i] == ScanEntry
 		}
-		var line ScanTimeline
+		var timeline ScanTimeline
 		for n, at := range dice.Perm(len(kinds)) {
-			line = report(line, Scan{Number: uint32(n + 1), Kind: kinds[at], At: int64(at)})
+			timeline = report(timeline, Scan{Number: uint32(n + 1), Kind: kinds[at], At: int64(at)})
 		}
-		if _, came := line.Arrival(); came != entered || line.Inside() != (kinds[len(kinds)-1] == ScanEntry) {
-			t.Fatalf("%v became %+v", kinds, line)
+		if _, came := timeline.Arrival(); came != entered || timeline.Inside() != (kinds[len(kinds)-1] == ScanEntry) {
+			t.Fatalf("%v became %+v", kinds, timeline)
 		}
-		for _, s := range line {
-			if _, conflicts := line.Conflict(s); conflicts && s.Kind == ScanEntry {
-				t.Fatalf("%v: two entries count without an exit between them: %+v", kinds, line)
+		for _, s := range timeline {
+			if _, conflicts := timeline.Conflict(s); conflicts && s.Kind == ScanEntry {
+				t.Fatalf("%v: two entries count without an exit between them: %+v", kinds, timeline)
 			}
 		}
 	}

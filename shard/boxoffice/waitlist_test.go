@@ -66,7 +66,7 @@ func (w *world) book(hold uint32) uint32 {
 	h, _ := w.s.Event(1).HoldInfo(hold)
 	price := int64(0)
 	for _, seat := range h.Seats {
-		if _, n, places := inventory.SplitCode(seat); places {
+		if _, n, inArea := inventory.SplitCode(seat); inArea {
 			price += 1000 * int64(n)
 		} else {
 			price += 1000

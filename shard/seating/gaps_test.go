@@ -35,10 +35,10 @@ func TestBestInSpanIsAsItsModel(t *testing.T) {
 	apart := 0
 	eachHouse(t, func(r *rand.Rand, s *PlanSpec, p *Plan, free SeatSet) {
 		numbered, numbers := renumbered(t, r, s)
-		byNumber := func(places SeatSet) SeatSet {
+		byNumber := func(positions SeatSet) SeatSet {
 			set := NewSeatSet(numbered.Count())
-			for place, number := range numbers {
-				if places.Has(uint32(place)) {
+			for position, number := range numbers {
+				if positions.Has(uint32(position)) {
 					set.Add(number)
 				}
 			}
@@ -81,8 +81,8 @@ func TestBestInSpanIsAsItsModel(t *testing.T) {
 
 			// A plan with other numbers finds the same seats.
 			var wantNumbers []uint32
-			for _, place := range want {
-				wantNumbers = append(wantNumbers, numbers[place])
+			for _, position := range want {
+				wantNumbers = append(wantNumbers, numbers[position])
 			}
 			slices.Sort(wantNumbers)
 			if q.NearSeat > 0 {

@@ -47,10 +47,10 @@ func TestNumberedPlanFindsTheSameSeats(t *testing.T) {
 		if p.Seats() != plain.Seats() || !slices.Equal(p.Numbers().Seats(), numbers) {
 			t.Fatalf("%d seats with the numbers %v, want %v", p.Seats(), p.Numbers().Seats(), numbers)
 		}
-		named := func(places []uint32) []uint32 {
-			out := make([]uint32, len(places))
-			for i, place := range places {
-				out[i] = numbers[place]
+		named := func(positions []uint32) []uint32 {
+			out := make([]uint32, len(positions))
+			for i, position := range positions {
+				out[i] = numbers[position]
 			}
 			slices.Sort(out)
 			return out

@@ -45,15 +45,15 @@ func outcome(t *testing.T, file, answer string) string {
 		}
 	}
 	l, err := Read([]byte(file), o)
-	var parts []string
+	var pieces []string
 	if unclear, ok := errors.AsType[*UnclearError](err); ok {
 		for _, q := range unclear.Questions {
-			parts = append(parts, strings.TrimSpace("?"+q.Option+" "+q.Key))
+			pieces = append(pieces, strings.TrimSpace("?"+q.Option+" "+q.Key))
 		}
 		if l != nil && len(l.Bookings) > 0 {
 			t.Errorf("an unclear file has bookings: %+v", l.Bookings)
 		}
-		return strings.Join(parts, "; ")
+		return strings.Join(pieces, "; ")
 	} else if err != nil {
 		t.Fatal(err)
 	}
@@ -81,12 +81,12 @@ func outcome(t *testing.T, file, answer string) string {
 		if !b.BookedAt.IsZero() {
 			words = append(words, b.BookedAt.UTC().Format(time.DateTime))
 		}
-		parts = append(parts, strings.Join(strings.Fields(strings.Join(words, " ")), " "))
+		pieces = append(pieces, strings.Join(strings.Fields(strings.Join(words, " ")), " "))
 	}
 	for _, p := range l.Problems {
-		parts = append(parts, "!"+p.Where)
+		pieces = append(pieces, "!"+p.Where)
 	}
-	return strings.Join(parts, "; ")
+	return strings.Join(pieces, "; ")
 }
 
 const (
@@ -265,10 +265,10 @@ func document(t *testing.T, sheets ...string) string {
 	}
 	var file bytes.Buffer
 	w := zip.NewWriter(&file)
-	for _, part := range [][2]string{{"mimetype", "application/vnd.oasis.opendocument.spreadsheet"}, {"content.xml", content + `</office:document-content>`}} {
-		to, err := w.CreateHeader(&zip.FileHeader{Name: part[0]})
+	for _, entry := range [][2]string{{"mimetype", "application/vnd.oasis.opendocument.spreadsheet"}, {"content.xml", content + `</office:document-content>`}} {
+		to, err := w.CreateHeader(&zip.FileHeader{Name: entry[0]})
 		if err == nil {
-			_, err = io.WriteString(to, part[1])
+			_, err = io.WriteString(to, entry[1])
 		}
 		if err != nil {
 			t.Fatal(err)

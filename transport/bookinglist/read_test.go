@@ -123,12 +123,12 @@ func TestOpenDocumentKeepsTheTimeOfDay(t *testing.T) {
 	text := func(s string) string { return `<table:table-cell><text:p>` + s + `</text:p></table:table-cell>` }
 	var file bytes.Buffer
 	w := zip.NewWriter(&file)
-	for _, part := range [][2]string{{"mimetype", "application/vnd.oasis.opendocument.spreadsheet"}, {"content.xml", `<office:document-content><table:table table:name="Old">` +
+	for _, entry := range [][2]string{{"mimetype", "application/vnd.oasis.opendocument.spreadsheet"}, {"content.xml", `<office:document-content><table:table table:name="Old">` +
 		`<table:table-row>` + text("order") + text("seat_id") + text("date") + `</table:table-row><table:table-row>` + text("1") + text("s1") +
 		`<table:table-cell office:value-type="date" office:date-value="2029-11-30T18:05:00"/></table:table-row></table:table></office:document-content>`}} {
-		to, err := w.CreateHeader(&zip.FileHeader{Name: part[0]})
+		to, err := w.CreateHeader(&zip.FileHeader{Name: entry[0]})
 		if err == nil {
-			_, err = io.WriteString(to, part[1])
+			_, err = io.WriteString(to, entry[1])
 		}
 		if err != nil {
 			t.Fatal(err)

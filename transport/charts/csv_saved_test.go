@@ -213,17 +213,17 @@ func mustRead(t testing.TB, data []byte) *Reading {
 
 // shape returns a chart in short: section/row: numbers=ids.
 func shape(c *chart.Chart) string {
-	var parts []string
+	var pieces []string
 	for _, s := range c.Sections {
 		for _, r := range s.Rows {
 			var seats []string
 			for _, seat := range r.Seats {
 				seats = append(seats, seat.Number+"="+seat.SeatID)
 			}
-			parts = append(parts, s.Name+"/"+r.Name+": "+strings.Join(seats, " "))
+			pieces = append(pieces, s.Name+"/"+r.Name+": "+strings.Join(seats, " "))
 		}
 	}
-	return strings.Join(parts, "; ")
+	return strings.Join(pieces, "; ")
 }
 
 // testdata has the same hall as saved by XlsxWriter 3.0 (.xlsx) and LibreOffice 7.4 (.ods): on the second sheet, under

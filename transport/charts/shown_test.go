@@ -102,18 +102,18 @@ func TestPretixShowsItsLabels(t *testing.T) {
 // A row that is drawn in several parts becomes one row, and problems still name each seat's own place in the document.
 // Parts with the same seat numbers become separate rows.
 func TestRowsDrawnInParts(t *testing.T) {
-	part := func(x, first, second string) string {
+	element := func(x, first, second string) string {
 		return `{"row_number":"A","position":{"x":` + x + `,"y":0},"seats":[
 			{"seat_guid":"` + x + first + `","seat_number":"` + first + `","category":"c","position":{"x":0,"y":0}},
 			{"seat_guid":"` + x + second + `","seat_number":"` + second + `","category":"c","position":{"x":10,"y":0}}]}`
 	}
-	zones := func(parts ...string) string {
-		return `{"categories":[{"name":"c"}],"zones":[{"name":"Z","rows":[` + strings.Join(parts[:1], ",") + `]},{"name":"Z","rows":[` + strings.Join(parts[1:], ",") + `]}]}`
+	zones := func(pieces ...string) string {
+		return `{"categories":[{"name":"c"}],"zones":[{"name":"Z","rows":[` + strings.Join(pieces[:1], ",") + `]},{"name":"Z","rows":[` + strings.Join(pieces[1:], ",") + `]}]}`
 	}
-	checkShown(t, zones(part("0", "1", "2"), part("100", "3", "4"), part("500", "1", "2")),
+	checkShown(t, zones(element("0", "1", "2"), element("100", "3", "4"), element("500", "1", "2")),
 		[]string{"01|Z|A|1", "02|Z|A|2", "1003|Z|A|3", "1004|Z|A|4", "5001|Z|A (2)|1", "5002|Z|A (2)|2"},
 		`zones[1].rows[1]: is a second row "A" in section "Z"`)
-	checkRefused(t, zones(part("0", "1", "2"), strings.ReplaceAll(part("100", "3", "4"), `"1004"`, `"01"`)), "pretix",
+	checkRefused(t, zones(element("0", "1", "2"), strings.ReplaceAll(element("100", "3", "4"), `"1004"`, `"01"`)), "pretix",
 		`zones[1].rows[0].seats[1].seat_guid: "01" is already the id at zones[0].rows[0].seats[0].seat_guid`)
 }
 

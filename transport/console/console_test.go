@@ -39,9 +39,9 @@ func TestPaths(t *testing.T) {
 func TestPageRunsOnlyItsOwnFiles(t *testing.T) {
 	w := get("/console/")
 	policy := w.Header().Get("Content-Security-Policy")
-	for _, part := range []string{"default-src 'self';", "script-src 'self' 'wasm-unsafe-eval';", "connect-src 'self';", "frame-ancestors 'none'", "require-trusted-types-for 'script'"} {
-		if !strings.Contains(policy, part) {
-			t.Errorf("the policy lacks %s: %s", part, policy)
+	for _, piece := range []string{"default-src 'self';", "script-src 'self' 'wasm-unsafe-eval';", "connect-src 'self';", "frame-ancestors 'none'", "require-trusted-types-for 'script'"} {
+		if !strings.Contains(policy, piece) {
+			t.Errorf("the policy lacks %s: %s", piece, policy)
 		}
 	}
 	if got := w.Header().Get("Permissions-Policy"); !strings.Contains(got, "camera=(self)") {

@@ -177,11 +177,11 @@ func (p *parsed) structure() []string {
 	return names
 }
 
-func wantAll(t *testing.T, text string, parts ...string) {
+func wantAll(t *testing.T, text string, pieces ...string) {
 	t.Helper()
-	for _, part := range parts {
-		if !strings.Contains(text, part) {
-			t.Errorf("%q is not in:\n%s", part, text)
+	for _, piece := range pieces {
+		if !strings.Contains(text, piece) {
+			t.Errorf("%q is not in:\n%s", piece, text)
 		}
 	}
 }

@@ -83,9 +83,9 @@ func TestSecurityHeadersOnEveryAnswer(t *testing.T) {
 	for _, url := range []string{"/", "/usher.js", "/nothing"} {
 		h := get(t, "GET", url).Header
 		policy := h.Get("Content-Security-Policy")
-		for _, part := range []string{"default-src 'self'", "script-src 'self'", "style-src 'self'", "frame-ancestors 'none'", "base-uri 'none'"} {
-			if !strings.Contains(policy, part) {
-				t.Errorf("%s: the policy lacks %s", url, part)
+		for _, piece := range []string{"default-src 'self'", "script-src 'self'", "style-src 'self'", "frame-ancestors 'none'", "base-uri 'none'"} {
+			if !strings.Contains(policy, piece) {
+				t.Errorf("%s: the policy lacks %s", url, piece)
 			}
 		}
 		if strings.Contains(policy, "unsafe") || strings.Contains(policy, "*") {
@@ -300,9 +300,9 @@ func TestPageWithStripe(t *testing.T) {
 	if !strings.Contains(w.Body.String(), `<usher-checkout payment="stripe" stripe-key="pk_test_1">`) {
 		t.Errorf("the page does not pay at Stripe: %s", w.Body)
 	}
-	for _, part := range []string{"script-src 'self' https://js.stripe.com", "connect-src 'self' https://reads.example https://api.stripe.com", "frame-src https://js.stripe.com", "frame-ancestors 'none'"} {
-		if got := w.Header().Get("Content-Security-Policy"); !strings.Contains(got, part) {
-			t.Errorf("the policy lacks %s: %s", part, got)
+	for _, piece := range []string{"script-src 'self' https://js.stripe.com", "connect-src 'self' https://reads.example https://api.stripe.com", "frame-src https://js.stripe.com", "frame-ancestors 'none'"} {
+		if got := w.Header().Get("Content-Security-Policy"); !strings.Contains(got, piece) {
+			t.Errorf("the policy lacks %s: %s", piece, got)
 		}
 	}
 	if got := w.Header().Get("Cross-Origin-Opener-Policy"); got != "same-origin-allow-popups" {

@@ -8,14 +8,14 @@ import (
 
 type thing struct {
 	name, key string
-	parts     []thing
+	children  []thing
 }
 
 func readThing(r *Reader, t *thing) {
 	Object(r, []Field[thing]{
 		Need("name", func(r *Reader, t *thing) { t.name = r.Text() }),
 		May("key", func(r *Reader, t *thing) { t.key = r.Label() }),
-		May("parts", func(r *Reader, t *thing) { t.parts = List(r, readThing) }),
+		May("parts", func(r *Reader, t *thing) { t.children = List(r, readThing) }),
 	}, t)
 }
 
@@ -33,7 +33,7 @@ func TestLenientSkipsWhatItDoesNotKnow(t *testing.T) {
 	}
 	var got thing
 	readThing(r, &got)
-	if len(r.Problems()) > 0 || got.name != `a\"b` || got.key != "7" || len(got.parts) != 2 || got.parts[0].key != "7" || got.parts[1].key != "1e2" {
+	if len(r.Problems()) > 0 || got.name != `a\"b` || got.key != "7" || len(got.children) != 2 || got.children[0].key != "7" || got.children[1].key != "1e2" {
 		t.Errorf("%+v, %v", got, r.Problems())
 	}
 }

@@ -151,9 +151,9 @@ func TestASecretDoesNotPrintItself(t *testing.T) {
 		t.Errorf("%s, %v", text, err)
 	}
 	fmt.Fprintln(&out, s, s.String())
-	for _, part := range []string{"MfKQ9r8G", "31f290f6", "49 242 144", "31 f2 90"} {
-		if strings.Contains(strings.ToLower(out.String()), strings.ToLower(part)) {
-			t.Errorf("printed %q:\n%s", part, out.String())
+	for _, piece := range []string{"MfKQ9r8G", "31f290f6", "49 242 144", "31 f2 90"} {
+		if strings.Contains(strings.ToLower(out.String()), strings.ToLower(piece)) {
+			t.Errorf("printed %q:\n%s", piece, out.String())
 		}
 	}
 }

@@ -79,7 +79,7 @@ func (s *redirectShop) goToBank(h engine.Hold, method string) string {
 	return all[len(all)-1].ID
 }
 
-func (s *redirectShop) pass(d time.Duration) {
+func (s *redirectShop) advance(d time.Duration) {
 	enginetest.Drain(s, s.e)
 	s.clock.Advance(d)
 	enginetest.Drain(s, s.e)
@@ -89,7 +89,7 @@ func (s *redirectShop) pass(d time.Duration) {
 func (s *redirectShop) learn(poll time.Duration) {
 	s.fake.Drain()
 	if !s.hooks {
-		s.pass(poll)
+		s.advance(poll)
 	}
 }
 
@@ -121,7 +121,7 @@ func (s *redirectShop) finishRefunds(intent string) {
 		noError(s, s.fake.SetRefund(r.ID, "succeeded", ""))
 	}
 	s.fake.Drain()
-	s.pass(2 * time.Hour)
+	s.advance(2 * time.Hour)
 }
 
 func TestRedirectBuyerNeverReturns(t *testing.T) {
@@ -134,7 +134,7 @@ func TestRedirectBuyerNeverReturns(t *testing.T) {
 		s.learn(time.Second)
 		s.want(h, engine.HoldBooked, engine.HoldPaymentSucceeded)
 		s.wantKept(12000)
-		s.pass(time.Minute)
+		s.advance(time.Minute)
 		if sent := s.mail.Take(); len(sent) != 1 || sent[0].To != "ada@example.org" || len(sent[0].Orders[0].Events[0].Tickets) != 2 {
 			s.Errorf("mail: %+v", sent)
 		}
@@ -151,7 +151,7 @@ func TestRedirectOutlastsTheHold(t *testing.T) {
 				events := []string{s.event, enginetest.Hall(s, s.e, func(e *engine.EventSpec) { e.EventDate = "2099-12-30" })}[:tt.nights]
 				h := s.hold(events...)
 				intent := s.goToBank(h, method)
-				s.pass(3 * time.Minute)
+				s.advance(3 * time.Minute)
 				due := s.want(h, engine.HoldExpired, engine.HoldPaymentLate).Payment.Amount.Amount
 				if tt.taken {
 					hold(s.T, s.e, events[tt.nights-1], "A-2")
@@ -178,7 +178,7 @@ func TestRedirectIsAbandoned(t *testing.T) {
 	s := openRedirectShop(t, false, fakestripe.Config{})
 	h := s.hold(s.event)
 	s.goToBank(h, "ideal")
-	s.pass(16 * time.Minute)
+	s.advance(16 * time.Minute)
 	age := -1.0
 	for _, m := range must(s.metrics.Gather())(t) {
 		if m.GetName() == "usher_checkout_oldest_seconds" {
@@ -189,13 +189,13 @@ func TestRedirectIsAbandoned(t *testing.T) {
 		t.Errorf("the oldest checkout has waited %v s, which would alert operators", age)
 	}
 	s.want(h, engine.HoldExpired, engine.HoldPaymentLate)
-	s.pass(time.Minute)
+	s.advance(time.Minute)
 	s.want(h, engine.HoldExpired, engine.HoldPaymentReturned)
 	s.wantKept(0)
 
 	h = s.hold(s.event) // a buyer who is back need not wait so long
 	s.goToBank(h, "ideal")
-	s.pass(2 * time.Minute)
+	s.advance(2 * time.Minute)
 	noError(t, s.e.CancelPayment(t.Context(), h.HoldID))
 	s.want(h, engine.HoldExpired, engine.HoldPaymentReturned)
 	s.wantKept(0)
@@ -245,8 +245,8 @@ func TestRedirectCancellationSurvivesAnOutage(t *testing.T) {
 	s.goToBank(h, "ideal")
 	noError(t, s.e.CancelPayment(t.Context(), h.HoldID))
 	s.want(h, engine.HoldPaying, engine.HoldPaymentPending)
-	s.pass(time.Second)
-	s.pass(10 * time.Second)
+	s.advance(time.Second)
+	s.advance(10 * time.Second)
 	s.want(h, engine.HoldHeld, engine.HoldPaymentFailed)
 	s.wantKept(0)
 }

@@ -52,9 +52,9 @@ func life(t *testing.T, p *stripe.Provider, fake *fakestripe.Server) {
 	if now.Status != payment.Captured {
 		t.Errorf("capture: %+v", now)
 	}
-	for i, part := range []int64{1500, 3000} {
+	for i, amountOfRefund := range []int64{1500, 3000} {
 		r := call(c, id, fmt.Sprint("refund:", i))
-		r.Amount.Amount = part
+		r.Amount.Amount = amountOfRefund
 		now = untilKnown(t, func(ctx context.Context) (payment.Payment, error) { return p.Refund(ctx, r) })
 	}
 	if now.Status != payment.Refunded || now.Refunded != 4500 {

@@ -78,14 +78,14 @@ func TestNotices(t *testing.T) {
 	if _, err := p.Capture(ctx, call(sold, now.ID, "capture")); err != nil {
 		t.Fatal(err)
 	}
-	part := call(sold, now.ID, "refund:0")
-	part.Amount.Amount = 500
-	if _, err := p.Refund(ctx, part); err != nil {
+	partial := call(sold, now.ID, "refund:0")
+	partial.Amount.Amount = 500
+	if _, err := p.Refund(ctx, partial); err != nil {
 		t.Fatal(err)
 	}
-	part.Key = "hold_1:refund:500"
-	part.Amount.Amount = 4000
-	if _, err := p.Refund(ctx, part); err != nil {
+	partial.Key = "hold_1:refund:500"
+	partial.Amount.Amount = 4000
+	if _, err := p.Refund(ctx, partial); err != nil {
 		t.Fatal(err)
 	}
 	pending := charge("hold_2", "pm_card_authenticationRequired")

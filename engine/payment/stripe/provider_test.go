@@ -261,9 +261,9 @@ func TestSecretsDoNotPrintThemselves(t *testing.T) {
 	} else {
 		out.Write(text)
 	}
-	for _, part := range []string{"very_secret", "old_secret", "766572795f"} {
-		if strings.Contains(out.String(), part) {
-			t.Errorf("%q is in\n%s", part, out.String())
+	for _, piece := range []string{"very_secret", "old_secret", "766572795f"} {
+		if strings.Contains(out.String(), piece) {
+			t.Errorf("%q is in\n%s", piece, out.String())
 		}
 	}
 	bad, _ := start(t, fakestripe.Config{Before: func(fakestripe.Call) fakestripe.Fault { return fakestripe.Fault{Kind: fakestripe.Fail} }})

@@ -36,10 +36,10 @@ func wants(t *testing.T, what string, now payment.Payment, err error, status pay
 func TestARefundIsMadeOnceItSucceeded(t *testing.T) {
 	p, fake := start(t, fakestripe.Config{})
 	c, id := captured(t, p, "pm_card_pendingRefund")
-	part := call(c, id, "refund:0")
-	part.Amount.Amount = 1500
+	partial := call(c, id, "refund:0")
+	partial.Amount.Amount = 1500
 	for range 2 {
-		now, err := p.Refund(t.Context(), part)
+		now, err := p.Refund(t.Context(), partial)
 		wants(t, "refund", now, err, payment.Captured, 0, 1500)
 	}
 	now, err := p.Lookup(t.Context(), c)
@@ -60,7 +60,7 @@ func TestARefundIsMadeOnceItSucceeded(t *testing.T) {
 	}
 	now, err = p.Lookup(t.Context(), c)
 	wants(t, "it has arrived", now, err, payment.Captured, 1500, 0)
-	now, err = p.Refund(t.Context(), part)
+	now, err = p.Refund(t.Context(), partial)
 	wants(t, "asked for again", now, err, payment.Captured, 1500, 0)
 	rest := call(c, id, "refund:1500")
 	rest.Amount.Amount = 3000
@@ -115,9 +115,9 @@ func TestRefundsAreMadeOnceForEver(t *testing.T) {
 	p, fake := start(t, fakestripe.Config{})
 	c, id := captured(t, p, "pm_card_visa")
 	for i := range int64(15) { // more refunds than an intent includes
-		part := call(c, id, fmt.Sprint("refund:", i*100))
-		part.Amount.Amount = 100
-		now, err := p.Refund(t.Context(), part)
+		partial := call(c, id, fmt.Sprint("refund:", i*100))
+		partial.Amount.Amount = 100
+		now, err := p.Refund(t.Context(), partial)
 		wants(t, "refund", now, err, payment.Captured, 100*(i+1), 0)
 	}
 	fake.ForgetKeys()
@@ -161,9 +161,9 @@ func TestFailedRefundsAreListed(t *testing.T) {
 		return first
 	}
 	for i, amount := range []int64{1000, 1500} {
-		part := call(c, id, fmt.Sprint("refund:", i*1000))
-		part.Amount.Amount = amount
-		if _, err := p.Refund(t.Context(), part); err != nil {
+		partial := call(c, id, fmt.Sprint("refund:", i*1000))
+		partial.Amount.Amount = amount
+		if _, err := p.Refund(t.Context(), partial); err != nil {
 			t.Fatal(err)
 		}
 	}

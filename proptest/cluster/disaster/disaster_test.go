@@ -166,8 +166,8 @@ func (d *disaster) corrupt(name string) (repair func()) {
 func (d *disaster) corruptSnapshot(latest engine.RestoreReport) {
 	checkpoints := storetest.Names(d.t, d.store, "checkpoints/")
 	newest := strings.TrimPrefix(checkpoints[len(checkpoints)-1], "checkpoints/")
-	parts := storetest.Names(d.t, d.store, "base/"+newest[:strings.LastIndex(newest, "-")]+"/")
-	victim := parts[len(parts)-1]
+	chunks := storetest.Names(d.t, d.store, "base/"+newest[:strings.LastIndex(newest, "-")]+"/")
+	victim := chunks[len(chunks)-1]
 	defer d.corrupt(victim)()
 	rep, err := d.run("--verify")
 	if err != nil || !slices.Equal(rep.Groups, latest.Groups) || !strings.Contains(strings.Join(rep.Warnings, " "), victim) {

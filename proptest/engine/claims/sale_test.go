@@ -211,7 +211,7 @@ func (x *sale) compare(e *event) {
 	}
 }
 
-func (x *sale) place(a *admission) engine.Place {
+func (x *sale) position(a *admission) engine.Place {
 	ctx := engine.WithConsistency(x.t.Context(), engine.Leader)
 	return must(x, func(n *node) (engine.Place, error) { return n.QueuePlace(ctx, a.ticket) })
 }
@@ -219,7 +219,7 @@ func (x *sale) place(a *admission) engine.Place {
 // compareSession checks what the waiting room says about an admission.
 func (x *sale) compareSession(a *admission) {
 	x.t.Helper()
-	p := x.place(a)
+	p := x.position(a)
 	got := over
 	switch {
 	case p.State == engine.QueueAdmitted && p.SessionStarted:

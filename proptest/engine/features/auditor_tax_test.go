@@ -27,7 +27,7 @@ func (k *accounts) enterTax(currency string, e ledger.Entry, keys map[report.By]
 		e.Amount = amount
 		listed += amount
 		listedNet = listedNet.plus(ofNet)
-		k.lines[at] = k.lines[at].plus(lineOfEntry(e))
+		k.rows[at] = k.rows[at].plus(rowOfEntry(e))
 		k.taxes[at] = k.taxes[at].plus(ofNet)
 	}
 	for i, r := range rates {

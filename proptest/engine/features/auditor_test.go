@@ -26,23 +26,23 @@ const (
 	columns
 )
 
-type line [columns]int64
+type row [columns]int64
 
-func (l line) plus(more line) line {
+func (l row) plus(more row) row {
 	for i := range l {
 		l[i] += more[i]
 	}
 	return l
 }
 
-func lineOf(f report.Figures) line {
-	return line{
+func rowOfFigures(f report.Figures) row {
+	return row{
 		int64(f.Tickets), int64(f.CheckedIn), int64(f.Bookings), f.Paid.Amount, f.Refunded.Amount, f.ChargedBack.Amount, f.Owed.Amount, f.Kept.Amount,
 		f.Transferred.Amount,
 	}
 }
 
-func lineOfEntry(e ledger.Entry) (l line) {
+func rowOfEntry(e ledger.Entry) (l row) {
 	if e.State == ledger.Cancelled {
 		return l
 	}
@@ -69,7 +69,7 @@ type item struct {
 
 // accounts are what the auditor expects of some events.
 type accounts struct {
-	lines map[item]line
+	rows  map[item]row
 	taxes map[item]cost // of what is neither refunded nor charged back
 	// Of an item by ticket, the auditor knows the prices of the valid tickets. The item's other money may differ from these only by
 	// what the bookings have paid for no valid ticket (surplus), or have failed to pay (deficit).
@@ -87,7 +87,7 @@ var (
 )
 
 func newAccounts() *accounts {
-	return &accounts{lines: map[item]line{}, taxes: map[item]cost{}, prices: map[item]int64{}, surplus: map[string]int64{}, deficit: map[string]int64{}}
+	return &accounts{rows: map[item]row{}, taxes: map[item]cost{}, prices: map[item]int64{}, surplus: map[string]int64{}, deficit: map[string]int64{}}
 }
 
 // enter adds an event's share of a booking. currency is for a booking without a price.
@@ -97,10 +97,10 @@ func (k *accounts) enter(w *world, n *night, currency string, b *engine.Booking)
 		currency, entries = b.Ledger.Currency, b.Ledger.Entries
 		flowsOf(b)
 	}
-	add := func(by report.By, key string, l line) {
-		k.lines[item{currency, by, key}] = k.lines[item{currency, by, key}].plus(l)
+	add := func(by report.By, key string, l row) {
+		k.rows[item{currency, by, key}] = k.rows[item{currency, by, key}].plus(l)
 	}
-	addPayment := func(method, seller string, at time.Time, l line) {
+	addPayment := func(method, seller string, at time.Time, l row) {
 		add(report.ByPaymentMethod, method, l)
 		add(report.BySeller, seller, l)
 		add(report.ByDay, at.In(newYork).Format(time.DateOnly), l)
@@ -112,12 +112,12 @@ func (k *accounts) enter(w *world, n *night, currency string, b *engine.Booking)
 		k.mixedVouchers = k.mixedVouchers || slices.ContainsFunc(all, func(t *ticket) bool { return t.voucher() != used })
 	}
 	code := cmp.Or(used, new(voucher)).code
-	var whole line
+	var whole row
 	var prices int64
 	switch {
 	case b.Status != engine.BookingBooked || statusOn(n, b) != "":
 	case k.ofVenue && b.EventID != n.id:
-		add(report.ByEvent, n.id, line{bookings: 1})
+		add(report.ByEvent, n.id, row{bookings: 1})
 	default:
 		whole[bookings] = 1
 	}
@@ -125,7 +125,7 @@ func (k *accounts) enter(w *world, n *night, currency string, b *engine.Booking)
 		if t.EventID != n.id || n.cancelled {
 			continue
 		}
-		one := line{tickets: 1}
+		one := row{tickets: 1}
 		channel := ""
 		if t.CheckedInAt != nil {
 			one[checkedIn] = 1
@@ -133,8 +133,8 @@ func (k *accounts) enter(w *world, n *night, currency string, b *engine.Booking)
 		if known := w.codes[t.TicketID]; known != nil {
 			channel = known.channel
 			if known.arrived() { // it may have another voucher than the night's other tickets
-				add(report.ByVoucher, code, line{tickets: -1})
-				add(report.ByVoucher, cmp.Or(known.voucher(), new(voucher)).code, line{tickets: 1})
+				add(report.ByVoucher, code, row{tickets: -1})
+				add(report.ByVoucher, cmp.Or(known.voucher(), new(voucher)).code, row{tickets: 1})
 			}
 		}
 		price := cents(t.Price)
@@ -149,12 +149,12 @@ func (k *accounts) enter(w *world, n *night, currency string, b *engine.Booking)
 	for _, e := range entries {
 		if e.EventID == n.id {
 			w.seen[fmt.Sprint(e.Type, " ", e.Reason, " ", e.State)] = 1
-			addPayment(e.Method, e.Seller, e.At, lineOfEntry(e))
+			addPayment(e.Method, e.Seller, e.At, rowOfEntry(e))
 			k.enterTax(currency, e, map[report.By]string{
 				"": "", report.ByEvent: n.id, report.ByVoucher: code,
 				report.ByPaymentMethod: e.Method, report.BySeller: e.Seller, report.ByDay: e.At.In(newYork).Format(time.DateOnly),
 			})
-			whole = whole.plus(lineOfEntry(e))
+			whole = whole.plus(rowOfEntry(e))
 		}
 	}
 	add("", "", whole)
@@ -175,11 +175,11 @@ func (w *world) orderOf(bookingID string) *order {
 
 // compare checks one report.
 func (k *accounts) compare(w *world, r *report.Report) error {
-	unlisted := maps.Clone(k.lines)
+	unlisted := maps.Clone(k.rows)
 	for _, sales := range append([]report.Sales{r.Sales}, r.OtherCurrencies...) {
 		currency := sales.Total.Paid.Currency
-		sum := line{}
-		if got, want := lineOf(sales.Total), k.lines[item{currency, "", ""}]; got != want {
+		sum := row{}
+		if got, want := rowOfFigures(sales.Total), k.rows[item{currency, "", ""}]; got != want {
 			return fmt.Errorf("the total in %s is %v, and the ledgers have %v", currency, got, want)
 		}
 		if err := k.compareTax(item{currency, "", ""}, sales.Total); err != nil {
@@ -193,14 +193,14 @@ func (k *accounts) compare(w *world, r *report.Report) error {
 				return fmt.Errorf("item %q in %s: %w", it.Key, currency, err)
 			}
 			delete(unlisted, at)
-			sum = sum.plus(lineOf(it.Figures))
+			sum = sum.plus(rowOfFigures(it.Figures))
 			fees += it.Fees.Amount
 			discounts += it.Discounts.Amount
 		}
 		if r.By == report.ByEvent {
 			sum[bookings] = int64(sales.Total.Bookings)
 		}
-		if sum != lineOf(sales.Total) || fees != sales.Total.Fees.Amount || discounts != sales.Total.Discounts.Amount {
+		if sum != rowOfFigures(sales.Total) || fees != sales.Total.Fees.Amount || discounts != sales.Total.Discounts.Amount {
 			return fmt.Errorf("the items add up to %v, %d and %d, and the total is %+v", sum, fees, discounts, sales.Total)
 		}
 	}
@@ -208,7 +208,7 @@ func (k *accounts) compare(w *world, r *report.Report) error {
 		if at.by == report.ByVoucher && k.mixedVouchers && l[tickets] == 0 {
 			continue
 		}
-		if (at.by == r.By || at.by == "") && (l != line{} || k.taxes[at] != cost{}) {
+		if (at.by == r.By || at.by == "") && (l != row{} || k.taxes[at] != cost{}) {
 			return fmt.Errorf("%v with %v is missing", at, l)
 		}
 	}
@@ -217,8 +217,8 @@ func (k *accounts) compare(w *world, r *report.Report) error {
 }
 
 func (k *accounts) compareItem(w *world, at item, f report.Figures) error {
-	got := lineOf(f)
-	want := k.lines[at]
+	got := rowOfFigures(f)
+	want := k.rows[at]
 	if at.by == report.ByTax {
 		clear(got[:paid]) // only the sums of its counts are checked
 	}
@@ -227,8 +227,8 @@ func (k *accounts) compareItem(w *world, at item, f report.Figures) error {
 		return fmt.Errorf("it is %+v", f)
 	}
 	if at.by == report.ByVoucher && k.mixedVouchers {
-		got = line{tickets: got[tickets]}
-		want = line{tickets: want[tickets]}
+		got = row{tickets: got[tickets]}
+		want = row{tickets: want[tickets]}
 	}
 	if !slices.Contains(byTicket, at.by) {
 		if got != want {
@@ -324,18 +324,18 @@ func (w *world) auditAttendance(n *night, listed []engine.Booking) error {
 func (w *world) auditLedgers(k *accounts) error {
 	now := w.clock.Wall().In(newYork)
 	today := time.Date(now.Year(), now.Month(), now.Day(), 0, 0, 0, 0, newYork)
-	got := map[string]line{}
+	got := map[string]row{}
 	if err := w.e.Reports().Ledgers(staff, report.LedgerQuery{Since: today}, func(s report.Share) {
 		for _, e := range s.Entries {
 			if !e.At.Before(today) {
-				got[s.Currency] = got[s.Currency].plus(lineOfEntry(e))
+				got[s.Currency] = got[s.Currency].plus(rowOfEntry(e))
 			}
 		}
 	}); err != nil {
 		return err
 	}
 	for _, currency := range []string{w.code, "USD", "CHF"} {
-		want := k.lines[item{currency, report.ByDay, today.Format(time.DateOnly)}]
+		want := k.rows[item{currency, report.ByDay, today.Format(time.DateOnly)}]
 		clear(want[:paid])
 		if got[currency] != want {
 			return fmt.Errorf("today's ledgers have %v %s, want %v", got[currency], currency, want)

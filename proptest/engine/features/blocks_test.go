@@ -41,7 +41,7 @@ func TestFeaturesOfBlocks(t *testing.T) {
 		}
 		b := &blockedNight{world: w, n: w.nights[0], starts: must(w.e.Event(staff, w.nights[0].id)).StartsAt}
 		for i := range 50 {
-			property.Pick(w, b.block, b.block, b.block, b.changeIDs, b.changeIDs, b.changeStart, w.letTimePass, w.retry)()
+			property.Pick(w, b.block, b.block, b.block, b.changeIDs, b.changeIDs, b.changeStart, w.advanceTime, w.retry)()
 			if i == 40 && property.OneIn(w, 3) {
 				w.reopen()
 			}

@@ -88,17 +88,17 @@ func (s terms) feesOn(price int64, per pricing.Per) (sum pool) {
 	for _, f := range s.prices.fees {
 		elsewhere := f.only != "" && s.counter != (f.only == pricing.Counter)
 		if f.per == per && !elsewhere && !slices.Contains(s.waived, f.name) && !(f.skipFree && price == 0) {
-			sum = sum.plus(poolOf(s.prices.line(f.amount+s.prices.divide(price*f.percent, 100), f.taxes), true))
+			sum = sum.plus(poolOf(s.prices.costOf(f.amount+s.prices.divide(price*f.percent, 100), f.taxes), true))
 		}
 	}
 	return sum
 }
 
 // withFees returns what a ticket costs with this price after its discount.
-func (s terms) withFees(price int64, kind string) cost { return s.partsOf(price, kind).sum() }
+func (s terms) withFees(price int64, kind string) cost { return s.componentsOf(price, kind).sum() }
 
-func (s terms) partsOf(price int64, kind string) pool {
-	return poolOf(s.prices.line(price, s.prices.typeTaxes[kind]), false).plus(s.feesOn(price, engine.PerTicket))
+func (s terms) componentsOf(price int64, kind string) pool {
+	return poolOf(s.prices.costOf(price, s.prices.typeTaxes[kind]), false).plus(s.feesOn(price, engine.PerTicket))
 }
 
 // bookingFees returns the money of some nights that belongs to none of an order's tickets. Those that have ended count.
@@ -121,20 +121,20 @@ func (o *order) bookingFees(tickets []*ticket, nights ...*night) (fees pool) {
 	return fees
 }
 
-func (t *ticket) cost() cost { return t.parts().sum() }
+func (t *ticket) cost() cost { return t.components().sum() }
 
-func (t *ticket) parts() pool {
+func (t *ticket) components() pool {
 	if t.order.imported {
 		return poolOf(untaxed(t.amount), false)
 	}
-	return t.terms().partsOf(t.price-t.off, t.kind)
+	return t.terms().componentsOf(t.price-t.off, t.kind)
 }
 
 // worth returns what some of an order's tickets cost, with the fees per booking of some nights.
 func (o *order) worth(tickets []*ticket, nights ...*night) pool {
 	all := o.bookingFees(o.tickets, nights...)
 	for _, t := range tickets {
-		all = all.plus(t.parts())
+		all = all.plus(t.components())
 	}
 	return all
 }

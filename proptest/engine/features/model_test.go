@@ -24,7 +24,7 @@ type night struct {
 	cancelled bool
 	changes   int // of its settings and its chart
 
-	expectsLateGuests bool // its sale ends a set time after its start, and a package includes it until then
+	expectsLatecomers bool // its sale ends a set time after its start, and a package includes it until then
 	wasEvicted        bool // at least once
 
 	resalePolicy engine.ResalePolicy
@@ -136,16 +136,16 @@ type order struct {
 	expires time.Time // of the hold, or when it ended
 	renewal bool      // the hold outlasts a declined card and a cancelled night
 
-	bookingID string
-	code      string // of the booking, as it was first read
-	imported  bool
-	surplus   int64 // what an import has paid beyond its tickets
-	cancelled bool
-	feesWait  bool // a change of the stay has made the fees per booking wait for the last night
-	payments  []*charge
-	charged   cost   // the sum of the payments, and of the moves that have changed only the tax
-	keptParts []pool // what the money that is kept may consist of: see sameShare
-	paidOut   int64  // of the refunds that Usher cannot make itself
+	bookingID      string
+	code           string // of the booking, as it was first read
+	imported       bool
+	surplus        int64 // what an import has paid beyond its tickets
+	cancelled      bool
+	feesWait       bool // a change of the stay has made the fees per booking wait for the last night
+	payments       []*charge
+	charged        cost   // the sum of the payments, and of the moves that have changed only the tax
+	keptComponents []pool // what the money that is kept may consist of: see sameShare
+	paidOut        int64  // of the refunds that Usher cannot make itself
 }
 
 // terms are what an order's tickets for one night were bought with.

@@ -75,9 +75,9 @@ func (o *order) refund(n *night, amount int64) {
 	all := append(others, own...)
 	slices.Reverse(all)
 	for _, c := range append(where(all, (*charge).isChargedBack), all...) {
-		part := min(amount, c.refundable())
-		c.refunded += part
-		amount -= part
+		share := min(amount, c.refundable())
+		c.refunded += share
+		amount -= share
 	}
 	need(amount == 0, "the model refunds %d more than was paid for %s", amount, o.bookingID)
 }
@@ -86,9 +86,9 @@ func (o *order) refund(n *night, amount int64) {
 func (o *order) keep(n *night, amount int64) {
 	all := slices.Concat(o.paymentsFor(n))
 	for _, c := range append(without(all, where(all, (*charge).isChargedBack)), all...) {
-		part := min(amount, c.refundable())
-		c.kept += part
-		amount -= part
+		share := min(amount, c.refundable())
+		c.kept += share
+		amount -= share
 	}
 }
 

@@ -79,15 +79,15 @@ func (c cancellation) released() pool {
 // keeps divides what a cancellation keeps among the nights, where nil stands for the fees that go with the last night. It takes all
 // fees first, and then the tickets of the nights in their order. endsFees says which nights have their own fees per booking.
 func (c cancellation) keeps(kept int64, endsFees func(*night) bool) map[*night]int64 {
-	parts := map[*night]pool{nil: c.released()}
+	shares := map[*night]pool{nil: c.released()}
 	each := make(map[*night]int64)
 	for _, n := range c.nights {
-		parts[n] = c.worth(n.of(c.gone), where([]*night{n}, endsFees)...)
-		parts[nil] = parts[nil].minus(parts[n])
+		shares[n] = c.worth(n.of(c.gone), where([]*night{n}, endsFees)...)
+		shares[nil] = shares[nil].minus(shares[n])
 	}
 	for _, limit := range []func(pool) pool{pool.fees, slices.Clone[pool]} {
 		for _, n := range append(slices.Clone(c.nights), nil) {
-			more := min(kept, limit(parts[n]).sum().gross-each[n])
+			more := min(kept, limit(shares[n]).sum().gross-each[n])
 			each[n] += more
 			kept -= more
 		}

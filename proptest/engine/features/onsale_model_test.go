@@ -12,7 +12,7 @@ func (s *onsale) line(channel string, keep func(*visitor) bool) []*visitor {
 	return where(s.visitors, func(v *visitor) bool { return v.channel == channel && keep(v) })
 }
 
-func (s *onsale) place(v *visitor) engine.Place { return must(s.e.QueuePlace(staff, v.id)) }
+func (s *onsale) position(v *visitor) engine.Place { return must(s.e.QueuePlace(staff, v.id)) }
 
 func (s *onsale) inPresale() bool {
 	return !s.presale.IsZero() && s.isPast(s.presale) && (s.presaleEnd.IsZero() || !s.isPast(s.presaleEnd))
@@ -138,7 +138,7 @@ func (s *onsale) offer(v *visitor, n *show) engine.NoHoldReason {
 	} {
 		s.sawIf(happened, what)
 	}
-	v.offer = s.grant(s.place(v).HoldID, pendingFor(v.holder), n, found, kind)
+	v.offer = s.grant(s.position(v).HoldID, pendingFor(v.holder), n, found, kind)
 	v.dropped = kind != kindOf(r)
 	v.holds = []*order{v.offer}
 	v.offer.expires = v.deadline

@@ -152,7 +152,7 @@ func (s *onsale) shop() {
 	pending := v.isPending()
 	n := v.shows[0]
 	r := engine.HoldRequest{
-		EventID: n.id, HolderID: v.holder, Best: &engine.BestRequest{Quantity: quantity}, AdmissionToken: s.place(v).AdmissionToken, IdempotencyKey: s.unique("key"),
+		EventID: n.id, HolderID: v.holder, Best: &engine.BestRequest{Quantity: quantity}, AdmissionToken: s.position(v).AdmissionToken, IdempotencyKey: s.unique("key"),
 	}
 	if v.channel != "" {
 		r.ChannelKey = fanClubKey
@@ -237,7 +237,7 @@ func (s *onsale) compete(n *show, p *waiter) {
 	})
 }
 
-func (s *onsale) tick() { s.pass(time.Minute) }
+func (s *onsale) tick() { s.advance(time.Minute) }
 
 // pause stops both lines while requests pile up and an event changes. One entry then admits them.
 func (s *onsale) pause() {

@@ -13,7 +13,7 @@ import (
 func (s *onsale) verify() {
 	s.settle()
 	for _, v := range s.visitors {
-		s.verifyPlace(v)
+		s.verifyPosition(v)
 	}
 	for _, channel := range s.channels {
 		s.verifyDemand(channel)
@@ -26,14 +26,14 @@ func (s *onsale) isRenamed() bool {
 	return slices.ContainsFunc(s.shows, func(n *show) bool { return len(n.names) > 0 })
 }
 
-func (s *onsale) verifyPlace(v *visitor) {
+func (s *onsale) verifyPosition(v *visitor) {
 	type view struct {
 		state            engine.QueueState
 		channel, hold    string
 		miss             engine.NoHoldReason
 		dropped, started bool
 	}
-	p := s.place(v)
+	p := s.position(v)
 	same(view{p.State, p.Channel, p.HoldID, p.NoHold, p.TypesDropped, p.SessionStarted},
 		view{v.state, v.channel, cmp.Or(v.offer, new(order)).holdID, v.miss, v.dropped, v.started}, "the place of", v)
 	if !s.isRenamed() {
@@ -99,7 +99,7 @@ func (s *onsale) reopen() {
 		d := must(s.e.Progress(s.about(channel), s.shows[0].id))
 		ahead := 0
 		for _, v := range s.line(channel, (*visitor).waits) {
-			same(d.RequestedAhead(s.place(v).ProgressTicket()), ahead, "the tickets requested ahead of", v)
+			same(d.RequestedAhead(s.position(v).ProgressTicket()), ahead, "the tickets requested ahead of", v)
 			s.sawIf(ahead > 0, "requested ahead")
 			ahead += cmp.Or(v.request, new(engine.SeatRequest)).Quantity
 		}

@@ -70,7 +70,7 @@ func (w *world) toCome() []*night {
 	if w.season == nil {
 		return nil
 	}
-	return where(w.season.nights, func(n *night) bool { return w.isOpen(n) && (!w.hasBegun(n) || n.expectsLateGuests) })
+	return where(w.season.nights, func(n *night) bool { return w.isOpen(n) && (!w.hasBegun(n) || n.expectsLatecomers) })
 }
 
 // addPackage gives an order the places of some tickets on all nights to come, and returns the reasons against that.

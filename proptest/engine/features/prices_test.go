@@ -54,8 +54,8 @@ func (l *priceList) isTaxed() bool {
 		slices.ContainsFunc(kinds, func(kind string) bool { return len(l.typeTaxes[kind]) > 0 })
 }
 
-// line returns what a ticket or a fee costs, which may have taxes of its own.
-func (l *priceList) line(price int64, own taxes) cost {
+// costOf returns what a ticket or a fee costs, which may have taxes of its own.
+func (l *priceList) costOf(price int64, own taxes) cost {
 	if own == nil {
 		own = l.taxes
 	}

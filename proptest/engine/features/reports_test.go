@@ -61,8 +61,8 @@ func (w *world) openLarge() {
 			Amount: new(w.money(int64(1000 + i))), OrderDetails: engine.OrderDetails{OrderReference: w.unique("order")},
 		}
 	}
-	for part := range slices.Chunk(items, engine.MaxImport) {
-		for _, r := range must(w.e.ImportBookings(staff, engine.ImportRequest{Items: part})) {
+	for chunk := range slices.Chunk(items, engine.MaxImport) {
+		for _, r := range must(w.e.ImportBookings(staff, engine.ImportRequest{Items: chunk})) {
 			check(r.Err)
 		}
 	}

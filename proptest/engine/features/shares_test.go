@@ -5,38 +5,38 @@ import "slices"
 // This file has the model's arithmetic for a share of some money, such as what a cancellation keeps. Each figure of a share is
 // rounded as a running total, so that they add up. The order in which tickets and fees take their turns is left to the engine.
 
-// part sums up the tickets, or the fees, that have the same taxes.
-type part struct {
+// component sums up the tickets, or the fees, that have the same taxes.
+type component struct {
 	isFee bool
 	taxed [len(rates)]bool
 	cost
 }
 
 // pool is money that consists of parts.
-type pool []part
+type pool []component
 
 // poolOf returns the pool of one ticket or one fee.
-func poolOf(line cost, isFee bool) pool {
-	return pool{}.plus(pool{{isFee, line.applied(), line}})
+func poolOf(charge cost, isFee bool) pool {
+	return pool{}.plus(pool{{isFee, charge.applied(), charge}})
 }
 
 func (p pool) combine(other pool, f func(a, b cost) cost) pool {
 	p = slices.Clone(p)
 	for _, from := range other {
-		i := slices.IndexFunc(p, func(to part) bool { return to.isFee == from.isFee && to.taxed == from.taxed })
+		i := slices.IndexFunc(p, func(to component) bool { return to.isFee == from.isFee && to.taxed == from.taxed })
 		if i < 0 {
 			i = len(p)
-			p = append(p, part{isFee: from.isFee, taxed: from.taxed})
+			p = append(p, component{isFee: from.isFee, taxed: from.taxed})
 		}
 		p[i].cost = f(p[i].cost, from.cost)
 	}
-	return slices.DeleteFunc(p, func(one part) bool { return one.cost == cost{} })
+	return slices.DeleteFunc(p, func(one component) bool { return one.cost == cost{} })
 }
 
 func (p pool) plus(other pool) pool  { return p.combine(other, cost.plus) }
 func (p pool) minus(other pool) pool { return p.combine(other, cost.minus) }
 
-func (p pool) fees() pool { return where(p, func(one part) bool { return one.isFee }) }
+func (p pool) fees() pool { return where(p, func(one component) bool { return one.isFee }) }
 
 func (p pool) sum() (sum cost) {
 	for _, one := range p {
@@ -59,7 +59,7 @@ func (p pool) share(amount int64) (taken pool) {
 		return share
 	}
 	for _, from := range p {
-		one := part{isFee: from.isFee, taxed: from.taxed}
+		one := component{isFee: from.isFee, taxed: from.taxed}
 		for i := range rates {
 			one.tax[i] = next(from.tax[i])
 		}

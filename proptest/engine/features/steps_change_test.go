@@ -123,7 +123,7 @@ func (w *world) replaceHold(old *order, admission string) {
 			bought.waived = *r.WaiveFees
 		}
 	}
-	shrinks := !r.Reprice && sameWaivers && bought.voucher == old.terms[n].voucher && isPartOf(tickets, has)
+	shrinks := !r.Reprice && sameWaivers && bought.voucher == old.terms[n].voucher && isSubsetOf(tickets, has)
 
 	var why reasons
 	if !shrinks || n.cancelled {
@@ -194,8 +194,8 @@ func allTypesOf(tickets []*ticket) []engine.TicketRequest {
 
 func isInChannel(t *ticket) bool { return t.place.channel != "" }
 
-// isPartOf reports whether some tickets are fewer than all, and each has the place and the type of one of these.
-func isPartOf(some, all []*ticket) bool {
+// isSubsetOf reports whether some tickets are fewer than all, and each has the place and the type of one of these.
+func isSubsetOf(some, all []*ticket) bool {
 	for _, t := range some {
 		alike := func(u *ticket) bool { return u.place == t.place && u.kind == t.kind }
 		if len(where(some, alike)) > len(where(all, alike)) {

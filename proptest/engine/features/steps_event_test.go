@@ -142,27 +142,27 @@ func (w *world) endSale(n *night) {
 		s.OffsaleBeforeSeconds = nil
 	})
 	n.offsale = at
-	n.expectsLateGuests = false
+	n.expectsLatecomers = false
 	w.seen["sale ends while a party waits"] += len(where(w.active(n), func(p *party) bool { return p.offer == nil }))
-	w.pass(time.Minute)
+	w.advance(time.Minute)
 }
 
 // nearEndOfFirstSale lets time pass until the sale of the first night has just ended, or is about to.
 func (w *world) nearEndOfFirstSale() {
 	at := w.nights[0].offsale.Add(property.Pick(w, 0, -time.Minute))
-	w.pass(max(at.Sub(w.clock.Now()), 0))
+	w.advance(max(at.Sub(w.clock.Now()), 0))
 }
 
 // evictEarlyNights lets the first two nights of a run with spans pass. The engine evicts them unless it has work left for them.
 func (w *world) evictEarlyNights() {
 	early := w.nights[:2]
 	for range 2 {
-		w.pass(3 * retention)
+		w.advance(3 * retention)
 		if n, ok := pick(w, where(w.nights, w.isOpen)); ok { // only a command advances the time of the log
 			w.changeEvent(n, func(s *engine.EventSpec) { s.Name = w.unique("name") })
 		}
 	}
-	w.pass(time.Minute)
+	w.advance(time.Minute)
 	for _, n := range early {
 		n.wasEvicted = n.wasEvicted || must(w.e.Capacity(staff)).Evicted >= len(early)
 	}
@@ -208,5 +208,5 @@ func (w *world) cancelEvent(n *night) {
 			o.cancellingNights(n).carryOut(0)
 		}
 	}
-	w.pass(time.Minute)
+	w.advance(time.Minute)
 }

@@ -52,7 +52,7 @@ func (w *world) payLate() {
 }
 
 func (w *world) expireWhilePaying(o *order) {
-	w.pass(o.expires.Sub(w.clock.Now()) - time.Second) // first, because the engine polls a pending payment
+	w.advance(o.expires.Sub(w.clock.Now()) - time.Second) // first, because the engine polls a pending payment
 	w.log("begin to pay", o.holdID)
 	w.bank.redirects.Store(true)
 	_, err := w.e.Book(staff, engine.BookRequest{HoldID: o.holdID, PaymentMethod: sandbox})

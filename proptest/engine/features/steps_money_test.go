@@ -153,14 +153,14 @@ func (w *world) refundKept() {
 	stays := o.kept() - left
 	b, _ := send(staff, w, "refund kept", (*engine.Engine).RefundKept, r, nil)
 	if len(o.terms) == 1 && !o.imported && o.payments[0].dispute == "" {
-		o.keptParts = sameShare(flowsOf(&b).kept, o.keptParts, func(kept pool) pool { return kept.keeping(stays) }, "what stays kept of", o.bookingID)
+		o.keptComponents = sameShare(flowsOf(&b).kept, o.keptComponents, func(kept pool) pool { return kept.keeping(stays) }, "what stays kept of", o.bookingID)
 	}
 	w.saw("refund kept", o)
 	for _, c := range slices.Backward(o.payments) {
-		if part := min(left, c.kept); !c.isChargedBack() {
-			c.kept -= part
-			c.refunded += part
-			left -= part
+		if share := min(left, c.kept); !c.isChargedBack() {
+			c.kept -= share
+			c.refunded += share
+			left -= share
 		}
 	}
 }

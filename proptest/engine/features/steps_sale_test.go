@@ -94,7 +94,7 @@ func (w *world) admit(n *night, holder string) engine.Place {
 			break
 		}
 		need(tries < 10, "%s is not admitted: %+v", holder, p)
-		w.pass(time.Second)
+		w.advance(time.Second)
 		p = must(w.e.QueuePlace(buyer(holder), p.Ticket))
 	}
 	return p
@@ -247,7 +247,7 @@ func (w *world) noteHold(o *order, h *engine.Hold) {
 func (w *world) noteOrder(o *order) {
 	w.orders = append(w.orders, o)
 	o.ends = make(map[*night]engine.ItemStatus)
-	o.keptParts = []pool{nil}
+	o.keptComponents = []pool{nil}
 	noteTickets(o.tickets)
 }
 

@@ -49,7 +49,7 @@ var steps = []step{
 	{"change the chart", 2, (*world).changeChart},
 	{"end a night", 1, (*world).endNight},
 
-	{"let time pass", 1, (*world).letTimePass},
+	{"let time pass", 1, (*world).advanceTime},
 	{"retry", 5, (*world).retry},
 	{"reopen", 1, (*world).reopen},
 }

@@ -101,22 +101,22 @@ func (c currency) charge(price int64, applied taxes) cost {
 		sum += rates[i].millionths
 	}
 	net := c.divide(price*million, million+sum)
-	line := cost{gross: price}
+	charge := cost{gross: price}
 	unshared := price - net
 	for _, i := range applied {
-		line.base[i] = net
+		charge.base[i] = net
 		switch {
 		case !rates[i].included:
-			line.tax[i] = c.divide(net*rates[i].millionths, million)
-			line.gross += line.tax[i]
+			charge.tax[i] = c.divide(net*rates[i].millionths, million)
+			charge.gross += charge.tax[i]
 		case i == included[len(included)-1]:
-			line.tax[i] = unshared
+			charge.tax[i] = unshared
 		default:
-			line.tax[i] = c.divide((price-net)*rates[i].millionths, sum)
-			unshared -= line.tax[i]
+			charge.tax[i] = c.divide((price-net)*rates[i].millionths, sum)
+			unshared -= charge.tax[i]
 		}
 	}
-	return line
+	return charge
 }
 
 // combine applies f to each pair of figures.
@@ -147,16 +147,16 @@ func (c cost) allTax() (sum int64) {
 }
 
 func (c cost) String() string {
-	var parts []string
+	var pieces []string
 	if c.untaxed != 0 {
-		parts = append(parts, fmt.Sprint(c.untaxed, " untaxed"))
+		pieces = append(pieces, fmt.Sprint(c.untaxed, " untaxed"))
 	}
 	for i, r := range rates {
 		if c.base[i] != 0 || c.tax[i] != 0 {
-			parts = append(parts, fmt.Sprintf("%v: %d on %d", r, c.tax[i], c.base[i]))
+			pieces = append(pieces, fmt.Sprintf("%v: %d on %d", r, c.tax[i], c.base[i]))
 		}
 	}
-	return fmt.Sprintf("%d (%s)", c.gross, strings.Join(parts, ", "))
+	return fmt.Sprintf("%d (%s)", c.gross, strings.Join(pieces, ", "))
 }
 
 // costOf converts the engine's breakdown of an amount, which may be nil, and checks that it adds up.

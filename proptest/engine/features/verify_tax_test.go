@@ -148,11 +148,11 @@ func (c cancellation) verifyKept(got cost, amount int64) {
 	}
 	var all []pool
 	for _, more := range sameShare(got, []pool{c.released()}, func(p pool) pool { return p.keeping(amounts...) }, "what is kept of", c.bookingID) {
-		for _, earlier := range c.keptParts {
+		for _, earlier := range c.keptComponents {
 			all = append(all, earlier.plus(more))
 		}
 	}
-	c.keptParts = all
+	c.keptComponents = all
 }
 
 // verifySurcharge checks that the payment for moving imported tickets has today's tax, in the proportion of the more expensive tickets.
@@ -172,7 +172,7 @@ func (w *world) verifySurcharge(o *order, next []*ticket, got cost) {
 		if price%w.step != 0 {
 			return
 		}
-		upgraded = upgraded.plus(today.partsOf(price, t.kind))
+		upgraded = upgraded.plus(today.componentsOf(price, t.kind))
 	}
 	sameShare(got, []pool{upgraded}, func(p pool) pool { return p.share(got.gross) }, "the surcharge for", o.bookingID)
 	w.sawIf(got.allTax() > 0, "taxed surcharge of an import")

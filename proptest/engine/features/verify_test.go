@@ -225,9 +225,9 @@ func (w *world) verifySeats(n *night) {
 }
 
 func (w *world) verifyDoor(n *night) {
-	guests := must(w.e.Guests(staff, engine.GuestQuery{EventID: n.id})).Items
-	same(len(guests), len(where(n.tickets, is(valid))), "the length of the door list of", n.id)
-	for _, g := range guests {
+	attendees := must(w.e.Guests(staff, engine.GuestQuery{EventID: n.id})).Items
+	same(len(attendees), len(where(n.tickets, is(valid))), "the length of the door list of", n.id)
+	for _, g := range attendees {
 		t := w.codes[g.TicketID]
 		need(t != nil && t.state == valid && t.id() == g.TicketID, "the door list has the ticket %s", g.TicketID)
 		want := t.view()

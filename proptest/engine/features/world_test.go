@@ -171,7 +171,7 @@ func (w *world) create(n *night, s engine.EventSpec, change func(*engine.EventSp
 	n.starts = must(time.ParseInLocation("2006-01-02 15:04", s.EventDate+" "+s.ShowTime, newYork))
 	if before := s.OffsaleBeforeSeconds; before != nil {
 		same(n.offsale.Unix(), n.starts.Unix()-int64(*before), "the end of the sale of", n.id)
-		n.expectsLateGuests = *before < 0
+		n.expectsLatecomers = *before < 0
 	}
 	w.nights = append(w.nights, n)
 }
@@ -267,16 +267,16 @@ func (w *world) reopen() {
 	w.e = enginetest.OpenOnDisk(w.t, w.options()...)
 }
 
-func (w *world) letTimePass() {
+func (w *world) advanceTime() {
 	if property.OneIn(w, 15) {
 		w.seen["a day passes"]++
-		w.pass(retention + time.Hour)
+		w.advance(retention + time.Hour)
 		return
 	}
-	w.pass(property.Pick(w, time.Minute, 5*time.Minute, 10*time.Minute))
+	w.advance(property.Pick(w, time.Minute, 5*time.Minute, 10*time.Minute))
 }
 
-func (w *world) pass(d time.Duration) {
+func (w *world) advance(d time.Duration) {
 	w.log("time passes", d.String())
 	w.clock.Advance(d)
 	w.catchUp()

@@ -42,11 +42,11 @@ func TestPlaybookHotel(t *testing.T) {
 
 	// The season opens. Guests prefer the sea. A guest who is refused reads the rooms again, and
 	// takes what is left. Most claims win, so the router stays with optimistic in spite of the heat.
-	guests := newGuests(s, june, 240)
-	season := s.letBuy(buyers{name: "guest", count: guests.count, wants: guests.first, again: guests.again})
+	travellers := newTravellers(s, june, 240)
+	season := s.letBuy(buyers{name: "guest", count: travellers.count, wants: travellers.first, again: travellers.again})
 	season.checkRouted(engine.ModeOptimistic, "nights at once: ", "below 50 %")
-	if len(season.holds) < guests.count*2/3 {
-		t.Errorf("%d of %d guests have a room", len(season.holds), guests.count)
+	if len(season.holds) < travellers.count*2/3 {
+		t.Errorf("%d of %d guests have a room", len(season.holds), travellers.count)
 	}
 	s.closeBooks()
 
@@ -118,29 +118,29 @@ func (s *stage) chance(event, section string) float64 {
 	return 0
 }
 
-// guests are the guests of a season. Each has dates in mind, and prefers the sea.
-type guests struct {
+// travellers are the buyers of a season. Each has dates in mind, and prefers the sea.
+type travellers struct {
 	s      *stage
 	nights []string
 	count  int
 	dice   []*rand.Rand // one for each guest
 }
 
-func newGuests(s *stage, nights []string, n int) *guests {
-	g := &guests{s: s, nights: nights, count: n}
+func newTravellers(s *stage, nights []string, n int) *travellers {
+	g := &travellers{s: s, nights: nights, count: n}
 	for i := range n {
 		g.dice = append(g.dice, rand.New(rand.NewPCG(uint64(i), 6)))
 	}
 	return g
 }
 
-func (g *guests) first(i int) engine.HoldRequest {
+func (g *travellers) first(i int) engine.HoldRequest {
 	r, _ := g.look(i)
 	return r
 }
 
 // again reads the rooms again, and gives up after ten attempts.
-func (g *guests) again(i, try int, _ error) (engine.HoldRequest, bool) {
+func (g *travellers) again(i, try int, _ error) (engine.HoldRequest, bool) {
 	if try == 10 {
 		return engine.HoldRequest{}, false
 	}
@@ -149,7 +149,7 @@ func (g *guests) again(i, try int, _ error) (engine.HoldRequest, bool) {
 
 // look reads the rooms, and picks one that is free on all nights of a stay of two to nine.
 // If there is none, the guest tries other dates.
-func (g *guests) look(i int) (engine.HoldRequest, bool) {
+func (g *travellers) look(i int) (engine.HoldRequest, bool) {
 	dice := g.dice[i]
 	page := g.s.readMaps(g.nights)
 	for range 50 {
@@ -163,7 +163,7 @@ func (g *guests) look(i int) (engine.HoldRequest, bool) {
 }
 
 // free returns the rooms that are free on all of the nights: only those at the sea, if there are ten or more.
-func (g *guests) free(page []*engine.SeatMap) (rooms []string) {
+func (g *travellers) free(page []*engine.SeatMap) (rooms []string) {
 	var sea []string
 	for i := range g.s.house.Len() {
 		vacant := true

@@ -21,7 +21,7 @@ func TestEveryChangeIsListed(t *testing.T) {
 		step := property.Stepper(x)
 		for range 40 {
 			before := x.rooms.Room(0).Info(x.now)
-			was := privateParts(x)
+			was := privateFields(x)
 			if err := step(); err != nil {
 				t.Fatal(err)
 			}
@@ -33,7 +33,7 @@ func TestEveryChangeIsListed(t *testing.T) {
 			if !known || r.Info(x.now).Epoch != before.Epoch {
 				continue
 			}
-			for i, is := range privateParts(x)[:len(was)] {
+			for i, is := range privateFields(x)[:len(was)] {
 				if is != was[i] && !slices.Contains(list, uint32(i+1)) {
 					t.Fatalf("ticket %d changed from %+v to %+v, but the list is %v", i+1, was[i], is, list)
 				}
@@ -42,15 +42,15 @@ func TestEveryChangeIsListed(t *testing.T) {
 	})
 }
 
-type privatePart struct {
+type privateField struct {
 	waitroom.Admission
 	request waitroom.PackedRequest
 	offer   waitroom.Offer
 	mailed  bool
 }
 
-// privateParts returns what the progress document cannot tell about each ticket of the first room.
-func privateParts(x *Run) (list []privatePart) {
+// privateFields returns what the progress document cannot tell about each ticket of the first room.
+func privateFields(x *Run) (list []privateField) {
 	for n := uint32(1); ; n++ {
 		a, ok := x.rooms.Room(0).Admission(n)
 		if !ok {
@@ -61,6 +61,6 @@ func privateParts(x *Run) (list []privatePart) {
 			a.KeyNo = 0
 		}
 		t, _ := x.rooms.Room(0).Ticket(n, x.now)
-		list = append(list, privatePart{a, t.Request, t.Offer, t.Mailed})
+		list = append(list, privateField{a, t.Request, t.Offer, t.Mailed})
 	}
 }

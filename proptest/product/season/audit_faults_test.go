@@ -39,7 +39,7 @@ func soundBooks() *books {
 			Seats: []seatStatus{{"S1-1", "booked"}, {"S1-2", "available"}},
 			Areas: []areaStatus{{AreaID: pit, Capacity: 10, Free: 9, Booked: 1}},
 		}},
-		guests: map[string][]ticket{"e": {
+		attendees: map[string][]ticket{"e": {
 			{TicketID: "t1", BookingID: "ada", SeatID: "S1-1", CheckedInAt: "19:00"}, {TicketID: "t2", BookingID: "ada", AreaID: pit},
 		}},
 	}
@@ -72,10 +72,10 @@ func TestAuditDetectsEveryFault(t *testing.T) {
 			b.ledger[1].places = []place{{id: "S1-1"}}
 			b.bookings[1].Tickets = []ticket{{SeatID: "S1-1"}}
 			b.feed[1].Tickets = []ticket{{SeatID: "S1-1"}}
-			b.guests["e"] = append(b.guests["e"], ticket{TicketID: "t3", BookingID: "bob", SeatID: "S1-1"})
+			b.attendees["e"] = append(b.attendees["e"], ticket{TicketID: "t3", BookingID: "bob", SeatID: "S1-1"})
 		}},
-		{"a check-in is lost", "doors", func(b *books) { b.guests["e"][0].CheckedInAt = "" }},
-		{"two places have one ticket", "doors", func(b *books) { b.guests["e"][1].TicketID = "t1" }},
+		{"a check-in is lost", "doors", func(b *books) { b.attendees["e"][0].CheckedInAt = "" }},
+		{"two places have one ticket", "doors", func(b *books) { b.attendees["e"][1].TicketID = "t1" }},
 	} {
 		b := soundBooks()
 		c.inject(b)

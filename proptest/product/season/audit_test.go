@@ -36,7 +36,7 @@ func (b *books) audit() (f faults) {
 	b.auditBookings(&f, "bookings", b.bookings)
 	b.auditBookings(&f, "feed", b.feed)
 	b.auditSeats(&f)
-	b.auditGuests(&f)
+	b.auditAttendees(&f)
 	return f
 }
 
@@ -129,8 +129,8 @@ func (b *books) auditSeats(f *faults) {
 	f.compare("seat maps", got, want)
 }
 
-// auditGuests checks that the lists for the doors have one ticket for each place, and know who came in.
-func (b *books) auditGuests(f *faults) {
+// auditAttendees checks that the lists for the doors have one ticket for each place, and know who came in.
+func (b *books) auditAttendees(f *faults) {
 	const form = "%s %s of %s, came in: %v"
 	var got, want []string
 	for _, s := range b.ledger {
@@ -139,7 +139,7 @@ func (b *books) auditGuests(f *faults) {
 		}
 	}
 	seen := map[string]bool{}
-	for event, tickets := range b.guests {
+	for event, tickets := range b.attendees {
 		for _, t := range tickets {
 			got = append(got, fmt.Sprintf(form, event, t.place(), t.BookingID, t.CheckedInAt != ""))
 			if seen[t.TicketID] {

@@ -12,13 +12,13 @@ import (
 
 // books is all that was written down about the season, by the theatre, the provider and Usher.
 type books struct {
-	ledger   []*sale
-	payments []fakestripe.Payment
-	upgrades map[string]string   // the booking that a payment for a move belongs to, by the hold that the payment names
-	bookings []booking           // from the lists of the events
-	feed     []booking           // the last that the feed told of each
-	maps     map[string]seatMap  // by event
-	guests   map[string][]ticket // by event: the list for the doors
+	ledger    []*sale
+	payments  []fakestripe.Payment
+	upgrades  map[string]string   // the booking that a payment for a move belongs to, by the hold that the payment names
+	bookings  []booking           // from the lists of the events
+	feed      []booking           // the last that the feed told of each
+	maps      map[string]seatMap  // by event
+	attendees map[string][]ticket // by event: the list for the doors
 }
 
 // feedReader is a shop's copy of the bookings. It follows the feed through the season, at changing nodes.
@@ -48,13 +48,13 @@ func (th *theatre) followFeed() {
 }
 
 func (th *theatre) readBooks() *books {
-	b := &books{ledger: th.ledger.sales, maps: map[string]seatMap{}, guests: map[string][]ticket{}}
+	b := &books{ledger: th.ledger.sales, maps: map[string]seatMap{}, attendees: map[string][]ticket{}}
 	for n := range night(nights) {
 		var m seatMap
 		th.read(n.path()+"/seats", &m)
 		b.maps[n.id()] = m
 		b.bookings = append(b.bookings, readPages[booking](th, "/v1/bookings?event_id="+n.id())...)
-		b.guests[n.id()] = readPages[ticket](th, n.path()+"/tickets")
+		b.attendees[n.id()] = readPages[ticket](th, n.path()+"/tickets")
 	}
 	th.followFeed()
 	for _, told := range th.feed.bookings {

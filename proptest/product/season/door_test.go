@@ -16,8 +16,8 @@ import (
 // doors are the theatre's doors. The scanner of each calls the node with the same index.
 var doors = []string{"north", "south", "stage"}
 
-// guest is somebody with a ticket for the premiere.
-type guest struct {
+// attendee is somebody with a ticket for the premiere.
+type attendee struct {
 	ticket
 	place   *place // in the ledger
 	checkin checkin
@@ -36,11 +36,11 @@ func (th *theatre) openDoors() {
 	_, accepted := keys.check(th.tickets(th.buy(moveNight, "elsewhere", "C4-1"))[0].Signed)
 	need(!accepted, "a scanner without a network accepts another night's ticket")
 
-	guests := th.guests(premiere)
-	guests = guests[:len(guests)-5] // some stay at home
-	scans := make([]answer, len(guests)*len(doors))
-	th.together(len(scans), func(i int) { scans[i] = th.scan(i%len(doors), guests[i/len(doors)].Signed) })
-	for i, g := range guests {
+	attendees := th.attendees(premiere)
+	attendees = attendees[:len(attendees)-5] // some stay at home
+	scans := make([]answer, len(attendees)*len(doors))
+	th.together(len(scans), func(i int) { scans[i] = th.scan(i%len(doors), attendees[i/len(doors)].Signed) })
+	for i, g := range attendees {
 		said, ok := keys.check(g.Signed)
 		need(ok && said == claims{g.TicketID, premiere.id(), g.SeatID, g.AreaID}, "a scanner without a network reads %+v (%v) from %+v", said, ok, g.ticket)
 		g.cameIn(scans[i*len(doors):][:len(doors)])
@@ -48,7 +48,7 @@ func (th *theatre) openDoors() {
 
 	// Ten go out again, and five of them come back by the next door.
 	th.together(10, func(i int) {
-		g := guests[i]
+		g := attendees[i]
 		th.call("DELETE /v1/checkins/"+g.checkin.CheckinID, nil).is(http.StatusOK)
 		next := (slices.Index(doors, g.checkin.Door) + 1) % len(doors)
 		g.place.cameIn = false
@@ -57,18 +57,18 @@ func (th *theatre) openDoors() {
 			g.cameIn([]answer{th.scan(next, g.Signed)})
 		}
 	})
-	th.countAtDoors(guests)
+	th.countAtDoors(attendees)
 }
 
-// guests fetches the signed tickets of a night, and finds each in the ledger.
-func (th *theatre) guests(n night) (all []*guest) {
+// attendees fetches the signed tickets of a night, and finds each in the ledger.
+func (th *theatre) attendees(n night) (all []*attendee) {
 	for _, s := range th.ledger.of(n) {
 		tickets := th.tickets(s)
 		need(len(tickets) == len(s.places), "%s has the tickets %+v for %+v", s.holderID, tickets, s.places)
 		for i := range s.places {
 			at := slices.IndexFunc(tickets, func(t ticket) bool { return t.place() == s.places[i].id })
 			need(at >= 0, "%s has no ticket for %s", s.holderID, s.places[i].id)
-			all = append(all, &guest{ticket: tickets[at], place: &s.places[i]})
+			all = append(all, &attendee{ticket: tickets[at], place: &s.places[i]})
 			tickets = slices.Delete(tickets, at, at+1)
 		}
 	}
@@ -80,7 +80,7 @@ func (th *theatre) scan(door int, text string) answer {
 }
 
 // cameIn notes the scans of a guest's ticket. One must have succeeded, and the others must say when and where that was.
-func (g *guest) cameIn(scans []answer) {
+func (g *attendee) cameIn(scans []answer) {
 	first := slices.IndexFunc(scans, func(a answer) bool { return a.Status == http.StatusCreated })
 	need(first >= 0, "no door opens for %s: %+v", g.place.id, scans)
 	scans[first].into(http.StatusCreated, &g.checkin)
@@ -94,9 +94,9 @@ func (g *guest) cameIn(scans []answer) {
 }
 
 // countAtDoors compares Usher's count for each door with the scanners' own.
-func (th *theatre) countAtDoors(guests []*guest) {
+func (th *theatre) countAtDoors(attendees []*attendee) {
 	want := map[string]int{}
-	for _, g := range guests {
+	for _, g := range attendees {
 		if g.place.cameIn {
 			want[g.checkin.Door]++
 		}
@@ -140,16 +140,16 @@ func (th *theatre) ticketKeys(n night) (keys ticketKeys) {
 
 // check reads a ticket as RFC 7515 says. It uses neither Usher's code nor the library that Usher signs with.
 func (keys ticketKeys) check(text string) (said claims, ok bool) {
-	parts := strings.Split(text, ".")
-	if len(parts) != 3 {
+	segments := strings.Split(text, ".")
+	if len(segments) != 3 {
 		return said, false
 	}
-	body, err := base64.RawURLEncoding.DecodeString(parts[1])
+	body, err := base64.RawURLEncoding.DecodeString(segments[1])
 	if err != nil || json.Unmarshal(body, &said) != nil {
 		return said, false
 	}
-	signature, err := base64.RawURLEncoding.DecodeString(parts[2])
+	signature, err := base64.RawURLEncoding.DecodeString(segments[2])
 	return said, err == nil && slices.ContainsFunc(keys, func(k ed25519.PublicKey) bool {
-		return ed25519.Verify(k, []byte(parts[0]+"."+parts[1]), signature)
+		return ed25519.Verify(k, []byte(segments[0]+"."+segments[1]), signature)
 	})
 }

@@ -17,8 +17,8 @@ func TestEveryPartOfANameFindsIt(t *testing.T) {
 			letters := []rune(whole)
 			for from := range letters {
 				for to := from + 1; to <= len(letters); to++ {
-					if part := string(letters[from:to]); !wordsOf(part).areIn(&boxoffice.Order{BuyerName: name}) {
-						t.Errorf("%q does not find %q", part, name)
+					if piece := string(letters[from:to]); !wordsOf(piece).areIn(&boxoffice.Order{BuyerName: name}) {
+						t.Errorf("%q does not find %q", piece, name)
 					}
 				}
 			}

@@ -15,12 +15,12 @@ func TestOnlyWhatTheKeyHasSignedIsAccepted(t *testing.T) {
 	if id, idErr := signedTicketID(text); errors.Join(err, idErr, key.Check(text)) != nil || id != "tkt_1" {
 		t.Fatalf("%s is the ticket %q: %v", text, id, errors.Join(err, idErr, key.Check(text)))
 	}
-	parts := strings.Split(text, ".")
+	segments := strings.Split(text, ".")
 	encode := func(json string) string { return base64.RawURLEncoding.EncodeToString([]byte(json)) }
 	for what, err := range map[string]error{
 		"another event's key": other.Check(text),
-		"another seat":        key.Check(parts[0] + "." + encode(`{"jti":"tkt_1","seat":"A-2"}`) + "." + parts[2]),
-		"no signature":        key.Check(encode(`{"alg":"none"}`) + "." + parts[1] + "."),
+		"another seat":        key.Check(segments[0] + "." + encode(`{"jti":"tkt_1","seat":"A-2"}`) + "." + segments[2]),
+		"no signature":        key.Check(encode(`{"alg":"none"}`) + "." + segments[1] + "."),
 		"cut off":             key.Check(text[:len(text)-5]),
 	} {
 		if !errors.Is(err, errForged) {

@@ -15,8 +15,8 @@ import (
 // FuzzPosition: a text is accepted as a position in the feed only if FormatPositions made exactly
 // that text.
 func FuzzPosition(f *testing.F) {
-	places := []Position{{Era: 1 << 63, Seq: 0}, {Era: 7, Seq: 300}}
-	f.Add(FormatPositions(places), []byte{1, 2, 0x80, 1}, 0)
+	positions := []Position{{Era: 1 << 63, Seq: 0}, {Era: 7, Seq: 300}}
+	f.Add(FormatPositions(positions), []byte{1, 2, 0x80, 1}, 0)
 	f.Add("", []byte{0x80}, 8)
 	f.Add("AQ", slices.Repeat([]byte{0xff}, 11), 17)
 	f.Add(publicid.SealPosition([]byte{1, 2}, "bookings"), make([]byte, 2*replicas.MaxGroups+2), 40)

@@ -156,9 +156,9 @@ func TestAnswerTextHasNoSecrets(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), `404: {"error":"Not Found"`) {
 		t.Fatalf("%v, want the status and what the receiver says", err)
 	}
-	for _, part := range []string{"pa7h", "t0ken", "aaaa"} {
-		if strings.Contains(err.Error(), part) {
-			t.Errorf("it has %q: %v", part, err)
+	for _, piece := range []string{"pa7h", "t0ken", "aaaa"} {
+		if strings.Contains(err.Error(), piece) {
+			t.Errorf("it has %q: %v", piece, err)
 		}
 	}
 }

@@ -44,7 +44,7 @@ func TestPages(t *testing.T) {
 	found := 0
 	for url, page := range pages {
 		for _, m := range links.FindAllStringSubmatch(page, -1) {
-			to, place, _ := strings.Cut(m[1], "#")
+			to, fragment, _ := strings.Cut(m[1], "#")
 			if strings.Contains(to, "://") {
 				continue
 			}
@@ -55,7 +55,7 @@ func TestPages(t *testing.T) {
 			found++
 			if s.files[to] == nil {
 				t.Errorf("%s links to %s, which is not there", url, m[1])
-			} else if place != "" && !strings.Contains(pages[to], ` id="`+place+`"`) {
+			} else if fragment != "" && !strings.Contains(pages[to], ` id="`+fragment+`"`) {
 				t.Errorf("%s links to %s, but there is no such heading", url, m[1])
 			}
 		}
@@ -87,15 +87,15 @@ func TestPage(t *testing.T) {
 		"api/more.md":   {Data: []byte("# More\n")},
 	}, nil)
 	page := string(s.files["/docs/api/things"].Plain)
-	for _, part := range []string{
+	for _, piece := range []string{
 		`<h2 id="make-a-thing">`, `<h2 id="make-a-thing-1">`,
 		`<span class="method POST">POST</span> <code>/v1/things/{id}</code>`,
 		`<a href="/docs/#a-b">`, `<a href="` + repository + `x.go">`, `<a href="https://example.com">`,
 		`aria-label="Path">/v1/things/7?a=b</textarea>`, `{&#34;a&#34;: &#34;&lt;b&gt;&#34;}</textarea>`, `<input name="Idempotency-Key" value=""`, `<input name="X-Test" value="yes"`,
 		`<details open>`, `<li class="nested"><a href="/docs/api/things"`, `<section class="call" aria-labelledby="make-a-thing">`, `<a href="/docs/api/things" aria-current="page">Things</a>`,
 	} {
-		if !strings.Contains(page, part) {
-			t.Errorf("the page lacks %s:\n%s", part, page)
+		if !strings.Contains(page, piece) {
+			t.Errorf("the page lacks %s:\n%s", piece, page)
 		}
 	}
 	var order []string

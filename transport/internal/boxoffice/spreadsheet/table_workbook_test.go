@@ -13,7 +13,7 @@ import (
 
 // workbookOf returns a workbook with these parts, by name. It adds the parts that every workbook needs if they are not
 // given.
-func workbookOf(t testing.TB, parts map[string]string) []byte {
+func workbookOf(t testing.TB, entries map[string]string) []byte {
 	t.Helper()
 	all := map[string]string{
 		"_rels/.rels":     relations("officeDocument=xl/workbook.xml"),
@@ -23,7 +23,7 @@ func workbookOf(t testing.TB, parts map[string]string) []byte {
 		"xl/sharedStrings.xml": `<sst/>`,
 		"xl/styles.xml":        `<styleSheet/>`,
 	}
-	for name, text := range parts {
+	for name, text := range entries {
 		all[name] = text
 	}
 	var b bytes.Buffer
@@ -141,7 +141,7 @@ func TestSheetWithAllInOneColumn(t *testing.T) {
 
 func TestDamagedWorkbooks(t *testing.T) {
 	sheet := func(text string) map[string]string { return map[string]string{"xl/worksheets/sheet1.xml": text} }
-	for want, parts := range map[string]map[string]string{
+	for want, entries := range map[string]map[string]string{
 		"is a binary workbook (.xlsb)":           {"_rels/.rels": relations("officeDocument=xl/workbook.bin")},
 		"but not a workbook":                     {"_rels/.rels": relations("officeDocument=word/document.xml")},
 		`has no part "xl/worksheets/sheet1.xml"`: {},
@@ -150,7 +150,7 @@ func TestDamagedWorkbooks(t *testing.T) {
 		"has no sheet":                           {"xl/workbook.xml": `<workbook/>`},
 		"is too large":                           {"xl/workbook.xml": strings.Repeat(" ", maxIndex+1)},
 	} {
-		_, err := readTable(t.Context(), workbookOf(t, parts), tableOptions{Header: seatHeader})
+		_, err := readTable(t.Context(), workbookOf(t, entries), tableOptions{Header: seatHeader})
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %s", err, want)
 		}
@@ -210,12 +210,12 @@ func TestOpenDocument(t *testing.T) {
 func documentOf(t testing.TB, content string) []byte {
 	var b bytes.Buffer
 	w := zip.NewWriter(&b)
-	for _, part := range [][2]string{{"mimetype", "application/vnd.oasis.opendocument.spreadsheet"}, {"content.xml", content}} {
-		f, err := w.CreateHeader(&zip.FileHeader{Name: part[0], Method: zip.Store})
+	for _, entry := range [][2]string{{"mimetype", "application/vnd.oasis.opendocument.spreadsheet"}, {"content.xml", content}} {
+		f, err := w.CreateHeader(&zip.FileHeader{Name: entry[0], Method: zip.Store})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := f.Write([]byte(part[1])); err != nil {
+		if _, err := f.Write([]byte(entry[1])); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -51,8 +51,8 @@ func equal[T any](t testing.TB, what string, got, want T) {
 	}
 }
 
-// pass advances the bubble's clock, and lets all goroutines finish their work.
-func pass(d time.Duration) {
+// advance advances the bubble's clock, and lets all goroutines finish their work.
+func advance(d time.Duration) {
 	time.Sleep(d)
 	synctest.Wait()
 }

@@ -35,7 +35,7 @@ func (n *node) checkHeat(f backend.HeatFrames, viewers int, foci ...engine.HeatF
 	n.t.Helper()
 	classes := f.Classes()
 	for range 8 {
-		pass(heatInterval)
+		advance(heatInterval)
 		c := f.Next()
 		equal(n.t, "the frame is bounded", len(c.Seats) <= heat.FrameSeats, true)
 		classes = engine.HeatClasses{Seats: withClasses(classes.Seats, c.Seats), Sections: withClasses(classes.Sections, c.Sections)}
@@ -70,17 +70,17 @@ func TestHeatThroughAChain(t *testing.T) {
 		n.checkHeat(f, 1002, crowd[2].Focus(), crowd[3].Focus())
 
 		n.moveTo("larger", 400)
-		pass(2 * time.Second)
+		advance(2 * time.Second)
 		wantErr(t, crowd[2].Look(onSeats("AN-1")), nil)
 		n.checkHeat(edge.followHeat(), 1, crowd[2].Focus())
 
 		for _, v := range crowd {
 			v.Close()
 		}
-		pass(3 * heatExpiry)
+		advance(3 * heatExpiry)
 		equal(t, "viewers", n.viewers(), 0)
 		g.link.heats.Store(0)
-		pass(heatExpiry)
+		advance(heatExpiry)
 		equal(t, "reports without viewers", g.link.heats.Load(), 0)
 	})
 }
@@ -88,10 +88,10 @@ func TestHeatThroughAChain(t *testing.T) {
 func TestViewersOfASilentGatewayExpire(t *testing.T) {
 	inBubble(t, func(t *testing.T, n *node, g *gateway) {
 		g.look(onSeats("A-1"))
-		pass(2 * heatExpiry)
+		advance(2 * heatExpiry)
 		equal(t, "viewers", n.viewers(), 1)
 		g.Close()
-		pass(heatExpiry)
+		advance(heatExpiry)
 		equal(t, "viewers", n.viewers(), 0)
 	})
 }
@@ -111,7 +111,7 @@ func TestRareSightsCountInTheirSections(t *testing.T) {
 		equal(t, "the node's sights", g.link.source().sights, exactSights+20)
 		equal(t, "the last section's viewers", must(n.Heat(bg, show, 0)).Sections[29].Viewers, 100)
 		must(n.Block(bg, engine.BlockRequest{EventID: show, SeatIDs: []string{x.ID(seats - 1)}}))
-		pass(2 * heatInterval)
+		advance(2 * heatInterval)
 		looks, _, err := f.Looks(foci[seats-2:])
 		equal(t, "estimates", must(looks, err), []engine.HeatLook{{Viewers: 1, Chance: 0.99}, {Viewers: 1}})
 	})

@@ -25,7 +25,7 @@ func TestMirrorsAgainstEngine(t *testing.T) {
 			for i, upstream := range []*backend.Backend{w.n.b, w.n.b, w.gateways[0].b} {
 				w.gateways[i].link.connect(upstream)
 			}
-			pass(4 * maxBackoff)
+			advance(4 * maxBackoff)
 			for _, g := range w.gateways {
 				w.n.checkCopy(g)
 			}

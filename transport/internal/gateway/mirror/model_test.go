@@ -87,7 +87,7 @@ func (w *world) NewEpoch(t *rapid.T) {
 	case how == 4 && !w.booked:
 		wantErr(w.n.t, w.n.DeleteEvent(bg, engine.EventDeletion{EventID: show}), nil)
 		if rapid.Bool().Draw(t, "noticed") { // otherwise only a poll that happens to come now sees the deletion
-			pass(maxBackoff)
+			advance(maxBackoff)
 		}
 		w.n.create("hall")
 		w.holds = nil
@@ -105,7 +105,7 @@ func (w *world) FailOver(t *rapid.T) {
 }
 
 func (w *world) Wait(t *rapid.T) {
-	pass(rapid.SampledFrom([]time.Duration{tick, maxBackoff, tick / 2}).Draw(t, "time"))
+	advance(rapid.SampledFrom([]time.Duration{tick, maxBackoff, tick / 2}).Draw(t, "time"))
 }
 
 func (w *world) ReadOwnWrites(t *rapid.T) {
@@ -122,7 +122,7 @@ func (w *world) Check(t *rapid.T) {
 	w.record()
 	for i, g := range w.gateways {
 		_, err := g.SeatVersion(asHub, show)
-		pass(0)
+		advance(0)
 		if err == nil && g.has(show) {
 			_, err = g.SeatVersion(asHub, show)
 		}

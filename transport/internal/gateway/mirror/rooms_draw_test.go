@@ -20,9 +20,9 @@ type withDraw struct {
 }
 
 func (s withDraw) DrawChunk(ctx context.Context, path string) []byte {
-	parts := strings.Split(path, "/")
-	chunk := must(strconv.Atoi(parts[7]))
-	if data := must(s.engine.DrawChunk(ctx, parts[3], parts[6], chunk)); s.arrives(chunk) {
+	segments := strings.Split(path, "/")
+	chunk := must(strconv.Atoi(segments[7]))
+	if data := must(s.engine.DrawChunk(ctx, segments[3], segments[6], chunk)); s.arrives(chunk) {
 		return data
 	}
 	return nil
@@ -40,16 +40,16 @@ func TestDrawnPlacesComeFromChunks(t *testing.T) {
 			second := enginetest.Hall(w.T, w.engine, opensSoon, withRoom, func(s *engine.EventSpec) { s.EventDate = "2099-12-30" })
 			w.set(engine.RoomChange{State: new("paused")})
 			subs := w.follow(slices.Concat(w.queueUp(1500), w.join(700, engine.JoinRequest{Tier: "gold", Nights: []string{second}}))...)
-			pass(time.Second)
+			advance(time.Second)
 			w.same(subs[0])
-			w.places.Store(0)
-			pass(8 * time.Second)
+			w.positions.Store(0)
+			advance(8 * time.Second)
 			w.same(subs...)
-			if w.places.Load() != fetched || subs[0].place().Drawn == 0 {
-				w.Errorf("without chunk %d, %d places were fetched, want %d: %+v", missing, w.places.Load(), fetched, subs[0].place())
+			if w.positions.Load() != fetched || subs[0].position().Drawn == 0 {
+				w.Errorf("without chunk %d, %d places were fetched, want %d: %+v", missing, w.positions.Load(), fetched, subs[0].position())
 			}
 			w.set(engine.RoomChange{State: new("open")})
-			pass(2 * time.Second)
+			advance(2 * time.Second)
 			w.same(subs...)
 		}, opensSoon)
 	}
@@ -60,12 +60,12 @@ func TestALateChunkTakesNothingBack(t *testing.T) {
 		arrive := make(chan bool)
 		w.mirrorOf(withDraw{w, func(int) bool { return <-arrive }})
 		subs := w.follow(w.queueUp(10)...)
-		pass(7 * time.Second)
+		advance(7 * time.Second)
 		must(0, w.engine.LeaveQueue(w.Context(), subs[3].ticket))
 		w.set(engine.RoomChange{MaxActive: new(4)})
-		pass(time.Second)
+		advance(time.Second)
 		arrive <- true
-		pass(0)
+		advance(0)
 		w.same(subs...)
 	}, opensSoon)
 }

@@ -26,16 +26,16 @@ func sourceOf(e *engine.Engine) RoomSource {
 
 // roomLink carries calls to an upstream that can be replaced, and counts them.
 type roomLink struct {
-	upstream               atomic.Pointer[RoomSource]
-	delay                  atomic.Int64 // of the responses with places, ns
-	polls, batches, places atomic.Int64
+	upstream                  atomic.Pointer[RoomSource]
+	delay                     atomic.Int64 // of the responses with positions, ns
+	polls, batches, positions atomic.Int64
 }
 
 func (l *roomLink) use(s RoomSource) { l.upstream.Store(&s) }
 
 func (l *roomLink) Positions(ctx context.Context, req PositionsRequest) (PositionsResponse, error) {
 	l.batches.Add(1)
-	l.places.Add(int64(len(req.Tickets)))
+	l.positions.Add(int64(len(req.Tickets)))
 	defer time.Sleep(time.Duration(l.delay.Load()))
 	return resultViaJSON((*l.upstream.Load()).Positions(ctx, req))
 }
@@ -47,13 +47,13 @@ func (l *roomLink) Progress(ctx context.Context, req ProgressRequest) (ProgressR
 
 // stuck is an upstream that always gives the same responses.
 type stuck struct {
-	places   PositionsResponse
-	progress ProgressResponse
-	err      error
+	positions PositionsResponse
+	progress  ProgressResponse
+	err       error
 }
 
 func (s stuck) Positions(context.Context, PositionsRequest) (PositionsResponse, error) {
-	return s.places, s.err
+	return s.positions, s.err
 }
 
 func (s stuck) Progress(context.Context, ProgressRequest) (ProgressResponse, error) {
@@ -113,7 +113,7 @@ type subscription struct {
 	ticket string
 }
 
-func (s subscription) place() engine.Place { return must(s.Place(context.Background(), s.n)) }
+func (s subscription) position() engine.Place { return must(s.Place(context.Background(), s.n)) }
 
 // follow subscribes to all tickets at once.
 func (w *roomWorld) follow(tickets ...string) []subscription {
@@ -146,7 +146,7 @@ func (w *roomWorld) same(subs ...subscription) {
 	}
 	for _, s := range subs {
 		want := must(w.engine.QueuePlace(w.Context(), s.ticket))
-		if got := text(s.place()); got != text(want) {
+		if got := text(s.position()); got != text(want) {
 			w.Fatalf("the mirror has\n%s\nthe engine\n%s", got, text(want))
 		}
 		must(0, s.View(func(v backend.LineView) {

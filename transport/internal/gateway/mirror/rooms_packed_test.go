@@ -11,11 +11,11 @@ import (
 func TestPackedPlacesHaveEveryField(t *testing.T) {
 	full := testutil.Filled[*FoundPosition]()
 	full.Position.New = false // only of a join
-	places := []*FoundPosition{full, nil, full, {}, nil}
+	positions := []*FoundPosition{full, nil, full, {}, nil}
 	tickets := []string{"a", "b", full.Position.Ticket, "d", "e"}
-	res := PositionsResponse{Positions: places}
+	res := PositionsResponse{Positions: positions}
 	res.pack(tickets)
-	if err := res.unpack(tickets); err != nil || !reflect.DeepEqual(res.Positions, places) {
+	if err := res.unpack(tickets); err != nil || !reflect.DeepEqual(res.Positions, positions) {
 		t.Errorf("got %+v, %v\nwant %+v", res.Positions[0], err, full)
 	}
 	for n := range res.Packed {

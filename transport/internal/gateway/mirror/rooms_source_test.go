@@ -70,7 +70,7 @@ func TestUnknownTicketsDoNotHoldUpABatch(t *testing.T) {
 				for range maxBatch - 2 {
 					subscribe("unknown", c.unknown)
 				}
-				pass(0)
+				advance(0)
 				subscribe(tickets[0], nil)
 				subscribe(tickets[1], c.recent)
 				for range maxBatch {
@@ -87,29 +87,29 @@ func TestUnknownTicketsDoNotHoldUpABatch(t *testing.T) {
 	}
 }
 
-// placesFrom reads places from another upstream than progress.
-type placesFrom struct {
+// positionsFrom reads positions from another upstream than progress.
+type positionsFrom struct {
 	RoomSource
-	places RoomSource
+	positions RoomSource
 }
 
-func (s placesFrom) Positions(ctx context.Context, req PositionsRequest) (PositionsResponse, error) {
-	return s.places.Positions(ctx, req)
+func (s positionsFrom) Positions(ctx context.Context, req PositionsRequest) (PositionsResponse, error) {
+	return s.positions.Positions(ctx, req)
 }
 
 func TestAPlaceThatCannotBeReadIsKept(t *testing.T) {
 	withRoomWorld(t, func(w *roomWorld) {
 		subs := w.follow(w.queueUp(3)...)
-		pass(time.Second)
-		w.use(placesFrom{sourceOf(w.engine), w.replica(noLeader, subs[1].ticket)})
+		advance(time.Second)
+		w.use(positionsFrom{sourceOf(w.engine), w.replica(noLeader, subs[1].ticket)})
 		w.set(engine.RoomChange{MaxActive: new(3)})
-		pass(time.Second)
+		advance(time.Second)
 		w.same(subs[2])
 		if p, err := subs[1].Place(w.Context(), subs[1].n); err != nil || p.State != engine.QueueWaiting {
 			w.Fatalf("the ticket that the upstream lacks: %q, %v", p.State, err)
 		}
 		w.use(sourceOf(w.engine))
-		pass(time.Second)
+		advance(time.Second)
 		w.same(subs...)
 	})
 }
@@ -120,17 +120,17 @@ func TestAdmissionsDuringAGapComeFirst(t *testing.T) {
 		w.set(engine.RoomChange{MaxActive: new(admitted)})
 		tickets := w.queueUp(20_000)
 		subs := w.follow(tickets[:3000]...)
-		pass(time.Second)
+		advance(time.Second)
 		w.use(stuck{err: engine.ErrNoQuorum})
 		for _, ticket := range tickets[len(subs):] { // more changes than the node remembers
 			must(0, w.engine.LeaveQueue(w.Context(), ticket))
 		}
 		for must(w.engine.Room(w.Context(), w.event)).Admitted < admitted {
-			pass(time.Second)
+			advance(time.Second)
 		}
 		w.use(sourceOf(w.engine))
-		pass(onePoll)
-		told := slices.DeleteFunc(subs, func(s subscription) bool { return s.place().State != engine.QueueAdmitted })
+		advance(onePoll)
+		told := slices.DeleteFunc(subs, func(s subscription) bool { return s.position().State != engine.QueueAdmitted })
 		w.same(told...)
 		if len(told) != admitted {
 			w.Errorf("one poll after the gap, %d of %d know that they are admitted", len(told), admitted)
@@ -142,7 +142,7 @@ func TestAGapListsABoundedNumberOfAdmissions(t *testing.T) {
 	withRoomWorld(t, func(w *roomWorld) {
 		tickets := w.queueUp(maxAdmissions + 500)
 		w.set(engine.RoomChange{MaxActive: new(len(tickets))})
-		pass(5 * time.Second)
+		advance(5 * time.Second)
 		if u := must(w.Progress(w.Context(), ProgressRequest{Ticket: tickets[0]})); !u.Gap || len(u.Changed) != maxAdmissions {
 			w.Errorf("gap: %v, with %d tickets", u.Gap, len(u.Changed))
 		}

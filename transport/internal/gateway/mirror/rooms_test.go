@@ -19,34 +19,34 @@ func TestOnlyChangedTicketsAreFetchedThroughAChain(t *testing.T) {
 		w.same(subs...)
 		fetched := func(want int64) {
 			w.Helper()
-			pass(time.Second)
+			advance(time.Second)
 			w.same(subs...)
-			if w.places.Load() != want {
-				w.Fatalf("%d places were fetched, want %d", w.places.Load(), want)
+			if w.positions.Load() != want {
+				w.Fatalf("%d places were fetched, want %d", w.positions.Load(), want)
 			}
-			w.places.Store(0)
+			w.positions.Store(0)
 		}
 		fetched(250)
 		w.set(engine.RoomChange{MaxActive: new(6)})
-		pass(onePoll)
+		advance(onePoll)
 		w.same(subs[1])
 		fetched(5)
 		must(0, w.engine.LeaveQueue(w.Context(), subs[70].ticket))
 		fetched(1)
-		must(w.engine.VerifyAdmission(w.Context(), engine.VerifyRequest{EventID: w.event, Token: subs[1].place().AdmissionToken, Start: true}))
+		must(w.engine.VerifyAdmission(w.Context(), engine.VerifyRequest{EventID: w.event, Token: subs[1].position().AdmissionToken, Start: true}))
 		fetched(1)
 		w.set(engine.RoomChange{RotateKey: true})
 		fetched(6)
 		w.set(engine.RoomChange{State: new("paused"), Reason: "Rain."})
 		fetched(0)
-		pass(2 * time.Minute) // the unused admissions expire
+		advance(2 * time.Minute) // the unused admissions expire
 		fetched(5)
 
 		for _, s := range subs {
 			s.Release(s.n)
 		}
 		w.polls.Store(0)
-		pass(time.Second)
+		advance(time.Second)
 		if w.polls.Load() != 0 || len(w.mirror.rooms) != 0 {
 			w.Errorf("without followers: %d polls, %d rooms", w.polls.Load(), len(w.mirror.rooms))
 		}
@@ -58,28 +58,28 @@ func TestAfterTheDrawTheAdmittedComeFirst(t *testing.T) {
 		const people, admitted = 5000, 20
 		w.set(engine.RoomChange{MaxActive: new(admitted)})
 		subs := w.follow(w.queueUp(people)...)
-		pass(time.Second)
+		advance(time.Second)
 		w.same(subs[0])
 		for must(w.engine.Room(w.Context(), w.event)).Admitted < admitted {
-			pass(10 * time.Millisecond)
+			advance(10 * time.Millisecond)
 		}
-		pass(onePoll)
+		advance(onePoll)
 		states := map[engine.QueueState]int{}
 		for _, s := range subs {
-			states[s.place().State]++
+			states[s.position().State]++
 		}
 		if states[engine.QueueAdmitted] != admitted || states[engine.QueueLobby] < people-admitted-2*maxBatch {
 			w.Errorf("one poll after the draw: %v", states)
 		}
-		pass(2 * onePoll) // the document shows the line by now, but not all places are fetched
-		last := subs[slices.IndexFunc(subs, func(s subscription) bool { return s.place().State == engine.QueueLobby })].place()
+		advance(2 * onePoll) // the document shows the line by now, but not all positions are fetched
+		last := subs[slices.IndexFunc(subs, func(s subscription) bool { return s.position().State == engine.QueueLobby })].position()
 		if last.Phase != "drawing" || last.InLobby != people {
 			w.Errorf("a holder whose place is not fetched yet: %+v", last)
 		}
-		pass(3 * time.Second)
+		advance(3 * time.Second)
 		w.same(subs...)
-		if w.places.Load() > 2*people+admitted {
-			w.Errorf("%d places were fetched for %d people", w.places.Load(), people)
+		if w.positions.Load() > 2*people+admitted {
+			w.Errorf("%d places were fetched for %d people", w.positions.Load(), people)
 		}
 	}, func(s *engine.EventSpec) { s.OnsaleAt = new(time.Now().Add(3 * time.Second)) })
 }
@@ -108,7 +108,7 @@ func TestAFollowerTakesLittleMemory(t *testing.T) {
 		for some := range slices.Chunk(tickets, 50) {
 			w.follow(some...)
 		}
-		pass(time.Second)
+		advance(time.Second)
 		each := (heap() - before) / len(tickets)
 		runtime.KeepAlive(tickets)
 		w.Logf("%d bytes for each follower", each)
@@ -128,7 +128,7 @@ func TestAChangeWhileThePlaceTravelsIsNotLost(t *testing.T) {
 			w.set(engine.RoomChange{MaxActive: new(2)})
 		})
 		subs := w.follow(tickets[1])
-		pass(2 * onePoll)
+		advance(2 * onePoll)
 		w.same(subs...)
 	})
 }
@@ -139,16 +139,16 @@ func TestAnOutageLosesNothing(t *testing.T) {
 			withRoomWorld(t, func(w *roomWorld) {
 				tickets := slices.Concat(w.queueUp(2), w.queueUp(admitted-2), w.queueUp(3)) // a long list may join out of order
 				subs := w.follow(tickets[1], tickets[admitted+1], tickets[admitted+2])
-				pass(time.Second)
+				advance(time.Second)
 				w.use(stuck{err: engine.ErrNoQuorum})
 				must(0, w.engine.LeaveQueue(w.Context(), subs[1].ticket))
 				w.set(engine.RoomChange{MaxActive: &admitted})
-				pass(5 * time.Second)
-				if _, _, err := w.mirror.Line(w.Context(), tickets[0]); !errors.Is(err, engine.ErrNoQuorum) || *subs[0].place().Position != 1 {
-					w.Errorf("during the outage: %v, %+v", err, subs[0].place())
+				advance(5 * time.Second)
+				if _, _, err := w.mirror.Line(w.Context(), tickets[0]); !errors.Is(err, engine.ErrNoQuorum) || *subs[0].position().Position != 1 {
+					w.Errorf("during the outage: %v, %+v", err, subs[0].position())
 				}
 				w.use(sourceOf(w.engine))
-				pass(onePoll)
+				advance(onePoll)
 				w.same(subs...)
 			})
 		})
@@ -162,25 +162,25 @@ func TestALaggingUpstreamTakesNothingBack(t *testing.T) {
 		update := func(since uint64) ProgressResponse {
 			return must(src.Progress(w.Context(), ProgressRequest{subs[2].ticket, since}))
 		}
-		old := stuck{places: must(src.Positions(w.Context(), PositionsRequest{Tickets: []string{subs[2].ticket}})), progress: update(never)}
+		old := stuck{positions: must(src.Positions(w.Context(), PositionsRequest{Tickets: []string{subs[2].ticket}})), progress: update(never)}
 		w.set(engine.RoomChange{MaxActive: new(2)})
-		pass(time.Second)
+		advance(time.Second)
 		w.use(old)
-		pass(time.Second)
+		advance(time.Second)
 		w.same(subs...)
 
 		// The failover comes between the news of a change and the fetch of its place.
 		since := update(never).Version
 		w.set(engine.RoomChange{MaxActive: new(3)})
-		pass(time.Second)
+		advance(time.Second)
 		old.progress = update(since)
 		w.use(old)
-		pass(time.Second)
-		if *subs[2].place().Position != 1 {
-			w.Errorf("the position went back to %d", *subs[2].place().Position)
+		advance(time.Second)
+		if *subs[2].position().Position != 1 {
+			w.Errorf("the position went back to %d", *subs[2].position().Position)
 		}
 		w.use(src)
-		pass(onePoll)
+		advance(onePoll)
 		w.same(subs...)
 	})
 }
@@ -194,7 +194,7 @@ func TestNightsThatCloseOrAreUnpublished(t *testing.T) {
 		change := func(edit func(*engine.EventSpec)) {
 			w.Helper()
 			must(w.engine.ChangeEvent(w.Context(), engine.EventChange{EventID: second, Change: func(s *engine.EventSpec) error { edit(s); return nil }}))
-			pass(3 * time.Second)
+			advance(3 * time.Second)
 			w.same(subs...)
 		}
 		change(func(s *engine.EventSpec) { s.Unpublished = true })
@@ -203,13 +203,13 @@ func TestNightsThatCloseOrAreUnpublished(t *testing.T) {
 		}
 		change(func(s *engine.EventSpec) { s.OffsaleAt = new(time.Now().Add(time.Second)) })
 		change(func(s *engine.EventSpec) { s.Unpublished = false })
-		if !subs[1].place().SaleOver {
-			w.Errorf("the sale goes on: %+v", subs[1].place())
+		if !subs[1].position().SaleOver {
+			w.Errorf("the sale goes on: %+v", subs[1].position())
 		}
 		for _, id := range []string{second, w.event} {
 			must(0, w.engine.DeleteEvent(w.Context(), engine.EventDeletion{EventID: id}))
 		}
-		pass(time.Second)
+		advance(time.Second)
 		for _, s := range subs {
 			if _, err := s.Place(w.Context(), s.n); !errors.Is(err, engine.ErrUnknownTicket) {
 				w.Errorf("after the deletion: %v", err)

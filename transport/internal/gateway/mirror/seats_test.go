@@ -18,15 +18,15 @@ func TestOnePacedPollForAllWatchers(t *testing.T) {
 		for range 100 {
 			watchers.Go(func() { <-must(g.Watch(bg, show, engine.Cursor{})).Signal() })
 		}
-		pass(time.Second)
+		advance(time.Second)
 		equal(t, "a snapshot and a poll", g.link.seats.Swap(0), 2)
 		x := must(n.SeatMap(bg, show, 0)).Chart
 		start := time.Now()
 		for i := range uint32(100) {
 			n.hold(x.ID(3 * i))
-			pass(5 * time.Millisecond)
+			advance(5 * time.Millisecond)
 		}
-		pass(tick)
+		advance(tick)
 		watchers.Wait()
 		n.checkCopy(g)
 		if polls, ticks := g.link.seats.Load(), int64(time.Since(start)/tick); polls > ticks {
@@ -63,7 +63,7 @@ func TestCallersReadTheirWrites(t *testing.T) {
 	inBubble(t, func(t *testing.T, n *node, g *gateway) {
 		before := must(g.SeatVersion(bg, show))
 		g.link.latency.Store(int64(100 * time.Millisecond))
-		pass(time.Second)
+		advance(time.Second)
 		n.hold("A-1")
 		g.writes.Add(1)
 		g.link.seats.Store(0)
@@ -81,7 +81,7 @@ func TestCallersReadTheirWrites(t *testing.T) {
 		n.checkCopy(g)
 		n.checkCopy(g)
 		equal(t, "wait for an upstream that hangs", time.Since(start), writesTimeout)
-		pass(requestTimeout)
+		advance(requestTimeout)
 		equal(t, "stale", must(g.Stale(asHub, show)), time.Since(start))
 	})
 }
@@ -90,19 +90,19 @@ func TestOutage(t *testing.T) {
 	inBubble(t, func(t *testing.T, n *node, g *gateway) {
 		edge := newGateway(t, g.b)
 		n.checkCopy(edge)
-		pass(time.Second)
+		advance(time.Second)
 		g.link.connect(nil)
-		pass(time.Minute)
+		advance(time.Minute)
 		equal(t, "the upstream's staleness", must(edge.Stale(bg, show)), time.Minute)
 		edge.link.connect(nil)
-		pass(2 * idleTimeout)
+		advance(2 * idleTimeout)
 		equal(t, "both", must(edge.SeatMap(bg, show, 0)).Stale, time.Minute+2*idleTimeout)
 		wantErr(t, errOf(edge.SeatVersion(bg, n.create("club"))), engine.ErrNoQuorum)
 
 		n.hold("A-1")
 		g.link.connect(n.b)
 		edge.link.connect(g.b)
-		pass(2 * maxBackoff)
+		advance(2 * maxBackoff)
 		n.checkCopy(edge)
 	})
 }
@@ -115,9 +115,9 @@ func TestFormerEpochDoesNotGoBack(t *testing.T) {
 		n.hold("A-1")
 		n.checkCopy(g)
 		n.moveTo("larger", 400)
-		pass(2 * time.Second)
+		advance(2 * time.Second)
 		g.link.connect(lagging.b)
-		pass(2 * time.Second)
+		advance(2 * time.Second)
 		equal(t, "cursor", must(g.SeatVersion(bg, show)), must(n.SeatVersion(bg, show)))
 		equal(t, "stale", must(g.Stale(bg, show)), 2*time.Second)
 	})
@@ -143,13 +143,13 @@ func TestUnpublishedAndDeleted(t *testing.T) {
 		n.checkCopy(edge)
 		<-w.Signal()
 		wantErr(t, n.DeleteEvent(bg, engine.EventDeletion{EventID: show}), nil)
-		pass(2 * time.Second)
+		advance(2 * time.Second)
 		<-w.Signal()
 		edge.link.seats.Store(0)
 		wantErr(t, errOf(edge.Published(asHub, show)), engine.ErrUnknownEvent)
 		equal(t, "requests for the hub", edge.link.seats.Load(), 0)
 		w.Close()
-		pass(time.Second)
+		advance(time.Second)
 		equal(t, "in memory", edge.has(show) || g.has(show), false)
 	})
 }
@@ -183,7 +183,7 @@ func TestIdleEventsAreDropped(t *testing.T) {
 		must(g.Watch(bg, watched, engine.Cursor{}))
 		for range 3 {
 			must(g.SeatVersion(bg, read))
-			pass(idleTimeout / 2)
+			advance(idleTimeout / 2)
 		}
 		equal(t, "in memory", []bool{g.has(show), g.has(watched), g.has(read)}, []bool{false, true, true})
 		n.checkCopy(g)
@@ -201,7 +201,7 @@ func TestEviction(t *testing.T) {
 				second, third := n.create("second"), n.create("third")
 				for _, id := range []string{show, second, show, third} {
 					must(g.SeatVersion(bg, id))
-					pass(time.Second)
+					advance(time.Second)
 				}
 				equal(t, "in memory", []bool{g.has(show), g.has(second), g.has(third)}, []bool{true, false, true})
 				must(g.Watch(bg, show, engine.Cursor{}))
@@ -226,9 +226,9 @@ func TestUnknownIDsLeaveNothing(t *testing.T) {
 				}
 			}()
 		}
-		pass(time.Millisecond)
+		advance(time.Millisecond)
 		n.checkCopy(g)
-		pass(2 * time.Second)
+		advance(2 * time.Second)
 		equal(t, "unknown and rejected", []int64{unknown.Load(), rejected.Load()}, []int64{maxLoading, 50})
 		for id := range g.events.Range {
 			equal(t, "in memory", id, any(show))

@@ -83,9 +83,9 @@ func TestBanner(t *testing.T) {
 		t.Helper()
 		sale := &onSale{shows: shows, crowd: crowd}
 		got := string(sale.banner(httptest.NewRequest("GET", "/"+query, nil).URL.Query(), followed, quorum).markup())
-		for _, part := range append(want, `href="/docs"`) {
-			if !strings.Contains(got, part) {
-				t.Errorf("%s: %q is not in %s", query, part, got)
+		for _, piece := range append(want, `href="/docs"`) {
+			if !strings.Contains(got, piece) {
+				t.Errorf("%s: %q is not in %s", query, piece, got)
 			}
 		}
 	}
