@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { Camera, chromiumWithProfile, createEvent, euros, newFolder, Person, PHONE, readQrCode, scanByHand, sell, Server, startSite, typeCode, until } from './support/index.js';
+import { Camera, chromiumWithProfile, createEvent, euros, Network, newFolder, Person, PHONE, readQrCode, scanByHand, sell, Server, startSite, typeCode, until } from './support/index.js';
 
 const NETWORK_ERRORS = /ERR_INTERNET_DISCONNECTED|ERR_CONNECTION_|ERR_FAILED|ERR_EMPTY_RESPONSE|fetching the script/;
 
@@ -48,14 +48,13 @@ test('of two doors, one goes offline, is reloaded, and sends its scans later', a
   const { server, counts, ticket, door } = await evening(t);
   const [early, shared, own, mistaken, cancelledBefore, cancelledLater] = await Promise.all(['A-1', 'A-2', 'A-3', 'A-4', 'A-5', 'A-6'].map((seat) => ticket(seat)));
   await server.call('DELETE', `/v1/bookings/${cancelledBefore.booking_id}`);
-  const [north, south] = [await door('North'), await door('South')];
+  const [north, south] = [await door('North'), await door('South', { network: await Network.to(t, server) })];
   const camera = await Camera.of(south);
   await server.call('DELETE', `/v1/bookings/${cancelledLater.booking_id}`);
   assert.match(await scanByHand(north, early.ticket), /^go: Welcome/);
   await until('South’s list to have the entry', async () => (await stored(south)).includes(String.raw`\"door\":\"North\"`));
 
-  await south.page.context().setOffline(true);
-  await south.intercept(/\/v1\//, (route) => route.abort('internetdisconnected')); // after a reload, a request can slip past setOffline
+  await south.goOffline();
   const late = await ticket('B-1');
   await south.page.reload();
   await south.sees('Offline, with the list of');
@@ -81,8 +80,7 @@ test('of two doors, one goes offline, is reloaded, and sends its scans later', a
   await south.inspect('door-offline');
   assert.equal((await counts()).checked_in, 2);
 
-  await south.page.unrouteAll();
-  await south.page.context().setOffline(false);
+  await south.goOnline();
   await south.sees('1 conflict');
   await south.sees(/^Already in: Came in at \d\d:\d\d, North$/);
   await south.page.getByText('to send').waitFor({ state: 'detached' });
@@ -117,13 +115,12 @@ test('a printed season pass admits once a night, with and without a network', as
   assert.deepEqual(await clerk.page.locator('.print-ticket h2').allInnerTexts(), [...Array(3).fill('Classics 2030'), 'Hamlet']);
   const printed = readQrCode(await clerk.page.locator('.print-ticket').first().screenshot());
 
-  const south = await door('South');
+  const south = await door('South', { network: await Network.to(t, server) });
   await south.intercept(/door-list/, () => {}); // the list stays as it is
   const { passes: [late, later] } = await subscribe('B-1', 'B-2');
   assert.match(await scanByHand(south, late.ticket), /^go: Welcome \| Stalls, row B, seat 1/);
   assert.match(await scanByHand(south, given.ticket), /^stop: Not valid today .* of its own.$/);
-  await south.page.context().setOffline(true);
-  await south.intercept(/\/v1\//, (route) => route.abort('internetdisconnected'));
+  await south.goOffline();
   await south.page.reload();
   await south.sees('Offline, with the list of');
   assert.equal(await scanByHand(south, printed), 'go: Welcome | Stalls, row A, seat 1 | Ada Lovelace | Checked on this phone only');
@@ -136,7 +133,7 @@ test('a printed season pass admits once a night, with and without a network', as
   assert.ok(!(await stored(south)).includes(typed.pass_id));
 
   await south.page.unrouteAll();
-  await south.page.context().setOffline(false);
+  await south.goOnline();
   await south.page.getByText('to send').waitFor({ state: 'detached' });
   const { checked_in, inside } = await counts();
   assert.deepEqual([checked_in, inside], [3, 2]);
@@ -152,10 +149,10 @@ test('after a restore, a lost ticket is called lost with and without a network, 
   server.usher('restore', '--replace', '--file', file, '--data', server.data);
   await server.run();
   const resold = await ticket('A-3');
-  const staff = await door('North');
+  const staff = await door('North', { network: await Network.to(t, server) });
   assert.match(await scanByHand(staff, lost[0].ticket_id), /^stop: Sale lost/);
 
-  await staff.page.context().setOffline(true);
+  await staff.goOffline();
   const late = await ticket('A-2');
   for (const one of lost) assert.match(await scanByHand(staff, one.ticket), /^stop: Sale lost .* Checked on this phone only$/);
   for (const one of [kept, resold, late]) assert.match(await scanByHand(staff, one.ticket), /^go: Welcome/);

@@ -5,6 +5,7 @@ export * from './camera.js';
 export * from './crowd.js';
 export * from './designer.js';
 export * from './drafts.js';
+export * from './network.js';
 export * from './person.js';
 export * from './provider.js';
 export * from './venue.js';

@@ -16,21 +16,25 @@ export const loseResponse = (route) => route.fetch().then(() => route.abort());
  * @property {string[]} [venues]
  * @property {import('./index.js').Device} [device]
  * @property {Pick<import('./index.js').Browser, 'newContext'>} [browser]
+ * @property {import('./network.js').Network} [network]  needed for `goOffline`
  */
 
 /** A member of staff at the console. */
 export class Person extends Visitor {
   /** @type {import('./index.js').Server} */
   server;
+  /** @type {import('./network.js').Network | undefined} */
+  #network;
   /** The kinds of the questions that the browser has asked, such as before unsaved changes are lost. @type {string[]} */
   questions = [];
   /** How the person responds to them. */
   agrees = true;
 
   /** @param {import('node:test').TestContext} t @param {import('./index.js').Server} server @param {Arrival} [arrival] */
-  static async arrive(t, server, { role = 'admin', name = role, venues, device = DESKTOP, browser } = {}) {
+  static async arrive(t, server, { role = 'admin', name = role, venues, device = DESKTOP, browser, network } = {}) {
     const person = await Person.start(t, { timezoneId: 'Europe/Berlin', ...device }, browser);
     person.server = server;
+    person.#network = network;
     if (role && server.adminKey) await person.#startSession((await server.createKey(role, { name, venues })).secret);
     return person;
   }
@@ -63,6 +67,18 @@ export class Person extends Visitor {
     if (this.server.running) super.complain(text);
   }
 
+  /** Cuts the person's network, and tells the page so. */
+  async goOffline() {
+    assert.ok(this.#network, 'the person has arrived without a network');
+    await this.page.context().setOffline(true);
+    this.#network.cut();
+  }
+
+  async goOnline() {
+    this.#network?.restore();
+    await this.page.context().setOffline(false);
+  }
+
   /** Signs in with a key, at an address whose screen loads nothing. @param {string} key */
   async signIn(key) {
     await this.open('/nowhere');
@@ -79,7 +95,7 @@ export class Person extends Visitor {
 
   /** Opens a screen. @param {string} path  below /console */
   async open(path) {
-    await this.page.goto(`${this.server.base}/console${path}`);
+    await this.page.goto(`${(this.#network ?? this.server).base}/console${path}`);
   }
 
   /** The open dialog, or else the page. An action that waits follows a dialog that opens or closes meanwhile. */
