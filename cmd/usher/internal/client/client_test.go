@@ -8,6 +8,8 @@ import (
 	"net/http/httptest"
 	"testing"
 	"time"
+
+	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
 // TestServerThatStarts: a request is repeated while the server is starting, so that users need not type a command again.
@@ -43,12 +45,7 @@ func TestServerThatStarts(t *testing.T) {
 // TestServerThatDoesNotListenYet: a command finds the server that a script started just before it.
 func TestServerThatDoesNotListenYet(t *testing.T) {
 	t.Parallel()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	addr := l.Addr().String()
-	l.Close()
+	addr := testkit.ReservePort(t)
 	a, err := At("--server", addr, "")
 	if err != nil {
 		t.Fatal(err)
