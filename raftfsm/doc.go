@@ -17,7 +17,8 @@
 //	directory  the state of group 0: nodes and their votes, the group of each event, charts, keys, the audit log
 //	bootstrap  how nodes find each other, and form or join a cluster
 //	peertls    the certificates of nodes
-//	internal   traffic between nodes: connections (peer), raft's messages (raftnet), commands for the leader (forward)
+//	internal   traffic between nodes: connections (peer), raft's messages (raftnet), commands for the leader (forward);
+//	           and the wait for raft's futures (future)
 //	wire       the encoding of that traffic
 //	failover   replaces a lost leader sooner than raft would
 //

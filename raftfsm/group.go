@@ -66,6 +66,7 @@ type Group struct {
 	trans      *raftnet.Transport
 	raft       *raft.Raft
 	shutdown   func() raft.Future // raft.Shutdown, whose future waits only for its first caller
+	abandon    chan struct{}      // closed by stop; ends every wait for a future of raft, see future.Until
 	proposer   *propose.Proposer
 	keeper     *clock.Keeper // saves the group's time to disk; nil with Config.InMemory
 	metrics    *groupMetrics
@@ -91,7 +92,7 @@ type Group struct {
 
 // openGroup opens the stores, lets raft replay them, and starts the group's goroutines.
 func openGroup(n *Node, no int) (*Group, error) {
-	g := &Group{no: no, node: n, metrics: n.cfg.Metrics.group(no), opened: time.Now()}
+	g := &Group{no: no, node: n, metrics: n.cfg.Metrics.group(no), opened: time.Now(), abandon: make(chan struct{})}
 	g.ctx, g.cancel = context.WithCancel(context.Background())
 	if err := g.open(store.GroupDir(n.cfg.Dir, no)); err != nil {
 		g.cancel()
@@ -221,7 +222,8 @@ func (g *Group) open(dir string) error {
 		g.keeper = clock.NewKeeper(timePath, cfg.Clock, g.clock, g.raft.AppliedIndex, g.timeNotWritten)
 	}
 	g.proposer = propose.New(propose.Config{
-		Raft: g.raft, FSM: g.fsm, Results: results, Causes: cfg.Causes, Clock: g.clock, Boot: clock.NewBoot(cfg.Clock), VoteHold: cfg.voteHold(), Limit: cfg.MaxPending, Observer: g.metrics,
+		Raft: g.raft, FSM: g.fsm, Abandon: g.abandon, Results: results, Causes: cfg.Causes,
+		Clock: g.clock, Boot: clock.NewBoot(cfg.Clock), VoteHold: cfg.voteHold(), Limit: cfg.MaxPending, Observer: g.metrics,
 	})
 	return nil
 }

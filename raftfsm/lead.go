@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/usherhq/usher/raftfsm/clock"
+	"github.com/usherhq/usher/raftfsm/internal/future"
 	"github.com/usherhq/usher/raftfsm/internal/raftnet"
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
@@ -126,9 +127,10 @@ func (g *Group) awaitFollower(ctx context.Context, id string) bool {
 // voters do not wait for the timeout on which the lease relies.
 func (g *Group) handOver(to string) error {
 	done := make(chan error, 1)
-	go func() { // nothing waits for it: raft never responds if it is blocked, or shuts down before it has begun
+	go func() { // nothing waits for it: raft never responds if it is blocked
 		resume := g.proposer.SuspendEvidence()
-		err := g.raft.LeadershipTransferToServer(raft.ServerID(to), raft.ServerAddress(to)).Error()
+		transfer := g.raft.LeadershipTransferToServer(raft.ServerID(to), raft.ServerAddress(to))
+		err := future.Until(transfer, g.abandon).Error()
 		resume()
 		if err != nil {
 			g.trans.RetryNow(raft.ServerID(to))

@@ -12,6 +12,7 @@ import (
 
 	"github.com/usherhq/usher/raftfsm/backup"
 	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/internal/future"
 	"github.com/usherhq/usher/raftfsm/machine"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/propose"
@@ -93,9 +94,9 @@ func (p *Pause) proposeTick(ctx context.Context) (index uint64, err error) {
 	g := p.g
 	head := command.Head{Stamp: g.clock.Stamp(), Count: 1} // without a proposer: nobody waits for its result
 	data := command.End(command.AppendCommand(command.Begin(nil), &command.Envelope{Cmd: &shard.Tick{}}), head)
-	future := g.raft.Apply(data, proposeTimeout)
+	tick := future.Until(g.raft.Apply(data, proposeTimeout), g.abandon)
 	done := make(chan error, 1)
-	go func() { done <- future.Error() }() // ends when raft shuts down, at the latest
+	go func() { done <- tick.Error() }() // ends when the group stops, at the latest
 	select {
 	case err = <-done:
 	case <-ctx.Done():
@@ -107,9 +108,9 @@ func (p *Pause) proposeTick(ctx context.Context) (index uint64, err error) {
 		return 0, outcome.ErrNotLeader
 	}
 	if err == nil {
-		err, _ = future.Response().(error)
+		err, _ = tick.Response().(error)
 	}
-	return future.Index(), err
+	return tick.Index(), err
 }
 
 // Groups that other nodes lead are backed up without moving their state over the network, because every node has a

@@ -10,6 +10,7 @@ import (
 
 	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/raftfsm/internal/future"
 )
 
 // This file changes a group's Raft configuration, one step at a time, until it matches the directory's plan (planner.go).
@@ -131,12 +132,12 @@ func (g *Group) reconcile(ctx context.Context, w *wanted) (string, error) {
 	all := have.all()
 	for _, id := range w.order {
 		if w.members[id].State != directory.MemberRemoved && !slices.Contains(all, id) {
-			return "node " + id + " gets a replica, without a vote", awaitChange(g.raft.AddNonvoter(raft.ServerID(id), raft.ServerAddress(id), 0, changeTimeout), "adding "+id)
+			return "node " + id + " gets a replica, without a vote", g.awaitChange(g.raft.AddNonvoter(raft.ServerID(id), raft.ServerAddress(id), 0, changeTimeout), "adding "+id)
 		}
 	}
 	next, waitReason, voterMissing := g.nextToPromote(ctx, w, &have)
 	if next != "" {
-		return "node " + next + " has caught up and gets a vote", awaitChange(g.raft.AddVoter(raft.ServerID(next), raft.ServerAddress(next), 0, changeTimeout), "giving a vote to "+next)
+		return "node " + next + " has caught up and gets a vote", g.awaitChange(g.raft.AddVoter(raft.ServerID(next), raft.ServerAddress(next), 0, changeTimeout), "giving a vote to "+next)
 	}
 	for _, id := range all {
 		if m := w.members[id]; m == nil || m.State == directory.MemberRemoved {
@@ -174,8 +175,8 @@ func (g *Group) nextToPromote(ctx context.Context, w *wanted, have *servers) (ne
 	return "", waitReason, voterMissing
 }
 
-func awaitChange(f raft.IndexFuture, what string) error {
-	if err := f.Error(); err != nil {
+func (g *Group) awaitChange(f raft.IndexFuture, what string) error {
+	if err := future.Until(f, g.abandon).Error(); err != nil {
 		return fmt.Errorf("%s: %w", what, err)
 	}
 	return nil
@@ -185,14 +186,14 @@ func (g *Group) demote(ctx context.Context, w *wanted, id string) (string, error
 	if id == g.node.cfg.NodeID {
 		return "node " + id + " transfers its leadership, because it will lose its vote", g.transfer(ctx, g.nextLeader(ctx, w))
 	}
-	return "node " + id + " loses its vote", awaitChange(g.raft.DemoteVoter(raft.ServerID(id), 0, changeTimeout), "taking the vote of "+id)
+	return "node " + id + " loses its vote", g.awaitChange(g.raft.DemoteVoter(raft.ServerID(id), 0, changeTimeout), "taking the vote of "+id)
 }
 
 func (g *Group) removeServer(ctx context.Context, w *wanted, id string) (string, error) {
 	if id == g.node.cfg.NodeID {
 		return "node " + id + " transfers its leadership, because it was removed", g.transfer(ctx, g.nextLeader(ctx, w))
 	}
-	return "node " + id + " is removed", awaitChange(g.raft.RemoveServer(raft.ServerID(id), 0, changeTimeout), "removing "+id)
+	return "node " + id + " is removed", g.awaitChange(g.raft.RemoveServer(raft.ServerID(id), 0, changeTimeout), "removing "+id)
 }
 
 // nextLeader returns the first wanted voter, other than this node, that has caught up; "" if there is none.

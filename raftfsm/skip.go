@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/internal/future"
 	"github.com/usherhq/usher/raftfsm/internal/peer"
 	"github.com/usherhq/usher/raftfsm/machine"
 	"github.com/usherhq/usher/raftfsm/outcome"
@@ -109,7 +110,7 @@ func (g *Group) skip(ctx context.Context, r SkipRequest) (*Skipped, error) {
 
 func (g *Group) await(ctx context.Context, f raft.Future) error {
 	done := make(chan error, 1)
-	go func() { done <- f.Error() }()
+	go func() { done <- future.Until(f, g.abandon).Error() }()
 	select {
 	case err := <-done:
 		if errors.Is(err, raft.ErrNotLeader) {

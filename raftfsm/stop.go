@@ -40,6 +40,7 @@ func (g *Group) stop() {
 	g.proposer.Close()
 	g.leave(outcome.ErrClosed)
 	g.proposer.Wait()
+	close(g.abandon)
 }
 
 // fail stops the node because of err; only the first call counts. It may be called from any goroutine and does not

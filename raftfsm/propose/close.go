@@ -24,7 +24,7 @@ const drainWait = time.Second
 
 // Wait waits until the proposer's goroutines have ended. It is called once raft is shutting down. raft never completes
 // the future of an entry that was committed but not yet applied at shutdown. The callers of such an entry get an error
-// with outcome.Unknown, and the goroutine of awaitEntries, which waits for that future, never ends.
+// with outcome.Unknown, and the goroutine of awaitEntries, which waits for that future, ends when Config.Abandon is closed.
 func (p *Proposer) Wait() {
 	<-p.runEnded
 	if !p.endsWithin(futuresWait) {
@@ -38,6 +38,7 @@ const futuresWait = 2 * time.Second
 // lifecycle holds what stops the proposer's two goroutines, and what tells that they have ended.
 type lifecycle struct {
 	stop     chan struct{}  // closed by Close
+	abandon  chan struct{}  // see Config.Abandon
 	runEnded chan struct{}  // closed when run has ended
 	failed   chan error     // carries the error of Fail to run; capacity 1
 	wg       sync.WaitGroup // counts run and awaitEntries

@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/internal/future"
 )
 
 // This file follows a log entry while it is in flight: from its submission to raft until its callers have their results. Two
@@ -41,7 +42,7 @@ func (p *Proposer) submit(e *entry) {
 	e.proposed = p.began()
 	p.progress.outstanding.Add(1)
 
-	e.future = p.raft.Apply(data, enqueueTimeout)
+	e.future = future.Until(p.raft.Apply(data, enqueueTimeout), p.abandon)
 	p.submitted <- e
 }
 

@@ -75,6 +75,7 @@ func New(c Config) *Proposer {
 		intake:    intake{wakeAt: 1},
 		lifecycle: lifecycle{
 			stop:     make(chan struct{}),
+			abandon:  c.Abandon,
 			runEnded: make(chan struct{}),
 			failed:   make(chan error, 1),
 		},
@@ -94,6 +95,8 @@ func New(c Config) *Proposer {
 type Config struct {
 	Raft *raft.Raft
 	FSM  *machine.FSM
+	// Abandon must be closed after Wait. That ends the wait for a future which raft has dropped at its shutdown.
+	Abandon chan struct{}
 	// Results is the table that FSM was made with.
 	Results *machine.ResultTable
 	Clock   *clock.Logical
