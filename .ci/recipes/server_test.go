@@ -153,9 +153,21 @@ func TestPrometheus(t *testing.T) {
 	m.await(api+"alerts", "UsherNodeMissing")
 }
 
-func TestQuotas(t *testing.T) {
+// TestMailSetup starts a node whose mail server is down. Package mailer tests the delivery.
+func TestMailSetup(t *testing.T) {
+	m := newNetwork(t).boot("shop")
+	m.resolve(m.address, "smtp.example.com tickets.example.com")
+	m.write("mail.password", "secret\n")
+	m.serve(recipe(t, "docs/operations/mail.md", "Set it up", 1)[0])
+	m.run("! usher doctor", "smtp.example.com")
+}
+
+func TestOrganizers(t *testing.T) {
+	const page = "docs/operations/organizers.md"
 	m := newNetwork(t).boot("shop")
 	m.serve("usher serve --data /var/lib/usher")
 	m.run("usher key create --name ops --role admin --out ops.key; usher key create --name shop --role shop --venue arena --out shop.key")
-	m.run(recipe(t, "docs/operations/organizers.md", "Quotas", 1)[0], "25000000")
+	m.write("logo.png", file("docs/yunist.png"))
+	m.run(recipe(t, page, "Venue profiles", 1)[0], "City Arena", "1 Park Road", "Leeds")
+	m.run(recipe(t, page, "Quotas", 1)[0], "25000000")
 }

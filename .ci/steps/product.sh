@@ -99,6 +99,7 @@ compare() {
 clients() {
 	need_usher
 	need_client_tools
+	/usr/bin/python3 -c 'import httpx' 2>/dev/null || apt_install python3-httpx
 	(cd transport/client && go_test "$RAN" . -usher "$WORK/usher")
 	.ci/clients/run "$WORK/usher" "$WORK/clients"
 	echo .ci/clients/backend.test.ts >>"$RAN"
