@@ -6,15 +6,26 @@ import (
 	"slices"
 )
 
-// A channel is a set of seats for buyers who know its key: a fan club, a sponsor, a
-// reseller. For everybody else its seats are blocked, also after a hold or booking of
-// them has ended.
+// This file defines channels, and says which channel a seat belongs to. A channel is a set of seats for buyers who know its key,
+// such as a fan club, a sponsor or a reseller. Its free seats have the status Blocked, so that nobody else gets them, and they
+// return to that status when a hold or booking ends.
+//
+// Channels are numbered from 1, and the number 0 means no channel. A channel that has ended loses its key, but keeps its name for
+// the seats that are still held or booked, whose price may depend on it.
+
+// channel is the name and key of a channel. Its seats are marked in the pages of seats.
 type channel struct {
-	hash [16]byte // of the channel's key, which itself is not in the log; zero: it has ended, see channel_change.go
+	hash [16]byte // the hash of the key, which itself is not in the log; zero once the channel has ended
 	name string
 }
 
-// channelOf returns the number of the channel with that key; 0: there is none.
+// ended reports whether the channel has ended, and so has no key.
+func (c *channel) ended() bool { return c.hash == [16]byte{} }
+
+// Channels returns the number of channels, including the ended ones.
+func (e *Event) Channels() int { return len(e.channels) }
+
+// channelOf returns the number of the channel whose key has this hash, or 0 if there is none.
 func (e *Event) channelOf(hash [16]byte) uint8 {
 	for i := range e.channels {
 		if e.channels[i].hash == hash && !e.channels[i].ended() {
@@ -24,14 +35,7 @@ func (e *Event) channelOf(hash [16]byte) uint8 {
 	return 0
 }
 
-// ChannelWithKey returns the name of the channel whose key has this hash; empty: there is none. Read-only.
-func (e *Event) ChannelWithKey(hash [16]byte) string {
-	if no := e.channelOf(hash); no != 0 {
-		return e.channels[no-1].name
-	}
-	return ""
-}
-
+// channelNamed returns the number of the channel with this name, or 0 if there is none. It ignores ended channels.
 func (e *Event) channelNamed(name string) uint8 {
 	for i := range e.channels {
 		if e.channels[i].name == name && !e.channels[i].ended() {
@@ -41,86 +45,66 @@ func (e *Event) channelNamed(name string) uint8 {
 	return 0
 }
 
-// KeyFor chooses the one channel key with which an item is claimed, for a caller who may use the named channels without knowing
-// their keys. It returns the key's hash, or zero if none of the channels helps. It prefers the channel of the first wanted seat
-// that is in one of them, then the first channel with free places in a wanted area, then the first in which the item's search
-// finds seats. Read-only.
-func (e *Event) KeyFor(it *Item, names []string) [16]byte {
-	for _, seat := range seatsOnly(it.Seats) {
-		if seat < e.seats && e.KeptFor(seat) != "" && slices.Contains(names, e.KeptFor(seat)) {
-			return e.channels[e.seatChannel(seat)-1].hash
-		}
+// ChannelWithKey returns the name of the channel whose key has this hash, or "" if there is none. Read-only.
+func (e *Event) ChannelWithKey(hash [16]byte) string {
+	if no := e.channelOf(hash); no != 0 {
+		return e.channels[no-1].name
 	}
-	for _, name := range names {
-		if no := e.channelNamed(name); no != 0 && e.hasPlacesFor(it.Seats, no) {
-			return e.channels[no-1].hash
-		}
-	}
-	if !it.searches() {
-		return [16]byte{}
-	}
-	var known []uint8
-	for _, name := range names {
-		if no := e.channelNamed(name); no != 0 {
-			known = append(known, no)
-		}
-	}
-	if len(known) == 0 {
-		return [16]byte{}
-	}
-	if len(known) > 1 && it.Best != nil && e.plan != nil && it.Best.Fits(e.plan) {
-		for _, no := range known {
-			if _, ok := e.plan.FindBest(it.Best, e.FreeFor(nil, no), max(e.rules.Orphans, it.Orphans), nil); ok {
-				return e.channels[no-1].hash
-			}
-		}
-	}
-	return e.channels[known[0]-1].hash
+	return ""
 }
 
-// KeyAt is KeyFor for a claim at a time. It leaves out the channels whose sale has not begun. Before the event's sale every seat needs
-// a presale's key, so it prefers one that opens all seats. Read-only.
-func (e *Event) KeyAt(now int64, it *Item, names []string) [16]byte {
-	if e.limits.Presales == nil {
-		return e.KeyFor(it, names)
+// KeyOf returns the hash of the named channel's key, or zero if there is no such channel.
+func (e *Event) KeyOf(name string) (hash [16]byte) {
+	if no := e.channelNamed(name); no != 0 {
+		hash = e.channels[no-1].hash
 	}
-	var open []string
-	for _, name := range names {
-		if r, begun := e.reachAt(now, e.channelNamed(name), false); begun && now < e.onsale && !r.Only {
-			open = slices.Insert(open, 0, name)
-		} else if begun {
-			open = append(open, name)
-		}
-	}
-	if key := e.KeyFor(it, open); key != [16]byte{} || now >= e.onsale || len(open) == 0 {
-		return key
-	}
-	return e.KeyOf(open[0])
+	return hash
 }
 
-// hasPlacesFor reports whether a channel has free places in any of the areas among the seats.
-func (e *Event) hasPlacesFor(seats []uint32, channel uint8) bool {
-	return slices.ContainsFunc(placesOnly(seats), func(code uint32) bool {
-		no, _, _ := SplitCode(code)
-		return e.channelPlaces(no, channel) > 0
-	})
-}
-
-// ChannelOfPlaces returns the Terms.Channel with which an item is granted: that of its key, if any places are off general sale.
-func (e *Event) ChannelOfPlaces(it *Item) uint8 {
-	if !e.lots.Any() {
+// seatChannel returns the number of the channel that a seat is allotted to, or 0.
+func (e *Event) seatChannel(seat uint32) uint8 {
+	page := e.seatPages[seat>>seatShift]
+	if page.channel == nil {
 		return 0
 	}
-	return e.channelOf(it.Channel)
+	return page.channel[seat&(seatsInPage-1)]
 }
 
-// ChannelOfHold returns the number of the channel whose seats or places a hold has; 0: none.
+// KeptFor returns the name of the channel that a seat is allotted to. It returns "" if there is none, or if the channel has ended.
+func (e *Event) KeptFor(seat uint32) string {
+	if no := e.seatChannel(seat); no != 0 && !e.channels[no-1].ended() {
+		return e.channels[no-1].name
+	}
+	return ""
+}
+
+// Channel returns the name of the channel whose prices apply to a seat, or "". That is the channel which the seat is allotted to,
+// or was allotted to when it was taken.
+func (e *Event) Channel(seat uint32) string {
+	if no := e.seatChannel(seat); no != 0 {
+		return e.channels[no-1].name
+	}
+	return ""
+}
+
+// ChannelIn returns the number of the channel that any of a hold's seats is allotted to, or 0. There is at most one such channel,
+// because a claim has one key.
+func (e *Event) ChannelIn(seats []uint32) uint8 {
+	for _, seat := range seatsOnly(seats) {
+		if no := e.seatChannel(seat); no != 0 {
+			return no
+		}
+	}
+	return 0
+}
+
+// ChannelOfHold returns the number of the channel whose seats or standing places hold n has, or 0.
 func (e *Event) ChannelOfHold(n uint32) uint8 {
-	h, _ := e.Hold(n)
-	if no := e.ChannelIn(h.Seats()); no != 0 {
+	hold, _ := e.Hold(n)
+	if no := e.ChannelIn(hold.Seats()); no != 0 {
 		return no
 	}
-	for _, code := range placesOnly(h.Seats()) {
+	for _, code := range placesOnly(hold.Seats()) {
 		area, _, _ := SplitCode(code)
 		if places, name := e.lots.Of(n, area); places > 0 {
 			return e.channelNamed(name)
@@ -129,24 +113,48 @@ func (e *Event) ChannelOfHold(n uint32) uint8 {
 	return 0
 }
 
-// KeyOf returns the hash of the key of the channel with this name; zero: there is none.
-func (e *Event) KeyOf(name string) (hash [16]byte) {
-	if no := e.channelNamed(name); no != 0 {
-		hash = e.channels[no-1].hash
+// ChannelsOf returns the names of the channels that the listed seats and places of a hold, or of its booking, come from. Read-only.
+func (e *Event) ChannelsOf(hold uint32, seats []uint32) (names []string) {
+	for _, code := range seats {
+		var name string
+		if areaNo, _, inArea := SplitCode(code); inArea {
+			_, name = e.lots.Of(hold, areaNo)
+		} else {
+			name = e.KeptFor(code)
+		}
+		if name != "" && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
 	}
-	return hash
+	return names
 }
 
-// seatChannel returns the number of the channel that a seat is allotted to; 0: none.
-func (e *Event) seatChannel(seat uint32) uint8 {
-	p := e.seatPages[seat>>seatShift]
-	if p.channel == nil {
+// FromChannel takes a list of free seats and places, and returns the ones that would come from the named channel. Read-only.
+func (e *Event) FromChannel(channel string, seats []uint32) (from []uint32) {
+	for _, code := range seats {
+		if areaNo, quantity, inArea := SplitCode(code); inArea {
+			quantity = min(quantity, e.ChannelPlaces(areaNo, channel))
+			if quantity > 0 {
+				from = append(from, AreaCode(areaNo, quantity))
+			}
+		} else if channel != "" && e.KeptFor(code) == channel {
+			from = append(from, code)
+		}
+	}
+	return from
+}
+
+// ChannelOfPlaces returns the Terms.Channel with which an item is granted. A grant needs the channel only for its standing places,
+// so the result is 0 unless some places are off general sale.
+func (e *Event) ChannelOfPlaces(item *Item) uint8 {
+	if !e.lots.Any() {
 		return 0
 	}
-	return p.channel[seat&(seatsInPage-1)]
+	return e.channelOf(item.Channel)
 }
 
-// seatsOfChannel returns a channel's seats, ascending. The caller may remove the current seat from the channel while iterating.
+// seatsOfChannel iterates over a channel's seats, ascending. The caller may remove the current seat from the channel, so the page
+// is looked up again at each step.
 func (e *Event) seatsOfChannel(no uint8) iter.Seq[uint32] {
 	return func(yield func(uint32) bool) {
 		for page := range e.seatPages {
@@ -164,58 +172,53 @@ func (e *Event) seatsOfChannel(no uint8) iter.Seq[uint32] {
 	}
 }
 
-// ChannelIn returns the number of the channel that any of a hold's seats is allotted to; 0: none. There is at
-// most one, because a claim has one key.
-func (e *Event) ChannelIn(seats []uint32) uint8 {
-	for _, seat := range seatsOnly(seats) {
-		if no := e.seatChannel(seat); no != 0 {
-			return no
-		}
+// hasSeats reports whether any seat belongs to a channel.
+func (e *Event) hasSeats(channel uint8) bool {
+	for range e.seatsOfChannel(channel) {
+		return true
 	}
-	return 0
+	return false
 }
 
-// KeptFor returns the name of the channel that a seat is allotted to; empty: none.
-func (e *Event) KeptFor(seat uint32) string {
-	if no := e.seatChannel(seat); no != 0 && !e.channels[no-1].ended() {
-		return e.channels[no-1].name
-	}
-	return ""
-}
-
-// Channel returns the name of the channel whose prices a seat has: the one that it is allotted to, or was when it was taken;
-// empty: none.
-func (e *Event) Channel(seat uint32) string {
-	if no := e.seatChannel(seat); no != 0 {
-		return e.channels[no-1].name
-	}
-	return ""
-}
-
-// setChannel allots a seat to a channel (0: none). It copies the page's list if a frozen page may share it.
+// setChannel allots a seat to a channel, or with 0 to none. It does not change the seat's status.
 func (e *Event) setChannel(seat uint32, no uint8) {
 	old := e.seatChannel(seat)
 	if old == no {
 		return
 	}
-	p, i := e.ownSeat(seat)
+
+	// Write to the page's list of channels. Copy the list first if a snapshot may share it.
+	page, slot := e.ownSeat(seat)
 	switch {
-	case p.channel == nil:
-		p.channel = new([seatsInPage]uint8)
-	case !p.ownsChannel:
-		p.channel = new(*p.channel)
+	case page.channel == nil:
+		page.channel = new([seatsInPage]uint8)
+	case !page.ownsChannel:
+		page.channel = new(*page.channel)
 	}
-	p.channel[i] = no
-	p.ownsChannel = true
-	e.countAllotted(old, p.status(i), -1)
-	e.countAllotted(no, p.status(i), 1)
-	if no == 0 && p.channel[seatsInPage-1] == 0 && *p.channel == [seatsInPage]uint8{} {
-		p.channel = nil
+	page.channel[slot] = no
+	page.ownsChannel = true
+	e.countAllotted(old, page.status(slot), countDown)
+	e.countAllotted(no, page.status(slot), countUp)
+
+	// Drop a list that has become empty. Its last element is tested first, as a shortcut.
+	if no == 0 && page.channel[seatsInPage-1] == 0 && *page.channel == [seatsInPage]uint8{} {
+		page.channel = nil
 	}
+
+	// The event's version does not show this change, so cached searches must be invalidated.
 	if e.history.followed {
-		e.history = new(history) // invalidates cached searches: the version does not show this change
+		e.history = new(history)
 	}
 	e.sum += channelSeatSum(seat, no) - channelSeatSum(seat, old)
+}
+
+// freeSeat takes a seat away from a hold, or from that hold's booking. The seat returns to its channel, or to the general sale.
+func (e *Event) freeSeat(seat, hold uint32) {
+	status := e.statusWhenFree(seat)
+	e.setSeat(seat, status, hold)
+	if status == Available && len(e.channels) > 0 {
+		e.setChannel(seat, 0) // the seat may still belong to an ended channel
+	}
 }
 
 // statusWhenFree returns the status of a seat that is neither held nor booked.
@@ -224,86 +227,4 @@ func (e *Event) statusWhenFree(seat uint32) Status {
 		return Blocked
 	}
 	return Available
-}
-
-// freeSeat takes a seat from the hold with this number, or from its booking.
-func (e *Event) freeSeat(seat, hold uint32) {
-	st := e.statusWhenFree(seat)
-	e.setSeat(seat, st, hold)
-	if st == Available && len(e.channels) > 0 {
-		e.setChannel(seat, 0) // it may be of an ended channel
-	}
-}
-
-// Channels returns the number of channels, with those that have ended.
-func (e *Event) Channels() int { return len(e.channels) }
-
-// CanAllot reports whether Allot can use this name and hash of a key. The hash must not be zero or belong to
-// another channel, and there are at most MaxChannels.
-func (e *Event) CanAllot(name []byte, hash [16]byte) bool {
-	no := e.channelNamed(string(name))
-	other := e.channelOf(hash)
-	return len(name) > 0 && len(name) <= MaxChannelName && hash != [16]byte{} &&
-		(other == 0 || other == no) && (no != 0 || e.spareNumber() != 0)
-}
-
-// Allot gives seats that are neither held nor booked to the channel of that name, which it creates if needed, and
-// sets the channel's key. It returns how many of the seats were available before.
-func (e *Event) Allot(seats []uint32, name []byte, hash [16]byte, reason []byte) (blocked uint32) {
-	no := e.numberFor(string(name))
-	e.putChannel(no, channel{hash, string(name)})
-	why := string(reason)
-	for _, seat := range seats {
-		if e.Status(seat) == Available {
-			e.setSeat(seat, Blocked, e.Owner(seat))
-			blocked++
-		}
-		e.setChannel(seat, no)
-		e.setReason(seat, why)
-	}
-	return blocked
-}
-
-// Block takes seats that are neither held nor booked off sale, also for the channel that they were allotted to. It
-// returns how many were available before.
-func (e *Event) Block(seats []uint32, reason []byte) uint32 {
-	return e.changeStatus(seats, Available, Blocked, string(reason))
-}
-
-// Unblock puts blocked seats on sale for everybody, and returns how many were blocked before.
-func (e *Event) Unblock(seats []uint32) uint32 { return e.changeStatus(seats, Blocked, Available, "") }
-
-func (e *Event) changeStatus(seats []uint32, from, to Status, reason string) (changed uint32) {
-	for _, seat := range seats {
-		if e.Status(seat) == from {
-			e.setSeat(seat, to, e.Owner(seat))
-			changed++
-		}
-		e.setChannel(seat, 0)
-		e.setReason(seat, reason)
-	}
-	return changed
-}
-
-// RefuseBlock returns why seats cannot be blocked, unblocked or allotted, or nil. It adds held and booked seats to
-// out as conflicts.
-func (e *Event) RefuseBlock(now int64, seats []uint32, out *Outcome) error {
-	if err := e.CheckSeats(seats, MaxBlockSeats); err != nil {
-		return err
-	}
-	if len(seatsOnly(seats)) < len(seats) {
-		return ErrUnknownSeat // places in an area have no numbers to block
-	}
-	for _, seat := range seats {
-		if !e.offers(seat) {
-			return ErrUnknownSeat
-		}
-		if st := e.statusAt(now, seat); st == Held || st == Booked {
-			out.Conflicts = append(out.Conflicts, Conflict{Seat: seat, Status: st})
-		}
-	}
-	if len(out.Conflicts) > 0 {
-		return ErrSeatsUnavailable
-	}
-	return nil
 }

@@ -9,73 +9,59 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This file verifies the invariants of an event, which the package comment lists. It recomputes from the holds and bookings what
+// the event maintains step by step, and compares the two. The model tests call Check after every command.
+
 // Check verifies every invariant and returns an error about the first one that is broken. It reads all of the event.
 func (e *Event) Check() error {
-	if what := e.eraProblem(); what != "" {
-		return errors.New(what)
+	if problem := e.eraProblem(); problem != "" {
+		return errors.New(problem)
 	}
-	c := checker{e: e, holdOf: make([]uint32, e.seats), areas: make([]area, len(e.areas)), places: make(map[[2]uint32]uint32)}
+
+	// The order matters: the first two steps collect what the holds and bookings have, and later steps compare with that.
+	c := checker{e: e, holdOf: make([]uint32, e.seats), areas: make([]area, len(e.areas)), places: make(map[holdArea]uint32)}
 	for _, step := range []func() error{c.holds, c.bookings, c.seats, c.keys, c.reasons, c.ends, c.lots, c.rules} {
 		if err := step(); err != nil {
 			return err
 		}
 	}
+
 	if c.sum != e.sum {
 		return fmt.Errorf("digest sum is %x, recomputed %x", e.sum, c.sum)
 	}
 	return nil
 }
 
-// checker recomputes an event's seat owners, area counts and digest from its holds and bookings, to compare them with the event's.
+// checker collects what an event's holds and bookings imply, to compare it with what the event stores.
 type checker struct {
 	e      *Event
-	holdOf []uint32             // by seat: the hold under which it is held or booked; 0: none
-	areas  []area               // places held and booked, as holds and bookings list them
-	places map[[2]uint32]uint32 // by hold and area; only if the event has lots
-	sum    uint64               // the recomputed Event.sum
+	holdOf []uint32            // by seat, the hold under which the seat is held or booked, or 0
+	areas  []area              // the standing places that holds and bookings list
+	places map[holdArea]uint32 // the standing places of each hold; filled only if some places are off general sale
+	sum    uint64              // the event's checksum, recomputed
 }
 
-func (c *checker) claimSeat(seat, hold uint32, st Status) error {
-	if no, n, ok := SplitCode(seat); ok {
-		if st == Held {
-			c.areas[no].held += n
-		} else {
-			c.areas[no].booked += n
-		}
-		if c.e.lots.Any() {
-			c.places[[2]uint32{hold, no}] = n
-		}
-		return nil
-	}
-	switch {
-	case seat >= c.e.seats:
-		return fmt.Errorf("hold %d has seat %d of %d", hold, seat, c.e.seats)
-	case c.holdOf[seat] != 0:
-		return fmt.Errorf("seat %d is allocated twice: to hold %d and to hold %d", seat, c.holdOf[seat], hold)
-	case c.e.Status(seat) != st || c.e.Owner(seat) != hold:
-		return fmt.Errorf("seat %d has status %d of hold %d, hold %d says status %d", seat, c.e.Status(seat), c.e.Owner(seat), hold, st)
-	}
-	c.holdOf[seat] = hold
-	return nil
-}
+// holdArea names the places that one hold has in one standing area.
+type holdArea struct{ hold, area uint32 }
 
+// holds checks every page of holds, and that no block of pages is due for a sweep before its event.
 func (c *checker) holds() error {
 	e := c.e
-	if uint64(e.lastHold) > uint64(len(e.holdBlocks))<<(pageShift+blockShift) {
+	if uint64(e.lastHold) > uint64(len(e.holdBlocks))*holdsInBlock {
 		return fmt.Errorf("hold %d is beyond the %d blocks", e.lastHold, len(e.holdBlocks))
 	}
-	for b, k := range e.holdBlocks {
-		if k == nil {
+	for blockNo, block := range e.holdBlocks {
+		if block == nil {
 			continue
 		}
-		if k.due < e.due {
-			return fmt.Errorf("block %d is due at %d, before its event at %d", b, k.due, e.due)
+		if block.due < e.due {
+			return fmt.Errorf("block %d is due at %d, before its event at %d", blockNo, block.due, e.due)
 		}
-		for pg, p := range k.pages {
-			if p == nil {
+		for pageNo, page := range block.pages {
+			if page == nil {
 				continue
 			}
-			if err := c.holdPage(p, uint32(b)<<(pageShift+blockShift)+uint32(pg)<<pageShift+1, k.due); err != nil {
+			if err := c.holdPage(page, firstHoldOf(uint32(blockNo), uint32(pageNo)), block.due); err != nil {
 				return err
 			}
 		}
@@ -83,42 +69,47 @@ func (c *checker) holds() error {
 	return nil
 }
 
-func (c *checker) holdPage(p *holdPage, first uint32, blockDue int64) error {
-	if first > c.e.lastHold || p.used != min(holdsInPage, c.e.lastHold-first+1) {
-		return fmt.Errorf("page of hold %d has %d, the newest hold is %d", first, p.used, c.e.lastHold)
+// holdPage checks the holds of the page that begins with hold number first, and the page's summaries of them.
+func (c *checker) holdPage(page *holdPage, first uint32, blockDue int64) error {
+	if first > c.e.lastHold || page.used != min(holdsInPage, c.e.lastHold-first+1) {
+		return fmt.Errorf("page of hold %d has %d, the newest hold is %d", first, page.used, c.e.lastHold)
 	}
+
 	active := uint32(0)
-	ended := int64(0)
-	for i := uint32(0); i < p.used; i++ {
-		end, err := c.hold(p, i, first+i)
+	lastEnded := int64(0)
+	for slot := uint32(0); slot < page.used; slot++ {
+		end, err := c.hold(page, slot, first+slot)
 		if err != nil {
 			return err
 		}
-		if p.state[i] == HoldHeld {
+		if page.state[slot] == HoldHeld {
 			active++
 		}
-		ended = max(ended, end)
+		lastEnded = max(lastEnded, end)
 	}
-	if active != p.active {
-		return fmt.Errorf("page of hold %d counts %d active, has %d", first, p.active, active)
+
+	if active != page.active {
+		return fmt.Errorf("page of hold %d counts %d active, has %d", first, page.active, active)
 	}
-	if ended != p.lastEnded {
-		return fmt.Errorf("page of hold %d says its last one ended at %d, it was at %d", first, p.lastEnded, ended)
+	if lastEnded != page.lastEnded {
+		return fmt.Errorf("page of hold %d says its last one ended at %d, it was at %d", first, page.lastEnded, lastEnded)
 	}
-	if p.exactDue() < p.due || p.due < blockDue {
-		return fmt.Errorf("page of hold %d is due at %d, its bound is %d, its block's %d", first, p.exactDue(), p.due, blockDue)
+	if page.exactDue() < page.due || page.due < blockDue {
+		return fmt.Errorf("page of hold %d is due at %d, its bound is %d, its block's %d", first, page.exactDue(), page.due, blockDue)
 	}
 	return nil
 }
 
-// hold checks hold n, and returns when it ended; 0: it is held.
-func (c *checker) hold(p *holdPage, i, n uint32) (ended int64, err error) {
-	c.sum += p.sum(i, n)
-	seats := p.seatsOf(i)
-	if err := c.e.CheckSeats(seats, seating.MaxSeatsPerHold); err != nil && len(seats) > 0 { // the hold that pays a change of ticket types has none
+// hold checks hold n, and returns when it ended, or 0 if it is still held.
+func (c *checker) hold(page *holdPage, slot, n uint32) (ended int64, err error) {
+	c.sum += page.sum(slot, n)
+	seats := page.seatsOf(slot)
+
+	// A hold may be empty: the hold that pays for a change of ticket types has no seats.
+	if err := c.e.CheckSeats(seats, seating.MaxSeatsPerHold); err != nil && len(seats) > 0 {
 		return 0, fmt.Errorf("hold %d: %w", n, err)
 	}
-	switch p.state[i] {
+	switch page.state[slot] {
 	case HoldHeld:
 		for _, seat := range seats {
 			if err := c.claimSeat(seat, n, Held); err != nil {
@@ -127,47 +118,50 @@ func (c *checker) hold(p *holdPage, i, n uint32) (ended int64, err error) {
 		}
 		return 0, nil
 	case HoldReleased, HoldExpired:
-		return p.expires[i], nil // for an ended hold, expires is when it ended
+		return page.expires[slot], nil // for an ended hold, expires is when it ended
 	case HoldBooked:
-		return c.checkBooked(n, p.expires[i], p.heldAt[i], seats) // for a booked hold, expires is the booking's number
+		return c.checkBooked(n, page.expires[slot], page.heldAt[slot], seats) // for a booked hold, expires is the booking's number
 	}
-	return 0, fmt.Errorf("hold %d has state %d", n, p.state[i])
+	return 0, fmt.Errorf("hold %d has state %d", n, page.state[slot])
 }
 
-// checkBooked checks that a booked hold and its booking refer to each other, and returns when it was booked. A booking that
-// was moved refers to a later hold.
+// checkBooked checks that a booked hold and its booking refer to each other, and returns when the hold was booked. A booking that
+// was moved to other seats refers to a later hold.
 func (c *checker) checkBooked(hold uint32, booking, heldAt int64, seats []uint32) (int64, error) {
 	if booking <= 0 || booking > int64(c.e.lastBooking) {
 		return 0, fmt.Errorf("hold %d became booking %d, the newest is %d", hold, booking, c.e.lastBooking)
 	}
-	p, i := c.e.booking(uint32(booking))
-	bookingHold := p.recs[i].Hold
-	if _, isSubset := Without(seats, p.seatsOf(i)); bookingHold < hold || bookingHold == hold && !isSubset {
+	page, slot := c.e.booking(uint32(booking))
+	bookingHold := page.records[slot].Hold
+	if _, isSubset := Without(seats, page.seatsOf(slot)); bookingHold < hold || bookingHold == hold && !isSubset {
 		return 0, fmt.Errorf("hold %d became booking %d, which is of hold %d", hold, booking, bookingHold)
 	}
-	return max(p.recs[i].BookedAt, heldAt), nil // a hold that was made by moving a booking is newer than the booking
+	return max(page.records[slot].BookedAt, heldAt), nil // a hold that was made by moving a booking is newer than the booking
 }
 
+// bookings checks every booking against its hold, and notes its seats.
 func (c *checker) bookings() error {
 	for n := uint32(1); n <= c.e.lastBooking; n++ {
-		p, i := c.e.booking(n)
-		r := &p.recs[i]
-		c.sum += p.sum(i, n)
-		if r.Hold == 0 || r.Hold > c.e.lastHold {
-			return fmt.Errorf("booking %d is of hold %d, the newest is %d", n, r.Hold, c.e.lastHold)
+		page, slot := c.e.booking(n)
+		record := &page.records[slot]
+		c.sum += page.sum(slot, n)
+		if record.Hold == 0 || record.Hold > c.e.lastHold {
+			return fmt.Errorf("booking %d is of hold %d, the newest is %d", n, record.Hold, c.e.lastHold)
 		}
+
 		// The hold may be forgotten. Otherwise it must be booked, with the booking's number in expires.
-		if h, hi := c.e.hold(r.Hold); h != nil && (h.state[hi] != HoldBooked || h.expires[hi] != int64(n)) {
-			return fmt.Errorf("booking %d is of hold %d, which does not name the booking", n, r.Hold)
+		if heldPage, heldSlot := c.e.hold(record.Hold); heldPage != nil && (heldPage.state[heldSlot] != HoldBooked || heldPage.expires[heldSlot] != int64(n)) {
+			return fmt.Errorf("booking %d is of hold %d, which does not name the booking", n, record.Hold)
 		}
-		if r.State == BookingCancelled {
+
+		if record.State == BookingCancelled {
 			continue
 		}
-		if r.State != BookingBooked {
-			return fmt.Errorf("booking %d has state %d", n, r.State)
+		if record.State != BookingBooked {
+			return fmt.Errorf("booking %d has state %d", n, record.State)
 		}
-		for _, seat := range p.seatsOf(i) {
-			if err := c.claimSeat(seat, r.Hold, Booked); err != nil {
+		for _, seat := range page.seatsOf(slot) {
+			if err := c.claimSeat(seat, record.Hold, Booked); err != nil {
 				return fmt.Errorf("booking %d: %w", n, err)
 			}
 		}
@@ -175,30 +169,60 @@ func (c *checker) bookings() error {
 	return nil
 }
 
+// claimSeat notes that a hold, or its booking, lists a seat or an area code. A seat must not be listed twice, and must have that
+// hold as its owner and the given status.
+func (c *checker) claimSeat(seat, hold uint32, status Status) error {
+	if areaNo, quantity, isArea := SplitCode(seat); isArea {
+		if status == Held {
+			c.areas[areaNo].held += quantity
+		} else {
+			c.areas[areaNo].booked += quantity
+		}
+		if c.e.lots.Any() {
+			c.places[holdArea{hold, areaNo}] = quantity
+		}
+		return nil
+	}
+	switch {
+	case seat >= c.e.seats:
+		return fmt.Errorf("hold %d has seat %d of %d", hold, seat, c.e.seats)
+	case c.holdOf[seat] != 0:
+		return fmt.Errorf("seat %d is allocated twice: to hold %d and to hold %d", seat, c.holdOf[seat], hold)
+	case c.e.Status(seat) != status || c.e.Owner(seat) != hold:
+		return fmt.Errorf("seat %d has status %d of hold %d, hold %d says status %d", seat, c.e.Status(seat), c.e.Owner(seat), hold, status)
+	}
+	c.holdOf[seat] = hold
+	return nil
+}
+
+// seats checks every seat and standing area against the holds and bookings, and recounts the seats by status.
 func (c *checker) seats() error {
 	e := c.e
 	var counts Counts
 	var versions []uint64
 	for seat := uint32(0); seat < e.seats; seat++ {
-		st := e.Status(seat)
-		v := e.SeatVersion(seat)
-		*counts.of(st)++
-		c.sum += seatSum(seat, st, e.Owner(seat), v)
-		if (st == Held || st == Booked) != (c.holdOf[seat] != 0) {
-			return fmt.Errorf("seat %d has status %d, but belongs to hold %d", seat, st, c.holdOf[seat])
+		status := e.Status(seat)
+		version := e.SeatVersion(seat)
+		*counts.of(status)++
+		c.sum += seatSum(seat, status, e.Owner(seat), version)
+		if (status == Held || status == Booked) != (c.holdOf[seat] != 0) {
+			return fmt.Errorf("seat %d has status %d, but belongs to hold %d", seat, status, c.holdOf[seat])
 		}
-		if v > e.version {
-			return fmt.Errorf("seat %d changed at version %d, the event is at %d", seat, v, e.version)
+		if version > e.version {
+			return fmt.Errorf("seat %d changed at version %d, the event is at %d", seat, version, e.version)
 		}
-		if v != 0 {
-			versions = append(versions, v)
+		if version != 0 {
+			versions = append(versions, version)
 		}
-		ch := e.seatChannel(seat)
-		c.sum += channelSeatSum(seat, ch)
-		if int(ch) > len(e.channels) || ch != 0 && (st == Available || st == Blocked && e.channels[ch-1].ended()) {
-			return fmt.Errorf("seat %d is of channel %d, but has status %d", seat, ch, st)
+
+		// A channel's seat is never available, and an ended channel has only held and booked seats.
+		channelNo := e.seatChannel(seat)
+		c.sum += channelSeatSum(seat, channelNo)
+		if int(channelNo) > len(e.channels) || channelNo != 0 && (status == Available || status == Blocked && e.channels[channelNo-1].ended()) {
+			return fmt.Errorf("seat %d is of channel %d, but has status %d", seat, channelNo, status)
 		}
 	}
+
 	for i := range e.areas {
 		a := &e.areas[i]
 		c.sum += a.sum(uint32(i))
@@ -209,6 +233,7 @@ func (c *checker) seats() error {
 			versions = append(versions, a.version)
 		}
 	}
+
 	if counts != e.counts {
 		return fmt.Errorf("counts are %+v, recounted %+v", e.counts, counts)
 	}
@@ -216,16 +241,16 @@ func (c *checker) seats() error {
 }
 
 // versions checks that no two changes have the same version, and that the event is at the newest.
-func (c *checker) versions(v []uint64) error {
-	slices.Sort(v)
-	for i := 1; i < len(v); i++ {
-		if v[i] == v[i-1] {
-			return fmt.Errorf("two seats both changed at version %d", v[i])
+func (c *checker) versions(all []uint64) error {
+	slices.Sort(all)
+	for i := 1; i < len(all); i++ {
+		if all[i] == all[i-1] {
+			return fmt.Errorf("two seats both changed at version %d", all[i])
 		}
 	}
 	newest := uint64(0)
-	if len(v) > 0 {
-		newest = v[len(v)-1]
+	if len(all) > 0 {
+		newest = all[len(all)-1]
 	}
 	if newest != c.e.version {
 		return fmt.Errorf("the event is at version %d, its newest change was %d", c.e.version, newest)
@@ -233,36 +258,43 @@ func (c *checker) versions(v []uint64) error {
 	return nil
 }
 
+// keys checks the idempotency table: its bounds, the order of its records, its counts by buyer and network, and its index.
 func (c *checker) keys() error {
 	t := &c.e.keys
 	if t.head > t.next || t.base != t.head/keysInPage || t.next-t.head > c.e.maxKeyRecords() {
 		return fmt.Errorf("idempotency table: head %d, next %d, base %d", t.head, t.next, t.base)
 	}
-	kept := make(map[[16]byte]uint64, t.index.len())
+
+	// Go through the records, oldest first.
+	newest := make(map[[16]byte]uint64, t.index.len())
 	var recounted keyTable
 	for seq := t.head; seq < t.next; seq++ {
-		a := t.at(seq)
-		c.sum += a.sum(seq)
-		kept[a.key.Hash] = seq
-		recounted.countShare(a, 1)
-		if seq > t.head && a.at < t.at(seq-1).at {
+		record := t.at(seq)
+		c.sum += record.sum(seq)
+		newest[record.key.Hash] = seq
+		recounted.countShare(record, countUp)
+		if seq > t.head && record.at < t.at(seq-1).at {
 			return fmt.Errorf("idempotency record %d is older than the one before it", seq)
 		}
 	}
+
 	if t.ofBuyers != recounted.ofBuyers || !maps.Equal(t.shares, recounted.shares) {
 		return fmt.Errorf("buyers are counted with %d idempotency records, and have %d, or their shares differ", t.ofBuyers, recounted.ofBuyers)
 	}
 	if t.ofGuests != recounted.ofGuests || !maps.Equal(t.ofNetworks, recounted.ofNetworks) {
 		return fmt.Errorf("guests are counted with %d idempotency records, and have %d, or their networks' counts differ", t.ofGuests, recounted.ofGuests)
 	}
-	if len(kept) != t.index.len() {
-		return fmt.Errorf("idempotency index has %d keys for %d", t.index.len(), len(kept))
+
+	// The index must lead from each key to its newest record.
+	if len(newest) != t.index.len() {
+		return fmt.Errorf("idempotency index has %d keys for %d", t.index.len(), len(newest))
 	}
-	for h, seq := range kept {
-		if at, ok := t.newest(&h); !ok || at != seq {
-			return fmt.Errorf("idempotency key %x is record %d, but indexed as %d", h, seq, at)
+	for hash, seq := range newest {
+		if indexed, ok := t.newest(&hash); !ok || indexed != seq {
+			return fmt.Errorf("idempotency key %x is record %d, but indexed as %d", hash, seq, indexed)
 		}
 	}
+
 	if c.e.due > t.due() {
 		return fmt.Errorf("event is due at %d, its idempotency table at %d", c.e.due, t.due())
 	}
@@ -281,7 +313,8 @@ func (c *checker) reasons() error {
 	return nil
 }
 
-// ends checks the end times of blocks: only a seat that is blocked or was ever held has one, and a sweep is due by the earliest.
+// ends checks the end times of blocks. Only a seat that is blocked or was ever held may have an end time, and a sweep must be due
+// by the earliest.
 func (c *checker) ends() error {
 	e := c.e
 	next := e.lots.NextEnd()
@@ -298,9 +331,11 @@ func (c *checker) ends() error {
 	return nil
 }
 
+// lots checks the batches of standing places that are off general sale, against the holds, the channels and the areas.
 func (c *checker) lots() error {
 	e := c.e
-	if err := e.lots.Check(len(e.areas), func(hold, area uint32) uint32 { return c.places[[2]uint32{hold, area}] }); err != nil {
+	placesOf := func(hold, area uint32) uint32 { return c.places[holdArea{hold, area}] }
+	if err := e.lots.Check(len(e.areas), placesOf); err != nil {
 		return err
 	}
 	for _, lot := range e.lots.All() {
@@ -316,7 +351,7 @@ func (c *checker) lots() error {
 	return nil
 }
 
-// rules checks the counts of holders, and adds the channels to the digest.
+// rules checks the running counts of channels, buyers, networks and holders. It also adds the channels to the checksum.
 func (c *checker) rules() error {
 	allotted := c.e.recountAllotted()
 	for i := range c.e.channels {
@@ -325,12 +360,14 @@ func (c *checker) rules() error {
 			return fmt.Errorf("channel %d has %+v seats, recounted %+v", i+1, got, allotted[i+1])
 		}
 	}
+
 	if !maps.Equal(c.e.buyerSeats, c.e.countBuyerSeats()) {
 		return errors.New("the seats of buyers are not counted as they hold them")
 	}
 	if !maps.Equal(c.e.networkSeats, c.e.countNetworkSeats()) {
 		return errors.New("the seats of networks are not counted as they hold them")
 	}
+
 	want := c.e.countHolders()
 	stored := c.e.holders
 	if (stored == nil) != (want == nil) {
@@ -342,9 +379,9 @@ func (c *checker) rules() error {
 	if len(stored.list) != len(want.list) || stored.index.len() != len(want.list) {
 		return fmt.Errorf("%d holders are counted, %d are indexed, %d have something", len(stored.list), stored.index.len(), len(want.list))
 	}
-	for _, w := range want.list {
-		if n := stored.of(want.holder(w)); n != w.seats {
-			return fmt.Errorf("holder %q is counted with %d, has %d", want.holder(w), n, w.seats)
+	for _, entry := range want.list {
+		if n := stored.of(want.holder(entry)); n != entry.seats {
+			return fmt.Errorf("holder %q is counted with %d, has %d", want.holder(entry), n, entry.seats)
 		}
 	}
 	return nil

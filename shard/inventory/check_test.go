@@ -20,7 +20,7 @@ var planted = map[string]struct {
 	}, "seat 2 is allocated twice: to hold 2 and to hold 3"},
 	"one hold booked twice": {func(e *Event) {
 		e.lastBooking++
-		e.bookingPages[0].recs = append(e.bookingPages[0].recs, e.bookingPages[0].recs[0])
+		e.bookingPages[0].records = append(e.bookingPages[0].records, e.bookingPages[0].records[0])
 		e.bookingPages[0].used++
 		e.sum += e.bookingPages[0].sum(1, 2)
 	}, "booking 2 is of hold 1"},
@@ -35,7 +35,7 @@ var planted = map[string]struct {
 	"digest":                    {func(e *Event) { e.sum++ }, "digest"},
 	"holder's name":             {func(e *Event) { e.pageOf(1).text[0] ^= 1 }, "digest"},
 	"payment":                   {func(e *Event) { e.bookingPages[0].text[4] ^= 1 }, "digest"},
-	"amount":                    {func(e *Event) { e.bookingPages[0].recs[0].Amount++ }, "digest"},
+	"amount":                    {func(e *Event) { e.bookingPages[0].records[0].Amount++ }, "digest"},
 	"reason":                    {func(e *Event) { e.reasons[0].text[4] = "other" }, "digest"},
 	"reason without block":      {func(e *Event) { e.reasons[0].text[9] = "x" }, "not blocked"},
 	"hold's state":              {func(e *Event) { e.pageOf(2).state[1] = 9 }, "state 9"},
@@ -55,9 +55,9 @@ var planted = map[string]struct {
 	"event due too late":        {func(e *Event) { e.due = never }, "due"},
 	"newest hold lost":          {func(e *Event) { e.lastHold = 9000 }, "beyond"},
 	"hold of a lost seat":       {func(e *Event) { e.pageOf(4).seatsOf(3)[0] = 6 }, "no such seat"},
-	"booking of no hold":        {func(e *Event) { e.bookingPages[0].recs[0].Hold = 77 }, "hold 77"},
-	"booking of another's hold": {func(e *Event) { e.bookingPages[0].recs[0].Hold = 2 }, "booking 1"},
-	"booking's state":           {func(e *Event) { e.bookingPages[0].recs[0].State = 7 }, "state 7"},
+	"booking of no hold":        {func(e *Event) { e.bookingPages[0].records[0].Hold = 77 }, "hold 77"},
+	"booking of another's hold": {func(e *Event) { e.bookingPages[0].records[0].Hold = 2 }, "booking 1"},
+	"booking's state":           {func(e *Event) { e.bookingPages[0].records[0].State = 7 }, "state 7"},
 	"booking's seats":           {func(e *Event) { e.bookingPages[0].seats[1] = 5 }, "booking 1"},
 	"hold of no booking":        {func(e *Event) { e.pageOf(1).expires[0] = 5 }, "booking 5"},
 	"key not indexed":           {func(e *Event) { *e.keys.index = hashIndex{} }, "key"},
@@ -68,7 +68,7 @@ var planted = map[string]struct {
 	"key's page":                {func(e *Event) { e.keys.base++ }, "base"},
 	"keys out of order": {func(e *Event) {
 		e.keys.next++
-		e.keys.pages[0].recs = append(e.keys.pages[0].recs, *e.keys.at(0))
+		e.keys.pages[0].records = append(e.keys.pages[0].records, *e.keys.at(0))
 		e.keys.at(1).at--
 		e.keys.reindex(&[16]byte{1}, 1)
 	}, "older"},

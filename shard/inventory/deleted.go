@@ -1,26 +1,21 @@
 package inventory
 
-// Ids, commands and the feed refer to events by number, so a deleted event keeps its number. A tombstone takes its place: an event
-// without seats, holds or bookings, whose sale is over. It is stored like any other event, and readers need not tell the difference.
+// This file replaces a deleted event by a tombstone. IDs, commands and the feed of bookings refer to events by number, so the
+// number must stay in use. A tombstone is an event without seats, holds or bookings, whose sale is over. It is stored like any
+// other event, and readers need not tell the difference.
 
-// Tombstone returns the event that replaces e when it is deleted at the time now. It keeps the id and the secret. The caller may
-// store what it likes in epoch and meta.
+// Tombstone returns the event that replaces e when it is deleted at the time now. The tombstone keeps the ID and the secret. The
+// caller may store what it likes in epoch and meta.
 func (e *Event) Tombstone(now int64, epoch [16]byte, meta []byte) *Event {
-	t := New(&Spec{ID: e.id, Epoch: epoch, Secret: e.secret, OffsaleAt: max(now, 1), Meta: meta}, e.no, 0, nil, e.created, e.gen)
-	t.maxKeys = 0
-	t.dirty = e.dirty
-	return t
+	const noSeats = 0
+	saleEnd := max(now, 1) // 0 would mean that the sale never ends
+	spec := Spec{ID: e.id, Epoch: epoch, Secret: e.secret, OffsaleAt: saleEnd, Meta: meta}
+	tombstone := New(&spec, e.no, noSeats, nil, e.created, e.gen)
+	tombstone.maxKeys = 0
+	tombstone.dirty = e.dirty
+	return tombstone
 }
 
-// Deleted reports whether e is a tombstone. Only a tombstone has maxKeys 0: New replaces 0 by the default.
+// Deleted reports whether e is a tombstone. Only a tombstone has an idempotency table of size 0, because New replaces 0 by the
+// default.
 func (e *Event) Deleted() bool { return e.maxKeys == 0 }
-
-// Forget frees the cached seat searches of an event.
-func (s *Scratch) Forget(event uint32) {
-	for key, f := range s.finders {
-		if key.event == event {
-			s.bytes -= f.bytes
-			delete(s.finders, key)
-		}
-	}
-}

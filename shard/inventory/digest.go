@@ -5,8 +5,14 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// Digest returns a hash of the event's state, by which replicas are compared. It is cheap, because every change updates e.sum: it
-// subtracts a record's old hash and adds the new one. The sum functions below compute those hashes.
+// This file computes an event's digest, the hash by which replicas check that they have the same state. Hashing a whole event
+// would be slow, so Event.sum keeps the sum of the hashes of all its records. Every change subtracts the record's old hash, and
+// adds the new one. The functions named sum compute these hashes.
+//
+// Snapshots store digests, so the hashes must never change. A field that was added later is therefore skipped while it is unset.
+// The constants frame.K2 and frame.K3 keep different kinds of values from hashing alike.
+
+// Digest returns a hash of the event's state. Its cost does not depend on the number of seats, holds or bookings.
 func (e *Event) Digest() uint64 {
 	h := frame.MixBytes(uint64(e.no), []byte(e.id))
 	h = frame.MixBytes(h, e.chart[:])
@@ -20,7 +26,9 @@ func (e *Event) Digest() uint64 {
 		h = frame.Mix(h, v)
 	}
 	h = e.lots.Mix(e.eraSum(h))
-	if e.offsale != never { // unset fields are skipped, so that digests in older snapshots still match
+
+	// The remaining settings count only if they are set.
+	if e.offsale != never {
 		h = frame.Mix(h, uint64(e.offsale)^frame.K3)
 	}
 	if e.limits != (HoldLimits{}) {
@@ -30,7 +38,7 @@ func (e *Event) Digest() uint64 {
 		h = frame.MixBytes(h, fields.Append(nil, (*newerLimits)(&e.limits)))
 	}
 	if e.planSum == [32]byte{} && e.rules == (Rules{}) {
-		return h // as for offsale
+		return h
 	}
 	h = frame.MixBytes(h, e.planSum[:])
 	gated := uint64(0)
@@ -40,29 +48,30 @@ func (e *Event) Digest() uint64 {
 	return frame.Mix(h, uint64(e.rules.PerHolder)<<32|uint64(e.rules.Orphans)<<8|gated)
 }
 
-// eraSum mixes the eras into the event's digest, if the event was ever restored.
+// eraSum mixes the event's eras, the periods between restores, into h. It leaves h unchanged if the event was never restored.
 func (e *Event) eraSum(h uint64) uint64 {
 	if len(e.pastEras) == 0 {
 		return h
 	}
-	for _, a := range e.Eras() {
-		h = frame.Mix(frame.Mix(frame.Mix(h, a.Hold), a.Booking), a.Base)
-		h = frame.MixBytes(h, a.Salt[:])
-		if a.At != 0 {
-			h = frame.Mix(h, uint64(a.At))
+	for _, era := range e.Eras() {
+		h = frame.Mix(frame.Mix(frame.Mix(h, era.Hold), era.Booking), era.Base)
+		h = frame.MixBytes(h, era.Salt[:])
+		if era.At != 0 {
+			h = frame.Mix(h, uint64(era.At))
 		}
 	}
 	return h
 }
 
-// seatSum returns 0 for a seat that never changed, so that a new event's sum is 0.
-func seatSum(seat uint32, st Status, owner uint32, version uint64) uint64 {
+// seatSum returns the hash of a seat. It is 0 for a seat that never changed, so that a new event's sum is 0.
+func seatSum(seat uint32, status Status, owner uint32, version uint64) uint64 {
 	if version == 0 {
 		return 0
 	}
-	return frame.Mix(uint64(seat)<<32|uint64(owner), version<<2|uint64(st))
+	return frame.Mix(uint64(seat)<<32|uint64(owner), version<<2|uint64(status))
 }
 
+// sum returns the hash of the standing area with this number, or 0 if the area never changed.
 func (a *area) sum(no uint32) uint64 {
 	if a.version == 0 {
 		return 0
@@ -70,10 +79,12 @@ func (a *area) sum(no uint32) uint64 {
 	return frame.Mix(frame.Mix(uint64(areaBit|no), uint64(a.held)<<32|uint64(a.booked)), a.version)
 }
 
+// sum returns the hash of the channel with this number.
 func (c *channel) sum(no uint8) uint64 {
 	return frame.MixBytes(frame.MixBytes(uint64(no)^frame.K2, c.hash[:]), []byte(c.name))
 }
 
+// channelSeatSum returns the hash of a seat's membership in a channel, or 0 for no channel.
 func channelSeatSum(seat uint32, no uint8) uint64 {
 	if no == 0 {
 		return 0
@@ -81,10 +92,12 @@ func channelSeatSum(seat uint32, no uint8) uint64 {
 	return frame.Mix(uint64(seat)^frame.K2, uint64(no))
 }
 
+// reasonSum returns the hash of the reason why a seat is blocked.
 func reasonSum(seat uint32, reason string) uint64 {
 	return frame.MixBytes(uint64(seat)^frame.K3, []byte(reason))
 }
 
+// untilSum returns the hash of the time at which a seat's block ends, or 0 if it has no end.
 func untilSum(seat uint32, until int64) uint64 {
 	if until == 0 {
 		return 0
@@ -92,49 +105,52 @@ func untilSum(seat uint32, until int64) uint64 {
 	return frame.Mix(frame.Mix(uint64(seat), frame.K3), uint64(until))
 }
 
-// sum returns the digest of hold n, which is in slot i.
-func (p *holdPage) sum(i, n uint32) uint64 {
-	seats := p.seatsOf(i)
-	h := frame.Mix(uint64(n)<<32|uint64(len(seats))<<8|uint64(p.state[i]), uint64(p.expires[i]))
-	h = frame.Mix(h, uint64(p.heldAt[i]))
+// sum returns the hash of hold n, which is in this slot.
+func (p *holdPage) sum(slot, n uint32) uint64 {
+	seats := p.seatsOf(slot)
+	h := frame.Mix(uint64(n)<<32|uint64(len(seats))<<8|uint64(p.state[slot]), uint64(p.expires[slot]))
+	h = frame.Mix(h, uint64(p.heldAt[slot]))
 	for _, seat := range seats {
 		h = frame.Mix(h, uint64(seat))
 	}
-	h = frame.MixBytes(h, p.holder(i))
-	if special := uint64(p.flags[i])<<32 | uint64(p.bundle(i)); special != 0 {
-		h = frame.Mix(h, special^frame.K2)
+	h = frame.MixBytes(h, p.holder(slot))
+	if flagsAndBundle := uint64(p.flags[slot])<<32 | uint64(p.bundle(slot)); flagsAndBundle != 0 {
+		h = frame.Mix(h, flagsAndBundle^frame.K2)
 	}
-	if mark := p.mark(i); mark != 0 {
+	if mark := p.mark(slot); mark != 0 {
 		h = frame.Mix(h, uint64(mark)^frame.K3)
 	}
 	return h
 }
 
-func (p *bookingPage) sum(i, n uint32) uint64 {
-	r := &p.recs[i]
-	h := frame.Mix(uint64(n)<<32|uint64(r.Hold), uint64(r.State)<<24|uint64(r.Currency[0])<<16|uint64(r.Currency[1])<<8|uint64(r.Currency[2]))
-	h = frame.Mix(h, uint64(r.BookedAt))
-	h = frame.Mix(h, uint64(r.CancelledAt))
-	h = frame.Mix(h, uint64(r.Amount))
-	for _, seat := range p.seatsOf(i) {
+// sum returns the hash of booking n, which is in this slot.
+func (p *bookingPage) sum(slot, n uint32) uint64 {
+	record := &p.records[slot]
+	currency := uint64(record.Currency[0])<<16 | uint64(record.Currency[1])<<8 | uint64(record.Currency[2])
+	h := frame.Mix(uint64(n)<<32|uint64(record.Hold), uint64(record.State)<<24|currency)
+	h = frame.Mix(h, uint64(record.BookedAt))
+	h = frame.Mix(h, uint64(record.CancelledAt))
+	h = frame.Mix(h, uint64(record.Amount))
+	for _, seat := range p.seatsOf(slot) {
 		h = frame.Mix(h, uint64(seat))
 	}
-	h = frame.MixBytes(frame.MixBytes(h, p.holder(i)), p.payment(i))
-	if r.Bundle != 0 {
-		h = frame.Mix(h, uint64(r.Bundle)^frame.K2)
+	h = frame.MixBytes(frame.MixBytes(h, p.holder(slot)), p.payment(slot))
+	if record.Bundle != 0 {
+		h = frame.Mix(h, uint64(record.Bundle)^frame.K2)
 	}
-	if r.Seq != 0 { // skipped without a feed, so that digests in older snapshots still match
-		h = frame.Mix(frame.Mix(h, r.Seq^frame.K3), uint64(r.Kind)<<40|uint64(r.Money)<<32|uint64(r.Checkout))
-		h = frame.Mix(frame.Mix(h, uint64(r.ChangedAt)), uint64(r.Refunded))
+	if record.Seq != 0 { // these fields came with the feed of bookings
+		h = frame.Mix(frame.Mix(h, record.Seq^frame.K3), uint64(record.Kind)<<40|uint64(record.Money)<<32|uint64(record.Checkout))
+		h = frame.Mix(frame.Mix(h, uint64(record.ChangedAt)), uint64(record.Refunded))
 	}
 	return h
 }
 
-func (a *keyRecord) sum(seq uint64) uint64 {
-	h := frame.MixBytes(frame.MixBytes(seq, a.key.Hash[:]), a.key.Print[:])
-	h = frame.Mix(h, uint64(a.at))
-	h = frame.Mix(h, a.token)
-	h = frame.Mix(h, a.version)
-	h = frame.Mix(h, uint64(a.expires))
-	return frame.Mix(h, uint64(a.number)<<32|uint64(a.count))
+// sum returns the hash of the idempotency record with the number seq.
+func (r *keyRecord) sum(seq uint64) uint64 {
+	h := frame.MixBytes(frame.MixBytes(seq, r.key.Hash[:]), r.key.Print[:])
+	h = frame.Mix(h, uint64(r.at))
+	h = frame.Mix(h, r.token)
+	h = frame.Mix(h, r.version)
+	h = frame.Mix(h, uint64(r.expires))
+	return frame.Mix(h, uint64(r.number)<<32|uint64(r.count))
 }

@@ -1,6 +1,9 @@
-// Package inventory is one event: its seats and standing areas, their holds and bookings, the rules for claims, and the
-// stored results of idempotent commands. It knows nothing of other events or of payments. Those are in package shard, as are
-// bundles, which tie the holds of one reservation over several events together.
+// Package inventory keeps the state of one event: its seats and standing areas, their holds and bookings, the rules for claims,
+// and the stored results of idempotent commands. It knows nothing of other events or of payments. Package shard handles both, and
+// also bundles, which tie the holds of one reservation over several events together.
+//
+// Start reading at [Event.Refuse] and [Event.Grant] in hold.go, which decide a claim of named seats. Most changes follow the same
+// pattern: a method whose name begins with Refuse checks the change, and a second method, which cannot fail, makes it.
 //
 // An [Event] is a deterministic state machine, like the group that owns it. It has no clock, goroutine, random
 // source or I/O, and nothing depends on the order of a map.
@@ -12,12 +15,12 @@
 // [Event.Own] returns the event for writing in a generation, and the event copies a page of an older generation before
 // it writes to it. So a snapshot copies one slice of pointers, and a claim copies only the pages that it changes.
 //
-// Searches for seats keep their rankings in the group's [Scratch], outside the event. They follow the event's ring of changes,
-// so a command that changes seats knows nothing of them.
+// Searches for seats keep their rankings in the group's [Scratch], outside the event. The rankings follow the event's ring buffer
+// of recent changes, so a command that changes seats knows nothing of them.
 //
 // # Invariants
 //
-// [Event.Check] verifies all of them:
+// [Event.Check] verifies these invariants:
 //
 //	available + held + booked + blocked == seats
 //	a seat is held ⇔ the last hold that got it is held and lists it
@@ -29,6 +32,4 @@
 //	if the event limits holders, each one's count is the sum over its holds and bookings
 //	each buyer's and each network's counts are those of its holds, and of its records in the idempotency table
 //	the digest's sums equal those recomputed from scratch
-//
-// Start reading at [Event.Refuse] and [Event.Grant], which check and grant a claim of named seats.
 package inventory

@@ -5,20 +5,38 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 )
 
-// A state restored from a backup may lack holds that were granted after the backup. Their
-// holders must not be mistaken for new ones with the same hold numbers. So after a restore
-// new holds get tokens from a higher base, and ids that differ from the lost ones.
+// This file keeps fencing tokens and IDs unique across restores from a backup. A fencing token is a number that grows with every
+// grant, so that a stale holder can be told from the current one.
+//
+// A restored event may lack holds that were granted after the backup, and will give their numbers to new holds. The holders of the
+// lost holds must not be mistaken for the new ones. So each restore begins a new era, in which tokens count from a higher base,
+// and IDs are salted differently.
+
+// Era is the period from one restore to the next. It says how to derive tokens and IDs from the hold and booking numbers that were
+// assigned in it. The first era starts when the event is created, and has zero Hold, Booking and Salt.
+type Era struct {
+	Hold    uint64   // the number of the era's first hold, or 2^32 if all numbers are used
+	Booking uint64   // the number of the era's first booking, or 2^32 if all numbers are used
+	Base    uint64   // hold n of this era has the fencing token Base + n
+	Salt    [16]byte // makes the era's hold and booking IDs differ from the lost ones
+	// At is the time of the restore in unix ms, and is later than that of the previous era. It is 0 in the first era, and before
+	// cluster version 17.
+	At int64
+}
 
 const (
 	// MaxEras is the largest number of eras of an event.
 	MaxEras = 4096
-	// datedEras is a flag in the count of eras in a snapshot. It says that each has its time.
+	// datedEras is a flag in the count of eras in a snapshot. It says that each era is stored with its time.
 	datedEras = 1 << 31
 	// eraTokens is the number of tokens in an era. It is the number of possible hold numbers, because it is unknown how
 	// many were used after the backup.
 	eraTokens = 1 << 32
+	// maxEraBase is the highest base that leaves room for all tokens of an era.
+	maxEraBase = MaxToken - (eraTokens - 1)
 	// The same backup can be restored twice, each time with the same last base. So the next
 	// base also depends on the time, in slots of eraSlot ms. There are 2^21 slots.
 	eraSlot  = 20 * 60 * 1000
@@ -28,19 +46,6 @@ const (
 // ErrNoEras means that a state was restored too often, or that the clock is far off.
 var ErrNoEras = errors.New("usher: no fencing tokens are left: the data was restored too often, or the clock is wrong")
 
-// Era is the time from one restore to the next. It says how to read the numbers given in it.
-// The first era starts when the event is created, and has zero Hold, Booking and Salt.
-type Era struct {
-	Hold    uint64   // number of the era's first hold; 2^32 if all numbers are used
-	Booking uint64   // number of the era's first booking; 2^32 if all numbers are used
-	Base    uint64   // hold n of this era has the fencing token Base + n
-	Salt    [16]byte // makes the era's hold and booking ids differ from lost ones
-	At      int64    // of the restore, unix ms; later than that of the era before. 0 in the first era, and before cluster version 17
-}
-
-// Eras returns the event's eras, oldest first. There is at least one.
-func (e *Event) Eras() []Era { return append(e.pastEras[:len(e.pastEras):len(e.pastEras)], e.era) }
-
 // Token returns the fencing token of the hold with that number.
 func (e *Event) Token(hold uint32) uint64 {
 	if uint64(hold) >= e.era.Hold {
@@ -49,6 +54,7 @@ func (e *Event) Token(hold uint32) uint64 {
 	return e.pastToken(hold)
 }
 
+// pastToken returns the fencing token of a hold that was granted before the current era.
 func (e *Event) pastToken(hold uint32) uint64 {
 	for i := len(e.pastEras) - 1; ; i-- {
 		if uint64(hold) >= e.pastEras[i].Hold { // true for the first era at the latest: its Hold is 0
@@ -57,12 +63,32 @@ func (e *Event) pastToken(hold uint32) uint64 {
 	}
 }
 
-// firstBase returns the TokenBase that the event was created with.
-func (e *Event) firstBase() uint64 {
-	if len(e.pastEras) > 0 {
-		return e.pastEras[0].Base
+// BeginEra begins a new era with this token base. It derives the era's salt and the event's new epoch from the seed.
+func (e *Event) BeginEra(seed [32]byte, base uint64) {
+	next := Era{Hold: uint64(e.lastHold) + 1, Booking: uint64(e.lastBooking) + 1, Base: base, At: e.era.At + 1}
+	derived := sha256.Sum256(binary.LittleEndian.AppendUint32(append(seed[:], e.epoch[:]...), e.no))
+	copy(e.epoch[:], derived[:16])
+	copy(next.Salt[:], derived[16:])
+
+	// An era without any hold or booking need not be kept, except the first.
+	if len(e.pastEras) == 0 || e.era.Hold != next.Hold || e.era.Booking != next.Booking {
+		e.pastEras = e.Eras()
 	}
-	return e.era.Base
+	e.era = next
+}
+
+// DateEra sets the time of the era that has just begun to that of its restore, in unix ms, unless the previous era is later.
+func (e *Event) DateEra(at int64) { e.era.At = max(e.era.At, at) }
+
+// NextEraBase returns the token base for the era that a restore at the given time begins. The error wraps ErrNoEras if there can
+// be no further era.
+func (e *Event) NextEraBase(at int64) (uint64, error) {
+	base, err := NextTokenBase(e.era.Base, at)
+	erasAfter := len(e.pastEras) + 2 // with the current era and the next
+	if err == nil && erasAfter > MaxEras {
+		err = fmt.Errorf("%w: it has had %d", ErrNoEras, MaxEras)
+	}
+	return base, err
 }
 
 // NextTokenBase returns a base above all tokens that can be granted under the given one, by this
@@ -74,58 +100,44 @@ func NextTokenBase(base uint64, at int64) (uint64, error) {
 		return 0, fmt.Errorf("%w: the clock says %d", ErrNoEras, at)
 	}
 	next := max(base+eraTokens, uint64(slot)*eraTokens)
-	if next > MaxToken-(eraTokens-1) {
+	if next > maxEraBase {
 		return 0, fmt.Errorf("%w: the tokens of this one begin at %d", ErrNoEras, base)
 	}
 	return next, nil
 }
 
+// Eras returns the event's eras, oldest first. There is at least one.
+func (e *Event) Eras() []Era { return append(slices.Clip(e.pastEras), e.era) }
+
+// firstBase returns the TokenBase that the event was created with.
+func (e *Event) firstBase() uint64 {
+	if len(e.pastEras) > 0 {
+		return e.pastEras[0].Base
+	}
+	return e.era.Base
+}
+
 // WasRestored reports whether the event was ever restored from a backup.
 func (e *Event) WasRestored() bool { return len(e.pastEras) > 0 }
 
-// Salt returns the current era's salt, which differs for each restore; zero before the first.
+// Salt returns the current era's salt, which differs for each restore. It is zero before the first restore.
 func (e *Event) Salt() [16]byte { return e.era.Salt }
 
-// NextEraBase returns the base of the event's next era, see NextTokenBase. The error wraps ErrNoEras if there can
-// be no further era.
-func (e *Event) NextEraBase(at int64) (uint64, error) {
-	base, err := NextTokenBase(e.era.Base, at)
-	if err == nil && len(e.pastEras)+2 > MaxEras {
-		err = fmt.Errorf("%w: it has had %d", ErrNoEras, MaxEras)
-	}
-	return base, err
-}
-
-// BeginEra begins a new era, and derives its salt and the event's new epoch from the seed.
-func (e *Event) BeginEra(seed [32]byte, base uint64) {
-	next := Era{Hold: uint64(e.lastHold) + 1, Booking: uint64(e.lastBooking) + 1, Base: base, At: e.era.At + 1}
-	h := sha256.Sum256(binary.LittleEndian.AppendUint32(append(seed[:], e.epoch[:]...), e.no))
-	copy(e.epoch[:], h[:16])
-	copy(next.Salt[:], h[16:])
-	// An era without any hold or booking need not be kept, except the first.
-	if len(e.pastEras) == 0 || e.era.Hold != next.Hold || e.era.Booking != next.Booking {
-		e.pastEras = e.Eras()
-	}
-	e.era = next
-}
-
-// DateEra gives the era that has just begun the time of its restore, in unix ms, unless the era before it is later.
-func (e *Event) DateEra(at int64) { e.era.At = max(e.era.At, at) }
-
-// eraProblem describes what is wrong with the event's eras; "": nothing is.
+// eraProblem describes what is wrong with the event's eras, or returns "" if they are consistent.
 func (e *Event) eraProblem() string {
 	all := e.Eras()
 	if all[0].Hold != 0 || all[0].Booking != 0 || all[0].Salt != [16]byte{} || all[0].Base > MaxToken {
 		return fmt.Sprintf("its first era is %+v", all[0])
 	}
-	for i, a := range all[1:] {
-		was := all[i]
-		switch {
-		case a.Hold < max(was.Hold, 1) || a.Hold > uint64(e.lastHold)+1,
-			a.Booking < max(was.Booking, 1) || a.Booking > uint64(e.lastBooking)+1,
-			a.At < was.At,
-			a.Base < was.Base+eraTokens || a.Base > MaxToken-(eraTokens-1):
-			return fmt.Sprintf("its era %d is %+v, the one before it %+v", i+1, a, was)
+
+	// Each later era must continue the one before it.
+	for i, era := range all[1:] {
+		previous := all[i]
+		badHold := era.Hold < max(previous.Hold, 1) || era.Hold > uint64(e.lastHold)+1
+		badBooking := era.Booking < max(previous.Booking, 1) || era.Booking > uint64(e.lastBooking)+1
+		badBase := era.Base < previous.Base+eraTokens || era.Base > maxEraBase
+		if badHold || badBooking || badBase || era.At < previous.At {
+			return fmt.Sprintf("its era %d is %+v, the one before it %+v", i+1, era, previous)
 		}
 	}
 	return ""

@@ -5,8 +5,8 @@ import (
 	"fmt"
 )
 
-// Reasons for refusing a command about an event. Other packages use these same values, so that errors.Is works at every
-// layer. A refused command changes nothing, except that it may end holds that have expired, and blocks whose time has come.
+// These are the reasons for refusing a command about an event. Other packages use the same values, so that errors.Is works at
+// every layer. A refused command changes nothing, except that it may end holds that have expired, and blocks whose time has come.
 var (
 	ErrUnknownSeat         = errors.New("usher: no such seat")
 	ErrSeatsUnavailable    = errors.New("usher: seats are not available")
@@ -43,12 +43,14 @@ var (
 	ErrNotOfBooking        = errors.New("usher: a seat does not belong to the booking")
 )
 
+// saleOver is the type of ErrSaleOver. Like the two types below, it has a message of its own, but wraps a more general error.
 type saleOver struct{}
 
 func (saleOver) Error() string { return "usher: the event's sale is over" }
 
 func (saleOver) Unwrap() error { return ErrNotOnSale }
 
+// shareUsed is the type of ErrKeyShare.
 type shareUsed struct{}
 
 func (shareUsed) Error() string {
@@ -58,6 +60,7 @@ func (shareUsed) Error() string {
 
 func (shareUsed) Unwrap() error { return ErrIdempotencyFull }
 
+// heldLimit is the type of ErrHeldLimit.
 type heldLimit struct{}
 
 func (heldLimit) Error() string { return "usher: the buyer would hold too many seats at a time" }

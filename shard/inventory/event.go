@@ -6,94 +6,130 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// Counts are the numbers of an event's seats by status. They add up to all its seats.
-type Counts struct{ Available, Held, Booked, Blocked uint32 }
+// This file defines Event, creates and copies it, and gives access to its settings.
+//
+// An event is copied on write, so that a snapshot can be written while claims go on. Taking a snapshot freezes the current data
+// and starts a new generation. The event and each of its pages remember their generation, and are copied before their first change
+// in a later one.
 
-// Event is one event. Call methods that change it only on the result of [Event.Own].
+// Event is the inventory of one event: its seats and standing areas, and their holds and bookings. Call methods that change it
+// only on the result of [Event.Own].
+//
+// Times are unix milliseconds. A field that is marked as derived is not stored in snapshots, but rebuilt.
 type Event struct {
-	gen   uint64 // copy-on-write generation: a snapshot may still read pages with a lower one
-	dirty bool
+	gen   uint64 // the copy-on-write generation; a snapshot may still read pages with a lower one
+	dirty bool   // see MarkDirty
 
-	no          uint32
-	id          string
-	chart       [32]byte
-	epoch       [16]byte
-	secret      [32]byte // key for the unguessable part of ids
-	seats       uint32   // number of seats
-	era         Era      // the current one
-	pastEras    []Era    // earlier ones, oldest first; replaced, never written in place
-	created     int64    // unix ms
-	onsale      int64    // unix ms; 0: immediately
-	offsale     int64    // unix ms when the sale ends; never: no end
-	maxKeys     uint32
-	meta        []byte // opaque settings; never written in place
-	planSum     [32]byte
-	plan        *seating.Plan // shared by all events of the chart; nil for events older than plans
-	rules       Rules
-	limits      HoldLimits
-	room        RoomRules // derived
-	version     uint64    // number of seat changes so far
+	// These fields identify the event, and hold its settings.
+	no       uint32 // the event's number in its group
+	id       string
+	chart    [32]byte      // the identity of the seat map
+	epoch    [16]byte      // versions are comparable only within one epoch
+	secret   [32]byte      // the key that makes IDs unguessable
+	seats    uint32        // the number of seats
+	era      Era           // the period since the last restore from a backup, or since the creation
+	pastEras []Era         // earlier eras, oldest first; the slice is replaced, and never modified
+	created  int64         // when the event was created
+	onsale   int64         // when the sale begins; 0 means immediately
+	offsale  int64         // when the sale ends, or never
+	maxKeys  uint32        // the capacity of the idempotency table
+	meta     []byte        // settings that are opaque to this package; replaced, and never modified
+	planSum  [32]byte      // the hash of plan
+	plan     *seating.Plan // the seats' layout, shared by all events of the chart; nil for events older than plans
+	rules    Rules
+	limits   HoldLimits
+	room     RoomRules // derived from the event's waiting room
+
+	// These counters summarize the contents, and every change keeps them current.
+	version     uint64 // the number of seat changes so far
 	counts      Counts
-	lastHold    uint32 // number of the newest hold; numbers start at 1
-	lastBooking uint32 // number of the newest booking; numbers start at 1
-	due         int64  // unix ms; nothing here expires or can be forgotten earlier
-	renewalsDue int64  // see RenewalsDue; 0: never
-	sum         uint64 // additive digest of seats, areas, channels, holds, bookings, keys and reasons
+	lastHold    uint32 // the number of the newest hold; numbers start at 1
+	lastBooking uint32 // the number of the newest booking; numbers start at 1
+	due         int64  // nothing expires or can be forgotten before this time
+	renewalsDue int64  // no season renewal expires before this time; 0 means never
+	sum         uint64 // the sum of the hashes of all seats, areas, channels, holds, bookings, keys and reasons; see Digest
 
-	areas          []area    // standing areas, numbered as in the plan; clone copies them
-	channels       []channel // numbers 1…len; clone copies them
-	seatPages      []*seatPage
-	holdBlocks     []*holdBlock
-	bookingPages   []*bookingPage
-	keys           keyTable
-	reasons        map[uint32]*reasonPage      // by the number of the page of seats; clone copies the map
-	lots           Lots                        // the places of areas that are off general sale; clone copies them
-	nextEnd        int64                       // derived, unix ms: no block or allotment ends earlier
-	ring           []uint32                    // the seat that version v changed is at v % len(ring); derived, see recordChange
-	ringFrom       uint64                      // the ring holds versions above this one
-	history        *history                    // derived; replaced to invalidate cached searches, see search.go
-	holders        *holderCounts               // derived; nil without Rules.PerHolder
-	allotted       *[MaxChannels + 1]allotment // derived, by channel; may be nil if no seat has one
-	buyerSeats     tally                       // derived: the seats and places of holds with HoldBuyer that are held, by holderID
-	networkSeats   tally                       // derived: the seats and places of holds with a mark that are held, by network
+	// These fields are the contents. clone copies the slices, the map and the lots, but not the pages.
+	areas        []area    // standing areas, numbered as in the plan
+	channels     []channel // sets of seats for buyers with a key; channel n is at index n-1
+	seatPages    []*seatPage
+	holdBlocks   []*holdBlock
+	bookingPages []*bookingPage
+	keys         keyTable               // the remembered results of idempotent commands
+	reasons      map[uint32]*reasonPage // why seats are blocked, by the number of their page
+	lots         Lots                   // the standing places that are off general sale
+
+	// These indexes are derived from the contents.
+	nextEnd      int64                       // no block or allotment of seats ends before this time
+	ring         []uint32                    // recent changes: the seat that version v changed is at v % len(ring)
+	ringFrom     uint64                      // the ring holds only versions above this one
+	history      *history                    // replaced to invalidate cached searches
+	holders      *holderCounts               // what each holder has, held plus booked; nil without Rules.PerHolder
+	allotted     *[MaxChannels + 1]allotment // the seats of each channel; may be nil if no seat has a channel
+	buyerSeats   tally                       // the seats and places that each buyer holds, by holderID
+	networkSeats tally                       // the seats and places that the guests of each network hold
+
+	// These fields tell the event's group about changes; see watch.go.
 	ended          endedHolds                  // ended holds that the group has yet to handle; empty between commands
-	freed          *[]uint32                   // where to note that seats have come back on sale; nil: nowhere
+	freed          *[]uint32                   // see WatchFreed; may be nil
 	bookingAmended func(event, booking uint32) // see WatchBookings; may be nil
 	holdEnded      func(event, hold uint32)    // see WatchHolds; may be nil
 }
 
-// Spec is what New makes an event from.
+// Counts are the numbers of an event's seats by status. They add up to all its seats.
+type Counts struct{ Available, Held, Booked, Blocked uint32 }
+
+// Spec describes a new event.
 type Spec struct {
 	ID        string
 	Chart     [32]byte
 	Epoch     [16]byte
 	Secret    [32]byte
 	TokenBase uint64   // all fencing tokens are above it
-	OnsaleAt  int64    // unix ms; 0: immediately
-	OffsaleAt int64    // unix ms; 0: the sale has no end
-	MaxKeys   uint32   // 0: DefaultMaxKeys
+	OnsaleAt  int64    // unix ms; 0 means immediately
+	OffsaleAt int64    // unix ms; 0 means the sale has no end
+	MaxKeys   uint32   // 0 means DefaultMaxKeys
 	Meta      []byte   // opaque settings
-	Plan      [32]byte // hash of the chart's plan; zero: none
+	Plan      [32]byte // hash of the chart's plan; zero means none
 	Rules     Rules
 	Limits    HoldLimits
 	Channels  ChannelChanges // New leaves them to the caller, because they can be refused
 }
 
 // Valid reports whether all numbers and lengths are in range.
-func (c *Spec) Valid() bool {
-	return c.ID != "" && len(c.ID) <= MaxEventIDLen && len(c.Meta) <= MaxMetaLen && c.TokenBase <= MaxToken/2 &&
-		c.OffsaleAt >= 0 && c.OffsaleAt != never
+func (s *Spec) Valid() bool {
+	validID := s.ID != "" && len(s.ID) <= MaxEventIDLen
+	validSaleEnd := s.OffsaleAt >= 0 && s.OffsaleAt != never
+	return validID && validSaleEnd && len(s.Meta) <= MaxMetaLen && s.TokenBase <= MaxToken/2
 }
 
-// New returns event number no of a group, for writing in generation gen. The plan is the one whose hash is
-// c.Plan, or nil.
-func New(c *Spec, no, seats uint32, plan *seating.Plan, now int64, gen uint64) *Event {
+// New returns event number no of a group, with all its seats available, for writing in generation gen. plan is the plan whose hash
+// is spec.Plan, or nil.
+func New(spec *Spec, no, seats uint32, plan *seating.Plan, now int64, gen uint64) *Event {
 	e := &Event{
-		gen: gen, no: no, id: c.ID, chart: c.Chart, epoch: c.Epoch, secret: c.Secret,
-		seats: seats, era: Era{Base: c.TokenBase}, created: now, onsale: c.OnsaleAt, offsale: orNever(c.OffsaleAt), maxKeys: c.MaxKeys,
-		meta: append([]byte(nil), c.Meta...), due: never, nextEnd: never, planSum: c.Plan, plan: plan, rules: c.Rules, limits: c.Limits, history: new(history),
+		gen:     gen,
+		no:      no,
+		id:      spec.ID,
+		chart:   spec.Chart,
+		epoch:   spec.Epoch,
+		secret:  spec.Secret,
+		seats:   seats,
+		era:     Era{Base: spec.TokenBase},
+		created: now,
+		onsale:  spec.OnsaleAt,
+		offsale: orNever(spec.OffsaleAt),
+		maxKeys: spec.MaxKeys,
+		meta:    append([]byte(nil), spec.Meta...),
+		due:     never,
+		nextEnd: never,
+		planSum: spec.Plan,
+		plan:    plan,
+		rules:   spec.Rules,
+		limits:  spec.Limits,
+		history: new(history),
 	}
-	e.areas, e.holders = newAreas(plan), e.countHolders()
+	e.areas = newAreas(plan)
+	e.holders = e.countHolders()
 	if e.maxKeys == 0 {
 		e.maxKeys = DefaultMaxKeys
 	}
@@ -102,8 +138,8 @@ func New(c *Spec, no, seats uint32, plan *seating.Plan, now int64, gen uint64) *
 	return e
 }
 
-// Own returns the event for writing in generation gen. If the event has an older generation, the result is a
-// copy, because a frozen group may still read the old one.
+// Own returns the event for writing in generation gen. If the event is of an older generation, the result is a copy, because a
+// snapshot may still read the original.
 func (e *Event) Own(gen uint64) *Event {
 	if e.gen == gen {
 		return e
@@ -111,30 +147,44 @@ func (e *Event) Own(gen uint64) *Event {
 	return e.clone(gen)
 }
 
-// MarkDirty marks the event as touched by a command, and reports whether it was unmarked before.
-func (e *Event) MarkDirty() bool {
-	was := e.dirty
-	e.dirty = true
-	return !was
+// clone returns a copy of the event for generation gen. It copies the slices that commands modify, so that the original can still
+// be read. The derived indexes now belong to the copy, because a frozen event does not use them.
+func (e *Event) clone(gen uint64) *Event {
+	copied := *e
+	copied.gen = gen
+	copied.seatPages = append([]*seatPage(nil), e.seatPages...)
+	copied.holdBlocks = append([]*holdBlock(nil), e.holdBlocks...)
+	copied.bookingPages = append([]*bookingPage(nil), e.bookingPages...)
+	copied.keys.pages = append([]keyPage(nil), e.keys.pages...)
+	copied.areas = append([]area(nil), e.areas...)
+	copied.channels = append([]channel(nil), e.channels...)
+	copied.reasons = maps.Clone(e.reasons)
+	copied.lots = e.lots.Clone()
+	return &copied
 }
 
-// ClearDirty removes the mark.
+// MarkDirty marks the event as touched by a command, and reports whether it was unmarked before.
+func (e *Event) MarkDirty() bool {
+	wasDirty := e.dirty
+	e.dirty = true
+	return !wasDirty
+}
+
+// ClearDirty removes the mark that MarkDirty has set.
 func (e *Event) ClearDirty() { e.dirty = false }
 
-// clone copies the slices that are written in place, so that the old event can still be read. Derived indexes now
-// belong to the copy, because a frozen event does not use them.
-func (e *Event) clone(gen uint64) *Event {
-	n := *e
-	n.gen = gen
-	n.seatPages = append([]*seatPage(nil), e.seatPages...)
-	n.holdBlocks = append([]*holdBlock(nil), e.holdBlocks...)
-	n.bookingPages = append([]*bookingPage(nil), e.bookingPages...)
-	n.keys.pages = append([]keyPage(nil), e.keys.pages...)
-	n.areas = append([]area(nil), e.areas...)
-	n.channels = append([]channel(nil), e.channels...)
-	n.reasons = maps.Clone(e.reasons)
-	n.lots = e.lots.Clone()
-	return &n
+// ChangeSettings replaces the event's metadata, sale period and rules, which are as in Spec. The caller has validated them.
+func (e *Event) ChangeSettings(meta []byte, onsaleAt, offsaleAt int64, rules Rules) {
+	e.meta = append([]byte(nil), meta...)
+	e.onsale = onsaleAt
+	e.offsale = orNever(offsaleAt)
+
+	// Holders are counted only while there is a limit per holder.
+	hadLimit := e.rules.PerHolder > 0
+	e.rules = rules
+	if hadLimit != (rules.PerHolder > 0) {
+		e.holders = e.countHolders()
+	}
 }
 
 // No returns the event's number in its group.
@@ -149,7 +199,7 @@ func (e *Event) Chart() [32]byte { return e.chart }
 // Epoch returns the event's epoch, which changes when the event is restored from a backup.
 func (e *Event) Epoch() [16]byte { return e.epoch }
 
-// Secret returns the key for the unguessable part of the event's ids.
+// Secret returns the key that makes the IDs of the event's holds and bookings unguessable.
 func (e *Event) Secret() [32]byte { return e.secret }
 
 // Seats returns the number of seats.
@@ -164,10 +214,10 @@ func (e *Event) Counts() Counts { return e.counts }
 // CreatedAt returns when the event was created, in unix milliseconds.
 func (e *Event) CreatedAt() int64 { return e.created }
 
-// OnsaleAt returns when the sale begins, in unix milliseconds; 0: immediately.
+// OnsaleAt returns when the sale begins, in unix milliseconds; 0 means immediately.
 func (e *Event) OnsaleAt() int64 { return e.onsale }
 
-// OffsaleAt returns when the sale ends, in unix milliseconds; 0: never.
+// OffsaleAt returns when the sale ends, in unix milliseconds; 0 means never.
 func (e *Event) OffsaleAt() int64 {
 	if e.offsale == never {
 		return 0
@@ -184,31 +234,8 @@ func (e *Event) Meta() []byte { return e.meta }
 // Plan returns the event's seating plan, or nil.
 func (e *Event) Plan() *seating.Plan { return e.plan }
 
-// PlanSum returns the hash of the event's seating plan; zero: it has none.
+// PlanSum returns the hash of the event's seating plan; zero means it has none.
 func (e *Event) PlanSum() [32]byte { return e.planSum }
 
 // Due returns a time in unix milliseconds before which nothing expires or can be forgotten.
 func (e *Event) Due() int64 { return e.due }
-
-// orNever returns at, or never if at is 0.
-func orNever(at int64) int64 {
-	if at == 0 {
-		return never
-	}
-	return at
-}
-
-// LastHold returns the number of the newest hold; 0: there was none. Numbers start at 1.
-func (e *Event) LastHold() uint32 { return e.lastHold }
-
-// ChangeSettings replaces the event's metadata, sale period and rules, which are as in Spec. The caller has validated them.
-func (e *Event) ChangeSettings(meta []byte, onsaleAt, offsaleAt int64, rules Rules) {
-	e.meta = append([]byte(nil), meta...)
-	e.onsale = onsaleAt
-	e.offsale = orNever(offsaleAt)
-	counted := e.rules.PerHolder > 0
-	e.rules = rules
-	if counted != (rules.PerHolder > 0) {
-		e.holders = e.countHolders()
-	}
-}

@@ -2,10 +2,11 @@ package inventory
 
 import "github.com/usherhq/usher/shard/frame"
 
-// The head of an event is the event without its seats, holds and bookings, but with their totals. An evicted event has its head in a
-// small block of its own, so that lists and restores need not parse the rest.
+// This file writes and reads the head of an event: the event without its seats, holds and bookings, but with their totals. An
+// event that was evicted from memory has its head stored in a small block of its own, so that lists and restores need not parse
+// the rest. Like a snapshot, a head is a sequence of frames, which are typed records.
 
-// Head has those methods of Event that need only its head.
+// Head lists the methods of Event that need only its head.
 type Head interface {
 	Meta() []byte
 	Chart() [32]byte
@@ -28,11 +29,11 @@ type Head interface {
 	Bookings() uint32
 }
 
-// WriteHead writes the event's head. Its first frame and those of WriteBody are together what Write writes.
+// WriteHead writes the event's head. Its first frame, followed by the frames of WriteBody, is what Write writes.
 func (e *Event) WriteHead(f *frame.Writer) {
 	e.writeHeader(f)
 	e.writeLimits(f)
-	withoutShares := Lots{list: e.lots.list}
+	withoutShares := Lots{list: e.lots.list} // the shares belong to holds, which a head omits
 	withoutShares.Write(f, frameLots)
 
 	f.Begin(frameTotals)
@@ -44,20 +45,8 @@ func (e *Event) WriteHead(f *frame.Writer) {
 	f.End()
 }
 
-// totals returns the numbers that Read derives from seats and holds, and that a head needs.
-func (e *Event) totals() []*uint32 {
-	list := []*uint32{&e.counts.Available, &e.counts.Held, &e.counts.Booked, &e.counts.Blocked}
-	for i := range e.areas {
-		list = append(list, &e.areas[i].kept)
-	}
-	for i := range e.lots.list {
-		list = append(list, &e.lots.list[i].Taken)
-	}
-	return list
-}
-
-// ReadHead reads what WriteHead has written. The result has the methods of Head, Digest and WriteHead, and can begin an era. Other
-// methods must not be called. After an error, which is in f.Err, the result must not be used.
+// ReadHead reads what WriteHead has written. The result supports the methods of Head, Digest and WriteHead, and can begin an era.
+// Its other methods must not be called. After an error, which is in f.Err, the result must not be used.
 func ReadHead(f *frame.Reader, no uint32, plans PlanFinder) *Event {
 	e := &Event{no: no, due: never, nextEnd: never}
 	if f.Read() != FrameEvent {
@@ -65,6 +54,8 @@ func ReadHead(f *frame.Reader, no uint32, plans PlanFinder) *Event {
 	}
 	e.readHeader(f, plans)
 	f.Restart(FrameEvent)
+
+	// The frames of limits and of lots are optional.
 	kind := f.Read()
 	if kind == frameLimits {
 		e.readLimits(f)
@@ -74,13 +65,28 @@ func ReadHead(f *frame.Reader, no uint32, plans PlanFinder) *Event {
 		e.lots.Read(f)
 		kind = f.Read()
 	}
+
 	if kind != frameTotals {
 		f.Fail("a frame of kind %d where the totals were expected", kind)
 	}
-	e.sum, e.lots.sharesSum = f.U64(), f.U64()
+	e.sum = f.U64()
+	e.lots.sharesSum = f.U64()
 	for _, count := range e.totals() {
 		*count = f.U32()
 	}
 	f.Done()
 	return e
+}
+
+// totals returns pointers to the counts that Read derives from seats and holds, and that a head must therefore store. They are in
+// the order of the stored frame.
+func (e *Event) totals() []*uint32 {
+	list := []*uint32{&e.counts.Available, &e.counts.Held, &e.counts.Booked, &e.counts.Blocked}
+	for i := range e.areas {
+		list = append(list, &e.areas[i].kept)
+	}
+	for i := range e.lots.list {
+		list = append(list, &e.lots.list[i].Taken)
+	}
+	return list
 }

@@ -1,228 +1,187 @@
 package inventory
 
 import (
-	"iter"
-
 	"github.com/usherhq/usher/shard/network"
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// A claim is decided in this file: [Event.Refuse] says why its seats cannot be had, and [Event.Grant] makes a hold of them. The
-// types before them read holds. A bundle ties the holds of one reservation over several events together, and its home group is the
-// group that decides about it: see shard/bundle.go.
+// This file decides a claim, which is a request for seats of one event. The decision has two steps: Refuse looks for a reason to
+// reject the claim and, if there is none, Grant turns the seats into a hold, which keeps them for their holder until it is booked,
+// is released or expires. Commands are applied one at a time, in the order of the log, so no other claim can come between the two
+// steps. That is why no seat is sold twice.
+//
+// A claim lists its seats by number, in ascending order. Standing areas have no seat numbers, so the list may end with area codes,
+// each of which stands for a quantity of places in one area. Times are unix milliseconds, and come from the log.
 
-// HoldState is the state of a hold.
-type HoldState uint8
+// Refuse returns the reason why a claim for exactly these seats cannot be granted at the time now, or nil if it can. Details, such
+// as the seats that are taken, are written to out. key is the claim's idempotency key.
+//
+// scratch is working memory for the last rule, which forbids orphans: single free seats that the claim would leave behind. A
+// caller that must not write anything passes nil. That rule is then skipped, so a nil error does not promise a grant.
+//
+// Some rules count what is held in the whole event. If [Event.MustSweepFirst] says that such a rule applies, or if the claim is a
+// buyer's, the caller must end the event's expired holds first.
+func (e *Event) Refuse(now int64, seats []uint32, terms *Terms, key *Key, scratch *Scratch, out *Outcome) error {
+	out.Event = e.no
+	out.Version = e.version
 
-// The states of a hold. The numbers are in snapshots and never change.
-const (
-	HoldHeld     HoldState = 1
-	HoldBooked   HoldState = 2
-	HoldReleased HoldState = 3
-	HoldExpired  HoldState = 4
-)
-
-// HoldFlags are properties of a hold. The bits are in snapshots and never change.
-type HoldFlags uint8
-
-// The flags of a hold.
-const (
-	HoldLease   HoldFlags = 1 << iota // booking or releasing the hold requires its fencing token
-	HoldPaying                        // a checkout is paying the hold; only in state HoldHeld
-	HoldBuyer                         // the hold counts towards what a buyer may hold at a time
-	HoldOffer                         // a waiting list has offered the hold, so its buyer cannot extend it
-	HoldPending                       // a waiting room has offered the hold, and does not know its holder: see Event.Accept
-	HoldRenewal                       // the hold keeps a subscriber's seats for the next season: see renewal.go
-
-	holdFlags = HoldLease | HoldPaying | HoldBuyer | HoldOffer | HoldPending | HoldRenewal
-)
-
-// HoldInfo is a copy of a hold. The caller owns its slices.
-type HoldInfo struct {
-	Number  uint32
-	State   HoldState
-	HeldAt  int64
-	Expires int64  // held: when it expires, math.MaxInt64 if its bundle's home group decides that; released or expired: when it ended
-	Booking uint32 // the booking's number, if booked
-	Lease   bool
-	Paying  bool // a checkout is paying it
-	Renewal bool
-	Bundle  uint32 // number of its bundle; 0: none
-	Holder  string
-	Seats   []uint32
-}
-
-// Hold gives read access to a hold in place, until the event changes.
-type Hold struct {
-	page *holdPage
-	slot uint32
-}
-
-// Hold returns hold n; false if there never was one, or it was forgotten. A hold is
-// forgotten Retention after its end at the earliest.
-func (e *Event) Hold(n uint32) (Hold, bool) {
-	p, i := e.hold(n)
-	return Hold{p, i}, p != nil
-}
-
-// Holds iterates over all holds that are not forgotten, by number.
-func (e *Event) Holds() iter.Seq2[uint32, Hold] {
-	return func(yield func(uint32, Hold) bool) {
-		for first, p := range e.holdPages() {
-			for i := range p.used {
-				if !yield(first+i, Hold{p, i}) {
-					return
-				}
-			}
-		}
-	}
-}
-
-// State returns the hold's state.
-func (h Hold) State() HoldState { return h.page.state[h.slot] }
-
-// HeldAt returns when the hold was granted, in unix milliseconds.
-func (h Hold) HeldAt() int64 { return h.page.heldAt[h.slot] }
-
-// Expires returns when the hold expires or, if it was released or has expired, when it ended, in unix
-// milliseconds. It is math.MaxInt64 if the home group of the hold's bundle decides when it ends.
-func (h Hold) Expires() int64 { return h.page.expires[h.slot] }
-
-// Booking returns the number of the booking that a booked hold became. It is stored in expires, which such a hold does not need.
-func (h Hold) Booking() uint32 { return uint32(h.page.expires[h.slot]) }
-
-// Lease reports whether booking or releasing the hold requires its fencing token.
-func (h Hold) Lease() bool { return h.page.flags[h.slot]&HoldLease != 0 }
-
-// Paying reports whether a checkout is paying the hold.
-func (h Hold) Paying() bool { return h.page.flags[h.slot]&HoldPaying != 0 }
-
-// Offer reports whether a waiting list has offered the hold.
-func (h Hold) Offer() bool { return h.page.flags[h.slot]&HoldOffer != 0 }
-
-// Pending reports whether the hold has HoldPending.
-func (h Hold) Pending() bool { return h.page.flags[h.slot]&HoldPending != 0 }
-
-// Bundle returns the number of the hold's bundle; 0: none.
-func (h Hold) Bundle() uint32 { return h.page.bundle(h.slot) }
-
-// Holder returns the hold's holder. The caller must not write to it.
-func (h Hold) Holder() []byte { return h.page.holder(h.slot) }
-
-// Seats returns the hold's seats and places, ascending. The caller must not write to them.
-func (h Hold) Seats() []uint32 { return h.page.seatsOf(h.slot) }
-
-// hold returns the page and slot of hold n. The page is nil if there is no hold n or its page was dropped.
-func (e *Event) hold(n uint32) (*holdPage, uint32) {
-	b, pg, i := locateHold(n)
-	if n == 0 || n > e.lastHold || e.holdBlocks[b] == nil || e.holdBlocks[b].pages[pg] == nil {
-		return nil, 0
-	}
-	return e.holdBlocks[b].pages[pg], i
-}
-
-// holdPages iterates over the pages of holds, each with the number of its first hold. Read-only.
-func (e *Event) holdPages() iter.Seq2[uint32, *holdPage] {
-	return func(yield func(uint32, *holdPage) bool) {
-		for b, k := range e.holdBlocks {
-			for pg := 0; k != nil && pg < pagesInBlock; pg++ {
-				first := uint32(b)<<(pageShift+blockShift) + uint32(pg)<<pageShift + 1
-				if p := k.pages[pg]; p != nil && !yield(first, p) {
-					return
-				}
-			}
-		}
-	}
-}
-
-// HoldState returns a hold's state and its bundle's number (0: none). It returns false when
-// HoldInfo does, and costs less.
-func (e *Event) HoldState(n uint32) (st HoldState, bundle uint32, ok bool) {
-	p, i := e.hold(n)
-	if p == nil {
-		return 0, 0, false
-	}
-	return p.state[i], p.bundle(i), true
-}
-
-// HoldInfo returns a copy of hold n; false if there never was one, or it was forgotten.
-func (e *Event) HoldInfo(n uint32) (HoldInfo, bool) {
-	p, i := e.hold(n)
-	if p == nil {
-		return HoldInfo{}, false
-	}
-	h := HoldInfo{
-		Number: n, State: p.state[i], HeldAt: p.heldAt[i], Expires: p.expires[i],
-		Holder: string(p.holder(i)), Seats: append([]uint32(nil), p.seatsOf(i)...),
-		Lease: p.flags[i]&HoldLease != 0, Paying: p.flags[i]&HoldPaying != 0, Renewal: p.flags[i]&HoldRenewal != 0, Bundle: p.bundle(i),
-	}
-	if h.State == HoldBooked {
-		h.Booking = uint32(h.Expires)
-		h.Expires = 0
-	}
-	return h, true
-}
-
-// Terms are the parts of a claim that do not name seats.
-type Terms struct {
-	TTL            int64           // milliseconds, MinTTL…MaxLongTTL
-	Holder         []byte          // 1…MaxHolderLen
-	Admitted       bool            // the holder has been admitted, which Rules.Gated requires
-	Lease          bool            // booking or releasing the hold requires its fencing token
-	Buyer          bool            // the caller is a buyer, to whom the limits in hold_limits.go apply
-	Orphans        seating.Orphans // policy on orphans: single free seats that the claim would leave
-	Channel        uint8           // number of the channel whose key the claim has; 0: none
-	MaxSeats       uint32          // most seats and places that this holder may have, if less than Rules.PerHolder; 0: no limit of its own
-	Mark           network.Mark    // with Buyer: that of a guest, see network_share.go
-	orphansChecked bool            // a search chose the seats, and has applied the policy about orphans
-	// ByLine means that a channel's line has admitted the holder. It must not be a way past the general line, so the claim gets seats of
-	// the general sale only in a presale that opens them.
-	ByLine      bool
-	Override    bool // staff may take places that are promised to others, see promises.go
-	Replaces    bool // the hold takes the place of other seats, so Grant does not deduct it from its holder's promise
-	channelOnly bool // as Reach.Only
-	early       bool // the claim need not wait for the event's sale
-	renewal     bool // a presale does not limit the claim to its channel
-}
-
-// Reach returns which seats the claim may have, once CheckItem has accepted it.
-func (t *Terms) Reach() Reach { return Reach{t.Channel, t.channelOnly} }
-
-// Refuse returns why a claim of exactly these seats cannot be granted at now, or nil. The caller has ended expired
-// holds, see MustSweepFirst. Without a scratch Refuse is read-only, and does not check for orphans: then nil does not
-// promise a grant.
-func (e *Event) Refuse(now int64, seats []uint32, t *Terms, key *Key, s *Scratch, out *Outcome) error {
-	out.Event, out.Version = e.no, e.version
+	// The claim must be well-formed, and the sale must be open to its holder.
 	if err := e.CheckSeats(seats, seating.MaxSeatsPerHold); err != nil {
 		return err
 	}
-	if err := e.checkTerms(now, t); err != nil {
+	if err := e.checkTerms(now, terms); err != nil {
 		return err
 	}
-	if err := e.conflicts(now, seats, Reach{}, out); err != nil {
+
+	// Every seat must be free and on general sale. This is where the losers of a race for a seat are refused.
+	generalSale := Reach{}
+	if err := e.conflicts(now, seats, generalSale, out); err != nil {
 		return err
 	}
-	if e.rules.needWholeEvent() || e.hasWhole() || t.Buyer {
-		if err := e.refuseRules(now, t, seats, s, out); err != nil {
+
+	// Even free seats can be refused by a rule: a limit per holder, a ban on orphans, a table that is sold only whole, or the
+	// limits that apply to every buyer.
+	rulesApply := e.rules.needWholeEvent() || e.hasWhole() || terms.Buyer
+	if rulesApply {
+		if err := e.refuseRules(now, terms, seats, scratch, out); err != nil {
 			return err
 		}
-		if s == nil && e.rules.Orphans != seating.OrphansAllow {
-			return nil // ErrOrphanSeats takes precedence over RefuseKey's errors, and is not ruled out yet
+		orphansUnchecked := scratch == nil && e.rules.Orphans != seating.OrphansAllow
+		if orphansUnchecked {
+			// The full check may still return ErrOrphanSeats, which takes precedence over the errors below.
+			return nil
 		}
 	}
+
+	// The event must have room to remember the result, so that a retry gets the same response.
 	return e.RefuseKey(key)
 }
 
-// checkTerms checks everything that does not depend on the seats.
-func (e *Event) checkTerms(now int64, t *Terms) error {
+// Grant creates a hold of the seats, and writes the hold's number, expiry and fencing token to out. The token grows with every
+// grant, and so exposes a holder whose seats have since gone to somebody else.
+//
+// Grant cannot fail. The caller has checked the claim, and has ended any expired holds on its seats.
+//
+// A claim for several events gets one hold in each of them, and bundle is the number that ties these holds together. It is 0 for a
+// claim for one event. While a bundle is undecided, the caller gives its holds a TTL that never ends.
+func (e *Event) Grant(now int64, seats []uint32, terms *Terms, bundle uint32, out *Outcome) {
+	// A waiting room may have promised this holder some places. When the grant is complete, tell the room how many were taken.
+	if e.Guarantees(now) && !terms.Replaces {
+		freeBefore := e.FreePlaces()
+		defer e.noteTaken(terms.Holder, freeBefore)
+	}
+
+	// Store the hold under the next number. A hold is one slot in a page of holds, and pages are grouped in blocks.
+	e.lastHold++
+	hold := e.lastHold
+	expires := now + terms.TTL
+	block, page, slot := e.newHold(hold)
+	page.state[slot] = HoldHeld
+	if terms.Lease {
+		page.flags[slot] = HoldLease
+	}
+	page.heldAt[slot] = now
+	page.expires[slot] = expires
+	page.putSeats(slot, seats)
+	page.putHolder(slot, terms.Holder)
+	page.putBundle(slot, bundle)
+	page.active++
+
+	// Count the seats towards the limits of the buyer and, for a guest, of the guest's network.
+	if terms.Buyer {
+		page.flags[slot] |= HoldBuyer
+		e.countHeld(&e.buyerSeats, page, slot, countUp)
+	}
+	if terms.Mark != 0 {
+		page.putMark(slot, terms.Mark)
+		countForNetwork(&e.networkSeats, page, slot, countUp)
+	}
+
+	// Take the seats and standing places off sale, and count them for their holder. From here on, other claims conflict with them.
+	for _, seat := range seats {
+		if isAreaCode(seat) {
+			e.movePlaces(seat, Available, Held)
+		} else {
+			e.setSeat(seat, Held, hold)
+		}
+	}
+	if terms.Channel != 0 {
+		e.takeOfChannel(hold, seats, terms.Channel)
+	}
+	e.addToHolder(terms.Holder, seats)
+
+	// Add the hold to the checksum by which replicas are compared, and schedule the sweep that ends it when it expires.
+	e.sum += page.sum(slot, hold)
+	e.lowerDueOf(block, page, expires)
+
+	out.Number = hold
+	out.Token = e.Token(hold)
+	out.Event = e.no
+	out.Version = e.version
+	out.Expires = expires
+}
+
+// Terms describe a claim, apart from its seats: who makes it, for how long, and with which privileges.
+type Terms struct {
+	// TTL is how long the hold lasts, from MinTTL to MaxLongTTL milliseconds.
+	TTL int64
+	// Holder identifies the owner of the hold, in 1 to MaxHolderLen bytes.
+	Holder []byte
+	// Admitted means that the holder has an admission, as from a waiting room. An event with Rules.Gated requires one.
+	Admitted bool
+	// Lease means that the hold can be booked or released only with its fencing token.
+	Lease bool
+	// Buyer means that the claim comes from the public, and not from the organizer's staff or backend. A buyer may hold only a
+	// limited number of seats at a time.
+	Buyer bool
+	// Orphans says whether the claim may leave single free seats. The stricter of this policy and the event's applies.
+	Orphans seating.Orphans
+	// Channel is the number of the channel whose key the claim presents, or 0. A channel is a set of seats that is kept for buyers
+	// who know its key, such as a fan club.
+	Channel uint8
+	// MaxSeats is the most seats and places that this holder may have, if that is less than Rules.PerHolder. With 0, the holder
+	// has no individual limit.
+	MaxSeats uint32
+	// Mark identifies the IP network of a guest, a buyer without an account. The guests of a network share one limit. Mark is set
+	// only together with Buyer.
+	Mark network.Mark
+	// orphansChecked means that a search chose the seats, and has already applied the policy on orphans.
+	orphansChecked bool
+	// ByLine means that the holder was admitted from a channel's own line in the waiting room. That line must not be a way past
+	// the general line, so the claim gets seats of the general sale only in a presale that opens them.
+	ByLine bool
+	// Override lets staff take places that a waiting room has promised to others.
+	Override bool
+	// Replaces means that the hold replaces other seats, so Grant does not deduct it from what its holder was promised.
+	Replaces bool
+
+	// The package sets the remaining fields itself while it checks the claim.
+	channelOnly bool // the claim may have only the seats of its channel
+	early       bool // the claim need not wait for the event's sale to begin
+	renewal     bool // the claim changes a subscriber's renewal, so a presale does not limit it to its channel
+}
+
+// Reach returns which seats the claim may have. The result is valid once [Event.CheckItem] has accepted the claim.
+func (t *Terms) Reach() Reach { return Reach{Channel: t.Channel, Only: t.channelOnly} }
+
+// Reach says which seats and places a claim may have. The zero value means the general sale.
+type Reach struct {
+	Channel uint8 // if not 0, the claim may also have the seats of the channel with this number
+	Only    bool  // the claim may not have seats of the general sale
+}
+
+// checkTerms returns the reason to refuse a claim whichever seats it asks for, or nil.
+func (e *Event) checkTerms(now int64, terms *Terms) error {
 	switch {
-	case t.TTL < MinTTL || t.TTL > MaxLongTTL || len(t.Holder) == 0 || len(t.Holder) > MaxHolderLen:
+	case terms.TTL < MinTTL || terms.TTL > MaxLongTTL:
 		return ErrBadRequest
-	case now < e.onsale && !t.early:
+	case len(terms.Holder) == 0 || len(terms.Holder) > MaxHolderLen:
+		return ErrBadRequest
+	case now < e.onsale && !terms.early:
 		return ErrNotOnSale
 	case now >= e.offsale:
 		return ErrSaleOver
-	case e.rules.Gated && !t.Admitted:
+	case e.rules.Gated && !terms.Admitted:
 		return ErrAdmissionRequired
 	case e.holdsUsedUp():
 		return ErrTooManyHolds
@@ -230,148 +189,51 @@ func (e *Event) checkTerms(now int64, t *Terms) error {
 	return nil
 }
 
-// holdsUsedUp reports whether no number, or no fencing token, is left for another hold.
-func (e *Event) holdsUsedUp() bool {
-	return e.lastHold == ^uint32(0) || e.era.Base+uint64(e.lastHold) >= MaxToken
-}
-
-// conflicts appends to out the seats and places that a claim with this reach cannot have. If
-// there are any, it returns ErrSeatsUnavailable.
-func (e *Event) conflicts(now int64, seats []uint32, r Reach, out *Outcome) (err error) {
+// conflicts appends to out.Conflicts every seat and area that a claim with this reach cannot have. It returns ErrSeatsUnavailable
+// if there is any.
+func (e *Event) conflicts(now int64, seats []uint32, reach Reach, out *Outcome) (err error) {
 	for _, seat := range seats {
-		if no, n, ok := SplitCode(seat); ok {
-			if left := e.PlacesIn(no, r); left < n {
-				out.Conflicts = append(out.Conflicts, Conflict{Seat: AreaCode(no, left), Status: Held})
+		// A standing area must have enough places left. Its conflict tells the caller how many there are.
+		if areaNo, wanted, isArea := SplitCode(seat); isArea {
+			if left := e.PlacesIn(areaNo, reach); left < wanted {
+				out.Conflicts = append(out.Conflicts, Conflict{Seat: AreaCode(areaNo, left), Status: Held})
 				err = ErrSeatsUnavailable
 			}
 			continue
 		}
-		st := e.statusAt(now, seat)
-		if st == Blocked && r.Channel != 0 && e.seatChannel(seat) == r.Channel {
-			st = Available
-		} else if st == Available && r.Only {
-			st = Blocked
+
+		// A seat must be available to this claim. The free seats of a channel are stored as Blocked, and the channel's key opens
+		// them. Conversely, the general sale looks blocked to a claim that is limited to its channel.
+		status := e.statusAt(now, seat)
+		openedByKey := status == Blocked && reach.Channel != 0 && e.seatChannel(seat) == reach.Channel
+		if openedByKey {
+			status = Available
+		} else if status == Available && reach.Only {
+			status = Blocked
 		}
-		if st != Available {
-			out.Conflicts = append(out.Conflicts, Conflict{Seat: seat, Status: st})
+		if status != Available {
+			out.Conflicts = append(out.Conflicts, Conflict{Seat: seat, Status: status})
 			err = ErrSeatsUnavailable
 		}
 	}
 	return err
 }
 
-// CheckSeats returns an error unless seats are 1…limit seats and places of the event, strictly ascending.
-func (e *Event) CheckSeats(seats []uint32, limit int) error {
-	if len(seats) == 0 || len(seats) > limit {
-		return ErrBadRequest
-	}
-	for i, seat := range seats {
-		if i > 0 && seat <= seats[i-1] {
-			if seat == seats[i-1] {
-				return ErrDuplicateSeat
-			}
-			return ErrBadRequest
-		}
-	}
-	if seats[len(seats)-1] < e.seats {
-		return nil
-	}
-	numbered := seatsOnly(seats)
-	if n := len(numbered); n > 0 && numbered[n-1] >= e.seats {
-		return ErrUnknownSeat
-	}
-	if err := e.checkAreas(seats[len(numbered):]); err != nil {
-		return err
-	}
-	if countPeople(seats) > uint32(limit) {
-		return ErrBadRequest
-	}
-	return nil
-}
-
-// statusAt returns a seat's status at now. An expired hold no longer counts, even if no sweep has ended it yet. In a
-// large event the hold is rarely in the CPU's cache, so the due times of the event and of the block of holds are checked first.
+// statusAt returns a seat's status at the time now. A seat whose hold has expired counts as free, even if no sweep has ended the
+// hold yet.
 func (e *Event) statusAt(now int64, seat uint32) Status {
-	st := e.Status(seat)
-	if st == Held && e.due <= now {
-		n := e.Owner(seat)
-		b, _, _ := locateHold(n)
-		if p, i := e.hold(n); p != nil && e.holdBlocks[b].due <= now && p.sweptAt(i) <= now {
+	status := e.Status(seat)
+
+	// The event and each block of holds have a due time, before which none of their holds expires. These times are checked first,
+	// because in a large event the hold itself is rarely in the CPU's cache.
+	if status == Held && e.due <= now {
+		hold := e.Owner(seat)
+		blockNo, _, _ := locateHold(hold)
+		page, slot := e.hold(hold)
+		expired := page != nil && e.holdBlocks[blockNo].due <= now && page.sweptAt(slot) <= now
+		if expired {
 			return e.statusWhenFree(seat)
 		}
 	}
-	return st
-}
-
-// Grant makes a hold of the seats, in a bundle (0: none). The caller has checked the claim, and ended expired holds on
-// the seats. For a hold of an undecided bundle, the caller passes a TTL that never ends.
-func (e *Event) Grant(now int64, seats []uint32, t *Terms, bundle uint32, out *Outcome) {
-	if e.Guarantees(now) && !t.Replaces {
-		defer e.noteTaken(t.Holder, e.FreePlaces())
-	}
-	e.lastHold++
-	n := e.lastHold
-	k, p, i := e.newHold(n)
-	p.state[i] = HoldHeld
-	if t.Lease {
-		p.flags[i] = HoldLease
-	}
-	p.heldAt[i] = now
-	p.expires[i] = now + t.TTL
-	p.putSeats(i, seats)
-	p.putHolder(i, t.Holder)
-	p.putBundle(i, bundle)
-	p.active++
-	if t.Buyer {
-		p.flags[i] |= HoldBuyer
-		e.countHeld(&e.buyerSeats, p, i, 1)
-	}
-	if t.Mark != 0 {
-		p.putMark(i, t.Mark)
-		countForNetwork(&e.networkSeats, p, i, 1)
-	}
-	for _, seat := range seats {
-		if seat >= areaBit {
-			e.movePlaces(seat, Available, Held)
-		} else {
-			e.setSeat(seat, Held, n)
-		}
-	}
-	if t.Channel != 0 {
-		e.takeOfChannel(n, seats, t.Channel)
-	}
-	e.addToHolder(t.Holder, seats)
-	e.sum += p.sum(i, n)
-	e.lowerDueOf(k, p, now+t.TTL)
-	out.Number = n
-	out.Token = e.Token(n)
-	out.Event = e.no
-	out.Version = e.version
-	out.Expires = now + t.TTL
-}
-
-// AnswerHold writes hold n and its end, expires, to out.
-func (e *Event) AnswerHold(n uint32, expires int64, out *Outcome) {
-	out.Number = n
-	out.Token = e.Token(n)
-	out.Version = e.version
-	out.Expires = expires
-}
-
-// MoneyElsewhere is the state of money that another system has taken. Usher cannot refund it.
-const MoneyElsewhere MoneyState = 5
-
-// RefuseSold returns why seats that another system has sold cannot be booked here, or nil. t.Channel is the channel
-// that they are allotted to. Read-only.
-func (e *Event) RefuseSold(now int64, seats []uint32, t *Terms, out *Outcome) error {
-	if err := e.CheckSeats(seats, seating.MaxSeatsPerHold); err != nil {
-		return err
-	}
-	if e.holdsUsedUp() {
-		return ErrTooManyHolds
-	}
-	if err := e.conflicts(now, seats, t.Reach(), out); err != nil {
-		return err
-	}
-	return e.refusePromisedSeats(now, seats, t, out)
+	return status
 }

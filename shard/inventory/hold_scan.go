@@ -1,59 +1,69 @@
 package inventory
 
-// HoldsOf appends to buf the numbers of a holder's active holds, starting after hold number after. It scans about budget holds; a
-// page without an active hold counts as one. last is the last number scanned, and left the unused budget. Read-only.
+import "math"
+
+// This file scans an event's holds for the active ones, which are in state HoldHeld. Holds are stored by number in pages, and
+// pages in blocks. A scan skips a page without active holds, and a block that was dropped, in one step.
+
+// HoldsOf appends to buf the numbers of a holder's active holds that have not expired at the time now, starting after hold number
+// after. It stops after about budget holds, where a skipped page or block counts as one. It returns the extended buf, the last
+// number that it scanned, and the unused budget. Read-only.
 func (e *Event) HoldsOf(holder string, now int64, after uint32, budget int, buf []uint32) (found []uint32, last uint32, left int) {
-	next := uint64(after) + 1
+	next := uint64(after) + 1 // 64 bits, because it can go beyond the highest hold number
 	for next <= uint64(e.lastHold) && budget > 0 {
-		b, pg, i := locateHold(uint32(next))
-		first := next - uint64(i)
-		k := e.holdBlocks[b]
-		if k == nil {
-			next = (uint64(b)+1)<<(pageShift+blockShift) + 1
+		blockNo, pageNo, slot := locateHold(uint32(next))
+		first := next - uint64(slot)
+		block := e.holdBlocks[blockNo]
+		if block == nil {
+			next = (uint64(blockNo)+1)*holdsInBlock + 1
 			budget--
 			continue
 		}
-		p := k.pages[pg]
+
+		page := block.pages[pageNo]
 		next = first + holdsInPage
-		if p == nil || p.active == 0 {
+		if page == nil || page.active == 0 {
 			budget--
 			continue
 		}
+
 		budget -= holdsInPage
-		for ; i < p.used; i++ {
-			if p.state[i] == HoldHeld && p.expires[i] > now && string(p.holder(i)) == holder {
-				buf = append(buf, uint32(first)+i)
+		for ; slot < page.used; slot++ {
+			if page.state[slot] == HoldHeld && page.expires[slot] > now && string(page.holder(slot)) == holder {
+				buf = append(buf, uint32(first)+slot)
 			}
 		}
 	}
 	return buf, uint32(min(next-1, uint64(e.lastHold))), max(budget, 0)
 }
 
-// NextHeld returns the first hold after number n in state HoldHeld; 0: there is none. It skips pages in which no hold
-// is active. Read-only.
+// NextHeld returns the number of the first active hold after hold n, or 0 if there is none. Read-only.
 func (e *Event) NextHeld(n uint32) uint32 {
 	for n < e.lastHold {
-		b, pg, slot := locateHold(n + 1)
-		if int(b) >= len(e.holdBlocks) {
+		blockNo, pageNo, slot := locateHold(n + 1)
+		if int(blockNo) >= len(e.holdBlocks) {
 			return 0
 		}
-		k := e.holdBlocks[b]
-		if k == nil {
-			n = lastOf((b + 1) << (pageShift + blockShift))
+
+		// Skip to the end of a block or page without active holds.
+		block := e.holdBlocks[blockNo]
+		if block == nil {
+			n = lastOf((blockNo + 1) * holdsInBlock)
 			continue
 		}
-		p := k.pages[pg]
-		if p == nil || p.active == 0 {
-			n = lastOf(b<<(pageShift+blockShift) + (pg+1)<<pageShift)
+		page := block.pages[pageNo]
+		if page == nil || page.active == 0 {
+			n = lastOf(blockNo*holdsInBlock + (pageNo+1)*holdsInPage)
 			continue
 		}
-		for ; slot < p.used; slot++ {
+
+		for ; slot < page.used; slot++ {
 			n++
-			if p.state[slot] == HoldHeld {
+			if page.state[slot] == HoldHeld {
 				return n
 			}
 		}
-		if p.used < holdsInPage {
+		if page.used < holdsInPage {
 			return 0 // it is the last page
 		}
 	}
@@ -63,17 +73,20 @@ func (e *Event) NextHeld(n uint32) uint32 {
 // lastOf returns the number of the last of count holds. That is count, unless count has overflowed to 0 after the last block.
 func lastOf(count uint32) uint32 {
 	if count == 0 {
-		return ^uint32(0)
+		return math.MaxUint32
 	}
 	return count
 }
 
-// IsLinked implements frame.Linked. It scans the bookings.
-func (e *Event) IsLinked() bool {
-	for n := range e.Bookings() {
-		if e.Booking(n+1).Bundle != 0 {
-			return true
+// ActiveHolds returns the number of holds in state HoldHeld. Read-only; it scans every page of holds.
+func (e *Event) ActiveHolds() int {
+	active := 0
+	for _, block := range e.holdBlocks {
+		for pageNo := 0; block != nil && pageNo < pagesInBlock; pageNo++ {
+			if page := block.pages[pageNo]; page != nil {
+				active += int(page.active)
+			}
 		}
 	}
-	return false
+	return active
 }

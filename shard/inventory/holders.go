@@ -3,44 +3,42 @@ package inventory
 import (
 	"bytes"
 	"math"
-	"slices"
 
 	"github.com/usherhq/usher/shard/table"
 )
 
-// holderCounts has the seats and places of each holder, held plus booked. They are counted only if there is a limit. The counts
-// follow from holds and bookings, so they are in no snapshot.
-type holderCounts struct {
-	list  []holderCount // holders with at least one seat or place, in no order
-	index hashIndex     // of list
-	text  []byte        // their ids. A string for each would cost an allocation, and work in every garbage collection
-	gaps  int           // bytes of text that belong to nobody
+// This file counts the seats and standing places of each holder, held plus booked, to enforce Rules.PerHolder. An event without
+// that limit keeps no counts, and its Event.holders is nil. The counts follow from the holds and bookings, so snapshots omit them.
 
-	// The counts of list[:hashed] by a hash of the holder; nil until HashHolders is called.
+// holderCounts maps each holder to a count. It is not a Go map, because a string for each holder would cost an allocation, and
+// work in every garbage collection.
+type holderCounts struct {
+	list  []holderCount // the holders with at least one seat or place, in no order
+	index hashIndex     // finds a holder's index in list
+	text  []byte        // the holders' IDs, one after the other
+	gaps  int           // the bytes of text that removed holders have left
+
+	// A second view serves callers who know only a hash of the holder. HashHolders builds it step by step, and it covers
+	// list[:hashed]. byHash is nil until then.
 	byHash map[[16]byte]uint32
 	hash   func(holder []byte) [16]byte
 	hashed uint32
 }
 
+// holderCount is the entry of one holder.
 type holderCount struct {
-	at     int // of the id in text
-	length uint32
-	seats  uint32
+	at     int    // where the holder's ID begins in holderCounts.text
+	length uint32 // the length of the ID
+	seats  uint32 // the holder's seats and places
 }
 
-func (h *holderCounts) holder(c holderCount) []byte { return h.text[c.at:][:c.length] }
-
-func (h *holderCounts) find(holder []byte, hash uint32) *indexSlot {
-	return h.index.find(hash, func(i uint32) bool { return bytes.Equal(h.holder(h.list[i]), holder) })
-}
-
-// of returns a holder's count. h may be nil.
+// of returns a holder's count. It returns 0 if h is nil.
 func (h *holderCounts) of(holder []byte) uint32 {
 	if h == nil {
 		return 0
 	}
-	if s := h.find(holder, hashHolder(holder)); s != nil {
-		return h.list[s.record].seats
+	if slot := h.find(holder, hashHolder(holder)); slot != nil {
+		return h.list[slot.record].seats
 	}
 	return 0
 }
@@ -51,22 +49,76 @@ func (h *holderCounts) add(holder []byte, n int) {
 		return
 	}
 	hash := hashHolder(holder)
-	s := h.find(holder, hash)
-	if s == nil && h.byHash != nil && int(h.hashed) == len(h.list) {
+	slot := h.find(holder, hash)
+	isNew := slot == nil
+
+	// Keep the view by hash current. It takes in a new holder only if it already covers all others.
+	if isNew && h.byHash != nil && int(h.hashed) == len(h.list) {
 		h.hashed++
 		h.addHashed(holder, uint32(n))
-	} else if s != nil && s.record < h.hashed {
+	} else if !isNew && slot.record < h.hashed {
 		h.addHashed(holder, uint32(n))
 	}
-	if s == nil {
+
+	if isNew {
 		h.index.add(hash, uint32(len(h.list)))
-		h.list = table.Append(h.list, holderCount{len(h.text), uint32(len(holder)), uint32(n)})
+		h.list = table.Append(h.list, holderCount{at: len(h.text), length: uint32(len(holder)), seats: uint32(n)})
 		h.text = table.Append(h.text, holder...)
-	} else if h.list[s.record].seats += uint32(n); h.list[s.record].seats == 0 {
-		h.remove(s.record)
+		return
+	}
+	h.list[slot.record].seats += uint32(n)
+	if h.list[slot.record].seats == 0 {
+		h.remove(slot.record)
 	}
 }
 
+// remove removes entry i of the list, whose count has fallen to 0.
+func (h *holderCounts) remove(i uint32) {
+	last := uint32(len(h.list) - 1)
+	gone := h.holder(h.list[i])
+	h.index.remove(hashHolder(gone), i)
+
+	// Move the last entry into the gap. If that brings it into the range that the view by hash covers, add it to the view.
+	if i != last {
+		isLast := func(record uint32) bool { return record == last }
+		slot := h.index.find(hashHolder(h.holder(h.list[last])), isLast)
+		slot.record = i
+	}
+	h.list[i] = h.list[last]
+	if i < h.hashed && h.hashed <= last {
+		h.addHashed(h.holder(h.list[i]), h.list[i].seats)
+	}
+	h.list = h.list[:last]
+	h.hashed = min(h.hashed, last)
+
+	// Wipe the ID, because the holder's personal data may have been erased. Compact the text once it is mostly gaps.
+	clear(gone)
+	h.gaps += len(gone)
+	if h.gaps > len(h.text)/2 {
+		h.closeGaps()
+	}
+}
+
+// closeGaps copies the IDs to new memory, without the gaps between them.
+func (h *holderCounts) closeGaps() {
+	text := make([]byte, 0, len(h.text)-h.gaps)
+	for i, entry := range h.list {
+		h.list[i].at = len(text)
+		text = append(text, h.holder(entry)...)
+	}
+	h.text = text
+	h.gaps = 0
+}
+
+// holder returns the ID of an entry's holder.
+func (h *holderCounts) holder(entry holderCount) []byte { return h.text[entry.at:][:entry.length] }
+
+// find returns the slot of the index that points to a holder's entry, or nil. hash is hashHolder(holder).
+func (h *holderCounts) find(holder []byte, hash uint32) *indexSlot {
+	return h.index.find(hash, func(i uint32) bool { return bytes.Equal(h.holder(h.list[i]), holder) })
+}
+
+// addHashed adds n to a holder's count in the view by hash. A negative number is passed in two's complement.
 func (h *holderCounts) addHashed(holder []byte, n uint32) {
 	id := h.hash(holder)
 	h.byHash[id] += n
@@ -75,44 +127,15 @@ func (h *holderCounts) addHashed(holder []byte, n uint32) {
 	}
 }
 
-// remove replaces entry i of the list by the last one.
-func (h *holderCounts) remove(i uint32) {
-	last := uint32(len(h.list) - 1)
-	gone := h.holder(h.list[i])
-	h.index.remove(hashHolder(gone), i)
-	if i != last {
-		h.index.find(hashHolder(h.holder(h.list[last])), func(record uint32) bool { return record == last }).record = i
-	}
-	h.list[i] = h.list[last]
-	if i < h.hashed && h.hashed <= last {
-		h.addHashed(h.holder(h.list[i]), h.list[i].seats)
-	}
-	h.list = h.list[:last]
-	h.hashed = min(h.hashed, last)
-	clear(gone) // the holder may have been erased
-	h.gaps += len(gone)
-	if h.gaps > len(h.text)/2 {
-		h.closeGaps()
-	}
-}
-
-func (h *holderCounts) closeGaps() {
-	text := make([]byte, 0, len(h.text)-h.gaps)
-	for i, c := range h.list {
-		h.list[i].at = len(text)
-		text = append(text, h.holder(c)...)
-	}
-	h.text = text
-	h.gaps = 0
-}
-
+// addToHolder counts seats that a holder has gained.
 func (e *Event) addToHolder(holder []byte, seats []uint32) {
 	if e.holders != nil {
 		e.holders.add(holder, int(countPeople(seats)))
 	}
 }
 
-// takeFromHolder is called for all seats that a holder gives back, so it also notes that they are on sale again.
+// takeFromHolder subtracts seats from a holder's count. It is called for all seats that a holder gives back, so it also notes that
+// they are on sale again.
 func (e *Event) takeFromHolder(holder []byte, seats []uint32) {
 	e.NoteFreed()
 	if e.holders != nil {
@@ -120,30 +143,42 @@ func (e *Event) takeFromHolder(holder []byte, seats []uint32) {
 	}
 }
 
-// HolderSeats returns how many seats and places a holder has, held plus booked; 0 if there is no limit.
+// countFor adds seats to a holder's count or subtracts them, without noting that anything is on sale again. sign is countUp or
+// countDown.
+func (e *Event) countFor(holder []byte, sign int, seats []uint32) {
+	if e.holders != nil {
+		e.holders.add(holder, sign*int(countPeople(seats)))
+	}
+}
+
+// HolderSeats returns how many seats and places a holder has, held plus booked. It returns 0 if the event has no limit per holder.
 func (e *Event) HolderSeats(holder string) uint32 { return e.holders.of([]byte(holder)) }
 
-// PlacesOf is HolderSeats for a holder as commands have it.
+// PlacesOf returns the same count as HolderSeats, for a holder's ID in bytes, as commands carry it.
 func (e *Event) PlacesOf(holder []byte) uint32 { return e.holders.of(holder) }
 
-// HashHolders prepares SeatsByHash for up to limit more holders, at about 0.6 µs each, and returns for how many. Once it has had all, the
-// event keeps the counts up to date. So it counts as a write, and hash must always be the same.
+// HashHolders extends the view by hash by up to limit holders, at about 0.6 µs each, and returns how many it added. Once the view
+// covers all holders, the event keeps it current. So the call counts as a write, and hash must always be the same function.
 func (e *Event) HashHolders(hash func(holder []byte) [16]byte, limit int) (done int) {
-	h := e.holders
-	if h == nil {
+	counts := e.holders
+	if counts == nil {
 		return 0
 	}
-	if h.byHash == nil {
-		h.byHash = make(map[[16]byte]uint32)
-		h.hash = hash
+	if counts.byHash == nil {
+		counts.byHash = make(map[[16]byte]uint32)
+		counts.hash = hash
 	}
-	for ; done < limit && int(h.hashed) < len(h.list); done, h.hashed = done+1, h.hashed+1 {
-		h.addHashed(h.holder(h.list[h.hashed]), h.list[h.hashed].seats)
+	for done < limit && int(counts.hashed) < len(counts.list) {
+		entry := counts.list[counts.hashed]
+		counts.addHashed(counts.holder(entry), entry.seats)
+		counts.hashed++
+		done++
 	}
 	return done
 }
 
-// SeatsByHash adds up HolderSeats for the holders whose hash is id. It first completes HashHolders.
+// SeatsByHash returns the seats and places of all holders whose hash is id. It first completes the view by hash, so it counts as a
+// write.
 func (e *Event) SeatsByHash(hash func(holder []byte) [16]byte, id [16]byte) uint32 {
 	if e.holders == nil {
 		return 0
@@ -152,74 +187,24 @@ func (e *Event) SeatsByHash(hash func(holder []byte) [16]byte, id [16]byte) uint
 	return e.holders.byHash[id]
 }
 
-// countHolders recounts the seats and places of each holder from the holds and bookings; nil if there is no limit.
+// countHolders computes the counts from the holds and bookings. It returns nil if the event has no limit per holder.
 func (e *Event) countHolders() *holderCounts {
 	if e.rules.PerHolder == 0 {
 		return nil
 	}
 	counts := new(holderCounts)
-	for _, p := range e.holdPages() {
-		for i := range p.used {
-			if p.state[i] == HoldHeld {
-				counts.add(p.holder(i), int(countPeople(p.seatsOf(i))))
+	for _, page := range e.holdPages() {
+		for slot := range page.used {
+			if page.state[slot] == HoldHeld {
+				counts.add(page.holder(slot), int(countPeople(page.seatsOf(slot))))
 			}
 		}
 	}
 	for n := uint32(1); n <= e.lastBooking; n++ {
-		p, i := e.booking(n)
-		if p.recs[i].State == BookingBooked {
-			counts.add(p.holder(i), int(countPeople(p.seatsOf(i))))
+		page, slot := e.booking(n)
+		if page.records[slot].State == BookingBooked {
+			counts.add(page.holder(slot), int(countPeople(page.seatsOf(slot))))
 		}
 	}
 	return counts
-}
-
-// SetHoldHolder gives hold n another holder, of 1…MaxHolderLen bytes. It does nothing if the hold is unknown or forgotten.
-func (e *Event) SetHoldHolder(n uint32, holder []byte) {
-	if _, ok := e.Hold(n); !ok {
-		return
-	}
-	p, i := e.ownHold(n)
-	count := func(sign int) {
-		if p.state[i] != HoldHeld {
-			return
-		}
-		e.countFor(p.holder(i), sign, p.seatsOf(i))
-		if p.flags[i]&HoldBuyer != 0 {
-			e.countHeld(&e.buyerSeats, p, i, sign)
-		}
-	}
-	e.sum -= p.sum(i, n)
-	count(-1)
-	from, to := p.textAt[i], p.textAt[i+1]
-	p.text = slices.Concat(p.text[:from], holder, p.text[to:]) // a frozen page may share the old text
-	for later := i + 1; later <= p.used; later++ {
-		p.textAt[later] += uint16(len(holder)) - (to - from)
-	}
-	count(1)
-	e.sum += p.sum(i, n)
-}
-
-// SetBookingHolder gives booking n, 1 ≤ n ≤ Bookings(), another holder, of 1…MaxHolderLen bytes.
-func (e *Event) SetBookingHolder(n uint32, holder []byte) {
-	p, i := e.ownBooking(n)
-	r := &p.recs[i]
-	if r.State == BookingBooked {
-		e.countFor(p.holder(i), -1, p.seatsOf(i))
-		e.countFor(holder, 1, p.seatsOf(i))
-	}
-	e.sum -= p.sum(i, n)
-	p.text = slices.Concat(p.text[:r.textAt], holder, p.text[r.textAt+uint32(r.holderLen):]) // a frozen page may share the old text
-	for later := i + 1; later < p.used; later++ {
-		p.recs[later].textAt += uint32(len(holder)) - uint32(r.holderLen)
-	}
-	r.holderLen = uint16(len(holder))
-	e.sum += p.sum(i, n)
-}
-
-// countFor adds seats to a holder's count (sign 1) or takes them away (sign -1), without putting them on sale.
-func (e *Event) countFor(holder []byte, sign int, seats []uint32) {
-	if e.holders != nil {
-		e.holders.add(holder, sign*int(countPeople(seats)))
-	}
 }

@@ -7,39 +7,35 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// hashIndex finds records that are stored elsewhere. It is a hash table with linear probing, whose slots have only a key's hash
-// and a record's number. Unlike a map it needs one cache line for a lookup, and grows without reading or hashing any key. During an
-// on-sale nearly every key is new, so these two costs are what counts.
+// hashIndex finds records that are stored elsewhere, such as holders and idempotency keys. It is a hash table with linear probing:
+// a search starts at the slot that the hash selects, and goes on to the first empty slot. A slot holds only a key's hash and a
+// record's number.
+//
+// Unlike a map, it needs one cache line for a lookup, and grows without reading or hashing any key. During a rush nearly every key
+// is new, so these two costs dominate.
 type hashIndex struct {
-	slots []indexSlot // a power of two, at most three quarters in use
+	slots []indexSlot // their number is a power of two, and at most three quarters are in use
 	used  int
 }
 
-type indexSlot struct{ hash, record uint32 } // hash 0: empty
+// indexSlot is one slot of a hashIndex. It is empty if its hash is 0.
+type indexSlot struct{ hash, record uint32 }
 
-// indexSeed keeps callers from choosing keys that collide. Like the order of a map, it affects no result.
-var indexSeed = maphash.MakeSeed()
+const (
+	minIndexSlots = 8
+	// occupiedBit is set in every hash, so that no hash looks like an empty slot.
+	occupiedBit = 1 << 31
+)
 
-var keySeeds = [2]uint64{maphash.String(indexSeed, "low"), maphash.String(indexSeed, "high")}
-
-// hashHolder returns a holder's hash, which is never 0.
-func hashHolder(holder []byte) uint32 { return uint32(maphash.Bytes(indexSeed, holder)) | 1<<31 }
-
-// hashKey is hashHolder for a Key.Hash. A claim looks its key up several times, and this costs a fraction of a call of maphash.
-func hashKey(key *[16]byte) uint32 {
-	h := frame.Mix(binary.LittleEndian.Uint64(key[:])^keySeeds[0], binary.LittleEndian.Uint64(key[8:])^keySeeds[1])
-	return uint32(frame.Mix(h, frame.K3)) | 1<<31
-}
-
-// find returns the slot with this hash whose record is the wanted one, or nil. The index may be nil.
+// find returns the slot that has this hash and whose record wanted accepts, or nil. The index may be nil.
 func (x *hashIndex) find(hash uint32, wanted func(record uint32) bool) *indexSlot {
 	if x == nil || x.used == 0 {
 		return nil
 	}
 	mask := uint32(len(x.slots) - 1)
 	for i := hash & mask; x.slots[i].hash != 0; i = (i + 1) & mask {
-		if s := &x.slots[i]; s.hash == hash && wanted(s.record) {
-			return s
+		if slot := &x.slots[i]; slot.hash == hash && wanted(slot.record) {
+			return slot
 		}
 	}
 	return nil
@@ -48,37 +44,44 @@ func (x *hashIndex) find(hash uint32, wanted func(record uint32) bool) *indexSlo
 // add adds a record whose key is not in the index.
 func (x *hashIndex) add(hash, record uint32) {
 	x.used++
+
+	// Double the table when it is more than three quarters full.
 	if 4*x.used > 3*len(x.slots) {
 		old := x.slots
-		x.slots = make([]indexSlot, max(8, 2*len(old)))
+		x.slots = make([]indexSlot, max(minIndexSlots, 2*len(old)))
 		clear(x.slots) // writing fresh memory before reading it saves a page fault on each page
-		for _, s := range old {
-			if s.hash != 0 {
-				x.put(s)
+		for _, slot := range old {
+			if slot.hash != 0 {
+				x.put(slot)
 			}
 		}
 	}
 	x.put(indexSlot{hash, record})
 }
 
-func (x *hashIndex) put(s indexSlot) {
+// put stores an entry in the first empty slot that a search for its hash reaches.
+func (x *hashIndex) put(entry indexSlot) {
 	mask := uint32(len(x.slots) - 1)
-	i := s.hash & mask
+	i := entry.hash & mask
 	for x.slots[i].hash != 0 {
 		i = (i + 1) & mask
 	}
-	x.slots[i] = s
+	x.slots[i] = entry
 }
 
-// remove removes a record, if it is in the index. Later slots move into the gap, so that no search ends there too early.
+// remove removes a record, if it is in the index.
 func (x *hashIndex) remove(hash, record uint32) {
 	mask := uint32(len(x.slots) - 1)
+
+	// Find the record's slot, which becomes a gap.
 	gap := hash & mask
 	for ; x.slots[gap] != (indexSlot{hash, record}); gap = (gap + 1) & mask {
 		if x.slots[gap].hash == 0 {
 			return
 		}
 	}
+
+	// A search stops at an empty slot. So move each later entry whose search crosses the gap into it, which moves the gap on.
 	for i := (gap + 1) & mask; x.slots[i].hash != 0; i = (i + 1) & mask {
 		if probeDistance := (i - x.slots[i].hash) & mask; probeDistance >= (i-gap)&mask {
 			x.slots[gap] = x.slots[i]
@@ -95,4 +98,20 @@ func (x *hashIndex) len() int {
 		return 0
 	}
 	return x.used
+}
+
+// indexSeed keeps callers from choosing keys that collide. Like the order of a map, it affects no result.
+var indexSeed = maphash.MakeSeed()
+
+// keySeeds are the seeds for the two halves of an idempotency key's hash.
+var keySeeds = [2]uint64{maphash.String(indexSeed, "low"), maphash.String(indexSeed, "high")}
+
+// hashHolder returns a holder's hash, which is never 0.
+func hashHolder(holder []byte) uint32 { return uint32(maphash.Bytes(indexSeed, holder)) | occupiedBit }
+
+// hashKey returns the index's hash of a Key.Hash, which is never 0. A claim looks its key up several times, and this costs a
+// fraction of a call of maphash.
+func hashKey(key *[16]byte) uint32 {
+	h := frame.Mix(binary.LittleEndian.Uint64(key[:])^keySeeds[0], binary.LittleEndian.Uint64(key[8:])^keySeeds[1])
+	return uint32(frame.Mix(h, frame.K3)) | occupiedBit
 }

@@ -7,24 +7,22 @@ import (
 	"slices"
 )
 
-// This file keeps the places of an event's standing areas that are off general sale: blocked, or allotted to a channel.
+// This file keeps the places of an event's standing areas that are off general sale. They are blocked, or allotted to a channel,
+// whose buyers know a key.
 //
 // Places have no numbers, so they are counted in lots: places of one area with the same channel, reason and end. A hold that takes
-// places of a channel has a share of the lot, which passes to its booking. Freed places return to the lot.
+// places of a channel has a share of the lot, which its booking inherits. Freed places return to the lot.
 //
-// area.go owns the counts of an area, and subtracts [Lots.Kept] from its free places.
+// The event owns the counts of an area, and subtracts [Lots.Kept] from its free places.
 
-// MaxLots is the largest number of lots of one event.
-const MaxLots = 1024
-
-// Label is what the places of a lot have in common.
-type Label struct {
-	Channel string // empty: they are blocked
-	Reason  string
-	Until   int64 // when they go on general sale, unix ms; 0: never
+// Lots are the lots of one event. The zero value has none. A lot without places is removed.
+type Lots struct {
+	list      []Lot              // in the order of their numbers, and so oldest first
+	shares    map[uint32][]share // by hold number; the slices are replaced, and never modified
+	sharesSum uint64             // the sum of the hashes of each hold's shares, for the event's digest
 }
 
-// Lot is some places of one area.
+// Lot is a batch of places of one area.
 type Lot struct {
 	Label
 	Area  uint32
@@ -34,54 +32,21 @@ type Lot struct {
 	// may depend on it.
 	Ended bool
 
-	no uint32 // shares refer to it
+	no uint32 // the lot's number, by which shares refer to it
 }
 
-// share is the places that one hold has of one lot.
-type share struct{ lot, places uint32 }
-
-// Lots are the lots of one event. The zero value has none. A lot without places is removed.
-type Lots struct {
-	list      []Lot              // by number
-	shares    map[uint32][]share // by hold; the slices are replaced, never written in place
-	sharesSum uint64             // additive digest
+// Label is what the places of a lot have in common.
+type Label struct {
+	Channel string // the channel that the places are kept for, or "" if they are blocked
+	Reason  string
+	Until   int64 // when the places go on general sale, in unix ms; 0 means never
 }
 
-// Clone returns a copy that can change while l is read.
-func (l *Lots) Clone() Lots {
-	return Lots{slices.Clone(l.list), maps.Clone(l.shares), l.sharesSum}
-}
+// MaxLots is the largest number of lots of one event.
+const MaxLots = 1024
 
-// Any reports whether there is a lot.
-func (l *Lots) Any() bool { return len(l.list) > 0 }
-
-// All returns the lots, oldest first. The caller must not write to them.
-func (l *Lots) All() []Lot { return l.list }
-
-// Kept returns the free places of an area's lots, which are not on general sale.
-func (l *Lots) Kept(area uint32) (places uint32) {
-	for i := range l.list {
-		if l.list[i].Area == area {
-			places += l.list[i].Free
-		}
-	}
-	return places
-}
-
-// FreeFor returns the free places that an area has for a channel.
-func (l *Lots) FreeFor(area uint32, channel string) (places uint32) {
-	for i := range l.list {
-		if lot := &l.list[i]; lot.Area == area && lot.Channel == channel {
-			places += lot.Free
-		}
-	}
-	return places
-}
-
-// HasRoomFor reports whether Add can be called for so many areas.
-func (l *Lots) HasRoomFor(areas int) bool { return len(l.list)+areas <= MaxLots }
-
-// Add takes places, which must be on general sale, off it.
+// Add takes places off general sale, into the area's lot with this label, which it creates if needed. The places must be on
+// general sale.
 func (l *Lots) Add(area, places uint32, label Label) {
 	no := uint32(1)
 	for i := range l.list {
@@ -95,8 +60,11 @@ func (l *Lots) Add(area, places uint32, label Label) {
 	l.list = append(l.list, Lot{Label: label, Area: area, Free: places, no: no})
 }
 
-// Release puts up to so many free places of the label's channel on general sale, and returns how many. It begins with the lot that
-// has exactly this label, and goes on with the newest.
+// HasRoomFor reports whether Add can create a lot in each of this many areas.
+func (l *Lots) HasRoomFor(areas int) bool { return len(l.list)+areas <= MaxLots }
+
+// Release puts up to the given number of free places of the label's channel on general sale, and returns how many. It begins with
+// the lot that has exactly this label, and goes on with the newest.
 func (l *Lots) Release(area, places uint32, label Label) uint32 {
 	released := l.cut(area, places, func(lot *Lot) bool { return lot.Label == label })
 	return released + l.cut(area, places-released, func(lot *Lot) bool { return lot.Channel == label.Channel })
@@ -109,9 +77,10 @@ func (l *Lots) Shrink(area, maxFree uint32) {
 	}
 }
 
-func (l *Lots) cut(area, places uint32, from func(*Lot) bool) (removed uint32) {
+// cut removes up to the given number of free places from the area's lots that match, the newest first, and returns how many.
+func (l *Lots) cut(area, places uint32, match func(*Lot) bool) (removed uint32) {
 	for i := range slices.Backward(l.list) {
-		if lot := &l.list[i]; lot.Area == area && from(lot) {
+		if lot := &l.list[i]; lot.Area == area && match(lot) {
 			n := min(lot.Free, places-removed)
 			lot.Free -= n
 			removed += n
@@ -138,7 +107,7 @@ func (l *Lots) End(match func(*Lot) bool) (areas []uint32) {
 	return slices.Compact(areas)
 }
 
-// NextEnd returns the earliest Until, or math.MaxInt64.
+// NextEnd returns the earliest time at which a lot ends, or math.MaxInt64 if none does.
 func (l *Lots) NextEnd() int64 {
 	next := int64(math.MaxInt64)
 	for i := range l.list {
@@ -147,10 +116,38 @@ func (l *Lots) NextEnd() int64 {
 	return next
 }
 
+// end returns when the lot ends, or math.MaxInt64 if it never does.
 func (lot *Lot) end() int64 { return cmp.Or(lot.Until, math.MaxInt64) }
 
-func (l *Lots) dropEmpty() {
-	l.list = slices.DeleteFunc(l.list, func(lot Lot) bool { return lot.Free == 0 && lot.Taken == 0 })
+// Kept returns the free places of an area's lots, which are not on general sale.
+func (l *Lots) Kept(area uint32) (places uint32) {
+	for i := range l.list {
+		if l.list[i].Area == area {
+			places += l.list[i].Free
+		}
+	}
+	return places
+}
+
+// FreeFor returns the free places that an area keeps for a channel. With the channel "", it returns the blocked places.
+func (l *Lots) FreeFor(area uint32, channel string) (places uint32) {
+	for i := range l.list {
+		if lot := &l.list[i]; lot.Area == area && lot.Channel == channel {
+			places += lot.Free
+		}
+	}
+	return places
+}
+
+// Any reports whether there is a lot.
+func (l *Lots) Any() bool { return len(l.list) > 0 }
+
+// All returns the lots, oldest first. The caller must not write to them.
+func (l *Lots) All() []Lot { return l.list }
+
+// Clone returns a copy that can change while l is read.
+func (l *Lots) Clone() Lots {
+	return Lots{slices.Clone(l.list), maps.Clone(l.shares), l.sharesSum}
 }
 
 // lot returns the lot with this number, or nil.
@@ -159,4 +156,9 @@ func (l *Lots) lot(no uint32) *Lot {
 		return &l.list[i]
 	}
 	return nil
+}
+
+// dropEmpty removes the lots that have no places left.
+func (l *Lots) dropEmpty() {
+	l.list = slices.DeleteFunc(l.list, func(lot Lot) bool { return lot.Free == 0 && lot.Taken == 0 })
 }

@@ -2,25 +2,34 @@ package inventory
 
 import "slices"
 
-// This file tracks shares: how many places each hold has taken from each lot, which is a batch of a channel's standing places.
+// This file tracks how many places each hold has taken from each lot, so that freed places can return there. A lot is a batch of
+// standing places that are kept for a channel, whose buyers know a key. Shares are stored under the hold's number, also after the
+// hold is booked.
 
-// Take gives a hold up to so many of a channel's free places in an area. It begins with the lot that ends first.
+// share is the places that one hold has of one lot.
+type share struct{ lot, places uint32 }
+
+// Take gives a hold up to the given number of a channel's free places in an area.
 func (l *Lots) Take(hold, area, places uint32, channel string) {
 	for places > 0 {
-		var first *Lot
+		// Sell from the lot that ends first, before its places go on general sale.
+		var soonest *Lot
 		for i := range l.list {
-			if lot := &l.list[i]; lot.Area == area && lot.Channel == channel && lot.Free > 0 && (first == nil || lot.end() < first.end()) {
-				first = lot
+			lot := &l.list[i]
+			hasPlaces := lot.Area == area && lot.Channel == channel && lot.Free > 0
+			if hasPlaces && (soonest == nil || lot.end() < soonest.end()) {
+				soonest = lot
 			}
 		}
-		if first == nil {
+		if soonest == nil {
 			return
 		}
-		n := min(places, first.Free)
-		first.Free -= n
-		first.Taken += n
-		places -= n
-		l.setShares(hold, append(slices.Clip(l.shares[hold]), share{first.no, n}))
+
+		taken := min(places, soonest.Free)
+		soonest.Free -= taken
+		soonest.Taken += taken
+		places -= taken
+		l.setShares(hold, append(slices.Clip(l.shares[hold]), share{lot: soonest.no, places: taken}))
 	}
 }
 
@@ -30,19 +39,21 @@ func (l *Lots) Keep(hold, area, places uint32) {
 	if len(l.shares[hold]) == 0 {
 		return
 	}
+
+	// The shares are kept in their order, and places counts down how many the hold may still keep.
 	var kept []share
-	for _, s := range l.shares[hold] {
-		if lot := l.lot(s.lot); lot.Area == area {
-			back := s.places - min(s.places, places)
-			s.places -= back
-			places -= s.places
-			lot.Taken -= back
+	for _, held := range l.shares[hold] {
+		if lot := l.lot(held.lot); lot.Area == area {
+			returned := held.places - min(held.places, places)
+			held.places -= returned
+			places -= held.places
+			lot.Taken -= returned
 			if !lot.Ended {
-				lot.Free += back
+				lot.Free += returned
 			}
 		}
-		if s.places > 0 {
-			kept = append(kept, s)
+		if held.places > 0 {
+			kept = append(kept, held)
 		}
 	}
 	l.setShares(hold, kept)
@@ -57,7 +68,7 @@ func (l *Lots) Move(from, to uint32) {
 	}
 }
 
-// Of returns how many places of an area a hold has from a channel, and that channel.
+// Of returns how many places of an area a hold has from a channel, and that channel's name.
 func (l *Lots) Of(hold, area uint32) (places uint32, channel string) {
 	for _, s := range l.shares[hold] {
 		if lot := l.lot(s.lot); lot.Area == area {
@@ -68,8 +79,9 @@ func (l *Lots) Of(hold, area uint32) (places uint32, channel string) {
 	return places, channel
 }
 
+// setShares replaces a hold's shares, and updates their checksum.
 func (l *Lots) setShares(hold uint32, shares []share) {
-	l.sharesSum += sumOf(hold, shares) - sumOf(hold, l.shares[hold])
+	l.sharesSum += sumOfShares(hold, shares) - sumOfShares(hold, l.shares[hold])
 	switch {
 	case len(shares) == 0:
 		delete(l.shares, hold)

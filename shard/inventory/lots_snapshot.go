@@ -9,21 +9,17 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// This file has the snapshot frames, digest and invariants of Lots: standing places that are off general sale (see lots.go).
+// This file writes, reads, hashes and checks Lots, the batches of standing places that are off general sale. A share is the places
+// that one hold has taken from one lot. A snapshot is a sequence of frames, which are typed records.
 
-const (
-	maxText       = 255  // bytes of a channel's name or a reason
-	holdsInFrame  = 1024 // keeps frames far below their largest size
-	maxHoldShares = 1000 // a hold has at most so many places
-)
-
-// Write writes nothing if there are no lots. Otherwise the first frame has the lots, and the others have the shares.
+// Write writes one frame with the lots, and then frames with the shares of the holds. It writes nothing if there are no lots.
 func (l *Lots) Write(f *frame.Writer, kind frame.Kind) {
 	if !l.Any() {
 		return
 	}
+
 	f.Begin(kind)
-	f.U32(0) // marks the frame of lots; a frame of shares begins with its first hold's number
+	f.U32(lotsFrameMark)
 	f.U32(uint32(len(l.list)))
 	for _, lot := range l.list {
 		f.U32(lot.no)
@@ -35,6 +31,7 @@ func (l *Lots) Write(f *frame.Writer, kind frame.Kind) {
 		f.Str([]byte(lot.Reason))
 	}
 	f.End()
+
 	for holds := range slices.Chunk(slices.Sorted(maps.Keys(l.shares)), holdsInFrame) {
 		f.Begin(kind)
 		f.U32(holds[0])
@@ -51,15 +48,25 @@ func (l *Lots) Write(f *frame.Writer, kind frame.Kind) {
 	}
 }
 
+// lotsFrameMark begins the frame of lots. A frame of shares begins with the number of its first hold, which is never 0.
+const lotsFrameMark = 0
+
+const (
+	maxText       = 255  // bytes of a channel's name or a reason
+	holdsInFrame  = 1024 // keeps frames far below their largest size
+	maxHoldShares = 1000 // a share has at least one place, and a hold has at most this many
+)
+
 // Read reads one of the frames that Write has written. Call Check after the last one.
 func (l *Lots) Read(f *frame.Reader) {
-	first, count := f.U32(), f.U32()
+	first := f.U32()
+	count := f.U32()
 	f.InOrder(first)
 	if count == 0 || count > max(MaxLots, holdsInFrame) {
 		f.Fail("a frame with %d lots or shares", count)
 	}
 	for ; count > 0 && f.Err == nil; count-- {
-		if first > 0 {
+		if first != lotsFrameMark {
 			l.readShares(f)
 			continue
 		}
@@ -69,15 +76,17 @@ func (l *Lots) Read(f *frame.Reader) {
 	}
 }
 
+// readShares reads the shares of one hold, and counts them as taken in their lots.
 func (l *Lots) readShares(f *frame.Reader) {
-	hold, count := f.U32(), f.U32()
+	hold := f.U32()
+	count := f.U32()
 	if count == 0 || count > maxHoldShares || l.shares[hold] != nil {
 		f.Fail("hold %d has %d shares of lots", hold, count)
 		return
 	}
 	shares := make([]share, count)
 	for i := range shares {
-		shares[i] = share{f.U32(), f.U32()}
+		shares[i] = share{lot: f.U32(), places: f.U32()}
 		if lot := l.lot(shares[i].lot); lot != nil {
 			lot.Taken += shares[i].places
 		}
@@ -97,20 +106,22 @@ func (l *Lots) Mix(h uint64) uint64 {
 	return h + l.sharesSum
 }
 
-func sumOf(hold uint32, shares []share) (h uint64) {
+// sumOfShares returns the hash of a hold's shares, or 0 if there are none.
+func sumOfShares(hold uint32, shares []share) (h uint64) {
 	for _, s := range shares {
 		h = frame.Mix(frame.Mix(h^frame.K2, uint64(hold)), uint64(s.lot)<<32|uint64(s.places))
 	}
 	return h
 }
 
-// Check verifies the invariants of the lots of an event with so many areas. placesOf, if not nil, returns how many places of an
-// area a hold or its booking has.
+// Check verifies the invariants of the lots, given the event's number of areas. placesOf, if not nil, returns how many places of
+// an area a hold or its booking has.
 func (l *Lots) Check(areas int, placesOf func(hold, area uint32) uint32) error {
+	// Every share must be of an existing lot, and a hold's shares cannot exceed its places.
 	taken := make(map[uint32]uint32)
 	sum := uint64(0)
 	for _, hold := range slices.Sorted(maps.Keys(l.shares)) {
-		sum += sumOf(hold, l.shares[hold])
+		sum += sumOfShares(hold, l.shares[hold])
 		for _, s := range l.shares[hold] {
 			if l.lot(s.lot) == nil || s.places == 0 {
 				return fmt.Errorf("hold %d has %d places of lot %d", hold, s.places, s.lot)
@@ -124,12 +135,19 @@ func (l *Lots) Check(areas int, placesOf func(hold, area uint32) uint32) error {
 			}
 		}
 	}
+
+	// Every lot must be consistent in itself, and with the shares.
 	for i, lot := range l.list {
-		if i > 0 && lot.no <= l.list[i-1].no || int(lot.Area) >= areas || lot.Until < 0 || lot.Taken != taken[lot.no] ||
-			lot.Free == 0 && lot.Taken == 0 || lot.Ended && (lot.Free > 0 || lot.Until != 0) || lot.Channel == "" && lot.Taken > 0 {
+		outOfOrder := i > 0 && lot.no <= l.list[i-1].no
+		outOfRange := int(lot.Area) >= areas || lot.Until < 0
+		empty := lot.Free == 0 && lot.Taken == 0
+		partlyEnded := lot.Ended && (lot.Free > 0 || lot.Until != 0)
+		blockedButTaken := lot.Channel == "" && lot.Taken > 0
+		if outOfOrder || outOfRange || empty || partlyEnded || blockedButTaken || lot.Taken != taken[lot.no] {
 			return fmt.Errorf("a lot is %+v, and holds have %d of its places", lot, taken[lot.no])
 		}
 	}
+
 	if sum != l.sharesSum {
 		return errors.New("the digest of the shares of lots is wrong")
 	}

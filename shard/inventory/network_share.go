@@ -6,11 +6,24 @@ import (
 	"github.com/usherhq/usher/shard/network"
 )
 
-// The guests of one network may hold only a share of an event's places at a time. A hold keeps the mark of the guest who got it, and
-// counts until it is booked or ends.
+// This file limits how much of an event the guests of one IP network may hold at a time. A guest is a buyer without an account, so
+// one person could otherwise pose as many guests, and hold every seat. A guest's commands carry a mark that identifies the
+// network. A hold keeps that mark, and counts towards the network's share until it is booked or ends.
 
-// leastPlaces is the smallest share. Half of it, which anonymous guests get, is the largest request of a waiting room.
-const leastPlaces = 30
+// RefuseNetwork returns network.ErrPlaces if more seats and places would exceed the share of the network of terms.Mark. The caller
+// has ended expired holds. Read-only.
+func (e *Event) RefuseNetwork(terms *Terms, more uint32) error {
+	held := e.networkSeats[uint64(terms.Mark.Network())]
+
+	// A party that is alone in its network has only the limits of any buyer, so a share never excludes a large party.
+	if held == 0 || held <= e.buyerSeats[e.holderID(terms.Holder)] {
+		return nil
+	}
+	if held+more > e.NetworkShare().For(terms.Mark) {
+		return network.ErrPlaces
+	}
+	return nil
+}
 
 // NetworkShare returns how many seats and places the guests of one network may hold.
 func (e *Event) NetworkShare() network.Share {
@@ -21,34 +34,20 @@ func (e *Event) NetworkShare() network.Share {
 	return e.limits.Guests.Share(capacity, leastPlaces)
 }
 
-// RefuseNetwork returns network.ErrPlaces if the network of t.Mark may not hold so many more seats and places. A party that is alone
-// in its network has only the limits of any buyer, so a share always fits the largest party. The caller has ended expired holds.
-// Read-only.
-func (e *Event) RefuseNetwork(t *Terms, more uint32) error {
-	held := e.networkSeats[uint64(t.Mark.Network())]
-	if held == 0 || held <= e.buyerSeats[e.holderID(t.Holder)] {
-		return nil
-	}
-	if held+more > e.NetworkShare().For(t.Mark) {
-		return network.ErrPlaces
-	}
-	return nil
-}
+// leastPlaces is the smallest share. Anonymous guests get half of it, which is enough for the largest request in a waiting room.
+const leastPlaces = 30
 
-// MarkHold gives a hold that the current command has granted without a mark the mark of its guest.
-func (e *Event) MarkHold(n uint32, m network.Mark) {
-	if m == 0 {
+// MarkHold sets the mark of hold n, which the current command has granted without a mark. It does nothing if the mark is 0.
+func (e *Event) MarkHold(n uint32, mark network.Mark) {
+	if mark == 0 {
 		return
 	}
-	p, i := e.ownHold(n)
-	e.sum -= p.sum(i, n)
-	p.putMark(i, m)
-	e.sum += p.sum(i, n)
-	countForNetwork(&e.networkSeats, p, i, 1)
+	page, slot := e.ownHold(n)
+	e.sum -= page.sum(slot, n)
+	page.putMark(slot, mark)
+	e.sum += page.sum(slot, n)
+	countForNetwork(&e.networkSeats, page, slot, countUp)
 }
-
-// Mark returns the mark of the guest who got the hold; 0: no guest did.
-func (h Hold) Mark() network.Mark { return h.page.mark(h.slot) }
 
 // SeatsByNetwork iterates over the networks that hold something, in no order, with the number of their seats and places. Read-only.
 func (e *Event) SeatsByNetwork() iter.Seq2[network.ID, uint32] {
@@ -61,19 +60,20 @@ func (e *Event) SeatsByNetwork() iter.Seq2[network.ID, uint32] {
 	}
 }
 
-// countForNetwork adds the seats of a hold to those that its network holds (sign 1), or takes them away (sign -1).
-func countForNetwork(to *tally, p *holdPage, i uint32, sign int) {
-	if id := p.mark(i).Network(); id != 0 {
-		to.add(uint64(id), sign*int(countPeople(p.seatsOf(i))))
+// countForNetwork adds the seats of a hold to its network's tally, or subtracts them. sign is countUp or countDown. It does
+// nothing for a hold without a network.
+func countForNetwork(to *tally, page *holdPage, slot uint32, sign int) {
+	if id := page.mark(slot).Network(); id != 0 {
+		to.add(uint64(id), sign*int(countPeople(page.seatsOf(slot))))
 	}
 }
 
 // countNetworkSeats recounts from the holds what each network holds.
 func (e *Event) countNetworkSeats() (held tally) {
-	for _, p := range e.holdPages() {
-		for i := uint32(0); p.marks != nil && i < p.used; i++ {
-			if p.state[i] == HoldHeld {
-				countForNetwork(&held, p, i, 1)
+	for _, page := range e.holdPages() {
+		for slot := uint32(0); page.marks != nil && slot < page.used; slot++ {
+			if page.state[slot] == HoldHeld {
+				countForNetwork(&held, page, slot, countUp)
 			}
 		}
 	}

@@ -1,18 +1,21 @@
 package inventory
 
-// Prefetch brings the memory of some claims into the CPU's cache, where in a large event it rarely is. It first collects the
-// addresses, and then reads them in one short loop, so that the CPU waits for many at once. The zero value is ready.
+// Prefetch brings the memory that a batch of claims will need into the CPU's cache, where in a large event it rarely is. Add
+// collects the addresses for each claim, and Read then reads them in one short loop, so that the CPU waits for many at once. It
+// affects only speed. The zero value is ready.
 type Prefetch struct {
-	Sum uint64 // of what was read. It has no meaning, but keeps the compiler from leaving the reads out
+	// Sum is the sum of what Read has read. It has no meaning, but keeps the compiler from optimizing the reads away.
+	Sum uint64
 
-	words []*uint32
-	pages []*seatPage
+	words []*uint32   // slots of indexes, and the owners of seats
+	pages []*seatPage // the pages of these seats
 }
 
-// prefetchSeats is how many seats of a claim are fetched. Further ones mostly follow them in memory.
+// prefetchSeats is how many seats of a claim are fetched. Further seats mostly follow them in memory.
 const prefetchSeats = 16
 
-// Add notes the memory of a claim's seats, holder, idempotency key and that key's former hash. e and former may be nil. Read-only.
+// Add notes the addresses that a claim will look up: its seats, its holder's count, its idempotency key, and the hash that the key
+// formerly had. e and former may be nil. Read-only.
 func (f *Prefetch) Add(e *Event, seats []uint32, holder []byte, key *Key, former *[16]byte) {
 	if e == nil {
 		return
@@ -30,29 +33,31 @@ func (f *Prefetch) Add(e *Event, seats []uint32, holder []byte, key *Key, former
 		if seat >= e.seats {
 			break
 		}
-		if p := e.seatPages[seat>>seatShift]; p != nil { // it never is nil, but the compiler's own check would read the page
-			f.pages = append(f.pages, p)
-			f.words = append(f.words, &p.last[seat%seatsInPage].owner)
+		// The page is never nil. But without this test, the compiler's own nil check would read the page, and wait for it.
+		if page := e.seatPages[seat>>seatShift]; page != nil {
+			f.pages = append(f.pages, page)
+			f.words = append(f.words, &page.last[seat%seatsInPage].owner)
 		}
 	}
 }
 
 // addSlot notes the slot at which the search for a hash begins.
-func (f *Prefetch) addSlot(x *hashIndex, hash uint32) {
-	if x.len() > 0 {
-		f.words = append(f.words, &x.slots[hash&uint32(len(x.slots)-1)].hash)
+func (f *Prefetch) addSlot(index *hashIndex, hash uint32) {
+	if index.len() > 0 {
+		f.words = append(f.words, &index.slots[hash&uint32(len(index.slots)-1)].hash)
 	}
 }
 
 // Read reads the memory that was noted, and forgets its addresses.
 func (f *Prefetch) Read() {
 	var sum uint64
-	for _, w := range f.words {
-		sum += uint64(*w)
+	for _, word := range f.words {
+		sum += uint64(*word)
 	}
-	for _, p := range f.pages {
-		sum += p.gen + uint64(p.packed[len(p.packed)-1])
+	for _, page := range f.pages {
+		sum += page.gen + uint64(page.packed[len(page.packed)-1])
 	}
+
 	clear(f.words)
 	clear(f.pages)
 	f.Sum = sum

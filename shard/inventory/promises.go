@@ -2,22 +2,51 @@ package inventory
 
 import "github.com/usherhq/usher/shard/seating"
 
-// A waiting room with a guarantee promises each admitted buyer a number of the places on general sale. Whatever would leave fewer
-// such places asks [Event.RefusePromised] first. A hold uses up its holder's promise, and restores it if it ends unsold.
+// This file keeps the promises of a waiting room. A room with a guarantee promises each admitted buyer a number of the places on
+// general sale, where a place is a seat or one unit of a standing area. Any command that would leave fewer such places asks
+// [Event.RefusePromised] first. A hold uses up its holder's promise, and restores it if it ends unsold.
+//
+// Seats that are kept for a channel, whose buyers know a key, are not on general sale, and do not count.
+
+// RefusePromised returns ErrPromised if taking this many places from the general sale would break a promise. out.Count is then how
+// many can be taken. holder may use their own promise, and is nil unless the places go into a hold. The caller has ended expired
+// holds. Read-only.
+func (e *Event) RefusePromised(now int64, holder []byte, places int, out *Outcome) error {
+	if !e.Guarantees(now) {
+		return nil
+	}
+	all, own := e.room.Promises.Promised(holder)
+	free := e.FreePlaces()
+	spare := free - min(free, all) // free, and promised to nobody
+	if places <= int(own+spare) {
+		return nil
+	}
+	out.Count = own + spare
+	return ErrPromised
+}
+
+// refusePromisedSeats returns ErrPromised if a new hold of these free seats and places would break a promise, unless staff
+// override that.
+func (e *Event) refusePromisedSeats(now int64, seats []uint32, terms *Terms, out *Outcome) error {
+	if !e.Guarantees(now) || terms.Override {
+		return nil
+	}
+	return e.RefusePromised(now, terms.Holder, e.generalAmong(seats, terms.Channel), out)
+}
 
 // Promises is the waiting room's account of promised places. It is replicated by the same log as the event, and locked with it.
 type Promises interface {
 	// Promised returns the places that are kept for all buyers together, and for one holder, who may be nil. Read-only.
 	Promised(holder []byte) (all, own uint32)
-	// NoteTaken is called when a hold has taken places from the general sale, or has returned some, which makes places negative.
+	// NoteTaken is called when a hold has taken places from the general sale. places is negative if the hold has returned some.
 	NoteTaken(holder []byte, places int)
 }
 
-// RoomRules are what an event's waiting room adds to its Rules. They are derived, and an event loses them when it is evicted. So
-// they must have no effect once the sale is over.
+// RoomRules are what an event's waiting room adds to the event's Rules. They are not stored, and an event loses them when it is
+// evicted from memory. So they must have no effect once the sale is over.
 type RoomRules struct {
 	Tour     bool     // a limit per holder spans the events of the room
-	Promises Promises // nil: the room has no guarantee
+	Promises Promises // nil if the room has no guarantee
 }
 
 // FollowRoom sets the rules of the event's waiting room. The copies that Event.Own makes have them too.
@@ -47,31 +76,6 @@ func (e *Event) Shortage(now int64) uint32 {
 	return all - min(all, e.FreePlaces())
 }
 
-// RefusePromised returns ErrPromised if taking so many places from the general sale would break a promise. out.Count is then how
-// many can be taken. holder may use their own promise; it is nil unless the places go into a hold. The caller has ended expired
-// holds. Read-only.
-func (e *Event) RefusePromised(now int64, holder []byte, places int, out *Outcome) error {
-	if !e.Guarantees(now) {
-		return nil
-	}
-	all, own := e.room.Promises.Promised(holder)
-	free := e.FreePlaces()
-	spare := free - min(free, all)
-	if places <= int(own+spare) {
-		return nil
-	}
-	out.Count = own + spare
-	return ErrPromised
-}
-
-// refusePromisedSeats is RefusePromised for a new hold of some free seats and places.
-func (e *Event) refusePromisedSeats(now int64, seats []uint32, t *Terms, out *Outcome) error {
-	if !e.Guarantees(now) || t.Override {
-		return nil
-	}
-	return e.RefusePromised(now, t.Holder, e.generalAmong(seats, t.Channel), out)
-}
-
 // hasUnpromised reports whether a place on general sale is free, and promised to nobody.
 func (e *Event) hasUnpromised(now int64) bool {
 	if !e.Guarantees(now) {
@@ -81,22 +85,25 @@ func (e *Event) hasUnpromised(now int64) bool {
 	return e.FreePlaces() > all
 }
 
-// noteTaken tells the waiting room what a change of a holder's hold has made of the places that were free before it.
+// noteTaken tells the waiting room how many places a change of a holder's hold has taken or returned. freeBefore is the result of
+// FreePlaces before the change.
 func (e *Event) noteTaken(holder []byte, freeBefore uint32) {
 	e.room.Promises.NoteTaken(holder, int(freeBefore)-int(e.FreePlaces()))
 }
 
-// GeneralAmong returns how many of some seats and places are free on general sale. Places come from the named channel first, if there
-// is one. Read-only.
+// GeneralAmong returns how many of the listed seats and places would come from the general sale. Standing places come from the
+// named channel first, if there is one. Read-only.
 func (e *Event) GeneralAmong(seats []uint32, channel string) int {
 	return e.generalAmong(seats, e.channelNamed(channel))
 }
 
+// generalAmong returns how many of the listed seats and places would come from the general sale, for a claim with this channel
+// number, or 0.
 func (e *Event) generalAmong(seats []uint32, channel uint8) (places int) {
 	for _, code := range seats {
-		if area, n, inArea := SplitCode(code); inArea {
+		if area, quantity, inArea := SplitCode(code); inArea {
 			ofChannel := e.PlacesIn(area, Reach{Channel: channel, Only: true})
-			places += int(n - min(n, ofChannel))
+			places += int(quantity - min(quantity, ofChannel))
 		} else if e.Status(code) == Available {
 			places++
 		}
@@ -104,12 +111,13 @@ func (e *Event) generalAmong(seats []uint32, channel uint8) (places int) {
 	return places
 }
 
-// GeneralOnReturn returns how many places go on general sale if a hold or its booking drops some of those that it has. Read-only.
+// GeneralOnReturn returns how many places go on general sale if a hold, or its booking, gives up the list dropped out of the list
+// has. Read-only.
 func (e *Event) GeneralOnReturn(hold uint32, has, dropped []uint32) (places int) {
 	for _, code := range dropped {
-		if area, n, inArea := SplitCode(code); inArea {
+		if area, quantity, inArea := SplitCode(code); inArea {
 			ofChannel, _ := e.lots.Of(hold, area)
-			places += int(min(n, placesIn(has, area)-ofChannel)) // it keeps a channel's places longest
+			places += int(min(quantity, placesIn(has, area)-ofChannel)) // a hold gives up a channel's places last
 		} else if e.statusWhenFree(code) == Available {
 			places++
 		}
@@ -117,16 +125,17 @@ func (e *Event) GeneralOnReturn(hold uint32, has, dropped []uint32) (places int)
 	return places
 }
 
-// GeneralLostToChannels returns how many fewer places are free on general sale after changes that RefuseChannels has allowed. It may
-// be negative. Read-only.
+// GeneralLostToChannels returns how many free places the general sale would lose by changes that RefuseChannels has allowed. The
+// result is negative if it would gain some. Read-only.
 func (e *Event) GeneralLostToChannels(changes ChannelChanges) (places int) {
+	// The general sale loses the available seats that any channel gets.
 	var allotted seating.SeatSet
 	allotted = allotted.Sized(int(e.seats+63) / 64)
-	for _, c := range changes {
-		if c.End || !c.SetSeats {
+	for _, change := range changes {
+		if change.End || !change.SetSeats {
 			continue
 		}
-		for _, runs := range []SeatRuns{c.Seats, c.IfFree} {
+		for _, runs := range []SeatRuns{change.Seats, change.IfFree} {
 			for seat := range runs.All() {
 				if !allotted.Has(seat) && e.Status(seat) == Available {
 					places++
@@ -136,10 +145,10 @@ func (e *Event) GeneralLostToChannels(changes ChannelChanges) (places int) {
 		}
 	}
 
-	// What a channel gives up goes on general sale, unless another one gets it.
-	for _, c := range changes {
-		no := e.channelNamed(c.Name)
-		if no == 0 || !c.End && !c.SetSeats {
+	// What a channel gives up goes on general sale, unless another channel gets it.
+	for _, change := range changes {
+		no := e.channelNamed(change.Name)
+		if no == 0 || !change.End && !change.SetSeats {
 			continue
 		}
 		for seat := range e.seatsOfChannel(no) {
@@ -147,27 +156,31 @@ func (e *Event) GeneralLostToChannels(changes ChannelChanges) (places int) {
 				places--
 			}
 		}
-		for area := 0; c.End && area < len(e.areas); area++ {
+		for area := 0; change.End && area < len(e.areas); area++ {
 			places -= int(e.channelPlaces(uint32(area), no))
 		}
 	}
 	return places
 }
 
-// GeneralLostToChart is GeneralLostToChannels for a plan that RefuseChart has allowed.
-func (e *Event) GeneralLostToChart(p *seating.Plan) int {
-	free := p.Count() - e.seats
+// GeneralLostToChart returns how many free places the general sale would lose by a move to a plan that RefuseChart has allowed.
+// The result is negative if it would gain some.
+func (e *Event) GeneralLostToChart(plan *seating.Plan) int {
+	// Free afterwards are the new seats, and the plan's old seats that are available or that it restores.
+	freeAfter := plan.Count() - e.seats
 	for seat := range e.seats {
-		if p.Has(seat) && (e.Status(seat) == Available || !e.offers(seat)) {
-			free++
+		if plan.Has(seat) && (e.Status(seat) == Available || !e.offers(seat)) {
+			freeAfter++
 		}
 	}
-	for i, next := range p.Areas() {
+
+	// So are the standing places that each area has beyond what is held, booked or kept.
+	for i, next := range plan.Areas() {
 		used := uint32(0)
 		if i < len(e.areas) {
 			used = e.areas[i].capacity - e.areas[i].free()
 		}
-		free += next.Capacity - min(next.Capacity, used)
+		freeAfter += next.Capacity - min(next.Capacity, used)
 	}
-	return int(e.FreePlaces()) - int(free)
+	return int(e.FreePlaces()) - int(freeAfter)
 }

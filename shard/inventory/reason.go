@@ -6,21 +6,34 @@ import (
 	"slices"
 )
 
-// reasonPage says why the seats of one page are off sale, and until when. A snapshot shares it, like a seatPage.
+// This file stores why seats are off general sale, and until when. Such a seat is blocked, or allotted to a channel, whose buyers
+// know a key. Few seats have a reason or an end time, so they are kept apart from the seats, in pages that exist only while they
+// are needed.
+
+// reasonPage holds the reasons and end times for one page of seats. A page of an older generation than its event is copied before
+// a write, because a snapshot may still read it.
 type reasonPage struct {
 	gen   uint64
 	used  int // seats with a reason
 	timed int // seats whose block or allotment has an end time
 	text  [seatsInPage]string
-	until [seatsInPage]int64 // unix ms; 0: no end
+	until [seatsInPage]int64 // unix ms; 0 means no end
 }
 
-// Reason returns the operator's reason for blocking a seat; empty: none.
+// Reason returns the operator's reason for blocking a seat, or "" if there is none.
 func (e *Event) Reason(seat uint32) string {
-	if p := e.reasons[seat>>seatShift]; p != nil {
-		return p.text[seat&(seatsInPage-1)]
+	if page := e.reasons[seat>>seatShift]; page != nil {
+		return page.text[seat&(seatsInPage-1)]
 	}
 	return ""
+}
+
+// Until returns when a blocked or allotted seat goes on general sale, in unix milliseconds, or 0 if it never does.
+func (e *Event) Until(seat uint32) int64 {
+	if page := e.reasons[seat>>seatShift]; page != nil {
+		return page.until[seat&(seatsInPage-1)]
+	}
+	return 0
 }
 
 // setReason sets why a seat is off sale. An empty reason removes the old one. The seat's end is removed too, since it
@@ -31,58 +44,22 @@ func (e *Event) setReason(seat uint32, reason string) {
 	if old == reason {
 		return
 	}
-	p := e.ownReasons(seat >> seatShift)
+
+	// Exchange the old reason for the new one, also in the checksum that replicas compare.
+	page := e.ownReasons(seat >> seatShift)
 	if old != "" {
 		e.sum -= reasonSum(seat, old)
-		p.used--
+		page.used--
 	}
-	p.text[seat&(seatsInPage-1)] = reason
+	page.text[seat&(seatsInPage-1)] = reason
 	if reason != "" {
 		e.sum += reasonSum(seat, reason)
-		p.used++
+		page.used++
 	}
-	if p.used+p.timed == 0 {
+
+	if page.used+page.timed == 0 {
 		delete(e.reasons, seat>>seatShift)
 	}
-}
-
-func (e *Event) ownReasons(page uint32) *reasonPage {
-	p := e.reasons[page]
-	switch {
-	case p == nil:
-		p = new(reasonPage)
-	case p.gen != e.gen:
-		p = new(*p)
-	default:
-		return p
-	}
-	if e.reasons == nil {
-		e.reasons = make(map[uint32]*reasonPage)
-	}
-	e.reasons[page] = p
-	p.gen = e.gen
-	return p
-}
-
-// allReasons returns the seats that have a reason, ascending.
-func (e *Event) allReasons() iter.Seq2[uint32, string] {
-	return func(yield func(uint32, string) bool) {
-		for _, page := range slices.Sorted(maps.Keys(e.reasons)) {
-			for i, reason := range &e.reasons[page].text {
-				if reason != "" && !yield(page<<seatShift+uint32(i), reason) {
-					return
-				}
-			}
-		}
-	}
-}
-
-// Until returns when a seat that is blocked or allotted goes on general sale, in unix milliseconds; 0: never.
-func (e *Event) Until(seat uint32) int64 {
-	if p := e.reasons[seat>>seatShift]; p != nil {
-		return p.until[seat&(seatsInPage-1)]
-	}
-	return 0
 }
 
 // SetUntil sets when seats that have just been blocked or allotted go on general sale.
@@ -92,37 +69,58 @@ func (e *Event) SetUntil(seats []uint32, until int64) {
 	}
 }
 
+// setUntil sets when one seat goes on general sale, or with 0 removes its end time.
 func (e *Event) setUntil(seat uint32, until int64) {
 	old := e.Until(seat)
 	if old == until {
 		return
 	}
-	p := e.ownReasons(seat >> seatShift)
+
+	page := e.ownReasons(seat >> seatShift)
 	e.sum += untilSum(seat, until) - untilSum(seat, old)
-	p.until[seat&(seatsInPage-1)] = until
+	page.until[seat&(seatsInPage-1)] = until
 	if old == 0 {
-		p.timed++
+		page.timed++
 	} else if until == 0 {
-		p.timed--
+		page.timed--
 	}
-	if p.used+p.timed == 0 {
+	if page.used+page.timed == 0 {
 		delete(e.reasons, seat>>seatShift)
 	}
 	e.scheduleEnd(until)
 }
 
-// scheduleEnd makes Sweep due when a block or allotment ends; 0: it has no end.
+// scheduleEnd makes sure that a sweep is due when a block or allotment ends. An until of 0 means that it has no end.
 func (e *Event) scheduleEnd(until int64) {
 	e.nextEnd = min(e.nextEnd, orNever(until))
 	e.due = min(e.due, e.nextEnd)
 }
 
-// allEnds returns the seats that have an end, ascending. The caller may change the current one.
-func (e *Event) allEnds() iter.Seq2[uint32, int64] {
-	return func(yield func(uint32, int64) bool) {
-		for _, page := range slices.Sorted(maps.Keys(e.reasons)) {
-			for i, p := 0, e.reasons[page]; i < seatsInPage && p.timed > 0; i++ {
-				if p.until[i] != 0 && !yield(page<<seatShift+uint32(i), p.until[i]) {
+// ownReasons returns the reasons of a page of seats for writing. It creates or copies the page if needed.
+func (e *Event) ownReasons(pageNo uint32) *reasonPage {
+	page := e.reasons[pageNo]
+	switch {
+	case page == nil:
+		page = new(reasonPage)
+	case page.gen != e.gen:
+		page = new(*page)
+	default:
+		return page
+	}
+	if e.reasons == nil {
+		e.reasons = make(map[uint32]*reasonPage)
+	}
+	e.reasons[pageNo] = page
+	page.gen = e.gen
+	return page
+}
+
+// allReasons iterates over the seats that have a reason, ascending.
+func (e *Event) allReasons() iter.Seq2[uint32, string] {
+	return func(yield func(uint32, string) bool) {
+		for _, pageNo := range slices.Sorted(maps.Keys(e.reasons)) {
+			for i, reason := range &e.reasons[pageNo].text {
+				if reason != "" && !yield(pageNo<<seatShift+uint32(i), reason) {
 					return
 				}
 			}
@@ -130,40 +128,16 @@ func (e *Event) allEnds() iter.Seq2[uint32, int64] {
 	}
 }
 
-// endBlocks ends the blocks and allotments whose time has come.
-func (e *Event) endBlocks(now int64) {
-	next := int64(never)
-	for seat, until := range e.allEnds() {
-		if until > now {
-			next = min(next, until)
-		} else {
-			e.endBlock(seat)
+// allEnds iterates over the seats that have an end time, ascending. The caller may change the current seat.
+func (e *Event) allEnds() iter.Seq2[uint32, int64] {
+	return func(yield func(uint32, int64) bool) {
+		for _, pageNo := range slices.Sorted(maps.Keys(e.reasons)) {
+			page := e.reasons[pageNo]
+			for i := 0; i < seatsInPage && page.timed > 0; i++ {
+				if page.until[i] != 0 && !yield(pageNo<<seatShift+uint32(i), page.until[i]) {
+					return
+				}
+			}
 		}
 	}
-	e.endLots(func(lot *Lot) bool { return orNever(lot.Until) <= now })
-	e.nextEnd = min(next, e.lots.NextEnd())
-}
-
-// endBlock puts a seat on general sale: at once or, if it is held or booked, when it is freed.
-func (e *Event) endBlock(seat uint32) {
-	e.setReason(seat, "")
-	if e.Status(seat) == Blocked {
-		e.setChannel(seat, 0)
-		e.setSeat(seat, Available, e.Owner(seat))
-		e.NoteFreed()
-	} else if name := e.KeptFor(seat); name != "" {
-		e.setChannel(seat, e.endedChannel(name))
-	}
-}
-
-// endedChannel returns the number of an ended channel with this name, which it creates if needed; 0: no number is left.
-func (e *Event) endedChannel(name string) uint8 {
-	if i := slices.Index(e.channels, channel{name: name}); i >= 0 {
-		return uint8(i + 1)
-	}
-	no := e.spareNumber()
-	if no != 0 {
-		e.putChannel(no, channel{name: name})
-	}
-	return no
 }

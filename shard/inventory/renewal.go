@@ -1,60 +1,64 @@
 package inventory
 
-import "slices"
+// This file handles renewals. A renewal is a long hold that keeps a subscriber's seats for the next season.
+//
+// All renewals of a season expire at one moment, and may be half a million holds. Ordinary holds are ended by a sweep that a claim
+// may have to wait for, and no claim can afford to end them all. So Sweep ignores renewals: an expired renewal can no longer be
+// used, but keeps its seats until EndRenewals reaches it.
 
-// All renewals of a season expire at one moment, and may be half a million holds. No claim can afford to end them, so Sweep
-// ignores them: an expired renewal can no longer be used, but keeps its seats until EndRenewals reaches it.
+// GrantRenewal creates a renewal that lasts until the given time, and returns its hold's number. Standing places come from the
+// named channel first. bundle is the number that ties it to the subscriber's holds for the other nights. The caller has checked
+// that the seats are free.
+func (e *Event) GrantRenewal(now, until int64, seats []uint32, holder []byte, channel string, bundle uint32) uint32 {
+	item := Item{Channel: e.KeyOf(channel)}
+	terms := Terms{TTL: until - now, Holder: holder, Channel: e.ChannelOfPlaces(&item)}
+	var out Outcome
+	e.Grant(now, seats, &terms, bundle, &out)
+	e.MarkRenewal(out.Number)
+	return out.Number
+}
 
-// Renewal reports whether the hold has HoldRenewal.
-func (h Hold) Renewal() bool { return h.page.flags[h.slot]&HoldRenewal != 0 }
-
-// MarkRenewal gives a new hold HoldRenewal.
+// MarkRenewal turns hold n, which was just granted, into a renewal.
 func (e *Event) MarkRenewal(n uint32) {
 	e.setFlag(n, HoldRenewal, true)
 	e.noteRenewal(e.hold(n))
 }
 
-// sweptAt returns from when a claim may end a hold.
-func (p *holdPage) sweptAt(i uint32) int64 {
-	if p.flags[i]&HoldRenewal != 0 {
-		return never
-	}
-	return p.expires[i]
-}
-
-func (e *Event) noteRenewal(p *holdPage, i uint32) {
-	if p.state[i] == HoldHeld && p.flags[i]&HoldRenewal != 0 {
-		e.renewalsDue = min(e.RenewalsDue(), p.expires[i])
-	}
-}
-
-// RenewalsDue returns a time in unix milliseconds before which no renewal expires.
-func (e *Event) RenewalsDue() int64 { return orNever(e.renewalsDue) }
-
-// EndRenewals ends expired renewals in the order of their numbers. It calls more after each, and stops if that returns false.
+// EndRenewals ends expired renewals in the order of their numbers. After each, it calls more with the hold's bundle, and stops if
+// that returns false.
 func (e *Event) EndRenewals(now int64, more func(bundle uint32) bool) {
+	// The scan computes the next due time anew, from the renewals that it leaves.
 	e.renewalsDue = 0
-	for first, p := range e.holdPages() {
-		for i := uint32(0); p.active > 0 && i < p.used; i++ {
-			if p.state[i] != HoldHeld || p.flags[i]&HoldRenewal == 0 || p.expires[i] > now {
-				e.noteRenewal(p, i)
-			} else if e.EndHold(now, first+i, HoldExpired); !more(p.bundle(i)) {
-				e.renewalsDue = now
+	for first, page := range e.holdPages() {
+		for slot := uint32(0); page.active > 0 && slot < page.used; slot++ {
+			expired := page.state[slot] == HoldHeld && page.flags[slot]&HoldRenewal != 0 && page.expires[slot] <= now
+			if !expired {
+				e.noteRenewal(page, slot)
+				continue
+			}
+			e.EndHold(now, first+slot, HoldExpired)
+			if !more(page.bundle(slot)) {
+				e.renewalsDue = now // the scan is incomplete, so it is due again at once
 				return
 			}
 		}
 	}
 }
 
-// GrantRenewal is Grant for a renewal, which takes the places of the named channel first. It returns the hold's number.
-func (e *Event) GrantRenewal(now, until int64, seats []uint32, holder []byte, channel string, bundle uint32) uint32 {
-	var out Outcome
-	e.Grant(now, seats, &Terms{TTL: until - now, Holder: holder, Channel: e.ChannelOfPlaces(&Item{Channel: e.KeyOf(channel)})}, bundle, &out)
-	e.MarkRenewal(out.Number)
-	return out.Number
+// RenewalsDue returns a time in unix milliseconds before which no renewal expires.
+func (e *Event) RenewalsDue() int64 { return orNever(e.renewalsDue) }
+
+// noteRenewal lowers RenewalsDue to a hold's expiry, if the hold is an active renewal.
+func (e *Event) noteRenewal(page *holdPage, slot uint32) {
+	if page.state[slot] == HoldHeld && page.flags[slot]&HoldRenewal != 0 {
+		e.renewalsDue = min(e.RenewalsDue(), page.expires[slot])
+	}
 }
 
-// SplitsWhole reports whether a seat belongs to a table or box that is sold whole, and that has a seat which is not in the list.
-func (e *Event) SplitsWhole(seat uint32, list []uint32) bool {
-	return e.hasWhole() && slices.ContainsFunc(e.plan.RestOfWhole(seatsOnly([]uint32{seat}), nil), func(other uint32) bool { return !slices.Contains(list, other) })
+// sweptAt returns the time from which a sweep or a claim may end a hold. That is its expiry, or never for a renewal.
+func (p *holdPage) sweptAt(slot uint32) int64 {
+	if p.flags[slot]&HoldRenewal != 0 {
+		return never
+	}
+	return p.expires[slot]
 }

@@ -2,15 +2,67 @@ package inventory
 
 import (
 	"math"
+	"slices"
 
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This file applies the rules that can refuse a claim although its seats are free. A place is a seat or one unit of a standing
+// area, and orphans are single free seats that a claim would leave behind.
+
+// refuseRules returns why the rules forbid a claim of exactly these seats, which are free, or nil. The caller has ended expired
+// holds if MustSweepFirst asks for that. If scratch is nil, the call is read-only, and does not check for orphans.
+func (e *Event) refuseRules(now int64, terms *Terms, seats []uint32, scratch *Scratch, out *Outcome) error {
+	// A table or box may be sold only whole.
+	if err := e.refuseSplitWhole(seats, out); err != nil {
+		return err
+	}
+
+	// The holder must stay within the event's limit. A buyer from the public has a further limit, and so has the network of a guest.
+	if err := e.RefuseLimit(terms, countPeople(seats), out); err != nil {
+		return err
+	}
+	if terms.Buyer {
+		if err := e.refuseBuyer(terms, countPeople(seats), out); err != nil {
+			return err
+		}
+	}
+	if terms.Mark != 0 {
+		if err := e.RefuseNetwork(terms, countPeople(seats)); err != nil {
+			return err
+		}
+	}
+
+	// The claim must leave the places that a waiting room has promised to others.
+	if err := e.refusePromisedSeats(now, seats, terms, out); err != nil {
+		return err
+	}
+
+	// The claim must leave no orphans, if its own policy or the event's forbids them.
+	policy := max(e.rules.Orphans, terms.Orphans)
+	seats = seatsOnly(seats)
+	if policy == seating.OrphansAllow || terms.orphansChecked || len(seats) == 0 || scratch == nil {
+		return nil
+	}
+	if e.plan == nil {
+		return ErrNoPlan
+	}
+	isFree := func(seat uint32) bool { return e.isFreeFor(seat, terms.Reach()) }
+	scratch.orphans = e.plan.NewOrphans(isFree, seats, policy, scratch.orphans)
+	for _, seat := range scratch.orphans {
+		out.Conflicts = append(out.Conflicts, Conflict{Seat: seat, Status: Available})
+	}
+	if len(scratch.orphans) > 0 {
+		return ErrOrphanSeats
+	}
+	return nil
+}
+
 // Rules apply to every claim of an event.
 type Rules struct {
-	PerHolder uint32          // most seats and places that one holder may have, held plus booked; 0: no limit
-	Orphans   seating.Orphans // policy on orphans, the single free seats that a claim leaves; a claim can ask for a stricter one
-	Gated     bool            // only holders who were admitted get a hold
+	PerHolder uint32          // the most places that one holder may have, held plus booked; 0 means no limit
+	Orphans   seating.Orphans // whether a claim may leave orphans; a claim can ask for a stricter policy
+	Gated     bool            // only holders with an admission get a hold
 }
 
 // CountHolders is a value of Rules.PerHolder that sets no limit, but makes the event count each holder's seats. An event needs
@@ -26,128 +78,44 @@ func (r Rules) needWholeEvent() bool { return r.PerHolder > 0 || r.Orphans != se
 // Rules returns the event's rules.
 func (e *Event) Rules() Rules { return e.rules }
 
-// MustSweepFirst reports whether the result of a claim of these seats depends on the whole event. Then the caller has
-// to end all expired holds of the event first. Claims of places in an area are such a case: places are only counted, so
-// it is unknown which expired holds have some. So are all claims of buyers, see Terms.Buyer.
+// MustSweepFirst reports whether the result of a claim of these seats depends on the whole event. The caller must then end all
+// expired holds of the event first. That is so under a limit per holder or a policy on orphans. It is also so for standing places:
+// they are only counted, so it is unknown which expired holds have some.
+//
+// The caller must also sweep before any claim with Terms.Buyer, which this method does not see.
 func (e *Event) MustSweepFirst(seats []uint32) bool {
-	return e.rules.needWholeEvent() || len(seats) > 0 && seats[len(seats)-1] >= areaBit
+	return e.rules.needWholeEvent() || len(seats) > 0 && isAreaCode(seats[len(seats)-1])
 }
 
-// refuseRules returns why the rules forbid a claim of exactly these seats, which are free, or nil. The caller has ended
-// expired holds, see MustSweepFirst. Without a scratch the call is read-only, and does not check for orphans.
-func (e *Event) refuseRules(now int64, t *Terms, seats []uint32, s *Scratch, out *Outcome) error {
-	if err := e.refusePart(seats, out); err != nil {
-		return err
-	}
-	if err := e.RefuseLimit(t, countPeople(seats), out); err != nil {
-		return err
-	}
-	if t.Buyer {
-		if err := e.refuseBuyer(t, countPeople(seats), out); err != nil {
-			return err
-		}
-	}
-	if t.Mark != 0 {
-		if err := e.RefuseNetwork(t, countPeople(seats)); err != nil {
-			return err
-		}
-	}
-	if err := e.refusePromisedSeats(now, seats, t, out); err != nil {
-		return err
-	}
-	policy := max(e.rules.Orphans, t.Orphans)
-	seats = seatsOnly(seats)
-	if policy == seating.OrphansAllow || t.orphansChecked || len(seats) == 0 || s == nil {
+// RefuseLimit returns ErrLimitExceeded if more places, added to what the holder has, would exceed the holder's limit. out.Count is
+// then what the holder has. out.Number is the limit, if the holder has an individual one. Read-only.
+func (e *Event) RefuseLimit(terms *Terms, more uint32, out *Outcome) error {
+	limit := e.limitOf(terms)
+	if limit == 0 {
 		return nil
 	}
-	if e.plan == nil {
-		return ErrNoPlan
-	}
-	s.orphans = e.plan.NewOrphans(func(seat uint32) bool { return e.isFreeFor(seat, t.Reach()) }, seats, policy, s.orphans)
-	for _, seat := range s.orphans {
-		out.Conflicts = append(out.Conflicts, Conflict{Seat: seat, Status: Available})
-	}
-	if len(s.orphans) > 0 {
-		return ErrOrphanSeats
-	}
-	return nil
-}
-
-// RefuseLimit returns ErrLimitExceeded if a holder may not have so many more seats and places. out.Count is then what the holder
-// has, and out.Number the limit, if it is the holder's own. Read-only.
-func (e *Event) RefuseLimit(t *Terms, more uint32, out *Outcome) error {
-	n := e.limitOf(t)
-	if n == 0 {
-		return nil
-	}
-	has := e.holders.of(t.Holder)
-	if has+more <= n {
+	has := e.holders.of(terms.Holder)
+	if has+more <= limit {
 		return nil
 	}
 	out.Count = has
-	if n < e.rules.PerHolder {
-		out.Number = n
+	if limit < e.rules.PerHolder {
+		out.Number = limit
 	}
 	return ErrLimitExceeded
 }
 
-// limitOf returns the maximum number of seats and places that a claim's holder may have, held plus booked; 0: no limit.
-func (e *Event) limitOf(t *Terms) uint32 {
-	if t.MaxSeats > 0 {
-		return min(t.MaxSeats, e.rules.PerHolder)
+// limitOf returns the most places that a claim's holder may have, held plus booked, or 0 if there is no limit.
+func (e *Event) limitOf(terms *Terms) uint32 {
+	if terms.MaxSeats > 0 {
+		return min(terms.MaxSeats, e.rules.PerHolder)
 	}
 	return e.rules.PerHolder
 }
 
-// isFreeFor reports whether a claim with this reach may have a seat.
-func (e *Event) isFreeFor(seat uint32, r Reach) bool {
-	st := e.Status(seat)
-	return st == Available && !r.Only || st == Blocked && r.Channel != 0 && e.seatChannel(seat) == r.Channel
-}
-
-// FreeFor returns the set of seats that a claim with this channel (0: none) may have, in buf if buf is large enough.
-// Read-only.
-func (e *Event) FreeFor(buf seating.SeatSet, channel uint8) seating.SeatSet {
-	return e.FreeIn(buf, Reach{Channel: channel})
-}
-
-// FreeIn is FreeFor for any reach.
-func (e *Event) FreeIn(buf seating.SeatSet, r Reach) seating.SeatSet {
-	buf = e.available(buf)
-	if r.Only {
-		clear(buf)
-	}
-	if r.Channel == 0 {
-		return buf
-	}
-	for i, p := range e.seatPages {
-		if p.channel != nil {
-			p.addFreeOfChannel(buf[i*seatsInPage/64:], r.Channel)
-		}
-	}
-	return buf
-}
-
-// SeatsIn returns the size of FreeIn. Read-only.
-func (e *Event) SeatsIn(r Reach) uint32 {
-	if r.Only {
-		return e.allottedTo(r.Channel).free
-	}
-	return e.allottedTo(r.Channel).free + e.counts.Available
-}
-
-// FreeForKey returns the set of seats that a claim with this channel's key (hash; zero: none) may have: seat s is bit
-// s%64 of word s/64. Read-only. The caller owns the result.
-func (e *Event) FreeForKey(channel [16]byte) []uint64 {
-	return e.FreeFor(nil, e.channelOf(channel))
-}
-
-// hasWhole reports whether the event has tables or boxes that are sold only whole.
-func (e *Event) hasWhole() bool { return e.plan != nil && e.plan.HasWhole() }
-
-// refusePart returns ErrPartOfWhole if the seats are only a part of a table or box that is sold whole, and adds its
-// other seats to out as conflicts. Read-only.
-func (e *Event) refusePart(seats []uint32, out *Outcome) error {
+// refuseSplitWhole returns ErrPartOfWhole if the seats split a table or box that is sold whole, and adds its other seats to
+// out.Conflicts. Read-only.
+func (e *Event) refuseSplitWhole(seats []uint32, out *Outcome) error {
 	if !e.hasWhole() {
 		return nil
 	}
@@ -160,3 +128,15 @@ func (e *Event) refusePart(seats []uint32, out *Outcome) error {
 	}
 	return nil
 }
+
+// SplitsWhole reports whether a seat belongs to a table or box that is sold whole, and that has a seat which is not in the list.
+func (e *Event) SplitsWhole(seat uint32, list []uint32) bool {
+	if !e.hasWhole() {
+		return false
+	}
+	rest := e.plan.RestOfWhole(seatsOnly([]uint32{seat}), nil)
+	return slices.ContainsFunc(rest, func(other uint32) bool { return !slices.Contains(list, other) })
+}
+
+// hasWhole reports whether the event has tables or boxes that are sold only whole.
+func (e *Event) hasWhole() bool { return e.plan != nil && e.plan.HasWhole() }

@@ -6,15 +6,15 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// maxFinderBytes limits the memory of all finders in a Scratch.
-const maxFinderBytes = 8 << 20
+// This file caches the searches for the best available seats. A finder ranks the free seats of one event, for claims with one
+// Reach: the general sale, a channel, or both. Building a finder takes a scan of all seats, so finders are kept from one claim to
+// the next.
+//
+// Commands that change seats know nothing of finders, and pay nothing for them. Instead, a finder catches up from the event's ring
+// buffer of recent changes when it is next used.
 
-// A Scratch keeps at most maxSmallFinders finders for events of one page of seats. Such a finder is rebuilt in microseconds, and
-// would add a tenth to the memory of its event.
-const maxSmallFinders = 128
-
-// Scratch is memory for checking claims, kept from one claim to the next. Besides buffers it has a finder for each event and channel
-// that claims have searched. Finders are a cache: they are in no snapshot or digest, and no result depends on them.
+// Scratch is a group's working memory for checking claims: buffers, and the finders. Finders are only a cache. They are in no
+// snapshot or digest, and no result depends on them.
 //
 // Commands write a Scratch, one at a time. Reads may share it between commands. The zero value is ready.
 type Scratch struct {
@@ -24,21 +24,28 @@ type Scratch struct {
 
 	finders map[finderKey]*finder
 	bytes   int         // sum of finder.bytes
-	small   []finderKey // of the finders of small events; some may have been dropped since
+	small   []finderKey // the keys of the finders of small events; some may have been dropped since
 }
 
+// maxFinderBytes limits the memory of all finders in a Scratch.
+const maxFinderBytes = 8 << 20
+
+// A Scratch keeps at most maxSmallFinders finders for events of one page of seats. Such a finder is rebuilt in microseconds, and
+// would add a tenth to the memory of its event.
+const maxSmallFinders = 128
+
+// finderKey says for which event and which claims a finder ranks seats.
 type finderKey struct {
 	event uint32
 	reach Reach
 }
 
-// finder has the seats that were free for a channel at one version of an event. It catches up from the event's ring of changes
-// when it is next used, so commands that do not search pay nothing for it.
+// finder ranks the seats that were free at one version of an event.
 type finder struct {
 	*seating.Finder
-	history *history
+	history *history // the event's history at that version
 	version uint64
-	bytes   int // Bytes after the last search
+	bytes   int // the finder's size after its last search
 }
 
 // history is a token, compared by address, that says whether a finder is still valid. An event gets a new one when its free seats
@@ -47,29 +54,26 @@ type history struct {
 	followed bool // a finder refers to it; otherwise it need not be replaced
 }
 
-// canCatchUp reports whether the ring has all changes that the finder lacks.
-func (e *Event) canCatchUp(f *finder) bool {
-	return f.Plan() == e.plan && f.history == e.history && (f.version == e.version || e.ringHas(f.version))
-}
-
-// finder returns an up-to-date finder for the seats that a claim with this reach may have. The event must have a plan.
-// The caller passes the finder to s.account after the search.
-func (e *Event) finder(s *Scratch, reach Reach) *finder {
+// finder returns an up-to-date finder for the seats that a claim with this reach may have. The event must have a plan. After the
+// search, the caller must give the finder to Scratch.account.
+func (e *Event) finder(scratch *Scratch, reach Reach) *finder {
 	key := finderKey{e.no, reach}
-	f := s.finders[key]
+	f := scratch.finders[key]
 	if f == nil {
-		if s.finders == nil {
-			s.finders = make(map[finderKey]*finder)
+		if scratch.finders == nil {
+			scratch.finders = make(map[finderKey]*finder)
 		}
 		if e.seats <= seatsInPage {
-			s.addSmall(key)
+			scratch.addSmall(key)
 		}
 		f = &finder{Finder: e.plan.NewFinder()}
-		s.finders[key] = f
+		scratch.finders[key] = f
 	}
+
+	// Apply the changes that the finder has missed or, if they are no longer known, load all free seats.
 	if e.canCatchUp(f) {
 		for v := f.version + 1; v <= e.version; v++ {
-			if seat := *e.changeAt(v); seat < areaBit {
+			if seat := *e.changeAt(v); !isAreaCode(seat) {
 				f.Set(seat, e.isFreeFor(seat, reach))
 			}
 		}
@@ -77,12 +81,40 @@ func (e *Event) finder(s *Scratch, reach Reach) *finder {
 		if f.Plan() != e.plan {
 			f.Finder = e.plan.NewFinder()
 		}
-		s.free = e.FreeIn(s.free, reach)
-		f.SetAll(s.free)
+		scratch.free = e.FreeIn(scratch.free, reach)
+		f.SetAll(scratch.free)
 	}
-	f.history, f.version, e.history.followed = e.history, e.version, true
+	f.history = e.history
+	f.version = e.version
+	e.history.followed = true
 	return f
 }
+
+// canCatchUp reports whether a finder is still valid for the event, and the ring holds all changes that it lacks.
+func (e *Event) canCatchUp(f *finder) bool {
+	return f.Plan() == e.plan && f.history == e.history && (f.version == e.version || e.ringHas(f.version))
+}
+
+// exhausted reports whether earlier searches prove that there are no seats for an item with Best. If it returns false, a search
+// may still fail. Read-only.
+func (e *Event) exhausted(item *Item, reach Reach, scratch *Scratch) bool {
+	f := scratch.finders[finderKey{e.no, reach}]
+	usable := f != nil && e.canCatchUp(f) && e.version-f.version <= maxReadAhead
+	if !usable || !f.Exhausted(item.Best, max(e.rules.Orphans, item.Orphans)) {
+		return false
+	}
+
+	// The finder's verdict still stands unless a seat has been freed since.
+	for v := f.version + 1; v <= e.version; v++ {
+		if seat := *e.changeAt(v); !isAreaCode(seat) && e.isFreeFor(seat, reach) {
+			return false
+		}
+	}
+	return true
+}
+
+// maxReadAhead is how many changes exhausted inspects, beyond what the finder has seen.
+const maxReadAhead = 64
 
 // addSmall notes the key of a small event's new finder. If there are too many, it first drops the others.
 func (s *Scratch) addSmall(key finderKey) {
@@ -114,26 +146,18 @@ func (s *Scratch) account(f *finder) {
 	s.bytes = size
 }
 
-// maxReadAhead is how many changes a read inspects that a finder has not seen yet.
-const maxReadAhead = 64
-
-// exhausted reports whether earlier searches show that there are no seats for an item with Best. False promises nothing.
-// Read-only.
-func (e *Event) exhausted(it *Item, reach Reach, s *Scratch) bool {
-	f := s.finders[finderKey{e.no, reach}]
-	if f == nil || !e.canCatchUp(f) || e.version-f.version > maxReadAhead || !f.Exhausted(it.Best, max(e.rules.Orphans, it.Orphans)) {
-		return false
-	}
-	for v := f.version + 1; v <= e.version; v++ {
-		if seat := *e.changeAt(v); seat < areaBit && e.isFreeFor(seat, reach) {
-			return false
+// Forget drops the finders of an event.
+func (s *Scratch) Forget(event uint32) {
+	for key, f := range s.finders {
+		if key.event == event {
+			s.bytes -= f.bytes
+			delete(s.finders, key)
 		}
 	}
-	return true
 }
 
-// Check verifies the finders that searches would continue from. events are by number, and nil if they are not in
-// memory. Read-only.
+// Check verifies the finders that searches would continue from. events is indexed by event number, and holds nil for an event that
+// is not in memory. Read-only.
 func (s *Scratch) Check(events []*Event) error {
 	for key, f := range s.finders {
 		e := events[key.event]
@@ -141,8 +165,8 @@ func (s *Scratch) Check(events []*Event) error {
 			continue
 		}
 		pending := seating.NewSeatSet(e.seats)
-		for _, c := range e.ChangedSince(f.version, nil) {
-			pending.Add(c.Seat)
+		for _, change := range e.ChangedSince(f.version, nil) {
+			pending.Add(change.Seat)
 		}
 		if err := f.Check(e.FreeIn(nil, key.reach), pending); err != nil {
 			return fmt.Errorf("event %d, finder for channel %d: %w", key.event, key.reach.Channel, err)

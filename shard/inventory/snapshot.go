@@ -8,7 +8,36 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// Kinds of an event's frames. The numbers are in snapshots and never change. Package shard has the others.
+// This file writes an event to a snapshot. A snapshot is a sequence of frames, which are typed records. An event has a header
+// frame, followed by a frame for each page of its seats, holds, bookings and idempotency records. The order of the fields is the
+// stored format, and restore.go reads them in the same order. What is derived, such as counts and indexes, is not written.
+
+// Write writes the event's frames in snapshot version f.Version.
+func (e *Event) Write(f *frame.Writer) {
+	e.writeHeader(f)
+	e.WriteBody(f)
+}
+
+// WriteBody writes all frames of the event but the first.
+func (e *Event) WriteBody(f *frame.Writer) {
+	for slot, page := range e.seatPages {
+		if page.last != [seatsInPage]seatChange{} { // a page in which no seat ever changed is omitted
+			page.write(f, uint32(slot))
+		}
+	}
+	for first, page := range e.holdPages() {
+		page.write(f, first)
+	}
+	for slot, page := range e.bookingPages {
+		page.write(f, uint32(slot))
+	}
+	e.keys.write(f)
+	e.writeLimits(f)
+	e.writeEnds(f)
+	e.lots.Write(f, frameLots)
+}
+
+// These are the kinds of an event's frames. The numbers are in snapshots and never change. Package shard defines the other kinds.
 const (
 	FrameEvent    frame.Kind = 3 // the first frame of an event
 	frameSeats    frame.Kind = 4
@@ -28,14 +57,14 @@ func VersionHasFeed(version uint16) bool { return version > 3 && version != 6 }
 // versionHasSaleEnds reports whether snapshots of a version contain the ends of sales.
 func versionHasSaleEnds(version uint16) bool { return version > 5 }
 
-// Write writes the event's frames in snapshot version f.Version.
-func (e *Event) Write(f *frame.Writer) {
-	e.writeHeader(f)
-	e.WriteBody(f)
-}
+// versionHasEras reports whether snapshots of a version contain the eras, the periods between restores from a backup.
+func versionHasEras(version uint16) bool { return version > 2 }
 
+// writeHeader writes the event's first frame.
 func (e *Event) writeHeader(f *frame.Writer) {
 	f.Begin(FrameEvent)
+
+	// The event's identity and settings come first.
 	f.Str([]byte(e.id))
 	f.Raw(e.chart[:])
 	f.Raw(e.epoch[:])
@@ -46,11 +75,15 @@ func (e *Event) writeHeader(f *frame.Writer) {
 	f.I64(e.onsale)
 	f.U32(e.maxKeys)
 	f.Str(e.meta)
+
+	// The counters tell the reader which pages to expect.
 	f.U64(e.version)
 	f.U32(e.lastHold)
 	f.U32(e.lastBooking)
 	f.U64(e.keys.head)
 	f.U64(e.keys.next)
+
+	// The reasons of blocks, the rules, the standing areas and the channels are small enough to be in the header.
 	e.writeReasons(f)
 	f.Raw(e.planSum[:])
 	f.U32(e.rules.PerHolder)
@@ -67,7 +100,9 @@ func (e *Event) writeHeader(f *frame.Writer) {
 		f.Raw(e.channels[i].hash[:])
 		f.Str([]byte(e.channels[i].name))
 	}
-	if f.Version > 2 {
+
+	// Older versions of the snapshot lack the last fields.
+	if versionHasEras(f.Version) {
 		e.writeEras(f)
 	}
 	if versionHasSaleEnds(f.Version) {
@@ -76,25 +111,39 @@ func (e *Event) writeHeader(f *frame.Writer) {
 	f.End()
 }
 
-// WriteBody writes all frames of the event but the first.
-func (e *Event) WriteBody(f *frame.Writer) {
-	for i, p := range e.seatPages {
-		if p.last != [seatsInPage]seatChange{} {
-			p.write(f, uint32(i))
-		}
+// writeReasons writes the blocked seats that have a reason, ascending, into the header.
+func (e *Event) writeReasons(f *frame.Writer) {
+	count := 0
+	for _, page := range e.reasons {
+		count += page.used
 	}
-	for first, p := range e.holdPages() {
-		p.write(f, first)
+	f.U32(uint32(count))
+	for seat, reason := range e.allReasons() {
+		f.U32(seat)
+		f.Str([]byte(reason))
 	}
-	for i, p := range e.bookingPages {
-		p.write(f, uint32(i))
-	}
-	e.keys.write(f)
-	e.writeLimits(f)
-	e.writeEnds(f)
-	e.lots.Write(f, frameLots)
 }
 
+// writeEras writes all eras but the first into the header. A flag in their count says whether each is followed by its time.
+func (e *Event) writeEras(f *frame.Writer) {
+	count := uint32(len(e.pastEras))
+	dated := e.era.At != 0
+	if dated {
+		count |= datedEras
+	}
+	f.U32(count)
+	for _, era := range e.Eras()[1:] {
+		f.U64(era.Hold)
+		f.U64(era.Booking)
+		f.U64(era.Base)
+		f.Raw(era.Salt[:])
+		if dated {
+			f.U64(uint64(era.At))
+		}
+	}
+}
+
+// writeLimits writes a frame with the event's HoldLimits, unless all of them are unset.
 func (e *Event) writeLimits(f *frame.Writer) {
 	if e.limits != (HoldLimits{}) {
 		f.Begin(frameLimits)
@@ -107,12 +156,13 @@ func (e *Event) writeLimits(f *frame.Writer) {
 	}
 }
 
+// writeEnds writes a frame for each page of seats in which a block or allotment has an end time.
 func (e *Event) writeEnds(f *frame.Writer) {
-	for _, no := range slices.Sorted(maps.Keys(e.reasons)) {
-		if p := e.reasons[no]; p.timed > 0 {
+	for _, pageNo := range slices.Sorted(maps.Keys(e.reasons)) {
+		if page := e.reasons[pageNo]; page.timed > 0 {
 			f.Begin(frameEnds)
-			f.U32(no)
-			for _, until := range &p.until {
+			f.U32(pageNo)
+			for _, until := range &page.until {
 				f.I64(until)
 			}
 			f.End()
@@ -120,39 +170,10 @@ func (e *Event) writeEnds(f *frame.Writer) {
 	}
 }
 
-func (e *Event) writeReasons(f *frame.Writer) {
-	count := 0
-	for _, p := range e.reasons {
-		count += p.used
-	}
-	f.U32(uint32(count))
-	for seat, reason := range e.allReasons() {
-		f.U32(seat)
-		f.Str([]byte(reason))
-	}
-}
-
-func (e *Event) writeEras(f *frame.Writer) {
-	n := uint32(len(e.pastEras))
-	dated := e.era.At != 0
-	if dated {
-		n |= datedEras
-	}
-	f.U32(n)
-	for _, a := range e.Eras()[1:] {
-		f.U64(a.Hold)
-		f.U64(a.Booking)
-		f.U64(a.Base)
-		f.Raw(a.Salt[:])
-		if dated {
-			f.U64(uint64(a.At))
-		}
-	}
-}
-
-func (p *seatPage) write(f *frame.Writer, no uint32) {
+// write writes the frame of a page of seats.
+func (p *seatPage) write(f *frame.Writer, pageNo uint32) {
 	f.Begin(frameSeats)
-	f.U32(no)
+	f.U32(pageNo)
 	f.Raw(p.packed[:])
 	for i := range p.last {
 		f.U32(p.last[i].owner)
@@ -167,49 +188,54 @@ func (p *seatPage) write(f *frame.Writer, no uint32) {
 	f.End()
 }
 
+// write writes the frame of a page of holds, whose first hold has the number first.
 func (p *holdPage) write(f *frame.Writer, first uint32) {
 	f.Begin(frameHolds)
 	f.U32(first)
 	f.U32(p.used)
 	f.I64(p.lastEnded)
-	for i := uint32(0); i < p.used; i++ {
-		f.U8(uint8(p.state[i]))
-		f.I64(p.heldAt[i])
-		f.I64(p.expires[i])
-		f.U32s(p.seatsOf(i))
-		f.Str(p.holder(i))
-		f.U8(uint8(p.flags[i]))
-		f.U32(p.bundle(i))
+	for slot := uint32(0); slot < p.used; slot++ {
+		f.U8(uint8(p.state[slot]))
+		f.I64(p.heldAt[slot])
+		f.I64(p.expires[slot])
+		f.U32s(p.seatsOf(slot))
+		f.Str(p.holder(slot))
+		f.U8(uint8(p.flags[slot]))
+		f.U32(p.bundle(slot))
 	}
-	for i := uint32(0); p.marks != nil && i < p.used; i++ {
-		f.U32(uint32(p.marks[i]))
+
+	// The marks of guests follow only if a guest got one of the holds.
+	for slot := uint32(0); p.marks != nil && slot < p.used; slot++ {
+		f.U32(uint32(p.marks[slot]))
 	}
 	f.End()
 }
 
-func (p *bookingPage) write(f *frame.Writer, no uint32) {
+// write writes the frame of a page of bookings.
+func (p *bookingPage) write(f *frame.Writer, pageNo uint32) {
 	f.Begin(frameBookings)
-	f.U32(no)
+	f.U32(pageNo)
 	f.U32(p.used)
-	for i := uint32(0); i < p.used; i++ {
-		r := &p.recs[i]
-		f.U8(uint8(r.State))
-		f.U32(r.Hold)
-		f.I64(r.BookedAt)
-		f.I64(r.CancelledAt)
-		f.I64(r.Amount)
-		f.Raw(r.Currency[:])
-		f.U32s(p.seatsOf(i))
-		f.Str(p.holder(i))
-		f.Str(p.payment(i))
-		f.U32(r.Bundle)
+	for slot := uint32(0); slot < p.used; slot++ {
+		record := &p.records[slot]
+		f.U8(uint8(record.State))
+		f.U32(record.Hold)
+		f.I64(record.BookedAt)
+		f.I64(record.CancelledAt)
+		f.I64(record.Amount)
+		f.Raw(record.Currency[:])
+		f.U32s(p.seatsOf(slot))
+		f.Str(p.holder(slot))
+		f.Str(p.payment(slot))
+		f.U32(record.Bundle)
 		if VersionHasFeed(f.Version) {
-			r.writeMoney(f)
+			record.writeMoney(f)
 		}
 	}
 	f.End()
 }
 
+// writeMoney writes a booking's last change in the feed, and the state of its money.
 func (r *Booking) writeMoney(f *frame.Writer) {
 	f.U64(r.Seq)
 	f.U8(uint8(r.Kind))
@@ -219,8 +245,8 @@ func (r *Booking) writeMoney(f *frame.Writer) {
 	f.U32(r.Checkout)
 }
 
-// write writes the remembered results, at most 64 a frame. Frames end at multiples of 64 in the results' numbers, so
-// equal events have equal frames.
+// write writes the idempotency records, at most 64 in a frame. Frames end at multiples of 64 in the records' numbers, so equal
+// events have equal frames.
 func (t *keyTable) write(f *frame.Writer) {
 	for seq := t.head; seq < t.next; {
 		stop := min((seq/keysInPage+1)*keysInPage, t.next)
@@ -228,15 +254,15 @@ func (t *keyTable) write(f *frame.Writer) {
 		f.U64(seq)
 		f.U32(uint32(stop - seq))
 		for ; seq < stop; seq++ {
-			a := t.at(seq)
-			f.Raw(a.key.Hash[:])
-			f.Raw(a.key.Print[:])
-			f.I64(a.at)
-			f.U64(a.token)
-			f.U64(a.version)
-			f.I64(a.expires)
-			f.U32(a.number)
-			f.U32(a.count)
+			record := t.at(seq)
+			f.Raw(record.key.Hash[:])
+			f.Raw(record.key.Print[:])
+			f.I64(record.at)
+			f.U64(record.token)
+			f.U64(record.version)
+			f.I64(record.expires)
+			f.U32(record.number)
+			f.U32(record.count)
 		}
 		f.End()
 	}

@@ -1,17 +1,11 @@
 package inventory
 
-import (
-	"github.com/usherhq/usher/shard/fields"
-)
+import "github.com/usherhq/usher/shard/fields"
 
-// Limits of ticket types.
-const (
-	MaxTypeName     = 64  // bytes
-	MaxLimitedTypes = 100 // of one event
-)
+// This file defines the limits of ticket types, such as an early-bird type that is sold only until a date, or only a hundred
+// times. The event merely stores the limits. Package boxoffice knows the type of each ticket, and enforces them.
 
-// TypeLimit says when, and how often, a ticket type may be sold. A zero means no limit. The event only stores it: package boxoffice
-// knows the types of tickets, and enforces it.
+// TypeLimit says when, and how often, a ticket type may be sold. A zero field means no limit.
 type TypeLimit struct {
 	Name        string
 	From, Until int64  // the type is on sale from From until before Until, unix ms
@@ -22,10 +16,16 @@ type TypeLimit struct {
 // OnSale reports whether now, in unix ms, is within the type's dates.
 func (l *TypeLimit) OnSale(now int64) bool { return now >= l.From && (l.Until == 0 || now < l.Until) }
 
-// TypeLimits are the limits of an event's ticket types. They never change in place, because snapshots share them.
+// TypeLimits are the limits of an event's ticket types. They are replaced, and never modified, because snapshots share them.
 type TypeLimits []TypeLimit
 
-// Fields lists the fields of the limits.
+// These bounds apply to TypeLimits.
+const (
+	MaxTypeName     = 64  // bytes
+	MaxLimitedTypes = 100 // types with limits in one event
+)
+
+// Fields encodes the limits for the log or, if f is reading, decodes them.
 func (l *TypeLimits) Fields(f *fields.Fields) {
 	fields.List(f, (*[]TypeLimit)(l), MaxLimitedTypes, func(f *fields.Fields, t *TypeLimit) {
 		f.Text(&t.Name, MaxTypeName)
@@ -36,7 +36,7 @@ func (l *TypeLimits) Fields(f *fields.Fields) {
 	})
 }
 
-// Index returns the position of a type; -1: it has no limits.
+// Index returns the index of the named type, or -1 if the type has no limits.
 func (l TypeLimits) Index(name string) int {
 	for i := range l {
 		if l[i].Name == name {
@@ -48,7 +48,3 @@ func (l TypeLimits) Index(name string) int {
 
 // TypeLimits returns the limits of the event's ticket types. Callers must not change them.
 func (e *Event) TypeLimits() TypeLimits { return e.limits.types() }
-
-// WatchHolds makes the event call ended whenever a hold leaves the state HoldHeld. The copies that
-// Event.Own makes do so too.
-func (e *Event) WatchHolds(ended func(event, hold uint32)) { e.holdEnded = ended }

@@ -1,0 +1,136 @@
+package inventory
+
+import "slices"
+
+// This file takes standing places off general sale, and puts them back. Such places are blocked, or allotted to a channel, whose
+// buyers know a key. Lots keeps them in batches, called lots. The functions here change the lots, and keep each area's count of
+// kept places in step.
+//
+// Places are given as area codes, each of which holds an area's number and a quantity.
+
+// RefusePlaces returns why places cannot be taken off general sale or, with unblock, put back on it. It returns nil if they can.
+// It adds the areas with too few free places to out.Conflicts. The caller has ended expired holds. Read-only.
+func (e *Event) RefusePlaces(codes []uint32, unblock bool, out *Outcome) error {
+	if !slices.IsSorted(codes) {
+		return ErrBadRequest
+	}
+	if err := e.checkAreas(codes); err != nil {
+		return err
+	}
+	if unblock {
+		return nil
+	}
+	if !e.lots.HasRoomFor(len(codes)) {
+		return ErrLimitExceeded
+	}
+	const anyTime = 0 // the time matters only for numbered seats
+	return e.conflicts(anyTime, codes, Reach{}, out)
+}
+
+// KeepPlaces takes places off general sale, and returns how many. RefusePlaces must have allowed that, and the label's channel
+// must exist.
+func (e *Event) KeepPlaces(codes []uint32, label Label) uint32 {
+	for _, code := range codes {
+		areaNo, quantity, _ := SplitCode(code)
+		e.lots.Add(areaNo, quantity, label)
+		e.noteLotChange(areaNo)
+		e.scheduleEnd(label.Until)
+	}
+	return countPeople(codes)
+}
+
+// ReleasePlaces puts free places of the label's channel on general sale, up to the quantities of the codes, and returns how many.
+// [Lots.Release] says which lots they come from.
+func (e *Event) ReleasePlaces(codes []uint32, label Label) (released uint32) {
+	for _, code := range codes {
+		areaNo, quantity, _ := SplitCode(code)
+		quantity = e.lots.Release(areaNo, quantity, label)
+		if quantity > 0 {
+			released += quantity
+			e.noteLotChange(areaNo)
+			e.NoteFreed()
+		}
+	}
+	return released
+}
+
+// endLots puts the free places of the lots that match on general sale. Their held and booked places follow when they are freed.
+func (e *Event) endLots(match func(*Lot) bool) {
+	for _, areaNo := range e.lots.End(match) {
+		e.noteLotChange(areaNo)
+		e.NoteFreed()
+	}
+}
+
+// noteLotChange recounts the kept places of an area, and raises the event's version by one, so that live seat maps are updated.
+func (e *Event) noteLotChange(areaNo uint32) {
+	e.areas[areaNo].kept = e.lots.Kept(areaNo)
+	e.movePlaces(AreaCode(areaNo, 0), Available, Available) // moves nothing, but records a change
+}
+
+// TakePlaces deducts the places that a hold was just granted from the named channel's free places, as far as those suffice.
+func (e *Event) TakePlaces(channel string, hold uint32, seats []uint32) {
+	e.takeOfChannel(hold, seats, e.channelNamed(channel))
+}
+
+// takeOfChannel deducts the places that a hold was just granted from a channel's lots, as far as the lots suffice. It does nothing
+// for channel 0.
+func (e *Event) takeOfChannel(hold uint32, seats []uint32, channel uint8) {
+	if channel == 0 || e.channels[channel-1].ended() {
+		return
+	}
+	for _, code := range placesOnly(seats) {
+		areaNo, quantity, _ := SplitCode(code)
+		e.lots.Take(hold, areaNo, quantity, e.channels[channel-1].name)
+		e.areas[areaNo].kept = e.lots.Kept(areaNo)
+	}
+}
+
+// returnToChannel must be called when the seats of a hold, or of its booking, change from had to left. The places that are given
+// up return to the channel's lots, if they came from there.
+func (e *Event) returnToChannel(hold uint32, had, left []uint32) {
+	for _, code := range placesOnly(had) {
+		areaNo, _, _ := SplitCode(code)
+		e.lots.Keep(hold, areaNo, placesIn(left, areaNo))
+		e.areas[areaNo].kept = e.lots.Kept(areaNo)
+	}
+}
+
+// TransferPlaces makes booking to the owner of the channels' places that booking from has. It is called before the places move between
+// the two bookings.
+func (e *Event) TransferPlaces(from, to uint32) {
+	e.lots.Move(e.Booking(from).Hold, e.Booking(to).Hold)
+}
+
+// Lots returns the batches of places that are off general sale. The caller must not write to them.
+func (e *Event) Lots() []Lot { return e.lots.All() }
+
+// LotCount returns the number of lots in all areas.
+func (e *Event) LotCount() int { return len(e.lots.list) }
+
+// ChannelPlaces returns the free places that an area keeps for the channel with this name. Read-only.
+func (e *Event) ChannelPlaces(area uint32, channel string) uint32 {
+	if no := e.channelNamed(channel); no != 0 {
+		return e.channelPlaces(area, no)
+	}
+	return 0
+}
+
+// channelPlaces returns the free places that an area keeps for a channel.
+func (e *Event) channelPlaces(areaNo uint32, channel uint8) uint32 {
+	if c := &e.channels[channel-1]; !c.ended() {
+		return e.lots.FreeFor(areaNo, c.name)
+	}
+	return 0
+}
+
+// hasPlacesFor reports whether a channel has free places in any area that the list names.
+func (e *Event) hasPlacesFor(seats []uint32, channel uint8) bool {
+	return slices.ContainsFunc(placesOnly(seats), func(code uint32) bool {
+		areaNo, _, _ := SplitCode(code)
+		return e.channelPlaces(areaNo, channel) > 0
+	})
+}
+
+// PlacesOfChannel returns how many places of an area a hold or its booking has from a channel, and that channel's name. Read-only.
+func (e *Event) PlacesOfChannel(hold, area uint32) (uint32, string) { return e.lots.Of(hold, area) }

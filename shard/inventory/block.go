@@ -1,0 +1,123 @@
+package inventory
+
+import "slices"
+
+// This file takes seats off general sale, and puts them back. A seat is either blocked, so that nobody can have it, or allotted to
+// a channel, whose buyers know a key. In both cases its status is Blocked. A block or allotment may have an end time, at which a
+// sweep puts the seat on general sale.
+
+// RefuseBlock returns why seats cannot be blocked, unblocked or allotted, or nil. It adds held and booked seats to
+// out as conflicts.
+func (e *Event) RefuseBlock(now int64, seats []uint32, out *Outcome) error {
+	if err := e.CheckSeats(seats, MaxBlockSeats); err != nil {
+		return err
+	}
+	if len(seatsOnly(seats)) < len(seats) {
+		return ErrUnknownSeat // places in an area have no numbers to block
+	}
+
+	for _, seat := range seats {
+		if !e.offers(seat) {
+			return ErrUnknownSeat
+		}
+		if status := e.statusAt(now, seat); status == Held || status == Booked {
+			out.Conflicts = append(out.Conflicts, Conflict{Seat: seat, Status: status})
+		}
+	}
+	if len(out.Conflicts) > 0 {
+		return ErrSeatsUnavailable
+	}
+	return nil
+}
+
+// Block takes seats that are neither held nor booked off sale, and out of any channel. It returns how many of them were available
+// before.
+func (e *Event) Block(seats []uint32, reason []byte) uint32 {
+	return e.changeStatus(seats, Available, Blocked, string(reason))
+}
+
+// Unblock puts blocked seats on sale for everybody, and returns how many were blocked before.
+func (e *Event) Unblock(seats []uint32) uint32 { return e.changeStatus(seats, Blocked, Available, "") }
+
+// changeStatus gives the seats with status from the status to, and returns how many these were. All the seats leave their channel,
+// and get the reason.
+func (e *Event) changeStatus(seats []uint32, from, to Status, reason string) (changed uint32) {
+	for _, seat := range seats {
+		if e.Status(seat) == from {
+			e.setSeat(seat, to, e.Owner(seat))
+			changed++
+		}
+		e.setChannel(seat, 0)
+		e.setReason(seat, reason)
+	}
+	return changed
+}
+
+// CanAllot reports whether Allot can use this channel name and this hash of a key.
+func (e *Event) CanAllot(name []byte, hash [16]byte) bool {
+	no := e.channelNamed(string(name))
+	keyOwner := e.channelOf(hash)
+	validName := len(name) > 0 && len(name) <= MaxChannelName
+	validKey := hash != [16]byte{} && (keyOwner == 0 || keyOwner == no)
+	if !validName || !validKey {
+		return false
+	}
+	return no != 0 || e.spareNumber() != 0 // a new channel needs a number, and there are only MaxChannels
+}
+
+// Allot gives seats that are neither held nor booked to the channel of that name, which it creates if needed, and
+// sets the channel's key. It returns how many of the seats were available before.
+func (e *Event) Allot(seats []uint32, name []byte, hash [16]byte, reason []byte) (blocked uint32) {
+	no := e.numberFor(string(name))
+	e.putChannel(no, channel{hash, string(name)})
+
+	why := string(reason)
+	for _, seat := range seats {
+		if e.Status(seat) == Available {
+			e.setSeat(seat, Blocked, e.Owner(seat))
+			blocked++
+		}
+		e.setChannel(seat, no)
+		e.setReason(seat, why)
+	}
+	return blocked
+}
+
+// endBlocks ends the blocks and allotments whose time has come, of seats and of standing places, and notes when the next one ends.
+func (e *Event) endBlocks(now int64) {
+	next := int64(never)
+	for seat, until := range e.allEnds() {
+		if until > now {
+			next = min(next, until)
+		} else {
+			e.endBlock(seat)
+		}
+	}
+	e.endLots(func(lot *Lot) bool { return orNever(lot.Until) <= now })
+	e.nextEnd = min(next, e.lots.NextEnd())
+}
+
+// endBlock puts a seat on general sale. If a channel's seat is held or booked, it moves to an ended channel of the same name, so
+// that it keeps its price and goes on general sale when it is freed.
+func (e *Event) endBlock(seat uint32) {
+	e.setReason(seat, "")
+	if e.Status(seat) == Blocked {
+		e.setChannel(seat, 0)
+		e.setSeat(seat, Available, e.Owner(seat))
+		e.NoteFreed()
+	} else if name := e.KeptFor(seat); name != "" {
+		e.setChannel(seat, e.endedChannel(name))
+	}
+}
+
+// endedChannel returns the number of an ended channel with this name, which it creates if needed. It returns 0 if no number is left.
+func (e *Event) endedChannel(name string) uint8 {
+	if i := slices.Index(e.channels, channel{name: name}); i >= 0 {
+		return uint8(i + 1)
+	}
+	no := e.spareNumber()
+	if no != 0 {
+		e.putChannel(no, channel{name: name})
+	}
+	return no
+}

@@ -1,0 +1,79 @@
+package inventory
+
+import "slices"
+
+// This file chooses a channel key on a caller's behalf. A channel is a set of seats for buyers who know its key, and a claim
+// presents at most one key. Some callers may use several channels by name, without knowing their keys. For each item of their
+// claims, the event picks the key that is most likely to help.
+
+// KeyFor returns the hash of the key with which an item should be claimed, chosen among the named channels. It returns zero if
+// none of them helps. Read-only.
+func (e *Event) KeyFor(item *Item, names []string) [16]byte {
+	// The best choice is the channel of the first wanted seat that is in one of them.
+	for _, seat := range seatsOnly(item.Seats) {
+		if seat < e.seats && e.KeptFor(seat) != "" && slices.Contains(names, e.KeptFor(seat)) {
+			return e.channels[e.seatChannel(seat)-1].hash
+		}
+	}
+
+	// The next is the first channel with free places in a wanted standing area.
+	for _, name := range names {
+		if no := e.channelNamed(name); no != 0 && e.hasPlacesFor(item.Seats, no) {
+			return e.channels[no-1].hash
+		}
+	}
+
+	// Any other channel can help only an item that searches for seats.
+	if !item.searches() {
+		return [16]byte{}
+	}
+	var candidates []uint8
+	for _, name := range names {
+		if no := e.channelNamed(name); no != 0 {
+			candidates = append(candidates, no)
+		}
+	}
+	if len(candidates) == 0 {
+		return [16]byte{}
+	}
+
+	// Prefer the first channel in which the search finds seats.
+	canCompare := len(candidates) > 1 && item.Best != nil && e.plan != nil && item.Best.Fits(e.plan)
+	if canCompare {
+		orphans := max(e.rules.Orphans, item.Orphans)
+		for _, no := range candidates {
+			if _, found := e.plan.FindBest(item.Best, e.FreeFor(nil, no), orphans, nil); found {
+				return e.channels[no-1].hash
+			}
+		}
+	}
+	return e.channels[candidates[0]-1].hash
+}
+
+// KeyAt chooses a key as KeyFor does, but only among the channels whose sale has begun at the time now. A channel with a presale
+// has a start of its own. Read-only.
+func (e *Event) KeyAt(now int64, item *Item, names []string) [16]byte {
+	if e.limits.Presales == nil {
+		return e.KeyFor(item, names)
+	}
+
+	// List the open channels. Before the event's sale, a presale that opens all seats comes first.
+	const byLine = false
+	beforeSale := now < e.onsale
+	var open []string
+	for _, name := range names {
+		reach, begun := e.reachAt(now, e.channelNamed(name), byLine)
+		if begun && beforeSale && !reach.Only {
+			open = slices.Insert(open, 0, name)
+		} else if begun {
+			open = append(open, name)
+		}
+	}
+
+	// Before the event's sale, even a seat outside all channels needs a presale's key.
+	key := e.KeyFor(item, open)
+	if key == [16]byte{} && beforeSale && len(open) > 0 {
+		return e.KeyOf(open[0])
+	}
+	return key
+}

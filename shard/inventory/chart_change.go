@@ -1,0 +1,105 @@
+package inventory
+
+import "github.com/usherhq/usher/shard/seating"
+
+// This file moves an event to another chart, or seat map, which can happen while the event is on sale. A plan is the form of a
+// chart that this package works with.
+//
+// Seats and standing areas keep their numbers, so holds and bookings stay as they are, and new seats get new numbers. A removed
+// seat remains as a blocked seat without a reason or channel, and a removed area remains with a capacity of 0. See
+// [seating.Numbers].
+
+// ChartChange describes the chart that an event moves to.
+type ChartChange struct {
+	Chart [32]byte      // the chart's identity
+	Epoch [16]byte      // the event's new epoch, because clients now number its seats differently
+	Sum   [32]byte      // the hash of Plan
+	Plan  *seating.Plan // its Numbers must continue those of the event's current plan
+
+	Override bool // the change may remove places that a waiting room has promised to buyers
+}
+
+// RefuseChart returns why the event cannot move to a plan, or nil. It adds to out.Conflicts the held and booked seats that the
+// plan lacks, and the areas that it makes too small, each with its free places. The caller has ended expired holds. Read-only.
+func (e *Event) RefuseChart(plan *seating.Plan, out *Outcome) error {
+	if plan.Numbers() == nil || plan.Count() < e.seats || len(plan.Areas()) < len(e.areas) {
+		return ErrBadRequest
+	}
+
+	// Whatever is held or booked must still exist.
+	for seat := range e.seats {
+		if status := e.Status(seat); (status == Held || status == Booked) && !plan.Has(seat) {
+			out.Conflicts = append(out.Conflicts, Conflict{Seat: seat, Status: status})
+		}
+	}
+	for i := range e.areas {
+		if a := &e.areas[i]; a.held+a.booked > plan.Areas()[i].Capacity {
+			out.Conflicts = append(out.Conflicts, Conflict{Seat: AreaCode(uint32(i), a.free()), Status: Booked})
+		}
+	}
+	if len(out.Conflicts) > 0 {
+		return ErrSeatsUnavailable
+	}
+
+	// Every new number must belong to a seat.
+	for seat := e.seats; seat < plan.Count(); seat++ {
+		if !plan.Has(seat) {
+			return ErrBadRequest
+		}
+	}
+	return nil
+}
+
+// ChangeChart moves the event to another chart, which RefuseChart has allowed.
+func (e *Event) ChangeChart(change *ChartChange) {
+	// Block the seats that the chart removes, and put back on sale the seats that it restores.
+	oldSeats := e.seats
+	for seat := range oldSeats {
+		switch inOld, inNew := e.offers(seat), change.Plan.Has(seat); {
+		case inOld && !inNew:
+			e.setSeat(seat, Blocked, e.Owner(seat))
+			e.setChannel(seat, 0)
+			e.setReason(seat, "")
+		case inNew && !inOld:
+			e.setSeat(seat, Available, e.Owner(seat))
+		}
+	}
+
+	// Add the new seats, which are available.
+	e.seats = change.Plan.Count()
+	e.counts.Available += e.seats - oldSeats
+	pages := newSeatPages(e.gen, e.seats)
+	copy(pages, e.seatPages)
+	e.seatPages = pages
+
+	// Resize the standing areas, and add the new ones.
+	for i, planned := range change.Plan.Areas() {
+		if i == len(e.areas) {
+			e.areas = append(e.areas, area{})
+		}
+		stored := &e.areas[i]
+		e.lots.Shrink(uint32(i), planned.Capacity-stored.held-stored.booked) // blocked and allotted places do not keep an area from shrinking
+		stored.capacity = planned.Capacity
+		stored.kept = e.lots.Kept(uint32(i))
+	}
+
+	e.chart = change.Chart
+	e.epoch = change.Epoch
+	e.planSum = change.Sum
+	e.plan = change.Plan
+	e.NoteFreed() // new seats and places are on sale
+}
+
+// ChartHasChanged reports whether the event was created with another chart.
+func (e *Event) ChartHasChanged() bool { return e.plan != nil && e.plan.Numbers() != nil }
+
+// SeatsInChart returns the number of seats, not counting the seats that a change of the chart has removed.
+func (e *Event) SeatsInChart() uint32 {
+	if e.plan == nil {
+		return e.seats
+	}
+	return e.plan.Seats()
+}
+
+// offers reports whether the event's current chart has a seat. The seat's number must be below Seats().
+func (e *Event) offers(seat uint32) bool { return e.plan == nil || e.plan.Has(seat) }

@@ -1,0 +1,231 @@
+package inventory
+
+import (
+	"slices"
+
+	"github.com/usherhq/usher/shard/seating"
+)
+
+// This file changes the seats of a hold. The seats of a stored hold are fixed, so the hold is replaced by a new one with the same
+// holder and expiry. RefuseReplacement or RefuseShrink checks the change, and ReplaceIn makes it.
+//
+// A rule refuses only what the change makes worse. So a hold can still be replaced to get a voucher after a limit was lowered. A
+// channel is a set of seats for buyers who know its key, and orphans are single free seats that a hold leaves behind.
+
+// RefuseReplacement returns why hold n, which is held, cannot be replaced by a hold of the item's seats, or nil. The caller has
+// ended expired holds.
+func (e *Event) RefuseReplacement(now int64, n uint32, item *Item, terms *Terms, out *Outcome) error {
+	hold, _ := e.Hold(n)
+	held := hold.Seats()
+
+	// The sale must be open to the holder. But a hold from a presale that adds no seats needs no key, and a subscriber's renewal
+	// needs neither an open sale nor an admission.
+	if e.limits.Presales != nil && e.CheckSeats(item.Seats, seating.MaxSeatsPerHold) == nil {
+		terms.early = len(beyond(item.Seats, held)) == 0
+	}
+	if hold.Renewal() {
+		terms.renewal = true
+		terms.early = true
+		terms.Admitted = true
+	}
+	if err := e.CheckItem(now, item, terms); err != nil {
+		return err
+	}
+
+	// The added seats must be free.
+	dropped, added := Difference(held, item.Seats)
+	if len(dropped)+len(added) == 0 {
+		return nil
+	}
+	if err := e.conflicts(now, added, terms.Reach(), out); err != nil {
+		countOwnPlaces(out.Conflicts, held)
+		return err
+	}
+
+	// The new hold must not have seats or places of two channels.
+	kept, _ := Without(held, dropped)
+	keptChannel := e.ChannelIn(kept)
+	addedChannel := e.ChannelIn(added)
+	if keptChannel != 0 && addedChannel != 0 && keptChannel != addedChannel {
+		return ErrTwoChannels
+	}
+	if e.mixesChannels(n, held, item.Seats, terms.Channel) {
+		return ErrTwoChannels
+	}
+
+	// The rules of a claim apply: whole tables, the holder's limits, places that a waiting room has promised, and orphans.
+	if err := e.refuseSplitWhole(item.Seats, out); err != nil {
+		return err
+	}
+	if err := e.refuseGrowth(hold, countPeople(item.Seats), terms, out); err != nil {
+		return err
+	}
+	if e.Guarantees(now) && !terms.Override {
+		more := e.generalAmong(added, terms.Channel) - e.GeneralOnReturn(n, held, dropped)
+		if err := e.RefusePromised(now, terms.Holder, more, out); err != nil {
+			return err
+		}
+	}
+	return e.refuseNewOrphans(held, item.Seats, terms, out)
+}
+
+// RefuseShrink returns why hold n cannot be reduced to the seats and places in kept, or nil. Shrinking sells nothing, so the sale
+// need not be open.
+func (e *Event) RefuseShrink(n uint32, kept []uint32, allowOrphans bool, out *Outcome) error {
+	hold, _ := e.Hold(n)
+	if len(beyond(kept, hold.Seats())) > 0 {
+		return ErrBadRequest
+	}
+	if e.holdsUsedUp() {
+		return ErrTooManyHolds
+	}
+
+	// A table that is sold whole may be split only if the hold splits a table already.
+	if e.refuseSplitWhole(hold.Seats(), new(Outcome)) == nil {
+		if err := e.refuseSplitWhole(kept, out); err != nil {
+			return err
+		}
+	}
+
+	if allowOrphans {
+		return nil
+	}
+	return e.refuseNewOrphans(hold.Seats(), kept, new(Terms), out)
+}
+
+// ReplaceIn releases hold n, and grants its holder the item's seats in a new hold, whose number it writes to out. The new hold has
+// the old hold's time of grant, expiry, flags and mark, so it gains no time. Seats that are in both holds are never free in
+// between.
+//
+// RefuseReplacement or RefuseShrink must have accepted the change. buyer says whether a buyer asks for it. bundle is the number of
+// the reservation over several events that the new hold belongs to, or 0.
+func (e *Event) ReplaceIn(now int64, n uint32, item *Item, buyer bool, bundle uint32, out *Outcome) {
+	seats := item.Seats
+	old, _ := e.HoldInfo(n)
+
+	// A waiting room may have promised places to the holder. Tell the room afterwards what the change took or returned in all.
+	if e.Guarantees(now) {
+		defer e.noteTaken([]byte(old.Holder), e.FreePlaces())
+	}
+
+	// Release the old hold, but free only the numbered seats that the new hold does not have.
+	page, slot := e.hold(n)
+	flags := page.flags[slot]
+	mark := page.mark(slot)
+	for _, seat := range old.Seats {
+		if isAreaCode(seat) {
+			e.movePlaces(seat, Held, Available)
+		} else if _, kept := slices.BinarySearch(seats, seat); !kept {
+			e.freeSeat(seat, n)
+		}
+	}
+	e.countFor([]byte(old.Holder), countDown, old.Seats)
+	if len(beyond(old.Seats, seats)) > 0 {
+		e.NoteFreed()
+	}
+	e.finishHold(now, n, HoldReleased, now)
+
+	// Grant the new hold as of the old hold's time.
+	terms := Terms{
+		TTL:      old.Expires - old.HeldAt,
+		Holder:   []byte(old.Holder),
+		Lease:    old.Lease,
+		Buyer:    buyer || flags&HoldBuyer != 0,
+		Mark:     mark,
+		Replaces: true,
+	}
+	e.Grant(old.HeldAt, seats, &terms, bundle, out)
+
+	// The new hold inherits the standing places that came from a channel. It returns what it has dropped, and takes what it has added.
+	if e.lots.Any() {
+		e.lots.Move(n, out.Number)
+		e.returnToChannel(out.Number, old.Seats, seats)
+		e.takeOfChannel(out.Number, beyond(seats, old.Seats), e.ChannelOfPlaces(item))
+	}
+
+	if flags&HoldOffer != 0 {
+		e.MarkOffer(out.Number)
+	}
+	if old.Renewal {
+		e.MarkRenewal(out.Number)
+	}
+}
+
+// mixesChannels reports whether hold n, if it had the wanted seats, would take seats or places of a channel while it keeps some of
+// another channel. It returns false for channel 0, and if no standing places are off general sale: the caller's check of the
+// numbered seats is then enough.
+func (e *Event) mixesChannels(n uint32, held, wanted []uint32, channel uint8) bool {
+	if channel == 0 || !e.lots.Any() {
+		return false
+	}
+	dropped, added := Difference(held, wanted)
+	kept, _ := Without(held, dropped)
+
+	isOther := func(name string) bool { return name != "" && name != e.channels[channel-1].name }
+	takes := e.ChannelIn(added) != 0 || e.hasPlacesFor(added, channel)
+	return takes && slices.ContainsFunc(kept, func(code uint32) bool {
+		if areaNo, _, inArea := SplitCode(code); inArea {
+			_, name := e.lots.Of(n, areaNo)
+			return isOther(name)
+		}
+		return isOther(e.Channel(code))
+	})
+}
+
+// countOwnPlaces corrects the conflicts of a hold that wants more standing places. A conflict says how many places are left in an
+// area, and the hold's own places there are added to that number.
+func countOwnPlaces(conflicts []Conflict, own []uint32) {
+	for _, code := range placesOnly(own) {
+		area, ownPlaces, _ := SplitCode(code)
+		for i := range conflicts {
+			if conflictArea, left, isArea := SplitCode(conflicts[i].Seat); isArea && conflictArea == area {
+				conflicts[i].Seat = AreaCode(conflictArea, left+ownPlaces)
+			}
+		}
+	}
+}
+
+// refuseGrowth returns an error if growing a hold to this number of people would exceed a limit of its holder.
+func (e *Event) refuseGrowth(hold Hold, people uint32, terms *Terms, out *Outcome) error {
+	had := countPeople(hold.Seats())
+	if people <= had {
+		return nil
+	}
+	if err := e.RefuseLimit(terms, people-had, out); err != nil || !terms.Buyer {
+		return err
+	}
+
+	// A buyer has further limits. If a buyer got the old hold, these limits count its seats already.
+	if hold.page.flags[hold.slot]&HoldBuyer != 0 {
+		people -= had
+	}
+	if err := e.refuseBuyer(terms, people, out); err != nil {
+		return err
+	}
+	return e.RefuseNetwork(&Terms{Holder: terms.Holder, Mark: hold.Mark()}, people) // the new hold stays in the old one's network
+}
+
+// refuseNewOrphans checks the wanted seats for orphans, as if they were claimed after the release of the held seats. It tolerates
+// the orphans that the hold leaves already.
+func (e *Event) refuseNewOrphans(held, wanted []uint32, terms *Terms, out *Outcome) (err error) {
+	if e.rules.Orphans == seating.OrphansAllow {
+		return nil
+	}
+	if e.plan == nil {
+		return ErrNoPlan
+	}
+
+	held = seatsOnly(held)
+	free := func(seat uint32) bool {
+		_, own := slices.BinarySearch(held, seat)
+		return own || e.isFreeFor(seat, terms.Reach())
+	}
+	tolerated := e.plan.NewOrphans(free, held, seating.OrphansForbid, nil)
+	for _, seat := range e.plan.NewOrphans(free, seatsOnly(wanted), e.rules.Orphans, nil) {
+		if !slices.Contains(tolerated, seat) {
+			out.Conflicts = append(out.Conflicts, Conflict{Seat: seat, Status: Available})
+			err = ErrOrphanSeats
+		}
+	}
+	return err
+}

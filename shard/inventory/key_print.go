@@ -1,0 +1,86 @@
+package inventory
+
+import (
+	"encoding/binary"
+
+	"github.com/usherhq/usher/shard/network"
+)
+
+// This file packs a buyer's ID, and a second fingerprint, into the 32 bytes of Key.Print. They are then stored and sent wherever
+// an idempotency key is, without a change of format. Print has one of three layouts:
+//
+//	bytes         0–7     8–15     16–23       24–31
+//	plain         the request's SHA-256 throughout
+//	of a buyer    its first half   buyerMark   the buyer's ID
+//	two prints    first   second   twoMark     the buyer's ID, or 0
+//
+// A buyer is a caller from the public, and a guest is a buyer without an account. A guest's ID is even, and its high half is the
+// mark that identifies the guest's network. The IDs of other buyers are odd.
+
+// These are the offsets of the fields in Key.Print.
+const (
+	secondPrintAt = 8
+	markerAt      = 16
+	buyerAt       = 24
+)
+
+// These markers say which layout Key.Print has. A SHA-256 contains a given marker at markerAt with a probability of 2⁻⁶⁴.
+const (
+	buyerMark = "\x00buyer\x00\x01"
+	twoMark   = "\x00prints\x01"
+)
+
+// SetBuyer makes k a key of the buyer with this ID, which must not be 0. It must be called before AddPrint. Replicas before
+// cluster version 10 would ignore the buyer.
+func (k *Key) SetBuyer(id uint64) {
+	copy(k.Print[markerAt:buyerAt], buyerMark)
+	binary.LittleEndian.PutUint64(k.Print[buyerAt:], id)
+}
+
+// SetGuest makes k a key of the guest with this ID and mark. The mark must not be 0. Replicas before cluster version network.Since
+// would take the guest for an ordinary buyer.
+func (k *Key) SetGuest(id uint64, mark network.Mark) {
+	evenID := uint32(id) &^ 1
+	k.SetBuyer(uint64(mark)<<32 | uint64(evenID))
+}
+
+// Buyer returns the ID of the key's buyer, or 0 if the key is not a buyer's.
+func (k *Key) Buyer() uint64 {
+	if string(k.Print[markerAt:buyerAt]) != buyerMark && !k.hasTwoPrints() {
+		return 0
+	}
+	return binary.LittleEndian.Uint64(k.Print[buyerAt:])
+}
+
+// Mark returns the mark of the key's guest, or 0 if the key is not a guest's.
+func (k *Key) Mark() network.Mark {
+	if id := k.Buyer(); id&1 == 0 {
+		return network.Mark(id >> 32)
+	}
+	return 0
+}
+
+// AddPrint gives k a second fingerprint, so that a retry is recognized if either one matches. It is for requests whose first
+// fingerprint has seat numbers: after a change of the chart, the same seat ids may have other numbers, or none. Each fingerprint
+// keeps 64 bits. Replicas before cluster version 11 would take the key for that of another request.
+func (k *Key) AddPrint(second [32]byte) {
+	buyer := k.Buyer()
+	copy(k.Print[secondPrintAt:markerAt], second[:])
+	copy(k.Print[markerAt:buyerAt], twoMark)
+	binary.LittleEndian.PutUint64(k.Print[buyerAt:], buyer)
+}
+
+// hasTwoPrints reports whether AddPrint has given k a second fingerprint.
+func (k *Key) hasTwoPrints() bool { return string(k.Print[markerAt:buyerAt]) == twoMark }
+
+// SameRequest reports whether two keys have the fingerprint of one request. They match even if only one of them names a buyer or
+// has a second fingerprint, since a request can be retried after an upgrade, or after the first API key was created.
+func (k *Key) SameRequest(other *Key) bool {
+	if k.hasTwoPrints() || other.hasTwoPrints() {
+		// Either fingerprint may match. The second is compared together with its marker, so both keys must have one.
+		return [8]byte(k.Print[:]) == [8]byte(other.Print[:]) || [16]byte(k.Print[secondPrintAt:]) == [16]byte(other.Print[secondPrintAt:])
+	}
+
+	// A buyer's ID overwrites the second half of the fingerprint, so only the first halves can be compared then.
+	return k.Print == other.Print || [16]byte(k.Print[:]) == [16]byte(other.Print[:]) && k.Buyer()|other.Buyer() != 0
+}

@@ -1,0 +1,296 @@
+package inventory
+
+import (
+	"encoding/binary"
+	"slices"
+
+	"github.com/usherhq/usher/shard/frame"
+	"github.com/usherhq/usher/shard/network"
+	"github.com/usherhq/usher/shard/seating"
+	"github.com/usherhq/usher/shard/table"
+)
+
+// This file reads the frames of a snapshot that each hold one page of an event: of seats, holds, bookings or idempotency records.
+// snapshot.go writes them, with the fields in the same order.
+//
+// A snapshot may be corrupt, so values are checked before they are used. f.Fail records the first error in f.Err, and f.InOrder
+// fails if the frames of a kind are not ascending. Records are added to e.sum, the checksum by which replicas are compared.
+
+// readSeats reads a page of seats: their statuses, the last hold and version of each, and optionally their channels.
+func (e *Event) readSeats(f *frame.Reader) {
+	pageNo := f.U32()
+	f.InOrder(pageNo)
+	packed := f.Take(seatsInPage / 4)
+	owners := f.Take(4 * seatsInPage)
+	versions := f.Take(8 * seatsInPage)
+	if f.Err != nil || int(pageNo) >= len(e.seatPages) {
+		f.Fail("seat page %d of %d", pageNo, len(e.seatPages))
+		return
+	}
+
+	page := e.seatPages[pageNo]
+	if f.Flag() {
+		e.readChannels(f, pageNo)
+	}
+	copy(page.packed[:], packed)
+
+	// A seat is either untouched, or has a version and an owner that the event has reached.
+	for index := range uint32(seatsInPage) {
+		owner := binary.LittleEndian.Uint32(owners[4*index:])
+		version := binary.LittleEndian.Uint64(versions[8*index:])
+		seat := pageNo<<seatShift + index
+		if version == 0 && owner == 0 && page.status(index) == Available {
+			continue
+		}
+		if seat >= e.seats || version == 0 || version > e.version || owner > e.lastHold {
+			f.Fail("seat %d: owner %d, version %d", seat, owner, version)
+			return
+		}
+		page.last[index].setVersion(version)
+		page.last[index].owner = owner
+	}
+
+	// A page without any change is never written.
+	if page.last == [seatsInPage]seatChange{} {
+		f.Fail("seat page %d is empty", pageNo)
+	}
+}
+
+// readChannels reads the channel of each seat in a page.
+func (e *Event) readChannels(f *frame.Reader, pageNo uint32) {
+	list := new([seatsInPage]uint8)
+	copy(list[:], f.Take(seatsInPage))
+	if f.Err != nil {
+		return
+	}
+	for i, channelNo := range list {
+		seat := pageNo<<seatShift + uint32(i)
+		if int(channelNo) > len(e.channels) || channelNo != 0 && seat >= e.seats {
+			f.Fail("seat %d is of channel %d", seat, channelNo)
+			return
+		}
+		e.sum += channelSeatSum(seat, channelNo)
+	}
+	if *list == [seatsInPage]uint8{} {
+		f.Fail("seat page %d has a list of channels, and none in it", pageNo)
+		return
+	}
+	e.seatPages[pageNo].channel = list
+}
+
+// readEnds reads the times at which the blocks and allotments in a page of seats end.
+func (e *Event) readEnds(f *frame.Reader) {
+	pageNo := f.U32()
+	f.InOrder(pageNo)
+	for i := uint32(0); i < seatsInPage && f.Err == nil; i++ {
+		seat := pageNo<<seatShift + i
+		until := f.I64()
+		if until != 0 && (until < 0 || int(pageNo) >= len(e.seatPages) || seat >= e.seats) {
+			f.Fail("the block of seat %d ends at %d", seat, until)
+			return
+		}
+		e.setUntil(seat, until)
+	}
+	if page := e.reasons[pageNo]; f.Err == nil && (page == nil || page.timed == 0) {
+		f.Fail("seat page %d has a frame of ends, and none in it", pageNo)
+	}
+}
+
+// readHolds reads a page of holds.
+func (e *Event) readHolds(f *frame.Reader) {
+	first := f.U32()
+	used := f.U32()
+	f.InOrder(first)
+
+	// A page begins with hold 1, 65, 129 and so on, and is full unless it has the newest hold.
+	validStart := first%holdsInPage == 1 && first <= e.lastHold
+	if f.Err != nil || !validStart || used != min(holdsInPage, e.lastHold-first+1) {
+		f.Fail("%d holds from %d, the newest is %d", used, first, e.lastHold)
+		return
+	}
+
+	// Create the page's block. Earlier blocks stay nil if all their pages were dropped.
+	blockNo, pageNo, _ := locateHold(first)
+	for int(blockNo) >= len(e.holdBlocks) {
+		e.holdBlocks = append(e.holdBlocks, nil)
+	}
+	if e.holdBlocks[blockNo] == nil {
+		e.holdBlocks[blockNo] = &holdBlock{gen: e.gen, due: never}
+	}
+
+	// Read the holds. They can be hashed only after their marks, which come last.
+	page := &holdPage{gen: e.gen, used: used, lastEnded: f.I64()}
+	for slot := uint32(0); slot < used && f.Err == nil; slot++ {
+		e.readHold(f, page, slot)
+	}
+	page.readMarks(f)
+	for slot := uint32(0); slot < used && f.Err == nil; slot++ {
+		e.sum += page.sum(slot, first+slot)
+	}
+
+	// Give back the spare room that appending has left.
+	page.seats = slices.Clone(page.seats)
+	page.text = slices.Clone(page.text)
+
+	// Schedule the sweeps that end the page's holds.
+	for slot := range page.used {
+		e.noteRenewal(page, slot)
+	}
+	page.due = page.exactDue()
+	e.holdBlocks[blockNo].pages[pageNo] = page
+	e.holdBlocks[blockNo].due = min(e.holdBlocks[blockNo].due, page.due)
+	e.due = min(e.due, page.due)
+}
+
+// readHold reads one hold into a slot of its page.
+func (e *Event) readHold(f *frame.Reader, page *holdPage, slot uint32) {
+	page.state[slot] = HoldState(f.U8())
+	page.heldAt[slot], page.expires[slot] = f.I64(), f.I64()
+	seats := f.U32s(seating.MaxSeatsPerHold)
+	holder := f.Str(MaxHolderLen)
+	if f.Err != nil {
+		return
+	}
+	if page.state[slot] < HoldHeld || page.state[slot] > HoldExpired {
+		f.Fail("a hold in state %d", page.state[slot])
+	}
+	e.wantSeats(f, seats)
+	if page.state[slot] == HoldHeld {
+		page.active++
+	}
+	page.putSeats(slot, seats)
+	page.putHolder(slot, holder)
+	page.flags[slot] = HoldFlags(f.U8())
+	page.putBundle(slot, f.U32())
+	if page.flags[slot]&^holdFlags != 0 {
+		f.Fail("a hold with flags %x", page.flags[slot])
+	}
+}
+
+// readMarks reads the marks that identify the networks of guests. They follow the holds of a page if a guest got one of them.
+func (p *holdPage) readMarks(f *frame.Reader) {
+	if f.Err != nil || !f.More() {
+		return
+	}
+	for slot := range p.used {
+		if mark := network.Mark(f.U32()); mark != 0 {
+			p.putMark(slot, mark)
+		}
+	}
+	if p.marks == nil {
+		f.Fail("a page of holds has a list of marks, and none in it")
+	}
+}
+
+// wantSeats fails f if a list of seats is invalid. The list may be empty: a booking can put all its seats up for resale, and a
+// hold can exist only for a payment.
+func (e *Event) wantSeats(f *frame.Reader, seats []uint32) {
+	if err := e.CheckSeats(seats, seating.MaxSeatsPerHold); f.Err == nil && err != nil && len(seats) > 0 {
+		f.Fail("%d seats: %v", len(seats), err)
+	}
+}
+
+// readBookings reads a page of bookings.
+func (e *Event) readBookings(f *frame.Reader) {
+	pageNo := f.U32()
+	used := f.U32()
+	f.InOrder(pageNo)
+
+	// Bookings are never dropped, so this must be the next page, and it is full unless it has the newest booking.
+	earlier := pageNo * bookingsInPage
+	isNextPage := int(pageNo) == len(e.bookingPages) && earlier < e.lastBooking
+	if f.Err != nil || !isNextPage || used != min(bookingsInPage, e.lastBooking-earlier) {
+		f.Fail("%d bookings in page %d, the newest is %d", used, pageNo, e.lastBooking)
+		return
+	}
+
+	page := &bookingPage{gen: e.gen, used: used, records: make([]Booking, table.PageSize(pageNo == 0, used))}
+	e.bookingPages = append(e.bookingPages, page)
+	for slot := uint32(0); slot < used && f.Err == nil; slot++ {
+		record := &page.records[slot]
+		record.State = BookingState(f.U8())
+		record.Hold = f.U32()
+		record.BookedAt = f.I64()
+		record.CancelledAt = f.I64()
+		record.Amount = f.I64()
+		copy(record.Currency[:], f.Take(3))
+		seats := f.U32s(seating.MaxSeatsPerHold)
+		holder := f.Str(MaxHolderLen)
+		payment := f.Str(MaxPaymentLen)
+		e.wantSeats(f, seats)
+		if f.Err != nil {
+			return
+		}
+
+		// The seats and texts go into lists that the whole page shares.
+		record.seatsAt = uint32(len(page.seats))
+		record.textAt = uint32(len(page.text))
+		record.count = uint16(len(seats))
+		record.holderLen = uint16(len(holder))
+		record.paymentLen = uint8(len(payment))
+		page.seats = append(page.seats, seats...)
+		page.text = append(append(page.text, holder...), payment...)
+
+		record.Bundle = f.U32()
+		if VersionHasFeed(f.Version) {
+			record.readMoney(f)
+		}
+		e.sum += page.sum(slot, earlier+slot+1)
+	}
+}
+
+// readMoney reads a booking's last change in the feed, and the state of its money.
+func (r *Booking) readMoney(f *frame.Reader) {
+	r.Seq = f.U64()
+	r.Kind = ChangeKind(f.U8())
+	r.ChangedAt = f.I64()
+	r.Money = MoneyState(f.U8())
+	r.Refunded = f.I64()
+	r.Checkout = f.U32()
+	if f.Err != nil {
+		return
+	}
+	badChange := r.Kind < ChangeBooked || r.Kind > lastChange || r.ChangedAt < 0
+	badMoney := r.Money > MoneyElsewhere || r.Refunded < 0 || r.Refunded > r.Amount
+	if badChange || badMoney {
+		f.Fail("a booking whose money is in state %d, with %d of %d refunded, changed by %d at %d", r.Money, r.Refunded, r.Amount, r.Kind, r.ChangedAt)
+	}
+}
+
+// readKeys reads a page of idempotency records, which are numbered in sequence.
+func (e *Event) readKeys(f *frame.Reader) {
+	seq := f.U64()
+	count := f.U32()
+	keys := &e.keys
+	f.InOrder(uint32(len(keys.pages)))
+
+	// A frame must continue the previous one, and end with its page or with the table.
+	expected := keys.head
+	if len(keys.pages) > 0 {
+		expected = (keys.base + uint64(len(keys.pages))) * keysInPage
+	}
+	stop := seq + uint64(count)
+	fits := count > 0 && seq%keysInPage+uint64(count) <= keysInPage && stop <= keys.next
+	complete := stop%keysInPage == 0 || stop == keys.next
+	if f.Err != nil || seq != expected || !fits || !complete {
+		f.Fail("%d idempotency keys from %d", count, seq)
+		return
+	}
+
+	page := keyPage{e.gen, make([]keyRecord, keyPageSize(stop-1))}
+	keys.pages = append(keys.pages, page)
+	for ; seq < stop && f.Err == nil; seq++ {
+		record := &page.records[seq%keysInPage]
+		copy(record.key.Hash[:], f.Take(16))
+		copy(record.key.Print[:], f.Take(32))
+		record.at = f.I64()
+		record.token = f.U64()
+		record.version = f.U64()
+		record.expires = f.I64()
+		record.number = f.U32()
+		record.count = f.U32()
+		e.sum += record.sum(seq)
+		keys.reindex(&record.key.Hash, seq)
+		keys.countShare(record, countUp)
+	}
+}
