@@ -233,7 +233,7 @@ func (o *Office) completeMove(now int64, r *moveRecord, paid *shard.CheckoutInfo
 	case paid.State == shard.CheckoutCaptured:
 		r.State = MoveDone
 		r.EndedAt = now
-		o.seats.Own(r.Event).PassPlaces(paid.Booking, r.Booking)
+		o.seats.Own(r.Event).TransferPlaces(paid.Booking, r.Booking)
 		o.seats.EndExtraPayment(r.Event, paid.Booking)
 		if r.Revision == 0 {
 			o.rebook(now, r.Event, r.Booking, &r.Exchange)

@@ -10,7 +10,8 @@ func TestNextHeldFindsEachHoldInOrder(t *testing.T) {
 	d.e.SetExpiry(first, d.now+10_000)
 	var out Outcome
 	d.e.Sweep(d.now, 1<<30, &out) // some of them are forgotten
-	second, third := d.ok(d.hold(2)).Number, d.ok(d.hold(3)).Number
+	second := d.ok(d.hold(2)).Number
+	third := d.ok(d.hold(3)).Number
 	d.e.EndHold(d.now, third, HoldReleased)
 	fourth := d.ok(d.hold(4)).Number
 	at := uint32(0)

@@ -11,7 +11,9 @@ func TestHashIndexIsAsAMap(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 1))
 	for range 200 {
 		var x hashIndex
-		records, values, has := 1+r.Uint32N(100), 1+r.Uint32N(40), make(map[uint32]bool)
+		records := 1 + r.Uint32N(100)
+		values := 1 + r.Uint32N(40)
+		has := make(map[uint32]bool)
 		hash := func(record uint32) uint32 { return ^(record%values)*3 | 1<<31 }
 		x.add(hash(0), 0)
 		has[0] = true
