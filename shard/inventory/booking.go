@@ -199,7 +199,7 @@ type BookingInfo struct {
 	Seats       []uint32 // without seats that were cancelled singly
 	Money       MoneyState
 	Refunded    int64     // how much of Amount was refunded
-	Checkout    uint32    // number of the checkout that sold it or refunds it; 0 means none; may be forgotten
+	Checkout    uint32    // number of the checkout that sold it or refunds it, or 0; the checkout may be forgotten
 	Last        FeedEntry // the last change; zero while there is no feed
 }
 

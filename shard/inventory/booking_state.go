@@ -31,8 +31,8 @@ type FeedEntry struct {
 	At      int64  // unix ms, log time
 	Kind    ChangeKind
 	Event   uint32
-	Booking uint32 // 0 means it is a notification
-	About   uint32 // of a notification: what it is about; 0 means the event
+	Booking uint32 // the booking's number, or 0 for a notification
+	About   uint32 // what a notification is about; 0 means the event itself
 }
 
 // ChangeKind says what a booking's last change was.

@@ -150,7 +150,8 @@ func (c *checker) bookings() error {
 		}
 
 		// The hold may be forgotten. Otherwise it must be booked, with the booking's number in expires.
-		if heldPage, heldSlot := c.e.hold(record.Hold); heldPage != nil && (heldPage.state[heldSlot] != HoldBooked || heldPage.expires[heldSlot] != int64(n)) {
+		heldPage, heldSlot := c.e.hold(record.Hold)
+		if heldPage != nil && (heldPage.state[heldSlot] != HoldBooked || heldPage.expires[heldSlot] != int64(n)) {
 			return fmt.Errorf("booking %d is of hold %d, which does not name the booking", n, record.Hold)
 		}
 

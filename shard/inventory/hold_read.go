@@ -101,7 +101,7 @@ const (
 	HoldBuyer                         // the hold counts towards what a buyer may hold at a time
 	HoldOffer                         // a waiting list has offered the hold, so its buyer cannot extend it
 	HoldPending                       // a waiting room has offered the hold, and does not know its holder: see Event.Accept
-	HoldRenewal                       // the hold keeps a subscriber's seats for the next season: see renewal.go
+	HoldRenewal                       // the hold keeps a subscriber's seats for the next season
 
 	holdFlags = HoldLease | HoldPaying | HoldBuyer | HoldOffer | HoldPending | HoldRenewal
 )

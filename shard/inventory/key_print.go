@@ -9,10 +9,10 @@ import (
 // This file packs a buyer's ID, and a second fingerprint, into the 32 bytes of Key.Print. They are then stored and sent wherever
 // an idempotency key is, without a change of format. Print has one of three layouts:
 //
-//	bytes         0–7     8–15     16–23       24–31
-//	plain         the request's SHA-256 throughout
-//	of a buyer    its first half   buyerMark   the buyer's ID
-//	two prints    first   second   twoMark     the buyer's ID, or 0
+//	bytes         0–15                         16–23       24–31
+//	plain         the request's SHA-256, in all 32 bytes
+//	of a buyer    the first half of that hash  buyerMark   the buyer's ID
+//	two prints    8 bytes of each fingerprint  twoMark     the buyer's ID, or 0
 //
 // A buyer is a caller from the public, and a guest is a buyer without an account. A guest's ID is even, and its high half is the
 // mark that identifies the guest's network. The IDs of other buyers are odd.

@@ -145,7 +145,8 @@ func (e *Event) readHolds(f *frame.Reader) {
 // readHold reads one hold into a slot of its page.
 func (e *Event) readHold(f *frame.Reader, page *holdPage, slot uint32) {
 	page.state[slot] = HoldState(f.U8())
-	page.heldAt[slot], page.expires[slot] = f.I64(), f.I64()
+	page.heldAt[slot] = f.I64()
+	page.expires[slot] = f.I64()
 	seats := f.U32s(seating.MaxSeatsPerHold)
 	holder := f.Str(MaxHolderLen)
 	if f.Err != nil {

@@ -33,7 +33,7 @@ const (
 // seatChange is a seat's last change. Its fields are side by side, because a claim for a seat of a large event waits for
 // every cache line that it reads. The version is split in two so that the struct takes 12 bytes, not 16.
 type seatChange struct {
-	half  [2]uint32 // halves of the event's version then, the lower one first; 0 means the seat never changed
+	half  [2]uint32 // the event's version at the change, with the low half first; 0 means the seat never changed
 	owner uint32    // number of the last hold that got the seat; 0 means none did
 }
 
