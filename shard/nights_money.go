@@ -8,125 +8,148 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file divides the money of a split booking (see nights.go) among its nights. Payments and nights are independent: a night has
-// a balance, and any payment of the booking can refund it.
+// This file divides the money of a split booking among its nights. Such a booking covers several events, its nights, each of which
+// can be changed or cancelled independently (nights.go).
+//
+// The booking's payments are its sale and any extra payments for later changes. Each payment is a booking record in the first night's
+// event, and has a journal of what became of its money: shares for nights, transfers between nights, refunds, and money that the
+// organizer has kept instead of refunding it. Payments and nights are independent: each night has a balance, and any payment of the
+// booking can refund it. All amounts are in minor units of the currency.
 
-// everyNight, as JournalEntry.Night, makes State.record divide the entry. It is never stored.
-const everyNight = 255
+// balances returns the refundable money of each night of a bundle, in the order of its parts.
+func (s *State) balances(b *bundle) []int64 {
+	first := b.parts[0]
+	balances := make([]int64, len(b.parts))
 
-// payments returns the records of the sale and of the changes that were made.
+	// Add up what the journals have moved to and from each night.
+	for _, payment := range s.payments(first.Event, first.Booking) {
+		for entry := range s.office.Journal(first.Event, payment) {
+			switch entry.Kind {
+			case JournalShare, JournalTransferIn:
+				balances[entry.Night] += entry.Amount
+			case JournalTransferOut, JournalKept:
+				balances[entry.Night] -= entry.Amount
+			case JournalRefund:
+				if entry.Reason != RefundOfKept { // kept money has left the balance already
+					balances[entry.Night] -= entry.Amount
+				}
+			}
+		}
+	}
+
+	// Each later night also has its amount from the sale. The first night has whatever the others leave of the booking's total,
+	// because the journal lacks the refunds that early releases of Usher made.
+	balances[0] = s.Refundable(first.Event, first.Booking)
+	for night := 1; night < len(balances); night++ {
+		balances[night] += b.parts[night].Amount
+		balances[0] -= balances[night]
+	}
+	return balances
+}
+
+// payments returns the booking records that hold a booking's payments: first the sale, then the changes that were made.
 func (s *State) payments(event, booking uint32) []uint32 {
 	return slices.Insert(s.ExtraPayments(event, booking), 0, booking)
 }
 
-// balances returns the refundable money of each night of a bundle. The first night has what the others leave, because the journal
-// lacks the refunds of early releases.
-func (s *State) balances(r *bundle) []int64 {
-	first := r.parts[0]
-	left := make([]int64, len(r.parts))
-	for _, n := range s.payments(first.Event, first.Booking) {
-		for e := range s.office.Journal(first.Event, n) {
-			switch {
-			case e.Kind == JournalShare, e.Kind == JournalTransferIn:
-				left[e.Night] += e.Amount
-			case e.Kind == JournalTransferOut, e.Kind == JournalKept, e.Kind == JournalRefund && e.Reason != RefundOfKept:
-				left[e.Night] -= e.Amount
-			}
-		}
-	}
-	left[0] = s.Refundable(first.Event, first.Booking)
-	for i := 1; i < len(left); i++ {
-		left[i] += r.parts[i].Amount
-		left[0] -= left[i]
-	}
-	return left
-}
-
-// RefundableFor is Refundable for one night of a booking, without Split.Fees. Read-only.
+// RefundableFor returns how much money of one night of a booking is neither refunded nor kept. It leaves out Split.Fees, which are
+// refunded only with the whole booking. Read-only.
 func (s *State) RefundableFor(event, booking uint32) int64 {
-	b := s.at(event).Booking(booking)
-	switch r := s.splitOf(b); {
-	case b.Bundle == 0:
+	record := s.at(event).Booking(booking)
+	b := s.splitOf(record)
+	switch {
+	case record.Bundle == 0: // a booking of one event
 		return s.Refundable(event, booking)
-	case r == nil: // nothing is refunded until it is cancelled as a whole
-		return b.Amount
-	case r.parts[0].Event == event:
-		return max(s.balances(r)[0]-r.split.Fees, 0)
+	case b == nil: // a bundle that is not split has no refunds until it is cancelled as a whole
+		return record.Amount
+	case b.parts[0].Event == event: // the first night, whose balance includes the fees
+		return max(s.balances(b)[0]-b.split.Fees, 0)
 	default:
-		return max(s.balances(r)[s.NightOf(event, booking).Index], 0)
+		return max(s.balances(b)[s.NightOf(event, booking).Index], 0)
 	}
 }
 
-// keepByNight keeps the amounts of CancelSeats.KeepByNight, and returns their sum. No night gives more than it has, because the
-// booking may have changed since the command was made.
+// keepByNight records the money that the organizer keeps of each night of a cancelled bundle, as CancelSeats.KeepByNight lists it,
+// and returns the sum. No night gives more than its balance, because the booking may have changed since the command was made.
 func (s *State) keepByNight(now int64, c *CancelSeats) (kept int64) {
-	r := s.bundles.Get(s.at(c.Event).Booking(c.Booking).Bundle)
-	if r == nil || len(c.KeepByNight) == 0 {
+	b := s.bundles.Get(s.at(c.Event).Booking(c.Booking).Bundle)
+	if b == nil || len(c.KeepByNight) == 0 {
 		return 0
 	}
-	for night, balance := range s.balances(r) {
+	for night, balance := range s.balances(b) {
 		if night == len(c.KeepByNight) {
 			break
 		}
-		amount := max(min(c.KeepByNight[night], balance, c.Keep-kept), 0)
+		stillToKeep := c.Keep - kept
+		amount := max(min(c.KeepByNight[night], balance, stillToKeep), 0)
 		s.keep(now, Night{Event: c.Event, Booking: c.Booking, Index: uint8(night)}, amount)
 		kept += amount
 	}
 	return kept
 }
 
-// paysFor reports whether an extra payment was made for a night. One without shares is from before the split.
-func (s *State) paysFor(event, extra uint32, night uint8) bool {
-	shared := false
-	for e := range s.office.Journal(event, extra) {
-		if e.Kind == JournalShare {
-			shared = true
-			if e.Night == night {
-				return true
-			}
-		}
-	}
-	return !shared && night == 0
-}
+// everyNight, as JournalEntry.Night, makes State.record divide the entry among the nights. It is never stored.
+const everyNight = 255
 
-// paymentsFor returns the sale and a night's own extra payments, and apart from them those of other nights, the oldest first. These
-// are drawn on last, so that a surcharge paid in cash does not refund another night.
-func (s *State) paymentsFor(at Night) (own, others []uint32) {
-	for _, n := range s.payments(at.Event, at.Booking) {
-		if n == at.Booking || at.Index == everyNight || s.paysFor(at.Event, n, at.Index) {
-			own = append(own, n)
+// paymentsFor sorts a booking's payments by whether they were made for a night. own lists the sale and the night's extra payments,
+// and others the extra payments of other nights, each the oldest first. A refund draws on others last, so that a surcharge paid in
+// cash does not refund another night.
+func (s *State) paymentsFor(night Night) (own, others []uint32) {
+	for _, payment := range s.payments(night.Event, night.Booking) {
+		isSale := payment == night.Booking
+		if isSale || night.Index == everyNight || s.paysFor(night.Event, payment, night.Index) {
+			own = append(own, payment)
 		} else {
-			others = append(others, n)
+			others = append(others, payment)
 		}
 	}
 	return own, others
 }
 
-// divide returns the share of each night in an entry for everyNight. It must be called before the entry's money moves.
+// paysFor reports whether an extra payment was made for a night.
+func (s *State) paysFor(event, payment uint32, night uint8) bool {
+	hasShares := false
+	for entry := range s.office.Journal(event, payment) {
+		if entry.Kind != JournalShare {
+			continue
+		}
+		if entry.Night == night {
+			return true
+		}
+		hasShares = true
+	}
+
+	// A payment without shares was made before the booking was split, and belongs to the first night.
+	return !hasShares && night == 0
+}
+
+// divide returns each night's share of a journal entry for everyNight. It must be called before the entry's money moves.
 func (s *State) divide(e *inventory.Event, entry *JournalEntry) []int64 {
+	// The entry's payment is an extra payment for a booking, or else the booking's own sale. There is nothing to divide unless
+	// that booking is split and has made use of the payment.
 	booking := cmp.Or(s.PaidFor(e.No(), entry.Payment), entry.Payment)
-	r := s.splitOf(e.Booking(booking))
-	if r == nil || !slices.Contains(s.payments(e.No(), booking), entry.Payment) {
+	b := s.splitOf(e.Booking(booking))
+	if b == nil || !slices.Contains(s.payments(e.No(), booking), entry.Payment) {
 		return []int64{entry.Amount}
 	}
-	left, own := s.balances(r), make([]int64, len(r.parts)) // own: what the payment has for each night
-	for other := range s.office.Journal(e.No(), entry.Payment) {
-		switch waives := entry.Reason == RefundOfKept; {
-		case waives && other.Kind == JournalKept, !waives && other.Kind == JournalShare:
-			own[other.Night] += other.Amount
-		case waives == (other.Reason == RefundOfKept) && (other.Kind == JournalRefund || other.Kind == JournalKept):
-			own[other.Night] -= other.Amount
-		}
+
+	// No night gives more than is available to it. That is its balance, or, for a refund of kept money, what this payment kept of it.
+	refundsKept := entry.Reason == RefundOfKept
+	available := s.balances(b)
+	inPayment := s.moneyByNight(e.No(), entry.Payment, len(b.parts), refundsKept)
+	if refundsKept {
+		available = inPayment
 	}
-	if entry.Reason == RefundOfKept {
-		left = own
-	}
-	shares := make([]int64, len(left))
+
+	// Fill the shares in two rounds, each in the order of the nights: first up to what this payment holds for a night, and then up
+	// to everything that is available to the night. The first night takes any remainder.
+	shares := make([]int64, len(available))
 	rest := entry.Amount
-	for _, limit := range [][]int64{own, left} {
-		for i := range shares {
-			more := max(min(rest, min(limit[i], left[i])-shares[i]), 0)
-			shares[i] += more
+	for _, limits := range [][]int64{inPayment, available} {
+		for night := range shares {
+			room := min(limits[night], available[night]) - shares[night]
+			more := max(min(rest, room), 0)
+			shares[night] += more
 			rest -= more
 		}
 	}
@@ -134,43 +157,70 @@ func (s *State) divide(e *inventory.Event, entry *JournalEntry) []int64 {
 	return shares
 }
 
-// Refunded returns how much of a record's payment has been refunded. For a bundle that is not split, it stops at the record's own
-// amount. Read-only.
-func (s *State) Refunded(b *inventory.Booking) int64 {
-	if r := s.splitOf(b); r != nil {
-		return r.split.Refunded
+// moneyByNight returns what the journal of one payment holds for each night. If ofKept is set, that is the kept money that has not
+// been refunded since. Otherwise it is the night's share of the payment, less what was refunded or kept.
+func (s *State) moneyByNight(event, payment uint32, nights int, ofKept bool) []int64 {
+	inflow := JournalShare
+	if ofKept {
+		inflow = JournalKept
 	}
-	return b.Refunded
-}
 
-// setRefunded stores the total of a checkout's refunds with its booking, if it has one.
-func (s *State) setRefunded(t *step, money inventory.MoneyState) {
-	if t.r.booking != 0 {
-		if b := s.at(t.r.event).Booking(t.r.booking); s.splitOf(b) != nil {
-			s.changeBundle(b.Bundle, func(r *bundle) { r.split.Refunded = t.r.returned })
+	money := make([]int64, nights)
+	for entry := range s.office.Journal(event, payment) {
+		isOutflow := entry.Kind == JournalRefund || entry.Kind == JournalKept
+		concernsSameMoney := ofKept == (entry.Reason == RefundOfKept)
+		switch {
+		case entry.Kind == inflow:
+			money[entry.Night] += entry.Amount
+		case isOutflow && concernsSameMoney:
+			money[entry.Night] -= entry.Amount
 		}
 	}
-	s.setMoney(t, inventory.ChangeRefunded, func(b *inventory.Booking) {
-		b.Money = money
-		b.Refunded = min(t.r.returned, b.Amount)
+	return money
+}
+
+// Refunded returns how much of a record's payment has been refunded. For a bundle that is not split, the result is capped at the
+// record's own amount. Read-only.
+func (s *State) Refunded(record *inventory.Booking) int64 {
+	if b := s.splitOf(record); b != nil {
+		return b.split.Refunded
+	}
+	return record.Refunded
+}
+
+// setRefunded stores the total of a checkout's refunds, and the new state of its money, with the checkout's booking, if it has one.
+func (s *State) setRefunded(t *step, money inventory.MoneyState) {
+	// A split bundle stores the full total, which may exceed the amount of its first record.
+	if t.r.booking != 0 {
+		record := s.at(t.r.event).Booking(t.r.booking)
+		if s.splitOf(record) != nil {
+			s.changeBundle(record.Bundle, func(b *bundle) { b.split.Refunded = t.r.returned })
+		}
+	}
+	s.setMoney(t, inventory.ChangeRefunded, func(record *inventory.Booking) {
+		record.Money = money
+		record.Refunded = min(t.r.returned, record.Amount)
 	})
 }
 
 // CheckNights verifies that the journal of a booking names only its nights, and that no night has given out more money than it got.
 func (s *State) CheckNights(event, booking uint32) error {
-	r := s.splitOf(s.at(event).Booking(booking))
+	split := s.splitOf(s.at(event).Booking(booking))
 	nights := len(s.BundleOf(event, booking).Parts)
-	for _, n := range append([]uint32{booking}, s.office.PaymentsOf(event, booking)...) {
-		for e := range s.office.Journal(event, n) {
-			mayNameNight := r != nil || e.Kind == JournalKept // see CancelSeats.KeepByNight
-			if e.Night > 0 && (!mayNameNight || int(e.Night) >= nights) {
-				return fmt.Errorf("booking %d has no night %d", booking, e.Night)
+
+	// Only a split booking names nights in its journal, except that any bundle records kept money by night (see keepByNight).
+	for _, payment := range append([]uint32{booking}, s.office.PaymentsOf(event, booking)...) {
+		for entry := range s.office.Journal(event, payment) {
+			mayNameNight := split != nil || entry.Kind == JournalKept
+			if entry.Night > 0 && (!mayNameNight || int(entry.Night) >= nights) {
+				return fmt.Errorf("booking %d has no night %d", booking, entry.Night)
 			}
 		}
 	}
-	if r != nil && r.state == BundleBooked {
-		if left := s.balances(r); slices.Min(left) < 0 {
-			return fmt.Errorf("the nights of booking %d have the balances %v", booking, left)
+
+	if split != nil && split.state == BundleBooked {
+		if balances := s.balances(split); slices.Min(balances) < 0 {
+			return fmt.Errorf("the nights of booking %d have the balances %v", booking, balances)
 		}
 	}
 	return nil

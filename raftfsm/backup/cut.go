@@ -15,6 +15,32 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
+// This file captures the states of all Raft groups of a cluster at one moment, which is called a cut. The groups have independent
+// logs, but some operations span groups. So a backup briefly pauses all groups, freezes each state, and lets the groups continue
+// before it reads the frozen states.
+
+// Take makes a cut. find returns the current leaders by group number, so the leader of the directory, group 0, comes first. Take
+// makes several attempts, and calls find again for each. The caller must close the Cut.
+func Take(ctx context.Context, find func() ([]Group, error)) (*Cut, error) {
+	var lastErr error
+	for try := range cutTries {
+		if try > 0 && !clock.Sleep(ctx, cutBackoff) {
+			break
+		}
+		cut, err := cutOnce(ctx, find)
+		if err == nil {
+			return cut, nil
+		}
+		lastErr = err
+
+		hopeless := ctx.Err() != nil || errors.Is(err, outcome.ErrClosed) || errors.Is(err, outcome.ErrHalted)
+		if hopeless {
+			break
+		}
+	}
+	return nil, fmt.Errorf("usher: the groups could not be paused together for the backup: %w", lastErr)
+}
+
 const (
 	// PauseLimit is the longest time for which a backup may pause the groups. It normally takes a few milliseconds.
 	PauseLimit = 5 * time.Second
@@ -36,61 +62,37 @@ type Group interface {
 	Resume()
 }
 
-// Cut has the frozen states of all groups. They are consistent with each other, because all
-// groups were paused when the first was frozen: no state depends on an entry that another lacks.
+// Cut holds the frozen states of all groups. They are consistent with each other, because all groups were paused when the first
+// was frozen: no state depends on an entry that another lacks.
 type Cut struct {
-	Groups  []machine.GroupManifest
-	streams []io.ReadCloser
+	Groups  []machine.GroupManifest // describes each state, by group number
+	streams []io.ReadCloser         // the snapshots, by group number; nil once closed or handed to Write
 }
 
-// Take freezes the states of all groups at one moment. The groups continue before the states are read. find returns the
-// current leaders by group number, so the directory's is the first. Take calls find again for each attempt. The caller
-// must close the Cut.
-func Take(ctx context.Context, find func() ([]Group, error)) (*Cut, error) {
-	var lastErr error
-	for try := range cutTries {
-		if try > 0 && !clock.Sleep(ctx, cutBackoff) {
-			break
-		}
-		groups, err := find()
-		if err == nil {
-			var c *Cut
-			c, err = cutOnce(ctx, groups)
-			if err == nil {
-				return c, nil
-			}
-		}
-		lastErr = err
-		if ctx.Err() != nil || errors.Is(err, outcome.ErrClosed) || errors.Is(err, outcome.ErrHalted) {
-			break
-		}
+// cutOnce is one attempt to make a cut.
+func cutOnce(ctx context.Context, find func() ([]Group, error)) (*Cut, error) {
+	groups, err := find()
+	if err != nil {
+		return nil, err
 	}
-	return nil, fmt.Errorf("usher: the groups could not be paused together for the backup: %w", lastErr)
-}
-
-// cutOnce is one attempt. It freezes the first group only when all groups have paused, so that
-// all states are of the same moment.
-func cutOnce(ctx context.Context, groups []Group) (*Cut, error) {
 	ctx, cancel := context.WithTimeout(ctx, PauseLimit)
 	defer cancel()
-	c := &Cut{Groups: make([]machine.GroupManifest, len(groups)), streams: make([]io.ReadCloser, len(groups))}
-	err := pauseAll(ctx, groups)
+
+	// Freeze the first group only when all groups have paused, so that all states are of the same moment. Resume them in any case.
+	cut := &Cut{Groups: make([]machine.GroupManifest, len(groups)), streams: make([]io.ReadCloser, len(groups))}
+	err = pauseAll(ctx, groups)
 	if err == nil {
-		err = forAll(ctx, groups, func(ctx context.Context, i int, g Group) (err error) {
-			c.streams[i], c.Groups[i], err = g.Open(ctx)
-			return err
-		})
+		err = cut.freezeAll(ctx, groups)
 	}
 	resumeAll(groups)
-	for i, g := range c.Groups {
-		if err == nil && g.Group != i {
-			err = fmt.Errorf("asked for group %d, got group %d", i, g.Group)
-		}
+
+	if err == nil {
+		err = cut.checkOrder()
 	}
 	if err != nil {
-		return nil, errors.Join(err, c.Close())
+		return nil, errors.Join(err, cut.Close())
 	}
-	return c, nil
+	return cut, nil
 }
 
 // pauseAll pauses all groups. It waits for all responses even if one group fails: Resume needs a group's response to
@@ -99,6 +101,18 @@ func pauseAll(ctx context.Context, groups []Group) error {
 	var all errgroup.Group
 	for _, g := range groups {
 		all.Go(func() error { return g.Pause(ctx, PauseLimit) })
+	}
+	return all.Wait()
+}
+
+// freezeAll freezes all groups concurrently, and stores their snapshots in the cut. The first error cancels the other groups' calls.
+func (c *Cut) freezeAll(ctx context.Context, groups []Group) error {
+	all, ctx := errgroup.WithContext(ctx)
+	for number, group := range groups {
+		all.Go(func() (err error) {
+			c.streams[number], c.Groups[number], err = group.Open(ctx)
+			return err
+		})
 	}
 	return all.Wait()
 }
@@ -112,16 +126,37 @@ func resumeAll(groups []Group) {
 	all.Wait()
 }
 
-// forAll calls do for all groups concurrently. The first error cancels ctx for the others.
-func forAll(ctx context.Context, groups []Group, do func(context.Context, int, Group) error) error {
-	all, ctx := errgroup.WithContext(ctx)
-	for i, g := range groups {
-		all.Go(func() error { return do(ctx, i, g) })
+// checkOrder returns an error if a leader has delivered the state of another group than the one that it was asked for.
+func (c *Cut) checkOrder() error {
+	for number, manifest := range c.Groups {
+		if manifest.Group != number {
+			return fmt.Errorf("asked for group %d, got group %d", number, manifest.Group)
+		}
 	}
-	return all.Wait()
+	return nil
 }
 
-// Close frees the states.
+// Write writes the cut as a backup. It sets manifest.Groups itself. Each state is freed as soon as it is written.
+func (c *Cut) Write(w io.Writer, manifest Manifest) (err error) {
+	manifest.Groups = c.Groups
+
+	// Take the streams over from the cut, so that Close leaves them alone.
+	snapshots := make([]io.WriterTo, len(c.streams))
+	for number, stream := range c.streams {
+		snapshots[number] = streamWriter{stream}
+		c.streams[number] = nil
+	}
+
+	// Close all streams in the end, so that the states are freed even if w fails or panics.
+	defer func() {
+		for _, snapshot := range snapshots {
+			err = errors.Join(err, snapshot.(streamWriter).in.Close())
+		}
+	}()
+	return Write(w, manifest, snapshots)
+}
+
+// Close frees the states that have not been written.
 func (c *Cut) Close() error {
 	var errs []error
 	for i, s := range c.streams {
@@ -133,23 +168,7 @@ func (c *Cut) Close() error {
 	return errors.Join(errs...)
 }
 
-// Write writes the cut as a backup. It sets m.Groups itself. Each state is freed as soon as it is
-// written.
-func (c *Cut) Write(w io.Writer, m Manifest) (err error) {
-	m.Groups = c.Groups
-	groups := make([]io.WriterTo, len(c.streams))
-	for i, s := range c.streams {
-		groups[i] = streamWriter{s}
-		c.streams[i] = nil
-	}
-	defer func() { // deferred, so that the states are freed even if w panics
-		for _, g := range groups {
-			err = errors.Join(err, g.(streamWriter).in.Close())
-		}
-	}()
-	return Write(w, m, groups)
-}
-
+// streamWriter is an io.WriterTo that copies a stream, and then closes it.
 type streamWriter struct{ in io.ReadCloser }
 
 func (s streamWriter) WriteTo(w io.Writer) (int64, error) {

@@ -5,5 +5,5 @@
 // Verify checks a whole backup. NewFolder.Restore and NewFolder.Recover create data directories for a cluster of one
 // node; NewFolder.Create does so for package continuous. RenameVoter changes the name of the only node in a directory.
 //
-// Begin reading at Take in cut.go. The format is described in write.go.
+// Begin reading at Write in write.go, which describes the format, and then at Take in cut.go.
 package backup

@@ -3,7 +3,6 @@ package backup
 import (
 	"bufio"
 	"bytes"
-	"context"
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/json"
@@ -14,306 +13,249 @@ import (
 	"io"
 	"slices"
 	"strconv"
+)
 
-	"github.com/klauspost/compress/zstd"
+// This file decodes the framing of a backup file, and verifies its checksums. The file has a header with a manifest, then for each
+// Raft group a snapshot in chunks and a trailer, and finally a footer with a SHA-256. write.go specifies the layout.
 
-	"github.com/usherhq/usher/raftfsm/machine"
+// reader decodes a backup. Call manifest; then, for each group, begin and Read until io.EOF; and finally end. After the first
+// error, which is in err, all methods do nothing or return that error.
+type reader struct {
+	in     *bufio.Reader
+	offset int64 // how many bytes have been read, for error messages
+	err    error
+
+	sha hash.Hash // covers every byte that was read
+	crc uint32    // covers every byte that was read, except for the checksums
+
+	group        int    // the group whose snapshot is being read, or noGroup
+	chunk        []byte // the bytes of the current chunk that Read has not returned yet
+	snapshotSize uint64 // how many bytes the group's chunks have had so far
+	ended        bool   // the group's trailer has been read
+
+	chunkBuffer []byte   // memory for chunks
+	small       [64]byte // memory for short fields
+}
+
+const (
+	// noGroup is reader.group before the first snapshot and after the last.
+	noGroup = -1
+
+	// maxChunk and maxManifest limit the memory, in bytes, that a corrupt length can make the reader allocate.
+	maxChunk    = 1 << 20
+	maxManifest = 1 << 20
 )
 
 // ErrBadBackup is wrapped by errors about a corrupt backup. Their text says what is wrong, and where.
 var ErrBadBackup = errors.New("usher: corrupt backup")
 
-// maxWindow limits the window, in bytes, that a compressed stream can make the decoder allocate.
-const maxWindow = 32 << 20
-
-// reader decodes a backup, whose layout is described in write.go. After the first error, all its methods fail with that error.
-type reader struct {
-	r     *bufio.Reader
-	sha   hash.Hash
-	crc   uint32
-	off   int64
-	group int // the current group; -1 before the first and after the last
-	err   error
-
-	small       [64]byte // buffer for everything but chunks
-	chunk       []byte   // the part of the current chunk that Read has not returned yet
-	chunkBuffer []byte   // buffer for chunks
-	bytes       uint64   // bytes of the group's snapshot so far
-	ended       bool     // the group's trailer has been read
+func newReader(in io.Reader) *reader {
+	return &reader{in: bufio.NewReaderSize(in, bufferBytes), sha: sha256.New(), group: noGroup}
 }
 
-func newReader(r io.Reader) *reader {
-	return &reader{r: bufio.NewReaderSize(r, 64<<10), sha: sha256.New(), group: -1}
-}
-
-func (b *reader) fail(format string, args ...any) error {
-	if b.err == nil {
-		place := "at byte " + withThousandsCommas(b.off)
-		if b.group >= 0 {
-			place += fmt.Sprintf(", group %d", b.group)
-		}
-		b.err = fmt.Errorf("%w: %s: %w", ErrBadBackup, place, fmt.Errorf(format, args...))
+// manifest reads the header, and returns its manifest.
+func (r *reader) manifest() (manifest Manifest) {
+	// Make sure that this is a backup in a layout that this release knows.
+	if string(r.readSummed(len(magic))) != magic {
+		r.offset = 0
+		r.fail("this is not a backup")
 	}
-	return b.err
+	if data := r.readSummed(2); data != nil {
+		if fileVersion := binary.LittleEndian.Uint16(data); fileVersion != version {
+			r.fail("version %d, but this release reads version %d", fileVersion, version)
+		}
+	}
+
+	// Read the manifest's text, and verify the checksum before parsing it.
+	length := r.length()
+	if length > maxManifest {
+		r.fail("the manifest has %d bytes, which is too long", length)
+	}
+	text := bytes.Clone(r.readSummed(length))
+	r.checkSum("manifest")
+	if r.err != nil {
+		return manifest
+	}
+
+	err := json.Unmarshal(text, &manifest)
+	if err == nil {
+		err = manifest.check()
+	}
+	if err != nil {
+		r.fail("manifest: %w", err)
+	}
+	return manifest
 }
 
+// begin prepares the reader for the snapshot of a group.
+func (r *reader) begin(group int) {
+	r.group = group
+	r.snapshotSize = 0
+	r.chunk = nil
+	r.ended = false
+}
+
+// Read implements io.Reader for the current group's snapshot. It returns io.EOF after it has checked the group's trailer.
+func (r *reader) Read(into []byte) (int, error) {
+	for len(r.chunk) == 0 && !r.ended && r.err == nil {
+		r.next()
+	}
+	if r.err != nil {
+		return 0, r.err
+	}
+	if r.ended {
+		return 0, io.EOF
+	}
+	n := copy(into, r.chunk)
+	r.chunk = r.chunk[n:]
+	return n, nil
+}
+
+// next reads the group's next chunk, or its trailer.
+func (r *reader) next() {
+	length := r.length()
+	switch {
+	case length > maxChunk:
+		r.fail("a chunk has %d bytes, which is too long", length)
+	case length > trailerMark:
+		r.readChunk(length)
+	default:
+		r.readTrailer()
+	}
+}
+
+// readChunk reads the data and the checksum of a chunk.
+func (r *reader) readChunk(length int) {
+	r.chunkBuffer = slices.Grow(r.chunkBuffer[:0], length)[:length]
+	if !r.readFull(r.chunkBuffer) {
+		return
+	}
+	r.crc = crc32.Update(r.crc, castagnoli, r.chunkBuffer)
+	r.checkSum("chunk")
+	r.chunk = r.chunkBuffer
+	r.snapshotSize += uint64(length)
+}
+
+// readTrailer reads the rest of a group's trailer, and compares it with what was read of the group.
+func (r *reader) readTrailer() {
+	const groupBytes, sizeBytes = 2, 8
+	data := r.readSummed(groupBytes + sizeBytes)
+	if data == nil {
+		return
+	}
+	group := int(binary.LittleEndian.Uint16(data))
+	size := binary.LittleEndian.Uint64(data[groupBytes:])
+	r.checkSum("group's end")
+	if group != r.group || size != r.snapshotSize {
+		r.fail("the end names group %d with %d bytes, but %d were read", group, size, r.snapshotSize)
+	}
+	r.ended = true
+}
+
+// end reads the footer, and checks that the file ends there.
+func (r *reader) end() {
+	r.group = noGroup
+	if string(r.readSummed(len(endMagic))) != endMagic {
+		r.fail("the end of the backup was expected here")
+	}
+
+	computed := r.sha.Sum(nil)
+	stored := r.small[:len(computed)]
+	if r.readFull(stored) && !bytes.Equal(stored, computed) {
+		r.fail("the file's SHA-256 does not match")
+	}
+	if r.err != nil {
+		return
+	}
+
+	switch _, err := r.in.ReadByte(); err {
+	case io.EOF: // as it should be
+	case nil:
+		r.fail("unexpected data after the end of the backup")
+	default:
+		r.failReading(err)
+	}
+}
+
+// length reads a length of four bytes. It returns 0 after an error.
+func (r *reader) length() int {
+	data := r.readSummed(4)
+	if data == nil {
+		return 0
+	}
+	return int(binary.LittleEndian.Uint32(data))
+}
+
+// checkSum reads a checksum, and compares it with the CRC so far. section names what ends here, for the error message.
+func (r *reader) checkSum(section string) {
+	start := r.offset
+	stored := r.small[:crc32.Size]
+	if r.readFull(stored) && binary.LittleEndian.Uint32(stored) != r.crc {
+		r.offset = start // so that the message points at the checksum
+		r.fail("the checksum of the preceding %s does not match", section)
+	}
+}
+
+// readSummed reads n bytes, and adds them to the CRC. The result is valid until the next read. It is nil after an error.
+func (r *reader) readSummed(n int) []byte {
+	if r.err != nil {
+		return nil // n may be a corrupt length
+	}
+	var data []byte
+	if n <= len(r.small) {
+		data = r.small[:n]
+	} else {
+		data = make([]byte, n)
+	}
+	if !r.readFull(data) {
+		return nil
+	}
+	r.crc = crc32.Update(r.crc, castagnoli, data)
+	return data
+}
+
+// readFull fills into from the file, and adds the bytes to the SHA-256. It returns false after an error.
+func (r *reader) readFull(into []byte) bool {
+	if r.err != nil {
+		return false
+	}
+	n, err := io.ReadFull(r.in, into)
+	r.offset += int64(n)
+	_, _ = r.sha.Write(into[:n]) // a hash never returns an error
+	switch {
+	case err == nil:
+		return true
+	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
+		r.fail("unexpected end of file")
+	default:
+		r.failReading(err)
+	}
+	return false
+}
+
+// fail records that the backup is corrupt at the current offset, unless there was an earlier error. It returns the first error.
+func (r *reader) fail(format string, args ...any) error {
+	if r.err != nil {
+		return r.err
+	}
+	location := "at byte " + withThousandsCommas(r.offset)
+	if r.group != noGroup {
+		location += fmt.Sprintf(", group %d", r.group)
+	}
+	r.err = fmt.Errorf("%w: %s: %w", ErrBadBackup, location, fmt.Errorf(format, args...))
+	return r.err
+}
+
+// failReading records an error of the input stream. It does not wrap ErrBadBackup, because the backup may be intact.
+func (r *reader) failReading(err error) {
+	r.err = fmt.Errorf("usher: reading the backup at byte %s: %w", withThousandsCommas(r.offset), err)
+}
+
+// withThousandsCommas formats a number that is not negative, such as 1234567, as "1,234,567".
 func withThousandsCommas(n int64) string {
 	s := strconv.FormatInt(n, 10)
 	for at := len(s) - 3; at > 0; at -= 3 {
 		s = s[:at] + "," + s[at:]
 	}
 	return s
-}
-
-// readFull fills into. It returns false after an error.
-func (b *reader) readFull(into []byte) bool {
-	if b.err != nil {
-		return false
-	}
-	n, err := io.ReadFull(b.r, into)
-	b.off += int64(n)
-	_, _ = b.sha.Write(into[:n]) // a hash never returns an error
-	switch {
-	case err == nil:
-		return true
-	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
-		b.fail("unexpected end of file")
-	default:
-		b.failReading(err)
-	}
-	return false
-}
-
-// failReading records an error of the input stream. It does not wrap ErrBadBackup, because the backup may be intact.
-func (b *reader) failReading(err error) {
-	b.err = fmt.Errorf("usher: reading the backup at byte %s: %w", withThousandsCommas(b.off), err)
-}
-
-// readSummed reads n bytes and adds them to the checksum. It returns nil after an error.
-func (b *reader) readSummed(n int) []byte {
-	if b.err != nil {
-		return nil // n may be a corrupt length
-	}
-	into := b.small[:min(n, len(b.small))]
-	if n > len(into) {
-		into = make([]byte, n)
-	}
-	if !b.readFull(into) {
-		return nil
-	}
-	b.crc = crc32.Update(b.crc, castagnoli, into)
-	return into
-}
-
-func (b *reader) length() int {
-	if data := b.readSummed(4); data != nil {
-		return int(binary.LittleEndian.Uint32(data))
-	}
-	return 0
-}
-
-// checkSum reads a checksum and compares it with the sum so far. what names the part of the backup that ends here.
-func (b *reader) checkSum(what string) {
-	at := b.off
-	if data := b.small[:4]; b.readFull(data) && binary.LittleEndian.Uint32(data) != b.crc {
-		b.off = at
-		b.fail("the checksum of the preceding %s does not match", what)
-	}
-}
-
-func (b *reader) manifest() (m Manifest) {
-	if string(b.readSummed(len(magic))) != magic {
-		b.off = 0
-		b.fail("this is not a backup")
-	}
-	if data := b.readSummed(2); data != nil && binary.LittleEndian.Uint16(data) != version {
-		b.fail("version %d, but this release reads version %d", binary.LittleEndian.Uint16(data), version)
-	}
-	n := b.length()
-	if n > maxManifest {
-		b.fail("the manifest has %d bytes, which is too long", n)
-	}
-	text := bytes.Clone(b.readSummed(n))
-	b.checkSum("manifest")
-	if b.err != nil {
-		return m
-	}
-	err := json.Unmarshal(text, &m)
-	if err == nil {
-		err = m.check()
-	}
-	if err != nil {
-		b.fail("manifest: %w", err)
-	}
-	return m
-}
-
-// begin prepares the reader for the snapshot of group no.
-func (b *reader) begin(no int) {
-	b.group = no
-	b.bytes = 0
-	b.chunk = nil
-	b.ended = false
-}
-
-// Read reads the group's snapshot. It returns io.EOF after it has checked the group's trailer.
-func (b *reader) Read(p []byte) (int, error) {
-	for len(b.chunk) == 0 && !b.ended && b.err == nil {
-		b.next()
-	}
-	if b.err != nil {
-		return 0, b.err
-	}
-	if b.ended {
-		return 0, io.EOF
-	}
-	n := copy(p, b.chunk)
-	b.chunk = b.chunk[n:]
-	return n, nil
-}
-
-func (b *reader) next() {
-	n := b.length()
-	if n > maxChunk {
-		b.fail("a chunk has %d bytes, which is too long", n)
-		return
-	}
-	if n > 0 {
-		b.chunkBuffer = slices.Grow(b.chunkBuffer[:0], n)[:n]
-		if b.readFull(b.chunkBuffer) {
-			b.crc = crc32.Update(b.crc, castagnoli, b.chunkBuffer)
-			b.checkSum("chunk")
-			b.chunk = b.chunkBuffer
-			b.bytes += uint64(n)
-		}
-		return
-	}
-	data := b.readSummed(10) // a length of 0 begins the trailer: the group's number (2 bytes) and its size (8)
-	if data == nil {
-		return
-	}
-	no := int(binary.LittleEndian.Uint16(data))
-	size := binary.LittleEndian.Uint64(data[2:])
-	b.checkSum("group's end")
-	if no != b.group || size != b.bytes {
-		b.fail("the end names group %d with %d bytes, but %d were read", no, size, b.bytes)
-	}
-	b.ended = true
-}
-
-// end checks the closing magic and the SHA-256, and that nothing follows.
-func (b *reader) end() {
-	b.group = -1
-	if string(b.readSummed(len(endMagic))) != endMagic {
-		b.fail("the end of the backup was expected here")
-	}
-	want := b.sha.Sum(nil)
-	if got := b.small[:len(want)]; b.readFull(got) && !bytes.Equal(got, want) {
-		b.fail("the file's SHA-256 does not match")
-	}
-	if b.err == nil {
-		switch _, err := b.r.ReadByte(); err {
-		case io.EOF:
-		case nil:
-			b.fail("unexpected data after the end of the backup")
-		default:
-			b.failReading(err)
-		}
-	}
-}
-
-// readStates reads a whole backup. It verifies every checksum, the digest of every group's state, and the invariants of what is not
-// evicted. It calls visit with each state in turn, and returns visit's
-// errors.
-func readStates(r io.Reader, visit func(machine.GroupManifest, machine.Machine) error) (Manifest, error) {
-	b := newReader(r)
-	m := b.manifest()
-	for _, g := range m.Groups {
-		if b.err != nil {
-			break
-		}
-		b.begin(g.Group)
-		state := machine.NewOffline(g.Group, len(m.Groups)-1)
-		if err := machine.CatchPanic(func() error { return b.state(&g, state) }); err != nil {
-			return m, b.fail("%w", err)
-		}
-		if err := visit(g, state); err != nil {
-			return m, fmt.Errorf("group %d: %w", g.Group, err)
-		}
-	}
-	b.end()
-	return m, b.err
-}
-
-// state restores the group's state into m and checks it. If the input stream fails, the caller must
-// report b.err and not the returned error.
-func (b *reader) state(g *machine.GroupManifest, m machine.Machine) error {
-	z, err := zstd.NewReader(b, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(maxWindow))
-	if err != nil {
-		return err
-	}
-	defer z.Close()
-	if err := m.Restore(z); err != nil {
-		return err
-	}
-	if n, err := io.Copy(io.Discard, z); n > 0 || err != nil {
-		return errors.Join(fmt.Errorf("%d bytes follow the state", n), err)
-	}
-	if !b.ended { // the decoder may stop before it has read the group's trailer
-		if n, err := b.Read(make([]byte, 1)); n > 0 || err != io.EOF {
-			return errors.Join(errors.New("bytes follow the snapshot"), err)
-		}
-	}
-	if d := machine.HexDigest(m.Digest()); d != g.Digest || m.Now() != g.Time {
-		return fmt.Errorf("the state has digest %s at %d, but the manifest says %s at %d", d, m.Now(), g.Digest, g.Time)
-	}
-	return m.CheckLive()
-}
-
-// Report describes the content of a verified backup.
-type Report struct {
-	Manifest Manifest
-	Groups   []GroupTotals
-}
-
-// GroupTotals has the totals of a group's state after entry Index.
-type GroupTotals struct {
-	Group int
-	Index uint64
-	machine.Totals
-}
-
-// Verify reads a whole backup. It restores the state of every group, one at a time, and
-// checks its digest and all invariants, also those of evicted events. Errors in the backup wrap ErrBadBackup and say where
-// they are. Errors of r are wrapped.
-func Verify(r io.Reader) (*Report, error) {
-	return verify(r, func(m machine.Machine) error {
-		if err := machine.CatchPanic(m.Check); err != nil {
-			return fmt.Errorf("%w: %w", ErrBadBackup, err)
-		}
-		return nil
-	})
-}
-
-// Load is like Verify, but only copies evicted events, and returns the states of all groups, by number.
-func Load(ctx context.Context, r io.Reader) (m Manifest, states []machine.Machine, err error) {
-	m, err = readStates(&ctxReader{ctx, r}, func(_ machine.GroupManifest, state machine.Machine) error {
-		states = append(states, state)
-		return nil
-	})
-	return m, states, err
-}
-
-// verify is Verify without evicted events. It calls visit with each state, and returns its errors.
-func verify(r io.Reader, visit func(machine.Machine) error) (*Report, error) {
-	rep := &Report{}
-	var err error
-	rep.Manifest, err = readStates(r, func(g machine.GroupManifest, m machine.Machine) error {
-		rep.Groups = append(rep.Groups, GroupTotals{g.Group, g.Index, machine.TotalsOf(m)})
-		return visit(m)
-	})
-	if err != nil {
-		return nil, err
-	}
-	return rep, nil
 }

@@ -12,6 +12,53 @@ import (
 	"github.com/usherhq/usher/raftfsm/store"
 )
 
+// This file is the last resort for a cluster that has permanently lost its quorum. It builds the data directory of a new cluster of
+// one node from the files of one surviving node.
+
+// Recover creates a data directory from the directory of one stopped node, which it does not modify.
+//
+// It replays the node's snapshots and its whole logs. Entries that other nodes acknowledged but this node never received are lost.
+// So the new directory begins a new era: its epochs, ids and fencing tokens differ from the old cluster's. If the old directory is
+// corrupt, Recover fails; use another node's directory or a backup. Errors: *disk.DirInUseError, disk.ErrDamaged, ErrFolderInUse.
+func (f NewFolder) Recover(ctx context.Context, from string) (*RecoverReport, error) {
+	keepLogStore := f.LogStore == "" // noted first, because Check fills in a default
+	if err := f.Check(); err != nil {
+		return nil, err
+	}
+	if isInside(from, f.Dir) || isInside(f.Dir, from) {
+		return nil, fmt.Errorf("usher: %s and %s must not be inside each other", from, f.Dir)
+	}
+
+	// Rebuild the state of every Raft group in memory.
+	old, err := inspect.Replay(ctx, from)
+	if err != nil {
+		return nil, err
+	}
+	defer old.Close()
+	if len(old.Groups) < minGroups {
+		return nil, fmt.Errorf("%w: %s has no group besides the directory", disk.ErrDamaged, from)
+	}
+	if keepLogStore {
+		f.LogStore = old.Groups[0].LogStore
+	}
+
+	// The groups' logs may end at different moments, so make their states agree. Then the caller may amend them.
+	report := describeRecovery(old)
+	report.Warnings = append(report.Warnings, reconcile(old)...)
+	if f.Amend != nil {
+		if err := f.Amend(old.Machines); err != nil {
+			return nil, err
+		}
+	}
+
+	// Write the states to the new directory.
+	lastEntries := make([]uint64, len(old.Groups))
+	for number, group := range old.Groups {
+		lastEntries[number] = group.Applied
+	}
+	return report, f.Create(ctx, old.Machines, lastEntries)
+}
+
 // RecoverReport describes what Recover copied from a node's directory.
 type RecoverReport struct {
 	From     string
@@ -31,66 +78,45 @@ type RecoverGroup struct {
 	Time  int64 // the group's time at its last entry, unix ms
 }
 
-// Recover creates a data directory from that of one stopped node, for a cluster that has permanently lost its quorum. It replays
-// the snapshot and the whole log. Entries that other nodes acknowledged but this node never received are lost, so the new directory
-// begins a new era: its epochs, ids and fencing tokens differ from the old cluster's. The old directory is not modified. If it is
-// corrupt, Recover fails; use another node's directory or a backup. Errors: *disk.DirInUseError, disk.ErrDamaged, ErrFolderInUse.
-func (f NewFolder) Recover(ctx context.Context, from string) (*RecoverReport, error) {
-	requestedStore := f.LogStore
-	if err := f.Check(); err != nil {
-		return nil, err
+// describeRecovery returns the report on a replayed data directory, with warnings about entries that may be lost or uncommitted.
+func describeRecovery(old *inspect.Folder) *RecoverReport {
+	report := &RecoverReport{From: old.Dir, LogStore: old.Groups[0].LogStore, Voters: old.Groups[0].Voters, Warnings: []string{}}
+	warn := func(format string, args ...any) {
+		report.Warnings = append(report.Warnings, fmt.Sprintf(format, args...))
 	}
-	if isInside(from, f.Dir) || isInside(f.Dir, from) {
-		return nil, fmt.Errorf("usher: %s and %s must not be inside each other", from, f.Dir)
-	}
-	old, err := inspect.Replay(ctx, from)
-	if err != nil {
-		return nil, err
-	}
-	defer old.Close()
-	if len(old.Groups) < 2 {
-		return nil, fmt.Errorf("%w: %s has no group besides the directory", disk.ErrDamaged, from)
-	}
-	if requestedStore == "" {
-		f.LogStore = old.Groups[0].LogStore
-	}
-	rep := recovered(old)
-	if f.Amend != nil {
-		if err := f.Amend(old.Machines); err != nil {
-			return nil, err
+	for _, group := range old.Groups {
+		totals := GroupTotals{Group: group.Group, Index: group.Applied, Totals: group.Totals}
+		report.Groups = append(report.Groups, RecoverGroup{GroupTotals: totals, Known: group.Known, Time: group.Time})
+		if voters := len(group.Voters); voters > 1 {
+			warn("group %d had %d voters: entries after %d that only the others have are lost", group.Group, voters, group.Applied)
+		}
+		if group.Applied > group.Known {
+			warn("group %d: entries %d to %d may not have been committed; they were recovered too", group.Group, group.Known+1, group.Applied)
 		}
 	}
-	indexes := make([]uint64, len(old.Groups))
-	for i, g := range old.Groups {
-		indexes[i] = g.Applied
-	}
-	return rep, f.Create(ctx, old.Machines, indexes)
+	report.Warnings = append(report.Warnings, old.Warnings...)
+	return report
 }
 
-func isInside(a, b string) bool {
-	a, err1 := filepath.Abs(a)
-	b, err2 := filepath.Abs(b)
-	rel, err3 := filepath.Rel(b, a)
-	return errors.Join(err1, err2, err3) == nil && rel != ".." && !strings.HasPrefix(rel, ".."+string(filepath.Separator))
+// reconcile finishes interrupted deletions, and deactivates in the directory group the events that were lost. It returns warnings
+// about these changes, and about the reservations over several events on which the groups disagree.
+func reconcile(old *inspect.Folder) (warnings []string) {
+	warnings = append(warnings, old.FinishDeletions()...)
+	warnings = append(warnings, old.DropMissingEvents()...)
+	for _, problem := range inspect.BundleProblems(old.Machines) {
+		warnings = append(warnings, problem+"; it is possible that only a part of this reservation is held or booked")
+	}
+	return warnings
 }
 
-// recovered returns the report for the data directory old. It also deactivates lost events in its directory group.
-func recovered(old *inspect.Folder) *RecoverReport {
-	rep := &RecoverReport{From: old.Dir, LogStore: old.Groups[0].LogStore, Voters: old.Groups[0].Voters, Warnings: []string{}}
-	for _, g := range old.Groups {
-		rep.Groups = append(rep.Groups, RecoverGroup{GroupTotals{g.Group, g.Applied, g.Totals}, g.Known, g.Time})
-		if n := len(g.Voters); n > 1 {
-			rep.Warnings = append(rep.Warnings, fmt.Sprintf("group %d had %d voters: entries after %d that only the others have are lost", g.Group, n, g.Applied))
-		}
-		if g.Applied > g.Known {
-			rep.Warnings = append(rep.Warnings, fmt.Sprintf("group %d: entries %d to %d may not have been committed; they were recovered too", g.Group, g.Known+1, g.Applied))
-		}
+// isInside reports whether path is the directory dir, or lies below it. It returns false if the paths cannot be compared.
+func isInside(path, dir string) bool {
+	absPath, pathErr := filepath.Abs(path)
+	absDir, dirErr := filepath.Abs(dir)
+	relative, relErr := filepath.Rel(absDir, absPath)
+	if errors.Join(pathErr, dirErr, relErr) != nil {
+		return false
 	}
-	rep.Warnings = append(rep.Warnings, old.Warnings...)
-	rep.Warnings = append(rep.Warnings, old.FinishDeletions()...)
-	rep.Warnings = append(rep.Warnings, old.DropMissingEvents()...)
-	for _, p := range inspect.BundleProblems(old.Machines) {
-		rep.Warnings = append(rep.Warnings, p+"; it is possible that only a part of this reservation is held or booked")
-	}
-	return rep
+	leavesDir := relative == ".." || strings.HasPrefix(relative, ".."+string(filepath.Separator))
+	return !leavesDir
 }

@@ -8,10 +8,12 @@ import (
 
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/disk"
-	"github.com/usherhq/usher/raftfsm/internal/raftnet"
 	"github.com/usherhq/usher/raftfsm/store"
 	"github.com/usherhq/usher/raftfsm/telemetry"
 )
+
+// This file changes the name of the only node of a stopped cluster. Raft records its voters by name in each group's log, so a node
+// that simply started under a new name would not be a voter of its own groups.
 
 // RenameVoter makes nodeID the only voter of all groups in a directory of a one-node cluster. It appends a
 // configuration entry to the log of each group, as if the leader had changed the configuration. groups is the number of
@@ -26,39 +28,64 @@ func RenameVoter(dir string, groups int, kind store.Kind, nodeID string) error {
 	return nil
 }
 
+// renameVoter makes nodeID the only voter of the group whose files are in dir.
 func renameVoter(dir string, kind store.Kind, nodeID string) (err error) {
-	if hasState, err := store.HasState(dir); err != nil || !hasState {
-		return err // never opened, so there is nothing to rename
-	}
-	s, err := store.Open(dir, kind, 0, false)
+	hasState, err := store.HasState(dir)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, s.Close()) }()
-	snaps, err := store.OpenSnapshots(dir, telemetry.RaftLogger(nil, "rename"), func(error) {})
+	if !hasState {
+		return nil // the group was never opened, so there is nothing to rename
+	}
+	stores, err := openForWriting(dir, kind)
 	if err != nil {
 		return err
 	}
-	last, err := s.Log.LastIndex()
+	defer func() { err = errors.Join(err, stores.Close()) }()
+
+	// Find where the group's history ends.
+	last, err := lastEntry(dir, stores)
 	if err != nil {
 		return err
 	}
-	metas, err := snaps.List()
-	if err != nil {
-		return err
-	}
-	switch {
-	case len(metas) > 0 && last == 0:
-		last = metas[0].Index
-	case len(metas) > 0 && last < metas[0].Index:
-		return fmt.Errorf("%w: the log ends at entry %d, but a snapshot has entry %d", disk.ErrDamaged, last, metas[0].Index)
-	case last == 0:
+	if last == 0 {
 		return nil // an empty group will start with the new name
 	}
-	term, err := s.Stable.GetUint64([]byte(store.TermKey))
+	term, err := stores.Stable.GetUint64([]byte(store.TermKey))
 	if err != nil {
 		return err
 	}
-	soleVoter := raft.Configuration{Servers: []raft.Server{raftnet.Server(nodeID, raft.Voter)}}
-	return store.NewSealedLog(s.Log, command.CheckEntry, nil).StoreLog(&raft.Log{Index: last + 1, Term: term, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(soleVoter)})
+
+	// Append the new configuration there, in the current term.
+	entry := &raft.Log{Index: last + 1, Term: term, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(soleVoter(nodeID))}
+	return store.NewSealedLog(stores.Log, command.CheckEntry, nil).StoreLog(entry)
+}
+
+// lastEntry returns the index of a group's last entry: that of its log, or of its newest snapshot if the log is empty. It returns 0
+// if the group has neither.
+func lastEntry(dir string, stores *store.Stores) (uint64, error) {
+	snapshotStore, err := store.OpenSnapshots(dir, telemetry.RaftLogger(nil, "rename"), func(error) {})
+	if err != nil {
+		return 0, err
+	}
+	lastInLog, err := stores.Log.LastIndex()
+	if err != nil {
+		return 0, err
+	}
+	snapshots, err := snapshotStore.List() // the newest first
+	if err != nil {
+		return 0, err
+	}
+	if len(snapshots) == 0 {
+		return lastInLog, nil
+	}
+
+	lastInSnapshot := snapshots[0].Index
+	switch {
+	case lastInLog == 0:
+		return lastInSnapshot, nil
+	case lastInLog < lastInSnapshot:
+		return 0, fmt.Errorf("%w: the log ends at entry %d, but a snapshot has entry %d", disk.ErrDamaged, lastInLog, lastInSnapshot)
+	}
+	return lastInLog, nil
 }

@@ -5,22 +5,59 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
-	"path/filepath"
-	"slices"
 	"time"
 
-	"github.com/hashicorp/raft"
-
-	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/directory"
-	"github.com/usherhq/usher/raftfsm/disk"
-	"github.com/usherhq/usher/raftfsm/inspect"
-	"github.com/usherhq/usher/raftfsm/internal/raftnet"
 	"github.com/usherhq/usher/raftfsm/machine"
 	"github.com/usherhq/usher/raftfsm/store"
-	"github.com/usherhq/usher/raftfsm/telemetry"
 )
+
+// This file turns a backup into the data directory of a new cluster of one node. The old cluster may have gone on selling after the
+// backup was made. So every restored state begins a new era, with new epochs, ids and fencing tokens, which cannot be mistaken for
+// those that the old cluster gave out (see shard.State.BeginEra). folder.go writes the files.
+
+// Restore creates a data directory from a backup. If the restore fails or the machine crashes meanwhile, nodes refuse to open the
+// directory. Errors: ErrBadBackup, *disk.DirInUseError, ErrFolderInUse.
+func (f NewFolder) Restore(ctx context.Context, file io.ReadSeeker) (*Report, error) {
+	if err := f.Check(); err != nil {
+		return nil, err
+	}
+	in := &ctxReader{ctx, file}
+
+	// Read the backup once without writing anything. This verifies every checksum and the invariants of what is not evicted, and
+	// shows that each state can begin its new era.
+	if err := rewind(file); err != nil {
+		return nil, err
+	}
+	report, err := verify(in, f.beginEra)
+	if err != nil {
+		return nil, err
+	}
+
+	// Read it again, and write each Raft group as it comes, so that only one state is in memory at a time.
+	if err := rewind(file); err != nil {
+		return nil, err
+	}
+	restoreGroup := func(group machine.GroupManifest, state machine.Machine) error {
+		if err := f.beginEra(state); err != nil {
+			return err
+		}
+		return f.writeGroup(group.Group, group.Index, state)
+	}
+	shardGroups := len(report.Groups) - 1 // all but group 0, the cluster's directory
+	return report, f.write(shardGroups, func() error {
+		_, err := readStates(in, restoreGroup)
+		return err
+	})
+}
+
+// rewind moves to the beginning of a backup file.
+func rewind(file io.Seeker) error {
+	if _, err := file.Seek(0, io.SeekStart); err != nil {
+		return fmt.Errorf("usher: backup: %w", err)
+	}
+	return nil
+}
 
 // NewFolder describes a data directory that Restore or Recover will create.
 type NewFolder struct {
@@ -47,38 +84,8 @@ type NewFolder struct {
 	Finish func(groups int, store store.Kind) error
 }
 
-// Restore creates a data directory from a backup, for a cluster of one node. It verifies the backup before it writes
-// anything: every checksum, and the invariants of what is not evicted. The restored state begins a new era, with new epochs, ids and fencing tokens: see shard.State.BeginEra. If the restore
-// fails or the machine crashes meanwhile, nodes refuse to open the directory. Errors: ErrBadBackup, *disk.DirInUseError,
-// ErrFolderInUse.
-func (f NewFolder) Restore(ctx context.Context, file io.ReadSeeker) (*Report, error) {
-	if err := f.Check(); err != nil {
-		return nil, err
-	}
-	in := &ctxReader{ctx, file}
-	if _, err := file.Seek(0, io.SeekStart); err != nil {
-		return nil, fmt.Errorf("usher: backup: %w", err)
-	}
-	rep, err := verify(in, f.beginEra)
-	if err != nil {
-		return nil, err
-	}
-	if _, err := file.Seek(0, io.SeekStart); err != nil {
-		return nil, fmt.Errorf("usher: backup: %w", err)
-	}
-	return rep, f.write(len(rep.Groups)-1, func() error {
-		_, err := readStates(in, func(g machine.GroupManifest, m machine.Machine) error {
-			if err := f.beginEra(m); err != nil {
-				return err
-			}
-			return f.writeGroup(g.Group, g.Index, m)
-		})
-		return err
-	})
-}
-
-// Create creates a data directory from the states of all groups, which begin a new era. indexes has the last entry in each.
-// Errors: *disk.DirInUseError, ErrFolderInUse.
+// Create creates a data directory from the states of all groups, which are already in memory, and begins their new era. indexes
+// holds the last log entry of each state. Errors: *disk.DirInUseError, ErrFolderInUse.
 func (f NewFolder) Create(ctx context.Context, states []machine.Machine, indexes []uint64) error {
 	if err := f.Check(); err != nil {
 		return err
@@ -86,20 +93,23 @@ func (f NewFolder) Create(ctx context.Context, states []machine.Machine, indexes
 	if err := f.BeginEras(states); err != nil {
 		return err
 	}
-	return f.write(len(states)-1, func() error {
-		for i, m := range states {
+
+	shardGroups := len(states) - 1
+	return f.write(shardGroups, func() error {
+		for group, state := range states {
 			if err := ctx.Err(); err != nil {
 				return err
 			}
-			if err := f.writeGroup(i, max(indexes[i], 1), m); err != nil {
-				return fmt.Errorf("group %d: %w", i, err)
+			index := max(indexes[group], 1) // raft counts entries from 1
+			if err := f.writeGroup(group, index, state); err != nil {
+				return fmt.Errorf("group %d: %w", group, err)
 			}
 		}
 		return nil
 	})
 }
 
-// BeginEras does to the states what Create does, and writes nothing.
+// BeginEras begins the new era of the states of all groups, in memory. It writes nothing.
 func (f NewFolder) BeginEras(states []machine.Machine) error {
 	for i, m := range states {
 		if err := f.beginEra(m); err != nil {
@@ -109,97 +119,17 @@ func (f NewFolder) BeginEras(states []machine.Machine) error {
 	return nil
 }
 
-type ctxReader struct {
-	ctx context.Context
-	r   io.Reader
-}
-
-func (r *ctxReader) Read(b []byte) (int, error) {
-	if err := r.ctx.Err(); err != nil {
-		return 0, err
-	}
-	return r.r.Read(b)
-}
-
-// ErrFolderInUse is returned if the directory to be created is not empty.
-var ErrFolderInUse = errors.New("usher: the directory is not empty")
-
-// Check sets LogStore if it is empty. It returns an error if a field is missing or invalid, or if the directory is not
-// empty.
-func (f *NewFolder) Check() error {
-	switch {
-	case f.Dir == "":
-		return errors.New("usher: no data directory given")
-	case f.NodeID == "":
-		return errors.New("usher: no node id given")
-	case f.LogStore == "":
-		f.LogStore = store.WAL
-	case f.LogStore != store.WAL && f.LogStore != store.Bolt:
-		return fmt.Errorf("usher: unknown log store %q: use %q or %q", f.LogStore, store.WAL, store.Bolt)
-	}
-	return f.checkEmpty()
-}
-
-// checkEmpty returns an error if the directory has anything but a lock file, and lost+found, which is in the root of a
-// file system.
-func (f *NewFolder) checkEmpty() error {
-	list, err := os.ReadDir(f.Dir)
-	if errors.Is(err, os.ErrNotExist) {
-		return nil
-	}
-	if err != nil {
-		return fmt.Errorf("usher: %w", err)
-	}
-	for _, e := range list {
-		if !slices.Contains([]string{disk.LockFile, "lost+found"}, e.Name()) {
-			return fmt.Errorf("%w: %s contains %s", ErrFolderInUse, f.Dir, e.Name())
-		}
-	}
-	return nil
-}
-
-// write creates the data directory. writeGroups writes the groups, including group 0; groups is the number of shard groups.
-func (f *NewFolder) write(groups int, writeGroups func() error) (err error) {
-	lock, err := disk.LockDir(f.Dir)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, lock.Close()) }()
-	if err := f.checkEmpty(); err != nil { // again, because another process may have written to it before the lock
-		return err
-	}
-	mark := filepath.Join(f.Dir, inspect.UnfinishedFile)
-	if err := disk.ReplaceFile(mark, []byte("usher restore was not finished here\n"), true); err != nil {
-		return err
-	}
-	if err := disk.MakeDir(filepath.Join(f.Dir, "groups")); err != nil {
-		return err
-	}
-	if err := writeGroups(); err != nil {
-		return err
-	}
-	if f.Finish != nil {
-		if err := f.Finish(groups, f.LogStore); err != nil {
+// beginEra begins a new era of one group's state, and checks that its invariants still hold.
+func (f *NewFolder) beginEra(state machine.Machine) error {
+	if group0, ok := state.(*machine.Directory); ok {
+		if err := f.setOrigin(group0.Dir); err != nil {
 			return err
 		}
 	}
-	if err := disk.Remove(mark); err != nil {
+	if err := state.BeginEra(f.Seed, f.At.UnixMilli()); err != nil {
 		return err
 	}
-	return disk.SyncDir(f.Dir)
-}
-
-// beginEra begins a new era of a group's state, so that new holds and bookings cannot be mistaken for those of the old cluster.
-func (f *NewFolder) beginEra(m machine.Machine) error {
-	if m, ok := m.(*machine.Directory); ok {
-		if err := f.setOrigin(m.Dir); err != nil {
-			return err
-		}
-	}
-	if err := m.BeginEra(f.Seed, f.At.UnixMilli()); err != nil {
-		return err
-	}
-	if err := m.CheckLive(); err != nil {
+	if err := state.CheckLive(); err != nil {
 		return fmt.Errorf("in the new era: %w", err)
 	}
 	return nil
@@ -208,7 +138,7 @@ func (f *NewFolder) beginEra(m machine.Machine) error {
 // ErrIsolatedData is returned for NewFolder.Replace if the data is that of an isolated copy.
 var ErrIsolatedData = errors.New("the data is that of an isolated copy, which cannot replace a cluster")
 
-// setOrigin records how the new cluster relates to the one whose data it gets.
+// setOrigin records in the cluster's directory whether the new cluster replaces the cluster whose data it gets, or is a copy of it.
 func (f *NewFolder) setOrigin(d *directory.Directory) error {
 	if f.Isolated {
 		d.Isolate()
@@ -222,51 +152,4 @@ func (f *NewFolder) setOrigin(d *directory.Directory) error {
 		d.RestoreAncestry(d.Ancestry().Copy(d.Names()))
 	}
 	return nil
-}
-
-// writeGroup writes a group's directory: an empty log, a term, and a snapshot of the state with NodeID as the only
-// voter.
-func (f *NewFolder) writeGroup(no int, index uint64, m machine.Machine) error {
-	if f.Visit != nil {
-		f.Visit(no, m)
-	}
-	dir := store.GroupDir(f.Dir, no)
-	s, err := store.Open(dir, f.LogStore, 0, false)
-	if err != nil {
-		return err
-	}
-	if err := errors.Join(s.Stable.SetUint64([]byte(store.TermKey), restoredTerm), s.Close()); err != nil {
-		return err
-	}
-	if err := f.writeSnapshot(dir, index, m); err != nil {
-		return err
-	}
-	return f.writeClock(dir, index, m.Now())
-}
-
-// restoredTerm is the term of all restored groups, in which nobody has voted yet.
-const restoredTerm = 1
-
-func (f *NewFolder) writeSnapshot(dir string, index uint64, m machine.Machine) error {
-	snaps, err := store.OpenSnapshots(dir, telemetry.RaftLogger(nil, "restore"), func(error) {})
-	if err != nil {
-		return err
-	}
-	soleVoter := raft.Configuration{Servers: []raft.Server{raftnet.Server(f.NodeID, raft.Voter)}}
-	_, trans := raft.NewInmemTransport(raft.ServerAddress(f.NodeID)) // Create needs a transport only to encode the address
-	sink, err := snaps.Create(raft.SnapshotVersionMax, index, restoredTerm, soleVoter, 1, trans)
-	if err != nil {
-		return errors.Join(err, trans.Close())
-	}
-	return errors.Join(machine.Persist(sink, m), trans.Close())
-}
-
-// writeClock writes the group's time. When a node opens the directory, the group's clock continues from there and adds
-// the time that has passed on the wall clock, as after any stop.
-func (f *NewFolder) writeClock(dir string, index uint64, logical int64) error {
-	raw, err := clock.File{Index: index, Logical: logical, Wall: logical}.Encode()
-	if err != nil {
-		return err
-	}
-	return disk.ReplaceFile(filepath.Join(dir, clock.FileName), raw, true)
 }

@@ -9,153 +9,160 @@ import (
 	"hash"
 	"hash/crc32"
 	"io"
-	"time"
-
-	"github.com/usherhq/usher/raftfsm/machine"
-	"github.com/usherhq/usher/raftfsm/wire"
 )
 
-var castagnoli = crc32.MakeTable(crc32.Castagnoli)
-
-// Layout of a backup, with sizes in bytes:
+// This file writes a backup file. A cluster's state is divided among Raft groups, and a backup holds one snapshot of each group,
+// after a manifest that lists them. A snapshot can be large and its size is not known in advance, so it is streamed in chunks.
 //
-//   - magic, version (2), length of the manifest (4), the manifest in JSON, sum (4);
-//   - for each group of the manifest its snapshot, as raft stores it, in chunks of length (4),
-//     data and sum (4), then a trailer: a length of 0 (4), the group's number (2), the size of
-//     its snapshot (8), sum (4);
-//   - endMagic, and the SHA-256 of everything before the SHA-256 (32).
+// The layout, with sizes in bytes and little-endian integers:
 //
-// Each sum is the CRC-32C of the whole stream up to there, without the earlier sums. So a chunk that is lost, repeated
-// or misplaced is detected where it occurs, and the SHA-256 proves that the file is unchanged as a whole. Integers are
-// little-endian.
-const (
-	magic    = "USHERBAK"
-	endMagic = "USHEREND"
-	version  = 1
+//	header     "USHERBAK" | version (2) | length of the manifest (4) | the manifest in JSON | checksum (4)
+//
+//	for each group:
+//	  chunks   length (4) | the next bytes of the snapshot | checksum (4)
+//	  trailer  a length of 0 (4) | the group's number (2) | the size of its snapshot (8) | checksum (4)
+//
+//	footer     "USHEREND" | the SHA-256 of all preceding bytes (32)
+//
+// Each checksum is the CRC-32C of the whole file up to that point, leaving out the earlier checksums. So a reader detects a chunk
+// that is lost, repeated or misplaced right where that happened, and the SHA-256 proves that the file as a whole is unchanged.
 
-	chunkBytes = 256 << 10 // size of the chunks that Write makes; less than maxChunk
-	// maxChunk and maxManifest limit the memory that a corrupt length can make the reader allocate.
-	maxChunk       = 1 << 20
-	maxManifest    = 1 << 20
-	maxShardGroups = 64
-)
-
-// Manifest describes the content of a backup.
-type Manifest struct {
-	ClusterID string                  `json:"cluster_id,omitempty"`
-	MadeAt    time.Time               `json:"made_at"`
-	Usher     string                  `json:"usher"`  // version of the release that made the backup
-	Groups    []machine.GroupManifest `json:"groups"` // by group number; the first is the directory
-}
-
-// check returns an error unless the number of groups is possible and they are in order.
-func (m *Manifest) check() error {
-	if len(m.Groups) < 2 || len(m.Groups) > maxShardGroups+1 {
-		return fmt.Errorf("%d groups: want 2 to %d, including the directory group", len(m.Groups), maxShardGroups+1)
+// Write writes a backup to w. snapshots holds the snapshot of each group in the order of the manifest, already compressed in the
+// form that raft stores (see machine.Frozen). Only one chunk is in memory at a time.
+func Write(w io.Writer, manifest Manifest, snapshots []io.WriterTo) error {
+	// Check the input before anything is written.
+	if len(snapshots) != len(manifest.Groups) {
+		return fmt.Errorf("usher: the manifest lists %d groups, but there are snapshots of %d", len(manifest.Groups), len(snapshots))
 	}
-	for i, g := range m.Groups {
-		if g.Group != i || g.Index == 0 {
-			return fmt.Errorf("group %d at entry %d is listed where group %d should be", g.Group, g.Index, i)
-		}
-	}
-	return nil
-}
-
-// Write writes a backup. groups are the groups' snapshots in the order of the manifest,
-// compressed as by machine.Frozen. Only one chunk is in memory at a time.
-func Write(w io.Writer, m Manifest, groups []io.WriterTo) error {
-	if len(groups) != len(m.Groups) {
-		return fmt.Errorf("usher: the manifest lists %d groups, but there are snapshots of %d", len(m.Groups), len(groups))
-	}
-	if err := m.check(); err != nil {
+	if err := manifest.check(); err != nil {
 		return fmt.Errorf("usher: manifest: %w", err)
 	}
-	text, err := json.Marshal(m)
+	manifestJSON, err := json.Marshal(manifest)
 	if err != nil {
 		return err
 	}
-	b := newWriter(w)
-	b.put(append(binary.LittleEndian.AppendUint16([]byte(magic), version), wire.PutU32(nil, uint32(len(text)))...))
-	b.put(text)
-	b.putSum()
-	for i, g := range groups {
-		if _, err := g.WriteTo(b); err != nil {
-			return fmt.Errorf("group %d: %w", i, err)
+
+	// Write the header, each snapshot with its trailer, and the footer. A snapshot writes itself to file, which cuts it into chunks.
+	file := newWriter(w)
+	file.writeHeader(manifestJSON)
+	for group, snapshot := range snapshots {
+		if _, err := snapshot.WriteTo(file); err != nil {
+			return fmt.Errorf("group %d: %w", group, err)
 		}
-		b.endGroup(i)
+		file.endGroup(group)
 	}
-	return b.end()
+	return file.finish()
 }
 
-// writer writes snapshots in chunks. Errors are sticky.
+const (
+	magic    = "USHERBAK" // begins the header
+	endMagic = "USHEREND" // begins the footer
+	version  = 1          // of the layout
+
+	trailerMark = 0         // as the length of a chunk, announces a group's trailer
+	chunkBytes  = 256 << 10 // the size of a full chunk; it must not exceed the reader's maxChunk
+	bufferBytes = 64 << 10  // the size of the buffer in front of the file
+)
+
+// castagnoli is the table for CRC-32C.
+var castagnoli = crc32.MakeTable(crc32.Castagnoli)
+
+// writer produces the layout above. It remembers the first error of its output, and writes nothing afterwards. So most of its
+// methods return no error: Write and finish report it.
 type writer struct {
-	w     *bufio.Writer
-	sha   hash.Hash
-	crc   uint32
-	chunk []byte
-	group uint64 // bytes of the group's snapshot so far
-	err   error
+	out *bufio.Writer
+	err error // the first error of out
+
+	sha hash.Hash // covers every byte that was written
+	crc uint32    // covers every byte that was written, except for the checksums
+
+	chunk        []byte // the bytes of the current snapshot that are not written yet; its capacity is chunkBytes
+	snapshotSize uint64 // how many bytes of the current snapshot have been written
 }
 
 func newWriter(w io.Writer) *writer {
-	return &writer{w: bufio.NewWriterSize(w, 64<<10), sha: sha256.New(), chunk: make([]byte, 0, chunkBytes)}
+	return &writer{out: bufio.NewWriterSize(w, bufferBytes), sha: sha256.New(), chunk: make([]byte, 0, chunkBytes)}
 }
 
-// Write appends data to the current group's snapshot.
-func (b *writer) Write(data []byte) (int, error) {
-	n := len(data)
-	for len(data) > 0 && b.err == nil {
-		k := min(len(data), cap(b.chunk)-len(b.chunk))
-		b.chunk = append(b.chunk, data[:k]...)
-		data = data[k:]
-		if len(b.chunk) == cap(b.chunk) {
-			b.flush()
+// writeHeader writes everything that precedes the first snapshot.
+func (w *writer) writeHeader(manifestJSON []byte) {
+	w.put([]byte(magic))
+	w.putUint16(version)
+	w.putUint32(uint32(len(manifestJSON)))
+	w.put(manifestJSON)
+	w.putChecksum()
+}
+
+// Write implements io.Writer for the current group's snapshot. It collects data, and writes a chunk whenever one is full.
+func (w *writer) Write(data []byte) (int, error) {
+	rest := data
+	for len(rest) > 0 && w.err == nil {
+		fits := min(len(rest), chunkBytes-len(w.chunk))
+		w.chunk = append(w.chunk, rest[:fits]...)
+		rest = rest[fits:]
+		if len(w.chunk) == chunkBytes {
+			w.writeChunk()
 		}
 	}
-	if b.err != nil {
-		return 0, b.err
+	if w.err != nil {
+		return 0, w.err
 	}
-	return n, nil
+	return len(data), nil
 }
 
-func (b *writer) flush() {
-	if len(b.chunk) == 0 {
+// writeChunk writes the collected bytes as one chunk. It writes no empty chunk, which a reader would take for the trailer.
+func (w *writer) writeChunk() {
+	if len(w.chunk) == 0 {
 		return
 	}
-	b.put(wire.PutU32(nil, uint32(len(b.chunk))))
-	b.put(b.chunk)
-	b.putSum()
-	b.group += uint64(len(b.chunk))
-	b.chunk = b.chunk[:0]
+	w.putUint32(uint32(len(w.chunk)))
+	w.put(w.chunk)
+	w.putChecksum()
+
+	w.snapshotSize += uint64(len(w.chunk))
+	w.chunk = w.chunk[:0]
 }
 
-func (b *writer) endGroup(no int) {
-	b.flush()
-	b.put(wire.PutU64(wire.PutU16(wire.PutU32(nil, 0), uint16(no)), b.group))
-	b.putSum()
-	b.group = 0
+// endGroup completes the snapshot of a group: it writes the last chunk, which need not be full, and the trailer.
+func (w *writer) endGroup(group int) {
+	w.writeChunk()
+
+	w.putUint32(trailerMark)
+	w.putUint16(uint16(group))
+	w.putUint64(w.snapshotSize)
+	w.putChecksum()
+
+	w.snapshotSize = 0
 }
 
-func (b *writer) end() error {
-	b.put([]byte(endMagic))
-	b.writeUnsummed(b.sha.Sum(nil))
-	if b.err == nil {
-		b.err = b.w.Flush()
+// finish writes the footer, and flushes the buffer. It returns the first error that occurred while the file was written.
+func (w *writer) finish() error {
+	w.put([]byte(endMagic))
+	w.putWithoutCRC(w.sha.Sum(nil))
+	if w.err != nil {
+		return w.err
 	}
-	return b.err
+	return w.out.Flush()
 }
 
-// put writes data and adds it to the sum.
-func (b *writer) put(data []byte) {
-	b.crc = crc32.Update(b.crc, castagnoli, data)
-	b.writeUnsummed(data)
+func (w *writer) putUint16(n uint16) { w.put(binary.LittleEndian.AppendUint16(nil, n)) }
+func (w *writer) putUint32(n uint32) { w.put(binary.LittleEndian.AppendUint32(nil, n)) }
+func (w *writer) putUint64(n uint64) { w.put(binary.LittleEndian.AppendUint64(nil, n)) }
+
+// put writes data, and adds it to both the CRC and the SHA-256.
+func (w *writer) put(data []byte) {
+	w.crc = crc32.Update(w.crc, castagnoli, data)
+	w.putWithoutCRC(data)
 }
 
-func (b *writer) putSum() { b.writeUnsummed(wire.PutU32(nil, b.crc)) }
+// putChecksum writes the CRC of the file so far.
+func (w *writer) putChecksum() { w.putWithoutCRC(binary.LittleEndian.AppendUint32(nil, w.crc)) }
 
-func (b *writer) writeUnsummed(data []byte) {
-	if b.err == nil {
-		_, b.err = b.w.Write(data)
-		_, _ = b.sha.Write(data) // a hash never returns an error
+// putWithoutCRC writes data, and adds it only to the SHA-256. After an error it does nothing.
+func (w *writer) putWithoutCRC(data []byte) {
+	if w.err != nil {
+		return
 	}
+	_, w.err = w.out.Write(data)
+	_, _ = w.sha.Write(data) // a hash never returns an error
 }

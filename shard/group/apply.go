@@ -4,164 +4,183 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/apikey"
 	"github.com/usherhq/usher/shard/boxoffice"
-	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/waitroom"
 )
 
-// Result is the result of a command of any kind.
-type Result struct {
-	shard.Result
-	Joined []waitroom.Joined // of a join: one for each entrant, in order, in memory that the caller owns
-}
+// This file is where a command from the Raft log takes effect. Every replica runs the same commands in the same order, so
+// everything here is deterministic. A group of events has three components, and one command can change all of them:
+//
+//   - g.State, the seats, with their holds and bookings;
+//   - g.Rooms, the waiting rooms, which give a buyer an admission: the permission to claim seats;
+//   - g.Office, the box office, with prices, vouchers and the waiting lists for sold-out events.
+//
+// Apply hands each command to its component. A claim, which is a request for seats, involves all three: see applyClaim.
 
-// Applies reports whether a shard group can apply c.
-func Applies(c opcode.Command) bool {
-	switch c.(type) {
-	case shard.Command, waitroom.Command, boxoffice.Command, *apikey.Revoke, *apikey.RevokeExpiring, *Accept, *IndexHolders, *Erase, *Filler:
-		return true
-	}
-	return false
-}
-
-// Apply applies a command at the time now, and writes the result to out. It returns false unless Applies(e.Cmd).
+// Apply applies the command in e, and writes its result to out. now is the time of the log entry, in unix ms. A rejection, such as
+// a seat that is taken, is a result like any other, and is in out.Err. Apply returns false only for an unknown type of command.
 func (g *Group) Apply(now int64, e *Envelope, out *Result) (known bool) {
-	out.Joined = nil
-	if e.APIKey != 0 && g.isRevoked(now, e, &out.Result) {
-		return Applies(e.Cmd)
+	out.Joined = nil // out is reused, and only a command of the waiting rooms sets this field
+
+	// Reject the command if the API key of its caller has been revoked. The ID 0 means that the command names no key.
+	if e.APIKey != 0 && g.rejectIfRevoked(now, e, &out.Result) {
+		return Applies(e.Cmd) // reports whether the type of the command is known
 	}
-	if e.FormerKey == nil {
-		return g.apply(now, e, out)
+
+	// An earlier attempt of this request may have been stored under another hash of its idempotency key, the FormerKey.
+	// ApplyRetried sees to it that the attempts have one result under either hash.
+	if e.FormerKey != nil {
+		event, key := e.RequestKey()
+		g.State.ApplyRetried(now, event, key, *e.FormerKey, &out.Result, func() { known = g.dispatch(now, e, out) })
+		return known
 	}
-	event, key := e.RequestKey()
-	g.State.ApplyRetried(now, event, key, *e.FormerKey, &out.Result, func() { known = g.apply(now, e, out) })
-	return known
+
+	return g.dispatch(now, e, out)
 }
 
-func (g *Group) apply(now int64, e *Envelope, out *Result) bool {
-	switch c := e.Cmd.(type) {
+// dispatch applies a command according to its type. It returns false if the type is unknown.
+func (g *Group) dispatch(now int64, e *Envelope, out *Result) (known bool) {
+	switch cmd := e.Cmd.(type) {
+	// A claim has two forms: a Hold names seats of one event, and a Claim is the general form. Both cases return early, because
+	// applyClaim itself lets the box office react.
 	case *shard.Hold:
-		// Fast path: a plain hold concerns neither rooms nor box office, as long as that has no records about any event.
-		if !c.Lease && !c.Admitted && e.Terms == nil && !g.Office.HasFiles() {
-			g.State.Apply(now, c, &out.Result)
+		// The fast path: a plain hold needs only the seats, as long as the box office has stored nothing about any event.
+		needsOnlySeats := isPlainHold(cmd) && e.Terms == nil && !g.Office.HasFiles()
+		if needsOnlySeats {
+			g.State.Apply(now, cmd, &out.Result)
 		} else {
-			g.applyClaim(now, e, c, &out.Result)
+			g.applyClaim(now, e, cmd, &out.Result)
 		}
 		return true
 	case *shard.Claim:
-		g.applyClaim(now, e, c, &out.Result)
+		g.applyClaim(now, e, cmd, &out.Result)
 		return true
+
+	// The other commands of the three components. A change of a hold may present an admission, so it has a case of its own.
 	case shard.Command:
-		g.applyToSeats(now, c, &out.Result)
+		g.applyToSeats(now, cmd, &out.Result)
 	case waitroom.Command:
-		g.applyToRooms(now, c, out)
+		g.applyToRooms(now, cmd, out)
 	case *boxoffice.ChangeHold:
-		g.changeHold(now, c, &out.Result)
+		g.changeHold(now, cmd, &out.Result)
 	case *boxoffice.ChangePackageHold:
-		g.changePackageHold(now, c, &out.Result)
+		g.changePackageHold(now, cmd, &out.Result)
 	case boxoffice.Command:
-		g.applyToOffice(now, c, &out.Result)
+		g.applyToOffice(now, cmd, &out.Result)
+
+	// The commands of the group itself. Reset makes out an empty, successful result.
 	case *apikey.Revoke:
 		out.Reset(now)
-		g.revoked.Add(c.Key)
+		g.revoked.Add(cmd.Key)
 	case *apikey.RevokeExpiring:
 		out.Reset(now)
-		g.revoked.AddExpiring(now, c)
-	case *Accept:
+		g.revoked.AddExpiring(now, cmd)
+	case *Accept: // a buyer takes the seats that a waiting room has held for them
 		out.Reset(now)
-		out.Err = g.accept(now, c, &out.Result)
-	case *IndexHolders:
+		out.Err = g.accept(now, cmd, &out.Result)
+	case *IndexHolders: // one step of building an index that waiting rooms need
 		out.Reset(now)
-		out.More = g.indexHolders(c.Room, holdersInStep)
-	case *Erase:
-		g.erase(now, c, &out.Result)
-	case *Filler:
+		out.More = g.indexHolders(cmd.Room, holdersInStep)
+	case *Erase: // removes personal data
+		g.erase(now, cmd, &out.Result)
+	case *Filler: // only lengthens the log
 		out.Reset(now)
 	default:
 		return false
 	}
+
+	// The command may have sold or freed seats. Let the box office react: it records sales, and offers freed seats to waiting lists.
 	g.Office.After(now)
 	return true
 }
 
-// HasRevocation reports whether a revocation is in effect already. Read-only.
-func (g *Group) HasRevocation(c opcode.Command) bool { return g.revoked.Covers(c) }
-
-// isRevoked reports whether the key of a command's caller is revoked, and then writes the rejection to out.
-func (g *Group) isRevoked(now int64, e *Envelope, out *shard.Result) bool {
-	if !g.revoked.Has(e.APIKey) {
-		return false
+// applyClaim applies the claim in e. It checks the claim's pricing terms (its ticket types, voucher and sales channel), then its
+// admission, and then the seats. The leader's Decided predicts rejections by making the same checks in the same order.
+//
+// A retry, recognized by its idempotency key, gets its first result, whatever has become of its terms or its admission since.
+func (g *Group) applyClaim(now int64, e *Envelope, claim shard.Command, out *shard.Result) {
+	// Check the terms, unless this is a retry. If a ticket type is not available, a claim that lists alternative events may
+	// still succeed at another event: reconsider returns the claim that is left, or nil if out is final.
+	hasNewTerms := e.Terms != nil && !g.replay(now, e, out)
+	if hasNewTerms && g.Office.Refuses(now, e.Terms, out) {
+		claim = g.reconsider(now, e, out)
+		if claim == nil {
+			return
+		}
 	}
-	out.Reset(now)
-	out.Err = apikey.ErrRevoked
-	return true
-}
 
-// applyClaim applies c, the claim in e. Decided makes the same checks in the same order.
-func (g *Group) applyClaim(now int64, e *Envelope, c shard.Command, out *shard.Result) {
-	// Before: the terms must be valid, and the waiting lists of the events are served first. A retry gets its first result,
-	// whatever has become of its terms or its session.
-	newTerms := e.Terms != nil && !g.replay(now, e, out)
-	if newTerms && g.Office.Refuses(now, e.Terms, out) && !g.reconsider(now, e, &c, out) {
+	// Buyers on a waiting list come before this claim, so first offer them the seats of holds that have expired.
+	officeInUse := g.Office.HasFiles()
+	if officeInUse && !g.serveWaitingLists(now, e, out) {
+		g.Office.After(now)
 		return
 	}
-	hasFiles := g.Office.HasFiles()
-	for i := 0; hasFiles && i < e.ClaimedItems(); i++ {
-		if err := g.Office.BeforeClaim(now, e.ClaimedEvent(i)); err != nil && !g.replay(now, e, out) {
-			out.Reset(now)
-			out.Event = e.ClaimedEvent(i)
-			out.Err = err
+
+	// Those offers may have used up the claim's voucher or ticket types, so check the terms again.
+	if hasNewTerms && g.Office.RefusesAfterOffers(now, e.Terms, out) {
+		claim = g.reconsider(now, e, out)
+		if claim == nil {
 			g.Office.After(now)
 			return
 		}
 	}
-	if newTerms && g.Office.RefusesAfterOffers(now, e.Terms, out) && !g.reconsider(now, e, &c, out) {
-		g.Office.After(now)
-		return
-	}
 
-	if !e.HasAdmission() {
-		g.State.Apply(now, c, out)
-	} else if !newTerms && g.replay(now, e, out) || g.enter(now, e, out) {
-		// Either this is a retry, whose result Apply replays, or the admission is valid.
-		g.State.Apply(now, c, out)
-		if isNew(out) {
-			g.noteGrant(e, out)
+	// Grant or refuse the seats. For a retry, State.Apply repeats the first result.
+	if e.HasAdmission() {
+		isRetry := !hasNewTerms && g.replay(now, e, out)
+		if isRetry || g.enter(now, e, out) { // enter checks the admission, and writes a rejection to out
+			g.State.Apply(now, claim, out)
+			if isNew(out) {
+				g.noteGrant(e, out) // the waiting room tracks the holds of each admission
+			}
 		}
+	} else {
+		g.State.Apply(now, claim, out)
 	}
 
-	// After: the office notes at which prices the seats were granted.
-	if hasFiles && e.ClaimedItems() == 1 { // otherwise out.Count may say which item was granted
+	// Record what the seats cost. NoteSettings reports in out.Count which version of the event's prices applies. A claim for
+	// several events gets no such report, because its out.Count may say which event was granted.
+	if officeInUse && e.ClaimedItems() == 1 {
 		g.Office.NoteSettings(e.ClaimedEvent(0), out)
 	}
-	if e.Terms != nil && isNew(out) { // first, so that offers count the claim's voucher
+	if e.Terms != nil && isNew(out) {
 		g.Office.NoteTerms(e.Terms, out)
 	}
-	if h, ok := c.(*shard.Hold); hasFiles || !ok || h.Lease || h.Admitted { // not for a plain hold, as on apply's fast path
+
+	// Let the box office react. This comes last, so that its offers count the claim's voucher as used. As on the fast path, it is
+	// skipped for a plain hold while the box office is not in use.
+	hold, isHold := claim.(*shard.Hold)
+	if officeInUse || !isHold || !isPlainHold(hold) {
 		g.Office.After(now)
 	}
 }
 
-// replay writes the first result of a claim to out, and returns false if its idempotency key is not known.
-func (g *Group) replay(now int64, e *Envelope, out *shard.Result) bool {
-	event, key := e.RequestKey()
-	return key != nil && !key.IsZero() && g.State.Replay(now, event, key, out)
-}
-
-// isNew reports whether a command has succeeded, and was not a retry.
-func isNew(out *shard.Result) bool { return out.Err == nil && !out.Replayed }
-
-// Prefetch adds to f the memory that a command needs if it is a claim. Read-only.
-func (g *Group) Prefetch(f *inventory.Prefetch, e *Envelope) {
-	switch c := e.Cmd.(type) {
-	case *shard.Hold:
-		f.Add(g.State.Event(c.Event), c.Seats, c.Holder, &c.Key, e.FormerKey)
-	case *shard.Claim:
-		if len(c.Items) > 0 {
-			f.Add(g.State.Event(c.Items[0].Event), c.Items[0].Seats, c.Holder, &c.Key, e.FormerKey)
+// serveWaitingLists lets the waiting lists of a claim's events take the seats of expired holds. It reports whether the claim may
+// go on. If a list has not been served completely, it writes a rejection to out, unless the claim is a retry.
+func (g *Group) serveWaitingLists(now int64, e *Envelope, out *shard.Result) (proceed bool) {
+	for item := range e.ClaimedItems() { // a claim has one item for each of its events
+		event := e.ClaimedEvent(item)
+		err := g.Office.BeforeClaim(now, event)
+		if err != nil && !g.replay(now, e, out) {
+			out.Reset(now)
+			out.Event = event
+			out.Err = err
+			return false
 		}
 	}
-	if e.HasAdmission() {
-		f.Sum += g.Rooms.Touch(e.Admission)
-	}
+	return true
 }
+
+// replay reports whether a claim is a retry, which means that its idempotency key is known. If so, it writes the claim's first
+// result to out.
+func (g *Group) replay(now int64, e *Envelope, out *shard.Result) (isRetry bool) {
+	event, key := e.RequestKey()
+	hasKey := key != nil && !key.IsZero()
+	return hasKey && g.State.Replay(now, event, key, out)
+}
+
+// isPlainHold reports whether a hold uses neither of two options: a lease, which makes later operations present the hold's token,
+// and a waiting room's admission.
+func isPlainHold(hold *shard.Hold) bool { return !hold.Lease && !hold.Admitted }
+
+// isNew reports whether a command has succeeded just now, as opposed to being rejected or being a retry.
+func isNew(out *shard.Result) bool { return out.Err == nil && !out.Replayed }

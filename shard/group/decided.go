@@ -1,47 +1,61 @@
 package group
 
-import (
-	"github.com/usherhq/usher/shard"
-)
+import "github.com/usherhq/usher/shard"
 
-// Decided lets the leader keep lost claims out of the log. It reports whether Apply, at the time now, would change nothing and
-// reject the claim or replay its first result; out is then that result. Otherwise the claim must be proposed. Read-only.
+// This file lets the leader keep lost claims (requests for seats) out of the log, by predicting what Apply would do with them.
+
+// Decided reports whether Apply, at the time now, would change nothing, and would reject the claim or repeat its first result. If
+// so, out is that result. Otherwise the claim must be proposed. Read-only.
 //
-// It checks in the order of Apply: the caller's API key, the idempotency key, the pricing terms, the admission, the seats. There
-// is one difference. While freed seats are being offered to a waiting list, Apply returns boxoffice.ErrOffering to ask for a
-// retry. Decided may reject the claim at once, because offers only take seats and cannot help it.
+// Decided checks in the order of Apply: the caller's API key, the idempotency key, the pricing terms, the admission, the seats.
+// There is one difference. While freed seats are being offered to a waiting list, Apply returns boxoffice.ErrOffering to ask for a
+// retry. Decided may reject the claim at once, because offers only take seats and cannot help the claim.
 func (g *Group) Decided(now int64, e *Envelope, out *shard.Result) bool {
-	if g.isRevoked(now, e, out) {
+	if g.rejectIfRevoked(now, e, out) {
 		return true
 	}
 	if e.FormerKey != nil {
 		e = g.withKnownKey(now, *e)
 	}
+
 	if e.Terms != nil || e.HasAdmission() {
+		// A retry gets its first result, even if its voucher is used up or its admission has ended.
 		out.Reset(now)
 		if g.replay(now, e, out) {
 			return true
 		}
+
+		// Invalid terms decide the claim, unless it is one of the few claims that Apply gives a second chance.
 		if e.Terms != nil && g.Office.Refuses(now, e.Terms, out) {
 			return !mayReconsider(e, out.Err)
 		}
-		for i := 0; e.HasAdmission() && i < e.ClaimedItems(); i++ {
-			// The first claim of a waiting room session starts the session even if it loses. It is not "settled", and must be logged.
-			out.Event = e.ClaimedEvent(i)
-			settled, err := g.Rooms.Settled(now, e.Admission, out.Event)
-			if out.Err = err; err != nil || !settled {
-				return settled
+
+		// The first claim with an admission starts the buyer's session in the waiting room, even if the claim loses. Such an
+		// admission is not settled yet, and its claim must be logged.
+		if e.HasAdmission() {
+			for item := range e.ClaimedItems() {
+				out.Event = e.ClaimedEvent(item)
+				settled, err := g.Rooms.Settled(now, e.Admission, out.Event)
+				out.Err = err
+				if !settled {
+					return false
+				}
+				if err != nil {
+					return true
+				}
 			}
 		}
 	}
-	if h, ok := e.Cmd.(*shard.Hold); ok {
-		return g.State.RefuseHold(now, h, out)
+
+	// Everything else is in order, so the seats decide.
+	if hold, ok := e.Cmd.(*shard.Hold); ok {
+		return g.State.RefuseHold(now, hold, out)
 	}
 	return g.State.RefuseClaim(now, e.Cmd.(*shard.Claim), out)
 }
 
-// withKnownKey returns a claim with the idempotency key under which its result is stored, which may be its FormerKey. It returns a
-// copy, because other goroutines may be reading the original.
+// withKnownKey returns a copy of a claim that carries the idempotency key under which the claim's result is stored, which may be
+// its FormerKey. The original must not be changed, because other goroutines may be reading it.
 func (g *Group) withKnownKey(now int64, e Envelope) *Envelope {
 	switch c := e.Cmd.(type) {
 	case *shard.Hold:

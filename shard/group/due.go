@@ -2,20 +2,29 @@ package group
 
 import "github.com/usherhq/usher/shard"
 
-// NextDue returns when shard.Expire, waitroom.Admit and boxoffice.Step next have work. A time that is not after now means that the
-// command is due. It reads only the events that the cache does not have. Read-only.
-func (g *Group) NextDue(c *shard.DueCache, now int64) shard.DueTimes {
+// NextDue tells the leader when it must next propose its periodic commands: shard.Expire for the seats, waitroom.Admit for the
+// waiting rooms, and boxoffice.Step for the box office. A time that is not after now means that the command is due. NextDue reads
+// only the events whose times are not in the cache. Read-only.
+func (g *Group) NextDue(cache *shard.DueCache, now int64) shard.DueTimes {
+	// Some work belongs to the group as a whole.
 	ofGroup := shard.DueTimes{Seats: g.State.GroupDue(), Rooms: shard.NeverDue.Rooms, Office: g.Office.GroupDue()}
-	lastRoom, lastDue := -1, int64(0) // a room reads all its events, so asking it for each of them would be quadratic
-	return ofGroup.Min(c.Earliest(g.State.Writes(), g.State.Events(), now, func(event uint32) shard.DueTimes {
+
+	// The rest belongs to events. A waiting room reads all its events to find its time, so asking it once for each event would be
+	// quadratic. Consecutive events of the same room therefore share one result.
+	const noRoom = -1
+	lastRoom := noRoom
+	var lastRoomDue int64
+	dueOfEvent := func(event uint32) shard.DueTimes {
 		due := shard.DueTimes{Seats: g.State.EventDue(event), Rooms: shard.NeverDue.Rooms, Office: g.Office.EventDue(event)}
-		if room, ok := g.Rooms.ForEvent(event); ok {
+		if room, hasRoom := g.Rooms.ForEvent(event); hasRoom {
 			if int(room) != lastRoom {
 				lastRoom = int(room)
-				lastDue = g.Rooms.EventDue(event, now)
+				lastRoomDue = g.Rooms.EventDue(event, now)
 			}
-			due.Rooms = lastDue
+			due.Rooms = lastRoomDue
 		}
 		return due
-	}))
+	}
+	ofEvents := cache.Earliest(g.State.Writes(), g.State.Events(), now, dueOfEvent)
+	return ofGroup.Min(ofEvents)
 }

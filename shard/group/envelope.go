@@ -10,18 +10,37 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// Envelope is a command with the optional prefixes that precede it in the log.
+// This file has what goes into Group.Apply and what comes out: the Envelope around a command, and the Result.
+
+// Envelope is a command together with the optional prefixes that precede it in the log.
 type Envelope struct {
 	Cmd opcode.Command
-	// Admission is the one that a claim with Admitted presents. The zero value means none.
+	// Admission identifies the waiting room's admission that a claim with Admitted presents. The zero value means none.
 	Admission waitroom.TicketRef
-	// FormerKey is the hash of the idempotency key under which the same request may have been made before. It then gets its
-	// first result. nil: none.
+	// FormerKey, if not nil, is another hash of the idempotency key, under which the same request may have been made before.
+	// The request then gets its first result.
 	FormerKey *[16]byte
-	// Terms say what the seats of a claim are to cost. nil: the usual prices.
+	// Terms say what the seats of a claim are to cost. If Terms is nil, the usual prices apply.
 	Terms *boxoffice.Terms
-	// APIKey is the key of the caller. The command is rejected if that is revoked.
+	// APIKey identifies the key of the caller, or is 0. The command is rejected if that key is revoked.
 	APIKey apikey.ID
+}
+
+// Result is the result of a command of any kind.
+type Result struct {
+	shard.Result
+	// Joined is set by a command that joins a waiting room. It has one element for each entrant, in order, in memory that the
+	// caller owns.
+	Joined []waitroom.Joined
+}
+
+// Applies reports whether a shard group can apply c.
+func Applies(c opcode.Command) bool {
+	switch c.(type) {
+	case shard.Command, waitroom.Command, boxoffice.Command, *apikey.Revoke, *apikey.RevokeExpiring, *Accept, *IndexHolders, *Erase, *Filler:
+		return true
+	}
+	return false
 }
 
 // The cluster versions that introduced the prefixes.
@@ -71,7 +90,8 @@ func (e *Envelope) Work() int {
 	return 1
 }
 
-// IsClaim reports whether the command is a shard.Hold or a shard.Claim. The methods below are for those only.
+// IsClaim reports whether the command is a request for seats: a shard.Hold or a shard.Claim. The methods below may be called only
+// for claims. They treat both forms alike, as a list of items with one event each.
 func (e *Envelope) IsClaim() bool {
 	switch e.Cmd.(type) {
 	case *shard.Hold, *shard.Claim:
@@ -80,7 +100,7 @@ func (e *Envelope) IsClaim() bool {
 	return false
 }
 
-// ClaimedItems returns the number of items in a claim.
+// ClaimedItems returns the number of items in a claim. A shard.Hold counts as one item.
 func (e *Envelope) ClaimedItems() int {
 	if c, ok := e.Cmd.(*shard.Claim); ok {
 		return len(c.Items)
@@ -99,24 +119,26 @@ func (e *Envelope) ClaimedEvent(i int) uint32 {
 // NeededSeats returns the seats without which a claim's item i is rejected. There are none if the claim can do with other
 // seats, or without the item.
 func (e *Envelope) NeededSeats(i int) (seats []uint32) {
-	switch c := e.Cmd.(type) {
+	switch claim := e.Cmd.(type) {
 	case *shard.Hold:
-		seats = c.Seats
+		seats = claim.Seats
 	case *shard.Claim:
-		if !c.Any && c.Items[i].IfGone == inventory.GoneRefuse {
-			seats = c.Items[i].Seats
+		if !claim.Any && claim.Items[i].IfGone == inventory.GoneRefuse {
+			seats = claim.Items[i].Seats
 		}
 	}
-	for len(seats) > 0 && seats[len(seats)-1] >= seating.MaxSeats { // places in areas come last
+
+	// Numbers from MaxSeats on stand for places in standing areas, which are interchangeable. They come last, so cut them off.
+	for len(seats) > 0 && seats[len(seats)-1] >= seating.MaxSeats {
 		seats = seats[:len(seats)-1]
 	}
 	return seats
 }
 
-// claimedBefore reports whether an item before i is of this event.
-func (e *Envelope) claimedBefore(i int, event uint32) bool {
-	for i--; i >= 0; i-- {
-		if e.ClaimedEvent(i) == event {
+// claimedBefore reports whether one of a claim's items before the given item is for this event.
+func (e *Envelope) claimedBefore(item int, event uint32) bool {
+	for earlier := range item {
+		if e.ClaimedEvent(earlier) == event {
 			return true
 		}
 	}

@@ -7,9 +7,6 @@
 package group
 
 import (
-	"cmp"
-	"fmt"
-
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/apikey"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -18,34 +15,40 @@ import (
 
 // Group is the state of a shard group. One goroutine writes; reads may run together with each other, but not with a write.
 type Group struct {
-	State  *shard.State
-	Rooms  *waitroom.Rooms
-	Office *boxoffice.Office
+	State  *shard.State      // the seats, holds and bookings of the group's events
+	Rooms  *waitroom.Rooms   // their waiting rooms
+	Office *boxoffice.Office // their prices, orders and waiting lists
 
-	revoked apikey.Revoked
+	revoked apikey.Revoked // the API keys whose commands are rejected
 }
 
 // New returns a group without events.
 func New() Group {
-	s := shard.New()
-	return join(s, waitroom.New(seatsView{s}), boxoffice.New(s))
+	seats := shard.New()
+	return join(seats, waitroom.New(seatsView{seats}), boxoffice.New(seats))
 }
 
-// join returns the group of seats, and of the rooms and the office that read them. In return, the seats ask the rooms how many
-// seats an invited holder may have, and the office asks them who comes before a waiting list.
-func join(s *shard.State, rooms *waitroom.Rooms, office *boxoffice.Office) Group {
-	s.SetAllowances(rooms)
-	s.SetTours(tours{office, rooms})
-	rooms.SetStock(stock{seatsView{s}})
-	rooms.OnWrite(s.Writes().Note)
-	rooms.FollowVersion(s.Version)
-	rooms.FollowGuestRules(seatsView{s}.guestRules)
+// join connects the three components to a group. The rooms and the office must already have been created over these seats.
+func join(seats *shard.State, rooms *waitroom.Rooms, office *boxoffice.Office) Group {
+	view := seatsView{seats}
+
+	// The seats ask the rooms how many seats an invited holder may have, and which limit several events share.
+	seats.SetAllowances(rooms)
+	seats.SetTours(tours{office, rooms})
+
+	// The rooms read free places, the cluster version and the rules for guests from the seats, and report their own writes.
+	rooms.SetStock(stock{view})
+	rooms.OnWrite(seats.Writes().Note)
+	rooms.FollowVersion(seats.Version)
+	rooms.FollowGuestRules(view.guestRules)
+
+	// The office asks the rooms who comes before a waiting list, and holds seats for the buyers whom the rooms admit.
 	office.SetQueues(rooms)
-	rooms.SetSeller(seller{seatsView{s}, office})
-	return Group{State: s, Rooms: rooms, Office: office}
+	rooms.SetSeller(seller{view, office})
+	return Group{State: seats, Rooms: rooms, Office: office}
 }
 
-// Advance begins an entry: it moves the time forward to the entry's, and returns it.
+// Advance begins a log entry. It moves the group's time forward to the entry's stamp, and returns the new time, in unix ms.
 func (g *Group) Advance(stamp int64) int64 {
 	g.Office.BeginEntry()
 	g.Rooms.BeginEntry()
@@ -55,8 +58,8 @@ func (g *Group) Advance(stamp int64) int64 {
 // Now returns the time of the last entry, in unix ms.
 func (g *Group) Now() int64 { return g.State.Now() }
 
-// Digest returns the digest of seats, rooms, office and revoked keys. The last three have no part in it while they are empty,
-// as in releases that did not have them.
+// Digest returns a checksum of the state, by which replicas can be compared. Rooms, office and revoked keys add nothing to it while
+// they are empty, so that it equals the digest of releases that did not have them.
 func (g *Group) Digest() uint64 {
 	sum := g.State.Digest() + g.Office.Digest() + g.revoked.Digest()
 	if g.Rooms.Len() > 0 {
@@ -65,51 +68,8 @@ func (g *Group) Digest() uint64 {
 	return sum
 }
 
-// Check verifies every invariant.
-func (g *Group) Check() error {
-	if err := g.State.Check(); err != nil {
-		return err
-	}
-	if err := g.Rooms.Check(); err != nil {
-		return err
-	}
-	if err := g.Office.Check(); err != nil {
-		return err
-	}
-	return cmp.Or(g.checkEvents(), g.checkOffers(), g.checkRoomRules())
-}
-
-// CheckLive is Check without what is archived.
-func (g *Group) CheckLive() error {
-	if err := g.State.CheckLive(); err != nil {
-		return err
-	}
-	if err := g.Rooms.CheckLive(); err != nil {
-		return err
-	}
-	if err := g.Office.CheckLive(); err != nil {
-		return err
-	}
-	return cmp.Or(g.checkEvents(), g.checkOffers(), g.checkRoomRules())
-}
-
-// checkEvents returns an error if a room belongs to an event that the group does not have.
-func (g *Group) checkEvents() error {
-	for no := range uint32(g.Rooms.Len()) {
-		if _, archived := g.Rooms.Archived(no); archived {
-			continue // its events are in the archive, too
-		}
-		info := g.Rooms.Room(no).Info(g.Now())
-		for _, e := range info.Events {
-			if int(e) >= g.State.Events() {
-				return fmt.Errorf("waiting room %q belongs to event %d, but the number of events is %d", info.ID, e, g.State.Events())
-			}
-		}
-	}
-	return nil
-}
-
-// BeginEra begins a new era, after the state has been restored from a backup.
+// BeginEra must be called after the state has been restored from a backup. It begins a new era, so that new holds and bookings
+// cannot be mistaken for those of the old cluster. seed must be random, and at is the time of the restore, in unix ms.
 func (g *Group) BeginEra(seed [32]byte, at int64) error {
 	g.Office.EndEra()
 	if err := g.State.BeginEra(seed, at); err != nil {

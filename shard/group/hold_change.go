@@ -6,31 +6,48 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// changeHold checks the admission that a change presents, as for a claim, and keeps the new hold in its session.
+// This file applies the commands that replace a hold by a new hold with other seats or tickets. The box office makes the change.
+// But like a claim, a change may present a waiting room's admission, which must be checked first. The room is told of the new hold
+// afterwards, so that the hold stays in the buyer's session.
+
+// changeHold applies the change of one hold.
 func (g *Group) changeHold(now int64, c *boxoffice.ChangeHold, out *shard.Result) {
-	if event, pass := c.Terms.Event, passOf(c); pass != (waitroom.TicketRef{}) && !g.State.Replay(now, event, &c.Key, out) {
+	// Check the admission, unless this is a retry, which gets its first result.
+	event := c.Terms.Event
+	if hasAdmission(c) && !g.State.Replay(now, event, &c.Key, out) {
 		if !g.enterToChange(now, c, out) {
 			return
 		}
-		if t, _ := g.Rooms.Room(pass.Room).Ticket(pass.Ticket, now); t.Offer.Hold != 0 && t.Offer.Hold == c.Hold && t.Offer.Event == event {
-			c = new(*c)
-			c.Long = true // the organizer has chosen how long a ballot's hold lasts
+
+		// If the room itself made the hold, as in a ballot, the organizer has chosen how long the hold lasts.
+		admission := admissionOf(c)
+		ticket, _ := g.Rooms.Room(admission.Room).Ticket(admission.Ticket, now)
+		offer := ticket.Offer
+		changesOffer := offer.Hold != 0 && offer.Hold == c.Hold && offer.Event == event
+		if changesOffer {
+			c = new(*c) // a copy, so that the caller's command stays as it is
+			c.Long = true
 		}
 	}
+
 	g.Office.Apply(now, c, out)
 	if isNew(out) {
 		g.noteChanged(c)
 	}
 }
 
-// changePackageHold is changeHold for each night of a package.
+// changePackageHold applies the change of a package's holds. A package is several events, its nights, that are sold together.
 func (g *Group) changePackageHold(now int64, c *boxoffice.ChangePackageHold, out *shard.Result) {
-	retry := g.State.Replay(now, c.Event, &c.Key, out)
-	for i := range c.Nights {
-		if night := &c.Nights[i]; !retry && passOf(night) != (waitroom.TicketRef{}) && !g.enterToChange(now, night, out) {
-			return
+	// Check the admission of every night, unless this is a retry.
+	if isRetry := g.State.Replay(now, c.Event, &c.Key, out); !isRetry {
+		for i := range c.Nights {
+			night := &c.Nights[i]
+			if hasAdmission(night) && !g.enterToChange(now, night, out) {
+				return
+			}
 		}
 	}
+
 	g.Office.Apply(now, c, out)
 	if isNew(out) {
 		for i := range c.Nights {
@@ -39,24 +56,30 @@ func (g *Group) changePackageHold(now int64, c *boxoffice.ChangePackageHold, out
 	}
 }
 
-func passOf(c *boxoffice.ChangeHold) waitroom.TicketRef {
+// admissionOf returns the admission that a change presents, or the zero value if it presents none.
+func admissionOf(c *boxoffice.ChangeHold) waitroom.TicketRef {
 	return waitroom.TicketRef{Room: c.Room, Ticket: c.Ticket}
 }
 
-// enterToChange is enter for a change of a hold.
+func hasAdmission(c *boxoffice.ChangeHold) bool { return admissionOf(c) != waitroom.TicketRef{} }
+
+// enterToChange begins the session of a change's admission, or checks that the session is still valid. If it returns false, out
+// holds the rejection.
 func (g *Group) enterToChange(now int64, c *boxoffice.ChangeHold, out *shard.Result) bool {
-	if _, out.Err = g.Rooms.Enter(now, passOf(c), c.Terms.Event); out.Err != nil {
+	_, out.Err = g.Rooms.Enter(now, admissionOf(c), c.Terms.Event)
+	if out.Err != nil {
 		out.Event = c.Terms.Event
+		return false
 	}
-	return out.Err == nil
+	return true
 }
 
-// noteChanged notifies the rooms of the hold that a change has made.
+// noteChanged tells the waiting rooms which hold has replaced the changed hold.
 func (g *Group) noteChanged(c *boxoffice.ChangeHold) {
 	event := c.Terms.Event
-	next := g.Office.ReplacedBy(c.Terms.Event, c.Hold)
-	g.Rooms.NoteReplacement(event, c.Hold, next)
-	if passOf(c) != (waitroom.TicketRef{}) {
-		g.Rooms.NoteHold(passOf(c), event, next)
+	newHold := g.Office.ReplacedBy(event, c.Hold)
+	g.Rooms.NoteReplacement(event, c.Hold, newHold)
+	if hasAdmission(c) {
+		g.Rooms.NoteHold(admissionOf(c), event, newHold)
 	}
 }

@@ -11,23 +11,13 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// An offer must keep to its holder's limit, but a room knows only the holder's hash. So the events of a room that takes requests also
-// count seats by that hash. The index is derived, and an offer completes it if needed. This file keeps that from taking long.
+// A waiting room can hold seats for a buyer whose turn has come. Such an offer must keep to the buyer's limit of seats, but the room
+// knows only a hash of the holder (the buyer's id), which it calls the entrant. So the events of such a room also count seats by
+// that hash, in an index. The index is derived data, and an offer completes it if necessary. This file builds the index in advance
+// and in small steps, so that no offer takes long.
 
-// entrantOf returns the function that gives a holder's id in the rooms with a key. It also reverses PendingHolder.
-func entrantOf(key waitroom.EntrantKey) func(holder []byte) [16]byte {
-	return func(holder []byte) (id [16]byte) {
-		if digits, ok := bytes.CutPrefix(holder, []byte(PendingPrefix)); ok && len(digits) == 2*len(id) {
-			if _, err := hex.Decode(id[:], digits); err == nil {
-				return id
-			}
-		}
-		return waitroom.HashHolder(&key, holder)
-	}
-}
-
-// IndexHolders indexes some more holders of a room's events. Before the first waitroom.AllowRequests, propose it until Result.More is
-// false. It changes no replicated state.
+// IndexHolders is a command that indexes some more holders of a room's events. Before the first waitroom.AllowRequests, propose it
+// until Result.More is false. It changes no replicated state.
 type IndexHolders struct{ Room uint32 }
 
 // holdersInStep is how many holders one IndexHolders hashes.
@@ -35,11 +25,15 @@ const holdersInStep = 8192
 
 var opIndexHolders = opcode.Define[IndexHolders](opcode.Op{Number: 227, Since: shard.RequestsVersion})
 
-func (*IndexHolders) Op() *opcode.Op            { return opIndexHolders }
+func (*IndexHolders) Op() *opcode.Op { return opIndexHolders }
+
 func (c *IndexHolders) Fields(f *fields.Fields) { fields.Fixed32(f, &c.Room) }
 
 // Work implements [opcode.Costly].
 func (*IndexHolders) Work() int { return holdersInStep }
+
+// allHolders is the limit with which indexHolders completes the index.
+const allHolders = math.MaxInt
 
 // indexHolders indexes up to limit holders of a room's events, and reports whether there may be more.
 func (g *Group) indexHolders(room uint32, limit int) (more bool) {
@@ -48,18 +42,39 @@ func (g *Group) indexHolders(room uint32, limit int) (more bool) {
 		return false
 	}
 	info := r.Info(g.Now())
+	remaining := limit
 	for _, event := range info.Events {
-		inTour := info.Config.PerHolder != 0 && !g.State.Archived(event) // its past nights count too
-		if inTour || !(seatsView{g.State}).Over(event, g.Now()) {
-			limit -= g.State.Event(event).HashHolders(entrantOf(waitroom.NewEntrantKey(info.Secret)), limit)
+		// An event whose sale is over needs no index, unless it counts towards a limit that all the room's events share.
+		sharesLimit := info.Config.PerHolder != 0 && !g.State.Archived(event)
+		if sharesLimit || !g.seats().Over(event, g.Now()) {
+			toEntrant := entrantOf(waitroom.NewEntrantKey(info.Secret))
+			remaining -= g.State.Event(event).HashHolders(toEntrant, remaining)
 		}
 	}
-	return limit == 0
+	return remaining == 0
 }
 
-// keepIndexed completes the index of a room that takes requests. Call it when an event may have begun to count its holders anew.
+// keepIndexed completes the index of a room that takes requests for seats. Call it when an event may have begun to count its
+// holders anew.
 func (g *Group) keepIndexed(room uint32) {
-	if _, archived := g.Rooms.Archived(room); !archived && g.Rooms.Room(room).Info(g.Now()).TakesRequests {
-		g.indexHolders(room, math.MaxInt)
+	if _, archived := g.Rooms.Archived(room); archived {
+		return
+	}
+	if g.Rooms.Room(room).Info(g.Now()).TakesRequests {
+		g.indexHolders(room, allHolders)
+	}
+}
+
+// entrantOf returns the function that maps a holder to its entrant in the rooms that have this key.
+func entrantOf(key waitroom.EntrantKey) func(holder []byte) [16]byte {
+	return func(holder []byte) (entrant [16]byte) {
+		// The holder of an offer that is not accepted yet spells out its entrant (see PendingHolder), and is not hashed again.
+		digits, isPending := bytes.CutPrefix(holder, []byte(PendingPrefix))
+		if isPending && len(digits) == hex.EncodedLen(len(entrant)) {
+			if _, err := hex.Decode(entrant[:], digits); err == nil {
+				return entrant
+			}
+		}
+		return waitroom.HashHolder(&key, holder)
 	}
 }

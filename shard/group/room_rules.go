@@ -1,47 +1,71 @@
 package group
 
 import (
-	"fmt"
-	"math"
-
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file connects the seats to two rules of waiting rooms: the limit of a tour (shard/tour.go), and the guarantee
-// (waitroom/guarantee.go).
+// A waiting room can impose two rules on the seats of its events:
+//
+//   - A tour is one limit per holder for all the room's events together (shard/tour.go).
+//   - A guarantee promises each admitted buyer a number of free places, which nobody else may take (waitroom/guarantee.go).
+//
+// Seats and rooms do not know each other, so this file has the adapters through which each asks the other about these rules.
 
-// tours implements shard.Tours.
+// followRoom gives the events of a room the room's rules. Call it when an event has got the room, may have resumed its sale, or was
+// restored.
+func (g *Group) followRoom(room uint32) {
+	if _, archived := g.Rooms.Archived(room); archived {
+		return
+	}
+	info := g.Rooms.Room(room).Info(g.Now())
+	if info.Channel != "" {
+		return // only an event's general room has rules, not the room of a presale's channel
+	}
+
+	rules := inventory.RoomRules{Tour: info.Config.PerHolder != 0}
+	if info.Config.Guarantee {
+		rules.Promises = &promises{rooms: g.Rooms, room: room, entrant: entrantOf(waitroom.NewEntrantKey(info.Secret))}
+		g.indexHolders(room, allHolders)
+	}
+	for _, event := range info.Events {
+		g.State.FollowRoom(event, rules)
+	}
+}
+
+// tours implements shard.Tours, through which the seats ask for the limit of a tour.
 type tours struct {
 	*boxoffice.Office
 	rooms *waitroom.Rooms
 }
 
+// TourOf returns the limit that an event shares with the other events of its room, or the zero Tour if there is none.
 func (t tours) TourOf(event uint32) shard.Tour {
 	limit, nights := t.rooms.SharedLimit(event)
 	return shard.Tour{Limit: limit, Nights: nights}
 }
 
-// withinTour reports whether the limit of an event's tour, if it has one, allows the request of a turn.
-func (s seller) withinTour(event uint32, t *waitroom.Turn) bool {
+// withinTour reports whether the limit of an event's tour, if it has one, allows the seats that a buyer has requested for their turn.
+func (s seller) withinTour(event uint32, turn *waitroom.Turn) bool {
 	tour := s.state.TourOf(event)
 	if tour.Limit == 0 {
 		return true
 	}
-	hash := entrantOf(*t.Key)
-	has := s.state.CountInTour(tour, func(night *inventory.Event) uint32 { return night.SeatsByHash(hash, t.Entrant) })
-	return has+uint32(t.Request.Quantity) <= tour.Limit
+	toEntrant := entrantOf(*turn.Key)
+	seatsInTour := s.state.CountInTour(tour, func(night *inventory.Event) uint32 { return night.SeatsByHash(toEntrant, turn.Entrant) })
+	return seatsInTour+uint32(turn.Request.Quantity) <= tour.Limit
 }
 
-// promises implements inventory.Promises for the event of one room.
+// promises implements inventory.Promises, through which an event asks what its room has guaranteed.
 type promises struct {
 	rooms   *waitroom.Rooms
 	room    uint32
-	entrant func(holder []byte) [16]byte
+	entrant func(holder []byte) [16]byte // returns the hash by which the room knows a holder
 }
 
+// Promised returns how many places are promised in all, and how many of them to holder, which may be nil.
 func (p *promises) Promised(holder []byte) (all, own uint32) {
 	r := p.rooms.Room(p.room)
 	if holder == nil {
@@ -50,13 +74,15 @@ func (p *promises) Promised(holder []byte) (all, own uint32) {
 	return r.Promised(), r.PromisedTo(p.entrant(holder))
 }
 
+// NoteTaken tells the room about places that a holder has taken.
 func (p *promises) NoteTaken(holder []byte, places int) {
 	p.rooms.NoteTaken(p.room, p.entrant(holder), places)
 }
 
-// stock implements waitroom.Stock.
+// stock implements waitroom.Stock, through which a room asks how many places it can guarantee.
 type stock struct{ seatsView }
 
+// Places returns an event's free places on general sale, and its own limit per holder. Both are 0 once its sale is over.
 func (s stock) Places(event uint32, now int64) (free, limit uint32) {
 	if s.Over(event, max(now, s.state.Now())) { // a reader's clock may be behind the log
 		return 0, 0
@@ -65,12 +91,13 @@ func (s stock) Places(event uint32, now int64) (free, limit uint32) {
 	return e.FreePlaces(), e.Rules().PerHolder
 }
 
-// PlacesOf writes nothing, because followRoom has completed the index of holders.
+// PlacesOf returns an entrant's held and booked places at an event. It writes nothing, because followRoom has completed the index
+// of holders.
 func (s stock) PlacesOf(event uint32, key *waitroom.EntrantKey, entrant [16]byte) uint32 {
 	return s.state.Event(event).SeatsByHash(entrantOf(*key), entrant)
 }
 
-// NoteSpare gives the event's waiting list its turn.
+// NoteSpare is called when free places are no longer promised. It gives the event's waiting list its turn at them.
 func (s stock) NoteSpare(event uint32, now int64) {
 	if !s.Over(event, now) {
 		s.state.Own(event).NoteFreed()
@@ -84,39 +111,4 @@ func tooFewToPromise(e *inventory.Event, now int64) bool {
 	}
 	rules := e.HoldLimits().Offers
 	return rules != nil && e.FreePlaces() < rules.Min
-}
-
-// followRoom gives the events of a room its rules. Call it when an event has got the room, may have resumed its sale, or was restored.
-func (g *Group) followRoom(no uint32) {
-	if _, archived := g.Rooms.Archived(no); archived {
-		return
-	}
-	info := g.Rooms.Room(no).Info(g.Now())
-	if info.Channel != "" {
-		return
-	}
-	rules := inventory.RoomRules{Tour: info.Config.PerHolder != 0}
-	if info.Config.Guarantee {
-		rules.Promises = &promises{g.Rooms, no, entrantOf(waitroom.NewEntrantKey(info.Secret))}
-		g.indexHolders(no, math.MaxInt)
-	}
-	for _, event := range info.Events {
-		g.State.FollowRoom(event, rules)
-	}
-}
-
-// checkRoomRules verifies that each event that is on sale has the rules of its room.
-func (g *Group) checkRoomRules() error {
-	now := g.Now()
-	for event := range uint32(g.State.Events()) {
-		no, hasRoom := g.Rooms.ForEvent(event)
-		if !hasRoom || (seatsView{g.State}).Over(event, now) {
-			continue
-		}
-		e := g.State.Event(event)
-		if e.InTour(now) != (g.State.TourOf(event).Limit != 0) || e.Guarantees(now) != g.Rooms.Room(no).Guarantees() {
-			return fmt.Errorf("event %d does not follow the limit or the guarantee of room %d", event, no)
-		}
-	}
-	return nil
 }

@@ -14,125 +14,144 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// Freeze returns the present state. Revoked keys, rooms and office follow the seats in the snapshot only if they are not
-// empty, so that releases that do not know them can read the other snapshots.
+// This file writes and reads the snapshot of a group. A snapshot has up to four sections, in this order: the seats, the revoked API
+// keys, the waiting rooms and the box office. Each of the last three is left out if it is empty, so that releases that do not know
+// it can still read such a snapshot.
+
+// Freeze captures the present state. The result can be written later, while the group goes on applying commands.
 func (g *Group) Freeze() io.WriterTo {
-	z := &frozen{state: g.State.Freeze()}
+	snapshot := &frozen{state: g.State.Freeze()}
 	if !g.revoked.Empty() {
-		z.parts = append(z.parts, g.revoked)
+		snapshot.sections = append(snapshot.sections, g.revoked)
 	}
 	switch {
-	case g.Rooms.Len() == 0:
+	case g.Rooms.Len() == 0: // no section
 	case g.State.CopiesHistory():
-		z.parts = append(z.parts, g.Rooms.FreezeWithBlocks(g.State.ArchiveTo().InMemory(), g.State.IsHistory))
+		snapshot.sections = append(snapshot.sections, g.Rooms.FreezeWithBlocks(g.State.ArchiveTo().InMemory(), g.State.IsHistory))
 	default:
-		z.parts = append(z.parts, g.Rooms.Freeze())
+		snapshot.sections = append(snapshot.sections, g.Rooms.Freeze())
 	}
 	if !g.Office.Empty() {
-		z.parts = append(z.parts, g.Office.Freeze())
+		snapshot.sections = append(snapshot.sections, g.Office.Freeze())
 	}
-	return z
+	return snapshot
 }
 
+// frozen is a captured state of a group.
 type frozen struct {
-	state *shard.Frozen
-	parts []io.WriterTo // what follows the seats
+	state    *shard.Frozen // the seats
+	sections []io.WriterTo // what follows the seats
 }
 
 // WriteTo writes the snapshot.
 func (z *frozen) WriteTo(w io.Writer) (int64, error) {
-	n, err := z.state.WriteTo(w)
-	for _, part := range z.parts {
-		if err != nil {
-			return n, err
-		}
-		var more int64
-		more, err = part.WriteTo(w)
-		n += more
+	total, err := z.state.WriteTo(w)
+	if err != nil {
+		return total, err
 	}
-	return n, err
+	for _, section := range z.sections {
+		written, err := section.WriteTo(w)
+		total += written
+		if err != nil {
+			return total, err
+		}
+	}
+	return total, nil
 }
 
-// Restore replaces the state by a snapshot's, see shard.Restore. On an error the state stays as it was.
+// Restore replaces the state by that of a snapshot. After an error the state is as it was. archive and archiveAfter say where and
+// how many ms after the end of their sale events are archived; shard.Restore has the details.
 func (g *Group) Restore(r io.Reader, archive frame.Archive, archiveAfter int64) error {
-	s, err := shard.Restore(r, archive, archiveAfter)
+	// Read the sections. A buffer lets us look ahead, to see which of the optional sections are there.
+	seats, err := shard.Restore(r, archive, archiveAfter)
 	if err != nil {
 		return err
 	}
-	rest := bufio.NewReader(r) // buffered, to look ahead
+	rest := bufio.NewReader(r)
 	var revoked apikey.Revoked
-	if nextPartIs(rest, apikey.Magic) {
+	if nextSectionIs(rest, apikey.Magic) {
 		revoked, err = apikey.Restore(rest)
 		if err != nil {
 			return err
 		}
 	}
-	rooms, err := restoreRooms(rest, s)
+	rooms, err := restoreRooms(rest, seats)
 	if err != nil {
 		return err
 	}
-	office, err := restoreOffice(rest, s)
+	office, err := restoreOffice(rest, seats)
 	if err != nil {
 		return err
 	}
-	next := join(s, rooms, office)
+
+	// Assemble a new group, and verify that its sections agree with each other.
+	next := join(seats, rooms, office)
 	next.revoked = revoked
 	if err := cmp.Or(next.checkEvents(), next.checkOffers()); err != nil {
 		return fmt.Errorf("%w: %w", waitroom.ErrBadSnapshot, err)
 	}
-	for no := range uint32(rooms.Len()) {
-		next.followRoom(no)
-		next.keepIndexed(no)
+
+	// Rebuild what a snapshot does not store: the rules that events take from their rooms, and the index of holders.
+	for room := range uint32(rooms.Len()) {
+		next.followRoom(room)
+		next.keepIndexed(room)
 	}
 	*g = next
 	return nil
 }
 
-// restoreRooms reads the rooms that follow the seats in a snapshot, if there are any.
-func restoreRooms(rest *bufio.Reader, s *shard.State) (*waitroom.Rooms, error) {
-	none, err := atEnd(rest)
-	none = none || nextPartIs(rest, boxoffice.Magic)
-	if none || err != nil {
-		return waitroom.New(seatsView{s}), err
+// restoreRooms reads the section of the waiting rooms. If the snapshot has no such section, it returns an empty set of rooms.
+func restoreRooms(rest *bufio.Reader, seats *shard.State) (*waitroom.Rooms, error) {
+	ended, err := atEnd(rest)
+	hasNoRooms := ended || nextSectionIs(rest, boxoffice.Magic)
+	if hasNoRooms || err != nil {
+		return waitroom.New(seatsView{seats}), err
 	}
-	rooms, err := waitroom.Restore(rest, seatsView{s}, s.ArchiveTo(), s.Archived)
+
+	// Freeze never writes an empty section, so an empty section means corruption.
+	rooms, err := waitroom.Restore(rest, seatsView{seats}, seats.ArchiveTo(), seats.Archived)
 	if err == nil && rooms.Len() == 0 {
 		err = fmt.Errorf("%w: it has no waiting rooms", waitroom.ErrBadSnapshot)
 	}
 	return rooms, err
 }
 
-// restoreOffice reads the rest of a snapshot: the office, or nothing.
-func restoreOffice(rest *bufio.Reader, s *shard.State) (*boxoffice.Office, error) {
-	switch end, err := atEnd(rest); {
+// restoreOffice reads the section of the box office, which must be the last. If the snapshot has ended, it returns an empty office.
+func restoreOffice(rest *bufio.Reader, seats *shard.State) (*boxoffice.Office, error) {
+	ended, err := atEnd(rest)
+	switch {
 	case err != nil:
 		return nil, err
-	case end:
-		return boxoffice.New(s), nil
-	case !nextPartIs(rest, boxoffice.Magic):
+	case ended:
+		return boxoffice.New(seats), nil
+	case !nextSectionIs(rest, boxoffice.Magic):
 		return nil, fmt.Errorf("%w: it has trailing data", waitroom.ErrBadSnapshot)
 	}
-	office, err := boxoffice.Restore(rest, s)
+
+	office, err := boxoffice.Restore(rest, seats)
 	if err != nil {
 		return nil, err
 	}
+
+	// Freeze writes no empty section, and nothing after this section.
 	if office.Empty() {
 		return nil, fmt.Errorf("%w: it is empty", boxoffice.ErrBadSnapshot)
 	}
-	end, err := atEnd(rest)
-	if err == nil && !end {
+	ended, err = atEnd(rest)
+	if err == nil && !ended {
 		err = fmt.Errorf("%w: it has trailing data", boxoffice.ErrBadSnapshot)
 	}
 	return office, err
 }
 
-// nextPartIs reports whether the next part of the snapshot begins with magic, after its first frame's kind and length.
-func nextPartIs(r *bufio.Reader, magic string) bool {
-	const head = 5
-	next, _ := r.Peek(head + len(magic)) // input that is too short is not that part
-	return len(next) > head && string(next[head:]) == magic
+// nextSectionIs reports whether the next section of the snapshot begins with magic. It consumes nothing.
+func nextSectionIs(r *bufio.Reader, magic string) bool {
+	const frameHead = 5                       // the kind and the length of the section's first frame precede the magic
+	next, _ := r.Peek(frameHead + len(magic)) // input that is too short is not that section
+	return len(next) > frameHead && string(next[frameHead:]) == magic
 }
 
+// atEnd reports whether r has no more bytes. It consumes nothing.
 func atEnd(r *bufio.Reader) (bool, error) {
 	_, err := r.Peek(1)
 	if errors.Is(err, io.EOF) {

@@ -7,49 +7,67 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// A claim's terms are checked before its seats. Two kinds of claims can succeed although one of their ticket types is not available:
-// one with alternatives, and the retry of a bundle's part, which has no idempotency key, and may hold the last tickets itself.
+// The pricing terms of a claim, including its ticket types, are checked before its seats. Normally a ticket type that is sold out
+// or not on sale rejects the claim. This file has the two exceptions:
+//
+//   - A claim that lists alternative events (Claim.Any) can still succeed at an event that has the type.
+//   - A claim that is one group's share of a reservation over several groups (Claim.Txn) has no idempotency key. Its retry may
+//     find the type sold out because its own first attempt holds the last tickets.
 
-func isAboutType(err error) bool {
-	return err == boxoffice.ErrTypeSoldOut || err == boxoffice.ErrTypeNotOnSale
-}
-
-// mayReconsider reports whether a claim whose terms were rejected with err is of one of these kinds.
-func mayReconsider(e *Envelope, err error) bool {
-	c, ok := e.Cmd.(*shard.Claim)
-	return ok && (c.Any || c.Txn != shard.Txn{}) && isAboutType(err)
-}
-
-// reconsider is called with the rejection of a claim's terms in out. It reports whether to go on with the command that it has put
-// into cmd. Otherwise out is the claim's result.
-func (g *Group) reconsider(now int64, e *Envelope, cmd *shard.Command, out *shard.Result) bool {
+// reconsider is called with the rejection of a claim's terms in out. If some of the claim's alternatives remain, it resets out, and
+// returns a copy of the claim that skips the others. Otherwise it returns nil, and out is the claim's result.
+func (g *Group) reconsider(now int64, e *Envelope, out *shard.Result) shard.Command {
 	if !mayReconsider(e, out.Err) {
-		return false
+		return nil
 	}
+	claim := *e.Cmd.(*shard.Claim)
 	var other shard.Result
-	c := *e.Cmd.(*shard.Claim)
-	possible := false
-	if !c.Any {
+
+	// A claim without alternatives belongs to a reservation over several groups. If it is a retry, it gets its first result.
+	if !claim.Any {
 		other.Reset(now)
-		if g.State.ReplayTxn(&c, &other) {
+		if g.State.ReplayTxn(&claim, &other) {
 			*out = other
 		}
-		return false
+		return nil
 	}
-	for i := range c.Items {
-		switch k := slices.IndexFunc(e.Terms.Events, func(t boxoffice.EventTerms) bool { return t.Event == c.Items[i].Event }); {
-		case k < 0 || !g.Office.Refuses(now, &boxoffice.Terms{Events: e.Terms.Events[k : k+1]}, &other):
-			possible = true
+
+	// Check the terms of each alternative by itself, and skip the alternatives that lack a ticket type. Any other objection
+	// rejects the whole claim.
+	anyRemains := false
+	for i := range claim.Items {
+		event := claim.Items[i].Event
+		index := slices.IndexFunc(e.Terms.Events, func(t boxoffice.EventTerms) bool { return t.Event == event })
+		hasTerms := index >= 0
+		refused := hasTerms && g.Office.Refuses(now, &boxoffice.Terms{Events: e.Terms.Events[index : index+1]}, &other)
+		switch {
+		case !refused:
+			anyRemains = true
 		case isAboutType(other.Err):
-			c.Skip |= 1 << i
+			claim.Skip |= 1 << i
 		default:
 			*out = other
-			return false
+			return nil
 		}
 	}
-	if possible {
-		*cmd = &c
-		out.Reset(now)
+	if !anyRemains {
+		return nil
 	}
-	return possible
+	out.Reset(now)
+	return &claim
+}
+
+// mayReconsider reports whether a claim whose terms were rejected with err is one of the two exceptions.
+func mayReconsider(e *Envelope, err error) bool {
+	claim, ok := e.Cmd.(*shard.Claim)
+	if !ok {
+		return false
+	}
+	spansGroups := claim.Txn != shard.Txn{}
+	return (claim.Any || spansGroups) && isAboutType(err)
+}
+
+// isAboutType reports whether terms were rejected because a ticket type is not available.
+func isAboutType(err error) bool {
+	return err == boxoffice.ErrTypeSoldOut || err == boxoffice.ErrTypeNotOnSale
 }

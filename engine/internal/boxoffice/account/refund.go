@@ -7,108 +7,142 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// This file has the rules for refunds: what a cancellation gives back, and which of that money the organizer keeps. The amounts go
-// into the command, and the log only records them. Package checkout then has the provider pay them.
+// This file has the rules for refunds: how much a cancellation gives back to the buyer, and how much of that the organizer keeps
+// instead, for example as a cancellation fee. It only calculates. The amounts go into a command, the log records them, and package
+// checkout then has the payment provider pay them.
+//
+// A booking covers one or more events, its nights. Each night has tickets, and a balance: the money paid for that night that has
+// been neither refunded nor kept. All amounts are in minor units of the booking's currency, such as cents.
 
-// Cancellation says what a cancellation ends, and what the organizer wants to keep.
-type Cancellation struct {
-	Endings []Ending // at most one for each night; none: the whole booking ends
+// Cancel calculates what a cancellation does with the booking's money. It does not change the booking. The rules are:
+//
+//   - A ticket gives back its amount, which includes its own fees and taxes.
+//   - Fees that were charged once for a night are refunded with that night's last ticket. Fees that were charged once for a
+//     package of nights are refunded with the booking's last night.
+//   - What the organizer keeps is taken first from the fees of all nights, and then from the tickets, night by night.
+//
+// The caller must have loaded the Detail, with the tickets, of the nights that the cancellation is about. An error is an
+// *invalid.FieldError about the amount to keep.
+func (b *Booking) Cancel(c Cancellation) (Refund, error) {
+	var refund Refund
+	if b.Sale().Cancelled {
+		return refund, nil // cancelling again changes nothing
+	}
 
-	// These two are as in engine.CancelRequest.
-	Keep    *payment.Money
-	KeepAll bool
+	// Start from each night's balance, and from the nights that earlier changes have ended.
+	balances := b.balances()
+	hasEnded := make([]bool, len(b.Nights))
+	for night := range b.Nights {
+		hasEnded[night] = b.Nights[night].End != 0
+	}
+
+	// Refund the tickets that the cancellation names.
+	for _, ending := range c.Endings {
+		ofTickets := b.refundOf(ending)
+		refund.Nights = append(refund.Nights, ofTickets)
+		balances[ending.Night] -= ofTickets.Refund
+		hasEnded[ending.Night] = ofTickets.EndsNight
+	}
+
+	// If the whole booking ends, also refund whatever money is left on any night.
+	cancelsEverything := len(c.Endings) == 0
+	noNightRemains := !slices.Contains(hasEnded, false)
+	if cancelsEverything || noNightRemains {
+		for night, balance := range balances {
+			refund.Rest = append(refund.Rest, restOf(&b.Nights[night], balance, hasEnded[night]))
+		}
+	}
+
+	// Withhold what the organizer keeps.
+	kept, err := b.toKeep(c, refund.total())
+	if err != nil {
+		return Refund{}, err
+	}
+	refund.keep(kept)
+	return refund, nil
 }
 
-// Ending names valid tickets of one night.
+// Cancellation says which tickets are cancelled, and how much of their money the organizer wants to keep.
+type Cancellation struct {
+	// Endings lists the tickets, with at most one element for each night. If it is empty, the whole booking is cancelled.
+	Endings []Ending
+
+	Keep    *payment.Money // the amount to keep, or nil to keep nothing
+	KeepAll bool           // keep everything; not allowed together with Keep
+}
+
+// Ending names the valid tickets of one night that a cancellation ends.
 type Ending struct {
-	Night   int
-	Tickets []int // indexes in the night's Tickets; none: the whole night, with what it has for resale
+	Night int // an index in Booking.Nights
+	// Tickets holds indexes in the night's Tickets. If it is empty, the whole night ends, including tickets that are up for resale.
+	Tickets []int
 }
 
 // Refund is what a cancellation does with the booking's money.
 type Refund struct {
-	Nights []NightRefund // one for each Ending
-	// Rest is set if the booking ends. It has one element for each night of the booking: the money that Nights leave there.
+	// Nights holds the money of the named tickets, with one element for each Ending of the cancellation.
+	Nights []NightRefund
+	// Rest is set only if the whole booking ends. It has one element for each night of the booking, with the money that is left
+	// on that night after the refunds in Nights.
 	Rest []NightRefund
 }
 
-// NightRefund is what one night gives back.
+// NightRefund is an amount of one night's money that a cancellation divides between the buyer and the organizer.
 type NightRefund struct {
-	Refund, Keep int64
-	Fees         int64  // the part of these two that was paid as fees
-	EndsNight    bool   // the night has no ticket left, neither valid nor for resale
-	Tax          string // the note for the command; empty if the night ends, since all its tax goes then
+	Refund    int64 // what the buyer gets
+	Keep      int64 // what the organizer keeps
+	Fees      int64 // how much of Refund + Keep was originally paid as fees
+	EndsNight bool  // the night has no ticket left, neither valid nor for resale
+	// Tax describes the tax of the cancelled tickets, in the encoding that the command carries. It is empty if the night ends,
+	// because all the night's tax is reversed then.
+	Tax string
 }
 
-// Cancel works out a cancellation. The nights that it is about must be loaded. The error is an *invalid.FieldError.
-//
-//   - A ticket gives back its amount, which includes its fees and taxes.
-//   - A night's fees per booking are refunded with its last ticket, and those of a package with the booking's last night.
-//   - What the organizer keeps counts as the fees of all nights first, and then as the tickets of the nights in their order.
-func (b *Booking) Cancel(c Cancellation) (Refund, error) {
-	var r Refund
-	if b.Sale().Cancelled {
-		return r, nil // cancelling again changes nothing
-	}
-	balances := b.balances()
-	hasEnded := make([]bool, len(b.Nights))
-	for i := range b.Nights {
-		hasEnded[i] = b.Nights[i].End != 0
-	}
-
-	for _, ending := range c.Endings {
-		part := b.refundOf(ending)
-		r.Nights = append(r.Nights, part)
-		balances[ending.Night] -= part.Refund
-		hasEnded[ending.Night] = part.EndsNight
-	}
-	if len(c.Endings) == 0 || !slices.Contains(hasEnded, false) {
-		for night, balance := range balances {
-			rest := NightRefund{Refund: max(balance, 0), EndsNight: true}
-			rest.Fees = rest.Refund
-			if n := &b.Nights[night]; !hasEnded[night] && n.Detail != nil {
-				rest.Fees = feesIn(rest.Refund, n.unrefunded())
-			}
-			r.Rest = append(r.Rest, rest)
-		}
-	}
-
-	keep, err := b.toKeep(c, r.total())
-	if err != nil {
-		return Refund{}, err
-	}
-	r.keep(keep)
-	return r, nil
-}
-
-// refundOf returns what some tickets of a night give back if nothing is kept.
+// refundOf returns what some tickets of a night give back if the organizer keeps nothing.
 func (b *Booking) refundOf(ending Ending) NightRefund {
-	n := &b.Nights[ending.Night]
-	refundable := b.refundableFor(ending.Night)
-	unrefunded := n.unrefunded()
-	if len(ending.Tickets) == 0 || len(ending.Tickets) == len(unrefunded) {
-		return NightRefund{Refund: refundable, Fees: feesIn(refundable, unrefunded), EndsNight: true}
+	night := &b.Nights[ending.Night]
+	refundable := b.refundableFor(ending.Night) // the night's balance, without the fees of a package
+	remaining := night.unrefunded()             // the tickets that are valid or for resale
+
+	// The last tickets of a night take all its money with them, including the fees that were charged once for the night.
+	endsNight := len(ending.Tickets) == 0 || len(ending.Tickets) == len(remaining)
+	if endsNight {
+		return NightRefund{Refund: refundable, Fees: feesIn(refundable, remaining), EndsNight: true}
 	}
 
+	// Other tickets give back their own amounts. The cap matters for tickets that were imported from another system, which may be
+	// worth more than was paid.
 	var tickets []Ticket
-	for _, i := range ending.Tickets {
-		tickets = append(tickets, n.Tickets[i])
+	for _, index := range ending.Tickets {
+		tickets = append(tickets, night.Tickets[index])
 	}
-	amount := min(amountOfAll(tickets), refundable) // imported tickets may be worth more than was paid
-	return NightRefund{Refund: amount, Fees: feesIn(amount, tickets), Tax: n.NoteOfEnd(tickets)}
+	amount := min(amountOfAll(tickets), refundable)
+	return NightRefund{Refund: amount, Fees: feesIn(amount, tickets), Tax: night.NoteOfEnd(tickets)}
 }
 
-// feesIn returns how much of a refund for some tickets is not their bare price.
+// restOf returns the refund of the balance that a night still has when the whole booking ends.
+func restOf(night *Night, balance int64, hasEnded bool) NightRefund {
+	amount := max(balance, 0)
+
+	// If the night has no tickets any more, or they were not loaded, the whole amount counts as fees.
+	fees := amount
+	if !hasEnded && night.Detail != nil {
+		fees = feesIn(amount, night.unrefunded())
+	}
+	return NightRefund{Refund: amount, Fees: fees, EndsNight: true}
+}
+
+// feesIn returns how much of the refund for some tickets is fees: everything beyond the tickets' bare prices.
 func feesIn(refund int64, tickets []Ticket) int64 {
+	var barePrices int64
 	for i := range tickets {
-		refund -= tickets[i].Amount - tickets[i].Fees()
+		barePrices += tickets[i].Amount - tickets[i].Fees()
 	}
-	return max(refund, 0)
+	return max(refund-barePrices, 0)
 }
 
-// toKeep returns how much of a refund the organizer keeps.
+// toKeep returns how much of a refund the organizer keeps. It returns an error if the cancellation asks for an impossible amount.
 func (b *Booking) toKeep(c Cancellation, refund int64) (int64, error) {
-	whole := payment.Money{Amount: refund, Currency: b.Currency()}
 	switch {
 	case c.KeepAll && c.Keep != nil:
 		return 0, input.Invalid("keep", "cannot be used together with keeping everything")
@@ -116,51 +150,68 @@ func (b *Booking) toKeep(c Cancellation, refund int64) (int64, error) {
 		return refund, nil
 	case c.Keep == nil:
 		return 0, nil
-	case c.Keep.Amount < 0 || c.Keep.Amount > refund || c.Keep.Amount > 0 && c.Keep.Currency != whole.Currency:
-		return 0, input.Invalid("keep", "%v is not between 0 and the %v that would be refunded", *c.Keep, whole)
-	case b.providerHasMoney():
-		return c.Keep.Amount, checkRefundable("keep", refund-c.Keep.Amount, whole)
 	}
-	return c.Keep.Amount, nil
+
+	// A specific amount must come out of the refund. An amount of 0 may be in any currency.
+	keep := *c.Keep
+	whole := payment.Money{Amount: refund, Currency: b.Currency()}
+	outOfRange := keep.Amount < 0 || keep.Amount > refund
+	wrongCurrency := keep.Amount > 0 && keep.Currency != whole.Currency
+	if outOfRange || wrongCurrency {
+		return 0, input.Invalid("keep", "%v is not between 0 and the %v that would be refunded", keep, whole)
+	}
+
+	// If a payment provider is to pay the remainder, the remainder must be an amount that the provider accepts.
+	if b.providerHasMoney() {
+		return keep.Amount, checkRefundable("keep", refund-keep.Amount, whole)
+	}
+	return keep.Amount, nil
 }
 
-// providerHasMoney reports whether a provider would make any refund if the booking were cancelled.
+// providerHasMoney reports whether a payment provider would make any refund if the booking were cancelled. Other payments, such as
+// cash, are refunded by hand.
 func (b *Booking) providerHasMoney() bool {
-	for p := range b.spentPayments() {
-		if sums, _ := b.figuresOfPayment(p); !p.byHand() && sums.Net() > sums.Kept {
+	for paid := range b.spentPayments() {
+		sums, _ := b.figuresOfPayment(paid)
+		hasMoneyLeft := sums.Net() > sums.Kept
+		if hasMoneyLeft && !paid.byHand() {
 			return true
 		}
 	}
 	return false
 }
 
-// checkRefundable rejects a partial refund that is not a multiple of the currency's payment.Step. A provider would never accept it.
-func checkRefundable(field string, part int64, whole payment.Money) error {
+// checkRefundable rejects a partial refund that a provider would never accept. In some currencies, providers move money only in
+// steps that are larger than the minor unit. The rule is not enforced if the whole amount is itself no multiple of the step.
+func checkRefundable(field string, partial int64, whole payment.Money) error {
 	step := payment.Step(whole.Currency)
-	if part%step != 0 && whole.Amount%step == 0 {
+	if partial%step != 0 && whole.Amount%step == 0 {
 		return input.Invalid(field, "must be a multiple of %v, like every refund to a card", payment.Money{Amount: step, Currency: whole.Currency})
 	}
 	return nil
 }
 
-// keep turns an amount of the refunds into kept money: first all the fees, and then the rest in order.
+// keep moves an amount, which must not exceed the total, from the buyer's side of the refund to the organizer's.
 func (r *Refund) keep(amount int64) {
-	keepUpTo := func(part *NightRefund, limit int64) {
-		more := min(amount, limit)
-		part.Keep += more
-		part.Refund -= more
-		amount -= more
+	stillToKeep := amount
+	keepUpTo := func(night *NightRefund, limit int64) {
+		taken := min(stillToKeep, limit)
+		night.Keep += taken
+		night.Refund -= taken
+		stillToKeep -= taken
 	}
-	for part := range r.parts {
-		keepUpTo(part, part.Fees)
+
+	// Take the fees of all nights first, and only then the prices of the tickets.
+	for night := range r.all {
+		keepUpTo(night, night.Fees)
 	}
-	for part := range r.parts {
-		keepUpTo(part, part.Refund)
+	for night := range r.all {
+		keepUpTo(night, night.Refund)
 	}
 }
 
-// parts yields the elements of Nights, and then those of Rest.
-func (r *Refund) parts(yield func(*NightRefund) bool) {
+// all is an iterator over the elements of Nights, and then those of Rest.
+func (r *Refund) all(yield func(*NightRefund) bool) {
 	for _, list := range [][]NightRefund{r.Nights, r.Rest} {
 		for i := range list {
 			if !yield(&list[i]) {
@@ -170,23 +221,23 @@ func (r *Refund) parts(yield func(*NightRefund) bool) {
 	}
 }
 
-// total returns all that the cancellation refunds or keeps.
+// total returns all the money that the cancellation refunds or keeps.
 func (r *Refund) total() (sum int64) {
-	for part := range r.parts {
-		sum += part.Refund + part.Keep
+	for night := range r.all {
+		sum += night.Refund + night.Keep
 	}
 	return sum
 }
 
-// Fees returns how much of all that the cancellation refunds or keeps was paid as fees.
+// Fees returns how much of the money that the cancellation refunds or keeps was originally paid as fees.
 func (r *Refund) Fees() (sum int64) {
-	for part := range r.parts {
-		sum += part.Fees
+	for night := range r.all {
+		sum += night.Fees
 	}
 	return sum
 }
 
-// KeptOfRest returns what is kept of Rest, in all and by night.
+// KeptOfRest returns what the organizer keeps of Rest, as a sum and for each night of the booking.
 func (r *Refund) KeptOfRest() (sum int64, byNight []int64) {
 	for _, rest := range r.Rest {
 		sum += rest.Keep

@@ -13,161 +13,171 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Op is one write to an event, with a response of type T.
-type Op[T any] struct {
-	Event *catalog.Event
+// This file is the path of every write to an event other than a claim for seats: a cancellation, a change of prices, and so on.
+// The caller describes the write as an Op, whose Command function checks the request and builds a command for the Raft log. Commit
+// supplies what all writes have in common:
+//
+//   - Idempotency. All attempts of a request that carry the same idempotency key get the result of the first attempt.
+//   - Fresh checks. This node's replica may lag behind the leader, so it catches up before a request is rejected.
+//   - Retries after conflicts. An "optimistic" Op builds its command from the current state. If that state changes before the command
+//     is applied, the log rejects the command, and Commit builds it again.
 
-	// Key is the caller's idempotency key. Without one, Command gets a random key, unless Idempotent is set.
-	Key Key
-	// Fields tell a retry from another request with the same key. Their hash stays in the log for 24 hours, so what an
-	// operation lists here never changes: add a new field only if it is set.
-	Fields []string
-	// NumberedFields is for operations whose fingerprint in earlier releases has seat numbers in place of ids, and returns those
-	// fields. Fields then has the request as it was sent, which still identifies a retry after seats were renamed or removed.
-	NumberedFields func(ref *catalog.Event) ([]string, error)
-	// Prepaid means that the request says that money has been taken: see Request.Prepaid.
-	Prepaid bool
-	// Idempotent means that applying the command twice does no harm, so it needs no key of its own.
-	Idempotent bool
-	// AtMostOnce means that the command must not be proposed again if its outcome is unknown.
-	AtMostOnce bool
-
-	// Command builds the command. Every check that reads the chart, the settings or the state belongs here, and not before Commit:
-	// only then does a retry get its first response, and a lagging node catch up before it rejects. It may be called several times.
-	Command func(ref *catalog.Event, key inventory.Key) (command.Command, error)
-	// Optimistic means that Command reads state, and that the log rejects the command if this state has changed since.
-	// Command then sees what the leader has, and is called again after each conflict. It is not called for a retry whose
-	// result the log already has.
-	Optimistic bool
-	// IfVersion, for an optimistic operation, is the version that the event's settings must have; 0: any.
-	IfVersion uint32
-	// MaxTries, for an optimistic operation, is how often to build the command; 0 means the constant MaxTries.
-	MaxTries int
-
-	// Rejected may return a more specific error for a command that the log has rejected, or nil. It is optional. If it
-	// needs the state that caused the rejection, it reads that with Cause.
-	Rejected func(ref *catalog.Event, res *shard.Result) error
-	// Result builds the response from the command's result alone. It is optional.
-	Result func(res *shard.Result) T
-	// ReadBack builds the response in place of Result. It runs once this replica has applied the command. Its errors are marked
-	// with outcome.Applied, because the write has taken effect.
-	ReadBack func(ref *catalog.Event, res *shard.Result) (T, error)
-}
-
-// Fixed is Op.Command for a command without a key.
-func Fixed(cmd command.Command) func(*catalog.Event, inventory.Key) (command.Command, error) {
-	return func(*catalog.Event, inventory.Key) (command.Command, error) { return cmd, nil }
-}
-
-// Commit runs an operation. explain converts a rejection in the log to the caller's error.
+// Commit performs a write, and returns its response. explain converts a rejection by the log to the error that the caller returns.
 func Commit[T any](ctx context.Context, op Op[T], explain func(*catalog.Event, *shard.Result) error) (T, error) {
 	var none T
-	r, err := op.Key.Request(ctx, op.Event, op.Prepaid)
+
+	// Identify the request by its idempotency key.
+	request, err := op.newRequest(ctx)
 	if err != nil {
 		return none, err
 	}
-	if r.Key.IsZero() && op.Key.Operation != "" && !op.Idempotent {
-		r.Key = op.Key.Random(op.Event)
+
+	// Build the command, and send it through the log. There are two ways to fail: err means that the log has given no result, and
+	// result.Err means that the log has rejected the command.
+	result, err := op.decide(ctx, &request)
+
+	// A rejection by the log is normally final, and is returned without waiting for this replica to catch up. Two kinds need the
+	// next step. If the caller has already taken money (Prepaid), the rejection must be stored under the key, so that no delayed
+	// attempt succeeds after the caller has refunded that money. And ErrRemembered only says that such a stored rejection exists.
+	if err == nil && result.Err != nil {
+		err = op.explainRejection(request.Event, &result, explain)
+		isFinal := !request.Prepaid && result.Err != inventory.ErrRemembered
+		if isFinal {
+			return none, err
+		}
 	}
-	res, err := op.decide(ctx, &r)
-	if err == nil && res.Err != nil {
-		if op.Rejected != nil {
-			err = op.Rejected(r.Event, &res)
-		}
-		if err == nil {
-			err = explain(r.Event, &res)
-		}
-		if !r.Prepaid && res.Err != inventory.ErrRemembered {
-			return none, err // final, so it does not wait for a replica that lags
-		}
-	}
+
+	// This attempt has failed, but all attempts must agree. Reject returns the result of another attempt if there is one, which may
+	// be a success. Otherwise it returns the error, after storing it if the request is prepaid.
 	if err != nil {
-		res, err = r.Reject(ctx, err)
+		result, err = request.Reject(ctx, err)
 		if err != nil {
 			return none, err
 		}
 	}
-	switch ref := r.Event; {
+
+	return op.respond(ctx, request.Event, &result)
+}
+
+// newRequest returns the request with its hashed idempotency key. If the caller sent no key, a named operation gets a random key, so
+// that its command can safely be proposed again when a result is lost. An Idempotent operation is safe to repeat without a key.
+func (op *Op[T]) newRequest(ctx context.Context) (Request, error) {
+	request, err := op.Key.Request(ctx, op.Event, op.Prepaid)
+	if err != nil {
+		return request, err
+	}
+	needsKey := op.Key.Operation != "" && !op.Idempotent
+	if needsKey && request.Key.IsZero() {
+		request.Key = op.Key.Random(op.Event)
+	}
+	return request, nil
+}
+
+// MaxTries is how often an optimistic operation builds its command before it gives up, unless Op.MaxTries sets another limit.
+const MaxTries = 16
+
+// decide builds the command and proposes it, and repeats both after a conflict. It returns the log's result, which may be a
+// rejection. request.Event is an immutable version of the event's settings and chart; decide leaves there the version for which the
+// command was built.
+func (op *Op[T]) decide(ctx context.Context, request *Request) (result shard.Result, err error) {
+	maxTries := cmp.Or(op.MaxTries, MaxTries)
+	for try := 1; ; try++ {
+		mayTryAgain := op.Optimistic && try < maxTries
+
+		// An optimistic operation must start from what the leader has, or its command would conflict for certain.
+		if op.Optimistic {
+			current, err := request.Event.Catalog.Current(ctx, request.Event)
+			if err != nil {
+				return result, err
+			}
+			request.Event = current
+		}
+
+		// Build the command. If the event has changed meanwhile, an error may only mean that something that Command read is gone.
+		cmd, alreadyDecided, err := op.build(ctx, request, &result)
+		if err != nil && mayTryAgain && request.Event.Stale() {
+			continue
+		}
+		if err != nil || alreadyDecided {
+			return result, err
+		}
+
+		// Propose the command. If its outcome is unknown, as after an election, Propose repeats it where that is allowed.
+		mayRepeat := !op.AtMostOnce
+		result, err = request.Propose(ctx, cmd, mayRepeat)
+		if err == nil && mayTryAgain && isConflict(result.Err) {
+			continue
+		}
+		return result, err
+	}
+}
+
+// build returns the command for a request. If the request is the retry of an optimistic operation whose result this replica
+// already has, build writes that result to earlier instead, and reports alreadyDecided.
+func (op *Op[T]) build(ctx context.Context, request *Request, earlier *shard.Result) (cmd command.Command, alreadyDecided bool, err error) {
+	// If this function rejects the request, Confirm lets the replica catch up with the leader, and calls the function once more.
+	err = Confirm(ctx, request.Event, func(event *catalog.Event) (err error) {
+		request.Event = event
+
+		// The fingerprint is a hash of the request's fields. It tells a retry from a different request that reuses the key.
+		if err := op.setFingerprint(request); err != nil {
+			return err
+		}
+
+		// Look for an earlier result first, because the first attempt may itself have changed the state that the checks read.
+		if op.Optimistic {
+			alreadyDecided = request.Recall(earlier)
+			if alreadyDecided {
+				return nil
+			}
+			if op.IfVersion != 0 && op.IfVersion != event.Version { // the caller insists on one version of the settings
+				return boxoffice.ErrSettingsChanged
+			}
+		}
+
+		cmd, err = op.Command(event, request.Key)
+		return err
+	})
+	return cmd, alreadyDecided, err
+}
+
+// isConflict reports whether the log has rejected a command because another command changed what it was built from.
+func isConflict(err error) bool {
+	return errors.Is(err, boxoffice.ErrSettingsChanged) ||
+		errors.Is(err, boxoffice.ErrChartChanged) ||
+		errors.Is(err, boxoffice.ErrBookingChanged) ||
+		errors.Is(err, shard.ErrUnknownChart) // the chart was dropped as unused just before the command that needs it
+}
+
+// explainRejection returns the caller's error for a command that the log has rejected. The operation's own explanation, if it has
+// one, comes before the general one.
+func (op *Op[T]) explainRejection(event *catalog.Event, result *shard.Result, explain func(*catalog.Event, *shard.Result) error) error {
+	if op.Rejected != nil {
+		if err := op.Rejected(event, result); err != nil {
+			return err
+		}
+	}
+	return explain(event, result)
+}
+
+// respond builds the response to a write that has succeeded: from the state with ReadBack, or from the log's result alone with Result.
+func (op *Op[T]) respond(ctx context.Context, event *catalog.Event, result *shard.Result) (T, error) {
+	var none T
+	switch {
 	case op.ReadBack != nil:
-		if err := ref.Replicas.AwaitWrites(ctx, ref.Group); err != nil {
+		// Wait until this replica has applied the command. The write has taken effect whatever happens now, so errors are
+		// marked as Applied.
+		if err := event.Replicas.AwaitWrites(ctx, event.Group); err != nil {
 			return none, replicas.Applied(err)
 		}
-		out, err := op.ReadBack(ref, &res)
+		response, err := op.ReadBack(event, result)
 		if err != nil {
 			return none, replicas.Applied(err)
 		}
-		return out, nil
+		return response, nil
 	case op.Result != nil:
-		return op.Result(&res), nil
+		return op.Result(result), nil
+	default:
+		return none, nil
 	}
-	return none, nil
-}
-
-// decide returns the log's result, which may be a rejection. It sets r.Event to the version that the command was built for.
-func (op *Op[T]) decide(ctx context.Context, r *Request) (res shard.Result, err error) {
-	for try := 1; ; try++ {
-		if op.Optimistic {
-			ref, err := r.Event.Catalog.Current(ctx, r.Event)
-			if err != nil {
-				return res, err
-			}
-			r.Event = ref
-		}
-		var cmd command.Command
-		replayed := false
-		err = Confirm(ctx, r.Event, func(ref *catalog.Event) (err error) {
-			r.Event = ref
-			if err := op.setFingerprint(r); err != nil {
-				return err
-			}
-			replayed = op.Optimistic && r.Recall(&res)
-			if replayed {
-				return nil
-			}
-			if op.Optimistic && op.IfVersion != 0 && op.IfVersion != ref.Version {
-				return boxoffice.ErrSettingsChanged
-			}
-			cmd, err = op.Command(ref, r.Key)
-			return err
-		})
-		mayRetry := op.Optimistic && try < cmp.Or(op.MaxTries, MaxTries)
-		switch {
-		case err != nil && mayRetry && r.Event.Stale(): // what the command has read may be gone
-			continue
-		case err != nil || replayed:
-			return res, err
-		}
-		res, err = r.Propose(ctx, cmd, !op.AtMostOnce)
-		if err != nil || !mayRetry || !isConflict(res.Err) {
-			return res, err
-		}
-	}
-}
-
-// setFingerprint completes the request's key. Its error is that of NumberedFields.
-func (op *Op[T]) setFingerprint(r *Request) error {
-	if op.NumberedFields == nil {
-		op.Key.SetFields(r, op.Fields...)
-		return nil
-	}
-	numbered, err := op.NumberedFields(r.Event)
-	op.Key.SetNumberedFields(r, op.Fields, numbered, err == nil)
-	return err
-}
-
-// MaxTries is how often a command is built for an event whose settings keep changing.
-const MaxTries = 16
-
-// isConflict reports whether the log has rejected a command because another one changed what it was built from.
-func isConflict(err error) bool {
-	return errors.Is(err, boxoffice.ErrSettingsChanged) || errors.Is(err, boxoffice.ErrChartChanged) || errors.Is(err, boxoffice.ErrBookingChanged) ||
-		errors.Is(err, shard.ErrUnknownChart) // the chart was dropped as unused before the command that needs it
-}
-
-// Cause reads the state that made the log reject a command, for Op.Rejected. It first waits until this replica has that state.
-func Cause[T any](ctx context.Context, ref *catalog.Event, fn func(View) (T, error)) (none T, _ error) {
-	if err := ref.Replicas.AwaitWrites(ctx, ref.Group); err != nil {
-		return none, err
-	}
-	return Get(ctx, ref, fn)
 }

@@ -13,6 +13,12 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file converts the idempotency key that a caller sends to the form that commands carry, an inventory.Key. That form has:
+//
+//   - the hash of the key and its scope, under which the log stores the request's result;
+//   - the fingerprint, a hash of the request's fields, which tells a retry from another request that reuses the key;
+//   - the buyer, if there is one, so that no buyer can fill the table of results alone.
+
 // Key is a request's idempotency key, with its scope.
 type Key struct {
 	Caller    string // callers with different names may use the same key
@@ -26,25 +32,29 @@ type Key struct {
 	From netip.Addr
 }
 
-// Hash returns the key's hash in the log. With MayRetryAnonymous, former is the hash that an earlier attempt without an API key
-// would have had; otherwise it is nil. The key must not be empty.
+// Hash returns the hash under which the log stores the key. The key must not be empty.
+//
+// If MayRetryAnonymous is set, former is the hash that an earlier attempt without an API key would have had. Otherwise, and while
+// the cluster does not support former keys, it is nil.
 func (k *Key) Hash(ctx context.Context, ref *catalog.Event) (hash [16]byte, former *[16]byte, err error) {
 	if err := input.CheckOptionalText("Idempotency-Key", k.Value); err != nil {
 		return hash, nil, err
 	}
 	if k.MayRetryAnonymous && k.Caller != "" {
-		known, err := ref.Replicas.KnowFormerKeys(ctx)
+		supported, err := ref.Replicas.KnowFormerKeys(ctx)
 		if err != nil {
 			return hash, nil, err
 		}
-		if known {
-			former = new(input.HalfFingerprint("", k.Operation, ref.ID, k.Value))
+		if supported {
+			const anonymous = ""
+			former = new(input.HalfFingerprint(anonymous, k.Operation, ref.ID, k.Value))
 		}
 	}
 	return input.HalfFingerprint(k.Caller, k.Operation, ref.ID, k.Value), former, nil
 }
 
-// OfSubject returns the key's hash for a command of the directory, which is about subject; zero for an empty key.
+// OfSubject returns the key's hash for a command of the cluster's directory. Such a command belongs to no event, so subject, the
+// thing that it is about, is the key's scope. An empty key has the zero hash.
 func (k Key) OfSubject(subject string) (hash [16]byte) {
 	if k.Value == "" {
 		return hash
@@ -52,7 +62,8 @@ func (k Key) OfSubject(subject string) (hash [16]byte) {
 	return input.HalfFingerprint(k.Caller, k.Operation, subject, k.Value)
 }
 
-// OrRandom is OfSubject, but random for an empty key, so that the command can be proposed again if its result is lost.
+// OrRandom returns the key's hash for a command of the directory about subject. For an empty key it returns a random hash, so that
+// the command can be proposed again if its result is lost.
 func (k Key) OrRandom(subject string) (hash [16]byte) {
 	hash = k.OfSubject(subject)
 	if k.Value == "" {
@@ -72,8 +83,8 @@ func (k *Key) For(ctx context.Context, ref *catalog.Event, fields ...string) (ke
 	return key, former, err
 }
 
-// Request returns a request whose key has no fingerprint yet: SetFields or SetNumberedFields follows. An empty key gives the zero
-// inventory.Key, and a request that is not prepaid.
+// Request returns a request with the key's hash. The caller must then add the fingerprint, with SetFields or SetNumberedFields. An
+// empty key gives the zero inventory.Key, and a request that is not prepaid.
 func (k *Key) Request(ctx context.Context, ref *catalog.Event, prepaid bool) (r Request, err error) {
 	r.Event = ref
 	if k.Value != "" {
@@ -91,14 +102,17 @@ func (k *Key) SetFields(r *Request, fields ...string) {
 	}
 }
 
-// SetNumberedFields is SetFields for a request with two fingerprints: see Op.NumberedFields. resolved is false if the request names
-// something that has no number now.
+// SetNumberedFields gives a request two fingerprints: one of its fields with seat numbers, as earlier releases compute it, and one
+// of its fields as they were sent, which survives the renaming of a seat. resolved is false if the request names something that has
+// no number now; asSent then stands in for numbered.
 func (k *Key) SetNumberedFields(r *Request, asSent, numbered []string, resolved bool) {
 	r.unresolved = !resolved
 	if r.unresolved {
 		numbered = asSent
 	}
 	k.SetFields(r, numbered...)
+
+	// Only clusters from version 16 on can store the second fingerprint.
 	if k.Value != "" && r.Event.Replicas.Supports(raftfsm.Version16) {
 		r.Key.AddPrint(input.Fingerprint(asSent...))
 	}
@@ -111,12 +125,16 @@ func (k *Key) NameBuyer(ref *catalog.Event, key *inventory.Key) {
 		return
 	}
 	hash := input.HalfFingerprint(k.Buyer)
-	id := binary.LittleEndian.Uint64(hash[:])
-	if mark := guests.Mark(ref.Replicas, k.Buyer, k.From); mark != 0 {
-		key.SetGuest(id, mark)
-	} else {
-		key.SetBuyer(id | 1) // odd, since 0 means no buyer, and an even id a guest
+	buyerID := binary.LittleEndian.Uint64(hash[:])
+
+	// A guest, who buys without an account, is named together with the mark of their network.
+	if networkMark := guests.Mark(ref.Replicas, k.Buyer, k.From); networkMark != 0 {
+		key.SetGuest(buyerID, networkMark)
+		return
 	}
+
+	// Any other buyer gets an odd id, because 0 means no buyer, and an even id means a guest.
+	key.SetBuyer(buyerID | 1)
 }
 
 // Random returns a key for a request that has none, so that its command can be proposed again if the result is lost.

@@ -7,8 +7,11 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// WithNights is Local with a view that also has the other events of a booking, if they are all in its group, and the event also,
-// which may be nil. So fn sees all of them at one moment: see View.At.
+// A booking can cover several events, its nights, and then has one record in each. These records together are a bundle. This file
+// lets a reader see all the nights of a booking at one moment, if they are in one group.
+
+// WithNights calls fn with a view of this replica's state in which all events of a booking are loaded, provided that they are all
+// in the group of ref. If also is not nil, that event of the group is loaded too. fn reaches the other events through View.At.
 func WithNights(ctx context.Context, ref *catalog.Event, booking uint32, also *catalog.Event, fn func(View) error) error {
 	if also == nil {
 		return WithNightsAnd(ctx, ref, booking, nil, fn)
@@ -16,54 +19,73 @@ func WithNights(ctx context.Context, ref *catalog.Event, booking uint32, also *c
 	return WithNightsAnd(ctx, ref, booking, []*catalog.Event{also}, fn)
 }
 
-// WithNightsAnd is WithNights with any number of further events of the group.
+// WithNightsAnd calls fn with a view in which all events of a booking are loaded, and any number of further events of the group.
+//
+// Which events are needed is known only under the group's lock, but loading an event takes that lock itself. So the function
+// alternates between looking and loading, until it finds nothing missing.
 func WithNightsAnd(ctx context.Context, ref *catalog.Event, booking uint32, also []*catalog.Event, fn func(View) error) error {
-	others := make(map[uint32]*catalog.Event)
-	var pins []func()
+	loaded := make(map[uint32]*catalog.Event)
+
+	// Each loaded event is pinned in memory until fn has returned.
+	var unpins []func()
 	defer func() {
-		for _, release := range pins {
-			release()
+		for _, unpin := range unpins {
+			unpin()
 		}
 	}()
+
 	for {
+		// Look under the lock, and call fn if nothing is missing.
 		var missing []uint32
 		err := Local(ctx, ref, func(v View) error {
-			need := func(no uint32) {
-				if known := others[no]; known == nil || known.Version != v.Office.SettingsVersion(no) {
-					missing = append(missing, no)
-				}
-			}
-			v.others = others
-			others[v.No] = v.Event
-			if b := v.Bundle(booking); b.InOneGroup() {
-				for _, p := range b.Parts {
-					need(p.Event)
-				}
-			}
-			for _, event := range also {
-				need(event.No)
-			}
+			v.others = loaded
+			loaded[v.No] = v.Event
+			missing = v.missingNights(booking, also)
 			if len(missing) > 0 {
 				return nil
 			}
 			return fn(v)
 		})
-		for i := 0; err == nil && i < len(missing); i++ { // loading takes the group's lock
-			if no := missing[i]; others[no] == nil {
-				pins = append(pins, ref.Replicas.Reader(ref.Group).Pin(no))
-				others[no], err = ref.Catalog.ByNumber(ctx, ref.Group, no)
-			} else {
-				others[no], err = ref.Catalog.Local(ctx, others[no])
-			}
-		}
 		if err != nil || len(missing) == 0 {
 			return err
+		}
+
+		// Load the new events, and refresh the events whose settings have changed.
+		for _, event := range missing {
+			if outdated := loaded[event]; outdated != nil {
+				loaded[event], err = ref.Catalog.Local(ctx, outdated)
+			} else {
+				unpins = append(unpins, ref.Replicas.Reader(ref.Group).Pin(event))
+				loaded[event], err = ref.Catalog.ByNumber(ctx, ref.Group, event)
+			}
+			if err != nil {
+				return err
+			}
 		}
 	}
 }
 
-// At returns the view of another event of the group. Unless WithNights has loaded that event, the view has its state and its id, but
-// no settings or chart: see Loaded.
+// missingNights returns those events of a booking, and of also, that the view has not loaded with their current settings.
+func (v View) missingNights(booking uint32, also []*catalog.Event) (missing []uint32) {
+	need := func(event uint32) {
+		known := v.others[event]
+		if known == nil || known.Version != v.Office.SettingsVersion(event) {
+			missing = append(missing, event)
+		}
+	}
+	if bundle := v.Bundle(booking); bundle.InOneGroup() {
+		for _, part := range bundle.Parts {
+			need(part.Event)
+		}
+	}
+	for _, event := range also {
+		need(event.No)
+	}
+	return missing
+}
+
+// At returns the view of the group's event with the number no. Unless WithNights has loaded that event, the view has its state and
+// its id, but no settings or chart. Loaded tells which is the case.
 func (v View) At(no uint32) View {
 	if other := v.others[no]; other != nil {
 		v.Event = other
@@ -74,9 +96,12 @@ func (v View) At(no uint32) View {
 }
 
 // Loaded reports whether At(no) has the event's settings and chart.
-func (v View) Loaded(no uint32) bool { return v.others[no] != nil || no == v.No && v.Chart != nil }
+func (v View) Loaded(no uint32) bool {
+	isOwnEvent := no == v.No
+	return v.others[no] != nil || (isOwnEvent && v.Chart != nil)
+}
 
-// Bundle returns the bundle of a booking record; zero if it has none, or does not exist.
+// Bundle returns the bundle of a booking record. It returns the zero value if the record has no bundle, or does not exist.
 func (v View) Bundle(booking uint32) (b shard.BundleInfo) {
 	if booking > 0 && booking <= v.Inventory().Bookings() {
 		b = v.Seats().BundleOf(v.No, booking)
@@ -84,8 +109,9 @@ func (v View) Bundle(booking uint32) (b shard.BundleInfo) {
 	return b
 }
 
-// First returns the record that has the payments of a booking record, as shard.State.NightOf does, and the view At its event.
+// First returns the first record of the booking that a record belongs to, and the view of that record's event. The first record
+// holds the payments of the whole booking.
 func (v View) First(booking uint32) (View, uint32) {
-	at := v.Seats().NightOf(v.No, booking)
-	return v.At(at.Event), at.Booking
+	first := v.Seats().NightOf(v.No, booking)
+	return v.At(first.Event), first.Booking
 }

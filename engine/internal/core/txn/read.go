@@ -1,12 +1,3 @@
-// Package txn has the two protocols that operations on an event follow, so that no operation spells them out:
-//
-//   - [Read] waits until this replica is as fresh as the caller asks, gives a consistent view of the event, and catches up
-//     with the leader before it rejects the request.
-//   - [Commit] hashes the idempotency key, builds the command, waits for the cluster version that it needs, retries after
-//     conflicts and elections, reads the response back, and marks errors with the outcome of the write. Before it rejects a
-//     request without the log, it catches up with the leader and looks for the result of an earlier attempt.
-//
-// Claims have a pipeline of their own, which batches them: see package claims.
 package txn
 
 import (
@@ -19,6 +10,19 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
+
+// This file reads an event from this node's replica, which may lag behind the leader. The caller names the event by a
+// *catalog.Event, an immutable version of its settings and chart. The functions here see to it that the state that the caller reads
+// belongs to the same version, and that a request is not rejected merely because the replica lags.
+
+// Read calls fn with a view that is as fresh as the consistency level in ctx demands. If fn rejects the request, the replica catches
+// up with the leader, and fn is called again.
+func Read(ctx context.Context, ref *catalog.Event, fn func(View) error) error {
+	if err := ref.Replicas.AwaitFreshness(ctx, ref.Group); err != nil {
+		return err
+	}
+	return ref.Replicas.RetryAfterCatchUp(ctx, ref.Group, func() error { return Local(ctx, ref, fn) })
+}
 
 // View is an event and the state of its group at one moment. It is valid only while the function that gets it runs. That
 // function holds the group's read lock, so it must be quick, and must not read again or propose.
@@ -38,52 +42,48 @@ func (v View) Inventory() *inventory.Event { return v.Office.Seats().Event(v.No)
 // Head returns the settings and totals of the event.
 func (v View) Head() inventory.Head { return v.Office.Seats().Head(v.No) }
 
-// Read calls fn with a view that has the consistency level of ctx. If fn rejects the request, the replica catches up with the
-// leader, and fn is called again.
-func Read(ctx context.Context, ref *catalog.Event, fn func(View) error) error {
-	if err := ref.Replicas.AwaitFreshness(ctx, ref.Group); err != nil {
-		return err
-	}
-	return ref.Replicas.RetryAfterCatchUp(ctx, ref.Group, func() error { return Local(ctx, ref, fn) })
-}
-
 // Confirm calls fn, which checks a request against an event's chart, settings or state. If fn rejects the request, the replica
 // catches up with the leader, and fn is called again with the event as it is then.
 func Confirm(ctx context.Context, ref *catalog.Event, fn func(*catalog.Event) error) error {
-	again := false
+	hasCaughtUp := false
 	return ref.Replicas.RetryAfterCatchUp(ctx, ref.Group, func() (err error) {
-		if again {
+		if hasCaughtUp {
 			ref, err = ref.Catalog.Local(ctx, ref)
 			if err != nil {
 				return err
 			}
 		}
-		again = true
+		hasCaughtUp = true // by the time of the next call
 		return fn(ref)
 	})
 }
 
-// Local calls fn once with what this replica has now, without waiting. It is for the later steps of a read or a commit.
+// Local calls fn once with what this replica has now, without waiting for the leader. It is for the later steps of a read or a
+// commit. If the event was evicted from memory, Local loads it first.
 func Local(ctx context.Context, ref *catalog.Event, fn func(View) error) error {
-	defer ref.Replicas.Reader(ref.Group).Pin(ref.No)()
+	unpin := ref.Replicas.Reader(ref.Group).Pin(ref.No)
+	defer unpin()
 	return local(ctx, ref, fn)
 }
 
-// local is Local without loading an evicted event first.
+// local calls fn once under the group's read lock, with settings that match the state. It does not load an evicted event.
 func local(ctx context.Context, ref *catalog.Event, fn func(View) error) error {
 	for {
+		// Call fn, unless the event's settings have changed since ref was made.
 		var err error
 		stale := false
-		g := ref.Replicas.Reader(ref.Group)
-		viewErr := g.ViewOffice(func(o *boxoffice.Office) {
-			stale = o.SettingsVersion(ref.No) != ref.Version
+		group := ref.Replicas.Reader(ref.Group)
+		viewErr := group.ViewOffice(func(office *boxoffice.Office) {
+			stale = office.SettingsVersion(ref.No) != ref.Version
 			if !stale {
-				err = fn(View{ref, o, g.Now(), nil})
+				err = fn(View{Event: ref, Office: office, Now: group.Now()})
 			}
 		})
 		if !stale {
 			return cmp.Or(viewErr, err)
 		}
+
+		// Get the current settings, outside the lock, and try again.
 		ref, err = ref.Catalog.Reload(ctx, ref)
 		if err != nil {
 			return err
@@ -91,7 +91,7 @@ func local(ctx context.Context, ref *catalog.Event, fn func(View) error) error {
 	}
 }
 
-// Get is Local for a function that returns a value.
+// Get returns the value that fn computes from what this replica has now. Like Local, it does not wait for the leader.
 func Get[T any](ctx context.Context, ref *catalog.Event, fn func(View) (T, error)) (out T, err error) {
 	err = Local(ctx, ref, func(v View) (err error) {
 		out, err = fn(v)
@@ -106,11 +106,11 @@ type Reader bool
 
 // The readers.
 const (
-	Fresh Reader = true  // Read
-	AsIs  Reader = false // Local
+	Fresh Reader = true  // waits for the consistency level, and catches up before it rejects, as Read does
+	AsIs  Reader = false // uses what the replica has now, as Local does
 )
 
-// View calls Read or Local.
+// View calls fn with a view of the event: through Read if r is Fresh, and otherwise through Local.
 func (r Reader) View(ctx context.Context, ref *catalog.Event, fn func(View) error) error {
 	if r == Fresh {
 		return Read(ctx, ref, fn)
@@ -118,8 +118,8 @@ func (r Reader) View(ctx context.Context, ref *catalog.Event, fn func(View) erro
 	return Local(ctx, ref, fn)
 }
 
-// ViewHead is View for a function that reads only View.Head, and what the box office knows without the archive. It does not load an
-// evicted event.
+// ViewHead calls fn with a view that is as fresh as r demands, but does not load an evicted event. So fn may read only View.Head,
+// and what the box office knows without the archive.
 func (r Reader) ViewHead(ctx context.Context, ref *catalog.Event, fn func(View) error) error {
 	if r == AsIs {
 		return local(ctx, ref, fn)
@@ -130,15 +130,17 @@ func (r Reader) ViewHead(ctx context.Context, ref *catalog.Event, fn func(View) 
 	return ref.Replicas.RetryAfterCatchUp(ctx, ref.Group, func() error { return local(ctx, ref, fn) })
 }
 
-// Event is Group for a function that reads the holds or bookings of one event. An evicted event is loaded first.
+// Event calls fn with a group's seats as this replica has them now, so that fn can read the holds or bookings of one event. If that
+// event was evicted, it is loaded first. An error means that the replica has stopped.
 func Event(set *replicas.Set, group int, event uint32, fn func(*shard.State)) error {
-	g := set.Reader(group)
-	defer g.Pin(event)()
-	return g.View(fn)
+	reader := set.Reader(group)
+	unpin := reader.Pin(event)
+	defer unpin()
+	return reader.View(fn)
 }
 
-// Group is Local for what concerns a whole group, or does not depend on an event's settings. Its error means that the
-// replica has stopped.
+// Group calls fn with a group's seats as this replica has them now. It is for reads that concern the whole group, or that do not
+// depend on an event's settings. An error means that the replica has stopped.
 func Group(set *replicas.Set, group int, fn func(*shard.State)) error {
 	return set.Reader(group).View(fn)
 }

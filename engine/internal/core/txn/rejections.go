@@ -13,10 +13,72 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file stores an error as bytes, so that the log can keep it as the response to an idempotency key. Nodes of
-// two releases read the same bytes. They are in gob, which tolerates fields that only one side knows.
+// This file stores an error as bytes, so that the log can keep it as the response to an idempotency key, and a retry gets the same
+// error as the first attempt. Nodes of two releases read the same bytes. So the fields of an error are in gob, which tolerates
+// fields that only one side knows.
 
-// rejectionTypes are the errors that keep their fields. It is written only while packages are initialized.
+// encodeRejection returns at most shard.MaxRejection bytes. They begin with the error in the plain form that nodes send to each
+// other. If err wraps an error of a registered type, the name and the fields of that type follow, provided that they fit.
+func encodeRejection(err error) []byte {
+	plain := outcome.Append(nil, err)
+	for _, pointerType := range rejectionTypes {
+		target := reflect.New(pointerType)
+		if !errors.As(err, target.Interface()) {
+			continue
+		}
+		buf := bytes.NewBuffer(plain)
+		encoder := gob.NewEncoder(buf)
+		encoded := encoder.Encode(pointerType.Elem().Name()) == nil && encoder.EncodeValue(target.Elem()) == nil
+		if encoded && buf.Len() <= shard.MaxRejection {
+			return buf.Bytes()
+		}
+	}
+	return plain
+}
+
+// decodeRejection returns an error with the text, the sentinel (for errors.Is) and the fields of the error that was encoded. The
+// result also matches inventory.ErrRemembered.
+func decodeRejection(data []byte) error {
+	plain, rest, err := outcome.Read(data)
+	if err != nil {
+		plain = inventory.ErrRemembered
+	}
+	rejection := &remembered{text: plain.Error(), causes: []error{plain, inventory.ErrRemembered}}
+
+	if typed := decodeTyped(rest); typed != nil {
+		rejection.causes = append(rejection.causes, typed)
+		return rejection
+	}
+
+	// If this release knows neither the error's type nor its sentinel, report an invalid payment field, so that clients do not retry.
+	knowsSentinel := err == nil && outcome.Number(plain) != 0
+	if !knowsSentinel {
+		problem := strings.TrimPrefix(rejection.text, "usher: ")
+		rejection.causes = append(rejection.causes, &invalid.FieldError{Field: "payment", Problem: problem})
+	}
+	return rejection
+}
+
+// decodeTyped decodes the name and the fields of an error. It returns nil if data holds no error of a registered type.
+func decodeTyped(data []byte) error {
+	var name string
+	decoder := gob.NewDecoder(bytes.NewReader(data))
+	if decoder.Decode(&name) != nil {
+		return nil
+	}
+	for _, pointerType := range rejectionTypes {
+		if pointerType.Elem().Name() != name {
+			continue
+		}
+		value := reflect.New(pointerType.Elem())
+		if decoder.DecodeValue(value) == nil {
+			return value.Interface().(error)
+		}
+	}
+	return nil
+}
+
+// rejectionTypes lists the types of errors that keep their fields. It is written only while packages are initialized.
 var rejectionTypes = []reflect.Type{reflect.TypeFor[*invalid.FieldError](), reflect.TypeFor[*invalid.UnknownSeatError]()}
 
 // RegisterRejections makes errors of these types, which are pointers to structs, keep their exported fields. Call it from init. The
@@ -27,56 +89,7 @@ func RegisterRejections(errs ...error) {
 	}
 }
 
-// encodeRejection returns at most shard.MaxRejection bytes: the error as nodes send it to each other, and then the name and the
-// fields of a registered type that it wraps, if they fit.
-func encodeRejection(err error) []byte {
-	plain := outcome.Append(nil, err)
-	for _, t := range rejectionTypes {
-		target := reflect.New(t)
-		if !errors.As(err, target.Interface()) {
-			continue
-		}
-		buf := bytes.NewBuffer(plain)
-		enc := gob.NewEncoder(buf)
-		if enc.Encode(t.Elem().Name()) == nil && enc.EncodeValue(target.Elem()) == nil && buf.Len() <= shard.MaxRejection {
-			return buf.Bytes()
-		}
-	}
-	return plain
-}
-
-// decodeRejection returns an error with the text, the sentinel (for errors.Is) and the fields of the one that was encoded. It is
-// also an inventory.ErrRemembered. If this release knows neither its sentinel nor its type, it is reported as an invalid payment
-// field, so that clients do not retry it.
-func decodeRejection(data []byte) error {
-	plain, rest, err := outcome.Read(data)
-	if err != nil {
-		plain = inventory.ErrRemembered
-	}
-	r := &remembered{plain.Error(), []error{plain, inventory.ErrRemembered}}
-	if typed := decodeTyped(rest); typed != nil {
-		r.causes = append(r.causes, typed)
-	} else if err != nil || outcome.Number(plain) == 0 {
-		r.causes = append(r.causes, &invalid.FieldError{Field: "payment", Problem: strings.TrimPrefix(r.text, "usher: ")})
-	}
-	return r
-}
-
-// decodeTyped returns nil if data has no error of a registered type.
-func decodeTyped(data []byte) error {
-	var name string
-	dec := gob.NewDecoder(bytes.NewReader(data))
-	if dec.Decode(&name) != nil {
-		return nil
-	}
-	for _, t := range rejectionTypes {
-		if v := reflect.New(t.Elem()); t.Elem().Name() == name && dec.DecodeValue(v) == nil {
-			return v.Interface().(error)
-		}
-	}
-	return nil
-}
-
+// remembered is a rejection that was read from the log. errors.Is and errors.As find each of its causes.
 type remembered struct {
 	text   string
 	causes []error

@@ -14,88 +14,107 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Request is a write to an event, as its idempotency key identifies it. All attempts of a request have one result, and the
-// methods here ensure that. Commit, claims and checkouts share them.
+// A client may send a request several times, to different nodes, with the same idempotency key. This file ensures that all these
+// attempts have one result, even if one node would reject an attempt without asking the log.
+
+// Request is a write to an event, as its idempotency key identifies it. Commit, claims and checkouts share its methods.
 type Request struct {
 	Event  *catalog.Event
-	Key    inventory.Key // zero: there is none
-	Former *[16]byte     // the key's hash if the request was first sent without an API key: see Key.Hash
+	Key    inventory.Key // zero if the request has no key
+	Former *[16]byte     // the hash that the key had if the request was first sent without an API key; see Key.Hash
 	// Prepaid means that the caller has taken money for the request, and will refund it after a rejection. So a rejection is
-	// logged, and stays the key's result: an earlier attempt may still be waiting in another node.
+	// logged, and stays the key's result: an earlier attempt may still be waiting in another node, and must not succeed later.
 	Prepaid bool
 
-	unresolved bool // the request names a seat or category that the chart lacks now: see Key.SetNumberedFields
+	unresolved bool // the request names a seat or category that the chart lacks now; see Key.SetNumberedFields
 }
 
-// Propose proposes a command that has the request's key, as replicas.Set.Propose does.
+// Propose sends a command that carries the request's key through the log of the event's group, and returns its result. If
+// retryable is set, the command is proposed again when its outcome is unknown.
 func (r *Request) Propose(ctx context.Context, cmd command.Command, retryable bool) (shard.Result, error) {
-	p := propose.NewRequest()
-	p.Cmd = cmd
-	if _, keyed := p.RequestKey(); keyed != nil {
-		p.FormerKey = r.Former
+	proposal := propose.NewRequest()
+	proposal.Cmd = cmd
+	if _, key := proposal.RequestKey(); key != nil { // only some commands can have a former key
+		proposal.FormerKey = r.Former
 	}
-	return r.Event.Replicas.Propose(ctx, r.Event.Group, p, retryable)
+	return r.Event.Replicas.Propose(ctx, r.Event.Group, proposal, retryable)
 }
 
-// Recall writes to res the result that this replica has for the request, as shard.State.Recall does, and reports whether it has
-// one. If the key was used for another request, the result is ErrIdempotencyMismatch.
-func (r *Request) Recall(res *shard.Result) (known bool) {
+// Recall reports whether this replica has a result for the request's key, and if so writes it to result. If the key was used for
+// another request, that result is ErrIdempotencyMismatch.
+func (r *Request) Recall(result *shard.Result) (known bool) {
 	if r.Key.IsZero() {
 		return false
 	}
-	g := r.Event.Replicas.Reader(r.Event.Group)
-	_ = g.View(func(s *shard.State) { // a replica that has stopped fails the next step
-		key := s.KnownKey(g.Now(), r.Event.No, r.Key, r.Former)
-		known = s.Recall(g.Now(), r.Event.No, &key, res)
+	group := r.Event.Replicas.Reader(r.Event.Group)
+	_ = group.View(func(state *shard.State) { // a replica that has stopped fails the next step
+		key := state.KnownKey(group.Now(), r.Event.No, r.Key, r.Former)
+		known = state.Recall(group.Now(), r.Event.No, &key, result)
 	})
 	return known
 }
 
 // Reject ends a request whose attempt has failed with cause. If another attempt has succeeded, it returns that result. Otherwise it
-// returns the caller's error. If cause was found without the log, it must have been confirmed: see Confirm.
-func (r *Request) Reject(ctx context.Context, cause error) (res shard.Result, err error) {
-	set := r.Event.Replicas
+// returns the error for the caller. If cause was found without the log, it must have been found on a replica that had caught up
+// with the leader, as Confirm ensures.
+func (r *Request) Reject(ctx context.Context, cause error) (result shard.Result, err error) {
+	// A failure such as a timeout says nothing about the request, which may be retried.
+	if !replicas.IsRejection(cause) {
+		return result, cause
+	}
+
 	switch {
-	case !replicas.IsRejection(cause):
-		return res, cause
 	case errors.Is(cause, inventory.ErrRemembered):
-		res.Err = inventory.ErrRemembered
-	case r.Recall(&res):
-		if res.Err == inventory.ErrIdempotencyMismatch && r.unresolved { // it may be a retry from before cluster version 16
-			return res, cause
+		// The log has a stored rejection, which is fetched below.
+		result.Err = inventory.ErrRemembered
+	case r.Recall(&result):
+		// Another attempt has a result, which prevails. But a mismatch proves nothing if the request's seats no longer resolve:
+		// it may be the retry of a request from before cluster version 16, whose fingerprint cannot be computed any more.
+		if result.Err == inventory.ErrIdempotencyMismatch && r.unresolved {
+			return result, cause
 		}
 	case !r.Prepaid:
-		return res, cause
+		// No money depends on the rejection, so it need not be stored.
+		return result, cause
 	default:
-		if version, err := set.Version(ctx, raftfsm.Version16); err != nil || version < raftfsm.Version16 {
-			return res, cmp.Or(err, cause)
+		// Store the rejection in the log, if the cluster supports that. Another attempt may still get there first.
+		version, versionErr := r.Event.Replicas.Version(ctx, raftfsm.Version16)
+		if versionErr != nil || version < raftfsm.Version16 {
+			return result, cmp.Or(versionErr, cause)
 		}
+		const retryable = true
 		reason := encodeRejection(cause)
-		res, err = r.Propose(ctx, &shard.Reject{Event: r.Event.No, Key: r.Key, Reason: reason}, true)
+		result, err = r.Propose(ctx, &shard.Reject{Event: r.Event.No, Key: r.Key, Reason: reason}, retryable)
 		if err != nil {
-			return res, err
+			return result, err
 		}
-		if res.Err == nil && !res.Replayed {
-			return res, decodeRejection(reason) // not cause itself, so that this attempt and its retries get the same error
+		if storedNow := result.Err == nil && !result.Replayed; storedNow {
+			return result, decodeRejection(reason) // not cause itself, so that this attempt and its retries get the same error
 		}
 	}
-	if res.Err == inventory.ErrRemembered {
-		return res, r.remembered(ctx)
+
+	// result now belongs to another attempt.
+	if result.Err == inventory.ErrRemembered {
+		return result, r.remembered(ctx)
 	}
-	return res, res.Err
+	return result, result.Err
 }
 
-// remembered returns the rejection that the log has stored for the request.
+// remembered returns the rejection that the log has stored for the request. It first waits until this replica has that entry.
 func (r *Request) remembered(ctx context.Context) error {
 	ref := r.Event
 	if err := ref.Replicas.AwaitWrites(ctx, ref.Group); err != nil {
 		return err
 	}
+
 	var reason []byte
-	g := ref.Replicas.Reader(ref.Group)
-	if err := g.View(func(s *shard.State) {
-		reason = s.Event(ref.No).Rejection(s.KnownKey(g.Now(), ref.No, r.Key, r.Former).Hash)
-	}); err != nil {
+	group := ref.Replicas.Reader(ref.Group)
+	err := group.View(func(state *shard.State) {
+		event := state.Event(ref.No)
+		key := state.KnownKey(group.Now(), ref.No, r.Key, r.Former)
+		reason = event.Rejection(key.Hash)
+	})
+	if err != nil {
 		return err
 	}
 	return decodeRejection(reason)

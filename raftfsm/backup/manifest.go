@@ -1,0 +1,36 @@
+package backup
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/usherhq/usher/raftfsm/machine"
+)
+
+// Manifest describes the content of a backup. It is stored as JSON at the beginning of the file.
+type Manifest struct {
+	ClusterID string                  `json:"cluster_id,omitempty"`
+	MadeAt    time.Time               `json:"made_at"`
+	Usher     string                  `json:"usher"`  // version of the release that made the backup
+	Groups    []machine.GroupManifest `json:"groups"` // by group number; the first is the directory
+}
+
+// A backup holds group 0, the directory of the cluster, and at least one shard group, which holds events.
+const (
+	maxShardGroups = 64
+	minGroups      = 2
+	maxGroups      = 1 + maxShardGroups
+)
+
+// check returns an error unless the number of groups is possible, the groups are in order, and each has applied a log entry.
+func (m *Manifest) check() error {
+	if len(m.Groups) < minGroups || len(m.Groups) > maxGroups {
+		return fmt.Errorf("%d groups: want 2 to %d, including the directory group", len(m.Groups), maxGroups)
+	}
+	for position, group := range m.Groups {
+		if group.Group != position || group.Index == 0 {
+			return fmt.Errorf("group %d at entry %d is listed where group %d should be", group.Group, group.Index, position)
+		}
+	}
+	return nil
+}
