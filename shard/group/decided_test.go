@@ -23,7 +23,9 @@ func TestDecidedAgreesWithApply(t *testing.T) {
 		m.ok(commandtest.Join(1, 2, 3, 4, 5, 6))
 		m.admit()
 		for range 300 {
-			ticket, event, seat := 1+rng.Uint32N(7), rng.Uint32N(3), rng.Uint32N(3)
+			ticket := 1 + rng.Uint32N(7)
+			event := rng.Uint32N(3)
+			seat := rng.Uint32N(3)
 			switch rng.IntN(50) {
 			case 0:
 				m.at += rng.Int64N(300_000)
