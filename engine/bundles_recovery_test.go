@@ -23,7 +23,7 @@ type reservationStep struct {
 
 func reservationSteps(c *claims.Coordinator, r *claims.Bundle) []reservationStep {
 	steps := []reservationStep{{"begin", func(ctx context.Context) error { _, err := c.Begin(ctx, r); return err }}}
-	for _, g := range r.Groups(true) {
+	for _, g := range r.Groups() {
 		steps = append(steps, reservationStep{fmt.Sprintf("prepare %d", g), func(ctx context.Context) error { return c.Prepare(ctx, r, g) }})
 	}
 	return append(steps, reservationStep{"commit", func(ctx context.Context) error {

@@ -1,27 +1,16 @@
 package engine
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"fmt"
-	"slices"
 	"time"
 
-	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
-	"github.com/usherhq/usher/engine/internal/core/claims"
 	"github.com/usherhq/usher/engine/internal/core/guests"
 	"github.com/usherhq/usher/engine/internal/core/input"
-	"github.com/usherhq/usher/engine/internal/core/publicid"
-	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/settings"
-	"github.com/usherhq/usher/engine/internal/core/txn"
-	"github.com/usherhq/usher/engine/router"
-	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/raftfsm/command"
-	"github.com/usherhq/usher/raftfsm/outcome"
-	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
@@ -29,529 +18,342 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// MaxItems is the most events in one hold.
-const MaxItems = shard.MaxItems // 64
-
-// claim is a request for a hold on its way to the log and back. Whatever it asks for, and whichever method was called, it takes
-// the same steps: prepare turns names into numbers, Command makes the log's command, package claims gets the result, and respond
-// turns that into a Hold or an error.
+// This file turns a request for seats into a command for the replicated log.
 //
-// Thousands are in flight, and are out of the CPU cache when their result comes. So a plain claim has all its memory in
-// this struct, which is kept small.
-type claim struct {
-	e                *instance
-	slab             *claimSlab // the memory of a batched claim; nil for a single claim
-	holder           string     // in normal form C
-	mode             Mode
-	routing          *Routing
-	pkg              *catalog.Package // the package or span whose nights are the parts; nil: the request has neither
-	ttl              time.Duration
-	parts            []claimPart // one for each event; the first event's group decides the claim
-	asAsked          []string    // the request's seats, if the hold lists them in this order and not in chart order
-	admission        claimAdmission
-	key              inventory.Key
-	former           *[16]byte // the key's hash if the request was first sent without an API key: see txn.Key.Hash
-	index            int32     // of a batched claim's request
-	anyOf, sameSeats bool      // as in HoldRequest
-	searched         bool      // its seats are those that claimSameSeats has found
-	buyer            bool      // see limitsCaller
-	override         bool      // staff take places that are promised to others
-	renewal          bool      // it changes the hold of a renewal
-	approved         bool      // Config.Admission has admitted an earlier attempt, and may accept a token only once
-	confirmed        bool      // this node has caught up with the leader since the request came
-	stage            claimStage
-	shared           bool  // the proposer may still read the claim's memory, so it must not be reused
-	fetched          uint8 // see fetch
+// A claim is a request to hold seats, whether it wins or loses. The request uses names, such as seat "A-10", and the log uses
+// numbers. So a claim takes these steps:
+//
+//  1. findEvents (claim_events.go) gives the claim one part for each event that it asks for. Most claims have a single part.
+//  2. prepare checks the request, and converts its names to numbers.
+//  3. Command builds the command.
+//  4. The event's group, which is the set of events that share one Raft log, grants or refuses the seats.
+//  5. respond (claim_result.go) converts the result to a Hold or an error.
+//
+// Engine.Hold takes one claim through these steps, and Engine.HoldMany a batch of claims. Nothing in this file checks whether a
+// seat is free: only the group can decide that.
 
-	firstPart   [1]claimPart // this and the next three are inline buffers, which save allocations
-	fewSeats    [4]uint32
-	fewIDs      [2]string    // for asAsked
-	shortHolder [36]byte     // a UUID fits
-	mark        network.Mark // that of a guest
-	more        *claimMemory
-}
-
-// claimStage is how far prepare has come.
-type claimStage uint8
-
-const (
-	claimUnchecked   claimStage = iota // it checks what depends on the request alone
-	claimChecked                       // it resolves names
-	claimNotAdmitted                   // it has failed at the admission
-	claimAdmitted
-)
-
-// claimPart is what a claim asks of one event.
-type claimPart struct {
-	ref       *catalog.Event
-	item      inventory.Item
-	terms     *boxoffice.EventTerms // ticket types and voucher; nil: the list prices apply
-	people    int32                 // seats and places
-	byChannel bool                  // item.Channel comes from HoldRequest.Channels
-}
-
-// claimMemory is what only some claims need. It is kept from one claim to the next.
-type claimMemory struct {
-	terms    boxoffice.EventTerms // of the first part
-	fewTypes [2]boxoffice.TicketType
-	allTerms boxoffice.Terms
-	fewTerms [1]boxoffice.EventTerms // the first memory of allTerms
-	command  shard.Claim
-	nights   []claimPart            // with claim.pkg: for claim.parts
-	others   []boxoffice.EventTerms // the terms of the parts after the first
-	adjacent []uint32               // with claim.pkg: as in shard.Claim
-	routedAt time.Time
-}
-
-func (c *claim) memory() *claimMemory {
-	if c.more == nil {
-		c.more = new(claimMemory)
-	}
-	return c.more
-}
-
-// reset empties the claim.
-func (c *claim) reset(e *instance) {
-	more := c.more
-	*c = claim{}
-	c.e = e
-	c.more = more
-}
-
-// fetch prefetches the cache lines of a claim whose result has come, so that the cache misses overlap. It stores the meaningless
-// sum, or the compiler would drop the reads.
-func (c *claim) fetch() {
-	p := &c.firstPart[0]
-	c.fetched = uint8(len(c.holder)+len(c.parts)+int(c.admission.ticket)+int(c.index)+len(p.item.Seats)+int(p.people)+len(c.fewIDs[0])) + c.shortHolder[publicid.Len-1]
-}
-
-// setEvent makes the only part of a request without items. It returns the memory for the numbers of r.seatsToFind.
-func (c *claim) setEvent(ref *catalog.Event, r *HoldRequest) []uint32 {
-	p := &c.firstPart[0]
-	n := len(r.seatsToFind())
-	c.parts = c.firstPart[:]
-	p.ref = ref
-	p.item.Seats = slices.Grow(c.fewSeats[:0], n)[:n]
-	return p.item.Seats
-}
-
-// findEvent loads an evicted event, here and at the leader. Its sale is over, but rejecting the claim must not stop other sales.
-func (c *claim) findEvent(ctx context.Context, id string) (*catalog.Event, error) {
-	ref, err := c.e.catalog.Event(ctx, id)
-	if err == nil && ref.Evicted {
-		c.e.replicas.Preload(ctx, ref.Group, ref.No)
-	}
-	return ref, err
-}
-
-// findEvents makes a part for each event of the request, and finds the seats of a request without items.
-func (c *claim) findEvents(ctx context.Context, r *HoldRequest) error {
-	if r.hasNights() {
-		return c.findNights(ctx, r)
-	}
-	if len(r.Items) == 0 {
-		ref, err := c.findEvent(ctx, r.EventID)
-		if err != nil {
-			return err
-		}
-		ref.Chart.FindAll(r.seatsToFind(), c.setEvent(ref, r))
-		return nil
-	}
-	if err := r.checkItems(); err != nil {
-		return err
-	}
-	for i := range r.Items {
-		ref, err := c.findEvent(ctx, r.Items[i].EventID)
-		if err != nil {
-			return err
-		}
-		if j := slices.IndexFunc(c.parts, func(p claimPart) bool { return p.ref.ID == ref.ID }); j >= 0 {
-			return input.Invalid(fmt.Sprintf("items[%d].event_id", i), "duplicates that of items[%d]", j)
-		}
-		c.parts = append(c.parts, claimPart{ref: ref})
-	}
-	return nil
-}
-
-// seatsToFind returns SeatIDs, or none if they are too many for a claim.
-func (r *HoldRequest) seatsToFind() []string {
-	if len(r.SeatIDs) > MaxSeatsPerHold {
-		return nil
-	}
-	return r.SeatIDs
-}
-
-// errMustWait means that a batched claim cannot be prepared without waiting, and must go alone.
-var errMustWait = errors.New("usher: the claim must wait")
-
-// prepare checks the request, and resolves its names. The events have been found.
+// prepare checks the request, and fills in the claim, whose parts so far only identify their events and seats.
+//
+// It records its progress in c.stage, from which the caller can tell whether an error may be due to an outdated replica. For a
+// batched claim, it returns errMustWait if a step would block.
 func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
+	// Settle what applies to the whole claim: its holder, its mode and its time to live (TTL).
 	if err := c.prepareCommon(ctx, r); err != nil {
 		return err
 	}
 	c.stage = claimChecked
-	if len(c.parts) > 1 && !r.AnyOf {
-		if err := c.oneCurrency(); err != nil {
+
+	// Check that the events can be sold together, and to this caller.
+	paidTogether := len(c.parts) > 1 && !r.AnyOf
+	if paidTogether {
+		if err := c.checkOneCurrency(); err != nil {
 			return err
 		}
 	}
-	if guests.IsHolder(c.holder) { // spares all other claims the lookup of their caller
-		for i := range c.parts {
-			if err := checkGuestCaller(ctx, c.parts[i].ref); err != nil {
-				return err
-			}
+	if guests.IsHolder(c.holder) { // Testing the holder's id spares all other claims the lookup of their caller.
+		if err := c.prepareGuest(ctx); err != nil {
+			return err
 		}
-		c.mark = markOf(ctx, c.e.replicas)
 	}
+
+	// A season package or a stay, which has the same seats on several nights, takes the remaining steps in another order.
 	if c.pkg != nil {
 		return c.prepareNights(ctx, r)
 	}
+
+	// Convert the names to numbers. An item is what the request asks of one event: items[i] becomes c.parts[i].
 	items := r.items()
-	people := 0
-	for i := range items {
-		p := &c.parts[i]
-		var b itemBuilder // a literal of this size would be copied twice
-		b.ref = p.ref
-		b.found = p.item.Seats
-		b.path = r.pathOf(i)
-		b.mode = c.mode
-		b.routed = c.routing != nil
-		b.accept = r.Accept
-		b.orphans = r.Orphans
-		b.in = items[i]
-		n, err := b.build(&p.item)
-		if err != nil {
-			return err
-		}
-		p.people = int32(n)
-		people += n
-		if !r.AnyOf && people > MaxSeatsPerHold {
-			return b.bad("seat_ids", "%d seats and places in all, at most %d are allowed", people, MaxSeatsPerHold)
-		}
-		p.byChannel = len(r.Channels) > 0 && items[i].ChannelKey == ""
+	if err := c.resolveItems(r, items); err != nil {
+		return err
 	}
+
+	// If an event has a waiting room, the holder must have been admitted by it.
 	if err := c.admitParts(ctx, r); err != nil {
 		return err
 	}
-	if r.SameSeats && !c.sameBest() {
+
+	// Finding the same seats in several events needs the same search in each of them.
+	if r.SameSeats && !c.asksForSameBest() {
 		return input.Invalid("same_seats", "needs the same best in every item, and events on the same chart")
 	}
+
+	// Hash the idempotency key and the request, so that the log can recognize a retry.
 	if r.IdempotencyKey != "" {
 		if err := c.makeKey(ctx, r, items); err != nil {
 			return err
 		}
 	}
-	for i := range items {
-		if err := c.makeTerms(ctx, i, &items[i], r, nil); err != nil {
-			return err
-		}
-		if err := c.pairCompanions(ctx, c.parts[i].ref, &c.parts[i].item, nil, r.AtCounter); err != nil {
-			return err
-		}
-		if err := c.upgradeLimits(ctx, c.parts[i].ref); err != nil {
-			return err
-		}
+
+	// Apply each event's rules of sale, and note what determines the price.
+	if err := c.applySaleRules(ctx, r, items); err != nil {
+		return err
 	}
-	if len(items) > 1 && !r.AnyOf {
-		c.countOtherNights()
+	if paidTogether {
+		c.countOtherNights() // A voucher may have one limit for all events of a series.
 	}
-	if p := &c.parts[0]; p.terms == nil && !p.byChannel && r.namesOnlySeats(c.mode) {
-		c.asAsked = r.SeatIDs
-		if len(r.SeatIDs) <= len(c.fewIDs) {
-			c.asAsked = c.fewIDs[:copy(c.fewIDs[:], r.SeatIDs)]
-		}
+
+	// The simplest claims get their seats back in the order in which they named them.
+	first := &c.parts[0]
+	publicSaleAtListPrices := first.terms == nil && !first.byChannel
+	if publicSaleAtListPrices && r.namesOnlySeats(c.mode) {
+		c.rememberSeatOrder(r.SeatIDs)
 	}
 	return nil
 }
 
-// admitParts checks the claim's admission to each of its events.
-func (c *claim) admitParts(ctx context.Context, r *HoldRequest) error {
-	for i := range c.parts {
-		if err := c.admit(ctx, c.parts[i].ref, r); err != nil {
-			c.stage = claimNotAdmitted
-			return err
-		}
-	}
-	c.stage = claimAdmitted
-	return c.checkOneRoom()
+// claim is the state of one request for seats, from the request to the response.
+//
+// Thousands of claims are in flight at once, and each has left the CPU cache by the time its result arrives. So the struct is
+// kept small, and contains all the memory that a simple claim needs.
+type claim struct {
+	e    *instance  // the engine that runs the claim
+	slab *claimSlab // the memory that a batched claim shares with its neighbors; nil if the claim is not batched
+
+	// These fields describe what is claimed.
+	holder       string           // who will own the hold, in Unicode normal form C
+	mode         Mode             // how the claim competes for seats, such as whether it takes substitutes
+	routing      *Routing         // why the engine chose the mode; nil if the request or the event named it
+	pkg          *catalog.Package // the nights of a season package or a stay, which are then the parts; otherwise nil
+	ttl          time.Duration    // how long the hold will last
+	parts        []claimPart      // one for each event; the group of the first event decides the claim
+	seatsAsAsked []string         // the seat ids in the request's order; nil if the response lists them in the chart's order
+
+	// These fields identify the request and its sender.
+	admission    claimAdmission // the holder's permission from a waiting room
+	key          inventory.Key  // the hashed idempotency key; zero if the request has none
+	formerKey    *[16]byte      // the key's other hash, if the request may first have been sent without an API key
+	mark         network.Mark   // the network from which a guest claims; zero for all other callers
+	requestIndex int32          // the index of a batched claim among the requests of its call
+
+	claimOptions
+	claimProgress
+	claimBuffers // inline memory, which saves allocations (claim_memory.go)
 }
 
-// items returns the request's items, or the only one of a request without any. It is inlined, so that one needs no allocation.
-func (r *HoldRequest) items() []ItemRequest {
-	if len(r.Items) > 0 {
-		return r.Items
-	}
-	return []ItemRequest{{
-		EventID: r.EventID, SeatIDs: r.SeatIDs, Areas: r.Areas, Best: r.Best, Expected: r.Expected, IfVersion: r.IfVersion,
-		ChannelKey: r.ChannelKey, Tickets: r.Tickets, Voucher: r.Voucher,
-	}}
+// claimPart is what a claim asks of one event.
+type claimPart struct {
+	ref       *catalog.Event        // this node's copy of the event's settings and chart
+	item      inventory.Item        // the seats or the search, in the log's numbers
+	terms     *boxoffice.EventTerms // the ticket types and the voucher; nil if the list prices apply
+	people    int32                 // the number of seats and standing places
+	byChannel bool                  // the key to a presale channel comes from the caller's channels, and not from the request
 }
 
-// prepareCommon sets what all parts have in common: holder, mode and TTL.
-func (c *claim) prepareCommon(ctx context.Context, r *HoldRequest) (err error) {
-	c.anyOf, c.sameSeats = r.AnyOf, r.SameSeats
+// claimOptions are the switches that change how a claim is decided. The simplest claim has none of them.
+type claimOptions struct {
+	anyOf         bool // the parts are alternatives, and the first that is available is granted
+	sameSeats     bool // the claim searches for seats that are free in all its events
+	seatsSearched bool // this node has done that search, and the parts name the seats that it found
+	buyer         bool // the caller has a buyer's token, so the limits for buyers apply
+	override      bool // staff may take places that a waiting room has promised to others
+	renewal       bool // the claim changes the hold that keeps a subscriber's seats for the next season
+}
+
+// claimProgress records how far a claim has come. A claim starts over if it was checked against outdated settings, and only
+// approved and caughtUp survive that.
+type claimProgress struct {
+	stage        claimStage
+	approved     bool // an earlier attempt was admitted, so Config.Admission, which may accept a token only once, is not asked again
+	caughtUp     bool // this node has caught up with the leader since the request arrived
+	memoryShared bool // other code may still read the claim's memory, so the claim must not be reused
+}
+
+// claimStage is the last milestone that prepare has reached.
+type claimStage uint8
+
+const (
+	claimUnchecked   claimStage = iota // The holder, the mode and the TTL have not been accepted yet.
+	claimChecked                       // They are valid. The next checks depend on this node's copy of the events.
+	claimNotAdmitted                   // The check of the admission has failed.
+	claimAdmitted                      // The holder is admitted to all events, or needs no admission.
+)
+
+// errMustWait means that a batched claim cannot be prepared without blocking its batch. It is then run again on its own.
+var errMustWait = errors.New("usher: the claim must wait")
+
+// prepareCommon sets what all parts have in common: the holder, the mode and the TTL.
+func (c *claim) prepareCommon(ctx context.Context, r *HoldRequest) error {
+	c.anyOf = r.AnyOf
+	c.sameSeats = r.SameSeats
 	c.holder = input.NFC(r.HolderID)
-	if len(c.holder) > shortHolder || r.TTL > longestHold || len(r.Channels) > 0 {
-		if c.slab != nil {
-			return errMustWait // for the cluster's version, or for this replica's channels
+
+	// A few requests may have to wait. Nodes of older releases do not accept a long holder id or TTL. The caller's channels, which
+	// are sets of seats that only some buyers may get, as in a presale, must be read from an up-to-date replica.
+	needsNewerNodes := len(c.holder) > maxShortHolder || r.TTL > longestHold
+	if needsNewerNodes || len(r.Channels) > 0 {
+		if c.isBatched() {
+			return errMustWait
 		}
 		if err := c.awaitVersions(ctx, r); err != nil {
 			return err
 		}
 	}
+
 	if err := c.chooseMode(r); err != nil {
 		return err
 	}
+
+	// Reject the fields that are invalid for every event.
 	if len(r.Items) == 0 && (r.AnyOf || r.SameSeats) {
 		return input.Invalid("items", "are required with any_of and same_seats")
 	}
-	err = input.CheckClaimant(c.holder)
-	if err == nil && r.Orphans != "" {
-		err = settings.CheckOrphans(r.Orphans)
-	}
-	if err != nil {
+	if err := input.CheckClaimant(c.holder); err != nil {
 		return err
 	}
-	c.ttl = r.TTL
-	switch {
-	case c.ttl != 0:
-	case r.Mode == ModeLease:
-		c.ttl = defaultLease
-	default:
-		// A lease chosen by the event or the router lasts as long as a normal hold: a caller that did not ask for a lease
-		// will not renew it.
-		c.ttl = time.Duration(c.parts[0].ref.Settings.HoldSeconds) * time.Second
+	if r.Orphans != "" { // This policy says whether the claim may leave a single free seat isolated.
+		if err := settings.CheckOrphans(r.Orphans); err != nil {
+			return err
+		}
 	}
-	if err := checkTTL("ttl_seconds", c.ttl); err != nil || !c.buyer {
-		return err
-	}
+
+	return c.chooseTTL(r)
+}
+
+// prepareGuest checks that a guest, who is a buyer without an account, may claim in each event. It also notes the guest's network,
+// because all guests of one network share a limit.
+func (c *claim) prepareGuest(ctx context.Context) error {
 	for i := range c.parts {
-		c.ttl = min(c.ttl, buyerTTL(c.parts[i].ref))
+		if err := checkGuestCaller(ctx, c.parts[i].ref); err != nil {
+			return err
+		}
+	}
+	c.mark = markOf(ctx, c.e.replicas)
+	return nil
+}
+
+// resolveItems converts each item of the request to the log's numbers, and stores the result in the item's part. It rejects a
+// claim that is too large for one hold.
+func (c *claim) resolveItems(r *HoldRequest, items []ItemRequest) error {
+	total := 0
+	for i := range items {
+		part := &c.parts[i]
+
+		// The fields are set one by one, because a literal of this size would be copied twice.
+		var builder itemBuilder
+		builder.ref = part.ref
+		builder.in = items[i]
+		builder.found = part.item.Seats
+		builder.path = r.pathOf(i)
+		builder.mode = c.mode
+		builder.routed = c.routing != nil
+		builder.accept = r.Accept
+		builder.orphans = r.Orphans
+		people, err := builder.build(&part.item)
+		if err != nil {
+			return err
+		}
+		part.people = int32(people)
+
+		// Alternatives do not add up, since only one of them is granted.
+		total += people
+		if !r.AnyOf && total > MaxSeatsPerHold {
+			return builder.invalid("seat_ids", "%d seats and places in all, at most %d are allowed", total, MaxSeatsPerHold)
+		}
+		part.byChannel = len(r.Channels) > 0 && items[i].ChannelKey == ""
 	}
 	return nil
 }
 
-// upgradeLimits tells the log that an event allows large claims, if the event's settings are from before cluster version 16. Its buyers
-// would otherwise have the default limit.
-func (c *claim) upgradeLimits(ctx context.Context, ref *catalog.Event) error {
-	if !c.buyer || ref.Settings.HoldLimits().BuyerSeats == 0 {
-		return nil
+// applySaleRules checks each part against the settings of its event, and gives the part its terms: the ticket types, the voucher
+// and the fees that determine its price.
+func (c *claim) applySaleRules(ctx context.Context, r *HoldRequest, items []ItemRequest) error {
+	// A new hold replaces nothing. Only a change of a hold has an old bill and old seats.
+	var (
+		noOldBill  *pricing.Bill
+		noOldSeats []uint32
+	)
+	for i := range items {
+		part := &c.parts[i]
+		if err := c.makeTerms(ctx, i, &items[i], r, noOldBill); err != nil {
+			return err
+		}
+		// An event may sell a companion's seat only together with a wheelchair space.
+		if err := c.pairCompanions(ctx, part.ref, &part.item, noOldSeats, r.AtCounter); err != nil {
+			return err
+		}
+		// The log may lack the limits of an event that an older release has created.
+		if err := c.upgradeLimits(ctx, part.ref); err != nil {
+			return err
+		}
 	}
-	known := false
-	if err := txn.Group(c.e.replicas, ref.Group, func(s *shard.State) { known = s.Event(ref.No).HoldLimits().BuyerSeats != 0 }); err != nil || known {
-		return err
-	}
-	if c.slab != nil {
-		return errMustWait
-	}
-	cmd := &boxoffice.LimitHolds{Event: ref.No, IfVersion: ref.Version, Limits: ref.Settings.LimitsToStore()}
-	_, err := c.e.replicas.Commit(ctx, ref.Group, cmd)
-	if _, hasOutcome := errors.AsType[*outcome.Error](err); hasOutcome {
-		return replicas.NotApplied(err) // whatever became of the command, the claim was not made
-	}
-	return err
+	return nil
 }
 
-// buyerTTL returns the longest TTL that a buyer gets in an event.
-func buyerTTL(ref *catalog.Event) time.Duration {
-	return time.Duration(ref.Settings.HoldSeconds) * time.Second
-}
-
-// lifeOf returns the maximum lifetime of a hold with these parts, including extensions: the strictest limit of their events.
-func lifeOf(parts ...claimPart) (life inventory.Life) {
-	for i := range parts {
-		life = life.And(parts[i].ref.Settings.HoldLife())
-	}
-	return life
-}
-
-// defaultLease is how long a lease without a TTL lasts.
-const defaultLease = 30 * time.Second
-
-// pathOf returns where item i is in the request, with a final dot; empty if the request has no items.
-func (r *HoldRequest) pathOf(i int) string {
-	if len(r.Items) == 0 {
-		return ""
-	}
-	return fmt.Sprintf("items[%d].", i)
-}
-
-// group returns the group of the claim's first event.
-func (c *claim) group() int { return c.parts[0].ref.Group }
-
-// Command makes the log's command for a claim whose events are all in one group. Seats and places that need no search and have no
-// conditions get a shard.Hold in place of a shard.Claim, which costs less on every replica.
+// Command writes the log's command to cmd. The claim must be prepared, and all its events must be in one group. The method is
+// exported only to implement claims.Claim.
 func (c *claim) Command(cmd *command.Buffer) {
-	cmd.Admission = c.admission.passFor(c.group())
-	cmd.Terms = c.termsIn(c.group())
-	cmd.FormerKey = c.former
-	if c.slab != nil { // replicas.Set.Decide sets the key of a single claim
-		cmd.APIKey = c.slab.call.caller(int(c.index)).key
+	// Attach what the group checks before it looks at the seats.
+	group := c.group()
+	cmd.Admission = c.admission.forGroup(group)
+	cmd.Terms = c.termsIn(group)
+	cmd.FormerKey = c.formerKey
+	if c.isBatched() { // An unbatched claim gets its API key when it is proposed.
+		cmd.APIKey = c.slab.call.caller(int(c.requestIndex)).key
 	}
-	if it := &c.parts[0].item; len(c.parts) == 1 && it.Best == nil && it.IfGone == inventory.GoneRefuse && it.Versions == nil && !it.IfSince &&
-		it.Orphans == seating.OrphansAllow && it.Channel == [16]byte{} && !c.override {
-		h := cmd.SetHold()
-		h.Event = it.Event
-		h.Seats = it.Seats
-		h.TTL = c.ttl.Milliseconds()
-		h.Holder = c.holderBytes()
-		h.Key = c.key
-		h.Admitted = c.admission.covers(c.group())
-		h.Lease = c.mode == ModeLease
-		h.Buyer = c.buyer
-		h.Mark = c.mark
+
+	// The log has two commands for claims. Most claims fit the compact shard.Hold, which costs every replica less.
+	if c.fitsCompactCommand() {
+		item := &c.parts[0].item
+		hold := cmd.SetHold()
+		hold.Event = item.Event
+		hold.Seats = item.Seats
+		hold.TTL = c.ttl.Milliseconds()
+		hold.Holder = c.holderBytes()
+		hold.Key = c.key
+		hold.Admitted = c.admission.covers(group)
+		hold.Lease = c.mode == ModeLease
+		hold.Buyer = c.buyer
+		hold.Mark = c.mark
 		return
 	}
+
+	// All other claims need the general shard.Claim.
 	items := c.memory().command.Items[:0]
 	for i := range c.parts {
 		items = append(items, c.parts[i].item)
 	}
-	claim := c.claimOf(c.group(), items)
-	cmd.Cmd = claim
-	claim.Key = c.key
+	general := c.claimOf(group, items)
+	general.Key = c.key
+	cmd.Cmd = general
 }
 
-func (c *claim) holderBytes() []byte { return append(c.shortHolder[:0], c.holder...) }
+// fitsCompactCommand reports whether the claim simply names seats or places of one event, with no search and no conditions.
+func (c *claim) fitsCompactCommand() bool {
+	item := &c.parts[0].item
+	exactSeats := item.Best == nil && item.IfGone == inventory.GoneRefuse
+	unconditional := item.Versions == nil && !item.IfSince && item.Orphans == seating.OrphansAllow
+	publicSale := item.Channel == [16]byte{} && !c.override
+	return len(c.parts) == 1 && exactSeats && unconditional && publicSale
+}
 
-// claimOf returns the log's claim for some of the items, all of one group. It is valid until the next call.
+// claimOf returns the general command for some of the claim's items, which must all be in the given group. The command has no
+// idempotency key yet. It lives in the claim's memory, so the next call overwrites it.
 func (c *claim) claimOf(group int, items []inventory.Item) *shard.Claim {
-	c.memory().command = shard.Claim{
-		Items: items, Any: c.anyOf && len(items) > 1, Same: c.sameSeats && len(items) > 1, Lease: c.mode == ModeLease,
-		Admitted: c.admission.covers(group), Buyer: c.buyer, Mark: c.mark, ByLine: c.admission.line() != "", TTL: c.ttl.Milliseconds(),
-		Holder: c.holderBytes(), Override: c.override,
+	extra := c.memory()
+	extra.command = shard.Claim{
+		Items:    items,
+		Holder:   c.holderBytes(),
+		TTL:      c.ttl.Milliseconds(),
+		Any:      c.anyOf && len(items) > 1,
+		Same:     c.sameSeats && len(items) > 1,
+		Lease:    c.mode == ModeLease,
+		Buyer:    c.buyer,
+		Mark:     c.mark,
+		Override: c.override,
+		Admitted: c.admission.covers(group),
+		ByLine:   c.admission.line() != "", // A presale channel's own queue has admitted the holder.
 	}
-	if c.pkg != nil && len(c.more.adjacent) > 0 {
-		c.more.command.Adjacent = c.more.adjacent
-		c.more.command.Same = true // also for a span of one event
+
+	// The search for a stay also considers the nights next to it, even if the stay is a single night.
+	if c.pkg != nil && len(extra.adjacent) > 0 {
+		extra.command.Adjacent = extra.adjacent
+		extra.command.Same = true
 	}
-	return &c.more.command
+	return &extra.command
 }
 
-// run gets the result of a prepared claim whose caller waits, and writes the hold to h.
-func (c *claim) run(ctx context.Context, h *Hold) error {
-	if len(c.parts) > 1 || c.sameSeats {
-		return c.runItems(ctx, h)
-	}
-	return c.runInGroup(ctx, h)
-}
+// group returns the number of the group that decides the claim, which is the group of its first event.
+func (c *claim) group() int { return c.parts[0].ref.Group }
 
-// runInGroup is run for a claim that one entry decides.
-func (c *claim) runInGroup(ctx context.Context, h *Hold) error {
-	r := propose.NewRequest()
-	c.Command(&r.Buffer)
-	r.OwnHold()
-	r.NeedsLog = c.admission.mayBeginSession()
-	r, err := claims.Decide(ctx, c.e.replicas, c.group(), r)
-	if err != nil {
-		c.shared = true
-		return err
-	}
-	c.fetch()
-	err = c.respond(ctx, &r.Result.Result, h)
-	r.Free()
-	return err
-}
-
-func checkTTL(field string, d time.Duration) error {
-	if d < time.Second || d > MaxLongHold || d%time.Millisecond != 0 {
-		return input.Invalid(field, "%v is not between 1 second and 1 hour, or 45 days with the permission to run sales, in whole milliseconds", d)
-	}
-	return nil
-}
-
-// longestHold is the longest TTL that needs no special permission.
-const longestHold = time.Hour
-
-// checkLongHold rejects a TTL beyond longestHold, unless the caller may run sales.
-func checkLongHold(ctx context.Context, d time.Duration) error {
-	if d <= longestHold {
-		return nil
-	}
-	if !CallerFrom(ctx).Identity.May(access.Run) {
-		return input.Invalid("ttl_seconds", "%v is more than 1 hour, which needs the permission to run sales", d)
-	}
-	return checkTTL("ttl_seconds", d)
-}
-
-// shortHolder is the longest holder_id, in bytes, that clusters below raftfsm.LongHoldersVersion accept.
-const shortHolder = 128
-
-// awaitVersions waits until all nodes accept a claim with a long holder_id or TTL. Other commands get this from
-// replicas.Set.Propose; claims skip it, since few of them need it.
-func (c *claim) awaitVersions(ctx context.Context, r *HoldRequest) error {
-	if err := cmp.Or(input.CheckHolder(c.holder), checkLongHold(ctx, r.TTL)); err != nil {
-		return err
-	}
-	switch {
-	case r.TTL > longestHold:
-		return c.e.replicas.AwaitVersion(ctx, raftfsm.BoxOfficeVersion, "holds of more than an hour")
-	case len(c.holder) > shortHolder:
-		return c.e.replicas.AwaitVersion(ctx, raftfsm.LongHoldersVersion, fmt.Sprintf("holder_ids of more than %d bytes (this one has %d)", shortHolder, len(c.holder)))
-	}
-	return nil
-}
-
-// chooseMode sets the claim's mode: the request's, or else that of its first event, or the router's choice for ModeAuto.
-func (c *claim) chooseMode(r *HoldRequest) error {
-	mode := cmp.Or(r.Mode, c.parts[0].ref.Settings.Strategy)
-	if mode == ModeAuto {
-		return c.route(r)
-	}
-	if settings.ModeNumber(mode) < 0 {
-		return settings.CheckMode("mode", mode)
-	}
-	c.mode = mode
-	return nil
-}
-
-func (c *claim) route(r *HoldRequest) error {
-	events := func(yield func(*catalog.Event) bool) {
-		for i := 0; i < len(c.parts) && yield(c.parts[i].ref); i++ {
-		}
-	}
-	request := router.Inputs{Tier: r.Tier, Accept: string(r.Accept)}
-	if request.Accept == "" || r.hasVersions() || r.hasNights() {
-		request.Accept = string(AcceptExact)
-	}
-	request.Nights, request.Party, request.NamedSeats = r.shape()
-	d, err := c.e.router.Choose(events, request)
-	if err == nil {
-		c.mode = Mode(d.Pattern)
-		c.memory().routedAt = time.Now()
-		c.routing = &Routing{Pattern: c.mode, Because: d.Because}
-	}
-	return err
-}
-
-// hasVersions reports whether the claim has versions that its caller read. Such a claim takes no substitutes.
-func (r *HoldRequest) hasVersions() bool {
-	return r.Expected != nil || r.IfVersion != nil ||
-		slices.ContainsFunc(r.Items, func(it ItemRequest) bool { return it.Expected != nil || it.IfVersion != nil })
-}
-
-// shape returns the router's inputs: the number of events, the most seats in one of them, and whether all seats are named.
-func (r *HoldRequest) shape() (nights, party int, named bool) {
-	countSeats := func(seats []string, areas []AreaRequest, best *BestRequest) int {
-		n := len(seats)
-		for _, a := range areas {
-			n += a.Quantity
-		}
-		if best != nil {
-			n += best.Quantity
-		}
-		return n
-	}
-	if len(r.Items) == 0 {
-		return 1, countSeats(r.SeatIDs, r.Areas, r.Best), r.Best == nil
-	}
-	named = true
-	for i := range r.Items {
-		it := &r.Items[i]
-		party = max(party, countSeats(it.SeatIDs, it.Areas, it.Best))
-		named = named && it.Best == nil
-	}
-	if r.AnyOf {
-		return 1, party, named
-	}
-	return len(r.Items), party, named
-}
+// isBatched reports whether the claim is one of many in a call such as HoldMany. Preparing a batched claim must never block.
+func (c *claim) isBatched() bool { return c.slab != nil }

@@ -1,21 +1,35 @@
 package engine
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/queue"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
-	"github.com/usherhq/usher/shard"
-	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/waitroom"
 )
+
+// This file checks that a claim's holder has been admitted by the event's waiting room.
+//
+// A buyer in a waiting room has a queue ticket. When their turn comes, they get an admission token, which they send with their
+// claims. The first claim begins their session, a limited time for shopping. A channel, such as a presale, may have a line (a queue)
+// of its own, whose admissions are valid only for that channel's seats.
+
+// admitParts checks the claim's admission to each of its events.
+func (c *claim) admitParts(ctx context.Context, r *HoldRequest) error {
+	for i := range c.parts {
+		if err := c.admit(ctx, c.parts[i].ref, r); err != nil {
+			c.stage = claimNotAdmitted
+			return err
+		}
+	}
+	c.stage = claimAdmitted
+	return c.checkOneRoom()
+}
 
 // Admission replaces the built-in waiting rooms in deciding whether a holder is admitted to an event. It is called
 // concurrently, before the claim enters the log.
@@ -28,27 +42,12 @@ type Admission interface {
 
 // claimAdmission is the admission that a claim has, with the waiting room that gave it.
 type claimAdmission struct {
-	ok     bool        // the claim has passed an admission check
-	shown  bool        // the request had a token
-	room   *queue.Room // nil: the event has no waiting room, or Config.Admission decided
+	room   *queue.Room // nil if the event has no waiting room, or if Config.Admission decided
 	ticket uint32      // the number of the queue ticket
 	event  uint32      // the number of one of the room's events
+	ok     bool        // the claim's admission was checked and accepted
+	shown  bool        // the request had a token
 	begun  bool        // the session has begun, as far as this replica knows
-}
-
-// passFor returns the admission pass that a claim sends to a group; empty for groups other than the
-// waiting room's.
-func (a *claimAdmission) passFor(group int) waitroom.TicketRef {
-	if a.room == nil || a.room.Group != group {
-		return waitroom.TicketRef{}
-	}
-	return a.room.TicketRef(a.ticket)
-}
-
-// covers reports whether the claim counts as admitted in a group. An event in another group than the waiting room's may have got a
-// room of its own that this node does not know of yet.
-func (a *claimAdmission) covers(group int) bool {
-	return a.ok && (a.room == nil || a.room.Group == group)
 }
 
 // admit checks the claim's admission token for an event, if the event or the mode needs one. It does not begin the session: the
@@ -57,36 +56,52 @@ func (c *claim) admit(ctx context.Context, ref *catalog.Event, r *HoldRequest) (
 	if !ref.Gated && c.mode != ModeQueue {
 		return nil
 	}
-	a := claimAdmission{ok: true, shown: true}
+
+	admission := claimAdmission{ok: true, shown: true}
 	token := r.AdmissionToken
+	custom := c.e.cfg.Admission // It replaces the built-in waiting rooms, unless it is nil.
 	switch {
-	case r.AtCounter && c.slab != nil: // only a batched claim has a slab. After errMustWait it is retried unbatched
-		err = errMustWait // ctx is not the caller's
+	case r.AtCounter && c.isBatched():
+		err = errMustWait // The permissions of staff are checked only on the unbatched path.
 	case r.AtCounter && identityFrom(ctx).May(access.Run):
-		a.shown = false
-		c.override = c.override || r.Override && ref.Settings.Guarantees()
+		// Staff at the counter need no token.
+		admission.shown = false
+		if r.Override && ref.Settings.Guarantees() {
+			c.override = true
+		}
 	case token == "":
 		err = fmt.Errorf("%w: %s", ErrAdmissionRequired, ref.ID)
-	case c.slab != nil && (c.e.cfg.Admission != nil || ref.Room.Load() == nil):
-		err = errMustWait
-	case c.e.cfg.Admission != nil && c.approved: // an earlier attempt was admitted
-	case c.e.cfg.Admission != nil:
-		err = c.e.cfg.Admission.Admitted(ctx, ref.ID, c.holder, token)
+	case c.isBatched() && (custom != nil || ref.Room.Load() == nil):
+		err = errMustWait // Calling the application, or loading the room, may block.
+	case custom != nil:
+		if !c.approved {
+			err = custom.Admitted(ctx, ref.ID, c.holder, token)
+		}
 	case ref.Settings.WaitingRoom == nil:
-		a, err = c.readAtAddedRoom(ctx, ref, r)
+		admission, err = c.readAtAddedRoom(ctx, ref, r)
 	default:
-		a, err = c.readAdmission(ctx, ref, r)
+		admission, err = c.readAdmission(ctx, ref, r)
 	}
-	holdChecksAgain := c.slab != nil && (c.pkg != nil || token != "" && r.IdempotencyKey != "")
-	if err == nil && c.admission.room == nil {
-		c.admission = a
-	} else if err != nil && err != errMustWait && !holdChecksAgain {
+
+	// A claim keeps the admission of the first waiting room among its events.
+	if err == nil {
+		if c.admission.room == nil {
+			c.admission = admission
+		}
+		return nil
+	}
+
+	// Count the rejection in the metrics, unless the unbatched path will check the claim again and count it then.
+	mayBeRetry := token != "" && r.IdempotencyKey != ""
+	checkedAgain := err == errMustWait || c.isBatched() && (c.pkg != nil || mayBeRetry)
+	if !checkedAgain {
 		c.e.metrics.Admission(err)
 	}
 	return err
 }
 
-// readAtAddedRoom is readAdmission for an event that has no waiting room as far as this node knows.
+// readAtAddedRoom checks a token for an event that has no waiting room as far as this node knows. The room may just have been added,
+// so the token is rejected only after the event's settings have been confirmed.
 func (c *claim) readAtAddedRoom(ctx context.Context, ref *catalog.Event, r *HoldRequest) (a claimAdmission, _ error) {
 	err := txn.Confirm(ctx, ref, func(ref *catalog.Event) (err error) {
 		if ref.Settings.WaitingRoom == nil {
@@ -104,33 +119,80 @@ func (c *claim) readAdmission(ctx context.Context, ref *catalog.Event, r *HoldRe
 	if err != nil {
 		return claimAdmission{}, err
 	}
-	var s queue.Admission
-	if c.slab == nil {
-		s, err = room.Read(ctx, ref.ID, c.holder, r.AdmissionToken)
-	} else if s, err = room.ReadLocal(ref.ID, c.holder, r.AdmissionToken); err != nil && errors.Is(err, replicas.ErrNotHere) {
-		err = errMustWait
+
+	// Try the general line first. A batched claim can use only what this replica has now.
+	var state queue.Admission
+	if c.isBatched() {
+		state, err = room.ReadLocal(ref.ID, c.holder, r.AdmissionToken)
+		if err != nil && errors.Is(err, replicas.ErrNotHere) {
+			err = errMustWait
+		}
+	} else {
+		state, err = room.Read(ctx, ref.ID, c.holder, r.AdmissionToken)
 	}
+
+	// A token that the general line rejects may come from the line of a channel.
 	issuer := room.Room
 	if err != nil {
-		if _, ofChannel := room.ChannelOfToken(r.AdmissionToken); ofChannel && c.slab != nil {
-			err = errMustWait // for openChannels
-		} else if ofChannel {
+		_, ofChannel := room.ChannelOfToken(r.AdmissionToken)
+		switch {
+		case ofChannel && c.isBatched():
+			err = errMustWait // The claim needs openChannels, which may block.
+		case ofChannel:
 			issuer, err = room.Issuer(ctx, r.AdmissionToken)
 			if err == nil {
-				s, err = issuer.Read(ctx, ref.ID, c.holder, r.AdmissionToken)
+				state, err = issuer.Read(ctx, ref.ID, c.holder, r.AdmissionToken)
 			}
 		}
 	}
-	a := claimAdmission{ok: true, shown: true, room: issuer, ticket: s.Ticket, event: ref.No, begun: s.InSession()}
-	if (err == ErrAdmissionExpired || err == ErrAdmissionReplayed) && r.IdempotencyKey != "" {
+
+	admission := claimAdmission{ok: true, shown: true, room: issuer, ticket: state.Ticket, event: ref.No, begun: state.InSession()}
+	sessionOver := err == ErrAdmissionExpired || err == ErrAdmissionReplayed
+	if sessionOver && r.IdempotencyKey != "" {
 		// This may be the retry of a claim that was granted in time. The log knows that, and rejects all other claims.
-		a.begun = true
-		err = nil
+		admission.begun = true
+		return admission, nil
 	}
-	return a, err
+	return admission, err
 }
 
-// line returns the channel whose line has given the admission, or "".
+// checkOneRoom rejects a claim with events that its admission is not for, since a claim can carry only one admission for a group.
+func (c *claim) checkOneRoom() error {
+	room := c.admission.room
+	if room == nil || len(c.parts) == 1 {
+		return nil
+	}
+	for i := range c.parts {
+		ref := c.parts[i].ref
+		var foreign bool
+		if ref.Group == room.Group {
+			eventRoom := ref.Room.Load()
+			foreign = eventRoom == nil || eventRoom.No != room.General
+		} else {
+			foreign = room.Channel != "" // The admission from a channel's line is valid only in its own group.
+		}
+		if foreign {
+			return fmt.Errorf("%w: %s does not belong to %s, and a claim can have only one admission", ErrAdmissionForeign, ref.ID, room.ID)
+		}
+	}
+	return nil
+}
+
+// forGroup returns the admission in the form in which a claim sends it to a group. It is empty for all groups but the waiting room's.
+func (a *claimAdmission) forGroup(group int) waitroom.TicketRef {
+	if a.room == nil || a.room.Group != group {
+		return waitroom.TicketRef{}
+	}
+	return a.room.TicketRef(a.ticket)
+}
+
+// covers reports whether the claim counts as admitted in a group. A waiting room's admission does not count in other groups,
+// because an event there may have a room of its own that this node does not know of yet.
+func (a *claimAdmission) covers(group int) bool {
+	return a.ok && (a.room == nil || a.room.Group == group)
+}
+
+// line returns the name of the channel whose line has admitted the holder. It is empty for the general line, and without a room.
 func (a *claimAdmission) line() string {
 	if a.room == nil {
 		return ""
@@ -155,61 +217,4 @@ func (c *claim) beginSession(ctx context.Context) error {
 	}
 	a.begun = err == nil
 	return err
-}
-
-// checkOneRoom rejects items that are in the waiting room's group but belong to another room: a claim can
-// carry only one admission for a group.
-func (c *claim) checkOneRoom() error {
-	room := c.admission.room
-	if room == nil || len(c.parts) == 1 {
-		return nil
-	}
-	for i := range c.parts {
-		ref := c.parts[i].ref
-		if eventRoom := ref.Room.Load(); ref.Group == room.Group && (eventRoom == nil || eventRoom.No != room.General) || ref.Group != room.Group && room.Channel != "" {
-			return fmt.Errorf("%w: %s does not belong to %s, and a claim can have only one admission", ErrAdmissionForeign, ref.ID, room.ID)
-		}
-	}
-	return nil
-}
-
-// openChannels adds to the items the keys of the caller's channels that they need. An admission from a channel's line is only for
-// claims with that channel.
-func (c *claim) openChannels(ctx context.Context, channels []string) error {
-	line := c.admission.line()
-	for i := range c.parts {
-		p := &c.parts[i]
-		wrong := false
-		if !p.byChannel && line == "" {
-			continue
-		}
-		if err := c.e.replicas.AwaitFreshness(ctx, p.ref.Group); err != nil {
-			return err
-		}
-		now := c.e.replicas.Reader(p.ref.Group).Now()
-		if err := txn.Group(c.e.replicas, p.ref.Group, func(s *shard.State) {
-			ev := s.Event(p.ref.No)
-			if line == "" {
-				p.item.Channel = ev.KeyAt(now, &p.item, channels)
-				return
-			}
-			if p.byChannel && slices.Contains(channels, line) {
-				p.item.Channel = ev.KeyOf(line)
-			}
-			wrong = p.item.Channel == [16]byte{} || cmp.Or(ev.ChannelWithKey(p.item.Channel), line) != line // the log rejects an unknown key
-		}); err != nil {
-			return err
-		}
-		if wrong {
-			return fmt.Errorf("%w: it is from the line of channel %s, so the claim needs that channel's key", ErrAdmissionForeign, line)
-		}
-	}
-	return nil
-}
-
-// reach returns the seats among which the log would search for an item. A quote before the sale gets those that will be on sale.
-func (c *claim) reach(v txn.View, it *inventory.Item) inventory.Reach {
-	r, begun := v.Inventory().ReachOf(v.Now, it.Channel, c.admission.line() != "")
-	r.Only = r.Only && begun
-	return r
 }

@@ -11,24 +11,24 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file decides a claim with AnyOf whose items are in several groups. It tries them one after the other, and each try has an
-// idempotency key of its own, derived from the caller's.
+// This file decides a claim with AnyOf, which asks for the first available of several items, when the items' events are in several
+// groups and so in several Raft logs. It tries the items one after the other. Each try has an idempotency key of its own, derived
+// from the caller's.
 //
 // No group sees all tries, and several attempts of the request may be in flight at different nodes. So an attempt closes a refused
-// try before it makes the next one: it logs a rejection under the try's key. Each try is thus either granted or closed for all
-// attempts, and no attempt gets past the granted one. If all tries are closed, a retry makes another round of them, with new keys.
-
-// anyOfRounds is how many rounds one idempotency key has. After the last one, the key stays refused.
-const anyOfRounds = 16
-
-// errRoundOver means that all tries of a round are closed, and that an earlier attempt began it. Its items may be available again.
-var errRoundOver = errors.New("usher: the claim needs another round")
+// try before it makes the next one: it logs a rejection under the try's key, for which later attempts get ErrRemembered. Each try is
+// thus either granted or closed for all attempts, and no attempt gets past the granted one. If all tries are closed, a retry makes
+// another round of them, with new keys.
 
 // claimFirstPossible holds the first item that is available, or replays the hold of an earlier attempt.
 func (c *claim) claimFirstPossible(ctx context.Context, h *Hold) error {
+	// A request without an idempotency key has no other attempts, so it needs one round, and closes no tries.
 	if c.key.IsZero() {
-		return c.tryRound(ctx, 0, false, h)
+		const round, closing = 0, false
+		return c.tryRound(ctx, round, closing, h)
 	}
+
+	// Look for the hold of an earlier attempt.
 	version, err := c.e.replicas.Version(ctx, shard.AcrossGroupsVersion)
 	if err != nil {
 		return err
@@ -39,7 +39,9 @@ func (c *claim) claimFirstPossible(ctx context.Context, h *Hold) error {
 	if found, err := c.replayAnyItem(ctx, h); found {
 		return err
 	}
-	closing := version >= shard.AcrossGroupsVersion // older nodes would fail at a closed try
+
+	// Skip the rounds that earlier attempts have closed, and run the next one.
+	closing := version >= shard.AcrossGroupsVersion // Older nodes would fail at a closed try.
 	for round := range anyOfRounds {
 		if err := c.tryRound(ctx, round, closing, h); err != errRoundOver {
 			return err
@@ -48,8 +50,49 @@ func (c *claim) claimFirstPossible(ctx context.Context, h *Hold) error {
 	return &SeatsUnavailableError{EventID: c.parts[0].ref.ID}
 }
 
-// catchUpWithUnclosedTries gets the holds that were granted before shard.AcrossGroupsVersion, to which no closed try leads. A replica that
-// has reached that version has them all.
+// anyOfRounds is how many rounds one idempotency key has. After the last one, the key stays refused.
+const anyOfRounds = 16
+
+// errRoundOver means that all tries of a round are closed, and that an earlier attempt began it. Its items may be available again.
+var errRoundOver = errors.New("usher: the claim needs another round")
+
+// tryRound tries each item once, until one is granted. If none is, it returns the first item's refusal, or errRoundOver if another
+// attempt had closed that try. closing says whether refused tries are closed.
+func (c *claim) tryRound(ctx context.Context, round int, closing bool, h *Hold) error {
+	refusal := errRoundOver
+	for i := range c.parts {
+		err := c.onlyItem(round, i).runInGroup(ctx, h)
+		if errors.Is(err, ErrRemembered) {
+			continue // Another attempt has closed the try.
+		}
+
+		// Only a definite refusal leads to the next item. A grant or any other error ends the claim.
+		refused := OutcomeOf(err) == OutcomeNotApplied && claims.IsRefusal(err)
+		if !refused {
+			return err
+		}
+		if i == 0 {
+			refusal = err
+		}
+		if !closing {
+			continue
+		}
+
+		// Closing a try writes to the log, so stop at the first refusal if no later item has a chance.
+		if i == 0 {
+			if possible, err := c.mayGetLaterItem(ctx, round); !possible {
+				return cmp.Or(err, refusal)
+			}
+		}
+		if closed, err := c.closeTry(ctx, round, i, h); !closed {
+			return err
+		}
+	}
+	return refusal
+}
+
+// catchUpWithUnclosedTries makes sure that this node has the holds that were granted before shard.AcrossGroupsVersion, when tries
+// were not closed. A replica that has reached that version has them all.
 func (c *claim) catchUpWithUnclosedTries(ctx context.Context) error {
 	for _, p := range c.parts[1:] {
 		older := false
@@ -85,35 +128,6 @@ func (c *claim) replayAnyItem(ctx context.Context, h *Hold) (found bool, _ error
 	return false, nil
 }
 
-// tryRound tries each item once, until one is granted. If none is, it returns the first item's refusal, or errRoundOver.
-func (c *claim) tryRound(ctx context.Context, round int, closing bool, h *Hold) error {
-	refusal := errRoundOver
-	for i := range c.parts {
-		err := c.onlyItem(round, i).runInGroup(ctx, h)
-		if errors.Is(err, ErrRemembered) {
-			continue // another attempt has closed the try
-		}
-		if OutcomeOf(err) != OutcomeNotApplied || !claims.IsRefusal(err) {
-			return err
-		}
-		if i == 0 {
-			refusal = err
-		}
-		if !closing {
-			continue
-		}
-		if i == 0 {
-			if possible, err := c.mayGetLaterItem(ctx, round); !possible {
-				return cmp.Or(err, refusal)
-			}
-		}
-		if closed, err := c.closeTry(ctx, round, i, h); !closed {
-			return err
-		}
-	}
-	return refusal
-}
-
 // mayGetLaterItem reports whether an item after the first may be granted or replayed. It writes nothing, so that a rush on events
 // that are sold out does not fill their idempotency tables with closed tries.
 func (c *claim) mayGetLaterItem(ctx context.Context, round int) (bool, error) {
@@ -140,11 +154,14 @@ func (c *claim) mayGetLaterItem(ctx context.Context, round int) (bool, error) {
 	return false, nil
 }
 
-// closeTry ensures that no attempt is granted a try. If one was first, closeTry writes that hold to h instead.
+// closeTry ensures that no attempt is granted the try of item i. If another attempt was granted it first, closeTry writes that hold
+// to h, and returns false with a nil error.
 func (c *claim) closeTry(ctx context.Context, round, i int, h *Hold) (closed bool, _ error) {
+	const retryable = true
 	request := c.requestOfTry(round, i)
-	res, err := request.Propose(ctx, &shard.Reject{Event: request.Event.No, Key: request.Key}, true)
-	switch err = cmp.Or(err, res.Err); {
+	res, err := request.Propose(ctx, &shard.Reject{Event: request.Event.No, Key: request.Key}, retryable)
+	err = cmp.Or(err, res.Err)
+	switch {
 	case err == ErrRemembered:
 		return true, nil
 	case err != nil:
@@ -155,12 +172,12 @@ func (c *claim) closeTry(ctx context.Context, round, i int, h *Hold) (closed boo
 	return true, nil
 }
 
-// onlyItem returns the claim that tries item i in a round.
+// onlyItem returns a copy of the claim that asks only for item i, with the idempotency key of that try.
 func (c *claim) onlyItem(round, i int) *claim {
 	request := c.requestOfTry(round, i)
 	one := *c
 	one.parts = c.parts[i : i+1]
-	one.key, one.former = request.Key, request.Former
+	one.key, one.formerKey = request.Key, request.Former
 	return &one
 }
 
@@ -176,8 +193,8 @@ func (c *claim) requestOfTry(round, i int) txn.Request {
 	if !c.key.IsZero() {
 		request.Key.Hash = derive(c.key.Hash)
 	}
-	if c.former != nil {
-		request.Former = new(derive(*c.former))
+	if c.formerKey != nil {
+		request.Former = new(derive(*c.formerKey))
 	}
 	return request
 }

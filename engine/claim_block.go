@@ -11,14 +11,45 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file builds the holds of batched claims, up to claims.BlockSize at a time. For blocking seats, see blocks.go.
+// This file builds the responses for a block of batched claims, which are requests for seats that were made in one call such as
+// HoldMany. A block is a run of up to claims.BlockSize claims; it has nothing to do with blocked seats.
 
-// win is a batched claim that has got a new hold, without substitutes. Like every batched claim, it has one part.
+// finishBlock delivers the responses to a block of claims, each of which has its result at the same index. The winners take each
+// step of claim.respond together, so that they share allocations, and their cache misses overlap.
+func finishBlock(block []claims.Claim, results []command.Result) {
+	for _, c := range block {
+		c.(*claim).prefetch()
+	}
+
+	// Pick out the plain wins. All other claims are finished one by one.
+	wins := make([]win, 0, claims.BlockSize)
+	for i := range block {
+		c := block[i].(*claim)
+		res := &results[i].Result
+		isNewHold := res.Err == nil && !res.Replayed
+		if isNewHold && c.parts[0].item.IfGone != inventory.GoneReplace && c.pkg == nil {
+			wins = append(wins, win{c, res})
+		} else {
+			c.Done(res, nil)
+		}
+	}
+
+	countWins(wins)
+	holds := namedHolds(wins)
+	for i, w := range wins {
+		ctx := w.slab.call.caller(int(w.requestIndex))
+		err := w.grant(ctx, w.res, w.granted(w.res), &holds[i])
+		w.deliver(&holds[i], err)
+	}
+}
+
+// win is a batched claim that has got a new hold on a single event, without substitutes.
 type win struct {
 	*claim
 	res *shard.Result
 }
 
+// seats returns the codes of the granted seats and places. A result omits them if they are the ones that were requested.
 func (w win) seats() []uint32 {
 	if w.res.Granted != nil {
 		return w.res.Granted[0].Seats
@@ -26,32 +57,9 @@ func (w win) seats() []uint32 {
 	return w.parts[0].item.Seats
 }
 
-// finishBlock delivers the responses to many claims. Those that have won take each step of claim.respond together, so that they
-// share allocations, and their cache misses overlap.
-func finishBlock(block []claims.Claim, results []command.Result) {
-	for _, c := range block {
-		c.(*claim).fetch()
-	}
-	wins := make([]win, 0, claims.BlockSize)
-	for i := range block {
-		c := block[i].(*claim)
-		res := &results[i].Result
-		if res.Err == nil && !res.Replayed && c.parts[0].item.IfGone != inventory.GoneReplace && c.pkg == nil {
-			wins = append(wins, win{c, res})
-		} else {
-			c.Done(res, nil)
-		}
-	}
-	countWins(wins)
-	holds := namedHolds(wins)
-	for i, w := range wins {
-		// grant completes the hold, and deliver hands over the hold or grant's error.
-		w.deliver(&holds[i], w.grant(w.slab.call.caller(int(w.index)), w.res, w.granted(w.res), &holds[i]))
-	}
-}
-
 // countWins records the wins in the contention statistics (package heat), with one call for adjacent wins of an event.
 func countWins(wins []win) {
+	const won = true
 	for len(wins) > 0 && !wins[0].e.cfg.HeatOff {
 		ref := wins[0].parts[0].ref
 		seats := make([]uint32, 0, 4*claims.BlockSize)
@@ -59,47 +67,52 @@ func countWins(wins []win) {
 		for ; n < len(wins) && wins[n].parts[0].ref == ref; n++ {
 			seats = append(seats, billing.SeatsOf(wins[n].seats())...)
 		}
-		ref.Attempts.Attempts(n, ref.Chart.Places(seats), true)
+		ref.Attempts.Attempts(n, ref.Chart.Places(seats), won)
 		wins = wins[n:]
 	}
 }
 
-// namedHolds returns a hold for each win, with only its id, seats and areas.
+// namedHolds returns a hold for each win, with only its id, seats and areas. All ids share one allocation, and so do all seat lists.
 func namedHolds(wins []win) []Hold {
 	holds := make([]Hold, len(wins))
-	places := 0
+
+	// Write the ids into one string, and count the seats.
+	total := 0
 	var ids strings.Builder
 	ids.Grow(len(wins) * publicid.Len)
 	for i, w := range wins {
 		ids.Write(w.holdID(w.parts[0].ref, w.res.Number))
 		holds[i].HoldID = ids.String()[i*publicid.Len:]
-		places += len(w.seats())
+		total += len(w.seats())
 	}
-	fetchSeats(wins)
-	free := make([]string, places)
+
+	// Cut each hold's list of seats from one slice. The list's capacity is limited, so that appending to it cannot touch the next.
+	prefetchSeats(wins)
+	unused := make([]string, total)
 	for i, w := range wins {
 		h := &holds[i]
 		n := len(w.seats())
-		if w.asAsked != nil {
-			h.SeatIDs = append(free[:0:n], w.asAsked...)
+		if w.seatsAsAsked != nil {
+			h.SeatIDs = append(unused[:0:n], w.seatsAsAsked...)
 		} else {
-			h.SeatIDs, h.Areas = appendPlaces(free[:0:n], w.parts[0].ref, w.seats())
+			h.SeatIDs, h.Areas = appendPlaces(unused[:0:n], w.parts[0].ref, w.seats())
 		}
-		free = free[n:]
+		unused = unused[n:]
 	}
 	return holds
 }
 
-// fetchSeats prefetches the chart's data of the granted seats. The sum only keeps the compiler from dropping the reads.
-func fetchSeats(wins []win) {
+// prefetchSeats loads the chart's data for the granted seats into the CPU cache. The sum only keeps the compiler from dropping
+// the reads.
+func prefetchSeats(wins []win) {
 	for _, w := range wins {
-		if w.asAsked != nil {
+		if w.seatsAsAsked != nil { // The response does not need the chart.
 			continue
 		}
-		x := w.parts[0].ref.Chart
+		index := w.parts[0].ref.Chart
 		for _, seat := range w.seats() {
-			if seat < uint32(x.Len()) {
-				w.fetched += uint8(len(x.ID(seat)) + len(x.Category(seat)))
+			if seat < uint32(index.Len()) { // Higher codes are standing areas.
+				w.prefetchSum += uint8(len(index.ID(seat)) + len(index.Category(seat)))
 			}
 		}
 	}

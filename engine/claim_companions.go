@@ -10,13 +10,31 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file enforces EventSpec.PairCompanions. The request alone decides that, because a search gives such seats only to those who ask
-// for them, and a substitute is of the same kind as the seat that it replaces.
+// This file enforces EventSpec.PairCompanions: a companion seat is sold only together with an accessible seat, which is a
+// wheelchair space. The request alone decides that. A search gives such seats only to claims that ask for them, and a substitute
+// is of the same kind as the seat that it replaces.
+
+// pairCompanions rejects an item, the seats that a claim asks of one event, if it has companion seats but no accessible seat.
+// If a hold is being changed, replaced lists its old seats, and the item may keep as many lone companion seats as the hold had.
+func (c *claim) pairCompanions(ctx context.Context, ref *catalog.Event, it *inventory.Item, replaced []uint32, atCounter bool) error {
+	switch {
+	case !ref.Settings.PairCompanions:
+		return nil
+	case atCounter && c.isBatched():
+		return errMustWait // The permissions of staff are checked only on the unbatched path.
+	case atCounter && identityFrom(ctx).May(access.Run):
+		return nil
+	case it.Best != nil:
+		return checkCompanions(ref, int(it.Best.Accessible), int(it.Best.Companion))
+	}
+	added := loneCompanions(ref, it.Seats) - loneCompanions(ref, replaced)
+	return checkCompanions(ref, 0, added)
+}
 
 // ErrCompanionAlone means that an event with PairCompanions was asked for a companion seat without an accessible one.
 var ErrCompanionAlone = errors.New("usher: a companion seat is sold only together with a wheelchair space")
 
-// checkCompanions returns ErrCompanionAlone if an event does not allow so many accessible and companion seats together.
+// checkCompanions returns ErrCompanionAlone if the event does not allow a claim with these numbers of accessible and companion seats.
 func checkCompanions(ref *catalog.Event, accessible, companion int) error {
 	if ref.Settings.PairCompanions && companion > 0 && accessible == 0 {
 		return fmt.Errorf("%w: %s", ErrCompanionAlone, ref.ID)
@@ -24,8 +42,8 @@ func checkCompanions(ref *catalog.Event, accessible, companion int) error {
 	return nil
 }
 
-// loneCompanions counts the companion seats among some seats, unless one is accessible. Those of a table that is sold whole do not
-// count, since nobody could leave them out.
+// loneCompanions counts the companion seats in a list, but returns 0 if the list has an accessible seat. The seats of a table that
+// is sold whole do not count, since nobody could leave them out.
 func loneCompanions(ref *catalog.Event, seats []uint32) (n int) {
 	for _, code := range seats {
 		if code >= uint32(ref.Chart.Len()) { // places in areas come last
@@ -39,19 +57,4 @@ func loneCompanions(ref *catalog.Event, seats []uint32) (n int) {
 		}
 	}
 	return n
-}
-
-// pairCompanions rejects an item that has more lone companion seats than the seats that it replaces, which may be none.
-func (c *claim) pairCompanions(ctx context.Context, ref *catalog.Event, it *inventory.Item, replaced []uint32, atCounter bool) error {
-	switch {
-	case !ref.Settings.PairCompanions:
-		return nil
-	case atCounter && c.slab != nil:
-		return errMustWait // ctx is not the caller's
-	case atCounter && identityFrom(ctx).May(access.Run):
-		return nil
-	case it.Best != nil:
-		return checkCompanions(ref, int(it.Best.Accessible), int(it.Best.Companion))
-	}
-	return checkCompanions(ref, 0, loneCompanions(ref, it.Seats)-loneCompanions(ref, replaced))
 }

@@ -2,20 +2,19 @@ package engine
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/core/catalog"
-	"github.com/usherhq/usher/engine/internal/core/queue"
-	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/pricing"
-	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
+
+// This file declares the errors of claims, which are requests for seats, and of changes to holds. Most are a pair: a sentinel for
+// errors.Is, and a type with the details for errors.As. claim_rejections.go builds them from the log's results.
 
 // Errors of claims: no seat was taken.
 var (
@@ -248,7 +247,7 @@ func (e *ClaimSizeError) Error() string {
 // Is makes errors.Is(err, ErrClaimSize) true.
 func (e *ClaimSizeError) Is(target error) bool { return target == ErrClaimSize }
 
-// checkClaimSize returns a *ClaimSizeError unless a claim of the event may be for so many seats and places.
+// checkClaimSize returns a *ClaimSizeError unless the event allows a claim for this number of seats and places.
 func checkClaimSize(ref *catalog.Event, people int) error {
 	l := ref.Settings.Limits
 	if settings.AllowsClaim(l, people) {
@@ -299,103 +298,3 @@ func (e *TicketsMissingError) Error() string {
 
 // Is makes errors.Is(err, ErrTicketsMissing) true.
 func (e *TicketsMissingError) Is(target error) bool { return target == ErrTicketsMissing }
-
-// rejection converts the state machine's rejection to an error with names. ids are the requested seats, if the
-// caller has their ids.
-func rejection(ref *catalog.Event, res *shard.Result, ids []string) error {
-	switch {
-	case res.Err == ErrSeatsUnavailable:
-		return unavailable(ref, res, ids)
-	case errors.Is(res.Err, ErrVersionConflict):
-		return versionConflict(ref, res)
-	case errors.Is(res.Err, ErrPlacesPromised):
-		return &PromisedError{EventID: ref.ID, Available: int(res.Count)}
-	case errors.Is(res.Err, inventory.ErrTourLimit):
-		return &LimitError{EventID: ref.ID, Limit: int(res.Number), Has: res.HolderSeats(), AllNights: true}
-	case errors.Is(res.Err, ErrLimitExceeded):
-		limit := int(res.Number) // Number is the limit of an invitation or of buyers here; 0 means Limits.PerHolder
-		if limit == 0 && ref.Settings.Limits != nil {
-			limit = ref.Settings.Limits.PerHolder
-		}
-		return &LimitError{EventID: ref.ID, Limit: limit, Has: res.HolderSeats(), AtATime: errors.Is(res.Err, inventory.ErrHeldLimit)}
-	case errors.Is(res.Err, ErrVoucherTooSmall):
-		return &VoucherTooSmallError{EventID: ref.ID, Limit: int(res.Count)}
-	case res.Err == ErrTicketTypeSoldOut || res.Err == ErrTicketTypeNotOnSale:
-		return ticketTypeError(ref, res)
-	case errors.Is(res.Err, ErrNotExtendable):
-		return &NotExtendableError{ExpiresAt: ref.Settings.Local(unixMilli(res.Expires)), MaxHoldSeconds: res.HoldLife()}
-	case errors.Is(res.Err, ErrOrphanSeats):
-		return &OrphanError{EventID: ref.ID, SeatIDs: conflictIDs(ref, res)}
-	case errors.Is(res.Err, ErrPartOfWhole):
-		return &PartOfWholeError{EventID: ref.ID, SeatIDs: conflictIDs(ref, res)}
-	case errors.Is(res.Err, ErrSaleOver):
-		return saleOver(ref, res.Now)
-	}
-	return queue.AdmissionError(res.Err)
-}
-
-// notOnSaleYet is ErrNotOnSale for a request about several nights, which must say which of them is in the way.
-func notOnSaleYet(ref *catalog.Event) error { return fmt.Errorf("%w: %s", ErrNotOnSale, ref.ID) }
-
-// saleOver says why the log found the sale over at now, in unix ms. If this replica cannot tell, the error is retryable.
-func saleOver(ref *catalog.Event, now int64) error {
-	c, err := ref.Cancellation()
-	if unexplained := c.At == 0 && (ref.Offsale == 0 || ref.Offsale > now); err == nil && unexplained { // this replica is behind
-		ctx, cancel := context.WithTimeout(context.Background(), replicas.StaleWait)
-		defer cancel()
-		newer, behind := ref.Catalog.Current(ctx, ref)
-		if behind != nil {
-			return replicas.NotApplied(behind)
-		}
-		ref = newer
-		c, err = ref.Cancellation()
-	}
-	if err != nil { // this replica has stopped
-		return replicas.NotApplied(err)
-	}
-	if c.At != 0 {
-		return &EventCancelledError{EventID: ref.ID, Reason: c.Reason}
-	}
-	return &SaleOverError{EventID: ref.ID, OffsaleAt: ref.Settings.Local(unixMilli(ref.Offsale))}
-}
-
-func conflictIDs(ref *catalog.Event, res *shard.Result) []string {
-	return ref.SeatIDs(convert(res.Conflicts, func(c inventory.Conflict) uint32 { return c.Seat }))
-}
-
-func versionConflict(ref *catalog.Event, res *shard.Result) error {
-	out := &VersionConflictError{EventID: ref.ID, Version: res.Version}
-	for _, c := range res.Conflicts {
-		if no, _, ok := inventory.SplitCode(c.Seat); ok {
-			out.Areas = append(out.Areas, AreaVersion{AreaID: ref.Chart.Areas()[no].AreaID, Version: c.Version})
-		} else {
-			out.Seats = append(out.Seats, SeatAt{SeatID: ref.Chart.ID(c.Seat), Version: c.Version, Status: SeatStatus(c.Status)})
-		}
-	}
-	return out
-}
-
-// unavailable builds the error for taken seats. In a rush most of these concern a single seat, whose id the caller has. That needs
-// one allocation, and no access to the chart, whose seats are spread over memory.
-func unavailable(ref *catalog.Event, res *shard.Result, ids []string) *SeatsUnavailableError {
-	memory := new(struct {
-		SeatsUnavailableError
-		first [1]SeatConflict
-	})
-	out := &memory.SeatsUnavailableError
-	out.EventID = ref.ID
-	out.Version = res.Version
-	out.Conflicts = memory.first[:0]
-	for _, c := range res.Conflicts {
-		out.Undecided = out.Undecided || c.Undecided
-		switch no, left, inArea := inventory.SplitCode(c.Seat); {
-		case inArea:
-			out.Areas = append(out.Areas, AreaConflict{AreaID: ref.Chart.Areas()[no].AreaID, Left: int(left)})
-		case len(ids) == 1 && len(res.Conflicts) == 1:
-			out.Conflicts = append(out.Conflicts, SeatConflict{SeatID: ids[0], Status: SeatStatus(c.Status)})
-		default:
-			out.Conflicts = append(out.Conflicts, SeatConflict{SeatID: ref.Chart.ID(c.Seat), Status: SeatStatus(c.Status)})
-		}
-	}
-	return out
-}

@@ -9,19 +9,19 @@ import (
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
-	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/shard"
-	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file has the steps of claim.hold that differ for a package or a span. Such a claim has one part for each night, all with the
-// same seats. Each part's terms name the version of its night's settings, so the log rejects the claim if any night has changed.
+// This file has the steps of a claim, a request for seats, that differ when it is for the same seats on several nights. A package is
+// a named set of nights, such as a season ticket. A span is a run of consecutive nights, such as a hotel stay. The code represents
+// both as a catalog.Package, in claim.pkg.
+//
+// Such a claim has one part for each night, and all nights share one Raft log. Each part's terms (its ticket types and voucher) name
+// the version of its night's settings, so the log rejects the claim if any night has changed. The steps are findNights,
+// prepareNights and runNights.
 
-// hasNights reports whether the request is for a package or a span.
-func (r *HoldRequest) hasNights() bool { return r.Package != "" || r.Through != "" }
-
-// findNights makes an empty part for each night of the package or span, and sets the idempotency key. With an error, the first part
-// is the night that may remember an earlier attempt.
+// findNights gives the claim an empty part for each night of the package or span, and sets the idempotency key. If it returns an
+// error and leaves a part, that part is the night that remembers an earlier attempt of the request.
 func (c *claim) findNights(ctx context.Context, r *HoldRequest) (err error) {
 	if err := r.checkNights(); err != nil {
 		return err
@@ -30,25 +30,33 @@ func (c *claim) findNights(ctx context.Context, r *HoldRequest) (err error) {
 	if err != nil {
 		return err
 	}
-	p, err := c.e.nightsToSell(ctx, r.EventID, r.Package, r.Through)
+	nights, err := c.e.nightsToSell(ctx, r.EventID, r.Package, r.Through)
+
+	// The log looks for an earlier attempt only at the claim's first night. This node must look for it instead if the first night
+	// may have changed, as a package's does, or if the claim will not reach the log.
 	if !c.key.IsZero() && (r.Package != "" || err != nil) {
-		home, homeErr := c.findKeyedNight(ctx, r)
-		if homeErr != nil {
-			return homeErr
+		keyed, keyedErr := c.findKeyedNight(ctx, r)
+		if keyedErr != nil {
+			return keyedErr
 		}
-		if home != nil {
-			c.parts = []claimPart{{ref: home}}
+		if keyed != nil {
+			// An error makes claim.hold replay the key, or start over if the key has just expired.
+			c.parts = []claimPart{{ref: keyed}}
 			c.stage = claimChecked
-			c.confirmed = true
-			return cmp.Or(err, ErrSettingsChanged) // the caller replays the key, or begins again if the key has just expired
+			c.caughtUp = true
+			return cmp.Or(err, ErrSettingsChanged)
 		}
 	}
+
 	if err != nil {
 		return err
 	}
-	c.setNights(p)
+	c.setNights(nights)
 	return nil
 }
+
+// hasNights reports whether the request is for a package or a span.
+func (r *HoldRequest) hasNights() bool { return r.Package != "" || r.Through != "" }
 
 // checkNights rejects fields that cannot be combined with a package or a span.
 func (r *HoldRequest) checkNights() error {
@@ -67,70 +75,6 @@ func (r *HoldRequest) checkNights() error {
 	return nil
 }
 
-// nightsKey returns the idempotency key of the claim for a package or a span. It does not depend on which night stores it.
-func nightsKey(ctx context.Context, e *instance, r *HoldRequest) (inventory.Key, error) {
-	if r.IdempotencyKey == "" {
-		return inventory.Key{}, nil
-	}
-	exact := *r
-	exact.Accept = AcceptExact // these claims ignore the field
-	text, err := appendRequest(make([]byte, 0, 512), &exact, r.items(), input.NFC(r.HolderID))
-	if err != nil {
-		return inventory.Key{}, input.Invalid("best.near", "is not a finite point")
-	}
-	fields := []string{"package", r.Package, string(text)}
-	if r.Through != "" {
-		fields = []string{"through", r.Through, string(text)}
-	}
-	k := idempotencyKey(ctx, "hold", r.IdempotencyKey)
-	key, _, err := k.For(ctx, &catalog.Event{ID: r.EventID, Replicas: e.replicas}, append(fields, r.WaiveFees...)...)
-	return key, err
-}
-
-// findKeyedNight returns the night that remembers the claim's idempotency key, or nil. That is the night which was first at the
-// earlier attempt. The log would only ask the one that is first now, and a package loses its nights as they pass.
-func (c *claim) findKeyedNight(ctx context.Context, r *HoldRequest) (*catalog.Event, error) {
-	group, ids, err := c.possibleFirstNights(ctx, r)
-	if err != nil {
-		return nil, err
-	}
-	if !c.e.replicas.Alone() {
-		if err := c.e.replicas.CatchUpToReject(ctx, group); err != nil {
-			return nil, err
-		}
-	}
-	var home uint32
-	found := false
-	now := c.e.replicas.Reader(group).Now()
-	if err := txn.Group(c.e.replicas, group, func(state *shard.State) {
-		var res shard.Result
-		found = slices.ContainsFunc(ids, func(id string) (exists bool) {
-			home, exists = state.Find(id)
-			return exists && !state.Archived(home) && state.Replay(now, home, &c.key, &res) // an evicted event has no keys
-		})
-	}); err != nil || !found {
-		return nil, err
-	}
-	return c.e.catalog.ByNumber(ctx, group, home)
-}
-
-// possibleFirstNights returns the events that may have been first at an earlier attempt of a claim, and their group. A span always
-// begins with the event that its request names, so the length of its series costs nothing.
-func (c *claim) possibleFirstNights(ctx context.Context, r *HoldRequest) (group int, ids []string, _ error) {
-	if r.Through != "" {
-		first, err := c.e.catalog.Visible(ctx, r.EventID)
-		if err != nil {
-			return 0, nil, err
-		}
-		return first.Group, []string{first.ID}, nil
-	}
-	s, err := c.e.catalog.Season(ctx, r.EventID)
-	if err != nil {
-		return 0, nil, err
-	}
-	return s.Group, convert(s.Listings, func(l *catalog.Listing) string { return l.ID }), nil
-}
-
 // setNights gives the claim an empty part for each night.
 func (c *claim) setNights(p *catalog.Package) {
 	c.pkg = p
@@ -138,11 +82,11 @@ func (c *claim) setNights(p *catalog.Package) {
 	for _, ref := range p.Nights {
 		c.parts = append(c.parts, claimPart{ref: ref})
 	}
-	c.more.nights = c.parts
+	c.extra.nights = c.parts
 }
 
-// prepareNights is the rest of prepare for a package or a span. The admission comes first, because this node may have to search the
-// seats before it can resolve the request.
+// prepareNights completes claim.prepare for a package or a span. The admission comes first, because this node may have to search
+// for the seats before it can resolve the request.
 func (c *claim) prepareNights(ctx context.Context, r *HoldRequest) error {
 	if err := checkSpanIsOpen(c.pkg); err != nil {
 		return err
@@ -155,6 +99,9 @@ func (c *claim) prepareNights(ctx context.Context, r *HoldRequest) error {
 			return err
 		}
 	}
+
+	// The log can search for the best seats if all nights are alike. Otherwise runNights searches on this node, and plans the
+	// parts once it has the seats.
 	c.sameSeats = r.Best != nil && c.pkg.IsUniform(r.Best.Category) && c.haveOnePlan()
 	if r.Best != nil && !c.sameSeats {
 		_, err := c.askForBest(r)
@@ -163,8 +110,8 @@ func (c *claim) prepareNights(ctx context.Context, r *HoldRequest) error {
 	return c.planNights(ctx, r, nil)
 }
 
-// planNights gives each part the request's seats, and its terms. old has the nights of the hold that is being changed; nil: there is
-// none. For a span, shareSpanPrice must follow once the parts have their channels.
+// planNights gives each part the request's seats, and its terms. If a hold is being changed, old lists what it has on each night;
+// otherwise old is nil. For a span, shareSpanPrice must follow once the parts have their channels.
 func (c *claim) planNights(ctx context.Context, r *HoldRequest, old []heldNight) error {
 	in := r.items()[0]
 	for i, ref := range c.pkg.Nights {
@@ -172,9 +119,12 @@ func (c *claim) planNights(ctx context.Context, r *HoldRequest, old []heldNight)
 		if old != nil {
 			held = old[i]
 		}
+
+		// Convert the names to this night's numbers. All nights have the same places, so the package's limits are checked once.
 		part := &c.parts[i]
 		*part = claimPart{ref: ref, byChannel: len(r.Channels) > 0 && r.ChannelKey == ""}
-		people, err := (&itemBuilder{ref: ref, in: in, orphans: r.Orphans}).build(&part.item)
+		builder := itemBuilder{ref: ref, in: in, orphans: r.Orphans}
+		people, err := builder.build(&part.item)
 		if err != nil {
 			return err
 		}
@@ -184,6 +134,8 @@ func (c *claim) planNights(ctx context.Context, r *HoldRequest, old []heldNight)
 				return err
 			}
 		}
+
+		// Apply the night's rules of sale, and give it its share of the package.
 		if err := c.makeTerms(ctx, i, &in, r, held.bill); err != nil {
 			return err
 		}
@@ -199,10 +151,17 @@ func (c *claim) planNights(ctx context.Context, r *HoldRequest, old []heldNight)
 	return nil
 }
 
-// discount returns the percentage, the amount and the series of the voucher in a part's terms.
-func (p *claimPart) discount() [3]int64 {
-	v := billing.VoucherOf(p.ref.Prices.Settings, &p.terms.HoldTerms)
-	return [3]int64{int64(v.Percent), cmp.Or(v.Amount, new(Money)).Amount, int64(p.terms.Limits.Series)}
+// voucherDiscount is what must be equal about a voucher on all nights of a claim.
+type voucherDiscount struct{ percent, amount, series int64 }
+
+// discount returns the discount of the voucher in a part's terms.
+func (p *claimPart) discount() voucherDiscount {
+	voucher := billing.VoucherOf(p.ref.Prices.Settings, &p.terms.HoldTerms)
+	discount := voucherDiscount{percent: int64(voucher.Percent), series: int64(p.terms.Limits.Series)}
+	if voucher.Amount != nil {
+		discount.amount = voucher.Amount.Amount
+	}
+	return discount
 }
 
 // checkInPackage rejects more places than one hold can have on all its nights, and places that a named package does not sell.
@@ -221,17 +180,19 @@ func checkInPackage(p *catalog.Package, r *HoldRequest, people int) error {
 	return nil
 }
 
-// runNights is run for a package or a span. The log searches for the best seats if it can, since nobody can then take them first.
-func (c *claim) runNights(ctx context.Context, r *HoldRequest, h *Hold) (err error) {
+// runNights has a prepared claim for a package or a span decided, and writes the granted hold to h. The log searches for the best
+// seats if it can, since nobody can then take them first.
+func (c *claim) runNights(ctx context.Context, r *HoldRequest, h *Hold) error {
 	if r.Best == nil || c.sameSeats && c.canPriceBest(r.Best) {
-		err = c.claimNights(ctx, h)
-	} else {
-		_, err = retrySearch(r.Best, func() (none struct{}, _ error) { return none, c.searchAndClaimNights(ctx, *r, h) })
+		return c.claimNights(ctx, h)
 	}
+	_, err := retrySearch(r.Best, func() (struct{}, error) {
+		return struct{}{}, c.searchAndClaimNights(ctx, *r, h)
+	})
 	return err
 }
 
-// claimNights proposes the planned parts.
+// claimNights sends the planned parts to the log, and writes the granted hold to h.
 func (c *claim) claimNights(ctx context.Context, h *Hold) error {
 	if err := c.shareSpanPrice(ctx, nil); err != nil {
 		return err
@@ -248,42 +209,13 @@ func (c *claim) claimNights(ctx context.Context, h *Hold) error {
 	return c.runInGroup(ctx, h)
 }
 
+// setAdjacent notes the events just before and after a span, which the log's search for the best seats takes into account.
 func (c *claim) setAdjacent(events []*catalog.Event) {
 	m := c.memory()
 	m.adjacent = m.adjacent[:0]
 	for _, ref := range events {
 		m.adjacent = append(m.adjacent, ref.No)
 	}
-}
-
-// prepareBatchedSpan is findNights and prepare for a span in a batch. It returns errMustWait for everything but a claim that is
-// ready for the log, so Hold then deals with all errors, and with searches and prices that need this replica's seats.
-func (c *claim) prepareBatchedSpan(ctx context.Context, r *HoldRequest) (err error) {
-	if r.checkNights() != nil || !c.e.replicas.Supports(shard.SpansVersion) {
-		return errMustWait
-	}
-	span := c.e.catalog.CachedSpan(c.parts[0].ref, r.Through)
-	if span == nil || span.CheckScope(ctx) != nil {
-		return errMustWait
-	}
-	c.setNights(span)
-	c.key, err = nightsKey(ctx, c.e, r)
-	if err != nil {
-		return errMustWait
-	}
-	if c.prepare(ctx, r) != nil || r.Best != nil && !c.sameSeats || c.needsSpanTotal() {
-		return errMustWait
-	}
-	var adjacent []*catalog.Event
-	if c.sameSeats {
-		var cached bool
-		adjacent, cached = span.CachedAdjacent()
-		if !cached {
-			return errMustWait
-		}
-	}
-	c.setAdjacent(adjacent)
-	return nil
 }
 
 // searchAndClaimNights finds the best seats on this replica, and claims exactly these.
@@ -313,4 +245,43 @@ func (c *claim) planBestByName(ctx context.Context, r *HoldRequest) error {
 		return err
 	}
 	return c.openChannels(ctx, r.Channels)
+}
+
+// prepareBatchedSpan finds the nights of a span, and prepares the claim, without blocking its batch. It returns errMustWait for
+// everything but a claim that is ready for the log. Engine.Hold then deals with all errors, and with the searches and prices that
+// need this replica's seats.
+func (c *claim) prepareBatchedSpan(ctx context.Context, r *HoldRequest) (err error) {
+	// Find the nights, which must be cached.
+	if r.checkNights() != nil || !c.e.replicas.Supports(shard.SpansVersion) {
+		return errMustWait
+	}
+	span := c.e.catalog.CachedSpan(c.parts[0].ref, r.Through)
+	if span == nil || span.CheckScope(ctx) != nil {
+		return errMustWait
+	}
+	c.setNights(span)
+	c.key, err = nightsKey(ctx, c.e, r)
+	if err != nil {
+		return errMustWait
+	}
+
+	if c.prepare(ctx, r) != nil {
+		return errMustWait
+	}
+	searchHere := r.Best != nil && !c.sameSeats
+	if searchHere || c.needsSpanTotal() {
+		return errMustWait
+	}
+
+	// A search in the log needs the adjacent nights, which must be cached too.
+	var adjacent []*catalog.Event
+	if c.sameSeats {
+		var cached bool
+		adjacent, cached = span.CachedAdjacent()
+		if !cached {
+			return errMustWait
+		}
+	}
+	c.setAdjacent(adjacent)
+	return nil
 }

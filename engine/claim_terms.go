@@ -13,72 +13,98 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// makeTerms makes the terms (ticket types, voucher, fees) of part i, if it needs any. It rejects what the event's current settings do
-// not allow. oldBill is the bill of the hold that is being changed, or nil.
+// This file gives a claim, a request for seats, its terms: the ticket types, the voucher and the fees that determine its price.
+// A claim has one part for each event, and each part has terms of its own. Terms name the version of the event's settings against
+// which this node has checked them, so that the log can reject them if the settings have changed.
+
+// makeTerms makes the terms of part i from its item in the request, if the part needs any. It rejects what the event's current
+// settings do not allow. oldBill is the bill of the hold that is being changed, or nil.
 func (c *claim) makeTerms(ctx context.Context, i int, in *ItemRequest, r *HoldRequest, oldBill *pricing.Bill) error {
-	p := &c.parts[i]
-	if err := checkClaimSize(p.ref, int(p.people)); err != nil || !p.ref.Prices.NeedsTerms && len(in.Tickets) == 0 && in.Voucher == "" && len(r.WaiveFees) == 0 && c.pkg == nil {
+	part := &c.parts[i]
+	if err := checkClaimSize(part.ref, int(part.people)); err != nil {
 		return err
 	}
-	if m := c.memory(); i == 0 {
-		m.terms = boxoffice.EventTerms{HoldTerms: boxoffice.HoldTerms{Types: m.fewTypes[:0]}}
-		p.terms = &m.terms
+	asksForTerms := len(in.Tickets) > 0 || in.Voucher != "" || len(r.WaiveFees) > 0
+	if !part.ref.Prices.NeedsTerms && !asksForTerms && c.pkg == nil {
+		return nil
+	}
+
+	// Start with empty terms in the claim's own memory.
+	extra := c.memory()
+	if i == 0 {
+		extra.terms = boxoffice.EventTerms{HoldTerms: boxoffice.HoldTerms{Types: extra.fewTypes[:0]}}
+		part.terms = &extra.terms
 	} else {
-		m.others = slices.Grow(m.others[:0], len(c.parts)-1)[:len(c.parts)-1]
-		m.others[i-1] = boxoffice.EventTerms{}
-		p.terms = &m.others[i-1]
+		later := len(c.parts) - 1
+		extra.laterTerms = slices.Grow(extra.laterTerms[:0], later)[:later]
+		extra.laterTerms[i-1] = boxoffice.EventTerms{}
+		part.terms = &extra.laterTerms[i-1]
 	}
-	p.terms.Event, p.terms.Settings = p.ref.No, p.ref.Version
+	part.terms.Event = part.ref.No
+	part.terms.Settings = part.ref.Version
+
 	if r.AtCounter || len(r.WaiveFees) > 0 {
-		if err := c.setCounterFees(ctx, p, r); err != nil {
+		if err := c.setCounterFees(ctx, part, r); err != nil {
 			return err
 		}
 	}
-	b := termsBuilder{ref: p.ref, in: *in, path: r.pathOf(i), terms: p.terms, offered: p.ref.Prices.Settings, oldBill: oldBill, anyPlace: c.renewal}
-	if len(in.Tickets) > 0 && len(p.ref.Settings.ReservedTypes) > 0 {
-		if err := b.hideReserved(identityFrom(ctx), r.Channels, p.item.Channel); err != nil {
+
+	// Add the ticket types and the voucher. Some ticket types are reserved for staff or for certain channels.
+	builder := termsBuilder{
+		ref: part.ref, in: *in, path: r.pathOf(i), terms: part.terms, offered: part.ref.Prices.Settings, oldBill: oldBill, anyPlace: c.renewal,
+	}
+	if len(in.Tickets) > 0 && len(part.ref.Settings.ReservedTypes) > 0 {
+		if err := builder.hideReserved(identityFrom(ctx), r.Channels, part.item.Channel); err != nil {
 			return err
 		}
 	}
-	return b.build(int(p.people))
+	return builder.build(int(part.people))
 }
 
-// countOtherNights tells each part with a voucher of its series how many tickets the other parts have with it.
+// countOtherNights handles vouchers whose limits apply to a whole series of events. It tells each part with such a voucher how many
+// tickets the other parts buy with the same voucher.
 func (c *claim) countOtherNights() {
-	for _, p := range c.parts {
-		if p.terms == nil || p.terms.Limits.Series == 0 {
+	for _, part := range c.parts {
+		terms := part.terms
+		if terms == nil || terms.Limits.Series == 0 {
 			continue
 		}
-		for _, q := range c.parts {
-			if q.terms != nil && q.terms != p.terms && q.terms.Voucher == p.terms.Voucher && q.terms.Limits.Series == p.terms.Limits.Series {
-				p.terms.OtherNights += q.terms.Tickets
+		for _, other := range c.parts {
+			if other.terms == nil || other.terms == terms {
+				continue
+			}
+			if other.terms.Voucher == terms.Voucher && other.terms.Limits.Series == terms.Limits.Series {
+				terms.OtherNights += other.terms.Tickets
 			}
 		}
 	}
 }
 
-// termsIn returns the terms for a group; nil: there are none. They are valid until the next call.
-func (c *claim) termsIn(group int) (t *boxoffice.Terms) {
+// termsIn returns the terms of the parts in one Raft group, or nil if none of them has terms. The result lives in the claim's
+// memory, so the next call overwrites it.
+func (c *claim) termsIn(group int) *boxoffice.Terms {
+	var all *boxoffice.Terms
 	for i := range c.parts {
-		if p := &c.parts[i]; p.terms != nil && p.ref.Group == group {
-			if t == nil {
-				t = &c.memory().allTerms
-				if t.Events == nil {
-					t.Events = c.more.fewTerms[:]
-				}
-				t.Events = t.Events[:0]
-			}
-			t.Events = append(t.Events, *p.terms)
+		part := &c.parts[i]
+		if part.terms == nil || part.ref.Group != group {
+			continue
 		}
+		if all == nil {
+			all = &c.memory().allTerms
+			if all.Events == nil {
+				all.Events = c.extra.fewTerms[:]
+			}
+			all.Events = all.Events[:0]
+		}
+		all.Events = append(all.Events, *part.terms)
 	}
-	return t
+	return all
 }
 
-// setCounterFees gives a part the fees of a sale at the counter. If they are those of an online sale, the terms stay as nodes before
-// shard.TaxVersion know them. A span always notes the counter, since a night that it gains later may have such fees.
-func (c *claim) setCounterFees(ctx context.Context, p *claimPart, r *HoldRequest) error {
-	if c.slab != nil {
-		return errMustWait // ctx is not the caller's
+// setCounterFees gives a part the fees of a sale at the counter, where staff may waive fees.
+func (c *claim) setCounterFees(ctx context.Context, part *claimPart, r *HoldRequest) error {
+	if c.isBatched() {
+		return errMustWait // The permissions of staff are checked only on the unbatched path.
 	}
 	if !r.AtCounter || !identityFrom(ctx).May(access.Run) {
 		if len(r.WaiveFees) > 0 {
@@ -86,27 +112,44 @@ func (c *claim) setCounterFees(ctx context.Context, p *claimPart, r *HoldRequest
 		}
 		return nil
 	}
+
+	// Each waived fee must exist in at least one event of the claim.
 	for _, name := range r.WaiveFees {
-		known := slices.ContainsFunc(c.parts, func(q claimPart) bool { return hasFee(q.ref, name) })
-		if problem, ok := errors.AsType[*pricing.Problem](p.ref.Prices.CheckFee("", name)); ok && !known {
+		known := slices.ContainsFunc(c.parts, func(p claimPart) bool { return hasFee(p.ref, name) })
+		if problem, ok := errors.AsType[*pricing.Problem](part.ref.Prices.CheckFee("", name)); ok && !known {
 			return input.Invalid("waive_fees", "%s", problem.What)
 		}
 	}
+
+	// Collect this event's waived fees, and find out whether the sale has other fees than an online sale.
 	sale := new(boxoffice.CounterSale)
 	differs := false
-	for _, name := range input.SortedKeys(p.ref.Prices.Fees) {
-		differs = differs || p.ref.Prices.Fees[name].Only != ""
+	for _, name := range input.SortedKeys(part.ref.Prices.Fees) {
+		differs = differs || part.ref.Prices.Fees[name].Only != ""
 		if slices.Contains(r.WaiveFees, name) {
 			sale.Waived = append(sale.Waived, name)
 			differs = true
 		}
 	}
+
+	// If the fees are the same, the terms do not mention the counter, so that nodes before shard.TaxVersion can read them. A span,
+	// such as a hotel stay, always mentions it, since a night that the span gains later may have such fees.
 	isSpan := c.pkg != nil && c.pkg.IsSpan()
 	if !differs && !isSpan {
 		return nil
 	}
-	p.terms.Counter = sale
+	part.terms.Counter = sale
 	return c.e.replicas.AwaitVersion(ctx, shard.TaxVersion, "waived fees")
+}
+
+// termsOrUsual returns a copy of the part's terms. For a part without terms, the result names only the event and its settings.
+func (p *claimPart) termsOrUsual() boxoffice.EventTerms {
+	if p.terms == nil {
+		return boxoffice.EventTerms{Event: p.ref.No, Settings: p.ref.Version}
+	}
+	t := *p.terms
+	t.Types = slices.Clone(t.Types)
+	return t
 }
 
 func hasFee(ref *catalog.Event, name string) bool {

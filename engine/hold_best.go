@@ -10,55 +10,44 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/txn"
 )
 
-// A change of a hold or a booking is priced before it enters the log. So unlike a claim, it searches the best seats on this replica,
-// and then asks for them by name.
+// This file finds the best seats for a change of a hold or a booking. A change is priced before it enters the log, so it cannot
+// leave the search to the log as a claim does. It searches this node's replica, and then asks for the seats by name.
 
-// maxSearches is how often a change searches the best seats if others take them first.
-const maxSearches = 4
-
-// retrySearch calls change, and retries it if another buyer took the seats that its search found. With a nil best it never retries.
-func retrySearch[T any](best *BestRequest, change func() (T, error)) (T, error) {
-	for search := 1; ; search++ {
-		result, err := change()
-		taken, lost := errors.AsType[*SeatsUnavailableError](err)
-		if best == nil || !lost || len(taken.Conflicts) == 0 || search == maxSearches {
-			return result, err
-		}
-	}
-}
-
-// addBest adds the best seats to those that a hold is to have. held are the seats that it has now.
+// addBest searches for the best seats, and adds them to wanted, which lists what a hold is to have. held are its present seats.
 func (c *claim) addBest(ctx context.Context, ref *catalog.Event, best *BestRequest, held []uint32, wanted *HoldRequest) error {
+	// Convert the named seats and the search to numbers, and find the key of the channel, such as a presale, to search in.
 	named, err := resolvePlaces(ref, wanted.SeatIDs, nil)
 	if err != nil {
 		return err
 	}
-	p, err := c.resolveOne(ref, &HoldRequest{Best: best, ChannelKey: wanted.ChannelKey, Channels: wanted.Channels})
-	if err == nil {
-		err = c.openChannels(ctx, wanted.Channels)
+	part, err := c.resolveOne(ref, &HoldRequest{Best: best, ChannelKey: wanted.ChannelKey, Channels: wanted.Channels})
+	if err != nil {
+		return err
+	}
+	if err := c.openChannels(ctx, wanted.Channels); err != nil {
+		return err
+	}
+
+	var found []string
+	err = txn.Local(ctx, ref, func(v txn.View) error {
+		if part.item.Channel != [16]byte{} && v.Inventory().ChannelWithKey(part.item.Channel) == "" {
+			return ErrUnknownChannel
+		}
+		seats, err := v.Inventory().BestForChange(part.item.Best, c.reach(v, &part.item), held, named)
+		found, _ = placesOf(v.Event, seats)
+		return err
+	})
+	if err == ErrSeatsUnavailable {
+		return &SeatsUnavailableError{EventID: ref.ID}
 	}
 	if err != nil {
 		return err
 	}
-	var found []string
-	switch err := txn.Local(ctx, ref, func(v txn.View) error {
-		if p.item.Channel != [16]byte{} && v.Inventory().ChannelWithKey(p.item.Channel) == "" {
-			return ErrUnknownChannel
-		}
-		seats, err := v.Inventory().BestForChange(p.item.Best, c.reach(v, &p.item), held, named)
-		found, _ = placesOf(v.Event, seats)
-		return err
-	}); err {
-	case nil:
-		return wanted.addSeats(found)
-	case ErrSeatsUnavailable:
-		return &SeatsUnavailableError{EventID: ref.ID}
-	default:
-		return err
-	}
+	return wanted.addSeats(found)
 }
 
-// addSeats adds seats to the request, and gives the last of them the ticket types that name no place.
+// addSeats adds the seats that a search has found to the request. Ticket types that name neither a seat nor an area were meant for
+// these seats, and are assigned to them from the last seat backwards.
 func (r *HoldRequest) addSeats(ids []string) error {
 	var tickets []TicketRequest
 	left := len(ids)
@@ -78,4 +67,18 @@ func (r *HoldRequest) addSeats(ids []string) error {
 	r.SeatIDs = slices.Concat(r.SeatIDs, ids)
 	r.Tickets = tickets
 	return nil
+}
+
+// maxSearches is the most searches that one change makes, if other buyers keep taking the seats first.
+const maxSearches = 4
+
+// retrySearch calls change, and retries it if another buyer took the seats that its search found. With a nil best it never retries.
+func retrySearch[T any](best *BestRequest, change func() (T, error)) (T, error) {
+	for search := 1; ; search++ {
+		result, err := change()
+		taken, lost := errors.AsType[*SeatsUnavailableError](err)
+		if best == nil || !lost || len(taken.Conflicts) == 0 || search == maxSearches {
+			return result, err
+		}
+	}
 }

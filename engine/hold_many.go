@@ -2,24 +2,18 @@ package engine
 
 import (
 	"context"
-	"math/bits"
 	"slices"
-	"sync"
-	"sync/atomic"
 
 	"github.com/usherhq/usher/engine/internal/core/claims"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/shard"
-	"github.com/usherhq/usher/shard/apikey"
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// HoldResult is the outcome of one request of HoldMany: the hold, or the error that Hold would return.
-type HoldResult struct {
-	Hold *Hold // nil if Err is not
-	Err  error
-}
+// This file runs many claims, which are requests for seats, in one call. It prepares them without blocking, and collects them in
+// a batch for each group (the events that share a Raft log), so that one log entry decides many claims. A request that would block,
+// or that has an unusual form, goes through Engine.Hold on another goroutine instead.
 
 // HoldMany runs many independent requests at once, and returns one result for each, in their order. For an
 // application that has many claims at hand this is several times faster than a goroutine and a Hold for each.
@@ -44,6 +38,12 @@ func (eng *Engine) HoldMany(ctx context.Context, rs []HoldRequest) []HoldResult 
 	}
 	call.running.Wait()
 	return results
+}
+
+// HoldResult is the outcome of one request of HoldMany: the hold, or the error that Hold would return.
+type HoldResult struct {
+	Hold *Hold // nil if Err is not
+	Err  error
 }
 
 // HoldAsync is HoldMany without waiting, for callers that must not block, such as a server that reads one
@@ -74,6 +74,7 @@ func (eng *Engine) HoldAsyncFor(ctx context.Context, callers []context.Context, 
 	call.startAsync()
 }
 
+// asyncCall returns a call that hands each result to the application's function answer, which may be nil.
 func (e *instance) asyncCall(ctx context.Context, rs []HoldRequest, answer func(i int, r HoldResult)) *holdCall {
 	if answer == nil {
 		answer = func(int, HoldResult) {}
@@ -89,164 +90,113 @@ type holdCall struct {
 	e         *instance
 	ctx       context.Context
 	rs        []HoldRequest
-	callers   []claimCaller  // one for each request, or one for all
-	oneCaller [1]claimCaller // backs callers if all requests have one caller
-	deliver   func(i int, r HoldResult)
-	open      []*claims.Batch // that are being filled, one for each group
-	last      *claims.Batch   // the newest that was proposed
+	callers   []claimCaller             // one for each request, or one for all
+	oneCaller [1]claimCaller            // backs callers if all requests have one caller
+	deliver   func(i int, r HoldResult) // receives the result of rs[i]
+	open      []*claims.Batch           // the batches that are being filled, one for each group
+	last      *claims.Batch             // the batch that was proposed last, for which no goroutine waits yet
 	workers
 }
 
-// claimCaller is a call's context with the caller of a request.
-type claimCaller struct {
-	context.Context
-	value any // for replicas.CallerKey
-	key   apikey.ID
-	buyer bool // see limitsCaller
-}
-
-func (c *claimCaller) Value(key any) any {
-	if _, ok := key.(replicas.CallerKey); ok {
-		return c.value
-	}
-	return c.Context.Value(key)
-}
-
-// caller returns the caller of request i.
-func (call *holdCall) caller(i int) *claimCaller { return &call.callers[min(i, len(call.callers)-1)] }
-
-// resolveCallers completes callers. If there are none, all requests have the caller of the call's context.
-func (call *holdCall) resolveCallers() {
-	if call.callers == nil {
-		call.oneCaller[0].value = call.ctx.Value(replicas.CallerKey{})
-		call.callers = call.oneCaller[:]
-	}
-	for i := range call.callers {
-		c := &call.callers[i]
-		c.Context = call.ctx
-		c.key, c.buyer = call.e.replicas.APIKey(c), limitsCaller(c, call.e.replicas)
-	}
-}
-
-func (call *holdCall) reject(err error) {
-	for i := range call.rs {
-		call.deliver(i, HoldResult{Err: err})
-	}
-}
-
-func (call *holdCall) startAsync() {
-	if last := call.start(); last != nil {
-		go last.Wait(call.ctx)
-	}
-}
-
-// start proposes the requests, and does not wait for anything. The caller must call Wait of the batch that it returns, unless that is nil.
+// start proposes the requests, and does not wait for anything. If it returns a batch, the caller must call that batch's Wait.
 func (call *holdCall) start() *claims.Batch {
 	if err := call.e.check(call.ctx); err != nil {
 		call.reject(err)
 		return nil
 	}
 	call.resolveCallers()
+
+	// Take the requests a slab at a time. Within a slab, prepare each run of requests for the same event as one block.
 	for first := 0; first < len(call.rs); first += maxSlab {
-		slab := newClaimSlab(call, min(maxSlab, len(call.rs)-first))
-		for from, to := 0, 0; from < len(slab.claims); from = to {
-			rs := call.rs[first:]
-			for to = from + 1; to < min(from+claims.BlockSize, len(slab.claims)) && rs[to].EventID == rs[from].EventID; to++ {
-			}
+		rs := call.rs[first:min(first+maxSlab, len(call.rs))]
+		slab := newClaimSlab(call, len(rs))
+		for from := 0; from < len(rs); {
+			to := from + blockLen(rs[from:])
 			call.prepare(slab, slab.claims[from:to], first+from)
+			from = to
 		}
 		slab.release()
 	}
+
+	// Propose the batches that have not become full.
 	for _, b := range call.open {
 		call.propose(b)
 	}
 	return call.last
 }
 
-// claimSlab has the claims of consecutive requests in consecutive memory, which the CPU prefetches.
-type claimSlab struct {
-	call   *holdCall
-	claims []claim
-	users  atomic.Int32 // claims that are not done, and holdCall.start
-
-	// Memory for holdCall.prepare.
-	ids   []string
-	seats []uint32
-	ready []claims.Claim
-}
-
-// maxSlab is the most claims of a slab.
-const maxSlab = 256
-
-// claimSlabs has pools for slabs of up to 1, 2, 4, … maxSlab claims.
-var claimSlabs [9]sync.Pool
-
-func newClaimSlab(call *holdCall, n int) *claimSlab {
-	class := bits.Len(uint(n - 1))
-	s, _ := claimSlabs[class].Get().(*claimSlab)
-	if s == nil {
-		s = &claimSlab{claims: make([]claim, 1<<class)}
+// blockLen returns how many requests at the start of rs are for the same event, but at most claims.BlockSize.
+func blockLen(rs []HoldRequest) int {
+	n := 1
+	for n < min(claims.BlockSize, len(rs)) && rs[n].EventID == rs[0].EventID {
+		n++
 	}
-	s.call = call
-	s.claims = s.claims[:n]
-	s.users.Store(1)
-	return s
+	return n
 }
 
-// release ends one use of the slab.
-func (s *claimSlab) release() {
-	if s.users.Add(-1) == 0 {
-		claimSlabs[bits.Len(uint(len(s.claims)-1))].Put(s)
+// startAsync starts the call, and leaves the wait for its last batch to a goroutine.
+func (call *holdCall) startAsync() {
+	if last := call.start(); last != nil {
+		go last.Wait(call.ctx)
 	}
 }
 
-// prepare makes claims of the requests from first on, which are all for one event, and adds those to a batch that can be batched.
-// Their seats are found together, so that the cache misses overlap.
-func (call *holdCall) prepare(s *claimSlab, block []claim, first int) {
+// reject delivers err as the result of every request.
+func (call *holdCall) reject(err error) {
+	for i := range call.rs {
+		call.deliver(i, HoldResult{Err: err})
+	}
+}
+
+// prepare fills a block of a slab with the claims for the requests from index first on, which are all for one event. It adds each
+// claim to a batch, runs it unbatched, or delivers its error.
+func (call *holdCall) prepare(slab *claimSlab, block []claim, first int) {
 	rs := call.rs[first:][:len(block)]
+
+	// Loading an event, or checking who may see it, can block.
 	ref := call.e.catalog.Cached(rs[0].EventID)
 	if ref == nil || ref.Settings.Unpublished || ref.Evicted {
 		for i := range rs {
-			call.alone(first + i)
+			call.runUnbatched(first + i)
 		}
 		return
 	}
-	s.ids = s.ids[:0]
-	s.ready = s.ready[:0]
-	for i := range rs {
-		//lint:ignore S1011 One append calls memmove, which keeps the CPU from reading the next request ahead.
-		for _, id := range rs[i].seatsToFind() {
-			s.ids = append(s.ids, id)
-		}
-	}
-	s.seats = slices.Grow(s.seats[:0], len(s.ids))[:len(s.ids)]
-	ref.Chart.FindAll(s.ids, s.seats)
-	seats := s.seats
+
+	seats := slab.findSeats(ref, rs)
+	slab.ready = slab.ready[:0]
 	for i := range block {
+		// Set up the claim, which takes its seats from the front of the list.
 		c := &block[i]
 		caller := call.caller(first + i)
 		c.reset(call.e)
-		seats = seats[copy(c.setEvent(ref, &rs[i]), seats):]
-		c.slab = s
-		c.index = int32(first + i)
+		taken := copy(c.setEvent(ref, &rs[i]), seats)
+		seats = seats[taken:]
+		c.slab = slab
+		c.requestIndex = int32(first + i)
 		c.buyer = caller.buyer
-		err := errMustWait
-		if rs[i].Through != "" {
+
+		var err error
+		switch {
+		case rs[i].Through != "":
 			err = c.prepareBatchedSpan(caller, &rs[i])
-		} else if len(rs[i].Items) == 0 && rs[i].Package == "" {
+		case len(rs[i].Items) > 0 || rs[i].Package != "":
+			err = errMustWait
+		default:
 			err = c.prepare(caller, &rs[i])
 		}
+
+		// Unless an error is final, the unbatched path must check whether this node is behind, or the claim is a retry.
 		switch {
 		case err == nil:
-			s.ready = append(s.ready, c)
+			slab.ready = append(slab.ready, c)
 		case err == errMustWait || !c.isFinal(caller, &rs[i], err):
-			call.alone(first + i)
+			call.runUnbatched(first + i)
 		default:
 			call.deliver(first+i, HoldResult{Err: err})
 		}
 	}
-	s.users.Add(int32(len(s.ready)))
-	call.add(ref.Group, s.ready)
+	slab.users.Add(int32(len(slab.ready)))
+	call.add(ref.Group, slab.ready)
 }
 
 // add adds claims to the open batch of their group, and proposes that batch once it is full.
@@ -264,7 +214,7 @@ func (call *holdCall) add(group int, block []claims.Claim) {
 	}
 }
 
-// propose proposes a batch. Each batch but the last gets a goroutine that waits for it.
+// propose proposes a batch. The previous batch then gets a goroutine that waits for it; the last one is left to the caller of start.
 func (call *holdCall) propose(b *claims.Batch) {
 	if !b.Propose(call.ctx) {
 		return
@@ -275,16 +225,28 @@ func (call *holdCall) propose(b *claims.Batch) {
 	call.last = b
 }
 
-// Done delivers the response to a batched claim.
+// runUnbatched sends request i through Engine.Hold, on another goroutine.
+func (call *holdCall) runUnbatched(i int) {
+	call.later(func() {
+		if h, err := call.e.Hold(call.caller(i), call.rs[i]); err != nil {
+			call.deliver(i, HoldResult{Err: err})
+		} else {
+			call.deliver(i, HoldResult{Hold: &h})
+		}
+	})
+}
+
+// Done receives the log's result for a batched claim, or an error of consensus, and delivers the response. It does not block, since
+// the rest of the batch is waiting. res is valid only during the call. The method implements claims.Claim.
 func (c *claim) Done(res *shard.Result, err error) {
 	switch {
 	case err != nil:
-		c.shared = true
+		c.memoryShared = true // The proposer may still read the command.
 		c.deliver(nil, err)
-	case c.pkg != nil && res.Err == ErrUnknownEvent, res.Err == ErrSettingsChanged || res.Err == boxoffice.ErrOffering || res.Err == ErrAdmissionRequired: // Hold may retry these
-		c.slab.call.alone(int(c.index))
+	case c.mayBeStale(res):
+		c.slab.call.runUnbatched(int(c.requestIndex))
 		c.slab.release()
-	case res.Replayed || res.Err == ErrSaleOver || res.Err != nil && (c.admission.mayBeginSession() || c.pkg != nil): // respond may wait
+	case c.responseMayBlock(res):
 		kept := *res
 		kept.Conflicts = slices.Clone(res.Conflicts)
 		c.slab.call.later(func() { c.finish(&kept) })
@@ -293,36 +255,42 @@ func (c *claim) Done(res *shard.Result, err error) {
 	}
 }
 
+// mayBeStale reports whether the log may have rejected the claim because this node was behind. Engine.Hold retries such a claim.
+func (c *claim) mayBeStale(res *shard.Result) bool {
+	lostNight := c.pkg != nil && res.Err == ErrUnknownEvent
+	return lostNight || res.Err == ErrSettingsChanged || res.Err == boxoffice.ErrOffering || res.Err == ErrAdmissionRequired
+}
+
+// responseMayBlock reports whether building the response may have to wait: to read a replayed hold, to find out why the sale is
+// over, to begin a waiting room session, or to name the nights of a span that are taken.
+func (c *claim) responseMayBlock(res *shard.Result) bool {
+	if res.Replayed || res.Err == ErrSaleOver {
+		return true
+	}
+	return res.Err != nil && (c.admission.mayBeginSession() || c.pkg != nil)
+}
+
+// finish builds the response to a batched claim from its result, and delivers it.
 func (c *claim) finish(res *shard.Result) {
 	var h *Hold
 	if res.Err == nil {
 		h = new(Hold)
 	}
-	ctx := c.slab.call.caller(int(c.index))
+	ctx := c.slab.call.caller(int(c.requestIndex))
 	err := c.respond(ctx, res, h)
 	if err != nil && c.pkg != nil {
-		err = c.nameNightsInTheWay(ctx, &c.slab.call.rs[c.index], err)
+		err = c.nameNightsInTheWay(ctx, &c.slab.call.rs[c.requestIndex], err)
 	}
 	c.deliver(h, err)
 }
 
+// deliver hands the hold or the error of a batched claim to the call. The claim must not be used afterwards.
 func (c *claim) deliver(h *Hold, err error) {
 	if c.count(err) != nil {
 		h = nil
 	}
-	c.slab.call.deliver(int(c.index), HoldResult{h, err})
-	if !c.shared {
+	c.slab.call.deliver(int(c.requestIndex), HoldResult{h, err})
+	if !c.memoryShared {
 		c.slab.release()
 	}
-}
-
-// alone sends request i through the unbatched path of Hold.
-func (call *holdCall) alone(i int) {
-	call.later(func() {
-		if h, err := call.e.Hold(call.caller(i), call.rs[i]); err != nil {
-			call.deliver(i, HoldResult{Err: err})
-		} else {
-			call.deliver(i, HoldResult{Hold: &h})
-		}
-	})
 }

@@ -12,48 +12,60 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file handles a change of a hold that only gives tickets back. Such a change is not a sale: the remaining tickets keep their
+// prices and types, and only the rules that a buyer could evade by giving tickets back are checked.
+
 // shrink is a change of a hold that only gives tickets back.
 type shrink struct {
 	ref           *catalog.Event
-	before, after []heldTicket // in the order of the hold's bill
+	before, after []heldTicket // the hold's tickets, in the order of its bill
 }
 
 // heldTicket is a seat or one place of an area, with its ticket type.
 type heldTicket struct{ seatID, areaID, ticketType string }
 
-// shrinkTo returns the change that leaves a hold with the wanted tickets; false if it lacks any of them. bill may be nil.
+// shrinkTo returns the change that leaves a hold with the wanted tickets. It returns false if the hold lacks any of them. seats and
+// bill describe the hold as it is now; bill may be nil.
 func shrinkTo(ref *catalog.Event, wanted *HoldRequest, seats []uint32, bill *pricing.Bill) (shrink, bool) {
+	// List the tickets that the hold has.
 	s := shrink{ref: ref, before: untypedTickets(placesOf(ref, seats))}
-	for i := 0; bill != nil && i < len(s.before); i++ {
-		s.before[i].ticketType = bill.Places[i].TicketType
+	if bill != nil {
+		for i := range s.before {
+			s.before[i].ticketType = bill.Places[i].TicketType
+		}
 	}
+
+	// Count the wanted tickets: first all without a type, and then move each typed ticket to its type.
 	all := untypedTickets(wanted.SeatIDs, wanted.Areas)
 	count := make(map[heldTicket]int)
-	for _, t := range all {
-		count[t]++
+	for _, ticket := range all {
+		count[ticket]++
 	}
-	for _, t := range wanted.Tickets {
-		place := heldTicket{seatID: t.SeatID}
-		n := max(t.Count, 1)
-		if area := t.areaOf(&wanted.items()[0]); area >= 0 {
-			place.areaID = wanted.Areas[area].AreaID
+	for _, typed := range wanted.Tickets {
+		ticket := heldTicket{seatID: typed.SeatID}
+		if area := typed.areaOf(&wanted.items()[0]); area >= 0 {
+			ticket.areaID = wanted.Areas[area].AreaID
 		}
-		count[place] -= n
-		if count[place] < 0 {
+		n := max(typed.Count, 1)
+		count[ticket] -= n
+		if count[ticket] < 0 {
 			return s, false
 		}
-		place.ticketType = strings.TrimSpace(t.Type)
-		count[place] += n
+		ticket.ticketType = strings.TrimSpace(typed.Type)
+		count[ticket] += n
 	}
-	for _, t := range s.before {
-		count[t]--
-		if count[t] >= 0 {
-			s.after = append(s.after, t)
+
+	// Keep the held tickets that are still wanted.
+	for _, ticket := range s.before {
+		if count[ticket] > 0 {
+			count[ticket]--
+			s.after = append(s.after, ticket)
 		}
 	}
 	return s, len(s.after) == len(all)
 }
 
+// untypedTickets returns a ticket without a type for each seat, and for each place in the areas.
 func untypedTickets(seatIDs []string, areas []AreaRequest) (tickets []heldTicket) {
 	for _, id := range seatIDs {
 		tickets = append(tickets, heldTicket{seatID: id})
@@ -64,7 +76,7 @@ func untypedTickets(seatIDs []string, areas []AreaRequest) (tickets []heldTicket
 	return tickets
 }
 
-// prepare completes the command, which has its seats.
+// prepare completes a command that already lists its seats, and checks the rules that apply unless staff make the change.
 func (s *shrink) prepare(ctx context.Context, cmd *boxoffice.ChangeHold, atCounter bool) error {
 	cmd.Shrink = true
 	cmd.AllowOrphans = atCounter
@@ -77,15 +89,18 @@ func (s *shrink) prepare(ctx context.Context, cmd *boxoffice.ChangeHold, atCount
 
 // types returns the ticket types that stay, in reverse order, because an area's places are given their types from the last place.
 func (s *shrink) types() (types []boxoffice.TicketType) {
-	for _, t := range slices.Backward(s.after) {
-		code, _ := s.ref.Chart.Find(t.seatID)
-		if no, inArea := s.ref.Chart.FindArea(t.areaID); inArea {
+	for _, ticket := range slices.Backward(s.after) {
+		code, _ := s.ref.Chart.Find(ticket.seatID)
+		if no, inArea := s.ref.Chart.FindArea(ticket.areaID); inArea {
 			code = inventory.AreaCode(uint32(no), 0)
 		}
-		if last := len(types) - 1; last >= 0 && types[last].Seat == code && types[last].Name == t.ticketType {
+
+		// Adjacent tickets of one area and type share an element.
+		last := len(types) - 1
+		if last >= 0 && types[last].Seat == code && types[last].Name == ticket.ticketType {
 			types[last].Count++
-		} else if t.ticketType != "" {
-			types = append(types, boxoffice.TicketType{Name: t.ticketType, Count: 1, Seat: code, OfSeat: true})
+		} else if ticket.ticketType != "" {
+			types = append(types, boxoffice.TicketType{Name: ticket.ticketType, Count: 1, Seat: code, OfSeat: true})
 		}
 	}
 	return types

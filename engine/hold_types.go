@@ -11,6 +11,8 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This file declares the public types of holds: the requests that make, change and end a hold, and the Hold that they return.
+
 // HoldStatus is the state of a hold.
 type HoldStatus string
 
@@ -191,7 +193,7 @@ type Hold struct {
 	// Warnings names each event that the hold outlasts, if it has more than an hour left, and each guarantee that Override has broken.
 	Warnings []chart.Problem `json:"warnings,omitempty"`
 	Renewal  bool            `json:"renewal,omitempty"` // it keeps a subscriber's seats until a deadline: see Engine.StartRenewals
-	parts    holdParts
+	price    holdPrice
 	offer    bool
 }
 
@@ -260,7 +262,7 @@ func placesOf(r *catalog.Event, codes []uint32) (ids []string, areas []AreaReque
 	return appendPlaces(make([]string, 0, len(codes)), r, codes)
 }
 
-// appendPlaces is placesOf that appends the seat ids to a list.
+// appendPlaces converts the log's codes to seat ids, which it appends to ids, and to areas.
 func appendPlaces(ids []string, r *catalog.Event, codes []uint32) (_ []string, areas []AreaRequest) {
 	r, codes = r.Covering(codes)
 	for _, c := range codes {
@@ -273,19 +275,19 @@ func appendPlaces(ids []string, r *catalog.Event, codes []uint32) (_ []string, a
 	return ids, areas
 }
 
-// holdParts is the price breakdown of a hold. Nearly all claims cost the list price of their seats, and few callers ask
+// holdPrice is the price breakdown of a hold. Nearly all claims cost the list price of their seats, and few callers ask
 // for the breakdown, so it is computed lazily.
-type holdParts struct {
+type holdPrice struct {
 	known *Price // if nil, it is computed from the price list in usual
-	usual any    // the *catalog.Event, if each seat costs what its price list says; nil: nothing costs anything
+	usual any    // the *catalog.Event, if each seat costs what its price list says; nil if nothing costs anything
 }
 
 // Price returns the breakdown of the hold's Amount; nil if none of its events has prices. The hold's SeatIDs must be as
 // the engine returned them. The lines of a package or a span are sums over its nights.
 func (h *Hold) Price() *Price {
-	ref, _ := h.parts.usual.(*catalog.Event)
-	if h.parts.known != nil || ref == nil {
-		return h.parts.known
+	ref, _ := h.price.usual.(*catalog.Event)
+	if h.price.known != nil || ref == nil {
+		return h.price.known
 	}
 	p := &Price{Places: make([]PlacePrice, 0, len(h.SeatIDs))}
 	for _, id := range h.SeatIDs {
@@ -301,7 +303,7 @@ func (h *Hold) Price() *Price {
 
 // HasUsualPrice reports whether each seat of the hold costs what the event's price list says, so that the price of a single one is
 // the hold's Amount.
-func (h *Hold) HasUsualPrice() bool { return h.parts.usual != nil }
+func (h *Hold) HasUsualPrice() bool { return h.price.usual != nil }
 
 // HoldPaymentStatus is the state of a hold's checkout.
 type HoldPaymentStatus string

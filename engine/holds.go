@@ -6,12 +6,9 @@ import (
 	"math"
 	"slices"
 
-	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
-	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/records"
-	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/saga"
@@ -19,7 +16,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file reads and lists holds. hold.go creates them, and hold_change.go extends, changes and releases them.
+// This file reads holds, and converts the log's records to a Hold. The log identifies a hold by its event and its number there. It
+// stores a hold on several events as a bundle, with one part in each event; only the first part has a public id.
 
 // HoldByID returns a hold. An ended hold can be read for 24 hours of log time. A buyer who reads the hold of their Place
 // accepts it: see AcceptHold. Errors: ErrUnknownHold, read errors.
@@ -35,87 +33,101 @@ func (eng *Engine) HoldByID(ctx context.Context, holdID string) (Hold, error) {
 	return h, err
 }
 
-// readHold returns a hold's current state, and the codes of its seats. The log stores a multi-event hold as a bundle of one hold
-// for each event, and only the one in the first event can be read.
+// readHold returns the current state of hold n of an event, and the log's codes for its seats.
 func readHold(ctx context.Context, ref *catalog.Event, n uint32) (Hold, []uint32, error) {
 	return readHoldAfter(ctx, ref, n, nil)
 }
 
-// readHoldAfter is readHold for the response to a command, unless res is nil. The response leaves out later changes.
+// readHoldAfter reads hold n as it was just after the command whose result is res, and the log's codes for its seats. Leaving out
+// later changes gives a retry the same response. With a nil res, it returns the current state.
 func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard.Result) (h Hold, seats []uint32, err error) {
 	var bundle shard.BundleInfo
-	var next shard.Part // the hold that has replaced it
-	isSpan := false
+	var replacement shard.Part // the hold that ChangeHold has put in this one's place
+	isSpan := false            // the hold is for consecutive nights, such as a hotel stay
 	buyer := limitsCaller(ctx, ref.Replicas)
 	err = txn.Read(ctx, ref, func(v txn.View) error {
-		s := v.Seats()
-		ev := v.Inventory()
-		info, found := ev.HoldInfo(n)
-		bundle, _ = s.Bundle(info.Bundle)
-		if !found || info.Bundle != 0 && (bundle.Home != 0 || bundle.State == shard.BundleOpen || len(bundle.Parts) == 0) {
-			return ErrUnknownHold // also if another group decides the bundle, or it is not committed
+		state := v.Seats()
+		event := v.Inventory()
+
+		// A part of a bundle is hidden if another group decides the bundle, or if the bundle is not committed.
+		info, found := event.HoldInfo(n)
+		bundle, _ = state.Bundle(info.Bundle)
+		committedHere := bundle.Home == 0 && bundle.State != shard.BundleOpen && len(bundle.Parts) > 0
+		if !found || info.Bundle != 0 && !committedHere {
+			return ErrUnknownHold
 		}
 		if records.HidesHold(identityFrom(ctx), v, n) {
 			return ErrUnknownHold
 		}
-		paid, hasCheckout := s.CheckoutOf(v.No, n)
+
+		// Find the hold's payment.
+		paid, hasCheckout := state.CheckoutOf(v.No, n)
 		if !hasCheckout && info.State == inventory.HoldBooked {
-			paid = s.CheckoutOfBooking(v.No, info.Booking)
+			paid = state.CheckoutOfBooking(v.No, info.Booking)
 			hasCheckout = true
 		}
-		if moved := s.PaidFor(v.No, paid.Booking); moved != 0 { // the hold has paid for a move, and its provider names it
+		if moved := state.PaidFor(v.No, paid.Booking); moved != 0 { // The hold has paid for moving a booking, so it names that booking.
 			info.Booking = moved
 			paid.Booking = moved
 		}
-		record, _ := ev.Hold(n)
+
+		// Convert the records.
+		record, _ := event.Hold(n)
 		h = Hold{HoldID: v.HoldID(n), Renewal: info.Renewal, offer: record.Offer()}
 		seats = info.Seats
 		if share := v.Office.PriceTerms(v.No, n).Package; share != nil {
 			h.Package = share.Name
 			isSpan = share.IsSpan()
 		}
-		setHold(&h, v.Event, &info, ev.Token(n), ev.Version(), v.Now)
+		setHold(&h, v.Event, &info, event.Token(n), event.Version(), v.Now)
 		if hasCheckout {
 			addHoldPayment(&h, v.Event, &paid)
 		}
-		if res == nil && info.State == inventory.HoldReleased {
-			next.Event, next.Hold = v.Office.ReplacementOf(v.No, n)
-		}
+
 		if res != nil {
-			h.Status = HoldHeld
-			h.BookingID = ""
-			h.Payment = nil
-			h.ExpiresAt = unixMilli(res.Expires)
-			h.ServerTime = unixMilli(res.Now)
-			h.Version = res.Version
+			h.rewindTo(res)
+		} else if info.State == inventory.HoldReleased {
+			replacement.Event, replacement.Hold = v.Office.ReplacementOf(v.No, n)
 		}
 		if h.Status == HoldHeld {
-			h.setExtendable(s.ExtendableUntil(v.No, n, buyer), h.ExpiresAt.UnixMilli())
+			h.setExtendable(state.ExtendableUntil(v.No, n, buyer), h.ExpiresAt.UnixMilli())
 			addHoldWarnings(&h, v.Event, h.ServerTime.UnixMilli(), h.ExpiresAt.UnixMilli())
 		}
 		return nil
 	})
-	if err == nil && next.Hold != 0 {
-		var home *catalog.Event
-		home, err = ref.Catalog.ByNumber(ctx, ref.Group, next.Event)
-		if err == nil {
-			h.ReplacedBy = home.HoldID(next.Hold)
-		}
-	}
-	if err == nil {
-		err = addHoldPrice(ctx, &h, ref, n, seats, &bundle)
-	}
 	if err != nil {
+		return Hold{}, nil, err
+	}
+
+	// The replacement and the price may involve other events, which are read after the lock has been released.
+	if replacement.Hold != 0 {
+		event, err := ref.Catalog.ByNumber(ctx, ref.Group, replacement.Event)
+		if err != nil {
+			return Hold{}, nil, err
+		}
+		h.ReplacedBy = event.HoldID(replacement.Hold)
+	}
+	if err := addHoldPrice(ctx, &h, ref, n, seats, &bundle); err != nil {
 		return Hold{}, nil, err
 	}
 	if isSpan {
 		h.Through = lastEventOf(h.EventID, h.Items)
 	}
-	billing.HideVouchers(h.parts.known, identityFrom(ctx))
+	billing.HideVouchers(h.price.known, identityFrom(ctx))
 	return h, seats, nil
 }
 
-// lastEventOf returns the last of a span's events that has not ended. If there is none, or the span has no items, that is first.
+// rewindTo removes what has happened to the hold since the command whose result is res.
+func (h *Hold) rewindTo(res *shard.Result) {
+	h.Status = HoldHeld
+	h.BookingID = ""
+	h.Payment = nil
+	h.ExpiresAt = unixMilli(res.Expires)
+	h.ServerTime = unixMilli(res.Now)
+	h.Version = res.Version
+}
+
+// lastEventOf returns the last of a span's events that has not ended. It returns first if all have ended, or the span has no items.
 func lastEventOf(first string, items []HoldItem) string {
 	for _, it := range slices.Backward(items) {
 		if it.Status == "" {
@@ -131,7 +143,7 @@ func addHoldPrice(ctx context.Context, h *Hold, ref *catalog.Event, n uint32, se
 		s, err := billing.OfHold(ctx, ref, n, seats)
 		if s.Bill != nil {
 			h.Amount = s.Amount
-			h.parts.known = &s.Price
+			h.price.known = &s.Price
 		}
 		return err
 	}
@@ -145,13 +157,14 @@ func addHoldPrice(ctx context.Context, h *Hold, ref *catalog.Event, n uint32, se
 			addHoldWarnings(h, p.Event, h.ServerTime.UnixMilli(), h.ExpiresAt.UnixMilli())
 		}
 	}
-	h.Amount, h.parts.known, _, err = billing.OfParts(ctx, parts)
+	h.Amount, h.price.known, _, err = billing.OfParts(ctx, parts)
 	if errors.Is(err, ErrUnknownHold) {
 		return nil // a part that ended long ago has no seats any more
 	}
 	return err
 }
 
+// holdItem converts one part of a bundle.
 func holdItem(p records.Part) HoldItem {
 	it := HoldItem{EventID: p.Event.ID, FencingToken: p.Token, Version: p.Version}
 	it.SeatIDs, it.Areas = placesOf(p.Event, p.Seats)
@@ -169,7 +182,8 @@ func setHold(h *Hold, ref *catalog.Event, info *inventory.HoldInfo, token, versi
 	h.Status = holdStatus[info.State]
 	h.FencingToken = token
 	h.Version = version
-	h.HeldAt, h.ServerTime = unixMilli(info.HeldAt), unixMilli(now)
+	h.HeldAt = unixMilli(info.HeldAt)
+	h.ServerTime = unixMilli(now)
 	if info.State == inventory.HoldBooked {
 		h.BookingID = ref.BookingID(info.Booking)
 	} else {
@@ -194,6 +208,7 @@ func addHoldWarnings(h *Hold, ref *catalog.Event, now, expires int64) {
 	}
 }
 
+// holdStatus maps the log's state of a hold to its status.
 var holdStatus = [...]HoldStatus{
 	inventory.HoldHeld: HoldHeld, inventory.HoldBooked: HoldBooked, inventory.HoldReleased: HoldReleased, inventory.HoldExpired: HoldExpired,
 }
@@ -238,46 +253,4 @@ func holdPaymentStatus(c *shard.CheckoutInfo) HoldPaymentStatus {
 		return HoldPaymentReturning
 	}
 	return HoldPaymentReturned
-}
-
-// HoldQuery selects a holder's active holds.
-type HoldQuery struct {
-	HolderID string
-	EventID  string // empty: of all events
-	After    string // HoldPage.Next of the previous page of the same query
-	Limit    int    // 1…1000; 0 means 100
-
-	Scope *access.Identity // list only what this caller may see; see InScope
-}
-
-// HoldPage is one page of holds, by event, oldest first.
-type HoldPage struct {
-	Items []Hold `json:"items"`
-	Next  string `json:"next,omitempty"` // empty on the last page
-	// Incomplete means that items may be missing, because a group has halted: see ErrHalted.
-	Incomplete bool `json:"incomplete,omitempty"`
-}
-
-// Holds lists a holder's active holds, including those being paid for. A multi-event hold is in the list of each event,
-// and once in the list of all events. There is no index by holder: the list of all events scans all holds, a few at a
-// time. Errors: ErrUnknownEvent, *InvalidError, read errors.
-func (eng *Engine) Holds(ctx context.Context, q HoldQuery) (_ HoldPage, err error) {
-	e := instanceOf(eng)
-	q.HolderID, err = input.Holder(q.HolderID)
-	if err := e.checkReady(ctx, input.PageLimit(&q.Limit), err); err != nil {
-		return HoldPage{}, err
-	}
-	ctx = replicas.OneRead(ctx)
-	page, err := records.Holds(ctx, e.catalog, records.HoldQuery(q), func(r records.Ref) (Hold, bool, error) {
-		h, _, err := readHold(ctx, r.Event, r.Number)
-		if errors.Is(err, ErrUnknownHold) {
-			return h, false, nil
-		}
-		active := h.Status == HoldHeld || h.Status == HoldPaying // it may have ended since the scan
-		return h, active && InScope(q.Scope, h.HolderID, h.EventID, h.Items), err
-	})
-	if err != nil {
-		return HoldPage{}, err
-	}
-	return HoldPage(page), nil
 }

@@ -202,11 +202,11 @@ func (e *instance) awaitMovePayment(ctx context.Context, ref *catalog.Event, mov
 				if c, known := v.Seats().Checkout(info.Checkout); known && c.Reason == "" && c.State != shard.CheckoutDeclined {
 					return fmt.Errorf("%w: the new seats were not paid for in time", ErrHoldExpired)
 				} else if known && saga.KeptHold(&c) { // a move has no hold that could be paid again
-					return declined(saga.Reason(&c), false)
+					return &PaymentDeclinedError{Reason: reasonOfDecline(saga.Reason(&c))}
 				} else if known {
 					return paymentError(&c)
 				}
-				return declined("", false)
+				return &PaymentDeclinedError{Reason: reasonOfDecline("")}
 			}
 			return nil
 		})

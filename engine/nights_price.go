@@ -54,7 +54,7 @@ func (e *instance) quoteNights(ctx context.Context, holder string, r *QuoteReque
 
 // priceNights adds the seats and the price to a quote.
 func (c *claim) priceNights(ctx context.Context, r HoldRequest, q *Quote) (err error) {
-	if err := c.oneCurrency(); err != nil {
+	if err := c.checkOneCurrency(); err != nil {
 		return err
 	}
 	if r.Best != nil {

@@ -16,7 +16,7 @@ var mechanisms = []struct {
 	instead     string
 }{
 	{
-		"engine/*.go", `propose\.NewRequest\(`, []string{"claim.go", "hold_change.go"},
+		"engine/*.go", `propose\.NewRequest\(`, []string{"hold.go", "hold_release.go"},
 		"call commit, which owns version gates, idempotency keys and retries",
 	},
 	{

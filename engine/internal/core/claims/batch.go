@@ -11,6 +11,39 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// This file decides many claims, which are requests for seats, with few log entries.
+//
+// In a rush most claims have lost already, and the early check rejects them from the leader's memory, without a log entry. Many
+// others find their seats free, but somebody else is claiming them. They have probably lost, but that is not certain before an
+// entry is decided. So they wait here, where it costs little. A batch thus works in rounds: it checks its claims, proposes those
+// that may win, waits for their results, and checks the waiting claims again.
+
+// Batch holds the claims of one call that one Raft group decides. Call Add until it is full, then Propose, then Wait.
+type Batch struct {
+	set   *replicas.Set
+	group int
+	done  BlockDone
+
+	// These fields describe the current round.
+	check    propose.EarlyCheck
+	checking bool          // if it is false, all claims are proposed without the early check
+	round    int           // the number of calls of Propose so far
+	marks    propose.Marks // marks the seats that this round's proposed claims want
+	waiting  []Claim       // the claims that are checked again in the next round
+	sent     []Claim       // the claims that this round proposes
+	wait     timing.Wait   // measures how long the log takes for the sent claims
+
+	// The sent claims are usually packed into one request. If they cannot be packed, or their entry has failed, each is a request
+	// of its own, and many is not nil.
+	packed   *propose.Holds
+	requests []*propose.Request
+	many     *replicas.Many
+
+	// These fields are scratch space for the early check and for packing.
+	command command.Buffer
+	results [BlockSize]shard.Result
+}
+
 // Claim is a claim of a Batch. Its methods are called from one goroutine at a time.
 type Claim interface {
 	// Command sets the command and all prefixes of c, including the API key. It may be called several times, and must not block.
@@ -28,38 +61,13 @@ const (
 	BlockSize = 32
 	// batchSize is how many claims fill a batch.
 	batchSize = 256
-	// maxRounds is how often claims are checked before they are all proposed.
+	// maxRounds is the most times that a claim is checked before it is proposed regardless.
 	maxRounds = 4
 	// Up to fewWaiting claims are proposed instead of waiting for another round, which would cost as much.
 	fewWaiting = 4
 )
 
-// Batch has claims of one call that one group decides. Call Add until it is full, then Propose, then Wait.
-//
-// In a rush most claims have lost already, and the early check rejects them from the leader's memory, without a log entry. Many
-// others find their seats free, but somebody else is claiming them. They have probably lost, but that is not certain before an
-// entry is decided. So they wait here, where it costs little, and are checked again in the next round.
-type Batch struct {
-	set      *replicas.Set
-	group    int
-	done     BlockDone
-	check    propose.EarlyCheck
-	checking bool // false: all claims are proposed
-	round    int
-	marks    propose.Marks // on the seats that this round's proposed claims want
-	waiting  []Claim       // those that are checked again in the next round
-	sent     []Claim       // those that this round proposes
-	wait     timing.Wait   // measures how long the log takes for the sent claims
-
-	packed *propose.Holds // the sent claims as one request
-	// If the claims cannot be packed, or their entry has failed, each is a request of its own.
-	requests []*propose.Request
-	many     *replicas.Many
-
-	command command.Buffer // scratch
-	results [BlockSize]shard.Result
-}
-
+// batches is the pool of batches that are not in use.
 var batches = sync.Pool{New: func() any { return &Batch{packed: new(propose.Holds)} }}
 
 // NewBatch returns an empty batch.
@@ -106,9 +114,11 @@ func (b *Batch) Add(block []Claim) {
 // be used again; otherwise the caller must call Wait.
 func (b *Batch) Propose(ctx context.Context) bool {
 	b.check.Count()
-	// Each round proposes at least one claim. Its result comes after those of all earlier proposals, and starts the next round.
-	keep := len(b.waiting)
 	b.round++
+
+	// Decide how many claims keep waiting. Each round must propose at least one claim, because that claim's result comes after
+	// those of all earlier proposals, and starts the next round.
+	keep := len(b.waiting)
 	if b.round >= maxRounds || keep <= fewWaiting {
 		keep = 0
 	} else if len(b.sent) == 0 {
@@ -117,24 +127,32 @@ func (b *Batch) Propose(ctx context.Context) bool {
 	b.sent = append(b.sent, b.waiting[keep:]...)
 	b.waiting = b.waiting[:keep]
 	if len(b.sent) == 0 {
-		clear(b.sent[:cap(b.sent)])
-		clear(b.waiting[:cap(b.waiting)])
-		b.set = nil
-		b.check = propose.EarlyCheck{}
-		b.command = command.Buffer{}
-		b.wait = timing.Wait{}
-		batches.Put(b)
+		b.free()
 		return false
 	}
+
+	// Propose the claims as one request if possible, and otherwise one by one.
 	b.wait = timing.Begin(ctx, timing.Log)
-	if !b.pack() || !b.set.ProposeHolds(ctx, b.group, b.packed) {
+	proposed := b.pack() && b.set.ProposeHolds(ctx, b.group, b.packed)
+	if !proposed {
 		b.packed.Reset()
 		b.many = b.set.ProposeWithKeys(ctx, b.group, b.unpack())
 	}
 	return true
 }
 
-// pack returns false if the claims cannot be proposed as one request.
+// free drops the batch's references, and returns it to the pool.
+func (b *Batch) free() {
+	clear(b.sent[:cap(b.sent)])
+	clear(b.waiting[:cap(b.waiting)])
+	b.set = nil
+	b.check = propose.EarlyCheck{}
+	b.command = command.Buffer{}
+	b.wait = timing.Wait{}
+	batches.Put(b)
+}
+
+// pack adds the sent claims to b.packed. It returns false if another node leads the group, or if a claim cannot be packed.
 func (b *Batch) pack() bool {
 	if b.set.Leader(b.group) == nil {
 		return false
@@ -148,6 +166,7 @@ func (b *Batch) pack() bool {
 	return true
 }
 
+// unpack makes a request of its own for each sent claim.
 func (b *Batch) unpack() []*propose.Request {
 	b.requests = make([]*propose.Request, len(b.sent))
 	for i, c := range b.sent {
@@ -157,27 +176,40 @@ func (b *Batch) unpack() []*propose.Request {
 	return b.requests
 }
 
-// Wait returns when all claims are done. The batch must not be used again.
+// Wait runs the remaining rounds, and returns when all claims are done. The batch must not be used again.
 func (b *Batch) Wait(ctx context.Context) {
-	for more := true; more; more = b.Propose(ctx) {
+	for {
 		b.finishRound(ctx)
+
+		// Check the waiting claims again. Their list is reused while it is read, which is safe because Add appends no more claims
+		// than it was given.
 		again := b.waiting
-		b.sent, b.waiting = b.sent[:0], again[:0] // Add appends no faster than it reads
-		for ; len(again) > 0; again = again[min(len(again), BlockSize):] {
-			b.Add(again[:min(len(again), BlockSize)])
+		b.sent = b.sent[:0]
+		b.waiting = again[:0]
+		for len(again) > 0 {
+			n := min(len(again), BlockSize)
+			b.Add(again[:n])
+			again = again[n:]
+		}
+
+		if !b.Propose(ctx) {
+			return
 		}
 	}
 }
 
-// finishRound waits for the results of the claims that were proposed.
+// finishRound waits for the results of the claims that were proposed, and delivers them.
 func (b *Batch) finishRound(ctx context.Context) {
+	// If the packed request fails, its claims go on as separate requests.
 	if b.many == nil {
 		if err := b.packed.Await(ctx); err != nil {
-			b.packed = new(propose.Holds) // the proposer may still read the old one, and the state machine write to it
+			b.packed = new(propose.Holds) // The proposer may still read the old request, and the state machine write to it.
 			b.many = b.set.FailedHolds(b.group, b.unpack(), err)
-			b.checking = false // the state may be unusable for long
+			b.checking = false // The state may be unusable for a long time.
 		}
 	}
+
+	// The results of a packed request are delivered a block at a time.
 	if b.many == nil {
 		b.wait.End()
 		b.marks.Clear()
@@ -188,6 +220,8 @@ func (b *Batch) finishRound(ctx context.Context) {
 		b.packed.Reset()
 		return
 	}
+
+	// Separate requests each have a result or an error. Only those with an idempotency key may be retried.
 	b.many.Wait(ctx, hasKey)
 	b.wait.End()
 	b.marks.Clear()

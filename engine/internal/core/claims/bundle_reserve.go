@@ -19,17 +19,43 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file makes reservations over several groups, and bundle_finish.go completes or gives up each of them.
+// This file makes a reservation for events in several groups, each of which has its own Raft log, so that no single entry can decide
+// it. It uses a two-phase commit, whose protocol shard/bundle_decide.go describes.
 //
-// A bundle ties together the holds of one such reservation; shard/bundle_decide.go describes the protocol. The group of
-// the reservation's first event is the bundle's home. The home's log decides whether the bundle is completed or given
-// up. Reserve asks all groups for their seats and then lets the home decide. The process may crash at any point. A job
-// on each group's leader therefore gives up bundles that stay undecided for waitToDecide, and tells the other groups
-// what the home has decided. Every step is idempotent.
+// A bundle ties together the holds of one such reservation. The group of its first event is the bundle's home, whose log decides
+// whether the bundle is committed or given up. The process may crash at any point. A job on each group's leader (bundle_finish.go)
+// therefore gives up bundles that stay undecided for waitToDecide, and tells the other groups what the home has decided.
+
+// Reserve holds all items or none. replayed reports that an earlier reservation with the same key got the result res, and that this
+// call did nothing.
+func (c *Coordinator) Reserve(ctx context.Context, r *Bundle) (res shard.Result, replayed bool, err error) {
+	// Open the bundle in its home.
+	earlier, err := c.Begin(ctx, r)
+	switch {
+	case err != nil:
+		return shard.Result{}, false, err
+	case earlier != nil:
+		return *earlier, true, nil
+	}
+
+	// Hold the seats in each group, and free them all again if one group refuses.
+	for _, group := range r.Groups() {
+		if err := c.Prepare(ctx, r, group); err != nil {
+			return shard.Result{}, false, c.giveUp(ctx, r, err)
+		}
+	}
+
+	// Let the home decide.
+	res, err = c.commit(ctx, r)
+	return res, false, err
+}
 
 // waitToDecide is how long a bundle may stay undecided, in its home group's log time. After that
 // any node may give it up.
 const waitToDecide = 15 * time.Second
+
+// retryable is an argument of replicas.Set.Propose. Every step of a bundle is safe to propose again if its outcome is unknown.
+const retryable = true
 
 // Coordinator makes reservations over several groups, and finishes those that another process left
 // unfinished.
@@ -44,35 +70,35 @@ func NewCoordinator(ctx context.Context, set *replicas.Set, log *slog.Logger) *C
 	return &Coordinator{ctx: ctx, replicas: set, log: log}
 }
 
-// BundleItem is what a reservation asks for in one event.
-type BundleItem struct {
-	Group int
-	inventory.Item
-}
-
 // Bundle is a reservation over several groups. Use it for one call of Reserve.
 type Bundle struct {
 	Items []BundleItem // the first one's group is the home
 	TTL   time.Duration
 	Life  inventory.Life // the limit on the hold's total lifetime that the events of other groups set
 	Key   inventory.Key  // idempotency key, stored in the home group
-	// FormerKey is the hash under which the same reservation may have been made before; nil: none.
+	// FormerKey is the hash under which the same reservation may have been made before, or nil.
 	FormerKey *[16]byte
 
 	// Command returns the claim for some of the items, all of one group.
 	Command func(group int, items []inventory.Item) *shard.Claim
-	// Terms returns the terms of the claim in a group; nil: it has none.
+	// Terms returns the terms of the claim in a group, or nil if it has none. Terms determine the price.
 	Terms func(group int) *boxoffice.Terms
-	// Pass returns the admission for the claim in a group.
-	Pass func(group int) waitroom.TicketRef
+	// Admission returns the admission for the claim in a group.
+	Admission func(group int) waitroom.TicketRef
 	// OnAnswer receives each group's result. If the group refused, it returns the error for the caller.
 	OnAnswer func(group int, res *shard.Result) error
 
 	// Granted holds what was granted for each item. Reserve sets it.
 	Granted []inventory.Granted
 
-	bundle uint32
+	bundle uint32       // the bundle's number in its home
 	parts  []shard.Part // one for each item
+}
+
+// BundleItem is what a reservation asks for in one event.
+type BundleItem struct {
+	Group int
+	inventory.Item
 }
 
 // Home returns the group that decides.
@@ -81,51 +107,37 @@ func (r *Bundle) Home() int { return r.Items[0].Group }
 // Bundle returns the bundle's number in its home. It is valid after Begin.
 func (r *Bundle) Bundle() uint32 { return r.bundle }
 
-// Groups returns the groups that take part, ascending. All reservations ask them in this order, so
-// that no two reservations block each other.
-func (r *Bundle) Groups(withHome bool) []int {
+// Groups returns the groups that take part, including the home, in ascending order. All reservations ask their groups in this
+// order, so that no two reservations block each other.
+func (r *Bundle) Groups() []int {
 	var all []int
 	for i := range r.Items {
-		if group := r.Items[i].Group; withHome || group != r.Home() {
-			all = append(all, group)
-		}
+		all = append(all, r.Items[i].Group)
 	}
 	slices.Sort(all)
 	return slices.Compact(all)
 }
 
-// Reserve holds all items or none. replayed reports that an earlier reservation with the same key got the result res, and that this
-// call did nothing.
-func (c *Coordinator) Reserve(ctx context.Context, r *Bundle) (res shard.Result, replayed bool, err error) {
-	before, err := c.Begin(ctx, r)
-	switch {
-	case err != nil:
-		return shard.Result{}, false, err
-	case before != nil:
-		return *before, true, nil
-	}
-	for _, group := range r.Groups(true) {
-		if err := c.Prepare(ctx, r, group); err != nil {
-			return shard.Result{}, false, c.giveUp(ctx, r, err)
-		}
-	}
-	res, err = c.commit(ctx, r)
-	return res, false, err
+// otherGroups returns the groups that take part besides the home, in ascending order.
+func (r *Bundle) otherGroups() []int {
+	return slices.DeleteFunc(r.Groups(), func(group int) bool { return group == r.Home() })
 }
 
 // Begin opens the bundle in its home. If the key was used before, earlier is the result of that first reservation.
 func (c *Coordinator) Begin(ctx context.Context, r *Bundle) (earlier *shard.Result, err error) {
 	r.parts = make([]shard.Part, len(r.Items))
 	r.Granted = make([]inventory.Granted, len(r.Items))
-	b := &shard.Begin{Event: r.Items[0].Event, Wait: waitToDecide.Milliseconds(), Key: r.Key}
-	for _, g := range r.Groups(false) {
-		b.Groups = append(b.Groups, uint16(g))
+
+	cmd := &shard.Begin{Event: r.Items[0].Event, Wait: waitToDecide.Milliseconds(), Key: r.Key}
+	for _, group := range r.otherGroups() {
+		cmd.Groups = append(cmd.Groups, uint16(group))
 	}
 	req := propose.NewRequest()
-	req.Cmd = b
+	req.Cmd = cmd
 	req.FormerKey = r.FormerKey
-	// If a retry opens a second bundle, that one is given up after waitToDecide.
-	res, err := c.replicas.Propose(ctx, r.Home(), req, true)
+
+	// If a retry opens a second bundle, that bundle is given up after waitToDecide.
+	res, err := c.replicas.Propose(ctx, r.Home(), req, retryable)
 	if err = cmp.Or(err, res.Err); err != nil {
 		if r.Key.IsZero() {
 			// Without a key, no other call can find and commit this bundle.
@@ -133,7 +145,7 @@ func (c *Coordinator) Begin(ctx context.Context, r *Bundle) (earlier *shard.Resu
 		}
 		return nil, err
 	}
-	if res.Bundle == 0 { // no bundle state: this is the stored result for the key
+	if res.Bundle == 0 { // A result without a bundle's state is the stored result for the key.
 		return &res, nil
 	}
 	r.bundle = res.Number
@@ -143,76 +155,54 @@ func (c *Coordinator) Begin(ctx context.Context, r *Bundle) (earlier *shard.Resu
 // Prepare holds the items of one group until the bundle is decided. It is idempotent, because the group recognizes the
 // bundle.
 func (c *Coordinator) Prepare(ctx context.Context, r *Bundle, group int) error {
-	var at []int
+	// Pick out the group's items, and remember their indexes in r.Items.
+	var indexes []int
 	var items []inventory.Item
 	for i := range r.Items {
 		if r.Items[i].Group == group {
-			at, items = append(at, i), append(items, r.Items[i].Item)
+			indexes = append(indexes, i)
+			items = append(items, r.Items[i].Item)
 		}
 	}
+
+	// Claim them on behalf of the bundle.
 	cmd := r.Command(group, items)
 	cmd.Any = false
 	cmd.Same = false
 	cmd.Txn = shard.Txn{Home: uint16(r.Home()), Bundle: r.bundle}
 	if group == r.Home() {
-		cmd.Txn.Home = 0 // 0 means the group that gets the command
+		cmd.Txn.Home = ownGroup
 	}
 	req := propose.NewRequest()
 	req.Cmd = cmd
-	req.Admission = r.Pass(group)
+	req.Admission = r.Admission(group)
 	if r.Terms != nil {
 		req.Terms = r.Terms(group)
 	}
-	res, err := c.replicas.Propose(ctx, group, req, true)
+	res, err := c.replicas.Propose(ctx, group, req, retryable)
 	if err != nil {
 		return err
 	}
 	if err := r.OnAnswer(group, &res); err != nil {
 		return err
 	}
-	for k, g := range res.Granted {
-		r.Granted[at[k]] = g
-		r.parts[at[k]] = shard.Part{Event: g.Event, Hold: g.Hold}
+
+	// Note the new holds for the commit.
+	for k, granted := range res.Granted {
+		i := indexes[k]
+		r.Granted[i] = granted
+		r.parts[i] = shard.Part{Group: ownGroup, Event: granted.Event, Hold: granted.Hold}
 		if group != r.Home() {
-			r.parts[at[k]].Group = uint16(group)
+			r.parts[i].Group = uint16(group)
 		}
 	}
 	return nil
 }
 
-// giveUp gives up the bundle and releases its holds. It returns the error why, wrapped to tell whether the reservation may have been
-// applied.
-func (c *Coordinator) giveUp(ctx context.Context, r *Bundle, why error) error {
-	if errors.Is(why, shard.ErrBundleEnded) { // after waitToDecide, or by an earlier attempt with the same key. A retry begins anew
-		why = fmt.Errorf("%w: the reservation's groups did not respond in time, or another attempt with its idempotency key has failed", outcome.ErrNoQuorum)
-	}
-	ctx, cancel := context.WithTimeout(replicas.WithoutCaller(context.WithoutCancel(ctx)), replicas.ElectionWait)
-	defer cancel()
-	res, err := c.Decide(ctx, r.Home(), &shard.Decide{Bundle: r.bundle})
-	if err != nil || res.Err != nil || res.Bundle != shard.BundleEnded {
-		// Another call with the same key may have committed it.
-		return replicas.MaybeApplied(why)
-	}
-	// If somebody else has ended the bundle, a group may have acknowledged that before this attempt took seats there.
-	c.TellGroups(ctx, r.Home(), r.bundle, r.Groups(false)...)
-	if IsRefusal(why) || outcome.Of(why) == outcome.NotApplied {
-		return why
-	}
-	return replicas.NotApplied(why)
-}
+// ownGroup is how a group's log and state refer to that group itself, in place of its number.
+const ownGroup = 0
 
-// Decide sends a decision to the bundle's home and returns the home's result.
-func (c *Coordinator) Decide(ctx context.Context, home int, d *shard.Decide) (shard.Result, error) {
-	r := propose.NewRequest()
-	r.Cmd = d
-	return c.replicas.Propose(ctx, home, r, true)
-}
-
-// Commit returns the command that completes the reservation. All groups must be prepared.
-func (r *Bundle) Commit() *shard.Decide {
-	return &shard.Decide{Bundle: r.bundle, Commit: true, TTL: r.TTL.Milliseconds(), Parts: r.parts, Life: r.Life}
-}
-
+// commit asks the home to commit the bundle, and tells the other groups. If the home refuses, it gives the bundle up.
 func (c *Coordinator) commit(ctx context.Context, r *Bundle) (shard.Result, error) {
 	res, err := c.Decide(ctx, r.Home(), r.Commit())
 	if err != nil {
@@ -223,6 +213,44 @@ func (c *Coordinator) commit(ctx context.Context, r *Bundle) (shard.Result, erro
 	}
 	c.TellGroups(ctx, r.Home(), r.bundle)
 	return res, nil
+}
+
+// Commit returns the command that completes the reservation. All groups must be prepared.
+func (r *Bundle) Commit() *shard.Decide {
+	return &shard.Decide{Bundle: r.bundle, Commit: true, TTL: r.TTL.Milliseconds(), Parts: r.parts, Life: r.Life}
+}
+
+// giveUp gives up the bundle and releases its holds. It returns the error why, wrapped to tell whether the reservation may have been
+// applied.
+func (c *Coordinator) giveUp(ctx context.Context, r *Bundle, why error) error {
+	// The bundle may have been ended after waitToDecide, or by an earlier attempt with the same key. A retry then begins anew, so
+	// the error must be retryable.
+	if errors.Is(why, shard.ErrBundleEnded) {
+		why = fmt.Errorf("%w: the reservation's groups did not respond in time, or another attempt with its idempotency key has failed", outcome.ErrNoQuorum)
+	}
+
+	// End the bundle, even if the caller has left.
+	ctx, cancel := context.WithTimeout(replicas.WithoutCaller(context.WithoutCancel(ctx)), replicas.ElectionWait)
+	defer cancel()
+	res, err := c.Decide(ctx, r.Home(), &shard.Decide{Bundle: r.bundle})
+	if err != nil || res.Err != nil || res.Bundle != shard.BundleEnded {
+		// Another call with the same key may have committed it.
+		return replicas.MaybeApplied(why)
+	}
+
+	// Tell all groups. If somebody else has ended the bundle, a group may have acknowledged that before this attempt took seats there.
+	c.TellGroups(ctx, r.Home(), r.bundle, r.otherGroups()...)
+	if IsRefusal(why) || outcome.Of(why) == outcome.NotApplied {
+		return why
+	}
+	return replicas.NotApplied(why)
+}
+
+// Decide sends a decision to the bundle's home and returns the home's result.
+func (c *Coordinator) Decide(ctx context.Context, home int, d *shard.Decide) (shard.Result, error) {
+	r := propose.NewRequest()
+	r.Cmd = d
+	return c.replicas.Propose(ctx, home, r, retryable)
 }
 
 // IsRefusal reports whether the state machine refused the seats, so that the caller can ask for

@@ -16,6 +16,7 @@ import (
 
 // Decide decides one claim. The result is in the returned request, which may differ from r, and which the caller must free.
 func Decide(ctx context.Context, set *replicas.Set, group int, r *propose.Request) (*propose.Request, error) {
+	// A claim that has lost already needs no log entry.
 	if check, ok := earlyCheck(ctx, set, group); ok && !r.NeedsLog {
 		var verdict [1]propose.Verdict
 		check.Run(verdict[:], nil, func(int) (*command.Envelope, *shard.Result) { return &r.Envelope, &r.Result.Result })
@@ -27,7 +28,8 @@ func Decide(ctx context.Context, set *replicas.Set, group int, r *propose.Reques
 	return set.Decide(ctx, group, r, hasKey(r))
 }
 
-// earlyCheck returns the check that rejects lost claims from memory; false if another node leads, or if few claims lose now.
+// earlyCheck returns the check that rejects lost claims from the leader's memory. It returns false if another node leads, if few
+// claims lose at present, or if ctx has ended.
 func earlyCheck(ctx context.Context, set *replicas.Set, group int) (propose.EarlyCheck, bool) {
 	g := set.Leader(group)
 	if g == nil {
@@ -37,7 +39,7 @@ func earlyCheck(ctx context.Context, set *replicas.Set, group int) (propose.Earl
 	return check, ok && ctx.Err() == nil
 }
 
-// hasKey reports whether a claim may be retried after its outcome was unknown.
+// hasKey reports whether a claim has an idempotency key, and so may be retried after its outcome was unknown.
 func hasKey(r *propose.Request) bool {
 	_, key := r.RequestKey()
 	return key != nil && !key.IsZero()

@@ -13,8 +13,54 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file collects the inputs for package router, which chooses the mode of claims in ModeAuto: how contested an
-// event is, how much of it is left, and how long claims take.
+// This file collects the inputs for package router, which chooses the mode of a claim in ModeAuto: how the claim competes for
+// seats. An event's inputs are called its signals: how contested it is, how much of it is left, and how long claims take.
+
+// Router chooses the modes of claims. Set its exported fields before the first call.
+type Router struct {
+	Clock clock.Clock
+	Table *router.Table
+
+	latency latencies
+}
+
+// Choose chooses the mode of a claim on these events. request holds the inputs that describe the claim itself.
+func (m *Router) Choose(events iter.Seq[*catalog.Event], request router.Inputs) (router.Decision, error) {
+	// Use the signals of the most contested event. An event is gated if every claim needs a waiting room's admission.
+	var in router.Inputs
+	var state router.State
+	first := true
+	gated := false
+	for ref := range events {
+		signals, eventState, err := m.recentSignals(ref)
+		if err != nil {
+			return router.Decision{}, err
+		}
+		if first || signals.Contention > in.Contention {
+			in = signals
+			state = eventState
+		}
+		first = false
+		gated = gated || ref.Gated
+	}
+	in.WaitingRoom = in.WaitingRoom || gated
+
+	// Add what the request says.
+	in.Tier = request.Tier
+	in.Accept = request.Accept
+	in.Nights = request.Nights
+	in.Party = request.Party
+	in.NamedSeats = request.NamedSeats
+
+	decision := router.Choose(&in, state, m.Table)
+	if gated {
+		decision.Because += "; every claim of this event needs an admission, whatever the load and the tier"
+	}
+	return decision, nil
+}
+
+// Observe records how long a routed claim took.
+func (m *Router) Observe(d time.Duration) { m.latency.add(d) }
 
 // readSignalsEvery is how often an event's signals are read for the router.
 const readSignalsEvery = time.Second
@@ -23,76 +69,37 @@ const readSignalsEvery = time.Second
 // catalogue, and changes only when events are created.
 const countEvery = time.Minute
 
-// Router chooses modes. Set its exported fields before the first call.
-type Router struct {
-	Clock clock.Clock
-	Table *router.Table
-
-	latency latencies
-}
-
-// Choose chooses the mode of a claim on these events; the most contested one counts. request has the inputs that describe
-// the claim.
-func (m *Router) Choose(events iter.Seq[*catalog.Event], request router.Inputs) (router.Decision, error) {
-	var in router.Inputs
-	var state router.State
-	first := true
-	gated := false
-	for ref := range events {
-		x, s, err := m.recentSignals(ref)
-		if err != nil {
-			return router.Decision{}, err
-		}
-		if first || x.Contention > in.Contention {
-			in = x
-			state = s
-		}
-		first = false
-		gated = gated || ref.Gated
-	}
-	in.WaitingRoom = in.WaitingRoom || gated
-	in.Tier = request.Tier
-	in.Accept = request.Accept
-	in.Nights = request.Nights
-	in.Party = request.Party
-	in.NamedSeats = request.NamedSeats
-	d := router.Choose(&in, state, m.Table)
-	if gated {
-		d.Because += "; every claim of this event needs an admission, whatever the load and the tier"
-	}
-	return d, nil
-}
-
-// Observe records how long a routed claim took.
-func (m *Router) Observe(d time.Duration) { m.latency.add(d) }
-
-// recentSignals returns an event's signals. It reads them at most once in readSignalsEvery.
+// recentSignals returns an event's signals, and the router's state for it. It reads them at most once in readSignalsEvery.
 func (m *Router) recentSignals(ref *catalog.Event) (router.Inputs, router.State, error) {
-	rt := &ref.Signals
+	cache := &ref.Signals
 	now := m.Clock.Monotonic()
-	rt.Mu.Lock()
-	defer rt.Mu.Unlock()
-	if rt.ReadAt != 0 && now-rt.ReadAt < readSignalsEvery {
-		return rt.Inputs, rt.State, nil
+	cache.Mu.Lock()
+	defer cache.Mu.Unlock()
+	if cache.ReadAt != 0 && now-cache.ReadAt < readSignalsEvery {
+		return cache.Inputs, cache.State, nil
 	}
+
 	in, err := m.readSignals(ref)
 	if err != nil {
-		return in, rt.State, err
+		return in, cache.State, err
 	}
-	if in.Series && (rt.CountedAt == 0 || now-rt.CountedAt >= countEvery) {
-		rt.Shows, err = showsAround(ref)
+	countIsOld := cache.CountedAt == 0 || now-cache.CountedAt >= countEvery
+	if in.Series && countIsOld {
+		cache.Shows, err = showsAround(ref)
 		if err != nil {
-			return in, rt.State, err
+			return in, cache.State, err
 		}
-		rt.CountedAt = now
+		cache.CountedAt = now
 	}
-	in.SeriesShows = rt.Shows
-	rt.Inputs = in
-	rt.ReadAt = now
-	rt.State = router.Sense(&in, rt.State, now.Milliseconds(), m.Table)
-	return in, rt.State, nil
+	in.SeriesShows = cache.Shows
+
+	cache.Inputs = in
+	cache.ReadAt = now
+	cache.State = router.Sense(&in, cache.State, now.Milliseconds(), m.Table)
+	return in, cache.State, nil
 }
 
+// readSignals reads an event's contention from its statistics, and its free places from this node's replica.
 func (m *Router) readSignals(ref *catalog.Event) (router.Inputs, error) {
 	p := ref.Catalog.Heat.Pulse(ref.HeatKey())
 	in := router.Inputs{
@@ -130,14 +137,15 @@ func showsAround(ref *catalog.Event) (int, error) {
 	return shows, nil
 }
 
+// latencyKept is the number of durations that latencies keeps.
 const latencyKept = 256
 
-// latencies has the durations of the latest routed claims on this node. Other claims are not timed: in a
-// rush, reading the clock for each one costs too much.
+// latencies is a ring of the durations of the latest routed claims on this node. Other claims are not timed: in a rush, reading the
+// clock for each one costs too much.
 type latencies struct {
 	mu   sync.Mutex
 	kept [latencyKept]time.Duration
-	n    int
+	n    int // how many durations were ever added
 }
 
 func (l *latencies) add(d time.Duration) {
@@ -147,7 +155,7 @@ func (l *latencies) add(d time.Duration) {
 	l.mu.Unlock()
 }
 
-// p99 returns the 99th percentile of the kept durations; 0 if there are none.
+// p99 returns the 99th percentile of the kept durations, or 0 if there are none.
 func (l *latencies) p99() time.Duration {
 	l.mu.Lock()
 	list := slices.Clone(l.kept[:min(l.n, latencyKept)])
@@ -156,5 +164,6 @@ func (l *latencies) p99() time.Duration {
 		return 0
 	}
 	slices.Sort(list)
-	return list[(len(list)*99+99)/100-1]
+	rank := (len(list)*99 + 99) / 100 // 99% of the length, rounded up
+	return list[rank-1]
 }

@@ -1,0 +1,153 @@
+package engine
+
+import (
+	"context"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/core/guests"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/shard/apikey"
+	"github.com/usherhq/usher/shard/network"
+)
+
+// This file defines the Caller, who makes a request, and carries it in the request's context.
+
+// Caller identifies who makes a request. The engine trusts it: package transport checks keys and permissions.
+type Caller struct {
+	// Name separates idempotency keys: two callers with different names may use the same key.
+	Name string
+	// Holder is the only holder that the caller may act for. Package transport enforces this, not the engine, and treats a caller
+	// with a Holder and no Identity as a buyer. Prefer [BuyerCaller], which is also safe with an empty id.
+	Holder string
+	// Identity is the authenticated identity, and limits what it may do through package transport. A caller with neither an
+	// Identity nor a Holder is trusted with everything. The engine itself applies the limits of buyers: see Limits.
+	Identity *access.Identity
+	// Address is where the request came from; the zero value if that is unknown. The guests of one network share some limits: see
+	// Limits.NetworkPercent.
+	Address netip.Addr
+	// MayRepeatKeyless means that the request may be the retry of one that came without an API key. It then gets the
+	// original response.
+	MayRepeatKeyless bool
+}
+
+// BuyerCaller returns the caller for a buyer whom the application has authenticated. Through package transport it may do what a
+// buyer's token allows: queue, hold and book for this holder, and read the holder's bookings. Its Name is the id, so no other
+// caller should have that name. An empty id gives a visitor, who may see only what is public.
+func BuyerCaller(holderID string) Caller {
+	if holderID == "" {
+		return Caller{Identity: &access.Identity{Role: access.Nobody}}
+	}
+	holder, err := CanonicalHolderID(holderID)
+	if err != nil {
+		holder = holderID // its claims are rejected with the reason
+	}
+	return Caller{Name: holderID, Holder: holder, Identity: &access.Identity{Role: access.Buyer, Holder: holder}}
+}
+
+// WithCaller returns a context that carries the caller c. The engine uses it to separate idempotency keys, to apply the limits of
+// buyers and to hide what is unpublished.
+//
+// It does not authorize: direct calls of the engine stay trusted. With Bob as the caller, Book and CancelBooking still act on
+// Ada's order. Check ownership with [InScope] first, or let buyers call through package transport.
+func WithCaller(ctx context.Context, c Caller) context.Context {
+	v := &callerValue{Context: orBackground(ctx), Caller: c}
+	if c.Identity != nil {
+		v.key = apikey.Of(c.Identity.KeyID)
+	}
+	return v
+}
+
+// CallerFrom returns the caller in the context, or the zero Caller.
+func CallerFrom(ctx context.Context) Caller {
+	if v, ok := ctx.Value(replicas.CallerKey{}).(*callerValue); ok {
+		return v.Caller
+	}
+	return Caller{}
+}
+
+// identityFrom returns the authenticated identity of the caller in the context, or nil if the caller has none.
+func identityFrom(ctx context.Context) *access.Identity { return CallerFrom(ctx).Identity }
+
+// callerValue is a context with a Caller. It takes one allocation, where context.WithValue would take two.
+type callerValue struct {
+	context.Context
+	Caller
+	key apikey.ID
+}
+
+func (v *callerValue) Value(key any) any {
+	if _, ok := key.(replicas.CallerKey); ok {
+		return v
+	}
+	return v.Context.Value(key)
+}
+
+// APIKey lets package replicas read the caller's API key without knowing this type.
+func (v *callerValue) APIKey() apikey.ID { return v.key }
+
+// InScope reports whether a caller may see a hold, a booking or an entry of a waiting list: it acts for the holder, and
+// reaches all the events. A nil identity sees everything.
+//
+// The lists over several events take an identity as their query's Scope, and apply it before they are paged. Their items,
+// pages and cursors, and the end of a wait for the feed, then do not depend on anything that is out of scope.
+func InScope(i *access.Identity, holderID, eventID string, items []HoldItem) bool {
+	return i.ActsFor(holderID) && i.Reaches(eventID) && !slices.ContainsFunc(items, func(it HoldItem) bool { return !i.Reaches(it.EventID) })
+}
+
+// buyerOf returns the holder that a buyer's token is for. It is empty for all other callers.
+func buyerOf(i *access.Identity) string {
+	if i == nil || i.Role != access.Buyer {
+		return ""
+	}
+	return i.Holder
+}
+
+// limitsCaller reports whether the caller is a buyer whose holds are limited. These limits need cluster version 16.
+func limitsCaller(ctx context.Context, set *replicas.Set) bool {
+	return buyerOf(CallerFrom(ctx).Identity) != "" && set.Supports(raftfsm.Version16)
+}
+
+// markOf returns the mark of the caller's network, which the commands of a guest (a buyer without an account) carry. It is 0 for all
+// other callers.
+func markOf(ctx context.Context, set *replicas.Set) network.Mark {
+	c := CallerFrom(ctx)
+	return guests.Mark(set, buyerOf(c.Identity), c.Address)
+}
+
+// callerVenues returns the venues that share the quotas of the caller in the context. It returns nil if the caller has all venues.
+// The origin of a web page narrows what a key may do, but must not give the remaining venues a quota of their own.
+func callerVenues(ctx context.Context) []string {
+	switch i := CallerFrom(ctx).Identity; {
+	case i == nil:
+		return nil
+	case i.Page != "" && i.Organizer != "":
+		return strings.Split(i.Organizer, ",")
+	default:
+		return i.Venues
+	}
+}
+
+// needWholeVenues rejects a caller that is limited to some events. action is for the message, e.g. "list charts".
+func needWholeVenues(ctx context.Context, action string) error {
+	if i := identityFrom(orBackground(ctx)); i != nil && len(i.Events) > 0 { // checkReady reports a nil context
+		return fmt.Errorf("%w: a caller that is limited to some events cannot %s", ErrForbidden, action)
+	}
+	return nil
+}
+
+// CanonicalHolderID returns a holder_id as Usher stores, compares and returns it: 1–128 characters in
+// Unicode normal form C, so that the same name is equal whichever system it was typed on. Letters, marks,
+// digits, punctuation, symbols and spaces of all languages are allowed, and so are the two joiners that
+// some scripts need. Error: *InvalidError.
+//
+// A holder_id must not have characters that could make two different names look the same, or whose normal form may change
+// with another version of Unicode: control characters, line and paragraph separators, invisible characters
+// (also those that change the direction of writing), private and unassigned ones. U+FFFD is rejected because
+// it replaces lost data: half a surrogate pair, or bytes that are not UTF-8.
+func CanonicalHolderID(id string) (string, error) { return input.Holder(id) }

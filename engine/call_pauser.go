@@ -1,0 +1,30 @@
+package engine
+
+import (
+	"context"
+
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+)
+
+// This file lets a server learn when a call of the engine waits, so that it can run other calls in the meantime.
+
+// Pauser lets a server that limits how many calls run at once leave out those that wait for replication. Its methods must be
+// safe for concurrent use.
+type Pauser interface {
+	// Pause is called before a call waits for the leader, for this node's replica or for the feed, and before a write to a chart or
+	// a new event waits for its commit. Other waits may call it too. It may be called again without Resume.
+	Pause()
+	// Resume is called when a call goes on after a Pause, except after a commit. It may wait, and its error ends the call.
+	Resume(context.Context) error
+}
+
+// Meter is a Pauser that also limits the memory and the time that a read uses between its waits.
+type Meter interface {
+	Pauser
+	// Use is called before a read keeps about so many more bytes for a large result, and with 0 between the steps of a long scan.
+	// It may wait, and its error ends the read.
+	Use(ctx context.Context, bytes int) error
+}
+
+// WithPauser returns a context whose calls tell p of their waits. p may be a [Meter].
+func WithPauser(ctx context.Context, p Pauser) context.Context { return replicas.WithPauser(ctx, p) }

@@ -1,0 +1,130 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/outcome"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// This file has the limits of a claim: how long its hold may last (its TTL), and what a cluster needs before it can accept an
+// unusually long or large claim. The cluster version says which features all nodes support; it rises after an upgrade.
+
+const (
+	// defaultLease is the TTL of a lease whose request names none. A lease is a hold that its holder keeps renewing.
+	defaultLease = 30 * time.Second
+	// longestHold is the longest TTL that needs no special permission.
+	longestHold = time.Hour
+	// maxShortHolder is the longest holder id, in bytes, that clusters below raftfsm.LongHoldersVersion accept.
+	maxShortHolder = 128
+)
+
+// chooseTTL sets how long the claim's hold will last.
+func (c *claim) chooseTTL(r *HoldRequest) error {
+	switch {
+	case r.TTL != 0:
+		c.ttl = r.TTL
+	case r.Mode == ModeLease:
+		c.ttl = defaultLease
+	default:
+		// A lease chosen by the event or the router lasts as long as a normal hold: a caller that did not ask for a lease
+		// will not renew it.
+		c.ttl = time.Duration(c.parts[0].ref.Settings.HoldSeconds) * time.Second
+	}
+	if err := checkTTL("ttl_seconds", c.ttl); err != nil {
+		return err
+	}
+
+	// A buyer who asks for more than one of the events allows gets a shorter hold, and no error.
+	if c.buyer {
+		for i := range c.parts {
+			c.ttl = min(c.ttl, buyerTTL(c.parts[i].ref))
+		}
+	}
+	return nil
+}
+
+// checkTTL rejects a TTL that no caller may have. field is its name in the error.
+func checkTTL(field string, d time.Duration) error {
+	if d < time.Second || d > MaxLongHold || d%time.Millisecond != 0 {
+		return input.Invalid(field, "%v is not between 1 second and 1 hour, or 45 days with the permission to run sales, in whole milliseconds", d)
+	}
+	return nil
+}
+
+// checkLongHold rejects a TTL beyond longestHold, unless the caller may run sales.
+func checkLongHold(ctx context.Context, d time.Duration) error {
+	if d <= longestHold {
+		return nil
+	}
+	if !CallerFrom(ctx).Identity.May(access.Run) {
+		return input.Invalid("ttl_seconds", "%v is more than 1 hour, which needs the permission to run sales", d)
+	}
+	return checkTTL("ttl_seconds", d)
+}
+
+// buyerTTL returns the longest TTL that a buyer gets in an event.
+func buyerTTL(ref *catalog.Event) time.Duration {
+	return time.Duration(ref.Settings.HoldSeconds) * time.Second
+}
+
+// lifeOf returns the maximum lifetime of a hold with these parts, including extensions: the strictest limit of their events.
+func lifeOf(parts ...claimPart) (life inventory.Life) {
+	for i := range parts {
+		life = life.And(parts[i].ref.Settings.HoldLife())
+	}
+	return life
+}
+
+// awaitVersions checks a long holder id or TTL, and waits until all nodes accept it. Other commands wait for the cluster version in
+// replicas.Set.Propose. Claims bypass that method, since few of them need the wait.
+func (c *claim) awaitVersions(ctx context.Context, r *HoldRequest) error {
+	if err := cmp.Or(input.CheckHolder(c.holder), checkLongHold(ctx, r.TTL)); err != nil {
+		return err
+	}
+	switch {
+	case r.TTL > longestHold:
+		return c.e.replicas.AwaitVersion(ctx, raftfsm.BoxOfficeVersion, "holds of more than an hour")
+	case len(c.holder) > maxShortHolder:
+		return c.e.replicas.AwaitVersion(ctx, raftfsm.LongHoldersVersion, fmt.Sprintf("holder_ids of more than %d bytes (this one has %d)", maxShortHolder, len(c.holder)))
+	}
+	return nil
+}
+
+// upgradeLimits tells the log that an event allows buyers to make large claims. That is needed only if the event's settings were
+// stored before cluster version 16: the log would otherwise apply the default limit.
+func (c *claim) upgradeLimits(ctx context.Context, ref *catalog.Event) error {
+	if !c.buyer || ref.Settings.HoldLimits().BuyerSeats == 0 {
+		return nil
+	}
+
+	// Usually the log has the limit already.
+	known := false
+	err := txn.Group(c.e.replicas, ref.Group, func(s *shard.State) { known = s.Event(ref.No).HoldLimits().BuyerSeats != 0 })
+	if err != nil || known {
+		return err
+	}
+
+	// Store the limit before the claim is proposed.
+	if c.isBatched() {
+		return errMustWait
+	}
+	cmd := &boxoffice.LimitHolds{Event: ref.No, IfVersion: ref.Version, Limits: ref.Settings.LimitsToStore()}
+	_, err = c.e.replicas.Commit(ctx, ref.Group, cmd)
+	if _, hasOutcome := errors.AsType[*outcome.Error](err); hasOutcome {
+		return replicas.NotApplied(err) // Whatever became of the command, the claim was not made.
+	}
+	return err
+}

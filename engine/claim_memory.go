@@ -1,0 +1,71 @@
+package engine
+
+import (
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+)
+
+// This file manages the memory of a claim, which is a request for seats (see claim.go). Claims are reused, and have room for the
+// usual request inside their struct, so that a rush causes few allocations and cache misses.
+
+// claimBuffers is the memory inside a claim to which its slices point. A request that does not fit gets its memory from the heap.
+type claimBuffers struct {
+	firstPart   [1]claimPart // backs claim.parts
+	fewSeats    [4]uint32    // backs the seat numbers of firstPart
+	fewIDs      [2]string    // backs claim.seatsAsAsked
+	holderBuf   [36]byte     // holds the command's holder, for which a UUID fits, and later the id of the new hold
+	prefetchSum uint8        // is never used, but storing it keeps the compiler from dropping the reads of prefetch
+	extra       *claimExtra  // is nil until claim.memory allocates it
+}
+
+// claimExtra is the memory that only some claims need. Once allocated, it is kept when the claim is reused.
+type claimExtra struct {
+	terms      boxoffice.EventTerms    // the terms of the first part
+	fewTypes   [2]boxoffice.TicketType // backs terms.Types
+	allTerms   boxoffice.Terms         // the result of claim.termsIn
+	fewTerms   [1]boxoffice.EventTerms // backs allTerms.Events until that grows
+	command    shard.Claim             // the result of claim.claimOf
+	nights     []claimPart             // backs claim.parts for a package or a span
+	laterTerms []boxoffice.EventTerms  // the terms of the parts after the first
+	adjacent   []uint32                // the numbers of the events next to a span, for shard.Claim.Adjacent
+	routedAt   time.Time               // when the router chose the claim's mode
+}
+
+// memory returns the claim's extra memory, which it allocates on first use.
+func (c *claim) memory() *claimExtra {
+	if c.extra == nil {
+		c.extra = new(claimExtra)
+	}
+	return c.extra
+}
+
+// reset empties the claim for another request, but keeps its extra memory.
+func (c *claim) reset(e *instance) {
+	extra := c.extra
+	*c = claim{}
+	c.e = e
+	c.extra = extra
+}
+
+// holderBytes copies the holder's id into the claim's buffer, and returns the copy.
+func (c *claim) holderBytes() []byte { return append(c.holderBuf[:0], c.holder...) }
+
+// rememberSeatOrder makes the response list the seats in the order of ids. It copies a short list into the claim.
+func (c *claim) rememberSeatOrder(ids []string) {
+	c.seatsAsAsked = ids
+	if len(ids) <= len(c.fewIDs) {
+		n := copy(c.fewIDs[:], ids)
+		c.seatsAsAsked = c.fewIDs[:n]
+	}
+}
+
+// prefetch loads a claim into the CPU cache once its result has arrived. It reads fields from all over the struct at once, so that
+// the cache misses overlap. The sum of the fields means nothing.
+func (c *claim) prefetch() {
+	first := &c.firstPart[0]
+	c.prefetchSum = uint8(len(c.holder)+len(c.parts)+int(c.admission.ticket)+int(c.requestIndex)+
+		len(first.item.Seats)+int(first.people)+len(c.fewIDs[0])) + c.holderBuf[publicid.Len-1]
+}

@@ -1,0 +1,86 @@
+package engine
+
+import (
+	"context"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// This file recognizes the retry of a claim for several nights: for a package, such as a season ticket, or for a span, such as a
+// hotel stay. The log stores the claim's idempotency key with its first night. A package loses its nights as they pass, so a retry
+// may begin with another night than the first attempt did.
+
+// findKeyedNight returns the night that remembers the claim's idempotency key, or nil if no night does.
+func (c *claim) findKeyedNight(ctx context.Context, r *HoldRequest) (*catalog.Event, error) {
+	group, ids, err := c.possibleFirstNights(ctx, r)
+	if err != nil {
+		return nil, err
+	}
+
+	// The earlier attempt may have gone through another node.
+	if !c.e.replicas.Alone() {
+		if err := c.e.replicas.CatchUpToReject(ctx, group); err != nil {
+			return nil, err
+		}
+	}
+
+	var keyed uint32 // the night's number in its group
+	found := false
+	now := c.e.replicas.Reader(group).Now()
+	err = txn.Group(c.e.replicas, group, func(state *shard.State) {
+		var res shard.Result
+		for _, id := range ids {
+			night, exists := state.Find(id)
+			if exists && !state.Archived(night) && state.Replay(now, night, &c.key, &res) { // An evicted event has no keys.
+				keyed = night
+				found = true
+				return
+			}
+		}
+	})
+	if err != nil || !found {
+		return nil, err
+	}
+	return c.e.catalog.ByNumber(ctx, group, keyed)
+}
+
+// possibleFirstNights returns the events that may have been first at an earlier attempt of a claim, and their group. A span always
+// begins with the event that its request names, so the length of its series costs nothing.
+func (c *claim) possibleFirstNights(ctx context.Context, r *HoldRequest) (group int, ids []string, _ error) {
+	if r.Through != "" {
+		first, err := c.e.catalog.Visible(ctx, r.EventID)
+		if err != nil {
+			return 0, nil, err
+		}
+		return first.Group, []string{first.ID}, nil
+	}
+	s, err := c.e.catalog.Season(ctx, r.EventID)
+	if err != nil {
+		return 0, nil, err
+	}
+	return s.Group, convert(s.Listings, func(l *catalog.Listing) string { return l.ID }), nil
+}
+
+// nightsKey returns the idempotency key of the claim for a package or a span. It does not depend on which night stores it.
+func nightsKey(ctx context.Context, e *instance, r *HoldRequest) (inventory.Key, error) {
+	if r.IdempotencyKey == "" {
+		return inventory.Key{}, nil
+	}
+	exact := *r
+	exact.Accept = AcceptExact // these claims ignore the field
+	text, err := appendRequest(make([]byte, 0, 512), &exact, r.items(), input.NFC(r.HolderID))
+	if err != nil {
+		return inventory.Key{}, input.Invalid("best.near", "is not a finite point")
+	}
+	fields := []string{"package", r.Package, string(text)}
+	if r.Through != "" {
+		fields = []string{"through", r.Through, string(text)}
+	}
+	k := idempotencyKey(ctx, "hold", r.IdempotencyKey)
+	key, _, err := k.For(ctx, &catalog.Event{ID: r.EventID, Replicas: e.replicas}, append(fields, r.WaiveFees...)...)
+	return key, err
+}

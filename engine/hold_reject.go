@@ -1,0 +1,128 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"slices"
+)
+
+// This file makes sure that a claim is not rejected by mistake.
+//
+// A node checks a claim against its own copy of the event's settings and chart. That copy may be behind the leader's, and it may
+// have changed since an earlier attempt of the same request was granted. So before a node rejects a claim, it catches up with the
+// leader, checks the claim again, and looks for the result of an earlier attempt. A granted claim takes none of these steps.
+
+// reject ends a claim that this node has rejected without asking the log. If the claim's idempotency key was granted a hold before,
+// reject writes that hold to h. Otherwise it returns cause, or errCaughtUp if the claim must be checked again.
+func (c *claim) reject(ctx context.Context, cause error, h *Hold) error {
+	// A replica that has an event's waiting room also has every hold that was granted without it.
+	upToDate := c.caughtUp || len(c.parts) == 1 && errors.Is(cause, ErrAdmissionRequired)
+	if !upToDate && c.e.replicas.MayBeBehind(ctx, cause) {
+		err := c.catchUp(ctx)
+		// A failed admission is not checked again, since Config.Admission may accept a token only once.
+		if err != errCaughtUp || c.stage != claimNotAdmitted {
+			return err
+		}
+	}
+	return c.replayOr(ctx, cause, h)
+}
+
+// errCaughtUp means that a claim must start over, because this node has caught up with the leader since it checked the claim.
+var errCaughtUp = errors.New("usher: the claim must be checked again")
+
+// rejectUnprepared ends a claim for which prepare has returned cause. Unless that error is final, it makes the idempotency key,
+// which prepare may not have reached, and looks for an earlier attempt.
+func (c *claim) rejectUnprepared(ctx context.Context, r *HoldRequest, cause error, h *Hold) error {
+	if c.isFinal(ctx, r, cause) {
+		return cause
+	}
+	if r.IdempotencyKey != "" && !r.hasNights() { // For a package or a span, findNights has made the key.
+		if err := c.makeKey(ctx, r, r.items()); err != nil {
+			return err
+		}
+		// A replayed response must list the seats in the same order as the first response.
+		if !c.parts[0].ref.Prices.NeedsTerms && len(r.Channels) == 0 && r.namesOnlySeats(c.mode) {
+			c.seatsAsAsked = r.SeatIDs
+		}
+	}
+	return c.reject(ctx, cause, h)
+}
+
+// isFinal reports whether an error of prepare can be returned as it is, because neither a newer replica nor an earlier attempt can
+// change the response.
+func (c *claim) isFinal(ctx context.Context, r *HoldRequest, err error) bool {
+	if c.stage == claimUnchecked {
+		return true
+	}
+	mayBeRetry := r.IdempotencyKey != ""
+	if errors.Is(err, ErrAdmissionRequired) {
+		// An earlier attempt may have been granted before a change of the settings added the waiting room.
+		changed := slices.ContainsFunc(c.parts, func(p claimPart) bool { return p.ref.Version > 1 })
+		return !mayBeRetry || !changed
+	}
+	if mayBeRetry {
+		return false
+	}
+	return c.stage == claimNotAdmitted || !c.e.replicas.MayBeBehind(ctx, err)
+}
+
+// catchUpIfStale catches up and returns errCaughtUp if the log may have rejected the claim because this node built it from
+// outdated state. Otherwise it returns err.
+func (c *claim) catchUpIfStale(ctx context.Context, r *HoldRequest, err error) error {
+	// This node looks up the keys of the caller's channels. With an old key, the channel's seats appear to be blocked.
+	keyMayBeOld := len(r.Channels) > 0 && !c.caughtUp
+	_, seatsUnavailable := err.(*SeatsUnavailableError)
+
+	stale := false
+	switch {
+	case seatsUnavailable: // Most errors of a rush end here.
+		stale = keyMayBeOld && !isLost(err) && c.e.replicas.MayBeBehind(ctx, err)
+	case errors.Is(err, ErrSettingsChanged), keyMayBeOld && errors.Is(err, ErrUnknownChannel):
+		stale = true
+	case err == ErrAdmissionRequired && (r.AdmissionToken != "" || r.AtCounter):
+		// Only the log returns this error unwrapped. The event has a waiting room that this node did not know of.
+		stale = true
+	case c.pkg != nil:
+		stale = c.mayHaveLostNight(err)
+	}
+	if stale {
+		return c.catchUp(ctx)
+	}
+	return err
+}
+
+// catchUp waits until this node has all that the leaders of the claim's groups have. It returns errCaughtUp if that succeeds.
+func (c *claim) catchUp(ctx context.Context) error {
+	for i := range c.parts {
+		ref := c.parts[i].ref
+		groupDone := slices.ContainsFunc(c.parts[:i], func(p claimPart) bool { return p.ref.Group == ref.Group })
+		if !groupDone {
+			if err := c.e.replicas.CatchUpToReject(ctx, ref.Group); err != nil {
+				return err
+			}
+		}
+
+		// Refresh the event's settings. For a package or a span, findNights does that: it reads the series again, which may
+		// have lost some of these nights.
+		if c.pkg != nil {
+			break
+		}
+		if _, err := c.e.catalog.Local(ctx, ref); err != nil {
+			return err
+		}
+	}
+	return errCaughtUp
+}
+
+// mayHaveLostNight reports whether err may be about a night that is no longer in the claim's package or span. Both lose a night that
+// is deleted. Only a package also loses one whose sale ends.
+func (c *claim) mayHaveLostNight(err error) bool {
+	hasEnded := !c.pkg.IsSpan() && errors.Is(err, ErrSaleOver)
+	return OutcomeOf(err) == OutcomeNotApplied && (hasEnded || errors.Is(err, ErrUnknownEvent))
+}
+
+// isLost reports whether the log has found a seat held or booked, and not just in a channel. A fresher replica cannot change that.
+func isLost(err error) bool {
+	taken, ok := err.(*SeatsUnavailableError)
+	return ok && slices.ContainsFunc(taken.Conflicts, func(k SeatConflict) bool { return k.Status != SeatBlocked })
+}
