@@ -1,299 +1,278 @@
 package live
 
-import (
-	"slices"
+import "github.com/usherhq/usher/engine"
 
-	"github.com/usherhq/usher/engine"
-)
-
-// newcomers are the subscriptions to an event's seats that have not been brought up to date yet, grouped by what they need.
-// Afterwards they are followers, which get only deltas.
-type newcomers struct {
-	fresh      []*sub            // need a snapshot
-	recovering map[uint64][]*sub // by version: need the changes since then
-	versions   []uint64          // the keys of recovering
-	remaining  []*sub            // wait for the next tick
-}
-
-// advance reads the event's changes once, all at one moment, and sends them to followers and newcomers.
+// This file sends an event's seat changes to browsers. Each event that somebody watches has a hub: one goroutine that
+// wakes when seats change, and calls advance at most once in a tick (50 ms by default). All code here runs on that
+// goroutine, so it takes no lock of the hub. Sending a frame only queues it for a websocket, and never waits for a client.
 //
-// The snapshot is read before the changes. The changes since the snapshot's version are then read too, so a newcomer
-// misses nothing that happens in between and is sent nothing twice.
+// An event's version counts its seat changes. Versions are comparable only within an epoch, which changes when, for
+// example, the event is restored from a backup. A snapshot is the status of all seats at one version, and a delta lists
+// the seats that changed between two versions. Both also give the free places of the event's standing areas.
+//
+// A subscription begins as a newcomer, whose browser has no seat map, or an old one from before it reconnected. Once it
+// has been brought up to date it is a follower, and needs only deltas.
+
+// advance brings the hub to the event's current version, and sends the changes to followers and newcomers. It reads the
+// event once for all of them. It returns errEpochMoved if the epoch changed during the read; the hub then tries again.
 func (h *hub) advance() error {
-	cursor, err := h.seats.SeatVersion(h.ctx, h.eventID)
+	// Find out where the event stands now.
+	current, err := h.seats.SeatVersion(h.ctx, h.eventID)
 	if err != nil {
 		return err
 	}
-	if cursor.Epoch != h.epoch && h.nights != nil {
-		h.restart(cursor)
-	} else if cursor.Epoch != h.epoch {
-		w, err := h.server.backend.Watch(h.ctx, h.eventID, cursor) // the id may be a new event's, after a deletion
+	if current.Epoch != h.epoch {
+		if err := h.enterEpoch(current); err != nil {
+			return err
+		}
+	}
+
+	// Without newcomers, there may be nothing to read.
+	hasNewcomers := len(h.newcomers) > 0
+	if !hasNewcomers && current.Version == h.version {
+		// No seat has changed. But in a large crowd followers take turns, and some may still wait for earlier changes.
+		h.sendTurns()
+		return nil
+	}
+	if !hasNewcomers && h.turns.len() == 0 {
+		// Nobody watches the seats. Skip the changes, and forget the counts of the areas, which are now out of date.
+		h.version = current.Version
+		h.areas = nil
+		return nil
+	}
+
+	// Decide what each newcomer needs, and read that together with what the followers need.
+	plan := h.planNewcomers(current)
+	update, err := h.readUpdate(plan)
+	if err != nil {
+		return err
+	}
+	h.updateAreas(update)
+
+	// Serve the followers first, which moves the hub to the new version. The newcomers then join them at that version.
+	h.sendToFollowers(update)
+	h.sendToNewcomers(plan, update)
+	return nil
+}
+
+// enterEpoch starts over in the event's new epoch. The followers' versions mean nothing there, and the event may even
+// have another chart, so all followers become newcomers who need a snapshot.
+func (h *hub) enterEpoch(current engine.Cursor) error {
+	// The ID may belong to a new event, created after the old one was deleted, so the hub needs a new watcher to wake it.
+	// A hub that combines the seat maps of several nights keeps its watcher.
+	if h.nights == nil {
+		watcher, err := h.server.backend.Watch(h.ctx, h.eventID, current)
 		if err != nil {
 			return err
 		}
 		h.watcher.Close()
-		h.watcher = w
-		h.restart(cursor)
-		h.ring() // for changes before w began
+		h.watcher = watcher
+		h.wake() // another tick picks up the changes from before the new watcher began
 	}
-	if len(h.pending) == 0 && cursor.Version == h.version {
-		h.sendTurns()
-		return nil
-	}
-	if len(h.pending) == 0 && h.turns.len() == 0 {
-		h.version, h.areas = cursor.Version, nil // no subscriptions
-		return nil
-	}
-	n := h.sortNewcomers(cursor)
-	sinceVersions := append([]uint64{h.version}, n.versions...)
-	var snapshot *engine.SeatMap
-	if len(n.fresh) > 0 || len(n.versions) > 0 && h.areas == nil {
-		snapshot, err = h.seats.SeatMap(h.ctx, h.eventID, 0)
-		if err != nil {
-			return err
-		}
-		sinceVersions = append(sinceVersions, snapshot.Version)
-	}
-	changes, err := h.seats.Changes(h.ctx, h.eventID, sinceVersions...)
-	if err != nil {
-		return err
-	}
-	if changes.Epoch != h.epoch || (snapshot != nil && snapshot.Epoch != h.epoch) {
-		return errEpochMoved
-	}
-	h.updateAreas(snapshot, changes)
-	h.sendUpdates(n, snapshot, changes)
-	return nil
-}
 
-// updateAreas brings areas to changes.Version.
-func (h *hub) updateAreas(snapshot *engine.SeatMap, changes engine.Changes) {
-	newer := changes.Deltas[0].Areas // the first delta is since the hub's version, the last since the snapshot's
-	if snapshot != nil {
-		h.areas = AllAreas(snapshot)
-		newer = changes.Deltas[len(changes.Deltas)-1].Areas
-	}
-	if h.areas == nil {
-		return
-	}
-	for _, a := range newer {
-		h.areas[a.Index] = a
-	}
-}
-
-// restart switches to a new epoch. A version of the old epoch means nothing in it, so all followers need a snapshot. Perhaps
-// the event has moved to another chart.
-func (h *hub) restart(cursor engine.Cursor) {
-	h.epoch = cursor.Epoch
-	h.version = cursor.Version
+	// Forget all that belongs to the old epoch.
+	h.epoch = current.Epoch
+	h.version = current.Version
 	h.areas = nil
 	for _, s := range h.turns.all() {
 		h.turns.remove(s)
-		h.pending = append(h.pending, s)
+		h.newcomers = append(h.newcomers, s)
 	}
 	h.turns.backlog = backlog{}
-	h.heat.restart()
+	h.heat.restart() // the overlay that shows how contested the seats are depends on the chart too
+	return nil
 }
 
-// sortNewcomers groups the pending subscriptions by what they need. A version of another epoch is useless, so the
-// client needs a snapshot. A version that this replica has not reached comes from another node. Its client waits up to
-// Timing.Behind ticks for this replica to reach it.
-func (h *hub) sortNewcomers(cursor engine.Cursor) newcomers {
-	n := newcomers{recovering: map[uint64][]*sub{}}
-	for i, s := range h.pending {
-		if i == joinsPerTick {
-			n.remaining = append(n.remaining, h.pending[i:]...)
-			break
+const (
+	// These limits bound the work of one tick. The newcomers beyond them are served in the next tick.
+	newcomersPerTick = 1024 // newcomers that the hub considers
+	versionsPerTick  = 64   // different versions from which they resume
+
+	// maxResumeSeats is the number of changed seats above which a snapshot is shorter than a delta.
+	maxResumeSeats = 16384
+)
+
+// newcomerPlan groups the newcomers by what they get in this tick.
+type newcomerPlan struct {
+	needSnapshot   []*seatSub            // these have no usable seat map
+	resuming       map[uint64][]*seatSub // these need only a delta; the key is the version that they have
+	resumeVersions []uint64              // the keys of resuming, in a fixed order
+	postponed      []*seatSub            // these wait for the next tick
+}
+
+// planNewcomers decides what each newcomer gets in this tick. current is the event's version on this server.
+func (h *hub) planNewcomers(current engine.Cursor) newcomerPlan {
+	plan := newcomerPlan{resuming: map[uint64][]*seatSub{}}
+	considered := min(len(h.newcomers), newcomersPerTick)
+	for _, s := range h.newcomers[:considered] {
+		known := s.since // the version that the browser says it has, or nil
+		switch {
+		case known == nil || known.epoch != h.epoch:
+			plan.needSnapshot = append(plan.needSnapshot, s)
+		case known.version <= current.Version:
+			plan.resume(s, known.version)
+		case known.waited < h.server.Timing.Behind:
+			// The browser got its version from another node, which is ahead. Give this replica a few ticks to catch up.
+			known.waited++
+			plan.postponed = append(plan.postponed, s)
+		default:
+			// This replica has not caught up in time.
+			plan.needSnapshot = append(plan.needSnapshot, s)
 		}
-		if s.since != nil && s.since.epoch == h.epoch && s.since.version > cursor.Version && s.since.waited < h.server.Timing.Behind {
-			s.since.waited++
-			n.remaining = append(n.remaining, s)
-			continue
-		}
-		if s.since == nil || s.since.epoch != h.epoch || s.since.version > cursor.Version {
-			n.fresh = append(n.fresh, s)
-			continue
-		}
-		version := s.since.version
-		if n.recovering[version] == nil && len(n.versions) == sincesPerTick {
-			n.remaining = append(n.remaining, s)
-			continue
-		}
-		if n.recovering[version] == nil {
-			n.versions = append(n.versions, version)
-		}
-		n.recovering[version] = append(n.recovering[version], s)
 	}
-	return n
+	plan.postponed = append(plan.postponed, h.newcomers[considered:]...)
+	return plan
 }
 
-// sendUpdates brings newcomers, and the followers whose turn it is, to changes.Version. The deltas are in the order in which advance
-// asked for them.
-func (h *hub) sendUpdates(n newcomers, snapshot *engine.SeatMap, changes engine.Changes) {
-	h.pending = n.remaining
-	if changes.Version != h.version {
-		h.turns.backlog.add(changes.Deltas[0], h.turns.oldest(h.version))
-		h.turns.round++
-		h.turns.countDelta()
-		h.version = changes.Version
-		clear(h.deltas)
+// resume plans a delta from the given version for a newcomer. It postpones the newcomer if that would exceed versionsPerTick.
+func (p *newcomerPlan) resume(s *seatSub, version uint64) {
+	if p.resuming[version] == nil {
+		if len(p.resumeVersions) == versionsPerTick {
+			p.postponed = append(p.postponed, s)
+			return
+		}
+		p.resumeVersions = append(p.resumeVersions, version)
+	}
+	p.resuming[version] = append(p.resuming[version], s)
+}
+
+// seatUpdate is what one tick has read of the event.
+type seatUpdate struct {
+	version       uint64          // the event's new version, at which all the deltas end
+	sinceHub      engine.Delta    // from the hub's version, for the followers
+	sinceResumed  []engine.Delta  // from each of the plan's resumeVersions, in their order
+	snapshot      *engine.SeatMap // nil if this tick needs none
+	sinceSnapshot engine.Delta    // from the snapshot's version
+}
+
+// readUpdate reads the snapshot and the deltas that the followers and the planned newcomers need.
+//
+// Seats keep changing meanwhile. So it reads the snapshot first, and then all deltas in one call, including the delta
+// since the snapshot. A newcomer thus misses no change, and gets no change twice.
+func (h *hub) readUpdate(plan newcomerPlan) (seatUpdate, error) {
+	var update seatUpdate
+	fromVersions := append([]uint64{h.version}, plan.resumeVersions...)
+
+	// Resuming newcomers may need the counts of all areas. If the hub does not know them, it takes them from a snapshot.
+	needsAreas := len(plan.resumeVersions) > 0 && h.areas == nil
+	if len(plan.needSnapshot) > 0 || needsAreas {
+		const anyVersion = 0
+		snapshot, err := h.seats.SeatMap(h.ctx, h.eventID, anyVersion)
+		if err != nil {
+			return seatUpdate{}, err
+		}
+		update.snapshot = snapshot
+		fromVersions = append(fromVersions, snapshot.Version)
+	}
+
+	// Read the deltas, and make sure that both reads belong to the hub's epoch.
+	changes, err := h.seats.Changes(h.ctx, h.eventID, fromVersions...)
+	if err != nil {
+		return seatUpdate{}, err
+	}
+	snapshotOfOtherEpoch := update.snapshot != nil && update.snapshot.Epoch != h.epoch
+	if changes.Epoch != h.epoch || snapshotOfOtherEpoch {
+		return seatUpdate{}, errEpochMoved
+	}
+
+	// The deltas come in the order of fromVersions.
+	update.version = changes.Version
+	update.sinceHub = changes.Deltas[0]
+	update.sinceResumed = changes.Deltas[1 : 1+len(plan.resumeVersions)]
+	if update.snapshot != nil {
+		update.sinceSnapshot = changes.Deltas[len(changes.Deltas)-1]
+	}
+	return update, nil
+}
+
+// updateAreas brings the hub's count of the free places in each standing area to the update's version.
+func (h *hub) updateAreas(update seatUpdate) {
+	changed := update.sinceHub.Areas
+	if update.snapshot != nil {
+		h.areas = AllAreas(update.snapshot)
+		changed = update.sinceSnapshot.Areas
+	}
+	if h.areas == nil {
+		return // the counts stay unknown until the next snapshot
+	}
+	for _, area := range changed {
+		h.areas[area.Index] = area
+	}
+}
+
+// sendToFollowers moves the hub to the event's new version, and serves the followers whose turn it is. With few
+// followers, that is all of them. The others get the delta's changes from the backlog when their turn comes.
+func (h *hub) sendToFollowers(update seatUpdate) {
+	if update.version != h.version {
+		h.turns.recordDelta(update.sinceHub, h.version)
+		h.version = update.version
+		clear(h.deltas) // these cached frames end at the previous version
 	}
 	h.sendTurns()
-	for i, version := range n.versions {
-		h.sendSince(n.recovering[version], changes.Deltas[1+i])
+}
+
+// sendToNewcomers carries out the plan. If newcomers remain, it asks for another tick.
+func (h *hub) sendToNewcomers(plan newcomerPlan, update seatUpdate) {
+	h.newcomers = plan.postponed
+	for i, version := range plan.resumeVersions {
+		h.sendMissedChanges(plan.resuming[version], update.sinceResumed[i])
 	}
-	if snapshot != nil {
-		h.sendSnapshots(n.fresh, snapshot, changes.Deltas[len(changes.Deltas)-1])
+	if update.snapshot != nil {
+		h.sendSnapshot(plan.needSnapshot, update.snapshot, update.sinceSnapshot)
 	}
-	if len(h.pending) > 0 {
-		h.ring()
+	if len(h.newcomers) > 0 {
+		h.wake()
 	}
 }
 
-// sendSince sends newcomers that have the same version all changes since then, and makes them followers. If more than
-// maxRecover seats have changed, they wait for a snapshot instead.
-//
-// In binary connections the counts of all areas follow. A client may have lost its connection between a delta and the
-// text frame behind it: it then has the delta's version, but the areas' old counts.
-func (h *hub) sendSince(subs []*sub, d engine.Delta) {
-	if len(d.Seats) > maxRecover {
+// sendMissedChanges sends newcomers who resume from the same version the changes since then, and makes them followers.
+func (h *hub) sendMissedChanges(subs []*seatSub, missed engine.Delta) {
+	// After very many changes a snapshot is shorter. Without their version, the newcomers get one in the next tick.
+	if len(missed.Seats) > maxResumeSeats {
 		for _, s := range subs {
 			s.since = nil
 		}
-		h.pending = append(h.pending, subs...)
+		h.newcomers = append(h.newcomers, subs...)
 		return
 	}
-	delta := newDelta(h.eventID, d)
-	areas := newAreas(h.eventID, h.version, h.areas)
+
+	// A broadcast encodes its message once, and shares the bytes among the subscriptions.
+	delta := deltaBroadcast(h.eventID, missed)
+	allAreas := areasBroadcast(h.eventID, h.version, h.areas)
 	for _, s := range subs {
-		f := jsonFrame("recovered", recoveredMessage{s.id, RecoveredBody{h.eventID, h.epoch, h.version}})
-		f.sub = s
-		s.conn.send(f)
-		if !delta.empty() {
+		// The "recovered" frame responds to the subscription, and tells the browser to keep its seat map.
+		s.send(recoveredFrame(s.id, h.eventID, h.epoch, h.version))
+		if !delta.isEmpty {
 			delta.send(s)
 		}
+		// In the binary protocol, a delta's areas follow it in a separate frame. A browser that lost its connection
+		// between the two has the delta's version but old counts, so it gets the counts of all areas.
 		if s.conn.binary {
-			areas.sendAreas(s)
+			allAreas.sendAreas(s)
 		}
 		h.addFollower(s)
 	}
 }
 
-// sendSnapshots sends newcomers the whole seat map and the changes since it was read, and makes them followers.
-func (h *hub) sendSnapshots(subs []*sub, m *engine.SeatMap, since engine.Delta) {
-	snapshot := newSnapshot(m)
-	delta := newDelta(h.eventID, since)
+// sendSnapshot sends newcomers the whole seat map and the changes since it was read, and makes them followers.
+func (h *hub) sendSnapshot(subs []*seatSub, seatMap *engine.SeatMap, sinceSnapshot engine.Delta) {
+	snapshot := snapshotBroadcast(seatMap)
 	if h.nights != nil {
-		snapshot.text = func(id uint64) []byte { return appendCountedSnapshot(nil, id, m) }
+		snapshot.includeSeatCount(seatMap) // a gateway that relays a map of several nights needs the count
 	}
+	delta := deltaBroadcast(h.eventID, sinceSnapshot)
 	for _, s := range subs {
 		snapshot.send(s)
-		if !delta.empty() {
+		if !delta.isEmpty {
 			delta.send(s)
 		}
 		h.addFollower(s)
 	}
 }
 
-func (h *hub) addFollower(s *sub) {
+// addFollower makes a follower of a newcomer that has been sent the seats up to the hub's version.
+func (h *hub) addFollower(s *seatSub) {
 	s.since = nil
 	h.turns.add(s, h.version)
-	h.stale.sendIfStale(s)
-}
-
-// broadcast is a message to many subscriptions. Each form of it is made once, when the first subscription needs it. The
-// text form of a delta and the text frame beside a binary one are the same for all subscriptions. All other forms
-// contain the subscription's id.
-type broadcast struct {
-	label    string
-	fresh    bool // a snapshot; see frame.fresh
-	shared   bool // the text form does not contain the id
-	deferred bool // see frame
-	nothing  bool // a delta without changes
-	text     func(id uint64) []byte
-	binary   func(id uint64) []byte
-	areas    func() []byte // makes the text frame that follows the binary one; nil if there is none
-	frames   map[form]frame
-}
-
-// form identifies a text or binary frame for one subscription id, or the text frame beside a binary one.
-type form struct {
-	binary, areas bool
-	id            uint64
-}
-
-func newDelta(eventID string, d engine.Delta) *broadcast {
-	return &broadcast{
-		label:   "delta",
-		shared:  true,
-		nothing: d.From == d.To,
-		text:    func(uint64) []byte { return AppendJSONDelta(nil, eventID, d) },
-		binary:  func(id uint64) []byte { return AppendBinDelta(nil, id, d) },
-		areas:   func() []byte { return AreasFrame(eventID, &d.From, d.To, d.Areas) },
-		frames:  map[form]frame{},
-	}
-}
-
-func newSnapshot(m *engine.SeatMap) *broadcast {
-	return &broadcast{
-		label: "snapshot",
-		fresh: true,
-		text:  func(id uint64) []byte { return AppendJSONSnapshot(nil, id, m) },
-		binary: func(id uint64) []byte {
-			return AppendBinSnapshot(slices.Grow([]byte(nil), len(m.Packed)+64), id, m)
-		},
-		areas:  func() []byte { return AreasFrame(m.EventID, nil, m.Version, AllAreas(m)) },
-		frames: map[form]frame{},
-	}
-}
-
-// newAreas has only the text frame of binary connections, with the counts of all areas.
-func newAreas(eventID string, version uint64, areas []engine.AreaFree) *broadcast {
-	return &broadcast{
-		label:  "delta",
-		areas:  func() []byte { return AreasFrame(eventID, nil, version, areas) },
-		frames: map[form]frame{},
-	}
-}
-
-func (b *broadcast) empty() bool { return b.nothing }
-
-func (b *broadcast) send(s *sub) {
-	if !s.conn.binary {
-		key := form{id: s.id}
-		if b.shared {
-			key.id = 0
-		}
-		b.sendForm(s, key, b.fresh, func() frame { return textFrame(b.label, b.text(key.id)) })
-		return
-	}
-	b.sendForm(s, form{binary: true, id: s.id}, b.fresh, func() frame { return binaryFrame(b.label, b.binary(s.id)) })
-	b.sendAreas(s)
-}
-
-func (b *broadcast) sendAreas(s *sub) {
-	b.sendForm(s, form{areas: true}, false, func() frame {
-		text := b.areas()
-		if text == nil {
-			return frame{}
-		}
-		return textFrame(b.label, text)
-	})
-}
-
-// sendForm queues one form of the broadcast, unless that form has no message.
-func (b *broadcast) sendForm(s *sub, key form, fresh bool, build func() frame) {
-	f, ok := b.frames[key]
-	if !ok {
-		f = build()
-		f.seats = true
-		f.fresh = fresh
-		f.deferred = b.deferred
-		b.frames[key] = f
-	}
-	if f.message == nil {
-		return
-	}
-	f.sub = s
-	s.conn.send(f)
+	h.stale.sendIfStale(s) // warns the browser if this server has lost contact with the leader
 }

@@ -12,8 +12,11 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/api"
 	"github.com/usherhq/usher/transport/internal/request"
-	"github.com/usherhq/usher/transport/internal/scope"
 )
+
+// A websocket outlives the token with which it was opened, so its client can send a new token at any time. This file keeps track of
+// the connection's caller. Subscriptions to a buyer's own holds, holder, waiting list entries and queue tickets are private: they
+// end when the token does, or when the client becomes somebody else.
 
 // Callers authenticates and authorizes the clients of websockets. Its methods are safe for concurrent use.
 type Callers interface {
@@ -30,9 +33,72 @@ type Callers interface {
 	Count(c engine.Caller) (ended func(), err error)
 }
 
+// authenticate switches the connection to the identity of the request's token. After an error, the identity is unchanged.
+// c.following must be held.
+func (c *conn) authenticate(req clientFrame) error {
+	caller, err := c.recognise(c.withAskTimeout(c.life), req.token)
+	if err != nil {
+		return err
+	}
+
+	// Each caller may have only a limited number of websockets, so move this one to the new caller's count. If the new caller
+	// has too many, move it back.
+	previous := engine.CallerFrom(c.ctx)
+	c.uncount()
+	c.uncount, err = c.server.callers.Count(caller)
+	if err != nil {
+		c.uncount = func() {}
+		if uncount, countErr := c.server.callers.Count(previous); countErr == nil {
+			c.uncount = uncount
+		}
+		return err
+	}
+
+	c.become(caller)
+	c.send(jsonFrame("ok", recognisedMessage{ID: req.id, OK: true, Caller: api.CallerShown(c.ctx)}))
+	return nil
+}
+
+// become replaces the connection's caller, and ends the subscriptions that the new one may not have. c.following must be held.
+func (c *conn) become(caller engine.Caller) {
+	before := engine.CallerFrom(c.ctx)
+	c.ctx = engine.WithCaller(c.life, caller)
+	c.indexHolder()
+
+	// A renewed token keeps the private subscriptions. Another holder or a narrower scope does not.
+	isOtherHolder := caller.Holder != "" && caller.Holder != before.Holder
+	if isOtherHolder || !keepsScope(before.Identity, caller.Identity) {
+		c.endPrivate(errCallerChanged)
+	}
+
+	// On a gateway, the node that serves a forwarded subscription must learn of the new token too.
+	for _, s := range c.subs {
+		if forwarded, ok := s.(*tunnelSub); ok {
+			forwarded.Become(caller)
+		}
+	}
+	c.watchToken()
+}
+
+// keepsScope reports whether a caller's scope covers all holds and queue tickets that the previous caller's did.
+func keepsScope(before, now *access.Identity) bool {
+	if now == nil {
+		return true // a caller without an identity is trusted with everything
+	}
+	mayBuyForAnybody := now.Role != access.Buyer && now.May(access.Buy) && !now.Limited()
+	if mayBuyForAnybody {
+		return true
+	}
+	if before == nil || before.Role != now.Role || before.Scope() != now.Scope() {
+		return false
+	}
+	return slices.Equal(before.Venues, now.Venues) && slices.Equal(before.Events, now.Events)
+}
+
 // errCallerChanged ends the private subscriptions of a client that has authenticated as somebody else.
 var errCallerChanged = fmt.Errorf("%w: the websocket has another caller now", access.ErrUnauthenticated)
 
+// readToken reads the argument of an "auth" request. The token may begin with "Bearer", as in an HTTP header.
 func (req *clientFrame) readToken(body *request.Fields) {
 	token := strings.TrimSpace(body.Text("token"))
 	if scheme, rest, found := strings.Cut(token, " "); found && strings.EqualFold(scheme, "Bearer") {
@@ -45,63 +111,17 @@ func (req *clientFrame) readToken(body *request.Fields) {
 	_ = body.Done() // the frame's Done returns this error too
 }
 
-// currentCallerCtx returns the context for the client's next request. If its token is no longer valid, the caller in it has only
-// public access. Only the reader calls it, and must not hold c.following.
-func (c *conn) currentCallerCtx() context.Context {
-	ctx, ended := c.server.callers.Now(c.ctx)
-	if ended != nil {
+// refreshCaller checks the client's token, and returns the context for its next request. If the token is no longer valid, the
+// private subscriptions end, and the caller has only public access from now on. Only the reader calls it, without c.following.
+func (c *conn) refreshCaller() context.Context {
+	ctx, whyEnded := c.server.callers.Now(c.ctx)
+	if whyEnded != nil {
 		c.ctx = ctx
 		c.following.Lock()
 		defer c.following.Unlock()
-		c.tokenEnded(ended)
+		c.tokenEnded(whyEnded)
 	}
 	return c.ctx
-}
-
-// authenticate switches the connection to the identity of the request's token. After an error, the identity is unchanged.
-// c.following must be held.
-func (c *conn) authenticate(req clientFrame) error {
-	caller, err := c.recognise(c.withAskTimeout(c.life), req.token)
-	if err != nil {
-		return err
-	}
-	was := engine.CallerFrom(c.ctx)
-	c.uncount()
-	c.uncount, err = c.server.callers.Count(caller)
-	if err != nil {
-		c.uncount = func() {}
-		if again, failed := c.server.callers.Count(was); failed == nil {
-			c.uncount = again
-		}
-		return err
-	}
-	c.become(caller)
-	c.send(jsonFrame("ok", recognisedMessage{req.id, true, api.CallerShown(c.ctx)}))
-	return nil
-}
-
-// become replaces the connection's caller, and ends the subscriptions that the new one may not have. c.following must be held.
-func (c *conn) become(caller engine.Caller) {
-	before := engine.CallerFrom(c.ctx)
-	c.ctx = engine.WithCaller(c.life, caller)
-	c.indexHolder()
-	if !keepsScope(before.Identity, caller.Identity) || caller.Holder != "" && caller.Holder != before.Holder {
-		c.endPrivate(errCallerChanged)
-	}
-	for _, s := range c.subs {
-		if s.tunnel != nil {
-			s.tunnel.Become(caller)
-		}
-	}
-	c.watchToken()
-}
-
-// keepsScope reports whether a caller's scope covers all holds and queue tickets that the previous caller's did.
-func keepsScope(before, now *access.Identity) bool {
-	if now == nil || now.Role != access.Buyer && now.May(access.Buy) && !now.Limited() {
-		return true
-	}
-	return before != nil && before.Role == now.Role && before.Scope() == now.Scope() && slices.Equal(before.Venues, now.Venues) && slices.Equal(before.Events, now.Events)
 }
 
 // tokenEnded tells the client that its token has expired, and ends the subscriptions that needed it. The caller holds
@@ -115,43 +135,21 @@ func (c *conn) tokenEnded(why error) {
 	}
 }
 
-// endPrivate ends the subscriptions that not everybody may have: those to holds, holders and queue tickets. The caller holds following.
+// endPrivate ends the private subscriptions with an error. The caller holds c.following.
 func (c *conn) endPrivate(why error) {
-	for key, s := range c.subs {
-		if s.isPrivate() {
-			c.unsubscribe(key)
-			c.send(errorFrame(&s.id, why))
+	for _, s := range c.subs {
+		if s.common().subject.isPrivate() {
+			c.endWithError(s.common(), why)
 		}
 	}
 }
 
+// followsPrivate reports whether the connection has a private subscription. The caller holds c.following.
 func (c *conn) followsPrivate() bool {
 	for _, s := range c.subs {
-		if s.isPrivate() {
+		if s.common().subject.isPrivate() {
 			return true
 		}
 	}
 	return false
-}
-
-func (s *sub) isPrivate() bool { return s.isSwept() || s.ticket != nil || s.topic == topicHolder }
-
-// mayFollowHolds also admits the token of a renewal link, from which the engine hides the holder's other holds.
-func (c *conn) mayFollowHolds(ctx context.Context) error {
-	if err := c.server.callers.May(ctx, access.ReadOwn); !scope.Of(ctx).IsRenewalLink() {
-		return err
-	}
-	return nil
-}
-
-// followableHold returns a hold that the client may follow.
-func (c *conn) followableHold(ctx context.Context, holdID string) (engine.Hold, error) {
-	if err := c.mayFollowHolds(ctx); err != nil {
-		return engine.Hold{}, err
-	}
-	h, err := c.server.backend.Engine.HoldByID(ctx, holdID)
-	if err == nil && !scope.Covers(scope.Of(ctx), h.HolderID, h.EventID, h.Items) {
-		err = engine.ErrUnknownHold
-	}
-	return h, err
 }

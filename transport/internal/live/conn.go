@@ -4,7 +4,6 @@ import (
 	"context"
 	"io"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/gorilla/websocket"
@@ -15,113 +14,85 @@ import (
 	"github.com/usherhq/usher/transport/internal/limits"
 )
 
-// These limits allow a client many requests, but not an unlimited number of snapshots a second.
-const (
-	framesPerSecond = 20
-	framesAtOnce    = 100 // in a burst; more than the default Limits.Subscriptions
-	MaxMalformed    = 16  // malformed frames after which the websocket is closed
-)
+// This file defines a connection and its queue of outgoing frames. The queue is bounded in bytes, so a slow client cannot use
+// up the server's memory. When it is full, the connection drops what can be sent again later: first frames about heat (how
+// contested the seats are), then snapshots and deltas of seat maps. If that does not help, it closes the websocket.
 
-// conn is one websocket. Only its writer writes messages. The reader and the writer are roles: each is played by at most
-// one goroutine at a time, and by none while the websocket is idle.
+// conn is the server's end of one websocket. Three kinds of goroutine use it:
+//
+//   - The reader reads and handles the client's frames (reader.go).
+//   - The writer writes the queued frames to the socket (writer.go). Nobody else writes messages.
+//   - Hubs, the goroutines that serve the subscribers of an event or a waiting room, queue frames with send.
+//
+// The reader and the writer are roles. At most one goroutine at a time plays each, and none does while the websocket is idle.
+//
+// Take following before mu. The reader holds following while it waits for the engine, so hubs must not wait for that lock.
 type conn struct {
+	// These fields are set before the reader and the writer start, and never change.
 	server *Server
 	ws     *websocket.Conn
-	socket *socket // below ws
-	sink   sink    // in place of ws; see newSinkConn
-	slot   *limits.Grant
-	binary bool
+	socket *socket         // the network connection below ws
+	sink   sink            // takes the frames of a connection without a websocket; otherwise nil
+	slot   *limits.Grant   // the connection's unit of the server's limit on websockets
+	binary bool            // the client gets seats in binary frames
 	life   context.Context // ends when the connection does
 	cancel func()          // ends life
-	opened []string        // the holder that the opening request names; see calls.Inherited
+	opened []string        // the holder that the opening HTTP request names; see calls.Inherited
 	base   string          // the base path of that request
 
-	// recognise authenticates a token.
+	// recognise authenticates a token that the client sends.
 	recognise func(ctx context.Context, token string) (engine.Caller, error)
 
-	// following is held while subs is used.
+	// following guards the subscriptions.
 	following sync.Mutex
-	subs      map[string]*sub // by clientFrame.key
-	seatSubs  []*sub          // those to seats; changed under mu too
-	indexedAs string          // its holder in Server.watchers
+	subs      map[string]subscription // by clientFrame.key
+	seatSubs  []*seatSub              // the subscriptions to seats; changing the slice takes both locks, reading it either
+	indexedAs string                  // the holder under which Server.watchers lists the connection
 
-	// Used only by the reader.
+	// Only the reader uses these fields.
 	uncount        func()                        // removes the websocket from its caller's count; see Callers.Count
-	ctx            context.Context               // life with the caller
-	viewers        map[string]backend.HeatViewer // by event; only events that the client looks at
-	malformed      int                           // malformed frames so far
-	pace           *rate.Limiter
-	readBy         time.Time        // the read deadline
-	limited        io.LimitedReader // reused by readFrame, to save an allocation
-	memory         *limits.Grant    // for a long frame, while it is read and handled
-	inFrame        bool             // the rest of a frame is being read
-	onBodyDeadline bool             // the read deadline is request.BodyTimeout, for the rest of that frame
-	begun          bool             // the first frame has arrived
-	linger         time.Duration    // how long to wait for the next frame before the socket is parked
+	ctx            context.Context               // life, with the current caller
+	viewers        map[string]backend.HeatViewer // the client's focus in each event that it looks at
+	malformed      int                           // how many malformed frames the client has sent
+	pace           *rate.Limiter                 // limits the rate of requests other than API calls
+	readBy         time.Time                     // the read deadline
+	limited        io.LimitedReader              // reused by readFrame, to save an allocation
+	memory         *limits.Grant                 // the budget for a long frame, while it is read and handled
+	inFrame        bool                          // the rest of a frame is being read
+	onBodyDeadline bool                          // the read deadline is request.BodyTimeout, for the rest of that frame
+	begun          bool                          // the first frame has arrived
+	linger         time.Duration                 // how long the reader waits for a frame before it gives up its goroutine
 
+	// mu guards the queue and the state of the writer.
 	mu            sync.Mutex
 	writer        writerState
-	flushAgain    bool // the writer was woken while it was busy
-	opening       bool // responses wait for endOpening; only the reader sets it
-	pingDue       bool
-	readerEnded   bool
+	flushAgain    bool          // the writer was woken while it was busy
+	opening       bool          // the first responses are held back, to share one write; only the reader sets it
+	pingDue       bool          // the next flush must send a ping
+	readerEnded   bool          // the reader has handled its last frame
 	farewell      chan struct{} // closed when the reader ends; nil unless the writer waits for that
-	ping          *time.Timer
+	ping          *time.Timer   // fires when the next ping is due
 	queue         []frame
-	bytes         int         // size of the queue and of the frame being written; at most QueueBytes, or one larger frame
-	needSnapshots []*sub      // subscriptions that lost frames: they get a snapshot when the queue is empty
+	bytes         int         // the size of the queue and of the frames being written; at most QueueBytes, or one larger frame
+	needSnapshots []*seatSub  // subscriptions that lost frames, and get a snapshot when the queue is empty
 	fullSince     time.Time   // when the queue was last full
-	ending        *closeFrame // not nil: the connection is ending, and nothing more is queued
-	calls         *connCalls  // nil before the first call; only the reader sets it
+	ending        *closeFrame // set once the connection is ending; nothing more is queued then
+	calls         *connCalls  // the client's API calls; nil before the first call, and only the reader sets it
 }
 
+// closeFrame is what the client is told when the server closes its websocket.
 type closeFrame struct {
 	code   int
 	reason string
 }
 
-// sub is one subscription. With ticket set it follows a queue ticket and has no hub. With holdID set it follows a hold,
-// with entryID an entry of a waiting list, otherwise a topic of an event.
-type sub struct {
-	// A broadcast reads only these, which share a cache line.
-	conn          *conn
-	id            uint64
-	unsubscribed  bool // guarded by conn.mu: it gets no more frames
-	needsSnapshot bool // guarded by conn.mu: frames were dropped, so it gets no deltas before its next snapshot
-	responded     bool // guarded by conn.mu; see noteOwnChange
-	follower
-
-	caller    context.Context // has the caller who subscribed
-	hub       *hub
-	ticket    *ticketFollow
-	tunnel    *tunnel
-	holdID    string
-	entryID   string
-	topic     topic
-	holderID  string            // of topicHolder; canonical
-	key       string            // in conn.subs
-	heat      *heatFollow       // nil if the client did not ask for the event's heat
-	hurriedAt atomic.Int64      // Unix nanoseconds; 0 unless a hurry is in the hub's inbox
-	since     *knownVersion     // used by the hub: the version that the client has; nil if it has none
-	last      HoldBody          // used by the hub: what the client was last sent about the hold
-	lastState engine.WaitStatus // used by the hub: what the client was last sent about the entry
-
-	settings *backend.Settings // used by the hub: the settings with which the reader has responded, if it has
-}
-
-// knownVersion is a client's position in an event's history.
-type knownVersion struct {
-	epoch   string
-	version uint64
-	waited  int // ticks that the client has waited for this replica to reach version
-}
-
+// newConn returns a connection whose reader and writer have not started.
 func newConn(ctx context.Context, l *Server, ws *websocket.Conn, binary bool) *conn {
 	c := &conn{
 		server:  l,
 		ws:      ws,
 		binary:  binary,
-		subs:    map[string]*sub{},
+		subs:    map[string]subscription{},
 		viewers: map[string]backend.HeatViewer{},
 		uncount: func() {},
 	}
@@ -133,14 +104,16 @@ func newConn(ctx context.Context, l *Server, ws *websocket.Conn, binary bool) *c
 	return c
 }
 
-// send queues a frame. It drops frames for a subscription that has ended. It also drops deltas for a subscription that
-// has lost frames, until that gets its snapshot.
+// send queues a frame, or drops it. It never waits for the client, and any goroutine may call it.
 func (c *conn) send(f frame) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.ending != nil {
 		return
 	}
+
+	// A subscription that has ended gets nothing. A subscription that has lost seat frames cannot apply deltas, so it gets no
+	// seat frames until the next snapshot, which is marked as fresh.
 	if f.sub != nil {
 		if f.fresh {
 			f.sub.needsSnapshot = false
@@ -149,6 +122,8 @@ func (c *conn) send(f frame) {
 			return
 		}
 	}
+
+	// Make room if necessary.
 	if c.full(f) {
 		c.dropHeatFrames()
 	}
@@ -158,7 +133,7 @@ func (c *conn) send(f frame) {
 	c.enqueue(f)
 }
 
-// enqueue queues a frame. The caller holds mu.
+// enqueue appends a frame to the queue, and wakes the writer unless the frame is meant to wait. The caller holds mu.
 func (c *conn) enqueue(f frame) {
 	c.server.metrics.frames[f.label].Inc()
 	if c.sink != nil {
@@ -167,6 +142,8 @@ func (c *conn) enqueue(f frame) {
 	}
 	c.queue = append(c.queue, f)
 	c.bytes += f.size
+
+	// Urgent frames, and changes to the buyer's own holds, do not wait behind broadcasts to other websockets.
 	if f.urgent || c.noteOwnChange(f) {
 		c.hurryWriter()
 	} else if !f.deferred && !c.waitsForOpening(f) {
@@ -174,59 +151,75 @@ func (c *conn) enqueue(f frame) {
 	}
 }
 
-// full reports whether a frame does not fit into the queue. An empty queue takes a frame of any size.
+// full reports whether a frame does not fit into the queue. An empty queue takes a frame of any size. The caller holds mu.
 func (c *conn) full(f frame) bool {
 	return c.bytes > 0 && c.bytes+f.size > c.server.limits.QueueBytes
 }
 
-// dropSeatFrames drops all seat frames from a full queue. Their subscriptions get one fresh snapshot once the client
-// has read the rest. If the queue is full again within Timing.forgive, the websocket is closed. dropSeatFrames reports
-// whether f may be queued.
-func (c *conn) dropSeatFrames(f frame) bool {
+// dropSeatFrames makes room in a full queue by dropping all seat frames. Their subscriptions get a fresh snapshot once the
+// client has read the rest. It reports whether the frame next may be queued now. The caller holds mu.
+func (c *conn) dropSeatFrames(next frame) bool {
+	const reason = "the client reads too slowly"
+
+	// A client whose queue is full twice within a short time will not catch up.
 	now := time.Now()
-	if !c.fullSince.IsZero() && now.Sub(c.fullSince) < c.server.Timing.forgive {
-		c.end(CloseSlowReader, "the client reads too slowly")
+	wasFullRecently := !c.fullSince.IsZero() && now.Sub(c.fullSince) < c.server.Timing.forgive
+	if wasFullRecently {
+		c.end(CloseSlowReader, reason)
 		return false
 	}
 	c.fullSince = now
-	c.dropFrames(func(q frame) bool { return q.seats }, c.markNeedsSnapshot)
+
+	// The writer asks for the snapshots when it has emptied the queue.
+	c.dropFrames(func(queued frame) bool { return queued.seats }, c.markNeedsSnapshot)
 	c.wakeWriter()
-	if f.seats {
+
+	// A snapshot replaces the next frame too, if that is about seats. Any other frame must fit now.
+	if next.seats {
 		c.server.metrics.dropped.Inc()
-		c.markNeedsSnapshot(f.sub)
+		c.markNeedsSnapshot(next.sub)
 		return false
 	}
-	if c.full(f) {
-		c.end(CloseSlowReader, "the client reads too slowly")
+	if c.full(next) {
+		c.end(CloseSlowReader, reason)
 		return false
 	}
 	return true
 }
 
-// dropFrames drops the frames that which selects, and calls lost with the subscription of each. The caller holds mu.
-func (c *conn) dropFrames(which func(frame) bool, lost func(*sub)) {
+// dropFrames removes the queued frames that shouldDrop selects, and calls lost with the subscription of each. The caller holds mu.
+func (c *conn) dropFrames(shouldDrop func(frame) bool, lost func(*sub)) {
 	kept := c.queue[:0]
-	for _, q := range c.queue {
-		if !which(q) {
-			kept = append(kept, q)
+	for _, queued := range c.queue {
+		if !shouldDrop(queued) {
+			kept = append(kept, queued)
 			continue
 		}
-		c.bytes -= q.size
+		c.bytes -= queued.size
 		c.server.metrics.dropped.Inc()
-		lost(q.sub)
+		lost(queued.sub)
 	}
 	clear(c.queue[len(kept):])
 	c.queue = kept
 }
 
-func (c *conn) markNeedsSnapshot(s *sub) {
-	if !s.needsSnapshot && !s.unsubscribed {
-		s.needsSnapshot = true
-		c.needSnapshots = append(c.needSnapshots, s)
+// markNeedsSnapshot records that a subscription to seats has lost a frame. The caller holds mu.
+func (c *conn) markNeedsSnapshot(lost *sub) {
+	if lost.needsSnapshot || lost.unsubscribed {
+		return
+	}
+	lost.needsSnapshot = true
+
+	// A frame points only to the embedded sub. Find the seatSub around it, which knows the hub to ask.
+	for _, s := range c.seatSubs {
+		if &s.sub == lost {
+			c.needSnapshots = append(c.needSnapshots, s)
+			return
+		}
 	}
 }
 
-// stopFrames stops all frames to a subscription.
+// stopFrames makes send drop all further frames of a subscription.
 func (c *conn) stopFrames(s *sub) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -240,6 +233,8 @@ func (c *conn) close(code int, reason string) {
 	c.end(code, reason)
 }
 
+// end discards all that is queued, and wakes the writer to send the close frame. It does nothing if the connection is
+// already ending. The caller holds mu.
 func (c *conn) end(code int, reason string) {
 	if c.ending != nil {
 		return
@@ -252,13 +247,14 @@ func (c *conn) end(code int, reason string) {
 	c.queue = nil
 	c.needSnapshots = nil
 	if c.calls != nil {
-		release(c.calls.answers)
-		c.calls.answers = nil
+		releaseResponses(c.calls.responses)
+		c.calls.responses = nil
 		c.calls.signalRoom()
 	}
 	c.wakeWriter()
 }
 
+// ended reports whether the connection is ending or has ended.
 func (c *conn) ended() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -10,31 +10,19 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// readFocus reads a focus: the seats or section that a client looks at, if any. It counts for the event's heat (demand).
-func (req *clientFrame) readFocus(body *request.Fields) {
-	req.eventID = body.Text("event_id")
-	req.sight = &engine.Sight{Section: body.OptionalText("section")}
-	if body.Has("seat_ids") {
-		req.sight.SeatIDs = body.Texts("seat_ids")
-		if n := len(req.sight.SeatIDs); n < 1 || n > engine.MaxFocus {
-			body.Refuse("seat_ids", fmt.Sprintf("has %d seats; 1 to %d are allowed", n, engine.MaxFocus))
-		}
-		if req.sight.Section != "" {
-			body.Refuse("section", "cannot be used with seat_ids")
-		}
-	}
-	_ = body.Done() // the frame's Done returns this error too
-}
-
-// hasFocus reports whether the client looks at anything.
-func (req *clientFrame) hasFocus() bool { return req.sight.SeatIDs != nil || req.sight.Section != "" }
+// A client can tell the server its focus: the seats or the section of an event that it is looking at. The engine counts the
+// focus toward the event's heat, a measure of how contested the seats are. A viewer is the engine's handle for one client's
+// focus in one event. Only the connection's reader runs this code.
 
 // focus sets what the client looks at in an event. A connection has one focus for each event. The response follows all
 // frames about the old focus.
 func (c *conn) focus(req clientFrame) error {
-	if s := c.subs[req.key()]; s != nil && s.tunnel != nil {
-		return s.tunnel.Send(req.text)
+	// If a gateway has forwarded the subscription to the event, it forwards the focus too.
+	if forwarded, ok := c.subs[req.key()].(*tunnelSub); ok {
+		return forwarded.Send(req.text)
 	}
+
+	// Tell the engine, and keep the viewer only while the client looks at something.
 	ctx := c.withAskTimeout(c.ctx)
 	viewer, err := c.viewer(ctx, req.eventID)
 	if err != nil {
@@ -51,18 +39,39 @@ func (c *conn) focus(req clientFrame) error {
 	if !req.hasFocus() {
 		c.unfocus(req.eventID)
 	}
-	if s := c.subs[req.key()]; s != nil && s.heat != nil {
+
+	// If the client follows the heat, the event's hub responds, since it sends the frames about the old focus too.
+	if s, ok := c.subs[req.key()].(*seatSub); ok && s.heat != nil {
 		s.hub.post(op{verb: look, sub: s, focus: focus, hasFocus: req.hasFocus(), id: req.id})
 	} else {
-		c.send(jsonFrame("ok", okMessage{req.id, true}))
+		c.send(okFrame(req.id))
 	}
 	return nil
 }
 
+// readFocus reads the arguments of a "focus" request. A request with neither seats nor a section ends the focus.
+func (req *clientFrame) readFocus(body *request.Fields) {
+	req.eventID = body.Text("event_id")
+	req.sight = &engine.Sight{Section: body.OptionalText("section")}
+	if body.Has("seat_ids") {
+		req.sight.SeatIDs = body.Texts("seat_ids")
+		if count := len(req.sight.SeatIDs); count < 1 || count > engine.MaxFocus {
+			body.Refuse("seat_ids", fmt.Sprintf("has %d seats; 1 to %d are allowed", count, engine.MaxFocus))
+		}
+		if req.sight.Section != "" {
+			body.Refuse("section", "cannot be used with seat_ids")
+		}
+	}
+	_ = body.Done() // the frame's Done returns this error too
+}
+
+// hasFocus reports whether the client looks at anything.
+func (req *clientFrame) hasFocus() bool { return req.sight.SeatIDs != nil || req.sight.Section != "" }
+
 // viewer returns the connection's viewer of an event, or a new one that looks at nothing yet.
 func (c *conn) viewer(ctx context.Context, eventID string) (backend.HeatViewer, error) {
-	if v := c.viewers[eventID]; v != nil {
-		return v, nil
+	if viewer := c.viewers[eventID]; viewer != nil {
+		return viewer, nil
 	}
 	if len(c.viewers) >= c.server.limits.Subscriptions {
 		return nil, &problem.Problem{Kind: tooManySubscriptions, Detail: fmt.Sprintf("a websocket may have a focus in %d events", c.server.limits.Subscriptions)}
@@ -72,11 +81,11 @@ func (c *conn) viewer(ctx context.Context, eventID string) (backend.HeatViewer, 
 
 // unfocus ends the connection's focus on an event, if there is one.
 func (c *conn) unfocus(eventID string) {
-	v := c.viewers[eventID]
-	if v == nil {
+	viewer := c.viewers[eventID]
+	if viewer == nil {
 		return
 	}
-	v.Close()
+	viewer.Close()
 	delete(c.viewers, eventID)
 	c.server.metrics.subscriptions.WithLabelValues("focus").Dec()
 }

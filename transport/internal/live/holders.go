@@ -14,6 +14,39 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
+// A holder is a buyer, as the shop identifies them. A page follows its holder to learn when the holder's holds, bookings or
+// waiting list entries in an event change. The event's hub, the goroutine that serves its subscribers, polls for these changes.
+
+// holderSub is a subscription to what one holder has in one event.
+type holderSub struct {
+	sub
+	hub      *hub
+	holderID string // in its canonical form
+}
+
+func (s *holderSub) detach() { s.hub.release(s) }
+
+// subscribeHolder starts a subscription to a holder. The hub's next poll responds to it. The connection's reader calls it, and
+// holds c.following.
+func (c *conn) subscribeHolder(ctx context.Context, req clientFrame) error {
+	holderID, err := c.followableHolder(ctx, req)
+	if err != nil {
+		return err
+	}
+	if c.server.Tunnels != nil {
+		return c.followUpstream(ctx, req) // a gateway knows no holders
+	}
+	eventHub, err := c.server.attachAtCurrentVersion(ctx, req.eventID)
+	if err != nil {
+		return err
+	}
+	s := &holderSub{sub: c.newSub(req), hub: eventHub, holderID: holderID}
+	c.add(req.key(), s)
+	c.watchIfTokenless()
+	eventHub.post(op{verb: join, sub: s})
+	return nil
+}
+
 // A hub polls its holders every few ticks. After a long poll it waits longer, so that polls take a fiftieth of the time at most, unless
 // clients would then wait for more than a second.
 const (
@@ -24,13 +57,18 @@ const (
 
 // followableHolder returns the canonical id of a holder whom the client may follow: one whose holds and bookings it may list.
 func (c *conn) followableHolder(ctx context.Context, req clientFrame) (string, error) {
-	// Without calls, a proxy decides which lists a client may read, and it cannot see subscriptions.
-	if c.server.calls == nil || c.server.backend.WatchHolders == nil && c.server.Tunnels == nil {
+	// On a server without API calls over websockets, a proxy decides which lists a client may read, and the proxy cannot see
+	// subscriptions.
+	behindProxy := c.server.calls == nil
+	canWatch := c.server.backend.WatchHolders != nil || c.server.Tunnels != nil
+	if behindProxy || !canWatch {
 		return "", problem.BadField("subscribe.topic", "is not available on this server: list the holder's holds, bookings and entries instead")
 	}
 	if scope.Of(ctx).IsRenewalLink() { // all followers get the same frame, and subscribers may share a holder
 		return "", problem.BadField("subscribe.topic", "is not available for a renewal link: list its holds and bookings instead")
 	}
+
+	// The caller must be allowed to read this holder's lists in this event.
 	if err := c.server.callers.May(ctx, access.ReadOwn); err != nil {
 		return "", err
 	}
@@ -39,17 +77,16 @@ func (c *conn) followableHolder(ctx context.Context, req clientFrame) (string, e
 	return holder, cmp.Or(err, scope.CheckHolder(caller.Identity, holder), scope.CheckEvents(caller.Identity, req.eventID))
 }
 
-// holderFeed tells each subscriber to a holder which holds, bookings and waiting list entries the holder has in an event. A hub
-// owns it. It polls on a timer, because the event's watcher is not signalled for all changes: a booking may be changed in another
-// of its events.
+// holderFeed serves an event's holderSubs. Only the hub's goroutine uses it. It polls on a timer, because the event's watcher is
+// not signalled for all changes: a booking of several events may be changed in another of them.
 type holderFeed struct {
-	watcher *engine.HolderWatcher // nil without subscriptions
-	subs    map[string][]*sub     // by holder
-	timer   *time.Timer           // runs while there are subscriptions, unless due
-	due     bool
+	watcher *engine.HolderWatcher   // nil without subscriptions
+	subs    map[string][]*holderSub // by holder
+	timer   *time.Timer             // runs while there are subscriptions, unless due
+	due     bool                    // the next tick must poll
 }
 
-// C gets a value when a poll is due.
+// C returns the channel that receives a value when a poll is due. It is nil before the first poll.
 func (f *holderFeed) C() <-chan time.Time {
 	if f.timer == nil {
 		return nil
@@ -57,17 +94,17 @@ func (f *holderFeed) C() <-chan time.Time {
 	return f.timer.C
 }
 
-// add makes the next poll answer a subscription. The holder's other followers get the same frame, which does no harm.
-func (f *holderFeed) add(h *hub, s *sub) {
+// add registers a subscription, to which the next poll responds. The holder's other followers get the same frame, which does no harm.
+func (f *holderFeed) add(h *hub, s *holderSub) {
 	if f.watcher == nil {
-		*f = holderFeed{watcher: h.server.backend.WatchHolders(h.eventID), subs: map[string][]*sub{}, due: true}
+		*f = holderFeed{watcher: h.server.backend.WatchHolders(h.eventID), subs: map[string][]*holderSub{}, due: true}
 	}
 	f.subs[s.holderID] = append(f.subs[s.holderID], s)
 	f.watcher.Follow(s.holderID)
 }
 
-func (f *holderFeed) remove(s *sub) {
-	f.subs[s.holderID] = slices.DeleteFunc(f.subs[s.holderID], func(other *sub) bool { return other == s })
+func (f *holderFeed) remove(s *holderSub) {
+	f.subs[s.holderID] = slices.DeleteFunc(f.subs[s.holderID], func(other *holderSub) bool { return other == s })
 	if len(f.subs[s.holderID]) > 0 {
 		return
 	}
@@ -78,13 +115,14 @@ func (f *holderFeed) remove(s *sub) {
 	}
 }
 
-func (f *holderFeed) all() (all []*sub) {
+func (f *holderFeed) all() (all []*holderSub) {
 	for _, subs := range f.subs {
 		all = append(all, subs...)
 	}
 	return all
 }
 
+// sendUpdates polls if a poll is due, and sends a frame for each holder who has changed. A poll that fails stays due.
 func (f *holderFeed) sendUpdates(h *hub) error {
 	if !f.due {
 		return nil
@@ -94,9 +132,7 @@ func (f *holderFeed) sendUpdates(h *hub) error {
 	pause := max(ticksPerHolderPoll*h.server.limits.Tick, min(holderPollShare*time.Since(start), maxHolderPause))
 	for _, holdings := range changed {
 		for _, s := range f.subs[holdings.HolderID] {
-			update := holderFrame(s.id, h.eventID, &holdings)
-			update.sub = s
-			s.conn.send(update)
+			s.send(holderFrame(s.id, h.eventID, &holdings))
 		}
 	}
 	if err == nil {
@@ -106,7 +142,8 @@ func (f *holderFeed) sendUpdates(h *hub) error {
 	return err
 }
 
-// holderFrame lists only ids and revisions. The client reads what has changed, with the calls that check its permissions.
+// holderFrame returns a frame that lists only IDs and revisions. The client reads what has changed with API calls,
+// which check its permissions.
 func holderFrame(id uint64, eventID string, holdings *engine.Holdings) frame {
 	text := response.AppendString(beginFrame(make([]byte, 0, 512), &id), `"holder":{"event_id":`, eventID)
 	text = response.AppendString(text, `,"holder_id":`, holdings.HolderID)
@@ -119,6 +156,7 @@ func holderFrame(id uint64, eventID string, holdings *engine.Holdings) frame {
 	return textFrame("holder", append(text, "}}"...))
 }
 
+// appendRevisions appends prefix, which opens a JSON object, then each item's ID and revision, and the closing brace.
 func appendRevisions(to []byte, prefix string, items []engine.Holding) []byte {
 	to = append(to, prefix...)
 	comma := ""

@@ -2,60 +2,43 @@ package live
 
 import (
 	"context"
-	"errors"
+	"slices"
 	"time"
 
-	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
+// This file keeps the subscribers to holds and to waiting list entries up to date. The engine signals that an event has
+// changed, but not which holds have. So after each change the event's hub sweeps: it reads all followed holds and entries
+// again, a bounded number in each tick.
+
+// holdSweep tracks which of an event's followed holds and entries must be read again. Only the hub's goroutine uses it.
+type holdSweep struct {
+	subs  []sweptSub
+	next  int // the index in subs of the subscription to refresh next; it wraps around
+	dirty int // how many subscriptions have not been refreshed since the last change; at most len(subs)
+}
+
+// sweptSub is a holdSub or an entrySub.
+type sweptSub interface {
+	subscription
+	// refresh reads the hold or the entry, and sends it to the client if it has changed.
+	refresh(ctx context.Context, b *backend.Backend) error
+}
+
 const (
-	// holdsPerTick bounds the holds that are read in a tick. An event may have ten thousand followed holds. A change
-	// concerns only a few of them, but the hub does not know which.
-	holdsPerTick = 512
-	holdTimeout  = time.Second
+	holdsPerTick = 512         // reads in one tick; an event may have ten thousand followed holds
+	holdTimeout  = time.Second // for each read
 )
 
-// holdSweep reads an event's followed holds, and entries of its waiting list, again after each change of the event, and sends each hold that differs from
-// what its client was last sent. A hub owns it.
-type holdSweep struct {
-	subs  []*sub
-	next  int // index of the hold to read next
-	dirty int // how many holds have not been read since the last change, <= len(subs)
-}
-
-// markAll marks all holds as not read, because any of them may have changed.
-func (w *holdSweep) markAll() { w.dirty = len(w.subs) }
-
-func (w *holdSweep) add(s *sub) {
-	w.subs = append(w.subs, s)
-	w.markAll() // the hold may have changed since its first frame
-}
-
-func (w *holdSweep) remove(s *sub) {
-	for i, other := range w.subs {
-		if other == s {
-			last := len(w.subs) - 1
-			w.subs[i] = w.subs[last]
-			w.subs[last] = nil
-			w.subs = w.subs[:last]
-			w.dirty = min(w.dirty, last)
-			if w.dirty > 0 { // next may have passed the hold that moved
-				w.markAll()
-			}
-			return
-		}
-	}
-}
-
-// sweep reads up to holdsPerTick of the holds that are marked. If more are left it calls wakeHub.
-// After an error the next call starts with the hold that failed.
+// sweep refreshes up to holdsPerTick dirty subscriptions, and calls wakeHub if more are left. After an error, the next call
+// starts with the subscription that failed.
 func (w *holdSweep) sweep(ctx context.Context, b *backend.Backend, wakeHub func()) error {
 	for range min(w.dirty, holdsPerTick) {
 		if w.next >= len(w.subs) {
 			w.next = 0
 		}
-		if err := w.read(ctx, b, w.subs[w.next]); err != nil {
+		if err := refreshWithTimeout(ctx, b, w.subs[w.next]); err != nil {
 			return err
 		}
 		w.next++
@@ -67,24 +50,34 @@ func (w *holdSweep) sweep(ctx context.Context, b *backend.Backend, wakeHub func(
 	return nil
 }
 
-func (w *holdSweep) read(ctx context.Context, b *backend.Backend, s *sub) error {
+func refreshWithTimeout(ctx context.Context, b *backend.Backend, s sweptSub) error {
 	ctx, cancel := context.WithTimeout(ctx, holdTimeout)
 	defer cancel()
-	if s.entryID != "" {
-		return readEntry(ctx, b, s)
+	return s.refresh(ctx, b)
+}
+
+// markAll marks all subscriptions as dirty, because any hold or entry may have changed.
+func (w *holdSweep) markAll() { w.dirty = len(w.subs) }
+
+func (w *holdSweep) add(s sweptSub) {
+	w.subs = append(w.subs, s)
+	w.markAll() // the hold may have changed since its first frame
+}
+
+func (w *holdSweep) remove(s sweptSub) {
+	index := slices.Index(w.subs, s)
+	if index < 0 {
+		return
 	}
-	h, err := b.Engine.HoldByID(ctx, s.holdID)
-	if errors.Is(err, engine.ErrUnknownHold) {
-		return nil // the hold ended so long ago that the engine forgot it; its client was told the end
+
+	// Fill the gap with the last subscription.
+	last := len(w.subs) - 1
+	w.subs[index] = w.subs[last]
+	w.subs[last] = nil
+	w.subs = w.subs[:last]
+
+	// An unfinished sweep may already be beyond the index to which that subscription moved, so it must cover all again.
+	if w.dirty > 0 {
+		w.markAll()
 	}
-	if err != nil {
-		return err
-	}
-	if s.differs(h) {
-		s.noteSent(h)
-		f := holdFrame(nil, h)
-		f.sub = s
-		s.conn.send(f)
-	}
-	return nil
 }

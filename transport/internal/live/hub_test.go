@@ -68,7 +68,7 @@ func BenchmarkBroadcast(b *testing.B) {
 	conns := make([]*conn, 1000)
 	for i := range conns {
 		conns[i] = newConn(b.Context(), h.server, nil, i%2 == 0)
-		h.addFollower(&sub{conn: conns[i], id: 1, hub: h})
+		h.addFollower(&seatSub{eventSub: eventSub{sub: sub{conn: conns[i], id: 1}, hub: h}})
 	}
 	change := engine.BlockRequest{EventID: h.eventID, SeatIDs: strings.Fields("A-1 A-2 A-3 A-5 A-8 A-13 A-21 A-34 A-55 A-89")}
 	b.ReportAllocs()
@@ -94,7 +94,7 @@ func BenchmarkBroadcast(b *testing.B) {
 func TestHeatGivesWay(t *testing.T) {
 	l := serve(t, enginetest.Open(t), 1000)
 	c := newConn(t.Context(), l, nil, false)
-	s := &sub{conn: c, heat: &heatFollow{}}
+	s := &sub{conn: c}
 	heat := func(size int, fresh bool) bool {
 		return c.sendHeat(s, frame{label: "heat", size: size, fresh: fresh})
 	}
@@ -108,7 +108,7 @@ func TestHeatGivesWay(t *testing.T) {
 	if !heat(100, true) || !heat(400, false) || heat(1, false) {
 		t.Fatalf("queue %v, %d bytes", labels(), c.bytes)
 	}
-	if heat(1, false) || s.heat.missed == false {
+	if heat(1, false) || !s.missedHeat {
 		t.Error("a change after one that was lost")
 	}
 	seats(400)
@@ -121,7 +121,7 @@ func TestHeatGivesWay(t *testing.T) {
 	}
 	c.queue = nil
 	c.bytes = 0
-	if heat(1, false) || !heat(900, true) || s.heat.missed {
+	if heat(1, false) || !heat(900, true) || s.missedHeat {
 		t.Error("everything, into an empty queue")
 	}
 }
@@ -152,13 +152,13 @@ func BenchmarkHeatRound(b *testing.B) {
 	counts := steppedHeat{must(heat.New(heat.Config{})), shape, heat.NewFrames(shape)}
 	h.heat.frames = counts
 	defer h.heat.stop()
-	subs := make([]*sub, 1000)
+	subs := make([]*seatSub, 1000)
 	for i := range subs {
 		c := newConn(b.Context(), h.server, nil, i%2 == 0)
 		focus := must(shape.OnSeats([]uint32{uint32(i % 50)}))
 		counts.Viewer(heat.Key{}, shape).Look(focus)
-		subs[i] = &sub{conn: c, heat: &heatFollow{focus: focus, hasFocus: true}}
-		h.heat.handleOp(op{verb: join, sub: subs[i]})
+		subs[i] = &seatSub{eventSub: eventSub{sub: sub{conn: c}}, heat: &heatFollow{focus: focus, hasFocus: true}}
+		h.heat.handleOp(subs[i], op{verb: join, sub: subs[i]})
 	}
 	hot := make([]uint32, 200)
 	for i := range hot {

@@ -6,37 +6,40 @@ import (
 	"time"
 )
 
-// inbox has the requests of connections to a hub, in order. Its size is bounded because clients' frames are
-// rate-limited.
+// A hub, the goroutine that serves all subscribers of an event or a waiting room, owns its state and uses no lock for it. Other
+// goroutines reach it only through its inbox.
+
+// inbox holds the requests of connections to a hub, in order. Its size is bounded because clients' frames are rate-limited.
 type inbox[T any] struct {
-	mu   sync.Mutex
-	ops  []T
-	rung chan struct{} // capacity 1: there is something to do
+	mu    sync.Mutex // guards ops
+	ops   []T
+	woken chan struct{} // holds a value while the hub has something to do; its capacity is 1
 }
 
-func newInbox[T any]() inbox[T] { return inbox[T]{rung: make(chan struct{}, 1)} }
+func newInbox[T any]() inbox[T] { return inbox[T]{woken: make(chan struct{}, 1)} }
 
 // post adds a request and wakes the hub. Any goroutine may call it.
 func (b *inbox[T]) post(op T) {
 	b.postQuietly(op)
-	b.ring()
+	b.wake()
 }
 
-// postQuietly adds a request for the hub's next tick.
+// postQuietly adds a request without waking the hub, which finds it in its next tick.
 func (b *inbox[T]) postQuietly(op T) {
 	b.mu.Lock()
 	b.ops = append(b.ops, op)
 	b.mu.Unlock()
 }
 
-// ring wakes the hub.
-func (b *inbox[T]) ring() {
+// wake wakes the hub.
+func (b *inbox[T]) wake() {
 	select {
-	case b.rung <- struct{}{}:
-	default: // already rung
+	case b.woken <- struct{}{}:
+	default: // a wake-up is already pending
 	}
 }
 
+// take removes and returns all requests. Only the hub's goroutine calls it.
 func (b *inbox[T]) take() []T {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -2,13 +2,16 @@ package live
 
 import "github.com/prometheus/client_golang/prometheus"
 
+// This file defines the package's Prometheus metrics. A hub is the goroutine that serves the subscribers of one event or waiting room,
+// and a tick is one round of its work. The Help texts say what each metric counts.
+
 // metrics describes websockets and the hubs behind them. No label has a value for each event, seat or holder.
 type metrics struct {
 	connections   prometheus.Gauge
 	subscriptions *prometheus.GaugeVec
 	hubs          prometheus.Gauge
 	rooms         prometheus.Gauge
-	frames        map[string]prometheus.Counter // by type: a frame costs one map read and no hashing of labels
+	frames        map[string]prometheus.Counter // by frame.label, so that counting a frame costs one map read
 	sentBytes     prometheus.Counter
 	dropped       prometheus.Counter
 	resyncs       prometheus.Counter
@@ -18,7 +21,8 @@ type metrics struct {
 	throttled     prometheus.Counter
 }
 
-func newMetrics(r prometheus.Registerer) (*metrics, error) {
+// newMetrics creates the metrics, and registers them unless registry is nil.
+func newMetrics(registry prometheus.Registerer) (*metrics, error) {
 	m := &metrics{
 		connections: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: "usher_live_connections", Help: "Websockets open.",
@@ -51,29 +55,35 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 		tick: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name:    "usher_live_tick_duration_seconds",
 			Help:    "Time to read an event's changes and queue them for all its subscribers.",
-			Buckets: []float64{.00005, .0001, .00025, .0005, .001, .0025, .005, .01, .025, .05, .1, .25},
+			Buckets: tickBuckets,
 		}),
 	}
 	m.roomTick = prometheus.NewHistogram(prometheus.HistogramOpts{
 		Name:    "usher_live_room_tick_duration_seconds",
 		Help:    "Time to read a waiting room and queue its changes for all subscribers of its tickets.",
-		Buckets: []float64{.00005, .0001, .00025, .0005, .001, .0025, .005, .01, .025, .05, .1, .25},
+		Buckets: tickBuckets,
 	})
+
+	// Create the counter for each kind of frame in advance. A frame's label must be one of these.
 	frames := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "usher_live_frames_total", Help: "Frames put into the queues of websockets, by kind.",
 	}, []string{"type"})
 	for _, label := range []string{"snapshot", "recovered", "delta", "heat", "hold", "waitlist", "holder", "settings", "queue", "announcement", "ok", "error", "stale", "fresh", "auth", "answer"} {
 		m.frames[label] = frames.WithLabelValues(label)
 	}
-	if r == nil {
+
+	if registry == nil {
 		return m, nil
 	}
-	for _, c := range []prometheus.Collector{
+	for _, collector := range []prometheus.Collector{
 		m.connections, m.subscriptions, m.hubs, m.rooms, frames, m.sentBytes, m.dropped, m.resyncs, m.closes, m.tick, m.roomTick, m.throttled,
 	} {
-		if err := r.Register(c); err != nil {
+		if err := registry.Register(collector); err != nil {
 			return nil, err
 		}
 	}
 	return m, nil
 }
+
+// tickBuckets are the bounds of the histograms of tick durations, in seconds.
+var tickBuckets = []float64{.00005, .0001, .00025, .0005, .001, .0025, .005, .01, .025, .05, .1, .25}

@@ -7,54 +7,63 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// nightsMap is the seatSource and the watcher of a hub for a span or a package. Only that hub's goroutine uses it. The hub advances
-// after each set, so it never asks for older changes than the last ones.
-type nightsMap struct {
-	subject     *nights
-	feed        nightsFeed
-	slots       mapSlots
-	stale       func(context.Context, string) (time.Duration, error) // by the id of an event
-	publicEpoch string                                               // visitors may see the map at this epoch
+// A span or a package is sold with the same seat on several nights, and its seat map combines their maps. The engine can read such a
+// map, but keeps no history of it. nightsMap supplies the history that a hub needs to send deltas, by comparing each read with the
+// one before. The hub, the goroutine that serves the map's subscribers, can then treat the map like a single event.
 
-	current engine.SeatMap // with the map's name as EventID
-	last    engine.Delta   // what has led to current
+// nightsMap is the seatSource and the watcher of a combined map's hub. Only that hub's goroutine uses it. The hub sends its changes
+// after each call of set, so one delta of history is enough.
+type nightsMap struct {
+	subject     *nights                                              // which span or package this is
+	feed        nightsFeed                                           // reads the map
+	slots       mapSlots                                             // the map's share of the server's budget
+	stale       func(context.Context, string) (time.Duration, error) // tells for how long an event, given by its ID, has been stale
+	publicEpoch string                                               // the last epoch in which visitors were found to be allowed to see the map
+
+	current engine.SeatMap // the last read that changed anything, with the map's name as EventID
+	last    engine.Delta   // the changes that led to current
 }
 
 // set takes a newer read. If nothing differs, the map keeps its version, so that sales which do not affect it cause no frames.
-func (n *nightsMap) set(m *engine.SeatMap) {
-	if m.Epoch == n.current.Epoch {
-		if m.Version == n.current.Version {
+func (n *nightsMap) set(read *engine.SeatMap) {
+	// Versions are comparable only within an epoch. In a new epoch all subscribers get a snapshot, and need no delta.
+	if read.Epoch == n.current.Epoch {
+		if read.Version == n.current.Version {
 			return
 		}
-		d := difference(&n.current, m)
-		if len(d.Seats) == 0 && len(d.Areas) == 0 {
+		delta := difference(&n.current, read)
+		if len(delta.Seats) == 0 && len(delta.Areas) == 0 {
 			return
 		}
-		n.last = d
+		n.last = delta
 	}
-	n.current = *m
+	n.current = *read
 	n.current.EventID = n.subject.name()
 }
 
 // difference returns the delta between two maps of one epoch.
 func difference(from, to *engine.SeatMap) engine.Delta {
-	d := engine.Delta{From: from.Version, To: to.Version}
+	delta := engine.Delta{From: from.Version, To: to.Version}
+
+	// Compare the packed statuses a byte at a time, and single seats only where a byte differs.
 	for i := range to.Packed {
 		if from.Packed[i] == to.Packed[i] {
 			continue
 		}
-		for seat := 4 * i; seat < min(4*i+4, to.Seats); seat++ {
+		first := i * seatsPerByte
+		for seat := first; seat < min(first+seatsPerByte, to.Seats); seat++ {
 			if from.Status(seat) != to.Status(seat) {
-				d.Seats = append(d.Seats, engine.SeatChange{Seat: uint32(seat), Status: to.Status(seat)})
+				delta.Seats = append(delta.Seats, engine.SeatChange{Seat: uint32(seat), Status: to.Status(seat)})
 			}
 		}
 	}
-	for i, a := range to.Areas {
-		if a.Free != from.Areas[i].Free {
-			d.Areas = append(d.Areas, engine.AreaFree{Index: uint32(i), Free: a.Free})
+
+	for i, area := range to.Areas {
+		if area.Free != from.Areas[i].Free {
+			delta.Areas = append(delta.Areas, engine.AreaFree{Index: uint32(i), Free: area.Free})
 		}
 	}
-	return d
+	return delta
 }
 
 func (n *nightsMap) SeatVersion(context.Context, string) (engine.Cursor, error) {
@@ -65,24 +74,27 @@ func (n *nightsMap) SeatMap(context.Context, string, uint64) (*engine.SeatMap, e
 	return &n.current, nil
 }
 
+// Changes returns a delta for each version in since. Each version must be the current one, or the one before it.
 func (n *nightsMap) Changes(_ context.Context, _ string, since ...uint64) (engine.Changes, error) {
 	changes := engine.Changes{Epoch: n.current.Epoch, Version: n.current.Version}
 	for _, version := range since {
-		d := n.last
+		delta := n.last
 		if version == changes.Version {
-			d = engine.Delta{From: version, To: version}
+			delta = engine.Delta{From: version, To: version}
 		}
-		changes.Deltas = append(changes.Deltas, d)
+		changes.Deltas = append(changes.Deltas, delta)
 	}
 	return changes, nil
 }
 
+// Stale reports for how long this server has been out of contact with the leader, judged by the event that names the map.
 func (n *nightsMap) Stale(ctx context.Context, _ string) (time.Duration, error) {
 	return n.stale(ctx, n.subject.EventID)
 }
 
 func (n *nightsMap) Signal() <-chan struct{} { return n.feed.Signal() }
 
+// Close stops the feed, and gives back the map's share of the budget.
 func (n *nightsMap) Close() {
 	n.feed.Close()
 	n.slots.release()

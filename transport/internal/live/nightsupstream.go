@@ -12,33 +12,36 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// errUpstreamLost means that a gateway no longer follows a map. Its subscribers reconnect, as when a node stops.
-var errUpstreamLost = &problem.Problem{Kind: problem.Overloaded, Detail: reasonUpstream}
+// A gateway is a server that mirrors the seats of a node, its upstream. Its mirrors do not know which events make up a span or a
+// package, so it cannot combine their seat maps itself. Instead it subscribes to the combined map upstream, once for all its clients
+// and as a visitor, and keeps a copy that it updates from the JSON frames.
 
-// upstreamFeed is a gateway's nightsFeed. The mirrors do not know which events a span or a package has, so the gateway subscribes to
-// the map upstream, as one visitor for all its clients.
+// upstreamFeed is a gateway's nightsFeed. The tunnel to the upstream calls receive and ended, and the map's hub calls the exported
+// methods, from different goroutines.
 type upstreamFeed struct {
 	tunnel Tunnel
-	signal chan struct{}
+	signal chan struct{} // wakes the hub when the fields below have changed; its capacity is 1
 
-	mu         sync.Mutex
-	seats      engine.SeatMap
-	staleSince time.Time // zero unless the upstream has no leader
-	err        error     // why the subscription has ended
+	mu         sync.Mutex     // guards the fields below
+	seats      engine.SeatMap // the copy of the map; its Epoch is empty until the first snapshot
+	staleSince time.Time      // zero unless the upstream has no leader
+	err        error          // why the subscription has ended; nil while it lasts
 }
 
-func subscribeFrame(id uint64, n *nights) []byte {
-	text, _ := json.Marshal(map[string]any{"id": id, "subscribe": n}) // strings and numbers cannot fail
-	return text
-}
-
-// openUpstreamFeed returns once the feed has a map. ctx must have no caller.
-func openUpstreamFeed(ctx context.Context, tunnels Tunnels, n *nights) (_ *upstreamFeed, err error) {
+// openUpstreamFeed subscribes upstream, and returns once the feed has a map. ctx must carry no caller.
+func openUpstreamFeed(ctx context.Context, tunnels Tunnels, subject *nights) (_ *upstreamFeed, err error) {
 	f := &upstreamFeed{signal: make(chan struct{}, 1)}
-	f.tunnel, err = tunnels.OpenTunnel(ctx, subscribeFrame(1, n), false, false, f.receive, f.ended)
+	const (
+		requestID = 1
+		binary    = false // the feed reads JSON frames
+		toHolder  = false
+	)
+	f.tunnel, err = tunnels.OpenTunnel(ctx, subscribeFrame(requestID, subject), binary, toHolder, f.receive, f.ended)
 	if err != nil {
 		return nil, err
 	}
+
+	// The first signal brings the snapshot, or the upstream's refusal.
 	select {
 	case <-f.signal:
 		_, err = f.Poll(ctx)
@@ -52,24 +55,7 @@ func openUpstreamFeed(ctx context.Context, tunnels Tunnels, n *nights) (_ *upstr
 	return f, nil
 }
 
-// upstreamFrame has what a feed reads of the upstream's JSON frames.
-type upstreamFrame struct {
-	Snapshot *struct {
-		Epoch   string
-		Version uint64
-		Seats   []byte
-		N       int
-		Areas   [][2]uint32
-	}
-	Delta *struct {
-		From, To     uint64
-		Seats, Areas [][2]uint32
-	}
-	Stale *StaleBody
-	Fresh *FreshBody
-	Error *ErrorBody
-}
-
+// receive applies a frame from the upstream to the copy, and wakes the hub.
 func (f *upstreamFeed) receive(from TunnelFrame) {
 	var frame upstreamFrame
 	if err := json.Unmarshal(from.Payload, &frame); err != nil {
@@ -84,13 +70,13 @@ func (f *upstreamFeed) receive(from TunnelFrame) {
 	case frame.Error != nil:
 		f.err = frame.Error.problem()
 	case frame.Snapshot != nil:
-		s := frame.Snapshot
-		f.seats = engine.SeatMap{Epoch: s.Epoch, Seats: s.N, Packed: s.Seats, Areas: make([]engine.AreaCount, len(s.Areas))}
+		snapshot := frame.Snapshot
+		f.seats = engine.SeatMap{Epoch: snapshot.Epoch, Seats: snapshot.N, Packed: snapshot.Seats, Areas: make([]engine.AreaCount, len(snapshot.Areas))}
 		f.staleSince = time.Time{}
-		f.err = f.apply(s.Version, nil, s.Areas)
+		f.err = f.apply(snapshot.Version, nil, snapshot.Areas)
 	case frame.Delta != nil && frame.Delta.From == f.seats.Version:
 		f.err = f.apply(frame.Delta.To, frame.Delta.Seats, frame.Delta.Areas)
-	case frame.Delta != nil:
+	case frame.Delta != nil: // a delta is missing
 		f.err = errUpstreamLost
 	case frame.Stale != nil:
 		f.staleSince = time.Now().Add(-time.Duration(frame.Stale.Seconds) * time.Second)
@@ -102,27 +88,64 @@ func (f *upstreamFeed) receive(from TunnelFrame) {
 	f.wake()
 }
 
-// apply brings the map to a version. seats and areas are pairs as in a frame. The caller holds mu.
-func (f *upstreamFeed) apply(version uint64, seats, areas [][2]uint32) error {
-	m := &f.seats
-	isOutside := func(n int) func([2]uint32) bool {
-		return func(pair [2]uint32) bool { return int(pair[0]) >= n }
+// errUpstreamLost means that a gateway no longer follows a map. Its subscribers reconnect, as when a node stops.
+var errUpstreamLost = &problem.Problem{Kind: problem.Overloaded, Detail: reasonUpstream}
+
+// subscribeFrame returns the request with which a client subscribes to a combined map.
+func subscribeFrame(id uint64, subject *nights) []byte {
+	text, _ := json.Marshal(map[string]any{"id": id, "subscribe": subject}) // strings and numbers cannot fail
+	return text
+}
+
+// upstreamFrame holds the fields of the upstream's JSON frames that a feed reads. A frame sets at most one of them.
+type upstreamFrame struct {
+	Snapshot *struct {
+		Epoch   string
+		Version uint64
+		Seats   []byte
+		N       int // the number of seats
+		Areas   [][2]uint32
 	}
-	if len(m.Packed) != (m.Seats+3)/4 || slices.ContainsFunc(seats, isOutside(m.Seats)) || slices.ContainsFunc(areas, isOutside(len(m.Areas))) {
+	Delta *struct {
+		From, To     uint64
+		Seats, Areas [][2]uint32
+	}
+	Stale *StaleBody
+	Fresh *FreshBody
+	Error *ErrorBody
+}
+
+// apply brings the copy to a version. seats lists pairs of a seat's index and its status, and areas pairs of an area's index and its
+// free places. It returns errUpstreamLost if they do not fit the map. The caller holds f.mu.
+func (f *upstreamFeed) apply(version uint64, seats, areas [][2]uint32) error {
+	// Check everything before changing anything.
+	seatMap := &f.seats
+	hasRightSize := len(seatMap.Packed) == (seatMap.Seats+seatsPerByte-1)/seatsPerByte
+	if !hasRightSize || hasIndexBeyond(seats, seatMap.Seats) || hasIndexBeyond(areas, len(seatMap.Areas)) {
 		return errUpstreamLost
 	}
+
+	// Replace each seat's two bits. The first seat of a byte is in its lowest bits.
 	for _, pair := range seats {
-		i := pair[0] / 4
-		shift := 2 * (pair[0] % 4)
-		m.Packed[i] = m.Packed[i]&^(3<<shift) | byte(pair[1]&3)<<shift
+		seat := pair[0]
+		status := byte(pair[1] & statusMask)
+		packed := &seatMap.Packed[seat/seatsPerByte]
+		shift := statusBits * (seat % seatsPerByte)
+		*packed = *packed&^(statusMask<<shift) | status<<shift
 	}
 	for _, pair := range areas {
-		m.Areas[pair[0]].Free = int(pair[1])
+		seatMap.Areas[pair[0]].Free = int(pair[1])
 	}
-	m.Version = version
+	seatMap.Version = version
 	return nil
 }
 
+// hasIndexBeyond reports whether the index in any pair is count or more.
+func hasIndexBeyond(pairs [][2]uint32, count int) bool {
+	return slices.ContainsFunc(pairs, func(pair [2]uint32) bool { return int(pair[0]) >= count })
+}
+
+// ended records that the subscription is over, and wakes the hub.
 func (f *upstreamFeed) ended(why error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -130,7 +153,9 @@ func (f *upstreamFeed) ended(why error) {
 		return
 	}
 	f.err = errUpstreamLost
-	if f.seats.Epoch == "" && !errors.Is(why, context.Canceled) { // the upstream may refuse visitors
+
+	// Before the first snapshot the real error matters, since the upstream may refuse visitors.
+	if f.seats.Epoch == "" && !errors.Is(why, context.Canceled) {
 		f.err = why
 	}
 	f.wake()
@@ -143,13 +168,14 @@ func (f *upstreamFeed) wake() {
 	}
 }
 
+// Poll returns a copy of the current map, and the error that has ended the subscription, if any.
 func (f *upstreamFeed) Poll(context.Context) (*engine.SeatMap, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	m := f.seats
-	m.Packed = slices.Clone(m.Packed)
-	m.Areas = slices.Clone(m.Areas)
-	return &m, f.err
+	seatMap := f.seats
+	seatMap.Packed = slices.Clone(seatMap.Packed)
+	seatMap.Areas = slices.Clone(seatMap.Areas)
+	return &seatMap, f.err
 }
 
 func (f *upstreamFeed) Stale(context.Context, string) (time.Duration, error) {

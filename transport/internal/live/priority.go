@@ -2,15 +2,19 @@ package live
 
 import "github.com/usherhq/usher/transport/internal/request"
 
-// priority says how urgently a client needs seat changes. Under load, low priority gets them less often; see turns.go.
+// When an event has too many subscribers to serve in every tick, they take turns at getting its seat changes. A page can say
+// that it needs them less urgently, and so leave more turns to the buyers who are choosing seats.
+
+// priority says how urgently a client needs seat changes.
 type priority uint8
 
 const (
-	normal     priority = iota // it may be choosing seats
-	low                        // it waits, pays, or is hidden
+	normal     priority = iota // the buyer may be choosing seats
+	low                        // the buyer is waiting or paying, or the page is hidden
 	priorities                 // the number of priorities
 )
 
+// readPriority reads the arguments of a "priority" request.
 func (req *clientFrame) readPriority(body *request.Fields) {
 	req.eventID = body.Text("event_id")
 	switch body.Text("level") {
@@ -24,22 +28,28 @@ func (req *clientFrame) readPriority(body *request.Fields) {
 	_ = body.Done() // the frame's Done returns this error too
 }
 
-// setPriority sets the priority of a subscription to seats, if there is one. Those that the upstream serves keep theirs: it may be
-// of an older release, and only staff have them.
+// setPriority asks the event's hub to change the priority of the client's subscription to seats, if there is one. The
+// connection's reader calls it, and holds c.following.
+//
+// A subscription that a gateway has forwarded to a node keeps its priority. The node may run an older release, and only staff
+// have such subscriptions.
 func (c *conn) setPriority(req clientFrame) {
-	if s := c.subs[req.key()]; s != nil && s.hub != nil {
+	if s, ok := c.subs[req.key()].(*seatSub); ok {
 		s.hub.post(op{verb: prioritize, sub: s, priority: *req.priority})
 	}
-	c.send(jsonFrame("ok", okMessage{req.id, true}))
+	c.send(okFrame(req.id))
 }
 
-// setPriority moves a subscription to the end of the queue for p. Queues are ordered by version, so it first sends the backlog.
-func (h *hub) setPriority(s *sub, p priority) {
-	follows := h.turns.remove(s)
-	s.priority = p
-	if follows {
-		h.sendBacklog(s, true)
-		h.turns.add(s, h.version)
-		s.hurry() // the client may have written through another server
+// setPriority moves a subscription to the end of the lane for its new priority. The hub's goroutine calls it.
+func (h *hub) setPriority(s *seatSub, level priority) {
+	wasFollower := h.turns.remove(s)
+	s.priority = level
+	if !wasFollower {
+		return // it joins the lane when it gets its first seat map
 	}
+
+	// Lanes are ordered by version, so the subscription must be up to date before it joins at the end.
+	h.sendBacklog(s, atOnce)
+	h.turns.add(s, h.version)
+	s.hurry() // the client may have written through another server
 }

@@ -1,11 +1,13 @@
 package live
 
+// This file lets the tests of other packages see inside a Server: what waits to be sent, and how many hubs are running.
+
 // Queue describes the frames that wait for one websocket.
 type Queue struct {
 	Frames int  // frames that are not being sent yet
-	Bytes  int  // size of these and of the frame being sent
+	Bytes  int  // the size of those frames and of the frames being sent
 	Missed bool // frames were dropped; a snapshot will replace them
-	Ending bool
+	Ending bool // the websocket is being closed
 }
 
 // Queues returns the queue of each websocket, for tests.
@@ -15,7 +17,12 @@ func (l *Server) Queues() []Queue {
 	list := make([]Queue, 0, len(l.conns))
 	for c := range l.conns {
 		c.mu.Lock()
-		list = append(list, Queue{len(c.queue), c.bytes, len(c.needSnapshots) > 0, c.ending != nil})
+		list = append(list, Queue{
+			Frames: len(c.queue),
+			Bytes:  c.bytes,
+			Missed: len(c.needSnapshots) > 0,
+			Ending: c.ending != nil,
+		})
 		c.mu.Unlock()
 	}
 	return list

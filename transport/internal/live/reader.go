@@ -15,9 +15,108 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// This file is the reader of a websocket: it reads the client's frames, and passes them to conn.handle. To save memory, an idle
+// This file is the reader of a websocket: it reads the client's frames, and gives them to conn.handle. To save memory, an idle
 // websocket has no goroutine. The reader "parks" its socket, which means that it registers the socket with the Server's epoll
-// poller and returns. When input arrives, the poller calls conn.read on another goroutine.
+// poller and returns. When input arrives, the poller calls conn.read on another goroutine. At most one goroutine at a time is a
+// connection's reader, so the reader's fields of conn need no lock.
+
+// read handles frames until the socket is parked or the websocket ends. If it ends, read also ends all subscriptions and calls,
+// and wakes the writer, which closes the socket.
+func (c *conn) read() {
+	growStack(0)
+	parked := false
+
+	// RunGuarded survives a panic of an embedder's engine. The websocket then ends.
+	c.server.RunGuarded(func() { parked = c.readFrames() })
+	if parked {
+		return
+	}
+
+	// The websocket has ended. Clean up, and tell the writer.
+	defer c.server.running.Done()
+	c.server.RunGuarded(c.finish)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.readerEnded = true
+	if c.farewell != nil {
+		close(c.farewell)
+	}
+	c.wakeWriter()
+}
+
+// readFrames handles frames until the websocket has ended, or the socket is parked.
+func (c *conn) readFrames() (parked bool) {
+	for {
+		// Wait for the next frame, and read it.
+		if parked, err := c.awaitFrame(); parked || err != nil {
+			return parked
+		}
+		kind, frame, err := c.readMessage()
+		if err != nil {
+			c.awaitCloseRead(err)
+			return false
+		}
+		c.linger = linger
+		if !c.begun {
+			c.beginOpening()
+		}
+
+		// Handle the frame, and give back its memory.
+		rateLimited := false
+		switch {
+		case c.ended(): // read on until the client acknowledges the close frame
+		case kind != websocket.TextMessage:
+			c.close(CloseMisuse, "requests must be text frames")
+		default:
+			rateLimited = !c.takeFrame(frame.Bytes()) // API calls have their own limits
+		}
+		c.releaseFrame()
+		if frame.Cap() <= maxPooledFrame {
+			frameBuffers.Put(frame)
+		}
+
+		// Send the responses that were held back for the client's first requests, or apply the rate limit.
+		if !rateLimited {
+			c.endOpening()
+		} else if !c.awaitRateLimit() {
+			return false
+		}
+	}
+}
+
+// awaitFrame waits until a frame other than a pong begins. If none begins within c.linger, it parks the socket and returns true.
+// The calling goroutine is then no longer the reader.
+func (c *conn) awaitFrame() (parked bool, err error) {
+	poller := &c.server.poller
+	mayPark := poller.Takes(c.socket)
+	for {
+		// Wait for input. If the socket could be parked, wait only briefly, and restore the real deadline afterwards.
+		lingers := mayPark && !c.socket.HasInput() && time.Until(c.readBy) > c.linger
+		if lingers {
+			_ = c.socket.SetReadDeadline(time.Now().Add(c.linger))
+		}
+		pong, err := c.socket.SkipPong()
+		if lingers {
+			_ = c.socket.SetReadDeadline(c.readBy)
+		}
+
+		lingeredInVain := lingers && errors.Is(err, os.ErrDeadlineExceeded)
+		switch {
+		case pong:
+			c.linger = 0 // a client that only responds to a ping is idle, so park at once
+			c.extendRead()
+		case !lingeredInVain: // a frame has begun, or the read has failed
+			return false, err
+		case !c.socket.HasInput(): // not even the first byte of a frame has arrived
+			c.beforeWait() // the read has not called it if the deadline passed before the read began
+			c.linger = linger
+			if poller.Park(c.socket, c.readBy, c.read) {
+				return true, nil
+			}
+			mayPark = false // parking has failed, so block in the next read
+		}
+	}
+}
 
 // How long the reader waits for a frame before it parks the socket. A client that sends more often is never parked.
 const (
@@ -41,26 +140,6 @@ func (c *conn) startReader() {
 	go c.read()
 }
 
-// read handles frames until the socket is parked or the websocket ends. If it ends, read also ends all subscriptions and calls,
-// and wakes the writer, which closes the socket.
-func (c *conn) read() {
-	growStack(0)
-	parked := false
-	c.server.RunGuarded(func() { parked = c.readFrames() })
-	if parked {
-		return
-	}
-	defer c.server.running.Done()
-	c.server.RunGuarded(c.finish)
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.readerEnded = true
-	if c.farewell != nil {
-		close(c.farewell)
-	}
-	c.wakeWriter()
-}
-
 // growStack gives the goroutine 8 KiB of stack while the stack is nearly empty, and so cheap to copy. Otherwise the runtime would
 // grow and copy it twice in the middle of a request.
 //
@@ -68,70 +147,6 @@ func (c *conn) read() {
 func growStack(i int) byte {
 	var room [5 << 10]byte
 	return room[i]
-}
-
-// awaitFrame waits until a frame other than a pong begins, or else parks the socket.
-func (c *conn) awaitFrame() (parked bool, err error) {
-	poller := &c.server.poller
-	for mayPark := poller.Takes(c.socket); ; {
-		lingers := mayPark && !c.socket.HasInput() && time.Until(c.readBy) > c.linger
-		if lingers {
-			_ = c.socket.SetReadDeadline(time.Now().Add(c.linger))
-		}
-		pong, err := c.socket.SkipPong()
-		if lingers {
-			_ = c.socket.SetReadDeadline(c.readBy)
-		}
-		switch {
-		case pong:
-			c.linger = 0 // a client that only answers a ping is idle, so park at once
-			c.extendRead()
-		case !lingers || !errors.Is(err, os.ErrDeadlineExceeded): // a frame has begun, or the read has failed
-			return false, err
-		case !c.socket.HasInput(): // nothing has arrived within c.linger
-			c.beforeWait() // the deadline may have passed before the read began
-			c.linger = linger
-			if poller.Park(c.socket, c.readBy, c.read) {
-				return true, nil
-			}
-			mayPark = false // parking has failed, so block in the next read
-		}
-	}
-}
-
-// readFrames handles frames until the websocket has ended, or the socket is parked.
-func (c *conn) readFrames() (parked bool) {
-	for {
-		if parked, err := c.awaitFrame(); parked || err != nil {
-			return parked
-		}
-		kind, frame, err := c.readMessage()
-		if err != nil {
-			c.awaitCloseRead(err)
-			return false
-		}
-		c.linger = linger
-		if !c.begun {
-			c.beginOpening()
-		}
-		rateLimited := false
-		switch {
-		case c.ended(): // read on until the client acknowledges the close frame
-		case kind != websocket.TextMessage:
-			c.close(CloseMisuse, "requests must be text frames")
-		default:
-			rateLimited = !c.takeFrame(frame.Bytes()) // API calls have their own limits
-		}
-		c.releaseFrame()
-		if frame.Cap() <= maxPooledFrame {
-			frameBuffers.Put(frame)
-		}
-		if !rateLimited {
-			c.endOpening()
-		} else if !c.awaitRateLimit() {
-			return false
-		}
-	}
 }
 
 // finish ends all subscriptions and calls. The reader calls it once, after its last request.
@@ -144,7 +159,7 @@ func (c *conn) finish() {
 	c.unsubscribeAll()
 }
 
-// takeFrame handles a frame, and reports whether that is a call.
+// takeFrame handles a frame, and reports whether it was an API call. If an embedder's engine panics, it closes the websocket.
 func (c *conn) takeFrame(data []byte) (isCall bool) {
 	if !c.server.RunGuarded(func() { isCall = c.handle(data) }) {
 		c.close(CloseRestart, reasonCrashed)
@@ -157,6 +172,7 @@ var frameBuffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
 
 const maxPooledFrame = 64 << 10
 
+// readMessage reads the client's next message into a buffer from frameBuffers. kind is a message type of package websocket.
 func (c *conn) readMessage() (kind int, frame *bytes.Buffer, err error) {
 	kind, r, err := c.ws.NextReader()
 	if err != nil {
@@ -167,6 +183,8 @@ func (c *conn) readMessage() (kind int, frame *bytes.Buffer, err error) {
 	c.inFrame = true
 	err = c.readFrame(frame, r)
 	c.inFrame = false
+
+	// If the frame arrived in pieces, beforeWait has changed the deadline. Restore it.
 	if c.onBodyDeadline {
 		c.onBodyDeadline = false
 		c.extendRead()
@@ -178,18 +196,25 @@ func (c *conn) readMessage() (kind int, frame *bytes.Buffer, err error) {
 // parsing copies it twice.
 const frameFactor = 4
 
-// readFrame reads a frame in steps that double, and takes the memory for each step but the first from the budget. If the budget
-// is exhausted, it closes the websocket: an error response would need the id in the unread frame.
+// readFrame reads a frame from r in steps that double in size. The first step is free, and each further step takes its memory from
+// the caller's budget.
 func (c *conn) readFrame(frame *bytes.Buffer, r io.Reader) error {
 	for step := limits.SmallBody; ; step = frame.Len() {
 		c.limited = io.LimitedReader{R: r, N: int64(step)}
-		if _, err := frame.ReadFrom(&c.limited); err != nil || c.limited.N > 0 {
+		if _, err := frame.ReadFrom(&c.limited); err != nil {
 			return err
 		}
+		if frameEnded := c.limited.N > 0; frameEnded {
+			return nil
+		}
+
+		// Pay for the next step. If the budget is exhausted, close the websocket: an error response would need the id, which
+		// is in the unread frame.
 		if c.memory == nil {
 			c.memory = c.server.limits.Budget.Requests.Open(partyOf(c.ctx))
 		}
-		if c.memory.Grow(frameFactor*min(frame.Len(), maxClientFrame-frame.Len())) != nil {
+		nextStep := min(frame.Len(), maxClientFrame-frame.Len())
+		if c.memory.Grow(frameFactor*nextStep) != nil {
 			c.close(CloseRestart, "request-memory: the share of this caller is used up")
 			_, err := io.Copy(io.Discard, r)
 			return err
@@ -197,6 +222,7 @@ func (c *conn) readFrame(frame *bytes.Buffer, r io.Reader) error {
 	}
 }
 
+// releaseFrame gives back the budget that the last frame took, if it took any.
 func (c *conn) releaseFrame() {
 	c.memory.Release()
 	c.memory = nil
@@ -229,3 +255,10 @@ func (c *conn) awaitCloseRead(err error) {
 	_ = c.socket.SetReadDeadline(time.Now().Add(c.server.Timing.Farewell))
 	_, _ = io.Copy(io.Discard, io.LimitReader(c.socket, 2*maxClientFrame))
 }
+
+// These limits allow a client many requests, but not an unlimited number of snapshots a second.
+const (
+	framesPerSecond = 20
+	framesAtOnce    = 100 // in a burst; more than the default Limits.Subscriptions
+	MaxMalformed    = 16  // malformed frames after which the websocket is closed
+)

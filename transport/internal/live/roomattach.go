@@ -9,41 +9,12 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// mirroredLine is a waiting room (backend.Line) on a gateway, which has only the tickets that somebody follows.
-type mirroredLine interface {
-	// Release undoes the call of Line that returned n.
-	Release(n uint32)
-	// Number returns the number of the ticket on the nodes. n itself differs with each call of Line.
-	Number(n uint32) uint32
-	// Ahead reports whether the place of ticket n may be newer than those of the others.
-	Ahead(n uint32) bool
-	// Admissions has a value when followed tickets have been admitted. The mirror has polled for that, and the hub's own interval
-	// would double the delay.
-	Admissions() <-chan struct{}
-}
+// This file starts and ends subscriptions to queue tickets. The subscribers of one waiting room's queue (a backend.Line) share
+// a roomHub, the goroutine that polls that queue. Each subscription holds a reference to the hub: the first reference starts
+// it, and releasing the last one stops it. Server.mu guards the map of hubs and their reference counts.
 
-func releaseTicket(line backend.Line, n uint32) {
-	if m, ok := line.(mirroredLine); ok {
-		m.Release(n)
-	}
-}
-
-// peekTicket returns the place of a queue ticket and its number in its waiting room, without following it.
-func (l *Server) peekTicket(ctx context.Context, ticket string) (engine.Place, uint32, error) {
-	line, n, err := l.backend.Line(ctx, ticket)
-	if err != nil {
-		return engine.Place{}, 0, err
-	}
-	p, err := line.Place(engine.WithConsistency(ctx, engine.Local), n)
-	if m, ok := line.(mirroredLine); ok {
-		defer m.Release(n)
-		return p, m.Number(n), err
-	}
-	return p, n, err
-}
-
-// subscribeTicket starts to follow a queue ticket, in place of an earlier subscription to it. The ticket is its
-// holder's secret: anyone who has it gets its admission token.
+// subscribeTicket starts a subscription to a queue ticket, and replaces an earlier one. The ticket is its holder's secret:
+// anyone who knows it gets its admission token. The connection's reader calls it, and holds c.following.
 func (c *conn) subscribeTicket(req clientFrame) error {
 	if err := c.checkSubscriptionLimit(req); err != nil {
 		return err
@@ -52,36 +23,49 @@ func (c *conn) subscribeTicket(req clientFrame) error {
 	if err := c.server.callers.May(c.ctx, access.Buy); err != nil {
 		return err
 	}
-	line, n, err := c.server.backend.Line(ctx, req.ticket)
+	line, number, err := c.server.backend.Line(ctx, req.ticket)
 	if err != nil {
 		return err
 	}
-	var stamp uint64                                                  // read before the place, so that a change in between is sent
-	_ = line.View(func(v backend.LineView) { stamp = stampOf(v, n) }) // after an error, the place may be sent twice
-	p, err := line.Place(engine.WithConsistency(ctx, engine.Local), n)
-	if err == nil && !scope.Of(ctx).Reaches(p.EventID) {
+
+	// The stamp tells the hub whether the ticket has changed. Read it before the status, so that a change in between is
+	// sent. If it cannot be read, the worst result is that the status is sent twice.
+	var stamp uint64
+	_ = line.View(func(view backend.LineView) { stamp = stampOf(view, number) })
+	status, err := line.Place(engine.WithConsistency(ctx, engine.Local), number)
+	if err == nil && !scope.Of(ctx).Reaches(status.EventID) {
 		err = engine.ErrUnknownTicket
 	}
 	if err != nil {
-		releaseTicket(line, n)
+		releaseTicket(line, number)
 		return err
 	}
+
+	// Replace the earlier subscription.
 	c.unsubscribe(req.key())
-	f := &ticketFollow{hub: c.server.attachRoom(line), ticket: req.ticket, n: n, index: -1, stamp: stamp, first: commonFactsOf(p)}
-	f.noteSent(p)
-	s := &sub{conn: c, id: req.id, ticket: f}
-	c.subs[req.key()] = s
-	c.server.metrics.subscriptions.WithLabelValues(s.label()).Inc()
-	c.noteFollowed()
-	c.send(queueFrame(&s.id, p, "")) // before the hub sends later changes
-	if !ended(p.State) {
-		f.hub.post(roomOp{sub: s})
+	s := &ticketSub{
+		sub:    c.newSub(req),
+		hub:    c.server.attachRoom(line),
+		ticket: req.ticket,
+		number: number,
+		index:  notInHub,
+		stamp:  stamp,
+		first:  commonFactsOf(status),
+	}
+	s.noteSent(status)
+	c.add(req.key(), s)
+	c.watchIfTokenless()
+
+	// Respond before the hub learns of the subscription, so that later changes follow the response.
+	c.send(queueFrame(&s.id, status, noMilestone))
+	if !ended(status.State) {
+		s.hub.post(roomOp{sub: s})
 	}
 	return nil
 }
 
-// attachRoom returns a waiting room's hub, starts it if necessary, and takes a reference to it, which detachRoom releases. Only a
-// conn's reader may call attachRoom; see attach.
+// attachRoom returns a queue's hub with a new reference, which ticketSub.detach gives back. It starts the hub if necessary.
+// Only a connection's reader may call it: Server.running counts the reader, so the hub can safely be added to that WaitGroup.
 func (l *Server) attachRoom(line backend.Line) *roomHub {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -100,23 +84,60 @@ func (l *Server) attachRoom(line backend.Line) *roomHub {
 	return h
 }
 
-// detachRoom releases a follower's reference to its hub. The last one ends the hub.
-func (l *Server) detachRoom(f *ticketFollow) {
-	h := f.hub
-	releaseTicket(h.line, f.n)
-	l.mu.Lock()
-	defer l.mu.Unlock()
+// detach removes the subscription from its hub, and gives back its reference. The last reference stops the hub.
+func (s *ticketSub) detach() {
+	h := s.hub
+	h.post(roomOp{sub: s, leave: true})
+	releaseTicket(h.line, s.number)
+
+	h.server.mu.Lock()
+	defer h.server.mu.Unlock()
 	h.refs--
 	if h.refs == 0 {
 		h.stop()
-		l.forgetRoom(h)
+		h.server.forgetRoom(h)
 	}
 }
 
-// forgetRoom removes a hub from the map, so that a new one can be made. The caller holds mu.
+// forgetRoom removes a hub from the map, so that the next subscriber starts a new hub. The caller holds l.mu.
 func (l *Server) forgetRoom(h *roomHub) {
 	if l.rooms[h.line] == h {
 		delete(l.rooms, h.line)
 		l.metrics.rooms.Dec()
 	}
+}
+
+// mirroredLine is a backend.Line on a gateway, a server that only mirrors a node. It holds only the tickets that somebody
+// follows, and numbers them itself: each call of Backend.Line returns a new number, which must be released.
+type mirroredLine interface {
+	// Release stops mirroring the ticket with this number.
+	Release(number uint32)
+	// Number translates the mirror's number of a ticket to its number on the nodes.
+	Number(number uint32) uint32
+	// Ahead reports whether the mirror's copy of this ticket may be newer than its copies of the other tickets.
+	Ahead(number uint32) bool
+	// Admissions receives a value when followed tickets have been admitted. The mirror has already polled for that, and
+	// waiting for the hub's own poll would double the delay.
+	Admissions() <-chan struct{}
+}
+
+// releaseTicket gives back a ticket number that Backend.Line returned. It does nothing on a node.
+func releaseTicket(line backend.Line, number uint32) {
+	if mirror, ok := line.(mirroredLine); ok {
+		mirror.Release(number)
+	}
+}
+
+// peekTicket returns a queue ticket's status, and its number in its waiting room, without following the ticket.
+func (l *Server) peekTicket(ctx context.Context, ticket string) (engine.Place, uint32, error) {
+	line, number, err := l.backend.Line(ctx, ticket)
+	if err != nil {
+		return engine.Place{}, 0, err
+	}
+	status, err := line.Place(engine.WithConsistency(ctx, engine.Local), number)
+	if mirror, ok := line.(mirroredLine); ok {
+		defer mirror.Release(number)
+		return status, mirror.Number(number), err
+	}
+	return status, number, err
 }

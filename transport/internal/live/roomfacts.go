@@ -7,22 +7,24 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// roomFacts is a room hub's record of the "facts" of an event: the fields of a queue ticket's place that are equal for everyone
-// who queues for it. The hub reads them from one ticket, and broadcasts changes to the other followers (subscriptions to
-// tickets). Before the draw, tickets are in the lobby and have no position, so all of them can share one frame.
+// Some fields of a queue ticket's status are the same for everybody who queues for an event, such as whether the waiting room
+// is paused. This file calls them facts. The waiting room's hub reads them from one ticket, and tells all followers, the
+// subscriptions to tickets, when they change. Before the draw, tickets are in the lobby and have no position, so their
+// followers all share one frame. All code here runs on the hub's goroutine.
+
+// roomFacts is the hub's record of one event's facts, and of what the lobby has been told.
 type roomFacts struct {
 	commonFacts
 	revision    uint64    // starts at 1, and counts the changes of commonFacts other than its message
-	lobbyBehind bool      // someone in the lobby may not have the current facts
-	inLobby     int       // the size of the lobby as last sent; -1 before the first frame
+	lobbyBehind bool      // somebody in the lobby may not have the current facts
+	inLobby     int       // the number of people in the lobby as last sent, or neverSent
 	lobbySentAt time.Time // when the lobby was last sent a frame
 }
 
-func newRoomFacts(s commonFacts) *roomFacts {
-	return &roomFacts{commonFacts: s, revision: 1, inLobby: -1}
-}
+// neverSent differs from every real size of a lobby.
+const neverSent = -1
 
-// commonFacts has the facts that are sent to everybody at once when they change.
+// commonFacts holds the facts that are sent to everybody at once when they change.
 type commonFacts struct {
 	phase       string
 	paused      bool
@@ -32,119 +34,138 @@ type commonFacts struct {
 	message     string // the operator's announcement
 }
 
-func commonFactsOf(p engine.Place) commonFacts {
-	return commonFacts{p.Phase, p.Paused, p.PausedReason, p.NothingLeft, p.SaleOver, p.Message}
-}
-
-// compareFacts compares the facts in a new follower's first frame with those that the other followers have. The waiting
-// room may have changed since that frame was made, or before the hub's first poll.
-func (h *roomHub) compareFacts(f *ticketFollow) {
-	facts := h.facts[f.eventID]
-	switch {
-	case f.state == engine.QueueAdmitted: // these facts matter only to those who still queue
-	case facts == nil:
-		facts = newRoomFacts(f.first)
-		f.factsRevision = facts.revision
-		h.facts[f.eventID] = facts
-	case facts.commonFacts == f.first:
-		f.factsRevision = facts.revision
-	case f.state == engine.QueueLobby:
-		facts.lobbyBehind = true
-	}
-}
-
-// factsRevision returns roomFacts.revision of the follower's event, 0 if its facts have not been read yet.
-func (h *roomHub) factsRevision(f *ticketFollow) uint64 {
-	if facts := h.facts[f.eventID]; facts != nil {
-		return facts.revision
-	}
-	return 0
-}
-
-// readFacts reads the place of one follower of each event, which shows the facts for all. It sends changed facts to
-// those in the lobby; roomHub.sweep sends them to those who have a position in the line.
+// readFacts reads the facts of each event from one follower's ticket. It sends changed facts to the followers in the lobby.
+// The followers who have a position get them from the next sweep, the hub's check of all tickets.
 func (h *roomHub) readFacts() error {
 	for eventID, s := range h.oneOfEachEvent() {
-		if m, ok := h.line.(mirroredLine); ok && m.Ahead(s.ticket.n) {
-			continue // on a gateway this place may be newer than the others, whose frames would lack these facts
+		if mirror, ok := h.line.(mirroredLine); ok && mirror.Ahead(s.number) {
+			continue // on a gateway this ticket may be newer than the others, whose frames would lack these facts
 		}
-		p, err := h.line.Place(h.ctx, s.ticket.n)
+		status, err := h.line.Place(h.ctx, s.number)
 		if errors.Is(err, engine.ErrUnknownTicket) {
 			continue // sweep tells the follower
 		}
 		if err != nil {
 			return err
 		}
-		if p.State != s.ticket.state {
-			continue // sweep sends it the new state, and the next poll reads another follower's place
+		if status.State != s.state {
+			continue // sweep sends it the new state, and the next poll reads another follower's ticket
 		}
-		h.noteFacts(eventID, p)
+		h.noteFacts(eventID, status)
 	}
 	return nil
 }
 
-// oneOfEachEvent returns one follower of each event: one in the lobby if possible, otherwise one that waits. It forgets
-// the facts of events without such a follower.
-func (h *roomHub) oneOfEachEvent() map[string]*sub {
-	found := make(map[string]*sub, len(h.facts))
+// oneOfEachEvent returns one follower of each event, from whose ticket the facts can be read. It forgets the facts of events
+// without such a follower.
+func (h *roomHub) oneOfEachEvent() map[string]*ticketSub {
+	// A ticket in the lobby is preferred, because the lobby's frame is made from it. Otherwise a waiting ticket will do.
+	samples := make(map[string]*ticketSub, len(h.facts))
 	for _, s := range h.subs {
-		f := s.ticket
-		facts := found[f.eventID]
-		if f.state == engine.QueueLobby && (facts == nil || facts.ticket.state != engine.QueueLobby) || f.state == engine.QueueWaiting && facts == nil {
-			found[f.eventID] = s
+		sample := samples[s.eventID]
+		isFirstInLobby := s.state == engine.QueueLobby && (sample == nil || sample.state != engine.QueueLobby)
+		isFirstWaiting := s.state == engine.QueueWaiting && sample == nil
+		if isFirstInLobby || isFirstWaiting {
+			samples[s.eventID] = s
 		}
 	}
+
 	for eventID := range h.facts {
-		if found[eventID] == nil {
+		if samples[eventID] == nil {
 			delete(h.facts, eventID)
 		}
 	}
-	return found
+	return samples
 }
 
-// noteFacts records the facts in p, and broadcasts those that have changed.
-func (h *roomHub) noteFacts(eventID string, p engine.Place) {
-	current := commonFactsOf(p)
+// noteFacts records the facts in a ticket's status, and broadcasts the facts that have changed.
+func (h *roomHub) noteFacts(eventID string, status engine.Place) {
+	current := commonFactsOf(status)
 	facts := h.facts[eventID]
-	if facts == nil { // a follower's place has moved to this event
+	if facts == nil { // a follower's ticket has moved to this event
 		facts = newRoomFacts(current)
 		h.facts[eventID] = facts
 	}
+
+	// A new message from the operator needs only one shared frame for all who wait.
 	if facts.message != current.message {
 		facts.message = current.message
 		facts.lobbyBehind = true
-		h.sendToAll(eventID, engine.QueueWaiting, announcementFrame(eventID, p))
+		h.sendToAll(eventID, engine.QueueWaiting, announcementFrame(eventID, status))
 	}
+
+	// Any other change gives each waiting follower a frame of its own.
 	if facts.commonFacts != current {
 		facts.commonFacts = current
 		facts.lobbyBehind = true
 		facts.revision++
 		h.dirty = len(h.subs) // the sweep checks every follower again
 	}
-	if p.State == engine.QueueLobby {
-		h.sendToLobby(eventID, facts, p)
+	if status.State == engine.QueueLobby {
+		h.sendToLobby(eventID, facts, status)
 	}
 }
 
 // sendToLobby sends everyone in an event's lobby one frame. It does so at once if the facts have changed. If only the
 // number of people in the lobby has changed, it waits until Timing.Crowd has passed since the last frame, or longer with many
 // followers.
-func (h *roomHub) sendToLobby(eventID string, facts *roomFacts, p engine.Place) {
-	countIsDue := p.InLobby != facts.inLobby && time.Since(facts.lobbySentAt) >= max(h.server.Timing.Crowd, time.Duration(len(h.subs))*crowdPerFollower)
+func (h *roomHub) sendToLobby(eventID string, facts *roomFacts, status engine.Place) {
+	interval := max(h.server.Timing.Crowd, time.Duration(len(h.subs))*crowdPerFollower)
+	countIsDue := status.InLobby != facts.inLobby && time.Since(facts.lobbySentAt) >= interval
 	if !countIsDue && !facts.lobbyBehind {
 		return
 	}
-	facts.inLobby = p.InLobby
+	facts.inLobby = status.InLobby
 	facts.lobbySentAt = time.Now()
 	facts.lobbyBehind = false
-	h.sendToAll(eventID, engine.QueueLobby, lobbyFrame(p))
+	h.sendToAll(eventID, engine.QueueLobby, lobbyFrame(status))
 }
 
-// sendToAll sends one frame to all followers of an event whose ticket is in a state.
+func newRoomFacts(facts commonFacts) *roomFacts {
+	return &roomFacts{commonFacts: facts, revision: 1, inLobby: neverSent}
+}
+
+func commonFactsOf(status engine.Place) commonFacts {
+	return commonFacts{
+		phase:       status.Phase,
+		paused:      status.Paused,
+		reason:      status.PausedReason,
+		nothingLeft: status.NothingLeft,
+		saleOver:    status.SaleOver,
+		message:     status.Message,
+	}
+}
+
+// compareFacts compares the facts in a new follower's first frame with those that the other followers have. The waiting
+// room may have changed since that frame was made, or before the hub's first poll.
+func (h *roomHub) compareFacts(s *ticketSub) {
+	facts := h.facts[s.eventID]
+	switch {
+	case s.state == engine.QueueAdmitted: // these facts matter only to buyers who still queue
+	case facts == nil: // this is the event's first follower
+		facts = newRoomFacts(s.first)
+		s.factsRevision = facts.revision
+		h.facts[s.eventID] = facts
+	case facts.commonFacts == s.first: // the follower is up to date
+		s.factsRevision = facts.revision
+	case s.state == engine.QueueLobby: // a waiting follower needs no case: its factsRevision stays 0, so it gets a frame
+		facts.lobbyBehind = true
+	}
+}
+
+// factsRevision returns roomFacts.revision of the follower's event, 0 if its facts have not been read yet.
+func (h *roomHub) factsRevision(s *ticketSub) uint64 {
+	if facts := h.facts[s.eventID]; facts != nil {
+		return facts.revision
+	}
+	return 0
+}
+
+// sendToAll sends one frame to all followers of an event whose ticket is in the given state.
 func (h *roomHub) sendToAll(eventID string, state engine.QueueState, f frame) {
 	for _, s := range h.subs {
-		if s.ticket.state == state && s.ticket.eventID == eventID {
-			h.send(s, f)
+		if s.state == state && s.eventID == eventID {
+			s.send(f)
 		}
 	}
 }

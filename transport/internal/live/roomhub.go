@@ -9,57 +9,34 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
-const (
-	// roomEvery is the polling interval of a waiting room.
-	roomEvery = 250 * time.Millisecond
-	// crowdEvery is the minimum interval between two frames about how many are in a lobby.
-	crowdEvery = 2 * time.Second
-	// crowdPerFollower lengthens it, so that these frames are at most 500 a second.
-	crowdPerFollower = 2 * time.Millisecond
-)
+// A roomHub is the goroutine that serves all subscribers to the queue tickets of one waiting room. It polls the waiting room
+// several times a second; each poll is a tick. After a change it must check every follower's ticket, which in a large crowd
+// takes several ticks. A follower that has not been checked since the last change is called dirty.
 
-// roomHub tells the followers of one waiting room's tickets their tickets' state. One goroutine polls the waiting room
-// several times a second, and checks all followers after changes. Invariant between ticks: a follower that has not
-// been sent everything up to version is one of the dirty ones, which begin at next, or its update is not due yet and deferred is
-// true.
+// roomHub tells the followers of one waiting room how their tickets stand. Between ticks, a follower that has not been sent
+// everything up to version is either dirty, or its update is not due yet and deferred is true.
 type roomHub struct {
 	server *Server
-	line   backend.Line
+	line   backend.Line // the waiting room's queue
 	ctx    context.Context
-	stop   context.CancelFunc
-	refs   int // guarded by Server.mu
+	stop   context.CancelFunc // ends ctx, and with it the goroutine
+	refs   int                // how many subscriptions use the hub; guarded by Server.mu
 
-	admissions <-chan struct{} // see mirroredLine; nil on a node
+	admissions <-chan struct{} // on a gateway, signals that followed tickets have been admitted; nil on a node
 
 	inbox[roomOp] // read before the hub sends anything, so requests need not wake it
 
-	// Used only by the hub's goroutine.
-	subs     []*sub // followers whose ticket may still change
-	next     int    // index of the follower to check next
-	dirty    int    // how many followers have not been checked since the last change, <= len(subs)
-	deferred bool   // some update is not due yet
-	tick     uint64
-	version  uint64
-	facts    map[string]*roomFacts // by event; kept while someone follows the event
-	statuses []ticketStatus        // reused by checkNext
+	// Only the hub's goroutine uses these fields.
+	subs     []*ticketSub          // the followers whose ticket may still change
+	next     int                   // the index in subs of the first dirty follower; the others follow it, and wrap around
+	dirty    int                   // how many followers are dirty; at most len(subs)
+	deferred bool                  // some follower has an update that is not due yet
+	tick     uint64                // counts the polls
+	version  uint64                // the waiting room's version when the hub last reacted to a change
+	facts    map[string]*roomFacts // what all tickets of an event share, by event; kept while somebody follows the event
+	statuses []ticketStatus        // the result of checkNext, which reuses the array
 
 	admissionsLeft bool // the next sweep must search for admitted followers, even without a signal
-}
-
-// roomOp adds a follower to the hub or removes one.
-type roomOp struct {
-	sub   *sub
-	leave bool // false: the follower joins
-}
-
-func newRoomHub(l *Server, line backend.Line) *roomHub {
-	h := &roomHub{server: l, line: line, inbox: newInbox[roomOp](), facts: map[string]*roomFacts{}}
-	if m, ok := line.(mirroredLine); ok {
-		h.admissions = m.Admissions()
-	}
-	// The hub reads this replica's memory, even while there is no leader.
-	h.ctx, h.stop = context.WithCancel(engine.WithConsistency(l.ctx, engine.Local))
-	return h
 }
 
 // run is the hub's goroutine. It ends with the last follower, or when the engine closes.
@@ -75,11 +52,14 @@ func (h *roomHub) run() {
 			h.closeAll(reasonClosing)
 			return
 		case <-h.admissions:
+			// Admitted buyers are told at once, between two ticks.
 			h.handleOps()
 			_, _ = h.sendAdmissions() // the next tick tries again, and reports an error
 			continue
 		case <-ticker.C:
 		}
+
+		// Poll the waiting room. After an error, back off and try again.
 		h.handleOps()
 		err := h.advance()
 		if errors.Is(err, engine.ErrClosed) {
@@ -96,58 +76,90 @@ func (h *roomHub) run() {
 	}
 }
 
+const (
+	// roomEvery is the polling interval of a waiting room.
+	roomEvery = 250 * time.Millisecond
+	// crowdEvery is the minimum interval between two frames about how many people are in a lobby.
+	crowdEvery = 2 * time.Second
+	// crowdPerFollower lengthens that interval in a large lobby, so that these frames are at most 500 a second.
+	crowdPerFollower = 2 * time.Millisecond
+)
+
+// roomOp adds a follower to the hub or removes one.
+type roomOp struct {
+	sub   *ticketSub
+	leave bool // if false, the follower joins
+}
+
+func newRoomHub(l *Server, line backend.Line) *roomHub {
+	h := &roomHub{server: l, line: line, inbox: newInbox[roomOp](), facts: map[string]*roomFacts{}}
+	if mirror, ok := line.(mirroredLine); ok {
+		h.admissions = mirror.Admissions()
+	}
+	// The hub reads this replica's memory, even while there is no leader.
+	h.ctx, h.stop = context.WithCancel(engine.WithConsistency(l.ctx, engine.Local))
+	return h
+}
+
 // closeAll closes the websockets of all followers, because this hub will send nothing more.
 func (h *roomHub) closeAll(reason string) {
 	h.server.mu.Lock()
 	h.server.forgetRoom(h)
 	h.server.mu.Unlock()
 	h.handleOps()
-	for _, s := range h.subs {
-		s.conn.close(CloseRestart, reason)
-	}
+	closeConns(h.subs, reason)
 }
 
+// handleOps adds and removes the followers that are in the inbox.
 func (h *roomHub) handleOps() {
 	for _, o := range h.take() {
 		if o.leave {
 			h.remove(o.sub)
-			continue
+		} else {
+			h.add(o.sub)
 		}
-		f := o.sub.ticket
-		f.index = len(h.subs)
-		f.tick = h.tick
-		h.compareFacts(f)
-		h.add(o.sub)
 	}
 }
 
-// add adds a follower as a dirty one, since its ticket may have changed after its first frame.
-func (h *roomHub) add(s *sub) {
+// add adds a follower. It is dirty, because its ticket may have changed since its first frame.
+func (h *roomHub) add(s *ticketSub) {
+	s.index = len(h.subs)
+	s.tick = h.tick
+	h.compareFacts(s)
+
+	// The follower's admission may have been signalled before it joined. Behind many dirty followers, it would wait long.
+	if h.dirty > statusReadsPerTick {
+		h.admissionsLeft = true
+	}
+
+	// The dirty followers must be adjacent in subs. If the new one is not next to the others, all become dirty.
 	if h.dirty == 0 {
 		h.next = len(h.subs)
 	}
-	h.admissionsLeft = h.admissionsLeft || h.dirty > placesPerTick // its signal may have come before it
 	h.subs = append(h.subs, s)
 	h.dirty++
-	if h.next+h.dirty != len(h.subs) { // the dirty ones must be adjacent
+	if h.next+h.dirty != len(h.subs) {
 		h.dirty = len(h.subs)
 	}
 }
 
 // remove removes a follower, if the hub has it.
-func (h *roomHub) remove(s *sub) {
-	i := s.ticket.index
-	last := len(h.subs) - 1
-	if i < 0 {
+func (h *roomHub) remove(s *ticketSub) {
+	if s.index == notInHub {
 		return
 	}
-	h.subs[i] = h.subs[last]
-	h.subs[i].ticket.index = i
+
+	// Fill the gap with the last follower.
+	last := len(h.subs) - 1
+	moved := h.subs[last]
+	moved.index = s.index
+	h.subs[s.index] = moved
 	h.subs[last] = nil
 	h.subs = h.subs[:last]
-	s.ticket.index = -1
-	h.dirty = min(h.dirty, last)
-	if h.dirty > 0 { // next may have passed the follower that moved
-		h.dirty = last
+	s.index = notInHub
+
+	// An unfinished sweep may already be beyond the index to which that follower moved, so it must cover all again.
+	if h.dirty > 0 {
+		h.dirty = len(h.subs)
 	}
 }

@@ -38,12 +38,12 @@ func newTestRoom(t *testing.T, n int, saleIn time.Duration) testRoom {
 	return r
 }
 
-// follower returns a subscription of c that has been sent the place of ticket number n.
-func (r testRoom) follower(c *conn, n int) *sub {
+// follower returns a subscription of c that has been sent the status of ticket number n.
+func (r testRoom) follower(c *conn, n int) *ticketSub {
 	p := must(r.line.Place(r.ctx, uint32(n)))
-	f := &ticketFollow{hub: r.roomHub, ticket: p.Ticket, n: uint32(n), index: -1, first: commonFactsOf(p)}
+	f := &ticketSub{sub: sub{conn: c, id: uint64(n), subject: subjectTicket}, hub: r.roomHub, ticket: p.Ticket, number: uint32(n), index: notInHub, first: commonFactsOf(p)}
 	f.noteSent(p)
-	return &sub{conn: c, id: uint64(n), ticket: f}
+	return f
 }
 
 // TestChangeBeforeTheFirstLookIsSentAtOnce checks that a follower is told at once of a change between its first
@@ -54,7 +54,7 @@ func TestChangeBeforeTheFirstLookIsSentAtOnce(t *testing.T) {
 		aSecond := func() {
 			t.Helper()
 			h.handleOps()
-			for range ticksSecond {
+			for range everySecond {
 				if err := h.advance(); err != nil {
 					t.Fatal(err)
 				}
@@ -62,8 +62,8 @@ func TestChangeBeforeTheFirstLookIsSentAtOnce(t *testing.T) {
 		}
 		first, other := newConn(h.ctx, h.server, nil, false), newConn(h.ctx, h.server, nil, false)
 		s, late := h.follower(first, 2), h.follower(other, 3)
-		if s.ticket.state != state {
-			t.Fatalf("the ticket is %s, want %s", s.ticket.state, state)
+		if s.state != state {
+			t.Fatalf("the ticket is %s, want %s", s.state, state)
 		}
 		h.post(roomOp{sub: s})
 		must(h.engine.SetRoom(h.ctx, h.event, engine.RoomChange{State: new("paused")}))
@@ -82,7 +82,7 @@ func TestChangeBeforeTheFirstLookIsSentAtOnce(t *testing.T) {
 // TestUpdatesOfATickAreBounded checks that all followers are told when everybody moves at once, and that no tick
 // sends more than its limit.
 func TestUpdatesOfATickAreBounded(t *testing.T) {
-	const all = 2*placesPerTick + 10
+	const all = 2*statusReadsPerTick + 10
 	h := newTestRoom(t, all, 0)
 	c := newConn(h.ctx, h.server, nil, false)
 	for i := range all {
@@ -96,7 +96,7 @@ func TestUpdatesOfATickAreBounded(t *testing.T) {
 			t.Fatal(err)
 		}
 		told := len(c.queue) - before
-		if told > placesPerTick {
+		if told > statusReadsPerTick {
 			t.Errorf("%d were told in a tick", told)
 		}
 		return told
@@ -127,7 +127,7 @@ func TestHowOftenPositionsAreSent(t *testing.T) {
 		position int
 		ticks    int // in which a client whose position changes all the time is sent one frame
 	}{{2, 1}, {100, 1}, {101, 4}, {1_000, 4}, {1_001, 20}, {10_000, 20}, {10_001, 60}, {1_000_000, 60}} {
-		f := &ticketFollow{n: 77, state: waiting, crossedSoFar: len(milestones), position: -1}
+		f := &ticketSub{number: 77, state: waiting, crossedSoFar: len(milestones), position: -1}
 		told := 0
 		for tick := uint64(1); tick <= 240; tick++ {
 			if f.compare(waiting, x.position, 0, tick, tick) == sendNow {
@@ -143,7 +143,7 @@ func TestHowOftenPositionsAreSent(t *testing.T) {
 	at := map[uint64]int{}
 	for n := range uint32(6_000) {
 		for tick := uint64(1); tick <= 60; tick++ {
-			f := &ticketFollow{n: n, state: waiting, position: 30_000, tick: tick - 1}
+			f := &ticketSub{number: n, state: waiting, position: 30_000, tick: tick - 1}
 			if f.compare(waiting, 20_000, 0, 0, tick) == sendNow {
 				at[tick]++
 			}
@@ -154,7 +154,7 @@ func TestHowOftenPositionsAreSent(t *testing.T) {
 			t.Errorf("tick %d: %d of 6,000 are told", tick, n)
 		}
 	}
-	still := &ticketFollow{state: waiting, position: 5, crossedSoFar: 3, version: 9}
+	still := &ticketSub{state: waiting, position: 5, crossedSoFar: 3, version: 9}
 	if v := still.compare(waiting, 5, 0, 9, 500); v != nothingNew {
 		t.Errorf("nothing has changed: %v", v)
 	}
@@ -167,14 +167,14 @@ func TestHowOftenPositionsAreSent(t *testing.T) {
 }
 
 func TestMilestonesComeOnce(t *testing.T) {
-	f := &ticketFollow{}
-	place := func(position int) engine.Place {
+	f := &ticketSub{}
+	statusAt := func(position int) engine.Place {
 		return engine.Place{State: engine.QueueWaiting, Position: &position}
 	}
 	var sent []string
 	for _, position := range []int{5000, 1001, 1000, 999, 1002, 980, 70, 100, 101, 3, 2, 1, 2, 1} {
 		tellIt := f.compare(engine.QueueWaiting, position, 0, 0, 0) == sendNow
-		name := f.noteSent(place(position))
+		name := f.noteSent(statusAt(position))
 		if name != "" {
 			sent = append(sent, fmt.Sprint(position, " ", name))
 		}
@@ -203,8 +203,8 @@ func TestACrowdIsCheckedLessOftenButAdmittedAtOnce(t *testing.T) {
 	}
 	must(h.engine.SetRoom(h.ctx, h.event, engine.RoomChange{MaxActive: new(2)}))
 	h.clock.Advance(time.Second)
-	first := h.subs[0].ticket
-	second := h.subs[1].ticket
+	first := h.subs[0]
+	second := h.subs[1]
 	must(0, h.advance())
 	if first.token == "" || second.position != 2 {
 		t.Errorf("after a tick, the first is %s, and the second at %d", first.state, second.position)
@@ -215,7 +215,7 @@ func TestACrowdIsCheckedLessOftenButAdmittedAtOnce(t *testing.T) {
 	}
 }
 
-// TestAdmissionsGoAheadOfTheSweep has a draw that changes the places of many more followers than a tick can tell.
+// TestAdmissionsGoAheadOfTheSweep has a draw that changes the positions of many more followers than a tick can tell.
 func TestAdmissionsGoAheadOfTheSweep(t *testing.T) {
 	const all, admitted = 50_000, 100
 	h := newTestRoom(t, all-1, time.Minute)
@@ -229,7 +229,7 @@ func TestAdmissionsGoAheadOfTheSweep(t *testing.T) {
 	must(0, h.advance())
 	told := 0
 	for _, s := range h.subs {
-		if s.ticket.token != "" {
+		if s.token != "" {
 			told++
 		}
 	}
@@ -240,7 +240,7 @@ func TestAdmissionsGoAheadOfTheSweep(t *testing.T) {
 
 // TestSignalledAdmissionsBeyondATickAreSent has one signal of a mirror for more admissions than a tick can tell.
 func TestSignalledAdmissionsBeyondATickAreSent(t *testing.T) {
-	const all = placesPerTick + 10
+	const all = statusReadsPerTick + 10
 	h := newTestRoom(t, all, 0)
 	c := newConn(h.ctx, h.server, nil, false)
 	for i := range all {

@@ -8,31 +8,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
-const (
-	// checksPerTick bounds the tickets that are checked in a tick, checksAtOnce those that are checked while the waiting
-	// room is locked, and placesPerTick the whole places that are read, each for one client.
-	checksPerTick = 20_000
-	checksAtOnce  = 1_000
-	placesPerTick = 4_096
-	// manyFollowers is the number above which the hub checks all of them only in every other tick.
-	manyFollowers = 2_000
-)
-
-// ticketStatus is the state of a follower's ticket.
-type ticketStatus struct {
-	sub      *sub
-	state    engine.QueueState
-	position int
-	stamp    uint64
-}
-
-// stampOf returns [engine.LineView.Stamp], or 0 for a view without that method.
-func stampOf(v backend.LineView, n uint32) uint64 {
-	if s, ok := v.(interface{ Stamp(n uint32) uint64 }); ok {
-		return s.Stamp(n)
-	}
-	return 0
-}
+// This file is one tick of a waiting room's hub, and runs on the hub's goroutine. When the waiting room changes, all
+// followers (subscriptions to queue tickets) become dirty, and the hub sweeps over them. It checks each ticket's state and
+// position, which is cheap. Only if a frame is due does it read the ticket's whole status, which is not.
 
 // advance is one tick: it polls the waiting room and sends what has changed.
 func (h *roomHub) advance() error {
@@ -42,42 +20,56 @@ func (h *roomHub) advance() error {
 	if len(h.subs) == 0 {
 		return nil
 	}
+
+	// Find out whether the waiting room has changed.
 	version := h.version
-	if err := h.line.View(func(v backend.LineView) { version = v.Version() }); err != nil {
+	if err := h.line.View(func(view backend.LineView) { version = view.Version() }); err != nil {
 		return err
 	}
 	changed := version != h.version
+
+	// With a large crowd, odd ticks only continue the last sweep. Admissions are still sent at once.
 	if len(h.subs) > manyFollowers && h.tick%2 != 0 {
 		return h.sweep(changed)
 	}
+
+	// A change, or an update that was not due before, can concern any follower.
 	h.version = version
 	if changed || h.deferred {
 		h.dirty = len(h.subs)
 		h.deferred = false
 	}
-	// Some facts change without a new version, for example that nothing is left to sell. So they are also read once a
-	// second.
-	if changed || h.tick%ticksSecond == 0 {
+
+	// Read what all tickets share. Some of it changes without a new version, for example that nothing is left to sell, so
+	// it is also read once a second.
+	if changed || h.tick%everySecond == 0 {
 		if err := h.readFacts(); err != nil {
 			return err
 		}
 	}
-	return h.sweep(false)
+	const unmarkedChange = false // after a change, all followers are dirty by now
+	return h.sweep(unmarkedChange)
 }
 
-// sweep updates as many dirty followers (those not checked since the waiting room last changed) as one tick allows. admitting
-// says that followers who are not marked as dirty may have been admitted.
-func (h *roomHub) sweep(admitting bool) error {
-	budget := placesPerTick
-	// The sweep may need several ticks to reach the newly admitted. A mirror signals them, so its hub need not search.
-	if h.admissionsLeft || h.admissions == nil && (admitting || h.dirty > budget) {
+// sweep updates as many dirty followers as one tick allows. unmarkedChange says that the waiting room has changed without the
+// followers being marked as dirty, so that any of them may have been admitted.
+func (h *roomHub) sweep(unmarkedChange bool) error {
+	readsLeft := statusReadsPerTick
+
+	// Newly admitted buyers must not wait until a sweep reaches them, so search for them first. On a gateway the mirror
+	// signals admissions, and the hub searches only for the ones that it has left over.
+	isSignalled := h.admissions != nil
+	mayMissAdmissions := unmarkedChange || h.dirty > readsLeft
+	if h.admissionsLeft || !isSignalled && mayMissAdmissions {
 		sent, err := h.sendAdmissions()
-		budget -= sent
+		readsLeft -= sent
 		if err != nil {
 			return err
 		}
 	}
-	for checked := 0; h.dirty > 0 && checked < checksPerTick && budget > 0; {
+
+	// Check the dirty followers in batches. A signal of admissions is served between two batches.
+	for checked := 0; h.dirty > 0 && checked < checksPerTick && readsLeft > 0; {
 		select {
 		case <-h.admissions:
 			if _, err := h.sendAdmissions(); err != nil {
@@ -85,22 +77,48 @@ func (h *roomHub) sweep(admitting bool) error {
 			}
 		default:
 		}
-		n, err := h.checkNext(min(h.dirty, checksAtOnce, budget, checksPerTick-checked))
-		if err != nil {
+		batchSize := min(h.dirty, checksAtOnce, readsLeft, checksPerTick-checked)
+		if err := h.checkNext(batchSize); err != nil {
 			return err
 		}
-		checked += n
-		for _, l := range h.statuses {
-			read, err := h.update(l)
+		checked += batchSize
+		for _, check := range h.statuses {
+			readStatus, err := h.update(check)
 			if err != nil {
 				return err
 			}
-			if read {
-				budget--
+			if readStatus {
+				readsLeft--
 			}
 		}
 	}
 	return nil
+}
+
+const (
+	checksPerTick      = 20_000 // tickets that are checked in one tick
+	checksAtOnce       = 1_000  // tickets that are checked while the waiting room is locked
+	statusReadsPerTick = 4_096  // whole statuses that are read in one tick, each for one client
+
+	// manyFollowers is the number of followers above which the hub reacts to a change only in every other tick.
+	manyFollowers = 2_000
+)
+
+// ticketStatus is the result of the cheap check of a follower's ticket.
+type ticketStatus struct {
+	sub      *ticketSub
+	state    engine.QueueState
+	position int
+	stamp    uint64
+}
+
+// stampOf returns a ticket's stamp, a number that changes when the ticket's request for seats does, or whether it has an email
+// address. A new stamp thus calls for a frame even if state and position are the same. It returns 0 for a view without stamps.
+func stampOf(view backend.LineView, number uint32) uint64 {
+	if stamper, ok := view.(interface{ Stamp(number uint32) uint64 }); ok {
+		return stamper.Stamp(number)
+	}
+	return 0
 }
 
 // admissionLister is a view of a line that can list its admissions; see [engine.LineView.Admitted].
@@ -108,93 +126,94 @@ type admissionLister interface {
 	Admitted(fn func(n uint32, deadline int64, started bool))
 }
 
-// sendAdmissions tells the newly admitted, ahead of the sweep.
+// sendAdmissions tells the newly admitted followers, ahead of the sweep, and returns how many it has told. If it cannot tell all
+// of them, it sets admissionsLeft.
 func (h *roomHub) sendAdmissions() (sent int, err error) {
-	unusedAdmissions := map[uint32]bool{}
-	err = h.line.View(func(v backend.LineView) {
-		if lister, ok := v.(admissionLister); ok {
-			lister.Admitted(func(n uint32, _ int64, started bool) {
+	// Collect the tickets that are admitted, and whose buyers have not begun to shop.
+	unused := map[uint32]bool{}
+	err = h.line.View(func(view backend.LineView) {
+		if lister, ok := view.(admissionLister); ok {
+			lister.Admitted(func(number uint32, _ int64, started bool) {
 				if !started {
-					unusedAdmissions[n] = true
+					unused[number] = true
 				}
 			})
 		}
 	})
-	// Backwards, because update may replace a follower with the last one.
-	for i := len(h.subs) - 1; i >= 0 && len(unusedAdmissions) > 0 && sent < placesPerTick && err == nil; i-- {
-		if s := h.subs[i]; unusedAdmissions[s.ticket.n] && s.ticket.state != engine.QueueAdmitted {
-			_, err = h.update(ticketStatus{sub: s, state: engine.QueueAdmitted})
-			sent++
+
+	// Find their followers. The loop runs backwards, because update may replace a follower with the last one.
+	if len(unused) > 0 {
+		for i := len(h.subs) - 1; i >= 0 && sent < statusReadsPerTick && err == nil; i-- {
+			s := h.subs[i]
+			if unused[s.number] && s.state != engine.QueueAdmitted {
+				_, err = h.update(ticketStatus{sub: s, state: engine.QueueAdmitted})
+				sent++
+			}
 		}
 	}
-	h.admissionsLeft = sent == placesPerTick || err != nil
+	h.admissionsLeft = sent == statusReadsPerTick || err != nil
 	return sent, err
 }
 
-// checkNext reads how the tickets of the next n followers stand, all at one moment.
-func (h *roomHub) checkNext(n int) (int, error) {
+// checkNext checks the tickets of the next count dirty followers, all at one moment, and leaves the results in h.statuses.
+func (h *roomHub) checkNext(count int) error {
 	h.statuses = h.statuses[:0]
-	err := h.line.View(func(v backend.LineView) {
-		for range n {
+	err := h.line.View(func(view backend.LineView) {
+		for range count {
 			if h.next >= len(h.subs) {
 				h.next = 0
 			}
 			s := h.subs[h.next]
-			state, position := v.At(s.ticket.n)
-			h.statuses = append(h.statuses, ticketStatus{s, state, position, stampOf(v, s.ticket.n)})
+			state, position := view.At(s.number)
+			h.statuses = append(h.statuses, ticketStatus{s, state, position, stampOf(view, s.number)})
 			h.next++
 		}
 	})
 	if err == nil {
-		h.dirty -= n
+		h.dirty -= count
 	}
-	return n, err
+	return err
 }
 
-// update sends one follower what is new. read reports whether the follower's whole place was read for that.
-func (h *roomHub) update(l ticketStatus) (read bool, err error) {
-	f := l.sub.ticket
-	v := f.compare(l.state, l.position, h.factsRevision(f), h.version, h.tick)
-	if l.stamp != f.stamp && l.state != engine.QueueAdmitted {
-		v = sendNow
+// update sends a checked follower what is new. It reports whether it had to read the ticket's whole status.
+func (h *roomHub) update(check ticketStatus) (readStatus bool, err error) {
+	// Decide from the cheap check whether a frame is due.
+	s := check.sub
+	action := s.compare(check.state, check.position, h.factsRevision(s), h.version, h.tick)
+	if check.stamp != s.stamp && check.state != engine.QueueAdmitted {
+		action = sendNow
 	}
-	switch v {
+	switch action {
 	case nothingNew:
 		return false, nil
 	case later:
 		h.deferred = true
 		return false, nil
 	}
-	p, err := h.line.Place(h.ctx, f.n)
+
+	// Read the whole status. A ticket that no longer exists gets a last frame.
+	status, err := h.line.Place(h.ctx, s.number)
 	if errors.Is(err, engine.ErrUnknownTicket) {
-		h.endFollower(l.sub)
+		s.send(goneFrame(s))
+		h.remove(s)
 		return true, nil
 	}
 	if err != nil {
 		return false, err
 	}
-	quiet := v == maybeStarted && !f.differs(p)
-	milestone := f.noteSent(p)
-	f.factsRevision = h.factsRevision(f)
-	f.tick = h.tick
-	f.version = h.version
-	f.stamp = l.stamp
-	if !quiet {
-		h.send(l.sub, queueFrame(nil, p, milestone))
+
+	// Record the status as sent, and send it unless the client already has it.
+	unchanged := action == sendIfDifferent && !s.differs(status)
+	milestone := s.noteSent(status)
+	s.factsRevision = h.factsRevision(s)
+	s.tick = h.tick
+	s.version = h.version
+	s.stamp = check.stamp
+	if !unchanged {
+		s.send(queueFrame(nil, status, milestone))
 	}
-	if ended(p.State) {
-		h.remove(l.sub)
+	if ended(status.State) {
+		h.remove(s)
 	}
 	return true, nil
-}
-
-// endFollower sends the last frame about a ticket that no longer exists.
-func (h *roomHub) endFollower(s *sub) {
-	h.send(s, goneFrame(s.ticket))
-	h.remove(s)
-}
-
-func (h *roomHub) send(s *sub, f frame) {
-	f.sub = s
-	s.conn.send(f)
 }

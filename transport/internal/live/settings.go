@@ -9,13 +9,50 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/response"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// Clients that must read a changed event themselves are asked to spread their reads, so that a server gets readsPerSecond.
+// This file tells pages when an event's settings change: its prices or its date, its cancellation, or the status of a ticket
+// type that has a limit. A revision identifies a state of the settings. A frame carries either the whole event, or only the
+// revision, and the client then reads the event itself. The event's hub, the goroutine that serves its subscribers, sends them.
+
+// settingsSub is a subscription to an event's settings.
+type settingsSub struct {
+	eventSub
+	// firstSent holds the settings with which a gateway has responded. It is nil on a node, where the hub responds. Once the
+	// subscription is posted, only the hub's goroutine uses it.
+	firstSent *backend.Settings
+}
+
+func (s *settingsSub) detach() { s.hub.release(s) }
+
+// subscribeSettings starts a subscription to the settings of an event whose version is cursor. The connection's reader calls it,
+// and holds c.following.
+func (c *conn) subscribeSettings(ctx context.Context, req clientFrame, cursor engine.Cursor) error {
+	mirrored, err := c.server.mirroredSettings(ctx, req.eventID)
+	if err != nil {
+		return err
+	}
+	eventHub, err := c.server.attach(req.eventID, cursor)
+	if err != nil {
+		return err
+	}
+	s := &settingsSub{eventSub: c.newEventSub(req, eventHub), firstSent: mirrored}
+	c.add(req.key(), s)
+	if mirrored != nil {
+		const readers = 1
+		c.send(revisionFrame(&s.id, req.eventID, mirrored, readers))
+	}
+	eventHub.post(op{verb: join, sub: s})
+	return nil
+}
+
+// Clients that must read a changed event themselves are asked to spread their reads, so that a server gets at most
+// readsPerSecond of them, unless that would take longer than maxSpread.
 const (
 	readsPerSecond = 500
 	maxSpread      = 60 // seconds
@@ -34,128 +71,152 @@ func (l *Server) mirroredSettings(ctx context.Context, eventID string) (*backend
 	if l.Tunnels == nil {
 		return nil, nil
 	}
-	s, err := l.backend.Settings(engine.WithConsistency(ctx, engine.Local), eventID, engine.EventRevision{})
-	if err == nil && s.Revision.Epoch == "" {
+	settings, err := l.backend.Settings(engine.WithConsistency(ctx, engine.Local), eventID, engine.EventRevision{})
+	if err == nil && settings.Revision.Epoch == "" {
 		err = problem.BadField("subscribe.topic", "is not available until the gateway's upstream has been upgraded")
 	}
-	return &s, err
+	return &settings, err
 }
 
-// settingsFeed tells the followers of an event's settings when these or the status of a limited ticket type change, or the event is
-// cancelled. A hub owns it. Invariant between ticks: every subscription in subs has been sent revision and, unless unsent is set, limited.
+// settingsFeed serves an event's settingsSubs. Only the hub's goroutine uses it. Between ticks, every subscription in subs has been
+// sent revision and, unless limitedUnsent is set, limited.
 type settingsFeed struct {
-	subs     map[*sub]struct{}
-	pending  map[*sub]struct{} // new subscriptions; those with sub.settings set already have their response
+	subs     settingsSubs
+	pending  settingsSubs // new subscriptions, which the hub has not served yet
 	revision engine.EventRevision
-	due      bool // they may have changed
+	due      bool // the settings may have changed
 
-	limited backend.LimitedTypes
-	unsent  bool      // stays set if limited changes back, since newcomers got what was in between
-	sendAt  time.Time // the earliest time of the next frame about limited alone
+	limited       backend.LimitedTypes // the status of the ticket types that have a limit
+	limitedUnsent bool                 // limited has changed; stays set if it changes back, since newcomers got the state in between
+	sendAt        time.Time            // the earliest time for the next frame that is only about limited
 }
 
-func (f *settingsFeed) add(s *sub) {
+type settingsSubs map[*settingsSub]struct{}
+
+func (f *settingsFeed) add(s *settingsSub) {
 	if f.subs == nil {
-		f.subs = map[*sub]struct{}{}
-		f.pending = map[*sub]struct{}{}
+		f.subs = settingsSubs{}
+		f.pending = settingsSubs{}
 	}
 	f.pending[s] = struct{}{}
 }
 
-func (f *settingsFeed) remove(s *sub) {
+func (f *settingsFeed) remove(s *settingsSub) {
 	delete(f.subs, s)
 	delete(f.pending, s)
 }
 
-func (f *settingsFeed) all() []*sub {
+func (f *settingsFeed) all() []*settingsSub {
 	return slices.AppendSeq(slices.Collect(maps.Keys(f.subs)), maps.Keys(f.pending))
 }
 
+// sendUpdates reads the settings if anybody may need them, and sends what has changed.
 func (f *settingsFeed) sendUpdates(h *hub) error {
-	if len(f.pending) == 0 && (!f.due || len(f.subs) == 0) {
+	mayHaveUpdate := f.due && len(f.subs) > 0
+	if !mayHaveUpdate && len(f.pending) == 0 {
 		return nil
 	}
 	current, err := h.server.backend.Settings(h.ctx, h.eventID, f.revision)
 	if err != nil {
 		return err
 	}
-	f.unsent = len(f.subs) > 0 && (f.unsent || !maps.Equal(current.Limited, f.limited))
+	f.limitedUnsent = len(f.subs) > 0 && (f.limitedUnsent || !maps.Equal(current.Limited, f.limited))
 	f.due = false
 	f.limited = current.Limited
+
+	// A new revision is sent at once. A change of the limited types alone waits until sendAt. No timer is needed for that,
+	// because the hub's periodic check for staleness makes this feed due again.
 	switch {
 	case current.Newer(f.revision):
 		f.revision = current.Revision
-		f.unsent = false
+		f.limitedUnsent = false
 		broadcastSettings(f.subs, h.eventID, &current)
-	case f.unsent && !time.Now().Before(f.sendAt): // otherwise the hub's check for staleness makes the feed due again
-		f.sendAt = time.Now().Add(max(limitedPause, time.Duration(len(f.subs))*time.Second/limitedPerSecond))
-		f.unsent = false
+	case f.limitedUnsent && !time.Now().Before(f.sendAt):
+		interval := max(limitedPause, time.Duration(len(f.subs))*time.Second/limitedPerSecond)
+		f.sendAt = time.Now().Add(interval)
+		f.limitedUnsent = false
 		broadcastRevision(f.subs, h.eventID, &current)
 	}
-	if len(f.pending) == 0 {
-		return nil
+
+	if len(f.pending) > 0 {
+		f.servePending(h.eventID, &current)
 	}
-	behind := map[*sub]struct{}{}
-	for s := range f.pending {
-		if s.settings == nil {
-			reply := revisionFrame(&s.id, h.eventID, &current, len(f.pending))
-			reply.sub = s
-			s.conn.send(reply)
-		} else if current.Newer(s.settings.Revision) || !maps.Equal(current.Limited, s.settings.Limited) {
-			behind[s] = struct{}{}
-		}
-		f.subs[s] = struct{}{}
-		s.settings = nil
-	}
-	broadcastSettings(behind, h.eventID, &current)
-	f.pending = map[*sub]struct{}{}
 	return nil
 }
 
-// broadcastSettings sends the event to all who would read the same, in one shared frame, and only its revision to the others.
-func broadcastSettings(subs map[*sub]struct{}, eventID string, current *backend.Settings) {
+// servePending brings the new subscriptions up to date, and moves them to subs. On a node they need their response. On a gateway
+// they have it, and need a frame only if the settings have changed since.
+func (f *settingsFeed) servePending(eventID string, current *backend.Settings) {
+	behind := settingsSubs{}
+	for s := range f.pending {
+		switch {
+		case s.firstSent == nil:
+			s.send(revisionFrame(&s.id, eventID, current, len(f.pending)))
+		case current.Newer(s.firstSent.Revision) || !maps.Equal(current.Limited, s.firstSent.Limited):
+			behind[s] = struct{}{}
+		}
+		f.subs[s] = struct{}{}
+		s.firstSent = nil
+	}
+	broadcastSettings(behind, eventID, current)
+	f.pending = settingsSubs{}
+}
+
+// broadcastSettings sends the whole event, in one shared frame, to all subscribers who would read the same. The others get only
+// the revision.
+func broadcastSettings(subs settingsSubs, eventID string, current *backend.Settings) {
 	if len(subs) == 0 {
 		return
 	}
-	whole := textFrame("settings", append(response.AppendValue(appendRevision(nil, nil, eventID, current), `,"event":`, json.RawMessage(current.Event)), "}}"...))
-	readers := map[*sub]struct{}{}
+	text := appendRevision(nil, nil, eventID, current)
+	text = response.AppendValue(text, `,"event":`, json.RawMessage(current.Event))
+	whole := textFrame("settings", append(text, "}}"...))
+
+	readers := settingsSubs{}
 	for s := range subs {
-		if i := scope.Of(s.caller); current.Event == nil || current.Private && (i.IsStaffOf(eventID) || len(i.Channels) > 0) {
+		if mustReadItself(scope.Of(s.caller), eventID, current) {
 			readers[s] = struct{}{}
 		} else {
-			whole.sub = s
-			s.conn.send(whole)
+			s.send(whole)
 		}
 	}
 	broadcastRevision(readers, eventID, current)
 }
 
+// mustReadItself reports whether the shared frame is of no use to a caller. Either the settings lack the event, or the event has
+// private details, which staff and the buyers of a sales channel may see.
+func mustReadItself(caller *access.Identity, eventID string, current *backend.Settings) bool {
+	if current.Event == nil {
+		return true
+	}
+	return current.Private && (caller.IsStaffOf(eventID) || len(caller.Channels) > 0)
+}
+
 // broadcastRevision sends one shared frame without the event.
-func broadcastRevision(subs map[*sub]struct{}, eventID string, current *backend.Settings) {
+func broadcastRevision(subs settingsSubs, eventID string, current *backend.Settings) {
 	short := revisionFrame(nil, eventID, current, len(subs))
 	for s := range subs {
-		short.sub = s
-		s.conn.send(short)
+		s.send(short)
 	}
 }
 
 // revisionFrame makes a frame without the event. readers is how many clients may fetch it, and determines spread_seconds.
-func revisionFrame(id *uint64, eventID string, s *backend.Settings, readers int) frame {
+func revisionFrame(id *uint64, eventID string, settings *backend.Settings, readers int) frame {
 	spread := min(int(math.Ceil(float64(readers)/readsPerSecond)), maxSpread)
-	text := appendRevision(make([]byte, 0, 256), id, eventID, s)
+	text := appendRevision(make([]byte, 0, 256), id, eventID, settings)
 	return textFrame("settings", append(response.AppendInt(text, `,"spread_seconds":`, spread), "}}"...))
 }
 
 // appendRevision begins a settings frame. The caller must close its two JSON objects.
-func appendRevision(to []byte, id *uint64, eventID string, s *backend.Settings) []byte {
-	r := s.Revision
+func appendRevision(to []byte, id *uint64, eventID string, settings *backend.Settings) []byte {
+	revision := settings.Revision
 	to = response.AppendString(beginFrame(to, id), `"settings":{"event_id":`, eventID)
-	to = response.AppendUint(response.AppendString(to, `,"epoch":`, r.Epoch), `,"settings_version":`, r.SettingsVersion)
-	if r.Cancelled {
+	to = response.AppendUint(response.AppendString(to, `,"epoch":`, revision.Epoch), `,"settings_version":`, revision.SettingsVersion)
+	if revision.Cancelled {
 		to = append(to, `,"cancelled":true`...)
 	}
-	if len(s.Limited) > 0 {
-		to = response.AppendValue(to, `,"limited_types":`, s.Limited)
+	if len(settings.Limited) > 0 {
+		to = response.AppendValue(to, `,"limited_types":`, settings.Limited)
 	}
 	return to
 }

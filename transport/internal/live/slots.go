@@ -17,8 +17,74 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// This file decides who may open a websocket. A full server keeps the websockets that it has, and tells newcomers when
-// to come back. Holders whose turn in a waiting room has come, or is near, get a slot of the reserve instead.
+// This file decides who may open a websocket. Each websocket takes a slot from a pool, of which each caller has a share. A full
+// server keeps the websockets that it has, and tells new clients when to come back. But the pool has a reserve for buyers whose turn
+// in a waiting room has come, or is near. They show their queue ticket in the handshake.
+
+// slots gives out the slots of a pool. Its methods are safe for concurrent use, and their contexts carry the caller.
+type slots struct {
+	pool    *limits.Pool
+	lookup  ticketLookup
+	lookups *rate.Limiter // limits the lookups of all clients together
+	seed    maphash.Seed  // for hashing networks to buckets
+
+	mu       sync.Mutex               // guards the map
+	failures map[uint64]*rate.Limiter // limits the lookups that lead to no slot, by the bucket of the client's network
+}
+
+// Take returns a slot for a client that offers the given subprotocols, or the error to respond with. A ticket is looked up only if
+// the caller's own share is used up, and the error does not say why the ticket was of no use.
+func (s *slots) Take(ctx context.Context, offered []string) (*limits.Grant, error) {
+	party := limits.PartyOf(engine.CallerFrom(ctx))
+	if slot := s.pool.TryTake(party, 1); slot != nil {
+		return slot, nil
+	}
+	if slot := s.takeReserved(ctx, ticketIn(offered)); slot != nil {
+		return slot, nil
+	}
+
+	// A slot may have become free meanwhile. Otherwise the pool explains its refusal.
+	slot, err := s.pool.Take(party, 1)
+	if refusal, ok := errors.AsType[*problem.Problem](err); ok {
+		refusal.RetryAfter = minRetryAfter + rand.N(maxRetryAfter-minRetryAfter)
+	}
+	return slot, err
+}
+
+// takeReserved returns a slot of the reserve if the ticket is admitted or near the front. Otherwise it returns nil.
+func (s *slots) takeReserved(ctx context.Context, ticket string) (slot *limits.Grant) {
+	if ticket == "" || !s.pool.HasRoom(limits.AllTicketsParty(), 1) {
+		return nil
+	}
+
+	// Look up the ticket, if the client's network and the server have lookups left.
+	failures := s.failuresOf(engine.CallerFrom(ctx))
+	failedTooOften := failures != nil && failures.Tokens() < 1
+	if failedTooOften || !s.lookups.Allow() {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
+	defer cancel()
+	status, number, err := s.lookup(ctx, ticket)
+	if err != nil && problem.Of(err).Retryable {
+		return nil // an outage is not the client's failure, and must not lock it out afterwards
+	}
+
+	// Take the slot, or count a failure against the network.
+	if err == nil && mayUseReserve(status) {
+		slot = s.pool.TryTake(limits.TicketParty(status.EventID, number), 1)
+	}
+	if slot == nil && failures != nil {
+		failures.Reserve() // unlike Allow, this goes into debt for lookups that ran at the same time
+	}
+	return slot
+}
+
+// mayUseReserve reports whether a ticket's turn has come, or is near.
+func mayUseReserve(status engine.Place) bool {
+	isNearFront := status.State == engine.QueueWaiting && status.Position != nil && *status.Position <= nearFront
+	return status.State == engine.QueueAdmitted || isNearFront
+}
 
 // TicketPrefix begins the subprotocol with which a client shows its queue ticket. A browser can set no other header of a
 // handshake, and a URL would be logged.
@@ -26,31 +92,24 @@ const TicketPrefix = "usher.ticket."
 
 const (
 	nearFront = 1000 // the last position that may use the reserve
-	// Newcomers are told to wait for a random time between these, so that they do not all return at once.
-	minRetryAfter, maxRetryAfter = 5 * time.Second, 15 * time.Second
+
+	// Refused clients are told to wait for a random time in this range, so that they do not all return at once.
+	minRetryAfter = 5 * time.Second
+	maxRetryAfter = 15 * time.Second
 
 	// On a gateway, looking up a ticket is a call to the upstream. These bound what a flood of handshakes costs there.
 	maxTicket        = 512 // bytes
 	lookupTimeout    = 2 * time.Second
 	lookupsPerSecond = 500
-	// A network's lookups that lead to no slot are limited too, so that it cannot use up those of everybody else.
-	failuresPerSecond, failuresAtOnce = 1, 10
-	networkBuckets                    = 4096 // networks share them by a hash
+
+	// A network's lookups that lead to no slot are limited too, so that it cannot use up everybody else's lookups.
+	failuresPerSecond = 1
+	failuresAtOnce    = 10
+	networkBuckets    = 4096 // networks share this many limiters, by a hash
 )
 
-// ticketLookup verifies a queue ticket, and returns its place and its number in its waiting room.
+// ticketLookup verifies a queue ticket, and returns its status and its number in its waiting room.
 type ticketLookup func(ctx context.Context, ticket string) (engine.Place, uint32, error)
-
-// slots gives out the slots of a pool. Its methods are safe for concurrent use, and their contexts have the caller.
-type slots struct {
-	pool    *limits.Pool
-	lookup  ticketLookup
-	lookups *rate.Limiter
-	seed    maphash.Seed
-
-	mu       sync.Mutex
-	failures map[uint64]*rate.Limiter // by bucket
-}
 
 // newSlots returns the slots of [limits.Budget.Sockets].
 func newSlots(pool *limits.Pool, lookup ticketLookup) *slots {
@@ -60,24 +119,7 @@ func newSlots(pool *limits.Pool, lookup ticketLookup) *slots {
 	}
 }
 
-// Take returns a slot for a client that offers these subprotocols, or the response to it. A ticket is looked up only if
-// the caller's own share is used up, and the response does not say why it was of no use.
-func (s *slots) Take(ctx context.Context, offered []string) (*limits.Grant, error) {
-	party := limits.PartyOf(engine.CallerFrom(ctx))
-	if slot := s.pool.TryTake(party, 1); slot != nil {
-		return slot, nil
-	}
-	if slot := s.takeReserved(ctx, ticketIn(offered)); slot != nil {
-		return slot, nil
-	}
-	slot, err := s.pool.Take(party, 1)
-	if p, ok := errors.AsType[*problem.Problem](err); ok {
-		p.RetryAfter = minRetryAfter + rand.N(maxRetryAfter-minRetryAfter)
-	}
-	return slot, err
-}
-
-// Check returns the error that Take has for a client without a ticket.
+// Check returns the error with which a client without a ticket would be refused now, or nil. It keeps no slot.
 func (s *slots) Check(ctx context.Context) error {
 	if s.pool.HasRoom(limits.PartyOf(engine.CallerFrom(ctx)), 1) {
 		return nil
@@ -97,37 +139,9 @@ func ticketIn(offered []string) string {
 	return ""
 }
 
-// takeReserved returns a slot of the reserve, or nil.
-func (s *slots) takeReserved(ctx context.Context, ticket string) (slot *limits.Grant) {
-	if ticket == "" || !s.pool.HasRoom(limits.AllTicketsParty(), 1) {
-		return nil
-	}
-	failures := s.failuresOf(engine.CallerFrom(ctx))
-	if failures != nil && failures.Tokens() < 1 || !s.lookups.Allow() {
-		return nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
-	defer cancel()
-	p, n, err := s.lookup(ctx, ticket)
-	if err != nil && problem.Of(err).Retryable { // an outage must not lock the client out afterwards
-		return nil
-	}
-	if err == nil && mayUseReserve(p) {
-		slot = s.pool.TryTake(limits.TicketParty(p.EventID, n), 1)
-	}
-	if slot == nil && failures != nil {
-		failures.Reserve() // goes into debt for lookups that ran at the same time
-	}
-	return slot
-}
-
-func mayUseReserve(p engine.Place) bool {
-	return p.State == engine.QueueAdmitted || p.State == engine.QueueWaiting && p.Position != nil && *p.Position <= nearFront
-}
-
-// failuresOf returns the limiter of a caller's network, nil if a proxy hides that.
-func (s *slots) failuresOf(c engine.Caller) *rate.Limiter {
-	network := guest.NetworkOf(c.Address)
+// failuresOf returns the limiter of failed lookups for a caller's network. It returns nil if a proxy hides the network.
+func (s *slots) failuresOf(caller engine.Caller) *rate.Limiter {
+	network := guest.NetworkOf(caller.Address)
 	if !network.IsValid() {
 		return nil
 	}

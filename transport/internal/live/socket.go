@@ -14,29 +14,30 @@ import (
 	"github.com/usherhq/usher/transport/internal/observe"
 )
 
-// The socket*.go files have the connection below a websocket. One system call reads all frames that have arrived, and one sends all
-// frames of a batch. An idle socket has no buffers. On Linux it needs no goroutine either, because it is "parked": one poller
-// waits for all of them.
+// A socket is the network connection below a websocket, tuned for tens of thousands of mostly idle clients. One system call reads
+// all frames that have arrived, and one sends all frames of a batch. An idle socket has no buffers. On Linux it needs no goroutine
+// either, because it is "parked": one poller waits for the input of all idle sockets.
+//
+// "The library" is gorilla/websocket. It does the handshake, parses incoming frames and writes control frames, and it sees the
+// socket as its net.Conn. Messages bypass the library, and must be written with a [writeBatch].
 
-// socket is the net.Conn of the websocket library, which reads frames and writes control frames. Messages must be
-// written with a [writeBatch].
+// socket wraps a client's connection. Input goes from the kernel to read, then to input, and from there to the library.
 type socket struct {
 	net.Conn
-	raw   syscall.RawConn // below TLS; nil unless the connection is a socket of Linux
-	plain bool            // nothing is between Conn and raw
-	id    uint64          // guarded by poller.mu; 0 until it is first parked
+	raw   syscall.RawConn // the file descriptor, below any TLS; nil unless the connection is a Linux socket
+	plain bool            // nothing such as TLS is between Conn and raw, so the descriptor can be read and written directly
+	id    uint64          // identifies the socket to the poller; guarded by poller.mu, and 0 until the socket is first parked
 
-	mu     sync.Mutex // held while frames are written
-	failed error      // nothing may follow a close frame, or a frame that was cut off
+	mu     sync.Mutex // held while frames are written, so that they do not interleave; guards failed
+	failed error      // set after a close frame or a frame that was cut off, since nothing may follow either
 
-	// Used only by the reader.
+	// Only the connection's reader uses these fields.
 	BeforeWait func()       // called before a read has to wait; may be nil
-	input      bufio.Reader // from which the library reads; without a buffer while the socket is parked
-	read       *buffer      // has unread bytes; nil if there are none
-	unread     []byte
+	input      bufio.Reader // what the library reads from; it has no buffer while the socket is parked
+	read       *buffer      // the pooled buffer of the last system call; nil once all its bytes have been used
+	unread     []byte       // the bytes in read that have not been used
 
-	deadline time.Time // of the library's next write; guarded by the library
-
+	deadline time.Time // the deadline of the library's next write; the library serializes its use
 }
 
 // SocketBufferSize is how many bytes are read or gathered for one system call.
@@ -49,32 +50,35 @@ var buffers = sync.Pool{New: func() any { return new(buffer) }}
 // inputSize is the size of socket.input. The library takes over a reader only if it has more than 256 bytes.
 const inputSize = 288
 
-func newSocket(c net.Conn) *socket {
-	below := listener.Below(c)
-	s := &socket{Conn: c, raw: rawOf(below)}
-	s.plain = s.raw != nil && below == c
+func newSocket(netConn net.Conn) *socket {
+	below := listener.Below(netConn)
+	s := &socket{Conn: netConn, raw: rawOf(below)}
+	s.plain = s.raw != nil && below == netConn
 	s.makeInput()
 	return s
 }
 
+// makeInput gives the socket its input buffer, when it is created and whenever it is no longer parked.
 func (s *socket) makeInput() { s.input = *bufio.NewReaderSize(s, inputSize) }
 
-// upgradeSocket is u.Upgrade. The websocket's NetConn is a *socket.
-func upgradeSocket(u websocket.Upgrader, w http.ResponseWriter, r *http.Request) (*websocket.Conn, error) {
-	u.ReadBufferSize = 0  // takes the hijacker's reader
-	u.WriteBufferSize = 1 // control frames need none, and 0 would keep that of net/http
-	return u.Upgrade(hijacker{w}, r, observe.OnlyID(w))
+// upgradeSocket does the websocket handshake, and returns a websocket whose NetConn is a *socket. It keeps the library from
+// allocating buffers of its own.
+func upgradeSocket(upgrader websocket.Upgrader, w http.ResponseWriter, r *http.Request) (*websocket.Conn, error) {
+	upgrader.ReadBufferSize = 0  // makes the library use the hijacker's reader
+	upgrader.WriteBufferSize = 1 // control frames need no buffer, and 0 would keep net/http's
+	return upgrader.Upgrade(hijacker{w}, r, observe.OnlyID(w))
 }
 
+// hijacker makes the library take over a *socket instead of the HTTP server's connection.
 type hijacker struct{ http.ResponseWriter }
 
 func (h hijacker) Hijack() (net.Conn, *bufio.ReadWriter, error) {
-	c, rw, err := http.NewResponseController(h.ResponseWriter).Hijack()
-	if err != nil || rw.Reader.Buffered() > 0 { // the library rejects a client that has not waited for the handshake
-		return c, rw, err
+	netConn, buffered, err := http.NewResponseController(h.ResponseWriter).Hijack()
+	if err != nil || buffered.Reader.Buffered() > 0 { // the library rejects a client that has not waited for the handshake
+		return netConn, buffered, err
 	}
-	s := newSocket(c)
-	return s, bufio.NewReadWriter(&s.input, rw.Writer), nil
+	s := newSocket(netConn)
+	return s, bufio.NewReadWriter(&s.input, buffered.Writer), nil
 }
 
 // HasInput reports whether there are bytes that were received, and that the library has not used.
@@ -83,20 +87,32 @@ func (s *socket) HasInput() bool { return s.input.Buffered() > 0 || s.read != ni
 // SkipPong waits for the next frame, and consumes it if it is an empty pong. The library would consume it too, but then
 // block until a message comes. Call it between messages. After a timeout it can be called again.
 func (s *socket) SkipPong() (skipped bool, err error) {
-	const masked, size = 0x80, 6 // two bytes of header, and the mask
-	head, err := s.input.Peek(2)
-	if err != nil || head[0] != finalBit|websocket.PongMessage || head[1] != masked {
+	const (
+		headerSize     = 2
+		pongSize       = headerSize + 4 // the header and the masking key
+		maskedAndEmpty = 0x80           // the header's second byte: the mask bit, and a length of 0
+	)
+	header, err := s.input.Peek(headerSize)
+	if err != nil {
 		return false, err
 	}
-	if _, err = s.input.Peek(size); err == nil {
-		_, err = s.input.Discard(size)
+	isEmptyPong := header[0] == finalBit|websocket.PongMessage && header[1] == maskedAndEmpty
+	if !isEmptyPong {
+		return false, nil
 	}
+
+	// Wait for the whole pong before consuming any of it, so that a timeout leaves the input intact.
+	if _, err := s.input.Peek(pongSize); err != nil {
+		return false, err
+	}
+	_, err = s.input.Discard(pongSize)
 	return err == nil, err
 }
 
 // Read returns what the last system call left, or else waits for more.
 func (s *socket) Read(to []byte) (int, error) {
 	if s.read == nil {
+		// Without direct access to the descriptor, there is no telling whether the read will wait.
 		if !s.plain {
 			if s.BeforeWait != nil {
 				s.BeforeWait()
@@ -107,6 +123,8 @@ func (s *socket) Read(to []byte) (int, error) {
 			return 0, err
 		}
 	}
+
+	// Give the buffer back as soon as it is used up.
 	n := copy(to, s.unread)
 	s.unread = s.unread[n:]
 	if len(s.unread) == 0 {

@@ -8,21 +8,26 @@ import (
 	"github.com/usherhq/usher/transport/internal/dispatch"
 )
 
-// poller waits for the input of idle sockets ("parked" ones) with one goroutine and epoll. A goroutine for each would more than
-// double their memory. The zero value is ready, and its methods are safe for concurrent use.
-type poller struct {
-	running dispatch.Workers
+// Most websockets are idle most of the time, and a goroutine that waits in a read for each would more than double their memory. So
+// the reader of an idle socket "parks" it here and ends. One goroutine waits for all parked sockets with epoll, and resumes a
+// socket's reader when input arrives.
 
+// poller waits for the input of parked sockets. The zero value is ready, and its methods are safe for concurrent use.
+type poller struct {
+	running dispatch.Workers // runs the epoll goroutine and the resumed readers
+
+	// mu guards these fields, and the id of every socket.
 	mu     sync.Mutex
-	events *pollEvents // nil until a socket is parked
-	lastID uint64      // file descriptors cannot serve as ids, since they are reused
-	parked map[uint64]parked
+	events *pollEvents       // the epoll instance; nil until a socket is parked
+	lastID uint64            // the last id given to a socket; file descriptors cannot serve as ids, since they are reused
+	parked map[uint64]parked // by the socket's id
 }
 
+// parked is a socket that waits for input.
 type parked struct {
 	socket *socket
-	resume func()
-	timer  *time.Timer
+	resume func()      // continues to read
+	timer  *time.Timer // wakes the socket at its read deadline
 }
 
 // Takes reports whether the socket is of a kind that can be parked: one with a file descriptor, on Linux.
@@ -38,31 +43,39 @@ func (p *poller) Park(s *socket, deadline time.Time, resume func()) bool {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
+	// The first socket starts the poller.
 	if p.events == nil {
-		e, err := newPollEvents()
+		events, err := newPollEvents()
 		if err != nil {
 			return false
 		}
-		p.events = e
+		p.events = events
 		p.parked = map[uint64]parked{}
-		p.running.Go(func() { e.run(p.wake) })
+		p.running.Go(func() { events.run(p.wake) })
 	}
+
+	// Ask epoll for one event when the socket is readable. A socket keeps its id, and its registration, once it has been parked.
 	id := s.id
-	if id == 0 {
+	isFirstTime := id == 0
+	if isFirstTime {
 		p.lastID++
 		id = p.lastID
 	}
-	var err error
-	if s.raw.Control(func(fd uintptr) { err = p.events.arm(fd, id, s.id == 0) }) != nil || err != nil {
+	var armErr error
+	controlErr := s.raw.Control(func(fd uintptr) { armErr = p.events.arm(fd, id, isFirstTime) })
+	if controlErr != nil || armErr != nil {
 		return false
 	}
+
 	s.id = id
-	s.input = bufio.Reader{}
-	p.parked[id] = parked{s, resume, time.AfterFunc(time.Until(deadline), func() { p.wake(id) })}
+	s.input = bufio.Reader{} // frees the empty input buffer
+	timer := time.AfterFunc(time.Until(deadline), func() { p.wake(id) })
+	p.parked[id] = parked{socket: s, resume: resume, timer: timer}
 	return true
 }
 
-// Wake resumes a socket if it is parked. Call it after closing one, which the kernel does not report.
+// Wake resumes a socket if it is parked. Call it after closing a socket, which the kernel does not report.
 func (p *poller) Wake(s *socket) {
 	p.mu.Lock()
 	id := s.id
@@ -70,15 +83,16 @@ func (p *poller) Wake(s *socket) {
 	p.wake(id)
 }
 
+// wake resumes the socket with the given id. Input, the deadline and Wake may race, and only the first finds the socket parked.
 func (p *poller) wake(id uint64) {
 	p.mu.Lock()
-	was, ok := p.parked[id]
+	entry, wasParked := p.parked[id]
 	delete(p.parked, id)
 	p.mu.Unlock()
-	if ok {
-		was.timer.Stop()
-		was.socket.makeInput()
-		p.running.Go(was.resume)
+	if wasParked {
+		entry.timer.Stop()
+		entry.socket.makeInput()
+		p.running.Go(entry.resume)
 	}
 }
 
@@ -92,11 +106,11 @@ func (p *poller) Len() int {
 // Close ends the goroutine. All sockets must have ended.
 func (p *poller) Close() {
 	p.mu.Lock()
-	e := p.events
+	events := p.events
 	p.events = nil
 	p.mu.Unlock()
-	if e != nil {
-		e.close()
+	if events != nil {
+		events.close()
 	}
 	p.running.Wait()
 }

@@ -11,50 +11,58 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// rawOf returns the file descriptor of a connection, or nil if it must be used through its methods.
-func rawOf(c net.Conn) (raw syscall.RawConn) {
-	switch c.(type) { // not any syscall.Conn: its own Read may do more
-	case *net.TCPConn, *net.UnixConn:
-		raw, _ = c.(syscall.Conn).SyscallConn()
-	}
-	return raw
-}
+// This file holds the Linux system calls behind a websocket's socket. They let an idle socket do without a read buffer and without a
+// goroutine, and let most writes do without a timer.
 
-// fill waits until there is something to read. It takes a buffer only then.
+// fill waits until the socket has input, and reads it into a pooled buffer. It holds no buffer while it waits.
 func (s *socket) fill() error {
 	var n int
-	var err error
-	failed := s.raw.Read(func(fd uintptr) bool {
+	var readErr error
+
+	// raw.Read calls this function. Whenever it returns false, raw.Read waits until the socket is readable and calls it again.
+	waitErr := s.raw.Read(func(fd uintptr) (done bool) {
 		s.read = buffers.Get().(*buffer)
 		for {
-			n, err = syscall.Read(int(fd), s.read[:])
-			if err != syscall.EINTR {
+			n, readErr = syscall.Read(int(fd), s.read[:])
+			if readErr != syscall.EINTR {
 				break
 			}
 		}
 		if n > 0 {
 			return true
 		}
+
+		// Nothing was read. Either the connection has ended, or there is no input yet.
 		buffers.Put(s.read)
 		s.read = nil
-		if err != syscall.EAGAIN {
+		if readErr != syscall.EAGAIN {
 			return true
 		}
 		if s.BeforeWait != nil {
 			s.BeforeWait()
 		}
-		return false // waits, and calls this function again
+		return false
 	})
 	switch {
-	case failed != nil:
-		return failed
-	case err != nil:
-		return os.NewSyscallError("read", err)
+	case waitErr != nil:
+		return waitErr
+	case readErr != nil:
+		return os.NewSyscallError("read", readErr)
 	case n <= 0:
 		return io.EOF
 	}
 	s.unread = s.read[:n]
 	return nil
+}
+
+// rawOf returns the file descriptor of a connection, or nil if it must be used through its methods.
+func rawOf(netConn net.Conn) (raw syscall.RawConn) {
+	// Only these two types qualify. The Read method of another syscall.Conn may do more than read the descriptor.
+	switch netConn.(type) {
+	case *net.TCPConn, *net.UnixConn:
+		raw, _ = netConn.(syscall.Conn).SyscallConn()
+	}
+	return raw
 }
 
 // pollEvents is an epoll instance. Go's own poller waits for it, so it takes no thread.
@@ -71,7 +79,10 @@ func newPollEvents() (*pollEvents, error) {
 	}
 	_ = unix.SetNonblock(fd, true)
 	e := &pollEvents{fd: fd, file: os.NewFile(uintptr(fd), "epoll")}
-	if err = e.file.SetReadDeadline(time.Time{}); err == nil { // fails unless Go's poller has taken the file
+
+	// Setting a deadline fails unless Go's poller has accepted the file, so this checks that it has.
+	err = e.file.SetReadDeadline(time.Time{})
+	if err == nil {
 		e.raw, err = e.file.SyscallConn()
 	}
 	if err != nil {
@@ -81,26 +92,32 @@ func newPollEvents() (*pollEvents, error) {
 	return e, nil
 }
 
-// arm asks for one event when fd is readable, which it may be already.
+// arm asks for one event when fd is readable, which it may be already. first says that fd has not been armed before.
 func (e *pollEvents) arm(fd uintptr, id uint64, first bool) error {
 	op := unix.EPOLL_CTL_MOD
 	if first {
 		op = unix.EPOLL_CTL_ADD
 	}
-	return unix.EpollCtl(e.fd, op, int(fd), &unix.EpollEvent{Events: unix.EPOLLIN | unix.EPOLLONESHOT, Fd: int32(id), Pad: int32(id >> 32)})
+
+	// An event carries 64 bits of user data, which package unix splits into Fd and Pad. They hold the two halves of id.
+	event := unix.EpollEvent{Events: unix.EPOLLIN | unix.EPOLLONESHOT, Fd: int32(id), Pad: int32(id >> 32)}
+	return unix.EpollCtl(e.fd, op, int(fd), &event)
 }
 
-// run reports events until close.
+// run calls readable with the id of each armed socket that becomes readable. It returns after close.
 func (e *pollEvents) run(readable func(id uint64)) {
-	list := make([]unix.EpollEvent, 128)
-	_ = e.raw.Read(func(fd uintptr) bool {
+	const dontWait = 0 // the timeout of EpollWait; Go's poller does the waiting
+	events := make([]unix.EpollEvent, 128)
+	_ = e.raw.Read(func(fd uintptr) (done bool) {
 		for {
-			n, err := unix.EpollWait(int(fd), list, 0)
-			for _, event := range list[:max(n, 0)] {
-				readable(uint64(uint32(event.Fd)) | uint64(event.Pad)<<32)
+			n, err := unix.EpollWait(int(fd), events, dontWait)
+			for _, event := range events[:max(n, 0)] { // n is -1 after an error
+				id := uint64(uint32(event.Fd)) | uint64(event.Pad)<<32
+				readable(id)
 			}
-			if n < len(list) && err != unix.EINTR {
-				return false // waits, and calls this function again
+			drained := n < len(events) && err != unix.EINTR
+			if drained {
+				return false // raw.Read waits for more events, and calls this function again
 			}
 		}
 	})
@@ -108,10 +125,13 @@ func (e *pollEvents) run(readable func(id uint64)) {
 
 func (e *pollEvents) close() { _ = e.file.Close() }
 
-// sendWithoutWaiting sends what the kernel takes without waiting, and returns its length. Errors are left to the write that follows.
+// sendWithoutWaiting sends what the kernel takes without waiting, and returns how many bytes that was. It returns 0 after an
+// error, which the ordinary write that follows will report. data must not be empty.
+//
 // The call cannot block, so the scheduler is not told of it, and sendto skips the file layer that write goes through.
 func sendWithoutWaiting(fd uintptr, data []byte) int {
-	n, _, errno := unix.RawSyscall6(unix.SYS_SENDTO, fd, uintptr(unsafe.Pointer(&data[0])), uintptr(min(len(data), SocketBufferSize)), unix.MSG_DONTWAIT|unix.MSG_NOSIGNAL, 0, 0)
+	size := min(len(data), SocketBufferSize)
+	n, _, errno := unix.RawSyscall6(unix.SYS_SENDTO, fd, uintptr(unsafe.Pointer(&data[0])), uintptr(size), unix.MSG_DONTWAIT|unix.MSG_NOSIGNAL, 0, 0)
 	if errno != 0 {
 		return 0
 	}

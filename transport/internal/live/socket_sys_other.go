@@ -8,11 +8,14 @@ import (
 	"syscall"
 )
 
-// rawOf returns nil, so that a socket is never parked, and uses only the methods of its connection. Linux does the same with a
+// On systems other than Linux, a websocket's socket has no access to its file descriptor. It reads and writes through the methods
+// of net.Conn, and keeps a goroutine while it is idle.
+
+// rawOf returns nil, which selects that portable path. Linux does the same with a
 // connection of an unknown type, which is how tests reach this path there.
 func rawOf(net.Conn) syscall.RawConn { return nil }
 
-// The rest is used only with a file descriptor.
+// The remaining declarations are never called without a file descriptor. They exist so that the package compiles.
 
 func (*socket) fill() error                  { return errors.ErrUnsupported }
 func sendWithoutWaiting(uintptr, []byte) int { return 0 }

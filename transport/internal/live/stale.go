@@ -6,30 +6,14 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-type (
-	staleMessage struct {
-		Stale StaleBody `json:"stale"`
-	}
-	StaleBody struct {
-		EventID string `json:"event_id"`
-		Seconds uint64 `json:"seconds"`
-	}
-	freshMessage struct {
-		Fresh FreshBody `json:"fresh"`
-	}
-	FreshBody struct {
-		EventID string `json:"event_id"`
-	}
-)
+// An event is stale on a server that has lost contact with the leader or, on a gateway, with its upstream node. The seat map may
+// then be out of date. This file tells the subscribers to the event's seats when that begins, and when it ends.
 
-// staleEvery is how often a hub checks whether its event is stale: this server has lost its leader or upstream.
-const staleEvery = 2 * time.Second
-
-// staleFeed tells the followers of an event when the event becomes stale, and when it is fresh again. A hub owns it.
-// Invariant between ticks: while the event is stale, every follower has been told so after its snapshot.
+// staleFeed tracks whether an event is stale. Only the event's hub, the goroutine that serves its subscribers, uses it. Between
+// ticks, every subscriber that has a seat map of a stale event has been told so after its snapshot.
 type staleFeed struct {
 	ticker *time.Ticker
-	due    bool
+	due    bool      // the ticker has fired since the last check
 	since  time.Time // since when the event is stale; zero if it is not
 }
 
@@ -37,21 +21,23 @@ func newStaleFeed(every time.Duration) staleFeed {
 	return staleFeed{ticker: time.NewTicker(every), due: true} // due at once, for the first follower
 }
 
-// look asks the engine if a check is due, and tells all followers if something has changed. The engine serves this from
-// memory, even when the event itself cannot be read.
-func (f *staleFeed) look(h *hub) error {
+// check asks the engine whether the event is stale, if a check is due, and tells the subscribers of a change. The engine
+// responds from memory, even when the event itself cannot be read.
+func (f *staleFeed) check(h *hub) error {
 	if !f.due {
 		return nil
 	}
-	stale, err := h.seats.Stale(h.ctx, h.eventID)
+	staleFor, err := h.seats.Stale(h.ctx, h.eventID)
 	if err != nil {
 		return err
 	}
 	f.due = false
+
 	wasStale := !f.since.IsZero()
-	switch isStale := stale > 0; {
+	isStale := staleFor > 0
+	switch {
 	case isStale:
-		f.since = time.Now().Add(-stale)
+		f.since = time.Now().Add(-staleFor)
 		if !wasStale {
 			f.sendAll(h, f.frame(h.eventID))
 		}
@@ -62,23 +48,41 @@ func (f *staleFeed) look(h *hub) error {
 	return nil
 }
 
+// sendIfStale warns a subscriber that has just been sent its seat map, if the event is stale.
+func (f *staleFeed) sendIfStale(s *seatSub) {
+	if f.since.IsZero() {
+		return
+	}
+	s.send(f.frame(s.hub.eventID))
+}
+
 func (f *staleFeed) frame(eventID string) frame {
 	return jsonFrame("stale", staleMessage{StaleBody{eventID, response.WholeSeconds(time.Since(f.since))}})
 }
 
 func (f *staleFeed) sendAll(h *hub, notification frame) {
 	for _, s := range h.turns.all() {
-		notification.sub = s
-		s.conn.send(notification)
+		s.send(notification)
 	}
 }
 
-// sendIfStale tells a follower that has just been sent the event's seats if the event is stale.
-func (f *staleFeed) sendIfStale(s *sub) {
-	if f.since.IsZero() {
-		return
+type (
+	staleMessage struct {
+		Stale StaleBody `json:"stale"`
 	}
-	notification := f.frame(s.hub.eventID)
-	notification.sub = s
-	s.conn.send(notification)
-}
+	// StaleBody says for how many seconds an event has been stale.
+	StaleBody struct {
+		EventID string `json:"event_id"`
+		Seconds uint64 `json:"seconds"`
+	}
+	freshMessage struct {
+		Fresh FreshBody `json:"fresh"`
+	}
+	// FreshBody says that an event is no longer stale.
+	FreshBody struct {
+		EventID string `json:"event_id"`
+	}
+)
+
+// staleEvery is how often a hub checks whether its event is stale: this server has lost its leader or upstream.
+const staleEvery = 2 * time.Second

@@ -11,6 +11,160 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
+// A websocket stays open longer than its client's token is valid. This file warns clients shortly before their token expires, and
+// ends their private subscriptions, such as those to holds, once it has expired or its key has been revoked. One goroutine checks
+// all tokens once a second, so fifty thousand tokens need no timer each. It checks them in groups, so that most need no check.
+
+// tokenWatch tracks the tokens of a Server's connections.
+type tokenWatch struct {
+	once    sync.Once      // starts the goroutine with the first token
+	running sync.WaitGroup // the goroutine
+
+	// mu guards the maps, and the groups and tokens in them.
+	mu     sync.Mutex
+	held   map[*conn]*heldToken
+	groups map[tokenKind]*tokenGroup
+}
+
+// tokenGroup holds the tokens of one kind. If the first of them to expire is valid, all are. So the cost of a check grows with the
+// number of groups, not of websockets.
+type tokenGroup struct {
+	kind  tokenKind
+	held  map[*conn]*heldToken
+	first *heldToken // the token that expires first; nil if that is not known, and the next check must examine all
+	warn  time.Time  // no token's warning is due earlier; zero if no warning is pending
+}
+
+// tokenKind holds all that decides whether a caller is still authenticated, with the expiry rounded. It is the key of a group.
+type tokenKind struct {
+	trusted     bool // the caller has no token, and is trusted only while the server has no keys
+	role        access.Role
+	keyID, page string
+	venues      string // the venues, joined; set only with a page
+	expires     int64  // Unix time, in units of groupSeconds
+}
+
+// heldToken tracks the credentials of one connection: a token, or the full access of a trusted caller without one.
+type heldToken struct {
+	ctx     context.Context // carries the caller
+	group   *tokenGroup
+	expires time.Time // zero if the token never expires
+	warn    time.Time // when the client is to be warned; zero if no warning is pending
+}
+
+// watchTokens is the goroutine that checks the tokens. It ends with the Server.
+func (l *Server) watchTokens() {
+	ticker := time.NewTicker(l.Timing.Tokens)
+	defer ticker.Stop()
+	for {
+		select {
+		case <-l.ctx.Done():
+			return
+		case <-ticker.C:
+			l.checkTokens(time.Now())
+		}
+	}
+}
+
+// checkTokens checks all tokens once, and tells the clients whose token has ended or will end soon.
+func (l *Server) checkTokens(now time.Time) {
+	ended := map[*conn]*heldToken{}
+	endingIn := map[*conn]time.Duration{}
+	l.tokens.mu.Lock()
+	for _, group := range l.tokens.groups {
+		// One check clears a whole group, unless a warning is due in it.
+		if group.first != nil && !warningIsDue(group.warn, now) {
+			if _, err := l.callers.Now(group.first.ctx); err == nil {
+				continue
+			}
+		}
+
+		// Check each token, and work out the group's first expiry and first warning again.
+		group.first = nil
+		group.warn = time.Time{}
+		for c, token := range group.held {
+			if _, err := l.callers.Now(token.ctx); err != nil {
+				ended[c] = token
+			} else if warningIsDue(token.warn, now) {
+				token.warn = time.Time{}
+				endingIn[c] = token.expires.Sub(now)
+			}
+			group.note(token)
+		}
+	}
+	l.tokens.mu.Unlock()
+
+	// Tell the clients without the lock, which endToken takes again.
+	for c, left := range endingIn {
+		seconds := max(1, int(math.Round(left.Seconds())))
+		c.send(authFrame(AuthBody{Status: "ending", EndsIn: seconds}))
+	}
+	for c, token := range ended {
+		c.endToken(token)
+	}
+}
+
+// endToken ends the subscriptions that need an expired token. If the connection's reader holds c.following, the next check does it.
+func (c *conn) endToken(token *heldToken) {
+	if !c.following.TryLock() {
+		return
+	}
+	defer c.following.Unlock()
+	if !c.server.tokens.isCurrent(c, token) {
+		return // the reader has noticed the expiry itself, or has received another token
+	}
+	if _, why := c.server.callers.Now(token.ctx); why != nil {
+		c.tokenEnded(why)
+	}
+}
+
+// watchToken starts to track the client's current token instead of its earlier one. The caller holds c.following.
+func (c *conn) watchToken() {
+	w := &c.server.tokens
+	identity := engine.CallerFrom(c.ctx).Identity
+	if !c.accessCanEnd(identity) {
+		w.forget(c)
+		return
+	}
+	token := &heldToken{ctx: c.ctx}
+	if identity != nil && !identity.Expires.IsZero() {
+		token.expires = identity.Expires
+		token.warn = identity.Expires.Add(-min(warnBefore, time.Until(identity.Expires)/5))
+	}
+
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.held == nil {
+		w.held = map[*conn]*heldToken{}
+		w.groups = map[tokenKind]*tokenGroup{}
+	}
+	w.remove(c)
+
+	// Add the token to the group of its kind. If the group's first expiry is unknown, the next check works it out.
+	kind := kindOf(identity)
+	group := w.groups[kind]
+	if group == nil {
+		group = &tokenGroup{kind: kind, held: map[*conn]*heldToken{}, first: token}
+		w.groups[kind] = group
+	}
+	if group.first != nil {
+		group.note(token)
+	}
+	token.group = group
+	group.held[c] = token
+	w.held[c] = token
+	w.once.Do(func() { w.running.Go(func() { c.server.watchTokens() }) })
+}
+
+// accessCanEnd reports whether the client has access that it can lose. A client without a token is trusted only until the first
+// key is created, which matters only if it has private subscriptions.
+func (c *conn) accessCanEnd(identity *access.Identity) bool {
+	if identity == nil {
+		return c.followsPrivate()
+	}
+	return identity.KeyID != "" || identity.Page != "" || !identity.Expires.IsZero()
+}
+
 const (
 	// tokensEvery is the interval between checks of the tokens.
 	tokensEvery = time.Second
@@ -21,190 +175,62 @@ const (
 	groupSeconds = 10
 )
 
-// tokenWatch warns clients shortly before their token expires, and ends the subscriptions that need it once it has. One
-// goroutine does that for all websockets, so fifty thousand tokens need no timer each.
-type tokenWatch struct {
-	once    sync.Once
-	running sync.WaitGroup // the goroutine
-
-	mu     sync.Mutex
-	held   map[*conn]*heldToken
-	groups map[tokenKind]*tokenGroup
-}
-
-// tokenKind has all that decides whether a caller is still authenticated, with the expiry rounded.
-type tokenKind struct {
-	trusted     bool
-	role        access.Role
-	keyID, page string
-	venues      string // only with a page
-	expires     int64  // Unix time, in units of groupSeconds
-}
-
-// tokenGroup has the tokens of one kind. If the first to expire is valid, all are. So the cost of a check grows with the number
-// of groups, not of websockets.
-type tokenGroup struct {
-	kind  tokenKind
-	held  map[*conn]*heldToken
-	first *heldToken // the first to expire; nil if that is not known
-	warn  time.Time  // no token's warn is earlier; zero: none has one
-}
-
-func kindOf(i *access.Identity) tokenKind {
-	if i == nil {
+func kindOf(identity *access.Identity) tokenKind {
+	if identity == nil {
 		return tokenKind{trusted: true}
 	}
-	k := tokenKind{role: i.Role, keyID: i.KeyID, page: i.Page, expires: i.Expires.Unix() / groupSeconds}
-	if i.Page != "" {
-		k.venues = strings.Join(i.Venues, "\x00")
+	kind := tokenKind{role: identity.Role, keyID: identity.KeyID, page: identity.Page, expires: identity.Expires.Unix() / groupSeconds}
+	if identity.Page != "" {
+		kind.venues = strings.Join(identity.Venues, "\x00")
 	}
-	return k
+	return kind
 }
 
-// note includes a token in first and warn.
-func (g *tokenGroup) note(h *heldToken) {
-	if g.first == nil || h.expires.Before(g.first.expires) {
-		g.first = h
+// note updates the group's first expiry and first warning with one token.
+func (g *tokenGroup) note(token *heldToken) {
+	if g.first == nil || token.expires.Before(g.first.expires) {
+		g.first = token
 	}
-	if !h.warn.IsZero() && (g.warn.IsZero() || h.warn.Before(g.warn)) {
-		g.warn = h.warn
+	if !token.warn.IsZero() && (g.warn.IsZero() || token.warn.Before(g.warn)) {
+		g.warn = token.warn
 	}
 }
 
 func warningIsDue(at, now time.Time) bool { return !at.IsZero() && !now.Before(at) }
 
-// heldToken tracks the credentials of one connection: a token, or the full access of a trusted caller without one.
-type heldToken struct {
-	ctx     context.Context // has the caller
-	group   *tokenGroup
-	expires time.Time // zero: never
-	warn    time.Time // when the client is told; zero: not any more
-}
-
-// watchToken starts tracking the client's token, replacing an earlier one. A client without a token is tracked while it
-// has private subscriptions, since those end when the first key is created. The caller holds following.
-func (c *conn) watchToken() {
-	w := &c.server.tokens
-	h := &heldToken{ctx: c.ctx}
-	switch i := engine.CallerFrom(c.ctx).Identity; {
-	case i == nil && !c.followsPrivate(), i != nil && i.KeyID == "" && i.Page == "" && i.Expires.IsZero():
-		w.forget(c)
-		return
-	case i != nil && !i.Expires.IsZero():
-		h.expires = i.Expires
-		h.warn = i.Expires.Add(-min(warnBefore, time.Until(i.Expires)/5))
-	}
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if w.held == nil {
-		w.held = map[*conn]*heldToken{}
-		w.groups = map[tokenKind]*tokenGroup{}
-	}
-	w.remove(c)
-	kind := kindOf(engine.CallerFrom(c.ctx).Identity)
-	h.group = w.groups[kind]
-	if h.group == nil {
-		h.group = &tokenGroup{kind: kind, held: map[*conn]*heldToken{}, first: h}
-		w.groups[kind] = h.group
-	}
-	if h.group.first != nil {
-		h.group.note(h)
-	}
-	w.held[c] = h
-	h.group.held[c] = h
-	w.once.Do(func() { w.running.Go(func() { c.server.watchTokens() }) })
-}
-
-// noteFollowed notes that the client follows something that not everybody may. The caller holds following.
-func (c *conn) noteFollowed() {
+// watchIfTokenless is called after a private subscription has begun. A client without a token must be tracked from then on; the
+// others already are. The caller holds c.following.
+func (c *conn) watchIfTokenless() {
 	if engine.CallerFrom(c.ctx).Identity == nil {
 		c.watchToken()
 	}
 }
 
+// forget stops tracking a connection's token.
 func (w *tokenWatch) forget(c *conn) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.remove(c)
 }
 
-// remove is forget for a caller who holds mu.
+// remove takes a connection's token out of its group, and deletes a group that is then empty. The caller holds w.mu.
 func (w *tokenWatch) remove(c *conn) {
-	h := w.held[c]
-	if h == nil {
+	token := w.held[c]
+	if token == nil {
 		return
 	}
 	delete(w.held, c)
-	delete(h.group.held, c)
-	if len(h.group.held) == 0 {
-		delete(w.groups, h.group.kind)
-	} else if h.group.first == h {
-		h.group.first = nil
+	delete(token.group.held, c)
+	if len(token.group.held) == 0 {
+		delete(w.groups, token.group.kind)
+	} else if token.group.first == token {
+		token.group.first = nil
 	}
 }
 
-// isCurrent reports whether h is still the connection's token.
-func (w *tokenWatch) isCurrent(c *conn, h *heldToken) bool {
+// isCurrent reports whether token is still the connection's token.
+func (w *tokenWatch) isCurrent(c *conn, token *heldToken) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.held[c] == h
-}
-
-func (l *Server) watchTokens() {
-	ticker := time.NewTicker(l.Timing.Tokens)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-l.ctx.Done():
-			return
-		case <-ticker.C:
-			l.lookAtTokens(time.Now())
-		}
-	}
-}
-
-// lookAtTokens checks all tokens once.
-func (l *Server) lookAtTokens(now time.Time) {
-	ended := map[*conn]*heldToken{}
-	ending := map[*conn]time.Duration{}
-	l.tokens.mu.Lock()
-	for _, g := range l.tokens.groups {
-		if g.first != nil && !warningIsDue(g.warn, now) {
-			if _, err := l.callers.Now(g.first.ctx); err == nil {
-				continue
-			}
-		}
-		g.first = nil
-		g.warn = time.Time{}
-		for c, h := range g.held {
-			if _, err := l.callers.Now(h.ctx); err != nil {
-				ended[c] = h
-			} else if warningIsDue(h.warn, now) {
-				h.warn = time.Time{}
-				ending[c] = h.expires.Sub(now)
-			}
-			g.note(h)
-		}
-	}
-	l.tokens.mu.Unlock()
-	for c, left := range ending {
-		c.send(authFrame(AuthBody{Status: "ending", EndsIn: max(1, int(math.Round(left.Seconds())))}))
-	}
-	for c, h := range ended {
-		c.endToken(h)
-	}
-}
-
-// endToken ends the subscriptions that need an expired token. If the reader is busy, the next check does it.
-func (c *conn) endToken(h *heldToken) {
-	if !c.following.TryLock() {
-		return
-	}
-	defer c.following.Unlock()
-	if !c.server.tokens.isCurrent(c, h) {
-		return // the reader has found it out, or has got another token
-	}
-	if _, why := c.server.callers.Now(h.ctx); why != nil {
-		c.tokenEnded(why)
-	}
+	return w.held[c] == token
 }

@@ -49,7 +49,7 @@ func TestTokensAreCheckedByGroup(t *testing.T) {
 		if second == 25 {
 			callers.revoked = "b"
 		}
-		l.lookAtTokens(callers.now)
+		l.checkTokens(callers.now)
 		if callers.revoked == "" && callers.checks > 1000 {
 			t.Errorf("second %d: %d checks", second, callers.checks)
 		}

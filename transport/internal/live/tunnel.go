@@ -9,11 +9,69 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// A gateway has no private data. So its upstream serves the subscriptions to holds, holders, waiting lists and unpublished events, as those
-// of a [Remote] client, and the gateway passes their frames on.
+// A gateway is a server that mirrors only the public data of a node, its upstream. So it forwards subscriptions to holds,
+// holders, waiting list entries and unpublished events through a tunnel to the upstream, and relays the frames that come back.
+// This file is the gateway's end of a tunnel. The upstream's end is a [Remote].
+
+// tunnelSub is a subscription that the upstream serves. The connection's reader opens it. The tunnel then calls receive and
+// ended from another goroutine, one call at a time.
+type tunnelSub struct {
+	sub
+	Tunnel
+	result chan error // receives the outcome of the subscription; nil if the reader does not wait for it
+
+	// Only receive and ended use these fields.
+	resultKnown bool // the upstream has accepted or rejected the subscription
+	silent      bool // the gateway has subscribed without a request of the client, which therefore needs no confirmation
+
+	// mu guards the order of the frames. It is taken before conn.mu.
+	mu      sync.Mutex
+	early   []frame // frames that wait until an earlier subscription to the same thing has ended
+	flowing bool    // early has been sent, and further frames are sent at once
+}
+
+func (t *tunnelSub) detach() { t.Close() }
+
+// subscribeUpstream starts a subscription that the upstream serves, and replaces an earlier one to the same thing. The caller
+// holds c.following.
+func (c *conn) subscribeUpstream(ctx context.Context, req clientFrame) (err error) {
+	t := &tunnelSub{sub: c.newSub(req), silent: req.handedOver}
+
+	// Waiting for the outcome keeps rejections in the order of their requests. But the response about a holder comes only
+	// with the upstream's next poll, so the reader does not wait for it if the event is known to exist.
+	toHolder := req.topic == topicHolder
+	if !toHolder || !c.server.hasHub(req.eventID) {
+		t.result = make(chan error, 1)
+	}
+	t.Tunnel, err = c.server.Tunnels.OpenTunnel(ctx, req.text, c.binary, toHolder, t.receive, t.ended)
+	if err != nil {
+		return err
+	}
+	if t.result != nil {
+		select {
+		case err = <-t.result:
+		case <-ctx.Done():
+			err = ctx.Err()
+		}
+	}
+	if err != nil {
+		t.Close()
+		return err
+	}
+
+	// End the earlier subscription, and only then let the new one's frames through.
+	c.add(req.key(), t)
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, f := range t.early {
+		c.send(f)
+	}
+	t.early = nil
+	t.flowing = true
+	return nil
+}
 
 // Tunnels opens subscriptions upstream.
 type Tunnels interface {
@@ -39,22 +97,6 @@ type TunnelFrame struct {
 	Binary  bool
 }
 
-// tunnel is the part of a subscription that the upstream serves.
-type tunnel struct {
-	Tunnel
-	sub   *sub
-	key   string     // in conn.subs
-	first chan error // gets the result of the subscription; nil if the reader does not wait for that
-
-	// Used only by receive and ended.
-	answered bool // the result of the subscription is known
-	silent   bool // the client has not asked, and needs no confirmation
-
-	mu      sync.Mutex
-	early   []frame // wait until an earlier subscription to the same thing has ended
-	flowing bool    // early has been sent, and further frames are sent at once
-}
-
 // reasonUpstream is the close reason when a tunnel ends. The client subscribes again, as when its node stops.
 const reasonUpstream = "the gateway has lost its node"
 
@@ -63,190 +105,133 @@ func (c *conn) mayExistUpstream(ctx context.Context, eventID string, err error) 
 	return c.server.Tunnels != nil && errors.Is(err, engine.ErrUnknownEvent) && engine.CallerFrom(ctx).Identity.IsStaffOf(eventID)
 }
 
-// handOver continues a subscription upstream, from a version, when its event has been unpublished. It returns false if the
-// subscription must end. The caller holds following.
-func (c *conn) handOver(s *sub, from engine.Cursor, why error) bool {
-	req := clientFrame{id: s.id, eventID: s.hub.eventID, topic: s.topic, handedOver: from.Epoch != ""}
-	if !c.mayExistUpstream(s.caller, req.eventID, why) {
+// handOver continues a subscription upstream when its event has been unpublished, for staff who may still see the event. why
+// is the error with which the gateway would end the subscription. It returns false if the subscription must end after all.
+// The caller holds c.following.
+func (c *conn) handOver(s *eventSub, from resumePoint, why error) bool {
+	eventID := s.hub.eventID
+	if !c.mayExistUpstream(s.caller, eventID, why) {
 		return false
 	}
-	subject := map[string]any{"event_id": req.eventID, "heat": s.heat != nil}
-	if s.topic != topicSeats {
-		subject = map[string]any{"event_id": req.eventID, "topic": s.topic}
-	} else if req.handedOver {
-		subject["since"] = map[string]any{"epoch": from.Epoch, "version": from.Version}
+
+	// Write the request that the client would send to resume.
+	req := clientFrame{id: s.id, eventID: eventID, handedOver: from.sent.Epoch != ""}
+	fields := map[string]any{"event_id": eventID}
+	if s.subject == subjectSettings {
+		req.topic = topicSettings
+		fields["topic"] = topicSettings
+	} else {
+		fields["heat"] = from.wantsHeat
+		if req.handedOver {
+			fields["since"] = map[string]any{"epoch": from.sent.Epoch, "version": from.sent.Version}
+		}
 	}
-	req.text, _ = json.Marshal(map[string]any{"id": s.id, "subscribe": subject}) // strings and numbers cannot fail
+	req.text, _ = json.Marshal(map[string]any{"id": s.id, "subscribe": fields}) // strings and numbers cannot fail
+
 	ctx, cancel := context.WithTimeout(s.caller, askTimeout)
 	defer cancel()
 	return c.subscribeUpstream(ctx, req) == nil
 }
 
-// followUpstream subscribes to a hold, a holder or an entry of a waiting list.
+// followUpstream forwards a subscription to a hold, a holder or a waiting list entry, if the caller may follow such things.
 func (c *conn) followUpstream(ctx context.Context, req clientFrame) error {
 	if err := c.mayFollowHolds(ctx); err != nil {
 		return err
 	}
-	defer c.noteFollowed()
+	defer c.watchIfTokenless()
 	return c.subscribeUpstream(ctx, req)
 }
 
-// subscribeUpstream is subscribe through a tunnel. It does not wait for the response about a holder, which comes only with
-// the upstream's next poll, if the event is known to exist. Otherwise it waits, so that rejections keep the order of their
-// requests.
-func (c *conn) subscribeUpstream(ctx context.Context, req clientFrame) (err error) {
-	s := &sub{conn: c, id: req.id, holdID: req.holdID, entryID: req.entryID, topic: req.topic}
-	t := &tunnel{sub: s, key: req.key(), silent: req.handedOver}
-	s.tunnel = t
-	if req.topic != topicHolder || !c.server.hasHub(req.eventID) {
-		t.first = make(chan error, 1)
-	}
-	t.Tunnel, err = c.server.Tunnels.OpenTunnel(ctx, req.text, c.binary, req.topic == topicHolder, t.receive, t.ended)
-	if err != nil {
-		return err
-	}
-	if t.first != nil {
-		select {
-		case err = <-t.first:
-		case <-ctx.Done():
-			err = ctx.Err()
-		}
-	}
-	if err != nil {
-		t.Close()
-		return err
-	}
-	c.add(t.key, s)
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	for _, f := range t.early {
-		c.send(f)
-	}
-	t.early = nil
-	t.flowing = true
-	return nil
-}
-
+// hasHub reports whether somebody on this server follows the event, which shows that the event exists.
 func (l *Server) hasHub(eventID string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.events[eventID] != nil
 }
 
-func (t *tunnel) receive(from TunnelFrame) {
-	c := t.sub.conn
-	if from.Label == "auth" || c.server.metrics.frames[from.Label] == nil { // the gateway watches the token itself
+// receive relays a frame from the upstream to the client.
+func (t *tunnelSub) receive(from TunnelFrame) {
+	// The gateway watches the client's token itself, and relays only the kinds of frame that it knows.
+	c := t.conn
+	if from.Label == "auth" || c.server.metrics.frames[from.Label] == nil {
 		return
 	}
-	var failure errorMessage
-	if from.Label == "error" && json.Unmarshal(from.Payload, &failure) == nil && failure.ID != nil && *failure.ID == t.sub.id {
-		t.end(failure.Error.problem(), false)
-		return
+
+	// An error with the subscription's id rejects or ends the subscription.
+	if from.Label == "error" {
+		var failure errorMessage
+		if json.Unmarshal(from.Payload, &failure) == nil && failure.ID != nil && *failure.ID == t.id {
+			t.end(failure.Error.problem(), upstreamRefused)
+			return
+		}
 	}
+
+	// Any other frame shows that the subscription was accepted.
 	build := textFrame
 	if from.Binary {
 		build = binaryFrame
 	}
 	f := build(from.Label, from.Payload)
-	f.sub = t.sub
+	f.sub = &t.sub
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.answer(nil) && t.silent && from.Label == "recovered" {
-		return
-	}
-	if t.flowing {
+	isResponse := t.reportResult(nil)
+	switch {
+	case isResponse && t.silent && from.Label == "recovered": // the client does not expect this confirmation
+	case t.flowing:
 		c.send(f)
-	} else {
+	default:
 		t.early = append(t.early, f)
 	}
 }
 
-// answer reports the result of the subscription. It returns false if nobody waits for it any more.
-func (t *tunnel) answer(err error) (first bool) {
-	first = !t.answered && t.first != nil
-	t.answered = true
-	if first {
-		t.first <- err
+// reportResult gives the outcome of the subscription to subscribeUpstream. It returns false if the outcome was already known,
+// or if subscribeUpstream does not wait for it.
+func (t *tunnelSub) reportResult(err error) (delivered bool) {
+	delivered = !t.resultKnown && t.result != nil
+	t.resultKnown = true
+	if delivered {
+		t.result <- err
 	}
-	return first
+	return delivered
 }
 
-func (t *tunnel) ended(why error) { t.end(why, true) }
+// ended is called when the tunnel itself breaks.
+func (t *tunnelSub) ended(why error) { t.end(why, tunnelBroke) }
 
-// end ends the subscription. broken means that the client should try again.
-func (t *tunnel) end(why error, broken bool) {
-	rejected := !t.answered
-	if t.answer(why) {
-		return
+// endCause says why a tunnelSub ends.
+type endCause uint8
+
+const (
+	upstreamRefused endCause = iota // the upstream sent an error
+	tunnelBroke                     // the client should try again
+)
+
+// end ends the subscription, and tells the client.
+func (t *tunnelSub) end(why error, cause endCause) {
+	neverAccepted := !t.resultKnown
+	if t.reportResult(why) {
+		return // subscribeUpstream returns the error
 	}
-	go func() { // the connection's reader may be waiting for the upstream
-		c := t.sub.conn
+
+	// This method must not block, and the connection's reader may hold c.following while it waits for the upstream.
+	go func() {
+		c := t.conn
 		c.following.Lock()
 		defer c.following.Unlock()
 		switch {
-		case c.subs[t.key] != t.sub:
-		case rejected:
-			c.unsubscribe(t.key)
-			c.send(errorFrame(&t.sub.id, why))
-		case broken && t.sub.topic == topicHolder: // every page has one, and they must not all reconnect
-			c.unsubscribe(t.key)
-			c.send(errorFrame(&t.sub.id, fmt.Errorf("%w: %s", engine.ErrNoQuorum, reasonUpstream)))
-		case broken:
+		case !c.stillHas(&t.sub):
+		case neverAccepted:
+			c.endWithError(&t.sub, why)
+		case cause == tunnelBroke && t.subject == subjectHolder:
+			// Every page follows a holder, and the pages must not all reconnect. So only the subscription ends.
+			c.endWithError(&t.sub, fmt.Errorf("%w: %s", engine.ErrNoQuorum, reasonUpstream))
+		case cause == tunnelBroke:
 			c.closeAfterCalls(CloseRestart, reasonUpstream)
-		case errors.Is(why, access.ErrUnauthenticated) && t.sub.isPrivate():
+		case errors.Is(why, access.ErrUnauthenticated) && t.subject.isPrivate():
 			c.tokenEnded(why)
 		default:
-			c.unsubscribe(t.key)
-			c.send(errorFrame(&t.sub.id, why))
+			c.endWithError(&t.sub, why)
 		}
 	}()
 }
-
-// Remote is a gateway's client, as the upstream sees it. One goroutine calls its methods.
-type Remote struct {
-	conn *conn
-	send func(TunnelFrame)
-	stop func()
-}
-
-// Attach returns a Remote, which must be closed. send gets its frames, and stop is called when a websocket would be closed. Neither
-// may block.
-func (l *Server) Attach(caller engine.Caller, binary bool, send func(TunnelFrame), stop func()) (*Remote, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.closed {
-		return nil, engine.ErrClosed
-	}
-	l.running.Add(1) // as for a reader; see attach
-	r := &Remote{send: send, stop: stop}
-	r.conn = newSinkConn(engine.WithCaller(l.ctx, caller), l, binary, r)
-	r.conn.recognise = func(context.Context, string) (engine.Caller, error) { return engine.Caller{}, errCallerChanged }
-	return r, nil
-}
-
-// Handle handles a frame that is not a call.
-func (r *Remote) Handle(frame []byte) {
-	body := request.ReadObject(frame)
-	r.conn.handleRequest(body, frame)
-	body.Free()
-}
-
-// Become replaces the caller.
-func (r *Remote) Become(caller engine.Caller) {
-	r.conn.following.Lock()
-	defer r.conn.following.Unlock()
-	r.conn.become(caller)
-}
-
-// Close ends the subscriptions.
-func (r *Remote) Close() {
-	defer r.conn.server.running.Done()
-	r.conn.finish()
-}
-
-func (r *Remote) frame(f frame) {
-	payload, binary := f.payload()
-	r.send(TunnelFrame{f.label, payload, binary})
-}
-
-func (r *Remote) end(int, string) { r.stop() }

@@ -4,73 +4,152 @@ import (
 	"container/list"
 	"slices"
 	"time"
+
+	"github.com/usherhq/usher/engine"
 )
 
-// A write to a socket costs about the same whatever its size. So when an event has more followers than its share of Limits.Frames
-// can serve in every tick, they take turns. A turn is one write, with all that has changed since the follower's last.
+// This file decides which followers of an event's seats get a delta in a tick. A follower is a subscription that has a seat map,
+// and needs only its changes. All code here runs on the event's hub, the goroutine that serves the event's subscribers.
+//
+// A write to a socket costs about the same whatever its size. So when an event has more followers than its share of
+// Limits.Frames can serve in every tick, they take turns. A turn is one write, with all that has changed since the follower's
+// last turn.
+
+// sendTurns serves the prompt followers, and as many others as the budget allows.
+func (h *hub) sendTurns() {
+	t := &h.turns
+	serverLimits := &h.server.limits
+	due := t.due()
+	if due == 0 {
+		return
+	}
+	now := time.Now()
+	h.sendPrompt(now)
+
+	// From each lane, take the followers that have waited longest, as far as the event's share of the budget allows.
+	rate := h.server.frames.share(serverLimits.Frames, h.eventID, due, now)
+	t.pay(rate, serverLimits.Tick, now)
+	for i := range t.lanes {
+		l := &t.lanes[i]
+		for l.isBehind(t.round) && l.canAffordTurn() {
+			s := l.first()
+			t.batch = append(t.batch, s)
+			t.requeue(s)
+			l.debt++
+		}
+	}
+
+	// Serve them, in reverse order every other time, so that nobody is always the last to learn of a change.
+	t.backwards = !t.backwards
+	if t.backwards {
+		slices.Reverse(t.batch)
+	}
+	for _, s := range t.batch {
+		// A turn without a write costs nothing. A round of heat has nothing for most followers.
+		if wrote := h.sendBacklog(s, withBroadcast); !wrote {
+			t.lanes[s.priority].debt--
+		}
+	}
+	clear(t.batch)
+	t.batch = t.batch[:0]
+
+	// If followers still wait, ask for another tick. Otherwise nobody needs the old changes any more.
+	if t.due() > 0 {
+		h.server.metrics.throttled.Inc()
+		h.wake()
+	} else {
+		t.backlog = backlog{}
+		clear(h.deltas)
+	}
+}
+
+// sendBacklog brings a follower to the hub's version, in one write with the frames that have waited for its turn. It reports
+// whether there was anything to send.
+func (h *hub) sendBacklog(s *seatSub, when urgency) bool {
+	behind := s.version != h.version
+	if behind {
+		// Followers with the same version share one encoded delta.
+		delta := h.deltas[s.version]
+		if delta == nil {
+			delta = deltaBroadcast(h.eventID, h.turns.backlog.delta(s.version, h.version))
+			h.deltas[s.version] = delta
+			delta.deferred = true
+		}
+		delta.send(s)
+		s.version = h.version
+	}
+	return s.conn.flushDeferred(when) || behind
+}
+
+// turns holds the followers of an event's seats, in the order in which they are served.
+type turns struct {
+	lanes     [priorities]lane
+	prompt    map[*seatSub]prompt // the followers that skip the wait for a while, because their buyers have just acted
+	backlog   backlog             // the changes that some followers have not been sent
+	round     uint64              // grows whenever there is something new for all followers: a delta, or deferred heat
+	paidAt    time.Time           // when the lanes' debts were last reduced
+	backwards bool                // the last tick wrote in reverse order
+	batch     []*seatSub          // the followers to serve in this tick; kept only to reuse the array
+}
 
 // lowSlowdown is how many times less often a follower with low priority gets a turn, while both priorities are throttled.
 const lowSlowdown = 5
 
-// turns has the followers of an event's seats. A hub owns it.
-type turns struct {
-	lanes     [priorities]lane
-	prompt    map[*sub]prompt // followers that do not wait for their turn; see own.go
-	backlog   backlog
-	round     uint64    // counts the ticks that had something for all followers
-	paidAt    time.Time // when the lanes' debts were last reduced
-	backwards bool      // the order of the last tick's writes
-	batch     []*sub    // empty between ticks
-}
-
-// lane has the followers of one priority. It is a leaky bucket that holds one turn for each: after a quiet time all get a change at
-// once, and in a busy sale an equal number get theirs in every tick.
+// lane holds the followers of one priority. It is a leaky bucket with room for one turn per follower: after a quiet time all
+// followers get a change at once, and in a busy sale an equal number of them get their turn in every tick.
 type lane struct {
-	queue list.List // of *sub; rounds and versions ascend
+	queue list.List // of *seatSub; the front has waited longest, so rounds and versions ascend
 	debt  float64   // turns that the rate has not paid for yet; 0 <= debt <= queue.Len() after each tick
 }
 
-// follower is the part of a subscription to seats that only its hub uses.
+// canAffordTurn reports whether the bucket has room for one more turn.
+func (l *lane) canAffordTurn() bool { return l.debt+1 <= float64(l.queue.Len()) }
+
+// follower holds the fields of a seatSub that say where it stands in the turns.
 type follower struct {
-	inLane   *list.Element // nil unless it has had its snapshot
-	version  uint64        // up to which it has been sent the seats
-	round    uint64        // of its last turn
+	inLane   *list.Element // nil until the client has its first seat map
+	version  uint64        // the version up to which the client has been sent the seats
+	round    uint64        // turns.round at its last turn
 	priority priority
 }
 
+func (f *follower) isFollower() bool { return f.inLane != nil }
+
 // first returns the follower that has waited longest, or nil.
-func (l *lane) first() *sub {
+func (l *lane) first() *seatSub {
 	if e := l.queue.Front(); e != nil {
-		return e.Value.(*sub)
+		return e.Value.(*seatSub)
 	}
 	return nil
 }
 
+// isBehind reports whether a follower in the lane has had no turn in the given round.
 func (l *lane) isBehind(round uint64) bool { return l.queue.Len() > 0 && l.first().round < round }
 
 func (t *turns) len() int { return t.lanes[normal].queue.Len() + t.lanes[low].queue.Len() }
 
-func (t *turns) all() []*sub {
-	all := make([]*sub, 0, t.len())
+// all returns a new slice of all followers.
+func (t *turns) all() []*seatSub {
+	all := make([]*seatSub, 0, t.len())
 	for i := range t.lanes {
 		for e := t.lanes[i].queue.Front(); e != nil; e = e.Next() {
-			all = append(all, e.Value.(*sub))
+			all = append(all, e.Value.(*seatSub))
 		}
 	}
 	return all
 }
 
 // add adds a subscription that has the hub's version.
-func (t *turns) add(s *sub, version uint64) {
+func (t *turns) add(s *seatSub, version uint64) {
 	s.inLane = t.lanes[s.priority].queue.PushBack(s)
 	s.version = version
 	s.round = t.round
 }
 
-// remove reports whether s was a follower.
-func (t *turns) remove(s *sub) bool {
+// remove takes a subscription out of the turns, and reports whether it was a follower.
+func (t *turns) remove(s *seatSub) bool {
 	delete(t.prompt, s)
-	if s.inLane == nil {
+	if !s.isFollower() {
 		return false
 	}
 	t.lanes[s.priority].queue.Remove(s.inLane)
@@ -78,14 +157,18 @@ func (t *turns) remove(s *sub) bool {
 	return true
 }
 
-// oldest returns the version that all followers have. newest is the hub's.
-func (t *turns) oldest(newest uint64) uint64 {
+// recordDelta adds the hub's next delta to the backlog, and starts a new round. hubVersion is the version before the delta.
+func (t *turns) recordDelta(delta engine.Delta, hubVersion uint64) {
+	// The backlog can forget the changes that all followers have. The front of each lane has the lane's oldest version.
+	oldest := hubVersion
 	for i := range t.lanes {
 		if s := t.lanes[i].first(); s != nil {
-			newest = min(newest, s.version)
+			oldest = min(oldest, s.version)
 		}
 	}
-	return newest
+	t.backlog.add(delta, oldest)
+	t.round++
+	t.countDelta()
 }
 
 // due returns how many followers are in lanes that have something to send.
@@ -98,77 +181,31 @@ func (t *turns) due() (n int) {
 	return n
 }
 
-// pay divides a rate between the lanes, and reduces their debts by the time that has passed.
+// pay divides the event's rate, in turns a second, between the lanes, and reduces their debts by the turns that they have earned
+// since the last call.
 func (t *turns) pay(rate float64, tick time.Duration, now time.Time) {
-	n, m := float64(t.lanes[normal].queue.Len()), float64(t.lanes[low].queue.Len()) // followers with normal and with low priority
-	normalRate := n * min(rate/(n+m/lowSlowdown), 1/tick.Seconds())
-	for i, share := range [priorities]float64{normal: normalRate, low: rate - normalRate} {
+	// A follower of normal priority gets lowSlowdown times as many turns as a follower of low priority, but at most one in each
+	// tick. The low lane gets the rest of the rate.
+	normalCount := float64(t.lanes[normal].queue.Len())
+	lowCount := float64(t.lanes[low].queue.Len())
+	normalRate := normalCount * min(rate/(normalCount+lowCount/lowSlowdown), 1/tick.Seconds())
+
+	for i, laneRate := range [priorities]float64{normal: normalRate, low: rate - normalRate} {
 		l := &t.lanes[i]
 		size := float64(l.queue.Len())
-		l.debt = max(0, min(l.debt, size)-share*now.Sub(t.paidAt).Seconds())
-		if share*tick.Seconds() >= size-1e-6 { // whatever the jitter of ticks, and rounding
+		l.debt = max(0, min(l.debt, size)-laneRate*now.Sub(t.paidAt).Seconds())
+
+		// A lane whose rate covers all its followers in every tick is never throttled, whatever the jitter of the ticks.
+		const roundingError = 1e-6
+		if laneRate*tick.Seconds() >= size-roundingError {
 			l.debt = 0
 		}
 	}
 	t.paidAt = now
 }
 
-// sendTurns serves the prompt followers, and as many others as the budget allows.
-func (h *hub) sendTurns() {
-	t := &h.turns
-	limits := &h.server.limits
-	due := t.due()
-	if due == 0 {
-		return
-	}
-	now := time.Now()
-	h.sendPrompt(now)
-	t.pay(h.server.frames.share(limits.Frames, h.eventID, due, now), limits.Tick, now)
-	for i := range t.lanes {
-		for l := &t.lanes[i]; l.isBehind(t.round) && l.debt+1 <= float64(l.queue.Len()); l.debt++ {
-			t.batch = append(t.batch, l.first())
-			t.requeue(l.first())
-		}
-	}
-	t.backwards = !t.backwards
-	if t.backwards { // so that nobody is always the last to learn of a change
-		slices.Reverse(t.batch)
-	}
-	for _, s := range t.batch {
-		if !h.sendBacklog(s, false) { // a round of heat has nothing for most
-			t.lanes[s.priority].debt--
-		}
-	}
-	clear(t.batch)
-	t.batch = t.batch[:0]
-	if t.due() > 0 {
-		h.server.metrics.throttled.Inc()
-		h.ring()
-	} else {
-		t.backlog = backlog{}
-		clear(h.deltas)
-	}
-}
-
 // requeue moves a follower to the end of its lane. sendBacklog must follow.
-func (t *turns) requeue(s *sub) {
+func (t *turns) requeue(s *seatSub) {
 	s.round = t.round
 	t.lanes[s.priority].queue.MoveToBack(s.inLane)
-}
-
-// sendBacklog brings a follower to the hub's version, in one write with the frames that have waited for its turn. It reports
-// whether there was anything to send.
-func (h *hub) sendBacklog(s *sub, urgent bool) bool {
-	behind := s.version != h.version
-	if behind {
-		delta := h.deltas[s.version]
-		if delta == nil {
-			delta = newDelta(h.eventID, h.turns.backlog.delta(s.version, h.version))
-			h.deltas[s.version] = delta
-			delta.deferred = true
-		}
-		delta.send(s)
-		s.version = h.version
-	}
-	return s.conn.flushDeferred(urgent) || behind
 }

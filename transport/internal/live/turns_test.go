@@ -28,7 +28,7 @@ type crowd struct {
 
 type mapClient struct {
 	*crowd
-	sub     *sub
+	sub     *seatSub
 	has     map[int]int
 	version uint64
 	deltas  int
@@ -80,7 +80,8 @@ func withBudget(t *testing.T, frames int, test func(t *testing.T, crowdOf func(n
 
 func (c *crowd) join(p priority) {
 	client := &mapClient{crowd: c, has: maps.Clone(c.state), version: c.hub.version}
-	client.sub = &sub{conn: newSinkConn(c.Context(), c.hub.server, false, client), hub: c.hub, follower: follower{priority: p}}
+	conn := newSinkConn(c.Context(), c.hub.server, false, client)
+	client.sub = &seatSub{eventSub: eventSub{sub: sub{conn: conn}, hub: c.hub}, follower: follower{priority: p}}
 	c.hub.addFollower(client.sub)
 	c.clients = append(c.clients, client)
 }
@@ -100,7 +101,7 @@ func (c *crowd) tick(change bool) {
 		d.Seats = []engine.SeatChange{{Seat: uint32(seat), Status: engine.SeatStatus(status)}}
 		d.Areas = []engine.AreaFree{{Index: uint32(area), Free: free}}
 	}
-	c.hub.sendUpdates(newcomers{}, nil, engine.Changes{Version: d.To, Deltas: []engine.Delta{d}})
+	c.hub.sendToFollowers(seatUpdate{version: d.To, sinceHub: d})
 }
 
 func (c *crowd) idle(d time.Duration) {

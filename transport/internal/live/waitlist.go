@@ -10,11 +10,62 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// isSwept reports whether the subscription follows a hold or an entry of a waiting list, which are read again after each
-// change of their event.
-func (s *sub) isSwept() bool { return s.holdID != "" || s.entryID != "" }
+// This file lets a buyer's page follow its entry in an event's waiting list. The event's hub reads the entry again after
+// each change of the event (see holdSweep), and sends it when its status has changed.
 
-// followableEntry returns an entry of a waiting list that the client may follow.
+// entrySub is a subscription to one entry of a waiting list.
+type entrySub struct {
+	sub
+	hub        *hub
+	entryID    string
+	lastStatus engine.WaitStatus // as last sent; once the subscription is posted, only the hub's goroutine uses it
+}
+
+func (s *entrySub) detach() { s.hub.release(s) }
+
+// subscribeEntry starts a subscription to an entry, and responds with the entry. The connection's reader calls it, and
+// holds c.following.
+func (c *conn) subscribeEntry(ctx context.Context, req clientFrame) error {
+	if c.server.Tunnels != nil {
+		return c.followUpstream(ctx, req) // a gateway has no waiting lists
+	}
+	entry, err := c.followableEntry(ctx, req.entryID)
+	if err != nil {
+		return err
+	}
+
+	// Buyers keep their entries when an event is unpublished, so the event is read without the buyer's identity.
+	eventHub, err := c.server.attachAtCurrentVersion(engine.WithCaller(ctx, engine.Caller{}), entry.EventID)
+	if err != nil {
+		return err
+	}
+	s := &entrySub{sub: c.newSub(req), hub: eventHub, entryID: req.entryID, lastStatus: entry.Status}
+	c.add(req.key(), s)
+	c.watchIfTokenless()
+
+	// Respond before the hub learns of the subscription, so that later changes follow the response.
+	c.send(waitlistFrame(&s.id, entry))
+	eventHub.post(op{verb: join, sub: s})
+	return nil
+}
+
+// refresh reads the entry, and sends it if its status has changed. The hub's goroutine calls it.
+func (s *entrySub) refresh(ctx context.Context, b *backend.Backend) error {
+	entry, err := b.WaitlistEntry(ctx, s.entryID)
+	if errors.Is(err, engine.ErrUnknownEntry) {
+		return nil // the party left so long ago that the engine forgot it
+	}
+	if err != nil {
+		return err
+	}
+	if entry.Status != s.lastStatus {
+		s.lastStatus = entry.Status
+		s.send(waitlistFrame(nil, entry))
+	}
+	return nil
+}
+
+// followableEntry returns an entry that the client may follow. An entry outside the caller's scope is reported as unknown.
 func (c *conn) followableEntry(ctx context.Context, entryID string) (engine.WaitlistEntry, error) {
 	if err := c.server.callers.May(ctx, access.ReadOwn); err != nil {
 		return engine.WaitlistEntry{}, err
@@ -22,29 +73,14 @@ func (c *conn) followableEntry(ctx context.Context, entryID string) (engine.Wait
 	if c.server.backend.WaitlistEntry == nil {
 		return engine.WaitlistEntry{}, engine.ErrUnknownEntry
 	}
-	w, err := c.server.backend.WaitlistEntry(ctx, entryID)
-	if err == nil && !scope.Covers(scope.Of(ctx), w.HolderID, w.EventID, nil) {
+	entry, err := c.server.backend.WaitlistEntry(ctx, entryID)
+	if err == nil && !scope.Covers(scope.Of(ctx), entry.HolderID, entry.EventID, nil) {
 		err = engine.ErrUnknownEntry
 	}
-	return w, err
+	return entry, err
 }
 
-// readEntry sends an entry whose status differs from what its client was last sent.
-func readEntry(ctx context.Context, e *backend.Backend, s *sub) error {
-	w, err := e.WaitlistEntry(ctx, s.entryID)
-	if errors.Is(err, engine.ErrUnknownEntry) {
-		return nil // the party left so long ago that the engine forgot it
-	}
-	if err != nil || w.Status == s.lastState {
-		return err
-	}
-	s.lastState = w.Status
-	f := waitlistFrame(nil, w)
-	f.sub = s
-	s.conn.send(f)
-	return nil
-}
-
-func waitlistFrame(id *uint64, w engine.WaitlistEntry) frame {
-	return jsonFrame("waitlist", waitlistMessage{id, w})
+// waitlistFrame returns a frame with an entry. id is nil unless the frame responds to the subscription.
+func waitlistFrame(id *uint64, entry engine.WaitlistEntry) frame {
+	return jsonFrame("waitlist", waitlistMessage{id, entry})
 }

@@ -7,14 +7,21 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// appendHeatClasses appends the text frame that gives a new follower all of an event's heat.
-func appendHeatClasses(b []byte, eventID string, c engine.HeatClasses, sections, viewers int) []byte {
-	b = appendHeat(b, eventID)
+// This file encodes heat, which says how contested an event's seats are. Each seat and each section has a heat class, a number of
+// one digit. Heat frames are JSON in both subprotocols, and also give the number of viewers: the clients who look at the event.
+
+// appendHeatClasses appends the frame that gives a subscriber all of an event's heat. The seats' classes stay packed, in base64.
+// The sections' classes become a list of numbers.
+func appendHeatClasses(b []byte, eventID string, classes engine.HeatClasses, sections, viewers int) []byte {
+	b = beginHeat(b, eventID)
 	b = append(b, `,"classes":"`...)
-	b = base64.StdEncoding.AppendEncode(b, c.Seats)
+	b = base64.StdEncoding.AppendEncode(b, classes.Seats)
 	b = append(b, `","sections":[`...)
 	for i := range sections {
-		b = append(b, '0'+c.Sections[i/2]>>(4*(i%2))&0xf, ',') // two 4-bit classes per byte, low bits first; a class is one digit
+		// A byte holds two classes of four bits, the first in its low bits.
+		shift := 4 * (i % 2)
+		class := (classes.Sections[i/2] >> shift) & 0xf
+		b = append(b, '0'+class, ',')
 	}
 	b = response.CloseList(b)
 	return append(response.AppendInt(b, `,"viewers":`, viewers), `}}`...)
@@ -22,25 +29,27 @@ func appendHeatClasses(b []byte, eventID string, c engine.HeatClasses, sections,
 
 // appendHeatChange appends the text frame with the seats and sections whose heat class has changed. Empty lists are
 // left out.
-func appendHeatChange(b []byte, eventID string, c engine.HeatChange, viewers int) []byte {
-	b = appendHeat(b, eventID)
-	b = appendClasses(b, "seats", c.Seats)
-	b = appendClasses(b, "sections", c.Sections)
+func appendHeatChange(b []byte, eventID string, change engine.HeatChange, viewers int) []byte {
+	b = beginHeat(b, eventID)
+	b = appendClasses(b, "seats", change.Seats)
+	b = appendClasses(b, "sections", change.Sections)
 	return append(response.AppendInt(b, `,"viewers":`, viewers), `}}`...)
 }
 
-func appendHeat(b []byte, eventID string) []byte {
+// beginHeat opens the two JSON objects of a heat frame.
+func beginHeat(b []byte, eventID string) []byte {
 	return response.AppendString(b, `{"heat":{"event_id":`, eventID)
 }
 
+// appendClasses appends a JSON member with the given name that lists pairs of an index and its class, unless list is empty.
 func appendClasses(b []byte, name string, list []engine.HeatClass) []byte {
 	if len(list) == 0 {
 		return b
 	}
 	b = append(b, `,"`+name+`":[`...)
-	for _, c := range list {
-		b = response.AppendUint(b, `[`, c.Index)
-		b = append(b, ',', '0'+c.Class, ']', ',')
+	for _, item := range list {
+		b = response.AppendUint(b, `[`, item.Index)
+		b = append(b, ',', '0'+item.Class, ']', ',')
 	}
 	return response.CloseList(b)
 }

@@ -10,7 +10,85 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// The wire_*.go files encode seat maps, their changes and their heat for both subprotocols of the websocket.
+// This file encodes seat maps for the websocket's two subprotocols, JSON and binary. A snapshot is the status of all seats at one
+// version, and a delta lists the seats that changed between two versions. An epoch is the scope within which versions are comparable.
+// id is the id of the client's request to subscribe. The encoders append bytes by hand, because they run for every change.
+
+// AppendJSONSnapshot appends the text frame that responds to subscription id with a seat map.
+func AppendJSONSnapshot(b []byte, id uint64, seatMap *engine.SeatMap) []byte {
+	b = response.AppendUint(b, `{"id":`, id)
+	b = response.AppendString(b, `,"snapshot":{"event_id":`, seatMap.EventID)
+	b = response.AppendString(b, `,"epoch":`, seatMap.Epoch)
+	b = response.AppendUint(b, `,"version":`, seatMap.Version)
+	b = append(b, `,"seats":"`...)
+	b = base64.StdEncoding.AppendEncode(b, seatMap.Packed)
+	b = append(b, '"')
+	return append(appendAreasFree(b, AllAreas(seatMap)), `}}`...)
+}
+
+// AppendJSONDelta appends the text frame of a delta, in which each seat is a pair of its index and its status. The frame contains no
+// id, so it is the same for all subscribers of the event.
+func AppendJSONDelta(b []byte, eventID string, delta engine.Delta) []byte {
+	b = response.AppendString(b, `{"delta":{"event_id":`, eventID)
+	b = response.AppendUint(b, `,"from":`, delta.From)
+	b = response.AppendUint(b, `,"to":`, delta.To)
+	b = append(b, `,"seats":[`...)
+	for _, change := range delta.Seats {
+		b = response.AppendUint(b, `[`, change.Seat)
+		statusDigit := '0' + byte(change.Status&statusMask)
+		b = append(b, ',', statusDigit, ']', ',')
+	}
+	b = response.CloseList(b)
+	return append(appendAreasFree(b, delta.Areas), `}}`...)
+}
+
+// AppendBinSnapshot appends the binary frame that responds to subscription id with a seat map:
+//
+//	byte     BinSnapshot
+//	uvarint  id
+//	uvarint  version
+//	uvarint  number of seats
+//	16 bytes epoch
+//	bytes    the packed statuses
+//
+// If the engine's epoch is not 32 hex digits, the frame has zeros instead, with which clients cannot resume.
+func AppendBinSnapshot(b []byte, id uint64, seatMap *engine.SeatMap) []byte {
+	b = append(b, BinSnapshot)
+	b = binary.AppendUvarint(b, id)
+	b = binary.AppendUvarint(b, seatMap.Version)
+	b = binary.AppendUvarint(b, uint64(seatMap.Seats))
+	var epoch [EpochBytes]byte
+	if raw, err := hex.DecodeString(seatMap.Epoch); err == nil && len(raw) == EpochBytes {
+		copy(epoch[:], raw)
+	}
+	b = append(b, epoch[:]...)
+	return append(b, seatMap.Packed...)
+}
+
+// AppendBinDelta appends the binary frame of a delta for subscription id:
+//
+//	byte     BinDelta
+//	uvarint  id
+//	uvarint  version before
+//	uvarint  version after
+//	uvarint  number of changed seats
+//	uvarint  for each changed seat, in ascending order: gap<<2 | status
+//
+// The gap is the number of unchanged seats between this seat and the previous changed one.
+func AppendBinDelta(b []byte, id uint64, delta engine.Delta) []byte {
+	b = append(b, BinDelta)
+	b = binary.AppendUvarint(b, id)
+	b = binary.AppendUvarint(b, delta.From)
+	b = binary.AppendUvarint(b, delta.To)
+	b = binary.AppendUvarint(b, uint64(len(delta.Seats)))
+	next := uint64(0) // the lowest index that the next seat can have
+	for _, change := range delta.Seats {
+		gap := uint64(change.Seat) - next
+		b = binary.AppendUvarint(b, gap<<statusBits|uint64(change.Status&statusMask))
+		next = uint64(change.Seat) + 1
+	}
+	return b
+}
 
 // The kinds of binary frames. The kind is a frame's first byte.
 const (
@@ -18,69 +96,18 @@ const (
 	BinDelta    = 2
 )
 
+// EpochBytes is the length of an epoch in a binary snapshot.
 const EpochBytes = 16
 
-// AppendJSONSnapshot appends the text frame that responds to subscription id with a seat map.
-func AppendJSONSnapshot(b []byte, id uint64, m *engine.SeatMap) []byte {
-	b = response.AppendUint(b, `{"id":`, id)
-	b = response.AppendString(b, `,"snapshot":{"event_id":`, m.EventID)
-	b = response.AppendString(b, `,"epoch":`, m.Epoch)
-	b = response.AppendUint(b, `,"version":`, m.Version)
-	b = append(b, `,"seats":"`...)
-	b = base64.StdEncoding.AppendEncode(b, m.Packed)
-	b = append(b, '"')
-	return append(appendAreasFree(b, AllAreas(m)), `}}`...)
-}
+// A seat's status takes two bits, so a packed seat map has four seats in each byte.
+const (
+	statusBits   = 2
+	statusMask   = 1<<statusBits - 1
+	seatsPerByte = 8 / statusBits
+)
 
-// appendCountedSnapshot is AppendJSONSnapshot with the number of seats, which a gateway needs for its binary frames.
-func appendCountedSnapshot(b []byte, id uint64, m *engine.SeatMap) []byte {
-	b = bytes.TrimSuffix(AppendJSONSnapshot(b, id, m), []byte(`}}`))
-	return append(response.AppendInt(b, `,"n":`, m.Seats), `}}`...)
-}
-
-// AppendJSONDelta appends the text frame of a delta. It is the same for all followers of the event.
-func AppendJSONDelta(b []byte, eventID string, d engine.Delta) []byte {
-	b = response.AppendString(b, `{"delta":{"event_id":`, eventID)
-	b = response.AppendUint(b, `,"from":`, d.From)
-	b = response.AppendUint(b, `,"to":`, d.To)
-	b = append(b, `,"seats":[`...)
-	for _, c := range d.Seats {
-		b = response.AppendUint(b, `[`, c.Seat)
-		b = append(b, ',', '0'+byte(c.Status&3), ']', ',')
-	}
-	b = response.CloseList(b)
-	return append(appendAreasFree(b, d.Areas), `}}`...)
-}
-
-// AppendBinSnapshot appends the binary frame that responds to subscription id with a seat map: 1, id, version, number
-// of seats, the epoch's 16 bytes, the packed map. If the engine's epoch is not 32 hex digits, the frame has zeros, with
-// which clients cannot resume.
-func AppendBinSnapshot(b []byte, id uint64, m *engine.SeatMap) []byte {
-	b = append(b, BinSnapshot)
-	b = binary.AppendUvarint(b, id)
-	b = binary.AppendUvarint(b, m.Version)
-	b = binary.AppendUvarint(b, uint64(m.Seats))
-	var epoch [EpochBytes]byte
-	if raw, err := hex.DecodeString(m.Epoch); err == nil && len(raw) == EpochBytes {
-		copy(epoch[:], raw)
-	}
-	b = append(b, epoch[:]...)
-	return append(b, m.Packed...)
-}
-
-// AppendBinDelta appends the binary frame of a delta for subscription id: 2, id, from, to, count, and one number for
-// each seat. Its two lowest bits are the seat's status. The others are how many seats lie between this seat and the one
-// before.
-func AppendBinDelta(b []byte, id uint64, d engine.Delta) []byte {
-	b = append(b, BinDelta)
-	b = binary.AppendUvarint(b, id)
-	b = binary.AppendUvarint(b, d.From)
-	b = binary.AppendUvarint(b, d.To)
-	b = binary.AppendUvarint(b, uint64(len(d.Seats)))
-	next := uint64(0) // the lowest index that the next seat can have
-	for _, c := range d.Seats {
-		b = binary.AppendUvarint(b, (uint64(c.Seat)-next)<<2|uint64(c.Status&3))
-		next = uint64(c.Seat) + 1
-	}
-	return b
+// appendCountedSnapshot appends a JSON snapshot that also gives the number of seats, which a gateway needs for its binary frames.
+func appendCountedSnapshot(b []byte, id uint64, seatMap *engine.SeatMap) []byte {
+	b = bytes.TrimSuffix(AppendJSONSnapshot(b, id, seatMap), []byte(`}}`))
+	return append(response.AppendInt(b, `,"n":`, seatMap.Seats), `}}`...)
 }

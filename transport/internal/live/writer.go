@@ -13,14 +13,77 @@ import (
 	"github.com/usherhq/usher/transport/internal/listener"
 )
 
-// writerState is the state of a connection's writer, which sends the queued frames. The writer has no permanent goroutine: it
-// runs on one of the Server's shared ones (writers.go) or, for urgent frames, on a new one.
+// This file is the writer of a websocket, which sends the connection's queued frames, its pings and the responses to its API calls.
+// The writer has no permanent goroutine. When there is something to send, it runs on one of the goroutines that all connections
+// share (writers.go) or, for urgent frames, on a new one. conn.writer, which conn.mu guards, ensures that only one goroutine writes
+// at a time. No lock of the connection is held during a write, so queueing a frame never waits for the client.
+
+// write flushes until there is nothing left. The writer ends when the reader has ended, when a write fails or takes too long, or
+// after the close frame.
+func (c *conn) write() {
+	for again := true; again; {
+		if !c.flush() {
+			c.endWriter()
+			return
+		}
+
+		// Become idle, unless more has come during the flush.
+		c.mu.Lock()
+		again = c.flushAgain
+		if !again {
+			c.writer = writerIdle
+		}
+		c.mu.Unlock()
+	}
+}
+
+// flush sends queued frames in order, and then the responses to calls. It returns false when the connection is over.
+func (c *conn) flush() bool {
+	// Take note of what is due.
+	c.mu.Lock()
+	ending := c.ending
+	readerEnded := c.readerEnded
+	ping := c.pingDue
+	hasCalls := c.calls != nil
+	c.flushAgain = false
+	c.pingDue = false
+	c.mu.Unlock()
+
+	// A connection that is ending sends nothing but its close frame.
+	if ending != nil {
+		c.sendClose(ending)
+	}
+	if ending != nil || readerEnded {
+		return false
+	}
+
+	// Gather everything in one batch, which usually takes one system call.
+	batch := c.socket.Batch(c.server.Timing.Write)
+	if ping {
+		batch.Add(websocket.PingMessage)
+	}
+	frameBytes := c.writeFrames(batch)
+	var responses, responseBytes int
+	if hasCalls {
+		responses, responseBytes = c.writeResponses(batch)
+	}
+	if batch.Flush() != nil {
+		return false
+	}
+
+	// What has been written no longer counts against the connection's limits.
+	c.framesSent(frameBytes)
+	c.responsesSent(responses, responseBytes)
+	return true
+}
+
+// writerState says whether a goroutine is writing for a connection.
 type writerState uint8
 
 const (
-	writerBusy   writerState = iota // a goroutine does; or nobody may, before the start and after the end
+	writerBusy   writerState = iota // a goroutine is writing; also the state before the start and after the end, when none may
 	writerIdle                      // there is nothing to write
-	writerQueued                    // the connection waits for one of the Server's writers
+	writerQueued                    // the connection waits for one of the shared goroutines
 )
 
 // startWriter starts the writer. The caller must have added it to Server.running.
@@ -34,10 +97,13 @@ func (c *conn) startWriter() {
 	}
 }
 
+// sendPing asks the writer for a ping, and schedules the next one. It runs on the timer's goroutine.
 func (c *conn) sendPing() {
-	if e := c.server.backend.Core; e != nil && errors.Is(e.Ready(), engine.ErrOtherCluster) { // its subscriptions would stay silent
+	// A node that reports ErrOtherCluster would leave the subscriptions silent, so make the client reconnect.
+	if core := c.server.backend.Core; core != nil && errors.Is(core.Ready(), engine.ErrOtherCluster) {
 		c.close(CloseRestart, reasonClosing)
 	}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.ending == nil {
@@ -47,10 +113,13 @@ func (c *conn) sendPing() {
 	}
 }
 
-// wakeWriter makes sure that a flush follows. Responses to calls are urgent. The caller holds mu.
+// wakeWriter makes sure that a flush follows. The connection normally waits for a shared goroutine, but responses to calls are
+// urgent. The caller holds mu.
 func (c *conn) wakeWriter() {
 	switch {
-	case c.writer == writerBusy, c.calls != nil && len(c.calls.answers) > 0:
+	case c.writer == writerBusy:
+		c.flushAgain = true
+	case c.calls != nil && len(c.calls.responses) > 0:
 		c.hurryWriter()
 	case c.writer == writerIdle:
 		c.writer = writerQueued
@@ -58,8 +127,8 @@ func (c *conn) wakeWriter() {
 	}
 }
 
-// hurryWriter is wakeWriter with a goroutine of the connection's own, so that a buyer does not wait for a broadcast to all
-// watchers. The caller holds mu.
+// hurryWriter makes sure that a flush follows at once. It gives the connection a goroutine of its own, so that a buyer does not wait
+// behind a broadcast to all watchers. The caller holds mu.
 func (c *conn) hurryWriter() {
 	if c.writer == writerBusy {
 		c.flushAgain = true
@@ -69,14 +138,14 @@ func (c *conn) hurryWriter() {
 	go c.write()
 }
 
-// flushDeferred makes sure that the queued frames are sent, and reports whether there are any.
-func (c *conn) flushDeferred(urgent bool) bool {
+// flushDeferred wakes the writer for frames that were queued without waking it. It reports whether the queue holds any frames.
+func (c *conn) flushDeferred(when urgency) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch {
 	case len(c.queue) == 0:
 		return false
-	case urgent:
+	case when == atOnce:
 		c.hurryWriter()
 	default:
 		c.wakeWriter()
@@ -84,7 +153,7 @@ func (c *conn) flushDeferred(urgent bool) bool {
 	return true
 }
 
-// takeTurn writes, unless another goroutine has done so since the connection was queued.
+// takeTurn is called by a shared goroutine. It writes, unless another goroutine has done so since the connection was queued.
 func (c *conn) takeTurn() {
 	c.mu.Lock()
 	queued := c.writer == writerQueued
@@ -97,27 +166,11 @@ func (c *conn) takeTurn() {
 	}
 }
 
-// write flushes until there is nothing left. The writer ends when the reader has ended, when a write fails or takes too long, or
-// after the close frame.
-func (c *conn) write() {
-	for again := true; again; {
-		if !c.flush() {
-			c.endWriter()
-			return
-		}
-		c.mu.Lock()
-		again = c.flushAgain
-		if !again {
-			c.writer = writerIdle
-		}
-		c.mu.Unlock()
-	}
-}
-
 // endWriter closes the socket, which ends the reader too.
 func (c *conn) endWriter() {
 	defer c.server.running.Done()
-	c.close(0, "") // the reader may wait for room
+	const noCode = 0    // no close frame is sent any more
+	c.close(noCode, "") // wakes the reader if it waits for room for a call
 	c.ping.Stop()
 	_ = c.ws.Close()
 	c.server.poller.Wake(c.socket)
@@ -130,51 +183,19 @@ func (c *conn) cutOff() {
 	c.server.poller.Wake(c.socket)
 }
 
-// flush sends queued frames in order, and then the responses to calls. It returns false when the connection is over.
-func (c *conn) flush() bool {
-	c.mu.Lock()
-	ending := c.ending
-	readerEnded := c.readerEnded
-	ping := c.pingDue
-	hasCalls := c.calls != nil
-	c.flushAgain = false
-	c.pingDue = false
-	c.mu.Unlock()
-	if ending != nil {
-		c.sendClose(ending)
-	}
-	if ending != nil || readerEnded {
-		return false
-	}
-	b := c.socket.Batch(c.server.Timing.Write)
-	if ping {
-		b.Add(websocket.PingMessage)
-	}
-	size := c.writeFrames(b)
-	answers := 0
-	bytes := 0
-	if hasCalls {
-		answers, bytes = c.writeAnswers(b)
-	}
-	if b.Flush() != nil {
-		return false
-	}
-	c.framesSent(size)
-	c.answersSent(answers, bytes)
-	return true
-}
-
 // framesPerFlush bounds the frames of a flush. Otherwise a queue that is never empty would delay pings and responses.
 const framesPerFlush = 64
 
-// writeFrames writes queued frames, and returns their size.
-func (c *conn) writeFrames(b *writeBatch) (size int) {
-	for n, more := 0, true; more && n < framesPerFlush; n++ {
-		var m *message
-		m, more = c.next()
-		if m != nil {
-			b.Add(m.kind, m.data)
-			size += len(m.data)
+// writeFrames moves up to framesPerFlush frames from the queue to a batch, and returns their size in bytes.
+func (c *conn) writeFrames(batch *writeBatch) (size int) {
+	for range framesPerFlush {
+		msg, more := c.next()
+		if msg != nil {
+			batch.Add(msg.kind, msg.data)
+			size += len(msg.data)
+		}
+		if !more {
+			break
 		}
 	}
 	c.server.metrics.sentBytes.Add(float64(size))
@@ -184,40 +205,43 @@ func (c *conn) writeFrames(b *writeBatch) (size int) {
 // shortQueue is the capacity up to which a queue keeps its array: a delta and its areas then need no allocation.
 const shortQueue = 2
 
-// next takes the first frame from the queue, nil if it is empty. The frame's size counts in bytes until it is sent.
-func (c *conn) next() (m *message, more bool) {
+// next takes the first frame from the queue, and reports whether more follow. It returns nil if the queue is empty. The frame's size
+// still counts in c.bytes until framesSent.
+func (c *conn) next() (msg *message, more bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if len(c.queue) == 0 {
 		return nil, false
 	}
-	m = c.queue[0].message
+	msg = c.queue[0].message
+
+	// A short array is kept for reuse. A long one is replaced when it is nearly empty, so that an idle connection stays small.
 	switch {
 	case cap(c.queue) <= shortQueue:
 		c.queue = slices.Delete(c.queue, 0, 1)
-	case len(c.queue) <= shortQueue+1: // an idle connection keeps no long array
+	case len(c.queue) <= shortQueue+1:
 		c.queue = append(make([]frame, 0, shortQueue), c.queue[1:]...)
 	default:
 		c.queue[0] = frame{}
 		c.queue = c.queue[1:]
 	}
-	return m, len(c.queue) > 0
+	return msg, len(c.queue) > 0
 }
 
-// framesSent deducts sent bytes from the queue's size. If it is empty, it asks for a snapshot for each subscription that lost
-// frames.
+// framesSent deducts sent bytes from the queue's size. If the queue is empty, it asks the hubs for a snapshot for each
+// subscription that lost frames.
 func (c *conn) framesSent(size int) {
-	var stale []*sub
+	var needSnapshots []*seatSub
 	c.mu.Lock()
 	c.bytes -= size
 	if len(c.queue) > 0 {
 		c.flushAgain = true
 	} else {
-		stale = c.needSnapshots
+		needSnapshots = c.needSnapshots
 		c.needSnapshots = nil
 	}
 	c.mu.Unlock()
-	for _, s := range stale {
+	for _, s := range needSnapshots {
 		c.server.metrics.resyncs.Inc()
 		s.hub.post(op{verb: rejoin, sub: s})
 	}
@@ -231,10 +255,14 @@ func (c *conn) sendClose(f *closeFrame) {
 	readerEnded := c.readerEnded
 	c.farewell = make(chan struct{})
 	c.mu.Unlock()
+
 	message := websocket.FormatCloseMessage(f.code, f.reason)
-	if c.ws.WriteControl(websocket.CloseMessage, message, time.Now().Add(c.server.Timing.Write)) != nil || readerEnded {
+	err := c.ws.WriteControl(websocket.CloseMessage, message, time.Now().Add(c.server.Timing.Write))
+	if err != nil || readerEnded {
 		return
 	}
+
+	// The reader ends when the client's response arrives.
 	wait := time.NewTimer(c.server.Timing.Farewell)
 	defer wait.Stop()
 	select {
@@ -242,3 +270,11 @@ func (c *conn) sendClose(f *closeFrame) {
 	case <-wait.C:
 	}
 }
+
+// urgency says whether a connection's frames may wait behind the writes to other websockets.
+type urgency bool
+
+const (
+	withBroadcast urgency = false // the shared writers serve the connection in its turn
+	atOnce        urgency = true  // the connection gets a goroutine of its own
+)

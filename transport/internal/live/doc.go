@@ -1,0 +1,48 @@
+// Package live pushes changes to browsers and shops over websockets: changes to an event's seats and settings, a holder, a hold, a
+// waiting list entry or a queue ticket.
+//
+// A client subscribes to what it wants to follow. Each event and each waiting room with subscribers has a hub: one goroutine that
+// reads each change once, and queues a frame for every subscriber. A subscriber to seats gets a snapshot and then deltas. Each
+// delta begins at the version that the subscriber was last sent, so it cannot miss a change, and subscribers with the same version
+// share one encoded frame. Read advance.go first.
+//
+// # Files
+//
+//	live, upgrade, slots         the server, and who may open a websocket
+//	conn, frame, messages        one websocket and its bounded queue of frames
+//	reader, clientframe, opening reading and parsing the client's requests
+//	writer, writers              writing the queued frames
+//	socket*                      the network connection below a websocket
+//	caller, tokens               who the client is, and when its token expires
+//	calls, responses             API calls over the websocket
+//	subscription, subscribe      the kinds of subscription, and how they start
+//	hub*, inbox                  an event's hub
+//	advance, broadcast, wire_*   snapshots and deltas of seats, and their encodings
+//	turns, backlog, framebudget  who gets a delta in a tick, under load
+//	priority, own, watchers      who may wait longer for a turn, and who need not wait
+//	heat*, focus                 how contested the seats are
+//	settings, stale, unpublished other changes of an event
+//	hold*, waitlist              a buyer's holds, holder and waiting list entries
+//	nights*                      the combined seat maps of spans and packages
+//	room*, ticketsub             a waiting room's hub, and its queue tickets
+//	tunnel, remote, sink         subscriptions that a gateway forwards to a node
+//
+// # Goroutines
+//
+//   - A connection's reader handles the client's requests. It calls the engine, and posts requests to the inboxes of hubs.
+//   - A hub owns the state of its subscriptions, and queues frames with conn.send. It never waits for a client.
+//   - A connection's writer writes the queued frames. It usually runs on one of a few goroutines that all connections share.
+//   - One goroutine checks all tokens, and one waits for input on all idle sockets.
+//
+// # Locks
+//
+//	conn.following  a connection's subscriptions; held while the reader waits for the engine, so hubs never take it
+//	Server.mu       the sets of connections and hubs, and the hubs' reference counts
+//	watchers.mu     the index of connections by holder
+//	tunnelSub.mu    the order of a forwarded subscription's frames
+//	conn.mu         a connection's queue, writer state and calls in flight, and the flags of its subscriptions
+//	inbox.mu        a hub's requests
+//	writers.mu      the connections that wait for a shared writer
+//
+// A goroutine that holds several of these locks takes them in this order.
+package live

@@ -1,0 +1,85 @@
+package live
+
+import (
+	"context"
+
+	"github.com/usherhq/usher/engine"
+)
+
+// This file starts and stops hubs. A hub is the goroutine that serves all subscribers of one event. Each subscription holds
+// a reference to its hub: the first reference starts the goroutine, and releasing the last one stops it. Server.mu guards
+// the map of hubs and their reference counts.
+
+// attach returns an event's hub with a new reference, which hub.release gives back. It starts the hub if necessary. cursor is
+// a version that the event has reached.
+//
+// Only a connection's reader may call attach. Server.running counts the reader, so the hub's goroutine can safely be added
+// to that WaitGroup.
+func (l *Server) attach(eventID string, cursor engine.Cursor) (*hub, error) {
+	if h := l.shareHub(eventID, nil); h != nil {
+		return h, nil
+	}
+
+	// The engine is called without the lock, so another reader may start a hub meanwhile.
+	watcher, err := l.backend.Watch(l.ctx, eventID, cursor)
+	if err != nil {
+		return nil, err
+	}
+	return l.shareHub(eventID, newHub(l, eventID, cursor, watcher)), nil
+}
+
+// attachAtCurrentVersion reads an event's version as the caller in ctx, and then attaches to the event's hub.
+func (l *Server) attachAtCurrentVersion(ctx context.Context, eventID string) (*hub, error) {
+	cursor, err := l.backend.SeatVersion(ctx, eventID)
+	if err != nil {
+		return nil, err
+	}
+	return l.attach(eventID, cursor)
+}
+
+// shareHub takes a reference to the event's running hub, and discards candidate. If no hub runs, it starts candidate instead.
+// With a nil candidate it starts nothing, and returns nil if no hub runs.
+func (l *Server) shareHub(eventID string, candidate *hub) *hub {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	h := l.events[eventID]
+	switch {
+	case h != nil && candidate != nil:
+		candidate.watcher.Close()
+	case h == nil && candidate != nil:
+		h = candidate
+		l.events[eventID] = h
+		l.metrics.hubs.Inc()
+		l.running.Go(func() {
+			if !l.RunGuarded(h.run) {
+				h.closeAll(reasonCrashed)
+			}
+		})
+	}
+	if h != nil {
+		h.refs++
+	}
+	return h
+}
+
+// release tells the hub that a subscription has ended, and gives back the subscription's reference. The last release stops
+// the hub. Any goroutine may call it.
+func (h *hub) release(s subscription) {
+	h.post(op{verb: leave, sub: s})
+
+	h.server.mu.Lock()
+	defer h.server.mu.Unlock()
+	h.refs--
+	if h.refs == 0 {
+		h.stop()
+		h.server.forget(h)
+	}
+}
+
+// forget removes a hub from the map, so that the next subscriber starts a new hub. The caller holds l.mu.
+func (l *Server) forget(h *hub) {
+	if l.events[h.eventID] == h {
+		delete(l.events, h.eventID)
+		l.metrics.hubs.Dec()
+	}
+}

@@ -1,0 +1,167 @@
+package live
+
+import (
+	"time"
+
+	"github.com/usherhq/usher/engine"
+)
+
+// This file decides when a buyer in a waiting room is sent an update of their queue ticket. A ticket is in the lobby until the
+// draw, then waits at a position, and is finally admitted. A new state is sent at once. A new position is sent more often
+// the nearer the ticket is to the front. The clock is the tick of the waiting room's hub, four a second.
+
+// ticketSub is a subscription to a queue ticket. Once it has been posted to its hub, only the hub's goroutine uses index and
+// the fields after it.
+type ticketSub struct {
+	sub
+	hub    *roomHub
+	ticket string
+	number uint32 // the ticket's number in its waiting room
+	index  int    // the subscription's index in the hub's subs, or notInHub
+
+	// What the client was last sent.
+	eventID        string
+	state          engine.QueueState
+	position       int    // 1 is the front; 0 if the ticket has no position
+	guaranteed     uint16 // how many tickets the buyer is guaranteed; at most the highest limit per holder
+	sessionStarted bool
+	expires        time.Time
+	token          string // the admission token
+	holdID         string
+	stamp          uint64      // see stampOf
+	crossedSoFar   int         // how many milestones the client has reached
+	tick           uint64      // the hub's tick at the last frame
+	version        uint64      // the waiting room's version at the last frame
+	factsRevision  uint64      // the roomFacts.revision that the client has; 0 if it has other facts
+	first          commonFacts // the facts, such as a pause, in the client's first frame
+}
+
+// notInHub is the index of a subscription that its hub has not added yet, or has removed.
+const notInHub = -1
+
+// verdict is what the hub must do after it has checked a ticket.
+type verdict uint8
+
+const (
+	nothingNew      verdict = iota // the client has everything
+	later                          // something is new, but not due yet
+	sendIfDifferent                // the buyer is admitted, and the session may have begun or been prolonged, or its hold been replaced
+	sendNow
+)
+
+// compare decides what to do about a ticket whose current state and position are given. factsRevision counts the changes
+// that concern everybody, such as a pause. version is the waiting room's, and tick is the hub's.
+func (s *ticketSub) compare(state engine.QueueState, position int, factsRevision, version, tick uint64) verdict {
+	roomChanged := version != s.version
+	switch {
+	case state != s.state:
+		return sendNow
+	case state == engine.QueueLobby:
+		return nothingNew // everybody in the lobby shares one frame, which roomHub.sendToLobby sends
+	case state == engine.QueueAdmitted && !roomChanged:
+		return nothingNew
+	case state == engine.QueueAdmitted:
+		return s.whenDue(sendIfDifferent, tick, everySecond)
+
+	// In the remaining cases the ticket is waiting.
+	case s.position == 0 && position > 0: // the ticket was deferred, and now has a position
+		return sendNow
+	case factsRevision != s.factsRevision || milestonesAt(position) > s.crossedSoFar:
+		return sendNow
+	case position != s.position:
+		return s.whenDue(sendNow, tick, ticksBetween(position))
+	case roomChanged:
+		return s.whenDue(sendNow, tick, everyFifteenSeconds)
+	}
+	return nothingNew
+}
+
+// The intervals at which a waiting client is sent its new position, in ticks.
+const (
+	everyTick           = 1
+	everySecond         = 4
+	everyFiveSeconds    = 20
+	everyFifteenSeconds = 60 // also for changes other than the position, such as the rate and the estimated wait
+)
+
+// ticksBetween returns the interval between two frames for a ticket at the given position.
+func ticksBetween(position int) uint64 {
+	switch {
+	case position <= 100:
+		return everyTick
+	case position <= 1_000:
+		return everySecond
+	case position <= 10_000:
+		return everyFiveSeconds
+	}
+	return everyFifteenSeconds
+}
+
+// milestones are the positions that a client is told of at once, and by name. They are in the order in which it reaches them.
+var milestones = []struct {
+	position int
+	name     string
+}{{1_000, "next_1000"}, {100, "next_100"}, {10, "next_10"}, {1, "next"}}
+
+// whenDue returns action if a period of the given number of ticks has ended since the client's last frame, and otherwise later.
+// Each ticket's periods are shifted by its number, so that the frames of a crowd are not all sent in the same tick.
+func (s *ticketSub) whenDue(action verdict, tick, period uint64) verdict {
+	offset := uint64(s.number) % period
+	inSamePeriod := (tick+offset)/period == (s.tick+offset)/period
+	if inSamePeriod {
+		return later
+	}
+	return action
+}
+
+// milestonesAt returns how many milestones a position has reached.
+func milestonesAt(position int) int {
+	reached := 0
+	for reached < len(milestones) && position >= 1 && position <= milestones[reached].position {
+		reached++
+	}
+	return reached
+}
+
+// noteSent records what the client is being sent. It returns the milestone that the client reaches with it, "" if there
+// is none.
+func (s *ticketSub) noteSent(status engine.Place) (milestone string) {
+	position := 0
+	if status.Position != nil {
+		position = *status.Position
+	}
+	if reached := milestonesAt(position); reached > s.crossedSoFar {
+		// The first frame only gives the position, and reaches no milestone.
+		if s.position > 0 {
+			milestone = milestones[reached-1].name
+		}
+		s.crossedSoFar = reached
+	}
+	s.eventID = status.EventID
+	s.state = status.State
+	s.position = position
+	s.holdID = status.HoldID
+	s.sessionStarted = status.SessionStarted
+	s.token = status.AdmissionToken
+	s.expires = time.Time{}
+	if status.Guaranteed != nil {
+		s.guaranteed = uint16(*status.Guaranteed)
+	}
+	if status.ExpiresAt != nil {
+		s.expires = *status.ExpiresAt
+	}
+	return milestone
+}
+
+// differs reports whether status contains anything that an admitted client has not been sent.
+func (s *ticketSub) differs(status engine.Place) bool {
+	sessionChanged := status.State != s.state || status.SessionStarted != s.sessionStarted || status.AdmissionToken != s.token
+	expiryChanged := status.ExpiresAt != nil && !status.ExpiresAt.Equal(s.expires)
+	guaranteeChanged := status.Guaranteed != nil && *status.Guaranteed != int(s.guaranteed)
+	return sessionChanged || expiryChanged || guaranteeChanged || status.HoldID != s.holdID
+}
+
+// ended reports whether a ticket in this state can never change again.
+func ended(state engine.QueueState) bool {
+	return state != engine.QueueLobby && state != engine.QueueWaiting && state != engine.QueueAdmitted
+}
