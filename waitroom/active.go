@@ -22,7 +22,7 @@ type holdRef struct{ event, hold uint32 }
 func (h holdRef) key() uint64 { return uint64(h.event)<<32 | uint64(h.hold) }
 
 // active is the record of a queue ticket that is admitted or in its shopping session.
-type active struct {
+type admissionRecord struct {
 	ticket   uint32
 	deadline int64     // unix ms when the session must have begun or, once it has, when it ends
 	holds    []holdRef // replaced, never written in place; incomplete if more than maxHolds
@@ -44,7 +44,7 @@ func (x *activeExtras) Fields(f *fields.Fields) {
 	x.promise.list(f)
 }
 
-func (a *active) sum() uint64 {
+func (a *admissionRecord) sum() uint64 {
 	h := frame.Mix(uint64(a.ticket)^frame.K2, uint64(a.deadline))
 	for _, x := range a.holds {
 		h = frame.Mix(h, x.key())
@@ -61,7 +61,7 @@ func (a *active) sum() uint64 {
 
 type activePage struct {
 	gen  uint64
-	recs [activeInPage]active // ticket 0: free
+	recs [activeInPage]admissionRecord // ticket 0: free
 }
 
 // activeTable has the admissions that are not over. The order of the records has no meaning.
@@ -82,7 +82,7 @@ func (t *activeTable) find(ticket uint32) (at uint32, ok bool) {
 }
 
 // get returns a ticket's record for reading, or nil.
-func (t *activeTable) get(ticket uint32) *active {
+func (t *activeTable) get(ticket uint32) *admissionRecord {
 	at, ok := t.find(ticket)
 	if !ok {
 		return nil
@@ -90,7 +90,7 @@ func (t *activeTable) get(ticket uint32) *active {
 	return &t.pages[at>>activeShift].recs[at&(activeInPage-1)]
 }
 
-func (t *activeTable) own(gen uint64, at uint32) *active {
+func (t *activeTable) forWrite(gen uint64, at uint32) *admissionRecord {
 	p := t.pages[at>>activeShift]
 	if p.gen != gen {
 		c := *p
@@ -112,17 +112,17 @@ func (t *activeTable) put(gen uint64, ticket uint32, deadline int64) uint64 {
 	}
 	at := t.free[len(t.free)-1]
 	t.free = t.free[:len(t.free)-1]
-	a := t.own(gen, at)
-	*a = active{ticket: ticket, deadline: deadline}
+	a := t.forWrite(gen, at)
+	*a = admissionRecord{ticket: ticket, deadline: deadline}
 	t.byTicket.Set(uint64(ticket), 1+at)
 	t.deadlines.add(deadline, ticket)
 	return a.sum()
 }
 
 // change lets write change a record, and returns the difference to its digest.
-func (t *activeTable) change(gen uint64, ticket uint32, write func(*active)) uint64 {
+func (t *activeTable) change(gen uint64, ticket uint32, write func(*admissionRecord)) uint64 {
 	at, _ := t.find(ticket)
-	a := t.own(gen, at)
+	a := t.forWrite(gen, at)
 	was := a.sum()
 	write(a)
 	return a.sum() - was
@@ -131,12 +131,12 @@ func (t *activeTable) change(gen uint64, ticket uint32, write func(*active)) uin
 // remove removes a record, and returns its digest.
 func (t *activeTable) remove(gen uint64, ticket uint32) uint64 {
 	at, _ := t.find(ticket)
-	a := t.own(gen, at)
+	a := t.forWrite(gen, at)
 	sum := a.sum()
 	for _, h := range a.holds {
 		t.byHold.Set(h.key(), 0)
 	}
-	*a = active{}
+	*a = admissionRecord{}
 	t.byTicket.Set(uint64(ticket), 0)
 	t.free = append(t.free, at)
 	return sum
@@ -146,7 +146,7 @@ func (t *activeTable) remove(gen uint64, ticket uint32) uint64 {
 func (t *activeTable) dueBy(now int64) bool { return len(t.deadlines) > 0 && t.deadlines[0].at <= now }
 
 // firstOverdue returns the record with the earliest deadline if that has passed, or else nil. It drops the outdated deadlines before it.
-func (t *activeTable) firstOverdue(now int64) *active {
+func (t *activeTable) firstOverdue(now int64) *admissionRecord {
 	for ; t.dueBy(now); t.deadlines.popFirst() {
 		if a := t.get(t.deadlines[0].ticket); a != nil && a.deadline == t.deadlines[0].at {
 			return a

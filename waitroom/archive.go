@@ -92,7 +92,7 @@ func (rs *Rooms) parser(no uint32, a *archivedRoom) func([]byte) (*Room, error) 
 }
 
 // own returns a room that exists, for a command. It reloads the room from the archive.
-func (rs *Rooms) own(no uint32) *Room {
+func (rs *Rooms) roomForWrite(no uint32) *Room {
 	if rs.list[no] == nil {
 		rs.list[no] = rs.load(no)
 		rs.archived[no] = nil
@@ -104,7 +104,7 @@ func (rs *Rooms) own(no uint32) *Room {
 // Reload loads an event's rooms from the archive. It must be called when the event's sale may resume.
 func (rs *Rooms) Reload(event uint32) {
 	for _, no := range rs.Family(event) {
-		rs.own(no)
+		rs.roomForWrite(no)
 	}
 }
 
@@ -149,7 +149,7 @@ func (r *Room) newEviction() Eviction { return Eviction{r.freeze(), r.summary()}
 
 // summary returns the room as it is once archived, without its block.
 func (r *Room) summary() archivedRoom {
-	return archivedRoom{roomKeys: r.keys(), digest: r.digestOfAll(), left: Left{r.tickets, r.states[Waiting], r.invitations}, eras: uint32(len(r.eras))}
+	return archivedRoom{roomKeys: r.keys(), digest: r.digestOfAll(), left: Left{r.tickets, r.inState[Waiting], r.lastInvitation}, eras: uint32(len(r.eras))}
 }
 
 // checkSummary compares a room with what stays in memory of it, if it is archived.
@@ -215,7 +215,7 @@ func (rs *Rooms) readEvicted(f *frame.Reader, to frame.Archive, archived func(ev
 		return 0
 	}
 	if staysArchived {
-		rs.wantNew(f, a.roomKeys)
+		rs.failIfDuplicate(f, a.roomKeys)
 		rs.list, rs.archived = append(rs.list, nil), append(rs.archived, a)
 		rs.index(no, a.roomKeys)
 		return f.Read()

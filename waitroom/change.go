@@ -56,7 +56,7 @@ func (rs *Rooms) EventsOf(id string) []uint32 {
 // Reconfigure gives the rooms of an event the Session and Auto of a valid Config. Sessions that have begun keep their end.
 func (rs *Rooms) Reconfigure(now int64, event uint32, c *Config) {
 	for _, no := range rs.Family(event) {
-		r := rs.own(no)
+		r := rs.roomForWrite(no)
 		r.openIfDue(now)
 		r.cfg.Session = c.Session
 		if r.cfg.Auto != c.Auto {

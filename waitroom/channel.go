@@ -120,7 +120,7 @@ func (rs *Rooms) ForChannel(event uint32, channel string) (no uint32, ok bool) {
 func (rs *Rooms) channelRooms(event uint32) (list []*Room) {
 	for i, no := range rs.Family(event) {
 		if i > 0 {
-			list = append(list, rs.own(no))
+			list = append(list, rs.roomForWrite(no))
 		}
 	}
 	return list

@@ -81,7 +81,7 @@ func (r *Room) check() error {
 	if err := r.checkPromises(); err != nil {
 		return err
 	}
-	if err := r.checkGuests(&c); err != nil {
+	if err := r.checkInvitations(&c); err != nil {
 		return err
 	}
 	if err := r.checkLanes(&c); err != nil {
@@ -94,8 +94,8 @@ func (r *Room) check() error {
 		return err
 	}
 	switch {
-	case c.states != r.states:
-		return fmt.Errorf("tickets by state are %v, counted %v", c.states, r.states)
+	case c.states != r.inState:
+		return fmt.Errorf("tickets by state are %v, counted %v", c.states, r.inState)
 	case !c.demand.equal(&r.demand):
 		return fmt.Errorf("the demand of %d requests differs from the %d that were counted", r.demand.requests, c.demand.requests)
 	case c.sum != r.sum:
@@ -121,7 +121,7 @@ func (r *Room) checkTicket(c *recount, n uint32) error {
 	slot := t.slot
 	c.states[state]++
 	c.sum += r.pages[(n-1)>>ticketShift].sum(n)
-	if q := r.request(n); !r.allows(&q) || (state == Lapsed || state == Finished) && r.Contact(n) != nil {
+	if q := r.request(n); !r.acceptsRequest(&q) || (state == Lapsed || state == Finished) && r.Contact(n) != nil {
 		return fmt.Errorf("in state %d it has an invalid request, or a contact", state)
 	} else if state.waits() {
 		c.demand.add(r.wanted(n), &q, 1)
@@ -204,7 +204,7 @@ func (r *Room) checkLanes(c *recount) error {
 		if l.waiting != waiting || l.leftUndrawn != n.leftUndrawn {
 			return fmt.Errorf("lane %d has %d waiting and %d that left undrawn, counted %d and %d", i, l.waiting, l.leftUndrawn, waiting, n.leftUndrawn)
 		}
-		if got := l.requested.below(uint32(len(l.sets))); got != n.requested {
+		if got := l.requested.below(uint32(len(l.blockNights))); got != n.requested {
 			return fmt.Errorf("lane %d has requests for %d, its tree says %d", i, n.requested, got)
 		}
 		if l.slots > 0 {
@@ -246,7 +246,7 @@ func (r *Room) checkPhase(c *recount) error {
 	return nil
 }
 
-func (m *minute) check() error {
+func (m *minuteCounter) check() error {
 	sum := uint32(0)
 	for _, n := range m.counts {
 		sum += n
@@ -258,10 +258,10 @@ func (m *minute) check() error {
 }
 
 // checkGuests recounts the invitations. In a room for invited people everybody who has a place must have one.
-func (r *Room) checkGuests(c *recount) error {
+func (r *Room) checkInvitations(c *recount) error {
 	if !r.cfg.Invited || r.channel != "" {
-		if r.invitations != 0 || len(r.guests.byCode)+len(r.guests.byHolder) > 0 {
-			return fmt.Errorf("it has %d invitations, but is not for invited people only", len(r.guests.byCode))
+		if r.lastInvitation != 0 || len(r.invited.byCode)+len(r.invited.byHolder) > 0 {
+			return fmt.Errorf("it has %d invitations, but is not for invited people only", len(r.invited.byCode))
 		}
 		return nil
 	}
@@ -270,10 +270,10 @@ func (r *Room) checkGuests(c *recount) error {
 	allowed := map[string]allowance{}
 	invited := map[[16]byte]bool{}
 	var err error
-	eachInvitation(r.guests.pages, 1, r.invitations, func(n uint32, v *invitation) bool {
+	eachInvitation(r.invited.pages, 1, r.lastInvitation, func(n uint32, v *invitation) bool {
 		codes++
 		c.sum += v.sum(n)
-		if r.guests.byCode[CodeKey(v.code)] != n {
+		if r.invited.byCode[CodeKey(v.code)] != n {
 			err = fmt.Errorf("invitation %d is not found by its code %q", n, v.code)
 		}
 		if v.holder == "" {
@@ -292,8 +292,8 @@ func (r *Room) checkGuests(c *recount) error {
 	if err != nil {
 		return err
 	}
-	if codes != len(r.guests.byCode) || used != r.guests.used || !maps.Equal(allowed, r.guests.byHolder) {
-		return fmt.Errorf("%d codes, %d used by %d holders; counted %d, %d, %d", len(r.guests.byCode), r.guests.used, len(r.guests.byHolder), codes, used, len(allowed))
+	if codes != len(r.invited.byCode) || used != r.invited.used || !maps.Equal(allowed, r.invited.byHolder) {
+		return fmt.Errorf("%d codes, %d used by %d holders; counted %d, %d, %d", len(r.invited.byCode), r.invited.used, len(r.invited.byHolder), codes, used, len(allowed))
 	}
 	for n := uint32(1); n <= r.tickets; n++ {
 		if t := r.ticket(n); t.current().live() && !invited[t.id] {

@@ -95,7 +95,7 @@ func (p *ticketPage) setContact(i uint32, c *Contact) {
 
 func (r *Room) setContact(n uint32, c *Contact) {
 	if was := r.Contact(n); was != c {
-		page, i := r.ownPage(n)
+		page, i := r.pageForWrite(n)
 		page.setContact(i, c)
 		r.sum += c.sum(n) - was.sum(n)
 	}
@@ -118,10 +118,12 @@ func (r *Room) lastingContact(n uint32) *Contact {
 }
 
 // announced is set in a TicketSubject, which must differ from the numbers of a waiting list's parties.
-const announced = 1 << 31
+const ticketSubjectBit = 1 << 31
 
 // TicketSubject numbers ticket n among those of all rooms of an event. line is its room's index in Rooms.Family.
-func TicketSubject(line int, n uint32) uint32 { return announced + uint32(line)*maxTickets + n - 1 }
+func TicketSubject(line int, n uint32) uint32 {
+	return ticketSubjectBit + uint32(line)*maxTickets + n - 1
+}
 
 // announce reports the admission of ticket n, if it has a contact. The event is that of its offer, or its first one in a set.
 func (r *Room) announce(now int64, n uint32, set uint64) {
@@ -140,9 +142,9 @@ func (r *Room) announce(now int64, n uint32, set uint64) {
 // Announced returns the ticket of a TicketSubject, as Seller.Announce gets it; false if it is gone. Read-only.
 func (rs *Rooms) Announced(event, about uint32) (TicketRef, bool) {
 	family := rs.Family(event)
-	at := int(about &^ announced / maxTickets)
+	at := int(about &^ ticketSubjectBit / maxTickets)
 	n := about%maxTickets + 1
-	if about < announced || at >= len(family) || !rs.Room(family[at]).hasTicket(n) {
+	if about < ticketSubjectBit || at >= len(family) || !rs.Room(family[at]).hasTicket(n) {
 		return TicketRef{}, false
 	}
 	return TicketRef{family[at], n}, true

@@ -38,17 +38,17 @@ func (r *Room) NetworkShare(now int64) network.Share {
 
 // share is a part of the crowd and not of the seats, because the crowd decides a ticket's chance in the draw.
 func (r *Room) share(rules network.Rules) network.Share {
-	return rules.Share(r.states[InLobby]+r.states[Waiting]+r.countInside(), network.LeastEntries)
+	return rules.Share(r.inState[InLobby]+r.inState[Waiting]+r.countInside(), network.LeastEntries)
 }
 
 // hasShare reports whether a guest's network has as many tickets as it may.
-func (r *Room) hasShare(m network.Mark, rules network.Rules) bool {
-	return r.entries.of(m.Network()) >= r.share(rules).For(m)
+func (r *Room) shareIsUsedUp(m network.Mark, rules network.Rules) bool {
+	return r.byNetwork.of(m.Network()) >= r.share(rules).For(m)
 }
 
 // mustDefer reports whether a new ticket with a mark is deferred. It does not overtake those that are deferred already.
 func (r *Room) mustDefer(m network.Mark, rules network.Rules) bool {
-	return r.hasShare(m, rules) || len(r.deferred.of(m)) > 0
+	return r.shareIsUsedUp(m, rules) || len(r.deferred.of(m)) > 0
 }
 
 // promote is promoteWithin for a network one of whose tickets has ended.
@@ -62,7 +62,7 @@ func (r *Room) promote(now int64, id network.ID) {
 func (r *Room) promoteWithin(id network.ID, rules network.Rules) {
 	left := promoteAtOnce
 	for _, m := range [...]network.Mark{network.NewMark(id, true), network.NewMark(id, false)} {
-		for ; left > 0 && len(r.deferred.of(m)) > 0 && !r.hasShare(m, rules); left-- {
+		for ; left > 0 && len(r.deferred.of(m)) > 0 && !r.shareIsUsedUp(m, rules); left-- {
 			r.promoteTicket(r.deferred.of(m)[0])
 		}
 	}
@@ -70,7 +70,7 @@ func (r *Room) promoteWithin(id network.ID, rules network.Rules) {
 
 // boundIsLifted reports whether tickets are still deferred although networks have no share any more.
 func (r *Room) boundIsLifted(now int64) bool {
-	return r.states[Deferred] > 0 && r.share(r.shareRules(now)) == network.Unbounded
+	return r.inState[Deferred] > 0 && r.share(r.shareRules(now)) == network.Unbounded
 }
 
 // promoteIfLifted promotes up to limit tickets if boundIsLifted. The networks take turns, the one with the oldest ticket first.
@@ -95,9 +95,9 @@ func (r *Room) promoteIfLifted(now int64, limit int) {
 
 // spare returns for how many deferred tickets the room has space beyond their shares. They may fill half of MaxActive, and be
 // promised half of the free places, so that the buyers of other networks are still admitted when they come.
-func (r *Room) spare(now int64) uint32 {
+func (r *Room) spareAdmissions(now int64) uint32 {
 	half := (r.cfg.MaxActive + 1) / 2
-	if r.phase != Opened || r.states[Deferred] == 0 || r.countInside() >= half {
+	if r.phase != Opened || r.inState[Deferred] == 0 || r.countInside() >= half {
 		return 0
 	}
 	return min(half-r.countInside(), r.coveredByHalf(now))
@@ -105,11 +105,11 @@ func (r *Room) spare(now int64) uint32 {
 
 // promoteToSpare promotes as many deferred tickets as can be admitted at once, if nobody in line can. The networks take turns.
 func (r *Room) promoteToSpare(now int64, limit int) {
-	spare := r.spare(now)
+	spare := r.spareAdmissions(now)
 	if spare == 0 {
 		return
 	}
-	spare = min(spare, r.allowed(now), uint32(limit))
+	spare = min(spare, r.allowedAdmissions(now), uint32(limit))
 	left := r.eventsWithSeats(now)
 	if spare == 0 || r.anyPossible(left) || !r.deferred.sets.anyWithin(left) {
 		return
@@ -117,7 +117,7 @@ func (r *Room) promoteToSpare(now int64, limit int) {
 
 	// The network with the fewest tickets has the first turn, and in a network the confirmed guests, whose mark is the higher one.
 	turns := slices.SortedFunc(maps.Keys(r.deferred.byMark), func(a, b network.Mark) int {
-		return cmp.Or(cmp.Compare(r.entries.of(a.Network()), r.entries.of(b.Network())), cmp.Compare(b, a))
+		return cmp.Or(cmp.Compare(r.byNetwork.of(a.Network()), r.byNetwork.of(b.Network())), cmp.Compare(b, a))
 	})
 	skipped := make(map[network.Mark]int) // how many at the front of each list want only events without seats
 	for len(turns) > 0 && spare > 0 {
@@ -142,11 +142,11 @@ func (r *Room) promoteTicket(n uint32) {
 	request := r.request(n)
 	r.deferred.remove(mark, n, wanted)
 
-	t := r.own(n)
+	t := r.ticketForWrite(n)
 	r.sum -= t.sum(n)
-	r.states[Deferred]--
+	r.inState[Deferred]--
 	r.enqueue(n, t, wanted, &request, mark)
-	r.states[t.current()]++
+	r.inState[t.current()]++
 	r.sum += t.sum(n)
 
 	r.noteChange(n)

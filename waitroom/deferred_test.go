@@ -180,7 +180,7 @@ func TestBarringSharesTheBudgetOfALogEntry(t *testing.T) {
 	for range 4 {
 		tickets = append(tickets, c.join(2000, script)...)
 	}
-	barred := func() uint32 { return c.rs.Room(0).states[Barred] }
+	barred := func() uint32 { return c.rs.Room(0).inState[Barred] }
 	c.now += 1000
 	before := barred()
 	for _, n := range tickets[len(tickets)-200:] {

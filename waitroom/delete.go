@@ -15,7 +15,7 @@ func (rs *Rooms) EventDeleted(now int64, event uint32, deleted func(event uint32
 	if !ok {
 		return
 	}
-	old := rs.own(no)
+	old := rs.roomForWrite(no)
 	if slices.ContainsFunc(old.events, func(e uint32) bool { return !deleted(e) }) {
 		return
 	}
@@ -53,7 +53,7 @@ func (rs *Rooms) ReuseNight(now int64, c *OpenRoom, deleted func(event uint32) b
 	if len(events) < NarrowNights || at < 0 {
 		return
 	}
-	for _, r := range append(rs.channelRooms(events[0]), rs.own(no)) {
+	for _, r := range append(rs.channelRooms(events[0]), rs.roomForWrite(no)) {
 		r.openIfDue(now)
 		r.forgetNight(now, at)
 		r.events = slices.Clone(events)
@@ -80,7 +80,7 @@ func (r *Room) forgetNight(now int64, night int) {
 				r.demand.add(was, &q, -1)
 				r.demand.add(rest, &q, 1)
 			}
-			page, i := r.ownPage(n)
+			page, i := r.pageForWrite(n)
 			r.sum -= page.sum(n)
 			page.setWanted(i, rest)
 			r.sum += page.sum(n)

@@ -43,7 +43,7 @@ type drawing struct {
 func (r *Room) startDraw(now int64) {
 	r.phase = Drawing
 	r.drawAt = now
-	r.entrants = r.states[InLobby]
+	r.entrants = r.inState[InLobby]
 	for i, n := range r.lobby {
 		l := &r.lanes[i]
 		if n == 0 {
@@ -51,9 +51,9 @@ func (r *Room) startDraw(now int64) {
 		}
 		r.beginWaiting(l)
 		l.extend(n)
-		l.setAll(0, n)
+		l.markAllWaiting(0, n)
 		l.waiting = n
-		l.drawn = n
+		l.drawSlots = n
 	}
 }
 
@@ -64,7 +64,7 @@ func (r *Room) continueDraw(draws uint32) {
 	case r.listed < r.entrants:
 		r.listEntrants(max(scanPiece/draws, 1))
 	default:
-		r.drawPlaces(max(drawPiece/draws, 1))
+		r.drawSlots(max(drawPiece/draws, 1))
 	}
 }
 
@@ -82,7 +82,7 @@ func (r *Room) listEntrants(piece uint32) {
 		if t.current() != InLobby && t.state&inDraw == 0 {
 			continue
 		}
-		t = r.own(n)
+		t = r.ticketForWrite(n)
 		r.sum -= t.sum(n)
 		t.state |= inDraw
 		r.sum += t.sum(n)
@@ -90,7 +90,7 @@ func (r *Room) listEntrants(piece uint32) {
 		r.listed++
 	}
 	if r.listed == r.entrants {
-		d.hash.Sum(r.digest[:0])
+		d.hash.Sum(r.drawDigest[:0])
 		r.seedDraw()
 	}
 }
@@ -101,7 +101,7 @@ func (r *Room) addEntrant(t *ticket, n uint32) {
 }
 
 func (r *Room) seedDraw() {
-	r.draw.rng = rand.NewChaCha8(drawKey(r.seed, r.digest))
+	r.draw.rng = rand.NewChaCha8(drawKey(r.seed, r.drawDigest))
 	r.draw.hash = nil
 }
 
@@ -110,7 +110,7 @@ func drawKey(seed, digest [32]byte) [32]byte {
 }
 
 // drawPlaces draws the next places, as many as piece says.
-func (r *Room) drawPlaces(piece uint32) {
+func (r *Room) drawSlots(piece uint32) {
 	d := &r.draw
 	for stop := min(r.entrants, r.drawn+piece); r.drawn < stop; {
 		next := min(stop, r.drawn+readAhead)
@@ -119,7 +119,7 @@ func (r *Room) drawPlaces(piece uint32) {
 			d.sink += r.ticket(n).slot
 		}
 		for ; r.drawn < next; r.drawn++ {
-			r.drawPlace(d.list[r.drawn])
+			r.assignDrawnSlot(d.list[r.drawn])
 		}
 	}
 	r.version++
@@ -138,7 +138,7 @@ func shuffle(rng *rand.ChaCha8, list []uint32, from, to uint32) (sink uint32) {
 		n := min(to-from, readAhead)
 		for i := range n {
 			at := from + i
-			with[i] = at + uint32(below(rng, uint64(len(list))-uint64(at)))
+			with[i] = at + uint32(randomBelow(rng, uint64(len(list))-uint64(at)))
 			sink += list[with[i]]
 		}
 		for i := range n {
@@ -150,7 +150,7 @@ func shuffle(rng *rand.ChaCha8, list []uint32, from, to uint32) (sink uint32) {
 }
 
 // below returns a random number from 0…n-1, evenly distributed.
-func below(rng *rand.ChaCha8, n uint64) uint64 {
+func randomBelow(rng *rand.ChaCha8, n uint64) uint64 {
 	hi, lo := bits.Mul64(rng.Uint64(), n)
 	if lo < n {
 		for threshold := -n % n; lo < threshold; {
@@ -161,8 +161,8 @@ func below(rng *rand.ChaCha8, n uint64) uint64 {
 }
 
 // drawPlace gives ticket n the next place that is drawn in its lane.
-func (r *Room) drawPlace(n uint32) {
-	t := r.own(n)
+func (r *Room) assignDrawnSlot(n uint32) {
+	t := r.ticketForWrite(n)
 	l := &r.lanes[t.lane]
 	r.sum -= t.sum(n)
 	slot := l.filled
@@ -198,7 +198,7 @@ func (r *Room) Draw() DrawInfo {
 		d.Done = true
 		d.Seed = r.seed
 		d.Entrants = r.entrants
-		d.Digest = r.digest
+		d.Digest = r.drawDigest
 		d.At = r.drawAt
 	}
 	return d

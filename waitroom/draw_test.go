@@ -66,7 +66,7 @@ func TestNobodyGoesBeforeWhoIsStillToBeDrawn(t *testing.T) {
 	r.openIfDue(10)
 	r.listEntrants(100)
 	for r.lanes[0].filled == 0 { // until a place of the general lane is drawn
-		r.drawPlaces(1)
+		r.drawSlots(1)
 	}
 	if r.lanes[1].filled > 0 {
 		t.Fatal("the tier was drawn first: choose another seed")
@@ -76,9 +76,9 @@ func TestNobodyGoesBeforeWhoIsStillToBeDrawn(t *testing.T) {
 		t.Fatalf("%d are admitted before the tier that is due", n)
 	}
 	for r.phase == Drawing {
-		r.drawPlaces(1)
+		r.drawSlots(1)
 	}
-	if n := r.admit(10, 1); n != 1 || r.states[Waiting] != 5 || r.lanes[1].countPresent() != 0 {
+	if n := r.admit(10, 1); n != 1 || r.inState[Waiting] != 5 || r.lanes[1].countPresent() != 0 {
 		t.Fatalf("%d are admitted, %d of the tier wait", n, r.lanes[1].countPresent())
 	}
 }
@@ -107,7 +107,7 @@ func TestGhostsKeepTheirPlaces(t *testing.T) {
 		if r.listed < r.entrants {
 			r.listEntrants(1)
 		} else {
-			r.drawPlaces(1)
+			r.drawSlots(1)
 		}
 		if err := rs.Check(); err != nil {
 			t.Fatal(err)

@@ -50,7 +50,7 @@ func (r *Room) unpromised(now int64) (spare, limit uint32) {
 }
 
 // covered returns how many more tickets the guarantee allows inside.
-func (r *Room) covered(now int64) uint32 {
+func (r *Room) coveredAdmissions(now int64) uint32 {
 	if !r.Guarantees() {
 		return math.MaxUint32
 	}
@@ -80,7 +80,7 @@ func (r *Room) coveredByHalf(now int64) uint32 {
 // unusedAllowance returns how many more places the holder of ticket n may get, under the event's limit and their invitations.
 func (r *Room) unusedAllowance(n, limit uint32) uint32 {
 	entrant := r.ticket(n).id
-	if invited := r.guests.byEntrant[entrant].limit(); invited != 0 {
+	if invited := r.invited.byEntrant[entrant].limit(); invited != 0 {
 		limit = min(limit, invited)
 	}
 	has := r.rooms.stock.PlacesOf(r.events[0], &r.entrantKey, entrant)
@@ -98,7 +98,7 @@ func (r *Room) makePromise(now int64, n uint32) {
 
 func (r *Room) setPromise(n uint32, p promise) {
 	r.promised -= r.active.get(n).promise.left
-	r.sum += r.active.change(r.rooms.gen, n, func(a *active) { a.promise = p })
+	r.sum += r.active.change(r.rooms.gen, n, func(a *admissionRecord) { a.promise = p })
 	r.promised += p.left
 }
 
@@ -112,7 +112,7 @@ func (r *Room) endPromise(now int64, n uint32) {
 
 // guaranteed returns how many more places the buyer of an admission can count on. That is what is left of the promise, unless staff
 // have lowered a limit, or have overridden the guarantee.
-func (r *Room) guaranteed(now int64, a *active) uint32 {
+func (r *Room) guaranteed(now int64, a *admissionRecord) uint32 {
 	if a.promise.left == 0 {
 		return 0
 	}
@@ -135,7 +135,7 @@ func (r *Room) PromisedTo(entrant [16]byte) uint32 {
 	return 0
 }
 
-func (r *Room) admissionOfEntrant(entrant [16]byte) *active {
+func (r *Room) admissionOfEntrant(entrant [16]byte) *admissionRecord {
 	if n, known := r.Find(entrant); known {
 		return r.active.get(n)
 	}
@@ -144,7 +144,7 @@ func (r *Room) admissionOfEntrant(entrant [16]byte) *active {
 
 // NoteTaken deducts the places that a hold has taken from its entrant's promise, if there is one. A negative number restores the promise.
 func (rs *Rooms) NoteTaken(room uint32, entrant [16]byte, places int) {
-	r := rs.own(room)
+	r := rs.roomForWrite(room)
 	a := r.admissionOfEntrant(entrant)
 	if a == nil {
 		return

@@ -3,9 +3,9 @@ package waitroom
 import "encoding/binary"
 
 const (
-	indexTables = 64
-	lineSlots   = 8 // slots in an indexLine
-	pageLines   = 64
+	indexTables   = 64
+	slotsInBucket = 8 // slots in an indexLine
+	bucketsInPage = 64
 )
 
 // index finds the newest ticket of an entrant. It has 64 open-addressed tables, chosen by the first
@@ -14,18 +14,18 @@ const (
 // belongs, and whether to compare the ticket's id. Ids are uniform, see Entrant. Nothing is removed.
 type index struct {
 	tables [indexTables]indexTable
-	spare  []*indexPage          // cleared pages that tables have outgrown
-	filled []uint8               // memory for grow: the slots used of each line
-	ahead  [readAhead]*indexLine // see preload; nil: the table has grown since, or had no slots
-	sink   uint64                // keeps the reads of preload from being optimized away
+	spare  []*indexPage            // cleared pages that tables have outgrown
+	filled []uint8                 // memory for grow: the slots used of each line
+	ahead  [readAhead]*indexBucket // see preload; nil: the table has grown since, or had no slots
+	sink   uint64                  // keeps the reads of preload from being optimized away
 }
 
 // indexLine is the slots of one cache line. They are filled from the first on. If a line is full, the search continues
 // in the next one.
-type indexLine [lineSlots]uint64
+type indexBucket [slotsInBucket]uint64
 
 // indexPage is large enough that the CPU's cache has the pointers to all pages.
-type indexPage [pageLines]indexLine // 4 KiB
+type indexPage [bucketsInPage]indexBucket // 4 KiB
 
 // indexTable consists of pages, so that its memory can be used again when it grows: fresh memory is
 // expensive, because the system has to find and clear it.
@@ -39,20 +39,22 @@ func (ix *index) table(id *[16]byte) (*indexTable, uint32) {
 	return &ix.tables[id[0]%indexTables], binary.LittleEndian.Uint32(id[1:])
 }
 
-func (t *indexTable) lines() int { return len(t.pages) * pageLines }
+func (t *indexTable) bucketCount() int { return len(t.pages) * bucketsInPage }
 
-func (t *indexTable) line(i int) *indexLine { return &t.pages[uint(i)/pageLines][uint(i)%pageLines] }
+func (t *indexTable) bucket(i int) *indexBucket {
+	return &t.pages[uint(i)/bucketsInPage][uint(i)%bucketsInPage]
+}
 
 // home returns the line where the search for a tag begins. Tags are spread evenly over the lines, in
 // ascending order.
 func (t *indexTable) home(tag uint32) int {
-	return int(uint64(tag) * uint64(t.lines()) >> 32)
+	return int(uint64(tag) * uint64(t.bucketCount()) >> 32)
 }
 
 // next returns the line after line i.
 func (t *indexTable) next(i int) int {
 	i++
-	if i == t.lines() {
+	if i == t.bucketCount() {
 		return 0
 	}
 	return i
@@ -61,11 +63,11 @@ func (t *indexTable) next(i int) int {
 // seek returns the slot of an id, or the empty one where the id belongs. The table must have slots.
 func (t *indexTable) seek(r *Room, id *[16]byte, tag uint32) *uint64 {
 	home := t.home(tag)
-	return t.seekFrom(r, id, tag, home, t.line(home))
+	return t.seekFrom(r, id, tag, home, t.bucket(home))
 }
 
 // seekFrom is seek for a caller that knows the home of the tag, and its line.
-func (t *indexTable) seekFrom(r *Room, id *[16]byte, tag uint32, home int, line *indexLine) *uint64 {
+func (t *indexTable) seekFrom(r *Room, id *[16]byte, tag uint32, home int, line *indexBucket) *uint64 {
 	for {
 		for k := range line {
 			s := line[k]
@@ -74,7 +76,7 @@ func (t *indexTable) seekFrom(r *Room, id *[16]byte, tag uint32, home int, line 
 			}
 		}
 		home = t.next(home)
-		line = t.line(home)
+		line = t.bucket(home)
 	}
 }
 
@@ -95,7 +97,7 @@ type entry struct {
 }
 
 // entry returns the place of an id, whether or not the id is there. line is what preload found for it, or nil.
-func (ix *index) entry(r *Room, id *[16]byte, line *indexLine) entry {
+func (ix *index) entry(r *Room, id *[16]byte, line *indexBucket) entry {
 	t, tag := ix.table(id)
 	if t.used >= t.limit {
 		ix.grow(t, id[0]%indexTables)
@@ -103,7 +105,7 @@ func (ix *index) entry(r *Room, id *[16]byte, line *indexLine) entry {
 	}
 	home := t.home(tag)
 	if line == nil {
-		line = t.line(home)
+		line = t.bucket(home)
 	}
 	return entry{t, t.seekFrom(r, id, tag, home, line), tag}
 }
@@ -125,19 +127,19 @@ func (ix *index) preload(entrants []Entrant) {
 	for i := range entrants {
 		ix.ahead[i] = nil
 		if t, tag := ix.table(&entrants[i].ID); t.used > 0 {
-			ix.ahead[i] = t.line(t.home(tag))
+			ix.ahead[i] = t.bucket(t.home(tag))
 		}
 	}
 	sum := uint64(0)
 	for _, line := range ix.ahead[:len(entrants)] {
 		if line != nil {
-			sum += line[lineSlots-1]
+			sum += line[slotsInBucket-1]
 		}
 	}
 	for i, line := range ix.ahead[:len(entrants)] {
-		if line != nil && line[lineSlots-1] != 0 { // it is full
+		if line != nil && line[slotsInBucket-1] != 0 { // it is full
 			t, tag := ix.table(&entrants[i].ID)
-			sum += t.line(t.next(t.home(tag)))[0]
+			sum += t.bucket(t.next(t.home(tag)))[0]
 		}
 	}
 	ix.sink = sum
@@ -159,8 +161,8 @@ func (ix *index) grow(t *indexTable, no uint8) {
 	for i := range t.pages {
 		t.pages[i] = ix.newPage()
 	}
-	t.limit = t.lines() * lineSlots * 85 / 100
-	ix.filled = append(ix.filled[:0], make([]uint8, t.lines())...)
+	t.limit = t.bucketCount() * slotsInBucket * 85 / 100
+	ix.filled = append(ix.filled[:0], make([]uint8, t.bucketCount())...)
 	for _, p := range old {
 		for i := range p {
 			for _, s := range p[i] {
@@ -168,10 +170,10 @@ func (ix *index) grow(t *indexTable, no uint8) {
 					break
 				}
 				at := t.home(uint32(s >> 32))
-				for ix.filled[at] == lineSlots {
+				for ix.filled[at] == slotsInBucket {
 					at = t.next(at)
 				}
-				t.line(at)[ix.filled[at]] = s
+				t.bucket(at)[ix.filled[at]] = s
 				ix.filled[at]++
 			}
 		}
@@ -191,7 +193,7 @@ func (ix *index) newPage() *indexPage {
 }
 
 func (ix *index) bytes() int {
-	const page = pageLines * lineSlots * 8
+	const page = bucketsInPage * slotsInBucket * 8
 	n := 8*cap(ix.spare) + page*len(ix.spare) + cap(ix.filled)
 	for i := range ix.tables {
 		n += page*len(ix.tables[i].pages) + 8*cap(ix.tables[i].pages)

@@ -65,21 +65,21 @@ func (r *Room) Info(now int64) RoomInfo {
 		Channel: r.channel, General: general.no, Left: left, TakesRequests: r.takesRequests, Names: r.names, Requests: r.demand.requests,
 		No: r.no, ID: r.id, Events: slices.Clone(r.events), Config: r.cfg, State: r.state, Reason: r.reason, Message: r.message, Phase: r.phase,
 		Pace: r.pace, Pacing: r.pacing, Version: r.version, KeyNo: r.keyNo, Epoch: r.epoch, Secret: r.secret, Eras: slices.Clone(r.eras),
-		Joined: r.tickets, InLobby: r.states[InLobby], Waiting: r.states[Waiting], Possible: r.countPossible(left),
-		Deferred: r.states[Deferred], Admitted: r.states[Admitted], InShop: r.states[InShop],
-		Invitations: uint32(len(general.guests.byCode)), Invited: general.guests.used,
+		Joined: r.tickets, InLobby: r.inState[InLobby], Waiting: r.inState[Waiting], Possible: r.countPossible(left),
+		Deferred: r.inState[Deferred], Admitted: r.inState[Admitted], InShop: r.inState[InShop],
+		Invitations: uint32(len(general.invited.byCode)), Invited: general.invited.used,
 		AdmittedMinute: r.admissions.count(now), GaveUpMinute: r.gaveUp.count(now),
 		Near: r.countNear(), GaveUpNear: r.gaveUpNear.count(now),
 	}
 	i.Promised = r.promised
 	if r.cfg.Guarantee {
-		i.Covered = r.covered(now)
+		i.Covered = r.coveredAdmissions(now)
 		i.HeldByGuarantee = left != 0 && i.Covered == 0
 	}
 	i.Config.Tiers = slices.Clone(r.cfg.Tiers)
 	i.Over = i.Joined - i.InLobby - i.Waiting - i.Deferred - i.Admitted - i.InShop
-	if r.since != 0 {
-		i.WindowMS = min(max(now-r.since, 0), minuteMS)
+	if r.admitsSince != 0 {
+		i.WindowMS = min(max(now-r.admitsSince, 0), minuteMS)
 	}
 	return i
 }
@@ -89,7 +89,7 @@ func (r *Room) Version() uint64 { return r.version }
 
 // Bytes returns about how much memory the room's tickets, requests, invitations and indexes take.
 func (r *Room) Bytes() int {
-	n := len(r.pages)*(ticketsInPage*28+40) + r.index.bytes() + 4*cap(r.draw.list) + r.guests.bytes() + r.entries.bytes()
+	n := len(r.pages)*(ticketsInPage*28+40) + r.index.bytes() + 4*cap(r.draw.list) + r.invited.bytes() + r.byNetwork.bytes()
 	for i := range r.pages {
 		if r.pages[i].highNights != nil {
 			n += ticketsInPage * 8

@@ -187,11 +187,11 @@ func (rs *Rooms) Invite(c *Invite) (added uint32, err error) {
 		if !c.List[i].valid() {
 			return 0, ErrBadRequest
 		}
-		if key := CodeKey(c.List[i].Code); r.guests.byCode[key] == 0 {
+		if key := CodeKey(c.List[i].Code); r.invited.byCode[key] == 0 {
 			fresh[key] = true
 		}
 	}
-	if len(r.guests.byCode)+len(fresh) > MaxInvitations || uint64(r.invitations)+uint64(len(fresh)) > maxTickets {
+	if len(r.invited.byCode)+len(fresh) > MaxInvitations || uint64(r.lastInvitation)+uint64(len(fresh)) > maxTickets {
 		return 0, ErrTooManyInvitations
 	}
 	for _, v := range c.List {
@@ -203,18 +203,18 @@ func (rs *Rooms) Invite(c *Invite) (added uint32, err error) {
 
 func (r *Room) invite(v Invitation) {
 	key := CodeKey(v.Code)
-	n := r.guests.byCode[key]
+	n := r.invited.byCode[key]
 	if n != 0 {
-		r.change(n, func(to *invitation) { to.seats = v.Seats })
+		r.changeInvitation(n, func(to *invitation) { to.seats = v.Seats })
 		return
 	}
-	r.invitations++
+	r.lastInvitation++
 	code := strings.Clone(v.Code) // it may be a part of a long text
 	if key == code {
 		key = code // so that both share their memory
 	}
-	r.guests.byCode[key] = r.invitations
-	r.change(r.invitations, func(to *invitation) {
+	r.invited.byCode[key] = r.lastInvitation
+	r.changeInvitation(r.lastInvitation, func(to *invitation) {
 		to.code = code
 		to.seats = v.Seats
 	})
@@ -228,16 +228,16 @@ func (rs *Rooms) Withdraw(now int64, c *Withdraw) error {
 	}
 	r.openIfDue(now)
 	key := CodeKey(c.Code)
-	n := r.guests.byCode[key]
+	n := r.invited.byCode[key]
 	if n == 0 {
 		return ErrUnknownInvitation
 	}
-	was := *r.guests.at(n)
-	delete(r.guests.byCode, key)
-	r.change(n, func(to *invitation) { *to = invitation{} })
-	r.guests.dropPage(n, r.invitations)
+	was := *r.invited.at(n)
+	delete(r.invited.byCode, key)
+	r.changeInvitation(n, func(to *invitation) { *to = invitation{} })
+	r.invited.dropPage(n, r.lastInvitation)
 	defer func() { r.version++ }() // last, see noteChange
-	if _, other := r.guests.byHolder[was.holder]; was.holder == "" || other {
+	if _, other := r.invited.byHolder[was.holder]; was.holder == "" || other {
 		return nil
 	}
 	id := r.ticket(was.ticket).id
@@ -269,14 +269,14 @@ func (rs *Rooms) JoinInvited(now int64, c *JoinInvited) ([]Joined, error) {
 		return nil, ErrRoomFull
 	}
 	list := make([]Joined, len(c.Invitees))
-	all := r.nights()
+	all := r.allNights()
 	onSale := r.onSale(now)
 	tickets := r.tickets
-	used := r.guests.used
+	used := r.invited.used
 	for i := range c.Invitees {
 		list[i] = r.joinInvited(now, &c.Invitees[i], all, onSale)
 	}
-	if r.tickets != tickets || r.guests.used != used {
+	if r.tickets != tickets || r.invited.used != used {
 		r.version++
 	}
 	r.admit(now, admitOnTheWay)
@@ -289,15 +289,15 @@ func (r *Room) joinInvited(now int64, g *Invitee, all, onSale uint64) Joined {
 		return Joined{}
 	}
 	if r.channel != "" {
-		if !r.TakesEntrants() || r.rooms.own(r.generalNo).useInvitation(now, g.ID, g.Holder, g.Code) {
+		if !r.TakesEntrants() || r.rooms.roomForWrite(r.generalNo).useInvitation(now, g.ID, g.Holder, g.Code) {
 			return r.join(&g.Entrant, nil, all, onSale, invitedRules)
 		}
 		return Joined{}
 	}
-	v := r.guests.at(n)
+	v := r.invited.at(n)
 	got := r.join(&g.Entrant, nil, all, onSale, invitedRules)
 	if got.Ticket != 0 && v.holder == "" {
-		r.change(n, func(to *invitation) {
+		r.changeInvitation(n, func(to *invitation) {
 			to.holder = strings.Clone(g.Holder)
 			to.ticket = got.Ticket
 		})
@@ -312,7 +312,7 @@ func (r *Room) useInvitation(now int64, entrant [16]byte, holder, code string) b
 		return v.Holder != ""
 	}
 	r.openIfDue(now)
-	got := r.joinInvited(now, &Invitee{Entrant: Entrant{ID: entrant}, Code: code, Holder: holder}, r.nights(), r.onSale(now))
+	got := r.joinInvited(now, &Invitee{Entrant: Entrant{ID: entrant}, Code: code, Holder: holder}, r.allNights(), r.onSale(now))
 	if got.New {
 		r.leave(now, got.Ticket)
 	}
@@ -322,11 +322,11 @@ func (r *Room) useInvitation(now int64, entrant [16]byte, holder, code string) b
 
 // usable returns the number of the invitation with a code, if the holder may use it.
 func (r *Room) usable(code, holder string) (uint32, error) {
-	n := r.guests.byCode[CodeKey(code)]
+	n := r.invited.byCode[CodeKey(code)]
 	if n == 0 {
 		return 0, ErrUnknownInvitation
 	}
-	if v := r.guests.at(n); v.holder != "" && v.holder != holder {
+	if v := r.invited.at(n); v.holder != "" && v.holder != holder {
 		return 0, ErrInvitationUsed
 	}
 	return n, nil
@@ -345,16 +345,16 @@ func (rs *Rooms) SeatsAllowed(event uint32, holder []byte) uint32 {
 	if !ok || !rs.Room(no).cfg.Invited {
 		return 0
 	}
-	return rs.Room(no).guests.byHolder[string(holder)].limit()
+	return rs.Room(no).invited.byHolder[string(holder)].limit()
 }
 
 // Invitation returns the invitation with this code; false if there is none.
 func (r *Room) Invitation(code string) (InvitationInfo, bool) {
-	n := r.guests.byCode[CodeKey(code)]
+	n := r.invited.byCode[CodeKey(code)]
 	if n == 0 {
 		return InvitationInfo{}, false
 	}
-	return r.guests.at(n).info(), true
+	return r.invited.at(n).info(), true
 }
 
 func (v *invitation) info() InvitationInfo {
@@ -364,7 +364,7 @@ func (v *invitation) info() InvitationInfo {
 // Invitations calls each with the invitations from number from (1 at first) on, at most limit of them. It returns the
 // number to continue with; 0: this was the end.
 func (r *Room) Invitations(from uint32, limit int, each func(InvitationInfo)) (next uint32) {
-	eachInvitation(r.guests.pages, max(from, 1), r.invitations, func(n uint32, v *invitation) bool {
+	eachInvitation(r.invited.pages, max(from, 1), r.lastInvitation, func(n uint32, v *invitation) bool {
 		limit--
 		if limit < 0 {
 			next = n
@@ -378,7 +378,7 @@ func (r *Room) Invitations(from uint32, limit int, each func(InvitationInfo)) (n
 
 // InvitationAt returns invitation n; false if there is none, or it was withdrawn.
 func (r *Room) InvitationAt(n uint32) (info InvitationInfo, ok bool) {
-	eachInvitation(r.guests.pages, max(n, 1), min(n, r.invitations), func(_ uint32, v *invitation) bool {
+	eachInvitation(r.invited.pages, max(n, 1), min(n, r.lastInvitation), func(_ uint32, v *invitation) bool {
 		info = v.info()
 		ok = true
 		return false
@@ -387,7 +387,7 @@ func (r *Room) InvitationAt(n uint32) (info InvitationInfo, ok bool) {
 }
 
 // LastInvitation returns the number of the newest invitation; 0: there was none.
-func (r *Room) LastInvitation() uint32 { return r.invitations }
+func (r *Room) LastInvitation() uint32 { return r.lastInvitation }
 
 // EraseInvitation gives invitation n of an event's room another holder, if it has one. It stays used. With an empty holder, the
 // invitation is withdrawn instead, which also removes its code.
@@ -400,7 +400,7 @@ func (rs *Rooms) EraseInvitation(now int64, event, n uint32, holder string) {
 	case ok && holder == "":
 		_ = rs.Withdraw(now, &Withdraw{Room: r.no, Code: v.Code}) // both exist
 	case v.Holder != "":
-		r.change(n, func(to *invitation) { to.holder = holder })
+		r.changeInvitation(n, func(to *invitation) { to.holder = holder })
 		r.version++
 	}
 }

@@ -31,7 +31,7 @@ func TestManyInvitations(t *testing.T) {
 	if v, _ := r.Invitation("acde0000000"); v.Seats != 0 {
 		t.Errorf("a refused command has changed %+v", v)
 	}
-	t.Logf("%d bytes for each invitation", r.guests.bytes()/MaxInvitations)
+	t.Logf("%d bytes for each invitation", r.invited.bytes()/MaxInvitations)
 	for i := range added - 1300 {
 		if err := rs.Withdraw(1, &Withdraw{r.no, fmt.Sprintf("ACDE%03d%04d", i/5000, i%5000)}); err != nil {
 			t.Fatal(i, err)
@@ -45,7 +45,7 @@ func TestManyInvitations(t *testing.T) {
 	if !bytes.Equal(freeze(t, again), b) || again.Digest() != rs.Digest() {
 		t.Error("the restored room is written otherwise")
 	}
-	if n := r.Info(1).Invitations; n != 1302 || len(r.guests.pages) < 1900 || r.guests.pages[100] != nil {
-		t.Errorf("%d are left, in %d pages", n, len(r.guests.pages))
+	if n := r.Info(1).Invitations; n != 1302 || len(r.invited.pages) < 1900 || r.invited.pages[100] != nil {
+		t.Errorf("%d are left, in %d pages", n, len(r.invited.pages))
 	}
 }

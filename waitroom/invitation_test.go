@@ -38,7 +38,7 @@ func TestRoomsWithoutInvitationsStayTheSame(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, f := range framesOf(freeze(t, rs)) {
-		if f.kind == byte(frameGuests) {
+		if f.kind == byte(frameInvitations) {
 			t.Error("it has a frame that older programs cannot read")
 		}
 	}

@@ -20,7 +20,7 @@ func (rs *Rooms) Join(now int64, c *Join) ([]Joined, error) {
 		return nil, ErrRoomFull
 	}
 	list := make([]Joined, len(c.Entrants))
-	all := r.nights()
+	all := r.allNights()
 	onSale := r.onSale(now)
 	before := r.tickets
 	var rules network.Rules
@@ -42,8 +42,8 @@ func (rs *Rooms) Join(now int64, c *Join) ([]Joined, error) {
 
 // join returns the entrant's live ticket, or a new one. line is what the index has preloaded for the entrant.
 // all is the bit set of the room's events, and onSale that of those whose sale has not ended. rules are the result of shareRules.
-func (r *Room) join(e *Entrant, line *indexLine, all, onSale uint64, rules network.Rules) Joined {
-	if int(e.Lane) >= len(r.lanes) || !e.Wanted.valid(all) || !r.allows(&e.Request) {
+func (r *Room) join(e *Entrant, line *indexBucket, all, onSale uint64, rules network.Rules) Joined {
+	if int(e.Lane) >= len(r.lanes) || !e.Wanted.valid(all) || !r.acceptsRequest(&e.Request) {
 		return Joined{}
 	}
 	newest := r.index.entry(r, &e.ID, line)
@@ -68,7 +68,7 @@ func (r *Room) join(e *Entrant, line *indexLine, all, onSale uint64, rules netwo
 	} else {
 		r.enqueue(n, t, e.Wanted, &e.Request, e.Mark)
 	}
-	r.states[t.current()]++
+	r.inState[t.current()]++
 	r.sum += t.sum(n)
 	if deferred {
 		r.promoteWithin(e.Mark.Network(), rules) // the share grows with the crowd
@@ -89,7 +89,7 @@ func (r *Room) enqueue(n uint32, t *ticket, wanted Nights, q *PackedRequest, m n
 		r.countSet(wanted.Set(), 1)
 	}
 	r.demand.add(wanted, q, 1)
-	r.entries.add(m.Network())
+	r.byNetwork.add(m.Network())
 }
 
 // TakesEntrants reports whether the room's state lets new entrants join.
@@ -121,7 +121,7 @@ func (r *Room) leave(now int64, n uint32) bool {
 	case Deferred:
 		r.endTicket(now, n, GaveUp)
 	case Waiting:
-		r.leaveLine(now, n)
+		r.leaveLane(now, n)
 	case Admitted, InShop:
 		r.endAdmission(now, n, GaveUp)
 	default:
@@ -131,7 +131,7 @@ func (r *Room) leave(now int64, n uint32) bool {
 }
 
 func (r *Room) leaveLobby(now int64, n uint32) {
-	t := r.own(n)
+	t := r.ticketForWrite(n)
 	lane := t.lane
 	if r.phase == Drawing {
 		// It stays in the draw, whose size is fixed by now. drawPlace vacates the place that it gets.
@@ -145,7 +145,7 @@ func (r *Room) leaveLobby(now int64, n uint32) {
 	r.endTicket(now, n, GaveUp)
 }
 
-func (r *Room) leaveLine(now int64, n uint32) {
+func (r *Room) leaveLane(now int64, n uint32) {
 	t := r.ticket(n)
 	near := r.position(t.lane, t.slot) <= r.countNear()
 	r.leaveSlot(&r.lanes[t.lane], t.slot)

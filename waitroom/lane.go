@@ -23,14 +23,14 @@ type schedule struct {
 // lane is one lane of a room.
 type lane struct {
 	schedule
-	line
+	slotTable
 	every, share uint64 // of a tier: its General and Lane, see Tier
 
-	waiting     uint32 // bits set in the line
-	leftUndrawn uint32 // bits of tickets that left before the draw reached their place
-	filled      uint32 // during the draw: slots below have their tickets
-	drawn       uint32 // slots below belong to the draw, the others to later tickets
-	low         uint32 // nobody waits at slots below
+	waiting        uint32 // bits set in the line
+	leftUndrawn    uint32 // bits of tickets that left before the draw reached their place
+	filled         uint32 // during the draw: slots below have their tickets
+	drawSlots      uint32 // slots below belong to the draw, the others to later tickets
+	firstCandidate uint32 // nobody waits at slots below
 }
 
 func (l *lane) countPresent() uint32 { return l.waiting - l.leftUndrawn }
@@ -55,7 +55,7 @@ func (r *Room) addToLane(lane uint8, ticket uint32, n Nights) (slot uint32) {
 	l.extend(1)
 	l.put(slot, ticket)
 	l.noteNights(slot, n)
-	l.set(slot)
+	l.markWaiting(slot)
 	l.waiting++
 	return slot
 }
@@ -71,7 +71,7 @@ func (r *Room) beginWaiting(l *lane) {
 
 // leaveSlot notes that the ticket at a slot no longer waits.
 func (r *Room) leaveSlot(l *lane, slot uint32) {
-	l.clear(slot)
+	l.unmarkWaiting(slot)
 	l.setQuantity(slot, 0)
 	l.waiting--
 }
@@ -81,7 +81,7 @@ func (r *Room) leaveSlot(l *lane, slot uint32) {
 func (r *Room) position(lane uint8, slot uint32) uint32 {
 	l := &r.lanes[lane]
 	rank := l.rank(slot) + 1
-	if slot >= l.drawn {
+	if slot >= l.drawSlots {
 		rank -= l.leftUndrawn
 	}
 	return r.positionOfRank(lane, rank)
@@ -140,7 +140,7 @@ type picker struct {
 func (r *Room) pick(left uint64) *picker {
 	p := &picker{room: r, left: left}
 	for i := range r.lanes {
-		p.lanes[i].from = r.lanes[i].low
+		p.lanes[i].from = r.lanes[i].firstCandidate
 	}
 	return p
 }
@@ -159,13 +159,13 @@ func (p *picker) first(i int) (slot uint32, ok bool) {
 	if l.countPresent() == 0 || f.from >= stop {
 		return 0, false
 	}
-	f.slot, f.found = p.room.firstWaiting(&l.line, f.from, stop, p.left)
+	f.slot, f.found = p.room.firstWaiting(&l.slotTable, f.from, stop, p.left)
 	if !f.found {
 		f.from = stop
 		return 0, false
 	}
-	if p.left == p.room.nights() {
-		l.low = f.slot // something is left of all nights, so nobody was passed over
+	if p.left == p.room.allNights() {
+		l.firstCandidate = f.slot // something is left of all nights, so nobody was passed over
 	}
 	f.from = f.slot
 	return f.slot, true
@@ -175,7 +175,7 @@ func (p *picker) first(i int) (slot uint32, ok bool) {
 // they are.
 func (p *picker) stillDrawing(i int) bool {
 	l := &p.room.lanes[i]
-	return p.room.phase == Drawing && l.filled < l.drawn
+	return p.room.phase == Drawing && l.filled < l.drawSlots
 }
 
 // next returns the lane and slot of the ticket that is due first, which the caller then admits. It

@@ -49,9 +49,9 @@ func (r *Room) unmark(n uint32) {
 	if r.ticket(n).current() == Deferred {
 		r.deferred.remove(mark, n, r.wanted(n))
 	} else {
-		r.entries.remove(mark.Network())
+		r.byNetwork.remove(mark.Network())
 	}
-	page, i := r.ownPage(n)
+	page, i := r.pageForWrite(n)
 	page.setMark(i, 0)
 	r.sum -= markSum(n, mark)
 }
@@ -80,7 +80,7 @@ func (r *Room) checkNetworks() error {
 		}
 		r.countMark(n, &entries, &deferred)
 	}
-	if !maps.Equal(entries.tickets, r.entries.tickets) || !maps.Equal(entries.crowded, r.entries.crowded) {
+	if !maps.Equal(entries.tickets, r.byNetwork.tickets) || !maps.Equal(entries.crowded, r.byNetwork.crowded) {
 		return errors.New("the tickets of networks are not counted as they have them")
 	}
 	if !maps.EqualFunc(deferred.byMark, r.deferred.byMark, slices.Equal) {
@@ -139,12 +139,12 @@ func (c *networkCounts) bytes() int { return 14 * len(c.tickets) }
 // NetworkTickets returns how many tickets of a network are in the lobby, in line or admitted, and how many are deferred. Read-only.
 func (r *Room) NetworkTickets(id network.ID) (queued, deferred int) {
 	deferred = len(r.deferred.of(network.NewMark(id, true))) + len(r.deferred.of(network.NewMark(id, false)))
-	return int(r.entries.of(id)), deferred
+	return int(r.byNetwork.of(id)), deferred
 }
 
 // CrowdedNetworks returns the networks that have at least LeastCrowded tickets in the lobby, in line or admitted, in no order. A
 // network with deferred tickets is among them. Read-only.
-func (r *Room) CrowdedNetworks() []network.ID { return slices.Collect(maps.Keys(r.entries.crowded)) }
+func (r *Room) CrowdedNetworks() []network.ID { return slices.Collect(maps.Keys(r.byNetwork.crowded)) }
 
 // TicketsOfNetwork calls each for the live tickets of a network, which must not be 0, beginning with ticket from (1 at first). It scans
 // at most limit tickets, and returns the one to continue with; 0: this was the end. Read-only.

@@ -67,7 +67,7 @@ func TestPassedOverKeepsThePlace(t *testing.T) {
 	if !rs.Due(10) {
 		t.Fatal("nothing is due, and there are seats again")
 	}
-	if n, _ := rs.Step(10, 1); n != 1 || r.states[Waiting] != 1 || stateOf(r, 1) != Admitted {
+	if n, _ := rs.Step(10, 1); n != 1 || r.inState[Waiting] != 1 || stateOf(r, 1) != Admitted {
 		t.Fatalf("%d are admitted, ticket 1 is in state %d", n, stateOf(r, 1))
 	}
 }

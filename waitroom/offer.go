@@ -90,7 +90,7 @@ const (
 )
 
 // BeginEntry must be called before the first command of each log entry.
-func (rs *Rooms) BeginEntry() { rs.worked = 0 }
+func (rs *Rooms) BeginEntry() { rs.entryWork = 0 }
 
 // wantedEvents returns those of ticket n's events that are in the set left, the preferred one first.
 func (r *Room) wantedEvents(n uint32, left uint64) (events []uint32) {
@@ -103,8 +103,8 @@ func (r *Room) wantedEvents(n uint32, left uint64) (events []uint32) {
 }
 
 // offer stores the offer to ticket n, which has just been admitted. It returns what remains of left, the set of events with seats.
-func (r *Room) offer(now int64, n uint32, left uint64, o Offer) uint64 {
-	r.sum += r.active.change(r.rooms.gen, n, func(a *active) { a.offer = o })
+func (r *Room) storeOffer(now int64, n uint32, left uint64, o Offer) uint64 {
+	r.sum += r.active.change(r.rooms.gen, n, func(a *admissionRecord) { a.offer = o })
 	if o.Hold != 0 {
 		r.rooms.NoteHold(TicketRef{r.no, n}, o.Event, o.Hold)
 		if !r.hasSeats(o.Event, now) {
@@ -135,8 +135,8 @@ func (rs *Rooms) AdmissionOf(event, hold uint32, holder []byte) (TicketRef, bool
 // SettleOffer notes that the pending offer of a session was accepted, or has ended for a reason. The session then lasts at least
 // until a time in unix ms, so that the place names the hold for as long as it was offered.
 func (rs *Rooms) SettleOffer(pass TicketRef, miss Miss, until int64) {
-	r := rs.own(pass.Room)
-	r.sum += r.active.change(rs.gen, pass.Ticket, func(a *active) {
+	r := rs.roomForWrite(pass.Room)
+	r.sum += r.active.change(rs.gen, pass.Ticket, func(a *admissionRecord) {
 		a.offer.Pending = false
 		if miss != 0 {
 			a.offer = Offer{Miss: miss}

@@ -40,7 +40,7 @@ func (r *Room) Outline(now int64, last Outline) Outline {
 		l := &r.lanes[i]
 		c := runCutter{room: r, lane: uint8(i)}
 		if l.slots > 0 {
-			c.cut(mark{}, c.markAt(l.slots))
+			c.cut(cutPoint{}, c.pointAt(l.slots))
 		}
 		fronts := make([]uint32, len(r.events))
 		if last.epoch == r.epoch && last.version <= r.version && i < len(last.Lanes) {
@@ -63,23 +63,23 @@ type runCutter struct {
 }
 
 // mark is a slot, and how many tickets wait below it.
-type mark struct{ slot, before uint32 }
+type cutPoint struct{ slot, before uint32 }
 
-func (c *runCutter) markAt(slot uint32) mark {
+func (c *runCutter) pointAt(slot uint32) cutPoint {
 	l := &c.room.lanes[c.lane]
 	before := l.rank(slot)
 	// Those who left during the draw count as if they had its last places.
-	if gone := l.drawn - l.leftUndrawn; slot > gone {
+	if gone := l.drawSlots - l.leftUndrawn; slot > gone {
 		before -= min(slot-gone, l.leftUndrawn)
 	}
-	return mark{slot, before}
+	return cutPoint{slot, before}
 }
 
 // cut adds the runs between two marks, halving them until each is accurate enough.
-func (c *runCutter) cut(from, to mark) {
+func (c *runCutter) cut(from, to cutPoint) {
 	run := Run{to.slot - from.slot, to.before - from.before}
 	if run.Waiting != run.Slots && !c.accurate(from, run, from, to) {
-		middle := c.markAt((from.slot + to.slot) / 2)
+		middle := c.pointAt((from.slot + to.slot) / 2)
 		c.cut(from, middle)
 		c.cut(middle, to)
 		return
@@ -96,7 +96,7 @@ func (c *runCutter) cut(from, to mark) {
 
 // accurate reports whether a run that begins at start is sure to give all tickets between two marks their positions within
 // 1 %. Both true and estimated positions grow with the slot, so the values at the marks bound all those between them.
-func (c *runCutter) accurate(start mark, run Run, from, to mark) bool {
+func (c *runCutter) accurate(start cutPoint, run Run, from, to cutPoint) bool {
 	if from.before == to.before {
 		return true
 	}
@@ -113,20 +113,20 @@ func (c *runCutter) accurate(start mark, run Run, from, to mark) bool {
 	case 1000*last <= 1002*first: // a closer look would cost more than another run
 		return false
 	}
-	middle := c.markAt((from.slot + to.slot) / 2)
+	middle := c.pointAt((from.slot + to.slot) / 2)
 	return c.accurate(start, run, from, middle) && c.accurate(start, run, middle, to)
 }
 
 // frontSlot returns the first slot, beginning at from, that waits for a wanted night, or else the first one without a ticket.
 func (r *Room) frontSlot(l *lane, from uint32, wanted uint64) uint32 {
 	stop := l.slots
-	if r.phase == Drawing && l.filled < l.drawn {
+	if r.phase == Drawing && l.filled < l.drawSlots {
 		stop = l.filled
 	}
-	slot := max(from, l.low)
+	slot := max(from, l.firstCandidate)
 	for slot < stop {
-		switch word := l.words[slot/64] >> (slot % 64); {
-		case l.sets[slot>>blockShift]&wanted == 0:
+		switch word := l.waitBits[slot/64] >> (slot % 64); {
+		case l.blockNights[slot>>blockShift]&wanted == 0:
 			slot = (slot | (blockSlots - 1)) + 1
 		case word&1 == 0:
 			slot += min(uint32(bits.TrailingZeros64(word)), 64-slot%64)

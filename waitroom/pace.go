@@ -26,12 +26,12 @@ const nearMinutes = 30
 
 // countNear returns how many of the waiting tickets are near.
 func (r *Room) countNear() uint32 {
-	return uint32(min(uint64(r.states[Waiting]), uint64(r.pace)*nearMinutes))
+	return uint32(min(uint64(r.inState[Waiting]), uint64(r.pace)*nearMinutes))
 }
 
 // minute counts what happened in the last 60 s, in buckets of a tenth of a second. The count is never
 // too low, and has nothing older than 60.1 s.
-type minute struct {
+type minuteCounter struct {
 	counts [buckets]uint32
 	newest int64 // number of the newest bucket, counted from 1970
 	sum    uint32
@@ -40,10 +40,12 @@ type minute struct {
 func bucketOf(now int64) int64 { return now / bucketMS }
 
 // countOutdated returns how many buckets are too old at now.
-func (m *minute) countOutdated(now int64) int64 { return min(max(bucketOf(now)-m.newest, 0), buckets) }
+func (m *minuteCounter) countOutdated(now int64) int64 {
+	return min(max(bucketOf(now)-m.newest, 0), buckets)
+}
 
 // count returns the count at now.
-func (m *minute) count(now int64) uint32 {
+func (m *minuteCounter) count(now int64) uint32 {
 	outdated := m.countOutdated(now)
 	sum := m.sum
 	if outdated == buckets { // as in every idle room
@@ -55,7 +57,7 @@ func (m *minute) count(now int64) uint32 {
 	return sum
 }
 
-func (m *minute) add(now int64, n uint32) {
+func (m *minuteCounter) add(now int64, n uint32) {
 	gone := m.countOutdated(now)
 	for k := int64(1); k <= gone; k++ {
 		c := &m.counts[(m.newest+k)%buckets]

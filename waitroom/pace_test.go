@@ -3,7 +3,7 @@ package waitroom
 import "testing"
 
 func TestMinute(t *testing.T) {
-	var m minute
+	var m minuteCounter
 	m.add(1_000_050, 3)
 	m.add(1_000_099, 1)
 	m.add(1_030_000, 5)

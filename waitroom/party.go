@@ -8,7 +8,7 @@ import "slices"
 // roomOfEvent returns the room of an event for writing, or nil.
 func (rs *Rooms) roomOfEvent(event uint32) *Room {
 	if no, ok := rs.byEvent[event]; ok {
-		return rs.own(no)
+		return rs.roomForWrite(no)
 	}
 	return nil
 }
@@ -21,7 +21,7 @@ func (rs *Rooms) RefuseParty(event uint32, holder []byte, code string) (seats ui
 	if r == nil {
 		return 0, nil
 	}
-	a, invited := r.guests.byHolder[string(holder)]
+	a, invited := r.invited.byHolder[string(holder)]
 	switch {
 	case !r.cfg.Invited || code == "" && invited:
 	case code == "":
@@ -31,7 +31,7 @@ func (rs *Rooms) RefuseParty(event uint32, holder []byte, code string) (seats ui
 		if err != nil {
 			return 0, err
 		}
-		if v := r.guests.at(n); v.holder == "" {
+		if v := r.invited.at(n); v.holder == "" {
 			a.add(v, 1)
 		}
 	}
@@ -61,7 +61,7 @@ func (rs *Rooms) IsInvited(event uint32, holder []byte) bool {
 	if r == nil || !r.cfg.Invited {
 		return true
 	}
-	_, invited := r.guests.byHolder[string(holder)]
+	_, invited := r.invited.byHolder[string(holder)]
 	return invited
 }
 

@@ -183,7 +183,7 @@ func (c *SetRequest) apply(rs *Rooms, _ int64) Result {
 	r, err := rs.roomOfTicket(c.TicketRef)
 	switch {
 	case err != nil, r.request(c.Ticket) == c.Request:
-	case !r.allows(&c.Request):
+	case !r.acceptsRequest(&c.Request):
 		err = ErrBadRequest
 	case !r.changeRequest(c.Ticket, &c.Request):
 		err = ErrNotWaiting
@@ -192,7 +192,7 @@ func (c *SetRequest) apply(rs *Rooms, _ int64) Result {
 }
 
 // allows reports whether a ticket may have this request, which may be none.
-func (r *Room) allows(p *PackedRequest) bool {
+func (r *Room) acceptsRequest(p *PackedRequest) bool {
 	return p.Quantity() > 0 && r.takesRequests || *p == PackedRequest{}
 }
 
@@ -234,10 +234,10 @@ func (r *Room) changeRequest(n uint32, to *PackedRequest) bool {
 	if !changeable || was == *to {
 		return changeable
 	}
-	if r.partial.ticket == n {
+	if r.search.ticket == n {
 		return false
 	}
-	page, i := r.ownPage(n)
+	page, i := r.pageForWrite(n)
 	page.setRequest(i, to)
 	r.sum += requestSum(n, to) - requestSum(n, &was)
 	if t.current().waits() {

@@ -89,7 +89,7 @@ func (rs *Rooms) read(f *frame.Reader, no uint32) (*Room, frame.Kind) {
 		f.Done()
 		kind = f.Read()
 	}
-	for ; f.Err == nil && (kind == frameTickets || kind == frameMarks || kind == frameActive || kind == frameGuests); kind = f.Read() {
+	for ; f.Err == nil && (kind == frameTickets || kind == frameMarks || kind == frameActive || kind == frameInvitations); kind = f.Read() {
 		switch kind {
 		case frameTickets:
 			r.readTickets(f)
@@ -98,7 +98,7 @@ func (rs *Rooms) read(f *frame.Reader, no uint32) (*Room, frame.Kind) {
 		case frameActive:
 			r.readActive(f)
 		default:
-			r.readGuests(f)
+			r.readInvitations(f)
 		}
 		f.Done()
 	}
@@ -113,7 +113,7 @@ func (rs *Rooms) read(f *frame.Reader, no uint32) (*Room, frame.Kind) {
 
 // addRestored checks a room that was read, and adds it.
 func (rs *Rooms) addRestored(f *frame.Reader, r *Room) {
-	rs.wantNew(f, r.keys())
+	rs.failIfDuplicate(f, r.keys())
 	if f.Err != nil {
 		return
 	}
@@ -125,7 +125,7 @@ func (rs *Rooms) addRestored(f *frame.Reader, r *Room) {
 }
 
 // wantNew fails if the room exists already, or one of its events has another room.
-func (rs *Rooms) wantNew(f *frame.Reader, r roomKeys) {
+func (rs *Rooms) failIfDuplicate(f *frame.Reader, r roomKeys) {
 	if _, twice := rs.byID[r.id]; twice {
 		f.Fail("room %s twice", r.id)
 	}
@@ -166,8 +166,8 @@ func (h *head) read(f *frame.Reader) {
 	h.scanned = f.U32()
 	h.listed = f.U32()
 	h.drawn = f.U32()
-	copy(h.digest[:], f.Take(32))
-	h.since = f.I64()
+	copy(h.drawDigest[:], f.Take(32))
+	h.admitsSince = f.I64()
 	h.credit = f.I64()
 	h.creditAt = f.I64()
 	h.clock = f.U64()
@@ -201,7 +201,7 @@ func (c *Config) read(f *frame.Reader) {
 	}
 }
 
-func (m *minute) read(f *frame.Reader) {
+func (m *minuteCounter) read(f *frame.Reader) {
 	m.newest = f.I64()
 	if m.newest < 0 || m.newest > bucketOf(1<<63-1) {
 		f.Fail("invalid admission count in tenth of a second %d", m.newest)
@@ -251,7 +251,7 @@ func (r *Room) readTickets(f *frame.Reader) {
 			f.Fail("room %s has an empty list of nights", r.id)
 		}
 	}
-	all := r.nights()
+	all := r.allNights()
 	for i := range list {
 		t := &list[i]
 		if t.current() >= ticketStates || int(t.lane) >= len(r.lanes) || !page.wanted(uint32(i)).valid(all) || t.slot != noSlot && t.slot >= r.tickets {
@@ -336,12 +336,12 @@ func (r *Room) readActive(f *frame.Reader) {
 				f.Fail("hold %d of event %d is in two sessions", at.hold, at.event)
 				return
 			}
-			r.active.change(r.rooms.gen, ticket, func(a *active) { a.holds = append(a.holds, at) })
+			r.active.change(r.rooms.gen, ticket, func(a *admissionRecord) { a.holds = append(a.holds, at) })
 			r.active.byHold.Set(at.key(), ticket)
 		}
 	}
 	for i := 0; r.takesRequests && i < len(tickets); i++ {
-		r.active.change(r.rooms.gen, tickets[i], func(a *active) { a.offer.read(f) })
+		r.active.change(r.rooms.gen, tickets[i], func(a *admissionRecord) { a.offer.read(f) })
 	}
 	if f.More() {
 		r.readActiveExtras(f, tickets)
@@ -357,7 +357,7 @@ func (r *Room) readActiveExtras(f *frame.Reader, tickets []uint32) {
 			f.Fail("the admission of ticket %d in room %s: %v", ticket, r.id, err)
 			return
 		}
-		r.active.change(r.rooms.gen, ticket, func(a *active) { a.activeExtras = x })
+		r.active.change(r.rooms.gen, ticket, func(a *admissionRecord) { a.activeExtras = x })
 		r.promised += x.promise.left
 		empty = empty && x == activeExtras{}
 	}
@@ -367,19 +367,19 @@ func (r *Room) readActiveExtras(f *frame.Reader, tickets []uint32) {
 }
 
 // readGuests reads invitations. The first frame makes the room one for invited people.
-func (r *Room) readGuests(f *frame.Reader) {
+func (r *Room) readInvitations(f *frame.Reader) {
 	no := f.U32()
 	given := f.U32()
 	n := f.U32()
 	f.InOrder(no)
-	g := &r.guests
-	if len(r.pages)*ticketsInPage < int(r.tickets) || given > maxTickets || n > guestsInFrame || r.cfg.Invited != (no > 0) || no > 0 && (given != r.invitations || n == 0) ||
-		uint64(no)*guestsInFrame != uint64(len(g.byCode)) {
+	g := &r.invited
+	if len(r.pages)*ticketsInPage < int(r.tickets) || given > maxTickets || n > invitationsInFrame || r.cfg.Invited != (no > 0) || no > 0 && (given != r.lastInvitation || n == 0) ||
+		uint64(no)*invitationsInFrame != uint64(len(g.byCode)) {
 		f.Fail("%d invitations in frame %d of room %s, %d before, %d numbers given", n, no, r.id, len(g.byCode), given)
 		return
 	}
 	r.cfg.Invited = true
-	r.invitations = given
+	r.lastInvitation = given
 	for ; n > 0 && f.Err == nil; n-- {
 		no := f.U32()
 		v := invitation{seats: f.U32(), ticket: f.U32(), code: string(f.Str(MaxCode)), holder: string(f.Str(MaxHolder))}
@@ -391,7 +391,7 @@ func (r *Room) readGuests(f *frame.Reader) {
 		}
 		g.restored = no
 		g.byCode[key] = no
-		r.change(no, func(to *invitation) { *to = v })
+		r.changeInvitation(no, func(to *invitation) { *to = v })
 	}
 }
 
@@ -413,7 +413,7 @@ func (rs *Rooms) BeginEra(seed [32]byte) error {
 	}
 	for no := range uint32(len(rs.list)) {
 		_, wasArchived := rs.Archived(no)
-		r := rs.own(no)
+		r := rs.roomForWrite(no)
 		r.beginEra(seed)
 		if wasArchived && rs.archive != nil {
 			rs.evictNow(r, rs.archive)

@@ -9,13 +9,13 @@ import (
 // finishRestore rebuilds what a snapshot leaves out, from the room's tickets: the lanes, counts, index and any draw in progress.
 // It verifies only what it needs; Check does the rest.
 func (r *Room) finishRestore(f *frame.Reader) {
-	for i, c := range r.countPlaces() {
+	for i, c := range r.countSlots() {
 		l := &r.lanes[i]
 		l.filled = c.drawn
-		l.drawn = c.drawn + c.undrawn
-		l.extend(max(c.given, l.drawn))
+		l.drawSlots = c.drawn + c.undrawn
+		l.extend(max(c.given, l.drawSlots))
 		if c.undrawn > 0 {
-			l.setAll(l.filled, l.drawn)
+			l.markAllWaiting(l.filled, l.drawSlots)
 			l.waiting = c.undrawn
 		}
 	}
@@ -36,10 +36,10 @@ func (r *Room) finishRestore(f *frame.Reader) {
 
 // places counts the places of a lane: up to the last one with a ticket, those that the draw has filled,
 // and those that it has yet to fill.
-type places struct{ given, drawn, undrawn uint32 }
+type slotCounts struct{ given, drawn, undrawn uint32 }
 
-func (r *Room) countPlaces() []places {
-	list := make([]places, len(r.lanes))
+func (r *Room) countSlots() []slotCounts {
+	list := make([]slotCounts, len(r.lanes))
 	for n := uint32(1); n <= r.tickets; n++ {
 		t := r.ticket(n)
 		c := &list[t.lane]
@@ -63,8 +63,8 @@ func (r *Room) restoreTicket(f *frame.Reader, n uint32) {
 	if t.current().waits() {
 		r.demand.add(r.wanted(n), new(r.request(n)), 1)
 	}
-	r.states[t.current()]++
-	r.countMark(n, &r.entries, &r.deferred)
+	r.inState[t.current()]++
+	r.countMark(n, &r.byNetwork, &r.deferred)
 	slot := t.slot
 	if slot != noSlot {
 		if l.ticket(slot) != 0 {
@@ -85,7 +85,7 @@ func (r *Room) restoreTicket(f *frame.Reader, n uint32) {
 		}
 		l.noteNights(slot, r.wanted(n))
 		l.setQuantity(slot, t.quantity())
-		l.set(slot)
+		l.markWaiting(slot)
 		l.waiting++
 		r.countSet(r.wanted(n).Set(), 1)
 	case GaveUp:
@@ -122,7 +122,7 @@ func (r *Room) resumeDraw(f *frame.Reader) {
 	if r.listed < r.entrants {
 		return
 	}
-	if [32]byte(d.hash.Sum(nil)) != r.digest {
+	if [32]byte(d.hash.Sum(nil)) != r.drawDigest {
 		f.Fail("the entrants in the draw of room %s do not match", r.id)
 		return
 	}

@@ -39,7 +39,7 @@ func small(t testing.TB) []byte {
 	r := rs.Room(0)
 	r.openIfDue(10)
 	r.listEntrants(10)
-	r.drawPlaces(1)
+	r.drawSlots(1)
 	if r.phase != Drawing {
 		t.Fatal("the draw is through")
 	}
@@ -151,7 +151,7 @@ func TestWhatCannotBeIsRefused(t *testing.T) {
 			h.drawn = 1
 		},
 		"another was drawn": func(h *head, p []ticket) { swapFirst(p) },
-		"another digest":    func(h *head, _ []ticket) { h.digest[0]++ },
+		"another digest":    func(h *head, _ []ticket) { h.drawDigest[0]++ },
 		"who was looked at is not listed": func(h *head, p []ticket) {
 			h.listed = 0
 			h.drawn = 0

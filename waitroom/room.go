@@ -17,23 +17,23 @@ const readAhead = 64
 //	per entrant at most one ticket is Deferred, InLobby, Waiting, Admitted or InShop: the newest, which the index has
 type Room struct {
 	head
-	rooms  *Rooms
-	pages  []ticketPage // 1024 tickets each
-	active activeTable
-	guests guestList
-	sum    uint64 // additive digest of tickets, of active and of guests
+	rooms   *Rooms
+	pages   []ticketPage // 1024 tickets each
+	active  activeTable
+	invited invitationList
+	sum     uint64 // additive digest of tickets, of active and of guests
 
 	// Derived.
-	index  index
-	lanes  []lane // derived except for their schedules
-	states [ticketStates]uint32
-	sets   setCounts
-	lobby  []uint32 // tickets InLobby by lane, until the draw begins
-	draw   drawing
-	demand demand
+	index   index
+	lanes   []lane // derived except for their schedules
+	inState [ticketStates]uint32
+	sets    setCounts
+	lobby   []uint32 // tickets InLobby by lane, until the draw begins
+	draw    drawing
+	demand  demand
 
-	entries  networkCounts // see deferred.go
-	deferred deferredTickets
+	byNetwork networkCounts // see deferred.go
+	deferred  deferredTickets
 
 	entrantKey EntrantKey
 	promised   uint32 // the sum of promise.left over all admissions
@@ -48,38 +48,38 @@ type Room struct {
 // head is what Freeze copies of a room. Its slices are replaced, never written in place.
 type head struct {
 	extras
-	no          uint32
-	id          string
-	events      []uint32
-	cfg         Config
-	secret      [32]byte
-	seed        [32]byte
-	epoch       [16]byte
-	eras        []Era
-	state       State
-	reason      string
-	message     string // to everybody who waits
-	pace        uint32 // admissions a minute that the room aims at
-	keyNo       uint32 // number of the key that signs admission tokens
-	version     uint64
-	phase       Phase
-	tickets     uint32
-	invitations uint32 // numbers given to invitations; 0 unless cfg.Invited
+	no             uint32
+	id             string
+	events         []uint32
+	cfg            Config
+	secret         [32]byte
+	seed           [32]byte
+	epoch          [16]byte
+	eras           []Era
+	state          State
+	reason         string
+	message        string // to everybody who waits
+	pace           uint32 // admissions a minute that the room aims at
+	keyNo          uint32 // number of the key that signs admission tokens
+	version        uint64
+	phase          Phase
+	tickets        uint32
+	lastInvitation uint32 // numbers given to invitations; 0 unless cfg.Invited
 
-	drawAt   int64
-	entrants uint32   // tickets in the draw
-	scanned  uint32   // tickets searched for entrants
-	listed   uint32   // entrants found
-	drawn    uint32   // entrants with a place
-	digest   [32]byte // of the entrants' ids, once all are found
+	drawAt     int64
+	entrants   uint32   // tickets in the draw
+	scanned    uint32   // tickets searched for entrants
+	listed     uint32   // entrants found
+	drawn      uint32   // entrants with a place
+	drawDigest [32]byte // of the entrants' ids, once all are found
 
-	since      int64  // unix ms since when the room admits without interruption; 0: it does not
-	credit     int64  // for admissions, see pace.go
-	creditAt   int64  // unix ms when credit was computed
-	clock      uint64 // the lanes' clock, see lane.go
-	admissions minute // counts those of the last 60 s
-	gaveUp     minute // tickets that left while waiting
-	gaveUpNear minute // those of gaveUp that were near, see countNear
+	admitsSince int64         // unix ms since when the room admits without interruption; 0: it does not
+	credit      int64         // for admissions, see pace.go
+	creditAt    int64         // unix ms when credit was computed
+	clock       uint64        // the lanes' clock, see lane.go
+	admissions  minuteCounter // counts those of the last 60 s
+	gaveUp      minuteCounter // tickets that left while waiting
+	gaveUpNear  minuteCounter // those of gaveUp that were near, see countNear
 }
 
 // extras are the parts of a head that need cluster version 17. Snapshots and digests leave them out while they are zero.
@@ -88,7 +88,7 @@ type extras struct {
 	generalNo     uint32 // with a channel: the number of the general room
 	takesRequests bool
 	names         Names
-	partial       partialSearch // needs cluster version 18
+	search        partialSearch // needs cluster version 18
 	pacing        Pacing        // likewise
 }
 
@@ -106,7 +106,7 @@ func (x headExtras) Fields(f *fields.Fields) {
 	f.U32(&x.generalNo)
 	f.Bool(&x.takesRequests)
 	x.names.Fields(f)
-	x.partial.list(f)
+	x.search.list(f)
 	x.cfg.listOptions(f)
 	x.pacing.list(f)
 }
@@ -125,7 +125,7 @@ func newRoom(rs *Rooms, no uint32, c *OpenRoom, now int64) *Room {
 
 // init sets what is derived, for an empty room.
 func (r *Room) init() {
-	r.guests.init()
+	r.invited.init()
 	r.sets.index = make(map[uint64]uint32)
 	r.entrantKey = NewEntrantKey(r.secret)
 	r.changes.floor = r.version
@@ -146,9 +146,9 @@ func (r *Room) openIfDue(now int64) {
 	}
 	r.version++
 	if r.state == Open || r.state == Draining {
-		r.since = now
+		r.admitsSince = now
 	}
-	if r.states[InLobby] == 0 {
+	if r.inState[InLobby] == 0 {
 		r.phase = Opened
 		return
 	}
@@ -156,7 +156,7 @@ func (r *Room) openIfDue(now int64) {
 }
 
 // nights returns the set of all the room's events.
-func (r *Room) nights() uint64 { return uint64(1<<len(r.events) - 1) }
+func (r *Room) allNights() uint64 { return uint64(1<<len(r.events) - 1) }
 
 // onSale returns the set of events whose sale has not ended. It may not have begun.
 func (r *Room) onSale(now int64) (set uint64) {

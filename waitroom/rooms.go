@@ -22,7 +22,7 @@ type Rooms struct {
 	byID       map[string]uint32
 	byEvent    map[uint32]uint32   // event → general room
 	families   map[uint32][]uint32 // by general room, see Family
-	worked     int                 // on offers since BeginEntry, see offerWork
+	entryWork  int                 // on offers since BeginEntry, see offerWork
 	sharing    int                 // how many rooms share offerWork in the current step; 0 outside one
 	moved      []*Room             // see TakeMoved
 	onWrite    func(event uint32)
@@ -96,7 +96,7 @@ func (rs *Rooms) Room(no uint32) *Room {
 // room is Room for commands: it returns ErrUnknownRoom if there is no such room.
 func (rs *Rooms) room(no uint32) (*Room, error) {
 	if int(no) < len(rs.list) {
-		return rs.own(no), nil
+		return rs.roomForWrite(no), nil
 	}
 	return nil, ErrUnknownRoom
 }
@@ -119,7 +119,7 @@ func (rs *Rooms) Open(now int64, c *OpenRoom) (no uint32, err error) {
 		return at, nil
 	}
 	if no, ok := rs.byID[c.ID]; ok {
-		r := rs.own(no)
+		r := rs.roomForWrite(no)
 		if len(r.events) >= MaxNights || len(r.events) >= NarrowNights && rs.version() < seasonsSince {
 			return 0, ErrTooManyNights
 		}
@@ -339,9 +339,9 @@ func (c *Set) valid(r *Room) bool {
 func (r *Room) setState(now int64, c *Set) {
 	admits := func(s State) bool { return s == Open || s == Draining }
 	if !admits(c.State) {
-		r.since = 0
+		r.admitsSince = 0
 	} else if !admits(r.state) && r.phase != Before {
-		r.since = now
+		r.admitsSince = now
 	}
 	r.state, r.reason = c.State, c.Reason
 	r.noteMoved()

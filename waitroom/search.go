@@ -25,8 +25,8 @@ func (s *partialSearch) list(f *fields.Fields) {
 // searchOffer begins or continues the search for ticket n, whose turn has come, until the entry's work reaches budget. It returns
 // false if the search was interrupted. A ticket without a request needs none. left is the set of events with seats.
 func (r *Room) searchOffer(now int64, n uint32, left uint64, budget int) (_ Offer, complete bool) {
-	before := r.partial
-	r.partial = partialSearch{}
+	before := r.search
+	r.search = partialSearch{}
 	if r.ticket(n).quantity() == 0 {
 		return Offer{}, true
 	}
@@ -40,10 +40,10 @@ func (r *Room) searchOffer(now int64, n uint32, left uint64, budget int) (_ Offe
 	id := r.ticket(n).id
 	turn := &Turn{
 		Request: request.Unpack(), Names: r.names, Events: untried, Channel: r.channel, Entrant: id, Key: &r.entrantKey,
-		MaxSeats: r.general().guests.byEntrant[id].limit(), Mark: r.mark(n), TTL: r.cfg.FirstUse, Budget: budget - r.rooms.worked,
+		MaxSeats: r.general().invited.byEntrant[id].limit(), Mark: r.mark(n), TTL: r.cfg.FirstUse, Budget: budget - r.rooms.entryWork,
 	}
 	o, work := r.rooms.seller.Offer(now, turn)
-	r.rooms.worked += work
+	r.rooms.entryWork += work
 	if o.Hold == 0 {
 		o.Miss = max(o.Miss, before.miss)
 	}
@@ -52,13 +52,13 @@ func (r *Room) searchOffer(now int64, n uint32, left uint64, budget int) (_ Offe
 	}
 
 	tried := slices.DeleteFunc(wanted, func(event uint32) bool { return slices.Contains(turn.Postponed, event) })
-	r.partial = partialSearch{n, tried, o.Miss}
+	r.search = partialSearch{n, tried, o.Miss}
 	return Offer{}, false
 }
 
 // dropStalledSearch forgets an interrupted search if the room has stopped admitting. Seats may return before it admits again.
 func (r *Room) dropStalledSearch(now int64) {
-	if r.partial.ticket != 0 && !r.mayAdmit(now) {
-		r.partial = partialSearch{}
+	if r.search.ticket != 0 && !r.mayAdmit(now) {
+		r.search = partialSearch{}
 	}
 }

@@ -43,7 +43,7 @@ func (rs *Rooms) Enter(now int64, pass TicketRef, event uint32) (int64, error) {
 
 // inside returns the record of an admission with its room, or nil. Unlike Rooms.room it notes no write, which costs a call for each
 // event of the room.
-func (rs *Rooms) inside(pass TicketRef) (*Room, *active) {
+func (rs *Rooms) inside(pass TicketRef) (*Room, *admissionRecord) {
 	if int(pass.Room) >= len(rs.list) || rs.list[pass.Room] == nil { // nobody is inside an archived room
 		return nil, nil
 	}
@@ -107,7 +107,7 @@ func (r *Room) Admission(n uint32) (Admission, bool) {
 func (r *Room) startSession(now int64, n uint32) int64 {
 	r.setTicketState(n, InShop)
 	end := now + r.cfg.Session
-	r.sum += r.active.change(r.rooms.gen, n, func(a *active) { a.deadline = end })
+	r.sum += r.active.change(r.rooms.gen, n, func(a *admissionRecord) { a.deadline = end })
 	r.active.deadlines.add(end, n)
 	r.version++
 	return end
@@ -123,7 +123,7 @@ func (rs *Rooms) NoteHold(pass TicketRef, event, hold uint32) {
 	if r.active.byHold.Get(at.key()) != 0 {
 		return
 	}
-	r.sum += r.active.change(rs.gen, pass.Ticket, func(a *active) {
+	r.sum += r.active.change(rs.gen, pass.Ticket, func(a *admissionRecord) {
 		if len(a.holds) == maxHolds && rs.version() >= seasonsSince {
 			r.forgetEndedHolds(a)
 		}
@@ -134,7 +134,7 @@ func (rs *Rooms) NoteHold(pass TicketRef, event, hold uint32) {
 
 // forgetEndedHolds makes space in a session's list, which a second choice of seats for a season would overflow. The offer stays,
 // for AdmissionOf.
-func (r *Room) forgetEndedHolds(a *active) {
+func (r *Room) forgetEndedHolds(a *admissionRecord) {
 	var kept []holdRef
 	for _, h := range a.holds {
 		if h == (holdRef{a.offer.Event, a.offer.Hold}) || r.rooms.inv.Held(h.event, h.hold) {
@@ -166,7 +166,7 @@ func (rs *Rooms) NoteReplacement(event, old, hold uint32) {
 	if n == 0 {
 		return
 	}
-	r.sum += r.active.change(rs.gen, n, func(a *active) {
+	r.sum += r.active.change(rs.gen, n, func(a *admissionRecord) {
 		a.holds = slices.Clone(a.holds)
 		a.holds[slices.Index(a.holds, from)] = to
 		if a.offer.Event == event && a.offer.Hold == old {
@@ -223,11 +223,11 @@ func (r *Room) endOverdue(now int64, n uint32) {
 func (r *Room) expire(now int64, limit int) {
 	for ; limit > 0; limit-- {
 		a := r.active.firstOverdue(now)
-		if a == nil || a.offer.Pending && r.rooms.worked >= offerWork {
+		if a == nil || a.offer.Pending && r.rooms.entryWork >= offerWork {
 			return
 		}
 		if a.offer.Pending {
-			r.rooms.worked += releaseWork
+			r.rooms.entryWork += releaseWork
 		}
 		r.endOverdue(now, r.active.deadlines.popFirst().ticket)
 	}

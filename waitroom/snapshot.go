@@ -14,21 +14,21 @@ const snapshotVersion = 1
 
 // Kinds of frames. The numbers are in snapshots and never change.
 const (
-	frameHeader  frame.Kind = 1
-	frameRoom    frame.Kind = 2
-	frameTickets frame.Kind = 3
-	frameActive  frame.Kind = 4
-	frameTrailer frame.Kind = 5
-	frameGuests  frame.Kind = 6 // only of a room with Config.Invited, which has at least one
-	frameMessage frame.Kind = 7 // directly after frameRoom, and only of a room with a message
-	frameEvicted frame.Kind = 8 // in place of a room's frames: its summary, which its block follows
-	frameMarks   frame.Kind = 9 // after a frameTickets that has live tickets of guests
+	frameHeader      frame.Kind = 1
+	frameRoom        frame.Kind = 2
+	frameTickets     frame.Kind = 3
+	frameActive      frame.Kind = 4
+	frameTrailer     frame.Kind = 5
+	frameInvitations frame.Kind = 6 // only of a room with Config.Invited, which has at least one
+	frameMessage     frame.Kind = 7 // directly after frameRoom, and only of a room with a message
+	frameEvicted     frame.Kind = 8 // in place of a room's frames: its summary, which its block follows
+	frameMarks       frame.Kind = 9 // after a frameTickets that has live tickets of guests
 )
 
 const maxFrame = 1 << 20
 
 // guestsInFrame is how many invitations one frame has. They fit into maxFrame with the longest texts.
-const guestsInFrame = 1024
+const invitationsInFrame = 1024
 
 // activeInFrame is how many admissions one frame has. They fit into maxFrame with all their holds.
 const activeInFrame = 1024
@@ -46,14 +46,14 @@ type Frozen struct {
 
 type frozenRoom struct {
 	head
-	sched  []schedule
-	pages  []ticketPage
-	active []*activePage
-	guests []*invitationPage
+	sched   []schedule
+	pages   []ticketPage
+	active  []*activePage
+	invited []*invitationPage
 }
 
 func (r *Room) freeze() frozenRoom {
-	return frozenRoom{head: r.head, sched: r.schedules(), pages: slices.Clone(r.pages), active: slices.Clone(r.active.pages), guests: slices.Clone(r.guests.pages)}
+	return frozenRoom{head: r.head, sched: r.schedules(), pages: slices.Clone(r.pages), active: slices.Clone(r.active.pages), invited: slices.Clone(r.invited.pages)}
 }
 
 // Freeze returns the rooms as they are. It copies one pointer for each thousand tickets. After it,
@@ -153,7 +153,7 @@ func (z *frozenRoom) write(f *frame.Writer) uint64 {
 	}
 	sum += z.writeActive(f)
 	if z.cfg.Invited {
-		sum += z.writeGuests(f)
+		sum += z.writeInvitations(f)
 	}
 	return sum
 }
@@ -182,8 +182,8 @@ func (h *head) write(f *frame.Writer) {
 	f.U32(h.scanned)
 	f.U32(h.listed)
 	f.U32(h.drawn)
-	f.Raw(h.digest[:])
-	f.I64(h.since)
+	f.Raw(h.drawDigest[:])
+	f.I64(h.admitsSince)
 	f.I64(h.credit)
 	f.I64(h.creditAt)
 	f.U64(h.clock)
@@ -215,7 +215,7 @@ func (c *Config) write(f *frame.Writer) {
 }
 
 // write writes the buckets, oldest first.
-func (m *minute) write(f *frame.Writer) {
+func (m *minuteCounter) write(f *frame.Writer) {
 	f.I64(m.newest)
 	for k := range int64(buckets) {
 		f.U32(m.counts[(m.newest+1+k)%buckets])
@@ -276,7 +276,7 @@ func (p *ticketPage) writeMarks(f *frame.Writer, used uint32) {
 
 // writeActive writes the admissions in the order of their tickets, and returns their digest.
 func (z *frozenRoom) writeActive(f *frame.Writer) (sum uint64) {
-	var list []active
+	var list []admissionRecord
 	for _, p := range z.active {
 		for i := range p.recs {
 			if p.recs[i].ticket != 0 {
@@ -284,7 +284,7 @@ func (z *frozenRoom) writeActive(f *frame.Writer) (sum uint64) {
 			}
 		}
 	}
-	slices.SortFunc(list, func(a, b active) int { return cmp.Compare(a.ticket, b.ticket) })
+	slices.SortFunc(list, func(a, b admissionRecord) int { return cmp.Compare(a.ticket, b.ticket) })
 	no := uint32(0)
 	for part := range slices.Chunk(list, activeInFrame) {
 		f.Begin(frameActive)
@@ -304,7 +304,7 @@ func (z *frozenRoom) writeActive(f *frame.Writer) (sum uint64) {
 		for i := 0; z.takesRequests && i < len(part); i++ {
 			part[i].offer.write(f)
 		}
-		if slices.ContainsFunc(part, func(a active) bool { return a.activeExtras != activeExtras{} }) {
+		if slices.ContainsFunc(part, func(a admissionRecord) bool { return a.activeExtras != activeExtras{} }) {
 			for i := range part {
 				f.Str(fields.Append(nil, &part[i].activeExtras))
 			}
@@ -316,13 +316,13 @@ func (z *frozenRoom) writeActive(f *frame.Writer) (sum uint64) {
 }
 
 // writeGuests writes the invitations in the order of their numbers, and returns their digest.
-func (z *frozenRoom) writeGuests(f *frame.Writer) (sum uint64) {
+func (z *frozenRoom) writeInvitations(f *frame.Writer) (sum uint64) {
 	next := uint32(1)
-	for no := uint32(0); no == 0 || next <= z.invitations; no++ {
+	for no := uint32(0); no == 0 || next <= z.lastInvitation; no++ {
 		var part []uint32 // numbers
-		after := z.invitations + 1
-		eachInvitation(z.guests, next, z.invitations, func(n uint32, _ *invitation) bool {
-			if len(part) == guestsInFrame {
+		after := z.lastInvitation + 1
+		eachInvitation(z.invited, next, z.lastInvitation, func(n uint32, _ *invitation) bool {
+			if len(part) == invitationsInFrame {
 				after = n
 				return false
 			}
@@ -330,12 +330,12 @@ func (z *frozenRoom) writeGuests(f *frame.Writer) (sum uint64) {
 			return true
 		})
 		next = after
-		f.Begin(frameGuests)
+		f.Begin(frameInvitations)
 		f.U32(no)
-		f.U32(z.invitations)
+		f.U32(z.lastInvitation)
 		f.U32(uint32(len(part)))
 		for _, n := range part {
-			v := &z.guests[(n-1)/invitationsInPage].recs[(n-1)%invitationsInPage]
+			v := &z.invited[(n-1)/invitationsInPage].recs[(n-1)%invitationsInPage]
 			f.U32(n)
 			f.U32(v.seats)
 			f.U32(v.ticket)
@@ -375,7 +375,7 @@ func (h *head) headSum(sched []schedule) uint64 {
 		f.U64(s.served)
 	}
 	if h.cfg.Invited {
-		f.U32(h.invitations)
+		f.U32(h.lastInvitation)
 	}
 	if h.message != "" {
 		f.Str([]byte(h.message))

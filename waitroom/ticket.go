@@ -86,13 +86,13 @@ func (r *Room) ticket(n uint32) *ticket {
 func (t *ticket) quantity() uint32 { return uint32(t.request & MaxQuantity) }
 
 // own returns ticket n for writing.
-func (r *Room) own(n uint32) *ticket {
-	p, i := r.ownPage(n)
+func (r *Room) ticketForWrite(n uint32) *ticket {
+	p, i := r.pageForWrite(n)
 	return &p.tickets[i]
 }
 
 // ownPage returns the page of ticket n for writing, and the ticket's index in it. If a Frozen may read the page, it copies it first.
-func (r *Room) ownPage(n uint32) (*ticketPage, uint32) {
+func (r *Room) pageForWrite(n uint32) (*ticketPage, uint32) {
 	p := &r.pages[(n-1)>>ticketShift]
 	if p.gen != r.rooms.gen {
 		*p = ticketPage{r.rooms.gen, clone(p.tickets), clone(p.requests), clone(p.contacts), clone(p.highNights), clone(p.marks)}
@@ -123,7 +123,7 @@ func (r *Room) newTicket(e *Entrant) (n uint32, t *ticket) {
 	if (n-1)&(ticketsInPage-1) == 0 {
 		r.pages = append(r.pages, ticketPage{gen: r.rooms.gen, tickets: new([ticketsInPage]ticket)})
 	}
-	p, i := r.ownPage(n)
+	p, i := r.pageForWrite(n)
 	t = &p.tickets[i]
 	*t = ticket{id: e.ID, slot: noSlot, lowNights: e.Wanted.Low, lane: e.Lane}
 	if e.Wanted.High != 0 {
@@ -149,14 +149,14 @@ func (t *ticket) sum(n uint32) uint64 {
 
 // setTicketState changes a ticket's state, and updates the counts and the digest.
 func (r *Room) setTicketState(n uint32, to TicketState) {
-	t := r.own(n)
+	t := r.ticketForWrite(n)
 	if t.quantity() > 0 && t.current().waits() && !to.waits() {
 		r.demand.add(r.wanted(n), new(r.request(n)), -1)
 	}
 	r.sum -= t.sum(n)
-	r.states[t.current()]--
+	r.inState[t.current()]--
 	t.state = t.state&^stateMask | uint8(to)
-	r.states[to]++
+	r.inState[to]++
 	r.sum += t.sum(n)
 	if to != Waiting {
 		r.noteChange(n)

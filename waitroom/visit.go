@@ -44,7 +44,7 @@ func (c *Visit) apply(rs *Rooms, now int64) Result {
 	if c.Session != 0 && a.session != 0 && c.Session != a.session {
 		return Result{Err: ErrInUse}
 	}
-	r.sum += r.active.change(rs.gen, c.Ticket, func(a *active) { a.session = cmp.Or(a.session, c.Session) })
+	r.sum += r.active.change(rs.gen, c.Ticket, func(a *admissionRecord) { a.session = cmp.Or(a.session, c.Session) })
 	if c.Idle > 0 {
 		deadline = r.moveDeadline(c.Ticket, now+c.Idle)
 	}
@@ -60,7 +60,7 @@ func (r *Room) moveDeadline(n uint32, wanted int64) int64 {
 	if deadline == r.active.get(n).deadline {
 		return deadline
 	}
-	r.sum += r.active.change(r.rooms.gen, n, func(a *active) {
+	r.sum += r.active.change(r.rooms.gen, n, func(a *admissionRecord) {
 		a.lastEnd = lastEnd
 		a.deadline = deadline
 	})

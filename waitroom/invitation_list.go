@@ -42,7 +42,7 @@ func (a allowance) limit() uint32 {
 
 // guestList has the invitations of a room. They are numbered from 1 in the order in which they were added. No number is
 // given twice.
-type guestList struct {
+type invitationList struct {
 	pages []*invitationPage
 
 	// Derived.
@@ -53,19 +53,19 @@ type guestList struct {
 	restored  uint32 // the last one that Restore has read
 }
 
-func (g *guestList) init() {
+func (g *invitationList) init() {
 	g.byCode = make(map[string]uint32)
 	g.byHolder = make(map[string]allowance)
 	g.byEntrant = make(map[[16]byte]allowance)
 }
 
 // at returns invitation n, which is not withdrawn, for reading.
-func (g *guestList) at(n uint32) *invitation {
+func (g *invitationList) at(n uint32) *invitation {
 	return &g.pages[(n-1)/invitationsInPage].recs[(n-1)%invitationsInPage]
 }
 
 // own returns invitation n for writing. It adds the page if needed.
-func (g *guestList) own(gen uint64, n uint32) *invitation {
+func (g *invitationList) forWrite(gen uint64, n uint32) *invitation {
 	at := int((n - 1) / invitationsInPage)
 	for at >= len(g.pages) {
 		g.pages = append(g.pages, nil)
@@ -97,7 +97,7 @@ func eachInvitation(pages []*invitationPage, from, last uint32, do func(n uint32
 }
 
 // dropPage frees the page of invitation n if all its numbers were given, and all are withdrawn.
-func (g *guestList) dropPage(n, last uint32) {
+func (g *invitationList) dropPage(n, last uint32) {
 	at := (n - 1) / invitationsInPage
 	if last < (at+1)*invitationsInPage {
 		return
@@ -120,11 +120,11 @@ func (v *invitation) sum(n uint32) uint64 {
 }
 
 // allow adds an invitation to its holder's allowance (by = 1), or removes it (by = -1).
-func (r *Room) allow(v *invitation, by int32) {
+func (r *Room) countAllowance(v *invitation, by int32) {
 	if v.holder != "" {
-		r.guests.used += uint32(by)
-		allowIn(r.guests.byHolder, v.holder, v, by)
-		allowIn(r.guests.byEntrant, r.ticket(v.ticket).id, v, by)
+		r.invited.used += uint32(by)
+		allowIn(r.invited.byHolder, v.holder, v, by)
+		allowIn(r.invited.byEntrant, r.ticket(v.ticket).id, v, by)
 	}
 }
 
@@ -139,17 +139,17 @@ func allowIn[Key comparable](index map[Key]allowance, key Key, v *invitation, by
 }
 
 // change lets write change invitation n, and updates the digest and the holder's allowance.
-func (r *Room) change(n uint32, write func(*invitation)) {
-	v := r.guests.own(r.rooms.gen, n)
+func (r *Room) changeInvitation(n uint32, write func(*invitation)) {
+	v := r.invited.forWrite(r.rooms.gen, n)
 	r.sum -= v.sum(n)
-	r.allow(v, -1)
+	r.countAllowance(v, -1)
 	write(v)
-	r.allow(v, 1)
+	r.countAllowance(v, 1)
 	r.sum += v.sum(n)
 }
 
 // bytes returns about how much memory the invitations take. Maps have 7/16 to 7/8 of their slots filled.
-func (g *guestList) bytes() (n int) {
+func (g *invitationList) bytes() (n int) {
 	for _, p := range g.pages {
 		n += 8
 		if p == nil {
@@ -165,7 +165,7 @@ func (g *guestList) bytes() (n int) {
 
 // SeatsOfEntrant returns what Rooms.SeatsAllowed does for an entrant, once it has also used a code, which may be empty.
 func (r *Room) SeatsOfEntrant(id [16]byte, code string) uint32 {
-	g := &r.general().guests
+	g := &r.general().invited
 	a := g.byEntrant[id]
 	if n := g.byCode[CodeKey(code)]; n != 0 && g.at(n).holder == "" {
 		a.add(g.at(n), 1)

@@ -9,12 +9,12 @@ import (
 func TestLineAgainstAList(t *testing.T) {
 	for _, n := range []uint32{1, 63, 64, 65, 511, 512, 513, 4095, 4096, 4097, 10_000} {
 		rng := rand.New(rand.NewPCG(uint64(n), 2))
-		var l line
+		var l slotTable
 		l.extend(n)
 		list := make([]bool, n)
 		from := rng.Uint32N(n)
 		to := from + rng.Uint32N(n-from+1)
-		l.setAll(from, to)
+		l.markAllWaiting(from, to)
 		for i := from; i < to; i++ {
 			list[i] = true
 		}
@@ -22,21 +22,21 @@ func TestLineAgainstAList(t *testing.T) {
 		for range 200 {
 			i := rng.Uint32N(n)
 			if list[i] {
-				l.clear(i)
+				l.unmarkWaiting(i)
 			} else {
-				l.set(i)
+				l.markWaiting(i)
 			}
 			list[i] = !list[i]
 		}
 		l.extend(700)
 		list = append(list, make([]bool, 700)...)
-		l.set(n + 699)
+		l.markWaiting(n + 699)
 		list[n+699] = true
 		sameLine(t, &l, list)
 	}
 }
 
-func sameLine(t *testing.T, l *line, list []bool) {
+func sameLine(t *testing.T, l *slotTable, list []bool) {
 	t.Helper()
 	before := uint32(0)
 	for i, waits := range list {
@@ -74,13 +74,13 @@ func TestFirstLooksAcrossBlocks(t *testing.T) {
 	for range 2 { // in the second round, blocks no longer list the night that nobody there wants
 		from := uint32(0)
 		for _, want := range []uint32{5, 511, 512, 1300, 1999} {
-			got, ok := r.firstWaiting(&r.lanes[0].line, from, 2000, 1<<1)
+			got, ok := r.firstWaiting(&r.lanes[0].slotTable, from, 2000, 1<<1)
 			if !ok || got != want {
 				t.Fatalf("from %d on it is %d, %v; want %d", from, got, ok, want)
 			}
 			from = got + 1
 		}
-		if got, ok := r.firstWaiting(&r.lanes[0].line, 1301, 1999, 1<<1); ok {
+		if got, ok := r.firstWaiting(&r.lanes[0].slotTable, 1301, 1999, 1<<1); ok {
 			t.Fatalf("between 1301 and 1999 there is %d", got)
 		}
 	}
