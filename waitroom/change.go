@@ -6,26 +6,11 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 )
 
-// Pack encodes the command, so that a command of another package can carry it. It returns nil if a field exceeds its limit.
-func (c *OpenRoom) Pack() []byte {
-	packed, err := new(fields.Fields).Encode(nil, c, opOpenWithOptions.Number)
-	if err != nil {
-		return nil
-	}
-	return packed
-}
+// This file lets a command of another package add a waiting room to events that are on sale already. That command carries a packed
+// OpenRoom, and first asks RefuseEvents, so that either all its events get the room or none does.
 
-// UnpackRoom reverses OpenRoom.Pack. For other data it returns the zero value, which RefuseEvents rejects.
-func UnpackRoom(packed []byte) (c OpenRoom) {
-	rest, err := new(fields.Fields).Decode(packed, &c, opOpenWithOptions.Number)
-	if err != nil || len(rest) > 0 {
-		return OpenRoom{}
-	}
-	return c
-}
-
-// RefuseEvents returns why Open would fail for one of the events, if they were all to share the room of c; nil: it would not. The
-// events include those that the room has already, except deleted ones. Errors: ErrBadRequest, ErrTooManyNights. Read-only.
+// RefuseEvents returns the error that Open would return for one of the events if they all shared the room of c, or nil. events must
+// include the events that the room has already, except deleted ones. Errors: ErrBadRequest, ErrTooManyNights. Read-only.
 func (rs *Rooms) RefuseEvents(c *OpenRoom, events []uint32) error {
 	no, exists := rs.byID[c.ID]
 	hasOtherRoom := func(event uint32) bool {
@@ -36,36 +21,37 @@ func (rs *Rooms) RefuseEvents(c *OpenRoom, events []uint32) error {
 	switch {
 	case len(events) > MaxNights:
 		return ErrTooManyNights
-	case !c.valid() || guarantee && len(events) > 1 || slices.ContainsFunc(events, hasOtherRoom):
+	case !c.valid():
 		return ErrBadRequest
-	case exists && rs.Room(no).channel != "", !exists && len(rs.list) >= maxRooms:
+	case guarantee && len(events) > 1: // a guarantee covers one event
+		return ErrBadRequest
+	case slices.ContainsFunc(events, hasOtherRoom):
+		return ErrBadRequest
+	case exists && rs.Room(no).channel != "": // the id is that of a channel's room
+		return ErrBadRequest
+	case !exists && len(rs.list) >= maxRooms:
 		return ErrBadRequest
 	}
 	return nil
 }
 
-// EventsOf returns the events of the room with that id; nil: there is no such room. Callers must not change them. Read-only.
-func (rs *Rooms) EventsOf(id string) []uint32 {
-	no, exists := rs.byID[id]
-	if !exists {
+// valid reports whether the command's ID and Config are within their limits.
+func (c *OpenRoom) valid() bool { return c.ID != "" && len(c.ID) <= MaxID && c.Config.valid() }
+
+// Pack encodes the command, so that a command of another package can carry it. It returns nil if a field exceeds its limit.
+func (c *OpenRoom) Pack() []byte {
+	packed, err := new(fields.Fields).Encode(nil, c, opOpenWithOptions.Number)
+	if err != nil {
 		return nil
 	}
-	return rs.Room(no).events
+	return packed
 }
 
-// Reconfigure gives the rooms of an event the Session and Auto of a valid Config. Sessions that have begun keep their end.
-func (rs *Rooms) Reconfigure(now int64, event uint32, c *Config) {
-	for _, no := range rs.Family(event) {
-		r := rs.roomForWrite(no)
-		r.openIfDue(now)
-		r.cfg.Session = c.Session
-		if r.cfg.Auto != c.Auto {
-			r.addCredit(now)
-			r.cfg.Auto = c.Auto
-			r.restartPace()
-		}
-		r.version++
+// UnpackRoom decodes the result of OpenRoom.Pack. For any other data it returns the zero value, which RefuseEvents rejects.
+func UnpackRoom(packed []byte) (c OpenRoom) {
+	rest, err := new(fields.Fields).Decode(packed, &c, opOpenWithOptions.Number)
+	if err != nil || len(rest) > 0 {
+		return OpenRoom{}
 	}
+	return c
 }
-
-func (c *OpenRoom) valid() bool { return c.ID != "" && len(c.ID) <= MaxID && c.Config.valid() }

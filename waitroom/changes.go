@@ -2,13 +2,28 @@ package waitroom
 
 import "sort"
 
-// keptChanges is how many changes of tickets a room remembers at least. It never has more than twice as many.
-const keptChanges = 8192
+// This file remembers which queue tickets changed last. A process that shows many tickets to their buyers can then refresh only those
+// that have changed since the version of the room that it last saw.
+
+// ChangedSince returns the tickets whose state, wanted events, Stamp, offer or admission token have changed since a version of the
+// room. A ticket may be listed more than once. Joining and getting a slot in the draw do not count as changes. It returns false if
+// the version is too old, and the caller must then read all its tickets again.
+func (r *Room) ChangedSince(version uint64) (tickets []uint32, ok bool) {
+	if version < r.changes.floor {
+		return nil, false
+	}
+	list := r.changes.list
+	first := sort.Search(len(list), func(i int) bool { return list[i].after >= version })
+	for _, c := range list[first:] {
+		tickets = append(tickets, c.ticket)
+	}
+	return tickets, true
+}
 
 // changeLog lists the tickets that changed last. It is in neither snapshots nor digests, and no command reads it.
 type changeLog struct {
 	list  []ticketChange // oldest first
-	floor uint64         // list has all changes made after the room had this version
+	floor uint64         // list holds every change made after the room had this version
 }
 
 type ticketChange struct {
@@ -16,17 +31,23 @@ type ticketChange struct {
 	ticket uint32
 }
 
-// noteChange records that ticket n has changed. The command must raise the room's version afterwards.
+// keptChanges is the least number of changes that a room remembers. It remembers at most twice as many.
+const keptChanges = 8192
+
+// noteChange records that ticket n has changed. The command must increase the room's version afterwards.
 func (r *Room) noteChange(n uint32) {
-	c := &r.changes
-	if len(c.list) == 2*keptChanges {
-		c.floor = c.list[keptChanges-1].after + 1
-		c.list = append(c.list[:0], c.list[keptChanges:]...)
+	log := &r.changes
+
+	// A full log forgets its older half.
+	if len(log.list) == 2*keptChanges {
+		log.floor = log.list[keptChanges-1].after + 1
+		log.list = append(log.list[:0], log.list[keptChanges:]...)
 	}
-	c.list = append(c.list, ticketChange{r.version, n})
+	log.list = append(log.list, ticketChange{after: r.version, ticket: n})
 }
 
-// Stamp changes when the request of ticket n changes, or it gets or loses a Contact. It is 0 without both, and for an unknown ticket.
+// Stamp returns a hash that changes when the request of ticket n changes, or when the ticket gets or loses a Contact. It returns 0 for
+// a ticket that has neither, and for an unknown ticket.
 func (r *Room) Stamp(n uint32) uint64 {
 	if !r.hasTicket(n) {
 		return 0
@@ -36,17 +57,4 @@ func (r *Room) Stamp(n uint32) uint64 {
 		return ^requestSum(n, &request)
 	}
 	return requestSum(n, &request)
-}
-
-// ChangedSince returns the tickets whose state, wanted events, Stamp, offer or admission token have changed since a version of the room,
-// perhaps with repeats. Joining and getting a place in the draw do not count. ok is false if the version is too old.
-func (r *Room) ChangedSince(version uint64) (tickets []uint32, ok bool) {
-	if version < r.changes.floor {
-		return nil, false
-	}
-	list := r.changes.list
-	for _, c := range list[sort.Search(len(list), func(i int) bool { return list[i].after >= version }):] {
-		tickets = append(tickets, c.ticket)
-	}
-	return tickets, true
 }

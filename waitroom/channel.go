@@ -11,26 +11,63 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// The buyers of a channel can have a room of their own, with its own lobby, draw and pace. It admits them while there are seats that
-// the channel opens. It has the events, the secret and the invitations of the general room, with which it forms a family.
+// This file gives a sales channel, such as a presale, a waiting room of its own, with its own lobby, draw and pace. That room admits
+// buyers while the channel has seats for them. It shares the events, the secret and the invitations of the general room, which serves
+// all other buyers. A general room and the rooms of its channels are a family.
 
-// Limits of the rooms of channels.
-const (
-	MaxChannelRooms = 15 // in one family, see announced
-	maxChannelName  = 64 // bytes
-)
-
-// Supply says what a channel's buyers can have of an event.
-type Supply struct {
-	Left, Over bool  // as in Inventory
-	OpensAt    int64 // when their sale begins, unix ms; math.MaxInt64: the event has no such channel
-	ChangesAt  int64 // before this time only a command can make Left true, unix ms
-}
-
-// OpenChannel makes the room of a channel in the family of an event's room. It is idempotent.
+// OpenChannel is the command that makes a channel's room in the family of an event's room. It is idempotent.
 type OpenChannel struct {
 	Event   uint32
 	Channel string
+}
+
+// apply sets Result.Room. Errors: ErrUnknownRoom, ErrTooManyChannels, and ErrBadRequest if none of the room's events has the channel.
+func (c *OpenChannel) apply(rs *Rooms, now int64) Result {
+	if no, ok := rs.ForChannel(c.Event, c.Channel); ok {
+		return Result{Room: no}
+	}
+	general := rs.roomOfEvent(c.Event)
+	if general == nil {
+		return Result{Err: ErrUnknownRoom}
+	}
+	no := uint32(len(rs.list))
+	opensAt := general.openingOf(c.Channel, now)
+	switch {
+	case opensAt == noSuchChannel:
+		return Result{Err: ErrBadRequest}
+	case len(rs.Family(c.Event)) > MaxChannelRooms || no >= maxRooms:
+		return Result{Err: ErrTooManyChannels}
+	}
+	rs.add(general.newChannelRoom(now, no, c.Channel, opensAt))
+	return Result{Room: no}
+}
+
+// newChannelRoom returns room number no for a channel. r is the general room, whose settings and state the new room copies.
+func (r *Room) newChannelRoom(now int64, no uint32, channel string, opensAt int64) *Room {
+	// The random values are derived from the secret. That never becomes public, so no published seed reveals another.
+	derive := func(purpose string) [32]byte {
+		return sha256.Sum256(slices.Concat(r.secret[:], r.epoch[:], []byte(purpose+channel)))
+	}
+	epochAndSalt := derive("usher channel epoch ")
+	cfg := r.cfg
+	cfg.OpensAt = opensAt
+	room := newRoom(r.rooms, no, &OpenRoom{
+		ID:     "channel/" + strconv.Itoa(int(no)),
+		Config: cfg,
+		Secret: r.secret,
+		Seed:   derive("usher channel seed "),
+		Epoch:  [16]byte(epochAndSalt[:16]),
+	}, now)
+	room.channel = channel
+	room.generalNo = r.no
+	room.events = r.events
+	room.keyNo = r.keyNo
+	room.message = r.message
+
+	// A room that a restore has lost may have had the same number. A salt of its own gives this room's tickets different ids.
+	room.eras = append(room.eras, Era{First: 1, Salt: [16]byte(epochAndSalt[16:])})
+	room.setState(now, &Set{State: r.state, Reason: r.reason})
+	return room
 }
 
 var opOpenChannel = opcode.Define[OpenChannel](opcode.Op{Number: 223, Since: requestsSince})
@@ -42,48 +79,32 @@ func (c *OpenChannel) Fields(f *fields.Fields) {
 	fields.Blob(f, fields.Len8, &c.Channel, maxChannelName)
 }
 
-// apply sets Result.Room. Errors: ErrUnknownRoom, ErrBadRequest if no event has the channel, ErrTooManyChannels.
-func (c *OpenChannel) apply(rs *Rooms, now int64) Result {
-	if no, ok := rs.ForChannel(c.Event, c.Channel); ok {
-		return Result{Room: no}
-	}
-	general := rs.roomOfEvent(c.Event)
-	if general == nil {
-		return Result{Err: ErrUnknownRoom}
-	}
-	no := uint32(len(rs.list))
-	cfg := general.cfg
-	cfg.OpensAt = general.openingOf(c.Channel, now)
-	switch {
-	case cfg.OpensAt == math.MaxInt64:
-		return Result{Err: ErrBadRequest}
-	case len(rs.Family(c.Event)) > MaxChannelRooms || no >= maxRooms:
-		return Result{Err: ErrTooManyChannels}
-	}
-	// The secret never becomes public, so no published seed reveals another.
-	derive := func(purpose string) [32]byte {
-		return sha256.Sum256(slices.Concat(general.secret[:], general.epoch[:], []byte(purpose+c.Channel)))
-	}
-	epoch := derive("usher channel epoch ")
-	r := newRoom(rs, no, &OpenRoom{
-		ID: "channel/" + strconv.Itoa(int(no)), Config: cfg, Secret: general.secret, Seed: derive("usher channel seed "), Epoch: [16]byte(epoch[:]),
-	}, now)
-	r.channel = c.Channel
-	r.generalNo = general.no
-	r.events = general.events
-	r.keyNo = general.keyNo
-	r.message = general.message
-	r.eras = append(r.eras, Era{First: 1, Salt: [16]byte(epoch[16:])}) // a room that a restore has lost may have had this number
-	r.setState(now, &Set{State: general.state, Reason: general.reason})
-	rs.add(r)
-	return Result{Room: no}
+// Limits of the rooms of channels.
+const (
+	MaxChannelRooms = 15 // in one family; a TicketSubject has four bits for the room
+	maxChannelName  = 64 // bytes
+)
+
+// Supply says what a channel's buyers can have of an event.
+type Supply struct {
+	Left, Over bool  // whether a claim could get anything, and whether the sale has ended
+	OpensAt    int64 // when the channel's sale begins, in unix ms; math.MaxInt64 if the event has no such channel
+	ChangesAt  int64 // before this time, in unix ms, only a command can make Left true
 }
 
-// openingOf returns when the first sale of the room's events begins for a channel, as Supply.OpensAt.
+// noSuchChannel is the Supply.OpensAt of a channel that an event does not have.
+const noSuchChannel = math.MaxInt64
+
+// supply returns what the room's buyers can have of an event. Before the room opens, it returns what will be on sale at the opening.
+func (r *Room) supply(event uint32, now int64) Supply {
+	return r.rooms.seller.Supply(event, r.channel, max(now, r.cfg.OpensAt))
+}
+
+// openingOf returns when a channel's first sale begins among the room's events, in unix ms, or noSuchChannel.
 func (r *Room) openingOf(channel string, now int64) int64 {
-	first := int64(math.MaxInt64)
-	for _, e := range r.events {
-		first = min(first, r.rooms.seller.Supply(e, channel, now).OpensAt)
+	first := int64(noSuchChannel)
+	for _, event := range r.events {
+		first = min(first, r.rooms.seller.Supply(event, channel, now).OpensAt)
 	}
 	return max(first, 0) // a Config has no time before 1970
 }
@@ -91,14 +112,14 @@ func (r *Room) openingOf(channel string, now int64) int64 {
 // FollowChannels moves the openings of the channels' rooms after a change of an event. A room that has opened stays open.
 func (rs *Rooms) FollowChannels(now int64, event uint32) {
 	for _, r := range rs.channelRooms(event) {
-		if at := r.openingOf(r.channel, now); at != math.MaxInt64 {
-			r.moveOpening(now, at)
+		if opensAt := r.openingOf(r.channel, now); opensAt != noSuchChannel {
+			r.moveOpening(now, opensAt)
 		}
 	}
 }
 
-// Family returns the numbers of an event's rooms: the general one, then those of channels, oldest first. Callers must not change
-// them. Read-only.
+// Family returns the numbers of an event's rooms: the general room, and then the rooms of channels, oldest first. Callers must not
+// change the list. Read-only.
 func (rs *Rooms) Family(event uint32) []uint32 {
 	if no, ok := rs.byEvent[event]; ok {
 		return rs.families[no]
@@ -106,7 +127,7 @@ func (rs *Rooms) Family(event uint32) []uint32 {
 	return nil
 }
 
-// ForChannel returns the number of an event's room for a channel; "": the general one. Read-only.
+// ForChannel returns the number of an event's room for a channel. The empty channel means the general room. Read-only.
 func (rs *Rooms) ForChannel(event uint32, channel string) (no uint32, ok bool) {
 	for _, no := range rs.Family(event) {
 		if rs.Room(no).channel == channel {
@@ -116,10 +137,10 @@ func (rs *Rooms) ForChannel(event uint32, channel string) (no uint32, ok bool) {
 	return 0, false
 }
 
-// channelRooms returns the rooms of an event's channels for a command.
+// channelRooms returns the rooms of an event's channels, for a command to change.
 func (rs *Rooms) channelRooms(event uint32) (list []*Room) {
 	for i, no := range rs.Family(event) {
-		if i > 0 {
+		if i > 0 { // the first is the general room
 			list = append(list, rs.roomForWrite(no))
 		}
 	}
@@ -134,23 +155,25 @@ func (r *Room) general() *Room {
 	return r.rooms.Room(r.generalNo)
 }
 
-// supply returns what the room's buyers can have of an event. Before the opening, what will then be on sale counts.
-func (r *Room) supply(event uint32, now int64) Supply {
-	return r.rooms.seller.Supply(event, r.channel, max(now, r.cfg.OpensAt))
-}
-
-// checkFamily returns an error if the room of a channel differs from its general room, which comes before it.
+// checkFamily returns an error if a channel's room does not fit into its family. A restore calls it before the room is added.
 func (r *Room) checkFamily() error {
 	if r.channel == "" {
 		return nil
 	}
-	if no, known := r.rooms.ForChannel(r.events[0], r.channel); known && no != r.no || !known && len(r.rooms.Family(r.events[0])) > MaxChannelRooms {
+	no, known := r.rooms.ForChannel(r.events[0], r.channel)
+	hasOtherRoom := known && no != r.no
+	familyIsFull := !known && len(r.rooms.Family(r.events[0])) > MaxChannelRooms
+	if hasOtherRoom || familyIsFull {
 		return fmt.Errorf("channel %q has two rooms, or there are too many", r.channel)
 	}
-	if r.generalNo < r.no {
-		if g := r.general(); g.channel == "" && slices.Equal(g.events, r.events) && g.secret == r.secret && g.cfg.Invited == r.cfg.Invited {
-			return nil
-		}
+	if r.generalNo >= r.no || !r.matchesGeneral(r.general()) {
+		return fmt.Errorf("it does not belong to room %d", r.generalNo)
 	}
-	return fmt.Errorf("it does not belong to room %d", r.generalNo)
+	return nil
+}
+
+// matchesGeneral reports whether general is a general room that has all that a family shares with r.
+func (r *Room) matchesGeneral(general *Room) bool {
+	return general.channel == "" && slices.Equal(general.events, r.events) &&
+		general.secret == r.secret && general.cfg.Invited == r.cfg.Invited
 }

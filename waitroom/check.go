@@ -1,32 +1,49 @@
 package waitroom
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"maps"
 	"slices"
+
+	"github.com/usherhq/usher/shard/fields"
 )
+
+// This file verifies the waiting rooms. It recounts everything that a room derives from its queue tickets, admissions and invitations,
+// and compares the result with what the commands have maintained. It runs in tests, on restore and in usher check. A lane is one of a
+// room's queues, and a slot is a ticket's fixed index in its lane; the messages call a slot a place.
 
 // Check recomputes everything that is derived, and returns an error about the first difference. It scans every ticket.
 //
 // The invariants of a room are:
 //
 //   - Every ticket is in exactly one state, and the counts add up. A holder has at most one live ticket.
-//   - A ticket is waiting if and only if the bit for its place is set, and has a deadline record if and only if it is admitted.
-//   - In an invitation-only room, everyone who has a place has used an invitation, and no two holders have used the same one.
+//   - A ticket is waiting if and only if the bit for its slot is set, and has a deadline record if and only if it is admitted.
+//   - In an invitation-only room, everyone who has a live ticket has used an invitation, and no two holders have used the same one.
 //   - No 60 s have more than new_per_minute admissions, and at most max_active are active after any admission.
-func (rs *Rooms) Check() error { return rs.check(true) }
+func (rs *Rooms) Check() error { return rs.check(allRooms) }
 
-// CheckLive is Check without the archived rooms.
-func (rs *Rooms) CheckLive() error { return rs.check(false) }
+// CheckLive verifies the rooms that are in memory, as Check does, and skips the archived rooms.
+func (rs *Rooms) CheckLive() error { return rs.check(roomsInMemory) }
 
-func (rs *Rooms) check(withArchived bool) error {
+// checkScope says which rooms a check loads.
+type checkScope int
+
+const (
+	allRooms checkScope = iota
+	roomsInMemory
+)
+
+func (rs *Rooms) check(scope checkScope) error {
 	if len(rs.byID) != len(rs.list) {
 		return fmt.Errorf("%d ids of %d rooms", len(rs.byID), len(rs.list))
 	}
+
+	// Check each room, and count the events of the general rooms, which are exactly the events that must be indexed.
 	events := 0
 	for no := range uint32(len(rs.list)) {
-		if a := rs.archived[no]; a != nil && !withArchived {
+		if a := rs.archived[no]; a != nil && scope == roomsInMemory {
 			if !a.ofChannel {
 				events += len(a.events)
 			}
@@ -36,9 +53,9 @@ func (rs *Rooms) check(withArchived bool) error {
 		if r.channel == "" {
 			events += len(r.events)
 		}
-		for _, e := range r.events {
-			if !slices.Contains(rs.Family(e), no) {
-				return fmt.Errorf("event %d is not found in room %s", e, r.id)
+		for _, event := range r.events {
+			if !slices.Contains(rs.Family(event), no) {
+				return fmt.Errorf("event %d is not found in room %s", event, r.id)
 			}
 		}
 		if err := cmp.Or(r.check(), rs.checkSummary(r)); err != nil {
@@ -51,16 +68,25 @@ func (rs *Rooms) check(withArchived bool) error {
 	return nil
 }
 
-// recount has what Check counts in a room.
+// recount holds what a check has counted in a room so far.
 type recount struct {
 	states  [ticketStates]uint32
-	sets    map[uint64]uint32 // waiting tickets, by the set of events ("nights") that they want
-	lanes   [1 + MaxTiers]struct{ waiting, leftUndrawn, lobby, requested uint32 }
+	sets    map[uint64]uint32 // the waiting tickets, by the set of events that they want
+	lanes   [1 + MaxTiers]laneRecount
 	demand  demand
-	entered uint32 // tickets in the draw
-	sum     uint64
+	entered uint32 // the tickets that are flagged as in the draw
+	sum     uint64 // the digest
 }
 
+// laneRecount holds what a check has counted in one lane.
+type laneRecount struct {
+	waiting     uint32 // tickets that wait at a slot
+	leftUndrawn uint32 // tickets that left during the draw, and have no slot yet
+	lobby       uint32 // tickets in the lobby
+	requested   uint32 // places that the waiting tickets have requested
+}
+
+// check verifies one room.
 func (r *Room) check() error {
 	if !r.head.valid() {
 		return fmt.Errorf("its fields contradict each other: state %d, phase %d, pace %d of %d, credit %d, key %d; of %d tickets %d looked at, %d entrants, %d listed, %d drawn",
@@ -69,9 +95,12 @@ func (r *Room) check() error {
 	if err := r.checkFamily(); err != nil {
 		return err
 	}
+
+	// Check each record, and count it.
 	c := recount{sets: map[uint64]uint32{}}
 	for n := uint32(1); n <= r.tickets; n++ {
-		if err := r.checkTicket(&c, n); err != nil {
+		r.countTicket(&c, n)
+		if err := r.checkTicket(n); err != nil {
 			return fmt.Errorf("ticket %d: %w", n, err)
 		}
 	}
@@ -84,6 +113,8 @@ func (r *Room) check() error {
 	if err := r.checkInvitations(&c); err != nil {
 		return err
 	}
+
+	// Compare the counts with the room's own.
 	if err := r.checkLanes(&c); err != nil {
 		return err
 	}
@@ -93,94 +124,102 @@ func (r *Room) check() error {
 	if err := r.checkPhase(&c); err != nil {
 		return err
 	}
-	switch {
-	case c.states != r.inState:
-		return fmt.Errorf("tickets by state are %v, counted %v", c.states, r.inState)
-	case !c.demand.equal(&r.demand):
-		return fmt.Errorf("the demand of %d requests differs from the %d that were counted", r.demand.requests, c.demand.requests)
-	case c.sum != r.sum:
-		return fmt.Errorf("the sum is %016x, recomputed %016x", r.sum, c.sum)
-	}
-	for _, s := range append([]setCount{{count: r.sets.anyNight}}, r.sets.list...) {
-		if c.sets[s.set] != s.count {
-			return fmt.Errorf("%d wait for nights %04x, counted %d", s.count, s.set, c.sets[s.set])
-		}
-		delete(c.sets, s.set)
-	}
-	if len(c.sets) > 0 {
-		return fmt.Errorf("those who wait for nights %v are not counted", c.sets)
-	}
-	return cmp.Or(r.admissions.check(), r.gaveUp.check(), r.gaveUpNear.check())
+	return r.checkTotals(&c)
 }
 
-func (r *Room) checkTicket(c *recount, n uint32) error {
+// countTicket adds ticket n to the recount.
+func (r *Room) countTicket(c *recount, n uint32) {
 	t := r.ticket(n)
-	l := &r.lanes[t.lane]
-	lane := &c.lanes[t.lane]
 	state := t.current()
-	slot := t.slot
 	c.states[state]++
 	c.sum += r.pages[(n-1)>>ticketShift].sum(n)
-	if q := r.request(n); !r.acceptsRequest(&q) || (state == Lapsed || state == Finished) && r.Contact(n) != nil {
-		return fmt.Errorf("in state %d it has an invalid request, or a contact", state)
-	} else if state.waits() {
-		c.demand.add(r.wanted(n), &q, 1)
+	if state.waits() {
+		c.demand.add(r.wanted(n), new(r.request(n)), 1)
 	}
-	if t.state&inDraw != 0 {
+	if t.isInDraw() {
 		c.entered++
 	}
-	if slot != noSlot && (slot >= l.slots || l.ticket(slot) != n || l.waits(slot) != (state == Waiting)) {
-		return fmt.Errorf("it is in state %d, but place %d belongs to ticket %d (waiting: %v)", state, slot, l.ticket(slot), l.waits(slot))
-	}
+
+	lane := &c.lanes[t.lane]
 	switch state {
 	case InLobby:
 		lane.lobby++
-		if slot != noSlot || r.phase == Opened {
-			return fmt.Errorf("in the lobby in phase %d, with place %d", r.phase, slot)
-		}
 	case Waiting:
 		lane.waiting++
 		lane.requested += t.quantity()
 		c.sets[r.wanted(n).Set()]++
 	case GaveUp:
-		if slot == noSlot && t.state&inDraw != 0 && r.phase == Drawing {
+		if t.slot == noSlot && t.isInDraw() && r.phase == Drawing {
 			lane.leftUndrawn++
 		}
 	}
-	if slot == noSlot && state != InLobby && state != GaveUp && state != Deferred {
-		return fmt.Errorf("it is in state %d, but has no place", state)
+}
+
+// checkTicket verifies that the state of ticket n agrees with its optional data, its slot, the index and the admissions.
+func (r *Room) checkTicket(n uint32) error {
+	t := r.ticket(n)
+	state := t.current()
+	request := r.request(n)
+	keepsNoContact := state == Lapsed || state == Finished
+	if !r.acceptsRequest(&request) || keepsNoContact && r.Contact(n) != nil {
+		return fmt.Errorf("in state %d it has an invalid request, or a contact", state)
 	}
-	// With a lobby no ticket has a place before the draw; without one each has it at once, unless it is deferred.
-	neverQueued := slot == noSlot && t.state&wasDeferred != 0
-	if r.phase == Before && !neverQueued && (slot == noSlot) != r.cfg.Lobby {
-		return fmt.Errorf("place %d before the opening of a room whose lobby is %v", slot, r.cfg.Lobby)
+	if err := r.checkSlot(n); err != nil {
+		return err
 	}
 	newest := r.index.find(r, &t.id)
 	if newest < n || newest != n && state.live() {
 		return fmt.Errorf("it is in state %d, but its entrant's newest ticket is %d", state, newest)
 	}
-	if (state == Admitted || state == InShop) != (r.active.get(n) != nil) {
-		return fmt.Errorf("it is in state %d, but its admission is %v", state, r.active.get(n))
+	if admission := r.active.get(n); state.isInside() != (admission != nil) {
+		return fmt.Errorf("it is in state %d, but its admission is %v", state, admission)
 	}
 	return nil
 }
 
+// checkSlot verifies that ticket n has a slot if and only if it should, and that its lane agrees.
+func (r *Room) checkSlot(n uint32) error {
+	t := r.ticket(n)
+	l := &r.lanes[t.lane]
+	state := t.current()
+	slot := t.slot
+	hasSlot := slot != noSlot
+	if hasSlot && (slot >= l.slots || l.ticket(slot) != n || l.waits(slot) != (state == Waiting)) {
+		return fmt.Errorf("it is in state %d, but place %d belongs to ticket %d (waiting: %v)", state, slot, l.ticket(slot), l.waits(slot))
+	}
+	if state == InLobby && (hasSlot || r.phase == Opened) {
+		return fmt.Errorf("in the lobby in phase %d, with place %d", r.phase, slot)
+	}
+	mayLackSlot := state == InLobby || state == GaveUp || state == Deferred
+	if !hasSlot && !mayLackSlot {
+		return fmt.Errorf("it is in state %d, but has no place", state)
+	}
+
+	// With a lobby, no ticket has a slot before the draw. Without a lobby, each ticket gets its slot at once, unless it is deferred.
+	neverQueued := !hasSlot && t.state&wasDeferred != 0
+	if r.phase == Before && !neverQueued && hasSlot == r.cfg.Lobby {
+		return fmt.Errorf("place %d before the opening of a room whose lobby is %v", slot, r.cfg.Lobby)
+	}
+	return nil
+}
+
+// checkActive verifies the admissions and their indexes, and adds the admissions to the recounted digest.
 func (r *Room) checkActive(c *recount) error {
 	holds := 0
 	for key := range r.active.byTicket.Keys() {
 		ticket := uint32(key)
-		a := r.active.get(ticket)
-		if a.ticket != ticket {
-			return fmt.Errorf("the admission of ticket %d names ticket %d", ticket, a.ticket)
+		admission := r.active.get(ticket)
+		if admission.ticket != ticket {
+			return fmt.Errorf("the admission of ticket %d names ticket %d", ticket, admission.ticket)
 		}
-		c.sum += a.sum()
-		if o := a.offer; (o.Hold != 0 || o.Miss != 0) != (r.ticket(ticket).quantity() > 0) || o.Hold != 0 && !slices.Contains(a.holds, holdRef{o.Event, o.Hold}) || o.Pending && o.Hold == 0 {
-			return fmt.Errorf("the admission of ticket %d has the offer %+v", ticket, o)
+		c.sum += admission.sum()
+		if !r.offerIsValid(admission) {
+			return fmt.Errorf("the admission of ticket %d has the offer %+v", ticket, admission.offer)
 		}
-		holds += len(a.holds)
-		for _, h := range a.holds {
-			if r.active.byHold.Get(h.key()) != ticket {
-				return fmt.Errorf("hold %d of event %d is not indexed for ticket %d", h.hold, h.event, ticket)
+		holds += len(admission.holds)
+		for _, hold := range admission.holds {
+			if r.active.byHold.Get(hold.key()) != ticket {
+				return fmt.Errorf("hold %d of event %d is not indexed for ticket %d", hold.hold, hold.event, ticket)
 			}
 		}
 	}
@@ -193,19 +232,81 @@ func (r *Room) checkActive(c *recount) error {
 	return nil
 }
 
+// offerIsValid reports whether an admission has a result for its ticket's request if and only if there was a request. An offered hold
+// must belong to the session, and only a hold can be pending.
+func (r *Room) offerIsValid(admission *admissionRecord) bool {
+	offer := admission.offer
+	hasRequest := r.ticket(admission.ticket).quantity() > 0
+	if offer.Hold != 0 {
+		return hasRequest && slices.Contains(admission.holds, holdRef{offer.Event, offer.Hold})
+	}
+	return hasRequest == (offer.Miss != 0) && !offer.Pending
+}
+
+// checkInvitations recounts the invitations, and adds them to the recounted digest.
+func (r *Room) checkInvitations(c *recount) error {
+	if !r.cfg.Invited || r.channel != "" {
+		if r.lastInvitation != 0 || len(r.invited.byCode)+len(r.invited.byHolder) > 0 {
+			return fmt.Errorf("it has %d invitations, but is not for invited people only", len(r.invited.byCode))
+		}
+		return nil
+	}
+
+	// Count the codes and what each holder is allowed, and collect the entrants who have used a code.
+	codes := 0
+	used := uint32(0)
+	allowed := map[string]allowance{}
+	invited := map[[16]byte]bool{}
+	var err error
+	eachInvitation(r.invited.pages, 1, r.lastInvitation, func(n uint32, record *invitation) bool {
+		codes++
+		c.sum += record.sum(n)
+		if r.invited.byCode[CodeKey(record.code)] != n {
+			err = fmt.Errorf("invitation %d is not found by its code %q", n, record.code)
+		}
+		if record.holder == "" {
+			return err == nil
+		}
+		used++
+		a := allowed[record.holder]
+		a.seats += record.seats
+		if record.seats == 0 {
+			a.unlimited++
+		}
+		allowed[record.holder] = a
+		invited[r.ticket(record.ticket).id] = true
+		return err == nil
+	})
+	if err != nil {
+		return err
+	}
+	if codes != len(r.invited.byCode) || used != r.invited.used || !maps.Equal(allowed, r.invited.byHolder) {
+		return fmt.Errorf("%d codes, %d used by %d holders; counted %d, %d, %d", len(r.invited.byCode), r.invited.used, len(r.invited.byHolder), codes, used, len(allowed))
+	}
+
+	// Every live ticket must belong to one of those entrants.
+	for n := uint32(1); n <= r.tickets; n++ {
+		if t := r.ticket(n); t.current().live() && !invited[t.id] {
+			return fmt.Errorf("ticket %d has a place without an invitation", n)
+		}
+	}
+	return nil
+}
+
+// checkLanes compares each lane's counters and trees with the recount.
 func (r *Room) checkLanes(c *recount) error {
 	for i := range r.lanes {
 		l := &r.lanes[i]
-		n := c.lanes[i]
-		waiting := n.waiting
+		counted := c.lanes[i]
+		waiting := counted.waiting
 		if r.phase == Drawing {
-			waiting += n.lobby + n.leftUndrawn // their places are not drawn yet
+			waiting += counted.lobby + counted.leftUndrawn // their reserved slots are marked as waiting
 		}
-		if l.waiting != waiting || l.leftUndrawn != n.leftUndrawn {
-			return fmt.Errorf("lane %d has %d waiting and %d that left undrawn, counted %d and %d", i, l.waiting, l.leftUndrawn, waiting, n.leftUndrawn)
+		if l.waiting != waiting || l.leftUndrawn != counted.leftUndrawn {
+			return fmt.Errorf("lane %d has %d waiting and %d that left undrawn, counted %d and %d", i, l.waiting, l.leftUndrawn, waiting, counted.leftUndrawn)
 		}
-		if got := l.requested.below(uint32(len(l.blockNights))); got != n.requested {
-			return fmt.Errorf("lane %d has requests for %d, its tree says %d", i, n.requested, got)
+		if got := l.requested.below(uint32(len(l.blockNights))); got != counted.requested {
+			return fmt.Errorf("lane %d has requests for %d, its tree says %d", i, counted.requested, got)
 		}
 		if l.slots > 0 {
 			last := l.slots - 1
@@ -217,13 +318,14 @@ func (r *Room) checkLanes(c *recount) error {
 				return fmt.Errorf("lane %d has %d waiting, its tree says %d", i, l.waiting, got)
 			}
 		}
-		if r.phase == Before && r.lobby[i] != n.lobby {
-			return fmt.Errorf("lane %d has %d in the lobby, counted %d", i, n.lobby, r.lobby[i])
+		if r.phase == Before && r.lobby[i] != counted.lobby {
+			return fmt.Errorf("lane %d has %d in the lobby, counted %d", i, counted.lobby, r.lobby[i])
 		}
 	}
 	return nil
 }
 
+// checkPhase compares the progress of the draw with the recount.
 func (r *Room) checkPhase(c *recount) error {
 	switch r.phase {
 	case Before:
@@ -246,6 +348,40 @@ func (r *Room) checkPhase(c *recount) error {
 	return nil
 }
 
+// checkTotals compares the room's totals with the recount. It empties c.sets.
+func (r *Room) checkTotals(c *recount) error {
+	switch {
+	case c.states != r.inState:
+		return fmt.Errorf("tickets by state are %v, counted %v", c.states, r.inState)
+	case !c.demand.equal(&r.demand):
+		return fmt.Errorf("the demand of %d requests differs from the %d that were counted", r.demand.requests, c.demand.requests)
+	case c.sum != r.sum:
+		return fmt.Errorf("the sum is %016x, recomputed %016x", r.sum, c.sum)
+	}
+
+	// Every set of events that the room counts must match, and no recounted set may be left over.
+	for _, s := range append([]setCount{{count: r.sets.anyNight}}, r.sets.list...) {
+		if c.sets[s.set] != s.count {
+			return fmt.Errorf("%d wait for nights %04x, counted %d", s.count, s.set, c.sets[s.set])
+		}
+		delete(c.sets, s.set)
+	}
+	if len(c.sets) > 0 {
+		return fmt.Errorf("those who wait for nights %v are not counted", c.sets)
+	}
+	return cmp.Or(r.admissions.check(), r.gaveUp.check(), r.gaveUpNear.check())
+}
+
+// checkSummary verifies the summary that stays in memory of an archived room. It returns nil for a room that is not archived.
+func (rs *Rooms) checkSummary(r *Room) error {
+	a := rs.archived[r.no]
+	if a != nil && !bytes.Equal(fields.Append(nil, a), fields.Append(nil, new(r.summary()))) {
+		return fmt.Errorf("it is evicted with the summary %+v, recomputed %+v", *a, r.summary())
+	}
+	return nil
+}
+
+// check verifies that the counter's sum is that of its buckets.
 func (m *minuteCounter) check() error {
 	sum := uint32(0)
 	for _, n := range m.counts {
@@ -253,52 +389,6 @@ func (m *minuteCounter) check() error {
 	}
 	if sum != m.sum {
 		return fmt.Errorf("%d in the last minute, counted %d", m.sum, sum)
-	}
-	return nil
-}
-
-// checkGuests recounts the invitations. In a room for invited people everybody who has a place must have one.
-func (r *Room) checkInvitations(c *recount) error {
-	if !r.cfg.Invited || r.channel != "" {
-		if r.lastInvitation != 0 || len(r.invited.byCode)+len(r.invited.byHolder) > 0 {
-			return fmt.Errorf("it has %d invitations, but is not for invited people only", len(r.invited.byCode))
-		}
-		return nil
-	}
-	codes := 0
-	used := uint32(0)
-	allowed := map[string]allowance{}
-	invited := map[[16]byte]bool{}
-	var err error
-	eachInvitation(r.invited.pages, 1, r.lastInvitation, func(n uint32, v *invitation) bool {
-		codes++
-		c.sum += v.sum(n)
-		if r.invited.byCode[CodeKey(v.code)] != n {
-			err = fmt.Errorf("invitation %d is not found by its code %q", n, v.code)
-		}
-		if v.holder == "" {
-			return err == nil
-		}
-		used++
-		a := allowed[v.holder]
-		a.seats += v.seats
-		if v.seats == 0 {
-			a.unlimited++
-		}
-		allowed[v.holder] = a
-		invited[r.ticket(v.ticket).id] = true
-		return err == nil
-	})
-	if err != nil {
-		return err
-	}
-	if codes != len(r.invited.byCode) || used != r.invited.used || !maps.Equal(allowed, r.invited.byHolder) {
-		return fmt.Errorf("%d codes, %d used by %d holders; counted %d, %d, %d", len(r.invited.byCode), r.invited.used, len(r.invited.byHolder), codes, used, len(allowed))
-	}
-	for n := uint32(1); n <= r.tickets; n++ {
-		if t := r.ticket(n); t.current().live() && !invited[t.id] {
-			return fmt.Errorf("ticket %d has a place without an invitation", n)
-		}
 	}
 	return nil
 }

@@ -4,9 +4,15 @@ import (
 	"math"
 
 	"github.com/usherhq/usher/shard/fields"
-	"github.com/usherhq/usher/shard/network"
 	"github.com/usherhq/usher/shard/opcode"
 )
+
+// This file defines the commands that the Raft log carries to waiting rooms, and the basic ones among them. The others are beside
+// the code that applies them. Each command has an Op, which is its number in the log and the first cluster version that knows it, a
+// Fields method, which both encodes and decodes it, and an apply method.
+
+// Apply applies a command at the time now, in unix ms.
+func (rs *Rooms) Apply(now int64, c Command) Result { return c.apply(rs, now) }
 
 // Command is a command that changes waiting rooms. Package opcode says how to write one.
 type Command interface {
@@ -14,7 +20,7 @@ type Command interface {
 	apply(rs *Rooms, now int64) Result
 }
 
-// Result is the result of a command.
+// Result is the result of a command. Each field but Err is set only by the commands that its comment names.
 type Result struct {
 	Err     error
 	Room    uint32   // OpenRoom: the room's number
@@ -24,8 +30,8 @@ type Result struct {
 	Joined  []Joined // Join, JoinInvited: one for each entrant, in order
 }
 
-// Apply applies a command at the time now.
-func (rs *Rooms) Apply(now int64, c Command) Result { return c.apply(rs, now) }
+// TicketRef identifies a queue ticket by its room's number and its own. A claim carries a TicketRef to present its admission.
+type TicketRef struct{ Room, Ticket uint32 }
 
 // OpenRoom makes a room for an event of the group. If there is a room with that ID, the event is added to it, and its
 // settings stay. It is idempotent. All values, also the random ones, come from the log entry.
@@ -72,6 +78,7 @@ func (c *OpenRoom) Fields(f *fields.Fields) {
 	}
 }
 
+// MinVersion returns the cluster version that the command needs beyond that of its op, or 0.
 func (c *OpenRoom) MinVersion() uint32 {
 	if c.Config.Invited {
 		return opInvite.Since
@@ -84,157 +91,14 @@ func (c *OpenRoom) apply(rs *Rooms, now int64) (r Result) {
 	return r
 }
 
-// Join gives each entrant a ticket, unless the entrant has a live one already.
-type Join struct {
-	Room     uint32
-	Entrants []Entrant
-	Requests bool // the entrants may have requests; there are then at most MaxJoinRequests
-	Wide     bool // they may have requests and Nights.High; there are then at most MaxJoinWide
-	Marked   bool // they may have marks; there are then at most MaxJoinMarked
-}
-
-const (
-	// MaxJoin is the largest number of entrants in one Join.
-	MaxJoin = 4096
-	// MaxJoinRequests is MaxJoin with Requests, which must fit into opcode.MaxBytes.
-	MaxJoinRequests = 3300
-	// MaxJoinWide is MaxJoin with Wide.
-	MaxJoinWide = 2600
-	// MaxJoinMarked is MaxJoin with Marked.
-	MaxJoinMarked = 2300
-	// entrantBytes is the size of an encoded entrant: id (16), lane (1), nights (4).
-	entrantBytes = 16 + 1 + 4
-	// entrantsInWork is how many entrants cost as much as one hold. Each needs one lookup and one place in the queue.
-	entrantsInWork = 4
-)
-
-var (
-	opJoin         = opcode.Define[Join](opcode.Op{Number: 22, Since: 3})
-	opJoinRequests = opcode.Define[Join](opcode.Op{Number: 224, Since: requestsSince})
-	opJoinWide     = opcode.Define[Join](opcode.Op{Number: 240, Since: seasonsSince})
-	opJoinMarked   = opcode.Define[Join](opcode.Op{Number: 242, Since: network.Since})
-)
-
-func (c *Join) Op() *opcode.Op {
-	if c.Marked {
-		return opJoinMarked
-	}
-	if c.Wide {
-		return opJoinWide
-	}
-	if c.Requests {
-		return opJoinRequests
-	}
-	return opJoin
-}
-
-func (c *Join) Reset() { *c = Join{Entrants: c.Entrants[:0]} }
-
-func (c *Join) Fields(f *fields.Fields) {
-	fields.Fixed32(f, &c.Room)
-	if f.Reading() {
-		c.Requests, c.Wide = f.Variant() == opJoinRequests.Number, f.Variant() == opJoinWide.Number
-	}
-	if f.Variant() == opJoinMarked.Number {
-		listMarked(f, &c.Marked, &c.Requests, &c.Wide)
-	}
-	fields.FixedList(f, fields.Len32, &c.Entrants, c.MaxEntrants(), func(f *fields.Fields, e *Entrant) {
-		entrantFields(f, e)
-		optionalFields(f, e, c.Requests, c.Wide)
-		markField(f, e, c.Marked)
-	})
-}
-
-// listMarked lists the flags of a join with marks. The older ops say by their numbers which fields the entrants have.
-func listMarked(f *fields.Fields, marked, requests, wide *bool) {
-	if f.Reading() {
-		*marked = true
-	}
-	f.Flags(requests, wide)
-}
-
-// markField lists the mark of an entrant if the op has marks, and returns its size.
-func markField(f *fields.Fields, e *Entrant, marked bool) int {
-	f.Limit(marked || e.Mark == 0)
-	if !marked {
-		return 0
-	}
-	fields.Fixed32(f, &e.Mark)
-	return markBytes
-}
-
-// MaxEntrants returns how many entrants fit into the command.
-func (c *Join) MaxEntrants() int {
-	switch {
-	case c.Marked:
-		return MaxJoinMarked
-	case c.Wide:
-		return MaxJoinWide
-	case c.Requests:
-		return MaxJoinRequests
-	}
-	return MaxJoin
-}
-
-func entrantFields(f *fields.Fields, e *Entrant) {
-	f.Array(e.ID[:])
-	fields.Fixed8(f, &e.Lane)
-	fields.Fixed32(f, &e.Wanted.Low)
-}
-
-// MaxOptionalBytes is the most that Requests, Wide and Marked add to an encoded entrant.
-const MaxOptionalBytes = wideBytes + markBytes
-
-const (
-	wideBytes = len(PackedRequest{}) + 8
-	markBytes = 4
-)
-
-// optionalFields lists the fields that only some ops have, and returns their size.
-func optionalFields(f *fields.Fields, e *Entrant, requests, wide bool) int {
-	f.Limit(wide || e.Wanted.High == 0)
-	switch {
-	case wide:
-		f.Array(e.Request[:])
-		fields.Fixed64(f, &e.Wanted.High)
-		return wideBytes
-	case requests:
-		f.Array(e.Request[:])
-		return len(e.Request)
-	}
-	return 0
-}
-
-func (c *Join) Work() int { return 1 + len(c.Entrants)/entrantsInWork }
-
-func (c *Join) apply(rs *Rooms, now int64) (r Result) {
-	r.Joined, r.Err = rs.Join(now, c)
-	return r
-}
-
-// Entrant is a holder who wants to join.
-type Entrant struct {
-	ID      [16]byte // a keyed hash of the holder; the index needs it to be uniform
-	Lane    uint8
-	Request PackedRequest // also replaces that of a ticket that the entrant waits with, unless it is none
-	Mark    network.Mark  // that of a guest, see deferred.go
-	Wanted  Nights
-}
-
-// Joined is the result for an entrant. Ticket is 0 if there is none: the room takes nobody, the sales of all wanted
-// nights have ended, the room has no such lane or night, or the entrant's network has MaxDeferred tickets.
-type Joined struct {
-	Ticket uint32
-	New    bool // false: the entrant had the ticket already
-}
-
-// Leave gives up a place, or ends an admission. It is idempotent.
+// Leave takes a ticket out of the queue, or ends its admission. It is idempotent.
 type Leave struct{ Room, Ticket uint32 }
 
 var opLeave = opcode.Define[Leave](opcode.Op{Number: 23, Since: 3})
 
 func (*Leave) Op() *opcode.Op { return opLeave }
-func (c *Leave) Reset()       { *c = Leave{} }
+
+func (c *Leave) Reset() { *c = Leave{} }
 
 func (c *Leave) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Room)
@@ -242,9 +106,6 @@ func (c *Leave) Fields(f *fields.Fields) {
 }
 
 func (c *Leave) apply(rs *Rooms, now int64) Result { return Result{Err: rs.Leave(now, c)} }
-
-// Pass is an admission, as shown with a command about an event.
-type TicketRef struct{ Room, Ticket uint32 }
 
 // Enter begins the session of an admission, or checks that the session is still valid, without a claim.
 type Enter struct {
@@ -255,7 +116,8 @@ type Enter struct {
 var opEnter = opcode.Define[Enter](opcode.Op{Number: 24, Since: 3})
 
 func (*Enter) Op() *opcode.Op { return opEnter }
-func (c *Enter) Reset()       { *c = Enter{} }
+
+func (c *Enter) Reset() { *c = Enter{} }
 
 func (c *Enter) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Room)
@@ -268,10 +130,10 @@ func (c *Enter) apply(rs *Rooms, now int64) (r Result) {
 	return r
 }
 
-// Admit has each room do the work that is due. Limit bounds it per room, see Rooms.Step.
+// Admit makes each room do the work that is due, such as admitting tickets and ending expired admissions.
 type Admit struct {
-	Limit  uint32
-	Shared bool // the work does not grow with the number of rooms, see Rooms.StepShared
+	Limit  uint32 // the most tickets that one room admits, and the most admissions that it ends
+	Shared bool   // whether the rooms share the limit, so that the work does not grow with their number
 }
 
 var (
@@ -304,68 +166,4 @@ func (c *Admit) apply(rs *Rooms, now int64) (r Result) {
 	}
 	r.Count, r.More = step(now, int(min(c.Limit, maxLimit)))
 	return r
-}
-
-// The bits of Set.Mask.
-const (
-	SetMaxActive = 1 << iota
-	SetNewPerMinute
-	SetState // and Reason
-	SetPace
-	SetNewKey
-)
-
-// Set changes the settings of a room that Mask names.
-type Set struct {
-	Room         uint32
-	Mask         uint8
-	MaxActive    uint32
-	NewPerMinute uint32
-	Pace         uint32 // admissions a minute to aim at for now, 1…NewPerMinute; only with Config.Auto
-	State        State
-	Reason       string // human-readable; only with Paused or Closed
-	// SetNewKey needs no value: a new key signs tokens, and the one before stays valid.
-
-	Announce bool   // Message replaces the room's message. Mask may then be 0
-	Message  string // for everybody who waits; empty: there is none
-}
-
-var (
-	opSet      = opcode.Define[Set](opcode.Op{Number: 25, Since: 3})
-	opAnnounce = opcode.Define[Set](opcode.Op{Number: 185, Since: 14})
-)
-
-func (c *Set) Op() *opcode.Op {
-	if c.Announce {
-		return opAnnounce
-	}
-	return opSet
-}
-
-func (c *Set) Fields(f *fields.Fields) {
-	fields.Fixed32(f, &c.Room)
-	fields.Fixed8(f, &c.Mask)
-	fields.Fixed32(f, &c.MaxActive)
-	fields.Fixed32(f, &c.NewPerMinute)
-	fields.Fixed32(f, &c.Pace)
-	fields.Fixed8(f, &c.State)
-	fields.Blob(f, fields.Len8, &c.Reason, MaxReason)
-	if f.Reading() {
-		c.Announce = f.Variant() == opAnnounce.Number
-	}
-	if c.Announce {
-		fields.Blob(f, fields.Len16, &c.Message, MaxMessage)
-	}
-}
-
-func (c *Set) apply(rs *Rooms, now int64) Result { return Result{Err: rs.Set(now, c)} }
-
-// Inventory gives rooms the information about seats that they need. Commands and reads call it.
-type Inventory interface {
-	// Left reports whether a claim of the event could get anything at now.
-	Left(event uint32, now int64) bool
-	// Over reports whether the event's sale has ended. Then nothing is left of it, unless its settings are changed.
-	Over(event uint32, now int64) bool
-	// Held reports whether the hold is neither booked nor ended.
-	Held(event, hold uint32) bool
 }

@@ -8,25 +8,28 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// Contact says whom to tell when a ticket is admitted. It is for ballots, whose entrants do not watch the line. It takes several times
-// the memory of a ticket, and is removed when the ticket ends, except as in Room.lastingContact.
+// This file stores whom to mail when a queue ticket is admitted, and triggers that mail. It is for ballots, whose entrants do not
+// watch the queue.
+
+// Contact is the recipient of a ticket's mail. It takes several times the memory of a ticket, and is removed when the ticket ends,
+// unless Room.lastingContact keeps it.
 type Contact struct{ Holder, Email, Language string }
 
 // Limits of a Contact, in bytes.
 const (
 	maxEmail    = 254
 	maxLanguage = 35
-	maxContact  = MaxHolder + maxEmail + maxLanguage + 5 // encoded
+	maxContact  = MaxHolder + maxEmail + maxLanguage + 5 // the whole contact, encoded with its lengths
 )
 
-// Fields lists the fields of the contact.
+// Fields implements fields.Value.
 func (c *Contact) Fields(f *fields.Fields) {
 	f.Text(&c.Holder, MaxHolder)
 	f.Text(&c.Email, maxEmail)
 	f.Text(&c.Language, maxLanguage)
 }
 
-// sum returns the digest of the contact of ticket n, which may be nil.
+// sum returns what the contact of ticket n adds to the room's digest. c may be nil.
 func (c *Contact) sum(n uint32) uint64 {
 	if c == nil {
 		return 0
@@ -34,8 +37,8 @@ func (c *Contact) sum(n uint32) uint64 {
 	return frame.MixBytes(uint64(n)^frame.K2, fields.Append(nil, c))
 }
 
-// SetContact replaces the contact of a ticket, or removes it if Contact is zero. A ticket that has ended gets no new contact.
-// It is idempotent.
+// SetContact is the command that replaces the contact of a ticket, or removes it if Contact is zero. A ticket that has ended gets no
+// new contact. The command is idempotent.
 type SetContact struct {
 	TicketRef
 	Contact Contact
@@ -56,16 +59,22 @@ func (c *SetContact) apply(rs *Rooms, now int64) Result {
 	if err != nil {
 		return Result{Err: err}
 	}
-	was := r.Contact(c.Ticket)
+	old := r.Contact(c.Ticket)
 	state := r.ticket(c.Ticket).current()
-	switch {
-	case !state.live() && (was == nil || c.Contact != Contact{}), was != nil && *was == c.Contact:
+	removes := c.Contact == Contact{}
+
+	// A ticket that has ended can only lose a contact that it still has.
+	allowed := state.live() || removes && old != nil
+	unchanged := old != nil && *old == c.Contact
+	if !allowed || unchanged {
 		return Result{}
-	case c.Contact == Contact{}:
+	}
+
+	if removes {
 		r.setContact(c.Ticket, nil)
-	default:
+	} else {
 		r.setContact(c.Ticket, new(c.Contact))
-		if was == nil && state == Admitted { // its turn has come since it joined
+		if old == nil && state == Admitted { // the ticket's turn came before its contact did, so no mail was sent
 			r.announce(now, c.Ticket, r.onSale(now))
 		}
 	}
@@ -74,98 +83,103 @@ func (c *SetContact) apply(rs *Rooms, now int64) Result {
 	return Result{}
 }
 
-// Contact returns the contact of ticket n, which must exist, or nil. Callers must not change it.
+// Contact returns the contact of ticket n, or nil if it has none. The ticket must exist. Callers must not change the contact.
 func (r *Room) Contact(n uint32) *Contact {
 	return r.pages[(n-1)>>ticketShift].contact((n - 1) & (ticketsInPage - 1))
 }
 
-func (p *ticketPage) contact(i uint32) *Contact {
+// setContact replaces the contact of ticket n, and updates the digest. c may be nil.
+func (r *Room) setContact(n uint32, c *Contact) {
+	if old := r.Contact(n); old != c {
+		page, offset := r.pageForWrite(n)
+		page.setContact(offset, c)
+		r.sum += c.sum(n) - old.sum(n)
+	}
+}
+
+func (p *ticketPage) contact(offset uint32) *Contact {
 	if p.contacts == nil {
 		return nil
 	}
-	return p.contacts[i]
+	return p.contacts[offset]
 }
 
-func (p *ticketPage) setContact(i uint32, c *Contact) {
+func (p *ticketPage) setContact(offset uint32, c *Contact) {
 	if p.contacts == nil {
 		p.contacts = new([ticketsInPage]*Contact)
 	}
-	p.contacts[i] = c
+	p.contacts[offset] = c
 }
-
-func (r *Room) setContact(n uint32, c *Contact) {
-	if was := r.Contact(n); was != c {
-		page, i := r.pageForWrite(n)
-		page.setContact(i, c)
-		r.sum += c.sum(n) - was.sum(n)
-	}
-}
-
-// endedLinksSince is shard.EndedLinksVersion.
-const endedLinksSince = 18
 
 // lastingContact returns the contact that ticket n keeps when its admission ends, or nil. A contact outlasts a session that leaves a
 // hold behind. The mailed link still opens that hold, so a correction or an erasure of the address must still be able to end the link.
 func (r *Room) lastingContact(n uint32) *Contact {
-	c := r.Contact(n)
-	if c == nil || r.ticket(n).current() != InShop || r.rooms.version() < endedLinksSince {
+	contact := r.Contact(n)
+	if contact == nil || r.ticket(n).current() != InShop || r.rooms.version() < endedLinksSince {
 		return nil
 	}
-	if !slices.ContainsFunc(r.active.get(n).holds, func(h holdRef) bool { return r.rooms.inv.Held(h.event, h.hold) }) {
+	isActive := func(h holdRef) bool { return r.rooms.inv.Held(h.event, h.hold) }
+	if !slices.ContainsFunc(r.active.get(n).holds, isActive) {
 		return nil
 	}
-	return c
+	return contact
 }
 
-// announced is set in a TicketSubject, which must differ from the numbers of a waiting list's parties.
-const ticketSubjectBit = 1 << 31
+// endedLinksSince is the first cluster version in which a contact can outlast its ticket. It equals shard.EndedLinksVersion.
+const endedLinksSince = 18
 
-// TicketSubject numbers ticket n among those of all rooms of an event. line is its room's index in Rooms.Family.
+// announce puts the admission of ticket n into an event's feed, from which the mail is sent. It does nothing for a ticket without a
+// contact. The event is the one where seats were held for the ticket, or else its most wanted event in the bit set candidates.
+func (r *Room) announce(now int64, n uint32, candidates uint64) {
+	if r.Contact(n) == nil {
+		return
+	}
+	events := r.wantedEvents(n, candidates)
+	if offer := r.active.get(n).offer; offer.Hold != 0 {
+		events = []uint32{offer.Event}
+	}
+	if len(events) > 0 {
+		line := slices.Index(r.rooms.Family(events[0]), r.no)
+		r.rooms.seller.Announce(now, events[0], TicketSubject(line, n))
+	}
+}
+
+// TicketSubject returns the number by which an event's feed refers to ticket n. An event can have several rooms, and line is the index
+// of the ticket's room in Rooms.Family.
 func TicketSubject(line int, n uint32) uint32 {
 	return ticketSubjectBit + uint32(line)*maxTickets + n - 1
 }
 
-// announce reports the admission of ticket n, if it has a contact. The event is that of its offer, or its first one in a set.
-func (r *Room) announce(now int64, n uint32, set uint64) {
-	if r.Contact(n) == nil {
-		return
-	}
-	events := r.wantedEvents(n, set)
-	if o := r.active.get(n).offer; o.Hold != 0 {
-		events = []uint32{o.Event}
-	}
-	if len(events) > 0 {
-		r.rooms.seller.Announce(now, events[0], TicketSubject(slices.Index(r.rooms.Family(events[0]), r.no), n))
-	}
-}
+// ticketSubjectBit is set in every TicketSubject, so that none equals the number of a party on a waiting list.
+const ticketSubjectBit = 1 << 31
 
-// Announced returns the ticket of a TicketSubject, as Seller.Announce gets it; false if it is gone. Read-only.
-func (rs *Rooms) Announced(event, about uint32) (TicketRef, bool) {
+// Announced returns the ticket that a TicketSubject refers to. It returns false if the ticket does not exist any more. Read-only.
+func (rs *Rooms) Announced(event, subject uint32) (TicketRef, bool) {
 	family := rs.Family(event)
-	at := int(about &^ ticketSubjectBit / maxTickets)
-	n := about%maxTickets + 1
-	if about < ticketSubjectBit || at >= len(family) || !rs.Room(family[at]).hasTicket(n) {
+	line := int(subject &^ ticketSubjectBit / maxTickets)
+	ticket := subject%maxTickets + 1
+	if subject < ticketSubjectBit || line >= len(family) || !rs.Room(family[line]).hasTicket(ticket) {
 		return TicketRef{}, false
 	}
-	return TicketRef{family[at], n}, true
+	return TicketRef{Room: family[line], Ticket: ticket}, true
 }
 
-// EraseContact removes the contact of a TicketSubject, if it has one. The ticket keeps its place.
+// EraseContact removes the contact of the ticket that a TicketSubject refers to, if it has one. The ticket keeps its position.
 func (rs *Rooms) EraseContact(now int64, event, subject uint32) {
-	if pass, ok := rs.Announced(event, subject); ok && rs.Room(pass.Room).Contact(pass.Ticket) != nil {
-		(&SetContact{TicketRef: pass}).apply(rs, now)
+	if ref, ok := rs.Announced(event, subject); ok && rs.Room(ref.Room).Contact(ref.Ticket) != nil {
+		(&SetContact{TicketRef: ref}).apply(rs, now)
 	}
 }
 
-// LastContact returns a ticket after which none has a contact; 0: none has.
+// LastContact returns a ticket number above which no ticket has a contact. It returns 0 if no ticket has one.
 func (r *Room) LastContact() uint32 {
-	for i := len(r.pages); i > 0; i-- {
-		if c := r.pages[i-1].contacts; c != nil && *c != [ticketsInPage]*Contact{} {
-			return min(uint32(i)<<ticketShift, r.tickets)
+	for pages := len(r.pages); pages > 0; pages-- {
+		if contacts := r.pages[pages-1].contacts; contacts != nil && *contacts != [ticketsInPage]*Contact{} {
+			return min(uint32(pages)<<ticketShift, r.tickets)
 		}
 	}
 	return 0
 }
 
-// WantedEvents returns the events that ticket n, which must exist, waits for.
-func (r *Room) WantedEvents(n uint32) []uint32 { return r.wantedEvents(n, 1<<MaxNights-1) }
+// WantedEvents returns the events that ticket n waits for, the preferred one first. The ticket must exist.
+func (r *Room) WantedEvents(n uint32) []uint32 { return r.wantedEvents(n, everyNight) }

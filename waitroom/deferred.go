@@ -8,15 +8,31 @@ import (
 	"github.com/usherhq/usher/shard/network"
 )
 
-// The guests of one network may have only a share of the tickets that are in the lobby, in line or admitted. A further ticket is
-// deferred: it takes no part in the draw, has no place, and delays nobody. It is promoted to the lobby or to the end of the line when
-// its network is below its share again, when the bound is lifted, or when the room has nobody else to admit.
+// This file keeps one network from flooding a waiting room with guests, who are buyers without an account. A guest's queue ticket has a
+// mark, which names the network (an IPv4 address or IPv6 prefix) and says whether the guest is confirmed. One network may have only a
+// share of the tickets that are queued or admitted. A further ticket is deferred: it is not in the draw, has no position, and delays
+// nobody. It is promoted into the queue in one of three cases:
+//
+//   - Its network is below its share again: promoteWithin.
+//   - The bound on networks is lifted: promoteIfLifted.
+//   - The room has nobody else to admit: promoteToSpare.
 
-// MaxDeferred is how many deferred tickets the anonymous guests of one network may have, and how many its confirmed guests.
-const MaxDeferred = 10_000
+// mustDefer reports whether a new ticket with a mark must be deferred. It may not overtake the deferred tickets with the same mark.
+func (r *Room) mustDefer(mark network.Mark, rules network.Rules) bool {
+	return r.shareIsUsedUp(mark, rules) || len(r.deferred.of(mark)) > 0
+}
 
-// promoteAtOnce is how many deferred tickets one join, or the end of one ticket, promotes at most.
-const promoteAtOnce = 4
+// shareIsUsedUp reports whether a guest's network has as many queued or admitted tickets as it may.
+func (r *Room) shareIsUsedUp(mark network.Mark, rules network.Rules) bool {
+	return r.byNetwork.of(mark.Network()) >= r.share(rules).For(mark)
+}
+
+// share returns how many tickets one network may have. It is a fraction of the crowd and not of the seats, because the crowd decides
+// a ticket's chance in the draw.
+func (r *Room) share(rules network.Rules) network.Share {
+	crowd := r.inState[InLobby] + r.inState[Waiting] + r.countInside()
+	return rules.Share(crowd, network.LeastEntries)
+}
 
 // shareRules returns the rules with the largest share among the room's events whose sale has not ended.
 func (r *Room) shareRules(now int64) (rules network.Rules) {
@@ -36,65 +52,67 @@ func (r *Room) NetworkShare(now int64) network.Share {
 	return r.share(r.shareRules(now))
 }
 
-// share is a part of the crowd and not of the seats, because the crowd decides a ticket's chance in the draw.
-func (r *Room) share(rules network.Rules) network.Share {
-	return rules.Share(r.inState[InLobby]+r.inState[Waiting]+r.countInside(), network.LeastEntries)
-}
+// MaxDeferred is how many deferred tickets the anonymous guests of one network may have. Its confirmed guests may have as many again.
+const MaxDeferred = 10_000
 
-// hasShare reports whether a guest's network has as many tickets as it may.
-func (r *Room) shareIsUsedUp(m network.Mark, rules network.Rules) bool {
-	return r.byNetwork.of(m.Network()) >= r.share(rules).For(m)
-}
+// promoteAtOnce is how many deferred tickets one join, or the end of one ticket, promotes at most.
+const promoteAtOnce = 4
 
-// mustDefer reports whether a new ticket with a mark is deferred. It does not overtake those that are deferred already.
-func (r *Room) mustDefer(m network.Mark, rules network.Rules) bool {
-	return r.shareIsUsedUp(m, rules) || len(r.deferred.of(m)) > 0
-}
+// confirmedMark returns the mark of a network's confirmed guests.
+func confirmedMark(id network.ID) network.Mark { return network.NewMark(id, true) }
 
-// promote is promoteWithin for a network one of whose tickets has ended.
+// anonymousMark returns the mark of a network's other guests.
+func anonymousMark(id network.ID) network.Mark { return network.NewMark(id, false) }
+
+// promote gives a network's deferred tickets the share that the end of one of its tickets has freed.
 func (r *Room) promote(now int64, id network.ID) {
-	if len(r.deferred.of(network.NewMark(id, true)))+len(r.deferred.of(network.NewMark(id, false))) > 0 {
+	if r.deferred.countOfNetwork(id) > 0 {
 		r.promoteWithin(id, r.shareRules(now))
 	}
 }
 
 // promoteWithin promotes the oldest deferred tickets of a network, as far as its share allows. Confirmed guests come first.
 func (r *Room) promoteWithin(id network.ID, rules network.Rules) {
-	left := promoteAtOnce
-	for _, m := range [...]network.Mark{network.NewMark(id, true), network.NewMark(id, false)} {
-		for ; left > 0 && len(r.deferred.of(m)) > 0 && !r.shareIsUsedUp(m, rules); left-- {
-			r.promoteTicket(r.deferred.of(m)[0])
+	promoted := 0
+	for _, mark := range [...]network.Mark{confirmedMark(id), anonymousMark(id)} {
+		for promoted < promoteAtOnce && len(r.deferred.of(mark)) > 0 && !r.shareIsUsedUp(mark, rules) {
+			r.promoteTicket(r.deferred.of(mark)[0])
+			promoted++
 		}
 	}
 }
 
-// boundIsLifted reports whether tickets are still deferred although networks have no share any more.
+// boundIsLifted reports whether tickets are still deferred although a network may now have any number of tickets.
 func (r *Room) boundIsLifted(now int64) bool {
 	return r.inState[Deferred] > 0 && r.share(r.shareRules(now)) == network.Unbounded
 }
 
-// promoteIfLifted promotes up to limit tickets if boundIsLifted. The networks take turns, the one with the oldest ticket first.
+// promoteIfLifted promotes up to limit tickets if the bound on networks is lifted.
 func (r *Room) promoteIfLifted(now int64, limit int) {
 	if !r.boundIsLifted(now) {
 		return
 	}
+
+	// The marks take turns, beginning with the one that has the oldest ticket. Sorting also removes the map's random order.
 	oldest := make([]uint32, 0, len(r.deferred.byMark))
 	for _, list := range r.deferred.byMark {
 		oldest = append(oldest, list[0])
 	}
 	slices.Sort(oldest)
+
+	// After its turn, a mark goes to the back with its next ticket.
 	for ; len(oldest) > 0 && limit > 0; limit-- {
-		n := oldest[0]
+		ticket := oldest[0]
 		oldest = oldest[1:]
-		r.promoteTicket(n)
-		if rest := r.deferred.of(r.mark(n)); len(rest) > 0 {
+		r.promoteTicket(ticket)
+		if rest := r.deferred.of(r.mark(ticket)); len(rest) > 0 {
 			oldest = append(oldest, rest[0])
 		}
 	}
 }
 
-// spare returns for how many deferred tickets the room has space beyond their shares. They may fill half of MaxActive, and be
-// promised half of the free places, so that the buyers of other networks are still admitted when they come.
+// spareAdmissions returns how many deferred tickets the room could admit beyond their networks' shares. They may fill half of
+// MaxActive, and be promised half of the free places, so that the buyers of other networks are still admitted when they come.
 func (r *Room) spareAdmissions(now int64) uint32 {
 	half := (r.cfg.MaxActive + 1) / 2
 	if r.phase != Opened || r.inState[Deferred] == 0 || r.countInside() >= half {
@@ -103,45 +121,48 @@ func (r *Room) spareAdmissions(now int64) uint32 {
 	return min(half-r.countInside(), r.coveredByHalf(now))
 }
 
-// promoteToSpare promotes as many deferred tickets as can be admitted at once, if nobody in line can. The networks take turns.
+// promoteToSpare promotes as many deferred tickets as can be admitted at once, at most limit, if no waiting ticket can be admitted.
 func (r *Room) promoteToSpare(now int64, limit int) {
 	spare := r.spareAdmissions(now)
 	if spare == 0 {
 		return
 	}
 	spare = min(spare, r.allowedAdmissions(now), uint32(limit))
-	left := r.eventsWithSeats(now)
-	if spare == 0 || r.anyPossible(left) || !r.deferred.sets.anyWithin(left) {
+	withSeats := r.eventsWithSeats(now)
+	if spare == 0 || r.anyPossible(withSeats) || !r.deferred.sets.anyWithin(withSeats) {
 		return
 	}
 
-	// The network with the fewest tickets has the first turn, and in a network the confirmed guests, whose mark is the higher one.
+	// The network with the fewest tickets has the first turn, and its confirmed guests, whose mark is higher, go first.
 	turns := slices.SortedFunc(maps.Keys(r.deferred.byMark), func(a, b network.Mark) int {
 		return cmp.Or(cmp.Compare(r.byNetwork.of(a.Network()), r.byNetwork.of(b.Network())), cmp.Compare(b, a))
 	})
-	skipped := make(map[network.Mark]int) // how many at the front of each list want only events without seats
+
+	// In its turn, a mark promotes its oldest ticket that wants an event with seats. A mark without such a ticket drops out.
+	skipped := make(map[network.Mark]int) // how many tickets at the front of each list want only events without seats
 	for len(turns) > 0 && spare > 0 {
-		m := turns[0]
+		mark := turns[0]
 		turns = turns[1:]
-		rest := r.deferred.of(m)[skipped[m]:]
-		i := slices.IndexFunc(rest, func(n uint32) bool { return r.wanted(n).within(left) })
+		rest := r.deferred.of(mark)[skipped[mark]:]
+		i := slices.IndexFunc(rest, func(n uint32) bool { return r.wanted(n).within(withSeats) })
 		if i < 0 {
 			continue
 		}
-		skipped[m] += i
+		skipped[mark] += i
 		r.promoteTicket(rest[i])
 		spare--
-		turns = append(turns, m)
+		turns = append(turns, mark)
 	}
 }
 
-// promoteTicket puts a deferred ticket into the lobby, or at the end of its lane.
+// promoteTicket puts deferred ticket n into the lobby if the draw is still to come, and otherwise at the end of its lane.
 func (r *Room) promoteTicket(n uint32) {
 	mark := r.mark(n)
 	wanted := r.wanted(n)
 	request := r.request(n)
 	r.deferred.remove(mark, n, wanted)
 
+	// The ticket's old state leaves the counts and the digest, and its new state enters them.
 	t := r.ticketForWrite(n)
 	r.sum -= t.sum(n)
 	r.inState[Deferred]--
@@ -153,33 +174,40 @@ func (r *Room) promoteTicket(n uint32) {
 	r.version++
 }
 
-// deferredTickets lists the tickets in state Deferred. It is derived. The zero value is empty.
+// deferredTickets lists the tickets in the state Deferred. Snapshots leave it out. The zero value is empty.
 type deferredTickets struct {
 	byMark map[network.Mark][]uint32 // oldest first; no list is empty
-	sets   *setCounts                // by the nights that they want
+	sets   *setCounts                // counts the same tickets by the events that they want
 }
 
+// of returns the deferred tickets with a mark, oldest first.
 func (d *deferredTickets) of(m network.Mark) []uint32 { return d.byMark[m] }
 
-// add adds a ticket that is newer than all others.
-func (d *deferredTickets) add(m network.Mark, n uint32, wanted Nights) {
+// countOfNetwork returns how many deferred tickets a network has.
+func (d *deferredTickets) countOfNetwork(id network.ID) int {
+	return len(d.of(confirmedMark(id))) + len(d.of(anonymousMark(id)))
+}
+
+// add adds ticket n, which must be newer than all listed tickets.
+func (d *deferredTickets) add(mark network.Mark, n uint32, wanted Nights) {
 	if d.byMark == nil {
 		d.byMark = make(map[network.Mark][]uint32)
 		d.sets = &setCounts{index: make(map[uint64]uint32)}
 	}
-	d.byMark[m] = append(d.byMark[m], n)
+	d.byMark[mark] = append(d.byMark[mark], n)
 	d.sets.add(wanted.Set(), 1)
 }
 
-func (d *deferredTickets) remove(m network.Mark, n uint32, wanted Nights) {
-	list := d.byMark[m]
+// remove removes ticket n, which must be listed.
+func (d *deferredTickets) remove(mark network.Mark, n uint32, wanted Nights) {
+	list := d.byMark[mark]
 	switch i, _ := slices.BinarySearch(list, n); {
 	case len(list) == 1:
-		delete(d.byMark, m)
-	case i == 0:
-		d.byMark[m] = list[1:]
+		delete(d.byMark, mark)
+	case i == 0: // the usual case, which need not move the others
+		d.byMark[mark] = list[1:]
 	default:
-		d.byMark[m] = slices.Delete(list, i, i+1)
+		d.byMark[mark] = slices.Delete(list, i, i+1)
 	}
 	d.sets.add(wanted.Set(), -1)
 }

@@ -5,102 +5,113 @@ import (
 	"strconv"
 )
 
-// A deleted event stays among the events ("nights") of its room, because tickets refer to them by index. Its sale is over. In the
-// methods of this file, deleted says which events were deleted.
+// This file updates waiting rooms when events are deleted. Queue tickets refer to a room's events, its nights, by index. So a deleted
+// event stays in the room's list, with its sale over, until a new event reuses its index. The parameter deleted reports whether an
+// event was deleted.
 
-// EventDeleted discards the tickets and invitations of an event's room, if all its events are deleted. The room keeps its number
-// and stays closed. Its id is free for a new room.
+// EventDeleted discards the tickets and invitations of an event's rooms, if all their events are deleted. Each room keeps its number
+// and stays closed, and its id becomes free for a new room.
 func (rs *Rooms) EventDeleted(now int64, event uint32, deleted func(event uint32) bool) {
 	no, ok := rs.byEvent[event]
 	if !ok {
 		return
 	}
-	old := rs.roomForWrite(no)
-	if slices.ContainsFunc(old.events, func(e uint32) bool { return !deleted(e) }) {
+	general := rs.roomForWrite(no)
+	if slices.ContainsFunc(general.events, func(e uint32) bool { return !deleted(e) }) {
 		return
 	}
-	for _, r := range append(rs.channelRooms(event), old) {
+	for _, r := range append(rs.channelRooms(event), general) {
 		rs.empty(now, r)
 	}
 }
 
-// empty replaces a room by a closed one without tickets.
+// empty replaces a room with a closed one that has no tickets.
 func (rs *Rooms) empty(now int64, old *Room) {
-	no, cfg := old.no, old.cfg
+	no := old.no
+	cfg := old.cfg
 	cfg.OpensAt = 0
 	cfg.Lobby = false
 	r := newRoom(rs, no, &OpenRoom{ID: "deleted/" + strconv.Itoa(int(no)), Config: cfg, Secret: old.secret, Epoch: old.epoch}, now)
 	r.events = old.events
 	r.channel = old.channel
 	r.generalNo = old.generalNo
+
+	// The version continues, and the change log makes the followers of the old room read everything again.
 	r.version = old.version + 1
 	r.changes.floor = r.version
 	r.setState(now, &Set{State: Closed})
+
 	delete(rs.byID, old.id)
 	rs.list[no] = r
 	rs.byID[r.id] = no
 }
 
-// ReuseNight gives the event of c the place of a deleted one, if its room has at least NarrowNights events. Call it before c is
+// ReuseNight gives the event of c the index of a deleted event, if the room has at least NarrowNights events. Call it before c is
 // applied.
 func (rs *Rooms) ReuseNight(now int64, c *OpenRoom, deleted func(event uint32) bool) {
 	no, exists := rs.byID[c.ID]
 	if _, hasRoom := rs.byEvent[c.Event]; hasRoom || !exists || rs.Room(no).channel != "" {
 		return
 	}
+
 	events := rs.Room(no).events
-	at := slices.IndexFunc(events, deleted)
-	if len(events) < NarrowNights || at < 0 {
+	night := slices.IndexFunc(events, deleted)
+	if len(events) < NarrowNights || night < 0 {
 		return
 	}
+
+	// In every room of the family, tickets that wanted the deleted event must not wait for the new one.
 	for _, r := range append(rs.channelRooms(events[0]), rs.roomForWrite(no)) {
 		r.openIfDue(now)
-		r.forgetNight(now, at)
+		r.forgetNight(now, night)
 		r.events = slices.Clone(events)
-		r.events[at] = c.Event
+		r.events[night] = c.Event
 		r.version++
 	}
-	delete(rs.byEvent, events[at])
+	delete(rs.byEvent, events[night])
 	rs.byEvent[c.Event] = no
 	rs.onWrite(c.Event)
 }
 
-// forgetNight removes a night from the live tickets that name it. Those that wait for no other night leave. An admission is for all
-// events of the room, so it stays.
+// forgetNight removes a night from the live tickets that name it. A ticket that waits for no other night leaves. If such a ticket is
+// admitted it stays, because an admission is for all events of the room.
 func (r *Room) forgetNight(now int64, night int) {
 	for n := uint32(1); n <= r.tickets; n++ {
-		was := r.wanted(n)
+		set := r.wanted(n).Set()
 		state := r.ticket(n).current()
-		set := was.Set()
-		switch {
-		case !state.live() || set&(1<<night) == 0:
-		case set != 1<<night:
-			rest := was.without(night)
-			if q := r.request(n); state.waits() {
-				r.demand.add(was, &q, -1)
-				r.demand.add(rest, &q, 1)
-			}
-			page, i := r.pageForWrite(n)
-			r.sum -= page.sum(n)
-			page.setWanted(i, rest)
-			r.sum += page.sum(n)
-			r.noteChange(n)
-			if state == Waiting {
-				r.countSet(set, -1)
-				r.countSet(rest.Set(), 1)
-			}
-			if state == Deferred {
-				r.deferred.sets.add(set, -1)
-				r.deferred.sets.add(rest.Set(), 1)
-			}
-		case state.waits() || state == Deferred:
+		if !state.live() || set&(1<<night) == 0 {
+			continue
+		}
+		if wantsOtherNights := set != 1<<night; wantsOtherNights {
+			r.replaceWanted(n, r.wanted(n).without(night))
+		} else if !state.isInside() {
 			r.leave(now, n)
 		}
 	}
 }
 
-// without returns the other nights of n, in the same order.
-func (n Nights) without(night int) Nights {
-	rest, _ := Prefer(slices.DeleteFunc(n.List(MaxNights), func(other int) bool { return other == night })...)
-	return rest
+// replaceWanted changes the nights that live ticket n wants to a subset of them.
+func (r *Room) replaceWanted(n uint32, wanted Nights) {
+	old := r.wanted(n)
+	page, offset := r.pageForWrite(n)
+	r.sum -= page.sum(n)
+	page.setWanted(offset, wanted)
+	r.sum += page.sum(n)
+	r.noteChange(n)
+
+	// Move the ticket in every count that is kept by night.
+	state := r.ticket(n).current()
+	if state.waits() {
+		request := r.request(n)
+		r.demand.add(old, &request, -1)
+		r.demand.add(wanted, &request, 1)
+	}
+	switch state {
+	case Waiting:
+		r.countSet(old.Set(), -1)
+		r.countSet(wanted.Set(), 1)
+	case Deferred:
+		r.deferred.sets.add(old.Set(), -1)
+		r.deferred.sets.add(wanted.Set(), 1)
+	}
 }

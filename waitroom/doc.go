@@ -1,28 +1,48 @@
 // Package waitroom is the waiting room of an event or a series. It puts a crowd in order, and admits it no faster than a set pace.
-// A room's events are called its nights. A lane is a queue within a room: the general one, or a priority tier.
 //
-// It is a deterministic state machine that uses only the standard library and the encoding packages of shard,
-// without goroutines, clock, random source or I/O. Equal commands at equal times make equal rooms
-// on every replica. The rooms ask an [Inventory], replicated by the same log, which seats are left.
+// The package is a deterministic state machine. It uses only the standard library and the encoding packages of shard, and has no
+// goroutines, clock, random source or I/O. So equal commands at equal times make equal rooms on every replica. The rooms ask an
+// [Inventory], which the same log replicates, whether seats are left.
 //
-// A [Room] has queue tickets, here called tickets: numbered by arrival, 28 bytes each, in pages
-// (ticket.go). Each lane has a line of places (line.go). A place is never given twice, and one bit
-// says whether its ticket still waits. So a position is a count of bits, takes O(log n), and stays
-// exact when others leave. A few counters decide which lane is next (lane.go). Two limits of time
-// and one of space decide how many tickets are admitted (pace.go, admit.go). An admission has a
-// record with a deadline (active.go, session.go). An index finds an entrant's newest ticket by the
-// entrant's id (index.go). With all indexes a ticket takes about 43 bytes. A room can be for invited
-// holders only (invitation.go); its guest list has their codes (guestlist.go). Its rules also
-// bind the waiting lists of its events (party.go). Other processes follow the line by its outline
-// (outline.go) and a list of the tickets that changed last (changes.go).
+// # Terms
 //
-// A ticket can have a request (request.go), for which its admission holds seats (offer.go), and a
-// contact (contact.go). The buyers of a channel can have a room of their own (channel.go). The guests of one network get only a
-// share of the places (deferred.go). An admission can promise places (guarantee.go), and a shop with its own inventory can bind
-// it to one browser (visit.go). A room can be added or reconfigured during a sale (change.go), and its pace adjusted (autopace.go).
+//   - A night is one of a room's events, identified by its index in the room.
+//   - An entrant is a buyer who joins, identified by a keyed hash of the holder.
+//   - A ticket is a queue ticket. Tickets are numbered by arrival, and take 28 bytes each, or about 43 with all indexes.
+//   - The lobby holds the tickets that came before the opening, until the draw puts them in random order.
+//   - A lane is a queue within a room: the general lane, or a priority tier.
+//   - A slot is a ticket's fixed index in its lane, from 0. Other packages see it as the ordinal, which counts from 1.
+//   - A position says how soon a ticket is admitted. It is a count of bits, takes O(log n), and stays exact when others leave.
+//   - An admission is the permission to claim seats. Its first use begins a session.
 //
-// The state consists of head, tickets with their requests, contacts and marks, schedules, admissions and invitations, which are in
-// snapshots and digests. All else is derived from them (restore_derived.go), and Check recomputes all of it.
+// # The life of a ticket
 //
-// Start reading with room.go, then join.go, draw.go, admit.go.
+// Read these files first, in this order:
+//
+//	room.go, ticket.go   the state
+//	join.go              a buyer gets a ticket
+//	draw.go              the draw orders the lobby
+//	lane.go, slots.go    the tickets wait, and the lanes take turns
+//	admit.go, pace.go    tickets are admitted, within two limits of rate and one of space
+//	session.go           an admission is used, and ends
+//	step.go              the leader drives all that depends on time
+//
+// # Optional features
+//
+//	invitation.go          only buyers with a code may join
+//	request.go, offer.go   a buyer asks for seats while waiting, and the admission holds them
+//	contact.go             a buyer is mailed at the admission
+//	channel.go             a sales channel has a room of its own
+//	deferred.go            the guests of one network get only a share of the tickets
+//	guarantee.go           an admission promises places
+//	visit.go               a shop with its own inventory binds an admission to one browser
+//	party.go               the room's rules also bind the waiting lists of its events
+//	change.go              a room is added during a sale; settings.go changes a running one
+//	autopace.go            the pace follows the leader's measurements
+//	outline.go             other processes compute positions; changes.go tells them which tickets have changed
+//
+// # Stored and derived state
+//
+// Snapshots and digests cover a room's head, its tickets with their requests, contacts and marks, the schedules of its lanes, its
+// admissions and its invitations. Everything else is derived from these (restore_derived.go), and [Rooms.Check] recomputes all of it.
 package waitroom

@@ -5,264 +5,206 @@ import (
 	"hash"
 	"math/bits"
 	"math/rand/v2"
+	"slices"
 )
 
-// The draw orders the tickets that are in the lobby when the room opens. Its list has all of them,
-// by ticket number. The digest is the SHA-256 of their entrants' ids, 16 bytes each, in this order.
+// This file runs the draw, which puts the buyers who came before a room's opening in random order, so that being first to connect
+// gives no advantage. Each buyer has a queue ticket, identified by a number that counts arrivals from 1. Until the opening the tickets
+// are in the lobby, which has no order. The tickets that are there at the opening are the draw's entrants. Every ticket belongs to a
+// lane, the general queue or a priority queue, and the draw gives it a slot: its fixed index in that lane.
 //
-// The list is shuffled from the front (R. Durstenfeld, Algorithm 235, 1964): for i = 0, 1, … n-1
-// the tickets at i and i + k are swapped, where k is drawn evenly from 0…n-1-i. The way to draw k
-// is from D. Lemire, Fast random integer generation in an interval, 2019: take the high half of
-// x·(n-i), where x is the next 64 bits of the generator; if the low half is below 2^64 mod (n-i),
-// try the next x. The generator is ChaCha8 as in C2SP's chacha8rand, and in Go's math/rand/v2, with
-// the key
-//
-//	SHA-256("usher draw 1\n" ‖ seed ‖ digest)
-//
-// The seed was chosen when the room was made, and its SHA-256 has been public since. So nobody can
-// choose a seed to suit the entrants, and nobody who knows the seed can join to suit it without
-// knowing all other entrants to come. The ticket at i after step i gets the next place in its lane.
-//
-// Each Step does one piece of the work, so that nothing waits long for it.
+// Anyone can verify the result. A seed is chosen when the room is made, and only its SHA-256 is public until the draw is done. The
+// shuffle depends on the seed and on the ids of all entrants. So nobody can choose a seed to suit the entrants, and somebody who
+// knows the seed cannot join to suit it without knowing all the entrants to come.
 
-const (
-	scanPiece = 1 << 18 // tickets
-	drawPiece = 1 << 16 // places
-)
-
-// drawing is the state of a draw until it is done. It is derived from head and the tickets.
-type drawing struct {
-	list []uint32 // tickets in the draw; the first head.drawn have their places
-	hash hash.Hash
-	rng  *rand.ChaCha8
-
-	sink uint32 // keeps the reads ahead from being optimized away, see shuffle
+// continueDraw does the next piece of the room's draw, if one is in progress. A draw has two stages: it lists the entrants, and then
+// shuffles the list and gives out the slots. A lobby can hold millions of tickets, and seat claims wait while this runs, so each call
+// does a bounded amount of work. That bound is divided among concurrentDraws rooms.
+func (r *Room) continueDraw(concurrentDraws uint32) {
+	if r.phase != Drawing {
+		return
+	}
+	if r.listed < r.entrants {
+		r.listEntrants(max(scanPiece/concurrentDraws, 1))
+	} else {
+		r.drawSlots(max(drawPiece/concurrentDraws, 1))
+	}
 }
 
-// startDraw reserves the first places of each lane for the lobby. The draw fills them later.
+// The most work that one piece of a draw does.
+const (
+	scanPiece = 1 << 18 // entrants listed
+	drawPiece = 1 << 16 // slots given out
+)
+
+// drawProgress records how far a draw has come. Room embeds it, and snapshots store it, so a draw continues after a restart.
+// Invariant: drawn ≤ listed ≤ entrants.
+type drawProgress struct {
+	drawAt     int64    // when the draw began, in unix ms; 0 if there has been none
+	entrants   uint32   // how many tickets are in the draw
+	scanned    uint32   // the last ticket that the listing has examined
+	listed     uint32   // how many entrants the listing has found
+	drawn      uint32   // how many entrants have their slots
+	drawDigest [32]byte // SHA-256 of the entrants' 16-byte ids in ticket order; set when all are listed
+}
+
+// drawing is the working memory of a draw in progress, Room.draw. Snapshots leave it out, and a restore rebuilds it.
+type drawing struct {
+	list []uint32      // the entrants' ticket numbers; the first drawProgress.drawn are in their final order
+	hash hash.Hash     // computes drawDigest during the listing
+	rng  *rand.ChaCha8 // drives the shuffle after the listing
+	sink uint32        // receives the values of prefetching reads, so that the compiler keeps those reads
+}
+
+// startDraw begins the draw when the room opens. It reserves the first slots of each lane for the tickets in the lobby, so buyers who
+// arrive during the draw queue behind them. The reserved slots count as waiting even before it is known whose they are.
 func (r *Room) startDraw(now int64) {
 	r.phase = Drawing
 	r.drawAt = now
 	r.entrants = r.inState[InLobby]
-	for i, n := range r.lobby {
-		l := &r.lanes[i]
-		if n == 0 {
-			continue
+	for i, inLobby := range r.lobby {
+		if inLobby > 0 {
+			r.reserveForDraw(&r.lanes[i], inLobby)
 		}
-		r.beginWaiting(l)
-		l.extend(n)
-		l.markAllWaiting(0, n)
-		l.waiting = n
-		l.drawSlots = n
 	}
 }
 
-// continueDraw does the next piece of the draw. draws is the number of rooms that share one Step's work.
-func (r *Room) continueDraw(draws uint32) {
-	switch {
-	case r.phase != Drawing:
-	case r.listed < r.entrants:
-		r.listEntrants(max(scanPiece/draws, 1))
-	default:
-		r.drawSlots(max(drawPiece/draws, 1))
+// listEntrants is the first stage. It scans the tickets in order of arrival, and lists up to limit more entrants.
+func (r *Room) listEntrants(limit uint32) {
+	if r.draw.hash == nil {
+		r.beginListing()
 	}
-}
 
-// listEntrants scans the next tickets for entrants, as many as piece says.
-func (r *Room) listEntrants(piece uint32) {
-	d := &r.draw
-	if d.hash == nil {
-		d.hash = sha256.New()
-		d.list = make([]uint32, 0, r.entrants)
-	}
-	for ; piece > 0 && r.listed < r.entrants; piece-- {
+	// A ticket that has left the lobby since the opening was marked as in the draw when it left. It remains an entrant, because the
+	// number of entrants was fixed at the opening.
+	for limit > 0 && r.listed < r.entrants {
+		limit--
 		r.scanned++
-		n := r.scanned
-		t := r.ticket(n)
-		if t.current() != InLobby && t.state&inDraw == 0 {
-			continue
+		number := r.scanned
+		ticket := r.ticket(number)
+		if ticket.current() == InLobby || ticket.isInDraw() {
+			r.markInDraw(number)
+			r.addEntrant(number)
+			r.listed++
 		}
-		t = r.ticketForWrite(n)
-		r.sum -= t.sum(n)
-		t.state |= inDraw
-		r.sum += t.sum(n)
-		r.addEntrant(t, n)
-		r.listed++
 	}
+
+	// The complete list fixes the digest, and with it the order that the shuffle will produce.
 	if r.listed == r.entrants {
-		d.hash.Sum(r.drawDigest[:0])
+		r.draw.hash.Sum(r.drawDigest[:0])
 		r.seedDraw()
 	}
 }
 
-func (r *Room) addEntrant(t *ticket, n uint32) {
-	_, _ = r.draw.hash.Write(t.id[:]) // a hash never returns an error
-	r.draw.list = append(r.draw.list, n)
+// beginListing prepares an empty list of entrants.
+func (r *Room) beginListing() {
+	r.draw.hash = sha256.New()
+	r.draw.list = make([]uint32, 0, r.entrants)
 }
 
+// addEntrant appends a ticket to the list, and its buyer's id to the digest.
+func (r *Room) addEntrant(number uint32) {
+	_, _ = r.draw.hash.Write(r.ticket(number).id[:]) // a hash never returns an error
+	r.draw.list = append(r.draw.list, number)
+}
+
+// seedDraw ends the listing, and creates the shuffle's generator: ChaCha8, as specified by C2SP's chacha8rand.
 func (r *Room) seedDraw() {
 	r.draw.rng = rand.NewChaCha8(drawKey(r.seed, r.drawDigest))
 	r.draw.hash = nil
 }
 
+// drawKey returns the generator's key, SHA-256("usher draw 1\n" ‖ seed ‖ digest).
 func drawKey(seed, digest [32]byte) [32]byte {
-	return sha256.Sum256(append(append([]byte("usher draw 1\n"), seed[:]...), digest[:]...))
+	return sha256.Sum256(slices.Concat([]byte("usher draw 1\n"), seed[:], digest[:]))
 }
 
-// drawPlaces draws the next places, as many as piece says.
-func (r *Room) drawSlots(piece uint32) {
-	d := &r.draw
-	for stop := min(r.entrants, r.drawn+piece); r.drawn < stop; {
-		next := min(stop, r.drawn+readAhead)
-		d.sink += shuffle(d.rng, d.list, r.drawn, next)
-		for _, n := range d.list[r.drawn:next] {
-			d.sink += r.ticket(n).slot
+// drawSlots is the second stage. It continues the shuffle for up to limit more entrants, and gives each of them a slot.
+func (r *Room) drawSlots(limit uint32) {
+	draw := &r.draw
+	stop := min(r.entrants, r.drawn+limit)
+	for r.drawn < stop {
+		// Choose who comes next, in batches of readAhead entrants.
+		batchEnd := min(stop, r.drawn+readAhead)
+		draw.sink += shuffle(draw.rng, draw.list, r.drawn, batchEnd)
+		batch := draw.list[r.drawn:batchEnd]
+
+		// The chosen tickets are scattered over memory. Reading them all first lets the CPU overlap the cache misses.
+		for _, number := range batch {
+			draw.sink += r.ticket(number).slot
 		}
-		for ; r.drawn < next; r.drawn++ {
-			r.assignDrawnSlot(d.list[r.drawn])
+
+		for _, number := range batch {
+			r.assignDrawnSlot(number)
 		}
+		r.drawn = batchEnd
 	}
-	r.version++
+	r.version++ // tells readers of the room that it has changed
+
+	// The draw is done when the last entrant has a slot, and its working memory can be freed.
 	if r.drawn == r.entrants {
 		r.phase = Opened
 		r.draw = drawing{}
 	}
 }
 
-// shuffle does the steps from…to-1 of the draw. It draws some numbers ahead of their steps, and reads the list where
-// they lead, because the CPU can do such reads at the same time. The result only keeps the compiler from dropping these
-// reads.
+// assignDrawnSlot gives an entrant's ticket the next reserved slot of its lane, and moves the ticket from the lobby into that lane.
+func (r *Room) assignDrawnSlot(number uint32) {
+	ticket := r.ticketForWrite(number)
+	lane := &r.lanes[ticket.lane]
+	slot := lane.filled
+	lane.filled++ // counts the reserved slots that have a ticket
+	lane.put(slot, number)
+	r.setTicketSlot(ticket, number, slot)
+
+	// A buyer who left during the draw gets a slot too, so that leaving cannot change anybody else's. The slot is vacated at once.
+	if ticket.current() != InLobby {
+		lane.leftUndrawn-- // counts the buyers who have left, but have no slot yet
+		r.leaveSlot(lane, slot)
+		return
+	}
+
+	// Everybody else now waits to be admitted.
+	r.recordWants(lane, slot, number)
+	r.setTicketState(number, Waiting)
+}
+
+// shuffle does steps from…to-1 of a Fisher–Yates shuffle (R. Durstenfeld, Algorithm 235, 1964). Step i swaps list[i] with an element
+// chosen uniformly from list[i:], after which list[i] is final. The result has no meaning: the caller stores it so that the compiler
+// keeps the prefetching reads.
 func shuffle(rng *rand.ChaCha8, list []uint32, from, to uint32) (sink uint32) {
-	var with [readAhead]uint32
+	var partners [readAhead]uint32
 	for from < to {
-		n := min(to-from, readAhead)
-		for i := range n {
-			at := from + i
-			with[i] = at + uint32(randomBelow(rng, uint64(len(list))-uint64(at)))
-			sink += list[with[i]]
+		steps := min(to-from, readAhead)
+
+		// Choose the partners for a batch of steps, and prefetch them.
+		for i := range steps {
+			step := from + i
+			partners[i] = step + uint32(randomBelow(rng, uint64(len(list))-uint64(step)))
+			sink += list[partners[i]]
 		}
-		for i := range n {
-			list[from+i], list[with[i]] = list[with[i]], list[from+i]
+
+		// Swap in order, which gives the same result as doing one step at a time.
+		for i := range steps {
+			step := from + i
+			list[step], list[partners[i]] = list[partners[i]], list[step]
 		}
-		from += n
+		from += steps
 	}
 	return sink
 }
 
-// below returns a random number from 0…n-1, evenly distributed.
+// randomBelow returns a uniformly distributed number in 0…n-1. It is written out here because verifiers must reproduce it exactly.
+//
+// The result is the high half of the 128-bit product of n and 64 random bits. A product whose low half is below 2^64 mod n would bias
+// the result, and is rejected (D. Lemire, Fast random integer generation in an interval, 2019).
 func randomBelow(rng *rand.ChaCha8, n uint64) uint64 {
-	hi, lo := bits.Mul64(rng.Uint64(), n)
-	if lo < n {
-		for threshold := -n % n; lo < threshold; {
-			hi, lo = bits.Mul64(rng.Uint64(), n)
+	high, low := bits.Mul64(rng.Uint64(), n)
+	if low < n { // the threshold is below n, so most calls avoid the division
+		threshold := -n % n // 2^64 mod n, in unsigned arithmetic
+		for low < threshold {
+			high, low = bits.Mul64(rng.Uint64(), n)
 		}
 	}
-	return hi
-}
-
-// drawPlace gives ticket n the next place that is drawn in its lane.
-func (r *Room) assignDrawnSlot(n uint32) {
-	t := r.ticketForWrite(n)
-	l := &r.lanes[t.lane]
-	r.sum -= t.sum(n)
-	slot := l.filled
-	l.filled++
-	t.slot = slot
-	r.sum += t.sum(n)
-	l.put(slot, n)
-	if t.current() != InLobby { // it left during the draw
-		l.leftUndrawn--
-		r.leaveSlot(l, slot)
-		return
-	}
-	l.noteNights(slot, r.wanted(n))
-	l.setQuantity(slot, t.quantity())
-	r.countSet(r.wanted(n).Set(), 1)
-	r.setTicketState(n, Waiting)
-}
-
-// DrawInfo is what is public about a room's draw.
-type DrawInfo struct {
-	Commitment [32]byte // SHA-256 of the seed
-	Done       bool     // all places are drawn; until then the fields below are zero
-	Seed       [32]byte
-	Entrants   uint32   // number of tickets in the draw
-	Digest     [32]byte // SHA-256 of the entrants' ids, in the order of their tickets
-	At         int64    // when it began, unix ms
-}
-
-// Draw returns what is public about the room's draw.
-func (r *Room) Draw() DrawInfo {
-	d := DrawInfo{Commitment: sha256.Sum256(r.seed[:])}
-	if r.drawAt != 0 && r.phase == Opened {
-		d.Done = true
-		d.Seed = r.seed
-		d.Entrants = r.entrants
-		d.Digest = r.drawDigest
-		d.At = r.drawAt
-	}
-	return d
-}
-
-// DrawEntry is an entrant in a draw's list.
-type DrawEntry struct {
-	ID      [16]byte
-	Lane    uint8
-	Ordinal uint32 // in its lane, from 1
-}
-
-// Entrants calls each with the draw's entrants in the order of their tickets, beginning with ticket from (1 at first).
-// It scans at most limit tickets, and returns the one to continue with; 0: this was the end. Before the draw is done
-// there are no entrants.
-func (r *Room) Entrants(from uint32, limit int, each func(DrawEntry)) (next uint32) {
-	if r.phase != Opened || r.drawAt == 0 || from == 0 {
-		return 0
-	}
-	for n := from; n <= r.scanned; n++ {
-		limit--
-		if limit < 0 {
-			return n
-		}
-		if t := r.ticket(n); t.state&inDraw != 0 {
-			each(DrawEntry{t.id, t.lane, t.slot + 1})
-		}
-	}
-	return 0
-}
-
-// DrawnPlaces fills places with those that the draw gave the tickets after the first skip, and returns the part that it has filled:
-// nothing before the draw is done, or beyond its last ticket. A ticket that took no part has 0. The places never change.
-func (r *Room) DrawnOrdinals(skip uint32, places []uint32) []uint32 {
-	if r.phase != Opened || skip >= r.scanned {
-		return nil
-	}
-	places = places[:min(len(places), int(r.scanned-skip))]
-	for i := range places {
-		places[i] = 0
-		if t := r.ticket(skip + uint32(i) + 1); t.state&inDraw != 0 {
-			places[i] = t.slot + 1
-		}
-	}
-	return places
-}
-
-// Redraw repeats a draw from its seed and its list of entrants. It writes each entrant's place to
-// the list, and returns the list's digest.
-func Redraw(seed [32]byte, list []DrawEntry) (digest [32]byte) {
-	h := sha256.New()
-	order := make([]uint32, len(list))
-	for i := range list {
-		_, _ = h.Write(list[i].ID[:]) // a hash never returns an error
-		order[i] = uint32(i)
-	}
-	h.Sum(digest[:0])
-	rng := rand.NewChaCha8(drawKey(seed, digest))
-	shuffle(rng, order, 0, uint32(len(order)))
-	var places [256]uint32
-	for _, i := range order {
-		e := &list[i]
-		places[e.Lane]++
-		e.Ordinal = places[e.Lane]
-	}
-	return digest
+	return high
 }

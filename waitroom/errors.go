@@ -2,8 +2,8 @@ package waitroom
 
 import "errors"
 
-// Reasons for refusing a command. A refused command changes nothing, except what was due at its
-// time.
+// These errors are the reasons for refusing a command. A refused command changes nothing, apart from the work that was due at its
+// time, such as opening the room.
 var (
 	ErrBadRequest    = errors.New("usher: invalid request for the waiting room")
 	ErrUnknownRoom   = errors.New("usher: unknown waiting room")
@@ -17,13 +17,16 @@ var (
 	ErrInUse         = errors.New("usher: the admission is in use by another session")
 	ErrOtherEvent    = errors.New("usher: the admission is for other events")
 	ErrNotWaiting    = errors.New("usher: the queue ticket no longer waits")
-	// ErrTooManyChannels means that a family would have more than MaxChannelRooms.
+
+	// ErrTooManyChannels means that an event would have more than MaxChannelRooms rooms for sales channels.
 	ErrTooManyChannels = errors.New("usher: the waiting room has reached its limit of lines for channels")
 	// ErrTooManyInvitations means that the room would have more than MaxInvitations.
 	ErrTooManyInvitations = errors.New("usher: the waiting room has reached its limit of invitations")
+
 	ErrUnknownInvitation  = errors.New("usher: unknown invitation")
 	ErrInvitationUsed     = errors.New("usher: another holder has used the invitation")
 	ErrInvitationRequired = errors.New("usher: the waiting room is by invitation only")
 
+	// ErrBadSnapshot is wrapped by every error of Restore.
 	ErrBadSnapshot = errors.New("usher: corrupt waiting room snapshot")
 )

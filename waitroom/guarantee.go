@@ -7,49 +7,11 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 )
 
-// A room with Config.Guarantee has one event, and promises each ticket that it admits a number of that event's free places. The room
-// keeps the account, and admits only while the places cover it. The event refuses everything else that would take them. The rooms
-// of channels promise nothing.
+// This file implements a waiting room's guarantee: whoever is admitted can buy. A room with Config.Guarantee has one event. It promises
+// each queue ticket that it admits an allowance of that event's free places, and admits only while the unpromised places cover another
+// allowance. The event refuses everything else that would take promised places. The rooms of sales channels promise nothing.
 
-// Stock is what a room with a guarantee needs of its group.
-type Stock interface {
-	// Places returns an event's free places on general sale, and its own limit per holder. Both are 0 once its sale is over. Read-only.
-	Places(event uint32, now int64) (free, limit uint32)
-	// PlacesOf returns an entrant's held and booked places at an event that is on sale. Read-only.
-	PlacesOf(event uint32, key *EntrantKey, entrant [16]byte) uint32
-	// NoteSpare is called when free places are no longer promised.
-	NoteSpare(event uint32, now int64)
-}
-
-// SetStock connects the rooms to their group. Rooms without a guarantee need no Stock.
-func (rs *Rooms) SetStock(s Stock) { rs.stock = s }
-
-// promise is what an admission guarantees. Invariant: left ≤ places.
-type promise struct {
-	places uint32 // the most that left can become when holds end unsold
-	left   uint32 // the free places that are kept
-}
-
-func (p *promise) list(f *fields.Fields) {
-	f.U32(&p.places)
-	f.U32(&p.left)
-}
-
-func (p *promise) sum() uint64 { return uint64(p.places)<<32 | uint64(p.left) }
-
-// Guarantees reports whether the room's admissions promise places.
-func (r *Room) Guarantees() bool { return r.cfg.Guarantee && r.channel == "" }
-
-// unpromised returns the free places that are promised to nobody, and the most that one holder may have.
-func (r *Room) unpromised(now int64) (spare, limit uint32) {
-	free, limit := r.rooms.stock.Places(r.events[0], now)
-	if r.cfg.PerHolder != 0 {
-		limit = min(limit, r.cfg.PerHolder)
-	}
-	return free - min(free, r.promised), limit
-}
-
-// covered returns how many more tickets the guarantee allows inside.
+// coveredAdmissions returns how many more tickets the unpromised places allow inside. Without a guarantee, there is no such limit.
 func (r *Room) coveredAdmissions(now int64) uint32 {
 	if !r.Guarantees() {
 		return math.MaxUint32
@@ -64,7 +26,7 @@ func (r *Room) coveredAdmissions(now int64) uint32 {
 	return spare / limit
 }
 
-// coveredByHalf returns how many more tickets can be inside before half of the free places are promised.
+// coveredByHalf returns how many more tickets can be admitted before half of the free places are promised.
 func (r *Room) coveredByHalf(now int64) uint32 {
 	if !r.Guarantees() {
 		return math.MaxUint32
@@ -77,32 +39,60 @@ func (r *Room) coveredByHalf(now int64) uint32 {
 	return (half - r.promised) / limit
 }
 
-// unusedAllowance returns how many more places the holder of ticket n may get, under the event's limit and their invitations.
-func (r *Room) unusedAllowance(n, limit uint32) uint32 {
-	entrant := r.ticket(n).id
-	if invited := r.invited.byEntrant[entrant].limit(); invited != 0 {
-		limit = min(limit, invited)
+// Guarantees reports whether the room's admissions promise places.
+func (r *Room) Guarantees() bool { return r.cfg.Guarantee && r.channel == "" }
+
+// unpromised returns the free places that are promised to nobody, and the allowance: the most places that one holder may have.
+func (r *Room) unpromised(now int64) (spare, limit uint32) {
+	free, limit := r.rooms.stock.Places(r.events[0], now)
+	if r.cfg.PerHolder != 0 {
+		limit = min(limit, r.cfg.PerHolder)
 	}
-	has := r.rooms.stock.PlacesOf(r.events[0], &r.entrantKey, entrant)
-	return limit - min(limit, has)
+	return free - min(free, r.promised), limit
 }
 
-// makePromise gives ticket n, which has just been admitted, its promise. If its offer or an earlier hold of its holder ends unsold,
-// those places are kept too.
+// promise is what one admission guarantees. Invariant: left ≤ places.
+type promise struct {
+	places uint32 // the most that left can return to when the buyer's holds end unsold
+	left   uint32 // the free places that are kept for the buyer now
+}
+
+// list encodes or decodes the promise for a snapshot.
+func (p *promise) list(f *fields.Fields) {
+	f.U32(&p.places)
+	f.U32(&p.left)
+}
+
+// sum returns the promise as one number, for the room's digest.
+func (p *promise) sum() uint64 { return uint64(p.places)<<32 | uint64(p.left) }
+
+// makePromise gives ticket n, which has just been admitted, its promise. The buyer may hold places already, through an offer or an
+// earlier claim. If such a hold ends unsold, its places are kept for the buyer too.
 func (r *Room) makePromise(now int64, n uint32) {
 	spare, limit := r.unpromised(now)
 	left := min(spare, r.unusedAllowance(n, limit))
-	has := r.rooms.stock.PlacesOf(r.events[0], &r.entrantKey, r.ticket(n).id)
-	r.setPromise(n, promise{places: min(left+has, limit), left: left})
+	taken := r.rooms.stock.PlacesOf(r.events[0], &r.entrantKey, r.ticket(n).id)
+	r.setPromise(n, promise{places: min(left+taken, limit), left: left})
 }
 
+// unusedAllowance returns how many more places the buyer of ticket n may get, under the event's limit and the buyer's invitations.
+func (r *Room) unusedAllowance(n, limit uint32) uint32 {
+	entrant := r.ticket(n).id
+	if invitedLimit := r.invited.byEntrant[entrant].limit(); invitedLimit != 0 {
+		limit = min(limit, invitedLimit)
+	}
+	taken := r.rooms.stock.PlacesOf(r.events[0], &r.entrantKey, entrant)
+	return limit - min(limit, taken)
+}
+
+// setPromise replaces the promise of admitted ticket n, and updates the room's total and digest.
 func (r *Room) setPromise(n uint32, p promise) {
 	r.promised -= r.active.get(n).promise.left
 	r.sum += r.active.change(r.rooms.gen, n, func(a *admissionRecord) { a.promise = p })
 	r.promised += p.left
 }
 
-// endPromise is called before the admission of ticket n is removed.
+// endPromise frees the places that are kept for ticket n. Call it before the ticket's admission is removed.
 func (r *Room) endPromise(now int64, n uint32) {
 	if r.active.get(n).promise.left > 0 {
 		r.setPromise(n, promise{})
@@ -110,10 +100,25 @@ func (r *Room) endPromise(now int64, n uint32) {
 	}
 }
 
+// NoteTaken deducts the places that a hold has taken from its buyer's promise, if the buyer is admitted. A negative number gives
+// places back to the promise.
+func (rs *Rooms) NoteTaken(room uint32, entrant [16]byte, places int) {
+	r := rs.roomForWrite(room)
+	admission := r.admissionOfEntrant(entrant)
+	if admission == nil {
+		return
+	}
+	updated := admission.promise
+	updated.left = uint32(min(max(int(updated.left)-places, 0), int(updated.places)))
+	r.setPromise(admission.ticket, updated)
+	r.noteChange(admission.ticket)
+	r.version++
+}
+
 // guaranteed returns how many more places the buyer of an admission can count on. That is what is left of the promise, unless staff
 // have lowered a limit, or have overridden the guarantee.
-func (r *Room) guaranteed(now int64, a *admissionRecord) uint32 {
-	if a.promise.left == 0 {
+func (r *Room) guaranteed(now int64, admission *admissionRecord) uint32 {
+	if admission.promise.left == 0 {
 		return 0
 	}
 	free, _ := r.rooms.stock.Places(r.events[0], now)
@@ -121,7 +126,7 @@ func (r *Room) guaranteed(now int64, a *admissionRecord) uint32 {
 		return 0
 	}
 	_, limit := r.unpromised(now)
-	return min(a.promise.left, free, r.unusedAllowance(a.ticket, limit))
+	return min(admission.promise.left, free, r.unusedAllowance(admission.ticket, limit))
 }
 
 // Promised returns the places that are kept for all admissions together.
@@ -135,6 +140,7 @@ func (r *Room) PromisedTo(entrant [16]byte) uint32 {
 	return 0
 }
 
+// admissionOfEntrant returns the admission of an entrant's newest ticket, or nil.
 func (r *Room) admissionOfEntrant(entrant [16]byte) *admissionRecord {
 	if n, known := r.Find(entrant); known {
 		return r.active.get(n)
@@ -142,21 +148,20 @@ func (r *Room) admissionOfEntrant(entrant [16]byte) *admissionRecord {
 	return nil
 }
 
-// NoteTaken deducts the places that a hold has taken from its entrant's promise, if there is one. A negative number restores the promise.
-func (rs *Rooms) NoteTaken(room uint32, entrant [16]byte, places int) {
-	r := rs.roomForWrite(room)
-	a := r.admissionOfEntrant(entrant)
-	if a == nil {
-		return
-	}
-	p := a.promise
-	p.left = uint32(min(max(int(p.left)-places, 0), int(p.places)))
-	r.setPromise(a.ticket, p)
-	r.noteChange(a.ticket)
-	r.version++
+// Stock is how a room with a guarantee counts the places of its event.
+type Stock interface {
+	// Places returns an event's free places on general sale, and its own limit per holder. Both are 0 once its sale is over. Read-only.
+	Places(event uint32, now int64) (free, limit uint32)
+	// PlacesOf returns an entrant's held and booked places at an event that is on sale. Read-only.
+	PlacesOf(event uint32, key *EntrantKey, entrant [16]byte) uint32
+	// NoteSpare is called when free places are no longer promised.
+	NoteSpare(event uint32, now int64)
 }
 
-// checkPromises compares the sum of the promises with the admissions.
+// SetStock connects the rooms to their group. Rooms without a guarantee need no Stock.
+func (rs *Rooms) SetStock(s Stock) { rs.stock = s }
+
+// checkPromises returns an error if a promise is invalid, or if the promises do not add up to the room's total.
 func (r *Room) checkPromises() error {
 	if r.cfg.Guarantee && len(r.events) != 1 {
 		return fmt.Errorf("it has a guarantee and %d events", len(r.events))
@@ -164,7 +169,8 @@ func (r *Room) checkPromises() error {
 	var want uint32
 	for ticket := range r.active.byTicket.Keys() {
 		p := r.active.get(uint32(ticket)).promise
-		if p.left > p.places || p != (promise{}) && !r.Guarantees() {
+		unexpected := p != (promise{}) && !r.Guarantees()
+		if p.left > p.places || unexpected {
 			return fmt.Errorf("the admission of ticket %d has the promise %+v", ticket, p)
 		}
 		want += p.left

@@ -2,85 +2,44 @@ package waitroom
 
 import "encoding/binary"
 
+// This file is the hash table that finds a buyer's newest queue ticket by the buyer's id. It replaces a Go map to save memory: a room
+// can have millions of tickets, and an entry here takes 8 bytes, because the full id is read from the ticket. Ids are keyed hashes,
+// so their bytes are uniform and need no further hashing. Nothing is ever removed.
+
+// index consists of 64 open-addressed tables, and the first byte of an id chooses the table. Each table grows by itself, so that no
+// command has to move all entries.
+//
+// A slot of a table holds a ticket number in its low 32 bits, and is 0 if it is empty. Its high 32 bits are the tag, which is bytes
+// 1–4 of the id. The tag says in which bucket the search begins, and saves most comparisons of full ids.
+type index struct {
+	tables [indexTables]indexTable
+	spare  []*indexPage            // cleared pages that tables have outgrown, for reuse
+	filled []uint8                 // scratch memory for grow: how many slots of each bucket are used
+	ahead  [readAhead]*indexBucket // the buckets that preload has found; nil if the table was empty, or one has grown since
+	sink   uint64                  // receives the reads of preload, so that the compiler keeps them
+}
+
+// indexTable is one hash table. It consists of pages, so that its memory can be reused when it grows: fresh memory is expensive,
+// because the system has to find and clear it.
+type indexTable struct {
+	pages []*indexPage
+	used  int // how many slots are used
+	limit int // the value of used at which the table must grow
+}
+
+// indexPage is the unit of allocation. It is large enough that the pointers to all pages fit into the CPU's cache.
+type indexPage [bucketsInPage]indexBucket // 4 KiB
+
+// indexBucket holds the slots of one CPU cache line, which are filled in order. If a bucket is full, a search continues in the next.
+type indexBucket [slotsInBucket]uint64
+
 const (
 	indexTables   = 64
-	slotsInBucket = 8 // slots in an indexLine
+	slotsInBucket = 8
 	bucketsInPage = 64
 )
 
-// index finds the newest ticket of an entrant. It has 64 open-addressed tables, chosen by the first
-// byte of the id. Each grows by itself, so that no command has to move all entries. A slot has the
-// ticket (low 32 bits, 0: empty) and 32 bits of the id, called tag. The tag says where the slot
-// belongs, and whether to compare the ticket's id. Ids are uniform, see Entrant. Nothing is removed.
-type index struct {
-	tables [indexTables]indexTable
-	spare  []*indexPage            // cleared pages that tables have outgrown
-	filled []uint8                 // memory for grow: the slots used of each line
-	ahead  [readAhead]*indexBucket // see preload; nil: the table has grown since, or had no slots
-	sink   uint64                  // keeps the reads of preload from being optimized away
-}
-
-// indexLine is the slots of one cache line. They are filled from the first on. If a line is full, the search continues
-// in the next one.
-type indexBucket [slotsInBucket]uint64
-
-// indexPage is large enough that the CPU's cache has the pointers to all pages.
-type indexPage [bucketsInPage]indexBucket // 4 KiB
-
-// indexTable consists of pages, so that its memory can be used again when it grows: fresh memory is
-// expensive, because the system has to find and clear it.
-type indexTable struct {
-	pages []*indexPage
-	used  int // slots
-	limit int // of used: the table has to grow first
-}
-
-func (ix *index) table(id *[16]byte) (*indexTable, uint32) {
-	return &ix.tables[id[0]%indexTables], binary.LittleEndian.Uint32(id[1:])
-}
-
-func (t *indexTable) bucketCount() int { return len(t.pages) * bucketsInPage }
-
-func (t *indexTable) bucket(i int) *indexBucket {
-	return &t.pages[uint(i)/bucketsInPage][uint(i)%bucketsInPage]
-}
-
-// home returns the line where the search for a tag begins. Tags are spread evenly over the lines, in
-// ascending order.
-func (t *indexTable) home(tag uint32) int {
-	return int(uint64(tag) * uint64(t.bucketCount()) >> 32)
-}
-
-// next returns the line after line i.
-func (t *indexTable) next(i int) int {
-	i++
-	if i == t.bucketCount() {
-		return 0
-	}
-	return i
-}
-
-// seek returns the slot of an id, or the empty one where the id belongs. The table must have slots.
-func (t *indexTable) seek(r *Room, id *[16]byte, tag uint32) *uint64 {
-	home := t.home(tag)
-	return t.seekFrom(r, id, tag, home, t.bucket(home))
-}
-
-// seekFrom is seek for a caller that knows the home of the tag, and its line.
-func (t *indexTable) seekFrom(r *Room, id *[16]byte, tag uint32, home int, line *indexBucket) *uint64 {
-	for {
-		for k := range line {
-			s := line[k]
-			if s == 0 || uint32(s>>32) == tag && r.ticket(uint32(s)).id == *id {
-				return &line[k]
-			}
-		}
-		home = t.next(home)
-		line = t.bucket(home)
-	}
-}
-
-// find returns the newest ticket of an id; 0: there is none.
+// find returns the newest ticket of an id, or 0 if there is none.
 func (ix *index) find(r *Room, id *[16]byte) uint32 {
 	t, tag := ix.table(id)
 	if t.used == 0 {
@@ -89,28 +48,77 @@ func (ix *index) find(r *Room, id *[16]byte) uint32 {
 	return uint32(*t.seek(r, id, tag))
 }
 
-// entry is the place of an id in the index. It is valid until the next one is asked for.
+// table returns the table and the tag of an id.
+func (ix *index) table(id *[16]byte) (*indexTable, uint32) {
+	return &ix.tables[id[0]%indexTables], binary.LittleEndian.Uint32(id[1:])
+}
+
+// seek returns the slot of an id, or the empty slot where the id belongs. The table must have pages.
+func (t *indexTable) seek(r *Room, id *[16]byte, tag uint32) *uint64 {
+	home := t.home(tag)
+	return t.seekFrom(r, id, tag, home, t.bucket(home))
+}
+
+// seekFrom searches for the slot of an id, or the first empty slot, beginning with bucket number home. The caller has looked that
+// bucket up already. The search ends because a table is never full.
+func (t *indexTable) seekFrom(r *Room, id *[16]byte, tag uint32, home int, bucket *indexBucket) *uint64 {
+	for {
+		for k := range bucket {
+			slot := bucket[k]
+			slotTag := uint32(slot >> 32)
+			ticket := uint32(slot)
+			if slot == 0 || slotTag == tag && r.ticket(ticket).id == *id {
+				return &bucket[k]
+			}
+		}
+		home = t.next(home)
+		bucket = t.bucket(home)
+	}
+}
+
+// home returns the number of the bucket where the search for a tag begins. Tags are spread evenly over the buckets, in ascending order.
+func (t *indexTable) home(tag uint32) int {
+	return int(uint64(tag) * uint64(t.bucketCount()) >> 32)
+}
+
+// next returns the number of the bucket after bucket i. The first bucket follows the last.
+func (t *indexTable) next(i int) int {
+	i++
+	if i == t.bucketCount() {
+		return 0
+	}
+	return i
+}
+
+func (t *indexTable) bucketCount() int { return len(t.pages) * bucketsInPage }
+
+func (t *indexTable) bucket(i int) *indexBucket {
+	return &t.pages[uint(i)/bucketsInPage][uint(i)%bucketsInPage]
+}
+
+// entry points to the slot of an id, so that a join can read and then set it with one search. It is valid until the next call of
+// index.entry, which may grow the table.
 type entry struct {
 	table *indexTable
 	slot  *uint64
 	tag   uint32
 }
 
-// entry returns the place of an id, whether or not the id is there. line is what preload found for it, or nil.
-func (ix *index) entry(r *Room, id *[16]byte, line *indexBucket) entry {
+// entry returns the entry of an id, whether or not the id is in the index. bucket is what preload found for the id, or nil.
+func (ix *index) entry(r *Room, id *[16]byte, bucket *indexBucket) entry {
 	t, tag := ix.table(id)
 	if t.used >= t.limit {
 		ix.grow(t, id[0]%indexTables)
-		line = nil
+		bucket = nil // the entries have moved
 	}
 	home := t.home(tag)
-	if line == nil {
-		line = t.bucket(home)
+	if bucket == nil {
+		bucket = t.bucket(home)
 	}
-	return entry{t, t.seekFrom(r, id, tag, home, line), tag}
+	return entry{table: t, slot: t.seekFrom(r, id, tag, home, bucket), tag: tag}
 }
 
-// ticket returns the newest ticket of the id; 0: there is none.
+// ticket returns the newest ticket of the id, or 0 if there is none.
 func (e *entry) ticket() uint32 { return uint32(*e.slot) }
 
 // set sets the newest ticket of the id.
@@ -121,23 +129,28 @@ func (e *entry) set(ticket uint32) {
 	*e.slot = uint64(e.tag)<<32 | uint64(ticket)
 }
 
-// preload finds the lines where the searches for these entrants begin, and reads what the searches will need. The CPU
-// can do these reads at the same time, but not those of one search after the other.
+// preload prefetches what the searches for up to readAhead entrants will read, and stores their first buckets in ahead. The CPU can
+// overlap these cache misses, which it cannot do for one search after the other.
 func (ix *index) preload(entrants []Entrant) {
+	// Find the first bucket of each search.
 	for i := range entrants {
 		ix.ahead[i] = nil
 		if t, tag := ix.table(&entrants[i].ID); t.used > 0 {
 			ix.ahead[i] = t.bucket(t.home(tag))
 		}
 	}
+
+	// Read those buckets.
 	sum := uint64(0)
-	for _, line := range ix.ahead[:len(entrants)] {
-		if line != nil {
-			sum += line[slotsInBucket-1]
+	for _, bucket := range ix.ahead[:len(entrants)] {
+		if bucket != nil {
+			sum += bucket[slotsInBucket-1]
 		}
 	}
-	for i, line := range ix.ahead[:len(entrants)] {
-		if line != nil && line[slotsInBucket-1] != 0 { // it is full
+
+	// A search that begins in a full bucket may need the next bucket too.
+	for i, bucket := range ix.ahead[:len(entrants)] {
+		if bucket != nil && bucket[slotsInBucket-1] != 0 {
 			t, tag := ix.table(&entrants[i].ID)
 			sum += t.bucket(t.next(t.home(tag)))[0]
 		}
@@ -149,40 +162,46 @@ func (ix *index) preload(entrants []Entrant) {
 // the memory per ticket would jump.
 const spreadPages = 28
 
-// grow makes a table half as large again. Between two growths 57 to 85 % of its slots are used: with more,
-// searches would pass many full lines. no is the number of the table.
+// grow makes table t, whose number is no, half as large again. Between two growths 57 to 85 % of its slots are used. With more,
+// searches would cross many full buckets.
 func (ix *index) grow(t *indexTable, no uint8) {
 	more := max(1, len(t.pages)/2)
 	if len(t.pages) == spreadPages {
 		more = 1 + more*int(no)/indexTables
 	}
+
+	// Give the table empty pages.
 	old := t.pages
 	t.pages = make([]*indexPage, len(old)+more)
 	for i := range t.pages {
 		t.pages[i] = ix.newPage()
 	}
 	t.limit = t.bucketCount() * slotsInBucket * 85 / 100
+
+	// Move every entry to the first bucket with space, beginning at its new home. Each emptied page is kept for reuse.
 	ix.filled = append(ix.filled[:0], make([]uint8, t.bucketCount())...)
-	for _, p := range old {
-		for i := range p {
-			for _, s := range p[i] {
-				if s == 0 {
+	for _, page := range old {
+		for i := range page {
+			for _, slot := range page[i] {
+				if slot == 0 {
 					break
 				}
-				at := t.home(uint32(s >> 32))
-				for ix.filled[at] == slotsInBucket {
-					at = t.next(at)
+				target := t.home(uint32(slot >> 32))
+				for ix.filled[target] == slotsInBucket {
+					target = t.next(target)
 				}
-				t.bucket(at)[ix.filled[at]] = s
-				ix.filled[at]++
+				t.bucket(target)[ix.filled[target]] = slot
+				ix.filled[target]++
 			}
 		}
-		*p = indexPage{}
-		ix.spare = append(ix.spare, p)
+		*page = indexPage{}
+		ix.spare = append(ix.spare, page)
 	}
+
 	clear(ix.ahead[:])
 }
 
+// newPage returns an empty page, which is a spare one if possible.
 func (ix *index) newPage() *indexPage {
 	if n := len(ix.spare); n > 0 {
 		p := ix.spare[n-1]
@@ -192,11 +211,12 @@ func (ix *index) newPage() *indexPage {
 	return new(indexPage)
 }
 
+// bytes returns about how much memory the index takes.
 func (ix *index) bytes() int {
-	const page = bucketsInPage * slotsInBucket * 8
-	n := 8*cap(ix.spare) + page*len(ix.spare) + cap(ix.filled)
+	const pageBytes = bucketsInPage * slotsInBucket * 8
+	total := 8*cap(ix.spare) + pageBytes*len(ix.spare) + cap(ix.filled)
 	for i := range ix.tables {
-		n += page*len(ix.tables[i].pages) + 8*cap(ix.tables[i].pages)
+		total += pageBytes*len(ix.tables[i].pages) + 8*cap(ix.tables[i].pages)
 	}
-	return n
+	return total
 }

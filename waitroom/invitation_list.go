@@ -2,25 +2,125 @@ package waitroom
 
 import "github.com/usherhq/usher/shard/frame"
 
-const invitationsInPage = 256
+// This file stores the invitation codes of a waiting room, and keeps the total number of places that each holder's codes allow. The
+// records are kept in pages that are copied on write, because a snapshot may share them.
 
-// invitation is an invitation's record. A withdrawn one has only zeros.
+// invitationList holds the invitations of a room. They are numbered from 1 in the order in which they were added, and no number is
+// given twice.
+type invitationList struct {
+	pages []*invitationPage // a page whose invitations are all withdrawn may be nil
+
+	// Snapshots leave out these fields.
+	byCode    map[string]uint32      // maps a CodeKey to the invitation's number
+	byHolder  map[string]allowance   // what each holder's used invitations allow
+	byEntrant map[[16]byte]allowance // the same allowances by the holder's hash, which is all that a queue ticket knows
+	used      uint32                 // how many invitations have a holder
+	restored  uint32                 // the last number that Restore has read
+}
+
+// invitation is the record of one invitation. A withdrawn invitation is the zero value.
 type invitation struct {
 	code   string
-	holder string
-	seats  uint32
-	ticket uint32
+	holder string // who has used the code; empty if it is unused
+	seats  uint32 // the most places that the holder may have in each event; 0 means no limit
+	ticket uint32 // the queue ticket for which the code was used
 }
 
 type invitationPage struct {
-	gen  uint64 // see ticketPage
+	gen  uint64 // the generation in which the page was made
 	recs [invitationsInPage]invitation
 }
 
-// allowance is what the invitations of one holder allow.
+const invitationsInPage = 256
+
+func (list *invitationList) init() {
+	list.byCode = make(map[string]uint32)
+	list.byHolder = make(map[string]allowance)
+	list.byEntrant = make(map[[16]byte]allowance)
+}
+
+// at returns invitation n, which is not withdrawn, for reading.
+func (list *invitationList) at(n uint32) *invitation {
+	return &list.pages[(n-1)/invitationsInPage].recs[(n-1)%invitationsInPage]
+}
+
+// forWrite returns invitation n for writing. It adds the page if it is missing, and copies it if it is from a generation before gen.
+func (list *invitationList) forWrite(gen uint64, n uint32) *invitation {
+	pageNo := int((n - 1) / invitationsInPage)
+	for pageNo >= len(list.pages) {
+		list.pages = append(list.pages, nil)
+	}
+	switch page := list.pages[pageNo]; {
+	case page == nil:
+		list.pages[pageNo] = &invitationPage{gen: gen}
+	case page.gen != gen:
+		copied := *page
+		copied.gen = gen
+		list.pages[pageNo] = &copied
+	}
+	return &list.pages[pageNo].recs[(n-1)%invitationsInPage]
+}
+
+// changeInvitation calls write with the record of invitation n, and keeps the room's digest and the holder's allowance up to date.
+func (r *Room) changeInvitation(n uint32, write func(*invitation)) {
+	record := r.invited.forWrite(r.rooms.gen, n)
+	r.sum -= record.sum(n)
+	r.countAllowance(record, -1)
+	write(record)
+	r.countAllowance(record, 1)
+	r.sum += record.sum(n)
+}
+
+// eachInvitation calls do with the invitations from…last that are not withdrawn, until do returns false. pages may end early,
+// because a restore does not recreate pages whose invitations are all withdrawn.
+func eachInvitation(pages []*invitationPage, from, last uint32, do func(n uint32, v *invitation) bool) {
+	for n := from; n <= last && int((n-1)/invitationsInPage) < len(pages); n++ {
+		page := pages[(n-1)/invitationsInPage]
+		if page == nil {
+			n += invitationsInPage - 1 - (n-1)%invitationsInPage // to the end of the page
+			continue
+		}
+		if v := &page.recs[(n-1)%invitationsInPage]; v.code != "" && !do(n, v) {
+			return
+		}
+	}
+}
+
+// dropPage frees the page of invitation n if all the page's numbers were given, and all are withdrawn. last is the newest number.
+func (list *invitationList) dropPage(n, last uint32) {
+	pageNo := (n - 1) / invitationsInPage
+	if last < (pageNo+1)*invitationsInPage {
+		return
+	}
+	for i := range list.pages[pageNo].recs {
+		if list.pages[pageNo].recs[i].code != "" {
+			return
+		}
+	}
+	list.pages[pageNo] = nil
+}
+
+// sum returns what the invitation, whose number is n, adds to the room's digest.
+func (v *invitation) sum(n uint32) uint64 {
+	if v.code == "" {
+		return 0
+	}
+	h := frame.Mix(uint64(n)<<32|uint64(v.seats), uint64(v.ticket)^frame.K2)
+	return frame.MixBytes(frame.MixBytes(h, []byte(v.code)), []byte(v.holder))
+}
+
+// allowance is what the invitations of one holder allow together.
 type allowance struct {
-	seats     uint32 // sum of those with a limit
-	unlimited uint32 // how many have none
+	seats     uint32 // the sum of the invitations that have a limit
+	unlimited uint32 // how many invitations have no limit
+}
+
+// limit returns the most places that the holder may have, or 0 if there is no limit.
+func (a allowance) limit() uint32 {
+	if a.unlimited > 0 {
+		return 0
+	}
+	return a.seats
 }
 
 // add adds an invitation to the allowance (by = 1), or removes it (by = -1).
@@ -32,94 +132,7 @@ func (a *allowance) add(v *invitation, by int32) {
 	}
 }
 
-// limit returns the maximum number of seats and places; 0: there is none.
-func (a allowance) limit() uint32 {
-	if a.unlimited > 0 {
-		return 0
-	}
-	return a.seats
-}
-
-// guestList has the invitations of a room. They are numbered from 1 in the order in which they were added. No number is
-// given twice.
-type invitationList struct {
-	pages []*invitationPage
-
-	// Derived.
-	byCode    map[string]uint32 // CodeKey → number
-	byHolder  map[string]allowance
-	byEntrant map[[16]byte]allowance // the same, for offers
-	used      uint32
-	restored  uint32 // the last one that Restore has read
-}
-
-func (g *invitationList) init() {
-	g.byCode = make(map[string]uint32)
-	g.byHolder = make(map[string]allowance)
-	g.byEntrant = make(map[[16]byte]allowance)
-}
-
-// at returns invitation n, which is not withdrawn, for reading.
-func (g *invitationList) at(n uint32) *invitation {
-	return &g.pages[(n-1)/invitationsInPage].recs[(n-1)%invitationsInPage]
-}
-
-// own returns invitation n for writing. It adds the page if needed.
-func (g *invitationList) forWrite(gen uint64, n uint32) *invitation {
-	at := int((n - 1) / invitationsInPage)
-	for at >= len(g.pages) {
-		g.pages = append(g.pages, nil)
-	}
-	switch p := g.pages[at]; {
-	case p == nil:
-		g.pages[at] = &invitationPage{gen: gen}
-	case p.gen != gen:
-		c := *p
-		c.gen = gen
-		g.pages[at] = &c
-	}
-	return &g.pages[at].recs[(n-1)%invitationsInPage]
-}
-
-// eachInvitation calls do with the invitations from…last that are not withdrawn, until do returns false. pages may end early,
-// because a restore does not recreate pages whose invitations are all withdrawn.
-func eachInvitation(pages []*invitationPage, from, last uint32, do func(n uint32, v *invitation) bool) {
-	for n := from; n <= last && int((n-1)/invitationsInPage) < len(pages); n++ {
-		p := pages[(n-1)/invitationsInPage]
-		if p == nil {
-			n += invitationsInPage - 1 - (n-1)%invitationsInPage // to the end of the page
-			continue
-		}
-		if v := &p.recs[(n-1)%invitationsInPage]; v.code != "" && !do(n, v) {
-			return
-		}
-	}
-}
-
-// dropPage frees the page of invitation n if all its numbers were given, and all are withdrawn.
-func (g *invitationList) dropPage(n, last uint32) {
-	at := (n - 1) / invitationsInPage
-	if last < (at+1)*invitationsInPage {
-		return
-	}
-	for i := range g.pages[at].recs {
-		if g.pages[at].recs[i].code != "" {
-			return
-		}
-	}
-	g.pages[at] = nil
-}
-
-// sum returns the digest of invitation n.
-func (v *invitation) sum(n uint32) uint64 {
-	if v.code == "" {
-		return 0
-	}
-	h := frame.Mix(uint64(n)<<32|uint64(v.seats), uint64(v.ticket)^frame.K2)
-	return frame.MixBytes(frame.MixBytes(h, []byte(v.code)), []byte(v.holder))
-}
-
-// allow adds an invitation to its holder's allowance (by = 1), or removes it (by = -1).
+// countAllowance adds a used invitation to its holder's allowance (by = 1), or removes it (by = -1). It ignores an unused invitation.
 func (r *Room) countAllowance(v *invitation, by int32) {
 	if v.holder != "" {
 		r.invited.used += uint32(by)
@@ -128,6 +141,7 @@ func (r *Room) countAllowance(v *invitation, by int32) {
 	}
 }
 
+// allowIn updates one allowance in an index, and removes it if it becomes empty.
 func allowIn[Key comparable](index map[Key]allowance, key Key, v *invitation, by int32) {
 	a := index[key]
 	a.add(v, by)
@@ -138,37 +152,22 @@ func allowIn[Key comparable](index map[Key]allowance, key Key, v *invitation, by
 	}
 }
 
-// change lets write change invitation n, and updates the digest and the holder's allowance.
-func (r *Room) changeInvitation(n uint32, write func(*invitation)) {
-	v := r.invited.forWrite(r.rooms.gen, n)
-	r.sum -= v.sum(n)
-	r.countAllowance(v, -1)
-	write(v)
-	r.countAllowance(v, 1)
-	r.sum += v.sum(n)
-}
-
-// bytes returns about how much memory the invitations take. Maps have 7/16 to 7/8 of their slots filled.
-func (g *invitationList) bytes() (n int) {
-	for _, p := range g.pages {
-		n += 8
-		if p == nil {
+// bytes returns about how much memory the invitations take.
+func (list *invitationList) bytes() (total int) {
+	const pointerBytes, recordBytes = 8, 40
+	for _, page := range list.pages {
+		total += pointerBytes
+		if page == nil {
 			continue
 		}
-		n += invitationsInPage * 40
-		for i := range p.recs {
-			n += len(p.recs[i].code) + len(p.recs[i].holder)
+		total += invitationsInPage * recordBytes
+		for i := range page.recs {
+			total += len(page.recs[i].code) + len(page.recs[i].holder)
 		}
 	}
-	return n + (len(g.byCode)*(16+4+1)+(len(g.byHolder)+len(g.byEntrant))*(16+8+1))*12/7
-}
 
-// SeatsOfEntrant returns what Rooms.SeatsAllowed does for an entrant, once it has also used a code, which may be empty.
-func (r *Room) SeatsOfEntrant(id [16]byte, code string) uint32 {
-	g := &r.general().invited
-	a := g.byEntrant[id]
-	if n := g.byCode[CodeKey(code)]; n != 0 && g.at(n).holder == "" {
-		a.add(g.at(n), 1)
-	}
-	return a.limit()
+	// A map's slot holds a key, a value and a control byte. Between 7/16 and 7/8 of the slots are filled, and this assumes 7/12.
+	const codeSlotBytes, allowanceSlotBytes = 16 + 4 + 1, 16 + 8 + 1
+	inMaps := len(list.byCode)*codeSlotBytes + (len(list.byHolder)+len(list.byEntrant))*allowanceSlotBytes
+	return total + inMaps*12/7
 }

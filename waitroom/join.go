@@ -2,11 +2,12 @@ package waitroom
 
 import "github.com/usherhq/usher/shard/network"
 
-// admitOnTheWay is how many tickets a command other than Admit, such as Join or Leave, may admit as a side effect.
-const admitOnTheWay = 64
+// This file lets buyers join and leave a waiting room. A buyer who joins is an entrant, and gets a numbered queue ticket. The ticket
+// goes into the lobby if a draw is still to come, and otherwise to the end of its lane: the general queue or a priority queue. A
+// guest, who has no account, carries the mark of a network, and is deferred if that network has too many tickets.
 
-// Join gives tickets to the entrants, and returns them in the same order. Errors: ErrUnknownRoom,
-// ErrInvitationRequired, ErrRoomFull; then no entrant got one.
+// Join gives tickets to the entrants, and returns the results in the same order. Errors: ErrUnknownRoom, ErrInvitationRequired,
+// ErrRoomFull; then no entrant got a ticket.
 func (rs *Rooms) Join(now int64, c *Join) ([]Joined, error) {
 	r, err := rs.room(c.Room)
 	if err != nil {
@@ -19,40 +20,51 @@ func (rs *Rooms) Join(now int64, c *Join) ([]Joined, error) {
 	if uint64(r.tickets)+uint64(len(c.Entrants)) > maxTickets {
 		return nil, ErrRoomFull
 	}
-	list := make([]Joined, len(c.Entrants))
+
+	// What depends only on the room is computed once for the whole batch.
+	results := make([]Joined, len(c.Entrants))
 	all := r.allNights()
 	onSale := r.onSale(now)
-	before := r.tickets
+	ticketsBefore := r.tickets
 	var rules network.Rules
 	if c.Marked {
 		rules = r.shareRules(now)
 	}
+
+	// The entrants' index buckets are prefetched in batches, so that their cache misses overlap.
 	for i := range c.Entrants {
 		if i%readAhead == 0 {
 			r.index.preload(c.Entrants[i:min(i+readAhead, len(c.Entrants))])
 		}
-		list[i] = r.join(&c.Entrants[i], r.index.ahead[i%readAhead], all, onSale, rules)
+		results[i] = r.join(&c.Entrants[i], r.index.ahead[i%readAhead], all, onSale, rules)
 	}
-	if r.tickets != before {
+	if r.tickets != ticketsBefore {
 		r.version++
 	}
+
+	// In a room with space, the new tickets need not wait for the leader's next step.
 	r.admit(now, admitOnTheWay)
-	return list, nil
+	return results, nil
 }
 
-// join returns the entrant's live ticket, or a new one. line is what the index has preloaded for the entrant.
-// all is the bit set of the room's events, and onSale that of those whose sale has not ended. rules are the result of shareRules.
-func (r *Room) join(e *Entrant, line *indexBucket, all, onSale uint64, rules network.Rules) Joined {
+// join returns the entrant's live ticket or a new one, or the zero Joined if the entrant is refused. bucket is the entrant's
+// prefetched index bucket, or nil. all and onSale are bit sets: the room's events, and those whose sale has not ended. rules determine
+// a network's share of the tickets.
+func (r *Room) join(e *Entrant, bucket *indexBucket, all, onSale uint64, rules network.Rules) Joined {
 	if int(e.Lane) >= len(r.lanes) || !e.Wanted.valid(all) || !r.acceptsRequest(&e.Request) {
 		return Joined{}
 	}
-	newest := r.index.entry(r, &e.ID, line)
-	if n := newest.ticket(); n != 0 && r.ticket(n).current().live() {
+
+	// An entrant who joins again keeps the live ticket, and may replace its request for seats.
+	newest := r.index.entry(r, &e.ID, bucket)
+	if number := newest.ticket(); number != 0 && r.ticket(number).current().live() {
 		if e.Request.Quantity() > 0 {
-			r.changeRequest(n, &e.Request)
+			r.changeRequest(number, &e.Request)
 		}
-		return Joined{Ticket: n}
+		return Joined{Ticket: number}
 	}
+
+	// A new ticket needs a room that takes entrants, and a wanted event that is still on sale.
 	if !r.TakesEntrants() || !e.Wanted.within(onSale) {
 		return Joined{}
 	}
@@ -60,42 +72,47 @@ func (r *Room) join(e *Entrant, line *indexBucket, all, onSale uint64, rules net
 	if deferred && len(r.deferred.of(e.Mark)) >= MaxDeferred {
 		return Joined{}
 	}
-	n, t := r.newTicket(e)
-	newest.set(n)
+
+	// Make the ticket, and queue or defer it.
+	number, t := r.newTicket(e)
+	newest.set(number)
 	if deferred {
 		t.state = wasDeferred | uint8(Deferred)
-		r.deferred.add(e.Mark, n, e.Wanted)
+		r.deferred.add(e.Mark, number, e.Wanted)
 	} else {
-		r.enqueue(n, t, e.Wanted, &e.Request, e.Mark)
+		r.enqueue(number, t, e.Wanted, &e.Request, e.Mark)
 	}
 	r.inState[t.current()]++
-	r.sum += t.sum(n)
+	r.sum += t.sum(number)
 	if deferred {
-		r.promoteWithin(e.Mark.Network(), rules) // the share grows with the crowd
+		r.promoteWithin(e.Mark.Network(), rules) // the share grows with the crowd, so older deferred tickets may fit now
 	}
-	return Joined{Ticket: n, New: true}
+	return Joined{Ticket: number, New: true}
 }
 
-// enqueue puts ticket n into the lobby, or at the end of its lane. The caller updates the counts of the states and the digest.
-func (r *Room) enqueue(n uint32, t *ticket, wanted Nights, q *PackedRequest, m network.Mark) {
+// enqueue puts a ticket into the lobby, or at the end of its lane. The caller updates Room.inState and the digest.
+func (r *Room) enqueue(number uint32, t *ticket, wanted Nights, request *PackedRequest, mark network.Mark) {
 	t.state &^= stateMask
 	if r.phase == Before && r.cfg.Lobby {
 		t.state |= uint8(InLobby)
 		r.lobby[t.lane]++
 	} else {
 		t.state |= uint8(Waiting)
-		t.slot = r.addToLane(t.lane, n, wanted)
+		t.slot = r.addToLane(t.lane, number, wanted)
 		r.lanes[t.lane].setQuantity(t.slot, t.quantity())
 		r.countSet(wanted.Set(), 1)
 	}
-	r.demand.add(wanted, q, 1)
-	r.byNetwork.add(m.Network())
+	r.demand.add(wanted, request, 1)
+	r.byNetwork.add(mark.Network())
 }
 
 // TakesEntrants reports whether the room's state lets new entrants join.
 func (r *Room) TakesEntrants() bool { return r.state != Closed && r.state != Draining }
 
-// Leave gives up a place, or ends an admission. It does nothing if the ticket has neither any more.
+// admitOnTheWay is how many tickets a command other than Admit, such as Join or Leave, may admit as a side effect.
+const admitOnTheWay = 64
+
+// Leave takes a ticket out of the queue, or ends its admission. It does nothing if the ticket has ended already.
 // Errors: ErrUnknownRoom, ErrUnknownTicket.
 func (rs *Rooms) Leave(now int64, c *Leave) error {
 	r, err := rs.room(c.Room)
@@ -113,7 +130,7 @@ func (rs *Rooms) Leave(now int64, c *Leave) error {
 	return nil
 }
 
-// leave gives up the place of ticket n, or ends its admission. It returns false if it has neither any more.
+// leave ends ticket n as GaveUp. It returns false if the ticket has ended already.
 func (r *Room) leave(now int64, n uint32) bool {
 	switch r.ticket(n).current() {
 	case InLobby:
@@ -130,14 +147,12 @@ func (r *Room) leave(now int64, n uint32) bool {
 	return true
 }
 
+// leaveLobby ends a ticket that has no slot yet.
 func (r *Room) leaveLobby(now int64, n uint32) {
-	t := r.ticketForWrite(n)
-	lane := t.lane
+	lane := r.ticket(n).lane
 	if r.phase == Drawing {
-		// It stays in the draw, whose size is fixed by now. drawPlace vacates the place that it gets.
-		r.sum -= t.sum(n)
-		t.state |= inDraw
-		r.sum += t.sum(n)
+		// The ticket stays in the draw, whose size is fixed by now. The draw will vacate the slot that the ticket gets.
+		r.markInDraw(n)
 		r.lanes[lane].leftUndrawn++
 	} else {
 		r.lobby[lane]--
@@ -145,12 +160,15 @@ func (r *Room) leaveLobby(now int64, n uint32) {
 	r.endTicket(now, n, GaveUp)
 }
 
+// leaveLane ends a ticket that waits at a slot.
 func (r *Room) leaveLane(now int64, n uint32) {
 	t := r.ticket(n)
 	near := r.position(t.lane, t.slot) <= r.countNear()
 	r.leaveSlot(&r.lanes[t.lane], t.slot)
 	r.countSet(r.wanted(n).Set(), -1)
 	r.endTicket(now, n, GaveUp)
+
+	// The rate at which buyers give up shows how fast the queue will shrink.
 	r.gaveUp.add(now, 1)
 	if near {
 		r.gaveUpNear.add(now, 1)

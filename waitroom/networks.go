@@ -10,102 +10,23 @@ import (
 	"github.com/usherhq/usher/shard/network"
 )
 
-// A guest's ticket has the guest's mark until it ends. This file stores the marks, and counts the tickets of each network.
+// This file counts a waiting room's queue tickets by network: an IPv4 address or an IPv6 prefix. The room uses the counts to limit one
+// network's share of the queue, and staff use them to find floods. Only guests, who have no account, are counted. A guest's ticket
+// carries a mark, which names the network, until the ticket ends. A ticket beyond the share is deferred, and is counted separately.
 
-// mark returns the mark of ticket n; 0: it is not a guest's, or has ended.
-func (r *Room) mark(n uint32) network.Mark {
-	return r.pages[(n-1)>>ticketShift].mark((n - 1) & (ticketsInPage - 1))
-}
-
-func (p *ticketPage) mark(i uint32) network.Mark {
-	if p.marks == nil {
-		return 0
-	}
-	return p.marks[i]
-}
-
-// setMark writes to a page that the room owns.
-func (p *ticketPage) setMark(i uint32, m network.Mark) {
-	if p.marks == nil {
-		p.marks = new([ticketsInPage]network.Mark)
-	}
-	p.marks[i] = m
-}
-
-// markSum returns the digest of the mark of ticket n.
-func markSum(n uint32, m network.Mark) uint64 {
-	if m == 0 {
-		return 0
-	}
-	return frame.Mix(uint64(n)<<32|uint64(m), frame.K2)
-}
-
-// unmark removes the mark of a live ticket that is about to end, and takes the ticket out of its network's counts.
-func (r *Room) unmark(n uint32) {
-	mark := r.mark(n)
-	if mark == 0 {
-		return
-	}
-	if r.ticket(n).current() == Deferred {
-		r.deferred.remove(mark, n, r.wanted(n))
-	} else {
-		r.byNetwork.remove(mark.Network())
-	}
-	page, i := r.pageForWrite(n)
-	page.setMark(i, 0)
-	r.sum -= markSum(n, mark)
-}
-
-// countMark adds ticket n to counts that are being rebuilt in the order of the tickets.
-func (r *Room) countMark(n uint32, entries *networkCounts, deferred *deferredTickets) {
-	if r.ticket(n).current() == Deferred {
-		deferred.add(r.mark(n), n, r.wanted(n))
-	} else {
-		entries.add(r.mark(n).Network())
-	}
-}
-
-// checkNetworks recounts the tickets of each network.
-func (r *Room) checkNetworks() error {
-	var entries networkCounts
-	var deferred deferredTickets
-	for n := uint32(1); n <= r.tickets; n++ {
-		t := r.ticket(n)
-		mark := r.mark(n)
-		if mark != 0 && !t.current().live() {
-			return fmt.Errorf("ticket %d has ended, and still has a mark", n)
-		}
-		if t.current() == Deferred && (mark.Network() == 0 || t.slot != noSlot || t.state&^stateMask != wasDeferred) {
-			return fmt.Errorf("ticket %d is deferred with mark %x, place %d and state %x", n, mark, t.slot, t.state)
-		}
-		r.countMark(n, &entries, &deferred)
-	}
-	if !maps.Equal(entries.tickets, r.byNetwork.tickets) || !maps.Equal(entries.crowded, r.byNetwork.crowded) {
-		return errors.New("the tickets of networks are not counted as they have them")
-	}
-	if !maps.EqualFunc(deferred.byMark, r.deferred.byMark, slices.Equal) {
-		return errors.New("the deferred tickets are not listed as they are")
-	}
-	for night := range r.events {
-		if deferred.sets.anyWithin(1<<night) != r.deferred.sets.anyWithin(1<<night) {
-			return fmt.Errorf("the deferred tickets for night %d are not counted", night)
-		}
-	}
-	return nil
-}
-
-// LeastCrowded is from how many tickets on CrowdedNetworks lists a network.
-const LeastCrowded = 5
-
-// networkCounts counts the tickets of each known network that are in the lobby, in line or admitted. It is derived. The zero value is
-// empty.
+// networkCounts counts each known network's tickets that are in the lobby, waiting or admitted. Snapshots leave it out. The zero
+// value is empty.
 type networkCounts struct {
 	tickets map[network.ID]uint32 // no count is 0
-	crowded map[network.ID]bool   // the few with at least LeastCrowded, so that a list of the largest need not scan millions
+	crowded map[network.ID]bool   // the few networks with at least LeastCrowded tickets, so that listing them need not scan millions
 }
+
+// LeastCrowded is the number of tickets from which CrowdedNetworks lists a network.
+const LeastCrowded = 5
 
 func (c *networkCounts) of(id network.ID) uint32 { return c.tickets[id] }
 
+// add counts a ticket. The id 0 means that the network is unknown, and is not counted.
 func (c *networkCounts) add(id network.ID) {
 	if id == 0 {
 		return
@@ -138,16 +59,15 @@ func (c *networkCounts) bytes() int { return 14 * len(c.tickets) }
 
 // NetworkTickets returns how many tickets of a network are in the lobby, in line or admitted, and how many are deferred. Read-only.
 func (r *Room) NetworkTickets(id network.ID) (queued, deferred int) {
-	deferred = len(r.deferred.of(network.NewMark(id, true))) + len(r.deferred.of(network.NewMark(id, false)))
-	return int(r.byNetwork.of(id)), deferred
+	return int(r.byNetwork.of(id)), r.deferred.countOfNetwork(id)
 }
 
 // CrowdedNetworks returns the networks that have at least LeastCrowded tickets in the lobby, in line or admitted, in no order. A
 // network with deferred tickets is among them. Read-only.
 func (r *Room) CrowdedNetworks() []network.ID { return slices.Collect(maps.Keys(r.byNetwork.crowded)) }
 
-// TicketsOfNetwork calls each for the live tickets of a network, which must not be 0, beginning with ticket from (1 at first). It scans
-// at most limit tickets, and returns the one to continue with; 0: this was the end. Read-only.
+// TicketsOfNetwork calls each for the live tickets of a network, whose id must not be 0. It begins at ticket from, which is 1 in the
+// first call, and scans at most limit tickets. It returns the ticket to continue with, or 0 at the end. Read-only.
 func (r *Room) TicketsOfNetwork(id network.ID, from uint32, limit int, each func(n uint32, state TicketState)) (next uint32) {
 	for n := from; n <= r.tickets; n++ {
 		if int(n-from) == limit {
@@ -158,4 +78,88 @@ func (r *Room) TicketsOfNetwork(id network.ID, from uint32, limit int, each func
 		}
 	}
 	return 0
+}
+
+// mark returns the mark of ticket n. It returns 0 if the ticket is not a guest's, or has ended.
+func (r *Room) mark(n uint32) network.Mark {
+	return r.pages[(n-1)>>ticketShift].mark((n - 1) & (ticketsInPage - 1))
+}
+
+func (p *ticketPage) mark(offset uint32) network.Mark {
+	if p.marks == nil {
+		return 0
+	}
+	return p.marks[offset]
+}
+
+// setMark stores the mark of the ticket at an offset. The page must be writable.
+func (p *ticketPage) setMark(offset uint32, mark network.Mark) {
+	if p.marks == nil {
+		p.marks = new([ticketsInPage]network.Mark)
+	}
+	p.marks[offset] = mark
+}
+
+// markSum returns what the mark of ticket n adds to the room's digest.
+func markSum(n uint32, m network.Mark) uint64 {
+	if m == 0 {
+		return 0
+	}
+	return frame.Mix(uint64(n)<<32|uint64(m), frame.K2)
+}
+
+// unmark removes the mark of a live ticket that is about to end, and takes the ticket out of its network's counts.
+func (r *Room) unmark(n uint32) {
+	mark := r.mark(n)
+	if mark == 0 {
+		return
+	}
+	if r.ticket(n).current() == Deferred {
+		r.deferred.remove(mark, n, r.wanted(n))
+	} else {
+		r.byNetwork.remove(mark.Network())
+	}
+	page, offset := r.pageForWrite(n)
+	page.setMark(offset, 0)
+	r.sum -= markSum(n, mark)
+}
+
+// countMark adds ticket n to counts that are being rebuilt in the order of the tickets.
+func (r *Room) countMark(n uint32, counts *networkCounts, deferred *deferredTickets) {
+	if r.ticket(n).current() == Deferred {
+		deferred.add(r.mark(n), n, r.wanted(n))
+	} else {
+		counts.add(r.mark(n).Network())
+	}
+}
+
+// checkNetworks recounts the tickets of each network, and returns an error if the room's counts differ.
+func (r *Room) checkNetworks() error {
+	var counts networkCounts
+	var deferred deferredTickets
+	for n := uint32(1); n <= r.tickets; n++ {
+		t := r.ticket(n)
+		mark := r.mark(n)
+		if mark != 0 && !t.current().live() {
+			return fmt.Errorf("ticket %d has ended, and still has a mark", n)
+		}
+		mayBeDeferred := mark.Network() != 0 && t.slot == noSlot && t.state&^stateMask == wasDeferred
+		if t.current() == Deferred && !mayBeDeferred {
+			return fmt.Errorf("ticket %d is deferred with mark %x, place %d and state %x", n, mark, t.slot, t.state)
+		}
+		r.countMark(n, &counts, &deferred)
+	}
+
+	if !maps.Equal(counts.tickets, r.byNetwork.tickets) || !maps.Equal(counts.crowded, r.byNetwork.crowded) {
+		return errors.New("the tickets of networks are not counted as they have them")
+	}
+	if !maps.EqualFunc(deferred.byMark, r.deferred.byMark, slices.Equal) {
+		return errors.New("the deferred tickets are not listed as they are")
+	}
+	for night := range r.events {
+		if deferred.sets.anyWithin(1<<night) != r.deferred.sets.anyWithin(1<<night) {
+			return fmt.Errorf("the deferred tickets for night %d are not counted", night)
+		}
+	}
+	return nil
 }

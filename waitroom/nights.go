@@ -7,10 +7,14 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// Nights are the events of a room that an entrant wants: a set, with bit i for the room's event i, and the indexes of the first four
-// in order of preference. The zero value means all events, without an order.
+// This file encodes which events a buyer wants. One waiting room can serve up to 64 events, such as the performances of a run. They
+// are the room's nights, and each is identified by its index in RoomInfo.Events.
+
+// Nights holds the nights that a buyer wants: a set, with bit i for night i, and the indexes of the best four in order of preference.
+// The zero value means all nights, in no order.
 //
-// High is 0 unless an event beyond the first NarrowNights is named, and then takes no space in memory, logs or snapshots.
+// The bits are divided between two fields so that the common case stays small. High is 0 unless a night beyond the first NarrowNights
+// is named, and then takes no space in tickets, logs or snapshots.
 type Nights struct {
 	Low  uint32 // bits 0–15 of the set, and then the low 4 bits of each index
 	High uint64 // the high 2 bits of each index, 8 zeros, and then bits 16–63 of the set
@@ -25,41 +29,68 @@ const seasonsSince = 17
 // maxPreferred is how many of the wanted nights have an order.
 const maxPreferred = 4
 
-// Prefer returns the Nights of an entrant who wants these events, best first. Each is an index in
-// RoomInfo.Events; none means all. It returns false if an index is out of range, which ends at
-// MaxNights, or is repeated.
+// Prefer returns the Nights of a buyer who wants these nights, best first. No arguments mean all nights. It returns false if an index
+// is repeated, or is outside 0…MaxNights-1.
 func Prefer(events ...int) (Nights, bool) {
 	var n Nights
-	for i, e := range events {
-		if e < 0 || e >= MaxNights || n.Set()>>e&1 != 0 {
+	for rank, night := range events {
+		if night < 0 || night >= MaxNights || n.Set()>>night&1 != 0 {
 			return Nights{}, false
 		}
-		if e < NarrowNights {
-			n.Low |= 1 << e
+
+		// Add the night to the set.
+		if night < NarrowNights {
+			n.Low |= 1 << night
 		} else {
-			n.High |= 1 << e
+			n.High |= 1 << night
 		}
-		if i < maxPreferred {
-			n.Low |= uint32(e&15) << (16 + 4*i)
-			n.High |= uint64(e>>4) << (2 * i)
+
+		// Record a preferred night's 6-bit index: four bits in Low, and two in High.
+		if rank < maxPreferred {
+			n.Low |= uint32(night&15) << (16 + 4*rank)
+			n.High |= uint64(night>>4) << (2 * rank)
 		}
 	}
 	return n, true
 }
 
-// choice returns the night at a rank in the order of preference, from 0.
-func (n Nights) choice(rank int) int { return int(n.Low>>(16+4*rank)&15) | int(n.High>>(2*rank)&3)<<4 }
+// Set returns the wanted nights as a bit set. The result 0 means all nights.
+func (n Nights) Set() uint64 { return uint64(n.Low&0xffff) | n.High&^0xffff }
+
+// explicitSet returns the wanted nights as a bit set in which all nights are spelled out as all bits.
+func (n Nights) explicitSet() uint64 {
+	if set := n.Set(); set != 0 {
+		return set
+	}
+	return everyNight
+}
+
+// everyNight is the set of all the nights that a room can have.
+const everyNight = 1<<MaxNights - 1
+
+// within reports whether at least one wanted night is in a set.
+func (n Nights) within(set uint64) bool {
+	return n.Set() == 0 && set != 0 || n.Set()&set != 0
+}
+
+// choice returns the night that has a rank in the order of preference. Rank 0 is the best.
+func (n Nights) choice(rank int) int {
+	lowBits := int(n.Low >> (16 + 4*rank) & 15)
+	highBits := int(n.High >> (2 * rank) & 3)
+	return highBits<<4 | lowBits
+}
 
 // Preferred returns the wanted nights that have an order, as indexes in RoomInfo.Events, best first.
 func (n Nights) Preferred() []int {
 	var list []int
-	for i := range min(maxPreferred, bits.OnesCount64(n.Set())) {
-		list = append(list, n.choice(i))
+	for rank := range min(maxPreferred, bits.OnesCount64(n.Set())) {
+		list = append(list, n.choice(rank))
 	}
 	return list
 }
 
-// List returns the wanted nights of a room with so many events: first those that have an order, then the others in the room's order.
+// List returns all wanted nights, given the number of the room's events: first the preferred nights, and then the others in the
+// room's order.
 func (n Nights) List(events int) []int {
 	preferred := n.Preferred()
 	list := append(make([]int, 0, events), preferred...)
@@ -71,55 +102,34 @@ func (n Nights) List(events int) []int {
 	return list
 }
 
-// Set returns the set of nights; 0 means all.
-func (n Nights) Set() uint64 { return uint64(n.Low&0xffff) | n.High&^0xffff }
-
-// within reports whether one of the nights is in a set of the room's events.
-func (n Nights) within(set uint64) bool {
-	return n.Set() == 0 && set != 0 || n.Set()&set != 0
+// without returns n less one night. The other nights keep their order.
+func (n Nights) without(night int) Nights {
+	rest, _ := Prefer(slices.DeleteFunc(n.List(MaxNights), func(other int) bool { return other == night })...)
+	return rest
 }
 
-// valid reports whether n is possible in a room with this set of events.
+// valid reports whether n is a possible result of Prefer in a room whose nights are the set all.
 func (n Nights) valid(all uint64) bool {
 	if n.Set()&^all != 0 {
 		return false
 	}
+
+	// The preferred nights must be distinct members of the set.
 	ordered := min(maxPreferred, bits.OnesCount64(n.Set()))
 	seen := uint64(0)
-	for i := range ordered {
-		e := uint64(1) << n.choice(i)
-		if n.Set()&e == 0 || seen&e != 0 {
+	for rank := range ordered {
+		bit := uint64(1) << n.choice(rank)
+		if n.Set()&bit == 0 || seen&bit != 0 {
 			return false
 		}
-		seen |= e
+		seen |= bit
 	}
+
+	// The bits of unused ranks must be zero.
 	return n.Low>>(16+4*ordered) == 0 && uint16(n.High)>>(2*ordered) == 0
 }
 
-// wanted returns the nights of ticket n.
-func (r *Room) wanted(n uint32) Nights {
-	return r.pages[(n-1)>>ticketShift].wanted((n - 1) & (ticketsInPage - 1))
-}
-
-func (p *ticketPage) wanted(i uint32) Nights {
-	if p.highNights == nil {
-		return Nights{Low: p.tickets[i].lowNights}
-	}
-	return Nights{p.tickets[i].lowNights, p.highNights[i]}
-}
-
-// setWanted writes to a page that the room owns.
-func (p *ticketPage) setWanted(i uint32, n Nights) {
-	p.tickets[i].lowNights = n.Low
-	if p.highNights == nil && n.High != 0 {
-		p.highNights = new([ticketsInPage]uint64)
-	}
-	if p.highNights != nil {
-		p.highNights[i] = n.High
-	}
-}
-
-// highSum returns what the nights of a ticket add to ticket.sum.
+// highSum returns what High adds to the room's digest, for the ticket with that number. The ticket's own hash covers Low.
 func (n Nights) highSum(ticket uint32) uint64 {
 	if n.High == 0 {
 		return 0

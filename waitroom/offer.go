@@ -1,19 +1,40 @@
 package waitroom
 
 import (
-	"crypto/sha256"
 	"slices"
 
 	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/network"
 )
 
-// The admission of a ticket with a request makes an offer: a hold of the best seats that fit. A room knows only the hash of a holder,
-// because the ids of ten million would double its memory. So the offer is pending until somebody names the holder, and accepts it.
+// This file manages offers. A waiting buyer can make a request for seats. When the buyer's queue ticket is admitted, the best seats
+// that fit are held for it, and that hold is the offer. A room knows only the hash of a holder, so the offer is pending until a call
+// names the holder and accepts it.
 
-// Seller is what rooms need of their group for offers, mail and the rooms of channels. Rooms with none of these need no Seller.
+// Offer is the result of a search for a request's seats: either a hold, or the reason why there is none.
+type Offer struct {
+	Event, Hold uint32 // the hold; Hold is 0 if nothing fitted
+	Miss        Miss   // why nothing fitted; 0 with a hold
+	Pending     bool   // whether the hold has yet to be accepted
+	TypesLost   bool   // some ticket types were not available, and those tickets have the standard price
+}
+
+// Miss says why nothing fitted a request. If several events were tried, the highest reason is reported, because that event came
+// nearest to a hold. The numbers are in snapshots and never change.
+type Miss uint8
+
+// The reasons.
+const (
+	MissNotOnSale Miss = 1
+	MissLimit     Miss = 2 // the holder may not have that many places, or the event allows no such claim
+	MissPrice     Miss = 3 // every wanted category costs more than the maximum
+	MissSeats     Miss = 4 // the acceptable categories have no seats for the party
+	MissNetwork   Miss = 5 // the guests of the holder's network hold their share
+)
+
+// Seller is what rooms need of their Raft group for offers, mail and the rooms of channels. Rooms with none of these need no Seller.
 type Seller interface {
-	// Supply is Inventory.Left and Inventory.Over for the room of a channel. Read-only.
+	// Supply returns what the buyers of a sales channel can have of an event. Read-only.
 	Supply(event uint32, channel string, now int64) Supply
 	// BeforeOffers ends the expired holds of some events, and serves their waiting lists. It returns false if that is not complete.
 	BeforeOffers(now int64, events []uint32) bool
@@ -21,122 +42,83 @@ type Seller interface {
 	Offer(now int64, t *Turn) (_ Offer, work int)
 	// EndOffer releases a pending offer, unless its hold has ended.
 	EndOffer(now int64, o Offer)
-	// Announce puts the admission of a ticket with a Contact into the feed. about is for Rooms.Announced.
+	// Announce puts the admission of a ticket with a Contact into the feed. about is the ticket's TicketSubject.
 	Announce(now int64, event, about uint32)
 }
 
 // SetSeller connects the rooms to their group.
 func (rs *Rooms) SetSeller(s Seller) { rs.seller = s }
 
-// Turn is the admission of a ticket with a request.
+// Turn asks the Seller to hold seats for a ticket that is being admitted.
 type Turn struct {
 	Request  Request
-	Names    Names
-	Events   []uint32 // the wanted ones with seats left, the preferred one first
-	Channel  string   // of the room
-	Entrant  [16]byte
-	Key      *EntrantKey
-	MaxSeats uint32 // as Rooms.SeatsAllowed
-	Mark     network.Mark
-	TTL      int64 // ms
-	Budget   int   // in the unit of offerWork
+	Names    Names        // gives meaning to the numbers of categories and ticket types in Request
+	Events   []uint32     // the wanted events with seats left, the preferred one first
+	Channel  string       // the room's sales channel; empty for a general room
+	Entrant  [16]byte     // the hash of the buyer
+	Key      *EntrantKey  // the key of that hash
+	MaxSeats uint32       // the most places that the buyer's invitations allow; 0 means no limit
+	Mark     network.Mark // a guest's network
+	TTL      int64        // how long the hold lasts, in ms
+	Budget   int          // how much work the search may do, in the unit of offerWork
 
-	// Postponed is set by Seller.Offer to the Events that it has not tried, if it has spent the Budget on at least one other.
+	// Seller.Offer tries at least one event. If it then runs out of Budget, it sets Postponed to the events that it has not tried.
 	Postponed []uint32
-}
-
-// Offer is the result of a Turn.
-type Offer struct {
-	Event, Hold uint32 // Hold is 0 with a Miss
-	Miss        Miss
-	Pending     bool
-	TypesLost   bool // some ticket types were not available, and those tickets have the standard price
-}
-
-// Miss says why nothing fitted a request. Of the reasons at several events the highest counts, because it came nearest to a hold. The
-// numbers are in snapshots and never change.
-type Miss uint8
-
-// The reasons.
-const (
-	MissNotOnSale Miss = 1
-	MissLimit     Miss = 2 // the holder may not have so many, or the event allows no such claim
-	MissPrice     Miss = 3 // every wanted category costs more than the maximum
-	MissSeats     Miss = 4 // the acceptable categories have no seats for the party
-	MissNetwork   Miss = 5 // the guests of the holder's network hold their share
-)
-
-func (o *Offer) write(f *frame.Writer) {
-	f.U32(o.Event)
-	f.U32(o.Hold)
-	f.U8(uint8(o.Miss))
-	f.Flag(o.Pending)
-	f.Flag(o.TypesLost)
-}
-
-func (o *Offer) read(f *frame.Reader) {
-	*o = Offer{f.U32(), f.U32(), Miss(f.U8()), f.Flag(), f.Flag()}
-	if o.Miss > MissNetwork {
-		f.Fail("an offer has reason %d", o.Miss)
-	}
 }
 
 // Work is counted in units of roughly a microsecond. These numbers decide where admissions are interrupted, so a change needs a new
 // cluster version.
 const (
-	offerWork    = 4000 // budget of all offers in one log entry; the search at one event may exceed it
+	offerWork    = 4000 // the budget for all offers in one log entry; the search at one event may exceed it
 	releaseWork  = 4    // cost of ending a pending offer
-	nightsInWork = 16   // nights whose rules for guests are read per unit, when a ticket is barred
+	nightsInWork = 16   // barring a ticket costs one unit more for this many events, whose rules for guests are read
 )
 
-// BeginEntry must be called before the first command of each log entry.
+// BeginEntry renews the budget for offers. Call it before the first command of each log entry.
 func (rs *Rooms) BeginEntry() { rs.entryWork = 0 }
 
-// wantedEvents returns those of ticket n's events that are in the set left, the preferred one first.
-func (r *Room) wantedEvents(n uint32, left uint64) (events []uint32) {
-	for _, night := range r.wanted(n).List(len(r.events)) {
-		if left>>night&1 != 0 {
-			events = append(events, r.events[night])
+// storeOffer stores the offer to ticket n, which has just been admitted. withSeats is the bit set of the events that had seats before
+// the offer, and the result is the set of those that still have some.
+func (r *Room) storeOffer(now int64, n uint32, withSeats uint64, offer Offer) uint64 {
+	r.sum += r.active.change(r.rooms.gen, n, func(a *admissionRecord) { a.offer = offer })
+	if offer.Hold != 0 {
+		r.rooms.NoteHold(TicketRef{r.no, n}, offer.Event, offer.Hold)
+		if !r.hasSeats(offer.Event, now) {
+			withSeats &^= 1 << slices.Index(r.events, offer.Event)
 		}
 	}
-	return events
+	return withSeats
 }
 
-// offer stores the offer to ticket n, which has just been admitted. It returns what remains of left, the set of events with seats.
-func (r *Room) storeOffer(now int64, n uint32, left uint64, o Offer) uint64 {
-	r.sum += r.active.change(r.rooms.gen, n, func(a *admissionRecord) { a.offer = o })
-	if o.Hold != 0 {
-		r.rooms.NoteHold(TicketRef{r.no, n}, o.Event, o.Hold)
-		if !r.hasSeats(o.Event, now) {
-			left &^= 1 << slices.Index(r.events, o.Event)
-		}
+// PendingOffer returns the offer of a ticket's admission, and whether that offer is pending. Read-only.
+func (rs *Rooms) PendingOffer(ref TicketRef) (Offer, bool) {
+	if int(ref.Room) >= len(rs.list) {
+		return Offer{}, false
 	}
-	return left
-}
-
-// PendingOffer returns the offer of an admission; false if it has none that is pending. Read-only.
-func (rs *Rooms) PendingOffer(pass TicketRef) (Offer, bool) {
-	if int(pass.Room) < len(rs.list) && rs.list[pass.Room] != nil && rs.list[pass.Room].takesRequests {
-		if a := rs.list[pass.Room].active.get(pass.Ticket); a != nil {
-			return a.offer, a.offer.Pending
-		}
+	r := rs.list[ref.Room] // nil if the room is archived, and then nobody is inside
+	if r == nil || !r.takesRequests {
+		return Offer{}, false
+	}
+	if admission := r.active.get(ref.Ticket); admission != nil {
+		return admission.offer, admission.offer.Pending
 	}
 	return Offer{}, false
 }
 
-// AdmissionOf returns the admission that has a hold; false if there is none, or it is another holder's. Read-only.
+// AdmissionOf returns the ticket whose admission has a hold. It returns false if there is none, or if the ticket is another holder's.
+// Read-only.
 func (rs *Rooms) AdmissionOf(event, hold uint32, holder []byte) (TicketRef, bool) {
-	if r, n := rs.sessionOf(holdRef{event, hold}); n != 0 && r.ticket(n).id == HashHolder(&r.entrantKey, holder) {
-		return TicketRef{r.no, n}, true
+	if r, ticket := rs.sessionOf(holdRef{event, hold}); ticket != 0 && r.ticket(ticket).id == HashHolder(&r.entrantKey, holder) {
+		return TicketRef{r.no, ticket}, true
 	}
 	return TicketRef{}, false
 }
 
-// SettleOffer notes that the pending offer of a session was accepted, or has ended for a reason. The session then lasts at least
-// until a time in unix ms, so that the place names the hold for as long as it was offered.
-func (rs *Rooms) SettleOffer(pass TicketRef, miss Miss, until int64) {
-	r := rs.roomForWrite(pass.Room)
-	r.sum += r.active.change(rs.gen, pass.Ticket, func(a *admissionRecord) {
+// SettleOffer records that the pending offer of a session was accepted (miss is 0), or has ended for the reason miss. The session then
+// lasts at least until the given time in unix ms, so that the ticket names the hold for as long as it was offered.
+func (rs *Rooms) SettleOffer(ref TicketRef, miss Miss, until int64) {
+	r := rs.roomForWrite(ref.Room)
+	r.sum += r.active.change(rs.gen, ref.Ticket, func(a *admissionRecord) {
 		a.offer.Pending = false
 		if miss != 0 {
 			a.offer = Offer{Miss: miss}
@@ -146,28 +128,36 @@ func (rs *Rooms) SettleOffer(pass TicketRef, miss Miss, until int64) {
 		}
 		if until > a.deadline {
 			a.deadline = until
-			r.active.deadlines.add(until, pass.Ticket)
+			r.active.deadlines.add(until, ref.Ticket)
 		}
 	})
-	r.noteChange(pass.Ticket)
+	r.noteChange(ref.Ticket)
 	r.version++
 }
 
-// EntrantKey is the key with which a room hashes holders.
-type EntrantKey [32]byte
-
-// NewEntrantKey derives the key from a room's secret.
-func NewEntrantKey(secret [32]byte) EntrantKey {
-	return sha256.Sum256(append(secret[:], "usher entrants"...))
+// wantedEvents returns the events that ticket n wants and that are in a bit set of the room's events, the preferred one first.
+func (r *Room) wantedEvents(n uint32, set uint64) (events []uint32) {
+	for _, night := range r.wanted(n).List(len(r.events)) {
+		if set>>night&1 != 0 {
+			events = append(events, r.events[night])
+		}
+	}
+	return events
 }
 
-// usualHolderLen is a length in bytes that few holders exceed.
-const usualHolderLen = 128
+// write writes the offer to a snapshot.
+func (o *Offer) write(f *frame.Writer) {
+	f.U32(o.Event)
+	f.U32(o.Hold)
+	f.U8(uint8(o.Miss))
+	f.Flag(o.Pending)
+	f.Flag(o.TypesLost)
+}
 
-// HashHolder returns the Entrant.ID of a holder: the first half of SHA-256 over the key and the holder. HMAC would protect against
-// length extension. Here the missing half of the digest does so, at a third of the cost, which matters when a crowd arrives.
-func HashHolder[Text string | []byte](key *EntrantKey, holder Text) [16]byte {
-	var buf [len(key) + usualHolderLen]byte // append allocates for longer holders
-	sum := sha256.Sum256(append(append(buf[:0], key[:]...), holder...))
-	return [16]byte(sum[:16])
+// read reads the offer from a snapshot.
+func (o *Offer) read(f *frame.Reader) {
+	*o = Offer{Event: f.U32(), Hold: f.U32(), Miss: Miss(f.U8()), Pending: f.Flag(), TypesLost: f.Flag()}
+	if o.Miss > MissNetwork {
+		f.Fail("an offer has reason %d", o.Miss)
+	}
 }

@@ -2,28 +2,23 @@ package waitroom
 
 import "slices"
 
-// A party on the waiting list of an event gets seats without an admission. The methods in this file let the box office, which
-// keeps such lists, apply the rules of the event's room to them. They count as commands.
+// This file applies a waiting room's rules to the waiting lists of its events. A waiting list is a different queue, kept by the box
+// office: its parties get seats that become free, without an admission. So a party must meet the room's conditions for joining, and
+// must not overtake the queue tickets that were there before it. All methods here count as commands.
 
-// roomOfEvent returns the room of an event for writing, or nil.
-func (rs *Rooms) roomOfEvent(event uint32) *Room {
-	if no, ok := rs.byEvent[event]; ok {
-		return rs.roomForWrite(no)
-	}
-	return nil
-}
-
-// RefuseParty returns why a holder may not join the waiting list of an event, or nil. A holder who has used an invitation need
-// not give a code. seats is what SeatsAllowed will return once the code is used. Errors: ErrInvitationRequired,
-// ErrUnknownInvitation, ErrInvitationUsed, ErrRoomClosed, ErrRoomFull.
+// RefuseParty returns why a holder may not join the waiting list of an event, or nil. A holder who has used an invitation need not
+// give a code. seats is the most places that the holder's invitations will allow once the code is used, or 0 for no limit.
+// Errors: ErrInvitationRequired, ErrUnknownInvitation, ErrInvitationUsed, ErrRoomClosed, ErrRoomFull.
 func (rs *Rooms) RefuseParty(event uint32, holder []byte, code string) (seats uint32, err error) {
 	r := rs.roomOfEvent(event)
 	if r == nil {
 		return 0, nil
 	}
-	a, invited := r.invited.byHolder[string(holder)]
+
+	// In a room for invited buyers, the party needs a used invitation or a usable code.
+	allowed, invited := r.invited.byHolder[string(holder)]
 	switch {
-	case !r.cfg.Invited || code == "" && invited:
+	case !r.cfg.Invited || code == "" && invited: // no code is needed
 	case code == "":
 		return 0, ErrInvitationRequired
 	default:
@@ -31,21 +26,23 @@ func (rs *Rooms) RefuseParty(event uint32, holder []byte, code string) (seats ui
 		if err != nil {
 			return 0, err
 		}
-		if v := r.invited.at(n); v.holder == "" {
-			a.add(v, 1)
+		if record := r.invited.at(n); record.holder == "" {
+			allowed.add(record, 1)
 		}
 	}
+
+	// The party may join only if it could also join the room.
 	switch {
 	case !r.TakesEntrants():
 		return 0, ErrRoomClosed
 	case r.tickets >= maxTickets:
 		return 0, ErrRoomFull
 	}
-	return a.limit(), nil
+	return allowed.limit(), nil
 }
 
-// AddParty uses the code of a party that RefuseParty has accepted. It returns the room's newest ticket and the entrant's own,
-// for HoldsUp.
+// AddParty uses the code of a party that RefuseParty has accepted. It returns the numbers of the room's newest ticket and of the
+// party's own, which the caller keeps for HoldsUp.
 func (rs *Rooms) AddParty(now int64, event uint32, entrant [16]byte, holder []byte, code string) (newest, own uint32) {
 	r := rs.roomOfEvent(event)
 	if r == nil {
@@ -65,8 +62,9 @@ func (rs *Rooms) IsInvited(event uint32, holder []byte) bool {
 	return invited
 }
 
-// HoldsUp reports whether the room of an event admits nobody, or one of its tickets up to newest, other than own, wants the
-// event and still waits or is admitted.
+// HoldsUp reports whether a party must wait for the room of an event. It must while the room is paused or closed, and while an older
+// ticket that wants the event still waits or is admitted. newest and own are the results of AddParty: the older tickets are those up
+// to newest, except own.
 func (rs *Rooms) HoldsUp(event, newest, own uint32) bool {
 	r := rs.roomOfEvent(event)
 	if r == nil {
@@ -75,18 +73,27 @@ func (rs *Rooms) HoldsUp(event, newest, own uint32) bool {
 	if r.state == Paused || r.state == Closed {
 		return true
 	}
+
+	// The oldest live ticket decides, unless it is the party's own. Then the second oldest does.
 	night := slices.Index(r.events, event)
-	first, second := &r.front[night][0], &r.front[night][1] // the two oldest live tickets, cached: one may be own
-	*first = r.nextLive(max(*first, 1), newest, night)
-	if *first != own {
-		return *first <= newest
+	oldest := &r.front[night]
+	oldest.first = r.nextLive(max(oldest.first, 1), newest, night)
+	if oldest.first != own {
+		return oldest.first <= newest
 	}
-	*second = r.nextLive(max(*second, own+1), newest, night)
-	return *second <= newest
+	oldest.second = r.nextLive(max(oldest.second, own+1), newest, night)
+	return oldest.second <= newest
 }
 
-// nextLive returns the first of the tickets from…to that has not ended and wants event r.events[night], or else a number above to.
-// It skips tickets that were deferred, with which one network could hold up a waiting list for hours.
+// oldestLive caches where the searches for an event's two oldest live tickets have stopped. A ticket that has ended never comes back,
+// so the searches only move forward.
+type oldestLive struct {
+	first  uint32 // no lower ticket is live
+	second uint32 // at most one lower ticket is live
+}
+
+// nextLive returns the first of the tickets from…to that has not ended and wants r.events[night], or else a number above to. It skips
+// tickets that were deferred as beyond their network's share, with which one network could hold up a waiting list for hours.
 func (r *Room) nextLive(from, to uint32, night int) uint32 {
 	for ; from <= to; from++ {
 		if t := r.ticket(from); t.current().live() && t.state&wasDeferred == 0 && r.wanted(from).within(1<<night) {
@@ -96,7 +103,7 @@ func (r *Room) nextLive(from, to uint32, night int) uint32 {
 	return from
 }
 
-// noteMoved must be called when a ticket ends, or the room's state changes.
+// noteMoved queues the room's events for TakeMoved. It must be called when a ticket ends, or the room's state changes.
 func (r *Room) noteMoved() {
 	if rs := r.rooms; r.toReport == 0 {
 		rs.moved = append(rs.moved, r)
@@ -104,7 +111,7 @@ func (r *Room) noteMoved() {
 	r.toReport = len(r.events)
 }
 
-// TakeMoved returns an event for which HoldsUp may have become false, and forgets it; false: there is no other.
+// TakeMoved returns an event for which HoldsUp may have become false, and forgets that event. It returns false if none is left.
 func (rs *Rooms) TakeMoved() (event uint32, ok bool) {
 	last := len(rs.moved) - 1
 	if last < 0 {
@@ -113,7 +120,8 @@ func (rs *Rooms) TakeMoved() (event uint32, ok bool) {
 	r := rs.moved[last]
 	r.toReport--
 	if r.toReport == 0 {
-		rs.moved[last], rs.moved = nil, rs.moved[:last]
+		rs.moved[last] = nil
+		rs.moved = rs.moved[:last]
 	}
 	return r.events[r.toReport], true
 }

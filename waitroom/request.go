@@ -6,11 +6,24 @@ import (
 
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/frame"
-	"github.com/usherhq/usher/shard/opcode"
 )
 
-// A request says which seats an entrant wants, so that the admission can hold them: see offer.go. Every request fits into ten bytes
-// of its own ticket. No table is shared, so no entrant can use one up for the others.
+// This file defines a request, by which a waiting buyer says which seats to hold when their turn comes, and packs it for storage. Every
+// request fits into ten bytes of its own queue ticket. No table is shared, so no buyer can fill one up for the others.
+
+// Request is what a buyer asks for. The zero value is no request.
+type Request struct {
+	Quantity              uint8 // how many places, including Accessible and Companion
+	Accessible, Companion uint8
+	Apart                 bool             // whether the seats may be apart
+	Categories            [MaxRanked]uint8 // numbers in the room's Names, the preferred one first; 0 ends the list; none means any
+	Types                 [MaxTypes]TypeCount
+	HasMaxPrice           bool
+	MaxPrice              int64 // for each ticket, in minor units of the currency
+}
+
+// TypeCount says how many tickets are of one ticket type. Type is a number in the room's Names, and 0 ends a list.
+type TypeCount struct{ Type, Count uint8 }
 
 // Limits of a request, which follow from its bits.
 const (
@@ -22,45 +35,104 @@ const (
 	MaxTypeNames     = 15
 )
 
-// Request is what an entrant asks for. The zero value is no request.
-type Request struct {
-	Quantity              uint8 // with Accessible and Companion
-	Accessible, Companion uint8
-	Apart                 bool
-	Categories            [MaxRanked]uint8 // numbers in the room's Names, the preferred one first; 0 ends the list. None: any
-	Types                 [MaxTypes]TypeCount
-	HasMaxPrice           bool
-	MaxPrice              int64 // of each ticket, in minor units
-}
-
-// TypeCount says how many tickets are of the type with a number in the room's Names. Type 0 ends a list.
-type TypeCount struct{ Type, Count uint8 }
-
-// PackedRequest is a Request as logs and snapshots have it. docs/internals/formats.md has the layout.
+// PackedRequest is a Request as logs and snapshots store it. It consists of two little-endian numbers, whose bits are:
+//
+//	head  0–3 quantity, 4–6 accessible, 7–9 companion, 10 apart, 11–15 the low 5 bits of the price
+//	rest  0–23 four categories, 24–47 three types with their counts, 48–63 the other bits of the price
 type PackedRequest [10]byte
 
-// maxPriceDigits is the largest mantissa of a price, which also has a decimal exponent of 0…7.
-const maxPriceDigits = 1<<18 - 2
+// The positions and widths of the fields in a PackedRequest.
+const (
+	accessibleShift = 4
+	companionShift  = 7
+	apartShift      = 10
+	lowPriceShift   = 11
+	lowPriceBits    = 5
 
-// Pack packs a request that is within the limits. It rounds a price above maxPriceDigits down, and keeps at least five digits.
+	categoryBits   = 6
+	typesShift     = 24
+	typeCountBits  = 8
+	countShift     = 4 // within the bits of a TypeCount
+	highPriceShift = 48
+)
+
+// Pack packs a request, which must be within the limits. It may round a high MaxPrice down.
 func (q *Request) Pack() PackedRequest {
-	var price, rest uint64
+	var price uint64
 	if q.HasMaxPrice {
-		digits, exponent := uint64(q.MaxPrice), uint64(0)
-		for ; digits > maxPriceDigits && exponent < 7; exponent++ {
-			digits /= 10
-		}
-		price = (min(digits, maxPriceDigits)+1)<<3 | exponent
+		price = packPrice(q.MaxPrice)
 	}
-	for i, c := range q.Categories {
-		rest |= uint64(c) << (6 * i)
+
+	head := uint16(q.Quantity)
+	head |= uint16(q.Accessible) << accessibleShift
+	head |= uint16(q.Companion) << companionShift
+	head |= uint16(fields.Pack(q.Apart)) << apartShift
+	head |= uint16(price << lowPriceShift)
+
+	rest := price >> lowPriceBits << highPriceShift
+	for i, category := range q.Categories {
+		rest |= uint64(category) << (categoryBits * i)
 	}
 	for i, t := range q.Types {
-		rest |= uint64(t.Type|t.Count<<4) << (24 + 8*i)
+		rest |= uint64(t.Type|t.Count<<countShift) << (typesShift + typeCountBits*i)
 	}
-	head := uint16(q.Quantity) | uint16(q.Accessible)<<4 | uint16(q.Companion)<<7 | uint16(fields.Pack(q.Apart))<<10 | uint16(price<<11)
-	return packed(head, rest|price>>5<<48)
+	return packed(head, rest)
 }
+
+// Unpack reverses Pack. It accepts any bytes, so whoever uses the numbers must check their ranges.
+func (p *PackedRequest) Unpack() Request {
+	head := p.head()
+	rest := p.rest()
+	q := Request{
+		Quantity:   uint8(p.Quantity()),
+		Accessible: uint8(head >> accessibleShift & MaxSpecialSeats),
+		Companion:  uint8(head >> companionShift & MaxSpecialSeats),
+		Apart:      head>>apartShift&1 != 0,
+	}
+	for i := range q.Categories {
+		q.Categories[i] = uint8(rest >> (categoryBits * i) & MaxCategoryNames)
+	}
+	for i := range q.Types {
+		both := uint8(rest >> (typesShift + typeCountBits*i))
+		q.Types[i] = TypeCount{Type: both & MaxTypeNames, Count: both >> countShift}
+	}
+	q.MaxPrice, q.HasMaxPrice = unpackPrice(rest>>highPriceShift<<lowPriceBits | uint64(head>>lowPriceShift))
+	return q
+}
+
+// A packed price is a decimal floating-point number: the low bits hold the exponent, and the others hold 1 + the mantissa. That leaves
+// 0 to mean that there is no maximum price.
+const (
+	exponentBits   = 3
+	maxExponent    = 1<<exponentBits - 1
+	maxPriceDigits = 1<<18 - 2 // the largest mantissa
+)
+
+// packPrice packs a price. It rounds a price above maxPriceDigits down, and keeps at least five digits.
+func packPrice(price int64) uint64 {
+	digits := uint64(price)
+	exponent := uint64(0)
+	for digits > maxPriceDigits && exponent < maxExponent {
+		digits /= 10
+		exponent++
+	}
+	return (min(digits, maxPriceDigits)+1)<<exponentBits | exponent
+}
+
+// unpackPrice reverses packPrice. It returns false if the bits hold no price.
+func unpackPrice(bits uint64) (price int64, ok bool) {
+	if bits>>exponentBits == 0 {
+		return 0, false
+	}
+	price = int64(bits>>exponentBits - 1)
+	for range bits & maxExponent {
+		price *= 10
+	}
+	return price, true
+}
+
+// Quantity returns Request.Quantity without unpacking the rest. It returns 0 if there is no request.
+func (p *PackedRequest) Quantity() uint32 { return uint32(p[0] & MaxQuantity) }
 
 func packed(head uint16, rest uint64) (p PackedRequest) {
 	binary.LittleEndian.PutUint16(p[:], head)
@@ -69,60 +141,22 @@ func packed(head uint16, rest uint64) (p PackedRequest) {
 }
 
 func (p *PackedRequest) head() uint16 { return binary.LittleEndian.Uint16(p[:]) }
+
 func (p *PackedRequest) rest() uint64 { return binary.LittleEndian.Uint64(p[2:]) }
 
-// Quantity returns Request.Quantity; 0: there is no request.
-func (p *PackedRequest) Quantity() uint32 { return uint32(p[0] & MaxQuantity) }
-
-// Unpack reverses Pack. It accepts any bytes, so whoever uses the numbers must check their ranges.
-func (p *PackedRequest) Unpack() Request {
-	head := p.head()
-	rest := p.rest()
-	q := Request{Quantity: uint8(p.Quantity()), Accessible: uint8(head >> 4 & 7), Companion: uint8(head >> 7 & 7), Apart: head>>10&1 != 0}
-	for i := range q.Categories {
-		q.Categories[i] = uint8(rest >> (6 * i) & MaxCategoryNames)
+// requestSum returns what the request of ticket n adds to the room's digest.
+func requestSum(n uint32, q *PackedRequest) uint64 {
+	if q.Quantity() == 0 {
+		return 0
 	}
-	for i := range q.Types {
-		both := uint8(rest >> (24 + 8*i))
-		q.Types[i] = TypeCount{both & MaxTypeNames, both >> 4}
-	}
-	if price := rest>>48<<5 | uint64(head>>11); price>>3 != 0 {
-		q.HasMaxPrice = true
-		q.MaxPrice = int64(price>>3 - 1)
-		for range price & 7 {
-			q.MaxPrice *= 10
-		}
-	}
-	return q
+	return frame.Mix(uint64(n)<<16|uint64(q.head()), q.rest()^frame.K3)
 }
 
 // Names numbers the categories and ticket types of a room's events, from 1, so that a request means the same at each event. A name is
-// stored as its hash. The lists only grow, and never in place.
+// stored as its hash. The lists only grow, and are copied when they do, because snapshots share them.
 type Names struct{ Categories, Types []uint64 }
 
-// Fields lists the fields of the names.
-func (n *Names) Fields(f *fields.Fields) {
-	fields.List(f, &n.Categories, MaxCategoryNames, (*fields.Fields).U64)
-	fields.List(f, &n.Types, MaxTypeNames, (*fields.Fields).U64)
-}
-
-// Len returns the number of all names.
-func (n *Names) Len() int { return len(n.Categories) + len(n.Types) }
-
-// Category returns the category with a number; 0: there is none.
-func (n *Names) Category(number uint8) uint64 { return numbered(n.Categories, number) }
-
-// Type returns the ticket type with a number; 0: there is none.
-func (n *Names) Type(number uint8) uint64 { return numbered(n.Types, number) }
-
-func numbered(names []uint64, number uint8) uint64 {
-	if number == 0 || int(number) > len(names) {
-		return 0
-	}
-	return names[number-1]
-}
-
-// With returns the names with those of more, as far as there is room.
+// With returns the names together with those in more, as far as the limits allow.
 func (n Names) With(more Names) Names {
 	with := func(list, more []uint64, limit int) []uint64 {
 		for _, name := range more {
@@ -135,119 +169,24 @@ func (n Names) With(more Names) Names {
 	return Names{with(n.Categories, more.Categories, MaxCategoryNames), with(n.Types, more.Types, MaxTypeNames)}
 }
 
-// requestsSince is the cluster version that has requests, contacts and the rooms of channels.
-const requestsSince = 17
+// Category returns the hash of the category with a number, or 0 if there is none.
+func (n *Names) Category(number uint8) uint64 { return numbered(n.Categories, number) }
 
-// AllowRequests makes a room take requests, and adds to its Names. It is idempotent.
-type AllowRequests struct {
-	Room  uint32
-	Names Names
-}
+// Type returns the hash of the ticket type with a number, or 0 if there is none.
+func (n *Names) Type(number uint8) uint64 { return numbered(n.Types, number) }
 
-var opAllowRequests = opcode.Define[AllowRequests](opcode.Op{Number: 220, Since: requestsSince})
-
-func (*AllowRequests) Op() *opcode.Op { return opAllowRequests }
-
-func (c *AllowRequests) Fields(f *fields.Fields) {
-	fields.Fixed32(f, &c.Room)
-	f.Nested(&c.Names, opcode.MaxBytes)
-}
-
-func (c *AllowRequests) apply(rs *Rooms, _ int64) Result {
-	r, err := rs.room(c.Room)
-	if err == nil {
-		r.names = r.names.With(c.Names)
-		r.takesRequests = true
-	}
-	return Result{Err: err}
-}
-
-// SetRequest replaces or removes the request of a ticket, which keeps its place. It is idempotent.
-type SetRequest struct {
-	TicketRef
-	Request PackedRequest
-}
-
-var opSetRequest = opcode.Define[SetRequest](opcode.Op{Number: 221, Since: requestsSince})
-
-func (*SetRequest) Op() *opcode.Op { return opSetRequest }
-
-func (c *SetRequest) Fields(f *fields.Fields) {
-	fields.Fixed32(f, &c.Room)
-	fields.Fixed32(f, &c.Ticket)
-	f.Array(c.Request[:])
-}
-
-// apply returns ErrNotWaiting for a ticket whose turn has come, or that has left, unless it has this request already.
-func (c *SetRequest) apply(rs *Rooms, _ int64) Result {
-	r, err := rs.roomOfTicket(c.TicketRef)
-	switch {
-	case err != nil, r.request(c.Ticket) == c.Request:
-	case !r.acceptsRequest(&c.Request):
-		err = ErrBadRequest
-	case !r.changeRequest(c.Ticket, &c.Request):
-		err = ErrNotWaiting
-	}
-	return Result{Err: err}
-}
-
-// allows reports whether a ticket may have this request, which may be none.
-func (r *Room) acceptsRequest(p *PackedRequest) bool {
-	return p.Quantity() > 0 && r.takesRequests || *p == PackedRequest{}
-}
-
-// request returns the request of ticket n. It stays after the admission.
-func (r *Room) request(n uint32) PackedRequest {
-	return r.pages[(n-1)>>ticketShift].request((n - 1) & (ticketsInPage - 1))
-}
-
-func (p *ticketPage) request(i uint32) PackedRequest {
-	if p.requests == nil {
-		return packed(p.tickets[i].request, 0)
-	}
-	return packed(p.tickets[i].request, p.requests[i])
-}
-
-// setRequest writes to a page that the room owns.
-func (p *ticketPage) setRequest(i uint32, q *PackedRequest) {
-	p.tickets[i].request = q.head()
-	if p.requests == nil && q.rest() != 0 {
-		p.requests = new([ticketsInPage]uint64)
-	}
-	if p.requests != nil {
-		p.requests[i] = q.rest()
-	}
-}
-
-// requestSum returns the digest of the request of ticket n.
-func requestSum(n uint32, q *PackedRequest) uint64 {
-	if q.Quantity() == 0 {
+func numbered(names []uint64, number uint8) uint64 {
+	if number == 0 || int(number) > len(names) {
 		return 0
 	}
-	return frame.Mix(uint64(n)<<16|uint64(q.head()), q.rest()^frame.K3)
+	return names[number-1]
 }
 
-// changeRequest returns false, and changes nothing, if ticket n no longer waits, or the search for its offer has begun.
-func (r *Room) changeRequest(n uint32, to *PackedRequest) bool {
-	t, was := *r.ticket(n), r.request(n)
-	changeable := t.current().waits() || t.current() == Deferred
-	if !changeable || was == *to {
-		return changeable
-	}
-	if r.search.ticket == n {
-		return false
-	}
-	page, i := r.pageForWrite(n)
-	page.setRequest(i, to)
-	r.sum += requestSum(n, to) - requestSum(n, &was)
-	if t.current().waits() {
-		r.demand.add(r.wanted(n), &was, -1)
-		r.demand.add(r.wanted(n), to, 1)
-	}
-	if t.current() == Waiting {
-		r.lanes[t.lane].setQuantity(t.slot, to.Quantity())
-	}
-	r.noteChange(n)
-	r.version++
-	return true
+// Len returns the number of all names.
+func (n *Names) Len() int { return len(n.Categories) + len(n.Types) }
+
+// Fields implements fields.Value.
+func (n *Names) Fields(f *fields.Fields) {
+	fields.List(f, &n.Categories, MaxCategoryNames, (*fields.Fields).U64)
+	fields.List(f, &n.Types, MaxTypeNames, (*fields.Fields).U64)
 }

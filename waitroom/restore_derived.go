@@ -1,70 +1,83 @@
 package waitroom
 
-import (
-	"crypto/sha256"
+import "github.com/usherhq/usher/shard/frame"
 
-	"github.com/usherhq/usher/shard/frame"
-)
+// This file rebuilds the state of a waiting room that a snapshot leaves out, because it follows from the queue tickets: the lanes
+// (the room's queues, in which each ticket has a slot), the counts, the index of entrants, and the working memory of a draw. The draw
+// is the shuffle that gives slots to the tickets that came before the opening.
 
-// finishRestore rebuilds what a snapshot leaves out, from the room's tickets: the lanes, counts, index and any draw in progress.
-// It verifies only what it needs; Check does the rest.
+// finishRestore rebuilds the derived state of a room whose records have been read. It verifies only what it needs, and Check does the
+// rest.
 func (r *Room) finishRestore(f *frame.Reader) {
-	for i, c := range r.countSlots() {
+	// Give each lane its size. The slots that the draw has yet to fill count as waiting.
+	for i, counts := range r.countSlots() {
 		l := &r.lanes[i]
-		l.filled = c.drawn
-		l.drawSlots = c.drawn + c.undrawn
-		l.extend(max(c.given, l.drawSlots))
-		if c.undrawn > 0 {
+		l.filled = counts.drawn
+		l.drawSlots = counts.drawn + counts.undrawn
+		l.extend(max(counts.given, l.drawSlots))
+		if counts.undrawn > 0 {
 			l.markAllWaiting(l.filled, l.drawSlots)
-			l.waiting = c.undrawn
+			l.waiting = counts.undrawn
 		}
 	}
+
+	// Put each ticket into its lane, the counts and the index, and add the tickets and admissions to the digest.
 	for n := uint32(1); n <= r.tickets && f.Err == nil; n++ {
 		r.restoreTicket(f, n)
 	}
-	for _, p := range r.active.pages {
-		for i := range p.recs {
-			if p.recs[i].ticket != 0 {
-				r.sum += p.recs[i].sum()
+	for _, page := range r.active.pages {
+		for i := range page.recs {
+			if page.recs[i].ticket != 0 {
+				r.sum += page.recs[i].sum()
 			}
 		}
 	}
+
 	if f.Err == nil && r.phase == Drawing {
 		r.resumeDraw(f)
 	}
 }
 
-// places counts the places of a lane: up to the last one with a ticket, those that the draw has filled,
-// and those that it has yet to fill.
-type slotCounts struct{ given, drawn, undrawn uint32 }
+// slotCounts describes the slots of one lane.
+type slotCounts struct {
+	given   uint32 // the slots up to the last one that has a ticket
+	drawn   uint32 // the slots that the draw has filled
+	undrawn uint32 // the slots that the draw has yet to fill
+}
 
+// countSlots returns the slotCounts of each lane.
 func (r *Room) countSlots() []slotCounts {
 	list := make([]slotCounts, len(r.lanes))
 	for n := uint32(1); n <= r.tickets; n++ {
 		t := r.ticket(n)
-		c := &list[t.lane]
+		counts := &list[t.lane]
 		switch {
 		case t.slot != noSlot:
-			c.given = max(c.given, t.slot+1)
-			if t.state&inDraw != 0 {
-				c.drawn++
+			counts.given = max(counts.given, t.slot+1)
+			if t.isInDraw() {
+				counts.drawn++
 			}
-		case r.phase == Drawing && (t.current() == InLobby || t.state&inDraw != 0):
-			c.undrawn++
+		case r.phase == Drawing && (t.current() == InLobby || t.isInDraw()):
+			counts.undrawn++
 		}
 	}
 	return list
 }
 
+// restoreTicket adds ticket n to all derived state, and fails if the ticket conflicts with an earlier one.
 func (r *Room) restoreTicket(f *frame.Reader, n uint32) {
 	t := r.ticket(n)
 	l := &r.lanes[t.lane]
+
+	// Add the ticket to the room's totals.
 	r.sum += r.pages[(n-1)>>ticketShift].sum(n)
 	if t.current().waits() {
 		r.demand.add(r.wanted(n), new(r.request(n)), 1)
 	}
 	r.inState[t.current()]++
 	r.countMark(n, &r.byNetwork, &r.deferred)
+
+	// A ticket keeps its slot in every state. The lane's counts depend on the state.
 	slot := t.slot
 	if slot != noSlot {
 		if l.ticket(slot) != 0 {
@@ -83,16 +96,16 @@ func (r *Room) restoreTicket(f *frame.Reader, n uint32) {
 			f.Fail("ticket %d of room %s waits without a place", n, r.id)
 			return
 		}
-		l.noteNights(slot, r.wanted(n))
-		l.setQuantity(slot, t.quantity())
+		r.recordWants(l, slot, n)
 		l.markWaiting(slot)
 		l.waiting++
-		r.countSet(r.wanted(n).Set(), 1)
 	case GaveUp:
-		if r.phase == Drawing && slot == noSlot && t.state&inDraw != 0 {
+		if r.phase == Drawing && slot == noSlot && t.isInDraw() {
 			l.leftUndrawn++
 		}
 	}
+
+	// Tickets are restored oldest first, so this one is its entrant's newest so far, and the one before must have ended.
 	newest := r.index.entry(r, &t.id, nil)
 	if old := newest.ticket(); old != 0 && r.ticket(old).current().live() {
 		f.Fail("tickets %d and %d of room %s are one entrant's", old, n, r.id)
@@ -101,28 +114,30 @@ func (r *Room) restoreTicket(f *frame.Reader, n uint32) {
 	newest.set(n)
 }
 
-// resumeDraw continues the draw from where it was, and fails if the tickets do not agree with that.
+// resumeDraw rebuilds the working memory of a draw in progress, and fails if the tickets do not agree with the recorded progress.
 func (r *Room) resumeDraw(f *frame.Reader) {
-	d := &r.draw
-	d.hash = sha256.New()
-	d.list = make([]uint32, 0, r.entrants)
+	// List the entrants again, as far as the draw had come.
+	draw := &r.draw
+	r.beginListing()
 	for n := uint32(1); n <= r.scanned; n++ {
 		switch t := r.ticket(n); {
-		case t.state&inDraw != 0:
-			r.addEntrant(t, n)
+		case t.isInDraw():
+			r.addEntrant(n)
 		case t.current() == InLobby:
 			f.Fail("the draw of room %s has missed ticket %d", r.id, n)
 			return
 		}
 	}
-	if uint32(len(d.list)) != r.listed {
-		f.Fail("%d are listed for the draw of room %s, which says %d", len(d.list), r.id, r.listed)
+	if uint32(len(draw.list)) != r.listed {
+		f.Fail("%d are listed for the draw of room %s, which says %d", len(draw.list), r.id, r.listed)
 		return
 	}
 	if r.listed < r.entrants {
 		return
 	}
-	if [32]byte(d.hash.Sum(nil)) != r.drawDigest {
+
+	// The listing was complete, so the shuffle had begun.
+	if [32]byte(draw.hash.Sum(nil)) != r.drawDigest {
 		f.Fail("the entrants in the draw of room %s do not match", r.id)
 		return
 	}
@@ -130,7 +145,8 @@ func (r *Room) resumeDraw(f *frame.Reader) {
 	r.repeatDraw(f)
 }
 
-// repeatDraw repeats the finished part of the draw, and fails if a ticket has another place.
+// repeatDraw repeats the finished steps of the shuffle, which brings the generator to where it was. It fails if a ticket has a
+// different slot than the shuffle gives it.
 func (r *Room) repeatDraw(f *frame.Reader) {
 	given := make([]uint32, len(r.lanes))
 	r.draw.sink += shuffle(r.draw.rng, r.draw.list, 0, r.drawn)

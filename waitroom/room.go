@@ -1,145 +1,137 @@
 package waitroom
 
-import "github.com/usherhq/usher/shard/fields"
+// This file defines a waiting room, which orders a crowd and admits it to the sale of some events at a limited pace. Those events are
+// the room's nights, and a set of them is a uint64 with bit i for events[i]. Each buyer (an entrant) has a numbered queue ticket. It
+// is in the unordered lobby before the opening, then waits in a lane (the general queue or a priority queue), and is then admitted.
 
-// readAhead is the batch size for prefetching: so many scattered memory reads are issued before their results are needed, so that
-// the CPU overlaps their cache misses.
-const readAhead = 64
-
-// Room is one waiting room. Its exported methods are reads.
+// Room is one waiting room. Its exported methods only read; commands change it through Rooms.
 //
-// Invariants, with n tickets:
+// Invariants:
 //
-//	the counts of the ticket states add up to n
-//	a ticket waits == its bit in its lane's line is set, except for places not drawn yet
-//	a ticket is Admitted or InShop == it has a record in active
-//	admissions in any 60 s <= NewPerMinute; after an admission len(active) <= MaxActive
-//	per entrant at most one ticket is Deferred, InLobby, Waiting, Admitted or InShop: the newest, which the index has
+//   - The counts in inState add up to the number of tickets.
+//   - A ticket waits if and only if its lane marks its slot as waiting. Slots that the draw has yet to fill are marked too.
+//   - A ticket is Admitted or InShop if and only if it has a record in active.
+//   - No 60 s have more than NewPerMinute admissions, and after an admission at most MaxActive tickets are inside.
+//   - An entrant has at most one live ticket. It is the entrant's newest, which the index finds.
 type Room struct {
 	head
-	rooms   *Rooms
-	pages   []ticketPage // 1024 tickets each
-	active  activeTable
-	invited invitationList
-	sum     uint64 // additive digest of tickets, of active and of guests
+	rooms   *Rooms         // the set that the room belongs to
+	pages   []ticketPage   // every ticket ever given
+	active  activeTable    // the admissions that have not ended
+	invited invitationList // the codes of a room for invited buyers
+	sum     uint64         // the digest of the three fields above: the sum of a hash for each record
 
-	// Derived.
-	index   index
-	lanes   []lane // derived except for their schedules
-	inState [ticketStates]uint32
-	sets    setCounts
-	lobby   []uint32 // tickets InLobby by lane, until the draw begins
+	// The remaining fields are not in snapshots. They are derived from the fields above, except for the lanes' schedules.
+	index   index // finds an entrant's newest ticket
+	lanes   []lane
+	inState [ticketStates]uint32 // how many tickets are in each TicketState
+	sets    setCounts            // how many waiting tickets want each set of nights
+	lobby   []uint32             // how many tickets of each lane are in the lobby, until the draw begins
 	draw    drawing
-	demand  demand
+	demand  demand // the seats that waiting buyers have asked for
 
-	byNetwork networkCounts // see deferred.go
+	// The guests of one network may have only a share of the tickets. Their further tickets are deferred.
+	byNetwork networkCounts
 	deferred  deferredTickets
 
-	entrantKey EntrantKey
-	promised   uint32 // the sum of promise.left over all admissions
+	entrantKey EntrantKey // hashes a holder to an entrant's id
+	promised   uint32     // the places that a guarantee keeps for all admissions together
 
-	// For waiting lists, see party.go. Tickets that have ended stay so, and the search for live ones only moves forward.
-	front    [MaxNights][2]uint32 // by night: no ticket below the first number is live, and at most one below the second
-	toReport int                  // how many of its events TakeMoved has yet to return
+	// The waiting lists of the room's events must not overtake its tickets: see party.go.
+	front    [MaxNights]oldestLive
+	toReport int // how many of the room's events TakeMoved has yet to return
 
-	changes changeLog // for other processes that follow tickets
+	changes changeLog // the latest changes, for other processes that follow tickets
 }
 
-// head is what Freeze copies of a room. Its slices are replaced, never written in place.
+// head holds the small fields of a room, which a snapshot copies by value. So its slices are replaced, and never changed.
 type head struct {
 	extras
-	no             uint32
-	id             string
-	events         []uint32
-	cfg            Config
-	secret         [32]byte
-	seed           [32]byte
-	epoch          [16]byte
-	eras           []Era
-	state          State
-	reason         string
-	message        string // to everybody who waits
-	pace           uint32 // admissions a minute that the room aims at
-	keyNo          uint32 // number of the key that signs admission tokens
-	version        uint64
+
+	// These fields identify the room.
+	no     uint32   // the room's index in Rooms
+	id     string   // the id of its event or series
+	events []uint32 // the numbers of its events in their Raft group
+	secret [32]byte // the key for ids and tokens
+	seed   [32]byte // the seed of the draw
+	epoch  [16]byte // tokens are valid in one epoch, which a restore from a backup ends
+	eras   []Era
+
+	// Operators set these fields.
+	cfg     Config
+	state   State
+	reason  string // why the room is paused or closed
+	message string // shown to everybody who waits
+	pace    uint32 // the admissions per minute that the room aims at
+	keyNo   uint32 // the number of the key that signs admission tokens
+
+	// These fields record the room's progress.
+	version        uint64 // increases when the room or a ticket changes
 	phase          Phase
-	tickets        uint32
-	lastInvitation uint32 // numbers given to invitations; 0 unless cfg.Invited
+	tickets        uint32 // how many tickets were given, which is also the newest ticket's number
+	lastInvitation uint32 // the newest invitation's number; 0 unless cfg.Invited
+	drawProgress
 
-	drawAt     int64
-	entrants   uint32   // tickets in the draw
-	scanned    uint32   // tickets searched for entrants
-	listed     uint32   // entrants found
-	drawn      uint32   // entrants with a place
-	drawDigest [32]byte // of the entrants' ids, once all are found
-
-	admitsSince int64         // unix ms since when the room admits without interruption; 0: it does not
-	credit      int64         // for admissions, see pace.go
-	creditAt    int64         // unix ms when credit was computed
-	clock       uint64        // the lanes' clock, see lane.go
-	admissions  minuteCounter // counts those of the last 60 s
-	gaveUp      minuteCounter // tickets that left while waiting
-	gaveUpNear  minuteCounter // those of gaveUp that were near, see countNear
+	// These fields limit and measure the rate of admissions.
+	admitsSince int64         // since when the room has admitted without interruption, in unix ms; 0 while it does not admit
+	credit      int64         // the content of the pace's token bucket
+	creditAt    int64         // when credit was computed, in unix ms
+	clock       uint64        // the virtual time by which the lanes take turns
+	admissions  minuteCounter // the admissions of the last 60 s
+	gaveUp      minuteCounter // the tickets that left while they waited
+	gaveUpNear  minuteCounter // the tickets in gaveUp that were near the front
 }
 
-// extras are the parts of a head that need cluster version 17. Snapshots and digests leave them out while they are zero.
+// extras holds the fields of a head that need cluster version 17. Snapshots and digests leave them out while they are zero.
 type extras struct {
-	channel       string // empty: this is a general room
-	generalNo     uint32 // with a channel: the number of the general room
-	takesRequests bool
-	names         Names
+	channel       string        // the sales channel whose buyers the room serves; empty in a general room
+	generalNo     uint32        // in a channel's room, the number of the general room
+	takesRequests bool          // whether buyers may ask for seats while they wait
+	names         Names         // numbers the categories and ticket types in requests
 	search        partialSearch // needs cluster version 18
-	pacing        Pacing        // likewise
+	pacing        Pacing        // needs cluster version 18
 }
 
-// hasExtras reports whether snapshots and digests have the headExtras.
-func (h *head) hasExtras() bool {
-	return h.channel != "" || h.takesRequests || h.cfg.hasOptions() || h.pacing != Pacing{}
-}
-
-// headExtras encodes the extras of a head together with the options of its Config.
-type headExtras struct{ *head }
-
-// Fields implements fields.Value.
-func (x headExtras) Fields(f *fields.Fields) {
-	f.Text(&x.channel, maxChannelName)
-	f.U32(&x.generalNo)
-	f.Bool(&x.takesRequests)
-	x.names.Fields(f)
-	x.search.list(f)
-	x.cfg.listOptions(f)
-	x.pacing.list(f)
-}
-
+// newRoom makes room number no, with the one event of c.
 func newRoom(rs *Rooms, no uint32, c *OpenRoom, now int64) *Room {
 	r := &Room{rooms: rs, head: head{
-		no: no, id: c.ID, events: []uint32{c.Event}, cfg: c.Config, secret: c.Secret, seed: c.Seed, epoch: c.Epoch,
-		eras: []Era{{}}, keyNo: 1, version: 1, creditAt: now, credit: creditCap(c.Config.NewPerMinute),
+		no:       no,
+		id:       c.ID,
+		events:   []uint32{c.Event},
+		cfg:      c.Config,
+		secret:   c.Secret,
+		seed:     c.Seed,
+		epoch:    c.Epoch,
+		eras:     []Era{{}},
+		keyNo:    1,
+		version:  1,
+		creditAt: now,
+		credit:   creditCap(c.Config.NewPerMinute),
 	}}
-	r.cfg.Tiers = append([]Tier(nil), c.Config.Tiers...)
+	r.cfg.Tiers = append([]Tier(nil), c.Config.Tiers...) // the room must not share the command's memory
 	r.restartPace()
 	r.init()
 	r.openIfDue(now)
 	return r
 }
 
-// init sets what is derived, for an empty room.
+// init sets up the derived fields of a room that has no tickets yet.
 func (r *Room) init() {
 	r.invited.init()
 	r.sets.index = make(map[uint64]uint32)
 	r.entrantKey = NewEntrantKey(r.secret)
 	r.changes.floor = r.version
+
+	// Lane 0 is the general lane, and each tier has a further lane.
 	r.lobby = make([]uint32, 1+len(r.cfg.Tiers))
 	r.lanes = make([]lane, 1+len(r.cfg.Tiers))
-	for i := range r.lanes {
-		if i > 0 {
-			t := r.cfg.Tiers[i-1]
-			r.lanes[i].every, r.lanes[i].share = uint64(t.General), uint64(t.Lane)
-		}
+	for i, tier := range r.cfg.Tiers {
+		r.lanes[1+i].every = uint64(tier.General)
+		r.lanes[1+i].share = uint64(tier.Lane)
 	}
 }
 
-// openIfDue opens the room when its time has come. After that nobody enters the lobby.
+// openIfDue opens the room if its time has come, and starts a draw if anybody is in the lobby. Nobody enters the lobby afterwards.
 func (r *Room) openIfDue(now int64) {
 	if r.phase != Before || now < r.cfg.OpensAt {
 		return
@@ -155,14 +147,14 @@ func (r *Room) openIfDue(now int64) {
 	r.startDraw(now)
 }
 
-// nights returns the set of all the room's events.
+// allNights returns the set of all the room's events.
 func (r *Room) allNights() uint64 { return uint64(1<<len(r.events) - 1) }
 
-// onSale returns the set of events whose sale has not ended. It may not have begun.
+// onSale returns the set of events whose sale has not ended, including those whose sale has not begun.
 func (r *Room) onSale(now int64) (set uint64) {
-	for i, e := range r.events {
-		if !r.rooms.inv.Over(e, now) && (r.channel == "" || !r.supply(e, now).Over) {
-			set |= 1 << i
+	for night, event := range r.events {
+		if !r.rooms.inv.Over(event, now) && (r.channel == "" || !r.supply(event, now).Over) {
+			set |= 1 << night
 		}
 	}
 	return set
@@ -171,16 +163,18 @@ func (r *Room) onSale(now int64) (set uint64) {
 // SalesOver reports whether the sales of all these nights have ended.
 func (r *Room) SalesOver(n Nights, now int64) bool { return !n.within(r.onSale(now)) }
 
-// eventsWithSeats returns the set of events with something left.
+// eventsWithSeats returns the set of events that have something left for the room's buyers.
 func (r *Room) eventsWithSeats(now int64) (set uint64) {
-	for i, e := range r.events {
-		if r.hasSeats(e, now) {
-			set |= 1 << i
+	for night, event := range r.events {
+		if r.hasSeats(event, now) {
+			set |= 1 << night
 		}
 	}
 	return set
 }
 
+// hasSeats reports whether the room's buyers can still get anything of an event. A standalone room knows no stock, and assumes that
+// they can until the sale ends.
 func (r *Room) hasSeats(event uint32, now int64) bool {
 	if r.cfg.Standalone {
 		return !r.rooms.inv.Over(event, now)
@@ -190,3 +184,7 @@ func (r *Room) hasSeats(event uint32, now int64) bool {
 	}
 	return r.supply(event, now).Left
 }
+
+// readAhead is the batch size for prefetching. That many scattered memory reads are issued before their results are needed, so that
+// the CPU overlaps their cache misses.
+const readAhead = 64

@@ -4,221 +4,151 @@ import (
 	"encoding/binary"
 
 	"github.com/usherhq/usher/shard/frame"
-	"github.com/usherhq/usher/shard/network"
 )
+
+// This file defines a queue ticket, which a buyer (the entrant) gets by joining a room, and the changes of its state. Tickets are
+// numbered from 1 by arrival and never removed. A typical ticket is InLobby until the opening, Waiting in a lane (the general queue
+// or a priority queue), Admitted, InShop during its shopping session, and then Finished.
+//
+// Room.sum is a digest by which replicas compare their state. It is the sum of one hash for each ticket, so code that changes a
+// ticket subtracts the old hash and adds the new one.
+
+// ticket is the stored form of a queue ticket. Its 28 bytes are kept together, because most readers need all of them. Data that few
+// tickets have is beside it, in the ticketPage.
+type ticket struct {
+	id        [16]byte // the entrant's id, a keyed hash of the buyer
+	slot      uint32   // the ticket's fixed index in its lane, or noSlot
+	lowNights uint32   // Nights.Low of the events that the entrant wants; Room.wanted adds the rest
+	lane      uint8    // an index in Room.lanes
+	state     uint8    // a TicketState, combined with the flags inDraw and wasDeferred
+	request   uint16   // the first two bytes of the PackedRequest, which fit into the padding
+}
 
 // TicketState is the state of a queue ticket. The numbers are in snapshots and never change.
 type TicketState uint8
 
 const (
-	InLobby  TicketState = 0 // its place is not drawn yet
-	Waiting  TicketState = 1
-	Admitted TicketState = 2 // the session has not begun
+	InLobby  TicketState = 0 // it came before the opening, and waits for the draw to give it a slot
+	Waiting  TicketState = 1 // it waits at a slot of its lane
+	Admitted TicketState = 2 // its turn has come, but the session has not begun
 	InShop   TicketState = 3 // the session has begun
 	Lapsed   TicketState = 4 // the admission was not used in time
-	TimedOut TicketState = 5 // the session ended by time
+	TimedOut TicketState = 5 // the session ran out of time
 	GaveUp   TicketState = 6 // the entrant left, before or after the admission
-	Finished TicketState = 7 // a hold was booked, and no other is held
-	Deferred TicketState = 8 // it waits outside the lobby and the line, see deferred.go
-	Barred   TicketState = 9 // at its turn, none of its events sold to its guest any more
+	Finished TicketState = 7 // a hold was booked, and no other hold is active
+	Deferred TicketState = 8 // it is kept out of the lobby and the lanes, because its network has too many tickets
+	Barred   TicketState = 9 // at its turn, none of its events sold to this guest any more
+
+	ticketStates = 10 // the number of states
 )
 
-// TicketInfo is a copy of a queue ticket.
-type TicketInfo struct {
-	State    TicketState
-	Lane     uint8
-	Wanted   Nights // the events that the entrant wants
-	Entrant  [16]byte
-	Position uint32 // from 1, in the order of admissions among all lanes; 0: it does not wait
-	Ordinal  uint32 // from 1, in its lane, by the draw or by arrival; it never changes; 0: not drawn yet
-	Deadline int64  // when the admission or session ends, unix ms; 0: it has none
-	Possible bool   // one of those events has seats left
-	Over     bool   // the sales of all those events have ended
-	Request  PackedRequest
-	Offer    Offer        // while it is admitted
-	Mailed   bool         // it has a Contact, and has not ended
-	Mark     network.Mark // that of a guest, while the ticket is live
+// live reports whether a ticket in this state has not ended.
+func (s TicketState) live() bool { return s <= InShop || s == Deferred }
 
-	Guaranteed uint32 // while it is admitted to a room that Guarantees: how many more places its holder can count on
-}
+// waits reports whether a ticket in this state is in the lobby or waits in a lane.
+func (s TicketState) waits() bool { return s <= Waiting }
 
+// isInside reports whether a ticket in this state has an admission, used or not.
+func (s TicketState) isInside() bool { return s == Admitted || s == InShop }
+
+// noSlot is the slot of a ticket that has not been put into its lane.
+const noSlot = 1<<32 - 1
+
+// The bits of ticket.state. A flag is never cleared.
 const (
-	ticketShift   = 10
-	ticketsInPage = 1 << ticketShift
-	ticketStates  = 10
-
-	noSlot = 1<<32 - 1
-	// inDraw is set permanently on a ticket that is in the draw.
-	inDraw = 0x80
-	// wasDeferred is set permanently on a ticket that has begun as Deferred.
-	wasDeferred = 0x40
-	stateMask   = 0x3f
+	inDraw      = 0x80 // the ticket is an entrant of the draw
+	wasDeferred = 0x40 // the ticket began as Deferred
+	stateMask   = 0x3f // the TicketState
 )
 
-// ticket is a queue ticket. Its 28 bytes stand together, because most readers need all of them.
-type ticket struct {
-	id        [16]byte
-	slot      uint32 // in the lane's line; noSlot: not drawn yet
-	lowNights uint32 // Nights.Low, see Room.wanted
-	lane      uint8
-	state     uint8  // a TicketState, and the bits inDraw and wasDeferred
-	request   uint16 // the first bytes of its PackedRequest, which fit into the padding
-}
-
-// ticketPage has 1024 tickets; ticket n is number n-1 over all pages. The generation is not beside the
-// tickets, so that checking it does not load their memory.
-type ticketPage struct {
-	gen        uint64
-	tickets    *[ticketsInPage]ticket
-	requests   *[ticketsInPage]uint64       // the rest of each PackedRequest; nil: all are zero
-	contacts   *[ticketsInPage]*Contact     // nil: there are none
-	highNights *[ticketsInPage]uint64       // each Nights.High; nil: all are zero
-	marks      *[ticketsInPage]network.Mark // of the live tickets of guests; nil: all are zero
-}
-
+// current returns the ticket's state without the flags.
 func (t *ticket) current() TicketState { return TicketState(t.state & stateMask) }
 
-// ticket returns ticket n, 1…tickets, for reading.
-func (r *Room) ticket(n uint32) *ticket {
-	return &r.pages[(n-1)>>ticketShift].tickets[(n-1)&(ticketsInPage-1)]
-}
+func (t *ticket) isInDraw() bool { return t.state&inDraw != 0 }
 
+// quantity returns how many places the ticket's request asks for, or 0 if the ticket has no request.
 func (t *ticket) quantity() uint32 { return uint32(t.request & MaxQuantity) }
 
-// own returns ticket n for writing.
-func (r *Room) ticketForWrite(n uint32) *ticket {
-	p, i := r.pageForWrite(n)
-	return &p.tickets[i]
-}
-
-// ownPage returns the page of ticket n for writing, and the ticket's index in it. If a Frozen may read the page, it copies it first.
-func (r *Room) pageForWrite(n uint32) (*ticketPage, uint32) {
-	p := &r.pages[(n-1)>>ticketShift]
-	if p.gen != r.rooms.gen {
-		*p = ticketPage{r.rooms.gen, clone(p.tickets), clone(p.requests), clone(p.contacts), clone(p.highNights), clone(p.marks)}
-	}
-	return p, (n - 1) & (ticketsInPage - 1)
-}
-
-func clone[T any](p *T) *T {
-	if p == nil {
-		return nil
-	}
-	return new(*p)
-}
-
-// sum returns the digest of ticket n, which is in the page, with its request, its contact and its mark.
-func (p *ticketPage) sum(n uint32) uint64 {
-	i := (n - 1) & (ticketsInPage - 1)
-	return p.tickets[i].sum(n) + requestSum(n, new(p.request(i))) + p.contact(i).sum(n) + p.wanted(i).highSum(n) + markSum(n, p.mark(i))
-}
-
-// hasTicket reports whether there is a ticket n.
-func (r *Room) hasTicket(n uint32) bool { return n >= 1 && n <= r.tickets }
-
-// newTicket adds a ticket. The caller gives it a state, then adds it to the counts and the digest.
-func (r *Room) newTicket(e *Entrant) (n uint32, t *ticket) {
-	r.tickets++
-	n = r.tickets
-	if (n-1)&(ticketsInPage-1) == 0 {
-		r.pages = append(r.pages, ticketPage{gen: r.rooms.gen, tickets: new([ticketsInPage]ticket)})
-	}
-	p, i := r.pageForWrite(n)
-	t = &p.tickets[i]
-	*t = ticket{id: e.ID, slot: noSlot, lowNights: e.Wanted.Low, lane: e.Lane}
-	if e.Wanted.High != 0 {
-		p.setWanted(i, e.Wanted)
-		r.sum += e.Wanted.highSum(n)
-	}
-	if e.Request.Quantity() > 0 {
-		p.setRequest(i, &e.Request)
-		r.sum += requestSum(n, &e.Request)
-	}
-	if e.Mark != 0 {
-		p.setMark(i, e.Mark)
-		r.sum += markSum(n, e.Mark)
-	}
-	return n, t
-}
-
-// sum returns the digest of ticket n.
+// sum returns the hash that the ticket, whose number is n, contributes to Room.sum.
 func (t *ticket) sum(n uint32) uint64 {
 	h := frame.Mix(uint64(n)<<32|uint64(t.slot), uint64(t.lowNights)<<16|uint64(t.lane)<<8|uint64(t.state))
 	return frame.Mix(h^binary.LittleEndian.Uint64(t.id[:8]), binary.LittleEndian.Uint64(t.id[8:]))
 }
 
-// setTicketState changes a ticket's state, and updates the counts and the digest.
-func (r *Room) setTicketState(n uint32, to TicketState) {
-	t := r.ticketForWrite(n)
-	if t.quantity() > 0 && t.current().waits() && !to.waits() {
-		r.demand.add(r.wanted(n), new(r.request(n)), -1)
+// newTicket stores a ticket for an entrant, and returns it with its number. The caller gives the ticket a state, and then adds it to
+// Room.inState and Room.sum.
+func (r *Room) newTicket(entrant *Entrant) (number uint32, t *ticket) {
+	r.tickets++
+	number = r.tickets
+	if (number-1)&(ticketsInPage-1) == 0 {
+		r.pages = append(r.pages, ticketPage{gen: r.rooms.gen, tickets: new([ticketsInPage]ticket)})
 	}
-	r.sum -= t.sum(n)
+
+	page, offset := r.pageForWrite(number)
+	t = &page.tickets[offset]
+	*t = ticket{id: entrant.ID, slot: noSlot, lowNights: entrant.Wanted.Low, lane: entrant.Lane}
+
+	// Optional data is stored in the page, and has hashes of its own.
+	if entrant.Wanted.High != 0 {
+		page.setWanted(offset, entrant.Wanted)
+		r.sum += entrant.Wanted.highSum(number)
+	}
+	if entrant.Request.Quantity() > 0 {
+		page.setRequest(offset, &entrant.Request)
+		r.sum += requestSum(number, &entrant.Request)
+	}
+	if entrant.Mark != 0 {
+		page.setMark(offset, entrant.Mark)
+		r.sum += markSum(number, entrant.Mark)
+	}
+	return number, t
+}
+
+// setTicketState changes a ticket's state, and updates the counts and the digest.
+func (r *Room) setTicketState(number uint32, to TicketState) {
+	t := r.ticketForWrite(number)
+
+	// A request counts as demand only while its ticket waits.
+	if t.quantity() > 0 && t.current().waits() && !to.waits() {
+		r.demand.add(r.wanted(number), new(r.request(number)), -1)
+	}
+
+	r.sum -= t.sum(number)
 	r.inState[t.current()]--
 	t.state = t.state&^stateMask | uint8(to)
 	r.inState[to]++
-	r.sum += t.sum(n)
+	r.sum += t.sum(number)
+
+	// Processes that follow tickets are told of every change except getting a slot in the draw.
 	if to != Waiting {
-		r.noteChange(n)
+		r.noteChange(number)
 	}
 }
 
-// endTicket gives a live ticket its final state. Another ticket of its network may then take its place.
-func (r *Room) endTicket(now int64, n uint32, as TicketState) {
-	id := r.mark(n).Network()
-	r.unmark(n)
-	r.setTicketState(n, as)
-	r.setContact(n, nil)
+// markInDraw flags a ticket as an entrant of the draw. It is idempotent.
+func (r *Room) markInDraw(number uint32) {
+	t := r.ticketForWrite(number)
+	r.sum -= t.sum(number)
+	t.state |= inDraw
+	r.sum += t.sum(number)
+}
+
+// setTicketSlot stores the slot in t, which is the result of ticketForWrite(number).
+func (r *Room) setTicketSlot(t *ticket, number, slot uint32) {
+	r.sum -= t.sum(number)
+	t.slot = slot
+	r.sum += t.sum(number)
+}
+
+// endTicket gives a live ticket its final state, and drops the personal data that only a live ticket needs: the mark of a guest's
+// network, and the contact for mail.
+func (r *Room) endTicket(now int64, number uint32, final TicketState) {
+	networkID := r.mark(number).Network()
+	r.unmark(number)
+	r.setTicketState(number, final)
+	r.setContact(number, nil)
+
+	// The ticket may have held up a waiting list, or a deferred ticket of the same network.
 	r.noteMoved()
-	r.promote(now, id)
-}
-
-func (s TicketState) live() bool { return s <= InShop || s == Deferred }
-
-// waits reports whether a ticket is in the lobby or in line.
-func (s TicketState) waits() bool { return s <= Waiting }
-
-// Ticket returns the state of ticket n at now; false if there is no such ticket.
-func (r *Room) Ticket(n uint32, now int64) (TicketInfo, bool) {
-	if !r.hasTicket(n) {
-		return TicketInfo{}, false
-	}
-	t := r.ticket(n)
-	nights := r.wanted(n)
-	info := TicketInfo{State: t.current(), Lane: t.lane, Wanted: nights, Entrant: t.id, Possible: nights.within(r.eventsWithSeats(now)), Over: r.SalesOver(nights, now)}
-	info.Request, info.Mailed = r.request(n), info.State.live() && r.Contact(n) != nil
-	info.Mark = r.mark(n)
-	if t.slot != noSlot {
-		info.Ordinal = t.slot + 1
-	}
-	switch info.State {
-	case Waiting:
-		info.Position = r.position(t.lane, t.slot)
-	case Admitted, InShop:
-		if a := r.active.get(n); a != nil {
-			info.Deadline, info.Offer = a.deadline, a.offer
-			info.Guaranteed = r.guaranteed(now, a)
-		}
-	}
-	return info, true
-}
-
-// Find returns the newest ticket of an entrant, whatever its state.
-func (r *Room) Find(id [16]byte) (ticket uint32, ok bool) {
-	ticket = r.index.find(r, &id)
-	return ticket, ticket != 0
-}
-
-// State returns the state of ticket n, and its position if it waits; false if there is no such
-// ticket. It costs less than Ticket.
-func (r *Room) State(n uint32) (state TicketState, position uint32, ok bool) {
-	if !r.hasTicket(n) {
-		return 0, 0, false
-	}
-	t := r.ticket(n)
-	state = t.current()
-	if state == Waiting {
-		position = r.position(t.lane, t.slot)
-	}
-	return state, position, true
+	r.promote(now, networkID)
 }

@@ -1,0 +1,60 @@
+package waitroom
+
+import (
+	"crypto/sha256"
+	"errors"
+	"slices"
+)
+
+// This file keeps waiting rooms safe after a restore from a backup. The backup may lack the newest queue tickets, and their numbers
+// will be given again, to other buyers. So a restore begins a new era, in which tickets get different public ids, and all earlier
+// admission tokens are invalid.
+
+// BeginEra begins a new era in every room. seed is random, and the same for the whole restore. Archived rooms are loaded and return
+// to the archive one by one. Errors: ErrNoEras; then no room has changed.
+func (rs *Rooms) BeginEra(seed [32]byte) error {
+	for no := range rs.archived {
+		if rs.countEras(no) >= maxEras {
+			return ErrNoEras
+		}
+	}
+	for no := range uint32(len(rs.list)) {
+		_, wasArchived := rs.Archived(no)
+		r := rs.roomForWrite(no)
+		r.beginEra(seed)
+		if wasArchived && rs.archive != nil {
+			rs.evictNow(r, rs.archive)
+		}
+	}
+	return nil
+}
+
+// countEras returns how many eras room no has had, without loading it from the archive.
+func (rs *Rooms) countEras(no int) uint32 {
+	if archived := rs.archived[no]; archived != nil {
+		return archived.eras
+	}
+	return uint32(len(rs.list[no].eras))
+}
+
+// beginEra derives a new salt for ticket ids, and a new epoch for tokens.
+func (r *Room) beginEra(seed [32]byte) {
+	text := slices.Concat([]byte("usher room era\x00"), seed[:], []byte(r.id), r.epoch[:])
+	sum := sha256.Sum256(text)
+	era := Era{First: r.tickets + 1, Salt: [16]byte(sum[:16])}
+	r.epoch = [16]byte(sum[16:])
+	r.eras = append(slices.Clip(r.eras), era) // copies the list, which a snapshot may share
+	r.version++
+}
+
+// Era holds the salt for the public ids of the tickets that were given since one restore. A room's first era is the zero value.
+type Era struct {
+	First uint32 // the number of the era's first ticket
+	Salt  [16]byte
+}
+
+// maxEras limits the eras of a room. Each restore from a backup begins one.
+const maxEras = 4096
+
+// ErrNoEras means that rooms were restored too often.
+var ErrNoEras = errors.New("usher: the waiting room was restored too often")

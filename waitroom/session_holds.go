@@ -1,0 +1,95 @@
+package waitroom
+
+import "slices"
+
+// This file tracks the holds of each shopping session, which is the time that an admitted buyer has for claiming seats. The room needs
+// them to see when the buyer is done: a booking that leaves no other active hold ends the session early, and lets the next buyer in.
+
+// NoteHold records that a hold was granted to a session. A hold that belongs to another session stays there.
+func (rs *Rooms) NoteHold(ref TicketRef, event, hold uint32) {
+	r, a := rs.inside(ref)
+	if a == nil || len(a.holds) > maxHolds {
+		return
+	}
+	added := holdRef{event, hold}
+	if r.active.byHold.Get(added.key()) != 0 {
+		return
+	}
+
+	// The list may reach maxHolds+1 elements, which marks it as incomplete.
+	r.sum += r.active.change(rs.gen, ref.Ticket, func(a *admissionRecord) {
+		if len(a.holds) == maxHolds && rs.version() >= seasonsSince {
+			r.forgetEndedHolds(a)
+		}
+		a.holds = append(slices.Clip(a.holds), added) // copies the list, which a snapshot may share
+	})
+	r.active.byHold.Set(added.key(), ref.Ticket)
+}
+
+// forgetEndedHolds makes space in a session's list of holds, which a second choice of seats for a season would overflow. The hold of
+// the admission's offer stays in the list, because AdmissionOf must still find it.
+func (r *Room) forgetEndedHolds(a *admissionRecord) {
+	var kept []holdRef
+	for _, h := range a.holds {
+		isOffer := h == holdRef{a.offer.Event, a.offer.Hold}
+		if isOffer || r.rooms.inv.Held(h.event, h.hold) {
+			kept = append(kept, h)
+		} else {
+			r.active.byHold.Set(h.key(), 0)
+		}
+	}
+	a.holds = kept
+}
+
+// NoteBooking records that a hold was booked, and finishes its session if no other hold is still active.
+func (rs *Rooms) NoteBooking(now int64, event, hold uint32) {
+	r, ticket := rs.sessionOf(holdRef{event, hold})
+	if ticket == 0 {
+		return
+	}
+	r.noteWrite()
+	holds := r.active.get(ticket).holds
+	incomplete := len(holds) > maxHolds // an unlisted hold may be active
+	if incomplete || slices.ContainsFunc(holds, func(h holdRef) bool { return rs.inv.Held(h.event, h.hold) }) {
+		return
+	}
+	r.endAdmission(now, ticket, Finished)
+	r.admit(now, admitOnTheWay)
+}
+
+// NoteReplacement records that hold has replaced the hold old. The new hold joins the session of the old one, if there is one.
+func (rs *Rooms) NoteReplacement(event, old, hold uint32) {
+	from := holdRef{event, old}
+	to := holdRef{event, hold}
+	r, ticket := rs.sessionOf(from)
+	if ticket == 0 {
+		return
+	}
+	r.sum += r.active.change(rs.gen, ticket, func(a *admissionRecord) {
+		a.holds = slices.Clone(a.holds)
+		a.holds[slices.Index(a.holds, from)] = to
+
+		// If the old hold was the admission's offer, the buyer's page must now show the new hold.
+		if a.offer.Event == event && a.offer.Hold == old {
+			a.offer.Hold = hold
+			a.offer.TypesLost = false
+			r.noteChange(ticket)
+			r.version++
+		}
+	})
+	r.active.byHold.Set(from.key(), 0)
+	r.active.byHold.Set(to.key(), ticket)
+}
+
+// sessionOf returns the room and the ticket whose admission has a hold. The ticket is 0 if there is none. Archived rooms are skipped,
+// because nobody is inside them.
+func (rs *Rooms) sessionOf(hold holdRef) (*Room, uint32) {
+	for _, no := range rs.Family(hold.event) {
+		if r := rs.list[no]; r != nil {
+			if ticket := r.active.byHold.Get(hold.key()); ticket != 0 {
+				return r, ticket
+			}
+		}
+	}
+	return nil, 0
+}

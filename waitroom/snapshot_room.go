@@ -1,0 +1,281 @@
+package waitroom
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/frame"
+	"github.com/usherhq/usher/shard/network"
+)
+
+// This file encodes one waiting room for a snapshot or the archive: its head (the settings and counters), its pages of queue tickets,
+// its admissions and its invitations. Equal rooms must give equal bytes, so records are written in a fixed order, and optional data
+// only if there is some. The digest that the functions return is a sum of hashes, by which a reader verifies the room.
+
+// write writes the frames of a room, and returns the room's digest.
+func (z *frozenRoom) write(f *frame.Writer) uint64 {
+	// The room's own frame holds its head and the schedules of its lanes. A message has a frame of its own.
+	f.Begin(frameRoom)
+	z.head.write(f)
+	for _, s := range z.sched {
+		f.U64(s.base)
+		f.U64(s.served)
+	}
+	z.writeExtras(f)
+	f.End()
+	if z.message != "" {
+		f.Begin(frameMessage)
+		f.Str([]byte(z.message))
+		f.End()
+	}
+
+	// The tickets, the admissions and the invitations follow, and each adds its hash to the digest.
+	sum := z.head.headSum(z.sched)
+	for i, page := range z.pages {
+		used := min(ticketsInPage, z.tickets-uint32(i)*ticketsInPage)
+		page.write(f, uint32(i), used, len(z.events) > NarrowNights)
+		page.writeMarks(f, used)
+		for k := range used {
+			sum += page.sum(uint32(i)*ticketsInPage + k + 1)
+		}
+	}
+	sum += z.writeActive(f)
+	if z.cfg.Invited {
+		sum += z.writeInvitations(f)
+	}
+	return sum
+}
+
+func (h *head) write(f *frame.Writer) {
+	f.Str([]byte(h.id))
+	f.U32s(h.events)
+	h.cfg.write(f)
+	f.Raw(h.secret[:])
+	f.Raw(h.seed[:])
+	f.Raw(h.epoch[:])
+	f.U32(uint32(len(h.eras)))
+	for _, e := range h.eras {
+		f.U32(e.First)
+		f.Raw(e.Salt[:])
+	}
+	f.U8(uint8(h.state))
+	f.Str([]byte(h.reason))
+	f.U32(h.pace)
+	f.U32(h.keyNo)
+	f.U64(h.version)
+	f.U8(uint8(h.phase))
+	f.U32(h.tickets)
+	f.I64(h.drawAt)
+	f.U32(h.entrants)
+	f.U32(h.scanned)
+	f.U32(h.listed)
+	f.U32(h.drawn)
+	f.Raw(h.drawDigest[:])
+	f.I64(h.admitsSince)
+	f.I64(h.credit)
+	f.I64(h.creditAt)
+	f.U64(h.clock)
+	h.admissions.write(f)
+	h.gaveUp.write(f)
+	h.gaveUpNear.write(f)
+}
+
+// hasExtras reports whether snapshots and digests include the headExtras.
+func (h *head) hasExtras() bool {
+	return h.channel != "" || h.takesRequests || h.cfg.hasOptions() || h.pacing != Pacing{}
+}
+
+func (h *head) writeExtras(f *frame.Writer) {
+	if h.hasExtras() {
+		f.Str(fields.Append(nil, headExtras{h}))
+	}
+}
+
+// headExtras encodes the extras of a head together with the options of its Config.
+type headExtras struct{ *head }
+
+// Fields implements fields.Value.
+func (x headExtras) Fields(f *fields.Fields) {
+	f.Text(&x.channel, maxChannelName)
+	f.U32(&x.generalNo)
+	f.Bool(&x.takesRequests)
+	x.names.Fields(f)
+	x.search.list(f)
+	x.cfg.listOptions(f)
+	x.pacing.list(f)
+}
+
+func (c *Config) write(f *frame.Writer) {
+	f.U32(c.MaxActive)
+	f.U32(c.NewPerMinute)
+	f.I64(c.FirstUse)
+	f.I64(c.Session)
+	f.I64(c.OpensAt)
+	f.Flag(c.Lobby)
+	f.Flag(c.Auto)
+	f.U32(uint32(len(c.Tiers)))
+	for _, t := range c.Tiers {
+		f.Str([]byte(t.Name))
+		f.U16(t.General)
+		f.U16(t.Lane)
+	}
+}
+
+// write writes the buckets, oldest first.
+func (m *minuteCounter) write(f *frame.Writer) {
+	f.I64(m.newest)
+	for k := range int64(buckets) {
+		f.U32(m.counts[(m.newest+1+k)%buckets])
+	}
+}
+
+// write writes the first used tickets of page number no. wide says whether the room has more than NarrowNights events.
+func (p *ticketPage) write(f *frame.Writer, no, used uint32, wide bool) {
+	list := p.tickets[:used]
+	f.Begin(frameTickets)
+	f.U32(no)
+	f.U32(uint32(len(list)))
+
+	// The tickets are written field by field, so that similar bytes are together and compress well.
+	for i := range list {
+		f.Raw(list[i].id[:])
+	}
+	for i := range list {
+		f.U32(list[i].slot)
+	}
+	for i := range list {
+		f.U32(list[i].lowNights)
+	}
+	for i := range list {
+		f.U8(list[i].lane)
+	}
+	for i := range list {
+		f.U8(list[i].state)
+	}
+
+	// Optional data is written only if a ticket of the page has some. Contacts need the requests before them.
+	if wide {
+		hasHighNights := p.highNights != nil && *p.highNights != [ticketsInPage]uint64{}
+		f.Flag(hasHighNights)
+		if hasHighNights {
+			for _, high := range p.highNights[:used] {
+				f.U64(high)
+			}
+		}
+	}
+	hasContacts := p.contacts != nil && *p.contacts != [ticketsInPage]*Contact{}
+	if hasContacts || slices.ContainsFunc(list, func(t ticket) bool { return t.request != 0 }) {
+		for i := range used {
+			request := p.request(i)
+			f.Raw(request[:])
+		}
+	}
+	if hasContacts {
+		for _, contact := range p.contacts[:used] {
+			f.Str(fields.Append(nil, cmp.Or(contact, new(Contact))))
+		}
+	}
+	f.End()
+}
+
+// writeMarks writes the networks of the page's guests, if it has any.
+func (p *ticketPage) writeMarks(f *frame.Writer, used uint32) {
+	if p.marks == nil || *p.marks == [ticketsInPage]network.Mark{} {
+		return
+	}
+	f.Begin(frameMarks)
+	for _, mark := range p.marks[:used] {
+		f.U32(uint32(mark))
+	}
+	f.End()
+}
+
+// writeActive writes the admissions in the order of their tickets, and returns their digest.
+func (z *frozenRoom) writeActive(f *frame.Writer) (sum uint64) {
+	// The order of the records in memory differs between replicas, so they are sorted.
+	var list []admissionRecord
+	for _, page := range z.active {
+		for i := range page.recs {
+			if page.recs[i].ticket != 0 {
+				list = append(list, page.recs[i])
+			}
+		}
+	}
+	slices.SortFunc(list, func(a, b admissionRecord) int { return cmp.Compare(a.ticket, b.ticket) })
+
+	frameNo := uint32(0)
+	for chunk := range slices.Chunk(list, activeInFrame) {
+		f.Begin(frameActive)
+		f.U32(frameNo)
+		f.U32(uint32(len(chunk)))
+		for i := range chunk {
+			a := &chunk[i]
+			f.U32(a.ticket)
+			f.I64(a.deadline)
+			f.U8(uint8(len(a.holds)))
+			for _, h := range a.holds {
+				f.U32(h.event)
+				f.U32(h.hold)
+			}
+			sum += a.sum()
+		}
+
+		// The offers and the extras are separate lists, which a frame has only if it needs them.
+		if z.takesRequests {
+			for i := range chunk {
+				chunk[i].offer.write(f)
+			}
+		}
+		if slices.ContainsFunc(chunk, func(a admissionRecord) bool { return a.activeExtras != activeExtras{} }) {
+			for i := range chunk {
+				f.Str(fields.Append(nil, &chunk[i].activeExtras))
+			}
+		}
+		f.End()
+		frameNo++
+	}
+	return sum
+}
+
+// activeInFrame is how many admissions one frame holds. They fit into maxFrame with all their holds.
+const activeInFrame = 1024
+
+// writeInvitations writes the invitations in the order of their numbers, and returns their digest. It writes at least one frame,
+// which is how a snapshot says that a room is for invited buyers.
+func (z *frozenRoom) writeInvitations(f *frame.Writer) (sum uint64) {
+	next := uint32(1)
+	for frameNo := uint32(0); frameNo == 0 || next <= z.lastInvitation; frameNo++ {
+		// Collect the numbers for one frame, and find where the next frame begins.
+		var numbers []uint32
+		after := z.lastInvitation + 1
+		eachInvitation(z.invited, next, z.lastInvitation, func(n uint32, _ *invitation) bool {
+			if len(numbers) == invitationsInFrame {
+				after = n
+				return false
+			}
+			numbers = append(numbers, n)
+			return true
+		})
+		next = after
+
+		f.Begin(frameInvitations)
+		f.U32(frameNo)
+		f.U32(z.lastInvitation)
+		f.U32(uint32(len(numbers)))
+		for _, n := range numbers {
+			v := &z.invited[(n-1)/invitationsInPage].recs[(n-1)%invitationsInPage]
+			f.U32(n)
+			f.U32(v.seats)
+			f.U32(v.ticket)
+			f.Str([]byte(v.code))
+			f.Str([]byte(v.holder))
+			sum += v.sum(n)
+		}
+		f.End()
+	}
+	return sum
+}
+
+// invitationsInFrame is how many invitations one frame holds. They fit into maxFrame even with the longest texts.
+const invitationsInFrame = 1024

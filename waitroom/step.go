@@ -1,0 +1,175 @@
+package waitroom
+
+import "math"
+
+// This file does the work that time alone makes due in waiting rooms: opening them, continuing their draws, ending expired admissions
+// and admitting buyers. The rooms have no clock. The leader asks when work is due, and then writes an Admit command to the log, which
+// makes every replica take the same step. Times are in unix ms.
+
+// Step does the work that is due in all rooms. In each room it ends at most limit admissions, does one piece of a draw, and admits at
+// most limit tickets. more reports whether further work is due at once.
+func (rs *Rooms) Step(now int64, limit int) (admitted uint32, more bool) {
+	rs.DropOutdated(now, onlyRoomsWithRequests)
+	const concurrentDraws = 1 // each draw gets a whole piece
+	return rs.step(now, limit, concurrentDraws)
+}
+
+// StepShared is a Step whose total work is bounded, however many rooms there are. The rooms with a draw share one piece, the rooms
+// with requests share the budget for offers, and the rooms that are due share roomsInStep times the limit.
+func (rs *Rooms) StepShared(now int64, limit int) (admitted uint32, more bool) {
+	rs.DropOutdated(now, onlyRoomsWithRequests)
+
+	// Count the rooms that compete for each kind of work.
+	due := 0
+	withRequests := 0
+	draws := uint32(0)
+	for r := range rs.inMemory() {
+		if !r.due(now) {
+			continue
+		}
+		due++
+		if r.phase != Opened {
+			draws++
+		}
+		if r.demand.requests > 0 {
+			withRequests++
+		}
+	}
+
+	// Divide the limits among them.
+	if due > roomsInStep {
+		limit = (limit*roomsInStep + due - 1) / due
+	}
+	rs.sharing = withRequests
+	defer func() { rs.sharing = 0 }()
+	return rs.step(now, limit, draws)
+}
+
+// roomsInStep is how many rooms can use their whole limit in StepShared.
+const roomsInStep = 4
+
+// step does the due work of each room. draws is the number of rooms that share one piece of a draw.
+func (rs *Rooms) step(now int64, limit int, draws uint32) (admitted uint32, more bool) {
+	for r := range rs.inMemory() {
+		if !r.due(now) {
+			continue
+		}
+
+		// Space and candidates come first: admissions end, and tickets get their slots.
+		r.noteWrite()
+		r.openIfDue(now)
+		r.expire(now, limit)
+		r.continueDraw(draws)
+		r.dropStalledSearch(now)
+		r.promoteIfLifted(now, limit)
+		r.promoteToSpare(now, limit)
+
+		admitted += r.admit(now, limit)
+		more = more || r.due(now)
+	}
+	return admitted, more
+}
+
+// DropOutdated prepares a step by discarding deadlines that were replaced or whose admissions have ended. Such a deadline makes its
+// room due, but snapshots omit it, so a restored replica would share the step's work differently. Rooms without requests keep theirs
+// unless all is set, so that logs from before cluster version 17 apply as they did.
+func (rs *Rooms) DropOutdated(now int64, all bool) {
+	for r := range rs.inMemory() {
+		if all || r.takesRequests {
+			r.active.firstOverdue(now)
+		}
+	}
+}
+
+// onlyRoomsWithRequests is the value of DropOutdated's parameter all in a step.
+const onlyRoomsWithRequests = false
+
+// Due reports whether Step would change anything at now. Read-only.
+func (rs *Rooms) Due(now int64) bool {
+	for r := range rs.inMemory() {
+		if r.due(now) {
+			return true
+		}
+	}
+	return false
+}
+
+// NextDue returns a time before which Due stays false if no command comes. While a room waits only for its pace, that time is now.
+// Read-only.
+func (rs *Rooms) NextDue(now int64) int64 {
+	next := int64(math.MaxInt64)
+	for r := range rs.inMemory() {
+		next = min(next, r.nextDue(now))
+	}
+	return next
+}
+
+// EventDue returns the time at which the rooms of one event next need a step. It returns now if a room is due, and now+1 while a room
+// waits for its pace. Read-only.
+func (rs *Rooms) EventDue(event uint32, now int64) int64 {
+	next := int64(math.MaxInt64)
+	for _, no := range rs.Family(event) {
+		switch r := rs.list[no]; {
+		case r == nil: // nothing is ever due in an archived room
+		case r.due(now):
+			return now
+		default:
+			next = min(next, max(r.nextDue(now), now+1))
+		}
+	}
+	return next
+}
+
+// due reports whether a step would change the room at now.
+func (r *Room) due(now int64) bool {
+	mustOpen := r.phase == Before && now >= r.cfg.OpensAt
+	if mustOpen || r.phase == Drawing || r.active.dueBy(now) {
+		return true
+	}
+	searchIsInterrupted := r.search.ticket != 0
+	return searchIsInterrupted || r.boundIsLifted(now) || r.mayAdmit(now)
+}
+
+// mayAdmit reports whether a ticket can have its turn at now.
+func (r *Room) mayAdmit(now int64) bool {
+	return r.inState[Waiting]+r.inState[Deferred] > 0 && r.allowedAdmissions(now) > 0 && r.hasNext(now)
+}
+
+// hasNext reports whether a waiting or deferred ticket could be admitted, if the room's limits allowed it.
+func (r *Room) hasNext(now int64) bool {
+	withSeats := r.eventsWithSeats(now)
+	if r.inState[Waiting] > 0 && r.anyPossible(withSeats) {
+		return true
+	}
+	return r.spareAdmissions(now) > 0 && r.deferred.sets.anyWithin(withSeats)
+}
+
+// nextDue returns a time before which due stays false if no command comes.
+func (r *Room) nextDue(now int64) int64 {
+	// Three things happen at known times: the opening, a deadline, and the start of a sale for the room's channel. Otherwise seats,
+	// and space under MaxActive, become free only by commands.
+	next := int64(math.MaxInt64)
+	if r.phase == Before {
+		next = r.cfg.OpensAt
+	}
+	if len(r.active.deadlines) > 0 {
+		next = min(next, r.active.deadlines[0].at)
+	}
+	anybodyWaits := r.inState[Waiting]+r.inState[Deferred] > 0
+	if r.channel != "" && anybodyWaits {
+		for _, event := range r.events {
+			next = min(next, r.supply(event, now).ChangesAt)
+		}
+	}
+	if r.due(now) {
+		return now
+	}
+
+	// If only the rate limits hold tickets back, any moment may be the next turn.
+	admits := r.phase != Before && r.state != Paused && r.state != Closed
+	hasSpace := r.countInside() < r.cfg.MaxActive
+	if admits && hasSpace && anybodyWaits && r.hasNext(now) && r.coveredAdmissions(now) > 0 {
+		return now
+	}
+	return next
+}
