@@ -46,9 +46,9 @@ func TestDrawIsEven(t *testing.T) {
 		}
 	}
 	for i := range at {
-		for place, n := range at[i] {
+		for position, n := range at[i] {
 			if n < 1330 || n > 1670 { // five standard deviations
-				t.Errorf("%d has place %d in %d draws of 6,000", i, place+1, n)
+				t.Errorf("%d has position %d in %d draws of 6,000", i, position+1, n)
 			}
 		}
 	}

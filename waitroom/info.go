@@ -93,7 +93,7 @@ type RoomInfo struct {
 	Deferred uint32 // kept out of the queue, because their networks have their share of it
 	Admitted uint32 // admitted, but the session has not begun
 	InShop   uint32 // in session
-	Over     uint32 // ended: lapsed, timed out, left, finished or barred
+	Over     uint32 // ended: expired, timed out, left, finished or barred
 
 	Promised        uint32 // the free places that a guarantee keeps for the admitted buyers
 	Covered         uint32 // with Config.Guarantee: how many more tickets the free places allow inside

@@ -3,7 +3,7 @@ package waitroom
 import "slices"
 
 // This file follows an admission, the permission to claim seats that a queue ticket gets at its turn, from its first use to its end.
-// The first use begins a shopping session. An admission lapses if it is not used in time. A session ends when its time is up, when
+// The first use begins a shopping session. An admission expires if it is not used in time. A session ends when its time is up, when
 // the buyer leaves, or when a booking leaves it without an active hold.
 
 // Enter checks an admission for an event, and returns when its session ends, in unix ms. The first call begins the session.
