@@ -8,15 +8,17 @@
 //
 // # The front
 //
-// A [Front] passes all other requests on the same connections to net/http. Two parsers on one connection must agree on where each
-// request ends, or a request could be smuggled in another. So the front knows only a strict subset of HTTP/1.1, and rejects nothing.
-// From the first request outside that subset, the connection is net/http's alone. Begin with front_conn.go.
+// The front is a small HTTP/1.1 server that shares its connections with net/http. It serves the requests that it can, and forwards
+// the others. Two parsers on one connection must agree on where each request ends, or one request could be smuggled inside another.
+// So the front knows only a strict subset of HTTP/1.1, and rejects nothing. From the first request outside that subset, the connection
+// belongs to net/http alone. Begin with front_conn.go.
 //
 //	front_accept    accepts connections
-//	front_conn      the connection that net/http reads from: it passes on one request at a time
+//	front_conn      the connection that net/http reads from, which forwards one request at a time
+//	front_loop      reads requests and serves them, until one is for net/http
 //	front_head      finds the end of a request, if there can be no doubt about it
 //	front_exchange  a request that the front serves
-//	front_response  its response
+//	front_response  the response to such a request
 //	front_rejected  what follows when net/http rejects a request
 //	front_direct    the system calls for a TCP socket
 //	front_upgrade   gives a websocket the bare connection

@@ -6,36 +6,38 @@ import (
 	"time"
 )
 
-// FileLimit stops accepting connections while the process has too many open files and sockets. It counts them only now and then,
-// so that connections need not tell when they are closed: a wrapper around each would slow down all that is sent.
+// FileLimit stops accepting connections while the process has too many open files and sockets.
+//
+// It is not told when a connection is closed, because a wrapper around each connection would slow down every write. Instead it keeps
+// an estimate that only grows, and counts the files anew whenever that estimate reaches the limit.
 type FileLimit struct {
 	Most  int        // the maximum number of open files
-	Count func() int // CountFiles, except in tests
-	Full  func()     // makes room
+	Count func() int // returns the number of open files, as CountFiles does
+	Full  func()     // is called at the limit, to close connections that can be spared
 
-	mu   sync.Mutex
-	upTo int // the last count, and one for each caller let in since
+	mu       sync.Mutex
+	estimate int // the last count, plus one for each connection allowed since
 }
 
-// take reports whether there is room for one more caller.
+// take reports whether there is room for one more connection. If so, it counts that connection.
 func (f *FileLimit) take() bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.upTo >= f.Most {
-		f.upTo = f.Count()
+	if f.estimate >= f.Most {
+		f.estimate = f.Count()
 	}
-	if f.upTo >= f.Most {
+	if f.estimate >= f.Most {
 		f.Full()
 		return false
 	}
-	f.upTo++
+	f.estimate++
 	return true
 }
 
-// pollInterval is how long callers wait between two polls for room.
+// pollInterval is how long a full listener waits before it checks for room again.
 const pollInterval = 50 * time.Millisecond
 
-// Bound returns a listener that leaves callers in the kernel's queue while there is no room for them.
+// Bound returns a listener that leaves new connections in the kernel's queue while there is no room for them.
 func (f *FileLimit) Bound(ln net.Listener) net.Listener {
 	l := &limitedListener{Listener: ln, files: f, closed: make(chan struct{})}
 	l.close = sync.OnceValue(func() error {
@@ -45,6 +47,7 @@ func (f *FileLimit) Bound(ln net.Listener) net.Listener {
 	return l
 }
 
+// limitedListener is a listener that obeys a FileLimit.
 type limitedListener struct {
 	net.Listener
 	files  *FileLimit
@@ -52,7 +55,7 @@ type limitedListener struct {
 	close  func() error
 }
 
-// Accept waits until a connection may be opened, then for a caller.
+// Accept waits until there is room for a connection, and then for a client.
 func (l *limitedListener) Accept() (net.Conn, error) {
 	for !l.files.take() {
 		select {

@@ -9,9 +9,11 @@ import (
 )
 
 // Front is an [http.Server] with a fast path, "the front", which parses and serves simple HTTP/1.1 requests before net/http sees
-// them. All other requests on the same connections go to net/http. The package comment explains why that is safe.
+// them. All other requests on the same connections go to net/http. The front parses only requests whose end is beyond doubt, so
+// the two parsers cannot disagree. This file starts and stops the server; the requests are handled in front_conn.go.
 type Front struct {
-	// Malformed responds to a request that net/http cannot parse, in place of net/http's plain text with that status. It may be nil.
+	// Malformed responds to a request that net/http cannot parse. It replaces net/http's own plain-text response, and is given that
+	// response's status. It may be nil.
 	Malformed func(x *Exchange, status int)
 	// Linger is called after the response to a request that was not read to its end, before the connection is closed. It may be nil.
 	Linger func(net.Conn)
@@ -20,44 +22,47 @@ type Front struct {
 	tracker *Tracker
 	serve   func(*Exchange)
 
-	stopping atomic.Bool // set while mu is held
+	stopping atomic.Bool // is set while mu is held, but read without it
 	mu       sync.Mutex
-	open     map[*frontConn]struct{}
-	drained  chan struct{} // closed when stopping is set and open is empty
+	open     map[*frontConn]struct{} // the connections that a shutdown has to wait for
+	drained  chan struct{}           // closed when stopping is set and open is empty
 }
 
-// NewFront puts a front before h, which it takes over. h needs its ErrorLog, ConnState, MaxHeaderBytes, and timeouts for headers, writes
-// and idle connections. They apply to the front too. t is the tracker that ConnState reports to.
+// NewFront puts a front before server, which it takes over. The server's ErrorLog, ConnState, MaxHeaderBytes, and timeouts for headers,
+// writes and idle connections must be set, and apply to the front too. tracker is the Tracker that ConnState reports to.
 //
-// serve is offered requests with at most a short body, on the connection's goroutine. If it sends no response, h gets the request.
-func NewFront(h *http.Server, t *Tracker, serve func(*Exchange)) *Front {
-	s := &Front{http: h, tracker: t, serve: serve, open: map[*frontConn]struct{}{}, drained: make(chan struct{})}
-	track := h.ConnState
-	h.ConnState = func(c net.Conn, state http.ConnState) {
-		track(c, state)
-		if c, ok := c.(fronted); ok {
-			c.front().changed(state)
+// serve is offered requests with at most a short body, on the connection's goroutine. If it sends no response, server gets the request.
+func NewFront(server *http.Server, tracker *Tracker, serve func(*Exchange)) *Front {
+	s := &Front{http: server, tracker: tracker, serve: serve, open: map[*frontConn]struct{}{}, drained: make(chan struct{})}
+	track := server.ConnState
+	server.ConnState = func(conn net.Conn, state http.ConnState) {
+		track(conn, state)
+		if wrapped, ok := conn.(fronted); ok {
+			wrapped.front().stateChanged(state)
 		}
 	}
-	h.Handler = upgrading(h.Handler)
+	server.Handler = withUpgradeWriter(server.Handler)
 	return s
 }
 
-// Serve is like [http.Server.Serve], but any error of l ends it. It may be called once.
+// Serve serves the connections of l until the server is stopped or l fails. Unlike [http.Server.Serve], it does not retry a temporary
+// error. It may be called once.
 func (s *Front) Serve(l net.Listener) error {
 	ctx, cancel := context.WithCancelCause(context.Background())
-	ready := &queue{Listener: l, server: s, ctx: ctx, cancel: cancel}
-	defer ready.running.Wait()
-	return s.http.Serve(ready)
+	wrapped := &frontListener{Listener: l, server: s, ctx: ctx, cancel: cancel}
+	defer wrapped.running.Wait()
+	return s.http.Serve(wrapped)
 }
 
-// Shutdown is like [http.Server.Shutdown].
+// Shutdown closes the listener and the idle connections, and waits for the requests in flight. If ctx ends first, it returns ctx's error.
 func (s *Front) Shutdown(ctx context.Context) error {
 	s.stop((*frontConn).closeIfWaiting)
 	if err := s.http.Shutdown(ctx); err != nil {
 		return err
 	}
-	select { // net/http takes a connection for idle while the front serves it
+
+	// net/http has not waited for the front's requests, because their connections look idle to it.
+	select {
 	case <-s.drained:
 		return nil
 	case <-ctx.Done():
@@ -65,7 +70,7 @@ func (s *Front) Shutdown(ctx context.Context) error {
 	}
 }
 
-// Close is like [http.Server.Close].
+// Close closes the listener and all connections at once, without waiting for their requests.
 func (s *Front) Close() error {
 	s.stop(func(c *frontConn) {
 		_ = Below(c).Close()
@@ -74,10 +79,12 @@ func (s *Front) Close() error {
 	return s.http.Close()
 }
 
+// stop marks the server as stopping, and calls end for each open connection.
 func (s *Front) stop(end func(*frontConn)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if !s.stopping.Swap(true) && len(s.open) == 0 {
+	wasStopping := s.stopping.Swap(true)
+	if !wasStopping && len(s.open) == 0 {
 		close(s.drained)
 	}
 	for c := range s.open {
@@ -85,14 +92,16 @@ func (s *Front) stop(end func(*frontConn)) {
 	}
 }
 
+// add registers a new connection. While the server stops, that is unnecessary: the connection ends with its first read.
 func (s *Front) add(c *frontConn) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if !s.stopping.Load() { // otherwise it ends with its first read
+	if !s.stopping.Load() {
 		s.open[c] = struct{}{}
 	}
 }
 
+// remove forgets a connection that has ended or has been hijacked. Removing the last one completes a shutdown.
 func (s *Front) remove(c *frontConn) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

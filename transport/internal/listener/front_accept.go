@@ -11,88 +11,106 @@ import (
 	"time"
 )
 
-// queue is the listener that a Front gives to net/http. It completes TLS handshakes, and wraps HTTP/1.1 connections in frontConn.
-type queue struct {
+// frontListener is the listener that a Front gives to net/http. It wraps each HTTP/1.1 connection in a frontConn, which serves simple
+// requests before net/http sees them. HTTP/2 must stay unwrapped, because net/http serves it only on a bare *tls.Conn. Only the TLS
+// handshake tells which protocol a client speaks, so the listener completes that handshake before it returns a connection.
+//
+// Without TLS, net/http's goroutine accepts connections directly. With the first TLS connection, the listener changes its mode: a
+// background goroutine accepts, each handshake runs on its own goroutine so that a slow client delays nobody, and Accept receives
+// the finished connections from a channel.
+type frontListener struct {
 	net.Listener
 	server  *Front
 	ctx     context.Context // ends when the listener is closed or fails
 	cancel  context.CancelCauseFunc
-	conns   chan net.Conn // nil until the first TLS handshake: without those, net/http's goroutine accepts by itself
-	running sync.WaitGroup
+	ready   chan net.Conn  // carries finished connections to Accept; nil until the first TLS connection
+	running sync.WaitGroup // the background goroutine and the handshakes
 }
 
-func (q *queue) Accept() (net.Conn, error) {
-	if q.conns == nil {
-		if c := q.next(); c != nil {
-			return c, nil
+// Accept returns the next connection that is ready for net/http.
+func (l *frontListener) Accept() (net.Conn, error) {
+	if l.ready == nil {
+		if conn := l.acceptOne(); conn != nil {
+			return conn, nil
 		}
-		q.running.Go(func() {
-			for q.ctx.Err() == nil {
-				if c := q.next(); c != nil {
-					q.put(c)
-				}
-			}
-		})
+		// Either the first TLS connection has arrived, or the listener has failed, which ends the new goroutine at once.
+		l.running.Go(l.acceptInBackground)
 	}
 	select {
-	case c := <-q.conns:
-		return c, nil
-	case <-q.ctx.Done():
-		return nil, errors.Join(context.Cause(q.ctx)) // wrapped, since net/http would retry a temporary error forever
+	case conn := <-l.ready:
+		return conn, nil
+	case <-l.ctx.Done():
+		return nil, errors.Join(context.Cause(l.ctx)) // wrapped, since net/http would retry a temporary error forever
 	}
 }
 
-// next accepts a connection. It returns nil if the listener has failed, or if the connection needs a TLS handshake, after which
-// it is sent to conns.
-func (q *queue) next() net.Conn {
-	accepted, err := q.Listener.Accept()
+// acceptInBackground accepts connections until the listener is closed or fails.
+func (l *frontListener) acceptInBackground() {
+	for l.ctx.Err() == nil {
+		if conn := l.acceptOne(); conn != nil {
+			l.deliver(conn)
+		}
+	}
+}
+
+// acceptOne accepts a connection, and returns it if it is ready for net/http. It returns nil if the listener has failed, or if the
+// connection needs a TLS handshake. In that case it starts the handshake, which delivers the connection later.
+func (l *frontListener) acceptOne() net.Conn {
+	accepted, err := l.Listener.Accept()
 	if err != nil {
-		q.cancel(err)
+		l.cancel(err)
 		return nil
 	}
-	switch c := accepted.(type) {
+	switch conn := accepted.(type) {
 	case *tls.Conn:
-		if q.conns == nil {
-			q.conns = make(chan net.Conn)
+		if l.ready == nil {
+			l.ready = make(chan net.Conn)
 		}
-		q.server.tracker.Opened(c)
-		q.running.Go(func() { q.server.handshake(c, q) })
+		l.server.tracker.Opened(conn) // so that a stalled handshake can be closed to make room
+		l.running.Go(func() { l.handshake(conn) })
 		return nil
-	case interface{ ConnectionState() tls.ConnectionState }: // an application's own TLS
+	case interface{ ConnectionState() tls.ConnectionState }: // an application's own TLS is left to net/http
 		return accepted
 	}
-	return &frontConn{Conn: accepted, server: q.server, direct: newDirect(accepted)}
+	return &frontConn{Conn: accepted, server: l.server, direct: newDirect(accepted)}
 }
 
-// handshake learns which protocol a client speaks, since net/http serves HTTP/2 only on a bare *tls.Conn.
-func (s *Front) handshake(c *tls.Conn, ready *queue) {
+// handshake completes a TLS handshake, and delivers the connection to Accept.
+func (l *frontListener) handshake(conn *tls.Conn) {
+	server := l.server
 	defer func() {
-		if v := recover(); v != nil { // in a function of the application's tls.Config
-			s.http.ErrorLog.Printf("panic in the TLS handshake with %v: %v\n%s", c.RemoteAddr(), v, debug.Stack())
-			s.tracker.Closed(c)
-			_ = Below(c).Close()
+		if panicked := recover(); panicked != nil { // in a function of the application's tls.Config
+			server.http.ErrorLog.Printf("panic in the TLS handshake with %v: %v\n%s", conn.RemoteAddr(), panicked, debug.Stack())
+			server.tracker.Closed(conn)
+			_ = Below(conn).Close()
 		}
 	}()
-	_ = c.SetDeadline(time.Now().Add(s.http.ReadHeaderTimeout))
-	err := c.HandshakeContext(ready.ctx)
-	_ = c.SetDeadline(time.Time{})
-	s.tracker.Closed(c)
-	if err != nil || cmp.Or(c.ConnectionState().NegotiatedProtocol, "http/1.1") != "http/1.1" {
-		ready.put(c) // net/http gets the same error, and deals with it
-		return
+
+	_ = conn.SetDeadline(time.Now().Add(server.http.ReadHeaderTimeout))
+	err := conn.HandshakeContext(l.ctx)
+	_ = conn.SetDeadline(time.Time{})
+	server.tracker.Closed(conn) // net/http reports the connection to the tracker again
+
+	// A failed connection is delivered too, unwrapped: net/http gets the same error from it, and deals with that.
+	speaksHTTP1 := err == nil && cmp.Or(conn.ConnectionState().NegotiatedProtocol, "http/1.1") == "http/1.1"
+	if speaksHTTP1 {
+		l.deliver(secureConn{&frontConn{Conn: conn, server: server}})
+	} else {
+		l.deliver(conn)
 	}
-	ready.put(secureConn{&frontConn{Conn: c, server: s}})
 }
 
-func (q *queue) put(c net.Conn) {
+// deliver hands a connection to Accept, or closes it if the listener ends first.
+func (l *frontListener) deliver(conn net.Conn) {
 	select {
-	case q.conns <- c:
-	case <-q.ctx.Done():
-		_ = Below(c).Close()
+	case l.ready <- conn:
+	case <-l.ctx.Done():
+		_ = Below(conn).Close()
 	}
 }
 
-func (q *queue) Close() error {
-	q.cancel(net.ErrClosed)
-	return q.Listener.Close()
+// Close closes the listener, and ends the handshakes that are in progress.
+func (l *frontListener) Close() error {
+	l.cancel(net.ErrClosed)
+	return l.Listener.Close()
 }

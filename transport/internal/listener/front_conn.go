@@ -1,7 +1,6 @@
 package listener
 
 import (
-	"bytes"
 	"crypto/tls"
 	"io"
 	"net"
@@ -11,135 +10,104 @@ import (
 	"time"
 )
 
-// frontConn is the connection that net/http reads from. When net/http waits for a request, Read serves requests until one comes
-// that is not for the front (the fast path; see Front). net/http gets exactly the bytes of that one, so nothing is left in its
-// buffer when it waits again.
+// frontConn is the connection that net/http reads from. It hides the front, a fast path that serves simple HTTP/1.1 requests itself.
 //
-// The front thus runs on the goroutine of net/http and reads into its buffer, and costs a connection neither of its own.
+// When net/http calls Read to wait for the next request, Read serves requests until one arrives that the front does not want. That
+// request is forwarded: net/http gets exactly its bytes, so that nothing is left in net/http's buffer when it waits again. If the
+// end of a request is in doubt, the front steps aside, and forwards the whole rest of the connection.
+//
+// The front thus runs on net/http's goroutine and reads into net/http's buffer. It needs no goroutine or buffer of its own.
 type frontConn struct {
 	net.Conn
 	server  *Front
-	direct  *direct // nil unless Conn is a TCP socket of Linux
-	tracked *TrackedConn
-	phase   atomic.Int32
+	direct  *direct      // faster reads and writes; nil unless Conn is a TCP socket on Linux
+	tracked *TrackedConn // the connection's entry in the server's Tracker
+	phase   atomic.Int32 // one of the phase constants; a shutdown changes it from another goroutine
 
-	// net/http never runs two calls of Read and changed at once.
-	between  bool      // net/http waits for the first byte of a request
-	reused   bool      // there has been a request
-	left     int64     // bytes of the current request that net/http has yet to read, or unframed
-	unread   []byte    // has been read from the socket, and is neither served nor passed on
-	headBy   time.Time // the deadline of a head that was passed on incomplete; otherwise zero
-	idleFrom time.Time // the start of the idle timeout, if the front has set that as the read deadline; otherwise zero
+	// The following fields need no lock, because net/http never runs two calls of Read and stateChanged at once.
 
-	afterPost  bool // the last request was a POST
-	passedPost bool // so was the last one that net/http got
+	betweenRequests bool   // net/http waits for the first byte of a request
+	hadRequest      bool   // at least one request has begun on this connection
+	toForward       int64  // bytes of the current request that net/http has yet to read, or forwardAll
+	unread          []byte // bytes that have been read from the socket, but are neither served nor forwarded yet
+
+	headDeadline time.Time // when the headers of a request that was forwarded incomplete are due; otherwise zero
+	idleSince    time.Time // the start of the idle timeout, if the front has set that as the read deadline; otherwise zero
+
+	lastWasPost          bool // the latest request was a POST
+	lastForwardedWasPost bool // the latest request that net/http got was a POST
 
 	responding atomic.Bool // net/http has begun to write the current response
 }
 
-// unframed is frontConn.left once the connection is net/http's alone.
-const unframed = -1
+// forwardAll is the value of frontConn.toForward once the connection belongs to net/http alone.
+const forwardAll = -1
 
-// idleSlack is how much too early an idle connection may be closed, so that a busy one seldom moves its timer.
-const idleSlack = 100 * time.Millisecond
-
-// The phases of a connection.
+// These are the phases of a connection.
 const (
-	passing  int32 = iota // net/http has the request
-	waiting               // the front waits for a request
-	serving               // the front has the request
-	upgraded              // the front has given the socket to a websocket, and net/http must not touch it
-	closed
+	phaseForwarding int32 = iota // net/http has the request
+	phaseWaiting                 // the front waits for a request
+	phaseServing                 // the front has the request
+	phaseUpgraded                // the front has given the socket to a websocket, and net/http must not touch it
+	phaseClosed                  // the connection was closed while the front waited
 )
 
-// secureConn is a frontConn over a *tls.Conn. net/http sets Request.TLS from its method.
-type secureConn struct{ *frontConn }
-
-func (c secureConn) ConnectionState() tls.ConnectionState {
-	return c.Conn.(*tls.Conn).ConnectionState()
-}
-
-// fronted is a *frontConn or a secureConn.
-type fronted interface{ front() *frontConn }
-
-func (c *frontConn) front() *frontConn { return c }
-
-// outer returns the connection as net/http and the tracker know it.
-func (c *frontConn) outer() net.Conn {
-	if _, secure := c.Conn.(*tls.Conn); secure {
-		return secureConn{c}
-	}
-	return c
-}
-
-// changed follows the connection's state in net/http.
-func (c *frontConn) changed(state http.ConnState) {
-	switch state {
-	case http.StateNew:
-		c.tracked = c.server.tracker.Find(c.outer())
-		c.between = true
-		c.server.add(c)
-	case http.StateActive:
-		c.headBy = time.Time{}
-	case http.StateIdle:
-		c.responding.Store(false)
-		c.between = c.left == 0
-		if !c.between {
-			c.left = unframed
-		}
-	case http.StateHijacked:
-		c.left = unframed
-		c.server.remove(c)
-	case http.StateClosed:
-		c.server.remove(c)
-	}
-}
-
-func (c *frontConn) Read(to []byte) (int, error) {
+// Read gives net/http the next bytes of a request that the front does not serve.
+func (c *frontConn) Read(buffer []byte) (int, error) {
 	switch {
-	case c.phase.Load() == upgraded:
+	case c.phase.Load() == phaseUpgraded:
 		return 0, io.EOF
-	case c.between:
-		c.between = false
-		if err := c.serveRequests(to); err != nil {
-			c.unread = nil
-			c.left = unframed
-			_ = c.Close()
-			return 0, io.EOF // net/http would answer most other errors with a 400
-		}
-		defer func() { c.unread = slices.Clone(c.unread) }() // it may be a part of to
-	case c.left == 0:
-		return 0, c.watch(to)
+	case c.betweenRequests:
+		return c.serveThenForward(buffer)
+	case c.toForward == 0:
+		return 0, c.watchForHangUp(buffer)
 	}
-	return c.pass(to)
+	return c.forward(buffer)
 }
 
-// pass reads the next bytes of net/http's request.
-func (c *frontConn) pass(to []byte) (n int, err error) {
-	if c.left != unframed {
-		to = to[:min(int64(len(to)), c.left)]
+// serveThenForward serves requests until one is for net/http, and returns the first bytes of that request.
+func (c *frontConn) serveThenForward(buffer []byte) (int, error) {
+	c.betweenRequests = false
+	if err := c.serveRequests(buffer); err != nil {
+		c.unread = nil
+		c.toForward = forwardAll
+		_ = c.Close()
+		return 0, io.EOF // net/http would respond to most other errors with a 400
 	}
+	n, err := c.forward(buffer)
+	c.unread = slices.Clone(c.unread) // it may point into buffer, which belongs to net/http
+	return n, err
+}
+
+// forward copies the next bytes of the current request into buffer, but none beyond that request's end.
+func (c *frontConn) forward(buffer []byte) (n int, err error) {
+	if c.toForward != forwardAll {
+		buffer = buffer[:min(int64(len(buffer)), c.toForward)]
+	}
+
+	// The bytes that the front has already read come first, and then the socket.
 	if len(c.unread) > 0 {
-		n = copy(to, c.unread)
+		n = copy(buffer, c.unread)
 		c.unread = c.unread[n:]
 		if len(c.unread) == 0 {
 			c.unread = nil
 		}
 	} else {
-		if !c.headBy.IsZero() { // net/http has started the time anew
-			_ = c.SetReadDeadline(c.headBy)
+		if !c.headDeadline.IsZero() { // net/http has restarted the timeout for headers, so restore the front's earlier deadline
+			_ = c.SetReadDeadline(c.headDeadline)
 		}
-		n, err = c.Conn.Read(to)
+		n, err = c.Conn.Read(buffer)
 	}
-	if c.left != unframed {
-		c.left -= int64(n)
+
+	if c.toForward != forwardAll {
+		c.toForward -= int64(n)
 	}
 	return n, err
 }
 
-// watch is a read past the end of a request, by which net/http learns that the client has gone. What arrives instead belongs
-// to the next request.
-func (c *frontConn) watch(scratch []byte) error {
+// watchForHangUp handles a read past the end of a request, which net/http makes to learn whether the client has gone. Any bytes that
+// arrive instead belong to the next request, and are kept for the front.
+func (c *frontConn) watchForHangUp(scratch []byte) error {
 	if len(c.unread) > 0 {
 		return nil
 	}
@@ -148,149 +116,66 @@ func (c *frontConn) watch(scratch []byte) error {
 	return err
 }
 
-// serveRequests serves requests until unread begins with one for net/http, and sets left. unread may then be a part of buffer.
-func (c *frontConn) serveRequests(buffer []byte) error {
-	defer func() {
-		if c.phase.Load() != upgraded {
-			c.phase.Store(passing)
+// stateChanged is called whenever net/http reports a new state of the connection.
+func (c *frontConn) stateChanged(state http.ConnState) {
+	switch state {
+	case http.StateNew:
+		c.tracked = c.server.tracker.Find(c.outer())
+		c.betweenRequests = true
+		c.server.add(c)
+	case http.StateActive:
+		c.headDeadline = time.Time{}
+	case http.StateIdle:
+		// The front takes over again only if net/http has read exactly the request that was forwarded.
+		c.responding.Store(false)
+		c.betweenRequests = c.toForward == 0
+		if !c.betweenRequests {
+			c.toForward = forwardAll
 		}
-	}()
-	c.idleFrom = time.Time{}
-	for {
-		c.phase.Store(waiting)
-		if c.server.stopping.Load() {
-			return io.EOF
-		}
-		h, err := c.readHead(buffer)
-		if err != nil {
-			return err
-		}
-		c.reused = true
-		if h.size <= 0 {
-			c.left = unframed
-			return nil
-		}
-		if !c.phase.CompareAndSwap(waiting, serving) {
-			return io.EOF
-		}
-		c.afterPost = string(h.method) == http.MethodPost
-		if c.afterPost || h.upgrade {
-			growStack(0)
-		}
-		sent, err := c.offer(&h)
-		if err != nil {
-			return err
-		}
-		if sent.IsZero() {
-			c.left = int64(h.size) + h.body
-			c.passedPost = c.afterPost
-			if h.upgrade || h.last {
-				c.left = unframed
-			}
-			return nil
-		}
-		c.unread = c.unread[h.size+int(h.body):]
-		c.tracked.SetBusy(false)
-		if sent.Sub(c.idleFrom) > idleSlack {
-			c.idleFrom = sent
-			_ = c.SetReadDeadline(sent.Add(c.server.http.IdleTimeout))
-		}
+	case http.StateHijacked:
+		c.toForward = forwardAll
+		c.server.remove(c)
+	case http.StateClosed:
+		c.server.remove(c)
 	}
 }
 
-// growStack gives the goroutine the 16 KiB of stack that a write or a handshake needs. The runtime would otherwise double it at the
-// deepest call, and adjust three times as many frames. Call it with 0.
-//
-//go:noinline
-func growStack(i int) byte {
-	if i == 0 {
-		return 0
-	}
-	var frame [6 << 10]byte
-	frame[i/2] = 1
-	return frame[i]
-}
-
-const (
-	maxReads  = 16 // for one head, which is scanned again after each
-	headBegun = 4  // bytes after which net/http starts the time for a head: old clients send a CRLF after a body
-)
-
-// readHead reads until unread begins with a head, or with something that net/http has to judge. It fails only if no head
-// begins before the read deadline.
-func (c *frontConn) readHead(buffer []byte) (head, error) {
-	if len(c.unread) == 0 {
-		c.unread = buffer[:0:len(buffer)] // a larger one is not kept while the connection is idle
-	}
-	minBytes := 1
-	if c.reused {
-		minBytes = headBegun
-	}
-	if err := c.fill(minBytes); err != nil {
-		return head{}, err
-	}
-	if c.afterPost { // like net/http, skip line breaks after a POST's body
-		c.unread = c.unread[headBegun-len(bytes.TrimLeft(c.unread[:headBegun], "\r\n")):]
-	}
-	maxBytes := c.server.http.MaxHeaderBytes
-	for reads := 1; ; reads++ {
-		h := scan(c.unread[:min(len(c.unread), maxBytes)])
-		if h.size > 0 {
-			c.headBy = time.Time{}
-			return h, nil
-		}
-		if c.reused && c.headBy.IsZero() { // the time for the first head runs from the start of the connection
-			c.headBy = time.Now().Add(c.server.http.ReadHeaderTimeout)
-			c.limitRead(c.headBy)
-		}
-		// net/http's own read repeats an error.
-		if h.size == unusual || len(c.unread) >= maxBytes || reads == maxReads || c.fill(len(c.unread)+1) != nil {
-			if c.passedPost { // net/http skips this much, and must not skip line breaks that the front has left
-				c.unread = append([]byte("\r\n\r\n"), c.unread...)
-			}
-			return h, nil
-		}
-	}
-}
-
-// limitRead replaces the idle timeout.
-func (c *frontConn) limitRead(by time.Time) {
-	c.idleFrom = time.Time{}
-	_ = c.SetReadDeadline(by)
-}
-
-// fill reads until unread has at least n bytes.
-func (c *frontConn) fill(n int) error {
-	var from io.Reader = c.Conn
-	if c.direct != nil {
-		from = c.direct
-	}
-	for len(c.unread) < n {
-		c.unread = slices.Grow(c.unread, 1<<10)
-		more, err := from.Read(c.unread[len(c.unread):cap(c.unread)])
-		c.unread = c.unread[:len(c.unread)+more]
-		if err != nil && len(c.unread) < n {
-			return err
-		}
-	}
-	return nil
-}
-
-// Close leaves a connection open while the front serves a request. Only a shutdown calls it then, and the connection ends
-// after the response.
+// Close closes the connection, with two exceptions. While the front serves a request, only a shutdown calls Close, and the connection
+// ends after the response. And a socket that a websocket has taken over stays open.
 func (c *frontConn) Close() error {
-	c.phase.CompareAndSwap(waiting, closed)
-	if phase := c.phase.Load(); phase == serving || phase == upgraded {
+	c.phase.CompareAndSwap(phaseWaiting, phaseClosed)
+	if phase := c.phase.Load(); phase == phaseServing || phase == phaseUpgraded {
 		return nil
 	}
 	return c.Conn.Close()
 }
 
+// closeIfWaiting closes the socket if the front is waiting for a request.
 func (c *frontConn) closeIfWaiting() {
-	if c.phase.CompareAndSwap(waiting, closed) {
+	if c.phase.CompareAndSwap(phaseWaiting, phaseClosed) {
 		_ = Below(c).Close()
 	}
 }
 
-// NetConn is for [Below].
+// NetConn returns the wrapped connection, so that [Below] can find the socket.
 func (c *frontConn) NetConn() net.Conn { return c.Conn }
+
+// secureConn is a frontConn over a *tls.Conn. It adds the method from which net/http sets Request.TLS.
+type secureConn struct{ *frontConn }
+
+func (c secureConn) ConnectionState() tls.ConnectionState {
+	return c.Conn.(*tls.Conn).ConnectionState()
+}
+
+// outer returns the connection as net/http and the tracker know it: with TLS, that is a secureConn.
+func (c *frontConn) outer() net.Conn {
+	if _, secure := c.Conn.(*tls.Conn); secure {
+		return secureConn{c}
+	}
+	return c
+}
+
+// fronted is implemented by *frontConn and secureConn. It finds the frontConn in a connection that net/http hands back.
+type fronted interface{ front() *frontConn }
+
+func (c *frontConn) front() *frontConn { return c }

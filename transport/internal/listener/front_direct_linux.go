@@ -10,15 +10,18 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// direct reads and writes a TCP socket with raw system calls. They never block, so the scheduler need not know of them. If it does,
-// it hands the CPU to another thread whenever the kernel takes a little longer.
+// direct reads and writes a TCP socket with raw system calls, which bypass Go's scheduler. That is safe because the socket never
+// blocks. It is faster because, in an ordinary system call, the scheduler hands the CPU to another thread whenever the kernel takes a
+// little longer. One goroutine at a time may use a direct.
 type direct struct {
-	raw         syscall.RawConn
-	read, write func(fd uintptr) bool // bound once, to save an allocation for each call
+	raw syscall.RawConn
+	// read and write are the callbacks for raw, which calls them again when the socket is ready if they return false. They are created
+	// once, to save an allocation for each call, and so take their arguments from the fields below.
+	read, write func(fd uintptr) (done bool)
 
 	// The arguments and results of the current call.
-	vector [2]syscall.Iovec
-	n      uintptr
+	vector [2]syscall.Iovec // the buffers; a read uses only the first
+	n      uintptr          // bytes transferred
 	errno  syscall.Errno
 }
 
@@ -34,28 +37,33 @@ func newDirect(c net.Conn) *direct {
 	}
 	d := &direct{raw: raw}
 	d.read = func(fd uintptr) bool {
-		for d.errno = syscall.EINTR; d.errno == syscall.EINTR; {
-			d.n, _, d.errno = syscall.RawSyscall6(unix.SYS_RECVFROM, fd, uintptr(unsafe.Pointer(d.vector[0].Base)), uintptr(d.vector[0].Len), 0, 0, 0)
+		for {
+			buffer := &d.vector[0]
+			d.n, _, d.errno = syscall.RawSyscall6(unix.SYS_RECVFROM, fd, uintptr(unsafe.Pointer(buffer.Base)), uintptr(buffer.Len), 0, 0, 0)
+			if d.errno != syscall.EINTR {
+				return d.errno != syscall.EAGAIN // EAGAIN means that nothing has arrived yet
+			}
 		}
-		return d.errno != syscall.EAGAIN
 	}
 	d.write = func(fd uintptr) bool {
-		message := syscall.Msghdr{Iov: &d.vector[0], Iovlen: 2} // as writev, without the checks for files
+		message := syscall.Msghdr{Iov: &d.vector[0], Iovlen: 2} // sendmsg works like writev, without the checks for files
 		d.n, _, d.errno = syscall.RawSyscall(unix.SYS_SENDMSG, fd, uintptr(unsafe.Pointer(&message)), 0)
-		return true
+		return true // a write never waits
 	}
 	return d
 }
 
-func (d *direct) set(i int, b []byte) {
-	d.vector[i].Base = unsafe.SliceData(b)
-	d.vector[i].SetLen(len(b))
+// setBuffer makes buffer the i-th argument of the next system call.
+func (d *direct) setBuffer(i int, buffer []byte) {
+	d.vector[i].Base = unsafe.SliceData(buffer)
+	d.vector[i].SetLen(len(buffer))
 }
 
-func (d *direct) Read(to []byte) (int, error) {
-	d.set(0, to)
+// Read waits until bytes arrive or the connection's read deadline is over, and reads them into buffer.
+func (d *direct) Read(buffer []byte) (int, error) {
+	d.setBuffer(0, buffer)
 	err := d.raw.Read(d.read)
-	d.set(0, nil)
+	d.setBuffer(0, nil) // do not keep the buffer alive
 	switch {
 	case err != nil:
 		return 0, err
@@ -70,15 +78,17 @@ func (d *direct) Read(to []byte) (int, error) {
 // maxDirect bounds the bytes of one raw write, during which the goroutine cannot be preempted.
 const maxDirect = 256 << 10
 
-// tryWrite writes what the socket takes at once, and returns the rest. An error is left for the write of that rest.
-func (d *direct) tryWrite(head, body []byte) (_, _ []byte) {
-	d.set(0, head)
-	d.set(1, body[:min(len(body), maxDirect)])
+// tryWrite writes as much of head and body as the socket takes without waiting, and returns what is left of each. After an error it
+// returns both unchanged, so that the caller's ordinary write reports the error.
+func (d *direct) tryWrite(head, body []byte) (headLeft, bodyLeft []byte) {
+	d.setBuffer(0, head)
+	d.setBuffer(1, body[:min(len(body), maxDirect)])
 	err := d.raw.Write(d.write)
 	clear(d.vector[:])
 	if err != nil || d.errno != 0 {
 		return head, body
 	}
-	ofHead := min(int(d.n), len(head))
-	return head[ofHead:], body[int(d.n)-ofHead:]
+	headWritten := min(int(d.n), len(head))
+	bodyWritten := int(d.n) - headWritten
+	return head[headWritten:], body[bodyWritten:]
 }

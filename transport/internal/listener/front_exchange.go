@@ -18,52 +18,47 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// MaxFrontBody is the longest body of a request that the front serves, in bytes. A connection has a buffer of that size anyway.
-const MaxFrontBody = 4 << 10
+// The front is a fast path that serves simple HTTP/1.1 requests before net/http sees them. It offers each such request to the server's
+// function as an Exchange. The function either sends a response, or returns without one, which leaves the request to net/http. This
+// file is the request's side of an Exchange, and front_response.go is the response's side.
 
-// Exchange is a request on the fast path (see Front), with at most a short body, and its response. It is valid only during the
-// call that it is passed to, but its strings may be kept.
+// Exchange is one request on the fast path, with at most a short body, and its response. It is valid only during the call of the
+// server's function, but the strings that it returns may be kept.
 type Exchange struct {
 	Method string
 	Target string // the path and the query, as they were sent
 
-	conn    *frontConn
-	head    head
-	body    string
-	bodyErr error
-	sent    time.Time // when the response was written; zero until then
-	err     error     // why the connection ends here
+	conn    *frontConn // its unread bytes begin with this request
+	head    head       // the request line and the headers
+	body    string     // set by ReadBody
+	bodyErr error      // set by ReadBody
+	sentAt  time.Time  // when the response was written; zero until then
+	connErr error      // why the connection ends with this request; nil if it goes on
 
-	// Kept for the next response.
-	header []byte // the lines of Add
-	text   []byte
-	date   []byte // the Date header
-	dated  int64  // its Unix time
+	// These fields are kept when the Exchange is reused, to save allocations.
+
+	responseHeader []byte // the headers given to Add, each preceded by CRLF
+	output         []byte // the bytes of the response's first write
+	dateHeader     []byte // the formatted Date header, preceded by CRLF
+	dateSecond     int64  // the Unix time that dateHeader shows
 }
 
 var exchanges = sync.Pool{New: func() any { return new(Exchange) }}
 
-// methods are those of the requests that the front serves.
-var methods = [...]string{http.MethodGet, http.MethodPost, http.MethodOptions, http.MethodDelete, http.MethodPut, http.MethodPatch}
-
-// servable returns the request's method, or "" if the request is not for the front.
-func (h *head) servable() string {
-	for _, method := range &methods {
-		if string(h.method) == method && (h.body == 0 || h.body <= MaxFrontBody && method != http.MethodGet) {
-			return method
-		}
+// offer offers the request at the start of c.unread, whose head is h, to the server's function. It returns when the response was
+// sent, or the zero time if the request is left to net/http. An error means that no further request may be read from the connection.
+func (c *frontConn) offer(h *head) (sentAt time.Time, err error) {
+	// Some requests are not even offered. net/http has its own rules for bytes that follow a websocket's handshake, and for the
+	// unfinished body of a connection's last request.
+	method := h.servableMethod()
+	bytesAfterHead := int64(len(c.unread) - h.size)
+	dataFollowsHandshake := h.upgrade && bytesAfterHead > 0
+	lastBodyUnfinished := h.closes && bytesAfterHead < h.bodySize
+	if method == "" || dataFollowsHandshake || lastBodyUnfinished {
+		return time.Time{}, nil
 	}
-	return ""
-}
 
-// offer lets the server's function serve a request, if it is one for the front. sent is zero if it was not served. After an error,
-// no request follows.
-func (c *frontConn) offer(h *head) (sent time.Time, err error) {
-	method := h.servable()
-	after := int64(len(c.unread) - h.size)
-	if method == "" || h.upgrade && after > 0 || h.last && after < h.body { // net/http has its own rules for the last two
-		return sent, nil
-	}
+	// Call the server's function.
 	c.tracked.SetBusy(true)
 	x := exchanges.Get().(*Exchange)
 	x.conn = c
@@ -71,87 +66,132 @@ func (c *frontConn) offer(h *head) (sent time.Time, err error) {
 	x.Target = string(h.target)
 	x.head = *h
 	c.server.serve(x)
-	sent, err = x.sent, x.err
-	if x.head.last && !sent.IsZero() {
+
+	// Collect the outcome, and recycle the Exchange with its buffers.
+	sentAt, err = x.sentAt, x.connErr
+	if x.head.closes && !sentAt.IsZero() {
 		err = io.EOF
 	}
-	*x = Exchange{header: x.header[:0], text: x.text, date: x.date, dated: x.dated}
+	*x = Exchange{responseHeader: x.responseHeader[:0], output: x.output, dateHeader: x.dateHeader, dateSecond: x.dateSecond}
 	exchanges.Put(x)
-	return sent, err
+	return sentAt, err
 }
 
-// Conn returns the connection.
+// MaxFrontBody is the longest body of a request that the front serves, in bytes. A connection has a buffer of that size anyway.
+const MaxFrontBody = 4 << 10
+
+// servableMethods lists the methods of the requests that the front serves.
+var servableMethods = [...]string{http.MethodGet, http.MethodPost, http.MethodOptions, http.MethodDelete, http.MethodPut, http.MethodPatch}
+
+// servableMethod returns the request's method as a constant string, which needs no allocation. It returns "" if the front does not
+// serve the request: its method is rare, its body is too long, or it is a GET with a body.
+func (h *head) servableMethod() string {
+	for _, method := range &servableMethods {
+		if string(h.method) != method {
+			continue
+		}
+		if h.bodySize > MaxFrontBody || h.bodySize > 0 && method == http.MethodGet {
+			break
+		}
+		return method
+	}
+	return ""
+}
+
+// Conn returns the client's connection.
 func (x *Exchange) Conn() net.Conn { return x.conn.Conn }
 
-// Context ends soon after the client has gone.
+// Context returns a context that ends soon after the client has gone.
 func (x *Exchange) Context() context.Context { return x.conn.tracked.Context() }
 
-// ReadHeader adds the request's headers to a list, except for the host. Unless there is exactly one valid host, it returns
-// false, and the request must be left to net/http.
-func (x *Exchange) ReadHeader(to *request.HeaderList) (host string, ok bool) {
+// ReadHeader adds the request's headers to list, except for Host, which it returns. It returns false unless there is exactly one
+// valid Host header. The request must then be left to net/http.
+func (x *Exchange) ReadHeader(list *request.HeaderList) (host string, ok bool) {
+	// The headers are copied once, and all names and values point into that copy. They were validated when the head was scanned, so
+	// each line has a colon and ends with CRLF.
+	rest := bytes.Clone(x.head.headerLines)
 	hosts := 0
-	for rest := bytes.Clone(x.head.lines); len(rest) > 0; {
-		colon := canonicalize(rest)
+	for len(rest) > 0 {
+		colon := canonicalizeName(rest)
 		end := bytes.IndexByte(rest, '\r')
-		line := unsafe.String(&rest[0], end) // this part of the copy does not change again
-		if name, value := line[:colon], textproto.TrimString(line[colon+1:]); name == "Host" {
+		line := unsafe.String(&rest[0], end) // safe, because these bytes of the copy never change again
+		rest = rest[end+len("\r\n"):]
+
+		name := line[:colon]
+		value := textproto.TrimString(line[colon+1:])
+		if name == "Host" {
 			host = value
 			hosts++
 		} else {
-			to.Add(name, value)
+			list.Add(name, value)
 		}
-		rest = rest[end+len("\r\n"):]
 	}
 	return host, hosts == 1 && httpguts.ValidHostHeader(host)
 }
 
-// canonicalize gives the name at the start of a valid header line its canonical form, and returns its length. Package textproto
-// would allocate for each of the names that browsers and proxies send in lower case.
-func canonicalize(line []byte) (n int) {
-	for wrong := byte('a'); line[n] != ':'; n++ { // wrong is the first letter of the case to change
-		b := line[n]
-		if b-wrong < 26 {
-			line[n] = b ^ ('a' - 'A')
+// canonicalizeName rewrites the name at the start of a valid header line in place, as from "content-TYPE" to "Content-Type". It
+// returns the index of the colon. Package textproto would allocate for each name that a browser or a proxy sends in lower case.
+func canonicalizeName(line []byte) (colon int) {
+	const caseDistance = 'a' - 'A'
+	startsWord := true
+	for ; line[colon] != ':'; colon++ {
+		b := line[colon]
+		switch {
+		case startsWord && 'a' <= b && b <= 'z':
+			line[colon] = b - caseDistance
+		case !startsWord && 'A' <= b && b <= 'Z':
+			line[colon] = b + caseDistance
 		}
-		wrong = 'A'
-		if b == '-' {
-			wrong = 'a'
-		}
+		startsWord = b == '-'
 	}
-	return n
+	return colon
 }
 
 // Length returns the declared length of the body, in bytes.
-func (x *Exchange) Length() int64 { return x.head.body }
+func (x *Exchange) Length() int64 { return x.head.bodySize }
 
-// Arrived reports whether ReadBody has nothing to wait for. Browsers send a body after its head, in a segment of its own.
-func (x *Exchange) Arrived() bool { return len(x.conn.unread) >= x.head.size+int(x.head.body) }
+// Arrived reports whether the whole body is here, so that ReadBody will not wait. Browsers send a body after its head, in a TCP
+// segment of its own.
+func (x *Exchange) Arrived() bool { return len(x.conn.unread) >= x.head.requestSize() }
 
-// ReadBody returns the body, and waits for it for up to [request.BodyTimeout]. The request can no longer be left to net/http.
-// After an error, the connection ends with the response.
+// ReadBody returns the body, for which it waits up to [request.BodyTimeout]. Later calls return the same result. After the first call,
+// the request can no longer be left to net/http. After an error, the connection ends with the response.
 func (x *Exchange) ReadBody() (string, error) {
-	c := x.conn
-	h := &x.head
-	if h.body == 0 || x.body != "" || x.bodyErr != nil {
+	alreadyRead := x.body != "" || x.bodyErr != nil
+	if alreadyRead || x.head.bodySize == 0 {
 		return x.body, x.bodyErr
 	}
-	end := h.size + int(h.body)
+
+	conn := x.conn
 	if !x.Arrived() {
-		c.limitRead(time.Now().Add(request.BodyTimeout))
+		conn.replaceIdleTimeout(time.Now().Add(request.BodyTimeout))
 	}
-	if x.bodyErr = c.fill(end); x.bodyErr == nil {
-		x.body = string(c.unread[h.size:end])
-	} else if h.last = true; x.bodyErr == io.EOF {
-		x.bodyErr = io.ErrUnexpectedEOF
+	end := x.head.requestSize()
+	if err := conn.fill(end); err != nil {
+		if err == io.EOF {
+			err = io.ErrUnexpectedEOF
+		}
+		x.bodyErr = err
+		x.head.closes = true // without the whole body, the start of the next request is unknown
+		return "", err
 	}
-	return x.body, x.bodyErr
+	x.body = string(conn.unread[x.head.size:end])
+	return x.body, nil
 }
 
-// Request converts the request, without its body. It takes the parsed Target and the results of ReadHeader.
+// Request converts the request to an [http.Request] without a body. It takes the parsed Target, and the host and headers that
+// ReadHeader has found.
 func (x *Exchange) Request(ctx context.Context, target url.URL, host string, header *request.HeaderList) *http.Request {
 	r := http.Request{
-		Method: x.Method, URL: &target, RequestURI: x.Target, Proto: "HTTP/1.1", ProtoMajor: 1, ProtoMinor: 1,
-		Host: host, Header: request.HTTPHeader(header), Body: http.NoBody,
+		Method:     x.Method,
+		URL:        &target,
+		RequestURI: x.Target,
+		Proto:      "HTTP/1.1",
+		ProtoMajor: 1,
+		ProtoMinor: 1,
+		Host:       host,
+		Header:     request.HTTPHeader(header),
+		Body:       http.NoBody,
 	}
 	if peer := x.conn.RemoteAddr(); peer != nil {
 		r.RemoteAddr = peer.String()

@@ -8,66 +8,91 @@ import (
 	"golang.org/x/net/http/httpguts"
 )
 
-// head describes the request line and the header lines of a request.
-type head struct {
-	size           int   // in bytes, with the empty line; or incomplete, or unusual
-	body           int64 // bytes
-	method, target []byte
-	lines          []byte // the header lines, each with its CRLF
-	last           bool   // the client wants the connection closed after the response
-	upgrade        bool   // the request is a websocket's handshake
-}
+// This file parses the head of a request, which is its request line and headers, for the fast path that runs before net/http. Both
+// parsers read from the same connection, so they must agree on where each request ends, or one request could be smuggled inside
+// another. This parser therefore accepts only a strict subset of HTTP/1.1. It calls anything else unusual, and leaves it to net/http.
 
-// What scan returns in place of a size. An unusual request is left to net/http.
-const (
-	incomplete = 0
-	unusual    = -1
-)
-
-// scan reads the head at the start of text. A head is unusual unless it is plain HTTP/1.1 for a path, with CRLF after each line,
-// at most one Content-Length, and no header that changes how the connection goes on, other than by its end or as a websocket.
+// scan parses the head at the start of text. The result points into text. If the head is not valid, only its size is set, to
+// incomplete or unusual.
+//
+// A valid head is plain HTTP/1.1 for a path, with CRLF after each line and at most one Content-Length. It has no header that changes
+// how the connection goes on, except to close it or to open a websocket.
 func scan(text []byte) head {
-	line, rest, size := cutLine(text)
-	if size <= 0 {
-		return head{size: size}
+	// Parse the request line, such as "GET /v1/events HTTP/1.1".
+	line, rest, lineSize := cutLine(text)
+	if lineSize == incomplete || lineSize == unusual {
+		return head{size: lineSize}
 	}
-	method, line, _ := bytes.Cut(line, []byte(" "))
-	target, version, _ := bytes.Cut(line, []byte(" "))
-	if len(method) == 0 || tokenLength(method) < len(method) || len(target) == 0 || target[0] != '/' || !isText(target) || string(version) != "HTTP/1.1" {
+	method, afterMethod, _ := bytes.Cut(line, []byte(" "))
+	target, version, _ := bytes.Cut(afterMethod, []byte(" "))
+	methodIsToken := len(method) > 0 && tokenLength(method) == len(method)
+	targetIsPath := len(target) > 0 && target[0] == '/' && isText(target)
+	if !methodIsToken || !targetIsPath || string(version) != "HTTP/1.1" {
 		return head{size: unusual}
 	}
-	h := head{method: method, target: target}
-	first := size
-	var f framing
+	headersStart := lineSize
+
+	// Check each header up to the empty line, and note the few that decide where the request ends.
+	var framing framingHeaders
 	for {
-		line, rest, size = cutLine(rest)
-		if size <= 0 {
-			return head{size: size}
+		line, rest, lineSize = cutLine(rest)
+		if lineSize == incomplete || lineSize == unusual {
+			return head{size: lineSize}
 		}
 		if len(line) == 0 {
 			break
 		}
-		if n := tokenLength(line); n == 0 || n == len(line) || line[n] != ':' || !isText(line) || !f.note(line[:n], line[n+1:]) {
+		colon := tokenLength(line)
+		hasName := colon > 0 && colon < len(line) && line[colon] == ':'
+		if !hasName || !isText(line) {
+			return head{size: unusual}
+		}
+		if usual := framing.note(line[:colon], line[colon+1:]); !usual {
 			return head{size: unusual}
 		}
 	}
-	h.size = len(text) - len(rest)
-	h.lines = text[first : h.size-len("\r\n")]
-	if !f.apply(&h) {
+
+	h := head{size: len(text) - len(rest), method: method, target: target}
+	h.headerLines = text[headersStart : h.size-len("\r\n")]
+	if usual := framing.applyTo(&h); !usual {
 		return head{size: unusual}
 	}
 	return h
 }
 
-// framing has the values of the headers that decide where a request ends and what follows it. Each is nil if it is absent.
-type framing struct{ length, connection, upgrade []byte }
+// head describes the request line and the headers of a request.
+type head struct {
+	size           int   // in bytes, including the empty line at the end; or incomplete, or unusual
+	bodySize       int64 // in bytes, from Content-Length
+	method, target []byte
+	headerLines    []byte // each line with its CRLF
+	closes         bool   // the connection ends after the response
+	upgrade        bool   // the request is a websocket's handshake
+}
 
-// note returns false if a header line is unusual.
-func (f *framing) note(name, value []byte) bool {
+// These values stand in for the size of a head, or of a line, that could not be parsed.
+const (
+	incomplete = 0  // the end has not arrived yet
+	unusual    = -1 // the text is outside the subset, and is left to net/http
+)
+
+// isValid reports whether the head is complete and within the subset.
+func (h *head) isValid() bool { return h.size > 0 }
+
+// requestSize returns the length of a valid head and its body together, in bytes.
+func (h *head) requestSize() int { return h.size + int(h.bodySize) }
+
+// framingHeaders holds the values of the headers that decide where a request ends and what follows it. A value is nil if its header
+// is absent.
+type framingHeaders struct{ contentLength, connection, upgrade []byte }
+
+// note stores the value of a framing header, and ignores other headers. It returns false if the header is unusual: a framing header
+// that is repeated or empty, Transfer-Encoding, or Expect.
+func (f *framingHeaders) note(name, value []byte) (usual bool) {
 	var field *[]byte
 	switch {
 	case equalFold(name, "Content-Length"):
-		field = &f.length
+		field = &f.contentLength
 	case equalFold(name, "Connection"):
 		field = &f.connection
 	case equalFold(name, "Upgrade"):
@@ -80,25 +105,30 @@ func (f *framing) note(name, value []byte) bool {
 	return !repeated && len(*field) > 0
 }
 
-// apply completes h. It returns false if the values are unusual.
-func (f *framing) apply(h *head) bool {
-	h.upgrade = f.upgrade != nil
-	if h.upgrade {
-		return string(h.method) == "GET" && f.length == nil && equalFold(f.upgrade, "websocket") &&
-			(equalFold(f.connection, "Upgrade") || equalFold(f.connection, "keep-alive, Upgrade"))
+// applyTo sets h.upgrade, h.bodySize and h.closes from the noted headers. It returns false if their values are unusual.
+func (f *framingHeaders) applyTo(h *head) (usual bool) {
+	// The only usual upgrade is a websocket's handshake, as browsers send it.
+	if f.upgrade != nil {
+		h.upgrade = true
+		isGetWithoutBody := string(h.method) == "GET" && f.contentLength == nil
+		connectionUpgrades := equalFold(f.connection, "Upgrade") || equalFold(f.connection, "keep-alive, Upgrade")
+		return isGetWithoutBody && connectionUpgrades && equalFold(f.upgrade, "websocket")
 	}
-	if f.length != nil {
-		n, err := strconv.ParseUint(string(f.length), 10, 62)
-		h.body = int64(n)
+
+	if f.contentLength != nil {
+		const maxBits = 62 // so that adding the head's size cannot overflow an int64
+		length, err := strconv.ParseUint(string(f.contentLength), 10, maxBits)
 		if err != nil {
 			return false
 		}
+		h.bodySize = int64(length)
 	}
-	h.last = equalFold(f.connection, "close")
-	return f.connection == nil || h.last || equalFold(f.connection, "keep-alive")
+	h.closes = equalFold(f.connection, "close")
+	return f.connection == nil || h.closes || equalFold(f.connection, "keep-alive")
 }
 
-// cutLine returns the first line without its CRLF, and its size with it.
+// cutLine returns the first line of text without its CRLF, the text after that line, and the line's size including the CRLF. The size
+// is incomplete if the line has not ended, and unusual if it ends with a bare LF.
 func cutLine(text []byte) (line, rest []byte, size int) {
 	switch end := bytes.IndexByte(text, '\n'); {
 	case end < 0:
@@ -110,12 +140,13 @@ func cutLine(text []byte) (line, rest []byte, size int) {
 	}
 }
 
-// equalFold compares without case. With equal lengths, only ASCII can match.
+// equalFold reports whether text is the ASCII word, ignoring case. Comparing the lengths excludes characters that only Unicode's rules
+// fold to ASCII, such as the Kelvin sign, since these take several bytes.
 func equalFold(text []byte, word string) bool {
 	return len(text) == len(word) && bytes.EqualFold(text, []byte(word))
 }
 
-// tokenLength returns the length of the token at the start of text.
+// tokenLength returns the length of the token at the start of text. A token is HTTP's syntax for methods and header names.
 func tokenLength(text []byte) int {
 	for i, b := range text {
 		if !httpguts.IsTokenRune(rune(b)) {
@@ -125,16 +156,27 @@ func tokenLength(text []byte) int {
 	return len(text)
 }
 
-// isText reports whether there is no control character, not even a tab.
+// isText reports whether text is free of control characters: the bytes below a space, including the tab, and DEL.
 func isText(text []byte) bool {
-	const each = 0x0101010101010101
-	for ; len(text) >= 8; text = text[8:] { // a subtraction sets the top bit of an ASCII byte that is smaller
-		if w := binary.LittleEndian.Uint64(text); ((w-' '*each)|((w^0x7f*each)-each))&^w&(0x80*each) != 0 {
+	const (
+		del      = 0x7f
+		eachByte = 0x0101010101010101 // a product with this repeats a byte eight times
+		topBits  = 0x80 * eachByte
+	)
+
+	// Test eight bytes at a time. Subtracting n from an ASCII byte sets the byte's top bit if it was below n. The XOR turns DEL into 0,
+	// which is below 1. Bytes outside ASCII had their top bit set before, and are masked out.
+	for ; len(text) >= 8; text = text[8:] {
+		word := binary.LittleEndian.Uint64(text)
+		belowSpace := word - ' '*eachByte
+		isDel := (word ^ del*eachByte) - eachByte
+		if (belowSpace|isDel)&^word&topBits != 0 {
 			return false
 		}
 	}
+
 	for _, b := range text {
-		if b < ' ' || b == 0x7f {
+		if b < ' ' || b == del {
 			return false
 		}
 	}

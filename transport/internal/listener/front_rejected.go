@@ -6,25 +6,38 @@ import (
 	"strconv"
 )
 
-// parseErrorHeader follows the status line of net/http's response to a request that it cannot parse. A handler's response has a Date.
-const parseErrorHeader = "Content-Type: text/plain; charset=utf-8\r\nConnection: close\r\n\r\n"
+// net/http rejects a request that it cannot parse with a line of plain text, and has no hook to change that response. But it writes
+// to a frontConn, which can recognize the response and let Front.Malformed send a better one.
 
-// Write lets Front.Malformed replace such a response, for which net/http has no hook.
-func (c *frontConn) Write(b []byte) (int, error) {
-	if c.server.Malformed == nil || c.responding.Swap(true) {
-		return c.Conn.Write(b)
+// Write writes net/http's response to the client. It replaces the response to a request that net/http could not parse.
+func (c *frontConn) Write(data []byte) (int, error) {
+	if c.server.Malformed == nil {
+		return c.Conn.Write(data)
 	}
-	line, rest, _ := cutLine(b)
+
+	// Only the first write of a response is examined, since a body could contain anything.
+	alreadyResponding := c.responding.Swap(true)
+	if alreadyResponding {
+		return c.Conn.Write(data)
+	}
+	statusLine, rest, _ := cutLine(data)
 	if !bytes.HasPrefix(rest, []byte(parseErrorHeader)) {
-		return c.Conn.Write(b)
+		return c.Conn.Write(data)
 	}
-	status, _ := strconv.Atoi(string(bytes.Fields(line)[1]))
-	x := &Exchange{Method: http.MethodPost, conn: c, head: head{last: true}} // it may have been a write
+
+	// The request's method is unknown, so treat it as a POST: it may have been a write.
+	status, _ := strconv.Atoi(string(bytes.Fields(statusLine)[1])) // as in "HTTP/1.1 400 Bad Request"
+	x := &Exchange{Method: http.MethodPost, conn: c, head: head{closes: true}}
 	c.server.Malformed(x, status)
-	return len(b), x.err
+	return len(data), x.connErr
 }
 
-// CloseWrite is for net/http, so that a client can read the response to a request that was not read to its end.
+// parseErrorHeader follows the status line of net/http's response to a request that it cannot parse. A handler's response never
+// matches it, because that has a Date header.
+const parseErrorHeader = "Content-Type: text/plain; charset=utf-8\r\nConnection: close\r\n\r\n"
+
+// CloseWrite closes the sending side, and calls Front.Linger. net/http calls it after responding to a request that was not read to its
+// end, so that the client can read the response before the connection is reset.
 func (c *frontConn) CloseWrite() (err error) {
 	if half, ok := c.Conn.(interface{ CloseWrite() error }); ok {
 		err = half.CloseWrite()

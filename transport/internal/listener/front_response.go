@@ -8,89 +8,138 @@ import (
 	"time"
 )
 
-// Add adds a header to the response, unless it is one that Send decides. Line breaks become spaces, as with net/http.
+// This file writes the response to an Exchange, which is a request that is served on the fast path, without net/http. The server's
+// function calls Add or Set for each header, and then Send once. Headers are kept as the text that goes on the wire, not in a map.
+
+// Send writes the response, on a TCP socket usually with one system call. It calls beforeWaiting before any write that can wait for the
+// client. If writing fails, the connection is closed.
+func (x *Exchange) Send(status int, body []byte, beforeWaiting func()) {
+	// Consume the request's body even if nobody wanted it, because the next request begins after it.
+	_, _ = x.ReadBody()
+
+	// Format the status line and the headers.
+	conn := x.conn
+	now := time.Now()
+	if !allowsBody(status) {
+		body = nil
+	}
+	x.output = x.appendHead(x.output[:0], status, len(body), now)
+	x.sentAt = now
+
+	// Avoid separate writes for the head and a short body. What then remains to be written is in first and rest.
+	var first, rest []byte
+	if conn.direct != nil {
+		// A raw TCP socket takes both in one system call, which never waits. Usually it takes everything.
+		first, rest = conn.direct.tryWrite(x.output, body)
+		if len(first) == 0 && len(rest) == 0 {
+			return
+		}
+	} else {
+		// Other connections, such as those with TLS, take one buffer at a time. Fill the head's buffer up with the start of the body.
+		copied := min(len(body), max(0, tlsRecordSize-len(x.output)))
+		x.output = append(x.output, body[:copied]...)
+		first = x.output
+		rest = body[copied:]
+	}
+
+	// Write the remainder in the ordinary way, which waits for a slow client until the deadline.
+	beforeWaiting()
+	_ = conn.SetWriteDeadline(now.Add(conn.server.http.WriteTimeout))
+	x.write(first)
+	x.write(rest)
+	_ = conn.SetWriteDeadline(time.Time{})
+	x.sentAt = time.Now()
+}
+
+// tlsRecordSize is the most data that one TLS record holds, in bytes. Send copies a body behind its head only up to this size.
+const tlsRecordSize = 16 << 10
+
+// write writes data to the client, unless an earlier write has failed. An error ends the connection.
+func (x *Exchange) write(data []byte) {
+	if len(data) > 0 && x.connErr == nil {
+		_, x.connErr = x.conn.Conn.Write(data)
+	}
+}
+
+// allowsBody reports whether a response with this status may have a body.
+func allowsBody(status int) bool {
+	return status != http.StatusNoContent && status != http.StatusNotModified
+}
+
+// appendHead appends the response's status line, its headers and the empty line that ends them. Each header begins with the CRLF that
+// ends the line before it.
+func (x *Exchange) appendHead(text []byte, status, bodyLength int, now time.Time) []byte {
+	text = append(text, "HTTP/1.1 "...)
+	text = strconv.AppendInt(text, int64(status), 10)
+	text = append(text, ' ')
+	text = append(text, http.StatusText(status)...)
+
+	text = append(text, x.responseHeader...)
+	if allowsBody(status) {
+		text = append(text, "\r\nContent-Length: "...)
+		text = strconv.AppendInt(text, int64(bodyLength), 10)
+	}
+	if x.head.closes || x.conn.server.stopping.Load() {
+		text = append(text, "\r\nConnection: close"...)
+	}
+
+	// The date is formatted again only when the second has changed.
+	if x.dateSecond != now.Unix() {
+		x.dateSecond = now.Unix()
+		x.dateHeader = append(x.dateHeader[:0], "\r\nDate: "...)
+		x.dateHeader = now.UTC().AppendFormat(x.dateHeader, http.TimeFormat)
+	}
+	text = append(text, x.dateHeader...)
+	return append(text, "\r\n\r\n"...)
+}
+
+// Add adds a header to the response. name must be in canonical form. The headers that Send writes itself are ignored, except that
+// "Connection: close" ends the connection after the response.
 func (x *Exchange) Add(name, value string) {
 	switch name {
 	case "Connection":
-		x.head.last = x.head.last || value == "close"
+		if value == "close" {
+			x.head.closes = true
+		}
 		return
 	case "Content-Length", "Transfer-Encoding", "Date":
 		return
 	}
-	b := append(x.header, "\r\n"...)
-	x.header = append(append(append(b, name...), ": "...), value...)
-	if line := x.header[len(b):]; bytes.IndexByte(line, '\r') >= 0 || bytes.IndexByte(line, '\n') >= 0 {
-		copy(line, lineBreaks.Replace(string(line)))
+
+	text := append(x.responseHeader, "\r\n"...)
+	start := len(text)
+	text = append(text, name...)
+	text = append(text, ": "...)
+	text = append(text, value...)
+	x.responseHeader = text
+
+	// A line break in the value would let it inject another header. Like net/http, replace line breaks with spaces.
+	added := text[start:]
+	if bytes.IndexByte(added, '\r') >= 0 || bytes.IndexByte(added, '\n') >= 0 {
+		copy(added, lineBreaksToSpaces.Replace(string(added)))
 	}
 }
 
-// Set is Add, after it has removed the header's earlier lines.
+var lineBreaksToSpaces = strings.NewReplacer("\r", " ", "\n", " ")
+
+// Set replaces all values that have been added for a header with this value.
 func (x *Exchange) Set(name, value string) {
-	for start := []byte("\r\n" + name + ":"); ; {
-		before, line, found := bytes.Cut(x.header, start)
-		if !found {
-			break
-		}
-		x.header = before
-		if end := bytes.IndexByte(line, '\r'); end >= 0 {
-			x.header = append(before, line[end:]...)
-		}
-	}
+	x.remove(name)
 	x.Add(name, value)
 }
 
-var lineBreaks = strings.NewReplacer("\r", " ", "\n", " ")
-
-// tlsRecord is how many bytes are copied into one write where there is no writev.
-const tlsRecord = 16 << 10
-
-// Send writes the response, on a TCP socket usually with one system call. It calls mayWait before a write that can wait for
-// the client. If writing fails, the connection is closed.
-func (x *Exchange) Send(status int, body []byte, mayWait func()) {
-	_, _ = x.ReadBody() // the next request begins after it
-	c := x.conn
-	now := time.Now()
-	if !hasBody(status) {
-		body = nil
-	}
-	x.text = x.appendHead(x.text[:0], status, len(body), now)
-	x.sent = now
-	var first []byte
-	if c.direct == nil {
-		n := min(len(body), max(0, tlsRecord-len(x.text)))
-		x.text = append(x.text, body[:n]...)
-		first = x.text
-		body = body[n:]
-	} else if first, body = c.direct.tryWrite(x.text, body); len(first)+len(body) == 0 {
-		return
-	}
-	mayWait()
-	_ = c.SetWriteDeadline(now.Add(c.server.http.WriteTimeout))
-	for _, part := range [...][]byte{first, body} {
-		if len(part) > 0 && x.err == nil {
-			_, x.err = c.Conn.Write(part)
+// remove cuts every line of the named header out of the response's headers.
+func (x *Exchange) remove(name string) {
+	lineStart := []byte("\r\n" + name + ":")
+	for {
+		earlierLines, after, found := bytes.Cut(x.responseHeader, lineStart)
+		if !found {
+			return
 		}
+		var laterLines []byte
+		if valueEnd := bytes.IndexByte(after, '\r'); valueEnd >= 0 {
+			laterLines = after[valueEnd:]
+		}
+		x.responseHeader = append(earlierLines, laterLines...)
 	}
-	_ = c.SetWriteDeadline(time.Time{})
-	x.sent = time.Now()
-}
-
-func hasBody(status int) bool {
-	return status != http.StatusNoContent && status != http.StatusNotModified
-}
-
-func (x *Exchange) appendHead(b []byte, status, length int, now time.Time) []byte {
-	b = strconv.AppendInt(append(b, "HTTP/1.1 "...), int64(status), 10)
-	b = append(append(b, ' '), http.StatusText(status)...)
-	b = append(b, x.header...)
-	if hasBody(status) {
-		b = strconv.AppendInt(append(b, "\r\nContent-Length: "...), int64(length), 10)
-	}
-	if x.head.last || x.conn.server.stopping.Load() {
-		b = append(b, "\r\nConnection: close"...)
-	}
-	if x.dated != now.Unix() {
-		x.dated, x.date = now.Unix(), now.UTC().AppendFormat(append(x.date[:0], "\r\nDate: "...), http.TimeFormat)
-	}
-	return append(append(b, x.date...), "\r\n\r\n"...)
 }

@@ -154,7 +154,7 @@ func compare(t *testing.T, text string, step int) int {
 	synctest.Test(t, func(t *testing.T) {
 		got = converse(t, NewFront(newHTTP(echo), new(Tracker), func(x *Exchange) {
 			echoHot(x)
-			if !x.sent.IsZero() {
+			if !x.sentAt.IsZero() {
 				served.Add(1)
 			}
 		}), text, step)
@@ -337,13 +337,13 @@ func FuzzScan(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		h := scan([]byte(text))
 		in := bufio.NewReader(strings.NewReader(text))
-		if h.size <= 0 {
+		if !h.isValid() {
 			return
 		}
 		var header request.HeaderList
 		host, ok := (&Exchange{head: h}).ReadHeader(&header)
 		_, err := url.ParseRequestURI(string(h.target))
-		servable := h.servable() != "" && ok && err == nil
+		servable := h.servableMethod() != "" && ok && err == nil
 		r, err := http.ReadRequest(in)
 		if err != nil {
 			if servable {
@@ -351,10 +351,10 @@ func FuzzScan(f *testing.F) {
 			}
 			return
 		}
-		if rest, _ := io.ReadAll(in); h.size != len(text)-len(rest) || h.body != r.ContentLength || h.last != r.Close {
+		if rest, _ := io.ReadAll(in); h.size != len(text)-len(rest) || h.bodySize != r.ContentLength || h.closes != r.Close {
 			t.Fatalf("scan found %+v, and net/http %+v before %q", h, r, rest)
 		}
-		got, want := describe(h.servable(), string(h.target), host, request.HTTPHeader(&header), nil), describe(r.Method, r.RequestURI, r.Host, r.Header, nil)
+		got, want := describe(h.servableMethod(), string(h.target), host, request.HTTPHeader(&header), nil), describe(r.Method, r.RequestURI, r.Host, r.Header, nil)
 		if servable && !slices.Equal(got, want) {
 			t.Fatalf("got %s, want %s", got, want)
 		}

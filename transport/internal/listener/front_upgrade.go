@@ -11,30 +11,39 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
+// A websocket begins as an HTTP request, the handshake, whose handler then hijacks the connection. The handshake is served either by
+// the front (the fast path before net/http) with a handshakeWriter, or by net/http with an upgradeWriter. Both writers give the
+// websocket the bare connection, without the frontConn around it.
+
 // IsUpgrade reports whether the request is a websocket's handshake.
 func (x *Exchange) IsUpgrade() bool { return x.head.upgrade }
 
-// Upgrade passes a handshake to the server's handler, which must either hijack the connection or write a short response. To net/http
-// a connection that is hijacked in this way has ended, so it reuses the 10 KB of buffers that it would otherwise give away.
+// Upgrade gives a handshake to the server's handler, which must either hijack the connection or write a short response. After a
+// hijack, net/http believes that the connection has ended. It then reuses its 10 KB of buffers, which its own Hijack would give away.
 func (x *Exchange) Upgrade(r *http.Request) {
+	// The request's strings share one copy of all headers. Separate them, so that a websocket that keeps its Origin does not keep the
+	// cookies too.
 	r.Host = strings.Clone(r.Host)
-	for _, values := range r.Header { // a websocket that keeps its Origin must not keep the whole head, with its cookies
+	for _, values := range r.Header {
 		for i, value := range values {
 			values[i] = strings.Clone(value)
 		}
 	}
+
 	w := &handshakeWriter{x: x, header: http.Header{}}
 	x.conn.server.http.Handler.ServeHTTP(w, r)
-	if x.err == http.ErrHijacked {
+	if x.connErr == http.ErrHijacked {
 		return
 	}
+
+	// The handler has refused the websocket. Send its response.
 	for name, value := range request.Lines(w.header) {
 		x.Add(name, value)
 	}
 	x.Send(cmp.Or(w.status, http.StatusOK), w.body, func() {})
 }
 
-// handshakeWriter is the [http.ResponseWriter] of Upgrade.
+// handshakeWriter is the [http.ResponseWriter] for a handshake that the front serves. It collects the response in memory.
 type handshakeWriter struct {
 	x      *Exchange
 	header http.Header
@@ -54,24 +63,26 @@ func (w *handshakeWriter) Write(b []byte) (int, error) {
 // handshakeBytes is enough for the usual response to a handshake.
 const handshakeBytes = 256
 
+// Hijack takes the connection from both the front and net/http. Its buffers are as small as possible.
 func (w *handshakeWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) {
-	w.x.conn.phase.Store(upgraded)
-	w.x.err = http.ErrHijacked
+	w.x.conn.phase.Store(phaseUpgraded)
+	w.x.connErr = http.ErrHijacked
 	c := w.x.Conn()
 	_ = c.SetReadDeadline(time.Time{})
 	return c, bufio.NewReadWriter(bufio.NewReaderSize(c, 0), bufio.NewWriterSize(c, handshakeBytes)), nil
 }
 
-// SetWriteDeadline does nothing once a websocket has the socket: net/http calls it even after it has failed to read a request.
+// SetWriteDeadline sets the connection's deadline, unless a websocket has the socket. net/http calls this method even after it has
+// failed to read a request, and would break the websocket's writes.
 func (c *frontConn) SetWriteDeadline(t time.Time) error {
-	if c.phase.Load() == upgraded {
+	if c.phase.Load() == phaseUpgraded {
 		return nil
 	}
 	return c.Conn.SetWriteDeadline(t)
 }
 
-// upgrading gives h an upgradeWriter for each request that asks for another protocol.
-func upgrading(h http.Handler) http.Handler {
+// withUpgradeWriter gives h an upgradeWriter for each request that asks for another protocol.
+func withUpgradeWriter(h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Method == http.MethodGet && r.Header["Upgrade"] != nil {
 			w = upgradeWriter{w}
@@ -80,13 +91,14 @@ func upgrading(h http.Handler) http.Handler {
 	})
 }
 
+// upgradeWriter is the [http.ResponseWriter] for a handshake that net/http serves.
 type upgradeWriter struct{ http.ResponseWriter }
 
 // Unwrap gives http.ResponseController the inner writer.
 func (w upgradeWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
-// Hijack returns the bare connection, since a websocket needs its file descriptor to wait without a buffer. Only a client that has
-// sent much more without waiting for the response keeps the front's.
+// Hijack returns the bare connection, since a websocket needs its file descriptor to wait without a buffer. The frontConn is
+// kept only if it still holds unread bytes, from a client that has sent much more without waiting for the response.
 func (w upgradeWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	c, rw, err := http.NewResponseController(w.ResponseWriter).Hijack()
 	if f, ok := c.(fronted); ok && len(f.front().unread) == 0 {

@@ -5,10 +5,14 @@ import (
 	"syscall"
 )
 
+// This file asks the operating system two questions: how many files are open, and whether a client has hung up. Each system answers
+// them in its own file, with countFiles and peerClosed.
+
 // CountFiles returns how many files and sockets this process has open, 0 if the system does not tell.
 func CountFiles() int { return countFiles() }
 
-// hungUp reports whether the peer has closed its side. It neither waits nor consumes input.
+// hungUp reports whether the peer has closed its side. It neither waits nor consumes input. A socket that is closed on this side
+// counts as hung up, and a connection that is not a socket never does.
 func hungUp(c net.Conn) (gone bool) {
 	socket, ok := c.(syscall.Conn)
 	if !ok {

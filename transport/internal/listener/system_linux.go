@@ -6,16 +6,17 @@ import (
 	"golang.org/x/sys/unix"
 )
 
+// countFiles returns the number of the process's open file descriptors.
 func countFiles() int {
 	const dir = "/proc/self/fd"
-	if info, err := os.Stat(dir); err == nil && info.Size() > 0 { // since Linux 6.2
+	if info, err := os.Stat(dir); err == nil && info.Size() > 0 { // since Linux 6.2, the directory's size is that number
 		return int(info.Size())
 	}
 	return countEntries(dir)
 }
 
-// peerClosed also notices a hang-up that follows unread bytes.
+// peerClosed reports whether the peer of a socket has hung up, even if unread bytes precede the hang-up. It does not wait.
 func peerClosed(fd uintptr) bool {
-	n, _ := unix.Poll([]unix.PollFd{{Fd: int32(fd), Events: unix.POLLRDHUP}}, 0)
-	return n > 0
+	ready, _ := unix.Poll([]unix.PollFd{{Fd: int32(fd), Events: unix.POLLRDHUP}}, 0)
+	return ready > 0
 }

@@ -8,8 +8,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// countEntries returns how many names a directory has, 0 if it cannot be read. It examines none of them: macOS would fail at a
-// descriptor that has been closed meanwhile.
+// countEntries returns how many entries a directory has, or 0 if it cannot be read. It reads only their names: macOS would fail to
+// stat a descriptor that has been closed meanwhile.
 func countEntries(name string) int {
 	dir, err := os.Open(name)
 	if err != nil {
@@ -21,8 +21,9 @@ func countEntries(name string) int {
 }
 
 // atEnd reports whether the next read of a socket would find the end of the stream, or a reset. It needs only POSIX, but unread
-// bytes hide a hang-up from it. Package net has made the socket non-blocking.
+// bytes hide a hang-up from it. It does not wait, because package net has made the socket non-blocking.
 func atEnd(fd uintptr) bool {
 	n, _, err := unix.Recvfrom(int(fd), make([]byte, 1), unix.MSG_PEEK)
-	return n == 0 && err == nil || err == unix.ECONNRESET
+	endOfStream := n == 0 && err == nil
+	return endOfStream || err == unix.ECONNRESET
 }

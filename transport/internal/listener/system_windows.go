@@ -6,13 +6,13 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// Package windows has neither of these.
+// Package windows has no wrappers for these two system calls.
 var (
 	getProcessHandleCount = windows.NewLazySystemDLL("kernel32.dll").NewProc("GetProcessHandleCount")
 	wsaPoll               = windows.NewLazySystemDLL("ws2_32.dll").NewProc("WSAPoll")
 )
 
-// countFiles counts all handles, so also a few hundred of threads and events.
+// countFiles returns the number of the process's handles. Besides files and sockets, that includes a few hundred threads and events.
 func countFiles() int {
 	var n uint32
 	_, _, _ = getProcessHandleCount.Call(uintptr(windows.CurrentProcess()), uintptr(unsafe.Pointer(&n))) // n stays 0 after an error
@@ -31,9 +31,11 @@ const (
 	pollRdNorm = 0x0100
 )
 
-// peerClosed relies on POLLHUP, which on Windows means that the peer has disconnected or aborted, and not that both sides have.
+// peerClosed reports whether the peer of a socket has hung up. It does not wait. It relies on POLLHUP, which on Windows means that the
+// peer has disconnected or aborted, and not that both sides have.
 func peerClosed(fd uintptr) bool {
-	p := pollFD{socket: fd, events: pollRdNorm}
-	n, _, _ := wsaPoll.Call(uintptr(unsafe.Pointer(&p)), 1, 0)
-	return int32(n) > 0 && p.revents&(pollErr|pollHup) != 0
+	const sockets, timeout = 1, 0
+	poll := pollFD{socket: fd, events: pollRdNorm}
+	ready, _, _ := wsaPoll.Call(uintptr(unsafe.Pointer(&poll)), sockets, timeout)
+	return int32(ready) > 0 && poll.revents&(pollErr|pollHup) != 0
 }

@@ -14,11 +14,13 @@ import (
 // This file makes a listener speak TLS. Clients that speak plain HTTP to it get an explanation instead of a closed
 // connection.
 
-// TLS returns l with TLS. plain handles requests that come without it. Their connection then ends.
+// TLS returns a listener that speaks TLS on l. If a client sends a plain HTTP request instead, plain makes the response, and the
+// connection then ends.
 func TLS(l net.Listener, cfg *tls.Config, plain func(*http.Request) *http.Response) net.Listener {
 	return tls.NewListener(&tlsListener{l, plain}, cfg)
 }
 
+// tlsListener is the listener below TLS. It wraps each connection in a sniffedConn.
 type tlsListener struct {
 	net.Listener
 	plain func(*http.Request) *http.Response
@@ -32,25 +34,29 @@ func (l *tlsListener) Accept() (net.Conn, error) {
 	return &sniffedConn{Conn: c, plain: l.plain}, nil
 }
 
-// sniffedConn is the connection below TLS.
+// sniffedConn is the connection below TLS. It examines the first byte that arrives, to detect plain HTTP.
 type sniffedConn struct {
 	net.Conn
 	plain func(*http.Request) *http.Response // nil after the first read
 }
 
-// Read looks at the first bytes. A TLS client begins with the byte 22, and an HTTP request with a letter.
+// Read reads from the socket. If the client's first bytes are plain HTTP, Read responds to that request and returns an error.
 func (c *sniffedConn) Read(b []byte) (int, error) {
 	n, err := c.Conn.Read(b)
-	if plain := c.plain; plain != nil && n > 0 {
-		c.plain = nil
-		if b[0] >= 'A' && b[0] <= 'Z' {
-			return 0, errors.Join(errPlainHTTP, c.refuse(b[:n], plain))
-		}
+	plain := c.plain
+	if plain == nil || n <= 0 {
+		return n, err
+	}
+	c.plain = nil
+
+	// A TLS handshake begins with the byte 22, and an HTTP request with the capital letter of a method.
+	if 'A' <= b[0] && b[0] <= 'Z' {
+		return 0, errors.Join(errPlainHTTP, c.refuse(b[:n], plain))
 	}
 	return n, err
 }
 
-// NetConn returns the socket, as [tls.Conn.NetConn] returns c.
+// NetConn returns the socket, so that [Below] can find it.
 func (c *sniffedConn) NetConn() net.Conn { return c.Conn }
 
 // CloseWrite closes the sending side. net/http looks for this method, so that a client can read the response to a
@@ -69,17 +75,17 @@ const (
 	plainTimeout    = 2 * time.Second
 )
 
-// refuse responds to a request that begins with begun. It reads what else is on its way, because a connection that is
-// closed before that is reset, and the client may then not see the response.
-func (c *sniffedConn) refuse(begun []byte, plain func(*http.Request) *http.Response) error {
+// refuse responds to a plain HTTP request, of which firstBytes have already been read.
+func (c *sniffedConn) refuse(firstBytes []byte, plain func(*http.Request) *http.Response) error {
 	if err := c.SetDeadline(time.Now().Add(plainTimeout)); err != nil {
 		return err
 	}
-	in := io.LimitReader(io.MultiReader(bytes.NewReader(begun), c.Conn), maxPlainRequest)
+	in := io.LimitReader(io.MultiReader(bytes.NewReader(firstBytes), c.Conn), maxPlainRequest)
 	r, err := http.ReadRequest(bufio.NewReader(in))
 	if err != nil {
 		return err
 	}
+
 	res := plain(r)
 	res.ProtoMajor = 1
 	res.ProtoMinor = 1
@@ -88,6 +94,8 @@ func (c *sniffedConn) refuse(begun []byte, plain func(*http.Request) *http.Respo
 	if err := errors.Join(res.Write(c.Conn), c.CloseWrite()); err != nil {
 		return err
 	}
+
+	// Read whatever else the client sends. Closing a connection with unread input resets it, and the response could be lost.
 	_, err = io.Copy(io.Discard, in)
 	return err
 }

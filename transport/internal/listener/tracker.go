@@ -15,55 +15,62 @@ import (
 	"github.com/usherhq/usher/transport/internal/proxy"
 )
 
-const (
-	// sweepEvery is how often the connections are examined. Requests read no clock for the tracker, so this is also the
-	// precision of its times.
-	sweepEvery = 250 * time.Millisecond
-	// minIdle is how long a connection must have been idle before it is closed to make room. A client that has just
-	// connected, or has just got a response, is probably sending a request.
-	minIdle = 500 * time.Millisecond
-	// shedPart makes Shed close 1/16 of all connections at once, so that sorting them is rare.
-	shedPart = 16
-	// fewConns is how many connections a client may always keep busy, even if there are hardly any others.
-	fewConns = 16
-)
-
-// Tracker knows the HTTP connections of a server. Websockets are not among them. Its methods are safe for concurrent use.
+// Tracker knows the open HTTP connections of a server, except for websockets. It has two jobs: it closes idle connections when there are
+// too many, and it cancels a request whose client has hung up. Its methods are safe for concurrent use.
+//
+// Tracking must cost a request almost nothing. So a connection only counts its changes between idle and busy, without a lock or a
+// clock. A periodic sweep compares each count with the previous one, and so learns how long the connection has been in its state.
 type Tracker struct {
-	Most    int            // connections; above that, idle ones are closed
-	Proxies []netip.Prefix // whose connections carry the requests of many clients
+	Most    int            // the number of connections above which idle ones are closed
+	Proxies []netip.Prefix // the addresses of proxies, whose connections carry the requests of many clients
 
-	all sync.Map   // of net.Conn to *TrackedConn
-	mu  sync.Mutex // held while the connections are examined
+	all sync.Map   // maps each net.Conn to its *TrackedConn
+	mu  sync.Mutex // held during a sweep, and by Shed
 }
 
-// TrackedConn is a Tracker's entry for one connection. nil stands for a connection that is not tracked.
+// TrackedConn is a Tracker's entry for one connection. A nil pointer stands for a connection that is not tracked.
 type TrackedConn struct {
-	below net.Conn // without TLS, whose Close may block
-	// phase is raised with each change between idle and busy. It is odd while the connection is busy.
-	phase atomic.Uint64
-	// ctx ends when the client has gone. It is nil unless Context has been called.
+	socket net.Conn // the connection below TLS, since closing a TLS connection may block
+	// changes counts the changes between idle and busy. A connection begins idle, so the count is odd while it is busy.
+	changes atomic.Uint64
+	// ctx ends when the client has gone. It is nil until Context is called.
 	ctx atomic.Pointer[cancelable]
 
-	// Guarded by Tracker.mu.
-	seen  uint64    // phase at the last sweep
-	since time.Time // when that phase was first seen
+	// Tracker.mu guards these fields.
+	sweptChanges uint64    // the value of changes at the last sweep
+	since        time.Time // when a sweep first saw that value
 }
 
+// isBusy reports whether a connection with this count of changes has a request in flight.
+func isBusy(changes uint64) bool { return changes%2 == 1 }
+
+// cancelable is a context with its cancel function, so that one atomic pointer can hold both.
 type cancelable struct {
 	context.Context
 	cancel func()
 }
 
+const (
+	// sweepEvery is the interval between sweeps, and so also the precision of the tracker's times.
+	sweepEvery = 250 * time.Millisecond
+	// minIdle is how long a connection must have been idle before it is closed to make room. A client that has just
+	// connected, or has just got a response, is probably sending a request.
+	minIdle = 500 * time.Millisecond
+	// shedDivisor makes Shed close 1/16 of all connections at once, so that they seldom have to be sorted.
+	shedDivisor = 16
+	// fewConns is how many connections a client may always keep busy, even if there are hardly any others.
+	fewConns = 16
+)
+
 // Opened adds a connection, which is idle.
 func (t *Tracker) Opened(c net.Conn) {
-	t.all.Store(c, &TrackedConn{below: Below(c), since: time.Now()})
+	t.all.Store(c, &TrackedConn{socket: Below(c), since: time.Now()})
 }
 
 // Closed removes a connection that has been closed, or has become a websocket, and ends its Context.
 func (t *Tracker) Closed(c net.Conn) {
-	if e, found := t.all.LoadAndDelete(c); found {
-		if ctx := e.(*TrackedConn).ctx.Load(); ctx != nil {
+	if entry, found := t.all.LoadAndDelete(c); found {
+		if ctx := entry.(*TrackedConn).ctx.Load(); ctx != nil {
 			ctx.cancel()
 		}
 	}
@@ -77,21 +84,21 @@ func (t *Tracker) Len() (n int) {
 	return n
 }
 
-// SetBusy says whether a connection has a request in flight. Only the connection's goroutine calls it.
+// SetBusy records whether a connection has a request in flight. Only the connection's goroutine calls it.
 func (t *Tracker) SetBusy(c net.Conn, busy bool) { t.Find(c).SetBusy(busy) }
 
-// SetBusy is [Tracker.SetBusy] without the lookup.
+// SetBusy records whether the connection has a request in flight. Only the connection's goroutine calls it.
 func (e *TrackedConn) SetBusy(busy bool) {
-	if e != nil && e.phase.Load()%2 == 1 != busy {
-		e.phase.Add(1)
+	if e != nil && isBusy(e.changes.Load()) != busy {
+		e.changes.Add(1)
 	}
 }
 
 // Find returns the entry of a connection, nil if it has none.
 func (t *Tracker) Find(c net.Conn) *TrackedConn {
 	found, _ := t.all.Load(c)
-	e, _ := found.(*TrackedConn)
-	return e
+	entry, _ := found.(*TrackedConn)
+	return entry
 }
 
 // Context returns a context that ends soon after the client has closed the connection during a request. It is for
@@ -107,7 +114,7 @@ func (e *TrackedConn) Context() context.Context {
 	return e.ctx.Load().Context
 }
 
-// Run examines the connections until ctx ends.
+// Run sweeps the connections periodically, and sheds some whenever there are too many, until ctx ends.
 func (t *Tracker) Run(ctx context.Context) {
 	tick := time.NewTicker(sweepEvery)
 	defer tick.Stop()
@@ -123,66 +130,91 @@ func (t *Tracker) Run(ctx context.Context) {
 	}
 }
 
-// sweep notes which connections have changed, cancels the requests whose clients have gone, and counts the connections.
-func (t *Tracker) sweep() (n int) {
+// sweep notes which connections have changed their state, and cancels the requests whose clients have gone. It returns the number of
+// connections.
+func (t *Tracker) sweep() (count int) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	now := time.Now()
-	for _, v := range t.all.Range {
-		n++
-		e := v.(*TrackedConn)
-		if phase := e.phase.Load(); phase != e.seen {
-			e.seen = phase
-			e.since = now
-		} else if ctx := e.ctx.Load(); ctx != nil && phase%2 == 1 && hungUp(e.below) {
+	for _, value := range t.all.Range {
+		count++
+		entry := value.(*TrackedConn)
+		changes := entry.changes.Load()
+		if changes != entry.sweptChanges {
+			entry.sweptChanges = changes
+			entry.since = now
+			continue
+		}
+
+		// Looking for a hang-up takes a system call, so it is done only for a request that has lasted since the previous sweep.
+		if ctx := entry.ctx.Load(); ctx != nil && isBusy(changes) && hungUp(entry.socket) {
 			ctx.cancel()
 		}
 	}
-	return n
+	return count
 }
 
-// Shed closes some connections to make room for new callers: the longest idle ones, beginning with the network that has the
-// most connections. A client with more than half of all connections loses busy ones too, or it could keep them by sending slowly.
+// Shed closes some connections to make room for new clients. It begins with the network (an IPv4 address or an IPv6 prefix) that has
+// the most connections, and there with the connections that have been idle longest.
 func (t *Tracker) Shed() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
+	// Group the connections by network, and put the largest group first.
 	byNetwork := map[netip.Prefix][]*TrackedConn{}
 	total := 0
-	for _, v := range t.all.Range {
-		e := v.(*TrackedConn)
-		network := t.networkOf(e)
-		byNetwork[network] = append(byNetwork[network], e)
+	for _, value := range t.all.Range {
+		entry := value.(*TrackedConn)
+		network := t.networkOf(entry)
+		byNetwork[network] = append(byNetwork[network], entry)
 		total++
 	}
-	networks := slices.SortedFunc(maps.Keys(byNetwork), func(a, b netip.Prefix) int { return cmp.Compare(len(byNetwork[b]), len(byNetwork[a])) })
-	wanted := total/shedPart + 1
+	networks := slices.SortedFunc(maps.Keys(byNetwork), func(a, b netip.Prefix) int {
+		return cmp.Compare(len(byNetwork[b]), len(byNetwork[a]))
+	})
+
+	toClose := total/shedDivisor + 1
 	now := time.Now()
 	for _, network := range networks {
-		list := byNetwork[network]
-		hoards := network.IsValid() && len(list) > max(total/2, fewConns)
-		slices.SortFunc(list, func(a, b *TrackedConn) int { return cmp.Or(cmp.Compare(a.seen%2, b.seen%2), a.since.Compare(b.since)) })
-		for _, e := range list {
-			if hoards || e.seen%2 == 0 && e.phase.Load() == e.seen && now.Sub(e.since) >= minIdle {
-				_ = e.below.Close() // its server notices, and calls Closed
-				wanted--
-				if wanted == 0 {
-					return
-				}
+		// A client with more than half of all connections loses busy ones too, or it could keep them by sending slowly.
+		entries := byNetwork[network]
+		hoards := network.IsValid() && len(entries) > max(total/2, fewConns)
+		slices.SortFunc(entries, longestIdleFirst)
+		for _, entry := range entries {
+			if !hoards && !entry.isLongIdle(now) {
+				continue
+			}
+			_ = entry.socket.Close() // its server notices, and calls Closed
+			toClose--
+			if toClose == 0 {
+				return
 			}
 		}
 	}
 }
 
-// networkOf returns the network of a connection's client. It is invalid for a proxy.
-func (t *Tracker) networkOf(e *TrackedConn) netip.Prefix {
-	peer, _ := e.below.RemoteAddr().(*net.TCPAddr)
+// longestIdleFirst orders idle connections before busy ones, and each kind by how long it has been in that state, longest first.
+func longestIdleFirst(a, b *TrackedConn) int {
+	idleFirst := cmp.Compare(a.sweptChanges%2, b.sweptChanges%2)
+	return cmp.Or(idleFirst, a.since.Compare(b.since))
+}
+
+// isLongIdle reports whether the connection has been idle for at least minIdle. The caller holds Tracker.mu.
+func (e *TrackedConn) isLongIdle(now time.Time) bool {
+	unchanged := e.changes.Load() == e.sweptChanges
+	return unchanged && !isBusy(e.sweptChanges) && now.Sub(e.since) >= minIdle
+}
+
+// networkOf returns the network of a connection's client. For a proxy it returns the zero Prefix, which is not valid.
+func (t *Tracker) networkOf(entry *TrackedConn) netip.Prefix {
+	peer, _ := entry.socket.RemoteAddr().(*net.TCPAddr)
 	if addr := peer.AddrPort().Addr().Unmap(); !proxy.Within(t.Proxies, addr) {
 		return guest.NetworkOf(addr)
 	}
 	return netip.Prefix{}
 }
 
-// Below returns the connection below TLS.
+// Below returns the socket below a connection's wrappers, such as TLS.
 func Below(c net.Conn) net.Conn {
 	for {
 		wrapper, ok := c.(interface{ NetConn() net.Conn })
