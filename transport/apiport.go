@@ -8,15 +8,15 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"time"
-
-	"golang.org/x/time/rate"
 
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 	"github.com/usherhq/usher/transport/internal/listener"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 )
+
+// Besides its main listener, a server can have an API-only listener, for clients that make many short calls. It serves no streams, so
+// every call can take the fast path that bypasses net/http (listener.Front). net/http gets only the requests that the fast path declines.
 
 // ServeAPI serves the API on l, over HTTP/1.1, until ctx ends or l fails. All short calls take the fast path that Serve has for
 // writes and for the most frequent reads, even with Config.Callers.
@@ -33,14 +33,21 @@ func (s *Server) ServeAPI(ctx context.Context, l net.Listener) error {
 	if s.mirrors != nil {
 		return errors.New("transport: ServeAPI: a gateway has one port: use Serve")
 	}
+
+	// Limit and track the connections, and let the main listener refer clients to this address.
 	l = s.bounded(s.accepting("the API-only listener", l))
 	defer watchConns(s.conns)()
-	s.places.api.Store(tcpAddr(l))
-	defer s.places.api.Store(nil)
-	behind := s.httpServer(http.HandlerFunc(s.serveAPIHTTP), writeTimeout)
-	behind.ConnState = trackConns(s.conns)
-	server := listener.NewFront(behind, s.conns, s.serveAPIFront)
-	server.Malformed, server.Linger = s.rejectMalformed, s.linger
+	s.addresses.api.Store(tcpAddr(l))
+	defer s.addresses.api.Store(nil)
+
+	// Put the fast path in front of net/http.
+	fallback := s.httpServer(http.HandlerFunc(s.serveAPIHTTP), writeTimeout)
+	fallback.ConnState = trackConns(s.conns)
+	server := listener.NewFront(fallback, s.conns, s.serveAPIFront)
+	server.Malformed = s.rejectMalformed
+	server.Linger = s.linger
+
+	// Serve until the listener fails or ctx ends.
 	failed := make(chan error, 1)
 	go func() { failed <- server.Serve(s.secured(l, "http/1.1")) }()
 	select {
@@ -56,13 +63,13 @@ func (s *Server) ServeAPI(ctx context.Context, l net.Listener) error {
 	return nil
 }
 
-// serveAPIFront offers every route the fast path (see listener.Front), since this listener sends no streams.
-func (s *Server) serveAPIFront(x *listener.Exchange) {
-	f := s.newFrontConn(x)
+// serveAPIFront serves a request on the fast path. If it sends no response, the request goes to serveAPIHTTP.
+func (s *Server) serveAPIFront(exchange *listener.Exchange) {
+	f := s.newFrontConn(exchange)
 	defer f.free()
 	f.apiOnly = true
 	if f.match() && f.readHeader() {
-		f.page = s.places.mainFor(f.host)
+		f.pageOrigin = s.addresses.mainFor(f.host) // the server's own page is on the main listener, which is another origin
 		f.serve()
 	}
 }
@@ -73,20 +80,27 @@ func (s *Server) serveAPIHTTP(w http.ResponseWriter, r *http.Request) {
 	c := newHTTPConn(w, r, s.authenticateOnAPIPort)
 	c.server = s
 	c.apiOnly = true
+
+	// A path outside the API belongs to the page, whose route refuses this listener and names the main one.
 	if s.pipeline.Match(&c.Request) {
 		s.callers.describe(r, &c.Request)
 	} else if outsideAPI(&c.Request) {
 		c.Resource = s.page
 	}
-	if s.cors(&c.Request, s.places.mainFor(r.Host), c.addHeader) {
+
+	if isPreflight := s.cors(&c.Request, s.addresses.mainFor(r.Host), c.addHeader); isPreflight {
 		w.WriteHeader(http.StatusNoContent)
 		return
 	}
-	c.r = new(*r) // net/http must find its own Body, to know whether the client still waits for 100 Continue
+
+	// Authentication may replace the body, so it gets a copy of the request. net/http must find its own Body in r, to know whether the
+	// client still waits for 100 Continue.
+	c.r = new(*r)
 	c.serve(s.pipeline)
 }
 
-// authenticateOnAPIPort leaves what Config.Callers reads of the body for the route.
+// authenticateOnAPIPort authenticates a request. An application's own check, Config.Callers, may read the body. The bytes that it
+// reads are recorded and put back, so that the route still gets the whole body.
 func (s *Server) authenticateOnAPIPort(r *http.Request) (context.Context, error) {
 	if s.callers.check != nil && r.ContentLength != 0 {
 		body := r.Body
@@ -94,53 +108,27 @@ func (s *Server) authenticateOnAPIPort(r *http.Request) (context.Context, error)
 		r.Body = io.NopCloser(io.TeeReader(io.LimitReader(body, request.MaxList), peeked))
 		defer func() { r.Body = io.NopCloser(io.MultiReader(peeked, body)) }()
 	}
-	return s.callers.authenticateDirect(r, s.places.mainFor(r.Host))
+	return s.callers.authenticateDirect(r, s.addresses.mainFor(r.Host))
 }
 
-// notOnAPIPort refuses a request that has come to host, and names the main listener if the client can know it.
+// notOnAPIPort returns the error for a request that only the main listener serves. The error names that listener if its address can
+// be derived from the request's host.
 func (s *Server) notOnAPIPort(host string) error {
 	detail := "this listener serves only API calls, and no stream, batch or websocket; send it to the main listener"
-	if main := s.places.mainFor(host); main != "" {
+	if main := s.addresses.mainFor(host); main != "" {
 		detail += ", " + main
 	}
 	return &problem.Problem{Kind: problem.NotFound, Detail: detail}
 }
 
 // rejectMalformed responds to a request that could not be parsed.
-func (s *Server) rejectMalformed(x *listener.Exchange, status int) {
-	p := &problem.Problem{Kind: problem.BadRequest, Detail: "the request is not valid HTTP"}
+func (s *Server) rejectMalformed(exchange *listener.Exchange, status int) {
+	refusal := &problem.Problem{Kind: problem.BadRequest, Detail: "the request is not valid HTTP"}
 	if status == http.StatusRequestHeaderFieldsTooLarge {
-		p.Status = status
-		p.Detail = fmt.Sprintf("the headers may have at most %d bytes", maxHeaderBytes)
+		refusal.Status = status
+		refusal.Detail = fmt.Sprintf("the headers may have at most %d bytes", maxHeaderBytes)
 	}
-	f := s.newFrontConn(x)
+	f := s.newFrontConn(exchange)
 	defer f.free()
-	s.pipeline.Refuse(&f.Request, p)
-}
-
-// lingerTime is how long a client may go on sending a body that is not read.
-const lingerTime = 2 * time.Second
-
-// linger discards what still arrives: closing a socket with unread input resets the connection, and the response could be lost.
-func (s *Server) linger(c net.Conn) {
-	_ = c.SetReadDeadline(time.Now().Add(lingerTime))
-	discardPaced(c, s.discards)
-}
-
-// A server discards at most discardRate bytes per second, in steps of discardStep. Without a limit, rejected bodies would keep all
-// CPUs copying.
-const (
-	discardRate = 64 << 20
-	discardStep = 64 << 10
-)
-
-// discardPaced reads until an error, or until the pace allows no more within lingerTime.
-func discardPaced(from io.Reader, pace *rate.Limiter) {
-	ctx, cancel := context.WithTimeout(context.Background(), lingerTime)
-	defer cancel()
-	for {
-		if _, err := io.CopyN(io.Discard, from, discardStep); err != nil || pace.WaitN(ctx, discardStep) != nil {
-			return
-		}
-	}
+	s.pipeline.Refuse(&f.Request, refusal)
 }

@@ -207,7 +207,7 @@ func TestSaleOverTheAPIPort(t *testing.T) {
 
 // Pages of the main listener may read, but not those of other ports.
 func TestAPIPortKnowsTheServersPage(t *testing.T) {
-	var p places
+	var p listenerAddresses
 	p.main.Store(&net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 8080})
 	p.api.Store(&net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 8081})
 	for host, want := range map[string]string{"localhost:8081": "http://localhost:8080", "[::1]:8081": "http://[::1]:8080", "tickets.example": "", "localhost:80": "", "8081": ""} {

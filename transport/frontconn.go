@@ -19,7 +19,40 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// hotReads are the resources that a whole crowd reads. Their responses must be complete documents, as those of writes are.
+// The front (listener.Front) is a fast path that parses simple HTTP/1.1 requests itself, at about half the cost of net/http. It offers
+// each request to this file, which either serves the request through the API's pipeline, or sends nothing and so leaves it to
+// net/http. A client must not be able to tell the difference, so this file mirrors onMainPort and httpconn.go.
+
+// serveFront is offered the requests of the main listener. It serves writes, the most frequent reads, and websocket handshakes. Wherever
+// it returns without a response, net/http gets the request.
+func (s *Server) serveFront(exchange *listener.Exchange) {
+	f := s.newFrontConn(exchange)
+	defer f.free()
+
+	if exchange.IsUpgrade() {
+		if exchange.Target == livePath && f.SetTarget(exchange.Target) && f.readHeader() {
+			exchange.Upgrade(f.httpRequest())
+		}
+		return
+	}
+
+	if !f.match() {
+		return
+	}
+	pattern := f.Resource.Pattern
+	isRareRead := f.Method == http.MethodGet && !hotReads[pattern]
+	needsReadURL := pattern == "/v1/events" // only serveHTTP adds the header of announceReadURL
+	if isRareRead || needsReadURL {
+		return
+	}
+	if !f.readHeader() {
+		return
+	}
+	s.requireHTTPS(f.host, exchange.Add)
+	f.serve()
+}
+
+// hotReads lists the resources that a whole crowd reads. Like the responses to writes, theirs must be complete documents, not streams.
 var hotReads = map[string]bool{
 	"/v1/events/{event_id}":               true,
 	"/v1/events/{event_id}/heat":          true,
@@ -30,79 +63,72 @@ var hotReads = map[string]bool{
 	api.SeatsPath:                         true,
 }
 
-// serveFront is the main listener's fast path, which bypasses net/http; see listener.Front. It serves writes, hot reads and
-// handshakes as onMainPort and serveHTTP would. The empty cases send nothing, which leaves the request to net/http.
-func (s *Server) serveFront(x *listener.Exchange) {
-	f := s.newFrontConn(x)
-	defer f.free()
-	switch {
-	case x.IsUpgrade():
-		if x.Target == livePath && f.SetTarget(x.Target) && f.readHeader() {
-			x.Upgrade(f.httpRequest())
-		}
-	case !f.match(), f.Method == http.MethodGet && !hotReads[f.Resource.Pattern]:
-	case f.Resource.Pattern == "/v1/events": // see announceReadURL
-	case f.readHeader():
-		s.requireHTTPS(f.host, x.Add)
-		f.serve()
-	}
-}
-
-// frontConn is the [dispatch.Conn] of a request that the front of a listener serves.
+// frontConn is one request on the fast path. It contains the pipeline's Request, and is that request's [dispatch.Conn].
 type frontConn struct {
 	dispatch.Request
-	server  *Server
-	x       *listener.Exchange
-	header  request.HeaderList
-	host    string
-	apiOnly bool   // the request has come to the API-only listener
-	page    string // see origins.judge
+	server   *Server
+	exchange *listener.Exchange
+	header   request.HeaderList // the request's headers, without Host
+	host     string
+	apiOnly  bool // the request has come to the API-only listener
+	// pageOrigin is the origin of the server's own page, if that differs from the request's host. It is "" on the main listener.
+	pageOrigin string
 }
 
 var frontConns = sync.Pool{New: func() any { return new(frontConn) }}
 
-func (s *Server) newFrontConn(x *listener.Exchange) *frontConn {
+// newFrontConn takes a frontConn from the pool. The caller must free it.
+func (s *Server) newFrontConn(exchange *listener.Exchange) *frontConn {
 	f := frontConns.Get().(*frontConn)
 	f.server = s
-	f.x = x
+	f.exchange = exchange
 	f.Conn = f
-	f.Method = x.Method
+	f.Method = exchange.Method
 	f.Header = &f.header
 	f.WritesFirst = true
 	return f
 }
 
+// free clears f, except for the memory of its header list, and returns it to the pool.
 func (f *frontConn) free() {
 	f.header.Reset()
 	f.Request = dispatch.Request{}
 	f.server = nil
-	f.x = nil
+	f.exchange = nil
 	f.host = ""
 	f.apiOnly = false
-	f.page = ""
+	f.pageOrigin = ""
 	frontConns.Put(f)
 }
 
-// match sets the Resource. It returns false if the request must be left to net/http.
+// match finds the request's resource. It returns false if the request must be left to net/http: its target is malformed or unknown, or
+// its route can stream.
 func (f *frontConn) match() bool {
-	return f.SetTarget(f.x.Target) && f.server.pipeline.Match(&f.Request) && !f.Resource.IsLong(f.Method)
+	if !f.SetTarget(f.exchange.Target) || !f.server.pipeline.Match(&f.Request) {
+		return false
+	}
+	return !f.Resource.IsLong(f.Method)
 }
 
-// readHeader returns false if the request must be left to net/http, such as a gateway's or the console's.
+// readHeader parses the request's headers. It returns false if the request must be left to net/http: it has no valid host, or comes from
+// a gateway or a console session, which are authenticated only there.
 func (f *frontConn) readHeader() (ok bool) {
-	f.host, ok = f.x.ReadHeader(&f.header)
+	f.host, ok = f.exchange.ReadHeader(&f.header)
 	return ok && f.header.Values(link.ClientHeader) == nil && f.header.Values(SessionHeader) == nil
 }
 
+// serve responds to a request that has been matched, and whose headers have been read.
 func (f *frontConn) serve() {
-	if f.server.cors(&f.Request, f.page, f.x.Add) {
-		f.x.Add(observe.IDHeader, f.RequestID())
-		f.x.Send(http.StatusNoContent, nil, func() {})
+	// A browser's CORS preflight gets only headers, and does not enter the pipeline.
+	if isPreflight := f.server.cors(&f.Request, f.pageOrigin, f.exchange.Add); isPreflight {
+		f.exchange.Add(observe.IDHeader, f.RequestID())
+		f.exchange.Send(http.StatusNoContent, nil, func() {})
 		return
 	}
-	f.x.Add("X-Content-Type-Options", "nosniff")
-	if f.x.Arrived() {
-		f.Text, _ = f.x.ReadBody()
+
+	f.exchange.Add("X-Content-Type-Options", "nosniff")
+	if f.exchange.Arrived() { // otherwise the pipeline waits for the body, but only after it has checked the caller
+		f.Text, _ = f.exchange.ReadBody()
 	}
 	f.server.pipeline.Serve(&f.Request)
 }
@@ -110,56 +136,72 @@ func (f *frontConn) serve() {
 // Host returns the host that the client has asked for.
 func (f *frontConn) Host() string { return f.host }
 
-// BaseContext ends when the client has gone, except for a claim on the API-only listener.
+// BaseContext returns a context that ends when the client has gone. For a claim on the API-only listener, the context never ends.
 func (f *frontConn) BaseContext() context.Context {
 	if f.apiOnly && f.Method == http.MethodPost && f.URL.Path == api.ClaimPath {
 		return context.Background()
 	}
-	return f.x.Context()
+	return f.exchange.Context()
 }
 
+// Authenticate returns the request's context with its caller.
 func (f *frontConn) Authenticate() (context.Context, error) {
 	ctx := f.BaseContext()
 	s := f.server
+
+	// An application's own authentication, Config.Callers, needs a real http.Request.
 	if s.callers.check != nil {
 		r := f.httpRequest()
 		s.callers.describe(r, &f.Request)
-		f.Header = r.Header // the route sees what the check changes, as it does with net/http
-		return s.callers.authenticateDirect(r, f.page)
+		f.Header = r.Header // the route sees the headers that the application changes, as it does with net/http
+		return s.callers.authenticateDirect(r, f.pageOrigin)
 	}
+
+	// Verify the key or token.
 	origin := request.First(f.header.Values("Origin"))
-	caller, err := s.callers.with(ctx, request.First(f.header.Values("Authorization")), origin)
-	if addr, known := proxy.ClientAddrOfPeer(f.x.Conn().RemoteAddr(), f.header.Values, s.trusted); known {
+	authorization := request.First(f.header.Values("Authorization"))
+	caller, err := s.callers.with(ctx, authorization, origin)
+
+	// Find the client's address, which a trusted proxy may have put in a header.
+	if addr, known := proxy.ClientAddrOfPeer(f.exchange.Conn().RemoteAddr(), f.header.Values, s.trusted); known {
 		caller.Address = addr
 	} else {
 		s.noteProxy(addr, known)
 	}
-	if err == nil && s.origins.confines(&f.header, f.host, f.page) {
+
+	// A web page whose origin only some venues allow may act only at those venues.
+	if err == nil && s.origins.confines(&f.header, f.host, f.pageOrigin) {
 		caller, err = s.origins.confine(caller, origin)
 	}
 	return engine.WithCaller(ctx, caller), err
 }
 
+// httpRequest converts the request, with its body, to an [http.Request].
 func (f *frontConn) httpRequest() *http.Request {
-	r := f.x.Request(f.BaseContext(), f.URL, f.host, &f.header)
-	r.ContentLength = f.x.Length()
+	r := f.exchange.Request(f.BaseContext(), f.URL, f.host, &f.header)
+	r.ContentLength = f.exchange.Length()
 	if r.ContentLength > 0 {
-		text, _ := f.x.ReadBody() // not a frontBody, since an application may keep r. The route gets the error
+		// The body is read now, because an application may keep r after the exchange has been reused. An error can be ignored here,
+		// since the route gets it again when it reads the body.
+		text, _ := f.exchange.ReadBody()
 		r.Body = io.NopCloser(strings.NewReader(text))
 	}
 	return r
 }
 
-func (f *frontConn) OpenBody(int64) (io.Reader, int64) { return &frontBody{x: f.x}, f.x.Length() }
+// OpenBody returns a reader for the body, and its declared length.
+func (f *frontConn) OpenBody(int64) (io.Reader, int64) {
+	return &frontBody{exchange: f.exchange}, f.exchange.Length()
+}
 
-// frontBody reads a body that has not come with its head.
+// frontBody reads a body that arrives later than its headers. The first Read waits for the whole body.
 type frontBody struct {
-	x    *listener.Exchange
-	read int // bytes
+	exchange *listener.Exchange
+	read     int // bytes that Read has returned so far
 }
 
 func (b *frontBody) Read(to []byte) (int, error) {
-	text, err := b.x.ReadBody()
+	text, err := b.exchange.ReadBody()
 	n := copy(to, text[b.read:])
 	b.read += n
 	if err == nil && b.read == len(text) {
@@ -171,13 +213,15 @@ func (b *frontBody) Read(to []byte) (int, error) {
 // SetReadDeadline does nothing, because the front limits the time for a body.
 func (*frontConn) SetReadDeadline(time.Time) {}
 
+// Breaker returns a function that breaks off the response by closing the socket.
 func (f *frontConn) Breaker() func() {
-	socket := listener.Below(f.x.Conn())
+	socket := listener.Below(f.exchange.Conn())
 	return func() { _ = socket.Close() }
 }
 
 var errFrontStream = errors.New("transport: a route that the front serves has returned a stream")
 
+// CanStream always returns an error, because the front sends only complete responses.
 func (f *frontConn) CanStream() error {
 	if f.apiOnly {
 		return f.server.notOnAPIPort(f.host)
@@ -185,43 +229,49 @@ func (f *frontConn) CanStream() error {
 	return errFrontStream
 }
 
+// Send writes the response.
 func (f *frontConn) Send() error {
 	res := &f.Response
 	if res.Stream != nil || res.Chunks != nil {
 		return f.CanStream()
 	}
 	f.Sent = res.Status
-	f.server.guardCaching(&f.Request, f.addHeaders(), f.x.Set)
-	f.x.Send(res.Status, res.Body, f.CountUnread)
+	cacheControl := f.addHeaders()
+	f.server.guardCaching(&f.Request, cacheControl, f.exchange.Set)
+	f.exchange.Send(res.Status, res.Body, f.CountUnread)
 	return nil
 }
 
-// addHeaders is [dispatch.Request.CopyHeaders] without a map. It may leave out Content-Length. It returns the route's own
-// Cache-Control, "" if there is none.
-func (f *frontConn) addHeaders() (caching string) {
+// addHeaders adds the response's headers to the exchange, which adds Content-Length itself. It returns the Cache-Control that the route
+// has chosen, or "" if there is none. The headers must be the same as those of [dispatch.Request.CopyHeaders].
+func (f *frontConn) addHeaders() (cacheControl string) {
 	res := &f.Response
-	f.x.Add(observe.IDHeader, f.RequestID())
+	f.exchange.Add(observe.IDHeader, f.RequestID())
+
+	// Copy the route's headers, except for those that the response's fields replace.
 	for _, header := range f.Headers() {
 		for name, values := range header {
-			if name == "Content-Type" && res.Type != "" || name == "Location" && res.Location != "" {
+			isReplaced := name == "Content-Type" && res.Type != "" || name == "Location" && res.Location != ""
+			if isReplaced {
 				continue
 			}
 			if name == "Cache-Control" {
-				caching = request.First(values)
+				cacheControl = request.First(values)
 			}
 			for _, value := range values {
-				f.x.Add(name, value)
+				f.exchange.Add(name, value)
 			}
 		}
 	}
+
 	if res.Location != "" {
-		f.x.Add("Location", res.Location)
+		f.exchange.Add("Location", res.Location)
 	}
 	if res.Type != "" {
-		f.x.Add("Content-Type", res.Type)
-		if caching == "" {
-			f.x.Add("Cache-Control", "no-store")
+		f.exchange.Add("Content-Type", res.Type)
+		if cacheControl == "" {
+			f.exchange.Add("Cache-Control", "no-store")
 		}
 	}
-	return caching
+	return cacheControl
 }

@@ -16,7 +16,35 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// httpConn is the [dispatch.Conn] of a request of net/http.
+// This file connects net/http to the API's pipeline (package dispatch), which also serves batches, websocket frames and the fast path,
+// and so knows nothing of net/http's types.
+
+// serveHTTP serves a request that net/http has read on the main listener, or that an application has given to Handler.
+func (s *Server) serveHTTP(w http.ResponseWriter, r *http.Request) {
+	c := newHTTPConn(w, r, s.authenticate)
+	c.server = s
+
+	// Find the resource: a route of the API, the console, or the buyers' page. Any other path gets a 404 from the pipeline.
+	if s.pipeline.Match(&c.Request) {
+		s.callers.describe(r, &c.Request)
+	} else if s.console != nil && inConsole(r.URL.Path) {
+		c.Resource = s.console
+	} else if s.isPage(&c.Request) {
+		c.Resource = s.page
+	}
+	if c.Resource.Pattern == "/v1/events" {
+		s.announceReadURL(w, r)
+	}
+
+	// A browser's CORS preflight gets only headers, and does not enter the pipeline.
+	if isPreflight := s.cors(&c.Request, "", c.addHeader); isPreflight {
+		w.WriteHeader(http.StatusNoContent)
+		return
+	}
+	c.serve(s.pipeline)
+}
+
+// httpConn is one request of net/http. It contains the pipeline's Request, and is that request's [dispatch.Conn].
 type httpConn struct {
 	dispatch.Request
 	w            http.ResponseWriter
@@ -25,9 +53,9 @@ type httpConn struct {
 	server       *Server // nil on the operations listener
 	apiOnly      bool    // the request has come to the API-only listener
 
-	// Memory for the values of addHeader: the request id, nosniff, and the three headers of CORS.
+	// addHeader stores its values here, to save an allocation for each: the request ID, nosniff, and three headers of CORS.
 	values [5]string
-	used   int
+	used   int // how many of the values are taken
 }
 
 func newHTTPConn(w http.ResponseWriter, r *http.Request, authenticate func(*http.Request) (context.Context, error)) *httpConn {
@@ -42,7 +70,7 @@ func newHTTPConn(w http.ResponseWriter, r *http.Request, authenticate func(*http
 	return c
 }
 
-// serve serves a request that has its Resource.
+// serve runs the request through a pipeline. The request's Resource must be set.
 func (c *httpConn) serve(p *dispatch.Pipeline) {
 	c.addHeader("X-Content-Type-Options", "nosniff")
 	if c.r.ContentLength != 0 {
@@ -52,34 +80,13 @@ func (c *httpConn) serve(p *dispatch.Pipeline) {
 	p.Serve(&c.Request)
 }
 
-// serveHTTP serves the main listener.
-func (s *Server) serveHTTP(w http.ResponseWriter, r *http.Request) {
-	c := newHTTPConn(w, r, s.authenticate)
-	c.server = s
-	if s.pipeline.Match(&c.Request) {
-		s.callers.describe(r, &c.Request)
-	} else if s.console != nil && inConsole(r.URL.Path) {
-		c.Resource = s.console
-	} else if s.isPage(&c.Request) {
-		c.Resource = s.page
-	}
-	if c.Resource.Pattern == "/v1/events" {
-		s.announceReadURL(w, r)
-	}
-	if s.cors(&c.Request, "", c.addHeader) {
-		w.WriteHeader(http.StatusNoContent)
-		return
-	}
-	c.serve(s.pipeline)
-}
-
 func (c *httpConn) BaseContext() context.Context { return c.r.Context() }
 
 // Host returns the host that the client has asked for.
 func (c *httpConn) Host() string { return c.r.Host }
 
-// Base returns the base path that the client has used. A gateway names its own, but only for the API, whose responses with URLs
-// no cache may store.
+// Base returns the base path that the client has used. A gateway reports its client's base path in a header. That header counts
+// only for the API, because no cache may store an API response that contains URLs.
 func (c *httpConn) Base() string {
 	if c.r.Header[link.ClientHeader] == nil || outsideAPI(&c.Request) {
 		return proxy.BasePath(c.r)
@@ -90,13 +97,18 @@ func (c *httpConn) Base() string {
 	return ""
 }
 
+// Authenticate returns the request's context with its caller.
 func (c *httpConn) Authenticate() (context.Context, error) {
-	counted := c.Method == http.MethodGet && c.r.Header[link.CountedHeader] != nil && c.r.Header[link.ClientHeader] != nil
+	// A gateway may say that a read needs no rate limit here. A request that names a client is authenticated only if it really comes
+	// from a gateway, so it is believed only then.
+	namesClient := c.r.Header[link.ClientHeader] != nil
+	saysCounted := namesClient && c.Method == http.MethodGet && c.r.Header[link.CountedHeader] != nil
 	ctx, err := c.authenticate(c.r)
-	c.Counted = counted && err == nil // without an error, a request that names a client is a gateway's
+	c.Counted = saysCounted && err == nil
 	return ctx, err
 }
 
+// OpenBody returns a reader for the body, and its declared length, or -1 if none was declared.
 func (c *httpConn) OpenBody(limit int64) (io.Reader, int64) {
 	if c.r.ContentLength < 0 { // this reader tells net/http not to wait for the rest of a body that is too long
 		return http.MaxBytesReader(c.w, c.r.Body, limit), c.r.ContentLength
@@ -104,7 +116,7 @@ func (c *httpConn) OpenBody(limit int64) (io.Reader, int64) {
 	return c.r.Body, c.r.ContentLength
 }
 
-// SetReadDeadline does nothing if the writer has no deadlines, as a test's recorder.
+// SetReadDeadline limits the time for reading the body. It does nothing if the writer has no deadlines, such as a test's recorder.
 func (c *httpConn) SetReadDeadline(t time.Time) {
 	control := http.NewResponseController(c.w)
 	_ = control.SetReadDeadline(t)
@@ -113,6 +125,7 @@ func (c *httpConn) SetReadDeadline(t time.Time) {
 	}
 }
 
+// Breaker returns a function that breaks off the response, by making its writes time out.
 func (c *httpConn) Breaker() func() {
 	return func() { _ = http.NewResponseController(c.w).SetWriteDeadline(longAgo) }
 }
@@ -120,6 +133,7 @@ func (c *httpConn) Breaker() func() {
 // longAgo is a deadline that has passed.
 var longAgo = time.Unix(1, 0)
 
+// CanStream returns an error on the API-only listener, which sends no streams.
 func (c *httpConn) CanStream() error {
 	if c.apiOnly {
 		return c.server.notOnAPIPort(c.r.Host)
@@ -127,9 +141,12 @@ func (c *httpConn) CanStream() error {
 	return nil
 }
 
+// Send writes the response.
 func (c *httpConn) Send() error {
 	err := c.write()
-	if c.Multiplexed && c.Sent != 0 { // net/http would wait for the client after the handler, where nothing counts it
+	// With HTTP/2, net/http would wait for a slow client after the handler has returned. Wait here instead, where the response still
+	// counts against its caller's memory budget.
+	if c.Multiplexed && c.Sent != 0 {
 		_ = http.NewResponseController(c.w).Flush()
 	}
 	return err
@@ -140,18 +157,23 @@ func (c *httpConn) write() error {
 	if res.Stream != nil && c.apiOnly {
 		return c.CanStream()
 	}
+
+	// Set the headers.
 	res.MoveBelow(c.Base())
 	if res.Type == problem.Type {
 		problem.ResetHeader(c.w.Header())
 	}
 	c.CopyHeaders(c.w.Header())
+
+	// A stream writes its own status and body.
 	if res.Stream != nil {
 		r := c.r
-		if ctx := c.Context(); ctx != nil { // it has the caller, if the request was admitted
+		if ctx := c.Context(); ctx != nil { // this context carries the caller, if the request was authenticated
 			r = r.WithContext(ctx)
 		}
 		return res.Stream(statusWriter{c.w, c}, r)
 	}
+
 	c.begin(res.Status)
 	c.w.WriteHeader(res.Status)
 	for _, chunk := range res.Chunks {
@@ -175,7 +197,7 @@ func (c *httpConn) begin(status int) {
 	}
 }
 
-// statusWriter notes the status that a stream has sent.
+// statusWriter is the writer that a stream gets. It records the status that the stream sends.
 type statusWriter struct {
 	http.ResponseWriter
 	conn *httpConn
@@ -200,7 +222,8 @@ func (w statusWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	return http.NewResponseController(w.ResponseWriter).Hijack()
 }
 
-// addHeader adds to Vary, and replaces any other header that an application's middleware has set. name must be in canonical form.
+// addHeader sets a response header. It replaces a value that an application's middleware has set, except that it adds to Vary.
+// name must be in canonical form.
 func (c *httpConn) addHeader(name, value string) {
 	switch h := c.w.Header(); {
 	case name == "Vary" && h[name] != nil:

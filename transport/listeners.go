@@ -40,8 +40,8 @@ func (s *Server) Serve(ctx context.Context, l, ops net.Listener) error {
 		servers = append(servers, private)
 		listeners = append(listeners, boundedOps(s.accepting("the operations listener", ops), operators))
 	}
-	s.places.main.Store(tcpAddr(l))
-	defer s.places.main.Store(nil)
+	s.addresses.main.Store(tcpAddr(l))
+	defer s.addresses.main.Store(nil)
 	failed := make(chan error, len(servers))
 	var running sync.WaitGroup
 	for i, server := range servers {

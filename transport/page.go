@@ -59,7 +59,7 @@ func (s *Server) readURL(r *http.Request) string {
 	if s.givenReadURL != "" {
 		return s.givenReadURL
 	}
-	return s.places.readsFor(r.Host)
+	return s.addresses.readsFor(r.Host)
 }
 
 // announceReadURL tells the server's page where to read. Pages of other origins cannot see the header.

@@ -33,23 +33,23 @@ import (
 // Server serves one engine over the network. Call Serve. Or mount Handler and OpsHandler in a server of your own, and
 // Close the Server afterwards.
 type Server struct {
-	reader   backend.Reader
-	mirrors  *upstream.Mirrors // nil on a node
-	relay    *relay.Server
-	limits   Limits
-	log      *slog.Logger
-	guard    *guard.Guard
-	pipeline *dispatch.Pipeline
-	live     *live.Server
-	calls    *calls.Server // nil with Config.NoCalls
-	origins  *origins
-	callers  *callers
-	sessions *sessions.Service
-	api      *api.API
-	places   places
-	conns    *listener.Tracker
-	files    *listener.FileLimit // nil without Limits.OpenFiles
-	discards *rate.Limiter       // of the bytes of rejected bodies
+	reader    backend.Reader
+	mirrors   *upstream.Mirrors // nil on a node
+	relay     *relay.Server
+	limits    Limits
+	log       *slog.Logger
+	guard     *guard.Guard
+	pipeline  *dispatch.Pipeline
+	live      *live.Server
+	calls     *calls.Server // nil with Config.NoCalls
+	origins   *origins
+	callers   *callers
+	sessions  *sessions.Service
+	api       *api.API
+	addresses listenerAddresses
+	conns     *listener.Tracker
+	files     *listener.FileLimit // nil without Limits.OpenFiles
+	discards  *rate.Limiter       // of the bytes of rejected bodies
 
 	givenReadURL string // Config.ReadURL
 	tls          *tls.Config
@@ -96,7 +96,7 @@ func New(cfg Config) (*Server, error) {
 		unlisted:     newUnlistedProxy(cfg.Logger),
 	}
 	s.stop = sync.OnceFunc(func() { close(s.stopping) })
-	s.places.secure = cfg.TLS != nil
+	s.addresses.secure = cfg.TLS != nil
 	s.conns = &listener.Tracker{Most: maxIdleConns, Proxies: cfg.TrustedProxies}
 	if most := cfg.Limits.OpenFiles; most > 0 {
 		s.files = &listener.FileLimit{Most: most, Count: listener.CountFiles, Full: s.conns.Shed}

@@ -93,7 +93,7 @@ func (c *callers) keylessMay() (string, error) {
 
 // consoleBeside guesses the console's origin for a request to the operations listener; "" if Serve is not running.
 func (s *Server) consoleBeside(r *dispatch.Request) string {
-	main := s.places.main.Load()
+	main := s.addresses.main.Load()
 	if main == nil {
 		return ""
 	}
@@ -102,7 +102,7 @@ func (s *Server) consoleBeside(r *dispatch.Request) string {
 	if main.IP.IsUnspecified() {
 		host = (&url.URL{Host: sessions.HostOf(r)}).Hostname()
 	}
-	if s.places.secure {
+	if s.addresses.secure {
 		scheme = "https://"
 	}
 	return canonicalOrigin(scheme + net.JoinHostPort(host, strconv.Itoa(main.Port)))
