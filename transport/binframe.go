@@ -8,7 +8,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/live"
 )
 
-const epochBytes = live.EpochBytes
+// A websocket with the subprotocol usher.v1.bin gets seat maps in binary frames: first a snapshot of all seats, then deltas with the seats
+// that have changed. This file parses those frames. A frame is a byte for its kind, the subscription's ID, and the content.
 
 // BinFrame is a parsed binary frame: a delta if Delta is set, otherwise a snapshot.
 type BinFrame struct {
@@ -54,7 +55,8 @@ type binReader struct {
 // uvarint reads an integer. It must be in its shortest form, so that each value has only one encoding.
 func (r *binReader) uvarint() uint64 {
 	v, n := binary.Uvarint(r.data)
-	if n <= 0 || (n > 1 && r.data[n-1] == 0) {
+	isPadded := n > 1 && r.data[n-1] == 0
+	if n <= 0 || isPadded {
 		r.bad = true
 		r.data = nil
 		return 0
@@ -63,6 +65,7 @@ func (r *binReader) uvarint() uint64 {
 	return v
 }
 
+// take reads n bytes, without copying them.
 func (r *binReader) take(n uint64) []byte {
 	if n > uint64(len(r.data)) {
 		r.bad = true
@@ -74,18 +77,20 @@ func (r *binReader) take(n uint64) []byte {
 	return b
 }
 
+// snapshot reads the version, the number of seats, the epoch, and the packed status of every seat.
 func (r *binReader) snapshot(f *BinFrame) {
 	f.Version = r.uvarint()
-	n := r.uvarint()
-	if n > 4*uint64(len(r.data)) {
+	seats := r.uvarint()
+	if seats > seatsPerByte*uint64(len(r.data)) {
 		r.bad = true
 		return
 	}
-	f.Seats = int(n)
+	f.Seats = int(seats)
 	copy(f.Epoch[:], r.take(live.EpochBytes))
-	f.Packed = r.take((n + 3) / 4)
+	f.Packed = r.take((seats + seatsPerByte - 1) / seatsPerByte)
 }
 
+// delta reads the two versions, the number of changed seats, and the changes.
 func (r *binReader) delta(f *BinFrame) {
 	d := &engine.Delta{From: r.uvarint(), To: r.uvarint()}
 	count := r.uvarint()
@@ -93,19 +98,27 @@ func (r *binReader) delta(f *BinFrame) {
 		r.bad = true
 		return
 	}
+
+	// The changes are sorted by seat. Each is one integer: the number of seats skipped since the previous change, followed by the new status.
 	d.Seats = make([]engine.SeatChange, 0, count)
 	next := uint64(0)
 	for range count {
-		v := r.uvarint()
-		index := next + v>>2
+		change := r.uvarint()
+		index := next + change>>statusBits
 		if r.bad || index > maxSeatIndex {
 			r.bad = true
 			return
 		}
-		d.Seats = append(d.Seats, engine.SeatChange{Seat: uint32(index), Status: engine.SeatStatus(v & 3)})
+		d.Seats = append(d.Seats, engine.SeatChange{Seat: uint32(index), Status: engine.SeatStatus(change & statusMask)})
 		next = index + 1
 	}
 	f.Delta = d
 }
 
-const maxSeatIndex = 1<<32 - 1
+const (
+	epochBytes   = live.EpochBytes
+	maxSeatIndex = 1<<32 - 1
+	statusBits   = 2 // the size of a seat's status
+	statusMask   = 1<<statusBits - 1
+	seatsPerByte = 8 / statusBits // in a snapshot
+)

@@ -55,7 +55,7 @@ func (p PeopleCheck) validate(hasKeys bool) error {
 		if err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" {
 			return fmt.Errorf("transport: Config.People.Verifier.URL is not an address such as https://verifier.example/siteverify: %q", v.URL)
 		}
-		if !(v.MinScore <= 1) {
+		if !(v.MinScore <= 1) { // true for NaN too
 			return fmt.Errorf("transport: Config.People.Verifier.MinScore is %g, but scores end at 1", v.MinScore)
 		}
 		if v.Secret == nil {
@@ -70,22 +70,25 @@ func (p PeopleCheck) validate(hasKeys bool) error {
 
 // newBotChecker returns the bot protection checker. Its metric exists even if it is disabled.
 func newBotChecker(cfg *Config, b *backend.Backend, log *slog.Logger) (*botcheck.Checker, error) {
-	p := cfg.People
-	asks := slices.DeleteFunc(slices.Clone(botcheck.Actions), func(a botcheck.Action) bool {
-		return a == botcheck.Join && !p.Join || a == botcheck.Hold && !p.Hold
+	people := cfg.People
+	challenged := slices.DeleteFunc(slices.Clone(botcheck.Actions), func(action botcheck.Action) bool {
+		return action == botcheck.Join && !people.Join || action == botcheck.Hold && !people.Hold
 	})
-	var v *botcheck.Verifier
-	if p.Verifier.URL != "" {
-		v = &botcheck.Verifier{
-			Name: p.Verifier.Name, URL: p.Verifier.URL, SiteKey: p.Verifier.SiteKey, Secret: p.Verifier.Secret, Log: log,
-			MinScore: p.Verifier.MinScore, Action: p.Verifier.Action, Hostnames: p.Verifier.Hostnames,
+
+	var verifier *botcheck.Verifier
+	if v := people.Verifier; v.URL != "" {
+		verifier = &botcheck.Verifier{
+			Name: v.Name, URL: v.URL, SiteKey: v.SiteKey, Secret: v.Secret, Log: log,
+			MinScore: v.MinScore, Action: v.Action, Hostnames: v.Hostnames,
 		}
 	}
+
+	// Challenges are made with a secret of their event.
 	secrets := func(ctx context.Context, eventID, purpose string) ([32]byte, bool, error) {
 		if _, err := b.Published(ctx, eventID); errors.Is(err, engine.ErrUnknownEvent) {
 			return [32]byte{}, false, nil // a challenge would tell that an unpublished event exists
 		}
 		return b.Keys.EventSecret(ctx, eventID, purpose)
 	}
-	return botcheck.New(asks, cfg.Callers != nil, secrets, v, cfg.Registerer)
+	return botcheck.New(challenged, cfg.Callers != nil, secrets, verifier, cfg.Registerer)
 }

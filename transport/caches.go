@@ -8,6 +8,44 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
+// A CDN may stand in front of the server, and CDNs follow only some of HTTP's rules for caches (RFC 9111). This file adds the headers
+// that keep such a cache from giving one caller's response to another, or a response for one origin to a page of another.
+
+// guardCaching completes the headers of a read's response. cacheControl is the value that the route has chosen, or "" for none. set
+// replaces all values of a header.
+func (s *Server) guardCaching(r *dispatch.Request, cacheControl string, set func(name, value string)) {
+	if !isRead(r.Method) {
+		return
+	}
+	if s.isFile(r) && r.Sent < http.StatusBadRequest { // pages and their files need no further headers
+		return
+	}
+
+	// "Vary: *" matches no later request, so it works even in a cache that overrides Cache-Control.
+	switch {
+	case cacheControl == "" || strings.Contains(cacheControl, "no-store"):
+		set("Cache-Control", neverStored)
+		set("Vary", "*")
+	case cacheControl == response.Unshared:
+		set("Vary", "*")
+	case !strings.HasPrefix(cacheControl, "private") && s.sharedAcrossOrigins(r, cacheControl):
+		// The response is public, so let pages of every origin read the cached copy.
+		set("Access-Control-Allow-Origin", "*")
+		set("Access-Control-Expose-Headers", corsResponse)
+	}
+}
+
+// sharedAcrossOrigins reports whether a cache that ignores Vary could give a public response to a page of another allowed origin.
+func (s *Server) sharedAcrossOrigins(r *dispatch.Request, cacheControl string) bool {
+	// Without a proxy there is no such cache. So a server on loopback stays closed to other sites.
+	if r.Header.Values("X-Forwarded-For") == nil {
+		return false
+	}
+	// An immutable response may stay cached until an origin is allowed, even if none is now.
+	someOriginAllowed, _ := s.origins.judge("", "")
+	return someOriginAllowed || strings.HasSuffix(cacheControl, "immutable")
+}
+
 // neverStored is the Cache-Control of a read that no cache may keep. Fastly ignores no-store but not private, and without
 // stale-if-error CloudFront may serve the last response to anybody while the origin is down.
 const neverStored = response.Private + ", stale-if-error=0"
@@ -17,31 +55,4 @@ func isRead(method string) bool { return method == http.MethodGet || method == h
 // isFile reports whether a request is for a page, the console or one of their files.
 func (s *Server) isFile(r *dispatch.Request) bool {
 	return r.Resource != nil && (r.Resource == s.page || r.Resource == s.console)
-}
-
-// guardCaching completes the headers of a read's response, for CDNs that follow only a part of RFC 9111. caching is the
-// Cache-Control that the route has chosen, "" for none. set replaces all lines of a header.
-func (s *Server) guardCaching(r *dispatch.Request, caching string, set func(name, value string)) {
-	switch {
-	case !isRead(r.Method), s.isFile(r) && r.Sent < http.StatusBadRequest: // these need no further headers
-	case caching == "" || strings.Contains(caching, "no-store"):
-		set("Cache-Control", neverStored)
-		fallthrough
-	case caching == response.Unshared:
-		set("Vary", "*") // matches no later request, also in a cache that overrides Cache-Control
-	case !strings.HasPrefix(caching, "private") && s.sharedAcrossOrigins(r, caching):
-		set("Access-Control-Allow-Origin", "*")
-		set("Access-Control-Expose-Headers", corsResponse)
-	}
-}
-
-// sharedAcrossOrigins reports whether a cache that ignores Vary may give a public response to a page of another origin that is
-// allowed, or will be while the response lasts. Without a proxy there is no such cache, so a server on loopback stays closed
-// to other sites.
-func (s *Server) sharedAcrossOrigins(r *dispatch.Request, caching string) bool {
-	if r.Header.Values("X-Forwarded-For") == nil {
-		return false
-	}
-	someAllowed, _ := s.origins.judge("", "")
-	return someAllowed || strings.HasSuffix(caching, "immutable")
 }

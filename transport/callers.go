@@ -19,42 +19,57 @@ import (
 	"github.com/usherhq/usher/transport/internal/sessions"
 )
 
-// ReasonHeader is a header in which operators can say why they change something. It is recorded in the audit log.
-const ReasonHeader = dispatch.ReasonHeader // "Usher-Reason"
+// This file finds out who makes a request: its caller. Normally an API key or a buyer's token in the Authorization header gives the caller
+// an Identity with a role. Two callers are special: the role Nobody is an anonymous visitor, and a caller without an Identity is trusted
+// with everything, as every caller is until the first key exists. An application can replace all this with its own Config.Callers.
 
-// callers authenticates requests. Nothing else in this package does. A caller without an Identity is trusted with everything.
+// callers authenticates requests. Nothing else in this package does.
 type callers struct {
 	backend *backend.Backend
 	access  *access.Access                             // nil if the engine has no keys
 	check   func(*http.Request) (engine.Caller, error) // Config.Callers; may be nil
 	origins *origins
-	trust   bool           // Config.TrustCallers
-	closed  bool           // Config.ClosedWithoutKeys
-	proxies []netip.Prefix // whose forwarded addresses count
-	keyless prometheus.Counter
+	trust   bool               // Config.TrustCallers
+	closed  bool               // Config.ClosedWithoutKeys
+	proxies []netip.Prefix     // whose forwarded addresses count
+	keyless prometheus.Counter // of the calls without a key that were trusted although there are keys
 
-	upstream *upstream.Upstream // nil on a node
+	upstream *upstream.Upstream // a gateway's connection to the cluster; nil on a node
 	// gateway returns an error unless the context's caller may relay calls. Tests of servers that get their keys later replace it.
 	gateway func(context.Context) error
 }
 
+// ReasonHeader is a header in which operators can say why they change something. It is recorded in the audit log.
+const ReasonHeader = dispatch.ReasonHeader // "Usher-Reason"
+
 func newCallers(cfg *Config, b *backend.Backend, o *origins) *callers {
-	return &callers{backend: b, access: b.Keys, check: ownCheck(cfg.Callers, cfg.Logger), origins: o, trust: cfg.TrustCallers, closed: cfg.ClosedWithoutKeys, proxies: cfg.TrustedProxies, keyless: prometheus.NewCounter(prometheus.CounterOpts{
-		Name: "usher_keyless_calls_total",
-		Help: "Calls without a key that were trusted although there are keys.",
-	})}
+	return &callers{
+		backend: b,
+		access:  b.Keys,
+		check:   ownCheck(cfg.Callers, cfg.Logger),
+		origins: o,
+		trust:   cfg.TrustCallers,
+		closed:  cfg.ClosedWithoutKeys,
+		proxies: cfg.TrustedProxies,
+		keyless: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "usher_keyless_calls_total",
+			Help: "Calls without a key that were trusted although there are keys.",
+		}),
+	}
 }
 
 // authenticate returns the request's context with its caller.
 func (c *callers) authenticate(r *http.Request) (context.Context, error) {
-	if r.Header[link.ClientHeader] != nil {
+	if fromGateway := r.Header[link.ClientHeader] != nil; fromGateway {
 		return relayedCallers{c}.ofRequest(r)
 	}
 	return c.authenticateDirect(r, "")
 }
 
-// authenticateDirect is authenticate for a request that no gateway has relayed. page is as for [origins.judge].
-func (c *callers) authenticateDirect(r *http.Request, page string) (context.Context, error) {
+// authenticateDirect authenticates a request that no gateway has relayed. pageOrigin is the origin of the server's own page if that
+// differs from the request's host, and otherwise "".
+func (c *callers) authenticateDirect(r *http.Request, pageOrigin string) (context.Context, error) {
+	// Staff who have signed in to the console name their session.
 	if id := sessions.Named(r, r.Pattern == livePath); id != "" && c.hasSessions() {
 		caller, err := c.inSession(r.Context(), r.Header, id)
 		if addr, known := proxy.ClientAddr(r, c.proxies); known {
@@ -62,8 +77,10 @@ func (c *callers) authenticateDirect(r *http.Request, page string) (context.Cont
 		}
 		return engine.WithCaller(r.Context(), caller), err
 	}
+
+	// Everybody else is known by the request's credentials. A web page whose origin only some venues allow may act only at those venues.
 	caller, err := c.of(r)
-	if err == nil && c.origins.confines(r.Header, r.Host, page) {
+	if err == nil && c.origins.confines(r.Header, r.Host, pageOrigin) {
 		caller, err = c.origins.confine(caller, r.Header.Get("Origin"))
 	}
 	return engine.WithCaller(r.Context(), caller), err
@@ -79,7 +96,8 @@ func (c *callers) describe(r *http.Request, matched *dispatch.Request) {
 	}
 }
 
-// of returns who makes a request. With an error, the caller has only its address.
+// of returns the caller of a request, with its address, from Config.Callers or else from the Authorization header. After an error,
+// only the address is set.
 func (c *callers) of(r *http.Request) (engine.Caller, error) {
 	if c.check != nil {
 		caller, err := c.check(r)
@@ -98,50 +116,66 @@ func (c *callers) of(r *http.Request) (engine.Caller, error) {
 	return caller, err
 }
 
-// with returns who sends this Authorization header from this origin. Either may be "". A gateway cannot verify it, and uses the
-// result only for its own limits.
+// with returns the caller who sends this Authorization header from a page of this origin. Either may be "".
 func (c *callers) with(ctx context.Context, authorization, origin string) (engine.Caller, error) {
+	// A gateway cannot verify a token. It presumes an identity, and uses that only for its own limits.
 	if c.upstream != nil {
 		return engine.Caller{Identity: c.upstream.Presume(ctx, request.BearerToken(authorization))}, nil
 	}
+
+	// An engine without support for keys trusts everybody.
 	if c.access == nil {
 		if err := c.backend.CheckKeys(); err != nil {
 			return engine.Caller{}, fmt.Errorf("%w: %w", access.ErrUnauthenticated, err)
 		}
 		return engine.Caller{}, nil
 	}
+
+	// Until the first key exists, tokens are not examined. The exception is the token of a guest, a buyer without an account: it is
+	// verified, so that the guest is the same holder before and after the first key.
 	keysUnknownErr := c.access.KnowsKeys() // asked first, since keys may be read meanwhile
 	hasKeys, err := c.access.HasKeys()
-	switch {
-	case err != nil:
-		return engine.Caller{}, err
-	case !hasKeys && !c.closed && access.IsGuestToken(request.BearerToken(authorization)):
-		// Verified below, so that a guest is the same holder before and after the first key.
-	case !hasKeys && c.trust && !c.closed:
-		return engine.Caller{}, nil
-	case !hasKeys && keysUnknownErr != nil:
-		return engine.Caller{}, keysUnknownErr
-	case !hasKeys && c.closed:
-		return engine.Caller{}, fmt.Errorf("%w: this server has no keys yet: create the first one on its own machine, with usher key create", access.ErrUnauthenticated)
-	case !hasKeys:
-		return engine.Caller{}, nil
-	}
-	token := request.BearerToken(authorization)
-	if token == "" || c.trust && !access.IsOurs(token) {
-		return c.withoutKey(), nil
-	}
-	i, err := c.access.Recognise(ctx, token)
 	if err != nil {
 		return engine.Caller{}, err
 	}
-	if i.Origin != "" && origin != "" && canonicalOrigin(origin) != canonicalOrigin(i.Origin) {
-		return engine.Caller{}, fmt.Errorf("%w: the token is for pages of %s, not of %q", access.ErrUnauthenticated, i.Origin, origin)
+	token := request.BearerToken(authorization)
+	if !hasKeys && (c.closed || !access.IsGuestToken(token)) {
+		return engine.Caller{}, c.refusalBeforeFirstKey(keysUnknownErr)
 	}
-	follows, err := c.access.FollowsKeyless()
-	return engine.Caller{Name: i.Scope(), Holder: i.Holder, Identity: i, MayRepeatKeyless: follows || c.trust}, err
+
+	// With TrustCallers, a token that is not Usher's own counts as no token.
+	if token == "" || c.trust && !access.IsOurs(token) {
+		return c.withoutKey(), nil
+	}
+
+	// Verify the key or token. A token can be bound to the pages of one origin.
+	identity, err := c.access.Recognise(ctx, token)
+	if err != nil {
+		return engine.Caller{}, err
+	}
+	if identity.Origin != "" && origin != "" && canonicalOrigin(origin) != canonicalOrigin(identity.Origin) {
+		return engine.Caller{}, fmt.Errorf("%w: the token is for pages of %s, not of %q", access.ErrUnauthenticated, identity.Origin, origin)
+	}
+	followsKeyless, err := c.access.FollowsKeyless()
+	return engine.Caller{Name: identity.Scope(), Holder: identity.Holder, Identity: identity, MayRepeatKeyless: followsKeyless || c.trust}, err
 }
 
-// withoutKey returns the caller of a request without a key, although there are keys.
+// refusalBeforeFirstKey returns nil if a server that has no key trusts every caller, and otherwise the error for the client.
+// keysUnknownErr is set while the engine is starting, and may still find keys in its log.
+func (c *callers) refusalBeforeFirstKey(keysUnknownErr error) error {
+	switch {
+	case c.trust && !c.closed: // the caller would be trusted even if there were keys
+		return nil
+	case keysUnknownErr != nil:
+		return keysUnknownErr
+	case c.closed:
+		return fmt.Errorf("%w: this server has no keys yet: create the first one on its own machine, with usher key create", access.ErrUnauthenticated)
+	}
+	return nil
+}
+
+// withoutKey returns the caller of a request that has no key, on a server that has keys: an anonymous visitor or, with
+// Config.TrustCallers, a trusted caller.
 func (c *callers) withoutKey() engine.Caller {
 	if !c.trust {
 		return engine.Caller{Identity: &access.Identity{Role: access.Nobody}}
@@ -151,8 +185,8 @@ func (c *callers) withoutKey() engine.Caller {
 	return engine.Caller{}
 }
 
-// shut reports whether the server rejects all requests because it has no keys yet.
-func (c *callers) shut() bool {
+// isClosed reports whether the server rejects all requests because it has no keys yet.
+func (c *callers) isClosed() bool {
 	if !c.closed || c.access == nil {
 		return false
 	}
@@ -160,7 +194,7 @@ func (c *callers) shut() bool {
 	return err == nil && !hasKeys
 }
 
-// ownAuth reports whether an application authenticates the callers, here or upstream.
+// ownAuth reports whether an application authenticates the callers itself, on this server or on the one behind this gateway.
 func (c *callers) ownAuth() bool {
 	return c.check != nil || c.upstream != nil && c.upstream.Policy().OwnAuth
 }

@@ -145,18 +145,18 @@ func DefaultLimits() Limits {
 const (
 	readHeaderTimeout = 3 * time.Second
 	idleTimeout       = 920 * time.Second // a proxy must close first: Google's do so after a fixed 600 s, and Cloudflare after 900 s
-	writeTimeout      = 60 * time.Second  // for a whole answer, of which a checkout may take 10 s
+	writeTimeout      = 60 * time.Second  // for a whole response, of which a checkout may take 10 s
 	maxHeaderBytes    = 16 << 10
 	maxIdleConns      = 20_000    // with more HTTP connections than this, idle ones are closed
 	maxOpsConns       = 256       // of the operations listener
 	maxStreams        = 100       // requests in flight on one HTTP/2 connection
-	maxStreamBytes    = 256 << 10 // of their bodies, that have arrived and are not read yet
+	maxStreamBytes    = 256 << 10 // bytes of those requests' bodies that have arrived and are not read yet
 )
 
 // withDefaults returns c with defaults in place of zero values.
 func (c Config) withDefaults() Config {
 	d := DefaultLimits()
-	if files := c.Limits.OpenFiles; files > 0 { // HTTP calls need files too
+	if files := c.Limits.OpenFiles; files > 0 { // websockets leave an eighth of the files to HTTP calls
 		d.Connections = min(d.Connections, files-files/8)
 	}
 	c.Limits.Connections = cmp.Or(c.Limits.Connections, d.Connections)
@@ -182,6 +182,7 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
+// checkOrigin returns an error, which names the field of Config, unless origin has the form in which browsers send an origin.
 func checkOrigin(field, origin string) error {
 	u, err := url.Parse(origin)
 	if err != nil || u.Scheme == "" || u.Host == "" || u.Path != "" || u.RawQuery != "" {
@@ -220,6 +221,7 @@ func (c Config) resolve() (*backend.Backend, error) {
 	return b, cmp.Or(c.People.validate(b.Keys != nil), c.validateOptions())
 }
 
+// validateOptions checks the fields that apply to nodes and gateways alike.
 func (c Config) validateOptions() error {
 	for _, origin := range c.AllowedOrigins {
 		if err := checkOrigin("AllowedOrigins", origin); err != nil {

@@ -20,16 +20,16 @@
 // Package mailer sends the mail of an engine.
 package transport
 
-// For developers of this package: it has the listeners (server, apiport), their adapters to the request pipeline (httpconn,
-// frontconn), authentication (callers, ownauth, sockets, operators, relay) and CORS (origin). The packages in internal do not
-// know the Server.
+// For developers of this package: it has the listeners (listeners, apiport), their adapters to the request pipeline (httpconn,
+// frontconn), authentication (callers, ownauth, sockets, operators, relay_callers) and CORS (origin, cors). The packages in
+// internal do not know the Server.
 //
-// A request passes these, in this order:
+// A request goes through these packages, in this order:
 //
 //	listener  connections: file limits, TLS, and the most frequent requests without net/http
 //	proxy     the client's address and the base path, also behind proxies
 //	calls     unpacks the calls in batches and in websocket frames
-//	dispatch  the pipeline that every API request passes, and Define, which makes a route
+//	dispatch  the pipeline that serves every API request, and Define, which makes a route
 //	limits    rate limits, and each caller's share of memory and CPU
 //	api       the routes under /v1, in a file for each resource
 //	request   strict decoding of JSON, queries and headers

@@ -16,6 +16,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/proxy"
 )
 
+// This file is what the public listeners do about HTTPS: they speak TLS, explain it to clients that do not, and tell browsers to insist on
+// it. The main listener's outermost handler, which sets that header, also watches for proxies that are not trusted.
+
 // checkTLS refuses a configuration with which every handshake would fail.
 func checkTLS(c *tls.Config) error {
 	if c != nil && len(c.Certificates) == 0 && c.GetCertificate == nil && c.GetConfigForClient == nil {
@@ -24,43 +27,52 @@ func checkTLS(c *tls.Config) error {
 	return nil
 }
 
-// secured returns l with TLS if Config.TLS says so. protocols are those that clients can choose from.
+// secured returns l with TLS if Config.TLS says so. protocols lists the HTTP versions that clients can choose, by their ALPN names.
 func (s *Server) secured(l net.Listener, protocols ...string) net.Listener {
 	if s.tls == nil {
 		return l
 	}
-	c := s.tls.Clone()
+	config := s.tls.Clone()
+
 	// Keep the other ALPN protocols of Config.TLS: an ACME authority validates a domain with one of its own.
 	for _, p := range s.tls.NextProtos {
 		if p != "h2" && p != "http/1.1" {
 			protocols = append(protocols, p)
 		}
 	}
-	c.NextProtos = protocols
-	if given := c.GetCertificate; given != nil {
-		c.GetCertificate = func(hello *tls.ClientHelloInfo) (cert *tls.Certificate, err error) {
-			err = s.guard.Run("Config", "TLS.GetCertificate", func() (err error) { cert, err = given(hello); return err })
+	config.NextProtos = protocols
+
+	// Guard the application's function, which may panic.
+	if given := config.GetCertificate; given != nil {
+		config.GetCertificate = func(hello *tls.ClientHelloInfo) (cert *tls.Certificate, err error) {
+			err = s.guard.Run("Config", "TLS.GetCertificate", func() (err error) {
+				cert, err = given(hello)
+				return err
+			})
 			return cert, err
 		}
 	}
-	return listener.TLS(l, c, answerPlain)
+	return listener.TLS(l, config, respondToPlainHTTP)
 }
 
-// answerPlain responds to a request that was sent to an HTTPS port without TLS. Browsers are redirected. Other clients get an
+// respondToPlainHTTP responds to a request that was sent to an HTTPS port without TLS. Browsers are redirected. Other clients get an
 // error, since a redirect would hide that they send their secrets in the clear.
-func answerPlain(r *http.Request) *http.Response {
+func respondToPlainHTTP(r *http.Request) *http.Response {
 	header := http.Header{"Cache-Control": {"no-store"}}
-	if r.Method == http.MethodGet && strings.Contains(r.Header.Get("Accept"), "text/html") && r.Host != "" {
+	isBrowser := r.Method == http.MethodGet && strings.Contains(r.Header.Get("Accept"), "text/html")
+	if isBrowser && r.Host != "" {
 		header.Set("Location", "https://"+r.Host+r.URL.RequestURI())
 		return &http.Response{StatusCode: http.StatusTemporaryRedirect, Header: header, Body: http.NoBody}
 	}
 	p := &problem.Problem{Kind: problem.BadRequest, Detail: "this port speaks HTTPS: use https://" + r.Host}
-	body := p.Body(dispatch.Outcome(r.Method, false, p.Status, p))
+	const applied = false
+	body := p.Body(dispatch.Outcome(r.Method, applied, p.Status, p))
 	header.Set("Content-Type", problem.Type)
 	return &http.Response{StatusCode: p.Status, Header: header, ContentLength: int64(len(body)), Body: io.NopCloser(bytes.NewReader(body))}
 }
 
-// onMainPort is what Serve puts before Handler. It is not part of Handler, because embedders put that behind what they like.
+// onMainPort wraps the handler of the main listener. Handler does not include these steps, because an application that mounts Handler
+// decides itself about TLS and proxies.
 func (s *Server) onMainPort(h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !s.proxyNoted.Load() && proxy.Forwarded(r) {
@@ -72,6 +84,7 @@ func (s *Server) onMainPort(h http.Handler) http.Handler {
 	})
 }
 
+// requireHTTPS adds the header that makes browsers insist on HTTPS, where that is safe.
 func (s *Server) requireHTTPS(host string, add func(name, value string)) {
 	if s.tls != nil && onDefaultPort(host) {
 		add("Strict-Transport-Security", strictTransport)
@@ -87,9 +100,13 @@ func onDefaultPort(host string) bool {
 	return strings.Contains(host, ".") && !strings.Contains(host, ":")
 }
 
-// noteProxy warns, once, of a proxy that is not trusted. It takes the results of [proxy.ClientAddr].
+// noteProxy warns, once, of a proxy that is not trusted. It takes the results of [proxy.ClientAddr]: if the client's address is not known,
+// addr is that of the last proxy.
 func (s *Server) noteProxy(addr netip.Addr, known bool) {
-	if known || !addr.IsValid() || proxy.Within(s.trusted, addr) || s.proxyNoted.Swap(true) {
+	if known || !addr.IsValid() || proxy.Within(s.trusted, addr) {
+		return
+	}
+	if alreadyNoted := s.proxyNoted.Swap(true); alreadyNoted {
 		return
 	}
 	s.log.Warn("a request came through an untrusted proxy, or its client claims so: all clients of such a proxy count as one address", "proxy", addr)

@@ -33,6 +33,7 @@ func (l *CallerLimits) Set(name string, figure int) error {
 	return nil
 }
 
+// fields maps each limit to its field in l.
 func (l *CallerLimits) fields() map[limits.Limit]*int {
 	return map[limits.Limit]*int{
 		limits.HolderCalls: &l.HolderCalls, limits.AddressCalls: &l.AddressCalls, limits.KeyCalls: &l.KeyCalls,
@@ -47,8 +48,8 @@ func (l *CallerLimits) fields() map[limits.Limit]*int {
 
 // values returns the limits as package limits takes them.
 func (l CallerLimits) values() (v limits.Rates) {
-	for limit, figure := range l.fields() {
-		v[limit] = *figure
+	for limit, field := range l.fields() {
+		v[limit] = *field
 	}
 	return v
 }

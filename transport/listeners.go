@@ -22,15 +22,20 @@ func (s *Server) Serve(ctx context.Context, l, ops net.Listener) error {
 	if l == nil {
 		return errors.New("transport: Serve: l is nil: it needs a listener")
 	}
+
+	// Set up the main listener. The front, a fast path that bypasses net/http, is left out with Config.Callers, because that function may
+	// look at anything in an http.Request.
 	l = s.bounded(s.accepting("the listener", l))
 	defer watchConns(s.conns)()
 	public := s.httpServer(s.onMainPort(s.public), writeTimeout)
 	public.ConnState = trackConns(s.conns)
 	servers := []portServer{public}
-	if s.callers.check == nil { // Config.Callers may look at anything in an http.Request
+	if s.callers.check == nil {
 		servers[0] = listener.NewFront(public, s.conns, s.serveFront)
 	}
 	listeners := []net.Listener{s.secured(l, "h2", "http/1.1")}
+
+	// Set up the operations listener, which has its own limit on connections.
 	if ops != nil {
 		// A profile takes as long as the operator asks, and is sent only at its end.
 		private := s.httpServer(s.ops, 5*time.Minute)
@@ -40,6 +45,8 @@ func (s *Server) Serve(ctx context.Context, l, ops net.Listener) error {
 		servers = append(servers, private)
 		listeners = append(listeners, boundedOps(s.accepting("the operations listener", ops), operators))
 	}
+
+	// Serve until ctx ends or one of the listeners fails.
 	s.addresses.main.Store(tcpAddr(l))
 	defer s.addresses.main.Store(nil)
 	failed := make(chan error, len(servers))
@@ -52,6 +59,8 @@ func (s *Server) Serve(ctx context.Context, l, ops net.Listener) error {
 	case <-ctx.Done():
 	case err = <-failed:
 	}
+
+	// Shut everything down, and wait for it.
 	s.stop()
 	s.drain(servers)
 	running.Wait()
@@ -90,6 +99,7 @@ func (s *Server) shutDown(server portServer) {
 	}
 }
 
+// httpServer returns an HTTP server with Usher's limits and timeouts. write is the time allowed for a whole response.
 func (s *Server) httpServer(h http.Handler, write time.Duration) *http.Server {
 	return &http.Server{
 		Handler:           h,

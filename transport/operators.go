@@ -17,46 +17,60 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// forOperators serves operators with h. Others get only probes and metrics, without the names of nodes.
+// The operations listener is a separate port for operators: probes, metrics, backups, profiles and the management of keys. This file
+// decides who may use it.
+
+// forOperators wraps the handler of the operations listener. Operators may use all of h. Everybody else gets only the probes and the
+// metrics, without the names of nodes.
 func (s *Server) forOperators(h http.Handler) http.Handler {
-	serve := func(w http.ResponseWriter, r *http.Request) (pattern string, _ error) {
-		caller, err := s.callers.operator(r)
-		ctx := engine.WithCaller(r.Context(), caller)
-		if err == nil {
-			err = dispatch.Authorize(ctx, caller.Identity, access.Govern)
-		}
-		switch {
-		case err == nil:
-			r = r.WithContext(ctx)
-		case r.URL.Path == "/livez", r.URL.Path == "/readyz", r.URL.Path == "/metrics":
-			r = withoutQuery(r)
-		default:
-			return "", err
-		}
-		h.ServeHTTP(w, r)
-		return r.Pattern, nil
-	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		c := newHTTPConn(w, r, nil)
-		pattern := ""
 		start := time.Now()
-		s.pipeline.Run(&c.Request, func(*dispatch.Request) (dispatch.Response, error) { // errors and panics become problem documents
-			return dispatch.Response{Stream: func(w http.ResponseWriter, r *http.Request) (err error) {
-				pattern, err = serve(w, r)
-				return err
-			}}, nil
+		pattern := ""
+		serve := func(w http.ResponseWriter, r *http.Request) (err error) {
+			pattern, err = s.serveOperation(h, w, r)
+			return err
+		}
+
+		// The request is run as a stream of the API's pipeline, only so that errors and panics get the same JSON responses as there.
+		c := newHTTPConn(w, r, nil)
+		s.pipeline.Run(&c.Request, func(*dispatch.Request) (dispatch.Response, error) {
+			return dispatch.Response{Stream: serve}, nil
 		})
 		s.logOperation(&c.Request, pattern, time.Since(start))
 	})
 }
 
-// logOperation logs a request on the operations listener, if it was slow or has failed. pattern is that of its [http.ServeMux].
+// serveOperation authorizes a request, and serves it with h. It returns the pattern of the [http.ServeMux] route that has matched.
+func (s *Server) serveOperation(h http.Handler, w http.ResponseWriter, r *http.Request) (pattern string, _ error) {
+	caller, err := s.callers.operator(r)
+	ctx := engine.WithCaller(r.Context(), caller)
+	if err == nil {
+		err = dispatch.Authorize(ctx, caller.Identity, access.Govern)
+	}
+	switch {
+	case err == nil:
+		r = r.WithContext(ctx)
+	case r.URL.Path == "/livez", r.URL.Path == "/readyz", r.URL.Path == "/metrics":
+		r = withoutQuery(r)
+	default:
+		return "", err
+	}
+	h.ServeHTTP(w, r)
+	return r.Pattern, nil
+}
+
+// logOperation logs a request on the operations listener, if it was slow or has failed. pattern is the route of an [http.ServeMux],
+// such as "GET /backup".
 func (s *Server) logOperation(r *dispatch.Request, pattern string, took time.Duration) {
-	_, route, ofMethod := strings.Cut(pattern, " ")
-	if pattern == "/" || route == "/livez" || route == "/readyz" { // the routes for keys log themselves, and a probe's 503 is a result
+	// The routes for keys, which are behind "/", log themselves. And a probe's 503 is a result, not a failure.
+	_, route, hasMethod := strings.Cut(pattern, " ")
+	if pattern == "/" || route == "/livez" || route == "/readyz" {
 		return
 	}
-	if ofMethod && route != "/backup" { // backups and profiles are streams
+
+	// A stream is never logged as slow. forOperators has made every response a stream, but only backups and profiles really are. The
+	// patterns of profiles have no method.
+	if hasMethod && route != "/backup" {
 		r.Response.Stream = nil
 	}
 	r.Resource = &dispatch.Resource{Pattern: cmp.Or(route, pattern, "operations")}
@@ -92,8 +106,8 @@ func (c *callers) admin(r *http.Request) engine.Caller {
 	addr, _ := proxy.ClientAddr(r, nil)
 	caller := engine.Caller{Address: addr}
 	if token := request.BearerToken(r.Header.Get("Authorization")); token != "" && c.access != nil {
-		if i, err := c.access.Recognise(r.Context(), token); err == nil {
-			caller.Identity = &access.Identity{Role: access.Admin, KeyID: i.KeyID, Name: i.Name}
+		if key, err := c.access.Recognise(r.Context(), token); err == nil {
+			caller.Identity = &access.Identity{Role: access.Admin, KeyID: key.KeyID, Name: key.Name}
 		}
 	}
 	return caller
@@ -120,7 +134,9 @@ func (s *Server) withKeyRoutes(h http.Handler) http.Handler {
 	keys := dispatch.New(unlimited)
 	keys.Add(s.api.KeyRoutes()...)
 	keys.Add(s.sessions.AdminRoutes(s.consoleBeside)...)
-	operator := func(r *http.Request) (context.Context, error) { // forOperators has authenticated the caller
+
+	// forOperators has authenticated the caller already. It remains to check that a write has OperatorHeader.
+	operator := func(r *http.Request) (context.Context, error) {
 		if r.Method == http.MethodGet || r.Method == http.MethodHead {
 			return r.Context(), nil
 		}

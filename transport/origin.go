@@ -11,17 +11,16 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/integration"
-	"github.com/usherhq/usher/transport/internal/botcheck"
-	"github.com/usherhq/usher/transport/internal/calls"
-	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// origins decides which pages may call the API and open the websocket: those of this server's own host, those of
-// the listed origins, and those that a venue allows. A browser connects to loopback for any page, and only the origin shows
-// which page it is.
+// origins decides which web pages may call the API and open the websocket. Even a server on loopback needs this, since a browser connects
+// to loopback for any page, and only the Origin header shows which page it is. There are two kinds of allowed pages:
+//
+//   - A trusted page may act at all venues. It is on this server's own host, or at an origin in Config.AllowedOrigins.
+//   - A confined page is at an origin that some venues allow in their settings. Its caller may act only at those venues.
 type origins struct {
-	listed map[string]bool                                       // as canonicalOrigin writes them
+	listed map[string]bool                                       // Config.AllowedOrigins, in canonical form
 	venues func(origin string) (venues []string, anyOrigin bool) // nil if the engine has no such settings
 }
 
@@ -36,7 +35,7 @@ func newOrigins(list []string, venues *integration.Service) *origins {
 	return o
 }
 
-// venuesOf is [integration.Service.VenuesOf].
+// venuesOf returns the venues that allow an origin. anyOrigin reports whether any venue allows any origin at all.
 func (o *origins) venuesOf(origin string) (venues []string, anyOrigin bool) {
 	if o.venues == nil {
 		return nil, false
@@ -50,61 +49,76 @@ func (o *origins) allow(r *http.Request) bool {
 	if o.trusts(r.Header, r.Host) {
 		return true
 	}
-	// The venue may have allowed the origin after the caller was authenticated, and so too late to confine it.
-	i := engine.CallerFrom(r.Context()).Identity
+
+	// The page is allowed if a venue allows it, but only with a caller who is confined or anonymous. The venue may have allowed the
+	// origin after the caller was authenticated, and so too late to confine that caller.
+	identity := engine.CallerFrom(r.Context()).Identity
 	venues, _ := o.venuesOf(r.Header.Get("Origin"))
-	return len(venues) > 0 && i != nil && (i.Page != "" || i.Role == access.Nobody)
+	isHarmless := identity != nil && (identity.Page != "" || identity.Role == access.Nobody)
+	return len(venues) > 0 && isHarmless
 }
 
-// trusts reports whether a request is from no page, or from one that may act at all venues. The schemes of the server's own
-// page and of its request may differ: behind a proxy that ends TLS, the page is https and the request http. Browsers also name
-// that page in Sec-Fetch-Site, a header that pages cannot set. That works even behind proxies that do not pass the Host on.
+// trusts reports whether a request comes from a trusted page, or from no page at all.
 func (o *origins) trusts(h request.Header, host string) bool {
 	origin := h.Values("Origin")
-	if len(origin) == 0 || request.First(h.Values("Sec-Fetch-Site")) == "same-origin" || o.listed[canonicalOrigin(origin[0])] {
+	if len(origin) == 0 {
 		return true
 	}
+
+	// Browsers mark the server's own page in Sec-Fetch-Site, which pages cannot set. That works even behind a proxy that changes Host.
+	if request.First(h.Values("Sec-Fetch-Site")) == "same-origin" || o.listed[canonicalOrigin(origin[0])] {
+		return true
+	}
+
+	// Otherwise compare the hosts. The schemes may differ: behind a proxy that ends TLS, the page is https and the request is http.
 	u, err := url.Parse(origin[0])
 	return err == nil && u.Host != "" && hostWithoutDefaultPort(u.Host) == hostWithoutDefaultPort(host)
 }
 
-// confines reports whether a request is from a page that is allowed only because some venues allow it. own is as for judge.
-func (o *origins) confines(h request.Header, host, own string) bool {
+// confines reports whether a request is from a page that is allowed only because some venues allow it. pageOrigin is the origin of the
+// server's own page if that differs from host, and otherwise "".
+func (o *origins) confines(h request.Header, host, pageOrigin string) bool {
 	origin := request.First(h.Values("Origin"))
-	if origin == "" || origin == own {
+	if origin == "" || origin == pageOrigin {
 		return false
 	}
 	venues, _ := o.venuesOf(origin)
 	return len(venues) > 0 && !o.trusts(h, host)
 }
 
-// confine limits the caller on a page to the venues that allow the page's origin. With an error, the caller has only its address.
+// confine limits the caller on a page to the venues that allow the page's origin. After an error, only the caller's address is set.
 func (o *origins) confine(caller engine.Caller, origin string) (engine.Caller, error) {
-	i := access.Identity{Role: access.Shop} // for a trusted caller: all that can be done at a venue
+	// Work on a copy of the identity. A trusted caller has none, and gets the role that can do everything at a venue.
+	identity := access.Identity{Role: access.Shop}
 	if caller.Identity != nil {
-		i = *caller.Identity
+		identity = *caller.Identity
 	}
-	if i.Role == access.Nobody {
+	if identity.Role == access.Nobody {
 		return caller, nil
 	}
+
+	// If the key or token is already limited to some venues, keep only those that allow the origin too.
 	venues, _ := o.venuesOf(origin)
-	if len(i.Venues) > 0 {
-		venues = slices.DeleteFunc(slices.Clone(i.Venues), func(v string) bool { return !slices.Contains(venues, v) })
+	if len(identity.Venues) > 0 {
+		venues = slices.DeleteFunc(slices.Clone(identity.Venues), func(v string) bool { return !slices.Contains(venues, v) })
 	}
 	if len(venues) == 0 {
 		return engine.Caller{Address: caller.Address}, errOtherPage(origin)
 	}
-	i.Venues = venues
-	i.Page = strings.Clone(origin)
-	caller.Identity = &i
+
+	identity.Venues = venues
+	identity.Page = strings.Clone(origin)
+	caller.Identity = &identity
 	return caller, nil
 }
 
-// stillAllow returns an error if a venue of a confined caller no longer allows its page.
-func (o *origins) stillAllow(i *access.Identity) error {
-	venues, _ := o.venuesOf(i.Page)
-	if slices.ContainsFunc(i.Venues, func(v string) bool { return !slices.Contains(venues, v) }) {
-		return errOtherPage(i.Page)
+// stillAllow returns an error if one of a confined caller's venues no longer allows the caller's page.
+func (o *origins) stillAllow(identity *access.Identity) error {
+	venues, _ := o.venuesOf(identity.Page)
+	for _, venue := range identity.Venues {
+		if !slices.Contains(venues, venue) {
+			return errOtherPage(identity.Page)
+		}
 	}
 	return nil
 }
@@ -128,53 +142,16 @@ func hostWithoutDefaultPort(host string) string {
 
 func canonicalOrigin(origin string) string { return integration.CanonicalOrigin(origin) }
 
-// What pages of the listed origins may send and read. If a resource does not have a method, the resource itself
-// responds with 405.
-const (
-	corsMethods = "GET, HEAD, POST, PUT, PATCH, DELETE"
-	corsRequest = "Authorization, Content-Type, Idempotency-Key, If-Match, If-None-Match, Admission-Token, Usher-Holder, X-Request-Id, Traceparent, Tracestate, " + botcheck.Header
-	corsMaxAge  = "600" // seconds a browser may remember a preflight
-	// A page whose origin a venue has removed is no longer confined, so its preflights must not last.
-	corsVenueMaxAge = "5"
-)
-
-var corsResponse = strings.Join(calls.ResponseHeaders, ", ")
-
-// judge decides on a request's origin, "" for none. page is the origin of the server's own page if that is not the
-// request's host, and otherwise "". Unless matters is true, the response is the same for all origins.
-func (o *origins) judge(origin, page string) (matters, allowed bool) {
-	venues, anyOrigin := o.venuesOf(origin)
-	if len(o.listed) == 0 && page == "" && !anyOrigin {
+// judge reports whether pages of an origin may call the API. origin is "" for a request without one. pageOrigin is the origin of the
+// server's own page if that differs from the request's host, and otherwise "". matters is false if no other origin is allowed at all,
+// so that the response is the same for every origin.
+func (o *origins) judge(origin, pageOrigin string) (matters, allowed bool) {
+	venues, someVenueHasOrigins := o.venuesOf(origin)
+	if len(o.listed) == 0 && pageOrigin == "" && !someVenueHasOrigins {
 		return false, false
 	}
-	return true, origin != "" && (origin == page || len(venues) > 0 || o.listed[canonicalOrigin(origin)])
-}
-
-// cors adds the headers that let pages of the allowed origins call the API; see judge. It returns true for a preflight, to
-// which the caller responds with 204.
-func (s *Server) cors(r *dispatch.Request, page string, add func(name, value string)) (preflight bool) {
-	origin := request.First(r.Header.Values("Origin"))
-	matters, allowed := s.origins.judge(origin, page)
-	// A cached read may outlast the setting, so it varies even while no origin is allowed.
-	if r.Resource.FromServers || !matters && (!isRead(r.Method) || s.isFile(r)) {
-		return false
+	if origin == "" {
+		return true, false
 	}
-	add("Vary", "Origin") // also without an allowed origin, so that caches keep the responses apart
-	if !allowed {
-		return false
-	}
-	add("Access-Control-Allow-Origin", origin)
-	add("Access-Control-Expose-Headers", corsResponse)
-	if r.Method != http.MethodOptions || request.First(r.Header.Values("Access-Control-Request-Method")) == "" {
-		return false
-	}
-	add("Access-Control-Allow-Methods", corsMethods)
-	add("Access-Control-Allow-Headers", corsRequest)
-	if origin == page || s.origins.listed[canonicalOrigin(origin)] {
-		add("Access-Control-Max-Age", corsMaxAge)
-	} else {
-		add("Access-Control-Max-Age", corsVenueMaxAge)
-	}
-	s.pipeline.Measure(r.Resource, r.Method, http.StatusNoContent, 0)
-	return true
+	return true, origin == pageOrigin || len(venues) > 0 || o.listed[canonicalOrigin(origin)]
 }

@@ -19,7 +19,7 @@ import (
 // This file normalizes the results of an application's own authentication (Config.Callers, or a middleware). It fills in a
 // buyer's missing fields, and keeps the text of the application's errors from clients.
 
-// ownCheck wraps Config.Callers. It returns nil for nil.
+// ownCheck wraps Config.Callers, so that its callers are completed and its errors are logged and hidden. It returns nil if check is nil.
 func ownCheck(check func(*http.Request) (engine.Caller, error), log *slog.Logger) func(*http.Request) (engine.Caller, error) {
 	if check == nil {
 		return nil
@@ -38,69 +38,81 @@ func ownCheck(check func(*http.Request) (engine.Caller, error), log *slog.Logger
 	}
 }
 
-// narrowed returns caller, unless that is trusted and given is a buyer or a visitor. given is from the request's context, where a
-// middleware may have put it. So a context never grants anything.
-func (c *callers) narrowed(caller, given engine.Caller) (engine.Caller, error) {
-	if caller.Identity != nil || c.upstream != nil { // behind a gateway, the node decides
+// narrowed lets an application's middleware restrict a request. caller is what Usher's own authentication has found, and fromContext is
+// what the middleware may have put in the request's context. fromContext is used only if it replaces a trusted caller with a buyer or an
+// anonymous visitor. So a context can take permissions away, but never grants any.
+func (c *callers) narrowed(caller, fromContext engine.Caller) (engine.Caller, error) {
+	if caller.Identity != nil || c.upstream != nil { // on a gateway, the decision is left to the node
 		return caller, nil
 	}
-	given, err := accepted(given)
-	switch i := given.Identity; {
-	case err != nil:
+	fromContext, err := accepted(fromContext)
+	if err != nil {
 		return caller, withoutText(err)
-	case i == nil || i.Role != access.Buyer && i.Role != access.Nobody:
-		return caller, nil
 	}
-	return given, nil
+	identity := fromContext.Identity
+	if identity != nil && (identity.Role == access.Buyer || identity.Role == access.Nobody) {
+		return fromContext, nil
+	}
+	return caller, nil
 }
 
 var errTwoHolders = errors.New("a buyer's Caller.Holder and Identity.Holder differ: use engine.BuyerCaller")
 
 var errReservedHolder = errors.New("a buyer's holder is reserved for Usher's own use")
 
-// accepted is canonical, but rejects a caller that contradicts itself, or is a buyer with a reserved holder id.
+// accepted completes an application's caller. It returns an error if the caller names two different holders, or is a buyer with a
+// reserved holder ID.
 func accepted(caller engine.Caller) (engine.Caller, error) {
 	caller = canonical(caller)
 	if !caller.Identity.ActsFor(caller.Holder) {
 		return caller, errTwoHolders
 	}
-	if i := caller.Identity; i != nil && i.Role == access.Buyer && access.IsReservedHolder(i.Holder) {
+	if identity := caller.Identity; identity != nil && identity.Role == access.Buyer && access.IsReservedHolder(identity.Holder) {
 		return caller, errReservedHolder
 	}
 	return caller, nil
 }
 
-// canonical completes an application's caller. Holders get the form in which the engine compares them, venues an organizer, and a
-// buyer all that [engine.BuyerCaller] sets. It does not change the application's Identity.
+// canonical fills in what an application has left out of a caller. It does not modify the application's Identity.
 func canonical(caller engine.Caller) engine.Caller {
+	// Work on a copy of the identity. A caller with only a holder is a buyer, and a caller with neither is trusted.
 	given := caller.Identity
-	i := access.Identity{Role: access.Buyer}
+	identity := access.Identity{Role: access.Buyer}
 	if given != nil {
-		i = *given
+		identity = *given
 	} else if caller.Holder == "" {
 		return caller
 	}
-	caller.Holder, i.Holder = canonicalHolder(caller.Holder), canonicalHolder(i.Holder)
-	if i.Organizer == "" && len(i.Venues) > 0 {
-		i.Organizer = strings.Join(slices.Sorted(slices.Values(i.Venues)), ",")
+
+	// Holders get the form in which the engine compares them. Without an organizer, the list of venues serves as one.
+	caller.Holder = canonicalHolder(caller.Holder)
+	identity.Holder = canonicalHolder(identity.Holder)
+	if identity.Organizer == "" && len(identity.Venues) > 0 {
+		identity.Organizer = strings.Join(slices.Sorted(slices.Values(identity.Venues)), ",")
 	}
-	if i.Role == access.Buyer {
-		caller.Holder, i.Holder = cmp.Or(caller.Holder, i.Holder), cmp.Or(i.Holder, caller.Holder)
+
+	// A buyer gets all the fields that engine.BuyerCaller sets. A buyer without a holder is only a visitor.
+	if identity.Role == access.Buyer {
+		caller.Holder = cmp.Or(caller.Holder, identity.Holder)
+		identity.Holder = cmp.Or(identity.Holder, caller.Holder)
 		switch {
-		case i.Holder == "":
-			i.Role = access.Nobody
+		case identity.Holder == "":
+			identity.Role = access.Nobody
 		case caller.Name == "": // release 0.1.0 stores such a buyer's idempotency keys without a name
-			caller.Name = i.Holder
+			caller.Name = identity.Holder
 			caller.MayRepeatKeyless = true
 		}
 	}
-	if given == nil || i.Role != given.Role || i.Holder != given.Holder || i.Organizer != given.Organizer {
-		caller.Identity = new(i)
+
+	// Allocate a new identity only if something has changed.
+	unchanged := given != nil && identity.Role == given.Role && identity.Holder == given.Holder && identity.Organizer == given.Organizer
+	if !unchanged {
+		caller.Identity = new(identity)
 	}
 	return caller
 }
 
-// canonicalHolder leaves an invalid id as it is, for the engine to reject.
+// canonicalHolder returns a holder's ID in the form in which the engine compares IDs. It leaves an invalid ID as it is, for the engine to reject.
 func canonicalHolder(holder string) string {
 	if holder != "" {
 		if id, err := engine.CanonicalHolderID(holder); err == nil {
@@ -124,18 +136,19 @@ func withoutText(err error) error {
 // rejectionsPerMinute is how many different errors a rejectionLog writes in a minute.
 const rejectionsPerMinute = 20
 
-// rejectionLog logs each error of Config.Callers once a minute. A limit on lines alone would let the visitors who have no session
-// hide that the session store is down.
+// rejectionLog logs each error of Config.Callers once a minute. With only a limit on the number of messages, the frequent
+// errors of visitors without a session would hide a rare one, such as that the session store is down.
 type rejectionLog struct {
 	log *slog.Logger
 
 	mu     sync.Mutex
-	since  time.Time
-	logged []string
+	since  time.Time // the start of the current minute
+	logged []string  // the errors that were logged in it
 }
 
+// add logs err, unless it has been logged in this minute or the minute's limit is reached.
 func (l *rejectionLog) add(err error) {
-	text := fmt.Sprintf("%.1000v", err) // it may quote the request, and its Error method may panic
+	text := fmt.Sprintf("%.1000v", err) // truncated, since it may quote the request; fmt also survives an Error method that panics
 	l.mu.Lock()
 	if time.Since(l.since) >= time.Minute {
 		l.since = time.Now()

@@ -11,24 +11,37 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// noteWrite is called after each response. Under load, websockets get seat changes with a delay. If a holder's HTTP request has
-// changed seats (2xx) or lost them to somebody else (409), noteWrite lets that holder's websockets skip the delay.
+// Under load, websockets get seat changes with a delay. But buyers should see the effect of their own requests at once. This file
+// tells the websockets which holder (buyer) has just made a write over HTTP.
+
+// noteWrite is called after each response. If the request has changed seats, or has lost them to somebody else, noteWrite lets its
+// holder's websockets skip the delay.
 func (s *Server) noteWrite(r *dispatch.Request) {
-	if !s.live.Crowded() || r.Nested || !mayChangeSeats(r) || r.Sent >= http.StatusMultipleChoices && r.Sent != http.StatusConflict {
+	if !s.live.Crowded() || r.Nested || !mayChangeSeats(r) {
 		return
 	}
+	succeeded := r.Sent < http.StatusMultipleChoices
+	lostSeats := r.Sent == http.StatusConflict
+	if !succeeded && !lostSeats {
+		return
+	}
+
+	// A gateway cannot verify a token, and so does not know the holder. But the node has accepted the token, so its content is true.
 	holder := r.Caller.Holder
-	if holder == "" && s.mirrors != nil { // a gateway cannot verify the token, but the node has accepted it
+	if isGateway := s.mirrors != nil; holder == "" && isGateway {
 		named := subjectOf(request.BearerToken(request.First(r.Header.Values("Authorization"))))
 		holder, _ = dispatch.SocketHolder("", r.Header.Values(dispatch.HolderHeader), named) // "" after an error
 	}
 	s.live.Wrote(holder)
 }
 
+// mayChangeSeats reports whether a request is a write to holds or bookings, or a batch, which may contain such writes.
 func mayChangeSeats(r *dispatch.Request) bool {
-	path := r.Resource.Pattern
-	return (r.Method == http.MethodPost || r.Method == http.MethodPatch || r.Method == http.MethodDelete) &&
-		(strings.HasPrefix(path, api.ClaimPath) || strings.HasPrefix(path, "/v1/bookings") || path == "/v1/batch")
+	if r.Method != http.MethodPost && r.Method != http.MethodPatch && r.Method != http.MethodDelete {
+		return false
+	}
+	pattern := r.Resource.Pattern
+	return strings.HasPrefix(pattern, api.ClaimPath) || strings.HasPrefix(pattern, "/v1/bookings") || pattern == "/v1/batch"
 }
 
 // subjectOf returns the holder that a JWT names, or "". It verifies nothing.
@@ -40,7 +53,7 @@ func subjectOf(token string) (holder string) {
 		return ""
 	}
 	if json.Unmarshal(claims.Sub, &holder) != nil {
-		return string(claims.Sub) // a number
+		return string(claims.Sub) // the subject is not a string, but a number
 	}
 	return holder
 }

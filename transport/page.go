@@ -9,20 +9,11 @@ import (
 	"github.com/usherhq/usher/transport/internal/proxy"
 )
 
-// eagerPage is a page that knows which URLs its scripts will request first. The Server sends these URLs with the page.
-// So browsers load them together with the scripts and not after them, which saves seconds on a phone.
-type eagerPage interface {
-	http.Handler
-	// First returns the URLs that are needed to show an event.
-	First(eventID, chartID, chartSHA256 string) []string
-}
+// The server serves the buyers' web page, Config.Page, at /. This file makes that page load faster in two ways, if the page supports
+// them. It tells the browser which API calls to start early, and it directs the page's reads to the API-only listener, a second port
+// that serves short calls more cheaply.
 
-// readingPage is a page that can read from the API-only listener.
-type readingPage interface {
-	// ReadingFrom returns the page, whose headers then allow that to its scripts.
-	ReadingFrom(origin string) http.Handler
-}
-
+// servePage returns the handler for the page and its files.
 func (s *Server) servePage(page http.Handler) handler {
 	eager, _ := page.(eagerPage)
 	reading, _ := page.(readingPage)
@@ -36,22 +27,44 @@ func (s *Server) servePage(page http.Handler) handler {
 			serve = reading.ReadingFrom(readOrigin)
 		}
 		if eager != nil && r.URL.Path == "/" {
-			if ev, ok := s.shownEvent(r); ok && !ev.Unpublished { // the page is the same for all callers
-				for _, address := range eager.First(ev.EventID, ev.ChartID, ev.ChartSHA256) {
-					from := readOrigin
-					if from == "" || strings.HasPrefix(address, eventList) {
-						from = proxy.BasePath(r)
-					}
-					w.Header().Add("Link", "<"+from+address+">; rel=preload; as=fetch; crossorigin")
-				}
-			}
+			s.addPreloadLinks(w, r, eager, readOrigin)
 		}
 		serve.ServeHTTP(w, r)
 		return nil
 	}
 }
 
-// eventList is the first call of the page. From its response the page learns where to make the others.
+// addPreloadLinks adds a Link header for each URL that the page will request first. readOrigin is the origin of the API-only listener,
+// or "" if the page does not read from there.
+func (s *Server) addPreloadLinks(w http.ResponseWriter, r *http.Request, page eagerPage, readOrigin string) {
+	event, ok := s.shownEvent(r)
+	if !ok || event.Unpublished { // the page is the same for all callers, so it must not reveal an unpublished event
+		return
+	}
+	for _, path := range page.First(event.EventID, event.ChartID, event.ChartSHA256) {
+		prefix := readOrigin
+		if prefix == "" || strings.HasPrefix(path, eventList) {
+			prefix = proxy.BasePath(r)
+		}
+		w.Header().Add("Link", "<"+prefix+path+">; rel=preload; as=fetch; crossorigin")
+	}
+}
+
+// eagerPage is a page that knows which URLs its scripts will request first. The Server sends these URLs with the page.
+// So browsers load them together with the scripts and not after them, which saves seconds on a phone.
+type eagerPage interface {
+	http.Handler
+	// First returns the URLs that are needed to show an event.
+	First(eventID, chartID, chartSHA256 string) []string
+}
+
+// readingPage is a page that can read from the API-only listener.
+type readingPage interface {
+	// ReadingFrom returns a version of the page whose headers allow its scripts to connect to origin.
+	ReadingFrom(origin string) http.Handler
+}
+
+// eventList is the first call of the page. It always goes to the main listener, whose response says where to make the other calls.
 const eventList = "/v1/events?"
 
 // readURL returns the origin at which the server's page finds the API-only listener, "" if there is none.
@@ -72,40 +85,45 @@ func (s *Server) announceReadURL(w http.ResponseWriter, r *http.Request) {
 // nearEvents is how many coming events are searched for the one that the page shows.
 const nearEvents = 10
 
-// shownEvent returns the event that the page will show: the one in the page's URL, otherwise the next one with seats whose sale
-// has not ended, otherwise the first one. A venue's page shows none.
-func (s *Server) shownEvent(r *http.Request) (ev engine.Event, ok bool) {
+// shownEvent predicts which event the page will show. It returns false if the page shows none, or if the event is not known.
+func (s *Server) shownEvent(r *http.Request) (engine.Event, bool) {
+	// The page's URL can name an event, or a venue. A venue's page shows no event.
 	if id := r.URL.Query().Get("event"); id != "" {
-		ev, err := s.reader.Event(r.Context(), id)
-		return ev, err == nil
+		event, err := s.reader.Event(r.Context(), id)
+		return event, err == nil
 	}
 	if r.URL.Query().Get("venue") != "" {
-		return ev, false
+		return engine.Event{}, false
 	}
+
+	// Otherwise the page shows the next event that has seats and is not past.
 	now := time.Now()
-	near, err := s.reader.Events(r.Context(), engine.EventFilter{From: now.UTC().AddDate(0, 0, -2).Format(time.DateOnly), Limit: nearEvents})
+	twoDaysAgo := now.UTC().AddDate(0, 0, -2).Format(time.DateOnly)
+	near, err := s.reader.Events(r.Context(), engine.EventFilter{From: twoDaysAgo, Limit: nearEvents})
 	if err != nil {
-		return ev, false
+		return engine.Event{}, false
 	}
 	for i := range near.Items {
-		if room := near.Items[i].WaitingRoom; room != nil && room.Standalone {
-			continue
-		}
-		if !isPast(&near.Items[i], now) {
-			return near.Items[i], true
+		event := &near.Items[i]
+		isOnlyQueue := event.WaitingRoom != nil && event.WaitingRoom.Standalone
+		if !isOnlyQueue && !isPast(event, now) {
+			return *event, true
 		}
 	}
-	if near.Next != "" {
-		return ev, false
+	if near.Next != "" { // such an event may follow later in the list
+		return engine.Event{}, false
 	}
+
+	// If there is no such event, the page shows the first of all events.
 	all, err := s.reader.Events(r.Context(), engine.EventFilter{Limit: 1})
 	if err != nil || len(all.Items) == 0 {
-		return ev, false
+		return engine.Event{}, false
 	}
 	return all.Items[0], true
 }
 
 // isPast reports whether an event's sale has ended, or it began over a day ago. It must agree with isPast in web/static/app.js.
 func isPast(e *engine.Event, now time.Time) bool {
-	return e.OffsaleAt != nil && !now.Before(*e.OffsaleAt) || e.StartsAt.Add(24*time.Hour).Before(now)
+	saleEnded := e.OffsaleAt != nil && !now.Before(*e.OffsaleAt)
+	return saleEnded || e.StartsAt.Add(24*time.Hour).Before(now)
 }

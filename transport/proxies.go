@@ -11,19 +11,24 @@ import (
 	"github.com/usherhq/usher/transport/internal/proxy"
 )
 
-// An unlisted proxy is reported if proxyQuorum of proxySample forwarded reads have passed one. A few always do, as from offices.
-const proxySample, proxyQuorum = 50, 45
-
-// unlistedProxy detects a proxy in front of the trusted ones that is missing from Config.TrustedProxies. Clients can forge the
-// signs of one, so it only reports, and changes no address or limit.
+// unlistedProxy detects a proxy in front of the trusted ones that is missing from Config.TrustedProxies. All clients of such a proxy
+// seem to have its address, and so share one rate limit. The sign of it is that X-Forwarded-For names a further address before the
+// supposed client. Clients can forge that sign, so the detector only reports, and changes no address or limit.
 type unlistedProxy struct {
 	log   *slog.Logger
 	found prometheus.Gauge
 	warn  sync.Once
 
-	mu             sync.Mutex
-	reads, relayed int // of the current sample
+	mu      sync.Mutex
+	reads   int // forwarded reads in the current sample
+	relayed int // how many of these reads have shown the sign
 }
+
+// A proxy is reported if proxyQuorum of proxySample reads show the sign. A few reads always do, such as those from offices.
+const (
+	proxySample = 50
+	proxyQuorum = 45
+)
 
 func newUnlistedProxy(log *slog.Logger) *unlistedProxy {
 	return &unlistedProxy{log: log, found: prometheus.NewGauge(prometheus.GaugeOpts{
@@ -32,7 +37,7 @@ func newUnlistedProxy(log *slog.Logger) *unlistedProxy {
 	})}
 }
 
-// observe samples only reads, so that claims do not pay for it.
+// observe adds a request to the sample. Only forwarded reads count, so that claims do not pay for the detector.
 func (u *unlistedProxy) observe(r *http.Request, trusted []netip.Prefix) {
 	if r.Method != http.MethodGet || r.Header["X-Forwarded-For"] == nil {
 		return
@@ -43,7 +48,9 @@ func (u *unlistedProxy) observe(r *http.Request, trusted []netip.Prefix) {
 	}
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	if addr != proxy.AllegedAddr(r) { // X-Forwarded-For names a further address before the supposed client
+
+	// Report as soon as the quorum is reached.
+	if addr != proxy.AllegedAddr(r) {
 		u.relayed++
 		if u.relayed == proxyQuorum {
 			u.found.Set(1)
@@ -52,6 +59,8 @@ func (u *unlistedProxy) observe(r *http.Request, trusted []netip.Prefix) {
 			})
 		}
 	}
+
+	// At the end of a sample, withdraw the report if the quorum was missed, and start the next sample.
 	u.reads++
 	if u.reads == proxySample {
 		if u.relayed < proxyQuorum {

@@ -2,19 +2,12 @@ package transport
 
 import (
 	"context"
-	"encoding/base64"
-	"errors"
 	"fmt"
-	"io"
-	"maps"
 	"net/http"
 	"net/netip"
-	"net/url"
 	"slices"
-	"strings"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/api"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
@@ -25,10 +18,13 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// This file has both ends of authentication through a gateway: the gateway describes a caller as a [link.Client], and its upstream
-// authenticates that.
+// A gateway is a server without an engine. It forwards its clients' calls to its upstream, which is a node or another gateway, mostly over
+// a long-lived connection called a link. A gateway cannot verify keys or tokens. It therefore describes the sender of each call as a
+// [link.Client], and the upstream authenticates that description.
+//
+// This file is the gateway's end, and the opening of a link. relay_callers.go is the upstream's authentication.
 
-// forwarder returns what serves a gateway's routes.
+// forwarder returns the component that serves a gateway's routes, from its mirrors or by forwarding the calls.
 func (s *Server) forwarder() *upstream.Forwarder {
 	own := s.api.Routes()
 	return &upstream.Forwarder{
@@ -40,7 +36,8 @@ func (s *Server) forwarder() *upstream.Forwarder {
 	}
 }
 
-// clientOf describes the sender of a request to a gateway.
+// clientOf describes the sender of a request that this gateway has received. If an application authenticates callers itself, it may
+// need any header, so all are included.
 func (c *callers) clientOf(h request.Header, host string, address netip.Addr) link.Client {
 	client := link.Client{
 		Authorization: request.First(h.Values("Authorization")), Origin: request.First(h.Values("Origin")),
@@ -53,7 +50,8 @@ func (c *callers) clientOf(h request.Header, host string, address netip.Addr) li
 	return client
 }
 
-// identified gives the handler of a websocket its real caller. On a gateway, the pipeline has only presumed one.
+// identified wraps the handler of a websocket, so that it gets a verified caller. On a gateway the pipeline has only presumed a caller, so
+// the upstream is asked. On a node, h is returned unchanged.
 func (s *Server) identified(h handler) handler {
 	if s.mirrors == nil {
 		return h
@@ -68,13 +66,15 @@ func (s *Server) identified(h handler) handler {
 				return err
 			}
 		}
+
+		// The caller's name carries the description, for the calls that are later forwarded from this websocket.
 		client.Socket = true
 		caller.Name = client.Encode()
 		return h(w, r.WithContext(engine.WithCaller(r.Context(), caller)))
 	}
 }
 
-// newRelay returns what serves the gateways in front of this server.
+// newRelay returns the component that serves the gateways in front of this server.
 func (s *Server) newRelay(cfg *Config, b *backend.Backend) *relay.Server {
 	callers := relayedCallers{s.callers}
 	callers.gateway = callers.checkGateway
@@ -90,7 +90,7 @@ func (s *Server) newRelay(cfg *Config, b *backend.Backend) *relay.Server {
 			return err
 		}
 	} else if cfg.Callers == nil && cfg.Engine == View(b.Core) {
-		c.Batches = s.api
+		c.Batches = s.api // only with Usher's own authentication and an unwrapped engine
 	}
 	return relay.New(c)
 }
@@ -111,180 +111,4 @@ func (s *Server) openLink(w http.ResponseWriter, r *http.Request) error {
 		return fmt.Errorf("%w: this gateway has no upstream itself", engine.ErrNoQuorum)
 	}
 	return s.relay.Open(w, r, func() error { return s.callers.gateway(ctx) })
-}
-
-// relayedCallers is the [relay.Callers] of a Server.
-type relayedCallers struct{ *callers }
-
-// checkGateway is callers.gateway. An application must name the role, because a gateway writes all the headers that its Callers
-// may rely on.
-func (c relayedCallers) checkGateway(ctx context.Context) error {
-	i := engine.CallerFrom(ctx).Identity
-	if i == nil && c.ownAuth() {
-		return errNoGateway
-	}
-	if !i.May(access.Relay) {
-		if i.Role == access.Nobody {
-			return fmt.Errorf("%w: %s", access.ErrUnauthenticated, errNoGateway.Detail)
-		}
-		return errNoGateway
-	}
-	return socketCallers{callers: c.callers}.still(ctx)
-}
-
-// ofRequest is callers.authenticate for a call that a gateway has sent as an HTTP request.
-func (c relayedCallers) ofRequest(r *http.Request) (context.Context, error) {
-	own := r.Clone(r.Context())
-	own.Method = http.MethodGet
-	own.URL = &url.URL{Path: link.Path}
-	own.Pattern = link.Path
-	own.Body = http.NoBody
-	own.ContentLength = 0
-	own.Header.Set("Authorization", "Bearer "+r.Header.Get(link.KeyHeader))
-	caller, err := c.of(own)
-	if c.upstream != nil && c.ownAuth() { // nothing can be presumed of an application's keys
-		caller, err = c.upstream.Identify(r.Context(), link.Client{Authorization: own.Header.Get("Authorization"), Address: caller.Address})
-	}
-	if err == nil {
-		err = c.gateway(engine.WithCaller(r.Context(), caller))
-	}
-	encoded, malformed := base64.StdEncoding.DecodeString(r.Header.Get(link.ClientHeader))
-	client, invalid := link.DecodeClient(string(encoded))
-	if err == nil && (malformed != nil || invalid != nil) {
-		err = problem.BadField(link.ClientHeader, "is malformed")
-	}
-	if err != nil {
-		return engine.WithCaller(r.Context(), engine.Caller{Address: caller.Address}), err
-	}
-	asSent := c.requestOf(r.Context(), &client, func() *http.Request { return r })
-	caller, err = c.ofClient(r.Context(), &client, asSent)
-	if asSent != nil {
-		adoptHeader(r.Header, &client, asSent)
-		if !client.Socket {
-			r.Body = asSent.Body
-		}
-	}
-	return engine.WithCaller(r.Context(), caller), err
-}
-
-func (c relayedCallers) OfCall(ctx context.Context, encoded string, r *dispatch.Request) (_ engine.Caller, expired bool, _ error) {
-	client, err := link.DecodeClient(encoded)
-	if err != nil {
-		return engine.Caller{}, false, err
-	}
-	asSent := c.requestOf(ctx, &client, func() *http.Request {
-		call := &http.Request{Method: r.Method, URL: new(r.URL), ContentLength: int64(len(r.Text)), Body: io.NopCloser(strings.NewReader(r.Text))}
-		c.describe(call, r)
-		return call
-	})
-	caller, err := c.ofClient(ctx, &client, asSent)
-	if asSent != nil {
-		r.Header = adoptHeader(request.HTTPHeader(r.Header), &client, asSent)
-	}
-	return caller, client.Socket && errors.Is(err, access.ErrUnauthenticated), err
-}
-
-func (c relayedCallers) OfSocket(ctx context.Context, encoded string) (engine.Caller, error) {
-	switch client, err := link.DecodeClient(encoded); {
-	case err != nil:
-		return engine.Caller{}, err
-	case c.upstream != nil:
-		return c.upstream.Identify(ctx, client)
-	default:
-		asSent := c.requestOf(ctx, &client, socketRequest)
-		caller, err := c.ofClient(ctx, &client, asSent)
-		if asSent != nil && caller.Holder == "" {
-			caller.Holder = holderIn(asSent.Header)
-		}
-		return caller, err
-	}
-}
-
-// holderIn returns the holder to whom Config.Callers has confined a websocket, since a tunnel has no headers. If the header is
-// malformed, that is one whom no subscription can name.
-func holderIn(h http.Header) string {
-	holder, err := dispatch.SocketHolder("", h[dispatch.HolderHeader], "")
-	if err != nil {
-		return "\x00"
-	}
-	return holder
-}
-
-func socketRequest() *http.Request {
-	return &http.Request{Method: http.MethodGet, URL: &url.URL{Path: livePath}, Pattern: livePath, Body: http.NoBody}
-}
-
-// requestOf returns the request that Config.Callers gets for a client, nil if there is no such function. call returns that request
-// without its headers.
-func (c relayedCallers) requestOf(ctx context.Context, client *link.Client, call func() *http.Request) *http.Request {
-	if c.check == nil {
-		return nil
-	}
-	if client.Socket {
-		call = socketRequest
-	}
-	return client.Complete(ctx, call())
-}
-
-// adoptHeader gives a call's header what Config.Callers has changed, as it would have on a direct connection. The calls on a
-// websocket inherit only the holder; one that names another then has two, and is rejected.
-func adoptHeader(h http.Header, client *link.Client, checked *http.Request) http.Header {
-	if holder := checked.Header[dispatch.HolderHeader]; client.Socket && !slices.Equal(holder, h[dispatch.HolderHeader]) {
-		h[dispatch.HolderHeader] = append(h[dispatch.HolderHeader], holder...)
-	} else if !client.Socket {
-		if client.Header != nil { // the gateway's own reads have none
-			maps.DeleteFunc(h, func(name string, _ []string) bool { return link.Travels(name) })
-		}
-		maps.Copy(h, checked.Header)
-	}
-	return h
-}
-
-// ofClient authenticates a client. asSent is the result of requestOf.
-func (c relayedCallers) ofClient(ctx context.Context, client *link.Client, asSent *http.Request) (caller engine.Caller, err error) {
-	if asSent != nil {
-		caller, err = c.of(asSent)
-	} else {
-		caller, err = c.with(ctx, client.Authorization, client.Origin)
-	}
-	caller.Address = client.Address
-	if c.upstream != nil {
-		caller.Name = client.Encode()
-	} else if err == nil && client.Foreign {
-		if venues, _ := c.origins.venuesOf(client.Origin); len(venues) > 0 || client.Socket { // a websocket stays confined
-			return c.origins.confine(caller, client.Origin)
-		}
-	}
-	return caller, err
-}
-
-func (c relayedCallers) Policy(ctx context.Context, r link.PolicyRequest) (link.Policy, error) {
-	if c.upstream != nil {
-		return c.upstream.PolicyFor(ctx, r)
-	}
-	var lineage engine.Lineage
-	if c.backend.Core != nil {
-		lineage = c.backend.Core.Meet(r.Restored[:min(len(r.Restored), link.MaxRestored)]...)
-		if why, ok := errors.AsType[*engine.OtherClusterError](c.backend.Core.Ready()); ok && !why.ReplacedAt.IsZero() {
-			return link.Policy{Lineage: &lineage, Replaced: true, NotReady: problem.Trimmed(why)}, nil
-		}
-	}
-	if err := c.knowsKeys(); err != nil {
-		return link.Policy{}, err
-	}
-	p := link.Policy{Lineage: &lineage, OwnAuth: c.ownAuth(), Trusting: !c.ownAuth(), NotReady: relay.NotReady(c.backend), InvalidKeys: map[string]string{}}
-	if venues := c.backend.Integrations; venues != nil {
-		p.Origins = venues.AllOrigins()
-	}
-	if c.access == nil || p.OwnAuth {
-		return p, nil
-	}
-	for _, id := range r.KeyIDs[:min(len(r.KeyIDs), link.MaxKeyIDs)] {
-		if err := c.access.CheckKey(id); errors.Is(err, access.ErrUnauthenticated) {
-			p.InvalidKeys[id] = problem.Trimmed(err)
-		}
-	}
-	has, err := c.access.HasKeys()
-	p.Trusting = !has || c.trust
-	return p, err
 }

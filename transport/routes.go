@@ -14,22 +14,27 @@ import (
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 )
 
-// documentation lists what [apidocs.Handler] serves. The errors of both listeners link there.
-var documentation = []string{"/docs", "/docs/", "/openapi.json", "/asyncapi.json"}
-
-const livePath = "/v1/live"
+// This file puts together what the server serves: the API's routes from package api, batches, websockets, the buyers' page, the console
+// and the documentation.
 
 // addRoutes gives the pipeline the routes of the API, and those for websockets, batches and gateways.
 func (s *Server) addRoutes(page, console http.Handler) {
+	isGateway := s.mirrors != nil
+
+	// A node serves the routes that its engine supports. A gateway has no engine, and starts from the table of all routes.
 	routes := s.api.Routes()
-	if s.mirrors != nil {
+	if isGateway {
 		routes = api.Table()
 	}
+
+	// Unless Config.NoCalls forbids it, calls can also arrive in batches, and over the link that a gateway opens.
 	if s.calls != nil {
 		routes = append(slices.Clip(routes), s.calls.BatchRoute())
 		s.pipeline.Add(takeover(link.Path, access.Ask, s.identified(s.openLink)))
 	}
-	if s.mirrors != nil {
+
+	// A gateway forwards these routes to its upstream. The routes for the console's sessions exist only on a node.
+	if isGateway {
 		routes = s.forwarder().Routes(routes)
 	} else {
 		nodeOnly := slices.Concat(s.sessions.BrowserRoutes(), s.sessions.AdminRoutes(s.sessions.URLOf))
@@ -42,6 +47,8 @@ func (s *Server) addRoutes(page, console http.Handler) {
 	s.pipeline.Add(takeover(livePath, access.Ask, s.identified(func(w http.ResponseWriter, r *http.Request) error {
 		return s.live.Open(w, r, s.origins.allow)
 	})))
+
+	// The page and the console have no patterns in the pipeline. serveHTTP chooses them for paths that match no route.
 	s.onlyDocs = page == nil
 	if s.onlyDocs {
 		page = apidocs.Handler()
@@ -61,6 +68,12 @@ func (s *Server) addRoutes(page, console http.Handler) {
 		s.pipeline.Series(claim.Resource, http.MethodPost, status)
 	}
 }
+
+// documentation lists what [apidocs.Handler] serves. The errors of both listeners link there.
+var documentation = []string{"/docs", "/docs/", "/openapi.json", "/asyncapi.json"}
+
+// livePath is where clients open a websocket.
+const livePath = "/v1/live"
 
 // handler serves a request itself. If it returns an error, it has written nothing, and that error becomes the response.
 type handler func(w http.ResponseWriter, r *http.Request) error
@@ -83,15 +96,18 @@ func (s *Server) isPage(r *dispatch.Request) bool {
 	return outsideAPI(r) && (!s.onlyDocs || slices.Contains(documentation, path) || strings.HasPrefix(path, "/docs/"))
 }
 
+// inConsole reports whether a path belongs to the console.
 func inConsole(path string) bool { return path == "/console" || strings.HasPrefix(path, "/console/") }
 
-// withDocumentation serves the documentation beside the operators' routes. Its examples then call these.
+// withDocumentation serves the documentation beside the operators' routes. The file here.js tells the documentation's examples to call
+// those routes.
 func withDocumentation(routes http.Handler) http.Handler {
 	mux := besideDocumentation(routes)
 	mux.Handle("/docs/here.js", content.NewFile("here.js", []byte("export const operators = true;\n")))
 	return mux
 }
 
+// besideDocumentation serves the documentation at its paths, and routes at all others.
 func besideDocumentation(routes http.Handler) *http.ServeMux {
 	mux := http.NewServeMux()
 	mux.Handle("/", routes)

@@ -33,28 +33,28 @@ import (
 // Server serves one engine over the network. Call Serve. Or mount Handler and OpsHandler in a server of your own, and
 // Close the Server afterwards.
 type Server struct {
-	reader    backend.Reader
-	mirrors   *upstream.Mirrors // nil on a node
-	relay     *relay.Server
+	reader    backend.Reader    // reads events, for the page
+	mirrors   *upstream.Mirrors // a gateway's copies of seats and waiting rooms; nil on a node
+	relay     *relay.Server     // serves the gateways in front of this server
 	limits    Limits
 	log       *slog.Logger
-	guard     *guard.Guard
-	pipeline  *dispatch.Pipeline
-	live      *live.Server
-	calls     *calls.Server // nil with Config.NoCalls
-	origins   *origins
-	callers   *callers
-	sessions  *sessions.Service
-	api       *api.API
+	guard     *guard.Guard       // catches panics in the application's functions
+	pipeline  *dispatch.Pipeline // serves every API request
+	live      *live.Server       // serves the websockets
+	calls     *calls.Server      // serves the calls in batches and websocket frames; nil with Config.NoCalls
+	origins   *origins           // knows which web pages may call the API
+	callers   *callers           // authenticates requests
+	sessions  *sessions.Service  // signs staff in to the console
+	api       *api.API           // the routes under /v1
 	addresses listenerAddresses
-	conns     *listener.Tracker
+	conns     *listener.Tracker   // the connections of the public listeners
 	files     *listener.FileLimit // nil without Limits.OpenFiles
-	discards  *rate.Limiter       // of the bytes of rejected bodies
+	discards  *rate.Limiter       // limits how fast the bodies of rejected requests are discarded
 
 	givenReadURL string // Config.ReadURL
 	tls          *tls.Config
 	trusted      []netip.Prefix // Config.TrustedProxies
-	proxyNoted   atomic.Bool
+	proxyNoted   atomic.Bool    // an untrusted proxy has been logged
 	unlisted     *unlistedProxy
 
 	authenticate func(*http.Request) (context.Context, error) // callers.authenticate, bound once
@@ -63,7 +63,7 @@ type Server struct {
 	console      *dispatch.Resource // nil without Config.Console
 	public, ops  http.Handler
 	stopping     chan struct{} // closed when the Server starts to stop
-	stop         func()
+	stop         func()        // closes stopping, once
 }
 
 // New returns a Server for an engine, which starts no goroutine yet. The errors are those of Config.Validate and of the Registerer.
@@ -82,6 +82,7 @@ func New(cfg Config) (*Server, error) {
 	if b != nil && b.Keys == nil && b.Core == nil && cfg.Callers == nil {
 		cfg.Logger.Warn("Config.Engine has no API keys and Config.Callers is not set: every caller may do everything")
 	}
+
 	g := guard.New(cfg.Logger, func() {})
 	s := &Server{
 		discards: rate.NewLimiter(discardRate, discardStep),
@@ -101,7 +102,8 @@ func New(cfg Config) (*Server, error) {
 	if most := cfg.Limits.OpenFiles; most > 0 {
 		s.files = &listener.FileLimit{Most: most, Count: listener.CountFiles, Full: s.conns.Shed}
 	}
-	// The parts register their metrics, and an application's Registerer may panic.
+
+	// The components register their metrics, and an application's Registerer may panic.
 	if err := g.Run("Config", "Registerer", func() error { return s.assemble(&cfg, b) }); err != nil {
 		s.mirrors.Close()
 		return nil, fmt.Errorf("transport: metrics: %w", err)
@@ -112,8 +114,9 @@ func New(cfg Config) (*Server, error) {
 	return s, nil
 }
 
-// assemble makes the server's parts. The only errors are the Registerer's.
+// assemble creates the server's components. The only errors are the Registerer's. b is nil on a gateway.
 func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
+	// A gateway has no engine. Mirrors of its upstream's state stand in for one.
 	if cfg.Upstream != nil {
 		u, err := upstream.New(upstream.Config(*cfg.Upstream), s.log, cfg.Registerer)
 		if err != nil {
@@ -123,6 +126,8 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 		b = s.mirrors.Backend()
 	}
 	s.reader = b.Reader
+
+	// Create what guards the API: authentication, rate limits, bot protection, and the budget of memory and CPU that callers share.
 	s.origins = newOrigins(cfg.AllowedOrigins, b.Integrations)
 	s.callers = newCallers(cfg, b, s.origins)
 	limiter, err := limits.NewLimiter(s.limits.Callers.values(), s.log, cfg.Registerer)
@@ -143,8 +148,10 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 	s.sessions = newSessions(cfg, s.callers, limiter)
 	s.authenticate = s.callers.authenticate
 	onSockets := socketCallers{s.callers, limiter}
+
+	// Create the pipeline, and the API whose routes it serves.
 	s.pipeline = dispatch.New(dispatch.Config{
-		Backend: b, Latency: dispatch.NewLatency(), Limiter: limiter, Budget: shared, Closed: s.callers.shut, Subject: scope.Subject,
+		Backend: b, Latency: dispatch.NewLatency(), Limiter: limiter, Budget: shared, Closed: s.callers.isClosed, Subject: scope.Subject,
 		Observer: observe.New(s.log, cfg.SlowRequest, cfg.TracerProvider), Served: s.noteWrite,
 	})
 	s.api = api.New(api.Config{
@@ -154,6 +161,8 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 		CacheBytes:  s.limits.CacheBytes,
 		VersionWait: s.limits.VersionWait,
 	})
+
+	// Create the other ways into the pipeline: batches, websockets, and the links of gateways.
 	if !cfg.NoCalls {
 		s.calls = &calls.Server{Pipeline: s.pipeline, API: s.api, Resumed: onSockets.resumed}
 	}
@@ -174,6 +183,8 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 	}
 	s.relay = s.newRelay(cfg, b)
 	s.addRoutes(cfg.Page, cfg.Console)
+
+	// Create the handlers of the two listeners.
 	operators := ops.New(b, s.log, s.stopping)
 	s.public = http.HandlerFunc(s.serveHTTP)
 	if s.mirrors != nil {
@@ -185,6 +196,8 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 	} else {
 		s.ops = s.forOperators(withDocumentation(s.withKeyRoutes(withCheckup(cfg.Checkup, operators.Handler(cfg.Gatherer)))))
 	}
+
+	// Register the metrics that no component has registered itself.
 	if r := cfg.Registerer; r != nil {
 		return cmp.Or(r.Register(s.pipeline.Latency), r.Register(s.pipeline.Observer.Requests), r.Register(s.callers.keyless), r.Register(s.unlisted.found),
 			r.Register(s.relay.Links), r.Register(s.readiness(operators.NotReady)))

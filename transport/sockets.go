@@ -14,7 +14,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/proxy"
 )
 
-// socketCallers implements live.Callers. A websocket can outlast its caller's token, so the caller is authenticated repeatedly.
+// socketCallers authenticates the callers of websockets; it implements live.Callers. A websocket can outlast its caller's token, so the
+// caller is checked again and again, and can send a new token. A caller without an Identity is trusted with everything. A confined caller
+// is on a web page whose origin only some venues allow, and may act only at those venues.
 type socketCallers struct {
 	*callers
 	limiter *limits.Limiter
@@ -44,7 +46,9 @@ func (c socketCallers) Opened(r *http.Request) func(context.Context, string) (en
 	}
 }
 
+// recognizer returns a function that authenticates a token as if it had been sent with r, the websocket's opening request.
 func (c socketCallers) recognizer(r *http.Request) func(context.Context, string) (engine.Caller, error) {
+	// An application's own check gets a copy of the opening request, with the new token.
 	if c.check != nil {
 		opening := r.Clone(context.WithoutCancel(r.Context())) // the check may need what a middleware has put there
 		return func(ctx context.Context, token string) (engine.Caller, error) {
@@ -56,20 +60,25 @@ func (c socketCallers) recognizer(r *http.Request) func(context.Context, string)
 			return c.of(again)
 		}
 	}
+
+	// Usher's own check needs only a few values of the request.
 	opener := engine.CallerFrom(r.Context())
 	origin := r.Header.Get("Origin")
 	address := opener.Address
 	if !address.IsValid() {
 		address, _ = proxy.ClientAddr(r, c.proxies)
 	}
-	var given *engine.Caller // by a middleware; nil if no token can be trusted, which saves memory for each websocket
-	if i := opener.Identity; i != nil && i.KeyID == "" && c.mayTrust() {
-		given = new(opener)
+
+	// An opener that has an identity but no key may have been restricted by a middleware. That restriction must also apply if a later
+	// token gives full access. If no token can, the opener is not kept, which saves memory for each websocket.
+	var restricted *engine.Caller
+	if identity := opener.Identity; identity != nil && identity.KeyID == "" && c.mayTrust() {
+		restricted = new(opener)
 	}
 	return func(ctx context.Context, token string) (engine.Caller, error) {
 		caller, err := c.with(ctx, "Bearer "+token, origin)
-		if err == nil && given != nil {
-			caller, err = c.narrowed(caller, *given)
+		if err == nil && restricted != nil {
+			caller, err = c.narrowed(caller, *restricted)
 		}
 		caller.Address = address
 		return caller, err
@@ -101,28 +110,39 @@ func (c socketCallers) still(ctx context.Context) error {
 	return err
 }
 
-func (c socketCallers) checkIdentity(ctx context.Context, i *access.Identity) error {
-	if i != nil && i.Page != "" {
-		if err := c.origins.stillAllow(i); err != nil {
+// checkIdentity returns an error if a caller who was authenticated earlier would now be rejected.
+func (c socketCallers) checkIdentity(ctx context.Context, identity *access.Identity) error {
+	// The venues of a confined caller must still allow its page.
+	if identity != nil && identity.Page != "" {
+		if err := c.origins.stillAllow(identity); err != nil {
 			return err
 		}
-		if i.KeyID == "" && !c.ownAuth() {
-			i = nil // it has no key, and was trusted before it was confined
+		if identity.KeyID == "" && !c.ownAuth() {
+			identity = nil // the caller has no key, and was trusted before it was confined
 		}
 	}
+	if identity == nil {
+		return c.checkStillTrusted(ctx)
+	}
+
 	switch {
-	case i != nil && i.Role == access.Nobody:
+	case identity.Role == access.Nobody:
 		return nil
-	case i != nil && c.upstream != nil:
-		return c.upstream.StillValid(i)
-	case i != nil && i.KeyID != "" && c.access != nil && c.check == nil:
-		return c.access.StillValid(i)
-	case i != nil && !i.Expires.IsZero() && !time.Now().Before(i.Expires):
-		return fmt.Errorf("%w: it expired at %s", access.ErrUnauthenticated, i.Expires.UTC().Format(time.RFC3339))
-	case i != nil || c.ownAuth() || c.trust:
+	case c.upstream != nil: // this is a gateway
+		return c.upstream.StillValid(identity)
+	case identity.KeyID != "" && c.access != nil && c.check == nil: // Usher's own key or token
+		return c.access.StillValid(identity)
+	case !identity.Expires.IsZero() && !time.Now().Before(identity.Expires):
+		return fmt.Errorf("%w: it expired at %s", access.ErrUnauthenticated, identity.Expires.UTC().Format(time.RFC3339))
+	}
+	return nil
+}
+
+// checkStillTrusted returns an error if a caller who was trusted without a key has lost that trust, because keys have been created since.
+func (c socketCallers) checkStillTrusted(ctx context.Context) error {
+	if c.ownAuth() || c.trust {
 		return nil
 	}
-	// The websocket was opened, or the call began, without a key. There may be keys now.
 	now, err := c.with(ctx, "", "")
 	if err == nil && now.Identity != nil {
 		err = fmt.Errorf("%w: API keys now exist: send one, or a buyer's token", access.ErrUnauthenticated)

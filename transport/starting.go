@@ -6,7 +6,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/observe"
-	operators "github.com/usherhq/usher/transport/internal/ops" // ops is a result here
+	operators "github.com/usherhq/usher/transport/internal/ops" // Starting has a result that is named ops
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
@@ -17,11 +17,13 @@ func Starting(why func() string) (api, ops http.Handler) {
 	starting := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		p := *problem.Of(engine.ErrStarting)
 		p.Detail = why()
-		p.Write(w, dispatch.Outcome(r.Method, false, p.Status, engine.ErrStarting))
+		const applied = false
+		p.Write(w, dispatch.Outcome(r.Method, applied, p.Status, engine.ErrStarting))
 	})
 	return withRequestID(besideDocumentation(starting)), withRequestID(withDocumentation(operators.Starting(why, starting)))
 }
 
+// withRequestID gives each response of h the header with the request's ID.
 func withRequestID(h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set(observe.IDHeader, observe.ID(r.Header))

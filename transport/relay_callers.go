@@ -1,0 +1,235 @@
+package transport
+
+import (
+	"context"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/gateway/link"
+	"github.com/usherhq/usher/transport/internal/gateway/relay"
+	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/request"
+)
+
+// A gateway is a server without an engine, which relays its clients' calls to this server. With each call it sends a description of the
+// client, a [link.Client]. This file authenticates both: the gateway by its own key, and the client by that description.
+//
+// Two cases recur. If an application authenticates callers itself (Config.Callers, here c.check), the client's HTTP request is rebuilt
+// for it. And if this server is a gateway too (c.upstream is set), it forwards the question to its own upstream.
+
+// relayedCallers authenticates gateways and their clients. It implements [relay.Callers].
+type relayedCallers struct{ *callers }
+
+// checkGateway returns an error unless the caller in ctx is still authenticated, and may relay calls.
+func (c relayedCallers) checkGateway(ctx context.Context) error {
+	// Full access is not enough if an application authenticates callers. It must name the gateway's role, because a gateway writes all
+	// the headers that the application's check may rely on.
+	identity := engine.CallerFrom(ctx).Identity
+	if identity == nil && c.ownAuth() {
+		return errNoGateway
+	}
+	if !identity.May(access.Relay) {
+		if identity.Role == access.Nobody {
+			return fmt.Errorf("%w: %s", access.ErrUnauthenticated, errNoGateway.Detail)
+		}
+		return errNoGateway
+	}
+	return socketCallers{callers: c.callers}.still(ctx)
+}
+
+// ofRequest authenticates a call that a gateway has sent as an HTTP request, and not over its link. It returns the request's context with
+// the gateway's client as the caller.
+func (c relayedCallers) ofRequest(r *http.Request) (context.Context, error) {
+	// Authenticate the gateway, as if it had asked to open a link with its key.
+	own := r.Clone(r.Context())
+	own.Method = http.MethodGet
+	own.URL = &url.URL{Path: link.Path}
+	own.Pattern = link.Path
+	own.Body = http.NoBody
+	own.ContentLength = 0
+	own.Header.Set("Authorization", "Bearer "+r.Header.Get(link.KeyHeader))
+	caller, err := c.of(own)
+	if c.upstream != nil && c.ownAuth() { // nothing can be presumed of an application's keys
+		caller, err = c.upstream.Identify(r.Context(), link.Client{Authorization: own.Header.Get("Authorization"), Address: caller.Address})
+	}
+	if err == nil {
+		err = c.gateway(engine.WithCaller(r.Context(), caller))
+	}
+
+	// Decode the description of the client.
+	encoded, malformed := base64.StdEncoding.DecodeString(r.Header.Get(link.ClientHeader))
+	client, invalid := link.DecodeClient(string(encoded))
+	if err == nil && (malformed != nil || invalid != nil) {
+		err = problem.BadField(link.ClientHeader, "is malformed")
+	}
+	if err != nil {
+		return engine.WithCaller(r.Context(), engine.Caller{Address: caller.Address}), err
+	}
+
+	// Authenticate the client. The route must see what an application's check has changed in the request.
+	asSent := c.requestOf(r.Context(), &client, func() *http.Request { return r })
+	caller, err = c.ofClient(r.Context(), &client, asSent)
+	if asSent != nil {
+		adoptHeader(r.Header, &client, asSent)
+		if !client.Socket {
+			r.Body = asSent.Body
+		}
+	}
+	return engine.WithCaller(r.Context(), caller), err
+}
+
+// OfCall authenticates the client of a call that has come over a link. expired reports that the call is from a websocket whose
+// credentials are no longer valid.
+func (c relayedCallers) OfCall(ctx context.Context, encoded string, r *dispatch.Request) (_ engine.Caller, expired bool, _ error) {
+	client, err := link.DecodeClient(encoded)
+	if err != nil {
+		return engine.Caller{}, false, err
+	}
+	asSent := c.requestOf(ctx, &client, func() *http.Request {
+		call := &http.Request{Method: r.Method, URL: new(r.URL), ContentLength: int64(len(r.Text)), Body: io.NopCloser(strings.NewReader(r.Text))}
+		c.describe(call, r)
+		return call
+	})
+	caller, err := c.ofClient(ctx, &client, asSent)
+	if asSent != nil {
+		r.Header = adoptHeader(request.HTTPHeader(r.Header), &client, asSent)
+	}
+	return caller, client.Socket && errors.Is(err, access.ErrUnauthenticated), err
+}
+
+// OfSocket authenticates the client of a websocket that is open on a gateway.
+func (c relayedCallers) OfSocket(ctx context.Context, encoded string) (engine.Caller, error) {
+	client, err := link.DecodeClient(encoded)
+	if err != nil {
+		return engine.Caller{}, err
+	}
+	if c.upstream != nil {
+		return c.upstream.Identify(ctx, client)
+	}
+	asSent := c.requestOf(ctx, &client, socketRequest)
+	caller, err := c.ofClient(ctx, &client, asSent)
+
+	// An application's check can limit a websocket to one holder by setting a header. Subscriptions that are relayed have no headers, so
+	// the caller has to carry that holder.
+	if asSent != nil && caller.Holder == "" {
+		caller.Holder = holderIn(asSent.Header)
+	}
+	return caller, err
+}
+
+// impossibleHolder is a holder that no subscription can name.
+const impossibleHolder = "\x00"
+
+// holderIn returns the holder that the headers name, or "" if they name none. If the header is malformed, it returns impossibleHolder.
+func holderIn(h http.Header) string {
+	holder, err := dispatch.SocketHolder("", h[dispatch.HolderHeader], "")
+	if err != nil {
+		return impossibleHolder
+	}
+	return holder
+}
+
+// socketRequest returns the request that opens a websocket, without headers.
+func socketRequest() *http.Request {
+	return &http.Request{Method: http.MethodGet, URL: &url.URL{Path: livePath}, Pattern: livePath, Body: http.NoBody}
+}
+
+// requestOf rebuilds a client's request for Config.Callers. It returns nil if that function is not set. call builds the request without
+// its headers, which come from client. For a call on a websocket, the websocket's opening request is rebuilt instead.
+func (c relayedCallers) requestOf(ctx context.Context, client *link.Client, call func() *http.Request) *http.Request {
+	if c.check == nil {
+		return nil
+	}
+	if client.Socket {
+		call = socketRequest
+	}
+	return client.Complete(ctx, call())
+}
+
+// adoptHeader copies into h, a call's headers, what Config.Callers has changed in the request that it has checked. The route then sees the
+// same headers as on a direct connection. It returns h.
+func adoptHeader(h http.Header, client *link.Client, checked *http.Request) http.Header {
+	// The calls on a websocket inherit only the holder. A call that names another holder then has two, and is rejected.
+	if client.Socket {
+		if holder := checked.Header[dispatch.HolderHeader]; !slices.Equal(holder, h[dispatch.HolderHeader]) {
+			h[dispatch.HolderHeader] = append(h[dispatch.HolderHeader], holder...)
+		}
+		return h
+	}
+
+	// Remove the client's headers first, since the check may have deleted some. The gateway's own reads have no client headers.
+	if client.Header != nil {
+		maps.DeleteFunc(h, func(name string, _ []string) bool { return link.Travels(name) })
+	}
+	maps.Copy(h, checked.Header)
+	return h
+}
+
+// ofClient authenticates a client. asSent is the client's request for Config.Callers, or nil if Usher's own keys apply.
+func (c relayedCallers) ofClient(ctx context.Context, client *link.Client, asSent *http.Request) (caller engine.Caller, err error) {
+	if asSent != nil {
+		caller, err = c.of(asSent)
+	} else {
+		caller, err = c.with(ctx, client.Authorization, client.Origin)
+	}
+	caller.Address = client.Address
+
+	// A gateway keeps the description in the caller's name, to forward it. A node limits a page of a foreign origin to the venues that
+	// allow that origin.
+	if c.upstream != nil {
+		caller.Name = client.Encode()
+	} else if err == nil && client.Foreign {
+		if venues, _ := c.origins.venuesOf(client.Origin); len(venues) > 0 || client.Socket { // a websocket stays limited if its origin is removed
+			return c.origins.confine(caller, client.Origin)
+		}
+	}
+	return caller, err
+}
+
+// Policy tells a gateway what it needs to know to serve clients itself: whether this server is ready, how it authenticates, which
+// origins it allows, and which of the keys that the gateway asks about are no longer valid.
+func (c relayedCallers) Policy(ctx context.Context, r link.PolicyRequest) (link.Policy, error) {
+	if c.upstream != nil {
+		return c.upstream.PolicyFor(ctx, r)
+	}
+
+	// Compare the histories of restores, from which this node may learn that its cluster has been replaced.
+	var lineage engine.Lineage
+	if c.backend.Core != nil {
+		lineage = c.backend.Core.Meet(r.Restored[:min(len(r.Restored), link.MaxRestored)]...)
+		if why, ok := errors.AsType[*engine.OtherClusterError](c.backend.Core.Ready()); ok && !why.ReplacedAt.IsZero() {
+			return link.Policy{Lineage: &lineage, Replaced: true, NotReady: problem.Trimmed(why)}, nil
+		}
+	}
+
+	if err := c.knowsKeys(); err != nil {
+		return link.Policy{}, err
+	}
+	p := link.Policy{Lineage: &lineage, OwnAuth: c.ownAuth(), Trusting: !c.ownAuth(), NotReady: relay.NotReady(c.backend), InvalidKeys: map[string]string{}}
+	if venues := c.backend.Integrations; venues != nil {
+		p.Origins = venues.AllOrigins()
+	}
+	if c.access == nil || p.OwnAuth {
+		return p, nil
+	}
+
+	// Report on Usher's own keys.
+	for _, id := range r.KeyIDs[:min(len(r.KeyIDs), link.MaxKeyIDs)] {
+		if err := c.access.CheckKey(id); errors.Is(err, access.ErrUnauthenticated) {
+			p.InvalidKeys[id] = problem.Trimmed(err)
+		}
+	}
+	has, err := c.access.HasKeys()
+	p.Trusting = !has || c.trust
+	return p, err
+}
