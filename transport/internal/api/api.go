@@ -1,5 +1,5 @@
-// Package api has the routes under /v1, in a file for each resource. Package dispatch runs them, and [dispatch.Define] explains
-// the parts of a route. routes.go lists the resources of the core and those of the box office. To follow a claim, start in claims.go.
+// Package api defines the routes under /v1, in a file for each resource. Package dispatch runs them, and [dispatch.Define] explains
+// the steps of a route. routes.go lists the resources of the core and of the box office. To follow a claim, start in claims.go.
 //
 // To add a route, list it in its resource's file. A new error gets its status and code in package problem.
 package api
@@ -25,10 +25,10 @@ type (
 	Response = dispatch.Response
 )
 
-// API has the routes for one engine. They may be served from many goroutines at once.
+// API holds the routes for one engine, and the caches that they share. The routes may be served from many goroutines at once.
 type API struct {
 	Config
-	Engine backend.Engine // that of Backend
+	Engine backend.Engine // the same as Backend.Engine
 	routes []Route
 
 	bodies *response.Cache
@@ -39,7 +39,7 @@ type API struct {
 	alternatives *rate.Limiter // limits the searches for free seats to suggest
 }
 
-// Config has what the routes need. All numbers must be positive.
+// Config is what the routes need from the server. All numbers must be positive.
 type Config struct {
 	Backend *backend.Backend
 	Log     *slog.Logger
@@ -58,6 +58,6 @@ type Config struct {
 	// TrustsProxies says that some proxies are trusted to tell the addresses of callers.
 	TrustsProxies bool
 
-	CacheBytes  int           // of rendered seat maps, charts and heat reports
+	CacheBytes  int           // the size of the cache of rendered seat maps, charts and heat reports
 	VersionWait time.Duration // how long a request waits for its min_version
 }

@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
+// This file defines the routes for places that are not on general sale. Staff can block places, or allot them to a channel, such as
+// a presale. A buyer who knows the channel's key can ask what the channel offers.
+
 // blockRoutes returns the routes for seats that are not on general sale.
 func (a *API) blockRoutes() []Route {
 	return []Route{
@@ -39,6 +42,8 @@ func readBlock(c *Request) engine.BlockRequest {
 	if len(r.Areas) == 0 || body.Has("seat_ids") {
 		r.SeatIDs = body.Texts("seat_ids")
 	}
+
+	// The action decides whether the request may name a channel and its key.
 	switch {
 	case action == "allot":
 		r.Channel = body.Text("channel")
@@ -78,7 +83,8 @@ func (a *API) channelAccess(ctx context.Context, r engine.ChannelRequest) (found
 	return found, err
 }
 
-// tryChannelKey gives a read the bot check and the limit on guesses of joins and claims, so that it is no cheaper way to try keys.
+// tryChannelKey runs a read that takes a channel key. It applies the same bot check and limit on wrong keys as joins and claims do,
+// so that the read is not a cheaper way to guess keys.
 func (a *API) tryChannelKey(ctx context.Context, eventID, key string, read func() error) error {
 	if key != "" {
 		if err := a.People.Check(ctx, a.anyBotCheck(ctx), engine.CallerFrom(ctx).Holder, eventID); err != nil {

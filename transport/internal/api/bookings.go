@@ -15,6 +15,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
+// This file defines the routes that turn a hold into a booking, and that read, cancel and refund bookings. Each route names, in
+// order: the permission it needs, the check that its subject is in the caller's scope, the function that decodes the request, the
+// call to make, and the function that builds the response.
+
 func (a *API) bookingRoutes() []Route {
 	return []Route{
 		dispatch.Define("POST", "/v1/bookings", access.Buy, holdToBook, bookReader(a.Backend.TrustsCaller), a.book, bookReply).ForRenewalLinks(),
@@ -30,7 +34,8 @@ func (a *API) bookingRoutes() []Route {
 
 func bookingReply(b engine.Booking) Response { return dispatch.OK(response.Booking(b)) }
 
-// revisionReply is bookingReply with what a conditional change needs.
+// revisionReply responds with the booking and its revision, which a client can send back as if_revision to make a change
+// conditional.
 func revisionReply(b engine.Booking) Response {
 	return dispatch.OK(struct {
 		engine.Booking
@@ -40,9 +45,10 @@ func revisionReply(b engine.Booking) Response {
 
 type bookRequest struct {
 	engine.BookRequest
-	holderID string // whose hold it must be; "": anybody's
+	holderID string // if not empty, the hold must belong to this holder
 }
 
+// holdToBook is the scope check of POST /v1/bookings: it returns an error unless the caller may book the hold.
 func holdToBook(c *Request, r bookRequest) error {
 	if r.holderID != "" {
 		if err := scope.CheckHolder(c.Caller.Identity, r.holderID); err != nil {
@@ -53,6 +59,8 @@ func holdToBook(c *Request, r bookRequest) error {
 	if !errors.Is(err, engine.ErrUnknownHold) {
 		return err
 	}
+
+	// The hold is unknown, but the request may be a late retry. In that case the booking shows whether it is in scope.
 	b, err := bookingOfHold(c.Context(), c.Backend, r.HoldID)
 	if err == nil && !scope.Covers(c.Caller.Identity, b.HolderID, b.EventID, b.Items) {
 		return engine.ErrUnknownHold
@@ -69,8 +77,8 @@ func bookingOfHold(ctx context.Context, b *backend.Backend, holdID string) (engi
 	return b.BookingOfHold(ctx, holdID)
 }
 
-// bookReader returns readBook, with an entry in the audit log if the payment method trusts the caller that the money was paid.
-// trusts may be nil.
+// bookReader returns the decoder of POST /v1/bookings. The decoder has the request recorded in the audit log if its payment method
+// takes the caller's word that the money was paid. trusts reports whether a method does so; if it is nil, only "external" does.
 func bookReader(trusts func(method string) bool) func(*Request) bookRequest {
 	if trusts == nil {
 		trusts = func(method string) bool { return method == "external" }
@@ -119,14 +127,14 @@ func (a *API) book(ctx context.Context, r bookRequest) (booked, error) {
 		return booked{}, err
 	}
 	a.Limiter.Booked(r.HoldID)
-	if r.FencingTokens != nil && len(b.Items) == 0 { // see inItems
+	if r.FencingTokens != nil && len(b.Items) == 0 { // the caller works with items, but the engine returns none for one event
 		b.Items = []engine.HoldItem{{EventID: b.EventID, SeatIDs: b.SeatIDs, Areas: b.Areas, FencingToken: r.FencingTokens[b.EventID], Version: b.Version}}
 	}
 	return booked{booking: response.Booking(b)}, nil
 }
 
-// acceptFor accepts a waiting room's hold for its holder. It writes nothing if the hold is theirs already, and returns ErrUnknownHold
-// for another holder's.
+// acceptFor makes holderID the holder of a hold that a waiting room has offered. It writes nothing if the hold already belongs to
+// holderID, and returns ErrUnknownHold if it belongs to another holder.
 func (a *API) acceptFor(ctx context.Context, holderID, holdID string) error {
 	holderID, err := engine.CanonicalHolderID(holderID)
 	if err != nil {
@@ -220,6 +228,8 @@ func readSelection(c *Request) (engine.ResaleRequest, *request.Fields) {
 		}
 		return a
 	})
+
+	// The holder may be named in the query or in the body, but the two must not disagree.
 	if named := body.OptionalText("holder_id"); holder == "" {
 		holder = named
 	} else if named != "" && named != holder {
@@ -246,7 +256,7 @@ func nonEmptyTexts(body *request.Fields, name string) (ids []string) {
 	return ids
 }
 
-// readOverride has a request recorded in the audit log if it overrides the event's rules.
+// readOverride marks the request for the audit log if it overrides the event's rules. It returns override unchanged.
 func readOverride(c *Request, override bool) bool {
 	if override {
 		c.Uses(dispatch.Override)

@@ -14,7 +14,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// A booking's history joins two sources: the engine knows what has happened, and the audit log who has done it and why.
+// This file serves a booking's history, which joins two sources. The engine returns items, which say what has happened. The audit
+// log has an entry for each request by staff, which says who asked and why. Entries are matched to items by type and time.
 
 // maxActions is how many audit entries about one booking are read, from the newest.
 const maxActions = 1000
@@ -54,7 +55,7 @@ type auditedCall struct {
 
 var cancellations = []history.Type{history.Cancelled, history.TicketsCancelled}
 
-// auditedCalls has the routes by their method and what follows the booking's id.
+// auditedCalls lists the routes that change a booking. The key is the HTTP method, a space, and the path after the booking's ID.
 var auditedCalls = map[string]auditedCall{
 	"PATCH ":         {fallbackType: history.Changed},
 	"DELETE ":        {itemTypes: cancellations},
@@ -69,7 +70,7 @@ var auditedCalls = map[string]auditedCall{
 	"POST /disputes": {itemTypes: []history.Type{history.Disputed, history.DisputeWon, history.DisputeLost}},
 }
 
-// auditedAction is an audit entry of one of the calls.
+// auditedAction is an audit entry for one of the auditedCalls.
 type auditedAction struct {
 	access.AuditEntry
 	auditedCall
@@ -81,7 +82,8 @@ func actionsOn(bookingID string, entries []access.AuditEntry) (all []auditedActi
 		method, target, _ := strings.Cut(e.Action, " ")
 		path, _, _ := strings.Cut(target, "?")
 		rest, isOfBooking := strings.CutPrefix(path, "/v1/bookings/"+bookingID)
-		if c, known := auditedCalls[method+" "+rest]; isOfBooking && known && (e.Status < http.StatusBadRequest || e.Status >= http.StatusInternalServerError) {
+		rejected := e.Status >= http.StatusBadRequest && e.Status < http.StatusInternalServerError
+		if c, known := auditedCalls[method+" "+rest]; isOfBooking && known && !rejected {
 			all = append(all, auditedAction{e, c})
 		}
 	}
@@ -98,6 +100,7 @@ const (
 // attribute gives each item the name and the reason of the closest action that can have caused it. Successful actions without an item
 // get one. Both lists are oldest first.
 func attribute(items []history.Item, actions []auditedAction) []history.Item {
+	// Match each item with an action. An action that has been matched is removed, so that it explains only one item.
 	for i := range items {
 		it := &items[i]
 		closest := -1
@@ -108,7 +111,9 @@ func attribute(items []history.Item, actions []auditedAction) []history.Item {
 			return longestCall + actions[j].At.Sub(it.At) // only clocks that differ put an entry after its change
 		}
 		for j, a := range actions {
-			if d := it.At.Sub(a.At); slices.Contains(a.itemTypes, it.Type) && d >= -clockSkew && d <= longestCall && (closest < 0 || distance(j) < distance(closest)) {
+			delay := it.At.Sub(a.At)
+			canBeCause := slices.Contains(a.itemTypes, it.Type) && delay >= -clockSkew && delay <= longestCall
+			if canBeCause && (closest < 0 || distance(j) < distance(closest)) {
 				closest = j
 			}
 		}
@@ -123,10 +128,13 @@ func attribute(items []history.Item, actions []auditedAction) []history.Item {
 		}
 		actions = slices.Delete(actions, closest, closest+1)
 	}
+
+	// Add an item for each successful action that is left over.
 	end := slices.IndexFunc(items, func(it history.Item) bool { return it.Type == history.Cancelled })
 	for _, a := range actions {
 		// A cancelled booking can be cancelled again, to no effect.
-		if a.fallbackType != "" && a.Status == http.StatusOK && (end < 0 || a.fallbackType != history.TicketsCancelled || a.At.Before(items[end].At)) {
+		cancelsAgain := end >= 0 && a.fallbackType == history.TicketsCancelled && !a.At.Before(items[end].At)
+		if a.fallbackType != "" && a.Status == http.StatusOK && !cancelsAgain {
 			items = append(items, history.Item{Type: a.fallbackType, At: a.At.UTC(), By: a.Name, Reason: a.Reason})
 		}
 	}

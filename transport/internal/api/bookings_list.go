@@ -15,11 +15,15 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
+// This file serves GET /v1/bookings, which searches bookings. In JSON it returns one page. In any other format it is an export: it
+// streams all matching bookings as a file. Either way, it returns only bookings in the caller's scope.
+
 var bookingStates = []engine.BookingStatus{engine.BookingBooked, engine.BookingCancelled}
 
 func readBookingQuery(c *Request) exportRequest[engine.BookingQuery] {
+	// Read the filter, the order and the page.
 	q := c.Query()
-	valid := c.ActFor(q.Text("holder_id"))
+	holderValid := c.ActFor(q.Text("holder_id"))
 	query := engine.BookingQuery{
 		EventID:        q.Text("event_id"),
 		HolderID:       c.Caller.Holder,
@@ -42,9 +46,14 @@ func readBookingQuery(c *Request) exportRequest[engine.BookingQuery] {
 	if query.Status != "" && !slices.Contains(bookingStates, query.Status) {
 		q.Refuse("status", fmt.Sprintf("%q is not one of %s", query.Status, request.Joined(bookingStates)))
 	}
-	if valid && !query.Newest && cmp.Or(query.Search, query.EventID, query.HolderID, query.Code, query.OrderReference, query.Email, query.Name, query.Metadata) == "" {
+
+	// The request must name something to search for, or ask for the newest bookings.
+	hasFilter := cmp.Or(query.Search, query.EventID, query.HolderID, query.Code, query.OrderReference, query.Email, query.Name, query.Metadata) != ""
+	if holderValid && !query.Newest && !hasFilter {
 		q.Refuse("event_id", "is missing, and so are holder_id, code, order_reference, email, name, metadata, q and sort: one of them is required")
 	}
+
+	// Read the format, and reject the options that do not apply to it.
 	format := readFormat(c, response.TypeJSON, response.TypeNDJSON, response.TypeCSV, response.TypeXLSX)
 	media := format.Media
 	entries := q.Flag("ledger")
@@ -72,6 +81,8 @@ func (a *API) listBookings(ctx context.Context, r exportRequest[engine.BookingQu
 		page, err := a.bookingPage(ctx, r.query)
 		return dispatch.OK(page), err
 	}
+
+	// Choose the file's content type, name and layout. A "readable" file is laid out for people, with names instead of IDs.
 	kind := r.Media
 	if kind == response.TypeCSV {
 		kind = csvWithHeader
@@ -95,6 +106,8 @@ func (a *API) listBookings(ctx context.Context, r exportRequest[engine.BookingQu
 			return begin(exports.NewNames(ctx, a.Backend), r.Format, w, r.query.EventID)
 		}
 	}
+
+	// Stream the bookings page by page.
 	return a.download("bookings", kind, attachment(name, r.Media), func(w io.Writer) error {
 		return exports.Pages(w, open, func(after string) ([]engine.Booking, string, error) {
 			r.query.After = cmp.Or(after, r.query.After)
@@ -108,6 +121,7 @@ func (a *API) listBookings(ctx context.Context, r exportRequest[engine.BookingQu
 	}), nil
 }
 
+// bookingPage returns one page of the bookings that match q and are in the caller's scope.
 func (a *API) bookingPage(ctx context.Context, q engine.BookingQuery) (page engine.BookingPage, err error) {
 	q.Scope = scope.Of(ctx)
 	list := scope.List[engine.Booking]{

@@ -21,6 +21,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
+// This file defines the routes for charts, the seat maps of venues. An upload may be in any format that package charts can import.
+// Its response is a report on the imported chart, and a dry run returns that report without storing anything. A stored chart is
+// identified by the SHA-256 of its canonical bytes.
+
 func (a *API) chartRoutes() []Route {
 	remove := dispatch.WithoutResult(a.Backend.DeleteChart)
 	return []Route{
@@ -94,6 +98,7 @@ type chartUpload struct {
 var errFormUpload = &problem.Problem{Kind: problem.UnsupportedMedia, Detail: "the body is a form with a file in it; send the file alone, as curl -T does"}
 
 func readChartUpload(c *Request) chartUpload {
+	// Read the options in the query.
 	how := charts.Options{Format: c.Query().Text("format"), Ranges: flagIfGiven(c, "ranges"), Split: flagIfGiven(c, "split"), Headings: flagIfGiven(c, "headings")}
 	r := chartUpload{chartID: c.Path("chart_id"), dryRun: c.Query().Flag("dry_run"), withChart: c.Query().Flag("with_chart")}
 	r.drawings = flagIfGiven(c, "drawings")
@@ -108,12 +113,16 @@ func readChartUpload(c *Request) chartUpload {
 	if r.dryRun {
 		c.SkipAudit()
 	}
+
+	// Check what can be checked before the file is read.
 	c.Deny(uploadInScope(c, r))
 	c.IdempotencyKey() // checked, but not used: sending the same chart again changes nothing
 	kind := request.First(c.Header.Values("Content-Type"))
 	if strings.HasPrefix(kind, "multipart/") {
 		c.Reject(errFormUpload)
 	}
+
+	// Read the file, and convert it to a chart.
 	if data, o, ok := readUpload(c); ok {
 		var err error
 		how.ContentType = kind
@@ -190,6 +199,7 @@ type moveProblem struct {
 	Detail string `json:"detail"`
 }
 
+// previewMoves reports, for each event that a dry run names, what moving the event to the uploaded chart would do.
 func (a *API) previewMoves(ctx context.Context, r chartUpload) ([]eventMove, error) {
 	try := a.Backend.PreviewUpload
 	if try == nil {
@@ -229,6 +239,8 @@ func (a *API) storeChart(ctx context.Context, r chartUpload) (engine.ChartInfo, 
 	if r.drawings != nil || r.Format == "usher" || !r.Chart.HasPresentation() {
 		return put(r.Chart)
 	}
+
+	// Find out whether the chart is already stored in its plain form.
 	plain := r.Chart.Plain()
 	without, err := engine.CheckChart(r.chartID, plain)
 	if err != nil {
@@ -238,6 +250,8 @@ func (a *API) storeChart(ctx context.Context, r chartUpload) (engine.ChartInfo, 
 	if err != nil && !errors.Is(err, engine.ErrUnknownChart) {
 		return stored, false, err
 	}
+
+	// If it is not, try to store it with its drawings.
 	why := "is already stored without its drawings and display names, and keeps its sha256. To add them,"
 	if stored.SHA256 != without.SHA256 {
 		info, created, err := put(r.Chart)
@@ -246,6 +260,8 @@ func (a *API) storeChart(ctx context.Context, r chartUpload) (engine.ChartInfo, 
 		}
 		why = "was stored without its drawings and display names, because some nodes are not upgraded. Once they are,"
 	}
+
+	// Store the plain form, and tell the caller why.
 	r.Chart = plain
 	r.Warnings = slices.Insert(r.Warnings, 0, chart.Problem{Where: "chart", Problem: why + " import it again and ask for its drawings"})
 	return put(plain)
@@ -278,7 +294,7 @@ func chartReply(report *chartReport) Response {
 	return res
 }
 
-// chartError returns the response to an error of charts.Inspect, nil for nil.
+// chartError converts an error of charts.Inspect into the problem to respond with. It returns nil if err is nil.
 func chartError(err error, data []byte, contentType string, as charts.ReadAs) error {
 	bad, isBad := errors.AsType[*chart.BadChart](err)
 	switch {

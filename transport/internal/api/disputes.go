@@ -9,6 +9,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
+// This file defines the routes for disputes, also called chargebacks: a buyer has contested a payment with their bank.
+
 func (a *API) disputeRoutes() []Route {
 	return []Route{
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/disputes", access.Run, scope.Booking, readDispute, a.Backend.RecordDispute, bookingReply),

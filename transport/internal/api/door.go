@@ -15,6 +15,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
+// This file defines the routes that are used at the door: a booking's signed tickets and their QR codes, the lists of attendees, and
+// check-ins, which record that a ticket was scanned. A pass is one code for the same seat on several nights.
+
 // doorRoutes returns the routes for signed tickets and check-ins.
 func (a *API) doorRoutes() []Route {
 	if a.Backend.SignedTickets == nil || a.Backend.TicketByText == nil || a.Backend.CheckinByID == nil || a.Backend.Guests == nil {
@@ -35,7 +38,7 @@ func (a *API) doorRoutes() []Route {
 	}
 }
 
-// bookingTickets has all codes of a booking.
+// bookingTickets lists all tickets and passes of a booking.
 type bookingTickets struct {
 	Items  []engine.SignedTicket `json:"items"`
 	Passes []engine.Pass         `json:"passes,omitempty"`

@@ -10,6 +10,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
+// This file holds the helpers of routes that return a list either as one page of JSON or as a whole file, such as CSV or XLSX.
+
 // listRequest is a request for one page of a list as JSON, or for all of it in another format.
 type listRequest[Query any] struct {
 	query Query

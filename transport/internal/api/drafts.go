@@ -12,11 +12,12 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file has the routes with which an editor saves its unfinished work on a chart.
+// This file defines the routes for drafts. A draft is the unfinished work on a chart that an editor saves: its design, which is a
+// JSON document, and its pictures.
 
 const (
 	maxDraft     = draft.MaxDesignBytes + draft.MaxPicturesBytes + 1<<20 // bytes of a body
-	draftTimeout = 2 * time.Minute                                       // for it to arrive
+	draftTimeout = 2 * time.Minute                                       // how long the body may take to arrive
 )
 
 // draftRoutes returns no routes for an engine without drafts. Even reads need the permission Make, because a draft is not published.
@@ -35,7 +36,8 @@ func (a *API) draftRoutes() []Route {
 	}
 }
 
-// wholeDraft sends a design as it is stored. The encoder would copy it twice, and write six bytes for each < in it.
+// wholeDraft responds with a draft, and splices the design into the JSON exactly as it is stored. The JSON encoder would copy the
+// design twice, and write six bytes for each < in it.
 func wholeDraft(d draft.WithDesign) Response {
 	head, _ := json.Marshal(d.Draft) // strings, numbers and times of the log can always be encoded
 	res := dispatch.OK(map[string]any{"pictures": d.Pictures})
@@ -63,6 +65,8 @@ func readDraftSave(c *Request, s *draft.Service) draft.Save {
 	if !ok {
 		return r
 	}
+
+	// Decode the fields of the uploaded document.
 	body := request.ReadObject(text)
 	for _, name := range []string{"name", "edited"} { // required, though "" and false are valid
 		if !body.Has(name) {

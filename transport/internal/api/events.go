@@ -17,6 +17,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
+// This file defines the routes that create, change, cancel and delete events, and that move an event to another chart. A
+// cancellation and a move can be dry runs, which respond with what would happen and change nothing. The cached reads of events are
+// in events_read.go.
+
 func (a *API) eventRoutes() []Route {
 	remove := dispatch.WithoutResult(a.Backend.DeleteEvent)
 	return []Route{

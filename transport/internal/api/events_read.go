@@ -14,6 +14,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
+// This file serves the reads of one event and of a page of events. Both are cached: each want function decodes a request into a
+// response.Wanted, whose Now returns the resource's current state, whose Read renders the body if the cache has none for that state,
+// and whose Head sets the ETag and other headers.
+
 // wantEvents reads a request for a page of events, by date.
 func (a *API) wantEvents(c *Request) *response.Wanted {
 	q := c.Query()
@@ -36,7 +40,7 @@ func (a *API) wantEvents(c *Request) *response.Wanted {
 	filter.After, filter.Limit = q.Page()
 	level := engine.ConsistencyFrom(c.Context())
 	want := eventsWanted(fmt.Sprintf("events %d %#v", level, filter), level)
-	// The index has no names, statuses or charts.
+	// The index of events does not cover names, statuses or charts, so filtering by them is costly.
 	want.Costly = filter.Query != "" || filter.Status != "" || filter.Unpublished || filter.ChartID+filter.ChartSHA256 != "" || filter.Limit > cheapEvents
 	want.Now = func(ctx context.Context) (response.State, error) {
 		page, err := a.Backend.Events(engine.WithConsistency(ctx, level), filter)
@@ -63,7 +67,8 @@ func (a *API) wantEvents(c *Request) *response.Wanted {
 // cheapEvents is the longest page of events that does not count as a costly read; see dispatch.Route.Costly.
 const cheapEvents = 100
 
-// pageState returns what a page of events shows. own means that the caller's scope has selected them.
+// pageState returns the cache state of a page of events: a hash of everything that the page shows. own says that the events were
+// selected by the caller's scope, which makes the page private.
 func pageState(page *engine.EventPage, own bool) (at response.State) {
 	at.Private = own
 	d := sha256.New()
@@ -85,8 +90,8 @@ func stateOf(e *engine.Event) response.State {
 	return response.State{Name: settingsTag(e), Version: e.Version, Private: e.Audience != "", Uniform: e.Uniform}
 }
 
-// settingsTag returns the part of an event's ETag that covers all but its seats. Everything else follows from these
-// fields.
+// settingsTag returns the piece of an event's ETag that covers everything except its seats. The event's other fields follow from the
+// fields that are used here.
 func settingsTag(e *engine.Event) string {
 	name := e.Epoch
 	if e.SettingsVersion > 1 {

@@ -17,6 +17,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
+// This file serves the feed: the bookings, ordered by their last change. A shop follows it to keep its own copy of them. A request
+// may wait for the next change (long polling).
+
 const maxFeedWait = 30 // seconds
 
 func (a *API) feedRoutes() []Route {
@@ -44,6 +47,8 @@ func (a *API) getFeed(ctx context.Context, r listRequest[engine.FeedQuery]) (Res
 	if err != nil {
 		return Response{}, err
 	}
+
+	// Convert the items to the form in which the API shows them.
 	shown := make([]engine.FeedItem, 0, len(page.Items)) // never null in JSON
 	for _, it := range page.Items {
 		it.At = it.At.UTC()
@@ -54,6 +59,8 @@ func (a *API) getFeed(ctx context.Context, r listRequest[engine.FeedQuery]) (Res
 		shown = append(shown, it)
 	}
 	page.Items = shown
+
+	// Link to the next page, with the same options.
 	next := url.Values{"after": {page.Next}}
 	if r.query.Limit != 0 {
 		next.Set("limit", strconv.Itoa(r.query.Limit))
@@ -77,6 +84,8 @@ func (a *API) feed(ctx context.Context, query engine.FeedQuery) (engine.FeedPage
 	if query.Wait == 0 {
 		return scope.Feed(ctx, a.Engine.Feed, query)
 	}
+
+	// Wait for the page in a context that is cancelled if the server stops.
 	waiting, cancel := context.WithCancel(ctx)
 	defer cancel()
 	ended := make(chan struct{})
@@ -91,6 +100,8 @@ func (a *API) feed(ctx context.Context, query engine.FeedQuery) (engine.FeedPage
 	page, err := scope.Feed(waiting, a.Engine.Feed, query)
 	cancel()
 	<-ended
+
+	// If the stop has interrupted the wait, say so. Otherwise check that the caller may still see the result.
 	select {
 	case <-a.Stopping:
 		if err != nil {

@@ -16,6 +16,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
+// This file defines the routes for guests, who are buyers without an account. The cluster signs a guest's token itself. A guest can
+// confirm their mail address with a code that is mailed to them, or get a token by opening a mailed link.
+
 // GuestRotationPath is the pattern at which the guests' secret is replaced.
 const GuestRotationPath = "/v1/guests/secret/rotate"
 
@@ -30,7 +33,7 @@ func (a *API) guestRoutes() []Route {
 	}
 }
 
-// tokenIssued has a credential, so it must not be cached, whatever an application's middleware has set.
+// tokenIssued responds with a credential. It forbids caching, whatever an application's middleware has set.
 func tokenIssued[T any](v T) Response {
 	return Response{Status: http.StatusCreated, Header: http.Header{"Cache-Control": {"no-store"}}, Value: v}
 }
@@ -43,6 +46,7 @@ func readGuest(c *Request) guest.Request {
 	}
 }
 
+// guestToken issues a guest's token. A request that confirms a mailed code counts as a guess, unless it succeeds or is malformed.
 func (a *API) guestToken(ctx context.Context, r guest.Request) (guest.Token, error) {
 	if !r.Confirms() {
 		return a.Backend.GuestToken(ctx, r)
@@ -70,7 +74,7 @@ func readGuestCode(c *Request) guest.CodeRequest {
 
 func (a *API) sendGuestCode(ctx context.Context, r guest.CodeRequest) (guest.Challenge, error) {
 	r.Permit = func() error {
-		// The mailbox takes the place of the holder, so each recipient costs a solution.
+		// The bot check is bound to the mailbox instead of a holder, so each recipient costs the caller a solved challenge.
 		if err := a.People.Check(ctx, a.anyBotCheck(ctx), mail.Mailbox(r.Email), r.EventID); err != nil {
 			return err
 		}
@@ -105,7 +109,8 @@ func (a *API) cameThroughUntrustedProxy(c *Request) bool {
 	return !from.IsValid() || from.IsPrivate() && !a.TrustsProxies
 }
 
-// guestLanguage returns the language that a request names or, for a guest, else that of the browser.
+// guestLanguage returns the language that the request names. If it names none and the caller is a guest, it returns the browser's
+// language.
 func guestLanguage(c *Request, named string) string {
 	if named == "" && c.Caller.Identity.IsGuest() {
 		return browserLanguage(c)

@@ -12,6 +12,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
+// This file serves an event's heat report, which says which seats and sections buyers compete for most.
+
 const (
 	// heatFresh is how long a report is used before a new one is made.
 	heatFresh = time.Second
@@ -59,11 +61,11 @@ func (a *API) wantHeat(c *Request) *response.Wanted {
 	}
 }
 
-// heatReports has the latest report of each event, with as many seats as a request may ask for.
+// heatReports caches the latest report of each event. A cached report lists as many seats as any request may ask for.
 type heatReports struct {
 	mu    sync.Mutex
-	by    map[string]*heatReport // of events that exist; at most maxHeatReports
-	first map[string]*heatReport // first reports that are being made, perhaps of no event; at most one for each request
+	by    map[string]*heatReport // by event ID, only for events that exist; at most maxHeatReports
+	first map[string]*heatReport // first reports in progress, whose event may not exist; at most one per request
 }
 
 // heatReport is the latest report of one event. The first caller that needs a newer one makes it while the others wait.

@@ -19,6 +19,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
+// This file defines the two routes that import bookings from another system. One takes the bookings as JSON. The other takes a
+// spreadsheet, which package bookinglist converts to the same items. Both report a result for each booking.
+
 // importRoutes returns the routes for the bookings of other systems.
 func (a *API) importRoutes() []Route {
 	return []Route{
@@ -126,6 +129,7 @@ type bookingFile struct {
 }
 
 func (a *API) readBookingFile(c *Request) bookingFile {
+	// Read the options in the query, and check the scope before the file is read.
 	q := c.Query()
 	r := bookingFile{dryRun: q.Flag("dry_run"), override: readOverride(c, q.Flag("override"))}
 	o := bookinglist.Options{
@@ -146,6 +150,8 @@ func (a *API) readBookingFile(c *Request) bookingFile {
 	if o.EventID != "" {
 		c.Deny(scope.CheckEvents(c.Caller.Identity, o.EventID))
 	}
+
+	// Read the file. Its rows may name events, which are looked up only if they are in the caller's scope.
 	data, about, ok := readUpload(c)
 	if !ok {
 		return r
@@ -160,6 +166,8 @@ func (a *API) readBookingFile(c *Request) bookingFile {
 		}
 		return lookUp(id)
 	}
+
+	// Parse the bookings, and turn an ambiguous or oversized file into a problem document.
 	var err error
 	r.List, err = bookinglist.ReadContext(c.Context(), data, o)
 	if p := unclearFile(err, readingOf(r.List)); p != nil {
@@ -213,10 +221,20 @@ type importedRow struct {
 }
 
 func (a *API) importFile(ctx context.Context, r bookingFile) (*importedFile, error) {
-	out := &importedFile{r.Sheet, r.Sheets, readingOf(r.List), response.NeverNull(r.Warnings), []chart.Problem{}, len(r.Problems), make([]importedRow, 0, len(r.Bookings))}
+	out := &importedFile{
+		Sheet:    r.Sheet,
+		Sheets:   r.Sheets,
+		Reading:  readingOf(r.List),
+		Warnings: response.NeverNull(r.Warnings),
+		Problems: []chart.Problem{},
+		Unread:   len(r.Problems),
+		Items:    make([]importedRow, 0, len(r.Bookings)),
+	}
 	for _, q := range r.Grouped {
 		out.Problems = append(out.Problems, chart.Problem{Where: q.Where, Problem: q.Problem})
 	}
+
+	// Import the bookings in batches of the engine's maximum size. If a later batch fails, the earlier batches stay imported.
 	for some := range slices.Chunk(r.Bookings, engine.MaxImport) {
 		call := engine.ImportRequest{DryRun: r.dryRun, Override: r.override, Items: make([]engine.ImportItem, len(some))}
 		for i := range some {

@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
+// This file defines the routes with which a venue connects its own systems: webhooks, which are messages from Usher to a shop, and
+// origins, which are the sites of its pages. A dead letter is a webhook message that could not be delivered.
+
 // integrationRoutes returns the routes for a venue's own webhooks and origins. Reading them takes the same permission as
 // changing them, because URLs often contain tokens.
 func (a *API) integrationRoutes() []Route {
@@ -49,7 +52,7 @@ func readWebhookDeletion(c *Request) integration.Ref {
 	return webhookRef(c)
 }
 
-// webhookPatch has the settings that a request gives; nil: it does not give that one.
+// webhookPatch holds the settings that a request gives. A field is nil if the request does not give it.
 type webhookPatch struct {
 	integration.Ref
 	url            *string
@@ -108,7 +111,7 @@ func webhookCreated(w integration.Webhook) Response {
 	return res
 }
 
-// withSecret must not be cached, whatever an application's middleware has set.
+// withSecret responds with a webhook that includes its secret. It forbids caching, whatever an application's middleware has set.
 func withSecret(w integration.Webhook) Response {
 	return Response{Status: http.StatusOK, Header: http.Header{"Cache-Control": {"no-store"}}, Value: w}
 }
@@ -120,7 +123,8 @@ func readWebhookPatch(c *Request) webhookPatch {
 	return p
 }
 
-// changeWebhook needs a key for all venues whose bookings the webhook gets afterwards, since the key can choose its URL.
+// changeWebhook applies a patch. The caller's scope must include every venue whose bookings the webhook will then receive, because
+// the caller can choose its URL.
 func (a *API) changeWebhook(ctx context.Context, p webhookPatch) (integration.Webhook, error) {
 	return a.Backend.Integrations.ChangeWebhook(ctx, p.Ref, func(s *integration.Settings) error {
 		p.apply(s)

@@ -13,6 +13,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
+// This file defines the routes for the invitations of an event's waiting room. An invitation is a code that a buyer presents when
+// they join. Staff upload invitations as a list, download them, and withdraw them one by one.
+
 func (a *API) invitationRoutes() []Route {
 	const path = "/v1/events/{event_id}/room/invitations"
 	return []Route{

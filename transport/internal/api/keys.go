@@ -65,7 +65,7 @@ func (a *API) createKey(ctx context.Context, n access.NewKey) (access.Created, e
 	return keys.Create(ctx, n)
 }
 
-// keyCreated has the secret, so it must not be cached, whatever an application's middleware has set.
+// keyCreated responds with a new key, including its secret. It forbids caching, whatever an application's middleware has set.
 func keyCreated(k access.Created) Response {
 	res := dispatch.Created("/v1/keys/"+k.KeyID, k)
 	res.Header = http.Header{"Cache-Control": {"no-store"}}

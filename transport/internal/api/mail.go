@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
+// This file defines the routes for the mail that Usher sends to buyers: its status and failures, sending it again, and the request
+// of a buyer who wants the links to their orders.
+
 func (a *API) mailRoutes() []Route {
 	b := a.Backend
 	return []Route{

@@ -14,6 +14,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
+// This file defines the routes that change a booking's tickets. A move gives the booking other seats, ticket types or events, and
+// may need a payment for the difference. A reissue replaces the tickets' codes. A preview says what a move or a cancellation would
+// do.
+
 func (a *API) moveRoutes() []Route {
 	move := func(ctx context.Context, r engine.MoveRequest) (moved, error) {
 		b, err := a.Backend.MoveBooking(ctx, r)
@@ -37,7 +41,8 @@ func moveInScope(c *Request, r engine.MoveRequest) error {
 	return cmp.Or(scope.Booking(c, r), scope.CheckFilter(c.Caller.Identity, r.EventID), scope.CheckFilter(c.Caller.Identity, r.Through))
 }
 
-// unaudited reads a preview of a change, which is left out of the audit log even if the change would override a rule.
+// unaudited wraps the decoder of a change for use by its preview, which is left out of the audit log even if the change would
+// override a rule.
 func unaudited[In any](read func(*Request) In) func(*Request) In {
 	return func(c *Request) In {
 		defer c.SkipAudit()

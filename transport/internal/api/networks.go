@@ -7,7 +7,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// networkRoutes returns the routes with which staff see and remove what the guests of one network have of an event.
+// networkRoutes returns the routes with which staff list and remove what guests have taken of an event, by network. A guest is a
+// buyer without an account, and a network is an IPv4 address or an IPv6 prefix.
 func (a *API) networkRoutes() []Route {
 	if a.Backend.Networks == nil {
 		return nil

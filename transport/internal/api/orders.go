@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
+// This file defines the routes for a booking's order, which is what a shop stores with it: its own reference, the buyer's address,
+// names and metadata. An erasure removes such personal data.
+
 // orderRoutes returns the routes for what shops store with their orders, and for erasing it.
 func (a *API) orderRoutes() []Route {
 	return []Route{
@@ -20,7 +23,7 @@ func (a *API) orderRoutes() []Route {
 	}
 }
 
-// readErasure does not act for the holder, because the audit log would then name it.
+// readErasure decodes a request to erase personal data. It does not call ActFor, because the audit log would then name the holder.
 func readErasure(c *Request) engine.EraseRequest {
 	body := c.Body()
 	return engine.EraseRequest{

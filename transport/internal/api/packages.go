@@ -15,6 +15,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
+// This file defines the routes for packages. A package is a set of events, its nights, that are sold together with the same seat at
+// one price, such as a season ticket. Its seat map combines the maps of all its nights. A span is the same for consecutive nights,
+// such as a hotel stay, and shares that code. A visitor is a caller without credentials.
+
 const packagePath = "/v1/events/{event_id}/packages/{name}"
 
 // packageRoutes check only the scope of {event_id}. The engine knows the package's other nights, and checks theirs.
@@ -86,6 +90,8 @@ func (a *API) nightsSeats(ctx context.Context, read nightsReader, versionOnly bo
 	if err != nil {
 		return nil, response.State{}, err
 	}
+
+	// Unless the caller is a visitor, read the version again as a visitor. If that fails, the map is private.
 	if i := scope.Of(ctx); i == nil || i.Role != access.Nobody {
 		_, err = read(engine.WithCaller(ctx, engine.Caller{Identity: &access.Identity{Role: access.Nobody}}), true)
 	}
@@ -97,7 +103,8 @@ func (a *API) nightsSeats(ctx context.Context, read nightsReader, versionOnly bo
 // maxHeaderAreas keeps the header near the 4 KB that proxies allow by default.
 const maxHeaderAreas = 500
 
-// freePlaces returns the value of the header Usher-Areas.
+// freePlaces returns the value of the header Usher-Areas: the number of free places in each area, separated by commas. It returns ""
+// if there are too many areas.
 func freePlaces(areas []engine.AreaCount) string {
 	if len(areas) > maxHeaderAreas {
 		return ""

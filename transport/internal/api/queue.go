@@ -18,13 +18,17 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
+// This file defines the routes that buyers use in a waiting room. A buyer joins and gets a queue ticket, with which they read their
+// position, leave, or set a request for seats. When their turn comes, the position includes an admission token. A shop with its own
+// pages can name a return URL to send the admitted buyer to, and can verify the admission.
+
 // The patterns at which holders join a queue, and read their position.
 const (
 	JoinPath     = "/v1/events/{event_id}/queue"
 	PositionPath = "/v1/queue/{ticket}"
 )
 
-// QueuePermission is what both need.
+// QueuePermission is the permission that joining and reading a position need.
 const QueuePermission = access.Buy
 
 func (a *API) queueRoutes() []Route {
@@ -41,7 +45,7 @@ func (a *API) queueRoutes() []Route {
 // placed is the response about a queue ticket.
 type placed struct {
 	engine.Place
-	returnURL string // of the request
+	returnURL string // where to send the buyer once admitted; "" if the request names none
 }
 
 func (p *placed) appendJSON(to []byte) []byte {
@@ -80,6 +84,8 @@ func readJoin(c *Request) joinRequest {
 	if i := c.Caller.Identity; r.Email != "" || i != nil && i.Email != "" {
 		r.Language = guestLanguage(c, r.Language)
 	}
+
+	// Choose the line: by a channel's key, by a channel's name, or else by the channels in the caller's token.
 	switch i := c.Caller.Identity; {
 	case body.Has("channel_key"):
 		r.ChannelKey = body.Text("channel_key")
@@ -114,6 +120,8 @@ func (a *API) join(ctx context.Context, r joinRequest) (placed, error) {
 	return placed{p, r.returnURL}, err
 }
 
+// checkJoin runs the checks that precede a join: the return URL, the bot check, the rate limit, and the limit on wrong channel keys.
+// It sets r.guessed if the join tries a channel key.
 func (a *API) checkJoin(ctx context.Context, r *joinRequest) (err error) {
 	if err := a.checkReturn(ctx, r.EventID, r.returnURL); err != nil {
 		return err
@@ -166,7 +174,7 @@ func (a *API) position(ctx context.Context, r ticketRequest) (placed, error) {
 	return placed{p, r.returnURL}, a.checkPosition(ctx, p.EventID, r.returnURL)
 }
 
-// checkPosition is scope.QueueTicket for a position that has been read already, and checks the return URL.
+// checkPosition checks that the event of a position is in the caller's scope, and that it allows the return URL.
 func (a *API) checkPosition(ctx context.Context, eventID, returnURL string) error {
 	if !scope.Of(ctx).Reaches(eventID) {
 		return engine.ErrUnknownTicket

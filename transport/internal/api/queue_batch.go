@@ -11,11 +11,14 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// A gateway's link brings hundreds of joins and reads of positions at once. JoinAll and ReadPositions take them through the same steps
-// as their routes, with one call of Usher's own engine. No buyer's own step may wait, or it would delay the others.
+// A gateway forwards its buyers' requests to a node over one connection, which brings hundreds of joins and reads of queue positions
+// at once. JoinAll and ReadPositions take these requests through the same steps as their routes do, but with one call of the engine
+// for the whole batch. No step for a single buyer may block, because that would delay the others. A request that would have to wait
+// is handed back with ErrNotAsync, and is then served by its ordinary route.
 
-// Respond gets the response to request i of a batch, or its error. That is [ErrNotAsync] if the request has had no effect, and must
-// take its route. The request is not used afterwards. Respond is called once for each request, from any goroutine.
+// Respond receives the response to request i of a batch, or its error. The error is [ErrNotAsync] if the request has had no effect
+// and must be served by its ordinary route. The request is not used afterwards. Respond is called once for each request, from any
+// goroutine.
 type Respond func(i int, res Response, err error)
 
 // IsQuickJoin reports whether a request is for JoinAll. A long body may wait for memory, and only the route checks If-Match.
@@ -39,6 +42,8 @@ func (a *API) JoinAll(ctx context.Context, eventID string, all []*Request, respo
 	sent := make([]pending, 0, len(all))
 	callers := make([]context.Context, 0, len(all))
 	rs := make([]engine.JoinRequest, 0, len(all))
+
+	// Decode and check each request, and collect the joins that may go ahead.
 	public := a.isPublicHere(ctx, eventID)
 	for i, c := range all {
 		if c == nil {
@@ -57,6 +62,8 @@ func (a *API) JoinAll(ctx context.Context, eventID string, all []*Request, respo
 		sent = append(sent, pending{i, r.returnURL, r.guessed})
 		rs = append(rs, r.JoinRequest)
 	}
+
+	// Make all joins in one call. k is an index into the collected joins.
 	a.Backend.Core.JoinEach(ctx, callers, rs, func(k int, p engine.Place, err error) {
 		if sent[k].guessed != nil {
 			sent[k].guessed(err)
@@ -107,7 +114,7 @@ func forReturnURL(c *Request, returnURL string) context.Context {
 	return engine.WithConsistency(c.Context(), engine.Local)
 }
 
-// ReadPositions is JoinAll for reads of positions.
+// ReadPositions serves reads of queue positions that the pipeline has admitted, with one call of the engine. It skips nil requests.
 func (a *API) ReadPositions(ctx context.Context, all []*Request, respond Respond) {
 	indexes := make([]int, 0, len(all))
 	tickets := make([]string, 0, len(all))

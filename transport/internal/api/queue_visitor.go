@@ -8,8 +8,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// A backend, such as a gate, can join for a visitor whom it knows only by a cookie. Anybody can have any number of cookies, so such a
-// holder gets the bounds of a guest instead of the backend's trust.
+// A backend, such as a gate in front of a website, can join a queue for a visitor whom it knows only by a cookie. Anybody can get
+// any number of cookies, so the backend sends the visitor's IP address along. The visitor is then limited like a guest, instead of
+// being trusted like the backend.
 
 var errVisitorAddress = fmt.Errorf("%w: only a backend's key may give a visitor_address", engine.ErrForbidden)
 

@@ -11,6 +11,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
+// This file defines the routes for a venue's quota, the limits on what it may use of the cluster, and for its current usage.
+
 func (a *API) quotaRoutes() []Route {
 	var usage func(context.Context, string) (quota.Usage, error)
 	var set func(context.Context, quota.Change) (quota.Usage, error)

@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
+// This file defines the routes for renewals. A package is a season's events, sold together with the same seat. A renewal is a long
+// hold of that package for a subscriber of the season before. Staff start the renewals of a package, and list their status.
+
 func (a *API) renewalRoutes() []Route {
 	const path = packagePath + "/renewals"
 	return []Route{

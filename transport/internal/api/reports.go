@@ -13,6 +13,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
+// This file defines the routes for the sales reports of an event or a venue, and for an event's attendance. Each report is served as
+// JSON, or as a CSV or XLSX file.
+
 // reportRoutes returns no routes if the engine has no reports.
 func (a *API) reportRoutes() []Route {
 	if a.Backend.Reports == nil {
@@ -33,9 +36,10 @@ func (a *API) reportRoutes() []Route {
 type reportRequest[Query any] struct {
 	query Query
 	exports.Format
-	file string // its name as a sheet
+	file string // the name of the CSV or XLSX file, without its extension
 }
 
+// newReportRequest reads the format of a report. The file's name is made of the words in name that are not empty, joined by hyphens.
 func newReportRequest[Query any](c *Request, q Query, name ...string) reportRequest[Query] {
 	c.Consistency()
 	file := strings.Join(strings.Fields(strings.Join(name, " ")), "-")

@@ -22,8 +22,8 @@ func readGiveBack(c *Request) engine.ResaleRequest {
 	return r
 }
 
-// readTakeBack reads which ticket to take back. A request without a body names at most one; without any, it is about
-// all.
+// readTakeBack reads which tickets to withdraw from resale. The request has no body, so its query names at most one ticket. If it
+// names none, all tickets are withdrawn.
 func readTakeBack(c *Request) engine.ResaleRequest {
 	q := c.Query()
 	r := engine.ResaleRequest{BookingID: c.Path("booking_id")}

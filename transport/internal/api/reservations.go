@@ -16,6 +16,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
+// This file defines the routes for holds, which the HTTP API calls reservations: listing, reading, changing, extending and releasing
+// them. It also serves quotes, which price a claim without making it, and the counter's variants of these routes, for staff who sell
+// in person. The claim itself is in claims.go.
+
 func (a *API) reservationRoutes() []Route {
 	const path = "/v1/reservations/{hold_id}"
 	return []Route{
@@ -172,7 +176,8 @@ func quoteInScope(c *Request, r engine.QuoteRequest) error {
 	return claimInScope(c, engine.HoldRequest{EventID: r.EventID, HolderID: r.HolderID})
 }
 
-// quote gives a quote a claim's bot check and limit on guesses, so that it is no cheaper way to try vouchers and keys.
+// quote prices a claim. It applies a claim's bot check and limit on guesses, so that a quote is not a cheaper way to try vouchers
+// and keys.
 func (a *API) quote(ctx context.Context, r engine.QuoteRequest) (q engine.Quote, err error) {
 	if r.NeedsAdmission() {
 		if err := a.People.Check(ctx, botcheck.Hold, r.HolderID, r.EventID); err != nil {
@@ -213,6 +218,8 @@ func readHoldChange(c *Request) engine.HoldChange {
 	if i != nil && i.Role == access.Buyer {
 		return r // a buyer can do nothing that is audited
 	}
+
+	// Mark the request for the audit log if it uses reserved ticket types, or if the hold is unusually long.
 	if h, err := c.Backend.Engine.HoldByID(c.Context(), r.HoldID); err == nil {
 		for _, it := range inItems(h) {
 			auditReservedTypes(c, it.EventID, r.Tickets)
@@ -224,7 +231,8 @@ func readHoldChange(c *Request) engine.HoldChange {
 	return r
 }
 
-// changeHold gives a change a claim's bot check and limit on guesses. The new hold counts as the old one did.
+// changeHold replaces a hold with a changed hold. It applies a claim's bot check and limit on guesses. The new hold takes over what
+// the old hold counted for in the limiter.
 func (a *API) changeHold(ctx context.Context, r engine.HoldChange) (h engine.Hold, err error) {
 	h, err = a.Engine.HoldByID(ctx, r.HoldID)
 	if err == nil {

@@ -20,6 +20,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
+// This file defines the routes of an event's waiting room as a whole. Staff read and change its settings, and follow the sale.
+// Everybody may read its progress and its draw, the verifiable lottery that orders the buyers who came before the opening (the
+// entrants). A waiting room has a general line, and may have a line for each channel.
+
 // roomRoutes returns the routes of an event's waiting room and of its sale's figures, for operators, and of its draw and progress, for everybody.
 func (a *API) roomRoutes() []Route {
 	const path = "/v1/events/{event_id}/room"
@@ -159,7 +163,8 @@ const DrawChunkPath = "/v1/events/{event_id}/room/draw/{draw_id}/{chunk}"
 
 var drawChunkHeader = http.Header{"Cache-Control": {response.Immutable}}
 
-// drawChunkRoute makes each chunk anew. That takes microseconds, and keeping thousands would evict seat maps and charts.
+// drawChunkRoute returns the route for the chunks of a draw. It does not use the cache: a chunk takes microseconds to build, and
+// keeping thousands would evict seat maps and charts.
 func drawChunkRoute(read func(ctx context.Context, eventID, drawID string, chunk int) ([]byte, error)) Route {
 	return dispatch.Public(DrawChunkPath, access.See, func(c *Request) (Response, error) {
 		if err := c.Decoded(); err != nil {
@@ -196,7 +201,8 @@ func (a *API) wantProgress(read progressReader, eventID, lineID string) *respons
 		if err != nil {
 			return nil, response.State{}, err
 		}
-		// Either can advance without the other, and neither decreases. The time also covers the stock, which has no version.
+		// The state's version is the sum of the document's version and its time. Either can advance without the other, and neither
+		// decreases. The time also covers the stock, which has no version.
 		at, err := a.withStale(ctx, eventID, response.State{Name: d.Epoch, Version: d.Version + uint64(d.ServerTime.UnixMilli())})
 		return d, at, err
 	}

@@ -12,7 +12,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// New returns the API of a backend. That of a gateway has only the route for seats.
+// New returns the API of a backend, with the routes that the backend supports. A gateway's backend has no engine, so its API has
+// only the route for seat maps.
 func New(c Config) *API {
 	a := &API{
 		Config: c,

@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
+// This file serves an event's seat map, either as JSON or packed into bytes. Responses are cached by the epoch and the version of
+// the seats. The version counts seat changes, and the epoch changes when a backup is restored.
+
 const packedType = "application/vnd.usher.seats"
 
 // SeatsPath is the pattern of seat maps.
@@ -45,7 +48,8 @@ func (a *API) wantSeats(c *Request) *response.Wanted {
 	return want
 }
 
-// wanted returns the representation of a seat map, without Now and Read. subject names the map in the cache.
+// wanted describes a seat map to the cache: its name, content type and headers. The caller adds Now, which finds the current state,
+// and Read, which renders the body. subject names the map in the cache.
 func (req *seatsRequest) wanted(subject string) *response.Wanted {
 	want := &response.Wanted{
 		Type: response.TypeJSON,
@@ -93,7 +97,8 @@ func readSeatsRequest(c *Request) seatsRequest {
 	format := readSeatsFormat(q)
 	c.Consistency()
 	req.level = engine.ConsistencyFrom(c.Context())
-	req.packed = c.Accepted(response.TypeJSON, packedType) == packedType && format == "" || format == "packed"
+	acceptsPacked := c.Accepted(response.TypeJSON, packedType) == packedType
+	req.packed = format == "packed" || format == "" && acceptsPacked
 	req.negotiated = format == "" && req.section == "" && !req.versions
 	if req.packed && req.section != "" {
 		q.Refuse("section", "the packed map always has all seats; request JSON instead")
@@ -137,6 +142,8 @@ func (a *API) seatsState(ctx context.Context, req *seatsRequest) (response.State
 	if err != nil || at.Version >= req.minVersion {
 		return at, err
 	}
+
+	// This replica is behind the requested version, so wait for it.
 	m, err := a.Backend.SeatMap(within, req.eventID, req.minVersion)
 	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
 		return at, &problem.Problem{Kind: problem.NotReached, Detail: fmt.Sprintf("version %d has not been reached within %v; the event is at %d",

@@ -16,7 +16,11 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// seriesRoutes returns the routes of runs. Each change has the path, the permission and the body of that for a single event.
+// This file defines the routes for a series: events that belong together, such as the run of a play. Each event is a night. The
+// routes return the series' calendar, apply one change to many nights, and copy an event.
+
+// seriesRoutes returns the routes of a series. Each change has the same path suffix, permission and body as the change of a single
+// event.
 func (a *API) seriesRoutes() []Route {
 	const path = "/v1/events/{event_id}/series"
 	change := func(method, rest string, permission access.Right, read func(*Request, *seriesChange)) Route {
@@ -139,12 +143,13 @@ type changedNight struct {
 	Error json.RawMessage `json:"error,omitempty"`
 }
 
-// changeSeries reports a request that is invalid for every night in the same way as one error. A merge patch can only be checked
-// against each night's settings.
+// changeSeries applies a change to the selected nights, and returns a result for each. A merge patch can only be checked against
+// each night's settings, so an invalid request fails night by night. If it fails in the same way for every night, changeSeries
+// returns that as one error.
 func (a *API) changeSeries(ctx context.Context, r seriesChange) (changedSeries, error) {
 	res, err := a.Backend.ChangeSeries(ctx, r.SeriesChange)
 	out := changedSeries{SeriesResult: res, Warnings: r.file.Warnings}
-	alike := true
+	alike := true // every night so far was skipped, or has failed with the same 400
 	var last *problem.Problem
 	for _, n := range res.Items {
 		item := changedNight{NightResult: n}

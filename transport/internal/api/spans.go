@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
+// This file serves the availability and the seat map of a span: consecutive events that are sold together with the same seat, such
+// as the nights of a hotel stay. A request names the first event in its path, and the last in the parameter "through".
+
 func (a *API) spanRoutes() []Route {
 	const path = "/v1/events/{event_id}/series/availability"
 	return []Route{
@@ -27,7 +30,7 @@ func (a *API) availability(ctx context.Context, span engine.SpanQuery) (engine.A
 	return a.Backend.Spans().Availability(ctx, span)
 }
 
-// wantSpanSeats is wantSeats for a request with "through".
+// wantSpanSeats describes the seat map of a span to the response cache. It rejects the options that only one event's map has.
 func (a *API) wantSpanSeats(c *Request, req *seatsRequest) *response.Wanted {
 	switch q := c.Query(); {
 	case a.Backend.Spans == nil:

@@ -16,9 +16,12 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
+// This file defines the routes for tills. A till is the money that one seller has taken and paid out at the counter. Its report
+// covers a period of time, and a closing ends a period and records what the seller has counted.
+
 const defaultTillLimit, maxLimit = 100, 1000
 
-// tills serves the reports and closings of tills. A till has the money that one seller has taken and paid out at the counter.
+// tills serves the reports and closings of tills.
 type tills struct {
 	*till.Service
 	api *API

@@ -8,8 +8,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// guardUnpublished completes a public route about an event, whose response may come from this node's cache and may be kept by
-// shared ones. For an unpublished event, only its staff get that response, and no cache may keep it. Other routes are unchanged.
+// guardUnpublished keeps the responses about an unpublished event out of shared caches. Only the event's staff get such a response,
+// but public routes normally allow caching. If t is a public route about an event, it is wrapped so that the response is marked
+// private unless the event is published. Any other route is returned unchanged.
 func (a *API) guardUnpublished(t Route) Route {
 	if t.Needs != access.See || !strings.Contains(t.Pattern, "{event_id}") {
 		return t

@@ -17,6 +17,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
+// This file defines the routes for a venue's public profile, such as its name and address, and for its logo. Both reads are cached:
+// Now returns the resource's current state, Read renders it, and Head sets its headers.
+
 func (a *API) venueRoutes() []Route {
 	const profile, logo = "/v1/venues/{venue_id}", "/v1/venues/{venue_id}/logo"
 	b := a.Backend

@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
+// This file defines the routes for an event's vouchers, which are codes that give a discount. Vouchers are added and withdrawn by
+// uploading a list, which may be a spreadsheet. A dry run reports how the list was read, and stores nothing.
+
 func (a *API) voucherRoutes() []Route {
 	const path = "/v1/events/{event_id}/vouchers"
 	return []Route{

@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
+// This file defines the routes for waiting lists. A buyer who finds no seats adds an entry for their party. When seats become free,
+// the entry gets an offer, which is a hold for the buyer.
+
 func (a *API) waitlistRoutes() []Route {
 	if a.Backend.WaitlistEntry == nil {
 		return nil
@@ -61,7 +64,7 @@ func readOfferTickets(c *Request) engine.OfferTickets {
 	return t
 }
 
-// auditOffer is auditReservedTypes for the tickets of a party.
+// auditOffer marks the request for the audit log if it asks for reserved ticket types.
 func auditOffer(c *Request, eventID string, t *engine.OfferTickets) {
 	var tickets []engine.TicketRequest
 	for name := range t.Types {
@@ -98,7 +101,8 @@ func (a *API) guessOffer(ctx context.Context, t *engine.OfferTickets, call func(
 	return w, err
 }
 
-// joinWaitlist puts the checks of the queue before a waiting list. An offer is a hold, so a bot check for holds applies too.
+// joinWaitlist adds an entry, after the same checks as for joining a waiting room. An offer is a hold, so a bot check for holds
+// applies too.
 func (a *API) joinWaitlist(ctx context.Context, r engine.WaitRequest) (engine.WaitlistEntry, error) {
 	if err := a.checkJoiner(ctx, a.anyBotCheck(ctx), r.HolderID, r.EventID); err != nil {
 		return engine.WaitlistEntry{}, err

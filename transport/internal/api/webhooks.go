@@ -14,6 +14,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
+// This file receives the webhooks of payment providers, which report what has become of a payment.
+
 // webhookRoutes returns the route for the webhooks that payment providers send. The provider's signature over the body
 // authenticates the request, so it needs no Content-Type and no key.
 func (a *API) webhookRoutes() []Route {

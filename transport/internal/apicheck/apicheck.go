@@ -16,8 +16,9 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 )
 
-// description is a JSON document with schemas. Objects in it are closed: they may have only the members that are
-// described. For clients they are open, because later servers may send more.
+// description is a JSON document with schemas, such as the OpenAPI document. A location in it is named by a JSON pointer. Its
+// objects are closed here: they may have only the members that are described. For clients they are open, because later servers may
+// send more.
 type description struct {
 	name    string
 	root    map[string]any
@@ -26,7 +27,7 @@ type description struct {
 
 	mu       sync.Mutex
 	compiled map[string]*jsonschema.Schema // by pointer
-	seen     map[string]bool               // pointers of what was sent
+	seen     map[string]bool               // the pointers of everything that has been seen in an exchange
 }
 
 func newDescription(name string, text []byte) (*description, error) {
@@ -178,7 +179,7 @@ func (d *description) members(pointer string, into map[string]bool) {
 	if s == nil || into[pointer] {
 		return
 	}
-	into[pointer] = false // known, and no member
+	into[pointer] = false // visited, but not itself a member
 	properties, _ := s["properties"].(map[string]any)
 	for name := range properties {
 		at := below(pointer, "properties", name)
@@ -196,7 +197,7 @@ func (d *description) members(pointer string, into map[string]bool) {
 	}
 }
 
-// unseen returns those of the pointers that were not seen, in order.
+// unseen returns, sorted, the pointers that are true in all and have not been seen in any exchange.
 func (d *description) unseen(all map[string]bool) (missing []string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -6,8 +6,9 @@ import (
 	"strings"
 )
 
-// Call checks a call that was no HTTP request of its own, but a part of a batch or a frame of a websocket, as if it had been
-// one. It returns whether the call was accepted.
+// This file checks calls: requests that travel as JSON inside a batch or a websocket frame, instead of as HTTP requests.
+
+// Call checks one call and its response, by converting them to an HTTP exchange. It returns whether the server accepted the call.
 func (c *Checker) Call(sent, got []byte) (accepted bool, err error) {
 	var response struct {
 		Status  int
@@ -27,6 +28,8 @@ func (c *Checker) Call(sent, got []byte) (accepted bool, err error) {
 	if err := json.Unmarshal(sent, &call); err != nil {
 		return accepted, nil // an invalid call, which the response rejects
 	}
+
+	// Build the equivalent HTTP request.
 	method, target, _ := strings.Cut(call.Call, " ")
 	r, err := http.NewRequest(method, target, nil)
 	if err != nil || target == "" {
@@ -38,6 +41,8 @@ func (c *Checker) Call(sent, got []byte) (accepted bool, err error) {
 	if call.Key != "" {
 		r.Header.Set("Idempotency-Key", call.Key)
 	}
+
+	// Build the equivalent HTTP response.
 	header := http.Header{"Content-Type": {"application/json"}}
 	if !accepted {
 		header.Set("Content-Type", problemType)
@@ -53,7 +58,8 @@ func (c *Checker) Call(sent, got []byte) (accepted bool, err error) {
 	return accepted, c.Check(&Exchange{Request: r, Sent: call.Body, Status: response.Status, Header: header, Body: response.Body})
 }
 
-// batch checks the calls of a batch. It takes those out that were rejected, because what they contain is not checked.
+// batch checks each call of a batch. It removes the rejected calls from x.Sent, because their content need not match the
+// description.
 func (c *Checker) batch(x *Exchange) error {
 	var sent struct {
 		Calls []json.RawMessage `json:"calls"`

@@ -7,6 +7,8 @@ import (
 	"strings"
 )
 
+// This file lists the fields of a request, as the OpenAPI document describes them, so that tests can try values in each field.
+
 // A Field is one place in a request that the description lets a client fill.
 type Field struct {
 	In string // path, query, header or body
@@ -85,7 +87,7 @@ func (s Schema) inner() (steps []Step) {
 	return steps
 }
 
-// Fields returns the parameters of one of Calls, and its JSON body with everything in it.
+// Fields returns the fields of a call such as "POST /v1/bookings": its parameters, its JSON body, and everything nested in the body.
 func (c *Checker) Fields(call string) (all []Field) {
 	method, path, _ := strings.Cut(call, " ")
 	item := below("#/paths", path)

@@ -18,6 +18,9 @@ import (
 	"github.com/usherhq/usher/transport/apidocs"
 )
 
+// This file checks HTTP exchanges against the OpenAPI document. A call is a method with a path pattern. Parameters named "at" are
+// JSON pointers into the document, and see marks a pointer as having occurred, for Unseen.
+
 // Checker checks HTTP requests and their responses.
 type Checker struct {
 	*description
@@ -61,9 +64,9 @@ type Exchange struct {
 	Body    []byte // the response's
 }
 
-// Check returns what of an exchange is not described, nil if all of it is. What a rejected request contains is not
-// checked.
+// Check returns an error if anything in the exchange is not described. The content of a rejected request is not checked.
 func (c *Checker) Check(x *Exchange) error {
+	// Find the call. A request that matches none must have been turned away, or be for a web page or a file.
 	method := x.Request.Method
 	if method == http.MethodHead {
 		method = http.MethodGet
@@ -89,6 +92,8 @@ func (c *Checker) Check(x *Exchange) error {
 			return fmt.Errorf("in a batch: %w", err)
 		}
 	}
+
+	// Check the response, and the request too if the server accepted it.
 	if err := c.response(at, x); err != nil {
 		return fmt.Errorf("%s: response %d: %w\n%.1000s", call, x.Status, err, x.Body)
 	}
@@ -122,6 +127,7 @@ func (c *Checker) problem(body []byte) (code string, err error) {
 var plainHeaders = []string{"Content-Type", "Content-Length", "Content-Encoding", "Date", "Vary", "Cache-Control", "Cdn-Cache-Control", "Connection", "Upgrade", "Www-Authenticate",
 	"X-Content-Type-Options", "Access-Control-Allow-Origin", "Access-Control-Expose-Headers", "X-Request-Id"}
 
+// response checks the status, headers and body of a response against the operation at the pointer.
 func (c *Checker) response(at string, x *Exchange) error {
 	at = below(at, "responses", strconv.Itoa(x.Status))
 	described := c.at(at)
@@ -129,7 +135,9 @@ func (c *Checker) response(at string, x *Exchange) error {
 		return fmt.Errorf("this status is not described")
 	}
 	c.see(at)
-	headers := map[string]string{} // as they are described, by the name that package http gives them: Etag for ETag
+
+	// Every header must be described, except those of HTTP itself.
+	headers := map[string]string{} // maps net/http's spelling (Etag) to the document's (ETag)
 	list, _ := described["headers"].(map[string]any)
 	for name := range list {
 		headers[http.CanonicalHeaderKey(name)] = name
@@ -140,6 +148,8 @@ func (c *Checker) response(at string, x *Exchange) error {
 		}
 		c.see(below(at, "headers", headers[name]))
 	}
+
+	// The body must have a described content type, and match its schema.
 	kind, _, _ := mime.ParseMediaType(x.Header.Get("Content-Type"))
 	content, _ := described["content"].(map[string]any)
 	if len(x.Body) == 0 {
@@ -168,7 +178,7 @@ func (c *Checker) body(at, kind string, media map[string]any, x *Exchange) error
 			return err
 		}
 	default:
-		return nil // the same comes without it in other tests
+		return nil // other tests check the same body uncompressed
 	}
 	schema := below(at, "schema")
 	switch {
@@ -190,9 +200,10 @@ func (c *Checker) body(at, kind string, media map[string]any, x *Exchange) error
 	return nil
 }
 
+// request checks the query, headers and body of a request against the operation at the pointer.
 func (c *Checker) request(at string, x *Exchange) error {
 	described := c.at(at)
-	known := map[string]string{} // pointers of the parameters, by place and name
+	known := map[string]string{} // pointers of the parameters, by location and name, such as "query limit"
 	list, _ := described["parameters"].([]any)
 	for i := range list {
 		pointer := below(at, "parameters", strconv.Itoa(i))
@@ -202,6 +213,8 @@ func (c *Checker) request(at string, x *Exchange) error {
 		p := c.at(pointer)
 		known[fmt.Sprint(p["in"], " ", p["name"])] = pointer
 	}
+
+	// Every query parameter must be described, and valid.
 	for name, values := range x.Request.URL.Query() {
 		plain, _, _ := strings.Cut(name, "[") // an object's member, as fencing_tokens[hall:2027-05-01]
 		pointer := known["query "+plain]
@@ -215,6 +228,8 @@ func (c *Checker) request(at string, x *Exchange) error {
 			}
 		}
 	}
+
+	// Usher's own headers must be described.
 	for name := range x.Request.Header {
 		pointer := known["header "+name]
 		if pointer != "" {
@@ -225,6 +240,8 @@ func (c *Checker) request(at string, x *Exchange) error {
 			return fmt.Errorf("the header %s is not described", name)
 		}
 	}
+
+	// The body must have a described content type and, if it is JSON, match its schema.
 	if len(x.Sent) == 0 {
 		return nil
 	}
@@ -237,7 +254,7 @@ func (c *Checker) request(at string, x *Exchange) error {
 		return nil // a file, whose type does not matter
 	}
 	if content[kind] == nil {
-		kind = "application/json" // as a server takes it that gets none, or that of curl -d
+		kind = "application/json" // the server assumes JSON if it gets no type, or that of curl -d
 	}
 	if content[kind] == nil {
 		return fmt.Errorf("a body of type %s is not described", kind)
@@ -264,7 +281,7 @@ func valueOf(c *Checker, parameter, text string) any {
 	return text
 }
 
-// Webhook returns what of a request that the server made is not described as the webhook with this name.
+// Webhook checks a request that the server made against the description of the named webhook.
 func (c *Checker) Webhook(name string, r *http.Request, sent []byte) error {
 	return c.request(below("#/webhooks", name, "post"), &Exchange{Request: r, Sent: sent})
 }
@@ -296,7 +313,7 @@ func (c *Checker) Unseen() []string {
 		responses, _ := c.at(at)["responses"].(map[string]any)
 		for status, response := range responses {
 			if status >= "400" {
-				continue // their codes count
+				continue // errors are counted by their codes instead
 			}
 			at := below(at, "responses", status)
 			all[at] = true

@@ -11,7 +11,8 @@ import (
 	"github.com/usherhq/usher/transport/apidocs"
 )
 
-// Live checks the text frames of websockets.
+// Live checks the text frames of websockets against the AsyncAPI document, and records which messages have occurred. Each websocket
+// is followed by a Socket.
 type Live struct {
 	*description
 	fromClient, fromServer []string // pointers of the messages that clients and the server send
@@ -40,7 +41,7 @@ func NewLive() (*Live, error) {
 	return l, nil
 }
 
-// Socket has the frames of one websocket.
+// Socket checks the frames of one websocket.
 type Socket struct {
 	live *Live
 	mu   sync.Mutex
@@ -59,7 +60,8 @@ func (s *Socket) Sent(frame []byte) {
 	}
 }
 
-// Got returns what of a frame of the server is not described. If the frame accepts a request, the request is checked, too.
+// Got checks a frame from the server, and returns an error if it is not as described. If the frame accepts a request, that request
+// is checked too.
 func (s *Socket) Got(frame []byte) error {
 	if err := s.live.checkOneOf(s.live.fromServer, frame); err != nil {
 		return err

@@ -15,7 +15,7 @@ import (
 // Backend is what a server serves from: a node's resolved engine, or a gateway's mirrors. It is safe for concurrent use.
 type Backend struct {
 	Reader
-	// Optional has the methods of the outermost wrapper where it has them, and otherwise those of Core. Published is never nil.
+	// Optional holds the outermost wrapper's methods where it has them, and otherwise Core's. Published is never nil.
 	Optional
 	// Engine is Config.Engine. It is nil on a gateway, which passes upstream whatever Reader cannot serve.
 	Engine Engine
@@ -26,7 +26,8 @@ type Backend struct {
 	Keys *access.Access
 	// Integrations has the webhooks and origins of venues. It is nil for an engine without them.
 	Integrations *integration.Service
-	// Settings returns an event's settings as this server has them: only their revision and Limited, unless they are newer than known.
+	// Settings returns an event's settings as this server sees them. Unless they are newer than the known revision, only Revision
+	// and Limited are set.
 	Settings func(ctx context.Context, eventID string, known engine.EventRevision) (Settings, error)
 
 	// The next three are faster or stricter forms of Hold, Chart and Ready. They are not taken from Core, because that would
@@ -59,6 +60,8 @@ type (
 // engine behind it is used only if the wrapper hands it over, with a method Unwrap.
 func Resolve(e Engine, ownAuth bool) *Backend {
 	b := &Backend{Reader: e, Engine: e}
+
+	// Find Usher's own engine: ask the wrapper for it, or else search the wrapper's fields.
 	wrapper, hasUnwrap := e.(unwrapper)
 	if hasUnwrap {
 		b.Core = wrapper.Unwrap()
@@ -70,6 +73,8 @@ func Resolve(e Engine, ownAuth bool) *Backend {
 			b.Core = cores[0]
 		}
 	}
+
+	// Collect the methods, the API keys and the integrations. Where the wrapper has its own, they take precedence.
 	b.bindMethods(e)
 	if b.Access != nil {
 		b.Keys = b.Access()

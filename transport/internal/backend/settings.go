@@ -10,6 +10,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
+// This file reads an event's settings for websockets and gateways, which must be told when the settings change. A revision
+// identifies one state of the settings: the event's epoch, which a restore replaces, its settings version, and whether it is
+// cancelled.
+
 // maxSettings bounds Settings.Event, in bytes, because it is sent to every websocket. Only prices by seat make an event longer.
 const maxSettings = 16 << 10
 
@@ -33,7 +37,7 @@ func (s *Settings) Newer(than engine.EventRevision) bool {
 	return r.Epoch != "" && (r.Epoch != than.Epoch || r.SettingsVersion > than.SettingsVersion || r.Cancelled && !than.Cancelled)
 }
 
-// readSettings is Backend.Settings on a node.
+// readSettings implements Backend.Settings on a node, by reading the event with the permissions of staff.
 func (b *Backend) readSettings(ctx context.Context, eventID string, known engine.EventRevision) (Settings, error) {
 	asStaff := engine.WithCaller(ctx, engine.Caller{})
 	s, err := b.readRevision(asStaff, eventID, known)
@@ -43,14 +47,18 @@ func (b *Backend) readSettings(ctx context.Context, eventID string, known engine
 	return s, err
 }
 
-// readRevision reads all but Settings.Limited. Without EventRevision, which is cheap, each call reads the whole event.
+// readRevision reads everything except Settings.Limited. If the engine lacks the cheap EventRevision, each call reads the whole
+// event.
 func (b *Backend) readRevision(asStaff context.Context, eventID string, known engine.EventRevision) (s Settings, err error) {
+	// Stop early if the caller already knows this revision.
 	if b.EventRevision != nil {
 		s.Revision, err = b.EventRevision(asStaff, eventID)
 		if err != nil || !s.Newer(known) {
 			return s, err
 		}
 	}
+
+	// Read the event. If staff see more than visitors do, read it again as a visitor.
 	e, err := b.Event(asStaff, eventID)
 	s.Private = e.Audience != ""
 	if err == nil && s.Private {
@@ -61,6 +69,8 @@ func (b *Backend) readRevision(asStaff context.Context, eventID string, known en
 		}
 		e = public
 	}
+
+	// Encode the public form, unless it is unpublished, not newer, or too long.
 	e = response.Event(e)
 	s.Revision = revisionOf(&e)
 	if err != nil || e.Unpublished || !s.Newer(known) {

@@ -9,8 +9,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// A wrapper that embeds transport.Engine hides Access, like all methods that the interface lacks. A server that took such a
-// wrapper for an engine without keys would let everybody in, so it searches for the engines behind it.
+// An application may give the server a wrapper around Usher's engine. A wrapper that embeds the interface transport.Engine hides the
+// engine's method Access, and with it the API keys. A server that mistook such a wrapper for an engine without keys would let
+// everybody in, so this file searches for the engines behind a wrapper.
 //
 // The search must read the wrapper's fields, by reflection: a wrapper may override every method through which its engine could be
 // asked. It runs only when a server is configured, and only for wrappers.

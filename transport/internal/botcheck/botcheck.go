@@ -104,18 +104,24 @@ func (c *Checker) Asks(caller engine.Caller, to Action) bool {
 		return false
 	}
 	i := caller.Identity
-	return i == nil && !c.trusted || i != nil && (i.Role == access.Buyer || i.Role == access.Nobody)
+	if i == nil {
+		return !c.trusted
+	}
+	return i.Role == access.Buyer || i.Role == access.Nobody
 }
 
 // IsQuick reports whether Check verifies a solution by itself, without waiting for a service.
 func IsQuick(solution string) bool { return isExemption(solution) || isWork(solution) }
 
-// Check returns nil if the caller may do this for the holder. Its error contains the challenge to solve.
+// Check returns nil if the caller may perform the action for the holder, because they need no challenge or have solved it. Otherwise
+// its error contains a challenge to solve.
 func (c *Checker) Check(ctx context.Context, to Action, holderID, eventID string) error {
 	caller := engine.CallerFrom(ctx)
 	if !c.Asks(caller, to) {
 		return nil
 	}
+
+	// Derive the secret that binds challenges to this holder and event.
 	if id, err := engine.CanonicalHolderID(holderID); err == nil {
 		holderID = id
 	}
@@ -123,6 +129,8 @@ func (c *Checker) Check(ctx context.Context, to Action, holderID, eventID string
 	if err != nil || !known {
 		return err // the engine refuses an unknown event
 	}
+
+	// Judge the request's solution, if it has one. Unless it is valid, respond with a new challenge.
 	with, _ := ctx.Value(exchangeKey{}).(*exchange)
 	why := errNoSolution
 	if with != nil && with.answer != "" {
@@ -174,6 +182,8 @@ type check struct {
 	Action    string          `json:"action,omitempty"`    // what the widget must be given as its action
 }
 
+// ask returns the problem that carries a new challenge: the verifier's widget if the service is available, otherwise a proof of
+// work.
 func (c *Checker) ask(secret [32]byte, why error) error {
 	var how check
 	if c.verifier != nil && !c.verifier.silent() {

@@ -7,6 +7,10 @@ import (
 	"strings"
 )
 
+// This file interprets the response of a bot protection service, to which the server has sent the token that a buyer's browser got
+// from the service's widget. The response may show that the service is not working (fault), or that an accepted token still falls
+// short of the operator's settings (objection).
+
 // verdict is a service's response. The services differ in which of the optional fields they send.
 type verdict struct {
 	Success  *bool    `json:"success"`
@@ -31,7 +35,8 @@ var mismatches = []string{
 func (d *verdict) fault(proven bool) error {
 	for _, code := range d.Errors {
 		// A success with an error is a service that lets everybody pass, for example beyond its quota.
-		if *d.Success || slices.Contains(outages, code) || !proven && slices.Contains(mismatches, code) {
+		misconfigured := !proven && slices.Contains(mismatches, code)
+		if *d.Success || slices.Contains(outages, code) || misconfigured {
 			return fmt.Errorf("it says %.100q", code)
 		}
 	}

@@ -24,8 +24,8 @@ type Verifier struct {
 	Log     *slog.Logger
 
 	MinScore  float64  // from 0 for a bot to 1 for a person; 0 means defaultMinScore
-	Action    string   // that tokens must have; "": any
-	Hostnames []string // of the pages that may show the widget; empty: any
+	Action    string   // the action that tokens must have; "" accepts any
+	Hostnames []string // the hosts whose pages may show the widget; empty accepts any
 
 	skipUntil atomic.Int64           // unix ms: the service counts as unavailable until then
 	nextLogAt atomic.Int64           // unix ms: no further rejected token is logged before
@@ -42,9 +42,10 @@ const (
 
 var verifying = &http.Client{
 	Timeout:       verifyTimeout,
-	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }, // it would get the secret
+	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }, // a redirect's target would get the secret
 }
 
+// silent reports whether the service is being skipped, because it has failed recently.
 func (v *Verifier) silent() bool { return time.Now().UnixMilli() < v.skipUntil.Load() }
 
 var errUnavailable = errors.New("the verification service is unavailable: solve the new challenge instead")
@@ -54,6 +55,8 @@ func (v *Verifier) verify(ctx context.Context, token string, address netip.Addr)
 	if v.silent() {
 		return errUnavailable
 	}
+
+	// Ask the service. If it fails or cannot judge the token, skip it for a while.
 	secret := v.Secret()
 	result, err := v.ask(ctx, secret, token, address)
 	if err == nil {
@@ -70,10 +73,15 @@ func (v *Verifier) verify(ctx context.Context, token string, address netip.Addr)
 	case !*result.Success:
 		return errWrong
 	}
+
+	// The service has accepted the token, so the secret is right. Now apply the operator's own conditions.
 	v.proven.Store(&secret)
 	if why := v.objection(result); why != "" {
 		// A wrong setting rejects every buyer, so operators must be able to see why.
-		if now, until := time.Now(), v.nextLogAt.Load(); now.UnixMilli() >= until && v.nextLogAt.CompareAndSwap(until, now.Add(logInterval).UnixMilli()) {
+		now := time.Now()
+		until := v.nextLogAt.Load()
+		logIsDue := now.UnixMilli() >= until
+		if logIsDue && v.nextLogAt.CompareAndSwap(until, now.Add(logInterval).UnixMilli()) {
 			v.Log.Warn("a token that the bot protection service accepted was rejected", "why", why)
 		}
 		return errWrong
@@ -81,6 +89,7 @@ func (v *Verifier) verify(ctx context.Context, token string, address netip.Addr)
 	return nil
 }
 
+// ask posts the token to the service, and returns its verdict.
 func (v *Verifier) ask(ctx context.Context, secret, token string, address netip.Addr) (*verdict, error) {
 	form := url.Values{"secret": {secret}, "response": {token}}
 	if v.isHCaptcha() && v.SiteKey != "" {

@@ -20,7 +20,7 @@ import (
 const (
 	algorithm = "PBKDF2/SHA-256"
 	rounds    = 1000 // of one slow hash
-	minHashes = 1500 // hashes
+	minHashes = 1500 // the counter to find is in [minHashes, maxHashes)
 	maxHashes = 3000
 )
 
@@ -42,6 +42,7 @@ func newWork(secret [32]byte, expires time.Time) ([]byte, error) {
 // isWork reports whether a solution is for a proof-of-work challenge: a JSON object in base64, which begins with "eyJ".
 func isWork(solution string) bool { return strings.HasPrefix(solution, "eyJ") }
 
+// judgeWork returns nil if the solution solves a challenge that was signed with the secret and has not expired.
 func judgeWork(secret [32]byte, solution string) error {
 	text, err := base64.StdEncoding.DecodeString(solution)
 	var p altcha.Payload
@@ -79,7 +80,8 @@ func signature(secret [32]byte, text []byte) []byte {
 	return h.Sum(nil)
 }
 
-// An exemption exempts its holder from further challenges until it expires.
+// An exemption is the reusable solution that a buyer gets after a verification service has accepted their token. It consists of this
+// prefix and, in base64, its expiry time (8 bytes, Unix seconds) followed by the HMAC of that time.
 const exemptionPrefix = "pass."
 
 func isExemption(solution string) bool { return strings.HasPrefix(solution, exemptionPrefix) }

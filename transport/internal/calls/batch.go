@@ -20,6 +20,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
+// This file serves POST /v1/batch, whose body is a list of calls: API requests written as JSON. The claims among them go to the
+// engine together. A few goroutines serve the other calls. The responses, called frames, are returned in the order of the calls.
+
 // The limits of a batch.
 const (
 	maxBatch       = 1000    // calls
@@ -46,7 +49,7 @@ func (s *Server) readBatch(r *dispatch.Request) *batch {
 type batch struct {
 	server    *Server
 	texts     []string // the calls
-	inherited []string // the holder header of the batch; see Inherited
+	inherited []string // the batch's holder header, which its calls inherit
 	relayed   bool     // it has come through a gateway
 	request   *dispatch.Request
 	memory    *limits.Grant // for the calls in flight and the responses; nil if there are only claims
@@ -61,6 +64,8 @@ func runBatch(ctx context.Context, b *batch) ([]Frame, error) {
 	texts := b.texts
 	b.begun = time.Now()
 	b.answers = make([]Frame, len(texts))
+
+	// Decode the calls, and separate the claims from the other calls.
 	calls := make([]*Call, len(texts))
 	claims := make([]*Call, 0, len(texts))
 	claimIndexes := make([]int, 0, len(texts))
@@ -78,6 +83,8 @@ func runBatch(ctx context.Context, b *batch) ([]Frame, error) {
 			otherIndexes = append(otherIndexes, i)
 		}
 	}
+
+	// Reserve memory for the other calls before any call has an effect.
 	workers := min(len(otherIndexes), batchAtOnce)
 	if workers > 0 {
 		b.memory = b.request.Memory()
@@ -85,12 +92,16 @@ func runBatch(ctx context.Context, b *batch) ([]Frame, error) {
 			return nil, err
 		}
 	}
+
+	// Hand all claims to the engine at once.
 	var pending sync.WaitGroup
 	pending.Add(len(claims))
 	b.server.Decide(ctx, claims, func(i int, frame Frame) {
 		b.answers[claimIndexes[i]] = frame
 		pending.Done()
 	})
+
+	// Meanwhile, each worker takes the next of the other calls until none is left.
 	var next atomic.Int64
 	for range workers {
 		pending.Go(func() {
@@ -119,6 +130,7 @@ func callIDs(batch string, n int) string {
 	return ids.String()
 }
 
+// do serves one call that is not a claim, and counts its response against the batch's limits.
 func (b *batch) do(ctx context.Context, c *Call) Frame {
 	if err := b.mayBegin(ctx); err != nil {
 		return b.server.Refuse(c, err)
@@ -146,7 +158,8 @@ func (b *batch) mayBegin(ctx context.Context) error {
 	return nil
 }
 
-// keep counts a response of size bytes. After an error, no further call begins.
+// keep counts a response of size bytes against the batch's limit, and charges the bytes in counted to the caller's memory budget.
+// After an error, no further call begins.
 func (b *batch) keep(size int, counted []byte) (err error) {
 	if b.bytes.Add(int64(size))-int64(size) > maxAnswerBytes {
 		err = &problem.Problem{Kind: problem.Overloaded, Detail: fmt.Sprintf("the responses before this one have more than %d bytes: retry it in a smaller batch", maxAnswerBytes)}
@@ -159,6 +172,8 @@ func (b *batch) keep(size int, counted []byte) (err error) {
 	return err
 }
 
+// batchReply joins the responses into {"answers":[…]}. A frame's long Body is not copied: it becomes a chunk of its own, between two
+// pieces of text.
 func batchReply(responses []Frame) dispatch.Response {
 	size := len(`{"answers":[]}`) + 1
 	for _, frame := range responses {

@@ -32,9 +32,10 @@ const CallCost = 8 << 10
 type Server struct {
 	Pipeline *dispatch.Pipeline
 	API      *api.API
-	// Resumed is told of each call. Its caller is in the context, having been authenticated when the websocket or batch began.
+	// Resumed is called for each call. The context holds the caller, who was authenticated when the websocket or batch began.
 	Resumed func(context.Context)
-	// NodeOnly has the routes that gateways lack. A gateway passes a batch on without reading it, so they are refused here.
+	// NodeOnly lists the routes that gateways lack. A gateway forwards a batch without reading it, so its calls to these routes are
+	// refused here.
 	NodeOnly []dispatch.Route
 }
 
@@ -43,7 +44,7 @@ func (s *Server) Do(ctx context.Context, c *Call, backlog func() <-chan struct{}
 	return s.do(ctx, c, backlog, nil)
 }
 
-// do is Do for a call that may have its span already.
+// do serves a call through the pipeline. span is the call's trace span if that has been started already, and otherwise nil.
 func (s *Server) do(ctx context.Context, c *Call, backlog func() <-chan struct{}, span trace.Span) Frame {
 	if c.err != nil {
 		return s.Refuse(c, nil)
@@ -72,7 +73,7 @@ func (s *Server) Refuse(c *Call, err error) Frame {
 	return x.frame
 }
 
-// Inherited returns the holder that the request for a websocket or a batch names, for ReadCall.
+// Inherited returns the holder header of the request that opened a websocket or a batch. Its calls act for that holder.
 func Inherited(opened request.Header) []string {
 	return slices.Clone(opened.Values(dispatch.HolderHeader))
 }

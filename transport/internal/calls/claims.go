@@ -18,7 +18,11 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// IsClaim reports whether a call is for Decide. All others are for Do.
+// This file is the fast path for claims that arrive together, in a batch or on a websocket. Other calls each take a goroutine
+// through the request pipeline. Claims go through only its admission step (authentication, rate limit and permission), are given to
+// the engine in one call, and have their responses encoded directly.
+
+// IsClaim reports whether a call can take the fast path of Decide. All other calls must be served by Do.
 func (s *Server) IsClaim(c *Call) bool {
 	return c.err == nil && s.API.Backend.HoldAsync != nil && api.IsQuickClaim(c.Method, c.target, &c.header, c.body)
 }
@@ -40,10 +44,12 @@ func (s *Server) Decide(ctx context.Context, calls []*Call, answered func(i int,
 	if len(calls) == 0 {
 		return
 	}
-	x := &exchange{server: s, ctx: ctx} // for all claims in turn
+	x := &exchange{server: s, ctx: ctx} // one exchange is reused for all claims
 	x.begin(calls[0])
 	s.Pipeline.Match(&x.Request)
 	c := &claims{s, timing.Context{Context: ctx}, x.Resource, time.Now(), calls, make([]atomic.Bool, len(calls)), answered}
+
+	// After a panic, every claim that has no response yet gets an error.
 	defer func() {
 		if v := recover(); v != nil {
 			err := problem.OfPanic(v)
@@ -52,12 +58,15 @@ func (s *Server) Decide(ctx context.Context, calls []*Call, answered func(i int,
 			}
 		}
 	}()
+
+	// Admit and decode each claim. A claim that is traced, or that needs a step that may wait, takes the ordinary route in its own
+	// goroutine.
 	rs := make([]engine.HoldRequest, len(calls))
 	callIndexes := make([]int, 0, len(calls))
 	for i, call := range calls {
 		x.begin(call)
 		x.Resource = c.resource
-		err := api.ErrNotAsync // a batch of claims has no spans
+		err := api.ErrNotAsync // stays if the claim is traced, because the fast path records no spans
 		if !s.Pipeline.StartSpan(&x.Request) {
 			err = s.Pipeline.Admit(&x.Request, api.ClaimPermission)
 		}
@@ -74,15 +83,20 @@ func (s *Server) Decide(ctx context.Context, calls []*Call, answered func(i int,
 			c.refuse(i, err)
 		}
 	}
+
+	// Let the engine decide the rest. k is an index into rs.
 	s.API.HoldAsync(&c.ctx, nil, rs[:len(callIndexes)], func(k int, r *engine.HoldRequest, res engine.HoldResult) { c.decided(callIndexes[k], r, res) })
 }
 
-// decided responds to claim i.
+// decided sends the response to claim i, which the engine has decided.
 func (c *claims) decided(i int, r *engine.HoldRequest, res engine.HoldResult) {
+	// Searching for other seats to suggest takes time, and this function must not block.
 	if res.Err != nil && c.API.MaySearch(*r, res.Err) {
 		go c.refuseWithSeats(i, *r, res.Err) // at most a few each second
 		return
 	}
+
+	// Encode the two common results, "granted" and "seats taken", by hand. Any other error goes through the pipeline.
 	to := make([]byte, 0, response.UsualSize)
 	status := http.StatusCreated
 	call := c.calls[i]
@@ -97,6 +111,8 @@ func (c *claims) decided(i int, r *engine.HoldRequest, res engine.HoldResult) {
 		c.refuse(i, c.API.Refusal(&c.ctx, *r, res.Err, false))
 		return
 	}
+
+	// Log, measure and deliver the response, unless the claim already has one.
 	if c.done[i].Swap(true) {
 		return
 	}

@@ -18,10 +18,12 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// ResponseHeaders are the headers that mean something to the caller. All others are about HTTP.
+// ResponseHeaders lists the headers that a call's response includes. The others concern only HTTP.
 var ResponseHeaders = []string{"ETag", "Location", "Retry-After", "Usher-Version", "Usher-Epoch", "Usher-Stale", "Usher-Areas", "Usher-Next", "Link", "Allow", botcheck.Header, observe.IDHeader}
 
-// exchange is the [dispatch.Conn] of one call.
+// exchange carries one call, a request that arrived as JSON in a websocket frame or a batch, through the request pipeline. It
+// implements [dispatch.Conn], the pipeline's view of a connection. The body is already in memory, and Send encodes the response into
+// frame.
 type exchange struct {
 	dispatch.Request
 	server *Server
@@ -66,12 +68,16 @@ func (x *exchange) Send() error {
 	if media, _, _ := strings.Cut(cmp.Or(res.Type, h.Get("Content-Type")), ";"); media != "" && media != response.TypeJSON && media != problem.Type {
 		return &problem.Problem{Kind: problem.OnlyHTTP, Detail: "the response is " + media + ", not JSON: make this call over HTTP"}
 	}
+
+	// Keep only the headers that matter to the caller.
 	shown := map[string]string{observe.IDHeader: x.ID}
 	for _, name := range ResponseHeaders {
 		if values := h.Values(name); len(values) > 0 {
 			shown[name] = strings.Join(values, ", ")
 		}
 	}
+
+	// Copy a short body into the frame's text. Refer to a long body instead, unless it is a problem or its buffer will be reused.
 	body := bytes.TrimRight(res.Body, "\n")
 	if x.Method == http.MethodHead {
 		body = nil

@@ -12,6 +12,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
+// This file decodes a call: an API request that is written as JSON, in a websocket frame or in a batch.
+
 // ID is the number that a client gave a call. Its response echoes it.
 type ID struct {
 	N     uint64
@@ -38,7 +40,7 @@ type Call struct {
 // names a holder, as an authenticating proxy does, the call acts for that holder; see Inherited.
 func ReadCall(f *request.Fields, inherited []string) *Call { return readCall(f, inherited, "") }
 
-// readCall is ReadCall with the request id for a call that brings none; "" for a random one.
+// readCall decodes a call, and frees f. A call that brings no request ID gets requestID, or a random ID if that is "".
 func readCall(f *request.Fields, inherited []string, requestID string) *Call {
 	defer f.Free()
 	f.Share()
@@ -48,6 +50,8 @@ func readCall(f *request.Fields, inherited []string, requestID string) *Call {
 		c.ID = ID{uint64(n), f.Failed() == nil}
 	}
 	c.readRoute(f)
+
+	// Take the body, and build the headers that the same HTTP request would have.
 	c.body = f.AnyText("body")
 	if c.body != "" {
 		c.header.Add("Content-Type", "application/json")
@@ -62,6 +66,8 @@ func readCall(f *request.Fields, inherited []string, requestID string) *Call {
 	if c.requestID == "" {
 		c.requestID = observe.NewID()
 	}
+
+	// An invalid call is still returned, so that its error can be sent with its ID.
 	if c.err = f.Done(); c.err == nil {
 		c.err = c.inherit(inherited)
 	}
@@ -77,6 +83,8 @@ func (c *Call) inherit(named []string) error {
 	if len(own) > 0 && (len(own) > 1 || own[0] != named[0]) {
 		return problem.BadField(dispatch.HolderHeader, "is not the holder that this connection or batch acts for")
 	}
+
+	// Add the values that the call does not already have.
 	for _, holder := range named[len(own):] {
 		c.header.Add(dispatch.HolderHeader, holder)
 	}

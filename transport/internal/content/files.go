@@ -42,7 +42,7 @@ var fileTypes = map[string]string{
 	".svg":  "image/svg+xml",
 	".txt":  "text/plain; charset=utf-8",
 	".wasm": "application/wasm",
-	".ts":   "text/plain; charset=utf-8", // elsewhere a video
+	".ts":   "text/plain; charset=utf-8", // package mime may take it for a video
 }
 
 // File is a file ready to send. Each encoding has its own ETag, because a strong tag names bytes, not content.
@@ -112,7 +112,7 @@ func (f *File) Below(base string) *File {
 		return f.mounted
 	}
 	other := NewFile(".html", LinksBelow(base, f.Plain))
-	other.packing.Do(func() {})
+	other.packing.Do(func() {}) // so that it is never compressed
 	return other
 }
 
@@ -139,6 +139,8 @@ func (f *File) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, http.StatusText(http.StatusMethodNotAllowed), http.StatusMethodNotAllowed)
 		return
 	}
+
+	// A URL with the current version can be cached indefinitely.
 	h.Set("Cache-Control", caching)
 	if r.URL.RawQuery == "v="+f.Version {
 		h.Set("Cache-Control", immutable)
@@ -147,6 +149,8 @@ func (f *File) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		h.Set("Access-Control-Allow-Origin", "*")
 		h.Set("Cross-Origin-Resource-Policy", "cross-origin")
 	}
+
+	// Choose between the plain and the compressed form, and send it unless the client already has it.
 	f.packing.Do(f.pack)
 	body, tag := f.Plain, f.plainTag
 	if f.packed != nil {

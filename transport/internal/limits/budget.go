@@ -7,10 +7,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// The budget is a server's pools of memory, CPUs and slots. The share of a Party (a caller, or a group of callers) is not a fixed
-// part of a pool. It is a fraction of what the pool has left, so it shrinks as more parties become busy, and something always
-// remains for the next one. Network switches divide their buffers in this way (Choudhury and Hahne, "Dynamic queue length
-// thresholds for shared-memory packet switches").
+// The budget is a server's pools of memory, CPUs and slots, which all callers share. A request takes units from a pool, and gives
+// them back when it ends. The share of a Party (a caller, or a group of callers) is not fixed. It is a fraction of what the pool has
+// left, so it shrinks as more parties become busy, and something always remains for the next party. Network switches divide their
+// buffers in this way (Choudhury and Hahne, "Dynamic queue length thresholds for shared-memory packet switches").
 
 // SmallBody is the size in bytes up to which the body of an HTTP request or response is not counted. A connection's buffers
 // are as large, so the limit on connections bounds such bodies, and claims need no lock.
@@ -19,14 +19,14 @@ const SmallBody = 16 << 10
 // SmallFrame is like SmallBody, for the response to a call in a batch or over a websocket. A connection can have a thousand.
 const SmallFrame = 1 << 10
 
-// BudgetSizes has the sizes of the pools that can be configured. All must be positive.
+// BudgetSizes holds the sizes of the pools that can be configured. All must be positive.
 type BudgetSizes struct {
 	RequestBytes, ResponseBytes int
 	Uploads, Exports, FeedWaits int
 	Sockets                     int
 }
 
-// Budget has the pools of a server. The zero value limits nothing.
+// Budget holds the pools of a server. The zero value limits nothing.
 type Budget struct {
 	Requests  *Pool // bytes of calls in flight: their bodies, and responses that are being built or collected
 	Responses *Pool // bytes of responses that clients have yet to read
@@ -72,6 +72,8 @@ func NewBudget(s BudgetSizes, log *slog.Logger, r prometheus.Registerer) (Budget
 		Sockets:   pool("websockets", "slots for websockets", s.Sockets),
 		SpanMaps:  pool("span-maps", "slots for live maps of spans and packages", spanMapSlots),
 	}
+
+	// Choose how each pool is divided among parties; budget_pool.go defines the rules.
 	b.Requests.sharing = strict
 	b.Responses.sharing = strict
 	b.Sockets.sharing = wide

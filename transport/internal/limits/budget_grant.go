@@ -2,12 +2,16 @@ package limits
 
 import "container/list"
 
+// A Pool is an amount of memory or slots that callers share. Each party, a caller or a group of callers, has an account in it, and
+// accounts form a tree: whatever an account holds also counts for its parents, up to the pool's root. This file adds units to an
+// account and takes them off again, on behalf of one request.
+
 // Grant is what one request holds of a pool. Its methods are safe for concurrent use. A nil Grant accepts everything.
 type Grant struct {
 	pool *Pool
 
 	// Guarded by pool.mu.
-	account *account      // nil once it is released
+	account *account      // nil once the grant is released
 	n       int           // units held, besides the bodies
 	bodies  []*byte       // the first byte of each body held; see heldBody
 	cut     func()        // aborts the response; see Pool.Unread
@@ -21,12 +25,14 @@ type heldBody struct {
 	first   *byte
 }
 
+// bodyUse says how many of an account's grants hold a body, and the body's size in bytes.
 type bodyUse struct{ grants, size int }
 
-// Grow adds n units. Its errors are those of [Pool.Take].
+// Grow adds n units. If they do not fit into the party's share, it adds nothing, and the error is the response to the caller.
 func (g *Grant) Grow(n int) error { return g.grow(n, nil) }
 
-// Keep is like Grow, for the bytes of a body that may be shared.
+// Keep charges the bytes of a body to the grant, or returns an error if they do not fit. A body that the party already holds costs
+// nothing more.
 func (g *Grant) Keep(body []byte) error { return g.grow(0, body) }
 
 func (g *Grant) grow(n int, body []byte) error {
@@ -83,6 +89,7 @@ func (g *Grant) Release() {
 	}
 }
 
+// release takes the grant's units and bodies off its account and all parents. The caller holds pool.mu.
 func (g *Grant) release() {
 	p := g.pool
 	g.add(-g.n)
@@ -118,7 +125,7 @@ func (g *Grant) add(n int) {
 	}
 }
 
-// missing returns what a body would add to an account.
+// missing returns how many bytes a body would add to an account: none if the account already holds it.
 func (p *Pool) missing(a *account, body []byte) int {
 	if len(body) == 0 || p.bodies[heldBody{a, &body[0]}].grants > 0 {
 		return 0

@@ -31,7 +31,7 @@ const (
 	staff partyKind = iota // an organizer, or the operators
 	buyers
 	buyer
-	visitor // without a network: all of them
+	visitor // the visitors of one network or, without a network, all visitors
 	provider
 	tickets
 	ticket
@@ -80,6 +80,7 @@ func (p Party) parent() (_ Party, ok bool) {
 	return Party{}, false
 }
 
+// single reports whether the party is one buyer or one network, rather than a group.
 func (p Party) single() bool { return p.kind == buyer || p.network.IsValid() }
 
 // weight says how much of a pool must stay free for each unit that the party holds. Alone, it can hold 1/(1+weight) of the

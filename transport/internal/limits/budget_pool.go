@@ -13,6 +13,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
+// This file decides whether a request for memory or slots fits into a pool. Requests are made for a Party: a caller, or a group of
+// callers. Each party with open grants has an account, and accounts form a tree, so a request must fit into the share of its own
+// account and of each parent. A share is not fixed: it depends on how much of the pool is still free (see fits).
+
 // Pool is an amount of bytes or slots, of which each party has a share. Its methods are safe for concurrent use. A nil Pool
 // grants everything.
 type Pool struct {
@@ -27,7 +31,7 @@ type Pool struct {
 	root     account              // the parent of all others; root.used is what the pool has given out
 	accounts map[Party]*account   // those with grants
 	bodies   map[heldBody]bodyUse // see Grant.Keep
-	unread   list.List            // of the *Grant that can be cut off, oldest first
+	unread   list.List            // of *Grant: those that can be cut off, oldest first
 	rejected uint64
 	watcher  func(change int) // may be nil
 }
@@ -52,14 +56,14 @@ const wideShare = 19
 // perTicket is how many slots one queue ticket may hold: for two tabs, and for a connection that has died unnoticed.
 const perTicket = 3
 
-// account has what a party holds.
+// account records what a party holds.
 type account struct {
 	party  Party
 	parent *account // nil for the root
 	grants int      // its own open grants, and its children
 	used   int      // including what its children hold
 	own    queue    // its own waiters
-	all    queue    // own, and the lines of its children
+	all    queue    // the queue of own and of its children's queues
 	burden int      // scratch space of Pool.victim
 }
 
@@ -153,16 +157,21 @@ func (p *Pool) fits(a *account, n int) bool {
 	left := p.size - p.root.used - n
 	switch {
 	case a.party.kind == ticket:
+		// A queue ticket has a fixed share.
 		return a.used+n <= perTicket
 	case a.used == 0 && (p.sharing == soft || p.sharing != strict && a.party.single()):
+		// A party that holds nothing gets its first request, if the pool's sharing allows that.
 		return true
 	case p.reserve > 0 && a.party.kind != tickets && left < p.unusedReserve():
+		// The rest of the pool is reserved for queue tickets.
 		return false
 	case p.sharing == wide && a.party != Party{}:
 		return left >= 0 && a.used+n <= wideShare*left+1
 	case p.sharing == soft && !a.party.single():
 		return a.used+n <= left+1
 	}
+
+	// The usual rule: for each unit that the party holds, as many units as its weight must stay free.
 	return left >= 0 && a.party.weight()*(a.used+n) <= left+1 // the 1 lets somebody have the last slot
 }
 
@@ -190,7 +199,8 @@ func (p *Pool) warn(full Party) {
 
 func (p *Pool) open(party Party) *Grant { return &Grant{pool: p, account: p.join(party)} }
 
-// join returns a party's account, which lasts until leave has been called as often.
+// join returns a party's account, which it creates if necessary, together with its parents. Each call must be matched by a call of
+// leave.
 func (p *Pool) join(party Party) *account {
 	a := p.accounts[party]
 	if a == nil {
@@ -208,6 +218,7 @@ func (p *Pool) join(party Party) *account {
 	return a
 }
 
+// leave undoes one join, and deletes the accounts that are no longer used.
 func (p *Pool) leave(a *account) {
 	for ; a != &p.root; a = a.parent {
 		a.grants--

@@ -6,6 +6,9 @@ import (
 	"time"
 )
 
+// This file lets requests wait for room in a Pool, an amount of memory or slots that callers share. Each party, a caller or a group
+// of callers, has an account whose share limits what it may hold. When units are released, wake serves the waiters that now fit.
+
 // queue is a queue of requests that wait for room in a pool. Queues form the same tree as parties, and the members of each are
 // served in rotation. So a shop alternates with all of its buyers together, however many they are.
 type queue struct {
@@ -23,6 +26,7 @@ type waiter struct {
 	ready   chan struct{}
 }
 
+// push appends a member. A queue that was empty joins its parent's rotation.
 func (l *queue) push(member any) *list.Element {
 	if l.members.Len() == 0 && l.parent != nil {
 		l.element = l.parent.push(l)
@@ -30,6 +34,7 @@ func (l *queue) push(member any) *list.Element {
 	return l.members.PushBack(member)
 }
 
+// remove removes a member. A queue that becomes empty leaves its parent's rotation.
 func (l *queue) remove(element *list.Element) {
 	l.members.Remove(element)
 	if l.members.Len() == 0 && l.parent != nil {
@@ -69,7 +74,8 @@ func (g *Grant) wait(ctx context.Context, n int, timeout time.Duration, first bo
 	return p.reject(full.party)
 }
 
-// await reports whether g has got n units in time. The caller holds mu, which is unlocked meanwhile.
+// await queues the grant for n units, and reports whether it has got them in time. The caller holds mu, which is unlocked during the
+// wait.
 func (p *Pool) await(ctx context.Context, g *Grant, n int, timeout time.Duration, first bool) bool {
 	w := &waiter{grant: g, n: n, queue: &g.account.own, ready: make(chan struct{})}
 	w.element = w.queue.push(w)
@@ -105,8 +111,9 @@ func (p *Pool) wake() {
 	}
 }
 
-// next returns the waiter of a queue who is to be served, and rotates the queues that lead to it. If there is none, full may be
-// the account that has no room. A member is passed over only if its own share is used up, so a full group is not searched.
+// next returns the next waiter to serve in a queue, and moves the queues that lead to it to the back of their rotations. If no
+// waiter fits, full may be the account that has no room. A member is skipped only if its own share is used up, so a full group is
+// not searched.
 func (p *Pool) next(l *queue) (w *waiter, full *account) {
 	for e := l.members.Front(); e != nil; e = e.Next() {
 		switch member := e.Value.(type) {

@@ -2,6 +2,10 @@ package limits
 
 import "slices"
 
+// This file bounds the memory of responses that clients are slow to read. Each such response is a Grant in a Pool, and counts for
+// the account of its caller and of the caller's groups, which form a tree. When an account exceeds its share, one of its unread
+// responses is dropped, from the member that burdens it most.
+
 // Unread counts the chunks of a response until the grant is released. A response cannot be rejected, because its call has
 // had its effect. Instead, earlier unread responses in a share that it exceeds are dropped, so clients that do not read
 // cannot keep out those that do.
@@ -19,18 +23,24 @@ func (p *Pool) droppable(party Party, cut func(), n int, chunks [][]byte) *Grant
 		return nil
 	}
 	p.mu.Lock()
+
+	// Count the response, whether it fits or not.
 	g := p.open(party)
 	before := g.account.used
 	g.add(n)
 	for _, chunk := range chunks {
 		g.addBody(chunk)
 	}
+
+	// If that has added anything, drop earlier responses until the account and its parents are within their shares.
 	var full *account
 	for a, grown := g.account, g.account.used > before; grown && a != &p.root; a = a.parent {
 		for !p.fits(a, 0) && p.drop(a) {
 			full = a
 		}
 	}
+
+	// Only now can this response itself be dropped.
 	g.element = p.unread.PushBack(g)
 	g.cut = cut
 	p.mu.Unlock()
@@ -58,9 +68,10 @@ func (p *Pool) drop(owner *account) bool {
 	return true
 }
 
-// victim chooses among an account's grants, which are sorted by age. It descends to the party with the largest burden, and takes
-// its oldest response that frees memory, or else its oldest.
+// victim chooses the grant to drop among an account's grants, which are sorted by age. It descends the tree to the party with the
+// largest burden, and takes that party's oldest response that frees memory, or else its oldest.
 func (p *Pool) victim(owner *account, grants []*Grant) *Grant {
+	// Add up the burden of each branch below the account.
 	for _, g := range grants {
 		g.branch(owner).burden = 0
 	}
@@ -73,6 +84,8 @@ func (p *Pool) victim(owner *account, grants []*Grant) *Grant {
 			largest = a
 		}
 	}
+
+	// Continue within the largest branch, unless that is the account's own grants.
 	grants = slices.DeleteFunc(grants, func(g *Grant) bool { return g.branch(owner) != largest })
 	if largest != owner {
 		return p.victim(largest, grants)
@@ -85,7 +98,8 @@ func (p *Pool) victim(owner *account, grants []*Grant) *Grant {
 	return grants[0]
 }
 
-// branch returns the child through which a grant counts for an account, or the account if the grant is its own, or nil.
+// branch returns the child of owner through which the grant counts for owner. It returns owner itself for owner's own grant, and nil
+// if the grant does not count for owner.
 func (g *Grant) branch(owner *account) *account {
 	a := g.account
 	for a != nil && a != owner && a.parent != owner {

@@ -8,6 +8,9 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
+// This file rate-limits the guessing of secrets: voucher codes, channel keys, and mailed confirmation codes. Each attempt takes a
+// token from the caller's bucket and from the bucket of their address. The tokens are given back if the secret was right.
+
 // Guess counts a request with n voucher codes or channel keys, before they are checked, so that guesses sent together
 // cannot pass the limit. The caller must call decided with whether they may have been wrong: only then do they count.
 //
@@ -16,6 +19,8 @@ func (l *Limiter) Guess(c engine.Caller, n int) (decided func(wrong bool), err e
 	if n == 0 || !l.Limits(c) || c.Identity.Role != access.Buyer {
 		return func(bool) {}, nil
 	}
+
+	// Count one guess here, and the remaining n-1 by recursion.
 	s, err := l.take(c, HolderGuesses, AddressGuesses)
 	if err != nil {
 		return nil, err

@@ -8,17 +8,20 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
+// This file limits how many holds a buyer may abandon. Each claim takes rate-limit tokens, which are given back if the claim is
+// refused or its hold is booked.
+
 // held remembers the rate-limit tokens that each hold has taken, to refund them when it is booked. It has two generations. When
 // the newer one is full, the older one is dropped, and its holds get no refund.
 type held struct {
 	mu       sync.Mutex
-	now, old map[uint64]spent // by hold
+	now, old map[uint64]spent // by the hash of the hold's ID
 }
 
-const heldKept = 65_536 // in each half
+const heldKept = 65_536 // holds in each generation
 
-// Hold counts a claim before it is decided, and returns a function that must be told the hold, "" if the claim was
-// refused. A refused claim costs nothing, and a hold costs nothing more when it is booked: only abandoned holds count.
+// Hold counts a claim before it is decided. The caller must then call decided with the ID of the new hold, or with "" if the claim
+// was refused.
 func (l *Limiter) Hold(c engine.Caller) (decided func(holdID string), err error) {
 	if !l.Limits(c) || c.Identity.Role != access.Buyer {
 		return func(string) {}, nil
@@ -41,7 +44,7 @@ func (l *Limiter) Booked(holdID string) {
 	}
 }
 
-// Replaced passes what a hold has cost on to the hold that a change has put in its place. A change abandons nothing.
+// Replaced transfers what a hold has cost to the hold that a change has put in its place. A change abandons nothing.
 func (l *Limiter) Replaced(holdID, by string) {
 	if l == nil {
 		return

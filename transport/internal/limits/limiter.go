@@ -17,9 +17,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// Limiter counts what callers do. Its methods are safe for concurrent use.
+// Limiter enforces a process's rate limits with token buckets. Most actions count twice: for the caller (a holder or an API key),
+// and for the caller's network address. Its methods are safe for concurrent use.
 type Limiter struct {
-	figures Rates // 0 means no limit
+	figures Rates // the value of each limit; 0 means no limit
 	log     *slog.Logger
 	seed    maphash.Seed
 	begun   time.Time
@@ -77,27 +78,31 @@ func (l *Limiter) Join(c engine.Caller) error {
 	return err
 }
 
-// Limits reports whether any limit is for the caller. A nil Limiter limits nobody.
+// Limits reports whether any limit applies to the caller. Buyers and visitors are always limited, API keys only if KeyCalls is set,
+// and trusted callers never. A nil Limiter limits nobody.
 func (l *Limiter) Limits(c engine.Caller) bool {
 	return l != nil && c.Identity != nil && (l.figures[KeyCalls] > 0 || c.Identity.Role == access.Buyer || c.Identity.Role == access.Nobody)
 }
 
-// spent is a token that was taken from each of two buckets.
+// spent records the tokens that one action has taken, so that they can be given back: the first from the caller's bucket, and the
+// second from the address's.
 type spent [2]struct {
 	bucket uint64 // 0 if there is none
 	each   time.Duration
 }
 
-// take takes a token for the caller itself, and one for its address. byAddress is 0 if that does not count.
+// take takes a token under the limit own from the caller's bucket, and one under the limit byAddress from the address's bucket.
+// byAddress is 0 if the address does not count. If either bucket is empty, it takes nothing and returns the response.
 func (l *Limiter) take(c engine.Caller, own, byAddress Limit) (s spent, err error) {
 	now := l.now()
 	for i, limit := range [...]Limit{own, byAddress} {
 		allowed := l.figures[limit]
-		id := l.callerHash(c, i == 1)
-		if allowed == 0 || id == 0 || i == 1 && byAddress == 0 {
+		isAddress := i == 1
+		id := l.callerHash(c, isAddress)
+		if allowed == 0 || id == 0 || isAddress && byAddress == 0 {
 			continue
 		}
-		if i == 1 && behindProxy(c.Address) {
+		if isAddress && behindProxy(c.Address) {
 			allowed *= crowd
 		}
 		// Mix the limit into the hash, so that a caller has a separate bucket for each limit.
@@ -120,7 +125,8 @@ func (l *Limiter) giveBack(s spent) {
 	}
 }
 
-// callerHash identifies the caller, or its address. It is 0 only for a visitor itself, who is limited by address alone.
+// callerHash identifies the caller, or its address. It returns 0 only for a visitor itself, who is limited by address alone. All
+// other hashes have their lowest bit set, so that they are never 0.
 func (l *Limiter) callerHash(c engine.Caller, byAddress bool) uint64 {
 	switch i := c.Identity; {
 	case byAddress:

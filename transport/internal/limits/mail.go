@@ -13,11 +13,11 @@ import (
 	"github.com/usherhq/usher/engine/mail"
 )
 
-// Anybody may ask for codes and links. Their limits apply to every caller, since they protect the recipient. They count a recipient
-// separately for each network, so that a stranger cannot use up a buyer's allowance. The engine has daily limits for the whole
-// cluster besides: see guest.MailLimits.
+// This file rate-limits the mail that anybody may ask for: confirmation codes and links. These limits apply to every caller, since
+// they protect the recipient. They count a recipient separately for each network, so that a stranger cannot use up a buyer's
+// allowance. The engine also has daily limits for the whole cluster: see guest.MailLimits.
 
-// networksPerMailbox is how many networks can use their RecipientCodes for one mailbox.
+// networksPerMailbox is how many networks can each use their full RecipientCodes limit for one mailbox.
 const networksPerMailbox = 10
 
 // MailCode counts a request for a confirmation code. The daily limits bound the guesses at one person's codes.
@@ -56,8 +56,9 @@ func (l *Limiter) takeOfAllNetworks(c engine.Caller, mailbox string) error {
 	return nil
 }
 
-// MailLink counts a request for a link to something, unless send fails. Links go only to known addresses, so each exact address
-// counts for itself: a stranger then cannot use up a person's allowance without sending them working links.
+// MailLink counts a request for a mailed link, and calls send. If send fails, the request does not count. what names the link's
+// target. Links go only to known addresses, so each exact address counts for itself: a stranger then cannot use up a person's
+// allowance without sending them working links.
 func (l *Limiter) MailLink(c engine.Caller, what, address string, send func() error) error {
 	if l == nil {
 		return send()

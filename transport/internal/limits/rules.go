@@ -29,7 +29,7 @@ const (
 	count // the number of limits
 )
 
-// Rates has the value of each limit, in the unit of its rule. 0 means the default, and a negative one no limit.
+// Rates holds the value of each limit, in the unit of its rule. 0 means the default, and a negative value means no limit.
 type Rates [count]int
 
 // rules says what each limit is. docs/operations/rate-limits.md gives the reasons for the values.

@@ -17,7 +17,8 @@ type sockets struct {
 	open map[uint64]int
 }
 
-// Open counts a websocket, and returns a function that must be called when it has ended, or has another caller.
+// Open counts a websocket against the limits of its holder and its address. The returned function must be called when the websocket
+// has ended, or has another caller.
 func (l *Limiter) Open(c engine.Caller) (ended func(), err error) {
 	if !l.Limits(c) || c.Identity.Role != access.Buyer && c.Identity.Role != access.Nobody {
 		return func() {}, nil
@@ -27,8 +28,10 @@ func (l *Limiter) Open(c engine.Caller) (ended func(), err error) {
 	defer l.sockets.mu.Unlock()
 	for i, limit := range [...]Limit{HolderSockets, AddressSockets} {
 		allowed := l.figures[limit]
-		id := l.callerHash(c, i == 1)
-		if allowed == 0 || id == 0 || i == 1 && behindProxy(c.Address) { // then the limit of all websockets is enough
+		isAddress := i == 1
+		id := l.callerHash(c, isAddress)
+		addressHidden := isAddress && behindProxy(c.Address) // then the limit on all websockets is enough
+		if allowed == 0 || id == 0 || addressHidden {
 			continue
 		}
 		if l.sockets.open[id] >= allowed {
@@ -36,6 +39,8 @@ func (l *Limiter) Open(c engine.Caller) (ended func(), err error) {
 		}
 		ids[i] = id
 	}
+
+	// Both limits allow the websocket, so count it for both.
 	l.sockets.add(ids, 1)
 	return sync.OnceFunc(func() {
 		l.sockets.mu.Lock()

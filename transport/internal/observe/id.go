@@ -8,13 +8,13 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// IDHeader has the request id, in requests and in responses.
+// IDHeader is the header that carries the request ID, in requests and in responses.
 const IDHeader = "X-Request-Id"
 
 // MaxID is the length of the longest id that a caller may choose.
 const MaxID = 128
 
-// ID returns the id that a request has brought or, unless that is valid, a new one.
+// ID returns the ID that a request has brought if it is valid, and otherwise a new ID.
 func ID(h request.Header) string {
 	if id := GivenID(h); id != "" {
 		return id

@@ -16,14 +16,14 @@ const (
 	linesInWindow = 20
 )
 
-// limit rate-limits the request log for one reason, such as slowness. The first line begins a window, and its end logs how many
-// were left out. In an overload all requests fail, so leaving one out takes no lock.
+// limit rate-limits the request log for one reason, such as slowness. The first line begins a window of time. When the window ends,
+// one more line says how many were left out. In an overload all requests fail, so leaving a line out takes no lock.
 type limit struct {
 	why              reason
 	log              *slog.Logger
 	written, leftOut prometheus.Counter
 
-	count atomic.Int64 // requests in this window; 0: there is no window
+	count atomic.Int64 // the requests in the current window; 0 if no window is open
 
 	mu    sync.Mutex
 	timer *time.Timer // ends the window

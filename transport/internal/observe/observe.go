@@ -55,7 +55,7 @@ var lines = [reasons]struct {
 	rejected:    {"rejected", slog.LevelDebug, "a request was rejected"},
 }
 
-// New returns an Observer for which requests are slow from that duration on. traces may be nil.
+// New returns an Observer that counts a request as slow if it takes at least the given duration. traces may be nil.
 func New(log *slog.Logger, slow time.Duration, traces trace.TracerProvider) *Observer {
 	o := &Observer{log: log, slow: slow, rejected: log.Enabled(context.Background(), slog.LevelDebug)}
 	o.Requests = prometheus.NewCounterVec(prometheus.CounterOpts{

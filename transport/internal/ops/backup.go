@@ -10,8 +10,8 @@ import (
 
 const backupType = "application/octet-stream"
 
-// backup streams a backup. If it fails before the first byte, it responds with 503. If it fails later, it drops the
-// connection, so that the client sees that the backup is incomplete.
+// backup streams a backup to an operator, and records that in the audit log. If it fails before the first byte, it responds with
+// 503. If it fails later, it drops the connection, so that the client sees that the backup is incomplete.
 func (o *Ops) backup(w http.ResponseWriter, r *http.Request) {
 	body := response.NewStream(w, backupType, nil)
 	body.Allowed = func() error { return o.backend.Keys.StillValid(engine.CallerFrom(r.Context()).Identity) }

@@ -11,6 +11,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
+// This file serves the operator's requests about the cluster: its status, adding, draining and removing nodes, moving the leadership
+// of Raft groups, and skipping a command in a group's log. A change is made by o.write, which first calls a function that decodes
+// the request into an action, and then runs that action with a timeout and an entry in the audit log.
+
 // clusterWait is how long a request may wait for a node's groups to move. It ends earlier if the caller hangs up.
 const clusterWait = 4 * time.Minute
 

@@ -14,7 +14,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// OperatorHeader is described at transport.OperatorHeader.
+// This file builds the HTTP handlers of the operations listener: read for a request that returns JSON, list for a paged list, and
+// write for a change, which is audited.
+
+// OperatorHeader must be set, to any value, in each request that changes something. transport.OperatorHeader gives the reason.
 const OperatorHeader = "Usher-Operator"
 
 // CheckHeader returns an error if a request that changes something lacks OperatorHeader.
@@ -41,8 +44,8 @@ func read(timeout time.Duration, do func(ctx context.Context, r *http.Request) (
 	}
 }
 
-// fail sends an error. done means that the engine's method had succeeded. A change of the cluster has many steps, so an error
-// that has no code of its own counts as an internal one for the outcome.
+// fail sends an error as a problem document. done says that the engine's method had succeeded. A change of the cluster has many
+// steps, so an error without a code of its own counts as internal when the outcome of the write is determined.
 func fail(w http.ResponseWriter, r *http.Request, done bool, err error) {
 	problemOf(err).Write(w, dispatch.Outcome(r.Method, done, problem.Of(err).Status, err))
 }
@@ -65,7 +68,7 @@ const writeTimeout = 30 * time.Second
 // action is a decoded write.
 type action struct {
 	do     func(context.Context) (result any, err error)
-	reason string // for the audit log; "" for that of the request's header
+	reason string // for the audit log; if it is "", the request's header gives the reason
 }
 
 // write makes a handler that requires OperatorHeader, and records in the audit log who asked for what, why, and how it ended.
@@ -113,8 +116,8 @@ func jsonBody(w http.ResponseWriter, r *http.Request) *request.Fields {
 	return request.ReadObject(text)
 }
 
-// problemOf returns the response to an error. It has the text also of internal errors, because operators must repair
-// their cause.
+// problemOf returns the response to an error. Unlike the public API, it includes the text of internal errors, because operators must
+// repair their cause.
 func problemOf(err error) *problem.Problem {
 	p := problem.Of(err)
 	if p.Code == problem.Internal.Code {

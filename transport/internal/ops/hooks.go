@@ -8,7 +8,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// hookRoutes adds the routes for dead-lettered webhook messages. An application's own engine may have none.
+// hookRoutes adds the operator's routes for dead letters: webhook messages that could not be delivered. They can be listed, retried
+// or dropped. An application's own engine may not support that.
 func (o *Ops) hookRoutes(mux *http.ServeMux) {
 	b := o.backend
 	if b.FailedMessages == nil || b.RetryMessages == nil || b.DropMessages == nil {
@@ -22,7 +23,8 @@ func (o *Ops) hookRoutes(mux *http.ServeMux) {
 // messageChange is RetryMessages or DropMessages.
 type messageChange[Result any] = func(context.Context, engine.FailedMessageChoice) (Result, error)
 
-// counted makes the response of a change, which is how many messages it has changed. It returns nil for nil.
+// counted wraps a change so that it returns {"messages": n}, the number of messages that it has changed. It returns nil if change is
+// nil.
 func counted(change messageChange[int]) messageChange[map[string]int] {
 	if change == nil {
 		return nil

@@ -46,6 +46,8 @@ func namedProfile(w http.ResponseWriter, r *http.Request) {
 	p := pprof.Lookup(name)
 	debug := number("debug")
 	seconds := number("seconds")
+
+	// Without "seconds" the profile is sent as it is now. With it, the response is the change over that time.
 	switch {
 	case name == "":
 		listProfiles(w)

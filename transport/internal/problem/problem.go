@@ -1,5 +1,5 @@
-// Package problem turns errors into problem documents (RFC 9457): a status, a code, and whether to retry. This file has
-// the table of all codes. refusal.go adds the details of typed errors, such as the seats that are taken.
+// Package problem turns errors into problem documents (RFC 9457): a status, a code, and whether to retry. Start at [Of]. This file
+// holds the table of all codes. refusal.go adds the details of typed errors, such as the seats that are taken.
 package problem
 
 import (
@@ -27,7 +27,7 @@ import (
 	"github.com/usherhq/usher/engine/till"
 )
 
-// Kind has what all problems with one code have in common.
+// Kind is what all problems with one code have in common.
 type Kind struct {
 	Status    int
 	Code      string
@@ -66,8 +66,7 @@ var (
 	BodyTooSlow        = Kind{408, "body_timeout", "Request Timeout", true}
 )
 
-// kinds has the kind of each error of the engine. The first entry that matches counts. An error that matches none is
-// internal.
+// kinds maps the engine's errors to their kinds. The first entry that matches counts. An error that matches none is internal.
 var kinds = []struct {
 	err error
 	Kind
@@ -238,6 +237,8 @@ func Of(err error) *Problem {
 	if errors.As(err, &p) {
 		return p
 	}
+
+	// Invalid input names the field or the location that is wrong.
 	var invalid *engine.InvalidError
 	if errors.As(err, &invalid) {
 		p = BadField(invalid.Field, invalid.Problem)
@@ -254,9 +255,13 @@ func Of(err error) *Problem {
 	if errors.As(err, &bad) {
 		return chartProblem(bad)
 	}
-	if fault, ok := errors.AsType[redacted](err); ok { // whatever its cause, such as the node's removal, another node can respond
+
+	// A fault of this node is shown without its details. Whatever its cause, such as the node's removal, another node can respond.
+	if fault, ok := errors.AsType[redacted](err); ok {
 		return &Problem{Kind: halted, Detail: fault.Redacted(), Cause: err}
 	}
+
+	// Look any other error up in the table.
 	for i := range kinds {
 		if errors.Is(err, kinds[i].err) {
 			p = withExtra(&Problem{Kind: kinds[i].Kind, Detail: Trimmed(err), Cause: err})
@@ -270,7 +275,7 @@ func Of(err error) *Problem {
 	return &Problem{Kind: Internal, Detail: "the error has been logged", Cause: err}
 }
 
-// Sentinel returns the engine's first error with a code, nil if it has none.
+// Sentinel returns the first of the engine's errors that has this code, or nil if there is none.
 func Sentinel(code string) error {
 	for i := range kinds {
 		if kinds[i].Code == code {

@@ -9,7 +9,8 @@ import (
 	"github.com/usherhq/usher/engine/quota"
 )
 
-// withExtra adds the details of typed errors, such as the seats that are taken.
+// withExtra completes the problem document for an error of the engine, p.Cause. A typed error carries details, such as the seats
+// that are taken, which become additional members of the JSON. The first case that matches counts.
 func withExtra(p *Problem) *Problem {
 	var taken *engine.SeatsUnavailableError
 	var unknownSeat *engine.UnknownSeatError

@@ -112,7 +112,9 @@ func AllegedAddr(r *http.Request) netip.Addr {
 // https://cloud.google.com/load-balancing/docs/https#x-forwarded-for_header
 var googleFrontEnds = []netip.Prefix{netip.MustParsePrefix("35.191.0.0/16"), netip.MustParsePrefix("130.211.0.0/22")}
 
-// walk follows the proxies back from the last one, at addr, to the client.
+// walk finds the client's address in the headers of a request that came from the trusted proxy at addr. Each proxy appends the
+// address of its own peer, so walk reads the list from its end, and stops at the first address that is not a trusted proxy. It
+// returns false, with the last proxy's address, if it meets an element that it cannot read.
 func walk(addr netip.Addr, trusted []netip.Prefix, forwardedFor, forwarded []string) (netip.Addr, bool) {
 	lines := forwardedFor
 	read := address
@@ -123,9 +125,9 @@ func walk(addr netip.Addr, trusted []netip.Prefix, forwardedFor, forwarded []str
 	skipped := false // the last entry was the public address of the proxy at addr
 	for i := len(lines) - 1; i >= 0; i-- {
 		for rest, more := lines[i], true; more; {
-			var element string
+			// Cut the last element off the line.
 			comma := strings.LastIndexByte(rest, ',')
-			element = rest[comma+1:]
+			element := rest[comma+1:]
 			rest = rest[:max(comma, 0)]
 			more = comma >= 0
 			element = strings.Trim(element, " \t")
@@ -137,7 +139,8 @@ func walk(addr netip.Addr, trusted []netip.Prefix, forwardedFor, forwarded []str
 				return addr, false
 			}
 			// An operator can replace Google's header with one that has only the client, so the first entry is never skipped.
-			skipped = !skipped && (more || i > 0) && len(forwardedFor) > 0 && Within(googleFrontEnds, addr)
+			isFirstEntry := !more && i == 0
+			skipped = !skipped && !isFirstEntry && len(forwardedFor) > 0 && Within(googleFrontEnds, addr)
 			if skipped {
 				continue
 			}

@@ -13,7 +13,8 @@ import (
 // BasePathHeader has a gateway's base path, in a call whose response the gateway passes through unread.
 const BasePathHeader = "Usher-Relay-Base"
 
-// BasePath returns what [http.StripPrefix] or the like has removed from a request's path; "" if that is not valid.
+// BasePath returns the prefix that [http.StripPrefix] or the like has removed from a request's path, by comparing the path that the
+// client sent with the path that is left. It returns "" if there is no prefix, or it is not valid.
 func BasePath(r *http.Request) string {
 	sent, _, _ := strings.Cut(r.RequestURI, "?")
 	if sent == r.URL.Path || sent == r.URL.RawPath {
@@ -39,5 +40,12 @@ const (
 
 // ValidBasePath reports whether a base path stays on its host, and needs no escaping in a URL, a header, a cookie, HTML or JSON.
 func ValidBasePath(base string) bool {
-	return base == "" || base != "/" && len(base) <= maxBasePath && path.IsAbs(base) && path.Clean(base) == base && strings.TrimLeft(base, basePathChars) == ""
+	if base == "" {
+		return true
+	}
+	if base == "/" || len(base) > maxBasePath {
+		return false
+	}
+	onlySafeChars := strings.TrimLeft(base, basePathChars) == ""
+	return path.IsAbs(base) && path.Clean(base) == base && onlySafeChars
 }

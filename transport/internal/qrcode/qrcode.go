@@ -13,7 +13,7 @@ import (
 	"github.com/klauspost/compress/zlib"
 )
 
-// quietZone is the white border that scanners need, in modules.
+// quietZone is the width of the white border that scanners need. It is measured in modules, the small squares of a code.
 const quietZone = 4
 
 // Code is a QR code that can be drawn in any size.
@@ -58,10 +58,11 @@ func (c *Code) SVG() []byte {
 		c.side, c.side, c.side, c.side, path.String())
 }
 
-// PNG draws the code with at most size pixels a side, because all modules must be equally large; but each has at least one.
+// PNG draws the code as a square of at most size pixels a side. It may be smaller, because all modules must be equally large, and
+// larger only if a module would otherwise have no pixel.
 //
-// Package image/png packs each pixel by itself, which takes a quarter of a second for the largest image. Here a row of modules
-// is packed once, and the rows of pixels that repeat it are zeros for the filter "up".
+// Package image/png packs each pixel by itself, which takes a quarter of a second for the largest image. Here a row of modules is
+// packed once, and the rows of pixels that repeat it are zeros for the filter "up".
 func (c *Code) PNG(size int) []byte {
 	each := max(1, size/c.side)
 	side := c.side * each
@@ -69,6 +70,8 @@ func (c *Code) PNG(size int) []byte {
 	row := make([]byte, 1+(side+7)/8)
 	same := make([]byte, 1+(side+7)/8)
 	same[0] = filterUp
+
+	// Compress the rows of pixels.
 	var pixels bytes.Buffer
 	z := pngCompressors.Get().(*zlib.Writer)
 	defer pngCompressors.Put(z)
@@ -86,6 +89,8 @@ func (c *Code) PNG(size int) []byte {
 		}
 	}
 	_ = z.Close()
+
+	// Wrap them in the chunks of a PNG file: header, palette of white and black, data, end.
 	head := binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint32(nil, uint32(side)), uint32(side))
 	out := pngChunk([]byte("\x89PNG\r\n\x1a\n"), "IHDR", append(head, 1, 3, 0, 0, 0)) // one bit a pixel, with a palette
 	out = pngChunk(out, "PLTE", []byte{0xff, 0xff, 0xff, 0, 0, 0})

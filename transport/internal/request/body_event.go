@@ -5,6 +5,10 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
+// This file decodes the JSON settings of an event. A Fields is a JSON object whose fields are read by name. It records the first
+// error instead of returning it, so these functions read straight through, and the caller checks once with Done. Calling Done on an
+// inner object rejects its unknown fields.
+
 const (
 	maxHoldSeconds = 3600
 	maxPerHolder   = 1000       // seats

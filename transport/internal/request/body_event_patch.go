@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
+// This file applies a JSON merge patch (RFC 7396) to an event's settings. The settings are converted to JSON, the patch is merged
+// into them, and the settings that it names are decoded again, with the same checks as for a new event.
+
 // settingNames are the fields that EventSpec reads. TestSettingNames compares them with engine.EventSpec.
 var settingNames = strings.Fields(`venue_id event_date show_time timezone chart_id name id_suffix unpublished series onsale_at offsale_at
 	offsale_before_seconds hold_seconds prices
@@ -64,8 +67,8 @@ func EventPatch(body *Fields) EventDocument {
 	return patch
 }
 
-// Apply applies a merge patch to an event's settings. What it names is then read as for a new event. The rest is not
-// read again, because an application may have given the event more than a request can.
+// Apply applies the patch d to an event's settings. Only the settings that the patch names are decoded and checked again, because an
+// application may have given the event more than a request can.
 func (d EventDocument) Apply(spec *engine.EventSpec) error {
 	if err := d.checkChannels(); err != nil {
 		return err
@@ -74,6 +77,8 @@ func (d EventDocument) Apply(spec *engine.EventSpec) error {
 	if err != nil {
 		return err
 	}
+
+	// Build a body for a new event from the required settings and those that the patch names.
 	named := EventDocument{"venue_id": spec.VenueID, "event_date": spec.EventDate, "chart_id": spec.ChartID, "timezone": spec.Timezone}
 	if spec.ChartID == "" {
 		named["waiting_room"] = all["waiting_room"] // it says that the event needs no chart
@@ -83,11 +88,15 @@ func (d EventDocument) Apply(spec *engine.EventSpec) error {
 			named[name] = value
 		}
 	}
+
+	// Merge the patch into that body, and decode it.
 	body := ReadObject(EventDocument(merge(named, d.withCodesOf(spec))).Text())
 	read := EventSpec(body)
 	if err := body.Done(); err != nil {
 		return err
 	}
+
+	// Copy the decoded settings over the event's own.
 	changed, err := eventDocumentOf(&read)
 	if err != nil {
 		return err
@@ -116,7 +125,8 @@ func (d EventDocument) replaceSaleEnd(spec *engine.EventSpec) {
 	}
 }
 
-// removePresales gives the zero presale to the channels whose presale is null. The engine keeps one that is only left out.
+// removePresales marks the presales that the patch sets to null, by giving their channels the zero Presale. The engine would keep a
+// presale that is merely left out.
 func (d EventDocument) removePresales(spec *engine.EventSpec) {
 	channels, _ := d["channels"].(map[string]any)
 	for name, c := range spec.Channels {

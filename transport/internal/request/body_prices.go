@@ -12,6 +12,10 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
+// This file decodes the JSON of everything that determines a price: ticket types, fees, taxes and vouchers, in an event's settings
+// and in a claim. A Fields is a JSON object whose fields are read by name. It records the first error instead of returning it, so
+// these functions read straight through, and the caller checks once with Done.
+
 // MaxUses is how many holds and bookings, or tickets, a voucher can be limited to.
 const MaxUses = 10_000
 
@@ -30,7 +34,8 @@ func readPriceSettings(body *Fields) engine.PriceSettings {
 	}
 }
 
-// named reads an object whose field names the sender chooses, and whose values are objects; nil if it is not given.
+// named reads an optional object whose field names the sender chooses, and reads each of its values, which are objects, with read.
+// It returns nil if the object is not given.
 func named[T any](body *Fields, name string, read func(*Fields) T) map[string]T {
 	if !body.Has(name) {
 		return nil
@@ -86,7 +91,8 @@ func readTax(body *Fields) (rate tax.Rate) {
 	return rate
 }
 
-// readOwnTaxes reads the taxes of a fee or a ticket type; nil: it has the event's.
+// readOwnTaxes reads the taxes of a fee or a ticket type. It returns nil if none are given, which means that the event's taxes
+// apply.
 func readOwnTaxes(body *Fields) *tax.Rates {
 	if rates := tax.Rates(named(body, "taxes", readTax)); rates != nil {
 		return &rates
@@ -180,7 +186,7 @@ func OfferTickets(body *Fields) engine.OfferTickets {
 	return engine.OfferTickets{Voucher: body.OptionalText("voucher"), Types: readTypeCounts(body)}
 }
 
-// readTypeCounts reads how many of a party are of each ticket type; nil: none has a type.
+// readTypeCounts reads how many people of a party have each ticket type. It returns nil if nobody has one.
 func readTypeCounts(body *Fields) (counts map[string]int) {
 	for _, one := range readTicketTypes(body, "") {
 		if counts == nil {

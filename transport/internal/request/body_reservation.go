@@ -7,6 +7,10 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file decodes the JSON of a claim, of a quote (a claim that is only priced), and of a change to a hold. A claim is for one
+// event, or has a list of items, one for each event. A Fields is a JSON object whose fields are read by name. It records the first
+// error instead of returning it, and the caller checks once with Done.
+
 // MaxTTLSeconds is the longest that a hold may last. The engine grants more than an hour only to operators.
 const MaxTTLSeconds = int64(engine.MaxLongHold / time.Second)
 
@@ -105,7 +109,7 @@ func HoldChange(body *Fields) (r engine.HoldChange) {
 	return r
 }
 
-// objectsOrNone is request.Objects for a list that may be empty.
+// objectsOrNone reads a list of objects, each with read. Unlike Objects, it accepts an empty list.
 func objectsOrNone[T any](body *Fields, name string, read func(*Fields) T) []T {
 	if body.TakeEmptyList(name) {
 		return []T{}

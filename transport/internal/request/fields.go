@@ -17,6 +17,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
+// This file is a strict and fast reader of JSON request bodies. ReadObject splits an object into its members without decoding their
+// values. Each getter, such as Text or Integer, then decodes one member and marks it as read. The scan functions take a position in
+// the text, and return the position after what they have skipped, or scan.Malformed.
+
 // Fields reads a JSON object, each field by name and once. Done returns the first error, which names the field by its
 // path ("seat_ids[3]"). A field that nothing has read is an error too. After an error every read returns a zero value,
 // so a request can be read in one go and checked once. encoding/json alone would accept a field given twice or in
@@ -39,9 +43,10 @@ type member struct {
 	name string
 	raw  string // one JSON value, trimmed; "" once it has been read
 
-	firstEnd, ends uint16 // which of document.ends are those of its first elements
+	firstEnd, ends uint16 // for a list, document.ends[firstEnd:][:ends] says where its first elements end
 }
 
+// nameBit returns the bit of a name in a 64-bit Bloom filter, from the name's length and first byte.
 func nameBit(name string) uint64 { return 1 << ((uint(len(name))*5 + uint(scan.ByteAt(name, 0))) % 64) }
 
 // document is what the objects of one body share.
@@ -64,7 +69,10 @@ func ReadObject[T string | []byte](text T) *Fields {
 	d := documents.Get().(*document)
 	d.size = len(s)
 	f := d.object(nil, "body", noIndex)
-	if end := f.split(s, scan.Space(s, 0)); scan.Space(s, end) != len(s) || !utf8.ValidString(s) {
+	end := f.split(s, scan.Space(s, 0))
+
+	// If the scan has not reached the end of valid text, let encoding/json say what is wrong with it.
+	if scan.Space(s, end) != len(s) || !utf8.ValidString(s) {
 		if err := wellFormed([]byte(s)); err != nil {
 			d.err = err
 			f.members = nil
@@ -134,6 +142,7 @@ func (f *Fields) split(text string, at int) int {
 	first := len(f.doc.members)
 	at, more := scan.First(text, at, '}')
 	for more {
+		// Find the member's name and the extent of its value.
 		nameEnd := scan.String(text, at)
 		value := scan.Colon(text, nameEnd)
 		firstEnd := len(d.ends)
@@ -144,6 +153,8 @@ func (f *Fields) split(text string, at int) int {
 			}
 			return scan.Malformed
 		}
+
+		// Record the member. Duplicates are found here while the object is small, and otherwise after the loop.
 		name := scan.Unquote(text[at:nameEnd])
 		if len(f.members) < fewMembers && f.Has(name) {
 			f.Refuse(name, "is given twice")
@@ -166,7 +177,7 @@ func (f *Fields) split(text string, at int) int {
 // maxEnds is enough for the calls of a batch.
 const maxEnds = 1024
 
-// skipValue is scan.Value for the value of a member. If that is a list, it adds to d.ends.
+// skipValue returns the position after the value of a member. If the value is a list, it records in d.ends where the elements end.
 func (d *document) skipValue(text string, start int) int {
 	if scan.ByteAt(text, start) != '[' {
 		return scan.Value(text, start, MaxDepth-1)
@@ -182,7 +193,7 @@ func (d *document) skipValue(text string, start int) int {
 	return at
 }
 
-// skipElement is scan.Value for element i of a list, which begins at list.raw[at].
+// skipElement returns the position after element i of a list, which begins at list.raw[at].
 func (d *document) skipElement(list *member, i, at int) int {
 	if i < int(list.ends) {
 		return d.ends[int(list.firstEnd)+i]
@@ -190,7 +201,8 @@ func (d *document) skipElement(list *member, i, at int) int {
 	return scan.Value(list.raw, at, MaxDepth)
 }
 
-// fewMembers is up to how many members each is compared with all before it. That is quadratic, but does not allocate.
+// fewMembers is the size up to which an object is checked for duplicates by comparing each member with all before it. That is
+// quadratic, but does not allocate.
 const fewMembers = 32
 
 // refuseTwice refuses the first member whose name an earlier one has.

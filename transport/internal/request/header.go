@@ -15,7 +15,8 @@ const (
 	MaxKey            = 128 // characters
 )
 
-// Header has the headers of a request, however it came. An [http.Header] is one.
+// Header gives access to the headers of a request, whether it came over HTTP, in a websocket frame or in a batch. An [http.Header]
+// implements it.
 type Header interface {
 	Values(name string) []string
 }
@@ -139,8 +140,10 @@ func HeaderText(h Header, name string, max int) (string, error) {
 
 // Printable reports whether s has only printable ASCII characters.
 func Printable(s string) bool {
+	// Check eight bytes at a time. Subtracting a space sets the top bit of a control character, and adding 1 sets that of DEL.
+	// One of the two also leaves the top bit of a byte beyond ASCII set.
 	const each = 0x0101010101010101
-	for ; len(s) >= 8; s = s[8:] { // any other byte gets its top bit set by one of the two operations
+	for ; len(s) >= 8; s = s[8:] {
 		if w := binary.LittleEndian.Uint64([]byte(s[:8])); ((w-' '*each)|(w+each))&(0x80*each) != 0 {
 			return false
 		}

@@ -6,6 +6,9 @@ import (
 	"github.com/usherhq/usher/engine/chart/jsonread/scan"
 )
 
+// This file bounds the work and memory that a JSON request body can cost. A Fields is one object of the body, whose members are
+// still undecoded text, so a list can be counted before it is read.
+
 // The limits of a JSON body, besides its length. Each is checked before what it limits is decoded.
 const (
 	// MaxDepth is how deeply a body may nest, the body itself included. The deepest valid one, a batch that creates an

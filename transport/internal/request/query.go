@@ -31,6 +31,7 @@ func ParseQuery(raw string) Query {
 	return Query{values: values}
 }
 
+// Refuse records an error in a parameter, unless there is an earlier error.
 func (q *Query) Refuse(name, what string) {
 	if q.err == nil {
 		q.err = problem.BadField(name, what)

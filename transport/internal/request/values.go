@@ -13,6 +13,10 @@ import (
 	"github.com/usherhq/usher/engine/chart/jsonread/scan"
 )
 
+// This file holds the getters of Fields for lists, flags, numbers and untyped values. A Fields is a JSON object whose fields are
+// each read once, by name. A getter returns no error: it records the first error of the body, which Done returns, and yields a zero
+// value.
+
 // MaxExact is the largest integer that is exact in every JSON reader.
 const MaxExact = 1<<53 - 1
 
@@ -96,6 +100,7 @@ func Choice[T ~string](f *Fields, name string, from ...T) T {
 	return s
 }
 
+// Joined returns the strings separated by commas, for an error message.
 func Joined[T ~string](list []T) string {
 	texts := make([]string, len(list))
 	for i, s := range list {

@@ -11,6 +11,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/content"
 )
 
+// This file caches rendered responses, such as seat maps. A Wanted describes one representation of a resource, and can render it. A
+// State identifies the version of the resource that a response shows. The cache keeps one Entry for each Wanted, with a Form for
+// each content encoding that has been asked for.
+
 // Cache stores the latest response for each representation of a resource. Its size in bytes is bounded, and the least
 // recently used response is evicted first.
 type Cache struct {
@@ -46,6 +50,7 @@ type Form struct {
 	Body   []byte
 }
 
+// NewCache returns an empty cache that holds at most max bytes.
 func NewCache(max int) *Cache {
 	return &Cache{renders: make(chan struct{}, 2), max: max, entries: map[string]*Entry{}, recent: list.New()}
 }
@@ -123,9 +128,9 @@ func (c *Cache) drop(e *Entry) {
 // minCompressedSize is the size in bytes below which compressing costs more than it saves: about one packet.
 const minCompressedSize = 1400
 
-// in returns the response in a content encoding such as gzip, "" for none. A long body is compressed when it is first asked for,
-// any other only when it is asked for again: while an event changes faster than it is read, compressing its map for one reader
-// would cost more than all else that is done for them.
+// in returns the response in a content encoding such as gzip, or uncompressed for "". A long body is compressed when it is first
+// asked for, and any other body only when it is asked for again: while an event changes faster than it is read, compressing its map
+// for a single reader would be most of the cost of serving them.
 func (e *Entry) in(coding string) *Form {
 	i := codingIndex(coding)
 	if i < 0 || len(e.plain.Body) < minCompressedSize {
@@ -137,6 +142,8 @@ func (e *Entry) in(coding string) *Form {
 	if !e.want.Long && !e.tried.Swap(true) {
 		return e.plain
 	}
+
+	// Compress the body once, however many callers ask at the same time. Keep the result only if it is smaller.
 	e.code.Lock()
 	defer e.code.Unlock()
 	if f := e.coded[i].Load(); f != nil {
@@ -164,7 +171,8 @@ func (e *Entry) form(coding string, body []byte) *Form {
 	return &Form{http.StatusOK, h, body}
 }
 
-// to returns the response to a client that accepts this coding, and has what its If-None-Match header lists.
+// to returns the response for one client: a 304 if its If-None-Match header lists the entry's ETag, and otherwise the body in the
+// given coding.
 func (e *Entry) to(coding string, ifNoneMatch []string) *Form {
 	if len(ifNoneMatch) > 0 && content.HasETag(ifNoneMatch, e.head.Get("ETag")) {
 		return &Form{http.StatusNotModified, e.head, nil}

@@ -8,6 +8,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
+// This file writes the JSON of the two usual responses to a claim, "granted" and "seats taken", by hand, because encoding/json is
+// too slow for them. Helpers such as AppendString first append a literal prefix, and then the value. List elements are each followed
+// by a comma, and CloseList turns the last comma into the closing bracket.
+
 // UsualSize is how many bytes are enough for the response to a claim of a few seats, with ticket types and fees.
 const UsualSize = 1024
 
@@ -109,6 +113,8 @@ func appendPrice(to []byte, price *engine.Price) []byte {
 		to = appendOptional(to, `"ticket_type":`, p.TicketType)
 		to = append(appendNonzero(appendMoney(append(to, `"price":`...), p.Price), `,"tax_amount":`, p.TaxAmount), "},"...)
 	}
+
+	// Each further list closes the list before it.
 	if len(price.Fees) > 0 {
 		to = append(CloseList(to), `,"fees":[`...)
 	}

@@ -12,13 +12,17 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
+// This file defines how a route uses the response cache. The route describes a representation of its resource as a Wanted, and calls
+// Cache.Answer, which renders the response only if the resource's State has changed. Requests caches the decoding of requests into
+// Wanteds.
+
 // State identifies the version of a resource that a cached response shows. Within one Name a higher Version is newer.
 type State struct {
 	Name    string // of what Version counts, such as an event's epoch; or of the content, such as a chart's SHA-256
 	Version uint64
 	Stale   time.Duration // the time since this node last heard from a leader; 0 if it has one
 	Private bool          // not everybody may see it
-	Uniform bool          // of an event: see engine.Event
+	Uniform bool          // engine.Event.Uniform, if the resource is an event
 	Type    string        // Content-Type, if that depends on the content; only Wanted.Read sets it
 	Areas   string        // the header Usher-Areas of a package's packed map; only Wanted.Read sets it
 }
@@ -27,7 +31,7 @@ type State struct {
 const (
 	Private     = "private, no-store"   // not everybody may see the response
 	Unshared    = "private, no-cache"   // only the client may keep it, and must revalidate it
-	Revalidated = "no-cache, max-age=0" // any cache may, and must revalidate it. Fastly ignores no-cache
+	Revalidated = "no-cache, max-age=0" // any cache may keep it, and must revalidate it; Fastly ignores no-cache
 	Immutable   = "public, max-age=31536000, immutable"
 )
 
@@ -46,7 +50,7 @@ type Wanted struct {
 	Codings []string // in which the body can be sent, best first
 	Long    bool     // the body may take megabytes, or long to make
 	Costly  bool     // even Now may take milliseconds
-	Once    bool     // hardly another request will be like this one
+	Once    bool     // an equal request is unlikely, so the decoded request is not cached
 
 	// Now returns the resource's state. It is called for each request, so it must be cheap.
 	Now func(context.Context) (State, error)
@@ -65,9 +69,9 @@ func (want *Wanted) header(at State) http.Header {
 	return h
 }
 
-// Answer returns the response to a request for want. coding is one that the client accepts, "" for none; ifNoneMatch is its
-// header of that name. A client that has the current state gets a 304, and nothing is read or compressed. The response does not
-// have the state's Stale, which Answer returns too. awaitCPU is called before a long body is rendered.
+// Answer returns the response to a request for want, and the Stale of the resource's state, which is not in the response's headers.
+// coding is a content encoding that the client accepts, or "". ifNoneMatch is the client's header of that name: a client that has
+// the current state gets a 304, and nothing is read or compressed. awaitCPU is called before a long body is rendered.
 func (c *Cache) Answer(ctx context.Context, want *Wanted, coding string, ifNoneMatch []string, awaitCPU func() error) (*Form, time.Duration, error) {
 	now, err := want.Now(ctx)
 	if err != nil {

@@ -7,6 +7,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file normalizes the engine's values before they are encoded as JSON, so that all times are in UTC and no list is null.
+
 // Hold returns a hold as JSON shows it: times in UTC, and no list null.
 func Hold(h engine.Hold) engine.Hold {
 	h.HeldAt = h.HeldAt.UTC()
@@ -86,6 +88,7 @@ func UTC(t *time.Time) *time.Time {
 	return &out
 }
 
+// Event returns an event as JSON shows it: times in UTC, and always with a status.
 func Event(e engine.Event) engine.Event {
 	e.StartsAt = e.StartsAt.UTC()
 	e.CreatedAt = e.CreatedAt.UTC()

@@ -7,7 +7,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// AppendPosition appends the JSON of a position. FuzzPosition compares it with encoding/json, and fails for a field that is forgotten here.
+// AppendPosition appends the JSON of a queue ticket's position. It is written by hand because it is too frequent for encoding/json.
+// Each helper appends a literal prefix and then the value, and the optional helpers append nothing for a zero value. FuzzPosition
+// compares the result with encoding/json, and fails for a field that is forgotten here.
 func AppendPosition(to []byte, p *engine.Place) []byte {
 	to = AppendString(to, `{"ticket":`, p.Ticket)
 	to = AppendString(to, `,"event_id":`, p.EventID)

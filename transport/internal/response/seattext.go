@@ -33,7 +33,9 @@ func newSeatText(x *chart.Index) *seatText {
 	return t
 }
 
+// render returns the JSON of the seats from ≤ i < to, with the event's standing areas if areas is true.
 func (t *seatText) render(m *engine.SeatMap, from, to uint32, areas bool) []byte {
+	// Estimate the size, so that the buffer need not grow.
 	start := uint32(0)
 	if from > 0 {
 		start = t.ends[from-1]
@@ -52,6 +54,8 @@ func (t *seatText) render(m *engine.SeatMap, from, to uint32, areas bool) []byte
 		b = append(b, `,"stale":true`...)
 	}
 	b = append(b, `,"seats":[`...)
+
+	// Each seat is its prepared text, followed by its status. A version goes before the closing brace.
 	for i := from; i < to; i++ {
 		b = append(b, t.text[start:t.ends[i]]...)
 		b = append(b, statusText[m.Status(int(i))]...)
@@ -122,6 +126,8 @@ func (t *SeatTexts) forChart(x *chart.Index) *seatText {
 		found := chartText{x, sync.OnceValue(func() *seatText { return newSeatText(x) })}
 		t.list = append(t.list, found)
 	}
+
+	// Move the chart to the front, and forget the least recently used charts.
 	found := t.list[at]
 	copy(t.list[1:at+1], t.list[:at])
 	t.list[0] = found

@@ -50,6 +50,7 @@ func sizeOf(v reflect.Value) (n int) {
 	return n + 2
 }
 
+// textSize estimates the length of a quoted string. encoding/json writes control characters, <, > and & as six bytes.
 func textSize[Text string | []byte](text Text) int {
 	n := len(text) + 2
 	for i := range len(text) {

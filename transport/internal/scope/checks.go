@@ -9,6 +9,10 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
+// This file checks whether something is in a caller's scope. A buyer's scope is their own holds and bookings, and an API key may be
+// limited to some venues or events. The caller is described by an access.Identity, which is nil for a trusted caller, who may do
+// everything.
+
 // Of returns the identity of the caller in the context, nil for one without limits.
 func Of(ctx context.Context) *access.Identity { return engine.CallerFrom(ctx).Identity }
 
@@ -40,7 +44,7 @@ func CheckVenues(i *access.Identity, venueIDs ...string) error {
 	return nil
 }
 
-// CheckFilter is CheckEvents for an optional event_id.
+// CheckFilter checks an optional event ID, such as a list's filter. It returns ErrUnknownEvent if the ID is given and out of scope.
 func CheckFilter(i *access.Identity, eventID string) error {
 	if eventID == "" {
 		return nil

@@ -9,19 +9,21 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// Usher's engine applies a query's Scope before it pages a list. An application's wrapper or its own engine may ignore that
-// field, so the functions here verify each page, and read on where it has items that are out of scope.
+// A caller's scope is the holds, bookings and events that they may see. Usher's engine applies a query's Scope before it pages a
+// list. An application's wrapper or its own engine may ignore that field, so the functions here filter each page again, and read
+// further pages to make up for the items that they remove.
 
-// List is a list over several events.
+// List reads a paged list over several events, limited to the caller's scope.
 type List[T any] struct {
 	Read   func(after string, limit int) (items []T, next string, err error) // calls the engine, with the caller's scope
-	Covers func(*T) bool
-	Show   func(T) T
+	Covers func(*T) bool                                                     // reports whether an item is in the caller's scope
+	Show   func(T) T                                                         // converts an item to the form in which the API shows it
 }
 
 const defaultLimit = 100
 
-// Page returns a page with only the caller's items, which are never nil. It has a cursor only if the caller has more.
+// Page returns a page of the caller's items, which is never nil. It looks ahead, so that it returns a cursor only if the caller has
+// more items.
 func (l List[T]) Page(ctx context.Context, after string, limit int) (items []T, next string, err error) {
 	items, next, err = l.Fill(ctx, after, limit)
 	if err == nil && next != "" && !Unlimited(Of(ctx)) {
@@ -58,7 +60,8 @@ func (l List[T]) Fill(ctx context.Context, after string, limit int) (items []T, 
 	}
 }
 
-// Feed returns a page of the feed with only the items in q.Scope. Other items neither make a page nor end a wait.
+// Feed returns a page of the feed of changed bookings, with only the items in q.Scope. It reads on past pages that hold only other
+// items, so those neither produce a response nor end a long poll.
 func Feed(ctx context.Context, read func(context.Context, engine.FeedQuery) (engine.FeedPage, error), q engine.FeedQuery) (engine.FeedPage, error) {
 	start := q.After
 	end := time.Now().Add(q.Wait)
@@ -69,11 +72,14 @@ func Feed(ctx context.Context, read func(context.Context, engine.FeedQuery) (eng
 		}
 		all := len(page.Items)
 		page.Items = slices.DeleteFunc(slices.Clone(page.Items), func(it engine.FeedItem) bool { return !it.InScope(q.Scope) })
-		// An empty page with More can be due to a change of anybody that a later one has replaced.
+		// Return the page if it has items for the caller, or if there is nothing to skip. An empty page with More is skipped too: it
+		// can be due to anybody's change that a later change has replaced.
 		dropped = dropped || all > 0
 		if len(page.Items) > 0 || !dropped && !page.More {
 			return page, nil
 		}
+
+		// Read on, unless the feed has ended and the time is up. An empty result keeps the caller's own cursor, if they gave one.
 		q.Wait = max(time.Until(end), 0)
 		if page.Next == q.After || !page.More && q.Wait == 0 {
 			return engine.FeedPage{Next: cmp.Or(start, page.Next)}, nil

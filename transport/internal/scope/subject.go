@@ -10,7 +10,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// subjects has a check for each wildcard that names something which must exist and be in scope.
+// subjects maps each wildcard of a route's path, such as {event_id}, to a check that the object it names exists and is in the
+// caller's scope.
 var subjects = map[string]func(r *dispatch.Request, id string) error{
 	"event_id": func(r *dispatch.Request, id string) error {
 		if err := CheckEvents(r.Caller.Identity, id); err != nil {
@@ -46,7 +47,8 @@ var subjects = map[string]func(r *dispatch.Request, id string) error{
 func Subject(r *dispatch.Request) error {
 	for _, name := range r.Resource.Params {
 		if check := subjects[name]; check != nil {
-			if err := check(r, r.Path(name)); errors.Is(err, engine.ErrForbidden) || err != nil && problem.Of(err).Status == http.StatusNotFound {
+			err := check(r, r.Path(name))
+			if errors.Is(err, engine.ErrForbidden) || err != nil && problem.Of(err).Status == http.StatusNotFound {
 				return err
 			}
 		}

@@ -16,9 +16,11 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// A session's secret is in a cookie that scripts cannot read. The cookie counts only for a request that names the session, since
-// the buyers' page has the same origin, and only for one from the origin that signed in. The cookie's name has the session's id
-// too: cookies ignore ports, and two servers on one host would otherwise overwrite each other's.
+// This file stores the session of a member of staff in their browser, and decides which requests may use it.
+//
+// A session's secret is in a cookie that scripts cannot read. The cookie counts only for a request that names the session in a
+// header, since the buyers' page has the same origin, and only for a request from the origin that signed in. The cookie's name
+// includes the session's ID too: cookies ignore ports, and two servers on one host would otherwise overwrite each other's.
 //
 // A sibling host name can set a cookie of that name, but gains nothing: only the secret of the named session counts. The __Host-
 // prefix is not used for it, because that would send the secret to every path of the host, such as those of an application that
@@ -49,13 +51,16 @@ func Named(r *http.Request, isSocket bool) string {
 	return ""
 }
 
-// Secret returns the secret of the session that a request has named.
+// Secret returns the secret of the session that a request has named, or an error if the request may not use it. The cookie's value
+// is the secret, "|", and the origin that signed in.
 func Secret(h request.Header, id string) (string, error) {
 	secret, signedInAt, _ := strings.Cut(cookieValue(h, cookiePrefix+id), "|")
 	site, origin := header(h, "Sec-Fetch-Site"), header(h, "Origin")
 	isSocket := h.Values(Header) == nil // CORS does not protect it, but browsers always send its origin
+	crossSite := site != "" && site != "same-origin"
+	otherOrigin := secret != "" && origin != "" && origin != signedInAt
 	switch {
-	case site != "" && site != "same-origin", secret != "" && origin != "" && origin != signedInAt, isSocket && origin == "":
+	case crossSite, otherOrigin, isSocket && origin == "":
 		return "", fmt.Errorf("%w: only the pages of the origin that signed in may use a session", access.ErrUnauthenticated)
 	case !isSecretOf(id, secret):
 		return "", access.ErrSessionEnded // the browser has dropped the cookie

@@ -31,11 +31,11 @@ import (
 // pagePath is the console's screen that takes a link's token, and the response of an identity provider.
 const pagePath = "/console/sign-in"
 
-// Service has what the routes need.
+// Service serves the routes for sessions and staff.
 type Service struct {
 	Access     *access.Access    // nil if an application authenticates the callers
-	Length     time.Duration     // of a session; 0: the default
-	Provider   identity.Provider // nil: none
+	Length     time.Duration     // how long a session lasts; 0 means the default
+	Provider   identity.Provider // nil if there is no identity provider
 	URL        string            // the origin and base path at which people reach the console; "" if that is not configured
 	RequireURL bool              // URL is never guessed
 	TLS        bool              // the main listener speaks HTTPS
@@ -115,7 +115,8 @@ type linkRequest struct {
 	origin string
 }
 
-// readLink needs no idempotency key: a link that was made twice expires unused.
+// readLink decodes a request for a one-time sign-in link. guessed is the console's address if neither the request nor the
+// configuration gives one. The request needs no idempotency key: a link that was made twice expires unused.
 func (s *Service) readLink(c *dispatch.Request, guessed string) linkRequest {
 	if s.RequireURL {
 		guessed = ""
@@ -156,7 +157,7 @@ func (s *Service) createLink(ctx context.Context, r linkRequest) (link, error) {
 	return link{made, address, string(code.SVG())}, nil
 }
 
-// linkCreated has the token, so it must not be cached, whatever an application's middleware has set.
+// linkCreated responds with a new link, which includes its token. It forbids caching, whatever an application's middleware has set.
 func linkCreated(l link) dispatch.Response {
 	res := dispatch.Created("/v1/sessions/"+l.SessionID, l)
 	res.Header = http.Header{"Cache-Control": {"no-store"}}

@@ -10,6 +10,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
+// This file signs staff in and out of the console. A person signs in with an API key, a one-time link, or the code from an identity
+// provider. The browser then holds the session's secret in a cookie.
+
 const signInPath = "/v1/sign-in"
 
 // BrowserRoutes returns the routes for signing in and out. A server that waits for its first key serves them too, so that an admin
@@ -68,7 +71,7 @@ func (s *Service) readSignIn(c *dispatch.Request) signInRequest {
 }
 
 func (s *Service) signIn(ctx context.Context, r signInRequest) (access.Session, error) {
-	caller := engine.Caller{Address: engine.CallerFrom(ctx).Address} // whoever was signed in before has no part in it
+	caller := engine.Caller{Address: engine.CallerFrom(ctx).Address} // drops the identity of whoever was signed in before
 	started, err := s.start(engine.WithCaller(ctx, caller), r)
 	if err != nil {
 		return access.Session{}, err
@@ -80,6 +83,8 @@ func (s *Service) signIn(ctx context.Context, r signInRequest) (access.Session, 
 		return access.Session{}, err
 	}
 	s.Access.End(entry, http.StatusCreated, "/v1/sessions/"+started.SessionID)
+
+	// Replace the browser's earlier session, and remove the cookie of the sign-in attempt.
 	_ = s.signOut(ctx, r.browser) // if that fails, the earlier session ends by itself
 	if r.state != "" {
 		r.setCookie(r.attemptCookie(r.state), "", 0)

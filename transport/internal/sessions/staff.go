@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
+// This file serves the staff list, which admins manage: the people who may sign in to the console, each with a role and optionally
+// limited to some venues. It also lets a member of staff ask for a sign-in link by mail.
+
 func (s *Service) staffRoutes() []dispatch.Route {
 	const all, one = "/v1/staff", "/v1/staff/{staff_id}"
 	list := func(ctx context.Context, _ dispatch.None) ([]access.Staff, error) { return s.Access.Staff(ctx) }

@@ -19,7 +19,7 @@ import (
 // colCode is the field of codes. It must be the first of a Kind's layout.
 const colCode = 0
 
-// hasCode accepts any row that names a code column as the header. It is a Layout.IsHeader.
+// hasCode is the Layout.IsHeader of all lists: a row can be the header if it names a code column.
 func hasCode(has []bool, _ int) bool { return has[colCode] }
 
 // commonRisks match unrecognized columns that may restrict a code. Usher has no field for them, so it asks the user.
@@ -83,7 +83,10 @@ func (k Kind[T]) Read(ctx context.Context, data []byte, o spreadsheet.Options) (
 	return l, err
 }
 
+// readSheet reads a list from a spreadsheet. Whatever is unclear or invalid becomes a question for the user, and the error lists
+// them all.
 func (k Kind[T]) readSheet(ctx context.Context, data []byte, o spreadsheet.Options) (l List[T], _ error) {
+	// Find the header. Without a code column, show the user the likely columns, so that they can choose one.
 	s, err := spreadsheet.Open(ctx, data, k.Layout, o)
 	if err != nil {
 		return l, spreadsheet.Explain(err)
@@ -97,6 +100,8 @@ func (k Kind[T]) readSheet(ctx context.Context, data []byte, o spreadsheet.Optio
 	for _, other := range s.Others {
 		s.AskWhichSheet(other)
 	}
+
+	// Read an item from each line, and remember its line number for messages.
 	read, finish := k.Lines(s)
 	var lines []int
 	for row := range s.Lines() {
@@ -115,6 +120,8 @@ func (k Kind[T]) readSheet(ctx context.Context, data []byte, o spreadsheet.Optio
 	if err := ctx.Err(); err != nil {
 		return List[T]{}, err
 	}
+
+	// Report how the sheet was read, and free its rows.
 	l.Reading = readingOf(s)
 	if finish != nil {
 		l.Guessed = finish()

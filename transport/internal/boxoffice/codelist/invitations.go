@@ -11,6 +11,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
+// This file reads and writes lists of invitations. An invitation is a code with which a buyer joins a waiting room, optionally with
+// a limit on their seats. A list is JSON, or a spreadsheet whose columns are recognized by their headers. The layout's Risks
+// describe other columns that look as if they restrict a code, and about which the user is asked.
+
 var errTooManyInvitations = fmt.Errorf("%w: a list may have at most %d", engine.ErrTooManyInvitations, engine.MaxInvitations)
 
 // Invitations is how lists of invitations are read.

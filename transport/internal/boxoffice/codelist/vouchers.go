@@ -13,17 +13,21 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
+// This file reads lists of vouchers from JSON, and writes them as CSV. A voucher is a code that gives a discount. The reading of a
+// spreadsheet's lines is in vouchers_sheet.go.
+
 var errTooManyVouchers = fmt.Errorf("%w: a list may have at most %d", engine.ErrTooManyVouchers, engine.MaxVouchers)
 
-// VoucherDefaults has what the request says about a spreadsheet: the values for cells that it lacks, and how it writes dates and amounts.
+// VoucherDefaults is what the request says about a spreadsheet: the values for cells that it lacks, and how it writes dates and
+// amounts.
 type VoucherDefaults struct {
 	Percent, Amount, Currency, Uses, ValidUntil, Tickets, TicketsPerUse, Scope string
 	Dates                                                                      string // "day" or "month": which comes first in 03/04/2029
 	Decimal                                                                    string // "point" or "comma"
 }
 
-// Vouchers returns how lists of vouchers are read. The engine checks that each voucher has a discount. currency returns the event's, and
-// is called only for a spreadsheet with amounts.
+// Vouchers returns the Kind that reads lists of vouchers. The engine checks that each voucher has a discount. currency returns the
+// event's currency, and is called only for a spreadsheet with amounts.
 func Vouchers(d VoucherDefaults, currency func() string) Kind[engine.CodedVoucher] {
 	k := VoucherCodes()
 	k.JSON = d.readJSON

@@ -16,6 +16,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
+// This file reads vouchers from the lines of a spreadsheet. voucherLayout says which headers name which field (a Weak header counts
+// only if no other column has the field), and which unknown columns are a Risk that the user must be asked about. A voucherReader
+// then converts each line, and fills empty cells from the request's defaults.
+
 // The fields of a list, after colCode.
 const (
 	colPercent = iota + 1
@@ -28,7 +32,7 @@ const (
 	colScope
 )
 
-// exported has the columns that the export of every release has.
+// exported lists the columns that are in the export of every release.
 var exported = voucherHeader[:6]
 
 var voucherLayout = &spreadsheet.Layout{
@@ -67,6 +71,7 @@ type voucherReader struct {
 	known    spreadsheet.Currencies // for all lines
 }
 
+// newVoucherReader returns a reader for the sheet. It scans all lines once, to learn how the file writes amounts and dates.
 func newVoucherReader(s *spreadsheet.Sheet, d VoucherDefaults, currency func() string) *voucherReader {
 	r := &voucherReader{Sheet: s, defaults: d, dates: s.Dates(d.Dates), amounts: spreadsheet.Amounts{Decimal: d.Decimal}, known: spreadsheet.Currencies{Chosen: d.Currency}}
 	if s.Has(colAmount) {
@@ -75,6 +80,8 @@ func newVoucherReader(s *spreadsheet.Sheet, d VoucherDefaults, currency func() s
 	if s.Has(colAmount) || d.Amount != "" {
 		r.known.Event = currency()
 	}
+
+	// In Usher's own export an empty "uses" cell means no limit, so the default must not be applied to it.
 	isExport := d.Uses != "" && !slices.ContainsFunc(exported, func(h string) bool { return !slices.Contains(s.Header.Cells, h) })
 	var unlimited spreadsheet.Repeated
 	for row := range s.Lines() {
@@ -100,6 +107,7 @@ func (r *voucherReader) finish() spreadsheet.Guessed {
 	return spreadsheet.Guesses(&r.amounts, r.dates)
 }
 
+// line converts one line into a voucher.
 func (r *voucherReader) line(code string, row spreadsheet.Row) (v engine.CodedVoucher, err error) {
 	v.Code = code
 	v.Scope = strings.ToLower(cmp.Or(r.Text(row, colScope), r.defaults.Scope))
@@ -155,6 +163,7 @@ func (r *voucherReader) discount(row spreadsheet.Row, v *engine.Voucher) (err er
 	if percent+amount == "" {
 		percent = r.defaults.Percent
 	} else if n, err := strconv.ParseFloat(percent, 64); err == nil && row.Type(r.At(colPercent)).Unit == "%" {
+		// A workbook stores a cell that shows 10% as 0.1.
 		percent = strconv.FormatFloat(n*100, 'g', 12, 64) + "%"
 	}
 	if percent != "" {
@@ -163,6 +172,8 @@ func (r *voucherReader) discount(row spreadsheet.Row, v *engine.Voucher) (err er
 			return err
 		}
 	}
+
+	// The amount comes from the line, or from the default if the line has no discount of its own.
 	var m engine.Money
 	switch {
 	case amount != "":

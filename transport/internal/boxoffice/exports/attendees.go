@@ -9,6 +9,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
+// This file writes an event's attendee list for the door, with one row for each ticket: as a spreadsheet, as NDJSON, or as an HTML
+// page to print. engine.Guest is the engine's type for an attendee.
+
 // Attendees writes the header of an event's attendee list, and returns a writer for its tickets.
 func Attendees(f Format, to io.Writer, event *engine.Event) (Writer[engine.Guest], error) {
 	switch f.Media {
@@ -36,7 +39,7 @@ func attendeeRows(g *engine.Guest, event *engine.Event) [][]any {
 	return [][]any{{g.TicketID, g.Section, g.Row, g.Number, g.SeatID, g.AreaID, g.Category, g.HolderID, g.BookingID, at, g.Door, g.TicketType, g.Name, g.OrderReference, local, g.BookingCode}}
 }
 
-// page is a table with a box to tick for each ticket. Printers repeat its head on each sheet.
+// page writes the list as an HTML table with a box to tick for each ticket. Printers repeat the table's head on each sheet.
 type page struct{ to io.Writer }
 
 // AttendeesPolicy is the Content-Security-Policy of the HTML attendee list. It allows only inline styles.

@@ -13,6 +13,10 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 )
 
+// This file exports bookings for applications, with IDs and exact amounts. A sheet has one row for each ticket. The money comes from
+// the booking's ledger, which is its list of payments and refunds with their totals. An export can be limited to one event, and then
+// shows only that event's tickets and its share of the ledger.
+
 // ticketColumns names the columns: of the booking, of the ticket, of the order, and of the booking's money. price_text and the
 // local times are for people. Add new columns at the end, because some applications read columns by position.
 var ticketColumns = slices.Concat([]string{
@@ -33,22 +37,29 @@ func Bookings(f Format, to io.Writer, s Selection) (Writer[engine.Booking], erro
 	return newRows(f, to, ticketColumns, func(b *engine.Booking) ([][]any, error) { return ticketRows(b, s.EventID, times) })
 }
 
-// ticketRows puts the booking's money in its first row only, so that the columns can be added up.
+// ticketRows returns a row for each of a booking's tickets, limited to one event unless event is "". Only the first row holds the
+// booking's money, so that the columns can be added up.
 func ticketRows(b *engine.Booking, event string, times venueTimes) (all [][]any, _ error) {
 	tickets := b.Tickets
 	if event != "" {
 		tickets = slices.DeleteFunc(slices.Clone(tickets), func(t engine.Ticket) bool { return t.EventID != event })
 	}
+
+	// The money cells stay empty if the booking has no ledger.
 	l := ledgerOf(b, event)
-	money := make([]any, len(totalColumns)+3)
+	money := make([]any, len(totalColumns)+3) // the totals, for_resale, booking_fee and voucher
 	currency := ""
 	if l != nil {
 		money = moneyCells(l, b.Ledger.TermsOf(event))
 		currency = l.Currency
 	}
+
+	// A booking without tickets still gets a row, for its money.
 	if len(tickets) == 0 {
 		tickets = []engine.Ticket{{EventID: cmp.Or(event, b.EventID)}}
 	}
+
+	// Write the rows, in the order of ticketColumns. The booking's sums are cleared after the first.
 	checkout := []any{b.Code, b.BuyerName, strings.Join(b.AcceptedTerms, " "), timeCell(b.TermsAcceptedAt)}
 	sums := append(taxOfLedger(l).cells(false), transferred(l))
 	for i := range tickets {

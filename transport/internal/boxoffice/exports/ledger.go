@@ -8,6 +8,9 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 )
 
+// This file exports ledgers. A booking's ledger lists its payments, refunds and other movements of money as entries, and has their
+// totals.
+
 // totalColumns names the cells that the function totals returns.
 var totalColumns = []string{"paid", "refunded", "charged_back", "net", "owed", "kept"}
 
@@ -18,7 +21,7 @@ func totals(l *ledger.Ledger) (cells []any) {
 	return cells
 }
 
-// transferred returns the cell for what exchanges have added to a ledger, which may be nil.
+// transferred returns the cell for the money that exchanges have moved into a ledger. The cell is empty if l is nil.
 func transferred(l *ledger.Ledger) any {
 	if l == nil {
 		return nil
@@ -53,6 +56,8 @@ func Ledgers(f Format, to io.Writer, s Selection) (Writer[engine.Booking], error
 			if err != nil {
 				return nil, err
 			}
+
+			// A ledger of this entry alone has, as its totals, what the entry adds to the booking's totals.
 			one := ledger.New(l.Currency, l.Entries[i:i+1])
 			all = append(all, slices.Concat([]any{
 				b.BookingID, e.EventID, b.OrderReference, timeCell(&e.At), e.Type, e.Reason, e.State, e.Method, e.PaymentID, e.Seller, e.Voucher,

@@ -12,7 +12,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
-// Names looks up and caches the names that one human-readable export shows in place of ids. Its first error aborts the export.
+// Names looks up the names of events, places and buyers that a human-readable export shows instead of IDs. It serves one export, and
+// caches what it finds. Lookups return no errors: the first error is kept in err, and aborts the export.
 type Names struct {
 	ctx     context.Context
 	backend *backend.Backend
@@ -23,7 +24,8 @@ type Names struct {
 	err     error
 }
 
-// NewNames returns the Names for a request. It reads the local replica: reading the exported list has waited for the leader.
+// NewNames returns the Names for one request. Lookups read the local replica, which is fresh enough because reading the exported
+// list has already waited for the leader.
 func NewNames(ctx context.Context, e *backend.Backend) *Names {
 	n := &Names{
 		ctx: engine.WithConsistency(ctx, engine.Local), backend: e,
@@ -49,6 +51,7 @@ func (n *Names) found(err error) bool {
 // maxRemembered bounds the entries of each of a file's caches.
 const maxRemembered = 4096
 
+// remember returns the cached value for a key, and calls read if there is none. A full cache is emptied.
 func remember[V any](cache map[string]V, key string, read func() V) V {
 	v, known := cache[key]
 	if !known {

@@ -13,11 +13,16 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 )
 
+// This file writes the human-readable forms of three exports: orders, ledger entries and attendees. They have names instead of IDs,
+// and local times. The money comes from a booking's ledger, which lists its payments and refunds. Each function builds its rows in
+// the order of the headings above it.
+
 // moneyHeadings name the cells of readableMoney. Net is Paid − Refunded − To pay out − Charged back + Exchanged. Package
 // bookinglist detects a human-readable export (Format.Readable) by these headings.
 var moneyHeadings = []string{"Currency", "Paid", "Refunded", "To pay out", "Charged back", "Exchanged", "Net", "Of which kept"}
 
-// readableMoney shows what is still owed apart from what is refunded. Without a currency, the cells are empty.
+// readableMoney returns the cells for moneyHeadings. It shows what is still owed separately from what has been refunded. If the
+// ledger has no currency, the cells are empty.
 func readableMoney(l *ledger.Ledger) []any {
 	if l.Currency == "" {
 		return make([]any, len(moneyHeadings))
@@ -31,7 +36,8 @@ var orderHeadings = slices.Concat(
 	taxHeadings("Price"), taxHeadings("Net"),
 )
 
-// Orders is the readable form of Bookings. If eventID is set, it has only that event's tickets and money.
+// Orders begins a sheet with a row for each ticket, and returns a writer for bookings. If eventID is set, the sheet shows only that
+// event's tickets and money.
 func (n *Names) Orders(f Format, to io.Writer, eventID string) (Writer[engine.Booking], error) {
 	return newRows(f, to, orderHeadings, func(b *engine.Booking) (all [][]any, _ error) {
 		fees := n.feesOf(b)
@@ -50,9 +56,10 @@ func (n *Names) Orders(f Format, to io.Writer, eventID string) (Writer[engine.Bo
 
 // orderRows returns a booking's rows in one event. Only the first has the money, so that the columns can be added up.
 func (n *Names) orderRows(b *engine.Booking, eventID string, fees map[string]int64) (all [][]any) {
+	// Compute the cells that belong to the booking as a whole.
 	e := n.event(eventID)
 	l := cmp.Or(ledgerOf(b, eventID), &ledger.Ledger{})
-	money := append(readableMoney(l), nil)
+	money := append(readableMoney(l), nil) // the extra cell is "Of which fees"
 	voucher := cmp.Or(b.Ledger, l).TermsOf(eventID).Voucher
 	if fee, known := fees[eventID]; known {
 		money[len(money)-1] = engine.Money{Amount: fee, Currency: l.Currency}
@@ -66,6 +73,8 @@ func (n *Names) orderRows(b *engine.Booking, eventID string, fees map[string]int
 	order := []any{b.Code, b.BuyerName, b.Email, orderStatus(b, eventID, e, l), e.name, e.when}
 	details := detailsCell(b.Metadata)
 	tax := taxOfLedger(l).cells(true)
+
+	// add appends the row of one ticket, and then clears the booking's sums for the following rows.
 	add := func(t *engine.Ticket, place []any) {
 		var price any
 		if t.Price != nil {
@@ -78,6 +87,8 @@ func (n *Names) orderRows(b *engine.Booking, eventID string, fees map[string]int
 		clear(tax)
 		clear(money[1:]) // keep the currency, which also applies to each ticket's price
 	}
+
+	// Add the event's tickets. A booking without any still gets one row, for its money.
 	for i := range b.Tickets {
 		if t := &b.Tickets[i]; t.EventID == eventID {
 			add(t, n.place(t))
@@ -108,7 +119,8 @@ var ledgerHeadings = slices.Concat(
 	[]string{"Voucher", "Paid out on", "Time zone", "Reference", "Payment reference"}, taxHeadings("Net"),
 )
 
-// Ledgers is the readable form of the function Ledgers. eventID is as for Orders.
+// Ledgers begins a sheet with a row for each ledger entry, and returns a writer for bookings. If eventID is set, the sheet shows
+// only that event's entries.
 func (n *Names) Ledgers(f Format, to io.Writer, eventID string) (Writer[engine.Booking], error) {
 	return newRows(f, to, ledgerHeadings, func(b *engine.Booking) (all [][]any, _ error) {
 		l := cmp.Or(ledgerOf(b, eventID), &ledger.Ledger{})
@@ -125,6 +137,8 @@ func (n *Names) Ledgers(f Format, to io.Writer, eventID string) (Writer[engine.B
 			if entry.Refused {
 				state = "Refused"
 			}
+
+			// A ledger of this entry alone has, as its totals, what the entry adds to the booking's totals.
 			one := ledger.New(l.Currency, l.Entries[i:i+1])
 			all = append(all, slices.Concat([]any{
 				localCell(&entry.At, e.zone), b.Code, b.BuyerName, e.name, e.when, entryName(&entry), state,
@@ -139,7 +153,7 @@ func (n *Names) Ledgers(f Format, to io.Writer, eventID string) (Writer[engine.B
 
 var attendeeHeadings = slices.Concat([]string{"Name on ticket", "Buyer", "Order"}, placeHeadings, []string{"Checked in", "Door", "Time zone", "Reference"})
 
-// Attendees is the readable form of the function Attendees. It omits ticket ids, since they grant entry.
+// Attendees begins a sheet with a row for each attendee, and returns a writer for them. It omits ticket IDs, since they grant entry.
 func (n *Names) Attendees(f Format, to io.Writer) (Writer[engine.Guest], error) {
 	return newRows(f, to, attendeeHeadings, func(g *engine.Guest) ([][]any, error) {
 		zone := n.event(g.EventID).zone

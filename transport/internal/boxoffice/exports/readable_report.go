@@ -10,6 +10,9 @@ import (
 	"github.com/usherhq/usher/engine/report"
 )
 
+// This file writes sales and attendance reports as sheets for people, with names instead of keys. A report is grouped by something,
+// such as category or day (report.By), and has one item, and so one row, for each value.
+
 // itemName returns the first cell of a row in a human-readable report (Format.Readable): the name of what the row is about.
 func itemName(by report.By, key, name string) any {
 	switch {
@@ -24,6 +27,7 @@ func itemName(by report.By, key, name string) any {
 	return name
 }
 
+// readableReport writes a sales report, with the tax in each item's net amount.
 func readableReport(f Format, to io.Writer, by report.By, items []report.Item) error {
 	headings := slices.Concat([]string{keyNames[by].heading, "Tickets", "Places", "Checked in", "Orders"}, moneyHeadings, []string{"Of which fees", "Discounts"})
 	return taxedSheet[report.Item]{columns: headings, of: "Net", amount: taxOfItem, row: func(it *report.Item) ([]any, error) {

@@ -9,7 +9,10 @@ import (
 	"github.com/usherhq/usher/engine/till"
 )
 
-// TillEntries is the readable form of the function TillEntries.
+// This file writes the reports of a till as sheets for people, with names and local times. A till is the money that one seller has
+// taken and paid out at the counter. Each sheet is a taxedSheet, which appends columns for the tax in one of a row's amounts.
+
+// TillEntries writes a row for each payment and payout of a till's report.
 func (n *Names) TillEntries(f Format, to io.Writer, r *till.Report) error {
 	headings := []string{"Time", "Order", "Entry", "Event", "Event date", "Tickets", "Payment", "Amount", "Currency", "Till", "Time zone"}
 	return taxedSheet[till.Entry]{columns: headings, of: "Amount", amount: taxOfTillEntry, row: func(entry *till.Entry) ([]any, error) {
@@ -22,7 +25,7 @@ func (n *Names) TillEntries(f Format, to io.Writer, r *till.Report) error {
 	}}.write(f, to, r.Entries)
 }
 
-// ReadableTillItems is the readable form of TillItems.
+// ReadableTillItems writes a row for each payment method and currency of a till's report.
 func ReadableTillItems(f Format, to io.Writer, r *till.Report, zone *time.Location) error {
 	headings := []string{"Till", "From", "To", "Payment", "Tickets sold", "Currency", "Taken", "Paid out", "Net", "Time zone"}
 	return taxedSheet[till.Item]{columns: headings, of: "Net", amount: taxOfTillItem, row: func(it *till.Item) ([]any, error) {
@@ -31,7 +34,8 @@ func ReadableTillItems(f Format, to io.Writer, r *till.Report, zone *time.Locati
 	}}.write(f, to, r.Items)
 }
 
-// ReadableTillClosings is the readable form of TillClosings.
+// ReadableTillClosings writes a row for each payment method and currency of each closing, which compares the expected money with
+// what the seller counted.
 func ReadableTillClosings(f Format, to io.Writer, all []till.Closing, zone *time.Location) error {
 	headings := []string{
 		"Till", "From", "To", "Payment", "Currency", "Opening float", "Taken", "Paid out", "Expected", "Counted", "Difference", "Closed by", "Reason", "Time zone",

@@ -13,7 +13,8 @@ var renewalColumns = []string{
 	"hold_id", "amount", "currency", "expires_at", "booking_id", "link",
 }
 
-// Renewals writes the head of a sheet with a row for each subscriber, and returns a writer for them.
+// Renewals begins a sheet with a row for each subscriber, and returns a writer for them. A renewal offers a subscriber of last
+// season the same places again. The column "missed" lists the places that could not be held for them, with the reasons.
 func Renewals(f Format, to io.Writer) (Writer[renewal.Item], error) {
 	return newRows(f, to, renewalColumns, func(it *renewal.Item) ([][]any, error) {
 		var areas, missed []string

@@ -7,10 +7,13 @@ import (
 	"github.com/usherhq/usher/engine/report"
 )
 
+// This file writes sales and attendance reports as spreadsheets. A report has one item for each value of what it is grouped by, such
+// as category or day. If it is not grouped, it has only a total.
+
 // count is a cell that a workbook stores as a number.
 type count int
 
-// capacity returns an empty cell for an item that has none.
+// capacity returns the cell for an item's number of places, which is empty for 0.
 func capacity(n int) any {
 	if n == 0 {
 		return nil
@@ -45,7 +48,7 @@ func Report(f Format, to io.Writer, r *report.Report) error {
 }
 
 func taxOfItem(it *report.Item) taxed {
-	if it.Tax == nil { // in a report by category, for example, that does not mean that there is none
+	if it.Tax == nil { // unknown, not zero: a report by category, for example, does not give the tax
 		return taxed{}
 	}
 	return taxed{it.Net.Currency, it.Net.Amount, it.Tax}

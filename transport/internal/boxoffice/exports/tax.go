@@ -13,14 +13,17 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
+// This file produces the tax columns of exports. Amounts include their tax. For each amount a sheet shows the tax in it, the amount
+// without tax, and the breakdown by rate.
+
 // taxed is an amount with the tax in it. The zero value stands for an amount whose tax is unknown, and has empty cells.
 type taxed struct {
 	currency string
 	gross    int64
-	tax      *tax.Breakdown // nil: it has none
+	tax      *tax.Breakdown // nil if the amount contains no tax
 }
 
-// taxOfLedger returns the net of a ledger, which may be nil.
+// taxOfLedger returns a ledger's net amount with its tax. l may be nil.
 func taxOfLedger(l *ledger.Ledger) taxed {
 	if l == nil {
 		return taxed{}
@@ -37,7 +40,7 @@ func taxOfTicket(t *engine.Ticket) taxed {
 
 var taxColumns = []string{"tax", "without_tax", "tax_rates"}
 
-// taxHeadings is the readable form of taxColumns. of names the amount.
+// taxHeadings returns the human-readable headings of the tax columns. of names the amount, such as "Price".
 func taxHeadings(of string) []string {
 	return []string{"Tax in " + of, of + " without tax", "Tax rates in " + of}
 }
@@ -73,16 +76,17 @@ func (t taxed) cells(readable bool) []any {
 // maxRateColumns is how many rates can have columns of their own. Without a limit, a report by tax would grow with its square.
 const maxRateColumns = 50
 
-// taxedSheet is a sheet with one row for each item, which ends with the tax in one of its amounts.
+// taxedSheet describes a sheet with one row for each item, to which write adds the columns for the tax in one of the item's amounts.
 type taxedSheet[T any] struct {
-	columns []string // those of row
-	last    []string // the rest of those of row. They follow the tax, since new columns go at the end
-	of      string   // as for taxHeadings
+	columns []string // the headings of the cells that come before the tax
+	last    []string // the headings of row's remaining cells, which follow the tax because new columns go at the end
+	of      string   // the name of the taxed amount in readable headings
 	amount  func(*T) taxed
 	row     func(*T) ([]any, error)
 }
 
-// write writes the whole sheet. A readable one has two more columns for each rate, or no tax at all if no item has any.
+// write writes the whole sheet. A readable sheet has two more columns for each tax rate, or no tax columns at all if no item has
+// tax.
 func (s taxedSheet[T]) write(f Format, to io.Writer, items []T) error {
 	more := taxColumns
 	rates := []tax.Key(nil)

@@ -8,6 +8,10 @@ import (
 	"github.com/usherhq/usher/engine/till"
 )
 
+// This file exports the reports of a till, which is the money that one seller has taken and paid out at the counter. A report covers
+// a period (a till.Span). A closing ends a period, and compares the expected money with what the seller counted. Each sheet is a
+// taxedSheet, which appends columns for the tax in one of a row's amounts.
+
 // spanCells returns the cells seller, from and to. The times have full precision, so that the same period can be queried again.
 func spanCells(s till.Span) []any {
 	cells := []any{s.Seller, nil, s.To.Format(time.RFC3339Nano)}
@@ -17,6 +21,7 @@ func spanCells(s till.Span) []any {
 	return cells
 }
 
+// withAmounts appends a cell for the currency, and then a cell for each amount.
 func withAmounts(cells []any, currency string, amounts ...int64) []any {
 	cells = append(cells, currency)
 	for _, amount := range amounts {

@@ -10,7 +10,7 @@ import (
 	"github.com/usherhq/usher/engine/report"
 )
 
-// This file has the labels of human-readable exports (Format.Readable). They match those in the console.
+// This file holds the labels of human-readable exports, which match those in the console.
 
 const standardType = "Standard" // the label of a ticket without a ticket type
 
@@ -20,7 +20,7 @@ var methodNames = map[string]string{
 
 func methodName(method string) string { return cmp.Or(methodNames[method], method) }
 
-// keyNames has the heading of a report's first column, and the name of the item without a key.
+// keyNames gives, for each way to group a report, the heading of the first column and the name of the item that has no key.
 var keyNames = map[report.By]struct{ heading, none string }{
 	"":                     {"Report", "Total"},
 	report.ByEvent:         {"Event", ""},
@@ -58,6 +58,8 @@ func orderStatus(b *engine.Booking, eventID string, e *namedEvent, l *ledger.Led
 	case l.Paid+l.Transferred > 0:
 		status = "Paid"
 	}
+
+	// Append whatever is unsettled about the money.
 	if problem := paymentProblems[b.PaymentStatus]; problem != "" {
 		status += ", " + problem
 	}

@@ -8,7 +8,12 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// Currencies by how their countries write amounts. That decides an ambiguous number such as 1.200 if the file has no other hint.
+// This file reads amounts of money from a spreadsheet's cells. The hard case is a number such as 1.200, whose separator may be a
+// decimal mark or a thousands separator. So a file is read twice: Amounts.Learn first sees every cell and notes how the unambiguous
+// ones are written, and Amounts.Read then converts each cell. If that does not settle it, the habits of the currency's country
+// decide, or else the user is asked.
+
+// These lists of currency codes say how amounts are written in each currency's country.
 const (
 	// pricedWithoutDecimals have decimals in ISO 4217, but prices do not use them.
 	pricedWithoutDecimals = "AFN ALL AMD ARS CDF COP CRC HUF IDR IRR KHR KZT LAK LBP MGA MMK MNT MWK NGN PKR RSD SOS SYP TZS UZS YER"
@@ -49,19 +54,28 @@ func (a *Amounts) Learn(row Row, at int, c Currencies) {
 		a.styles = map[string]style{}
 	}
 	s := a.styles[code]
-	a.styles[code] = style{mark, s.mixed || s.mark == otherMark(mark), s.padded || strings.HasSuffix(w.number, string(rune(mark))+"000")}
+	a.styles[code] = style{
+		mark:   mark,
+		mixed:  s.mixed || s.mark == otherMark(mark),
+		padded: s.padded || strings.HasSuffix(w.number, string(rune(mark))+"000"),
+	}
 }
 
-// markFor returns the decimal mark of a number such as 1.200 that has this separator, 0 if the user must choose it.
+// markFor returns the decimal mark of an ambiguous number such as 1.200, given the separator in it. It returns 0 if the user must
+// choose.
 func (s style) markFor(separator byte, currency string) byte {
-	switch decimals := payment.Decimals(currency); {
-	case !s.padded && (decimals == 0 || strings.Contains(pricedWithoutDecimals, currency)):
+	decimals := payment.Decimals(currency)
+	hasWholePrices := decimals == 0 || strings.Contains(pricedWithoutDecimals, currency)
+	isLocalThousandsSeparator := strings.Contains(withDecimalComma, currency) == (separator == '.')
+
+	switch {
+	case !s.padded && hasWholePrices:
 		return otherMark(separator) // prices have no decimals, so it separates thousands
 	case s.mark != 0 && !s.mixed:
-		return s.mark
+		return s.mark // the file's other amounts agree on it
 	case decimals == 3 && (separator == '.' || currency == "TND"):
 		return separator
-	case currency == "IQD", decimals == 2 && !s.mixed && currency != "EUR" && strings.Contains(withDecimalComma, currency) == (separator == '.'):
+	case currency == "IQD", decimals == 2 && !s.mixed && currency != "EUR" && isLocalThousandsSeparator:
 		return otherMark(separator) // it is the thousands separator of the currency's country
 	}
 	return 0
@@ -99,6 +113,8 @@ func (a *Amounts) read(line int, text string, isNumber bool, c Currencies) (paym
 		return payment.Money{}, notAmount(text)
 	}
 	w.exact = w.exact || isNumber
+
+	// Determine the currency, and then the decimal mark, which can depend on the currency.
 	code, assumed, err := c.resolve(w)
 	if err != nil {
 		return payment.Money{}, err
@@ -110,6 +126,8 @@ func (a *Amounts) read(line int, text string, isNumber bool, c Currencies) (paym
 	if err != nil {
 		return payment.Money{}, err
 	}
+
+	// Convert the number. Rounding and guessing are reported as warnings.
 	n, excess, ok := minorUnits(w.number, mark, payment.Decimals(code))
 	m := payment.Money{Amount: n, Currency: code}
 	switch {
@@ -125,7 +143,7 @@ func (a *Amounts) read(line int, text string, isNumber bool, c Currencies) (paym
 	return m, nil
 }
 
-// markOf returns the decimal mark of an amount, and whether it could also be the other one.
+// markOf returns the decimal mark of an amount. guessed is true if the text alone would also allow the other mark.
 func (a *Amounts) markOf(w amountText, currency string) (mark byte, guessed bool, _ error) {
 	at := strings.IndexAny(w.number, ".,")
 	mark = decimalMark(w.number)

@@ -8,6 +8,12 @@ import (
 	"strings"
 )
 
+// This file decides which column of a sheet holds which field, such as the seat or the price. The Layout has already given each
+// header a Meaning, with a rank that is lower if the header is more certain, and negative if the user or a preset has mapped it. Two
+// cases need more work. Several columns may claim one field, which settle resolves by the field's Twice rule. And a column that no
+// field takes, an extra, may be a Risk: it looks as if it changes what is imported. Whatever cannot be decided becomes a question
+// for the user (Sheet.Ask), which stops the import.
+
 // A Column is one column of a sheet.
 type Column struct {
 	Meaning
@@ -40,11 +46,14 @@ func (s *Sheet) Use(at int) string {
 	return Ignore
 }
 
+// newSheet gives a table's columns their meanings. mapped is the user's mapping from headers to fields.
 func newSheet(t *Table, l *Layout, mapped map[string]string) *Sheet {
 	s := &Sheet{Table: t, layout: l, at: make([][]int, len(l.Fields)), asked: map[[2]string]bool{}}
 	if t.Header.Number == 0 {
 		return s
 	}
+
+	// Name the columns. A column without a header is named by its letters.
 	firsts, hasLines := s.firstCells()
 	headers := make([]string, len(firsts))
 	for i := range headers {
@@ -53,6 +62,8 @@ func newSheet(t *Table, l *Layout, mapped map[string]string) *Sheet {
 			headers[i] = "column " + ColumnLetters(i)
 		}
 	}
+
+	// Look up each header. A recognized header does not count if the column's first cell does not fit the field.
 	for i, m := range l.meanings(headers, mapped) {
 		if m.Field >= 0 && m.rank >= 0 && firsts[i] != "" {
 			if fits := l.Fields[m.Field].Fits; fits != nil && !fits(firsts[i]) {
@@ -61,6 +72,8 @@ func newSheet(t *Table, l *Layout, mapped map[string]string) *Sheet {
 		}
 		s.Columns = append(s.Columns, Column{Meaning: m, Header: headers[i], First: firsts[i], Extra: firsts[i] != "" && m.Field != ignored})
 	}
+
+	// Choose the columns of each field.
 	for f := range l.Fields {
 		s.assign(f, hasLines)
 	}
@@ -92,7 +105,8 @@ func (s *Sheet) firstCells() (firsts []string, hasLines bool) {
 	return firsts, hasLines
 }
 
-// assign finds the columns of field f. It prefers columns that have text, unless the sheet has no lines below the header.
+// assign chooses the columns from which field f is read. Columns with a certain header come first, then those with a weak header. A
+// column without text is a last resort, unless the whole sheet has no lines or the user has mapped it.
 func (s *Sheet) assign(f int, hasLines bool) {
 	field := &s.layout.Fields[f]
 	var strong, weak, empty []int
@@ -115,6 +129,8 @@ func (s *Sheet) assign(f int, hasLines bool) {
 	case len(empty) > 0 && field.EvenEmpty:
 		s.at[f] = empty[:1]
 	}
+
+	// A chosen column is no longer an extra, unless it is only the fallback for a preferred column.
 	for i, at := range s.at[f] {
 		s.Columns[at].Extra = s.Columns[at].Extra && i > 0 && field.Twice == Prefer
 	}
@@ -125,6 +141,8 @@ func (s *Sheet) settle(field *Field, all []int) []int {
 	if field.Twice == Join || len(all) == 1 {
 		return all
 	}
+
+	// Put the most certain column first. A mapped column displaces those of a worse rank.
 	line := s.Header.Number
 	slices.SortStableFunc(all, func(a, b int) int { return s.Columns[a].rank - s.Columns[b].rank })
 	best := &s.Columns[all[0]]
@@ -141,6 +159,9 @@ func (s *Sheet) settle(field *Field, all []int) []int {
 		s.checkAgreement(field, all)
 		return all[:1]
 	}
+
+	// The remaining rule, Refuse, allows only one column: the one whose header is the field's own name, or else the leftmost. Each
+	// other column causes a question or a warning.
 	if own := slices.IndexFunc(all, func(at int) bool { return s.Columns[at].Header == field.Name }); own >= 0 {
 		all[0], all[own] = all[own], all[0]
 	} else {
@@ -162,7 +183,9 @@ func (s *Sheet) settle(field *Field, all []int) []int {
 	return all[:1]
 }
 
-// settleSum is settle for Add. "Tickets (adult)" and "Tickets (child)" count different things, even if their cells agree.
+// settleSum chooses the columns of a field whose columns are added up. All count if all are mapped. Otherwise only the first does,
+// and the user is asked unless the others merely repeat it. "Tickets (adult)" and "Tickets (child)" count different things, even if
+// their cells agree.
 func (s *Sheet) settleSum(field *Field, all []int) []int {
 	if !slices.ContainsFunc(all, func(at int) bool { return !s.Columns[at].Mapped() }) {
 		return all
@@ -177,6 +200,7 @@ func (s *Sheet) settleSum(field *Field, all []int) []int {
 	return all[:1]
 }
 
+// checkAgreement asks the user about each of the columns that differs from the first in some row.
 func (s *Sheet) checkAgreement(field *Field, all []int) {
 	others := slices.Clone(all[1:])
 	for row := range s.Below() {
@@ -218,6 +242,7 @@ func (s *Sheet) checkMapping(columns map[string]string) {
 
 // checkExtras asks about the extra columns that are a risk, and warns of the others.
 func (s *Sheet) checkExtras() {
+	// Pair each extra column with the risks that its header suggests.
 	type suspect struct {
 		at   int
 		risk *Risk
@@ -232,11 +257,15 @@ func (s *Sheet) checkExtras() {
 		// settle has already dealt with a second column for a field, unless its header is weak.
 		isKnown := c.Field == harmless || s.layout.harmless[Word(c.Header)] || c.Field >= 0 && !c.Weak
 		for i := range s.layout.Risks {
-			if r := &s.layout.Risks[i]; !s.Has(r.Unless...) && (r.Header == nil || !isKnown && !isSurvey && r.Header.MatchString(phrase)) {
+			r := &s.layout.Risks[i]
+			headerMatches := r.Header == nil || !isKnown && !isSurvey && r.Header.MatchString(phrase)
+			if headerMatches && !s.Has(r.Unless...) {
 				suspects = append(suspects, suspect{at, r})
 			}
 		}
 	}
+
+	// Scan the rows for a cell that confirms a risk. Each suspect is reported once, and then removed from the list.
 	leave := Ignore
 	if s.layout.Metadata {
 		leave = Metadata

@@ -12,23 +12,31 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// Currencies has what is known about the currency of an amount besides its own cell. Each is a code or a sign, and may be empty.
+// This file determines the currency of an amount in a spreadsheet. A sign such as $ or kr can stand for several currencies, so the
+// evidence is combined: the cell itself, the line's currency column, the column's header, the user's choice, and the event's
+// currency.
+
+// Currencies holds what is known about an amount's currency, apart from its own cell. Each field is an ISO code or a sign, and may
+// be empty.
 type Currencies struct {
 	Line, Header string // what the file says
 	Chosen       string // what the user says
 	Event        string // a code
 }
 
-// defaultBySign has the default currency of signs that several currencies share.
+// defaultBySign maps signs that several currencies share to their most likely currency.
 var defaultBySign = map[string]string{"£": "GBP", "₩": "KRW", "₡": "CRC", "¥": "JPY"}
 
 // resolve returns the currency of an amount, and whether it had to be assumed. The cell, the line and the header narrow down the
 // candidates. The user's choice, and then the event's currency, decide among the rest.
 func (c Currencies) resolve(w amountText) (code string, assumed bool, _ error) {
+	// Intersect the currencies that each sign in the file can mean. sign is the first of these signs, or an ISO code if there is
+	// one.
 	var candidates []string
 	sign := ""
 	for i, unit := range []string{w.after, w.before, c.Line, c.Header} {
-		if unit == "" || i >= 2 && payment.IsCurrency(sign) { // an ISO code overrides Line and Header, if it comes before them
+		outsideCell := i >= 2
+		if unit == "" || outsideCell && payment.IsCurrency(sign) { // an ISO code overrides Line and Header, if it comes before them
 			continue
 		}
 		meant := currenciesOfSign(unit)
@@ -47,6 +55,8 @@ func (c Currencies) resolve(w amountText) (code string, assumed bool, _ error) {
 			sign = unit
 		}
 	}
+
+	// Decide among the candidates. They are nil if the file gives no sign at all.
 	chosen := currenciesOfSign(c.Chosen)
 	switch {
 	case payment.IsCurrency(sign):
@@ -90,7 +100,7 @@ func cutCurrency(header string) (rest, sign string) {
 	return header, ""
 }
 
-// notCurrencies has the signs that are more often words of a header.
+// notCurrencies lists currency signs that are more often ordinary words of a header.
 var notCurrencies = WordSet("all, top, id, sum, up, db")
 
 // Currency returns the sign or code in the header of a column with amounts, as in "Price (€)". It asks about any other unit.

@@ -12,8 +12,8 @@ import (
 
 // This file knows which currencies a sign such as ¥, kr or KD can stand for.
 
-// standardSigns has the symbols of each currency in CLDR 48, in English and in the language of its country. golang.org/x/text has only
-// CLDR 32, which lacks the newer currencies.
+// standardSigns lists each currency's code and then its symbols in CLDR 48, in English and in the language of its country.
+// golang.org/x/text has only CLDR 32, which lacks the newer currencies.
 const standardSigns = "AED دإ, AFN ؋, ALL Lekë, AMD ֏, AOA Kz, ARS $, AUD A$ $, AWG Afl, AZN ₼, BAM KM, BBD $, BDT ৳, BHD دب, BIF FBu, BMD $, BND $, BOB Bs, " +
 	"BRL R$, BSD $, BTN Nu, BWP P, BYN Br, BZD $, CAD CA$ $, CDF FC, CLP $, CNY CN¥ ¥, COP $, CRC ₡, CUP $, CZK Kč, DJF Fdj, DKK kr, DOP $ RD$, " +
 	"DZD دج DA, EGP E£ جم £E, ERN Nfk, ETB ብር, EUR €, FJD $, FKP £, GBP £, GEL ₾, GHS GH₵, GIP £, GMD D, GNF FG, GTQ Q, GYD $, HKD HK$ $, HNL L, " +
@@ -25,7 +25,7 @@ const standardSigns = "AED دإ, AFN ؋, ALL Lekë, AMD ֏, AOA Kz, ARS $, AUD A
 	"USD $ US$, UYU $, UYW UP, UZS soʻm, VES BsS, VND ₫, VUV VT, WST WS$, XAF FCFA, XCD EC$ $, XCG Cg, XOF FCFA, XPF CFPF FCFP, YER ري, ZAR R, " +
 	"ZMW ZK K"
 
-// informalSigns has common symbols and abbreviations that are not in CLDR.
+// informalSigns lists, in the same form, common symbols and abbreviations that are not in CLDR.
 const informalSigns = "AED Dh Dhs درهم, AFN Af Afs, ALL L Lek, AMD դր, AWG ƒ, AZN man, BAM КМ, BBD Bds$, BDT Tk, BHD BD دينار, BND B$, BRL $ reais, BSD B$, " +
 	"BYN р руб, CAD C$ Can$, CHF Fr SFr, CNY 元 圆 RMB yuan 人民币, COP Col$, CVE $ Esc, CZK Kc, DKK Dkr, EGP £ LE جنيه, ETB Br birr, EUR euro euros, " +
 	"GHS ₵ GH¢, HKD 元 港元, HTG G, HUF forint, IDR rupiah, ILS NIS שח, INR Rs Re रु रू, IQD ID دينار, ISK Ikr, JMD J$, JOD JD دا دينار, JPY 円 yen, " +
@@ -35,6 +35,7 @@ const informalSigns = "AED Dh Dhs درهم, AFN Af Afs, ALL L Lek, AMD դր, AWG
 	"TRY TL, TWD 元 NT NTD, TZS Sh, UAH грн, UGX Sh, USD U$S, UYU $U, UZS сум сўм som sum, VED Bs, VES Bs, VND đ VNĐ đồng, WST $, XAF CFA F, " +
 	"XCG ƒ, XOF CFA F, XPF CFP F, YER ريال ریال, ZWG ZiG"
 
+// bySign maps a sign, in the form that plainSign returns, to the codes of the currencies that use it.
 var bySign = func() map[string][]string {
 	all := map[string][]string{}
 	for entry := range strings.SplitSeq(standardSigns+", "+informalSigns, ", ") {

@@ -12,6 +12,9 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
+// This file reads dates and times from a spreadsheet's cells. A date such as 03/04/2029 is ambiguous, so a file is read twice:
+// Dates.Learn first looks for a cell that shows whether the day or the month comes first, and Dates.Read then converts each cell.
+
 // dayOrder says how a file writes dates such as 03/04/2029.
 type dayOrder int
 
@@ -81,15 +84,19 @@ var ErrAmbiguous = Needs("dates", "is ambiguous: choose whether the day or the m
 // clock and abbreviation, but not its offset.
 var ErrOtherZone = Needs("timezone", "choose that zone by its name, such as Europe/Berlin")
 
-// Read reads a date, with or without a time of day. It is in the zone unless it names another.
+// Read parses a date, with or without a time of day. The result is in the given zone, unless the text names another.
 func (d *Dates) Read(text string, zone *time.Location) (time.Time, error) {
 	if days, err := strconv.ParseFloat(text, 64); err == nil && days >= 10_000 && days < 100_000 { // as spreadsheets store dates
 		seconds := math.Round((days - math.Floor(days)) * 86_400)
 		return time.Date(1899, 12, 30+d.day0+int(days), 0, 0, int(seconds), 0, zone), nil
 	}
+
+	// Normalize the text, and drop a weekday and the words around the time of day.
 	plain := strings.ToUpper(norm.NFKC.String(text[:min(len(text), maxDate)]))
 	forms := dateForms
 	plain = strings.TrimSuffix(strings.Replace(weekday.ReplaceAllString(plain, ""), " AT ", " ", 1), " UHR")
+
+	// For a date of three numbers, build the layouts from its separator and the order of day and month.
 	if a, b, ok := threeNumbers(plain); ok {
 		if d.order == dayUnknown && a <= 12 && b <= 12 && a != b {
 			return time.Time{}, fmt.Errorf("the date %s %w", Quote(text), ErrAmbiguous)
@@ -101,6 +108,8 @@ func (d *Dates) Read(text string, zone *time.Location) (time.Time, error) {
 		}
 		forms = []string{form + "2006", form + "06"}
 	}
+
+	// Find the layout of the date alone, and then try it with each layout of a time of day.
 	day := plain
 	clocks := []string{""}
 	if at := clockStart.FindStringIndex(plain); at != nil {

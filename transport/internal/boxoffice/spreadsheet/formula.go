@@ -14,7 +14,7 @@ func EscapeFormula(cell string) string {
 		return cell // the usual case
 	}
 	var out strings.Builder
-	begins := true
+	begins := true // a spreadsheet could take the next character for the start of a cell
 	for _, r := range cell {
 		if begins && beginsFormula(r) {
 			out.WriteByte('\'')

@@ -7,6 +7,10 @@ import (
 	"sync"
 )
 
+// This file recognizes the headers of an uploaded spreadsheet. A Layout lists the fields that one kind of file can have, and the
+// headers, in several languages, that name each field. A mapping from headers to fields, given by the user or by a Preset, overrides
+// what is recognized.
+
 // A Layout describes the columns of one kind of file. Lists of words are separated by commas, and normalized by Word.
 type Layout struct {
 	Fields []Field // a field is known by its index
@@ -102,12 +106,15 @@ type Meaning struct {
 // maxHeader is how many bytes a header can have and still be recognized.
 const maxHeader = 200
 
+// index builds the table from normalized headers to their meanings.
 func (l *Layout) index() {
 	l.harmless = WordSet(l.Harmless)
 	l.words = map[string]Meaning{}
 	for w := range l.harmless {
 		l.words[w] = Meaning{Field: harmless}
 	}
+
+	// Later entries overwrite earlier entries, so weak headers come first, and each list is walked from its least certain word.
 	for _, weak := range []bool{true, false} {
 		for f, field := range l.Fields {
 			list := field.Weak
@@ -115,7 +122,9 @@ func (l *Layout) index() {
 				list = field.Name + ", " + field.Words
 			}
 			for rank, w := range slices.Backward(strings.Split(list, ", ")) {
-				if known, ok := l.words[Word(w)]; !ok || rank > 0 || !known.Weak || known.Field != f { // a field's name may be one of its weak words
+				known, ok := l.words[Word(w)]
+				nameStaysWeak := ok && rank == 0 && known.Weak && known.Field == f // a field's name may be one of its weak words
+				if !nameStaysWeak {
 					l.words[Word(w)] = Meaning{f, weak, rank}
 				}
 			}
@@ -130,6 +139,7 @@ func (l *Layout) Meaning(text string) (m Meaning, known bool) {
 	return m, m.Field >= 0
 }
 
+// meaning looks up a header: as a whole, then each of its pieces between slashes, and then without a currency at its end.
 func (l *Layout) meaning(header string) Meaning {
 	l.once.Do(l.index)
 	if len(header) > maxHeader {
@@ -158,7 +168,7 @@ func (l *Layout) meaning(header string) Meaning {
 	return Meaning{Field: unknownField}
 }
 
-// target returns what a value of a mapping stands for.
+// target returns the Meaning.Field that a mapping's value, such as "price" or "ignore", stands for.
 func (l *Layout) target(name string) int {
 	name = Key(name)
 	switch {
@@ -188,6 +198,8 @@ func (l *Layout) meanings(header []string, mapped map[string]string) []Meaning {
 	for i, cell := range header {
 		keys[i] = Key(cell[:min(len(cell), maxHeader)])
 	}
+
+	// A preset applies if the file has all of its identifying headers.
 	var preset map[string]string
 	for _, p := range l.Presets {
 		if !slices.ContainsFunc(p.When, func(h string) bool { return !slices.Contains(keys, Key(h)) }) {
@@ -195,6 +207,8 @@ func (l *Layout) meanings(header []string, mapped map[string]string) []Meaning {
 			break
 		}
 	}
+
+	// The user's mapping overrides the preset, which overrides recognition.
 	all := make([]Meaning, len(header))
 	for i, cell := range header {
 		if name, ok := mapped[keys[i]]; ok {

@@ -6,7 +6,11 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode/utf8"
 )
+
+// This file separates a sheet's lines, which are the rows with data, from the other rows that people put below a header: rules of
+// dashes, repeated headers, totals, and remarks at the end. A key is a field that identifies a line, such as the seat.
 
 // Below returns all rows below the header.
 func (s *Sheet) Below() iter.Seq[Row] {
@@ -68,7 +72,7 @@ func (s *Sheet) isRemark(row Row) bool {
 	return strings.Contains(cell, ": ") || len(s.Columns) > 1 && strings.Count(cell, " ") >= 2 && strings.ToUpper(cell) != cell
 }
 
-// Only returns the text of a row that has it in a single cell, otherwise "".
+// Only returns a row's text if exactly one of its cells has text, and otherwise "".
 func Only(row Row) (text string) {
 	for _, cell := range row.Cells {
 		if cell != "" && text != "" {
@@ -88,7 +92,8 @@ func (s *Sheet) Skips(row Row) bool {
 		moved := func(all []int) bool {
 			return slices.ContainsFunc(all, func(at int) bool { return row.Cell(at) != s.Header.Cell(at) })
 		}
-		if slices.ContainsFunc(s.at, moved) && !s.asked[[2]string{}] {
+		alreadyAsked := s.asked[[2]string{}] // some question without an option and key
+		if slices.ContainsFunc(s.at, moved) && !alreadyAsked {
 			s.Ask(row.Number, "", "", "is a header with other columns than that in %s: put each list into a file of its own", s.Location(s.Header.Number))
 		}
 	case s.isTotal(row):
@@ -117,7 +122,8 @@ func (s *Sheet) isHeader(row Row) bool {
 	return missing == 0
 }
 
-// isTotal reports whether a row has the label of a total in place of its first key, or anywhere if it has no key or is a Group.
+// isTotal reports whether a row is a total. If the row has a key, the label of a total must stand in the first key's column. If it
+// has no key, or the layout's Group says that it holds a count, the label may be in any cell.
 func (s *Sheet) isTotal(row Row) bool {
 	if s.layout.Group == nil || !s.layout.Group(s, row) {
 		for i, f := range s.layout.Keys {
@@ -143,6 +149,8 @@ func (s *Sheet) labelsTotal(at int, cell string) bool {
 	if subject == "" {
 		return false
 	}
+
+	// Collect the column's texts once, to see whether the subject is one of them.
 	if s.texts == nil {
 		s.texts = map[int]map[string]bool{}
 	}
@@ -178,7 +186,7 @@ func TotalOf(cell string) string {
 var (
 	totals = WordSet("total, totals, grand total, subtotal, sum, Summe, Gesamt, Gesamtsumme, insgesamt, Zwischensumme, Endsumme, Ergebnis, Gesamtergebnis, Teilergebnis, " +
 		"somme, sous-total, suma, total général, total general")
-	// totalSubjects has the nouns of labels such as "Total tickets".
+	// totalSubjects lists the nouns of labels such as "Total tickets".
 	totalSubjects = WordSet("tickets, tickets sold, seats, places, capacity, orders, bookings, sales, amount, codes, vouchers, invitations, Karten, Plätze, Bestellungen, Buchungen, billets, entradas")
 	// trailingNumber matches the number in "Total: 1,200". TOTAL10 and TOTAL-10 are codes.
 	trailingNumber = regexp.MustCompile(`[: ][^\pL]*$`)
@@ -186,7 +194,11 @@ var (
 
 // IsTotal reports whether a cell labels a total.
 func IsTotal(cell string) bool {
-	if len(cell) < 3 || len(cell) > 40 || cell[0] < 0x80 && cell[0]|0x20 >= 'a' && !strings.Contains("egistz", string(cell[0]|0x20)) {
+	if len(cell) < 3 || len(cell) > 40 {
+		return false
+	}
+	lowerInitial := cell[0] | 0x20
+	if cell[0] < utf8.RuneSelf && lowerInitial >= 'a' && !strings.Contains("egistz", string(lowerInitial)) {
 		return false // fast path: every word in totals begins with one of these letters
 	}
 	if strings.ContainsAny(cell, ": ") {
@@ -203,8 +215,8 @@ func isRule(row Row) bool {
 	})
 }
 
-// Overflow returns the problem of a line of text with more cells than the header, otherwise "". A separator within a cell has
-// moved the others.
+// Overflow returns a message if a line of a text file has more cells than the header, and otherwise "". The likely cause is a
+// separator within a cell, which has shifted the following cells.
 func (s *Sheet) Overflow(row Row) string {
 	n, width := len(row.Cells), len(s.Header.Cells)
 	if s.Sheet != "" || n <= width || !slices.ContainsFunc(row.Cells[width:], func(cell string) bool { return cell != "" }) {

@@ -9,6 +9,9 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
+// This file parses the text of numbers and amounts, as people in any country write them. A mark is the character before the
+// decimals: a point or a comma. Minor units are a currency's smallest units, such as cents.
+
 // signForm matches what may be a currency: $, kr., S/, F CFA.
 const signForm = `((?:[\pL\p{Sc}\x{20c1}][\pL\pM\p{Sc}./'"״]*(?: [\pL\p{Sc}.]{1,3})?)?)`
 
@@ -35,6 +38,8 @@ func splitAmount(text string) (w amountText, ok bool) {
 		w.exact = true
 	}
 	text = strings.TrimSpace(strings.Map(latin, norm.NFKC.String(text)))
+
+	// Turn ".50" into "0.50".
 	if i := strings.IndexAny(text, "0123456789"); i > 0 && text[i-1] == '.' {
 		text = noWhole.ReplaceAllString(text, "${1}0$2")
 	}
@@ -86,7 +91,8 @@ func Count(cell string, limit int) (n int, ok bool) {
 	return n, err == nil && 1 <= n && n <= limit
 }
 
-func otherMark(mark byte) byte { return '.' + ',' - mark } // swaps point and comma
+// otherMark returns a comma for a point, and a point for a comma.
+func otherMark(mark byte) byte { return '.' + ',' - mark }
 
 // decimalMark returns a number's decimal mark, inferring it from the thousands separator if necessary. It returns
 // 0 if the number is ambiguous, like "42" and "1.234".
@@ -97,14 +103,15 @@ func decimalMark(number string) byte {
 	}
 	switch whole := number[:last]; {
 	case strings.IndexByte(whole, number[last]) >= 0:
-		return otherMark(number[last])
+		return otherMark(number[last]) // a separator that occurs twice separates thousands
 	case len(number)-last != 4 || len(whole) > 3 || whole[0] == '0':
-		return number[last]
+		return number[last] // it cannot separate thousands here
 	}
 	return 0
 }
 
-// minorUnits converts a number, and rounds half up. excess is how many decimals it has beyond the currency's, without final zeros.
+// minorUnits converts a number to minor units, and rounds half up. decimals is how many the currency has. excess is how many more
+// the number has, not counting final zeros.
 func minorUnits(number string, mark byte, decimals int) (n int64, excess int, ok bool) {
 	whole, fraction, _ := strings.Cut(number, string(rune(mark)))
 	n, err := strconv.ParseInt(strings.Join(strings.FieldsFunc(whole, func(r rune) bool { return r < '0' }), ""), 10, 64)

@@ -5,6 +5,9 @@ import (
 	"strings"
 )
 
+// This file shows the user how a spreadsheet was read: the field of each column, with a few sample values, so that they can correct
+// the mapping.
+
 const (
 	maxSamples = 3
 	sampleRows = 100 // how many rows are searched for samples, or for a likely header

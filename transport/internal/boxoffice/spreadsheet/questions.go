@@ -8,6 +8,10 @@ import (
 	"github.com/usherhq/usher/transport/unclear"
 )
 
+// An import does not guess where a wrong guess would matter. It collects questions about the file instead, and fails with all of
+// them. Each question names the import option that answers it, such as "column" or "currency", and for some options a key, such as
+// the column's header.
+
 // A Question tells the user what is unclear in a file. Package bookinglist returns these types, so package unclear defines them.
 type (
 	Question     = unclear.Question

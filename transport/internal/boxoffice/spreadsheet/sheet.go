@@ -20,7 +20,7 @@ import (
 	"github.com/usherhq/usher/transport/unclear"
 )
 
-// Options has what the user says about a file.
+// Options is what the user says about a file.
 type Options struct {
 	Charset string            // the text's encoding; may be empty
 	Sheet   string            // the sheet of a workbook; may be empty
@@ -39,7 +39,7 @@ type Sheet struct {
 	at     [][]int                 // the columns of each field, the most certain first
 	asked  map[[2]string]bool      // the option and key of each question, so that none is asked twice
 	named  map[string]bool         // the headers of all fields
-	end    int                     // see lastLine
+	end    int                     // the number of the last row that is not a remark; 0 until lastLine has found it
 	texts  map[int]map[string]bool // the cells of each column that may have subtotals
 
 	remarks, ragged Repeated
@@ -88,7 +88,7 @@ func (s *Sheet) Warn(row int, format string, args ...any) {
 // All returns the columns that have a field, the most certain first. With Join they are in the order of the file.
 func (s *Sheet) All(field int) []int { return s.at[field] }
 
-// At returns the first of All, −1 if there is none.
+// At returns the index of the most certain column of a field, or −1 if the sheet has no such column.
 func (s *Sheet) At(field int) int {
 	if len(s.at[field]) == 0 {
 		return -1

@@ -19,12 +19,13 @@ const maxColumns = 256
 // headerRows is how many rows are searched for the header. Titles, logos and addresses may come before it.
 const headerRows = 100
 
-// tableOptions has what is known about a table besides its bytes.
+// tableOptions is what is known about a table besides its bytes.
 type tableOptions struct {
 	Charset string                   // the text's encoding as the sender names it; may be empty
 	Header  func(cells []string) int // returns how many columns a row names, 0 if it is not a header
 	Sheet   string                   // the sheet of a workbook to read; empty: the first with a header
-	// Compare has all visible sheets read, unless Sheet is set. The one whose header names most columns is returned.
+	// Compare makes readTable read all visible sheets, unless Sheet is set, and return the sheet whose header names the most
+	// columns.
 	Compare bool
 }
 

@@ -10,6 +10,9 @@ import (
 	"strings"
 )
 
+// This file reads the ZIP archive that an .xlsx or .ods workbook is. The upload is untrusted, so everything that is unpacked is
+// counted against the workbook's budget.
+
 // Unzip opens a ZIP archive. It limits the number of files first, because archive/zip needs five times the directory's size.
 func Unzip(data []byte) (*zip.Reader, error) {
 	if bytes.Count(data, []byte("PK\x01\x02")) > maxFiles { // the signature of a central directory entry

@@ -9,6 +9,9 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
+// This file chooses which sheet of a workbook (.xlsx or .ods) is imported: the sheet that the user names, or else a sheet with a
+// recognized header. Visible sheets are tried before hidden sheets.
+
 // unreadSheet is a sheet of a workbook that has not been read yet.
 type unreadSheet struct {
 	name   string
@@ -33,6 +36,8 @@ func readWorkbook(data []byte, o tableOptions, b *budget) (*Table, error) {
 	if len(sheets) == 0 {
 		return nil, fileError("workbook", "has no sheet")
 	}
+
+	// Order the candidates: only the named sheet, or else the visible sheets and then the hidden sheets.
 	var visible, hidden, named []unreadSheet
 	var names []string
 	for _, s := range sheets {
@@ -62,7 +67,8 @@ func readWorkbook(data []byte, o tableOptions, b *budget) (*Table, error) {
 	return t, err
 }
 
-// choose reads the first sheet that has a header, or with tableOptions.Compare the best. If none has one, it returns the first.
+// choose returns the first sheet that has a header. With tableOptions.Compare it also reads the remaining visible sheets, and
+// returns the sheet whose header names the most columns. If no sheet has a header, it returns the first sheet.
 func choose(sheets []unreadSheet, o tableOptions) (*Table, error) {
 	var first *Table
 	var found []*Table
@@ -85,6 +91,8 @@ func choose(sheets []unreadSheet, o tableOptions) (*Table, error) {
 	if len(found) == 0 {
 		return first, nil
 	}
+
+	// Return the best sheet, and warn of the sheets that were not read.
 	slices.SortStableFunc(found, func(a, b *Table) int { return named[b] - named[a] })
 	t := found[0]
 	t.Others = found[1:]

@@ -11,9 +11,9 @@ import (
 // hyphens.
 var invisible = strings.NewReplacer("\ufeff", "", "\u200b", "", "\u2060", "", "\u00ad", "")
 
-// Clean removes the white space around a cell's text, and makes that within it single spaces. It combines letters with
-// their accents, so that a name is the same whichever application wrote it. A formula that is only a text, ="007",
-// becomes that text. Applications write such formulas so that spreadsheets do not read the text as a number.
+// Clean trims the white space around a cell's text, and reduces white space within it to single spaces. It combines letters with
+// their accents, so that a name is the same whichever application wrote it. A formula that is only a text, ="007", becomes that
+// text. Applications write such formulas so that spreadsheets do not read the text as a number.
 func Clean(cell string) string {
 	if isClean(cell) {
 		return cell

@@ -29,6 +29,8 @@ func toUTF8(data []byte, charset string) ([]byte, []chart.Problem, error) {
 	if named, err := htmlindex.Get(charset); err == nil && named != unicode.UTF8 {
 		return decode(data, named), nil, nil
 	}
+
+	// Nothing says what the encoding is. Guess, and show the user a word that the guess affects.
 	name := "Windows-1252"
 	guessed := charmap.Windows1252
 	if !bytes.ContainsRune(data, '\n') {

@@ -10,12 +10,15 @@ import (
 	"time"
 )
 
+// This file turns the stored values of an .xlsx workbook into text. A cell holds a number or the index of a shared string, and
+// refers to a style. Only the style's number format tells whether a number is a date, a percentage or an amount.
+
 // A cellFormat is how a cell shows a number. Numbers are always read in full, even if their format hides decimals.
 type cellFormat struct {
 	date     bool   // shown as a date or time
 	exponent bool   // shown as 1.00E+03
 	digits   int    // the least number of digits, with zeros in front
-	unit     string // as in CellType
+	unit     string // "%", or a currency's code or symbol; may be empty
 }
 
 // maxFormat is how many bytes of a format's code are examined. Excel allows 255 characters.
@@ -59,12 +62,15 @@ func (w *workbook) readStyles(entry string) error {
 // 1, 18.8.30).
 func formatOf(id int, code string) cellFormat {
 	if code == "" {
-		f := cellFormat{date: 14 <= id && id <= 22 || 27 <= id && id <= 36 || 45 <= id && id <= 47 || 50 <= id && id <= 58, exponent: id == 11 || id == 48}
+		isDate := 14 <= id && id <= 22 || 27 <= id && id <= 36 || 45 <= id && id <= 47 || 50 <= id && id <= 58
+		f := cellFormat{date: isDate, exponent: id == 11 || id == 48}
 		if id == 9 || id == 10 {
 			f.unit = "%"
 		}
 		return f
 	}
+
+	// Take the unit from the code's literal text, and then examine the code without that text.
 	unit := unitOf(code)
 	code = strings.ToLower(quotedInFormat.ReplaceAllString(code, ""))
 	f := cellFormat{unit: unit, exponent: strings.Contains(code, "e+") || strings.Contains(code, "e-")}
@@ -89,6 +95,8 @@ func (w *workbook) show(value, kind, style string) (string, CellType) {
 	default:
 		return value, CellType{}
 	}
+
+	// The value is a number, which is shown in the format of the cell's style.
 	var f cellFormat
 	if i, err := strconv.Atoi(style); err == nil && i >= 0 && i < len(w.formats) {
 		f = w.formats[i]
@@ -104,6 +112,8 @@ func (w *workbook) show(value, kind, style string) (string, CellType) {
 	return text, typeOf(text, f.unit)
 }
 
+// number returns the text of a number in this format. A date is stored as a count of days, and date0 is the offset of the workbook's
+// day 0 from 1899-12-30.
 func (f cellFormat) number(v float64, date0 int) string {
 	if f.date && v >= 0 && v < 3_000_000 { // up to the year 9999
 		form := time.DateOnly

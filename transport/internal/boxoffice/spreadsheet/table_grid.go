@@ -9,12 +9,16 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
+// The readers of .xlsx and .ods files fill a grid row by row: begin starts a row, put sets its cells, and cover records merged
+// cells. finish then resolves the merged cells, and table returns the result. Everything stored is counted against the workbook's
+// budget, which bounds the memory that an upload can take.
+
 // A grid is a whole sheet of a workbook in memory. That is necessary because a merged cell may come before cells that
 // it covers.
 type grid struct {
 	cost     *budget
 	runs     []run
-	row      Row // being read; its cells are reused for the next row
+	row      Row // the row being read; its cells are reused for the next row
 	merged   []merged
 	hidden   int  // number of hidden rows
 	clipped  bool // there are cells to the right of maxColumns
@@ -46,7 +50,7 @@ func (g *grid) begin(number int, hidden bool) error {
 	return nil
 }
 
-// end stores the current row as a run of this many equal rows. An empty row is neither stored nor charged to the budget.
+// end stores the current row as a run of the given number of equal rows. An empty row is neither stored nor charged to the budget.
 func (g *grid) end(rows int) error {
 	if cells := g.row.Cells; len(cells) > 0 {
 		text := 0

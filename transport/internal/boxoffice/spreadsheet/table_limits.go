@@ -37,7 +37,7 @@ type quota struct {
 	what        string
 }
 
-// take counts n more, before the work is done.
+// take counts n more, or returns an error if that would exceed the limit. Callers take before they do the work.
 func (q *quota) take(n int) error {
 	if n > q.limit-q.used {
 		return exceeds(q.limit, q.what)
@@ -46,7 +46,7 @@ func (q *quota) take(n int) error {
 	return nil
 }
 
-// A budget has the quotas of one workbook.
+// budget holds the quotas of one workbook.
 type budget struct {
 	ctx                                         context.Context
 	sheets, unpacked, rows, cells, text, shared quota

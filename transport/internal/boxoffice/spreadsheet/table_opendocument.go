@@ -8,7 +8,8 @@ import (
 	"strings"
 )
 
-// A document is an .ods file (OpenDocument 1.3, part 3, chapter 9). All its sheets are in one part.
+// document reads an .ods file (OpenDocument 1.3, part 3, chapter 9). All sheets are in one XML file of the archive, content.xml.
+// They are read in one scan, each into a grid, which is a sheet's cells in memory.
 type document struct {
 	cost     *budget
 	grid     *grid // of the sheet being read
@@ -50,7 +51,7 @@ func (d *document) element(x *decoder, start xml.StartElement) error {
 	return nil
 }
 
-// row reads a row and repeats it as often as it says. Equal rows in a series are written only once.
+// row reads one row element, which may stand for several equal rows. Likewise, one cell element may stand for several equal cells.
 func (d *document) row(x *decoder, e xml.StartElement) error {
 	g := d.grid
 	times := repeated(e, "number-rows-repeated")
@@ -106,10 +107,12 @@ func repeated(e xml.StartElement, name string) int {
 // zeroPadded matches a number such as 007.
 var zeroPadded = regexp.MustCompile(`^0\d+$`)
 
-// cell returns a cell's type and text: its paragraphs or, for a number or date, its value as cellFormat writes it.
+// cell reads a cell element, and returns its text and type. The text is that of its paragraphs or, for a number, date or boolean,
+// its stored value.
 func (d *document) cell(x *decoder, e xml.StartElement) (string, CellType, error) {
+	// Collect the displayed text, without that of a comment on the cell.
 	d.text = d.text[:0]
-	for depth, note := 1, 0; depth > 0; { // note is the depth of the cell's comment
+	for depth, note := 1, 0; depth > 0; { // note is the depth of the cell's comment, or 0 outside a comment
 		token, err := x.Token()
 		if err != nil {
 			return "", CellType{}, err
@@ -137,6 +140,8 @@ func (d *document) cell(x *decoder, e xml.StartElement) (string, CellType, error
 			return "", CellType{}, err
 		}
 	}
+
+	// Prefer the stored value, because the displayed text depends on the locale. Keep text such as 007 or 1E+15 as it is shown.
 	text := Clean(string(d.text))
 	switch kind := attribute(e, "value-type"); kind {
 	case "float", "percentage", "currency":

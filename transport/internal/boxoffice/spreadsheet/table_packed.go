@@ -8,8 +8,9 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// unpack splits rows that have all their columns in one cell, separators included, if that gives the sheet a header. A
-// CSV looks like this when it is opened in a country with another separator, and may be saved like this.
+// unpack handles a sheet whose rows have all their columns in one cell, separators included. A CSV file looks like this when it is
+// opened in a country with another separator, and may then be saved as a workbook. unpack tries each separator, and keeps the first
+// that gives the sheet a header. named returns how many columns a row names.
 func (t *Table) unpack(named func([]string) int) {
 	packed := t.rows
 	for _, separator := range ",;|" {

@@ -7,7 +7,9 @@ import (
 	"strings"
 )
 
-// A sheet is a sheet of an .xlsx file.
+// sheet reads the XML of one sheet of an .xlsx file into a grid, which is the sheet's cells in memory. The XML has a "row" element
+// for each row, a "c" element for each cell, and "mergeCell" elements. In a cell, the attribute r is its reference, such as B7, t
+// its type, and s its style.
 type sheet struct {
 	*workbook
 	grid
@@ -56,12 +58,12 @@ func (s *sheet) cell(d *decoder, e xml.StartElement) error {
 	return s.put(column, Clean(text), kind)
 }
 
-// content returns the text within an element. Only v and t have text of the cell; other elements have formulas, or how
+// content returns the text within an element. Only the elements v and t hold a cell's text. Others hold formulas or, within rPh, how
 // to pronounce the text.
 func (w *workbook) content(d *decoder, element string) (string, error) {
 	w.buffer = w.buffer[:0]
 	reading := false
-	skipping := 0
+	skipping := 0 // the depth within an rPh element
 	for {
 		token, err := d.Token()
 		if err != nil {

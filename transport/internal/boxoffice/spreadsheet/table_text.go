@@ -10,6 +10,9 @@ import (
 	"strings"
 )
 
+// This file reads CSV and similar text files into a Table. It detects the separator. A row with broken quotes does not fail the
+// file: it is returned with a Flaw that says what is wrong.
+
 // The limits of a row of text. A longer one is not part of a table, and encoding/csv needs 40 bytes for each of its cells.
 const (
 	maxLine       = 1 << 20  // bytes
@@ -33,6 +36,8 @@ func readText(ctx context.Context, data []byte, o tableOptions) (*Table, error) 
 	if bytes.Count(text, []byte("\n")) > maxRows {
 		return nil, fileError("file", "%v", exceeds(maxRows, "lines"))
 	}
+
+	// Use the separator that the file declares, or else guess it.
 	t := &Table{Warnings: warnings, ctx: ctx}
 	if separator, rest, found := excelSeparator(text); found {
 		t.rows = separated(rest, separator, 1)
@@ -75,7 +80,9 @@ func (t *Table) guessSeparator(text []byte, o tableOptions) {
 		try := &Table{ctx: t.ctx, rows: separated(text, separator, 0)}
 		named := try.findHeader(o.Header)
 		count := bytes.Count(head, []byte(string(separator)))
-		if named > bestNamed || named == bestNamed && len(try.Header.Cells) > len(t.Header.Cells) || bestNamed == 0 && count > bestCount {
+		betterHeader := named > bestNamed || named == bestNamed && len(try.Header.Cells) > len(t.Header.Cells)
+		moreFrequent := bestNamed == 0 && count > bestCount
+		if betterHeader || moreFrequent {
 			t.rows, t.Header = try.rows, try.Header
 			bestNamed = named
 			bestCount = count

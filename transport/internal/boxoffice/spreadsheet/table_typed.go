@@ -5,6 +5,9 @@ import (
 	"unicode"
 )
 
+// A workbook, unlike a CSV file, knows which cells are numbers and in which unit it shows them. This file keeps that knowledge
+// beside the cells' text, so that amounts and percentages need not be guessed.
+
 // A CellType is what a workbook records about a numeric cell besides its text. It is zero for text cells, and for whole numbers
 // without a unit.
 type CellType struct {
@@ -48,6 +51,8 @@ func withType(cells []typedCell, column int, t CellType) []typedCell {
 // unitOf returns the unit that a format code of Excel shows: [$€-407], [$USD], "CHF", £ or %.
 func unitOf(code string) string {
 	code, _, _ = strings.Cut(code, ";") // the first section is the format of positive numbers
+
+	// Look for a currency in the code's literal text: in brackets, in quotes, or escaped with backslashes.
 	literal := ""
 	for _, piece := range quotedInFormat.FindAllString(code, -1) {
 		if unit, named := strings.CutPrefix(piece, "[$"); named {
@@ -66,6 +71,8 @@ func unitOf(code string) string {
 	if isCurrency(literal) {
 		return plainSign(literal)
 	}
+
+	// Otherwise look for a bare percent sign or currency symbol.
 	for _, r := range quotedInFormat.ReplaceAllString(code, "") {
 		if r == '%' || unicode.Is(unicode.Sc, r) {
 			return string(r)

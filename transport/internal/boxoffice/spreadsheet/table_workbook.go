@@ -27,8 +27,11 @@ type sheetRef struct {
 	Rel   string `xml:"id,attr"`
 }
 
+// openWorkbook reads the index of an .xlsx file, and returns its sheets without reading their cells.
 func openWorkbook(a archive) ([]unreadSheet, error) {
 	w := &workbook{archive: a}
+
+	// The archive's own relationships lead to the main XML file.
 	main := ""
 	relations, err := w.relations("")
 	if err != nil {
@@ -45,6 +48,8 @@ func openWorkbook(a archive) ([]unreadSheet, error) {
 	case !strings.Contains(main, "workbook"):
 		return nil, errNoWorkbook
 	}
+
+	// The main file lists the sheets, and says which date system they use.
 	var doc struct {
 		Properties struct {
 			Date1904 string `xml:"date1904,attr"`

@@ -9,6 +9,9 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
+// This file holds the helpers for the text of headers and cells. There are three normal forms: Word for recognizing a header, Phrase
+// for matching it against a pattern, and Key for finding it in the user's mapping.
+
 // Word returns the form in which words are compared: letters and digits only, without accents, in lower case. Text in
 // brackets, such as a unit, is left out.
 func Word(s string) string {

@@ -12,7 +12,12 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// Client is what a gateway reports about a caller. It has credentials but no identity: nodes verify them for every call.
+// This file defines how a gateway forwards a client's API request to a node, and gets the response. Both travel as binary records
+// over the link, a websocket that all of the gateway's clients share. A Call is the request, and includes a Client, which describes
+// its sender.
+
+// Client is what a gateway reports about a caller. It holds credentials but no identity, because nodes verify the credentials for
+// every call.
 type Client struct {
 	Authorization, Origin string
 	Address               netip.Addr // invalid if it is not known
@@ -92,7 +97,10 @@ type Call struct {
 // Lines returns the names and values of the headers that are sent with the call.
 func (c *Call) Lines() iter.Seq2[string, string] {
 	return func(yield func(name, value string) bool) {
-		if c.RequestID != "" && !yield(observe.IDHeader, c.RequestID) || c.Traceparent != "" && !yield(observe.ParentHeader, c.Traceparent) {
+		if c.RequestID != "" && !yield(observe.IDHeader, c.RequestID) {
+			return
+		}
+		if c.Traceparent != "" && !yield(observe.ParentHeader, c.Traceparent) {
 			return
 		}
 		for name, value := range request.Lines(c.Header) {
@@ -116,8 +124,8 @@ func (c *Call) Append(to []byte) []byte {
 	return appendText(append(to, endOfHeader), c.Body)
 }
 
-// Travels reports whether a route may need a request header. The others are in the [Client], or are about the connection or the
-// browser. Unknown ones travel, because each payment provider has its own for signatures.
+// Travels reports whether a request header is forwarded, because a route may need it. The others are in the [Client], or concern
+// only the connection or the browser. Unknown headers are forwarded, because each payment provider has its own for signatures.
 func Travels(name string) bool {
 	switch name {
 	case "Authorization", "Host", "Cookie", ClientHeader, KeyHeader, CountedHeader, proxy.BasePathHeader,
@@ -142,7 +150,8 @@ func DecodeCall(payload []byte, h *request.HeaderList) (c Call, _ error) {
 	return c, r.err
 }
 
-// UseHTTP is the status of a read whose response is a stream, or so long that it would delay the other calls.
+// UseHTTP is a status that tells the gateway to repeat a read as an HTTP request of its own. The response is a stream, or so long
+// that it would delay the other calls on the link.
 const UseHTTP = 0
 
 // Response is the response to a Call.

@@ -5,7 +5,10 @@ import (
 	"net/http"
 )
 
-// appendText appends a uvarint length and the bytes. Records and calls are built from such fields, and decoded by reader.
+// This file holds the primitives of the binary encoding between a gateway and a node: uvarints, length-prefixed strings, flags and
+// HTTP headers. The append functions write them, and a reader reads them in the same order.
+
+// appendText appends the length of text as a uvarint, and then its bytes.
 func appendText[T string | []byte](to []byte, text T) []byte {
 	return append(binary.AppendUvarint(to, uint64(len(text))), text...)
 }
@@ -45,6 +48,7 @@ type reader[T string | []byte] struct {
 	err  error
 }
 
+// number reads a uvarint.
 func (r *reader[T]) number() (n uint64) {
 	for i := range min(len(r.rest), binary.MaxVarintLen64) {
 		b := r.rest[i]
@@ -59,6 +63,7 @@ func (r *reader[T]) number() (n uint64) {
 	return 0
 }
 
+// text reads a length-prefixed string, which shares the input's memory.
 func (r *reader[T]) text() (text T) {
 	n := r.number()
 	if n > uint64(len(r.rest)) {
@@ -80,6 +85,7 @@ func (r *reader[T]) flags(all ...*bool) {
 // maxLines is more than fit into the header of a client's request.
 const maxLines = 8192
 
+// lines reads the names and values of a header, and calls add for each pair.
 func (r *reader[T]) lines(add func(name, value T)) {
 	for range maxLines {
 		name := r.text()

@@ -93,7 +93,8 @@ func New(ws *websocket.Conn) *Conn {
 func (c *Conn) Send(kind Kind, id uint64, payload []byte) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.closed && len(c.out)+len(payload)+1+2*binary.MaxVarintLen64 > MaxBacklog {
+	const maxHead = 1 + 2*binary.MaxVarintLen64 // a record's kind, id and length
+	if !c.closed && len(c.out)+len(payload)+maxHead > MaxBacklog {
 		c.closed = true
 		go c.Close()
 	}
@@ -124,12 +125,15 @@ func (c *Conn) Close() {
 // Run returns why the link has ended. It passes each message to receive, which must neither block nor keep the payloads. linger is
 // called before a batch is sent, and says how long to wait for more records.
 func (c *Conn) Run(receive func([]Record), linger func() time.Duration) error {
+	// Start the writer. On return, close the connection, stop the writer, and wait for it.
 	ended := make(chan struct{})
 	var writer sync.WaitGroup
 	writer.Go(func() { c.write(ended, linger) })
 	defer writer.Wait()
 	defer close(ended)
 	defer c.Close()
+
+	// Read messages until the link fails. The buffers are reused, unless a message was unusually large.
 	var message []byte
 	var records []Record
 	for {
@@ -182,7 +186,8 @@ func split(records []Record, message []byte) ([]Record, error) {
 	return records, nil
 }
 
-// write needs no deadline: a peer that does not read is silent too, or falls behind by MaxBacklog.
+// write is the goroutine that sends the queued records as one message, and an empty message as a heartbeat. It needs no deadline: a
+// peer that does not read is silent too, or falls behind by MaxBacklog.
 func (c *Conn) write(ended <-chan struct{}, linger func() time.Duration) {
 	defer c.Close()
 	beat := time.NewTicker(heartbeat)

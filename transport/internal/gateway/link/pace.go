@@ -2,26 +2,28 @@ package link
 
 import "time"
 
-// The minimum time from one batch to the next grows with the size of the first, up to maxInterval.
+// The interval from one batch to the next grows with the size of the earlier batch, up to maxInterval.
 const (
 	minInterval = time.Millisecond
 	perRequest  = 5 * time.Millisecond // added for each request after the first
 	maxInterval = 20 * time.Millisecond
 )
 
-// Pace decides how long a request may wait for others to share its message, since waking a node costs much more than verifying a
-// token or reading a place.
+// Pace decides how long a gateway's request may wait for others to share its message to a node. Waking a node costs much more than
+// verifying a token or reading a queue position.
 //
 // It spaces batches by their size. Requests that come one by one hardly wait, and those of a crowd go in fifty batches a
 // second. The zero value is ready. It must not be used concurrently.
 type Pace struct {
-	due  time.Time // of the newest batch
-	size int
+	due  time.Time // when the newest batch is to be sent
+	size int       // the requests in the newest batch
 }
 
 // Add counts a request, and returns how long it is until its batch is due.
 func (p *Pace) Add() time.Duration {
 	now := time.Now()
+
+	// If the newest batch has left, begin the next. It is due one interval later, or now if that time has passed.
 	if !now.Before(p.due) {
 		p.due = p.due.Add(min(minInterval+time.Duration(p.size-1)*perRequest, maxInterval))
 		p.size = 0

@@ -7,6 +7,11 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file encodes two kinds of records between a gateway and its upstream (a node, or another gateway): the authenticated caller
+// of a client's websocket, and the traffic of a tunnel, which is a client's subscription that the upstream serves. "Packed" is their
+// compact binary form, and older peers use JSON. Each fields function serves for both encoding and decoding, because a Packer either
+// writes or fills the fields that it is given.
+
 // The records that only peers with [Policy.Packed] exchange.
 const (
 	KindIdentify Kind = 15 // an encoded Client; replaces the query Identify

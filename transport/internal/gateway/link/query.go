@@ -8,6 +8,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
+// This file defines queries: the requests that a gateway makes for itself, rather than for a client, over the link to its upstream
+// (a node, or another gateway). Queries and their results are JSON.
+
 // Query names a request that a gateway makes for itself, and gives the types of its JSON.
 type Query[Request, Result any] string
 
@@ -23,7 +26,7 @@ const (
 
 // PolicyRequest is what a gateway sends with each poll for the Policy.
 type PolicyRequest struct {
-	KeyIDs []string // that its callers use, or that have signed their tokens
+	KeyIDs []string // the API keys that its callers use, or that have signed their tokens
 	// Restored lists clusters that were restored from a backup. A node stops selling if one of them replaces its own cluster.
 	Restored []engine.Lineage `json:",omitempty"`
 }
@@ -65,7 +68,8 @@ func EncodeError(err error) []byte {
 	return payload
 }
 
-// DecodeError returns a problem that wraps the engine's error with its code.
+// DecodeError decodes the result of EncodeError. The problem that it returns wraps the engine's sentinel error for its code, so
+// errors.Is works on a gateway too.
 func DecodeError(payload []byte) error {
 	var e remoteError
 	if json.Unmarshal(payload, &e) != nil || e.Status < 400 || e.Status > 599 {

@@ -15,6 +15,10 @@ import (
 	"github.com/usherhq/usher/engine/heat"
 )
 
+// This file transfers charts from an upstream to a gateway's mirror, its in-memory copy of events. The upstream compresses each
+// chart once (encode). The mirror fetches each chart once, however many events use it (layouts.get). Both sides hold charts by weak
+// pointers, so a chart is freed with its last event. A sum is a chart's hash, in hex.
+
 // encodedChart is a chart as an upstream sends it.
 type encodedChart struct {
 	once sync.Once
@@ -48,15 +52,17 @@ type layout struct {
 	starts []uint32 // the first seat of each section
 }
 
-// layouts has the charts that a mirror's events use, by their sums.
+// layouts caches the charts that a mirror's events use, by their sums.
 type layouts struct {
 	mu       sync.Mutex
 	known    map[string]weak.Pointer[layout]
 	fetching map[string]chan struct{} // closed when the fetch has ended
 }
 
-// get returns an event's chart. Events share a fetch, but not its error, which may be about the other event.
+// get returns the chart with this sum, and fetches it through the event if necessary. Concurrent callers share a fetch, but not its
+// error, which may concern only the event that it was made for.
 func (ls *layouts) get(ctx context.Context, src SeatSource, eventID, sum string) (*layout, error) {
+	// Wait for any fetch of this chart that is in flight.
 	ls.mu.Lock()
 	for ls.fetching[sum] != nil {
 		done := ls.fetching[sum]
@@ -68,6 +74,8 @@ func (ls *layouts) get(ctx context.Context, src SeatSource, eventID, sum string)
 		}
 		ls.mu.Lock()
 	}
+
+	// Return the chart if it is in memory. Otherwise become the caller who fetches it.
 	if l := ls.known[sum].Value(); l != nil {
 		ls.mu.Unlock()
 		return l, nil
@@ -77,6 +85,7 @@ func (ls *layouts) get(ctx context.Context, src SeatSource, eventID, sum string)
 
 	l, err := fetchLayout(ctx, src, eventID, sum)
 
+	// Publish the result, forget the charts that have been freed, and wake the waiting callers.
 	ls.mu.Lock()
 	defer ls.mu.Unlock()
 	ls.known[sum] = weak.Make(l)

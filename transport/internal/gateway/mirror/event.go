@@ -10,7 +10,11 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
-// event is the mirror's copy of one event. Readers share it with its follower, the goroutine that polls the upstream (follow.go).
+// A gateway mirrors the events that its clients read. This file defines the copy of one event. A goroutine, the follower, polls the
+// upstream (a node, or another gateway) and replaces the event's state. Readers normally just load that state. A reader who must see
+// a recent write of their own asks for a refresh, an immediate poll, and waits for it.
+
+// event is the mirror's copy of one event. Readers share it with its follower.
 type event struct {
 	m     *Seats
 	id    string
@@ -26,8 +30,8 @@ type event struct {
 
 	mu        sync.Mutex
 	watchers  map[*watcher]struct{}
-	current   *refresh           // in flight, or the failed first one; nil: none
-	next      *refresh           // wanted by a reader; nil: none
+	current   *refresh           // the refresh in flight, or the first refresh if that has failed; may be nil
+	next      *refresh           // the refresh that a reader has asked for; may be nil
 	interrupt context.CancelFunc // ends the follower's wait or long poll
 
 	heat eventHeat
@@ -55,8 +59,9 @@ type status uint8
 const (
 	loading status = iota
 	published
-	// unpublished is unknown to all but a hub, which reads at level engine.Local without a caller. It still gets the last public state,
-	// so that it ends its followers' subscriptions as on a node, and does not close their websockets as for a deleted event.
+	// An unpublished event is unknown to all readers except the hub that feeds its websockets, which reads at level engine.Local
+	// without a caller. The hub still gets the last public state, so that it ends its subscriptions as on a node, and does not close
+	// the websockets as for a deleted event.
 	unpublished
 	gone
 )
@@ -81,8 +86,8 @@ func newRefresh() *refresh { return &refresh{since: time.Now(), done: make(chan 
 // errDropped means that an event was removed from memory, and must be opened again.
 var errDropped = errors.New("mirror: the event was dropped")
 
-// awaitRefresh waits for a refresh that shows a write. If briefly is set, it gives up when that refresh is writesTimeout old, so the
-// several reads of one request do not each wait that long.
+// awaitRefresh waits for a refresh that shows the write with this number. If briefly is set, it gives up without an error when that
+// refresh is writesTimeout old, so that the several reads of one request do not each wait that long.
 func (ev *event) awaitRefresh(ctx context.Context, write uint64, briefly bool) error {
 	r := ev.refreshFor(write)
 	var timeout <-chan time.Time
@@ -105,6 +110,7 @@ func (ev *event) awaitRefresh(ctx context.Context, write uint64, briefly bool) e
 	}
 }
 
+// refreshFor returns a refresh that will show the write: the one in flight if that is recent enough, and otherwise the next.
 func (ev *event) refreshFor(write uint64) *refresh {
 	ev.mu.Lock()
 	defer ev.mu.Unlock()
@@ -118,7 +124,7 @@ func (ev *event) refreshFor(write uint64) *refresh {
 	return ev.next
 }
 
-// watcher is a backend.Watcher.
+// watcher is a backend.Watcher, which is signalled when the event changes. It keeps the event in memory.
 type watcher struct {
 	ev     *event
 	signal chan struct{}

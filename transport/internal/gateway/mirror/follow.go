@@ -11,6 +11,10 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file keeps a gateway's copy of one event up to date, by long polls of the upstream (a node, or another gateway). A response
+// brings either the seats that have changed or, in a new epoch, a snapshot of all seats. A refresh is a poll that returns at once,
+// made for a reader who waits for it. While polls fail, the copy is still served, marked stale.
+
 const (
 	// requestTimeout ends a request to an upstream that hangs.
 	requestTimeout = pollTimeout + 20*time.Second
@@ -35,6 +39,7 @@ type follower struct {
 	former            []engine.Cursor // the last version of each earlier epoch
 }
 
+// run polls until the event is dropped from memory, and then wakes its watchers.
 func (f *follower) run() {
 	for f.ctx.Err() == nil {
 		f.step()
@@ -65,15 +70,17 @@ func (f *follower) step() {
 		st.status = gone
 		f.state.Store(&st)
 		f.signalWatchers()
-	case wanted:
+	case wanted: // a reader waits for a refresh
 		f.refresh()
 	case st.status != published:
 		sleep(ctx, time.Second)
 	case sleep(ctx, time.Until(f.pollAt)):
-		_ = f.update(ctx, f.backoff == 0, 0) // the state has the outcome
+		longPoll := f.backoff == 0
+		_ = f.update(ctx, longPoll, 0) // the outcome is recorded in the state
 	}
 }
 
+// refresh makes the request that readers are waiting for, and wakes them.
 func (f *follower) refresh() {
 	sleep(f.ctx, time.Until(f.refreshAt))
 	f.refreshAt = time.Now().Add(refreshInterval)
@@ -102,6 +109,7 @@ func (f *follower) refresh() {
 
 // update makes a request, and stores the state that results. The response shows all writes up to the given one.
 func (f *follower) update(ctx context.Context, wait bool, writes uint64) error {
+	// Tell the upstream what the mirror already has.
 	old := f.state.Load()
 	sent := time.Now()
 	req := SeatsRequest{EventID: f.id, Wait: wait, Stale: !old.staleSince.IsZero(), Settings: &old.settings.Revision, Limited: old.settings.Limited}
@@ -109,6 +117,8 @@ func (f *follower) update(ctx context.Context, wait bool, writes uint64) error {
 		req.Version = old.table.version.Load()
 		req.Epoch = old.table.epoch
 	}
+
+	// Apply the response to a copy of the state. If the request has timed out, the event has been stale since it was sent.
 	within, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	st := *old
@@ -131,9 +141,11 @@ func (f *follower) update(ctx context.Context, wait bool, writes uint64) error {
 		f.fail(&st, time.Now(), err)
 	}
 	f.state.Store(&st)
-	// Signal if the status, epoch, seats, settings or staleness have changed.
+	// Wake the watchers if the status, epoch, seats, settings or staleness have changed.
 	newSettings := res.Settings != nil || !maps.Equal(st.settings.Limited, req.Limited)
-	if st.status != old.status || st.table != old.table || res.Version > req.Version || newSettings || st.staleSince.IsZero() == req.Stale {
+	newSeats := st.table != old.table || res.Version > req.Version
+	isStale := !st.staleSince.IsZero()
+	if st.status != old.status || newSeats || newSettings || isStale != req.Stale {
 		f.signalWatchers()
 	}
 	return err
@@ -176,15 +188,15 @@ func (f *follower) apply(st *state, res *SeatsResponse) (err error) {
 	}
 	st.settings.Limited = res.Limited
 	st.status = published
-	st.staleSince = (time.Time{})
+	st.staleSince = time.Time{}
 	if res.Stale > 0 {
 		st.staleSince = received.Add(-res.Stale)
 	}
 	return nil
 }
 
-// replaceTable begins another epoch. Epochs have no order, so an upstream that lags can lead back to a former one, but never to an
-// older version of it.
+// replaceTable replaces the seats with the snapshot of another epoch. Epochs have no order, so an upstream that lags can lead back
+// to a former epoch. That is accepted, but never with an older version than the mirror has already shown.
 func (f *follower) replaceTable(st *state, res *SeatsResponse) error {
 	seen := f.former
 	if st.table != nil {
@@ -195,6 +207,8 @@ func (f *follower) replaceTable(st *state, res *SeatsResponse) error {
 	}
 	ctx, cancel := context.WithTimeout(f.ctx, requestTimeout) // a refresh must not interrupt this, since it needs the chart too
 	defer cancel()
+
+	// Build the new table on its chart, and make room for it in memory.
 	l, err := f.m.layouts.get(ctx, f.m.src, f.id, res.Snapshot.Chart)
 	if err != nil {
 		return err

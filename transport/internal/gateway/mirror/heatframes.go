@@ -13,8 +13,11 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
-// reading is the upstream's response to one report of this gateway's viewers: the event's heat, or how contested its seats are. A
-// class is a level of heat in four bits, and a look is the heat of what some viewers look at (a Sight). It is immutable.
+// This file serves an event's heat, which says how contested its seats are, to a gateway's websockets. The gateway does not compute
+// heat: it regularly reports its viewers to the upstream, and keeps the last response. A class is the level of heat of one seat or
+// section, packed into four bits. A sight is what some viewers look at, and a look is the heat of a sight.
+
+// reading is the upstream's response to one report of this gateway's viewers. It is immutable.
 type reading struct {
 	epoch   string
 	asOf    time.Time // when the report was collected
@@ -24,7 +27,8 @@ type reading struct {
 	viewers int
 }
 
-// HeatFrames begins with the latest heat. It does not wait for the upstream: until there is any, it returns backend.ErrHeatPending.
+// HeatFrames returns a stream of an event's heat that begins with the latest reading. It does not wait for the upstream: until there
+// is a reading, it returns backend.ErrHeatPending.
 func (m *Seats) HeatFrames(ctx context.Context, eventID string) (backend.HeatFrames, error) {
 	ev, st, err := m.find(ctx, eventID)
 	if err != nil {
@@ -37,7 +41,7 @@ func (m *Seats) HeatFrames(ctx context.Context, eventID string) (backend.HeatFra
 	return &frames{heat: &ev.heat, table: st.table, last: r, sent: r.classes}, nil
 }
 
-// frames is a backend.HeatFrames.
+// frames is a backend.HeatFrames. It remembers which classes it has handed out, so that Next can return only the changes.
 type frames struct {
 	heat  *eventHeat
 	table *table
@@ -58,6 +62,8 @@ func (f *frames) Sections() int { return f.table.shape.Sections() }
 
 func (f *frames) Classes() engine.HeatClasses { return f.sent }
 
+// Next returns the classes that have changed since the last call, the hottest seats first. If there are too many for one frame, More
+// is set and the rest follow in later calls.
 func (f *frames) Next() engine.HeatChange {
 	now := f.latest().classes
 	seats, sections := changedClasses(f.sent.Seats, now.Seats), changedClasses(f.sent.Sections, now.Sections)
@@ -95,6 +101,8 @@ func (f *frames) estimate(r *reading, s Sight) engine.HeatLook {
 	if section, ok := r.looks[Sight{Section: f.table.sectionOf(s)}.key()]; ok {
 		look.Chance = section.Chance
 	}
+
+	// Seats that are taken have no chance. Otherwise the chance is at most an equal share, rounded to six decimals.
 	if !f.table.available(s.Seats) {
 		look.Chance = 0
 	} else if len(s.Seats) > 0 {

@@ -11,9 +11,12 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// exactSights is how many sights (what viewers look at; see Sight) with single seats a heat report has at most. The viewers of
-// less popular ones count only in their sections, so that the upstream's work is bounded however many people look at different
-// seats.
+// This file is a gateway's side of heat, the measure of how contested an event's seats are. Each second it reports its sights to the
+// upstream: which seats or sections its viewers look at, and how many viewers each has. The response, kept as a reading, holds the
+// heat of the whole event.
+
+// exactSights is the most sights that a report lists with their individual seats. The viewers of less popular sights count only in
+// their sections, so that the upstream's work is bounded however many people look at different seats.
 const exactSights = maxSights / 2
 
 // eventHeat reports an event's viewers to the upstream, and keeps the heat that comes back. It has a goroutine while anybody has a focus
@@ -38,7 +41,8 @@ func (h *eventHeat) start() {
 	}
 }
 
-// read returns the latest heat of a table, or nil, and keeps it coming.
+// read returns the latest heat for the epoch of the seat table, or nil if there is none yet. Calling it keeps the heat coming for
+// heatExpiry.
 func (h *eventHeat) read(t *table) *reading {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -55,6 +59,7 @@ func (h *eventHeat) read(t *table) *reading {
 
 func (h *eventHeat) followed() bool { return time.Since(h.readAt) < heatExpiry }
 
+// run is the goroutine that sends a report every heatInterval, until nobody views the event or reads its heat.
 func (h *eventHeat) run(wake <-chan struct{}) {
 	for {
 		due := time.After(heatInterval)
@@ -104,7 +109,7 @@ func (h *eventHeat) collect(t *table) (req HeatRequest, before *reading) {
 	for id, one := range h.tallies {
 		if id.layout == t.layout {
 			sights = append(sights, one.Sight)
-		} else { // as on a node, a focus on a former chart is on nothing
+		} else { // as on a node, viewers of a former chart look at nothing
 			sights = append(sights, Sight{Viewers: one.Viewers})
 		}
 	}
@@ -144,6 +149,7 @@ func (l *layout) sectionOf(s Sight) int {
 	return after
 }
 
+// report sends a report, stores the response as the latest reading, and wakes the event's watchers.
 func (h *eventHeat) report(t *table, req HeatRequest, before *reading, asOf time.Time) error {
 	ctx, cancel := context.WithTimeout(h.ev.ctx, heatExpiry)
 	defer cancel()
@@ -151,6 +157,8 @@ func (h *eventHeat) report(t *table, req HeatRequest, before *reading, asOf time
 	if err != nil || res.Frame == 0 {
 		return err
 	}
+
+	// The response holds either all classes (levels of heat, two to a byte), or the changes since the reading before.
 	r := &reading{epoch: t.epoch, asOf: asOf, frame: res.Frame, viewers: res.Viewers, looks: make(map[string]engine.HeatLook, len(req.Sights))}
 	if res.Classes != nil {
 		r.classes = *res.Classes

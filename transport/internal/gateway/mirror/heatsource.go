@@ -62,7 +62,8 @@ func (s *BackendSource) Heat(ctx context.Context, req HeatRequest) (HeatResponse
 	return s.nextFrame(ctx, a, req, foci)
 }
 
-// audience finds or makes the audience of a report, and postpones its expiry.
+// audience returns the audience that a report replaces, and postpones its expiry. It makes a new audience if the event has none for
+// this epoch.
 func (s *BackendSource) audience(ctx context.Context, req HeatRequest) (*audience, error) {
 	id := req.EventID
 	if a := s.audiences[id]; a != nil && a.epoch == req.Epoch && a.expiry.Reset(heatExpiry) {
@@ -101,6 +102,7 @@ func (s *BackendSource) dismiss(eventID string) {
 	}
 }
 
+// keepOnly removes an audience's crowds, except those in keep. The caller holds mu.
 func (s *BackendSource) keepOnly(a *audience, keep map[*crowd]bool) {
 	for key, c := range a.crowds {
 		if !keep[c] {
@@ -149,8 +151,10 @@ func checkSights(sights []Sight, x *chart.Index) error {
 	}
 	viewersLeft := maxViewers
 	for i, s := range sights {
-		if s.Viewers < 1 || s.Viewers > viewersLeft || s.Section < 0 || s.Section > len(x.Chart().Sections) ||
-			len(s.Seats) > engine.MaxFocus || len(s.Seats) > 0 && int(slices.Max(s.Seats)) >= x.Len() {
+		badViewers := s.Viewers < 1 || s.Viewers > viewersLeft
+		badSection := s.Section < 0 || s.Section > len(x.Chart().Sections)
+		badSeats := len(s.Seats) > engine.MaxFocus || len(s.Seats) > 0 && int(slices.Max(s.Seats)) >= x.Len()
+		if badViewers || badSection || badSeats {
 			return &engine.InvalidError{Field: fmt.Sprintf("sights[%d]", i), Problem: "its viewers, section or seats are out of range"}
 		}
 		viewersLeft -= s.Viewers
@@ -158,6 +162,7 @@ func checkSights(sights []Sight, x *chart.Index) error {
 	return nil
 }
 
+// look makes the upstream's heat count the crowd with its reported size. It does nothing if the size has not changed.
 func (c *crowd) look(s Sight, x *chart.Index) error {
 	if c.people == s.Viewers {
 		return nil
@@ -176,6 +181,8 @@ func (c *crowd) look(s Sight, x *chart.Index) error {
 	return c.viewer.Look(at) // an application's own viewer can only count as one
 }
 
+// nextFrame returns the heat for a mirror: only the changes if the mirror has applied the previous response, and otherwise all of
+// it.
 func (s *BackendSource) nextFrame(ctx context.Context, a *audience, req HeatRequest, foci []engine.HeatFocus) (res HeatResponse, err error) {
 	if a.frames != nil && a.frame == req.Frame {
 		res.Change = a.frames.Next()

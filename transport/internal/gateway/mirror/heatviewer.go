@@ -8,6 +8,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
+// This file counts what a gateway's clients look at, for an event's heat, the measure of how contested its seats are. A viewer's
+// focus is some seats or a section. Viewers with the same focus share a tally, and the tallies are reported to the upstream each
+// second, as sights.
+
 // HeatViewer returns a viewer with no focus. Its focus counts in the upstream's heat from the next report on.
 func (m *Seats) HeatViewer(ctx context.Context, eventID string) (backend.HeatViewer, error) {
 	ev, _, err := m.find(ctx, eventID)
@@ -21,7 +25,7 @@ func (m *Seats) HeatViewer(ctx context.Context, eventID string) (backend.HeatVie
 type viewer struct {
 	ev     *event
 	focus  engine.HeatFocus
-	tally  *tally // that counts it; nil without a focus
+	tally  *tally // the tally that counts this viewer; nil without a focus
 	people int
 }
 
@@ -73,7 +77,7 @@ type tallyID struct {
 	key    string
 }
 
-// move counts a viewer for another sight.
+// move takes a viewer out of its current tally, and adds it to the tally of another sight. An empty sight only removes it.
 func (h *eventHeat) move(v *viewer, l *layout, to Sight, people int) {
 	id := tallyID{l, to.key()}
 	h.mu.Lock()

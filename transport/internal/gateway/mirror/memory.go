@@ -8,6 +8,10 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file decides which events a gateway's mirror keeps in memory. An event is loaded when it is first read, and dropped when it
+// has been idle or its room is needed. A pinned event, which has a watcher or a running goroutine, is never evicted. An event's
+// memory is its table of seats and its layout, the chart, which events may share.
+
 const (
 	// maxLoading bounds the ids that are being looked up. Nothing remains of an id that turns out to be unknown.
 	maxLoading = 1024
@@ -86,7 +90,7 @@ func (m *Seats) fits(ev *event, l *layout) bool {
 	for other, otherLayout := range m.loaded {
 		if other != ev {
 			events++
-			bytes += otherLayout.index.Len()*tableSeatBytes
+			bytes += otherLayout.index.Len() * tableSeatBytes
 			charts[otherLayout] = struct{}{}
 		}
 	}

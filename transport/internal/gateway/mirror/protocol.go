@@ -8,6 +8,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
+// This file defines the messages with which a gateway's mirror, its in-memory copy of events, polls its upstream: for seats, for
+// charts, and for heat, the measure of how contested the seats are. A version counts an event's seat changes, and is meaningful only
+// within one epoch. Limited is the current state of the ticket types that have a limit.
+
 // SeatSource is a mirror's upstream. Its methods are called concurrently, and any call may reach another node than the one before. For an
 // event that a visitor cannot see, they return engine.ErrUnknownEvent.
 type SeatSource interface {
@@ -19,12 +23,12 @@ type SeatSource interface {
 // SeatsRequest says what a mirror has of an event.
 type SeatsRequest struct {
 	EventID string `json:"event_id"`
-	Epoch   string `json:"epoch,omitempty"` // empty: nothing
+	Epoch   string `json:"epoch,omitempty"` // empty if the mirror has nothing yet
 	Version uint64 `json:"version,omitempty"`
 	Stale   bool   `json:"stale,omitempty"`
 	// Settings is the revision of the mirror's settings. It is nil from an older gateway, which wants none.
 	Settings *engine.EventRevision `json:"settings,omitempty"`
-	// Limited is that of the last response. An older gateway never sends it, so an empty one does not end a long poll.
+	// Limited repeats the last response's Limited. An older gateway never sends it, so an empty value does not end a long poll.
 	Limited backend.LimitedTypes `json:"limited,omitempty"`
 	// Wait makes the request a long poll, which ends when the mirror's copy is outdated, or after pollTimeout.
 	Wait bool `json:"wait,omitempty"`
@@ -96,7 +100,7 @@ type Sight struct {
 type HeatResponse struct {
 	// Frame is a random id. It is 0 in an empty response, which also comes from a gateway that still waits for its own upstream.
 	Frame   uint64              `json:"frame,omitempty"`
-	Classes *engine.HeatClasses `json:"classes,omitempty"` // nil: apply Change to those of the request's frame
+	Classes *engine.HeatClasses `json:"classes,omitempty"` // the heat of all seats and sections; if nil, apply Change to the request's frame
 	Change  engine.HeatChange   `json:"change,omitzero"`
 	Looks   []engine.HeatLook   `json:"looks,omitempty"` // one for each sight
 	Viewers int                 `json:"viewers,omitempty"`

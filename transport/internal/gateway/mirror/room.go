@@ -12,6 +12,11 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
+// This file holds a gateway's in-memory copy of one waiting room, for the queue tickets that its clients follow. Each subscription
+// is a follower, known by a handle. The room's progress document says how far the line has moved, and most followers' positions are
+// computed from it. The hub, which sends positions to websockets, reads them through the methods here, and never waits for the
+// upstream.
+
 // room is the mirror of one waiting room. It is a backend.Line, whose parameters n are the handles that add returns.
 type room struct {
 	mirror *Rooms
@@ -24,8 +29,8 @@ type room struct {
 
 	mu        sync.Mutex                 // never held during a call of the RoomSource
 	followers map[uint32]*ticketFollower // by handle
-	admitted  map[uint32]*ticketFollower // those of followers in that state
-	handles   uint32                     // the last one given
+	admitted  map[uint32]*ticketFollower // the followers whose tickets are admitted
+	handles   uint32                     // the last handle that was given out
 	revision  uint64                     // grows when the hub should look again
 	doc       *progress.Document         // nil until the first poll
 	origin    origin                     // of doc
@@ -112,7 +117,7 @@ func (r *room) Ahead(n uint32) bool {
 // Admissions has a value when followers that queued have been admitted.
 func (r *room) Admissions() <-chan struct{} { return r.admissions }
 
-// Place returns the position of n. One that no longer queues is as it was when its ticket last changed.
+// Place returns the position of subscription n. For a ticket that no longer queues, that is the position as it was last fetched.
 func (r *room) Place(_ context.Context, n uint32) (p engine.Place, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -143,6 +148,7 @@ type roomView struct{ r *room }
 
 func (v roomView) Version() uint64 { return v.r.revision }
 
+// At returns the state of subscription n and its position in line, which is 0 if it has none.
 func (v roomView) At(n uint32) (engine.QueueState, int) {
 	switch f := v.r.followers[n]; {
 	case f == nil:
@@ -158,7 +164,7 @@ func (v roomView) At(n uint32) (engine.QueueState, int) {
 
 var stampSeed = maphash.MakeSeed()
 
-// Stamp is like [engine.LineView.Stamp].
+// Stamp returns a hash of what the holder of subscription n can change while waiting, so that the hub notices a change.
 func (v roomView) Stamp(n uint32) uint64 {
 	if f := v.r.followers[n]; f != nil && f.wish != "" {
 		return maphash.String(stampSeed, f.wish)
@@ -166,7 +172,8 @@ func (v roomView) Stamp(n uint32) uint64 {
 	return 0
 }
 
-// Admitted is [engine.LineView.Admitted] for the followed tickets.
+// Admitted calls fn for each followed ticket that is admitted, with its deadline in Unix milliseconds and whether its session has
+// started.
 func (v roomView) Admitted(fn func(n uint32, deadline int64, started bool)) {
 	for n, f := range v.r.admitted {
 		if p := f.fetched; p.ExpiresAt != nil {

@@ -11,10 +11,11 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
-// The mirror of waiting rooms fetches a position when somebody subscribes to it (rooms_lookups.go), and when the upstream says that
-// its ticket has changed (rooms_poll.go). Drawn positions come from the published draw (rooms_draw.go). Everything else is computed
-// from the progress document (rooms_follower.go). So a person who only waits costs the nodes nothing. The room hub of package live
-// reads memory, and never waits for the upstream (room.go).
+// A gateway mirrors the waiting rooms in which its clients queue, so that a person who only waits costs the nodes nothing.
+//
+// A ticket's position is fetched when somebody subscribes to it (rooms_lookups.go), and again when the upstream says that the ticket
+// has changed (rooms_poll.go). After the opening draw, positions are read from its published result (rooms_draw.go). Everything else
+// is computed from the room's progress document, which says how far the line has moved (rooms_follower.go).
 
 const (
 	callTimeout = 5 * time.Second
@@ -24,7 +25,7 @@ const (
 
 var errMalformedPositions = errors.New("the upstream's response about a waiting room is malformed")
 
-// Rooms has the waiting rooms of the queue tickets that a gateway's clients follow. It is safe for concurrent use.
+// Rooms holds the waiting rooms of the queue tickets that a gateway's clients follow. It is safe for concurrent use.
 type Rooms struct {
 	// RoomSource makes a mirror the upstream of other gateways. Their requests pass through, so that a chain of gateways does
 	// not add up polling intervals.
@@ -37,7 +38,7 @@ type Rooms struct {
 	lookups, retries *lookups
 
 	mu    sync.Mutex       // taken before room.mu
-	rooms map[string]*room // by Found.Line; each has a follower
+	rooms map[string]*room // by FoundPosition.Line; each has at least one follower
 }
 
 // NewRooms returns a mirror of src. It calls src only while a ticket is followed.

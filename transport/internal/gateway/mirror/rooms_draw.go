@@ -9,7 +9,11 @@ import (
 	"github.com/usherhq/usher/engine/progress"
 )
 
-// chunksAtOnce bounds the concurrent reads of chunks. A draw is published in chunks, each with the positions of a range of tickets.
+// When a waiting room opens, a draw gives every ticket in its lobby a position. The result is published in chunks, each with the
+// positions of a range of ticket numbers. A gateway reads its followers' new positions from these cacheable chunks, instead of
+// asking a node about each ticket. A follower is one subscription to a queue ticket.
+
+// chunksAtOnce bounds the concurrent reads of chunks.
 const chunksAtOnce = 32
 
 // DrawSource is a RoomSource that also has the published draws.
@@ -48,6 +52,7 @@ func (r *room) startDrawLookup() {
 	})
 }
 
+// lookUpDraw reads the chunks concurrently, and gives each chunk to its followers.
 func (r *room) lookUpDraw(doc *progress.Document, byChunk map[int][]*ticketFollower) {
 	ctx, cancel := context.WithTimeout(r.ctx, callTimeout)
 	defer cancel()
@@ -67,7 +72,8 @@ func (r *room) lookUpDraw(doc *progress.Document, byChunk map[int][]*ticketFollo
 	_ = reads.Wait() // none fails
 }
 
-// takeChunk gives followers their drawn positions. Those that the chunk lacks are fetched.
+// takeChunk gives followers their drawn positions from a chunk. A follower that the chunk lacks is marked to be fetched from the
+// upstream.
 func (r *room) takeChunk(drawID string, chunk []byte, followers []*ticketFollower) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

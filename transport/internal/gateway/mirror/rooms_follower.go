@@ -8,6 +8,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 )
 
+// This file holds what a gateway knows of one queue ticket that a client follows. The ticket's position is fetched from the upstream
+// once. After that, compute derives it from the waiting room's progress document, which all tickets share and which says how far the
+// line has moved.
+
 // origin says which history of a waiting room something was read from. Versions of different epochs cannot be compared.
 type origin struct{ epoch, basis unique.Handle[string] }
 
@@ -39,7 +43,7 @@ type ticketFollower struct {
 	entrant  string
 	position progress.Ticket
 	line     unique.Handle[lineName]
-	wish     string // as wishFields packs it: a request's own lists and map would double a follower's size
+	wish     string // the holder's seat request, packed: its lists and map would double a follower's size
 	origin   origin
 	version  uint64 // of the waiting room; the position is at least as new
 	needs    uint64 // a position older than this version is of no use; >= version
@@ -49,6 +53,7 @@ type ticketFollower struct {
 	nothingLeft, saleOver bool // as fetched; for events that the document does not list
 }
 
+// set stores a position that has been fetched.
 func (f *ticketFollower) set(found *FoundPosition) {
 	p := &found.Position
 	f.number = found.Number
@@ -87,6 +92,7 @@ func (f *ticketFollower) outdate(version uint64, u urgency) {
 
 // compute returns the position of a ticket that queues, without ServerTime.
 func (f *ticketFollower) compute(d *progress.Document, lobby int) engine.Place {
+	// Combine the ticket's own values with the document's values for the whole room.
 	night, listed := d.Night(f.position) // a night is one event of a series
 	if !listed {
 		night = progress.Night{EventID: f.position.Events[0], NothingLeft: f.nothingLeft, SaleOver: f.saleOver}
@@ -109,6 +115,8 @@ func (f *ticketFollower) compute(d *progress.Document, lobby int) engine.Place {
 	if !night.NothingLeft {
 		p.ETA = (*engine.Span)(d.ETA(f.position))
 	}
+
+	// Fill in what depends on the ticket's state: deferred, waiting in line, or in the lobby.
 	switch {
 	case f.state == engine.QueueWaiting && f.position.Drawn == 0: // deferred: its promotion is reported as a change
 		p.Reason = engine.ReasonNetworkLimit

@@ -9,17 +9,20 @@ import (
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 )
 
+// When a client subscribes to a queue ticket, the gateway must fetch its position from the upstream. This file gathers those lookups
+// into batches, since a crowd subscribes all at once.
+
 // fetchers is how many batches of a kind may be in flight. Later ones gather meanwhile.
 const fetchers = 4
 
 // lookups fetches the positions of new subscriptions in batches.
 type lookups struct {
-	local    bool          // see PositionsRequest
+	local    bool          // the upstream must answer from its own replica, without asking the leader
 	inFlight chan struct{} // a semaphore
 
 	mu   sync.Mutex // taken before Rooms.mu
 	pace link.Pace
-	open *batch // has not been sent; may be nil
+	open *batch // the batch that still takes tickets; may be nil
 }
 
 func newLookups(local bool) *lookups {
@@ -78,6 +81,7 @@ func (l *lookups) add(m *Rooms, ticket string) (*batch, int) {
 	return l.open, len(l.open.tickets) - 1
 }
 
+// send waits for more tickets and for a free slot, closes the batch, and fetches its positions.
 func (l *lookups) send(m *Rooms, b *batch, after time.Duration) {
 	defer close(b.done)
 	time.Sleep(after)

@@ -5,7 +5,12 @@ import (
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 )
 
-// pack moves Positions into Packed: a string of bytes for each ticket, which is empty for nil.
+// This file is the compact binary form in which a node sends the positions of queue tickets to a gateway. One function, fields, both
+// encodes and decodes, because a link.Packer either writes or fills the fields that it is given. The order of the fields is the wire
+// format.
+
+// pack encodes Positions into Packed, and clears Positions. Each ticket gets a length-prefixed string, which is empty for a nil
+// position.
 func (r *PositionsResponse) pack(tickets []string) {
 	all := link.Packer{Data: make([]byte, 0, 128*len(tickets))}
 	one := link.Packer{}
@@ -93,7 +98,8 @@ func (f *FoundPosition) fields(c *link.Packer, ticket string, last *FoundPositio
 	}
 }
 
-// wishFields encodes or decodes what a holder can change while waiting. Equal values have equal bytes.
+// wishFields encodes or decodes what a holder can change while waiting: their request for seats, and whether they have given a mail
+// address. Equal values have equal bytes.
 func wishFields(c *link.Packer, p *engine.Place) {
 	c.Flags(&p.HasEmail)
 	if !link.PackPresent(c, &p.Request) {

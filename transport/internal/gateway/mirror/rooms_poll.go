@@ -10,6 +10,11 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file keeps a gateway's copy of a waiting room current. Each poll brings the room's progress document, from which most
+// positions can be computed, and the numbers of the tickets that have changed. The followers (subscriptions) of those tickets are
+// then fetched again: at once if they may have been admitted, and otherwise paced, a batch in each poll. A gap means that the
+// upstream could no longer list all changes, so every position may be outdated.
+
 const (
 	pollsPerSecond = 4
 	// minPaced is the minimum batch size per poll for outdated positions that are not urgent.
@@ -48,6 +53,8 @@ func (r *room) poll() error {
 	if err != nil {
 		return err
 	}
+
+	// Fetch the urgent positions now, and the others in the background.
 	for batch := range slices.Chunk(urgent, maxBatch) {
 		if err := r.refetch(batch); err != nil {
 			return err
@@ -126,7 +133,8 @@ func (r *room) takeDocument(u *engine.LineUpdate) {
 	r.skew = time.Until(u.ServerTime)
 }
 
-// review returns all followers whose positions are needed at once, and the foremost of those that can wait. The caller holds mu.
+// review decides which followers must be fetched again. It returns all that are needed at once, and a batch of those that can wait.
+// The caller holds mu.
 func (r *room) review(u *engine.LineUpdate) (urgent, later []*ticketFollower) {
 	changed := make(map[uint32]bool, len(u.Changed))
 	for _, n := range u.Changed {
@@ -155,6 +163,8 @@ func (r *room) review(u *engine.LineUpdate) (urgent, later []*ticketFollower) {
 	if anyDrawn {
 		r.startDrawLookup()
 	}
+
+	// Of the positions that can wait, take those nearest the front, and so many that all are fetched within SpreadSeconds.
 	slices.SortFunc(later, func(a, b *ticketFollower) int { return cmp.Compare(a.position.Drawn, b.position.Drawn) })
 	share := len(r.followers)/(max(r.doc.SpreadSeconds, 1)*pollsPerSecond) + 1
 	return urgent, later[:min(max(share, minPaced), maxBatch, len(later))]
@@ -192,7 +202,8 @@ func (r *room) settle(f *ticketFollower) {
 	}
 }
 
-// refetch fetches the positions of at most maxBatch followers again. One whose ticket fails keeps its position, and stays due.
+// refetch fetches the positions of at most maxBatch followers again. If the read of a ticket fails, its follower keeps its position
+// and stays due.
 func (r *room) refetch(batch []*ticketFollower) error {
 	tickets := make([]string, len(batch))
 	for i, f := range batch {

@@ -14,13 +14,16 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
+// This file defines what a gateway asks its upstream about waiting rooms (RoomSource), and implements it on a node (nodeRooms).
+// There are two requests: the positions of a batch of queue tickets, and a room's progress since a version.
+
 const (
 	maxBatch = 1024 // tickets in a PositionsRequest
 	// never is a version that no waiting room reaches.
 	never = math.MaxUint64
 	// retryTimeout is how long the tickets that a replica lacks may delay the rest of their batch.
 	retryTimeout = 500 * time.Millisecond
-	// maxRetries is how many of them wait at once. They share the engine's question to the leader.
+	// maxRetries is how many such tickets are retried at once. They share the engine's question to the leader.
 	maxRetries = 256
 	// maxAdmissions bounds the tickets that are listed as changed after a gap; see engine.LineUpdate.Gap.
 	maxAdmissions = 16 * maxBatch
@@ -58,7 +61,7 @@ type PositionFailure struct {
 	Detail string       `json:"detail"`
 }
 
-// at returns the position of ticket i: nil without an error for an unknown one.
+// at returns the position of ticket i. For an unknown ticket it returns nil and no error.
 func (r PositionsResponse) at(i int) (*FoundPosition, error) {
 	if f, failed := r.Failed[i]; failed {
 		return nil, &problem.Problem{Kind: f.Kind, Detail: f.Detail, Cause: problem.Sentinel(f.Kind.Code)}
@@ -97,10 +100,14 @@ func (s nodeRooms) Positions(ctx context.Context, req PositionsRequest) (Positio
 	if len(req.Tickets) > maxBatch {
 		return PositionsResponse{}, problem.BadField("tickets", "has too many elements")
 	}
+
+	// Read from this replica, and retry what it lacks with the leader's help.
 	positions, errs := s.findAll(ctx, req.Tickets)
 	if !req.Local {
 		s.retry(ctx, req.Tickets, positions, errs)
 	}
+
+	// Report a ticket's own failure with that ticket, so that it does not fail the batch.
 	res := PositionsResponse{Positions: positions, Failed: map[int]PositionFailure{}}
 	for i, err := range errs {
 		if err == nil || errors.Is(err, engine.ErrUnknownTicket) {
@@ -153,7 +160,8 @@ func (s nodeRooms) retry(ctx context.Context, tickets []string, positions []*Fou
 	_ = retries.Wait() // the errors are in errs
 }
 
-// find reads a position. updates has the state of each waiting room before the first of its positions was read.
+// find reads one position. updates caches the state that each waiting room had before the first of its positions was read, so a
+// position is never older than the version that it is sent with.
 func (s nodeRooms) find(ctx context.Context, ticket string, updates map[backend.Line]engine.LineUpdate) (*FoundPosition, error) {
 	line, n, err := s.b.Line(ctx, ticket)
 	if err != nil {
@@ -171,7 +179,7 @@ func (s nodeRooms) find(ctx context.Context, ticket string, updates map[backend.
 	if err != nil {
 		return nil, err
 	}
-	return &FoundPosition{p, n, u.Line, u.Document.Epoch, u.Basis, u.Version}, nil
+	return &FoundPosition{Position: p, Number: n, Line: u.Line, Epoch: u.Document.Epoch, Basis: u.Basis, Version: u.Version}, nil
 }
 
 func (s nodeRooms) Progress(ctx context.Context, req ProgressRequest) (ProgressResponse, error) {

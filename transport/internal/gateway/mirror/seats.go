@@ -12,11 +12,15 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
+// This file is the read side of a gateway's mirror of events. Each method finds the event's in-memory copy, which is loaded from the
+// upstream on first use and then kept current in the background. A caller who has just written through this gateway waits briefly
+// until the copy shows that write.
+
 // Writes numbers the writes that have passed through a gateway. Its methods are called concurrently.
 type Writes interface {
 	// Count returns the number of the latest write. What is then requested from the SeatSource without waiting shows all writes up to it.
 	Count() uint64
-	// Of returns the number of the write that the caller's reads must show; 0: none.
+	// Of returns the number of the write that the caller's reads must show, or 0 if there is none.
 	Of(ctx context.Context) uint64
 }
 
@@ -73,6 +77,9 @@ func (m *Seats) find(ctx context.Context, id string) (*event, *state, error) {
 		if err != nil {
 			return nil, nil, err
 		}
+
+		// Wait for the upstream if the event is still loading. Unless the read is local, also wait if the copy lacks the caller's
+		// write, or if the event is not known to be published.
 		st := ev.state.Load()
 		if st.status == loading || !local && (st.status != published || st.writes < write) {
 			err = ev.awaitRefresh(ctx, write, st.status == published)
@@ -82,7 +89,7 @@ func (m *Seats) find(ctx context.Context, id string) (*event, *state, error) {
 		case err == errDropped: // evicted meanwhile: open it again
 		case st.status == published:
 			return ev, st, nil
-		case st.status == unpublished && local && engine.CallerFrom(ctx) == engine.Caller{}: // see unpublished
+		case st.status == unpublished && local && engine.CallerFrom(ctx) == engine.Caller{}: // the event's hub
 			return ev, st, nil
 		case st.status == loading:
 			return nil, nil, err
@@ -116,7 +123,7 @@ func (m *Seats) Published(ctx context.Context, eventID string) (bool, error) {
 	return err == nil && st.status == published, err
 }
 
-// Settings is [backend.Backend.Settings].
+// Settings returns the event's mirrored settings, whatever revision the caller already knows.
 func (m *Seats) Settings(ctx context.Context, eventID string, _ engine.EventRevision) (backend.Settings, error) {
 	_, st, err := m.find(ctx, eventID)
 	if err != nil {

@@ -15,6 +15,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
+// This file is the upstream's side of a gateway's mirror of seats. The gateway says which epoch and version of an event it has. It
+// gets the changes since that version (a delta), or all seats (a snapshot) if the epoch differs. A long poll first waits until there
+// is something new. Events are read as a visitor, so a gateway gets only what is public.
+
 const (
 	// recheckInterval is how often a long poll checks what no watcher is signalled for: staleness and unpublishing.
 	recheckInterval = time.Second
@@ -107,12 +111,14 @@ func (s *BackendSource) await(ctx context.Context, req SeatsRequest) (engine.Cur
 	defer w.Close()
 	recheck := time.NewTicker(recheckInterval)
 	defer recheck.Stop()
+
+	// Return as soon as the seats, the staleness or the settings differ from what the mirror has.
 	for start := time.Now(); ; {
 		at, err := s.b.SeatVersion(ctx, req.EventID)
 		if err != nil || at.Epoch != req.Epoch || at.Version > req.Version || time.Since(start) >= pollTimeout {
 			return at, err
 		}
-		if stale, err := s.b.Stale(ctx, req.EventID); err != nil || stale > 0 != req.Stale {
+		if stale, err := s.b.Stale(ctx, req.EventID); err != nil || (stale > 0) != req.Stale {
 			return at, err
 		}
 		newer, limited, err := s.settings(ctx, req, at)
@@ -187,6 +193,7 @@ func (s *BackendSource) snapshot(ctx context.Context, eventID string) (SeatsResp
 	return res, nil
 }
 
+// delta returns the seats and areas that have changed since the mirror's version.
 func (s *BackendSource) delta(ctx context.Context, req SeatsRequest) (SeatsResponse, error) {
 	d, err := s.changes(ctx, req)
 	if err != nil || len(d.Areas) == 0 {

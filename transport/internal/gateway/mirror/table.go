@@ -11,12 +11,15 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file holds a gateway's copy of an event's seats, which it updates from the upstream's responses and serves as seat maps and
+// deltas. A delta lists what has changed since a version.
+
 var errMalformed = errors.New("mirror: the upstream's response is malformed")
 
 // pageSeats is how many seats a search for changes skips at once.
 const pageSeats = 256
 
-// table has the seats and areas of one epoch of an event. Only the event's goroutine changes it.
+// table holds the seats and areas of one epoch of an event. Only the event's goroutine changes it.
 //
 // For each seat and area: the version of its last change ≤ its version here ≤ version. So a delta since any version, even one that this
 // mirror never had, includes all that has changed.
@@ -28,7 +31,7 @@ type table struct {
 	mu       sync.RWMutex
 	packed   []byte   // two bits of status for each seat
 	versions []uint64 // by seat
-	pages    []uint64 // the greatest of each pageSeats versions
+	pages    []uint64 // for each run of pageSeats seats, the greatest of their versions
 	areas    []Area
 }
 
@@ -82,7 +85,8 @@ func (t *table) apply(res *SeatsResponse) error {
 	return nil
 }
 
-// encodeChanges makes SeatsResponse.Changed.
+// encodeChanges encodes changed seats, which must be in ascending order. Each is a uvarint: its distance from the previous seat,
+// shifted left by two bits, with its status in those bits.
 func encodeChanges(seats []engine.SeatChange) []byte {
 	out := make([]byte, 0, 2*len(seats))
 	last := uint32(0)

@@ -13,7 +13,11 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// batch has the calls of one kind that came in one message. They become one call of the engine. Each is still authenticated,
+// A gateway sends its clients' calls to a node in messages of many calls. This file serves the frequent kinds together: claims,
+// queue joins and reads of queue positions. No call in a batch may block. A call that would have to is answered with api.ErrNotAsync
+// internally, and is then served on its own.
+
+// batch holds the calls of one kind that came in one message. They become one call of the engine. Each is still authenticated,
 // limited and measured by the pipeline, and has its own response.
 type batch struct {
 	*session
@@ -23,7 +27,8 @@ type batch struct {
 	done  []atomic.Bool // after a panic the engine may still decide some
 }
 
-// serveTogether begins a batch. Its calls are counted in batched.
+// serveTogether makes a batch of the calls, and runs serve on it. The calls must already be counted in l.batched. After a panic,
+// each call without a response gets an error.
 func (l *session) serveTogether(calls []*exchange, serve func(*batch)) {
 	b := &batch{l, time.Now(), timing.Measure(l.ctx), calls, make([]atomic.Bool, len(calls))}
 	defer func() {
@@ -44,7 +49,8 @@ var noWait = func() context.Context {
 	return ctx
 }()
 
-// admit takes the calls through the pipeline up to their routes. Those that it has responded to are nil in the result.
+// admit authenticates, rate-limits and authorizes each call, and returns the requests. A call that is rejected or must be served on
+// its own is nil in the result.
 func (b *batch) admit(needs access.Right) []*dispatch.Request {
 	admitted := make([]*dispatch.Request, len(b.calls))
 	for i, x := range b.calls {
@@ -60,7 +66,7 @@ func (b *batch) admit(needs access.Right) []*dispatch.Request {
 
 func (x *exchange) admit(needs access.Right) error {
 	if x.session.Pipeline.StartSpan(&x.Request) {
-		return api.ErrNotAsync // a batch has no spans
+		return api.ErrNotAsync // a traced call is served on its own, because a batch records no spans
 	}
 	caller, _, err := x.session.Callers.OfCall(noWait, x.call.Client, &x.Request)
 	if err != nil {
@@ -91,7 +97,7 @@ func (b *batch) respondWith(i int, respond func(*dispatch.Request) (dispatch.Res
 	}
 }
 
-// take returns call i, but only once.
+// take returns call i if it has no response yet, and otherwise nil. The caller must then respond to it.
 func (b *batch) take(i int) *exchange {
 	if b.done[i].Swap(true) {
 		return nil

@@ -18,11 +18,14 @@ import (
 const (
 	// maxRead is the longest response to a read that goes over the link, in bytes. Claims wait behind it.
 	maxRead = 128 << 10
-	// congested is the link's backlog in bytes above which the limit is limits.SmallFrame instead. Longer reads use HTTP.
+	// congested is the link's backlog, in bytes, above which that limit drops to limits.SmallFrame. The gateway repeats longer reads
+	// over HTTP.
 	congested = 4 << 20
 )
 
-// exchange is the [dispatch.Conn] of one call.
+// exchange carries one call, a client's request that a gateway has forwarded over its link, through the node's request pipeline. It
+// implements [dispatch.Conn], the pipeline's view of a connection. The body is already in memory, and Send queues the response on
+// the link.
 type exchange struct {
 	dispatch.Request
 	session *session
@@ -62,7 +65,7 @@ func (x *exchange) free() {
 	exchanges.Put(x)
 }
 
-// begin prepares a pass through the pipeline. It returns false if the target is malformed.
+// begin prepares the request for a trip through the pipeline. It returns false if the target is malformed.
 func (x *exchange) begin() bool {
 	c := &x.call
 	x.Request = dispatch.Request{Conn: x, Method: c.Method, Header: c.Header, Text: c.Body, Nested: c.Nested, Counted: c.Counted && c.IsRead()}
@@ -108,6 +111,8 @@ var errStream = &problem.Problem{Kind: problem.OnlyHTTP, Detail: "an upload or a
 
 func (*exchange) CanStream() error { return errStream }
 
+// Send queues the response. If the response to a read is too long for the link, or is a stream, it tells the gateway to repeat the
+// call over HTTP instead.
 func (x *exchange) Send() error {
 	res := &x.Response
 	conn := x.session.conn

@@ -13,6 +13,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
+// This file serves queries: the requests that a gateway makes for itself rather than for a client, such as for its policy or for the
+// seats that it mirrors. A query arrives on the gateway's link as its name, a space, and JSON.
+
 // query serves a [link.Query], from JSON to JSON.
 type query func(context.Context, []byte) ([]byte, error)
 
@@ -55,6 +58,7 @@ func define[Request, Result any](all map[string]query, q link.Query[Request, Res
 // maxQuery bounds a query's JSON, in bytes.
 const maxQuery = 2 << 20
 
+// answer starts to serve the query in a record, on a goroutine of its own.
 func (l *session) answer(r link.Record) {
 	name, payload, _ := bytes.Cut(r.Payload, []byte(" "))
 	serve := l.queries[string(name)]
@@ -85,13 +89,14 @@ func (l *session) identify(r link.Record) {
 	})
 }
 
-// catchUp is a node's CatchUp. The list of events waits for every group that has any.
+// catchUp returns when this node shows every acknowledged write. A linearizable list of events does that, because it waits for every
+// group that has events.
 func (s *Server) catchUp(ctx context.Context) error {
 	_, err := s.Backend.Events(engine.WithConsistency(ctx, engine.Linearizable), engine.EventFilter{Limit: 1})
 	return err
 }
 
-// NotReady returns a node's [link.Policy.NotReady].
+// NotReady returns why a gateway should prefer another node to this one, or "" if this node is healthy.
 func NotReady(e *backend.Backend) string {
 	if err := e.Ready(); err != nil {
 		return problem.Trimmed(err)

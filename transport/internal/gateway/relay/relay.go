@@ -3,7 +3,7 @@
 //	relay     accepts links, and ends them
 //	session   one link, and the requests in flight on it
 //	exchange  carries one call through the pipeline
-//	batch     gives the claims, joins and reads of places of one message to the engine together
+//	batch     gives the claims, joins and reads of positions of one message to the engine together
 //	queries   what a gateway asks for itself
 //	tunnel    subscriptions that are served here for a gateway's clients
 //
@@ -42,7 +42,7 @@ type Callers interface {
 	Policy(context.Context, link.PolicyRequest) (link.Policy, error)
 }
 
-// Config has what a Server needs.
+// Config is what a Server needs.
 type Config struct {
 	Pipeline *dispatch.Pipeline
 	Live     *live.Server
@@ -58,7 +58,7 @@ type Config struct {
 	Log     *slog.Logger
 }
 
-// Server has the links of all gateways.
+// Server holds the links of all connected gateways. A link is the websocket over which a gateway sends its requests.
 type Server struct {
 	Config
 	// Links is a metric.
@@ -93,6 +93,8 @@ func (s *Server) Open(w http.ResponseWriter, r *http.Request, allowed func() err
 		return engine.ErrClosed
 	}
 	defer s.running.Done()
+
+	// Upgrade the connection. The upgrader's error is returned as a problem, instead of being written by the upgrader.
 	var refused error
 	upgrader := websocket.Upgrader{
 		Subprotocols: []string{link.Protocol}, HandshakeTimeout: link.Silence, ReadBufferSize: link.BufferSize, WriteBufferSize: link.BufferSize,
@@ -104,6 +106,8 @@ func (s *Server) Open(w http.ResponseWriter, r *http.Request, allowed func() err
 	if err != nil {
 		return refused
 	}
+
+	// List the gateway, unless it only surveys this node, and serve its link in the background.
 	gateway := &engine.Gateway{Address: ws.RemoteAddr().String(), Since: time.Now().UTC().Truncate(time.Second)}
 	if i := engine.CallerFrom(r.Context()).Identity; i != nil {
 		gateway.KeyName = i.Name

@@ -37,7 +37,7 @@ type session struct {
 	tunnels map[uint64]*tunnel
 }
 
-// serve returns why the link has ended.
+// serve serves one link until it ends, and returns why it has ended. allowed is called for each message, and an error ends the link.
 func (s *Server) serve(conn *link.Conn, allowed func() error) error {
 	ctx, cancel := context.WithCancel(context.Background())
 	seats := mirror.NewSeatSource(s.Backend, s.Tick)
@@ -83,6 +83,8 @@ func (l *session) drain() {
 	}
 }
 
+// receive dispatches the records of one message, without blocking. Claims, joins and reads of positions are collected into batches,
+// and every other request is served on its own.
 func (l *session) receive(records []link.Record) {
 	var claims, positions []*exchange
 	joins := map[string][]*exchange{} // by event, since one may first have to be loaded
@@ -118,6 +120,8 @@ func (l *session) receive(records []link.Record) {
 			}
 		}
 	}
+
+	// Submitting claims does not wait, so it is done here. The other batches get goroutines.
 	if claims != nil {
 		l.serveTogether(claims, (*batch).claim)
 	}
@@ -134,7 +138,7 @@ func (l *session) addTo(calls []*exchange, x *exchange) []*exchange {
 	return append(calls, x)
 }
 
-// start serves a request on a goroutine of its own. Unless serve returns an error, it has responded.
+// start serves a request on a goroutine of its own. serve must either respond or return an error, which is then sent.
 func (l *session) start(id uint64, serve func(context.Context) error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

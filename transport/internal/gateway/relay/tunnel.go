@@ -11,6 +11,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
+// A gateway cannot serve some subscriptions from its own memory, such as those to a holder's holds. It opens a tunnel for each over
+// its link to the node. The client's frames go into the tunnel, the node's websocket server handles them as if the client were
+// connected here, and its frames come back out.
+
 // tunnelBacklog is how many requests may wait in a tunnel before it ends.
 const tunnelBacklog = 32
 
@@ -59,6 +63,8 @@ func (l *session) feedTunnel(r link.Record) {
 
 func (t *tunnel) stop() { t.end(nil) }
 
+// post queues a request. If none was queued, it starts a goroutine that serves requests until the queue is empty. A tunnel that
+// falls too far behind is ended.
 func (t *tunnel) post(request []byte) {
 	t.queueing.Lock()
 	defer t.queueing.Unlock()
@@ -110,6 +116,8 @@ func (t *tunnel) serve(request []byte) error {
 	if err := link.DecodeTunnel(request, &r); err != nil {
 		return err
 	}
+
+	// Authenticate the client at the first request, and whenever a request brings new credentials.
 	if t.client == nil || r.Client != nil {
 		caller, err := t.Callers.OfSocket(t.ctx, string(r.Client))
 		if err != nil {
@@ -133,7 +141,8 @@ func (t *tunnel) send(f live.TunnelFrame) {
 	t.conn.Send(link.KindFrame, t.id, link.EncodeTunnel(new(link.TunnelFrame(f)), t.packed))
 }
 
-// close tells the gateway why the tunnel has ended, unless it knows.
+// close frees a tunnel that has ended. It tells the gateway why, unless the gateway has closed the tunnel itself or the link is
+// gone.
 func (t *tunnel) close() {
 	defer t.working.Done()
 	defer t.forget(t.id)

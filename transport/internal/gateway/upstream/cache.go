@@ -19,6 +19,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
+// This file is a gateway's cache of public API responses, such as events and charts. An entry is revalidated with the upstream, by
+// its ETag, once it is older than freshFor. If the upstream is slow or down, the old response is served and marked stale. The
+// gateway numbers the writes that pass through it, and a caller gets only a response that shows their own last write.
+
 const (
 	// freshFor is how long a response is served before it is revalidated.
 	freshFor = 250 * time.Millisecond
@@ -29,8 +33,8 @@ const (
 	entryBytes   = 2 << 10 // what an entry takes besides its body, about
 )
 
-// cache has the responses that a caller without credentials gets from the upstream. However many ask, each has at most one
-// request in flight. The least recently used ones are evicted.
+// cache holds the responses that a caller without credentials gets from the upstream. However many callers ask for an entry, at most
+// one request for it is in flight. The least recently used entries are evicted.
 type cache struct {
 	upstream *Upstream
 	max      int          // bytes
@@ -72,8 +76,8 @@ type fetch struct {
 type cached struct {
 	link.Response
 	shareable bool      // callers without credentials may have it
-	public    bool      // all callers may
-	writes    uint64    // that it shows; see upstream.Writes
+	public    bool      // all callers may have it
+	writes    uint64    // the number of the last write that it shows
 	validated time.Time // when the upstream last confirmed it
 	checked   time.Time // when that was last tried
 	stale     bool      // the last revalidation has failed
@@ -122,7 +126,8 @@ func (c *cache) get(ctx context.Context, key cacheKey) (cached, error) {
 	}
 }
 
-// lookUp returns what the cache has, and a fetch to wait for unless that will do.
+// lookUp returns the cached response, and nil if it can be served. Otherwise it also returns a fetch to wait for, which it starts if
+// necessary.
 func (c *cache) lookUp(key cacheKey, minWrite uint64) (cached, *fetch) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -133,7 +138,8 @@ func (c *cache) lookUp(key cacheKey, minWrite uint64) (cached, *fetch) {
 		e.element = c.recent.PushFront(e)
 	}
 	c.recent.MoveToFront(e.element)
-	if key.immutable && e.copy.shareable || e.copy.writes >= minWrite && time.Since(e.copy.checked) < freshFor {
+	neverChanges := key.immutable && e.copy.shareable
+	if neverChanges || e.copy.writes >= minWrite && time.Since(e.copy.checked) < freshFor {
 		return e.copy, nil
 	}
 	if e.pending == nil {
@@ -146,6 +152,8 @@ func (c *cache) lookUp(key cacheKey, minWrite uint64) (cached, *fetch) {
 // refresh fetches or revalidates an entry, completes f, and evicts entries beyond the cache's size.
 func (c *cache) refresh(e *cacheEntry, old cached, f *fetch) {
 	defer close(f.done)
+
+	// Ask the upstream. If that fails, keep the old response and mark it stale.
 	res, err := c.request(e.key, old.Header.Get("ETag"))
 	switch now := time.Now(); {
 	case old.shareable && (err != nil || res.Status >= http.StatusInternalServerError):
@@ -160,6 +168,8 @@ func (c *cache) refresh(e *cacheEntry, old cached, f *fetch) {
 		f.copy.validated = now
 	}
 	f.copy.writes = f.writes
+
+	// Store the result. Unless the entry has been evicted meanwhile, account for its new size.
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	e.copy = f.copy
@@ -236,7 +246,8 @@ func (c *cached) responseTo(r *dispatch.Request) dispatch.Response {
 	return res
 }
 
-// staleHeader has an ETag of its own, because a cache would keep Usher-Stale with the body after the outage.
+// staleHeader returns the headers for serving the response while the upstream cannot confirm it. They include a different ETag,
+// because otherwise a cache would keep Usher-Stale with the body after the outage.
 func (c *cached) staleHeader() http.Header {
 	h := c.Header.Clone()
 	if h == nil {

@@ -18,10 +18,13 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// A gateway cannot verify credentials, and what it knows of a caller decides only its own limits and subscriptions.
+// A gateway cannot verify credentials itself, so this file has a node identify callers, and caches what it learns about API keys.
+// That knowledge decides only the gateway's own limits and subscriptions. The policy, which the gateway polls from its upstream,
+// says which keys are no longer valid.
 //
-// It has no idempotency keys to separate either. So on a gateway the Name of an [engine.Caller] is the encoded [link.Client] with
-// which calls are made for it. It is empty for a client's own HTTP request, which has that in its headers.
+// A node uses the Name of an [engine.Caller] to separate idempotency keys. A gateway has none to separate, so there the Name holds
+// the encoded [link.Client] with which calls are made for the caller. It is empty for a client's own HTTP request, whose headers
+// hold that information.
 
 // callers remembers what upstreams have said about keys. Only real keys get entries, so the cluster's limit bounds it.
 type callers struct {
@@ -118,6 +121,8 @@ func (u *Upstream) Presume(ctx context.Context, token string) *access.Identity {
 	case !access.IsSecret(token):
 		return visitor
 	}
+
+	// The token looks like a key's secret. Use the cached identity while the key is valid.
 	c := &u.callers
 	sum := sha256.Sum256([]byte(token))
 	c.mu.RLock()
@@ -126,6 +131,8 @@ func (u *Upstream) Presume(ctx context.Context, token string) *access.Identity {
 	if i != nil && u.StillValid(i) == nil {
 		return i
 	}
+
+	// Otherwise ask a node, at a limited rate, and cache the result.
 	if !u.Connected() || !c.lookups.Allow() {
 		return visitor
 	}
@@ -142,7 +149,7 @@ func (u *Upstream) Presume(ctx context.Context, token string) *access.Identity {
 	return i
 }
 
-// StillValid is [access.Access.StillValid], as of the newest policy.
+// StillValid returns an error if the identity has expired, or if the newest policy says that its key is no longer valid.
 func (u *Upstream) StillValid(i *access.Identity) error {
 	u.callers.mu.RLock()
 	err := u.callers.valid[i.KeyID]
@@ -153,7 +160,7 @@ func (u *Upstream) StillValid(i *access.Identity) error {
 	return err
 }
 
-// VenuesOf is integration.Service.VenuesOf, as of the newest policy.
+// VenuesOf returns the venues that allow a web origin, and whether any venue allows any origin, as of the newest policy.
 func (u *Upstream) VenuesOf(origin string) (venues []string, anyOrigin bool) {
 	origins := u.Policy().Origins
 	return origins[origin], len(origins) > 0

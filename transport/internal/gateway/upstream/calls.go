@@ -15,6 +15,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
+// This file sends a gateway's calls (its clients' requests) and queries (its own) over the link to the upstream. It bounds how many
+// are in flight, and decides when one may be retried after the link breaks: errNotSent means that it had no effect, and errBroken
+// that its outcome is unknown.
+
 // Class is a kind of call with its own limit, so that a flood of joins or reads keeps no admitted buyer from paying.
 type Class int
 
@@ -52,6 +56,7 @@ type inFlight struct {
 	byNetwork [1024]atomic.Int32 // by hash
 }
 
+// add changes the counts by n, and returns the calls in flight in all and from the address's network.
 func (f *inFlight) add(from netip.Addr, n int32) (all, own int32) {
 	if network := guest.NetworkOf(from); network.IsValid() {
 		own = f.byNetwork[maphash.Comparable(seed, network.Addr().As16())%uint64(len(f.byNetwork))].Add(n)
@@ -59,8 +64,8 @@ func (f *inFlight) add(from netip.Addr, n int32) (all, own int32) {
 	return f.all.Add(n), own
 }
 
-// enter takes a slot for a call. Unless it returns an error, the caller must call leave. As in a limits.Budget, a network may
-// have only as many slots as stay free, so that slow calls from a few addresses keep nobody else out.
+// enter takes a slot for a call. Unless it returns an error, the caller must call leave. A network may hold only as many slots as
+// remain free, so that slow calls from a few addresses keep nobody else out.
 func (u *Upstream) enter(class Class, from netip.Addr) error {
 	if all, own := u.inFlight[class].add(from, 1); all+own > MaxInFlight {
 		u.leave(class, from)
@@ -109,14 +114,17 @@ func (u *Upstream) attempt(ctx context.Context, repeatable bool, try func(*sessi
 		if s.conn.Backlog() > maxBacklog {
 			return errBacklog
 		}
-		if err = try(s); err != errNotSent && (err != errBroken || !repeatable) {
+		err = try(s)
+		safeToRetry := err == errNotSent || err == errBroken && repeatable
+		if !safeToRetry {
 			return err
 		}
 	}
 	return errNoUpstream
 }
 
-// wrote is called before a client learns the result of a write that went over s.
+// wrote records a write that went over s, so that the client's later reads show it. It must be called before the client learns the
+// result.
 func (u *Upstream) wrote(ctx context.Context, s *session, from netip.Addr, answered bool) {
 	if answered && s.usable.Err() != nil && len(u.config.URLs) > 1 { // the next upstream may have caught up before this write
 		if next, err := u.current(ctx); err == nil {

@@ -22,6 +22,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
+// This file decides where a gateway serves each API request. Seat maps come from its mirror of the seats, and other public reads
+// from its cache. Everything else is forwarded to the upstream: over the link, a websocket that batches many calls, or, if the
+// request or response is long, as an HTTP stream.
+
 // Forwarder serves a gateway's calls. Its methods are safe for concurrent use.
 type Forwarder struct {
 	Mirrors *Mirrors
@@ -44,7 +48,8 @@ func (f *Forwarder) Routes(ofNode []dispatch.Route) (routes []dispatch.Route) {
 	return routes
 }
 
-// keepingCaller rejects the call of another gateway that was not accepted as one. It would otherwise go on without its caller.
+// keepingCaller wraps a handler so that it rejects a call that another gateway has relayed, if that gateway's key could not be
+// verified. The call would otherwise be forwarded without its original caller.
 func keepingCaller(h handler) handler {
 	return func(r *dispatch.Request) (dispatch.Response, error) {
 		if r.Caller.Name == "" && !r.Resource.FromServers && r.Header.Values(link.ClientHeader) != nil {
@@ -54,6 +59,7 @@ func keepingCaller(h handler) handler {
 	}
 }
 
+// handlerOf chooses how a gateway serves a node's route.
 func (f *Forwarder) handlerOf(t dispatch.Route) handler {
 	switch {
 	case t.IsLong():
@@ -70,7 +76,8 @@ func (f *Forwarder) handlerOf(t dispatch.Route) handler {
 	return f.call
 }
 
-// seats serves a seat map from the mirror. That has only single, published events, and does not know each seat's exact version.
+// seats serves a seat map from the mirror if it can. The mirror holds only single, published events, and does not know each seat's
+// exact version.
 func (f *Forwarder) seats(r *dispatch.Request) (dispatch.Response, error) {
 	if asksForSpan(r) {
 		return f.shared(r)
@@ -133,7 +140,7 @@ func (f *Forwarder) changePolicy(r *dispatch.Request) (dispatch.Response, error)
 	return res, err
 }
 
-// clientOf returns for whom a call is made.
+// clientOf returns the client for whom a call is made, and its encoded form.
 func (f *Forwarder) clientOf(r *dispatch.Request) (c link.Client, encoded string) {
 	switch {
 	case r.Caller.Name != "":
@@ -180,9 +187,13 @@ func (f *Forwarder) call(r *dispatch.Request) (dispatch.Response, error) {
 	case r.Resource.Pattern == api.JoinPath:
 		class = Join
 	}
+
+	// If a node has just rate-limited this client, repeat that response without asking again.
 	if refusal, ok := f.throttle.find(&client, class); ok {
 		return responseOf(refusal), nil
 	}
+
+	// Read a short body into the call. A long body, or one of unknown length, is streamed.
 	if !c.IsRead() && c.Body == "" {
 		_, length := r.Conn.OpenBody(request.MaxList)
 		if (length < 0 || length > limits.SmallBody || r.Header.Values("Expect") != nil) && r.Conn.CanStream() == nil {
@@ -196,6 +207,8 @@ func (f *Forwarder) call(r *dispatch.Request) (dispatch.Response, error) {
 			c.Body = string(body)
 		}
 	}
+
+	// Make the call. The node may ask for a read to be repeated over HTTP, which must not be rate-limited twice.
 	wait := awaitUpstream(r, c)
 	res, err := f.Mirrors.Upstream.Call(r.Context(), class, client.Address, c)
 	wait.end()

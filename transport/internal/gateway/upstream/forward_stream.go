@@ -20,6 +20,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
+// This file forwards uploads and downloads from a gateway to its upstream, each as an HTTP request of its own. They are too long for
+// the link, the websocket that carries ordinary calls.
+
 const (
 	// streamCost is what a stream is counted as in its caller's share of memory, in bytes. That bounds the connections to the
 	// upstream: by default, to about 900 for all visitors and buyers.
@@ -36,11 +39,14 @@ func (f *Forwarder) stream(r *dispatch.Request) (dispatch.Response, error) {
 	party := r.Party()
 	c.Base = r.BasePath()
 	return dispatch.Response{Stream: func(w http.ResponseWriter, in *http.Request) error {
+		// Charge the stream to the caller's share of the gateway's memory.
 		share, err := f.Budget.Requests.Wait(in.Context(), party, streamCost, streamWait)
 		if err != nil {
 			return err
 		}
 		defer share.Release()
+
+		// Forward the request. If that fails because of the client's body, report the body's error.
 		body := &upload{from: in.Body, control: http.NewResponseController(w)}
 		length := in.ContentLength
 		if c.IsRead() {
@@ -62,7 +68,7 @@ func (f *Forwarder) stream(r *dispatch.Request) (dispatch.Response, error) {
 	}}, nil
 }
 
-// upload is a request's body, which may not pause for longer than on a node.
+// upload reads a client's request body for the upstream. As on a node, the body may not pause for longer than request.BodyTimeout.
 type upload struct {
 	from    io.Reader
 	control *http.ResponseController

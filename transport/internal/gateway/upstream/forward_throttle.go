@@ -30,9 +30,10 @@ type throttleKey struct {
 	network       netip.Prefix
 }
 
+// refusal is a cached 429 response.
 type refusal struct {
 	link.Response
-	retry, until time.Time // what Retry-After says, and when the node is asked again
+	retry, until time.Time // when Retry-After ends, and when the node is asked again
 }
 
 const (
@@ -41,6 +42,7 @@ const (
 	minRefusal = 50 * time.Millisecond
 )
 
+// find returns the cached 429 response for a client's calls of this class, if one is still in force.
 func (t *throttle) find(c *link.Client, class Class) (link.Response, bool) {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
@@ -59,6 +61,7 @@ func (t *throttle) find(c *link.Client, class Class) (link.Response, bool) {
 	return r.Response, true
 }
 
+// note caches a node's response if it is a 429 for a limit that the gateway cannot apply itself.
 func (t *throttle) note(c *link.Client, class Class, res link.Response) {
 	if res.Status != http.StatusTooManyRequests {
 		return
@@ -66,6 +69,8 @@ func (t *throttle) note(c *link.Client, class Class, res link.Response) {
 	if access.IsSecret(request.BearerToken(c.Authorization)) {
 		return // a backend has met the limit of one visitor, which must not stop its other visitors
 	}
+
+	// The problem's detail begins with the name of the limit, which tells whether it counts by holder or by network.
 	var doc struct{ Detail string }
 	_ = json.Unmarshal(res.Body, &doc)
 	who := throttleKey{class: class}
@@ -82,6 +87,8 @@ func (t *throttle) note(c *link.Client, class Class, res link.Response) {
 	if c.Authorization == "" { // an application knows its callers by other headers
 		return
 	}
+
+	// Retry-After is rounded up, so ask the node again up to a second before it ends.
 	seconds, _ := strconv.Atoi(res.Header.Get("Retry-After"))
 	now := time.Now()
 	wait := time.Duration(max(seconds, 1)) * time.Second
@@ -90,5 +97,5 @@ func (t *throttle) note(c *link.Client, class Class, res link.Response) {
 	if t.refusals == nil || len(t.refusals) >= maxRefusals { // those who still flood are back after one call
 		t.refusals = map[throttleKey]refusal{}
 	}
-	t.refusals[who] = refusal{res, now.Add(wait), now.Add(max(wait-time.Second, minRefusal))} // Retry-After is rounded up
+	t.refusals[who] = refusal{Response: res, retry: now.Add(wait), until: now.Add(max(wait-time.Second, minRefusal))}
 }

@@ -17,6 +17,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/proxy"
 )
 
+// A gateway sends most calls to its upstream over the link, one shared websocket. This file sends the calls that are too long for it
+// as ordinary HTTP requests, to the same upstream. Headers carry the gateway's key and the description of the original client.
+
 func newTransport(c *Config) *http.Transport {
 	secure := c.TLS.Clone()
 	if secure != nil {
@@ -31,8 +34,8 @@ func newTransport(c *Config) *http.Transport {
 	}
 }
 
-// RoundTrip is Call for a request or response that is too long for the link. body replaces c.Body; its length is -1 if it is
-// not known. The response has only the headers that are meant for the client, and its body must be closed.
+// RoundTrip makes a call over HTTP, for the client at an address. body replaces c.Body, and its length is -1 if unknown. The
+// response has only the headers that are meant for the client, and its body must be closed.
 func (u *Upstream) RoundTrip(ctx context.Context, from netip.Addr, c *link.Call, body io.Reader, length int64) (res *http.Response, err error) {
 	err = u.attempt(ctx, c.IsRead(), func(s *session) (err error) {
 		res, err = s.roundTrip(ctx, c, body, length)
@@ -45,6 +48,7 @@ func (u *Upstream) RoundTrip(ctx context.Context, from netip.Addr, c *link.Call,
 	return res, err
 }
 
+// roundTrip makes one attempt. It returns errNotSent if no connection was made, and errBroken if the request may have had an effect.
 func (s *session) roundTrip(ctx context.Context, c *link.Call, body io.Reader, length int64) (*http.Response, error) {
 	var connected atomic.Bool
 	ctx, cancel := context.WithCancel(httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }}))

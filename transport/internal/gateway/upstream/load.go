@@ -2,8 +2,10 @@ package upstream
 
 import "time"
 
-// A batch costs each replica a log entry, a sync and a round of messages, whatever its size. That is the cost of a hundred joins.
-// So a link lingers (waits for more calls) before it sends: 1 ms for every busyCalls calls in flight. Above busyLinger it waits
+// A gateway sends its clients' calls to a node in batches, and this file decides how long to gather calls for each.
+//
+// A batch costs each replica a log entry, a sync and a round of messages, whatever its size. That is the cost of a hundred joins. So
+// the gateway lingers (waits for more calls) before it sends: 1 ms for every busyCalls calls in flight. Above busyLinger it waits
 // only half as long, up to maxLinger, because the delay also limits the throughput of a fixed number of callers.
 const (
 	busyCalls  = 16
@@ -22,7 +24,7 @@ func (c Class) weight() int {
 	return 1
 }
 
-// load has the most calls that were in flight on a link, in the current period of loadMemory and in the one before.
+// load records the peak of the calls in flight on a link, in the current period of loadMemory and in the period before.
 type load struct {
 	peak, before int
 	began        time.Time

@@ -13,6 +13,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/gateway/mirror"
 )
 
+// This file assembles a gateway's in-memory copies of its upstream, a node or another gateway: the mirror of seats, the mirror of
+// waiting rooms, and a cache of public responses. Backend presents them in the place of an engine, so that the same server code runs
+// on nodes and gateways.
+
 // Mirrors is everything that a gateway keeps of its upstream.
 type Mirrors struct {
 	Upstream *Upstream

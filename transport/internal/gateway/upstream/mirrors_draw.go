@@ -8,11 +8,14 @@ import (
 	"github.com/usherhq/usher/transport/internal/gateway/mirror"
 )
 
+// The result of a waiting room's draw is published in chunks, which never change. This file serves them from a gateway's cache, both
+// to clients and to the gateway's own mirror of waiting rooms.
+
 // maxChunkPath, in bytes, is more than the path of any chunk has.
 const maxChunkPath = 512
 
-// drawChunk serves a chunk of a draw from the cache, as long as its event is public. So the upstream revalidates one event, and
-// not thousands of chunks.
+// drawChunk serves a chunk from the cache, as long as its event is public. That way the gateway revalidates one event with the
+// upstream, and not thousands of chunks.
 func (f *Forwarder) drawChunk(r *dispatch.Request) (dispatch.Response, error) {
 	if r.URL.RawQuery != "" || len(r.URL.Path) > maxChunkPath {
 		return f.call(r)

@@ -18,6 +18,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 )
 
+// This file runs one link: the websocket from a gateway to its upstream, a node or another gateway. Many exchanges share it. Each
+// begins with a record that has a new ID, and ends with the upstream's record of that ID. A link is retired when it takes no new
+// requests but still completes those in flight.
+
 // session is one link (a websocket to an upstream) with the requests in flight on it.
 type session struct {
 	u           *Upstream
@@ -33,7 +37,7 @@ type session struct {
 	mu      sync.Mutex
 	lastID  uint64
 	pending map[uint64]func(link.Record) // must not block; gets the zero Record if the link breaks
-	calls   int                          // of clients, in flight; see Class.weight
+	calls   int                          // the clients' calls in flight, weighted by Class.weight
 	load    load
 }
 
@@ -104,6 +108,8 @@ func (u *Upstream) handshake(ctx context.Context, base string, header http.Heade
 	return nil, errors.New(strings.TrimSuffix(res.Status+": "+doc.Detail, ": "))
 }
 
+// start runs the link in the background. When the link ends, every pending exchange gets the zero Record, and then the calls over
+// HTTP are given up.
 func (s *session) start() {
 	working, broken := context.WithCancel(context.Background())
 	s.working = working
@@ -167,6 +173,7 @@ func (s *session) drop(why error) error {
 	return why
 }
 
+// countCalls changes the count of calls in flight. It closes a retired link when the count reaches zero.
 func (s *session) countCalls(change int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -250,6 +257,7 @@ func errorOf(r link.Record) error {
 	return errBroken
 }
 
+// askOn makes a query on one link, and decodes its result.
 func askOn[Request, Result any](ctx context.Context, s *session, q link.Query[Request, Result], r Request) (result Result, _ error) {
 	payload, err := json.Marshal(r)
 	if err == nil {
@@ -261,6 +269,8 @@ func askOn[Request, Result any](ctx context.Context, s *session, q link.Query[Re
 	return result, err
 }
 
+// policy fetches the upstream's policy. It drops the link if that leads back to this gateway, or to a cluster that has been
+// replaced.
 func (s *session) policy(ctx context.Context) (link.Policy, error) {
 	p, err := askOn(ctx, s, link.GetPolicy, link.PolicyRequest{KeyIDs: s.u.callers.keysInUse(), Restored: s.u.restored()})
 	if slices.Contains(p.Path, s.u.id) {

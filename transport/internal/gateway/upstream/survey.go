@@ -14,8 +14,11 @@ import (
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 )
 
-// surveyEvery is the interval of surveys, which ask each upstream which cluster it is in. After a restore from a backup, the old
-// cluster may still be running. A link to it looks healthy, so only a survey shows that it was replaced.
+// After a restore from a backup, the old cluster may still be running, and a gateway's link to it looks healthy. So a gateway
+// regularly surveys all its upstreams, asking each for its lineage, which identifies its cluster and the clusters that it replaces.
+// Upstreams in a replaced cluster are not used.
+
+// surveyEvery is the interval between two surveys of an upstream.
 const surveyEvery = 5 * time.Second
 
 var errReplaced = errors.New("its cluster was replaced by one that was restored from a backup")
@@ -35,7 +38,8 @@ func (u *Upstream) startSurveys() {
 	<-wait.Done()
 }
 
-// keepSurveying also asks the upstream that is in use: its URL may lead to other machines by now.
+// keepSurveying surveys one upstream until the gateway stops, and calls asked after each survey. The upstream in use is surveyed
+// too, because its URL may lead to other machines by now.
 func (u *Upstream) keepSurveying(base string, asked func()) {
 	for logged := false; ; {
 		if u.survey(base) == errReplaced && !logged {
@@ -70,7 +74,7 @@ func (u *Upstream) survey(base string) error {
 // clusters is what a gateway knows of the clusters behind its upstreams.
 type clusters struct {
 	mu       sync.Mutex
-	restored []engine.Lineage          // see link.PolicyRequest; replaced, never changed
+	restored []engine.Lineage          // the known restored clusters; the slice is replaced, never changed
 	at       map[string]engine.Lineage // by URL, from its last policy
 }
 
@@ -102,6 +106,8 @@ func (u *Upstream) accepts(base string, p *link.Policy) bool {
 		c.restored = all[max(0, len(all)-link.MaxRestored):]
 		u.log.Info("an upstream is in a restored cluster: the clusters that it replaces are not used any more", "upstream", base)
 	}
+
+	// When an upstream's cluster is new or has changed, warn if it and another upstream's cluster are copies of each other.
 	if previous, known := c.at[base]; !known || previous.Differs(l) {
 		for _, other := range slices.Sorted(maps.Keys(c.at)) {
 			if other != base && (l.IsCopyOf(c.at[other]) || c.at[other].IsCopyOf(l)) {

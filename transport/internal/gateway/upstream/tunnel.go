@@ -13,6 +13,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
+// A gateway cannot serve some of its clients' subscriptions from memory, such as those to holds and waiting lists. It opens a tunnel
+// for each: an exchange on the link to its upstream, through which the client's frames travel in both directions.
+
 const (
 	// maxTunnels bounds a gateway's tunnels, the subscriptions that its upstream serves. Those to holders are counted separately,
 	// because every page has one and they would crowd out the rest. One key may use half of what other callers leave free.
@@ -45,7 +48,9 @@ func (t *tunnelCounts) take(i *access.Identity) (release func(), _ error) {
 	if i == nil && t.manyKeyless {
 		own = 0
 	}
-	if t.all+own >= maxTunnels || i != nil && i.Role == access.Buyer && own >= maxBuyerTunnels {
+	overShare := t.all+own >= maxTunnels // the caller has as many as remain free
+	overBuyerLimit := i != nil && i.Role == access.Buyer && own >= maxBuyerTunnels
+	if overShare || overBuyerLimit {
 		return nil, errTunnels
 	}
 	t.all++
@@ -68,7 +73,8 @@ type tunnel struct {
 	release func()
 }
 
-// OpenTunnel implements [live.Tunnels].
+// OpenTunnel opens a tunnel with the client's first frame, for the caller in ctx. receive gets the upstream's frames, and ended the
+// reason when the upstream or the link ends the tunnel. It implements [live.Tunnels].
 func (u *Upstream) OpenTunnel(ctx context.Context, frame []byte, binary, toHolder bool, receive func(live.TunnelFrame), ended func(error)) (live.Tunnel, error) {
 	if len(frame) > maxRequest {
 		return nil, request.TooLarge(maxRequest)

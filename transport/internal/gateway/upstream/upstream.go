@@ -48,7 +48,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// Config has the fields of gateway.Config that are about upstreams.
+// Config holds the fields of gateway.Config that are about upstreams.
 type Config struct {
 	URLs []string
 	Key  string
@@ -87,7 +87,9 @@ const (
 	minBackoff, maxBackoff = 50 * time.Millisecond, time.Second
 )
 
-// Upstream is the connection. Its methods are safe for concurrent use.
+// Upstream is a gateway's connection to the cluster. It keeps a link, a websocket, to one of the configured nodes or gateways, and
+// polls that upstream's policy: what the gateway must know to treat callers as a node would. Its methods are safe for concurrent
+// use.
 type Upstream struct {
 	Writes Writes
 
@@ -165,6 +167,8 @@ func (u *Upstream) setState(st state) {
 	close(u.state.Swap(&st).replaced)
 }
 
+// run is the goroutine that keeps a link: it connects, uses the link until that ends, and connects again, with backoff after
+// failures. It logs a repeated error only once.
 func (u *Upstream) run() {
 	u.startSurveys()
 	var s *session
@@ -196,7 +200,8 @@ func (u *Upstream) run() {
 	}
 }
 
-// use sends everything over s until it fails, or returns a better one.
+// use makes s the current link, and watches its health. It returns nil when the link ends, or a better link if the upstream has been
+// unready for too long.
 func (u *Upstream) use(s *session) (next *session) {
 	u.log.Info("connected to an upstream", "upstream", s.base)
 	if u.isOtherCluster(s) {
@@ -207,6 +212,8 @@ func (u *Upstream) use(s *session) (next *session) {
 	u.reached.Store(true)
 	u.setState(state{session: s})
 	defer s.retire()
+
+	// Poll the policy, which also says whether the upstream is ready.
 	poll := time.NewTicker(pollEvery)
 	defer poll.Stop()
 	for healthy := time.Now(); ; {
@@ -262,6 +269,8 @@ func (u *Upstream) RefreshPolicy(ctx context.Context) error {
 func (u *Upstream) connect(replacing *session) (*session, error) {
 	ctx, cancel := context.WithCancel(u.ctx)
 	defer cancel()
+
+	// Dial the upstreams one after another, each with a head start. The first suitable link wins, and later links are retired.
 	var won, otherCluster atomic.Pointer[session]
 	var dialling sync.WaitGroup
 	errs := make([]error, len(u.config.URLs))
@@ -294,6 +303,8 @@ func (u *Upstream) connect(replacing *session) (*session, error) {
 		}
 	}
 	dialling.Wait()
+
+	// Fall back to another cluster only if nothing else has responded.
 	if s := otherCluster.Load(); s != nil && !won.CompareAndSwap(nil, s) {
 		s.retire()
 	}
