@@ -166,7 +166,8 @@ func TestReportsAgreeWithTheLists(t *testing.T) {
 		if step == 5000 {
 			t.Fatalf("of %v only %v have succeeded", names, done)
 		}
-		holder, name := []string{"ada", "bob", "cy"}[r.IntN(3)], names[r.IntN(len(names))]
+		holder := []string{"ada", "bob", "cy"}[r.IntN(3)]
+		name := names[r.IntN(len(names))]
 		if w.actions(r, holder)[name]() != nil {
 			continue
 		}

@@ -33,7 +33,8 @@ func newDesk(t *testing.T) (h *testServer, other string) {
 	var spec engine.EventSpec
 	h = newServer(t, withClock, withAreas, provider("external", must(payment.NewExternal())), engineConfig(func(c *engine.Config) { c.Groups = 2 }),
 		eventSpec(func(s *engine.EventSpec) {
-			s.Prices["grey"], s.TicketTypes = *euros(3000), map[string]map[string]engine.Money{"child": {"gold": *euros(2000), "grey": *euros(1000)}}
+			s.Prices["grey"] = *euros(3000)
+			s.TicketTypes = map[string]map[string]engine.Money{"child": {"gold": *euros(2000), "grey": *euros(1000)}}
 			s.Fees = map[string]engine.Fee{"service": {Per: engine.PerTicket, Amount: euros(200)}, "handling": {Per: engine.PerBooking, Amount: euros(150)}}
 			spec = *s
 		}))

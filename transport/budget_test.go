@@ -233,7 +233,8 @@ func TestCallsShareCachedBodies(t *testing.T) {
 	for i := range 100 {
 		frames = append(frames, frameOf(i, "GET", testSeats, ""))
 	}
-	socket, c := h.dial("").ws, h.connect()
+	socket := h.dial("").ws
+	c := h.connect()
 	body := `{"calls":[` + strings.Join(frames, ",") + `]}`
 	testutil.AllocatesAtMost(t, 10*size, func() {
 		must(fmt.Fprint(c, head("POST", "/v1/batch", "Connection: close", fmt.Sprint("Content-Length: ", len(body))), body))

@@ -54,7 +54,8 @@ func TestRulesOfAnEvent(t *testing.T) {
 
 func TestCancelledEventsAreRefunded(t *testing.T) {
 	h := newServer(t)
-	bookings, held := []string{h.book("s0"), h.book("s2")}, h.hold("s4")
+	bookings := []string{h.book("s0"), h.book("s2")}
+	held := h.hold("s4")
 	h.get(testEvent).is(200).field("status", "open").field("refunds", nil)
 	h.patch(testEvent, `{"name":"Hamlet"}`).is(200)
 	h.get(testEvent).is(200).field("name", "Hamlet") // not the cached response

@@ -102,7 +102,8 @@ func TestGatewayMessageBecomesOneCommand(t *testing.T) {
 
 func TestGatewayMessageIsLimitedForEachBuyer(t *testing.T) {
 	n := newKeyedNode(t, onlyNode, withRoom, config(func(c *Config) { c.Limits.Callers.HolderJoins = 2 }))
-	ann, bob := relayed{n.buyer("ann"), "POST", testEvent + "/queue", `{}`, nil}, relayed{n.buyer("bob"), "POST", testEvent + "/queue", `{}`, nil}
+	ann := relayed{n.buyer("ann"), "POST", testEvent + "/queue", `{}`, nil}
+	bob := relayed{n.buyer("bob"), "POST", testEvent + "/queue", `{}`, nil}
 	n.queueUp(1)
 	got := n.inOneMessage([]relayed{ann, ann, ann, bob})
 	got[0].is(201)

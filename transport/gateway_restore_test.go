@@ -35,7 +35,8 @@ func TestRestoredClusterWins(t *testing.T) {
 	old := enginetest.Open(t)
 	event := enginetest.Hall(t, old)
 	var file bytes.Buffer
-	cfg, err := engine.Config{Dir: t.TempDir()}, old.Backup(t.Context(), &file)
+	cfg := engine.Config{Dir: t.TempDir()}
+	err := old.Backup(t.Context(), &file)
 	if err == nil {
 		_, err = engine.Restore(t.Context(), bytes.NewReader(file.Bytes()), cfg.Dir, engine.RestoreOptions{Replace: true})
 	}

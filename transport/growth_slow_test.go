@@ -179,7 +179,9 @@ func (w *rightsWorld) measure(caller, method string, a asked) cost {
 	p.total = totalAllocated()
 	w.h.server.Handler().ServeHTTP(p, r)
 	p.noteTurns(0)
-	p.status, p.streamed, p.cached = cmp.Or(p.status, http.StatusOK), p.header.Get("Content-Length") == "", p.header.Get("ETag") != ""
+	p.status = cmp.Or(p.status, http.StatusOK)
+	p.streamed = p.header.Get("Content-Length") == ""
+	p.cached = p.header.Get("ETag") != ""
 	return p.cost
 }
 

@@ -124,7 +124,8 @@ func TestAWriteGivesUpItsTurnAtTheLog(t *testing.T) {
 func TestCheapReadsTakeNoTurn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newServer(t).unchecked()
-		hold, shop := "/v1/reservations/"+h.hold("s1"), h.keyOf(access.Shop, "hall")
+		hold := "/v1/reservations/"+h.hold("s1")
+		shop := h.keyOf(access.Shop, "hall")
 		takeAll(h.budget().Turns, hallParty, 1)
 		c := h.dial("", shop)
 		for _, path := range []string{hold, testEvent, "/v1/events", "/v1/events?venue_id=hall&limit=100"} {

@@ -269,7 +269,8 @@ func (o ownWithKeys) Access() *access.Access { return o.keys }
 
 func TestNewerMethodsKeepAuthentication(t *testing.T) {
 	e := enginetest.Open(t)
-	call, admin := "GET /v1/events/"+enginetest.Hall(t, e)+"/vouchers", adminKey(t, e)
+	call := "GET /v1/events/"+enginetest.Hall(t, e)+"/vouchers"
+	admin := adminKey(t, e)
 	for _, c := range []struct {
 		engine transport.Engine
 		want   string
