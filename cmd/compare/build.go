@@ -12,7 +12,9 @@ import (
 	"path/filepath"
 )
 
-// checkout returns the directory of Usher's source: the working directory, or one above it.
+// This file builds the usher binary to measure, when the user does not name one with --usher.
+
+// checkout returns the root of Usher's source tree. It searches upwards from the working directory for Usher's go.mod.
 func checkout() (string, error) {
 	dir, err := os.Getwd()
 	for ; err == nil; dir = filepath.Dir(dir) {
@@ -27,7 +29,7 @@ func checkout() (string, error) {
 	return "", err
 }
 
-// build builds usher as its README does. It downloads nothing.
+// build compiles usher from the source tree at root into the file to. It downloads nothing.
 func build(ctx context.Context, root, to string) error {
 	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-o", to, "./cmd/usher")
 	cmd.Dir = root

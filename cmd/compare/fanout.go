@@ -4,21 +4,23 @@ package main
 
 import "github.com/usherhq/usher/cmd/compare/internal/load"
 
-// fanOutRow compares deliveries to websockets. Client and server share the machine, so the rate is by the server's CPU time.
+// fanOutRow returns the report's row for fan-out: how cheaply a gateway and the centrifuge library deliver each change to many
+// websockets. Clients and server share the machine, so the rate counts deliveries per second of the server's CPU time.
 func fanOutRow() row {
 	const watchers = 10_000
-	const seats = 2_000 // a stadium's chart takes 18 MB, which would count as the memory of websockets
+	const withDefaults, tunedForMemory = false, true
+	const seats = 2_000 // few, because a stadium's 18 MB chart would count as websocket memory
 	return row{
 		id: "fanout", work: "deliveries to 10,000 websockets, per CPU second", headline: true, memoryOf: "websocket",
 		usher: load.GatewayFanOut("Usher, gateway, deliveries per CPU second", watchers, seats),
 		rivals: []rival{
-			{name: "centrifuge", load: load.CentrifugeFanOut("centrifuge, deliveries per CPU second", watchers, false), goal: 1.5},
-			{name: "centrifuge, tuned for memory", load: load.CentrifugeFanOut("centrifuge, tuned for memory, deliveries per CPU second", watchers, true)},
+			{name: "centrifuge", load: load.CentrifugeFanOut("centrifuge, deliveries per CPU second", watchers, withDefaults), goal: 1.5},
+			{name: "centrifuge, tuned for memory", load: load.CentrifugeFanOut("centrifuge, tuned for memory, deliveries per CPU second", watchers, tunedForMemory)},
 		},
 	}
 }
 
-// memoryText returns what follows a load's rate in a row that compares memory too.
+// memoryText returns the load's memory use, as text to append to its rate. It returns "" if the row does not compare memory.
 func (r *results) memoryText(row row, l *load.Load) string {
 	if row.memoryOf == "" {
 		return ""

@@ -11,7 +11,10 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// packages have the programs, by the names of Debian and of conda-forge.
+// This file checks which of the other systems' programs are installed. A load is one measurement, and lists the programs that it
+// needs.
+
+// packages maps each program to the package that contains it, in Debian and in conda-forge.
 var packages = map[string]struct{ debian, conda string }{
 	"redis-server": {"redis-server", "redis-server"}, "redis-cli": {"redis-tools", "redis-server"}, "redis-benchmark": {"redis-tools", "redis-server"},
 	"initdb": {"postgresql", "postgresql"}, "postgres": {"postgresql", "postgresql"}, "pg_isready": {"postgresql", "postgresql"},

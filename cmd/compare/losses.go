@@ -11,17 +11,26 @@ import (
 	"github.com/usherhq/usher/cmd/compare/internal/report"
 )
 
+// This file detects performance regressions, called losses here, for --against. Each round measures this binary and an older binary
+// once. The two results are a pair, and the verdict rests on the pairs' ratios of new cost to old cost.
+
 const (
-	minPairs  = 5   // fewer say too little: single runs on a shared machine vary by a third
-	tolerance = 1.2 // of the median ratio
+	minPairs  = 5   // needed for a verdict, because single runs on a shared machine vary by a third
+	tolerance = 1.2 // the highest median ratio that is not a loss
 )
 
 // isLoss reports whether ratios of new to old costs are beyond the tolerance, and above 1 in four of five pairs.
 func isLoss(ratios []float64) bool {
-	return len(ratios) >= minPairs && report.NewSpread(ratios).Median > tolerance && slices.Sorted(slices.Values(ratios))[len(ratios)/5] > 1
+	if len(ratios) < minPairs {
+		return false
+	}
+	beyondTolerance := report.NewSpread(ratios).Median > tolerance
+	mostPairsWorse := slices.Sorted(slices.Values(ratios))[len(ratios)/5] > 1
+	return beyondTolerance && mostPairsWorse
 }
 
-// judge returns a table for each older binary, and the losses against the first.
+// judge returns a report with a table for each older binary. Only the first older binary is the baseline: the error lists each
+// judged metric that is a loss against it, or that was not measured.
 func (r *results) judge(benchmarks []benchmark) (text string, losses error) {
 	text = r.heading(strings.Join(r.Against, " and "))
 	for i, binary := range r.Against {
@@ -52,7 +61,8 @@ func (r *results) judge(benchmarks []benchmark) (text string, losses error) {
 	return text, losses
 }
 
-// pairs returns a metric of the rounds that have it for both binaries.
+// pairs returns a metric's values for this binary and for the older binary, and their ratios. It skips rounds that lack either
+// value.
 func (r *results) pairs(b benchmark, m metric, binary string) (ours, theirs, ratios []float64) {
 	for _, round := range r.Rounds {
 		if now, old := m.of(round[b.name("")]), m.of(round[b.name(binary)]); now > 0 && old > 0 {

@@ -11,9 +11,9 @@
 //
 // It needs Linux. The other programs must be installed. Without them it says how to get them.
 //
-// plan.go, real.go, trips.go, stays.go and release.go list what is measured.
-// Package load has a file for each system, and in real.lua and real.sql the real claim
-// for Redis and PostgreSQL. Package process starts and ends programs, report makes tables and pictures.
+// A load is one measurement of one system, and a round runs every load once. plan.go, real.go, trips.go, stays.go and release.go
+// list the loads. Package load implements them, with real.lua and real.sql as the realistic claim for Redis and PostgreSQL. Package
+// process starts and stops programs, and package report makes tables and pictures.
 package main
 
 import (
@@ -95,7 +95,8 @@ func (f *flags) run(ctx context.Context, out, progress io.Writer) error {
 	return err
 }
 
-// results measures or reads the rounds, and saves them. It returns both results and an error if only a part failed.
+// results measures the rounds or reads them from files, and saves them if --json is set. If only some loads failed, it returns both
+// the results and an error.
 func (f *flags) results(ctx context.Context, loads []timedLoad, progress io.Writer) (r *results, err error) {
 	var failed error
 	if len(f.From) > 0 {
@@ -115,13 +116,16 @@ func (f *flags) results(ctx context.Context, loads []timedLoad, progress io.Writ
 	return r, errors.Join(failed, err)
 }
 
-// measure prepares the lab, and runs all rounds. failed says what had no results in some round.
+// measure runs all rounds in a lab, which is a temporary directory for servers and their data. failed lists the loads that failed,
+// and does not invalidate r. err means that there are no results.
 func (f *flags) measure(ctx context.Context, loads []timedLoad, progress io.Writer) (r *results, failed, err error) {
 	lab, remove, err := process.NewLab(f.Data)
 	if err != nil {
 		return nil, nil, err
 	}
 	defer func() { err = errors.Join(err, remove()) }()
+
+	// Find usher and the other systems' programs.
 	lab.Folders = f.Programs
 	if err := f.findUsher(ctx, lab); err != nil {
 		return nil, nil, err
@@ -130,6 +134,8 @@ func (f *flags) measure(ctx context.Context, loads []timedLoad, progress io.Writ
 	if len(missing) > 0 && !f.SkipMissing {
 		return nil, nil, installHelp(missing)
 	}
+
+	// Record the conditions of the run, and measure.
 	rounds := f.Rounds
 	if f.Quick {
 		rounds = 1
@@ -149,7 +155,7 @@ func (f *flags) measure(ctx context.Context, loads []timedLoad, progress io.Writ
 	return r, errors.Join(run.failed...), nil
 }
 
-// findUsher takes the binary that the user names, or builds this checkout's.
+// findUsher sets lab.Usher to the binary that --usher names, or else builds one from this checkout.
 func (f *flags) findUsher(ctx context.Context, lab *process.Lab) (err error) {
 	if f.Usher != "" {
 		lab.Usher, err = filepath.Abs(f.Usher)

@@ -12,7 +12,10 @@ import (
 	"github.com/usherhq/usher/cmd/compare/internal/load"
 )
 
-// plan has all that can be measured. A load that several rows and pictures need is measured once a round.
+// This file lists what the comparison measures. A load is one measurement of one system. The report is made of table rows, which
+// compare a load of Usher with its rivals, and of pictures, which plot series of loads.
+
+// plan lists the rows and pictures of a report. A load that several of them need is measured only once in a round.
 type plan struct {
 	rows     []row
 	pictures []picture
@@ -27,9 +30,9 @@ type row struct {
 	rivals []rival
 	// headline rows are measured for longer.
 	headline bool
-	// maxBytes is the most memory that a queue ticket may take. 0: not a queue.
+	// maxBytes is the most memory that a queue ticket may take. It is 0 if the row does not measure a waiting room.
 	maxBytes float64
-	// memoryOf names the thing whose memory all loads of the row measure. "": they do not.
+	// memoryOf names the thing, such as "websocket", whose memory the row's loads measure. It is empty if they measure none.
 	memoryOf string
 }
 
@@ -48,7 +51,7 @@ type rival struct {
 	name   string
 	load   *load.Load
 	target float64 // per second
-	// goal is the ratio of Usher's number to this one: at least so much for a rate, at most for a latency.
+	// goal is the desired ratio of Usher's result to the rival's: a minimum for a rate, a maximum for a latency, or 0 for no goal.
 	goal float64
 }
 
@@ -99,7 +102,7 @@ const (
 	large // has as many attempts at leases, and people in the lobby, as a large on-sale
 )
 
-// newPlan returns everything.
+// newPlan returns the full plan, with all rows and pictures.
 func newPlan(size size) *plan {
 	leases := 5_000_000
 	tickets := 3_000_000
@@ -197,11 +200,13 @@ func newPlan(size size) *plan {
 	}
 }
 
-// only returns the rows and pictures with these ids, or everything if there are none.
+// only returns a plan with only the rows and pictures that ids names. Without ids, it returns the whole plan.
 func (p *plan) only(ids []string) (*plan, error) {
 	if len(ids) == 0 {
 		return p, nil
 	}
+
+	// The id "readme" stands for all rows of the README's table.
 	if i := slices.Index(ids, "readme"); i >= 0 {
 		ids = slices.Concat(ids[:i], ids[i+1:], strings.Split((&plan{rows: realRows()}).ids(), ", "))
 		ids = slices.Compact(slices.Sorted(slices.Values(ids)))
@@ -235,8 +240,8 @@ func (p *plan) ids() string {
 	return strings.Join(ids, ", ")
 }
 
-// loads returns what a round measures, each load once. Those of a row follow each other. Those that only a picture needs take
-// less time.
+// loads returns the loads of one round with their durations, each load once. The loads of a row are adjacent. Loads that only a
+// picture needs run for a shorter time.
 func (p *plan) loads(size size) (all []timedLoad) {
 	add := func(l *load.Load, d time.Duration) {
 		if l != nil && !slices.ContainsFunc(all, func(o timedLoad) bool { return o.Name == l.Name }) {
@@ -275,6 +280,7 @@ func (p *plan) loads(size size) (all []timedLoad) {
 	return all
 }
 
+// series returns a curve with a point for each x. at returns the load to measure at that x.
 func series(name string, system int, at func(int) *load.Load, xs ...int) curve {
 	l := curve{name: name, system: system}
 	for _, x := range xs {
@@ -315,7 +321,7 @@ func usherEvents(events int) *load.Load {
 	return usherClaims(fmt.Sprintf("Usher, callers: 4096, events: %d", events), "--clients", "4096", "--on-sale", strconv.Itoa(events))
 }
 
-// usherMany has callers with many claims in each call.
+// usherMany returns a load whose callers send 256 claims in each call.
 func usherMany(events int) *load.Load {
 	return usherClaims(fmt.Sprintf("Usher, claims in a call: 256, events: %d", events), "--batch", "256", "--on-sale", strconv.Itoa(events))
 }
@@ -332,7 +338,7 @@ func usherAPI(way, name string) *load.Load {
 	return load.UsherBench{Args: []string{"api", "--over", way}, Timed: true, Section: strings.ReplaceAll(way, "-", "_"), Rate: "claims_per_second"}.Load(name)
 }
 
-// redisCallers has callers who share connections, each of which pipelines up to 128 requests.
+// redisCallers returns a load whose callers share connections, each of which pipelines up to 128 requests.
 func redisCallers(callers int) *load.Load {
 	r := load.RedisLease{Callers: callers, Pipeline: 128, Seats: load.ManySeats, TTL: longTTL}
 	return r.Load(fmt.Sprintf("Redis, callers: %d", callers))

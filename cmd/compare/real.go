@@ -9,15 +9,19 @@ import (
 	"github.com/usherhq/usher/cmd/compare/internal/report"
 )
 
-// way is how claims reach Usher's three replicas.
+// This file defines the rows of the README's performance table. A "real" claim has all the features of a real on-sale: a pair of
+// seats, a waiting room admission, a ticket type, a per-holder limit and an idempotency key.
+
+// way describes how claims reach Usher's three replicas, so that the rivals can be called in a comparable way.
 type way struct {
-	where, how string
+	where, how string // the two halves of the row's label
 	bench      load.UsherBench
-	batched    bool // PostgreSQL has many claims in a transaction
-	lone       bool // a connection has one claim at a time, also with Redis
+	batched    bool // PostgreSQL gets many claims in each transaction
+	lone       bool // each connection carries one claim at a time, for Redis too
 }
 
-// overSocket has a shop with 4,000 claims in flight, about as many as Redis gets, or 64 buyers over http.
+// overSocket returns the benchmark of Usher's API over the given transport. With "batch" or "websocket", a shop keeps 4,000 claims
+// in flight, about as many as Redis gets. With "http", 64 buyers each send one claim at a time.
 func overSocket(over string) load.UsherBench {
 	return load.UsherBench{Args: []string{"api", "--real", "--nodes", "3", "--over", over, "--senders", "4"}, Timed: true, Section: over, Rate: "claims_per_second"}
 }
@@ -26,7 +30,7 @@ func asLibrary(args ...string) load.UsherBench {
 	return load.UsherBench{Args: append([]string{"claims"}, args...), Timed: true, Rate: "wins_per_second"}
 }
 
-// realRows compare the claims of a real on-sale. Those in which every system is behind a socket come first.
+// realRows returns the rows that compare real claims. The rows in which every system is behind a socket come first.
 func realRows() []row {
 	const socket, library = "Over a socket", "As a library"
 	batch := way{where: socket, how: "batched", bench: overSocket("batch"), batched: true}
@@ -44,14 +48,17 @@ func realRows() []row {
 	}
 }
 
-// row counts only claims that win. Callers can share a pipeline of Redis, as they can a websocket. They cannot share a
-// transaction, so PostgreSQL has batches only where Usher has.
+// row returns the row that compares Usher, called in this way, with Redis and PostgreSQL. Only claims that win are counted. best
+// asks for the best available seats, and goal is the desired ratio of Usher's rate to that of Redis, or 0.
 func (w way) row(id string, best bool, goal float64) row {
 	what := "named seats"
 	if best {
 		what = "best available"
 		w.bench.Args = append(slices.Clone(w.bench.Args), "--best")
 	}
+
+	// Choose comparable settings for the rivals. Independent callers can share a Redis pipeline, as they can share a websocket.
+	// They cannot share a transaction, so PostgreSQL gets batches only where Usher does.
 	redis := load.Real{Seats: seats, Best: best, Connections: 32, Batch: 128}
 	redisName := "Redis, pipelined by 128"
 	postgres := load.Real{Seats: seats, Best: best, Connections: 64, Batch: 1}

@@ -15,6 +15,9 @@ import (
 	"github.com/usherhq/usher/cmd/compare/internal/load"
 )
 
+// This file implements --against, which compares this usher binary with older releases instead of other systems. It lists the
+// benchmarks; losses.go decides whether their results are regressions.
+
 // benchmark is a load that is measured with this binary and with older ones.
 type benchmark struct {
 	id      string // for --only
@@ -29,13 +32,15 @@ type benchmark struct {
 type metric struct {
 	name, unit string
 	of         func(load.Figures) float64
-	judged     bool // a rise is a loss. Rates and latencies depend too much on what else the machine does
+	judged     bool // a rise counts as a regression; false for rates and latencies, which are too noisy
 }
 
+// cost returns a function that reads the named cost from a load's results.
 func cost(name string) func(load.Figures) float64 {
 	return func(f load.Figures) float64 { return f.Costs[name] }
 }
 
+// benchmarks returns all benchmarks that --against can run.
 func benchmarks(size size) []benchmark {
 	api := func(over, nodes string) load.UsherBench {
 		return load.UsherBench{Args: []string{"api", "--real", "--over", over, "--nodes", nodes}, Timed: true, Section: over, Rate: "claims_per_second"}
@@ -56,6 +61,7 @@ func benchmarks(size size) []benchmark {
 	}, tripBenchmarks()...)
 }
 
+// claimsBenchmark returns a benchmark that reports the CPU time of a claim, which is judged, and the rate of claims.
 func claimsBenchmark(id, work string, bench load.UsherBench) benchmark {
 	return benchmark{
 		id: id, time: 2 * time.Second, plain: !slices.Contains(bench.Args, "--real"),
@@ -67,6 +73,7 @@ func claimsBenchmark(id, work string, bench load.UsherBench) benchmark {
 	}
 }
 
+// crowdBenchmark returns a benchmark that reports what each phase of "usher bench crowd" costs the gateway and the nodes.
 func crowdBenchmark(id string, size size, tls bool) benchmark {
 	people := 30_000
 	connected := 5_000
@@ -98,8 +105,8 @@ func crowdBenchmark(id string, size size, tls bool) benchmark {
 		{"idle", "Idle", " cores", false},
 	} {
 		for _, tier := range []string{"gateway", "nodes"} {
-			// Beside live maps, the nodes work only for the claims. They put more of those into a log entry, and so seem cheaper,
-			// the more CPU the gateway takes from them.
+			// During the phase "live maps", the nodes only process claims. The more CPU the gateway takes from them, the more
+			// claims they pack into a log entry, and the cheaper they seem. That number is therefore not judged.
 			judged := p.judged && (p.phase != "live maps" || tier != "nodes")
 			b.metrics = append(b.metrics, metric{p.work + with + ": " + tier, p.unit, cost(p.phase + ", " + tier), judged})
 		}
@@ -116,17 +123,23 @@ func benchmarkIDs(all []benchmark) string {
 	return strings.Join(ids, ", ")
 }
 
-// name identifies the benchmark's results with a binary; "" is the one that is judged.
+// name returns the key of the benchmark's results for a binary. The empty string stands for the binary under test.
 func (b benchmark) name(binary string) string { return b.id + ", " + cmp.Or(binary, "this binary") }
 
-// runAgainst is run for --against.
+// runAgainst measures this binary and the older ones, and prints the comparison. A regression is returned as an error.
 func (f *flags) runAgainst(ctx context.Context, out, progress io.Writer) error {
+	// Run the benchmarks that --only names, or by default all but the extra ones.
 	chosen := slices.DeleteFunc(benchmarks(f.size()), func(b benchmark) bool {
-		return !slices.Contains(f.Only, b.id) && (len(f.Only) > 0 || b.extra)
+		if len(f.Only) > 0 {
+			return !slices.Contains(f.Only, b.id)
+		}
+		return b.extra
 	})
 	if len(chosen) < len(f.Only) {
 		return fmt.Errorf("--only %s: with --against there are only %s", strings.Join(f.Only, ","), benchmarkIDs(benchmarks(normal)))
 	}
+
+	// Every benchmark runs with the first older binary and with this binary (""). Further releases run only the plain ones.
 	var loads []timedLoad
 	for _, b := range chosen {
 		if f.Quick {
@@ -140,6 +153,8 @@ func (f *flags) runAgainst(ctx context.Context, out, progress io.Writer) error {
 			loads = append(loads, timedLoad{b.load(b.name(binary), binary), b.time})
 		}
 	}
+
+	// Measure, and report.
 	r, err := f.results(ctx, loads, progress)
 	if r == nil {
 		return err

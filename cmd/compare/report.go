@@ -14,7 +14,10 @@ import (
 	"github.com/usherhq/usher/cmd/compare/internal/report"
 )
 
-// spread returns the spread of a value of a load over all rounds that have it.
+// This file turns the measured rounds into Markdown tables and SVG pictures. A load is one measurement of one system. A row of the
+// plan compares Usher's load with its rivals. Every number is reported as a spread: its median, lowest and highest over the rounds.
+
+// spread summarizes one number of a load's results, over all rounds in which the load succeeded.
 func (r *results) spread(l *load.Load, value func(load.Figures) float64) report.Spread {
 	var all []float64
 	for _, round := range r.Rounds {
@@ -30,7 +33,7 @@ func p50(f load.Figures) float64       { return f.P50 }
 func p99(f load.Figures) float64       { return f.P99 }
 func memory(f load.Figures) float64    { return f.Bytes }
 
-// of returns the compared number, and its unit.
+// of returns the number in f that a row of this kind compares.
 func (v value) of(f load.Figures) float64 {
 	switch v {
 	case latency:
@@ -48,7 +51,8 @@ func (v value) unit() string {
 	return " /s"
 }
 
-// figure returns the rival's number in a round, or 0 if it has none.
+// figure returns the rival's number in a round, or 0 if it is missing. A rival without a load is a fixed target, or else the limit
+// that Usher's own benchmark has measured.
 func (o rival) figure(r row, round map[string]load.Figures) float64 {
 	switch {
 	case o.load != nil:
@@ -70,7 +74,7 @@ func (r *results) heading(beside string) string {
 	return fmt.Sprintf("Measured on %s, on %s, beside %s. %s.\n\n", r.Started.Format("2 January 2006"), r.Machine, beside, rounds)
 }
 
-// markdown returns the tables as the manual has them.
+// markdown returns the report in the form that the manual uses: the comparisons, and then a table of every load.
 func (r *results) markdown(p *plan) string {
 	var b strings.Builder
 	b.WriteString(r.heading(r.systems()))
@@ -111,7 +115,7 @@ func (r *results) systems() string {
 	return strings.Join(names, ", ")
 }
 
-// compared returns a table with the figures of each rival of each row. Rows that were not measured are left out.
+// compared returns the cells of a table with one line for each rival of each row. Rows that were not measured are left out.
 func (r *results) compared(p *plan) (table [][]string) {
 	for _, row := range p.rows {
 		ours := r.spread(row.usher, row.value.of)
@@ -168,7 +172,7 @@ func (o rival) verdict(r row, ratio float64) string {
 	return text
 }
 
-// pictures returns the pictures by their ids, those without any number left out.
+// pictures returns the plan's pictures by id, filled with the measured points. Empty curves and pictures are left out.
 func (r *results) pictures(p *plan) map[string]report.Picture {
 	all := map[string]report.Picture{}
 	for _, from := range p.pictures {
@@ -200,6 +204,8 @@ func (r *results) ratios(p *plan) (all []report.Ratio) {
 				continue
 			}
 			ratio := report.Ratio{Name: row.work + ": " + o.name, Times: s, Goal: o.goal}
+
+			// A lower latency is better, so invert its ratio.
 			if row.value != rate {
 				ratio.Times = report.Spread{Median: 1 / s.Median, Low: 1 / s.High, High: 1 / s.Low}
 				if o.goal > 0 {

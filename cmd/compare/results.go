@@ -19,14 +19,15 @@ import (
 	"github.com/usherhq/usher/cmd/compare/internal/load"
 )
 
-// results are what the rounds of a run found.
+// results holds the measurements of a run, and the conditions under which they were made. --json writes it, and --from reads it.
 type results struct {
 	Started  time.Time         `json:"started"`
 	Machine  string            `json:"machine"`
 	Programs map[string]string `json:"programs"`          // versions of the other systems
 	Usher    string            `json:"usher,omitempty"`   // its version
 	Against  []string          `json:"against,omitempty"` // the other binaries of Usher
-	// Rounds have the results by the names of the loads. A load that failed has none.
+	// Rounds holds a map for each round, from the name of a load (one measurement of one system) to its numbers. A load that failed
+	// is missing.
 	Rounds []map[string]load.Figures `json:"rounds"`
 }
 

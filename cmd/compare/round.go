@@ -15,13 +15,13 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// timedLoad is a load, and how long it is measured.
+// timedLoad is a load, which is one measurement of one system, together with how long it runs.
 type timedLoad struct {
 	*load.Load
 	time time.Duration
 }
 
-// maxTime is enough for 48 million leases on a slow machine.
+// maxTime limits one measurement. It is enough for the largest load, 48 million attempts at leases, on a slow machine.
 const maxTime = 15 * time.Minute
 
 // runner measures all loads, round by round.
@@ -32,8 +32,8 @@ type runner struct {
 	failed   []error
 }
 
-// round measures each load once, one at a time. Every second round takes them in reverse, so that none always follows the same
-// other one. A load that fails is not tried again.
+// round measures each load once, one at a time, and returns the results by the load's name. Every second round runs in reverse
+// order, so that no load always has the same predecessor. A load that fails is recorded in r.failed, and dropped from later rounds.
 func (r *runner) round(ctx context.Context, n int) (map[string]load.Figures, error) {
 	found := map[string]load.Figures{}
 	order := slices.Clone(r.loads)

@@ -8,12 +8,15 @@ import (
 	"github.com/usherhq/usher/cmd/compare/internal/load"
 )
 
-// stayRows compare claims of 1 to 7 nights in a hotel of 500 rooms with a year on sale. Only claims that win are counted. As with
-// real claims, PostgreSQL has many claims in a transaction only where Usher has batches.
+// stayRows returns the report's rows that compare Usher with PostgreSQL at selling hotel stays: claims of 1 to 7 nights, in a hotel
+// of 500 rooms with a year on sale. Only claims that win are counted. PostgreSQL gets many claims in a transaction only where Usher
+// gets batches.
 func stayRows() []row {
 	named := load.Stays{Rooms: 500, Nights: 365}
 	searched := named
 	searched.Search = true
+
+	// By takes the number of connections, and the number of claims that each sends at once.
 	return []row{
 		stayRow("stays", "one per call", load.OverWebsocket, named.By(8, 256), named.By(64, 1), 5),
 		stayRow("stays-best", "one per call", load.OverWebsocket, searched.By(8, 256), searched.By(64, 1), 5),
@@ -22,6 +25,7 @@ func stayRows() []row {
 	}
 }
 
+// stayRow returns one row, given the workloads of both systems. goal is the desired ratio of Usher's rate to PostgreSQL's, or 0.
 func stayRow(id, how string, over load.Transport, usher, postgres load.Stays, goal float64) row {
 	what := "stays in a named room"
 	if usher.Search {

@@ -10,12 +10,16 @@ import (
 	"github.com/usherhq/usher/cmd/compare/internal/report"
 )
 
+// This file defines the comparisons with equal durability: Usher against Valkey and Redis with the same number of servers. Each
+// client sends one realistic claim, and waits for the response. A load is one measurement, and a row compares Usher's load with its
+// rivals.
+
 const (
 	replicatedValkey = "Valkey, 2 replicas, WAIT 1"
 	// The replicas of Valkey 9.1 leave Nagle's algorithm on, which can hold back an acknowledgement. Redis is measured too, so that
 	// no ratio depends on that.
 	replicatedRedis = "Redis, 2 replicas, WAIT 1"
-	// steadyRate is the claims a second at which the rows compare latencies.
+	// steadyRate is the number of claims per second at which the rows compare latencies.
 	steadyRate = 2000
 )
 
@@ -64,7 +68,8 @@ func latencyPicture() picture {
 	}
 }
 
-// offered has enough connections that a claim waits for one only if the servers have fallen far behind.
+// offered returns a workload in which claims arrive at the given rate per second, however fast the servers respond. It uses so many
+// connections that a claim waits for one only if the servers have fallen far behind.
 func offered(rate int) load.RoundTrips {
 	return load.RoundTrips{Seats: seats, Servers: 3, Clients: 256, Rate: rate}
 }
@@ -77,7 +82,8 @@ func valkeyOffered(rate int) *load.Load {
 	return offered(rate).Redis(fmt.Sprintf("%s, offered a second: %d", replicatedValkey, rate), "valkey-server")
 }
 
-// tripBenchmarks compare two binaries as three nodes, by the milliseconds of a round trip between nodes and the number of clients.
+// tripBenchmarks returns the benchmarks that compare two usher binaries as clusters of three nodes. There is one for each
+// combination of network delay between the nodes and number of clients.
 func tripBenchmarks() (all []benchmark) {
 	for _, ms := range []int{0, 1, 10} {
 		for _, clients := range []int{1, 8, 64, 512} {

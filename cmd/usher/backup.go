@@ -20,7 +20,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
-// backupCmd saves the response of GET /backup on the operations listener.
+// backupCmd is usher backup. It downloads all data of a running server from GET /backup on the operations listener.
 type backupCmd struct {
 	Out   string `placeholder:"FILE" help:"File to write; - is standard output. Default: usher-TIME.backup."`
 	Force bool   `help:"Replace the file if it exists."`
@@ -34,8 +34,8 @@ type backupReport struct {
 	*engine.BackupReport
 }
 
-// Run downloads a backup, and then verifies it: that takes longer than a node waits for a slow reader. The file gets its name only
-// once it is verified.
+// Run downloads the whole backup before it verifies it, because verifying takes longer than a node waits for a slow reader. The
+// file gets its final name only once it is verified.
 func (c *backupCmd) Run(ctx context.Context, t *cli.Term) error {
 	heap.SetSlack(heap.OfflineSlack)
 	server, err := c.API()
@@ -95,7 +95,7 @@ func (c *backupCmd) pipe(w io.Writer, body io.Reader) (*backupReport, error) {
 	return rep, err
 }
 
-// fromStart returns a reader of a whole file that has a position of its own.
+// fromStart returns a reader of the whole file, which is independent of the file's own offset.
 func fromStart(f *os.File) io.Reader { return io.NewSectionReader(f, 0, math.MaxInt64) }
 
 // download copies the backup to an empty file, and then verifies what readBack reads from that file.

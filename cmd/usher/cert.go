@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/peertls"
 )
 
+// This file and cert_node.go implement usher cert, which creates the certificates with which the nodes of a cluster authenticate
+// each other. This file holds what both subcommands share, and usher cert ca, which creates the certificate authority (CA).
+
 // certCmd groups the commands that make certificates.
 type certCmd struct {
 	CA   certCACmd   `cmd:"" name:"ca" help:"Create a CA: ca.pem, which all nodes trust, and ca-key.pem, which signs their certificates."`
@@ -66,7 +69,9 @@ func (m *issuedCert) print(t *cli.Term) {
 // makeDir creates the directory, readable for everybody. The key files have modes of their own.
 func (c *certFlags) makeDir() error { return os.MkdirAll(c.Dir, 0o755) }
 
-// keptPair reports whether both files of a pair exist and --keep keeps them. One file without the other is an error.
+// keptPair reports whether an existing certificate and its key are to be kept, because of --keep. It returns false if they are to
+// be written: neither exists, or --force is set. It fails if a file exists without either flag, or if --keep finds only one of the
+// two.
 func (c *certFlags) keptPair(cert, key string) (bool, error) {
 	existsErr := peertls.Absent(c.Force, cert, key)
 	if existsErr == nil {
@@ -116,6 +121,7 @@ func (c *certCACmd) Run(_ context.Context, t *cli.Term) error {
 	return nil
 }
 
+// keep checks that the existing CA can be loaded, and records its expiry in m.
 func (c *certCACmd) keep(m *issuedCert) error {
 	ca, err := peertls.LoadCA(m.Certificate, m.Key)
 	if err != nil {
@@ -125,6 +131,7 @@ func (c *certCACmd) keep(m *issuedCert) error {
 	return nil
 }
 
+// write creates a new CA in the files that m names, and records its expiry in m.
 func (c *certCACmd) write(m *issuedCert, lifetime time.Duration) error {
 	_, pair, err := peertls.NewCA(c.Name, lifetime)
 	if err != nil {

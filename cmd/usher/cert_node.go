@@ -12,7 +12,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/peertls"
 )
 
-// certNodeCmd makes the certificates of nodes.
+// certNodeCmd is usher cert node. It creates a key and a certificate for each node, signed by the CA of usher cert ca. Nodes use
+// them to authenticate each other.
 type certNodeCmd struct {
 	NodeID []string `arg:"" name:"node-id" help:"Ids of the nodes, as in usher serve --node-id."`
 	Host   []string `placeholder:"NAME-OR-IP" help:"A DNS name or IP address to put into the certificate. Repeatable, for one node only. Usher's nodes do not check it."`
@@ -43,6 +44,8 @@ func (c *certNodeCmd) Run(_ context.Context, t *cli.Term) error {
 	if err != nil {
 		return err
 	}
+
+	// Check all file names first, so that a conflict leaves nothing half written.
 	report, err := c.plan()
 	if err != nil {
 		return err
@@ -82,6 +85,7 @@ func (c *certNodeCmd) check() (time.Duration, error) {
 	return validity(c.Days)
 }
 
+// findCA fills in the default paths of the CA's certificate and key.
 func (c *certNodeCmd) findCA() {
 	if c.CA == "" {
 		c.CA = filepath.Join(c.Dir, "ca.pem")
@@ -113,6 +117,8 @@ func (c *certNodeCmd) plan() (*certNodes, error) {
 	return report, nil
 }
 
+// issueOrKeep writes a new certificate for one node. If m.Kept is set, it keeps the existing certificate instead, unless that
+// certificate has expired or expires soon.
 func (c *certNodeCmd) issueOrKeep(ca *peertls.CA, m *issuedCert, caFile string, lifetime time.Duration) error {
 	force := c.Force
 	if m.Kept {

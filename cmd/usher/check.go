@@ -19,7 +19,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/inspect"
 )
 
-// checkCmd verifies data directories that no node has open.
+// checkCmd is usher check. It verifies the data directories of stopped nodes: it replays each Raft group's log, checks checksums
+// and invariants, and compares the replicas if there are several.
 type checkCmd struct {
 	Data []string `required:"" sep:"none" placeholder:"DIR" help:"Data directory of serve, demo or bench. It is not modified. Repeat the flag to compare the directories of several nodes of one cluster."`
 	cli.JSONFlag
@@ -64,7 +65,7 @@ func replicaDirs(dir string) ([]string, error) {
 	if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("%s does not exist", dir)
 	}
-	for _, pattern := range []string{"replica-*", "node-[1-5]"} { // of Config.Replicas, and of engine.SplitReplicas
+	for _, pattern := range []string{"replica-*", "node-[1-5]"} { // the layouts of Config.Replicas and of engine.SplitReplicas
 		dirs, err := filepath.Glob(filepath.Join(dir, pattern))
 		if err != nil {
 			return nil, fmt.Errorf("--data %q: %w", dir, err)
@@ -77,6 +78,7 @@ func replicaDirs(dir string) ([]string, error) {
 	return []string{dir}, nil
 }
 
+// printReport prints a table of Raft groups for each replica, and then the problems found.
 func printReport(t *cli.Term, rep *inspect.Report) {
 	for _, r := range rep.Replicas {
 		t.Printf("%s\n", r.Dir)

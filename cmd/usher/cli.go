@@ -16,6 +16,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file defines the whole command line, in rootCmd, and parses it with the library kong.
+
 // clusterCmd is usher cluster. Its subcommand recover is added here, because it works on local files and calls no server.
 type clusterCmd struct {
 	commands.ClusterCmd
@@ -95,9 +97,10 @@ Every flag can also be set by an environment variable: --log-level is USHER_LOG_
 // exited is the value with which kong's Exit panics, because kong expects Exit not to return.
 type exited int
 
-// parse returns the command to run. If done is true there is no command to run, as after --help, and the process exits
-// with code. It fills in config.
+// parse returns the command to run, and fills in config from the configuration file. If done is true, there is no command to run,
+// as after --help or a usage error, and the process should exit with code.
 func parse(args []string, t *cli.Term, config *cli.Config) (r runner, code int, done bool) {
+	// Turn kong's request to exit, which arrives as a panic, into a result.
 	defer func() {
 		if p := recover(); p != nil {
 			status, ok := p.(exited)

@@ -30,7 +30,8 @@ func (c *completionCmd) Run(_ context.Context, t *cli.Term) error {
 	return err
 }
 
-// completeCmd is called by the scripts of usher completion. Users keep copies of those, so its arguments and output must not change.
+// completeCmd is the hidden command that the scripts of usher completion call. Users keep copies of those scripts, so its arguments
+// and output must not change.
 type completeCmd struct {
 	Word   string   `env:"-" help:"The word at the cursor, as far as it is typed."`
 	Before []string `arg:"" optional:"" help:"The words before it, without the program's name."`

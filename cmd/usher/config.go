@@ -13,7 +13,8 @@ import (
 
 //go:generate go test -run ^TestReferenceHasAllKeys$ -update .
 
-// configCmd is usher config.
+// configCmd is usher config. Its subcommands accept the same flags, variables and file as usher serve and usher gateway. They check
+// the resulting configuration and print it, without starting a server.
 type configCmd struct {
 	Show        showNodeCmd    `cmd:"" help:"Check the configuration that usher serve would use, and print it without secrets."`
 	ShowGateway showGatewayCmd `cmd:"" help:"Check the configuration that usher gateway would use, and print it without secrets."`
@@ -23,7 +24,7 @@ const aboutShow = `The output is a file for --config, with the source of each va
 
 The command reads the certificates and secret files that the configuration names. It opens no port, and no data directory.`
 
-// showing is the part that both commands share.
+// showing holds the parsed configuration, for both subcommands.
 type showing struct{ config *cli.Config }
 
 // AfterApply is called by kong.
@@ -32,12 +33,13 @@ func (s *showing) AfterApply(config *cli.Config) error {
 	return nil
 }
 
-// show prints the configuration, after the checks that a server makes only when it opens its ports and files. addresses has
-// flags, each followed by its value.
+// show prints the configuration. It first checks the addresses and files, which a server would otherwise check only when it opens
+// them. addresses alternates between a flag's name and its value.
 func (s *showing) show(t *cli.Term, addresses ...string) error {
 	for i := 0; i < len(addresses); i += 2 {
 		flag, addr := addresses[i], addresses[i+1]
-		if addr == "" || addr == "off" && flag == "--admin-listen" {
+		turnedOff := addr == "off" && flag == "--admin-listen"
+		if addr == "" || turnedOff {
 			continue
 		}
 		_, port, err := net.SplitHostPort(addr)

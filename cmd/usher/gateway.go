@@ -18,7 +18,8 @@ import (
 	"github.com/usherhq/usher/transport/gateway"
 )
 
-// gatewayCmd runs one gateway. Its listeners have no defaults, so that it never takes the ports of a node on the same machine.
+// gatewayCmd is usher gateway. A gateway is a stateless server that takes buyers' connections in front of its upstreams, which are
+// nodes or other gateways. Its listeners have no default addresses, so that it never takes the ports of a node on the same machine.
 type gatewayCmd struct {
 	cli.ConfigFlag
 	Upstream     []string `group:"Upstreams" required:"" placeholder:"URL" help:"The --listen addresses of nodes or other gateways, separated by commas. One is used at a time. Name each node, not a load balancer."`
@@ -128,7 +129,7 @@ func (c *gatewayCmd) checkTrust(log *slog.Logger) error {
 	return c.CheckPublic("--listen", c.Listen)
 }
 
-// link returns the upstreams, and how the gateway and they authenticate each other.
+// link returns the gateway's settings for reaching its upstreams: their URLs, the gateway's API key, and the CA to trust.
 func (c *gatewayCmd) link(log *slog.Logger) (cfg gateway.Config, err error) {
 	cfg.Upstreams, err = c.upstreams(log)
 	if err != nil {
@@ -164,12 +165,13 @@ func (c *gatewayCmd) upstreams(log *slog.Logger) (urls []string, err error) {
 		name := api.Name()
 		u := api.Base
 		local := isLocal(net.JoinHostPort(u.Hostname(), u.Port()))
+		isSelf := u.Host == c.Listen || local && c.Listen == ":"+u.Port()
 		switch {
 		case u.User != nil:
 			return nil, fmt.Errorf("--upstream %s has a user or a password: a gateway authenticates with --key-file", name)
 		case strings.HasSuffix(u.Path, "/v1"):
 			return nil, fmt.Errorf("--upstream %s ends in /v1: want an address such as %s", name, example)
-		case u.Host == c.Listen || local && c.Listen == ":"+u.Port():
+		case isSelf:
 			return nil, fmt.Errorf("--upstream %s is this gateway's own address: give --listen another port than the node's", name)
 		case slices.Contains(urls, name):
 			continue
@@ -184,7 +186,7 @@ func (c *gatewayCmd) upstreams(log *slog.Logger) (urls []string, err error) {
 	return urls, nil
 }
 
-// certificates returns those for --listen, nil for plain HTTP.
+// certificates returns the certificates for --listen, or nil for plain HTTP.
 func (c *gatewayCmd) certificates(log *slog.Logger) (https.Certificates, error) {
 	switch {
 	case len(c.ACMEDomain) > 0 && c.ACMECache == "":

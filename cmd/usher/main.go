@@ -1,7 +1,8 @@
 // Command usher runs Usher: it serves the API and the page, shows a demo, measures the machine, operates a cluster, and
 // verifies stored data.
 //
-// cli.go lists the commands. Those that work on this machine's files, serve and gateway have a file here. The others are in packages:
+// cli.go lists the commands. serve, gateway, and the commands that work on this machine's files each have a file here. The other
+// commands are in these packages:
 //
 //	internal/commands  the commands that call a running server
 //	internal/tools     usher demo and usher bench, which no other command depends on
@@ -61,6 +62,8 @@ func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 	if done {
 		return code
 	}
+
+	// A command that calls the API prints times in their event's time zone, so let the terminal look events up.
 	if server, ok := command.(eventReader); ok {
 		t.ReadEvent = func(id string, into *engine.Event) error { return server.ReadEvent(ctx, id, into) }
 	}

@@ -10,7 +10,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// recoverCmd makes a new data directory from that of one stopped node.
+// recoverCmd is usher cluster recover, the last resort for a cluster that has lost its majority. It makes the data directory of a
+// new one-node cluster from the data of one stopped node.
 type recoverCmd struct {
 	Data string `required:"" placeholder:"DIR" help:"Data directory of a stopped node of the old cluster. It is not modified."`
 	Into string `required:"" placeholder:"DIR" help:"Data directory to create. It must be new or empty."`
@@ -29,6 +30,9 @@ func (c *recoverCmd) Run(ctx context.Context, t *cli.Term) error {
 	if len(dirs) > 1 {
 		return fmt.Errorf("--data %s has %d replicas: choose one, e.g. %s", c.Data, len(dirs), dirs[0])
 	}
+
+	// The node may have missed erasures of personal data and revocations of keys. --erasures-from names continuous backups from
+	// which they are repeated.
 	erasureSource, err := c.source(ctx, "", t.In)
 	if err != nil {
 		return err
@@ -37,6 +41,8 @@ func (c *recoverCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err != nil {
 		return fmt.Errorf("%w%s", server.InFlags(err), c.remedy(err))
 	}
+
+	// Report what was recovered, and what the operator must do next.
 	advice := aftermath{
 		readStores: erasureSource.Store != nil, erasures: rep.Erasures, revokedKeys: rep.RevokedKeys, unfinished: rep.Unfinished, access: rep.Access,
 		replaces: c.Replace, isolated: rep.Isolated,

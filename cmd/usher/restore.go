@@ -16,6 +16,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file implements usher restore. Its source is either one file that usher backup wrote (--file), or a continuous backup in an
+// object store (--from). Files are handled here, and everything that reads a continuous backup is in restore_from.go.
+
 // newNodeFlags describe the node that a new data directory is for.
 type newNodeFlags struct {
 	NodeID   string `name:"node-id" placeholder:"ID" help:"Id of the one node that will use the new directory. Default: a new id."`
@@ -40,7 +43,7 @@ type restoreCmd struct {
 	newNodeFlags
 }
 
-// Validate is called by kong. With the tag required, the usage line would demand both flags.
+// Validate is called by kong. It demands one of --from and --file, which kong's tag "required" would show as both being needed.
 func (c *restoreCmd) Validate() error {
 	c.ErasuresFrom = slices.DeleteFunc(c.ErasuresFrom, func(url string) bool { return url == "" }) // as from a variable that is not set
 	if c.From == "" && c.File == "" {
@@ -52,6 +55,9 @@ func (c *restoreCmd) Validate() error {
 // Run restores the backup, or only verifies it.
 func (c *restoreCmd) Run(ctx context.Context, t *cli.Term) error {
 	heap.SetSlack(heap.OfflineSlack)
+
+	// Check the flags. Without --file, the source is a continuous backup.
+	hasUnusedStoreFlags := len(c.ErasuresFrom) == 0 && (c.IdentityFile != "" || c.AllowPartial)
 	switch {
 	case !c.Verify && c.Data == "":
 		return errors.New("give --data DIR to restore the backup, or --verify to check it")
@@ -59,11 +65,13 @@ func (c *restoreCmd) Run(ctx context.Context, t *cli.Term) error {
 		return c.fromStore(ctx, t, nil)
 	case c.Verify && c.Data != "":
 		return errors.New("--verify only reads the backup: leave out --data")
-	case !c.At.IsZero() || len(c.ErasuresFrom) == 0 && (c.IdentityFile != "" || c.AllowPartial):
+	case !c.At.IsZero() || hasUnusedStoreFlags:
 		return errors.New("--at, --identity-file and --allow-partial need --from: a backup file has one moment, and is not encrypted")
 	case c.File == "-" && c.IdentityFile == "-":
 		return errors.New("only one of --file and --identity-file can read standard input")
 	}
+
+	// Restore or verify the file. With --erasures-from, later erasures of personal data are read from continuous backups.
 	f, err := c.open(t.In)
 	if err != nil {
 		return fmt.Errorf("--file: %w", err)
@@ -81,6 +89,8 @@ func (c *restoreCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", c.File, server.InFlags(err))
 	}
+
+	// Report the result, and what the operator must do next.
 	advice := aftermath{cut: rep.Manifest.MadeAt, unfinished: rep.Unfinished, replaces: c.Replace, isolated: rep.Isolated, verifyOnly: c.Verify}
 	if c.JSON {
 		return advice.printJSON(t, rep)

@@ -9,15 +9,19 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// aftermath is what an operator must know after a restore or a recovery. docs/operations/backup.md has the details.
+// This file prints the advice that follows a restore. Restored data shows the state at one moment, the cut, so later changes are
+// undone: personal data that was erased is back, and revoked API keys work again. A restore repeats such changes if it can read
+// them from a continuous backup. The operator must repeat the rest.
+
+// aftermath holds what an operator must know after a restore or a recovery. docs/operations/backup.md explains the details.
 type aftermath struct {
-	cut                time.Time // the moment whose state was restored; zero if it is unknown
-	readStores         bool      // erasures and revocations came from a continuous backup
-	erasures           int
-	revokedKeys        []string
-	unfinished         []engine.UnfinishedSale
+	cut                time.Time               // the moment whose state was restored; zero if it is unknown
+	readStores         bool                    // erasures and revocations came from a continuous backup
+	erasures           int                     // erasures of personal data that were repeated
+	revokedKeys        []string                // API keys that were revoked again
+	unfinished         []engine.UnfinishedSale // sales that were in flight at the cut
 	access             engine.AccessReport
-	replaces, isolated bool
+	replaces, isolated bool // the result takes over from the old cluster, or is a copy for rehearsals
 	verifyOnly         bool
 }
 
@@ -40,6 +44,7 @@ func (a *aftermath) printJSON(t *cli.Term, report any) error {
 	return t.JSON(report)
 }
 
+// print lists what the restore has repeated and, unless it only verified the backup, what is left for the operator.
 func (a *aftermath) print(t *cli.Term) {
 	if a.erasures > 0 {
 		t.Printf("Personal data is erased again for %s after the cut.\n", cli.Counted(a.erasures, "erasure"))
@@ -102,6 +107,7 @@ WARNING: this copy will contact real buyers, shops and payment providers, even i
 with --isolated. Otherwise start it with --pause-venue-webhooks, and without --mail, --hook and the live payment key.`
 }
 
+// undone is the operator's checklist. Its arguments are the text of accessCheck, and the time from which to reconcile payments.
 const undone = `Changes that this data lacks are undone. Before buyers can reach the server:
   - give it another --backup-to, such as a new prefix
   - %s

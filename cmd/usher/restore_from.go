@@ -19,6 +19,10 @@ import (
 	"github.com/usherhq/usher/engine/objectstore/storeurl"
 )
 
+// This file is the half of usher restore that reads continuous backups from object stores. A continuous backup is restored to a
+// cut, which is one consistent moment. Erasures of personal data and changes of access that came after the cut are repeated on the
+// result.
+
 // storeFlags say how continuous backups are read.
 type storeFlags struct {
 	ErasuresFrom []string `sep:"none" placeholder:"URL" help:"A continuous backup of the same cluster, or of one that was restored from it. Its later erasures, key revocations and other changes of access are applied again. Repeatable."`
@@ -77,7 +81,8 @@ func openStore(ctx context.Context, location string) (objectstore.Store, error) 
 	return at.Open(ctx)
 }
 
-// source opens the backups of --from (from, which may be empty) and --erasures-from. The first one becomes source.Store.
+// source opens the continuous backups of --from and --erasures-from, and reads the key that decrypts them. from is the value of
+// --from, and may be empty. The first backup becomes source.Store.
 func (c *storeFlags) source(ctx context.Context, from string, stdin io.Reader) (source engine.BackupSource, err error) {
 	source.AllowPartial = c.AllowPartial
 	if from != "" {
@@ -135,6 +140,7 @@ func (c *storeFlags) remedy(err error) string {
 	return ""
 }
 
+// printCut says which moment was restored or verified, and what was lost after it.
 func (c *restoreCmd) printCut(t *cli.Term, rep *engine.RestoreReport) {
 	if c.Verify {
 		t.Printf("%s: verified the cut of %s; every checksum and every invariant holds. Nothing was written.\n", c.sourceName(), exact(rep.Cut))
@@ -146,10 +152,11 @@ func (c *restoreCmd) printCut(t *cli.Term, rep *engine.RestoreReport) {
 	for _, w := range rep.Warnings {
 		t.Line("WARNING: %s", w)
 	}
+	askedForEarlier := !c.At.IsZero() && c.At.Before(rep.Newest)
 	switch {
 	case c.File != "":
 		t.Printf("Everything that was sold or changed after the file was made is lost.\n")
-	case rep.Partial || !c.At.IsZero() && c.At.Before(rep.Newest):
+	case rep.Partial || askedForEarlier:
 		t.Printf("Everything that was sold or changed after the cut is lost, although the backup continues for %v.\n", rep.Newest.Sub(rep.Cut).Round(time.Millisecond))
 	default:
 		t.Printf("What was acknowledged after the cut may be lost: the last two seconds before the nodes stopped, or more if the backup was behind.\n")

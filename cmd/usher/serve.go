@@ -16,7 +16,7 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// serveCmd runs one durable node.
+// serveCmd is usher serve, which runs one durable node. The library kong derives the flags from its fields.
 type serveCmd struct {
 	cli.ConfigFlag
 	Data             string `group:"Data" required:"" placeholder:"DIR" help:"Data directory; created if it does not exist."`
@@ -56,6 +56,8 @@ func (c *serveCmd) configure(ctx context.Context, log *slog.Logger) (n nodeConfi
 	if err := c.checkTrust(log); err != nil {
 		return n, err
 	}
+
+	// Configure the engine: storage, the cluster, payments and the backup.
 	n.engine = engine.Config{
 		Dir: c.Data, Groups: c.Groups, LogStore: engine.LogStore(c.LogStore), DiskReserve: int64(c.DiskReserve), ArchiveAfter: time.Duration(c.ArchiveAfter),
 		TokenAudience: c.TokenAudience, EraseWithin: time.Duration(c.EraseWithin), Logger: log,
@@ -72,6 +74,8 @@ func (c *serveCmd) configure(ctx context.Context, log *slog.Logger) (n nodeConfi
 	if err != nil {
 		return n, err
 	}
+
+	// Configure the HTTP server: certificates, bot protection, sign-in and mail.
 	n.server, err = c.Server(c.StripePublishableKey, c.StripeMethod)
 	if err != nil {
 		return n, err
@@ -114,12 +118,15 @@ func (c *serveCmd) Run(ctx context.Context, t *cli.Term) error {
 	return nil
 }
 
+// serve opens the ports and the data directory, and serves until ctx ends or the engine stops.
 func (c *serveCmd) serve(ctx context.Context, t *cli.Term, log *slog.Logger) error {
 	n, err := c.configure(ctx, log)
 	if err != nil {
 		return err
 	}
 	defer n.stopTraces()
+
+	// Open the ports first, because mail and the cluster need to know the server's address.
 	site, err := server.Listen(log, c.Listen, c.APIListen, c.AdminListen, c.MonitorListen)
 	if err != nil {
 		return err
@@ -133,6 +140,8 @@ func (c *serveCmd) serve(ctx context.Context, t *cli.Term, log *slog.Logger) err
 		n.engine.Mail = n.mail.Sender
 		n.engine.MailLimits = n.mail.Limits
 	}
+
+	// Open the engine.
 	s := &server.Node{Site: site, NoConsole: c.NoConsole}
 	cluster := n.engine.Cluster
 	if cluster != nil {
@@ -142,6 +151,8 @@ func (c *serveCmd) serve(ctx context.Context, t *cli.Term, log *slog.Logger) err
 	if err := s.Open(ctx, n.engine); err != nil {
 		return server.InFlags(err)
 	}
+
+	// While the node serves, watch the secret files for changes, and print the node's addresses.
 	ctx, cancel := context.WithCancel(ctx)
 	var background sync.WaitGroup
 	background.Go(func() { n.secrets.Watch(ctx, s.Engine) })
@@ -183,8 +194,8 @@ func explainFirstKey(ctx context.Context, t *cli.Term, s *server.Node) {
 	t.Printf("usher: closed until there is a key: on this machine, run usher key create --name ops --role admin --admin %s\n", server.URLOf(s.Operators))
 }
 
-// checkTrust refuses addresses that other machines can reach if what callers send could be read in transit, unless
-// --trust-callers is set: then callers have no secrets.
+// checkTrust refuses an API address that other machines can reach without HTTPS, because callers' keys could be read in transit.
+// With --trust-callers it only warns, since callers then send no secrets. It sets c.public.
 func (c *serveCmd) checkTrust(log *slog.Logger) error {
 	for _, api := range []struct{ flag, name, addr string }{{"--listen", "listen", c.Listen}, {"--api-listen", "api_listen", c.APIListen}} {
 		if api.addr == "" && api.flag != "--listen" {
@@ -204,6 +215,8 @@ func (c *serveCmd) checkTrust(log *slog.Logger) error {
 			log.Warn("whoever reaches the API can act for any holder, and so release and cancel what belongs to others", api.name, api.addr)
 		}
 	}
+
+	// The operations listener may be public, but that deserves a warning.
 	if c.AdminListen == "" || c.AdminListen == "off" {
 		return nil
 	}

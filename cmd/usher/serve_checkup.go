@@ -13,7 +13,8 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// checkup returns the function that runs the checks of usher doctor on the node s.
+// checkup returns the function that answers usher doctor, which checks whether the running node s is ready for production. The
+// checks need to know how the node was configured, so checkup collects that from the flags.
 func (c *serveCmd) checkup(s *server.Node, cfg *engine.Config, mail *server.Mail) func(context.Context) transport.Checkup {
 	n := server.Doctor{Started: time.Now(), Mail: mail, DoctorSettings: server.DoctorSettings{
 		Public: !isLocal(c.Listen) || !isLocal(c.APIListen), OpenOperations: !isLocal(c.AdminListen), TrustCallers: c.TrustCallers,
@@ -31,6 +32,8 @@ func (c *serveCmd) checkup(s *server.Node, cfg *engine.Config, mail *server.Mail
 	if s.HTTPS != nil {
 		n.Certificate = s.HTTPS.InUse
 	}
+
+	// List the services that the node calls over HTTPS.
 	for service, called := range map[string]bool{
 		"Stripe":                    cfg.Payments["stripe"] != nil,
 		"its webhooks":              slices.ContainsFunc(cfg.Hooks, func(h engine.Hook) bool { return isHTTPS(h.URL) }),
@@ -42,6 +45,8 @@ func (c *serveCmd) checkup(s *server.Node, cfg *engine.Config, mail *server.Mail
 		}
 	}
 	slices.Sort(n.CallsOut)
+
+	// The node is not open yet, so read its engine and metrics only when the checks run.
 	return func(ctx context.Context) transport.Checkup {
 		doctor := n
 		doctor.Engine, doctor.Metrics = s.Engine, s.Registry

@@ -5,6 +5,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file prints the summary that usher backup, restore, recover and check share: how many events, seats and bookings each Raft
+// group contains.
+
 const totalsHeader = "events\tseats\tavailable\theld\tbooked\tblocked\tholds\tbookings\topen checkouts"
 
 func totalsRow(n *engine.Totals) []any {

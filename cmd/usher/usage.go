@@ -13,6 +13,9 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 )
 
+// This file adapts the command-line library kong: it adjusts how flags are parsed and grouped, and rewrites kong's errors so that
+// they say what to type.
+
 // anyCase accepts the values of enum flags in any letter case.
 func anyCase(k *kong.Kong) error {
 	for _, command := range k.Model.Leaves(false) {
@@ -37,6 +40,7 @@ func groupTitles(k *kong.Kong) error {
 	return nil
 }
 
+// lowerCase decodes a flag's value as its Mapper does, and then converts it to lower case.
 type lowerCase struct{ kong.Mapper }
 
 func (m lowerCase) Decode(ctx *kong.DecodeContext, target reflect.Value) error {
@@ -47,7 +51,7 @@ func (m lowerCase) Decode(ctx *kong.DecodeContext, target reflect.Value) error {
 	return err
 }
 
-// plainer replaces kong's messages about Go types by messages that say what to type.
+// plainer lists kong's messages about Go types, each with a replacement that says what to type.
 var plainer = []struct {
 	kong *regexp.Regexp
 	ours string
@@ -64,6 +68,8 @@ func usageError(k *kong.Kong, err error) error {
 	if inFile, ok := errors.AsType[*cli.ConfigError](err); ok {
 		return inFile
 	}
+
+	// Find the subcommand whose help to recommend.
 	command := "usher"
 	var bad *kong.ParseError
 	if errors.As(err, &bad) && bad.Context != nil {
@@ -73,6 +79,8 @@ func usageError(k *kong.Kong, err error) error {
 			}
 		}
 	}
+
+	// Reword the message, and add a guess if an argument was unexpected.
 	text := err.Error()
 	for _, p := range plainer {
 		text = p.kong.ReplaceAllString(text, p.ours)
@@ -95,6 +103,8 @@ func guessMeant(k *kong.Kong, command *kong.Node, word string) string {
 		}
 		return "--" + needed[0].Name + " " + cli.ShellQuoted(word)
 	}
+
+	// No command was recognized. Suggest the commands whose second word this is.
 	var all []string
 	for _, leaf := range k.Model.Leaves(true) {
 		if _, second, _ := strings.Cut(strings.TrimPrefix(leaf.Path(), "usher "), " "); second == word {

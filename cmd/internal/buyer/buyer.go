@@ -18,10 +18,11 @@ type Habits struct {
 	Tries   int     // claims before a buyer gives up; 0: no limit
 	Shrinks float64 // share that tries with one person less after NoRoom
 
-	// Of those who get seats, these shares release them or let the hold expire. The others pay.
+	// Releases and Abandons are the shares of buyers who, after getting seats, release them or let the hold expire. The rest pay.
 	Releases, Abandons float64
 
-	// The pauses before the first claim, before each further one, and between getting seats and paying or not. nil: none.
+	// These are the pauses before the first claim, before each further claim, and between getting seats and acting on them. A nil
+	// Pause takes no time.
 	Choosing, Retrying, Deciding Pause
 }
 
@@ -88,6 +89,8 @@ func (b *Buyer) Next(h *Habits, rng *rand.Rand, last Outcome) (Step, time.Durati
 	case Done:
 		return Leave, 0
 	}
+
+	// The claim was refused. Give up, or try again, perhaps with a smaller party.
 	b.Refusals++
 	if h.Tries > 0 && int(b.Refusals) >= h.Tries {
 		return Leave, 0

@@ -8,6 +8,9 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 )
 
+// This file defines the buyer of the throughput benchmarks, who makes one realistic claim for a pair of seats that nobody else
+// wants. The benchmarks of Usher, Redis and PostgreSQL share it, so that all systems do the same work.
+
 // The rules of a real on-sale. real.lua and real.sql in cmd/compare repeat those that they need.
 const (
 	RowSeats      = 30              // even, so that pairs leave no orphan
@@ -23,10 +26,11 @@ func Names(no int) (holder, key string) {
 	return "buyer-" + n, "order-" + n
 }
 
-// Pairs deals out the seats of an event. Each buyer wants a pair that nobody else wants, far from that of the buyer before.
+// Pairs assigns a pair of adjacent seats to each buyer of an event. No two buyers get the same pair, and consecutive buyers get
+// pairs that are far apart.
 type Pairs struct{ count, stride int }
 
-// PairsOf returns the pairs of an event with so many seats.
+// PairsOf returns the pairs of an event with the given number of seats.
 func PairsOf(seats int) Pairs { return Pairs{seats / 2, Coprime(seats / 2)} }
 
 // Buyers returns how many buyers the event gets: enough for four fifths of its seats, so that every claim can win.
@@ -35,7 +39,8 @@ func (p Pairs) Buyers() int { return p.count * 4 / 5 }
 // Seat returns the first seat of the i-th buyer's pair.
 func (p Pairs) Seat(i int) int { return 2 * (i * p.stride % p.count) }
 
-// Coprime returns a step that visits each of n seats once before it returns to the first.
+// Coprime returns a step that is coprime to n, so that adding it modulo n visits each of n positions once. The step is near n times
+// 0.618, the golden ratio, which spreads consecutive positions evenly.
 func Coprime(n int) int {
 	for s := n*618/1000 + 1; ; s++ {
 		if gcd(s, n) == 1 {

@@ -9,7 +9,7 @@ import (
 // Map is a seat map in the API's packed format: two bits for each seat, which are 0 if it is free.
 type Map []byte
 
-// Row has the seats From ≤ i < To.
+// Row is a row of seats: the seat numbers i with From ≤ i < To.
 type Row struct{ From, To int }
 
 // Set changes the status of a seat.
@@ -21,7 +21,7 @@ func (m Map) Set(seat uint32, status byte) {
 // Free reports whether n seats in succession are free.
 func (m Map) Free(first, n int) bool {
 	for i := first; i < first+n; i++ {
-		if m[i>>2]>>(i&3*2)&3 != 0 {
+		if status := m[i>>2] >> (i & 3 * 2) & 3; status != 0 { // four seats share a byte
 			return false
 		}
 	}
@@ -49,6 +49,8 @@ func (m Map) sideBySide(rng *rand.Rand, r Row, party int) []int {
 	if starts < 1 {
 		return nil
 	}
+
+	// The mean of two random numbers favours the middle of the row.
 	start := r.From + int((rng.Float64()+rng.Float64())/2*float64(starts))
 	if seats := m.firstFree(Row{start, r.To}, party); seats != nil {
 		return seats

@@ -10,6 +10,9 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
+// This file models how simulated buyers choose seats on a map. A taste is a random preference that a whole crowd shares, so that
+// its buyers compete for the same seats, as real buyers do.
+
 // SectionTaste describes where buyers like to sit: some sections more than others, near the front,
 // near the middle of a row, and all of a party side by side.
 type SectionTaste struct {
@@ -25,7 +28,7 @@ type likedSection struct {
 // fashionFor is how long one section stays in fashion.
 const fashionFor = 45 * time.Second
 
-// categoryPull says how much buyers like the categories of the sample stadium.
+// categoryPull maps each category of the sample stadium to how strongly it attracts buyers.
 var categoryPull = map[string]float64{"premium": 3, "side": 1.6, "corner": 1.2, "end": 1}
 
 // NewSectionTaste weighs the sections of a chart by their size and category.
@@ -56,6 +59,7 @@ func NewSectionTaste(x *chart.Index) *SectionTaste {
 // section draws a section. The one in fashion is drawn more often.
 func (t *SectionTaste) section(rng *rand.Rand, now time.Time) *likedSection {
 	if rng.Float64() < 0.15 {
+		// A multiplicative hash of the current period picks the section in fashion.
 		turn := uint64(now.UnixNano() / int64(fashionFor))
 		return &t.sections[turn*2654435761%uint64(len(t.sections))]
 	}
@@ -71,9 +75,10 @@ func (t *SectionTaste) section(rng *rand.Rand, now time.Time) *likedSection {
 
 // Choose finds free seats side by side for a party. It returns nil if no seats that the buyers like are free.
 func (t *SectionTaste) Choose(rng *rand.Rand, now time.Time, m Map, party int) []int {
-	for range 6 {
+	const sectionsTried, rowsTried = 6, 5
+	for range sectionsTried {
 		s := t.section(rng, now)
-		for range 5 {
+		for range rowsTried {
 			front := min(rng.Float64(), rng.Float64()) // front rows go first
 			if seats := m.sideBySide(rng, s.rows[int(front*float64(len(s.rows)))], party); seats != nil {
 				return seats
@@ -86,7 +91,7 @@ func (t *SectionTaste) Choose(rng *rand.Rand, now time.Time, m Map, party int) [
 // RowTaste describes buyers who agree on which rows are best: those near the chart's focal point, and in expensive categories.
 type RowTaste struct {
 	Rows   []Row    // by rank, the most wanted first
-	RankOf []uint16 // of each seat, the rank of its row
+	RankOf []uint16 // maps a seat's number to the rank of its row
 }
 
 // ZipfShift flattens Zipf's law: rank r is drawn with a probability of 1/(r + ZipfShift), so that not everybody wants the
@@ -101,6 +106,8 @@ func NewRowTaste(x *chart.Index) RowTaste {
 		t.Rows = append(t.Rows, Row{int(at), int(to)})
 		at = to
 	}
+
+	// Rank the rows by the distance of their middle seat from the focal point. An attractive category shortens the distance.
 	var focus chart.Point
 	if points := x.Chart().FocalPoints; len(points) > 0 {
 		focus = points[0]
@@ -148,6 +155,8 @@ func (t *RowTaste) Choose(rng *rand.Rand, m Map, room []uint8, party int, want f
 			return m.sideBySide(rng, t.Rows[rank], party)
 		}
 	}
+
+	// No drawn row was suitable. Take the next row by rank that has room, whether or not want accepts it.
 	for d := range t.Rows {
 		if at := (rank + d) % len(t.Rows); int(room[at]) >= party {
 			return m.sideBySide(rng, t.Rows[at], party)
@@ -169,6 +178,7 @@ func ChooseAnywhere(rng *rand.Rand, x *chart.Index, m Map, party int) (seats []i
 // ChoosePair is for a crowd in which everybody wants a pair, and as early in the chart as possible. It returns the first seat of a
 // free pair, or -1 if there is none. A buyer chooses from few pairs, so that buyers compete, and from more after each refusal.
 func (b *Buyer) ChoosePair(m Map, seats int) int {
+	// Skip a random number of free pairs: fewer than 64 at first, and twice as many after each refusal.
 	found := -1
 	for seat, skip := 0, rand.IntN(64<<min(b.Refusals, 10)); seat+1 < seats && skip >= 0; seat += 2 {
 		if m.Free(seat, 2) {

@@ -18,10 +18,11 @@ import (
 	"strings"
 )
 
-// Lab is where programs are found, and where they keep their data and logs. It is not safe for concurrent use.
+// Lab is the environment of a measurement: it finds programs, starts them, and gives them a directory for their data and logs. It
+// is not safe for concurrent use.
 type Lab struct {
 	Dir     string   // on the disk to measure
-	Usher   string   // the binary that the program "usher" stands for; "": it is searched like any other
+	Usher   string   // the path of the program "usher"; if empty, it is searched for like any other
 	Folders []string // are searched for programs before PATH
 
 	// These are set within Run.
@@ -30,8 +31,8 @@ type Lab struct {
 	ports     []int
 }
 
-// Run calls use with a lab in which it can start processes, and stops them afterwards. If one exits by itself, what was measured is
-// worth nothing: the context of use ends, and Run returns the end of that process's log as its error.
+// Run calls use with a lab in which it can start processes, and stops those processes afterwards. If a process exits by itself, the
+// measurement is invalid: the context of use is cancelled, and Run returns the end of that process's log as its error.
 func (l Lab) Run(ctx context.Context, use func(context.Context, *Lab) error) error {
 	ctx, l.fail = context.WithCancelCause(ctx)
 	defer l.fail(nil)
@@ -58,7 +59,7 @@ func (l *Lab) Room() (room *Lab, remove func() error, err error) {
 		return nil, nil, err
 	}
 	remove = func() error { return os.RemoveAll(dir) }
-	// Servers that run as another user reach their directories in it.
+	// Servers that run as another user must be able to reach their subdirectories.
 	if err := os.Chmod(dir, 0o755); err != nil {
 		return nil, nil, errors.Join(err, remove())
 	}
@@ -67,8 +68,8 @@ func (l *Lab) Room() (room *Lab, remove func() error, err error) {
 	return &sub, remove, nil
 }
 
-// Folder makes a new directory. If this process is root's, the directory belongs to the user of programs that refuse to run as
-// root.
+// Folder makes a new directory. If this process runs as root, the directory is given to the unprivileged user under which programs
+// such as PostgreSQL run.
 func (l *Lab) Folder(name string) (string, error) {
 	dir, err := os.MkdirTemp(l.Dir, name+"-")
 	if err != nil {
@@ -77,7 +78,8 @@ func (l *Lab) Folder(name string) (string, error) {
 	return dir, chownUnprivileged(dir)
 }
 
-// Find returns the path of a program. Debian keeps PostgreSQL's servers and nginx where only root's PATH leads, or none.
+// Find returns the path of a program. It searches l.Folders, then PATH, and then the directories outside an ordinary PATH in which
+// Debian installs PostgreSQL's servers and nginx.
 func (l *Lab) Find(program string) (string, error) {
 	if program == "usher" && l.Usher != "" {
 		return l.Usher, nil
@@ -102,7 +104,8 @@ func (l *Lab) Find(program string) (string, error) {
 	return "", fmt.Errorf("%s: %w", program, exec.ErrNotFound)
 }
 
-// isValkeyAsRedis reports whether path is one of the links with the names of Redis that Valkey installs beside its programs.
+// isValkeyAsRedis reports whether path is a link such as redis-server that Valkey installs for compatibility, and that leads to
+// Valkey.
 func isValkeyAsRedis(path string) bool {
 	target, _ := os.Readlink(path)
 	return strings.HasPrefix(filepath.Base(path), "redis-") && strings.HasPrefix(filepath.Base(target), "valkey-")

@@ -17,12 +17,15 @@ import (
 	"time"
 )
 
+// This file starts the programs of a measurement in a Lab, which is their temporary working directory. Output runs a client to its
+// end, and Start runs a server in the background.
+
 const (
 	startTimeout = time.Minute      // for a server to respond
 	stopTimeout  = 20 * time.Second // for a program that was asked to end, before it is killed
 )
 
-// refuseRoot lists the programs that run as another user if this process is root's.
+// refuseRoot lists the programs that refuse to run as root. If this process is root, they run as another user.
 var refuseRoot = []string{"initdb", "postgres"}
 
 // command prepares a program that gets the signal stop when ctx or this process ends.
@@ -42,7 +45,7 @@ func (l *Lab) command(ctx context.Context, stop syscall.Signal, program string, 
 	return cmd, err
 }
 
-// Output runs a client and returns what it printed. An error has the end of its messages.
+// Output runs a program to its end, and returns its standard output. An error includes the end of its standard error.
 func (l *Lab) Output(ctx context.Context, program string, args ...string) ([]byte, error) {
 	cmd, err := l.command(ctx, syscall.SIGTERM, program, args)
 	if err != nil {
@@ -98,6 +101,8 @@ func (l *Lab) Start(ctx context.Context, o Options, program string, args ...stri
 		return nil, err
 	}
 	l.processes = append(l.processes, p)
+
+	// If the process exits before Stop is called, the whole measurement fails.
 	go func() {
 		defer close(p.exited)
 		_ = p.cmd.Wait() // ProcessState has the status
@@ -132,7 +137,7 @@ func Await(ctx context.Context, name string, ready func(context.Context) error) 
 	return nil
 }
 
-// Listening returns a function that reports whether something accepts connections at the port.
+// Listening returns a readiness check, which returns nil once something accepts connections at the port.
 func Listening(port int) func(context.Context) error {
 	return func(ctx context.Context) error {
 		c, err := new(net.Dialer).DialContext(ctx, "tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(port)))

@@ -14,11 +14,14 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// Profile calls do, and saves each server's CPU profile of that time as PREFIX.NAME.pprof. A server that is killed leaves none.
+// Profile records a CPU profile of each server of the tier while do runs, and saves it as PREFIX.NAME.pprof. A server that is
+// killed in the meantime leaves no profile.
 func (t Tier) Profile(prefix string, do func()) error {
 	if err := os.MkdirAll(filepath.Dir(prefix), 0o755); err != nil {
 		return err
 	}
+
+	// How long do will take is unknown, so ask each server for a profile of an hour. saveProfile ends the recording early.
 	requests := map[*Process]*net.TCPConn{}
 	for _, p := range t.Alive() {
 		c, err := net.DialTimeout("tcp", p.Admin, startTimeout)
@@ -32,6 +35,7 @@ func (t Tier) Profile(prefix string, do func()) error {
 		requests[p] = c.(*net.TCPConn)
 	}
 	do()
+
 	var saving errgroup.Group
 	for _, p := range t.Alive() {
 		saving.Go(func() error { return saveProfile(requests[p], prefix+"."+p.Name+".pprof") })

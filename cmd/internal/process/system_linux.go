@@ -12,11 +12,13 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Supported is whether a lab works on this system. It needs /proc, and all of 127.0.0.0/8 as loopback addresses.
+// This file holds what the package needs from Linux to start child processes and to measure them.
+
+// Supported reports whether this package works on this system. It needs /proc, and all of 127.0.0.0/8 as loopback addresses.
 const Supported = true
 
-// childAttributes lets a child get the signal stop when this process dies. In a group of its own, the child does not get the
-// terminal's Ctrl-C, which would look like a crash.
+// childAttributes makes a child get the signal stop when this process dies. The child runs in a process group of its own, so that
+// it does not get the terminal's Ctrl-C, which would look like a crash. If dropRoot is set, the child does not run as root.
 func childAttributes(stop syscall.Signal, dropRoot bool) (a *syscall.SysProcAttr, err error) {
 	a = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: stop}
 	if dropRoot {
@@ -25,7 +27,7 @@ func childAttributes(stop syscall.Signal, dropRoot bool) (a *syscall.SysProcAttr
 	return a, err
 }
 
-// unprivileged returns the user for programs that refuse to run as root, or nil if this process is not root's.
+// unprivileged returns the user for programs that refuse to run as root. It returns nil if this process does not run as root.
 func unprivileged() (*syscall.Credential, error) {
 	if os.Geteuid() != 0 {
 		return nil, nil
@@ -55,14 +57,16 @@ func isInMemory(dir string) bool {
 	return unix.Statfs(dir, &fs) == nil && (uint32(fs.Type) == unix.TMPFS_MAGIC || uint32(fs.Type) == unix.RAMFS_MAGIC)
 }
 
-// cpuTime reads the clock of clock_getcpuclockid(3), which counts nanoseconds, where /proc counts hundredths of a second.
+// cpuTime returns the CPU time that a process has used. It reads the process's CPU clock, which counts nanoseconds, whereas /proc
+// counts hundredths of a second.
 func cpuTime(pid int) (time.Duration, error) {
 	var used unix.Timespec
-	err := unix.ClockGettime(int32(^pid<<3|2), &used)
+	clockID := int32(^pid<<3 | 2) // the encoding that clock_getcpuclockid(3) uses
+	err := unix.ClockGettime(clockID, &used)
 	return time.Duration(used.Nano()), err
 }
 
-// SocketPair returns the two ends of a connection, of which one is for [Options].Stdio.
+// SocketPair returns the two ends of a connection to a child process. Give theirs to the child as [Options].Stdio.
 func SocketPair(name string) (ours, theirs *os.File, err error) {
 	pair, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_STREAM|unix.SOCK_CLOEXEC|unix.SOCK_NONBLOCK, 0)
 	if err != nil {
@@ -71,8 +75,8 @@ func SocketPair(name string) (ours, theirs *os.File, err error) {
 	return os.NewFile(uintptr(pair[0]), name), os.NewFile(uintptr(pair[1]), name), nil
 }
 
-// ChoosePortLate is a dialer's Control. It lets connect choose the source port instead of bind, so that a port can serve several
-// destinations.
+// ChoosePortLate is a Control function for a net.Dialer. It lets connect choose the source port instead of bind, so that one port
+// can serve several destinations.
 func ChoosePortLate(_, _ string, c syscall.RawConn) error {
 	var err error
 	failed := c.Control(func(fd uintptr) { err = unix.SetsockoptInt(int(fd), unix.IPPROTO_IP, unix.IP_BIND_ADDRESS_NO_PORT, 1) })

@@ -8,6 +8,8 @@ import (
 	"time"
 )
 
+// This file measures the CPU time and memory of a Tier, which is a set of child processes of one kind, such as a cluster's nodes.
+
 // CPU returns the user and system time that the processes have used, including those that were stopped.
 func (t Tier) CPU() (sum time.Duration) {
 	for _, p := range t {
@@ -15,6 +17,8 @@ func (t Tier) CPU() (sum time.Duration) {
 			sum += used
 			continue
 		}
+
+		// The process has ended or is ending. Its exit status holds the total.
 		<-p.exited
 		sum += p.cmd.ProcessState.UserTime() + p.cmd.ProcessState.SystemTime()
 	}
@@ -24,9 +28,10 @@ func (t Tier) CPU() (sum time.Duration) {
 // PeakMemory returns the most resident memory that any of the living processes has had, in bytes.
 func (t Tier) PeakMemory() (int64, error) { return t.mostMemory("VmHWM:") }
 
-// Memory is PeakMemory for this moment.
+// Memory returns the resident memory that the largest living process has now, in bytes.
 func (t Tier) Memory() (int64, error) { return t.mostMemory("VmRSS:") }
 
+// mostMemory returns the highest value of a field of /proc/PID/status among the living processes, in bytes.
 func (t Tier) mostMemory(field string) (peak int64, err error) {
 	for _, p := range t.Alive() {
 		status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.cmd.Process.Pid))
@@ -54,7 +59,7 @@ func (t Tier) LiveMemory(ctx context.Context) (int64, error) {
 	return t.Metrics(ctx, "go_memstats_heap_alloc_bytes", "go_memstats_stack_inuse_bytes")
 }
 
-// Metrics returns the sum of metrics over the living servers.
+// Metrics returns the sum of the named Prometheus metrics over all living servers.
 func (t Tier) Metrics(ctx context.Context, names ...string) (sum int64, err error) {
 	for _, p := range t.Alive() {
 		text, err := p.get(ctx, "/metrics")

@@ -11,7 +11,9 @@ import (
 	"syscall"
 )
 
-// Tier is the processes of one kind.
+// This file starts Usher's nodes and gateways as child processes, for benchmarks.
+
+// Tier is a set of processes of one kind, such as the nodes of a cluster or its gateways.
 type Tier []*Process
 
 // Alive returns the processes that were not stopped.
@@ -19,7 +21,7 @@ func (t Tier) Alive() Tier {
 	return slices.DeleteFunc(slices.Clone(t), func(p *Process) bool { return p.stopped.Load() })
 }
 
-// Addrs returns the addresses of the API.
+// Addrs returns the address at which each process serves the API.
 func (t Tier) Addrs() (addrs []string) {
 	for _, p := range t {
 		addrs = append(addrs, p.Addr)
@@ -27,8 +29,8 @@ func (t Tier) Addrs() (addrs []string) {
 	return addrs
 }
 
-// Nodes starts a cluster, and waits until it is ready. It has one group for events, since the heartbeats of idle groups would
-// hide what a sale costs.
+// Nodes starts a cluster of n nodes, and waits until it is ready. The cluster has only one Raft group for events, because the
+// heartbeats of idle groups would hide what a sale costs.
 func (l *Lab) Nodes(ctx context.Context, binary string, n int, flags ...string) (Tier, error) {
 	peers, err := l.Addresses(n)
 	if err != nil {
@@ -37,7 +39,8 @@ func (l *Lab) Nodes(ctx context.Context, binary string, n int, flags ...string) 
 	return l.NodesAt(ctx, binary, peers, peers, flags...)
 }
 
-// NodesAt is Nodes for a cluster whose nodes listen at peers, and reach each other at the advertised addresses.
+// NodesAt starts a cluster with a node for each address in peers, and waits until it is ready. The nodes listen for Raft at peers,
+// and reach each other at the advertised addresses.
 func (l *Lab) NodesAt(ctx context.Context, binary string, peers, advertised []string, flags ...string) (Tier, error) {
 	n := len(peers)
 	return l.Servers(ctx, binary, "node", n, func(i int, name string) []string {

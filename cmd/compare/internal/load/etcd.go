@@ -18,11 +18,11 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// etcdConnections are those that all callers share.
+// etcdConnections is the number of connections that all callers share.
 const etcdConnections = 8
 
-// EtcdClaims has callers who claim seats, each by a transaction that writes the seat's key if there is none. Each claim is on
-// the disks of a majority of the nodes before it is acknowledged.
+// EtcdClaims returns a load in which callers claim seats in etcd. A claim is a transaction that writes the seat's key if the key
+// does not exist. It is on the disks of a majority of the nodes before it is acknowledged.
 func EtcdClaims(name string, nodes, callers int) *Load {
 	return &Load{
 		Name: name, Programs: []string{"etcd"},
@@ -32,7 +32,9 @@ func EtcdClaims(name string, nodes, callers int) *Load {
 	}
 }
 
+// etcd starts a cluster, and measures claims against it for d.
 func etcd(ctx context.Context, lab *process.Lab, nodes, callers int, d time.Duration) (f Figures, err error) {
+	// Give each node a URL for clients and a URL for its peers.
 	var clients, peers, members []string
 	for i := range nodes {
 		for _, list := range []*[]string{&clients, &peers} {
@@ -49,7 +51,7 @@ func etcd(ctx context.Context, lab *process.Lab, nodes, callers int, d time.Dura
 		if err != nil {
 			return Figures{}, err
 		}
-		// The nodes respond once all are there, so only the clients wait for them.
+		// A node responds only once its peers are up, so do not wait for it here.
 		_, err = lab.Start(ctx, process.Options{Name: fmt.Sprint("etcd-", i)}, "etcd", "--name", fmt.Sprint("n", i), "--data-dir", dir,
 			"--listen-client-urls", clients[i], "--advertise-client-urls", clients[i],
 			"--listen-peer-urls", peers[i], "--initial-advertise-peer-urls", peers[i],
@@ -58,6 +60,8 @@ func etcd(ctx context.Context, lab *process.Lab, nodes, callers int, d time.Dura
 			return Figures{}, err
 		}
 	}
+
+	// Spread the connections over the nodes, and wait until each connection can write.
 	c := etcdCallers{clients: make([]*clientv3.Client, min(callers, etcdConnections))}
 	for i := range c.clients {
 		c.clients[i], err = clientv3.New(clientv3.Config{Endpoints: clients[i%nodes : i%nodes+1], Logger: zap.NewNop(), Context: ctx})

@@ -20,25 +20,27 @@ import (
 )
 
 const (
-	changeEvery    = 50 * time.Millisecond // at most: the tick of Usher's hubs
+	changeEvery    = 50 * time.Millisecond // the shortest interval between changes; Usher sends updates at this interval
 	seatsPerChange = 4
 	dialsAtOnce    = 128
 	fanOutTimeout  = time.Minute // for a watcher to subscribe, or for all to get a change
 )
 
-// fanOut has watchers who each get every change in a frame of its own. The next change is made only when all have the last
-// one, so no server can merge two. Its rate is frames received for each CPU second of the server.
+// fanOut measures how cheaply a server delivers seat changes to many watchers, which are websocket clients. Each watcher gets every
+// change in a frame of its own. The next change is made only when all watchers have received the last one, so no server can merge
+// two changes. The resulting rate is frames received per CPU second of the server.
 type fanOut struct {
 	server   process.Tier // one process
 	url      string
 	watchers int
-	// greeting has the requests with which a watcher authenticates and subscribes. Each has one response.
+	// greeting returns the requests with which a watcher authenticates and subscribes. Each request gets one response.
 	greeting func(watcher int) []string
 	// change makes change number n, from 0. Its frame must contain seatsChanged(n).
 	change func(ctx context.Context, n int) error
 }
 
-// seatsChanged returns the seats of a delta in Usher's JSON: the next few are blocked.
+// seatsChanged returns the "seats" field that the frame of change n contains, in Usher's JSON. Each change blocks the next few
+// seats (status 3).
 func seatsChanged(n int) string {
 	var seats []string
 	for i := range seatsPerChange {
@@ -56,6 +58,7 @@ type delivery struct {
 	done    chan struct{}
 }
 
+// measure connects the watchers, and delivers changes to them for about d.
 func (f fanOut) measure(ctx context.Context, d time.Duration) (Figures, error) {
 	changes := make([]delivery, max(1, d/changeEvery))
 	for n := range changes {
@@ -66,6 +69,7 @@ func (f fanOut) measure(ctx context.Context, d time.Duration) (Figures, error) {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 
+	// Connect all watchers. The growth of the server's memory is what their websockets cost.
 	empty, err0 := f.server.Memory()
 	var dials errgroup.Group
 	dials.SetLimit(dialsAtOnce)
@@ -85,6 +89,8 @@ func (f fanOut) measure(ctx context.Context, d time.Duration) (Figures, error) {
 	}
 	time.Sleep(500 * time.Millisecond) // lets a garbage collection end that the handshakes have caused
 	full, err1 := f.server.Memory()
+
+	// Make the changes one after another, and measure the server's CPU time.
 	before := f.server.CPU()
 	for n := range changes {
 		if err := f.deliver(ctx, n, &changes[n]); err != nil {
@@ -93,6 +99,7 @@ func (f fanOut) measure(ctx context.Context, d time.Duration) (Figures, error) {
 	}
 	used := f.server.CPU() - before
 
+	// A delivery's latency is the time from the change to its arrival at one watcher.
 	var took []time.Duration
 	for n := range changes {
 		for _, at := range changes[n].arrived {

@@ -12,8 +12,9 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// CentrifugeFanOut has watchers of one channel of centrifugal/centrifuge, with its JSON protocol. lean sets its options for many
-// idle connections. The server is built from this module, so the working directory must be in it.
+// CentrifugeFanOut returns a load that measures how cheaply a centrifugal/centrifuge server delivers changes to watchers, which are
+// websockets subscribed to one channel with the JSON protocol. lean turns on the server's options for many idle connections. The
+// server is built from this module, so the working directory must be inside the module.
 func CentrifugeFanOut(name string, watchers int, lean bool) *Load {
 	return &Load{Name: name, measure: func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
 		return centrifugeFanOut(ctx, lab, watchers, lean, d)
@@ -21,6 +22,7 @@ func CentrifugeFanOut(name string, watchers int, lean bool) *Load {
 }
 
 func centrifugeFanOut(ctx context.Context, lab *process.Lab, watchers int, lean bool, d time.Duration) (Figures, error) {
+	// Build the server, and start it.
 	build := exec.CommandContext(ctx, "go", "build", "-trimpath", "-o", lab.Dir, "github.com/usherhq/usher/cmd/compare/internal/centrifuged")
 	build.Env = append(os.Environ(), "CGO_ENABLED=0")
 	if out, err := build.CombinedOutput(); err != nil {
@@ -36,6 +38,8 @@ func centrifugeFanOut(ctx context.Context, lab *process.Lab, watchers int, lean 
 	if err != nil {
 		return Figures{}, err
 	}
+
+	// Publish messages that resemble Usher's seat changes.
 	const channel = "arena:2099-05-01" // stands where Usher's frames have the event's id
 	return fanOut{
 		server: process.Tier{server}, url: "ws://" + address + "/live", watchers: watchers,

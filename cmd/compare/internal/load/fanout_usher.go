@@ -13,7 +13,8 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// GatewayFanOut has buyers with tokens who watch an event with so many seats at a gateway, with the JSON subprotocol. Only the
+// GatewayFanOut returns a load that measures how cheaply a gateway delivers seat changes to watchers. A watcher is a websocket that
+// authenticates with a buyer's token, and follows one event in the JSON subprotocol. seats is the size of that event. Only the
 // gateway's process is measured, not the node behind it.
 func GatewayFanOut(name string, watchers, seats int) *Load {
 	return &Load{
@@ -25,6 +26,7 @@ func GatewayFanOut(name string, watchers, seats int) *Load {
 }
 
 func gatewayFanOut(ctx context.Context, lab *process.Lab, watchers, seats int, d time.Duration) (Figures, error) {
+	// Start a node with one event. The admin key will change seats, and the shop key will sign the buyers' tokens.
 	node, event, err := startNode(ctx, lab, seats)
 	if err != nil {
 		return Figures{}, err
@@ -36,11 +38,13 @@ func gatewayFanOut(ctx context.Context, lab *process.Lab, watchers, seats int, d
 			return Figures{}, err
 		}
 	}
-	// The other server has no budget for frames either.
+	// Lift the gateway's limit on frames, because centrifuge, with which it is compared, has no such limit.
 	gateway, err := startGateway(ctx, lab, node, "--trusted-proxy", "127.0.0.1/32", "--live-frames", "10000000")
 	if err != nil {
 		return Figures{}, err
 	}
+
+	// Each change blocks the next few seats at the node.
 	return fanOut{
 		server: gateway, url: "ws://" + gateway[0].Addr + "/v1/live", watchers: watchers,
 		greeting: func(watcher int) []string {
@@ -61,6 +65,7 @@ func gatewayFanOut(ctx context.Context, lab *process.Lab, watchers, seats int, d
 	}.measure(ctx, d)
 }
 
+// usherKey is an API key, as "usher key create --json" prints it.
 type usherKey struct {
 	ID         string `json:"key_id"`
 	Secret     string `json:"secret"`

@@ -3,7 +3,6 @@
 package load
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -14,24 +13,34 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// readers are the clients of a map, each with one request at a time.
+// This file measures how fast a server serves a seat map over HTTP, using the load generator wrk. Usher and nginx are both measured
+// in this way.
+
+// readers is the number of connections that wrk opens. Each has one request in flight at a time.
 const readers = 64
 
-// packedBytes returns the size of a packed seat map.
-func packedBytes(seats int) int { return (seats + 3) / 4 }
-
-// get has clients who get a URL, whose response must have so many bytes.
+// get checks that url serves exactly size bytes, and then load-tests it with wrk for d, in whole seconds and at least one.
 func get(ctx context.Context, lab *process.Lab, url string, size int, d time.Duration) (Figures, error) {
-	if body, err := process.Call(ctx, http.MethodGet, url, "", ""); err != nil || len(body) != size {
-		return Figures{}, cmp.Or(err, fmt.Errorf("GET %s: %d bytes, want %d", url, len(body), size))
+	body, err := process.Call(ctx, http.MethodGet, url, "", "")
+	if err != nil {
+		return Figures{}, err
 	}
-	out, err := lab.Output(ctx, "wrk", "--latency", "-t", "2", "-c", strconv.Itoa(readers), "-d", fmt.Sprint(max(1, int(d.Seconds())))+"s", url)
+	if len(body) != size {
+		return Figures{}, fmt.Errorf("GET %s: %d bytes, want %d", url, len(body), size)
+	}
+
+	seconds := max(1, int(d.Seconds()))
+	out, err := lab.Output(ctx, "wrk", "--latency", "-t", "2", "-c", strconv.Itoa(readers), "-d", strconv.Itoa(seconds)+"s", url)
 	if err != nil {
 		return Figures{}, err
 	}
 	return parseWrk(out)
 }
 
+// packedBytes returns the size of a seat map in the packed format, which uses two bits for each seat.
+func packedBytes(seats int) int { return (seats + 3) / 4 }
+
+// These patterns match the lines of wrk's report.
 var (
 	wrkRate  = regexp.MustCompile(`(?m)^Requests/sec: +([0-9.]+)$`)
 	wrkP50   = regexp.MustCompile(`(?m)^ +50% +([0-9.]+[a-z]+)$`)
@@ -39,7 +48,8 @@ var (
 	wrkError = regexp.MustCompile(`(?m)^ +(Socket errors|Non-2xx or 3xx responses): .*$`)
 )
 
-// parseWrk reads the report of wrk --latency.
+// parseWrk extracts the rate, the median latency and the 99th percentile from the output of wrk --latency. It returns an error if
+// any request failed.
 func parseWrk(out []byte) (Figures, error) {
 	if failed := wrkError.Find(out); failed != nil {
 		return Figures{}, fmt.Errorf("wrk: %s", failed)
@@ -58,6 +68,6 @@ func parseWrk(out []byte) (Figures, error) {
 	if err != nil {
 		return Figures{}, err
 	}
-	late, err := time.ParseDuration(string(p99[1]))
-	return Figures{PerSecond: perSecond, P50: milliseconds(median), P99: milliseconds(late)}, err
+	tail, err := time.ParseDuration(string(p99[1]))
+	return Figures{PerSecond: perSecond, P50: milliseconds(median), P99: milliseconds(tail)}, err
 }

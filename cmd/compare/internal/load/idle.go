@@ -10,8 +10,8 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// UsherIdle measures how many cores three nodes of a binary use while nobody calls them; "" is the lab's. They have as many groups
-// as a cluster has by default.
+// UsherIdle returns a load that measures how many cores a cluster of three nodes uses while nobody calls it. The nodes run the
+// given binary, or the default usher if binary is empty. They have eight Raft groups, which is a cluster's default.
 func UsherIdle(name, binary string) *Load {
 	const settling = 2 * time.Second // for the nodes to spread the leaders
 	return &Load{Name: name, Programs: []string{"usher"}, measure: func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {

@@ -18,7 +18,7 @@ import (
 type Load struct {
 	// Name identifies the load: system, what it does, and with how many callers.
 	Name string
-	// Programs are those that must be installed.
+	// Programs lists the programs that must be installed.
 	Programs []string
 
 	measure func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error)
@@ -33,22 +33,23 @@ func (l *Load) Measure(ctx context.Context, lab *process.Lab, d time.Duration) (
 	return f, err
 }
 
-// Figures are what one measurement found.
+// Figures holds the results of one measurement: a rate, and the median and 99th percentile of the latency in milliseconds. The
+// other fields are zero if the load does not measure them.
 type Figures struct {
 	PerSecond float64 `json:"per_second"`
 	P50       float64 `json:"p50_ms"`
 	P99       float64 `json:"p99_ms"`
-	// Limit is the latency that the disk and the network alone would have, in milliseconds. 0: not measured.
+	// Limit is the latency that the disk and the network alone would cause, in milliseconds.
 	Limit float64 `json:"limit_ms,omitempty"`
-	// RateLimit is how much a second an empty server would do. 0: not measured.
+	// RateLimit is the rate per second of a server that does no work.
 	RateLimit float64 `json:"limit_per_second,omitempty"`
-	// Bytes is the memory that each queue ticket or websocket takes. 0: not measured.
+	// Bytes is the memory that each queue ticket or websocket takes.
 	Bytes float64 `json:"bytes,omitempty"`
-	// Costs have further numbers by name, of which less is better.
+	// Costs maps names to further numbers, for which lower is better.
 	Costs map[string]float64 `json:"costs,omitempty"`
 }
 
-// latencies returns P50 and P99 of durations.
+// latencies sets P50 and P99 from the given durations, which it sorts.
 func (f *Figures) latencies(all []time.Duration) {
 	slices.Sort(all)
 	f.P50, f.P99 = quantile(all, 0.50), quantile(all, 0.99)

@@ -12,7 +12,8 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// nginxConfig keeps connections forever, as Usher does, and writes no access log.
+// nginxConfig is the template of nginx.conf. Its arguments are the directory, the port, further directives, and the options of
+// listen. It keeps connections open indefinitely, as Usher does, and writes no access log.
 const nginxConfig = `worker_processes auto;
 daemon off;
 pid %[1]s/pid;
@@ -32,8 +33,8 @@ http {
 }
 `
 
-// nginxSettings returns the directives and the options of listen: those that Debian ships, or the fastest that were found for
-// a file of this size.
+// nginxSettings returns the directives and the listen options for nginxConfig. If tuned is set, they are the fastest known for a
+// file of size bytes. Otherwise they are Debian's defaults.
 func nginxSettings(tuned bool, size int) (directives, listen string) {
 	const sendfile, keepOpen = "sendfile on; tcp_nopush on;", "open_file_cache max=16;"
 	switch {
@@ -45,7 +46,8 @@ func nginxSettings(tuned bool, size int) (directives, listen string) {
 	return sendfile + keepOpen, "reuseport"
 }
 
-// NginxFile has clients who get a file of as many bytes as the packed map of so many seats, two bits for each.
+// NginxFile returns a load that measures how fast nginx serves a static file. The file is as large as a packed seat map with the
+// given number of seats, at two bits for each seat.
 func NginxFile(name string, seats int, tuned bool) *Load {
 	return &Load{
 		Name: name, Programs: []string{"nginx", "wrk"},
@@ -64,6 +66,8 @@ func nginx(ctx context.Context, lab *process.Lab, seats int, tuned bool, d time.
 	if err != nil {
 		return Figures{}, err
 	}
+
+	// Write the configuration and the file to serve.
 	directives, listen := nginxSettings(tuned, packedBytes(seats))
 	config := filepath.Join(dir, "nginx.conf")
 	if err := os.WriteFile(config, fmt.Appendf(nil, nginxConfig, dir, port, directives, listen), 0o644); err != nil {

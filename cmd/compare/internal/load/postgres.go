@@ -19,7 +19,7 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// postgresSeats are so many that nearly every claim wins.
+// postgresSeats is the number of seats in the table. It is large enough that nearly every claim wins.
 const postgresSeats = 500_000
 
 // claimSQL takes a seat if it is free.
@@ -27,8 +27,9 @@ const claimSQL = `\set seat random(1, :seats)
 UPDATE seats SET holder = 12, until = now() + interval '10 minutes' WHERE seat = :seat AND (until IS NULL OR until < now());
 `
 
-// PostgresClaims has clients who claim random seats by a conditional update, with PostgreSQL's default settings: each claim
-// is on disk before it is acknowledged. There may be 90 clients, because the default is 100 connections.
+// PostgresClaims returns a load in which pgbench clients claim random seats with a conditional update. PostgreSQL runs with its
+// default settings, so each claim is on disk before it is acknowledged. Use at most 90 clients, because the default limit is 100
+// connections.
 func PostgresClaims(name string, clients int) *Load {
 	return &Load{
 		Name: name, Programs: []string{"initdb", "postgres", "pg_isready", "psql", "pgbench"},
@@ -69,6 +70,7 @@ func postgresFlags(port int) []string {
 	return []string{"-h", "127.0.0.1", "-p", strconv.Itoa(port), "-U", "postgres"}
 }
 
+// postgres starts a server, fills a table with free seats, and measures claims for d.
 func postgres(ctx context.Context, lab *process.Lab, clients int, d time.Duration) (Figures, error) {
 	port, err := startPostgres(ctx, lab)
 	if err != nil {
@@ -86,6 +88,7 @@ func postgres(ctx context.Context, lab *process.Lab, clients int, d time.Duratio
 	return pgbench(ctx, lab, to, clients, d)
 }
 
+// pgbench runs claimSQL for d. to holds the flags that tell pgbench where to connect.
 func pgbench(ctx context.Context, lab *process.Lab, to []string, clients int, d time.Duration) (Figures, error) {
 	dir, err := os.MkdirTemp(lab.Dir, "pgbench-")
 	if err != nil {
@@ -104,6 +107,8 @@ func pgbench(ctx context.Context, lab *process.Lab, to []string, clients int, d 
 	if err != nil {
 		return Figures{}, err
 	}
+
+	// The report gives only the rate. The latencies come from pgbench's logs of transactions.
 	logs, err := filepath.Glob(log + ".*") // one for each thread
 	if err != nil {
 		return Figures{}, err

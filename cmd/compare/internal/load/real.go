@@ -13,9 +13,10 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// Real is the load of usher bench claims --real for another system. Each claim comes from a new buyer, wants a pair of seats,
-// and is checked for its idempotency key, its admission and the per-holder limit. Creating events and admitting buyers is
-// not measured. The load fails unless every claim wins and the seats that buyers got are exactly those that the system has sold.
+// Real is the realistic workload of "usher bench claims --real", for a system other than Usher. Each claim comes from a new buyer,
+// wants a pair of seats, and is checked for its idempotency key, its admission and the per-holder limit. Creating events and
+// admitting buyers is not measured. The load fails unless every claim wins and the seats that buyers got are exactly those that the
+// system has sold.
 type Real struct {
 	// Seats is the size of an event. It gets buyers for four fifths of them; then the next one goes on sale.
 	Seats int
@@ -135,7 +136,9 @@ func (r Real) audit(claims []claim, responses []response, free []int) error {
 		switch {
 		case got.refused != "":
 			return fmt.Errorf("the claim of %s was refused: %s", c.holder, got.refused)
-		case len(got.seats) != c.quantity, !sideBySide(got.seats), c.seats != nil && !slices.Equal(c.seats, got.seats):
+		case len(got.seats) != c.quantity,
+			!sideBySide(got.seats),
+			c.seats != nil && !slices.Equal(c.seats, got.seats):
 			return fmt.Errorf("%s got the wrong seats: %v", c.holder, got.seats)
 		}
 		seen = append(seen, got.seats...)

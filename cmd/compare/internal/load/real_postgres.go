@@ -14,15 +14,20 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
+// This file runs the realistic workload, Real, against PostgreSQL. real.sql defines the schema and the function that decides a
+// claim. For named seats, the table seats has a row for each seat. For best available, the table runs has a row for each row of
+// seats: the number after its last seat (stop), and how many seats at its end are still free.
+
 //go:embed real.sql
 var realSQL string
 
-// Postgres returns the measurement of one PL/pgSQL function, called by a prepared statement. A batch is a pipeline and one
-// transaction. There may be 90 connections.
+// Postgres returns a load in which each claim calls a PL/pgSQL function through a prepared statement. A batch of claims is
+// pipelined, and is one transaction. Use at most 90 connections.
 func (r Real) Postgres(name string) *Load {
 	return r.load(name, realPostgres, "initdb", "postgres", "pg_isready")
 }
 
+// postgresInventory implements inventory.
 type postgresInventory struct {
 	Real
 	conns []*pgx.Conn
@@ -52,6 +57,7 @@ func closeAll(ctx context.Context, conns []*pgx.Conn) {
 	}
 }
 
+// realPostgres starts a server, installs real.sql, and calls use with the empty inventory.
 func realPostgres(ctx context.Context, lab *process.Lab, r Real, use func(inventory) (Figures, error)) (Figures, error) {
 	conns, err := tunedPostgres(ctx, lab, r.Connections)
 	defer closeAll(ctx, conns)

@@ -19,18 +19,18 @@ import (
 // seat, ARGV[1] the holder, ARGV[2] the time in milliseconds after which the seat is free again.
 const lease = `if redis.call("set",KEYS[1],ARGV[1],"NX","PX",ARGV[2]) then return redis.call("incr","token") end return 0`
 
-// RedisLease has callers who lease random seats, each with one request at a time. They share connections: each sends up to
-// pipeline requests at once. Every write is on disk before it is acknowledged.
+// RedisLease is a workload in which callers lease random seats in Redis, each caller with one request at a time. Callers share
+// connections, and each connection sends up to Pipeline requests at once. Every write is on disk before it is acknowledged.
 type RedisLease struct {
 	Callers  int
 	Pipeline int
-	// Seats is how many there are. If there are more than a run can lease, nearly every claim wins.
+	// Seats is the number of seats to choose from. If there are more than a run can lease, nearly every claim wins.
 	Seats int
 	// TTL is the time after which a seat is free again.
 	TTL time.Duration
 }
 
-// ManySeats are more than any run sells.
+// ManySeats is a number of seats that no run can sell out.
 const ManySeats = 1_000_000_000
 
 // Load returns the measurement.
@@ -38,7 +38,7 @@ func (r RedisLease) Load(name string) *Load {
 	return &Load{Name: name, Programs: []string{"redis-server", "redis-cli", "redis-benchmark"}, measure: r.measure}
 }
 
-// startRedis starts redis-server or valkey-server, which has every write on disk before it responds.
+// startRedis starts redis-server or valkey-server, configured to sync every write to disk before it responds.
 func startRedis(ctx context.Context, lab *process.Lab, program string, flags ...string) (server *process.Process, port int, err error) {
 	dir, err := lab.Folder("redis")
 	if err != nil {
@@ -76,7 +76,7 @@ func (r RedisLease) measure(ctx context.Context, lab *process.Lab, d time.Durati
 	return f, err
 }
 
-// run sends n requests.
+// run sends n requests with redis-benchmark. It fails if no lease was granted, because the benchmark then measured nothing useful.
 func (r RedisLease) run(ctx context.Context, lab *process.Lab, port int, script string, n int) (Figures, error) {
 	before, err := grants(ctx, lab, port)
 	if err != nil {

@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// startRelay returns an address that leads to target, with a delay in each direction, until ctx ends. It stands in for a network
-// between zones, and needs no privileges.
+// startRelay starts a TCP proxy to target that delays the data in each direction, and returns the proxy's address. It runs until
+// ctx ends. It simulates a network between zones, and needs no privileges.
 func startRelay(ctx context.Context, target string, delay time.Duration) (addr string, _ error) {
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -35,8 +35,8 @@ func startRelay(ctx context.Context, target string, delay time.Duration) (addr s
 	return ln.Addr().String(), nil
 }
 
-// copyLate writes what it reads after the delay, and closes to at the end. It goes on reading meanwhile, as a network has many
-// packets in flight.
+// copyLate copies from one connection to the other, delaying each packet, and finally closes the destination. It keeps reading
+// while packets wait, because a real network has many packets in flight.
 func copyLate(ctx context.Context, to, from net.Conn, delay time.Duration) {
 	defer to.Close()
 	ctx, stop := context.WithCancel(ctx)
@@ -60,6 +60,7 @@ type packet struct {
 	due  time.Time
 }
 
+// readPackets reads from a connection in the background, and stamps each chunk with the time at which to deliver it.
 func readPackets(ctx context.Context, from net.Conn, delay time.Duration) <-chan packet {
 	const maxUnderWay = 1024
 	packets := make(chan packet, maxUnderWay)

@@ -10,8 +10,9 @@ import (
 	"time"
 )
 
-// send makes the claims in their order, and begins none after the deadline. Each connection sends a batch of claims at once, and
-// waits for the responses. send returns the response and the latency of each claim that was made.
+// send is the client loop that the workloads share. It makes the claims in order, over several connections at once, and begins no
+// claim after the deadline. Each connection repeatedly takes the next batch of claims, sends it with the function claim, and waits
+// for the responses. send returns the response and the latency of each claim that was made.
 func send[Claim, Response any](
 	ctx context.Context, connections, batch int, claim func(ctx context.Context, connection int, claims []Claim) ([]Response, error),
 	claims []Claim, deadline time.Time,
@@ -19,7 +20,7 @@ func send[Claim, Response any](
 	responses := make([]Response, len(claims))
 	took := make([]time.Duration, len(claims))
 	errs := make([]error, connections)
-	var next atomic.Int64
+	var next atomic.Int64 // the index of the first claim that no connection has taken
 	var wg sync.WaitGroup
 	for c := range connections {
 		wg.Go(func() {

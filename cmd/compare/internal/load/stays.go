@@ -23,7 +23,7 @@ type Stays struct {
 	Connections, Batch int
 }
 
-// By returns the load with so many connections and claims in a batch.
+// By returns a copy of the workload with the given number of connections and of claims in a batch.
 func (s Stays) By(connections, batch int) Stays {
 	s.Connections = connections
 	s.Batch = batch
@@ -39,7 +39,7 @@ const (
 	noRoom = -1
 )
 
-// stay is one guest's claim. Rooms and nights are numbered from 0.
+// stay is one buyer's claim. Rooms and nights are numbered from 0.
 type stay struct {
 	holder      string
 	room        int
@@ -124,16 +124,19 @@ func (s Stays) stays(seed uint64) (stays []stay) {
 	return stays
 }
 
-// audit checks the rooms that the clients were told, which may be those of only the first stays. No room may have two guests on
-// a night, no stay that still fits may have been refused, and the system must have stored exactly what it has granted.
+// audit checks the outcome of one hotel's sale. rooms holds the responses, which may cover only the first stays, and taken is what
+// the system has stored.
 func (s Stays) audit(stays []stay, rooms []int, taken []roomNight) error {
+	// Each granted stay must have a room that it accepts, and no room may be granted twice for one night.
 	occupants := make(map[roomNight]string)
 	for i, room := range rooms {
 		wanted := stays[i]
 		if room == noRoom {
 			continue
 		}
-		if room < 0 || room >= s.Rooms || wanted.room != noRoom && wanted.room != room {
+		exists := room >= 0 && room < s.Rooms
+		accepted := wanted.room == noRoom || wanted.room == room
+		if !exists || !accepted {
 			return fmt.Errorf("%s got the wrong room: %d", wanted.holder, room)
 		}
 		for night := wanted.first; night <= wanted.last; night++ {
@@ -144,12 +147,14 @@ func (s Stays) audit(stays []stay, rooms []int, taken []roomNight) error {
 		}
 	}
 
+	// No stay that still fits may have been refused.
 	for i, room := range rooms {
 		if room == noRoom && s.fits(stays[i], occupants) {
 			return fmt.Errorf("%s was refused, although a room is free", stays[i].holder)
 		}
 	}
 
+	// The system must have stored exactly what it granted.
 	if i := slices.IndexFunc(taken, func(at roomNight) bool { return occupants[at] == "" }); i >= 0 {
 		return fmt.Errorf("room %d is taken on night %d, but no guest has got it", taken[i].room, taken[i].night)
 	}
@@ -159,7 +164,7 @@ func (s Stays) audit(stays []stay, rooms []int, taken []roomNight) error {
 	return nil
 }
 
-// fits reports whether a room that the stay accepts has no guest on its nights.
+// fits reports whether a room that the stay accepts is free on all its nights.
 func (s Stays) fits(wanted stay, occupants map[roomNight]string) bool {
 	for room := range s.Rooms {
 		free := wanted.room == noRoom || wanted.room == room

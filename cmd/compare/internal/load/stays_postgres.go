@@ -13,10 +13,14 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
+// This file runs the hotel workload, Stays, against PostgreSQL. Each stay is a row with a room and a range of dates, and an
+// exclusion constraint in stays.sql keeps the stays in one room from overlapping.
+
 //go:embed stays.sql
 var staysSQL string
 
-// A claim's parameters are its room or else the number of rooms, its first and its last night, and its holder.
+// In the claims, $1 is the wanted room, or for claimAnySQL the number of rooms. $2 and $3 are the first and the last night, counted
+// from 1 January 2099, and $4 is the holder.
 const (
 	nightsSQL     = `daterange(date '2099-01-01' + $2::int, date '2099-01-01' + $3::int + 1)`
 	claimNamedSQL = `INSERT INTO stays (room, during, holder) VALUES ($1, ` + nightsSQL + `, $4) ON CONFLICT DO NOTHING RETURNING room`
@@ -24,8 +28,8 @@ const (
 	takenSQL      = `SELECT room, generate_series(lower(during) - date '2099-01-01', upper(during) - date '2099-01-01' - 1) FROM stays`
 )
 
-// Postgres returns the measurement of a table with an exclusion constraint. A claim is one prepared statement, and a batch is a
-// pipeline and one transaction. There may be 90 connections.
+// Postgres returns the load for PostgreSQL. A claim is one prepared statement. A batch of claims is pipelined, and is one
+// transaction. Use at most 90 connections.
 func (s Stays) Postgres(name string) *Load {
 	measure := func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
 		conns, err := tunedPostgres(ctx, lab, s.Connections)
@@ -47,6 +51,7 @@ func (s Stays) Postgres(name string) *Load {
 	return &Load{Name: name, Programs: []string{"initdb", "postgres", "pg_isready"}, measure: measure}
 }
 
+// postgresHotel implements hotel.
 type postgresHotel struct {
 	Stays
 	conns []*pgx.Conn

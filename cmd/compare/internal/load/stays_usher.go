@@ -17,7 +17,11 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// Usher returns the measurement of a cluster of three processes. The clients call the node that leads the hotel's group.
+// This file runs the hotel workload, Stays, against Usher. Each room is a seat, each night is an event, and a stay is a claim for
+// the same seat in consecutive events.
+
+// Usher returns the load for a cluster of three processes. The clients call the node that leads the Raft group of the hotel's
+// events.
 func (s Stays) Usher(name string, over Transport) *Load {
 	measure := func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
 		nodes, err := lab.Nodes(ctx, "usher", 3)
@@ -38,8 +42,8 @@ func (s Stays) Usher(name string, over Transport) *Load {
 	return &Load{Name: name, Programs: []string{"usher"}, measure: measure}
 }
 
-// findLeader returns the node that leads the only group of events. It waits while one of several nodes leads both groups, because
-// that node is about to hand one over.
+// findLeader returns the node that leads Raft group 1, which holds all events. Group 0 is the cluster's directory. While one of
+// several nodes leads both groups, findLeader waits, because that node is about to hand one group over.
 func findLeader(ctx context.Context, nodes process.Tier) (leader *process.Process, _ error) {
 	err := process.Await(ctx, "a leader", func(ctx context.Context) error {
 		text, err := process.Call(ctx, http.MethodGet, "http://"+nodes[0].Admin+"/cluster", "", "")
@@ -64,6 +68,7 @@ func findLeader(ctx context.Context, nodes process.Tier) (leader *process.Proces
 	return leader, err
 }
 
+// usherHotel implements hotel.
 type usherHotel struct {
 	Stays
 	addr   string

@@ -14,9 +14,10 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// RoundTrips has buyers who each send one real claim for named seats, and wait for the response. The servers are processes of their
-// own, and the same client calls every system: it writes bytes that were prepared before the clock started, and reads no more of
-// a response than the seats. The load fails unless every claim wins, and every server has sold exactly the seats that buyers got.
+// RoundTrips is a workload in which each buyer sends one realistic claim for named seats, and waits for the response. The servers
+// are separate processes, and the same client code calls every system: it writes bytes that were prepared before the clock started,
+// and parses only the seats in a response. The load fails unless every claim wins, and every server has sold exactly the seats that
+// buyers got.
 type RoundTrips struct {
 	// Seats is the size of the event. The measurement ends early if four fifths of them are sold.
 	Seats int
@@ -24,8 +25,8 @@ type RoundTrips struct {
 	Servers int
 	// Clients is the number of connections. Each has one claim at a time.
 	Clients int
-	// Rate is how many claims a second become due, at random times. Each is timed from when it was due, even if no connection
-	// was free then. 0: a client sends its next claim as soon as it has a response.
+	// Rate is how many claims become due each second, at random times. A claim is timed from when it was due, even if no connection
+	// was free then. If Rate is 0, a client sends its next claim as soon as it has a response.
 	Rate int
 }
 
@@ -55,7 +56,7 @@ func (t RoundTrips) claims(d time.Duration) []claim {
 	return all[:min(len(all), warmUp*t.Clients+int(float64(t.Rate)*d.Seconds()))]
 }
 
-// sell makes the claims, and checks what the servers have afterwards.
+// sell warms up the connections, measures the claims for d, and then checks that the servers agree with the responses.
 func (t RoundTrips) sell(ctx context.Context, s seller, claims []claim, d time.Duration) (Figures, error) {
 	ctx, disconnect := context.WithCancel(ctx)
 	defer disconnect()
@@ -139,7 +140,7 @@ type trip struct {
 func (cs tripClients) run(ctx context.Context, requests [][]byte, rate int, d time.Duration) ([]response, []time.Duration, error) {
 	trips := schedule(requests, rate)
 	if rate > 0 {
-		d = time.Hour
+		d = time.Hour // in effect, no deadline
 	}
 	exchange := func(_ context.Context, client int, one []trip) ([]response, error) {
 		got, err := cs[client].exchange(&one[0])

@@ -17,9 +17,12 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// Redis returns the measurement of real.lua in program, which is redis-server or valkey-server. Every server has an fsync before it
-// acknowledges a write. If there are replicas, each claim is followed by WAIT 1 in the same round trip, so that it is on two disks
-// like a claim of Usher's.
+// This file runs the workload RoundTrips, in which each client waits for the response to one claim, against Redis or Valkey. The
+// script real.lua decides each claim.
+
+// Redis returns the load for program, which is redis-server or valkey-server. Every server syncs a write to disk before it
+// acknowledges the write. If there are replicas, each claim is followed by WAIT 1 in the same round trip, so that it is on two
+// disks, as in Usher.
 func (t RoundTrips) Redis(name, program string) *Load {
 	measure := func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
 		var group redisGroup
@@ -168,7 +171,7 @@ func readReplicatedReply(in *bufio.Reader) (response, error) {
 	return got, err
 }
 
-// readNumber reads a line with the mark of a type and a number.
+// readNumber reads a line of the Redis protocol that consists of a type marker, such as "$", and a number.
 func readNumber(in *bufio.Reader, mark string) (int, error) {
 	line, err := in.ReadSlice('\n')
 	if err != nil {

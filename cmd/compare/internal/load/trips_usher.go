@@ -17,9 +17,12 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
+// This file runs the workload RoundTrips, in which each client waits for the response to one claim, against Usher. Before the clock
+// starts, it creates an event, gets every buyer through the waiting room, and encodes the HTTP requests.
+
 // Cluster says how Usher's nodes run, and which of them the clients call.
 type Cluster struct {
-	// Binary is another usher than the lab's, by its absolute path.
+	// Binary is the absolute path of the usher binary to run. If it is empty, the default usher runs.
 	Binary string
 	// Spread lets the clients call all nodes. Otherwise they call the leader of the event's group.
 	Spread bool
@@ -63,6 +66,7 @@ func (t RoundTrips) Usher(name string, c Cluster) *Load {
 	return &Load{Name: name, Programs: []string{"usher"}, measure: measure}
 }
 
+// start starts n nodes. If c.Delay is set, they reach each other through proxies that add the delay.
 func (c Cluster) start(ctx context.Context, lab *process.Lab, n int) (process.Tier, error) {
 	peers, err := lab.Addresses(n)
 	if err != nil {
@@ -116,7 +120,7 @@ func (u *usherSale) open(ctx context.Context, lab *process.Lab, claims []claim) 
 	return err
 }
 
-// admit lets the claims' holders join the queue until all are admitted. Joining again returns a holder's place.
+// admit lets the claims' holders join the waiting room until all are admitted. Joining again returns a holder's current status.
 func (u *usherSale) admit(ctx context.Context, addr string, claims []claim) error {
 	conn, err := dialUsher(ctx, addr, InBatches)
 	if err != nil {

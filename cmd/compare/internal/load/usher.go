@@ -15,22 +15,26 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
+// This file measures the usher binary in two ways: by running one of its built-in benchmarks (UsherBench), and by load-testing the
+// seat maps that it serves (UsherMap).
+
 // UsherBench is a benchmark of the usher binary. It checks by itself that no seat was sold twice, and that its ledger agrees
 // with the seat map at the end, and fails otherwise.
 type UsherBench struct {
 	// Args are the name of the benchmark and its flags.
 	Args []string
-	// Timed benchmarks run for --duration. Others run for a number of attempts that Args has.
+	// Timed makes the benchmark run for the load's duration. Otherwise Args must give a number of attempts.
 	Timed bool
-	// Part names the part of the report that has the results. "": the whole report.
+	// Section names the object in the JSON report that holds the results. If it is empty, they are at the top level.
 	Section string
 	// Rate names the field with the rate, such as attempts_per_second.
 	Rate string
-	// Binary is another usher than the lab's, by its absolute path.
+	// Binary is the absolute path of the usher binary to run. If it is empty, the default usher runs.
 	Binary string
 }
 
-// CPU names the cost of a claim, in microseconds of all servers. A benchmark of the usher binary includes its clients.
+// CPU is the key in Figures.Costs for the CPU time of one claim, in microseconds, summed over all servers. For a built-in
+// benchmark, it includes the clients.
 const CPU = "cpu"
 
 // Load returns the measurement.
@@ -83,10 +87,11 @@ const (
 	GatewayPort MapPort = "a gateway"
 )
 
-// unreachedLimit has the rate limiter count each request, and refuse none although all come from one address.
+// unreachedLimit makes the rate limiter count each request but refuse none, although all come from one address.
 const unreachedLimit = "--limit=address-calls=10000000"
 
-// UsherMap has visitors who get the packed map of an event with so many seats from a cluster that has keys.
+// UsherMap returns a load in which anonymous visitors fetch an event's packed seat map from a cluster that has API keys. seats is
+// the size of the event.
 func UsherMap(name string, seats int, from MapPort) *Load {
 	return &Load{
 		Name: name, Programs: []string{"usher", "wrk"},
@@ -118,10 +123,10 @@ func usherMap(ctx context.Context, lab *process.Lab, seats int, from MapPort, d 
 	return get(ctx, lab, fmt.Sprintf("http://%s/v1/events/%s/seats?format=packed", addrs[0], event), packedBytes(seats), d)
 }
 
-// gatewayKey is the file in the lab's directory that has the gateway's key.
+// gatewayKey is the file in the lab's directory that holds the gateway's API key.
 const gatewayKey = "gateway.key"
 
-// startNode starts a single node with an event of so many seats, and with a key for a gateway.
+// startNode starts a single node, and creates an event with the given number of seats and an API key for a gateway.
 func startNode(ctx context.Context, lab *process.Lab, seats int, flags ...string) (node *process.Process, event string, err error) {
 	nodes, err := lab.Servers(ctx, "usher", "node", 1, func(_ int, name string) []string { return append([]string{"serve", "--data", name}, flags...) })
 	if err != nil {
@@ -138,7 +143,7 @@ func startGateway(ctx context.Context, lab *process.Lab, node *process.Process, 
 	return lab.Gateways(ctx, "usher", 1, process.Tier{node}, append(flags, "--key-file", gatewayKey)...)
 }
 
-// importChart stores a chart of so many seats, whose ids are their numbers from 0. Their category is "seat".
+// importChart stores a chart with the given number of seats. Their ids are their numbers from 0, and their category is "seat".
 func importChart(ctx context.Context, lab *process.Lab, server, id string, seats int) error {
 	sheet := bytes.NewBufferString("seat_id,section,row,number,category\n")
 	for i := range seats {
@@ -152,7 +157,7 @@ func importChart(ctx context.Context, lab *process.Lab, server, id string, seats
 	return err
 }
 
-// createEvent puts an event with so many seats on sale, and returns its id.
+// createEvent puts an event with the given number of seats on sale, and returns its id.
 func createEvent(ctx context.Context, lab *process.Lab, server string, seats int) (string, error) {
 	if err := importChart(ctx, lab, server, "arena", seats); err != nil {
 		return "", err

@@ -17,7 +17,7 @@ import (
 	"gonum.org/v1/plot/vg/vgsvg"
 )
 
-// Picture shows how throughput and latency depend on x, in two panels side by side.
+// Picture is a set of charts that show how throughput and latency depend on one variable, x. The charts stand side by side.
 type Picture struct {
 	Title  string
 	Work   string // what is counted each second
@@ -25,20 +25,20 @@ type Picture struct {
 	Curves []Curve
 }
 
-// Curve belongs to one system.
+// Curve holds the measurements of one system.
 type Curve struct {
 	Name   string
 	System int // chooses the colour, so that a system has the same one in all pictures
 	Points []Point
 }
 
-// Point has what was measured at one x. Latencies are in milliseconds.
+// Point holds the measurements at one x. Latencies are in milliseconds.
 type Point struct {
 	X              float64
 	Rate, P50, P99 Spread
 }
 
-// Colours that people tell apart who see no red or no green (Okabe and Ito).
+// colours is a palette that people with red-green colour blindness can tell apart (Okabe and Ito).
 var colours = []color.Color{
 	color.RGBA{0x00, 0x72, 0xB2, 0xFF}, // blue
 	color.RGBA{0x56, 0xB4, 0xE9, 0xFF}, // light blue
@@ -54,7 +54,7 @@ const (
 	height    = 11 * vg.Centimeter
 	titleSize = 14
 	labelSize = 11
-	gap       = 12 // points between parts
+	gap       = 12 // the space between elements, in points
 )
 
 // WriteSVG writes the picture to a file: a panel for the rate, and one each for the median and the 99th percentile of the
@@ -226,6 +226,8 @@ func widen(a *plot.Axis) {
 		a.Min = a.Min / 2
 		a.Max = a.Max * 2
 	}
+
+	// Round the minimum down and the maximum up, to 1, 2 or 5 times a power of ten.
 	ten := math.Pow(10, math.Floor(math.Log10(a.Min)))
 	for _, f := range []float64{5, 2, 1} {
 		if ten*f <= a.Min {
@@ -253,7 +255,7 @@ func write(path string, height vg.Length, body func(draw.Canvas)) error {
 	if _, err := svg.WriteTo(&b); err != nil {
 		return err
 	}
-	// Where the font is not installed, another one without serifs takes its place.
+	// Name fallback fonts, for viewers that lack Liberation Sans.
 	text := bytes.ReplaceAll(b.Bytes(), []byte("font-family:Liberation Sans"), []byte("font-family:Liberation Sans,Arial,sans-serif"))
 	return os.WriteFile(path, text, 0o644)
 }

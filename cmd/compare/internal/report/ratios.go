@@ -13,11 +13,12 @@ import (
 type Ratio struct {
 	Name  string
 	Times Spread
-	Goal  float64 // 0: none
+	Goal  float64 // the desired ratio, or 0 if there is no goal
 }
 
 // WriteRatios writes a picture with a bar for each ratio, from 1 to its median, and a mark at its goal.
 func WriteRatios(path string, ratios []Ratio) error {
+	// Set up a chart with a logarithmic x axis and one bar in each row.
 	c := plot.New()
 	c.X.Scale = plot.LogScale{}
 	c.X.Tick.Marker = at{0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1000}
@@ -31,6 +32,8 @@ func WriteRatios(path string, ratios []Ratio) error {
 	grid.Horizontal.Width = 0
 	grid.Vertical.Color = color.Gray{0xCC}
 	c.Add(grid, bars(ratios))
+
+	// Widen the x axis to cover all values and goals, with a margin.
 	for _, r := range ratios {
 		for _, x := range []float64{r.Times.Low, r.Times.High, r.Goal} {
 			if x > 0 {
@@ -41,6 +44,8 @@ func WriteRatios(path string, ratios []Ratio) error {
 	}
 	c.X.Min = c.X.Min / 1.1
 	c.X.Max = c.X.Max * 1.1
+
+	// Leave room for the widest name on the left and the widest numbers on the right, and draw.
 	var names, numbers vg.Length
 	for _, r := range ratios {
 		names, numbers = max(names, style(labelSize, 0).Width(r.Name)), max(numbers, style(labelSize, 0).Width(r.text()))
@@ -59,7 +64,7 @@ func WriteRatios(path string, ratios []Ratio) error {
 	})
 }
 
-// text has the numbers of the bar and of its mark.
+// text returns the label at the right of a bar: the median, and the goal if there is one.
 func (r Ratio) text() string {
 	text := Number(r.Times.Median) + " ×"
 	if r.Goal > 0 {

@@ -10,7 +10,8 @@ import (
 	"strings"
 )
 
-// Spread has the median of some rounds' values, and their lowest and highest. All are 0 without values.
+// Spread holds the median, the lowest and the highest value of a number over several rounds of measurement. All are 0 if there were
+// no values.
 type Spread struct{ Median, Low, High float64 }
 
 // NewSpread sums up the values of several rounds.
@@ -37,6 +38,8 @@ func Number(x float64) string {
 	if x == 0 || math.IsInf(x, 0) || math.IsNaN(x) {
 		return fmt.Sprint(x)
 	}
+
+	// digits is the number of decimals to keep. It is negative if x must be rounded to tens or more.
 	digits := 2 - int(math.Floor(math.Log10(math.Abs(x))))
 	if digits <= 0 {
 		unit := math.Pow10(-digits)

@@ -13,7 +13,7 @@ import (
 // This file completes command lines in shells. A shell's [CompletionScript] only forwards the words to usher __complete, which
 // calls [Complete]. So all shells behave alike, and a script that was saved once also fits later releases.
 //
-// The libraries for kong have no script for PowerShell.
+// The existing completion libraries for kong are not used, because they have no script for PowerShell.
 
 //go:embed scripts
 var completionScripts embed.FS
@@ -48,6 +48,7 @@ func (c Candidates) String() string {
 // firstClause matches the beginning of a help text, which is all that fits into a shell's menu.
 var firstClause = regexp.MustCompile(`^(.*?)(, e\.g\. |, such as |[.;:] |\.$|$)`)
 
+// offer adds word as a candidate if it begins with typed. The first clause of help becomes its description.
 func (c *Candidates) offer(typed, word, help string) {
 	if word == "" || !strings.HasPrefix(word, typed) {
 		return
@@ -58,7 +59,7 @@ func (c *Candidates) offer(typed, word, help string) {
 	c.lines = append(c.lines, word)
 }
 
-// Complete returns the candidates for the beginning of a word. before has the earlier arguments, which need not be valid.
+// Complete returns the candidates for typed, the beginning of a word. before holds the earlier arguments, which need not be valid.
 func Complete(app *kong.Node, before []string, typed string) Candidates {
 	at := completionPosition{command: app}
 	for _, word := range before {
@@ -88,7 +89,7 @@ func Complete(app *kong.Node, before []string, typed string) Candidates {
 	return c
 }
 
-// completionPosition is a place in a command line.
+// completionPosition is the state of the parser after some words of a command line.
 type completionPosition struct {
 	command     *kong.Node
 	pendingFlag *kong.Flag // its value comes next
@@ -96,6 +97,7 @@ type completionPosition struct {
 	flagsEnd    bool       // after --
 }
 
+// consume advances the position past one word.
 func (p *completionPosition) consume(word string) {
 	child := slices.IndexFunc(p.command.Children, func(n *kong.Node) bool { return n.Name == word })
 	switch {

@@ -13,8 +13,9 @@ import (
 // The files config*.go give a command the flag --config: a YAML file whose keys are the command's other flags. The command line
 // wins over the environment, and the environment over the file.
 //
-// Everything is derived from kong's model, so a new flag is a new key. Two tags of a flag matter here: a placeholder FILE or DIR
-// marks a path, which is relative to the file's directory, and secret:"" keeps a value out of all output.
+// Everything is derived from the model of kong, the command-line library, so a new flag is a new key. Two tags of a flag matter
+// here: a placeholder FILE or DIR marks a path, which is relative to the file's directory, and secret:"" keeps a value out of all
+// output.
 //
 // Start reading at [Config.Option]. config_document.go reads the YAML, config_keys.go finds the flag of a key, config_value.go
 // checks its value, config_effective.go prints the result, and config_redact.go removes secrets.
@@ -38,7 +39,7 @@ type Config struct {
 type configEntry struct {
 	line  int
 	texts []string // as they would be on the command line, one for each use of the flag
-	value any      // the same for kong; nil if the key has no value
+	value any      // texts, decoded for kong; nil if the key has no value
 }
 
 // Option makes a parser read the file that --config names.
@@ -107,6 +108,7 @@ func (c *Config) load() error {
 	return errors.Join(problems...)
 }
 
+// add checks one key and its value, and stores them in c.entries. Relative paths start at dir.
 func (c *Config) add(p yamlPair, dir string) (err error) {
 	flag, err := flagOf(p, c.ctx.Selected(), c.ctx.Model)
 	if err != nil {
@@ -138,7 +140,7 @@ func (c *Config) resolve(_ *kong.Context, _ *kong.Path, flag *kong.Flag) (any, e
 	return c.inFile(flag).value, nil
 }
 
-// inFile returns the entry that sets a flag. Its value is nil if there is none, or if it is overridden.
+// inFile returns the file's entry for a flag. The entry's value is nil if the file does not set the flag, or if it is overridden.
 func (c *Config) inFile(flag *kong.Flag) configEntry {
 	if e := c.entries[flag]; e.value != nil && !c.overridden(flag) {
 		return e
@@ -146,7 +148,7 @@ func (c *Config) inFile(flag *kong.Flag) configEntry {
 	return configEntry{}
 }
 
-// overridden reports whether the command line or the environment sets a flag, or one that excludes it.
+// overridden reports whether the command line or the environment sets this flag, or another flag that excludes it.
 func (c *Config) overridden(flag *kong.Flag) bool {
 	return slices.ContainsFunc(c.ctx.Flags(), func(other *kong.Flag) bool {
 		excludes := slices.ContainsFunc(other.Xor, func(group string) bool { return slices.Contains(flag.Xor, group) })

@@ -19,7 +19,10 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// maxConfigFile is the size of the largest file, in bytes.
+// This file reads the YAML file of --config into pairs of key and value. Most of it turns syntax errors into advice, because the
+// YAML library's own messages are hard to act on.
+
+// maxConfigFile is the largest size of a configuration file, in bytes.
 const maxConfigFile = 1 << 20
 
 // yamlDocument is a file that is valid YAML, and a mapping.
@@ -30,6 +33,7 @@ type yamlDocument struct {
 
 type yamlPair struct{ key, value *yaml.Node }
 
+// readDocument reads and parses a configuration file. An error names the file, and the line if that is known.
 func readDocument(file string) (doc yamlDocument, err error) {
 	raw, dir, err := readConfigFile(file)
 	if err != nil {
@@ -45,8 +49,9 @@ func readDocument(file string) (doc yamlDocument, err error) {
 	return yamlDocument{dir, pairs}, nil
 }
 
-// readConfigFile returns a file's content and its directory. That of a pipe is the working directory. Symbolic links are not followed,
-// because in a Kubernetes volume they lead to a directory that the next update deletes.
+// readConfigFile returns a file's content, and the absolute directory at which its relative paths start. For a pipe, that is the
+// working directory. Symbolic links are not resolved, because in a Kubernetes volume they lead to a directory that the next update
+// deletes.
 func readConfigFile(file string) (raw []byte, dir string, err error) {
 	f, err := os.Open(file)
 	if err != nil {
@@ -78,7 +83,8 @@ func readConfigFile(file string) (raw []byte, dir string, err error) {
 	return raw, dir, err
 }
 
-// parseYAML returns the keys of a file with their values, or an error with its line, 0 if that is unknown.
+// parseYAML returns the keys of a file with their values. With an error, it returns the line of the problem, or 0 if that is
+// unknown.
 func parseYAML(raw []byte) (pairs []yamlPair, line int, err error) {
 	// Editors and shells on Windows write a byte order mark, and some write UTF-16.
 	text, _, err := transform.Bytes(encodings.BOMOverride(transform.Nop), raw)
@@ -94,9 +100,13 @@ func parseYAML(raw []byte) (pairs []yamlPair, line int, err error) {
 			return nil, i + 1, errors.New("the line has a control character")
 		}
 	}
+
+	// JSON is YAML too, except for a few escapes in strings.
 	if json.Valid(text) {
 		text = jsonString.ReplaceAllFunc(text, requote)
 	}
+
+	// Decode all documents in the file. Only one may have content.
 	var top *yaml.Node
 	for in := yaml.NewDecoder(bytes.NewReader(text)); ; {
 		var doc yaml.Node
@@ -161,6 +171,8 @@ var syntaxSuspects = []struct {
 func explainSyntax(err error, lines []string) (line int, _ error) {
 	m := syntaxError.FindStringSubmatch(err.Error())
 	line, _ = strconv.Atoi(m[1])
+
+	// Look for a line with a well-known error first. If there is none, reword the library's message.
 	isJSON := strings.HasPrefix(strings.TrimSpace(lines[0]), "{")
 	for i, l := range lines {
 		if isJSON {

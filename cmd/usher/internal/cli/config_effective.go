@@ -15,6 +15,10 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
+// This file works out a command's effective configuration: the value of each flag, and whether it came from the command line, the
+// environment, the file of --config or a default. usher config show prints it, and error messages cite it. Flags are parsed by the
+// library kong.
+
 // setting is a flag that has a value.
 type setting struct {
 	flag   *kong.Flag
@@ -50,6 +54,8 @@ func (c *Config) settings() (all []setting) {
 		s.texts = parsed(flag, s.texts)
 		all = append(all, s)
 	}
+
+	// Keep the flags of a help group together, in the order in which the groups first appear.
 	first := func(s setting) int {
 		return slices.IndexFunc(c.ctx.Selected().Flags, func(f *kong.Flag) bool { return f.Tag.Group == s.flag.Tag.Group })
 	}
@@ -57,7 +63,8 @@ func (c *Config) settings() (all []setting) {
 	return all
 }
 
-// onCommandLine returns the text of each use of a flag. kong keeps only what was left of the arguments after each step.
+// onCommandLine returns the text of each use of a flag on the command line. kong does not keep these texts. It records only which
+// arguments remained after each step of parsing, so the difference between two steps is what the flag consumed.
 func (c *Config) onCommandLine(flag *kong.Flag) (texts []string) {
 	for i, step := range c.ctx.Path {
 		if step.Flag != flag || step.Resolved {
@@ -66,7 +73,7 @@ func (c *Config) onCommandLine(flag *kong.Flag) (texts []string) {
 		before := c.ctx.Path[i-1].Remainder()
 		used := before[:max(1, len(before)-len(step.Remainder()))]
 		text := used[len(used)-1]
-		if len(used) == 1 {
+		if len(used) == 1 { // --flag=value, as opposed to --flag value
 			_, text, _ = strings.Cut(text, "=")
 		}
 		texts = append(texts, text)
@@ -127,6 +134,7 @@ func (c *Config) Show(w io.Writer) error {
 	return out.Close()
 }
 
+// node returns the setting's value as YAML, with secrets removed and paths made absolute.
 func (s setting) node() (*yaml.Node, error) {
 	shown := []string{}
 	for _, text := range s.texts {
@@ -170,8 +178,8 @@ func (c *Config) Files() error {
 
 var flagInText = regexp.MustCompile(`--[a-z][a-z0-9-]*`)
 
-// Explain completes the error of a command that takes a file: it removes the secrets of values that the error quotes, and adds
-// where the flags that it names were set, since the user may have typed none of them.
+// Explain improves an error of a command that accepts --config. It removes secrets from the values that the error quotes. It also
+// adds where the flags that the error names were set, since the user may not have typed any of them.
 func (c *Config) Explain(err error) error {
 	if c.ctx == nil {
 		return err
@@ -185,7 +193,9 @@ func (c *Config) Explain(err error) error {
 				text = strings.NewReplacer(value, shown, strconv.Quote(value), strconv.Quote(shown)).Replace(text)
 			}
 		}
-		if flag := "--" + s.flag.Name; c.file != "" && slices.Contains(named, flag) && s.source != flag && s.source != byDefault {
+		flag := "--" + s.flag.Name
+		setElsewhere := s.source != flag && s.source != byDefault // in the environment or the file
+		if c.file != "" && slices.Contains(named, flag) && setElsewhere {
 			sources = append(sources, s.flag.Name+" is set in "+s.source)
 		}
 	}

@@ -12,13 +12,19 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// flagOf returns the flag that a key names. A key has one spelling, so that a search for it finds every file that sets it.
+// This file maps a key in the YAML file of --config to the command-line flag of the same name. For an unknown key, it guesses what
+// the user meant.
+
+// flagOf returns the flag that a key names. Only the exact spelling is accepted, so that a search for a key finds every file that
+// sets it.
 func flagOf(p yamlPair, command *kong.Node, app *kong.Application) (*kong.Flag, error) {
 	key := p.key.Value
 	flags := ConfigKeys(command)
 	if f := flagNamed(flags, key); f != nil && p.key.Kind == yaml.ScalarNode {
 		return f, nil
 	}
+
+	// The key is unknown. Find the most helpful error, but never quote a key that may be a secret.
 	switch {
 	case !keyForm.MatchString(key) || looksSecret(key):
 		return nil, errors.New("unknown key: " + wantPairs)
@@ -56,7 +62,7 @@ func flagNamed(flags []*kong.Flag, name string) *kong.Flag {
 	return nil
 }
 
-// letters returns a name in lower case, without separators: log_level, logLevel and --log-level are the same.
+// letters returns a name in lower case and without separators, so that log_level, logLevel and --log-level compare equal.
 func letters(name string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsLetter(r) || unicode.IsDigit(r) {
@@ -66,7 +72,8 @@ func letters(name string) string {
 	}, name)
 }
 
-// spelledLike returns the name of the flag that differs from a key only in case and separators, or whose variable does.
+// spelledLike returns the name of the flag whose name or environment variable differs from key only in case and separators. The
+// result has at most one element.
 func spelledLike(flags []*kong.Flag, key string) []string {
 	for _, f := range flags {
 		if slices.ContainsFunc(append([]string{f.Name}, f.Envs...), func(name string) bool { return letters(name) == letters(key) }) {
@@ -78,15 +85,15 @@ func spelledLike(flags []*kong.Flag, key string) []string {
 
 const maxSuggestions = 4
 
-// suggestKeys returns the names that a key was probably meant to be: another spelling, the nearest ones after a typo, or else those
-// that contain it or that it begins with.
+// suggestKeys returns the flag names that key was probably meant to be. It prefers another spelling of the same name, then the
+// names with the smallest edit distance, and last the names that contain key or with which key begins.
 func suggestKeys(flags []*kong.Flag, key string) (meant []string) {
 	meant = spelledLike(flags, key)
 	if meant != nil {
 		return meant
 	}
 	key = letters(key)
-	least := min(2, len(key)/2)
+	least := min(2, len(key)/2) // the smallest distance so far, or the largest that counts as a typo
 	var related []string
 	for _, f := range flags {
 		name := letters(f.Name)

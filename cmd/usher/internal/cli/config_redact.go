@@ -10,7 +10,12 @@ import (
 	"github.com/alecthomas/kong"
 )
 
-// redacted stands for a secret. A file that has it is refused, so that no node starts with it in place of the secret.
+// This file removes secrets from the values of flags, before usher config show prints them or an error quotes them. A value counts
+// as secret if its flag has the tag secret, or if it looks like a known kind of key. In a URL, only the components that may be
+// secret are removed.
+
+// redacted is printed instead of a secret. A configuration file that contains it is refused, so that no node starts with it as its
+// secret.
 const redacted = "<redacted>"
 
 func isRedacted(text string) bool { return strings.Contains(text, redacted) }
@@ -27,10 +32,12 @@ var tokenForm = regexp.MustCompile(`^[\w+=~.-]{20,}$`)
 func looksSecret(text string) bool {
 	dot := strings.LastIndexByte(text, '.')
 	hasExtension := dot >= 0 && len(text)-dot <= len(".secret")
-	return secretForm.MatchString(text) || tokenForm.MatchString(text) && strings.ContainsAny(text, "0123456789") && !hasExtension
+	looksLikeToken := tokenForm.MatchString(text) && strings.ContainsAny(text, "0123456789") && !hasExtension
+	return secretForm.MatchString(text) || looksLikeToken
 }
 
-// isSecretAsPath reports whether a path that does not exist is more likely the content that the file should have.
+// isSecretAsPath reports whether the value of a path flag looks like a secret that was given instead of the name of its file. The
+// caller also checks that no such file exists.
 func isSecretAsPath(flag *kong.Flag, name string) bool {
 	if at := secretForm.FindStringIndex(name); at != nil {
 		return strings.TrimSpace(name[:at[0]]) == ""
@@ -46,7 +53,8 @@ var (
 	// harmlessPaths are the same for everybody, so they are shown even in a URL that is a secret.
 	harmlessPaths = []string{"", "/", "/v1/traces", "/directory"}
 
-	// harmlessParameters are those of --backup-to, as [letters] returns them. Any other one may be a token.
+	// harmlessParameters lists the query parameters of --backup-to, in lower case and without separators. Any other parameter may
+	// be a token.
 	harmlessParameters = []string{"endpoint", "region", "pathstyle", "forcepathstyle", "usepathstyle"}
 )
 
@@ -102,6 +110,8 @@ func redactURL(text string, secretPath bool) string {
 	return scheme + user + host + path + query + fragment
 }
 
+// redactQuery removes all parameters but the harmless ones. It also removes a harmless parameter whose value is a URL with a
+// secret.
 func redactQuery(query string) string {
 	parameters := strings.Split(query, "&")
 	for i, p := range parameters {

@@ -18,6 +18,9 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
+// This file checks the value of one key in the YAML file of --config, and converts it for kong, the command-line library. A value
+// first becomes the text that it would be on the command line. The flag's own decoder then parses that text.
+
 // textsOf returns a value as it would be on the command line, one text for each use of the flag. The flag decides the type and
 // YAML does not, so 0123, 1.10 and off stay as they are written.
 func textsOf(n *yaml.Node, flag *kong.Flag, dir string) (texts []string, err error) {
@@ -59,6 +62,7 @@ func unaliased(n *yaml.Node) *yaml.Node {
 // variable matches what a shell or a template would have replaced.
 var variable = regexp.MustCompile(`\$\{\w+[^}]*\}|\$\(\w+\)|(^|[/:@=-])\$[A-Za-z_]|^%[A-Za-z_]\w*%`)
 
+// scalar returns the text of a single value. It refuses values that the user probably did not mean, such as an unexpanded variable.
 func scalar(n *yaml.Node, flag *kong.Flag) (string, error) {
 	text := strings.TrimSpace(n.Value)
 	switch {
@@ -129,7 +133,8 @@ var booleans = map[string]bool{
 // leadingZero matches a number that is octal on the command line and in YAML 1.1, and decimal in YAML 1.2.
 var leadingZero = regexp.MustCompile(`^[-+]?0\d`)
 
-// decodeValue checks texts as the flag would, and returns them in the form that kong takes from a resolver, nil if there are none.
+// decodeValue parses texts with the flag's decoder, and returns them in the form that kong expects from a resolver: a bool, a
+// string, or a list. It returns nil if there are no values.
 func decodeValue(texts []string, flag *kong.Flag) (any, error) {
 	if len(texts) == 0 {
 		return nil, nil
@@ -141,6 +146,8 @@ func decodeValue(texts []string, flag *kong.Flag) (any, error) {
 		}
 		return on, nil
 	}
+
+	// Decode into a scratch value of the flag's type, so that errors are found while the line is still known.
 	kind := plainType(flag)
 	target := reflect.New(kind).Elem()
 	if flag.Target.Kind() == reflect.Pointer {
@@ -156,6 +163,8 @@ func decodeValue(texts []string, flag *kong.Flag) (any, error) {
 			return nil, wanted(kind, text, err)
 		}
 	}
+
+	// kong decodes a single value again from its text. A list is handed over as its items.
 	if !flag.IsSlice() {
 		if flag.Enum != "" && !flag.EnumMap()[fmt.Sprint(reflect.Indirect(target))] {
 			return nil, fmt.Errorf("want one of %s", strings.ReplaceAll(strings.Trim(flag.Enum, ","), ",", ", "))
@@ -190,6 +199,7 @@ func wanted(kind reflect.Type, text string, err error) error {
 	case kind == reflect.TypeFor[time.Duration]():
 		return errors.New("want a time with its unit, s, m or h, e.g. 30s or 10m")
 	case reflect.PointerTo(kind).Implements(reflect.TypeFor[encoding.TextUnmarshaler]()):
+		// Such a type's own message already says what it accepts.
 	case zero.CanInt(), zero.CanUint():
 		return errors.New("want a whole number")
 	case zero.CanFloat():

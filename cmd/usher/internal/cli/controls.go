@@ -11,6 +11,9 @@ import (
 	"golang.org/x/text/transform"
 )
 
+// This file keeps control characters out of a command's output. Text from a server may come from buyers, and could otherwise send
+// escape sequences to the operator's terminal.
+
 // isControl reports whether a character can command a terminal, or change the direction of text.
 func isControl(r rune) bool {
 	return unicode.IsControl(r) || r > unicode.MaxLatin1 && unicode.Is(unicode.Bidi_Control, r)
@@ -24,8 +27,8 @@ func replaceControl(r rune) rune {
 	return r
 }
 
-// Copy writes a file of some media type as the report. JSON keeps its value, with control characters escaped. Other formats have
-// no escapes, so they lose these characters on a terminal, and are copied exactly to files and pipes.
+// Copy writes a downloaded file to t.Out. In JSON, control characters are escaped, which keeps the value. Other formats have no
+// escapes, so their control characters are replaced on a terminal, and copied unchanged to files and pipes.
 func (t *Term) Copy(from io.Reader, mediaType string) error {
 	if strings.HasSuffix(mediaType, "json") {
 		return t.copyJSON(bufio.NewReader(from))
@@ -48,7 +51,7 @@ func (t *Term) copyJSON(from io.RuneReader) error {
 			return to.Flush()
 		case err != nil:
 			_ = to.Flush() // t.Out remembers its error
-		case r == '\r':
+		case r == '\r': // dropped
 		case replaceControl(r) != r:
 			_, err = fmt.Fprintf(to, `\u%04x`, r)
 		default:

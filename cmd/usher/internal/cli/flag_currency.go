@@ -7,23 +7,31 @@ import (
 	"github.com/usherhq/usher/transport/bookinglist"
 )
 
-// InCurrency returns a currency code, such as an event's, or "". Its methods add it to amounts such as $25.00, for ParseAmount.
+// This file lets users type an amount without a currency code, such as $25.00 or 25,00, when the currency is known from the event
+// or booking. It rewrites such amounts to the form that ParseAmount reads.
+
+// InCurrency returns the currency code to assume, or "" if there is none. It is a function because the lookup may call the server.
 type InCurrency func() string
 
-// Amount rewrites an amount. A bare whole number stays, since it may be meant in minor units.
+// Amount returns text with the currency code added. It returns text unchanged if it already has a code, cannot be parsed, or is a
+// bare whole number, which may be meant in minor units.
 func (currency InCurrency) Amount(text string) string {
 	plain, problem := ParseAmount(text)
 	hasCode := payment.IsCurrency(plain.Currency) && strings.Contains(strings.ToUpper(text), plain.Currency)
-	if hasCode || strings.Trim(text, "0123456789 ") == "" || currency() == "" {
+	isBareNumber := strings.Trim(text, "0123456789 ") == ""
+	if hasCode || isBareNumber || currency() == "" {
 		return text
 	}
-	if m, err := bookinglist.ParseAmount(text, currency()); err == nil && (problem != "" || m.Currency != plain.Currency) {
+
+	// Rewrite the amount only if ParseAmount would refuse it, or would read another currency.
+	m, err := bookinglist.ParseAmount(text, currency())
+	if err == nil && (problem != "" || m.Currency != plain.Currency) {
 		return m.String()
 	}
 	return text
 }
 
-// Prices rewrites the values of --price.
+// Prices splits the values of --price into single prices of the form CATEGORY=AMOUNT, and adds the currency code to each amount.
 func (currency InCurrency) Prices(values []string) []string {
 	return splitPrices(values, func(price string) string {
 		i := strings.LastIndexByte(price, '=') + 1

@@ -41,7 +41,7 @@ func (f File) Name() string {
 	return string(f)
 }
 
-// Problem formats a problem or a warning with its place, for messages.
+// Problem formats a problem or a warning with its location in the file, for messages.
 func (f File) Problem(p chart.Problem) string {
 	where := ": " + OnScreen(p.Where)
 	if p.Where == "chart" { // the whole file
@@ -50,12 +50,13 @@ func (f File) Problem(p chart.Problem) string {
 	return f.Name() + where + ": " + OnScreen(p.Problem)
 }
 
-// Question is Problem with the flag that answers it.
+// Question formats something that an importer found unclear in the file, followed by the flag that would settle it.
 func (f File) Question(q unclear.Question) string {
 	return f.Problem(chart.Problem{Where: q.Where, Problem: q.Problem + sheetHint(q)})
 }
 
-// Explain returns an error about the file. It first prints what is unclear in the file, if that is more than the error says.
+// Explain returns an error about the file. If the importer had one question, the error names the flag that answers it. If it had
+// several, Explain prints them all, and the error only counts them.
 func (f File) Explain(t *Term, questions []unclear.Question, err error) error {
 	switch len(questions) {
 	case 0:
@@ -93,7 +94,7 @@ func (f File) Read(t *Term) ([]byte, error) {
 	return data, err
 }
 
-// Chart reads the file as a chart, in any format. Of several problems the error names the first.
+// Chart reads the file as a chart, in any format. If the chart has several problems, the error names the first.
 func (f File) Chart(t *Term) (*chart.Chart, error) {
 	data, err := f.Read(t)
 	if err != nil {

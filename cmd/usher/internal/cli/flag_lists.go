@@ -5,10 +5,10 @@ import (
 	"strings"
 )
 
-// An environment variable can be set only once, so for a repeated flag it contains several values: one a line, or separated
-// by commas. A value may contain a comma itself, so a comma separates only if another value begins behind it.
+// An environment variable can be set only once, so for a repeatable flag it contains several values, separated by newlines or
+// commas. A value may itself contain a comma, so a comma separates only if another value begins after it.
 
-// ValueList splits such lists. begins reports whether a text begins with a value.
+// ValueList splits each of values into single values. begins reports whether the text after a comma begins a new value.
 func ValueList(values []string, begins func(string) bool) (all []string) {
 	for _, v := range values {
 		for line := range strings.Lines(v) {
@@ -33,6 +33,7 @@ func appendValue(all []string, v string) []string {
 	return all
 }
 
+// URLList splits lists of HTTP and HTTPS URLs.
 func URLList(values []string) []string {
 	return ValueList(values, func(s string) bool { return strings.HasPrefix(s, "http://") || strings.HasPrefix(s, "https://") })
 }

@@ -14,6 +14,8 @@ type Moment struct{ time.Time }
 // UnmarshalText reads RFC 3339 in any letter case, also with a space for the T, and times as the commands print them.
 func (m *Moment) UnmarshalText(text []byte) error {
 	s := strings.ToUpper(strings.Join(strings.Fields(string(text)), " "))
+
+	// Bring the text into the shape of RFC 3339: a T after the date, no other spaces, and Z for UTC.
 	joined := strings.ReplaceAll(strings.Replace(s, " ", "T", 1), " ", "")
 	if clock, utc := strings.CutSuffix(joined, "UTC"); utc {
 		joined = clock + "Z"
@@ -24,6 +26,8 @@ func (m *Moment) UnmarshalText(text []byte) error {
 			return nil
 		}
 	}
+
+	// If the text is valid as a local time, only its zone is missing.
 	if _, err := engine.ParseTime(s, ""); err == nil {
 		return fmt.Errorf("%q has no time zone: add Z for UTC, or an offset such as +02:00", s)
 	}

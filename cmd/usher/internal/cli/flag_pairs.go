@@ -24,7 +24,7 @@ func Pairs(texts []string, want string) (map[string]string, error) {
 	return all, nil
 }
 
-// Counts reads values of the form NAME=N, as Pairs does.
+// Counts reads values of the form NAME=N, where N is a whole number. want describes the form, for error messages.
 func Counts(texts []string, want string) (map[string]int, error) {
 	given, err := Pairs(texts, want)
 	if err != nil {

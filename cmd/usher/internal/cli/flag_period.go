@@ -14,7 +14,8 @@ type Period time.Duration
 func (p *Period) UnmarshalText(text []byte) error {
 	s := strings.ToLower(strings.ReplaceAll(string(text), " ", ""))
 	d, err := time.ParseDuration(s)
-	if days, inDays := strings.CutSuffix(strings.TrimSuffix(strings.TrimSuffix(s, "ays"), "ay"), "d"); inDays {
+	abbreviated := strings.TrimSuffix(strings.TrimSuffix(s, "ays"), "ay") // "14days" and "1day" become "14d" and "1d"
+	if days, inDays := strings.CutSuffix(abbreviated, "d"); inDays {
 		var n uint64
 		n, err = strconv.ParseUint(days, 10, 16)
 		d = time.Duration(n) * 24 * time.Hour

@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/transport/bookinglist"
 )
 
+// This file parses amounts of money on the command line. "25.00 EUR" is in whole euros, but "2500EUR", a whole number directly
+// followed by its currency, is in minor units such as cents. Any text that could be read either way is refused.
+
 // ParsePrice reads CATEGORY=AMOUNT, e.g. "Stalls=25.00 EUR", or premium=12000EUR in minor units. The last = separates,
 // because a category's name may contain one.
 func ParsePrice(text string) (string, engine.Money, error) {
@@ -31,42 +34,52 @@ var (
 	currencyForm = regexp.MustCompile(`^[A-Za-z]{3}$`)
 	// restOfNumber matches what follows the first comma in "₩55,000,Pit=…".
 	restOfNumber = regexp.MustCompile(`^[0-9][0-9.]*,`)
-	// currencySigns has the signs that count as codes, also for minor units.
+	// currencySigns replaces the signs that count as currency codes, even in amounts of minor units.
 	currencySigns = strings.NewReplacer("€", "EUR", "£", "GBP")
 )
 
-// ParseAmount reads an amount with its currency before or behind it. A whole number directly followed by its currency is in
-// minor units, as in all earlier versions. An ambiguous amount is a problem.
+// ParseAmount reads an amount with its currency before or after it. If the text is invalid or ambiguous, problem says what to write
+// instead.
 func ParseAmount(text string) (m engine.Money, problem string) {
+	// Split the text into the number and the letters around it.
 	typed := text
 	text = strings.Join(strings.Fields(currencySigns.Replace(text)), " ")
 	digits := strings.Trim(text, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz ")
 	before, behind, _ := strings.Cut(text, digits)
 	code := strings.TrimSpace(before + behind)
 	groups := numberForm.FindStringSubmatch(digits)
+
 	if groups == nil || !payment.IsCurrency(strings.ToUpper(code)) {
 		// Accept local notations, as in spreadsheets. Exceptions: ¥, which may be yen or yuan, and a whole number directly before
 		// letters, which may be meant as minor units.
 		local, err := bookinglist.ParseAmount(typed, "")
-		if err == nil && !strings.ContainsAny(typed, "¥￥") && (!strings.HasSuffix(text, digits+code) || code == "" || strings.ContainsAny(digits, ".,")) {
+		yenOrYuan := strings.ContainsAny(typed, "¥￥")
+		maybeMinorUnits := code != "" && strings.HasSuffix(text, digits+code) && !strings.ContainsAny(digits, ".,")
+		if err == nil && !yenOrYuan && !maybeMinorUnits {
 			return local, ""
 		}
 	}
 	if groups == nil || !currencyForm.MatchString(code) {
 		return m, "want an amount and its currency, e.g. 25.00EUR, with no more decimals than the currency has"
 	}
+
+	// Refuse what is ambiguous, and convert a number with decimals to minor units.
 	m.Currency = strings.ToUpper(code)
 	decimals := payment.Decimals(m.Currency)
-	switch minor := before == "" && behind == code; {
-	case groups[2] == "" && decimals > 0 && !minor:
+	integer := groups[1]
+	mark := groups[2]
+	fraction := groups[3]
+	inMinorUnits := before == "" && behind == code
+	switch {
+	case mark == "" && decimals > 0 && !inMinorUnits:
 		whole := digits + "." + strings.Repeat("0", decimals)
 		return m, fmt.Sprintf("write %s%s, or %s%s for minor units", whole, m.Currency, digits, m.Currency)
-	case len(groups[3]) > decimals:
+	case len(fraction) > decimals:
 		return m, fmt.Sprintf("%s has %d decimals: write e.g. %v, without a thousands separator", m.Currency, decimals, engine.Money{Amount: 2500 * int64(math.Pow10(decimals)), Currency: m.Currency})
-	case groups[2] == "," && len(groups[3]) == 3:
-		return m, fmt.Sprintf("write %s.%s%s or %s%s.%s%s: a comma could be a thousands separator", groups[1], groups[3], m.Currency, groups[1], groups[3], strings.Repeat("0", decimals), m.Currency)
-	case groups[2] != "":
-		digits = groups[1] + groups[3] + strings.Repeat("0", decimals-len(groups[3]))
+	case mark == "," && len(fraction) == 3:
+		return m, fmt.Sprintf("write %s.%s%s or %s%s.%s%s: a comma could be a thousands separator", integer, fraction, m.Currency, integer, fraction, strings.Repeat("0", decimals), m.Currency)
+	case mark != "":
+		digits = integer + fraction + strings.Repeat("0", decimals-len(fraction))
 	}
 	amount, err := strconv.ParseInt(digits, 10, 64)
 	if err != nil {
@@ -81,10 +94,14 @@ func ParseAmount(text string) (m engine.Money, problem string) {
 func DoubtfulPrice(text string) string {
 	category, price, err := ParsePrice(text)
 	digits := strings.TrimRight(text[strings.LastIndexByte(text, '=')+1:], "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz ")
-	if err != nil || price.Amount == 0 || strings.ContainsAny(digits, ".,") || price.Amount >= int64(math.Pow10(payment.Decimals(price.Currency))) {
+	if err != nil || price.Amount == 0 || strings.ContainsAny(digits, ".,") {
 		return ""
 	}
-	whole := engine.Money{Amount: price.Amount * int64(math.Pow10(payment.Decimals(price.Currency))), Currency: price.Currency}
+	minorPerUnit := int64(math.Pow10(payment.Decimals(price.Currency)))
+	if price.Amount >= minorPerUnit {
+		return ""
+	}
+	whole := engine.Money{Amount: price.Amount * minorPerUnit, Currency: price.Currency}
 	return fmt.Sprintf("%s costs %v, as whole numbers are minor units; %v would be --price %q", category, price, whole, category+"="+whole.String())
 }
 
@@ -94,11 +111,16 @@ func SplitPrices(values []string) []string {
 	return splitPrices(values, func(price string) string { return price })
 }
 
+// splitPrices splits values at each comma that follows a complete price. It applies rewrite to each price before parsing it.
 func splitPrices(values []string, rewrite func(string) string) (all []string) {
 	for _, v := range values {
 		from := 0
 		for i := range len(v) {
-			if v[i] != ',' || !strings.Contains(v[i:], "=") || i > 0 && numberForm.MatchString(v[i-1:i]) && restOfNumber.MatchString(v[i+1:]) {
+			if v[i] != ',' || !strings.Contains(v[i:], "=") {
+				continue
+			}
+			insideNumber := i > 0 && numberForm.MatchString(v[i-1:i]) && restOfNumber.MatchString(v[i+1:])
+			if insideNumber {
 				continue
 			}
 			if _, _, err := ParsePrice(rewrite(v[from:i])); err == nil {

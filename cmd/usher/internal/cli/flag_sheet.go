@@ -10,13 +10,16 @@ import (
 	"github.com/usherhq/usher/transport/unclear"
 )
 
+// This file holds the flags that the commands for importing spreadsheets share. An importer guesses what the columns and notations
+// mean. Where it cannot, it returns a question, which the user answers by running the command again with one of these flags.
+
 // SheetFlags are the flags of every command that reads a spreadsheet.
 type SheetFlags struct {
 	Column []string `env:"-" sep:"none" placeholder:"HEADER=FIELD" help:"Say what a column of the spreadsheet is, or HEADER=ignore. Repeat it for each column."`
 	Sheet  string   `env:"-" placeholder:"NAME" help:"The sheet of a workbook. Default: the one with such a list."`
 }
 
-// On returns a path, which may have a query, with the flags as parameters.
+// On returns the URL path with the flags added as query parameters. The path may already have a query.
 func (f SheetFlags) On(path string) string {
 	query := url.Values{"column": f.Column}
 	if f.Sheet != "" {
@@ -47,12 +50,12 @@ type AmountFlags struct {
 	Decimal  string `env:"-" enum:",point,comma" default:"" placeholder:"point|comma" help:"The decimal mark of the file's amounts. Default: inferred from them and their currency."`
 }
 
-// placeholders has the value to show in a hint, for each flag that is not of the form KEY=VALUE.
+// placeholders maps each flag that is not of the form KEY=VALUE to the value to show in a hint.
 var placeholders = map[string]string{
 	"currency": "CODE", "decimal": "point|comma", "dates": "day|month", "timezone": "ZONE", "event": "ID", "area": "ID", "sheet": "NAME",
 }
 
-// sheetHint returns a sentence with the flags that answer a question, to be appended to it. Each option of a reader is a flag of its command.
+// sheetHint returns a sentence to append to a question, which names the flags that answer it. q.Option is the name of the flag.
 func sheetHint(q unclear.Question) string {
 	if value := placeholders[q.Option]; value != "" {
 		return fmt.Sprintf(". Use --%s %s", q.Option, value)
@@ -81,12 +84,12 @@ func (r Reading) Print(t *Term) {
 			read = append(read, c.Header+"="+c.Field)
 		}
 	}
-	for _, row := range [][3]string{
+	for _, guess := range []struct{ about, value, flag string }{
 		{"columns", strings.Join(read, ", "), "column"}, {"currency", r.Guessed.Currency, "currency"},
 		{"decimal mark", r.Guessed.Decimal, "decimal"}, {"first in dates", r.Guessed.Dates, "dates"},
 	} {
-		if row[1] != "" {
-			t.Notef("%s: %s (change with --%s)", row[0], row[1], row[2])
+		if guess.value != "" {
+			t.Notef("%s: %s (change with --%s)", guess.about, guess.value, guess.flag)
 		}
 	}
 }

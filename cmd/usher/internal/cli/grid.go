@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	pageWidth   = 100 // characters a line that most terminals show
+	pageWidth   = 100 // the width of most terminals, in characters
 	maxNameWide = 40
 	columnGap   = "  "
 	blockGap    = "     "
@@ -19,7 +19,7 @@ const (
 // A Grid is a table of names with numbers. A long one is printed in several blocks side by side, so that a stadium's
 // sections fit on one screen.
 type Grid struct {
-	head  []string // of the names, then of each column of numbers
+	head  []string // the headings: first of the names, then of each column of numbers
 	Names []string
 	cells [][]int
 }

@@ -7,7 +7,8 @@ import (
 	"time"
 )
 
-// Progress is a progress bar on the error output. A terminal has it redrawn in place. A log gets a line every few seconds.
+// Progress is a progress bar on standard error. On a terminal, it is redrawn in place. Otherwise a line is written every few
+// seconds.
 type Progress struct {
 	out   *Output
 	units string

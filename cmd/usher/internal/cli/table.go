@@ -16,7 +16,7 @@ type Table struct {
 	Empty  string // printed instead of a table without rows
 	Next   string // the cursor of the next page, if there is one
 	Indent string
-	// Incomplete says that the server has left out what is in a halted group.
+	// Incomplete means that the server has left out the data of a Raft group that has halted.
 	Incomplete bool
 	rows       []string
 }

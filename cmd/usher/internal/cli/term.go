@@ -22,7 +22,8 @@ type Term struct {
 
 	LogsJSON bool // a program reads Err, one JSON object a line
 
-	// ReadEvent gets an event from the command's server, for its time zone, name and date; nil: the command has no server.
+	// ReadEvent fetches an event from the command's server, for its time zone, name and date. It is nil if the command has no
+	// server.
 	ReadEvent func(id string, into *engine.Event) error
 	events    map[string]*engine.Event // by id
 }

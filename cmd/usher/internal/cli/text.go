@@ -15,7 +15,7 @@ func Counted(n int, what string) string {
 	return fmt.Sprintf("%d %ss", n, what)
 }
 
-// OnScreen replaces the control characters in text from outside, and the characters that change the direction of text.
+// OnScreen makes untrusted text safe to print. It replaces control characters, and characters that change the direction of text.
 func OnScreen(s string) string {
 	return strings.Map(func(r rune) rune {
 		if isControl(r) {
@@ -40,7 +40,7 @@ func Joined(texts ...string) string {
 	return strings.Join(slices.DeleteFunc(texts, func(s string) bool { return s == "" }), ", ")
 }
 
-// GroupName returns a group's number, with a note for the directory.
+// GroupName returns the number of a Raft group. Group 0 is marked as the cluster's directory.
 func GroupName(no int) string {
 	if no == 0 {
 		return "0 (directory)"

@@ -24,7 +24,7 @@ func (t *Term) Time(eventID string, at time.Time) string {
 	return Time(t.event(eventID).Local(at))
 }
 
-// Event returns an event's id, with its name and its date if the id does not tell them.
+// Event returns an event's id for display, followed by its name, and by its current date if that is not the date in the id.
 func (t *Term) Event(eventID string) string {
 	e := t.event(eventID)
 	when := ""
@@ -34,10 +34,11 @@ func (t *Term) Event(eventID string) string {
 	return Joined(eventID, e.Name, when)
 }
 
-// When returns an event's date, with its show time if it has one. Its id has the first date, also after it was postponed.
+// When returns an event's current date, with its show time if it has one. The event's id keeps the original date after a
+// postponement.
 func When(e *engine.Event) string { return strings.TrimSpace(e.EventDate + " " + e.ShowTime) }
 
-// event reads each event once. One that cannot be read is empty.
+// event fetches an event, and caches it. It returns an empty event if the event cannot be read.
 func (t *Term) event(id string) *engine.Event {
 	if t.events[id] == nil {
 		t.events[id] = new(engine.Event)

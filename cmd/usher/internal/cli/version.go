@@ -20,7 +20,7 @@ import (
 // Release is the version that the builder set. main copies it here before anything calls ThisBuild.
 var Release string
 
-// archived has the commit and tag for builds from a source archive, which has no .git directory. git archive fills them in (see
+// archived holds the commit and tag for builds from a source archive, which has no .git directory. git archive fills them in (see
 // .gitattributes); in a checkout the file has only placeholders. Tags of the module transport/client are excluded.
 //
 //go:embed archived.txt

@@ -6,12 +6,13 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/https"
 )
 
-// CAFlag has the CA of a server whose certificate this machine does not trust by itself.
+// CAFlag is the flag --server-ca, for a server whose certificate authority (CA) this machine does not trust by default.
 type CAFlag struct {
 	ServerCA string `name:"server-ca" placeholder:"FILE" help:"The CA of the server's HTTPS certificate, if the system does not trust it."`
 }
 
-// Trust makes all clients of this process trust the CA. A process runs one command.
+// Trust makes all HTTP clients of this process trust the CA. Changing them globally is safe, because a process runs only one
+// command.
 func (f CAFlag) Trust() error {
 	if f.ServerCA == "" {
 		return nil

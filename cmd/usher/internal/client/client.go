@@ -51,7 +51,8 @@ type API struct {
 	keyFile string      // the source of the key in header, for messages; "" for none
 }
 
-// At returns the server at the address that a flag gave, with or without http://. Errors show example as an example.
+// At returns a client for the server at addr, which may lack the scheme. flag and example are used in the error for an invalid
+// address.
 func At(flag, addr, example string) (*API, error) {
 	full := strings.TrimSpace(addr)
 	if host, port, err := net.SplitHostPort(full); err == nil && !strings.Contains(port, "/") {
@@ -90,7 +91,7 @@ func (a *API) Unexpected(problem any) error {
 
 var userInURL = regexp.MustCompile(`(://)[^/?#\s]*@`)
 
-// WithoutUser returns a URL without its user, who may have a password, for messages.
+// WithoutUser removes the user name and password from a URL, for messages.
 func WithoutUser(url string) string { return userInURL.ReplaceAllString(url, "$1") }
 
 // Problem is an error response (RFC 9457).
@@ -186,8 +187,8 @@ func (a *API) request(ctx context.Context, r Request) (req *http.Request, err er
 // for a moment before a backup begins, and ends a connection that makes no progress.
 var Streaming = &http.Client{Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, ResponseHeaderTimeout: 2 * time.Minute}}
 
-// Open requests something of any length, and returns its body, which the caller closes. A response of another media type is an
-// error; "" stands for any.
+// Open requests a response of any length, and returns its body, which the caller closes. A response of another media type is an
+// error, unless mediaType is empty.
 func (a *API) Open(ctx context.Context, path, mediaType string) (io.ReadCloser, error) {
 	req, err := a.request(ctx, Get(path))
 	if err != nil {
@@ -212,7 +213,7 @@ func (a *API) Open(ctx context.Context, path, mediaType string) (io.ReadCloser, 
 	return nil, errors.Join(err, res.Body.Close())
 }
 
-// retryFor returns for how long a request that failed with err is retried.
+// retryFor returns for how long a request that ended with err is retried. The result is negative if it must not be retried.
 func (a *API) retryFor(err error) time.Duration {
 	isLocal := net.ParseIP(a.Base.Hostname()).IsLoopback() || a.Base.Hostname() == "localhost"
 	switch {
@@ -230,6 +231,7 @@ func isStarting(err error) bool {
 	return errors.As(err, &p) && p.Code == "starting"
 }
 
+// roundTrip sends a request once, and returns the status and the JSON body. A response that is neither empty nor JSON is an error.
 func (a *API) roundTrip(req *http.Request) (int, json.RawMessage, error) {
 	res, err := a.client.Do(req)
 	if err != nil {

@@ -17,8 +17,11 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// DrawList is the published list of a draw. Its CSV has a line of column names, then a line for
-// each entrant with tier and position.
+// This file verifies a waiting room's draw, which is the lottery that orders the people who came before the opening. The server
+// publishes a commitment, the hash of a secret seed, before the draw, and the seed and the list of entrants afterwards. Anyone can
+// then repeat the draw. A tier is a class of priority, and its number is called a lane.
+
+// DrawList is the published list of a draw. Its CSV has a header, and then a line for each entrant with id, tier and position.
 type DrawList struct {
 	Entrants  []waitroom.DrawEntry // their positions as published; Verify replaces them by the drawn ones
 	Tiers     []string             // by lane, in order of appearance
@@ -86,6 +89,8 @@ func (d *DrawList) Verify(draw *engine.Draw) error {
 	if !draw.Done {
 		return errors.New("the draw has not taken place yet")
 	}
+
+	// Decode what the server has published about the draw.
 	var seed, commitment, digest [32]byte
 	for _, f := range []struct {
 		name, text string
@@ -97,6 +102,8 @@ func (d *DrawList) Verify(draw *engine.Draw) error {
 		}
 		copy(f.to[:], raw)
 	}
+
+	// The seed must be the one that was promised, and the list must name each entrant once.
 	switch {
 	case sha256.Sum256(seed[:]) != commitment:
 		return fmt.Errorf("the seed does not match the commitment: its SHA-256 is %x, the commitment is %x", sha256.Sum256(seed[:]), commitment)
@@ -106,6 +113,8 @@ func (d *DrawList) Verify(draw *engine.Draw) error {
 	if err := d.distinct(); err != nil {
 		return err
 	}
+
+	// Repeat the draw, and compare its digest and every position.
 	if got := waitroom.Redraw(seed, d.Entrants); got != digest {
 		return fmt.Errorf("the list does not match the draw: its digest is %x, the digest of the draw is %x", got, digest)
 	}

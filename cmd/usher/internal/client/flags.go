@@ -14,6 +14,9 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
+// This file defines the sets of flags that commands embed to reach a server. A server has two listeners: the API (--server), and
+// the operations listener for administration (--admin). Each set's method API returns a client for one of them.
+
 // The default addresses of the API and of the operations listener.
 const (
 	DefaultServer = "http://127.0.0.1:8080"
@@ -49,25 +52,25 @@ func (f WriteFlags) API() (*API, error) {
 	return a, err
 }
 
-// AdminRead is ReadFlags for the operations listener.
+// AdminRead holds the flags of a command that shows one resource of the operations listener.
 type AdminRead struct {
 	cli.JSONFlag
 	AdminFlag
 }
 
-// AdminList is ListFlags for the operations listener.
+// AdminList holds the flags of a command that prints a page of a list of the operations listener.
 type AdminList struct {
 	pageFlags
 	AdminRead
 }
 
-// AdminWrite is WriteFlags for the operations listener, which takes no idempotency keys.
+// AdminWrite holds the flags of a command that makes a change through the operations listener, which takes no idempotency keys.
 type AdminWrite struct {
 	cli.JSONFlag
 	AdminChange
 }
 
-// ServerFlag has the address of the API, and the credentials for it.
+// ServerFlag holds the address of the API, and the credentials for it.
 type ServerFlag struct {
 	Server string `default:"http://127.0.0.1:8080" placeholder:"ADDR" help:"The server's address."`
 	CAFlag
@@ -97,7 +100,7 @@ func (f ServerFlag) Arg() string {
 	return " --server " + cli.ShellQuoted(f.Server)
 }
 
-// AdminFlag has the address of the operations listener, and the credentials for it.
+// AdminFlag holds the address of the operations listener, and the credentials for it.
 type AdminFlag struct {
 	Admin string `default:"http://127.0.0.1:9090" placeholder:"ADDR" help:"The operations listener of any node of the cluster."`
 	CAFlag

@@ -13,7 +13,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
-// KeyFlag has the key that a command shows to the server.
+// KeyFlag is the flag --key-file, which names the API key with which a command authenticates.
 type KeyFlag struct {
 	KeyFile string `placeholder:"FILE" help:"File with the secret of a key, as usher key create prints it. Required once the server has keys."`
 }
@@ -39,7 +39,8 @@ func (f KeyFlag) authenticate(a *API) error {
 	return nil
 }
 
-// ReadKey reads a secret from a file, which may have all that usher key create printed. Errors never contain the file's text.
+// ReadKey reads an API key's secret from a file, which may contain the whole output of usher key create. Errors never quote the
+// file's text.
 func ReadKey(path string) (string, error) {
 	if secretForm.MatchString(path) {
 		return "", errors.New("it takes the name of a file with the secret, not the secret itself")
@@ -56,6 +57,8 @@ func ReadKey(path string) (string, error) {
 	if err != nil {
 		return "", err
 	}
+
+	// Look for exactly one secret in the text.
 	text := strings.TrimSpace(string(raw))
 	secrets := secretForm.FindAllString(text, -1)
 	slices.Sort(secrets)
@@ -75,7 +78,7 @@ func ReadKey(path string) (string, error) {
 	return text, nil // a token of a buyer, or of the application that embeds Usher
 }
 
-// refusal is a problem with the key of a command. Its text says what to do.
+// refusal is a server's rejection of the command's key, with a text that says what to do.
 type refusal struct {
 	text string
 	*Problem

@@ -13,6 +13,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file is what most commands use to call a server: they build a Request, and hand it to Show, Send, Remove or Download.
+
 // Request is a call of a server. Its Body is sent as JSON, except that a []byte is sent as it is, without a media type.
 type Request struct {
 	Method, Path string
@@ -30,7 +32,7 @@ func ChartPath(id string) string   { return "/v1/charts/" + url.PathEscape(id) }
 func HoldPath(id string) string    { return "/v1/reservations/" + url.PathEscape(id) }
 func BookingPath(id string) string { return "/v1/bookings/" + url.PathEscape(id) }
 
-// Query has the parameters of a request. Empty ones are not sent.
+// Query holds the query parameters of a request. Parameters with an empty value are not sent.
 type Query map[string]string
 
 // On returns path with the query.
@@ -72,7 +74,8 @@ func Show[T any](ctx context.Context, t *cli.Term, c Command, r Request, print f
 	return err
 }
 
-// ShowAndReturn is Show for a command whose exit code depends on the response.
+// ShowAndReturn sends a request, prints the response as text or JSON, and also returns it, for commands whose exit code depends on
+// it.
 func ShowAndReturn[T any](ctx context.Context, t *cli.Term, c Command, r Request, print func(*cli.Term, *T)) (*T, error) {
 	response := new(T)
 	raw, err := Send(ctx, c, r, response)
@@ -86,7 +89,8 @@ func ShowAndReturn[T any](ctx context.Context, t *cli.Term, c Command, r Request
 	return response, nil
 }
 
-// Send is [API.Do] for a command that makes a single request.
+// Send sends a request to a command's server, and returns the response's JSON. It also decodes the JSON into response, unless that
+// is nil.
 func Send(ctx context.Context, to Target, r Request, response any) (json.RawMessage, error) {
 	a, err := to.API()
 	if err != nil {
@@ -121,7 +125,7 @@ func Download(ctx context.Context, t *cli.Term, from Target, path, format string
 	return nil
 }
 
-// mediaTypes has the media type for each value of --format.
+// mediaTypes maps each value of --format to its media type.
 var mediaTypes = map[string]string{
 	"csv": "text/csv", "ndjson": "application/x-ndjson", "html": "text/html",
 	"xlsx": "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",

@@ -14,7 +14,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
-// AuditCmd lists what operators did.
+// AuditCmd is usher audit. It lists the server's audit log, which records the changes that operators have made.
 type AuditCmd struct {
 	About string `placeholder:"TEXT" help:"Only changes whose path contains this text, e.g. an event id."`
 	Key   string `placeholder:"KEY_ID" help:"Only changes made with this key, or in the session with this id."`

@@ -8,6 +8,8 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 )
 
+// This file helps commands to build the JSON body of a request from their flags.
+
 // object is a JSON object in the body of a request.
 type object = map[string]any
 
@@ -15,7 +17,8 @@ type object = map[string]any
 func addGiven(body, flags object) object {
 	for name, value := range flags {
 		v := reflect.ValueOf(value)
-		if isList := v.Kind() == reflect.Slice || v.Kind() == reflect.Map; !v.IsZero() && (!isList || v.Len() > 0) {
+		isEmptyList := (v.Kind() == reflect.Slice || v.Kind() == reflect.Map) && v.Len() == 0
+		if !v.IsZero() && !isEmptyList {
 			body[name] = value
 		}
 	}

@@ -15,7 +15,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// BookingsCmd groups the commands for what was sold.
+// BookingsCmd is usher bookings. Each subcommand is a struct of flags, whose Run method calls a server's HTTP API and prints the
+// response.
 type BookingsCmd struct {
 	Create         bookingsCreateCmd         `cmd:"" help:"Book a hold, e.g. when its invoice was paid."`
 	List           bookingsListCmd           `cmd:"" help:"Find bookings by code, event, holder, order number, name, e-mail or metadata."`
@@ -63,7 +64,8 @@ func (f *paymentFlags) addPayment(body object) error {
 	return nil
 }
 
-// orderFlags have what a shop stores with a booking. They ignore the environment, which would put one buyer on all bookings.
+// orderFlags hold the details that a shop stores with a booking. They ignore environment variables, which would put one buyer on
+// all bookings.
 type orderFlags struct {
 	Order *string  `env:"-" placeholder:"NUMBER" help:"Your own order number."`
 	Email *string  `env:"-" placeholder:"ADDRESS" help:"The buyer's e-mail address."`
@@ -72,7 +74,7 @@ type orderFlags struct {
 	Field []string `env:"-" sep:"none" placeholder:"KEY=VALUE" help:"A metadata entry, e.g. school=Northside. Repeatable."`
 }
 
-// order returns the flags as fields of a request. What is given as empty becomes null, which removes it.
+// order returns the flags as fields of a request. A flag with an empty value becomes null, which removes the field.
 func (f *orderFlags) order() (object, error) {
 	orNull := func(text string) any {
 		if text == "" {
@@ -152,7 +154,8 @@ type bookingsListCmd struct {
 
 // Run prints a page of the bookings that match all flags.
 func (c *bookingsListCmd) Run(ctx context.Context, t *cli.Term) error {
-	if c.Code+c.Event+c.Holder+c.Order+c.Email+c.Name+c.Field+c.Search == "" && !c.Newest {
+	hasFilter := cmp.Or(c.Code, c.Event, c.Holder, c.Order, c.Email, c.Name, c.Field, c.Search) != ""
+	if !hasFilter && !c.Newest {
 		return errors.New("a filter is required: --code, --event, --holder, --order, --email, --name or --field, or else --search or --newest")
 	}
 	field := c.Field
@@ -257,7 +260,8 @@ func (c *bookingsCancelCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/cancel", body), printBooking)
 }
 
-// printBooking prints a line for each thing that is known of a booking, and one for each ticket. A span has one for all its tickets.
+// printBooking prints a line for each known detail of a booking, and a line for each ticket. A stay over consecutive events gets
+// one line for all its tickets.
 func printBooking(t *cli.Term, b *engine.Booking) {
 	t.Warn(b.Warnings)
 	t.Line("%s is %s", b.BookingID, b.Status)

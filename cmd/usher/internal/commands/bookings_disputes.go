@@ -8,6 +8,9 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 )
 
+// This file implements usher bookings dispute and usher bookings disputes. A dispute is a chargeback: a buyer has asked their bank
+// to reverse a payment.
+
 type bookingsDisputeCmd struct {
 	Booking   string `arg:"" placeholder:"BOOKING" help:"The booking (book_…)."`
 	Dispute   string `arg:"" placeholder:"DISPUTE" help:"The dispute's ID at the payment provider."`

@@ -10,6 +10,7 @@ import (
 	"github.com/usherhq/usher/engine/history"
 )
 
+// bookingsHistoryCmd is usher bookings history. It lists what has happened to a booking, with the seats and the money involved.
 type bookingsHistoryCmd struct {
 	Booking string `arg:"" placeholder:"BOOKING" help:"The booking (book_…), or its code."`
 	client.ReadFlags

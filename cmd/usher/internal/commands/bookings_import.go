@@ -17,7 +17,8 @@ import (
 	"github.com/usherhq/usher/transport/unclear"
 )
 
-// bookingsImportCmd sends the bookings of a file with POST /v1/bookings/import.
+// bookingsImportCmd is usher bookings import. It reads bookings that were sold in another system from a spreadsheet, and sends them
+// in batches to POST /v1/bookings/import.
 type bookingsImportCmd struct {
 	File     cli.File `arg:"" help:"The bookings: CSV, XLSX or ODS with a line for each seat; - for standard input."`
 	Event    string   `placeholder:"ID" help:"The event for lines that do not name one."`
@@ -55,7 +56,7 @@ type importItem struct {
 	engine.OrderDetails
 }
 
-// importTicket is engine.ImportTicket as the request has it.
+// importTicket is the JSON form of engine.ImportTicket.
 type importTicket struct {
 	SeatID     string        `json:"seat_id,omitempty"`
 	AreaID     string        `json:"area_id,omitempty"`
@@ -91,6 +92,9 @@ func (c *bookingsImportCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err != nil {
 		return err
 	}
+
+	// Parse the file here. The reader needs events and their charts from the server to match the seats. What it cannot interpret
+	// comes back as questions, which the user answers with flags.
 	o.Event = eventsOf(ctx, server)
 	list, err := bookinglist.ReadContext(ctx, data, o)
 	if err != nil {
@@ -104,6 +108,8 @@ func (c *bookingsImportCmd) Run(ctx context.Context, t *cli.Term) error {
 	for _, w := range list.Warnings {
 		fmt.Fprintln(t.Err, "note:", c.File.Problem(w))
 	}
+
+	// Send the bookings in batches that are limited both in bookings and in tickets, until one batch fails.
 	var rejected unclear.Groups
 	counts := make(map[engine.ImportStatus]int)
 	for rest := list.Bookings; len(rest) > 0 && err == nil; {
@@ -114,6 +120,8 @@ func (c *bookingsImportCmd) Run(ctx context.Context, t *cli.Term) error {
 		err = c.send(ctx, t, server, rest[:n], counts, &rejected)
 		rest = rest[n:]
 	}
+
+	// Report the lines that could not be read, the bookings that were refused, and the totals.
 	for _, q := range append(list.Grouped, rejected.List()...) {
 		fmt.Fprintln(t.Err, c.File.Question(q))
 	}
@@ -174,7 +182,7 @@ func chartOf(ctx context.Context, server *client.API, e *engine.Event) (*chart.C
 	return charts.Import(data, "usher", "")
 }
 
-// send imports some of the bookings, and collects those that were refused.
+// send imports one batch. It counts the outcomes in counts, and prints each as JSON or adds the refused bookings to rejected.
 func (c *bookingsImportCmd) send(ctx context.Context, t *cli.Term, server *client.API, batch []bookinglist.Booking, counts map[engine.ImportStatus]int, rejected *unclear.Groups) error {
 	items := make([]importItem, len(batch))
 	for i, b := range batch {

@@ -12,6 +12,10 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
+// This file holds the subcommands of usher bookings that deal with money. A booking's ledger lists its payments and refunds. A
+// refund is "owed" while staff have yet to pay it out by hand, as for a cash sale. Money is "kept" if a cancellation did not refund
+// it.
+
 type bookingsLedgerCmd struct {
 	Booking string `arg:"" placeholder:"BOOKING" help:"The booking (book_…)."`
 	client.ReadFlags
@@ -71,6 +75,7 @@ func (c *bookingsCorrectPaymentCmd) Run(ctx context.Context, t *cli.Term) error 
 
 // printMoney prints a booking's payment and sums. Only what has reached the buyer counts as refunded.
 func printMoney(t *cli.Term, b *engine.Booking) {
+	// A payment is shown as still refunding while money is owed.
 	l := cmp.Or(b.Ledger, &ledger.Ledger{})
 	status := b.PaymentStatus
 	refunded := int64(0)

@@ -10,7 +10,8 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 )
 
-// bookingsMoveCmd gives tickets other seats or types with POST /v1/bookings/{booking_id}/move.
+// bookingsMoveCmd is usher bookings move. It gives a booking's tickets other seats, other ticket types or another night, with POST
+// /v1/bookings/{booking_id}/move. The payment flags pay for a difference in price.
 type bookingsMoveCmd struct {
 	Booking    string   `arg:"" placeholder:"BOOKING" help:"The booking (book_…)."`
 	Seats      []string `arg:"" optional:"" sep:"none" placeholder:"FROM=TO" help:"A seat or ticket of the booking and the seat that replaces it, e.g. A-1=C-7. If the new ones cost more, give --paid or --payment."`
@@ -61,6 +62,7 @@ type dryRunFlag struct {
 	DryRun bool `env:"-" help:"Only show what would be charged, refunded and kept."`
 }
 
+// printPreview prints what a dry run of a move or a cancellation would charge, refund and keep.
 func printPreview(t *cli.Term, p *ledger.Preview) {
 	t.Line("nothing was changed")
 	printUnlessZero(t, "due", p.Due, p.Currency)
@@ -86,7 +88,7 @@ func (c *bookingsReissueCmd) Run(ctx context.Context, t *cli.Term) error {
 
 type movedBooking struct {
 	engine.Booking
-	Payment *engine.HoldPayment // of the difference, while it is pending
+	Payment *engine.HoldPayment // the payment of the price difference, while it is pending
 }
 
 func printMove(t *cli.Term, b *movedBooking) {

@@ -8,6 +8,9 @@ import (
 	"github.com/usherhq/usher/engine/draft"
 )
 
+// This file holds the subcommands of usher chart for drafts. A draft is a seat map in progress, which the console's chart designer
+// has saved.
+
 // chartDraftsCmd prints GET /v1/drafts.
 type chartDraftsCmd struct {
 	Words string `arg:"" optional:"" help:"A part of the name or of the id."`

@@ -18,7 +18,8 @@ import (
 	"github.com/usherhq/usher/transport/charts"
 )
 
-// chartImportCmd sends a seat map with PUT /v1/charts/{chart_id}.
+// chartImportCmd is usher chart import. It uploads a seat map with PUT /v1/charts/{chart_id}. The server recognizes and parses the
+// file, and the command prints how the file was understood.
 type chartImportCmd struct {
 	File     cli.File `arg:"" help:"The seat map: a spreadsheet, a seating plan of pretix, a chart of seats.io, or Usher's own JSON; - for standard input."`
 	ChartID  string   `placeholder:"ID" help:"Id to store the seat map under. Not needed with --dry-run."`
@@ -44,6 +45,7 @@ func (c *chartImportCmd) Validate() error {
 
 // Run stores the chart, or lists what is wrong with it.
 func (c *chartImportCmd) Run(ctx context.Context, t *cli.Term) error {
+	// A dry run needs no data, so unless the user has named a server, it uses a temporary server in this process.
 	at := c.ServerChange
 	if c.DryRun && at.Server == client.DefaultServer {
 		addr, end, err := dryServer()
@@ -89,7 +91,7 @@ func (c *chartImportCmd) switches() map[string]string {
 	return given
 }
 
-// refused prints how the file was read and every problem with its place, and returns the command's error.
+// refused prints how the file was read and every problem with its location, and returns the command's error.
 func (c *chartImportCmd) refused(t *cli.Term, raw json.RawMessage, bad *client.Problem) error {
 	var more struct {
 		Total  int           `json:"problems_total"`

@@ -15,6 +15,8 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
+// This file prints the result of usher chart import: a summary of the seat map as the server understood it.
+
 // Longer lists are cut off; --json has all of them.
 const (
 	maxSectionsShown = 200
@@ -30,6 +32,8 @@ func (c *chartImportCmd) report(t *cli.Term, status int, raw json.RawMessage) er
 	if err := json.Unmarshal(raw, &a); err != nil {
 		return fmt.Errorf("the server's response: %w", err)
 	}
+
+	// Print what the chart contains, how the file was read, and the warnings.
 	if a.Format != "" { // older servers do not describe the chart
 		c.printContents(t, &a)
 	}
@@ -41,6 +45,8 @@ func (c *chartImportCmd) report(t *cli.Term, status int, raw json.RawMessage) er
 	if len(a.Warnings) > 0 {
 		t.Printf("\n")
 	}
+
+	// Say what was stored, and suggest the next command.
 	if a.DryRun {
 		t.Printf("%s can be used%s; nothing was stored. To store it:\n\n  %s\n", c.File.Name(), warned(len(a.Warnings)), c.importCommand())
 		return nil
@@ -64,6 +70,7 @@ func warned(n int) string {
 	return ", with " + cli.Counted(n, "warning")
 }
 
+// printContents prints a line of totals, and then tables of the categories, sections and standing areas.
 func (c *chartImportCmd) printContents(t *cli.Term, a *transport.ChartReport) {
 	in := &a.Contents
 	var pieces []string
@@ -111,12 +118,12 @@ func (c *chartImportCmd) printContents(t *cli.Term, a *transport.ChartReport) {
 	}
 }
 
-// countedWithCommas is like cli.Counted, with commas in large numbers.
+// countedWithCommas returns a number with its noun, such as "1 seat" or "39,616 seats".
 func countedWithCommas(n int, what string) string {
 	return strings.Replace(cli.Counted(n, what), fmt.Sprint(n), humanize.Comma(int64(n)), 1)
 }
 
-// printProblems prints each problem or warning with its place, one a line.
+// printProblems prints a line for each problem or warning, with its location in the file.
 func (c *chartImportCmd) printProblems(t *cli.Term, all []chart.Problem) {
 	for _, p := range all[:min(len(all), maxProblemsShown)] {
 		t.Printf("%s\n", c.File.Problem(p))
@@ -138,6 +145,7 @@ func (c *chartImportCmd) printNext(t *cli.Term, a *transport.ChartReport) {
 	t.Printf("\n")
 }
 
+// importCommand returns the command line that repeats a dry run for real.
 func (c *chartImportCmd) importCommand() string {
 	command := "usher chart import " + cli.ShellQuoted(string(c.File)) + " --chart-id " + c.ChartID
 	if c.Format != "" {

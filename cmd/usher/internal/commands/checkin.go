@@ -20,6 +20,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file implements usher checkin, for the doors of a venue. A door either checks each ticket with the server, or works offline
+// from a downloaded list (checkin_offline.go) and uploads its scans later.
+
 // CheckinCmd groups the commands for the doors of a venue.
 type CheckinCmd struct {
 	Scan  checkinScanCmd  `cmd:"" help:"Check tickets in, reading them line by line, as scanners type them."`
@@ -38,6 +41,7 @@ type checkinScanCmd struct {
 
 // Run reads tickets until the input ends. A ticket that is refused is not an error of the command.
 func (c *checkinScanCmd) Run(ctx context.Context, t *cli.Term) error {
+	// Choose how tickets are checked: by the server, or from the offline directory.
 	checkIn, err := c.online()
 	if c.Offline != "" {
 		var s *offlineScanner
@@ -51,6 +55,8 @@ func (c *checkinScanCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err != nil {
 		return err
 	}
+
+	// Print a verdict for each line. A 4xx response refuses only that ticket, unless it is about the door's own credentials.
 	lines := bufio.NewScanner(system.Decoded(t.In))
 	for lines.Scan() && ctx.Err() == nil {
 		text := strings.TrimSpace(lines.Text())
@@ -81,7 +87,7 @@ func (c *checkinScanCmd) Run(ctx context.Context, t *cli.Term) error {
 	return lines.Err()
 }
 
-// withCheckin adds the id that usher checkin undo needs to a line, if there is one.
+// withCheckin appends a check-in's id to a line of output, because usher checkin undo needs the id. The id may be empty.
 func withCheckin(line, id string) string { return strings.TrimSpace(line + "  " + id) }
 
 // online returns a function that checks a ticket in at the server. A request whose response is lost is retried with its idempotency key.
@@ -115,9 +121,11 @@ func postCheckin(ctx context.Context, server *client.API, b checkinBody) (*engin
 // placeOf says where a ticket's holder sits or stands. It adds the ticket's type and name, which the door may want to verify.
 func placeOf(t *engine.Ticket) string {
 	var pieces []string
-	for _, p := range [][2]string{{"", t.AreaID}, {"", t.Section}, {"row ", t.Row}, {"seat ", t.Number}, {"", t.TicketType}, {"", t.Name}} {
-		if p[1] != "" {
-			pieces = append(pieces, p[0]+p[1])
+	for _, field := range []struct{ label, value string }{
+		{"", t.AreaID}, {"", t.Section}, {"row ", t.Row}, {"seat ", t.Number}, {"", t.TicketType}, {"", t.Name},
+	} {
+		if field.value != "" {
+			pieces = append(pieces, field.label+field.value)
 		}
 	}
 	place := strings.Join(pieces, ", ")
@@ -132,7 +140,8 @@ type checkinSendCmd struct {
 	client.ServerFlag
 }
 
-// Run sends all scans of the directory. It is safe to retry: each scan has the same key every time.
+// Run uploads all scans in the directory, and prints those that the server refuses. It is safe to retry, because each scan's
+// idempotency key is a hash of the scan.
 func (c *checkinSendCmd) Run(ctx context.Context, t *cli.Term) error {
 	server, err := c.API()
 	if err != nil {

@@ -19,8 +19,9 @@ import (
 	"github.com/usherhq/usher/engine/keyboard"
 )
 
-// This file checks tickets without a network, with an event's public keys and its list of valid tickets. It appends each scan to a
-// file, which usher checkin send uploads later.
+// This file checks tickets without a network, using an event's public keys and its list of valid tickets. It appends each scan to a
+// file, which usher checkin send uploads later. A scanner reads a ticket's signed JWT, a typed ticket id, or a pass, which is one
+// code for the same seat on several nights. The type engine.Guest is an entry of the list: a ticket and its check-in state.
 
 // The files in a scanner's directory.
 const (
@@ -31,22 +32,22 @@ const (
 	scansFile = "scans.ndjson"
 )
 
-// offlineScan is a ticket with which somebody came in or left.
+// offlineScan records that somebody came in or left with a ticket. It is one line of scansFile.
 type offlineScan struct {
 	Ticket string    `json:"ticket"`
 	Door   string    `json:"door,omitempty"`
 	At     time.Time `json:"scanned_at"`
 	Exit   bool      `json:"exit,omitempty"`
-	// Listed is the ticket as the list had it. Scans of older releases lack it.
+	// Listed is the ticket's entry in the downloaded list. Scans by older releases lack it.
 	Listed engine.Ticket `json:"listed,omitzero"`
 }
 
 // offlineScanner checks the tickets of one event.
 type offlineScanner struct {
 	keys    map[string]ed25519.PublicKey
-	tickets map[string]*engine.Guest
-	passes  map[string]string    // ticket ids by engine.PassHash
-	lost    []engine.TicketRange // tickets whose sale was lost when a backup was restored
+	tickets map[string]*engine.Guest // by ticket id
+	passes  map[string]string        // ticket ids by engine.PassHash
+	lost    []engine.TicketRange     // tickets whose sale was lost when a backup was restored
 	scans   *os.File
 	local   func(time.Time) time.Time
 	now     func() time.Time
@@ -62,6 +63,8 @@ func openScanner(folder string) (*offlineScanner, error) {
 	if data, err := os.ReadFile(filepath.Join(folder, lostFile)); err == nil && json.Unmarshal(data, &list) == nil {
 		s.lost = list.Lost // without it, lost tickets are rejected as unlisted
 	}
+
+	// Replay this door's earlier scans, so that a restart does not admit a ticket twice.
 	scans, err := readScans(folder)
 	if err != nil {
 		return nil, err
@@ -75,8 +78,8 @@ func openScanner(folder string) (*offlineScanner, error) {
 	return s, err
 }
 
-// venueTime returns a function that converts to the time zone of a directory's event. Earlier releases did not download the event, so
-// without it that is the zone of this machine, which stands at the door.
+// venueTime returns a function that converts times to the time zone of the directory's event. Earlier releases did not download the
+// event. In that case it uses the zone of this machine, which stands at the venue's door.
 func venueTime(folder string) func(time.Time) time.Time {
 	var event engine.Event
 	data, err := os.ReadFile(filepath.Join(folder, eventFile))
@@ -118,7 +121,7 @@ func (s *offlineScanner) readList(path string) error {
 	})
 }
 
-// readScans returns the scans that a directory has, in order.
+// readScans returns the scans that are stored in a directory, in order.
 func readScans(folder string) (all []offlineScan, err error) {
 	err = eachLine(filepath.Join(folder, scansFile), func(scan *offlineScan) { all = append(all, *scan) })
 	if errors.Is(err, os.ErrNotExist) {
@@ -127,6 +130,7 @@ func readScans(folder string) (all []offlineScan, err error) {
 	return all, err
 }
 
+// eachLine decodes each line of a file as JSON, and calls do with the result.
 func eachLine[T any](path string, do func(*T)) error {
 	f, err := os.Open(path)
 	if err != nil {
@@ -173,6 +177,7 @@ func (s *offlineScanner) idIn(text string) (string, error) {
 
 // CheckIn lets somebody in or out, or returns a *refusedScanError. Other errors mean that the scan could not be stored.
 func (s *offlineScanner) CheckIn(text, door string, exit bool) (*engine.Checkin, error) {
+	// A barcode scanner types like a keyboard, and the wrong layout garbles the text. fault describes what was repaired.
 	text, fault := keyboard.Recover(strings.TrimSpace(text))
 	g, err := s.admit(text, door, exit)
 	switch refused, ok := errors.AsType[*refusedScanError](err); {
@@ -184,8 +189,10 @@ func (s *offlineScanner) CheckIn(text, door string, exit bool) (*engine.Checkin,
 	return &engine.Checkin{Ticket: g.Ticket, Exit: exit, ScannerFault: fault}, nil
 }
 
+// admit checks a scanned text against the list, stores the scan, and returns the ticket's entry.
 func (s *offlineScanner) admit(text, door string, exit bool) (*engine.Guest, error) {
-	if pass, ok := engine.PassID(text); ok { // the scan is stored as its ticket's, since the pass would admit to other nights too
+	// Find the ticket. A pass is replaced by its ticket for this event, because the pass would admit to other nights too.
+	if pass, ok := engine.PassID(text); ok {
 		text = s.passes[engine.PassHash(pass)]
 		if text == "" {
 			return nil, &refusedScanError{"the pass is not in the list: it does not include this event, or no longer, or was issued after the list was made"}
@@ -196,8 +203,11 @@ func (s *offlineScanner) admit(text, door string, exit bool) (*engine.Guest, err
 		return nil, err
 	}
 	g := s.tickets[id]
+
+	// Refuse a ticket that is not valid, or whose holder is already inside.
+	isSigned := strings.Contains(text, ".")
 	switch {
-	case strings.Contains(text, ".") && slices.ContainsFunc(s.lost, func(r engine.TicketRange) bool { return r.From < id && id < r.To }):
+	case isSigned && slices.ContainsFunc(s.lost, func(r engine.TicketRange) bool { return r.From < id && id < r.To }):
 		return nil, &refusedScanError{"the ticket is genuine, but its sale was lost when a backup was restored: send the guest to the box office"}
 	case g == nil:
 		return nil, &refusedScanError{"the ticket is not in the list: it was cancelled or moved, or sold after the list was made"}
@@ -208,6 +218,8 @@ func (s *offlineScanner) admit(text, door string, exit bool) (*engine.Guest, err
 		}
 		return nil, &refusedScanError{fmt.Sprintf("already checked in%s, %s", where, engine.FormatTime(s.local(*g.CheckedInAt)))}
 	}
+
+	// Store the scan before it takes effect.
 	scan := offlineScan{Ticket: text, Door: door, At: s.now().UTC(), Exit: exit, Listed: g.Ticket}
 	line, err := json.Marshal(scan)
 	if err != nil {
@@ -220,6 +232,7 @@ func (s *offlineScanner) admit(text, door string, exit bool) (*engine.Guest, err
 	return g, nil
 }
 
+// enter updates a ticket's check-in state in memory.
 func (s *offlineScanner) enter(g *engine.Guest, scan offlineScan) {
 	if scan.Exit {
 		g.LeftAt = &scan.At

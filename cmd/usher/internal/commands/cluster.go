@@ -15,6 +15,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file implements usher cluster. A cluster's data is divided into Raft groups. Each group has a leader and a few voters, which
+// are the nodes whose replicas count towards its majority.
+
 // ClusterCmd groups the commands that operate a cluster. They call the operations listener of any node.
 type ClusterCmd struct {
 	Status   clusterStatusCmd   `cmd:"" help:"Show the nodes, and the leader and the voters of each group."`
@@ -35,6 +38,7 @@ func (c *clusterStatusCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Get("/cluster"), printCluster)
 }
 
+// printCluster prints a table of the nodes, a table of the groups, and the problems.
 func printCluster(t *cli.Term, v *engine.ClusterView) {
 	switch {
 	case !v.Cluster.IsZero():
@@ -64,7 +68,7 @@ func printCluster(t *cli.Term, v *engine.ClusterView) {
 		if !g.Quorum {
 			leader = strings.TrimSpace(leader + " NO QUORUM")
 		}
-		if len(g.Panics) > 0 && len(g.Panics) == len(g.Lag) {
+		if allReplicasPanicked := len(g.Panics) > 0 && len(g.Panics) == len(g.Lag); allReplicasPanicked {
 			leader = strings.TrimSpace(leader + " HALTED")
 		}
 		groups.Add(cli.GroupName(g.Group), leader, g.Term, joinNames(g.Voters), joinNames(g.Wanted), joinNames(g.Others), g.Commit, listBehind(g.Lag), yesOrNo(g.Selling))
@@ -109,13 +113,14 @@ func listBehind(lag map[string]uint64) string {
 	return joinNames(out)
 }
 
-// nodeChange has the flags and the call that add, drain and remove share.
+// nodeChange holds the flags that add, drain and remove share.
 type nodeChange struct {
 	Node        string `arg:"" name:"node" help:"The node's id."`
 	DuringSales bool   `help:"Also move voters of groups that are selling: their writes wait for a moment."`
 	client.AdminWrite
 }
 
+// run asks the cluster to apply verb to the node. done completes the sentence "Node n1 …".
 func (c *nodeChange) run(ctx context.Context, t *cli.Term, verb, done string, force bool) error {
 	q := client.Query{"during_sales": client.IfSet(c.DuringSales), "force": client.IfSet(force)}
 	request := client.Post(q.On("/cluster/nodes/"+url.PathEscape(c.Node)+"/"+verb), nil)

@@ -15,7 +15,7 @@ type DoctorCmd struct {
 	client.AdminRead
 }
 
-// Run prints the list. It fails if a finding must be fixed.
+// Run prints the node's findings. It fails if a finding must be fixed before going live.
 func (c *DoctorCmd) Run(ctx context.Context, t *cli.Term) error {
 	found, err := client.ShowAndReturn(ctx, t, c, client.Get("/doctor"), printCheckup)
 	if err == nil && !found.Fit {
@@ -34,6 +34,7 @@ func countRequired(c *transport.Checkup) (n int) {
 	return n
 }
 
+// printCheckup prints the findings in the server's order, with a title wherever their urgency changes.
 func printCheckup(t *cli.Term, c *transport.Checkup) {
 	title := ""
 	for _, f := range c.Findings {

@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file erases personal data on request. An erasure runs in the background on the server: the data first disappears from
+// responses, and later from the data directories of all nodes.
+
 // EraseCmd is usher erase. Its own flags ignore the environment, because a leftover variable would erase the wrong data.
 type EraseCmd struct {
 	Holder string `env:"-" xor:"subject" required:"" placeholder:"ID" help:"Erase everything of this holder."`
@@ -29,6 +32,7 @@ func erasurePath(id string) string { return "/v1/erasures/" + url.PathEscape(id)
 
 // Run begins an erasure, or reads one.
 func (c *EraseCmd) Run(ctx context.Context, t *cli.Term) error {
+	// Begin the erasure. With --status, only read it, which needs no idempotency key or reason.
 	body := onlyGiven(object{"holder_id": c.Holder, "email": c.Email, "event_id": c.Event})
 	var to client.Target = c
 	request := client.Post("/v1/erasures", body)
@@ -38,6 +42,8 @@ func (c *EraseCmd) Run(ctx context.Context, t *cli.Term) error {
 	}
 	var e engine.Erasure
 	raw, err := client.Send(ctx, to, request, &e)
+
+	// With --wait, poll until the erasure is done.
 	if err == nil && c.Wait && e.Status != engine.ErasureDone {
 		t.Notef("waiting for erasure %s, which continues if you stop this command", e.ErasureID)
 	}

@@ -12,7 +12,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// eventAvailabilityCmd prints GET /v1/events/{event_id}/series/availability.
+// eventAvailabilityCmd is usher event availability. It shows what is free on every event of a span, and at what price. A span is a
+// run of consecutive events in a series, such as the nights of a hotel stay.
 type eventAvailabilityCmd struct {
 	Event   string `arg:"" placeholder:"ID" help:"The first event of the span."`
 	Through string `env:"-" required:"" placeholder:"ID" help:"The last event of the span."`

@@ -13,6 +13,9 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
+// This file implements usher event block, unblock and blocks. Blocking takes seats, or places in a standing area, off general sale.
+// Allotting also takes them off, but keeps them for a channel: the buyers who know a key, as in a presale.
+
 // seatsAndPlaces names what to block or unblock.
 type seatsAndPlaces struct {
 	Event string   `arg:"" placeholder:"ID" help:"The event."`
@@ -22,7 +25,8 @@ type seatsAndPlaces struct {
 	client.WriteFlags
 }
 
-// request returns the request for an action. Empty fields are left out.
+// request returns the request for the named seats and places. fields holds the action and its options, of which the empty ones are
+// left out.
 func (s *seatsAndPlaces) request(fields object) (client.Request, error) {
 	if len(s.Seats)+len(s.Area) == 0 {
 		return client.Request{}, errors.New("name some seats, or places with --area")
@@ -85,7 +89,7 @@ type eventBlocksCmd struct {
 // listedSeats is the most seats that a line names.
 const listedSeats = 8
 
-// Run prints a line for each reason, channel and end.
+// Run prints a line for each set of places that share a channel, a reason and an end time.
 func (c *eventBlocksCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Get(client.EventPath(c.Event)+"/blocks"), func(t *cli.Term, list *engine.BlockList) {
 		table := cli.Table{Empty: "Everything is on general sale.", Header: "CHANNEL\tREASON\tUNTIL\tSEATS AND PLACES"}

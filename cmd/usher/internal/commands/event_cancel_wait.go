@@ -19,7 +19,8 @@ const (
 	pollsPerReport = 10
 )
 
-// refundWait is event cancel --wait. It says on stderr what it waits for, and prints no line twice.
+// refundWait implements usher event cancel --wait, which polls a cancelled event until its refunds have finished. It reports on
+// standard error what it is waiting for, and prints no line twice.
 type refundWait struct {
 	term   *cli.Term
 	server client.Target
@@ -34,7 +35,8 @@ func pendingRefunds(e *engine.Event) int {
 	return e.Refunds.Total - e.Refunds.Done - e.Refunds.Failed
 }
 
-// run reads the event into e until no refund is pending. It returns the last response, which is raw if it did not have to wait.
+// run polls the event into e until no refund is pending, and returns the JSON of the last response. raw is the JSON from which e
+// was decoded, and is returned if there is nothing to wait for.
 func (w *refundWait) run(ctx context.Context, e *engine.Event, raw json.RawMessage) (_ json.RawMessage, err error) {
 	for polls := 0; err == nil && pendingRefunds(e) > 0; polls++ {
 		if polls%pollsPerReport == 0 {

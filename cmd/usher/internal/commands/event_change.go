@@ -86,7 +86,8 @@ func (c *eventChangeCmd) noteMail(ctx context.Context, t *cli.Term, change objec
 	}
 }
 
-// change returns the body of the request. It checks only what the server cannot check.
+// change returns the body of the request: --settings, then a null for each --remove, and then the other flags. It checks only what
+// the server cannot check.
 func (c *eventChangeCmd) change() (object, error) {
 	change, err := parseSettings(c.Settings)
 	if err != nil {

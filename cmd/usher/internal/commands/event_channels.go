@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file holds the flags for an event's channels, which usher event create, change and copy share. A channel reserves seats for
+// buyers who know its key. Its presale is a period in which those buyers may buy before the general sale.
+
 // channelFlags are the settings of an event's channels.
 type channelFlags struct {
 	Channel      []string `sep:"none" env:"-" placeholder:"NAME=SECTION" help:"Reserve a section for buyers who have the channel's key, e.g. fanclub=Balcony. Repeatable. The sections replace all seats that the channel had."`
@@ -21,6 +24,7 @@ type channelFlags struct {
 	PresaleSeats []string `sep:"none" env:"-" placeholder:"NAME=own|all" help:"Whether it has only the channel's seats, or also those of the general sale (own). Repeatable."`
 }
 
+// addChannels adds each channel's sections and key to the body of a request.
 func (f *channelFlags) addChannels(body object) error {
 	sections := map[string][]string{}
 	for _, text := range f.Channel {
@@ -41,6 +45,8 @@ func (f *channelFlags) addChannels(body object) error {
 	return nil
 }
 
+// addPresales adds each channel's presale to the body of a request. An empty time becomes null: for --presale-until that removes
+// the end, and for --presale the whole presale.
 func (f *channelFlags) addPresales(body object) error {
 	from, errFrom := cli.Pairs(f.Presale, "--presale NAME=TIME, e.g. 'fanclub=2026-11-28 10:00'")
 	until, errUntil := cli.Pairs(f.PresaleUntil, "--presale-until NAME=TIME, e.g. 'fanclub=2026-11-30 18:00'")
@@ -68,7 +74,7 @@ func (f *channelFlags) addPresales(body object) error {
 	return cmp.Or(errFrom, errUntil, errSeats)
 }
 
-// printChannels prints how many seats each channel has, if the response says so.
+// printChannels prints how many seats each channel has, if the response lists the channels.
 func printChannels(t *cli.Term, e *engine.Event) {
 	for _, name := range slices.Sorted(maps.Keys(e.Channels)) {
 		t.Line("channel %s has %s, %d of them free", name, cli.Counted(e.Channels[name].Total, "seat"), e.Channels[name].Available)

@@ -15,6 +15,10 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
+// This file implements usher event copy, which copies an event to many dates. event_copy_plan.go lists the copies to make, and this
+// file creates them. A copy is identified by its slot: its venue, date and show time. The command can be run again after an
+// interruption, and then skips the copies that exist.
+
 // eventCopyCmd calls POST /v1/events/{event_id}/copy for each new event.
 type eventCopyCmd struct {
 	Event       string   `arg:"" placeholder:"ID" help:"The event. Settings without a flag are copied."`
@@ -37,6 +41,7 @@ const copyKey = "usher event copy"
 // Run creates the copies one by one in the order of their starts, and stops at the first that fails. A gap in a series would let
 // a stay be sold without one of its nights.
 func (c *eventCopyCmd) Run(ctx context.Context, t *cli.Term) error {
+	// Plan the copies, and find out which of their slots are taken.
 	body, err := c.body(ctx)
 	if err != nil {
 		return err
@@ -53,10 +58,13 @@ func (c *eventCopyCmd) Run(ctx context.Context, t *cli.Term) error {
 		return err
 	}
 
+	// Create the copies. Most warnings are the same for all, so print each once at the end.
 	var warnings []chart.Problem
 	defer func() { printWarnings(t, &engine.Event{Warnings: warnings}, c.Price) }()
 	skipped := 0
 	for _, next := range copies {
+		// An unpublished event whose settings have never changed may be a copy that an earlier run left unfinished. Sending its
+		// request again, with the same idempotency key, completes it.
 		found, exists := existing[next.slot()]
 		mayBeIncomplete := exists && found.Unpublished && found.SettingsVersion == 1
 		if exists && !mayBeIncomplete {
@@ -73,6 +81,8 @@ func (c *eventCopyCmd) Run(ctx context.Context, t *cli.Term) error {
 			if err := c.print(t, &created, raw); err != nil {
 				return err
 			}
+
+		// The copy's id is taken. That is an error only if a copy of a whole series would be left without this event.
 		case hasCode(err, "event_exists") && (exists || !c.WholeSeries || c.seriesHasIDOf(ctx, next)):
 			t.Notef("skipped %s: %v", next.slot(), err)
 		default:
@@ -97,7 +107,7 @@ func (c *eventCopyCmd) body(ctx context.Context) (object, error) {
 	return body, c.addSettings(addGiven(body, object{"series": c.Series, "unpublished": c.Unpublished}), "")
 }
 
-// existingEvents returns the events on the venues and dates of the copies, by their slots. An event that is cancelled has none.
+// existingEvents returns the events at the venues and dates of the copies, by slot. Cancelled events are left out.
 func (c *eventCopyCmd) existingEvents(ctx context.Context, copies []plannedCopy) (map[string]*engine.Event, error) {
 	existing := make(map[string]*engine.Event)
 	listed := make(map[string]bool)
@@ -119,7 +129,7 @@ func (c *eventCopyCmd) existingEvents(ctx context.Context, copies []plannedCopy)
 	return existing, nil
 }
 
-// checkSeriesOf rejects a copy of a whole series that would lack an event, because another series has its date and time.
+// checkSeriesOf rejects a copy of a whole series that would lack an event, because an event of another series occupies its slot.
 func (c *eventCopyCmd) checkSeriesOf(copies []plannedCopy, existing map[string]*engine.Event) error {
 	if !c.WholeSeries {
 		return nil
@@ -138,7 +148,8 @@ func (c *eventCopyCmd) checkSeriesOf(copies []plannedCopy, existing map[string]*
 	return nil
 }
 
-// seriesHasIDOf reports whether the event with a copy's id is in the copy's series. It has then been cancelled or postponed.
+// seriesHasIDOf reports whether the event that already has the copy's id belongs to the copy's series. Such an event is an earlier
+// copy that was cancelled or postponed since.
 func (c *eventCopyCmd) seriesHasIDOf(ctx context.Context, next plannedCopy) bool {
 	var earlier engine.Event
 	err := c.ReadEvent(ctx, next.slot(), &earlier)

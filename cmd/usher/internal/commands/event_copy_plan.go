@@ -15,7 +15,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file works out which events usher event copy creates.
+// This file works out which events usher event copy creates: one for each date and time. With --whole-series, every event of the
+// source's series, such as each leg of a bus journey, is copied for each date and time, and keeps its distance in time from the
+// named event.
 
 // These limits guard against a mistyped year or step.
 const (
@@ -27,7 +29,7 @@ const (
 type plannedCopy struct {
 	source                string // the id of the event that it copies
 	venue, date, showTime string
-	series                string // empty: as the flags or the source say
+	series                string // if empty, the flags or the source decide
 }
 
 // slot returns the venue, date and time in the form of an event's id.
@@ -35,7 +37,7 @@ func (p plannedCopy) slot() string {
 	return strings.TrimSuffix(p.venue+":"+p.date+":"+p.showTime, ":")
 }
 
-// plan returns the copies in the order of their starts. body has the settings that they all get.
+// plan returns the copies in the order of their starts. body holds the settings that they all get.
 func (c *eventCopyCmd) plan(ctx context.Context, body object) (copies []plannedCopy, _ error) {
 	dates, err := c.dates()
 	if err != nil {
@@ -48,6 +50,8 @@ func (c *eventCopyCmd) plan(ctx context.Context, body object) (copies []plannedC
 	if len(times) > 0 && c.ShowTime != "" {
 		return nil, errors.New("give either --times or --show-time")
 	}
+
+	// Find the events to copy. named is the event on the command line.
 	var named engine.Event
 	if err := c.ReadEvent(ctx, c.Event, &named); err != nil {
 		return nil, err
@@ -69,7 +73,8 @@ func (c *eventCopyCmd) plan(ctx context.Context, body object) (copies []plannedC
 				next := plannedCopy{source: source.EventID, venue: settingOr(body, "venue_id", source.VenueID), date: date, showTime: showTime}
 				if c.WholeSeries {
 					next.series = c.seriesAt(&named, date, showTime)
-					next.moveBy(clockOf(source.EventDate, source.ShowTime).Sub(clockOf(named.EventDate, named.ShowTime)), source.ShowTime != "")
+					offset := clockOf(source.EventDate, source.ShowTime).Sub(clockOf(named.EventDate, named.ShowTime))
+					next.moveBy(offset, source.ShowTime != "")
 				}
 				copies = append(copies, next)
 			}
@@ -79,7 +84,7 @@ func (c *eventCopyCmd) plan(ctx context.Context, body object) (copies []plannedC
 	return copies, nil
 }
 
-// settingOr returns a text in the body of a request, or otherwise the source's value. A null removes the value.
+// settingOr returns the text that body gives for a setting, or ofSource if body lacks the setting. A null yields the empty string.
 func settingOr(body object, name, ofSource string) string {
 	value, given := body[name]
 	if !given {
@@ -100,7 +105,7 @@ func (c *eventCopyCmd) sources(ctx context.Context, named *engine.Event, times [
 		return nil, fmt.Errorf("--whole-series: %s has no show time that could be moved", named.EventID)
 	}
 
-	// The calendar has exactly the events of this series. The list of events would also have other organizers' series of its name.
+	// Read the series' calendar, because the list of events would also include other organizers' series of the same name.
 	var page engine.Calendar
 	q := client.Query{"from": "0001-01-01", "unpublished": "true", "limit": "1000", "consistency": "leader"}
 	if _, err := client.Send(ctx, c.ServerFlag, client.Get(q.On(client.EventPath(c.Event)+"/series")), &page); err != nil {
@@ -116,10 +121,10 @@ func (c *eventCopyCmd) sources(ctx context.Context, named *engine.Event, times [
 	return sources, nil
 }
 
-// startInSeriesID matches the end that seriesAt gives to an id.
+// startInSeriesID matches the date and time that seriesAt appends to a series id.
 var startInSeriesID = regexp.MustCompile(`-\d{4}-\d\d-\d\d(-\d{4})?$`)
 
-// seriesAt returns the id of the series whose copy of the named event has this date and time, e.g. line7-2030-05-04-0800.
+// seriesAt returns the id of the new series in which the named event's copy has this date and time, e.g. line7-2030-05-04-0800.
 func (c *eventCopyCmd) seriesAt(named *engine.Event, date, showTime string) string {
 	if date == named.EventDate && showTime == named.ShowTime && c.Series == "" {
 		return named.Series // a period may include the source, which is then skipped
@@ -128,7 +133,8 @@ func (c *eventCopyCmd) seriesAt(named *engine.Event, date, showTime string) stri
 	return strings.TrimSuffix(stem+"-"+date+"-"+strings.ReplaceAll(showTime, ":", ""), "-")
 }
 
-// clockOf returns a date and a time, which may be empty, as the same reading of a clock in UTC.
+// clockOf returns a local date and time as if they were UTC, so that arithmetic ignores daylight saving time. An empty time is
+// midnight.
 func clockOf(date, showTime string) time.Time {
 	clock, _ := time.Parse(time.DateOnly+"15:04", date+cmp.Or(showTime, "00:00")) // both have been checked
 	return clock

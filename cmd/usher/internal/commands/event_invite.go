@@ -15,7 +15,8 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// eventInviteCmd adds invitations with POST /v1/events/{event_id}/room/invitations.
+// eventInviteCmd is usher event invite. It adds invitation codes to a waiting room that only invited people may join. It uploads
+// the codes from a file, or has the server generate them.
 type eventInviteCmd struct {
 	Event string   `arg:"" placeholder:"ID" help:"The event, whose waiting room is for invited people only."`
 	File  cli.File `arg:"" optional:"" help:"The codes: a spreadsheet or CSV file with the columns code and seats, or JSON; - for standard input."`
@@ -39,7 +40,7 @@ func (c *eventInviteCmd) Validate() error {
 	return nil
 }
 
-// codesAtOnce keeps a response shorter than client.MaxResponse.
+// codesAtOnce is the most codes that one request generates. It keeps a response shorter than client.MaxResponse.
 const codesAtOnce = 100_000
 
 // Run sends the file, or has codes made.
@@ -87,11 +88,14 @@ func (c *eventInviteCmd) send(ctx context.Context, server *client.API, body []by
 	return got, err
 }
 
-// makeCodes writes each part of the codes as soon as the server has it, so that the codes made so far are not lost after an error.
+// makeCodes has the server generate codes in batches, and writes them as CSV. It writes each batch at once, so that the codes made
+// so far are not lost after an error.
 func (c *eventInviteCmd) makeCodes(ctx context.Context, t *cli.Term, server *client.API) error {
 	if err := c.checkRoomFor(ctx, server); err != nil {
 		return err
 	}
+
+	// Create the output file first. discard removes it again if no code is made.
 	to := io.Writer(t.Out)
 	discard := func() error { return nil }
 	if c.Out != "" {
@@ -103,6 +107,8 @@ func (c *eventInviteCmd) makeCodes(ctx context.Context, t *cli.Term, server *cli
 		to = file
 		discard = func() error { return errors.Join(file.Close(), os.Remove(c.Out)) } // Windows removes no open file
 	}
+
+	// Request batches until there are enough codes.
 	out := csv.NewWriter(to)
 	made := 0
 	for made < c.Count {

@@ -9,6 +9,9 @@ import (
 	"github.com/usherhq/usher/engine/guest"
 )
 
+// eventNetworksCmd is usher event networks, a tool against hoarding. A network is an IPv4 address or an IPv6 prefix. The command
+// lists the networks whose guests, buyers without an account, hold the most places or queue positions. With --remove, it ends one
+// network's unpaid holds and queue positions.
 type eventNetworksCmd struct {
 	Event  string `arg:"" placeholder:"ID" help:"The event."`
 	Remove string `env:"-" placeholder:"NETWORK" help:"End this network's unpaid holds, and its places in line and on the waiting list."`

@@ -15,7 +15,9 @@ import (
 	"github.com/usherhq/usher/engine/onsale"
 )
 
-// eventOnsaleCmd reads GET /v1/events/{event_id}/onsale, its summary, and the requests of its waiting room.
+// eventOnsaleCmd is usher event onsale. It prints the live numbers of a sale: the waiting room, bookings, revenue, and the
+// requests, in which waiting buyers say what seats they want. A waiting room has a general line, and may have a line for each
+// presale channel.
 type eventOnsaleCmd struct {
 	Event   string `arg:"" placeholder:"ID" help:"The event."`
 	History bool   `env:"-" xor:"history" help:"Print the sale's history from its start. With --json, it comes with the revenue and the demand."`
@@ -26,6 +28,8 @@ type eventOnsaleCmd struct {
 // Run prints the figures once.
 func (c *eventOnsaleCmd) Run(ctx context.Context, t *cli.Term) error {
 	path := client.EventPath(c.Event) + "/onsale"
+
+	// A standalone event is only a waiting room, so leave out seats and money for it.
 	printHistory := c.printHistory
 	printFigures := c.printOnSale
 	printSummary := printSaleSummary
@@ -40,6 +44,8 @@ func (c *eventOnsaleCmd) Run(ctx context.Context, t *cli.Term) error {
 	if c.Line != "" {
 		return c.showLine(ctx, t)
 	}
+
+	// Print the live numbers, and then, except with --json, the summary and the requests.
 	sale, err := client.ShowAndReturn(ctx, t, c, client.Get(path), printFigures)
 	if err != nil || c.WantsJSON() {
 		return err
@@ -65,7 +71,8 @@ func (c *eventOnsaleCmd) showLine(ctx context.Context, t *cli.Term) error {
 	})
 }
 
-// showRequests only warns of an error, because an earlier release lacks the route.
+// showRequests prints what the waiting buyers have asked for. An error is only a warning, because an earlier release lacks the
+// route.
 func (c *eventOnsaleCmd) showRequests(ctx context.Context, t *cli.Term, r *engine.Room) {
 	path := client.Query{"line": r.LineID}.On(client.EventPath(c.Event) + "/room/demand")
 	if err := client.Show(ctx, t, c, client.Get(path), func(t *cli.Term, d *onsale.Requests) { printRequests(t, d, len(r.Events) > 1) }); err != nil {
@@ -73,7 +80,8 @@ func (c *eventOnsaleCmd) showRequests(ctx context.Context, t *cli.Term, r *engin
 	}
 }
 
-// printRequests prints the tickets that are wanted of each first choice, and the parties of each size.
+// printRequests prints how many tickets are wanted for each first choice of category, and how many parties there are of each size.
+// If byNight is set, the choices are also split by event.
 func printRequests(t *cli.Term, d *onsale.Requests, byNight bool) {
 	if d.Requests == 0 {
 		return

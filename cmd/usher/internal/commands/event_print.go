@@ -9,7 +9,10 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// printSettings prints an event that was created or changed. prices has the values of --price.
+// This file prints an event's settings after usher event create or change, so that the user can see what the server has understood.
+
+// printSettings prints an event that was created or changed. prices holds the values of --price, which are checked for likely
+// errors.
 func printSettings(t *cli.Term, e *engine.Event, prices []string) {
 	printPrices(t, e.Prices)
 	if len(e.Taxes) > 0 {
@@ -60,7 +63,8 @@ func saleWords(e *engine.Event, now time.Time) string {
 	return words
 }
 
-// printSale prints in the venue's time zone when sales begin and end. The weekday shows a mistyped date.
+// printSale prints when sales begin and end, in the venue's time zone. It includes the weekday, which helps to notice a mistyped
+// date.
 func printSale(t *cli.Term, e *engine.Event) {
 	for _, bound := range []struct {
 		what string

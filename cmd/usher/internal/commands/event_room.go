@@ -18,6 +18,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file holds the flags that configure a waiting room in usher event create and change (roomFlags), and usher event room, which
+// controls a waiting room during a sale (eventRoomCmd).
+
 // roomFlags are the settings of a waiting room, except its size and its admissions a minute.
 type roomFlags struct {
 	Scope       string   `placeholder:"SCOPE" help:"Scope of the waiting room: event, or series for one that all events of the series share (series, if the event is part of one)."`
@@ -53,6 +56,8 @@ func (f *roomFlags) addRoom(body object, size string) (err error) {
 	if err := f.fill(room); err != nil {
 		return err
 	}
+
+	// Convert the room to a JSON object, and merge it into what --settings gave. Without a size, leave out the two zero limits.
 	var given object
 	text, err := json.Marshal(room)
 	if err := cmp.Or(err, client.Decode(text, &given)); err != nil {
@@ -159,8 +164,9 @@ func (c *eventRoomCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Patch(line.On(client.EventPath(c.Event)+"/room"), body), func(t *cli.Term, r *engine.Room) { printRoom(t, c.Event, r) })
 }
 
-// lineQuery returns the query for a value of --line, which may be empty. If the lookup of channels fails, the query has the
-// value as an id.
+// lineQuery returns the query that selects one line, or queue, of a waiting room. line is a channel's name or a line's id, and is
+// empty for the general line. If the channels cannot be read, lineQuery returns the error, and also a query that treats line as an
+// id.
 func lineQuery(ctx context.Context, server client.Target, eventID, line string) (client.Query, error) {
 	if line == "" {
 		return nil, nil

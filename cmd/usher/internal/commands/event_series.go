@@ -16,6 +16,9 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
+// This file lets a command that changes one event apply to several nights of the event's series instead, such as all Fridays of a
+// run. It also implements usher event calendar, which lists those nights.
+
 // nightsFlags apply a command about one event to several nights of its series.
 type nightsFlags struct {
 	AllNights bool     `env:"-" help:"Apply it to all nights of the event's series that are still to come."`
@@ -26,6 +29,7 @@ type nightsFlags struct {
 	At        string   `env:"-" placeholder:"HH:MM" help:"Apply it to the shows at this time."`
 }
 
+// several reports whether any flag selects nights.
 func (f *nightsFlags) several() bool {
 	return f.AllNights || len(f.Night)+len(f.Weekday) > 0 || f.From+f.To+f.At != ""
 }
@@ -45,7 +49,8 @@ type changedNights struct {
 	Warnings []chart.Problem
 }
 
-// showChange is client.Show for a request about the event. If the flags choose nights, it sends it for those instead.
+// showChange sends r, a request that changes the event, and prints the response with print. If the flags select nights, it sends
+// the change to those nights instead, and prints a table of results.
 func showChange[T any](ctx context.Context, t *cli.Term, c client.Command, f seriesFlags, event string, r client.Request, print func(*cli.Term, *T)) error {
 	if !f.several() {
 		if f.DryRun {
@@ -53,6 +58,8 @@ func showChange[T any](ctx context.Context, t *cli.Term, c client.Command, f ser
 		}
 		return client.Show(ctx, t, c, r, print)
 	}
+
+	// Turn /v1/events/ID/REST into /v1/events/ID/series/REST, and add the selection to its query.
 	rest, own, _ := strings.Cut(strings.TrimPrefix(r.Path, client.EventPath(event)), "?")
 	query, _ := url.ParseQuery(own) // it was just encoded
 	query["night"], query["weekday"] = f.Night, f.Weekday
@@ -69,6 +76,8 @@ func showChange[T any](ctx context.Context, t *cli.Term, c client.Command, f ser
 	return err
 }
 
+// printChangedNights prints the result for each night. If the change has generated vouchers, it prints their codes instead, and
+// reports only the nights that did not take the change.
 func printChangedNights(t *cli.Term, res *changedNights) {
 	for _, v := range res.Made {
 		t.Line("%s", v.Code)
@@ -95,7 +104,7 @@ func printChangedNights(t *cli.Term, res *changedNights) {
 	t.Warn(res.Warnings)
 }
 
-// withNewWarnings leaves out repetitions, since most warnings are the same for all nights.
+// withNewWarnings appends the warnings in more that are not yet in known. Most warnings are the same for all nights.
 func withNewWarnings(known, more []chart.Problem) []chart.Problem {
 	return append(known, slices.DeleteFunc(more, func(w chart.Problem) bool { return slices.Contains(known, w) })...)
 }

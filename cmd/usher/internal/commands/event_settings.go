@@ -12,7 +12,7 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// settingFlags are the settings that both a new event and a change can have.
+// settingFlags are the event settings that usher event create, change and copy share. Their methods turn them into a JSON request.
 type settingFlags struct {
 	Name           string      `help:"Name of the event, as buyers see it."`
 	ShowTime       string      `placeholder:"HH:MM" help:"The time of the show at the venue. Needed if the venue has several on that day."`
@@ -57,6 +57,8 @@ func (f *settingFlags) addSettings(body object, eventDate string) error {
 			body[name] = *on
 		}
 	}
+
+	// The remaining flags set single entries of nested objects, and keep the other entries that --settings gave.
 	limits := map[string]int{
 		"per_holder": f.PerHolder, "max_hold_seconds": f.MaxHoldSeconds, "min_per_claim": f.MinPerClaim, "max_per_claim": f.MaxPerClaim,
 		"network_percent": f.NetworkPercent,
@@ -96,12 +98,13 @@ func (f *settingFlags) addRelativeOffsale(body object) error {
 	case f.OffsaleBefore != nil:
 		body["offsale_before_seconds"] = f.OffsaleBefore.Seconds()
 	default:
-		body["offsale_before_seconds"] = -f.OffsaleAfter.Seconds()
+		body["offsale_before_seconds"] = -f.OffsaleAfter.Seconds() // the API expresses "after" as a negative "before"
 	}
 	return nil
 }
 
-// addDisplayNames gives entries of a setting their display names. An empty one becomes null, which removes it in a change.
+// addDisplayNames sets the display names of a setting's entries, from texts of the form KEY=NAME. An empty name becomes null, which
+// removes the name in a change.
 func addDisplayNames(body object, setting string, texts []string, want string) error {
 	names, err := cli.Pairs(texts, want)
 	for key, name := range names {
@@ -114,21 +117,23 @@ func addDisplayNames(body object, setting string, texts []string, want string) e
 	return err
 }
 
-// checkoutWords describes what an event's checkout asks for; empty: nothing.
+// checkoutWords describes what an event's checkout asks buyers for. It returns "" if the checkout asks for nothing.
 func checkoutWords(c *engine.Checkout) string {
 	if c == nil {
 		return ""
 	}
 	var asked []string
-	for _, f := range [][2]string{{"e-mail", string(c.Email)}, {"name", string(c.Name)}, {"ticket names", string(c.TicketNames)}, {"terms", c.TermsURL}} {
-		if f[1] != "" {
-			asked = append(asked, f[0]+" "+f[1])
+	for _, field := range []struct{ label, value string }{
+		{"e-mail", string(c.Email)}, {"name", string(c.Name)}, {"ticket names", string(c.TicketNames)}, {"terms", c.TermsURL},
+	} {
+		if field.value != "" {
+			asked = append(asked, field.label+" "+field.value)
 		}
 	}
 	return cli.Joined(asked...)
 }
 
-// guestWords says which guests can buy at an event; empty: none.
+// guestWords says on what condition buyers without an account can buy at an event. It returns "" if they cannot.
 func guestWords(e *engine.Event) string {
 	switch {
 	case !e.GuestCheckout:
@@ -139,7 +144,7 @@ func guestWords(e *engine.Event) string {
 	return "can buy"
 }
 
-// resaleWords describes how an event restricts resale; empty: it does not.
+// resaleWords describes how an event restricts resale. It returns "" if there is no restriction.
 func resaleWords(e *engine.Event) string {
 	switch {
 	case e.Resale == engine.ResaleOff:

@@ -14,6 +14,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file implements usher event list and usher event show. The functions named …Words each describe one setting in a few words.
+
 // eventListCmd prints a page of GET /v1/events.
 type eventListCmd struct {
 	Words   string `arg:"" optional:"" help:"A part of the name or of the id."`
@@ -68,7 +70,7 @@ type eventShowCmd struct {
 	client.ReadFlags
 }
 
-// Run prints what a box office asks most. --json has all settings.
+// Run prints the details that a box office needs most often. --json prints all settings.
 func (c *eventShowCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Get(client.EventPath(c.Event)), printEvent)
 }
@@ -173,7 +175,7 @@ func shownAs(displayName string) string {
 	return ", shown as " + displayName
 }
 
-// amountOrPercent describes a fee or a voucher, which has one of the two.
+// amountOrPercent formats the size of a fee or a discount, which is either an amount or, if that is nil, hundredths of a percent.
 func amountOrPercent(amount *engine.Money, hundredths engine.Percent) string {
 	if amount != nil {
 		return amount.String()
@@ -191,6 +193,8 @@ func printEventStatus(t *cli.Term, e *engine.Event) {
 	default:
 		t.Line("event %s is open", e.EventID)
 	}
+
+	// Refunds that the shop or its staff must pay out are not shown as done.
 	if r := e.Refunds; r != nil {
 		t.Printf("refunds: %d of %d done, %d failed\n", r.Done-r.WithShop, r.Total+r.Owed, r.Failed)
 		if owed := r.Owed + r.WithShop; owed > 0 {

@@ -35,7 +35,8 @@ func printStandaloneEvent(t *cli.Term, e *engine.Event) {
 	t.Field("settings", fmt.Sprint("version ", e.SettingsVersion))
 }
 
-// isStandalone returns false if the event cannot be read. The figures are then printed in full, or their read reports the error.
+// isStandalone reports whether the command's event is only a waiting room. It returns false if the event cannot be read, and leaves
+// it to the next request to report the error.
 func (c *eventOnsaleCmd) isStandalone(ctx context.Context) bool {
 	var event engine.Event
 	return c.ReadEvent(ctx, c.Event, &event) == nil && isStandalone(&event)

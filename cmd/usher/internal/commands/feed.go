@@ -22,7 +22,8 @@ const (
 	feedMaxBackoff = 30 * time.Second
 )
 
-// FeedCmd reads GET /v1/feed page by page.
+// FeedCmd is usher feed. It reads the change feed, GET /v1/feed, which lists bookings in the order of their last change. Each page
+// ends with a cursor from which to continue.
 type FeedCmd struct {
 	After  string `placeholder:"PLACE" help:"Continue from this cursor, which the previous run printed. Default: the beginning."`
 	Follow bool   `help:"Wait for new changes until interrupted, and reconnect if the server is unavailable."`
@@ -53,6 +54,7 @@ func (c *FeedCmd) Run(ctx context.Context, t *cli.Term) error {
 		}
 	}()
 	for backoff := time.Second; ; {
+		// Fetch a page. Ask for fewer items if it is too long, and with --follow retry while the server is unavailable.
 		page, err := c.page(ctx, server, cursor, limit)
 		switch {
 		case errors.Is(err, client.ErrResponseTooLong) && limit > 1:
@@ -71,6 +73,8 @@ func (c *FeedCmd) Run(ctx context.Context, t *cli.Term) error {
 			return err
 		}
 		backoff = time.Second
+
+		// Advance the cursor only once the whole page has been written.
 		for _, raw := range page.Items {
 			if err := c.print(t, raw); err != nil {
 				return err

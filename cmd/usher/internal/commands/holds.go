@@ -23,7 +23,7 @@ type HoldsCmd struct {
 	Release holdsReleaseCmd `cmd:"" help:"Release a hold, which puts its seats back on sale."`
 }
 
-// selectionFlags say which places of an event are wanted, and on which terms.
+// selectionFlags say which seats or standing places of an event are wanted, and with which ticket types, voucher and channel.
 type selectionFlags struct {
 	Event    string   `arg:"" placeholder:"ID" help:"The event."`
 	Seats    []string `arg:"" optional:"" placeholder:"SEAT[=TYPE]" help:"The seats, each with its ticket type if it has one, e.g. A-1 A-2=child."`
@@ -173,7 +173,8 @@ func printHold(t *cli.Term, h *engine.Hold) {
 	t.Warn(h.Warnings)
 }
 
-// printBill prints the components of an amount, if there is one. The lines above the total add up to it.
+// printBill prints how an amount is made up, unless the event has no prices. The rows above the total add up to it, and included
+// taxes are listed below it.
 func printBill(t *cli.Term, p *engine.Price, amount engine.Money) {
 	if amount.Currency == "" {
 		return
@@ -231,7 +232,8 @@ type holdsExtendCmd struct {
 	client.WriteFlags
 }
 
-// Run sets the hold's end. It looks up the fencing token, which is to fence off stale clients, not operators.
+// Run sets the hold's end. The server demands the hold's fencing token, to fence off stale clients. That is not meant for
+// operators, so Run looks the token up first.
 func (c *holdsExtendCmd) Run(ctx context.Context, t *cli.Term) error {
 	var h engine.Hold
 	if _, err := client.Send(ctx, c.ServerFlag, client.Get(client.HoldPath(c.Hold)), &h); err != nil {

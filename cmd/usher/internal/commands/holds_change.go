@@ -12,6 +12,7 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// holdsChangeCmd is usher holds change. It changes the seats, standing places, ticket types, voucher or fees of an unpaid hold.
 type holdsChangeCmd struct {
 	Hold     string   `arg:"" placeholder:"HOLD" help:"The hold (hold_…)."`
 	Seats    []string `arg:"" optional:"" placeholder:"SEAT[=TYPE]" help:"All seats that the hold is to have, each with its ticket type if it has one. If you only leave some out, the others keep their types. Default: it keeps its seats."`
@@ -31,7 +32,8 @@ type holdsChangeCmd struct {
 	client.WriteFlags
 }
 
-// Run replaces the hold, and prints the new one. It looks up the fencing token, as holdsExtendCmd does.
+// Run replaces the hold, and prints the new one. It reads the hold first, for its current places and for the fencing token, which
+// the server demands as proof that the caller's view is not stale.
 func (c *holdsChangeCmd) Run(ctx context.Context, t *cli.Term) error {
 	body, err := c.request()
 	if err != nil {
@@ -49,6 +51,7 @@ func (c *holdsChangeCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Patch(c.path("/reservations/"+url.PathEscape(c.Hold)), body), printPricedHold)
 }
 
+// request returns the body of the request. A field that is left out stays unchanged, while an empty list removes everything.
 func (c *holdsChangeCmd) request() (object, error) {
 	areas, err := c.areas()
 	if err != nil {
@@ -94,14 +97,21 @@ func (c *holdsChangeCmd) request() (object, error) {
 	return body, nil
 }
 
-// keepTypes rewrites a request that only removes seats or places, so that the remaining ones keep their ticket types.
+// keepTypes rewrites a request that only removes seats or places from the hold h, so that the remaining places keep their ticket
+// types. It leaves any other request unchanged.
 func (c *holdsChangeCmd) keepTypes(body object, h *pricedHold) error {
 	areas, _ := c.areas()                                                        // request has checked them
 	isNew := func(seat string) bool { return !slices.Contains(h.SeatIDs, seat) } // also true for SEAT=TYPE
 	if len(c.TicketType) > 0 || c.Best != 0 || slices.ContainsFunc(c.Seats, isNew) {
 		return nil
 	}
-	shrinks := c.NoAreas && len(h.Areas) > 0 || len(areas) > 0 && len(areas) < len(h.Areas) || body["seats"] != nil && len(c.Seats) < len(h.SeatIDs)
+
+	dropsAllAreas := c.NoAreas && len(h.Areas) > 0
+	dropsSomeAreas := len(areas) > 0 && len(areas) < len(h.Areas)
+	dropsSeats := body["seats"] != nil && len(c.Seats) < len(h.SeatIDs)
+	shrinks := dropsAllAreas || dropsSomeAreas || dropsSeats
+
+	// For each area, count the held places by ticket type, up to the new quantity. The type "" is the base price.
 	var typed []object
 	for _, a := range areas {
 		types := map[string]int{}
@@ -114,7 +124,7 @@ func (c *holdsChangeCmd) keepTypes(body object, h *pricedHold) error {
 		}
 		shrinks = shrinks || a.Quantity < held
 		switch {
-		case a.Quantity > held:
+		case a.Quantity > held: // the request adds places
 			return nil
 		case a.Quantity < held && types[""] == a.Quantity: // the places without a type stay
 			clear(types)
@@ -128,6 +138,8 @@ func (c *holdsChangeCmd) keepTypes(body object, h *pricedHold) error {
 		}
 		typed = append(typed, area)
 	}
+
+	// Name the areas with their types. Name the seats by id alone, which keeps their types.
 	if shrinks && len(typed) > 0 {
 		body["areas"] = typed
 	}

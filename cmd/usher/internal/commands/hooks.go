@@ -9,7 +9,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// HooksCmd groups the commands for messages that a shop's webhook refuses. They call the operations listener of any node.
+// HooksCmd is usher hooks. It manages the messages that a shop's webhook has refused, and that were therefore dead-lettered: kept
+// aside until an operator retries or drops them. The commands call the operations listener of any node.
 type HooksCmd struct {
 	Failed hooksFailedCmd `cmd:"" help:"List the messages that were dead-lettered because a receiver refused them."`
 	Retry  hooksRetryCmd  `cmd:"" help:"Retry dead-lettered messages."`

@@ -17,7 +17,7 @@ import (
 	"github.com/usherhq/usher/engine/guest"
 )
 
-// KeyCmd groups the commands for the keys of callers. They call the operations listener of any node, or the API.
+// KeyCmd is usher key, which manages API keys. Its commands call the operations listener of any node, or the API.
 type KeyCmd struct {
 	Create keyCreateCmd `cmd:"" help:"Create an API key. Its secrets are shown only once."`
 	List   keyListCmd   `cmd:"" help:"List all keys, including expired and revoked ones."`
@@ -44,12 +44,14 @@ A key with the role gateway reads only public data, and may report the addresses
 To rotate a key without downtime, create another one with the same name, deploy it wherever the old one is used, and then run usher key revoke.`
 }
 
-// Run makes the key. The file for its secret is opened first, as nobody can read the secret again.
+// Run creates the key, and prints or saves its secret.
 func (c *keyCreateCmd) Run(ctx context.Context, t *cli.Term) error {
 	a, err := c.API()
 	if err != nil {
 		return err
 	}
+
+	// Create the file first. The secret cannot be read again, so a failure to save it would make the key useless.
 	var out *os.File
 	if c.Out != "" {
 		out, err = os.OpenFile(c.Out, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
@@ -64,6 +66,8 @@ func (c *keyCreateCmd) Run(ctx context.Context, t *cli.Term) error {
 		}
 		return err
 	}
+
+	// Save the secret, and keep it out of the report.
 	if out != nil {
 		_, err := fmt.Fprintln(out, made.Secret)
 		if err = errors.Join(err, out.Sync(), out.Close()); err != nil {

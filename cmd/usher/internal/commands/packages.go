@@ -12,7 +12,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// PackagesCmd groups the commands for season tickets.
+// PackagesCmd is usher packages. A package is a season ticket: several nights of a series of events, sold with the same seat at one
+// price.
 type PackagesCmd struct {
 	Set      packagesSetCmd      `cmd:"" help:"Create or replace a package: several nights of a series for one price."`
 	List     packagesListCmd     `cmd:"" help:"List the packages of a series, with what they cost now."`
@@ -43,6 +44,8 @@ type packagesSetCmd struct {
 // Run stores the package.
 func (c *packagesSetCmd) Run(ctx context.Context, t *cli.Term) error {
 	currency := client.InCurrencyOf(ctx, c, client.EventPath(c.Event))
+
+	// Group the prices by ticket type. The type "" is the base price.
 	byType := map[string][]string{"": c.Price}
 	for _, text := range c.TypePrice {
 		name, price, _ := strings.Cut(text, ":")
@@ -72,7 +75,9 @@ func (c *packagesSetCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Put(c.path(), body), printPackage)
 }
 
-// nights keeps those of an existing package, so that a new price in mid-season is still that of the whole season.
+// nights returns the ids of the package's events. Without --night, an existing package keeps its events, so that a price changed in
+// mid-season still covers the whole season. A new package gets all events of the series that are not cancelled and whose sale is
+// not over.
 func (c *packagesSetCmd) nights(ctx context.Context) (ids []string, _ error) {
 	if len(c.Night) > 0 {
 		return c.Night, nil
@@ -109,7 +114,7 @@ func printPackage(t *cli.Term, p *engine.Package) {
 	table.Print(t)
 }
 
-// offerNote says why the public cannot get an offer now; empty if it can.
+// offerNote says why the public cannot buy an offer now. It returns "" if the offer is on sale.
 func offerNote(o *engine.PackageOffer) string {
 	switch {
 	case o.TicketTypeStatus != "":

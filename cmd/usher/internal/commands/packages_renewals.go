@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/engine/renewal"
 )
 
+// This file implements usher packages renew and renewals. A package is a season ticket, and a renewal holds a subscriber's seats of
+// last season in the new season, until the subscriber pays or a deadline passes.
+
 type packagesRenewCmd struct {
 	packageArgs
 	From        string `env:"-" required:"" placeholder:"ID" help:"Any event of last season."`

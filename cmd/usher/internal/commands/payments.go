@@ -86,7 +86,7 @@ func (c *paymentsEndCmd) Help() string {
 A payment that still pays for seats cannot be ended: release the hold or cancel the booking first.`
 }
 
-// returnedText explains the states in which a booking may be afterwards.
+// returnedText explains the states that a payment may be in after it was ended.
 var returnedText = map[string]string{
 	"captured":  ": nothing more is to be refunded",
 	"refunding": ": another refund of this payment is still open, see usher payments open",

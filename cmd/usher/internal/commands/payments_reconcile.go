@@ -12,6 +12,8 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 )
 
+// paymentsReconcileCmd is usher payments reconcile. The server compares its bookings with the records of the payment providers, and
+// the command lists the mismatches, such as a payment without a booking after a restore.
 type paymentsReconcileCmd struct {
 	Since cli.Moment `required:"" placeholder:"TIME" help:"Compare the payments that were made or refunded since this time, e.g. 2027-05-01T18:30:00Z. usher restore prints it."`
 	client.AdminRead
@@ -49,7 +51,8 @@ func (c *paymentsReconcileCmd) Run(ctx context.Context, t *cli.Term) error {
 	return err
 }
 
-// collect merges all pages into one. listed is false if every provider was skipped.
+// collect reads all pages of mismatches, and merges them into one, with each payment once. listed is false if no provider supports
+// listing its payments.
 func (c *paymentsReconcileCmd) collect(ctx context.Context) (all *ledger.MismatchPage, listed bool, err error) {
 	server, err := c.API()
 	if err != nil {

@@ -10,6 +10,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file holds the flags with which several commands name places: seats, units of a standing area, tickets, or nights of a
+// booking.
+
 // areaFlag names places in standing areas.
 type areaFlag struct {
 	Area []string `sep:"none" env:"-" placeholder:"AREA=N" help:"Places in a standing area, e.g. pit=2. Repeatable."`

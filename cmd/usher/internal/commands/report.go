@@ -29,6 +29,7 @@ type reportOutput struct {
 	client.ReadFlags
 }
 
+// showReport prints a report as a table or as JSON, or downloads it as a spreadsheet, as the flags say.
 func showReport[T any](ctx context.Context, t *cli.Term, o *reportOutput, path string, q client.Query, print func(*cli.Term, *T)) error {
 	q["bom"], q["readable"] = client.IfSet(o.BOM), client.IfSet(o.Readable)
 	switch {
@@ -77,10 +78,13 @@ func (c *reportAttendanceCmd) Run(ctx context.Context, t *cli.Term) error {
 
 func firstColumn(by report.By) string { return strings.ToUpper(string(cmp.Or(by, "of"))) }
 
+// printReport prints a sales report: for each currency its rows and a total, and below them the tax by rate.
 func printReport(t *cli.Term, r *report.Report) {
 	table := cli.Table{Header: firstColumn(r.By) + "\tTICKETS\tPAID\tREFUNDED\tCHARGED_BACK\tNET\tTO_PAY_OUT"}
 	all := append([]report.Sales{r.Sales}, r.OtherCurrencies...)
 	rates := newRateTable("OF")
+
+	// Add the columns for tax, and for money transferred by exchanges, only if the report has any.
 	taxed := slices.ContainsFunc(all, func(s report.Sales) bool { return s.Total.Tax != nil })
 	if taxed {
 		table.Header += "\tTAX_IN_NET"
@@ -93,10 +97,11 @@ func printReport(t *cli.Term, r *report.Report) {
 	}
 	for _, sales := range all {
 		for _, it := range append(sales.Items, report.Item{Name: "total", Figures: sales.Total}) {
-			it.Refunded.Amount -= it.Owed.Amount
+			it.Refunded.Amount -= it.Owed.Amount // a refund that staff have yet to pay out has its own column
 			row := []any{it.Name, it.Tickets, it.Paid.String(), it.Refunded.String(), it.ChargedBack.String(), it.Net.String(), it.Owed.String()}
 			if exchanged {
-				row = slices.Insert(row, 5, any(inCurrency(it.Transferred.Amount, it.Net.Currency)))
+				const netColumn = 5
+				row = slices.Insert(row, netColumn, any(inCurrency(it.Transferred.Amount, it.Net.Currency)))
 			}
 			if it.Tax != nil {
 				row = append(row, inCurrency(it.Tax.Amount, it.Net.Currency))

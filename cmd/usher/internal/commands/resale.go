@@ -9,7 +9,7 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// ResaleCmd groups the commands for tickets that buyers give back.
+// ResaleCmd is usher resale. A buyer who cannot come gives seats back, which go on sale again, and is refunded once they are sold.
 type ResaleCmd struct {
 	GiveBack resaleGiveBackCmd `cmd:"" help:"Offer seats of a booking for resale. They are refunded when they are sold."`
 	Show     resaleShowCmd     `cmd:"" help:"Show which of a booking's resale seats are sold."`

@@ -13,7 +13,8 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
-// StaffCmd groups the commands for the staff list. They call the operations listener of any node, or the API.
+// StaffCmd is usher staff. It manages the people who can sign in to the console. Its commands call the operations listener of any
+// node, or the API.
 type StaffCmd struct {
 	Add    staffAddCmd    `cmd:"" help:"Add a person. If the server sends mail, they get a first sign-in link."`
 	List   staffListCmd   `cmd:"" help:"List the people who can ask for a sign-in link."`
@@ -78,8 +79,8 @@ type staffArg struct {
 	Person string `arg:"" help:"Their e-mail address, or their id as usher staff list shows it."`
 }
 
-// withPath calls change with the person's path. A change that has failed halfway may have taken their address off the list, so its
-// error has the id for a retry.
+// withPath calls change with the person's URL path, which it looks up if the person was named by address. A change that fails
+// halfway may already have removed that address from the list, so the error includes the person's id for a retry.
 func (a staffArg) withPath(ctx context.Context, server client.Target, change func(path string) error) error {
 	who := strings.TrimSpace(a.Person)
 	if who != "" && !strings.Contains(who, "@") {

@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file prints spans. A span is a hold or booking of the same places on consecutive events of a series, such as a room on each
+// night of a hotel stay. An event's id has the form VENUE:DATE[:TIME], so sorting ids sorts the events by date.
+
 // spanText names consecutive events by the first and the last. last is empty for anything but a span.
 func spanText(first, last string) string {
 	if last == "" || last == first {
@@ -19,7 +22,8 @@ func spanText(first, last string) string {
 	return first + " through " + last
 }
 
-// passSpanText names the events that the pass of a span admits to. Their number shows if any between the two are missing.
+// passSpanText names the events for which a pass, the one code for a whole span, is valid. It adds their number, which reveals
+// gaps.
 func passSpanText(eventIDs []string) string {
 	return cli.Joined(spanText(slices.Min(eventIDs), slices.Max(eventIDs)), cli.Counted(len(eventIDs), "event"))
 }
@@ -37,8 +41,9 @@ type stretch struct {
 	places      string
 }
 
-// stretchesOf returns what the booking of a span has, by date. That is one stretch, unless single nights were changed.
+// stretchesOf divides the booking of a span into stretches, by date. There is only one stretch, unless single nights were changed.
 func stretchesOf(b *engine.Booking) (all []stretch) {
+	// Collect each night's places, and whether the night is no longer part of the booking.
 	places := map[string]string{b.EventID: placesText(b.SeatIDs, b.Areas)}
 	ended := make(map[string]bool)
 	exchanged := false
@@ -50,9 +55,10 @@ func stretchesOf(b *engine.Booking) (all []stretch) {
 
 	previous := ""
 	for _, id := range slices.Sorted(maps.Keys(places)) {
+		followsSamePlaces := previous != "" && !ended[previous] && places[id] == places[previous]
 		switch {
-		case ended[id]:
-		case previous == "" || ended[previous] || places[id] != places[previous] || exchanged && !isDayAfter(previous, id):
+		case ended[id]: // an ended night belongs to no stretch
+		case !followsSamePlaces || exchanged && !isDayAfter(previous, id):
 			all = append(all, stretch{id, id, places[id]})
 		default:
 			all[len(all)-1].last = id
@@ -62,15 +68,15 @@ func stretchesOf(b *engine.Booking) (all []stretch) {
 	return all
 }
 
-// isDayAfter reports whether the id of an event is that of an earlier one with the next date. An exchange may lead to any event of
-// the series, so only this shows that two events of such a booking are consecutive.
+// isDayAfter reports whether the event id equals the id earlier, except that its date is one day later. A night can be exchanged
+// for any event of the series, so after an exchange this is the only evidence that two nights are consecutive.
 func isDayAfter(earlier, id string) bool {
 	date := strings.Split(earlier, ":")[1]
 	day, err := time.Parse(time.DateOnly, date)
 	return err == nil && id == strings.Replace(earlier, ":"+date, ":"+day.AddDate(0, 0, 1).Format(time.DateOnly), 1)
 }
 
-// eventsAndPlaces returns the cells of a booking in a list.
+// eventsAndPlaces returns the cells for a booking's events and seats in a table of bookings.
 func eventsAndPlaces(b *engine.Booking) (events, places string) {
 	var spans, rooms []string
 	if b.Through != "" {
@@ -82,7 +88,7 @@ func eventsAndPlaces(b *engine.Booking) (events, places string) {
 	return cmp.Or(strings.Join(spans, "; "), b.EventID), cmp.Or(strings.Join(slices.Compact(rooms), "; "), placesText(b.SeatIDs, b.Areas))
 }
 
-// printStay prints a line for each stretch of a span, with its places, their price, the guests and the first check-in.
+// printStay prints a line for each stretch of a span, with its places, their price, the attendees' names and the first check-in.
 func printStay(t *cli.Term, b *engine.Booking) {
 	for _, s := range stretchesOf(b) {
 		var price engine.Money

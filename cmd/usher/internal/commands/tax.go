@@ -11,9 +11,11 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
+// This file formats tax rates and amounts of tax for the commands that print events, bills and bookings.
+
 func taxLabel(k tax.Key) string { return fmt.Sprintf("%s %v %%", k.Name, k.Percent) }
 
-// printIncludedTax prints the tax in the amount on the line before, by rate. b may be nil.
+// printIncludedTax prints how much tax the amount on the previous line includes, by rate. It prints nothing if b is nil.
 func printIncludedTax(t *cli.Term, b *tax.Breakdown, currency string) {
 	if b == nil {
 		return
@@ -39,7 +41,8 @@ func taxWords(rates tax.Rates) string {
 	return strings.Join(words, " and ")
 }
 
-// ownTaxWords describes the taxes of a fee or a ticket type; empty: it has the event's.
+// ownTaxWords describes the taxes of a fee or a ticket type. It returns "" if rates is nil, which means that the event's taxes
+// apply.
 func ownTaxWords(rates *tax.Rates) string {
 	if rates == nil {
 		return ""

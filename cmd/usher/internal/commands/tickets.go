@@ -31,7 +31,8 @@ type ticketsShowCmd struct {
 	client.ServerFlag
 }
 
-// Run prints a line for each pass and ticket: its place and its signed text. A span's pass is printed in place of its tickets.
+// Run prints the place and the signed text of each pass and ticket of a booking. A pass is one code for the same seat on several
+// events. It belongs either to a package, which is a season ticket, or to a span, such as a hotel stay.
 func (c *ticketsShowCmd) Run(ctx context.Context, t *cli.Term) error {
 	server, err := c.API()
 	if err != nil {
@@ -44,6 +45,8 @@ func (c *ticketsShowCmd) Run(ctx context.Context, t *cli.Term) error {
 	if _, err := server.Do(ctx, client.Get(client.BookingPath(c.Booking)+"/tickets"), &list); err != nil {
 		return err
 	}
+
+	// List the passes first, in the form of tickets. A span's pass replaces its tickets, while a package's tickets are listed too.
 	var all []engine.SignedTicket
 	spans := make(map[string]string) // the events of each pass of a span, by its id
 	for _, p := range list.Passes {
@@ -56,6 +59,8 @@ func (c *ticketsShowCmd) Run(ctx context.Context, t *cli.Term) error {
 		}})
 	}
 	all = append(all, list.Items...)
+
+	// Print each entry, with its events if they differ, and save its code as a picture if --out is set.
 	severalNights := slices.ContainsFunc(all, func(other engine.SignedTicket) bool { return other.EventID != all[0].EventID })
 	for _, ticket := range all {
 		place := placeOf(&ticket.Ticket)

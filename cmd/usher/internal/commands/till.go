@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/engine/till"
 )
 
+// This file implements usher till. A till is the account of one seller at a counter. To close it, the seller counts the cash and
+// card totals, and the server records how they differ from the ledger. The float is the cash that was in the drawer at the start.
+
 // TillCmd groups the commands for tills.
 type TillCmd struct {
 	Report   tillReportCmd   `cmd:"" help:"Show what a till has taken and paid out, by default since its last closing."`
@@ -99,6 +102,8 @@ func (c *tillCloseCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err != nil {
 		return err
 	}
+
+	// Read the open period. If the card total was not counted, take it from the ledger.
 	var open till.Report
 	if _, err := client.Send(ctx, c.ServerFlag, client.Get(client.Query{"seller": c.Seller, "from": momentText(c.From)}.On("/v1/till/report")), &open); err != nil {
 		return err
@@ -119,6 +124,7 @@ func findCount(counts []till.Count, method, currency string) int {
 	return slices.IndexFunc(counts, func(c till.Count) bool { return c.Method == method && c.Currency == currency })
 }
 
+// counts parses --cash, --card and --float. A float belongs to the cash count in the same currency.
 func (c *tillCloseCmd) counts() ([]till.Count, error) {
 	counts := []till.Count{}
 	for _, flag := range []struct {

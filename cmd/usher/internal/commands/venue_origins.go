@@ -8,6 +8,8 @@ import (
 	"github.com/usherhq/usher/engine/integration"
 )
 
+// originsCmd is usher venue origins. It manages the web origins, such as https://shop.example, whose pages may call the API for a
+// venue.
 type originsCmd struct {
 	List originsListCmd `cmd:"" help:"List the origins that a venue allows."`
 	Set  originsSetCmd  `cmd:"" help:"Replace the origins that a venue allows."`

@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/engine/venue"
 )
 
+// This file implements usher venue show and usher venue set. A venue's profile holds the name, address, logo and links that buyers
+// see.
+
 type venueShowCmd struct {
 	venueArg
 	client.ReadFlags
@@ -65,6 +68,8 @@ func (c *venueSetCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err := c.changeLogo(ctx, t); err != nil {
 		return err
 	}
+
+	// The API replaces the whole profile, so read the latest version from the leader, apply the flags, and write it back.
 	latest := client.Get(c.path("?consistency=leader"))
 	if !hasDetails {
 		return client.Show(ctx, t, c, latest, printVenueProfile)

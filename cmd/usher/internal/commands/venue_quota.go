@@ -11,6 +11,8 @@ import (
 	"github.com/usherhq/usher/engine/quota"
 )
 
+// This file implements usher venue usage and usher venue quota. Quotas limit how many events, seats and charts a venue may store.
+
 type venueUsageCmd struct {
 	venueArg
 	client.ReadFlags

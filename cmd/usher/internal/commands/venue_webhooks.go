@@ -14,6 +14,8 @@ import (
 	"github.com/usherhq/usher/engine/integration"
 )
 
+// webhookCmd is usher venue webhook. It manages the URLs to which a venue's bookings are posted. A message that its receiver
+// refuses becomes a dead letter, which waits until somebody retries or drops it.
 type webhookCmd struct {
 	Create       webhookCreateCmd `cmd:"" help:"Create a webhook. Its secret is shown only once."`
 	List         webhookListCmd   `cmd:"" help:"List a venue's webhooks."`

@@ -18,7 +18,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// VerifyDrawCmd replays the draw of a waiting room from its published seed and list.
+// VerifyDrawCmd is usher verify-draw. The draw is the lottery that orders the people who came to a waiting room before its opening.
+// The command replays it from the published seed and list of entrants, which it reads from files, URLs or a server.
 type VerifyDrawCmd struct {
 	Draw     string `placeholder:"FILE|URL" help:"The response of GET /v1/events/{event_id}/room/draw: commitment, seed, digest."`
 	Entrants string `placeholder:"FILE|URL" help:"The response of GET /v1/events/{event_id}/room/entrants: the list, as CSV."`
@@ -55,7 +56,7 @@ type drawVerdict struct {
 type drawEntrant struct {
 	Entrant  string `json:"entrant"`
 	Tier     string `json:"tier,omitempty"`
-	Position uint32 `json:"place"` // in the lane of the tier
+	Position uint32 `json:"place"` // among the entrants of the same priority tier
 }
 
 // Run reports the result, and fails if the draw differs from what was published.
@@ -115,7 +116,7 @@ func (c *VerifyDrawCmd) locate(ctx context.Context) (id [16]byte, err error) {
 	if err != nil {
 		return id, err
 	}
-	line, _ := lineQuery(ctx, server, c.Event, c.Line) // a buyer may not read the room, and gives the id
+	line, _ := lineQuery(ctx, server, c.Event, c.Line) // a buyer cannot read the room, and so gives the line's id
 	room := client.EventPath(c.Event) + "/room/"
 	c.Draw, c.Entrants = line.On(room+"draw"), line.On(room+"entrants")
 	return id, nil

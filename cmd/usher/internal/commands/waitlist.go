@@ -42,7 +42,7 @@ func printWaitlist(t *cli.Term, page *engine.WaitlistPage) {
 	table.Print(t)
 }
 
-// choiceWords describes the categories and the price that a party accepts; empty: any.
+// choiceWords describes the categories and the price that a party accepts. It returns "" if the party accepts any seats.
 func choiceWords(w *engine.WaitlistEntry) string {
 	if w.Choices == nil {
 		return w.Category
@@ -67,7 +67,7 @@ type waitlistJoinCmd struct {
 	client.WriteFlags
 }
 
-// offerFlags say what the seats of a party's offer are to cost.
+// offerFlags determine the price of the seats that a waiting party will be offered.
 type offerFlags struct {
 	TicketType []string `env:"-" sep:"none" placeholder:"TYPE=N" help:"How many of the party are of a ticket type, e.g. child=1. Repeatable."`
 	Voucher    string   `env:"-" placeholder:"CODE" help:"The code of a voucher."`

@@ -13,17 +13,18 @@ import (
 )
 
 const (
-	// gcPercent lets the heap grow to five times the live data before a collection. Live data
-	// is small compared with what claims allocate and drop; at Go's own 100 the
-	// collector takes an eighth of the throughput of `usher bench claims`.
+	// gcPercent lets the heap grow to five times the live data before a collection. Live data is small compared with what claims
+	// allocate and drop, so Go's default of 100 costs about an eighth of the throughput of `usher bench claims`.
 	gcPercent = 400
-	// memoryShare is the part of the machine's memory beyond which the collector runs as often as necessary.
+	// memoryShare is the share of the machine's memory beyond which the collector runs as often as necessary.
 	memoryShare = 0.6
 
+	// gcInterval is how often the allowed growth is adjusted to the live data.
 	gcInterval = 500 * time.Millisecond
 )
 
-// Slack limits the growth when there is much live data: to some bytes or a percentage of the live data, whichever is more.
+// Slack limits the heap's growth between collections when there is much live data. The heap may grow by a number of bytes or by a
+// percentage of the live data, whichever is more, but never by more than gcPercent.
 type Slack struct {
 	bytes, percent uint64
 }

@@ -24,7 +24,11 @@ import (
 	"golang.org/x/net/idna"
 )
 
-// Authority says who issues certificates, and for what.
+// This file obtains HTTPS certificates automatically from an ACME certificate authority, such as Let's Encrypt. Package autocert
+// speaks the protocol. This file orders the certificates in the background instead of during a handshake, backs off after failures,
+// and tells operators what went wrong.
+
+// Authority says which certificate authority to use, and for which domains.
 type Authority struct {
 	Domains   []string
 	Directory string // URL; "" for Let's Encrypt
@@ -39,17 +43,18 @@ type ACME struct {
 	manager  *autocert.Manager
 	recorder *problemRecorder
 	domains  []string
-	byDomain map[string]*issued // by domain
-	tried    chan struct{}      // closed when each domain has a certificate, or its first order has failed
+	byDomain map[string]*issued
+	tried    chan struct{} // closed when each domain has a certificate, or its first order has failed
 }
 
 // issued is the certificate of one domain.
 type issued struct {
 	cert    atomic.Pointer[tls.Certificate]
-	problem atomic.Pointer[string] // why there is none
+	problem atomic.Pointer[string] // why the last order failed
 }
 
-// OpenACME reads the certificates that are kept already. Run orders the others. Using it accepts the authority's terms.
+// OpenACME loads the certificates that are already stored in a.Folder. [ACME.Run] orders the missing ones, and thereby accepts the
+// authority's terms.
 func OpenACME(a Authority, log *slog.Logger) (*ACME, error) {
 	domains, err := a.domains()
 	if err != nil {
@@ -63,6 +68,8 @@ func OpenACME(a Authority, log *slog.Logger) (*ACME, error) {
 	if a.Email != "" && !strings.Contains(a.Email, "@") {
 		return nil, fmt.Errorf("--acme-email %q is not an e-mail address", a.Email)
 	}
+
+	// All requests to the authority go through the recorder, which keeps the last error.
 	recorder := &problemRecorder{next: http.DefaultTransport.(*http.Transport).Clone()}
 	if a.CA != "" {
 		recorder.next.TLSClientConfig, err = Trusting("--acme-ca", a.CA)
@@ -70,13 +77,15 @@ func OpenACME(a Authority, log *slog.Logger) (*ACME, error) {
 			return nil, err
 		}
 	}
-	// Certificates of a test authority must not be used when another one is named.
+	// Each authority gets its own directory, so that certificates of a test authority are not used once another authority is named.
 	kept := autocert.DirCache(filepath.Join(a.Folder, strings.ReplaceAll(directory.Host, ":", "_")))
 	m := &ACME{log: log, recorder: recorder, domains: domains, byDomain: map[string]*issued{}, tried: make(chan struct{})}
 	m.manager = &autocert.Manager{
 		Prompt: autocert.AcceptTOS, Cache: kept, HostPolicy: autocert.HostWhitelist(domains...), Email: a.Email,
 		Client: &acme.Client{DirectoryURL: a.Directory, UserAgent: "usher", HTTPClient: &http.Client{Transport: recorder, Timeout: time.Minute}},
 	}
+
+	// Use the stored certificates that are still valid. One file holds both the certificate and its key.
 	for _, d := range domains {
 		m.byDomain[d] = &issued{}
 		if text, err := kept.Get(context.Background(), d); err == nil {
@@ -159,7 +168,8 @@ func (m *ACME) Wait(ctx context.Context) {
 	}
 }
 
-// backoff has the waits after failed orders. Authorities allow few an hour, and package autocert needs a minute.
+// backoff lists the waits after consecutive failed orders. Authorities allow few orders an hour, and package autocert retries only
+// after a minute.
 var backoff = []time.Duration{70 * time.Second, 5 * time.Minute, 15 * time.Minute, 30 * time.Minute, time.Hour}
 
 // Run orders the certificates that are missing, and renews all when a third of their time is left.
@@ -178,7 +188,8 @@ func (m *ACME) Run(ctx context.Context, warn func(text string)) {
 	every(ctx, func() { t.tell(m.warning(time.Now())) })
 }
 
-// keep obtains and renews the certificate of one domain. It may go on for a while after ctx has ended.
+// keep obtains and renews the certificate of one domain. It calls tried after each attempt. It may keep running for a while after
+// ctx has ended.
 func (m *ACME) keep(ctx context.Context, domain string, tried func()) {
 	defer tried()
 	state := m.byDomain[domain]
@@ -214,7 +225,7 @@ func (m *ACME) keep(ctx context.Context, domain string, tried func()) {
 	})
 }
 
-// warning returns what operators should know, "" for nothing.
+// warning describes the first domain whose certificate is missing or overdue. It returns "" if all is well.
 func (m *ACME) warning(now time.Time) string {
 	for _, d := range m.domains {
 		state := m.byDomain[d]

@@ -14,7 +14,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/system"
 )
 
-// Files has a certificate and its private key in two files, and takes new ones when the files change.
+// Files serves an HTTPS certificate and its private key from two files, and reloads them when they change.
 type Files struct {
 	cert, key string
 	log       *slog.Logger
@@ -25,8 +25,8 @@ type Files struct {
 	problem error  // why the files cannot be used
 }
 
-// OpenFiles reads a certificate, with its chain, and its key. The files may be the same. They are those of the flags --tls-cert
-// and --tls-key, which errors name.
+// OpenFiles reads a certificate, with its chain, and its key. Both may be in the same file. Errors name the flags --tls-cert and
+// --tls-key.
 func OpenFiles(cert, key string, log *slog.Logger) (*Files, error) {
 	f := &Files{cert: cert, key: key, log: log}
 	text, pair, err := f.read()
@@ -104,8 +104,8 @@ func (f *Files) Run(ctx context.Context, warn func(text string)) {
 	})
 }
 
-// poll loads the files if the previous poll found the same: while files are being replaced, they may not match, or
-// have only a part of their text.
+// poll reads the files, and puts a changed certificate into use. It acts only once two polls in a row have found the same content,
+// because files that are being replaced may be incomplete or not match each other.
 func (f *Files) poll(now time.Time) {
 	text, pair, err := f.read()
 	found := text
@@ -117,6 +117,7 @@ func (f *Files) poll(now time.Time) {
 		return
 	}
 	if err == nil && text != f.used {
+		// Never replace a valid certificate by one that is expired or not yet valid.
 		if !isValidAt(pair.Leaf, now) && isValidAt(f.InUse(), now) {
 			err = fmt.Errorf("--tls-cert: %s: %s", f.cert, fault(pair, now))
 		} else {

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// Certificates are what a node shows to the callers of its API.
+// Certificates is the source of the certificates that a node presents to the callers of its API.
 type Certificates interface {
 	// TLS returns the configuration for listeners.
 	TLS() *tls.Config
@@ -43,7 +43,7 @@ func every(ctx context.Context, f func()) {
 	}
 }
 
-// warner passes each warning on to operators once.
+// warner reports a warning to operators when it changes, and not at every poll.
 type warner struct {
 	log         *slog.Logger
 	warn        func(text string)
@@ -77,8 +77,8 @@ func Trusting(flag, path string) (*tls.Config, error) {
 	return &tls.Config{RootCAs: roots}, nil
 }
 
-// Overdue returns how long before its end a certificate should have been renewed: 14 days, or a fifth of its life if that is less.
-// The alert UsherHTTPSCertificateEnds has the same rule.
+// Overdue returns how long before its expiry a certificate should have been renewed: 14 days, or a fifth of its life if that is
+// less. The alert UsherHTTPSCertificateEnds uses the same rule.
 func Overdue(c *x509.Certificate) time.Duration {
 	return min(14*24*time.Hour, c.NotAfter.Sub(c.NotBefore)/5)
 }

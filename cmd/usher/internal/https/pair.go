@@ -17,6 +17,9 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/system"
 )
 
+// This file parses a pair: an HTTPS certificate with its chain, and its private key. Unlike tls.X509KeyPair, it accepts a chain
+// whose first certificate is not the server's own, and its errors tell an operator what is wrong with which file.
+
 const maxFile = 1 << 20 // bytes
 
 // readFile returns a file's PEM text. Editors on Windows may have written it as UTF-16, or with a byte order mark.
@@ -39,8 +42,7 @@ func readFile(flag, path string) ([]byte, error) {
 	return text, nil
 }
 
-// parsePair makes a certificate of the text of two files, which may be the same. The certificate may be followed by those
-// of its chain, in any order.
+// parsePair builds a TLS certificate from the text of two files, which may be the same. The paths are used in errors.
 func parsePair(certPath string, certText []byte, keyPath string, keyText []byte) (*tls.Certificate, error) {
 	chain, err := certificates(certPath, certText)
 	if err != nil {
@@ -50,6 +52,8 @@ func parsePair(certPath string, certText []byte, keyPath string, keyText []byte)
 	if err != nil {
 		return nil, err
 	}
+
+	// The server's own certificate is the one that matches the key. If it is not the first, sort the chain.
 	own := slices.IndexFunc(chain, func(c *x509.Certificate) bool { return isKeyOf(key, c) })
 	if own < 0 {
 		return nil, fmt.Errorf("--tls-key: %s does not match the certificate of %s in %s: it belongs to another one", keyPath, nameOf(chain[0]), certPath)
@@ -64,6 +68,7 @@ func parsePair(certPath string, certText []byte, keyPath string, keyText []byte)
 	return pair, nil
 }
 
+// certificates returns the certificates in a PEM text. It fails if there are none.
 func certificates(path string, text []byte) (all []*x509.Certificate, err error) {
 	keys := 0
 	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
@@ -89,6 +94,7 @@ func certificates(path string, text []byte) (all []*x509.Certificate, err error)
 	return nil, fmt.Errorf("--tls-cert: %s has no complete certificate: it may be truncated", path)
 }
 
+// privateKey returns the first private key in a PEM text.
 func privateKey(path string, text []byte) (crypto.Signer, error) {
 	hasCert := false
 	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
@@ -161,7 +167,7 @@ func nameOf(c *x509.Certificate) string {
 	return c.Subject.String()
 }
 
-// fault returns why browsers will refuse a certificate although its files are in order, "" if nothing is known.
+// fault says why browsers will refuse a certificate that was parsed without errors. It returns "" if it finds no reason.
 func fault(pair *tls.Certificate, now time.Time) string {
 	c := pair.Leaf
 	switch {

@@ -14,13 +14,13 @@ import (
 // does not report why a challenge or a renewal has failed.
 type problemRecorder struct {
 	next  *http.Transport
-	until context.Context // ends all requests, since those of autocert go on for minutes
+	until context.Context // cancels all requests when it ends, because autocert's own run for minutes
 
 	mu   sync.Mutex
 	last string
 }
 
-// problem returns the last thing that went wrong, "" for nothing.
+// problem returns the last error, or "" if there was none.
 func (a *problemRecorder) problem() string {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -56,8 +56,8 @@ func (a *problemRecorder) RoundTrip(r *http.Request) (*http.Response, error) {
 	return res, nil
 }
 
-// problemIn returns what an ACME response complains about: it is a problem document, or a check that has failed (RFC 8555, 6.7
-// and 7.1.4).
+// problemIn returns the error in an ACME response, or "" if there is none. The response may be a problem document, or an object
+// with a failed challenge or an error field (RFC 8555, 6.7 and 7.1.4).
 func problemIn(body []byte) string {
 	type problem struct{ Type, Detail string }
 	var doc struct {

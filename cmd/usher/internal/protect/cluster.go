@@ -12,9 +12,12 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// usher protect puts a gate in front of a website, which sends new visitors to a waiting room. This file sets up the gate for a
+// waiting room in an existing cluster (--event), as opposed to one in an embedded node.
+
 const checkTimeout = 3 * time.Second
 
-// useCluster points the gate at --event.
+// useCluster fills in the gate's server, event and key, and checks that they work.
 func (c *Cmd) useCluster(ctx context.Context, config *gate.Config) error {
 	api, err := c.API()
 	if err != nil {
@@ -39,7 +42,7 @@ func (c *Cmd) useCluster(ctx context.Context, config *gate.Config) error {
 		if err := checkEvent(&event); err != nil {
 			return err
 		}
-		// An empty report needs the same permission as the gate's other calls.
+		// Test the key with an empty health report, which needs the same permission as the gate's other calls.
 		_, err = client.Send(ctx, c.ServerFlag, client.Post(client.EventPath(c.Event)+"/room/health", map[string]int{"requests": 0, "slow": 0}), nil)
 	}
 	problem, refused := errors.AsType[*client.Problem](err)
@@ -52,6 +55,7 @@ func (c *Cmd) useCluster(ctx context.Context, config *gate.Config) error {
 	return nil
 }
 
+// checkEvent returns an error if the event's waiting room cannot serve a gate.
 func checkEvent(e *engine.Event) error {
 	switch {
 	case e.WaitingRoom == nil || !e.WaitingRoom.Standalone:

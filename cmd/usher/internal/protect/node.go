@@ -22,7 +22,10 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// The embedded node has one event. The date of a standalone event is only a part of its name.
+// usher protect puts a gate in front of a website, which sends new visitors to a waiting room. Unless a cluster is named, that
+// waiting room lives in a node inside this process. This file starts the embedded node, and creates its keys and its waiting room.
+
+// The embedded node has one event, which is standalone: only a waiting room, without seats. Its date merely completes its id.
 const (
 	venueID   = "site"
 	eventDate = "2099-01-01"
@@ -49,7 +52,8 @@ type nodeFlags struct {
 	MonitorListen string        `placeholder:"ADDR" help:"Address for the node's /livez, /readyz and /metrics. Default: none."`
 }
 
-// node is the embedded node. It requires keys from its first moment, and has no operations listener, which would trust the site's machine.
+// node is the embedded node. It requires keys from the start. It has no operations listener, because that would trust every caller
+// on the site's machine.
 type node struct {
 	*server.Node
 	flags  *nodeFlags
@@ -76,7 +80,7 @@ func (f *nodeFlags) startNode(ctx context.Context, dir string, log *slog.Logger,
 	// NoCalls keeps visitors from reaching other routes through the websocket than withQueue allows.
 	site.Config = transport.Config{ClosedWithoutKeys: true, NoCalls: true, People: transport.PeopleCheck{Join: f.BotCheck}}
 	n := &node{Node: &server.Node{Site: site}, flags: f, dir: dir, served: make(chan error, 1)}
-	site.Config.Limits.Connections = server.HandlerConnections(log) / 2 // further visitors poll, so that those inside can still connect
+	site.Config.Limits.Connections = server.HandlerConnections(log) / 2 // the other half stays free for those inside; further visitors poll
 	// The node sells nothing. Naming the sandbox avoids the warning that seats are free.
 	payments := map[string]payment.Provider{"sandbox": payment.NewSandbox(0)}
 	config := engine.Config{Dir: filepath.Join(dir, "node"), Groups: 1, Logger: log, Payments: payments}
@@ -123,7 +127,8 @@ func (n *node) prepare(ctx context.Context, config *gate.Config) (err error) {
 	return n.changeProfile(ctx)
 }
 
-// key returns the secret in a file. If the file is missing or its key is no longer valid, it creates a key and saves it there.
+// key returns the secret of the API key that is stored in a file. If the file is missing or its key is no longer valid, it creates
+// a key and saves the secret there.
 func (n *node) key(ctx context.Context, file string, wanted access.NewKey) (string, error) {
 	path := filepath.Join(n.dir, file)
 	secret, err := client.ReadKey(path)
@@ -140,6 +145,7 @@ func (n *node) key(ctx context.Context, file string, wanted access.NewKey) (stri
 	return created.Secret, disk.ReplaceFile(path, []byte(created.Secret+"\n"), true)
 }
 
+// createRoom creates the event with the default waiting room, unless it exists.
 func (n *node) createRoom(ctx context.Context) error {
 	_, err := n.Engine.CreateEvent(ctx, engine.EventSpec{VenueID: venueID, EventDate: eventDate, WaitingRoom: &engine.WaitingRoom{
 		Standalone: true, MaxActive: 1000, NewPerMinute: 600, Pace: "auto", SessionSeconds: 3600, ReturnURLs: []string{gate.Prefix},
@@ -150,6 +156,7 @@ func (n *node) createRoom(ctx context.Context) error {
 	return err
 }
 
+// changeRoom applies the flags that were given for the waiting room.
 func (n *node) changeRoom(ctx context.Context) error {
 	f := n.flags
 	if f.MaxActive != nil || f.PerMinute != nil {
@@ -172,6 +179,7 @@ func (n *node) changeRoom(ctx context.Context) error {
 	return err
 }
 
+// changeProfile applies --name and --logo, which the queue page shows.
 func (n *node) changeProfile(ctx context.Context) error {
 	if n.flags.Name != "" {
 		profile, err := n.Engine.VenueProfile(ctx, venueID)

@@ -85,6 +85,7 @@ func (c *Cmd) Validate() error {
 
 // Run serves until ctx ends, or the embedded node has to stop.
 func (c *Cmd) Run(ctx context.Context, t *cli.Term) (err error) {
+	// Check the flags, and open the visitors' port.
 	log := c.Logger(t.Err)
 	if c.Data == "" {
 		c.Data = defaultData
@@ -136,6 +137,8 @@ func (c *Cmd) Run(ctx context.Context, t *cli.Term) (err error) {
 	}
 	defer g.Close()
 
+	// Serve as a reverse proxy, or answer another proxy's questions about who may enter. An embedded node also serves the queue
+	// page on the same port.
 	handler := g.ForwardAuth()
 	if site == nil {
 		t.Printf("usher: serving %s for forward auth\n", front.URL())
@@ -159,7 +162,7 @@ var inFlags = strings.NewReplacer(
 	"gate: Config.Idle", "--idle", "gate: Config.Slow", "--slow", "gate: Config.Secret", "--secret-file", "gate: Config.QueueURL", "--queue-url",
 )
 
-// siteURL returns nil for forward auth.
+// siteURL returns the address of the protected site, or nil with --forward-auth.
 func (c *Cmd) siteURL() (*url.URL, error) {
 	if c.ForwardAuth {
 		return nil, nil
@@ -217,7 +220,7 @@ func (c *Cmd) gateConfig(log *slog.Logger) (config gate.Config, err error) {
 	return config, nil
 }
 
-// asHTTPS is for a proxy that terminates TLS without saying so.
+// asHTTPS marks all requests as having arrived over HTTPS, for a proxy that terminates TLS without saying so.
 func asHTTPS(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		r.Header.Set("X-Forwarded-Proto", "https")

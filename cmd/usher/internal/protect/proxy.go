@@ -15,6 +15,8 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/protect/gate"
 )
 
+// This file is the reverse proxy of usher protect, which forwards the requests of admitted visitors to the protected site.
+
 // newProxy returns a reverse proxy that keeps the visitor's Host header, path and query.
 func newProxy(site *url.URL, g *gate.Gate, log *slog.Logger) *httputil.ReverseProxy {
 	return &httputil.ReverseProxy{
@@ -45,8 +47,8 @@ func newProxy(site *url.URL, g *gate.Gate, log *slog.Logger) *httputil.ReversePr
 	}
 }
 
-// keepTarget passes on a path and a query byte for byte. net/http would escape a path with a character such as | anew, which turns its
-// %2F into a slash. And ReverseProxy drops the parameters that it cannot parse.
+// keepTarget forwards a path and a query byte for byte. Otherwise net/http would escape a path with a character such as | again,
+// which turns its %2F into a slash, and ReverseProxy would drop the parameters that it cannot parse.
 func keepTarget(out, in *url.URL) {
 	if !strings.HasPrefix(in.RawPath, "//") { // Opaque would then name a host
 		out.Opaque = in.RawPath
@@ -54,8 +56,8 @@ func keepTarget(out, in *url.URL) {
 	out.RawQuery = in.RawQuery
 }
 
-// upload is the body of an HTTP/1 request. When a response begins, net/http discards the rest of such a body and closes it, although
-// the site may still want that rest.
+// upload wraps the body of an HTTP/1 request, and records whether it was read to its end. When a response begins, net/http discards
+// the rest of such a body and closes it, although the site may still want that rest.
 type upload struct {
 	io.ReadCloser
 	complete atomic.Bool

@@ -10,6 +10,9 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
+// usher protect can run its waiting room in a node inside its own process. This file exposes just enough of that node on the
+// protected site's address for visitors to load the queue page and wait. The console and the rest of the API stay private.
+
 // queuePath is where visitors reach the embedded node.
 const queuePath = gate.Prefix + "queue"
 
@@ -34,7 +37,8 @@ var publicRoutes = []string{
 // privateFiles match "GET /{file}", but are no part of the page.
 var privateFiles = []string{"console", "docs", "openapi.json", "asyncapi.json"}
 
-// withheldHeaders do not reach the node. They have the site's cookies and the console's, or would make the node doubt the address.
+// withheldHeaders are removed before a request reaches the node. They carry the site's and the console's cookies, or would make the
+// node doubt the visitor's address.
 var withheldHeaders = []string{"Cookie", "Forwarded", "Via", "X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Real-Ip"}
 
 // withQueue serves the queue page from the embedded node, and leaves all other paths to next.
@@ -47,6 +51,8 @@ func withQueue(next, node http.Handler, g *gate.Gate) http.Handler {
 			http.NotFound(w, r)
 			return
 		}
+
+		// The node sees the visitor's own address, and no credential but a guest's token, which identifies an anonymous visitor.
 		r = r.Clone(r.Context())
 		r.RemoteAddr = netip.AddrPortFrom(g.VisitorAddress(r), 0).String()
 		for _, name := range withheldHeaders {

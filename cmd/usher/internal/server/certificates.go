@@ -13,6 +13,8 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/https"
 )
 
+// This file holds the parts of a Site, the HTTP server of a node or a gateway, that depend on its HTTPS certificate.
+
 func (s *Site) tls() *tls.Config {
 	if s.HTTPS == nil {
 		return nil
@@ -20,7 +22,7 @@ func (s *Site) tls() *tls.Config {
 	return s.HTTPS.TLS()
 }
 
-// URL returns the address of the API and the page. With HTTPS it has a name that the certificate covers, if there is one.
+// URL returns the address of the API and the page. With HTTPS, its host is a name that the certificate covers, if there is one.
 func (s *Site) URL() string { return s.urlOf(s.Listener) }
 
 func (s *Site) urlOf(ln net.Listener) string {

@@ -10,6 +10,8 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
+// This file derives a server's limits on connections from the operating system's limit on open files.
+
 const (
 	// filesWanted is how many files, including sockets, a node may need at once: 50,000
 	// websockets, which is the most that it accepts, and 10,000 for everything else.
@@ -23,7 +25,7 @@ const (
 	addressSockets = 5000
 )
 
-// boundConnections fits the limits to the files that the process may open, and warns if these are few.
+// boundConnections fits the limits to the number of files that the process may open, and warns if that number is low.
 func boundConnections(log *slog.Logger, l transport.Limits) transport.Limits {
 	limit, err := system.FileLimit()
 	if err != nil {
@@ -48,7 +50,8 @@ func limitsWithin(files int, l transport.Limits) transport.Limits {
 	return l
 }
 
-// retrying returns a listener that a failed Accept does not end, for the servers that are not those of package transport.
+// retrying wraps a listener so that a failed Accept is logged and retried. It is for plain http.Servers; package transport does
+// that itself.
 func retrying(ln net.Listener, log *slog.Logger) net.Listener {
 	return guard.Retrying(ln, func(err error) {
 		log.Error("usher: a connection could not be accepted; retrying", "listener", ln.Addr().String(), "err", err)

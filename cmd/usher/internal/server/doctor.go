@@ -12,8 +12,9 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// The doctor checks whether a node is ready for production, and says what is left to do. [Doctor.Examine] collects what the
-// node knows about itself, and each check turns a part of that into a finding. What it cannot know is reported as unknown.
+// This file is the frame of usher doctor, which checks whether a node is ready for production. [Doctor.Examine] collects what the
+// node knows about itself into nodeFacts. Each check, in doctor_*.go, turns some of these facts into a finding: done, open with
+// advice, or unknown.
 
 // DoctorSettings are what the node's flags say.
 type DoctorSettings struct {
@@ -38,7 +39,7 @@ type DoctorSettings struct {
 
 	LimitsOff     []string // names of the limits on callers that are off
 	PeopleChecked bool     // bot protection is on
-	AnyHostname   bool     // it uses a service, and accepts tokens from pages of any host
+	AnyHostname   bool     // the CAPTCHA service's tokens are accepted from pages of any host
 }
 
 // nodeFacts are the input of the checks.
@@ -50,31 +51,31 @@ type nodeFacts struct {
 	Keys    []access.Key
 	Keyless int // calls without a key that were trusted although there are keys, since Started
 
-	Sales map[guest.Warning][]string // see saleWarnings
+	Sales map[guest.Warning][]string // the ids of the events on sale, by what hinders their online sale
 
-	UnlistedProxy bool // nearly all forwarded reads seem to pass a proxy that is not trusted
+	UnlistedProxy bool // nearly all forwarded reads seem to come through a proxy that is not trusted
 
-	Certificate *x509.Certificate // for HTTPS; nil: there is none
+	Certificate *x509.Certificate // for HTTPS; nil if there is none
 	NoRoots     bool              // the system has no root certificates
 
 	Cluster    *engine.ClusterView
 	Warnings   []string  // Engine.Warnings
-	LastBackup time.Time // of a backup file; zero: the audit has none
+	LastBackup time.Time // when the last backup file was made; zero if the audit log records none
 
 	Backup           engine.BackupStatus
 	BackupOnDataDisk bool // BackupDir is on the file system of DataDir
 
-	Mail     *mailFacts // nil: the node sends none
+	Mail     *mailFacts // nil if the node sends no mail
 	Isolated bool       // Engine.Isolated
 
 	Capacity engine.Capacity
 	Memory   memoryFacts
 
-	Files uint64 // how many may be open; 0: unknown
+	Files uint64 // the limit on open files; 0 if it is unknown
 	Clock system.Clock
 
-	// Unknown has why something could not be read, by its name: keys, online_sales, capacity, cluster, backup, backup_location, clock,
-	// root_certificates.
+	// Unknown maps each fact that could not be read to the error. The keys are keys, online_sales, capacity, cluster, backup,
+	// backup_location, clock and root_certificates.
 	Unknown map[string]error
 }
 
@@ -99,7 +100,9 @@ func examine(f *nodeFacts) transport.Checkup {
 			continue // it does not concern this node
 		}
 		c.Findings = append(c.Findings, found)
-		c.Fit = c.Fit && (found.State != transport.FindingOpen || !found.Required)
+		if found.State == transport.FindingOpen && found.Required {
+			c.Fit = false
+		}
 	}
 	slices.SortStableFunc(c.Findings, func(a, b transport.Finding) int { return rank(&a) - rank(&b) })
 	return c
@@ -117,15 +120,17 @@ func rank(f *transport.Finding) int {
 	return 3
 }
 
-// The findings of a check. mustDo is for a problem that has to be fixed before production.
+// mustDo returns the finding for a problem that has to be fixed before production. text describes it, and do is the remedy.
 func mustDo(check, text, do string) transport.Finding {
 	return transport.Finding{Check: check, State: transport.FindingOpen, Required: true, Text: text, Do: do}
 }
 
+// shouldDo returns the finding for a problem that does not prevent production.
 func shouldDo(check, text, do string) transport.Finding {
 	return transport.Finding{Check: check, State: transport.FindingOpen, Text: text, Do: do}
 }
 
+// cannotTell returns the finding of a check that lacks the facts.
 func cannotTell(check, text, do string) transport.Finding {
 	return transport.Finding{Check: check, State: transport.FindingUnknown, Text: text, Do: do}
 }

@@ -10,6 +10,9 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
+// This file holds usher doctor's checks of backups. Each check turns facts about the node into a finding: mustDo for a problem that
+// prevents production, shouldDo for a lesser one, cannotTell, or checkPassed.
+
 const (
 	// backupEvery is how old the last backup file may be.
 	backupEvery = 24 * time.Hour
@@ -32,6 +35,8 @@ func checkBackup(f *nodeFacts) transport.Finding {
 	return checkPassed(id, fmt.Sprintf("The last backup was made on %s. The node does not know whether it is kept.", when(f.LastBackup)))
 }
 
+// checkContinuousBackup checks that the continuous backup can be restored, is up to date, and has no gaps, which are periods that
+// cannot be restored.
 func checkContinuousBackup(id string, f *nodeFacts) transport.Finding {
 	b := &f.Backup
 	// Rounded up, because operators wait for 0.0 before they leave a region.

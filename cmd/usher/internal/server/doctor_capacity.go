@@ -13,7 +13,8 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// This file has the checks of what grows with the years.
+// This file holds usher doctor's checks of what grows over the years: memory, and the number of events. Each check turns facts
+// about the node into a finding, which tells the operator what to do.
 
 // memoryFacts are in bytes.
 type memoryFacts struct {
@@ -25,14 +26,16 @@ func readMemory() (m memoryFacts) {
 	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 	metrics.Read(live)
 	m.Live = live[0].Value.Uint64()
-	m.Total, _ = system.Memory() // checkMemory reports 0
+	m.Total, _ = system.Memory() // 0 after an error, which checkMemory reports
 	if os.Getenv("GOMEMLIMIT") != "" {
+		// A negative argument only reads the limit.
 		m.Total = min(m.Total, uint64(debug.SetMemoryLimit(-1)))
 	}
 	return m
 }
 
-// checkMemory allows a third, because the install of a snapshot needs the live data twice, and the garbage collector needs room.
+// checkMemory warns if live data takes more than a third of the memory. Installing a Raft snapshot needs the live data twice, and
+// the garbage collector needs room too.
 func checkMemory(f *nodeFacts) transport.Finding {
 	const id = "memory"
 	if f.Memory.Total == 0 {
@@ -45,6 +48,7 @@ func checkMemory(f *nodeFacts) transport.Finding {
 		float64(f.Memory.Live)/(1<<30), float64(f.Memory.Total)/(1<<30)), "Add memory, or shorten --archive-after: see docs/operations/capacity.md.")
 }
 
+// checkNeverEnding finds past events whose sale has no end, and that are therefore never archived.
 func checkNeverEnding(f *nodeFacts) transport.Finding {
 	const id = "past_events"
 	if err := f.Unknown["capacity"]; err != nil {
@@ -61,6 +65,7 @@ func checkNeverEnding(f *nodeFacts) transport.Finding {
 // nearlyFull is the number of events from which checkGroups warns.
 const nearlyFull = engine.MaxGroupEvents * 8 / 10
 
+// checkGroups warns if a Raft group is close to the most events that it can ever hold.
 func checkGroups(f *nodeFacts) transport.Finding {
 	const id = "full_groups"
 	events := f.Capacity.GroupEvents

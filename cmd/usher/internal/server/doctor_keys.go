@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
+// This file holds usher doctor's checks of API keys: that callers need a key, and that keys expire, are replaced in time and are in
+// use. Each check returns a finding. mustDo marks a problem that prevents production, and shouldDo a lesser one.
+
 // endsSoon is how long before its end a key should be replaced.
 const endsSoon = 14 * 24 * time.Hour
 
@@ -40,7 +43,7 @@ func checkAdminKey(f *nodeFacts) transport.Finding {
 	const id = "admin_key"
 	active := f.active()
 	if len(active) == 0 {
-		return noFinding // see checkSomeKey
+		return noFinding // checkSomeKey reports that
 	}
 	if !slices.ContainsFunc(active, func(k access.Key) bool { return k.Role == access.Admin }) {
 		return shouldDo(id, "There is no admin key, so keys, backups and the audit log are available only on this machine.", f.makeAdmin())

@@ -14,6 +14,10 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
+// This file holds usher doctor's checks of the cluster and the machine: nodes, zones, TLS between nodes, disk space, open files and
+// the clock. Each check turns facts about the node into a finding. mustDo marks a problem that prevents production, and shouldDo a
+// lesser one.
+
 // voters returns the nodes that can vote.
 func (f *nodeFacts) voters() (all []engine.ClusterNode) {
 	for _, n := range f.Cluster.Nodes {
@@ -43,6 +47,7 @@ func checkCluster(f *nodeFacts) transport.Finding {
 	return checkPassed(id, fmt.Sprintf("There are %d voting nodes, and all are ready.", len(nodes)))
 }
 
+// checkPanics reports the Raft groups that have halted because a command panicked.
 func checkPanics(f *nodeFacts) transport.Finding {
 	if f.Cluster == nil {
 		return noFinding
@@ -61,6 +66,7 @@ func checkPanics(f *nodeFacts) transport.Finding {
 	return mustDo("panics", strings.Join(halted, " "), "usher cluster status, and then docs/operations/panics.md")
 }
 
+// checkZones warns if the failure of one zone, such as a rack, would take away a Raft group's majority.
 func checkZones(f *nodeFacts) transport.Finding {
 	const id, name = "zones", "Start each node with --zone and the name of its failure domain, such as its rack."
 	if f.Cluster == nil || len(f.voters()) < 3 {

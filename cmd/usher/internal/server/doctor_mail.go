@@ -11,14 +11,16 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
+// This file holds usher doctor's checks of mail: that it can be sent, and that its links lead to an address that buyers can reach.
+
 // mailCheckTimeout is short, because the console waits for all checks.
 const mailCheckTimeout = 5 * time.Second
 
 // mailFacts are what the doctor knows about a node that sends mail.
 type mailFacts struct {
-	Dir                   string // of file://
-	PublicURL, ConsoleURL string // ConsoleURL is empty if it is the same
-	Err                   error  // of a login just now
+	Dir                   string // the directory to which a file:// URL writes mail, if any
+	PublicURL, ConsoleURL string // where links lead; ConsoleURL is empty if it is the same as PublicURL
+	Err                   error  // the result of a test login to the mail server
 }
 
 func (m *Mail) facts(ctx context.Context) *mailFacts {

@@ -21,13 +21,14 @@ type Doctor struct {
 	Engine      *engine.Engine
 	Metrics     prometheus.Gatherer
 	Started     time.Time
-	Mail        *Mail                    // nil: the node sends none
-	Certificate func() *x509.Certificate // returns nil if there is none yet; nil: the node serves HTTP
+	Mail        *Mail                    // nil if the node sends no mail
+	Certificate func() *x509.Certificate // nil for plain HTTP; returns nil while there is no certificate yet
 }
 
 // Examine examines the node as it is now.
 func (n *Doctor) Examine(ctx context.Context) transport.Checkup { return examine(n.look(ctx)) }
 
+// look collects the facts. A fact that cannot be read does not stop it: the error is stored in Unknown, under the fact's name.
 func (n *Doctor) look(ctx context.Context) *nodeFacts {
 	f := &nodeFacts{DoctorSettings: n.DoctorSettings, Now: time.Now(), Started: n.Started, Warnings: n.Engine.Warnings(), Unknown: map[string]error{}}
 	note := func(what string, err error) {
@@ -43,6 +44,8 @@ func (n *Doctor) look(ctx context.Context) *nodeFacts {
 	f.Capacity, err = n.Engine.Capacity(ctx)
 	note("capacity", err)
 	f.Memory = readMemory()
+
+	// Without a continuous backup, the audit log tells when the last backup file was made.
 	f.Backup = n.Engine.BackupStatus()
 	if !f.Backup.Enabled {
 		f.LastBackup, err = lastBackup(ctx, n.Engine.Access())
@@ -57,6 +60,8 @@ func (n *Doctor) look(ctx context.Context) *nodeFacts {
 	if n.Certificate != nil {
 		f.Certificate = n.Certificate()
 	}
+
+	// Ask the operating system and the metrics.
 	f.NoRoots, err = noRoots()
 	note("root_certificates", err)
 	f.Clock, err = system.ReadClock()
@@ -82,7 +87,8 @@ func noRoots() (bool, error) {
 	return err != nil || pool.Equal(x509.NewCertPool()), nil
 }
 
-// lastBackup returns when the last backup was made that arrived whole, zero if the audit has none.
+// lastBackup returns when the last successful download of a backup was made. It returns the zero time if the audit log records
+// none.
 func lastBackup(ctx context.Context, a *access.Access) (time.Time, error) {
 	const made = "GET /backup"
 	q := access.AuditQuery{About: made}

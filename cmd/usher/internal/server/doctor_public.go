@@ -9,6 +9,10 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
+// This file holds usher doctor's checks for a node that faces the public: HTTPS, proxies, rate limits, bot protection, the
+// operations listener and payments. Each check turns facts about the node into a finding. mustDo marks a problem that prevents
+// production, and shouldDo a lesser one.
+
 func checkHTTPS(f *nodeFacts) transport.Finding {
 	const id, flags = "https", "Start the node with --tls-cert and --tls-key, or with --acme-domain; or with --https-by-proxy if a proxy terminates TLS."
 	switch {
@@ -77,6 +81,7 @@ func checkLimits(f *nodeFacts) transport.Finding {
 	return checkPassed(id, "Every caller has limits.")
 }
 
+// checkPeople checks the bot protection.
 func checkPeople(f *nodeFacts) transport.Finding {
 	const id = "people"
 	if !f.PeopleChecked {
@@ -122,6 +127,7 @@ func checkStripeKey(f *nodeFacts) transport.Finding {
 	return checkPassed(id, "The Stripe key is a live key.")
 }
 
+// checkNotices checks that webhooks from payment providers can be verified.
 func checkNotices(f *nodeFacts) transport.Finding {
 	const id = "notices"
 	if len(f.Unsigned) > 0 {

@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
+// This file holds usher doctor's checks that buyers can really buy the events on sale. They need either a shop with an API key, or
+// guest checkout, which sells to buyers without an account.
+
 // saleWarnings returns the ids of the published events whose sale has not ended, by their warning.
 func (n *Doctor) saleWarnings(ctx context.Context, now time.Time) (map[guest.Warning][]string, error) {
 	found := map[guest.Warning][]string{}
@@ -37,7 +40,8 @@ func (n *Doctor) saleWarnings(ctx context.Context, now time.Time) (map[guest.War
 	}
 }
 
-// checkOnlineSales finds nothing that is required, since a venue may sell only at its counter.
+// checkOnlineSales warns of events that nobody can buy online. That never prevents production, since a venue may sell only at its
+// counter.
 func checkOnlineSales(f *nodeFacts) transport.Finding {
 	const id = "online_sales"
 	switch events := f.Sales[guest.NoSignIn]; {

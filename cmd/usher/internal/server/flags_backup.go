@@ -22,8 +22,8 @@ type BackupFlags struct {
 	BackupSnapshotInterval *cli.Period `placeholder:"D" help:"How often all data is uploaded in full. A restore replays the changes since then. Default: 6h, or a quarter of the retention if that is less."`
 }
 
-// Backup returns the configuration of the backup of a data directory, or nil without --backup-to. It does not contact the store,
-// so that a node starts while the store is down.
+// Backup returns the configuration of the continuous backup, or nil without --backup-to. data is the node's data directory. Backup
+// does not contact the store, so that a node can start while the store is down.
 func (f *BackupFlags) Backup(ctx context.Context, data string) (*engine.ContinuousBackup, error) {
 	keys := strings.Fields(strings.Join(f.BackupPublicKey, " "))
 	if f.BackupTo == "" {
@@ -66,7 +66,8 @@ func (f *BackupFlags) BackupDir() string {
 	return at.Dir
 }
 
-// positive returns 0 for a flag that is not given. It rejects a given 0, which could mean "never" as well as "forever".
+// positive returns a flag's duration, or 0 if the flag is not given. It rejects an explicit 0, which could mean "never" as well as
+// "forever".
 func positive(flag string, p *cli.Period) (time.Duration, error) {
 	switch {
 	case p == nil:

@@ -59,6 +59,7 @@ func (f *ClusterFlags) Config() (*engine.Cluster, error) {
 	}, nil
 }
 
+// checkTLS demands all three TLS files, or else --insecure-peers on a loopback address. It also checks the form of --raft-listen.
 func (f *ClusterFlags) checkTLS() error {
 	given := 0
 	for _, file := range []string{f.PeerCert, f.PeerKey, f.PeerCA} {

@@ -8,6 +8,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/bootstrap"
 )
 
+// Errors about the configuration of the engine or the HTTP server name Go fields. This file rewrites them to name the flags of
+// usher serve instead.
+
 // FlagOf maps the fields of engine.Config, engine.Cluster and engine.RestoreOptions to the flags that set them.
 var FlagOf = map[string]string{
 	"Dir": "--data", "Groups": "--groups", "LogStore": "--log-store", "DiskReserve": "--disk-reserve", "ArchiveAfter": "--archive-after", "NodeID": "--node-id",
@@ -27,7 +30,7 @@ var FlagOf = map[string]string{
 	"Cluster.TLS":         "--peer-cert, --peer-key, --peer-ca", "Cluster.Insecure": "--insecure-peers",
 }
 
-// serverFields does the same in the errors of transport.Config, which have no type.
+// serverFields replaces the fields of transport.Config by their flags. Those errors have no type, so their text is matched.
 var serverFields = strings.NewReplacer(
 	"transport: Config.AllowedOrigins", "--allowed-origin", "transport: Config.ReadURL", "--read-url",
 	"transport: Config.SignIn.URL", "--console-url", "transport: Config.People.Verifier.URL", "--check-url",
@@ -39,12 +42,18 @@ func InFlags(err error) error {
 	if err == nil {
 		return nil
 	}
+
+	// An error of the HTTP server's configuration is recognized by its text.
 	if text := serverFields.Replace(err.Error()); text != err.Error() {
 		return &flagError{text, err}
 	}
+
+	// A node that has lost its data can be replaced with a flag, unless the old node still responds.
 	if errors.Is(err, engine.ErrNodeWiped) && !strings.Contains(err.Error(), bootstrap.StillAnswers) {
 		return &flagError{err.Error() + "; if that directory is permanently lost, use --replace-lost", err}
 	}
+
+	// An error of the engine's configuration carries the name of the field.
 	var invalid *engine.InvalidError
 	if !errors.As(err, &invalid) || FlagOf[invalid.Field] == "" {
 		return err

@@ -23,7 +23,7 @@ type HTTPSFlags struct {
 	TrustedProxy  []string `name:"trusted-proxy" placeholder:"CIDR" help:"Address or network of proxies in front of this server, e.g. 10.0.0.0/8. The client address is taken from their X-Forwarded-For or, except in usher protect, Forwarded header. Repeatable. Default: these headers are ignored."`
 }
 
-// Certificates returns those for the API, nil for plain HTTP. Those from ACME are kept below dir.
+// Certificates returns the source of the API's certificates, or nil for plain HTTP. Certificates from ACME are stored below dir.
 func (f *HTTPSFlags) Certificates(dir string, log *slog.Logger) (https.Certificates, error) {
 	switch {
 	case f.TLSCert == "" && f.TLSKey != "":
@@ -44,8 +44,8 @@ func (f *HTTPSFlags) Certificates(dir string, log *slog.Logger) (https.Certifica
 	return nil, nil
 }
 
-// CheckPublic refuses an address that other machines can reach if what they send could be read in transit. flag is the one
-// with the address.
+// CheckPublic is called for a listener that other machines can reach. It returns an error unless the traffic is protected by HTTPS.
+// flag and addr are used in the error.
 func (f *HTTPSFlags) CheckPublic(flag, addr string) error {
 	if f.TLSCert != "" || len(f.ACMEDomain) > 0 || f.HTTPSByProxy {
 		return nil

@@ -13,7 +13,7 @@ type LimitFlags struct {
 	Limit []string `env:"USHER_LIMITS" placeholder:"NAME=N" help:"A per-caller limit, such as holder-calls=50, or holder-calls=off. Repeatable. docs/operations/rate-limits.md lists the names."`
 }
 
-// Limits returns the limits of callers.
+// Limits parses each NAME=N or NAME=off into the rate limits for callers.
 func (f *LimitFlags) Limits() (l transport.CallerLimits, err error) {
 	for _, given := range f.Limit {
 		name, value, _ := strings.Cut(given, "=")
@@ -21,7 +21,7 @@ func (f *LimitFlags) Limits() (l transport.CallerLimits, err error) {
 		off := strings.EqualFold(value, "off")
 		n, err := strconv.Atoi(value)
 		if off {
-			n = -1
+			n = -1 // a negative limit is turned off
 			err = nil
 		}
 		if err != nil || n == 0 || n < 0 && !off {

@@ -15,7 +15,7 @@ type LogFlags struct {
 	LogFormat string `enum:"text,json" default:"text" help:"How to log: text or json."`
 }
 
-// Logger returns a logger. It writes a repeated error only now and then.
+// Logger returns a logger with the chosen level and format. It throttles errors that repeat.
 func (f *LogFlags) Logger(w io.Writer) *slog.Logger {
 	var level slog.Level
 	if err := level.UnmarshalText([]byte(f.LogLevel)); err != nil {
@@ -32,9 +32,12 @@ func (f *LogFlags) Logger(w io.Writer) *slog.Logger {
 // LogsJSON reports whether a command line asks for logs as JSON. It reads the arguments before they
 // are parsed, so that errors in them are written as JSON too. inFile is the format in the configuration file, as far as it is known.
 func LogsJSON(args []string, inFile string) bool {
-	if len(args) == 0 || args[0] != "serve" && args[0] != "gateway" && args[0] != "protect" { // the only commands with LogFlags
+	hasLogFlags := len(args) > 0 && (args[0] == "serve" || args[0] == "gateway" || args[0] == "protect")
+	if !hasLogFlags {
 		return false
 	}
+
+	// The command line wins over the environment, and the environment over the file.
 	const flag = "--log-format"
 	format, set := os.LookupEnv("USHER_LOG_FORMAT")
 	if !set {

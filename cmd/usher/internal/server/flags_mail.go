@@ -31,24 +31,27 @@ type Mail struct {
 	config mailer.Config
 }
 
-// mailFlags has the flag for each field of mailer.Config.
+// mailFlags maps each field of mailer.Config to the flag that sets it.
 var mailFlags = map[string]string{
 	"URL": "--mail", "From": "--mail-from", "Password": "--mail-password-file", "Connections": "--mail-connections",
 	"PublicURL": "--public-url", "ConsoleURL": "--console-url",
 }
 
-// Mailing checks the flags, and returns nil if mail is off. domains are those of --acme-domain, and consoleURL is where one-time
-// links lead, if flags say so.
+// Mailing checks the flags, and returns the mail settings, or nil if mail is off. domains are the values of --acme-domain.
+// consoleURL is where sign-in links lead, and may be empty.
 func (f *MailFlags) Mailing(secrets *Secrets, domains []string, consoleURL string) (*Mail, error) {
 	limits := guest.MailLimits{PerRecipient: f.MailPerRecipient, PerNetwork: f.MailPerNetwork}
+	noOtherFlags := f.MailFrom+f.MailPasswordFile+f.MailCA == "" && f.MailConnections == 0 && limits == guest.MailLimits{}
 	switch {
-	case f.Mail == "" && f.MailFrom+f.MailPasswordFile+f.MailCA == "" && f.MailConnections == 0 && limits == guest.MailLimits{}:
+	case f.Mail == "" && noOtherFlags:
 		return nil, nil
 	case f.Mail == "":
 		return nil, errors.New("--mail-from, --mail-password-file, --mail-ca, --mail-connections and the limits on mail need --mail")
 	case f.MailFrom == "":
 		return nil, errors.New("--mail needs --mail-from")
 	}
+
+	// Links in mail lead to --public-url, or else to the first ACME domain, or else to the console's address.
 	c := mailer.Config{URL: f.Mail, From: f.MailFrom, Connections: f.MailConnections, PublicURL: strings.TrimSpace(f.PublicURL), ConsoleURL: consoleURL}
 	if c.PublicURL == "" && len(domains) > 0 {
 		c.PublicURL = "https://" + domains[0]
@@ -68,6 +71,8 @@ func (f *MailFlags) Mailing(secrets *Secrets, domains []string, consoleURL strin
 			return nil, err
 		}
 	}
+
+	// Validate the configuration by creating a mailer that is thrown away.
 	m := &Mail{Limits: limits, config: c}
 	c.PublicURL = cmp.Or(c.PublicURL, "http://localhost") // the node's own address is known only once it listens
 	_, err := mailer.New(c)
@@ -77,8 +82,8 @@ func (f *MailFlags) Mailing(secrets *Secrets, domains []string, consoleURL strin
 	return m, err
 }
 
-// Open makes the sender, and the directory of file://. It does not connect: a mail server that is down must not stop sales. On an
-// error, it closes the site's listeners.
+// Open creates the sender, and for a file:// URL its directory. It does not connect, because a mail server that is down must not
+// stop sales. On an error, it closes the site's listeners.
 func (m *Mail) Open(ctx context.Context, s *Site) (err error) {
 	m.config.PublicURL = cmp.Or(m.config.PublicURL, s.URL())
 	m.Sender, err = mailer.New(m.config)

@@ -21,7 +21,7 @@ const (
 	methodCash     = "cash"
 	methodCard     = "card"
 	methodStripe   = "stripe"
-	maxStripeRate  = 10_000 // a second, the limit of stripe.Config.Rate
+	maxStripeRate  = 10_000 // requests per second, the limit of stripe.Config.Rate
 )
 
 // PaymentFlags set the payment methods and the webhooks. Secrets come only from files, because
@@ -76,6 +76,8 @@ func (f *PaymentFlags) providers(secrets *Secrets) (map[string]payment.Provider,
 	if len(names) == 0 {
 		names = []string{methodSandbox, methodCash, methodCard}
 	}
+
+	// Refuse the options of methods that are not enabled.
 	rate := ""
 	if f.StripeRate != 0 {
 		rate = strconv.Itoa(f.StripeRate)
@@ -94,6 +96,8 @@ func (f *PaymentFlags) providers(secrets *Secrets) (map[string]payment.Provider,
 			return nil, fmt.Errorf("%s needs --payments %s", option.flag, option.method)
 		}
 	}
+
+	// Create a provider for each method.
 	all := make(map[string]payment.Provider)
 	for _, name := range names {
 		if _, twice := all[name]; twice {
@@ -127,7 +131,8 @@ func (f *PaymentFlags) provider(name string, secrets *Secrets) (payment.Provider
 	return nil, fmt.Errorf("--payments: %q is not %s, %s, %s, %s or %s", name, methodSandbox, methodExternal, methodCash, methodCard, methodStripe)
 }
 
-// takeNotices makes a provider accept provider webhooks signed with the secrets in a file, if there is one.
+// takeNotices makes a provider accept the provider webhooks that are signed with the secrets in a file. It does nothing if path is
+// empty. The file may hold two secrets during a rotation.
 func takeNotices(p interface{ TakeNotices(...signed.Secret) error }, flag, path string, secrets *Secrets) error {
 	if path == "" {
 		return nil
@@ -146,6 +151,7 @@ func takeNotices(p interface{ TakeNotices(...signed.Secret) error }, flag, path 
 	return use(lines, nil)
 }
 
+// stripe returns the Stripe provider. When its key or its webhook secret changes on disk, the provider gets the new value.
 func (f *PaymentFlags) stripe(secrets *Secrets) (payment.Provider, error) {
 	if f.StripeKeyFile == "" {
 		return nil, errors.New("--payments stripe needs --stripe-key-file")
@@ -201,8 +207,10 @@ func inFile(flag, path string, err error) error {
 func (f *PaymentFlags) hooks(secrets *Secrets) ([]engine.Hook, error) {
 	urls := cli.URLList(f.Hook)
 	files := cli.PathList(f.HookSecretFile)
-	if n := len(files); n != len(urls) && (n != 1 || len(urls) == 0) {
-		return nil, fmt.Errorf("--hook and --hook-secret-file do not match (%d and %d): give one file for each --hook, or one for all", len(urls), n)
+	oneForEach := len(files) == len(urls)
+	oneForAll := len(files) == 1 && len(urls) > 0
+	if !oneForEach && !oneForAll {
+		return nil, fmt.Errorf("--hook and --hook-secret-file do not match (%d and %d): give one file for each --hook, or one for all", len(urls), len(files))
 	}
 	for _, option := range []struct {
 		flag string
@@ -215,6 +223,8 @@ func (f *PaymentFlags) hooks(secrets *Secrets) ([]engine.Hook, error) {
 	if f.HookSetAsideAfter < 0 {
 		return nil, fmt.Errorf("--hook-set-aside-after %v is negative", f.HookSetAsideAfter)
 	}
+
+	// Build the webhooks. A file that several of them share is read only once.
 	read := make(map[string][]signed.Secret) // by file
 	var all []engine.Hook
 	for i, u := range urls {
@@ -251,7 +261,8 @@ func urlsOf(path string, urls, files []string) (all []string) {
 	return all
 }
 
-// hookSecrets reads the secrets for the messages to some URLs.
+// hookSecrets reads the secrets that sign the messages to the given URLs, and arranges for the engine to get new ones when the file
+// changes.
 func hookSecrets(path string, urls []string, secrets *Secrets) ([]signed.Secret, error) {
 	const flag = "--hook-secret-file"
 	lines, err := secrets.read(flag, path, 2, func(lines []string, e *engine.Engine) error {

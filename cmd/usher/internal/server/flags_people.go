@@ -11,7 +11,8 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// PeopleFlags set bot protection.
+// PeopleFlags configure bot protection: a challenge that buyers must solve before they join a queue or hold seats. --check-url and
+// the flags after it select an external CAPTCHA service.
 type PeopleFlags struct {
 	CheckPeople     []string `placeholder:"join,hold" help:"Bot protection: require a challenge before buyers join queues, hold seats, or both. The challenge is a proof of work in the browser, or the one that --check-url verifies."`
 	CheckURL        string   `name:"check-url" placeholder:"URL" help:"The verification endpoint of Turnstile, hCaptcha, reCAPTCHA or a compatible service."`
@@ -35,8 +36,11 @@ func (f *PeopleFlags) People(secrets *Secrets) (p transport.PeopleCheck, err err
 			return p, fmt.Errorf("--check-people %s: want join, hold or both", given)
 		}
 	}
-	switch named := f.CheckURL + f.CheckName + f.CheckSiteKey + f.CheckSecretFile + f.CheckAction + strings.Join(f.CheckHostname, ""); {
-	case named == "" && f.CheckMinScore == nil:
+
+	// The rest concerns an external service.
+	serviceFlags := f.CheckURL + f.CheckName + f.CheckSiteKey + f.CheckSecretFile + f.CheckAction + strings.Join(f.CheckHostname, "")
+	switch {
+	case serviceFlags == "" && f.CheckMinScore == nil:
 		return p, nil
 	case !p.Join && !p.Hold:
 		return p, errors.New("--check-url needs --check-people, which says which actions are protected")
@@ -57,6 +61,8 @@ func (f *PeopleFlags) People(secrets *Secrets) (p transport.PeopleCheck, err err
 		}
 		p.Verifier.Hostnames = append(p.Verifier.Hostnames, host)
 	}
+
+	// Read the service's secret, and keep it current when its file changes.
 	var secret atomic.Pointer[string]
 	lines, err := secrets.read("--check-secret-file", f.CheckSecretFile, 1, func(lines []string, _ *engine.Engine) error {
 		secret.Store(&lines[0])

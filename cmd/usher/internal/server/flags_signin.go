@@ -27,7 +27,8 @@ type SignInFlags struct {
 	OIDCName        string        `name:"oidc-name" placeholder:"NAME" help:"The provider's name on the sign-in button. Default: the issuer's host."`
 }
 
-// SignIn returns the settings of sessions. domains are those of --acme-domain.
+// SignIn returns the settings for signing in to the console. domains are the values of --acme-domain, of which the first is the
+// console's default address.
 func (f *SignInFlags) SignIn(secrets *Secrets, domains []string) (s transport.SignIn, err error) {
 	if f.SessionLength < time.Second || f.SessionLength > access.MaxSessionLength {
 		return s, fmt.Errorf("--session-length %v: want 1s to 720h", f.SessionLength)
@@ -38,9 +39,13 @@ func (f *SignInFlags) SignIn(secrets *Secrets, domains []string) (s transport.Si
 	if s.URL == "" && len(domains) > 0 && !f.NoConsole {
 		s.URL = "https://" + domains[0]
 	}
-	if host, ok := strings.CutPrefix(strings.Replace(s.URL, "https://", "http://", 1), "http://"); f.ConsoleURL != "" && (!ok || host == "" || strings.ContainsAny(host, "/?#")) {
+	host, isHTTP := strings.CutPrefix(strings.Replace(s.URL, "https://", "http://", 1), "http://")
+	isOrigin := isHTTP && host != "" && !strings.ContainsAny(host, "/?#")
+	if f.ConsoleURL != "" && !isOrigin {
 		return s, fmt.Errorf("--console-url %s: want an address without a path, such as https://office.example.com", f.ConsoleURL)
 	}
+
+	// OpenID Connect is optional. Once any of its flags is given, three of them are required.
 	others := f.OIDCClientID + f.OIDCSecretFile + f.OIDCGroupsClaim + f.OIDCNameClaim + f.OIDCName + strings.Join(f.OIDCGroup, "") + strings.Join(f.OIDCScope, "")
 	switch {
 	case f.OIDCIssuer == "" && others == "":

@@ -25,7 +25,8 @@ type SiteFlags struct {
 	TraceFlags    `group:"Logs and traces"`
 }
 
-// Server returns the server's page, origins, proxies and limits. Its arguments are --stripe-publishable-key and --stripe-method.
+// Server returns the HTTP server's configuration: its page, origins, proxies and limits. stripeKey and methods are the values of
+// --stripe-publishable-key and --stripe-method.
 func (f *SiteFlags) Server(stripeKey string, methods []string) (cfg transport.Config, err error) {
 	cfg.NoCalls = f.NoCalls
 	if f.SlowRequest < 0 {

@@ -25,7 +25,8 @@ type TraceFlags struct {
 	TraceSample  string `default:"1%" placeholder:"SHARE" help:"The share of requests that are traced, such as 0.05 or 5% (1%). A request with a traceparent header follows that instead."`
 }
 
-// Traces returns the provider of a process's spans, nil if tracing is off, and a function to call before the process ends.
+// Traces returns the provider of a process's spans, or nil if tracing is off. Call stop before the process ends. The collector is
+// --otlp-endpoint, or else the one that OpenTelemetry's standard variables name.
 func (f *TraceFlags) Traces(ctx context.Context, service, instance string, log *slog.Logger) (_ trace.TracerProvider, stop func(), err error) {
 	c := exportConfig{Service: service, Version: cli.ThisBuild().Version(), Instance: instance, Log: log}
 	c.Ratio, err = f.ratio()
@@ -84,10 +85,12 @@ func collectorFromEnv() (string, error) {
 		name = base
 	}
 	exporters := cmp.Or(strings.ToLower(env("OTEL_TRACES_EXPORTER")), "otlp")
+	disabled := strings.EqualFold(env("OTEL_SDK_DISABLED"), "true") || !strings.Contains(exporters, "otlp")
+	protocol := cmp.Or(env("OTEL_EXPORTER_OTLP_TRACES_PROTOCOL"), env("OTEL_EXPORTER_OTLP_PROTOCOL"))
 	switch u, err := url.Parse(env(name)); {
-	case env(name) == "", strings.EqualFold(env("OTEL_SDK_DISABLED"), "true"), !strings.Contains(exporters, "otlp"):
+	case env(name) == "", disabled:
 		return "", nil
-	case strings.EqualFold(cmp.Or(env("OTEL_EXPORTER_OTLP_TRACES_PROTOCOL"), env("OTEL_EXPORTER_OTLP_PROTOCOL")), "grpc"):
+	case strings.EqualFold(protocol, "grpc"):
 		return "", errors.New(name + " is for the protocol grpc, but Usher sends OTLP over HTTP")
 	case err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.User != nil:
 		return "", errors.New(name + ": want a URL without credentials, such as http://localhost:4318")

@@ -9,10 +9,11 @@ import (
 	"github.com/usherhq/usher/transport/gateway"
 )
 
-// Gateway is an HTTP server that has upstreams in place of an engine.
+// Gateway is the server behind usher gateway. It has no engine of its own, and relies on its upstreams, which are nodes or other
+// gateways. The embedded Site holds its listeners.
 type Gateway struct{ *Site }
 
-// Open starts to connect to the upstreams, and does not wait for them. It sets cfg.Server.
+// Open starts to connect to the upstreams, and does not wait for them. It replaces cfg.Server by the site's configuration.
 func (g Gateway) Open(cfg gateway.Config) (err error) {
 	g.openRegistry()
 	cfg.Server = g.serverConfig()

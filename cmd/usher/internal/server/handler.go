@@ -13,9 +13,11 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// This file is for usher protect and usher demo, which serve a handler of their own to visitors, and mount a node there.
+// This file is for usher protect and usher demo, which serve a handler of their own to visitors, and mount a node's handlers in it.
+// A Site is a server's set of listeners.
 
-// NewSite is Listen for a main listener that is open already. It closes that listener after an error.
+// NewSite returns a Site with a main listener that is already open. It opens the monitoring listener, unless that address is empty.
+// After an error, it closes the main listener.
 func NewSite(log *slog.Logger, main net.Listener, monitoring string) (*Site, error) {
 	monitor, err := openMonitor(monitoring, log)
 	if err != nil {
@@ -56,7 +58,9 @@ func shedIdle(server *http.Server, many int) {
 		} else {
 			open--
 		}
-		if !shedding && open >= many || shedding && open < many/2 {
+		shouldStart := !shedding && open >= many
+		shouldStop := shedding && open < many/2
+		if shouldStart || shouldStop {
 			shedding = !shedding
 			server.SetKeepAlivesEnabled(!shedding)
 		}
@@ -78,6 +82,7 @@ func (s *Site) ServeHandler(ctx context.Context, h http.Handler) error {
 	listener := netutil.LimitListener(retrying(s.Listener, s.Log), most)
 	shedIdle(server, most/3) // the others are for websockets and for requests in flight
 
+	// Serve, and keep the certificates up to date.
 	var running sync.WaitGroup
 	defer running.Wait()
 	ctx, cancel := context.WithCancel(ctx)
@@ -95,6 +100,7 @@ func (s *Site) ServeHandler(ctx context.Context, h http.Handler) error {
 	case <-ctx.Done():
 	}
 
+	// Give the requests in flight some time to finish, and then close their connections.
 	draining, stopDraining := context.WithTimeout(context.Background(), transport.DefaultLimits().Drain)
 	defer stopDraining()
 	if server.Shutdown(draining) != nil {

@@ -10,6 +10,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/syserr"
 )
 
+// This file opens TCP listeners for the addresses in flags, with errors that name the flag and say what to do.
+
 // IsLoopback reports whether only this machine can reach an address. A name other than
 // localhost counts as reachable from elsewhere.
 func IsLoopback(addr string) (bool, error) {
@@ -28,7 +30,7 @@ func IsLoopback(addr string) (bool, error) {
 // its ports, so a node that is started right away finds them taken.
 const portTimeout = 2 * time.Second
 
-// listen opens addr. If the port is in use, it retries until the timeout. Errors begin with what, the flag's name.
+// listen opens addr. If the port is in use, it retries until the timeout. what is the flag's name, with which errors begin.
 func listen(what, addr string, timeout time.Duration) (net.Listener, error) {
 	if _, _, err := net.SplitHostPort(addr); err != nil {
 		return nil, fmt.Errorf("%s: address %q: want HOST:PORT", what, addr)
@@ -62,8 +64,8 @@ func ListenAdmin(addr string, say func(string)) (net.Listener, error) {
 // defaultAdmin is the default of --admin-listen.
 const defaultAdmin = "127.0.0.1:9090"
 
-// ListenNear opens addr. If that fails and addr is defaultAddr, it chooses any free port and says so: a demo may run beside a
-// server.
+// ListenNear opens addr. If that fails and addr is only the default, it chooses any free port and reports that through say, so that
+// a demo can run beside a server.
 func ListenNear(what, addr, defaultAddr string, say func(string)) (net.Listener, error) {
 	ln, err := listen(what, addr, 0)
 	if err == nil || addr != defaultAddr {
@@ -83,6 +85,7 @@ func URLOf(ln net.Listener) string {
 	return "http://" + net.JoinHostPort(host, fmt.Sprint(addr.Port)) + "/"
 }
 
+// CloseListeners closes the listeners that are not nil.
 func CloseListeners(all ...net.Listener) {
 	for _, ln := range all {
 		if ln != nil {

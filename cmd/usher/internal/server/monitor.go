@@ -13,7 +13,8 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// maxMonitorConns bounds the connections of the monitoring listener. They come out of filesKept.
+// maxMonitorConns bounds the connections of the monitoring listener. They count against the open files that the node reserves for
+// itself.
 const maxMonitorConns = 256
 
 // monitor serves probes and metrics on --monitor-listen, from before the engine starts until after it has
@@ -26,6 +27,7 @@ type monitor struct {
 	ended   chan struct{}
 }
 
+// openMonitor starts to serve on addr, with responses that say that the server is starting. It returns nil if addr is "" or "off".
 func openMonitor(addr string, log *slog.Logger) (*monitor, error) {
 	if addr == "" || addr == "off" {
 		return nil, nil

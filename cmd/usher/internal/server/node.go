@@ -11,7 +11,8 @@ import (
 	"github.com/usherhq/usher/transport/console"
 )
 
-// Node is an engine with its HTTP server.
+// Node is the server behind usher serve: an engine, and a Site, which holds the listeners and the HTTP server. Call Open, Serve and
+// Close in this order.
 type Node struct {
 	*Site
 	Engine    *engine.Engine
@@ -47,6 +48,8 @@ func (n *Node) start(ctx context.Context, cfg engine.Config) (*engine.Engine, er
 	if cfg.Cluster == nil {
 		return engine.Start(ctx, cfg)
 	}
+
+	// Temporary servers borrow the listeners while the engine waits for its cluster.
 	l := serveStarting(n.Log, n.tls(), n.Listener, n.API, n.Operators)
 	cfg.Assembling = func(why string) {
 		l.note(why)

@@ -15,7 +15,8 @@ import (
 
 const maxSecretFile = 4 << 10
 
-// flagFile is a secret file that a flag names. It has 1 to maxSecrets secrets, one per line.
+// flagFile is a file of secrets that a flag names, such as an API key of a payment provider. It holds 1 to maxSecrets secrets, one
+// per line. The node polls the file, so that a secret can be rotated without a restart.
 type flagFile struct {
 	flag, path string
 	maxSecrets int
@@ -58,6 +59,8 @@ func (f *flagFile) lines() ([]string, fs.FileMode, error) {
 	if len(raw) > maxSecretFile {
 		return nil, 0, fmt.Errorf("%s: %s has more than %d bytes, so it is not a secret file", f.flag, f.path, maxSecretFile)
 	}
+
+	// Each line that is not empty is a secret.
 	var lines []string
 	for line := range strings.Lines(string(raw)) {
 		line = strings.TrimSpace(line)

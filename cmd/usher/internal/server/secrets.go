@@ -83,8 +83,8 @@ func (s *Secrets) Watch(ctx context.Context, e *engine.Engine) {
 	}
 }
 
-// poll reads a file, and uses its content if the previous poll found the same: a file that is edited in place is empty or
-// half written for a moment.
+// poll reads a file, and puts changed secrets into use. It acts only once two polls in a row have found the same content, because a
+// file that is edited in place is empty or half written for a moment.
 func (s *Secrets) poll(f *flagFile, e *engine.Engine) {
 	lines, mode, err := f.linesAgain()
 	found := strings.Join(lines, "\n")
@@ -102,6 +102,8 @@ func (s *Secrets) poll(f *flagFile, e *engine.Engine) {
 			s.warnIfOpen(f, mode)
 		}
 	}
+
+	// Log and show a problem when it appears, changes or ends.
 	problem := ""
 	if err != nil {
 		problem = err.Error()

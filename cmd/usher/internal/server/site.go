@@ -24,9 +24,9 @@ type Site struct {
 	Listener  net.Listener       // of the API and the page; closed by Open on an error, else by Serve
 	API       net.Listener       // the API-only listener, or nil; closed with Listener
 	Operators net.Listener       // the operations listener, or nil; closed with Listener
-	HTTPS     https.Certificates // of Listener and API; nil: they serve plain HTTP
-	// Config is completed by Open, with the engine, the logger, TLS, the registry and the limits on connections. Without a
-	// Page, buyers get one on which they pay in the sandbox.
+	HTTPS     https.Certificates // for Listener and API; nil if they serve plain HTTP
+	// Config is completed by the Open method of [Node] or [Gateway], which adds the engine, the logger, TLS, the registry and the
+	// limits on connections. If it has no Page, buyers get a page on which they pay in the sandbox.
 	Config transport.Config
 
 	Registry *prometheus.Registry // set by Open
@@ -86,8 +86,8 @@ func (s *Site) serverConfig() transport.Config {
 	return cfg
 }
 
-// serve serves requests and renews the certificates until ctx ends, then closes the listeners. warn is that of
-// [https.Certificates].
+// serve serves requests and renews the certificates until ctx ends, then closes the listeners. It calls warn with problems of the
+// certificates, and with "" when they are over.
 func (s *Site) serve(ctx context.Context, warn func(text string)) error {
 	ctx, cancel := context.WithCancel(ctx)
 	var watching sync.WaitGroup

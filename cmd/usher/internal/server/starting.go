@@ -13,7 +13,10 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// starting serves requests with transport.Starting until the engine runs.
+// A node of a new cluster may wait a long time for its peers before its engine runs. This file answers requests in the meantime,
+// with a 503 that says why. Temporary HTTP servers borrow the node's listeners, and give them back still open.
+
+// starting is the set of temporary servers.
 type starting struct {
 	why     atomic.Pointer[string]
 	servers []*http.Server
@@ -21,7 +24,7 @@ type starting struct {
 	done    chan error
 }
 
-// serveStarting serves all listeners. With secure, those of the API use HTTPS.
+// serveStarting starts a temporary server on each listener that is not nil. If secure is not nil, main and api use HTTPS.
 func serveStarting(log *slog.Logger, secure *tls.Config, main, api, ops net.Listener) *starting {
 	l := &starting{done: make(chan error, 3)}
 	l.note("starting")
@@ -102,4 +105,5 @@ func (l *lentListener) giveBack() {
 	_ = l.deadline(time.Unix(1, 0)) // a past deadline unblocks Accept; it cannot fail for a TCP listener
 }
 
+// rearm removes the deadline that giveBack has set, so that the next server can accept connections.
 func (l *lentListener) rearm() error { return l.deadline(time.Time{}) }

@@ -23,7 +23,7 @@ const (
 	// maxFollowed is how many spans per second are sampled because another process has sampled their parent. Anyone can send a
 	// traceparent, and a crowd that did would otherwise have all its claims traced.
 	maxFollowed = 2000
-	// maxQueued is how many spans wait for the collector. Further ones are dropped.
+	// maxQueued is how many spans may wait for the collector. Further spans are dropped.
 	maxQueued = 16384
 	// exportEvery is the longest time that a span waits for its batch to fill.
 	exportEvery = time.Second
@@ -34,7 +34,7 @@ const (
 // exportConfig says where spans go, and whose they are.
 type exportConfig struct {
 	URL   string  // of the collector, with the path for traces
-	Ratio float64 // of the requests without a traceparent that are sampled, 0 to 1
+	Ratio float64 // the share, 0 to 1, of requests without a traceparent that are sampled
 	// Service, Version and Instance describe the process. Without an Instance, the host's name and the process id are used.
 	Service, Version, Instance string
 	Log                        *slog.Logger
@@ -69,7 +69,7 @@ func startExport(ctx context.Context, c exportConfig) (_ trace.TracerProvider, s
 	}, nil
 }
 
-// limited samples up to a rate.
+// limited is a sampler that samples every span, up to a rate.
 type limited struct{ *rate.Limiter }
 
 func (l limited) ShouldSample(p sdk.SamplingParameters) sdk.SamplingResult {

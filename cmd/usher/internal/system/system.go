@@ -1,5 +1,6 @@
-// Package system is what the commands ask of the operating system, with a file for each system. What one of them cannot tell is
-// reported as [errors.ErrUnsupported]. The meaning of errors is in raftfsm/syserr, and durable files are in raftfsm/disk.
+// Package system hides the differences between operating systems from the commands, with a file for each system. A function that a
+// system does not support returns [errors.ErrUnsupported]. Package raftfsm/syserr classifies system errors, and raftfsm/disk writes
+// durable files.
 package system
 
 import (
@@ -60,7 +61,7 @@ func FileKey(path string) string {
 // access control list decides, and Go makes the mode up.
 func AnybodyReads(mode fs.FileMode) bool { return hasModes && mode.IsRegular() && mode&0o004 != 0 }
 
-// AnybodyWrites is [AnybodyReads] for writing.
+// AnybodyWrites reports whether a regular file's mode lets all users of the machine write to it. It is always false on Windows.
 func AnybodyWrites(mode fs.FileMode) bool { return hasModes && mode.IsRegular() && mode&0o002 != 0 }
 
 // ScratchFile creates a file that the system deletes when it is closed, even if the process is killed. It is in dir, or in the

@@ -10,10 +10,10 @@ import (
 const (
 	// FileLimitSettings names the settings that raise [FileLimit].
 	FileLimitSettings = "systemd: LimitNOFILE=, containers: ulimits, shell: ulimit -n"
-	// ListsRoots is whether [crypto/x509.SystemCertPool] has the system's root certificates. If not, it only asks the system to
-	// verify, and cannot tell whether there are any.
+	// ListsRoots reports whether [crypto/x509.SystemCertPool] contains the system's root certificates. On other systems, Go asks
+	// the system to verify a certificate, and cannot tell whether there are any roots.
 	ListsRoots = true
-	// ignoresCase is whether file systems usually take names that differ only in case for the same.
+	// ignoresCase reports whether file names are usually case-insensitive.
 	ignoresCase = false
 )
 

@@ -13,13 +13,21 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// These are explained in system_linux.go and system_unix.go.
 const (
+	// FileLimitSettings is shown as advice on raising the limit on open files.
 	FileLimitSettings = "Windows has no setting for it"
-	ListsRoots        = false
-	ignoresCase       = true
-	PortDenied        = "another program has it exclusively, or Windows has reserved it (netsh interface ipv4 show excludedportrange protocol=tcp)"
-	hasModes          = false
+
+	// ListsRoots is false, because Windows verifies certificates itself, and Go cannot list its root certificates.
+	ListsRoots = false
+
+	// ignoresCase is true, because file names are usually case-insensitive.
+	ignoresCase = true
+
+	// PortDenied says why a port may not be opened.
+	PortDenied = "another program has it exclusively, or Windows has reserved it (netsh interface ipv4 show excludedportrange protocol=tcp)"
+
+	// hasModes is false, because access control lists decide, and not permission bits.
+	hasModes = false
 )
 
 func cpuTime() time.Duration {
