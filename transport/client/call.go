@@ -14,6 +14,9 @@ import (
 	"time"
 )
 
+// This file builds the HTTP request of one API call. The generated methods of Client fill in a call, and the caller's Options then
+// adjust it.
+
 const keyHeader = "Idempotency-Key"
 
 // Option modifies one call. The options are [IdempotencyKey], [Header], and the call's query parameters, such as
@@ -101,6 +104,7 @@ var placeholder = regexp.MustCompile(`\{\w+\}`)
 
 // request returns what each attempt sends.
 func (k *call) request(config Config, options []Option) (*http.Request, error) {
+	// Put the IDs into the path.
 	path := k.path
 	for _, id := range k.ids {
 		name := placeholder.FindString(path)
@@ -112,6 +116,8 @@ func (k *call) request(config Config, options []Option) (*http.Request, error) {
 	if k.query == nil {
 		k.query = url.Values{}
 	}
+
+	// Set the default headers. A write gets a random idempotency key, which all its attempts share.
 	k.header = http.Header{}
 	if !k.streamed {
 		k.header.Set("Accept", "application/json")
@@ -122,6 +128,8 @@ func (k *call) request(config Config, options []Option) (*http.Request, error) {
 	if k.keyed {
 		k.header.Set(keyHeader, rand.Text())
 	}
+
+	// Encode the body.
 	body := k.file
 	if k.fileType != "" {
 		k.header.Set("Content-Type", k.fileType)
@@ -133,6 +141,8 @@ func (k *call) request(config Config, options []Option) (*http.Request, error) {
 		}
 		k.header.Set("Content-Type", "application/json")
 	}
+
+	// Apply the options last, so that they override the defaults.
 	for _, option := range options {
 		if err := option.apply(k); err != nil {
 			return nil, err

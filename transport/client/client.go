@@ -68,11 +68,13 @@ func download(ctx context.Context, c *Client, k call, options []Option) (*http.R
 	return c.send(ctx, &k, options)
 }
 
+// noAnswer makes a call whose response has no body. The generated methods use it, and the functions around it.
 func noAnswer(ctx context.Context, c *Client, k call, options []Option) error {
 	_, err := c.send(ctx, &k, options)
 	return err
 }
 
+// answer makes a call, and decodes its JSON response.
 func answer[T any](ctx context.Context, c *Client, k call, options []Option) (*T, error) {
 	response, err := c.send(ctx, &k, options)
 	if err != nil {
@@ -81,6 +83,7 @@ func answer[T any](ctx context.Context, c *Client, k call, options []Option) (*T
 	return decode[T](&k, response)
 }
 
+// doneOrPending makes a call that may respond with 202. Unless it fails, exactly one of done and pending is set.
 func doneOrPending[Done, Pending any](ctx context.Context, c *Client, k call, options []Option) (done *Done, pending *Pending, err error) {
 	response, err := c.send(ctx, &k, options)
 	switch {
@@ -111,17 +114,21 @@ func (c *Client) send(ctx context.Context, k *call, options []Option) (*http.Res
 	if err != nil {
 		return nil, err
 	}
-	inDoubt := false
+	inDoubt := false // an earlier attempt may have been applied
 	for tries := 1; ; tries++ {
 		response, e := c.try(ctx, k, request)
 		if e == nil {
 			return response, nil
 		}
+
+		// A rejection that never reached the check of the idempotency key does not resolve an earlier doubt.
 		e = e.of(k)
 		if inDoubt && e.Outcome == ProblemOutcomeNotApplied && e.turnedAway() {
 			e.Outcome = ProblemOutcomeUnknown
 		}
 		inDoubt = e.Outcome == ProblemOutcomeUnknown
+
+		// Retry only if that cannot apply a write twice, and may have another result.
 		safe := k.method == http.MethodGet || k.keyed || e.Outcome == ProblemOutcomeNotApplied
 		helps := e.Retryable || inDoubt && e.Status != http.StatusUnauthorized
 		buyerDecides := e.Code == "payment_failed" || e.Code == "payment_in_progress"

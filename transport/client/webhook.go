@@ -28,6 +28,8 @@ func VerifyWebhook(secret string, header http.Header, body []byte) (*Change, err
 	if err != nil {
 		return nil, err
 	}
+
+	// Check the message's ID and age.
 	id, timestamp := header.Get("Webhook-Id"), header.Get("Webhook-Timestamp")
 	seconds, err := strconv.ParseInt(timestamp, 10, 64)
 	// Full stops separate the signed parts, so one in the id would let two messages share a signature.
@@ -37,6 +39,8 @@ func VerifyWebhook(secret string, header http.Header, body []byte) (*Change, err
 	if time.Since(time.Unix(seconds, 0)).Abs() > tolerance {
 		return nil, fmt.Errorf("%w: its timestamp is more than 5 minutes from now", ErrBadWebhook)
 	}
+
+	// Compare each signature with that of each key. All are compared, in constant time.
 	good := false
 	for _, key := range keys {
 		want := "v1," + base64.StdEncoding.EncodeToString(sign(key, id+"."+timestamp+"."+string(body)))

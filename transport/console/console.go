@@ -77,8 +77,8 @@ func namesFile(urlPath string) bool {
 // shared matches the files that pages of other origins may load: those of <usher-chart-designer>.
 var shared = regexp.MustCompile(`^(designer\.js|designer\.d\.ts|texts/.+)$`)
 
-// loaded has the files by their paths. They are compressed at the first request, so that a server starts no later for them. It
-// panics only if the build is broken.
+// loaded returns the console's files by their URL paths. It reads them at the first request, so that they do not delay a server's
+// start. It panics only if the build is broken.
 var loaded = sync.OnceValue(func() map[string]*content.File {
 	all := map[string]*content.File{root + "icon.svg": content.NewFile("icon.svg", content.Icon)}
 	tree := built()

@@ -50,6 +50,7 @@ func (e *ConfigError) Error() string { return "mailer: Config." + e.Field + ": "
 
 const defaultConnections = 4
 
+// sender parses Config.From.
 func (c *Config) sender() (netmail.Address, error) {
 	if a, err := netmail.ParseAddress(strings.TrimSpace(c.From)); err == nil {
 		if address, ok := mail.ParseAddress(a.Address); ok && isASCII(address) {
@@ -75,6 +76,7 @@ func baseURL(field, given string) (string, error) {
 	return u.Scheme + "://" + u.Host + strings.TrimRight(u.EscapedPath(), "/"), nil
 }
 
+// destination returns where messages are delivered: a directory, or a pool of connections to a mail server.
 func (c *Config) destination(from string) (destination, error) {
 	scheme, rest, _ := strings.Cut(strings.TrimSpace(c.URL), "://")
 	scheme = strings.ToLower(scheme)
@@ -93,6 +95,7 @@ func (c *Config) destination(from string) (destination, error) {
 	return newPool(s, cmp.Or(c.Connections, defaultConnections)), nil
 }
 
+// server parses an smtp:// or smtps:// URL, and checks that the user and the password fit together.
 func (c *Config) server(from string) (*server, error) {
 	u, err := url.Parse(strings.TrimSpace(c.URL))
 	if err != nil || u.Hostname() == "" || len(u.Path) > 1 || strings.ContainsAny(c.URL, "?#") {

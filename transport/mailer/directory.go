@@ -10,7 +10,8 @@ import (
 	"time"
 )
 
-// directory gets each message as a file that only its owner can read, since it has tickets or a sign-in link.
+// directory is the destination for a file:// URL, which stores each message as an .eml file instead of sending it. Only the owner
+// can read the files, since they hold tickets or sign-in links.
 type directory string
 
 // pathOf returns the path for what follows "file://". Unlike in RFC 8089, it may be relative, and need not be percent-encoded.

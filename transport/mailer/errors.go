@@ -14,6 +14,10 @@ import (
 	"github.com/usherhq/usher/transport/mailer/internal/letter"
 )
 
+// This file interprets the errors of an SMTP session. It tells a reply that rejects one message (a *mail.RejectedError) from a fault
+// of the connection or the account, which concerns all messages. It also removes addresses and passwords from replies, since errors
+// are logged.
+
 // The reply codes for what is rejected before a server sees it.
 const (
 	codeBadAddress = 553

@@ -15,12 +15,14 @@ import (
 	"github.com/usherhq/usher/transport/mailer/internal/letter"
 )
 
-// encode returns a message as it is sent.
+// encode writes a message, and returns it in MIME format, as it is sent.
 func (m *Mailer) encode(msg *mail.Message, to string, now time.Time) ([]byte, error) {
 	l, err := letter.Write(msg, m.site, now)
 	if err != nil {
 		return nil, err
 	}
+
+	// Set the headers.
 	out := gomail.NewMsg(gomail.WithNoDefaultUserAgent())
 	out.FromMailAddress(named(cmp.Or(msg.Venue.Name, m.from.Name), m.from.Address))
 	out.ToMailAddress(named(msg.Name, to))
@@ -34,6 +36,8 @@ func (m *Mailer) encode(msg *mail.Message, to string, now time.Time) ([]byte, er
 	out.SetGenHeader("Auto-Submitted", "auto-generated")
 	out.SetGenHeader("X-Auto-Response-Suppress", "OOF, AutoReply") // the same for Exchange
 	out.SetGenHeader(gomail.HeaderContentLang, l.Language)
+
+	// Add the text, the HTML with its images, and the calendar entry.
 	out.SetBodyString(gomail.TypeTextPlain, l.Text)
 	out.AddAlternativeString(gomail.TypeTextHTML, l.HTML)
 	for _, image := range l.Images {

@@ -31,6 +31,7 @@ func newPool(s *server, size int) *pool {
 	return &pool{server: s, busy: make(chan struct{}, size), idleTimeout: idleTimeout}
 }
 
+// deliver sends a message over an idle connection, or over a new one.
 func (p *pool) deliver(ctx context.Context, to string, message []byte) (err error) {
 	if err := p.acquire(ctx); err != nil {
 		return err

@@ -16,8 +16,9 @@ import (
 	"github.com/usherhq/usher/engine/mail"
 )
 
-// This file uses go-mail's protocol client and not its mail.Client, which ignores the context after dialing, and leaves the
-// connection open when STARTTLS fails.
+// This file speaks SMTP over one connection: it connects, starts TLS, logs in, and sends messages. A function that fails returns the
+// step at which it did, so that the error can be explained. It uses go-mail's protocol client and not its mail.Client, which ignores
+// the context after dialing, and leaves the connection open when STARTTLS fails.
 
 const (
 	connectTimeout = 15 * time.Second // up to and including the login
@@ -59,6 +60,7 @@ func (s *server) connect(ctx context.Context) (*connection, error) {
 	return c, nil
 }
 
+// open secures the connection, greets the server and logs in.
 func (c *connection) open(s *server) (_ step, err error) {
 	conn := c.tcp
 	config := &tls.Config{ServerName: s.host, RootCAs: s.roots}

@@ -7,6 +7,9 @@ import (
 	"strings"
 )
 
+// This file decides whether the e-mail address that an identity provider reports can be trusted to give a person a role. Claims,
+// here, are the fields that the provider states about the person.
+
 const googleIssuer = "https://accounts.google.com"
 
 var errUnverified = errors.New("has an e-mail address that the identity provider does not mark as verified")
@@ -14,7 +17,8 @@ var errUnverified = errors.New("has an e-mail address that the identity provider
 // emailMarks are the claims that say whether the address is verified. Entra has only the second, and only on request.
 var emailMarks = []string{"email_verified", "xms_edov"}
 
-// marksEmail reports whether the provider marks the address as verified, or as unverified. It may do neither.
+// marksEmail reports whether some claim marks the address as verified (if verified is true) or as unverified (if it is false). A
+// provider may do neither.
 func (c claims) marksEmail(verified bool) bool {
 	return slices.ContainsFunc(emailMarks, func(name string) bool { return c[name] == verified || c[name] == strconv.FormatBool(verified) })
 }

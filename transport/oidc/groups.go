@@ -14,6 +14,9 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
+// This file turns what an OpenID Connect provider says about a person, its claims, into their name and role in the console. The
+// operator maps the provider's groups to roles. Start at personOf.
+
 // Group gives the members of one of the provider's groups a role. A person in several groups gets the strongest of their roles, for
 // the venues of the groups with that role.
 type Group struct {
@@ -111,7 +114,8 @@ func (p *Provider) lacksClaims(c claims) bool {
 	return c.at(p.cfg.GroupsClaim) == nil || name == "" || p.cfg.GroupsClaim == "email" && !c.marksEmail(true)
 }
 
-// nameIn prefers the e-mail address to the username, which is neither unique nor verified.
+// nameIn returns the person's name in the claims, and whether it can be trusted to identify them. It prefers the e-mail address to
+// the username, which is neither unique nor verified.
 func (p *Provider) nameIn(c claims) (name string, trusted bool) {
 	if p.cfg.NameClaim != "" {
 		return c.text(p.cfg.NameClaim), true
@@ -134,6 +138,8 @@ func (p *Provider) nameOf(subject string, c claims) string {
 	if all := []rune(subject); text != "" && !trusted {
 		suffix = []rune(" (" + string(all[max(len(all)-subjectEnd, 0):]) + ")")
 	}
+
+	// Shorten the name until it fits with the suffix, both in characters and in bytes.
 	name := []rune(cmp.Or(text, subject))
 	for name = name[:min(len(name), maxName-len(suffix))]; len(string(name)+string(suffix)) > 2*maxName; {
 		name = name[:len(name)-1]
@@ -171,6 +177,8 @@ func (p *Provider) groupsOf(c claims) (own []Group, _ error) {
 	return own, nil
 }
 
+// personOf returns the person whom the claims describe, with the strongest role among their groups, for the venues of all groups
+// with that role.
 func (p *Provider) personOf(subject string, c claims) (access.Person, error) {
 	person := access.Person{Name: p.nameOf(subject, c), Subject: subject}
 	own, err := p.groupsOf(c)

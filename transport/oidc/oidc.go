@@ -61,7 +61,7 @@ var _ identity.Provider = (*Provider)(nil)
 func New(c Config) (*Provider, error) {
 	issuer, err := url.Parse(c.Issuer)
 	switch {
-	case err != nil || issuer.Host == "" || issuer.Scheme != "https" && (issuer.Scheme != "http" || !isLoopback(issuer.Hostname())):
+	case err != nil || issuer.Host == "" || !isSecure(issuer):
 		return nil, fmt.Errorf("oidc: the issuer %q is not an https:// URL", c.Issuer)
 	case c.ClientID == "":
 		return nil, errors.New("oidc: the client id is missing")
@@ -77,6 +77,11 @@ func New(c Config) (*Provider, error) {
 	c.Client = cmp.Or(c.Client, &http.Client{Timeout: 10 * time.Second})
 	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
 	return &Provider{cfg: c}, nil
+}
+
+// isSecure reports whether a URL uses HTTPS, or HTTP on loopback.
+func isSecure(u *url.URL) bool {
+	return u.Scheme == "https" || u.Scheme == "http" && isLoopback(u.Hostname())
 }
 
 func isLoopback(host string) bool {
@@ -107,6 +112,8 @@ func (p *Provider) Identify(ctx context.Context, a identity.Attempt, code string
 	if err != nil {
 		return access.Person{}, exchangeError(err)
 	}
+
+	// Verify the ID token, and that it belongs to this attempt and this client.
 	raw, _ := tokens.Extra("id_token").(string)
 	token, err := provider.Verifier(&gooidc.Config{ClientID: p.cfg.ClientID}).Verify(ctx, raw)
 	var said claims
@@ -129,6 +136,7 @@ func (p *Provider) Identify(ctx context.Context, a identity.Attempt, code string
 	return p.personOf(token.Subject, said)
 }
 
+// discover returns the provider's configuration, which it fetches on first use, and the OAuth client for an attempt.
 func (p *Provider) discover(ctx context.Context, a identity.Attempt) (*gooidc.Provider, *oauth2.Config, error) {
 	provider := p.discovered.Load()
 	if provider == nil {

@@ -7,9 +7,13 @@ import (
 	"strings"
 )
 
+// An uploaded file often has the same problem in thousands of lines. This file merges such problems, so that the user sees one
+// example and the numbers of the other lines. Problems are similar if they have the same shape, which is their text without its
+// values.
+
 const (
-	maxSingle = 3  // so many similar problems are listed one by one
-	maxRanges = 50 // of the lines that a group names
+	maxSingle = 3  // up to this many similar problems are listed one by one
+	maxRanges = 50 // the most ranges of lines that a group names
 )
 
 // Groups merges the problems that differ only in their values and positions. The zero value is ready for use.
@@ -31,7 +35,7 @@ type group struct {
 	text   string // of the first problem
 	count  int
 	ranges [][2]int // the lines after the first
-	cut    bool
+	cut    bool     // some lines are missing from ranges
 }
 
 // Add adds a problem.
@@ -41,6 +45,8 @@ func (g *Groups) Add(q Question) {
 	if to.count <= maxSingle {
 		g.listed = append(g.listed, member{q, to, to.count == 1})
 	}
+
+	// Record the line: extend the last range if the line continues it, or else begin a new range.
 	line, ok := lineOf(q.Where)
 	switch n := len(to.ranges); {
 	case to.count == 1:
@@ -96,7 +102,7 @@ func withoutValues(text string) string {
 	return string(kept)
 }
 
-// List returns the problems in their order. Of more than three similar ones it has only the first, which names the others' lines.
+// List returns the problems in their order. If more than three are similar, it lists only the first, with the lines of the others.
 func (g *Groups) List() (list []Question) {
 	for _, m := range g.listed {
 		if m.of.count > maxSingle {

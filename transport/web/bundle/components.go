@@ -10,6 +10,9 @@ import (
 	"github.com/evanw/esbuild/pkg/api"
 )
 
+// This file bundles the buyer's page and the web components with esbuild. Its plugins decide which imports stay out of a bundle:
+// modules that are loaded on demand and, for the npm package, the client.
+
 const elementsBanner = `/* Usher's web components. See docs/reference/components.md in Usher's source. */`
 
 // components returns the files of the page, the web components and their languages, by their names in dist.
@@ -28,6 +31,8 @@ func components(sources string) (map[string][]byte, error) {
 	}
 	files := map[string][]byte{}
 	versions := map[string]string{}
+
+	// Bundle the modules that are loaded on demand first, because the other bundles refer to them by version.
 	for _, folder := range []string{"onsale", "season"} {
 		name := folder + ".js"
 		made, err := build(api.BuildOptions{EntryPoints: []string{filepath.Join(sources, folder, name)}, Plugins: []api.Plugin{stylesAsText}})
@@ -39,6 +44,8 @@ func components(sources string) (map[string][]byte, error) {
 		files[name] = made[0].Contents
 		versions[name] = "?v=" + base64.RawURLEncoding.EncodeToString(sum[:16])
 	}
+
+	// Bundle the page, the components, their forms for the npm package, and each language.
 	whole := []api.Plugin{stylesAsText, onDemand("./", versions)}
 	bundles := []bundle{
 		{"style.css", "style.css", "", nil},

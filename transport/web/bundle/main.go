@@ -47,6 +47,8 @@ func run(sources, out string) error {
 	if err != nil {
 		return err
 	}
+
+	// Bundle the whole client into usher.js. Each of its modules becomes a stub that exports its names from there.
 	exports, err := clientExports(sources)
 	if err != nil {
 		return err
@@ -62,6 +64,8 @@ func run(sources, out string) error {
 	for module, names := range exports {
 		files["client/"+module+".js"] = []byte(handedOn(module, names))
 	}
+
+	// Add the checksum of the sources, and write all files.
 	sum, err := sourcesSum(sources)
 	if err != nil {
 		return err
@@ -143,6 +147,7 @@ func clientEntry(exports map[string][]string) string {
 	return entry
 }
 
+// handedOn returns the stub for one of the client's modules, which exports its names from their aliases in usher.js.
 func handedOn(module string, names []string) string {
 	var list []string
 	for _, name := range names {

@@ -27,8 +27,9 @@ type Output struct {
 	Pages             map[string]string // Markdown, keyed by file name in docs/api
 }
 
-// Build reads the sources.
+// Build reads the YAML sources, expands their shorthands, and returns the generated files.
 func Build(sources fs.FS) (*Output, error) {
+	// Read the descriptions of the errors, of the HTTP API and of the websocket.
 	errors, err := readErrors(sources)
 	if err != nil {
 		return nil, err
@@ -44,6 +45,8 @@ func Build(sources fs.FS) (*Output, error) {
 	if err := borrowSchemas(live, api); err != nil {
 		return nil, err
 	}
+
+	// Write the two JSON documents, and then the Markdown pages.
 	out := &Output{Pages: map[string]string{}}
 	out.OpenAPI, err = fileOf(api)
 	if err != nil {
@@ -99,6 +102,8 @@ func readOpenAPI(sources fs.FS, errors problems) (*yaml.Node, []source, error) {
 	if err := errors.writeOut(api); err != nil {
 		return nil, nil, fmt.Errorf("openapi.yaml: %w", err)
 	}
+
+	// Read each listed file, and expand its errors.
 	var pages []source
 	for _, name := range names {
 		own, err := readYAML(sources, name+".yaml")
@@ -110,11 +115,15 @@ func readOpenAPI(sources fs.FS, errors problems) (*yaml.Node, []source, error) {
 		}
 		pages = append(pages, source{name, own})
 	}
+
+	// Merge copies of the files, so that each page keeps its own content.
 	for _, page := range pages {
 		if err := merge(api, copyOf(page.own), ""); err != nil {
 			return nil, nil, fmt.Errorf("%s.yaml: %w", page.name, err)
 		}
 	}
+
+	// Expand x-extends, in the merged description and in each page.
 	schemas := member(member(api, "components"), "schemas")
 	if err := extend(schemas, schemas); err != nil {
 		return nil, nil, err
@@ -124,6 +133,8 @@ func readOpenAPI(sources fs.FS, errors problems) (*yaml.Node, []source, error) {
 			return nil, nil, fmt.Errorf("%s.yaml: %w", page.name, err)
 		}
 	}
+
+	// Add the security requirements, and an example of each error.
 	if err := rights(api); err != nil {
 		return nil, nil, err
 	}
@@ -135,6 +146,8 @@ func extend(schemas, all *yaml.Node) error {
 	if schemas == nil {
 		return nil
 	}
+
+	// A YAML mapping's Content alternates keys and values, so this visits the values.
 	for i := 1; i < len(schemas.Content); i += 2 {
 		s := schemas.Content[i]
 		name := remove(s, "x-extends")
@@ -151,6 +164,8 @@ func extend(schemas, all *yaml.Node) error {
 				return err
 			}
 		}
+
+		// Put the base's fields first, and then the schema's own.
 		for _, list := range []string{"properties", "required"} {
 			own := remove(s, list)
 			if of := member(base, list); of != nil {

@@ -10,6 +10,10 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
+// This file expands the error codes in the OpenAPI sources. errors.yaml describes each code once. An operation lists its codes under
+// x-errors, and gets one response for each HTTP status that they have. The description is a tree of yaml.Nodes, in which a mapping's
+// Content alternates keys and values.
+
 // problem is one code of errors.yaml.
 type problem struct {
 	Status    int
@@ -92,6 +96,8 @@ func (all problems) respond(write bool, operation *yaml.Node, codes []listed) er
 			return fmt.Errorf("errors.yaml has no %s", l.code)
 		}
 	}
+
+	// Group the codes by status: those that the operation lists, and those that every such operation can return.
 	byStatus := map[int][]string{}
 	for _, p := range all {
 		usual := all.common(p.Value.Of, write, member(operation, "requestBody") != nil)
@@ -105,6 +111,8 @@ func (all problems) respond(write bool, operation *yaml.Node, codes []listed) er
 			byStatus[p.Value.Status] = append(byStatus[p.Value.Status], p.Name)
 		}
 	}
+
+	// Add a response for each status, in ascending order.
 	responses := member(operation, "responses")
 	if responses == nil {
 		return fmt.Errorf("it has no responses")

@@ -9,6 +9,9 @@ import (
 	"github.com/usherhq/usher/transport/apidocs/internal/site"
 )
 
+// This file writes the Markdown page about the websocket, from its AsyncAPI description. The page has a table of all frames, a
+// section for each operation with its messages, and the objects that are not described on another page.
+
 // channels is the part of the AsyncAPI description that its page shows.
 type channels struct {
 	Info struct {
@@ -58,6 +61,8 @@ func (b *book) livePage(live *yaml.Node) (string, error) {
 			b.message(&out, m, l)
 		}
 	}
+
+	// List the objects that have no section on another page.
 	first := true
 	for _, s := range d.Components.Schemas {
 		if _, elsewhere := b.schemaURLs[s.Name]; elsewhere || len(s.Value.Properties) == 0 {
@@ -113,7 +118,8 @@ func (b *book) message(out *strings.Builder, m message, l linker) {
 	}
 }
 
-// liveLinker finds the schemas of the AsyncAPI description.
+// liveLinker links to the schemas of the AsyncAPI description, and leaves the others to the book, which knows the pages of the HTTP
+// API.
 type liveLinker struct {
 	*book
 	schemas Map[*schema]

@@ -12,6 +12,10 @@ import (
 	"github.com/usherhq/usher/transport/apidocs/internal/site"
 )
 
+// This file writes the Markdown pages of the HTTP API reference from its OpenAPI description: a page for each source file, an index,
+// and the page of errors. A call is one operation: a method with a path. Links are written as URLs of a running server, and
+// converted to repository paths at the end.
+
 // generatedHeader is the first line of every page.
 const generatedHeader = "<!-- Generated from transport/apidocs/source by `.ci/run generate`. Edit the source. -->\n\n"
 
@@ -85,11 +89,14 @@ type response struct {
 	Content     Map[media]
 }
 
+// writePages fills out.Pages from the OpenAPI description api, the AsyncAPI description live, and the source files.
 func (out *Output) writePages(api, live *yaml.Node, pages []source, errors Map[problem]) error {
 	b := &book{errors: errors, schemaURLs: map[string]string{}}
 	if err := api.Decode(&b.api); err != nil {
 		return err
 	}
+
+	// Decode each source file, and note where its schemas will be, so that any page can link to them.
 	own := make([]document, len(pages))
 	for i, page := range pages {
 		if err := page.own.Decode(&own[i]); err != nil {
@@ -102,6 +109,8 @@ func (out *Output) writePages(api, live *yaml.Node, pages []source, errors Map[p
 			b.schemaURLs[s.Name] = "/docs/api/" + page.name + "#" + site.Anchor(s.Name)
 		}
 	}
+
+	// Write the page of each source file, and its entry in the index.
 	var index strings.Builder
 	intro, conventions, _ := strings.Cut(b.api.Info.Description, "\n## ")
 	index.WriteString(generatedHeader + "# " + b.api.Info.Title + "\n\n" + intro + "\n")
@@ -117,6 +126,8 @@ func (out *Output) writePages(api, live *yaml.Node, pages []source, errors Map[p
 	}
 	index.WriteString("\n## " + conventions)
 	out.Pages["README.md"] = index.String()
+
+	// Add the pages that have no source file of their own, and finish all pages.
 	out.Pages["errors.md"] = b.errorsPage()
 	text, err := b.livePage(live)
 	if err != nil {
@@ -175,6 +186,8 @@ func (b *book) page(d *document) string {
 	b.eachCall(d, func(method, address string, op *operation) {
 		b.call(&out, method, address, op, bodies)
 	})
+
+	// List the page's schemas, except those that were shown as a request body.
 	first := true
 	for _, s := range d.Components.Schemas {
 		if bodies[s.Name] && !strings.Contains(out.String(), "]("+b.schemaURLs[s.Name]+")") { // unless another object links to it
@@ -207,6 +220,7 @@ func upperFirst(s string) string {
 	return strings.ToUpper(s[:1]) + s[1:]
 }
 
+// call writes the section of one operation. It records in bodies the schema that it shows as the request body.
 func (b *book) call(out *strings.Builder, method, address string, op *operation, bodies map[string]bool) {
 	fmt.Fprintf(out, "\n## %s\n\n`%s %s`", op.Summary, method, address)
 	for _, s := range op.Servers {
@@ -253,6 +267,7 @@ func (b *book) parameters(out *strings.Builder, op *operation) {
 	}
 }
 
+// responses writes the table of an operation's responses, with the errors last.
 func (b *book) responses(out *strings.Builder, op *operation) {
 	out.WriteString("\n| response | | |\n|---|---|---|\n")
 	var errors strings.Builder // listed after the success responses
@@ -317,6 +332,8 @@ func (b *book) example(out *strings.Builder, method, address string, op *operati
 	if len(query) > 0 {
 		address += "?" + strings.Join(query, "&")
 	}
+
+	// Write the request.
 	fmt.Fprintf(out, "\n```http\n%s %s\n%s", method, address, headers)
 	if body, ok := op.body(); ok && body.Example.Kind == yaml.ScalarNode { // a file
 		out.WriteString("Content-Type: text/csv\n\n" + body.Example.Value)
@@ -324,6 +341,8 @@ func (b *book) example(out *strings.Builder, method, address string, op *operati
 		out.WriteString("\n" + b.json(&body.Example) + "\n")
 	}
 	out.WriteString("```\n")
+
+	// Write the first response that has an example in JSON.
 	for _, r := range op.Responses {
 		for _, m := range r.Value.Content {
 			if m.Value.Example.Kind == yaml.MappingNode || m.Value.Example.Kind == yaml.SequenceNode {

@@ -10,11 +10,13 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
-// rights adds OpenAPI security requirements. An operation names its required permission in x-right; one without x-right
-// authenticates its caller in some other way.
+// rights adds OpenAPI's security requirements to each operation. An operation names its required permission in x-right. An operation
+// without x-right authenticates its caller in some other way.
 func rights(api *yaml.Node) error {
 	bearer := object("bearer", &yaml.Node{Kind: yaml.SequenceNode})
 	paths := member(api, "paths")
+
+	// A YAML mapping's Content alternates keys and values, so these loops visit each path's operations.
 	for i := 1; i < len(paths.Content); i += 2 {
 		for j := 1; j < len(paths.Content[i].Content); j += 2 {
 			operation := paths.Content[i].Content[j]

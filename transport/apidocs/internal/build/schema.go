@@ -7,6 +7,9 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
+// This file describes a JSON schema in words, for the Markdown pages of the API reference: a value's type as a phrase such as "list
+// of up to 50 strings", and an object's fields as a table.
+
 // schema is the subset of JSON Schema that the descriptions use.
 type schema struct {
 	Ref         string `yaml:"$ref"`
@@ -188,9 +191,12 @@ func (s *schema) rows(path string, l linker) (all []row) {
 		if what == "" && p.Value.Ref != "" {
 			what = l.about(nameOf(p.Value.Ref))
 		}
-		if what != "" || mark != "" || p.Value.Type != "object" || len(p.Value.Properties) == 0 { // otherwise its own fields are description enough
+		ownFieldsSuffice := what == "" && required[p.Name] && p.Value.Type == "object" && len(p.Value.Properties) > 0
+		if !ownFieldsSuffice {
 			all = append(all, row{"`" + path + p.Name + mark + "`", p.Value.words(l), inLine(what)})
 		}
+
+		// Add the fields of an inner object, which may be within lists or a map.
 		inner := p.Value
 		at := path + p.Name
 		for inner.Type == "array" && inner.Items != nil {

@@ -9,6 +9,9 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
+// This file holds the helpers for editing a tree of yaml.Nodes and writing it as JSON. Nodes are used instead of Go maps because
+// they keep the order of the source. A mapping's Content alternates keys and values.
+
 // Map is a YAML mapping in the order of its source.
 type Map[T any] []Entry[T]
 
@@ -117,7 +120,7 @@ func merge(into, from *yaml.Node, path string) error {
 	return nil
 }
 
-// appendJSON appends a node as single-line JSON, with space after colons and commas. Dates are strings, as everywhere
+// appendJSON appends a node as single-line JSON, with the text in space after each colon and comma. Dates are strings, as everywhere
 // in the API.
 func appendJSON(to []byte, n *yaml.Node, space string) ([]byte, error) {
 	var err error
@@ -185,6 +188,8 @@ func wideJSON(n *yaml.Node, indent string) (string, error) {
 	if len(flat)+len(indent) <= lineWidth || n.Kind != yaml.MappingNode && n.Kind != yaml.SequenceNode {
 		return string(flat), nil
 	}
+
+	// The list or mapping is too long for one line, so give each element a line of its own.
 	var out bytes.Buffer
 	inner := indent + "  "
 	step := 1

@@ -10,6 +10,7 @@ import (
 	"github.com/usherhq/usher/docs"
 )
 
+// size finds the width and height of an SVG image.
 var size = regexp.MustCompile(`viewBox="\S+ \S+ (\d+)\S* (\d+)`)
 
 // diagrams replaces each Mermaid block with its rendered image, and keeps the source below it for screen readers. A diagram

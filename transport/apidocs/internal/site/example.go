@@ -9,6 +9,10 @@ import (
 	tables "github.com/yuin/goldmark/extension/ast"
 )
 
+// This file turns the example requests on a documentation page into forms that the reader can edit and send. It rewrites the page's
+// Markdown syntax tree, in which a markup node wraps its children in literal HTML. A call is one API operation, and its section
+// begins with a level-2 heading, followed by its method and path.
+
 // request is an example that the reader can change and send.
 type request struct {
 	Method, Path, Body string
@@ -60,7 +64,8 @@ func (r reader) describesCall(n *ast.Heading) bool {
 	return slices.ContainsFunc(r.Headings, func(h *heading) bool { return h.Call != "" && h.ID == string(id.([]byte)) })
 }
 
-// callSection makes a section of everything from the heading of a call to the next heading of its level, which is end.
+// callSection wraps everything from a call's heading up to the node end in a section with three blocks: the head (heading, address
+// and first paragraph), the main example, and the rest.
 func (r reader) callSection(doc ast.Node, title *ast.Heading, end ast.Node) error {
 	id, _ := title.AttributeString("id")
 	section := &markup{open: `<section class="call" aria-labelledby="` + string(id.([]byte)) + `">`, end: "</section>\n"}
@@ -68,6 +73,8 @@ func (r reader) callSection(doc ast.Node, title *ast.Heading, end ast.Node) erro
 	example := &markup{open: `<div class="example">`, end: "</div>\n"}
 	rest := &markup{open: `<div class="rest">`, end: "</div>\n"}
 	doc.InsertBefore(doc, title, section)
+
+	// Find the section's last request, and the headers that its tables list.
 	var own ast.Node
 	var headers []header // that the call takes
 	for n := ast.Node(title); n != end; n = n.NextSibling() {
@@ -78,6 +85,8 @@ func (r reader) callSection(doc ast.Node, title *ast.Heading, end ast.Node) erro
 			headers = append(headers, r.headersIn(n)...)
 		}
 	}
+
+	// Move that request into the example, together with the JSON response that follows it.
 	if own != nil {
 		answer := own.NextSibling()
 		form, err := r.form(own, headers)
@@ -91,6 +100,8 @@ func (r reader) callSection(doc ast.Node, title *ast.Heading, end ast.Node) erro
 		}
 		doc.RemoveChild(doc, own)
 	}
+
+	// Divide the remaining nodes between the head and the rest.
 	words := title.NextSibling().NextSibling() // after the heading and the address
 	if words != end && words.Kind() == ast.KindParagraph {
 		words = words.NextSibling()

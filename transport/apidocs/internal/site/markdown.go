@@ -19,6 +19,9 @@ import (
 	"github.com/yuin/goldmark/util"
 )
 
+// This file renders one Markdown file of the documentation as HTML; start at read. It parses the file with goldmark, and rewrites
+// the syntax tree before rendering it: links, headings, diagrams, example requests and tables.
+
 const repository = "https://github.com/usherhq/usher/blob/main/"
 
 var markdown = goldmark.New(
@@ -27,7 +30,7 @@ var markdown = goldmark.New(
 	goldmark.WithRendererOptions(html.WithUnsafe(), renderer.WithNodeRenderers(util.Prioritized(markupRenderer{}, 0))),
 )
 
-// markup is HTML before and after its children.
+// markup is a node of the syntax tree that writes literal HTML before and after its children.
 type markup struct {
 	ast.BaseBlock
 	open, end string
@@ -60,6 +63,7 @@ type reader struct {
 	ids    map[string]int // how many headings have this anchor
 }
 
+// read renders the Markdown file with this name and source. all is the whole documentation, for resolving links.
 func read(all fs.FS, name string, source []byte) (*page, error) {
 	r := reader{&page{Name: name, URL: urlOf(name)}, all, source, map[string]int{}}
 	doc := markdown.Parser().Parse(text.NewReader(source))
@@ -113,6 +117,7 @@ func (r reader) links(doc ast.Node) {
 	})
 }
 
+// address converts a link in a Markdown file to its URL on a running server.
 func (r reader) address(link string) string {
 	file, fragment, _ := strings.Cut(link, "#")
 	if file == "" || file[0] == '/' || strings.Contains(file, ":") {
@@ -191,6 +196,8 @@ func (r reader) table(n ast.Node) {
 		}
 		return
 	}
+
+	// Rebuild each row as a term, with its type, and a definition.
 	around.open = `<dl class="fields">`
 	around.end = "</dl>\n"
 	for row := head.NextSibling(); row != nil; row = row.NextSibling() {

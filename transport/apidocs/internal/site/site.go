@@ -71,17 +71,23 @@ type group struct {
 func New(markdown fs.FS, described map[string][]byte) *Site {
 	s := &Site{files: map[string]*content.File{"/docs/icon.svg": content.NewFile("icon.svg", content.Icon)}, moves: parseMoves(movedText)}
 	s.add(must(fs.Sub(static, "static")), nil)
+
+	// Render the body of each Markdown file.
 	pages := map[string]*page{}
 	s.add(markdown, func(name string, data []byte) {
 		p := must(read(markdown, name, data))
 		pages[p.URL] = p
 	})
+
+	// Put the pages in order, for the navigation and the search.
 	groups := navigation(pages)
 	var order []*page
 	for _, g := range groups {
 		order = append(order, g.Pages...)
 	}
 	s.files["/docs/index.json"] = content.NewFile("index.json", searchIndex(pages["/docs/"], order))
+
+	// Lay out each page, with links to its neighbors.
 	made := map[string]*content.File{}
 	for _, p := range pages {
 		v := view{Page: p, Groups: groups, Aliases: s.moves.aliases[p.URL]}
@@ -191,6 +197,8 @@ func navigation(pages map[string]*page) []*group {
 		}
 		groups[i].Pages = append(groups[i].Pages, p)
 	}
+
+	// Add the pages that the index lists, each followed by those that its own README lists.
 	for _, l := range pages["/docs/"].listed {
 		p := pages[l.url]
 		add(l.group, p, l.text)
@@ -204,6 +212,8 @@ func navigation(pages map[string]*page) []*group {
 			}
 		}
 	}
+
+	// Add the pages that nothing lists.
 	var rest []*page
 	for _, p := range pages {
 		if !seen[p] {

@@ -11,6 +11,10 @@ import (
 	"github.com/usherhq/usher/engine/mail"
 )
 
+// This file writes the calendar attachment of a message about an order. Each event gets an entry, except in a span, such as a hotel
+// stay, whose events (nights) share one entry. A run is a sequence of consecutive nights, and a pass is one code for the same seat
+// on several nights.
+
 // Calendar returns the iCalendar file (RFC 5545) for a message about an order, or "". organizer is an e-mail address.
 //
 // The entry of an event has no end, which Usher does not know. No entry has a link to the order, because people share calendars.
@@ -49,7 +53,7 @@ func Calendar(m *mail.Message, site Site, organizer string, now time.Time) strin
 
 // calendarEntry is one event, or the runs of consecutive events of a span.
 type calendarEntry struct {
-	id   string // within its order. It outlasts a postponement and a change of the span, so that calendars replace the entry
+	id   string // unique within the order, and unchanged by a postponement or a change of the span, so that calendars replace the entry
 	runs [][]mail.Event
 }
 
@@ -76,6 +80,7 @@ func entriesOf(o *mail.Order) (all []calendarEntry) {
 	return []calendarEntry{{"span", runs}}
 }
 
+// admits reports whether the order has valid tickets for an event that takes place.
 func admits(ev *mail.Event) bool { return !ev.Cancelled && len(ev.Tickets) > 0 }
 
 // setDates makes an entry last from its first night through its last. With gaps between them, it recurs on each night instead.

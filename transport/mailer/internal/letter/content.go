@@ -12,6 +12,10 @@ import (
 	"github.com/usherhq/usher/engine/mail"
 )
 
+// This file chooses what a message to a buyer or to staff says. A writer fills in a content, which the text and HTML templates then
+// lay out. w.t holds the sentences in the reader's language, and w.m the message's facts. Line cleans text that somebody else has
+// entered. Messages about an order are written in order.go.
+
 // content is what the templates lay out, in this order. Each text is one line.
 type content struct {
 	Language, Dir, Align, AlignEnd string
@@ -39,7 +43,7 @@ type fact struct{ Label, Value string }
 
 type summaryRow struct {
 	Label, Value string
-	Breakdown    []fact // that add up to Value
+	Breakdown    []fact // amounts that add up to Value
 }
 
 type eventCard struct {
@@ -62,11 +66,12 @@ type writer struct {
 
 	isSpan bool // the message is about the order of a span
 
-	ticketsLeft  int // that may still be shown
+	ticketsLeft  int // how many more QR codes the message has room for
 	ticketsShown int
 	images       []*Image
 }
 
+// write fills in the content for the message's kind.
 func (w *writer) write() error {
 	w.Language = w.t.Tag
 	w.Dir = "ltr"
@@ -103,6 +108,7 @@ func hasOrders(m *mail.Message) bool {
 	return len(m.Orders) > 0 && !slices.ContainsFunc(m.Orders, func(o mail.Order) bool { return len(o.Events) == 0 })
 }
 
+// venue adds the venue's logo, address and legal links.
 func (w *writer) venue() {
 	v := &w.m.Venue
 	w.Logo = w.logo()
@@ -131,12 +137,14 @@ func (w *writer) begin(title, topic, intro string) {
 	w.Intro = append(w.Intro, intro)
 }
 
+// offer writes the message that a waiting list has seats held for the reader.
 func (w *writer) offer() {
 	w.begin(w.t.Offer, eventName(w.m.Event), w.t.OfferIntro)
 	w.held(w.t.OfferEnds, w.t.TypesDropped)
 	w.leadBack(w.t.BookNow, w.t.OfferInShop)
 }
 
+// turn writes the message that the reader has been admitted from a waiting room, with or without held seats.
 func (w *writer) turn() {
 	m := w.m
 	if m.Quantity > 0 {
@@ -156,6 +164,7 @@ func (w *writer) turn() {
 	w.leadBack(w.t.Choose, w.t.TurnInShop)
 }
 
+// renewal writes the offer to a subscriber to keep their seats for the next season.
 func (w *writer) renewal() {
 	m := w.m
 	w.begin(w.t.Renew, Line(m.Package.DisplayName), w.t.RenewIntro)
@@ -188,7 +197,7 @@ func (w *writer) held(ends, typesDropped string) {
 	}
 }
 
-// leadBack adds the button of an offer or an admission.
+// leadBack adds the button that leads to an offer or an admission. If the message has no link, it adds the sentence inShop instead.
 func (w *writer) leadBack(label, inShop string) {
 	if w.m.Link == "" { // only their shop can sign this buyer in
 		w.Intro = append(w.Intro, inShop)
@@ -198,6 +207,7 @@ func (w *writer) leadBack(label, inShop string) {
 	w.Notes = []string{w.t.KeepPrivate, w.t.NotAsked}
 }
 
+// orderLinks writes the message with a link to each of the reader's orders.
 func (w *writer) orderLinks() {
 	w.begin(w.t.Links, w.Sender, w.t.LinksIntro)
 	for i := range w.m.Orders {
@@ -211,12 +221,14 @@ func (w *writer) orderLinks() {
 	w.Notes = []string{w.t.KeepPrivate, w.t.NotAsked}
 }
 
+// code writes the message with a guest's confirmation code.
 func (w *writer) code() {
 	w.Code = Line(w.m.Code)
 	w.begin(w.t.Code, w.Code, w.fill(w.t.CodeIntro, eventName(w.m.Event)))
 	w.Notes = []string{w.validity() + " " + w.t.CodePrivate, w.t.NotAsked}
 }
 
+// signIn writes the message with a sign-in link for staff.
 func (w *writer) signIn() {
 	_, w.Sender, _ = strings.Cut(w.site.Console, "://")
 	w.begin(w.t.SignIn, w.Sender, w.t.SignInIntro)
@@ -224,7 +236,7 @@ func (w *writer) signIn() {
 	w.Notes = []string{w.validity() + " " + w.t.SignInPrivate, w.t.NotAsked}
 }
 
-// validity gives a short time in minutes, because the reader's time zone is unknown.
+// validity says how long a code or link is valid. It gives a short time in minutes, because the reader's time zone is unknown.
 func (w *writer) validity() string {
 	if minutes := int(w.m.ExpiresAt.Sub(w.now).Round(time.Minute).Minutes()); minutes >= 2 && minutes <= 120 {
 		return w.fill(w.t.ValidFor, strconv.Itoa(minutes))

@@ -27,7 +27,8 @@ type Image struct {
 // Source returns the image's URL within the message.
 func (i *Image) Source() template.URL { return template.URL("cid:" + i.ID) }
 
-// embed derives the id from the content. Mail programs cache images by id, and would show an old ticket's code for a new one.
+// embed attaches an image to the message. Its ID is derived from its content, because mail programs cache images by ID, and would
+// otherwise show an old ticket's code for a new ticket.
 func (w *writer) embed(i *Image) *Image {
 	sum := sha256.Sum256(i.Data)
 	i.ID = fmt.Sprintf("%x@usher", sum[:12])

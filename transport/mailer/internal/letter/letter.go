@@ -55,7 +55,8 @@ var (
 	textLayout = sync.OnceValue(func() *template.Template { return template.Must(template.New("").Parse(textSource)) })
 )
 
-// Write fails if the kind is unknown, or the message lacks what its kind needs.
+// Write writes a message in its reader's language. If the HTML is too long, it writes the message again with half as many tickets.
+// It fails if the kind is unknown, or the message lacks what its kind needs.
 func Write(m *mail.Message, site Site, now time.Time) (*Letter, error) {
 	for tickets := maxTickets; ; tickets /= 2 {
 		w := &writer{locale: localeOf(m), m: m, site: site, now: now, ticketsLeft: tickets}

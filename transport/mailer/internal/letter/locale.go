@@ -49,7 +49,7 @@ func (l locale) isolate(value string) string {
 	return value
 }
 
-// fill replaces each %s of a text.
+// fill replaces each %s in a text with the next value.
 func (l locale) fill(text string, values ...string) string {
 	isolated := make([]any, len(values))
 	for i, v := range values {

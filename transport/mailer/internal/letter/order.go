@@ -11,6 +11,11 @@ import (
 	"github.com/usherhq/usher/engine/mail"
 )
 
+// This file writes the messages about an order: its tickets, and later its changes and cancellations. An order may cover several
+// events, its nights. A pass is one QR code for the same seat on several nights, and a span is consecutive nights, such as a hotel
+// stay. A message shows a card for each night that it has news about. w.t holds the sentences in the reader's language.
+
+// ticketCard is one ticket or pass as the message shows it.
 type ticketCard struct {
 	Position, Place, Details, Name, ID string
 	QRCode                             *Image
@@ -21,15 +26,20 @@ var orderKinds = []mail.Kind{mail.Tickets, mail.OrderChanged, mail.OrderCancelle
 
 func isAboutOrder(m *mail.Message) bool { return slices.Contains(orderKinds, m.Kind) && hasOrders(m) }
 
+// order fills in a message about an order.
 func (w *writer) order(whole *mail.Order) error {
+	// Limit the message to the nights that have changed. A span is always shown as a whole.
 	o := newsOf(whole)
 	if whole.IsSpan {
 		o = whole
 		w.isSpan = true
 	}
+
+	// Write the introduction, the money, and the notices.
 	valid, codes := countTickets(o)
 	all, _ := countTickets(whole)
-	w.introduce(o, valid, all+whole.ForResale > valid+o.ForResale)
+	hasOtherTickets := all+whole.ForResale > valid+o.ForResale
+	w.introduce(o, valid, hasOtherTickets)
 	w.receipt(o)
 	w.refunds(o, len(o.Events) < len(whole.Events))
 	if codes > w.ticketsLeft {
@@ -42,6 +52,8 @@ func (w *writer) order(whole *mail.Order) error {
 		w.Button = w.orderLink(whole)
 		w.Notes = append(w.Notes, w.t.KeepPrivate)
 	}
+
+	// Add the cards: first the passes, and then each night.
 	if o.IsSpan {
 		return w.stay(o, codes)
 	}
@@ -90,6 +102,8 @@ func (w *writer) night(o *mail.Order, ev *mail.Event) eventCard {
 	if len(o.Passes) > 0 && card.Where == where(mainEvent(o)) {
 		card.Where = ""
 	}
+
+	// If the order has no tickets for the night any more, say why.
 	switch {
 	case ev.Exchanged && len(ev.Tickets) == 0:
 		card.Status = w.t.Exchanged
@@ -104,12 +118,16 @@ func (w *writer) night(o *mail.Order, ev *mail.Event) eventCard {
 	default:
 		card.Status = w.t.TicketsAreVoid
 	}
+
+	// List the places that were given back for resale.
 	for _, place := range w.places(ev.ResoldPlaces, false) {
 		card.GivenBack = append(card.GivenBack, w.t.Resold+w.t.Colon+place)
 	}
 	for _, place := range w.places(ev.ListedPlaces, false) {
 		card.GivenBack = append(card.GivenBack, w.t.ForResale+w.t.Colon+place)
 	}
+
+	// List the night's places that a pass admits to, if they differ from the passes' own places.
 	if places := w.places(ev.Tickets, true); len(places) > 0 && !slices.Equal(places, w.places(o.Passes, false)) {
 		card.Held = places
 		if !o.IsSpan { // the note speaks of a season pass
@@ -119,6 +137,8 @@ func (w *writer) night(o *mail.Order, ev *mail.Event) eventCard {
 	return card
 }
 
+// places returns the sorted descriptions of the tickets' places: of the tickets that are on a pass if onPass is true, and otherwise
+// of the rest.
 func (w *writer) places(tickets []mail.Ticket, onPass bool) (all []string) {
 	for _, t := range tickets {
 		if t.OnPass == onPass {
@@ -151,7 +171,8 @@ func topicOf(o *mail.Order) string {
 	return cmp.Or(Line(o.Package.DisplayName), eventName(mainEvent(o))+others(len(currentEvents(o))))
 }
 
-// introduce begins a message about some nights of an order. hasOthers says whether it has tickets for more.
+// introduce sets the title and the first paragraph of a message about some nights of an order. tickets counts the valid tickets for
+// those nights, and hasOthers says whether the order has tickets for other nights too.
 func (w *writer) introduce(o *mail.Order, tickets int, hasOthers bool) {
 	topic := topicOf(o)
 	changed := w.t.ChangedIntro
@@ -217,9 +238,10 @@ func (w *writer) ticket(t *mail.Ticket, number, total int) (card ticketCard, err
 // hasWord matches a section's name that needs no label, such as "Stalls" or "Sector 5".
 var hasWord = regexp.MustCompile(`\pL{4}`)
 
-// saysItsKind matches such a name of a table or a box, as "Box A".
+// saysItsKind matches the name of a table or a box that needs no label, such as "Box A".
 var saysItsKind = regexp.MustCompile(`\pL{3}`)
 
+// place describes a ticket's seat or area, such as "Stalls · Row 5 · Seat 12".
 func (w *writer) place(t *mail.Ticket) string {
 	if t.Area != "" && w.isSpan { // the area is a type of room, or a class
 		return w.facts(Line(t.Area))
@@ -230,7 +252,9 @@ func (w *writer) place(t *mail.Ticket) string {
 	var pieces []string
 	row := cmp.Or(map[string]string{"table": w.t.Table, "booth": w.t.Booth, "box": w.t.Box}[t.RowKind], w.t.Row)
 	for _, f := range []fact{{w.t.Section, t.Section}, {row, t.Row}, {w.t.Seat, t.Number}} {
-		if f.Label == w.t.Section && hasWord.MatchString(f.Value) || f.Label == row && t.RowKind != "" && saysItsKind.MatchString(f.Value) {
+		isNamedSection := f.Label == w.t.Section && hasWord.MatchString(f.Value)
+		isNamedTableOrBox := f.Label == row && t.RowKind != "" && saysItsKind.MatchString(f.Value)
+		if isNamedSection || isNamedTableOrBox {
 			pieces = append(pieces, w.isolate(Line(f.Value)))
 		} else if f.Value != "" {
 			pieces = append(pieces, f.Label+"\u00a0"+w.isolate(Line(f.Value)))
@@ -272,7 +296,7 @@ func eventsWhere(o *mail.Order, wanted func(mail.Event) bool) []mail.Event {
 	return slices.DeleteFunc(slices.Clone(o.Events), func(ev mail.Event) bool { return !wanted(ev) })
 }
 
-// others follows the name of one of so many events.
+// others returns the suffix, such as " (+2)", for naming only the first of several events.
 func others(events int) string {
 	if events < 2 {
 		return ""

@@ -8,7 +8,9 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
-// This file presents the money of an order. The engine has computed every amount.
+// This file presents the money of an order in a message to its buyer: a summary of the amounts, and notices about refunds. The
+// engine has computed every amount, and an amount is nil if it does not apply. w.t holds the sentences in the reader's language. An
+// order may cover several events, its nights.
 
 // receipt lists what was paid, what comes back, and what remains.
 func (w *writer) receipt(o *mail.Order) {

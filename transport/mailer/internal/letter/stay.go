@@ -7,7 +7,9 @@ import (
 	"github.com/usherhq/usher/engine/mail"
 )
 
-// This file presents a span, such as a stay or a journey, as one card with its first and last date.
+// This file presents an order for a span in a message. A span is consecutive events (nights) that were sold together, such as a
+// hotel stay or a journey. It is shown as one card with its first and last date, and with its passes: a pass is one QR code for the
+// same place on all nights. A run is a sequence of consecutive nights.
 
 // stay adds the card that has a span's passes, and a card for each night that needs more words. codes counts the order's
 // QR codes.

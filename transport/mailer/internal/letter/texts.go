@@ -3,7 +3,8 @@ package letter
 // languages are those of the buyers' page, and use its terms (transport/web/static/texts).
 var languages = []*texts{&english, &german, &spanish, &french, &arabic}
 
-// texts are the words of one language. None depends on a number, so there are no plural forms.
+// texts holds the words and sentences of all messages in one language. texts_en.go shows what each field says. None depends on a
+// number, so there are no plural forms.
 type texts struct {
 	Tag                string
 	Weekdays, Months   string // separated by spaces, from Sunday and January

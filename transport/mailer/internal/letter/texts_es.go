@@ -1,6 +1,7 @@
 package letter
 
-// A language model translated these texts, and no native speaker has read them.
+// spanish holds the sentences of all messages in Spanish. A language model translated these texts, and no native speaker has read
+// them.
 var spanish = texts{
 	Tag:         "es",
 	Weekdays:    "domingo lunes martes miércoles jueves viernes sábado",
