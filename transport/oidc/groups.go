@@ -15,7 +15,32 @@ import (
 )
 
 // This file turns what an OpenID Connect provider says about a person, its claims, into their name and role in the console. The
-// operator maps the provider's groups to roles. Start at personOf.
+// operator maps the provider's groups to roles.
+
+// personOf returns the person whom the claims describe, with the strongest role among their groups, for the venues of all groups
+// with that role.
+func (p *Provider) personOf(subject string, c claims) (access.Person, error) {
+	person := access.Person{Name: p.nameOf(subject, c), Subject: subject}
+	own, err := p.groupsOf(c)
+	if err != nil {
+		p.cfg.Logger.Warn("usher: a person gets no role from the identity provider", "subject", subject, "why", err)
+		return person, fmt.Errorf("%w: %s %w", access.ErrForbidden, person.Name, err)
+	}
+	person.Role = slices.MaxFunc(own, func(a, b Group) int { return slices.Index(roles, a.Role) - slices.Index(roles, b.Role) }).Role
+	for _, g := range own {
+		if g.Role != person.Role {
+			continue
+		}
+		if len(g.Venues) == 0 {
+			person.Venues = nil
+			break
+		}
+		person.Venues = append(person.Venues, g.Venues...)
+	}
+	slices.Sort(person.Venues)
+	person.Venues = slices.Compact(person.Venues)
+	return person, nil
+}
 
 // Group gives the members of one of the provider's groups a role. A person in several groups gets the strongest of their roles, for
 // the venues of the groups with that role.
@@ -175,29 +200,4 @@ func (p *Provider) groupsOf(c claims) (own []Group, _ error) {
 		return nil, why
 	}
 	return own, nil
-}
-
-// personOf returns the person whom the claims describe, with the strongest role among their groups, for the venues of all groups
-// with that role.
-func (p *Provider) personOf(subject string, c claims) (access.Person, error) {
-	person := access.Person{Name: p.nameOf(subject, c), Subject: subject}
-	own, err := p.groupsOf(c)
-	if err != nil {
-		p.cfg.Logger.Warn("usher: a person gets no role from the identity provider", "subject", subject, "why", err)
-		return person, fmt.Errorf("%w: %s %w", access.ErrForbidden, person.Name, err)
-	}
-	person.Role = slices.MaxFunc(own, func(a, b Group) int { return slices.Index(roles, a.Role) - slices.Index(roles, b.Role) }).Role
-	for _, g := range own {
-		if g.Role != person.Role {
-			continue
-		}
-		if len(g.Venues) == 0 {
-			person.Venues = nil
-			break
-		}
-		person.Venues = append(person.Venues, g.Venues...)
-	}
-	slices.Sort(person.Venues)
-	person.Venues = slices.Compact(person.Venues)
-	return person, nil
 }

@@ -102,17 +102,17 @@ const (
 func attribute(items []history.Item, actions []auditedAction) []history.Item {
 	// Match each item with an action. An action that has been matched is removed, so that it explains only one item.
 	for i := range items {
-		it := &items[i]
+		item := &items[i]
 		closest := -1
 		distance := func(j int) time.Duration {
-			if d := it.At.Sub(actions[j].At); d >= 0 {
+			if d := item.At.Sub(actions[j].At); d >= 0 {
 				return d
 			}
-			return longestCall + actions[j].At.Sub(it.At) // only clocks that differ put an entry after its change
+			return longestCall + actions[j].At.Sub(item.At) // only clocks that differ put an entry after its change
 		}
 		for j, a := range actions {
-			delay := it.At.Sub(a.At)
-			canBeCause := slices.Contains(a.itemTypes, it.Type) && delay >= -clockSkew && delay <= longestCall
+			delay := item.At.Sub(a.At)
+			canBeCause := slices.Contains(a.itemTypes, item.Type) && delay >= -clockSkew && delay <= longestCall
 			if canBeCause && (closest < 0 || distance(j) < distance(closest)) {
 				closest = j
 			}
@@ -120,20 +120,20 @@ func attribute(items []history.Item, actions []auditedAction) []history.Item {
 		if closest < 0 {
 			continue
 		}
-		if it.By == "" {
-			it.By = actions[closest].Name
+		if item.By == "" {
+			item.By = actions[closest].Name
 		}
-		if it.Reason == "" {
-			it.Reason = actions[closest].Reason
+		if item.Reason == "" {
+			item.Reason = actions[closest].Reason
 		}
 		actions = slices.Delete(actions, closest, closest+1)
 	}
 
 	// Add an item for each successful action that is left over.
-	end := slices.IndexFunc(items, func(it history.Item) bool { return it.Type == history.Cancelled })
+	cancelledIndex := slices.IndexFunc(items, func(it history.Item) bool { return it.Type == history.Cancelled })
 	for _, a := range actions {
 		// A cancelled booking can be cancelled again, to no effect.
-		cancelsAgain := end >= 0 && a.fallbackType == history.TicketsCancelled && !a.At.Before(items[end].At)
+		cancelsAgain := cancelledIndex >= 0 && a.fallbackType == history.TicketsCancelled && !a.At.Before(items[cancelledIndex].At)
 		if a.fallbackType != "" && a.Status == http.StatusOK && !cancelsAgain {
 			items = append(items, history.Item{Type: a.fallbackType, At: a.At.UTC(), By: a.Name, Reason: a.Reason})
 		}

@@ -83,9 +83,9 @@ func (a *API) listBookings(ctx context.Context, r exportRequest[engine.BookingQu
 	}
 
 	// Choose the file's content type, name and layout. A "readable" file is laid out for people, with names instead of IDs.
-	kind := r.Media
-	if kind == response.TypeCSV {
-		kind = csvWithHeader
+	contentType := r.Media
+	if contentType == response.TypeCSV {
+		contentType = csvWithHeader
 	}
 	name := "bookings"
 	begin := exports.Bookings
@@ -108,7 +108,7 @@ func (a *API) listBookings(ctx context.Context, r exportRequest[engine.BookingQu
 	}
 
 	// Stream the bookings page by page.
-	return a.download("bookings", kind, attachment(name, r.Media), func(w io.Writer) error {
+	return a.download("bookings", contentType, attachment(name, r.Media), func(w io.Writer) error {
 		return exports.Pages(w, open, func(after string) ([]engine.Booking, string, error) {
 			r.query.After = cmp.Or(after, r.query.After)
 			r.query.Limit = exportPage

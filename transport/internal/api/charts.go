@@ -99,7 +99,7 @@ var errFormUpload = &problem.Problem{Kind: problem.UnsupportedMedia, Detail: "th
 
 func readChartUpload(c *Request) chartUpload {
 	// Read the options in the query.
-	how := charts.Options{Format: c.Query().Text("format"), Ranges: flagIfGiven(c, "ranges"), Split: flagIfGiven(c, "split"), Headings: flagIfGiven(c, "headings")}
+	options := charts.Options{Format: c.Query().Text("format"), Ranges: flagIfGiven(c, "ranges"), Split: flagIfGiven(c, "split"), Headings: flagIfGiven(c, "headings")}
 	r := chartUpload{chartID: c.Path("chart_id"), dryRun: c.Query().Flag("dry_run"), withChart: c.Query().Flag("with_chart")}
 	r.drawings = flagIfGiven(c, "drawings")
 	r.ifSHA256 = c.Query().Text("if_sha256")
@@ -117,19 +117,19 @@ func readChartUpload(c *Request) chartUpload {
 	// Check what can be checked before the file is read.
 	c.Deny(uploadInScope(c, r))
 	c.IdempotencyKey() // checked, but not used: sending the same chart again changes nothing
-	kind := request.First(c.Header.Values("Content-Type"))
-	if strings.HasPrefix(kind, "multipart/") {
+	contentType := request.First(c.Header.Values("Content-Type"))
+	if strings.HasPrefix(contentType, "multipart/") {
 		c.Reject(errFormUpload)
 	}
 
 	// Read the file, and convert it to a chart.
 	if data, o, ok := readUpload(c); ok {
 		var err error
-		how.ContentType = kind
-		how.Sheet = o.Sheet
-		how.Columns = o.Columns
-		r.Reading, r.readAs, err = charts.Inspect(c.Context(), data, how)
-		c.Reject(chartError(err, data, kind, r.readAs))
+		options.ContentType = contentType
+		options.Sheet = o.Sheet
+		options.Columns = o.Columns
+		r.Reading, r.readAs, err = charts.Inspect(c.Context(), data, options)
+		c.Reject(chartError(err, data, contentType, r.readAs))
 	}
 	return r
 }
@@ -201,11 +201,11 @@ type moveProblem struct {
 
 // previewMoves reports, for each event that a dry run names, what moving the event to the uploaded chart would do.
 func (a *API) previewMoves(ctx context.Context, r chartUpload) ([]eventMove, error) {
-	try := a.Backend.PreviewUpload
-	if try == nil {
+	preview := a.Backend.PreviewUpload
+	if preview == nil {
 		return nil, problem.BadField("event_id", "is not supported by this server")
 	}
-	previews, err := try(ctx, r.chartID, r.Chart, r.eventIDs)
+	previews, err := preview(ctx, r.chartID, r.Chart, r.eventIDs)
 	moves := make([]eventMove, len(previews))
 	for i, p := range previews {
 		taken := new(engine.SeatsUnavailableError) // stays empty for other errors
@@ -242,9 +242,9 @@ func (a *API) storeChart(ctx context.Context, r chartUpload) (engine.ChartInfo, 
 
 	// Find out whether the chart is already stored in its plain form.
 	plain := r.Chart.Plain()
-	without, err := engine.CheckChart(r.chartID, plain)
+	plainInfo, err := engine.CheckChart(r.chartID, plain)
 	if err != nil {
-		return without, false, err
+		return plainInfo, false, err
 	}
 	stored, err := a.Backend.FindChart(ctx, r.chartID, "")
 	if err != nil && !errors.Is(err, engine.ErrUnknownChart) {
@@ -253,7 +253,7 @@ func (a *API) storeChart(ctx context.Context, r chartUpload) (engine.ChartInfo, 
 
 	// If it is not, try to store it with its drawings.
 	why := "is already stored without its drawings and display names, and keeps its sha256. To add them,"
-	if stored.SHA256 != without.SHA256 {
+	if stored.SHA256 != plainInfo.SHA256 {
 		info, created, err := put(r.Chart)
 		if !errors.Is(err, engine.ErrOldNodes) || r.ifSHA256 != "" {
 			return info, created, err

@@ -163,14 +163,14 @@ func readAttendeeQuery(c *Request) exportRequest[engine.GuestQuery] {
 
 // listAttendees responds with a page of an event's valid tickets as JSON, or with all of them in another format.
 func (a *API) listAttendees(ctx context.Context, r exportRequest[engine.GuestQuery]) (Response, error) {
-	kind := r.Media + "; charset=utf-8"
+	contentType := r.Media + "; charset=utf-8"
 	header := attachment("tickets-"+r.query.EventID, r.Media)
 	switch r.Media {
 	case response.TypeJSON:
 		page, err := a.Backend.Guests(ctx, r.query)
 		return dispatch.OK(page), err
 	case response.TypeNDJSON, response.TypeXLSX:
-		kind = r.Media
+		contentType = r.Media
 	case response.TypeHTML:
 		header = http.Header{"Content-Security-Policy": {exports.AttendeesPolicy}}
 	}
@@ -186,7 +186,7 @@ func (a *API) listAttendees(ctx context.Context, r exportRequest[engine.GuestQue
 		event.Name = names.Title(&event)
 		return exports.Attendees(r.Format, w, &event)
 	}
-	return a.download("tickets", kind, header, func(w io.Writer) error {
+	return a.download("tickets", contentType, header, func(w io.Writer) error {
 		return exports.Pages(w, open, func(after string) ([]engine.Guest, string, error) {
 			r.query.After = after
 			r.query.Limit = 1000

@@ -27,9 +27,9 @@ type exportRequest[Query any] struct {
 
 // download returns a response that streams a file. If write fails after the first byte, the connection is dropped, so that the
 // client sees that the file is incomplete. what names the content in the log. The pipeline gives each download a slot.
-func (a *API) download(what, kind string, header http.Header, write func(io.Writer) error) Response {
-	return Response{Type: kind, Stream: func(w http.ResponseWriter, r *http.Request) error {
-		body := response.NewStream(w, kind, header)
+func (a *API) download(what, contentType string, header http.Header, write func(io.Writer) error) Response {
+	return Response{Type: contentType, Stream: func(w http.ResponseWriter, r *http.Request) error {
+		body := response.NewStream(w, contentType, header)
 		body.Allowed = func() error { return a.Reauthenticate(r.Context()) }
 		err := write(body)
 		switch {
@@ -44,11 +44,11 @@ func (a *API) download(what, kind string, header http.Header, write func(io.Writ
 
 // downloadSheet responds with a CSV or XLSX file of this name.
 func (a *API) downloadSheet(name string, f exports.Format, write func(io.Writer) error) Response {
-	kind := f.Media
-	if kind == response.TypeCSV {
-		kind = csvWithHeader
+	contentType := f.Media
+	if contentType == response.TypeCSV {
+		contentType = csvWithHeader
 	}
-	return a.download(name, kind, attachment(name, f.Media), write)
+	return a.download(name, contentType, attachment(name, f.Media), write)
 }
 
 // readFormat reads which of the offered formats a list is to have.

@@ -180,7 +180,7 @@ func readCancellation(c *Request) dryRunnable[engine.EventCancellation] {
 // cancelEvent cancels an event, or previews that. A cancellation responds with 202,
 // because the refunds are still in flight.
 func (a *API) cancelEvent(ctx context.Context, r dryRunnable[engine.EventCancellation]) (_ Response, err error) {
-	would := preview.Cancellation{Refunds: []preview.Refunds{}}
+	effects := preview.Cancellation{Refunds: []preview.Refunds{}}
 	switch {
 	case !r.dryRun:
 		event, err := a.Backend.CancelEvent(ctx, r.request)
@@ -188,10 +188,10 @@ func (a *API) cancelEvent(ctx context.Context, r dryRunnable[engine.EventCancell
 	case a.Backend.PreviewCancellation == nil:
 		return Response{}, errNoDryRun
 	case !r.request.KeepBookings:
-		would, err = a.Backend.PreviewCancellation(ctx, r.request.EventID)
+		effects, err = a.Backend.PreviewCancellation(ctx, r.request.EventID)
 		if err != nil {
 			return Response{}, err
 		}
 	}
-	return a.previewed(ctx, r.request.EventID, previewedEvent{Cancellation: &would})
+	return a.previewed(ctx, r.request.EventID, previewedEvent{Cancellation: &effects})
 }

@@ -63,9 +63,9 @@ func (a *API) wantHeat(c *Request) *response.Wanted {
 
 // heatReports caches the latest report of each event. A cached report lists as many seats as any request may ask for.
 type heatReports struct {
-	mu    sync.Mutex
-	by    map[string]*heatReport // by event ID, only for events that exist; at most maxHeatReports
-	first map[string]*heatReport // first reports in progress, whose event may not exist; at most one per request
+	mu      sync.Mutex
+	byEvent map[string]*heatReport // by event ID, only for events that exist; at most maxHeatReports
+	first   map[string]*heatReport // first reports in progress, whose event may not exist; at most one per request
 }
 
 // heatReport is the latest report of one event. The first caller that needs a newer one makes it while the others wait.
@@ -97,7 +97,7 @@ func (h *heatReports) get(ctx context.Context, e backend.Engine, eventID string)
 func (h *heatReports) slot(eventID string) *heatReport {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if slot := h.by[eventID]; slot != nil {
+	if slot := h.byEvent[eventID]; slot != nil {
 		return slot
 	}
 	slot := h.first[eventID]
@@ -119,11 +119,11 @@ func (h *heatReports) keep(eventID string, slot *heatReport, exists bool) {
 	if h.first[eventID] == slot {
 		delete(h.first, eventID)
 	}
-	if !exists || h.by[eventID] != nil {
+	if !exists || h.byEvent[eventID] != nil {
 		return
 	}
-	if len(h.by) >= maxHeatReports || h.by == nil {
-		h.by = map[string]*heatReport{}
+	if len(h.byEvent) >= maxHeatReports || h.byEvent == nil {
+		h.byEvent = map[string]*heatReport{}
 	}
-	h.by[eventID] = slot
+	h.byEvent[eventID] = slot
 }

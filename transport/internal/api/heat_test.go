@@ -39,8 +39,8 @@ func TestHeatReportsAreBounded(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if len(reports.by) > maxHeatReports {
-			t.Fatalf("%d reports are kept", len(reports.by))
+		if len(reports.byEvent) > maxHeatReports {
+			t.Fatalf("%d reports are kept", len(reports.byEvent))
 		}
 	}
 	if f.reports > 8+int(time.Since(began)/heatFresh) {
@@ -61,7 +61,7 @@ func TestUnknownEventsTakeNoHeatReport(t *testing.T) {
 			t.Fatal("a report of nothing")
 		}
 	}
-	if f.reports > 1+int(time.Since(began)/heatFresh) || len(reports.by) != 1 {
-		t.Errorf("%d reports of one event; %d are kept", f.reports, len(reports.by))
+	if f.reports > 1+int(time.Since(began)/heatFresh) || len(reports.byEvent) != 1 {
+		t.Errorf("%d reports of one event; %d are kept", f.reports, len(reports.byEvent))
 	}
 }

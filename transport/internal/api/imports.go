@@ -132,13 +132,13 @@ func (a *API) readBookingFile(c *Request) bookingFile {
 	// Read the options in the query, and check the scope before the file is read.
 	q := c.Query()
 	r := bookingFile{dryRun: q.Flag("dry_run"), override: readOverride(c, q.Flag("override"))}
-	o := bookinglist.Options{
+	options := bookinglist.Options{
 		EventID: q.Text("event_id"), Currency: q.Text("currency"), Decimal: readDecimalMark(c), Dates: readDateOrder(c), AreaID: q.Text("area"), MaxTickets: maxFileTickets,
 		Statuses: readMapping(c, "status"), Products: readMapping(c, "product"), Performances: readMapping(c, "performance"),
 	}
 	if name := q.Text("timezone"); name != "" {
 		var err error
-		o.Zone, err = time.LoadLocation(name)
+		options.Zone, err = time.LoadLocation(name)
 		if err != nil || name == "Local" {
 			q.Refuse("timezone", "must be a time zone such as Europe/Berlin")
 		}
@@ -147,8 +147,8 @@ func (a *API) readBookingFile(c *Request) bookingFile {
 		c.SkipAudit() // a person who maps columns sends many
 	}
 	c.IdempotencyKey() // checked, but not used: the order references make an import safe to retry
-	if o.EventID != "" {
-		c.Deny(scope.CheckEvents(c.Caller.Identity, o.EventID))
+	if options.EventID != "" {
+		c.Deny(scope.CheckEvents(c.Caller.Identity, options.EventID))
 	}
 
 	// Read the file. Its rows may name events, which are looked up only if they are in the caller's scope.
@@ -156,11 +156,11 @@ func (a *API) readBookingFile(c *Request) bookingFile {
 	if !ok {
 		return r
 	}
-	o.Charset = about.Charset
-	o.Sheet = about.Sheet
-	o.Columns = about.Columns
+	options.Charset = about.Charset
+	options.Sheet = about.Sheet
+	options.Columns = about.Columns
 	lookUp := bookinglist.EventsOf(c.Context(), a.Backend)
-	o.Event = func(id string) (engine.Event, *chart.Chart, error) {
+	options.Event = func(id string) (engine.Event, *chart.Chart, error) {
 		if err := scope.CheckEvents(c.Caller.Identity, id); err != nil {
 			return engine.Event{}, nil, err
 		}
@@ -169,7 +169,7 @@ func (a *API) readBookingFile(c *Request) bookingFile {
 
 	// Parse the bookings, and turn an ambiguous or oversized file into a problem document.
 	var err error
-	r.List, err = bookinglist.ReadContext(c.Context(), data, o)
+	r.List, err = bookinglist.ReadContext(c.Context(), data, options)
 	if p := unclearFile(err, readingOf(r.List)); p != nil {
 		err = p
 	} else if errors.Is(err, bookinglist.ErrTooLong) {
@@ -235,10 +235,10 @@ func (a *API) importFile(ctx context.Context, r bookingFile) (*importedFile, err
 	}
 
 	// Import the bookings in batches of the engine's maximum size. If a later batch fails, the earlier batches stay imported.
-	for some := range slices.Chunk(r.Bookings, engine.MaxImport) {
-		call := engine.ImportRequest{DryRun: r.dryRun, Override: r.override, Items: make([]engine.ImportItem, len(some))}
-		for i := range some {
-			call.Items[i] = some[i].ImportItem
+	for batch := range slices.Chunk(r.Bookings, engine.MaxImport) {
+		call := engine.ImportRequest{DryRun: r.dryRun, Override: r.override, Items: make([]engine.ImportItem, len(batch))}
+		for i := range batch {
+			call.Items[i] = batch[i].ImportItem
 		}
 		results, err := a.importAll(ctx, call)
 		if err != nil {
@@ -247,7 +247,7 @@ func (a *API) importFile(ctx context.Context, r bookingFile) (*importedFile, err
 			return nil, &p
 		}
 		for i, it := range results {
-			b := &some[i]
+			b := &batch[i]
 			if !r.override {
 				it.Warning = "" // the file's warnings have it, once
 			}

@@ -42,13 +42,13 @@ func (a *API) queueRoutes() []Route {
 	}
 }
 
-// placed is the response about a queue ticket.
-type placed struct {
+// ticketPosition is the response about a queue ticket: its state and its position in line.
+type ticketPosition struct {
 	engine.Place
 	returnURL string // where to send the buyer once admitted; "" if the request names none
 }
 
-func (p *placed) appendJSON(to []byte) []byte {
+func (p *ticketPosition) appendJSON(to []byte) []byte {
 	to = response.AppendPosition(to, &p.Place)
 	if p.returnURL != "" && p.State == engine.QueueAdmitted {
 		to = append(response.AppendString(to[:len(to)-1], `,"redirect_url":`, withToken(p.returnURL, p.Place)), '}')
@@ -109,15 +109,15 @@ func joinInScope(c *Request, r joinRequest) error {
 		scope.CheckTier(i, r.Tier), scope.CheckChannel(i, r.Channel))
 }
 
-func (a *API) join(ctx context.Context, r joinRequest) (placed, error) {
+func (a *API) join(ctx context.Context, r joinRequest) (ticketPosition, error) {
 	if err := a.checkJoin(ctx, &r); err != nil {
-		return placed{}, err
+		return ticketPosition{}, err
 	}
 	p, err := a.Engine.Join(ctx, r.JoinRequest)
 	if r.guessed != nil {
 		r.guessed(err)
 	}
-	return placed{p, r.returnURL}, err
+	return ticketPosition{p, r.returnURL}, err
 }
 
 // checkJoin runs the checks that precede a join: the return URL, the bot check, the rate limit, and the limit on wrong channel keys.
@@ -148,7 +148,7 @@ func (a *API) checkJoiner(ctx context.Context, action botcheck.Action, holderID,
 }
 
 // joinReply responds 201 with a new position, or 200 with the position that the holder already has.
-func joinReply(p placed) Response {
+func joinReply(p ticketPosition) Response {
 	r := dispatch.Rendered(http.StatusCreated, "/v1/queue/"+p.Ticket, p.appendJSON)
 	if !p.New {
 		r.Status = http.StatusOK
@@ -166,12 +166,12 @@ func readTicket(c *Request) ticketRequest {
 }
 
 // position returns the state of a queue ticket. Anyone who has the ticket gets its admission token too.
-func (a *API) position(ctx context.Context, r ticketRequest) (placed, error) {
+func (a *API) position(ctx context.Context, r ticketRequest) (ticketPosition, error) {
 	p, err := a.Engine.QueuePlace(ctx, r.ticket)
 	if err != nil {
-		return placed{}, err
+		return ticketPosition{}, err
 	}
-	return placed{p, r.returnURL}, a.checkPosition(ctx, p.EventID, r.returnURL)
+	return ticketPosition{p, r.returnURL}, a.checkPosition(ctx, p.EventID, r.returnURL)
 }
 
 // checkPosition checks that the event of a position is in the caller's scope, and that it allows the return URL.
@@ -182,7 +182,9 @@ func (a *API) checkPosition(ctx context.Context, eventID, returnURL string) erro
 	return a.checkReturn(ctx, eventID, returnURL)
 }
 
-func positionReply(p placed) Response { return dispatch.Rendered(http.StatusOK, "", p.appendJSON) }
+func positionReply(p ticketPosition) Response {
+	return dispatch.Rendered(http.StatusOK, "", p.appendJSON)
+}
 
 func readLeave(c *Request) string {
 	c.IdempotencyKey() // checked, but not used: leaving twice changes nothing
@@ -199,7 +201,7 @@ func readWithdrawal(c *Request) engine.RequestChange {
 
 // setRequest counts a change as a join, because it is a write that everybody in line can make. A request also needs the bot check of
 // holds.
-func (a *API) setRequest(ctx context.Context, r engine.RequestChange) (placed, error) {
+func (a *API) setRequest(ctx context.Context, r engine.RequestChange) (ticketPosition, error) {
 	caller := engine.CallerFrom(ctx)
 	if r.Request != nil && a.People.Asks(caller, botcheck.Hold) {
 		p, err := a.Engine.QueuePlace(ctx, r.Ticket)
@@ -207,14 +209,14 @@ func (a *API) setRequest(ctx context.Context, r engine.RequestChange) (placed, e
 			err = a.People.Check(ctx, botcheck.Hold, cmp.Or(caller.Holder, r.Ticket), p.EventID)
 		}
 		if err != nil {
-			return placed{}, err
+			return ticketPosition{}, err
 		}
 	}
 	if err := a.Limiter.Join(caller); err != nil {
-		return placed{}, err
+		return ticketPosition{}, err
 	}
 	p, err := a.Backend.SetRequest(ctx, r)
-	return placed{Place: p}, err
+	return ticketPosition{Place: p}, err
 }
 
 // readAdmission reads an admission to verify. It needs no idempotency key: a session begins only once.

@@ -41,7 +41,7 @@ func (a *API) JoinAll(ctx context.Context, eventID string, all []*Request, respo
 	}
 	sent := make([]pending, 0, len(all))
 	callers := make([]context.Context, 0, len(all))
-	rs := make([]engine.JoinRequest, 0, len(all))
+	joins := make([]engine.JoinRequest, 0, len(all))
 
 	// Decode and check each request, and collect the joins that may go ahead.
 	public := a.isPublicHere(ctx, eventID)
@@ -60,17 +60,17 @@ func (a *API) JoinAll(ctx context.Context, eventID string, all []*Request, respo
 		}
 		callers = append(callers, c.Context())
 		sent = append(sent, pending{i, r.returnURL, r.guessed})
-		rs = append(rs, r.JoinRequest)
+		joins = append(joins, r.JoinRequest)
 	}
 
 	// Make all joins in one call. k is an index into the collected joins.
-	a.Backend.Core.JoinEach(ctx, callers, rs, func(k int, p engine.Place, err error) {
+	a.Backend.Core.JoinEach(ctx, callers, joins, func(k int, p engine.Place, err error) {
 		if sent[k].guessed != nil {
 			sent[k].guessed(err)
 		}
 		var res Response
 		if err == nil {
-			res = joinReply(placed{p, sent[k].returnURL})
+			res = joinReply(ticketPosition{p, sent[k].returnURL})
 		}
 		respond(sent[k].index, res, err)
 	})
@@ -136,7 +136,7 @@ func (a *API) ReadPositions(ctx context.Context, all []*Request, respond Respond
 		var res Response
 		if err == nil {
 			if a.checkPosition(forReturnURL(all[indexes[k]], returnURLs[k]), p.EventID, returnURLs[k]) == nil {
-				res = positionReply(placed{p, returnURLs[k]})
+				res = positionReply(ticketPosition{p, returnURLs[k]})
 			} else {
 				err = ErrNotAsync // the route asks the leader before it rejects
 			}

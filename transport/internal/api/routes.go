@@ -26,9 +26,9 @@ func New(c Config) *API {
 	if a.Engine != nil {
 		all = slices.Concat(a.coreRoutes(), a.boxOfficeRoutes(), a.adminRoutes())
 	}
-	for _, t := range all {
-		if t.Served() {
-			a.routes = append(a.routes, a.guardUnpublished(t))
+	for _, route := range all {
+		if route.Served() {
+			a.routes = append(a.routes, a.guardUnpublished(route))
 		}
 	}
 	return a

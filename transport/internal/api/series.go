@@ -149,7 +149,7 @@ type changedNight struct {
 func (a *API) changeSeries(ctx context.Context, r seriesChange) (changedSeries, error) {
 	res, err := a.Backend.ChangeSeries(ctx, r.SeriesChange)
 	out := changedSeries{SeriesResult: res, Warnings: r.file.Warnings}
-	alike := true // every night so far was skipped, or has failed with the same 400
+	sameError := true // every night so far was skipped, or has failed with the same 400
 	var last *problem.Problem
 	for _, n := range res.Items {
 		item := changedNight{NightResult: n}
@@ -158,15 +158,15 @@ func (a *API) changeSeries(ctx context.Context, r seriesChange) (changedSeries, 
 			if p.Status == http.StatusInternalServerError { // so that it is logged
 				return out, n.Err
 			}
-			alike = alike && p.Status == http.StatusBadRequest && (last == nil || last.Detail == p.Detail)
+			sameError = sameError && p.Status == http.StatusBadRequest && (last == nil || last.Detail == p.Detail)
 			item.Error = p.Body(engine.OutcomeNotApplied)
 			last = p
 		} else if n.Status != engine.ChangeSkipped {
-			alike = false
+			sameError = false
 		}
 		out.Items = append(out.Items, item)
 	}
-	if alike && last != nil {
+	if sameError && last != nil {
 		return out, last
 	}
 	return out, err

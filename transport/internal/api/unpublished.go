@@ -9,13 +9,13 @@ import (
 )
 
 // guardUnpublished keeps the responses about an unpublished event out of shared caches. Only the event's staff get such a response,
-// but public routes normally allow caching. If t is a public route about an event, it is wrapped so that the response is marked
+// but public routes normally allow caching. If the route is public and about an event, it is wrapped so that the response is marked
 // private unless the event is published. Any other route is returned unchanged.
-func (a *API) guardUnpublished(t Route) Route {
-	if t.Needs != access.See || !strings.Contains(t.Pattern, "{event_id}") {
-		return t
+func (a *API) guardUnpublished(route Route) Route {
+	if route.Needs != access.See || !strings.Contains(route.Pattern, "{event_id}") {
+		return route
 	}
-	return t.Then(func(c *Request, res Response) (Response, error) {
+	return route.Then(func(c *Request, res Response) (Response, error) {
 		published, err := a.Backend.Published(c.Context(), c.Path("event_id"))
 		if published || err != nil {
 			return res, err

@@ -75,49 +75,11 @@ func New(asks []Action, trusted bool, secrets Secrets, verifier *Verifier, r pro
 	return c, r.Register(c.outcomes)
 }
 
-// The results of a check: a valid solution, none, or an invalid one.
-const (
-	passed  = "passed"
-	asked   = "asked"
-	refused = "refused"
-)
-
-// exchange holds a request's solution and its response's headers.
-type exchange struct {
-	answer string
-	header http.Header // of the response
-}
-
-type exchangeKey struct{}
-
-// With returns a context with the solution that a request has sent, and the headers of its response.
-func With(ctx context.Context, solution string, response http.Header) context.Context {
-	return context.WithValue(ctx, exchangeKey{}, &exchange{solution, response})
-}
-
-// InContext reports whether ctx comes from With. In a batch, only the claims without a solution of their own inherit the batch's.
-func InContext(ctx context.Context) bool { return ctx.Value(exchangeKey{}) != nil }
-
-// Asks reports whether the caller must solve a challenge for this action. A shop's server, which has a key, need not.
-func (c *Checker) Asks(caller engine.Caller, to Action) bool {
-	if c == nil || !slices.Contains(c.asks, to) {
-		return false
-	}
-	i := caller.Identity
-	if i == nil {
-		return !c.trusted
-	}
-	return i.Role == access.Buyer || i.Role == access.Nobody
-}
-
-// IsQuick reports whether Check verifies a solution by itself, without waiting for a service.
-func IsQuick(solution string) bool { return isExemption(solution) || isWork(solution) }
-
 // Check returns nil if the caller may perform the action for the holder, because they need no challenge or have solved it. Otherwise
 // its error contains a challenge to solve.
-func (c *Checker) Check(ctx context.Context, to Action, holderID, eventID string) error {
+func (c *Checker) Check(ctx context.Context, action Action, holderID, eventID string) error {
 	caller := engine.CallerFrom(ctx)
-	if !c.Asks(caller, to) {
+	if !c.Asks(caller, action) {
 		return nil
 	}
 
@@ -131,10 +93,10 @@ func (c *Checker) Check(ctx context.Context, to Action, holderID, eventID string
 	}
 
 	// Judge the request's solution, if it has one. Unless it is valid, respond with a new challenge.
-	with, _ := ctx.Value(exchangeKey{}).(*exchange)
+	sent, _ := ctx.Value(exchangeKey{}).(*exchange)
 	why := errNoSolution
-	if with != nil && with.answer != "" {
-		why = c.judge(ctx, secret, caller, with)
+	if sent != nil && sent.solution != "" {
+		why = c.judge(ctx, secret, caller, sent)
 		if why == nil {
 			c.outcomes.WithLabelValues(passed).Inc()
 			return nil
@@ -146,6 +108,44 @@ func (c *Checker) Check(ctx context.Context, to Action, holderID, eventID string
 	return c.ask(secret, why)
 }
 
+// The results of a check: a valid solution, none, or an invalid one.
+const (
+	passed  = "passed"
+	asked   = "asked"
+	refused = "refused"
+)
+
+// exchange holds a request's solution and its response's headers.
+type exchange struct {
+	solution string
+	header   http.Header // of the response
+}
+
+type exchangeKey struct{}
+
+// With returns a context with the solution that a request has sent, and the headers of its response.
+func With(ctx context.Context, solution string, response http.Header) context.Context {
+	return context.WithValue(ctx, exchangeKey{}, &exchange{solution, response})
+}
+
+// InContext reports whether ctx comes from With. In a batch, only the claims without a solution of their own inherit the batch's.
+func InContext(ctx context.Context) bool { return ctx.Value(exchangeKey{}) != nil }
+
+// Asks reports whether the caller must solve a challenge for this action. A shop's server, which has a key, need not.
+func (c *Checker) Asks(caller engine.Caller, action Action) bool {
+	if c == nil || !slices.Contains(c.asks, action) {
+		return false
+	}
+	i := caller.Identity
+	if i == nil {
+		return !c.trusted
+	}
+	return i.Role == access.Buyer || i.Role == access.Nobody
+}
+
+// IsQuick reports whether Check verifies a solution by itself, without waiting for a service.
+func IsQuick(solution string) bool { return isExemption(solution) || isWork(solution) }
+
 var (
 	errNoSolution = errors.New("the request must pass a bot check: solve the challenge, and retry with the solution in the header " + Header)
 	errForeign    = errors.New("the solution in " + Header + " is not for this holder and event, or was modified: solve the new challenge")
@@ -154,22 +154,22 @@ var (
 )
 
 // judge returns nil if the solution is valid, and otherwise the reason.
-func (c *Checker) judge(ctx context.Context, secret [32]byte, caller engine.Caller, with *exchange) error {
+func (c *Checker) judge(ctx context.Context, secret [32]byte, caller engine.Caller, sent *exchange) error {
 	switch {
-	case len(with.answer) > maxSolution:
+	case len(sent.solution) > maxSolution:
 		return errWrong
-	case isExemption(with.answer):
-		return judgeExemption(secret, with.answer, time.Now())
-	case isWork(with.answer):
-		return judgeWork(secret, with.answer)
+	case isExemption(sent.solution):
+		return judgeExemption(secret, sent.solution, time.Now())
+	case isWork(sent.solution):
+		return judgeWork(secret, sent.solution)
 	case c.verifier == nil:
 		return errWrong
 	}
-	if err := c.verifier.verify(ctx, with.answer, caller.Address); err != nil {
+	if err := c.verifier.verify(ctx, sent.solution, caller.Address); err != nil {
 		return err
 	}
 	// The service accepts each of its tokens only once, so the client gets one that it can reuse.
-	with.header.Set(Header, newExemption(secret, time.Now().Add(solutionTTL)))
+	sent.header.Set(Header, newExemption(secret, time.Now().Add(solutionTTL)))
 	return nil
 }
 
@@ -186,7 +186,7 @@ type check struct {
 // work.
 func (c *Checker) ask(secret [32]byte, why error) error {
 	var how check
-	if c.verifier != nil && !c.verifier.silent() {
+	if c.verifier != nil && !c.verifier.isSkipped() {
 		how = check{Kind: "verifier", Verifier: c.verifier.Name, SiteKey: c.verifier.SiteKey, Action: c.verifier.Action}
 	} else {
 		challenge, err := newWork(secret, time.Now().Add(solutionTTL))

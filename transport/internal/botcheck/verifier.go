@@ -45,14 +45,14 @@ var verifying = &http.Client{
 	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }, // a redirect's target would get the secret
 }
 
-// silent reports whether the service is being skipped, because it has failed recently.
-func (v *Verifier) silent() bool { return time.Now().UnixMilli() < v.skipUntil.Load() }
+// isSkipped reports whether the service is being skipped, because it has failed recently.
+func (v *Verifier) isSkipped() bool { return time.Now().UnixMilli() < v.skipUntil.Load() }
 
 var errUnavailable = errors.New("the verification service is unavailable: solve the new challenge instead")
 
 // verify checks a token with the service. It returns nil if the token is valid, and otherwise the reason.
 func (v *Verifier) verify(ctx context.Context, token string, address netip.Addr) error {
-	if v.silent() {
+	if v.isSkipped() {
 		return errUnavailable
 	}
 

@@ -33,8 +33,8 @@ func expect(t *testing.T, v *Verifier, token string, want error) string {
 	if v.Secret == nil {
 		v.Secret = func() string { return "s3cret" }
 	}
-	if err := v.verify(t.Context(), token, netip.Addr{}); !errors.Is(err, want) || v.silent() != errors.Is(want, errUnavailable) {
-		t.Errorf("%s says %s: %v, want %v; falls back: %t", v.Name, token, err, want, v.silent())
+	if err := v.verify(t.Context(), token, netip.Addr{}); !errors.Is(err, want) || v.isSkipped() != errors.Is(want, errUnavailable) {
+		t.Errorf("%s says %s: %v, want %v; falls back: %t", v.Name, token, err, want, v.isSkipped())
 	}
 	return log.String()
 }

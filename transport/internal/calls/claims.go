@@ -61,7 +61,7 @@ func (s *Server) Decide(ctx context.Context, calls []*Call, answered func(i int,
 
 	// Admit and decode each claim. A claim that is traced, or that needs a step that may wait, takes the ordinary route in its own
 	// goroutine.
-	rs := make([]engine.HoldRequest, len(calls))
+	requests := make([]engine.HoldRequest, len(calls))
 	callIndexes := make([]int, 0, len(calls))
 	for i, call := range calls {
 		x.begin(call)
@@ -71,7 +71,7 @@ func (s *Server) Decide(ctx context.Context, calls []*Call, answered func(i int,
 			err = s.Pipeline.Admit(&x.Request, api.ClaimPermission)
 		}
 		if err == nil {
-			rs[len(callIndexes)], err = api.ReadClaim(&x.Request)
+			requests[len(callIndexes)], err = api.ReadClaim(&x.Request)
 		}
 		switch err {
 		case nil:
@@ -84,8 +84,8 @@ func (s *Server) Decide(ctx context.Context, calls []*Call, answered func(i int,
 		}
 	}
 
-	// Let the engine decide the rest. k is an index into rs.
-	s.API.HoldAsync(&c.ctx, nil, rs[:len(callIndexes)], func(k int, r *engine.HoldRequest, res engine.HoldResult) { c.decided(callIndexes[k], r, res) })
+	// Let the engine decide the rest. k is an index into requests.
+	s.API.HoldAsync(&c.ctx, nil, requests[:len(callIndexes)], func(k int, r *engine.HoldRequest, res engine.HoldResult) { c.decided(callIndexes[k], r, res) })
 }
 
 // decided sends the response to claim i, which the engine has decided.

@@ -27,18 +27,18 @@ type waiter struct {
 }
 
 // push appends a member. A queue that was empty joins its parent's rotation.
-func (l *queue) push(member any) *list.Element {
-	if l.members.Len() == 0 && l.parent != nil {
-		l.element = l.parent.push(l)
+func (q *queue) push(member any) *list.Element {
+	if q.members.Len() == 0 && q.parent != nil {
+		q.element = q.parent.push(q)
 	}
-	return l.members.PushBack(member)
+	return q.members.PushBack(member)
 }
 
 // remove removes a member. A queue that becomes empty leaves its parent's rotation.
-func (l *queue) remove(element *list.Element) {
-	l.members.Remove(element)
-	if l.members.Len() == 0 && l.parent != nil {
-		l.parent.remove(l.element)
+func (q *queue) remove(element *list.Element) {
+	q.members.Remove(element)
+	if q.members.Len() == 0 && q.parent != nil {
+		q.parent.remove(q.element)
 	}
 }
 
@@ -114,11 +114,11 @@ func (p *Pool) wake() {
 // next returns the next waiter to serve in a queue, and moves the queues that lead to it to the back of their rotations. If no
 // waiter fits, full may be the account that has no room. A member is skipped only if its own share is used up, so a full group is
 // not searched.
-func (p *Pool) next(l *queue) (w *waiter, full *account) {
-	for e := l.members.Front(); e != nil; e = e.Next() {
+func (p *Pool) next(q *queue) (w *waiter, full *account) {
+	for e := q.members.Front(); e != nil; e = e.Next() {
 		switch member := e.Value.(type) {
 		case *waiter:
-			full = p.exceeded(l.account, member.n)
+			full = p.exceeded(q.account, member.n)
 			if full != nil {
 				return nil, full
 			}
@@ -126,7 +126,7 @@ func (p *Pool) next(l *queue) (w *waiter, full *account) {
 		case *queue:
 			w, full = p.next(member)
 			if w != nil {
-				l.members.MoveToBack(e)
+				q.members.MoveToBack(e)
 				return w, nil
 			}
 			if full != nil && full != member.account {

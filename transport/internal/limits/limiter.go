@@ -20,7 +20,7 @@ import (
 // Limiter enforces a process's rate limits with token buckets. Most actions count twice: for the caller (a holder or an API key),
 // and for the caller's network address. Its methods are safe for concurrent use.
 type Limiter struct {
-	figures Rates // the value of each limit; 0 means no limit
+	rates   Rates // the value of each limit; 0 means no limit
 	log     *slog.Logger
 	seed    maphash.Seed
 	begun   time.Time
@@ -39,9 +39,9 @@ func NewLimiter(v Rates, log *slog.Logger, r prometheus.Registerer) (*Limiter, e
 	}, []string{"limit"})
 	for i, given := range v {
 		if given == 0 {
-			given = rules[i].usual
+			given = rules[i].defaultValue
 		}
-		l.figures[i] = max(given, 0)
+		l.rates[i] = max(given, 0)
 		l.refused[i] = refused.WithLabelValues(rules[i].name)
 		l.logged[i].Store(-int64(logEvery))
 	}
@@ -81,14 +81,14 @@ func (l *Limiter) Join(c engine.Caller) error {
 // Limits reports whether any limit applies to the caller. Buyers and visitors are always limited, API keys only if KeyCalls is set,
 // and trusted callers never. A nil Limiter limits nobody.
 func (l *Limiter) Limits(c engine.Caller) bool {
-	return l != nil && c.Identity != nil && (l.figures[KeyCalls] > 0 || c.Identity.Role == access.Buyer || c.Identity.Role == access.Nobody)
+	return l != nil && c.Identity != nil && (l.rates[KeyCalls] > 0 || c.Identity.Role == access.Buyer || c.Identity.Role == access.Nobody)
 }
 
 // spent records the tokens that one action has taken, so that they can be given back: the first from the caller's bucket, and the
 // second from the address's.
 type spent [2]struct {
-	bucket uint64 // 0 if there is none
-	each   time.Duration
+	bucket   uint64 // 0 if there is none
+	interval time.Duration
 }
 
 // take takes a token under the limit own from the caller's bucket, and one under the limit byAddress from the address's bucket.
@@ -96,19 +96,19 @@ type spent [2]struct {
 func (l *Limiter) take(c engine.Caller, own, byAddress Limit) (s spent, err error) {
 	now := l.now()
 	for i, limit := range [...]Limit{own, byAddress} {
-		allowed := l.figures[limit]
+		allowed := l.rates[limit]
 		isAddress := i == 1
 		id := l.callerHash(c, isAddress)
 		if allowed == 0 || id == 0 || isAddress && byAddress == 0 {
 			continue
 		}
 		if isAddress && behindProxy(c.Address) {
-			allowed *= crowd
+			allowed *= proxyFactor
 		}
 		// Mix the limit into the hash, so that a caller has a separate bucket for each limit.
 		s[i].bucket = id ^ uint64(limit+1)*0x9e3779b97f4a7c15
-		s[i].each = rules[limit].per / time.Duration(allowed)
-		if wait := l.buckets().take(s[i].bucket, now, s[i].each, rules[limit].together); wait > 0 {
+		s[i].interval = rules[limit].per / time.Duration(allowed)
+		if wait := l.buckets().take(s[i].bucket, now, s[i].interval, rules[limit].burst); wait > 0 {
 			s[i].bucket = 0
 			l.giveBack(s)
 			return spent{}, l.refuse(c, limit, allowed, wait)
@@ -120,7 +120,7 @@ func (l *Limiter) take(c engine.Caller, own, byAddress Limit) (s spent, err erro
 func (l *Limiter) giveBack(s spent) {
 	for _, from := range s {
 		if from.bucket != 0 {
-			l.buckets().giveBack(from.bucket, from.each)
+			l.buckets().giveBack(from.bucket, from.interval)
 		}
 	}
 }
@@ -169,5 +169,5 @@ func (l *Limiter) refuse(c engine.Caller, limit Limit, allowed int, wait time.Du
 		l.log.Warn("a caller exceeded a rate limit; this is logged at most once a minute for each limit", "limit", limit.String(),
 			"key", c.Identity.Name, "holder", c.Identity.Holder, "address", c.Address)
 	}
-	return &problem.Problem{Kind: problem.RateLimited, Detail: limit.String() + ": " + fmt.Sprintf(rules[limit].what, allowed), RetryAfter: wait}
+	return &problem.Problem{Kind: problem.RateLimited, Detail: limit.String() + ": " + fmt.Sprintf(rules[limit].message, allowed), RetryAfter: wait}
 }

@@ -95,7 +95,7 @@ func TestCalls(t *testing.T) {
 			t.Error(byFirst, bySameNetwork, byOtherNetwork)
 		}
 		// Behind a proxy that does not tell them apart, there is room for many.
-		if a, b := made(visitor("10.0.0.1")), made(engine.Caller{Identity: &access.Identity{}}); a != crowd*50 || b != 0 {
+		if a, b := made(visitor("10.0.0.1")), made(engine.Caller{Identity: &access.Identity{}}); a != proxyFactor*50 || b != 0 {
 			t.Error(a, b)
 		}
 		if n := made(engine.Caller{Identity: &access.Identity{Role: access.Shop, Name: "web"}}); n != 30 {

@@ -44,13 +44,13 @@ func (l *Limiter) MailCode(c engine.Caller, address string) error {
 
 // takeOfAllNetworks counts a code for a mailbox, whoever has asked for it. Somebody with many networks could otherwise guess a code.
 func (l *Limiter) takeOfAllNetworks(c engine.Caller, mailbox string) error {
-	allowed := l.figures[RecipientCodes]
+	allowed := l.rates[RecipientCodes]
 	rule := rules[RecipientCodes]
 	if allowed == 0 {
 		return nil
 	}
 	bucket := maphash.String(l.seed, "codes from all networks\x00"+mailbox) | 1
-	if wait := l.buckets().take(bucket, l.now(), rule.per/time.Duration(allowed*networksPerMailbox), rule.together); wait > 0 {
+	if wait := l.buckets().take(bucket, l.now(), rule.per/time.Duration(allowed*networksPerMailbox), rule.burst); wait > 0 {
 		return l.refuse(c, RecipientCodes, allowed, wait)
 	}
 	return nil

@@ -34,11 +34,11 @@ type Rates [count]int
 
 // rules says what each limit is. docs/operations/rate-limits.md gives the reasons for the values.
 var rules = [count]struct {
-	name     string        // in errors, metrics and flags
-	usual    int           // the default; 0 means no limit
-	what     string        // the error's text, with %d for the value
-	per      time.Duration // the period of the rate; 0 for a limit on concurrent use
-	together time.Duration // the burst: for how long unused allowance accumulates
+	name         string        // in errors, metrics and flags
+	defaultValue int           // the default; 0 means no limit
+	message      string        // the error's text, with %d for the value
+	per          time.Duration // the period of the rate; 0 for a limit on concurrent use
+	burst        time.Duration // the burst: for how long unused allowance accumulates
 }{
 	HolderCalls:    {"holder-calls", 20, "a holder may make %d calls a second", time.Second, 10 * time.Second},
 	AddressCalls:   {"address-calls", 1000, "an address may make %d calls a second", time.Second, 10 * time.Second},
@@ -59,8 +59,8 @@ var rules = [count]struct {
 	AddressCodes:   {"address-codes", 200, "an address may try %d wrong codes an hour", time.Hour, time.Hour},
 }
 
-// crowd multiplies an address limit for the callers whose addresses a proxy hides, because they all share one bucket.
-const crowd = 20
+// proxyFactor multiplies an address limit for the callers whose addresses a proxy hides, because they all share one bucket.
+const proxyFactor = 20
 
 func (l Limit) String() string { return rules[l].name }
 

@@ -27,7 +27,7 @@ func (l *Limiter) Open(c engine.Caller) (ended func(), err error) {
 	l.sockets.mu.Lock()
 	defer l.sockets.mu.Unlock()
 	for i, limit := range [...]Limit{HolderSockets, AddressSockets} {
-		allowed := l.figures[limit]
+		allowed := l.rates[limit]
 		isAddress := i == 1
 		id := l.callerHash(c, isAddress)
 		addressHidden := isAddress && behindProxy(c.Address) // then the limit on all websockets is enough

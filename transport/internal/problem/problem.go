@@ -27,6 +27,65 @@ import (
 	"github.com/usherhq/usher/engine/till"
 )
 
+// Problem is an error as clients see it: RFC 9457 with the additional members code, retryable and, for a write,
+// outcome. It is itself an error, so a caller that knows more than the table can return one.
+type Problem struct {
+	Kind
+	Detail  string
+	Extra   map[string]any // further members, e.g. field, conflicts, problems
+	Cause   error          // for the log and errors.Is; clients never see it
+	Partial bool           // earlier steps of the write have taken effect
+	// RetryAfter is how long the client should wait before it tries again; 0 means a second, if at all.
+	RetryAfter time.Duration
+	// Document is the whole JSON of a problem that is so frequent that it has a writer of its own. If it is nil, Write
+	// makes the JSON from the other fields.
+	Document []byte
+}
+
+// Of returns the problem document for an error.
+func Of(err error) *Problem {
+	var p *Problem
+	if errors.As(err, &p) {
+		return p
+	}
+
+	// Invalid input names the field or the location that is wrong.
+	var invalid *engine.InvalidError
+	if errors.As(err, &invalid) {
+		p = BadField(invalid.Field, invalid.Problem)
+		p.Cause = err
+		return p
+	}
+	var field *access.FieldError
+	if errors.As(err, &field) {
+		p = BadField(field.Field, field.Problem)
+		p.Cause = err
+		return p
+	}
+	var bad *chart.BadChart
+	if errors.As(err, &bad) {
+		return chartProblem(bad)
+	}
+
+	// A fault of this node is shown without its details. Whatever its cause, such as the node's removal, another node can respond.
+	if fault, ok := errors.AsType[redacted](err); ok {
+		return &Problem{Kind: halted, Detail: fault.Redacted(), Cause: err}
+	}
+
+	// Look any other error up in the table.
+	for i := range kinds {
+		if errors.Is(err, kinds[i].err) {
+			p = withExtra(&Problem{Kind: kinds[i].Kind, Detail: Trimmed(err), Cause: err})
+			p.Retryable = p.Retryable && !errors.Is(err, engine.ErrRemembered)
+			if errors.Is(err, guest.ErrNetworkLimit) {
+				p.RetryAfter = networkRetry
+			}
+			return p
+		}
+	}
+	return &Problem{Kind: Internal, Detail: "the error has been logged", Cause: err}
+}
+
 // Kind is what all problems with one code have in common.
 type Kind struct {
 	Status    int
@@ -198,21 +257,6 @@ var kinds = []struct {
 	{context.Canceled, timedOut},
 }
 
-// Problem is an error as clients see it: RFC 9457 with the additional members code, retryable and, for a write,
-// outcome. It is itself an error, so a caller that knows more than the table can return one.
-type Problem struct {
-	Kind
-	Detail  string
-	Extra   map[string]any // further members, e.g. field, conflicts, problems
-	Cause   error          // for the log and errors.Is; clients never see it
-	Partial bool           // earlier steps of the write have taken effect
-	// RetryAfter is how long the client should wait before it tries again; 0 means a second, if at all.
-	RetryAfter time.Duration
-	// Document is the whole JSON of a problem that is so frequent that it has a writer of its own. If it is nil, Write
-	// makes the JSON from the other fields.
-	Document []byte
-}
-
 func (p *Problem) Error() string { return p.Code + ": " + p.Detail }
 
 func (p *Problem) Unwrap() error { return p.Cause }
@@ -230,50 +274,6 @@ type redacted interface {
 
 // networkRetry is how long a guest should wait for the others in the same network. It suits holds, which end all the time.
 const networkRetry = 10 * time.Second
-
-// Of returns the problem document for an error.
-func Of(err error) *Problem {
-	var p *Problem
-	if errors.As(err, &p) {
-		return p
-	}
-
-	// Invalid input names the field or the location that is wrong.
-	var invalid *engine.InvalidError
-	if errors.As(err, &invalid) {
-		p = BadField(invalid.Field, invalid.Problem)
-		p.Cause = err
-		return p
-	}
-	var field *access.FieldError
-	if errors.As(err, &field) {
-		p = BadField(field.Field, field.Problem)
-		p.Cause = err
-		return p
-	}
-	var bad *chart.BadChart
-	if errors.As(err, &bad) {
-		return chartProblem(bad)
-	}
-
-	// A fault of this node is shown without its details. Whatever its cause, such as the node's removal, another node can respond.
-	if fault, ok := errors.AsType[redacted](err); ok {
-		return &Problem{Kind: halted, Detail: fault.Redacted(), Cause: err}
-	}
-
-	// Look any other error up in the table.
-	for i := range kinds {
-		if errors.Is(err, kinds[i].err) {
-			p = withExtra(&Problem{Kind: kinds[i].Kind, Detail: Trimmed(err), Cause: err})
-			p.Retryable = p.Retryable && !errors.Is(err, engine.ErrRemembered)
-			if errors.Is(err, guest.ErrNetworkLimit) {
-				p.RetryAfter = networkRetry
-			}
-			return p
-		}
-	}
-	return &Problem{Kind: Internal, Detail: "the error has been logged", Cause: err}
-}
 
 // Sentinel returns the first of the engine's errors that has this code, or nil if there is none.
 func Sentinel(code string) error {

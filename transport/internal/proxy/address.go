@@ -134,7 +134,7 @@ func walk(addr netip.Addr, trusted []netip.Prefix, forwardedFor, forwarded []str
 			if element == "" {
 				continue // empty elements of a list do not count (RFC 9110, 5.6.1.2)
 			}
-			before, ok := read(element)
+			sender, ok := read(element)
 			if !ok {
 				return addr, false
 			}
@@ -144,7 +144,7 @@ func walk(addr netip.Addr, trusted []netip.Prefix, forwardedFor, forwarded []str
 			if skipped {
 				continue
 			}
-			addr = before
+			addr = sender
 			if !Within(trusted, addr) {
 				return addr, true
 			}

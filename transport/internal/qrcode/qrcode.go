@@ -64,12 +64,12 @@ func (c *Code) SVG() []byte {
 // Package image/png packs each pixel by itself, which takes a quarter of a second for the largest image. Here a row of modules is
 // packed once, and the rows of pixels that repeat it are zeros for the filter "up".
 func (c *Code) PNG(size int) []byte {
-	each := max(1, size/c.side)
-	side := c.side * each
+	moduleSize := max(1, size/c.side)
+	side := c.side * moduleSize
 	// Each row begins with its filter type.
 	row := make([]byte, 1+(side+7)/8)
-	same := make([]byte, 1+(side+7)/8)
-	same[0] = filterUp
+	repeatedRow := make([]byte, 1+(side+7)/8)
+	repeatedRow[0] = filterUp
 
 	// Compress the rows of pixels.
 	var pixels bytes.Buffer
@@ -79,13 +79,13 @@ func (c *Code) PNG(size int) []byte {
 	for y := range c.side {
 		clear(row)
 		for x := range c.side {
-			for at, dark := x*each, c.dark(x, y); dark && at < (x+1)*each; at++ {
+			for at, dark := x*moduleSize, c.dark(x, y); dark && at < (x+1)*moduleSize; at++ {
 				row[1+at/8] |= 0x80 >> (at % 8)
 			}
 		}
 		_, _ = z.Write(row) // into memory: cannot fail
-		for range each - 1 {
-			_, _ = z.Write(same)
+		for range moduleSize - 1 {
+			_, _ = z.Write(repeatedRow)
 		}
 	}
 	_ = z.Close()

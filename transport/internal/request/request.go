@@ -48,8 +48,8 @@ func CheckContentType(h Header, allowed ...string) error {
 	}
 	media, params, err := mime.ParseMediaType(given)
 	charset := strings.ToLower(params["charset"])
-	other := charset != "" && charset != "utf-8" && charset != "us-ascii" && !strings.HasPrefix(media, "text/") // text may have any charset
-	if err != nil || !slices.Contains(allowed, media) || other {
+	badCharset := charset != "" && charset != "utf-8" && charset != "us-ascii" && !strings.HasPrefix(media, "text/") // text may have any charset
+	if err != nil || !slices.Contains(allowed, media) || badCharset {
 		return &problem.Problem{
 			Kind:   problem.UnsupportedMedia,
 			Detail: fmt.Sprintf("the Content-Type is %q; use %s in UTF-8", given, strings.Join(allowed, " or ")),

@@ -16,6 +16,26 @@ import (
 // Cache.Answer, which renders the response only if the resource's State has changed. Requests caches the decoding of requests into
 // Wanteds.
 
+// Wanted is what a request asks for: one representation of a resource. Its response is rendered once per state of the
+// resource. Equivalent requests share a Wanted.
+type Wanted struct {
+	Name    string   // of the representation, in the cache
+	Type    string   // Content-Type
+	Vary    []string // the request's headers that the response depends on
+	Caching string   // Cache-Control
+	Codings []string // in which the body can be sent, best first
+	Long    bool     // the body may take megabytes, or long to make
+	Costly  bool     // even Now may take milliseconds
+	Once    bool     // an equal request is unlikely, so the decoded request is not cached
+
+	// Now returns the resource's state. It is called for each request, so it must be cheap.
+	Now func(context.Context) (State, error)
+	// Read makes the body, and returns the state that it shows. That is at least as new as what Now has returned before.
+	Read func(context.Context) ([]byte, State, error)
+	// Head sets the headers that follow from the state: the ETag, and others.
+	Head func(http.Header, State)
+}
+
 // State identifies the version of a resource that a cached response shows. Within one Name a higher Version is newer.
 type State struct {
 	Name    string // of what Version counts, such as an event's epoch; or of the content, such as a chart's SHA-256
@@ -38,26 +58,6 @@ const (
 // covers reports whether a response of state s may be given while the resource is in state now.
 func (s State) covers(now State) bool {
 	return s.Name == now.Name && s.Version >= now.Version && (s.Stale > 0) == (now.Stale > 0) && s.Private == now.Private
-}
-
-// Wanted is what a request asks for: one representation of a resource. Its response is rendered once per state of the
-// resource. Equivalent requests share a Wanted.
-type Wanted struct {
-	Name    string   // of the representation, in the cache
-	Type    string   // Content-Type
-	Vary    []string // the request's headers that the response depends on
-	Caching string   // Cache-Control
-	Codings []string // in which the body can be sent, best first
-	Long    bool     // the body may take megabytes, or long to make
-	Costly  bool     // even Now may take milliseconds
-	Once    bool     // an equal request is unlikely, so the decoded request is not cached
-
-	// Now returns the resource's state. It is called for each request, so it must be cheap.
-	Now func(context.Context) (State, error)
-	// Read makes the body, and returns the state that it shows. That is at least as new as what Now has returned before.
-	Read func(context.Context) ([]byte, State, error)
-	// Head sets the headers that follow from the state: the ETag, and others.
-	Head func(http.Header, State)
 }
 
 func (want *Wanted) header(at State) http.Header {

@@ -27,34 +27,34 @@ func NewStream(w http.ResponseWriter, kind string, header http.Header) *Stream {
 	return &Stream{w: w, control: http.NewResponseController(w), kind: kind, header: header}
 }
 
-func (b *Stream) Write(data []byte) (int, error) {
-	if b.Allowed != nil {
-		if err := b.Allowed(); err != nil {
+func (s *Stream) Write(data []byte) (int, error) {
+	if s.Allowed != nil {
+		if err := s.Allowed(); err != nil {
 			return 0, err
 		}
 	}
 	// The whole answer may take any time, as long as each write succeeds in time.
-	if err := b.control.SetWriteDeadline(time.Now().Add(streamStall)); err != nil && !errors.Is(err, http.ErrNotSupported) {
+	if err := s.control.SetWriteDeadline(time.Now().Add(streamStall)); err != nil && !errors.Is(err, http.ErrNotSupported) {
 		return 0, err
 	}
-	if b.Bytes == 0 {
-		b.w.Header().Set("Content-Type", b.kind)
-		b.w.Header().Set("Cache-Control", "no-store")
-		maps.Copy(b.w.Header(), b.header)
+	if s.Bytes == 0 {
+		s.w.Header().Set("Content-Type", s.kind)
+		s.w.Header().Set("Cache-Control", "no-store")
+		maps.Copy(s.w.Header(), s.header)
 	}
-	n, err := b.w.Write(data)
-	b.Bytes += int64(n)
+	n, err := s.w.Write(data)
+	s.Bytes += int64(n)
 	return n, err
 }
 
 // BreakOff drops the connection after a part of the response, so that the client sees that the response is incomplete.
 // It logs err with the message what, at debug level if the client has hung up. It does not return: it panics with
 // [http.ErrAbortHandler].
-func (b *Stream) BreakOff(log *slog.Logger, r *http.Request, what string, err error) {
+func (s *Stream) BreakOff(log *slog.Logger, r *http.Request, what string, err error) {
 	level := slog.LevelWarn
 	if r.Context().Err() != nil {
 		level = slog.LevelDebug
 	}
-	log.Log(r.Context(), level, what, "bytes", b.Bytes, "err", err)
+	log.Log(r.Context(), level, what, "bytes", s.Bytes, "err", err)
 	panic(http.ErrAbortHandler)
 }

@@ -16,6 +16,60 @@ import (
 // and the page of errors. A call is one operation: a method with a path. Links are written as URLs of a running server, and
 // converted to repository paths at the end.
 
+// writePages fills out.Pages from the OpenAPI description api, the AsyncAPI description live, and the source files.
+func (out *Output) writePages(api, live *yaml.Node, pages []source, errors Map[problem]) error {
+	b := &book{errors: errors, schemaURLs: map[string]string{}}
+	if err := api.Decode(&b.api); err != nil {
+		return err
+	}
+
+	// Decode each source file, and note where its schemas will be, so that any page can link to them.
+	own := make([]document, len(pages))
+	for i, page := range pages {
+		if err := page.own.Decode(&own[i]); err != nil {
+			return fmt.Errorf("%s.yaml: %w", page.name, err)
+		}
+		if len(own[i].Tags) != 1 {
+			return fmt.Errorf("%s.yaml needs one tag", page.name)
+		}
+		for _, s := range own[i].Components.Schemas {
+			b.schemaURLs[s.Name] = "/docs/api/" + page.name + "#" + site.Anchor(s.Name)
+		}
+	}
+
+	// Write the page of each source file, and its entry in the index.
+	var index strings.Builder
+	intro, conventions, _ := strings.Cut(b.api.Info.Description, "\n## ")
+	index.WriteString(generatedHeader + "# " + b.api.Info.Title + "\n\n" + intro + "\n")
+	for i, page := range pages {
+		out.Pages[page.name+".md"] = generatedHeader + b.page(&own[i])
+		if i == len(pages)-1 {
+			index.WriteString(otherPages) // before the operations API
+		}
+		fmt.Fprintf(&index, "\n## [%s](/docs/api/%s)\n\n| request | |\n|---|---|\n", own[i].Tags[0].Name, page.name)
+		b.eachCall(&own[i], func(method, address string, op *operation) {
+			fmt.Fprintf(&index, "| `%s %s` | [%s](/docs/api/%s#%s) |\n", method, address, op.Summary, page.name, site.Anchor(op.Summary))
+		})
+	}
+	index.WriteString("\n## " + conventions)
+	out.Pages["README.md"] = index.String()
+
+	// Add the pages that have no source file of their own, and finish all pages.
+	out.Pages["errors.md"] = b.errorsPage()
+	text, err := b.livePage(live)
+	if err != nil {
+		return err
+	}
+	out.Pages["live.md"] = text
+	for name, page := range out.Pages {
+		out.Pages[name] = tidy(inRepository(name, page))
+	}
+	if len(b.errs) > 0 {
+		return b.errs[0]
+	}
+	return nil
+}
+
 // generatedHeader is the first line of every page.
 const generatedHeader = "<!-- Generated from transport/apidocs/source by `.ci/run generate`. Edit the source. -->\n\n"
 
@@ -87,60 +141,6 @@ type response struct {
 	Description string
 	Headers     Map[parameter]
 	Content     Map[media]
-}
-
-// writePages fills out.Pages from the OpenAPI description api, the AsyncAPI description live, and the source files.
-func (out *Output) writePages(api, live *yaml.Node, pages []source, errors Map[problem]) error {
-	b := &book{errors: errors, schemaURLs: map[string]string{}}
-	if err := api.Decode(&b.api); err != nil {
-		return err
-	}
-
-	// Decode each source file, and note where its schemas will be, so that any page can link to them.
-	own := make([]document, len(pages))
-	for i, page := range pages {
-		if err := page.own.Decode(&own[i]); err != nil {
-			return fmt.Errorf("%s.yaml: %w", page.name, err)
-		}
-		if len(own[i].Tags) != 1 {
-			return fmt.Errorf("%s.yaml needs one tag", page.name)
-		}
-		for _, s := range own[i].Components.Schemas {
-			b.schemaURLs[s.Name] = "/docs/api/" + page.name + "#" + site.Anchor(s.Name)
-		}
-	}
-
-	// Write the page of each source file, and its entry in the index.
-	var index strings.Builder
-	intro, conventions, _ := strings.Cut(b.api.Info.Description, "\n## ")
-	index.WriteString(generatedHeader + "# " + b.api.Info.Title + "\n\n" + intro + "\n")
-	for i, page := range pages {
-		out.Pages[page.name+".md"] = generatedHeader + b.page(&own[i])
-		if i == len(pages)-1 {
-			index.WriteString(otherPages) // before the operations API
-		}
-		fmt.Fprintf(&index, "\n## [%s](/docs/api/%s)\n\n| request | |\n|---|---|\n", own[i].Tags[0].Name, page.name)
-		b.eachCall(&own[i], func(method, address string, op *operation) {
-			fmt.Fprintf(&index, "| `%s %s` | [%s](/docs/api/%s#%s) |\n", method, address, op.Summary, page.name, site.Anchor(op.Summary))
-		})
-	}
-	index.WriteString("\n## " + conventions)
-	out.Pages["README.md"] = index.String()
-
-	// Add the pages that have no source file of their own, and finish all pages.
-	out.Pages["errors.md"] = b.errorsPage()
-	text, err := b.livePage(live)
-	if err != nil {
-		return err
-	}
-	out.Pages["live.md"] = text
-	for name, page := range out.Pages {
-		out.Pages[name] = tidy(inRepository(name, page))
-	}
-	if len(b.errs) > 0 {
-		return b.errs[0]
-	}
-	return nil
 }
 
 // otherPages is the part of the index for pages that have no operations.

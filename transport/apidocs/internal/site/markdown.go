@@ -22,6 +22,33 @@ import (
 // This file renders one Markdown file of the documentation as HTML; start at read. It parses the file with goldmark, and rewrites
 // the syntax tree before rendering it: links, headings, diagrams, example requests and tables.
 
+// read renders the Markdown file with this name and source. all is the whole documentation, for resolving links.
+func read(all fs.FS, name string, source []byte) (*page, error) {
+	r := reader{&page{Name: name, URL: urlOf(name)}, all, source, map[string]int{}}
+	doc := markdown.Parser().Parse(text.NewReader(source))
+	r.links(doc)
+	r.headings(doc)
+	r.diagrams(doc)
+	if err := r.examples(doc); err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	var lists []ast.Node
+	r.walk(doc, func(n ast.Node) {
+		if n.Kind() == tables.KindTable {
+			lists = append(lists, n)
+		}
+	})
+	for _, n := range lists {
+		r.table(n)
+	}
+	var body bytes.Buffer
+	if err := markdown.Renderer().Render(&body, source, doc); err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	r.Body = template.HTML(body.String())
+	return r.page, nil
+}
+
 const repository = "https://github.com/usherhq/usher/blob/main/"
 
 var markdown = goldmark.New(
@@ -61,33 +88,6 @@ type reader struct {
 	all    fs.FS
 	source []byte
 	ids    map[string]int // how many headings have this anchor
-}
-
-// read renders the Markdown file with this name and source. all is the whole documentation, for resolving links.
-func read(all fs.FS, name string, source []byte) (*page, error) {
-	r := reader{&page{Name: name, URL: urlOf(name)}, all, source, map[string]int{}}
-	doc := markdown.Parser().Parse(text.NewReader(source))
-	r.links(doc)
-	r.headings(doc)
-	r.diagrams(doc)
-	if err := r.examples(doc); err != nil {
-		return nil, fmt.Errorf("%s: %w", name, err)
-	}
-	var lists []ast.Node
-	r.walk(doc, func(n ast.Node) {
-		if n.Kind() == tables.KindTable {
-			lists = append(lists, n)
-		}
-	})
-	for _, n := range lists {
-		r.table(n)
-	}
-	var body bytes.Buffer
-	if err := markdown.Renderer().Render(&body, source, doc); err != nil {
-		return nil, fmt.Errorf("%s: %w", name, err)
-	}
-	r.Body = template.HTML(body.String())
-	return r.page, nil
 }
 
 // urlOf returns the address of a page: /docs/api/events for api/events.md, /docs/api/ for api/README.md.

@@ -32,8 +32,8 @@ const (
 	colScope
 )
 
-// exported lists the columns that are in the export of every release.
-var exported = voucherHeader[:6]
+// exportedColumns lists the columns that are in the export of every release.
+var exportedColumns = voucherHeader[:6]
 
 var voucherLayout = &spreadsheet.Layout{
 	Fields: []spreadsheet.Field{
@@ -50,7 +50,7 @@ var voucherLayout = &spreadsheet.Layout{
 	},
 	IsHeader: hasCode,
 	Keys:     []int{colCode},
-	Presets:  []spreadsheet.Preset{{When: exported, Columns: map[string]string{"used": spreadsheet.Ignore, "tickets_used": spreadsheet.Ignore}}},
+	Presets:  []spreadsheet.Preset{{When: exportedColumns, Columns: map[string]string{"used": spreadsheet.Ignore, "tickets_used": spreadsheet.Ignore}}},
 	Risks: append([]spreadsheet.Risk{{
 		Header: regexp.MustCompile(`\b(discount|value|price|off|type|mode|min\w*|max\w*|limit|uses?|usages?|quantity|tickets?|seats?|products?|category|quota|remise|valeur|descuento|valor)\b|` +
 			`rabatt|wert|preis|produkt|kategorie|anzahl`),
@@ -65,24 +65,24 @@ var voucherLayout = &spreadsheet.Layout{
 // A voucherReader reads the lines of one sheet.
 type voucherReader struct {
 	*spreadsheet.Sheet
-	defaults VoucherDefaults
-	amounts  spreadsheet.Amounts
-	dates    *spreadsheet.Dates
-	known    spreadsheet.Currencies // for all lines
+	defaults   VoucherDefaults
+	amounts    spreadsheet.Amounts
+	dates      *spreadsheet.Dates
+	currencies spreadsheet.Currencies // for all lines
 }
 
 // newVoucherReader returns a reader for the sheet. It scans all lines once, to learn how the file writes amounts and dates.
 func newVoucherReader(s *spreadsheet.Sheet, d VoucherDefaults, currency func() string) *voucherReader {
-	r := &voucherReader{Sheet: s, defaults: d, dates: s.Dates(d.Dates), amounts: spreadsheet.Amounts{Decimal: d.Decimal}, known: spreadsheet.Currencies{Chosen: d.Currency}}
+	r := &voucherReader{Sheet: s, defaults: d, dates: s.Dates(d.Dates), amounts: spreadsheet.Amounts{Decimal: d.Decimal}, currencies: spreadsheet.Currencies{Chosen: d.Currency}}
 	if s.Has(colAmount) {
-		r.known.Header = s.Currency(s.At(colAmount))
+		r.currencies.Header = s.Currency(s.At(colAmount))
 	}
 	if s.Has(colAmount) || d.Amount != "" {
-		r.known.Event = currency()
+		r.currencies.Event = currency()
 	}
 
 	// In Usher's own export an empty "uses" cell means no limit, so the default must not be applied to it.
-	isExport := d.Uses != "" && !slices.ContainsFunc(exported, func(h string) bool { return !slices.Contains(s.Header.Cells, h) })
+	isExport := d.Uses != "" && !slices.ContainsFunc(exportedColumns, func(h string) bool { return !slices.Contains(s.Header.Cells, h) })
 	var unlimited spreadsheet.Repeated
 	for row := range s.Lines() {
 		if isExport && s.Text(row, colUses) == "" {
@@ -97,7 +97,7 @@ func newVoucherReader(s *spreadsheet.Sheet, d VoucherDefaults, currency func() s
 }
 
 func (r *voucherReader) currenciesOf(row spreadsheet.Row) spreadsheet.Currencies {
-	c := r.known
+	c := r.currencies
 	c.Line = r.Text(row, colCurrency)
 	return c
 }
@@ -132,8 +132,8 @@ func (r *voucherReader) line(code string, row spreadsheet.Row) (v engine.CodedVo
 	return v, r.discount(row, &v.Voucher)
 }
 
-// venue is a placeholder for the event's time zone, which only the engine knows. No real zone has an offset of one second.
-var venue = time.FixedZone("venue", 1)
+// venueZone is a placeholder for the event's time zone, which only the engine knows. No real zone has an offset of one second.
+var venueZone = time.FixedZone("venue", 1)
 
 // validUntil returns a line's expiry time in one of the formats that the engine accepts.
 func (r *voucherReader) validUntil(row spreadsheet.Row) (string, error) {
@@ -141,12 +141,12 @@ func (r *voucherReader) validUntil(row spreadsheet.Row) (string, error) {
 	if text == "" {
 		return r.defaults.ValidUntil, nil
 	}
-	switch t, err := r.dates.Read(text, venue); {
+	switch t, err := r.dates.Read(text, venueZone); {
 	case errors.Is(err, spreadsheet.ErrOtherZone): // the engine checks that it is the venue's
 		return t.Format(time.DateTime + " MST"), nil
 	case err != nil:
 		return "", err
-	case t.Location() != venue:
+	case t.Location() != venueZone:
 		return t.Format(time.RFC3339), nil
 	case t.Second() != 0:
 		return t.Format(time.DateTime), nil
@@ -183,7 +183,7 @@ func (r *voucherReader) discount(row spreadsheet.Row, v *engine.Voucher) (err er
 	default:
 		return nil
 	}
-	if eventCurrency := r.known.Event; err == nil && eventCurrency != "" && m.Currency != eventCurrency {
+	if eventCurrency := r.currencies.Event; err == nil && eventCurrency != "" && m.Currency != eventCurrency {
 		return fmt.Errorf("the amount is %v, but the event's currency is %s", m, eventCurrency)
 	}
 	v.Amount = &m

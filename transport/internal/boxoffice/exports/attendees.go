@@ -16,15 +16,15 @@ import (
 func Attendees(f Format, to io.Writer, event *engine.Event) (Writer[engine.Guest], error) {
 	switch f.Media {
 	case response.TypeCSV, response.TypeXLSX:
-		return newRows(f, to, columns, func(g *engine.Guest) ([][]any, error) { return attendeeRows(g, event), nil })
+		return newRows(f, to, attendeeColumns, func(g *engine.Guest) ([][]any, error) { return attendeeRows(g, event), nil })
 	case response.TypeHTML:
-		return page{to}, top.Execute(to, event)
+		return htmlPage{to}, pageHead.Execute(to, event)
 	}
 	return NDJSON[engine.Guest](to), nil
 }
 
-// columns of the CSV. New ones come at the end, because some applications read columns by position.
-var columns = []string{
+// attendeeColumns names the columns of the sheet. Add new columns at the end, because some applications read columns by position.
+var attendeeColumns = []string{
 	"ticket_id", "section", "row", "number", "seat_id", "area_id", "category", "holder_id", "booking_id", "checked_in_at", "door",
 	"ticket_type", "name", "order_reference", "checked_in_local", "booking_code",
 }
@@ -39,13 +39,13 @@ func attendeeRows(g *engine.Guest, event *engine.Event) [][]any {
 	return [][]any{{g.TicketID, g.Section, g.Row, g.Number, g.SeatID, g.AreaID, g.Category, g.HolderID, g.BookingID, at, g.Door, g.TicketType, g.Name, g.OrderReference, local, g.BookingCode}}
 }
 
-// page writes the list as an HTML table with a box to tick for each ticket. Printers repeat the table's head on each sheet.
-type page struct{ to io.Writer }
+// htmlPage writes the list as an HTML table with a box to tick for each ticket. Printers repeat the table's head on each sheet.
+type htmlPage struct{ to io.Writer }
 
 // AttendeesPolicy is the Content-Security-Policy of the HTML attendee list. It allows only inline styles.
 const AttendeesPolicy = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
-var top = template.Must(template.New("top").Parse(`{{define "title"}}{{or .Name .VenueID}}, {{.EventDate}}{{with .ShowTime}} {{.}}{{end}}{{end}}<!doctype html>
+var pageHead = template.Must(template.New("top").Parse(`{{define "title"}}{{or .Name .VenueID}}, {{.EventDate}}{{with .ShowTime}} {{.}}{{end}}{{end}}<!doctype html>
 <html lang="en"><meta charset="utf-8"><title>{{template "title" .}}</title>
 <style>
 body { font: 10pt sans-serif; margin: 1cm }
@@ -60,23 +60,23 @@ tr { break-inside: avoid }
 <table><thead><tr><th>In<th>Section<th>Row<th>Seat<th>Holder<th>Type<th>Name<th>Order<th>Code<th>Ticket</thead>
 `))
 
-var rows = template.Must(template.New("rows").Parse(`{{range .}}<tr{{if .CheckedInAt}} class="in"{{end}}><td>{{if .CheckedInAt}}☑{{else}}☐{{end}}<td>{{or .Section .AreaID}}<td>{{.Row}}<td>{{.Number}}<td>{{.HolderID}}<td>{{.TicketType}}<td>{{.Name}}<td>{{.OrderReference}}<td>{{.BookingCode}}<td>…{{.Tail}}
+var pageRows = template.Must(template.New("rows").Parse(`{{range .}}<tr{{if .CheckedInAt}} class="in"{{end}}><td>{{if .CheckedInAt}}☑{{else}}☐{{end}}<td>{{or .Section .AreaID}}<td>{{.Row}}<td>{{.Number}}<td>{{.HolderID}}<td>{{.TicketType}}<td>{{.Name}}<td>{{.OrderReference}}<td>{{.BookingCode}}<td>…{{.Tail}}
 {{end}}`))
 
-type row struct{ *engine.Guest }
+type htmlRow struct{ *engine.Guest }
 
 // Tail returns the end of the ticket's id, enough to tell a seat's tickets apart. The full id is secret, since it grants entry.
-func (r row) Tail() string { return r.TicketID[max(0, len(r.TicketID)-6):] }
+func (r htmlRow) Tail() string { return r.TicketID[max(0, len(r.TicketID)-6):] }
 
-func (p page) Write(attendees []engine.Guest) error {
-	list := make([]row, len(attendees))
+func (p htmlPage) Write(attendees []engine.Guest) error {
+	list := make([]htmlRow, len(attendees))
 	for i := range attendees {
-		list[i] = row{&attendees[i]}
+		list[i] = htmlRow{&attendees[i]}
 	}
-	return rows.Execute(p.to, list)
+	return pageRows.Execute(p.to, list)
 }
 
-func (p page) Close() error {
+func (p htmlPage) Close() error {
 	_, err := io.WriteString(p.to, "</table>\n</html>\n")
 	return err
 }

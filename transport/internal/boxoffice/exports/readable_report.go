@@ -30,7 +30,7 @@ func itemName(by report.By, key, name string) any {
 // readableReport writes a sales report, with the tax in each item's net amount.
 func readableReport(f Format, to io.Writer, by report.By, items []report.Item) error {
 	headings := slices.Concat([]string{keyNames[by].heading, "Tickets", "Places", "Checked in", "Orders"}, moneyHeadings, []string{"Of which fees", "Discounts"})
-	return taxedSheet[report.Item]{columns: headings, of: "Net", amount: taxOfItem, row: func(it *report.Item) ([]any, error) {
+	return taxedSheet[report.Item]{columns: headings, amountName: "Net", amount: taxOfItem, row: func(it *report.Item) ([]any, error) {
 		money := append(readableMoney(&ledger.Ledger{
 			Currency: it.Paid.Currency, Paid: it.Paid.Amount, Refunded: it.Refunded.Amount, Owed: it.Owed.Amount,
 			ChargedBack: it.ChargedBack.Amount, Transferred: it.Transferred.Amount, Net: it.Net.Amount, Kept: it.Kept.Amount,

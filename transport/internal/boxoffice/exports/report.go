@@ -38,7 +38,7 @@ func Report(f Format, to io.Writer, r *report.Report) error {
 		"key", "name", "tickets", "checked_in", "capacity", "bookings", "currency",
 		"paid", "refunded", "charged_back", "net", "owed", "kept", "fees", "discounts",
 	}
-	return taxedSheet[report.Item]{columns: columns, last: []string{"transferred"}, amount: taxOfItem, row: func(it *report.Item) ([]any, error) {
+	return taxedSheet[report.Item]{columns: columns, lastColumns: []string{"transferred"}, amount: taxOfItem, row: func(it *report.Item) ([]any, error) {
 		return []any{
 			it.Key, it.Name, count(it.Tickets), count(it.CheckedIn), capacity(it.Capacity), count(it.Bookings), it.Paid.Currency,
 			it.Paid, it.Refunded, it.ChargedBack, it.Net, it.Owed, it.Kept, it.Fees, it.Discounts,

@@ -78,29 +78,29 @@ const maxRateColumns = 50
 
 // taxedSheet describes a sheet with one row for each item, to which write adds the columns for the tax in one of the item's amounts.
 type taxedSheet[T any] struct {
-	columns []string // the headings of the cells that come before the tax
-	last    []string // the headings of row's remaining cells, which follow the tax because new columns go at the end
-	of      string   // the name of the taxed amount in readable headings
-	amount  func(*T) taxed
-	row     func(*T) ([]any, error)
+	columns     []string // the headings of the cells that come before the tax
+	lastColumns []string // the headings of row's remaining cells, which follow the tax because new columns go at the end
+	amountName  string   // the name of the taxed amount in readable headings
+	amount      func(*T) taxed
+	row         func(*T) ([]any, error)
 }
 
 // write writes the whole sheet. A readable sheet has two more columns for each tax rate, or no tax columns at all if no item has
 // tax.
 func (s taxedSheet[T]) write(f Format, to io.Writer, items []T) error {
-	more := taxColumns
+	taxHeads := taxColumns
 	rates := []tax.Key(nil)
 	if f.Readable {
-		more, rates = s.headings(items)
+		taxHeads, rates = s.headings(items)
 	}
-	return rowsOf(f, to, slices.Concat(s.columns, more, s.last), items, func(item *T) ([][]any, error) {
+	return rowsOf(f, to, slices.Concat(s.columns, taxHeads, s.lastColumns), items, func(item *T) ([][]any, error) {
 		row, err := s.row(item)
 		if err != nil {
 			return nil, err
 		}
 		cells := slices.Clone(row[:len(s.columns)])
 		t := s.amount(item)
-		if more != nil {
+		if taxHeads != nil {
 			cells = append(cells, t.cells(f.Readable)...)
 		}
 		for _, k := range rates {
@@ -125,7 +125,7 @@ func (s taxedSheet[T]) headings(items []T) (headings []string, rates []tax.Key) 
 	if len(seen) == 0 {
 		return nil, nil
 	}
-	headings = taxHeadings(s.of)
+	headings = taxHeadings(s.amountName)
 	if len(seen) <= maxRateColumns {
 		rates = slices.SortedFunc(maps.Keys(seen), tax.Key.Compare)
 	}

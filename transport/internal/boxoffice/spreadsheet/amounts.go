@@ -44,10 +44,10 @@ func (a *Amounts) Learn(row Row, at int, c Currencies) {
 	if !strings.ContainsAny(row.Cell(at), ".,") || row.Type(at).Number {
 		return
 	}
-	w, _ := splitAmount(row.Cell(at))
-	mark := decimalMark(w.number)
-	code, _, err := c.resolve(w)
-	if mark == 0 || w.exact || err != nil {
+	amount, _ := splitAmount(row.Cell(at))
+	mark := decimalMark(amount.number)
+	code, _, err := c.resolve(amount)
+	if mark == 0 || amount.exact || err != nil {
 		return
 	}
 	if a.styles == nil {
@@ -57,7 +57,7 @@ func (a *Amounts) Learn(row Row, at int, c Currencies) {
 	a.styles[code] = style{
 		mark:   mark,
 		mixed:  s.mixed || s.mark == otherMark(mark),
-		padded: s.padded || strings.HasSuffix(w.number, string(rune(mark))+"000"),
+		padded: s.padded || strings.HasSuffix(amount.number, string(rune(mark))+"000"),
 	}
 }
 
@@ -108,27 +108,27 @@ func tooPrecise(text, currency string) error {
 // read parses an amount such as "1.234,50 €". It rounds only what a formula may have computed: a workbook's number, or a text with
 // more than three decimals. Other excess decimals suggest another currency, or a thousands separator.
 func (a *Amounts) read(line int, text string, isNumber bool, c Currencies) (payment.Money, error) {
-	w, ok := splitAmount(text)
+	amount, ok := splitAmount(text)
 	if !ok {
 		return payment.Money{}, notAmount(text)
 	}
-	w.exact = w.exact || isNumber
+	amount.exact = amount.exact || isNumber
 
 	// Determine the currency, and then the decimal mark, which can depend on the currency.
-	code, assumed, err := c.resolve(w)
+	code, assumed, err := c.resolve(amount)
 	if err != nil {
 		return payment.Money{}, err
 	}
 	if assumed && !slices.Contains(a.currencies, code) {
 		a.currencies = append(a.currencies, code)
 	}
-	mark, guessed, err := a.markOf(w, code)
+	mark, guessed, err := a.markOf(amount, code)
 	if err != nil {
 		return payment.Money{}, err
 	}
 
 	// Convert the number. Rounding and guessing are reported as warnings.
-	n, excess, ok := minorUnits(w.number, mark, payment.Decimals(code))
+	n, excess, ok := minorUnits(amount.number, mark, payment.Decimals(code))
 	m := payment.Money{Amount: n, Currency: code}
 	switch {
 	case !ok:
@@ -144,23 +144,23 @@ func (a *Amounts) read(line int, text string, isNumber bool, c Currencies) (paym
 }
 
 // markOf returns the decimal mark of an amount. guessed is true if the text alone would also allow the other mark.
-func (a *Amounts) markOf(w amountText, currency string) (mark byte, guessed bool, _ error) {
-	at := strings.IndexAny(w.number, ".,")
-	mark = decimalMark(w.number)
+func (a *Amounts) markOf(amount amountText, currency string) (mark byte, guessed bool, _ error) {
+	at := strings.IndexAny(amount.number, ".,")
+	mark = decimalMark(amount.number)
 	switch {
-	case w.exact || at < 0:
+	case amount.exact || at < 0:
 		return '.', false, nil
 	case a.Decimal != "" && mark != 0 && markNames[mark] != a.Decimal:
-		return 0, false, Needs("decimal", "the amount %s is not written with a decimal %s", Quote(w.text), a.Decimal)
+		return 0, false, Needs("decimal", "the amount %s is not written with a decimal %s", Quote(amount.text), a.Decimal)
 	case a.Decimal == "comma":
 		return ',', false, nil
 	case a.Decimal == "point":
 		return '.', false, nil
 	case mark == 0:
-		mark = a.styles[currency].markFor(w.number[at], currency)
+		mark = a.styles[currency].markFor(amount.number[at], currency)
 		guessed = true
 		if mark == 0 {
-			return 0, false, Needs("decimal", "the amount %s is ambiguous: choose the decimal mark, or write it without a thousands separator", Quote(w.text))
+			return 0, false, Needs("decimal", "the amount %s is ambiguous: choose the decimal mark, or write it without a thousands separator", Quote(amount.text))
 		}
 	}
 	if !slices.Contains(a.marks, markNames[mark]) {

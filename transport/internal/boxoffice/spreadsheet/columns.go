@@ -14,41 +14,9 @@ import (
 // field takes, an extra, may be a Risk: it looks as if it changes what is imported. Whatever cannot be decided becomes a question
 // for the user (Sheet.Ask), which stops the import.
 
-// A Column is one column of a sheet.
-type Column struct {
-	Meaning
-	Header string // "column F" if it has none
-	First  string // its first cell with text; empty if there is none
-	Extra  bool   // it has text that no field takes, or takes only where a better column is empty
-}
-
-// Mapped reports whether the user or a preset has said what the column is.
-func (c *Column) Mapped() bool { return c.rank < 0 }
-
-var inBrackets = regexp.MustCompile(`[(\[]([^()\[\]]*)[)\]]$`)
-
-// Unit returns the text in brackets at the end of the header: EUR for "Price (EUR)".
-func (c *Column) Unit() string {
-	if found := inBrackets.FindStringSubmatch(c.Header); found != nil {
-		return found[1]
-	}
-	return ""
-}
-
-// Use returns how a column is read: the name of its field, Metadata or Ignore.
-func (s *Sheet) Use(at int) string {
-	switch c := &s.Columns[at]; {
-	case c.Field >= 0 && slices.Contains(s.at[c.Field], at):
-		return s.layout.Fields[c.Field].Name
-	case c.Extra && s.layout.Metadata:
-		return Metadata
-	}
-	return Ignore
-}
-
 // newSheet gives a table's columns their meanings. mapped is the user's mapping from headers to fields.
 func newSheet(t *Table, l *Layout, mapped map[string]string) *Sheet {
-	s := &Sheet{Table: t, layout: l, at: make([][]int, len(l.Fields)), asked: map[[2]string]bool{}}
+	s := &Sheet{Table: t, layout: l, columnsOf: make([][]int, len(l.Fields)), asked: map[[2]string]bool{}}
 	if t.Header.Number == 0 {
 		return s
 	}
@@ -78,6 +46,38 @@ func newSheet(t *Table, l *Layout, mapped map[string]string) *Sheet {
 		s.assign(f, hasLines)
 	}
 	return s
+}
+
+// A Column is one column of a sheet.
+type Column struct {
+	Meaning
+	Header string // "column F" if it has none
+	First  string // its first cell with text; empty if there is none
+	Extra  bool   // it has text that no field takes, or takes only where a better column is empty
+}
+
+// Mapped reports whether the user or a preset has said what the column is.
+func (c *Column) Mapped() bool { return c.rank < 0 }
+
+var inBrackets = regexp.MustCompile(`[(\[]([^()\[\]]*)[)\]]$`)
+
+// Unit returns the text in brackets at the end of the header: EUR for "Price (EUR)".
+func (c *Column) Unit() string {
+	if found := inBrackets.FindStringSubmatch(c.Header); found != nil {
+		return found[1]
+	}
+	return ""
+}
+
+// Use returns how a column is read: the name of its field, Metadata or Ignore.
+func (s *Sheet) Use(at int) string {
+	switch c := &s.Columns[at]; {
+	case c.Field >= 0 && slices.Contains(s.columnsOf[c.Field], at):
+		return s.layout.Fields[c.Field].Name
+	case c.Extra && s.layout.Metadata:
+		return Metadata
+	}
+	return Ignore
 }
 
 // firstCells returns the first text of each column. In a workbook, that includes columns to the right of the header.
@@ -123,52 +123,52 @@ func (s *Sheet) assign(f int, hasLines bool) {
 	}
 	switch {
 	case len(strong) > 0:
-		s.at[f] = s.settle(field, strong)
+		s.columnsOf[f] = s.settle(field, strong)
 	case len(weak) > 0:
-		s.at[f] = weak[:1]
+		s.columnsOf[f] = weak[:1]
 	case len(empty) > 0 && field.EvenEmpty:
-		s.at[f] = empty[:1]
+		s.columnsOf[f] = empty[:1]
 	}
 
 	// A chosen column is no longer an extra, unless it is only the fallback for a preferred column.
-	for i, at := range s.at[f] {
+	for i, at := range s.columnsOf[f] {
 		s.Columns[at].Extra = s.Columns[at].Extra && i > 0 && field.Twice == Prefer
 	}
 }
 
 // settle chooses which of several columns with the same field are read, by the field's Twice rule.
-func (s *Sheet) settle(field *Field, all []int) []int {
-	if field.Twice == Join || len(all) == 1 {
-		return all
+func (s *Sheet) settle(field *Field, columns []int) []int {
+	if field.Twice == Join || len(columns) == 1 {
+		return columns
 	}
 
 	// Put the most certain column first. A mapped column displaces those of a worse rank.
 	line := s.Header.Number
-	slices.SortStableFunc(all, func(a, b int) int { return s.Columns[a].rank - s.Columns[b].rank })
-	best := &s.Columns[all[0]]
+	slices.SortStableFunc(columns, func(a, b int) int { return s.Columns[a].rank - s.Columns[b].rank })
+	best := &s.Columns[columns[0]]
 	if field.Twice == Add {
-		return s.settleSum(field, all)
+		return s.settleSum(field, columns)
 	}
 	if best.Mapped() {
-		all = slices.DeleteFunc(all, func(at int) bool { return s.Columns[at].rank > best.rank })
+		columns = slices.DeleteFunc(columns, func(at int) bool { return s.Columns[at].rank > best.rank })
 	}
 	if field.Twice == Prefer {
-		return all
+		return columns
 	}
 	if field.Twice == Agree {
-		s.checkAgreement(field, all)
-		return all[:1]
+		s.checkAgreement(field, columns)
+		return columns[:1]
 	}
 
 	// The remaining rule, Refuse, allows only one column: the one whose header is the field's own name, or else the leftmost. Each
 	// other column causes a question or a warning.
-	if own := slices.IndexFunc(all, func(at int) bool { return s.Columns[at].Header == field.Name }); own >= 0 {
-		all[0], all[own] = all[own], all[0]
+	if own := slices.IndexFunc(columns, func(at int) bool { return s.Columns[at].Header == field.Name }); own >= 0 {
+		columns[0], columns[own] = columns[own], columns[0]
 	} else {
-		slices.Sort(all)
+		slices.Sort(columns)
 	}
-	best = &s.Columns[all[0]]
-	for _, at := range all[1:] {
+	best = &s.Columns[columns[0]]
+	for _, at := range columns[1:] {
 		c := &s.Columns[at]
 		c.Extra = false
 		switch {
@@ -180,34 +180,34 @@ func (s *Sheet) settle(field *Field, all []int) []int {
 			s.askWhichColumn(line, field, best, c)
 		}
 	}
-	return all[:1]
+	return columns[:1]
 }
 
 // settleSum chooses the columns of a field whose columns are added up. All count if all are mapped. Otherwise only the first does,
 // and the user is asked unless the others merely repeat it. "Tickets (adult)" and "Tickets (child)" count different things, even if
 // their cells agree.
-func (s *Sheet) settleSum(field *Field, all []int) []int {
-	if !slices.ContainsFunc(all, func(at int) bool { return !s.Columns[at].Mapped() }) {
-		return all
+func (s *Sheet) settleSum(field *Field, columns []int) []int {
+	if !slices.ContainsFunc(columns, func(at int) bool { return !s.Columns[at].Mapped() }) {
+		return columns
 	}
-	best := &s.Columns[all[0]]
-	for _, at := range all[1:] {
+	best := &s.Columns[columns[0]]
+	for _, at := range columns[1:] {
 		if c := &s.Columns[at]; !c.Mapped() && (best.Mapped() || c.Unit() != best.Unit()) {
 			s.askWhichColumn(s.Header.Number, field, best, c)
 		}
 	}
-	s.checkAgreement(field, all)
-	return all[:1]
+	s.checkAgreement(field, columns)
+	return columns[:1]
 }
 
 // checkAgreement asks the user about each of the columns that differs from the first in some row.
-func (s *Sheet) checkAgreement(field *Field, all []int) {
-	others := slices.Clone(all[1:])
+func (s *Sheet) checkAgreement(field *Field, columns []int) {
+	others := slices.Clone(columns[1:])
 	for row := range s.Below() {
 		others = slices.DeleteFunc(others, func(at int) bool {
-			differs := row.Cell(at) != "" && row.Cell(at) != row.Cell(all[0]) && row.Cell(at) != s.Header.Cell(at)
+			differs := row.Cell(at) != "" && row.Cell(at) != row.Cell(columns[0]) && row.Cell(at) != s.Header.Cell(at)
 			if differs {
-				s.askWhichColumn(row.Number, field, &s.Columns[all[0]], &s.Columns[at])
+				s.askWhichColumn(row.Number, field, &s.Columns[columns[0]], &s.Columns[at])
 			}
 			return differs
 		})
@@ -266,9 +266,9 @@ func (s *Sheet) checkExtras() {
 	}
 
 	// Scan the rows for a cell that confirms a risk. Each suspect is reported once, and then removed from the list.
-	leave := Ignore
+	keepAsIs := Ignore
 	if s.layout.Metadata {
-		leave = Metadata
+		keepAsIs = Metadata
 	}
 	for row := range s.Below() {
 		if len(suspects) == 0 {
@@ -289,9 +289,9 @@ func (s *Sheet) checkExtras() {
 			}
 			found := fmt.Sprintf("column %s has %s, and could %s", Quote(c.Header), Quote(cell), x.risk.Could)
 			if x.risk.Fields == "" {
-				s.Ask(row.Number, "column", c.Header, "%s. Delete the lines that must not be imported, and choose %s for the column", found, Choice(leave))
+				s.Ask(row.Number, "column", c.Header, "%s. Delete the lines that must not be imported, and choose %s for the column", found, Choice(keepAsIs))
 			} else {
-				s.Ask(row.Number, "column", c.Header, "%s. Choose %s: %s; or choose %s if it changes nothing", found, AnyField, x.risk.Fields, Choice(leave))
+				s.Ask(row.Number, "column", c.Header, "%s. Choose %s: %s; or choose %s if it changes nothing", found, AnyField, x.risk.Fields, Choice(keepAsIs))
 			}
 			return true
 		})

@@ -29,12 +29,12 @@ var defaultBySign = map[string]string{"£": "GBP", "₩": "KRW", "₡": "CRC", "
 
 // resolve returns the currency of an amount, and whether it had to be assumed. The cell, the line and the header narrow down the
 // candidates. The user's choice, and then the event's currency, decide among the rest.
-func (c Currencies) resolve(w amountText) (code string, assumed bool, _ error) {
+func (c Currencies) resolve(amount amountText) (code string, assumed bool, _ error) {
 	// Intersect the currencies that each sign in the file can mean. sign is the first of these signs, or an ISO code if there is
 	// one.
 	var candidates []string
 	sign := ""
-	for i, unit := range []string{w.after, w.before, c.Line, c.Header} {
+	for i, unit := range []string{amount.after, amount.before, c.Line, c.Header} {
 		outsideCell := i >= 2
 		if unit == "" || outsideCell && payment.IsCurrency(sign) { // an ISO code overrides Line and Header, if it comes before them
 			continue
@@ -46,7 +46,7 @@ func (c Currencies) resolve(w amountText) (code string, assumed bool, _ error) {
 		if candidates != nil {
 			meant = slices.DeleteFunc(slices.Clone(meant), func(code string) bool { return !slices.Contains(candidates, code) })
 			if len(meant) == 0 {
-				return "", false, w.notIn(unit)
+				return "", false, amount.notIn(unit)
 			}
 		}
 		unit = plainSign(unit)
@@ -62,23 +62,23 @@ func (c Currencies) resolve(w amountText) (code string, assumed bool, _ error) {
 	case payment.IsCurrency(sign):
 		return sign, false, nil
 	case candidates == nil && c.Chosen != "":
-		return Currencies{Line: c.Chosen, Event: c.Event}.resolve(w)
+		return Currencies{Line: c.Chosen, Event: c.Event}.resolve(amount)
 	case candidates == nil && c.Event == "":
-		return "", false, Needs("currency", "the amount %s has no currency: add a currency column, or choose the currency", Quote(w.text))
+		return "", false, Needs("currency", "the amount %s has no currency: add a currency column, or choose the currency", Quote(amount.text))
 	case len(chosen) == 1 && slices.Contains(candidates, chosen[0]):
 		return chosen[0], false, nil
 	case candidates == nil || slices.Contains(candidates, c.Event):
 		return c.Event, len(candidates) != 1, nil
 	case c.Chosen != "" && c.Line == "" && plainSign(c.Chosen) != sign:
-		return "", false, w.notIn(c.Chosen)
+		return "", false, amount.notIn(c.Chosen)
 	case len(candidates) == 1 && len(sign) > 1: // a single letter can mean anything, as in 5M
 		return candidates[0], false, nil
 	case slices.Contains(candidates, defaultBySign[sign]) && (sign != "¥" || c.Event == ""): // for an event in a third currency, ¥ may be yuan
 		return defaultBySign[sign], true, nil
 	case c.Event != "":
-		return "", false, Needs("currency", "the amount %s is not in the event's currency, %s: choose the currency that it is in", Quote(w.text), c.Event)
+		return "", false, Needs("currency", "the amount %s is not in the event's currency, %s: choose the currency that it is in", Quote(amount.text), c.Event)
 	}
-	return "", false, Needs("currency", "the sign of the amount %s can mean several currencies: choose the currency", Quote(w.text))
+	return "", false, Needs("currency", "the sign of the amount %s can mean several currencies: choose the currency", Quote(amount.text))
 }
 
 func (w amountText) notIn(currency string) error {

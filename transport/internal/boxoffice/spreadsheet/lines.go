@@ -56,14 +56,14 @@ func (s *Sheet) Finish() { s.Report(s.Totals, s.remarks, s.ragged) }
 
 // lastLine returns the number of the last row that is not a remark.
 func (s *Sheet) lastLine() int {
-	if s.end == 0 {
+	if s.lastLineNumber == 0 {
 		for row := range s.Below() {
 			if row.Flaw != "" || !s.isRemark(row) && !s.isTotal(row) && !isRule(row) {
-				s.end = row.Number
+				s.lastLineNumber = row.Number
 			}
 		}
 	}
-	return s.end
+	return s.lastLineNumber
 }
 
 // isRemark reports whether a row is a sentence in a single cell. A one-column sheet needs a colon, since codes may have spaces.
@@ -93,7 +93,7 @@ func (s *Sheet) Skips(row Row) bool {
 			return slices.ContainsFunc(all, func(at int) bool { return row.Cell(at) != s.Header.Cell(at) })
 		}
 		alreadyAsked := s.asked[[2]string{}] // some question without an option and key
-		if slices.ContainsFunc(s.at, moved) && !alreadyAsked {
+		if slices.ContainsFunc(s.columnsOf, moved) && !alreadyAsked {
 			s.Ask(row.Number, "", "", "is a header with other columns than that in %s: put each list into a file of its own", s.Location(s.Header.Number))
 		}
 	case s.isTotal(row):
@@ -107,15 +107,15 @@ func (s *Sheet) Skips(row Row) bool {
 // isHeader reports whether a row has more than half of the headers that name fields, in any order. Reports repeat the header on
 // each page.
 func (s *Sheet) isHeader(row Row) bool {
-	if s.named == nil {
-		s.named = map[string]bool{}
-		for _, at := range slices.Concat(s.at...) {
-			s.named[s.Columns[at].Header] = true
+	if s.fieldHeaders == nil {
+		s.fieldHeaders = map[string]bool{}
+		for _, at := range slices.Concat(s.columnsOf...) {
+			s.fieldHeaders[s.Columns[at].Header] = true
 		}
 	}
-	missing := len(s.named)/2 + 1
+	missing := len(s.fieldHeaders)/2 + 1
 	for i := 0; missing > 0 && missing <= len(row.Cells)-i; i++ {
-		if s.named[row.Cells[i]] {
+		if s.fieldHeaders[row.Cells[i]] {
 			missing--
 		}
 	}

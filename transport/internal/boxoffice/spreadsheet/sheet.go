@@ -35,12 +35,12 @@ type Sheet struct {
 	Questions []Question // nothing may be imported if there is one
 	Totals    Repeated   // the lines with totals that Skips has seen
 
-	layout *Layout
-	at     [][]int                 // the columns of each field, the most certain first
-	asked  map[[2]string]bool      // the option and key of each question, so that none is asked twice
-	named  map[string]bool         // the headers of all fields
-	end    int                     // the number of the last row that is not a remark; 0 until lastLine has found it
-	texts  map[int]map[string]bool // the cells of each column that may have subtotals
+	layout         *Layout
+	columnsOf      [][]int                 // the columns of each field, the most certain first
+	asked          map[[2]string]bool      // the option and key of each question, so that none is asked twice
+	fieldHeaders   map[string]bool         // the headers of all fields
+	lastLineNumber int                     // the number of the last row that is not a remark; 0 until lastLine has found it
+	texts          map[int]map[string]bool // the cells of each column that may have subtotals
 
 	remarks, ragged Repeated
 	refused         unclear.Groups
@@ -86,24 +86,24 @@ func (s *Sheet) Warn(row int, format string, args ...any) {
 }
 
 // All returns the columns that have a field, the most certain first. With Join they are in the order of the file.
-func (s *Sheet) All(field int) []int { return s.at[field] }
+func (s *Sheet) All(field int) []int { return s.columnsOf[field] }
 
 // At returns the index of the most certain column of a field, or −1 if the sheet has no such column.
 func (s *Sheet) At(field int) int {
-	if len(s.at[field]) == 0 {
+	if len(s.columnsOf[field]) == 0 {
 		return -1
 	}
-	return s.at[field][0]
+	return s.columnsOf[field][0]
 }
 
 // Has reports whether the sheet has one of the fields.
 func (s *Sheet) Has(fields ...int) bool {
-	return slices.ContainsFunc(fields, func(f int) bool { return len(s.at[f]) > 0 })
+	return slices.ContainsFunc(fields, func(f int) bool { return len(s.columnsOf[f]) > 0 })
 }
 
 // Text returns what a row says about a field: the first of its cells that has text.
 func (s *Sheet) Text(row Row, field int) string {
-	for _, at := range s.at[field] {
+	for _, at := range s.columnsOf[field] {
 		if cell := row.Cell(at); cell != "" {
 			return UnescapeFormula(cell)
 		}

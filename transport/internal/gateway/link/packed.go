@@ -32,27 +32,27 @@ func DecodeCaller(payload []byte) (caller engine.Caller, _ error) {
 	return caller, c.Err
 }
 
-func callerFields(c *Packer, caller *engine.Caller) {
+func callerFields(p *Packer, caller *engine.Caller) {
 	address := caller.Address.AsSlice()
 	trusted := caller.Identity == nil
-	c.Flags(&trusted, &caller.MayRepeatKeyless)
-	c.Text(&caller.Holder)
-	c.Bytes(&address)
+	p.Flags(&trusted, &caller.MayRepeatKeyless)
+	p.Text(&caller.Holder)
+	p.Bytes(&address)
 	caller.Address, _ = netip.AddrFromSlice(address)
-	if !PackPresent(c, &caller.Identity) {
+	if !PackPresent(p, &caller.Identity) {
 		if !trusted { // a payload that was cut short must not mean full access
-			c.Err = errMalformedPack
+			p.Err = errMalformedPack
 		}
 		return
 	}
 	i := caller.Identity
-	c.Text((*string)(&i.Role), &i.KeyID, &i.Name, &i.Organizer, &i.Page, &i.Tier, &i.Origin)
-	c.TextLike(&i.Holder, caller.Holder)
-	c.Texts(&i.Venues)
-	c.Texts(&i.Events)
-	c.Texts(&i.Channels)
-	c.Time(&i.Expires)
-	c.Text(&i.Booking, &i.Email)
+	p.Text((*string)(&i.Role), &i.KeyID, &i.Name, &i.Organizer, &i.Page, &i.Tier, &i.Origin)
+	p.TextLike(&i.Holder, caller.Holder)
+	p.Texts(&i.Venues)
+	p.Texts(&i.Events)
+	p.Texts(&i.Channels)
+	p.Time(&i.Expires)
+	p.Text(&i.Booking, &i.Email)
 }
 
 // TunnelRequest is what a gateway sends into a tunnel. The first one has all fields.
@@ -75,16 +75,16 @@ func IsPacked(payload []byte) bool { return len(payload) > 0 && payload[0] != '{
 // TunnelRecord is a *TunnelRequest or a *TunnelFrame.
 type TunnelRecord interface{ fields(*Packer) }
 
-func (r *TunnelRequest) fields(c *Packer) {
-	c.Flags(&r.Binary)
-	c.Bytes(&r.Client)
-	c.Bytes(&r.Frame)
+func (r *TunnelRequest) fields(p *Packer) {
+	p.Flags(&r.Binary)
+	p.Bytes(&r.Client)
+	p.Bytes(&r.Frame)
 }
 
-func (f *TunnelFrame) fields(c *Packer) {
-	c.Flags(&f.Binary)
-	c.Text(&f.Label)
-	c.Bytes(&f.Payload)
+func (f *TunnelFrame) fields(p *Packer) {
+	p.Flags(&f.Binary)
+	p.Text(&f.Label)
+	p.Bytes(&f.Payload)
 }
 
 // EncodeTunnel returns a record's payload, in JSON unless packed.

@@ -16,12 +16,12 @@ import (
 
 // event is the mirror's copy of one event. Readers share it with its follower.
 type event struct {
-	m     *Seats
-	id    string
-	ctx   context.Context // ends when the event is dropped
-	stop  context.CancelFunc
-	state atomic.Pointer[state]
-	read  atomic.Bool // it has been read since readAt
+	mirror *Seats
+	id     string
+	ctx    context.Context // ends when the event is dropped
+	stop   context.CancelFunc
+	state  atomic.Pointer[state]
+	read   atomic.Bool // it has been read since readAt
 
 	// Guarded by Seats.mu.
 	readAt  time.Time
@@ -38,7 +38,7 @@ type event struct {
 }
 
 func newEvent(m *Seats, id string) *event {
-	ev := &event{m: m, id: id, readAt: time.Now(), watchers: map[*watcher]struct{}{}, next: newRefresh(), interrupt: func() {}}
+	ev := &event{mirror: m, id: id, readAt: time.Now(), watchers: map[*watcher]struct{}{}, next: newRefresh(), interrupt: func() {}}
 	ev.ctx, ev.stop = context.WithCancel(m.ctx)
 	ev.state.Store(&state{})
 	ev.heat.ev = ev
@@ -147,7 +147,7 @@ func (w *watcher) Close() {
 	delete(w.ev.watchers, w)
 	w.ev.mu.Unlock()
 	if open {
-		w.ev.m.unpin(w.ev)
+		w.ev.mirror.unpin(w.ev)
 	}
 }
 

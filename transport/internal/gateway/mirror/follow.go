@@ -45,14 +45,14 @@ func (f *follower) run() {
 		f.step()
 		switch st := f.state.Load(); {
 		case st.status == loading, st.status == gone:
-			f.m.dropIfIdle(f.event, 0)
+			f.mirror.dropIfIdle(f.event, 0)
 		case st.status == published && st.staleSince.IsZero(): // during an outage it could not be loaded again
-			f.m.dropIfIdle(f.event, idleTimeout)
+			f.mirror.dropIfIdle(f.event, idleTimeout)
 		}
 	}
-	f.m.mu.Lock()
-	f.m.drop(f.event)
-	f.m.mu.Unlock()
+	f.mirror.mu.Lock()
+	f.mirror.drop(f.event)
+	f.mirror.mu.Unlock()
 	f.signalWatchers()
 }
 
@@ -88,7 +88,7 @@ func (f *follower) refresh() {
 	r := f.next
 	f.current = r
 	f.next = nil
-	r.writes = f.m.writes.Count()
+	r.writes = f.mirror.writes.Count()
 	f.mu.Unlock()
 
 	r.err = f.update(f.ctx, false, r.writes)
@@ -96,7 +96,7 @@ func (f *follower) refresh() {
 		r.err = f.update(f.ctx, false, r.writes)
 	}
 	if f.state.Load().status == loading {
-		f.m.events.CompareAndDelete(f.id, f.event) // so that later readers do not get this error
+		f.mirror.events.CompareAndDelete(f.id, f.event) // so that later readers do not get this error
 	} else {
 		f.mu.Lock()
 		f.current = nil
@@ -122,7 +122,7 @@ func (f *follower) update(ctx context.Context, wait bool, writes uint64) error {
 	within, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	st := *old
-	res, err := f.m.src.Seats(within, req)
+	res, err := f.mirror.src.Seats(within, req)
 	if err == nil {
 		err = f.apply(&st, &res)
 	}
@@ -154,7 +154,7 @@ func (f *follower) update(ctx context.Context, wait bool, writes uint64) error {
 // fail marks the event as stale, and schedules a retry.
 func (f *follower) fail(st *state, since time.Time, err error) {
 	if f.backoff == 0 && !errors.Is(err, engine.ErrNoQuorum) { // the link logs an outage once for all events
-		f.m.log.Warn("an event's seats could not be read from the upstream", "event_id", f.id, "error", err)
+		f.mirror.log.Warn("an event's seats could not be read from the upstream", "event_id", f.id, "error", err)
 	}
 	if st.staleSince.IsZero() {
 		st.staleSince = since
@@ -209,7 +209,7 @@ func (f *follower) replaceTable(st *state, res *SeatsResponse) error {
 	defer cancel()
 
 	// Build the new table on its chart, and make room for it in memory.
-	l, err := f.m.layouts.get(ctx, f.m.src, f.id, res.Snapshot.Chart)
+	l, err := f.mirror.layouts.get(ctx, f.mirror.src, f.id, res.Snapshot.Chart)
 	if err != nil {
 		return err
 	}
@@ -217,7 +217,7 @@ func (f *follower) replaceTable(st *state, res *SeatsResponse) error {
 	if err != nil {
 		return err
 	}
-	if err := f.m.reserve(f.event, l); err != nil {
+	if err := f.mirror.reserve(f.event, l); err != nil {
 		return err
 	}
 	seen = slices.DeleteFunc(seen, func(c engine.Cursor) bool { return c.Epoch == res.Epoch })

@@ -37,7 +37,7 @@ func (h *eventHeat) start() {
 		wake := make(chan struct{}, 1)
 		h.wake = wake
 		h.tallies = map[tallyID]*tally{}
-		h.ev.m.goPinned(h.ev, func() { h.run(wake) })
+		h.ev.mirror.goPinned(h.ev, func() { h.run(wake) })
 	}
 }
 
@@ -69,7 +69,7 @@ func (h *eventHeat) run(wake <-chan struct{}) {
 		if st.status == published {
 			// The next report makes up for one that fails, and the follower tells of an outage.
 			if err := h.report(st.table, req, before, asOf); errors.Is(err, errMalformed) {
-				h.ev.m.log.Warn("an event's heat could not be read from the upstream", "event_id", h.ev.id, "error", err)
+				h.ev.mirror.log.Warn("an event's heat could not be read from the upstream", "event_id", h.ev.id, "error", err)
 			}
 		}
 		select {
@@ -153,7 +153,7 @@ func (l *layout) sectionOf(s Sight) int {
 func (h *eventHeat) report(t *table, req HeatRequest, before *reading, asOf time.Time) error {
 	ctx, cancel := context.WithTimeout(h.ev.ctx, heatExpiry)
 	defer cancel()
-	res, err := h.ev.m.src.Heat(ctx, req)
+	res, err := h.ev.mirror.src.Heat(ctx, req)
 	if err != nil || res.Frame == 0 {
 		return err
 	}

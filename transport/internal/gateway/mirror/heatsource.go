@@ -16,25 +16,6 @@ import (
 // This file is the upstream's side of heat (how contested seats are). Each second a gateway reports its sights: what its viewers
 // look at, and how many they are. The upstream counts them as its own viewers, and responds with the event's heat.
 
-// maxLinkSights bounds the sights of one mirror in all events.
-const maxLinkSights = 32 * maxSights
-
-// audience is a mirror's last report about an event, as counted in the upstream's heat. BackendSource.mu guards it.
-type audience struct {
-	epoch  string
-	chart  *chart.Index
-	crowds map[string]*crowd  // by Sight.key
-	frames backend.HeatFrames // nil unless the mirror follows the heat
-	frame  uint64             // of the last response
-	expiry *time.Timer
-}
-
-// crowd is the viewers with one sight.
-type crowd struct {
-	viewer backend.HeatViewer
-	people int
-}
-
 // Heat implements [SeatSource].
 func (s *BackendSource) Heat(ctx context.Context, req HeatRequest) (HeatResponse, error) {
 	ctx = asVisitor(ctx, engine.Local)
@@ -60,6 +41,25 @@ func (s *BackendSource) Heat(ctx context.Context, req HeatRequest) (HeatResponse
 		return HeatResponse{}, nil
 	}
 	return s.nextFrame(ctx, a, req, foci)
+}
+
+// maxLinkSights bounds the sights of one mirror in all events.
+const maxLinkSights = 32 * maxSights
+
+// audience is a mirror's last report about an event, as counted in the upstream's heat. BackendSource.mu guards it.
+type audience struct {
+	epoch  string
+	chart  *chart.Index
+	crowds map[string]*crowd  // by Sight.key
+	frames backend.HeatFrames // nil unless the mirror follows the heat
+	frame  uint64             // of the last response
+	expiry *time.Timer
+}
+
+// crowd is the viewers with one sight.
+type crowd struct {
+	viewer backend.HeatViewer
+	people int
 }
 
 // audience returns the audience that a report replaces, and postpones its expiry. It makes a new audience if the event has none for

@@ -34,7 +34,7 @@ var _ backend.HeatCrowd = (*viewer)(nil)
 func (v *viewer) Look(at engine.Sight) error { return v.LookAs(1, at) }
 
 func (v *viewer) LookAs(people int, at engine.Sight) error {
-	if v.ev.m.ctx.Err() != nil {
+	if v.ev.mirror.ctx.Err() != nil {
 		return engine.ErrClosed
 	}
 	l := v.ev.state.Load().table.layout

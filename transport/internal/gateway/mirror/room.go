@@ -166,8 +166,8 @@ var stampSeed = maphash.MakeSeed()
 
 // Stamp returns a hash of what the holder of subscription n can change while waiting, so that the hub notices a change.
 func (v roomView) Stamp(n uint32) uint64 {
-	if f := v.r.followers[n]; f != nil && f.wish != "" {
-		return maphash.String(stampSeed, f.wish)
+	if f := v.r.followers[n]; f != nil && f.preferences != "" {
+		return maphash.String(stampSeed, f.preferences)
 	}
 	return 0
 }

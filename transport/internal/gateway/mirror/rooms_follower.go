@@ -38,16 +38,16 @@ type ticketFollower struct {
 
 	// fetched is the whole position. For a ticket that queues, it is dropped once the room's progress document is as new, and the
 	// position is then computed from that. Otherwise nil means that the ticket does not exist.
-	fetched  *engine.Place
-	state    engine.QueueState
-	entrant  string
-	position progress.Ticket
-	line     unique.Handle[lineName]
-	wish     string // the holder's seat request, packed: its lists and map would double a follower's size
-	origin   origin
-	version  uint64 // of the waiting room; the position is at least as new
-	needs    uint64 // a position older than this version is of no use; >= version
-	due      urgency
+	fetched     *engine.Place
+	state       engine.QueueState
+	entrant     string
+	position    progress.Ticket
+	line        unique.Handle[lineName]
+	preferences string // the holder's seat request, packed: its lists and map would double a follower's size
+	origin      origin
+	version     uint64 // of the waiting room; the position is at least as new
+	needs       uint64 // a position older than this version is of no use; >= version
+	due         urgency
 
 	series                bool
 	nothingLeft, saleOver bool // as fetched; for events that the document does not list
@@ -68,12 +68,12 @@ func (f *ticketFollower) set(found *FoundPosition) {
 	f.series = len(p.Events) > 0
 	f.nothingLeft = p.NothingLeft
 	f.saleOver = p.SaleOver
-	var wish link.Packer
+	var preferences link.Packer
 	if p.Request != nil || p.HasEmail {
-		wishFields(&wish, p)
+		preferenceFields(&preferences, p)
 	}
 	f.line = unique.Make(lineName{p.Channel, p.LineID})
-	f.wish = string(wish.Data)
+	f.preferences = string(preferences.Data)
 }
 
 func (f *ticketFollower) queues() bool {
@@ -103,8 +103,8 @@ func (f *ticketFollower) compute(d *progress.Document, lobby int) engine.Place {
 		Phase: d.Phase, OpensAt: d.OpensAt, Paused: d.Paused, PausedReason: d.PausedReason, Message: d.Message, RatePerMinute: d.RatePerMinute,
 		Channel: f.line.Value().channel, LineID: f.line.Value().id,
 	}
-	if f.wish != "" {
-		wishFields(link.Unpacker([]byte(f.wish)), &p)
+	if f.preferences != "" {
+		preferenceFields(link.Unpacker([]byte(f.preferences)), &p)
 	}
 	if f.state == engine.QueueLobby {
 		p.Epoch = f.origin.epoch.Value()

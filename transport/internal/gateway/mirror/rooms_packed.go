@@ -92,15 +92,15 @@ func (f *FoundPosition) fields(c *link.Packer, ticket string, last *FoundPositio
 	c.TextLike(&p.LineID, like.LineID)
 	c.Text(&p.HoldID, (*string)(&p.NoHold))
 	c.Flags(&p.TypesDropped)
-	wishFields(c, p)
+	preferenceFields(c, p)
 	if link.PackPresent(c, &p.Guaranteed) {
 		link.PackNumber(c, p.Guaranteed)
 	}
 }
 
-// wishFields encodes or decodes what a holder can change while waiting: their request for seats, and whether they have given a mail
-// address. Equal values have equal bytes.
-func wishFields(c *link.Packer, p *engine.Place) {
+// preferenceFields encodes or decodes what a holder can change while waiting: their request for seats, and whether they have given a
+// mail address. Equal values have equal bytes.
+func preferenceFields(c *link.Packer, p *engine.Place) {
 	c.Flags(&p.HasEmail)
 	if !link.PackPresent(c, &p.Request) {
 		return

@@ -95,8 +95,8 @@ func (r *room) askProgress(ticket string) (urgent, later []*ticketFollower, err 
 
 	ctx, cancel := context.WithTimeout(r.ctx, callTimeout)
 	defer cancel()
-	u, err := r.mirror.Progress(ctx, ProgressRequest{ticket, since})
-	if err == nil && u.Document == nil {
+	update, err := r.mirror.Progress(ctx, ProgressRequest{ticket, since})
+	if err == nil && update.Document == nil {
 		err = errMalformedPositions
 	}
 
@@ -106,18 +106,18 @@ func (r *room) askProgress(ticket string) (urgent, later []*ticketFollower, err 
 		r.since = min(r.since, since)
 		return nil, nil, err
 	}
-	r.since = min(r.since, u.Version)
-	r.takeDocument(&u)
-	if r.unsettled || u.Gap || len(u.Changed) > 0 {
-		urgent, later = r.review(&u)
+	r.since = min(r.since, update.Version)
+	r.takeDocument(&update)
+	if r.unsettled || update.Gap || len(update.Changed) > 0 {
+		urgent, later = r.review(&update)
 	}
 	return urgent, later, nil
 }
 
 // takeDocument replaces the document, unless the upstream is behind an earlier one. The caller holds mu.
-func (r *room) takeDocument(u *engine.LineUpdate) {
-	d := u.Document
-	from := originOf(u.Document.Epoch, u.Basis)
+func (r *room) takeDocument(update *engine.LineUpdate) {
+	d := update.Document
+	from := originOf(update.Document.Epoch, update.Basis)
 	if from.epoch == r.origin.epoch && d.Version < r.doc.Version {
 		return
 	}
@@ -130,14 +130,14 @@ func (r *room) takeDocument(u *engine.LineUpdate) {
 	r.doc = d
 	r.origin = from
 	r.lobby = cmp.Or(d.InLobby, r.lobby)
-	r.skew = time.Until(u.ServerTime)
+	r.skew = time.Until(update.ServerTime)
 }
 
 // review decides which followers must be fetched again. It returns all that are needed at once, and a batch of those that can wait.
 // The caller holds mu.
-func (r *room) review(u *engine.LineUpdate) (urgent, later []*ticketFollower) {
-	changed := make(map[uint32]bool, len(u.Changed))
-	for _, n := range u.Changed {
+func (r *room) review(update *engine.LineUpdate) (urgent, later []*ticketFollower) {
+	changed := make(map[uint32]bool, len(update.Changed))
+	for _, n := range update.Changed {
 		changed[n] = true
 	}
 	r.unsettled = false
@@ -146,7 +146,7 @@ func (r *room) review(u *engine.LineUpdate) (urgent, later []*ticketFollower) {
 		if !f.live() {
 			continue
 		}
-		r.markDue(f, u, changed[f.number])
+		r.markDue(f, update, changed[f.number])
 		r.settle(f)
 		switch f.due {
 		case atOnce:
@@ -171,12 +171,12 @@ func (r *room) review(u *engine.LineUpdate) (urgent, later []*ticketFollower) {
 }
 
 // markDue decides whether an update outdates a follower's position.
-func (r *room) markDue(f *ticketFollower, u *engine.LineUpdate, changed bool) {
+func (r *room) markDue(f *ticketFollower, update *engine.LineUpdate, changed bool) {
 	switch {
 	case changed:
-		f.outdate(u.Version, atOnce)
-	case u.Gap:
-		f.outdate(u.Version, paced)
+		f.outdate(update.Version, atOnce)
+	case update.Gap:
+		f.outdate(update.Version, paced)
 	case f.due == current && f.state == engine.QueueLobby && r.doc.Phase == "line":
 		f.outdate(r.doc.Version, drawn)
 	}

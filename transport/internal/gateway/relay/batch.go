@@ -120,7 +120,7 @@ func (b *batch) readPositions() {
 func (b *batch) claim() {
 	indexes := make([]int, 0, len(b.calls))
 	callers := make([]context.Context, 0, len(b.calls))
-	rs := make([]engine.HoldRequest, 0, len(b.calls))
+	requests := make([]engine.HoldRequest, 0, len(b.calls))
 	for i, c := range b.admit(api.ClaimPermission) {
 		if c == nil {
 			continue
@@ -130,10 +130,10 @@ func (b *batch) claim() {
 		} else {
 			callers = append(callers, c.Context())
 			indexes = append(indexes, i)
-			rs = append(rs, r)
+			requests = append(requests, r)
 		}
 	}
-	b.Batches.HoldAsync(b.times, callers, rs, func(k int, r *engine.HoldRequest, res engine.HoldResult) {
+	b.Batches.HoldAsync(b.times, callers, requests, func(k int, r *engine.HoldRequest, res engine.HoldResult) {
 		switch i := indexes[k]; {
 		case res.Err == nil:
 			b.respondWith(i, func(*dispatch.Request) (dispatch.Response, error) { return api.HoldCreated(*res.Hold), nil })

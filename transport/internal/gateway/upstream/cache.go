@@ -50,6 +50,35 @@ func newCache(u *Upstream, max int) *cache {
 	return &cache{upstream: u, max: max, entries: map[cacheKey]*cacheEntry{}}
 }
 
+// get returns a response that is fresh and shows the caller's writes, or else one that is marked stale.
+func (c *cache) get(ctx context.Context, key cacheKey) (cached, error) {
+	minWrite := c.upstream.Writes.Of(ctx)
+	for waited := false; ; waited = true {
+		old, f := c.lookUp(key, minWrite)
+		if f == nil {
+			return old, nil
+		}
+		var staleTimeout <-chan time.Time
+		if old.shareable {
+			staleTimeout = time.After(staleWait - time.Since(f.begun))
+		}
+		if !waited {
+			defer timing.Begin(ctx, timing.Upstream).End()
+		}
+		select {
+		case <-ctx.Done():
+			return old, ctx.Err()
+		case <-staleTimeout:
+			old.stale = true
+			return old, nil
+		case <-f.done:
+			if f.writes >= minWrite {
+				return f.copy, f.err
+			}
+		}
+	}
+}
+
 type cacheKey struct {
 	target, coding string
 	immutable      bool // a response is never revalidated
@@ -95,35 +124,6 @@ func keyOf(r *dispatch.Request) (cacheKey, bool) {
 		usual = err == nil
 	}
 	return cacheKey{target: target, coding: content.AcceptedEncoding(r.Header.Values("Accept-Encoding"), response.Zstd, response.Gzip)}, usual && wantsJSON
-}
-
-// get returns a response that is fresh and shows the caller's writes, or else one that is marked stale.
-func (c *cache) get(ctx context.Context, key cacheKey) (cached, error) {
-	minWrite := c.upstream.Writes.Of(ctx)
-	for waited := false; ; waited = true {
-		old, f := c.lookUp(key, minWrite)
-		if f == nil {
-			return old, nil
-		}
-		var staleTimeout <-chan time.Time
-		if old.shareable {
-			staleTimeout = time.After(staleWait - time.Since(f.begun))
-		}
-		if !waited {
-			defer timing.Begin(ctx, timing.Upstream).End()
-		}
-		select {
-		case <-ctx.Done():
-			return old, ctx.Err()
-		case <-staleTimeout:
-			old.stale = true
-			return old, nil
-		case <-f.done:
-			if f.writes >= minWrite {
-				return f.copy, f.err
-			}
-		}
-	}
 }
 
 // lookUp returns the cached response, and nil if it can be served. Otherwise it also returns a fetch to wait for, which it starts if

@@ -42,8 +42,8 @@ type handler = func(*dispatch.Request) (dispatch.Response, error)
 
 // Routes returns the gateway's form of a node's routes.
 func (f *Forwarder) Routes(ofNode []dispatch.Route) (routes []dispatch.Route) {
-	for _, t := range ofNode {
-		routes = append(routes, t.Relayed(keepingCaller(f.handlerOf(t))))
+	for _, route := range ofNode {
+		routes = append(routes, route.Relayed(keepingCaller(f.handlerOf(route))))
 	}
 	return routes
 }
@@ -60,17 +60,17 @@ func keepingCaller(h handler) handler {
 }
 
 // handlerOf chooses how a gateway serves a node's route.
-func (f *Forwarder) handlerOf(t dispatch.Route) handler {
+func (f *Forwarder) handlerOf(route dispatch.Route) handler {
 	switch {
-	case t.IsLong():
+	case route.IsLong():
 		return f.stream
-	case t.Pattern == api.SeatsPath && t.Method == http.MethodGet:
+	case route.Pattern == api.SeatsPath && route.Method == http.MethodGet:
 		return f.seats
-	case t.Pattern == api.DrawChunkPath:
+	case route.Pattern == api.DrawChunkPath:
 		return f.drawChunk
-	case t.Needs == access.See && t.Method == http.MethodGet:
+	case route.Needs == access.See && route.Method == http.MethodGet:
 		return f.shared
-	case t.Method != http.MethodGet && (strings.HasPrefix(t.Pattern, "/v1/keys") || strings.HasSuffix(t.Pattern, "/origins") || t.Pattern == api.GuestRotationPath):
+	case route.Method != http.MethodGet && (strings.HasPrefix(route.Pattern, "/v1/keys") || strings.HasSuffix(route.Pattern, "/origins") || route.Pattern == api.GuestRotationPath):
 		return f.changePolicy
 	}
 	return f.call

@@ -36,7 +36,7 @@ func Calendar(m *mail.Message, site Site, organizer string, now time.Time) strin
 		entry.SetOrganizer("mailto:" + organizer)
 		// The library does not escape a carriage return, so all texts are single lines.
 		entry.SetSummary(stayName(nights))
-		entry.SetDescription(localeOf(m).t.Booking + " " + reference(o))
+		entry.SetDescription(localeOf(m).texts.Booking + " " + reference(o))
 		entry.SetURL(site.eventURL(first.EventID, "", ""))
 		if location := where(first); location != "" {
 			entry.SetLocation(location)

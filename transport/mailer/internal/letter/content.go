@@ -13,7 +13,7 @@ import (
 )
 
 // This file chooses what a message to a buyer or to staff says. A writer fills in a content, which the text and HTML templates then
-// lay out. w.t holds the sentences in the reader's language, and w.m the message's facts. Line cleans text that somebody else has
+// lay out. w.texts holds the sentences in the reader's language, and w.msg the message's facts. Line cleans text that somebody else has
 // entered. Messages about an order are written in order.go.
 
 // content is what the templates lay out, in this order. Each text is one line.
@@ -60,7 +60,7 @@ type eventCard struct {
 type writer struct {
 	content
 	locale
-	m    *mail.Message
+	msg  *mail.Message
 	site Site
 	now  time.Time
 
@@ -73,7 +73,7 @@ type writer struct {
 
 // write fills in the content for the message's kind.
 func (w *writer) write() error {
-	w.Language = w.t.Tag
+	w.Language = w.texts.Tag
 	w.Dir = "ltr"
 	w.Align = "left"
 	w.AlignEnd = "right"
@@ -83,7 +83,7 @@ func (w *writer) write() error {
 		w.AlignEnd = "left"
 	}
 	w.venue()
-	switch m := w.m; {
+	switch m := w.msg; {
 	case isAboutOrder(m):
 		return w.order(&m.Orders[0])
 	case m.Kind == mail.OrderLinks && hasOrders(m):
@@ -110,14 +110,14 @@ func hasOrders(m *mail.Message) bool {
 
 // venue adds the venue's logo, address and legal links.
 func (w *writer) venue() {
-	v := &w.m.Venue
+	v := &w.msg.Venue
 	w.Logo = w.logo()
 	w.Sender = Line(v.Name)
 	w.Address = lines(v.Address)
 	if contact := Line(v.ContactEmail); contact != "" {
 		w.Contact = &link{contact, "mailto:" + url.PathEscape(contact)}
 	}
-	for _, l := range []link{{w.t.Terms, v.TermsURL}, {w.t.Privacy, v.PrivacyURL}} {
+	for _, l := range []link{{w.texts.Terms, v.TermsURL}, {w.texts.Privacy, v.PrivacyURL}} {
 		if u, err := url.Parse(l.URL); err == nil && (u.Scheme == "https" || u.Scheme == "http") {
 			w.Legal = append(w.Legal, link{l.Label, u.String()})
 		}
@@ -129,60 +129,60 @@ func (w *writer) begin(title, topic, intro string) {
 	w.Title = title
 	w.Subject = title
 	if topic != "" {
-		w.Subject += w.t.Colon + topic
+		w.Subject += w.texts.Colon + topic
 	}
-	if name := Line(w.m.Name); name != "" {
-		w.Intro = append(w.Intro, w.fill(w.t.Hello, name))
+	if name := Line(w.msg.Name); name != "" {
+		w.Intro = append(w.Intro, w.fill(w.texts.Hello, name))
 	}
 	w.Intro = append(w.Intro, intro)
 }
 
 // offer writes the message that a waiting list has seats held for the reader.
 func (w *writer) offer() {
-	w.begin(w.t.Offer, eventName(w.m.Event), w.t.OfferIntro)
-	w.held(w.t.OfferEnds, w.t.TypesDropped)
-	w.leadBack(w.t.BookNow, w.t.OfferInShop)
+	w.begin(w.texts.Offer, eventName(w.msg.Event), w.texts.OfferIntro)
+	w.held(w.texts.OfferEnds, w.texts.TypesDropped)
+	w.leadBack(w.texts.BookNow, w.texts.OfferInShop)
 }
 
 // turn writes the message that the reader has been admitted from a waiting room, with or without held seats.
 func (w *writer) turn() {
-	m := w.m
+	m := w.msg
 	if m.Quantity > 0 {
-		w.begin(w.t.Turn, eventName(m.Event), w.t.TurnHeld)
-		w.held(w.t.OfferEnds, w.t.TypesDropped)
-		w.leadBack(w.t.BookNow, w.t.TurnInShop)
+		w.begin(w.texts.Turn, eventName(m.Event), w.texts.TurnHeld)
+		w.held(w.texts.OfferEnds, w.texts.TypesDropped)
+		w.leadBack(w.texts.BookNow, w.texts.TurnInShop)
 		return
 	}
-	why := map[string]string{"no_seats": w.t.NoSeats, "too_expensive": w.t.TooExpensive, "limit": w.t.OverLimit, "not_on_sale": w.t.NotOnSale}
-	choose := w.t.TurnChoose
+	why := map[string]string{"no_seats": w.texts.NoSeats, "too_expensive": w.texts.TooExpensive, "limit": w.texts.OverLimit, "not_on_sale": w.texts.NotOnSale}
+	choose := w.texts.TurnChoose
 	if m.Guaranteed > 0 {
-		choose = w.fill(w.t.TurnKept, strconv.Itoa(m.Guaranteed))
+		choose = w.fill(w.texts.TurnKept, strconv.Itoa(m.Guaranteed))
 	}
-	w.begin(w.t.Turn, eventName(m.Event), strings.TrimSpace(why[m.NoHoldReason]+" "+choose))
-	w.Notices = []string{w.fill(w.t.TurnEnds, w.deadline())}
+	w.begin(w.texts.Turn, eventName(m.Event), strings.TrimSpace(why[m.NoHoldReason]+" "+choose))
+	w.Notices = []string{w.fill(w.texts.TurnEnds, w.deadline())}
 	w.Events = []eventCard{w.event(m.Event)}
-	w.leadBack(w.t.Choose, w.t.TurnInShop)
+	w.leadBack(w.texts.Choose, w.texts.TurnInShop)
 }
 
 // renewal writes the offer to a subscriber to keep their seats for the next season.
 func (w *writer) renewal() {
-	m := w.m
-	w.begin(w.t.Renew, Line(m.Package.DisplayName), w.t.RenewIntro)
-	w.held(w.t.RenewEnds, w.t.RenewTypes)
+	m := w.msg
+	w.begin(w.texts.Renew, Line(m.Package.DisplayName), w.texts.RenewIntro)
+	w.held(w.texts.RenewEnds, w.texts.RenewTypes)
 	if m.Missed > 0 {
-		w.Notices = append(w.Notices, w.t.RenewMissed)
+		w.Notices = append(w.Notices, w.texts.RenewMissed)
 	}
 	w.Events[0].Name = Line(m.Package.DisplayName)
-	w.Events[0].When = w.fill(w.t.FirstDate, w.when(m.Event))
+	w.Events[0].When = w.fill(w.texts.FirstDate, w.when(m.Event))
 	address := w.site.eventURL(m.Event.EventID, "", "") + "&package=" + url.QueryEscape(m.Package.Name) + "#offer=" + url.QueryEscape(m.Link)
-	w.Button = &link{w.t.RenewNow, address}
-	w.Notes = []string{w.t.KeepPrivate}
+	w.Button = &link{w.texts.RenewNow, address}
+	w.Notes = []string{w.texts.KeepPrivate}
 }
 
 // held says what is held, and until when. The places are a plain list, so that nobody takes them for tickets.
 func (w *writer) held(ends, typesDropped string) {
-	card := w.event(w.m.Event)
-	m := w.m
+	card := w.event(w.msg.Event)
+	m := w.msg
 	w.Notices = []string{w.fill(ends, w.deadline())}
 	if m.TypesDropped {
 		w.Notices = append(w.Notices, typesDropped)
@@ -191,64 +191,64 @@ func (w *writer) held(ends, typesDropped string) {
 		card.Held = append(card.Held, strings.Join(nonEmpty(w.place(&t), w.facts(Line(t.Category))), " · "))
 	}
 	w.Events = []eventCard{card}
-	w.Summary = []summaryRow{{Label: w.t.Quantity, Value: strconv.Itoa(m.Quantity)}}
+	w.Summary = []summaryRow{{Label: w.texts.Quantity, Value: strconv.Itoa(m.Quantity)}}
 	if m.Amount != nil {
-		w.Summary = append(w.Summary, summaryRow{Label: w.t.Total, Value: w.money(m.Amount)})
+		w.Summary = append(w.Summary, summaryRow{Label: w.texts.Total, Value: w.money(m.Amount)})
 	}
 }
 
 // leadBack adds the button that leads to an offer or an admission. If the message has no link, it adds the sentence inShop instead.
 func (w *writer) leadBack(label, inShop string) {
-	if w.m.Link == "" { // only their shop can sign this buyer in
+	if w.msg.Link == "" { // only their shop can sign this buyer in
 		w.Intro = append(w.Intro, inShop)
 		return
 	}
-	w.Button = &link{label, w.site.eventURL(w.m.Event.EventID, "offer", w.m.Link)}
-	w.Notes = []string{w.t.KeepPrivate, w.t.NotAsked}
+	w.Button = &link{label, w.site.eventURL(w.msg.Event.EventID, "offer", w.msg.Link)}
+	w.Notes = []string{w.texts.KeepPrivate, w.texts.NotAsked}
 }
 
 // orderLinks writes the message with a link to each of the reader's orders.
 func (w *writer) orderLinks() {
-	w.begin(w.t.Links, w.Sender, w.t.LinksIntro)
-	for i := range w.m.Orders {
-		o := &w.m.Orders[i]
-		card := eventCard{Name: topicOf(o), When: w.when(mainEvent(o)), Note: w.t.Booking + " " + w.isolate(reference(o)), Link: w.orderLink(o)}
+	w.begin(w.texts.Links, w.Sender, w.texts.LinksIntro)
+	for i := range w.msg.Orders {
+		o := &w.msg.Orders[i]
+		card := eventCard{Name: topicOf(o), When: w.when(mainEvent(o)), Note: w.texts.Booking + " " + w.isolate(reference(o)), Link: w.orderLink(o)}
 		if o.IsSpan {
 			card.Name, card.When = w.stayTopic(o)
 		}
 		w.Events = append(w.Events, card)
 	}
-	w.Notes = []string{w.t.KeepPrivate, w.t.NotAsked}
+	w.Notes = []string{w.texts.KeepPrivate, w.texts.NotAsked}
 }
 
 // code writes the message with a guest's confirmation code.
 func (w *writer) code() {
-	w.Code = Line(w.m.Code)
-	w.begin(w.t.Code, w.Code, w.fill(w.t.CodeIntro, eventName(w.m.Event)))
-	w.Notes = []string{w.validity() + " " + w.t.CodePrivate, w.t.NotAsked}
+	w.Code = Line(w.msg.Code)
+	w.begin(w.texts.Code, w.Code, w.fill(w.texts.CodeIntro, eventName(w.msg.Event)))
+	w.Notes = []string{w.validity() + " " + w.texts.CodePrivate, w.texts.NotAsked}
 }
 
 // signIn writes the message with a sign-in link for staff.
 func (w *writer) signIn() {
 	_, w.Sender, _ = strings.Cut(w.site.Console, "://")
-	w.begin(w.t.SignIn, w.Sender, w.t.SignInIntro)
-	w.Button = &link{w.t.SignInButton, w.site.Console + "/console/sign-in#" + url.QueryEscape(w.m.Link)}
-	w.Notes = []string{w.validity() + " " + w.t.SignInPrivate, w.t.NotAsked}
+	w.begin(w.texts.SignIn, w.Sender, w.texts.SignInIntro)
+	w.Button = &link{w.texts.SignInButton, w.site.Console + "/console/sign-in#" + url.QueryEscape(w.msg.Link)}
+	w.Notes = []string{w.validity() + " " + w.texts.SignInPrivate, w.texts.NotAsked}
 }
 
 // validity says how long a code or link is valid. It gives a short time in minutes, because the reader's time zone is unknown.
 func (w *writer) validity() string {
-	if minutes := int(w.m.ExpiresAt.Sub(w.now).Round(time.Minute).Minutes()); minutes >= 2 && minutes <= 120 {
-		return w.fill(w.t.ValidFor, strconv.Itoa(minutes))
+	if minutes := int(w.msg.ExpiresAt.Sub(w.now).Round(time.Minute).Minutes()); minutes >= 2 && minutes <= 120 {
+		return w.fill(w.texts.ValidFor, strconv.Itoa(minutes))
 	}
-	return w.fill(w.t.ValidUntil, w.deadline())
+	return w.fill(w.texts.ValidUntil, w.deadline())
 }
 
 // deadline returns ExpiresAt in the event's time zone, or else in UTC.
 func (w *writer) deadline() string {
-	at := w.m.ExpiresAt.UTC()
-	if w.m.Event != nil {
-		at = at.In(w.m.Event.StartsAt.Location())
+	at := w.msg.ExpiresAt.UTC()
+	if w.msg.Event != nil {
+		at = at.In(w.msg.Event.StartsAt.Location())
 	}
 	zone, _ := at.Zone()
 	if zone == "" || zone[0] == '+' || zone[0] == '-' {

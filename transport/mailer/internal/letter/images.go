@@ -47,9 +47,9 @@ func (w *writer) qrCode(text string, number int) (*Image, error) {
 
 // logo returns nil if the venue has none that can be read.
 func (w *writer) logo() *Image {
-	i := &Image{Name: "logo.png", Type: "image/png", Data: w.m.Logo.Data}
+	i := &Image{Name: "logo.png", Type: "image/png", Data: w.msg.Logo.Data}
 	decode := png.DecodeConfig
-	if w.m.Logo.Type == "image/jpeg" {
+	if w.msg.Logo.Type == "image/jpeg" {
 		i.Name = "logo.jpg"
 		i.Type = "image/jpeg"
 		decode = jpeg.DecodeConfig

@@ -59,7 +59,7 @@ var (
 // It fails if the kind is unknown, or the message lacks what its kind needs.
 func Write(m *mail.Message, site Site, now time.Time) (*Letter, error) {
 	for tickets := maxTickets; ; tickets /= 2 {
-		w := &writer{locale: localeOf(m), m: m, site: site, now: now, ticketsLeft: tickets}
+		w := &writer{locale: localeOf(m), msg: m, site: site, now: now, ticketsLeft: tickets}
 		if err := w.write(); err != nil {
 			return nil, err
 		}

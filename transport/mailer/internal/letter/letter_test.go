@@ -24,7 +24,7 @@ func TestEveryLanguageOfThePageHasAllTexts(t *testing.T) {
 	verbs := regexp.MustCompile(`%.`)
 	for _, file := range files {
 		tag := filepath.Base(file)[:2]
-		own := localeOf(&mail.Message{Language: tag}).t
+		own := localeOf(&mail.Message{Language: tag}).texts
 		if own.Tag != tag || len(strings.Fields(own.Weekdays)) != 7 || len(strings.Fields(own.Months)) != 12 {
 			t.Errorf("%s is missing, or some of its days or months", tag)
 		}
@@ -83,7 +83,7 @@ func TestALargeOrderPointsToItsLink(t *testing.T) {
 
 func TestTicketsForResaleAreNotCalledCancelled(t *testing.T) {
 	m := &mail.Message{Kind: mail.OrderChanged, Orders: []mail.Order{{ForResale: 2, Events: []mail.Event{{}}}}}
-	w := &writer{locale: localeOf(m), m: m}
+	w := &writer{locale: localeOf(m), msg: m}
 	if err := w.write(); err != nil || w.Events[0].Status != english.ForResale || w.Button == nil {
 		t.Errorf("%+v, %v", w, err)
 	}

@@ -19,8 +19,8 @@ import (
 
 // locale formats texts, dates and money for a reader.
 type locale struct {
-	t   *texts
-	tag language.Tag // the language of t, with the reader's region if that is known
+	texts *texts
+	tag   language.Tag // the language of texts, with the reader's region if that is known
 }
 
 // localeOf returns the reader's language if it has texts, or else the venue's, or else English.
@@ -37,7 +37,7 @@ func localeOf(m *mail.Message) locale {
 	return locale{&english, language.English}
 }
 
-func (l locale) rightToLeft() bool { return l.t == &arabic }
+func (l locale) rightToLeft() bool { return l.texts == &arabic }
 
 func (l locale) american() bool { return l.tag.String() == "en-US" }
 
@@ -71,11 +71,11 @@ func (l locale) date(at time.Time) string {
 	if l.american() {
 		return at.Format("Monday, January 2, 2006")
 	}
-	return fmt.Sprintf(l.t.Date, strings.Fields(l.t.Weekdays)[at.Weekday()], at.Day(), strings.Fields(l.t.Months)[at.Month()-1], at.Year())
+	return fmt.Sprintf(l.texts.Date, strings.Fields(l.texts.Weekdays)[at.Weekday()], at.Day(), strings.Fields(l.texts.Months)[at.Month()-1], at.Year())
 }
 
 func (l locale) dateAndTime(at time.Time) string {
-	return fmt.Sprintf(l.t.DateAndTime, l.date(at), l.time(at))
+	return fmt.Sprintf(l.texts.DateAndTime, l.date(at), l.time(at))
 }
 
 func (l locale) time(at time.Time) string {
@@ -100,7 +100,7 @@ func (l locale) money(m *payment.Money) string {
 	}
 	value := l.numbers().Sprint(number.Decimal(float64(m.Amount)/math.Pow10(digits), number.Scale(digits)))
 	switch last, _ := utf8.DecodeLastRuneInString(symbol); {
-	case l.t != &english:
+	case l.texts != &english:
 		return value + "\u00a0" + symbol
 	case unicode.IsLetter(last):
 		return symbol + "\u00a0" + value
@@ -113,7 +113,7 @@ func (l locale) percent(p tax.Percent) string {
 }
 
 func (l locale) numbers() *message.Printer {
-	if l.t == &arabic {
+	if l.texts == &arabic {
 		return message.NewPrinter(language.English) // the same digits as in dates, seats and codes
 	}
 	return message.NewPrinter(l.tag)

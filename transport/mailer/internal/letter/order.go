@@ -13,7 +13,7 @@ import (
 
 // This file writes the messages about an order: its tickets, and later its changes and cancellations. An order may cover several
 // events, its nights. A pass is one QR code for the same seat on several nights, and a span is consecutive nights, such as a hotel
-// stay. A message shows a card for each night that it has news about. w.t holds the sentences in the reader's language.
+// stay. A message shows a card for each night that it has news about. w.texts holds the sentences in the reader's language.
 
 // ticketCard is one ticket or pass as the message shows it.
 type ticketCard struct {
@@ -43,14 +43,14 @@ func (w *writer) order(whole *mail.Order) error {
 	w.receipt(o)
 	w.refunds(o, len(o.Events) < len(whole.Events))
 	if codes > w.ticketsLeft {
-		w.Notices = append(w.Notices, w.fill(w.t.MoreTickets, strconv.Itoa(w.ticketsLeft), strconv.Itoa(codes)))
+		w.Notices = append(w.Notices, w.fill(w.texts.MoreTickets, strconv.Itoa(w.ticketsLeft), strconv.Itoa(codes)))
 	}
 	if o.ForResale > 0 && valid > 0 {
 		w.Notices = append(w.Notices, w.forResale(o))
 	}
 	if all+whole.ForResale > 0 {
 		w.Button = w.orderLink(whole)
-		w.Notes = append(w.Notes, w.t.KeepPrivate)
+		w.Notes = append(w.Notes, w.texts.KeepPrivate)
 	}
 
 	// Add the cards: first the passes, and then each night.
@@ -59,7 +59,7 @@ func (w *writer) order(whole *mail.Order) error {
 	}
 	var err error
 	if len(o.Passes) > 0 {
-		err = w.addCard(eventCard{Name: Line(o.Package.DisplayName), When: w.t.Pass, Where: where(mainEvent(o))}, o.Passes, codes)
+		err = w.addCard(eventCard{Name: Line(o.Package.DisplayName), When: w.texts.Pass, Where: where(mainEvent(o))}, o.Passes, codes)
 	}
 	for i := 0; err == nil && i < len(o.Events); i++ {
 		err = w.addCard(w.night(o, &o.Events[i]), o.Events[i].Tickets, codes)
@@ -106,32 +106,32 @@ func (w *writer) night(o *mail.Order, ev *mail.Event) eventCard {
 	// If the order has no tickets for the night any more, say why.
 	switch {
 	case ev.Exchanged && len(ev.Tickets) == 0:
-		card.Status = w.t.Exchanged
+		card.Status = w.texts.Exchanged
 	case ev.Cancelled:
-		card.Status = w.t.EventIsOff
+		card.Status = w.texts.EventIsOff
 		card.Note = unlimitedLine(ev.CancelReason)
 	case len(ev.Tickets) > 0:
 	case ev.ForResale > 0, len(o.Events) == 1 && o.ForResale > 0:
-		card.Status = w.t.ForResale
+		card.Status = w.texts.ForResale
 	case ev.Resold:
-		card.Status = w.t.Resold
+		card.Status = w.texts.Resold
 	default:
-		card.Status = w.t.TicketsAreVoid
+		card.Status = w.texts.TicketsAreVoid
 	}
 
 	// List the places that were given back for resale.
 	for _, place := range w.places(ev.ResoldPlaces, false) {
-		card.GivenBack = append(card.GivenBack, w.t.Resold+w.t.Colon+place)
+		card.GivenBack = append(card.GivenBack, w.texts.Resold+w.texts.Colon+place)
 	}
 	for _, place := range w.places(ev.ListedPlaces, false) {
-		card.GivenBack = append(card.GivenBack, w.t.ForResale+w.t.Colon+place)
+		card.GivenBack = append(card.GivenBack, w.texts.ForResale+w.texts.Colon+place)
 	}
 
 	// List the night's places that a pass admits to, if they differ from the passes' own places.
 	if places := w.places(ev.Tickets, true); len(places) > 0 && !slices.Equal(places, w.places(o.Passes, false)) {
 		card.Held = places
 		if !o.IsSpan { // the note speaks of a season pass
-			card.Note = w.t.OnPass
+			card.Note = w.texts.OnPass
 		}
 	}
 	return card
@@ -175,59 +175,59 @@ func topicOf(o *mail.Order) string {
 // those nights, and hasOthers says whether the order has tickets for other nights too.
 func (w *writer) introduce(o *mail.Order, tickets int, hasOthers bool) {
 	topic := topicOf(o)
-	changed := w.t.ChangedIntro
+	changed := w.texts.ChangedIntro
 	if o.IsSpan {
 		topic = w.facts(w.stayTopic(o))
 	}
-	if hasOthers && w.m.Kind != mail.EventCancelled {
-		w.Notices = append(w.Notices, w.t.OthersStay)
-		changed = w.t.NightsIntro
+	if hasOthers && w.msg.Kind != mail.EventCancelled {
+		w.Notices = append(w.Notices, w.texts.OthersStay)
+		changed = w.texts.NightsIntro
 	}
-	if w.m.ZoneCorrected {
-		w.begin(w.t.Zone, topic, w.t.ZoneIntro)
+	if w.msg.ZoneCorrected {
+		w.begin(w.texts.Zone, topic, w.texts.ZoneIntro)
 		return
 	}
-	if tickets == 0 && o.ForResale > 0 && w.m.Kind != mail.EventPostponed && w.m.Kind != mail.EventCancelled {
-		w.begin(w.t.Changed, topic, w.forResale(o))
+	if tickets == 0 && o.ForResale > 0 && w.msg.Kind != mail.EventPostponed && w.msg.Kind != mail.EventCancelled {
+		w.begin(w.texts.Changed, topic, w.forResale(o))
 		return
 	}
-	switch w.m.Kind {
+	switch w.msg.Kind {
 	case mail.OrderChanged:
-		w.begin(w.t.Changed, topic, changed)
+		w.begin(w.texts.Changed, topic, changed)
 	case mail.OrderCancelled:
-		w.begin(w.t.Cancelled, topic, w.t.CancelledIntro)
+		w.begin(w.texts.Cancelled, topic, w.texts.CancelledIntro)
 	case mail.EventPostponed:
-		intro := w.t.MovedOneOf // the message does not say which
+		intro := w.texts.MovedOneOf // the message does not say which
 		if len(o.Events) == 1 {
-			intro = w.fill(w.t.MovedIntro, w.when(&o.Events[0]))
+			intro = w.fill(w.texts.MovedIntro, w.when(&o.Events[0]))
 		}
-		w.begin(w.t.Moved, topic, intro)
+		w.begin(w.texts.Moved, topic, intro)
 	case mail.EventCancelled:
 		if off := cancelledEvents(newsOf(o)); len(off) > 0 {
 			topic = eventName(&off[0]) + others(len(off))
 		}
 		if tickets > 0 || hasOthers {
-			w.begin(w.t.CalledOff, topic, w.t.CalledOffOneOf)
+			w.begin(w.texts.CalledOff, topic, w.texts.CalledOffOneOf)
 		} else {
-			w.begin(w.t.CalledOff, topic, w.t.CalledOffIntro)
+			w.begin(w.texts.CalledOff, topic, w.texts.CalledOffIntro)
 		}
 	default:
-		intro := w.t.TicketsIntro
+		intro := w.texts.TicketsIntro
 		if len(o.Passes) > 0 && !o.IsSpan {
-			intro = w.t.PassIntro
+			intro = w.texts.PassIntro
 		}
-		w.begin(w.t.Tickets, topic, intro)
+		w.begin(w.texts.Tickets, topic, intro)
 	}
 }
 
 func (w *writer) forResale(o *mail.Order) string {
-	return w.fill(w.t.ForResaleNote, strconv.Itoa(o.ForResale))
+	return w.fill(w.texts.ForResaleNote, strconv.Itoa(o.ForResale))
 }
 
 func (w *writer) ticket(t *mail.Ticket, number, total int) (card ticketCard, err error) {
 	card = ticketCard{
-		Position: w.fill(w.t.Nth, strconv.Itoa(number), strconv.Itoa(total)), Place: w.place(t),
-		Details: w.facts(Line(t.Category), Line(t.Type), w.money(t.Price)), Name: Line(t.Name), ID: Line(t.TicketID), QRLabel: w.t.QRCode,
+		Position: w.fill(w.texts.Nth, strconv.Itoa(number), strconv.Itoa(total)), Place: w.place(t),
+		Details: w.facts(Line(t.Category), Line(t.Type), w.money(t.Price)), Name: Line(t.Name), ID: Line(t.TicketID), QRLabel: w.texts.QRCode,
 	}
 	if t.QRCode != "" {
 		card.QRCode, err = w.qrCode(t.QRCode, number)
@@ -247,12 +247,12 @@ func (w *writer) place(t *mail.Ticket) string {
 		return w.facts(Line(t.Area))
 	}
 	if t.Area != "" {
-		return w.facts(w.t.Standing, Line(t.Area))
+		return w.facts(w.texts.Standing, Line(t.Area))
 	}
 	var pieces []string
-	row := cmp.Or(map[string]string{"table": w.t.Table, "booth": w.t.Booth, "box": w.t.Box}[t.RowKind], w.t.Row)
-	for _, f := range []fact{{w.t.Section, t.Section}, {row, t.Row}, {w.t.Seat, t.Number}} {
-		isNamedSection := f.Label == w.t.Section && hasWord.MatchString(f.Value)
+	row := cmp.Or(map[string]string{"table": w.texts.Table, "booth": w.texts.Booth, "box": w.texts.Box}[t.RowKind], w.texts.Row)
+	for _, f := range []fact{{w.texts.Section, t.Section}, {row, t.Row}, {w.texts.Seat, t.Number}} {
+		isNamedSection := f.Label == w.texts.Section && hasWord.MatchString(f.Value)
 		isNamedTableOrBox := f.Label == row && t.RowKind != "" && saysItsKind.MatchString(f.Value)
 		if isNamedSection || isNamedTableOrBox {
 			pieces = append(pieces, w.isolate(Line(f.Value)))
@@ -264,7 +264,7 @@ func (w *writer) place(t *mail.Ticket) string {
 }
 
 func (w *writer) orderLink(o *mail.Order) *link {
-	return &link{w.t.ShowTickets, w.site.eventURL(mainEvent(o).EventID, "order", o.Link)}
+	return &link{w.texts.ShowTickets, w.site.eventURL(mainEvent(o).EventID, "order", o.Link)}
 }
 
 func reference(o *mail.Order) string { return Line(cmp.Or(o.Code, o.BookingID)) }

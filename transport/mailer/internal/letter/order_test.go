@@ -61,7 +61,7 @@ func TestNoRefundIsPromisedThatWillNotCome(t *testing.T) {
 		if c.event.Cancelled {
 			m.Kind = mail.EventCancelled
 		}
-		w := &writer{locale: localeOf(m), m: m}
+		w := &writer{locale: localeOf(m), msg: m}
 		if err := w.write(); err != nil || !slices.Equal(w.Notices, c.want) {
 			t.Errorf("%s: %q, %v", name, w.Notices, err)
 		}
@@ -81,7 +81,7 @@ func TestACancelledNightHasItsOwnRefund(t *testing.T) {
 			{StartsAt: time.Date(2030, 5, 3, 0, 0, 0, 0, time.UTC), AllDay: true, Cancelled: true, Refunds: true, Refunded: euros(50)},
 		},
 	}}}
-	w := &writer{locale: localeOf(m), m: m}
+	w := &writer{locale: localeOf(m), msg: m}
 	if err := w.write(); err != nil || !slices.Equal(w.Notices, []string{fmt.Sprintf(english.NightRefundNote, "Friday, 3 May 2030", "€50.00")}) {
 		t.Errorf("%q, %v", w.Notices, err)
 	}

@@ -9,25 +9,25 @@ import (
 )
 
 // This file presents the money of an order in a message to its buyer: a summary of the amounts, and notices about refunds. The
-// engine has computed every amount, and an amount is nil if it does not apply. w.t holds the sentences in the reader's language. An
+// engine has computed every amount, and an amount is nil if it does not apply. w.texts holds the sentences in the reader's language. An
 // order may cover several events, its nights.
 
 // receipt lists what was paid, what comes back, and what remains.
 func (w *writer) receipt(o *mail.Order) {
-	w.Summary = []summaryRow{{Label: w.t.Booking, Value: reference(o)}}
+	w.Summary = []summaryRow{{Label: w.texts.Booking, Value: reference(o)}}
 	add := func(label string, amount *payment.Money, b *tax.Breakdown) {
 		if amount != nil {
 			w.Summary = append(w.Summary, w.withTax(label, amount, b))
 		}
 	}
-	add(w.t.Paid, o.Amount, o.Tax)
-	add(w.t.Refund, o.Refunded, o.RefundedTax)
-	add(w.t.Owed, o.Owed, o.OwedTax)
-	add(w.t.ChargedBack, o.ChargedBack, nil)
-	add(w.t.Total, o.Net, o.NetTax)
-	add(w.t.Kept, o.Kept, nil)
+	add(w.texts.Paid, o.Amount, o.Tax)
+	add(w.texts.Refund, o.Refunded, o.RefundedTax)
+	add(w.texts.Owed, o.Owed, o.OwedTax)
+	add(w.texts.ChargedBack, o.ChargedBack, nil)
+	add(w.texts.Total, o.Net, o.NetTax)
+	add(w.texts.Kept, o.Kept, nil)
 	if slices.ContainsFunc(w.Summary, func(row summaryRow) bool { return len(row.Breakdown) > 0 }) {
-		w.Notes = append(w.Notes, w.t.NoInvoice)
+		w.Notes = append(w.Notes, w.texts.NoInvoice)
 	}
 }
 
@@ -38,11 +38,11 @@ func (w *writer) withTax(label string, total *payment.Money, b *tax.Breakdown) s
 		return row
 	}
 	money := func(amount int64) string { return w.money(&payment.Money{Amount: amount, Currency: total.Currency}) }
-	row.Breakdown = []fact{{w.t.Net, money(b.Net)}}
+	row.Breakdown = []fact{{w.texts.Net, money(b.Net)}}
 	for _, r := range b.Rates {
 		name := w.isolate(Line(r.Name)) + " " + w.isolate(w.percent(r.Percent))
 		if r.Base != b.Net {
-			name += " " + w.fill(w.t.TaxBase, money(r.Base))
+			name += " " + w.fill(w.texts.TaxBase, money(r.Base))
 		}
 		row.Breakdown = append(row.Breakdown, fact{name, money(r.Amount)})
 	}
@@ -56,20 +56,20 @@ func (w *writer) refunds(o *mail.Order, someNights bool) {
 			w.Notices = append(w.Notices, w.fill(text, w.money(amount)))
 		}
 	}
-	if w.m.Kind != mail.Tickets && w.m.Kind != mail.EventPostponed {
+	if w.msg.Kind != mail.Tickets && w.msg.Kind != mail.EventPostponed {
 		if someNights {
 			w.refundsOfNights(o)
 		} else if o.Refunds == (mail.Refunds{}) { // an application has made the message, and has not divided its refunds
-			note(w.t.RefundNote, o.Refunded)
+			note(w.texts.RefundNote, o.Refunded)
 		} else {
-			note(w.t.RefundNote, o.Refunds.Made)
+			note(w.texts.RefundNote, o.Refunds.Made)
 		}
-		note(w.t.RequestedNote, o.Refunds.Requested)
-		note(w.t.ChargedBackNote, o.ChargedBack)
-		note(w.t.OnHoldNote, o.Refunds.OnHold)
+		note(w.texts.RequestedNote, o.Refunds.Requested)
+		note(w.texts.ChargedBackNote, o.ChargedBack)
+		note(w.texts.OnHoldNote, o.Refunds.OnHold)
 	}
-	note(w.t.RefusedNote, o.Refunds.Refused)
-	note(w.t.OwedNote, o.Owed)
+	note(w.texts.RefusedNote, o.Refunds.Refused)
+	note(w.texts.OwedNote, o.Owed)
 	if outlook := w.refundOutlook(o); outlook != "" {
 		w.Notices = append(w.Notices, outlook)
 	}
@@ -79,7 +79,7 @@ func (w *writer) refunds(o *mail.Order, someNights bool) {
 func (w *writer) refundsOfNights(o *mail.Order) {
 	for i := range o.Events {
 		if ev := &o.Events[i]; ev.Refunded != nil {
-			w.Notices = append(w.Notices, w.fill(w.t.NightRefundNote, w.when(ev), w.money(ev.Refunded)))
+			w.Notices = append(w.Notices, w.fill(w.texts.NightRefundNote, w.when(ev), w.money(ev.Refunded)))
 		}
 	}
 }
@@ -87,16 +87,16 @@ func (w *writer) refundsOfNights(o *mail.Order) {
 // refundOutlook returns what a cancellation means for money that has no refund so far, or "". The cancellation of an event may
 // be sent before its refunds are recorded, and need not have any.
 func (w *writer) refundOutlook(o *mail.Order) string {
-	if w.m.Kind == mail.OrderCancelled && o.Amount != nil && o.Refunded == nil && o.Owed == nil && o.ChargedBack == nil {
-		return w.t.AskForRefund
+	if w.msg.Kind == mail.OrderCancelled && o.Amount != nil && o.Refunded == nil && o.Owed == nil && o.ChargedBack == nil {
+		return w.texts.AskForRefund
 	}
 	unrefunded := slices.DeleteFunc(cancelledEvents(o), func(ev mail.Event) bool { return !ev.Refundable })
-	if w.m.Kind != mail.EventCancelled || len(unrefunded) == 0 {
+	if w.msg.Kind != mail.EventCancelled || len(unrefunded) == 0 {
 		return ""
 	}
 	// A chargeback may replace the refund, and a provider that has refused one refund is likely to refuse the next.
 	if o.ChargedBack != nil || o.Refunds.Refused != nil || slices.ContainsFunc(unrefunded, func(ev mail.Event) bool { return !ev.Refunds }) {
-		return w.t.AskForRefund
+		return w.texts.AskForRefund
 	}
-	return w.t.RefundsFollow
+	return w.texts.RefundsFollow
 }

@@ -19,7 +19,7 @@ func (w *writer) stay(whole *mail.Order, codes int) error {
 			return err
 		}
 	} else if void := voidNights(whole); len(void) > 0 {
-		card := eventCard{Name: stayName(slices.Concat(void...)), When: w.whenOfAll(void), Where: where(mainEvent(whole)), Status: w.t.TicketsAreVoid}
+		card := eventCard{Name: stayName(slices.Concat(void...)), When: w.whenOfAll(void), Where: where(mainEvent(whole)), Status: w.texts.TicketsAreVoid}
 		w.Events = append(w.Events, card)
 	}
 
@@ -45,7 +45,7 @@ func (w *writer) passCard(o *mail.Order) eventCard {
 		return card
 	}
 	for _, same := range stretchesOf(o, placesOf) {
-		card.Held = append(card.Held, w.whenOf(same)+w.t.Colon+placesOf(&same[0]))
+		card.Held = append(card.Held, w.whenOf(same)+w.texts.Colon+placesOf(&same[0]))
 	}
 	return card
 }
@@ -55,7 +55,7 @@ func (w *writer) needsOwnCard(ev *mail.Event) bool {
 	if hasOwnCodes(ev) {
 		return true
 	}
-	isMoved := w.m.Kind == mail.EventPostponed && len(ev.Tickets) > 0
+	isMoved := w.msg.Kind == mail.EventPostponed && len(ev.Tickets) > 0
 	return !ev.Unchanged && !ev.Exchanged && (isMoved || ev.Cancelled || isGivenBack(ev))
 }
 

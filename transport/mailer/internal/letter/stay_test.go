@@ -62,7 +62,7 @@ func TestAStayIsOneCard(t *testing.T) {
 		},
 		"in a list of orders": {aboutStay(mail.OrderLinks, nightIn(3, "101"), nightIn(4, "101")), "Inn|" + fri + " – " + sat + "||[]|0"},
 	} {
-		w := &writer{locale: localeOf(c.m), m: c.m, ticketsLeft: 10}
+		w := &writer{locale: localeOf(c.m), msg: c.m, ticketsLeft: 10}
 		if err := w.write(); err != nil {
 			t.Fatal(err)
 		}
