@@ -56,7 +56,7 @@ func TestBuyerUsesUpOnlyItsOwnShares(t *testing.T) {
 	more := `"best":{"quantity":1}`
 	h.claim(testEventID, "ann", more, ann).fails(409, "limit_exceeded").field("at_a_time", true)
 
-	extend := held.location()+"/extend"
+	extend := held.location() + "/extend"
 	body := fmt.Sprintf(`{"ttl_seconds":60,"fencing_token":%v}`, held.at("fencing_token"))
 	for batch := range 2 {
 		frames := make([]string, 600)

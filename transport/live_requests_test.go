@@ -25,7 +25,7 @@ func TestARequestIsFollowedThroughAPresale(t *testing.T) {
 		general.follow(1, "ticket", h.queueUp(2)[0])
 		general.next("queue").field("line_id", nil)
 		joined := h.post(testEvent+"/queue", `{"holder_id":"ann","channel_key":"fans-only"}`).is(201)
-		place := "/v1/queue/"+joined.str("ticket")
+		place := "/v1/queue/" + joined.str("ticket")
 		line := joined.str("line_id")
 		room := testRoom + "?line=" + line
 		h.patch(room, `{"state":"paused"}`).is(200)

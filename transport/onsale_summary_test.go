@@ -54,8 +54,8 @@ func TestSellOutIsExpectedOnlyIfTheLineWantsWhatIsLeft(t *testing.T) {
 func TestDemandOfASharedRoomIsForAllItsNights(t *testing.T) {
 	h := newServer(t, withClock)
 	settings := fmt.Sprintf(`,"series":"run","onsale_at":%q,"waiting_room":{"max_active":100,"new_per_minute":1,"scope":"series"}`, time.Now().Add(time.Hour).Format(time.RFC3339))
-	first := "/v1/events/"+h.event("2030-06-01", settings)
-	second := "/v1/events/"+h.event("2030-06-02", settings)
+	first := "/v1/events/" + h.event("2030-06-01", settings)
+	second := "/v1/events/" + h.event("2030-06-02", settings)
 	h.post(first+"/queue", `{"holder_id":"ada"}`).is(201)
 	h.post(second+"/queue", `{"holder_id":"bob"}`).is(201)
 	// Two admissions take two minutes, with the margins of a pace that is not measured yet.

@@ -50,8 +50,8 @@ func TestOriginOfAVenue(t *testing.T) {
 		socket.ask("%s", frameOf(2, "POST", "/v1/reservations", claim(arenaEventID))).fails(404, "unknown_event")
 	}
 	confined("X-None: 1") // a server without keys trusts its callers
-	admin := "Authorization: Bearer "+h.keyFor(access.Admin).Secret
-	arena := "Authorization: Bearer "+h.keyFor(access.Shop, "arena").Secret
+	admin := "Authorization: Bearer " + h.keyFor(access.Admin).Secret
+	arena := "Authorization: Bearer " + h.keyFor(access.Shop, "arena").Secret
 	confined(admin)
 	confined("Authorization: Bearer " + h.keyFor(access.Shop, "hall", "arena").Secret)
 

@@ -124,7 +124,7 @@ func TestAWriteGivesUpItsTurnAtTheLog(t *testing.T) {
 func TestCheapReadsTakeNoTurn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newServer(t).unchecked()
-		hold := "/v1/reservations/"+h.hold("s1")
+		hold := "/v1/reservations/" + h.hold("s1")
 		shop := h.keyOf(access.Shop, "hall")
 		takeAll(h.budget().Turns, hallParty, 1)
 		c := h.dial("", shop)

@@ -269,7 +269,7 @@ func (o ownWithKeys) Access() *access.Access { return o.keys }
 
 func TestNewerMethodsKeepAuthentication(t *testing.T) {
 	e := enginetest.Open(t)
-	call := "GET /v1/events/"+enginetest.Hall(t, e)+"/vouchers"
+	call := "GET /v1/events/" + enginetest.Hall(t, e) + "/vouchers"
 	admin := adminKey(t, e)
 	for _, c := range []struct {
 		engine transport.Engine

@@ -14,12 +14,15 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file is the model for adding a waiting room to events ("nights") that are already on sale. One ChangeEvent command gives the room
+// to several nights, and must change all of them or none. The random steps are in added_room_steps.go.
+
 const (
 	rushNights = 12  // the most that a Rush creates
 	rushSeats  = 400 // of each night; every claim takes another one
 )
 
-// Rush has nights that go on sale without a waiting room and get one later, with their model.
+// Rush is one test run: two replicas of nights that go on sale without a waiting room and get one later, and the model of those nights.
 type Rush struct {
 	property.Dice
 	*twins[*machine.Seats]
@@ -33,26 +36,30 @@ type Rush struct {
 	holds       []*rushHold
 }
 
+// rushNight is the model of one event.
 type rushNight struct {
 	no, version                uint32
-	title, roomText            string // the two parts of its settings
+	title, roomText            string // its settings are these two texts, joined
 	onsale                     int64
 	rules                      inventory.Rules
-	room                       *rushRoom // nil: it has none
+	room                       *rushRoom // nil if the night has no waiting room
 	booked, cancelled, deleted bool
 }
 
+// rushRoom is the model of a waiting room.
 type rushRoom struct {
 	id     string
 	config waitroom.Config
 	events []uint32 // in the order in which they have got the room, including deleted ones
 }
 
+// plannedChange is a command that a node has built, and that may be stale by the time it reaches the log.
 type plannedChange struct {
 	cmd     boxoffice.ChangeEvent
-	version uint32 // in its first successful result; 0: it has had none
+	version uint32 // the settings' version in its first successful result, or 0 before that
 }
 
+// rushHold is a successful claim, kept so that it can be retried and booked.
 type rushHold struct {
 	cmd    shard.Hold
 	number uint32
@@ -73,7 +80,7 @@ func NewRush(d property.Dice) (*Rush, error) {
 	return r, cmp.Or(err, r.createNight(), r.createNight(), r.createNight())
 }
 
-// meta returns the night's settings with that part about its room.
+// meta returns the night's settings, with roomText as the section that describes its waiting room.
 func (n *rushNight) meta(roomText string) []byte { return []byte(n.title + roomText + ".") }
 
 func (r *Rush) liveNights() []*rushNight {

@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// These are the random steps of a Rush, which tests adding a waiting room to events ("nights") during their sale. Each step updates the
+// model, and checks that the replicas return the result that the model predicts.
+
 // rushTTL is how long a hold lasts, in ms. No run takes as long.
 const rushTTL = 3_600_000
 
@@ -47,7 +50,8 @@ func (r *Rush) createNight() error {
 
 func (n *rushNight) id() string { return fmt.Sprintf("arena:2030-06-%02d", n.no+1) }
 
-// renameNight makes a change without a room, which moves the room's part of the settings. It may neither gate a night nor open it.
+// renameNight changes a night's title, which shifts the room's section within the settings. Sometimes it tries to switch Rules.Gated
+// instead, which a change without a room must not do.
 func (r *Rush) renameNight() error {
 	n := r.anyNight()
 	c := &boxoffice.ChangeEvent{Event: n.no, OnsaleAt: n.onsale, Rules: n.rules}
@@ -100,6 +104,8 @@ func (r *Rush) planChange() error {
 		open.ID = n.room.id
 	}
 	room.Open = open.Pack()
+
+	// List the other nights that share the room, add some that have none, and rarely name any night at all.
 	rules := inventory.Rules{Gated: true, PerHolder: uint32(2 + r.Roll(3))}
 	for _, other := range r.liveNights() {
 		shares := other.room != nil && other.room.id == open.ID

@@ -12,13 +12,16 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file compares blocks and channels with their model. A block takes seats or standing places off sale, and a channel keeps them for
+// buyers who know its key. The model calls each single seat or standing place a "spot".
+
 const (
 	blockSeats  = 6
 	blockAreas  = 2
 	blockPlaces = 6 // of each area, at first
 )
 
-// BlockHouse tests blocks and channels, which take seats and places off general sale. It has two replicas of one event, and a model.
+// BlockHouse is one test run of blocks and channels: two replicas of one event, and a model.
 type BlockHouse struct {
 	property.Dice
 	*twins[*machine.Seats]

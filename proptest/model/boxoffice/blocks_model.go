@@ -8,6 +8,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This is the model of blocks and channels, which take seats and standing places off general sale. Usher only counts the places of an
+// area, but the model tracks each one as a "spot", just like a seat. A "code" is a seat's number, or an area's number and a count of
+// places packed into one integer.
+
 // spot is a seat, or one place of an area.
 type spot struct {
 	code  uint32 // the seat's number, or the area's code for one place
@@ -21,18 +25,20 @@ type spot struct {
 type blockOrder struct {
 	hold, booking uint32
 	expires       int64
-	spots         []*spot // those of a channel first, in the order in which they were taken
+	spots         []*spot // the channel's spots come first, in the order in which they were taken
 	channel       string  // the channel whose key it was claimed with
 	ofChannel     int     // how many of the spots were taken from the channel
 }
 
+// blockModel is the expected state of the event.
 type blockModel struct {
 	spots    []*spot
 	orders   []*blockOrder
 	channels map[string]bool
-	ages     int
+	ages     int // the highest spot.age so far
 }
 
+// isPlace reports whether code stands for places in an area, rather than a seat.
 func isPlace(code uint32) bool { _, _, inArea := inventory.SplitCode(code); return inArea }
 
 // singleCodes returns a code for each seat and place of a list.
@@ -47,6 +53,7 @@ func singleCodes(list []uint32) (codes []uint32) {
 	return codes
 }
 
+// listOf returns the codes of spots as a hold lists them, with one code for all places of an area.
 func listOf(spots []*spot) (list []uint32) {
 	for _, s := range spots {
 		list = inventory.Union(list, []uint32{s.code})
@@ -54,6 +61,7 @@ func listOf(spots []*spot) (list []uint32) {
 	return list
 }
 
+// open puts the spot back on general sale.
 func (s *spot) open() {
 	s.off = false
 	s.label = inventory.Label{}
@@ -72,12 +80,13 @@ func (m *blockModel) where(match func(*spot) bool) []*spot {
 	return slices.DeleteFunc(slices.Clone(m.spots), func(s *spot) bool { return !match(s) })
 }
 
-// find returns the spots that a buyer of a channel ("": none) gets: the channel's that end first, then those on general sale.
-// It returns false if there are too few.
+// find returns the spots that a claim for list would get. A buyer with a channel's key first gets that channel's spots, the earliest to
+// end first, and then spots on general sale. channel is empty for other buyers. find returns false if there are too few spots.
 func (m *blockModel) find(list []uint32, channel string) (found []*spot, ok bool) {
 	for _, code := range singleCodes(list) {
 		free := m.where(func(s *spot) bool {
-			return s.code == code && s.owner == nil && (!s.off || channel != "" && s.label.Channel == channel) && !slices.Contains(found, s)
+			mayBuy := !s.off || channel != "" && s.label.Channel == channel
+			return s.code == code && s.owner == nil && mayBuy && !slices.Contains(found, s)
 		})
 		if len(free) == 0 {
 			return nil, false
@@ -87,6 +96,7 @@ func (m *blockModel) find(list []uint32, channel string) (found []*spot, ok bool
 	return found, true
 }
 
+// take adds spots to the order.
 func (o *blockOrder) take(spots []*spot) {
 	for _, s := range spots {
 		s.owner = o
@@ -99,7 +109,7 @@ func (o *blockOrder) take(spots []*spot) {
 	}
 }
 
-// give gives seats and places back: first places from the general sale, then those that were taken last.
+// give frees the listed seats and places. In an area, places from the general sale go first, and the last taken before the earlier.
 func (o *blockOrder) give(list []uint32) {
 	for _, code := range singleCodes(list) {
 		for i, s := range slices.Backward(o.spots) {
@@ -152,7 +162,15 @@ func (m *blockModel) expireDue(now int64, seen map[string]int) {
 		}
 	}
 	for _, s := range m.where(func(s *spot) bool { return s.end() <= now }) {
-		seen[map[bool]string{false: "a seat", true: "a place"}[isPlace(s.code)]+map[bool]string{false: " ended free", true: " ended taken"}[s.owner != nil]]++
+		what := "a seat"
+		if isPlace(s.code) {
+			what = "a place"
+		}
+		how := " ended free"
+		if s.owner != nil {
+			how = " ended taken"
+		}
+		seen[what+how]++
 		s.open()
 	}
 }

@@ -10,6 +10,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// These are the random steps of a BlockHouse, which tests blocks and channels. Each step builds a command, predicts its error in want,
+// applies it to the replicas, and updates the model if it succeeds. A "spot" is one seat or one standing place in the model, and an
+// "order" is a hold or a booking.
+
 // Actions returns the steps for property.Repeat. A step that is listed twice is twice as likely.
 func (h *BlockHouse) Actions() map[string]func() error {
 	return map[string]func() error{
@@ -48,6 +52,7 @@ func (h *BlockHouse) someSeatIsTaken(list []uint32) bool {
 	return slices.ContainsFunc(list, func(seat uint32) bool { return h.spots[seat].owner != nil })
 }
 
+// block blocks random seats and places, or allots them to a channel.
 func (h *BlockHouse) block() error {
 	c := &shard.Restrict{Label: h.someLabel(), Key: h.NewKey()}
 	c.Seats, c.Places = h.randomSeats()
@@ -68,6 +73,8 @@ func (h *BlockHouse) block() error {
 	if !done {
 		return err
 	}
+
+	// Update the model. A seat that was already off sale gets the new label, but does not count as changed.
 	changed := len(spots)
 	for _, seat := range c.Seats {
 		spots = append(spots, h.spots[seat])
@@ -80,6 +87,7 @@ func (h *BlockHouse) block() error {
 	return h.retry(c, &out, changed)
 }
 
+// unblock puts random seats and places back on general sale.
 func (h *BlockHouse) unblock() error {
 	c := &shard.Restrict{Unblock: true, Label: property.Pick(h.Dice, h.spots...).label, Key: h.NewKey()}
 	c.Seats, c.Places = h.randomSeats()
@@ -91,6 +99,8 @@ func (h *BlockHouse) unblock() error {
 	if !done {
 		return err
 	}
+
+	// In an area, a place with exactly the command's label is released first, and otherwise any place of the same channel.
 	changed := 0
 	for _, code := range singleCodes(slices.Concat(c.Seats, c.Places)) {
 		if h.release(code, func(l inventory.Label) bool { return l == c.Label || !isPlace(code) }) ||
@@ -149,6 +159,8 @@ func (h *BlockHouse) changeChart() error {
 	if _, done, err := h.expect(want, &boxoffice.ChangeChart{From: h.event().PlanSum(), Chart: chart, Plan: plan, Epoch: key.Hash, Meta: []byte("1"), Key: key}); !done {
 		return err
 	}
+
+	// Resize the model's area in the same way.
 	for len(h.where(inArea)) < capacity {
 		h.spots = append(h.spots, &spot{code: place})
 	}
@@ -162,6 +174,7 @@ func (h *BlockHouse) changeChart() error {
 	return nil
 }
 
+// claim holds random seats and places, with or without a channel's key.
 func (h *BlockHouse) claim() error {
 	o := &blockOrder{channel: h.someChannel(), expires: h.now + 5*minute}
 	list := slices.Concat(h.randomSeats())

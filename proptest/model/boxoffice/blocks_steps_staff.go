@@ -9,6 +9,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// These steps of a BlockHouse change an existing order, which is a hold or a booking. They check that the order takes its seats and
+// places ("spots") from the right source, a channel or the general sale, and returns them there.
+
 // shrinkHold gives back one seat or place of a hold, without a key. Now and then it tries to add some instead.
 func (h *BlockHouse) shrinkHold() error {
 	o := h.someOrder(false)
@@ -42,6 +45,8 @@ func (h *BlockHouse) exchange() error {
 	if from == to[0] || !isPlace(to[0]) && slices.Contains(listOf(o.spots), to[0]) {
 		return nil
 	}
+
+	// Build the command. It states whether the new ticket comes from the channel, and is stale if that statement is wrong.
 	c := h.changeOf(o, boxoffice.ActionExchange, from)
 	c.Changes[0].Seat = to[0]
 	c.Channel = h.someChannel()
@@ -57,6 +62,8 @@ func (h *BlockHouse) exchange() error {
 	if property.OneIn(h.Dice, 2) {
 		c.Payment = boxoffice.Payment{Amount: 100, Currency: [3]byte{'E', 'U', 'R'}, Method: []byte("bank"), TTL: minute}
 	}
+
+	// Apply the command, and update the model once the exchange is complete.
 	_, done, err := h.expect(want, c)
 	if done && c.Payment.Amount > 0 {
 		done, err = h.settle(&c.Payment)

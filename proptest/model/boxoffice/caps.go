@@ -15,20 +15,23 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// CapHouse is an event whose ticket types have dates and caps, with their model. It uses the replicas, the clock and the provider of a
-// House, and none of its steps.
+// This file is the model of limits on ticket types. A type such as "early" may be on sale only between two dates, and may have a cap on
+// its number of tickets. The model knows the type of every held or sold ticket. The empty name is the default type, which has no limit.
+
+// CapHouse is one test run of ticket types with dates and caps. It uses the replicas, the clock and the payment provider of a House, but
+// none of its steps.
 type CapHouse struct {
 	*House
 	limits  inventory.TypeLimits
-	granted map[uint32][]string // the type of each ticket, by hold, also if that has ended
-	wishes  map[uint32][]string // the same, by waiting party
+	granted map[uint32][]string // the type of each ticket, by hold, including holds that have ended
+	wishes  map[uint32][]string // the types that each party on the waiting list wants
 	sales   map[uint32]*sale    // by booking, unless that is cancelled
 }
 
-// sale has the tickets of a booking.
+// sale is the model of a booking's ticket types.
 type sale struct {
 	types   []string // by index; empty once a ticket is cancelled or resold
-	move    uint32   // that is being paid; 0: none
+	move    uint32   // the number of the exchange whose payment is open, or 0
 	pending []string // the types after that move; nil if it can no longer succeed
 }
 
@@ -74,7 +77,8 @@ func (h *CapHouse) issued(name string) (n int) {
 	return n
 }
 
-// predict returns the rejection of somebody who has some tickets and wants others instead. Its Err is nil if they may have them.
+// predict returns the expected outcome when a buyer trades tickets of the types in has for the types in wanted. Its Err is nil if the
+// limits allow that. If dated is false, only the caps apply.
 func (h *CapHouse) predict(wanted, has []string, dated bool) inventory.Outcome {
 	for i, l := range h.limits {
 		gain := countType(wanted, l.Name) - countType(has, l.Name)

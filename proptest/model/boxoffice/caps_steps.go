@@ -13,6 +13,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// These are the random steps of a CapHouse, which tests the dates and caps of ticket types. Most steps draw a type for each ticket, ask
+// predict for the expected outcome, and call try with a function that updates the model if the command succeeds.
+
 const ticketPrice = 1000 // of every type
 
 func (h *CapHouse) randomTypes(n uint32) (types []string) {
@@ -22,7 +25,7 @@ func (h *CapHouse) randomTypes(n uint32) (types []string) {
 	return types
 }
 
-// typeTerms returns the terms for tickets. Only neighbors share an element, so that a type can have several.
+// typeTerms returns the terms for tickets of these types. Only adjacent tickets are merged, so that a type can be listed more than once.
 func typeTerms(types []string) (t boxoffice.EventTerms) {
 	for i, name := range types {
 		switch {
@@ -137,7 +140,8 @@ func (h *CapHouse) answerAll() (err error) {
 	return err
 }
 
-// answer takes the next step of a payment. A late one whose seats are free must be booked, unless a cap is in its way.
+// answer lets the provider take the next step of a payment. A payment that arrives after its hold has expired must be booked if the seats
+// are still free, unless that would exceed a cap.
 func (h *CapHouse) answer(c shard.CheckoutInfo, outcome providerOutcome) error {
 	r, err := h.provider.answer(&c, outcome)
 	if err != nil {
@@ -187,7 +191,7 @@ func (h *CapHouse) joinWithTypes() error {
 	return h.try(inventory.Outcome{}, command.Envelope{Cmd: c}, func(out *shard.Result) { h.wishes[out.Number] = types })
 }
 
-// someTicket returns a random booking, and a command that names one of its valid tickets, or none if it has none.
+// someTicket returns a random booking, or nil, and a command for one of its valid tickets. Changes is nil if there is no such ticket.
 func (h *CapHouse) someTicket(action boxoffice.Action) (*sale, *boxoffice.ChangeTickets) {
 	c := &boxoffice.ChangeTickets{Action: action, Settings: h.settings}
 	if len(h.sales) == 0 {
@@ -197,6 +201,8 @@ func (h *CapHouse) someTicket(action boxoffice.Action) (*sale, *boxoffice.Change
 	s := h.sales[c.Booking]
 	c.Hold = h.event().Booking(c.Booking).Hold
 	c.From = h.First.Office.Tickets(0, c.Booking)
+
+	// The office stores no ticket list until the first change, so the command brings the list as it was sold.
 	if c.From.Revision == 0 {
 		for _, p := range h.typedPlaces(h.event().BookingSeats(c.Booking), s.types) {
 			t := boxoffice.SoldTicket(p.Seat)

@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file compares a House's replicas with its model: bookings, check-ins and the waiting list after each step, and the money at the
+// end of the run.
+
 // Verify checks what must hold after each step. It reads from the second replica, which may have to go to its archive for that.
 func (h *House) Verify() error {
 	if err := h.Check(); err != nil {
@@ -45,7 +48,9 @@ func (h *House) compareBookings(m *machine.Seats) error {
 	return nil
 }
 
+// compareBooking compares what the office stores about booking n with the model's booking b.
 func (h *House) compareBooking(o *boxoffice.Office, n uint32, b *booking) error {
+	// Check the price and the name of each ticket.
 	want := places(b.tickets)
 	if got, listed := o.Places(0, n); listed && !slices.Equal(got, want) {
 		return fmt.Errorf("it has paid for %v, want %v", got, want)
@@ -55,8 +60,12 @@ func (h *House) compareBooking(o *boxoffice.Office, n uint32, b *booking) error 
 			return fmt.Errorf("seat %d has the name %q, want %q", p.Seat, name, b.tickets[i].name)
 		}
 	}
+
+	// Check the order and its mail log, and that searches find the order.
 	order := o.Order(0, n)
-	if dated := order.TermsAt > 0 && order.TermsAt <= h.now; order.BuyerName != b.buyer || !slices.Equal(order.Terms, b.terms) || !order.Imported && dated != (b.terms != nil) {
+	dated := order.TermsAt > 0 && order.TermsAt <= h.now
+	wrongDate := !order.Imported && dated != (b.terms != nil) // accepted terms have a date, unless they were imported
+	if order.BuyerName != b.buyer || !slices.Equal(order.Terms, b.terms) || wrongDate {
 		return fmt.Errorf("its order is %+v, want the buyer %q and the terms %v", order, b.buyer, b.terms)
 	}
 	if b.buyer != "" && !slices.Contains(o.FindOrders(&boxoffice.OrderQuery{Name: b.buyer, Budget: 1000}, nil, nil), boxoffice.OrderAt{Booking: n}) {
@@ -71,6 +80,8 @@ func (h *House) compareBooking(o *boxoffice.Office, n uint32, b *booking) error 
 			return fmt.Errorf("its order %q is found in %v", b.order, found)
 		}
 	}
+
+	// Check the tickets that are listed for resale, and those that were taken back from it.
 	var open []ticket
 	takenBack := make(map[uint32]int)
 	for _, r := range o.Resales(0, n) {
@@ -92,6 +103,7 @@ func (h *House) compareBooking(o *boxoffice.Office, n uint32, b *booking) error 
 	return nil
 }
 
+// compareDoors checks each check-in, and the counts of the people who have come and who are inside.
 func (h *House) compareDoors(o *boxoffice.Office) error {
 	for _, c := range h.checkins {
 		if got, ok := o.Checkin(0, c.number); !ok || got.Ticket != c.TicketRef || got.Undone != 0 {

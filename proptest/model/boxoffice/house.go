@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file sets up a House, the model test of one event's sale, and has the helpers with which its steps apply commands. A step predicts
+// a command's result from the model, applies the command to two replicas, and then updates the model.
+
 // The house is small, so that it is often sold out.
 const (
 	seats    = 10
@@ -90,8 +93,8 @@ func (h *House) must(c command.Envelope) (shard.Result, error) {
 	return out, err
 }
 
-// expect applies a command of the office, which must be refused with want, or succeed if that is nil. done says that it has
-// succeeded; it is then repeated, which must change nothing.
+// expect applies a box office command, which must be rejected with want, or succeed if want is nil. done reports a success. A successful
+// command is applied a second time, which must change nothing.
 func (h *House) expect(want error, c boxoffice.Command) (out shard.Result, done bool, err error) {
 	out, err = h.apply(command.Envelope{Cmd: c})
 	if err != nil {
@@ -123,6 +126,8 @@ func (h *House) wait() error {
 		}
 		h.now += 3 * inventory.Retention
 	}
+
+	// Expire holds, and run the office's timed work, until nothing is due.
 	for first := true; first || h.First.State.NextDue() <= h.now; first = false {
 		if _, err := h.must(command.Envelope{Cmd: &shard.Expire{Limit: 100}}); err != nil {
 			return err

@@ -12,6 +12,12 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This is the model of a House: every hold, booking and ticket that the box office should know. Steps update it for the direct effects of
+// their commands, and then call follow for the side effects.
+//
+// A "move" gives a booking other seats. A "party" is an entry on the waiting list, and its "offer" is the hold that it gets when seats
+// become free.
+
 // model is what the box office should know.
 type model struct {
 	vouchers map[string]boxoffice.Voucher // the event's voucher list
@@ -23,11 +29,11 @@ type model struct {
 	cancelled bool
 
 	holds    map[uint32]*booking // what a hold would become, by its number
-	bookings map[uint32]*booking // those that are not cancelled, by number
+	bookings map[uint32]*booking // the bookings that are not cancelled, by number
 	records  uint32              // booking records that follow has seen
 	resale   []forResale         // the tickets listed for resale, oldest first
-	moves    map[uint32]*move    // that are being paid, by their checkouts
-	parties  map[uint32]*party   // who wait, by number
+	moves    map[uint32]*move    // the moves whose payment is open, by checkout
+	parties  map[uint32]*party   // the parties that still wait, by number
 	checkins []checkin           // entries and exits that count, in order; their tickets may have ended
 	queue    queue
 }
@@ -39,29 +45,31 @@ func newModel() model {
 	}
 }
 
+// booking is the model of a booking, or of the booking that a hold would become.
 type booking struct {
 	tickets  []ticket // seats ascending, then places in the order of their ordinals
 	voucher  bool
 	discount boxoffice.Discount
-	order    string                 // its reference; empty: it has no order
+	order    string                 // the order's reference; empty without an order
 	buyer    string                 // the buyer's name in its order
-	share    boxoffice.PackageShare // of a span; zero: none
-	terms    []string               // that its buyer has accepted
+	share    boxoffice.PackageShare // its share of a multi-night price, or zero
+	terms    []string               // the terms of sale that its buyer has accepted
 	mail     mailLog
 
 	takenBack map[uint32]int // how many entries its resale may list as taken back, by seat or place
 }
 
 type ticket struct {
-	seat uint32 // or place
+	seat uint32 // a seat's number, or the value of place for a standing ticket
 	paid int64
 	name string
 }
 
+// forResale is a ticket that its booking has listed for resale.
 type forResale struct {
 	booking uint32
 	ticket
-	awaits uint32 // the checkout that has bought it, and is not captured yet; 0: none
+	awaits uint32 // the checkout that has bought it but is not captured yet, or 0
 }
 
 type move struct {
@@ -177,6 +185,7 @@ func (h *House) unsoldPlaces() uint32 {
 
 // follow updates the model with the side effects of the last command: new bookings, finished moves and waiting list offers.
 func (h *House) follow() error {
+	// Account for each new booking record. A record either pays for a move or books a hold.
 	e := h.event()
 	for ; h.records < e.Bookings(); h.records++ {
 		n := h.records + 1
@@ -203,6 +212,8 @@ func (h *House) follow() error {
 		}
 		h.sell(n, sold, unsold)
 	}
+
+	// Then handle the payments that have ended, and the seats that have become free.
 	h.followCaptures()
 	if err := h.followMoves(); err != nil {
 		return err

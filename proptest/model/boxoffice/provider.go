@@ -9,18 +9,22 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// This file simulates the payment provider of a House. It records what really happens to the money, so that the end of a run can compare
+// the money that was kept with the tickets that were sold.
+
 // provider is the payment provider. It knows payments by its own ids, as real ones do.
 type provider struct {
 	payments []*payment
 }
 
+// payment is the provider's record of one payment.
 type payment struct {
 	id                           string
 	checkout                     uint32 // that created the payment; its refunds may belong to other checkouts
 	reserved, captured, returned int64
 }
 
-// kept returns how much of everybody's money the organizer has.
+// kept returns the total that was captured and not refunded.
 func (p *provider) kept() (sum int64) {
 	for _, m := range p.payments {
 		sum += m.captured - m.returned
@@ -82,6 +86,7 @@ func (p *provider) answer(c *shard.CheckoutInfo, l providerOutcome) (shard.Settl
 	return r, nil
 }
 
+// begin answers a new charge, and fills in the report r.
 func (p *provider) begin(r *shard.Settle, l providerOutcome) {
 	m := &payment{id: fmt.Sprint("pay", len(p.payments)), checkout: r.Checkout}
 	switch l {
@@ -112,6 +117,7 @@ func (h *House) stepProvider() error {
 	return h.report(&c, providerOutcome(h.Roll(10)))
 }
 
+// report takes the next step of a checkout at the provider, and applies the provider's report to the replicas and the model.
 func (h *House) report(c *shard.CheckoutInfo, l providerOutcome) error {
 	if slices.ContainsFunc(h.resale, func(r forResale) bool { return r.awaits == c.Number }) && property.OneIn(h.Dice, 3) {
 		l = declined // a failed capture would hardly ever meet a resale otherwise

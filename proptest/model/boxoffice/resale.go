@@ -7,7 +7,12 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// sell sells listed seats and places to a booking record. Up to unsold places, which is what the area has left, stay on the list.
+// This is the model of resale. A booking lists a ticket, and its seat goes on sale again. The listing ends when another buyer has paid
+// for that seat. While that buyer's money is only reserved, the listing "awaits" the buyer's checkout, and returns to sale if the capture
+// fails.
+
+// sell marks the listings of these seats and places as sold to the booking record buyer. unsold is the number of standing places that the
+// area still has, and that many of the area's listings stay on sale.
 func (h *House) sell(buyer uint32, codes []uint32, unsold uint32) {
 	for _, code := range codes {
 		seat := code

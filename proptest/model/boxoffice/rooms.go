@@ -14,6 +14,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file has the setup and the helpers that two model tests of waiting rooms share: TourHouse, for a limit per holder over several
+// nights, and GuaranteeHouse, for a room that keeps places for the buyers whom it admits.
+
 // roomHouse is what TourHouse and GuaranteeHouse have in common: two replicas of events behind one waiting room.
 type roomHouse struct {
 	property.Dice
@@ -50,6 +53,7 @@ func (h *roomHouse) addToRoom(event uint32, c waitroom.Config) error {
 	return errors.Join(h.do(&waitroom.OpenRoom{ID: "room", Event: event, Config: c}), h.do(&waitroom.AllowRequests{}))
 }
 
+// do applies a command that must succeed.
 func (h *roomHouse) do(c command.Command) error {
 	_, err := h.Expect(h.now, nil, c)
 	return err
@@ -78,7 +82,7 @@ func (h *roomHouse) try(what string, want error, c command.Envelope) (shard.Resu
 	return out, nil
 }
 
-// joinRoom joins with a request for so many places, or without one.
+// joinRoom lets a holder join the room with a request for quantity places. A quantity of 0 joins without a request.
 func (h *roomHouse) joinRoom(holder string, quantity uint8) error {
 	entrant := waitroom.Entrant{ID: waitroom.HashHolder(&roomKey, holder)}
 	if quantity > 0 {
@@ -87,7 +91,7 @@ func (h *roomHouse) joinRoom(holder string, quantity uint8) error {
 	return h.do(&waitroom.Join{Requests: true, Entrants: []waitroom.Entrant{entrant}})
 }
 
-// ticketOf returns a holder's newest queue ticket; 0: there is none.
+// ticketOf returns the number and state of a holder's newest queue ticket. The number is 0 if there is none.
 func (h *roomHouse) ticketOf(holder string) (uint32, waitroom.TicketInfo) {
 	room := h.Second.Rooms.Room(0)
 	n, _ := room.Find(waitroom.HashHolder(&roomKey, holder))
@@ -106,7 +110,7 @@ func (h *roomHouse) liveHolds(event uint32) (live []inventory.HoldInfo) {
 	return live
 }
 
-// someHold returns a hold that its holder can use; false: the one that was drawn is not, or there is none.
+// someHold draws a live hold. It returns false if there is none, or if the hold is being paid, is an unaccepted offer, or is in a bundle.
 func (h *roomHouse) someHold(event uint32) (inventory.HoldInfo, bool) {
 	live := h.liveHolds(event)
 	if len(live) == 0 {

@@ -13,6 +13,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This is the model of a waiting room with a guarantee. When such a room admits a buyer, it promises them up to the per-holder limit of
+// places. Nobody else may take promised places, unless staff override the guarantee. Free places that are not promised are "spare".
+
 const guaranteeSeats = 8
 
 var guaranteeBuyers = []string{"ada", "bob", "cy", "dee", "eve", "flo", "gus", "hal"}
@@ -21,19 +24,19 @@ var guaranteeBuyers = []string{"ada", "bob", "cy", "dee", "eve", "flo", "gus", "
 // keeps its own account of the promises, and predicts each admission and each rejection from that.
 type GuaranteeHouse struct {
 	*roomHouse
-	limit      int
+	limit      int                   // the most places that one holder may have
 	turns      map[string]*turn      // of the holders who are inside
 	held       map[uint32]generalUse // by the number of a hold that has not ended
-	overridden bool                  // since the free places last covered all promises
+	overridden bool                  // staff have overridden since the free places last covered all promises
 }
 
-// turn is an admission, with the most places that can be kept for it, and those that are.
+// turn is one admission. places is the most that can be promised to it, and left is how many places are still promised.
 type turn struct {
 	ticket       uint32
 	places, left int
 }
 
-// generalUse says how many places a hold has from the general sale.
+// generalUse records how many places a hold has taken from the general sale, as opposed to a channel.
 type generalUse struct {
 	holder string
 	places int
@@ -88,7 +91,7 @@ func (h *GuaranteeHouse) predict(holder string, places int, override bool) error
 	return nil
 }
 
-// predictHold is predict for a hold that gives its holder more places, of which some are from the general sale.
+// predictHold returns the expected error of a hold that adds more places to its holder, and takes general places from the general sale.
 func (h *GuaranteeHouse) predictHold(holder string, more, general int, override bool) error {
 	if more > 0 && int(h.placesOf(0, holder))+more > h.limit {
 		return inventory.ErrLimitExceeded
@@ -96,7 +99,7 @@ func (h *GuaranteeHouse) predictHold(holder string, more, general int, override 
 	return h.predict(holder, general, override)
 }
 
-// take uses up a holder's promise, or restores it.
+// take deducts places from a holder's promise. A negative number restores the promise.
 func (h *GuaranteeHouse) take(holder string, places int) {
 	if t := h.turns[holder]; t != nil {
 		t.left = min(max(t.left-places, 0), t.places)
@@ -134,6 +137,7 @@ func (h *GuaranteeHouse) withOffer(holder string) int {
 	return int(h.placesOf(0, holder) + h.placesOf(0, string(group.PendingHolder(waitroom.HashHolder(&roomKey, holder)))))
 }
 
+// followEnds restores the promises of released and expired holds, and forgets the admissions that have ended.
 func (h *GuaranteeHouse) followEnds() {
 	for n, use := range h.held {
 		state, _, _ := h.event().HoldState(n)
@@ -152,6 +156,7 @@ func (h *GuaranteeHouse) followEnds() {
 
 // followAdmissions checks that the free places have covered each new admission, in the order of the line.
 func (h *GuaranteeHouse) followAdmissions() error {
+	// Find the new admissions, and the seats that were held for their requests.
 	admitted := map[uint32]string{}
 	offered := map[string]int{}
 	free := h.free() // before the offers of these admissions
@@ -168,6 +173,8 @@ func (h *GuaranteeHouse) followAdmissions() error {
 			h.Seen["offered"]++
 		}
 	}
+
+	// Replay the admissions in the order of their tickets, and make each promise.
 	for _, n := range slices.Sorted(maps.Keys(admitted)) {
 		holder := admitted[n]
 		spare := free - h.promised()
@@ -185,7 +192,7 @@ func (h *GuaranteeHouse) followAdmissions() error {
 	return nil
 }
 
-// covers reports whether so many spare places are enough for the next in line.
+// covers reports whether spare places are enough to admit the next buyer. An empty shop admits a buyer to any remainder.
 func (h *GuaranteeHouse) covers(spare int) bool {
 	return spare >= h.limit || spare > 0 && len(h.turns) == 0
 }

@@ -13,6 +13,10 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// These are the random steps of a GuaranteeHouse. Its waiting room promises places to each buyer whom it admits. The steps try every way
+// of taking places from the general sale, and the model predicts which attempts would break a promise and must fail. Staff may override
+// the guarantee.
+
 const fanClub = "fans"
 
 var fanKey = [16]byte{7}
@@ -30,7 +34,7 @@ func (h *GuaranteeHouse) Actions() map[string]func() error {
 func (h *GuaranteeHouse) holder() string { return property.Pick(h.Dice, guaranteeBuyers...) }
 func (h *GuaranteeHouse) override() bool { return property.OneIn(h.Dice, 8) }
 
-// someOf returns up to two of some seats.
+// someOf returns up to two seats from a random position in the list.
 func (h *GuaranteeHouse) someOf(seats []uint32) []uint32 {
 	seats = seats[h.Roll(1+len(seats)):]
 	return seats[:min(len(seats), 1+h.Roll(2))]
@@ -143,7 +147,7 @@ func (h *GuaranteeHouse) endHold() error {
 	return h.do(&shard.Book{Hold: hold.Number})
 }
 
-// payLate is only for holds without anything of the channel: see endHold.
+// payLate captures a payment whose hold has expired. All its places are from the general sale, because endHold pays only for such holds.
 func (h *GuaranteeHouse) payLate() error {
 	c, hold, ok := h.latePayment()
 	if !ok {
@@ -198,7 +202,7 @@ func (h *GuaranteeHouse) unblock() error {
 	return h.do(c)
 }
 
-// setChannel gives the channel other free seats in place of those that it has.
+// setChannel replaces the channel's free seats with other seats from the general sale.
 func (h *GuaranteeHouse) setChannel() error {
 	seats := h.someOf(h.seatsIn(""))
 	lost := len(seats) - len(h.seatsIn(fanClub))

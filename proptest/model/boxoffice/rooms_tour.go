@@ -13,6 +13,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// A tour is a series of events ("nights") behind one waiting room, which limits how many places a holder may have over all nights
+// together. This file has the model of that limit, and the random steps that try to exceed it.
+
 const (
 	tourNights = 4
 	tourLimit  = 4
@@ -21,7 +24,7 @@ const (
 // TourHouse tests the limit per holder of a room's events. They never sell out, so only the limit and the end of a sale refuse anything.
 type TourHouse struct {
 	*roomHouse
-	inRoom    uint32 // the nights below this one have the room; the others get it during their sale
+	inRoom    uint32 // nights with a lower number have the room; the others get it during their sale
 	cancelled [tourNights]bool
 }
 
@@ -48,6 +51,7 @@ func (h *TourHouse) night() uint32    { return uint32(h.Roll(tourNights)) }
 func (h *TourHouse) holder() string   { return property.Pick(h.Dice, "ada", "bob", "eve") }
 func (h *TourHouse) places() []uint32 { return []uint32{inventory.AreaCode(0, uint32(1+h.Roll(3)))} }
 
+// total counts a holder's places at all nights of the room that are not cancelled.
 func (h *TourHouse) total(holder string) (places uint32) {
 	for night := range h.inRoom {
 		if !h.cancelled[night] {
@@ -90,12 +94,15 @@ func (h *TourHouse) claim() error {
 	second := inventory.Item{Event: (first.Event + 1) % tourNights, Seats: h.places()}
 	c := &shard.Claim{Items: []inventory.Item{first, second}, Any: property.OneIn(h.Dice, 2), Holder: []byte(holder), TTL: minute, Admitted: true}
 
+	// A claim for both nights counts the first night's places against the limit at the second.
 	more := inventory.People(second.Seats)
 	if !c.Any && first.Event < h.inRoom {
 		more += inventory.People(first.Seats)
 	}
 	want := h.predict(first.Event, holder, inventory.People(first.Seats))
-	if atSecond := h.predict(second.Event, holder, more); c.Any && atSecond == nil || !c.Any && want == nil {
+	atSecond := h.predict(second.Event, holder, more)
+	secondDecides := c.Any && atSecond == nil || !c.Any && want == nil
+	if secondDecides {
 		want = atSecond
 	}
 	_, err := h.try("claim", want, command.Envelope{Cmd: c})

@@ -9,6 +9,8 @@ import (
 	"github.com/usherhq/usher/shard/group"
 )
 
+// This step of a House tests erasure, which removes a person's data from records and replaces their holder with a pseudonym.
+
 // erase erases the person of a booking, or sometimes of a party. Seats, money and check-ins must stay as the model has them, and
 // so must the holders of all other records.
 func (h *House) erase() error {
@@ -22,6 +24,8 @@ func (h *House) erase() error {
 	if b == nil || !property.OneIn(h.Dice, 3) {
 		return nil
 	}
+
+	// Clear the person's names wherever the model stores them.
 	b.buyer = ""
 	b.mail = mailLog{}
 	for i := range b.tickets {
@@ -66,6 +70,7 @@ func (h *House) eraseRecords(items ...group.EraseItem) error {
 	return h.follow()
 }
 
+// holderOf identifies a record that has a holder.
 type holderOf struct {
 	kind   group.EraseKind
 	number uint32

@@ -9,6 +9,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// These steps of a House change the event itself: its prices, the end of its sale, its chart, and its cancellation. Each predicts the
+// command's error in want, applies the command, and updates the model if it succeeds.
+
 // changePrices changes the price of all seats that are held from now on.
 func (h *House) changePrices() error { return h.change(int64(500+500*h.Roll(4)), h.over) }
 
@@ -20,6 +23,7 @@ func (h *House) endOrReopenSale() error {
 	return h.change(h.base, !h.over)
 }
 
+// change sets the base price, and whether the sale is over. Sometimes it sends a stale version of the settings, which must be rejected.
 func (h *House) change(base int64, over bool) error {
 	c := &boxoffice.ChangeEvent{IfVersion: h.settings, Meta: []byte{byte(base / 100)}, Priced: base != h.base, Key: h.NewKey()}
 	c.DropOverrides = c.Priced

@@ -8,11 +8,13 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
+// This step of a House tests a booking's mail log, which records the messages that were requested and what the mail server did with them.
+
 // mailLog is what the model expects of a booking's mail log.
 type mailLog struct {
 	resends, accepted uint32
-	told              boxoffice.MailContent
-	rejected          bool // the last message was
+	told              boxoffice.MailContent // the content of the last accepted message
+	rejected          bool                  // the mail server rejected the last message
 }
 
 // sendMail logs some messages about a booking, each twice, as after a lost result. An order has an address as long as it has a buyer.

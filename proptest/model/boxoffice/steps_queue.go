@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// These steps of a House test how the waiting room (the "queue") delays the waiting list. A party on the waiting list must get no offer
+// of seats while somebody who was in the queue before it is still waiting or shopping.
+
 // queue is the model of the event's waiting room, as far as the waiting list depends on it. Claims need no admission here, and
 // nobody's time runs out. Package rooms tests the rest, and invitations.
 type queue struct {
@@ -29,6 +32,7 @@ func (h *House) openRoom() error {
 // isolated reports whether the group's version makes the waiting list wait for the waiting room.
 func (h *House) isolated() bool { return h.First.State.Version() >= shard.IsolationVersion }
 
+// upgrade raises the group's version by one of the two steps that change this model's rules.
 func (h *House) upgrade() error {
 	next := uint32(shard.IsolationVersion)
 	if h.isolated() {
@@ -40,7 +44,7 @@ func (h *House) upgrade() error {
 
 func (q *queue) takesVisitors() bool { return q.state == waitroom.Open || q.state == waitroom.Paused }
 
-// visit lets somebody join the queue, and returns the ticket; 0: there is none.
+// visit lets a visitor join the queue. It returns the queue ticket's number, or 0 if the room takes no visitors.
 func (h *House) visit(id [16]byte) (uint32, error) {
 	if _, err := h.must(command.Envelope{Cmd: &waitroom.Join{Entrants: []waitroom.Entrant{{ID: id}}}}); err != nil || h.over || !h.queue.takesVisitors() {
 		return 0, err
@@ -69,8 +73,9 @@ func (h *House) moveQueue() (err error) {
 
 // isHeldUp reports whether a party must get no offer because of the waiting room.
 func (h *House) isHeldUp(p *party) bool {
-	return h.isolated() && (h.queue.state == waitroom.Paused || h.queue.state == waitroom.Closed ||
-		slices.ContainsFunc(h.queue.visitors, func(ticket uint32) bool { return ticket <= p.behind && ticket != p.ticket }))
+	isAhead := func(ticket uint32) bool { return ticket <= p.behind && ticket != p.ticket }
+	stopped := h.queue.state == waitroom.Paused || h.queue.state == waitroom.Closed
+	return h.isolated() && (stopped || slices.ContainsFunc(h.queue.visitors, isAhead))
 }
 
 // finishRound continues the offers to the waiting list if they were interrupted, and checks that no claim comes in between. The

@@ -13,9 +13,12 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// These steps of a House hold, pay for, release, import and cancel seats. Each predicts the command's error in want, applies the command
+// to the replicas, updates the model, and calls follow to pick up the side effects.
+
 const (
 	voucher        = "SUMMER"
-	maxVoucherUses = 2 // by so many holds and bookings at a time
+	maxVoucherUses = 2 // the most holds and bookings that may use it at a time
 )
 
 // randomSeats returns count random seats and standing places, as a booking lists them. They are usually free.
@@ -57,7 +60,7 @@ func (h *House) hold() error {
 	return err
 }
 
-// claim claims some seats, now and then with the voucher, and returns the hold; 0: it was refused.
+// claim claims random seats, sometimes with the voucher. It returns the hold's number, or 0 if the claim was rejected as predicted.
 func (h *House) claim() (uint32, error) {
 	b := &booking{tickets: h.priced(h.randomSeats(1 + h.Roll(3))), voucher: property.OneIn(h.Dice, 3)}
 	c := command.Envelope{Cmd: &shard.Hold{Seats: codes(b.tickets), TTL: 5 * minute, Holder: []byte("buyer"), Key: h.NewKey()}}
@@ -102,7 +105,7 @@ func (h *House) claimAsSpan(b *booking, c *command.Envelope) {
 	h.Seen["claimed as a span"]++
 }
 
-// someHold returns a hold that is neither being paid nor ended; 0: there is none.
+// someHold returns a random hold that is neither being paid nor ended, or 0 if there is none.
 func (h *House) someHold() uint32 {
 	open := slices.DeleteFunc(slices.Sorted(maps.Keys(h.holds)), func(n uint32) bool {
 		info, _ := h.event().Hold(n)
@@ -142,7 +145,7 @@ func (h *House) payHold(n uint32) error {
 	return h.follow()
 }
 
-// newOrder gives a booking an order with the buyer's name, a name for each seat and accepted terms, or none.
+// newOrder gives a booking an order with the buyer's name, a name for each seat and accepted terms. If wanted is false, it is empty.
 func (h *House) newOrder(b *booking, wanted bool) (order boxoffice.Order) {
 	b.order = ""
 	b.buyer = ""
@@ -218,6 +221,8 @@ func (h *House) cancel() error {
 	if b == nil {
 		return nil
 	}
+
+	// Choose between the whole booking and some of its tickets.
 	c := &shard.CancelSeats{Booking: n, Key: h.NewKey()}
 	var staying []ticket
 	if len(b.tickets) > 0 && !property.OneIn(h.Dice, 3) {
@@ -226,6 +231,8 @@ func (h *House) cancel() error {
 		c.Seats = codes(going)
 		c.Refund = total(going)
 	}
+
+	// CancelPlaces also states which tickets the booking has, and a wrong statement must be rejected.
 	cmd := command.Envelope{Cmd: c}
 	if len(c.Seats) > 0 && property.OneIn(h.Dice, 2) {
 		if _, _, err := h.expect(boxoffice.ErrBookingChanged, &boxoffice.CancelPlaces{Cancel: *c, Has: codes(staying)}); err != nil {
@@ -233,6 +240,8 @@ func (h *House) cancel() error {
 		}
 		cmd = command.Envelope{Cmd: &boxoffice.CancelPlaces{Cancel: *c, Has: codes(b.tickets)}}
 	}
+
+	// The booking ends with its last ticket, unless a partial cancellation leaves tickets listed for resale.
 	b.tickets = staying
 	if len(staying) == 0 && (len(c.Seats) == 0 || len(h.givenBack(n)) == 0) {
 		h.end(n)

@@ -13,12 +13,17 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// These steps of a House act on sold tickets: moves to other seats, resale ("give back" and "take back") and check-ins. The last two join
+// and leave the waiting list. Each step predicts the command's error in want, applies the command, and updates the model if it succeeds.
+
 // move gives some tickets of a booking other seats, at their present prices.
 func (h *House) move() error {
 	n, b := h.someBooking()
 	if b == nil || len(b.tickets) == 0 {
 		return nil
 	}
+
+	// Choose the tickets and their new seats, and skip a move to seats that the booking already has.
 	going, staying := h.split(b.tickets)
 	coming := h.priced(h.randomSeats(len(going)))
 	if slices.ContainsFunc(coming, func(t ticket) bool {
@@ -31,6 +36,8 @@ func (h *House) move() error {
 			coming[i].name = going[i].name
 		}
 	}
+
+	// Pair each old ticket with its new one, and apply the move. more is the price difference, which may be negative.
 	mv := &move{booking: n, has: sorted(slices.Concat(staying, coming)), take: codes(coming)}
 	from := places(slices.Concat(staying, going))[len(staying):]
 	to := places(slices.Concat(staying, coming))[len(staying):]
@@ -51,6 +58,8 @@ func (h *House) move() error {
 		Booking: n, Hold: h.event().Booking(n).Hold, Settings: h.settings, Exchange: boxoffice.Exchange{Pairs: mv.pairs, Places: places(mv.has)},
 		Refund: max(-more, 0), Payment: boxoffice.Payment{Amount: max(more, 0), Currency: euro, Method: []byte("bank"), Grace: minute, TTL: 5 * minute}, Key: h.NewKey(),
 	})
+
+	// A move that costs more waits for its payment. Any other move takes effect at once.
 	switch {
 	case !done:
 		return err
@@ -79,6 +88,7 @@ func (m *model) givenBack(booking uint32) (given []ticket) {
 	return given
 }
 
+// checkinOf returns the index of a ticket's first entry in m.checkins, or -1.
 func (m *model) checkinOf(t boxoffice.TicketRef) int {
 	return slices.IndexFunc(m.checkins, func(c checkin) bool { return c.TicketRef == t && !c.exit })
 }
@@ -161,6 +171,8 @@ func (h *House) checkIn() error {
 	if b == nil {
 		return nil
 	}
+
+	// Choose a ticket: any code, one of the booking's, or one that was scanned before.
 	has := places(b.tickets)
 	t := boxoffice.TicketRef{Booking: n, Code: property.Pick(h.Dice, uint32(h.Roll(seats)), inventory.AreaCode(0, uint32(1+h.Roll(2))))}
 	if len(has) > 0 && !property.OneIn(h.Dice, 3) {
@@ -173,6 +185,8 @@ func (h *House) checkIn() error {
 			has = places(b.tickets)
 		}
 	}
+
+	// Predict the result. Somebody who has come in can always go out.
 	exit := property.OneIn(h.Dice, 3)
 	came := h.checkinOf(t) >= 0
 	var want error

@@ -11,6 +11,10 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
+// These steps of a House test vouchers: changing and withdrawing codes, their limits on uses and tickets, and the voucher that a party on
+// the waiting list wants for its offer. "Terms" are the pricing data that a command brings, which the log checks against the current
+// voucher.
+
 const (
 	voucherLimit   = 2 // how many entries the voucher list may have
 	voucherTickets = 4 // how many tickets may have the voucher, unless the list says otherwise
@@ -37,7 +41,9 @@ func (h *House) changeVoucher() error {
 	if !done {
 		return err
 	}
-	if wasValid := listed && !was.Withdrawn || !listed && v.InSettings; (out.Count == 1) != (wasValid == v.Withdrawn) {
+	wasValid := listed && !was.Withdrawn || !listed && v.InSettings
+	validityChanges := wasValid == v.Withdrawn
+	if (out.Count == 1) != validityChanges {
 		return fmt.Errorf("%+v adds or withdraws %d codes, and the code was valid: %v", v, out.Count, wasValid)
 	}
 	h.vouchers[v.Code] = v
@@ -68,7 +74,7 @@ func (h *House) usage(except uint32) (u boxoffice.Usage) {
 	for n, b := range h.bookings {
 		if b.voucher {
 			u.Uses++
-			u.Tickets += uint32(len(b.tickets)+len(h.givenBack(n)))
+			u.Tickets += uint32(len(b.tickets) + len(h.givenBack(n)))
 		}
 	}
 	return u
@@ -98,7 +104,7 @@ func (h *House) currentTerms(tickets int, replaced uint32) (boxoffice.EventTerms
 	return t, nil
 }
 
-// voucherTerms is currentTerms for a command, whose terms are now and then outdated.
+// voucherTerms returns a command's terms for tickets with the voucher, and the expected error. One time in ten, the terms are outdated.
 func (h *House) voucherTerms(tickets int, replaced uint32) (*boxoffice.Terms, error) {
 	t, want := h.currentTerms(tickets, replaced)
 	switch {
@@ -160,6 +166,8 @@ func (h *House) setPartyVoucher() error {
 	if _, done, err := h.expect(want, c); !done {
 		return err
 	}
+
+	// A waiting party only remembers the voucher. An offer is replaced by a new hold with the same seats and deadline.
 	if p.Hold == 0 {
 		h.parties[p.Number].voucher = source
 		return nil

@@ -17,7 +17,7 @@ import (
 )
 
 // twins are two replicas of one group. The second is now and then restored from its snapshot, and the two must never differ.
-type twins[M machine.Machine] struct {
+type twins[M machine.Machine] struct { // holds the first replica's state as of the last restart
 	property.Freezer // has the first replica as it was at the last restart
 	First, Second    M
 	Keys             uint32 // how many idempotency keys were made
@@ -110,14 +110,14 @@ func (p *twins[M]) Restart() error {
 	return p.Second.Check() // a restore only copies what is evicted
 }
 
-// withoutEviction returns the snapshot of a shard group as a replica that evicts nothing writes it; nil after an error.
+// withoutEviction rewrites a shard group's snapshot as a replica that evicts nothing would write it. It returns nil after an error.
 func withoutEviction(snapshot []byte) []byte {
 	m := machine.NewSeats()
 	if m.Restore(bytes.NewReader(snapshot)) != nil {
 		return nil
 	}
 	var again bytes.Buffer
-	_, _ = m.Freeze().WriteTo(&again) // a part differs from the whole
+	_, _ = m.Freeze().WriteTo(&again) // a truncated snapshot fails the caller's comparison
 	return again.Bytes()
 }
 

@@ -12,15 +12,19 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// This is the model of what venues own, and of their quotas. The directory (group 0) records charts, drafts and events, and group 1 runs
+// the events. A caller's "scope" lists the venues that its API key may act for; an empty scope allows all venues.
+
 var (
 	venueIDs = []string{"a", "a.b", "c", "d"}
 	// callerScopes are the scopes of the callers. The first has all venues.
 	callerScopes = []directory.Scope{nil, {"a"}, {"a.b"}, {"c", "d"}}
-	// chartVenues has the ids of the charts, with their venues.
+
+	// chartVenues maps each chart id to the venue that owns it.
 	chartVenues = map[string]string{"a": "a", "a.x": "a", "a.b": "a.b", "a.b.x": "a.b", "c": "c"}
 )
 
-// Venues tests the ownership and quotas of charts, drafts and events. It has a directory, one group, and their model.
+// Venues is one test run of the ownership and quotas of charts, drafts and events: a directory, one group, and their model.
 type Venues struct {
 	property.Dice
 	replicas [2]*twins[machine.Machine] // by group
@@ -28,10 +32,10 @@ type Venues struct {
 
 	charts    map[string][]uint32            // the seats of each version, the current one last
 	drafts    map[string]*draft              // by chart id
-	saves     []*directory.SaveDraft         // all that were made
+	saves     []*directory.SaveDraft         // every save so far, for retries
 	discarded map[*directory.SaveDraft]int64 // when the draft of a first save was deleted
-	events    map[string]*venueEvent         // those that the directory has
-	all       []*venueEvent                  // also the deleted ones
+	events    map[string]*venueEvent         // the events that the directory lists, by id
+	all       []*venueEvent                  // all events, including deleted ones
 	limits    map[string]directory.Amounts
 	created   byte
 	Seen      property.Tally
@@ -105,10 +109,13 @@ func (w *Venues) used(venue string) (n directory.Amounts) {
 	return n
 }
 
-// exceeds returns ErrQuotaExceeded if a caller may not add so much to a venue.
+// exceeds returns ErrQuotaExceeded if a caller with the scope by may not add more of resource r to a venue.
 func (w *Venues) exceeds(venue string, by directory.Scope, r directory.Resource, more int64) error {
 	limit := w.limit(venue, r)
 	total := w.used(venue)[r] + more
+
+	// A default limit does not apply to a caller with all venues. For other callers it is shared by their venues without a limit of their
+	// own.
 	if limit == directory.Default {
 		limit = directory.Defaults[r]
 		if len(by) == 0 {

@@ -13,9 +13,13 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// These steps of a Venues run test drafts, the unpublished designs of charts. Each save names the revision that it replaces, and may be
+// retried. A draft consists of two stored documents, its design and its pictures, which the directory must keep as long as any draft
+// needs them.
+
 // draft is the model of a chart id's draft.
 type draft struct {
-	first, last *directory.SaveDraft // its saves
+	first, last *directory.SaveDraft // the save that created the draft, and the latest save
 	pictures    directory.DraftDocument
 }
 
@@ -70,6 +74,7 @@ func (w *Venues) saveAgain() error {
 	return w.save(c)
 }
 
+// save predicts the result of a save, sends its documents and then the save itself, and updates the model.
 func (w *Venues) save(c *directory.SaveDraft) error {
 	var want error
 	old := w.drafts[c.ChartID]

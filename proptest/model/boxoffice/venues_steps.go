@@ -14,6 +14,12 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// These are the random steps of a Venues run. Creating an event takes three commands: the directory assigns it to a group, the group
+// creates it, and the directory activates it. Deleting takes two: the group deletes it, and the directory removes it. Each command is a
+// step of its own, so that they interleave and arrive late.
+//
+// The first argument of expect is the group: 0 for the directory, 1 for the events' group.
+
 // Actions returns the steps for property.Repeat. A step that is listed twice is twice as likely.
 func (w *Venues) Actions() map[string]func() error {
 	return map[string]func() error{
@@ -36,7 +42,7 @@ func (w *Venues) withEvent(step func(*venueEvent) error) func() error {
 	}
 }
 
-// chartDocument returns the only chunk of the chart with so many seats.
+// chartDocument returns the only chunk of a chart with the given number of seats. That number also identifies a version in the model.
 func chartDocument(seats uint32) *shard.ChartChunk {
 	data := fmt.Append(nil, "chart ", seats)
 	sum := sha256.Sum256(data)
@@ -155,6 +161,7 @@ func (w *Venues) assignAgain(e *venueEvent) error {
 	return err
 }
 
+// admit sends a new event's assignment to the directory. It must fail if the id is taken or a quota is exceeded.
 func (w *Venues) admit(e *venueEvent) error {
 	id := e.assignment.Create.ID
 	by := e.assignment.By
@@ -181,6 +188,9 @@ func (w *Venues) seriesFor(venue string, by directory.Scope) *venueEvent {
 	if at := slices.IndexFunc(live, func(e *venueEvent) bool { return e.venue == venue }); at >= 0 {
 		return live[at].series
 	}
+
+	// A venue without events joins a series whose venues are all in the caller's scope. A caller with all venues joins a series in which
+	// some event's creator could have acted for this venue.
 	for _, e := range live {
 		mine := true
 		invited := false
@@ -253,7 +263,7 @@ func (w *Venues) sell(e *venueEvent) error {
 	return err
 }
 
-// grow reserves seats for a change, so many that two venues of a key can exceed the default together.
+// grow reserves seats for a change of chart. The larger number lets two venues of one key exceed the default quota together.
 func (w *Venues) grow(e *venueEvent) error {
 	c := &directory.Reserve{By: e.assignment.By}
 	c.ID = e.assignment.Create.ID

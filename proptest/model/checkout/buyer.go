@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// These are the random steps that buyers and staff take in a Run: they hold seats, pay, release and cancel. A payment starts a checkout
+// in the log. The Run records each checkout as a "purchase", so that later checks know what the buyer asked for and was told.
+
 // someSeats returns one to three of an event's seats, and now and then places in its area.
 func (x *Run) someSeats(event uint32) (seats []uint32) {
 	n := x.house.Event(event).Seats()
@@ -86,12 +89,14 @@ func (x *Run) pay() error {
 	return x.startCheckout(c)
 }
 
+// key returns the idempotency key with the number n.
 func (x *Run) key(n int) (k inventory.Key) {
 	binary.LittleEndian.PutUint32(k.Hash[:], uint32(n))
 	k.Print[0] = 1
 	return k
 }
 
+// startCheckout applies a Pay command, and records the purchase if a new checkout has begun.
 func (x *Run) startCheckout(c *shard.Pay) error {
 	before := x.house.Checkouts()
 	out, err := x.do(c)
@@ -161,6 +166,7 @@ func (x *Run) payAgain() error {
 	return nil
 }
 
+// release releases a hold, and notes if that happened during its payment.
 func (x *Run) release() error {
 	event, h, ok := x.someHold()
 	if !ok {
@@ -256,7 +262,7 @@ func (x *Run) cancelSeats(c *shard.CancelSeats) (shard.Result, error) {
 	return out, err
 }
 
-// addRefund records a checkout that was created from an old booking.
+// addRefund records the checkout that a cancellation creates to refund a booking that was made without one.
 func (x *Run) addRefund(event, booking uint32) {
 	b, _ := x.house.Event(event).BookingInfo(booking)
 	info, ok := x.house.Checkout(b.Checkout)

@@ -10,6 +10,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file checks a Run. Verify compares the log with the provider's "deposits", which record what really happened to the money. At the
+// end of the run, finish stops all failures, lets every checkout complete, and checks that the money matches the booked seats.
+
 // Verify checks what must hold after each step.
 func (x *Run) Verify() error {
 	if x.provider.violation != nil {
@@ -87,6 +90,8 @@ func (x *Run) checkPromise(p *purchase, info *shard.CheckoutInfo) error {
 	case p.lapsed && info.Booking != 0 && !info.Late:
 		return fmt.Errorf("its hold had expired, but the booking is not marked as paid late")
 	}
+
+	// The buyer is told the first definite result, which later checks hold the log to.
 	if p.toldState != 0 {
 		return nil
 	}
@@ -157,6 +162,8 @@ func (x *Run) checkTotals() error {
 	if open := slices.Collect(x.house.OpenCheckouts(0)); len(open) > 0 {
 		return fmt.Errorf("nothing may be open at the end, but %d checkouts are; the first is %s: %+v", len(open), checkoutNames[open[0].State], open[0])
 	}
+
+	// Add up what the active bookings cost, by payment.
 	cost := map[string]int64{}
 	standing := map[string]bool{}
 	for no := range uint32(x.events) {
@@ -179,6 +186,8 @@ func (x *Run) checkTotals() error {
 			}
 		}
 	}
+
+	// The provider must have kept exactly that much of each payment.
 	for _, d := range x.provider.deposits {
 		id := "till:" + d.id
 		switch {
@@ -215,6 +224,8 @@ func (x *Run) finish() error {
 	if err := x.closeDisputes(); err != nil {
 		return err
 	}
+
+	// Do all work that is possible now. When nothing changes any more, advance the clock by a growing pause.
 	from := x.now
 	for pause := int64(100); ; {
 		before := x.house.ChangeCount()

@@ -9,6 +9,10 @@ import (
 	"github.com/usherhq/usher/shard/dispute"
 )
 
+// This file simulates disputes. A buyer asks their bank to reverse a captured payment, and the dispute is later won or lost by the shop.
+// A lost dispute is a chargeback: the buyer has the money back, so Usher must not refund it as well. A "deposit" is the provider's record
+// of a payment.
+
 // allowDisputes upgrades the house to the version that records disputes.
 func (x *Run) allowDisputes() error {
 	x.disputes = true
@@ -21,13 +25,20 @@ func (x *Run) disputePayment() error {
 	if !x.disputes || len(x.purchases) == 0 {
 		return nil
 	}
+
+	// Choose a captured payment that can be disputed.
 	info, ok := x.house.Checkout(uint32(1 + x.Roll(len(x.purchases))))
 	d := x.provider.find("", info.Payment)
-	if !ok || info.Payment == "" || d == nil || d.captured == 0 || d.hasFailedRefund() || info.Booking == 0 && (!info.Taken || d.chargeback.Booking != 0) {
+	if !ok || info.Payment == "" || d == nil || d.captured == 0 || d.hasFailedRefund() {
 		return nil
 	}
+	if info.Booking == 0 && (!info.Taken || d.chargeback.Booking != 0) {
+		return nil
+	}
+
+	// Advance its dispute by a stage.
 	switch d.chargeback.Status {
-	case 0:
+	case 0: // there is no dispute yet
 		d.chargeback = dispute.Report{Payment: dispute.Payment{Event: info.Event, Booking: info.Booking}, ID: "dp", Amount: property.Pick(x.Dice, d.captured, d.captured/2+1, 1)}
 		if info.Booking == 0 {
 			d.chargeback.Hold, d.chargeback.Try = info.Hold, info.Try
@@ -43,6 +54,8 @@ func (x *Run) disputePayment() error {
 			return x.decideDispute(d, dispute.Won)
 		}
 	}
+
+	// The dispute is decided, so a late copy of the opening report must change nothing.
 	late := &shard.RecordDispute{Report: d.chargeback}
 	before := x.digest()
 	late.Status = dispute.Open

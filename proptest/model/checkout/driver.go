@@ -10,6 +10,10 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// This file simulates the leader's worker that drives checkouts. For each open checkout it asks package saga for the next provider call,
+// makes the call, judges the response, and proposes a report to the log. These phases are separate steps here, so that a crash or a
+// change of leader can fall between any two.
+
 // process simulates a leader that executes the checkouts. It may not know yet that it has been replaced.
 type process struct {
 	since int64 // log time when it began to lead
@@ -28,7 +32,7 @@ const (
 
 // job is a process's work on one checkout.
 type job struct {
-	n          uint32
+	n          uint32 // the checkout's number
 	memory     saga.Memory
 	info       shard.CheckoutInfo // as it was last read
 	phase      jobPhase
@@ -154,6 +158,8 @@ func (x *Run) advance(l *process, j *job) (moved bool, err error) {
 		}
 		return true, nil
 	}
+
+	// In phase jobSettling, the report goes to the log.
 	j.phase = jobIdle
 	return true, x.propose(j.report)
 }
@@ -191,6 +197,8 @@ func (x *Run) propose(w shard.Settle) error {
 		_, err := x.settle(w)
 		return err
 	}
+
+	// The proposal fails in one of four ways: it is lost, it is late, it arrives now and again later, or it arrives twice now.
 	switch x.Roll(4) {
 	case 0:
 		x.tally["report lost"]++

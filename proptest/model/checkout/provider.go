@@ -10,6 +10,9 @@ import (
 	"github.com/usherhq/usher/shard/dispute"
 )
 
+// This file simulates the payment provider. It authorizes, captures and voids payments with random outcomes, sends webhooks, and records
+// a violation if Usher makes a call that it never should. A "charge" is Usher's key for one attempt to pay.
+
 // deposit is one payment, with what really happened to its money.
 type deposit struct {
 	charge, id   string
@@ -40,7 +43,15 @@ type fakeProvider struct {
 }
 
 func newProvider(x *Run) *fakeProvider {
-	return &fakeProvider{x: x, rejected: map[string]bool{}, voidIsFinal: x.Roll(2) == 0, capturesAtOnce: property.Pick(x.Dice, 0, 0, 1, 4), reportsRefunded: x.Roll(2) == 0, singleUse: x.Roll(3) == 2, slowRefunds: property.Pick(x.Dice, 0, 0, 2, 4)}
+	return &fakeProvider{
+		x:               x,
+		rejected:        map[string]bool{},
+		voidIsFinal:     x.Roll(2) == 0,
+		capturesAtOnce:  property.Pick(x.Dice, 0, 0, 1, 4),
+		reportsRefunded: x.Roll(2) == 0,
+		singleUse:       x.Roll(3) == 2,
+		slowRefunds:     property.Pick(x.Dice, 0, 0, 2, 4),
+	}
 }
 
 // find finds a payment by its id or, without an id, by its charge.
@@ -53,6 +64,7 @@ func (t *fakeProvider) find(charge, id string) *deposit {
 	return nil
 }
 
+// payment returns the deposit as the provider's API shows it.
 func (d *deposit) payment(showRefunded bool) payment.Payment {
 	p := payment.Payment{ID: d.id, Status: d.status, Amount: d.amount, Refunded: d.refunded, Returning: d.returning}
 	switch {
@@ -64,6 +76,7 @@ func (d *deposit) payment(showRefunded bool) payment.Payment {
 	return p
 }
 
+// fail records the first violation, which the next Verify reports.
 func (t *fakeProvider) fail(format string, args ...any) {
 	if t.violation == nil {
 		t.violation = fmt.Errorf(format, args...)
@@ -103,6 +116,8 @@ func (t *fakeProvider) authorize(c *payment.Charge) (*deposit, error) {
 	if c.Amount != moneyOf(p.amount, p.currency) {
 		t.fail("charge %s asks for %v, checkout %d is of %d", c.Key, c.Amount, n, p.amount)
 	}
+
+	// A repeated charge never creates a second payment.
 	if d := t.find(c.Key, ""); d != nil {
 		if d.id == "" {
 			return nil, payment.ErrWrongState // it was voided before it arrived
@@ -117,6 +132,8 @@ func (t *fakeProvider) authorize(c *payment.Charge) (*deposit, error) {
 		t.x.tally["rejected"]++
 		return nil, payment.ErrBadOptions
 	}
+
+	// Create the payment, sometimes with the wrong amount or currency.
 	d := &deposit{charge: c.Key, id: fmt.Sprint("pi_", len(t.deposits)+1), amount: c.Amount, captures: map[string]bool{}, refunds: map[string]*refund{}}
 	t.deposits = append(t.deposits, d)
 	if t.x.fails(5 * t.x.rates.call) {

@@ -8,6 +8,9 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
+// This file has the refunds of the simulated payment provider. A refund arrives at once or stays pending, and a pending refund may fail.
+// A "deposit" is the provider's record of a payment.
+
 // refund is a refund of a payment at the fake provider.
 type refund struct {
 	amount int64
@@ -23,6 +26,7 @@ const (
 	refundMadeUp // it had failed, and an operator has dealt with it
 )
 
+// refund executes a refund call. A retry with the same key returns the state of the first refund.
 func (t *fakeProvider) refund(c *payment.Call) (*deposit, error) {
 	d, err := t.paymentOf(c)
 	if err != nil {

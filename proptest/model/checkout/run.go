@@ -14,9 +14,9 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// Run has a small house with its log, a payment provider that misbehaves, processes that execute checkouts
-// and may crash, and buyers. The provider knows what really happened to the money. After each step and at the
-// end, the log must agree with it.
+// Run is one random test of payments. It simulates a small venue ("house") with its log, a payment provider that misbehaves, leaders that
+// drive checkouts and may crash, and buyers. The provider knows what really happened to the money. After each step and at the end, the
+// log must agree with it.
 type Run struct {
 	property.Dice
 	house, replica *shard.State // the replica gets the same commands, and is restored at other times
@@ -40,7 +40,7 @@ type Run struct {
 	tally        map[string]int
 }
 
-// failureRates is how often things fail in a run: once in this many times; 0: never.
+// failureRates says how often things fail in a run. A rate of n means once in n times, and 0 means never.
 type failureRates struct {
 	call, report, death int  // of provider calls, of writing their results to the log, and of leaders
 	silent              bool // the provider sends only webhooks that nothing else can replace
@@ -102,7 +102,7 @@ func (x *Run) open() error {
 			}
 		}
 	}
-	rules := inventory.Rules{PerHolder: property.Pick[uint32](x.Dice, 0, 0, 0, 3)}
+	rules := inventory.Rules{PerHolder: property.Pick[uint32](x.Dice, 0, 0, 0, 3)} // 0 is no limit
 	keys := property.Pick[uint32](x.Dice, 0, 0, 0, 4)
 	for night := range x.events {
 		c := &shard.CreateEvent{ID: fmt.Sprint("night:", night), Chart: chart.Sum, Plan: plan.Sum, Epoch: [16]byte{1}, Rules: rules, MaxKeys: keys}
@@ -236,6 +236,7 @@ var actions = weighted(map[int][]action{
 	},
 })
 
+// weighted lists each action as many times as its weight, in a fixed order.
 func weighted(by map[int][]action) (all []action) {
 	for _, n := range []int{24, 4, 2, 1} {
 		for range n {

@@ -13,10 +13,14 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file simulates the unreliable network between Usher and the payment provider. Calls, their responses and the provider's webhooks
+// ("notices") can be lost, delayed or duplicated. A "job" is a leader's work on one checkout, and a "report" is the command that writes a
+// provider's response to the log.
+
 // pendingCall is a call on its way to the provider.
 type pendingCall struct {
 	step saga.Step
-	job  *job // the job that waits for the response; nil: none
+	job  *job // the job that waits for the response, or nil
 }
 
 // fate is what happens to a call.
@@ -164,6 +168,8 @@ func (x *Run) recordNotice(n *payment.Notice) error {
 	if p == nil {
 		return nil
 	}
+
+	// Skip a webhook that the log has already recorded.
 	var key inventory.Key
 	key.Print = sha256.Sum256([]byte(n.ID))
 	copy(key.Hash[:], key.Print[:])
@@ -172,6 +178,8 @@ func (x *Run) recordNotice(n *payment.Notice) error {
 		x.tally["notice again"]++
 		return nil
 	}
+
+	// Ask the provider for the payment's present state, and write it to the log if that settles anything.
 	info, ok := x.house.Checkout(no)
 	if !ok {
 		return nil

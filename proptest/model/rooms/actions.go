@@ -10,6 +10,10 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file lists the random actions of a Run, and has those that join and leave rooms. An action applies one command to the real waiting
+// rooms and to their replica (the results a and b), and compares both with the model's result. A nil *Model stands for a room that does
+// not exist.
+
 // Actions returns all possible actions by name.
 func (x *Run) Actions() map[string]func() error {
 	return map[string]func() error{
@@ -38,7 +42,7 @@ func Play(d property.Dice, steps int) (property.Tally, error) {
 // people is the number of people, small enough that they join again.
 const people = 60
 
-// holderIDs has the hashes of their names.
+// holderIDs holds the hash of each person's name, by which a room knows them.
 var holderIDs = func() (ids [people][16]byte) {
 	for n := range ids {
 		sum := sha256.Sum256([]byte(holderName(n)))
@@ -49,6 +53,8 @@ var holderIDs = func() (ids [people][16]byte) {
 
 func holderName(n int) string { return "person " + strconv.Itoa(n) }
 
+// entrant returns a random person who wants to join, with a lane (the general one or a tier's) and sometimes preferred nights. A few
+// entrants have an invalid lane or corrupt preferences.
 func (x *Run) entrant(m *Model) waitroom.Entrant {
 	e := waitroom.Entrant{ID: holderIDs[x.Roll(people)], Request: x.request(m)}
 	lanes := 4
@@ -90,6 +96,7 @@ func (x *Run) joinSome(n int) error {
 	return x.joinRoom(no, m, n)
 }
 
+// joinRoom lets n random people join room no, whose model is m.
 func (x *Run) joinRoom(no uint32, m *Model, n int) error {
 	if m != nil && m.Cfg.Invited != property.OneIn(x.Dice, 20) { // one time in 20, the wrong kind of join for this room
 		return x.joinInvitees(no, m, n)
@@ -113,7 +120,7 @@ func (x *Run) joinRoom(no uint32, m *Model, n int) error {
 	return nil
 }
 
-// ticket returns the number of a ticket, often of one in one of these states.
+// ticket returns a random queue ticket's number. Most often the ticket is in one of the given states, but it may not even exist.
 func (x *Run) ticket(m *Model, in ...waitroom.TicketState) uint32 {
 	if m == nil {
 		return uint32(x.Roll(5))
@@ -136,6 +143,7 @@ func (x *Run) leave() error {
 	return x.apply(c, m, func() error { return m.Leave(x.now, c.Ticket) })
 }
 
+// sameErrors checks that the errors of the rooms (a) and of the replica (b) are both want.
 func sameErrors(a, b, want error, format string, args ...any) error {
 	if a != want || b != want {
 		return fmt.Errorf("%s: error %v, on the replica %v, model %v", fmt.Sprintf(format, args...), a, b, want)
@@ -143,6 +151,7 @@ func sameErrors(a, b, want error, format string, args ...any) error {
 	return nil
 }
 
+// openMore adds a night to the series' room, or tries to open another room, which may be invalid.
 func (x *Run) openMore() error {
 	c := x.randomRoom("series/run", uint32(x.Roll(seriesNights)))
 	if n := len(x.models[0].Events); n > seriesNights {

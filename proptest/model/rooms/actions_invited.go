@@ -8,6 +8,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// These actions of a Run test rooms that admit only people with an invitation code. Each applies a command to the real rooms and to their
+// replica (the results a and b), and compares both with the model's result.
+
 // codes is the number of codes, fewer than there are people.
 const codes = 40
 

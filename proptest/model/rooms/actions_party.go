@@ -8,6 +8,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// A "party" is an entry on an event's waiting list, which is separate from its waiting room. This file tests the two things that the room
+// decides for a party: whether its holder is invited, and whether people in the queue must be served first.
+
 // party lets somebody join the waiting list of an event whose sale is not over, as the box office would.
 func (x *Run) party() error {
 	m := property.Pick(x.Dice, x.models...).general()
@@ -67,6 +70,7 @@ func (m *Model) isInvited(holder string) bool {
 // active. It tries several values for the last ticket at the time of joining (newest) and for the party's ticket (own).
 func (m *Model) compareParties(rs *waitroom.Rooms) error {
 	for night, event := range m.Events {
+		// Collect the active tickets that want this night. An empty set of nights means any night.
 		var ahead []uint32
 		for _, t := range m.Tickets {
 			if t.live() && (t.Nights.Set() == 0 || t.Nights.Set()>>night&1 == 1) {

@@ -7,6 +7,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// These actions of a Run test requests. A buyer who waits may request seats, and on admission gets an "offer": a hold that is pending
+// until they accept it. The real rooms and their replica must agree with the model, and x.stock stands in for the seats.
+
 // beginEntry begins a log entry. Commands share one until time passes, or there is a step or a restart.
 func (x *Run) beginEntry() {
 	x.rooms.BeginEntry()
@@ -14,7 +17,8 @@ func (x *Run) beginEntry() {
 	x.worked = 0
 }
 
-// apply compares the error of a command with that of its effect on a model, which may be nil.
+// apply applies a command to the rooms and the replica, and calls effect to apply it to the model m. All three errors must match. m is
+// nil for a room that does not exist.
 func (x *Run) apply(c waitroom.Command, m *Model, effect func() error) error {
 	a, b := both(x, func(rs *waitroom.Rooms) error { return rs.Apply(x.now, c).Err })
 	want := waitroom.ErrUnknownRoom
@@ -35,7 +39,7 @@ func (x *Run) allowRequests(no uint32, m *Model) error {
 	})
 }
 
-// request returns a request or none, and seldom one for a room that takes none.
+// request returns a random request, which may be empty. A room that takes no requests only rarely gets one.
 func (x *Run) request(m *Model) waitroom.PackedRequest {
 	if m == nil || !m.TakesRequests && !property.OneIn(x.Dice, 40) || x.Roll(3) == 0 {
 		return waitroom.PackedRequest{}
@@ -74,6 +78,8 @@ func (x *Run) useOffer() error {
 	}
 	h := property.Pick(x.Dice, offers...)
 	m, t := x.sessionOf(h)
+
+	// An accepted offer has its hold replaced.
 	if !t.Offer.Pending {
 		next := x.stock.newHold(x.stock.Kept[h])
 		x.stock.release(h)
@@ -83,6 +89,8 @@ func (x *Run) useOffer() error {
 		x.seen["offer replaced"]++
 		return nil
 	}
+
+	// A pending offer is accepted, which begins the session. miss is why the acceptance fails, or 0.
 	ticketRef := waitroom.TicketRef{Room: m.No, Ticket: t.No}
 	until := t.Deadline
 	miss := property.Pick(x.Dice, 0, 0, 0, waitroom.MissLimit)
@@ -96,6 +104,8 @@ func (x *Run) useOffer() error {
 		rs.SettleOffer(ticketRef, miss, until)
 		return err
 	})
+
+	// In the model, the session lasts at least as long as the offer would have.
 	session, want := m.Enter(x.now, t.No, h.Event)
 	x.sawIf(until > session, "offer extends the session")
 	m.sawIf(session < t.SessionEnd && t.SessionEnd < until, "offer extends an idle session")

@@ -9,6 +9,10 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// These actions of a Run cover a buyer's session, from first use of the admission to the booking that ends it, and the operator's changes
+// to a room. Each acts on the real rooms, their replica and the model. x.stock stands in for the seats, and a nil *Model for a room that
+// does not exist.
+
 // event returns an event, mostly one of the room's.
 func (x *Run) event(m *Model) uint32 {
 	if m != nil && x.Roll(8) > 0 {
@@ -17,6 +21,7 @@ func (x *Run) event(m *Model) uint32 {
 	return uint32(x.Roll(seriesNights))
 }
 
+// enter uses a ticket's admission, which begins its session.
 func (x *Run) enter() error {
 	no, m := x.room()
 	ticketRef := waitroom.TicketRef{Room: no, Ticket: x.ticket(m, waitroom.Admitted, waitroom.InShop)}
@@ -144,6 +149,7 @@ func (x *Run) setState() error {
 	return x.setTo(m, c)
 }
 
+// set sends an operator's change with random fields, many of them out of range.
 func (x *Run) set() error {
 	no, m := x.room()
 	c := &waitroom.Set{

@@ -10,6 +10,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// These actions of a Run move the clock, let the rooms do their timed work (a "step": open, draw, expire and admit), and restore the
+// rooms from snapshots and backups.
+
 // wait lets time pass: not at all, a little, until about the moment when something is due, or hours.
 func (x *Run) wait() error {
 	to := x.now
@@ -65,11 +68,15 @@ func (x *Run) stepBy(limit int) error {
 		x.shares = 0
 		x.stock.Busy = false
 	}()
+
+	// Choose one of the two kinds of step. StepShared divides the budget for offers among the due rooms that have requests.
 	step := (*waitroom.Rooms).Step
 	if x.Roll(4) > 0 { // a run has too few rooms for them to share the limit too
 		step = (*waitroom.Rooms).StepShared
 		x.shares = len(slices.DeleteFunc(slices.Clone(x.models), func(m *Model) bool { return !m.due(x.now) || len(m.requests()) == 0 }))
 	}
+
+	// Step the rooms, the replica and each model, and compare the numbers of admissions.
 	a, b := both(x, func(rs *waitroom.Rooms) result { n, more := step(rs, x.now, limit); return result{n, more} })
 	want := result{}
 	for i, m := range x.models {
@@ -89,7 +96,7 @@ func (x *Run) stepBy(limit int) error {
 	return nil
 }
 
-// countDrawn returns how many participants of the draw have a place.
+// countDrawn returns how many participants of the draw have a position.
 func (x *Run) countDrawn(m *Model) (n int) {
 	r := x.rooms.Room(m.No)
 	// Holders that were just listed are not in the model's list before its draw begins.
@@ -143,6 +150,8 @@ func (x *Run) crash() error {
 	}
 	(*at).SetSeller(x.stock)
 	x.beginEntry()
+
+	// The restored rooms must write the same snapshot, and must not have read past its end.
 	x.sawIf(slices.ContainsFunc(x.models[0].Tickets, func(t *Ticket) bool { return t.Offer.Pending }), "snapshot with an offer")
 	x.sawIf(slices.ContainsFunc(x.models[0].Tickets, func(t *Ticket) bool { return t.Session != 0 }), "snapshot with a bound session")
 	again, err := snapshotOf(*at)
@@ -174,6 +183,8 @@ func (x *Run) restore() error {
 		}
 		return err
 	}
+
+	// Restore both copies from the backup, and then the models.
 	x.eras++
 	before := x.epochs()
 	x.models = nil

@@ -11,9 +11,13 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file models presales. A channel sells to buyers who know its key, and has a line of its own, which is a separate room beside the
+// event's general room. The line copies the general room's settings, and opens when the channel's sale begins.
+
 // fans is the only channel.
 const fans = "fans"
 
+// general returns the model of m's general room, which is m itself unless m is a channel's line.
 func (m *Model) general() *Model { return m.models[m.General] }
 
 // channelLines returns the rooms whose general room is m.
@@ -37,7 +41,7 @@ func (x *Run) presale() error {
 	}
 	m := property.Pick(x.Dice, x.models...).general()
 	event := property.Pick(x.Dice, m.Events...)
-	opens := int64(math.MaxInt64)
+	opens := int64(math.MaxInt64) // the earliest start at any night; MaxInt64 if there is none
 	x.stock.From[Pool{event, fans}] = x.now + property.Pick[int64](x.Dice, 0, 500, 20_000)
 	for _, e := range m.Events {
 		opens = min(opens, x.stock.Supply(e, fans, x.now).OpensAt)

@@ -10,6 +10,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file reads everything that the real waiting rooms expose, and compares it with the model: each room's summary, its tickets, and
+// its draw, the lottery that orders the people who came before the opening.
+
 // compare checks that all reads of the waiting rooms agree with their models.
 func (x *Run) compare(rs *waitroom.Rooms) error {
 	if rs.Len() != len(x.models) || rs.Room(uint32(len(x.models))) != nil {
@@ -120,6 +123,7 @@ func (m *Model) compareTickets(r *waitroom.Room, now int64) error {
 
 // compareDraw checks that the draw's public data give the same result when the draw is repeated.
 func (m *Model) compareDraw(r *waitroom.Room, _ int64) error {
+	// Build the public data from the model. Only the commitment is public until the draw has ended.
 	want := waitroom.DrawInfo{Commitment: sha256.Sum256(m.Seed[:])}
 	var list []waitroom.DrawEntry
 	var positions []uint32 // by ticket
@@ -135,6 +139,8 @@ func (m *Model) compareDraw(r *waitroom.Room, _ int64) error {
 			positions = append(append(positions, make([]uint32, int(n)-1-len(positions))...), t.Position)
 		}
 	}
+
+	// Read the room's data in small pages, to test paging too.
 	if got := r.Draw(); got != want {
 		return fmt.Errorf("its draw is\n%+v\nmodel\n%+v", got, want)
 	}
@@ -153,6 +159,8 @@ func (m *Model) compareDraw(r *waitroom.Room, _ int64) error {
 	if len(list) == 0 {
 		return nil
 	}
+
+	// Erase the positions, and compute them again from the seed.
 	for i := range got {
 		got[i].Ordinal = 0
 	}

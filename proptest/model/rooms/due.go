@@ -10,31 +10,37 @@ import (
 
 // cachedDue caches the time at which the waiting rooms next have work to do, as their group's leader does.
 type cachedDue struct {
-	of     *waitroom.Rooms
+	of     *waitroom.Rooms // the rooms that the cache belongs to; a restore replaces them
 	writes *shard.Writes
 	cache  shard.DueCache
-	left   map[Pool]waitroom.Supply // at the last check
+	left   map[Pool]waitroom.Supply // each pool's supply at the last check
 }
 
 // check compares the cached time with a walk over all rooms.
 func (c *cachedDue) check(x *Run, rs *waitroom.Rooms) error {
+	// Start afresh if the rooms were restored.
 	if c.of != rs {
 		c.of = rs
 		c.writes = new(shard.Writes)
 		c.left = make(map[Pool]waitroom.Supply)
 		rs.OnWrite(c.writes.Note)
 	}
+
+	// The stock reports no writes, so note one for each event whose supply has changed.
 	events := 0
 	for _, m := range x.models {
 		for _, e := range m.Events {
 			events = max(events, int(e)+1)
-			// At the end of time, so that the start of a sale does not count as a write to the seats.
+
+			// Read the supply at the end of time, so that the start of a sale does not count as a write to the seats.
 			if p, is := (Pool{e, m.Channel}), x.stock.Supply(e, m.Channel, math.MaxInt64); c.left[p] != is {
 				c.left[p] = is
 				c.writes.Note(e)
 			}
 		}
 	}
+
+	// Compare the cache with the uncached result.
 	want := x.now
 	if !rs.Due(x.now) {
 		want = max(rs.NextDue(x.now), x.now+1)

@@ -12,20 +12,24 @@ type group struct {
 	stock  *Stock
 	models []*Model
 	now    int64
-	worked int // on the offers of this log entry
+	worked int // the work spent on offers in this log entry
 	shares int // how many rooms share the budget of this step; 0 outside one
 	seen   property.Tally
 	packed map[waitroom.PackedRequest]waitroom.Request // so that the model does not rely on Unpack
 }
 
+// sawIf counts a situation, so that the test can show that it was reached.
 func (g *group) sawIf(happened bool, what string) {
 	if happened {
 		g.seen[what]++
 	}
 }
 
-// Model is what a waiting room must do. It has only lists, and searches them from the start for every
-// answer. It follows the documentation of package waitroom.
+// Model says what one waiting room must do, following the documentation of package waitroom. It is deliberately naive: it keeps only
+// lists, and searches them for every result.
+//
+// People who join before the opening wait in the lobby, and a draw orders them. Each ticket then waits in a lane: the general one, or a
+// priority tier's. An admitted ticket is "inside" until it ends.
 type Model struct {
 	*group
 	No          uint32
@@ -82,7 +86,7 @@ type Ticket struct {
 	SessionEnd int64  // once the session has begun: the latest that Deadline can become
 }
 
-// Lane has a lane's positions and its share of the admissions.
+// Lane holds the order of a lane's tickets, and the lane's share of the admissions.
 type Lane struct {
 	General, Lane      uint64   // the ratio: this lane gets Lane admissions for every General admissions of the general lane
 	Base, Served, Last uint64   // the Clock from which its share counts; its admissions since; when the last one was due
@@ -105,6 +109,7 @@ func newModelRoom(g *group, c *waitroom.OpenRoom) *Model {
 	return m
 }
 
+// clone copies the model for a backup.
 func (m *Model) clone() *Model {
 	c := *m
 	c.Tickets = nil
@@ -132,6 +137,7 @@ func (m *Model) clone() *Model {
 	return &c
 }
 
+// ticket returns ticket n, or nil if it does not exist.
 func (m *Model) ticket(n uint32) *Ticket {
 	if n == 0 || int(n) > len(m.Tickets) {
 		return nil
@@ -172,7 +178,7 @@ func (m *Model) count(in ...waitroom.TicketState) (n int) {
 	return n
 }
 
-// isPossible reports whether something is left of the events that a ticket is for.
+// isPossible reports whether any event that the ticket wants has seats left. An empty set of nights means all events.
 func (m *Model) isPossible(t *Ticket) bool {
 	for i, e := range m.Events {
 		if (t.Nights.Set() == 0 || t.Nights.Set()>>i&1 == 1) && m.supply(e).Left {
@@ -192,6 +198,7 @@ func (m *Model) over(n waitroom.Nights) bool {
 	return true
 }
 
+// end puts a ticket into a final state, and releases its pending offer.
 func (m *Model) end(t *Ticket, as waitroom.TicketState) {
 	if t.Offer.Pending {
 		m.sawIf(as == waitroom.Lapsed, "offer expires")

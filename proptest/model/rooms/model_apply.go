@@ -7,8 +7,15 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file is the model's version of the commands of a waiting room. Each method returns what the real room must return. A ticket waits,
+// is admitted, enters the shop with its first use (a "session"), and ends when its holds are booked, its time is up, or its holder
+// leaves.
+
 // admitOnTheWay is the most holders that a command other than Step admits as a side effect.
 const admitOnTheWay = 64
+
+// rememberedHolds is the most holds that a room tracks for one session. A list with one more hold marks an overflow.
+const rememberedHolds = 64
 
 // Join gives positions in the queue.
 func (m *Model) Join(now int64, entrants []waitroom.Entrant) (list []waitroom.Joined, err error) {
@@ -23,6 +30,7 @@ func (m *Model) Join(now int64, entrants []waitroom.Entrant) (list []waitroom.Jo
 	return list, nil
 }
 
+// join returns an entrant's ticket, which is the existing one if that is still active. The zero result is a refusal.
 func (m *Model) join(e *waitroom.Entrant) waitroom.Joined {
 	request := m.packed[e.Request]
 	if int(e.Lane) >= len(m.Lanes) || !m.validNights(e.Wanted) || request.Quantity > 0 && !m.TakesRequests {
@@ -69,7 +77,7 @@ func (m *Model) namedNights(n waitroom.Nights) []int {
 	return list
 }
 
-// Leave gives up a place or ends an admission.
+// Leave gives up a position or ends an admission.
 func (m *Model) Leave(now int64, n uint32) error {
 	m.openIfDue(now)
 	t := m.ticket(n)
@@ -125,7 +133,7 @@ func (m *Model) Enter(now int64, n, event uint32) (int64, error) {
 // NoteHold records a hold for a session, unless the hold belongs to one already. A full list first drops the holds that have ended.
 func (m *Model) NoteHold(n uint32, h Hold) {
 	t := m.ticket(n)
-	if t == nil || !t.inside() || len(t.Holds) > 64 {
+	if t == nil || !t.inside() || len(t.Holds) > rememberedHolds {
 		return
 	}
 	for _, other := range m.Tickets {
@@ -133,7 +141,7 @@ func (m *Model) NoteHold(n uint32, h Hold) {
 			return
 		}
 	}
-	if len(t.Holds) == 64 {
+	if len(t.Holds) == rememberedHolds {
 		t.Holds = slices.DeleteFunc(t.Holds, func(h Hold) bool { return !m.stock.Held(h.Event, h.Hold) && h != Hold{t.Offer.Event, t.Offer.Hold} })
 	}
 	t.Holds = append(t.Holds, h)
@@ -158,7 +166,7 @@ func (g *group) NoteBooking(now int64, h Hold) {
 	if t == nil {
 		return
 	}
-	if len(t.Holds) > 64 || slices.ContainsFunc(t.Holds, func(h Hold) bool { return m.stock.Held(h.Event, h.Hold) }) {
+	if len(t.Holds) > rememberedHolds || slices.ContainsFunc(t.Holds, func(h Hold) bool { return m.stock.Held(h.Event, h.Hold) }) {
 		return
 	}
 	m.end(t, waitroom.Finished)
@@ -208,6 +216,8 @@ func (m *Model) set(now int64, c *waitroom.Set) {
 		}
 	}
 	m.admit(now, admitOnTheWay)
+
+	// The channels' lines follow every change except that of the pace.
 	shared := *c
 	shared.Mask &^= waitroom.SetPace
 	if shared.Mask != 0 || c.Announce {
@@ -221,10 +231,14 @@ func (m *Model) set(now int64, c *waitroom.Set) {
 func (m *Model) validSet(c *waitroom.Set) bool {
 	in := func(n uint32) bool { return n >= 1 && n <= waitroom.MaxCount }
 	has := func(field uint8) bool { return c.Mask&field != 0 }
-	silent := c.State == waitroom.Open || c.State == waitroom.Draining
-	return (c.Mask >= 1 || c.Announce) && c.Mask <= 31 && (!c.Announce || len(c.Message) <= 500) && (!has(waitroom.SetMaxActive) || in(c.MaxActive)) &&
-		(!has(waitroom.SetNewPerMinute) || in(c.NewPerMinute)) && (!has(waitroom.SetPace) || in(c.Pace) && m.Cfg.Auto) &&
-		(!has(waitroom.SetState) || c.State <= 3 && len(c.Reason) <= 200 && (!silent || c.Reason == ""))
+	silent := c.State == waitroom.Open || c.State == waitroom.Draining // these states take no reason
+
+	validMask := (c.Mask >= 1 || c.Announce) && c.Mask <= 31
+	validMessage := !c.Announce || len(c.Message) <= 500
+	validLimits := (!has(waitroom.SetMaxActive) || in(c.MaxActive)) && (!has(waitroom.SetNewPerMinute) || in(c.NewPerMinute))
+	validPace := !has(waitroom.SetPace) || in(c.Pace) && m.Cfg.Auto
+	validState := !has(waitroom.SetState) || c.State <= 3 && len(c.Reason) <= 200 && (!silent || c.Reason == "")
+	return validMask && validMessage && validLimits && validPace && validState
 }
 
 // Step does what is due. drawn is how many positions of the draw are known after it.

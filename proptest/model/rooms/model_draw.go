@@ -9,6 +9,10 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This is the model of the draw, the lottery that orders everybody who waits in the lobby when a room opens. It is written from the
+// documentation, independently of package waitroom. The real room spreads its draw over several steps, so positions become known
+// gradually.
+
 // openIfDue opens the waiting room when its time has come. The model makes the whole draw at once, and reveals
 // it position by position.
 func (m *Model) openIfDue(now int64) {
@@ -29,6 +33,8 @@ func (m *Model) openIfDue(now int64) {
 	if len(ids) == 0 {
 		return
 	}
+
+	// Shuffle the participants, and queue each in its lane in that order.
 	m.Phase = waitroom.Drawing
 	m.DrawAt = now
 	order, digest := DrawOrder(m.Seed, ids)
@@ -61,7 +67,8 @@ func DrawOrder(seed [32]byte, ids [][16]byte) (order []int, digest [32]byte) {
 	return order, digest
 }
 
-// below returns a number from 0 to n-1, computed with big integers.
+// below returns a uniform number from 0 to n-1: the high half of a random 64-bit number times n. It draws again if the low half falls in
+// the range that would bias the result.
 func below(next func() uint64, n int) int {
 	range64 := new(big.Int).Lsh(big.NewInt(1), 64)
 	bad := new(big.Int).Mod(range64, big.NewInt(int64(n)))

@@ -7,6 +7,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This is the model of a room that admits only invited people. The first holder who joins with a code owns it from then on. The general
+// room keeps the invitations, and the lines of its channels use the same list.
+
 // Invitation is a code that lets a holder into a room for invited people.
 type Invitation struct {
 	Text   string // as it was written first
@@ -66,7 +69,7 @@ func (m *Model) Withdraw(now int64, code string) error {
 	return nil
 }
 
-// JoinInvited gives places to invitees with an invitation that is free or theirs.
+// JoinInvited queues the invitees whose invitation is unused or their own.
 func (m *Model) JoinInvited(now int64, invitees []waitroom.Invitee) ([]waitroom.Joined, error) {
 	if !m.Cfg.Invited {
 		return nil, waitroom.ErrBadRequest
@@ -92,7 +95,8 @@ func (m *Model) JoinInvited(now int64, invitees []waitroom.Invitee) ([]waitroom.
 	return list, nil
 }
 
-// useElsewhere gives a free invitation to a holder who does not want a place in this room, and reports whether that was possible.
+// useElsewhere assigns an unused invitation to a holder who does not want to wait in this room, and reports whether that was possible. An
+// invitation must name a ticket, so the holder joins and leaves at once.
 func (m *Model) useElsewhere(now int64, v *Invitation, id [16]byte, holder string) bool {
 	m.openIfDue(now)
 	got := m.join(&waitroom.Entrant{ID: id})
@@ -107,7 +111,7 @@ func (m *Model) useElsewhere(now int64, v *Invitation, id [16]byte, holder strin
 	return true
 }
 
-// seatsAllowed returns how many seats of an event a holder may have; 0: any number.
+// seatsAllowed returns how many seats of an event a holder's invitations allow. It returns 0 if there is no limit.
 func (m *Model) seatsAllowed(holder string) (seats uint32) {
 	for _, v := range m.Invitations {
 		if v.Holder == holder && v.Seats == 0 {

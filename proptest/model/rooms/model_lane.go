@@ -2,8 +2,11 @@ package rooms
 
 import "github.com/usherhq/usher/waitroom"
 
-// waitingIn returns the tickets of a lane that wait, now or after the draw, in order. Lane 0 is the general line, and each tier has a
-// lane of its own.
+// This is the model of lanes. A room has a general lane and one lane for each priority tier, and a tier gets a fixed ratio of admissions
+// to those of the general lane. Model.Clock counts general admissions. Each lane's first ticket is due at some value of that clock, and
+// the earliest is admitted next.
+
+// waitingIn returns the tickets of a lane that wait, now or after the draw, in order. Lane 0 is the general lane.
 func (m *Model) waitingIn(lane int) (list []*Ticket) {
 	for _, n := range m.Lanes[lane].Line {
 		if t := m.ticket(n); t.State == waitroom.Waiting || t.State == waitroom.InLobby {
@@ -33,11 +36,7 @@ func (m *Model) beginWaiting(lane int) {
 // due returns the general admission after which the first ticket of a tier's lane is due.
 func (l *Lane) due() uint64 {
 	general := (l.Served + 1) * l.General
-	whole := general / l.Lane
-	if whole*l.Lane < general {
-		whole++
-	}
-	return l.Base + whole
+	return l.Base + (general+l.Lane-1)/l.Lane // rounded up
 }
 
 // advanceClock moves the clock for one admission from a lane.

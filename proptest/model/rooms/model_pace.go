@@ -7,6 +7,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This is the model of when a room admits buyers and when their admissions expire. Three things limit admissions: the pace, the maximum
+// per minute, and the maximum number of buyers inside.
+
 // Admissions are paced by a token bucket. A pace of n admissions a minute adds n credit each ms, so one admission costs 60,000. The
 // bucket holds the credit of one second, or of one admission if that is more.
 const creditPerAdmission = 60_000
@@ -43,8 +46,10 @@ func (m *Model) allowed(now int64) int {
 	if m.Phase == waitroom.Before || !m.isAdmitting() {
 		return 0
 	}
-	return max(0, min(int(m.Credit/creditPerAdmission), int(m.Cfg.NewPerMinute)-lastMinute(m.Admissions, now),
-		int(m.Cfg.MaxActive)-m.count(waitroom.Admitted, waitroom.InShop)))
+	byPace := int(m.Credit / creditPerAdmission)
+	byMinute := int(m.Cfg.NewPerMinute) - lastMinute(m.Admissions, now)
+	byCapacity := int(m.Cfg.MaxActive) - m.count(waitroom.Admitted, waitroom.InShop)
+	return max(0, min(byPace, byMinute, byCapacity))
 }
 
 // countPossible returns how many waiting holders have seats left to buy.

@@ -8,9 +8,12 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This is the model of requests. A waiting buyer may request seats and ask for mail. On admission, the room holds matching seats as an
+// "offer", and sends the mail. Finding seats takes work, so each log entry has a budget for offers.
+
 const (
 	offerBudget = 4000 // the work after which a log entry makes no further offer, and lets none expire
-	expiryWork  = 4    // of an offer
+	expiryWork  = 4    // the work of letting one offer expire
 )
 
 // outOfBudget reports whether the next request must wait for another entry. own is the room's work in this command.
@@ -55,7 +58,7 @@ func (m *Model) SetContact(n uint32, mailed bool) error {
 	return nil
 }
 
-// ranked returns those of a ticket's events whose supply qualifies, the preferred one first.
+// ranked returns the events that a ticket wants and whose supply qualifies, in the order of preference.
 func (m *Model) ranked(t *Ticket, qualifies func(waitroom.Supply) bool) (events []uint32) {
 	for _, night := range m.namedNights(t.Nights) {
 		events = append(events, m.Events[night])
@@ -87,6 +90,7 @@ func (m *Model) serve(t *Ticket) {
 	m.mail(t, events)
 }
 
+// mail announces an admission if its holder wants mail. The mail is about the offer's event, or else the first of events.
 func (m *Model) mail(t *Ticket, events []uint32) {
 	if t.Offer.Hold != 0 {
 		events = []uint32{t.Offer.Event}

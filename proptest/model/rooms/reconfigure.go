@@ -5,6 +5,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file tests changes to a room's pace, the number of admissions a minute. The pace is either fixed by the operator, or automatic, in
+// which case the leader adjusts it. The Model methods say what must happen, and the Run methods are the random actions.
+
 // startPace is the most admissions a minute with which an automatic pace begins.
 const startPace = 600
 

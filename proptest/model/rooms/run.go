@@ -11,15 +11,15 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// Run has the waiting rooms of a group, a replica that gets the same commands and crashes at other times, and
-// their models. Every action changes all of them, and returns an error that says how they differ.
+// Run is one random test of waiting rooms. It holds the real rooms of a group, a replica that gets the same commands and crashes at other
+// times, and their models. Every action changes all three, and returns an error that says how they differ.
 type Run struct {
 	property.Dice
 	property.Freezer
 	group
 	rooms    *waitroom.Rooms
 	replica  *waitroom.Rooms
-	calls    [2][]string // as Stock.Calls, of the rooms and of the replica
+	calls    [2][]string // the calls that the rooms and the replica have made to the stock
 	presales bool        // the run has presales and rushes. In the others, lines stay slow and long
 
 	steps []int // number of steps in the draw of each room
@@ -29,7 +29,7 @@ type Run struct {
 	eras  int
 }
 
-// backup has the waiting rooms at one moment. Later changes may be lost.
+// backup is a snapshot of the waiting rooms, with copies of their models.
 type backup struct {
 	bytes []byte
 	m     []*Model
@@ -96,6 +96,7 @@ func (x *Run) open(c *waitroom.OpenRoom) error {
 	return nil
 }
 
+// openModel applies OpenRoom to the models. The event keeps the room that it has, joins the room with that id, or gets a new room.
 func (x *Run) openModel(c *waitroom.OpenRoom) (uint32, error) {
 	for _, m := range x.models {
 		for _, e := range m.Events {

@@ -12,7 +12,7 @@ import (
 // Hold is a hold of an event.
 type Hold struct{ Event, Hold uint32 }
 
-// Pool is what an event sells to the line of a channel; "": to the general one.
+// Pool identifies the seats that an event sells to one channel, or to the general sale if Channel is empty.
 type Pool struct {
 	Event   uint32
 	Channel string
@@ -21,8 +21,8 @@ type Pool struct {
 // poolSeats is the size of each pool: a few requests sell it out.
 const poolSeats = 24
 
-// Stock has the state of the seats for which the rooms admit, and sells them. It only counts seats: package features predicts which
-// ones a request gets.
+// Stock is a fake seat inventory for the waiting rooms under test. It only counts seats: package features tests which seats a request
+// gets. It records the rooms' calls, so that they can be compared with the model's.
 type Stock struct {
 	Taken map[Pool]int
 	From  map[Pool]int64  // when a channel's sale begins; missing: the event has no such channel
@@ -33,7 +33,7 @@ type Stock struct {
 	Calls []string        // the calls of waitroom.Seller that may have changed something
 }
 
-// Grant has the seats of an offer. Other holds take none.
+// Grant records how many seats a hold has taken from a pool. Only offers, the holds that a room makes for requests, take any.
 type Grant struct {
 	Pool
 	Seats int

@@ -8,6 +8,10 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file tests visits. When a waiting room guards another website, each visit of an admitted buyer binds the admission to one browser
+// (Session), and may move its deadline to an idle timeout from now. Model.Visit says what must happen, and Run.visit is the random
+// action.
+
 // longestIdle is the most that Visit.Idle may be, in ms.
 const longestIdle = 366 * 24 * 3600 * 1000
 

@@ -11,6 +11,7 @@ import (
 // without conditions.
 type watch struct{ rooms []watchedRoom }
 
+// watchedRoom is a room as it was read at the last check.
 type watchedRoom struct {
 	tickets  []waitroom.TicketInfo
 	info     waitroom.RoomInfo
@@ -43,6 +44,7 @@ func (w *watchedRoom) read(r *waitroom.Room, now int64) {
 	}
 }
 
+// check reads the room again, and checks what has changed since the last reading.
 func (w *watchedRoom) check(r *waitroom.Room, x *Run) error {
 	was := watchedRoom{tickets: slices.Clone(w.tickets), info: w.info}
 	w.read(r, x.now)
@@ -117,8 +119,7 @@ func (w *watchedRoom) checkLimits(now int64) error {
 	return nil
 }
 
-// checkOrder checks that nobody was admitted before a holder with a lower place in the same lane, unless nothing
-// is left for that holder.
+// checkOrder checks that nobody was admitted before an earlier holder in the same lane, unless no seats are left for that holder.
 func (w *watchedRoom) checkOrder(r *waitroom.Room, justAdmitted []int) error {
 	last := map[uint8]uint32{}
 	for _, i := range justAdmitted {
