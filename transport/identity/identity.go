@@ -19,7 +19,7 @@ type Provider interface {
 	Identify(ctx context.Context, a Attempt, code string) (access.Person, error)
 }
 
-// Attempt has the values of one attempt to sign in. Every node derives the same ones.
+// Attempt holds the values of one attempt to sign in. Every node derives the same ones.
 type Attempt struct {
 	RedirectURL  string
 	State, Nonce string

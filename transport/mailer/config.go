@@ -28,7 +28,7 @@ type Config struct {
 	URL string
 	// Password is called at each login, so the password can change. It excludes a password in URL.
 	Password func() string
-	// RootCAs verify the server's certificate; nil: those of the system.
+	// RootCAs verify the server's certificate. If it is nil, the system's roots are used.
 	RootCAs *x509.CertPool
 	// Connections is how many may be open at once; 0 means 4.
 	Connections int
@@ -37,7 +37,7 @@ type Config struct {
 	From string
 	// PublicURL is where buyers reach the page, with the base path if the server is mounted below one.
 	PublicURL string
-	// ConsoleURL is where staff reach the server, without /console; empty: PublicURL.
+	// ConsoleURL is where staff reach the server, without /console. If it is empty, PublicURL is used.
 	ConsoleURL string
 }
 

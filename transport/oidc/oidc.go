@@ -35,7 +35,7 @@ type Config struct {
 	Name string
 	// Scopes are requested besides openid, email and profile.
 	Scopes []string
-	// GroupsClaim has the person's groups; "groups" by default. Dots lead into objects, as in "realm_access.roles". With
+	// GroupsClaim names the claim with the person's groups; "groups" by default. Dots lead into objects, as in "realm_access.roles". With
 	// "email", each of Groups names an address, which matches only if the provider has verified it.
 	GroupsClaim string
 	// NameClaim names the person in the audit log. By default that is email, else preferred_username with the end of sub,

@@ -11,7 +11,7 @@ type Question struct {
 	// Option is the option that answers it, such as "column" or "status". It is empty if the file must be changed.
 	Option string `json:"option,omitempty"`
 	Key    string `json:"key,omitempty"` // the header or value that the option must map
-	// Choices has the values to which the option can map the key, separated by |. FIELD, AREA and EVENT stand for any of their kind.
+	// Choices lists the values to which the option can map the key, separated by |. FIELD, AREA and EVENT stand for any of their kind.
 	Choices string `json:"choices,omitempty"`
 }
 

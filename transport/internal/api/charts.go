@@ -88,7 +88,7 @@ type chartUpload struct {
 	chartID   string
 	dryRun    bool
 	withChart bool
-	drawings  *bool // whether to keep what chart.Plain removes; nil: see storeChart
+	drawings  *bool // whether to keep what chart.Plain removes; if nil, storeChart decides
 	ifSHA256  string
 	eventIDs  []string // whose moves a dry run previews
 	readAs    charts.ReadAs

@@ -8,7 +8,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// A counter is where staff sell in person. Its tills are in till.go, and it uses the ordinary routes for claims and quotes.
+// The counter is where staff sell in person. This file lists its routes: one that says which payment methods it takes, and those of
+// its tills (till.go). Its claims and quotes are in reservations.go.
 
 func (a *API) counterRoutes() []Route {
 	return append(a.tillRoutes(),

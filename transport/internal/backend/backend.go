@@ -22,9 +22,9 @@ type Backend struct {
 	// Core is the engine behind all wrappers. It is nil if there is none, more than one, or one that must not be
 	// called directly: see [Resolve].
 	Core *engine.Engine
-	// Keys has the API keys and the audit log. It is nil for an engine without them.
+	// Keys holds the API keys and the audit log. It is nil for an engine without them.
 	Keys *access.Access
-	// Integrations has the webhooks and origins of venues. It is nil for an engine without them.
+	// Integrations holds the webhooks and origins of venues. It is nil for an engine without them.
 	Integrations *integration.Service
 	// Settings returns an event's settings as this server sees them. Unless they are newer than the known revision, only Revision
 	// and Limited are set.

@@ -22,7 +22,7 @@ import (
 
 //go:generate go run generate.go
 
-// Optional has the methods of [engine.Engine] that routes call and that [Engine] lacks. A field is nil if the application's engine
+// Optional holds the methods of [engine.Engine] that routes call and that [Engine] lacks. A field is nil if the application's engine
 // has no such method, and its routes are then not served.
 //
 // To add a method, add a field with the same name and signature, and run go generate.

@@ -9,8 +9,8 @@ import (
 // View creates an [Engine] from an [engine.Engine].
 func View(e *engine.Engine) Engine { return view{e} }
 
-// view converts the engine's watchers, viewers, heat frames and lines to this package's interfaces. All other methods
-// are the engine's own.
+// view converts the engine's watchers, viewers, heat frames and lines to this package's interfaces. The engine's methods return
+// concrete types, so it does not implement Engine by itself. All other methods are the engine's own.
 type view struct{ *engine.Engine }
 
 func (v view) Watch(ctx context.Context, eventID string, from engine.Cursor) (Watcher, error) {

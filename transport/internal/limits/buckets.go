@@ -6,19 +6,22 @@ import (
 	"time"
 )
 
-// buckets has a token bucket for each caller and limit, in a bounded amount of memory. It stores only the time at which a
+// This file stores the token buckets of the rate limits. A bucket gains one token per interval, up to a burst, and each action takes
+// one. Buckets are found by a hash: its top bits choose a stripe, which has its own lock, and its next bits a row of eight buckets.
+
+// buckets holds a token bucket for each caller and limit, in a bounded amount of memory. It stores only the time at which a
 // bucket will be full again, so a full bucket needs no memory. When there is no room, the fullest bucket is evicted, so
 // that the heaviest users are remembered longest.
 type buckets [1 << stripeBits]stripe
 
-// stripe has the buckets whose ids begin with the same bits. It doubles its rows up to maxRows before it evicts a bucket
+// stripe holds the buckets whose ids begin with the same bits. It doubles its rows up to maxRows before it evicts a bucket
 // that is not full.
 type stripe struct {
 	mu   sync.Mutex
 	rows []row // a power of two
 }
 
-// row has the buckets of a stripe whose next bits are the same too. It fills two CPU cache lines.
+// row holds the buckets of a stripe whose next bits are the same too. It fills two CPU cache lines.
 type row [8]bucket
 
 type bucket struct {
@@ -45,6 +48,8 @@ func (b *buckets) take(id uint64, now int64, interval, burst time.Duration) (wai
 	s := &b[id>>(64-stripeBits)]
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
+	// Find the bucket. Rather than evict a bucket that is not full, grow the stripe while that is allowed.
 	found := s.find(id)
 	full := now
 	for found.id != id && found.full > now && len(s.rows) < maxRows {
@@ -54,6 +59,9 @@ func (b *buckets) take(id uint64, now int64, interval, burst time.Duration) (wai
 	if found.id == id {
 		full = max(found.full, now)
 	}
+
+	// Taking a token postpones the time at which the bucket is full by one interval. The bucket is empty if that is more than a
+	// burst away.
 	full += int64(interval)
 	wait = time.Duration(full-now) - burst
 	if wait > 0 {

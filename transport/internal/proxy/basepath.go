@@ -10,7 +10,7 @@ import (
 // The base path, such as "/tickets", is the path below which an application serves Usher. It is "" at the root. It is part of the
 // request's URL, and so of every cache's key. It is still the client's text, so it is used only if ValidBasePath accepts it.
 
-// BasePathHeader has a gateway's base path, in a call whose response the gateway passes through unread.
+// BasePathHeader carries a gateway's base path, in a call whose response the gateway passes through unread.
 const BasePathHeader = "Usher-Relay-Base"
 
 // BasePath returns the prefix that [http.StripPrefix] or the like has removed from a request's path, by comparing the path that the

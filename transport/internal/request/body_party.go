@@ -2,6 +2,9 @@ package request
 
 import "github.com/usherhq/usher/engine"
 
+// This file decodes what a party, the people of one claim, asks for while waiting for seats. A Fields is a JSON object whose fields
+// are read by name. It records the first error instead of returning it, and the caller checks once with Done.
+
 // SeatRequest reads an object that says what a buyer in a waiting room wants.
 func SeatRequest(body *Fields) *engine.SeatRequest {
 	r := Party(body, engine.MaxRequestQuantity)

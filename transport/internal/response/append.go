@@ -10,7 +10,7 @@ import (
 // This file appends JSON to a byte slice, for responses and frames that are too frequent for encoding/json. The bytes are
 // those that encoding/json would write. Each function first appends prefix, which is literal JSON such as `,"version":`.
 
-// verbatim has the ASCII characters that encoding/json does not escape.
+// verbatim marks the ASCII characters that encoding/json does not escape.
 var verbatim = func() (is [256]bool) {
 	for c := ' '; c <= '~'; c++ {
 		is[c] = !strings.ContainsRune(`"\<>&`, c)

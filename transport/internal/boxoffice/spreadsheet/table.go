@@ -23,7 +23,7 @@ const headerRows = 100
 type tableOptions struct {
 	Charset string                   // the text's encoding as the sender names it; may be empty
 	Header  func(cells []string) int // returns how many columns a row names, 0 if it is not a header
-	Sheet   string                   // the sheet of a workbook to read; empty: the first with a header
+	Sheet   string                   // the sheet of a workbook to read; if empty, the first with a header
 	// Compare makes readTable read all visible sheets, unless Sheet is set, and return the sheet whose header names the most
 	// columns.
 	Compare bool

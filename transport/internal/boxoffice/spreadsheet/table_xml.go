@@ -34,7 +34,7 @@ func (d *decoder) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// Token is like [xml.Decoder.RawToken].
+// Token returns the next token, as [xml.Decoder.RawToken] does. It fails if elements are nested too deeply.
 func (d *decoder) Token() (xml.Token, error) {
 	d.bytes = 0
 	token, err := d.raw.RawToken()

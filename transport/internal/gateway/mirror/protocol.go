@@ -34,7 +34,7 @@ type SeatsRequest struct {
 	Wait bool `json:"wait,omitempty"`
 }
 
-// SeatsResponse has a snapshot if Epoch is not the request's, and otherwise the changes since the request's version.
+// SeatsResponse holds a snapshot if Epoch is not the request's, and otherwise the changes since the request's version.
 type SeatsResponse struct {
 	// Unpublished means that the event still exists with the request's epoch, but is no longer public. All other fields are empty.
 	Unpublished bool `json:"unpublished,omitempty"`
@@ -49,12 +49,12 @@ type SeatsResponse struct {
 	Limited backend.LimitedTypes `json:"limited,omitempty"`
 
 	Snapshot *Snapshot `json:"snapshot,omitempty"`
-	// Changed has a uvarint for each changed seat, ascending: the distance from the one before (or from 0) << 2 | its status.
+	// Changed holds a uvarint for each changed seat, ascending: the distance from the one before (or from 0) << 2 | its status.
 	Changed []byte `json:"changed,omitempty"`
 	Areas   []Area `json:"areas,omitempty"` // with a snapshot all areas, otherwise those that have changed
 }
 
-// Snapshot has all seats of an event.
+// Snapshot holds all seats of an event.
 type Snapshot struct {
 	Chart    string `json:"chart"`    // chart.Sum, in hex
 	Packed   []byte `json:"packed"`   // as in engine.SeatMap
@@ -73,7 +73,7 @@ type ChartRequest struct {
 	EventID string `json:"event_id"`
 }
 
-// ChartResponse has a chart's canonical form, compressed.
+// ChartResponse holds a chart's canonical form, compressed.
 type ChartResponse struct {
 	Zstd []byte `json:"zstd"`
 }
@@ -96,7 +96,7 @@ type Sight struct {
 	Viewers int      `json:"viewers"`
 }
 
-// HeatResponse has an event's heat.
+// HeatResponse holds an event's heat.
 type HeatResponse struct {
 	// Frame is a random id. It is 0 in an empty response, which also comes from a gateway that still waits for its own upstream.
 	Frame   uint64              `json:"frame,omitempty"`

@@ -114,7 +114,7 @@ func (r *room) Ahead(n uint32) bool {
 	return f != nil && f.fetched != nil
 }
 
-// Admissions has a value when followers that queued have been admitted.
+// Admissions returns a channel that receives a value when followers that queued have been admitted.
 func (r *room) Admissions() <-chan struct{} { return r.admissions }
 
 // Place returns the position of subscription n. For a ticket that no longer queues, that is the position as it was last fetched.

@@ -47,11 +47,11 @@ type PositionsRequest struct {
 	Packed bool `json:"packed,omitempty"`
 }
 
-// PositionsResponse has one element for each ticket of the request: nil for one that is unknown or has failed.
+// PositionsResponse holds one element for each ticket of the request: nil for one that is unknown or has failed.
 type PositionsResponse struct {
 	Positions []*FoundPosition `json:"places"`
 	Packed    []byte           `json:"packed,omitempty"` // in place of Positions
-	// Failed has the tickets that could not be read and may well exist, by their index.
+	// Failed lists the tickets that could not be read and may well exist, by their index.
 	Failed map[int]PositionFailure `json:"failed,omitempty"`
 }
 
@@ -85,7 +85,7 @@ type ProgressRequest struct {
 	Since  uint64 `json:"since"` // a version of the waiting room
 }
 
-// ProgressResponse has the progress document, and the numbers of the tickets that have changed. After a gap, those are
+// ProgressResponse holds the progress document, and the numbers of the tickets that have changed. After a gap, those are
 // the admitted ones.
 type ProgressResponse = engine.LineUpdate
 

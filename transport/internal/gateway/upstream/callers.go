@@ -60,7 +60,7 @@ func (c *callers) invalidate(reasons map[string]string) {
 	}
 }
 
-// Identify has a node authenticate a client. With an error, the caller has only its address.
+// Identify asks a node to authenticate a client. With an error, the caller has only its address.
 func (u *Upstream) Identify(ctx context.Context, client link.Client) (engine.Caller, error) {
 	if len(client.Authorization) > maxRequest {
 		return engine.Caller{Address: client.Address}, fmt.Errorf("%w: the token is too long", access.ErrUnauthenticated)

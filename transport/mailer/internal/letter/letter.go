@@ -24,7 +24,7 @@ const (
 	maxHTML = 90_000
 )
 
-// Site has the base URLs of links, without a final slash.
+// Site holds the base URLs of links, without a final slash.
 type Site struct {
 	Public, Console string
 }
