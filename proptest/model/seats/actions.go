@@ -8,9 +8,16 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Actions returns all possible actions by name.
+// This file lists the random actions of a Run, which compares a group's real state machine with its model. Most actions generate one
+// command, and hand it to Do, which applies it to both and compares the results. The actions that move the clock or send many commands
+// follow the list.
+
+// Actions returns all possible actions by name. An action that is listed under several names is that much more likely.
 func (x *Run) Actions() map[string]func() error {
+	// one turns a generator of commands into an action.
 	one := func(make func() Op) func() error { return func() error { return x.Do(make()) } }
+
+	// paid wraps an action that needs checkouts. While the run plays a version without them, the action books a hold instead.
 	paid := func(do func() error) func() error {
 		return func() error {
 			if x.isOldVersion() {
@@ -115,7 +122,7 @@ func (x *Run) churnHolds() error {
 	return nil
 }
 
-// churnBundles does the same with claims on two events, so that bundles are forgotten.
+// churnBundles grants and releases up to 70 claims on two events, so that their bundles (multi-event holds) are forgotten.
 func (x *Run) churnBundles() error {
 	for range x.Roll(70) {
 		c := &shard.Claim{TTL: inventory.MinTTL, Holder: []byte("grinder"), Admitted: true}

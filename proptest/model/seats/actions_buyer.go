@@ -10,6 +10,10 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// These actions test the limits on buyers, the untrusted callers who claim seats for themselves: how many places they may hold, how long
+// a hold may live with its extensions, and how many idempotency keys they may use. Do applies each command to the real state machine and
+// to its model, and compares the results.
+
 // BuyerRun is a Run in which half of the commands come from buyers. Its events have limits on holds, and an area that is
 // larger than what a buyer may hold.
 type BuyerRun struct{ *Run }
@@ -34,7 +38,7 @@ func NewBuyerRun(d property.Dice) (BuyerRun, error) {
 	return BuyerRun{x}, err
 }
 
-// Actions returns those of a Run, and more of those that the limits of buyers concern.
+// Actions returns the actions of a Run, with more weight on those that meet the limits on buyers.
 func (x BuyerRun) Actions() map[string]func() error {
 	all := x.Run.Actions()
 	maps.Copy(all, map[string]func() error{
@@ -96,6 +100,7 @@ func (x BuyerRun) spendKeys() error {
 	return nil
 }
 
+// offer holds many places for a holder, as a waiting list does.
 func (x BuyerRun) offer() error {
 	return x.Do(&Offer{Item: x.crowd(), Holder: x.Holder(), TTL: x.TTL()})
 }
@@ -119,6 +124,7 @@ func (x BuyerRun) commit() error {
 	return x.prolong(parts[0].Event, hold)
 }
 
+// keep tries to keep a random hold beyond its life.
 func (x BuyerRun) keep() error {
 	no, _, n := x.target()
 	return x.prolong(no, n)
@@ -141,13 +147,13 @@ func (x BuyerRun) prolong(no, n uint32) error {
 	return x.Do(x.payFor(no, e, n))
 }
 
-// life returns an inventory.HoldLimits.Life.
+// life returns a random limit on the life of holds, in seconds. 0 leaves the default.
 func (g *gen) life() uint32 { return property.Pick[uint32](g.Dice, 0, 0, 2, 5, 5_000, 10_000) }
 
 // buyer reports whether a command comes from a buyer.
 func (g *gen) buyer() bool { return g.buyers && g.Roll(2) == 0 }
 
-// buyerTTL returns a shard.Extend.BuyerTTL.
+// buyerTTL returns the most milliseconds by which a buyer may extend a hold, or 0 if the command is not a buyer's.
 func (g *gen) buyerTTL() int64 {
 	if !g.buyer() {
 		return 0

@@ -8,9 +8,13 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// checkout pays for a hold and then sends some answers that a provider may give. Now and then time passes
-// in between.
+// These actions of a Run take payments through their states. A Pay command starts a checkout, and each Settle command brings a "report"
+// of what the payment provider did. Do applies each command to the real state machine and to its model, compares the results, and leaves
+// the result in x.last.
+
+// checkout pays for a hold, and then sends some reports that a provider may give. Now and then time passes in between.
 func (x *Run) checkout() error {
+	// Choose a hold, and often make a new one.
 	no, e, n := x.target()
 	if h := e.Find(n); h == nil || h.State != inventory.HoldHeld || h.Bundle == nil && x.Roll(3) > 0 {
 		if err := x.Do(&shard.Hold{Event: no, Seats: x.Places(e, 6), TTL: x.TTL(), Holder: x.Holder(), Admitted: true}); err != nil {
@@ -20,12 +24,16 @@ func (x *Run) checkout() error {
 			n = x.last.Number
 		}
 	}
+
+	// Start its checkout. From here on, n is the checkout's number.
 	c := x.payFor(no, e, n)
 	c.Token = e.token(n)
 	if err := x.Do(c); err != nil || x.last.Checkout != shard.CheckoutPaying || x.last.Err != nil {
 		return err
 	}
 	n = x.last.Number
+
+	// Make the payment harder: let the hold expire or enter its grace period, and fill the idempotency table.
 	if k := x.m.checkout(n); k.Until-x.now < 60_000 && property.OneIn(x.Dice, 4) {
 		x.stamp = max(x.stamp, k.Until)
 		if err := x.Do(&shard.Expire{Limit: 1_000}); err != nil {
@@ -112,12 +120,13 @@ func (x *Run) reportOnCheckout(n uint32) error {
 	return nil
 }
 
-// reserveAgain mostly reserves the seats of a late payment over several events again, and sets this in the
-// provider's report. Now and then it does so wrongly: for too few seats, another holder, or too early.
+// reserveAgain claims the seats of an expired multi-event hold again when its payment arrives late, and puts the outcome into the report
+// c. Now and then it skips that or does it wrongly: for other seats, for another holder, or too early.
 func (x *Run) reserveAgain(k *ModelCheckout, c *shard.Settle) error {
 	h := x.m.Events[k.Event].Find(k.Hold)
-	money := c.Word == shard.ReportAuthorized || c.Word == shard.ReportCaptured
-	if !money || k.State != shard.CheckoutLapsed && k.State != shard.CheckoutDeclined || h == nil || h.Bundle == nil || x.Roll(4) == 0 {
+	paid := c.Word == shard.ReportAuthorized || c.Word == shard.ReportCaptured
+	late := k.State == shard.CheckoutLapsed || k.State == shard.CheckoutDeclined
+	if !paid || !late || h == nil || h.Bundle == nil || x.Roll(4) == 0 {
 		return nil
 	}
 	again := &shard.Claim{TTL: property.Pick[int64](x.Dice, inventory.MinTTL, 60_000), Holder: []byte(h.Holder), Admitted: true}
@@ -144,7 +153,7 @@ func (x *Run) reserveAgain(k *ModelCheckout, c *shard.Settle) error {
 	return nil
 }
 
-// cancelSeat mostly cancels one seat of a checkout's booking, with a part of its money.
+// cancelSeat mostly cancels one seat of a checkout's booking, and refunds a third of its money.
 func (x *Run) cancelSeat(k *ModelCheckout) Op {
 	e := x.m.Events[k.Event]
 	b := e.Bookings[k.Booking-1]

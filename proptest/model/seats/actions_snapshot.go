@@ -10,6 +10,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// These actions of a Run test snapshots and restores from a backup. A restore loses all later changes and begins a new "era". A fencing
+// token, the number that rises with each grant, must never be given twice, even if the restore has lost the hold that had it.
+
 func load(snapshot []byte) (*shard.State, error) {
 	return shard.Restore(bytes.NewReader(snapshot), nil, 0)
 }
@@ -21,11 +24,10 @@ type backup struct {
 	now   int64
 }
 
-// tokensGiven has the highest fencing tokens ever given, by event id, including those that a restore has
-// lost.
+// tokensGiven records the highest fencing token ever given for each event id, including tokens that a restore has lost.
 type tokensGiven struct {
 	highest map[string]uint64
-	floor   map[string]uint64 // highest, at the last restore
+	floor   map[string]uint64 // a copy of highest, taken at the last restore
 }
 
 const (
@@ -44,6 +46,8 @@ func (x *Run) restore() error {
 		x.saved = &backup{b, x.m.clone(), x.now}
 		return err
 	}
+
+	// Restore the state machine, in a time slot that no other restore uses.
 	x.restores++
 	seed := [32]byte{9}
 	binary.LittleEndian.PutUint64(seed[1:], uint64(x.restores))
@@ -56,6 +60,8 @@ func (x *Run) restore() error {
 	if err != nil {
 		return err
 	}
+
+	// Take the model back too, and check that every event has a new epoch.
 	x.m = x.saved.m.clone()
 	x.state = s
 	x.now = x.saved.now
@@ -80,8 +86,8 @@ func (x *Run) epochs() map[[16]byte]string {
 	return all
 }
 
-// restored begins a new era. Its tokens are higher than those of all earlier holds, including lost ones,
-// and than those of other restores of the same backup.
+// restored begins a new era in the model of an event. The era's tokens are higher than the tokens of all earlier holds, including lost
+// ones, and higher than the tokens of earlier restores of the same backup.
 func (e *ModelEvent) restored(at int64) {
 	base := max(e.base()+1<<32, uint64((at-slot0)/slotLength)<<32)
 	e.Eras = append(e.Eras[:len(e.Eras):len(e.Eras)], ModelEra{len(e.Holds), base})

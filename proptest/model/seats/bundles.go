@@ -15,11 +15,11 @@ type BundleRun struct {
 	property.Dice
 	runs         []*Run // group n is runs[n-1]
 	coordinators []*coordinator
-	delayed      []pendingCommand
-	made         int            // number of coordinators so far
-	tally        map[string]int // counts what has occurred
+	delayed      []pendingCommand // counts what has occurred
+	made         int              // number of coordinators so far
+	tally        map[string]int   // counts what has occurred
 
-	accounts map[checkoutKey]*providerAccount // at the provider
+	accounts map[checkoutKey]*providerAccount // the payment provider's state of each checkout
 }
 
 // pendingCommand is a command on its way to a group.
@@ -78,7 +78,7 @@ func (x *BundleRun) deliver() error {
 	return x.runs[l.to-1].Do(l.op)
 }
 
-// Step makes a random step, and checks what must hold at any time.
+// Step makes a random step, and checks what must hold at any time. The number of cases for a step is its weight.
 func (x *BundleRun) Step() error {
 	r := x.runs[x.Roll(len(x.runs))]
 	var err error
@@ -124,6 +124,8 @@ func (x *BundleRun) useHold() error {
 	home := uint16(1 + x.Roll(len(x.runs)))
 	s := x.state(home)
 	r := x.runs[home-1]
+
+	// Choose one of the three newest bundles that this group decides, and rarely one that has ended.
 	var standing []*ModelBundle
 	for _, b := range r.m.Bundles {
 		if b.FirstHold() != nil && (b.State != shard.BundleEnded || property.OneIn(x.Dice, 16)) {
@@ -140,6 +142,8 @@ func (x *BundleRun) useHold() error {
 	for i := range b.Parts {
 		amounts = append(amounts, int64(100+i))
 	}
+
+	// Commands on the first part act on the whole bundle.
 	switch x.Roll(10) {
 	case 0:
 		return r.Do(&shard.Extend{Event: p.Event, Hold: p.Part.Hold, Token: token, TTL: r.TTL()})

@@ -8,8 +8,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// allowedStates maps the state of a bundle (a multi-event hold) in its home group, which decides it, to the states that it may have
-// in the other groups, its participants. A participant may be behind, but never ahead.
+// These are the checks of a BundleRun. A bundle is one hold over several events, with a "part" in each. Its home group decides its state,
+// and tells the other groups, its participants. In a group's own records, the group number 0 stands for that group itself.
+
+// allowedStates maps the state of a bundle in its home group to the states that it may have in a participant. A participant may be
+// behind, but never ahead.
 var allowedStates = map[shard.BundleState][]shard.BundleState{
 	shard.BundleOpen:      {shard.BundleOpen},
 	shard.BundleHeld:      {shard.BundleOpen, shard.BundleHeld},
@@ -59,6 +62,7 @@ func (x *BundleRun) checkParticipant(b shard.BundleInfo) error {
 	return nil
 }
 
+// checkHome checks that every part of a held or booked bundle exists in its group. A part may be booked only if the bundle is.
 func (x *BundleRun) checkHome(group uint16, b shard.BundleInfo) error {
 	if b.State != shard.BundleHeld && b.State != shard.BundleBooked {
 		return nil
@@ -95,6 +99,7 @@ func (x *BundleRun) checkAgreed() error {
 	return x.Check()
 }
 
+// checkTold checks that a bundle is finished, and that a participant has the same state as the home group.
 func (x *BundleRun) checkTold(b shard.BundleInfo) error {
 	if b.State == shard.BundleOpen || len(b.Pending) > 0 {
 		return fmt.Errorf("the driver has not finished this bundle")

@@ -18,13 +18,14 @@ type coordinator struct {
 	wanted []wanted // by group, ascending
 	claim  shard.Claim
 	bundle uint32
-	parts  []shard.Part // prepared parts, those of the home group first
-	next   int          // index of the next group to prepare
-	failed bool
+	parts  []shard.Part     // the prepared parts, the home group's first
+	next   int              // index of the next group to prepare
+	failed bool             // a group has refused, so the bundle must be aborted
 	unsent []pendingCommand // commands that still have to be sent and acknowledged
 	step   coordinatorStep
 }
 
+// wanted lists the seats that a bundle needs from one group.
 type wanted struct {
 	group uint16
 	items []inventory.Item
@@ -52,6 +53,8 @@ func (x *BundleRun) start() error {
 		c.begin.Key = inventory.Key{}
 	}
 	c.claim = shard.Claim{TTL: home.TTL(), Holder: home.Holder(), Admitted: home.Admitted(), Lease: property.OneIn(x.Dice, 6)}
+
+	// Ask for seats in the home group and in all or most of the others.
 	for i, r := range x.runs {
 		group := uint16(i + 1)
 		if group != c.home && len(x.runs) > 2 && x.Roll(3) == 0 {
@@ -114,6 +117,7 @@ func (x *BundleRun) advance(c *coordinator) (done bool, err error) {
 	return x.tellNext(c)
 }
 
+// prepare claims the seats of the next group. A rejection leads straight to the abort.
 func (x *BundleRun) prepare(c *coordinator) error {
 	w := c.wanted[c.next]
 	claim := c.claim
@@ -152,6 +156,7 @@ func (x *BundleRun) prepare(c *coordinator) error {
 	return nil
 }
 
+// decide commits or aborts the bundle in its home group, and queues the commands that tell the other groups.
 func (x *BundleRun) decide(c *coordinator) error {
 	d := &shard.Decide{Bundle: c.bundle, Commit: !c.failed, TTL: c.claim.TTL, Parts: c.parts}
 	out, ok, err := c.send(c.home, d)
@@ -190,6 +195,8 @@ func (x *BundleRun) stateCommand(home uint16, n uint32, group uint16) pendingCom
 			r.Parts = append(r.Parts, p)
 		}
 	}
+
+	// The bundle's first part says whether it has expired, and how it was paid.
 	if len(b.Parts) == 0 || b.Parts[0].Group != 0 {
 		return pendingCommand{group, r}
 	}

@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file simulates the driver, the leader's job that finishes bundles whose coordinator has crashed. A bundle is one hold over several
+// groups, made by two-phase commit. Its home group decides it and tells the others, and they ask if they hear nothing.
+
 // busy returns a group's unfinished bundles (multi-event holds) in the order of their numbers.
 func (x *BundleRun) busy(group uint16) []shard.BundleInfo {
 	list := x.state(group).BusyBundles(nil)
@@ -32,6 +35,7 @@ func (x *BundleRun) drive() error {
 	return err
 }
 
+// sender sends a command to a group. The boolean is false if the caller gets no result.
 type sender func(to uint16, op Op) (shard.Result, bool, error)
 
 // advanceBundle makes the next step that a bundle needs.
@@ -47,6 +51,7 @@ func (x *BundleRun) advanceBundle(group uint16, b shard.BundleInfo, send sender)
 	return x.tellAndAck(group, b.Number, to, send)
 }
 
+// tellAndAck tells a group the state of bundle n, and records in the home group that it was told.
 func (x *BundleRun) tellAndAck(home uint16, n uint32, to uint16, send sender) error {
 	l := x.stateCommand(home, n, to)
 	_, ok, err := send(to, l.op)

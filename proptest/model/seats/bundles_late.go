@@ -21,6 +21,8 @@ func (x *BundleRun) reserveAgain(group uint16, c *shard.CheckoutInfo, report *sh
 			return err
 		}
 	}
+
+	// Run the two-phase commit for the new bundle, and report how far it has come.
 	a := x.repeatHold(group, old, send)
 	for range 60 {
 		done, err := x.advance(a)

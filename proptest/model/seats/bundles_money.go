@@ -8,16 +8,20 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// This file simulates the payment provider of a BundleRun, which tests holds over several groups. For each open checkout it makes the
+// call that a leader would make, and sends the result to the group as a "report". At the end, the provider must have exactly the price of
+// the booked seats.
+
 // providerAccount is the provider's state of one checkout. It gives the same result to a repeated call, because
 // calls have keys, and its results are true.
 type providerAccount struct {
-	outcome  shard.Report // answer to the charge; 0: never asked
+	outcome  shard.Report // the result of the charge; 0 until it is asked for
 	amount   int64        // the amount that it charges
 	reserved bool
 	taken    bool // captured; the amount may be 0
 	captured int64
 	refunded int64
-	steps    map[int64]bool // keys of the refunds: the amount that was refunded before
+	steps    map[int64]bool // the refunds that were made, keyed by the amount refunded before each
 }
 
 type checkoutKey struct {
@@ -136,7 +140,7 @@ func (a *providerAccount) void() shard.Report {
 	return shard.ReportVoided
 }
 
-// giveUp returns all the money that the provider has.
+// giveUp refunds a captured payment in full, or voids one that is not captured.
 func (a *providerAccount) giveUp() shard.Report {
 	if !a.taken {
 		return a.void()
@@ -145,6 +149,7 @@ func (a *providerAccount) giveUp() shard.Report {
 	return shard.ReportRefunded
 }
 
+// refund refunds amount once for each step, however often it is called.
 func (a *providerAccount) refund(step, amount int64) shard.Report {
 	if !a.steps[step] {
 		a.steps[step] = true

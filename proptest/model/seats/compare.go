@@ -9,6 +9,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file compares the real state machine with the model: first a command's result, and then everything that can be read. In the
+// methods of ModelEvent, e is the model's event and g is the real one.
+
 // CompareResult checks that a command's result equals the model's. Only Expire's More may be true too
 // early: it is computed from lower bounds, and an extra sweep does no harm.
 func CompareResult(op Op, got, want shard.Result) error {
@@ -66,6 +69,7 @@ func (e *ModelEvent) compare(g *inventory.Event) error {
 	return nil
 }
 
+// compareSeats compares each seat, the counts by status, and the packed seat map, which has two bits for a seat.
 func (e *ModelEvent) compareSeats(g *inventory.Event) error {
 	var counts inventory.Counts
 	packed := make([]byte, (len(e.Seats)+3)/4)
@@ -97,6 +101,7 @@ func (e *ModelEvent) compareSeats(g *inventory.Event) error {
 	return nil
 }
 
+// compareHolds compares every hold, and also the numbers just outside the range, which must not exist.
 func (e *ModelEvent) compareHolds(g *inventory.Event) error {
 	for n := range uint32(len(e.Holds) + 2) {
 		got, ok := g.HoldInfo(n)
@@ -136,10 +141,7 @@ func (e *ModelEvent) compareBookings(g *inventory.Event) error {
 		if b.Cancelled {
 			state = inventory.BookingCancelled
 		}
-		if !ok || got.Number != b.Number || got.Hold != b.Hold.Number || got.State != state || got.BookedAt != b.BookedAt ||
-			got.CancelledAt != b.CancelledAt || got.Amount != b.Book.Amount || got.Currency != b.Book.Currency ||
-			got.Holder != b.Hold.Holder || got.Payment != string(b.Book.Payment) || !slices.Equal(got.Seats, b.Seats) ||
-			got.Bundle != b.Hold.Bundle.number() || got.Money != b.Money || got.Refunded != b.Refunded || got.Checkout != b.Checkout || got.Last != b.Last {
+		if !ok || got.State != state || !b.matches(got) {
 			return fmt.Errorf("booking %d: %+v, model %+v of hold %+v", i+1, got, b, b.Hold)
 		}
 	}
@@ -147,6 +149,15 @@ func (e *ModelEvent) compareBookings(g *inventory.Event) error {
 		return fmt.Errorf("booking %d exists, but not in the model", len(e.Bookings)+1)
 	}
 	return nil
+}
+
+// matches reports whether a real booking has the model's values, apart from its state.
+func (b *ModelBooking) matches(got inventory.BookingInfo) bool {
+	sameHold := got.Hold == b.Hold.Number && got.Holder == b.Hold.Holder && got.Bundle == b.Hold.Bundle.number()
+	sameTimes := got.BookedAt == b.BookedAt && got.CancelledAt == b.CancelledAt
+	samePayment := got.Amount == b.Book.Amount && got.Currency == b.Book.Currency && got.Payment == string(b.Book.Payment)
+	sameMoney := got.Money == b.Money && got.Refunded == b.Refunded && got.Checkout == b.Checkout
+	return got.Number == b.Number && slices.Equal(got.Seats, b.Seats) && got.Last == b.Last && sameHold && sameTimes && samePayment && sameMoney
 }
 
 // compareChanges compares the changes since each of the latest versions and since some older ones. Which

@@ -8,6 +8,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file compares the real state machine with the model for checkouts, which are attempts to pay for a hold, and for the feed, the
+// list of bookings in the order of their last change. The feed's subscribers are webhooks.
+
 // compareCheckouts compares every checkout, which ones are open, and which is the latest of each hold.
 func (m *Model) compareCheckouts(s *shard.State) error {
 	var open []uint32
@@ -49,7 +52,7 @@ func (m *Model) compareCheckouts(s *shard.State) error {
 
 type paidHold struct{ event, hold uint32 }
 
-// newest returns the result of checkoutOf for all holds.
+// newest maps each hold to the number of its latest checkout that is not forgotten.
 func (m *Model) newest() map[paidHold]uint32 {
 	all := make(map[paidHold]uint32)
 	for _, k := range m.Checkouts {
@@ -94,6 +97,8 @@ func (m *Model) compareFeed(s *shard.State) error {
 	if s.FeedKey() != m.Feed.Key {
 		return fmt.Errorf("the feed's key is %v, model %v", s.FeedKey(), m.Feed.Key)
 	}
+
+	// Check the feed of a set of events, and the subscribers' positions.
 	all := m.feedAfter(0)
 	odd := shard.EventSet{false, true, false, true}
 	want := slices.DeleteFunc(slices.Clone(all), func(f inventory.FeedEntry) bool { return f.Event != 1 && f.Event != 3 })
@@ -103,6 +108,8 @@ func (m *Model) compareFeed(s *shard.State) error {
 	if !slices.EqualFunc(s.Subscribers(), m.Feed.Subscribers, func(id [16]byte, h ModelSubscriber) bool { return id == h.ID && s.DeliveredUpTo(id) == h.Seq }) {
 		return fmt.Errorf("the subscribers are %x, model %+v", s.Subscribers(), m.Feed.Subscribers)
 	}
+
+	// Read the whole feed in pages.
 	var got []inventory.FeedEntry
 	for seq := uint64(0); ; seq = got[len(got)-1].Seq {
 		had := len(got)
@@ -117,6 +124,8 @@ func (m *Model) compareFeed(s *shard.State) error {
 	if !slices.Equal(got, all) {
 		return fmt.Errorf("the feed is %+v\nmodel %+v", got, all)
 	}
+
+	// Read from each of the last positions, and from beyond the end.
 	for back := range uint64(6) {
 		seq := m.Feed.Seq + 1 - min(back, m.Feed.Seq)
 		if got, want := s.Feed(seq, 2, nil), m.feedAfter(seq); !slices.Equal(got, want[:min(2, len(want))]) {

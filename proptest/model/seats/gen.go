@@ -16,10 +16,11 @@ type gen struct {
 	m               *Model
 	sent            []Op // the latest commands with a key, for retries
 	keys            int
-	bundlesByCaller bool // the caller creates the bundles over several groups
-	buyers          bool // see BuyerRun
+	bundlesByCaller bool // the test creates the bundles over several groups itself
+	buyers          bool // half of the commands come from buyers
 }
 
+// event returns a random event with its number.
 func (g *gen) event() (uint32, *ModelEvent) {
 	no := g.Roll(len(g.m.Events))
 	return uint32(no), g.m.Events[no]
@@ -35,6 +36,7 @@ func (g *gen) seats(e *ModelEvent, limit int) []uint32 {
 	return slices.Compact(seats)
 }
 
+// plainKey returns a new idempotency key, one of a few keys that collide, or no key.
 func (g *gen) plainKey() inventory.Key {
 	switch g.Roll(6) {
 	case 0, 1:
@@ -50,6 +52,7 @@ func (g *gen) newKey() inventory.Key {
 	return inventory.Key{Hash: [16]byte{1, byte(g.keys), byte(g.keys >> 8)}, Print: [32]byte{1}}
 }
 
+// TTL returns a random duration for a hold, in milliseconds, most often one at the edge of the valid range.
 func (g *gen) TTL() int64 {
 	if g.buyers && property.OneIn(g.Dice, 8) {
 		return 3 * inventory.MaxTTL
@@ -100,7 +103,8 @@ func (g *gen) token(e *ModelEvent, hold uint32) uint64 {
 	return e.token(hold)
 }
 
-// target returns a hold of an event. Sometimes it is the first hold of a bundle (a multi-event hold), which stands for all of it.
+// target returns a random hold, as its event's number and model and its own number. Sometimes it is the first hold of a bundle (a
+// multi-event hold), which stands for the whole bundle.
 func (g *gen) target() (no uint32, e *ModelEvent, n uint32) {
 	if b := g.homeBundle(); b != nil {
 		p := b.Parts[0]
@@ -205,7 +209,7 @@ func (g *gen) create() Op {
 	return &c
 }
 
-// retry retries a command with a key, sometimes with another content.
+// retry repeats a recent command with its idempotency key. Sometimes it changes the key's fingerprint, as another request would.
 func (g *gen) retry() Op {
 	if len(g.sent) == 0 {
 		return g.hold()

@@ -10,6 +10,10 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This file generates random claims, and the commands of the two-phase commit for bundles, which are holds over several events. A claim
+// has an "item" for each event, which names seats or asks for the best available. The generators read the model, so that most commands
+// have an effect.
+
 // Places returns some seats and, if the event has areas, often some places in them.
 func (g *gen) Places(e *ModelEvent, limit int) []uint32 {
 	seats := g.seats(e, limit)
@@ -35,8 +39,10 @@ func (g *gen) placesInAreas(e *ModelEvent) (codes []uint32) {
 // Admitted is mostly true, so that events with a waiting room accept the claim.
 func (g *gen) Admitted() bool { return g.Roll(8) > 0 }
 
+// Holder returns one of five holders, so that limits per holder are reached.
 func (g *gen) Holder() []byte { return fmt.Append(nil, "holder", g.Roll(5)) }
 
+// claim returns a claim for one or more events.
 func (g *gen) claim() Op {
 	c := &shard.Claim{TTL: g.TTL(), Holder: g.Holder(), Admitted: g.Admitted(), Lease: property.OneIn(g.Dice, 5), Buyer: g.buyer()}
 	no, e := g.event()
@@ -44,6 +50,8 @@ func (g *gen) claim() Op {
 	if g.Roll(2) == 0 {
 		g.moreItems(c)
 	}
+
+	// Choose its kind: a bundle's prepare step, the first possible item, the same seats at all events, or simply all items.
 	switch g.Roll(8) {
 	case 0:
 		if !g.bundlesByCaller {
@@ -89,7 +97,8 @@ func (g *gen) sameOnAll(c *shard.Claim) {
 	}
 }
 
-// asSpan makes the last of several events an adjacent one. It may add another, which can have any plan, or be unknown.
+// asSpan makes the claim a span of consecutive events, by turning its last event into an adjacent one. It may add another adjacent event,
+// which can have any plan, or be unknown.
 func (g *gen) asSpan(c *shard.Claim) {
 	if last := len(c.Items) - 1; last > 0 {
 		c.Adjacent = []uint32{c.Items[last].Event}
@@ -100,6 +109,7 @@ func (g *gen) asSpan(c *shard.Claim) {
 	}
 }
 
+// item returns a request for one event: the best available seats, or named seats with or without substitutes.
 func (g *gen) item(no uint32, e *ModelEvent) inventory.Item {
 	it := inventory.Item{Event: no, Channel: g.channel(e)}
 	if property.OneIn(g.Dice, 5) {
@@ -137,7 +147,7 @@ func (g *gen) asRead(e *ModelEvent, it *inventory.Item) {
 			at = e.Seats[what].Changed
 		}
 		if property.OneIn(g.Dice, 12) {
-			at += uint64(g.Roll(2))*2 - 1
+			at += uint64(g.Roll(2))*2 - 1 // one too high or one too low
 		}
 		it.Versions = append(it.Versions, at)
 	}
@@ -179,6 +189,7 @@ func (g *gen) channel(e *ModelEvent) [16]byte {
 	return [16]byte{}
 }
 
+// allot gives some seats to one of three channels, sometimes with another channel's key.
 func (g *gen) allot() Op {
 	no, e := g.event()
 	name := byte('a' + g.Roll(3))
@@ -217,7 +228,7 @@ func (g *gen) someBundle() *ModelBundle {
 	return g.m.Bundles[max(0, len(g.m.Bundles)-1-g.Roll(6))]
 }
 
-// foreignBundle mostly returns a bundle in this group that another group decides.
+// foreignBundle mostly returns the id of a bundle in this group that another group decides.
 func (g *gen) foreignBundle() shard.Txn {
 	var list []shard.Txn
 	for i := len(g.m.Bundles) - 1; i >= 0 && len(list) < 4; i-- {
@@ -256,6 +267,7 @@ func (g *gen) decide() Op {
 	return c
 }
 
+// resolve tells this group a random state of a bundle that another group decides.
 func (g *gen) resolve() Op {
 	c := &shard.Resolve{
 		Txn: g.foreignBundle(), State: shard.BundleState(g.Roll(6)), Expired: g.Roll(2) == 0,
@@ -272,6 +284,7 @@ func (g *gen) resolve() Op {
 	return c
 }
 
+// ack records that another group was told a bundle's state, mostly the right group and the right state.
 func (g *gen) ack() Op {
 	c := &shard.Ack{Bundle: uint32(g.Roll(len(g.m.Bundles) + 2)), Group: uint16(g.Roll(6)), State: shard.BundleState(1 + g.Roll(5))}
 	if b := g.someBundle(); b != nil {

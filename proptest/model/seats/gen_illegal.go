@@ -9,6 +9,8 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This file generates commands that the state machine must reject. Each generator takes a random command and spoils one field.
+
 // illegal returns a command that no correct node sends: with values out of range, unordered seats, or
 // unknown events.
 func (g *gen) illegal() Op {
@@ -71,6 +73,7 @@ func (g *gen) badTTL() int64 {
 	return property.Pick(g.Dice, inventory.MinTTL-1, 0, -1, inventory.MaxLongTTL+1, int64(1)<<62, -1<<63)
 }
 
+// badSeats returns an invalid list of seats: empty, out of order, with a duplicate, or with an unknown seat or area.
 func (g *gen) badSeats(event uint32, seats []uint32) []uint32 {
 	n := uint32(len(g.m.Events[event].Seats))
 	switch g.Roll(8) {
@@ -134,6 +137,7 @@ func (g *gen) illegalClaim() Op {
 	return &c
 }
 
+// illegalBundle returns an invalid Begin, Decide or Allot.
 func (g *gen) illegalBundle() Op {
 	switch g.Roll(6) {
 	case 0:

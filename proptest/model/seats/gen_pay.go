@@ -9,6 +9,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file generates random commands about money and webhooks. Pay starts a checkout, Settle brings a "report" of what the payment
+// provider did, and Deliver and SetAside record how far a webhook has received the feed of bookings. The generators read the model, so
+// that most commands are plausible, and then sometimes spoil a field.
+
 // maxSubscriber is the number of webhooks in the generators, more than a group accepts.
 const maxSubscriber = shard.MaxSubscribers + 3
 
@@ -19,6 +23,7 @@ func (g *gen) pay() Op {
 	return g.payFor(no, e, n)
 }
 
+// payFor returns a payment for hold n of event no, whose model is e.
 func (g *gen) payFor(no uint32, e *ModelEvent, n uint32) *shard.Pay {
 	c := &shard.Pay{
 		Event: no, Hold: n, Token: g.token(e, n), Amount: int64(property.Pick(g.Dice, 1, 0, 2, 3)) * 1250, Method: []byte("sandbox")[:1+g.Roll(7)],
@@ -33,14 +38,14 @@ func (g *gen) payFor(no uint32, e *ModelEvent, n uint32) *shard.Pay {
 	return c
 }
 
-// shares returns the prices of the holds that are paid together, mostly one for each hold.
+// shares returns the prices of the holds that are paid together, mostly one for each hold. It sets c.Amount to their sum.
 func (g *gen) shares(e *ModelEvent, n uint32, c *shard.Pay) (parts []int64) {
 	want := 1
 	if h := e.Find(n); h != nil {
 		want = h.parts()
 	}
 	if property.OneIn(g.Dice, 6) {
-		want += g.Roll(2)*2 - 1
+		want += g.Roll(2)*2 - 1 // one too many or one too few
 	}
 	c.Amount = 0
 	for range want {
@@ -92,6 +97,8 @@ func (g *gen) reportFor(k *ModelCheckout, w shard.Report) *shard.Settle {
 	case 1:
 		c.Payment = fmt.Append(nil, "other", g.Roll(2))
 	}
+
+	// A report of a successful payment needs the payment's id and amount.
 	money := w == shard.ReportAuthorized || w == shard.ReportCaptured
 	if money && len(c.Payment) == 0 {
 		c.Payment = fmt.Append(nil, "pi_", k.Number)
@@ -99,6 +106,8 @@ func (g *gen) reportFor(k *ModelCheckout, w shard.Report) *shard.Settle {
 	if money || property.OneIn(g.Dice, 8) {
 		c.Amount, c.Currency = k.Amount, k.Currency
 	}
+
+	// Sometimes report the wrong amount or currency, more often for a late payment.
 	late := k.State == shard.CheckoutLapsed || k.State == shard.CheckoutDeclined
 	switch g.Roll(14) {
 	case 0:
@@ -123,7 +132,7 @@ func (g *gen) reportFor(k *ModelCheckout, w shard.Report) *shard.Settle {
 	return c
 }
 
-// cancelSome cancels a booking or a part of it.
+// cancelSome cancels a booking or some of its seats.
 func (g *gen) cancelSome() Op {
 	no, e := g.event()
 	if b := g.homeBundle(); b != nil && b.Parts[0].Booking != 0 && g.Roll(2) == 0 {
@@ -141,6 +150,7 @@ func (g *gen) cancelSome() Op {
 	return g.cancelSeatsOf(no, e, booking)
 }
 
+// cancelSeatsOf cancels a whole booking, or at least one of its seats with a refund. The seats or the refund may be invalid.
 func (g *gen) cancelSeatsOf(no uint32, e *ModelEvent, booking uint32) Op {
 	c := &shard.CancelSeats{Event: no, Booking: booking, Key: g.key()}
 	if booking < 1 || int(booking) > len(e.Bookings) || g.Roll(4) == 0 {
@@ -184,6 +194,7 @@ func (g *gen) endPayment() Op {
 	return c
 }
 
+// deliver records a webhook's progress in the feed, removes a webhook, or gives the feed its key.
 func (g *gen) deliver() Op {
 	end := g.m.Feed.Seq
 	if !g.m.Feed.Begun && g.Roll(4) > 0 {

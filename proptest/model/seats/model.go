@@ -22,7 +22,7 @@ type Model struct {
 	Plans   map[[32]byte]*seating.PlanSpec // the charts that are plans
 	Events  []*ModelEvent
 	Bundles []*ModelBundle // the multi-event holds
-	Version uint32         // see shard.Upgrade
+	Version uint32         // the version that the group was upgraded to
 
 	Checkouts []*ModelCheckout
 	Endings   []shard.EndingInfo
@@ -41,10 +41,10 @@ type ModelEvent struct {
 	History  []uint32 // the changed seat or area of each change; its length is the version
 	Holds    []*ModelHold
 	Bookings []*ModelBooking
-	Answers  []ModelAnswer // oldest first
-	Reasons  map[uint32]string
-	Channels []ModelChannel // numbered from 1
-	Eras     []ModelEra     // after the first era, oldest first
+	Answers  []ModelAnswer     // the idempotency table, oldest first
+	Reasons  map[uint32]string // why a seat is off sale, by seat
+	Channels []ModelChannel    // numbered from 1
+	Eras     []ModelEra        // after the first era, oldest first
 }
 
 // ModelEra is an era, which begins with a restore.
@@ -186,8 +186,8 @@ func (m *Model) create(now int64, c *shard.CreateEvent, out *shard.Result) {
 	}
 }
 
-// begin makes the checks that all commands on an event have in common, except claims. If it returns nil,
-// out is complete.
+// begin makes the checks that all commands on an event have in common, except claims. It returns nil if the command is rejected or is a
+// retry, and out is then the complete result.
 func (m *Model) begin(now int64, no uint32, k *inventory.Key, out *shard.Result) *ModelEvent {
 	e := m.event(no, out)
 	if e == nil || e.replay(now, k, out) {
@@ -199,6 +199,7 @@ func (m *Model) begin(now int64, no uint32, k *inventory.Key, out *shard.Result)
 	return e
 }
 
+// event returns event no, and notes its number and version in out. For an unknown event it sets out.Err and returns nil.
 func (m *Model) event(no uint32, out *shard.Result) *ModelEvent {
 	if int(no) >= len(m.Events) {
 		out.Err = shard.ErrUnknownEvent
@@ -219,8 +220,7 @@ func (e *ModelEvent) setStatus(seat uint32, st inventory.Status) {
 	e.Seats[seat].Changed = e.Version()
 }
 
-// setAll changes the status of all seats in a list, and records the change of its areas, whose places are
-// counted.
+// setAll changes the status of all seats in a list. For an area it only records a change, because its places are counted on demand.
 func (e *ModelEvent) setAll(list []uint32, st inventory.Status) {
 	for _, what := range list {
 		if no, _, area := inventory.SplitCode(what); area {
@@ -246,7 +246,7 @@ type ModelAnswer struct {
 	Key  inventory.Key
 	At   int64
 	Out  shard.Result
-	Link [16]byte // the result is stored under this hash instead; zero: it is here
+	Link [16]byte // if not zero, the result is stored under this hash instead
 }
 
 // replay returns the stored result of a command whose key is known. A result that is old enough to be
@@ -293,6 +293,7 @@ func (e *ModelEvent) maxKeys() int {
 	return int(e.Create.MaxKeys)
 }
 
+// remember stores a command's result under its idempotency key, if it has one.
 func (e *ModelEvent) remember(now int64, k *inventory.Key, out *shard.Result) {
 	if !k.IsZero() {
 		kept := *out

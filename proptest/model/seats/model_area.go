@@ -2,7 +2,8 @@ package seats
 
 import "github.com/usherhq/usher/shard/inventory"
 
-// An entry in a list of seats is either a seat, or a number of places in an area.
+// This file models standing areas, whose places have no numbers. A list of seats holds "codes": each is either a seat's number, or an
+// area's number with a count of places, which inventory.SplitCode takes apart. The model stores no counts, and adds them up on demand.
 
 func isArea(code uint32) bool { _, _, area := inventory.SplitCode(code); return area }
 
@@ -53,7 +54,7 @@ func (e *ModelEvent) areaNow(no int) (a inventory.AreaInfo) {
 	return a
 }
 
-// changedAt returns the version of the last change of a seat or area; 0: never.
+// changedAt returns the version of the last change of a seat or area, or 0 if it has never changed.
 func (e *ModelEvent) changedAt(what uint32) uint64 {
 	for i := len(e.History) - 1; i >= 0; i-- {
 		if e.History[i] == what {

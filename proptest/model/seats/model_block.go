@@ -7,6 +7,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This is the model of taking seats off sale. Block takes them off for everybody or puts them back, and Allot keeps them for a channel,
+// whose buyers know a key. Each method writes into out the result that the real state machine must return.
+
+// block blocks or unblocks seats. Either way, they leave their channel.
 func (m *Model) block(now int64, c *shard.Block, out *shard.Result) {
 	e := m.begin(now, c.Event, &c.Key, out)
 	if e == nil {
@@ -54,6 +58,7 @@ func (e *ModelEvent) refuseBlock(now int64, seats []uint32, out *shard.Result) e
 	return out.Err
 }
 
+// endLapsed ends the holds on these seats. The caller has checked that those holds have expired.
 func (m *Model) endLapsed(now int64, e *ModelEvent, seats []uint32) {
 	for _, seat := range seats {
 		if e.Seats[seat].Status == inventory.Held {
@@ -71,11 +76,14 @@ func (e *ModelEvent) setReason(seat uint32, reason []byte, blocked bool) {
 	}
 }
 
+// allot gives seats to a channel, which it creates if the name is new.
 func (m *Model) allot(now int64, c *shard.Allot, out *shard.Result) {
 	e := m.begin(now, c.Event, &c.Key, out)
 	if e == nil {
 		return
 	}
+
+	// Find the channel by its name and by its key, and validate the command.
 	named := slices.IndexFunc(e.Channels, func(ch ModelChannel) bool { return ch.Name == string(c.Name) })
 	keyed := slices.IndexFunc(e.Channels, func(ch ModelChannel) bool { return ch.Hash == c.Hash })
 	switch {

@@ -9,6 +9,10 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This is the model of booking a hold and of cancelling a booking, with the refunds that follow. A "bundle" is a hold over several
+// events, whose parts are booked and cancelled together through the first part. Each command's method writes into out the result that the
+// real state machine must return.
+
 // ModelBooking is a booking.
 type ModelBooking struct {
 	Event       uint32
@@ -22,9 +26,10 @@ type ModelBooking struct {
 	Money       inventory.MoneyState
 	Refunded    int64
 	Checkout    uint32
-	Last        inventory.FeedEntry
+	Last        inventory.FeedEntry // its latest change in the feed
 }
 
+// book books a hold whose payment, if any, was made outside the log.
 func (m *Model) book(now int64, c *shard.Book, out *shard.Result) {
 	e := m.begin(now, c.Event, &c.Key, out)
 	if e == nil {
@@ -99,6 +104,7 @@ func (m *Model) sellRest(now int64, b *ModelBundle, first *ModelBooking, c *shar
 	b.State = shard.BundleBooked
 }
 
+// cancel cancels a whole booking. It starts a refund only if the booking has a checkout.
 func (m *Model) cancel(now int64, c *shard.Cancel, out *shard.Result) {
 	e := m.begin(now, c.Event, &c.Key, out)
 	if e == nil {
@@ -130,6 +136,7 @@ func (m *Model) cancelBooking(now int64, b *ModelBooking, kind inventory.ChangeK
 	}
 }
 
+// cancelSeats cancels some seats of a booking, or all of them if the command lists none.
 func (m *Model) cancelSeats(now int64, c *shard.CancelSeats, out *shard.Result) {
 	e := m.begin(now, c.Event, &c.Key, out)
 	if e == nil {
@@ -166,7 +173,7 @@ func (m *Model) cancelSeats(now int64, c *shard.CancelSeats, out *shard.Result) 
 	e.remember(now, &c.Key, out)
 }
 
-// wholeBooking returns a booking that can be cancelled directly; nil if there is none.
+// wholeBooking returns booking n. It returns nil if there is none, or if it is in a bundle and not the part that stands for it.
 func (m *Model) wholeBooking(e *ModelEvent, n uint32) *ModelBooking {
 	if n < 1 || int(n) > len(e.Bookings) {
 		return nil
@@ -239,7 +246,7 @@ func (b *ModelBooking) Price() (sum int64) {
 	return sum
 }
 
-// refundable returns the part of a booking's money that was neither refunded nor will be.
+// refundable returns how much of a booking's money is neither refunded nor about to be.
 func (m *Model) refundable(b *ModelBooking) int64 {
 	if k := m.checkout(b.Checkout); k != nil {
 		return k.Amount - k.Returned - k.Refunding - k.Next
@@ -272,6 +279,7 @@ func (m *Model) startRefund(now int64, b *ModelBooking, amount int64) *ModelChec
 	return k
 }
 
+// trim frees the cancelled seats of a booking that keeps the seats in left, and starts their refund.
 func (m *Model) trim(now int64, e *ModelEvent, b *ModelBooking, c *shard.CancelSeats, left []uint32) {
 	if c.Refund > 0 {
 		b.Checkout = m.startRefund(now, b, c.Refund).Number
@@ -293,6 +301,8 @@ func (m *Model) cancelAll(now int64, b *ModelBooking) {
 	number := b.Checkout
 	k := m.checkout(b.Checkout)
 	amount := m.refundable(b)
+
+	// Money that is only reserved is released, and captured money is refunded. The last two cases have nothing left to refund.
 	switch {
 	case k != nil && k.State == shard.CheckoutBooked:
 		k.unwind()

@@ -8,6 +8,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This is the model of bundles and their two-phase commit. Begin opens a bundle in its home group. A claim in each group prepares that
+// group's holds. Decide commits or aborts at home, Resolve tells another group the bundle's state, and Ack records at home that the group
+// was told. Each command's method writes the expected result into out.
+
 // bundlesPerChunk is how many bundles with consecutive numbers are forgotten together. All of them must
 // have ended at least Retention ago, and no group may still have to be told.
 const bundlesPerChunk = 64
@@ -42,7 +46,7 @@ func (m *Model) bundle(n uint32) *ModelBundle {
 	return m.Bundles[n-1]
 }
 
-// joined returns this group's part of another group's bundle.
+// joined returns this group's record of a bundle that another group decides, or nil.
 func (m *Model) joined(t shard.Txn) *ModelBundle {
 	for _, b := range m.Bundles {
 		if !b.Forgotten && t.Home != 0 && b.Home == t.Home && b.At == t.Bundle {
@@ -178,6 +182,7 @@ func (m *Model) bundlesForgettable(first int) int64 {
 	return last + inventory.Retention
 }
 
+// forgetBundles forgets up to left chunks of bundles that are due, and returns what remains of that budget.
 func (m *Model) forgetBundles(now int64, left int) int {
 	for first := 0; first < len(m.Bundles) && left > 0; first += bundlesPerChunk {
 		if m.bundlesForgettable(first) <= now {
@@ -190,6 +195,7 @@ func (m *Model) forgetBundles(now int64, left int) int {
 	return left
 }
 
+// beginBundle opens a bundle in its home group. A retry with the same key finds the bundle that is still open.
 func (m *Model) beginBundle(now int64, c *shard.Begin, out *shard.Result) {
 	e := m.begin(now, c.Event, &c.Key, out)
 	if e == nil {
@@ -261,6 +267,7 @@ func (m *Model) replayTxn(c *shard.Claim, out *shard.Result) bool {
 	return true
 }
 
+// decide commits or aborts an open bundle. For a bundle that is already decided, it reports the decision.
 func (m *Model) decide(now int64, c *shard.Decide, out *shard.Result) {
 	b := m.bundle(c.Bundle)
 	if b == nil || b.Home != 0 {
@@ -270,7 +277,7 @@ func (m *Model) decide(now int64, c *shard.Decide, out *shard.Result) {
 	switch {
 	case b.State == shard.BundleOpen && c.Commit:
 		m.commit(now, c, b, out)
-	case b.State == shard.BundleOpen && c.Late && now < b.Since:
+	case b.State == shard.BundleOpen && c.Late && now < b.Since: // a driver must not abort before the commit's deadline
 	case b.State == shard.BundleOpen:
 		m.giveUp(now, b, false)
 	case c.Commit && b.State == shard.BundleEnded:
@@ -294,6 +301,7 @@ func (m *Model) committed(b *ModelBundle, out *shard.Result) {
 	out.Replayed = true
 }
 
+// commit turns an open bundle into one hold, unless its deadline has passed.
 func (m *Model) commit(now int64, c *shard.Decide, b *ModelBundle, out *shard.Result) {
 	if c.TTL < inventory.MinTTL || c.TTL > inventory.MaxLongTTL || len(c.Parts) > shard.MaxItems || !b.sameParts(c.Parts) {
 		out.Err = inventory.ErrBadRequest
@@ -309,6 +317,8 @@ func (m *Model) commit(now int64, c *shard.Decide, b *ModelBundle, out *shard.Re
 	if out.Err = e.refuseKey(&k); out.Err != nil {
 		return
 	}
+
+	// Record all parts, and give this group's holds their common end.
 	var parts []ModelPart
 	for _, p := range c.Parts {
 		part := ModelPart{Part: p}
@@ -356,6 +366,7 @@ func (b *ModelBundle) sameParts(parts []shard.Part) bool {
 	return len(seen) == len(b.partsHere())
 }
 
+// resolve brings this group's holds of a bundle into the state that the home group has decided.
 func (m *Model) resolve(now int64, c *shard.Resolve, out *shard.Result) {
 	if c.Txn.Home == 0 || len(c.Payment) > inventory.MaxPaymentLen {
 		out.Err = inventory.ErrBadRequest
@@ -391,6 +402,7 @@ func (m *Model) resolve(now int64, c *shard.Resolve, out *shard.Result) {
 	out.Bundle = b.State
 }
 
+// sellParts books this group's holds of a bundle at the prices that the home group reports.
 func (m *Model) sellParts(now int64, b *ModelBundle, c *shard.Resolve) {
 	for _, p := range b.partsHere() {
 		for _, q := range c.Parts {
@@ -406,6 +418,7 @@ func (m *Model) sellParts(now int64, b *ModelBundle, c *shard.Resolve) {
 	b.Since = 0
 }
 
+// ack notes that a group has learned the bundle's state, unless that state has changed since.
 func (m *Model) ack(c *shard.Ack, out *shard.Result) {
 	b := m.bundle(c.Bundle)
 	if b == nil || b.Home != 0 {

@@ -17,6 +17,7 @@ type Offer struct {
 	TTL    int64
 }
 
+// offer holds seats for a holder. From IsolationVersion on, the hold counts against the holder's limits as a buyer.
 func (m *Model) offer(now int64, c *Offer, out *shard.Result) {
 	upgraded := m.Version >= shard.IsolationVersion
 	m.claim(now, &shard.Claim{Items: []inventory.Item{c.Item}, Holder: c.Holder, TTL: c.TTL, Admitted: true, Buyer: upgraded}, out)
@@ -28,7 +29,7 @@ func (m *Model) offer(now int64, c *Offer, out *shard.Result) {
 	}
 }
 
-// refuseBuyer refuses seats that a buyer may not hold besides those that it has claimed itself or was offered.
+// refuseBuyer returns ErrHeldLimit if these seats, with the buyer's other claims and offers, exceed what one buyer may hold.
 func (e *ModelEvent) refuseBuyer(holder string, seats []uint32, out *shard.Result) error {
 	has := uint32(0)
 	limit := max(100, e.Create.Limits.BuyerSeats, e.Create.Rules.PerHolder)
@@ -76,30 +77,40 @@ func (m *Model) lifeEnd(e *ModelEvent, h *ModelHold, buyer bool) int64 {
 		for _, p := range b.partsHere() {
 			life = min(life, m.Events[p.Event].life(buyer))
 		}
-		if elsewhere := map[bool]uint32{true: b.Life.Buyer, false: b.Life.Others}[buyer]; elsewhere > 0 {
+		elsewhere := b.Life.Others // the limit of the bundle's events in other groups, in seconds
+		if buyer {
+			elsewhere = b.Life.Buyer
+		}
+		if elsewhere > 0 {
 			life = min(life, 1000*int64(elsewhere))
 		}
 	}
 	return h.HeldAt + life
 }
 
-// extendedEnd returns the end of a hold after an extension; false: the extension is refused.
+// extendedEnd returns the end of a hold after an extension. It returns false, and sets out.Err, if the extension is refused.
 func (m *Model) extendedEnd(now int64, e *ModelEvent, h *ModelHold, c *shard.Extend, out *shard.Result) (int64, bool) {
 	buyer := c.BuyerTTL > 0
 	end := now + c.TTL
 	if c.TTL > hour && !buyer {
 		return end, true
 	}
+
+	// last is the end of the hold's life. A buyer cannot extend an offer at all.
 	last := m.lifeEnd(e, h, buyer)
 	if buyer && h.Offer {
 		last = h.HeldAt
 	}
+
+	// The end may move earlier, except that a buyer cannot shorten a hold that already lasts beyond its life.
 	if end <= h.Ends {
 		if buyer && h.Ends > last {
 			return h.Ends, true
 		}
 		return end, true
 	}
+
+	// A later end is refused if the life is used up, and is otherwise cut to what the limits allow.
 	if h.Ends >= last {
 		out.Err = inventory.ErrNotExtendable
 		out.Expires = h.Ends
@@ -123,6 +134,7 @@ func (m *Model) payingEnd(e *ModelEvent, h *ModelHold, c *shard.Pay) int64 {
 
 // refuseKey returns why there is no room for this key's result, or nil.
 func (e *ModelEvent) refuseKey(k *inventory.Key) error {
+	// Count the stored results of this buyer, and of all buyers.
 	own := 0
 	buyers := 0
 	size := e.maxKeys()
@@ -134,6 +146,8 @@ func (e *ModelEvent) refuseKey(k *inventory.Key) error {
 			}
 		}
 	}
+
+	// A buyer's share shrinks once buyers fill half of the table, and its last quarter is reserved for other callers.
 	share := max(size/1024, 3)
 	if buyers >= size/2 {
 		share = max(size/1024/32, 2)

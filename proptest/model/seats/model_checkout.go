@@ -8,12 +8,15 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This is the model of starting a checkout with Pay, and of forgetting completed checkouts. model_settle.go handles the provider's
+// reports in between. Each command's method writes into out the result that the real state machine must return.
+
 // ModelCheckout is one attempt to pay for a hold. The model never removes checkouts, but marks them as
 // forgotten.
 type ModelCheckout struct {
 	shard.CheckoutInfo
 	Own       int64 // the hold's end without the checkout
-	Channel   int   // the channel of some of its seats
+	Channel   int   // the highest channel number among its seats, or 0
 	Next      int64 // the amount to refund after Refunding, or after the capture
 	Paid      bool  // created by a Pay; if false, created from a booking to refund it
 	Forgotten bool
@@ -40,6 +43,7 @@ func (m *Model) checkoutOf(event, hold uint32) *ModelCheckout {
 	return nil
 }
 
+// pay starts a checkout, and makes the hold last while it is being paid.
 func (m *Model) pay(now int64, c *shard.Pay, out *shard.Result) {
 	e := m.event(c.Event, out)
 	if e == nil || e.replay(now, &c.Key, out) {
@@ -106,9 +110,11 @@ func isBadPay(c *shard.Pay) bool {
 		}
 		sum += p
 	}
-	return len(c.Method) < 1 || len(c.Method) > shard.MaxMethodLen || bytes.Contains(c.Method, []byte(":")) ||
-		len(c.Options) > shard.MaxOptionsLen || len(c.Parts) > shard.MaxAmounts || len(c.Parts) > 0 && sum != c.Amount ||
-		c.Amount < 0 || c.Amount > 0 && c.Currency == [3]byte{} || c.Grace < 0 || c.Grace > inventory.MaxTTL
+	badMethod := len(c.Method) < 1 || len(c.Method) > shard.MaxMethodLen || bytes.Contains(c.Method, []byte(":"))
+	badParts := len(c.Parts) > shard.MaxAmounts || len(c.Parts) > 0 && sum != c.Amount
+	badAmount := c.Amount < 0 || c.Amount > 0 && c.Currency == [3]byte{}
+	badGrace := c.Grace < 0 || c.Grace > inventory.MaxTTL
+	return badMethod || badParts || badAmount || badGrace || len(c.Options) > shard.MaxOptionsLen
 }
 
 // payAgain answers a Pay for a hold that is already being paid.
@@ -216,6 +222,7 @@ func (k *ModelCheckout) finish(now int64, st shard.CheckoutState) {
 // booking has all their data.
 const checkoutsPerChunk = 64
 
+// checkoutsForgettable returns when the chunk of checkouts that begins at index first can be forgotten, or never.
 func (m *Model) checkoutsForgettable(first int) int64 {
 	if len(m.Checkouts) < first+checkoutsPerChunk || m.Checkouts[first].Forgotten {
 		return never
@@ -234,6 +241,7 @@ func (m *Model) checkoutsForgettable(first int) int64 {
 	return at
 }
 
+// forgetCheckouts forgets up to left chunks of checkouts that are due.
 func (m *Model) forgetCheckouts(now int64, left int) {
 	for first := 0; first < len(m.Checkouts) && left > 0; first += checkoutsPerChunk {
 		if m.checkoutsForgettable(first) <= now {

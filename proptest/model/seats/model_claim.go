@@ -8,16 +8,23 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This is the model of the Claim command. A claim has one "item" for each event, which names seats or asks for the best available. It
+// gets all its items or none. With Any it gets only the first possible item, and with Same it gets the same seats at every event. A claim
+// with a Txn prepares this group's share of a multi-event hold, a "bundle".
+
 // itemSeats is what one item of a claim gets.
 type itemSeats struct {
 	item  int
 	seats []uint32
 }
 
+// claim applies a claim to the model, and writes the expected result into out.
 func (m *Model) claim(now int64, c *shard.Claim, out *shard.Result) {
 	if out.Err = m.checkClaim(c); out.Err != nil {
 		return
 	}
+
+	// A retry gets the stored result. The first item's event keeps the idempotency key.
 	home := m.event(c.Items[0].Event, out)
 	if home.replay(now, &c.Key, out) {
 		if c.Any && out.Err == nil && int(out.Count) < len(c.Items) {
@@ -28,12 +35,16 @@ func (m *Model) claim(now int64, c *shard.Claim, out *shard.Result) {
 	if m.replayTxn(c, out) {
 		return
 	}
+
+	// A claim that depends on more than its own seats first ends the event's expired holds.
 	for i := range c.Items {
 		if it := &c.Items[i]; c.Buyer || searches(it) || it.Orphans != seating.OrphansAllow || m.Events[it.Event].needsWholeEvent(it.Seats) {
 			m.endDue(now, m.Events[it.Event])
 		}
 	}
 	m.event(home.No, out)
+
+	// Choose the seats, and grant them unless something is refused.
 	picks := m.choose(now, c, out)
 	if out.Err == nil {
 		out.Err = home.refuseKey(&c.Key)
@@ -49,6 +60,7 @@ func (m *Model) claim(now int64, c *shard.Claim, out *shard.Result) {
 	home.remember(now, &c.Key, out)
 }
 
+// searches reports whether an item may need a search: for the best seats, or for substitutes.
 func searches(it *inventory.Item) bool { return it.Best != nil || it.IfGone != inventory.GoneRefuse }
 
 // checkClaim makes the checks of a claim that need no event.
@@ -107,8 +119,8 @@ func (m *Model) choose(now int64, c *shard.Claim, out *shard.Result) (picks []it
 			return nil
 		}
 	}
-	var first error
-	var details inventory.Outcome // of the first error
+	var first error               // with Any, the claim fails with the error of its first item
+	var details inventory.Outcome // the outcome that came with that error
 	for i := range c.Items {
 		e := m.Events[c.Items[i].Event]
 		before := len(out.Conflicts)
@@ -145,7 +157,7 @@ type terms struct {
 	holder         string
 	admitted       bool
 	buyer          bool
-	channel        int             // from 1; 0: none
+	channel        int             // the channel's number, from 1, or 0 for the general sale
 	orphans        seating.Orphans // the claim's own policy
 	orphansChecked bool            // the seats come from a search that has already applied the policy
 }
@@ -178,6 +190,7 @@ func (e *ModelEvent) refuseItem(now int64, c *shard.Claim, it *inventory.Item) (
 	return a, nil
 }
 
+// chooseItem returns the seats for item i of a claim, or why it is refused. together holds the common seats of a claim with Same.
 func (m *Model) chooseItem(now int64, e *ModelEvent, c *shard.Claim, i int, together []uint32, out *shard.Result) ([]uint32, error) {
 	it := &c.Items[i]
 	a, err := e.refuseItem(now, c, it)
@@ -200,6 +213,8 @@ func (m *Model) chooseItem(now int64, e *ModelEvent, c *shard.Claim, i int, toge
 		seats := append(found, areas...)
 		return seats, e.refuseExactly(now, seats, &a, out)
 	}
+
+	// The item names its seats. They must be unchanged since the caller read them, and taken ones may be substituted.
 	if err := e.refuseChanged(it, out); err != nil {
 		return nil, err
 	}
@@ -248,6 +263,8 @@ func (m *Model) sameSeats(now int64, c *shard.Claim, out *shard.Result) []uint32
 	first := m.Events[c.Items[0].Event]
 	var nights *house
 	policy := seating.OrphansAllow
+
+	// Intersect the free seats of all events, and use the strictest policy on orphans.
 	for i := range c.Items {
 		it := &c.Items[i]
 		e := m.event(it.Event, out)
@@ -266,6 +283,8 @@ func (m *Model) sameSeats(now int64, c *shard.Claim, out *shard.Result) []uint32
 		}
 		nights = h
 	}
+
+	// The search prefers seats that are already taken in the adjacent events.
 	m.event(first.No, out)
 	for _, no := range c.Adjacent {
 		if int(no) < len(m.Events) && m.Events[no].Create.Plan == first.Create.Plan {
@@ -288,6 +307,7 @@ func (e *ModelEvent) house(channel int) *house {
 	return h
 }
 
+// grantAll creates a hold for each pick. All of them get the same end, and several holds or a Txn make a bundle.
 func (m *Model) grantAll(now int64, c *shard.Claim, picks []itemSeats, out *shard.Result) {
 	ends := now + c.TTL
 	for _, k := range picks {

@@ -7,6 +7,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This is the model of the Expire command. It ends holds whose time is up, and forgets old idempotency results, holds, bundles and
+// checkouts. Each of these actions costs one unit of the command's limit, and left is what remains of it.
+
 // holdsPerChunk is how many holds with consecutive numbers are forgotten together: when all of them exist
 // and have ended, Retention after the last one.
 const holdsPerChunk = 64

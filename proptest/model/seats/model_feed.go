@@ -7,9 +7,13 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// ModelFeed is the feed. Each booking has the number of its last change.
+// This is the model of the feed, which lists each booking at its last change. Changes have ascending sequence numbers (Seq). Webhooks
+// subscribe to the feed, and a change that a webhook's receiver rejects becomes a dead letter ("aside"), until an operator retries or
+// drops it.
+
+// ModelFeed is the state of the feed. The entries themselves are in the bookings.
 type ModelFeed struct {
-	Begun       bool
+	Begun       bool // the feed starts with its first use, and then lists the older bookings too
 	Seq         uint64
 	Key         shard.FeedKey
 	Subscribers []ModelSubscriber
@@ -54,6 +58,7 @@ func (m *Model) bookings() (all []*ModelBooking) {
 
 // changed records a change of a booking, once the feed has begun.
 func (m *Model) changed(now int64, b *ModelBooking, kind inventory.ChangeKind) {
+	// Once the feed has a key, the times of one booking's changes strictly increase.
 	if !m.Feed.Key.IsZero() && now <= b.Last.At {
 		now = b.Last.At + 1
 	}
@@ -86,6 +91,7 @@ func (m *Model) feedAfter(seq uint64) (list []inventory.FeedEntry) {
 	return list
 }
 
+// deliver records a subscriber's progress, or removes the subscriber.
 func (m *Model) deliver(c *shard.Deliver, out *shard.Result) {
 	i := m.subscriberAt(c.Subscriber)
 	switch {
@@ -98,6 +104,7 @@ func (m *Model) deliver(c *shard.Deliver, out *shard.Result) {
 	}
 }
 
+// subscriberAt returns a subscriber's index, or -1.
 func (m *Model) subscriberAt(id [16]byte) int {
 	return slices.IndexFunc(m.Feed.Subscribers, func(h ModelSubscriber) bool { return h.ID == id })
 }
@@ -122,12 +129,17 @@ func (m *Model) setDelivered(id [16]byte, seq uint64) error {
 	return nil
 }
 
+// setAside dead-letters a change, or retries or drops dead letters. A retry or a drop with Seq 0 applies to all of them.
 func (m *Model) setAside(now int64, c *shard.SetAside, out *shard.Result) {
-	all := c.Step == shard.AsideRetry || c.Step == shard.AsideDrop
-	if c.Subscriber == [16]byte{} || c.Step != shard.AsideSet && (!all || c.Status != 0) || c.Seq == 0 && !all {
+	byOperator := c.Step == shard.AsideRetry || c.Step == shard.AsideDrop
+	validSet := c.Step == shard.AsideSet && c.Seq != 0
+	validByOperator := byOperator && c.Status == 0
+	if c.Subscriber == [16]byte{} || !validSet && !validByOperator {
 		out.Err = inventory.ErrBadRequest
 		return
 	}
+
+	// A dead letter counts as delivered, so that the subscriber moves on.
 	i := m.subscriberAt(c.Subscriber)
 	if c.Step == shard.AsideSet {
 		known := slices.ContainsFunc(m.aside(c.Subscriber), func(a ModelAside) bool { return a.Seq == c.Seq })
@@ -142,6 +154,8 @@ func (m *Model) setAside(now int64, c *shard.SetAside, out *shard.Result) {
 	if i < 0 {
 		return
 	}
+
+	// Rebuild the subscriber's list of dead letters.
 	var list []ModelAside
 	for _, a := range m.aside(c.Subscriber) {
 		meant := c.Seq == 0 || c.Seq == a.Seq

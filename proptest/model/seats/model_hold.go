@@ -8,6 +8,10 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This is the model of holds: granting named seats, extending and releasing. Each command's method writes into out the result that the
+// real state machine must return. A hold whose time is up keeps its seats in the state until a command ends it, but already counts as
+// expired.
+
 // ModelHold is a hold. The model never removes holds, but marks them as forgotten.
 type ModelHold struct {
 	Number    uint32
@@ -18,7 +22,7 @@ type ModelHold struct {
 	Ends      int64 // only while held
 	EndedAt   int64 // when it was released, expired or booked
 	Booking   uint32
-	Lease     bool
+	Lease     bool // every later command must present its fencing token
 	Buyer     bool // a buyer has claimed it, or was offered it
 	Offer     bool
 	Bundle    *ModelBundle // the multi-event hold that it is part of, or nil
@@ -30,6 +34,7 @@ type ModelHold struct {
 // the seats are free.
 func (h *ModelHold) isDue(now int64) bool { return h.State == inventory.HoldHeld && h.Ends <= now }
 
+// hold grants exactly the named seats of one event, or refuses them.
 func (m *Model) hold(now int64, c *shard.Hold, out *shard.Result) {
 	e := m.event(c.Event, out)
 	if e == nil || e.replay(now, &c.Key, out) {
@@ -76,6 +81,7 @@ func (m *Model) grant(now int64, e *ModelEvent, h ModelHold) *ModelHold {
 	return &h
 }
 
+// refuseHold returns why a Hold is refused, or nil. The order of the checks decides which error a caller sees.
 func (e *ModelEvent) refuseHold(now int64, c *shard.Hold, out *shard.Result) error {
 	if err := e.checkSeats(c.Seats, seating.MaxSeatsPerHold); err != nil {
 		return err
@@ -125,6 +131,8 @@ func (e *ModelEvent) refuseExactly(now int64, seats []uint32, a *terms, out *sha
 			return err
 		}
 	}
+
+	// Finally, the claim must not leave single free seats ("orphans") that the policy forbids.
 	policy := max(e.Create.Rules.Orphans, a.orphans)
 	if policy == seating.OrphansAllow || a.orphansChecked || len(seatsIn(seats)) == 0 {
 		return nil
@@ -230,6 +238,7 @@ func (m *Model) end(now int64, e *ModelEvent, h *ModelHold, as inventory.HoldSta
 	}
 }
 
+// answerHold fills out with the result for a hold.
 func (e *ModelEvent) answerHold(h *ModelHold, expires int64, out *shard.Result) {
 	out.Token = e.token(h.Number)
 	out.Number = h.Number
@@ -286,6 +295,7 @@ func (m *Model) extend(now int64, c *shard.Extend, out *shard.Result) {
 	e.remember(now, &c.Key, out)
 }
 
+// release ends a hold. Releasing a hold that was already released or has expired succeeds too.
 func (m *Model) release(now int64, c *shard.Release, out *shard.Result) {
 	e := m.begin(now, c.Event, &c.Key, out)
 	if c.Key.Buyer() != 0 && (out.Err == inventory.ErrKeyShare || out.Err == inventory.ErrIdempotencyFull) {
@@ -370,6 +380,7 @@ func (e *ModelEvent) checkUsable(now int64, n uint32, token uint64) error {
 	return inventory.ErrHoldExpired
 }
 
+// grantedSince reports whether one of h's seats has been granted to a later hold.
 func (e *ModelEvent) grantedSince(h *ModelHold) bool {
 	for _, seat := range seatsIn(h.Seats) {
 		if e.Seats[seat].Granted != h {

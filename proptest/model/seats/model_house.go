@@ -6,12 +6,13 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// house implements the rules for best seats, substitutes and orphans (free seats without a free neighbour) by brute force. free has
-// the seats that can be taken.
+// house is a chart with its free seats. It implements by brute force the rules for best seats, for substitutes of taken seats, and for
+// orphans, which are free seats without a free neighbour.
 type house struct {
 	spec *seating.PlanSpec
-	free []bool
-	// adjacent has the houses of the events just before and just after a span.
+	free []bool // by seat: it can be taken
+
+	// adjacent holds the houses of the events just before and just after a span of consecutive events.
 	adjacent []*house
 }
 
@@ -28,6 +29,7 @@ func (h *house) orphan(i int) bool {
 	return h.free[i] && !(h.beside(i-1, false) && h.free[i-1]) && !(h.beside(i, false) && h.free[i+1])
 }
 
+// without returns a copy of the house in which these seats are taken.
 func (h *house) without(seats []uint32) *house {
 	n := &house{h.spec, slices.Clone(h.free), h.adjacent}
 	for _, i := range seats {
@@ -87,7 +89,8 @@ func count(seats []uint32, yes func(uint32) bool) (n int) {
 	return n
 }
 
-// isGroup reports whether n seats from first on are a group that matches the request.
+// isGroup reports whether the n seats from first on are free neighbours that match the request, with exactly the given numbers of
+// accessible and companion seats.
 func (h *house) isGroup(q *seating.Best, first, n, accessible, companion int) bool {
 	for i := first; i < first+n; i++ {
 		s := &h.spec.Seats[i]
@@ -106,7 +109,7 @@ func (h *house) isGroup(q *seating.Best, first, n, accessible, companion int) bo
 	return accessible == 0 && companion == 0
 }
 
-// distance returns the distance between the middle of two seats and the requested point.
+// distance measures how far the middle of two seats is from the requested point. It is the square of twice the distance, an integer.
 func (h *house) distance(q *seating.Best, first, last int) int64 {
 	a, b := h.spec.Seats[first], h.spec.Seats[last]
 	x, y := h.spec.FocalX, h.spec.FocalY
@@ -120,7 +123,8 @@ func (h *house) distance(q *seating.Best, first, last int) int64 {
 	return dx*dx + dy*dy
 }
 
-// sidesTaken returns in how many adjacent events each of n seats is taken, at least. It is 0 for a request to be near something.
+// sidesTaken counts for each of n seats the adjacent events in which it is taken, and returns the lowest count. It returns 0 if the
+// request asks to be near a seat or a point.
 func (h *house) sidesTaken(q *seating.Best, first, n int) int {
 	if q.NearSeat > 0 || q.NearPoint {
 		return 0
@@ -148,6 +152,7 @@ func (h *house) isBetter(q *seating.Best, a, b, n int) bool {
 
 // group returns the best group of n seats, or nil.
 func (h *house) group(q *seating.Best, n, accessible, companion int, o seating.Orphans) []uint32 {
+	// First look only at clean groups, which leave no orphans, and then at all groups, as far as the policy asks for each.
 	for _, clean := range []bool{true, false} {
 		if clean && o == seating.OrphansAllow || !clean && o == seating.OrphansForbid {
 			continue
@@ -183,6 +188,8 @@ func (h *house) best(q *seating.Best, o seating.Orphans) []uint32 {
 	if g := h.group(q, all, a, c, o); g != nil || !q.Apart {
 		return g
 	}
+
+	// Split the party. Accessible and companion seats stay together, and the others take the largest groups that are left.
 	var taken []uint32
 	if a+c > 0 {
 		taken = h.group(q, a+c, a, c, o)
@@ -238,6 +245,7 @@ func (h *house) substitutes(wanted []uint32, o seating.Orphans) []uint32 {
 	return h.moveParty(wanted, o)
 }
 
+// moveParty returns the group of seats nearest to the middle of the wanted ones, or nil. They must be plain seats of one category.
 func (h *house) moveParty(wanted []uint32, o seating.Orphans) []uint32 {
 	n := len(wanted)
 	q := &seating.Best{Quantity: uint16(n), Category: h.spec.Seats[wanted[0]].Category + 1, NearPoint: true}
@@ -263,7 +271,8 @@ func (h *house) substitute(gone uint32, party []uint32) int {
 	for j, s := range h.spec.Seats {
 		before, after := uint32(j-1), uint32(j+1)
 		touches := slices.Contains(party, before) && h.beside(j-1, false) || slices.Contains(party, after) && h.beside(j, false)
-		if !h.free[j] || slices.Contains(party, uint32(j)) || !touches || s.Category != g.Category || s.Accessible != g.Accessible || s.Companion != g.Companion {
+		alike := s.Category == g.Category && s.Accessible == g.Accessible && s.Companion == g.Companion
+		if !h.free[j] || slices.Contains(party, uint32(j)) || !touches || !alike {
 			continue
 		}
 		dx, dy := int(s.X-g.X), int(s.Y-g.Y)

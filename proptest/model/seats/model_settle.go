@@ -7,6 +7,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This is the model of what a payment provider's "report" (a Settle command) does to a checkout k, its hold and its booking.
+// docs/internals/architecture.md has the diagram of the states. A checkout is "unwinding" while money that cannot buy seats is being
+// released or refunded.
+
 // applyReport applies a provider's report to a checkout. Each pair of state and report that has an effect
 // has its own case.
 func (m *Model) applyReport(now int64, c *shard.Settle, out *shard.Result) {
@@ -19,6 +23,8 @@ func (m *Model) applyReport(now int64, c *shard.Settle, out *shard.Result) {
 		out.Err = inventory.ErrBadRequest
 		return
 	}
+
+	// Ignore a retry, and a report about another payment. Any other report first lets the hold expire if its time is up.
 	e := m.event(k.Event, out)
 	known := e.replay(now, &c.Key, out)
 	if !known && k.otherPayment(c) {
@@ -42,9 +48,10 @@ func (m *Model) applyReport(now int64, c *shard.Settle, out *shard.Result) {
 }
 
 func isBadSettle(c *shard.Settle) bool {
-	money := c.Word == shard.ReportAuthorized || c.Word == shard.ReportCaptured
-	return c.Word < shard.ReportAuthorized || c.Word > shard.ReportUncollected || len(c.Payment)+1+shard.MaxMethodLen > inventory.MaxPaymentLen ||
-		money && len(c.Payment) == 0 || c.Amount < 0 || c.Step < 0 || len(c.Reason) > inventory.MaxReasonLen
+	paid := c.Word == shard.ReportAuthorized || c.Word == shard.ReportCaptured
+	badWord := c.Word < shard.ReportAuthorized || c.Word > shard.ReportUncollected
+	badPayment := len(c.Payment)+1+shard.MaxMethodLen > inventory.MaxPaymentLen || paid && len(c.Payment) == 0
+	return badWord || badPayment || c.Amount < 0 || c.Step < 0 || len(c.Reason) > inventory.MaxReasonLen
 }
 
 // otherPayment reports whether the result is about another payment than the checkout's.
@@ -85,6 +92,8 @@ func (m *Model) onPaid(now int64, e *ModelEvent, k *ModelCheckout, c *shard.Sett
 			m.sellPaid(now, e, k, h, c)
 			return
 		}
+
+		// A wrong amount buys nothing: the money is returned, and the hold is released.
 		h.Paying = 0
 		k.startReturn(c)
 		m.end(now, e, h, inventory.HoldReleased)
@@ -130,6 +139,7 @@ func (m *Model) returnUnwanted(now int64, k *ModelCheckout, c *shard.Settle) {
 // onLatePaid handles money for a hold that has ended. For a hold over several events, the seats must have
 // been reserved again before that: the report then has the new hold in Anew, or Gone if the seats are taken.
 func (m *Model) onLatePaid(now int64, e *ModelEvent, k *ModelCheckout, c *shard.Settle) {
+	// Find the hold to book. It is nil if the money must be returned.
 	h := e.Find(k.Hold)
 	switch {
 	case !k.amountMatches(c) || h == nil:
@@ -138,7 +148,7 @@ func (m *Model) onLatePaid(now int64, e *ModelEvent, k *ModelCheckout, c *shard.
 		h = m.grantAgain(now, e, k, h)
 	case c.Gone:
 		h = nil
-	case c.Anew == 0:
+	case c.Anew == 0: // the seats are not reserved again yet, so the checkout waits
 		k.State = shard.CheckoutLapsed
 		k.EndedAt = 0
 		k.Payment = string(c.Payment)
@@ -158,8 +168,11 @@ func (m *Model) onLatePaid(now int64, e *ModelEvent, k *ModelCheckout, c *shard.
 // replacement returns newHold if it can be booked in place of old, a hold over several events; else
 // nil.
 func (m *Model) replacement(now int64, old, newHold *ModelHold) *ModelHold {
-	if newHold == nil || newHold.State != inventory.HoldHeld || newHold.isDue(now) || newHold.Paying != 0 || newHold.Bundle == nil || !newHold.isShown() ||
-		newHold.Holder != old.Holder || old.Bundle.Forgotten || len(old.Bundle.Parts) != len(newHold.Bundle.Parts) {
+	usable := newHold != nil && newHold.State == inventory.HoldHeld && !newHold.isDue(now) && newHold.Paying == 0
+	if !usable || newHold.Bundle == nil || !newHold.isShown() {
+		return nil
+	}
+	if newHold.Holder != old.Holder || old.Bundle.Forgotten || len(old.Bundle.Parts) != len(newHold.Bundle.Parts) {
 		return nil
 	}
 	for i, p := range old.Bundle.Parts {
@@ -209,10 +222,13 @@ func (m *Model) sellPaid(now int64, e *ModelEvent, k *ModelCheckout, h *ModelHol
 		b.Money = money
 		b.Checkout = k.Number
 	})
+
+	// A retry of the Pay command now gets the booking as its result.
 	answer := shard.Result{Outcome: inventory.Outcome{Now: now, Event: e.No, Number: k.Booking, Token: e.token(h.Number), Version: e.Version()}}
 	e.remember(now, &key, &answer)
 }
 
+// onCaptured completes a booked checkout, or starts the refund that was waiting for the capture.
 func (m *Model) onCaptured(now int64, k *ModelCheckout) {
 	money := inventory.MoneyTaken
 	if k.Next > 0 {
@@ -265,6 +281,7 @@ func (k *ModelCheckout) noteRefusal(c *shard.Settle) {
 	}
 }
 
+// onDeclined ends a checkout whose payment was declined, and releases its hold.
 func (m *Model) onDeclined(now int64, e *ModelEvent, k *ModelCheckout, c *shard.Settle) {
 	h := e.Find(k.Hold)
 	key := k.Key
@@ -310,6 +327,7 @@ func (m *Model) finishRefund(now int64, k *ModelCheckout) {
 	})
 }
 
+// finishReturn completes a checkout whose whole amount is refunded.
 func (m *Model) finishReturn(now int64, k *ModelCheckout) {
 	k.Returned = k.Amount
 	k.finish(now, shard.CheckoutRefunded)
@@ -341,6 +359,8 @@ func (m *Model) endPayment(now int64, c *shard.EndPayment, out *shard.Result) {
 		out.Err = inventory.ErrBadRequest
 		return
 	}
+
+	// The command applies only to the step that the operator has seen, and never to money that Usher still wants.
 	was := *k
 	ended := was.Returned == c.Step
 	switch {

@@ -9,6 +9,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file has helpers that treat all commands alike, through reflection: to read or replace an idempotency key, and to name a command
+// in a message.
+
 // Op is a shard.Command, a *Repeated or an *Offer. It never changes after its creation, so several replicas can apply the same log.
 type Op any
 
@@ -57,6 +60,7 @@ func withKey(op Op, k inventory.Key) Op {
 	return changed.Interface()
 }
 
+// zeros matches a long run of zero bytes in a printed array.
 var zeros = regexp.MustCompile(`( 0){8,}`)
 
 // show formats a command for a failure message.

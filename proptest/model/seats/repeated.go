@@ -8,6 +8,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file tests commands that arrive with two idempotency keys: their own, and a former one under which an earlier attempt may have
+// been applied. The command must take effect only once. After a success, the table may store a "link" from the former key to the
+// command's own. The file has the call of the real state machine, the model, and the generator.
+
 // Repeated is a command whose idempotency key has two hashes. An earlier attempt may have been applied under the Former one.
 type Repeated struct {
 	Op     Op // has a key
@@ -47,6 +51,8 @@ func (m *Model) repeated(now int64, c *Repeated) shard.Result {
 			return m.Apply(now, withKey(c.Op, former))
 		}
 	}
+
+	// The command is new, or known under its own key. After a first success, link the former key to it if the table has room.
 	out := m.Apply(now, c.Op)
 	if out.Err == nil && !out.Replayed && e.newest(now, c.Former) == nil && len(e.Answers) < e.maxKeys()/2 {
 		e.Answers = append(e.Answers, ModelAnswer{Key: former, At: now, Link: e.linked(now, own).Hash})
@@ -54,7 +60,7 @@ func (m *Model) repeated(now int64, c *Repeated) shard.Result {
 	return out
 }
 
-// knows reports whether there is a result, a payment or an open bundle with this key, and whether it is of the same command.
+// knows reports whether there is a result, a payment or an open bundle with this key, and whether it belongs to the same request.
 func (m *Model) knows(now int64, e *ModelEvent, k inventory.Key) (known, same bool) {
 	if a := e.newest(now, k.Hash); a != nil && a.Link == [16]byte{} {
 		return true, sameRequest(a.Key, k)

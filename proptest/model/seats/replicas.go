@@ -106,9 +106,8 @@ func (f *follower) apply(e Entry) (results []shard.Result) {
 	return results
 }
 
-// agree compares a follower with the leader, and its results with those of the first follower at this
-// index. A follower's results are not returned to callers, so a missing one (a mutant) must show in
-// the state.
+// agree compares a follower's digest with the leader's, and its results with those of the first follower that applied this entry. It
+// skips the results if some are missing, as under a mutant: callers never see a follower's results, so the digest must reveal that.
 func (r *Replicas) agree(f *follower, results []shard.Result) error {
 	i := f.index - 1
 	if digest := f.s.Digest(); digest != r.digests[i] {

@@ -16,15 +16,15 @@ type Entry struct {
 	Ops   []Op
 }
 
-// Run has the state machine and its model side by side. Every action changes both, and returns an error that says
-// how they differ.
+// Run is one random test of a group's seats. It holds the real state machine and its model side by side. Every action changes both, and
+// returns an error that says how they differ.
 type Run struct {
 	gen
 	state *shard.State
 	now   int64        // time of the last command
 	stamp int64        // the leader's clock; behind now after a failover
 	last  shard.Result // the model's result of the last command
-	out   shard.Result // the state machine's
+	out   shard.Result // the state machine's result of the last command
 
 	// OnOp, if set, gets each command with its timestamp before it runs. OnResult gets each command with its
 	// result.
@@ -62,10 +62,14 @@ func (x *Run) Do(op Op) error {
 	if now != x.now {
 		return fmt.Errorf("the command runs at time %d, model %d", now, x.now)
 	}
+
+	// Record what the reads say before the command runs.
 	known := x.asKnown(now, op)
 	asked := x.readBefore(now, known)
 	x.holdsBefore = x.m.holds()
 	sum := x.digestBefore(known)
+
+	// Apply the command on both sides.
 	Apply(x.state, now, op, &x.out)
 	want := x.m.Apply(now, op)
 	x.last = want
@@ -73,6 +77,8 @@ func (x *Run) Do(op Op) error {
 	if x.OnResult != nil {
 		x.OnResult(op, want)
 	}
+
+	// Check the earlier reads, the fencing tokens, the digest and the result.
 	if err := asked.compare(known, want); err != nil {
 		return fmt.Errorf("a read before the command contradicts its result: %w", err)
 	}
@@ -88,9 +94,9 @@ func (x *Run) Do(op Op) error {
 // knownBefore is what reads say about a command before it runs: whether its key is known, and whether the
 // result of a claim is certain already.
 type knownBefore struct {
-	known, certain     bool
-	mustBeCertain      bool // a refusal of this claim must be certain beforehand
-	recalled, answered shard.Result
+	known, certain     bool         // the key is known; the claim's result is certain
+	mustBeCertain      bool         // a refusal of this claim must be certain beforehand
+	recalled, answered shard.Result // the results that those two reads return
 }
 
 func (x *Run) readBefore(now int64, op Op) (f knownBefore) {
@@ -118,6 +124,7 @@ func (m *Model) dependsOnSeatsOnly(event uint32, seats []uint32) bool {
 	return int(event) >= len(m.Events) || !m.Events[event].needsWholeEvent(seats)
 }
 
+// compare checks the reads that were made before a command against want, the model's result of that command.
 func (f *knownBefore) compare(op Op, want shard.Result) error {
 	if _, begin := op.(*shard.Begin); keyOf(op) == nil || begin && want.Bundle == shard.BundleOpen {
 		return nil // it has no key, or only the open bundle knows the key
@@ -130,6 +137,8 @@ func (f *knownBefore) compare(op Op, want shard.Result) error {
 		f.mustBeCertain = f.mustBeCertain && !errors.Is(want.Err, inventory.ErrIdempotencyFull)           // only the log checks the room for keys
 		invalid = want.Err != nil && want.Err != inventory.ErrIdempotencyMismatch || c.Txn != shard.Txn{} // checked before the key
 	}
+
+	// The key must have been known exactly if the command was a retry, and with the same result.
 	if known := want.Replayed || want.Err == inventory.ErrIdempotencyMismatch; f.known != known && !invalid {
 		return fmt.Errorf("%s\nits key is known: %v, model %v", show(op), f.known, known)
 	}
@@ -139,6 +148,8 @@ func (f *knownBefore) compare(op Op, want shard.Result) error {
 			return err
 		}
 	}
+
+	// An early refusal must always be right. For simple claims, it must also never be missed.
 	if refused := want.Err != nil || want.Replayed; f.mustBeCertain && f.certain != refused || f.certain && !refused {
 		return fmt.Errorf("%s\nthe read says that it will be refused: %v, model %v", show(op), f.certain, refused)
 	}

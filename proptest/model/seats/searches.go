@@ -22,14 +22,14 @@ type SearchRun struct {
 	spec     seating.PlanSpec
 	now      int64
 	charts   byte
-	requests []inventory.Item // those that come again and again, as in a real sale
+	requests []inventory.Item // the requests that come again and again, as in a real sale
 	holds    []inventory.Granted
 }
 
 // searchEvents is the number of events of a SearchRun. They begin with one plan.
 const searchEvents = 2
 
-// PlaySearches makes a sale of so many steps, and calls the state's Check after every checkEvery of them.
+// PlaySearches runs a sale of the given number of steps, and calls the state's Check after every checkEvery steps.
 func PlaySearches(d property.Dice, spec *seating.PlanSpec, steps, checkEvery int) (*SearchRun, error) {
 	x := &SearchRun{Dice: d, S: shard.New(), Reached: make(map[string]int), spec: *spec}
 	x.now = x.S.Advance(runStart)
@@ -68,7 +68,7 @@ func (x *SearchRun) putPlan(spec *seating.PlanSpec) (chart, plan [32]byte, err e
 // step does one random thing. Commands other than searches may be refused: they only have to stir the seats.
 func (x *SearchRun) step() error {
 	var out shard.Result
-	event := uint32(x.Roll(5) / 4)
+	event := uint32(x.Roll(5) / 4) // mostly the first event
 	switch n := x.Roll(1000); {
 	case n < 600:
 		return x.claim(property.Pick(x.Dice, x.requests...))
@@ -157,6 +157,8 @@ func (x *SearchRun) claim(it inventory.Item) error {
 	c := &shard.Claim{Items: []inventory.Item{it}, TTL: x.ttl(), Holder: []byte("ann")}
 	var early, out shard.Result
 	refused := x.S.RefuseClaim(x.now, c, &early)
+
+	// Compute the expected seats with the plain search, on the seats that are free now.
 	x.S.EndExpired(x.now, it.Event)
 	e := x.S.Event(it.Event)
 	free := seating.SeatSet(e.FreeForKey(it.Channel))
@@ -167,6 +169,8 @@ func (x *SearchRun) claim(it inventory.Item) error {
 	} else {
 		want, _ = e.Plan().Substitute(it.Seats, free, policy, &seating.Buffers{})
 	}
+
+	// Apply the claim, and compare.
 	x.S.Apply(x.now, c, &out)
 	switch {
 	case refused && early.Err != out.Err:
@@ -213,7 +217,7 @@ func (x *SearchRun) endHold() {
 	}
 }
 
-// overrunRing changes some seats, and then others so often that the event no longer lists the first changes.
+// overrunRing changes some seats, and then changes others so often that the event's ring of recent changes no longer lists the first.
 func (x *SearchRun) overrunRing(event uint32) {
 	x.endHold()
 	x.endHold()

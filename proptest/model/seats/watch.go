@@ -6,6 +6,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// These checks of a Run need no model. A reader that follows change notifications must miss nothing, the feed's era (the scope of its
+// positions) must change only with a restore, and the state's digest must change with the data that it covers.
+
 // watcher knows only what it read after each notification of a change, like the workers that execute
 // checkouts and the callers that wait for them.
 type watcher struct {
@@ -22,6 +25,8 @@ func (w *watcher) follow(s *shard.State) error {
 	changes := s.ChangeCount()
 	moved, ok := s.ChangedCheckouts(w.since, nil)
 	unnotified := w.begun && changes == w.since
+
+	// At the first call, or if the list of changes is incomplete, read every checkout.
 	if !w.begun || !ok {
 		w.known = make(map[uint32]shard.CheckoutInfo)
 		moved = nil
@@ -90,7 +95,7 @@ func (x *Run) newEra() error {
 	return nil
 }
 
-// digestBefore has the state's digest before a Settle or a SetAside, and for a Settle also its checkout.
+// digestBefore records the state's digest before a Settle or a SetAside, and for a Settle also its checkout.
 type digestBefore struct {
 	c      shard.CheckoutInfo
 	aside  bool // the command may change the list of a subscriber's refused changes

@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This file creates the random events with which a Run begins. A "house" is a chart with a plan, which holds the geometry that searches
+// for the best seats need.
+
 const runStart = int64(1_700_000_000_000)
 
 // NewRun creates a small world. It has two nights of one random house, with areas and rules, and up to two
@@ -23,7 +26,7 @@ func NewRun(d property.Dice) (*Run, error) {
 	return x, x.addEvents()
 }
 
-// newRun returns a run without events. Unless highest is set it never returns to a backup, which would break a larger simulation.
+// newRun returns a run without events. It never restores a backup, which would break a larger simulation, unless the caller sets highest.
 func newRun(d property.Dice) *Run {
 	return &Run{gen: gen{Dice: d, m: NewModel()}, state: shard.New(), now: runStart, stamp: runStart}
 }
@@ -49,6 +52,7 @@ func newGroup(d property.Dice, ahead int64, nights int) (*Run, error) {
 	return x, x.addHouse(0, nights)
 }
 
+// putChart stores a chart or a plan, and returns its checksum, which is simply id.
 func (x *Run) putChart(id byte, seats uint32, doc []byte) ([32]byte, error) {
 	chart := &shard.ChartChunk{Sum: [32]byte{id}, Blob: sha256.Sum256(doc), Seats: seats, Size: uint32(len(doc)), Data: doc}
 	return chart.Sum, x.Do(chart)
@@ -60,7 +64,7 @@ func (x *Run) addPlain(i int) error {
 	return errors.Join(err, x.addEvent(i, chart, [32]byte{}, inventory.Rules{PerHolder: property.Pick[uint32](x.Dice, 0, 0, 0, 5)}))
 }
 
-// addHouse creates some events with the same plan.
+// addHouse creates nights events with one random plan. i is the number of the first event.
 func (x *Run) addHouse(i, nights int) error {
 	spec := drawHouse(uint64(x.Roll(1 << 12)))
 	chart, err := x.putChart(byte(i+1), uint32(len(spec.Seats)), fmt.Append(nil, "chart ", i))
