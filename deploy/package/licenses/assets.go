@@ -9,11 +9,14 @@ import (
 	"strings"
 )
 
+// This file finds the third-party works that the usher binary embeds besides Go code: JavaScript libraries, WebAssembly and the
+// sample stadium. Each becomes a component, which is a work with its licence.
+
 const (
 	// consoleLicenses is written by transport/console/app/build.js, from the files that went into the console's bundles.
 	consoleLicenses = "transport/console/dist/licenses.txt"
 
-	// altchaDir has the only library in the bundles of transport/web, which are built without npm.
+	// altchaDir holds the only library in the bundles of transport/web, which are built without npm.
 	altchaDir = "transport/web/static/altcha"
 )
 
@@ -26,7 +29,7 @@ var (
 	foreignAsset = regexp.MustCompile(`(?i)\.(woff2?|ttf|otf|eot|wasm|csv)$`)
 )
 
-// coveredAssets are the embedded files of such a kind whose component is among those of assetComponents.
+// coveredAssets lists the embedded files that match foreignAsset, and for which assetComponents already returns a component.
 var coveredAssets = map[string]bool{
 	"transport/console/dist/decoder.wasm":  true, // zxing-cpp
 	"transport/charts/sample/metalist.csv": true,
@@ -53,6 +56,7 @@ func assetComponents(repository string, packages []goPackage) ([]*component, err
 	return append(all, solver, stadium), checkEmbedded(packages)
 }
 
+// consoleComponents parses the console's licenses.txt: sections that each have a heading and the text of a licence.
 func consoleComponents(licenses string) (all []*component, err error) {
 	for section := range strings.SplitSeq(licenses, "\n----\n\n") {
 		heading, text, _ := strings.Cut(section, "\n")

@@ -8,8 +8,8 @@ import (
 	"github.com/google/licensecheck"
 )
 
-// allowed has the SPDX identifiers of the licences under which Usher may bundle code. All ask only for their text to be passed
-// on, except MPL-2.0, which also asks to say where the source is.
+// allowed lists the SPDX identifiers of the licences under which Usher may bundle code. All ask only for their text to be included,
+// except MPL-2.0, which also asks to say where the source is.
 var allowed = []string{"Apache-2.0", "BSD-2-Clause", "BSD-3-Clause", "ISC", "MIT", "MPL-2.0", "Unlicense"}
 
 // minCoverage is the share of a file, in percent of its words, that must be the text of known licences. The rest is for titles
@@ -37,7 +37,8 @@ func (c *component) identify() error {
 	}
 	for _, d := range c.licenses {
 		found := licensecheck.Scan([]byte(d.text))
-		if len(found.Match) == 0 || found.Percent < minCoverage && !wordyLicenses[c.String()] {
+		mostlyUnknown := found.Percent < minCoverage && !wordyLicenses[c.String()]
+		if len(found.Match) == 0 || mostlyUnknown {
 			return fmt.Errorf("%s: %s is not a known licence: %.0f %% of it match one", c, d.name, found.Percent)
 		}
 		for _, m := range found.Match {

@@ -2,7 +2,8 @@ package main
 
 import _ "embed"
 
-// The keys of the exceptions include the version, so that an update makes somebody read the licence again.
+// This file lists the third-party components whose licences the automatic check cannot find or recognize. The keys include the
+// version, so that an update makes somebody read the licence again.
 
 var (
 	//go:embed texts/altcha-lib-go.txt
@@ -13,13 +14,13 @@ var (
 	unlicense string
 )
 
-// licensesElsewhere has the licences of components that are distributed without their text.
+// licensesElsewhere holds the licences of components that are distributed without their text.
 var licensesElsewhere = map[string]document{
 	"github.com/altcha-org/altcha-lib-go/v2 v2.4.1": {"LICENSE.txt in the root of its repository", altchaLicense},
 	"wouter-preact 3.11.1":                          {"the licence that its package.json names", unlicense},
 }
 
-// wordyLicenses has the components whose licence file is below minCoverage, but adds no terms.
+// wordyLicenses lists the components whose licence file has much text besides the licence, but adds no terms.
 var wordyLicenses = map[string]bool{
 	"lucide-preact 1.74.0": true, // it lists the icons that come from Feather
 }

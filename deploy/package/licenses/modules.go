@@ -14,6 +14,8 @@ import (
 	"strings"
 )
 
+// This file finds the Go code that the usher binary links, on every platform, and reads the licence files of its modules.
+
 // The platforms of .goreleaser.yaml. TestLicenses in .ci/release compares the result with what their binaries contain.
 var (
 	systems       = []string{"linux", "darwin", "windows"}

@@ -43,7 +43,7 @@ type stretch struct {
 
 // stretchesOf divides the booking of a span into stretches, by date. There is only one stretch, unless single nights were changed.
 func stretchesOf(b *engine.Booking) (all []stretch) {
-	// Collect each night's places, and whether the night is no longer part of the booking.
+	// Collect each night's places, and whether the night has ended, for example by a cancellation.
 	places := map[string]string{b.EventID: placesText(b.SeatIDs, b.Areas)}
 	ended := make(map[string]bool)
 	exchanged := false

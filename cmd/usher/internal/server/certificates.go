@@ -13,7 +13,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/https"
 )
 
-// This file holds the parts of a Site, the HTTP server of a node or a gateway, that depend on its HTTPS certificate.
+// This file holds what depends on the HTTPS certificate of a Site, the HTTP server of a node or a gateway: its URLs and metrics.
 
 func (s *Site) tls() *tls.Config {
 	if s.HTTPS == nil {

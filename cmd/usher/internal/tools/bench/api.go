@@ -15,6 +15,10 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
+// This file is usher bench api. It measures up to four ways of calling the API, one after the other: single HTTP requests to the
+// main port or to the API-only port, batches, and a websocket. A plain claim names one seat and nothing else. A "real" claim
+// (--real) has all the features of a real on-sale. The clients are in api_load.go.
+
 // APICmd measures claims through the API: HTTP requests, batches, and calls over one websocket. The server and its
 // clients are in this process, with real sockets between them.
 type APICmd struct {
@@ -51,7 +55,7 @@ type apiReport struct {
 	SoldOut bool `json:"sold_out"` // before the time was up
 }
 
-// apiSpeed has the results of one way to call the API.
+// apiSpeed holds the results of one way to call the API.
 type apiSpeed struct {
 	ClaimsPerSecond float64 `json:"claims_per_second"`
 	Latency
@@ -105,7 +109,7 @@ func (c *APICmd) newLoad(ctx context.Context, e *engine.Engine) (l *apiLoad, err
 		l.stage, err = newStage(ctx, e, plainChart(c.Seats), engine.EventSpec{}, 1, events)
 		return l, err
 	}
-	sale, err := newRealStage(ctx, e, Stadium(c.Seats&^1), 1, false)
+	sale, err := newRealStage(ctx, e, Stadium(c.Seats&^1), 1, false) // an even number of seats, one event at a time, no tax
 	l.stage = sale.stage
 	l.sale = &apiSale{sale, shop, c.Best}
 	return l, err
@@ -117,6 +121,8 @@ func (c *APICmd) measure(ctx context.Context, e *engine.Engine) (rep *apiReport,
 	if err != nil {
 		return nil, err
 	}
+
+	// Start a server with two listeners: the main port, and the API-only port.
 	cfg := transport.Config{Engine: transport.View(e)}
 	cfg.Limits.Callers = transport.CallerLimits{AddressCalls: maxAPIRate, AddressHolds: maxRealSeats} // all buyers have one address
 	if c.TLS != "off" {
@@ -145,6 +151,8 @@ func (c *APICmd) measure(ctx context.Context, e *engine.Engine) (rep *apiReport,
 		stop()
 		err = errors.Join(err, <-served, <-served)
 	}()
+
+	// Measure each way in turn.
 	rep = &apiReport{Bench: "api", APICmd: *c}
 	single := httpCaller{once: c.TLS == "new" || c.TLS == "resumed"}
 	err = c.Profiled(func() (err error) {
@@ -167,12 +175,16 @@ func (c *APICmd) measure(ctx context.Context, e *engine.Engine) (rep *apiReport,
 		}
 		return nil
 	})
+
+	// For plain claims over HTTP, also measure an empty handler as a baseline.
 	if rep.HTTP != nil && err == nil && !c.Real && load.tls == nil {
 		rep.HTTP.Limit, err = load.httpLimit(ctx, min(c.Duration, time.Second), c.Clients)
 	}
 	if err != nil {
 		return nil, err
 	}
+
+	// Compare what the clients were granted with the engine's seat maps.
 	rep.Seats = len(load.SeatIDs)
 	rep.Attempts = load.claims
 	rep.faults = load.faults

@@ -11,6 +11,8 @@ import (
 	"time"
 )
 
+// This file measures the baseline that usher bench api prints beside its HTTP result. apiLoad is that benchmark's set of clients.
+
 // responseBytes is about as long as the body of a claim's response.
 const responseBytes = 300
 
@@ -31,6 +33,8 @@ func (l *apiLoad) httpLimit(ctx context.Context, d time.Duration, clients int) (
 	})}
 	served := make(chan error, 1)
 	go func() { served <- server.Serve(listener) }()
+
+	// Run the usual clients against it. dry tells them not to record their claims as granted.
 	alone := &apiLoad{stage: l.stage, address: listener.Addr().String(), dry: true}
 	speed, _ := alone.run(ctx, d, clients, httpCaller{}) // run returns an error only from admitting buyers, and there are none
 	err = errors.Join(alone.Err(), server.Close())

@@ -14,13 +14,17 @@ import (
 	"time"
 )
 
+// This file holds the clients of usher bench api. There is one apiCaller for each way to call the API: HTTP requests, batches, and
+// a websocket. Plain claims take the next free seat. With --real, claims come from buyers who were admitted by a waiting room
+// beforehand, in waves of one event each.
+
 // apiLoad simulates clients of the API. They cost as little as possible: requests are put together from prepared text,
 // and of a response only the id, the status and the seats are read. Each client is one goroutine with one connection.
 type apiLoad struct {
 	*stage
-	*load   // the load of the current apiCaller
+	*load   // runs the workers of the current apiCaller, and counts their results
 	address string
-	headers string      // of each HTTP request that is not a buyer's own, with their line ends
+	headers string      // added to each HTTP request that is not a buyer's own; includes the line ends
 	tls     *tls.Config // nil: plain HTTP
 	resume  bool        // clients resume their TLS sessions
 
@@ -40,7 +44,7 @@ type apiCaller interface {
 	call(l *apiLoad, c net.Conn, w worker) error
 }
 
-// run measures one way for d.
+// run measures one way of calling for d, with the given number of clients.
 func (l *apiLoad) run(ctx context.Context, d time.Duration, clients int, way apiCaller) (_ *apiSpeed, err error) {
 	l.load = &load{}
 	work := func(ctx context.Context, w worker) error { return l.client(ctx, d, way, w) }
@@ -71,7 +75,8 @@ func (l *apiLoad) run(ctx context.Context, d time.Duration, clients int, way api
 	return &apiSpeed{ClaimsPerSecond: t.WinsPerSecond, Latency: t.Won, CPUPerClaim: microsEach(l.CPU, t.Wins), Claims: t.Wins, Duration: t.Seconds}, nil
 }
 
-// client opens one connection after the other, until nothing is left to claim. Most ways need only one.
+// client opens one connection after another, until the run ends. Only the mode with a new TLS handshake for each claim needs more
+// than one.
 func (l *apiLoad) client(ctx context.Context, d time.Duration, way apiCaller, w worker) (err error) {
 	pprof.SetGoroutineLabels(pprof.WithLabels(ctx, pprof.Labels("phase", "client")))
 	secure := l.tls.Clone()
@@ -133,7 +138,7 @@ func (l *apiLoad) claim(to []byte) ([]byte, apiClaim, bool) {
 	return to, apiClaim{event: event, seat: seat}, true
 }
 
-// granted records the response to a claim.
+// granted records the response to a claim. Any status but 201 Created is an error.
 func (l *apiLoad) granted(c apiClaim, status int, response []byte) error {
 	if status != 201 {
 		return fmt.Errorf("%d: %.300s", status, response)
@@ -287,6 +292,8 @@ func (s socketCaller) call(l *apiLoad, c net.Conn, w worker) error {
 	now := time.Now()
 	out := make([]byte, 0, s.inFlight*callBytes)
 	frame := []byte(nil)
+
+	// send buffers a new claim in the slot id, unless the run has ended.
 	send := func(id int) {
 		var ok bool
 		frame, claims[id], ok = l.appendCall(frame[:0], id)
@@ -300,6 +307,7 @@ func (s socketCaller) call(l *apiLoad, c net.Conn, w worker) error {
 		send(id)
 	}
 	for open > 0 {
+		// Write the buffered claims only when no more responses are waiting, so that many frames share a system call.
 		if in.Buffered() == 0 && len(out) > 0 {
 			if _, err := c.Write(out); err != nil {
 				return err
@@ -355,6 +363,8 @@ func readFrame(in *bufio.Reader) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
+	// The first byte is the frame's type, and the second its length. The length 126 means that two more bytes hold the real length.
 	kind := head[0]
 	length := int(head[1])
 	skip := 2

@@ -11,6 +11,10 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
+// This file prepares the buyers of usher bench api --real. Each buyer makes one realistic claim for a pair of seats, with an
+// admission token from the waiting room. Buyers are prepared in waves, one event at a time, so that the measured clients only send
+// ready-made text.
+
 // apiSale prepares the buyers of usher bench api --real, and checks the seats that they get.
 type apiSale struct {
 	*realStage
@@ -27,7 +31,8 @@ type apiBuyer struct {
 	got     string // the response's seat_ids, without brackets
 }
 
-// nextWave opens an event, and returns its admitted buyers. If signed is true, each has a token of its own.
+// nextWave opens an event, and returns its admitted buyers. If signed is true, each buyer gets a token and calls for itself.
+// Otherwise the shop will call for them.
 func (s *apiSale) nextWave(ctx context.Context, signed bool) ([]apiBuyer, error) {
 	event := len(s.Events)
 	if err := s.Open(ctx, 1); err != nil {
@@ -58,11 +63,14 @@ func claimBody(b *realBuyer) string {
 		b.event.ID, b.best.Quantity, buyer.ChildTicket, b.holder, int(buyer.HoldTTL.Seconds()))
 }
 
-// record enters the seats that buyers got in the ledger. Each must have the named pair, or two seats side by side.
+// record adds the seats that buyers got to the benchmark's own ledger of grants. Each buyer must have got the named pair or, for
+// best available, two adjacent seats in one row.
 func (s *apiSale) record(buyers []apiBuyer) error {
 	for i := range buyers {
 		b := &buyers[i]
 		got := strings.Split(strings.Trim(b.got, `"`), `","`)
+
+		// For best available, the expected pair is the first granted seat and its neighbour, unless that seat ends its row.
 		want := b.seats
 		if first, ok := s.Index.Find(got[0]); ok && s.best && (first+1)%buyer.RowSeats != 0 {
 			want = s.SeatIDs[first:min(int(first)+2, len(s.SeatIDs))]

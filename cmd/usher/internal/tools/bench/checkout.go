@@ -14,7 +14,8 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// CheckoutCmd measures complete sales: hold, authorization, booking and capture, each through the log.
+// CheckoutCmd is usher bench checkout. It measures complete sales: hold, authorization, booking and capture, each through the Raft
+// log.
 type CheckoutCmd struct {
 	engineFlags
 
@@ -93,6 +94,8 @@ func (c *CheckoutCmd) measure(ctx context.Context, e *engine.Engine, provider *p
 	}
 	r := &checkoutReport{Bench: "checkout", CheckoutCmd: *c, Events: len(stage.Events), Orders: !c.NoOrder, DelayMS: float64(c.Delay.Microseconds()) / 1000}
 	l := &checkoutLoad{stage: stage, orders: r.Orders}
+
+	// Run the buyers. Payments are captured in the background, so wait for them before reading the CPU time.
 	err = c.Profiled(func() error {
 		before := entries(e)
 		start := time.Now()
@@ -112,6 +115,8 @@ func (c *CheckoutCmd) measure(ctx context.Context, e *engine.Engine, provider *p
 	if err != nil {
 		return nil, err
 	}
+
+	// Check the seats against the callers' own records, and the bookings against the provider's.
 	r.SoldOut = stage.SoldOut(&l.load)
 	r.AddErrors(&l.load)
 	r.Audit, err = stage.Audit(ctx, maxLag, seatBooked, stage.Events...)

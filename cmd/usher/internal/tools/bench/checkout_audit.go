@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
+// This file is the audit at the end of usher bench checkout: every booking must have exactly one captured payment of its amount,
+// and the provider must have taken no other money.
+
 // captureTime bounds the wait for the last captures.
 const captureTime = 60 * time.Second
 
@@ -25,6 +28,7 @@ func awaitCaptures(ctx context.Context, reg prometheus.Gatherer, want int64) (in
 	}
 }
 
+// capturedOf reads the number of captured checkouts from the engine's metrics.
 func capturedOf(reg prometheus.Gatherer) (n int64, err error) {
 	families, err := reg.Gather()
 	for _, f := range families {
@@ -43,7 +47,7 @@ func capturedOf(reg prometheus.Gatherer) (n int64, err error) {
 // moneyAudit compares the engine's bookings with the provider's charges. Amounts are in minor units.
 type moneyAudit struct {
 	Listed        int64 `json:"listed"`        // bookings in the engine's list
-	Captured      int64 `json:"captured"`      // those whose payment is captured
+	Captured      int64 `json:"captured"`      // bookings whose payment is captured
 	Booked        int64 `json:"booked_amount"` // of all bookings
 	Taken         int64 `json:"taken_amount"`  // of all charges
 	WrongMoney    int64 `json:"wrong_money"`   // bookings without exactly their payment, and charges without a booking
@@ -91,8 +95,8 @@ func (a *moneyAudit) booking(b *engine.Booking) {
 	}
 	p, paid := a.charges[b.HoldID]
 	delete(a.charges, b.HoldID)
-	if !paid || b.Status != engine.BookingBooked || b.Amount == nil ||
-		p.ID != b.PaymentID || p.Amount.Amount != b.Amount.Amount || p.Amount.Currency != b.Amount.Currency {
+	sameAmount := b.Amount != nil && p.Amount.Amount == b.Amount.Amount && p.Amount.Currency == b.Amount.Currency
+	if !paid || b.Status != engine.BookingBooked || p.ID != b.PaymentID || !sameAmount {
 		a.WrongMoney++
 	}
 }

@@ -10,7 +10,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// checkoutLoad simulates many callers, each with one sale at a time.
+// checkoutLoad simulates the callers of usher bench checkout, each with one sale at a time. The embedded load runs the callers and
+// hands out numbers, and the stage maps each number to a seat of its events.
 type checkoutLoad struct {
 	load
 	*stage
@@ -30,7 +31,7 @@ func (l *checkoutLoad) caller(ctx context.Context, w worker) error {
 		if err != nil {
 			return err
 		}
-		event.Grant(seat)
+		event.Grant(seat) // in the callers' own ledger, for the audit
 		start := time.Now()
 		if err := l.pay(ctx, h, n); err != nil {
 			return err
@@ -68,7 +69,8 @@ func orderOf(no int, seat string) engine.OrderDetails {
 	return engine.OrderDetails{Email: "buyer" + strconv.Itoa(no) + "@example.org", Names: map[string]string{seat: name}}
 }
 
-// entries returns the number of entries in the log of the events, which are all in one group.
+// entries returns the length of the Raft log of the benchmark's events, which are all in one group. Group 0, the directory, is
+// skipped.
 func entries(e *engine.Engine) (n uint64) {
 	for _, s := range e.Status() {
 		if s.Group > 0 {

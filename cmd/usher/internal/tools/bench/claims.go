@@ -11,8 +11,9 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// ClaimsCmd measures the path of a claim: engine.Hold or engine.HoldMany, real disks, and real sockets between
-// replicas.
+// ClaimsCmd is usher bench claims. It measures the path of a claim: engine.Hold or engine.HoldMany, real disks, and real sockets
+// between replicas. A plain claim names one seat (claims_load.go). A real claim has all the features of an on-sale
+// (claims_real.go).
 type ClaimsCmd struct {
 	engineFlags
 
@@ -59,7 +60,7 @@ const (
 	maxOnSale           = 1000
 	maxRealOnSale       = 6_000_000 // seats on sale at a time; all their buyers are admitted at once
 
-	// Enough events for the highest rate ever seen are created before the clock starts.
+	// These are upper bounds on the rate of claims. Enough events for them are created before the clock starts.
 	maxClaimRate  = 1_200_000 // claims a second, of all clients
 	maxBatchRate  = 2_500_000 // the same with many claims in a call
 	maxClientRate = 20_000    // claims a second, of one client
@@ -129,7 +130,7 @@ func clientsOr(wanted *int, batch int) *int {
 	return new(defaultClients)
 }
 
-// events returns how many events the whole run needs.
+// events returns how many events the whole run needs, rounded up to a multiple of --on-sale.
 func (c *ClaimsCmd) events() int {
 	if c.Hot > 0 {
 		return 1
@@ -141,7 +142,8 @@ func (c *ClaimsCmd) events() int {
 	return (eventsFor(rate, c.Duration, c.Seats) + c.OnSale - 1) / c.OnSale * c.OnSale
 }
 
-// measure runs the load, and compares the ledger with the engine's seat maps. Without a chart the claims are plain.
+// measure runs the load, and then compares the clients' own ledger of grants with the engine's seat maps. If venue is nil, the
+// claims are plain.
 func (c *ClaimsCmd) measure(ctx context.Context, e *engine.Engine, venue *chart.Chart) (r *claimsReport, err error) {
 	r = &claimsReport{Bench: "claims", ClaimsCmd: *c}
 	l := &claimLoad{cmd: c}

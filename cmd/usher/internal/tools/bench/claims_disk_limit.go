@@ -10,22 +10,25 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/system"
 )
 
+// With a single client, usher bench claims also reports the "limit": the latency that the disk and the network alone would cause.
+// This file measures it, by imitating the writes of a Raft leader and one follower without any of Usher's code.
+
 const (
-	limitWrite   = 200     // bytes that a claim of one seat takes in the log, about
+	limitWrite   = 200     // roughly the bytes that a claim of one seat takes in the log
 	limitFile    = 8 << 20 // bytes of a log file, allocated before use like a segment of the Raft log
-	limitSamples = 50      // this many claims alternate with as many samples of the limit
+	limitSamples = 50      // samples taken at a time; the client then makes as many claims
 )
 
 // diskLimit measures a lower bound for the latency of a durable claim on this disk. For one node, that is one append with fsync. For
 // several, it is two sequential appends, the leader's and a follower's, and a round trip over loopback.
 type diskLimit struct {
-	logs    [2]*os.File
-	at      int64 // where the next append goes
+	logs    [2]*os.File // the leader's and the follower's
+	at      int64       // where the next append goes
 	conn    net.Conn
 	buf     [limitWrite]byte
 	latency Histogram
 
-	spent, cpu time.Duration // on measuring
+	spent, cpu time.Duration // the time and CPU time of the sampling, which the benchmark subtracts
 }
 
 // limitMeans describes the limit for the report.
@@ -52,6 +55,8 @@ func newDiskLimit(dir string, nodes int) (*diskLimit, error) {
 			return nil, errors.Join(err, l.close())
 		}
 	}
+
+	// Connect to a goroutine that plays the follower.
 	if nodes == 1 {
 		return l, nil
 	}
@@ -103,6 +108,7 @@ func (l *diskLimit) measure() (err error) {
 	return err
 }
 
+// once imitates one commit: the leader's append and then, if there is a follower, a round trip with its append.
 func (l *diskLimit) once() error {
 	if err := appendDurably(l.logs[0], l.buf[:], l.at); err != nil {
 		return err

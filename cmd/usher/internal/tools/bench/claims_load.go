@@ -12,7 +12,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// claimLoad simulates many clients, each with one call at a time.
+// claimLoad simulates the clients of usher bench claims, each with one call at a time. The embedded load runs the clients and
+// counts their results. The stage holds the events, each with the clients' own ledger of grants, which is audited at the end. With
+// --hot, all clients compete for the same few seats, and winners release them at once.
 type claimLoad struct {
 	load
 	*stage
@@ -20,12 +22,15 @@ type claimLoad struct {
 	limit *diskLimit // set only for a single client, whose claims alternate with its samples
 }
 
+// measurePlain creates the events, and measures claims of one named seat each.
 func (l *claimLoad) measurePlain(ctx context.Context, e *engine.Engine, r *claimsReport) (err error) {
 	c := l.cmd
 	l.stage, err = newStage(ctx, e, plainChart(c.Seats), engine.EventSpec{}, c.OnSale, c.events())
 	if err != nil {
 		return err
 	}
+
+	// Choose the kind of client. A single client also samples the bare latency of the disk, for comparison.
 	client := l.client
 	if c.Batch > 0 {
 		client = l.batchClient
@@ -41,6 +46,8 @@ func (l *claimLoad) measurePlain(ctx context.Context, e *engine.Engine, r *claim
 		return nil
 	})
 	r.SoldOut = l.SoldOut(&l.load)
+
+	// The time spent on sampling the disk does not count.
 	if l.limit != nil {
 		r.LimitP50 = l.limit.latency.Latency().P50
 		l.Elapsed -= l.limit.spent
@@ -72,7 +79,7 @@ func (l *claimLoad) client(ctx context.Context, w worker) error {
 		if failed := w.Record(time.Since(start), err); failed != nil {
 			return failed
 		} else if err != nil {
-			continue
+			continue // the seat was taken
 		}
 		event.Grant(seat)
 		if l.cmd.Hot > 0 {
@@ -83,7 +90,7 @@ func (l *claimLoad) client(ctx context.Context, w worker) error {
 	return nil
 }
 
-// batchClient is like client, but sends --batch claims in each call of HoldMany.
+// batchClient claims until the time is up, with --batch claims in each call of HoldMany.
 func (l *claimLoad) batchClient(ctx context.Context, w worker) error {
 	rng := rand.New(rand.NewPCG(uint64(w.No), 42))
 	size := l.cmd.Batch

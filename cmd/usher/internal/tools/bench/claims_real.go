@@ -14,10 +14,14 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
+// This file is usher bench claims --real. Each claim comes from a new buyer who has an admission from a waiting room. Buyers either
+// want one pair of seats each or, with --chart, sell out a given chart in parties of various sizes.
+
 const (
 	// claimTimeout is the deadline of a real claim. Claims that come through a server always have one.
 	claimTimeout = 20 * time.Second
-	// maxWave is the most buyers that are admitted at once, unless the events on sale at a time have more.
+	// maxWave is the most buyers that are admitted at once. A wave is larger only if the events that are on sale together need
+	// more.
 	maxWave = 300_000
 	// maxWaveTime keeps the last claim of a wave within buyer.AdmissionTime.
 	maxWaveTime = buyer.AdmissionTime / 3
@@ -35,11 +39,12 @@ type realLoad struct {
 	sale *realStage
 
 	wave     []realBuyer
-	granted  [][]string    // the seats of each buyer of the wave; nil: refused, or the time was up
+	granted  [][]string    // the seats of each buyer of the wave; nil if the claim was refused or never made
 	admitted time.Duration // time spent on joining and admitting
 	unsold   int           // seats that no party could get, such as accessible ones
 }
 
+// measureReal sells wave after wave, until the claims have taken --duration or more events would take too much memory.
 func (claims *claimLoad) measureReal(ctx context.Context, e *engine.Engine, venue *chart.Chart, r *claimsReport) error {
 	sale, err := newRealStage(ctx, e, venue, claims.cmd.OnSale, claims.cmd.Tax)
 	if err != nil {
@@ -80,6 +85,8 @@ func (l *realLoad) eventsOfWave(d time.Duration) int {
 	if l.Elapsed == 0 {
 		return l.Series
 	}
+
+	// Extrapolate from the events sold so far, limit the wave's size, and round up to the number of events on sale at a time.
 	events := float64(len(l.Events)) * float64(d-l.Elapsed) / float64(l.Elapsed)
 	events = min(events, float64(maxWave/buyer.PairsOf(len(l.SeatIDs)).Buyers()), 64)
 	return max(1, int(math.Ceil(events/float64(l.Series)))) * l.Series
@@ -114,6 +121,7 @@ func (l *realLoad) sellOut(ctx context.Context, rng *rand.Rand) error {
 	}
 	stocks := l.newStocks(l.Events[len(l.Events)-l.Series:])
 	for l.Err() == nil {
+		// Divide the free seats of each stock among random parties.
 		var wave []realBuyer
 		from := map[*engine.BestRequest]*stock{}
 		for _, s := range stocks {
@@ -132,6 +140,8 @@ func (l *realLoad) sellOut(ctx context.Context, rng *rand.Rand) error {
 		if err := l.sell(ctx, wave, maxWaveTime); err != nil {
 			return err
 		}
+
+		// Update the stocks. A refusal shows that no party of that size fits any more.
 		for i, b := range l.wave {
 			s := from[b.best]
 			s.free -= len(l.granted[i])
@@ -146,7 +156,7 @@ func (l *realLoad) sellOut(ctx context.Context, rng *rand.Rand) error {
 	return nil
 }
 
-// sell admits the buyers, measures their claims for at most d, and records the seats in the ledger. Afterwards l.wave has
+// sell admits the buyers, measures their claims for at most d, and records the seats in the ledger. Afterwards l.wave holds only
 // the buyers who made a claim.
 func (l *realLoad) sell(ctx context.Context, wave []realBuyer, d time.Duration) (err error) {
 	start := time.Now()

@@ -1,5 +1,6 @@
-// Package bench has the benchmarks that run the engine in their own process: usher bench claims, api, checkout, lease, queue, onsale,
-// patterns and years. NAME.go has the flags of each, and NAME_*.go the rest. Start at claims.go. real.go has the events and buyers of --real.
+// Package bench holds the benchmarks that run the engine in their own process: usher bench claims, api, checkout, lease, queue,
+// onsale, patterns and years. NAME.go defines the flags of each, and NAME_*.go the rest. Start at claims.go. real.go creates the
+// events and buyers of --real.
 //
 // harness*.go is what they share. [runBenchmark] opens an engine, measures it, prints the report and judges it. A [stage] creates
 // events, and keeps the clients' own ledger of what they were granted. A [load] runs workers, and collects their latencies and

@@ -13,6 +13,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file holds what all benchmarks share: their common flags, and runBenchmark, which opens an engine, lets a benchmark measure
+// it, and prints the report.
+
 const (
 	maxClients  = 1 << 16
 	MaxSeats    = 1_000_000 // of an event
@@ -40,7 +43,8 @@ func (f *engineFlags) Setup() string {
 	return setup
 }
 
-// RequestsFlag is the flag of the benchmarks that have a waiting room.
+// RequestsFlag is the flag --requests of the benchmarks that have a waiting room. A request says, on joining, what seats a person
+// wants, so that their admission can hold them.
 type RequestsFlag struct {
 	Requests float64 `json:"requests,omitempty" placeholder:"SHARE" help:"Share of the people who join with a request, so that their admission holds seats: 0 to 1. Default: none."`
 }
@@ -51,18 +55,19 @@ func (f RequestsFlag) CheckRequests() error { return InRange("--requests", f.Req
 // HasRequest reports whether the person with a number has a request. Multiples of the golden ratio spread these people evenly, and
 // use no random numbers, so the flag changes nothing else about a crowd.
 func (f RequestsFlag) HasRequest(person int) bool {
-	return float64(uint32(person)*2654435769) < f.Requests*(1<<32)
+	const goldenRatio = 2654435769 // its fractional digits, times 2^32
+	return float64(uint32(person)*goldenRatio) < f.Requests*(1<<32)
 }
 
-// Report has the results of a benchmark. With --json it is printed as JSON.
+// Report holds the results of a benchmark. With --json it is printed as JSON.
 type Report interface {
 	Print(*cli.Term)
 	// Verdict returns an error if the results show a fault, so that scripts need not read them.
 	Verdict() error
 }
 
-// runBenchmark opens an engine for this many claims in flight, passes it to measure, and prints the report. The engine has no logger:
-// the reason why it halts is returned as the error.
+// runBenchmark opens an engine that allows inFlight concurrent claims, calls measure with it, and prints the report. The engine has
+// no logger, so if it halts, the reason is returned as the error.
 func runBenchmark[R Report](ctx context.Context, t *cli.Term, f *engineFlags, inFlight int, cfg engine.Config, measure func(*engine.Engine) (R, error)) error {
 	if f.Nodes != 1 && f.Nodes != 3 && f.Nodes != 5 {
 		return fmt.Errorf("--nodes %d: want 1, 3 or 5", f.Nodes)
@@ -144,7 +149,7 @@ func InRange[T cmp.Ordered](flag string, value, low, high T) error {
 	return Fault(!(value >= low && value <= high), "%s %v: want %v to %v", flag, value, low, high)
 }
 
-// Fault returns an error if found is true. cmp.Or picks the first of several.
+// Fault returns an error if found is true, and nil otherwise. Callers list several in cmp.Or to get the first.
 func Fault(found bool, format string, args ...any) error {
 	if found {
 		return fmt.Errorf(format, args...)

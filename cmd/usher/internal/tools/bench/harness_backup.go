@@ -38,6 +38,8 @@ func whileBackingUp(ctx context.Context, t *cli.Term, e *engine.Engine, measure 
 	if err := flush(); err != nil {
 		return err
 	}
+
+	// Sample the backup's lag during the measurement and the final flush.
 	watching, stop := context.WithCancel(ctx)
 	worst := make(chan time.Duration, 1)
 	go func() {

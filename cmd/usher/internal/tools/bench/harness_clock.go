@@ -7,10 +7,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// fastClock is a machine's clock whose rate a benchmark sets. Wall, monotonic and boot clock
-// advance alike, rate times as fast as real time, and can be stepped forward. Raft's own
-// timers use real time. At a rate of 1 or more the engine stays correct: anything that it
-// trusts for a limited time only ends earlier than necessary.
+// fastClock is an engine.Clock that lets a benchmark simulate hours in minutes. Its wall, monotonic and boot clocks advance alike,
+// rate times as fast as real time, and can be stepped forward. Raft's own timers use real time. At a rate of 1 or more the engine
+// stays correct: anything that it trusts for a limited time only ends earlier than necessary.
 type fastClock struct {
 	mu     sync.Mutex
 	start  time.Time // the wall clock when passed was 0
@@ -32,6 +31,7 @@ func (c *fastClock) Monotonic() time.Duration {
 	return c.count()
 }
 
+// count brings c.passed up to date, and returns it. The caller holds c.mu.
 func (c *fastClock) count() time.Duration {
 	now := time.Now()
 	c.passed += time.Duration(float64(now.Sub(c.since)) * c.rate)

@@ -7,12 +7,12 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 )
 
-// Histogram has latencies of up to one minute, in microseconds.
+// Histogram counts latencies of up to one minute, in microseconds.
 type Histogram struct{ *hdrhistogram.Histogram }
 
 func NewHistogram() Histogram { return Histogram{hdrhistogram.New(1, 60_000_000, 3)} }
 
-// Add records n equal latencies. One outside the range counts as the nearest end of it.
+// Add records n equal latencies. A latency outside the histogram's range is clamped to it.
 func (h Histogram) Add(took time.Duration, n int) {
 	_ = h.RecordValues(max(1, min(took.Microseconds(), h.HighestTrackableValue())), int64(n))
 }
@@ -22,7 +22,7 @@ func (h Histogram) Latency() Latency {
 	return Latency{float64(h.ValueAtQuantile(50)) / 1000, float64(h.ValueAtQuantile(99)) / 1000, float64(h.Max()) / 1000}
 }
 
-// Latency is the part of a report that has latencies, in milliseconds.
+// Latency holds the percentiles that a report shows, in milliseconds.
 type Latency struct {
 	P50 float64 `json:"p50_ms"`
 	P99 float64 `json:"p99_ms"`

@@ -9,6 +9,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file is how a benchmark checks that no seat was sold twice. Clients record each seat that they are granted in a ledger of
+// their own. At the end, an audit compares that ledger with the engine's seat maps. A stage is the set of events of a run.
+
 // maxLag is how long a seat map may lag behind the last response, because any replica may serve a read.
 const maxLag = 5 * time.Second
 
@@ -35,7 +38,7 @@ func (e *Event) Grant(seat int) {
 // Free records that a seat is free. Call it before the seat is released, because another client may get it right after that.
 func (e *Event) Free(seat int) { e.granted[seat/64].And(^(uint64(1) << (seat % 64))) }
 
-// Grant is [Event.Grant] for seats by their ids. A seat that is not on the chart counts as a double allocation.
+// Grant records that the seats with these ids were granted in e. A seat that is not on the chart counts as a double allocation.
 func (s *stage) Grant(e *Event, seatIDs []string) {
 	for _, id := range seatIDs {
 		if seat, ok := s.Index.Find(id); ok {
@@ -83,7 +86,8 @@ func (s *stage) differing(ctx context.Context, e *Event, granted func(engine.Sea
 func (e *Event) Compare(m *engine.SeatMap, granted func(engine.SeatStatus) bool) Audit {
 	a := Audit{DoubleAllocations: e.doubles.Load()}
 	for i := range m.Seats {
-		if granted(m.Status(i)) != (e.granted[i/64].Load()>>(i%64)&1 == 1) {
+		inLedger := e.granted[i/64].Load()>>(i%64)&1 == 1
+		if granted(m.Status(i)) != inLedger {
 			a.LostGrants++
 		}
 	}

@@ -14,23 +14,24 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// load runs workers and adds up what they record, over any number of runs. The zero value is ready to use.
+// load runs the simulated clients of a benchmark, called workers, and adds up the latencies and errors that they record, over any
+// number of runs. The zero value is ready to use.
 type load struct {
 	Elapsed time.Duration // of all runs
 	CPU     time.Duration // of the whole process during them
 
 	stop   atomic.Bool
 	errors atomic.Int64
-	first  atomic.Pointer[error]
+	first  atomic.Pointer[error] // the first error
 	shards []latencyShard
 
 	_    cpu.CacheLinePad // every call writes next, and reads the fields around it
-	next atomic.Int64
+	next atomic.Int64     // the number that Take hands out next
 	_    cpu.CacheLinePad
 }
 
-// latencyShard has the latencies of some of the workers. With one shard for all, workers would wait for its mutex; with one for each,
-// histograms would take a gigabyte.
+// latencyShard holds the latencies of some of the workers. With a single shard, workers would wait for its mutex. With a shard for
+// each worker, the histograms would take a gigabyte.
 type latencyShard struct {
 	mu           sync.Mutex
 	won, refused Histogram
@@ -62,6 +63,8 @@ func (l *load) Run(ctx context.Context, n int, d time.Duration, work func(contex
 	}
 	l.stop.Store(l.Err() != nil)
 	defer context.AfterFunc(ctx, l.Stop)()
+
+	// Start all workers, but hold them back until the clock starts.
 	gate := make(chan struct{})
 	var workers sync.WaitGroup
 	for i := range n {
@@ -72,6 +75,8 @@ func (l *load) Run(ctx context.Context, n int, d time.Duration, work func(contex
 			w.flush()
 		})
 	}
+
+	// Release the workers, and wait until they have stopped.
 	start := time.Now()
 	used := system.CPUTime()
 	close(gate)
@@ -139,7 +144,7 @@ func (w worker) Record(took time.Duration, err error) error {
 	return nil
 }
 
-// RecordMany is Record for a call of HoldMany.
+// RecordMany records a call of HoldMany. It returns the last error that is not merely a taken seat, or nil.
 func (w worker) RecordMany(took time.Duration, results []engine.HoldResult) (failed error) {
 	won := 0
 	refused := 0

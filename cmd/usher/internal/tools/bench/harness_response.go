@@ -27,6 +27,8 @@ func (r *Response) Read(in *bufio.Reader) error {
 		return fmt.Errorf("not an HTTP response: %.100q", line)
 	}
 	r.Status, _ = strconv.Atoi(string(line[9:12])) // an invalid status becomes 0, which callers reject
+
+	// Read the headers up to the empty line. Only three of them matter, and only in the spelling that Usher's servers use.
 	r.Last = false
 	var length uint64
 	var chunked bool
@@ -44,6 +46,8 @@ func (r *Response) Read(in *bufio.Reader) error {
 			}
 		}
 	}
+
+	// Read the body.
 	if chunked {
 		r.Body, err = io.ReadAll(httputil.NewChunkedReader(in))
 		if err == nil {

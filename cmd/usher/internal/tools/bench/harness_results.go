@@ -9,7 +9,10 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 )
 
-// totals is the part of a report that counts attempts.
+// This file defines the sections that the reports of several benchmarks share: rates, errors, and the audit of granted seats. A
+// report embeds them, so their fields appear in its JSON.
+
+// totals counts a benchmark's attempts to claim seats. An attempt wins, is refused, or fails with an error.
 type totals struct {
 	AttemptsPerSecond float64 `json:"attempts_per_second"`
 	WinsPerSecond     float64 `json:"wins_per_second"`
@@ -43,7 +46,7 @@ func (s *totals) PrintRates(t *cli.Term) {
 	t.Printf("  wins      %12.0f /s  (%d; refused %d, failed %d)\n", s.WinsPerSecond, s.Wins, s.Refused, s.Attempts-s.Wins-s.Refused)
 }
 
-// microsEach returns the microseconds for each of n things, and 0 for none.
+// microsEach returns d divided by n, in microseconds with two decimals. It returns 0 if n is 0.
 func microsEach(d time.Duration, n int64) float64 {
 	if n == 0 {
 		return 0
@@ -51,8 +54,8 @@ func microsEach(d time.Duration, n int64) float64 {
 	return math.Round(float64(d)/float64(n)/10) / 100
 }
 
-// Audit is the part of a report that compares the clients' ledger with the engine. An engine that sells a seat twice has no
-// valid results.
+// Audit is the result of comparing the clients' own ledger of granted seats with the engine. Any difference invalidates the
+// benchmark.
 type Audit struct {
 	DoubleAllocations int64 `json:"double_allocations"` // seats granted while another client had them
 	LostGrants        int64 `json:"lost_grants"`        // seats on which the ledger and the seat map differ

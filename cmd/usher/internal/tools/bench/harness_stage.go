@@ -22,11 +22,12 @@ const (
 	stageName = "bench" // of the venue, the chart and the first series
 )
 
-// stage has the events of a run, which all use one chart. Events of a series share a group, and so one hot log.
+// stage holds the events that a benchmark sells, which all use one chart. The events of a series share a Raft group, and so one
+// log.
 type stage struct {
 	Engine  *engine.Engine
 	Spec    engine.EventSpec // the settings of the events that Open creates
-	Series  int              // events on sale at a time, each in another series
+	Series  int              // the number of series; one event of each is on sale at a time
 	Index   *chart.Index
 	SeatIDs []string // in chart order
 	Events  []*Event
@@ -47,16 +48,18 @@ func newStage(ctx context.Context, e *engine.Engine, c *chart.Chart, spec engine
 	return s, s.Open(ctx, n)
 }
 
-// eventsFor returns how many events of so many seats last for d, at a rate of claims per second.
+// eventsFor returns how many events of the given size are needed to sustain rate claims per second for d, within the limits on
+// memory.
 func eventsFor(rate float64, d time.Duration, seats int) int {
 	return int(min(math.Ceil(rate*d.Seconds()/float64(seats))+1, maxEvents, math.Ceil(maxTotalSeats/float64(seats))))
 }
 
 // Open creates n more events, with all seats free. n is a multiple of s.Series.
 func (s *stage) Open(ctx context.Context, n int) error {
+	// The first event of a series decides its group, so create those one by one, and the others concurrently.
 	next := len(s.Events)
 	s.Events = append(s.Events, make([]*Event, n)...)
-	for ; next < min(s.Series, len(s.Events)); next++ { // the first event of a series decides its group
+	for ; next < min(s.Series, len(s.Events)); next++ {
 		if err := s.create(ctx, next); err != nil {
 			return err
 		}
@@ -91,8 +94,10 @@ func (s *stage) create(ctx context.Context, i int) error {
 // turns, and consecutive seats are far apart in the chart, as real buyers' seats are.
 func (s *stage) Seat(n int) (e *Event, seat int) {
 	seats := len(s.SeatIDs)
-	if i := n/(s.Series*seats)*s.Series + n%s.Series; i < len(s.Events) {
-		return s.Events[i], n / s.Series % seats * s.stride % seats
+	soldOut := n / (s.Series * seats) * s.Series // events that the claims before n have filled
+	if i := soldOut + n%s.Series; i < len(s.Events) {
+		nthInEvent := n / s.Series % seats
+		return s.Events[i], nthInEvent * s.stride % seats
 	}
 	return nil, 0
 }

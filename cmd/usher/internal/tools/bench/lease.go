@@ -11,8 +11,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// LeaseCmd measures short leases: many callers lease random seats of one event. Some
-// holders release early, renew, or come back too late.
+// LeaseCmd is usher bench lease. A lease is a short hold whose fencing token must be presented for every later operation. Many
+// callers lease random seats of one event. Some holders release early, renew, or come back too late.
 type LeaseCmd struct {
 	engineFlags
 
@@ -30,7 +30,7 @@ type leaseReport struct {
 	AllP50 float64 `json:"all_p50_ms"` // of all attempts, refused ones included
 	AllP99 float64 `json:"all_p99_ms"`
 	Max    float64 `json:"max_ms"`
-	faults         // see leaseLedger
+	faults         // errors, and seats that two leases had at once
 	leaseCounts
 	LeaseCmd
 	StuckSeats int64 `json:"stuck_seats"` // not available though every lease has ended
@@ -95,6 +95,8 @@ func (c *LeaseCmd) measure(ctx context.Context, e *engine.Engine) (*leaseReport,
 	if err != nil {
 		return nil, err
 	}
+
+	// Check the clients' records for leases that overlap.
 	r := &leaseReport{Bench: "lease", totals: l.Totals(), leaseCounts: l.counts, LeaseCmd: *c, LeaseMS: leaseTTL.Milliseconds()}
 	r.AllP50 = r.All.P50
 	r.P50 = r.Won.P50

@@ -12,6 +12,11 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file simulates the clients of usher bench lease. A lease is a hold of one second. A client leases random seats, and
+// schedules what to do with each lease later: release it, renew it, or use its token after it has ended, which must not work. When
+// it is done with a lease, it adds a record to the ledger, which is checked for overlapping leases at the end. "Log time" is the
+// engine's clock, as stamped on its responses.
+
 const (
 	// One lease in oneIn is released early, and one in oneIn is renewed. Independently of that,
 	// one holder in oneIn comes back after its lease has ended.
@@ -133,7 +138,7 @@ func (c *leaseClient) attempt(limit int) int {
 		c.seatIDs[i] = strconv.Itoa(c.seats[i])
 	}
 	if c.cmd.Batch == 0 {
-		// No deadline, as in claimLoad.client.
+		// The context has no deadline, because one would slow the caller down measurably.
 		h, err := c.Engine.Hold(context.Background(), c.requests[0])
 		c.now = time.Since(c.start)
 		c.Fail(c.Record(c.now-began, err))
@@ -153,7 +158,7 @@ func (c *leaseClient) attempt(limit int) int {
 	return n
 }
 
-// granted decides what happens to a new lease.
+// granted records a new lease, and draws whether its holder will release it, renew it, or let it run out.
 func (c *leaseClient) granted(now time.Duration, seat int, h *engine.Hold) {
 	c.noteLogTime(h.ServerTime)
 	l := scheduledCall{holdID: h.HoldID, leaseRecord: leaseRecord{

@@ -7,6 +7,9 @@ import (
 	"time"
 )
 
+// This file checks the outcome of usher bench lease: no two leases, which are short holds, may have had the same seat at the same
+// time.
+
 // leaseRecord is one lease as its holder knows it. Log times are Unix milliseconds. The
 // client's own clock counts microseconds since the run began.
 type leaseRecord struct {
@@ -38,8 +41,8 @@ type leaseRecord struct {
 // progress, because log time has no finer unit.
 type leaseLedger struct{ shards []leaseShard }
 
-// leaseShard has the records of some of the clients, in chunks. A single slice would copy
-// hundreds of megabytes as it grows, while claims are measured.
+// leaseShard holds the records of some of the clients, in chunks. A single slice would copy hundreds of megabytes as it grows,
+// while claims are measured.
 type leaseShard struct {
 	mu     sync.Mutex
 	chunks [][]leaseRecord
@@ -67,11 +70,13 @@ func (l *leaseLedger) add(client int, r leaseRecord) {
 // and not after expires, the end of the lease without a release.
 func leaseEnd(expires, seen, reported int64) int64 { return min(expires, max(seen, reported)) }
 
-// verify checks every lease once. Call it after all clients are done. A repeated token counts as a double allocation, and one
-// that no client received as a lost grant.
+// verify checks every lease once. Call it after all clients are done. A repeated token counts as a double allocation, and a token
+// that no client received counts as a lost grant.
 func (l *leaseLedger) verify() (a Audit) {
 	all := l.sorted()
 	a.DoubleAllocations, a.LostGrants = tokenFaults(all)
+
+	// Check the leases of each seat, which are adjacent after sorting.
 	for i := 0; i < len(all); {
 		n := i + 1
 		for n < len(all) && all[n].seat == all[i].seat {
@@ -110,8 +115,8 @@ func seatDoubles(leases []leaseRecord) (doubles int64) {
 	return doubles
 }
 
-// tokenFaults counts the tokens that two leases have, and the missing ones: an event's
-// tokens are the numbers of its grants, without gaps.
+// tokenFaults counts the fencing tokens that occur twice, and those that are missing. An event numbers its grants without gaps, so
+// the tokens must be consecutive.
 func tokenFaults(all []leaseRecord) (repeated, lost int64) {
 	if len(all) == 0 {
 		return 0, 0
@@ -122,7 +127,7 @@ func tokenFaults(all []leaseRecord) (repeated, lost int64) {
 		high = max(high, all[i].token)
 	}
 	span := int64(high-low) + 1
-	if span > int64(len(all))*64+1024 { // no consecutive numbers: do not allocate a bitmap for them
+	if span > int64(len(all))*64+1024 { // far too sparse to be worth a bitmap
 		return 0, span - int64(len(all))
 	}
 	seen := make([]uint64, (span+63)/64)

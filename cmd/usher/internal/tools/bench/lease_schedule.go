@@ -5,6 +5,8 @@ import (
 	"time"
 )
 
+// In usher bench lease, each simulated client keeps a schedule of what it will do with its leases, which are short holds.
+
 // scheduledCall is a future renewal or release of a lease. Its time, at, counts from the start of the run.
 type scheduledCall struct {
 	leaseRecord
@@ -14,9 +16,10 @@ type scheduledCall struct {
 	at     time.Duration
 }
 
-// leaseSchedule has one client's scheduled calls, sorted so that the earliest is last.
+// leaseSchedule holds one client's scheduled calls, sorted so that the earliest is last and can be removed cheaply.
 type leaseSchedule []scheduledCall
 
+// add schedules do for the lease a, at the given time.
 func (g *leaseSchedule) add(a scheduledCall, do func(*leaseClient, scheduledCall), at time.Duration) {
 	a.do = do
 	a.at = at
@@ -24,7 +27,7 @@ func (g *leaseSchedule) add(a scheduledCall, do func(*leaseClient, scheduledCall
 	*g = slices.Insert(*g, i, a)
 }
 
-// due reports whether the next appointment's time has come.
+// due reports whether the time of the earliest call has come.
 func (g leaseSchedule) due(now time.Duration) bool { return len(g) > 0 && g[len(g)-1].at <= now }
 
 func (g *leaseSchedule) pop() scheduledCall {

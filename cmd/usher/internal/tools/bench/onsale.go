@@ -11,11 +11,10 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// In usher bench onsale, a simulated crowd buys from the real engine until all is sold. onsale_model.go has the crowd,
-// and onsale_sale.go the loop that advances it.
+// In usher bench onsale, a simulated crowd buys from the real engine until all is sold. This file holds the flags. onsale_model.go
+// describes the crowd, and onsale_sale.go is the loop that advances it.
 
-// OnsaleCmd holds an on-sale with a simulated crowd and the real engine, once with the
-// waiting room and once without.
+// OnsaleCmd runs an on-sale with a simulated crowd and the real engine, once with the waiting room and once without.
 type OnsaleCmd struct {
 	engineFlags
 	RequestsFlag
@@ -45,7 +44,7 @@ The fast clock makes the waiting room look worse than it is. The leader admits e
 The command fails if a seat was given twice, if the buyers' ledger differs from the seat map, if more people than max_active were inside, or if more than new_per_minute were admitted in any 60 s.`
 }
 
-// Run holds the sales and reports.
+// Run simulates the sales, and reports.
 func (c *OnsaleCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err := c.validate(); err != nil {
 		return err
@@ -79,7 +78,7 @@ func (c *OnsaleCmd) roomOf() engine.WaitingRoom {
 	}
 }
 
-// holdSales holds the wanted sales one after the other, and fills in the report's columns.
+// holdSales runs the wanted sales one after the other, and fills in the report's columns.
 func (c *OnsaleCmd) holdSales(ctx context.Context, t *cli.Term, e *engine.Engine, clock *fastClock, rep *onsaleReport) error {
 	for _, kind := range []struct {
 		name string

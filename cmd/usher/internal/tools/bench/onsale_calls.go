@@ -9,6 +9,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// usher bench onsale simulates a crowd in one goroutine, which must never block. This file makes its calls of the engine on a pool
+// of goroutines: the simulation sends an engineCall to todo, and later reads it from done, with the response filled in.
+
 var sandboxPayment = json.RawMessage(`{"method":"sandbox"}`)
 
 const (
@@ -19,7 +22,7 @@ const (
 // engineCall is one call of the engine for a person in the sale, with its response.
 type engineCall struct {
 	what   callKind
-	who    []uint32 // one person, or several for joinCall
+	who    []uint32 // indexes in onsale.fans: one person, or several for joinCall
 	night  int
 	req    engine.HoldRequest // for claimCall
 	joins  []engine.JoinRequest
@@ -35,13 +38,13 @@ type engineCall struct {
 type callKind uint8
 
 const (
-	joinCall callKind = iota
-	offerCall
-	enterCall
-	claimCall
-	bookCall
-	releaseCall
-	leaveCall
+	joinCall    callKind = iota // join the waiting room
+	offerCall                   // read the hold that an admission has made for a person's request
+	enterCall                   // begin to use an admission
+	claimCall                   // hold seats
+	bookCall                    // pay for a hold
+	releaseCall                 // release a hold, and leave the waiting room
+	leaveCall                   // leave the waiting room
 )
 
 // onsaleCallers make up to maxCalls calls of the engine at once.
@@ -56,12 +59,12 @@ func newOnsaleCallers(ctx context.Context, s *onsale) *onsaleCallers {
 	r := &onsaleCallers{sale: s, todo: make(chan *engineCall, maxCalls), done: make(chan *engineCall, 4*maxCalls)}
 	for range maxCalls {
 		r.wg.Go(func() {
-			for x := range r.todo {
+			for call := range r.todo {
 				start := time.Now()
-				x.err = s.call(ctx, x)
-				x.took = time.Since(start)
+				call.err = s.call(ctx, call)
+				call.took = time.Since(start)
 				select {
-				case r.done <- x:
+				case r.done <- call:
 				case <-ctx.Done():
 				}
 			}
@@ -76,39 +79,41 @@ func (r *onsaleCallers) close() {
 	r.wg.Wait()
 }
 
-// call makes one call, and stores its response in x.
-func (s *onsale) call(ctx context.Context, x *engineCall) (err error) {
+// call makes one call, and stores its response in call.
+func (s *onsale) call(ctx context.Context, call *engineCall) (err error) {
 	e := s.engine
-	switch x.what {
+	switch call.what {
 	case joinCall:
-		x.positions, err = e.JoinMany(ctx, s.events[0], x.joins)
+		call.positions, err = e.JoinMany(ctx, s.events[0], call.joins)
 	case offerCall:
-		x.position, x.hold, err = readOffer(ctx, e, s.line, x.ticket)
+		call.position, call.hold, err = readOffer(ctx, e, s.line, call.ticket)
 	case enterCall:
 		var p engine.Place
-		p, err = s.line.Place(ctx, x.ticket)
+		p, err = s.line.Place(ctx, call.ticket)
 		if err != nil {
 			return err
 		}
 		if p.AdmissionToken == "" {
 			return engine.ErrAdmissionExpired
 		}
-		x.position = p
+		call.position = p
+
+		// An admission that has made a hold begins with accepting it. Any other begins with presenting its token.
 		if p.HoldID != "" {
-			x.hold, err = e.AcceptHold(ctx, engine.AcceptRequest{HoldID: p.HoldID, HolderID: FanName(x.who[0])})
+			call.hold, err = e.AcceptHold(ctx, engine.AcceptRequest{HoldID: p.HoldID, HolderID: FanName(call.who[0])})
 			return err
 		}
-		_, err = e.VerifyAdmission(ctx, engine.VerifyRequest{EventID: p.EventID, HolderID: FanName(x.who[0]), Token: p.AdmissionToken, Start: true})
+		_, err = e.VerifyAdmission(ctx, engine.VerifyRequest{EventID: p.EventID, HolderID: FanName(call.who[0]), Token: p.AdmissionToken, Start: true})
 	case claimCall:
-		x.hold, err = e.Hold(ctx, x.req)
+		call.hold, err = e.Hold(ctx, call.req)
 	case bookCall:
-		_, err = e.Book(ctx, engine.BookRequest{HoldID: x.hold.HoldID, FencingToken: x.hold.FencingToken, PaymentMethod: "sandbox", PaymentOptions: sandboxPayment})
+		_, err = e.Book(ctx, engine.BookRequest{HoldID: call.hold.HoldID, FencingToken: call.hold.FencingToken, PaymentMethod: "sandbox", PaymentOptions: sandboxPayment})
 	case releaseCall:
-		if err = e.Release(ctx, engine.ReleaseRequest{HoldID: x.hold.HoldID, FencingToken: x.hold.FencingToken}); err == nil && s.line != nil {
-			err = s.leave(ctx, x.ticket)
+		if err = e.Release(ctx, engine.ReleaseRequest{HoldID: call.hold.HoldID, FencingToken: call.hold.FencingToken}); err == nil && s.line != nil {
+			err = s.leave(ctx, call.ticket)
 		}
 	case leaveCall:
-		err = s.leave(ctx, x.ticket)
+		err = s.leave(ctx, call.ticket)
 	}
 	return err
 }

@@ -7,6 +7,11 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file simulates the people of usher bench onsale while they are in the waiting room. Each person, a fan, arrives and joins.
+// Those who come before the opening wait in the lobby until a draw gives them a position. Then they read their estimated wait (ETA)
+// now and then, and either give up or are admitted to the shop, where onsale_shop.go takes over. Times are in milliseconds since
+// the opening.
+
 // runDue runs the simulated people's steps that are due. now is in milliseconds since the opening.
 func (s *onsale) runDue(now int64) error {
 	var needETA []fanStep // these steps share one view of the waiting room
@@ -24,113 +29,121 @@ func (s *onsale) runDue(now int64) error {
 	if len(needETA) == 0 {
 		return nil
 	}
+
+	// A person either notes the estimate, to compare it with the real wait later, or uses it to decide whether to stay.
 	return s.line.View(func(v engine.LineView) {
 		for _, e := range needETA {
-			f := &s.fans[e.who]
-			if f.state != fanWaits {
+			person := &s.fans[e.who]
+			if person.state != fanWaits {
 				continue
 			}
-			eta := v.ETA(f.ticket)
+			eta := v.ETA(person.ticket)
 			if e.what == toAskETA {
-				f.estimatedAt = int32(now)
+				person.estimatedAt = int32(now)
 				if eta != nil {
-					f.estimate = int32(int64(eta.Low+eta.High) * second / 2)
+					person.estimate = int32(int64(eta.Low+eta.High) * second / 2)
 				}
 			} else {
-				s.stayOrLeave(e.who, f, eta, now)
+				s.stayOrLeave(e.who, person, eta, now)
 			}
 		}
 	})
 }
 
+// act carries out a step that needs no estimate of the wait.
 func (s *onsale) act(e fanStep, now int64) {
-	f := &s.fans[e.who]
+	person := &s.fans[e.who]
 	switch e.what {
 	case toArrive:
-		s.arrive(e.who, f, now)
+		s.arrive(e.who, person, now)
 	case toGiveUp:
-		if f.state == fanInLobby && now < 0 {
+		if person.state == fanInLobby && now < 0 {
 			s.LeftLobby++
-			s.quit(e.who, f)
+			s.quit(e.who, person)
 		}
 	case toEnterShop:
-		if f.state == fanAdmitted {
-			s.send(&engineCall{what: enterCall, who: []uint32{e.who}, ticket: f.ticket})
+		if person.state == fanAdmitted {
+			s.send(&engineCall{what: enterCall, who: []uint32{e.who}, ticket: person.ticket})
 		}
 	case toChoose:
-		s.choose(e.who, f, now)
+		s.choose(e.who, person, now)
 	case toDecide:
-		s.decide(e.who, f)
+		s.decide(e.who, person)
 	}
 }
 
-func (s *onsale) send(x *engineCall) { s.queue = append(s.queue, x) }
+// send queues a call of the engine. Its response arrives in onsale.returned.
+func (s *onsale) send(call *engineCall) { s.queue = append(s.queue, call) }
 
-func (s *onsale) arrive(who uint32, f *fan, now int64) {
-	if f.ticket == 0 {
+// arrive lets a person join the waiting room, or enter the shop if there is no room. A person who has a ticket is coming back, and
+// is not counted again.
+func (s *onsale) arrive(who uint32, person *fan, now int64) {
+	if person.ticket == 0 {
 		s.People++
-		s.perSec[int64(f.arrives)/second]++
+		s.perSec[int64(person.arrives)/second]++
 	}
 	if s.line != nil {
 		s.pending = append(s.pending, who)
 		return
 	}
-	f.state = fanInside
-	s.advance(who, f, buyer.Entered, max(now, 0))
+	person.state = fanInside
+	s.advance(who, person, buyer.Entered, max(now, 0))
 }
 
-// sendJoins joins the queue for all who arrived since the last call.
+// sendJoins sends the joins of all who arrived since its last call, in batches.
 func (s *onsale) sendJoins() {
 	for len(s.pending) > 0 {
 		n := min(len(s.pending), joinsAtOnce)
-		x := &engineCall{what: joinCall, who: append([]uint32(nil), s.pending[:n]...)}
-		for _, who := range x.who {
-			f := &s.fans[who]
-			r := engine.JoinRequest{HolderID: FanName(who), Tier: fanTiers[f.tier]}
+		call := &engineCall{what: joinCall, who: append([]uint32(nil), s.pending[:n]...)}
+		for _, who := range call.who {
+			person := &s.fans[who]
+			r := engine.JoinRequest{HolderID: FanName(who), Tier: fanTiers[person.tier]}
 			for i := range onsaleNights {
-				if night, ok := f.wants(i); ok {
+				if night, ok := person.wants(i); ok {
 					r.Nights = append(r.Nights, s.events[night])
 				}
 			}
 			if s.cmd.HasRequest(int(who)) {
-				r.Request = &engine.SeatRequest{Quantity: int(f.Party), Apart: true} // adjacent if possible, as in the shop
+				r.Request = &engine.SeatRequest{Quantity: int(person.Party), Apart: true} // adjacent if possible, as in the shop
 			}
-			x.joins = append(x.joins, r)
+			call.joins = append(call.joins, r)
 		}
 		s.pending = append(s.pending[:0], s.pending[n:]...)
-		s.send(x)
+		s.send(call)
 	}
 }
 
 // joined stores the tickets, and schedules what their owners do next.
-func (s *onsale) joined(x *engineCall, now int64) {
-	for i, who := range x.who {
-		f := &s.fans[who]
-		n, ok := s.line.Number(x.positions[i].Ticket)
+func (s *onsale) joined(call *engineCall, now int64) {
+	for i, who := range call.who {
+		person := &s.fans[who]
+		n, ok := s.line.Number(call.positions[i].Ticket)
 		if !ok {
 			s.failed(engine.ErrUnknownTicket)
 			return
 		}
-		f.ticket = n
+		person.ticket = n
 		for int(n) >= len(s.fanByTicket) {
 			s.fanByTicket = append(s.fanByTicket, 0)
 		}
 		s.fanByTicket[n] = who
-		if x.positions[i].State == engine.QueueLobby && !s.drawn {
-			f.state = fanInLobby
+
+		// A person in the lobby may give up before the opening.
+		if call.positions[i].State == engine.QueueLobby && !s.drawn {
+			person.state = fanInLobby
 			if at := now + exponential(s.rng, int64(float64(minute)/lobbyLeaves)); at < 0 {
 				s.schedule.add(at, who, toGiveUp)
 			}
 			continue
 		}
-		s.placed(who, f, now)
+		s.placed(who, person, now)
 	}
 }
 
-// placed schedules what a person does after learning their place.
-func (s *onsale) placed(who uint32, f *fan, now int64) {
-	f.state = fanWaits
-	f.placedAt = int32(now)
+// placed schedules what a person does after learning their position in the line.
+func (s *onsale) placed(who uint32, person *fan, now int64) {
+	person.state = fanWaits
+	person.placedAt = int32(now)
 	s.schedule.add(now+minute, who, toAskETA)
 	s.schedule.add(now+s.rng.Int64N(s.reconsiderInterval()), who, toReconsider)
 }
@@ -140,7 +153,7 @@ func (s *onsale) reconsiderInterval() int64 {
 }
 
 // stayOrLeave decides whether a person keeps waiting, given the estimated wait.
-func (s *onsale) stayOrLeave(who uint32, f *fan, eta *engine.Span, now int64) {
+func (s *onsale) stayOrLeave(who uint32, person *fan, eta *engine.Span, now int64) {
 	every := s.reconsiderInterval()
 	estimate := time.Hour // no estimate: no seats are left, or nobody is admitted
 	if eta != nil {
@@ -148,18 +161,18 @@ func (s *onsale) stayOrLeave(who uint32, f *fan, eta *engine.Span, now int64) {
 	}
 	if s.rng.Float64() < leaveProbability(estimate, every) {
 		s.LeftLine++
-		s.quit(who, f)
+		s.quit(who, person)
 		return
 	}
 	s.schedule.add(now+every/2+s.rng.Int64N(every), who, toReconsider)
 }
 
 // quit lets a person leave the queue or the shop.
-func (s *onsale) quit(who uint32, f *fan) {
-	f.state = fanGone
+func (s *onsale) quit(who uint32, person *fan) {
+	person.state = fanGone
 	delete(s.tokens, who)
 	if s.line != nil {
-		s.send(&engineCall{what: leaveCall, who: []uint32{who}, ticket: f.ticket})
+		s.send(&engineCall{what: leaveCall, who: []uint32{who}, ticket: person.ticket})
 	}
 }
 
@@ -169,8 +182,8 @@ func (s *onsale) pollRoom(now int64) error {
 		if !s.drawn && v.Drawn() {
 			s.drawn = true
 			for who := range s.fans {
-				if f := &s.fans[who]; f.state == fanInLobby {
-					s.placed(uint32(who), f, now)
+				if person := &s.fans[who]; person.state == fanInLobby {
+					s.placed(uint32(who), person, now)
 				}
 			}
 		}
@@ -182,21 +195,22 @@ func (s *onsale) pollRoom(now int64) error {
 			}
 			// A person may be admitted before the response to their join is here: the next poll finds them.
 			who := s.fanByTicket[n]
-			if f := &s.fans[who]; f.ticket == n && (f.state == fanWaits || f.state == fanInLobby) {
-				s.recordAdmission(who, f, deadline-firstUseSeconds*second, now)
+			if person := &s.fans[who]; person.ticket == n && (person.state == fanWaits || person.state == fanInLobby) {
+				s.recordAdmission(who, person, deadline-firstUseSeconds*second, now)
 			}
 		})
 	})
 }
 
-// recordAdmission records an admission at log time at.
-func (s *onsale) recordAdmission(who uint32, f *fan, at, now int64) {
-	f.state = fanAdmitted
+// recordAdmission records that a person was admitted, and how good their estimate was. at is the engine's time of the admission, in
+// Unix milliseconds.
+func (s *onsale) recordAdmission(who uint32, person *fan, at, now int64) {
+	person.state = fanAdmitted
 	s.Admitted++
 	s.admissions = append(s.admissions, at)
-	if f.estimate > 0 {
-		if waited := at - s.opens.UnixMilli() - int64(f.estimatedAt); waited >= minute {
-			off := float64(int64(f.estimate)-waited) / float64(waited)
+	if person.estimate > 0 {
+		if waited := at - s.opens.UnixMilli() - int64(person.estimatedAt); waited >= minute {
+			off := float64(int64(person.estimate)-waited) / float64(waited)
 			s.etaErrors = append(s.etaErrors, off)
 			if off >= -0.2 && off <= 0.2 {
 				s.etasWithin++
@@ -204,13 +218,13 @@ func (s *onsale) recordAdmission(who uint32, f *fan, at, now int64) {
 		}
 	}
 	if s.cmd.HasRequest(int(who)) {
-		s.send(&engineCall{what: offerCall, who: []uint32{who}, ticket: f.ticket})
+		s.send(&engineCall{what: offerCall, who: []uint32{who}, ticket: person.ticket})
 	} else {
 		s.notify(who, now)
 	}
 }
 
-// notify schedules when an admitted person comes.
+// notify schedules when an admitted person enters the shop. Some never do.
 func (s *onsale) notify(who uint32, now int64) {
 	if after, ok := reaction(s.rng); ok {
 		s.schedule.add(now+after, who, toEnterShop)

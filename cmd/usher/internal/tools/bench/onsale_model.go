@@ -8,8 +8,9 @@ import (
 	"github.com/usherhq/usher/cmd/internal/buyer"
 )
 
-// This file is the model of the crowd. All times are milliseconds of log time since the opening, and negative before it. The
-// scale multiplies seats, people and admissions, but not durations.
+// This file models the crowd of usher bench onsale, which simulates the sale of three nights of a concert. All times are
+// milliseconds of the simulated clock since the opening, and negative before it. The scale multiplies seats, people and admissions,
+// but not durations.
 //
 // Waiting people check their estimate about once a minute, and may leave. They take the midpoint of eta_seconds, or an hour if
 // there is none. Above 500,000 people they check less often, with the same hazard rate.
@@ -19,7 +20,8 @@ import (
 // median of 6 s, if the map shows enough free seats for their party, and then accept seats that are not adjacent.
 // Buyers with a hold decide after a median of 75 s.
 //
-// A request (onsale_requests.go) changes neither what a buyer wants nor how long they think.
+// A request, which names the wanted seats on joining (onsale_requests.go), changes neither what a buyer wants nor how long they
+// think.
 //
 // Without a waiting room, those who came early click a mean of 3 s after the opening, and retry up to 20 times.
 
@@ -89,7 +91,7 @@ const (
 type fan struct {
 	buyer.Buyer
 	arrives     int32
-	placedAt    int32 // when the person learned their place
+	placedAt    int32 // when the person learned their position
 	estimatedAt int32
 	estimate    int32 // estimated wait at estimatedAt; 0: none
 	ticket      uint32
@@ -131,6 +133,7 @@ func newFan(rng *rand.Rand, b buyer.Buyer, night uint8) fan {
 
 var fanTiers = [...]string{"", "gold", "platinum"}
 
+// arrival draws when a person comes: in the lobby before the opening, in the spike just after it, or in the long tail.
 func arrival(rng *rand.Rand) int64 {
 	switch x := rng.Float64(); {
 	case x < inLobby:

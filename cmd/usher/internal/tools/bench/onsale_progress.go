@@ -7,6 +7,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file prints the progress of usher bench onsale, a simulated sale that runs once with a waiting room and once without. now is
+// in milliseconds of the simulated clock since the opening.
+
 // progressEvery is how often progress is printed, in real time. A sale takes minutes at any scale.
 const progressEvery = 15 * time.Second
 

@@ -10,7 +10,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 )
 
-// onsaleReport compares the two sales.
+// onsaleReport is the report of usher bench onsale. It compares the same simulated sale with a waiting room and without.
 type onsaleReport struct {
 	Bench string `json:"bench"`
 	OnsaleCmd
@@ -21,7 +21,7 @@ type onsaleReport struct {
 	Without      *onsaleColumn `json:"without,omitempty"`
 }
 
-// onsaleColumn has the results of one sale. Times are log time, except latencies and real_s.
+// onsaleColumn holds the results of one sale. Times are those of the simulated clock, except for the latencies and real_s.
 type onsaleColumn struct {
 	Ended        string            `json:"ended"`
 	People       int64             `json:"people"` // people who came before the sale ended
@@ -37,7 +37,7 @@ type onsaleColumn struct {
 	P99          float64           `json:"hold_p99_ms"`
 	Attempts     int64             `json:"attempts"`
 	Refused      int64             `json:"refused"`
-	RefusedNoFit int64             `json:"refused_after_no_fit"` // of those, attempts of the people in NoFit
+	RefusedNoFit int64             `json:"refused_after_no_fit"` // refused attempts of the people counted in NoFit
 	Offers       int64             `json:"offers"`               // holds that admissions have made
 	NoFit        int64             `json:"no_fit"`               // admissions with a request that nothing fitted
 	Sold         [onsaleNights]int `json:"sold"`                 // by night
@@ -50,7 +50,7 @@ type onsaleColumn struct {
 	LeftLine   int64   `json:"left_line"`
 	Lapsed     int64   `json:"lapsed"`            // admitted, but did not come in time
 	Wasted     int64   `json:"left_shop_empty"`   // entered the shop, and bought nothing
-	NoSeats    int64   `json:"nothing_left"`      // of those, because no seats were left
+	NoSeats    int64   `json:"nothing_left"`      // the people in Wasted for whom no seats were left
 	NoneFree   float64 `json:"none_free_s"`       // since the opening, when no seat was free for the first time; 0: never
 	NearlySold float64 `json:"sold_99_percent_s"` // varies much less than SoldOut, which depends on the last few buyers
 	SoldOut    float64 `json:"sold_out_s"`        // since the opening, when the last seat was booked; 0: never
@@ -80,7 +80,7 @@ func (s *onsale) sumUp() *onsaleColumn {
 	return &c
 }
 
-// mostWithin returns how many of the sorted times lie, at most, in a span of this length, its end excluded.
+// mostWithin returns the largest number of the sorted times that fit into any window of this length, excluding its end.
 func mostWithin(times []int64, span int64) (most int) {
 	from := 0
 	for i, t := range times {
@@ -135,6 +135,7 @@ func (c *onsaleColumn) cell(format func(*onsaleColumn) string, notApplicable boo
 	return format(c)
 }
 
+// onsaleRows lists the rows of the printed table.
 var onsaleRows = []struct {
 	name   string
 	room   bool // only of a sale with a waiting room

@@ -15,6 +15,10 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
+// This file is the main loop of usher bench onsale, which simulates a crowd buying three nights from the real engine, on a fast
+// clock. Each tick collects the responses of the engine, runs the people's steps that are due, and sends their next calls. Times of
+// type int64 are milliseconds of the simulated clock since the opening, unless a comment says otherwise.
+
 const (
 	onsaleTick   = 10 * time.Millisecond
 	pollInterval = 40 * time.Millisecond  // between polls of the room
@@ -31,42 +35,53 @@ const (
 
 // onsale is one sale of the three nights. One goroutine owns all its fields; only calls of the engine run in others.
 type onsale struct {
-	engine          *engine.Engine
-	clock           *fastClock
-	cmd             *OnsaleCmd
-	opens           time.Time
-	events          []string     // by night
-	line            *engine.Line // nil: there is no waiting room
-	index           *chart.Index
-	rng             *rand.Rand
-	habits          *buyer.Habits
-	fans            []fan
-	schedule        fanSchedule
-	fanByTicket     []uint32 // ticket → person
-	pending         []uint32 // people whose joins are sent next
+	engine *engine.Engine
+	clock  *fastClock
+	cmd    *OnsaleCmd
+	opens  time.Time
+	events []string     // by night
+	line   *engine.Line // nil: there is no waiting room
+	index  *chart.Index
+	rng    *rand.Rand
+	habits *buyer.Habits
+
+	// The people, and what each does next.
+	fans        []fan
+	schedule    fanSchedule
+	fanByTicket []uint32 // ticket → person
+	pending     []uint32 // people whose joins are sent next
+
+	// Calls of the engine that wait for a caller, or are in progress.
 	queue           []*engineCall
 	callsInProgress int
 	callers         *onsaleCallers
-	tokens          map[uint32]string      // of people inside
-	holds           map[uint32]*engineCall // of people who have not decided yet
-	heldUntil       [onsaleNights][]int64  // the ledger: when the hold of each seat ends, unix ms
-	maps            [onsaleNights]*engine.SeatMap
-	free            [onsaleNights]int // on the map
-	seenAt          time.Time         // when the maps were read
-	roomReadAt      time.Time         // when the room was polled
-	drawn           bool
-	room            engine.WaitingRoom
-	admissions      []int64 // when people were admitted, unix ms
-	latency         Histogram
-	perSec          map[int64]int // arrivals by second
-	progress        io.Writer
-	progressAt      time.Time // when progress was last printed
-	etaErrors       []float64 // of each estimated wait, as a share of the real one
-	etasWithin      int
-	err             error // of the first call that failed
+
+	// The shop.
+	tokens    map[uint32]string      // the admission tokens of the people inside
+	holds     map[uint32]*engineCall // of people who have not decided yet
+	heldUntil [onsaleNights][]int64  // the ledger: when the hold of each seat ends, unix ms
+	maps      [onsaleNights]*engine.SeatMap
+	free      [onsaleNights]int // on the map
+	seenAt    time.Time         // when the maps were read
+
+	// The waiting room.
+	roomReadAt time.Time // when the room was polled
+	drawn      bool
+	room       engine.WaitingRoom
+
+	// Statistics for the report.
+	admissions []int64 // when people were admitted, unix ms
+	latency    Histogram
+	perSec     map[int64]int // arrivals by second
+	progress   io.Writer
+	progressAt time.Time // when progress was last printed
+	etaErrors  []float64 // of each estimated wait, as a share of the real one
+	etasWithin int
+	err        error // of the first call that failed
 	onsaleColumn
 }
 
+// newOnsale creates the three events, and schedules the arrival of every person. gated gives the events a shared waiting room.
 func newOnsale(ctx context.Context, e *engine.Engine, clock *fastClock, c *OnsaleCmd, gated bool) (*onsale, error) {
 	s := &onsale{
 		engine: e, clock: clock, cmd: c, habits: onsaleHabits(gated), rng: rand.New(rand.NewPCG(c.Seed, 2)), fans: newCrowdOf(c.Scale, c.Seed),
@@ -115,7 +130,7 @@ var showTimes = map[string]string{"gated": "19:00", "open": "21:00"}
 // now returns the milliseconds since the opening.
 func (s *onsale) now() int64 { return s.clock.Wall().Sub(s.opens).Milliseconds() }
 
-// run holds the sale until all seats are sold, nobody wants to buy any more, or the time is up.
+// run simulates the sale until all seats are sold, nobody wants to buy any more, or the time is up.
 func (s *onsale) run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -232,11 +247,13 @@ func (s *onsale) endIfOver(now int64) {
 	if s.NearlySold == 0 && 100*left <= len(s.heldUntil[0])*onsaleNights {
 		s.NearlySold = float64(now) / 1000
 	}
+
+	idle := len(s.schedule) == 0 && s.callsInProgress == 0 && len(s.queue) == 0 && len(s.pending) == 0
 	switch {
 	case left == 0:
 		s.SoldOut = float64(now) / 1000
 		s.Ended = "all seats are sold"
-	case len(s.schedule) == 0 && s.callsInProgress == 0 && len(s.queue) == 0 && len(s.pending) == 0 && now > 0 && !s.hasWaiting():
+	case idle && now > 0 && !s.hasWaiting():
 		s.Ended = "no buyers are left"
 	case now > saleEnds:
 		s.Ended = "the sale was closed"
@@ -245,14 +262,15 @@ func (s *onsale) endIfOver(now int64) {
 
 // hasWaiting reports whether anybody still waits for an admission.
 func (s *onsale) hasWaiting() bool {
+	if s.line == nil {
+		return false
+	}
 	waiting := 0
-	if s.line != nil && s.line.View(func(v engine.LineView) {
+	err := s.line.View(func(v engine.LineView) {
 		lobby, line := v.Crowd()
 		waiting = lobby + line
-	}) == nil {
-		return waiting > 0
-	}
-	return false
+	})
+	return err == nil && waiting > 0
 }
 
 // dispatch hands calls to idle callers.
@@ -268,6 +286,7 @@ func (s *onsale) dispatch() {
 	}
 }
 
+// collect handles the responses that have arrived, without waiting for more.
 func (s *onsale) collect() {
 	for {
 		select {

@@ -2,7 +2,8 @@ package bench
 
 import "container/heap"
 
-// fanSchedule is a heap of people's next steps, the earliest first.
+// fanSchedule is the event queue of the simulation in usher bench onsale: a heap of the simulated people's next steps, the earliest
+// first.
 type fanSchedule []fanStep
 
 type fanStep struct {
@@ -16,7 +17,7 @@ type intent uint8
 const (
 	toArrive     intent = iota
 	toGiveUp            // leave the lobby
-	toAskETA            // read the estimated wait, a minute after the place is known
+	toAskETA            // read the estimated wait, a minute after the position is known
 	toReconsider        // decide whether to keep waiting
 	toEnterShop         // use the admission
 	toChoose            // choose and claim seats

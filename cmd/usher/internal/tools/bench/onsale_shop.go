@@ -8,29 +8,34 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file simulates the people of usher bench onsale once they are in the shop: they choose seats, claim them, and then pay,
+// release the hold or let it expire. Calls of the engine are asynchronous. A step sends an engineCall, and returned handles its
+// response later. who is a person's index in onsale.fans, and now is in milliseconds since the opening. The ledger, heldUntil, is
+// the benchmark's own record of who has which seat.
+
 // returned handles the response to a call.
-func (s *onsale) returned(x *engineCall) {
-	who := x.who[0]
+func (s *onsale) returned(call *engineCall) {
+	who := call.who[0]
 	now := s.now()
-	f := &s.fans[who]
-	switch x.what {
+	person := &s.fans[who]
+	switch call.what {
 	case joinCall:
-		if x.err != nil {
-			s.failed(x.err)
+		if call.err != nil {
+			s.failed(call.err)
 			return
 		}
-		s.joined(x, now)
+		s.joined(call, now)
 	case offerCall:
-		s.offered(x, who, now)
+		s.offered(call, who, now)
 	case enterCall:
-		s.entered(x, who, f, now)
+		s.entered(call, who, person, now)
 	case claimCall:
-		s.claimed(x, who, f, now)
+		s.claimed(call, who, person, now)
 	case bookCall:
-		s.bought(x, who, f)
+		s.bought(call, who, person)
 	case releaseCall, leaveCall:
-		if x.err != nil && !isHoldEnded(x.err) && !isAdmissionEnded(x.err) {
-			s.failed(x.err)
+		if call.err != nil && !isHoldEnded(call.err) && !isAdmissionEnded(call.err) {
+			s.failed(call.err)
 		}
 	}
 }
@@ -43,157 +48,163 @@ func isAdmissionEnded(err error) bool {
 }
 
 // entered handles a person who has entered the shop, or came too late.
-func (s *onsale) entered(x *engineCall, who uint32, f *fan, now int64) {
+func (s *onsale) entered(call *engineCall, who uint32, person *fan, now int64) {
 	switch {
-	case x.err == nil && x.hold.HoldID != "":
-		s.accepted(x, who, f, now)
-	case x.err == nil:
-		f.state = fanInside
-		s.tokens[who] = x.position.AdmissionToken
-		if x.position.NoHold != "" {
-			f.Refusals++ // the buyer knows as much as after a rejected claim
+	case call.err == nil && call.hold.HoldID != "":
+		s.accepted(call, who, person, now)
+	case call.err == nil:
+		person.state = fanInside
+		s.tokens[who] = call.position.AdmissionToken
+		if call.position.NoHold != "" {
+			person.Refusals++ // the buyer knows as much as after a rejected claim
 		}
-		s.advance(who, f, buyer.Entered, now)
-	case isAdmissionEnded(x.err), isHoldEnded(x.err):
+		s.advance(who, person, buyer.Entered, now)
+	case isAdmissionEnded(call.err), isHoldEnded(call.err):
 		s.Lapsed++
-		f.state = fanGone
+		person.state = fanGone
 		if s.rng.Float64() < rejoins {
-			f.estimate = 0
+			person.estimate = 0
 			s.schedule.add(now+second, who, toArrive)
 		}
 	default:
-		s.failed(x.err)
+		s.failed(call.err)
 	}
 }
 
 // choose claims seats for a person, in the first of their nights that has free seats.
-func (s *onsale) choose(who uint32, f *fan, now int64) {
-	if f.state != fanInside {
+func (s *onsale) choose(who uint32, person *fan, now int64) {
+	if person.state != fanInside {
 		return
 	}
 	tooFew := false
 	for i := range onsaleNights {
-		night, ok := f.wants(i)
+		night, ok := person.wants(i)
 		if !ok {
 			break
 		}
+
+		// Skip a night that the map shows as sold out. After a refusal, also skip one with too few seats for the party.
 		if s.free[night] == 0 && s.maps[night] != nil {
 			continue
 		}
-		if f.Refusals > 0 && s.free[night] < int(f.Party) {
+		if person.Refusals > 0 && s.free[night] < int(person.Party) {
 			tooFew = true
 			continue
 		}
-		x := &engineCall{what: claimCall, who: []uint32{who}, night: night}
-		x.req = engine.HoldRequest{EventID: s.events[night], HolderID: FanName(who), AdmissionToken: s.tokens[who]}
+
+		// Pick seats on the map, or else ask for the best available.
+		call := &engineCall{what: claimCall, who: []uint32{who}, night: night}
+		call.req = engine.HoldRequest{EventID: s.events[night], HolderID: FanName(who), AdmissionToken: s.tokens[who]}
 		var seats []int
 		if m := s.maps[night]; m != nil && s.rng.Float64() < picksOnMap {
-			seats = buyer.ChooseAnywhere(s.rng, s.index, m.Packed, int(f.Party))
+			seats = buyer.ChooseAnywhere(s.rng, s.index, m.Packed, int(person.Party))
 		}
 		if seats != nil {
-			x.req.SeatIDs = buyer.SeatIDs(s.index, seats)
+			call.req.SeatIDs = buyer.SeatIDs(s.index, seats)
 		} else {
-			x.req.Best = &engine.BestRequest{Quantity: int(f.Party), Apart: f.Refusals > 0}
+			call.req.Best = &engine.BestRequest{Quantity: int(person.Party), Apart: person.Refusals > 0}
 		}
 		s.Attempts++
-		s.send(x)
+		s.send(call)
 		return
 	}
+
+	// No night was worth a claim.
 	if tooFew {
-		s.advance(who, f, buyer.NoRoom, now)
+		s.advance(who, person, buyer.NoRoom, now)
 		return
 	}
 	s.NoSeats++
-	s.advance(who, f, buyer.Done, now)
+	s.advance(who, person, buyer.Done, now)
 }
 
 // claimed handles the response to a claim.
-func (s *onsale) claimed(x *engineCall, who uint32, f *fan, now int64) {
-	s.latency.Add(x.took, 1)
+func (s *onsale) claimed(call *engineCall, who uint32, person *fan, now int64) {
+	s.latency.Add(call.took, 1)
 	switch {
-	case x.err == nil:
-		s.recordGrant(x)
-		s.holds[who] = x
-		s.advance(who, f, buyer.Held, now)
-	case errors.Is(x.err, engine.ErrSeatsUnavailable), errors.Is(x.err, engine.ErrNotOnSale):
+	case call.err == nil:
+		s.recordGrant(call)
+		s.holds[who] = call
+		s.advance(who, person, buyer.Held, now)
+	case errors.Is(call.err, engine.ErrSeatsUnavailable), errors.Is(call.err, engine.ErrNotOnSale):
 		s.countRefusal(who)
 		outcome := buyer.Refused
-		if x.req.Best != nil && x.req.Best.Apart {
+		if call.req.Best != nil && call.req.Best.Apart {
 			outcome = buyer.NoRoom
 		}
-		s.advance(who, f, outcome, now)
-	case isAdmissionEnded(x.err):
+		s.advance(who, person, outcome, now)
+	case isAdmissionEnded(call.err):
 		s.countRefusal(who)
 		s.Wasted++
-		f.state = fanGone
+		person.state = fanGone
 		delete(s.tokens, who)
 	default:
-		s.failed(x.err)
+		s.failed(call.err)
 	}
 }
 
 // recordGrant records a grant in the ledger. If another hold of the seat has not ended, the seat was given twice.
-func (s *onsale) recordGrant(x *engineCall) {
-	for _, id := range x.hold.SeatIDs {
+func (s *onsale) recordGrant(call *engineCall) {
+	for _, id := range call.hold.SeatIDs {
 		seat, ok := s.index.Find(id)
-		if !ok || s.heldUntil[x.night][seat] > x.hold.HeldAt.UnixMilli() {
+		if !ok || s.heldUntil[call.night][seat] > call.hold.HeldAt.UnixMilli() {
 			s.DoubleAllocations++
 		}
 		if ok {
-			s.heldUntil[x.night][seat] = x.hold.ExpiresAt.UnixMilli()
+			s.heldUntil[call.night][seat] = call.hold.ExpiresAt.UnixMilli()
 		}
 	}
 }
 
-func (s *onsale) setHeldUntil(x *engineCall, until int64) {
-	for _, id := range x.hold.SeatIDs {
+func (s *onsale) setHeldUntil(call *engineCall, until int64) {
+	for _, id := range call.hold.SeatIDs {
 		if seat, ok := s.index.Find(id); ok {
-			s.heldUntil[x.night][seat] = until
+			s.heldUntil[call.night][seat] = until
 		}
 	}
 }
 
 // advance schedules the next step of a person in the shop.
-func (s *onsale) advance(who uint32, f *fan, last buyer.Outcome, now int64) {
-	switch step, pause := f.Next(s.habits, s.rng, last); step {
+func (s *onsale) advance(who uint32, person *fan, last buyer.Outcome, now int64) {
+	switch step, pause := person.Next(s.habits, s.rng, last); step {
 	case buyer.Claim:
 		s.schedule.add(now+pause.Milliseconds(), who, toChoose)
 	case buyer.Leave:
 		s.Wasted++
-		s.quit(who, f)
+		s.quit(who, person)
 	default:
 		s.schedule.add(now+pause.Milliseconds(), who, toDecide)
 	}
 }
 
 // decide pays for a hold, releases it, or lets it expire.
-func (s *onsale) decide(who uint32, f *fan) {
-	x := s.holds[who]
+func (s *onsale) decide(who uint32, person *fan) {
+	call := s.holds[who]
 	delete(s.holds, who)
 	delete(s.tokens, who)
-	switch f.Intent {
+	switch person.Intent {
 	case buyer.Pay:
-		s.send(&engineCall{what: bookCall, who: x.who, night: x.night, hold: x.hold})
+		s.send(&engineCall{what: bookCall, who: call.who, night: call.night, hold: call.hold})
 		return
 	case buyer.Release:
-		s.setHeldUntil(x, 0) // before the release, because another buyer may get the seats right after it
-		s.send(&engineCall{what: releaseCall, who: x.who, night: x.night, hold: x.hold, ticket: f.ticket})
+		s.setHeldUntil(call, 0) // before the release, because another buyer may get the seats right after it
+		s.send(&engineCall{what: releaseCall, who: call.who, night: call.night, hold: call.hold, ticket: person.ticket})
 	}
-	f.state = fanGone
+	person.state = fanGone
 	s.Wasted++
 }
 
 // bought handles the response to a payment.
-func (s *onsale) bought(x *engineCall, who uint32, f *fan) {
-	f.state = fanBooked
+func (s *onsale) bought(call *engineCall, who uint32, person *fan) {
+	person.state = fanBooked
 	switch {
-	case x.err == nil:
-		s.setHeldUntil(x, bookedForever)
-		s.Sold[x.night] += len(x.hold.SeatIDs)
+	case call.err == nil:
+		s.setHeldUntil(call, bookedForever)
+		s.Sold[call.night] += len(call.hold.SeatIDs)
 		s.Buyers++
-	case isHoldEnded(x.err):
+	case isHoldEnded(call.err):
 		s.Wasted++
 	default:
-		s.failed(x.err)
+		s.failed(call.err)
 	}
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// PatternsCmd holds the same flash sale of a real stadium once with each allocation
-// pattern. Help describes the buyers, and patterns_buyer.go implements them.
+// PatternsCmd is usher bench patterns. It runs the same flash sale of a real stadium once with each allocation pattern, which is a
+// way to ask for seats. Help describes the patterns and the buyers, and patterns_buyer.go implements them.
 type PatternsCmd struct {
 	engineFlags
 
@@ -108,7 +108,7 @@ func (c *PatternsCmd) saleKinds() (kinds []saleKind) {
 	return kinds
 }
 
-// measure holds one sale of each kind in every round, so that other load on the machine affects all kinds alike.
+// measure runs one sale of each kind in every round, so that other load on the machine affects all kinds alike.
 func (c *PatternsCmd) measure(ctx context.Context, e *engine.Engine, gate *admissions) (*patternsReport, error) {
 	stadium, err := newStadium(ctx, e)
 	if err != nil {

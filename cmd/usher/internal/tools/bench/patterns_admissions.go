@@ -12,8 +12,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// admissions replaces the engine's waiting room in the sale that has one. A buyer's token is a MAC over event and holder, and
-// valid until the buyer leaves. The sale itself decides who enters next.
+// admissions stands in for the engine's waiting room in usher bench patterns, which decides by itself who enters next. A buyer's
+// admission token is a MAC over event and holder, and is valid until the buyer leaves.
 type admissions struct {
 	key    [32]byte
 	inside sync.Map // token → struct{}

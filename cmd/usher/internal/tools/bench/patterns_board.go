@@ -10,6 +10,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// In usher bench patterns, simulated buyers choose their seats from a seat map that may be a little old, as a browser's would be.
+// The board is that shared map.
+
 // boardView is a seat map as buyers see it. It is never modified.
 type boardView struct {
 	seats *engine.SeatMap
@@ -28,7 +31,8 @@ type board struct {
 	heat heatBoard
 }
 
-// look returns a view that is not stale and has at least the version that the buyer knows of.
+// look returns a view that is not stale, and whose version is at least the given one. A buyer learns of a newer version from a
+// refusal.
 func (b *board) look(ctx context.Context, version uint64) (*boardView, error) {
 	if v := b.view.Load(); b.isFresh(v, version) {
 		return v, nil
@@ -63,6 +67,8 @@ func (b *board) next(ctx context.Context, old *boardView) (*boardView, error) {
 	if err != nil {
 		return nil, err
 	}
+
+	// Other buyers may still be reading the old view, so change a copy. Recount only the rows that have changed.
 	seats := *old.seats
 	seats.Packed = append([]byte(nil), seats.Packed...)
 	v := &boardView{seats: &seats, room: append([]uint8(nil), old.room...)}

@@ -13,6 +13,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file simulates one buyer of usher bench patterns, which compares ways to ask for seats in a flash sale. The buyer picks
+// seats on a shared and slightly old map (the board), thinks, claims them in the sale's mode, and pays or tries again.
+
 const (
 	leaseFor = time.Second
 	maxTurns = 8 // how often a thinking buyer lets others run, at most
@@ -29,7 +32,7 @@ type flashBuyer struct {
 	rng    *rand.Rand
 	token  string // for the waiting room
 	viewer *engine.HeatViewer
-	known  uint64 // the event's version in the last refusal
+	known  uint64 // the event's version according to the last refusal; 0 before any refusal
 }
 
 func (s *flashSale) buyer(ctx context.Context, w worker, no int) *flashBuyer {
@@ -41,6 +44,8 @@ func (s *flashSale) buyer(ctx context.Context, w worker, no int) *flashBuyer {
 // shop runs the whole visit of a buyer.
 func (b *flashBuyer) shop() (err error) {
 	atomic.AddInt64(&b.visits.buyers, 1)
+
+	// With a waiting room, wait for a free slot.
 	if b.kind.mode == engine.ModeQueue {
 		b.slots <- struct{}{}
 		b.token = b.gate.enter(b.event.ID, b.holder)
@@ -49,6 +54,8 @@ func (b *flashBuyer) shop() (err error) {
 			<-b.slots
 		}()
 	}
+
+	// In a sale that is spread over time, buyers tell the heat map which seats they are looking at.
 	if b.kind.over > 0 {
 		b.viewer, err = b.Engine.HeatViewer(b.ctx, b.event.ID)
 		if err != nil {
@@ -89,6 +96,7 @@ func (b *flashBuyer) lookAt(seats []int) error {
 	return b.viewer.Look(engine.Sight{SeatIDs: buyer.SeatIDs(b.Index, seats)})
 }
 
+// think lets time pass, so that other buyers can take the chosen seats. In a sale where all come at once, it only yields the CPU.
 func (b *flashBuyer) think() {
 	if b.kind.over > 0 {
 		time.Sleep(b.cmd.Think/2 + time.Duration(b.rng.Int64N(int64(b.cmd.Think))))
@@ -117,7 +125,7 @@ func (b *flashBuyer) claim() (buyer.Outcome, error) {
 		r.Accept = engine.AcceptSubstitute
 	}
 	start := time.Now()
-	b.hold, err = b.Engine.Hold(context.Background(), r) // no deadline, as in claimLoad.client
+	b.hold, err = b.Engine.Hold(context.Background(), r) // a deadline would slow the caller down
 	took := time.Since(start)
 	var taken *engine.SeatsUnavailableError
 	var changed *engine.VersionConflictError

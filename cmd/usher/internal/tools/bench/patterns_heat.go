@@ -9,6 +9,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file simulates the buyers of usher bench patterns who use the heat map. The engine's heat map estimates, from what other
+// buyers look at and claim, the chance that a claim for given seats wins. These buyers avoid seats with a low chance.
+
 const (
 	// heatEvery is how old a heat report may be. Making one reads every seat.
 	heatEvery = 250 * time.Millisecond
@@ -16,7 +19,7 @@ const (
 	heatChoices = 8
 )
 
-// heatBoard caches the heat map for a sale's buyers. The heat map estimates the chance that a claim for given seats wins.
+// heatBoard caches the heat map for a sale's buyers.
 type heatBoard struct {
 	mu        sync.Mutex
 	read      time.Time
@@ -24,7 +27,7 @@ type heatBoard struct {
 	frames    *engine.HeatFrames
 }
 
-// sections returns the sections whose chance is smaller than the wanted one.
+// sections returns the sections in which the chance to get a seat is below the given one.
 func (b *board) sections(ctx context.Context, chance float64) (map[string]bool, error) {
 	h := &b.heat
 	h.mu.Lock()

@@ -9,20 +9,20 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 )
 
-// patternsReport has the medians of all rounds, and the sums of all faults.
+// patternsReport is the report of usher bench patterns, which runs the same flash sale with each way to ask for seats. It holds the
+// medians of all rounds, and the sums of all faults. "Conversion" is the share of buyers who leave with seats.
 type patternsReport struct {
 	Bench    string       `json:"bench"`
 	Patterns []patternRow `json:"patterns,omitempty"`
-	// FanOut is by how much substitutes raise the share of buyers who leave with seats:
-	// skip_locked minus direct.
+	// FanOut is the conversion that buyers gain by accepting substitute seats: that of skip_locked minus that of direct.
 	FanOut float64 `json:"fan_out_adds_conversion"`
 	// FanOutFirst is the same for the first attempt of each buyer.
 	FanOutFirst float64 `json:"fan_out_adds_first_try"`
-	// Heat has the two sales that compare buyers with and without heat; none with --over 0s.
+	// Heat holds the two sales that compare buyers without and with the heat map. It is empty with --over 0s.
 	Heat        []patternRow `json:"heat,omitempty"`
 	HeatRetries float64      `json:"heat_takes_retries,omitempty"` // share of the attempts after the first that heat avoids
 	HeatAdds    float64      `json:"heat_adds_conversion,omitempty"`
-	// Maps has the sales of --map-every, which replace all others.
+	// Maps holds the sales of --map-every, which replace all others.
 	Maps []patternRow `json:"maps,omitempty"`
 
 	PatternsCmd
@@ -32,7 +32,7 @@ type patternsReport struct {
 	ThinkS  float64 `json:"think_s"`
 }
 
-// patternRow has the results of one kind of sale.
+// patternRow holds the results of one kind of sale.
 type patternRow struct {
 	Pattern           string  `json:"pattern"`
 	AttemptsPerSecond float64 `json:"attempts_per_second"`
@@ -71,7 +71,7 @@ func share(n, total int64) float64 {
 	return float64(n) / float64(total)
 }
 
-// metric is a result of which the report has the median.
+// metric points to a field of a patternRow, and says to how many decimals its median is rounded.
 type metric struct {
 	v        *float64
 	decimals int
@@ -125,6 +125,8 @@ func (c *PatternsCmd) sumUp(h *rankedStadium, kinds []saleKind, held [][]pattern
 			r.Patterns = append(r.Patterns, row)
 		}
 	}
+
+	// Derive the comparisons. They rely on the order of the kinds: direct, then skip_locked; without heat, then with it.
 	if r.Maps != nil {
 		return r
 	}

@@ -13,6 +13,9 @@ import (
 	"github.com/usherhq/usher/transport/charts/sample"
 )
 
+// This file sets up and runs one sale of usher bench patterns: a crowd rushes for the seats of a stadium, and all its buyers ask
+// for seats in the same way. A board is the cached seat map from which they choose.
+
 // saleKind is an allocation pattern, and how buyers behave in the sale.
 type saleKind struct {
 	name string
@@ -20,7 +23,7 @@ type saleKind struct {
 	over time.Duration // how long buyers keep arriving, evenly; 0: all come at once
 	heat bool          // buyers use the heat map to avoid contended seats
 
-	mapEvery time.Duration // between two updates of the map for first attempts; 0: they use the sale's board
+	mapEvery time.Duration // the age limit of the map for first attempts; if 0, they use the sale's board
 }
 
 // flashSale is one event on sale, with its buyers.
@@ -50,6 +53,7 @@ func (s *flashSale) run(ctx context.Context) (patternRow, error) {
 	start := time.Now()
 	s.load.Run(ctx, s.cmd.Clients, MaxDuration, func(ctx context.Context, w worker) error {
 		for i := s.load.Take(1); i < s.cmd.Buyers && s.load.Running(); i = s.load.Take(1) {
+			// Spread the buyers' arrivals evenly over the sale's duration.
 			due := time.Duration(float64(s.kind.over) * float64(i) / float64(s.cmd.Buyers))
 			if early := due - time.Since(start); early > time.Millisecond && !cli.Sleep(ctx, early) {
 				break

@@ -9,8 +9,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// QueueCmd measures a waiting room: people join its lobby, places are drawn, some people are
-// admitted, and more join the line.
+// QueueCmd is usher bench queue, which measures a waiting room. People join its lobby before the opening, a draw gives them their
+// positions, some are admitted, and more join the line.
 type QueueCmd struct {
 	engineFlags
 	RequestsFlag
@@ -68,7 +68,7 @@ const (
 	queuePerMinute = 60_000
 )
 
-// Run measures and reports. It fails on any error, and on any wrong place.
+// Run measures and reports. It fails on any error, and on any wrong position.
 func (c *QueueCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err := cmp.Or(InRange("--tickets", c.Tickets, 1, maxQueueTickets), c.CheckRequests()); err != nil {
 		return err
@@ -99,7 +99,7 @@ func (q *queueStage) run(ctx context.Context, rep *queueReport) error {
 	return nil
 }
 
-// Verdict fails for any wrong ticket or place.
+// Verdict fails for any wrong ticket or position.
 func (r *queueReport) Verdict() error {
 	return cmp.Or(
 		Fault(r.SecondTickets > 0, "%d of %d people who joined again got another ticket", r.SecondTickets, r.Sampled),

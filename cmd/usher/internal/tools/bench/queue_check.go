@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file holds the last steps of usher bench queue, which run once everybody has joined the waiting room and admissions are
+// paused. They measure memory and lookups, and check the positions. Queue tickets are numbered from 1.
+
 const (
 	positionLookups   = 200_000
 	positionShared    = 1000 // lookups in one view; bounded, because a view blocks the room's writers
@@ -47,6 +50,8 @@ func (q *queueStage) timePositions(_ context.Context, rep *queueReport) error {
 		_, at := v.At(n)
 		sum += at
 	}
+
+	// First take a view of the room for each lookup, and then share a view among many.
 	start := time.Now()
 	for _, n := range tickets {
 		if err := q.line.View(func(v engine.LineView) { lookUp(&v, n) }); err != nil {
@@ -87,6 +92,7 @@ type positionSeen struct {
 	position int
 }
 
+// differing counts how often a replica disagrees with the first replica about one of the tickets.
 func (q *queueStage) differing(tickets []uint32) (n int64, err error) {
 	first := make([]positionSeen, len(tickets))
 	for r := range q.line.Replicas() {

@@ -11,6 +11,10 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
+// This file is usher bench queue --requests. A request says, on joining the waiting room, what seats a person wants: how many, of
+// which categories, and at what price. The person's admission then holds such seats, which is called an offer. The file generates
+// varied requests, and checks that they are stored correctly and that the offers fit them.
+
 var (
 	queueCategories = []string{"upper tier", "corner", "lower tier", "side", "pitch", "premium"} // the cheapest first
 	queueTypes      = []string{"child", "student", "senior"}
@@ -44,7 +48,8 @@ func queueEvent(seats int) (*chart.Chart, engine.EventSpec) {
 	return c, spec
 }
 
-// queueParties are requests without a price. People share their lists and maps, so that allocations do not distort the measurement.
+// queueParties is a pool of requests without a price. People share their slices and maps, so that allocations do not distort the
+// measurement.
 type queueParties [509]engine.SeatRequest
 
 func newQueueParties() *queueParties {
@@ -69,7 +74,8 @@ type requestBuffer struct {
 	price   engine.Money
 }
 
-// request returns a person's request, which it stores in b, or nil. No two people have the same, and no price needs rounding.
+// request returns a person's request, or nil if they have none. It builds the request in b, to avoid allocating. The price varies
+// by person, so that requests differ, and no price needs rounding.
 func (q *queueStage) request(person int, b *requestBuffer) *engine.SeatRequest {
 	if !q.HasRequest(person) {
 		return nil
@@ -126,7 +132,7 @@ func (q *queueStage) checkOffers(ctx context.Context, rep *queueReport) error {
 	return nil
 }
 
-// readOffer returns the place of ticket n, and the hold that its admission has made, if any. It does not accept the hold.
+// readOffer returns the status of queue ticket n, and the hold that its admission has made, if any. It does not accept the hold.
 func readOffer(ctx context.Context, e *engine.Engine, line *engine.Line, n uint32) (p engine.Place, h engine.Hold, err error) {
 	p, err = line.Place(ctx, n)
 	if err != nil || p.Request == nil || p.State != engine.QueueAdmitted {

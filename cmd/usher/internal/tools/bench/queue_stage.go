@@ -13,6 +13,9 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
+// This file holds the first steps of usher bench queue: people join a waiting room's lobby, some join again, the room opens and
+// draws their positions, more join the line, and admissions are paused. Each step fills in its fields of the report.
+
 const (
 	queueCallers = 4
 	queueBatch   = 16_384 // joins a call
@@ -51,7 +54,8 @@ func newQueueStage(ctx context.Context, e *engine.Engine, clock *fastClock, c *Q
 	}, err
 }
 
-// nameAll sets holder ids as FanName does, but as parts of one string, so that allocations do not distort the measurement.
+// nameAll gives the requests the holder ids fan-N, counting up from from. The ids are slices of one string, so that allocations do
+// not distort the measurement.
 func nameAll(rs []engine.JoinRequest, from int) {
 	names := make([]byte, 0, 16*len(rs))
 	ends := make([]int, len(rs))
@@ -92,6 +96,8 @@ func (q *queueStage) call(ctx context.Context, rs []engine.JoinRequest, from, n 
 	if err != nil {
 		return fmt.Errorf("joining: %w", err)
 	}
+
+	// Sample the people whose number is a multiple of stride.
 	stride := max(n/queueSample, 1)
 	q.mu.Lock()
 	defer q.mu.Unlock()

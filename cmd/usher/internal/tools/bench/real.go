@@ -12,14 +12,17 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// realStage has events that are set up like a real on-sale: each has its own waiting room, prices, a fee, a ticket type, a
-// per-holder limit and the orphan rule. Call Open, then pairs, then admit; each buyer can then make one claim.
+// This file prepares realistic buyers for the benchmarks with --real. A stage is the set of events that a benchmark sells.
+
+// realStage holds events that are set up like a real on-sale: each has its own waiting room, prices, a fee, a ticket type, a
+// per-holder limit and the rule against leaving single seats. Call Open, then pairs, then admit; each buyer can then make one
+// claim.
 type realStage struct {
 	*stage
-	buyers int // so far; numbers the holders
+	buyers int // how many were created so far, which numbers the holders
 }
 
-// realBuyer has what one real claim needs. The claim is the first use of the buyer's admission.
+// realBuyer holds what one real claim needs. The claim is the first use of the buyer's admission.
 type realBuyer struct {
 	event     *Event
 	holder    string // unique on the stage, as is key
@@ -60,7 +63,9 @@ func (s *realStage) pairs(first int, best bool) []realBuyer {
 	each := pairs.Buyers()
 	buyers := make([]realBuyer, each*(len(s.Events)-first))
 	for i := range buyers {
-		event := s.Events[first+i/(s.Series*each)*s.Series+i%s.Series] // buyers take the events on sale in turns
+		// s.Series events are on sale at a time, and buyers take them in turns.
+		filled := i / (s.Series * each) * s.Series
+		event := s.Events[first+filled+i%s.Series]
 		if best {
 			buyers[i] = s.party(event, 2, "")
 			continue
@@ -105,6 +110,7 @@ func (s *realStage) admit(ctx context.Context, buyers []realBuyer) error {
 	return nil
 }
 
+// admitTo joins the buyers to one event's waiting room, and polls their tickets in order until each is admitted.
 func (s *realStage) admitTo(ctx context.Context, eventID string, buyers []*realBuyer) error {
 	joins := make([]engine.JoinRequest, len(buyers))
 	for i, b := range buyers {

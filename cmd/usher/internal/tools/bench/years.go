@@ -16,7 +16,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/inspect"
 )
 
-// YearsCmd builds a node that has sold for ten years, and measures what that history costs.
+// YearsCmd is usher bench years. It builds a node that has sold for ten years, and measures what that history costs in memory,
+// starts, snapshots, backups and restores. Past events are evicted: moved out of memory to disk. The node also gets stadiums that
+// are still on sale, and many small cinema screenings.
 type YearsCmd struct {
 	Evicted      int    `json:"evicted" default:"1000000" placeholder:"N" help:"Bookings of past events, in stadiums of 25000."`
 	Current      int    `json:"current" default:"200000" placeholder:"N" help:"Bookings of events that are still to come."`

@@ -19,8 +19,9 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// This file fills the node of usher bench years. Stadiums are sold out in pairs by imports, which is the fastest way to bookings with
-// a name, an address and an order number. Screenings sell through a hold and a checkout.
+// This file fills the node of usher bench years with ten years of sales, on a clock that jumps ahead. Stadiums are sold out in
+// pairs of seats by imports, which is the fastest way to create bookings with a name, an address and an order number. Cinema
+// screenings sell through a hold and a checkout. The engine evicts past events from memory as the clock advances.
 
 const (
 	oneDay = 24 * time.Hour
@@ -205,7 +206,7 @@ func newOrder(eventID string, n, pair int) engine.ImportItem {
 	}
 }
 
-// idleAfter is how long the catalog of a node with many events keeps one that nobody buys, and some more.
+// idleAfter is a little longer than the time after which a node with many events unloads an event that nobody buys.
 const idleAfter = 25 * time.Second
 
 // sellScreenings creates the screenings of a cinema chain, five a day on each of 200 screens, and sells one pair in each.
@@ -247,7 +248,7 @@ func (y *years) checkOut(ctx context.Context, order engine.ImportItem) error {
 	}
 }
 
-// awaitEvicted waits until at least so many events are evicted.
+// awaitEvicted waits until at least the given number of events are evicted.
 func (y *years) awaitEvicted(ctx context.Context, events int) error {
 	return await(ctx, "the eviction of past events", func() (bool, error) {
 		c, err := y.Capacity(ctx)
@@ -255,7 +256,8 @@ func (y *years) awaitEvicted(ctx context.Context, events int) error {
 	})
 }
 
-// snapshot has every group write a snapshot. The only public way to that is the purge after an erasure, here of nobody's data.
+// snapshot makes every Raft group write a snapshot. The only public way to cause that is the purge after an erasure, so it erases
+// an event without personal data.
 func (y *years) snapshot(ctx context.Context) error {
 	erasure, err := y.Erase(ctx, engine.EraseRequest{EventID: y.probed})
 	if err != nil {

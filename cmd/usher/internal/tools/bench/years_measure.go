@@ -16,15 +16,17 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file has the measurements of usher bench years.
+// This file holds the measurements of usher bench years, which shows what ten years of sales cost a node: the time and memory of an
+// operation, and how long claims stall while old data is read or erased.
 
-// cost is what one operation took of the whole process.
+// cost is the time and memory that the whole process used during one operation.
 type cost struct {
 	Seconds    float64 `json:"seconds"`
 	CPUSeconds float64 `json:"cpu_seconds"`
-	PeakMB     float64 `json:"peak_mb"` // that Go had from the system, garbage included
+	PeakMB     float64 `json:"peak_mb"` // the most memory that Go held from the system, garbage included
 }
 
+// measureCost runs do, and samples the process's memory meanwhile.
 func measureCost(do func() error) (cost, error) {
 	debug.FreeOSMemory()
 	sampling, stop := context.WithCancel(context.Background())
@@ -61,7 +63,7 @@ func liveMB() float64 {
 
 func megabytes(bytes uint64) float64 { return math.Round(float64(bytes)/1e5) / 10 }
 
-// kilobytesEach returns 0 for none.
+// kilobytesEach divides mb megabytes among n items, and returns kilobytes with two decimals. It returns 0 if n is 0.
 func kilobytesEach(mb float64, n int) float64 {
 	if n == 0 {
 		return 0
@@ -71,7 +73,7 @@ func kilobytesEach(mb float64, n int) float64 {
 
 func millis(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }
 
-// afterCreation has the medians of creating an event, and of the first call after that.
+// afterCreation holds the median time to create an event, and of the first list or claim after a creation.
 type afterCreation struct {
 	CreateMS    float64 `json:"create_ms"`
 	ListMS      float64 `json:"list_ms"`
@@ -81,6 +83,8 @@ type afterCreation struct {
 func (y *years) measureAfterCreation(ctx context.Context) (afterCreation, error) {
 	const rounds = 21
 	date := y.dateIn(5)
+
+	// After each creation, make one of these two calls in turn.
 	next := []func(eventID string) error{
 		func(string) error {
 			_, err := y.Events(ctx, engine.EventFilter{From: date, Limit: 10})
@@ -109,7 +113,8 @@ func (y *years) measureAfterCreation(ctx context.Context) (afterCreation, error)
 	return afterCreation{median(creations), median(calls[0]), median(calls[1])}, nil
 }
 
-// claimWaits has the longest claim of one buyer who claims continually, in the group of two evicted stadiums.
+// claimWaits holds the longest latency of a buyer who claims continually while something else happens. The buyer's event shares a
+// Raft group with two past stadiums that were evicted from memory.
 type claimWaits struct {
 	AloneMS   float64 `json:"claim_alone_ms"`
 	LookupMS  float64 `json:"claim_during_lookup_ms"`

@@ -8,7 +8,10 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// outcome has both sides of a finished sale: what people were told, and the nodes' state.
+// This file judges a sale of usher bench crowd. It compares what the simulated people were told with the nodes' final state: nobody
+// may have lost their position in the waiting room, no seat may be sold twice, and every live seat map must be right.
+
+// outcome holds both sides of a finished sale: what people were told, and the nodes' state.
 type outcome struct {
 	records         []personRecord
 	maps, wrongMaps int
@@ -18,7 +21,7 @@ type outcome struct {
 
 func (o *outcome) admitted() int { return o.room.Joined - o.room.Waiting }
 
-// checks is the part of a report that judges sales.
+// checks holds the counts by which a report judges its sales.
 type checks struct {
 	bench.Audit
 	Bookings      int `json:"bookings"`
@@ -35,11 +38,13 @@ func (c *checks) add(o *outcome) {
 	c.addPositions(o)
 }
 
+// addPositions counts the lost positions. The drawn positions must be the numbers from 1 to the size of the crowd, each once.
 func (c *checks) addPositions(o *outcome) {
 	c.LostPositions += max(o.room.Joined-len(o.records), len(o.records)-o.room.Joined)
 	taken := make([]bool, len(o.records)+1)
 	for _, r := range o.records {
-		if r.Drawn < 1 || r.Drawn >= len(taken) || taken[r.Drawn] || !keptPosition(r, o.admitted()) {
+		inRange := r.Drawn >= 1 && r.Drawn < len(taken)
+		if !inRange || taken[r.Drawn] || !keptPosition(r, o.admitted()) {
 			c.LostPositions++
 		} else {
 			taken[r.Drawn] = true
@@ -56,7 +61,9 @@ func (c *checks) addPositions(o *outcome) {
 // keptPosition reports whether a person kept their drawn position. The queue has one lane and nobody leaves it, so exactly the positions up
 // to admitted must have paid, and all others must have moved forward by admitted.
 func keptPosition(r personRecord, admitted int) bool {
-	return !r.Moved && r.Paid == (r.Drawn <= admitted) && (!r.Rechecked || r.Position == max(0, r.Drawn-admitted))
+	paidIfAdmitted := r.Paid == (r.Drawn <= admitted)
+	movedForward := !r.Rechecked || r.Position == max(0, r.Drawn-admitted)
+	return !r.Moved && paidIfAdmitted && movedForward
 }
 
 // auditSeats adds to sum the seats that were granted twice, that were granted but do not have the wanted status, and that are

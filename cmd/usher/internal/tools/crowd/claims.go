@@ -10,6 +10,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file is the scenario "claims" of usher bench crowd. It measures how much CPU time a claim costs the nodes when buyers call
+// the leader directly, and when they call through gateways.
+
 // claimRounds is how often the claims scenario measures each route: HTTP or websocket, direct or through gateways.
 const claimRounds = 3
 
@@ -20,7 +23,7 @@ type claimsReport struct {
 	bench.Audit
 }
 
-// comparison has the costs of one protocol. Its ratios divide the nodes' CPU time for direct claims by that through gateways.
+// comparison holds the costs of one protocol. Its ratios divide the nodes' CPU time for direct claims by that through gateways.
 type comparison struct {
 	Direct         claimCost `json:"direct"`
 	Gateway        claimCost `json:"gateway"`
@@ -28,7 +31,7 @@ type comparison struct {
 	WithConnecting float64   `json:"ratio_with_connecting"`
 }
 
-// claimCost has CPU time per buyer, in microseconds.
+// claimCost holds the CPU time per buyer, in microseconds.
 type claimCost struct {
 	Nodes      float64 `json:"node_cpu_us"`
 	Gateways   float64 `json:"gateway_cpu_us"`
@@ -52,17 +55,19 @@ func (s *site) claims(ctx context.Context) (bench.Report, error) {
 		{"websockets to the leader", process.Tier{leader}, true, &r.Websocket.Direct},
 		{"websockets to gateways", s.gateways, true, &r.Websocket.Gateway},
 	}
+
+	// The ways take turns. Each gets a new sale whose buyers are all admitted, and who first connect and then claim.
 	for i := range claimRounds * len(ways) {
 		way := ways[i%len(ways)]
-		x := s.admitAll(ctx, size{people: s.Connected}, way.servers)
-		enter := x.measure(way.name, "connections", &x.tally.Connections, func() { x.order(order{Step: stepEnter, Websocket: way.websocket}) })
-		claim := x.measure(way.name, "claims", &x.tally.Claims, func() { x.runStep(stepClaim, 0) })
-		x.readSeats()
-		x.leave()
-		if x.err != nil {
-			return nil, x.err
+		sale := s.admitAll(ctx, size{people: s.Connected}, way.servers)
+		enter := sale.measure(way.name, "connections", &sale.tally.Connections, func() { sale.order(order{Step: stepEnter, Websocket: way.websocket}) })
+		claim := sale.measure(way.name, "claims", &sale.tally.Claims, func() { sale.runStep(stepClaim, 0) })
+		sale.readSeats()
+		sale.leave()
+		if sale.err != nil {
+			return nil, sale.err
 		}
-		x.outcome.auditSeats(&r.Audit, engine.SeatHeld)
+		sale.outcome.auditSeats(&r.Audit, engine.SeatHeld)
 		way.cost.Nodes += claim.each(1e6*claim.NodeCPU) / claimRounds
 		way.cost.Gateways += claim.each(1e6*claim.GatewayCPU) / claimRounds
 		way.cost.Connecting += enter.each(1e6*enter.NodeCPU) / claimRounds

@@ -12,6 +12,10 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file is the scenario "costs" of usher bench crowd. It measures the servers' CPU time for one activity at a time: joining the
+// waiting room, reading positions, claiming, and following live seat maps. runStep has the simulated people carry out one step, and
+// measure records a phase of the report around it.
+
 // timedWatchers is about how many watchers note when each change reaches them.
 const timedWatchers = 200
 
@@ -29,46 +33,48 @@ type costsReport struct {
 func (s *site) costs(ctx context.Context) (bench.Report, error) {
 	r := &costsReport{heading: s.heading()}
 	for _, measure := range []func(context.Context, *costsReport) *sale{s.lineCosts, s.claimCosts, s.mapCosts} {
-		x := measure(ctx, r)
-		if x.err != nil {
-			return nil, x.err
+		sale := measure(ctx, r)
+		if sale.err != nil {
+			return nil, sale.err
 		}
-		r.Phases = append(r.Phases, x.phases...)
+		r.Phases = append(r.Phases, sale.phases...)
 	}
 	return r, nil
 }
 
+// lineCosts measures the waiting room: joins, websockets, and both ways to fetch a position.
 func (s *site) lineCosts(ctx context.Context, r *costsReport) *sale {
-	x := s.newSale(ctx, size{people: s.People, connected: s.Connected}, s.front(), true)
-	n := &x.tally
+	sale := s.newSale(ctx, size{people: s.People, connected: s.Connected}, s.front(), true)
+	n := &sale.tally
 	overHTTP := func(name, unit string, units *int64, step step) {
-		x.runStep(stepDial, 0)
-		x.measure(name, unit, units, func() { x.runStep(step, 0) })
+		sale.runStep(stepDial, 0)
+		sale.measure(name, unit, units, func() { sale.runStep(step, 0) })
 	}
-	x.measure("idle", inSeconds, new(int64(1)), func() { cli.Sleep(ctx, time.Second) })
+	sale.measure("idle", inSeconds, new(int64(1)), func() { cli.Sleep(ctx, time.Second) })
 	overHTTP("lobby", "joins", &n.Joins, stepJoin)
-	x.measure("connect", "websockets", &n.Connections, func() { x.runStep(stepConnect, 0) })
-	x.draw()
-	x.runStep(stepAwaitLine, 0)
+	sale.measure("connect", "websockets", &n.Connections, func() { sale.runStep(stepConnect, 0) })
+	sale.draw()
+	sale.runStep(stepAwaitLine, 0)
 	overHTTP("places", "fetches", &n.PositionFetches, stepFetchPositions)
 	overHTTP("tickets", "fetches", &n.PositionFetches, stepFetchTickets)
-	x.readRoom()
-	x.verifyPositions()
-	x.leave()
-	r.addPositions(&x.outcome)
-	return x
+	sale.readRoom()
+	sale.verifyPositions()
+	sale.leave()
+	r.addPositions(&sale.outcome)
+	return sale
 }
 
+// claimCosts measures the claims of buyers who are already admitted and connected.
 func (s *site) claimCosts(ctx context.Context, r *costsReport) *sale {
-	x := s.admitAll(ctx, size{people: s.Connected}, s.front())
-	x.runStep(stepEnter, 0)
-	x.measure("claims", "claims", &x.tally.Claims, func() { x.runStep(stepClaim, 0) })
-	x.readSeats()
-	x.leave()
-	if x.err == nil {
-		x.outcome.auditSeats(&r.Audit, engine.SeatHeld)
+	sale := s.admitAll(ctx, size{people: s.Connected}, s.front())
+	sale.runStep(stepEnter, 0)
+	sale.measure("claims", "claims", &sale.tally.Claims, func() { sale.runStep(stepClaim, 0) })
+	sale.readSeats()
+	sale.leave()
+	if sale.err == nil {
+		sale.outcome.auditSeats(&r.Audit, engine.SeatHeld)
 	}
-	return x
+	return sale
 }
 
 // pacedBuyers is how many people claim while the live maps are measured.
@@ -76,25 +82,29 @@ func (c *Cmd) pacedBuyers() int { return (warmUpSeconds + int(c.Duration.Seconds
 
 // mapCosts measures live seat maps. All watchers are admitted, so they get frames at the full rate. Others claim at a fixed pace.
 func (s *site) mapCosts(ctx context.Context, r *costsReport) *sale {
-	x := s.admitAll(ctx, size{people: s.Watchers + s.pacedBuyers(), connected: s.Watchers}, s.front())
-	x.runStep(stepFollowTopics, 0)
-	x.measure("pages", "websockets", &x.tally.Connections, func() { x.runStep(stepConnect, 0) })
-	x.runStep(stepWatch, s.Watchers)
-	x.runStep(stepTimeMaps, timedWatchers)
-	x.runStep(stepEnter, 0)
-	x.read(slices.Concat(s.nodes, s.gateways).LiveMemory) // forces a garbage collection before the measurement
-	x.measure("quiet maps", inSeconds, new(int64(1)), func() { cli.Sleep(ctx, time.Second) })
-	claimFor := func(seconds int) { x.order(order{Step: stepKeepClaiming, N: s.Admissions, Seconds: seconds}) }
+	sale := s.admitAll(ctx, size{people: s.Watchers + s.pacedBuyers(), connected: s.Watchers}, s.front())
+	sale.runStep(stepFollowTopics, 0)
+	sale.measure("pages", "websockets", &sale.tally.Connections, func() { sale.runStep(stepConnect, 0) })
+	sale.runStep(stepWatch, s.Watchers)
+	sale.runStep(stepTimeMaps, timedWatchers)
+	sale.runStep(stepEnter, 0)
+
+	// Measure the maps without any claims, and then with claims.
+	sale.read(slices.Concat(s.nodes, s.gateways).LiveMemory) // forces a garbage collection before the measurement
+	sale.measure("quiet maps", inSeconds, new(int64(1)), func() { cli.Sleep(ctx, time.Second) })
+	claimFor := func(seconds int) { sale.order(order{Step: stepKeepClaiming, N: s.Admissions, Seconds: seconds}) }
 	claimFor(warmUpSeconds)
-	x.measure("live maps", inSeconds, new(int64(s.Duration.Seconds())), func() { claimFor(int(s.Duration.Seconds())) })
-	x.compareMaps(s.Watchers) // the tally gets the last arrivals too
-	r.MapAge = mapAge(x.tally.Changes, x.tally.Arrivals)
-	r.Maps, r.WrongMaps = x.outcome.maps, x.outcome.wrongMaps
-	x.leave()
-	if x.err == nil {
-		x.outcome.auditSeats(&r.Audit, engine.SeatHeld)
+	sale.measure("live maps", inSeconds, new(int64(s.Duration.Seconds())), func() { claimFor(int(s.Duration.Seconds())) })
+
+	// Check the watchers' maps and the seats.
+	sale.compareMaps(s.Watchers) // the tally gets the last arrivals too
+	r.MapAge = mapAge(sale.tally.Changes, sale.tally.Arrivals)
+	r.Maps, r.WrongMaps = sale.outcome.maps, sale.outcome.wrongMaps
+	sale.leave()
+	if sale.err == nil {
+		sale.outcome.auditSeats(&r.Audit, engine.SeatHeld)
 	}
-	return x
+	return sale
 }
 
 // mapAge returns the latency from a seat change to its arrival at a watcher, with a sample for each change and each watcher.

@@ -1,7 +1,7 @@
 // Package crowd is usher bench crowd: an on-sale over real sockets, against nodes and gateways in processes of their own.
 //
-// onsale.go, scaling.go, claims.go and costs.go are the scenarios. They build on site.go, which has the processes, and sale.go,
-// which has the phases of a sale. checks.go judges the outcome. people*.go is the load, which runs in processes of its own.
+// onsale.go, scaling.go, claims.go and costs.go are the scenarios. They build on site.go, which starts the processes, and sale.go,
+// which drives the phases of a sale. checks.go judges the outcome. people*.go simulates the people, in processes of their own.
 package crowd
 
 import (
@@ -17,11 +17,11 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/tools/bench"
 )
 
-// socketsPerProcess is what any process is asked to hold. With a limit of 20,000 open files, a server takes 15,750 websockets,
-// and keeps some of them in reserve.
+// socketsPerProcess is the most sockets that any one process is asked to hold. With a limit of 20,000 open files, a server accepts
+// 15,750 websockets, and keeps some of them in reserve.
 const socketsPerProcess = 12_000
 
-// Cmd has the flags of usher bench crowd.
+// Cmd holds the flags of usher bench crowd.
 type Cmd struct {
 	Scenario      string        `json:"scenario" enum:"onsale,scaling,claims,costs" default:"onsale" help:"What to measure: onsale, scaling, claims or costs."`
 	People        int           `json:"people" default:"20000" placeholder:"N" help:"People in the line (20000)."`

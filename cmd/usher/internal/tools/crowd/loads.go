@@ -10,14 +10,15 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// loads are the child processes that simulate the crowd. Each receives an order (a step to run), and returns a tally of results.
+// loads are the child processes that simulate the crowd of usher bench crowd. Each receives an order, which is a step to run, and
+// returns a tally of results. Both travel as gob over the child's standard input and output.
 type loads struct {
 	process.Tier
 	orders  []*gob.Encoder
 	tallies []*gob.Decoder
 }
 
-// start starts n processes. When ctx ends, so does any wait for them.
+// start starts n processes. When ctx ends, their connections are closed, which ends any wait for them.
 func (l *loads) start(ctx context.Context, lab *process.Lab, binary string, n int) error {
 	for i := range n {
 		name := fmt.Sprint("load-", i+1)

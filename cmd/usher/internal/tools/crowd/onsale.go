@@ -14,6 +14,9 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
+// This file is the default scenario of usher bench crowd: a whole sale, with failures. runStep has the simulated people carry out
+// one step, and measure records the servers' costs for a phase of the report. After the first error, all steps do nothing.
+
 // finalChanges is how many seats are blocked after the sale, one by one, while all connected people watch.
 const finalChanges = 4
 
@@ -35,54 +38,64 @@ type onsaleReport struct {
 // onsale runs the default scenario: a whole sale from the lobby on, during which a gateway and the leader are killed.
 func (s *site) onsale(ctx context.Context) (bench.Report, error) {
 	r := &onsaleReport{heading: s.heading()}
-	x := s.newSale(ctx, size{s.People, s.Connected, s.Watchers, s.Polls}, s.front(), true)
-	n := &x.tally
-	empty := x.read(s.front().LiveMemory)
-	x.measure("lobby", "joins", &n.Joins, func() { x.runStep(stepJoin, 0) })
-	x.measure("connect", "websockets", &n.Connections, func() { x.runStep(stepConnect, 0) })
-	r.IdleBytes = (x.read(s.front().LiveMemory) - empty) / int64(s.Connected)
-	x.measure("topics", "websockets", new(int64(s.Connected)), func() { x.runStep(stepFollowTopics, 0) })
-	x.measure("draw", "websockets", new(int64(s.Connected)), x.draw)
-	x.runStep(stepAwaitLine, 0)
-	x.measure("places", "fetches", &n.PositionFetches, func() { x.runStep(stepFetchPositions, 0) })
-	x.runStep(stepApproach, 0)
-	x.measure("progress", "polls", &n.Polls, func() { x.runStep(stepPoll, maxSample) })
-	x.runStep(stepWatch, s.Watchers)
-	r.OpenBefore = x.read(x.websockets)
-	x.measure("sale", "bookings", &n.Bookings, func() {
-		x.open()
-		x.wait()
+	sale := s.newSale(ctx, size{s.People, s.Connected, s.Watchers, s.Polls}, s.front(), true)
+	n := &sale.tally
+
+	// People join the lobby of the waiting room, and some of them keep a websocket open.
+	empty := sale.read(s.front().LiveMemory)
+	sale.measure("lobby", "joins", &n.Joins, func() { sale.runStep(stepJoin, 0) })
+	sale.measure("connect", "websockets", &n.Connections, func() { sale.runStep(stepConnect, 0) })
+	r.IdleBytes = (sale.read(s.front().LiveMemory) - empty) / int64(s.Connected)
+	sale.measure("topics", "websockets", new(int64(s.Connected)), func() { sale.runStep(stepFollowTopics, 0) })
+
+	// The draw gives everybody a position. People without a websocket fetch theirs, and poll until their turn is near.
+	sale.measure("draw", "websockets", new(int64(s.Connected)), sale.draw)
+	sale.runStep(stepAwaitLine, 0)
+	sale.measure("places", "fetches", &n.PositionFetches, func() { sale.runStep(stepFetchPositions, 0) })
+	sale.runStep(stepApproach, 0)
+	sale.measure("progress", "polls", &n.Polls, func() { sale.runStep(stepPoll, maxSample) })
+
+	// Admit buyers for a while. Then kill a gateway and the leader, and go on selling.
+	sale.runStep(stepWatch, s.Watchers)
+	r.OpenBefore = sale.read(sale.websockets)
+	sale.measure("sale", "bookings", &n.Bookings, func() {
+		sale.open()
+		sale.wait()
 	})
-	x.measure("failover", "bookings", &n.Bookings, func() {
-		r.Killed = x.kill()
-		x.wait()
-		x.close()
+	sale.measure("failover", "bookings", &n.Bookings, func() {
+		r.Killed = sale.kill()
+		sale.wait()
+		sale.close()
 	})
-	x.measure("maps", "snapshots", &n.Snapshots, func() {
-		x.runStep(stepWatch, s.Connected)
-		x.compareMaps(s.Connected)
+
+	// Check that everybody's seat map and position are still right.
+	sale.measure("maps", "snapshots", &n.Snapshots, func() {
+		sale.runStep(stepWatch, s.Connected)
+		sale.compareMaps(s.Connected)
 	})
-	x.measure("changes", "deltas", &n.Deltas, x.blockSeats)
-	x.measure("recheck", "fetches", &n.PositionFetches, x.recheck)
-	x.verifyPositions()
-	r.OpenAfter = x.read(x.websockets)
-	r.GatewayPeak = x.read(func(context.Context) (int64, error) { return s.gateways.PeakMemory() })
-	r.NodePeak = x.read(func(context.Context) (int64, error) { return s.nodes.PeakMemory() })
-	x.leave()
-	r.Phases = x.phases
-	r.add(&x.outcome)
-	return r, x.err
+	sale.measure("changes", "deltas", &n.Deltas, sale.blockSeats)
+	sale.measure("recheck", "fetches", &n.PositionFetches, sale.recheck)
+	sale.verifyPositions()
+
+	// Read the servers' own numbers, and judge the outcome.
+	r.OpenAfter = sale.read(sale.websockets)
+	r.GatewayPeak = sale.read(func(context.Context) (int64, error) { return s.gateways.PeakMemory() })
+	r.NodePeak = sale.read(func(context.Context) (int64, error) { return s.nodes.PeakMemory() })
+	sale.leave()
+	r.Phases = sale.phases
+	r.add(&sale.outcome)
+	return r, sale.err
 }
 
-// kill kills a gateway and the leader, where others can take over, and waits for a new leader. It returns their names.
-func (x *sale) kill() (names []string) {
+// kill kills a gateway and the leader, each only if another can take over, and waits for a new leader. It returns their names.
+func (sale *sale) kill() (names []string) {
 	var victims process.Tier
-	if x.Gateways > 1 {
-		victims = append(victims, x.gateways[0])
+	if sale.Gateways > 1 {
+		victims = append(victims, sale.gateways[0])
 	}
-	if x.Nodes > 1 {
-		leader, err := x.leader(x.ctx)
-		if x.err = cmp.Or(x.err, err); x.err != nil {
+	if sale.Nodes > 1 {
+		leader, err := sale.leader(sale.ctx)
+		if sale.err = cmp.Or(sale.err, err); sale.err != nil {
 			return nil
 		}
 		victims = append(victims, leader)
@@ -91,17 +104,20 @@ func (x *sale) kill() (names []string) {
 		p.Stop()
 		names = append(names, p.Name)
 	}
-	x.request(client.Get(x.path+"/room?consistency=linearizable"), nil)
+
+	// A linearizable read succeeds only once there is a leader.
+	sale.request(client.Get(sale.path+"/room?consistency=linearizable"), nil)
 	return names
 }
 
 // blockSeats makes the final changes, and waits for each to reach everybody.
-func (x *sale) blockSeats() {
-	index := chart.NewIndex(bench.Stadium(x.Seats))
-	for seat, left := x.Seats-1, finalChanges; seat >= 0 && left > 0 && x.err == nil && x.outcome.wrongMaps == 0; seat-- {
-		if x.outcome.seats.Status(seat) == engine.SeatAvailable {
-			x.request(client.Post(x.path+"/seats", map[string]any{"action": "block", "seat_ids": []string{index.ID(uint32(seat))}}), nil)
-			x.compareMaps(x.connected)
+func (sale *sale) blockSeats() {
+	index := chart.NewIndex(bench.Stadium(sale.Seats))
+	healthy := func() bool { return sale.err == nil && sale.outcome.wrongMaps == 0 }
+	for seat, left := sale.Seats-1, finalChanges; seat >= 0 && left > 0 && healthy(); seat-- {
+		if sale.outcome.seats.Status(seat) == engine.SeatAvailable {
+			sale.request(client.Post(sale.path+"/seats", map[string]any{"action": "block", "seat_ids": []string{index.ID(uint32(seat))}}), nil)
+			sale.compareMaps(sale.connected)
 			left--
 		}
 	}

@@ -16,9 +16,9 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// The files people*.go run in a load process: a share of the crowd, which uses the public API over real sockets. The process reads
-// each [order] from its standard input, carries it out, and responds with a [tally]. It only records what people were told, and
-// checks.go judges that.
+// The files people*.go run in a load process of usher bench crowd. Such a process simulates a share of the crowd, which uses the
+// public API over real sockets. It reads each [order] from its standard input, carries it out, and responds with a [tally]. It only
+// records what people were told, and checks.go judges that.
 
 // maxWait is how long people wait for something that must happen, such as a response after a failover.
 const maxWait = 90 * time.Second
@@ -51,15 +51,15 @@ type share struct {
 	crowdPlan
 	recorder
 	protocol
-	ctx     context.Context // ends when they leave
+	ctx     context.Context // ends when the people leave
 	leave   context.CancelFunc
 	running sync.WaitGroup
 
 	tls     *tls.Config // nil: plain HTTP
 	chart   *chart.Index
-	people  []*person // by number
-	away    away
-	callers []httpConn // closed between steps, except after stepDial
+	people  []*person  // by number
+	away    away       // the people who wait without a connection
+	callers []httpConn // shared connections; closed between steps, except after stepDial
 	paced   int        // people of the whole crowd who have had their turn in stepKeepClaiming
 }
 
@@ -88,6 +88,7 @@ func newShare(ctx context.Context, plan crowdPlan) *share {
 	return s
 }
 
+// do carries out one order. The constants of type step say what each does.
 func (s *share) do(o order) error {
 	switch o.Step {
 	case stepDial:
@@ -140,7 +141,7 @@ func (s *share) do(o order) error {
 	return nil
 }
 
-// portion returns how many of the numbers below n belong to this process.
+// portion returns how many of the first n people belong to this process. People are dealt to the processes in turn.
 func (s *share) portion(n int) int { return (n - s.Process + s.Processes - 1) / s.Processes }
 
 // first returns this process's people among the first n of the crowd.
@@ -151,7 +152,8 @@ func (s *share) each(people []*person, do func(*person) error) error {
 	return s.eachOverHTTP(people, func(_ *httpConn, p *person) error { return do(p) })
 }
 
-// eachOverHTTP is like each, and also passes one of the shared connections, as a load balancer would use.
+// eachOverHTTP calls do for people, Callers at a time, and stops at the first error. Each call gets one of the shared connections,
+// like those that a load balancer keeps open.
 func (s *share) eachOverHTTP(people []*person, do func(*httpConn, *person) error) error {
 	var next atomic.Int64
 	callers, ctx := errgroup.WithContext(s.ctx)

@@ -14,6 +14,9 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 )
 
+// This file simulates the websocket of one person in usher bench crowd: connecting, reconnecting, and dispatching the frames that
+// arrive. A share is the set of people in this process, and its tally counts what happens to them.
+
 // browser is a person with a websocket. It follows the queue ticket, buys when it is admitted, and resumes all that after a
 // lost connection.
 type browser struct {
@@ -54,6 +57,7 @@ func (s *share) open(p *person, position int) {
 	})
 }
 
+// isAtFront reports whether the person is buying, or is among the first 1,000 in line.
 func (b *browser) isAtFront() bool { return b.isBuying() || b.position > 0 && b.position <= 1000 }
 
 // reconnectDelay spreads the clients of a lost server over time, with the JavaScript client's intervals.
@@ -122,6 +126,8 @@ func (b *browser) session() error {
 	b.ws = ws
 	b.greet()
 	b.mu.Unlock()
+
+	// The permanently connected people stay after paying.
 	for !b.Paid || b.No < s.Connected { // only this goroutine sets Paid
 		if err := b.receive(ws); err != nil {
 			s.record(func(t *tally) { t.Drops++ })
@@ -195,6 +201,7 @@ func (b *browser) resume() {
 	}
 }
 
+// onPosition handles a frame with the state of the person's queue ticket, and begins the purchase on admission.
 func (b *browser) onPosition(frame []byte) error {
 	if !b.isConnected() {
 		b.following = time.Now()

@@ -12,12 +12,16 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/tools/bench"
 )
 
+// This file simulates the buyers with which usher bench crowd measures the cost of claims alone. A share is the set of simulated
+// people in this process.
+
 // claimant is an admitted buyer who does nothing but claim, over a connection of its own.
 type claimant struct {
 	do        func(call) ([]byte, error)
 	admission string
 }
 
+// enter opens a connection for an admitted person, and fetches their admission token over it.
 func (s *share) enter(p *person, overWebsocket bool) error {
 	p.claimant = &claimant{}
 	if overWebsocket {
@@ -44,8 +48,10 @@ func (s *share) keepClaiming(perSecond, seconds int) error {
 	start := time.Now()
 	first := s.Connected + s.paced
 	s.paced += perSecond * seconds
-	return s.each(s.first(s.Connected + s.paced)[s.portion(first):], func(p *person) error {
-		cli.Sleep(s.ctx, time.Duration(p.No-first+1)*time.Second/time.Duration(perSecond)-time.Since(start))
+	claimants := s.first(s.Connected + s.paced)[s.portion(first):] // this process's people, from number first on
+	return s.each(claimants, func(p *person) error {
+		due := time.Duration(p.No-first+1) * time.Second / time.Duration(perSecond)
+		cli.Sleep(s.ctx, due-time.Since(start))
 		return s.claim(p)
 	})
 }
@@ -59,6 +65,7 @@ func (s *share) claim(p *person) error {
 	return err
 }
 
+// callAndWait sends a call over a websocket, and returns the body of its response. It skips other replies, unless they are errors.
 func callAndWait(ws *websocket.Conn, c call) ([]byte, error) {
 	send(ws, c.frame(callID))
 	if err := ws.SetReadDeadline(time.Now().Add(bench.CallTimeout)); err != nil {

@@ -21,11 +21,14 @@ import (
 	"github.com/usherhq/usher/raftfsm/syserr"
 )
 
-// sourceAddresses is how many loopback addresses a process connects from. One has about 28,000 ports for each server, and
-// the kernel's search for a free one slows down long before they run out.
+// This file holds the connections of the simulated people in usher bench crowd: a minimal HTTP/1.1 client, which costs less CPU
+// time than net/http, and websockets. A share is the set of people in this process.
+
+// sourceAddresses is how many loopback addresses a process connects from. Each address has about 28,000 ports for each server, and
+// the kernel's search for a free port slows down long before they run out.
 const sourceAddresses = 16
 
-// dial connects to a random server that listens, as a load balancer would.
+// dial connects to a random server, as a load balancer would. If that server refuses the connection, it tries the others.
 func (s *share) dial(servers []string, secure *tls.Config) (net.Conn, error) {
 	d := net.Dialer{
 		LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 1, byte(s.Process), byte(1+rand.IntN(sourceAddresses)))},
@@ -194,7 +197,8 @@ const (
 
 var writeBuffers sync.Pool
 
-// openSocket opens a websocket. Those at the front of the line show their ticket, for which a full server has websockets in reserve.
+// openSocket opens a websocket. People at the front of the line present their queue ticket, because a full server keeps some
+// websockets in reserve for them.
 func (s *share) openSocket(p *person, atFront bool) (*websocket.Conn, error) {
 	d := websocket.Dialer{
 		NetDialContext:   func(context.Context, string, string) (net.Conn, error) { return s.dial(s.Servers, s.tls) },

@@ -10,6 +10,9 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
+// This file defines the messages between usher bench crowd and its load processes, which simulate the people. The parent sends an
+// order, and each process responds with a tally of what its people did and were told.
+
 // step is what an order asks for.
 type step int
 
@@ -79,11 +82,11 @@ type personRecord struct {
 // Counts says what people have done.
 type Counts struct {
 	Joins           int64 `json:"joins"`
-	Connections     int64 `json:"connections"`    // those of single people, including reconnections
+	Connections     int64 `json:"connections"`    // opened by individual people, including reconnections
 	OneStepOpens    int64 `json:"one_step_opens"` // websockets whose first frame had all requests
 	Drops           int64 `json:"dropped_connections"`
 	PositionFetches int64 `json:"place_fetches"` // over HTTP
-	ChunkFetches    int64 `json:"chunk_fetches"` // those of them that read a chunk of the draw
+	ChunkFetches    int64 `json:"chunk_fetches"` // position fetches that read a chunk of the published draw
 	Polls           int64 `json:"polls"`
 	QueueFrames     int64 `json:"queue_frames"`
 	TopicFrames     int64 `json:"topic_frames"` // of settings and holders
@@ -98,7 +101,7 @@ type Counts struct {
 	Bytes           int64 `json:"bytes_sent"` // by the servers, without TCP and IP headers
 }
 
-// seatChange is a granted claim: the version of the seats that it made, and the node's time.
+// seatChange is a granted claim: the version of the seat map that it produced, and the node's time.
 type seatChange struct {
 	Version uint64
 	At      time.Time
@@ -114,12 +117,12 @@ type frameArrival struct {
 type tally struct {
 	Counts
 	Delays     []time.Duration // from each admission until its holder knew, if the holder was connected before it
-	AwayDelays []time.Duration // the same for the others
+	AwayDelays []time.Duration // the same for holders who had to connect first
 	Changes    []seatChange
 	Arrivals   []frameArrival
 	WrongMaps  int
 	Records    []personRecord
-	Error      string // the first
+	Error      string // the first error, if any
 }
 
 // Add adds the tally of another process or order.

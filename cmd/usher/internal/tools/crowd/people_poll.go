@@ -15,11 +15,15 @@ import (
 	"github.com/usherhq/usher/engine/progress"
 )
 
+// In usher bench crowd, most people wait without a connection. They poll the waiting room's progress document, which is the same
+// for everybody and says how far the line has advanced, and open a websocket only when their turn is near. This file simulates
+// them.
+
 // maxPollers is how many connections of a process poll during a sale.
 const maxPollers = 32
 
-// away has the people who wait without a connection. The process acts as their CDN: they all see each progress document
-// that it fetches, and only those fetches count as polls.
+// away holds the people who wait without a connection. The process acts as their CDN: they all see each progress document that it
+// fetches, and only those fetches count as polls.
 type away struct {
 	mu       sync.Mutex
 	people   []*person          // by drawn position
@@ -61,7 +65,7 @@ func (s *share) poll(c *httpConn) error {
 	return nil
 }
 
-// awaitLine polls until the document shows the line.
+// awaitLine polls until the progress document shows that the draw is over, and the line has formed.
 func (s *share) awaitLine() error {
 	c := &httpConn{share: s}
 	defer c.close()
@@ -78,6 +82,7 @@ func (s *share) awaitLine() error {
 
 // approach waits until the people whose turn is near, according to the progress document, have connected.
 func (s *share) approach() error {
+	// Polling removes people from the front of the list as it connects them.
 	before := s.away.people
 	if err := s.awaitLine(); err != nil {
 		return err

@@ -7,6 +7,11 @@ import (
 	"strings"
 )
 
+// In usher bench crowd, a draw gives everybody in the waiting room's lobby a position. This file lets the simulated people without
+// a websocket fetch theirs. They either ask with their queue ticket, or read it from the published draw, a table of positions that
+// is served in cacheable chunks.
+
+// unconnected returns this process's people who do not keep a websocket open.
 func (s *share) unconnected() []*person { return s.people[len(s.first(s.Connected)):] }
 
 // fetchPositions lets each of the people without a connection fetch their drawn position: from a chunk of the draw if the servers
@@ -40,7 +45,7 @@ func (s *share) readChunk(c *httpConn, p *person, drawID string) error {
 	for _, digit := range p.ticket[11:18] { // these base32 digits contain the ticket's number, which counts from 1
 		digits = digits<<5 | uint64(strings.IndexRune("0123456789abcdefghjkmnpqrstvwxyz", digit))
 	}
-	index := int(uint32(digits>>1) - 1)
+	index := int(uint32(digits>>1) - 1) // of the 35 bits, the number is the 32 before the last
 	chunk, err := c.do("", call{method: http.MethodGet, path: fmt.Sprintf("/v1/events/%s/room/draw/%s/%d", s.EventID, drawID, index/perChunk)})
 	if err != nil {
 		return err

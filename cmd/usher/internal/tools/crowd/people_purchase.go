@@ -10,8 +10,11 @@ import (
 	"github.com/usherhq/usher/cmd/internal/buyer"
 )
 
-// purchase is the state of a buyer, who picks a pair on the live map, claims it and pays, without time to think. One whose
-// admission has made a hold accepts that instead.
+// This file simulates the purchase of an admitted person in usher bench crowd. It is driven by the frames of the person's
+// websocket: the admission, the seat map, and the response to each call. The browser's mutex is held in all on… methods.
+
+// purchase is the state of a buyer, who picks a pair on the live map, claims it and pays, without time to think. If the buyer asked
+// for seats on joining and the admission has made a hold, called an offer, the buyer accepts that hold instead.
 type purchase struct {
 	buyer.Buyer
 	admission string // the token; "" while waiting
@@ -22,11 +25,14 @@ type purchase struct {
 
 func (b *browser) isBuying() bool { return b.admission != "" && !b.Paid && !b.share.Browsing }
 
+// onAdmission begins the purchase.
 func (b *browser) onAdmission(frame []byte) error {
 	b.admission = string(field(frame, `"admission_token":`))
 	if !b.isBuying() {
 		return nil
 	}
+
+	// Record how long the admission took to arrive. Its time follows from its expiry.
 	expires, err := time.Parse(time.RFC3339, string(field(frame, `"expires_at":`)))
 	if err != nil {
 		return err
@@ -39,6 +45,8 @@ func (b *browser) onAdmission(frame []byte) error {
 			t.AwayDelays = append(t.AwayDelays, time.Since(admitted))
 		}
 	})
+
+	// Accept the offer if there is one. Otherwise choose seats, which needs the live map.
 	b.holdID = string(field(frame, `"hold_id":`))
 	b.offered = b.holdID != ""
 	if b.offered != b.share.getsOffer(b.person) {
@@ -83,6 +91,7 @@ func (b *browser) start(c call) {
 	send(b.ws, c.frame(callID))
 }
 
+// onResponse handles the response to the pending call, which is a claim, an acceptance or the payment.
 func (b *browser) onResponse(status int, body []byte) (err error) {
 	s := b.share
 	switch {
@@ -99,13 +108,13 @@ func (b *browser) onResponse(status int, body []byte) (err error) {
 		return b.advance(buyer.Refused)
 	case status != http.StatusCreated && (status != http.StatusOK || !b.offered):
 		return b.pending.rejected(status, body)
-	case b.Seats == nil:
+	case b.Seats == nil: // the claim or the acceptance has succeeded
 		b.holdID, err = s.granted(b.person, body)
 		if err != nil {
 			return err
 		}
 		return b.advance(buyer.Held)
-	default:
+	default: // the payment has succeeded
 		b.Paid = true
 		b.pending = nil
 		s.record(func(t *tally) { t.Bookings++ })

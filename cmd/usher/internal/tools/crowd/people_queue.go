@@ -9,6 +9,9 @@ import (
 	"github.com/usherhq/usher/cmd/internal/buyer"
 )
 
+// This file lets the simulated people of usher bench crowd join the waiting room, and read their positions over HTTP. A person may
+// join with a request for seats. Their admission then holds such seats, which is called an offer.
+
 func (s *share) join(c *httpConn, p *person) error {
 	p.token = buyer.Token(s.Shop.KeyID, s.Shop.SigningKey, p.holder(), s.EventID)
 	position, err := c.do(p.token, call{method: http.MethodPost, path: "/v1/events/" + s.EventID + "/queue", body: s.joinBody(p)})
@@ -20,7 +23,7 @@ func (s *share) join(c *httpConn, p *person) error {
 	return nil
 }
 
-// joinBody has a request for the tickets that the person would otherwise claim, or none.
+// joinBody returns the body of a person's join. If the person has a request, it asks for the pair that they would otherwise claim.
 func (s *share) joinBody(p *person) string {
 	if !s.HasRequest(p.No) {
 		return `{"holder_id":"` + p.holder() + `"}`
@@ -33,7 +36,7 @@ func (s *share) joinBody(p *person) string {
 		p.holder(), buyer.ChildTicket, price)
 }
 
-// bidsTooLow reports whether the person's request, if any, rules out the prices of bench.RealSpec.
+// bidsTooLow reports whether the person is the one in 20 whose request names a maximum price that no seat meets.
 func (p *person) bidsTooLow() bool { return p.No%20 == 19 }
 
 func (s *share) getsOffer(p *person) bool { return s.HasRequest(p.No) && !p.bidsTooLow() }
@@ -47,6 +50,7 @@ func (s *share) fetchPosition(c *httpConn, p *person) ([]byte, error) {
 	return c.do(p.token, p.positionCall())
 }
 
+// recheck fetches a person's position again, and records it for the final checks.
 func (s *share) recheck(c *httpConn, p *person) error {
 	position, err := s.fetchPosition(c, p)
 	if b := p.browser.Load(); b != nil {
@@ -76,7 +80,7 @@ func field(text []byte, key string) []byte {
 	return value[:max(0, bytes.IndexAny(value, `",}`))]
 }
 
-// number is field for a number, and returns 0 if there is none.
+// number returns the number after a key in compact JSON, or 0 if there is none.
 func number(text []byte, key string) int {
 	n, _ := strconv.Atoi(string(field(text, key)))
 	return n

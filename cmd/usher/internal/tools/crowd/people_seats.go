@@ -15,9 +15,13 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
+// This file lets the simulated browsers of usher bench crowd follow the live seat map. A browser gets a snapshot and then deltas
+// over its websocket, and keeps its own copy. Buyers follow the map while they buy, and watchers all the time.
+
 // seatMap is a browser's own copy of the seats. Packed is nil before the first snapshot.
 type seatMap engine.SeatMap
 
+// apply replaces the map by a snapshot, or advances it by a delta.
 func (m *seatMap) apply(f transport.BinFrame) error {
 	if f.Delta == nil {
 		m.Epoch = hex.EncodeToString(f.Epoch[:])
@@ -41,6 +45,7 @@ func (m *seatMap) apply(f transport.BinFrame) error {
 
 func (b *browser) followsSeats() bool { return b.watcher || b.isBuying() && !b.offered }
 
+// seatsRequest returns the subscription to the seats. A browser that has a map resumes from its version.
 func (b *browser) seatsRequest() string {
 	since := ""
 	if b.seats.Packed != nil {
@@ -69,6 +74,8 @@ func (b *browser) onSeats(frame []byte) error {
 			t.Deltas++
 		}
 	})
+
+	// A buyer who was waiting for the map can claim now.
 	if !b.isBuying() || b.pending != nil {
 		return nil
 	}
@@ -98,6 +105,7 @@ func (s *share) timeMaps(n int) {
 	}
 }
 
+// compareMaps waits up to lag for the maps of the first n people to equal want, and counts those that still differ.
 func (s *share) compareMaps(n int, want []byte, lag time.Duration) error {
 	behind := slices.Clone(s.first(n))
 	_, err := bench.Settled(s.ctx, time.Now().Add(lag), func(context.Context) (int64, error) {

@@ -9,6 +9,9 @@ import (
 	"time"
 )
 
+// This file sends the subscriptions of a simulated browser in usher bench crowd. Like the buyers' real page, a browser follows its
+// queue ticket, the seats, and two further topics: the event's settings, and its holder's own state.
+
 // protocol says how a process's browsers subscribe. Once an older server rejects batches or priorities, all browsers stop sending
 // them, since that server's own page would never send them.
 type protocol struct {
@@ -21,7 +24,7 @@ func (p *person) authRequest() string {
 	return fmt.Sprintf(`{"id":%d,"auth":{"token":"%s"}}`, authID, p.token)
 }
 
-// topicRequest returns the subscription that has settingsID or holderID.
+// topicRequest returns the subscription to the settings if id is settingsID, and otherwise that to the holder.
 func (b *browser) topicRequest(id int) string {
 	if id == settingsID {
 		return fmt.Sprintf(`{"id":%d,"subscribe":{"event_id":"%s","topic":"settings"}}`, id, b.share.EventID)

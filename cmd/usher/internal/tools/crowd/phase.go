@@ -12,8 +12,11 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/tools/bench"
 )
 
-// phase is the measurement of a part of a sale. CPU times are in seconds, for all processes of a kind together, and include
-// whatever else these did meanwhile.
+// This file measures and prints the phases of usher bench crowd. A phase is a stretch of a sale, such as all joins, whose costs are
+// divided by a number of units, such as the joins. The load processes are those that simulate the people.
+
+// phase holds the measurements of one phase. CPU times are in seconds, for all processes of a kind together, and include whatever
+// else those processes did meanwhile.
 type phase struct {
 	Name       string  `json:"name"`
 	Unit       string  `json:"unit"`
@@ -55,7 +58,9 @@ func (x *sale) measure(name, unit string, units *int64, steps func()) (p phase) 
 	return p
 }
 
+// timed runs steps, and adds their duration, CPU times and counts to x.phases.
 func (x *sale) timed(name, unit string, units *int64, steps func()) phase {
+	// Collect and discard what the load processes have counted before the phase.
 	x.runStep(stepReport, 0)
 	if x.err != nil {
 		return phase{}

@@ -14,10 +14,15 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// maxSample bounds the polls that are timed, and the people without a connection who fetch their position again at the end.
+// This file holds the steps from which the scenarios of usher bench crowd are built. A step either calls the nodes as the shop, or
+// orders the load processes, which simulate the people, to do something.
+
+// maxSample bounds two samples: the polls that are timed, and the people without a connection who fetch their position again at the
+// end.
 const maxSample = 100_000
 
-// size is the size of a crowd.
+// size describes a crowd: its people, how many of them keep a websocket open, how many of those watch the seats, and the polls per
+// second.
 type size struct{ people, connected, watchers, polls int }
 
 // sale is one event with its crowd. After the first error its methods do nothing, so that a scenario reads as a list of steps.
@@ -37,6 +42,8 @@ type sale struct {
 // without one, everybody is admitted at once.
 func (s *site) newSale(ctx context.Context, crowd size, servers process.Tier, lobby bool) *sale {
 	s.events++
+
+	// Create the event. A lobby needs a sale that has not opened yet.
 	spec := bench.RealSpec(bench.Stadium(0))
 	spec.VenueID = venue
 	spec.ChartID = venue
@@ -52,6 +59,8 @@ func (s *site) newSale(ctx context.Context, crowd size, servers process.Tier, lo
 	if lobby {
 		x.setRoom("paused")
 	}
+
+	// Tell the load processes about the new crowd.
 	plan := crowdPlan{
 		Servers: servers.Addrs(), Shop: s.shop, EventID: event.EventID, Seats: s.Seats, People: crowd.people, Connected: crowd.connected,
 		Callers: max(1, s.Callers/len(s.loads.Tier)), Nodes: s.nodes.Addrs(), Browsing: !lobby,
@@ -74,6 +83,7 @@ func (s *site) admitAll(ctx context.Context, crowd size, servers process.Tier) *
 	return x
 }
 
+// try runs step, unless an earlier step has failed.
 func (x *sale) try(step func() error) {
 	if x.err == nil {
 		x.err = step()
@@ -192,7 +202,7 @@ func (x *sale) leave() {
 	})
 }
 
-// websockets returns how many are open, by the servers' own count.
+// websockets returns how many websockets are open, by the servers' own count.
 func (x *sale) websockets(ctx context.Context) (int64, error) {
 	return x.front().Metrics(ctx, "usher_live_connections")
 }

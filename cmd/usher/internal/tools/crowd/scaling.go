@@ -7,6 +7,9 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/tools/bench"
 )
 
+// This file is the scenario "scaling" of usher bench crowd. It shows whether a booking costs the nodes more when many more people
+// wait.
+
 // scale is how many times the large crowd is larger than the small one.
 const scale = 100
 
@@ -26,28 +29,33 @@ func (s *site) scaling(ctx context.Context) (bench.Report, error) {
 		name    string
 		divisor int
 	}{{"small crowd", scale}, {"large crowd", 1}, {"small crowd again", scale}} {
-		x := s.newSale(ctx, size{s.People / crowd.divisor, s.Connected / crowd.divisor, s.Watchers / crowd.divisor, s.Polls / crowd.divisor}, s.front(), true)
-		x.runStep(stepJoin, 0)
-		x.runStep(stepFollowTopics, 0)
-		x.runStep(stepConnect, 0)
-		x.draw()
-		x.runStep(stepAwaitLine, 0)
-		x.runStep(stepFetchPositions, 0)
-		x.runStep(stepApproach, 0)
-		x.runStep(stepWatch, x.watchers)
-		x.read(s.nodes.LiveMemory) // forces a garbage collection before the measurement
-		p := x.measure(crowd.name, "bookings", &x.tally.Bookings, func() {
-			x.open()
-			x.wait()
-			x.close()
+		// Bring the crowd into the waiting room, up to the moment before the first admission.
+		sale := s.newSale(ctx, size{s.People / crowd.divisor, s.Connected / crowd.divisor, s.Watchers / crowd.divisor, s.Polls / crowd.divisor}, s.front(), true)
+		sale.runStep(stepJoin, 0)
+		sale.runStep(stepFollowTopics, 0)
+		sale.runStep(stepConnect, 0)
+		sale.draw()
+		sale.runStep(stepAwaitLine, 0)
+		sale.runStep(stepFetchPositions, 0)
+		sale.runStep(stepApproach, 0)
+		sale.runStep(stepWatch, sale.watchers)
+		sale.read(s.nodes.LiveMemory) // forces a garbage collection before the measurement
+
+		// Measure the sale alone.
+		p := sale.measure(crowd.name, "bookings", &sale.tally.Bookings, func() {
+			sale.open()
+			sale.wait()
+			sale.close()
 		})
-		x.compareMaps(x.watchers)
-		x.recheck()
-		x.leave()
-		if x.err != nil {
-			return nil, x.err
+
+		// Check maps and positions, and send the crowd home.
+		sale.compareMaps(sale.watchers)
+		sale.recheck()
+		sale.leave()
+		if sale.err != nil {
+			return nil, sale.err
 		}
-		r.add(&x.outcome)
+		r.add(&sale.outcome)
 		r.Phases = append(r.Phases, p)
 		cost[i] = p.each(p.NodeCPU)
 	}

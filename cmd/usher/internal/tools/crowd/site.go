@@ -23,7 +23,7 @@ const venue = "bench" // also the chart's id
 // On loopback, the whole crowd counts as one address. The limits of each holder stay in force.
 const noAddressLimits = "--limit=address-calls=off,address-joins=off,address-holds=off,address-sockets=off"
 
-// site is a running installation with its load processes.
+// site is the installation that usher bench crowd measures: nodes and gateways, and the load processes that simulate the people.
 type site struct {
 	*Cmd
 	term *cli.Term
@@ -34,9 +34,10 @@ type site struct {
 	loads            loads
 	shop             access.Created
 	certificate      []byte // of the gateways, with --tls
-	events, profiles int    // so far
+	events, profiles int    // how many were created so far
 }
 
+// start starts the nodes, stores the chart, and then starts the gateways and enough load processes for all sockets.
 func (s *site) start(ctx context.Context, lab *process.Lab) (err error) {
 	s.self, err = os.Executable()
 	if err := cmp.Or(err, os.MkdirAll(s.dir, 0o700)); err != nil {

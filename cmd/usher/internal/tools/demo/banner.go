@@ -10,7 +10,8 @@ import (
 	"strings"
 )
 
-// This file has the strips at the top of the demo's pages, which lead from one to the other.
+// This file renders the banner at the top of usher demo's pages, which has a tab for each show and says what is simulated. The
+// engine panel, beside some pages, lets the visitor start a rush, which is a simulated on-sale, and break nodes.
 
 var pageBannerMarkup = template.Must(template.New("").Parse(`<link rel="stylesheet" href="/demo/banner.css">
   {{- if .Panel}}<link rel="stylesheet" href="/demo/panel.css"><script type="module" src="/demo/panel.js"></script>{{end}}
@@ -50,7 +51,8 @@ func (b banner) markup() template.HTML {
 	return template.HTML(out.String())
 }
 
-// banner returns the banner of the page with this query. The first show's tab leads to followed, the event of the panel.
+// banner returns the banner for the page with this query. followed is the event that the panel shows, to which the first show's tab
+// leads. quorum is false while the cluster cannot sell.
 func (sale *onSale) banner(query url.Values, followed string, quorum bool) banner {
 	home := sale.shows[0]
 	current := cmp.Or(query.Get("event"), home.id)
@@ -59,6 +61,8 @@ func (sale *onSale) banner(query url.Values, followed string, quorum bool) banne
 		b.OnSaleRoom = "/console/events/" + url.PathEscape(current) + "/onsale"
 		b.Panel = current == home.id || isRush(current)
 	}
+
+	// Add a tab for each show, by date, which keeps the visitor's language.
 	for _, s := range slices.SortedFunc(slices.Values(sale.shows), func(a, b *show) int { return a.days - b.days }) {
 		link := url.Values{"event": {s.id}}
 		if s == home {
@@ -72,6 +76,8 @@ func (sale *onSale) banner(query url.Values, followed string, quorum bool) banne
 			b.Note = s.note(sale.crowd)
 		}
 	}
+
+	// A rush and an outage have notes of their own.
 	if isRush(current) {
 		b.Note = "The crowd and all payments are simulated. The nodes and their faults are real."
 	}

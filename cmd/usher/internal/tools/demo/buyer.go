@@ -12,16 +12,19 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file simulates one everyday buyer of usher demo. Package buyer decides what the buyer does next, and the methods here carry
+// that out against the engine, and count it in the crowd's statistics.
+
 // How buyers behave.
 const (
 	asksBest  = 0.25 // share of buyers who ask for a section's best available seats instead of choosing
-	smallHall = 2000 // seats; up to this size nobody asks for the best, which a visitor may just have been shown
+	smallHall = 2000 // seats; up to this size nobody asks for the best, so that they stay for the visitor
 	family    = 3    // people; a party of this size or more has a child
 	shopTTL   = 60 * time.Second
 	leaveTTL  = 20 * time.Second // for abandoned holds; short, so that a visitor can watch them expire
 )
 
-// habits are those of all buyers in the demo. Most come in pairs.
+// habits describes all everyday buyers of the demo. Most come in pairs.
 var habits = buyer.Habits{
 	Parties: []uint8{1, 1, 2, 2, 2, 2, 2, 3, 3, 4, 4, 4, 5, 6},
 	Tries:   3, Releases: 0.14, Abandons: 0.12,
@@ -83,6 +86,7 @@ func (b *shopper) accept(ctx context.Context) (_ buyer.Outcome, err error) {
 
 // claim looks at the map, and tries once to get seats.
 func (b *shopper) claim(ctx context.Context) (buyer.Outcome, error) {
+	// Choose seats. Boxes and wheelchair places are left to visitors.
 	m, err := b.show.look(ctx)
 	if err != nil {
 		return buyer.Done, err
@@ -142,7 +146,7 @@ func (b *shopper) request(m *engine.SeatMap, seats []int) engine.HoldRequest {
 	return r
 }
 
-// closeGap moves the seats by one if they would leave a single free seat beside them, as the orphan rule asks.
+// closeGap shifts the seats by one if they would leave a single free seat beside them, which the engine's orphan rule would refuse.
 func closeGap(m *engine.SeatMap, seats []int) []int {
 	from, to := m.Chart.RowRange(uint32(seats[0]))
 	free := func(i int) bool { return i >= int(from) && i < int(to) && m.Status(i) == engine.SeatAvailable }

@@ -2,8 +2,8 @@ package demo
 
 import "github.com/usherhq/usher/engine/chart"
 
-// The files chart_*.go draw the two venues: [stadiumChart] and [theatreChart]. Both use the units of an automatic layout, in
-// which neighbouring seats are chart.SeatPitch apart.
+// The files chart_*.go draw the two venues of usher demo: [stadiumChart] and [theatreChart]. This file holds the helpers that both
+// use. Their coordinates are in the units of an automatic layout, in which neighbouring seats are chart.SeatPitch apart.
 
 // putSeat gives a seat its position.
 func putSeat(s *chart.Seat, at chart.Point) {

@@ -6,10 +6,11 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// ring is the front of a stadium's stands: a rectangle with round corners about the origin.
+// ring is the geometry with which usher demo lays out its stadium. It describes the front edge of the stands: a rectangle with
+// round corners, centred on the origin. Each row of seats runs parallel to that edge.
 //
-// A place on it is given by s, the distance along the front, clockwise from the middle of the lower side, and by d, the
-// distance behind the front. Places with the same s lie on a line that is perpendicular to all rows, like an aisle.
+// A position in the stands is given by s, the distance along the front, clockwise from the middle of the lower side, and by d, the
+// distance behind the front. Positions with the same s lie on a straight path that is perpendicular to all rows, like an aisle.
 type ring struct {
 	long, short float64 // lengths of the straight sides
 	radius      float64 // of the corners
@@ -43,8 +44,8 @@ func (r ring) length(i int, d float64) float64 {
 // around returns the length of a whole row at the distance d.
 func (r ring) around(d float64) float64 { return 2*r.long + 2*r.short + 2*math.Pi*(r.radius+d) }
 
-// find returns the piece on which a row at the distance d has the given length, and which share of the piece lies before.
-// laps counts the whole rounds before that, and is negative for a negative length.
+// find walks the given length along the row at the distance d, and returns where it ends: after how many whole laps, on which piece
+// i of legs, and at what share of that piece. laps is negative for a negative length.
 func (r ring) find(length, d float64) (laps float64, i int, share float64) {
 	laps = math.Floor(length / r.around(d))
 	length -= laps * r.around(d)
@@ -54,7 +55,8 @@ func (r ring) find(length, d float64) (laps float64, i int, share float64) {
 	return laps, i, length / r.length(i, d)
 }
 
-// project converts a length along the row at the distance from to the length along the row at the distance to.
+// project follows an aisle from one row to another. It converts a length along the row at the distance from into the length along
+// the row at the distance to.
 func (r ring) project(length, from, to float64) float64 {
 	laps, i, share := r.find(length, from)
 	length = laps*r.around(to) + share*r.length(i, to)
@@ -77,6 +79,8 @@ func (r ring) point(length, d float64) chart.Point {
 	y := r.short / 2
 	// The ring is the set of points at the distance radius + d from this rectangle. A corner piece begins and ends at one vertex.
 	path := [...]chart.Point{{X: 0, Y: y}, {X: -x, Y: y}, {X: -x, Y: y}, {X: -x, Y: -y}, {X: -x, Y: -y}, {X: x, Y: -y}, {X: x, Y: -y}, {X: x, Y: y}, {X: x, Y: y}, {X: 0, Y: y}}
+
+	// Move outwards from the rectangle. The direction turns by a quarter circle along each corner.
 	quarters := float64(i / 2)
 	if legs[i] == corner {
 		quarters += share

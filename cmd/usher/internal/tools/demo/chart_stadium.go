@@ -12,6 +12,10 @@ import (
 	"github.com/usherhq/usher/transport/charts/sample"
 )
 
+// This file gives the sample stadium of usher demo its coordinates. The stands form a ring around a football pitch (chart_ring.go
+// has the geometry). Aisles cut the ring into wedges, and each wedge holds one or two blocks of seats. ring.project converts a
+// distance along one row to the distance at which the same aisle crosses another row.
+
 // The stadium's price categories.
 const (
 	categoryClub     = "premium"
@@ -37,7 +41,7 @@ type block struct {
 	depths []float64
 }
 
-// wedge is the part of the stands between two aisles. Its blocks stand one behind another.
+// wedge is the slice of the stands between two aisles. Its blocks stand one behind another.
 type wedge struct {
 	blocks   []block
 	from, to float64 // distances along the front of the stands: see ring
@@ -58,6 +62,8 @@ func stadiumChart() (*chart.Chart, error) {
 		{Name: categoryCorner, DisplayName: "Corner", Color: "#56b4e9"},
 		{Name: categoryEnd, DisplayName: "Behind the goal", Color: "#1fa38f"},
 	}
+
+	// Size the ring so that all wedges fit, and lay out their seats.
 	stands := standsOf(c)
 	wedges := stands.wedges()
 	front, pitch := fit(wedges)
@@ -87,7 +93,7 @@ func categoryAt(middle chart.Point, pitch float64) string {
 	return categoryCorner
 }
 
-// stands has the sections by name.
+// stands maps the name of each section to the section.
 type stands map[string]*chart.Section
 
 func standsOf(c *chart.Chart) stands {
@@ -130,6 +136,7 @@ func (s stands) block(name string, behind int) block {
 
 // wedges returns all wedges, clockwise from the middle of the west stand.
 func (s stands) wedges() (all []wedge) {
+	// The club sections are an upper tier, behind sectors 3 to 7.
 	upper := map[int]block{
 		3: s.block("west-VIP_BR", 2), 4: s.block("west-VIP_AR", 2), 5: s.block("west-VIP_B", 8), 6: s.block("west-VIP_AL", 2), 7: s.block("west-VIP_BL", 2),
 	}
@@ -165,6 +172,8 @@ func fit(wedges []wedge) (front ring, pitch float64) {
 		}
 		return s <= start+front.around(0)
 	}
+
+	// Find the shortest pitch that fits by bisection, and arrange the wedges for it.
 	small := 1000.0
 	large := 10_000.0
 	for large-small > 0.1 {
@@ -195,6 +204,8 @@ func (b block) layOut(front ring, from, to float64, category string) chart.Drawi
 	if strings.HasPrefix(b.Name, "west-VIP_") || slices.Contains([]string{"west-4", "west-5", "west-6"}, b.Name) {
 		category = categoryClub
 	}
+
+	// Fill each row from both aisles, so that a short row gets its gap in the middle.
 	for i, d := range b.depths {
 		seats := b.Rows[i].Seats
 		left := front.project(from, 0, d) + aisle/2
@@ -209,6 +220,8 @@ func (b block) layOut(front ring, from, to float64, category string) chart.Drawi
 			seats[k].Category = category
 		}
 	}
+
+	// The outline follows the first and the last row. In a corner, it needs several segments.
 	edge := func(d float64) func(float64) chart.Point {
 		left := front.project(from, 0, d) + aisle/2 - margin
 		right := front.project(to, 0, d) - aisle/2 + margin

@@ -8,6 +8,8 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
+// This file builds the seat map of usher demo's theatre.
+
 // The theatre's price categories.
 const (
 	categoryFrontStalls = "front-stalls"
@@ -44,8 +46,10 @@ func theatreChart() *chart.Chart {
 		},
 	}
 	addStalls(c)
+
+	// Three boxes stand on each side of the stalls.
 	for i, name := range []string{"A", "B", "C", "D", "E", "F"} {
-		side := float64(i/3*2 - 1)
+		side := float64(i/3*2 - 1) // -1 for the left, 1 for the right
 		addBox(c, name, chart.Point{X: side * (184 + 16*float64(i%3)), Y: 44 + 56*float64(i%3)})
 	}
 	addBalcony(c)
@@ -68,7 +72,7 @@ func arcRow(section, name, category string, radius float64, lengths []float64) c
 	return row
 }
 
-// centred returns the lengths of n seats side by side around middle.
+// centred returns the positions along a row of n adjacent seats, centred on middle.
 func centred(n int, middle float64) (lengths []float64) {
 	for k := range n {
 		lengths = append(lengths, middle+chart.SeatPitch*(float64(k)-float64(n-1)/2))
@@ -107,7 +111,7 @@ func addStalls(c *chart.Chart) {
 		stallsRadius, chart.SeatPitch*(firstWidth-1)/2, stallsRadius+rowSpacing*float64(last), chart.SeatPitch*float64(firstWidth+last-1)/2))
 }
 
-// addBox adds a box of four chairs in two lines.
+// addBox adds a box of four chairs, two by two.
 func addBox(c *chart.Chart, name string, at chart.Point) {
 	box := chart.Section{Name: "box-" + name, DisplayName: "Box " + name, Rows: []chart.Row{{Name: name, Kind: chart.RowBox, Whole: true, Seats: make([]chart.Seat, 4)}}}
 	corners := []chart.Point{{X: -1, Y: -1}, {X: 1, Y: -1}, {X: 1, Y: 1}, {X: -1, Y: 1}}
@@ -121,7 +125,7 @@ func addBox(c *chart.Chart, name string, at chart.Point) {
 	c.Drawings = append(c.Drawings, chart.Drawing{Kind: chart.DrawRect, Role: chart.RoleSection, Section: box.Name, X: &at.X, Y: &at.Y, Width: side, Height: side, CornerRadius: 8})
 }
 
-// addBalcony adds rows in three parts, with two aisles. The ends of the last row are behind pillars.
+// addBalcony adds rows of three blocks, with two aisles. The ends of the last row are behind pillars.
 func addBalcony(c *chart.Chart) {
 	const names, middle, wing, gangway = "ABCDE", 18, 9, 12.0
 	const wingAt = chart.SeatPitch*(middle+wing)/2 + gangway

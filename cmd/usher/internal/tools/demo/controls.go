@@ -11,8 +11,12 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/tools/demo/rush"
 )
 
+// This file implements the buttons of usher demo's engine panel. A rush is a simulated on-sale with a huge crowd. An audit compares
+// what its buyers were told with every replica. The meter samples one event for the panel's plots.
+
 const (
-	// visitorLobby gives a visitor time to join the line before the draw. scriptLobby is for --rush, and for a rush without a line.
+	// visitorLobby is the time until a rush's sale opens, which lets a visitor join the line before the draw. scriptLobby is that
+	// time for --rush, and for a rush without a waiting room.
 	visitorLobby = 12 * time.Second
 	scriptLobby  = 5 * time.Second
 	// progressEvery is how often a rush prints a line on the terminal.
@@ -38,9 +42,9 @@ type controls struct {
 	mu       sync.Mutex
 	closed   bool
 	rush     *rush.Rush   // nil: there is none
-	audited  *rush.Audit  // the latest of rush, or nil
-	earlier  []rush.State // see panelState
-	failover *failover    // never modified; nil: there was none
+	audited  *rush.Audit  // the latest audit of rush, or nil
+	earlier  []rush.State // the last sold-out rushes, one with a waiting room and one without
+	failover *failover    // the latest loss of a leader, or nil; replaced, never modified
 }
 
 func newControls(ctx context.Context, nodes *cluster.Cluster, m *messages, hall *demoHall, homeEvent string) (*controls, error) {
@@ -54,7 +58,7 @@ func newControls(ctx context.Context, nodes *cluster.Cluster, m *messages, hall 
 	return c, nil
 }
 
-// follow turns the panel to an event.
+// follow makes the panel show an event, and sends clients to a node that does not lead the event's group.
 func (c *controls) follow(w watched) {
 	c.cluster.PreferFollower(w.group)
 	c.meter.follow(w)
@@ -163,7 +167,7 @@ func (c *controls) endRush(ctx context.Context) error {
 	return r.EndSale(ctx)
 }
 
-// keepForComparison adds a rush that has sold out to earlier, in place of the last one of its kind. The caller holds mu.
+// keepForComparison adds a rush that has sold out to c.earlier, replacing the last rush of its kind. The caller holds mu.
 func (c *controls) keepForComparison(ended rush.State) {
 	if ended.Phase == rush.SoldOut {
 		c.earlier = slices.DeleteFunc(c.earlier, func(s rush.State) bool { return s.WaitingRoom == ended.WaitingRoom })
@@ -171,7 +175,7 @@ func (c *controls) keepForComparison(ended rush.State) {
 	}
 }
 
-// auditNow audits the current rush. With plant, it first adds false sales to the buyers' record.
+// auditNow audits the current rush. With plant, it first adds false sales to the buyers' record, to show that an audit can fail.
 func (c *controls) auditNow(ctx context.Context, plant bool) error {
 	c.mu.Lock()
 	r := c.rush

@@ -9,6 +9,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file implements the buttons of usher demo's panel that kill a node, cut it off from the network, and bring it back.
+
 // leaderName stands for the id of the node that leads the group of the panel's event.
 const leaderName = "leader"
 
@@ -17,7 +19,7 @@ var errNoLeader = errors.New("no node leads at the moment")
 // fault is a way to break a node.
 type fault struct {
 	inject func(c *cluster.Cluster, id string) error
-	past   string // for the terminal
+	past   string // completes "node-1 was …" on the terminal
 }
 
 var (
@@ -37,6 +39,7 @@ func (c *controls) breakNode(id string, f fault) (string, error) {
 		id = leader.ID
 	}
 
+	// Break the node, and tell the visitor what that means.
 	lostAt := time.Now()
 	if err := f.inject(c.cluster, id); err != nil {
 		return "", err

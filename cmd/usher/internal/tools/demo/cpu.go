@@ -13,7 +13,7 @@ const (
 	minPace  = 0.02
 )
 
-// cpuUse measures the process's CPU time, and sets the pace of the buyers.
+// cpuUse measures the process's CPU time, and derives the pace of the simulated buyers from it.
 type cpuUse struct {
 	begun   time.Time
 	used    time.Duration // CPU time at begun
@@ -38,6 +38,8 @@ func (b *cpuUse) measure() float64 {
 	b.last = now
 	b.lastCPU = cpu
 	b.cores += 0.3 * (cores - b.cores)
+
+	// Slow down quickly above the limit, and recover slowly near it.
 	switch {
 	case b.cores > maxCores:
 		b.pace = max(minPace, b.pace*0.7)

@@ -16,6 +16,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file runs the everyday buyers of usher demo, who keep the shows alive between the rushes that a visitor starts. It lets
+// buyers arrive at random, spreads them over the shows, and counts what they do. buyer.go simulates one visit.
+
 const (
 	maxBuyers = 4096 // in the shop at once
 	// Once the share returnsFrom of the seats is sold, each new buyer may cancel an earlier booking, so that the demo can run for
@@ -33,7 +36,7 @@ type crowd struct {
 	rate   float64 // buyers per second, on average
 	begun  time.Time
 	limit  *rate.Limiter // limits all writes of the crowd
-	pace   atomic.Uint64 // float64 bits, 0…1: see cpuUse
+	pace   atomic.Uint64 // the bits of a float64, 0…1: the share of rate that the CPU can afford
 	busy   chan struct{} // a semaphore for the buyers in the shop
 	wg     sync.WaitGroup
 	// onClaim is called with the response to each claim. Set it before run.
@@ -81,6 +84,8 @@ func (c *crowd) currentPace() float64 { return math.Float64frombits(c.pace.Load(
 // run lets buyers in until ctx ends, and waits for the last to leave.
 func (c *crowd) run(ctx context.Context) {
 	defer c.wg.Wait()
+
+	// Prepare each show.
 	for i, s := range c.shows {
 		m, err := s.look(ctx)
 		if err != nil {
@@ -93,6 +98,8 @@ func (c *crowd) run(ctx context.Context) {
 			return
 		}
 	}
+
+	// Start a goroutine for each buyer who arrives.
 	rng := rand.New(rand.NewPCG(rand.Uint64(), 1))
 	for next := time.Now(); ; {
 		next = c.nextArrival(rng, next, time.Now())
@@ -110,7 +117,7 @@ func (c *crowd) run(ctx context.Context) {
 	}
 }
 
-// startRegulars starts the buyers that a show has of its own: the people in its waiting room, or on its waiting list.
+// startRegulars starts the buyers who belong to one show: the people in its waiting room, or on its waiting list.
 func (c *crowd) startRegulars(ctx context.Context, no int) error {
 	switch s := c.shows[no]; {
 	case s.gated:

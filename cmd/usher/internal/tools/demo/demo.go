@@ -1,9 +1,10 @@
 // Package demo is usher demo: a cluster of three nodes in this process, a stadium and a theatre on sale, and an engine panel on which a
 // visitor starts a rush, breaks nodes and audits the result. Package cluster has the nodes, and package rush the crowd and its audit.
 //
-// Begin with [Cmd.Run]. controls.go is what the panel's buttons do, meter.go what it plots, and script.go presses the buttons for --rush.
-// Between rushes, a few everyday buyers keep the shows alive: crowd.go lets them in, buyer.go has one visit, and soldout.go the
-// sold-out night. chart_*.go draw the venues, run.go has the theatre's season, and inbox.go shows the mail.
+// Begin with [Cmd.Run]. A rush is a simulated on-sale with a huge crowd. controls.go implements the panel's buttons, meter.go
+// samples its plots, and script.go presses the buttons for --rush. Between rushes, a few everyday buyers keep the shows alive:
+// crowd.go lets them in, buyer.go simulates one visit, and soldout.go the sold-out night. chart_*.go draw the venues, run.go sets
+// up the theatre's season, and inbox.go shows the mail.
 package demo
 
 import (
@@ -33,7 +34,8 @@ import (
 const (
 	demoListen   = "127.0.0.1:8080"
 	startTimeout = 2 * time.Minute
-	// sandboxPayments has room for the payments of about two rushes. The sandbox can still refund those that it has forgotten.
+	// sandboxPayments is how many payments the sandbox remembers: those of about two rushes. It can still refund those that it has
+	// forgotten.
 	sandboxPayments = 1 << 15
 )
 
@@ -129,7 +131,7 @@ type demo struct {
 	result    *rushResult // of --rush; nil without it
 }
 
-// onSale is what there is once the shows are on sale.
+// onSale holds the state of the demo that exists only once the shows are on sale.
 type onSale struct {
 	shows    []*show
 	crowd    *crowd // nil without buyers
@@ -166,7 +168,7 @@ func (d *demo) openCluster(dir string, t *cli.Term) (err error) {
 				Page:    pages{web.HandlerWithBanner(d.pageBanner).(buyersPage), sent},
 				Console: console.HandlerWithBanner(d.consoleBanner),
 				Checkup: d.checkup(n, nodeDir),
-				SignIn:  transport.SignIn{URL: url[:len(url)-1]},
+				SignIn:  transport.SignIn{URL: url[:len(url)-1]}, // without the final slash
 			}
 		},
 	})
@@ -198,6 +200,8 @@ func (d *demo) run(interrupted context.Context) error {
 	if d.operators != nil {
 		running.Go(func() error { return d.cluster.Serve(serving, d.operators, d.cluster.OpsHandler()) })
 	}
+
+	// An interrupt stops the selling first. The listeners close only after that.
 	running.Go(func() error {
 		defer stopServing()
 		selling, stopSelling := context.WithCancel(ctx)
@@ -225,6 +229,7 @@ func (d *demo) sellShows(ctx context.Context) error {
 	d.onSale.Store(sale)
 	d.messages.welcome(d)
 
+	// Start the panel's meter and the everyday buyers.
 	var background sync.WaitGroup
 	defer background.Wait()
 	defer sale.controls.close()

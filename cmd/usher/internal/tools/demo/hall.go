@@ -11,6 +11,8 @@ import (
 	"github.com/usherhq/usher/engine/venue"
 )
 
+// This file defines the venues of usher demo, with their prices and their programmes of shows.
+
 // demoHall is a venue of the demo with its programme: the stadium, the theatre, or a chart of the user's.
 type demoHall struct {
 	what      string        // its description in messages, such as "A stadium"
@@ -57,7 +59,7 @@ func (c *Cmd) halls(t *cli.Term) ([]*demoHall, error) {
 	return []*demoHall{h}, nil
 }
 
-// storeProfile keeps the profile of an earlier run, which a visitor may have edited.
+// storeProfile stores the venue's profile, unless an earlier run has left one, which a visitor may have edited.
 func (h *demoHall) storeProfile(ctx context.Context, e *engine.Engine) error {
 	if stored, err := e.VenueProfile(ctx, h.venue); err != nil || stored.Name != "" {
 		return err

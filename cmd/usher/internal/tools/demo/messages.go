@@ -14,7 +14,8 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/tools/demo/rush"
 )
 
-// messages prints what there is to try, and what happens in a rush. Its methods are safe for concurrent use.
+// messages prints usher demo's text on the terminal: what there is to try, and the progress of a rush, which is a simulated
+// on-sale. Its methods are safe for concurrent use.
 type messages struct {
 	mu sync.Mutex
 	w  io.Writer // it remembers its first error

@@ -15,6 +15,10 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file samples the numbers that usher demo's engine panel plots: claims per second, their latency, the people in the waiting
+// room, and how far each replica lags. The panel follows one event: that of the current rush, a simulated on-sale, or else the
+// first show.
+
 const (
 	// sampleEvery is shorter than a failover, so that the plots show its gap.
 	sampleEvery = 200 * time.Millisecond
@@ -28,7 +32,7 @@ type watched struct {
 	rush    *rush.Rush // nil for the first show
 }
 
-// inside returns how many people are in the shop of an event without a waiting room. It counts only those of a rush.
+// inside returns how many people are in the shop of an event without a waiting room. It counts only the crowd of a rush.
 func (w watched) inside() int {
 	if w.rush == nil {
 		return 0
@@ -153,7 +157,8 @@ func entriesBehind(nodes []cluster.Status) []uint64 {
 	return behind
 }
 
-// add completes a sample of event with the claims since the last one, and keeps it.
+// add completes a sample with the claims since the previous sample, and stores it. It drops the sample if the meter has just been
+// turned to another event.
 func (m *meter) add(event watched, s measurement) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

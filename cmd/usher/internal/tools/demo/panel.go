@@ -16,7 +16,8 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/server"
 )
 
-// This file serves the engine panel. Its routes belong to the demo and not to a node, so they respond whichever nodes are down.
+// This file serves the engine panel of usher demo, on which a visitor starts a simulated on-sale (a rush), breaks nodes and audits
+// the result. Its routes belong to the demo and not to a node, so they respond whichever nodes are down.
 
 const (
 	panelPath = "/demo/"
@@ -24,7 +25,7 @@ const (
 	controlTimeout = 30 * time.Second
 )
 
-// dist has the build of transport/console/app/src/demo. `.ci/run generate` makes it.
+// dist holds the build of transport/console/app/src/demo. `.ci/run generate` makes it.
 //
 //go:embed dist
 var dist embed.FS
@@ -118,10 +119,11 @@ func (d *demo) serveControl(w http.ResponseWriter, r *http.Request, do func(cont
 		writeMessage(w, http.StatusConflict, err)
 		return
 	}
-	writeJSON(w, http.StatusOK, sale.controls.state(math.MaxInt64))
+	writeJSON(w, http.StatusOK, sale.controls.state(math.MaxInt64)) // without samples, since none is that late
 }
 
-// writeMessage responds with an error as a sentence for the visitor.
+// writeMessage responds with an error as a sentence for the visitor. It capitalizes the sentence, unless that begins with a node's
+// id.
 func writeMessage(w http.ResponseWriter, status int, err error) {
 	text := strings.TrimPrefix(err.Error(), "usher: ")
 	if !strings.HasPrefix(text, "node-") && !strings.HasPrefix(text, "replica-") {

@@ -5,7 +5,8 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/tools/demo/rush"
 )
 
-// This file defines what the engine panel reads. transport/console/app/src/demo/state.ts has the same types for the browser.
+// This file defines the state that usher demo's engine panel shows: the nodes, the plots, and the current rush, which is a
+// simulated on-sale. transport/console/app/src/demo/state.ts has the same types for the browser.
 
 // panelState is the response of GET /demo/state, and of every control.
 type panelState struct {
@@ -19,7 +20,8 @@ type panelState struct {
 	Samples []measurement `json:"samples"`
 	// Rush is nil before the first rush, and after a reset.
 	Rush *rush.State `json:"rush"`
-	// Earlier has the last rush that sold out with a waiting room, and the last one without, for comparison. Rush is not in it.
+	// Earlier holds the last rush that sold out with a waiting room, and the last one without, for comparison. It never includes
+	// Rush.
 	Earlier []rush.State `json:"earlier"`
 	// Failover is nil until a leader has been stopped or cut off.
 	Failover *failover `json:"failover"`
@@ -47,7 +49,7 @@ type measurement struct {
 	P99    *float64 `json:"p99_ms"`
 	InLine int      `json:"in_line"` // people in the lobby or the queue
 	Inside int      `json:"inside"`  // people who may claim seats
-	// Behind is how many log entries each node has applied fewer than the most advanced one, in the order of Nodes.
+	// Behind is how many log entries each node lags behind the most advanced node, in the order of Nodes.
 	Behind []uint64 `json:"behind"`
 }
 

@@ -11,7 +11,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// Payments end in different ways, to show all results of a checkout.
+// The simulated buyers of usher demo pay with the sandbox provider. Some payments are declined and some are slow, so that a visitor
+// sees all outcomes of a checkout.
 const (
 	declineShare = 0.05 // share of payments that are declined
 	slowShare    = 0.1  // share that takes from slowFrom to slowTo; the seats stay held meanwhile

@@ -11,6 +11,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file fills some of usher demo's shows with bookings at the start, so that they look partly or wholly sold.
+
 // buyerPrefix begins the holder ids of simulated buyers. The demo gives back only their tickets, never a visitor's.
 const buyerPrefix = "buyer-"
 
@@ -24,7 +26,8 @@ func presell(ctx context.Context, e *engine.Engine, m *engine.SeatMap, share flo
 	rng := rand.New(rand.NewPCG(rand.Uint64(), 1))
 	var items []engine.ImportItem
 	for _, party := range freeParties(rng, m) {
-		if share >= 1 || rng.Float64() < share && areOrdinary(m, party) {
+		sellsAll := share >= 1
+		if sellsAll || rng.Float64() < share && areOrdinary(m, party) {
 			name := buyerName(rng)
 			items = append(items, engine.ImportItem{EventID: m.EventID, SeatIDs: buyer.SeatIDs(m.Chart, party), HolderID: name, OrderDetails: engine.OrderDetails{OrderReference: name}})
 		}
@@ -44,6 +47,7 @@ func presell(ctx context.Context, e *engine.Engine, m *engine.SeatMap, share flo
 // freeParties divides all free seats into parties who sit side by side. A row that is sold whole is one party.
 func freeParties(rng *rand.Rand, m *engine.SeatMap) (parties [][]int) {
 	for i := 0; i < m.Seats; i++ {
+		// A party ends at its random size, at the end of the row, or before a seat that is taken.
 		_, end := m.Chart.RowRange(uint32(i))
 		if !m.Chart.SoldWhole(uint32(i)) {
 			end = min(end, uint32(i+int(habits.New(rng).Party)))
@@ -54,7 +58,7 @@ func freeParties(rng *rand.Rand, m *engine.SeatMap) (parties [][]int) {
 		}
 		if party != nil {
 			parties = append(parties, party)
-			i--
+			i-- // seat i is not in the party, so undo the outer loop's step past it
 		}
 	}
 	return parties

@@ -12,14 +12,17 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file simulates the people in the waiting room of usher demo's queue show. Every second, some people join, and those who have
+// been admitted go to the shop. A visitor can stand in line among them.
+
 const (
 	roomOpensIn  = 75 * time.Second // after the start of the demo
 	roomFans     = 180              // people who come before it opens: two minutes of admissions, so a visitor gets a turn
 	roomLate     = 1.5              // people who come each second after that
-	roomInside   = 60
-	roomPerMin   = 90
-	roomNeverUse = 0.08 // share of admitted people who never enter the shop
-	roomRequests = 0.7  // share of people who say which seats they want
+	roomInside   = 60               // people who may shop at once
+	roomPerMin   = 90               // admissions a minute
+	roomNeverUse = 0.08             // share of admitted people who never enter the shop
+	roomRequests = 0.7              // share of people who say which seats they want
 	// roomLine is how many simulated people wait at most, so that somebody who joins the line to
 	// try it is not too far behind.
 	roomLine = 4000
@@ -68,6 +71,7 @@ func (l *demoLine) run(ctx context.Context) {
 
 // join lets the people join who have come since the last call.
 func (l *demoLine) join(ctx context.Context) error {
+	// Take the whole people who are due, as far as the line has room, and keep the fraction for the next call.
 	n := min(int(l.dueToJoin), max(roomLine-len(l.names), 0))
 	l.dueToJoin -= float64(int(l.dueToJoin))
 	if n == 0 {
@@ -89,6 +93,8 @@ func (l *demoLine) join(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
+	// Remember each ticket's holder until their admission.
 	line, err := l.line(ctx)
 	if err != nil {
 		return err

@@ -9,9 +9,12 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// runSpec is the rest of a show's series. Simulated buyers leave those nights to visitors.
+// This file sets up the theatre's season in usher demo: further nights in the same series as its first show, and a package, or
+// season ticket, with one night of each play.
+
+// runSpec describes the nights that follow a show in its series. Simulated buyers leave those nights to visitors.
 type runSpec struct {
-	series string     // also the name of its package, which has the first night of each play
+	series string     // also the name of the package
 	title  string     // of the package
 	nights []showSpec // their days count from the show's date
 }
@@ -25,7 +28,7 @@ var chekhovSeason = runSpec{series: "chekhov", title: "Chekhov season", nights: 
 	{name: "Three Sisters", days: 28, time: "20:15"},
 }}
 
-// packagePercent is what a package costs, of the price of its nights.
+// packagePercent is a package's price, as a percentage of what its nights cost separately.
 const packagePercent = 80
 
 // openRun puts the nights after the first on sale, and their package.
@@ -46,6 +49,8 @@ func (h *demoHall) openRun(ctx context.Context, e *engine.Engine, run *runSpec, 
 	if err := opening.Wait(); err != nil {
 		return err
 	}
+
+	// The package consists of the first show, and the nights of the other plays.
 	ids := []string{first.EventID}
 	for i, b := range run.nights {
 		if b.name != run.nights[0].name {
@@ -56,7 +61,7 @@ func (h *demoHall) openRun(ctx context.Context, e *engine.Engine, run *runSpec, 
 	if stored, err := e.Packages(ctx, first.EventID); err != nil || len(stored.Items) > 0 {
 		return err
 	}
-	percent := int64(len(ids)) * packagePercent
+	percent := int64(len(ids)) * packagePercent // of one night's price
 	_, err = e.PutPackage(ctx, engine.PackageChange{EventID: first.EventID, Name: run.series, PackageSpec: engine.PackageSpec{
 		DisplayName: run.title, EventIDs: ids, Prices: h.pricesAt(percent),
 		TicketTypes: map[string]map[string]engine.Money{childTicket: h.pricesAt(percent / 2)},

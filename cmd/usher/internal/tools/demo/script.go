@@ -10,7 +10,8 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/tools/demo/rush"
 )
 
-// This file is --rush: it presses the panel's buttons as a visitor would.
+// This file implements usher demo --rush, which presses the panel's buttons as a visitor would. It starts a rush, which is a
+// simulated on-sale, optionally kills the leader halfway, and audits whether any sale was lost or any seat sold twice.
 
 const (
 	// With --failover, the leader is killed and restarted when these shares of the seats are sold.
@@ -20,7 +21,7 @@ const (
 	auditTimeout = 30 * time.Second
 )
 
-// rushResult is the part of the report that --rush adds.
+// rushResult holds the fields that --rush adds to the report.
 type rushResult struct {
 	People        int     `json:"people"`
 	WaitingRoom   bool    `json:"waiting_room"`

@@ -14,6 +14,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file puts the shows of usher demo on sale. A show is one entry of a venue's programme, and becomes an event. With --data,
+// the events of an earlier run are reused if they still have enough free seats.
+
 const (
 	// freeShare is the share of free seats that an event from an earlier run (--data) needs to be reused. A fuller one is skipped,
 	// because this run cancels only its own bookings.
@@ -38,7 +41,7 @@ type showSpec struct {
 // soldOut reports whether the show sells only through its waiting list.
 func (b *showSpec) soldOut() bool { return b.presold >= 1 }
 
-// serving returns the engine of a node that is up. After a fault, that is another one.
+// serving returns the engine of a node that is up. After a fault, it returns that of another node.
 type serving func() *engine.Engine
 
 // show is one event on sale, as the buyers see it.
@@ -155,12 +158,15 @@ func (h *demoHall) eventSpec(b *showSpec, date time.Time) engine.EventSpec {
 	return spec
 }
 
-// rushShow is the show of every rush. It has a time of its own, by which isRush knows its events, also those of an earlier run.
+// rushShow is the show of every rush, the simulated on-sale that a visitor starts. No other show has its time, so isRush recognizes
+// its events by their ids, even those of an earlier run.
 var rushShow = showSpec{name: "The concert of the year", days: 60, time: "20:45"}
 
 // rushSpec returns the settings of a rush's event.
 func (h *demoHall) rushSpec() engine.EventSpec {
 	spec := h.eventSpec(&rushShow, time.Now().AddDate(0, 0, rushShow.days))
+
+	// A holder must be able to buy a whole box or table.
 	for _, section := range h.chart.Sections {
 		for _, row := range section.Rows {
 			if row.Whole {

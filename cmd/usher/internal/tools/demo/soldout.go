@@ -14,6 +14,9 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
+// This file animates usher demo's sold-out night, so that a visitor can try the waiting list. Every few seconds, a simulated buyer
+// gives back tickets that suit the next waiting party. Usher then offers those seats to the party, as a hold.
+
 const (
 	returnEvery = 4 * time.Second // how often tickets are given back for one party on the waiting list
 	fansWaiting = 2               // simulated parties on the waiting list, so a visitor's offer is the third
@@ -80,6 +83,8 @@ func (s *soldOut) step(ctx context.Context) error {
 	if slices.ContainsFunc(waiting, func(e engine.WaitlistEntry) bool { return !isSimulated(e.HolderID) }) {
 		return nil
 	}
+
+	// Refill the list. One of the waiting parties is about to get an offer.
 	for range fansWaiting - max(len(waiting)-1, 0) {
 		_, err := s.engine().JoinWaitlist(ctx, engine.WaitRequest{EventID: s.event, HolderID: buyerName(s.rng), Quantity: 2})
 		if err != nil && !errors.Is(err, engine.ErrSeatsLeft) {
@@ -170,6 +175,8 @@ func (s *soldOut) seatsFor(m *engine.SeatMap, party *engine.WaitlistEntry) []str
 	if !party.Apart && party.Accessible == 0 {
 		return nil
 	}
+
+	// Collect whole rows until there are twice as many seats as people, and enough accessible ones.
 	var seats []int
 	accessible := 0
 	for i := 0; i < m.Seats && (len(seats) < 2*party.Quantity || accessible < party.Accessible); {

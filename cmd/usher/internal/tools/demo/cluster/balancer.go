@@ -12,8 +12,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file plays the load balancer. It sends all clients to one node and not to all three, because each node counts the heat of
-// only its own claims, and the visitor's map should show that of the whole crowd.
+// This file plays the load balancer in front of usher demo's three nodes. It sends all clients to one node and not to all three,
+// because each node's heat map counts only the claims that it serves, and the visitor's map should show those of the whole crowd.
 
 // Serving returns the node that clients use now.
 func (c *Cluster) Serving() *Endpoint { return c.serving.Load() }
@@ -36,7 +36,7 @@ func (c *Cluster) PreferFollower(group int) {
 // retryEvery is the pause between the attempts of Retry. The engine itself waits out elections.
 const retryEvery = 20 * time.Millisecond
 
-// Retry makes an idempotent call as a shop does: until it has a result that is not due to an outage, or ctx has ended. An attempt
+// Retry makes an idempotent call on the serving node, and repeats it after each outage until ctx ends, as a shop would. An attempt
 // that has begun is finished even then, so that the caller learns its result.
 func Retry[T any](ctx context.Context, c *Cluster, call func(context.Context, *engine.Engine) (T, error)) (T, error) {
 	for {

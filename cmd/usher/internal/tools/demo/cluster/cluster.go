@@ -41,7 +41,7 @@ func (s State) Connected() bool { return s == Up || s == Starting }
 type Config struct {
 	Dir string
 	Log *slog.Logger
-	// Engine has the settings of each node, except for Dir and Cluster.
+	// Engine holds the settings of each node, except for Dir and Cluster.
 	Engine engine.Config
 	// API is the address at which visitors reach the cluster.
 	API string
@@ -204,7 +204,7 @@ func (c *Cluster) stateOf(n *node) State {
 type Status struct {
 	*Endpoint
 	State State
-	// Replica is that of a stopped node at the time of its stop.
+	// Replica is the status of the node's replica. For a stopped node, it is the status at the time of the stop.
 	Replica engine.ReplicaStatus
 	// Leads is true for the leader of the group. A leader that is cut off does not count, although it may not know that yet.
 	Leads bool

@@ -6,6 +6,8 @@ import (
 	"slices"
 )
 
+// This file breaks and repairs the nodes of usher demo's cluster, which all run in this process.
+
 // Stop ends a node as a crash would. Its connections are reset and its port refuses new ones before its engine learns of it, so it
 // can neither hand over its leadership nor respond to a request. Its memory is discarded, and only its data directory remains.
 func (c *Cluster) Stop(id string) error {
@@ -16,6 +18,8 @@ func (c *Cluster) Stop(id string) error {
 		return err
 	}
 	c.network.kill(id)
+
+	// Close the engine in the background. A restart waits for n.closed, because it needs the data directory.
 	endpoint := n.endpoint
 	closed := make(chan struct{})
 	n.closed = closed
@@ -50,6 +54,8 @@ func (c *Cluster) takeDown(id string, to State) (*node, error) {
 	if n.state == Stopped || n.state == to {
 		return nil, fmt.Errorf("%s is down already", id)
 	}
+
+	// One node must stay up to serve the demo's page.
 	other := slices.IndexFunc(c.nodes, func(m *node) bool { return m != n && m.state == Up })
 	if other < 0 {
 		return nil, fmt.Errorf("%s is the last node that is up, and it serves this page", id)

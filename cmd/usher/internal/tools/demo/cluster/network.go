@@ -10,8 +10,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/bootstrap"
 )
 
-// network has the connections between the nodes. Every connection is accepted by one of its listeners, so it can drop or reset the
-// traffic of both directions there, without a proxy.
+// network simulates faults on the connections between usher demo's nodes. Every connection is accepted by one of its listeners, so
+// it can drop or reset the traffic of both directions there, without a proxy.
 type network struct {
 	mu        sync.Mutex
 	listeners map[string]net.Listener // by node
@@ -118,6 +118,8 @@ func (c *conn) Read(p []byte) (int, error) {
 			return 0, err
 		}
 	}
+
+	// While the connection is muted, discard whatever arrives.
 	for {
 		n, err := c.in.Read(p)
 		if !c.muted.Load() {

@@ -12,6 +12,10 @@ import (
 	"github.com/usherhq/usher/engine/history"
 )
 
+// This file audits a rush, the simulated on-sale of usher demo. The buyers keep their own record of the purchases that were
+// acknowledged to them. The audit checks that every replica has each of those sales, that no seat was sold twice, and that the
+// replicas' digests, hashes of their whole state, agree.
+
 // Audit is the result of comparing the buyers' own record with the replicas.
 type Audit struct {
 	At int64 `json:"at"` // Unix time in milliseconds
@@ -26,11 +30,11 @@ type Audit struct {
 	DigestsAgree bool           `json:"digests_agree"`
 	DigestIndex  uint64         `json:"digest_index"`
 	Replicas     []ReplicaAudit `json:"replicas"`
-	// Planted says that the record has the false sales of Plant.
+	// Planted is true if [Rush.Plant] has added false sales to the record, to show that an audit can fail.
 	Planted bool `json:"planted"`
 }
 
-// ReplicaAudit is the part of an audit that concerns one node.
+// ReplicaAudit holds an audit's results for one node.
 type ReplicaAudit struct {
 	Node string `json:"node"`
 	// Checked is false for a node that was down. The other fields are then empty.
@@ -103,7 +107,8 @@ type storedBooking struct {
 	changed bool     // somebody has cancelled or moved it on purpose, for example in the console
 }
 
-// has reports whether the booking is an acknowledged sale, as far as it has not been changed since.
+// has reports whether the booking matches an acknowledged sale: it has the sale's hold and all its seats, or was changed on purpose
+// since.
 func (b *storedBooking) has(s sale) bool {
 	missing := slices.ContainsFunc(s.seatIDs, func(id string) bool { return !slices.Contains(b.seatIDs, id) })
 	return b.changed || b.holdID == s.holdID && !missing

@@ -11,8 +11,12 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file brings the crowd of a rush, usher demo's simulated on-sale, to the shop. People arrive during the lobby, the time
+// before the sale opens. wake schedules a person's next step, which person.go carries out.
+
 const (
-	// arrivalSteps is the number of batches in which the crowd arrives. They take the share arrivalsTake of the lobby's time.
+	// arrivalSteps is the number of batches in which the crowd arrives. arrivalsTake is the share of the lobby's time over which
+	// they are spread.
 	arrivalSteps = 80
 	arrivalsTake = 0.8
 	// requestShare is the share of people who say in the lobby which seats they want.
@@ -42,6 +46,8 @@ func (r *Rush) bringCrowd(ctx context.Context) error {
 			return nil
 		}
 	}
+
+	// Everybody has arrived. Poll the waiting room until all have been admitted.
 	for len(waiting) > 0 && cli.Sleep(ctx, admissionsEvery) {
 		if err := r.letIn(ctx, rng, waiting); err != nil {
 			return err

@@ -13,6 +13,10 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file simulates one person of a rush, usher demo's on-sale, from the admission to leaving. Package buyer decides each next
+// step and the pause before it. When the pause is over, one of a fixed pool of goroutines, the callers, carries the step out
+// against the cluster.
+
 var (
 	// habits are those of people who have been admitted.
 	habits = buyer.Habits{
@@ -32,12 +36,12 @@ var (
 )
 
 const (
-	bestShare = 0.15 // of the claims, which ask for the best available seats instead of naming some
+	bestShare = 0.15 // share of claims that ask for the best available seats instead of naming some
 	// holdTTL outlasts a failover, but not a visitor who keeps two nodes down for long. abandonTTL is for the holds of people
 	// who leave without a word.
 	holdTTL    = 30 * time.Second
 	abandonTTL = 4 * time.Second
-	// lastSeats is the share of free seats below which everybody pays who gets some.
+	// lastSeats is the share of free seats below which everybody who gets seats pays for them.
 	lastSeats = 0.05
 	// checkBackAfter is the pause of people who find no free seat, and have no waiting room to leave.
 	checkBackAfter = 10 * time.Second

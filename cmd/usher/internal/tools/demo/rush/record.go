@@ -6,7 +6,8 @@ import (
 	"sync"
 )
 
-// record is the buyers' own list of the purchases that were acknowledged to them. Nothing in it is read back from a node.
+// record is the simulated buyers' own list of the purchases that were acknowledged to them. The demo's audit compares it with each
+// replica, so nothing in it is read back from a node.
 type record struct {
 	mu      sync.Mutex
 	sales   []sale

@@ -31,13 +31,13 @@ const (
 	// admittedPerSeat is how many people the waiting room admits in a minute, for each seat. They buy over two seats each, so the
 	// hall sells out in about a minute.
 	admittedPerSeat = 0.6
-	maxDates        = 5000 // that Start tries for the event
+	maxDates        = 5000 // how many dates Start tries for the event
 )
 
 // Config describes a rush.
 type Config struct {
 	Cluster *cluster.Cluster
-	// Event has the chart, the prices and the earliest date of the rush's event. Seats is the size of its chart.
+	// Event holds the chart, the prices and the earliest date of the rush's event. Seats is the size of its chart.
 	Event engine.EventSpec
 	Seats int
 	// PaymentMethod is the sandbox's name.
@@ -132,6 +132,8 @@ func (r *Rush) createEvent(ctx context.Context) error {
 func (r *Rush) run(ctx context.Context) {
 	defer close(r.done)
 	var running sync.WaitGroup
+
+	// The first goroutine that ends the rush gives the cause.
 	running.Go(func() { r.end(r.followMap(ctx)) })
 	running.Go(func() {
 		if err := r.bringCrowd(ctx); err != nil {

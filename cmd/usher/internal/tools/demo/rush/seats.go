@@ -7,6 +7,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file holds the seat map that the simulated crowd of a rush shares, and lets a person choose seats on it.
+
 // Seats counts the seats of an event. It leaves out blocked seats and standing areas.
 type Seats struct {
 	Total int `json:"total"`
@@ -37,7 +39,7 @@ func (s Seats) free() int { return s.Total - s.Sold - s.Held }
 type seatView struct {
 	*engine.SeatMap
 	counts Seats
-	room   []uint8 // see buyer.RowTaste.Room
+	room   []uint8 // the longest run of free seats in each row, by the row's popularity
 }
 
 // see shows a new seat map to the crowd.
@@ -59,6 +61,8 @@ func (r *Rush) chooseSeats(rng *rand.Rand, party int) []string {
 	if v.counts.free() < party {
 		return nil
 	}
+
+	// Draw seats in several rows, and keep those in the most popular row.
 	var seats []int
 	for range rowsCompared {
 		other := r.taste.Choose(rng, v.Packed, v.room, party, func(buyer.Row) bool { return true })

@@ -8,6 +8,8 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/system"
 )
 
+// This file sizes the simulated crowd of usher demo to the CPU time that the machine can spare.
+
 const (
 	// FullCrowd is the number of people on a machine that has fullCores to spare. With one core, 100,000 come.
 	FullCrowd = 150_000
