@@ -10,7 +10,8 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file waits until a replica has applied an entry, and decides when a starting replica is ready.
+// This file waits until a replica has applied an entry, and decides when a starting replica is ready. A Group is this node's
+// replica of one Raft group. It is ready once it has applied everything that was committed when it started.
 
 // appliedCheck is how often WaitApplied also checks the installed snapshots: the state machine is not told with
 // which entry a snapshot ends.
@@ -22,11 +23,15 @@ func (g *Group) WaitApplied(ctx context.Context, index uint64) error {
 	if g.Applied() >= index {
 		return nil
 	}
+
+	// Have the leader report the commit at once, and subscribe to the state machine's progress.
 	g.askForCommit(index)
 	watch, unwatch := g.fsm.Watch()
 	defer unwatch()
 	poll := time.NewTicker(appliedCheck)
 	defer poll.Stop()
+
+	// Check again whenever an entry is applied, or a snapshot may have been installed.
 	for {
 		nextApplied := watch() // before the check, so that no change in between is missed
 		if g.Applied() >= index {
@@ -38,7 +43,8 @@ func (g *Group) WaitApplied(ctx context.Context, index uint64) error {
 		select {
 		case <-nextApplied:
 		case <-poll.C: // one waiter checks for all, because Raft's statistics are costly
-			if period := time.Now().UnixNano() / int64(appliedCheck); g.lastSnapshotCheck.Swap(period) != period {
+			period := time.Now().UnixNano() / int64(appliedCheck)
+			if firstInPeriod := g.lastSnapshotCheck.Swap(period) != period; firstInPeriod {
 				g.appliedBySnapshot()
 			}
 		case <-g.ctx.Done():
@@ -113,8 +119,8 @@ func (g *Group) becomeReady() {
 	g.ready.Store(true)
 }
 
-// Inherited returns the number of the last checkout that began before this replica was ready. ready is false until
-// then.
+// Inherited returns the number of the last checkout that began before this replica was ready. It returns false while the replica
+// is not ready.
 func (g *Group) Inherited() (checkout uint32, ready bool) {
 	if !g.ready.Load() {
 		return 0, false
@@ -122,7 +128,8 @@ func (g *Group) Inherited() (checkout uint32, ready bool) {
 	return g.inherited, true
 }
 
-// leaderIndex does the same as a linearizable Node.ReadIndex, but works before the node's other groups are open.
+// leaderIndex returns an index that covers everything committed so far, from a leader that has proved that it still leads. Unlike
+// Node.ReadIndex, it works before the node's other groups are open.
 func (g *Group) leaderIndex(ctx context.Context) (uint64, error) {
 	if g.IsLeader() {
 		return g.readIndex(ctx, true)

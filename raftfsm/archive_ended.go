@@ -10,6 +10,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
+// This file keeps ended events out of memory. A replica regularly evicts them to a file, its archive, and keeps only a small
+// summary of each, its head. An evicted event is loaded again when somebody reads or changes it.
+
 const (
 	// archiveAfter is the default of Config.ArchiveAfter: by then refunds are rare, and whoever reads an old event can
 	// wait for the disk.
@@ -45,6 +48,7 @@ func (g *Group) startArchiving() {
 	}
 }
 
+// archiveEnded is the job that evicts the events whose sale ended more than Config.ArchiveAfter ago.
 func (g *Group) archiveEnded() time.Duration {
 	switch n, err := g.fsm.ArchiveEnded(g.clock.Now()); {
 	case err != nil:
@@ -55,15 +59,16 @@ func (g *Group) archiveEnded() time.Duration {
 	return jobs.Never // nothing is due before the next regular run: see jobs.Runner.Poll
 }
 
-// Pin parses what is evicted of an event without the group's lock, and keeps it in memory until release. Call it before a View that
-// reads more of the event than its head: the View would otherwise parse it, and stop the group's sales meanwhile. For an event in
-// memory it costs a few nanoseconds.
+// Pin loads an evicted event without holding the group's lock, and keeps the event in memory until release is called. Call it
+// before a View that reads more of the event than its head: the View would otherwise parse the event, and stop the group's sales
+// meanwhile. For an event in memory, Pin costs a few nanoseconds.
 func (g *Group) Pin(event uint32) (release func()) { return g.fsm.Pin(event) }
 
-// PinRoom is Pin for a waiting room.
+// PinRoom loads an evicted waiting room without holding the group's lock, and keeps the room in memory until release is called.
 func (g *Group) PinRoom(room uint32) (release func()) { return g.fsm.PinRoom(room) }
 
-// Preload is Pin for several reads that follow at once. The event stays in memory until a few other ones have been loaded.
+// Preload loads an evicted event for reads that follow at once. The event stays in memory until a few other events have been
+// loaded.
 func (g *Group) Preload(event uint32) { g.Pin(event)() }
 
 // loadCall is the body of callLoad.
@@ -72,8 +77,9 @@ type loadCall struct {
 	Event uint32 `json:"event"`
 }
 
-// PreloadAtLeader has a group's leader, if that is another node, load an evicted event. Forwarded commands share their batches, so the
-// leader cannot wait for that when one arrives. Callers for the same event share one call.
+// PreloadAtLeader asks a group's leader, if that is another node, to load an evicted event before a command for it is forwarded.
+// Forwarded commands travel in shared batches, so the leader cannot wait for a load when the command arrives. Callers for the same
+// event share one call.
 func (n *Node) PreloadAtLeader(ctx context.Context, group int, event uint32) {
 	leader := n.Group(group).Leader()
 	if leader == "" || leader == n.cfg.NodeID {
@@ -90,6 +96,7 @@ func (n *Node) PreloadAtLeader(ctx context.Context, group int, event uint32) {
 	}
 }
 
+// serveLoad handles another node's PreloadAtLeader.
 func (n *Node) serveLoad(_ context.Context, _ string, c loadCall) (any, error) {
 	g, err := n.groupByNumber(c.Group)
 	if err == nil {

@@ -10,8 +10,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// This file decides which nodes can lead a group, and rebalances leadership automatically. It is part of the planner, the job of
-// the directory's leader (planner.go).
+// This file decides which nodes can lead a group, and rebalances leadership automatically. It belongs to the planner, a job that
+// the leader of the directory (group 0) runs in rounds. A view is what the planner knows in one round: the cluster's members, and
+// the status that each has reported. A node is draining when an operator has asked it to give up its work.
 
 // leads returns, for each group, its leader and the nodes that could lead it.
 func (n *Node) leads(v *view) []directory.GroupLead {
@@ -24,17 +25,21 @@ func (n *Node) leads(v *view) []directory.GroupLead {
 		l := &out[g]
 		l.Leader = leader
 		l.Selling = n.cfg.Cluster != nil && n.isSelling(g)
+
+		// Find the voters that could lead. A voter that is short of disk space is only a last resort.
 		var lowOnDisk []string
 		for _, id := range r.Voters {
 			why, _ := v.whyNotLead(id, g)
 			switch {
-			case why != "":
+			case why != "": // this voter cannot lead
 			case v.diskWarning(id) != "":
 				lowOnDisk = append(lowOnDisk, id)
 			default:
 				l.Able = append(l.Able, id)
 			}
 		}
+
+		// Leadership does not normally move during a sale. Clearing Selling lifts that protection.
 		if len(l.Able) == 0 {
 			l.Able = lowOnDisk // all are short of disk space, but one has to lead
 		} else if slices.Contains(lowOnDisk, leader) {
@@ -47,8 +52,8 @@ func (n *Node) leads(v *view) []directory.GroupLead {
 	return out
 }
 
-// whyNotLead returns why a node should not lead a group, or "" if it can. soon is true if the reason is likely to pass
-// within moments.
+// whyNotLead returns why a node should not lead a group, or "" if it can. soon is true if the reason is likely to disappear within
+// moments.
 func (v *view) whyNotLead(id string, g int) (why string, soon bool) {
 	m := v.member(id)
 	s := v.statuses[id]
@@ -69,6 +74,8 @@ func (v *view) whyNotLead(id string, g int) (why string, soon bool) {
 	case leaderStatus == nil || g >= len(s.Groups):
 		return fmt.Sprintf("nothing is known of group %d", g), false
 	}
+
+	// The node itself is fit. Its replica of the group must be healthy and up to date too.
 	switch r := &s.Groups[g]; {
 	case r.Problem != "":
 		return r.Problem, false
@@ -88,6 +95,7 @@ func (v *view) diskWarning(id string) string {
 	return ""
 }
 
+// zones maps the id of each member to its zone.
 func (v *view) zones() map[string]string {
 	out := make(map[string]string)
 	for _, m := range v.members {
@@ -130,6 +138,8 @@ func (p *planner) mayBalance(v *view, now time.Time) bool {
 		if m.State != directory.MemberActive || m.ReadReplica {
 			continue
 		}
+
+		// Update the node's uptime. It starts over if the node is unreachable, is not ready, or has restarted.
 		u, known := p.up[m.NodeID]
 		if !known {
 			u.since = now
@@ -147,21 +157,26 @@ func (p *planner) mayBalance(v *view, now time.Time) bool {
 			allStable = allStable && s.Started != 0 // older releases report 0
 		}
 		p.up[m.NodeID] = u
-		allStable = allStable && (now.Sub(u.since) >= p.cfg.spreadAfter || now.Sub(u.ready) > p.replaceAfter())
+
+		upLongEnough := now.Sub(u.since) >= p.cfg.spreadAfter
+		allStable = allStable && (upLongEnough || now.Sub(u.ready) > p.replaceAfter())
 	}
 	return allStable
 }
 
-// spread transfers leadership away from nodes that should not lead (draining, or short of disk space). With even it also balances
-// the number of groups that each node leads, but once there are events only one such move per call. It reports whether it moved
-// any.
+// spread transfers leadership away from nodes that should not lead, because they are draining or short of disk space. If even is
+// true, it also balances the number of groups that each node leads; once the cluster has events, it makes only one such move per
+// call. It reports whether any leadership moved.
 func (p *planner) spread(ctx context.Context, v *view, even bool) (moved bool) {
+	// Leave out the groups whose last transfer failed recently.
 	leads := p.leads(v)
 	for g, at := range p.moveFailed {
 		if time.Since(at) < leadRetry {
 			leads[g].Able = nil
 		}
 	}
+
+	// Make one transfer after another, until none is needed.
 	for ctx.Err() == nil {
 		g, to, ok := directory.NextLead(v.zones(), leads, false)
 		mustMove := ok && !slices.Contains(leads[g].Able, leads[g].Leader)

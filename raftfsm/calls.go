@@ -9,6 +9,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
+// This file has the helpers for calls between nodes. A call is a request with a numeric kind, which selects its handler on the
+// other node, and one response.
+
 // The kinds of calls between nodes. A number is never used for another kind. Package peer uses 0.
 const (
 	// 1 and 2 are forward.CallBatch and forward.CallReadIndex.

@@ -15,7 +15,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file detects replicas that have diverged: a group's leader regularly compares the digests (hashes) of their states.
+// This file detects replicas that have diverged: a group's leader regularly compares the digests (hashes) of their states. The
+// leader logs a Checksum command, every replica notes its digest when it applies that entry, and the leader then collects the
+// digests. A replica that differs from the majority is quarantined: it halts, and its data directory is marked as unusable.
 
 const (
 	checksumEvery = time.Minute
@@ -72,6 +74,7 @@ func (g *Group) shouldCompare(compared uint64) bool {
 // compare compares all replicas at a new log entry and halts those that have diverged. It returns the entry's
 // index. After an error the caller should try again later.
 func (g *Group) compare(ctx context.Context) (uint64, error) {
+	// Make every replica note its digest at the same entry.
 	replicas := g.servers()
 	if _, err := g.proposeOwn(ctx, &shard.Checksum{}); err != nil {
 		if errors.Is(err, outcome.ErrNotLeader) {
@@ -83,6 +86,8 @@ func (g *Group) compare(ctx context.Context) (uint64, error) {
 	if !ok {
 		return 0, errors.New("this replica has recorded no digest")
 	}
+
+	// Collect the digests, and halt the replicas that are wrong.
 	all := replicas.all()
 	digests := g.askDigests(ctx, at.Index, all)
 	digests[g.node.cfg.NodeID] = at.Digest
@@ -93,6 +98,7 @@ func (g *Group) compare(ctx context.Context) (uint64, error) {
 	return at.Index, g.haltDiverged(ctx, at.Index, v, digests)
 }
 
+// missing returns the ids in all for which there is no digest.
 func missing(all []string, digests map[string]machine.Digest) (out []string) {
 	for _, id := range all {
 		if _, ok := digests[id]; !ok {
@@ -124,6 +130,8 @@ func (g *Group) askDigests(ctx context.Context, index uint64, all []string) map[
 	return out
 }
 
+// askDigest asks one replica for its digest at an entry, and retries while the replica is behind or unreachable. It returns false
+// if it gets no digest.
 func (g *Group) askDigest(ctx context.Context, id string, index uint64) (machine.Digest, bool) {
 	for round := range digestRounds {
 		if round > 0 && !clock.Sleep(ctx, digestBackoff) {
@@ -144,6 +152,7 @@ func (g *Group) askDigest(ctx context.Context, id string, index uint64) (machine
 	return 0, false
 }
 
+// digestOf makes one call for a replica's digest at an entry.
 func (g *Group) digestOf(ctx context.Context, id string, index uint64) (a digestResponse, err error) {
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
@@ -169,6 +178,8 @@ func (g *Group) haltDiverged(ctx context.Context, index uint64, v verdict, diges
 	if own {
 		g.halt(divergedError(index, digests[g.node.cfg.NodeID], majority))
 	}
+
+	// Tell the other diverged replicas, all at once.
 	errs := make([]error, len(v.wrong))
 	var wg sync.WaitGroup
 	for i, id := range v.wrong {
@@ -179,12 +190,15 @@ func (g *Group) haltDiverged(ctx context.Context, index uint64, v verdict, diges
 		}
 	}
 	wg.Wait()
+
+	// Quarantining may stop this node, so it comes last.
 	if own {
 		errs = append(errs, g.quarantine(index, digests[g.node.cfg.NodeID], majority))
 	}
 	return errors.Join(errs...)
 }
 
+// tellDiverged tells another node that its replica has diverged. It makes up to tellRounds attempts.
 func (g *Group) tellDiverged(ctx context.Context, id string, q quarantineCall) (err error) {
 	for round := range tellRounds {
 		if round > 0 && !clock.Sleep(ctx, digestBackoff) {
@@ -206,7 +220,7 @@ type digestCall struct {
 	Index uint64 `json:"index"`
 }
 
-// digestResponse has the digest if Known is true. Applied is the last entry in the replica's state.
+// digestResponse answers a digestCall. Digest is valid only if Known is true. Applied is the last entry in the replica's state.
 type digestResponse struct {
 	Digest  machine.Digest `json:"digest"`
 	Known   bool           `json:"known"`
@@ -230,6 +244,7 @@ func (n *Node) handleChecksums() {
 	}
 }
 
+// serveDigest responds with this replica's digest at the requested entry.
 func (n *Node) serveDigest(_ context.Context, _ string, c digestCall) (any, error) {
 	g, err := n.groupByNumber(c.Group)
 	if err != nil {
@@ -251,7 +266,8 @@ func (n *Node) serveQuarantine(_ context.Context, from string, c quarantineCall)
 		return nil, err
 	}
 	own, ok := g.fsm.Notes.At(c.Index)
-	if !ok || own != c.Digest || c.Majority != nil && *c.Majority == own {
+	agreesWithMajority := c.Majority != nil && *c.Majority == own
+	if !ok || own != c.Digest || agreesWithMajority {
 		return nil, fmt.Errorf("usher: group %d: node %q does not accept that its digest %s at entry %d is wrong", c.Group, n.cfg.NodeID, c.Digest, c.Index)
 	}
 	if !g.halt(divergedError(c.Index, own, c.Majority)) {

@@ -10,6 +10,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
+// This file builds the cluster overview that operators see. One node asks every member for its status, and combines the responses
+// with the plan in the directory (group 0), which lists the members and the intended voters of each group.
+
 // ClusterView is the cluster as one node sees it, after it has asked all others.
 type ClusterView struct {
 	Cluster directory.ID128
@@ -56,12 +59,13 @@ type GroupView struct {
 	Lag     map[string]uint64
 	Selling bool // an event of the group is on sale
 	Quorum  bool // a majority of the voters follows the leader
-	// Panics has the replicas that have halted because of a panic, by node id; nil if there is none.
+	// Panics maps the id of each node whose replica has halted because of a panic to that panic. It is nil if there is none.
 	Panics map[string]*PanicStatus
 }
 
 // ClusterStatus asks every node for its status and returns the combined view.
 func (n *Node) ClusterStatus(ctx context.Context) (*ClusterView, error) {
+	// Read the members and the planned voters from the directory.
 	out := &ClusterView{SeenBy: n.cfg.NodeID}
 	var members []*directory.Member
 	var wanted [][]string
@@ -81,6 +85,8 @@ func (n *Node) ClusterStatus(ctx context.Context) (*ClusterView, error) {
 			out.Problem = "this node has no copy of the directory yet"
 		}
 	}
+
+	// Ask all members, and arrange their responses by node and by group.
 	statuses := n.askAll(ctx, members)
 	for _, m := range members {
 		out.Nodes = append(out.Nodes, viewNode(m, statuses[m.NodeID]))
@@ -100,8 +106,8 @@ func (n *Node) ClusterStatus(ctx context.Context) (*ClusterView, error) {
 	return out, nil
 }
 
-// fixedMembers returns the members for a node that has no directory (yet): without a cluster the voters of its
-// groups, else this node alone.
+// fixedMembers returns the members for a node whose directory lists none. A node with a fixed list of voters returns those voters.
+// A node of a cluster, which has not received the directory yet, returns only itself.
 func (n *Node) fixedMembers() (all []*directory.Member) {
 	ids := n.Group(0).voterIDs()
 	if n.cfg.Cluster != nil || len(ids) == 0 {
@@ -136,6 +142,7 @@ func (n *Node) askAll(ctx context.Context, members []*directory.Member) map[stri
 	return out
 }
 
+// viewNode combines a member's record in the directory with its status, which is nil if the member did not respond.
 func viewNode(m *directory.Member, s *NodeStatus) NodeView {
 	v := NodeView{
 		NodeID: m.NodeID, State: m.State.String(), Addr: m.Addr, API: m.API, Zone: m.Zone,
@@ -170,6 +177,8 @@ func viewGroup(g int, statuses map[string]*NodeStatus) GroupView {
 		v.Others = r.Others
 		v.Commit = r.Commit
 	}
+
+	// Go through the replicas for their lag and panics, and count the voters that follow the leader.
 	followers := 0
 	for id, s := range statuses {
 		if g >= len(s.Groups) {
@@ -191,6 +200,7 @@ func viewGroup(g int, statuses map[string]*NodeStatus) GroupView {
 	return v
 }
 
+// countLeadsAndVotes fills in Leads and Votes of every node.
 func (v *ClusterView) countLeadsAndVotes() {
 	for g := range v.Groups {
 		for i := range v.Nodes {

@@ -22,8 +22,8 @@ import (
 type Config struct {
 	// Dir is the node's data directory.
 	Dir string
-	// InMemory keeps everything in memory, in place of Dir: when the node closes, all is lost. It is for tests, also those
-	// in a bubble of testing/synctest, and only for a node that is alone.
+	// InMemory keeps everything in memory instead of in Dir: when the node closes, all is lost. It is for tests, including those
+	// in a bubble of testing/synctest, and only for a node without peers.
 	InMemory bool
 	// Lock is the lock on Dir if the caller has already taken it with LockDir. The node releases it, even when it
 	// fails to open. With nil the node takes the lock itself.
@@ -106,7 +106,8 @@ type Config struct {
 	Tuning
 }
 
-// Tuning is what only tests change, so that a short run reaches what takes a real node hours. Its zero value is for production.
+// Tuning holds the settings that only tests change, so that a short run reaches what takes a real node hours. Its zero value is
+// for production.
 type Tuning struct {
 	// TrailingLogs, SnapshotEntries and SnapshotInterval replace trailingLogs, snapshotEntries and snapshotInterval.
 	TrailingLogs, SnapshotEntries uint64
@@ -121,6 +122,7 @@ type Tuning struct {
 	OnApplied func(group int, index uint64, m machine.Machine)
 }
 
+// fill validates the configuration, and replaces zero values with their defaults.
 func (c *Config) fill() error {
 	switch {
 	case c.InMemory && (c.Dir != "" || c.Cluster != nil || len(c.Voters) != 1):
@@ -136,12 +138,16 @@ func (c *Config) fill() error {
 	case len(c.Voters) > 1 && (c.Listener == nil || c.Resolve == nil):
 		return fmt.Errorf("usher: %d voters need a listener and a resolver", len(c.Voters))
 	}
+
+	// An in-memory node has no disk to watch.
 	c.LogStore = cmp.Or(c.LogStore, store.WAL)
 	if c.InMemory {
 		c.DiskReserve = -1
 		c.Heartbeat = cmp.Or(c.Heartbeat, 10*time.Second) // Stand elects it at once, and no other node can take over
 		c.FileSystem = func(string) (disk.FileSystem, error) { return disk.FileSystem{}, nil }
 	}
+
+	// Supply the collaborators that the caller left out.
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
@@ -158,12 +164,15 @@ func (c *Config) fill() error {
 	if c.Jobs == nil {
 		c.Jobs = jobs.New(nil)
 	}
+
+	// Supply the default limits and intervals.
 	c.MaxPending = cmp.Or(c.MaxPending, 1<<16)
 	c.ChecksumEvery = cmp.Or(c.ChecksumEvery, checksumEvery)
 	c.ArchiveAfter = cmp.Or(c.ArchiveAfter, archiveAfter)
 	c.EraseWithin = cmp.Or(c.EraseWithin, EraseWithin)
 	c.spreadAfter = cmp.Or(c.spreadAfter, spreadAfter)
-	c.TrailingLogs, c.SnapshotEntries = cmp.Or(c.TrailingLogs, trailingLogs), cmp.Or(c.SnapshotEntries, snapshotEntries)
+	c.TrailingLogs = cmp.Or(c.TrailingLogs, trailingLogs)
+	c.SnapshotEntries = cmp.Or(c.SnapshotEntries, snapshotEntries)
 	c.SnapshotInterval = cmp.Or(c.SnapshotInterval, snapshotInterval)
 	if c.CommitLimit <= 0 {
 		c.CommitLimit = commitLimit
@@ -171,6 +180,8 @@ func (c *Config) fill() error {
 	if c.Metrics == nil {
 		c.Metrics, _ = NewMetrics(nil) // without a registerer it cannot fail
 	}
+
+	// The default heartbeat depends on where the other voters are.
 	if c.SameProcess {
 		c.Heartbeat = cmp.Or(c.Heartbeat, sameProcessHeartbeat)
 		c.votesHeld = 1 // 1 ns, because 0 would mean Heartbeat

@@ -11,7 +11,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// This file decides from the digests (checksum.go) which replicas are wrong, and halts and quarantines them.
+// This file decides which replicas of a group are wrong, given the digests (hashes) of their states at one log entry, which
+// checksum.go collects. A wrong replica is halted, so that it serves nothing, and then quarantined, so that it cannot start again.
 
 // The results of a comparison.
 const (
@@ -49,12 +50,16 @@ func judge(voters []string, digests map[string]machine.Digest) verdict {
 	case allEqual(digests):
 		return verdict{result: checksumEqual}
 	}
+
+	// The digests differ. If one has a majority, every replica with another digest is wrong.
 	for d, n := range votes {
 		if n > len(voters)/2 {
 			wrong := slices.DeleteFunc(everyone, func(id string) bool { return digests[id] == d })
 			return verdict{result: checksumDiverged, right: d, wrong: wrong}
 		}
 	}
+
+	// No digest has a majority. That is a reason to halt only if the voters differ among themselves.
 	if len(votes) < 2 {
 		return verdict{result: checksumUnclear}
 	}

@@ -23,10 +23,10 @@ const (
 	proposeTimeout = 5 * time.Second // timeout of a command that the group itself proposes
 )
 
-// timers are the parts of a shard group in which something becomes due as time passes: holds expire, waiting rooms draw
-// and admit, offers of the box office end.
+// timers lists the state machines of a shard group in which something becomes due as time passes: holds expire, waiting rooms draw
+// and admit, and offers of the box office end.
 var timers = []struct {
-	at   func(shard.DueTimes) int64           // when this part is next due, unix ms
+	at   func(shard.DueTimes) int64           // when the next work is due, unix ms
 	step func(*machine.Seats) command.Command // the command that processes what is due
 }{
 	{
@@ -55,6 +55,7 @@ func (g *Group) proposeDue(ctx context.Context, cache *shard.DueCache) (next tim
 	next = jobs.Never
 	for _, timer := range timers {
 		for range stepsInTick {
+			// Find out when this timer is due. If that is now, build its command.
 			var step command.Command
 			at := int64(math.MaxInt64)
 			now := g.clock.Now()
@@ -64,12 +65,16 @@ func (g *Group) proposeDue(ctx context.Context, cache *shard.DueCache) (next tim
 					step = timer.step(m.(*machine.Seats))
 				}
 			})
+
+			// If nothing is due yet, note how long the job may sleep, and go on to the next timer.
 			if step == nil {
 				if wait := at - now; wait < next.Milliseconds() {
 					next = min(next, max(time.Duration(wait)*time.Millisecond, dueEvery))
 				}
 				break
 			}
+
+			// Propose the command, and repeat while its result says that more is due.
 			res, err := g.proposeOwn(ctx, step)
 			if err != nil {
 				break // the next tick retries

@@ -21,7 +21,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file routes commands and read-index requests to a group's leader, and handles those that other nodes forward here.
+// This file routes commands and read-index requests to a group's leader, and handles those that other nodes forward here. A read
+// index is a log index that the leader hands out: a replica that has applied it is fresh enough to serve a read.
 
 // Propose runs a request through a group's log: here if this node leads the group, else by one hop to the leader.
 // It returns the same as Group.Propose, and ErrNotLeader if the leader is unknown or no longer leads.
@@ -30,6 +31,8 @@ func (n *Node) Propose(ctx context.Context, group int, r *propose.Request) error
 	if g.IsLeader() {
 		return g.Propose(ctx, r)
 	}
+
+	// This node does not lead. Refuse the request if it cannot be forwarded.
 	if p := g.Panic(); p != nil { // the leader has probably panicked too, and this replica could not read the result back
 		return &outcome.Error{Outcome: outcome.NotApplied, Err: p}
 	}
@@ -41,6 +44,8 @@ func (n *Node) Propose(ctx context.Context, group int, r *propose.Request) error
 		r.Result = command.Refusal(g.Now(), inventory.ErrBadRequest)
 		return nil
 	}
+
+	// If the command's event has been evicted to disk, have it loaded before the command reaches the log.
 	if event, ok := g.fsm.EvictedEventOf(r.Cmd); ok {
 		g.Preload(event) // this replica applies the command too
 		n.PreloadAtLeader(ctx, group, event)
@@ -65,8 +70,8 @@ func (n *Node) forwardTraced(ctx context.Context, leader string, group int, r *p
 	return err
 }
 
-// ProposeMany is Propose for the requests of a batch. It does not wait for their results: the caller must call Await with
-// the same context. The whole batch travels to the leader together.
+// ProposeMany runs the requests of a batch through a group's log, here or at the leader. It does not wait for their results: the
+// caller must call Await with the same context. The whole batch travels to the leader together.
 func (n *Node) ProposeMany(ctx context.Context, group int, b *propose.Batch) {
 	g := n.Group(group)
 	if g.IsLeader() {
@@ -108,7 +113,7 @@ func (n *Node) ReadIndex(ctx context.Context, group int, linearizable bool) (uin
 	return n.forwards.ReadIndex(ctx, leader, group, linearizable)
 }
 
-// readIndex is ReadIndex on the leader.
+// readIndex computes the result of Node.ReadIndex on the group's leader.
 func (g *Group) readIndex(ctx context.Context, linearizable bool) (uint64, error) {
 	if err := g.fsm.HaltedErr(); err != nil {
 		return 0, err
@@ -116,6 +121,8 @@ func (g *Group) readIndex(ctx context.Context, linearizable bool) (uint64, error
 	if !linearizable && g.appliedInOwnTerm() {
 		return g.lastCommitted(), nil
 	}
+
+	// A leader that is known to be current needs no further proof.
 	index := g.lastCommitted()
 	if g.Current() {
 		return index, nil

@@ -32,6 +32,10 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file opens, reads and closes a Group, which is this node's replica of one Raft group. Group 0 is the directory, with the
+// cluster's metadata. The others are shard groups, which hold events and their seats. A Group connects hashicorp/raft to its
+// stores, its transport, its state machine (fsm), and the proposer that batches commands into log entries.
+
 const (
 	// trailingLogs is how many entries stay in the log behind a snapshot, so that a follower that was briefly away
 	// catches up from the log. It is generous, because installing a snapshot has bugs of its own (hashicorp/raft
@@ -46,7 +50,7 @@ const (
 	// logCache is how many entries are kept in memory for followers that are nearly caught up.
 	logCache = 32
 
-	// How long a failed write counts as a problem if no later write succeeds or fails. The time is written every
+	// These are how long a failed write counts as a problem if no later write succeeds or fails. The group's time is written every
 	// second, and raft retries a snapshot after 30 to 60 s.
 	timeFailureStays     = 5 * time.Second
 	snapshotFailureStays = 5 * time.Minute
@@ -76,14 +80,14 @@ type Group struct {
 	skipping   sync.Mutex      // held during skip
 
 	ready             atomic.Bool
-	inherited         uint32                // see Inherited; not changed once ready is set
+	inherited         uint32                // the last checkout that began before the replica was ready; constant once ready is set
 	settled           atomic.Bool           // this replica leads, and the group is as the directory wants it
 	wasLeader         bool                  // as of maintain's last tick
 	leaderChanges     leaderChanges         // only for maintain's goroutine
 	lag               atomic.Uint64         // committed entries that are not applied yet
 	lastSnapshotCheck atomic.Int64          // the period of appliedCheck in which WaitApplied last checked the snapshots
 	installedUpTo     atomic.Uint64         // last entry of the newest snapshot received from a leader: see noteInstall
-	snapshotResult    atomic.Pointer[error] // of writing the last snapshot
+	snapshotResult    atomic.Pointer[error] // the result of writing the last snapshot
 	opened            time.Time
 	ctx               context.Context // ends with stop
 	cancel            context.CancelFunc
@@ -102,6 +106,8 @@ func openGroup(n *Node, no int) (*Group, error) {
 	if n.cfg.isAlone() && raftnet.IsOnlyVoter(g.raft, n.cfg.NodeID) {
 		g.trans.Stand() // before anything is proposed: if the timeout has already elected the replica, this begins a new term
 	}
+
+	// Start the background work. Only a shard group has timers, such as the expiry of holds.
 	context.AfterFunc(n.faulted, g.withdraw)
 	g.jobs = n.cfg.Jobs.NewRunner(g.ctx)
 	if no > 0 {
@@ -139,6 +145,7 @@ func (g *Group) openStores(dir string) (snaps raft.SnapshotStore, err error) {
 	})
 }
 
+// open builds the replica from the bottom up: stores, clock, state machine, transport, raft and proposer.
 func (g *Group) open(dir string) error {
 	cfg := &g.node.cfg
 	snaps, err := g.openStores(dir)
@@ -146,6 +153,8 @@ func (g *Group) open(dir string) error {
 		return err
 	}
 	g.snapshots = snaps
+
+	// Wrap the log store in the layers that verify entries, watch the disk, and let replication overlap with fsync.
 	log := g.stores.Log
 	if cfg.wrapLog != nil {
 		log = cfg.wrapLog(log)
@@ -155,8 +164,10 @@ func (g *Group) open(dir string) error {
 	}
 	g.sealedLog = store.NewSealedLog(log, g.checkEntry, g.fence)
 	g.watchedLog = store.NewWatchedLog(g.sealedLog, cfg.HangLimit, g.fail, store.OnFail(g.fail), store.OnStored(g.metrics.stored))
-	var running atomic.Pointer[raft.Raft]
+	var running atomic.Pointer[raft.Raft] // nil until raft has started; for the callbacks that are created before it
 	g.aheadLog = store.NewAheadLog(g.watchedLog, func() bool { return raftnet.LeadsOthers(running.Load()) })
+
+	// Check that no acknowledged entry is lost or corrupt, and resume the group's clock from its saved time.
 	timePath := filepath.Join(dir, clock.FileName)
 	if cfg.InMemory {
 		g.clock = clock.NewLogical(cfg.Clock, 0)
@@ -169,6 +180,8 @@ func (g *Group) open(dir string) error {
 		}
 		g.clock = clock.NewLogical(cfg.Clock, clock.Load(timePath, cfg.Clock, 0))
 	}
+
+	// Create the state machine. The node's callbacks get the group's number as an extra argument.
 	results := machine.NewResultTable(g.node.origin)
 	fc := machine.FSMConfig{Group: g.no, Clock: g.clock, Results: results, Machine: g.newMachine(dir), OnHalt: g.fail, OnSnapshot: g.metrics.snapshot}
 	if cfg.OnSeatsChanged != nil {
@@ -191,6 +204,8 @@ func (g *Group) open(dir string) error {
 		return err
 	}
 	g.fsm = machine.NewFSM(fc)
+
+	// Create the transport that carries raft's messages to the other replicas.
 	installs := raftnet.NewInstallWatch(func() uint64 { return raftnet.AppliedIndex(running.Load()) }, g.failInstalls)
 	g.trans = raftnet.NewTransport(g.node.mux.Layer(uint16(g.no), raftnet.Address(cfg.NodeID)), raftnet.TransportConfig{
 		Heartbeat: cmp.Or(cfg.votesHeld, cfg.Heartbeat), VoteHold: cfg.measuredVoteHold(), MaxEntryBytes: 2 * command.MaxEntry, Check: g.checkEntry,
@@ -204,6 +219,8 @@ func (g *Group) open(dir string) error {
 			return installs.Follow(req, body)
 		},
 	})
+
+	// Start raft. While this replica leads and its disk is healthy, the log may keep entries for followers that are catching up.
 	mayKeep := func() bool {
 		r := running.Load()
 		return r != nil && r.State() == raft.Leader && g.node.disk.Status().Problem == ""
@@ -218,6 +235,8 @@ func (g *Group) open(dir string) error {
 	g.sealedLog.Started()
 	g.followCauses()
 	g.enableCauses() // from the snapshot's cluster version: a purge may have emptied the logs
+
+	// Start saving the group's time, and start accepting commands.
 	if !cfg.InMemory {
 		g.keeper = clock.NewKeeper(timePath, cfg.Clock, g.clock, g.raft.AppliedIndex, g.timeNotWritten)
 	}
@@ -237,9 +256,13 @@ func (g *Group) checkLength(timePath string) error {
 	if err := errors.Join(firstErr, lastErr, snapshotErr); err != nil {
 		return err
 	}
+
+	// The log must continue where the newest snapshot ends.
 	if first > snapshot+1 {
 		return disk.Damaged(g.stores.LogPath, fmt.Errorf("the log begins at entry %d, but no snapshot goes beyond entry %d", first, snapshot))
 	}
+
+	// The time file records the last applied entry. The log or the snapshot must reach that far.
 	tf, err := clock.ReadFile(timePath)
 	if errors.Is(err, os.ErrNotExist) || errors.Is(err, disk.ErrDamaged) {
 		return nil // a power loss may tear the file, and the last applied entry is then unknown
@@ -253,12 +276,14 @@ func (g *Group) checkLength(timePath string) error {
 	return nil
 }
 
+// startRaft configures and starts raft. For a new group it first stores the initial list of voters.
 func (g *Group) startRaft(log raft.LogStore, snaps raft.SnapshotStore) error {
 	cfg := &g.node.cfg
 	c := raft.DefaultConfig()
 	c.LocalID = raft.ServerID(cfg.NodeID)
 	c.ShutdownOnRemove = false // a removed node learns it from the directory
-	c.HeartbeatTimeout, c.ElectionTimeout = cfg.Heartbeat, cfg.Heartbeat
+	c.HeartbeatTimeout = cfg.Heartbeat
+	c.ElectionTimeout = cfg.Heartbeat
 	// A leader steps down when it has not heard from a majority for this long. Raft's default, half the heartbeat,
 	// passes too easily on a machine whose cores are all busy.
 	c.LeaderLeaseTimeout = cfg.Heartbeat
@@ -267,6 +292,8 @@ func (g *Group) startRaft(log raft.LogStore, snaps raft.SnapshotStore) error {
 	c.SnapshotInterval = cfg.SnapshotInterval
 	c.TrailingLogs = cfg.TrailingLogs
 	c.Logger = g.raftLogger("")
+
+	// Bootstrap the group if it has no state yet and this node knows its first members.
 	stable := store.NewFencedStable(g.watchedLog.WatchStable(g.stores.Stable), g.fence)
 	hasState, err := raft.HasExistingState(g.aheadLog, g.stores.Stable, snaps)
 	if err != nil {
@@ -284,6 +311,7 @@ func (g *Group) startRaft(log raft.LogStore, snaps raft.SnapshotStore) error {
 			return err
 		}
 	}
+
 	cache, err := raft.NewLogCache(logCache, log)
 	if err != nil {
 		return err
@@ -315,7 +343,8 @@ func (g *Group) wasBootstrapped(snaps raft.SnapshotStore) (bool, error) {
 	return false, g.stores.Stable.SetUint64(currentTerm, 0)
 }
 
-// asDamaged marks an error of the stores as corruption. A full disk is none, and must not make an operator discard good data.
+// asDamaged marks an error of the stores as corruption. A full disk is not corruption, and must not make an operator discard good
+// data.
 func asDamaged(err error) error {
 	if errors.Is(err, disk.ErrDamaged) || syserr.DiskFull(err) || syserr.OverQuota(err) {
 		return err
@@ -405,7 +434,7 @@ func (g *Group) Propose(ctx context.Context, r *propose.Request) (err error) {
 	return err
 }
 
-// ProposeMany is Propose for the requests of a batch. It does not wait for their results: the caller must call Await.
+// ProposeMany runs the requests of a batch through the log. It does not wait for their results: the caller must call Await.
 func (g *Group) ProposeMany(b *propose.Batch) {
 	b.Failed = g.node.cfg.Metrics.forwards.CountUnknown
 	g.proposer.ProposeMany(b)
@@ -420,7 +449,7 @@ func (g *Group) FailHolds(b *propose.Batch, err error) {
 	b.Fail(b.Requests, err)
 }
 
-// EarlyCheck returns the check for claims that have lost already; false: the caller must propose all claims.
+// EarlyCheck returns the check for claims that have already lost. If it returns false, the caller must propose all claims.
 func (g *Group) EarlyCheck() (propose.EarlyCheck, bool) { return g.proposer.EarlyCheck() }
 
 // View calls f with the state of a shard group, for reading. f must not keep the state and must not block: no

@@ -14,6 +14,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
+// This file has the health checks between the nodes of a cluster. Every second a node calls all others, to learn whether they are
+// reachable, when their certificates expire, and which groups they lead. A healthWatcher logs the changes.
+
 const (
 	healthEvery   = time.Second
 	healthTimeout = 2 * time.Second // limits one round of health checks
@@ -74,7 +77,8 @@ func (n *Node) watchNodes() {
 	}
 }
 
-// askHealth asks all nodes of the cluster in parallel. This node needs no call. Unlisted peers are asked only to learn of a removal.
+// askHealth checks the health of all members in parallel, and returns the responses by node id, including this node's own. It also
+// calls peers that the directory does not list, but only to learn whether this node has been removed.
 func (n *Node) askHealth(ctx context.Context) map[string]healthResponse {
 	ctx, cancel := context.WithTimeout(ctx, healthTimeout)
 	defer cancel()

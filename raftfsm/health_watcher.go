@@ -48,12 +48,13 @@ type healthWatcher struct {
 	log           *slog.Logger
 	rounds        int
 	nodes         map[string]*watchedNode
-	leaderless    int                         // rounds in a row with leaderless groups
-	lossLogged    bool                        // the loss was logged
+	leaderless    int                         // rounds in a row in which some group had no leader
+	lossLogged    bool                        // the loss of a leader has been logged, and its return has not
 	certStates    map[string]CertificateState // of expiring certificates in the last round, by owner
 	certsLoggedAt time.Time
 }
 
+// watchedNode is what the healthWatcher remembers of one node.
 type watchedNode struct {
 	NodeHealth
 	missed int // rounds in a row without a response
@@ -67,8 +68,15 @@ func newHealthWatcher(log *slog.Logger) *healthWatcher {
 // returns the health of all nodes, sorted by id.
 func (w *healthWatcher) Update(now time.Time, responses map[string]healthResponse, leaderless []int) []NodeHealth {
 	var all []NodeHealth
-	maps.DeleteFunc(w.nodes, func(id string, _ *watchedNode) bool { _, ok := responses[id]; return !ok }) // no longer in the cluster
-	// The first rounds after a start may reach only some of the nodes.
+
+	// Forget the nodes that are no longer in the cluster.
+	maps.DeleteFunc(w.nodes, func(id string, _ *watchedNode) bool {
+		_, asked := responses[id]
+		return !asked
+	})
+
+	// Record each response. The first rounds after a start may reach only some of the nodes, so the picture is confirmed only when
+	// every node either responds or has been silent for confirmRounds.
 	w.rounds++
 	confirmed := w.rounds >= confirmRounds
 	for _, id := range slices.Sorted(maps.Keys(responses)) {
@@ -90,6 +98,7 @@ func (w *healthWatcher) Update(now time.Time, responses map[string]healthRespons
 	return all
 }
 
+// updateNode records one node's response, and logs when the node becomes unreachable or reachable again.
 func (w *healthWatcher) updateNode(now time.Time, n *watchedNode, a healthResponse) {
 	if a.Err != nil {
 		n.missed++
@@ -137,6 +146,7 @@ var certificateSeverity = map[CertificateState]int{CertificateGood: 0, Certifica
 // logCertificates logs which certificates expire soon or have expired: at once when one becomes more urgent, else every
 // remindAfter.
 func (w *healthWatcher) logCertificates(now time.Time, all []NodeHealth) {
+	// Collect the certificates and CAs that need renewal, and note whether any has become more urgent since the last round.
 	certStates := map[string]CertificateState{}
 	worst := CertificateGood
 	worsened := false
@@ -162,10 +172,14 @@ func (w *healthWatcher) logCertificates(now time.Time, all []NodeHealth) {
 		}
 	}
 	w.certStates = certStates
-	if len(list) == 0 || !worsened && now.Sub(w.certsLoggedAt) < remindAfter {
+
+	loggedRecently := now.Sub(w.certsLoggedAt) < remindAfter
+	if len(list) == 0 || (!worsened && loggedRecently) {
 		return
 	}
 	w.certsLoggedAt = now
+
+	// Log the whole list once, at the level of its most urgent certificate.
 	log := w.log.With("ends", strings.Join(list, ", "))
 	switch worst {
 	case CertificateSoon:

@@ -19,13 +19,14 @@ import (
 
 // This file transfers the leadership of a group to another node.
 
+// transferCall asks a group's leader to transfer its leadership to the node To.
 type transferCall struct {
 	Group int
 	To    string
 }
 
-// Transfer makes another node lead a group: node to, or with "" any voter that is up to date. It may be called on
-// any node.
+// Transfer makes the node to lead a group. If to is "", any voter that is up to date may take over. Transfer may be called on any
+// node.
 func (n *Node) Transfer(ctx context.Context, group int, to string) error {
 	g, err := n.groupByNumber(group)
 	if err != nil {
@@ -49,7 +50,7 @@ func (n *Node) serveTransfer(ctx context.Context, _ string, t transferCall) (any
 	return nil, g.transfer(ctx, t.To)
 }
 
-// transfer hands this replica's leadership to node to, or with "" to any voter that is up to date. It returns within four
+// transfer hands this replica's leadership to the node to or, if to is "", to any voter that is up to date. It returns within four
 // heartbeat timeouts, even if raft is blocked.
 func (g *Group) transfer(ctx context.Context, to string) error {
 	if !g.IsLeader() {
@@ -73,13 +74,18 @@ func (g *Group) transfer(ctx context.Context, to string) error {
 // findSuccessor returns the first other voter that can take over at once; if onlyNode is set, it considers no other. Writes go on
 // meanwhile, whereas raft would refuse them while it waits for a target that is silent or behind.
 func (g *Group) findSuccessor(ctx context.Context, onlyNode string) (string, error) {
-	voters := slices.DeleteFunc(g.voterIDs(), func(id string) bool { return id == g.node.cfg.NodeID || onlyNode != "" && id != onlyNode })
+	voters := slices.DeleteFunc(g.voterIDs(), func(id string) bool {
+		isExcluded := onlyNode != "" && id != onlyNode
+		return id == g.node.cfg.NodeID || isExcluded
+	})
 	if len(voters) == 0 {
 		return "", errors.New("there is no such voter")
 	}
+
+	// Wait for all candidates at once, and take the first that is ready.
 	ctx, cancel := context.WithTimeout(ctx, g.node.cfg.Heartbeat)
 	defer cancel()
-	found := make(chan string, len(voters)) // "" for each voter that cannot
+	found := make(chan string, len(voters)) // receives each voter's id, or "" if that voter cannot take over
 	for _, id := range voters {
 		go func() {
 			if !g.awaitFollower(ctx, id) {
@@ -182,6 +188,7 @@ const sameProcessHeartbeat = 3 * time.Second
 func ElectLeaders(nodes []*Node) {
 	var wg sync.WaitGroup
 	for group := range nodes[0].Groups() {
+		// Search from a different node for each group, so that ties spread the leadership.
 		first := group % len(nodes)
 		best := first
 		for i := range nodes {
@@ -190,6 +197,8 @@ func ElectLeaders(nodes []*Node) {
 				best = i
 			}
 		}
+
+		// Another node asks the chosen one to stand for election.
 		from := nodes[(best+1)%len(nodes)].Group(group)
 		wg.Go(func() { from.trans.AskToStand(raft.ServerAddress(nodes[best].ID())) })
 	}

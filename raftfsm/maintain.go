@@ -13,23 +13,28 @@ import (
 	"github.com/usherhq/usher/raftfsm/propose"
 )
 
+// This file has the two housekeeping goroutines of a replica. maintain reacts to changes of leader and takes snapshots.
+// watchCommits is a watchdog for a leader that has stopped committing entries.
+
 const (
 	// maintainEvery is also the backoff after a failed attempt to become ready.
 	maintainEvery = 250 * time.Millisecond
 	// snapshotRetry is the backoff after a failed snapshot.
 	snapshotRetry = 30 * time.Second
 
-	// A snapshot waits for as many times snapshotEntries as the last one had times snapshotUnit bytes, up to maxSnapshotPace times.
-	// So each entry pays for about a kilobyte of snapshots, and a start replays at most 262,144 entries or snapshotBytes.
+	// Large snapshots are taken less often. The number of entries between two snapshots is snapshotEntries for every snapshotUnit
+	// bytes of the last snapshot, up to maxSnapshotPace times as many. So each entry pays for about a kilobyte of snapshots, and a
+	// start replays at most 262,144 entries or snapshotBytes.
 	snapshotUnit    = 16 << 20
 	maxSnapshotPace = 16
-	// paceEvery is shorter than snapshotInterval.
+	// paceEvery is how often that number is recomputed. It is shorter than snapshotInterval.
 	paceEvery = 10 * time.Second
 )
 
 // maintain follows the replica's state, at each change of leader and every maintainEvery. It makes the replica ready,
 // starts and cancels the leader's jobs, and takes a snapshot when the log has grown.
 func (g *Group) maintain() {
+	// Have raft report each change of the leader, and of this replica's role.
 	elected := make(chan raft.Observation, 1)
 	g.raft.RegisterObserver(raft.NewObserver(elected, false, func(o *raft.Observation) bool {
 		switch o.Data.(type) {
@@ -39,15 +44,19 @@ func (g *Group) maintain() {
 		return false
 	}))
 	defer g.leadership.Set(0)
+
 	tick := time.NewTicker(maintainEvery)
 	defer tick.Stop()
 	pacedAt := time.Now()
 	var catchUpDone, snapshotDone <-chan error // nil unless one is in flight
 	var snapshotFrom time.Time                 // the earliest time of the next snapshot
-	for mayStart := true; ; {                  // false for one round after an attempt to catch up, as a backoff
+	mayStart := true                           // false for one round after an attempt to catch up, as a backoff
+	for {
 		g.followLeader()
 		g.followInstall()
 		g.enableCauses()
+
+		// Start the slow work in the background: catching up with the leader, and a snapshot of a log that has grown.
 		if !g.ready.Load() && catchUpDone == nil && mayStart && g.Leader() != "" {
 			catchUpDone = g.inBackground(g.awaitCommitted)
 		}
@@ -55,6 +64,8 @@ func (g *Group) maintain() {
 			snapshotDone = g.inBackground(g.Snapshot)
 		}
 		mayStart = true
+
+		// Sleep until background work ends, the leader changes, or the next tick.
 		select {
 		case <-g.ctx.Done():
 			return
@@ -93,7 +104,7 @@ func (g *Group) paceSnapshots() {
 	}
 }
 
-// snapshotThreshold returns after how many entries a snapshot follows one of size bytes.
+// snapshotThreshold returns how many entries must follow a snapshot of size bytes before the next snapshot is taken.
 func snapshotThreshold(least uint64, size int64) uint64 {
 	return least * uint64(min(max(size/snapshotUnit, 1), maxSnapshotPace))
 }

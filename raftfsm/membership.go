@@ -16,7 +16,9 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file keeps the node's entry in the directory up to date, admits other nodes, and lists the cluster versions.
+// This file keeps the node's entry in the directory up to date, admits other nodes, and lists the cluster versions. The directory
+// is group 0, whose state lists the cluster's members. The cluster version says which formats every node can read, so that a new
+// feature is used only after all nodes have been upgraded.
 
 // ClusterVersion is the newest cluster version whose log entries and snapshots this release can read. The directory's
 // leader raises the cluster's own version by a log entry once all nodes can read the next one. Until then no node
@@ -175,6 +177,7 @@ func (n *Node) registerInterval() time.Duration {
 	return registerEvery / 20
 }
 
+// registerOnce compares this node with its entry in the directory, and proposes the entry if it is missing or out of date.
 func (n *Node) registerOnce(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
@@ -192,6 +195,8 @@ func (n *Node) registerOnce(ctx context.Context) error {
 	if version > ClusterVersion {
 		return fmt.Errorf("%w: the cluster is at version %d, but this binary supports only up to version %d: upgrade it", directory.ErrOldProgram, version, ClusterVersion)
 	}
+
+	// Handle a node without a usable entry. In a new cluster, the directory's leader first records the initial members.
 	j := &n.cfg.Cluster.Joined
 	switch {
 	case cluster.IsZero() && len(j.Founders) > 0:
@@ -206,6 +211,8 @@ func (n *Node) registerOnce(ctx context.Context) error {
 	case m.State == directory.MemberRemoved:
 		return directory.ErrNodeRemoved
 	}
+
+	// The node has an entry. Replace it only if something has changed.
 	registered := *m
 	// The cluster sets these fields, so they are not compared.
 	registered.State = self.State
@@ -217,8 +224,8 @@ func (n *Node) registerOnce(ctx context.Context) error {
 	return n.putMember(ctx, self)
 }
 
-// resolve returns the address of a node: where it last responded, else the directory's, else the one from the bootstrap
-// of the cluster.
+// resolve returns the address of a node. It prefers the address at which the node last responded, then the address in the
+// directory, and then the address that the node had when the cluster was bootstrapped.
 func (n *Node) resolve(id string) (string, error) {
 	if addr, ok := n.port.LastAddr(id); ok {
 		return addr, nil

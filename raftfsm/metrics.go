@@ -77,6 +77,7 @@ type groupMetrics struct {
 	checksums                                    map[string]prometheus.Counter // by result
 }
 
+// group returns the metrics that are labelled with one group's number.
 func (m *Metrics) group(no int) *groupMetrics {
 	l := strconv.Itoa(no)
 	g := &groupMetrics{
@@ -102,8 +103,10 @@ func (g *groupMetrics) snapshot(d time.Duration, bytes int64) {
 	g.snapshotBytes.Set(float64(bytes))
 }
 
+// Refused counts claims that the proposer refused from memory. Refused, Entry and Answered are how it reports to its observer.
 func (g *groupMetrics) Refused(n int) { g.refusals.Add(float64(n)) }
 
+// Entry counts a proposed log entry.
 func (g *groupMetrics) Entry(bytes, commands int) {
 	g.entries.Inc()
 	g.commands.Add(float64(commands))
@@ -111,6 +114,7 @@ func (g *groupMetrics) Entry(bytes, commands int) {
 	g.size.Observe(float64(bytes))
 }
 
+// Answered records how long an entry took to commit, or that it failed.
 func (g *groupMetrics) Answered(d time.Duration, err error) {
 	if err != nil {
 		g.failures.Inc()
@@ -121,7 +125,7 @@ func (g *groupMetrics) Answered(d time.Duration, err error) {
 
 func (g *groupMetrics) stored(d time.Duration, _, _ int) { g.store.Observe(d.Seconds()) }
 
-// parsed is machine.Archiving.OnParse.
+// parsed counts a load of evicted data. A pinned load ran without the group's lock.
 func (g *groupMetrics) parsed(pinned bool) {
 	if pinned {
 		g.loadsUnlocked.Inc()

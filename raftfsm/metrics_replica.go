@@ -69,10 +69,13 @@ func (f *replicaCollector) Describe(out chan<- *prometheus.Desc) {
 	f.rooms.describe(out)
 }
 
+// notReported is the value of a count that this process cannot report, for example because it does not lead the group.
+const notReported = -1
+
 // replicaSummary combines the replicas of one group.
 type replicaSummary struct {
 	lag, term, halted uint64
-	voters, checkouts int // −1: no replica of this process leads
+	voters, checkouts int // notReported unless a replica of this process leads
 	votersWanted      int
 	rooms             machine.RoomTotals
 	panicked          *machine.Panic
@@ -83,15 +86,19 @@ func (f *replicaCollector) Collect(out chan<- prometheus.Metric) {
 	f.mu.Lock()
 	groups := slices.Clone(f.groups)
 	f.mu.Unlock()
+
+	// Combine the replicas of each group.
 	seen := make(map[int]*replicaSummary)
 	for _, g := range groups {
 		s := seen[g.no]
 		if s == nil {
-			s = &replicaSummary{voters: -1, checkouts: -1}
+			s = &replicaSummary{voters: notReported, checkouts: notReported}
 			seen[g.no] = s
 		}
 		s.add(g)
 	}
+
+	// Report each group.
 	gauge := func(d *prometheus.Desc, v float64, labels ...string) {
 		out <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, labels...)
 	}
@@ -112,18 +119,26 @@ func (f *replicaCollector) Collect(out chan<- prometheus.Metric) {
 		}
 		f.rooms.collect(out, l, &s.rooms)
 	}
-	if len(groups) > 0 { // replicas of one process share a disk
+
+	// Report the disk, which the replicas of one process share, and the certificates of all nodes.
+	if len(groups) > 0 {
 		s := groups[0].node.disk.Status()
 		gauge(f.free, float64(s.Free))
 		gauge(f.total, float64(s.Total))
 		gauge(f.reserve, float64(s.Reserve))
-		gauge(f.lowOnDisk, map[bool]float64{true: 1}[s.Problem != ""])
+		lowOnDisk := 0.0
+		if s.Problem != "" {
+			lowOnDisk = 1
+		}
+		gauge(f.lowOnDisk, lowOnDisk)
 		for _, n := range groups[0].node.ClusterHealth() {
 			if n.Certificate != nil {
 				gauge(f.certificates, float64(n.Certificate.End().Unix()), n.NodeID)
 			}
 		}
 	}
+
+	// Report this node's own certificate, once.
 	for _, g := range groups {
 		if c := g.node.certificate(); c != nil {
 			gauge(f.certificate, float64(c.End().Unix()))
@@ -132,6 +147,7 @@ func (f *replicaCollector) Collect(out chan<- prometheus.Metric) {
 	}
 }
 
+// add merges one replica into the summary.
 func (s *replicaSummary) add(g *Group) {
 	s.lag = max(s.lag, g.lag.Load())
 	s.term = max(s.term, g.Term())
@@ -156,8 +172,8 @@ func (n *Node) votersWanted() int {
 	return n.cfg.Cluster.Joined.Voters
 }
 
-// roomMetrics are the metrics of the waiting rooms in the groups that this process leads. A group without rooms
-// has none.
+// roomMetrics are the metrics of the waiting rooms in the groups that this process leads. They are absent for a group without
+// rooms.
 type roomMetrics struct{ tickets, waiting, active, minute *prometheus.Desc }
 
 func newRoomMetrics() roomMetrics {
@@ -202,13 +218,13 @@ func (g *Group) roomTotals() (t machine.RoomTotals) {
 	return t
 }
 
-// openCheckouts returns how many checkouts of the group still need a call to their payment provider; −1 for the
-// directory and for a halted replica.
+// openCheckouts returns how many checkouts of the group still need a call to their payment provider. It returns notReported for
+// the directory and for a halted replica.
 func (g *Group) openCheckouts() int {
 	if g.no == 0 {
-		return -1
+		return notReported
 	}
-	n := -1
+	n := notReported
 	_ = g.View(func(s *shard.State) { n = s.CountOpenCheckouts() }) // a halted replica shows in usher_group_halted
 	return n
 }

@@ -29,6 +29,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/reuse"
 )
 
+// This file opens and closes a Node, which is one process's share of a cluster. A node has a replica of every Raft group: the
+// directory (group 0), with the cluster's metadata, and the shard groups, which hold the events.
+
 // Node runs one replica of every group.
 type Node struct {
 	cfg           Config
@@ -41,7 +44,7 @@ type Node struct {
 	pauses        pauses
 	purger        purger        // removes erased personal data from the files
 	otherClusters otherClusters // split-brain detection: see suspend.go
-	health        clusterHealth // of a node of a cluster
+	health        clusterHealth // the health of the cluster's nodes; unused without Config.Cluster
 	origin        uint64        // random; marks the log entries that this node proposes
 	disk          *disk.Space
 	started       time.Time
@@ -66,8 +69,8 @@ type Node struct {
 	setFault context.CancelCauseFunc
 }
 
-// OpenNode opens the data directory, or creates it, and starts all groups. It returns before they are ready: see Ready.
-// An error names the group and, for corrupt data, the place.
+// OpenNode opens the data directory, or creates it, and starts all groups. It returns before they are ready: see Ready. An error
+// names the group and, for corrupt data, the location.
 func OpenNode(cfg Config) (*Node, error) {
 	n := &Node{cfg: cfg, lock: cfg.Lock, started: time.Now(), done: make(chan struct{})}
 	n.life, n.endLife = context.WithCancel(context.Background())
@@ -75,6 +78,8 @@ func OpenNode(cfg Config) (*Node, error) {
 	if err := n.prepare(); err != nil {
 		return nil, errors.Join(err, n.closeListener(), n.unlock())
 	}
+
+	// Start what the groups depend on, and then the groups.
 	n.jobs = n.cfg.Jobs.NewRunner(n.life)
 	n.disk = n.newSpace()
 	n.wg.Go(func() { n.disk.Watch(n.life) })
@@ -86,6 +91,8 @@ func OpenNode(cfg Config) (*Node, error) {
 	if err := n.restoreSuspension(); err != nil {
 		return nil, errors.Join(err, n.Close())
 	}
+
+	// All groups are open, so the node can serve its peers.
 	n.purger.start(n)
 	n.handleForwards()
 	n.handleChecksums()
@@ -232,7 +239,8 @@ func (n *Node) Ready() error {
 	return n.purger.ready()
 }
 
-// CaughtUp is Ready, except that the node may still have to purge erased data from its files.
+// CaughtUp returns nil when every group has started and no other cluster takes precedence. Unlike Ready, it does not wait for
+// erased data to be purged from the node's files.
 func (n *Node) CaughtUp() error {
 	if err := n.groupsReady(); err != nil || n.port == nil {
 		return err
@@ -240,6 +248,7 @@ func (n *Node) CaughtUp() error {
 	return n.otherClusters.err()
 }
 
+// groupsReady returns nil if the node runs and every group has started.
 func (n *Node) groupsReady() error {
 	if err := cmp.Or(n.Err(), n.Replaced()); err != nil {
 		return err

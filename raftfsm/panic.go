@@ -26,14 +26,16 @@ const (
 	rebuildTries = 3
 )
 
-// recovery is the machine.Recovery of a shard group's replica.
+// recovery lets a shard group's replica survive a panic. It records the panic on disk, rebuilds the state when an operator skips
+// the command, and meanwhile looks for a healthy replica that could lead. It implements machine.Recovery.
 type recovery struct {
 	*store.Unapplied
 	g     *Group
 	dir   string
 	snaps raft.SnapshotStore
 	wake  chan struct{} // capacity 1; for supervise
-	// happened is set by the first panic. From then on the node is ready without this replica, also while it resumes.
+	// happened is set by the first panic. From then on the node counts as ready without this replica, even while the replica
+	// resumes.
 	happened atomic.Bool
 }
 
@@ -71,7 +73,7 @@ func (g *Group) Halted() bool { return g.fsm.HaltedErr() != nil }
 
 // hasStarted reports whether the replica has replayed its log, or has got as far as it can.
 func (g *Group) hasStarted() bool {
-	return g.ready.Load() || g.recovery != nil && g.recovery.happened.Load()
+	return g.ready.Load() || (g.recovery != nil && g.recovery.happened.Load())
 }
 
 // NewMachine implements machine.Recovery.
@@ -100,6 +102,7 @@ func (r *recovery) Resumed() {
 	r.signal()
 }
 
+// signal wakes supervise, without blocking.
 func (r *recovery) signal() {
 	select {
 	case r.wake <- struct{}{}:
@@ -107,7 +110,7 @@ func (r *recovery) signal() {
 	}
 }
 
-// Rebuild implements machine.Recovery.
+// Rebuild returns a new state machine into which the log has been replayed up to index. It implements machine.Recovery.
 func (r *recovery) Rebuild(index uint64) (m machine.Machine, err error) {
 	r.g.node.cfg.Logger.Warn("usher: a command is skipped: the state of its group is rebuilt from the log", "group", r.g.no, "skip_entry", index)
 	for range rebuildTries {
@@ -171,21 +174,29 @@ func (r *recovery) supervise() {
 			// restart leaves one unable to tell whether it has applied the entry.
 			g.raft.Barrier(proposeTimeout)
 		}
-		for !r.superviseOnce() && clock.Sleep(g.ctx, superviseEvery) {
+		for !r.superviseOnce() {
+			if !clock.Sleep(g.ctx, superviseEvery) {
+				break
+			}
 		}
 	}
 }
 
-// superviseOnce returns true if nothing is left to do.
+// superviseOnce looks for a survivor while the replica is halted, and takes a snapshot once it has resumed. It returns true if
+// nothing is left to do.
 func (r *recovery) superviseOnce() bool {
 	g := r.g
 	if p := g.Panic(); p != nil {
 		r.findSurvivor(p)
 		return false
 	}
+	if g.fsm.HaltedErr() != nil {
+		return true
+	}
+
 	// With a snapshot, a restart need not replay the entry that panics. A snapshot cannot be undone, so it waits for all
 	// committed skips.
-	return g.fsm.HaltedErr() != nil || g.awaitCommitted() == nil && g.Snapshot() == nil
+	return g.awaitCommitted() == nil && g.Snapshot() == nil
 }
 
 // findSurvivor looks for replicas that have got past the panic, e.g. with a fixed binary. They rule out a skip, and one of them
@@ -194,13 +205,15 @@ func (r *recovery) findSurvivor(p *machine.Panic) {
 	g := r.g
 	replicas := g.servers()
 	for id, s := range g.askReplicas(g.ctx, replicas) {
-		if s == nil || s.FSM < p.Index || id == g.node.cfg.NodeID {
+		survived := s != nil && s.FSM >= p.Index // FSM is the last entry that the replica has applied
+		if !survived || id == g.node.cfg.NodeID {
 			continue
 		}
 		if p.Index > 0 {
 			r.warnUnrecorded(r.Witness(id, s.FSM))
 		}
-		if s.Problem == "" && slices.Contains(replicas.voters, id) && g.IsLeader() && g.Panic() == p {
+		isHealthyVoter := s.Problem == "" && slices.Contains(replicas.voters, id)
+		if isHealthyVoter && g.IsLeader() && g.Panic() == p {
 			if err := g.transfer(g.ctx, id); err != nil {
 				g.warn("the leadership of a halted group could not be transferred to a node that has not halted", err)
 			}
@@ -211,7 +224,8 @@ func (r *recovery) findSurvivor(p *machine.Panic) {
 // PanicStatus is a replica's report of a panic.
 type PanicStatus struct {
 	machine.Panic
-	// Objection is why this replica does not let the command be skipped, as the predicate of a sentence; "" if it does.
+	// Objection is why this replica does not let the command be skipped, worded to follow "this node", as in "has applied the
+	// entry". It is "" if the replica has no objection.
 	Objection string `json:"objection,omitempty"`
 }
 

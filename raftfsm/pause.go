@@ -45,6 +45,8 @@ func (g *Group) Pause(ctx context.Context, lease time.Duration) (*Pause, error) 
 	if err != nil {
 		return nil, fmt.Errorf("group %d: %w", g.no, err)
 	}
+
+	// Wait until the entries in flight are applied.
 	select {
 	case <-p.Quiet():
 		return p, nil
@@ -137,6 +139,7 @@ type pauses struct {
 	held map[int]*Pause // by group
 }
 
+// get returns the pause of a group that began in term, or ErrPauseEnded if that pause is over.
 func (s *pauses) get(group int, term uint64) (*Pause, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -156,6 +159,7 @@ func (s *pauses) put(group int, p *Pause) {
 	s.held[group] = p
 }
 
+// servePause handles another node's pauseCall on the group's leader.
 func (n *Node) servePause(ctx context.Context, _ string, c pauseCall) (any, error) {
 	g, err := n.groupByNumber(c.Group)
 	if err != nil {
@@ -169,6 +173,8 @@ func (n *Node) servePause(ctx context.Context, _ string, c pauseCall) (any, erro
 		n.pauses.put(c.Group, p)
 		return pauseReply{Term: p.term}, nil
 	}
+
+	// The other verbs refer to a pause that this node already holds.
 	p, err := n.pauses.get(c.Group, c.Term)
 	if err != nil {
 		return nil, err
@@ -205,6 +211,7 @@ func (n *Node) GroupForBackup(group int) (backup.Group, error) {
 // ForBackup returns the group for a backup; this replica must lead it.
 func (g *Group) ForBackup() backup.Group { return &localGroup{g: g} }
 
+// localGroup is the backup.Group of a group that this node leads.
 type localGroup struct {
 	g *Group
 	p *Pause
@@ -229,10 +236,11 @@ func (c *localGroup) Resume() {
 	}
 }
 
+// remoteGroup is the backup.Group of a group that another node leads.
 type remoteGroup struct {
 	g      *Group
 	leader string
-	term   uint64 // of the pause; 0: not paused
+	term   uint64 // the term of the pause; 0 until the group is paused
 }
 
 func (c *remoteGroup) ask(ctx context.Context, verb string, lease time.Duration) (r pauseReply, err error) {

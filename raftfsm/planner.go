@@ -11,6 +11,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
+// This file is the planner, which decides where each Raft group votes and leads. It runs once a second on the leader of the
+// directory (group 0), and writes its plan of voters into the directory. The leader of each group then carries the plan out
+// (reconcile.go). A group is settled when its voters match the plan.
+
 const (
 	planEvery = time.Second
 	// spreadAfter is how long all nodes must have been up and ready before the planner spreads leadership evenly, so that
@@ -52,6 +56,7 @@ type view struct {
 	statuses       map[string]*NodeStatus // by id, of the nodes that responded
 }
 
+// viewCluster reads the members and the plan from the directory, and asks every member for its status.
 func (n *Node) viewCluster(ctx context.Context) (*view, error) {
 	v := &view{groups: n.Groups()}
 	err := n.Group(0).ViewDirectory(func(d *directory.Directory) {
@@ -90,11 +95,14 @@ func reportedLeader(statuses map[string]*NodeStatus, g int) (id string, r *Statu
 	return id, r
 }
 
+// planOnce is one round of the planner. It changes the voters of at most one group.
 func (p *planner) planOnce(ctx context.Context) error {
 	v, err := p.viewCluster(ctx)
 	if err != nil || len(v.members) == 0 {
 		return err
 	}
+
+	// Note which nodes have responded. A node that is new to this planner counts as silent from now.
 	now := time.Now()
 	for _, m := range v.members {
 		if _, ok := v.statuses[m.NodeID]; ok || p.lastResponse[m.NodeID].IsZero() {
@@ -102,12 +110,16 @@ func (p *planner) planOnce(ctx context.Context) error {
 		}
 	}
 	steady := p.mayBalance(v, now)
+
+	// First move leadership away from nodes that should not lead, and raise the cluster version if all nodes allow it.
 	if moved := p.spread(ctx, v, false); moved {
 		return nil // v is out of date now
 	}
 	if err := p.raiseVersion(ctx, v); err != nil {
 		return err
 	}
+
+	// Once the last change of voters has been carried out, look for the next one.
 	if !v.settled() {
 		return nil
 	}
@@ -117,6 +129,8 @@ func (p *planner) planOnce(ctx context.Context) error {
 		groups[g] = directory.GroupVoters{Voters: v.voters[g], Selling: p.isSelling(g)}
 	}
 	g, next, ok := directory.NextPlacement(nodes, groups, v.votersPerGroup)
+
+	// If the voters are where they should be, balance the leadership.
 	if !ok {
 		if steady || v.events == 0 {
 			p.spread(ctx, v, true)
@@ -127,6 +141,7 @@ func (p *planner) planOnce(ctx context.Context) error {
 	return p.ProposeDirectory(ctx, &directory.PlaceVoters{Group: uint16(g), Voters: next, Was: v.voters[g]})
 }
 
+// replaceAfter returns how long a voter may be silent before another node gets its vote.
 func (n *Node) replaceAfter() time.Duration {
 	if d := n.cfg.Cluster.ReplaceAfter; d > 0 {
 		return d
@@ -170,6 +185,7 @@ func (v *view) settled() bool {
 	return true
 }
 
+// nodes describes the members that have not been removed, as input for directory.NextPlacement.
 func (v *view) nodes(dead func(id string) bool) []directory.PlacedNode {
 	var out []directory.PlacedNode
 	for _, m := range v.members {

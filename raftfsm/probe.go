@@ -13,7 +13,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// This file polls the addresses of other nodes, to find nodes that have moved and clusters that compete with this one.
+// This file polls the addresses of other nodes, to find nodes that have moved and clusters that compete with this one. Two
+// clusters compete when the join addresses of one lead to the other. The cluster that does not take precedence is suspended: its
+// nodes serve nothing, so that the two do not sell the same seats.
 
 const (
 	probeEvery = 3 * time.Second
@@ -41,7 +43,11 @@ func (n *Node) probe() {
 		}
 		// Until the first decision, wait only until the groups are ready, and not for the whole interval: clients may
 		// be waiting for this node.
-		for end := time.Now().Add(interval); n.groupsReady() != nil && time.Now().Before(end) && clock.Sleep(ctx, checkSoon); {
+		end := time.Now().Add(interval)
+		for n.groupsReady() != nil && time.Now().Before(end) {
+			if !clock.Sleep(ctx, checkSoon) {
+				break
+			}
 		}
 		n.checkOtherClusters(seen, false)
 	}
@@ -50,6 +56,7 @@ func (n *Node) probe() {
 // probeOnce asks all addresses at which nodes may be, and updates the address book. It returns the responses of this cluster's
 // nodes and of all addresses in ClusterConfig.Join.
 func (n *Node) probeOnce(ctx context.Context) (seen []bootstrap.Answer) {
+	// Collect the addresses from the configuration, the directory and the address book.
 	nodeAt := map[string]string{} // address → id of the node last seen there, or ""
 	for _, addr := range n.cfg.Cluster.Join {
 		nodeAt[addr] = ""
@@ -64,6 +71,8 @@ func (n *Node) probeOnce(ctx context.Context) (seen []bootstrap.Answer) {
 	for id, addr := range n.port.LastAddrs() {
 		nodeAt[addr] = id
 	}
+
+	// Ask all of them at once.
 	var mu sync.Mutex
 	var wg sync.WaitGroup
 	for addr, id := range nodeAt {
@@ -120,10 +129,14 @@ func (n *Node) checkOtherClusters(seen []bootstrap.Answer, wasReady bool) {
 	if n.groupsReady() != nil {
 		return
 	}
+
+	// Group the responses by cluster. This node's own cluster comes first.
 	mine := n.port.Hello()
 	mine.Standing = n.standing()
 	all := bootstrap.Rivals(append([]bootstrap.Answer{{Addr: mine.Self.Addr, Hello: mine}}, seen...))
 	own := all[0]
+
+	// Find the strongest other cluster that takes precedence over this one.
 	var winner *bootstrap.Rival
 	var foreignNodes []string
 	for _, o := range all[1:] {
@@ -132,6 +145,8 @@ func (n *Node) checkOtherClusters(seen []bootstrap.Answer, wasReady bool) {
 		}
 		foreignNodes = append(foreignNodes, fmt.Sprintf("%s is in cluster %s", o.Nodes[0], o.Cluster))
 	}
+
+	// Suspend this node if there is such a cluster. Otherwise it may resume.
 	switch {
 	case winner != nil && !wasReady:
 		return
@@ -152,7 +167,9 @@ func (n *Node) warnOfOthers(text string) {
 		return
 	}
 	text = fmt.Sprintf("This node is in cluster %s, but %s. Remove wrong addresses from the list. To move a node to another cluster, "+keepData+".", n.cfg.Cluster.Joined.Cluster, text)
-	if was := n.otherClusters.warning.Swap(&text); (was == nil || *was != text) && n.otherClusters.suspension.Load() == nil {
+	previous := n.otherClusters.warning.Swap(&text)
+	changed := previous == nil || *previous != text
+	if changed && n.otherClusters.suspension.Load() == nil {
 		n.cfg.Logger.Warn("usher: the list of addresses leads to another cluster", "problem", text)
 	}
 }

@@ -35,8 +35,8 @@ const (
 	purgeTrailing = 2
 	// purgeSettle is how long the log stays after the snapshot, for followers that are slightly behind.
 	purgeSettle = time.Second
-	// backupWait is how much longer it stays, at most, for a continuous backup, which would otherwise have a gap. The wait is
-	// backupWaitAtStart while it keeps the node from being ready.
+	// backupWait is how much longer the log stays, at most, for a continuous backup, which would otherwise have a gap. While the
+	// purge keeps the node from being ready, the limit is backupWaitAtStart.
 	backupWait        = 10 * time.Minute
 	backupWaitAtStart = 5 * time.Second
 )
@@ -45,8 +45,8 @@ const (
 type purger struct {
 	node    *Node
 	jobs    *jobs.Runner          // nil until start
-	started atomic.Bool           // nothing is left that was erased before the node started
-	failure atomic.Pointer[error] // of the last round; points to nil after a success
+	started atomic.Bool           // set once nothing is left that was erased before the node started
+	failure atomic.Pointer[error] // the result of the last round; points to nil after a success
 
 	// The other fields belong to the job.
 	purged   []directory.Purged // by group; nil until the groups are ready
@@ -70,11 +70,11 @@ func (p *purger) stop() {
 
 // backlog is what a node has yet to purge.
 type backlog struct {
-	reported []directory.Purged // by group, as the directory has it
-	groups   []*Group           // that must be purged
-	removals bool               // some of them because of shard.State.Removals
+	reported []directory.Purged // by group: what this node has reported to the directory as purged
+	groups   []*Group           // the groups that must be purged
+	removals bool               // at least one of these groups has a removal that is not purged
 	erasures uint32             // the sequence number of the newest finished erasure
-	due      int64              // when the first of the erasures must be purged, unix ms; 0: there is none
+	due      int64              // when the first of the erasures must be purged, unix ms; 0 if there is none
 }
 
 // backlog compares the state with what was purged; if purged is nil, it uses this node's last report to the directory. It leaves
@@ -92,15 +92,21 @@ func (p *purger) backlog(purged []directory.Purged) (b backlog, err error) {
 	if purged == nil {
 		purged = b.reported
 	}
+
+	// Find the groups that are behind, and the erasure up to which all of them are purged.
 	oldest := b.erasures
 	for no, g := range n.groups {
 		removals, err := g.removals()
-		if removed := removals > purged[no].Removals; err == nil && (removed || purged[no].Erasures < b.erasures) {
+		hasNewRemovals := removals > purged[no].Removals
+		hasNewErasures := purged[no].Erasures < b.erasures
+		if err == nil && (hasNewRemovals || hasNewErasures) {
 			b.groups = append(b.groups, g)
-			b.removals = b.removals || removed
+			b.removals = b.removals || hasNewRemovals
 			oldest = min(oldest, purged[no].Erasures)
 		}
 	}
+
+	// Find the earliest due time among the erasures after that one.
 	for i := 0; oldest < b.erasures && i < len(erasures); i++ {
 		if e := erasures[i]; e.Sequence > oldest && (b.due == 0 || e.PurgeAt() < b.due) {
 			b.due = e.PurgeAt()
@@ -109,7 +115,7 @@ func (p *purger) backlog(purged []directory.Purged) (b backlog, err error) {
 	return b, nil
 }
 
-// removals returns shard.State.Removals; 0 for the directory.
+// removals returns the shard group's count of removals of personal data from bookings. It returns 0 for the directory.
 func (g *Group) removals() (count uint64, err error) {
 	if g.no == 0 {
 		return 0, g.fsm.HaltedErr()
@@ -133,7 +139,8 @@ func (p *purger) ready() error {
 	return fmt.Errorf("%w: erased personal data is being purged from the data directory", outcome.ErrStarting)
 }
 
-// poll purges what is due. For its result see jobs.Runner.Poll.
+// poll is one round of the job: it purges what is due, and reports the progress to the directory. It always returns jobs.Never,
+// which means that nothing is due before the next regular round.
 func (p *purger) poll() time.Duration {
 	n := p.node
 	if n.groupsReady() != nil {
@@ -146,6 +153,8 @@ func (p *purger) poll() time.Duration {
 	if p.purged == nil {
 		p.purged = slices.Clone(b.reported)
 	}
+
+	// Purge if it is time to, unless a round has just failed.
 	if time.Since(p.failedAt) < purgeBackoff {
 		return jobs.Never
 	}
@@ -156,6 +165,8 @@ func (p *purger) poll() time.Duration {
 	if err == nil {
 		p.started.Store(true)
 	}
+
+	// Tell the directory what has been purged.
 	if !slices.Equal(p.purged, b.reported) {
 		err = errors.Join(err, n.Group(0).commit(&directory.NotePurged{NodeID: n.cfg.NodeID, Groups: slices.Clone(p.purged)}))
 	}
@@ -174,12 +185,15 @@ func (p *purger) isDue(b *backlog) bool {
 	} else if p.removed == 0 {
 		p.removed = now
 	}
-	return len(b.groups) > 0 &&
-		(!p.started.Load() || b.due != 0 && now >= b.due || p.removed != 0 && now >= p.removed+p.node.cfg.EraseWithin.Milliseconds()/2)
+
+	erasureDue := b.due != 0 && now >= b.due
+	removalDue := p.removed != 0 && now >= p.removed+p.node.cfg.EraseWithin.Milliseconds()/2
+	return len(b.groups) > 0 && (!p.started.Load() || erasureDue || removalDue)
 }
 
 // purge purges the groups of a backlog, one at a time, so that sales compete with at most one snapshot.
 func (p *purger) purge(b *backlog) (errs error) {
+	// Take a snapshot of each group. The snapshots no longer contain the erased data.
 	var cuts []logCut
 	for _, g := range b.groups {
 		c, err := g.beginPurge()
@@ -192,6 +206,8 @@ func (p *purger) purge(b *backlog) (errs error) {
 		}
 		cuts = append(cuts, c)
 	}
+
+	// Let the readers of the logs catch up, and then delete what is older than the snapshots.
 	if len(cuts) > 0 && !p.node.cfg.InMemory && !p.awaitReaders() {
 		return outcome.ErrClosed
 	}
@@ -242,6 +258,8 @@ func (g *Group) beginPurge() (c logCut, err error) {
 		c.removals, err = g.removals()
 		return c, err
 	}
+
+	// Commit a no-op entry, and note which removals and which entry the purge covers.
 	if err := g.commit(&group.Filler{}); err != nil { // the replica then has the commands of every finished erasure
 		return c, err
 	}
@@ -255,17 +273,20 @@ func (g *Group) beginPurge() (c logCut, err error) {
 	}
 	c.index = max(c.index, g.Applied())
 	// Commit no-op entries until the log's present file has ended, and purgeTrailing entries follow it.
-	for known, after := false, 0; after < purgeTrailing; {
-		if !known {
-			c.boundary, known = g.logFiles().Boundary(c.index)
+	boundaryKnown := false
+	for entriesAfter := 0; entriesAfter < purgeTrailing; {
+		if !boundaryKnown {
+			c.boundary, boundaryKnown = g.logFiles().Boundary(c.index)
 		}
 		if err := g.commit(&group.Filler{}); err != nil {
 			return c, err
 		}
-		if known && g.Applied() > c.boundary {
-			after++
+		if boundaryKnown && g.Applied() > c.boundary {
+			entriesAfter++
 		}
 	}
+
+	// Take a snapshot that covers everything that will be deleted.
 	if err := g.Snapshot(); err != nil {
 		return c, err
 	}
@@ -322,7 +343,9 @@ func (n *Node) erasureWarning() (text string) {
 	_ = n.Group(0).ViewDirectory(func(d *directory.Directory) { // a halted directory has a warning of its own
 		all := d.Erasures()
 		open := d.OpenErasures()
-		checked := false // a finished erasure that is overdue; nodes purge in order, so one tells enough
+		checked := false // whether the newest overdue erasure has been checked; nodes purge in order, so one tells enough
+
+		// Go from the newest erasure to the oldest. An erasure without a sequence number has not finished yet.
 		for i := len(all) - 1; i >= 0 && (open > 0 || !checked); i-- {
 			switch e := all[i]; {
 			case e.Sequence == 0:

@@ -13,7 +13,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/internal/future"
 )
 
-// This file changes a group's Raft configuration, one step at a time, until it matches the directory's plan (planner.go).
+// This file changes a group's Raft configuration, one step at a time, until it matches the plan in the directory (group 0), which
+// names the nodes that should vote in each group. Every member has a replica of every group; a member without a vote is a
+// non-voter. planner.go makes the plan.
 
 const (
 	reconcileEvery = 500 * time.Millisecond
@@ -26,7 +28,7 @@ const (
 // reconcileGroups changes the groups that this node leads into what the directory wants, one step at a time.
 func (n *Node) reconcileGroups() {
 	ctx := n.life
-	confirmed := make([]uint64, len(n.groups)) // see confirmDirectory
+	confirmed := make([]uint64, len(n.groups)) // by group: the last term as leader for which the directory was brought up to date
 	for clock.Sleep(ctx, reconcileEvery) {
 		n.confirmDirectory(ctx, confirmed)
 		want := n.wanted()
@@ -54,8 +56,8 @@ func (n *Node) reconcileGroups() {
 	}
 }
 
-// confirmDirectory brings this replica of the directory up to date, once for each term in which the node leads a group, and records
-// these terms by group. A new leader with an older plan than its predecessor's would undo that one's changes.
+// confirmDirectory brings this replica of the directory up to date, once for each term in which the node leads a group, and
+// records these terms in confirmed. A new leader with an older plan than its predecessor's would undo the predecessor's changes.
 func (n *Node) confirmDirectory(ctx context.Context, confirmed []uint64) {
 	terms := slices.Clone(confirmed)
 	for _, g := range n.groups {
@@ -86,6 +88,7 @@ type askedStatus struct {
 	err    error
 }
 
+// wanted reads the plan from this replica of the directory. It returns nil if the directory has halted or has no members.
 func (n *Node) wanted() *wanted {
 	w := &wanted{members: map[string]*directory.Member{}, asked: map[string]askedStatus{}}
 	err := n.Group(0).ViewDirectory(func(d *directory.Directory) {
@@ -130,20 +133,30 @@ func (g *Group) reconcile(ctx context.Context, w *wanted) (string, error) {
 	have := g.servers()
 	want := w.voters[g.no]
 	all := have.all()
+
+	// Give every member a replica.
 	for _, id := range w.order {
 		if w.members[id].State != directory.MemberRemoved && !slices.Contains(all, id) {
-			return "node " + id + " gets a replica, without a vote", g.awaitChange(g.raft.AddNonvoter(raft.ServerID(id), raft.ServerAddress(id), 0, changeTimeout), "adding "+id)
+			change := g.raft.AddNonvoter(raft.ServerID(id), raft.ServerAddress(id), 0, changeTimeout)
+			return "node " + id + " gets a replica, without a vote", g.awaitChange(change, "adding "+id)
 		}
 	}
+
+	// Promote a wanted voter that has caught up.
 	next, waitReason, voterMissing := g.nextToPromote(ctx, w, &have)
 	if next != "" {
-		return "node " + next + " has caught up and gets a vote", g.awaitChange(g.raft.AddVoter(raft.ServerID(next), raft.ServerAddress(next), 0, changeTimeout), "giving a vote to "+next)
+		change := g.raft.AddVoter(raft.ServerID(next), raft.ServerAddress(next), 0, changeTimeout)
+		return "node " + next + " has caught up and gets a vote", g.awaitChange(change, "giving a vote to "+next)
 	}
+
+	// Remove a node that has left the cluster.
 	for _, id := range all {
 		if m := w.members[id]; m == nil || m.State == directory.MemberRemoved {
 			return g.removeServer(ctx, w, id)
 		}
 	}
+
+	// Demote an unwanted voter, but only once all wanted voters vote.
 	if voterMissing || len(want) == 0 {
 		return waitReason, nil
 	}
@@ -182,6 +195,7 @@ func (g *Group) awaitChange(f raft.IndexFuture, what string) error {
 	return nil
 }
 
+// demote takes a node's vote, and describes the step. If the node is this leader, it transfers its leadership instead.
 func (g *Group) demote(ctx context.Context, w *wanted, id string) (string, error) {
 	if id == g.node.cfg.NodeID {
 		return "node " + id + " transfers its leadership, because it will lose its vote", g.transfer(ctx, g.nextLeader(ctx, w))
@@ -189,6 +203,7 @@ func (g *Group) demote(ctx context.Context, w *wanted, id string) (string, error
 	return "node " + id + " loses its vote", g.awaitChange(g.raft.DemoteVoter(raft.ServerID(id), 0, changeTimeout), "taking the vote of "+id)
 }
 
+// removeServer removes a node's replica, and describes the step. If the node is this leader, it transfers its leadership instead.
 func (g *Group) removeServer(ctx context.Context, w *wanted, id string) (string, error) {
 	if id == g.node.cfg.NodeID {
 		return "node " + id + " transfers its leadership, because it was removed", g.transfer(ctx, g.nextLeader(ctx, w))

@@ -42,12 +42,16 @@ func (n *Node) replaceLost(ctx context.Context, m directory.Member) (string, err
 	}); err != nil {
 		return "", err
 	}
+
+	// Check that the cluster can accept the new id.
 	if version < ReplacementVersion {
 		return "", fmt.Errorf("%w: the cluster's version is %d, but %d is needed to replace node %q: upgrade all nodes first", outcome.ErrStarting, version, ReplacementVersion, m.NodeID)
 	}
 	if len(newID) > directory.MaxNodeName {
 		return "", fmt.Errorf("usher: the new id %s is longer than %d characters", newID, directory.MaxNodeName)
 	}
+
+	// Make sure that the old members are really gone, and remove them.
 	lost = slices.DeleteFunc(lost, func(id string) bool { return id == newID })
 	if id, err := n.waitUntilSilent(ctx, lost); err != nil {
 		return "", err

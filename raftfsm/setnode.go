@@ -10,7 +10,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// This file drains, reactivates and removes nodes at an operator's request.
+// This file drains, reactivates and removes nodes at an operator's request. To drain a node is to move its votes and leaderships
+// to other nodes. The request is only recorded in the directory (group 0); the planner then makes the moves.
 
 // SetNode changes the state of a node in the cluster. It may be called on any node. Removing a node is final.
 // Without force, a node is removed only after it was drained and votes in no group, and only if enough nodes are
@@ -19,12 +20,13 @@ func (n *Node) SetNode(ctx context.Context, id string, state directory.MemberSta
 	if n.cfg.Cluster == nil {
 		return errors.New("usher: this node is not in a cluster whose nodes can be changed")
 	}
+	gracefulRemoval := state == directory.MemberRemoved && !force
 	if state != directory.MemberActive {
-		if err := n.checkVotersWithout(id, state == directory.MemberRemoved && !force); err != nil {
+		if err := n.checkVotersWithout(id, gracefulRemoval); err != nil {
 			return err
 		}
 	}
-	if state == directory.MemberRemoved && !force {
+	if gracefulRemoval {
 		if err := n.ProposeDirectory(ctx, &directory.SetMember{NodeID: id, State: directory.MemberDraining, Urgent: urgent}); err != nil {
 			return fmt.Errorf("node %q: %w", id, err)
 		}
@@ -38,8 +40,8 @@ func (n *Node) SetNode(ctx context.Context, id string, state directory.MemberSta
 	return nil
 }
 
-// checkVotersWithout returns an error if no node that may vote would be left without this one. With needsReplacement it also
-// returns an error if the node votes and too few nodes would be left to take its place.
+// checkVotersWithout returns an error if, without the node id, no node that may vote would be left. With needsReplacement it also
+// returns an error if that node votes and too few nodes would be left to replace it.
 func (n *Node) checkVotersWithout(id string, needsReplacement bool) error {
 	eligible := 0
 	wanted := 0

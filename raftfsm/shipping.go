@@ -131,14 +131,20 @@ func (n *Node) BackupID(ctx context.Context) (id directory.ID128, err error) {
 	isOld := func(m *directory.Member) bool {
 		return m.State != directory.MemberRemoved && m.Version < Version16
 	}
-	for hasOldNode := false; !n.Causes().Enabled(); { // a new cluster takes a moment to raise its version
-		if err := n.Group(0).ViewDirectory(func(d *directory.Directory) { hasOldNode = slices.ContainsFunc(d.Members(), isOld) }); err != nil || hasOldNode {
+
+	// Wait until all nodes can read vector clocks. A new cluster takes a moment to raise its version.
+	for !n.Causes().Enabled() {
+		hasOldNode := false
+		err := n.Group(0).ViewDirectory(func(d *directory.Directory) { hasOldNode = slices.ContainsFunc(d.Members(), isOld) })
+		if err != nil || hasOldNode {
 			return id, cmp.Or(err, ErrOldCluster)
 		}
 		if !clock.Sleep(ctx, poll) {
 			return id, ctx.Err()
 		}
 	}
+
+	// Read the ID. If there is none, propose one, and read again until this replica has applied it.
 	for proposed := false; ; proposed = true {
 		if err := n.Group(0).ViewDirectory(func(d *directory.Directory) { id = d.BackupID() }); err != nil || !id.IsZero() {
 			return id, err

@@ -49,6 +49,8 @@ func (n *Node) Skip(ctx context.Context, r SkipRequest) (*Skipped, error) {
 		return nil, &outcome.Error{Outcome: outcome.NotApplied, Err: outcome.ErrNotLeader}
 	}
 	out := new(Skipped)
+
+	// Forward the request to the leader. If the call fails, work out whether the skip may have been applied.
 	err = n.ask(ctx, leader, callSkip, r, out)
 	switch _, hasOutcome := errors.AsType[*outcome.Error](err); {
 	case err == nil:
@@ -75,8 +77,9 @@ func refuseSkip(format string, args ...any) error {
 	return fmt.Errorf("%w: %s", outcome.ErrSkipRefused, fmt.Sprintf(format, args...))
 }
 
-// skip is Skip on the leader. Only a leader acknowledges commands, and this one does not while it is halted. So what it finds
-// about the replicas stays true until its term ends, and the skip is void in any other term.
+// skip logs a skip on the group's leader, after all replicas have agreed to it. Only a leader acknowledges commands, and this one
+// does not while it is halted. So what it finds about the replicas stays true until its term ends, and the skip is void in any
+// other term.
 func (g *Group) skip(ctx context.Context, r SkipRequest) (*Skipped, error) {
 	g.skipping.Lock()
 	defer g.skipping.Unlock()
@@ -92,6 +95,8 @@ func (g *Group) skip(ctx context.Context, r SkipRequest) (*Skipped, error) {
 	if p == nil { // a later leader has resumed the group
 		return nil, &outcome.Error{Outcome: outcome.NotApplied, Err: outcome.ErrNotLeader}
 	}
+
+	// Log the skip. The entry's response says whether the state machine has resumed or has panicked again.
 	skip := command.Skip{Index: r.Index, Position: r.Position, Term: term}
 	entry := g.raft.Apply(skip.Entry(g.clock.Stamp()), proposeTimeout)
 	if err := g.await(ctx, entry); err != nil {
@@ -108,6 +113,7 @@ func (g *Group) skip(ctx context.Context, r SkipRequest) (*Skipped, error) {
 	return &Skipped{Panic: *p, Next: next}, nil
 }
 
+// await waits for a future of raft, and translates its error. It gives up when ctx ends or the group closes.
 func (g *Group) await(ctx context.Context, f raft.Future) error {
 	done := make(chan error, 1)
 	go func() { done <- future.Until(f, g.abandon).Error() }()
@@ -126,7 +132,7 @@ func (g *Group) await(ctx context.Context, f raft.Future) error {
 	}
 }
 
-// checkSkip asks all replicas, and returns an error that has all their objections.
+// checkSkip asks all replicas whether the command may be skipped, and returns an error that lists all their objections.
 func (g *Group) checkSkip(ctx context.Context, r SkipRequest) error {
 	replicas := g.askReplicas(ctx, g.servers())
 	var objections []string

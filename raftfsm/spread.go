@@ -51,9 +51,10 @@ const (
 // writes then wait for a moment. It may be called on any node.
 func (n *Node) SpreadLeads(ctx context.Context) (*LeadSpread, error) {
 	out := &LeadSpread{Moved: []LeadMove{}, NotMoved: []LeadMove{}}
-	tries := map[int]int{}
+	tries := map[int]int{} // failed transfers, by group
 	lastMovedAt := time.Now()
 	for {
+		// Choose the next move from a fresh view of the cluster.
 		v, err := n.viewCluster(ctx)
 		if err != nil {
 			return out, err
@@ -65,6 +66,8 @@ func (n *Node) SpreadLeads(ctx context.Context) (*LeadSpread, error) {
 			}
 		}
 		g, to, ok := directory.NextLead(v.zones(), leads, true)
+
+		// With no move left, finish, unless a node is likely to be able to lead in a moment.
 		if !ok {
 			if soon := out.conclude(v); !soon || time.Since(lastMovedAt) > spreadTimeout {
 				return out, nil
@@ -74,6 +77,8 @@ func (n *Node) SpreadLeads(ctx context.Context) (*LeadSpread, error) {
 			}
 			continue
 		}
+
+		// Make the move. A group whose transfer keeps failing is reported and left alone.
 		lastMovedAt = time.Now()
 		move := LeadMove{Group: g, From: leads[g].Leader, To: to}
 		if err := n.moveLead(ctx, g, to); err == nil {
@@ -91,12 +96,14 @@ func (n *Node) SpreadLeads(ctx context.Context) (*LeadSpread, error) {
 	}
 }
 
-// conclude fills in Leads and LeftOut. soon is true if a node was left out for a reason that is likely to pass
-// within moments.
+// conclude fills in Leads and LeftOut. soon is true if a node was left out for a reason that is likely to disappear within
+// moments.
 func (s *LeadSpread) conclude(v *view) (soon bool) {
 	s.Leads = map[string]int{}
 	s.LeftOut = []LeftOut{}
 	why := map[string]string{}
+
+	// Count the groups that each voter leads, and note the first reason why a voter cannot lead.
 	for g := range v.groups {
 		leader, r := reportedLeader(v.statuses, g)
 		if r == nil {
@@ -111,6 +118,8 @@ func (s *LeadSpread) conclude(v *view) (soon bool) {
 		}
 		s.Leads[leader]++
 	}
+
+	// List the voters that have such a reason, or that lead nothing and are short of disk space.
 	for id := range s.Leads {
 		if diskProblem := v.diskWarning(id); why[id] == "" && s.Leads[id] == 0 {
 			why[id] = diskProblem

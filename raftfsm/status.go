@@ -19,6 +19,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
+// This file has the reports that a node gives about itself and about its replica of each Raft group. Operators read them, and so
+// do other nodes, which plan the voters and leaders of the groups from them.
+
 // NodeStatus is a node's report about itself.
 type NodeStatus struct {
 	NodeID  string   `json:"node_id"`
@@ -160,7 +163,8 @@ func (g *Group) Status() Status {
 		s.Contact = time.Since(at).Milliseconds()
 	}
 	have := g.servers()
-	s.Voters, s.Others = have.voters, have.others
+	s.Voters = have.voters
+	s.Others = have.others
 	return s
 }
 
@@ -172,7 +176,8 @@ func (n *Node) serveStatus(context.Context, string, []byte) ([]byte, error) {
 // result, over the claims decided in the last 5 s; 0 if there were none.
 func (g *Group) ClaimLatency() time.Duration { return g.proposer.ClaimLatency() }
 
-// lagEvery is how often the lag is measured; measuring may read the log.
+// lagEvery is how often the lag is measured, which is the number of committed entries that a replica has not applied. Measuring
+// may read the log.
 const lagEvery = time.Second
 
 // leaderChanges detects changes of the leader.
@@ -215,9 +220,9 @@ func (g *Group) lagNow() uint64 {
 	return commit - min(commit, applied)
 }
 
-// notApplied returns the last command up to index that the state machine has not applied yet, or 0 if there is
-// none. Raft's own applied index cannot tell: it counts an entry as soon as it is queued for the state machine.
-// Entries that are no commands never reach the state machine.
+// notApplied returns the index of the last command up to index that the state machine has not applied yet, or 0 if there is none.
+// Raft's own applied index cannot tell: it counts an entry as soon as it is queued for the state machine. Entries that are not
+// commands never reach the state machine.
 func (g *Group) notApplied(index uint64) uint64 {
 	if index <= g.Applied() {
 		return 0

@@ -10,10 +10,15 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
+// This file ends a node's participation in its Raft groups. Stop is the orderly way: the node first hands over its leadership.
+// fail is for faults: every replica withdraws from its group at once. To fence a replica is to cut it off, so that nothing that it
+// sends or stores can be mistaken for good data.
+
 // Stop is the first half of Close: the node hands over its leadership, and leaves all groups. That takes a few heartbeat timeouts
 // at most, whatever is blocked. The application may call Stop early if it cannot call Close yet.
 func (n *Node) Stop() {
 	n.stopped.Do(func() {
+		// Mark the node as ended, unless it has already failed.
 		n.mu.Lock()
 		if !n.ended {
 			n.err = outcome.ErrClosed
@@ -22,6 +27,8 @@ func (n *Node) Stop() {
 			n.endLife()
 		}
 		n.mu.Unlock()
+
+		// Hand over the leadership while the groups still run, and then leave all groups at once.
 		err := n.transferAllLeads()
 		var wg sync.WaitGroup
 		for _, g := range n.groups {
@@ -57,6 +64,7 @@ func (n *Node) fail(err error) {
 	n.ended = true
 	n.mu.Unlock()
 	n.endLife()
+
 	log := n.cfg.Logger.Error
 	if errors.Is(err, directory.ErrNodeRemoved) {
 		log = n.cfg.Logger.Info // an operator has asked for it
@@ -92,8 +100,8 @@ func (g *Group) fence(err error) {
 	g.fail(err)
 }
 
-// withdraw ends this replica's part in its group after the node has failed: callers get the fault, and the other nodes
-// elect a leader. It has a goroutine of its own, and waits neither for raft, nor for the disk, nor for the state machine.
+// withdraw takes this replica out of its group after the node has failed: callers get the fault, and the other nodes elect a
+// leader. It has a goroutine of its own, and waits neither for raft, nor for the disk, nor for the state machine.
 func (g *Group) withdraw() {
 	fault := context.Cause(g.node.faulted)
 	if !g.Halted() { // else keep the more specific reason, such as a panic

@@ -97,12 +97,16 @@ func (l *otherClusters) problem() string {
 	return ""
 }
 
+// suspend makes the node refuse requests for the reason e, and records that in the data directory. A permanent suspension is never
+// overwritten.
 func (n *Node) suspend(e *OtherClusterError) {
 	n.otherClusters.mu.Lock()
 	defer n.otherClusters.mu.Unlock()
 	if was := n.otherClusters.suspension.Load(); was != nil && (*was == *e || was.ReplacedBy != nil) {
 		return
 	}
+
+	// Stop serving.
 	n.otherClusters.suspension.Store(e)
 	if f := n.cfg.OnSuspend; f != nil {
 		f()
@@ -113,6 +117,8 @@ func (n *Node) suspend(e *OtherClusterError) {
 			g.leave(e)
 		}
 	}
+
+	// Record the suspension, so that it survives a restart.
 	n.cfg.Logger.Error(strings.TrimPrefix(e.Error(), "usher: "), "cluster", e.Cluster, "other", e.Other, "addr", e.Addr)
 	if n.cfg.InMemory {
 		return
@@ -157,12 +163,13 @@ func (n *Node) restoreSuspension() error {
 	return nil
 }
 
-// ancestry returns where this node's cluster comes from, and its names, as far as this replica of the directory has them.
+// ancestry returns the clusters that this node's cluster was restored from, and its own names, as far as this replica of the
+// directory knows them.
 func (n *Node) ancestry() (a directory.Ancestry, own directory.ClusterNames) {
-	_ = n.Group(0).ViewDirectory(func(d *directory.Directory) {
+	_ = n.Group(0).ViewDirectory(func(d *directory.Directory) { // an error: the node stops
 		a = d.Ancestry()
 		own = d.Names()
-	}) // an error: the node stops
+	})
 	if c := n.cfg.Cluster; c != nil { // without a majority, the replica may not even have applied its own log
 		own.Clusters = [][16]byte{c.Joined.Cluster}
 	}
@@ -182,8 +189,9 @@ func (n *Node) YieldTo(l directory.Lineage) {
 	}
 }
 
-// meet is like YieldTo, but for the Hello of another node. That needs no proof, because the node's certificate authenticates it.
-// The other node may belong to the replacing cluster, or may only have heard of it.
+// meet suspends the node permanently if another node's Hello shows that this cluster has been replaced. That needs no proof,
+// because the node's certificate authenticates it. The other node may belong to the replacing cluster, or may only have heard of
+// it.
 func (n *Node) meet(other bootstrap.Answer) {
 	switch s, own := &other.Standing, n.Lineage(); {
 	case s.Lineage.Replaces(own):

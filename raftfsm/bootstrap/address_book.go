@@ -31,7 +31,8 @@ func (b *addrBook) ForgetAddr(id, addr string) {
 	}
 }
 
-// LastAddr returns the address at which a node last responded; false if it has not responded, or no longer responds there.
+// LastAddr returns the address at which a node last responded. It returns false if the node has not responded, or no longer
+// responds there.
 func (b *addrBook) LastAddr(id string) (string, bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -88,6 +88,8 @@ func (p *Port) assembleOnce(ctx context.Context, cfg *Config) (j *Joined, why st
 	if len(addrs) == 0 {
 		return newCluster([]Hello{*p.hello.Load()}), "", nil // check allows an empty list only if Expect is 1
 	}
+
+	// Collect a Hello from every address that responds.
 	hellos, errs := p.askAll(ctx, addrs)
 	var seen []Answer
 	for i, h := range hellos {
@@ -95,6 +97,8 @@ func (p *Port) assembleOnce(ctx context.Context, cfg *Config) (j *Joined, why st
 			seen = append(seen, Answer{addrs[i], h})
 		}
 	}
+
+	// Join an existing cluster if there is one.
 	switch r, why := chooseCluster(seen); {
 	case why != "":
 		return nil, why, nil
@@ -105,6 +109,8 @@ func (p *Port) assembleOnce(ctx context.Context, cfg *Config) (j *Joined, why st
 	case cfg.Expect > len(addrs):
 		return nil, "", fmt.Errorf("usher: %d nodes should bootstrap the cluster, but the number of distinct addresses in the list is %d", cfg.Expect, len(addrs))
 	}
+
+	// There is none. Bootstrap a cluster, but only if every node that responded is looking for one too.
 	for _, s := range seen {
 		if !s.Assembling {
 			return nil, fmt.Sprintf("waiting for %s to report its cluster: it may still be starting, or it runs an older release that you can upgrade", s), nil
@@ -113,6 +119,7 @@ func (p *Port) assembleOnce(ctx context.Context, cfg *Config) (j *Joined, why st
 	return p.bootstrap(addrs[:cfg.Expect], hellos, errs)
 }
 
+// askAll asks all addresses at once. Both results are indexed like addrs.
 func (p *Port) askAll(ctx context.Context, addrs []string) ([]Hello, []error) {
 	hellos := make([]Hello, len(addrs))
 	errs := make([]error, len(addrs))
@@ -150,6 +157,8 @@ func chooseCluster(seen []Answer) (r *Rival, why string) {
 // otherwise by asking to join.
 func (p *Port) joinCluster(ctx context.Context, r *Rival, seen []Answer, replaceLost bool) (j *Joined, why string, err error) {
 	self := p.Self()
+
+	// If a node lists this one as an initial member, accept that, unless another initial member contradicts it.
 	for _, s := range r.Nodes {
 		if !isAmong(s.Founders, &self) {
 			continue
@@ -161,12 +170,15 @@ func (p *Port) joinCluster(ctx context.Context, r *Rival, seen []Answer, replace
 		}
 		return &s.Joined, "", nil
 	}
-	var all []string
+
+	// Otherwise ask the cluster's nodes, one after the other, to admit this node.
+	var all []string // why each node has not admitted it yet
 	var refusedErr error
 	for _, s := range r.Nodes {
 		j, why, err := p.joinAt(ctx, s.Addr, joinRequest{self, replaceLost})
+		refusedPermanently := err != nil && (!replaceLost || strings.Contains(err.Error(), StillAnswers))
 		switch {
-		case j != nil || err != nil && (!replaceLost || strings.Contains(err.Error(), StillAnswers)): // joined, or refused permanently
+		case j != nil || refusedPermanently:
 			return j, "", err
 		case err != nil: // perhaps an older release, which cannot replace a node; another node may be able to
 			refusedErr = err
@@ -188,6 +200,8 @@ func isAmong(founders []directory.Member, m *directory.Member) bool {
 // cluster nor an error, the text says what is missing.
 func (p *Port) bootstrap(addrs []string, hellos []Hello, errs []error) (*Joined, string, error) {
 	mine := p.hello.Load()
+
+	// Check that the nodes are distinct, and have the same settings as this one.
 	var missing []string
 	isBootstrapNode := false
 	for i, addr := range addrs {

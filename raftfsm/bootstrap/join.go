@@ -8,6 +8,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
+// This file admits a node to a running cluster. A node that has lost its data may ask to replace the member that it used to be. It
+// then joins under a new id.
+
 // StillAnswers is in the text of the error that refuses to replace a member because that member still responds. The joining node
 // then asks no other node. The text must not change: between nodes, only it distinguishes this ErrNodeWiped from others.
 const StillAnswers = "still answers"
@@ -26,9 +29,12 @@ type joinRequest struct {
 // ReplaceLost, it joins under a new id.
 func (n *Node) admit(ctx context.Context, q *joinRequest) (Joined, error) {
 	j, err := n.Join(ctx, q.Member)
-	if !q.ReplaceLost || n.Replace == nil || !errors.Is(err, directory.ErrNodeWiped) && !errors.Is(err, directory.ErrNodeRemoved) {
+	idIsUnusable := errors.Is(err, directory.ErrNodeWiped) || errors.Is(err, directory.ErrNodeRemoved)
+	if !q.ReplaceLost || n.Replace == nil || !idIsUnusable {
 		return j, err
 	}
+
+	// Have the lost member removed, and join again under the new id.
 	m := q.Member
 	m.NodeID, err = n.Replace(ctx, m)
 	if err != nil {

@@ -32,8 +32,8 @@ type Port struct {
 	node  atomic.Pointer[Node]  // nil until the node's groups are open
 }
 
-// Node has the functions of the node that a port calls. While a field is nil, the port responds as if the node were
-// still starting.
+// Node holds the functions of the node that a port calls. While a field is nil, the port responds as if the node were still
+// starting.
 type Node struct {
 	// Join adds a node to the cluster.
 	Join func(context.Context, directory.Member) (Joined, error)
@@ -77,7 +77,7 @@ type Hello struct {
 	Joined
 	// Assembling is true while the node is looking for a cluster and can take part in bootstrapping one.
 	Assembling bool `json:",omitempty"`
-	// Standing has the facts that decide which of two clusters takes precedence: see rivals.go.
+	// Standing holds the facts that decide which of two clusters takes precedence: see rivals.go.
 	Standing Standing
 }
 
@@ -107,12 +107,16 @@ func Open(cfg PortConfig) *Port {
 	p := &Port{cfg: cfg, addrBook: newAddrBook()}
 	p.Serve(Node{})
 	p.hello.Store(&Hello{Self: cfg.Self, Joined: cfg.Joined, Assembling: cfg.Cluster.IsZero()})
+
+	// Create the multiplexer, through which all connections to other nodes go.
 	self := peer.Identity{Node: cfg.Self.NodeID, Incarnation: cfg.Self.Incarnation}
 	opts := []peer.Option{peer.WithLogger(cfg.Logger), peer.WithDial(p.dial), peer.WithIdentity(self)}
 	if cfg.Security != nil {
 		opts = append(opts, peer.WithSecurity(portSecurity{cfg.Security}))
 	}
 	p.mux = peer.NewMux(cfg.Listener, opts...)
+
+	// Handle the two calls that a node outside the cluster may make.
 	p.calls = peer.NewCalls(p.mux, outcome.WireErrors{}, cfg.Logger)
 	p.calls.Handle(CallWho, true, p.serveHello)
 	p.calls.Handle(CallJoin, true, p.serveJoin)
@@ -136,6 +140,7 @@ func (p *Port) dial(ctx context.Context, id string) (net.Conn, error) {
 // Close closes the port and its connections.
 func (p *Port) Close() error { return errors.Join(p.calls.Close(), p.mux.Close()) }
 
+// changeHello replaces the node's Hello with a changed copy.
 func (p *Port) changeHello(change func(*Hello)) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -184,13 +189,15 @@ func (p *Port) encodeHello() ([]byte, error) {
 	return json.Marshal(&h)
 }
 
+// meet gives another node's Hello to Node.Meet, if that is set.
 func (p *Port) meet(a Answer) {
 	if f := p.node.Load().Meet; f != nil {
 		f(a)
 	}
 }
 
-// serveHello gets the caller's Hello too, since this node may not have the caller's address. Older releases send none.
+// serveHello responds to CallWho with this node's Hello. The call carries the caller's Hello too, since this node may not have the
+// caller's address. Older releases send none.
 func (p *Port) serveHello(_ context.Context, _ string, body []byte) ([]byte, error) {
 	if h := (Hello{}); json.Unmarshal(body, &h) == nil {
 		p.meet(Answer{h.Self.Addr, h})
@@ -232,6 +239,8 @@ const helloTimeout = 2 * time.Second
 func (p *Port) Ask(ctx context.Context, addr string) (Hello, error) {
 	ctx, cancel := context.WithTimeout(ctx, helloTimeout)
 	defer cancel()
+
+	// Exchange Hellos, and check that the other node is who it says.
 	own, err := p.encodeHello()
 	if err != nil {
 		return Hello{}, err
@@ -247,6 +256,8 @@ func (p *Port) Ask(ctx context.Context, addr string) (Hello, error) {
 	if from != h.Self.NodeID {
 		return Hello{}, fmt.Errorf("usher: %s is node %q but says that it is node %q", addr, from, h.Self.NodeID)
 	}
+
+	// Remember the address, unless the node belongs to another cluster.
 	if mine := p.hello.Load().Cluster; mine.IsZero() || h.Cluster.IsZero() || h.Cluster == mine {
 		p.noteAddr(from, addr)
 	} else {

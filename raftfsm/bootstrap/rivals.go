@@ -92,6 +92,7 @@ func Rivals(seen []Answer) (all []*Rival) {
 	return all
 }
 
+// add merges one node's response into what is known of its cluster.
 func (r *Rival) add(s Answer) {
 	if slices.ContainsFunc(r.Nodes, func(o Answer) bool { return o.Self.NodeID == s.Self.NodeID }) {
 		return // the same node at a second address
@@ -110,10 +111,12 @@ func (r *Rival) add(s Answer) {
 
 // outranks reports whether r takes precedence by rule 1.
 func (r *Rival) outranks(o *Rival) bool {
-	return r.lineage.Replaces(o.lineage) || r.serving != ServingNot && o.lineage.IsCopyOf(r.lineage)
+	isServingOriginal := r.serving != ServingNot && o.lineage.IsCopyOf(r.lineage)
+	return r.lineage.Replaces(o.lineage) || isServingOriginal
 }
 
-// outweighs compares by rules 1 to 3: positive if r takes precedence, 0 if they do not decide.
+// outweighs compares two clusters by rules 1 to 3. The result is positive if r takes precedence, negative if o does, and 0 if
+// these rules do not decide.
 func (r *Rival) outweighs(o *Rival) int {
 	switch {
 	case r.outranks(o):

@@ -5,11 +5,15 @@ import (
 	"time"
 )
 
+// This file measures the age of a leader lease, the short time in which a leader may serve from memory without asking the other
+// nodes. That measurement must include any time for which the machine slept, so it uses the boot clock. The monotonic clock stops
+// during sleep.
+
 const (
 	// bootTrust is how long a reading of the boot clock is extrapolated with the monotonic clock, before it is read again.
 	bootTrust = time.Millisecond
-	// bootSlack is how much less than the others the boot clock may count and still be correct, since they are not read at
-	// the same moment. The leader lease has a larger safety margin.
+	// bootSlack is how much less time than the other clocks the boot clock may count and still be correct, since the clocks are
+	// not read at the same moment. The leader lease has a larger safety margin.
 	bootSlack = 10 * time.Millisecond
 	// bootLost is added when the boot clock was slower than the monotonic clock, which a correct one never is. No leader
 	// lease lasts that long.
@@ -37,8 +41,8 @@ type Boot struct {
 // NewBoot returns a boot clock over the machine's clocks.
 func NewBoot(c Clock) *Boot { return &Boot{clock: c} }
 
-// bootReading is read in this order. Time that passes in between makes boot late and the leader lease look older, which
-// is safe.
+// bootReading is one reading of all clocks, taken in the order of the fields. Time that passes in between makes boot late and the
+// leader lease look older, which is safe.
 type bootReading struct {
 	mono time.Duration
 	wall time.Time
@@ -51,6 +55,8 @@ func (c *Boot) Latest() time.Duration {
 	r := c.last.Load() // read first, so that the clocks below are read after it
 	mono := c.clock.Monotonic()
 	wall := c.clock.Wall()
+
+	// Extrapolate a recent reading, if the wall clock shows that the machine has not slept since.
 	if r != nil {
 		passed := mono - r.mono
 		drift := wall.Sub(r.wall) - passed
@@ -58,6 +64,8 @@ func (c *Boot) Latest() time.Duration {
 			return r.boot + passed
 		}
 	}
+
+	// Otherwise take a new reading.
 	_, raw := c.clock.Boot()
 	if r != nil {
 		c.catchUp(mono-r.mono, wall.Sub(r.wall), raw-r.raw)

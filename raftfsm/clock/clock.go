@@ -5,6 +5,9 @@ import (
 	"time"
 )
 
+// This file defines a group's time, by which holds expire. The leader writes its time, the stamp, into each log entry. Every
+// replica sets its own Logical clock by these stamps, so a new leader continues where the old one stopped.
+
 // Clock provides the machine's time. An embedder can replace it. Its methods must be safe for concurrent use.
 //
 // A virtual machine that was paused and resumed may have clocks that did not count the pause, or a boot clock
@@ -37,7 +40,8 @@ const (
 	// adoptBeyond is how far a restarted replica may be ahead of the log's time without being corrected:
 	// about the time from an entry's stamp until it is applied here.
 	adoptBeyond = time.Second
-	// followBeyond is the same for a running replica, which must have been further ahead for followFor.
+	// followBeyond is how far a running replica may be ahead of the log's time. It is corrected once it has been further ahead for
+	// followFor.
 	followBeyond = 100 * time.Millisecond
 	followFor    = time.Second
 )
@@ -57,11 +61,11 @@ type Logical struct {
 	ahead    aheadStreak // only for Follow
 }
 
-// aheadStreak describes consecutive entries whose stamps this clock was ahead of.
+// aheadStreak describes consecutive entries whose stamps were all behind this clock.
 type aheadStreak struct {
-	minExcess int64         // the least that it was ahead beyond followBeyond, in ms; 0: there is no streak
-	stamp     int64         // of the first entry
-	since     time.Duration // when that was applied
+	minExcess int64         // the least that the clock was ahead beyond followBeyond, in ms; 0 if there is no streak
+	stamp     int64         // the stamp of the first entry
+	since     time.Duration // the monotonic time at which the first entry was applied
 }
 
 // anchor ties a logical time to a reading of the monotonic clock. It is replaced, never changed.
@@ -100,6 +104,8 @@ func (l *Logical) Follow(stamp int64, own bool) {
 		l.ahead = aheadStreak{}
 		return
 	}
+
+	// Measure how far this clock is ahead of the entry. An entry within the tolerance ends the streak.
 	mono := l.clock.Monotonic()
 	a := l.anchor.Load()
 	excess := a.at(mono) - stamp - followBeyond.Milliseconds()
@@ -107,6 +113,8 @@ func (l *Logical) Follow(stamp int64, own bool) {
 		l.ahead = aheadStreak{}
 		return
 	}
+
+	// Begin or extend the streak, and wait until it has lasted for followFor.
 	if l.ahead.minExcess == 0 {
 		l.ahead = aheadStreak{excess, stamp, mono}
 	}
@@ -116,7 +124,10 @@ func (l *Logical) Follow(stamp int64, own bool) {
 	if elapsed < followFor.Milliseconds() {
 		return
 	}
-	if 5*max(elapsed-stamped, stamped-elapsed) <= elapsed { // the entries arrived at the pace of their stamps, within 20%
+
+	// Set the clock back if the entries arrived at the pace of their stamps, within 20%. A new streak begins in any case.
+	paceError := max(elapsed-stamped, stamped-elapsed)
+	if 5*paceError <= elapsed {
 		now := a.at(mono) - l.ahead.minExcess
 		if l.anchor.CompareAndSwap(a, &anchor{now, mono}) {
 			l.last.Store(now)
@@ -173,11 +184,12 @@ func (l *Logical) Stamp() int64 {
 	}
 }
 
-// at returns the time at which the monotonic clock reads mono.
+// at returns the logical time at the moment when the monotonic clock reads mono.
 func (a *anchor) at(mono time.Duration) int64 {
 	return a.logical + max(0, (mono-a.mono).Milliseconds())
 }
 
+// neverLower returns t, or the highest time returned so far if that is later, and remembers the result.
 func (l *Logical) neverLower(t int64) int64 {
 	for {
 		last := l.last.Load()
@@ -190,8 +202,8 @@ func (l *Logical) neverLower(t int64) int64 {
 	}
 }
 
-// slew returns the correction in milliseconds, after passed milliseconds and with a wall clock that is ahead
-// by ahead milliseconds.
+// slew returns the correction towards the wall clock, in ms. passed is the time since the last correction, and ahead is how far
+// the wall clock is ahead, both in ms.
 func slew(passed, ahead int64) int64 {
 	if within := slewWithin.Milliseconds(); -within <= ahead && ahead <= within {
 		return 0

@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
+// This file saves a group's time across restarts. The group's time is the logical clock by which holds expire. A Keeper writes it
+// to a small file every second, and Load continues from that file, adding the time for which the node was down.
+
 const (
 	FileName      = "time.json"
 	timeFileEvery = time.Second
@@ -93,6 +96,7 @@ func Load(path string, c Clock, lastApplied int64) int64 {
 	}
 }
 
+// downtime returns how much time has passed since the file was written, as far as the clocks can tell.
 func (f File) downtime(c Clock) time.Duration {
 	bootID, since := c.Boot()
 	if bootID != "" && bootID == f.BootID {

@@ -2,8 +2,8 @@ package command
 
 import "github.com/usherhq/usher/shard"
 
-// Buffer is an Envelope with memory for the most frequent commands, so that these need no allocation. Cmd may point into the
-// Buffer: copy only the Envelope.
+// Buffer is an Envelope (a command with its optional prefixes) that has built-in memory for the most frequent commands, so that
+// these need no allocation. Cmd may point into the Buffer, so copy only the Envelope, never the Buffer.
 type Buffer struct {
 	encoded []byte // set by Prepare; empty for a hold. It is always read, so it comes first, in the Envelope's cache line
 	Envelope
@@ -42,8 +42,9 @@ func (b *Buffer) Clear() {
 // encodedKept is how many bytes of memory a Buffer keeps for the next command.
 const encodedKept = 512
 
-// Prepare reports whether the command may be proposed, as Encode does. It encodes on the caller's goroutine, so that the one that
-// builds entries only has to copy. A hold without Terms (pricing) is only validated, because it is as quick to encode as to copy.
+// Prepare reports whether the command may be proposed: it is within its limits, and may have its prefixes. It encodes on the
+// caller's goroutine, so that the goroutine that builds entries only has to copy. A hold without Terms (pricing) is only
+// validated, because it is as quick to encode as to copy.
 func (b *Buffer) Prepare() bool {
 	b.encoded = b.encoded[:0]
 	if h, ok := b.Cmd.(*shard.Hold); ok && b.Terms == nil {

@@ -13,6 +13,9 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
+// This file encodes one command for the log. A command is stored as its optional prefixes, then its op, a byte that identifies its
+// type, and then its fields.
+
 // Aliases of the state machines' types. An Envelope is a command with its optional prefixes in the log: the caller's API key, a
 // former idempotency key of the request, the terms (pricing) of a claim, and an admission from a waiting room.
 type (
@@ -49,13 +52,14 @@ func Encode(buf []byte, e *Envelope) (_ []byte, fits bool) {
 	return enc.encode(buf, e)
 }
 
-// AppendCommand is Encode for a command that is known to be valid, or that is only for a snapshot.
+// AppendCommand appends a command to buf without reporting whether it fits. It is for a command that is known to be valid, or that
+// is only for a snapshot.
 func AppendCommand(buf []byte, e *Envelope) []byte {
 	buf, _ = Encode(buf, e)
 	return buf
 }
 
-// encode is Encode. Prefixes precede the op, in this order: API key, former key, terms, admission.
+// encode is the general case of Encode. Prefixes precede the op, in this order: API key, former key, terms, admission.
 func (enc *encoder) encode(buf []byte, e *Envelope) (_ []byte, fits bool) {
 	if e.Cmd == nil {
 		return buf, false
@@ -63,11 +67,15 @@ func (enc *encoder) encode(buf []byte, e *Envelope) (_ []byte, fits bool) {
 	var termsErr, err error
 	start := len(buf)
 	op := e.Cmd.Op()
+
+	// Write the prefixes.
 	buf = appendKeys(buf, e)
 	if e.Terms != nil {
 		buf, termsErr = enc.fields.EncodeNested(append(buf, opcode.PrefixTerms), e.Terms, maxTerms)
 	}
 	buf = appendAdmission(buf, e)
+
+	// Write the op and the fields. Holds have a faster codec of their own.
 	if h, ok := e.Cmd.(*shard.Hold); ok && holdFits(h) {
 		buf = appendHold(buf, h)
 	} else if op.Office { // box office commands have their own range of op numbers
@@ -75,11 +83,13 @@ func (enc *encoder) encode(buf []byte, e *Envelope) (_ []byte, fits bool) {
 	} else {
 		buf, err = enc.fields.Encode(append(buf, op.Number), e.Cmd, op.Number)
 	}
-	return buf, termsErr == nil && err == nil && len(buf)-start <= MaxCommand && !op.SnapshotOnly && prefixesFit(e)
+
+	withinLimits := termsErr == nil && err == nil && len(buf)-start <= MaxCommand
+	return buf, withinLimits && !op.SnapshotOnly && prefixesFit(e)
 }
 
-// prefixesFit reports whether the command may have its prefixes: only claims may have terms, and only those with Admitted an
-// admission.
+// prefixesFit reports whether the command may have its prefixes. Only holds and claims may have terms, and they may have an
+// admission only if Admitted is set.
 func prefixesFit(e *Envelope) bool {
 	if e.FormerKey != nil && !formerKeyFits(e) {
 		return false

@@ -27,12 +27,12 @@ const (
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// Head has the fields that precede an entry's commands.
+// Head holds the fields that precede an entry's commands.
 type Head struct {
-	Stamp    int64
-	Origin   uint64
-	Sequence uint64
-	Count    uint32
+	Stamp    int64  // the group's time, in unix ms
+	Origin   uint64 // identifies the proposer; 0 if nobody waits for the results
+	Sequence uint64 // the proposer's number of this entry
+	Count    uint32 // the number of commands
 }
 
 // Begin starts an entry in buf, whose contents it overwrites. End completes the entry.

@@ -11,8 +11,12 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// Most commands of a busy sale are holds, so they have a hand-written codec, which is faster than shard.Hold.Fields.
-// TestHoldCodecMatchesFields compares the two.
+// This file encodes and decodes holds, the commands that claim named seats. Most commands of a busy sale are holds, so they have a
+// hand-written codec, which is faster than the general one, shard.Hold.Fields. TestHoldCodecMatchesFields compares the two.
+//
+// The layout is: op (1 byte), event (4), TTL (4), the holder with its length (1, or 255 and then 2), the seats (4 each) with their
+// count (2). With opHoldFlags, a byte of hold flags, a byte for Admitted and perhaps a mark (4) follow; the mark identifies a
+// guest's network. The last byte says whether an idempotency key follows.
 
 // The numbers of the ops that the reader treats specially. Package shard defines them.
 const (
@@ -25,11 +29,20 @@ const (
 	opClaimAdjacent = 253
 )
 
+// The bits in the byte of hold flags.
+const (
+	flagLease    = 1
+	flagBuyer    = 2
+	flagMark     = 4
+	allHoldFlags = flagLease | flagBuyer | flagMark
+)
+
 // isClaimOp reports whether an op is one of those of shard.Claim.
 func isClaimOp(number uint8) bool {
 	return number == opClaim || number == opClaimOverride || number == opClaimAdjacent
 }
 
+// holdFits reports whether a hold is within the limits of the encoding. Only a buyer's hold may have a mark.
 func holdFits(h *shard.Hold) bool {
 	return len(h.Seats) <= seating.MaxSeatsPerHold && len(h.Holder) <= inventory.MaxHolderLen && 0 <= h.TTL && h.TTL <= math.MaxUint32 &&
 		(h.Mark == 0 || h.Buyer)
@@ -46,7 +59,8 @@ func appendHold(buf []byte, h *shard.Hold) []byte {
 	}
 	buf = wire.PutU32s(append(buf, h.Holder...), h.Seats)
 	if number == opHoldFlags {
-		buf = wire.PutBool(append(buf, wire.Bit(h.Lease, 1)|wire.Bit(h.Buyer, 2)|wire.Bit(h.Mark != 0, 4)), h.Admitted)
+		flags := wire.Bit(h.Lease, flagLease) | wire.Bit(h.Buyer, flagBuyer) | wire.Bit(h.Mark != 0, flagMark)
+		buf = wire.PutBool(append(buf, flags), h.Admitted)
 		if h.Mark != 0 {
 			buf = wire.PutU32(buf, uint32(h.Mark))
 		}
@@ -70,6 +84,7 @@ func (r *Reader) hold(h *shard.Hold, number uint8) {
 // readShortHold decodes the hold at the beginning of b, and returns its length in bytes. It returns 0 for what is rare, and
 // leaves that to Fields: a holder of 255 bytes or more, and corrupt input.
 func readShortHold(b []byte, number uint8, h *shard.Hold) int {
+	// Find where the holder and the seats end, and check that the input is long enough.
 	const head = 4 + 4 + 1 // event, TTL, length of the holder
 	if len(b) < head || b[head-1] == 255 {
 		return 0
@@ -82,6 +97,8 @@ func readShortHold(b []byte, number uint8, h *shard.Hold) int {
 	if len(b) < end+3 { // two bytes of flags, and one that says whether a key follows; Fields reads shorter input
 		return 0
 	}
+
+	// Read the event, the TTL, the holder and the seats.
 	h.Event = binary.LittleEndian.Uint32(b)
 	h.TTL = int64(binary.LittleEndian.Uint32(b[4:]))
 	h.Holder = b[head:at:at]
@@ -94,14 +111,16 @@ func readShortHold(b []byte, number uint8, h *shard.Hold) int {
 		seats = append(seats, binary.LittleEndian.Uint32(b[at:]))
 	}
 	h.Seats = seats
+
+	// Read the flags and the mark.
 	if number == opHoldFlags {
-		if b[end] > 7 || b[end+1] > 1 { // unknown flags
+		if b[end] > allHoldFlags || b[end+1] > 1 { // unknown flags
 			return 0
 		}
-		h.Lease = b[end]&1 != 0
-		h.Buyer = b[end]&2 != 0
+		h.Lease = b[end]&flagLease != 0
+		h.Buyer = b[end]&flagBuyer != 0
 		h.Admitted = b[end+1] == 1
-		marked := b[end]&4 != 0
+		marked := b[end]&flagMark != 0
 		end += 2
 		if marked {
 			if len(b) < end+5 { // the mark, and the byte that says whether a key follows
@@ -114,6 +133,8 @@ func readShortHold(b []byte, number uint8, h *shard.Hold) int {
 			end += 4
 		}
 	}
+
+	// Read the idempotency key, if there is one.
 	h.Key = inventory.Key{}
 	if b[end] == 0 {
 		return end + 1

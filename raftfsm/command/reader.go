@@ -14,13 +14,17 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file decodes the commands of a log entry. Each command has optional prefixes, then an op, a byte that identifies its type,
+// and then its fields. One prefix is the terms of a claim, which determine its price. Every replica decodes every command, so the
+// Reader reuses memory wherever it can.
+
 // Reader decodes an entry's commands. Their byte slices point into the entry.
 type Reader struct {
 	wire.Reader
 	Head Head
 
 	fields fields.Fields
-	terms  lastTerms // of Next
+	terms  lastTerms // the cache for Next; NextBlock has its own
 	block  *block    // made by NextBlock
 }
 
@@ -43,11 +47,11 @@ const blockSize = 32
 type block struct {
 	buffers [blockSize]Buffer
 	claims  [blockSize]claimMemory
-	reused  [2][256]opcode.Reusable // by op number; [1] has the commands of the box office
+	reused  [2][256]opcode.Reusable // commands for reuse, by op number; [1] holds those of the box office
 
 	last     lastTerms
 	terms    [blockSize]termsMemory // a ring, because a claim may share the last terms of the block before
-	newTerms uint                   // how many were decoded
+	newTerms uint                   // how many terms have been decoded into the ring
 }
 
 // claimMemory is what a command of a block may need besides its Buffer.
@@ -114,7 +118,8 @@ func (r *Reader) NextBlock() []Buffer {
 	return all
 }
 
-// next implements Next and NextBlock. NextBlock passes claim, and the command then reuses that memory and r.block's.
+// next decodes one command into b. For Next, claim is nil and the command gets new memory. NextBlock supplies claim, and the
+// command then reuses that memory and the memory of r.block.
 func (r *Reader) next(b *Buffer, claim *claimMemory) bool {
 	if r.Err != nil {
 		return false
@@ -125,6 +130,8 @@ func (r *Reader) next(b *Buffer, claim *claimMemory) bool {
 		}
 		return false
 	}
+
+	// Read the prefixes, and then the command that its op names.
 	r.At++
 	switch number := r.prefixes(&b.Envelope, claim); number {
 	case opHold, opHoldFlags:
@@ -147,7 +154,7 @@ func (r *Reader) next(b *Buffer, claim *claimMemory) bool {
 	return r.Err == nil
 }
 
-// prefixes reads the prefixes of a command into e, and returns the number that follows them. claim is as in next.
+// prefixes reads the prefixes of a command into e, and returns the op number that follows them. claim is memory to reuse, or nil.
 func (r *Reader) prefixes(e *Envelope, claim *claimMemory) (number uint8) {
 	if e.FormerKey != nil || e.Terms != nil { // a test costs less than a write of a pointer
 		e.FormerKey = nil
@@ -155,6 +162,8 @@ func (r *Reader) prefixes(e *Envelope, claim *claimMemory) (number uint8) {
 	}
 	e.Admission = waitroom.TicketRef{}
 	e.APIKey = 0
+
+	// Each prefix is optional, but their order is fixed.
 	number = r.U8()
 	if number == opcode.PrefixAPIKey {
 		e.APIKey = apikey.ID(r.U32()) | apikey.ID(r.U32())<<32
@@ -179,7 +188,8 @@ func (r *Reader) prefixes(e *Envelope, claim *claimMemory) (number uint8) {
 	if number == opcode.PrefixAdmission {
 		e.Admission = waitroom.TicketRef{Room: r.U32(), Ticket: r.U32()}
 		number = r.U8()
-		if !e.HasAdmission() || number != opHoldFlags && !isClaimOp(number) {
+		mayHaveAdmission := number == opHoldFlags || isClaimOp(number)
+		if !e.HasAdmission() || !mayHaveAdmission {
 			r.Fail("the admission is all zeros, or command %d cannot have one", number)
 		}
 	}
@@ -200,6 +210,8 @@ func (r *Reader) readTerms(inBlock bool) *boxoffice.Terms {
 	if last.decoded != nil && bytes.Equal(data, last.encoded) {
 		return last.decoded
 	}
+
+	// The terms are new. Decode them, and remember them for the next claim.
 	var memory *termsMemory
 	if inBlock {
 		r.block.newTerms++
@@ -218,7 +230,8 @@ func (r *Reader) readTerms(inBlock bool) *boxoffice.Terms {
 	return last.decoded
 }
 
-// empty returns an empty command for an op, or fails. claim is as in next.
+// empty returns an empty command for an op number, or fails the reader if the op is unknown. office selects the box office's range
+// of numbers. If claim is not nil, the command may reuse the memory of an earlier one.
 func (r *Reader) empty(number uint8, office bool, claim *claimMemory) Command {
 	op := opcode.Find(number, office)
 	switch {

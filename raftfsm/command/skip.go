@@ -31,7 +31,7 @@ func (c *Skip) Entry(stamp int64) []byte {
 	return End(AppendCommand(Begin(nil), &Envelope{Cmd: c}), Head{Stamp: stamp, Count: 1})
 }
 
-// SkipIn returns the Skip of an entry that Skip.Entry has made, and nil for any other, of which it reads one byte.
+// SkipIn returns the Skip in an entry that Skip.Entry has made. For any other entry it returns nil, after reading only one byte.
 func SkipIn(entry []byte) *Skip {
 	if len(entry) <= entryHeader || entry[entryHeader] != opSkip.Number {
 		return nil

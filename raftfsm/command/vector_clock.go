@@ -6,9 +6,11 @@ import (
 	"sync/atomic"
 )
 
-// VectorClock has the last entry of each group that a process knows of. Replicas in one process share a clock, because a caller
-// may read from one and write to another. It is safe for concurrent use. The zero value is disabled: it learns, but
-// encodes nothing.
+// VectorClock records, for each Raft group, the last committed entry that a process knows of. The process writes this vector into
+// the entries that it proposes, so that a backup can tell which entries of other groups they may depend on.
+//
+// Replicas in one process share a clock, because a caller may read from one and write to another. It is safe for concurrent use.
+// The zero value is disabled: it learns, but encodes nothing.
 type VectorClock struct {
 	enabled atomic.Bool
 	blind   atomic.Int32 // calls of Blind that have not ended
@@ -18,6 +20,7 @@ type VectorClock struct {
 	replicas []replica
 }
 
+// replica is a local replica whose progress the clock follows.
 type replica struct {
 	group   int
 	applied func() Position
@@ -56,7 +59,8 @@ func (c *VectorClock) Merge(v Vector) {
 	}
 }
 
-// raise keeps the first term that it gets for an index, which is the most likely to be the entry's own.
+// raise moves a group's position forward to p. It keeps the first term that it gets for an index, which is the most likely to be
+// the entry's own.
 func (c *VectorClock) raise(group int, p Position) {
 	for len(c.known) <= group {
 		c.known = append(c.known, Position{})
@@ -66,6 +70,7 @@ func (c *VectorClock) raise(group int, p Position) {
 	}
 }
 
+// refresh brings the vector up to date with the local replicas. The caller holds c.mu.
 func (c *VectorClock) refresh() {
 	for _, r := range c.replicas {
 		c.raise(r.group, r.applied())

@@ -1,7 +1,8 @@
 package directory
 
-// Access has the credentials and permissions that can change, and that a restore therefore takes from the end of its backup. Keys
-// are not among them, since a key can only be revoked. Its slices and records are never changed in place.
+// Access holds the credentials and permissions that can change: staff, the secret for guests, webhooks and origins. A restore to
+// an earlier time takes them from the end of its backup, so that it does not undo such changes. API keys are not among them, since
+// a key can only be revoked. The slices and records are never changed in place.
 type Access struct {
 	Staff       []*Staff
 	GuestSecret *GuestSecret // may be nil

@@ -11,10 +11,11 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// This file evicts the placements of old events from memory to an archive on disk. A placement has an event's group and the command
-// that created it, which can take kilobytes and is seldom needed again. No result, digest or snapshot depends on eviction.
+// This file evicts the placements of old events from memory to an archive on disk. A placement records an event's group and the
+// command that created the event, which can take kilobytes and is seldom needed again. No result, digest or snapshot depends on
+// eviction.
 
-// Listed is the part of an event's entry that always stays in memory. It is replaced, never changed.
+// Listed is the summary of an event that always stays in the directory's memory. It is replaced, never changed.
 type Listed struct {
 	ID       string
 	Series   string
@@ -24,15 +25,16 @@ type Listed struct {
 	SeriesNo uint32
 	Nonce    [16]byte // tells the event from earlier and later ones with its id
 
-	Footprint
+	Footprint         // what the event takes of its venue's quota
 	ReservedAt int64  // unix ms of the last Reserve; 0: the footprint has been measured since
 	by         *Scope // the venues of the event's creator; to save memory, nil unless it is in a series
 
-	index     uint8        // of its placement in stored
-	placement *Placement   // nil: it is in stored
+	index     uint8        // the position of its placement in stored
+	placement *Placement   // nil once it has been evicted to stored
 	stored    frame.Stored // an archived batch of placements, which compress well together
 }
 
+// listed returns the summary of a newly placed event, with the footprint that follows from its creation.
 func (d *Directory) listed(p *Placement) *Listed {
 	c := &p.Create
 	l := &Listed{ID: c.ID, Series: p.Series, Group: p.Group, Active: p.Active, SeriesNo: p.SeriesNo, Nonce: p.Nonce(), placement: p}
@@ -46,7 +48,7 @@ func (d *Directory) listed(p *Placement) *Listed {
 	return l
 }
 
-// Nonce returns [Listed.Nonce].
+// Nonce returns a hash that tells the event from earlier and later events with the same id.
 func (p *Placement) Nonce() [16]byte {
 	h := sha256.Sum256(slices.Concat([]byte("nonce\x00"), p.Create.Secret[:], p.Create.Epoch[:]))
 	return [16]byte(h[:])
@@ -76,7 +78,7 @@ func (l *Listed) Placement() (*Placement, error) {
 	return all.([]*Placement)[l.index], nil
 }
 
-// mustPlacement is Placement for a command or a read of the directory. It panics with the error.
+// mustPlacement returns the event's placement, for a command or a read of the directory. It panics if the archive cannot be read.
 func (l *Listed) mustPlacement() *Placement {
 	p, err := l.Placement()
 	if err != nil {
@@ -85,7 +87,7 @@ func (l *Listed) mustPlacement() *Placement {
 	return p
 }
 
-// Eviction has placements that may be archived, as they were when EvictablePlacements returned them.
+// Eviction is a batch of placements that may be archived, as they were when EvictablePlacements returned them.
 type Eviction struct {
 	placements []*Placement
 	stored     frame.Stored
@@ -112,7 +114,8 @@ func (d *Directory) EvictablePlacements(createdBefore int64, limit int) (list []
 // Store writes the placements to an archive. Only this process reads them again, so their encoding need not be stable.
 func (l *Eviction) Store(to frame.Archive) (err error) {
 	var data bytes.Buffer
-	if err = gob.NewEncoder(&data).Encode(l.placements); err == nil {
+	err = gob.NewEncoder(&data).Encode(l.placements)
+	if err == nil {
 		l.stored, err = to.Store(data.Bytes())
 	}
 	return err

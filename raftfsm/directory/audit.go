@@ -11,7 +11,8 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file has the commands of the audit log, which records what operators do. audit_store.go stores its entries.
+// This file has the commands of the audit log, which records what operators do. BeginAudit adds an entry before an action runs,
+// and EndAudit adds its result. audit_store.go stores the entries.
 
 // MaxAuditRecord is the largest size of an action or of a result, in bytes.
 const MaxAuditRecord = 4 << 10
@@ -27,6 +28,7 @@ var opBeginAudit = opcode.Define[BeginAudit](opcode.Op{Number: 73, Since: shard.
 
 func (*BeginAudit) Op() *opcode.Op { return opBeginAudit }
 
+// Fields encodes the command for the log, or decodes it, depending on f.
 func (c *BeginAudit) Fields(f *fields.Fields) {
 	fields.Fixed64(f, &c.Share)
 	f.Flags(&c.Routine)
@@ -151,9 +153,9 @@ func (d *Directory) AuditNotes(seller string, venues []string) []*AuditEntry {
 
 // AuditLog is the audit log at one moment.
 type AuditLog struct {
-	last    uint32
+	last    uint32 // the number of the newest entry
 	entries []*AuditEntry
-	chunks  []AuditChunk
+	chunks  []AuditChunk // records in the format of older releases
 }
 
 // Commands returns the commands that restore the log from a snapshot.
@@ -171,6 +173,7 @@ func (l AuditLog) Commands() (all []opcode.Command) {
 // its text in Action, even if it records a result.
 func (l AuditLog) Newest() iter.Seq[*AuditEntry] {
 	return func(yield func(*AuditEntry) bool) {
+		// Merge the entries and the older records by their numbers.
 		entries := slices.SortedFunc(slices.Values(l.entries), func(a, b *AuditEntry) int { return cmp.Compare(b.Number, a.Number) })
 		yieldNewerThan := func(number uint32) bool {
 			for ; len(entries) > 0 && entries[0].Number > number; entries = entries[1:] {

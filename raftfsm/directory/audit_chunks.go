@@ -12,11 +12,12 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file has the audit log of cluster versions 7 to 9: one list of records, in which actions and results are separate.
+// This file has the audit log, the record of what operators do, in the format of cluster versions 7 to 9. That format is one list
+// of text records, packed into chunks, in which an action and its result are separate records.
 
 const (
 	maxAuditChunk  = 32 << 10 // bytes; only a snapshot has whole chunks in its entries
-	maxAuditChunks = 32 << 20 // bytes in memory; then the oldest chunk goes
+	maxAuditChunks = 32 << 20 // bytes in memory; beyond that the oldest chunk is dropped
 )
 
 // Audit records an action or its result. Package access defines the text.
@@ -27,8 +28,8 @@ var opAudit = opcode.Define[Audit](opcode.Op{Number: 48, Since: 7})
 func (*Audit) Op() *opcode.Op            { return opAudit }
 func (c *Audit) Fields(f *fields.Fields) { fields.Blob(f, fields.Len32, &c.Record, MaxAuditRecord) }
 
-// AuditChunk has consecutive records. Each is its time (8 bytes), its length (4 bytes) and its text. Data only grows, so a
-// frozen directory can read the part that it knows.
+// AuditChunk holds consecutive records. Each is its time (8 bytes), its length (4 bytes) and its text. Data only grows, so a
+// snapshot in progress can keep reading the prefix that it knows.
 type AuditChunk struct {
 	First uint32 // number of the first record; they count from 1
 	Data  []byte
@@ -38,6 +39,7 @@ var opAuditChunk = opcode.Define[AuditChunk](opcode.Op{Number: 49, Since: 7, Sna
 
 func (*AuditChunk) Op() *opcode.Op { return opAuditChunk }
 
+// Fields encodes the command for the log, or decodes it, depending on f.
 func (c *AuditChunk) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.First)
 	fields.Blob(f, fields.Len32, &c.Data, maxAuditChunk)
@@ -45,7 +47,7 @@ func (c *AuditChunk) Fields(f *fields.Fields) {
 
 const auditHead = 12 // bytes before a record's text
 
-// auditChunks has the newest records, at most maxAuditChunks bytes of them.
+// auditChunks holds the newest records, at most maxAuditChunks bytes of them.
 type auditChunks struct {
 	list  []AuditChunk
 	bytes int
@@ -59,14 +61,20 @@ func (c *Audit) apply(d *Directory, now int64, out *shard.Result) {
 		out.Err = inventory.ErrBadRequest
 		return
 	}
+
+	// Append to the last chunk, unless that is full or its numbers would not be consecutive.
 	d.audit.last++
 	size := auditHead + len(c.Record)
-	if n := len(a.list); n == 0 || len(a.list[n-1].Data)+size > maxAuditChunk || a.last+1 != d.audit.last {
+	n := len(a.list)
+	fitsLastChunk := n > 0 && len(a.list[n-1].Data)+size <= maxAuditChunk && a.last+1 == d.audit.last
+	if !fitsLastChunk {
 		a.list = append(a.list, AuditChunk{First: d.audit.last})
 	}
 	a.list[len(a.list)-1].add(now, string(c.Record))
 	a.last = d.audit.last
 	a.bytes += size
+
+	// Drop the oldest chunks to stay within the limit.
 	for a.bytes > maxAuditChunks {
 		a.bytes -= len(a.list[0].Data)
 		a.list = slices.Clone(a.list[1:]) // releases the memory
@@ -87,6 +95,8 @@ func (a *auditChunks) redact(number uint32, text string) (found bool) {
 	if i < 0 {
 		return false
 	}
+
+	// Rebuild the chunk in new memory, because a snapshot in progress may still read the old one.
 	next := AuditChunk{First: a.list[i].First}
 	for _, r := range a.list[i].records() {
 		found = found || r.Number == number
@@ -132,6 +142,7 @@ func (c *AuditChunk) records() (all []*AuditEntry) {
 	return all
 }
 
+// freeze returns the chunks as they are now. Later records do not affect the result.
 func (a *auditChunks) freeze() []AuditChunk {
 	chunks := slices.Clone(a.list)
 	for i := range chunks {

@@ -9,11 +9,14 @@ import (
 	"github.com/usherhq/usher/shard/spelling"
 )
 
-// notes indexes the audit entries that have a note: the JSON data of an action that only the audit log records. The keys are the
-// note's seller, each of its venues ("" stands for all), and the entry's number. The index is derived, so no snapshot has it.
+// This file indexes the audit log, the record of what operators do, for actions that leave no other trace. Such an action stores
+// its data in the entry as a note, a JSON object that names a seller and venues.
+
+// notes indexes the audit entries that have a note. The keys are the note's seller, each of its venues ("" stands for all), and
+// the entry's number. The index is derived, so snapshots do not store it.
 type notes map[string]map[string]map[uint32]*AuditEntry
 
-// noteSubject returns where an entry is in the index; no venues if it is not there.
+// noteSubject returns the seller and the venues under which an entry is indexed. It returns no venues for an entry without a note.
 func noteSubject(e *AuditEntry) (seller string, venues []string) {
 	if e.Pool != AuditChanges || !strings.Contains(e.Action, `"note":`) {
 		return "", nil

@@ -9,8 +9,8 @@ import (
 // searchedAtOnce is how many entries of the audit log are read under one lock.
 const searchedAtOnce = 1024
 
-// AuditSearch selects entries of the audit log. The log has the sales of all organizers, so a search does not copy it, and holds
-// the directory's lock only briefly. Its functions run under that lock.
+// AuditSearch selects entries of the audit log. The log holds the sales of all organizers, so a search does not copy it, and takes
+// the directory's lock only briefly, again and again. Skips and Selects run under that lock.
 type AuditSearch struct {
 	// Skips reports whether to leave out a whole share (one caller's entries in one pool), given its oldest entry. It may be nil.
 	Skips   func(*Directory, *AuditEntry) bool
@@ -27,12 +27,16 @@ func (s AuditSearch) Run(view func(func(*Directory)) error) (found AuditLog, err
 			}
 		}
 	}
+
+	// Under one lock, list the shares, and take what belongs to none: the older records and the pending entries.
 	var shares []auditShareID
 	err = view(func(d *Directory) {
 		shares = d.audit.entries.Shares()
 		found.chunks = d.audit.chunks.freeze()
 		add(d.audit.entries.Pending())
 	})
+
+	// Read each share in steps, and release the lock between the steps.
 	var share auditShareID
 	var left int // the share is read backwards: its entries below this index are still unread
 	step := func(d *Directory) {

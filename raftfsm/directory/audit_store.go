@@ -9,8 +9,8 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// This file stores the entries of the audit log in bounded memory, so that nobody can push out the entries of others. It is a
-// part of the directory's state. Package access defines what an entry says.
+// This file stores the entries of the audit log in bounded memory, so that nobody can push out the entries of others. It belongs
+// to the directory's state. Package access defines what an entry says.
 //
 // An entry is written before its action runs, and is pending until the result follows. Only then does it go to a pool, so
 // rejected calls never compete with changes. A share is one caller's entries in a pool. When a pool is full, its largest share
@@ -24,10 +24,10 @@ const (
 	AuditChanges  AuditPool = iota
 	AuditRoutine            // actions that come with every sale or guest
 	AuditRejected           // calls that changed nothing
-	pools
+	pools                   // the number of pools
 )
 
-// auditCapacity has the size of each pool, in bytes.
+// auditCapacity is the size of each pool, in bytes.
 var auditCapacity = [pools]int{AuditChanges: 32 << 20, AuditRoutine: 16 << 20, AuditRejected: 4 << 20}
 
 // auditPendingFor is how long an entry waits for its result, in ms. After that its node has probably stopped, and the action may have
@@ -68,18 +68,20 @@ const auditEntryOverhead = 80
 
 func (e *AuditEntry) size() int { return auditEntryOverhead + len(e.Action) + len(e.Result) }
 
-// auditStore has the entries. The zero value is empty.
+// auditStore holds the entries. The zero value is empty.
 type auditStore struct {
 	pending []*AuditEntry // by number; the calls in flight, and those of nodes that stopped
 	pools   [pools]pool
 	notes   notes
 }
 
+// pool holds the finished entries of one AuditPool, by caller.
 type pool struct {
 	shares map[uint64]*share
 	bytes  int
 }
 
+// share holds one caller's entries in one pool.
 type share struct {
 	entries []*AuditEntry // in the order in which they ended
 	bytes   int
@@ -87,6 +89,7 @@ type share struct {
 
 // Begin adds a pending entry. Its number must be higher than all before.
 func (l *auditStore) Begin(e AuditEntry) {
+	// Entries that have waited too long end without a result.
 	for len(l.pending) > 0 && l.pending[0].At+auditPendingFor <= e.At {
 		l.End(l.pending[0].Number, false, "")
 	}
@@ -101,11 +104,15 @@ func (l *auditStore) End(number uint32, rejected bool, result string) {
 	if !found {
 		return
 	}
+
+	// Take the entry off the pending list.
 	e := *l.pending[at]
 	l.notes.remove(&e)
 	copy(l.pending[1:], l.pending[:at]) // most entries end in order, so this moves few
 	l.pending[0] = nil
 	l.pending = l.pending[1:]
+
+	// Put it into its pool, and evict entries until the pool fits again.
 	e.Pending = false
 	e.Result = result
 	if rejected {
@@ -113,7 +120,8 @@ func (l *auditStore) End(number uint32, rejected bool, result string) {
 	}
 	l.notes.add(&e)
 	p := &l.pools[e.Pool]
-	for p.add(&e); p.bytes > auditCapacity[e.Pool]; {
+	p.add(&e)
+	for p.bytes > auditCapacity[e.Pool] {
 		l.notes.remove(p.evict())
 	}
 }
@@ -134,6 +142,7 @@ func (p *pool) add(e *AuditEntry) {
 
 // evict removes and returns the oldest entry of the largest share.
 func (p *pool) evict() *AuditEntry {
+	// Ties go to the lowest id, so that all replicas choose the same share.
 	var id uint64
 	var largest *share
 	for i, s := range p.shares {
@@ -142,6 +151,7 @@ func (p *pool) evict() *AuditEntry {
 			largest = s
 		}
 	}
+
 	oldest := largest.entries[0]
 	size := oldest.size()
 	largest.entries[0] = nil
@@ -209,7 +219,8 @@ func (l *auditStore) Restore(e AuditEntry) error {
 	return nil
 }
 
-// AuditShareOf returns the AuditEntry.Share of an organizer's callers of one name. organizer has the venues, sorted and joined by commas.
+// AuditShareOf returns the AuditEntry.Share of the callers with this name who belong to an organizer. organizer is the list of the
+// organizer's venues, sorted and joined by commas.
 func AuditShareOf(organizer, name string) uint64 {
 	return xxhash.Sum64String(organizer + "\x00" + name)
 }

@@ -13,14 +13,18 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
+// This file names and deletes charts. The directory stores each chart document under its sum, a SHA-256. A chart id names a
+// sequence of such documents, its versions, of which the last is current. An id belongs to a venue, and by, a Scope, lists the
+// venues of the caller.
+
 var (
-	// ErrUnknownChart: the directory does not have the chart, or has only a part of it.
+	// ErrUnknownChart means that the directory does not have the chart, or has only some of its chunks.
 	ErrUnknownChart = errors.New("usher: no such chart")
-	// ErrForeignChart: the chart's id belongs to a venue that the caller does not have.
+	// ErrForeignChart means that the chart's id belongs to a venue that the caller does not have.
 	ErrForeignChart = errors.New("usher: the chart belongs to another venue")
-	// ErrChartInUse: an event is on the chart.
+	// ErrChartInUse means that an event is on the chart.
 	ErrChartInUse = errors.New("usher: an event is on the chart")
-	// ErrChartReplaced: the chart's current version is not the one that a command is to replace.
+	// ErrChartReplaced means that the chart's current version is not the one that a command is to replace.
 	ErrChartReplaced = errors.New("usher: the chart was stored or deleted by another request")
 )
 
@@ -29,7 +33,7 @@ var (
 type ChartVersion struct {
 	ChartID string
 	Sum     [32]byte
-	Venue   string // that it was stored for; empty: by a caller with all venues, or by an older release
+	Venue   string // the venue that it was stored for; empty if a caller with all venues or an older release stored it
 	// StoredAt is in unix ms of log time. It is 0 unless the NameChart was Dated.
 	StoredAt int64
 }
@@ -53,7 +57,7 @@ func (d *Directory) Chart(sum [32]byte) *shard.Chart {
 	return nil
 }
 
-// Document is Chart for documents that may be incomplete.
+// Document returns a document even if it is incomplete, or nil if there is none.
 func (d *Directory) Document(sum [32]byte) *shard.Chart { return d.charts.Get(sum) }
 
 // ChartNamed returns the sum of the chart that has the id now.
@@ -99,7 +103,7 @@ func (d *Directory) HasChartVersion(chartID string, sum [32]byte) bool {
 // appeared does not matter. The set has the venues with a dot in their ids.
 type chartOwners map[string]bool
 
-// chartOwners finds the venues in keys, events, quotas, charts and drafts, and in by.
+// chartOwners collects the venues that keys, events, quotas, charts, drafts and by mention.
 func (d *Directory) chartOwners(by Scope) chartOwners {
 	owners := make(chartOwners)
 	add := func(venues ...string) {
@@ -128,6 +132,7 @@ func (d *Directory) chartOwners(by Scope) chartOwners {
 	return owners
 }
 
+// of returns the venue that owns a chart id.
 func (o chartOwners) of(chartID string) string {
 	for {
 		dot := strings.LastIndexByte(chartID, '.')
@@ -191,6 +196,7 @@ func (c *NameChart) Op() *opcode.Op {
 	return opNameChart
 }
 
+// Fields encodes the command for the log, or decodes it, depending on f.
 func (c *NameChart) Fields(f *fields.Fields) {
 	fields.Blob(f, fields.Len8, &c.ChartID, math.MaxUint8)
 	f.Array(c.Sum[:])
@@ -216,11 +222,16 @@ func (c *NameChart) apply(d *Directory, now int64, out *shard.Result) {
 		out.Err = ErrUnknownChart
 		return
 	}
+
+	// Stop if the change is refused, or if the id already names this chart.
 	venue, err := d.RefuseChart(c, d.chartBytes(c.Sum))
-	if current, ok := d.ChartNamed(c.ChartID); err != nil || ok && current == c.Sum {
+	current, isNamed := d.ChartNamed(c.ChartID)
+	if err != nil || (isNamed && current == c.Sum) {
 		refuse(out, err)
 		return
 	}
+
+	// Add the new version. For a caller with venues, an earlier version with the same document is removed.
 	v := ChartVersion{ChartID: c.ChartID, Sum: c.Sum}
 	if c.Dated {
 		v.StoredAt = now
@@ -235,8 +246,8 @@ func (c *NameChart) apply(d *Directory, now int64, out *shard.Result) {
 	out.Count = 1
 }
 
-// RefuseChart returns why c would be rejected for a chart of so many bytes, or else the venue that owns the chart. Callers
-// ask before they send the document. Errors: ErrForeignChart, ErrChartReplaced, *QuotaError. Read-only.
+// RefuseChart returns why c would be rejected for a chart of the given size in bytes, or else the venue that owns the chart.
+// Callers ask before they send the document. Errors: ErrForeignChart, ErrChartReplaced, *QuotaError. Read-only.
 func (d *Directory) RefuseChart(c *NameChart, bytes int64) (venue string, err error) {
 	if len(c.By) == 0 && len(d.quotas) == 0 && !c.Conditional {
 		return "", nil
@@ -263,12 +274,12 @@ func (v *ChartVersion) Command() opcode.Command {
 	return c
 }
 
-// RestoreName is RestoreVersion for a version without a time.
+// RestoreName adds a version without a time from a snapshot. It returns false if a snapshot cannot contain such a version.
 func (d *Directory) RestoreName(c *NameChart) bool {
 	return len(c.By) <= 1 && d.RestoreVersion(ChartVersion{ChartID: c.ChartID, Sum: c.Sum, Venue: strings.Join(c.By, "")})
 }
 
-// RestoreVersion adds a version from a snapshot. It returns false if the version cannot be in one.
+// RestoreVersion adds a version from a snapshot. It returns false if a snapshot cannot contain such a version.
 func (d *Directory) RestoreVersion(v ChartVersion) bool {
 	if v.ChartID == "" || d.Chart(v.Sum) == nil {
 		return false
@@ -283,7 +294,8 @@ func (d *Directory) addName(v ChartVersion) {
 	d.named[v.Sum] = true
 }
 
-// removeNames makes a new list, because a frozen directory may still read the old one.
+// removeNames removes the versions for which remove returns true. It makes a new list, because a snapshot in progress may still
+// read the old list.
 func (d *Directory) removeNames(remove func(ChartVersion) bool) {
 	old := d.names
 	d.names = make([]ChartVersion, 0, len(old))
@@ -324,6 +336,8 @@ func (c *DeleteChart) apply(d *Directory, now int64, out *shard.Result) {
 	if out.Replayed {
 		return
 	}
+
+	// Check that the caller owns the id, and that there is something to delete.
 	venue, err := d.ownChart(c.ChartID, c.By)
 	current, exists := d.ChartNamed(c.ChartID)
 	draft := d.drafts[c.ChartID]
@@ -333,9 +347,12 @@ func (c *DeleteChart) apply(d *Directory, now int64, out *shard.Result) {
 	if err == nil && !exists && draft == nil {
 		err = fmt.Errorf("%w: %s", ErrUnknownChart, c.ChartID)
 	}
-	if out.Err = err; err != nil {
+	out.Err = err
+	if err != nil {
 		return
 	}
+
+	// Find the versions that the caller's events are on. They prevent a full deletion, and survive a deletion of old versions.
 	keep := map[[32]byte]bool{current: c.OldVersions}
 	for _, l := range d.events {
 		for _, u := range l.Charts {
@@ -349,6 +366,8 @@ func (c *DeleteChart) apply(d *Directory, now int64, out *shard.Result) {
 			}
 		}
 	}
+
+	// Remove the other versions and the draft, and then the documents that nothing needs any more.
 	var removedSums shard.Sums
 	d.removeNames(func(v ChartVersion) bool {
 		if v.ChartID != c.ChartID || keep[v.Sum] {

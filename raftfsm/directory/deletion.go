@@ -11,6 +11,8 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
+// This file removes deleted events from the directory, and remembers recent deletions so that retries stay harmless.
+
 // RemoveEvent removes an event that its group has deleted, which frees its id and its share of the quota. It has the fields of
 // boxoffice.DeleteEvent.
 type RemoveEvent struct {
@@ -23,6 +25,7 @@ var opRemoveEvent = opcode.Define[RemoveEvent](opcode.Op{Number: 84, Since: shar
 
 func (*RemoveEvent) Op() *opcode.Op { return opRemoveEvent }
 
+// Fields encodes the command for the log, or decodes it, depending on f.
 func (c *RemoveEvent) Fields(f *fields.Fields) {
 	fields.Blob(f, fields.Len8, &c.ID, math.MaxUint8)
 	f.Array(c.Placement[:])
@@ -36,6 +39,8 @@ func (c *RemoveEvent) apply(d *Directory, now int64, out *shard.Result) {
 	if out.Replayed {
 		return
 	}
+
+	// Remember the deletion, and take the event out of the list. The events after it move up.
 	d.addDeletion(Deletion{Venue: l.Venue(), Key: c.Key, At: now, EventID: l.ID, Epoch: l.mustPlacement().Create.Epoch})
 	at := d.byID[l.ID]
 	d.events = slices.Concat(d.events[:at], d.events[at+1:]) // a frozen directory may still read the slice
@@ -45,11 +50,15 @@ func (c *RemoveEvent) apply(d *Directory, now int64, out *shard.Result) {
 	for ; at < len(d.events); at++ {
 		d.byID[d.events[at].ID] = at
 	}
+
+	// Update the counts and the indexes.
 	d.load[l.Group]--
 	count(d.totals, l, -1)
 	d.removed[l.Group]++
 	unindex(d.byVenue, l.Venue(), l.ID)
 	unindex(d.series, l.Series, l.ID)
+
+	// Drop the charts and plans that only this event needed.
 	var sums shard.Sums
 	for _, u := range l.Charts {
 		sums = append(sums, u.Sum, u.Plan)
@@ -57,6 +66,7 @@ func (c *RemoveEvent) apply(d *Directory, now int64, out *shard.Result) {
 	d.charts.Drop(d.unused(sums)...)
 }
 
+// unindex removes an event from the list that index has under name.
 func unindex(index map[string][]string, name, eventID string) {
 	index[name] = slices.DeleteFunc(index[name], func(id string) bool { return id == eventID })
 	if len(index[name]) == 0 {
@@ -91,7 +101,7 @@ func (d *Directory) RestoreDeletion(r Deletion) { d.deletions = append(d.deletio
 
 func (d *Directory) addDeletion(r Deletion) { d.deletions = append(d.recentDeletions(r.At), r) }
 
-// recentDeletions returns those that still count at now.
+// recentDeletions returns the deletions that are still remembered at now.
 func (d *Directory) recentDeletions(now int64) []Deletion {
 	old := 0
 	for old < len(d.deletions) && d.deletions[old].At+inventory.Retention <= now {
@@ -100,7 +110,7 @@ func (d *Directory) recentDeletions(now int64) []Deletion {
 	return d.deletions[old:]
 }
 
-// HasDeleted reports whether a deletion with this hash of an idempotency key is complete. Read-only.
+// HasDeleted reports whether a recent deletion was made with this hash of an idempotency key. Read-only.
 func (d *Directory) HasDeleted(now int64, key [16]byte) bool {
 	return key != [16]byte{} && slices.ContainsFunc(d.recentDeletions(now), func(r Deletion) bool { return r.Key == key })
 }

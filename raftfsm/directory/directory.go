@@ -15,6 +15,13 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
+// This file has the Directory, the replicated state of group 0, and the commands that add events to it. An event is created in two
+// steps. PlaceEvent reserves its id and chooses the shard group that will hold its seats; the result is its placement. Once that
+// group has created the event, ActivateEvent marks it as active.
+//
+// A command can have several ops, its numbers in the log. It uses the oldest op that can carry its fields, so that older releases
+// can read it.
+
 // PlaceEvent adds an event to the directory and chooses its group. From then on the event's id is taken.
 type PlaceEvent struct {
 	Series  string // events of one series share a group; empty: none
@@ -49,6 +56,7 @@ func (c *PlaceEvent) Op() *opcode.Op {
 	return opPlaceEvent
 }
 
+// Fields encodes the command for the log, or decodes it, depending on f.
 func (c *PlaceEvent) Fields(f *fields.Fields) {
 	fields.Blob(f, fields.Len8, &c.Series, math.MaxUint8)
 	fields.Blob(f, fields.Len8, &c.ChartID, math.MaxUint8)
@@ -137,7 +145,7 @@ type Directory struct {
 	sharedLen atomic.Int64           // length of the prefix of events that may be read without the directory's lock: see Events
 }
 
-// New returns the empty directory of a cluster with so many shard groups.
+// New returns the empty directory of a cluster with the given number of shard groups.
 func New(groups int) *Directory {
 	return &Directory{
 		groups: groups, byName: make(map[string][]int), drafts: make(map[string]*Draft), byID: make(map[string]int),
@@ -155,7 +163,7 @@ func (d *Directory) Placement(eventID string) *Placement {
 	return nil
 }
 
-// Listed returns what is in memory of an event, or nil.
+// Listed returns the summary of an event that is always in memory, or nil.
 func (d *Directory) Listed(eventID string) *Listed {
 	if i, ok := d.byID[eventID]; ok {
 		return d.events[i]
@@ -184,14 +192,16 @@ func (d *Directory) Venues() iter.Seq[string] { return maps.Keys(d.byVenue) }
 // EventsAt returns the ids of a venue's events in order of creation. The slice must not be written to, and is valid until the next change.
 func (d *Directory) EventsAt(venue string) []string { return d.byVenue[venue] }
 
-// apply returns the event's group in out.Number. If the id is taken, the epoch distinguishes a retry (by its
-// idempotency key, or after an unknown outcome) from another creation. Errors: shard.ErrEventExists,
-// shard.ErrEventDeleted, ErrUnknownChart, ErrGroupFull, ErrQuotaExceeded.
+// apply places the event, and returns its group in out.Number. If the id is taken, the epoch distinguishes a retry (by its
+// idempotency key, or after an unknown outcome) from another creation. Errors: shard.ErrEventExists, shard.ErrEventDeleted,
+// ErrUnknownChart, ErrGroupFull, ErrQuotaExceeded.
 func (c *PlaceEvent) apply(d *Directory, now int64, out *shard.Result) {
 	if c.Create.ID == "" || len(c.Create.Meta) > inventory.MaxMetaLen {
 		out.Err = inventory.ErrBadRequest
 		return
 	}
+
+	// The event may have been created before, by this request or by another.
 	if d.wasDeleted(now, &c.Create) {
 		out.Err = shard.ErrEventDeleted
 		return
@@ -211,6 +221,8 @@ func (c *PlaceEvent) apply(d *Directory, now int64, out *shard.Result) {
 		out.Err = ErrUnknownChart
 		return
 	}
+
+	// Choose the group: that of the event's series, or else the emptiest.
 	p := &Placement{PlaceEvent: *c, Group: d.emptiestGroup(c.Avoid), PlacedAt: now}
 	p.Create.Meta = bytes.Clone(c.Create.Meta)
 	p.By = slices.Clone(c.By)
@@ -224,6 +236,8 @@ func (c *PlaceEvent) apply(d *Directory, now int64, out *shard.Result) {
 		out.Err = ErrGroupFull
 		return
 	}
+
+	// Add the event, if it is within its venue's quota.
 	l := d.listed(p)
 	refuse(out, d.refuseGrowth(l.Venue(), c.By, growth{event: l}))
 	if out.Err == nil {
@@ -235,11 +249,13 @@ func (c *PlaceEvent) apply(d *Directory, now int64, out *shard.Result) {
 // placed returns how many events a group has been given, deleted ones included.
 func (d *Directory) placed(group int) int { return d.load[group] + int(d.removed[group]) }
 
-// emptiestGroup returns the group that has been given the fewest events. avoid is as in PlaceEvent.
+// emptiestGroup returns the group that has been given the fewest events. It leaves out each group n for which bit n−1 of avoid is
+// set, unless that would leave no group.
 func (d *Directory) emptiestGroup(avoid uint64) uint16 {
 	best := 0
 	for g := 1; g <= d.groups; g++ {
-		if avoid>>(g-1)&1 == 0 && (best == 0 || d.placed(g) < d.placed(best)) {
+		isAvoided := avoid>>(g-1)&1 != 0
+		if !isAvoided && (best == 0 || d.placed(g) < d.placed(best)) {
 			best = g
 		}
 	}
@@ -249,6 +265,7 @@ func (d *Directory) emptiestGroup(avoid uint64) uint16 {
 	return uint16(best)
 }
 
+// add appends a new event, and updates the indexes and totals.
 func (d *Directory) add(l *Listed) {
 	d.eventsSum += l.placement.sum() + l.sum()
 	d.changes.Add(l.ID)

@@ -15,6 +15,9 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
+// This file stores drafts: the chart designer's unfinished work, at most one for each chart id. A save names the revision that it
+// replaces, so that two editors cannot overwrite each other. by, a Scope, lists the venues of the caller.
+
 // The errors of commands about drafts.
 var (
 	ErrUnknownDraft = errors.New("usher: no such draft")
@@ -65,7 +68,7 @@ func (d *Directory) hasDocuments(c *DraftContent) bool {
 // Draft is unfinished work on a chart. The chart id need not have a version yet. A Draft is replaced, never changed.
 type Draft struct {
 	ChartID string
-	Venue   string // as in ChartVersion
+	Venue   string // the venue that it was saved for; empty if only callers with all venues have saved it
 	// Revision is random and never 0, so none is used again, not even after a deletion or a restore from a backup.
 	Revision uint64
 	Replaced uint64   // the revision before it; 0: none
@@ -143,6 +146,7 @@ var opSaveDraft = opcode.Define[SaveDraft](opcode.Op{Number: 200, Since: shard.D
 
 func (*SaveDraft) Op() *opcode.Op { return opSaveDraft }
 
+// Fields encodes the command for the log, or decodes it, depending on f.
 func (c *SaveDraft) Fields(f *fields.Fields) {
 	f.Text(&c.ChartID, math.MaxUint8)
 	c.By.list(f)
@@ -153,13 +157,15 @@ func (c *SaveDraft) Fields(f *fields.Fields) {
 	c.DraftContent.list(f)
 }
 
-// DraftAfter returns the draft that there would be after c, or why c would be rejected. For a retry of the latest save, that is the
+// DraftAfter returns the draft that c would produce, or why c would be rejected. For a retry of the latest save, that is the
 // present draft. Callers ask before they send the documents. Errors: ErrForeignChart, ErrDraftChanged, *QuotaError. Read-only.
 func (d *Directory) DraftAfter(c *SaveDraft) (*Draft, error) {
 	venue, err := d.ownChart(c.ChartID, c.By)
 	if err != nil {
 		return nil, err
 	}
+
+	// Build the new draft. Some fields carry over from the old one.
 	old := d.drafts[c.ChartID]
 	next := &Draft{ChartID: c.ChartID, Revision: c.Revision, Replaced: c.IfRevision, Origin: c.Key, SavedAt: d.time, DraftContent: c.DraftContent}
 	if len(c.By) > 0 {
@@ -172,6 +178,8 @@ func (d *Directory) DraftAfter(c *SaveDraft) (*Draft, error) {
 			next.Pictures = old.Pictures
 		}
 	}
+
+	// The save must be based on the present revision.
 	switch {
 	case old == nil && (c.IfRevision != 0 || d.wasDiscarded(c.Key)):
 		return nil, ErrDraftChanged
@@ -183,8 +191,8 @@ func (d *Directory) DraftAfter(c *SaveDraft) (*Draft, error) {
 	return next, d.refuseGrowth(venue, c.By, growth{draft: next})
 }
 
-// apply returns the draft's revision in out.Token, and the time of its save in out.Expires. Errors: those of DraftAfter, and
-// ErrUnknownChart if a document is missing.
+// apply saves the draft. It returns the draft's revision in out.Token, and the time of its save in out.Expires. Errors: those of
+// DraftAfter, and ErrUnknownChart if a document is missing.
 func (c *SaveDraft) apply(d *Directory, _ int64, out *shard.Result) {
 	if c.ChartID == "" || c.Revision == 0 {
 		out.Err = inventory.ErrBadRequest
@@ -198,6 +206,8 @@ func (c *SaveDraft) apply(d *Directory, _ int64, out *shard.Result) {
 	if err != nil {
 		return
 	}
+
+	// Replace the draft, and drop the documents that only the old one needed.
 	old := d.drafts[c.ChartID]
 	d.drafts[c.ChartID] = next
 	if old != nil {
@@ -218,7 +228,7 @@ type DeleteDraft struct {
 	ChartID    string
 	By         Scope
 	IfRevision uint64   // 0: any
-	Key        [16]byte // as in DeleteChart
+	Key        [16]byte // hash of the request's idempotency key; zero if it has none
 }
 
 var opDeleteDraft = opcode.Define[DeleteDraft](opcode.Op{Number: 201, Since: shard.DesignerVersion})

@@ -10,6 +10,10 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
+// This file has what changes in the directory when a cluster is restored from a backup. Each restore begins a new era. Three
+// values of an event depend on the era: its epoch, the scope of its version numbers; its secret; and its fencing tokens, which
+// increase with each grant. A placement is the directory's record of an event's creation.
+
 // Era distinguishes a restored cluster from the one that was backed up. The old cluster may have created and sold events that the
 // backup lacks, or has only in the directory. If the same request creates them here, Era gives them another epoch, secret and
 // fencing tokens than they had there.
@@ -49,6 +53,7 @@ var opSetAncestry = opcode.Define[SetAncestry](opcode.Op{Number: 205, Since: sha
 
 func (*SetAncestry) Op() *opcode.Op { return opSetAncestry }
 
+// Fields encodes the command for the log, or decodes it, depending on f.
 func (c *SetAncestry) Fields(f *fields.Fields) {
 	for _, names := range []*[][16]byte{&c.Replaced.Clusters, &c.Replaced.Secrets, &c.CopyOf} {
 		fields.FixedList(f, fields.Len8, names, MaxAncestors, func(f *fields.Fields, name *[16]byte) { f.Array(name[:]) })
@@ -95,8 +100,8 @@ func (d *Directory) Names() (n ClusterNames) {
 	return n
 }
 
-// Restored begins a new era, as shard.State.BeginEra does, and forgets the old cluster's nodes. It also forgets all sessions,
-// since some may have been ended after the backup.
+// Restored begins a new era, and forgets the old cluster's nodes. It also forgets all sessions, since some may have been ended
+// after the backup. seed determines the new salt, and at is the time of the restore.
 func (d *Directory) Restored(seed [32]byte, at int64) error {
 	base, err := inventory.NextTokenBase(d.era.Base, at)
 	if err != nil {
@@ -112,8 +117,8 @@ func (d *Directory) Restored(seed [32]byte, at int64) error {
 	return nil
 }
 
-// CreationOf returns the command that creates a placed event in its group. p keeps the epoch of the original
-// request.
+// CreationOf returns the command that creates a placed event in its group. After a restore, the era's salt is mixed into its epoch
+// and secret. p itself keeps the epoch of the original request.
 func (d *Directory) CreationOf(p *Placement) shard.CreateEvent {
 	c := p.Create
 	if d.era.Base == 0 {
@@ -136,7 +141,11 @@ func UniqueEpoch(c *shard.CreateEvent) [16]byte {
 // CreatedFrom reports whether e was created from p: it has an epoch that follows from p, or a new one from a restore of its group.
 func (d *Directory) CreatedFrom(p *Placement, e inventory.Head) bool {
 	c := d.CreationOf(p)
-	return len(e.Eras()) > 1 || slices.Contains([][16]byte{p.Create.Epoch, c.Epoch, UniqueEpoch(&p.Create), UniqueEpoch(&c)}, e.Epoch())
+	if wasRestored := len(e.Eras()) > 1; wasRestored {
+		return true
+	}
+	possibleEpochs := [][16]byte{p.Create.Epoch, c.Epoch, UniqueEpoch(&p.Create), UniqueEpoch(&c)}
+	return slices.Contains(possibleEpochs, e.Epoch())
 }
 
 // HasSecretOf reports whether e has the secret that p gives an event, which no other event with its id has. It does not

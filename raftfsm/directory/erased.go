@@ -8,6 +8,9 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
+// This file records what an erasure has found. An erasure removes personal data from all groups, and the directory keeps a list of
+// erasures.
+
 // MaxErasedRecords bounds NoteErased.Records.
 const MaxErasedRecords = 1000
 
@@ -30,6 +33,7 @@ var opNoteErased = opcode.Define[NoteErased](opcode.Op{Number: 206, Since: shard
 
 func (*NoteErased) Op() *opcode.Op { return opNoteErased }
 
+// Fields encodes the command for the log, or decodes it, depending on f.
 func (c *NoteErased) Fields(f *fields.Fields) {
 	f.Array(c.ID[:])
 	fields.FixedList(f, fields.Len16, &c.Records, MaxErasedRecords, func(f *fields.Fields, r *ErasedRecord) {
@@ -41,10 +45,12 @@ func (c *NoteErased) Fields(f *fields.Fields) {
 	})
 }
 
+// apply adds the note to its erasure, unless the erasure is unknown or the note says nothing new.
 func (c *NoteErased) apply(d *Directory, _ int64, _ *shard.Result) {
 	x := &d.erasures
 	at := x.find(c.ID)
-	if at < 0 || slices.ContainsFunc(x.list[at].Notes, func(n *NoteErased) bool { return len(c.Records) == 0 || slices.Equal(n.Records, c.Records) }) {
+	saysTheSame := func(n *NoteErased) bool { return len(c.Records) == 0 || slices.Equal(n.Records, c.Records) }
+	if at < 0 || slices.ContainsFunc(x.list[at].Notes, saysTheSame) {
 		return
 	}
 	x.list = slices.Clone(x.list) // a snapshot in progress may still read the old slice

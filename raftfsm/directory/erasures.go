@@ -17,8 +17,8 @@ import (
 // Limits of erasures.
 const (
 	MaxErasures        = 50_000 // the oldest finished one makes room for a new one
-	MaxOpenErasures    = 1_000  // that have no sequence number yet
-	MaxErasurePayments = 1_000  // of Erasure.Payments
+	MaxOpenErasures    = 1_000  // erasures that have no sequence number yet
+	MaxErasurePayments = 1_000  // the length of Erasure.Payments
 )
 
 // ErasureKind says whose data is erased.
@@ -31,18 +31,18 @@ const (
 	OfEvent  ErasureKind = 3
 )
 
-// ErasureSpec says what to erase. It has only a keyed hash of the person, and never changes.
+// ErasureSpec says what to erase. It identifies a person only by a keyed hash, and never changes.
 type ErasureSpec struct {
 	ID      [16]byte
 	KeyID   [8]byte // identifies the erasure key
 	Kind    ErasureKind
 	Subject [16]byte // keyed hash of the holder id or e-mail address
-	Guest   [32]byte // of OfEmail: the keyed hash from which the holder ids of a confirmed guest follow; zero if there are no guests
-	EventID string   // of OfEvent
-	Venues  Scope    // the only ones in which data is erased; none: all
+	Guest   [32]byte // for OfEmail: the keyed hash from which the holder ids of a confirmed guest follow; zero if there are no guests
+	EventID string   // for OfEvent
+	Venues  Scope    // the only venues in which data is erased; empty means all
 
 	At, Deadline int64 // unix ms of the directory's time
-	// Until has a time for each group, in unix ms of its own clock. What the group creates later is not erased.
+	// Until holds a time for each group, in unix ms of that group's clock. What the group creates later is not erased.
 	Until []int64
 }
 
@@ -54,6 +54,7 @@ var opPutErasure = opcode.Define[PutErasure](opcode.Op{Number: 107, Since: shard
 
 func (*PutErasure) Op() *opcode.Op { return opPutErasure }
 
+// Fields encodes the command for the log, or decodes it, depending on f.
 func (c *PutErasure) Fields(f *fields.Fields) {
 	f.Array(c.ID[:])
 	f.Array(c.KeyID[:])
@@ -100,6 +101,8 @@ func (c *PutErasure) apply(d *Directory, _ int64, out *shard.Result) {
 		}
 		return
 	}
+
+	// Check the limits. A full list drops its oldest finished erasure.
 	switch {
 	case len(c.Until) != d.groups+1:
 		out.Err = inventory.ErrBadRequest
@@ -125,7 +128,7 @@ type Erasure struct {
 	// Sequence is 0 until nothing is left in the state. It then numbers the erasures from 1, in the order in which they finished.
 	Sequence   uint32
 	FinishedAt int64 // when Sequence was set, unix ms
-	// Notes has what it has found. In a snapshot they follow the erasure.
+	// Notes lists the records that the erasure has found. In a snapshot they follow the erasure.
 	Notes []*NoteErased
 }
 
@@ -142,6 +145,7 @@ type CheckoutAt struct {
 	Number uint32
 }
 
+// listProgress encodes or decodes the fields that Erasure and AdvanceErasure have in common.
 func listProgress(f *fields.Fields, found *Found, payments *[]CheckoutAt) {
 	for _, n := range found.each() {
 		fields.Fixed32(f, n)
@@ -189,12 +193,16 @@ func (c *AdvanceErasure) apply(d *Directory, now int64, _ *shard.Result) {
 	if at < 0 || x.list[at].Sequence != 0 {
 		return
 	}
+
+	// Update a copy, because a snapshot in progress may still read the erasure.
 	e := *x.list[at]
 	e.Erased = e.Erased || c.Erased
 	e.Payments = slices.Clone(c.Payments)
 	for i, n := range e.Found.each() {
 		*n = max(*n, *c.Found.each()[i])
 	}
+
+	// With nothing left in the state, the erasure is finished.
 	if c.Erased && len(c.Payments) == 0 {
 		x.open--
 		x.finished++
@@ -219,13 +227,13 @@ func (c *SetErasureKey) apply(d *Directory, _ int64, _ *shard.Result) {
 	}
 }
 
-// NotePurged records what a node's files no longer have. It replaces the node's earlier record.
+// NotePurged records which erased data a node has purged from its files. It replaces the node's earlier record.
 type NotePurged struct {
 	NodeID string
 	Groups []Purged // by number
 }
 
-// Purged says what the files of a replica no longer have.
+// Purged says which erased data is gone from the files of one replica.
 type Purged struct {
 	Erasures uint32 // all up to this Erasure.Sequence
 	Removals uint64 // all up to this shard.State.Removals
@@ -266,6 +274,7 @@ type erasures struct {
 	finished uint32        // the highest Sequence; derived
 }
 
+// find returns the index in list of the erasure with this id, or -1.
 func (x *erasures) find(id [16]byte) int {
 	for at, e := range slices.Backward(x.list) {
 		if e.ID == id {
@@ -309,7 +318,7 @@ func (z *Frozen) ErasureCommands() (all []opcode.Command) {
 	return all
 }
 
-// ErasureKey returns the key for the hashes of erasures; zero: there is none yet.
+// ErasureKey returns the key for the hashes of erasures. It is zero until one has been set.
 func (d *Directory) ErasureKey() [32]byte { return d.erasures.key }
 
 // Erasure returns the erasure with this id, or nil. The caller must not change it.
@@ -348,6 +357,7 @@ func (d *Directory) PurgedBy(nodeID string) []Purged {
 // Unpurged returns the nodes whose files may still have data of an erasure. A node that has joined since is not among them,
 // because it purges before it is ready. voters are the nodes of a directory without a cluster.
 func (d *Directory) Unpurged(e *Erasure, voters []string) (nodes []string) {
+	// Begin with every node that may have had the data.
 	if d.nodes.Cluster.IsZero() {
 		nodes = slices.Clone(voters)
 	}
@@ -356,8 +366,11 @@ func (d *Directory) Unpurged(e *Erasure, voters []string) (nodes []string) {
 			nodes = append(nodes, m.NodeID)
 		}
 	}
+
+	// Leave out those that have purged it in all groups.
 	return slices.DeleteFunc(nodes, func(id string) bool {
 		at, known := d.erasures.findNode(id)
-		return known && e.Sequence != 0 && !slices.ContainsFunc(d.erasures.purged[at].Groups, func(p Purged) bool { return p.Erasures < e.Sequence })
+		lagsBehind := func(p Purged) bool { return p.Erasures < e.Sequence }
+		return known && e.Sequence != 0 && !slices.ContainsFunc(d.erasures.purged[at].Groups, lagsBehind)
 	})
 }

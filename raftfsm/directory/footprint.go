@@ -16,9 +16,9 @@ import (
 
 // Footprint is what an event takes of its venue's quota.
 type Footprint struct {
-	Version  uint32 // of the event's settings, that was measured or that a reservation is to change
+	Version  uint32 // the version of the event's settings that was measured, or that a reservation is to change
 	Seats    uint32
-	Settings uint32     // bytes, with those of earlier prices
+	Settings uint32     // the size of the settings in bytes, including earlier prices
 	Archived bool       // the event is not in memory
 	Charts   []ChartUse // replaced, never changed
 }
@@ -30,8 +30,8 @@ type ChartUse struct {
 	Changed   bool     // the event has moved to the chart, so its seats have their own numbers and their own index
 }
 
-// chartLists has the last distinct values of Footprint.Charts. Most events are on the same few charts as their neighbors, and a
-// list for each would be a tenth of what an ended event leaves in memory.
+// chartLists caches the last distinct values of Footprint.Charts, so that events can share them. Most events are on the same few
+// charts as their neighbors, and a list for each would be a tenth of what an ended event leaves in memory.
 type chartLists struct {
 	recent [32][]ChartUse
 	next   int
@@ -53,6 +53,7 @@ func (c *chartLists) share(charts []ChartUse) []ChartUse {
 // maxChartUses is above boxoffice.MaxPastSettings, and keeps a Footprint within a command.
 const maxChartUses = 1_200
 
+// list encodes or decodes the footprint's fields.
 func (p *Footprint) list(f *fields.Fields) {
 	f.U32(&p.Version)
 	f.U32(&p.Seats)
@@ -99,6 +100,7 @@ var opReserve = opcode.Define[Reserve](opcode.Op{Number: 86, Since: shard.Isolat
 
 func (*Reserve) Op() *opcode.Op { return opReserve }
 
+// Fields encodes the command for the log, or decodes it, depending on f.
 func (c *Reserve) Fields(f *fields.Fields) {
 	c.EventFootprint.list(f)
 	c.By.list(f)
@@ -107,14 +109,16 @@ func (c *Reserve) Fields(f *fields.Fields) {
 // maxReservations bounds the charts of changes that are in flight or have failed, for each event.
 const maxReservations = 64
 
-// apply is idempotent. Errors: shard.ErrUnknownEvent, ErrUnknownChart, ErrConflict if too many changes are in flight,
-// ErrQuotaExceeded.
+// apply raises the footprint. It is idempotent. Errors: shard.ErrUnknownEvent, ErrUnknownChart, ErrConflict if too many changes
+// are in flight, ErrQuotaExceeded.
 func (c *Reserve) apply(d *Directory, now int64, out *shard.Result) {
 	l := d.Listed(c.ID)
 	if l == nil || l.Nonce != c.Placement {
 		out.Err = shard.ErrUnknownEvent
 		return
 	}
+
+	// The new footprint covers both the present one and the requested one.
 	next := *l
 	next.Footprint = Footprint{
 		Version: max(l.Version, c.Version), Seats: max(l.Seats, c.Seats), Settings: max(l.Settings, c.Settings),
@@ -122,6 +126,8 @@ func (c *Reserve) apply(d *Directory, now int64, out *shard.Result) {
 	}
 	next.ReservedAt = now
 	next.measured = true
+
+	// Accept it if its charts exist, are not too many, and fit the quota.
 	named := 0
 	for _, u := range next.Charts {
 		if u.ChartID != "" {
@@ -147,7 +153,8 @@ const ReservedFor = 60_000
 // Accepts reports whether a footprint that was measured at a version of the settings replaces the event's. Changes are made for one
 // version, so a reservation is obsolete once the event has a later one.
 func (l *Listed) Accepts(now int64, version uint32) bool {
-	return version > l.Version || version == l.Version && (l.ReservedAt == 0 || l.ReservedAt+ReservedFor <= now)
+	reservationIsOver := l.ReservedAt == 0 || l.ReservedAt+ReservedFor <= now
+	return version > l.Version || (version == l.Version && reservationIsOver)
 }
 
 // Measure sets the footprints of events to what their group has, whatever the quotas are.
@@ -164,7 +171,7 @@ func (c *Measure) Fields(f *fields.Fields) {
 	fields.List(f, &c.Events, MaxMeasured, func(f *fields.Fields, e *EventFootprint) { e.list(f) })
 }
 
-// apply leaves out events that are gone, and footprints that are outdated.
+// apply stores the footprints, except for outdated ones and those of events that are gone.
 func (c *Measure) apply(d *Directory, now int64, _ *shard.Result) {
 	var changed []*Listed
 	for _, e := range c.Events {

@@ -10,6 +10,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// This file connects the directory, the state of group 0, with snapshots. Freeze takes a cheap copy that can be written out while
+// commands go on. The setters rebuild a directory from a snapshot, and Check verifies the result.
+
 // Frozen is the directory at one moment, for a snapshot. It must not be written to.
 type Frozen struct {
 	Groups int
@@ -50,10 +53,10 @@ func (d *Directory) Freeze() *Frozen {
 	}
 }
 
-// SetEra sets the era that a snapshot has.
+// SetEra restores the era from a snapshot. The era says whether and how the cluster was restored from a backup.
 func (d *Directory) SetEra(e Era) { d.era = e }
 
-// SetMembership sets the nodes that a snapshot has.
+// SetMembership restores the nodes from a snapshot.
 func (d *Directory) SetMembership(m Membership) { d.nodes = m }
 
 // PutPlacement adds an event from a snapshot, in the group that was chosen when it was created. It returns
@@ -71,6 +74,8 @@ func (d *Directory) Check() error {
 	if len(d.byID) != len(d.events) {
 		return fmt.Errorf("%d event ids for %d placements", len(d.byID), len(d.events))
 	}
+
+	// Go through the events. Each must be indexed, and be in the same group as its series.
 	type series struct {
 		name string
 		no   uint32
@@ -90,6 +95,8 @@ func (d *Directory) Check() error {
 		}
 		load[p.Group]++
 	}
+
+	// The stored counts must match the recounted ones.
 	if !maps.Equal(totals, d.totals) {
 		return fmt.Errorf("the venues' totals are %v, recounted %v", d.totals, totals)
 	}

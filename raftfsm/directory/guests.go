@@ -7,7 +7,7 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// GuestSecret has the cluster's own secrets, for buyers who have no account at a shop. It is replaced, never changed.
+// GuestSecret holds the cluster's own secrets for guests, the buyers who have no account at a shop. It is replaced, never changed.
 type GuestSecret struct {
 	Identity [32]byte // turns addresses into holder ids, so it never changes
 	Signing  [32]byte // signs tokens, codes and links
@@ -31,6 +31,7 @@ var opPutGuestSecret = opcode.Define[PutGuestSecret](opcode.Op{Number: 213, Sinc
 
 func (*PutGuestSecret) Op() *opcode.Op { return opPutGuestSecret }
 
+// Fields encodes the command for the log, or decodes it, depending on f.
 func (c *PutGuestSecret) Fields(f *fields.Fields) {
 	for _, b := range [][]byte{c.Identity[:], c.Signing[:], c.Old[:], c.Rotation[:]} {
 		f.Array(b)
@@ -41,7 +42,8 @@ func (c *PutGuestSecret) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Replaces)
 }
 
-// apply returns ErrConflict unless the secret has the revision c.Replaces. A retry of an applied command therefore gets it too.
+// apply stores the secret. It returns ErrConflict unless the present secret has the revision c.Replaces. A retry of an applied
+// command therefore gets ErrConflict too.
 func (c *PutGuestSecret) apply(d *Directory, _ int64, out *shard.Result) {
 	switch was := d.guestSecret; {
 	case c.Identity == [32]byte{} || c.Signing == [32]byte{} || c.Revision <= c.Replaces:

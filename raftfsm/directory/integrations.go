@@ -13,6 +13,9 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
+// This file stores how each venue connects to its shop: the webhooks that receive its changes, and the web origins whose pages may
+// act for it.
+
 // The limits of integrations.
 const (
 	MaxVenueWebhooks = 5
@@ -57,16 +60,17 @@ func (x Integrations) Commands(yield func(opcode.Command) bool) {
 
 // Webhook is a URL that receives the changes of a venue. The directory has its secrets in full, since any node may send.
 type Webhook struct {
-	ID             [10]byte
-	Venue, URL     string
-	OtherVenues    []string // that a booking over several events may include
-	News, Imported bool     // also send event notifications; also send the imports of bookings
-	Secret         string
-	OldSecret      string   // also signs, until OldUntil
-	OldUntil       int64    // unix ms
-	Rotation       [16]byte // identifies the request that last replaced the secret, so that a retry does not replace it again
-	Created        int64    // unix ms
-	Revision       uint32   // from 1
+	ID          [10]byte
+	Venue, URL  string
+	OtherVenues []string // the other venues that a booking over several events may include
+	News        bool     // also send event notifications
+	Imported    bool     // also send the imports of bookings
+	Secret      string
+	OldSecret   string   // also signs, until OldUntil
+	OldUntil    int64    // unix ms
+	Rotation    [16]byte // identifies the request that last replaced the secret, so that a retry does not replace it again
+	Created     int64    // unix ms
+	Revision    uint32   // from 1
 }
 
 // Webhook returns a venue's webhook, or nil.
@@ -91,6 +95,7 @@ var opPutWebhook = opcode.Define[PutWebhook](opcode.Op{Number: 91, Since: shard.
 
 func (*PutWebhook) Op() *opcode.Op { return opPutWebhook }
 
+// Fields encodes the command for the log, or decodes it, depending on f.
 func (c *PutWebhook) Fields(f *fields.Fields) {
 	f.Array(c.ID[:])
 	for _, text := range []*string{&c.Venue, &c.Secret, &c.OldSecret} {
@@ -106,11 +111,13 @@ func (c *PutWebhook) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Replaces)
 }
 
-// apply returns ErrConflict unless the webhook has the revision c.Replaces. A retry of an applied command therefore gets it too.
+// apply stores the webhook. It returns ErrConflict unless the present webhook has the revision c.Replaces. A retry of an applied
+// command therefore gets ErrConflict too.
 func (c *PutWebhook) apply(d *Directory, _ int64, out *shard.Result) {
 	x := &d.integrations
 	at := x.indexOf(c.ID)
-	if out.Err = c.check(x.Webhooks, at); out.Err != nil {
+	out.Err = c.check(x.Webhooks, at)
+	if out.Err != nil {
 		return
 	}
 	x.Changes++
@@ -130,6 +137,8 @@ func (c *PutWebhook) check(all []*Webhook, at int) error {
 	case at < 0 && c.Replaces != 0, at >= 0 && (all[at].Revision != c.Replaces || all[at].Venue != c.Venue):
 		return ErrConflict
 	}
+
+	// The venue's other webhooks must have other URLs, and leave room for this one.
 	others := 0
 	for i, w := range all {
 		if i == at || w.Venue != c.Venue {
@@ -184,14 +193,17 @@ func (c *SetOrigins) Fields(f *fields.Fields) {
 	nameFields(f, &c.Origins)
 }
 
-// apply returns ErrBadRequest beyond MaxVenueOrigins or MaxOriginVenues.
+// apply replaces the venue's origins. It returns ErrBadRequest beyond MaxVenueOrigins or MaxOriginVenues.
 func (c *SetOrigins) apply(d *Directory, _ int64, out *shard.Result) {
 	x := &d.integrations
 	at, known := x.findOrigins(c.Venue)
-	if c.Venue == "" || len(c.Origins) > MaxVenueOrigins || !known && len(c.Origins) > 0 && len(x.Origins) >= MaxOriginVenues {
+	addsVenue := !known && len(c.Origins) > 0
+	if c.Venue == "" || len(c.Origins) > MaxVenueOrigins || (addsVenue && len(x.Origins) >= MaxOriginVenues) {
 		out.Err = inventory.ErrBadRequest
 		return
 	}
+
+	// Build a new list from the venues before this one, its own record unless that is empty, and the venues after it.
 	rest := x.Origins[at:]
 	if known {
 		rest = rest[1:]

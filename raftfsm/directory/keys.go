@@ -12,15 +12,18 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// ErrUnknownKey: no key has this id.
+// This file stores the cluster's API keys in the directory, the replicated state of group 0. A frozen directory is the copy that a
+// snapshot in progress reads.
+
+// ErrUnknownKey means that no key has this id.
 var ErrUnknownKey = errors.New("usher: no such key")
 
-// ErrTooManyKeys: there are MaxKeys keys, and none of them is revoked.
+// ErrTooManyKeys means that there are MaxKeys keys, and none of them is revoked.
 var ErrTooManyKeys = errors.New("usher: there are too many keys: revoke those that are no longer used")
 
 // The limits of keys.
 const (
-	MaxKeys      = 10_000 // revoked ones included; the oldest of these make room for new keys
+	MaxKeys      = 10_000 // including revoked keys, the oldest of which make room for new ones
 	MaxKeyText   = 128    // bytes of an id, a name, a role or a signing key
 	MaxKeyVenues = 100
 )
@@ -39,11 +42,11 @@ type Key struct {
 	Revoked int64    // unix ms of log time; 0: not revoked
 }
 
-// keyring has all keys. Its slice is only appended to or replaced, because a frozen directory may still read it.
+// keyring holds all keys. Its slice is only appended to or replaced, because a frozen directory may still read it.
 type keyring struct {
 	keys []*Key // in order of creation
 	byID map[string]*Key
-	// revoked has the revoked ones of keys.
+	// revoked is the set of revoked keys.
 	revoked map[apikey.ID]bool
 	// keyless is when calls without a key were last accepted although there were keys, in unix ms; 0: never.
 	keyless int64
@@ -56,6 +59,7 @@ var opPutKey = opcode.Define[PutKey](opcode.Op{Number: 46, Since: 7})
 
 func (*PutKey) Op() *opcode.Op { return opPutKey }
 
+// Fields encodes the command for the log, or decodes it, depending on f.
 func (c *PutKey) Fields(f *fields.Fields) {
 	for _, text := range []*string{&c.ID, &c.Name, &c.Role, &c.Signing} {
 		fields.Blob(f, fields.Len8, text, MaxKeyText)
@@ -123,7 +127,7 @@ func (c *PutKey) apply(d *Directory, now int64, out *shard.Result) {
 	d.RestoreKey(k)
 }
 
-// RestoreKey adds a key from a snapshot. It returns false if the key cannot be in one.
+// RestoreKey adds a key from a snapshot. It returns false if the key is invalid or is there already.
 func (d *Directory) RestoreKey(k Key) bool {
 	if !k.valid() || d.ring.byID[k.ID] != nil {
 		return false
@@ -162,7 +166,7 @@ func (d *Directory) dropRevokedKey() bool {
 	return true
 }
 
-// apply is idempotent. out.Count is 1 if the key was valid before.
+// apply revokes the key and its sessions. It is idempotent. out.Count is 1 if the key was valid before.
 func (c *RevokeKey) apply(d *Directory, now int64, out *shard.Result) {
 	old := d.ring.byID[c.ID]
 	if old == nil {

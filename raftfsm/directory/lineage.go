@@ -23,18 +23,19 @@ type ClusterNames struct {
 	Secrets  [][16]byte // only operators can know these: no buyer, shop or gateway
 }
 
-// Overlap reports whether both name the same cluster.
+// Overlap reports whether n and other have a name in common, and so name the same cluster.
 func (n ClusterNames) Overlap(other ClusterNames) bool {
 	return overlap(inHex(n.public()), inHex(other.public()))
 }
 
 // Ancestry says where a cluster comes from. It is zero for one that was never restored. Its slices are never changed.
 type Ancestry struct {
-	// Replaced has the clusters that this one replaces: the one whose backup was restored, and those that it had replaced.
+	// Replaced names the clusters that this cluster replaces: the one whose backup was restored, and those that it had replaced.
 	Replaced ClusterNames
-	// At is when it replaced them, in unix ms; 0 if it replaces none. Of two that replace the same cluster, the later replaces the earlier.
+	// At is when this cluster replaced them, in unix ms, or 0 if it replaces none. If two clusters replace the same one, the later
+	// replaces the earlier.
 	At int64
-	// CopyOf has the public names of the clusters whose data it has without replacing them.
+	// CopyOf lists the public names of the clusters whose data this cluster has without replacing them.
 	CopyOf [][16]byte
 }
 
@@ -43,7 +44,11 @@ func (a Ancestry) IsZero() bool { return a.At == 0 && len(a.CopyOf) == 0 }
 
 // Replacement returns the ancestry of a cluster that replaces the one with ancestry a and the names own. at is in unix ms.
 func (a Ancestry) Replacement(own ClusterNames, at int64) Ancestry {
-	return Ancestry{ClusterNames{joinAncestors(a.Replaced.Clusters, own.Clusters), joinAncestors(a.Replaced.Secrets, own.Secrets)}, max(at, a.At+1), a.CopyOf}
+	replaced := ClusterNames{
+		Clusters: joinAncestors(a.Replaced.Clusters, own.Clusters),
+		Secrets:  joinAncestors(a.Replaced.Secrets, own.Secrets),
+	}
+	return Ancestry{Replaced: replaced, At: max(at, a.At+1), CopyOf: a.CopyOf}
 }
 
 // Copy returns the ancestry of a copy of the cluster with ancestry a and the names own. It has none of their secrets, so neither
@@ -61,19 +66,25 @@ func joinAncestors(lists ...[][16]byte) [][16]byte {
 	return all
 }
 
-// Lineage is what a cluster tells others about itself. It has cluster IDs and hashes of secrets, in hexadecimal.
+// Lineage is what a cluster tells others about itself. Its names are cluster IDs and hashes of secrets, in hexadecimal.
 type Lineage struct {
 	Names    []string `json:"names,omitempty"`
 	Replaced []string `json:"replaced,omitempty"` // this and the next two are as in Ancestry
 	At       int64    `json:"at,omitempty"`
 	CopyOf   []string `json:"copy_of,omitempty"`
-	// Proofs has a MAC of At under each secret of the clusters that it replaces.
+	// Proofs holds a MAC of At under each secret of the replaced clusters.
 	Proofs []string `json:"proofs,omitempty"`
 }
 
 // Lineage returns the public lineage of the cluster with ancestry a and the names own.
 func (a Ancestry) Lineage(own ClusterNames) Lineage {
-	return Lineage{inHex(own.public()), inHex(a.Replaced.public()), a.At, inHex(a.CopyOf), a.Replaced.proofs(a.At)}
+	return Lineage{
+		Names:    inHex(own.public()),
+		Replaced: inHex(a.Replaced.public()),
+		At:       a.At,
+		CopyOf:   inHex(a.CopyOf),
+		Proofs:   a.Replaced.proofs(a.At),
+	}
 }
 
 // Verifies reports whether l comes from a restore that had a backup of the cluster with ancestry a and the names own, or of one
@@ -82,7 +93,7 @@ func (a Ancestry) Verifies(own ClusterNames, l Lineage) bool {
 	return overlap(l.Proofs, own.proofs(l.At), a.Replaced.proofs(l.At))
 }
 
-// Replaces reports whether the cluster of o must stop selling because of that of l.
+// Replaces reports whether the cluster with lineage l replaces the one with lineage o, which must then stop selling.
 func (l Lineage) Replaces(o Lineage) bool {
 	return l.At > o.At && overlap(l.Replaced, o.Names, o.Replaced)
 }
@@ -95,6 +106,7 @@ func (l Lineage) Differs(o Lineage) bool {
 	return len(l.Names) > 0 && len(o.Names) > 0 && !overlap(l.Names, o.Names)
 }
 
+// overlap reports whether any of names occurs in one of the other lists. It compares names in constant time.
 func overlap(names []string, others ...[]string) bool {
 	for _, other := range slices.Concat(others...) {
 		if slices.ContainsFunc(names, func(name string) bool { return hmac.Equal([]byte(name), []byte(other)) }) {
@@ -104,12 +116,15 @@ func overlap(names []string, others ...[]string) bool {
 	return false
 }
 
+// public returns the names that may be shown: a hash of each secret, and the cluster IDs.
 func (n ClusterNames) public() [][16]byte { return append(n.macs("name"), n.Clusters...) }
 
+// proofs returns, for each secret, the proof of a replacement at the time at.
 func (n ClusterNames) proofs(at int64) []string {
 	return inHex(n.macs("replaced at " + strconv.FormatInt(at, 10)))
 }
 
+// macs returns the MAC of text under each secret.
 func (n ClusterNames) macs(text string) (all [][16]byte) {
 	for _, secret := range n.Secrets {
 		h := hmac.New(sha256.New, secret[:])

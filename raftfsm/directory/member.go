@@ -8,17 +8,19 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 )
 
+// This file defines a member: a node's entry in the directory, the replicated state that describes the cluster.
+
 // The errors of commands about nodes.
 var (
-	// ErrNodeWiped: the id belongs to another data directory. A node that lost its data may have acknowledged entries that
-	// it no longer has, so it must come back under another id.
+	// ErrNodeWiped means that the id belongs to another data directory. A node that lost its data may have acknowledged entries
+	// that it no longer has, so it must come back under another id.
 	ErrNodeWiped = errors.New("usher: the node id belongs to another data directory: give this node a new id")
-	// ErrNodeRemoved: the node was removed from the cluster permanently.
+	// ErrNodeRemoved means that the node was removed from the cluster permanently.
 	ErrNodeRemoved = errors.New("usher: the node was removed from the cluster")
-	// ErrOldProgram: the cluster's logs may have entries that this release cannot apply.
+	// ErrOldProgram means that the cluster's logs may have entries that this release cannot apply.
 	ErrOldProgram  = errors.New("usher: the cluster needs a newer version of Usher than this node has")
 	ErrUnknownNode = errors.New("usher: no such node")
-	// ErrConflict: the state on which the change was based has changed. Read it again.
+	// ErrConflict means that the state on which a change was based has changed. Read it again.
 	ErrConflict = errors.New("usher: the cluster has changed since the request was made")
 )
 
@@ -80,6 +82,7 @@ type Member struct {
 	Since       int64 // unix ms of log time: when it joined
 }
 
+// memberFields encodes or decodes a Member.
 func memberFields(f *fields.Fields, m *Member) {
 	fields.Blob(f, fields.Len8, &m.NodeID, math.MaxUint8)
 	f.Array(m.Incarnation[:])
@@ -93,13 +96,14 @@ func memberFields(f *fields.Fields, m *Member) {
 	fields.Fixed64(f, &m.Since)
 }
 
-// nameFields lists up to 255 names, such as node ids.
+// nameFields encodes or decodes a list of up to 255 names, such as node ids.
 func nameFields(f *fields.Fields, names *[]string) {
 	fields.FixedList(f, fields.Len8, names, math.MaxUint8, func(f *fields.Fields, name *string) {
 		fields.Blob(f, fields.Len8, name, math.MaxUint8)
 	})
 }
 
+// The limits of members.
 const (
 	MaxMembers  = 256
 	maxAddrLen  = 255

@@ -13,7 +13,10 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// Membership is the part of the directory that is about nodes. Its slices are replaced, never changed.
+// This file has the commands about nodes. The directory, the state of group 0, lists the cluster's members and the planned voters
+// of each Raft group. It also holds the cluster version, which says which formats every node can read.
+
+// Membership is what the directory knows about nodes. Its slices are replaced, never changed.
 type Membership struct {
 	Cluster ID128
 	PerVote int // how many voters a group should have
@@ -73,6 +76,7 @@ func (d *Directory) VotersWanted() int { return d.nodes.PerVote }
 // ClusterVersion returns the version that every node can read.
 func (d *Directory) ClusterVersion() uint32 { return d.nodes.Version }
 
+// at returns the index of a node in Members, or -1.
 func (n *Membership) at(id string) int {
 	return slices.IndexFunc(n.Members, func(m *Member) bool { return m.NodeID == id })
 }
@@ -89,6 +93,7 @@ var opCreateCluster = opcode.Define[CreateCluster](opcode.Op{Number: 36, Since: 
 
 func (*CreateCluster) Op() *opcode.Op { return opCreateCluster }
 
+// Fields encodes the command for the log, or decodes it, depending on f.
 func (c *CreateCluster) Fields(f *fields.Fields) {
 	f.Array(c.Cluster[:])
 	fields.Fixed16(f, &c.Voters)
@@ -114,6 +119,8 @@ func (c *CreateCluster) apply(d *Directory, now int64, out *shard.Result) {
 			return
 		}
 	}
+
+	// Record the members, and give each group its first voters.
 	d.nodes.Cluster = c.Cluster
 	d.nodes.PerVote = int(c.Voters)
 	for i := range c.Members {
@@ -151,6 +158,8 @@ func (c *PutMember) apply(d *Directory, now int64, out *shard.Result) {
 		out.Err = inventory.ErrBadRequest
 		return
 	}
+
+	// An unknown node joins as an active member.
 	at := d.nodes.at(m.NodeID)
 	if at < 0 {
 		if len(d.nodes.Members) >= MaxMembers {
@@ -164,6 +173,8 @@ func (c *PutMember) apply(d *Directory, now int64, out *shard.Result) {
 		out.Count = 1
 		return
 	}
+
+	// A known node must still be a member, and have the same data directory.
 	old := d.nodes.Members[at]
 	switch {
 	case old.State == MemberRemoved:
@@ -213,7 +224,8 @@ func (c *SetMember) apply(d *Directory, _ int64, out *shard.Result) {
 		return
 	}
 	m := *d.nodes.Members[at]
-	m.State, m.Urgent = c.State, c.Urgent
+	m.State = c.State
+	m.Urgent = c.Urgent
 	d.replaceMember(at, m)
 	if m.State == MemberRemoved {
 		d.forgetVoter(m.NodeID)
@@ -332,8 +344,8 @@ func (d *Directory) JoinedAs(nodeID string) (ids []string) {
 	return ids
 }
 
-// Replacement returns the id under which a node that lost its data can join: the same one if it asks again,
-// else the next that was never used.
+// Replacement returns the id under which a node that lost its data can join. A node that asks again gets the same id as before.
+// Otherwise it gets the next id that was never used.
 func (d *Directory) Replacement(node *Member) string {
 	next := peertls.FirstReplacement
 	for _, m := range d.nodes.Members {

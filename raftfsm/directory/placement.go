@@ -24,31 +24,31 @@ import (
 type PlacedNode struct {
 	ID   string
 	Zone string // each node with "" is in a zone of its own
-	// Eligible: the node may vote. It is active and not a read replica.
+	// Eligible is true if the node may vote: it is active and not a read replica.
 	Eligible bool
-	// Dead: the node has been unreachable for so long that it is replaced.
+	// Dead is true if the node has been unreachable for so long that it is replaced.
 	Dead bool
-	// Answers: the node is reachable. An unreachable node gets no votes.
+	// Answers is true if the node is reachable. An unreachable node gets no votes.
 	Answers bool
-	// Urgent: an operator wants the node's votes moved, to it or away from it, even in groups that are
-	// selling.
+	// Urgent is true if an operator wants votes moved to or from the node, even in groups that are selling.
 	Urgent bool
 }
 
-// GroupVoters has the voters of a group.
+// GroupVoters describes a group's present voters.
 type GroupVoters struct {
 	// Voters are node ids. Their order no longer matters, but older releases have the first one lead.
 	Voters []string
-	// Selling: an event of the group is on sale.
+	// Selling is true if an event of the group is on sale.
 	Selling bool
 }
 
-// initialPlacement returns the voters of a new cluster's groups, spread as evenly as possible, and so that no node comes first
-// in many. The result does not depend on the order of nodes, nor on the release.
+// initialPlacement returns the voters of a new cluster's groups, spread as evenly as possible, and so that no node is listed first
+// in many groups. The result does not depend on the order of nodes, nor on the release.
 func initialPlacement(nodes []PlacedNode, groups, voters int) [][]string {
 	p := newVoterPlan(nodes, make([]GroupVoters, groups))
-	firsts := map[string]int{}
+	firsts := map[string]int{} // by node: in how many groups it is listed first
 	for g := range p.groups {
+		// Choose the group's voters.
 		for len(p.groups[g].Voters) < voters {
 			id := p.candidate(g, "")
 			if id == "" {
@@ -57,6 +57,8 @@ func initialPlacement(nodes []PlacedNode, groups, voters int) [][]string {
 			p.groups[g].Voters = append(p.groups[g].Voters, id)
 			p.votes[id]++
 		}
+
+		// Put in front the voter that has been first least often.
 		if v := p.groups[g].Voters; len(v) > 0 {
 			first := slices.MinFunc(v, func(a, b string) int { return cmp.Compare(firsts[a], firsts[b]) })
 			at := slices.Index(v, first)
@@ -112,7 +114,9 @@ func (p *voterPlan) replace(int) (int, []string) {
 		for at, id := range p.groups[g].Voters {
 			n := p.byID[id]
 			gone := n == nil || n.Dead
-			if !gone && n.Eligible || p.groups[g].Selling && !gone && !n.Urgent { // it may stay, or its move waits for the sale's end
+			mayStay := !gone && n.Eligible
+			waitsForSale := !gone && p.groups[g].Selling && !n.Urgent
+			if mayStay || waitsForSale {
 				continue
 			}
 			if to := p.candidate(g, id); to != "" {
@@ -137,7 +141,7 @@ func (p *voterPlan) fill(voters int) (int, []string) {
 	return 0, nil
 }
 
-// zones is rule 3.
+// zones is rule 3: it replaces a voter that shares a zone with another, if a node in a different zone is free.
 func (p *voterPlan) zones(int) (int, []string) {
 	for g := range p.groups {
 		at := p.duplicateZone(g)
@@ -153,7 +157,7 @@ func (p *voterPlan) zones(int) (int, []string) {
 	return 0, nil
 }
 
-// balance is rule 4.
+// balance is rule 4: it moves a vote to a node that votes in at least two groups fewer.
 func (p *voterPlan) balance(int) (int, []string) {
 	for g := range p.groups {
 		if !p.allReachable(g) {
@@ -184,7 +188,9 @@ func (p *voterPlan) candidate(g int, from string) string {
 			continue
 		}
 		sharesZone := p.sharesZone(g, n.ID, from)
-		if best == "" || bestShares && !sharesZone || sharesZone == bestShares && p.votes[n.ID] < p.votes[best] {
+		hasBetterZone := bestShares && !sharesZone
+		hasFewerVotes := sharesZone == bestShares && p.votes[n.ID] < p.votes[best]
+		if best == "" || hasBetterZone || hasFewerVotes {
 			best = n.ID
 			bestShares = sharesZone
 		}

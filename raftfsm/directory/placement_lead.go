@@ -5,13 +5,16 @@ import (
 	"slices"
 )
 
-// GroupLead has the leader of a group, and the nodes that could lead it.
+// This file decides which voter should lead each Raft group, so that the work of leading is spread evenly. It is pure: NextLead
+// takes the present state and returns a single move. The caller carries the move out, and asks again.
+
+// GroupLead describes the leader of a group, and the nodes that could lead it.
 type GroupLead struct {
 	Leader string // "" while there is none: then the group is left alone
-	// Able has the voters that could lead the group now. If the leader is not among them, leadership must move, even if
-	// the groups are evenly spread.
+	// Able lists the voters that could lead the group now. If the leader is not among them, leadership must move, even if the
+	// groups are evenly spread.
 	Able []string
-	// Selling: an event of the group is on sale.
+	// Selling is true if an event of the group is on sale.
 	Selling bool
 }
 
@@ -36,8 +39,8 @@ type leaderPlan struct {
 	duringSales bool
 	nodes       []string          // the nodes that lead a group or could, sorted by id
 	zones       map[string]string // by node
-	leads       map[string]int    // by node
-	zoneLeads   map[string]int    // by zone
+	leads       map[string]int    // how many groups each node leads
+	zoneLeads   map[string]int    // how many groups each zone leads
 }
 
 func newLeaderPlan(zones map[string]string, groups []GroupLead, duringSales bool) *leaderPlan {
@@ -67,11 +70,11 @@ func (s *leaderPlan) relieve() (int, string, bool) {
 	return 0, "", false
 }
 
-// even finds a node that leads at least two more groups than another, and the next move to balance them. A group may
-// move directly, or each node along a path passes one group to the next. The last step of a path comes first, so that
-// no node on it ever leads more groups than the first.
+// even finds a node that leads at least two more groups than another, and the next move to balance them. A group may move
+// directly, or each node along a path hands one group to the next. The last step of a path comes first, so that no node on it ever
+// leads more groups than the first.
 func (s *leaderPlan) even() (int, string, bool) {
-	busiestFirst := slices.SortedFunc(slices.Values(s.nodes), func(a, b string) int { return -s.compareLoad(a, b) })
+	busiestFirst := slices.SortedFunc(slices.Values(s.nodes), func(a, b string) int { return s.compareLoad(b, a) })
 	for _, from := range busiestFirst {
 		if s.leads[from] < 2 {
 			break
@@ -86,6 +89,8 @@ func (s *leaderPlan) even() (int, string, bool) {
 // pathToLighter searches for the nearest node that leads two fewer groups than from, and returns the last step to it.
 func (s *leaderPlan) pathToLighter(from string) (group int, to string, ok bool) {
 	before := map[string]string{from: ""} // for each node reached: the node that would hand it a group
+
+	// Search breadth first. A node is one step further if it could take over a group from a node that has been reached.
 	for reached := []string{from}; len(reached) > 0; {
 		var next []string
 		for _, a := range reached {

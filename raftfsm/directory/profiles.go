@@ -17,7 +17,8 @@ const (
 	MaxLogo           = 60 << 10 // bytes
 )
 
-// Profile is how a venue presents itself to buyers. The directory interprets neither part. It is replaced, never changed.
+// Profile is how a venue presents itself to buyers. The directory interprets neither Details nor Logo. A Profile is replaced,
+// never changed.
 type Profile struct {
 	Venue   string
 	Details string // JSON
@@ -39,7 +40,7 @@ func (d *Directory) findProfile(venue string) (at int, known bool) {
 	return slices.BinarySearchFunc(d.profiles, venue, func(p *Profile, venue string) int { return strings.Compare(p.Venue, venue) })
 }
 
-// SetProfile replaces one part of a profile, or both. It is idempotent.
+// SetProfile replaces the details of a profile, its logo, or both. It is idempotent.
 type SetProfile struct {
 	Profile
 	SetDetails, SetLogo bool
@@ -49,6 +50,7 @@ var opSetProfile = opcode.Define[SetProfile](opcode.Op{Number: 214, Since: shard
 
 func (*SetProfile) Op() *opcode.Op { return opSetProfile }
 
+// Fields encodes the command for the log, or decodes it, depending on f.
 func (c *SetProfile) Fields(f *fields.Fields) {
 	fields.Blob(f, fields.Len8, &c.Venue, MaxKeyText)
 	fields.Blob(f, fields.Len16, &c.Details, MaxProfileDetails)
@@ -56,7 +58,7 @@ func (c *SetProfile) Fields(f *fields.Fields) {
 	f.Flags(&c.SetDetails, &c.SetLogo)
 }
 
-// apply removes a profile that has become empty. It returns ErrBadRequest beyond MaxProfiles.
+// apply changes the profile, and removes it if it has become empty. It returns ErrBadRequest beyond MaxProfiles.
 func (c *SetProfile) apply(d *Directory, _ int64, out *shard.Result) {
 	p := d.Profile(c.Venue)
 	if c.SetDetails {
@@ -65,6 +67,8 @@ func (c *SetProfile) apply(d *Directory, _ int64, out *shard.Result) {
 	if c.SetLogo {
 		p.Logo = c.Logo
 	}
+
+	// Build a new list, because a snapshot in progress may still read the old one.
 	all := slices.Clone(d.profiles)
 	at, known := d.findProfile(c.Venue)
 	if known {

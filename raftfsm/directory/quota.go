@@ -16,8 +16,8 @@ import (
 )
 
 // This file enforces the quotas of venues. A limit that an admin has set for a venue applies to every caller. The default applies
-// only to callers who are limited to some venues, and all these venues share it: a key of a hundred venues gets no more memory than
-// a key of one.
+// only to callers who are limited to some venues, and all these venues share it: a key of a hundred venues gets no more memory
+// than a key of one. Throughout, by lists the caller's venues, and is empty for a caller who has all of them.
 
 // Resource is what a quota limits. The numbers are in the log.
 type Resource uint8
@@ -30,7 +30,7 @@ const (
 	Charts     // versions and drafts
 	ChartBytes // of canonical JSON, and of drafts' documents
 	Deletions  // in the last 24 hours. Each leaves a small record, so at this limit nothing new is accepted
-	Resources  // their number
+	Resources  // the number of resources
 )
 
 var resourceNames = [Resources]string{"events", "seats", "settings_bytes", "charts", "chart_bytes", "deletions"}
@@ -38,7 +38,7 @@ var resourceNames = [Resources]string{"events", "seats", "settings_bytes", "char
 // String returns the resource's name in the API.
 func (r Resource) String() string { return resourceNames[r] }
 
-// Amounts has a number for each resource.
+// Amounts holds a number for each resource.
 type Amounts [Resources]int64
 
 // Defaults are the limits of a venue without its own. Replicas must agree on them, so a change needs a new cluster version.
@@ -92,6 +92,7 @@ var opSetQuota = opcode.Define[SetQuota](opcode.Op{Number: 89, Since: shard.Isol
 
 func (*SetQuota) Op() *opcode.Op { return opSetQuota }
 
+// Fields encodes the command for the log, or decodes it, depending on f.
 func (c *SetQuota) Fields(f *fields.Fields) {
 	fields.Blob(f, fields.Len8, &c.Venue, math.MaxUint8)
 	for r := range c.Limits {
@@ -134,18 +135,18 @@ func (d *Directory) freezeQuotas() (all []SetQuota) {
 	return all
 }
 
-// Usage returns what a venue uses, and what counts against its limits for a caller: a default is shared with the caller's other
-// venues. Read-only.
+// Usage returns what a venue itself uses, and what counts against its limits for a caller. The second is more if the caller's
+// other venues share a default limit with it. Read-only.
 func (d *Directory) Usage(venue string, by Scope) (own, counted Amounts) {
 	return d.usage(venue, by, growth{}, true)
 }
 
 // growth is what a command would add.
 type growth struct {
-	event      *Listed       // new, or in place of the one with its id
-	chart      *ChartVersion // new
-	chartBytes int64         // its size
-	draft      *Draft        // new, or in place of the one with its chart id
+	event      *Listed       // a new event, or a replacement of the event with its id
+	chart      *ChartVersion // a new chart version
+	chartBytes int64         // the size of that chart
+	draft      *Draft        // a new draft, or a replacement of the draft with its chart id
 }
 
 // refuseGrowth returns a *QuotaError if something would grow beyond its limit.
@@ -153,12 +154,16 @@ func (d *Directory) refuseGrowth(venue string, by Scope, g growth) error {
 	if !d.Limited(venue, by) {
 		return nil
 	}
+
+	// Compute the usage without and with the growth.
 	withCharts := d.mayAddCharts(g)
 	_, before := d.usage(venue, by, growth{}, withCharts)
 	_, after := d.usage(venue, by, g, withCharts)
 	if after[Events] > before[Events] || after[Charts] > before[Charts] {
 		after[Deletions]++ // reserve room for the record of its later deletion
 	}
+
+	// Only a resource that grows can be refused, so a venue that is over one limit can still use the others.
 	for r, limit := range d.Limits(venue) {
 		if limit == Default && len(by) > 0 {
 			limit = Defaults[r]
@@ -192,6 +197,7 @@ func count(totals map[string]Amounts, l *Listed, sign int64) {
 	}
 }
 
+// addEvent adds an event's amounts, or with the sign −1 subtracts them. An archived or nil event counts for nothing.
 func (a *Amounts) addEvent(l *Listed, sign int64) {
 	if l != nil && !l.Archived {
 		a[Events] += sign
@@ -200,8 +206,10 @@ func (a *Amounts) addEvent(l *Listed, sign int64) {
 	}
 }
 
-// usage counts Charts and ChartBytes only withCharts, since that takes a walk through all charts and the venues' events.
+// usage returns what a venue would use after the growth g, and what would count against its limits. It counts Charts and
+// ChartBytes only if withCharts is true, since that takes a walk through all charts and the venues' events.
 func (d *Directory) usage(venue string, by Scope, g growth, withCharts bool) (own, counted Amounts) {
+	// Tally the venue, and each of the caller's venues.
 	tallies := map[string]*tally{venue: {Amounts: d.totals[venue]}}
 	for _, v := range by {
 		tallies[v] = &tally{Amounts: d.totals[v]}
@@ -219,11 +227,14 @@ func (d *Directory) usage(venue string, by Scope, g growth, withCharts bool) (ow
 			t.Amounts[Deletions]++
 		}
 	}
+
+	// Another venue counts towards a resource if both venues have the default limit for it.
 	limits := d.Limits(venue)
 	own = tallies[venue].Amounts
 	for v, t := range tallies {
 		for r, limit := range d.Limits(v) {
-			if v == venue || limit == Default && limits[r] == Default {
+			sharesDefault := limit == Default && limits[r] == Default
+			if v == venue || sharesDefault {
 				counted[r] += t.Amounts[r]
 			}
 		}
@@ -243,6 +254,7 @@ type tallied struct {
 	sum     [32]byte
 }
 
+// addOnce adds n to a resource, unless what has been counted already.
 func (t *tally) addOnce(what tallied, r Resource, n int64) {
 	if t.seen == nil {
 		t.seen = make(map[tallied]bool)
@@ -259,6 +271,8 @@ func (d *Directory) tallyCharts(tallies map[string]*tally, by Scope, g growth) {
 	for v := range tallies {
 		owners[v] = owners[v] || strings.Contains(v, ".")
 	}
+
+	// Count the chart versions, including a new one.
 	add := func(v *ChartVersion, bytes func() int64) {
 		if t := tallies[owners.of(v.ChartID)]; t != nil {
 			t.addOnce(tallied{v.ChartID, v.Sum}, Charts, 1)
@@ -271,6 +285,8 @@ func (d *Directory) tallyCharts(tallies map[string]*tally, by Scope, g growth) {
 	if g.chart != nil {
 		add(g.chart, func() int64 { return g.chartBytes })
 	}
+
+	// Count the drafts. A new draft takes over from the one that it replaces.
 	addDraft := func(r *Draft) {
 		if t := tallies[owners.of(r.ChartID)]; t != nil {
 			t.Amounts[Charts]++
@@ -301,6 +317,7 @@ func (d *Directory) tallyEventCharts(tallies map[string]*tally, g growth) {
 	}
 }
 
+// addChartsOf counts an event's charts that no chart id covers, and the extra index of a chart that the event has moved to.
 func (t *tally) addChartsOf(d *Directory, l *Listed, g growth) {
 	for _, u := range l.Charts {
 		if !d.named[u.Sum] && (g.chart == nil || g.chart.Sum != u.Sum) {

@@ -6,7 +6,7 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 )
 
-// Scope has the venues of the caller of a command. It is empty for a caller who has all venues, and for every caller while the
+// Scope lists the venues of the caller of a command. It is empty for a caller who has all venues, and for every caller while the
 // cluster has nodes of a release that cannot read scopes.
 type Scope []string
 
@@ -14,14 +14,16 @@ func (s *Scope) list(f *fields.Fields) { nameFields(f, (*[]string)(s)) }
 
 func (s Scope) has(venue string) bool { return len(s) == 0 || slices.Contains(s, venue) }
 
+// A series is a set of events that belong together, such as a run or a season. They share a group, and may share a waiting room.
 // Organizers choose the names of their series without knowing of each other, so several series can have one name. They differ in
-// their numbers. The events of a series share a group, and may share a waiting room.
+// their numbers.
 
 // Series returns the events of the series that a new event at a venue would join, and the series' number. Read-only.
 //
 // That is the series of this name that has an event at the venue. Otherwise it is the oldest one whose events are all the caller's.
 // For a caller with all venues, it is the oldest one with an event whose creator had the venue too. Otherwise the series is new.
 func (d *Directory) Series(name, venue string, by Scope) (events []*Listed, no uint32) {
+	// Sort the events with this series name into their series, and find the next unused number.
 	var sameName [][]*Listed // in the order of their oldest events
 	indexByNo := make(map[uint32]int)
 	for _, id := range d.series[name] {
@@ -33,6 +35,8 @@ func (d *Directory) Series(name, venue string, by Scope) (events []*Listed, no u
 		sameName[indexByNo[l.SeriesNo]] = append(sameName[indexByNo[l.SeriesNo]], l)
 		no = max(no, l.SeriesNo+1)
 	}
+
+	// Look for a series that has an event at the venue, and then for one that belongs to the caller.
 	found := slices.IndexFunc(sameName, func(series []*Listed) bool {
 		return slices.ContainsFunc(series, func(l *Listed) bool { return l.Venue() == venue })
 	})
@@ -50,8 +54,9 @@ func (d *Directory) Series(name, venue string, by Scope) (events []*Listed, no u
 	return sameName[found], sameName[found][0].SeriesNo
 }
 
-// firstOfSeries is Series, but returns only the oldest event, or nil. A venue that adds to its series is nearly always among the first
-// events of the oldest series of that name, so the length of the series does not matter.
+// firstOfSeries returns the oldest event of the series that a new event would join, or nil, and the series' number. It avoids the
+// full search of Series where it can: a venue that adds to its series is nearly always among the first events of the oldest series
+// of that name.
 func (d *Directory) firstOfSeries(name, venue string, by Scope) (first *Listed, no uint32) {
 	ids := d.series[name]
 	for _, id := range ids {

@@ -13,6 +13,9 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
+// This file stores the sign-in sessions of the console in the directory, the replicated state of group 0. A session may begin as a
+// one-time link, which becomes a session when it is used. A frozen directory is the copy that a snapshot in progress reads.
+
 // The errors of commands about sessions.
 var (
 	ErrUnknownSession  = errors.New("usher: no such session")
@@ -39,14 +42,14 @@ type Session struct {
 	Name    string
 	Role    string
 	Venues  []string
-	KeyID   string   // the key with whose revocation it ends; "": none
+	KeyID   string   // the API key whose revocation also ends the session; "" if there is none
 	Subject string   // the user at the identity provider, or Staff.ID; "" if there is none
 	Link    bool     // it was made as a one-time link
-	Secret  [32]byte // SHA-256 of the secret; of the link's token until Started
+	Secret  [32]byte // SHA-256 of the session's secret, or of the link's token until Started
 	Created int64
 	Started int64 // 0 while the link is unused
 	Length  int64 // ms that the session of a link lasts from its start
-	Expires int64 // of the link until Started
+	Expires int64 // the end of the session, or of the link until Started
 	Revoked int64 // 0: not revoked
 }
 
@@ -57,7 +60,7 @@ func (s *Session) valid() bool {
 	return s.ID != "" && s.Name != "" && s.Role != "" && s.Expires > 0
 }
 
-// sessions has all sessions. Its slice is never changed in place, because a frozen directory may still read it.
+// sessions holds all sessions. Its slice is never changed in place, because a frozen directory may still read it.
 type sessions struct {
 	all     []*Session // in order of creation
 	byID    map[string]*Session
@@ -77,6 +80,7 @@ var opPutSession = opcode.Define[PutSession](opcode.Op{Number: 175, Since: shard
 
 func (*PutSession) Op() *opcode.Op { return opPutSession }
 
+// Fields encodes the command for the log, or decodes it, depending on f.
 func (c *PutSession) Fields(f *fields.Fields) {
 	for _, text := range []*string{&c.ID, &c.Name, &c.Role, &c.KeyID, &c.Subject} {
 		fields.Blob(f, fields.Len8, text, MaxKeyText)
@@ -105,12 +109,12 @@ func (c *PutSession) apply(d *Directory, now int64, out *shard.Result) {
 			out.Err = ErrTooManySessions
 			return
 		}
-		x.all = append(x.all, &s) // beyond the length of every frozen slice
+		x.all = append(x.all, &s) // appending does not touch what a frozen directory reads
 		x.index(&s)
 	}
 }
 
-// RestoreSession adds a session from a snapshot. It returns false if the session cannot be in one.
+// RestoreSession adds a session from a snapshot. It returns false if the session is invalid, is there already, or is one too many.
 func (d *Directory) RestoreSession(s Session) bool {
 	if !s.valid() || d.Session(s.ID) != nil || len(d.sessions.all) >= MaxSessions {
 		return false
@@ -120,6 +124,7 @@ func (d *Directory) RestoreSession(s Session) bool {
 	return true
 }
 
+// hasRoomFor reports whether the limits allow one more session like s.
 func (x *sessions) hasRoomFor(s *Session) bool {
 	if s.Link {
 		return len(x.all) < MaxSessions
@@ -144,6 +149,7 @@ func (x *sessions) index(s *Session) {
 	}
 }
 
+// forget drops the sessions whose ForgetAt has come.
 func (x *sessions) forget(now int64) {
 	x.all = slices.DeleteFunc(slices.Clone(x.all), func(s *Session) bool {
 		if s.ForgetAt() > now {
@@ -192,7 +198,9 @@ func (c *UseLink) Fields(f *fields.Fields) {
 func (c *UseLink) apply(d *Directory, _ int64, out *shard.Result) {
 	switch link := d.Session(c.ID); {
 	case link != nil && link.Started != 0 && link.Secret == c.Secret: // a retry
-	case link == nil || link.Started != 0 || link.Revoked != 0 || link.Secret != c.Token || c.At <= 0 || c.At >= link.Expires:
+	case link == nil || link.Started != 0 || link.Revoked != 0: // there is no unused link
+		out.Err = ErrLinkEnded
+	case link.Secret != c.Token || c.At <= 0 || c.At >= link.Expires: // the token is wrong or has expired
 		out.Err = ErrLinkEnded
 	default:
 		d.sessions.change(func(s *Session) bool { return s == link }, func(s *Session) {

@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
+// This file stores the staff list in the directory, the replicated state of group 0. Members of staff sign in to the console with
+// one-time links.
+
 // MaxStaff is how many people the staff list can have.
 const MaxStaff = 5_000
 
@@ -39,8 +42,8 @@ func (p *Staff) Owns(s *Session) bool { return s.Link && s.Subject == p.ID }
 // Staff returns the staff list, in order of creation. The caller must not change it.
 func (d *Directory) Staff() []*Staff { return d.staff }
 
-// FormerStaff returns the ids of those who were removed, whom neither a late retry nor a restore may bring back. The caller must not
-// change them.
+// FormerStaff returns the ids of removed members of staff, whom neither a late retry nor a restore may bring back. The caller must
+// not change the slice.
 func (d *Directory) FormerStaff() []string { return d.formerStaff }
 
 func (d *Directory) findStaff(id string) int {
@@ -57,6 +60,7 @@ var opPutStaff = opcode.Define[PutStaff](opcode.Op{Number: 215, Since: shard.Gue
 
 func (*PutStaff) Op() *opcode.Op { return opPutStaff }
 
+// Fields encodes the command for the log, or decodes it, depending on f.
 func (c *PutStaff) Fields(f *fields.Fields) {
 	for _, text := range []*string{&c.ID, &c.Name, &c.Role} {
 		fields.Blob(f, fields.Len8, text, MaxKeyText)
@@ -69,7 +73,8 @@ func (c *PutStaff) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Replaces)
 }
 
-// apply returns ErrConflict unless the member has the revision c.Replaces. A retry of an applied command therefore gets it too.
+// apply stores the member. It returns ErrConflict unless the present record has the revision c.Replaces. A retry of an applied
+// command therefore gets ErrConflict too.
 func (c *PutStaff) apply(d *Directory, now int64, out *shard.Result) {
 	switch at := d.findStaff(c.ID); {
 	case c.ID == "" || c.Email == "" || c.Name == "" || c.Role == "" || c.Revision <= c.Replaces:
@@ -83,7 +88,7 @@ func (c *PutStaff) apply(d *Directory, now int64, out *shard.Result) {
 	case at < 0 && len(d.staff) >= MaxStaff:
 		out.Err = ErrTooManyStaff
 	case at < 0:
-		d.staff = append(d.staff, new(c.Staff)) // beyond the length of every frozen slice
+		d.staff = append(d.staff, new(c.Staff)) // appending does not touch what a snapshot in progress reads
 	default:
 		if was := d.staff[at]; was.Email != c.Email || was.Role != c.Role || !slices.Equal(was.Venues, c.Venues) {
 			d.sessions.revoke(now, was.Owns)
@@ -102,6 +107,7 @@ func (*RemoveStaff) Op() *opcode.Op            { return opRemoveStaff }
 func (c *RemoveStaff) Fields(f *fields.Fields) { fields.Blob(f, fields.Len8, &c.ID, MaxKeyText) }
 
 func (c *RemoveStaff) apply(d *Directory, now int64, _ *shard.Result) {
+	// Remember the id, and keep only the last MaxStaff such ids.
 	if !slices.Contains(d.formerStaff, c.ID) {
 		d.formerStaff = append(d.formerStaff[max(len(d.formerStaff)-MaxStaff+1, 0):], c.ID)
 	}
@@ -111,11 +117,11 @@ func (c *RemoveStaff) apply(d *Directory, now int64, _ *shard.Result) {
 	}
 }
 
-// PutStaffLink is PutSession for the link of a member of staff. Errors: ErrUnknownStaff if they were removed or changed meanwhile,
-// ErrTooManySessions.
+// PutStaffLink adds a one-time sign-in link for a member of staff. Errors: ErrUnknownStaff if the member was removed or changed
+// meanwhile, ErrTooManySessions.
 type PutStaffLink struct {
 	Session  Session
-	Revision uint32 // of the member
+	Revision uint32 // the revision of the member for which the link was made
 }
 
 var opPutStaffLink = opcode.Define[PutStaffLink](opcode.Op{Number: 217, Since: shard.GuestVersion})
@@ -127,7 +133,8 @@ func (c *PutStaffLink) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Revision)
 }
 
-// apply leaves the room above MaxOwnSessions to the links that admins make, since anybody can ask for these.
+// apply adds the link. Anybody can ask for a staff link, so these may not use the room above MaxOwnSessions, which is left for the
+// links that admins make.
 func (c *PutStaffLink) apply(d *Directory, now int64, out *shard.Result) {
 	if at := d.findStaff(c.Session.Subject); at < 0 || d.staff[at].Revision != c.Revision || !c.Session.Link {
 		out.Err = ErrUnknownStaff

@@ -12,11 +12,14 @@ const busyFor = 2 * time.Second
 // reader, a virus scanner or the search indexer. There, RetryBusy repeats op for up to two seconds.
 func RetryBusy(op func() error) error { return retry(op, isBusy) }
 
+// retry calls op, and repeats it with a growing backoff while busy accepts its error, for at most busyFor.
 func retry(op func() error, busy func(error) bool) error {
 	err := op()
-	for waited, backoff := time.Duration(0), time.Millisecond; busy(err) && waited < busyFor; backoff = min(2*backoff, 50*time.Millisecond) {
+	backoff := time.Millisecond
+	for waited := time.Duration(0); busy(err) && waited < busyFor; {
 		time.Sleep(backoff)
 		waited += backoff
+		backoff = min(2*backoff, 50*time.Millisecond)
 		err = op()
 	}
 	return err

@@ -58,7 +58,8 @@ func WriteJSON(path string, v any) error {
 	return ReplaceFile(path, raw, true)
 }
 
-// ReadJSON is DecodeJSON for a file. The error is ErrDamaged for a corrupt file, and os.ErrNotExist for a missing one.
+// ReadJSON reads, verifies and decodes a file that WriteJSON has written. The error is ErrDamaged for a corrupt file, and
+// os.ErrNotExist for a missing one.
 func ReadJSON(path string, v any) (hasChecksum bool, err error) {
 	raw, err := os.ReadFile(path)
 	if err != nil {

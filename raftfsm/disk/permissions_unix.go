@@ -15,18 +15,25 @@ import (
 	"golang.org/x/sys/unix"
 )
 
+// This file explains permission errors on Unix. It finds out who owns the files in question, and words an error that tells the
+// operator which command fixes the problem.
+
+// mayRead returns an error if this process's effective user may not read path.
 func mayRead(path string) error {
 	return unix.Faccessat(unix.AT_FDCWD, path, unix.R_OK, unix.AT_EACCESS)
 }
 
 // explainDenied explains an error on the data directory, or on something in it or above it.
 func explainDenied(dir string, denied *fs.PathError) error {
+	// The directory may be missing, or belong to another user who is not root.
 	if _, statErr := os.Stat(dir); statErr != nil {
 		return explainMissing(dir, denied)
 	}
 	if uid := uidOf(dir); uid > 0 && uid != os.Geteuid() {
 		return &deniedError{fmt.Sprintf("usher: data directory %s: %v: it belongs to user %s, but this process runs as %s: start it as %s", dir, denied, userName(uid), currentUser(), userName(uid)), denied}
 	}
+
+	// Otherwise either the permissions are wrong, or some files belong to another user.
 	count, first := foreignFiles(dir)
 	if count == 0 {
 		return &deniedError{fmt.Sprintf("usher: data directory %s: %v: it belongs to user %s, as does this process, but its permissions deny access. To fix this: chmod -R u+rwX %s", dir, denied, currentUser(), shellQuote(dir)), denied}
@@ -43,6 +50,7 @@ func explainDenied(dir string, denied *fs.PathError) error {
 
 // explainMissing explains why a directory cannot be created or reached.
 func explainMissing(dir string, denied *fs.PathError) error {
+	// Find the nearest ancestor that exists.
 	above := filepath.Dir(filepath.Clean(dir))
 	for uidOf(above) < 0 && above != filepath.Dir(above) {
 		above = filepath.Dir(above)
@@ -54,6 +62,7 @@ func explainMissing(dir string, denied *fs.PathError) error {
 		dir, denied, above, userName(uidOf(above)), currentUser(), currentUser(), shellQuote(dir)), denied}
 }
 
+// explainDeniedFile adds the owner of path to err, if the owner is known.
 func explainDeniedFile(err error, path string) error {
 	uid := uidOf(path)
 	if uid < 0 {
@@ -116,6 +125,7 @@ func statOf(path string) *syscall.Stat_t {
 
 func currentUser() string { return userName(os.Geteuid()) }
 
+// withGroup returns "USER:GROUP", as chown takes it.
 func withGroup(uid, gid int) string {
 	group := strconv.Itoa(gid)
 	if g, err := user.LookupGroupId(group); err == nil {
@@ -135,9 +145,11 @@ func userName(uid int) string {
 
 // shellQuote returns a path as a shell needs it.
 func shellQuote(path string) string {
-	if strings.IndexFunc(path, func(r rune) bool {
-		return !(r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("/._-+,:@", r))
-	}) < 0 {
+	needsQuotes := func(r rune) bool {
+		isAlphanumeric := 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z' || '0' <= r && r <= '9'
+		return !isAlphanumeric && !strings.ContainsRune("/._-+,:@", r)
+	}
+	if !strings.ContainsFunc(path, needsQuotes) {
 		return path
 	}
 	return "'" + strings.ReplaceAll(path, "'", `'\''`) + "'"

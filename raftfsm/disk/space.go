@@ -15,8 +15,8 @@ const (
 	// defaultReserve covers the next writes of a typical node's groups: a new log segment each, 72 MiB in total, and a
 	// snapshot each.
 	defaultReserve = 512 << 20
-	// reserveShare: the default reserve is at most a tenth of the file system, and leastInodes at most a
-	// tenth of its inodes, so that a small one is not short of space from the beginning.
+	// The default reserve is at most 1/reserveShare of the file system, and so is the reserve of inodes. A small file system is
+	// therefore not short of space from the beginning.
 	reserveShare = 10
 	// leastInodes is the reserve of inodes: each group needs one for a segment and three for a snapshot.
 	leastInodes = 256
@@ -209,7 +209,8 @@ func (s *Space) Explain(err error) error {
 	return fmt.Errorf("%w: %s, then start the node again", err, s.remedy(why))
 }
 
-// ExplainFull does the same as Space.Explain for an error of opening a data directory.
+// ExplainFull adds advice to an error from opening a data directory, if WhyFull knows the reason. It returns other errors
+// unchanged.
 func ExplainFull(folder string, err error) error {
 	s := &Space{folder: folder}
 	s.fs, _ = ReadFileSystem(folder) // if it cannot be read, the message says that 0 B are left

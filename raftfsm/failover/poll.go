@@ -10,6 +10,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/internal/raftnet"
 )
 
+// This file decides which voter stands for election once a group's leader is lost. A follower that has given up on the leader
+// polls the other voters. All of them apply the same rule to the reports, so only one becomes a candidate.
+
 // Report is what a replica tells a follower that has lost the leader.
 type Report struct {
 	State  raft.RaftState   `json:"state"`
@@ -28,7 +31,7 @@ func (w *Watcher) Report() Report {
 	return Report{Stance: stance, State: w.Raft.State(), Term: w.Raft.CurrentTerm(), Log: raftnet.LastEntry(w.Raft)}
 }
 
-// poll has the reports of the voters on a lost leader.
+// poll holds the reports of the voters on a lost leader.
 type poll struct {
 	lost    raftnet.Contact
 	voters  []string          // in order of preference, the same on all nodes
@@ -46,6 +49,7 @@ func (w *Watcher) poll(ctx context.Context, lost raftnet.Contact) poll {
 	first := w.Group % len(p.voters)
 	p.voters = slices.Concat(p.voters[first:], p.voters[:first])
 
+	// Ask the others at once, and add this replica's own report last.
 	ctx, cancel := context.WithTimeout(ctx, w.VoteHold/2) // another voter may be down too
 	defer cancel()
 	var mu sync.Mutex
@@ -70,6 +74,7 @@ func (w *Watcher) poll(ctx context.Context, lost raftnet.Contact) poll {
 // elects reports whether a node should stand for election: no election has begun, a majority would vote for it, and no voter that
 // responded is a better candidate. Voters with the same reports choose the same node, so they do not split the vote.
 func (p poll) elects(node string) bool {
+	// Find the follower with the most advanced log. A tie goes to the preferred voter.
 	var best string
 	for _, voter := range p.voters {
 		r, responded := p.reports[voter]
@@ -84,6 +89,8 @@ func (p poll) elects(node string) bool {
 	if best != node {
 		return false
 	}
+
+	// Count the voters that would vote for it.
 	votes := 0
 	for _, r := range p.reports {
 		if r.Stance == raftnet.GaveUp && r.Log.Compare(p.reports[node].Log) <= 0 {

@@ -13,6 +13,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/syserr"
 )
 
+// This file watches a group's leader from a follower. After the leader has been silent for a short time, the vote hold, the
+// Watcher asks the leader's node directly. If the leader is gone, the replica gives up on it, which frees its vote, and the best
+// candidate stands for election without waiting for Raft's timeout.
+
 // retryEvery is the interval between polls. Voters heard the leader's last message at different times, so the first to
 // give up must wait for the others.
 const retryEvery = 10 * time.Millisecond
@@ -53,6 +57,7 @@ func (w *Watcher) Run(ctx context.Context) {
 
 // check replaces the leader if it is lost, and returns the time until the next check.
 func (w *Watcher) check(ctx context.Context) (next time.Duration) {
+	// Do nothing until the leader has been silent for the vote hold.
 	last, stance := w.Transport.Contact()
 	if left := time.Until(last.At.Add(w.VoteHold)); left > 0 {
 		return left
@@ -60,6 +65,8 @@ func (w *Watcher) check(ctx context.Context) (next time.Duration) {
 	if last.Leader == "" || stance == raftnet.Electing || last.Term != w.Raft.CurrentTerm() || !w.Enabled() {
 		return w.VoteHold // this replica leads, or an election has begun
 	}
+
+	// Ask the leader's node, and replace the leader if it is gone.
 	cause := w.probe(ctx, last.Leader)
 	if cause == "" || ctx.Err() != nil {
 		return w.VoteHold

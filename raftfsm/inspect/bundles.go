@@ -86,19 +86,20 @@ func homeProblem(states []*shard.State, home int, b *shard.BundleInfo) string {
 	return ""
 }
 
-// participantProblem checks a group's part of a bundle with its home in another group. The states must be equal, unless the home has yet
-// to tell this group, which is then in home.Pending. It returns "" if there is no problem.
+// participantProblem checks a group's record of a bundle whose home is another group. The two states must be equal, unless the
+// home has yet to tell this group, which is then in home.Pending. It returns "" if there is no problem.
 func participantProblem(states []*shard.State, group int, b *shard.BundleInfo) string {
 	if int(b.Home) >= len(states) || states[b.Home] == nil {
 		return ""
 	}
 	home, ok := states[b.Home].Bundle(b.At) // At is the bundle's number in its home group
+	notToldYet := slices.Contains(home.Pending, uint16(group))
 	switch {
 	case !ok && b.State != shard.BundleOpen && b.State != shard.BundleEnded:
 		return fmt.Sprintf("it exists here, but group %d, which decides, does not have it", b.Home)
-	case !ok, b.State == home.State, slices.Contains(home.Pending, uint16(group)) && b.State <= shard.BundleHeld:
+	case !ok, b.State == home.State, notToldYet && b.State <= shard.BundleHeld:
 		return ""
-	case b.State == shard.BundleBooked && slices.Contains(home.Pending, uint16(group)) && home.State == shard.BundleCancelled:
+	case b.State == shard.BundleBooked && notToldYet && home.State == shard.BundleCancelled:
 		return ""
 	case home.State == shard.BundleEnded && b.State == shard.BundleOpen:
 		return "" // held here after the home group ended the bundle: this group will ask, and end it too

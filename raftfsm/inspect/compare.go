@@ -10,6 +10,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
+// This file checks that the data directories of several stopped nodes agree. A copy is one node's replica of a group, and a mark
+// is the term and hash of one log entry. It also checks that every event in the directory (group 0) exists in its own group.
+
 // compare compares the replicas of each group: entry by entry where their logs overlap,
 // and by the digest of the state at the last entry that all of them have.
 func (in *inspection) compare(ctx context.Context) error {
@@ -35,6 +38,7 @@ func (in *inspection) compare(ctx context.Context) error {
 	return nil
 }
 
+// compareGroup compares the digests of one group's copies at the last entry that they share.
 func (in *inspection) compareGroup(ctx context.Context, copies []*storedGroup) error {
 	if slices.ContainsFunc(copies, func(g *storedGroup) bool { return g.m == nil }) {
 		return nil // already reported as a problem
@@ -74,6 +78,7 @@ func (g *storedGroup) stateAt(ctx context.Context, index uint64) (machine.Machin
 // lastCommon returns the index of the last entry up to which all logs are equal, or 0 if there is none.
 // The ends of logs may differ if they were never committed. Other differences are reported as a problem.
 func (in *inspection) lastCommon(copies []*storedGroup) uint64 {
+	// Find the range of entries that all logs should have, and the last entry known to be committed.
 	low := uint64(1)
 	high := copies[0].report.Last
 	committed := uint64(0)
@@ -82,6 +87,9 @@ func (in *inspection) lastCommon(copies []*storedGroup) uint64 {
 		high = min(high, g.report.Last)
 		committed = max(committed, g.report.Known)
 	}
+
+	// Go backwards to the first entry on which the logs agree. From there on, and in committed entries, any difference is a
+	// problem.
 	agreed := uint64(0)
 	for i := high; i >= low && i > 0; i-- {
 		equal, sameTerm, inAllLogs := marksAt(copies, i)
@@ -161,7 +169,8 @@ func (in *inspection) isMissing(d *directory.Directory, p *directory.Placement) 
 			return false
 		}
 		if no, ok := m.State.Find(p.Create.ID); ok { // on a replica that is behind, it may be an earlier event with the id
-			if e := m.State.Head(no); e.ChartHasChanged() || e.Chart() == p.Create.Chart && d.CreatedFrom(p, e) {
+			e := m.State.Head(no)
+			if e.ChartHasChanged() || (e.Chart() == p.Create.Chart && d.CreatedFrom(p, e)) {
 				return false
 			}
 		}

@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
+// This file reads the state of one stopped node, so that a cluster can be recovered from it. The node's groups may have stopped at
+// different moments, so a Folder also reconciles the directory (group 0), which lists all events, with the groups that hold them.
+
 // Folder is the data directory of one stopped node, with the state of each of its groups. It is locked until Close.
 type Folder struct {
 	ReplicaReport
@@ -84,6 +87,8 @@ func (r *Folder) FinishDeletions() (warnings []string) {
 			if !ok {
 				continue
 			}
+
+			// An event that was created after the deletion is a successor with the same id.
 			no, found := seats.State.Find(deletion.EventID)
 			if !found || seats.State.Head(no).CreatedAt() > deletion.At {
 				continue
@@ -92,6 +97,7 @@ func (r *Folder) FinishDeletions() (warnings []string) {
 			if p := m.Dir.Placement(deletion.EventID); p != nil && int(p.Group) == group && m.Dir.HasSecretOf(p, seats.State.Head(no)) {
 				continue
 			}
+
 			var out command.Result
 			seats.Apply(seats.Now(), &command.Envelope{Cmd: &boxoffice.DeleteEvent{ID: deletion.EventID, Placement: deletion.Epoch}}, &out)
 			if out.Err != nil {

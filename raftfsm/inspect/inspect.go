@@ -19,8 +19,7 @@ import (
 // Report is the result of Folders for the data directories of one cluster's replicas.
 type Report struct {
 	Replicas []ReplicaReport `json:"replicas"`
-	// Compared has, for each group of several replicas, the digests at an entry that all
-	// of them have.
+	// Compared lists, for each group with several replicas, the digests (hashes of the state) at an entry that all of them have.
 	Compared []Comparison `json:"compared,omitempty"`
 	// Problems lists every error found, with its location. It is empty if the data is intact.
 	Problems []string `json:"problems"`
@@ -60,8 +59,7 @@ type SnapshotReport struct {
 	Bytes int64  `json:"bytes"`
 }
 
-// Comparison has the digests of one group's replicas, in the order of Report.Replicas, at an
-// entry that all of them have.
+// Comparison holds the digests of one group's replicas, in the order of Report.Replicas, at an entry that all of them have.
 type Comparison struct {
 	Group   int      `json:"group"`
 	Index   uint64   `json:"index"`
@@ -77,6 +75,8 @@ var groupFolder = regexp.MustCompile(`^[0-9]{2}$`)
 func Folders(ctx context.Context, dirs ...string) (*Report, error) {
 	in := &inspection{report: &Report{Problems: []string{}}}
 	defer in.close()
+
+	// Lock all directories, and then check each on its own.
 	for _, dir := range dirs {
 		if err := in.open(dir); err != nil {
 			return nil, err
@@ -88,6 +88,8 @@ func Folders(ctx context.Context, dirs ...string) (*Report, error) {
 			return nil, err
 		}
 	}
+
+	// Check the replicas against each other, and the groups against each other.
 	if err := in.compare(ctx); err != nil {
 		return nil, err
 	}
@@ -107,7 +109,7 @@ type inspection struct {
 // storedReplica is one data directory, locked.
 type storedReplica struct {
 	dir    string
-	label  string // prefix of a problem's place if there are several replicas
+	label  string // the prefix of a problem's location if there are several replicas
 	lock   *disk.DirLock
 	groups []*storedGroup
 }
@@ -124,12 +126,13 @@ type storedGroup struct {
 	first    uint64
 	config   raft.Configuration
 	report   GroupReport
-	m        machine.Machine // at report.Applied
+	m        machine.Machine // the state at report.Applied; nil if the replay has failed
 	problems []string
 	panicked error  // why the last replay ended, if that was a panic
 	warning  string // says which entries replayUpToPanic has left out
 }
 
+// open locks a data directory, reports the marks that keep a node from opening it, and lists its groups.
 func (in *inspection) open(dir string) error {
 	r := &storedReplica{dir: dir}
 	names, err := groupFolders(dir)
@@ -217,12 +220,16 @@ func (in *inspection) close() {
 func (g *storedGroup) inspect(ctx context.Context, salvage bool) error {
 	g.report.Group = g.no
 	g.report.Voters = []string{}
+
+	// Verify the files.
 	g.readSnapshots()
 	g.openLog()
 	if err := g.readEntries(ctx); err != nil {
 		return err
 	}
 	g.checkEnds()
+
+	// Replay them into a state machine.
 	m, err := g.replay(ctx, g.report.Last)
 	if salvage && g.panicked != nil {
 		m, err = g.replayUpToPanic(ctx)
@@ -231,6 +238,8 @@ func (g *storedGroup) inspect(ctx context.Context, salvage bool) error {
 		return err
 	}
 	g.m = m
+
+	// Check the state's invariants, and describe it in the report.
 	check := m.Check
 	if salvage {
 		check = m.CheckLive

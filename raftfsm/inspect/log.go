@@ -15,6 +15,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/store"
 )
 
+// This file verifies the Raft log of one group in a stopped node's data directory. Whatever is wrong is recorded as a problem, and
+// the inspection goes on. The stable store is where Raft keeps its term and vote.
+
 // entryMark identifies an entry, to compare the logs of replicas. If two logs have the same term at an index, all their
 // entries up to it must be equal (Raft's log matching). The sum is not a CRC, because the CRC of data that ends in its
 // own CRC depends only on the length.
@@ -77,6 +80,8 @@ func (g *storedGroup) readEntries(ctx context.Context) error {
 	if last == 0 {
 		return nil
 	}
+
+	// Read the entries in order, and record the mark of each.
 	g.first = first
 	g.report.First = first
 	for i := first; i <= last; i++ {
@@ -127,6 +132,8 @@ func (g *storedGroup) checkEnds() {
 	if len(g.snaps) > 0 {
 		g.report.Known = g.snaps[0].Index
 	}
+
+	// The clock file records the last applied entry, which the log must reach.
 	tf, err := clock.ReadFile(filepath.Join(g.dir, clock.FileName))
 	switch {
 	case err == nil:
@@ -140,6 +147,8 @@ func (g *storedGroup) checkEnds() {
 	if _, err := clock.ReadFile(filepath.Join(g.dir, clock.FileName+clock.SpareSuffix)); err != nil && !errors.Is(err, os.ErrNotExist) {
 		g.problem("%v", err)
 	}
+
+	// No entry can be of a later term than the stored one.
 	if n := len(g.marks); n > 0 && g.marks[n-1].term > g.report.Term {
 		g.problem("the log ends in term %d, but the stable store is at term %d: term and vote are lost", g.marks[n-1].term, g.report.Term)
 	}

@@ -11,7 +11,7 @@ import (
 
 // The JSON files that a node reads from the top of its data directory.
 const (
-	// IdentityFile has the names of the directory's nodes, and the settings that were fixed when it was first used.
+	// IdentityFile holds the names of the directory's nodes, and the settings that were fixed when it was first used.
 	IdentityFile = "engine.json"
 	// SuspensionFile stores why the node is suspended. After a restart the other cluster may be away for a moment, and
 	// the node must still not serve requests.

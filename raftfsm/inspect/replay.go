@@ -9,6 +9,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/store"
 )
 
+// This file rebuilds the state of one group from the snapshots and the log in a stopped node's data directory. Whatever goes wrong
+// is recorded as a problem of the group, not returned as an error.
+
 // replay returns the state after entry limit. It restores the newest valid snapshot up to
 // limit and applies the log with the code that replicas run. If that does not reach limit, it
 // returns nil and records a problem, and report.Applied is the last entry that was reached. It

@@ -31,6 +31,7 @@ func (r *Runner) Every(interval time.Duration, job func()) {
 	}})
 }
 
+// startPeriodic registers p with the Scheduler, and starts the goroutine that runs it at every interval.
 func (r *Runner) startPeriodic(interval time.Duration, p *periodic) {
 	p.last = r.Now()
 	p.owner = r

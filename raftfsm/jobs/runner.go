@@ -5,7 +5,7 @@ import (
 	"sync"
 )
 
-// Runner owns a set of jobs. Its methods may be called from any goroutine.
+// Runner owns a set of background jobs, which it cancels together. Its methods may be called from any goroutine.
 type Runner struct {
 	*Scheduler
 	parent *Runner // nil for a root
@@ -78,7 +78,7 @@ func (r *Runner) WhileLeading(l *Leadership, start func(term *Runner)) {
 	}
 }
 
-// Leadership is one replica's leadership of its group. The zero value does not lead.
+// Leadership tracks whether one replica leads its Raft group, and in which term. The zero value does not lead.
 type Leadership struct {
 	mu     sync.Mutex
 	term   uint64

@@ -9,6 +9,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/clock"
 )
 
+// This file keeps the time of the background jobs, and lets a test wait for them. A test may replace the clock and move it
+// forward; the Scheduler then treats that time as having passed. A periodic job runs at an interval. A task is a goroutine that
+// does its waiting through the Scheduler, which therefore knows when all tasks are idle.
+
 // Never is an infinite duration. As a deadline or as the result of a job, it means that nothing is due.
 const Never time.Duration = math.MaxInt64
 
@@ -54,11 +58,13 @@ func (s *Scheduler) Now() time.Duration {
 // Now run faster than both clocks, and end backoffs early.
 const maxJitter = 20 * time.Millisecond
 
-// now is Now for a caller that holds mu. If the clock has jumped, it wakes the tasks whose time has come.
+// now returns the time since New, for a caller that holds mu. If the clock has jumped, it wakes the tasks whose time has come.
 func (s *Scheduler) now() time.Duration {
 	if s.clock == nil {
 		return time.Since(s.start)
 	}
+
+	// Measure how much the clock has gained on real time since the last reading.
 	reading := s.clock.Monotonic()
 	passed := time.Since(s.start)
 	jump := reading - passed - s.offset
@@ -67,6 +73,8 @@ func (s *Scheduler) now() time.Duration {
 		jump -= s.lag
 		s.lag = min(max(-jump, 0), maxJitter)
 	}
+
+	// A gain moves Now forward.
 	if jump > 0 {
 		s.ahead += jump
 		for w := range s.waiting {
@@ -135,6 +143,7 @@ func (s *Scheduler) awaitIdle(ctx context.Context) uint64 {
 	return s.wakeups
 }
 
+// isIdle reports whether no task is active or due. It wakes a task that is due. The caller holds mu.
 func (s *Scheduler) isIdle() bool {
 	now := s.now()
 	for w := range s.waiting {

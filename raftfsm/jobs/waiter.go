@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// Waiter is how a task waits, so that Drain can tell whether it is idle. One task at a time may call Wait; any goroutine
-// may call Wake.
+// Waiter is how a task, a background goroutine of a Runner, waits, so that Scheduler.Drain can tell whether the task is idle. One
+// task at a time may call Wait; any goroutine may call Wake.
 type Waiter struct {
 	s      *Scheduler
 	signal chan struct{} // capacity 1
@@ -36,6 +36,8 @@ func (w *Waiter) Wake() {
 func (w *Waiter) Wait(ctx context.Context, changed <-chan struct{}, until time.Duration) {
 	s := w.s
 	done := ctx.Done()
+
+	// Tell the Scheduler what the task waits for, and that it is no longer active.
 	s.mu.Lock()
 	left := until - s.now()
 	w.done = done
@@ -45,6 +47,7 @@ func (w *Waiter) Wait(ctx context.Context, changed <-chan struct{}, until time.D
 	s.addActive(-1)
 	s.mu.Unlock()
 
+	// Sleep. The timer is reused from one wait to the next.
 	var timeout <-chan time.Time
 	if until != Never {
 		if w.timer == nil {
@@ -61,6 +64,7 @@ func (w *Waiter) Wait(ctx context.Context, changed <-chan struct{}, until time.D
 	case <-timeout:
 	}
 
+	// The task is active again.
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.waiting, w)

@@ -17,7 +17,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file evicts ended events from memory. archive_disk.go stores them, and archive_pin.go loads them without the FSM's lock.
+// This file evicts ended events from memory to an archive on disk. The FSM, which applies a group's log, does so in three steps:
+// it chooses events under its lock, writes them without the lock, and removes them from memory under the lock again.
+// archive_disk.go stores the events, and archive_pin.go loads them back.
 
 // evictAtOnce is how many events are archived together. Commands wait only while they are chosen and removed, not while they are
 // written.
@@ -34,8 +36,8 @@ type Archiving struct {
 	shared bool // Dir is for temporary files: other processes use it too, and it is not fit for personal data
 }
 
-// NewOffline is New for a machine that no node runs: that of a check, a restore or the verification of a backup. It evicts every
-// event that has ended to a temporary file, so that its memory does not grow with the history.
+// NewOffline returns an empty machine that no node runs: that of a check, a restore or the verification of a backup. It evicts
+// every event that has ended to a temporary file, so that its memory does not grow with the history.
 func NewOffline(number, groups int) Machine {
 	m := New(number, groups)
 	m.SetArchiving(Archiving{Dir: os.TempDir(), shared: true})
@@ -53,7 +55,7 @@ func (a *Archiving) newArchive() frame.Archive {
 	return to
 }
 
-// endedFor returns After in ms, as shard.Restore wants it.
+// endedFor returns After in ms, or -1 for forever, as shard.Restore wants it.
 func (a *Archiving) endedFor() int64 {
 	if a.After < 0 {
 		return -1
@@ -61,7 +63,7 @@ func (a *Archiving) endedFor() int64 {
 	return a.After.Milliseconds()
 }
 
-// endedBefore returns until when a sale must have ended at the time now, both in unix ms.
+// endedBefore returns the time by which a sale must have ended for its event to be evicted at now, both in unix ms.
 func (a *Archiving) endedBefore(now int64) int64 {
 	if a.After < 0 {
 		return 0
@@ -81,19 +83,23 @@ func (m *Directory) SetArchiving(a Archiving) {
 	m.archiving = a
 }
 
-// ArchiveEnded moves the events out of memory whose sales have ended long enough ago at now, in unix ms, with all that belongs to them.
-// It also frees what reads have left in memory. It returns how many events it archived.
+// ArchiveEnded evicts the events whose sales ended long enough before now, in unix ms, with all that belongs to them. It also
+// frees what reads have left in memory. It returns how many events it archived.
 func (f *FSM) ArchiveEnded(now int64) (done int, err error) {
 	// Two calls at once would store the same events, and the slower would return while events are left.
 	f.archiveMu.Lock()
 	defer f.archiveMu.Unlock()
 	defer f.forgetIdle()
+
+	// The directory has only placements to evict, its records of how events were created.
 	if f.group == 0 {
 		_, err = archiveAll(f, func(m *Directory) []directory.Eviction {
 			return m.Dir.EvictablePlacements(m.archiving.endedBefore(now), evictAtOnce)
 		}, func(m *Directory, list []directory.Eviction) int { return m.Dir.Evict(list) })
 		return 0, err
 	}
+
+	// A shard group evicts the events themselves, then their box office records, and then their waiting rooms.
 	done, eventsErr := archiveAll(f, func(m *Seats) []shard.Eviction {
 		return m.State.EvictableEvents(m.archiving.endedBefore(now), evictAtOnce)
 	}, func(m *Seats, list []shard.Eviction) int { return m.State.Evict(list) })
@@ -104,6 +110,7 @@ func (f *FSM) ArchiveEnded(now int64) (done int, err error) {
 		return m.Rooms.EvictableRooms(m.State.Archived, evictAtOnce)
 	}, func(m *Seats, list []waitroom.Eviction) int { return m.Rooms.Evict(list, m.State.Archived) })
 
+	// Announce all events that are now in the archive.
 	var archived []uint32
 	viewErr := f.View(func(m Machine) {
 		if s, ok := m.(*Seats); ok {
@@ -116,6 +123,7 @@ func (f *FSM) ArchiveEnded(now int64) (done int, err error) {
 	return done, cmp.Or(eventsErr, filesErr, roomsErr, viewErr)
 }
 
+// forgetIdle drops the cached values of the archive that nobody is using.
 func (f *FSM) forgetIdle() {
 	_ = changeArchived(f, func(m archiver) { // its only error is a panic
 		if a, ok := m.archiveTo().(*diskArchive); ok {
@@ -154,8 +162,9 @@ type eviction[L any] interface {
 	Store(frame.Archive) error
 }
 
-// archiveAll archives what choose returns, until that is nothing. Only choose and remove run under the FSM's lock. It returns how
-// many were removed.
+// archiveAll archives one batch after another, until choose returns nothing. M is the machine's type, and L that of an eviction.
+// choose picks a batch, and remove takes it out of memory once it is stored. Only these two run under the FSM's lock. archiveAll
+// returns the sum of remove's results.
 func archiveAll[M archiver, L any, P eviction[L]](f *FSM, choose func(M) []L, remove func(M, []L) int) (done int, err error) {
 	var to frame.Archive
 	for removed := 1; removed > 0 && err == nil; done += removed {

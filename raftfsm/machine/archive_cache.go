@@ -20,7 +20,9 @@ const (
 	linkedBytes = 256 << 20
 )
 
-// parseCache is an LRU cache of decoded values from the archive, which has the ended events that were evicted from memory.
+// parseCache is an LRU cache of decoded values from the archive, which stores the ended events that were evicted from memory. A
+// pinned value stays until it is released. A linked value is one that is read together with others, such as the nights of one
+// booking.
 type parseCache struct {
 	onParse func(pinned bool) // see Archiving.OnParse; may be nil
 
@@ -28,25 +30,28 @@ type parseCache struct {
 	list []*parsed // the newest first
 }
 
+// parsed is one entry of the cache.
 type parsed struct {
 	from frame.Stored
 
-	once  sync.Once // sets the next two, without the cache's lock: a large event takes tens of milliseconds
+	once  sync.Once // sets value and err, without the cache's lock: a large event takes tens of milliseconds
 	value any
 	err   error
 
 	size   int // of the data, in bytes
 	linked bool
-	used   bool // since forgetIdle
+	used   bool // it was read since the last forgetIdle
 	pins   int  // it stays while there are any
 }
 
+// get returns the decoded value of stored data, and calls parse only if the value is not cached.
 func (r *parseCache) get(from frame.Stored, parse func([]byte) (any, error)) (any, error) {
 	p := r.touch(from, 0)
 	r.fill(p, parse, false)
 	return p.value, p.err
 }
 
+// pin decodes stored data, and keeps the value in the cache until release is called.
 func (r *parseCache) pin(from frame.Stored, parse func([]byte) (any, error)) (release func()) {
 	p := r.touch(from, 1)
 	// Nothing recovers for the caller of pin. After a panic, the read that follows parses the data again and reports it.
@@ -110,6 +115,8 @@ func (r *parseCache) touch(from frame.Stored, pins int) *parsed {
 // shrink evicts the oldest values until the rest fit within the limits.
 func (r *parseCache) shrink() {
 	var linked, others struct{ values, bytes int }
+
+	// Go from the newest value to the oldest. Linked values have a budget of their own, and use the common one after that.
 	r.list = slices.DeleteFunc(r.list, func(p *parsed) bool {
 		if p.linked && linked.values < linkedKept && linked.bytes+p.size <= linkedBytes {
 			linked.values++
@@ -122,6 +129,7 @@ func (r *parseCache) shrink() {
 	})
 }
 
+// forget drops all values that are not pinned.
 func (r *parseCache) forget() {
 	r.mu.Lock()
 	defer r.mu.Unlock()

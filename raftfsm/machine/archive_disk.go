@@ -18,9 +18,9 @@ import (
 
 // This file stores ended events on disk, for the state machines.
 //
-// An archive is swap space, not a durable copy: the log and the snapshots contain everything, and a new archive is
-// filled from them at startup, mostly by copying blocks. Nothing is synced, and a crash loses nothing. Corruption is detected by checksums and
-// repaired by a restart.
+// An archive is swap space, not a durable copy: the log and the snapshots contain everything, and a new archive is filled from
+// them at startup, mostly by copying blocks. Nothing is synced, and a crash loses nothing. Corruption is detected by checksums
+// and repaired by a restart.
 
 // archiveFile is the name that a node's new archive has until it is unlinked.
 const archiveFile = "archive.new"
@@ -30,7 +30,8 @@ const archiveWindow = 256 << 10
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// packers and unpackers have idle *zstd.Encoder and *zstd.Decoder. They are pools, because each takes a megabyte that is rarely needed.
+// packers and unpackers hold idle *zstd.Encoder and *zstd.Decoder values. They are pools, because each value takes a megabyte that
+// is rarely needed.
 var (
 	packers = reuse.Pool{Pool: sync.Pool{New: func() any {
 		z, _ := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(archiveWindow), zstd.WithLowerEncoderMem(true)) // fails only for invalid options
@@ -64,8 +65,8 @@ type diskArchive struct {
 	mu      sync.Mutex // guards the fields below
 	file    *os.File   // nil until something is stored; closed once it is unreachable
 	size    int64
-	current *generation // of everything stored or kept since the last Wipe: see archive_wipe.go
-	wiped   []extent    // the parts of the file that Wipe has overwritten
+	current *generation // the generation of everything stored or kept since the last Wipe: see archive_wipe.go
+	wiped   []extent    // the ranges of the file that Wipe has overwritten
 }
 
 // archiveIn returns an empty archive in a directory. Without a directory, for in-memory engines, it only compresses the data.
@@ -88,10 +89,10 @@ func (a *diskArchive) open() (err error) {
 	return err
 }
 
-// Store implements frame.Archive.
+// Store compresses data, and appends it to the archive. It implements frame.Archive.
 func (a *diskArchive) Store(data []byte) (frame.Stored, error) { return a.Adopt(pack(data)) }
 
-// Adopt implements frame.Archive.
+// Adopt appends a block that is compressed already. It implements frame.Archive.
 func (a *diskArchive) Adopt(packed []byte) (frame.Stored, error) {
 	if a.path == "" {
 		return a.InMemory().Adopt(packed)
@@ -134,6 +135,7 @@ func (a memoryArchive) Adopt(packed []byte) (frame.Stored, error) {
 	return &inMemory{a.diskArchive, slices.Clone(packed)}, nil
 }
 
+// inMemory is a frame.Stored whose compressed block stays in memory.
 type inMemory struct {
 	in     *diskArchive
 	packed []byte
@@ -150,6 +152,7 @@ func (s *inMemory) Parsed(parse func([]byte) (any, error)) (any, error) {
 	return s.in.recent.get(s, parse)
 }
 
+// inFile is a frame.Stored whose compressed block is in the archive's file.
 type inFile struct {
 	in  atomic.Pointer[generation]
 	at  int64 // offset in the file

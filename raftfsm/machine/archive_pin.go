@@ -8,9 +8,10 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// Parsing an evicted stadium takes a third of a second. Under the FSM's lock, that would stop the sales of its whole group. So
-// whoever is about to read or change an event pins it first: the event is parsed without the lock, and stays in the archive's cache
-// until it is released. Nothing but speed depends on a pin.
+// This file loads evicted events, which are ended events that were moved from memory to an archive on disk. Parsing an evicted
+// stadium takes a third of a second. Under the FSM's lock, that would stop the sales of its whole group. So whoever is about to
+// read or change an event pins it first: the event is parsed without the lock, and stays in the archive's cache until it is
+// released. Nothing but speed depends on a pin.
 
 // evictedSet says, by number, which events and rooms were evicted when it was made. It can be read without the lock, and never
 // changes.
@@ -18,7 +19,8 @@ type evictedSet struct{ events, rooms []bool }
 
 func has(set []bool, no uint32) bool { return int(no) < len(set) && set[no] }
 
-// noteEvicted must be called when more may have been evicted. The caller holds the lock, at least for reading.
+// noteEvicted rebuilds the evictedSet. It must be called when more may have been evicted. The caller holds the lock, at least for
+// reading.
 func (f *FSM) noteEvicted() {
 	m, ok := f.machine.(*Seats)
 	if !ok {
@@ -39,7 +41,8 @@ func (f *FSM) noteEvicted() {
 	f.evicted.Store(set)
 }
 
-// mayBeEvicted is false for an event in memory, unless a command has reloaded it since its last Pin. It takes no lock.
+// mayBeEvicted reports whether an event is in the evictedSet. That may still be so for an event that a command has reloaded, until
+// its next Pin. It takes no lock.
 func (f *FSM) mayBeEvicted(event uint32) bool {
 	set := f.evicted.Load()
 	return set != nil && has(set.events, event)
@@ -58,7 +61,7 @@ func (f *FSM) Pin(event uint32) (release func()) {
 	})
 }
 
-// PinRoom is Pin for a waiting room.
+// PinRoom parses an evicted waiting room, and keeps it in memory until release is called.
 func (f *FSM) PinRoom(room uint32) (release func()) {
 	if set := f.evicted.Load(); set == nil || !has(set.rooms, room) {
 		return func() {}
@@ -71,6 +74,7 @@ func (f *FSM) PinRoom(room uint32) (release func()) {
 	})
 }
 
+// pin calls find under the lock, and then runs the loaders that find returns without the lock.
 func (f *FSM) pin(find func(*Seats) []frame.Loader) (release func()) {
 	var loaders []frame.Loader
 	_ = f.View(func(m Machine) { // the read or command that follows reports a halted replica
@@ -99,7 +103,8 @@ func (f *FSM) EvictedEventOf(c command.Command) (event uint32, ok bool) {
 	return event, ok && f.mayBeEvicted(event)
 }
 
-// eventOf relies on a convention: a command for one event has its number in a field named Event. So a new command needs no method.
+// eventOf returns the number of the event that a command is for. It relies on a convention: such a command has the number in a
+// field named Event. So a new command needs no method.
 func eventOf(c command.Command) (event uint32, ok bool) {
 	if keyed, isKeyed := c.(shard.Keyed); isKeyed { // the frequent commands need no reflection
 		event, key := keyed.RequestKey()

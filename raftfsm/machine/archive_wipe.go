@@ -8,7 +8,8 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// This file overwrites stale data in the archive's file, so that erased personal data leaves the disk.
+// This file overwrites stale data in the archive's file, so that erased personal data leaves the disk. The archive holds the ended
+// events that were evicted from memory.
 
 // generation keeps wiped data readable for as long as something refers to it. Each stored value (inFile) points to a generation.
 // Wipe moves the values that it keeps to a new generation, and leaves an in-memory copy of the rest in the old one, which the
@@ -18,7 +19,7 @@ type generation struct {
 	copies atomic.Pointer[[]extent] // by position; set before the file is overwritten
 }
 
-// extent is a part of the archive's file.
+// extent is a range of bytes in the archive's file.
 type extent struct {
 	at, end int64
 	data    []byte // only in generation.copies
@@ -45,17 +46,22 @@ func (a *diskArchive) Wipe(keep []frame.Stored) error {
 	a.ForgetParsed()
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
+	// Find the ranges that are neither kept nor wiped already.
 	var kept []*inFile
 	spared := slices.Clone(a.wiped)
 	for _, stored := range keep {
 		if s, ok := stored.(*inFile); ok && s.in.Load() == a.current {
-			kept, spared = append(kept, s), append(spared, extent{at: s.at, end: s.end()})
+			kept = append(kept, s)
+			spared = append(spared, extent{at: s.at, end: s.end()})
 		}
 	}
 	unused := gaps(spared, a.size)
 	if len(unused) == 0 {
 		return nil
 	}
+
+	// Copy them to memory, for the readers that still refer to them.
 	for i := range unused {
 		x := &unused[i]
 		x.data = make([]byte, x.end-x.at)
@@ -64,6 +70,8 @@ func (a *diskArchive) Wipe(keep []frame.Stored) error {
 		}
 	}
 	a.current.copies.Store(&unused)
+
+	// Move the kept values to a new generation, and overwrite the rest.
 	a.current = &generation{diskArchive: a}
 	for _, s := range kept {
 		s.in.Store(a.current)
@@ -71,7 +79,7 @@ func (a *diskArchive) Wipe(keep []frame.Stored) error {
 	return a.overwrite(unused)
 }
 
-// gaps returns the parts of a file of this size that none of the extents has, by position. It sorts the extents.
+// gaps returns the ranges of a file of this size that none of the extents covers, by position. It sorts the extents.
 func gaps(extents []extent, size int64) (found []extent) {
 	slices.SortFunc(extents, func(a, b extent) int { return cmp.Compare(a.at, b.at) })
 	at := int64(0)

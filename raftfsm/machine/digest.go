@@ -37,8 +37,8 @@ type NotedDigest struct {
 // have later ones by then.
 const DigestsKept = 4
 
-// DigestNotes has the newest digests of a replica, oldest first. It has a mutex of its own, so that readers
-// do not wait for the state machine, which adds the digests.
+// DigestNotes holds the newest digests of a replica, oldest first. A group's leader collects them to check that all replicas have
+// the same state. DigestNotes has a mutex of its own, so that readers do not wait for the state machine, which adds the digests.
 type DigestNotes struct {
 	mu   sync.Mutex
 	list []NotedDigest

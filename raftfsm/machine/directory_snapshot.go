@@ -16,8 +16,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// The directory's snapshot is the shortest log that produces its state. After the head come entries
-// in the log's own format, each preceded by its length (4 bytes), then a length of 0, and the digest.
+// This file writes and reads the snapshot of the directory, the state of group 0. The snapshot is the shortest log that produces
+// that state. After the head come entries in the log's own format, each preceded by its length (4 bytes), then a length of 0, and
+// the digest. The head holds the era, if there is one: what tells a restored cluster from the one that was backed up.
 
 const (
 	directoryMagic    = "USHERDIR\x01"
@@ -63,7 +64,9 @@ func (z frozenDirectory) WriteTo(w io.Writer) (int64, error) {
 	return e.n + int64(n), err
 }
 
+// writeDirectory writes the head and all entries of a snapshot. The order matters: a record follows what it refers to.
 func writeDirectory(z *directory.Frozen, e *entryWriter) {
+	// The head, and what is known of restores and backups.
 	e.raw([]byte(magicOf(&z.Era)))
 	e.raw(binary.LittleEndian.AppendUint32(nil, uint32(z.Groups)))
 	writeEra(&z.Era, e)
@@ -76,6 +79,8 @@ func writeDirectory(z *directory.Frozen, e *entryWriter) {
 	if z.Era.Isolated {
 		e.entry(0, 0, &directory.Isolate{})
 	}
+
+	// Charts: the documents in chunks, then their ids and the drafts.
 	for _, ch := range z.Charts {
 		for off := 0; off == 0 || off < len(ch.Data); off += shard.ChunkBytes {
 			e.entry(z.Time, 0, &shard.ChartChunk{
@@ -90,6 +95,8 @@ func writeDirectory(z *directory.Frozen, e *entryWriter) {
 	for _, r := range z.Drafts {
 		e.entry(z.Time, 0, r)
 	}
+
+	// Events.
 	for _, l := range z.Listed {
 		p, err := l.Placement()
 		if err != nil {
@@ -105,6 +112,8 @@ func writeDirectory(z *directory.Frozen, e *entryWriter) {
 			e.entry(p.PlacedAt, 0, r)
 		}
 	}
+
+	// Quotas, deletions and nodes.
 	for i := range z.Quotas {
 		e.entry(z.Time, 0, &z.Quotas[i])
 	}
@@ -117,6 +126,8 @@ func writeDirectory(z *directory.Frozen, e *entryWriter) {
 	if !z.Nodes.Cluster.IsZero() || z.Nodes.Version != 0 {
 		e.entry(z.Time, 0, &z.Nodes)
 	}
+
+	// Credentials, and the profiles of venues.
 	for _, k := range z.Keys {
 		e.entry(z.Time, 0, (*directory.PutKey)(k))
 	}
@@ -138,6 +149,8 @@ func writeDirectory(z *directory.Frozen, e *entryWriter) {
 	if z.Keyless != 0 {
 		e.entry(z.Time, 0, &directory.NoteKeyless{At: z.Keyless})
 	}
+
+	// The audit log, webhooks and origins, and erasures. The last entry only sets the directory's time.
 	for _, c := range z.Audit.Commands() {
 		e.entry(z.Time, 0, c)
 	}
@@ -150,9 +163,10 @@ func writeDirectory(z *directory.Frozen, e *entryWriter) {
 	e.entry(z.Time, 0, &shard.Tick{})
 }
 
+// entryWriter writes a snapshot. After the first error it writes nothing more.
 type entryWriter struct {
 	w   io.Writer
-	n   int64
+	n   int64 // bytes written
 	buf []byte
 	err error
 }
@@ -165,6 +179,7 @@ func (e *entryWriter) raw(b []byte) {
 	}
 }
 
+// entry writes a log entry with one command, preceded by its length. group is stored as the entry's origin.
 func (e *entryWriter) entry(stamp int64, group uint64, c command.Command) {
 	e.buf = command.End(command.AppendCommand(command.Begin(e.buf), &command.Envelope{Cmd: c}), command.Head{Stamp: stamp, Origin: group, Count: 1})
 	e.raw(binary.LittleEndian.AppendUint32(nil, uint32(len(e.buf))))
@@ -179,6 +194,8 @@ func (m *Directory) read(r io.Reader) error {
 	h := xxhash.New()
 	groups := m.Dir.Groups()
 	in := &directoryReader{r: r, h: h}
+
+	// Read the head.
 	magic := string(in.take(len(directoryMagic)))
 	if magic != directoryMagic && magic != directoryMagicEra {
 		return in.bad(errors.New("this is not a directory snapshot, or this release cannot read its version"))
@@ -189,6 +206,8 @@ func (m *Directory) read(r io.Reader) error {
 	if magic == directoryMagicEra {
 		m.Dir.SetEra(readEra(in))
 	}
+
+	// Apply the entries, up to the length 0 and the digest. Old events are evicted along the way, to bound the memory.
 	for evicted := 0; in.err == nil; {
 		if m.Dir.Len() == evicted+placementsAtOnce {
 			evicted += placementsAtOnce
@@ -208,6 +227,8 @@ func (m *Directory) read(r io.Reader) error {
 		}
 		in.entry(m, in.take(int(n)))
 	}
+
+	// Nothing may follow, and the result must satisfy all invariants.
 	if in.err == nil {
 		in.err = errors.Join(in.end(), m.Check())
 	}
@@ -231,6 +252,7 @@ func (m *Directory) evictNow() {
 	m.Dir.Evict(list)
 }
 
+// directoryReader reads a snapshot, and hashes what it reads. After the first error it returns zero values.
 type directoryReader struct {
 	r   io.Reader
 	h   *xxhash.Digest
@@ -247,7 +269,8 @@ func (in *directoryReader) take(n int) []byte {
 		return nil
 	}
 	b := make([]byte, n)
-	if _, in.err = io.ReadFull(in.r, b); in.err != nil {
+	_, in.err = io.ReadFull(in.r, b)
+	if in.err != nil {
 		return nil
 	}
 	in.off += int64(n)
@@ -284,7 +307,8 @@ func (in *directoryReader) entry(m *Directory, data []byte) {
 	}
 	var r command.Reader
 	var b command.Buffer
-	if in.err = r.Open(data); in.err != nil {
+	in.err = r.Open(data)
+	if in.err != nil {
 		return
 	}
 	for in.err == nil && r.Next(&b) {
@@ -346,7 +370,8 @@ func restoreCommand(d *directory.Directory, h command.Head, c command.Command) e
 			return fmt.Errorf("there are deleted events of the unknown group %d", c.Group)
 		}
 	case *directory.PlaceEvent:
-		c.Create.Meta, c.By = slices.Clone(c.Create.Meta), slices.Clone(c.By)
+		c.Create.Meta = slices.Clone(c.Create.Meta)
+		c.By = slices.Clone(c.By)
 		if h.Origin > math.MaxUint16 || !d.PutPlacement(&directory.Placement{PlaceEvent: *c, Group: uint16(h.Origin), PlacedAt: h.Stamp}) {
 			return fmt.Errorf("event %s cannot be in group %d", c.Create.ID, h.Origin)
 		}

@@ -1,4 +1,4 @@
-// Package machine has the state machines that apply a group's log. FSM connects raft to them: it decodes entries and passes each
+// Package machine has the state machines that apply a group's log. FSM connects raft to them: it decodes entries and hands each
 // command to the group's Machine, which decides. Seats wraps the state machine of a shard group (package shard/group),
 // and Directory that of group 0 (package directory).
 //

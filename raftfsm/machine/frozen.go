@@ -10,7 +10,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// GroupManifest is one group's state in a backup.
+// This file hands a group's state to a backup. To freeze a state is to take a cheap copy, which can be written out while the state
+// machine goes on applying entries.
+
+// GroupManifest describes one group's state in a backup.
 type GroupManifest struct {
 	Group  int    `json:"group"`
 	Index  uint64 `json:"index"` // of the last entry in the state

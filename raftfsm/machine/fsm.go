@@ -22,6 +22,13 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file is where committed log entries reach a group's state. Raft calls the FSM with each entry. The FSM decodes the entry's
+// commands, and hands them one by one to the Machine, which holds the state and decides. The FSM also guards that state with a
+// lock for readers, and takes and restores snapshots.
+//
+// A replica that cannot apply an entry halts: it applies nothing more and serves no reads, because its state could differ from
+// that of the others. If the cause was a panic, an operator may skip the command, and the replica then resumes.
+
 // FSMConfig is what an FSM needs.
 type FSMConfig struct {
 	Group   int
@@ -31,7 +38,7 @@ type FSMConfig struct {
 	OnHalt  func(error) // called once, when the replica halts permanently
 	// Recovery lets the replica resume after a panic. If it is nil, a panic halts the replica permanently.
 	Recovery Recovery
-	// Skips has the commands that ApplyEntry leaves out. A replica with a Recovery needs none.
+	// Skips lists the commands that ApplyEntry leaves out. A replica with a Recovery needs none.
 	Skips Skips
 	// OnSeatsChanged is called after a batch, with the numbers of the events that changed, and after a restore, with nil. The FSM's lock is
 	// free then. It must not block. It may be nil.
@@ -67,7 +74,7 @@ func NewFSM(c FSMConfig) *FSM {
 type FSM struct {
 	group              int
 	clock              *clock.Logical
-	results            *ResultTable // from here to the last function: see FSMConfig
+	results            *ResultTable // this field and the following ones, up to onApplied, come from FSMConfig
 	recovery           Recovery
 	skips              Skips
 	onSeatsChanged     func([]uint32)
@@ -85,7 +92,7 @@ type FSM struct {
 	Notes              DigestNotes                // recent digests of the state, for the comparison of replicas
 	archiveMu          sync.Mutex                 // held during ArchiveEnded; taken before mu
 	evicted            atomic.Pointer[evictedSet] // nil: no event is evicted
-	reloaded           uint64                     // see evictReloaded
+	reloaded           uint64                     // the state's count of reloaded bookings at the last evictReloaded
 
 	mu          sync.RWMutex // guards machine and its state
 	machine     Machine
@@ -103,7 +110,7 @@ type FSM struct {
 
 var _ raft.BatchingFSM = (*FSM)(nil)
 
-// Apply is ApplyBatch for one entry.
+// Apply applies one entry, and returns nil or an error.
 func (f *FSM) Apply(l *raft.Log) any { return f.ApplyBatch([]*raft.Log{l})[0] }
 
 // ApplyBatch applies entries in order. It returns nil or an error for each entry. The results of
@@ -112,6 +119,8 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 	responses := make([]any, len(logs))
 	f.dirty = f.dirty[:0]
 	f.changed = f.changed[:0]
+
+	// Apply the entries. One that skips an earlier command rebuilds the whole state.
 	for i, l := range logs {
 		if skip := skipIn(l); skip != nil && f.recovery != nil {
 			responses[i] = f.applySkip(l, skip)
@@ -119,6 +128,8 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 			responses[i] = err
 		}
 	}
+
+	// Announce what has changed, now that the lock is free.
 	if f.replaced {
 		f.replaced = false
 		f.announceReplaced()
@@ -139,12 +150,16 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 	return responses
 }
 
-// applyOne takes the lock for one entry, not for the batch: even one entry can make readers wait for thousands of claims.
+// applyOne applies one entry under the lock. It takes the lock for each entry, not for the batch: even one entry can make readers
+// wait for thousands of claims.
 func (f *FSM) applyOne(l *raft.Log) (err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	defer f.recoverEntry(l, &err)
-	if err = f.HaltedErr(); err == nil && l.Type == raft.LogCommand {
+
+	// Apply the commands, note which events they changed, and record a digest if one of them asked for it.
+	err = f.HaltedErr()
+	if err == nil && l.Type == raft.LogCommand {
 		f.digestAsked = false
 		err = f.applyEntry(l)
 		f.dirty = f.machine.takeDirty(f.dirty)
@@ -153,6 +168,8 @@ func (f *FSM) applyOne(l *raft.Log) (err error) {
 			f.Notes.Add(l.Index, f.machine.Digest())
 		}
 	}
+
+	// The Recovery must learn of the entry before anybody sees its effects.
 	if err == nil && f.recovery != nil {
 		if err = f.recovery.Applied(l.Index); err != nil {
 			err = f.haltAt(l, err)
@@ -162,6 +179,8 @@ func (f *FSM) applyOne(l *raft.Log) (err error) {
 		f.signal.raise() // wakes the waiters, which then see that the replica has halted
 		return err
 	}
+
+	// Publish the entry as applied.
 	if f.onApplied != nil {
 		f.onApplied(l.Index, f.machine)
 	}
@@ -185,11 +204,13 @@ func (f *FSM) ApplyEntry(l *raft.Log) (err error) {
 	return nil
 }
 
-// applyEntry keeps f.position up to date, for the report of a panic.
+// applyEntry decodes an entry and applies its commands. It keeps f.position up to date, for the report of a panic.
 func (f *FSM) applyEntry(l *raft.Log) error {
 	if command.SkipIn(l.Data) != nil {
 		return f.checkSkipped(l)
 	}
+
+	// Open the entry, advance the machine's time to its stamp, and find out where its results are wanted.
 	r := &f.reader
 	skipped := f.skips[l.Index]
 	if err := r.Open(l.Data); err != nil {
@@ -198,8 +219,11 @@ func (f *FSM) applyEntry(l *raft.Log) error {
 	now := f.machine.Advance(r.Head.Stamp)
 	f.wanted = f.results.take(r.Head)
 	seats, _ := f.machine.(*Seats)
-	for first, block := uint32(1), r.NextBlock(); len(block) > 0; block = r.NextBlock() {
-		for i := 0; seats != nil && skipped == nil && i < len(block); i++ { // load the claims' memory into the CPU cache
+
+	// Decode the commands in blocks. The memory of a block's claims is loaded into the CPU cache before they are applied.
+	first := uint32(1) // the position of the block's first command
+	for block := r.NextBlock(); len(block) > 0; block = r.NextBlock() {
+		for i := 0; seats != nil && skipped == nil && i < len(block); i++ {
 			f.position = first + uint32(i)
 			seats.Prefetch(&f.prefetch, &block[i].Envelope)
 		}
@@ -223,6 +247,8 @@ func (f *FSM) applyEntry(l *raft.Log) error {
 	if r.Err != nil {
 		return f.haltAt(l, r.Err)
 	}
+
+	// Let the group's clock follow the entry's time.
 	f.clock.Follow(now, r.Head.Origin == f.results.Origin)
 	f.clock.Applied(now)
 	f.bytes.Add(int64(len(l.Data)))
@@ -484,47 +510,6 @@ func (s *fsmSnapshot) Persist(sink raft.SnapshotSink) error {
 }
 
 func (s *fsmSnapshot) Release() { s.frozen = nil }
-
-// ResultTable has, for each entry of this process's proposer, the slices into which the FSM writes the
-// results: first all of the first slice, then the next. The proposer drops an entry that failed: if it commits anyway, nobody reads its results.
-// The table does not refer to the proposer's entry, because the proposer may reuse a failed entry while
-// the FSM applies its commands, which the next leader committed.
-type ResultTable struct {
-	Origin uint64 // identifies this process's proposer; chosen at random at start
-	mu     sync.Mutex
-	open   map[uint64][][]command.Result // by sequence number
-}
-
-// NewResultTable returns the table for a proposer whose entries have this origin.
-func NewResultTable(origin uint64) *ResultTable {
-	return &ResultTable{Origin: origin, open: make(map[uint64][][]command.Result)}
-}
-
-// Put registers the slices for the results of the entry with this sequence number. The table keeps the list.
-func (t *ResultTable) Put(sequence uint64, results [][]command.Result) {
-	t.mu.Lock()
-	t.open[sequence] = results
-	t.mu.Unlock()
-}
-
-// Drop removes an entry that failed, whose results nobody reads.
-func (t *ResultTable) Drop(sequence uint64) {
-	t.mu.Lock()
-	delete(t.open, sequence)
-	t.mu.Unlock()
-}
-
-// take removes and returns the slices for an entry's results. It returns nil if nobody waits for them.
-func (t *ResultTable) take(h command.Head) [][]command.Result {
-	if h.Origin != t.Origin {
-		return nil
-	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	results := t.open[h.Sequence]
-	delete(t.open, h.Sequence)
-	return results
-}
 
 // appliedSignal wakes goroutines that wait for entries to be applied. While none waits, it costs the
 // state machine one atomic load per entry.

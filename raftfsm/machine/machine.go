@@ -10,6 +10,10 @@ import (
 	"github.com/usherhq/usher/shard/group"
 )
 
+// This file defines the two kinds of state machine that a Raft log can drive. Directory is that of group 0, with the cluster's
+// metadata. Seats is that of a shard group, which holds events. Both are thin adapters around the packages that have the logic.
+// They may evict ended events from memory to an archive on disk.
+
 // Machine is the state machine of a group. The FSM holds its lock during every call.
 type Machine interface {
 	Advance(stamp int64) int64 // moves the time forward to an entry's stamp, and returns it
@@ -25,7 +29,7 @@ type Machine interface {
 	Digest() uint64
 	// Check verifies every invariant. It parses all evicted events, one at a time.
 	Check() error
-	// CheckLive is Check without what is evicted.
+	// CheckLive verifies the invariants of what is in memory, and leaves out evicted events.
 	CheckLive() error
 	// SetArchiving enables the eviction of ended events. It must be called before the machine is used.
 	SetArchiving(Archiving)
@@ -80,7 +84,7 @@ func (m *Seats) BeginEra(seed [32]byte, at int64) error {
 	return m.Group.BeginEra(seed, at)
 }
 
-// forgetParsed frees what a pass over the history has left in the archive's cache.
+// forgetParsed frees what a scan of the history has left in the archive's cache.
 func (m *Seats) forgetParsed() { m.State.ArchiveTo().ForgetParsed() }
 
 // Directory is the machine of group 0.
@@ -121,7 +125,8 @@ func (m *Directory) Restore(r io.Reader) error {
 	}
 	err := next.read(r)
 	if err == nil {
-		m.Dir, m.archive = next.Dir, next.archive
+		m.Dir = next.Dir
+		m.archive = next.archive
 	}
 	return err
 }

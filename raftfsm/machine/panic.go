@@ -13,8 +13,12 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// Panic is the error of a replica whose state machine has panicked. It wraps outcome.ErrHalted. It has nothing of the
-// command's fields or of the state, which may be personal data.
+// This file turns a panic of a group's state machine into a halted replica, instead of a crashed process. Every replica applies
+// the same log, so the same command would crash all nodes. A halted replica applies no entries and serves no reads, until it
+// resumes without that command (resume.go) or a fixed binary replays the log.
+
+// Panic is the error of a replica whose state machine has panicked. It wraps outcome.ErrHalted. It contains none of the command's
+// fields and nothing of the state, which may be personal data.
 type Panic struct {
 	Group int `json:"group"`
 	// Index and Term are those of the entry that was being applied; 0 if the panic was in other work on the state.
@@ -54,10 +58,13 @@ func describePanic(value any) (cause, stack string) {
 	if err, ok := value.(runtime.Error); ok {
 		cause = err.Error()
 	}
+
+	// List the frames below the runtime's panic: they are the code that panicked, and its callers.
 	var lines []string
 	pcs := make([]uintptr, 64)
 	frames := runtime.CallersFrames(pcs[:runtime.Callers(1, pcs)])
-	for more, panicking := true, false; more; {
+	panicking := false
+	for more := true; more; {
 		var f runtime.Frame
 		f, more = frames.Next()
 		if panicking && !strings.HasPrefix(f.Function, "runtime.") {
@@ -94,8 +101,8 @@ func (f *FSM) recoverEntry(l *raft.Log, err *error) {
 	}
 }
 
-// ViewOrHalt is View for code that every leader runs by itself, where a panic would crash one node after the other. A panic in do
-// only halts the replica.
+// ViewOrHalt calls do with the machine, for reading, and turns a panic in do into a halt of the replica. It is for code that every
+// leader runs by itself, where a panic would crash one node after the other.
 func (f *FSM) ViewOrHalt(do func(Machine)) (err error) {
 	f.mu.RLock()
 	defer f.mu.RUnlock()
@@ -138,7 +145,10 @@ func (f *FSM) haltForPanic(p *Panic, value any) error {
 func commandAt(entry []byte, position uint32) string {
 	var r command.Reader
 	var b command.Buffer
-	for ok := position > 0 && r.Open(entry) == nil; ok && r.Next(&b); {
+	if position == 0 || r.Open(entry) != nil {
+		return ""
+	}
+	for r.Next(&b) {
 		if r.At == position {
 			return strings.TrimPrefix(fmt.Sprintf("%T", b.Cmd), "*")
 		}

@@ -12,8 +12,12 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// Skips has the commands that a replay leaves out, because an operator has skipped them after a panic: their positions, from 1, by
-// the index of their entry.
+// This file replays a group's log without raft, for a restore, for a check, or to rebuild a state after a panic. An operator can
+// skip a command that panics. The skip is itself a later log entry, so a replay reads the log twice: first to collect the skips,
+// and then to apply everything else.
+
+// Skips lists the commands that a replay leaves out. It maps the index of an entry to the positions, from 1, of its skipped
+// commands.
 type Skips map[uint64][]uint32
 
 // Note adds the command that l skips, if l is such an entry. A skip comes after the command, so a replay notes all its
@@ -61,6 +65,7 @@ func NewReplayFSM(group int, m Machine, skips Skips) *FSM {
 // After an error m must not be used. The error wraps a *Panic if a command panicked, and outcome.ErrDiverged if m has a command
 // that is skipped.
 func Replay(ctx context.Context, group int, m Machine, from, to uint64, read func(index uint64, l *raft.Log) error) (reached uint64, err error) {
+	// each calls do with every command entry in the range, and keeps reached up to date.
 	each := func(do func(*raft.Log) error) error {
 		for reached = from; reached < to; reached++ {
 			var l raft.Log
@@ -79,13 +84,17 @@ func Replay(ctx context.Context, group int, m Machine, from, to uint64, read fun
 		}
 		return nil
 	}
+
+	// Collect the skips. None may be for a command that m already has.
 	var skips Skips
-	_ = each(func(l *raft.Log) error { skips.Note(l); return nil }) // the second pass stops at the same error, and returns it
+	_ = each(func(l *raft.Log) error { skips.Note(l); return nil }) // the second scan stops at the same error, and returns it
 	for index := range skips {
 		if index <= from {
 			return from, notSkipped(index)
 		}
 	}
+
+	// Apply the entries.
 	err = each(NewReplayFSM(group, m, skips).ApplyEntry)
 	m.takeDirty(nil) // whoever gets m has to look at all events
 	m.takeChanged(nil)

@@ -10,6 +10,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
+// This file resumes a replica that has halted because a command panicked. An operator logs an entry that skips the command. When
+// the FSM reaches that entry, it throws its state away, and rebuilds it from a snapshot and the log, without the command.
+
 // Recovery is what a replica needs to outlive a panic of its state machine. The FSM calls all methods on raft's goroutine,
 // except that Panicked may come from a background job.
 type Recovery interface {
@@ -29,6 +32,7 @@ type Recovery interface {
 // applySkip applies the entry l, which skips the command c: it replaces the state by a replay without that command. Normally
 // the replica has halted there. But one whose binary is fixed, and that had not received l yet, has applied the command.
 func (f *FSM) applySkip(l *raft.Log, c *command.Skip) error {
+	// Halt the replica, if it has not halted yet, and drop its state. A permanent halt stays.
 	f.mu.Lock()
 	f.HaltQuietly(&Panic{Group: f.group, Index: c.Index, Cause: "another binary panicked, and the command is being skipped"})
 	halted := f.halted.Load()
@@ -40,10 +44,13 @@ func (f *FSM) applySkip(l *raft.Log, c *command.Skip) error {
 	f.mu.Unlock()
 	f.announceReplaced()
 
-	m, err := f.recovery.Rebuild(l.Index) // without the lock, so that readers get their error at once
+	// Rebuild the state without the lock, so that readers get their error at once.
+	m, err := f.recovery.Rebuild(l.Index)
 
 	f.mu.Lock()
 	defer f.mu.Unlock()
+
+	// The replay may have panicked at another command, or failed.
 	if next, ok := errors.AsType[*Panic](err); ok {
 		f.recovery.Panicked(next)
 		f.halted.CompareAndSwap(halted, new(error(next)))
@@ -58,6 +65,8 @@ func (f *FSM) applySkip(l *raft.Log, c *command.Skip) error {
 	if err != nil {
 		return f.haltAt(l, fmt.Errorf("rebuilding the state without a command of entry %d: %w", c.Index, err))
 	}
+
+	// Resume with the new state.
 	f.machine = m
 	f.applied.Store(l.Index)
 	f.term.Store(l.Term)

@@ -5,8 +5,8 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// Totals has counts of a group's state. The directory fills in only Charts and Events (those it
-// has placed).
+// Totals counts what is in a group's state. The directory, group 0, fills in only Charts and Events (the events that it has
+// assigned to groups).
 type Totals struct {
 	Charts    int    `json:"charts"`
 	Events    int    `json:"events"`
@@ -72,7 +72,7 @@ func (t *Totals) addRooms(m *Seats) {
 	t.Admitted = r.Unused + r.Shop
 }
 
-// RoomTotals has sums over the waiting rooms of a group.
+// RoomTotals holds sums over the waiting rooms of a group.
 type RoomTotals struct {
 	Rooms   int
 	Joined  uint64 // queue tickets given since the rooms opened

@@ -15,15 +15,16 @@ var (
 	ErrClosed    = peer.ErrClosed
 	ErrHalted    = errors.New("usher: the replica has halted")
 	ErrOverload  = peer.ErrOverload
-	// ErrDiverged: replicas of a group that have applied the same entries differ.
+	// ErrDiverged means that replicas of a group differ, although they have applied the same entries.
 	ErrDiverged = errors.New("usher: replicas of a group differ")
-	// ErrSkipRefused: a command is not skipped, because a replica may have applied it or has not halted at it.
+	// ErrSkipRefused means that a command that panicked is not skipped, because a replica may have applied it or has not halted at
+	// it.
 	ErrSkipRefused = errors.New("usher: the command cannot be skipped")
-	// ErrPaused: the group is already paused by another caller.
+	// ErrPaused means that another caller has already paused the group for a backup.
 	ErrPaused = errors.New("usher: the group is already paused")
-	// ErrPauseEnded: the pause ended, or the group's leader lost leadership, before the state was frozen.
+	// ErrPauseEnded means that the pause ended, or the group's leader lost leadership, before the state was frozen.
 	ErrPauseEnded = errors.New("usher: the group's pause has ended")
-	// ErrBadBatch: commands that another node forwarded cannot be read.
+	// ErrBadBatch means that commands that another node forwarded cannot be read.
 	ErrBadBatch = errors.New("the batch of forwarded commands cannot be read")
 )
 

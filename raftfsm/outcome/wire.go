@@ -22,8 +22,11 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// Numbered has the errors that stay the same, for errors.Is, when one node sends them to another. A number is
-// given once and never changes its meaning.
+// This file encodes the errors that one node sends to another. An error travels as its text, its outcome (whether the write was
+// applied), and the number of the well-known error that it wraps, so that errors.Is still works on the other side.
+
+// Numbered lists the errors that stay the same, for errors.Is, when one node sends them to another. A number is given once and
+// never changes its meaning.
 var Numbered = map[uint16]error{
 	1: shard.ErrUnknownEvent, 2: shard.ErrEventExists, 3: shard.ErrUnknownChart, 4: inventory.ErrUnknownSeat,
 	5: inventory.ErrSeatsUnavailable, 6: inventory.ErrDuplicateSeat, 7: inventory.ErrBadRequest, 8: inventory.ErrUnknownHold,
@@ -80,8 +83,7 @@ var Numbered = map[uint16]error{
 	560: network.ErrPlaces, 561: network.ErrKeys, 562: network.ErrParties, 563: network.ErrMail,
 }
 
-// byNumber has the numbers in ascending order, but errors that wrap another error come first: they are more
-// specific.
+// byNumber lists the numbers in ascending order, but errors that wrap another error come first: they are more specific.
 var byNumber = slices.SortedFunc(maps.Keys(Numbered), func(a, b uint16) int {
 	rank := func(no uint16) int {
 		if errors.Unwrap(Numbered[no]) != nil {
@@ -121,10 +123,12 @@ func (e *remoteError) Unwrap() error { return e.sentinel }
 // maxErrorText bounds the text of an error on the wire, in bytes.
 const maxErrorText = 1024
 
+// wireOutcomes maps the outcome's byte on the wire to its value.
 var wireOutcomes = [...]Outcome{"", Applied, NotApplied, Unknown}
 
 // Append writes an error: outcome (1 byte, 0 for none), number (2), length of the text (2), text.
 func Append(buf []byte, err error) []byte {
+	// The outcome gets a byte of its own, so an outermost *Error is left out of the text.
 	outcome := byte(0)
 	var oe *Error
 	if errors.As(err, &oe) {
@@ -157,6 +161,8 @@ func Read(b []byte) (remote error, rest []byte, err error) {
 	if int(outcome) >= len(wireOutcomes) || n > maxErrorText || n > len(b) {
 		return nil, nil, fmt.Errorf("%w: outcome %d, %d bytes of text, %d there", errBadError, outcome, n, len(b))
 	}
+
+	// Rebuild the error. If its text is unchanged, it is the well-known error itself.
 	text := string(b[:n])
 	sentinel := Numbered[no]
 	if sentinel != nil && sentinel.Error() == text {

@@ -74,6 +74,7 @@ func LoadCA(certFile, keyFile string) (*CA, error) {
 	return parseCA(certFile, cert, keyFile, key)
 }
 
+// parseCA parses a CA's certificate and key, and checks that they can sign now. The file names are only for errors.
 func parseCA(certFile string, cert []byte, keyFile string, key []byte) (*CA, error) {
 	chain, err := parseCertificates(certFile, cert)
 	if err != nil {
@@ -87,7 +88,9 @@ func parseCA(certFile string, cert []byte, keyFile string, key []byte) (*CA, err
 	if !ok {
 		return nil, fmt.Errorf("%s: a key that cannot sign", keyFile)
 	}
-	if c := chain[0]; !c.IsCA || c.KeyUsage != 0 && c.KeyUsage&x509.KeyUsageCertSign == 0 {
+	c := chain[0]
+	maySign := c.KeyUsage == 0 || c.KeyUsage&x509.KeyUsageCertSign != 0
+	if !c.IsCA || !maySign {
 		return nil, fmt.Errorf("%s: the certificate of %q is not one of a CA", certFile, c.Subject)
 	}
 	if err := checkDates(chain[0], time.Now()); err != nil {
@@ -102,6 +105,7 @@ func (ca *CA) Cert() []byte { return ca.text }
 // NotAfter returns when the CA's certificate expires.
 func (ca *CA) NotAfter() time.Time { return ca.cert.NotAfter }
 
+// newTemplate returns a certificate template with a random serial number, valid for life from now.
 func newTemplate(name string, life time.Duration) (*x509.Certificate, error) {
 	if life <= 0 {
 		return nil, fmt.Errorf("a certificate that lasts for %v", life)

@@ -11,8 +11,11 @@ import (
 	"time"
 )
 
-// Files has the paths of a node's PEM files: its certificate, followed by intermediate ones if there are any; its
-// private key, not encrypted; and the CA's certificate, or several while one CA is being rotated.
+// This file reads a node's TLS files, and tells cheaply whether they have changed, so that a renewed certificate is picked up
+// without a restart.
+
+// Files holds the paths of a node's PEM files: its certificate, followed by intermediate ones if there are any; its private key,
+// not encrypted; and the CA's certificate, or several while one CA is being rotated.
 type Files struct{ Cert, Key, CA string }
 
 func (f Files) paths() [3]string { return [3]string{f.Cert, f.Key, f.CA} }
@@ -70,7 +73,7 @@ func readFile(path string) ([]byte, error) {
 	return b, nil
 }
 
-// fileStats has the metadata of the three files, and when it was read.
+// fileStats holds the metadata of the three files, and when it was read.
 type fileStats struct {
 	at    time.Time
 	infos [3]os.FileInfo // nil if the file could not be examined
@@ -96,8 +99,12 @@ const minFileAge = 2 * time.Second
 func (l fileStats) sameAs(later fileStats) bool {
 	for i, was := range l.infos {
 		current := later.infos[i]
-		if was == nil || current == nil || !os.SameFile(was, current) || was.Size() != current.Size() ||
-			!was.ModTime().Equal(current.ModTime()) || l.at.Sub(was.ModTime()) < minFileAge {
+		if was == nil || current == nil {
+			return false
+		}
+		looksUnchanged := os.SameFile(was, current) && was.Size() == current.Size() && was.ModTime().Equal(current.ModTime())
+		canBeTrusted := l.at.Sub(was.ModTime()) >= minFileAge
+		if !looksUnchanged || !canBeTrusted {
 			return false
 		}
 	}

@@ -27,6 +27,7 @@ func (s *Security) Client(ctx context.Context, c net.Conn, nodeID string) (*tls.
 	return shake(ctx, c, tls.Client(c, s.current().clientConfig(nodeID)))
 }
 
+// shake runs the handshake of c. If that fails, it closes raw, the connection beneath c.
 func shake(ctx context.Context, raw net.Conn, c *tls.Conn) (*tls.Conn, error) {
 	err := c.HandshakeContext(ctx)
 	if err == nil {

@@ -12,14 +12,14 @@ import (
 	"time"
 )
 
-// Request has what a node's certificate contains.
+// Request says what a node's certificate will contain.
 type Request struct {
 	NodeID string        // it becomes the common name, a DNS name and usher:node:<id>
 	Hosts  []string      // further DNS names and IP addresses, for other software that check them
 	Life   time.Duration // from now, but no longer than the CA's certificate
 }
 
-// nodeID matches ids that can be a file's name, a DNS name and a part of a URI without being escaped.
+// nodeID matches ids that can be used in a file's name, a DNS name and a URI without being escaped.
 var (
 	nodeID   = regexp.MustCompile(`^[A-Za-z0-9]([A-Za-z0-9._-]{0,62}[A-Za-z0-9])?$`)
 	hostName = regexp.MustCompile(`^[A-Za-z0-9_]([A-Za-z0-9._-]{0,252})$`)

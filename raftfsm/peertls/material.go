@@ -23,11 +23,16 @@ type material struct {
 
 // newMaterial parses and checks c as of now; errors name the file.
 func newMaterial(f Files, c contents, now time.Time) (*material, error) {
-	chain, err := parseCertificates(f.Cert, c[0]) // c has the certificate, the key and the CA, in this order
+	certPEM := c[0]
+	keyPEM := c[1]
+	caPEM := c[2]
+
+	// Parse the node's certificate, and the CAs that it trusts.
+	chain, err := parseCertificates(f.Cert, certPEM)
 	if err != nil {
 		return nil, err
 	}
-	authorities, err := parseCertificates(f.CA, c[2])
+	authorities, err := parseCertificates(f.CA, caPEM)
 	if err != nil {
 		return nil, err
 	}
@@ -38,7 +43,9 @@ func newMaterial(f Files, c contents, now time.Time) (*material, error) {
 		}
 		m.roots.AddCert(ca)
 	}
-	m.own, err = tls.X509KeyPair(c[0], c[1])
+
+	// The key must fit the certificate, and the certificate must lead to a CA.
+	m.own, err = tls.X509KeyPair(certPEM, keyPEM)
 	if err != nil { // the certificate is known to be good, so the key is at fault
 		return nil, fmt.Errorf("%s: %w %s: %w", f.Key, ErrKey, f.Cert, err)
 	}
@@ -46,7 +53,8 @@ func newMaterial(f Files, c contents, now time.Time) (*material, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w (CA: %s)", f.Cert, err, f.CA)
 	}
-	m.notAfter, m.caEnd = endOf(verified, 0), endOf(verified, 1)
+	m.notAfter = endOf(verified, 0)
+	m.caEnd = endOf(verified, 1)
 	m.server = m.serverConfig()
 	return m, nil
 }

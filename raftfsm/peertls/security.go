@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// Security does TLS on the connections between nodes. Its methods are safe for concurrent use. It has no goroutine of
-// its own and needs no Close.
+// Security does TLS on the connections between nodes. It reloads the node's certificate, key and CA when their files change, which
+// it checks during handshakes. Its methods are safe for concurrent use. It has no goroutine of its own and needs no Close.
 type Security struct {
 	files Files
 	log   *slog.Logger

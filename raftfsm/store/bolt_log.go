@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
+// This file is one of the two stores for a Raft log: a bbolt file, log.db, through the library raft-boltdb. The wrapper adds
+// checks for corruption, and a lock, so that Purge (purge.go) can replace the file by a copy without the bytes of deleted entries.
+
 // logSchema describes log.db. SealedLog verifies its values.
 var logSchema = boltSchema{"conf": noKeys, "logs": func(key, _ []byte) error {
 	if len(key) != 8 || isZero(key) {
@@ -25,8 +28,8 @@ type boltLog struct {
 	mu   sync.RWMutex // write-locked while db is replaced
 	db   *raftboltdb.BoltStore
 
-	changing sync.Mutex
-	failed   firstError
+	changing sync.Mutex // held during a write transaction
+	failed   firstError // the first failed write, after which all writes fail
 }
 
 func (s *Stores) openBoltLog(path string, readOnly bool) error {

@@ -33,7 +33,7 @@ const (
 
 var littleEndian = binary.LittleEndian
 
-// boltSchema has the buckets of a file, each with the function that verifies its keys and values.
+// boltSchema maps each bucket of a file to the function that verifies its keys and values.
 type boltSchema map[string]func(key, value []byte) error
 
 // noKeys verifies a bucket that is not used.
@@ -66,7 +66,7 @@ func verifyBolt(path string, schema boltSchema) error {
 	})
 }
 
-// verifyBoltMeta is verifyBolt for the meta pages only.
+// verifyBoltMeta returns disk.ErrDamaged if one of the two meta pages of a bbolt file is corrupt.
 func verifyBoltMeta(path string) error { return readBolt(path, func(*boltFile) error { return nil }) }
 
 // onlyCorruption filters the result of verifying a database that is in use. Verifying opens the file again, and a process that is
@@ -78,6 +78,7 @@ func onlyCorruption(err error) error {
 	return nil
 }
 
+// readBolt opens a bbolt file, reads its meta pages and calls verify. Any error after opening wraps disk.ErrDamaged.
 func readBolt(path string, verify func(*boltFile) error) error {
 	file, err := os.Open(path)
 	if err != nil {
@@ -85,7 +86,8 @@ func readBolt(path string, verify func(*boltFile) error) error {
 	}
 	defer file.Close()
 	f := &boltFile{ReaderAt: file}
-	if err = f.readMeta(); err == nil {
+	err = f.readMeta()
+	if err == nil {
 		err = verify(f)
 	}
 	if err != nil {
@@ -125,7 +127,7 @@ func (f *boltFile) claim(id uint64) error {
 	return nil
 }
 
-// splitPage needs at least boltPageHeader bytes.
+// splitPage returns a page's header and the bytes after it. page must have at least boltPageHeader bytes.
 func splitPage(page []byte) (h boltHeader, body []byte) {
 	h = boltHeader{littleEndian.Uint64(page), littleEndian.Uint16(page[8:]), littleEndian.Uint16(page[10:]), littleEndian.Uint32(page[12:])}
 	return h, page[boltPageHeader:]
@@ -153,6 +155,7 @@ func (f *boltFile) readPage(id uint64) ([]byte, error) {
 	return page, err
 }
 
+// verifyFreelist claims every page that is listed as free.
 func (f *boltFile) verifyFreelist() error {
 	page, err := f.readPage(f.meta.Freelist)
 	if err != nil {
@@ -175,6 +178,7 @@ func (f *boltFile) verifyFreelist() error {
 	return nil
 }
 
+// verifyBuckets walks the root tree, whose values are buckets, and the tree of each bucket. A small bucket is stored inline.
 func (f *boltFile) verifyBuckets(schema boltSchema) error {
 	buckets := boltTree{file: f, flags: boltIsBucket, verify: func(name, value []byte) error {
 		tree := boltTree{file: f, verify: schema[string(name)]}
@@ -212,20 +216,26 @@ func (t *boltTree) walk(id uint64) error {
 func (t *boltTree) walkPage(page []byte) error {
 	h, body := splitPage(page)
 	next := uint64(h.Count) * boltElement // where the next key must begin
-	if h.Kind != boltLeaf && h.Kind != boltBranch || next > uint64(len(body)) || h.Count == 0 && !isZero(body) {
+	hasKnownKind := h.Kind == boltLeaf || h.Kind == boltBranch
+	if !hasKnownKind || next > uint64(len(body)) || (h.Count == 0 && !isZero(body)) {
 		return fmt.Errorf("the header of page %d is not valid", h.ID)
 	}
 	for i := range uint64(h.Count) {
+		// The element must point at the next free byte, and its key must keep the order.
 		e := decodeBoltEntry(h.Kind, body[i*boltElement:])
 		keyEnd := next + uint64(e.keyLen)
 		valueEnd := keyEnd + uint64(e.valueLen)
-		if i*boltElement+uint64(e.offset) != next || valueEnd > uint64(len(body)) || h.Kind == boltLeaf && e.flags != t.flags {
+		pointsAtNext := i*boltElement+uint64(e.offset) == next
+		hasWrongFlags := h.Kind == boltLeaf && e.flags != t.flags
+		if !pointsAtNext || valueEnd > uint64(len(body)) || hasWrongFlags {
 			return fmt.Errorf("element %d of page %d is not valid", i, h.ID)
 		}
 		key := body[next:keyEnd]
 		if bytes.Compare(key, t.leafKey) <= 0 || bytes.Compare(key, t.branchKey) < 0 {
 			return fmt.Errorf("key %d of page %d is out of order", i, h.ID)
 		}
+
+		// Verify a leaf's value, or descend into a branch's child.
 		var err error
 		if h.Kind == boltLeaf {
 			t.leafKey = key

@@ -33,6 +33,7 @@ func (g GapLog) StoreLogs(logs []*raft.Log) error {
 	return g.LogStore.StoreLogs(logs)
 }
 
+// deleteBeforeGap deletes the whole log if the entry next does not continue it, and a snapshot covers what lies between.
 func (g GapLog) deleteBeforeGap(next uint64) error {
 	last, err := g.LastIndex()
 	if err != nil || last == 0 || next <= last+1 {

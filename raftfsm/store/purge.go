@@ -88,6 +88,8 @@ func (l *boltLog) Purge(uint64) error {
 	if err := errors.Join(l.failed.get(), verifyBolt(l.path, logSchema)); err != nil { // a copy would hide that entries are missing
 		return err
 	}
+
+	// Copy the entries to a new file.
 	path := l.path + ".new"
 	if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) { // a crash may have left it
 		return err
@@ -99,6 +101,8 @@ func (l *boltLog) Purge(uint64) error {
 	if err := copyLog(next, l.db); err != nil {
 		return errors.Join(err, next.Close(), disk.Remove(path))
 	}
+
+	// Replace the old file with the copy.
 	if os.Rename(path, l.path) != nil {
 		return l.replaceClosed(next, path)
 	}
@@ -136,6 +140,7 @@ func (l *boltLog) replaceClosed(next *raftboltdb.BoltStore, path string) error {
 // copyBytes is how much data copyLog writes in one transaction, unless an entry is larger.
 const copyBytes = 16 << 20
 
+// copyLog copies all entries of a log, in batches of about copyBytes.
 func copyLog(to, from raft.LogStore) error {
 	first, firstErr := from.FirstIndex()
 	last, lastErr := from.LastIndex()

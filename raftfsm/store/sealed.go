@@ -25,9 +25,9 @@ const (
 
 var errSealMissing = errors.New("entry has no seal")
 
-// SealedLog checks every entry that is written to the store or read from it. Neither raft-boltdb nor raft-wal detects a
-// flipped bit. Raft calls it from its main goroutine, and GetLog also from the replication goroutines, at the same
-// time.
+// SealedLog checks every entry that is written to the store or read from it. Neither raft-boltdb nor raft-wal detects a flipped
+// bit. A corrupt entry raises the fence, which cuts the replica off from its group. Raft calls SealedLog from its main goroutine,
+// and GetLog also from the replication goroutines, at the same time.
 type SealedLog struct {
 	inner raft.LogStore
 	check func(data []byte) error
@@ -80,7 +80,7 @@ func (v *SealedLog) GetLog(index uint64, log *raft.Log) error {
 	return nil
 }
 
-// Read is GetLog without the fence: every fault is an error that names the index.
+// Read reads the entry at index and checks it, but never calls fence: every fault is an error that names the index.
 func (v *SealedLog) Read(index uint64, log *raft.Log) error {
 	if err := catchDecoder(func() error { return v.inner.GetLog(index, log) }); err != nil {
 		if errors.Is(err, raft.ErrLogNotFound) {
@@ -174,6 +174,7 @@ func (v *SealedLog) VerifyAll(ctx context.Context) error {
 	return nil
 }
 
+// verify checks an entry's seal if it has one, and the data of a command.
 func (v *SealedLog) verify(l *raft.Log) error {
 	if len(l.Extensions) > 0 {
 		if err := CheckSeal(l); err != nil {

@@ -101,7 +101,8 @@ func (s *Snapshot) checkFields() error {
 
 // isInvalidMember relies on a member's address being its id: see raftnet.Address.
 func isInvalidMember(m raft.Server) bool {
-	return m.ID == "" || string(m.Address) != string(m.ID) || m.Suffrage != raft.Voter && m.Suffrage != raft.Nonvoter
+	hasKnownSuffrage := m.Suffrage == raft.Voter || m.Suffrage == raft.Nonvoter
+	return m.ID == "" || string(m.Address) != string(m.ID) || !hasKnownSuffrage
 }
 
 // encodeVoters returns what raft stores in SnapshotMeta.Peers. Raft offers that encoding only through its snapshot stores.

@@ -87,6 +87,7 @@ func (s *snapshotSink) Close() error {
 	return err
 }
 
+// commit syncs the state, writes meta.json, and gives the directory its final name.
 func (s *snapshotSink) commit() error {
 	if err := errors.Join(s.buffer.Flush(), s.file.Sync(), s.file.Close()); err != nil {
 		return err

@@ -39,6 +39,8 @@ func OpenSnapshots(groupDir string, logger hclog.Logger, onResult func(error)) (
 	if err != nil {
 		return nil, err
 	}
+
+	// The newest snapshot must be intact. A fault in an older one is only logged.
 	for i, dir := range dirs {
 		switch err := adoptSnapshot(dir, i == 0); {
 		case err == nil && i == 0:
@@ -107,7 +109,9 @@ func (s *SnapshotStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, erro
 	if err != nil {
 		return nil, nil, err
 	}
-	if verified := s.verified.Swap(nil); verified == nil || *verified != snapshot.dir { // a start reads it only once for that
+
+	// Verify the state, unless OpenSnapshots has just done so.
+	if verified := s.verified.Swap(nil); verified == nil || *verified != snapshot.dir {
 		if err := snapshot.VerifyState(); err != nil {
 			return nil, nil, errors.Join(err, f.Close())
 		}

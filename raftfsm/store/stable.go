@@ -12,6 +12,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
+// This file protects the stable store, a small bbolt file in which Raft keeps its current term and its vote. A node that forgets
+// either could vote twice in one term. Three wrappers guard it: stableFile verifies the file's structure, sealedStable adds a
+// checksum to each value, and fencedStable handles a failed write.
+
 var crcTable = crc32.MakeTable(crc32.Castagnoli)
 
 // ErrNotFound is the stable store's error for a missing key. Raft compares its text, so the text must not
@@ -66,6 +70,7 @@ func (s sealedStable) Get(key []byte) ([]byte, error) {
 	return unsealStable(key, raw)
 }
 
+// unsealStable verifies a stored value, and returns it without its checksum.
 func unsealStable(key, raw []byte) ([]byte, error) {
 	if len(raw) < 4 {
 		return nil, fmt.Errorf("%w: stable value %q is %d bytes", disk.ErrDamaged, key, len(raw))
@@ -122,6 +127,7 @@ func (s *fencedStable) SetUint64(key []byte, val uint64) error {
 	return s.guard(key, func() error { return s.StableStore.SetUint64(key, val) })
 }
 
+// guard runs write unless an earlier one has failed, and calls fence at the first failure. It always returns nil.
 func (s *fencedStable) guard(key []byte, write func() error) error {
 	if s.broken.Load() {
 		return nil

@@ -39,8 +39,8 @@ const (
 	stableFileName = "stable.db"
 )
 
-// Stores has a group's log (wal/ or log.db) and its stable store (stable.db). What a call has written is
-// durable when it returns; NoSync is never set.
+// Stores holds a group's log (wal/ or log.db) and its stable store (stable.db), in which Raft keeps its term and vote. What a call
+// has written is durable when it returns; NoSync is never set.
 type Stores struct {
 	Log    raft.LogStore // also a Purger, unless it is in memory
 	Stable raft.StableStore
@@ -78,6 +78,8 @@ func Open(dir string, kind Kind, segmentBytes int, readOnly bool, opts ...Option
 	if segmentBytes < minSegmentBytes || segmentBytes > maxSegmentBytes {
 		return nil, fmt.Errorf("the Raft log's segment size cannot be %d bytes: want %d to %d", segmentBytes, minSegmentBytes, maxSegmentBytes)
 	}
+
+	// Check that the files that exist belong together.
 	kind = cmp.Or(kind, WAL)
 	hasLog, err := checkKind(dir, kind)
 	if err != nil {
@@ -92,6 +94,8 @@ func Open(dir string, kind Kind, segmentBytes int, readOnly bool, opts ...Option
 	case readOnly && !hasLog:
 		return nil, fmt.Errorf("%s has no Raft log", dir)
 	}
+
+	// Make sure that what is read next is really on the disk, and not only in the page cache.
 	if !readOnly {
 		if err := disk.MakeDir(dir); err != nil {
 			return nil, err
@@ -103,6 +107,7 @@ func Open(dir string, kind Kind, segmentBytes int, readOnly bool, opts ...Option
 	if err := disk.DropCache(dir); err != nil {
 		return nil, err
 	}
+
 	s := &Stores{}
 	if err := s.open(dir, kind, segmentBytes, readOnly, hasStable, cfg.logger); err != nil {
 		return nil, errors.Join(err, s.Close())
@@ -124,6 +129,8 @@ func (s *Stores) open(dir string, kind Kind, segmentBytes int, readOnly, hasStab
 	if err != nil {
 		return fmt.Errorf("the Raft log cannot be opened: %w", err)
 	}
+
+	// A log with entries must have its stable store.
 	last, err := s.Log.LastIndex()
 	if err != nil {
 		return err

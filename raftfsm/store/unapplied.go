@@ -67,7 +67,8 @@ func OpenUnapplied(dir string, last, term uint64) (*Unapplied, error) {
 func (r *Unapplied) Panicked(index, term uint64) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.covers(index) || index < r.firstNew && term <= r.termAtEnd { // already recorded, or it may predate the start
+	mayPredateStart := index < r.firstNew && term <= r.termAtEnd
+	if r.covers(index) || mayPredateStart {
 		return nil
 	}
 	r.file.From = index
@@ -87,7 +88,8 @@ func (r *Unapplied) Witness(node string, index uint64) error {
 	return r.write()
 }
 
-// Applied must be called for each entry before its effects are seen. After an error they must not be.
+// Applied removes the record if it covers the entry at index. It must be called for each entry before its effects are seen. After
+// an error they must not be seen.
 func (r *Unapplied) Applied(index uint64) error {
 	if !r.covers(index) {
 		return nil
@@ -124,6 +126,7 @@ func (r *Unapplied) Doubt(index uint64) string {
 // From returns the first entry that this replica has never applied because of a panic, or 0 if it has no such record.
 func (r *Unapplied) From() uint64 { return r.from.Load() }
 
+// covers reports whether the record says that the entry at index was never applied.
 func (r *Unapplied) covers(index uint64) bool {
 	from := r.from.Load()
 	return from != 0 && from <= index

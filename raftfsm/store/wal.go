@@ -21,6 +21,11 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
+// This file opens the default store for a Raft log, the library raft-wal. It keeps entries in a series of files, the segments, and
+// a list of these segments in a small bbolt file. Entries are appended to the last segment, the tail. In a rotation, the library
+// seals a full tail and begins a new one. The types here replace the library's store of that list, so that the files are verified,
+// and repaired after a crash, before the library uses them.
+
 const walMetaName = metadb.FileName
 
 var errNoStable = errors.New("raft-wal's stable store is not used")
@@ -92,6 +97,7 @@ func (m *walMeta) Load(dir string) (types.PersistentState, error) {
 	return m.finishRotation(dir, state)
 }
 
+// read returns the stored list of segments, and whether it was stored with a checksum.
 func (m *walMeta) read() (state types.PersistentState, hasChecksum bool, err error) {
 	err = m.db.View(func(tx *bbolt.Tx) (err error) {
 		b := tx.Bucket([]byte(metadb.MetaBucket))
@@ -106,6 +112,7 @@ func (m *walMeta) read() (state types.PersistentState, hasChecksum bool, err err
 	return state, hasChecksum, err
 }
 
+// verifySegments checks the list against the files, and then the content of each file.
 func (m *walMeta) verifySegments(dir string, state types.PersistentState) error {
 	files, err := segment.NewFiler(dir, m.files).List()
 	if err != nil {
@@ -166,6 +173,8 @@ func (m *walMeta) finishRotation(dir string, state types.PersistentState) (types
 	if n == 0 || !state.Segments[n-1].SealTime.IsZero() {
 		return state, nil
 	}
+
+	// Ask the tail's file whether it is sealed.
 	tail := &state.Segments[n-1]
 	w, err := segment.NewFiler(dir, m.files).RecoverTail(*tail)
 	if errors.Is(err, os.ErrNotExist) {
@@ -179,6 +188,8 @@ func (m *walMeta) finishRotation(dir string, state types.PersistentState) (types
 	if err := errors.Join(err, w.Close()); err != nil || !sealed {
 		return state, err
 	}
+
+	// Record the seal in the list, and add a new tail.
 	tail.SealTime = time.Now()
 	tail.MaxIndex = last
 	tail.IndexStart = indexStart

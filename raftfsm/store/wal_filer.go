@@ -9,8 +9,8 @@ import (
 	"github.com/hashicorp/raft-wal/types"
 )
 
-// walFiler creates and deletes raft-wal's segments. It remembers why one could not be created, lets Boundary end one early, and lets
-// walLog.DeleteRange choose when they are deleted.
+// walFiler creates and deletes the segments of raft-wal, the files that hold a Raft log. It remembers why a segment could not be
+// created, lets Boundary end a segment early, and lets walLog.DeleteRange choose when segments are deleted.
 type walFiler struct {
 	*segment.Filer
 	logger    hclog.Logger
@@ -46,6 +46,7 @@ func (f *walFiler) Delete(baseIndex, id uint64) error {
 	return f.Filer.Delete(baseIndex, id)
 }
 
+// postponeDeletes makes Delete only note its segments, until deletePostponed.
 func (f *walFiler) postponeDeletes() {
 	f.mu.Lock()
 	defer f.mu.Unlock()

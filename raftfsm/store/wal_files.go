@@ -14,6 +14,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
+// This file adapts the file system through which the library raft-wal reaches its segments, the files that hold a Raft log.
+// segmentFS makes syncing work on Windows, trackingFS closes files after a failed open, and readOnlyFS lets a check open a log
+// without changing it.
+
 // segmentFS is raft-wal's file system, but syncs directories with disk.SyncDir. The library syncs them through a read-only
 // handle, which Windows refuses: there, the first append to each segment would fail.
 type segmentFS struct{ *fs.FS }

@@ -12,6 +12,9 @@ import (
 	wal "github.com/hashicorp/raft-wal"
 )
 
+// This file judges the end of a raft-wal log after a crash. The log's last file, or segment, is a series of appends, each of which
+// ends in a commit frame with a CRC of its bytes (wal_verify.go).
+//
 // An append that fails its checksum is either torn or corrupt. A torn one was cut short by a power loss, a full disk or a failed
 // fsync. It was never acknowledged, and must be dropped. A corrupt one may have been acknowledged, and must not be dropped.
 
@@ -56,13 +59,15 @@ func hasFlippedBit(data []byte, start int) bool {
 
 // locateFlip returns the one bit that must change for data to end in a commit frame with its checksum, if there is such a bit.
 func locateFlip(data []byte) (bit int, found bool) {
+	// The flipped bit may be in the commit frame itself.
 	commit := len(data) - walFrameHeader
 	wanted := uint64(crc32.Checksum(data[:commit], crcTable))<<32 | walFrameCommit
 	difference := wanted ^ littleEndian.Uint64(data[commit:])
 	if bits.OnesCount64(difference) == 1 {
 		return 8*commit + bits.TrailingZeros64(difference), true
 	}
-	// A CRC is linear, so a bit's effect on it depends only on the bit's distance from the end.
+	// Otherwise try each bit of the data, from the last. A CRC is linear, so a bit's effect on it depends only on the bit's
+	// distance from the end.
 	effect := uint32(1)
 	for bit := 8*commit - 1; bit >= 0; bit-- {
 		effect = effect>>1 ^ (effect&1)*crc32.Castagnoli
@@ -73,6 +78,7 @@ func locateFlip(data []byte) (bit int, found bool) {
 	return 0, false
 }
 
+// failsSeal reports whether an encoded entry cannot be decoded, or does not match its own checksum, the seal.
 func failsSeal(encoded []byte) bool {
 	var l raft.Log
 	err := catchDecoder(func() error { return new(wal.BinaryCodec).Decode(encoded, &l) })

@@ -14,8 +14,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
-// This file verifies raft-wal's files before the library opens them. The library itself verifies only the last append, takes a
-// corrupt frame for the end of the log, and deletes the segments that its list lacks.
+// This file verifies the files of raft-wal, the store of a Raft log, before that library opens them. The library itself verifies
+// only the last append, takes a corrupt frame for the end of the log, and deletes the segments that its list lacks. A segment is
+// one file of the log. The last one is the tail; the others are sealed, and end with an index.
 
 // The frames of a raft-wal segment (its package segment, format 0): a type, three zero bytes, and a number of
 // four bytes. For an entry or index that is the length of the data that follows, padded to 8 bytes. For a
@@ -37,11 +38,14 @@ func checkSegmentList(state types.PersistentState, files map[uint64]uint64) erro
 	for i, s := range state.Segments {
 		isTail := i == len(state.Segments)-1
 		first, exists := files[s.ID]
+		isMissing := exists && first != s.BaseIndex || !exists && !isTail // a crash may have kept the tail from being created
+		hasWrongSeal := isTail != s.SealTime.IsZero()
+		hasWrongID := isTail && s.ID+1 != state.NextSegmentID
+		hasWrongStart := s.MinIndex < s.BaseIndex || i > 0 && s.MinIndex != state.Segments[i-1].MaxIndex+1
 		switch {
-		case exists && first != s.BaseIndex, !exists && !isTail: // a crash may have kept the tail from being created
+		case isMissing:
 			return fmt.Errorf("it lists %s, which is missing", segment.FileName(s))
-		case isTail != s.SealTime.IsZero(), isTail && s.ID+1 != state.NextSegmentID,
-			s.MinIndex < s.BaseIndex, i > 0 && s.MinIndex != state.Segments[i-1].MaxIndex+1:
+		case hasWrongSeal || hasWrongID || hasWrongStart:
 			return fmt.Errorf("%s is out of sequence", segment.FileName(s))
 		}
 	}
@@ -59,6 +63,8 @@ func verifySegment(dir string, info types.SegmentInfo, readOnly bool) error {
 	if err != nil {
 		return err
 	}
+
+	// The tail must be intact to its end, and a sealed segment up to its index. Only the tail may end in a torn append.
 	end, entries := intactAppends(data)
 	switch {
 	case isTail && end == len(data), !isTail && uint64(end) > info.IndexStart:
@@ -78,6 +84,8 @@ func readSegment(path string) ([]byte, error) {
 		return nil, err
 	}
 	defer f.Close()
+
+	// Read in chunks, and keep zeros only if data follows them.
 	var data []byte
 	chunk := make([]byte, 16<<10)
 	for at := 0; err == nil; at += len(chunk) {
@@ -124,7 +132,7 @@ func readAppend(data []byte, start int) (entries [][]byte, end int, ok bool) {
 		case kind == walFrameEntry:
 			entries = append(entries, data[body:][:value])
 		}
-		at = body + (int(value)+7)&^7
+		at = body + (int(value)+7)&^7 // the data is padded to 8 bytes
 	}
 	return nil, 0, false
 }

@@ -128,7 +128,7 @@ func (w *WatchedLog) begin(what string) (end func()) {
 	}
 }
 
-// oldestOther returns the longest-running write that was passed to begin; began is 0 if there is none.
+// oldestOther returns the longest-running write that begin has registered; began is 0 if there is none.
 func (w *WatchedLog) oldestOther() (what string, began int64) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -166,6 +166,7 @@ func (w *WatchedLog) Close() error {
 	return nil
 }
 
+// fail records and reports the first error of a write, and returns that first error.
 func (w *WatchedLog) fail(err error) error {
 	err = fmt.Errorf("a write to the Raft log failed, and the log accepts no more entries until the node restarts: %w", err)
 	if !w.failed.CompareAndSwap(nil, &err) {
@@ -177,6 +178,7 @@ func (w *WatchedLog) fail(err error) error {
 	return err
 }
 
+// watch is the goroutine that checks the writes in flight, ten times within each limit.
 func (w *WatchedLog) watch() {
 	defer close(w.done)
 	tick := time.NewTicker(max(w.limit/10, time.Millisecond))

@@ -1,7 +1,7 @@
 // Package telemetry writes a node's log lines and spans. [Throttle] keeps a recurring fault from flooding the log, and a
 // [Tracer] starts OpenTelemetry spans.
 //
-// [RaftLogger] passes the messages of hashicorp's libraries to the embedder's slog.Logger. Their level Info becomes Debug,
+// [RaftLogger] forwards the messages of hashicorp's libraries to the embedder's slog.Logger. Their level Info becomes Debug,
 // and so do the messages that raft repeats during an election or while a node is down.
 package telemetry
 
@@ -82,6 +82,7 @@ var routine = []string{
 // transientErrors lists transient errors that need no action: the next attempt succeeds, or the node is stopping.
 var transientErrors = []string{raft.ErrRaftShutdown.Error(), raft.ErrTransportShutdown.Error(), "cannot take snapshot now", raft.ErrNothingNewToSnapshot.Error()}
 
+// isRoutine reports whether a message of raft needs no attention. args are its key-value pairs.
 func isRoutine(msg string, args []any) bool {
 	if slices.ContainsFunc(routine, func(r string) bool { return strings.HasPrefix(msg, r) }) {
 		return true

@@ -20,11 +20,11 @@ const (
 	maxFaults      = 1024             // how many are remembered; with more, all are forgotten and logged again
 )
 
-// varyingAttrs has the attributes that may differ between two lines about the same fault.
+// varyingAttrs lists the attributes that may differ between two lines about the same fault.
 var varyingAttrs = []string{"err", "error", "remote", "for", "after", "retry_in"}
 
-// unthrottledAttrs has the attributes that mark the lines about single requests. Each of these differs from all others, so they would only
-// displace the faults that are remembered. Their writer limits their rate.
+// unthrottledAttrs lists the attributes that mark lines about single requests. Each such line differs from all others, so these
+// lines would only displace the faults that are remembered. Their writer limits their rate.
 var unthrottledAttrs = []string{"request_id", "left_out"}
 
 // Throttle returns a logger over l that logs repeated warnings and errors at level Debug. At its own level, a repeated line
@@ -88,6 +88,7 @@ func (h *throttleHandler) WithGroup(name string) slog.Handler {
 	return &throttleHandler{h.Handler.WithGroup(name), h.faults, h.with + name + "{"}
 }
 
+// key identifies the fault that a record is about: by its level, its message, and the attributes that do not vary.
 func (h *throttleHandler) key(r *slog.Record) string {
 	var key strings.Builder
 	key.WriteString(r.Level.String())
@@ -111,7 +112,7 @@ func appendAttr(key *strings.Builder, a slog.Attr) {
 	key.WriteByte(0)
 }
 
-// faults has the faults that were logged recently.
+// faults remembers the faults that were logged recently.
 type faults struct {
 	now func() time.Time
 

@@ -13,7 +13,7 @@ type Clock struct {
 	Now   time.Time     // of the wall clock
 	Mono  time.Duration // of the monotonic clock
 	ID    string        // of this boot
-	Since time.Duration // that boot
+	Since time.Duration // the time since that boot
 	Asked int           // how often the boot clock was read
 	Told  time.Duration // what the boot clock said last
 }
@@ -60,17 +60,23 @@ func (c *Clock) Jump(d time.Duration) {
 func (c *Clock) Standstill(rng *rand.Rand, d time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	effects := 1 + rng.IntN(15) // a non-empty set of the four bits below
-	if effects&1 != 0 {
+	const (
+		monotonicCounts = 1 << iota
+		wallCounts
+		bootCounts
+		bootGoesBack
+	)
+	effects := 1 + rng.IntN(15) // a non-empty set of the four bits
+	if effects&monotonicCounts != 0 {
 		c.Mono += d
 	}
-	if effects&2 != 0 {
+	if effects&wallCounts != 0 {
 		c.Now = c.Now.Add(d)
 	}
-	if effects&4 != 0 {
+	if effects&bootCounts != 0 {
 		c.Since += d
 	}
-	if effects&8 != 0 {
+	if effects&bootGoesBack != 0 {
 		c.Since = c.Told - 1 - time.Duration(rng.Int64N(int64(time.Hour)))
 	}
 }

@@ -20,8 +20,8 @@ func ReservePort(t testing.TB) string {
 	return addr
 }
 
-// reserveLow is reserve for systems that let no two sockets have one port. It picks an even port below every system's ephemeral
-// range, and listens on the next port as a token, which keeps other tests from picking the same.
+// reserveLow reserves a port on systems that let no two sockets have the same one. It picks an even port below every system's
+// ephemeral range, and listens on the next port as a token, which keeps other tests from picking the same.
 func reserveLow() (addr string, free func(), err error) {
 	const first, end = 20000, 32768
 	for range 100 {

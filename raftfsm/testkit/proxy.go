@@ -71,6 +71,7 @@ func (p *Proxy) Stall(prefix []byte) (resume func()) {
 // Addr returns the address at which the proxy accepts connections.
 func (p *Proxy) Addr() string { return p.ln.Addr().String() }
 
+// carry connects an accepted connection to the target, and copies the responses back until either side ends.
 func (p *Proxy) carry(in net.Conn) {
 	defer in.Close()
 	to := p.to.Load().(string)
@@ -104,7 +105,7 @@ func (p *Proxy) carry(in net.Conn) {
 	}
 }
 
-// carryRequests returns when either connection has ended.
+// carryRequests copies the requests to the target, and waits while a Stall applies. It returns when either connection has ended.
 func (p *Proxy) carryRequests(out, in net.Conn) {
 	var first []byte
 	buf := make([]byte, 32<<10)

@@ -49,7 +49,7 @@ func (r *Reader) Fail(format string, args ...any) {
 	}
 }
 
-// Take reads n bytes. They are a part of Buf.
+// Take reads n bytes. The result points into Buf.
 func (r *Reader) Take(n int) []byte {
 	if r.Err != nil || n > len(r.Buf) {
 		r.Fail("it is truncated")
@@ -76,7 +76,7 @@ func (r *Reader) U32() uint32 {
 	return 0
 }
 
-// Bytes reads a length of 4 bytes, and that many bytes. They are a part of Buf.
+// Bytes reads a length of 4 bytes, and that many bytes. The result points into Buf.
 func (r *Reader) Bytes() []byte { return r.Take(int(r.U32())) }
 
 // Hash reads 16 bytes.

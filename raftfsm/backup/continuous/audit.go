@@ -11,8 +11,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/clock"
 )
 
-// This file reads the backup back in rounds, to find corrupt or missing objects before a restore needs them. doc.go defines
-// checkpoint, segment and run.
+// This file reads the backup back in rounds, to find corrupt or missing objects before a restore needs them. A checkpoint is a
+// snapshot of every group, a segment is an uploaded piece of the log, and a run is a sequence of segments without a gap. A restore
+// needs a checkpoint and the segments after it. If the newest of these are bad, the audit asks for a new checkpoint. If older ones
+// are bad, it records a gap.
 
 // Object stores charge for each call, so the work of a round is limited.
 const (
@@ -21,9 +23,10 @@ const (
 	manyNames     = 10_000
 	// delayPerName is added to the interval between rounds for each listed object: a second for each S3 page of 1,000.
 	delayPerName = time.Millisecond
-	// auditAttempts is how often a round tries a call.
+	// auditAttempts is how many times a round tries a call.
 	auditAttempts = 4
-	// forkSegments is how many segments are listed beyond a checkpoint. If two nodes wrote at once, they show whose were continued.
+	// forkSegments is how many segments are listed beyond a checkpoint. If two nodes wrote at once, these segments show which
+	// node's stream was continued.
 	forkSegments = 100
 )
 
@@ -35,29 +38,34 @@ type auditor struct {
 	store    location // has limited retries, and its errors do not count as failures of shipping
 	spans    map[checkpointID]*span
 	recorded scrubber // for the erasures and key revocations
-	round    int
-	listed   int // names in this round
+	round    int      // the number of the current round
+	listed   int      // how many object names this round has listed
 }
 
 // span is what an auditor remembers of a checkpoint and the segments up to the next.
 type span struct {
 	base, log scrubber // for the checkpoint's snapshots, and for the segments
-	round     int      // in which it was last examined
-	warned    bool     // of a fault in the checkpoint
+	round     int      // the round in which the checkpoint was last examined
+	warned    bool     // a fault in the checkpoint has been logged
 }
 
 // keepAudited audits the store at once, and then in rounds.
 func (s *session) keepAudited(ctx context.Context) error {
 	a := &auditor{session: s, store: s.quietLocation(auditAttempts), spans: make(map[checkpointID]*span)}
+
+	// Earlier sessions have verified the existing checkpoints, and the segments between them.
 	s.state.Lock()
-	for i, c := range s.checkpoints { // earlier sessions have read these
+	for i, c := range s.checkpoints {
 		a.span(c).base.readUpTo = c.at
 		if i > 0 {
 			a.span(s.checkpoints[i-1]).log.readUpTo = c.at
 		}
 	}
 	s.state.Unlock()
-	for audited := uint64(0); ; {
+
+	var audited uint64 // the newest segment that a successful round has covered
+	for {
+		// Wait until something new has been uploaded.
 		var all []checkpointName
 		var seq uint64
 		if err := s.await(ctx, s.cfg.Interval, func() bool {
@@ -67,6 +75,8 @@ func (s *session) keepAudited(ctx context.Context) error {
 		}); err != nil {
 			return err
 		}
+
+		// Run a round, and pause. The next round comes sooner after a failure, and later after a long listing.
 		err := a.audit(ctx, all, seq)
 		if ctx.Err() != nil || err == errSuperseded {
 			return cmp.Or(ctx.Err(), err)
@@ -81,6 +91,7 @@ func (s *session) keepAudited(ctx context.Context) error {
 	}
 }
 
+// span returns what the auditor remembers of a checkpoint, and creates that record if there is none.
 func (a *auditor) span(c checkpointName) *span {
 	if a.spans[c.id] == nil {
 		a.spans[c.id] = new(span)
@@ -92,18 +103,24 @@ func (a *auditor) span(c checkpointName) *span {
 func (a *auditor) audit(ctx context.Context, all []checkpointName, seq uint64) error {
 	a.round++
 	a.listed = 0
+
+	// Forget the checkpoints that have been pruned.
 	maps.DeleteFunc(a.spans, func(id checkpointID, _ *span) bool { return id.number() < all[0].id.number() })
 	// A location without an owner object may be an unmounted network share. A repair would hide that, so end the session, and let
 	// the next one decide in session.claim.
 	if owners, err := a.store.names(ctx, ownerDir); len(owners) == 0 {
 		return cmp.Or(err, errSuperseded)
 	}
+
+	// Every round checks the latest checkpoint and the records.
 	if err := a.auditLatest(ctx, all, seq); err != nil {
 		return err
 	}
 	if err := a.auditRecords(ctx); err != nil {
 		return err
 	}
+
+	// The older checkpoints take turns, beginning with the one that has waited longest.
 	older := slices.Clone(all[:len(all)-1])
 	slices.Reverse(older)
 	slices.SortStableFunc(older, func(x, y checkpointName) int { return a.span(x).round - a.span(y).round })
@@ -117,7 +134,7 @@ func (a *auditor) audit(ctx context.Context, all []checkpointName, seq uint64) e
 	return nil
 }
 
-// auditLatest asks for a checkpoint unless the latest one leads to the segment seq.
+// auditLatest asks for a new checkpoint unless a restore from the latest checkpoint reaches the segment seq.
 func (a *auditor) auditLatest(ctx context.Context, all []checkpointName, seq uint64) error {
 	r, err := a.examine(ctx, all, nil)
 	a.state.Lock()
@@ -135,7 +152,7 @@ func (a *auditor) auditLatest(ctx context.Context, all []checkpointName, seq uin
 	return nil
 }
 
-// auditOlder reports a gap unless the last of the checkpoints leads to the one after it.
+// auditOlder reports a gap unless a restore from the last of checkpoints reaches the checkpoint next.
 func (a *auditor) auditOlder(ctx context.Context, checkpoints []checkpointName, next checkpointName) error {
 	if !next.at.After(a.retainedFrom()) { // it is being pruned
 		return nil
@@ -153,14 +170,14 @@ func (a *auditor) auditOlder(ctx context.Context, checkpoints []checkpointName, 
 
 // coverage says how far a restore gets from a checkpoint.
 type coverage struct {
-	end      segmentName // the last one that it can apply; zero if there is none
-	until    time.Time   // the last moment; the checkpoint's time if there is no later one
+	end      segmentName // the last segment that the restore can apply; zero if there is none
+	until    time.Time   // the last moment that it reaches; the checkpoint's time if there is no later one
 	bypassed bool        // the checkpoint has a fault, so the restore has to begin with an earlier one
 	fault    error       // the last corrupt or missing object in its way, or nil
 }
 
-// examine returns how far a restore would get beyond the last of the checkpoints. Like restorer.loadCut, it falls back to an
-// earlier checkpoint if that one is corrupt. next is the checkpoint after them, or nil.
+// examine returns how far a restore would get beyond the last of the checkpoints. Like a real restore, it falls back to an earlier
+// checkpoint if that checkpoint is corrupt. next is the manifest of the checkpoint after them, or nil.
 func (a *auditor) examine(ctx context.Context, checkpoints []checkpointName, next *manifest) (coverage, error) {
 	r := coverage{until: checkpoints[len(checkpoints)-1].at}
 	for _, c := range slices.Backward(checkpoints) {
@@ -192,6 +209,7 @@ func (a *auditor) examine(ctx context.Context, checkpoints []checkpointName, nex
 // verifiedPlan returns a checkpoint's plan, up to the first segment that is corrupt. If the checkpoint itself cannot be restored, the
 // error is a *badObject or errAbandoned.
 func (a *auditor) verifiedPlan(ctx context.Context, c checkpointName, next *manifest) (*plan, error) {
+	// List the segments, and verify the checkpoint's own objects.
 	upTo := uint64(maxSeq)
 	if next != nil && next.Run.number() <= c.id.number() { // else it is of a later run
 		upTo = next.Through + forkSegments
@@ -204,6 +222,8 @@ func (a *auditor) verifiedPlan(ctx context.Context, c checkpointName, next *mani
 		return nil, err
 	}
 	a.listed += len(p.segments)
+
+	// Verify the segments up to the next checkpoint. A bad segment after the checkpoint's own only shortens the plan.
 	var log []listed
 	for _, s := range p.segments {
 		if next == nil || next.Run != p.Run || s.seq <= next.Through {
@@ -219,6 +239,7 @@ func (a *auditor) verifiedPlan(ctx context.Context, c checkpointName, next *mani
 	return p, err
 }
 
+// verifyParts checks that the objects with a checkpoint's states exist, and has their checksums verified.
 func (a *auditor) verifyParts(ctx context.Context, p *plan) error {
 	var parts []listed
 	found := make(map[string]time.Time)
@@ -243,6 +264,7 @@ func (a *auditor) verifyParts(ctx context.Context, p *plan) error {
 
 // auditRecords makes the session upload again the records that are missing or corrupt.
 func (a *auditor) auditRecords(ctx context.Context) error {
+	// Every record counts as lost until it is found intact.
 	lost := a.records.all()
 	found, err := a.store.records(ctx)
 	if err != nil {
@@ -258,6 +280,8 @@ func (a *auditor) auditRecords(ctx context.Context) error {
 	}
 	clear(a.recorded.bad)
 	maps.DeleteFunc(lost, func(_ string, is bool) bool { return !is })
+
+	// Have the lost records uploaded with the next segment.
 	if len(lost) == 0 {
 		return nil
 	}

@@ -36,7 +36,7 @@ type manifest struct {
 	From    uint64       `json:"from"`
 	Through uint64       `json:"through"`
 	Writer  string       `json:"writer"` // of segment Through
-	// LogBytes is segmentHeader.Bytes before segment From, and Bytes the size of the states.
+	// LogBytes is the size of the run's log before segment From. Bytes is the size of the groups' states.
 	LogBytes int64  `json:"log_bytes"`
 	Bytes    int64  `json:"bytes"`
 	Groups   []base `json:"groups"`
@@ -44,8 +44,9 @@ type manifest struct {
 	Revocations bool `json:"revocations"`
 }
 
-// base is a group's state in a checkpoint. It has a snapshot as raft stores it, which ends with entry Index, and may have
-// entries after that, in the format of segments. The parts with entries have the first numbers.
+// base describes a group's state in a checkpoint. The state is a snapshot as raft stores it, which ends with entry Index, and
+// possibly some entries after that, in the format of segments. Both are uploaded in numbered chunks, the entries first. Snapshot
+// and Entries count these chunks.
 type base struct {
 	Index    uint64 `json:"index"`
 	Snapshot int    `json:"snapshot_parts"`
@@ -54,7 +55,8 @@ type base struct {
 
 // keepCheckpoints makes a checkpoint whenever one is due. Quiet groups get a new one too, so that erased data leaves the store.
 func (s *session) keepCheckpoints(ctx context.Context) error {
-	for backoff := retryAfter; ; {
+	backoff := retryAfter
+	for {
 		if err := s.await(ctx, s.cfg.Interval, s.isCheckpointDue); err != nil {
 			return err
 		}
@@ -71,16 +73,20 @@ func (s *session) keepCheckpoints(ctx context.Context) error {
 	}
 }
 
+// isCheckpointDue reports whether the run needs a first checkpoint or a repair, or the last checkpoint is too far back. The caller
+// holds s.state.
 func (s *session) isCheckpointDue() bool {
 	if s.latest == nil || s.needsRepair {
 		return true
 	}
 	age := s.cfg.Wall().Sub(s.checkpoints[len(s.checkpoints)-1].at).Abs() // a clock that was wrong must not put it off
-	return age >= s.cfg.SnapshotEvery || s.uploaded.Bytes-s.latest.LogBytes > max(replayBytes, replayFactor*s.latest.Bytes)
+	logSinceCheckpoint := s.uploaded.Bytes - s.latest.LogBytes
+	return age >= s.cfg.SnapshotEvery || logSinceCheckpoint > max(replayBytes, replayFactor*s.latest.Bytes)
 }
 
 // checkpoint uploads the states of all groups, while the stream goes on.
 func (s *session) checkpoint(ctx context.Context) (err error) {
+	// The checkpoint begins with the segment that is being filled now.
 	s.state.Lock()
 	id := s.nextCheckpointID()
 	from := s.open
@@ -88,13 +94,15 @@ func (s *session) checkpoint(ctx context.Context) (err error) {
 	repairs := s.needsRepair
 	s.state.Unlock()
 	m := &manifest{Cluster: s.cluster, Run: s.run, From: from.name.seq + 1, LogBytes: from.Bytes, Revocations: true}
-	mustReach := make(command.Vector, len(s.logs)) // the stream must reach this
+	mustReach := make(command.Vector, len(s.logs)) // by group: the entry that the stream must reach before the checkpoint is usable
 	if first {
 		mustReach, err = s.committed(ctx)
 		if err != nil {
 			return err
 		}
 	}
+
+	// Upload the state of each group.
 	u := &uploader{Shipper: s.Shipper}
 	for group, p := range from.To {
 		w := &baseWriter{uploader: u, id: id, group: group}
@@ -105,6 +113,8 @@ func (s *session) checkpoint(ctx context.Context) (err error) {
 		m.Bytes += w.bytes
 		mustReach[group].Index = max(mustReach[group].Index, w.Index)
 	}
+
+	// Wait until the uploaded stream has caught up with all these states.
 	var through segmentName
 	if err := s.await(ctx, s.tick/2, func() bool {
 		if s.open.name.seq < m.From {
@@ -115,7 +125,10 @@ func (s *session) checkpoint(ctx context.Context) (err error) {
 	}); err != nil {
 		return err
 	}
-	m.Through, m.Writer = through.seq, through.writer
+
+	// Complete the checkpoint with its manifest. A repair also closes the open gap.
+	m.Through = through.seq
+	m.Writer = through.writer
 	name := checkpointName{id, through.at}
 	if err := u.put(ctx, name.String(), m, nil, false); err != nil {
 		return err
@@ -125,6 +138,8 @@ func (s *session) checkpoint(ctx context.Context) (err error) {
 			return err
 		}
 	}
+
+	// Publish the checkpoint.
 	s.state.Lock()
 	defer s.state.Unlock()
 	s.latest = m
@@ -184,6 +199,7 @@ func (w *baseWriter) write(ctx context.Context, upTo uint64) error {
 	return errors.Join(err, in.Close())
 }
 
+// writeEntries uploads the log entries after the snapshot, up to the index upTo.
 func (w *baseWriter) writeEntries(ctx context.Context, upTo uint64) error {
 	var part []byte
 	for index := w.Index + 1; index <= upTo; index++ {
@@ -203,6 +219,7 @@ func (w *baseWriter) writeEntries(ctx context.Context, upTo uint64) error {
 	return nil
 }
 
+// writeSnapshot uploads a snapshot file in chunks of payloadBytes.
 func (w *baseWriter) writeSnapshot(ctx context.Context, in io.Reader) error {
 	for {
 		part, err := io.ReadAll(io.LimitReader(in, payloadBytes))

@@ -8,7 +8,9 @@ import (
 	"time"
 )
 
-// This file tracks gaps: periods to which the backup cannot be restored.
+// This file tracks gaps: periods to which the backup cannot be restored, because log segments are missing or corrupt. A gap stays
+// open until the next checkpoint, a new snapshot of every group, has been uploaded. A closed gap is stored as an empty object
+// whose name gives its two ends.
 
 // Gap is a period to which the backup cannot be restored. While it is open, To is zero; the next checkpoint closes it.
 type Gap struct {
@@ -30,10 +32,12 @@ func parseGapName(name string) (g Gap, ok bool) {
 // gaps are closed gaps in order, none of which touches another. The slice is replaced, never changed.
 type gaps []Gap
 
+// covers reports whether one of the gaps contains all of g.
 func (all gaps) covers(g Gap) bool {
 	return slices.ContainsFunc(all, func(k Gap) bool { return !k.From.After(g.From) && !k.To.Before(g.To) })
 }
 
+// with returns the union of the gaps and more, sorted, with overlapping gaps merged.
 func (all gaps) with(more ...Gap) (merged gaps) {
 	all = slices.Concat(all, more)
 	slices.SortFunc(all, func(a, b Gap) int { return a.From.Compare(b.From) })
@@ -62,6 +66,7 @@ func later(a, b time.Time) time.Time {
 	return a
 }
 
+// gaps returns the gaps that are recorded in the store.
 func (p *location) gaps(ctx context.Context) (gaps, error) {
 	all, err := listParsed(ctx, p, gapDir, parseGapName)
 	return gaps(all).with(), err
@@ -106,10 +111,14 @@ func (s *session) findLosses(ctx context.Context, previous progress, end storeEn
 	if previous.Stored == nil || !previous.Newest.After(s.retainedFrom()) {
 		return nil
 	}
+
+	// The store may have lost every checkpoint.
 	if len(end.checkpoints) == 0 {
 		s.openGap(previous.Oldest, errors.New("the location has lost all its snapshots"))
 		return nil
 	}
+
+	// It may have lost its newest segments.
 	if previous.Segment != "" && previous.Segment != end.segment.String() && end.time().Before(previous.Newest) {
 		if _, err := s.location.get(ctx, previous.Segment); isBad(err) {
 			s.openGap(end.time(), err)
@@ -117,6 +126,8 @@ func (s *session) findLosses(ctx context.Context, previous progress, end storeEn
 			return err
 		}
 	}
+
+	// It may have lost its oldest checkpoints.
 	if slices.ContainsFunc(end.checkpoints, func(c checkpointName) bool { return !c.at.After(previous.Oldest) }) {
 		return nil
 	}

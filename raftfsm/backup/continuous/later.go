@@ -9,6 +9,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
+// This file reads only the directory, the state of group 0, from a backup. A cut is a consistent state of all groups at one
+// moment, and a location is where a backup is stored.
+
 // DirectoryCut is the state of group 0 at a cut.
 type DirectoryCut struct {
 	*directory.Directory

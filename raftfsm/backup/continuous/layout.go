@@ -9,8 +9,9 @@ import (
 	"time"
 )
 
-// The names of the objects in a backup location. doc.go defines checkpoint, segment and run. HIGH and LOW are the hexadecimal
-// digits of maxSeq minus the segment's number.
+// This file defines the names of the objects in a backup location. A checkpoint is a snapshot of every group, which a manifest
+// describes. A segment is an uploaded piece of the log, and a run is a sequence of segments without a gap. HIGH and LOW are the
+// hexadecimal digits of maxSeq minus the segment's number.
 //
 //	owner/CLUSTER                             the cluster that writes here
 //	checkpoints/ID-TIME                       a manifest
@@ -74,6 +75,7 @@ func parseCheckpointName(name string) (c checkpointName, ok bool) {
 	return c, err == nil && c.id.number() > 0 && c.String() == name
 }
 
+// partName returns the name of one chunk of a group's state in a checkpoint.
 func partName(id checkpointID, group, part int) string {
 	return fmt.Sprintf("%s%s/%02d-%06d", baseDir, id, group, part)
 }
@@ -89,6 +91,7 @@ type segmentName struct {
 
 func runDir(run checkpointID) string { return logDir + string(run) + "/" }
 
+// segmentPrefix returns the beginning of the name of a run's segment seq, up to the dash after LOW.
 func segmentPrefix(run checkpointID, seq uint64) string {
 	countdown := maxSeq - seq
 	return fmt.Sprintf("%s%07x/%03x-", runDir(run), countdown>>12, countdown&0xfff)

@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/clock"
 )
 
+// This file wraps the object store, and lists what is in it. A checkpoint is a snapshot of every group, which a manifest
+// describes. A segment is a numbered piece of the log, and a run is a sequence of segments without a gap.
+
 // Store is the object store that holds the backup. objectstore.Store in package engine documents the methods.
 type Store interface {
 	Put(ctx context.Context, name string, data []byte) error
@@ -43,7 +46,7 @@ const (
 // location wraps a Store with timeouts, retries and checksums.
 type location struct {
 	store      Store
-	attempts   int // of each call; 0: until the context ends
+	attempts   int // how many times each call is tried; 0 means until the context ends
 	maxBackoff time.Duration
 	// attempt runs one attempt of a call. It may be nil.
 	attempt func(ctx context.Context, method string, call func() error) error
@@ -58,7 +61,7 @@ func (p *location) do(ctx context.Context, method, name string, size int, f func
 	})
 }
 
-// retry is do for a function that applies the timeout itself.
+// retry calls f until it succeeds, with a backoff between the attempts. f must apply the timeout that it is given.
 func (p *location) retry(ctx context.Context, method, name string, size int, f func(timeout time.Duration) error) error {
 	timeout := callTimeout + time.Duration(size)*time.Second/bytesPerSecond
 	backoff := firstBackoff
@@ -143,7 +146,8 @@ func (p *location) scan(ctx context.Context, dir, after string, visit func(liste
 			err = s.Scan(ctx, dir, after, next)
 		} else {
 			for name, listErr := range p.store.List(ctx, dir) {
-				if err = listErr; err != nil || !next(name, time.Time{}) {
+				err = listErr
+				if err != nil || !next(name, time.Time{}) {
 					break
 				}
 			}
@@ -175,6 +179,7 @@ func (p *location) checkpoints(ctx context.Context) ([]checkpointName, error) {
 	return listParsed(ctx, p, checkpointDir, parseCheckpointName)
 }
 
+// manifest reads a checkpoint's manifest. If that is missing or corrupt, the error is a *badObject.
 func (p *location) manifest(ctx context.Context, c checkpointName) (*manifest, error) {
 	o, err := p.get(ctx, c.String())
 	if err != nil {
@@ -190,6 +195,7 @@ func (p *location) manifest(ctx context.Context, c checkpointName) (*manifest, e
 	return m, nil
 }
 
+// listedSegment is a segment as a listing of the store shows it.
 type listedSegment struct {
 	segmentName
 	modified time.Time // as in listed
@@ -203,13 +209,15 @@ func (p *location) chain(ctx context.Context, run checkpointID, from, upTo uint6
 	if upTo < maxSeq {
 		after = segmentPrefix(run, upTo)
 	}
+
+	// The names list the newest segment first.
 	err = p.scan(ctx, runDir(run), after, func(o listed) bool {
 		name, ok := parseSegmentName(o.name)
 		s := listedSegment{name, o.modified}
 		n := len(chain)
 		switch {
-		case !ok:
-		case n > 0 && s.seq == chain[n-1].seq: // later than the one that is there, by the order of names
+		case !ok: // not a segment
+		case n > 0 && s.seq == chain[n-1].seq: // a second segment with this number; its name sorts later
 			if n == 1 || chain[n-1].writer != chain[n-2].previous {
 				chain[n-1] = s
 			}

@@ -9,6 +9,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 )
 
+// This file merges the logs of all Raft groups into one stream that can be cut anywhere. Each entry carries a vector clock: for
+// every group, the last entry that its proposer knew to be committed. An entry is emitted only after all of those.
+
 // groupLog is a replica's log; see raftfsm.Group.
 type groupLog interface {
 	Applied() uint64
@@ -25,7 +28,7 @@ type merger struct {
 	logs  []groupLog
 	at    []position // by group: the last entry in the stream
 	heads []head
-	// committedUpTo has, by group, the index up to which this node's log is known to have the committed entries.
+	// committedUpTo holds, by group, the index up to which this node's log is known to have the committed entries.
 	committedUpTo []uint64
 }
 
@@ -39,9 +42,10 @@ func newMerger(logs []groupLog, at []position) *merger {
 	return &merger{logs: logs, at: at, heads: make([]head, len(logs)), committedUpTo: make([]uint64, len(logs))}
 }
 
-// advance passes entries to emit, up to the vector to, or as far as this node can. Everything that it passes was committed before
-// to was read. m.at includes the entry when emit is called.
+// advance calls emit with each further entry, up to the vector to, or as far as this node can go. Every emitted entry was
+// committed before to was read. m.at includes the entry when emit is called.
 func (m *merger) advance(to command.Vector, emit func(group int, l *raft.Log) error) error {
+	// limit holds, by group, the last entry that may be emitted.
 	limit := make([]uint64, len(m.logs))
 	// extend raises a limit as far towards p as the log is certain, and reports whether it rose.
 	extend := func(group int, p command.Position) bool {
@@ -52,6 +56,9 @@ func (m *merger) advance(to command.Vector, emit func(group int, l *raft.Log) er
 	for group, p := range to {
 		extend(group, p)
 	}
+
+	// Go round the groups until none makes progress. If a group's next entry depends on an entry that the stream lacks, raise the
+	// limit of that other group, and come back later.
 	for moved := true; moved; {
 		moved = false
 		for group := range m.logs {
@@ -78,9 +85,9 @@ func (m *merger) advance(to command.Vector, emit func(group int, l *raft.Log) er
 	return nil
 }
 
-// certainUpTo returns the highest index up to p's for which this node's log certainly has the committed entries. That can be more than
-// the replica has applied: if a leader dies, others may act on its last entries, while its followers do not know yet that those
-// are committed. Without a quorum they never will.
+// certainUpTo returns the highest index, at most p.Index, up to which this node's log certainly has the committed entries. That
+// can be more than the replica has applied: if a leader dies, others may act on its last entries, while its followers do not know
+// yet that those entries are committed. Without a quorum they never will.
 func (m *merger) certainUpTo(group int, p command.Position) uint64 {
 	m.committedUpTo[group] = max(m.committedUpTo[group], m.logs[group].Applied())
 	if p.Index > m.committedUpTo[group] {
@@ -102,7 +109,7 @@ func (m *merger) peek(group int, limit uint64) (*head, error) {
 			return nil, nil
 		}
 		if err := h.read(m.logs[group], index); err != nil {
-			h.entry = (raft.Log{})
+			h.entry = raft.Log{}
 			if index > limit {
 				return nil, nil
 			}
@@ -115,6 +122,7 @@ func (m *merger) peek(group int, limit uint64) (*head, error) {
 	return h, nil
 }
 
+// read loads an entry into the head, with its vector clock if it is a command.
 func (h *head) read(log groupLog, index uint64) error {
 	h.entry = raft.Log{}
 	h.causes = h.causes[:0]

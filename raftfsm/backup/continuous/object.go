@@ -26,7 +26,7 @@ const (
 	flagCompressed = 1 // an S2 block: several times as fast as zstd, and the shipper shares its CPUs with the sale
 	flagEncrypted  = 2 // after compression
 
-	// payloadBytes is the size at which a segment or a part of a snapshot ends. One more entry may follow.
+	// payloadBytes is the size at which a segment or a chunk of a snapshot ends. One more entry may follow.
 	payloadBytes = 8 << 20
 )
 
@@ -58,11 +58,15 @@ func checksum(name string, data []byte) uint64 {
 
 // encode returns the object's bytes, in the memory of buf.
 func (o *object) encode(buf []byte) []byte {
-	buf = append(append(buf[:0], magic...), formatVersion, o.flags)
-	buf = append(append(binary.LittleEndian.AppendUint32(buf, uint32(len(o.header))), o.header...), o.payload...)
+	buf = append(buf[:0], magic...)
+	buf = append(buf, formatVersion, o.flags)
+	buf = binary.LittleEndian.AppendUint32(buf, uint32(len(o.header)))
+	buf = append(buf, o.header...)
+	buf = append(buf, o.payload...)
 	return binary.LittleEndian.AppendUint64(buf, checksum(o.name, buf))
 }
 
+// decodeObject verifies and splits the bytes of an object. The result points into data.
 func decodeObject(name string, data []byte) (*object, error) {
 	end := len(data) - objectTrailer
 	if end < objectHead || binary.LittleEndian.Uint64(data[end:]) != checksum(name, data[:end]) {
@@ -76,7 +80,7 @@ func decodeObject(name string, data []byte) (*object, error) {
 		return nil, &badObject{name, "the header is too long"}
 	}
 	split := objectHead + int(n)
-	return &object{name, data[len(magic)+1], data[objectHead:split], data[split:end]}, nil
+	return &object{name: name, flags: data[len(magic)+1], header: data[objectHead:split], payload: data[split:end]}, nil
 }
 
 func (o *object) readHeader(into any) error {

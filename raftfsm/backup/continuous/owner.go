@@ -11,7 +11,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// This file keeps two clusters from writing to the same location.
+// This file keeps two clusters from writing to the same backup location. A cluster claims a location by writing an empty object,
+// named after its backup ID, into ownerDir.
 
 // claim makes sure that the location belongs to this cluster, whose name is that of an object in ownerDir. hadBackup says that the
 // cluster has data and had a backup before, so an empty location is suspicious. It needs no conditional write: each of two clusters
@@ -20,6 +21,8 @@ func (s *session) claim(ctx context.Context, end storeEnd, hadBackup bool) error
 	if end.latest != nil && end.latest.Cluster != s.cluster {
 		return s.conflictWith(end.latest.Cluster)
 	}
+
+	// If the location has no owner, write this cluster's name, and list the owners again.
 	ownerObject := ownerDir + s.cluster
 	owners, err := s.location.names(ctx, ownerDir)
 	if err == nil && len(owners) == 0 {
@@ -31,10 +34,13 @@ func (s *session) claim(ctx context.Context, end storeEnd, hadBackup bool) error
 		if hadBackup && end.latest == nil { // after a restart of all nodes, nothing else tells of a location that has vanished
 			s.cfg.Logger.Warn("usher: the location of the continuous backup is empty, so no earlier moment can be restored from it; unless it is new, check its mount")
 		}
-		if err = (&uploader{Shipper: s.Shipper}).put(ctx, ownerObject, nil, nil, false); err == nil {
+		err = (&uploader{Shipper: s.Shipper}).put(ctx, ownerObject, nil, nil, false)
+		if err == nil {
 			owners, err = s.location.names(ctx, ownerDir)
 		}
 	}
+
+	// If another cluster's name is there too, withdraw.
 	other := slices.IndexFunc(owners, func(name string) bool { return name != ownerObject })
 	if err != nil || other < 0 || end.latest != nil { // a checkpoint of this cluster proves ownership, even beside another name
 		return err
@@ -62,6 +68,9 @@ func (s *session) checkHistory(ctx context.Context, stored []position) error {
 	defer cancel()
 	for group, p := range stored {
 		var differs bool
+
+		// The store's last command must be an entry of this cluster. If this replica is behind it, the leader must have got that
+		// far. Otherwise the two checksums must match.
 		if log := s.logs[group]; p.Command > log.Applied() {
 			index, err := s.cfg.Node.ReadIndex(ctx, group, true)
 			differs = err == nil && index < p.Command

@@ -8,6 +8,10 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
+// This file deletes what the backup no longer has to keep. A checkpoint is a snapshot of every group, a segment is an uploaded
+// piece of the log, and a run is a sequence of segments without a gap. The newest checkpoint from before the retention time is
+// kept, with everything after it, because a restore to the oldest retained moment begins there.
+
 // deletesAtOnce is the number of concurrent deletions. A busy hour has thousands of segments.
 const deletesAtOnce = 8
 
@@ -16,6 +20,7 @@ const deletesAtOnce = 8
 func (s *session) keepPruned(ctx context.Context) error {
 	var pruned checkpointID // the oldest checkpoint that the last prune kept
 	for {
+		// Wait until the oldest checkpoint that must be kept has changed.
 		var keep, drop []checkpointName
 		if err := s.await(ctx, s.checkEvery(), func() bool {
 			if s.latest == nil {
@@ -40,10 +45,13 @@ func (s *session) keepPruned(ctx context.Context) error {
 	}
 }
 
-// prune deletes the checkpoints drop, and all states and segments that are older than the first of keep. That includes those of
-// unfinished checkpoints. The manifests go first, so that no restore begins with a checkpoint that is half gone.
+// prune deletes the checkpoints in drop, and all states and segments that are older than the first checkpoint in keep. That
+// includes the objects of unfinished checkpoints. The manifests go first, so that no restore begins with a checkpoint that is half
+// gone.
 func (s *session) prune(ctx context.Context, keep, drop []checkpointName) error {
-	neededFrom, kept := make(map[checkpointID]uint64), make(map[checkpointID]bool) // neededFrom: first needed segment, by run
+	// Find out what the kept checkpoints need.
+	neededFrom := make(map[checkpointID]uint64) // the first needed segment, by run
+	kept := make(map[checkpointID]bool)
 	for _, c := range slices.Backward(keep) {
 		m, err := s.location.manifest(ctx, c)
 		if err == nil {
@@ -53,6 +61,8 @@ func (s *session) prune(ctx context.Context, keep, drop []checkpointName) error 
 			return err
 		}
 	}
+
+	// Delete the manifests, and the records of gaps that are no longer retained.
 	for _, c := range drop {
 		if err := s.location.delete(ctx, c.String()); err != nil {
 			return err
@@ -65,6 +75,8 @@ func (s *session) prune(ctx context.Context, keep, drop []checkpointName) error 
 	}); err != nil {
 		return err
 	}
+
+	// Delete the groups' states, and then the segments.
 	isOld := func(id checkpointID) bool { return id.number() > 0 && id.number() <= keep[0].id.number() }
 	if err := s.deleteIf(ctx, baseDir, func(name string) bool {
 		id, _, _ := strings.Cut(strings.TrimPrefix(name, baseDir), "/")
@@ -76,10 +88,12 @@ func (s *session) prune(ctx context.Context, keep, drop []checkpointName) error 
 		segment, ok := parseSegmentName(name)
 		from, needed := neededFrom[segment.run]
 		// Delete a segment from before its run's oldest kept checkpoint, or of an earlier run that has no such checkpoint.
-		return ok && (segment.seq < from || !needed && isOld(segment.run) && segment.run != s.run)
+		inUnneededRun := !needed && isOld(segment.run) && segment.run != s.run
+		return ok && (segment.seq < from || inUnneededRun)
 	})
 }
 
+// deleteIf deletes the objects below dir for whose names old returns true.
 func (s *session) deleteIf(ctx context.Context, dir string, old func(name string) bool) error {
 	names, err := listParsed(ctx, &s.location, dir, func(name string) (string, bool) { return name, old(name) })
 	if err != nil {

@@ -15,6 +15,7 @@ type Record struct {
 	Data []byte
 }
 
+// records lists the records in the store.
 func (p *location) records(ctx context.Context) (all []listed, err error) {
 	for _, dir := range []string{ErasureDir, RecordDir} {
 		if err := p.scan(ctx, dir, "", func(o listed) bool {
@@ -55,6 +56,7 @@ func (l *recordList) setStored(name string, stored bool) {
 	}
 }
 
+// all returns a copy of the map that says which records are stored.
 func (l *recordList) all() map[string]bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -71,7 +73,8 @@ func (l *recordList) load(ctx context.Context, p *location) error {
 	return err
 }
 
-// update is called before each segment, so the store has a record no later than the entry that made it.
+// update uploads the records that the store lacks. It is called before each log segment is uploaded, so the store has a record no
+// later than the entry that made it.
 func (l *recordList) update(ctx context.Context, u *uploader) error {
 	todo, err := l.missing(u.Shipper)
 	for _, r := range todo {
@@ -83,7 +86,7 @@ func (l *recordList) update(ctx context.Context, u *uploader) error {
 	return err
 }
 
-// LoadRecords adds all records of a store to s.Records, whenever they were made. Errors: as Load.
+// LoadRecords adds all records of a store to s.Records, whenever they were made. It returns the same errors as Load.
 func (s *State) LoadRecords(ctx context.Context, src Source) error {
 	r, err := newRestorer(ctx, src)
 	if err != nil {
@@ -93,6 +96,8 @@ func (s *State) LoadRecords(ctx context.Context, src Source) error {
 	if err != nil {
 		return err
 	}
+
+	// Reject an empty location, and warn of a backup that does not record revocations.
 	if n := len(r.checkpoints); n+len(all) == 0 {
 		return fmt.Errorf("%w at a location that should have erasures", ErrNoBackup)
 	} else if n > 0 {
@@ -100,6 +105,8 @@ func (s *State) LoadRecords(ctx context.Context, src Source) error {
 			s.Warnings = append(s.Warnings, "an older release wrote this backup, so API keys that were revoked after the cut may work again")
 		}
 	}
+
+	// Fetch every record. A corrupt one fails the restore, unless a partial restore is allowed.
 	names := make([]string, len(all))
 	for i, o := range all {
 		names[i] = o.name

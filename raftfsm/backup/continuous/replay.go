@@ -40,7 +40,7 @@ type plan struct {
 	skips    []machine.Skips // by group: the commands that an operator has skipped after a panic
 }
 
-// newPlan leaves out the segments after the number upTo.
+// newPlan reads a checkpoint's manifest, and lists the segments that follow it without a break, up to the number upTo.
 func newPlan(ctx context.Context, in *location, c checkpointName, upTo uint64) (*plan, error) {
 	m, err := in.manifest(ctx, c)
 	if err != nil {
@@ -54,6 +54,8 @@ func newPlan(ctx context.Context, in *location, c checkpointName, upTo uint64) (
 	for range m.Groups {
 		p.skips = append(p.skips, machine.Skips{})
 	}
+
+	// Follow the segments from the oldest, as long as each continues the one before it.
 	missing := func(seq uint64) *badObject {
 		return &badObject{segmentPrefix(m.Run, seq) + "*", "it is missing"}
 	}
@@ -62,7 +64,9 @@ func newPlan(ctx context.Context, in *location, c checkpointName, upTo uint64) (
 		if s.seq < next {
 			continue
 		}
-		if n := len(p.segments); s.seq > next || n > 0 && s.previous != p.segments[n-1].writer {
+		n := len(p.segments)
+		followsOtherWriter := n > 0 && s.previous != p.segments[n-1].writer
+		if s.seq > next || followsOtherWriter {
 			p.broken = missing(min(next, s.seq-1))
 			break
 		}
@@ -72,6 +76,8 @@ func newPlan(ctx context.Context, in *location, c checkpointName, upTo uint64) (
 		p.segments = append(p.segments, s)
 		next++
 	}
+
+	// The checkpoint's states are consistent only from segment Through on.
 	if next <= m.Through {
 		return nil, missing(next)
 	}
@@ -91,7 +97,7 @@ func (p *plan) needed() (names []string) {
 	return names
 }
 
-// replayer has the state during one replay.
+// replayer holds the state of all groups during one replay.
 type replayer struct {
 	*plan
 	State
@@ -101,13 +107,16 @@ type replayer struct {
 
 // replay loads a checkpoint and applies the segments. With a *badObject it returns the last cut before that object, or nil if there is none.
 func (r *restorer) replay(ctx context.Context, p *plan) (*State, error) {
+	// Add the objects of this replay to the progress total.
 	names := p.needed()
 	planned := r.done + len(names)
 	for _, b := range p.Groups {
 		planned += b.Entries + b.Snapshot
 	}
 	r.total += planned - r.done
-	defer func() { r.total -= planned - r.done }() // what it has not read
+	defer func() { r.total -= planned - r.done }() // take back the objects that were not read
+
+	// Load each group's state from the checkpoint.
 	rp := &replayer{plan: p, groups: len(p.Groups)}
 	if r.onlyDirectory {
 		rp.groups = 1
@@ -117,8 +126,10 @@ func (r *restorer) replay(ctx context.Context, p *plan) (*State, error) {
 			return nil, err
 		}
 	}
+
+	// Apply the segments. The replay may stop only after segment Through, which completes the checkpoint.
 	seq := p.From
-	reached := false
+	reached := false // the target time has been reached
 	for f := range r.fetch(ctx, names) {
 		records, err := f.records(len(p.Groups))
 		var head segmentHeader
@@ -134,6 +145,8 @@ func (r *restorer) replay(ctx context.Context, p *plan) (*State, error) {
 		if err != nil {
 			return nil, err
 		}
+
+		// After a whole segment, every group must be where the segment's header says.
 		ends := indexes(head.To[:min(len(head.To), rp.groups)])
 		if !reached && seq >= p.Through && !slices.Equal(rp.Indexes, ends) {
 			return nil, &badObject{f.name, fmt.Sprintf("it ends at the entries %v, but the replay is at %v", ends, rp.Indexes)}
@@ -168,7 +181,8 @@ func (r *restorer) noteGap(rp *replayer) {
 	}
 }
 
-// apply applies records. If mayStop, it stops at the first time after the target, and reports that.
+// apply applies records to the groups' states. If mayStop is true, it stops at the first time record after the target, and returns
+// true.
 func (rp *replayer) apply(object string, records []record, mayStop bool) (reached bool, err error) {
 	if rp.noteSkips(records, rp.Indexes) { // this binary does not panic at the command, and so has applied it
 		return false, &badEntry{badObject: badObject{object, "it skips a command that the state already has"}}
@@ -177,13 +191,13 @@ func (rp *replayer) apply(object string, records []record, mayStop bool) (reache
 	for i := range records {
 		rec := &records[i]
 		switch l := &rec.entry; {
-		case !rec.at.IsZero():
+		case !rec.at.IsZero(): // a time record
 			if mayStop && rp.isAfterTarget(rec.at) {
 				return true, nil
 			}
 			at = rec.at
 			rp.Cut = later(rp.Cut, at)
-		case rec.group >= rp.groups:
+		case rec.group >= rp.groups: // this group is not replayed
 		case rec.group >= len(rp.Indexes) || l.Index > rp.Indexes[rec.group]+1:
 			return false, &badObject{object, fmt.Sprintf("the entries of group %d before %d are missing", rec.group, l.Index)}
 		case l.Index > rp.Indexes[rec.group]: // else the snapshot has it
@@ -198,8 +212,8 @@ func (rp *replayer) apply(object string, records []record, mayStop bool) (reache
 	return false, nil
 }
 
-// noteSkips notes the skips among records. It reports whether a new one comes too late for a replay that has applied
-// the entries up to these indexes, by group.
+// noteSkips notes the records in which an operator skips a command. applied holds, by group, the last entry that the replay has
+// applied. It reports whether a new skip comes too late, because its command has already been applied.
 func (p *plan) noteSkips(records []record, applied []uint64) (late bool) {
 	for i := range records {
 		group := records[i].group
@@ -239,6 +253,8 @@ func (r *restorer) loadBase(ctx context.Context, rp *replayer, group int) error 
 	rp.Machines = append(rp.Machines, m)
 	rp.fsms = append(rp.fsms, fsm)
 	rp.Indexes = append(rp.Indexes, b.Index)
+
+	// Restore the snapshot, if the group has one.
 	if b.Snapshot > 0 {
 		next, stop := iter.Pull(r.fetch(ctx, names[b.Entries:]))
 		defer stop()
@@ -253,6 +269,8 @@ func (r *restorer) loadBase(ctx context.Context, rp *replayer, group int) error 
 			return &badObject{names[b.Entries], "it is intact, but this release cannot read the snapshot: " + err.Error()}
 		}
 	}
+
+	// Apply the entries that the checkpoint stores after the snapshot.
 	var entries []record
 	for f := range r.fetch(ctx, names[:b.Entries]) {
 		records, err := f.records(len(rp.Groups))
@@ -268,7 +286,7 @@ func (r *restorer) loadBase(ctx context.Context, rp *replayer, group int) error 
 	return err
 }
 
-// partReader reads the parts of a snapshot as one stream.
+// partReader reads the chunks of a snapshot as one stream.
 type partReader struct {
 	next func() (fetched, bool)
 	data []byte
@@ -308,8 +326,9 @@ func (r *restorer) fetch(ctx context.Context, names []string) iter.Seq[fetched] 
 		defer wg.Wait()
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
-		var ahead []chan fetched
+		var ahead []chan fetched // the downloads in flight, in order
 		for len(names)+len(ahead) > 0 && ctx.Err() == nil {
+			// Start downloads until fetchesAtOnce are in flight.
 			for ; len(names) > 0 && len(ahead) < fetchesAtOnce; names = names[1:] {
 				name := names[0]
 				result := make(chan fetched, 1)
@@ -322,6 +341,8 @@ func (r *restorer) fetch(ctx context.Context, names []string) iter.Seq[fetched] 
 					}
 				})
 			}
+
+			// Wait for the oldest download, and decrypt and yield its object.
 			f := <-ahead[0]
 			ahead = ahead[1:]
 			if f.err == nil {

@@ -13,6 +13,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
+// This file chooses where a restore begins, and verifies its result. A location is where a backup is stored. It holds checkpoints,
+// each a snapshot of every group, and segments of the log between them. A restore loads the latest checkpoint before the target
+// time, and replays the segments after it (replay.go).
+
 // ErrNoBackup is wrapped if a location has nothing to restore for the moment that was asked for.
 var ErrNoBackup = errors.New("usher: there is no backup")
 
@@ -40,7 +44,7 @@ type Source struct {
 // State is the state of all groups at a cut: a point at which no group depends on an entry that another lacks.
 type State struct {
 	Machines []machine.Machine // by group
-	Indexes  []uint64          // of the last entry in each
+	Indexes  []uint64          // by group: the last entry in its state
 	// Cut is a time by which all these entries were committed. Oldest and Newest are the first and the last cut in the location.
 	Cut, Oldest, Newest time.Time
 	// Partial says that the location should have a later cut, which cannot be read.
@@ -54,7 +58,7 @@ type restorer struct {
 	Source
 	location    location
 	checkpoints []checkpointName
-	done, total int // objects
+	done, total int // the progress, counted in objects
 
 	onlyDirectory bool // the other groups are left out: see LoadDirectory
 }
@@ -127,6 +131,8 @@ func (r *restorer) loadFile(ctx context.Context) (*State, error) {
 func (r *restorer) loadCut(ctx context.Context) (*State, error) {
 	var faults []*badObject
 	var atLeast time.Time // the store should have a cut from this time on
+
+	// Try the checkpoints from the newest back, and collect the distinct faults on the way.
 	for _, c := range slices.Backward(r.checkpoints) {
 		if r.isAfterTarget(c.at) {
 			continue
@@ -178,7 +184,9 @@ func (r *restorer) loadFrom(ctx context.Context, c checkpointName) (*State, erro
 	}
 	p.until = r.At
 	s, err := r.replay(ctx, p)
-	if _, stuck := errors.AsType[*badEntry](err); stuck { // a later segment may say that the command is skipped
+
+	// If an entry cannot be applied, a later segment may say that an operator has skipped its command.
+	if _, stuck := errors.AsType[*badEntry](err); stuck {
 		if err := r.findSkips(ctx, p); err != nil {
 			return nil, err
 		}

@@ -28,6 +28,8 @@ const (
 func (s *Shipper) Run(ctx context.Context) {
 	var coordinator, shipper string
 	self := s.cfg.Node.ID()
+
+	// Two goroutines may run: one talks to the other nodes, and one ships. These functions stop them.
 	noop := func() {}
 	stopAsking := noop
 	stopShipping := noop
@@ -35,6 +37,8 @@ func (s *Shipper) Run(ctx context.Context) {
 	for clock.Sleep(ctx, s.tick) {
 		s.sample()
 		s.warn()
+
+		// When the coordinator changes, start coordinating or following.
 		if next := s.chooseCoordinator(); next != coordinator {
 			stopAsking()
 			s.setProblem("shipper", nil)
@@ -42,13 +46,15 @@ func (s *Shipper) Run(ctx context.Context) {
 			stopAsking = noop
 			s.assign(next)
 			switch {
-			case next == "" || s.cfg.Alone:
+			case next == "" || s.cfg.Alone: // there is nobody to ask
 			case next == self:
 				stopAsking = start(ctx, s.coordinate)
 			default:
 				stopAsking = start(ctx, func(ctx context.Context) { s.follow(ctx, next) })
 			}
 		}
+
+		// When the shipper changes, stop or start shipping.
 		if next := s.assignee(); next != shipper {
 			stopShipping()
 			shipper = next
@@ -79,8 +85,8 @@ func (s *Shipper) assign(id string) {
 	s.assigned = id
 }
 
-// assignee returns the node that should ship, or "". A node that has not caught up may belong to a cluster that another takes
-// precedence over, so it does not ship.
+// assignee returns the node that should ship, or "". A node that has not caught up does not ship, because another cluster may take
+// precedence over its own.
 func (s *Shipper) assignee() string {
 	s.mu.Lock()
 	id := s.assigned
@@ -93,7 +99,8 @@ func (s *Shipper) assignee() string {
 
 // keepAsking calls ask twice in each interval, and more often while a caller waits for the store.
 func (s *Shipper) keepAsking(ctx context.Context, ask func()) {
-	for asked := (time.Time{}); clock.Sleep(ctx, s.tick); {
+	var asked time.Time
+	for clock.Sleep(ctx, s.tick) {
 		if s.flushWaiters.Load() > 0 || time.Since(asked) >= s.cfg.Interval/2 {
 			asked = time.Now()
 			ask()
@@ -113,13 +120,15 @@ func (s *Shipper) follow(ctx context.Context, coordinator string) {
 // coordinate watches the node that ships, and replaces it if it keeps failing.
 func (s *Shipper) coordinate(ctx context.Context) {
 	shipper := s.cfg.Node.ID()
-	segment := ""
+	segment := "" // the newest segment that the shipper has reported
 	lastHealthyAt := time.Now()
 	limit := handOverAfter
 	s.keepAsking(ctx, func() {
 		if shipper != s.cfg.Node.ID() {
 			s.copyProgress(ctx, shipper)
 		}
+
+		// A new segment proves that the shipper works. After it has failed for limit, look for a node that reaches the store.
 		switch p := s.ownProgress(); {
 		case p.Segment != segment:
 			segment = p.Segment
@@ -171,6 +180,7 @@ func (s *Shipper) findSuccessor(ctx context.Context, shipper string, atLeast acc
 	return ""
 }
 
+// probe tests this node's access to the store, by listing the owners and writing this cluster's owner object again.
 func (s *Shipper) probe(ctx context.Context) access {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()

@@ -8,6 +8,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 )
 
+// This file records when entries were committed. The node that uploads the backup regularly samples the last committed entry of
+// each Raft group, together with the time. These times become the moments to which the backup can be restored.
+
 // maxSamples bounds the samples during an outage of the object store. At the limit, every second one is dropped.
 const maxSamples = 2048
 
@@ -18,8 +21,8 @@ type sample struct {
 	taken time.Time      // monotonic
 }
 
-// samples are those whose entries are not all uploaded yet, the oldest first. They record by when entries were committed, even if
-// those are uploaded much later, and so also tell how far the backup is behind.
+// samples lists the samples whose entries are not all uploaded yet, the oldest first. They record by when entries were committed,
+// even if the entries are uploaded much later, and so also tell how far the backup is behind.
 type samples []sample
 
 // add adds a sample, unless nothing has been committed since the last.
@@ -37,10 +40,11 @@ func (s *samples) add(next sample) {
 	*s = append(all, next)
 }
 
-// drop removes the samples of which the store has everything.
+// drop removes the samples whose entries have all been uploaded. stored is the last uploaded index of each group.
 func (s *samples) drop(stored []uint64) {
 	all := *s
-	*s = slices.Delete(all, 0, sort.Search(len(all), func(i int) bool { return !covers(stored, all[i].known) }))
+	firstPending := sort.Search(len(all), func(i int) bool { return !covers(stored, all[i].known) })
+	*s = slices.Delete(all, 0, firstPending)
 }
 
 // after returns a copy of the samples that were taken after t.

@@ -10,20 +10,21 @@ import (
 const (
 	maxModified  = 512       // objects that are new or were overwritten; the latest come first
 	scrubObjects = 32        // unmodified objects that are read again
-	scrubBytes   = 512 << 10 // bytes of those, averaged over calls
+	scrubBytes   = 512 << 10 // bytes of unmodified objects, averaged over calls
 )
 
 // scrubber verifies the checksums of a list of objects that grows. It reads those that were written since its last call, and a few
 // others in turn, to find corruption that does not change an object's modification time.
 type scrubber struct {
 	readUpTo time.Time        // objects with a later modification time count as new
-	left     int              // objects that this pass has yet to read. It goes backwards, so it ends although the list grows
+	left     int              // objects that this scan has yet to read. It goes backwards, so it ends although the list grows
 	credit   int              // bytes left for rereading old objects; an overdraft carries over to the next call
 	bad      map[string]error // the corrupt or missing objects, by name
 }
 
 // verify returns the index and the *badObject of the first object that is known to be corrupt, or an error of the store, or nil.
 func (s *scrubber) verify(ctx context.Context, p *location, all []listed) (first int, _ error) {
+	// Read the objects that were written since the last call.
 	modified := slices.DeleteFunc(slices.Clone(all), func(o listed) bool { return !o.modified.After(s.readUpTo) })
 	slices.SortStableFunc(modified, func(a, b listed) int { return a.modified.Compare(b.modified) })
 	for _, o := range modified[max(0, len(modified)-maxModified):] {
@@ -32,6 +33,8 @@ func (s *scrubber) verify(ctx context.Context, p *location, all []listed) (first
 		}
 		s.readUpTo = o.modified
 	}
+
+	// Continue the slow scan over all objects, as far as this call's budget allows.
 	s.credit = min(s.credit, 0) + scrubBytes
 	for n := min(len(all)-len(modified), scrubObjects); n > 0 && s.credit > 0; n-- {
 		if s.left <= 0 || s.left > len(all) {
@@ -44,6 +47,8 @@ func (s *scrubber) verify(ctx context.Context, p *location, all []listed) (first
 		s.left--
 		s.credit -= size
 	}
+
+	// Report the first bad object, whichever call has found it.
 	if i := slices.IndexFunc(all, func(o listed) bool { return s.bad[o.name] != nil }); i >= 0 {
 		return i, s.bad[all[i].name]
 	}

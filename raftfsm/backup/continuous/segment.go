@@ -14,6 +14,7 @@ import (
 //   - A time: timeRecord (1), and unix milliseconds as a varint. All entries up to the next time were committed by then.
 const timeRecord = 0xff
 
+// segmentHeader says where the stream stands at the end of a segment. A run is a sequence of segments without a gap.
 type segmentHeader struct {
 	To []position `json:"to"` // by group, after the segment
 	// Bytes is the size of the run's payloads up to and including this one.
@@ -64,11 +65,14 @@ func appendEntry(buf []byte, group int, l *raft.Log) []byte {
 	if l.Type == raft.LogCommand {
 		data = l.Data
 	}
-	buf = binary.AppendUvarint(binary.AppendUvarint(append(buf, byte(group), byte(l.Type)), l.Index), l.Term)
-	return append(binary.AppendUvarint(buf, uint64(len(data))), data...)
+	buf = append(buf, byte(group), byte(l.Type))
+	buf = binary.AppendUvarint(buf, l.Index)
+	buf = binary.AppendUvarint(buf, l.Term)
+	buf = binary.AppendUvarint(buf, uint64(len(data)))
+	return append(buf, data...)
 }
 
-// record is a time if at is not zero, else an entry.
+// record is one decoded record of a segment. It is a time if at is not zero, and otherwise an entry.
 type record struct {
 	at    time.Time
 	group int
@@ -84,6 +88,7 @@ func decodeRecords(name string, data []byte, groups int) (all []record, err erro
 		data = data[max(n, 0):]
 		return v
 	}
+
 	for len(data) > 1 && !bad {
 		if data[0] == timeRecord {
 			data = data[1:]
@@ -92,7 +97,8 @@ func decodeRecords(name string, data []byte, groups int) (all []record, err erro
 		}
 		r := record{group: int(data[0]), entry: raft.Log{Type: raft.LogType(data[1])}}
 		data = data[2:]
-		r.entry.Index, r.entry.Term = readUvarint(), readUvarint()
+		r.entry.Index = readUvarint()
+		r.entry.Term = readUvarint()
 		n := readUvarint()
 		bad = bad || n > uint64(len(data)) || r.group >= groups
 		if !bad {

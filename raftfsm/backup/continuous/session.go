@@ -18,6 +18,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
+// This file starts and supervises a session, one uninterrupted period in which this node uploads the backup. The backup consists
+// of checkpoints, each a snapshot of every group that a manifest describes, and of segments, which are numbered pieces of the log.
+// The location is where they are stored.
+
 // errSuperseded ends a session if the store does not end with what the session wrote. The next one continues whatever is there.
 var errSuperseded = errors.New("the backup was continued by another node, or changed")
 
@@ -50,12 +54,17 @@ type cursor struct {
 // runSession runs one session, and returns why it has ended. gap is the errGap that ended the previous session, or nil.
 // After a gap, the session begins a new run.
 func (s *Shipper) runSession(ctx context.Context, gap error) (err error) {
+	// Learn the cluster's backup ID. A cluster that has both an ID and data has had a backup before.
 	var hadBackup bool
-	_ = s.cfg.Node.Group(0).ViewDirectory(func(d *directory.Directory) { hadBackup = !d.BackupID().IsZero() && !d.Empty() }) // BackupID has the error
+	_ = s.cfg.Node.Group(0).ViewDirectory(func(d *directory.Directory) { // BackupID, below, reports an error
+		hadBackup = !d.BackupID().IsZero() && !d.Empty()
+	})
 	id, err := s.cfg.Node.BackupID(ctx)
 	if err != nil {
 		return err
 	}
+
+	// Find where the store ends, make sure that it belongs to this cluster, and decide where to continue.
 	ss := &session{Shipper: s, cluster: id.String(), writer: randomName()}
 	end, err := s.findEnd(ctx)
 	if err == nil {
@@ -70,10 +79,14 @@ func (s *Shipper) runSession(ctx context.Context, gap error) (err error) {
 	if err := ss.begin(ctx, end, gap); err != nil {
 		return err
 	}
+
+	// Forget the problems of the last session, which this one may not need to retry.
 	s.setProblem("session", nil)
-	s.setProblem("checkpoint", nil) // of the last session; this one may not need to retry it
+	s.setProblem("checkpoint", nil)
 	s.setProblem("Delete", nil)
 	s.setProblem("audit", nil)
+
+	// Run the session's jobs. The first that fails ends them all.
 	jobs, ctx := errgroup.WithContext(ctx)
 	jobs.Go(func() error { return ss.stream(ctx) })
 	jobs.Go(func() error { return ss.keepCheckpoints(ctx) })
@@ -86,13 +99,14 @@ func (s *Shipper) runSession(ctx context.Context, gap error) (err error) {
 // storeEnd is the newest content of a location.
 type storeEnd struct {
 	checkpoints []checkpointName
-	latest      *manifest   // the last one that is intact, or nil
-	segment     segmentName // the last of that one's run; seq is 0 if there is none
+	latest      *manifest   // the newest manifest that is intact, or nil
+	segment     segmentName // the last segment of that manifest's run; seq is 0 if there is none
 }
 
 // time returns the last moment that the location may have. It must have a checkpoint.
 func (e storeEnd) time() time.Time { return cmp.Or(e.segment.at, e.checkpoints[0].at) }
 
+// findEnd lists the checkpoints, and finds the newest intact manifest and the last segment of its run.
 func (s *Shipper) findEnd(ctx context.Context) (end storeEnd, err error) {
 	end.checkpoints, err = s.location.checkpoints(ctx)
 	if err != nil || len(end.checkpoints) == 0 {
@@ -134,6 +148,8 @@ func (s *session) begin(ctx context.Context, end storeEnd, gap error) error {
 	if err != nil {
 		return err
 	}
+
+	// Work out the gaps: those that are recorded, and any loss since this node last saw the store.
 	previous := s.ownProgress()
 	s.update(func(p *progress) {
 		p.Gaps = stored
@@ -148,6 +164,8 @@ func (s *session) begin(ctx context.Context, end storeEnd, gap error) error {
 	if len(end.checkpoints) > 0 && (last == nil || gap != nil) {
 		s.openGap(end.time(), cmp.Or(gap, errors.New("its newest objects are corrupt or missing")))
 	}
+
+	// Continue the last run if its end is intact and the previous session did not end with a gap.
 	s.update(func(p *progress) { *p = progress{Gaps: p.Gaps, Broken: p.Broken} })
 	if last != nil {
 		s.run = end.latest.Run
@@ -159,6 +177,8 @@ func (s *session) begin(ctx context.Context, end storeEnd, gap error) error {
 			return nil
 		}
 	}
+
+	// Otherwise begin a new run, at what the replicas have applied.
 	s.run = s.nextCheckpointID()
 	s.latest = nil
 	s.open = cursor{name: segmentName{run: s.run, writer: s.writer}}
@@ -223,7 +243,10 @@ func (s *session) watchStore(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if last := end.segment; last.run != s.run || last.seq < lastUploaded.seq || last.writer != s.writer && last.String() != lastUploaded.String() {
+		last := end.segment
+		lostSegments := last.run != s.run || last.seq < lastUploaded.seq
+		continuedByOther := last.writer != s.writer && last.String() != lastUploaded.String()
+		if lostSegments || continuedByOther {
 			return errSuperseded
 		}
 		checked = lastUploaded.seq
@@ -246,6 +269,8 @@ func (u *uploader) put(ctx context.Context, name string, header any, payload []b
 			return fmt.Errorf("usher: object %s: %w", name, err)
 		}
 	}
+
+	// Compress the payload, and then encrypt it.
 	if compress {
 		u.compressed = s2.Encode(slices.Grow(u.compressed[:0], s2.MaxEncodedLen(len(payload))), payload)
 		o.flags = flagCompressed
@@ -260,6 +285,7 @@ func (u *uploader) put(ctx context.Context, name string, header any, payload []b
 			return err
 		}
 	}
+
 	u.encoded = o.encode(u.encoded)
 	if err := u.location.put(ctx, name, u.encoded); err != nil {
 		return err

@@ -15,6 +15,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
+// This file has the Shipper, which runs the continuous backup on one node. To ship is to upload the Raft logs, in pieces called
+// segments, and now and then a checkpoint, a snapshot of every group. The node that ships does so in sessions (session.go), and
+// begins a new session after each error.
+
 // ErrConflict is wrapped if the location has the backup of another cluster.
 var ErrConflict = errors.New("usher: the backup location belongs to another cluster")
 
@@ -44,8 +48,8 @@ const (
 	retryAfter = time.Second
 )
 
-// Shipper is a node's part in a continuous backup. Every node has one. It either ships (uploads the logs and snapshots), or follows
-// the progress of the node that does. Its methods are safe for concurrent use.
+// Shipper runs the continuous backup on one node. Every node has a Shipper. It either ships (uploads the logs and snapshots), or
+// follows the progress of the node that does. Its methods are safe for concurrent use.
 type Shipper struct {
 	cfg          Config
 	location     location
@@ -59,7 +63,7 @@ type Shipper struct {
 	progress progress
 	shipper  string            // the node that ships, as far as this one knows
 	assigned string            // the node that should ship; Run makes it the shipper
-	problems map[string]string // of this node, by what failed
+	problems map[string]string // this node's current errors, by the operation that failed
 }
 
 // New returns a Shipper, which does nothing before Run.
@@ -102,8 +106,11 @@ func (s *Shipper) sample() sample {
 
 // ship runs one session after the other.
 func (s *Shipper) ship(ctx context.Context) {
-	for gap := error(nil); ; {
+	var gap error // the errGap that ended the previous session, if any
+	for {
 		err := s.runSession(ctx, gap)
+
+		// How the session ended decides when the next one begins.
 		backoff := retryAfter
 		gap = nil
 		switch {
@@ -150,7 +157,8 @@ func (s *Shipper) Flush(ctx context.Context) error {
 	}
 }
 
-// Finish is Flush for a node that is about to stop. It does not wait for another node, or for a store that is failing. s may be nil.
+// Finish waits briefly for the last uploads of a node that is about to stop. It does not wait for another node, or for a store
+// that is failing. s may be nil.
 func (s *Shipper) Finish() {
 	if s == nil {
 		return

@@ -13,7 +13,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 )
 
-// warnAfter is the lag from which the node has a warning.
+// This file reports how far the continuous backup is: to operators, to the other nodes, and as metrics. One node, the shipper,
+// uploads the backup. The others copy its progress. A gap is a period to which the backup cannot be restored.
+
+// warnAfter is how far the backup may be behind before the node shows a warning.
 const warnAfter = time.Minute
 
 // Status is the state of the continuous backup, for operators. engine.BackupStatus documents the fields.
@@ -36,8 +39,8 @@ type progress struct {
 	Conflict     bool      `json:"conflict"`
 	Error        string    `json:"error"`
 
-	// Older releases send none of these.
-	Segment string    `json:"segment,omitempty"` // the name of the newest
+	// Older releases send none of the fields below.
+	Segment string    `json:"segment,omitempty"` // the name of the newest uploaded segment of the log
 	Gaps    gaps      `json:"gaps,omitempty"`
 	Broken  time.Time `json:"broken,omitzero"` // if set, nothing later can be restored before the next checkpoint
 	Shipper string    `json:"shipper,omitempty"`
@@ -53,7 +56,11 @@ func (s *Shipper) Status() Status {
 	p := s.ownProgress()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	st := Status{s.shipper, p.Stored != nil, s.lag(), p.Oldest, p.Newest, p.LastSnapshot, p.Conflict, p.Error, p.Gaps}
+	st := Status{
+		Shipper: s.shipper, Restorable: p.Stored != nil, Lag: s.lag(),
+		Oldest: p.Oldest, Newest: p.Newest, LastSnapshot: p.LastSnapshot,
+		Conflict: p.Conflict, Error: p.Error, Gaps: p.Gaps,
+	}
 	if !p.Broken.IsZero() {
 		st.Restorable = false
 		st.Newest = p.Broken
@@ -78,7 +85,8 @@ func (s *Shipper) ownProgress() progress {
 	defer s.mu.Unlock()
 	p := s.progress
 	p.Shipper = s.shipper
-	p.Failing = p.Failing || cmp.Or(s.problems["Put"], s.problems["Get"], s.problems["List"], s.problems["session"], s.problems["shipper"]) != ""
+	blockingProblem := cmp.Or(s.problems["Put"], s.problems["Get"], s.problems["List"], s.problems["session"], s.problems["shipper"])
+	p.Failing = p.Failing || blockingProblem != ""
 	if len(s.problems) > 0 {
 		p.Error = s.problems[slices.Min(slices.Collect(maps.Keys(s.problems)))]
 	}

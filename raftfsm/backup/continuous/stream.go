@@ -11,6 +11,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/clock"
 )
 
+// This file uploads the stream, which is the log entries of all Raft groups merged into one sequence. A collector goroutine cuts
+// the stream into segments, and a second goroutine uploads them in order. Time records between the entries mark the moments to
+// which the backup can be restored.
+
 const (
 	// queuedSegments bounds the memory while the store is slow or away. Further entries wait in the log.
 	queuedSegments = 4
@@ -19,7 +23,7 @@ const (
 	heartbeatEvery = time.Minute
 )
 
-// segment is a part of the stream that is ready for upload.
+// segment is a piece of the stream that is ready for upload.
 type segment struct {
 	cursor
 	payload []byte
@@ -37,9 +41,9 @@ type collector struct {
 	// back.
 	earliest time.Time
 
-	payload  []byte
-	lastTime time.Time // the last one in payload
-	complete time.Time // see segmentHeader.Complete
+	payload  []byte    // the records of the segment that is being filled
+	lastTime time.Time // the last time record in payload
+	complete time.Time // the latest time up to which the stream has every entry that this node knew of
 	sealed   time.Time // when the last segment ended; monotonic
 }
 
@@ -52,6 +56,8 @@ func (s *session) stream(ctx context.Context) error {
 	if s.open.name.seq > 0 && s.open.name.at.Before(c.earliest) {
 		c.earliest = s.open.name.at
 	}
+
+	// Collect in the background, and upload on this goroutine.
 	var collectErr error
 	stop := start(ctx, func(ctx context.Context) {
 		defer close(queue)
@@ -66,6 +72,7 @@ func (s *session) stream(ctx context.Context) error {
 func (c *collector) collect(ctx context.Context) error {
 	var mergedUpTo time.Time // when the last sample that was merged was taken
 	for {
+		// Take the samples that have not been merged yet, including a fresh one.
 		wanted := c.wantsSegment.Load() // before the sample, so that a checkpoint's time is not before its beginning
 		now := c.sample()
 		c.mu.Lock()
@@ -74,6 +81,8 @@ func (c *collector) collect(ctx context.Context) error {
 		if n := len(todo); n == 0 || todo[n-1].taken.Before(now.taken) {
 			todo = append(todo, now) // nothing new is committed, but this node may have more of it
 		}
+
+		// Add their entries to the segment. After an error, what has been read is still uploaded.
 		for _, s := range todo {
 			if err := c.merge(ctx, s); err != nil {
 				if len(c.payload) > 0 {
@@ -83,6 +92,8 @@ func (c *collector) collect(ctx context.Context) error {
 			}
 			mergedUpTo = s.taken
 		}
+
+		// End the segment if it is due. An empty segment consists of a time record.
 		if c.isDue(wanted) {
 			if len(c.payload) == 0 {
 				c.setTime(todo[len(todo)-1].wall)
@@ -124,7 +135,8 @@ func (c *collector) setTime(at time.Time) {
 	}
 }
 
-// isDue reports whether the segment should end although it is not full. It grows while the one before it is being uploaded.
+// isDue reports whether the segment should end although it is not full. wanted says that a checkpoint waits for it. A segment
+// keeps growing while the previous segment is being uploaded.
 func (c *collector) isDue(wanted bool) bool {
 	c.state.Lock()
 	idle := c.uploaded.name.seq == c.open.name.seq
@@ -157,6 +169,8 @@ func (c *collector) seal(ctx context.Context) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+
+	// Begin the next segment, in the memory of an uploaded one if there is any.
 	c.payload = nil
 	c.sealed = time.Now()
 	select {

@@ -17,9 +17,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Layout of a batch of commands for the leader of their group: group (2 bytes), number of commands
-// (4), for each command the time that its caller still waits, in milliseconds (4), the commands.
-// Integers are little-endian.
+// This file has the formats in which a follower forwards commands to the leader of their group, and gets their results.
+//
+// Layout of a batch of commands: group (2 bytes), number of commands (4), for each command the time that its caller still waits,
+// in milliseconds (4), the commands. Integers are little-endian.
 //
 // Layout of the response: the leader's applied index, which is not before the entries of these commands (8), number of
 // commands (4), and for each command, in order, 0 and its result, or 1 and its error.
@@ -72,6 +73,8 @@ func ReadBatch(body []byte) (*Batch, error) {
 	if len(body) < batchHeader {
 		return nil, fmt.Errorf("%w: %d bytes", outcome.ErrBadBatch, len(body))
 	}
+
+	// Read the head, and split off the sender's vector clock.
 	b := &Batch{Group: int(binary.LittleEndian.Uint16(body))}
 	n := binary.LittleEndian.Uint32(body[2:])
 	if b.Group&withCauses != 0 {
@@ -85,6 +88,8 @@ func ReadBatch(body []byte) (*Batch, error) {
 		b.Group = b.Group &^ withCauses
 		body = body[:batchHeader+len(commands)]
 	}
+
+	// Read each command's timeout.
 	rd := command.NewReader(body[batchHeader:], n)
 	if n == 0 || n > maxBatchCommands || uint64(len(rd.Buf)) < uint64(n)*5 { // each has a 4-byte timeout and an op
 		return nil, fmt.Errorf("%w: %d commands in %d bytes", outcome.ErrBadBatch, n, len(body))
@@ -96,6 +101,8 @@ func ReadBatch(body []byte) (*Batch, error) {
 		}
 		b.budgets = append(b.budgets, d)
 	}
+
+	// Read the commands, and reject any that the group could not apply.
 	b.requests = make([]*propose.Request, 0, n)
 	for {
 		r := propose.NewRequest()
@@ -143,6 +150,7 @@ type responseReader struct {
 	fields fields.Fields
 }
 
+// open reads the head of a response, which must answer the given number of commands.
 func (a *responseReader) open(reply []byte, commands int) error {
 	if len(reply) < responseHeader {
 		return fmt.Errorf("%w: %d bytes", errBadResponse, len(reply))
@@ -186,6 +194,7 @@ func (a *responseReader) next(out *command.Result) (callErr, decodeErr error) {
 	return callErr, nil
 }
 
+// end returns an error if bytes are left after the last result.
 func (a *responseReader) end() error {
 	if len(a.rd.Buf) != 0 {
 		return fmt.Errorf("%w: %d bytes follow the last result", errBadResponse, len(a.rd.Buf))

@@ -36,21 +36,22 @@ func New(calls *peer.Calls, groups int, vectorClock *command.VectorClock, m *Met
 	return &Forwarder{calls: calls, metrics: m, vectorClock: vectorClock, floors: make([]atomic.Uint64, groups), indexes: newIndexRequests(calls)}
 }
 
-// Propose has the node leader propose a request to the log of a group, and waits for the result. Its errors are those of
-// propose.Proposer.Propose.
+// Propose sends a request to the node leader, which proposes it to the log of a group, and waits for the result. Its errors are
+// those of propose.Proposer.Propose.
 func (f *Forwarder) Propose(ctx context.Context, leader string, group int, r *propose.Request) error {
 	return f.ProposeTraced(ctx, leader, group, r, nil)
 }
 
-// ProposeTraced is Propose for a leader that continues the trace of span, unless that is nil. The leader must know CallTracedBatch.
+// ProposeTraced forwards a request as Propose does, and the leader continues the trace of span, unless span is nil. For a span,
+// the leader's release must know CallTracedBatch.
 func (f *Forwarder) ProposeTraced(ctx context.Context, leader string, group int, r *propose.Request, span *trace.SpanContext) error {
 	err := f.lane(leader, group).propose(ctx, r, span)
 	f.metrics.answered(err)
 	return err
 }
 
-// ProposeMany has the node leader propose the requests of a batch to the log of a group. It does not wait for their results: the caller
-// must call Await. Requests are NotApplied if they have not been sent by the time until.
+// ProposeMany sends the requests of a batch to the node leader, which proposes them to the log of a group. It does not wait for
+// their results: the caller must call Await. Requests are NotApplied if they have not been sent by the time until.
 func (f *Forwarder) ProposeMany(leader string, group int, b *propose.Batch, until time.Time) {
 	b.Failed = f.metrics.answered
 	f.lane(leader, group).proposeMany(b, until)
@@ -72,6 +73,7 @@ func (f *Forwarder) AskForCommit(leader string, group int) {
 // that were acknowledged to callers.
 func (f *Forwarder) Floor(group int) uint64 { return f.floors[group].Load() }
 
+// lane returns the queue of commands for one node and group, and creates it at its first use.
 func (f *Forwarder) lane(node string, group int) *lane {
 	key := laneKey{node, group}
 	if l, ok := f.lanes.Load(key); ok {
@@ -82,6 +84,7 @@ func (f *Forwarder) lane(node string, group int) *lane {
 	return l.(*lane)
 }
 
+// raiseFloor raises a group's Floor to index, unless it is higher already.
 func (f *Forwarder) raiseFloor(group int, index uint64) {
 	floor := &f.floors[group]
 	for {

@@ -54,6 +54,7 @@ func (s *indexRequests) readIndex(ctx context.Context, k indexKey) (uint64, erro
 	}
 }
 
+// join returns the next request for k, which has not been sent yet. It starts a goroutine to send it if none is running.
 func (s *indexRequests) join(k indexKey) (*indexRequest, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -27,9 +27,8 @@ const (
 	responseGrace = time.Second
 )
 
-// lane has the commands that are forwarded to one node for one group. Up to batchesInFlight
-// goroutines (carriers) send them. Each takes all pending commands as one batch, and ends when
-// there are none.
+// lane queues the commands that are forwarded to one node, the leader of one group. Up to batchesInFlight goroutines (carriers)
+// send them. Each carrier takes all pending commands as one batch, and ends when there are none.
 type lane struct {
 	laneKey
 	forwarder *Forwarder
@@ -47,6 +46,7 @@ type forwarded struct {
 	span  *trace.SpanContext // nil unless the leader continues a trace
 }
 
+// propose queues one request, and waits for its result.
 func (l *lane) propose(ctx context.Context, r *propose.Request, span *trace.SpanContext) error {
 	if err := ctx.Err(); err != nil {
 		return &outcome.Error{Outcome: outcome.NotApplied, Err: err}
@@ -80,6 +80,7 @@ func Deadline(ctx context.Context) time.Time {
 	return time.Now().Add(maxForwardTime)
 }
 
+// enqueue adds requests to the queue, and starts another carrier if one more may run.
 func (l *lane) enqueue(until time.Time, span *trace.SpanContext, rs ...*propose.Request) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -127,6 +128,7 @@ func (l *lane) failPending(err error) {
 	}
 }
 
+// outBatch is a batch of requests on its way to the leader. A carrier reuses it for its next batch.
 type outBatch struct {
 	requests  []*propose.Request
 	budgets   []time.Duration // how long the caller of each request still waits
@@ -172,6 +174,8 @@ func (b *outBatch) fill(all []forwarded) (rest []forwarded) {
 		if len(b.requests) == maxBatchCommands || len(b.commands) > command.MaxEntry-command.MaxCommand {
 			return all[i:]
 		}
+
+		// Leave out requests that nobody waits for any more.
 		budget := f.until.Sub(now)
 		if budget <= 0 {
 			// The caller's deadline has passed. Fail the request here in case its caller still waits.
@@ -183,10 +187,12 @@ func (b *outBatch) fill(all []forwarded) (rest []forwarded) {
 		if !f.Take() {
 			continue // its caller has left
 		}
+
 		if f.span != nil {
 			b.traces = append(b.traces, traced{len(b.requests), *f.span})
 		}
-		b.requests, b.budgets = append(b.requests, f.Request), append(b.budgets, budget)
+		b.requests = append(b.requests, f.Request)
+		b.budgets = append(b.budgets, budget)
 		b.commands = f.AppendTo(b.commands)
 		b.longest = max(b.longest, min(budget, maxForwardTime))
 	}
@@ -202,9 +208,12 @@ func (l *lane) encode(b *outBatch) []byte {
 	}
 	b.hasCauses = l.forwarder.vectorClock.Enabled()
 	if !b.hasCauses {
-		return append(appendBatch(body, l.group, b.budgets), b.commands...)
+		body = appendBatch(body, l.group, b.budgets)
+		return append(body, b.commands...)
 	}
-	return l.forwarder.vectorClock.AppendTo(append(appendBatch(body, l.group|withCauses, b.budgets), b.commands...))
+	body = appendBatch(body, l.group|withCauses, b.budgets)
+	body = append(body, b.commands...)
+	return l.forwarder.vectorClock.AppendTo(body)
 }
 
 // send sends a batch to the leader, waits for the response, and completes the requests.
@@ -231,6 +240,8 @@ func (l *lane) send(b *outBatch) {
 func (l *lane) deliver(b *outBatch, reply []byte) (answered int, err error) {
 	var a responseReader
 	var term uint64
+
+	// Record how far the leader's log has come, before any caller sees its result.
 	if end := len(reply) - termSize; b.hasCauses && end >= 0 {
 		term = binary.LittleEndian.Uint64(reply[end:])
 		reply = reply[:end]
@@ -240,6 +251,8 @@ func (l *lane) deliver(b *outBatch, reply []byte) (answered int, err error) {
 	}
 	l.forwarder.raiseFloor(l.group, a.index) // before a caller reads from this node again
 	l.forwarder.vectorClock.Learn(l.group, command.Position{Index: a.index, Term: term})
+
+	// Hand each caller its result.
 	for i, r := range b.requests {
 		callErr, decodeErr := a.next(&r.Result)
 		if decodeErr != nil {
@@ -253,6 +266,7 @@ func (l *lane) deliver(b *outBatch, reply []byte) (answered int, err error) {
 	return len(b.requests), a.end()
 }
 
+// fail completes the requests from the index from on with err.
 func (b *outBatch) fail(from int, err error) {
 	for _, r := range b.requests[from:] {
 		r.Finish(err)

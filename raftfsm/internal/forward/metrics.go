@@ -10,8 +10,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// Metrics has the metrics of forwarded commands, and counts writes whose outcome is
-// unknown, whether they were forwarded or proposed on this node.
+// Metrics holds the metrics of forwarded commands, and counts writes whose outcome is unknown, whether they were forwarded or
+// proposed on this node.
 type Metrics struct {
 	commands, batches, bytes, unknown prometheus.Counter
 	failures                          *prometheus.CounterVec

@@ -51,6 +51,7 @@ func (r *result) present() uint16 {
 	return uint16(high)<<8 | uint16(low)
 }
 
+// Fields encodes or decodes the result, depending on f. When it decodes, it overwrites bits with the bits that were sent.
 func (r *result) Fields(f *fields.Fields) {
 	bits := r.present()
 	fields.Fixed16(f, &bits)
@@ -107,11 +108,13 @@ func (r *result) Fields(f *fields.Fields) {
 		f.Require(more == resultCheckout && r.Checkout <= shard.CheckoutUncollected, "a field, or the checkout's state, is unknown")
 	}
 	if f.Reading() {
-		r.More, r.Replayed = has(resultMore), has(resultReplayed)
+		r.More = has(resultMore)
+		r.Replayed = has(resultReplayed)
 		f.Require(r.present() == bits, "a field is zero, which is never sent")
 	}
 }
 
+// errorField encodes or decodes an error by its number.
 func errorField(f *fields.Fields, err *error) {
 	var number uint16
 	if !f.Reading() {
@@ -146,7 +149,7 @@ func grantedFields(f *fields.Fields, g *inventory.Granted) {
 	f.Seats(&g.Seats, math.MaxUint16)
 }
 
-// joinedFields lists the queue tickets, and then a bit for each that is set if the ticket is new.
+// joinedFields encodes or decodes the queue tickets, and then a bit for each that is set if the ticket is new.
 func joinedFields(f *fields.Fields, joined *[]waitroom.Joined) {
 	fields.FixedList(f, fields.Len16, joined, waitroom.MaxJoin, func(f *fields.Fields, j *waitroom.Joined) { fields.Fixed32(f, &j.Ticket) })
 	for eight := range slices.Chunk(*joined, 8) {

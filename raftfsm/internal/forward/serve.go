@@ -15,6 +15,9 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 )
 
+// This file is the leader's side of forwarding: it proposes the commands that another node has sent, and encodes their results.
+// The vector clock records which entries of all groups the commands may depend on, for the continuous backup.
+
 // Answer proposes the commands of a batch together, and returns the encoded response when all have a result or have timed out.
 // applied returns the last entry that the group has applied. vectorClock is the one that p writes into its entries. The batch must
 // not be used again.
@@ -24,6 +27,8 @@ func (b *Batch) Answer(ctx context.Context, arrivedAt time.Time, p *propose.Prop
 	} else {
 		defer vectorClock.Blind()() // the sender sent no vector clock, so entries get none until this call returns
 	}
+
+	// Propose all commands, and wait for each until its caller's deadline.
 	proposed := propose.NewBatch(b.requests)
 	p.ProposeMany(proposed)
 	until := make([]time.Time, len(b.budgets))
@@ -32,6 +37,8 @@ func (b *Batch) Answer(ctx context.Context, arrivedAt time.Time, p *propose.Prop
 	}
 	proposed.Await(ctx, until)
 	b.endSpans()
+
+	// Encode the results in the order of the commands.
 	reply := wire.PutU32(make([]byte, 8, responseHeader+64*len(b.requests)), uint32(len(b.requests))) // 8 bytes for the index, set below
 	f := new(fields.Fields)
 	for _, r := range b.requests {
@@ -57,7 +64,11 @@ func (b *Batch) Answer(ctx context.Context, arrivedAt time.Time, p *propose.Prop
 // RemoteError converts an error of this node for callers on other nodes. If this node is starting, closing
 // or has halted, they get outcome.ErrNoQuorum, because the group may soon have another leader.
 func RemoteError(err error) error {
-	if err == nil || !errors.Is(err, outcome.ErrClosed) && !errors.Is(err, outcome.ErrHalted) && !errors.Is(err, outcome.ErrStarting) {
+	if err == nil {
+		return nil
+	}
+	isUnavailable := errors.Is(err, outcome.ErrClosed) || errors.Is(err, outcome.ErrHalted) || errors.Is(err, outcome.ErrStarting)
+	if !isUnavailable {
 		return err
 	}
 	why := err.Error()

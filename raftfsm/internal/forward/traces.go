@@ -11,6 +11,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/wire"
 )
 
+// This file carries tracing across a forwarded batch of commands, so that the leader can continue the traces of sampled calls.
+//
 // Layout of a CallTracedBatch: the number of sampled commands (4 bytes); for each its index in the batch (4), its trace id (16)
 // and the id of the span that forwards it (8); then the body of a CallBatch. The response is that of a CallBatch.
 const traceBytes = 4 + len(trace.TraceID{}) + len(trace.SpanID{})
@@ -31,7 +33,7 @@ func appendTraces(buf []byte, all []traced) []byte {
 	return buf
 }
 
-// ReadTracedBatch is ReadBatch for a CallTracedBatch.
+// ReadTracedBatch decodes the body of a CallTracedBatch: a batch, and the traces of its sampled commands.
 func ReadTracedBatch(body []byte) (*Batch, error) {
 	rd := wire.Reader{Buf: body}
 	list := rd.Take(int(rd.U32()) * traceBytes)
@@ -42,6 +44,8 @@ func ReadTracedBatch(body []byte) (*Batch, error) {
 	if err != nil {
 		return nil, err
 	}
+
+	// Attach each trace to its command.
 	for rd.Buf = list; len(rd.Buf) > 0; {
 		index := int(rd.U32())
 		c := trace.SpanContextConfig{TraceFlags: trace.FlagsSampled, Remote: true}

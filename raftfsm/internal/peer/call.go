@@ -25,9 +25,9 @@ const (
 )
 
 var (
-	// ErrNotSent: the request has not left this node.
+	// ErrNotSent means that the request has not left this node.
 	ErrNotSent = errors.New("the request was not sent")
-	// ErrBroken: the request was sent, and may have been handled; its response is lost.
+	// ErrBroken means that the request was sent and may have been handled, but its response is lost.
 	ErrBroken      = errors.New("the request was sent, but its response was lost")
 	errCallTooLong = errors.New("the request is too long")
 )
@@ -143,6 +143,7 @@ func (cs *Calls) Go(f func()) bool {
 	return true
 }
 
+// link returns the state of the connection to a node, and creates it at its first use.
 func (cs *Calls) link(nodeID string) (*link, error) {
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
@@ -163,7 +164,8 @@ func (cs *Calls) Close() error {
 	cs.mu.Lock()
 	cs.closed = true
 	cs.cancel()
-	conns, links := slices.Collect(maps.Keys(cs.conns)), slices.Collect(maps.Values(cs.links))
+	conns := slices.Collect(maps.Keys(cs.conns))
+	links := slices.Collect(maps.Values(cs.links))
 	cs.mu.Unlock()
 	for _, c := range conns {
 		c.drain()

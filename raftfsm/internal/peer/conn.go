@@ -9,6 +9,9 @@ import (
 	"sync/atomic"
 )
 
+// This file has the caller's end of a connection between two nodes. Many calls share the connection. Each request is one frame
+// with an id, and its reply comes back under that id. A failed call always says whether its request was sent.
+
 // The status of a reply.
 const (
 	replyOK    = 0
@@ -35,6 +38,7 @@ type pendingCall struct {
 	err   error
 }
 
+// The states of a pendingCall.
 const (
 	callQueued    = 0
 	callSent      = 1
@@ -70,6 +74,7 @@ func (c *callConn) alive() bool {
 	}
 }
 
+// call sends a request, and waits for its reply or the end of ctx.
 func (c *callConn) call(ctx context.Context, kind uint8, body []byte) ([]byte, error) {
 	id, call, err := c.begin(kind, body)
 	if err != nil {
@@ -80,6 +85,8 @@ func (c *callConn) call(ctx context.Context, kind uint8, body []byte) ([]byte, e
 		return call.reply, call.err
 	case <-ctx.Done():
 	}
+
+	// The caller gives up. A request that is still queued is withdrawn, and so was certainly not sent.
 	c.mu.Lock()
 	delete(c.calls, id)
 	c.mu.Unlock()
@@ -107,6 +114,8 @@ func (c *callConn) begin(kind uint8, body []byte) (uint64, *pendingCall, error) 
 		c.mu.Unlock()
 		return 0, nil, fmt.Errorf("%w: %w", ErrOverload, errTooMany)
 	}
+
+	// On an idle connection, the peer's silence counts from now.
 	if len(c.calls) == 0 {
 		c.heard.Add(1)
 	}
@@ -145,6 +154,7 @@ func (c *callConn) close(why error) {
 	c.conn.Close() // with TLS it may have to wait for the other side
 }
 
+// fail marks the connection as closed, and fails its calls. It returns false if that has been done before.
 func (c *callConn) fail(why error) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()

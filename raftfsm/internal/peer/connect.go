@@ -20,11 +20,15 @@ func (cs *Calls) connect(ctx context.Context, node, addr string) (*callConn, err
 	if err != nil {
 		return nil, err
 	}
+
+	// The other node responds with a header that says who it is.
 	to, err := cs.receiveHeader(ctx, c, self, node)
 	if err != nil {
 		_ = c.Close() // it may be closed already
 		return nil, err
 	}
+
+	// Start the connection's three goroutines.
 	pc := &callConn{
 		owner: cs, conn: c, self: self, to: to, out: newFrameWriter(c, 2*maxCallsInFlight, MaxReply),
 		calls: make(map[uint64]*pendingCall), done: make(chan struct{}),
@@ -53,13 +57,15 @@ func (cs *Calls) receiveHeader(ctx context.Context, c net.Conn, self Identity, n
 	if err != nil {
 		return Identity{}, err
 	}
+
+	// With TLS, the certificate must back the id in the header.
 	if s, ok := c.(*tls.Conn); ok {
 		if err := cs.mux.security.Vouches(s, h.from.Node); err != nil {
 			return Identity{}, fmt.Errorf("the other node says that it is %q: %w", h.from.Node, err)
 		}
 	}
 	switch {
-	case node == "":
+	case node == "": // any node will do
 	case h.from.Node != node:
 		return Identity{}, fmt.Errorf("%w: node %q, but node %q was called", errOtherNode, h.from.Node, node)
 	case h.from.Cluster != self.Cluster:

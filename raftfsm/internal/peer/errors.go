@@ -6,9 +6,9 @@ import "errors"
 var (
 	ErrClosed   = errors.New("usher: closed")
 	ErrOverload = errors.New("usher: too many requests in flight")
-	// ErrStranger: the caller is not in this cluster, or meant to reach a different node.
+	// ErrStranger means that the caller is not in this cluster, or meant to reach a different node.
 	ErrStranger = errors.New("the connection was refused")
-	// ErrUnknownCall: nothing handles calls of that kind.
+	// ErrUnknownCall means that nothing handles calls of that kind.
 	ErrUnknownCall = errors.New("the called node does not support this call")
 )
 

@@ -12,6 +12,8 @@ import (
 	"time"
 )
 
+// This file reads and writes frames, the messages on a connection that carries calls between nodes.
+//
 // A frame: length of the rest (4 bytes), call id (8), kind of call or status of reply (1), body, CRC-32C of
 // all before it (4). Integers are little-endian.
 const (
@@ -83,9 +85,9 @@ type frameWriter struct {
 
 	mu     sync.Mutex
 	queue  []frame
-	queued int // bytes in queue
-	ending bool
-	closed bool
+	queued int           // bytes in queue
+	ending bool          // finish was called
+	closed bool          // close was called
 	wake   chan struct{} // capacity 1
 }
 
@@ -143,14 +145,18 @@ func (w *frameWriter) close() {
 func (w *frameWriter) run() error {
 	var batch []frame
 	for {
+		// Take the whole queue.
 		w.mu.Lock()
 		batch, w.queue = w.queue, batch[:0]
 		w.queued = 0
-		over, closed := w.ending, w.closed
+		over := w.ending
+		closed := w.closed
 		w.mu.Unlock()
 		if closed {
 			return errConnEnded
 		}
+
+		// With nothing to write, flush and sleep.
 		if len(batch) == 0 {
 			if err := w.out.Flush(); err != nil || over {
 				return err
@@ -158,6 +164,7 @@ func (w *frameWriter) run() error {
 			<-w.wake
 			continue
 		}
+
 		if err := w.conn.SetWriteDeadline(time.Now().Add(frameWriteTimeout)); err != nil {
 			return err
 		}

@@ -5,10 +5,14 @@ import (
 	"fmt"
 )
 
+// This file dispatches the calls that other nodes make to this one. Each kind of call has a handler, which runs on a goroutine of
+// its own. Semaphores (slots) bound how many handlers run at once; a call that finds no free slot is refused.
+
 // callPing is the kind of a ping, which is answered without a handler.
 const callPing = 0
 
-// Handler handles a call from the node from, with at most MaxReply bytes or an error. Errors encodes that error.
+// Handler handles a call from the node from. It returns a reply of at most MaxReply bytes, or an error, which Errors encodes for
+// the caller.
 type Handler func(ctx context.Context, from string, body []byte) ([]byte, error)
 
 type handler struct {
@@ -25,7 +29,8 @@ func (cs *Calls) Handle(kind uint8, open bool, h Handler) {
 	cs.register(kind, &handler{open: open, handle: h})
 }
 
-// HandleMany is Handle for calls with their own concurrency limit, atOnce.
+// HandleMany sets the handler for calls of a kind that have their own concurrency limit, atOnce. Only nodes of the cluster may
+// call it.
 func (cs *Calls) HandleMany(kind uint8, atOnce int, h Handler) {
 	cs.register(kind, &handler{handle: h, slots: make(chan struct{}, atOnce)})
 }
@@ -51,7 +56,8 @@ func (s *servedConn) handle(ctx context.Context, f *frame) error {
 	if !ok {
 		return s.refuse(f.id, s.owner.errs.Overload())
 	}
-	id, body := f.id, f.body
+	id := f.id
+	body := f.body
 	s.handlers.Go(func() {
 		reply, err := h.handle(ctx, s.conn.hello.from.Node, body)
 		release() // before responding, or the caller's next call might find no free slot
@@ -87,6 +93,7 @@ func tryAcquire(slots chan struct{}) bool {
 	}
 }
 
+// answer queues the reply to a call, or its error. If that fails, it closes the connection.
 func (s *servedConn) answer(id uint64, reply []byte, err error) {
 	if err == nil && len(reply) > MaxReply {
 		err = fmt.Errorf("%w: it has %d bytes; the maximum is %d", errBadReply, len(reply), MaxReply)

@@ -8,6 +8,10 @@ import (
 	"time"
 )
 
+// This file has both sides of the handshake with which a connection between two nodes begins: TLS, if it is configured, and then a
+// header from the caller. The header names both nodes and the route, which says what the connection is for: one group's Raft, or
+// calls. Each route has a Layer that accepts its connections.
+
 // handleConn does the handshake and hands the connection to its layer, within m.handshake. It returns the id
 // that the caller gave, even with an error.
 func (m *Mux) handleConn(raw net.Conn) (node string, err error) {
@@ -36,6 +40,8 @@ func (m *Mux) serverHandshake(ctx context.Context, raw net.Conn) (*inbound, erro
 	if err := raw.SetDeadline(time.Now().Add(m.handshake)); err != nil {
 		return c, err
 	}
+
+	// Secure the connection.
 	var secured *tls.Conn
 	if m.security != nil {
 		var err error
@@ -45,6 +51,8 @@ func (m *Mux) serverHandshake(ctx context.Context, raw net.Conn) (*inbound, erro
 		}
 		c.Conn = secured
 	}
+
+	// Read the header, and check that the caller is who it says, and may connect.
 	var err error
 	c.hello, err = readHeader(c.Conn)
 	if err != nil {
@@ -55,7 +63,8 @@ func (m *Mux) serverHandshake(ctx context.Context, raw net.Conn) (*inbound, erro
 			return c, fmt.Errorf("the other node says that it is %q: %w", c.hello.from.Node, err)
 		}
 	}
-	if c.notMemberErr, err = m.checkCaller(&c.hello); err != nil {
+	c.notMemberErr, err = m.checkCaller(&c.hello)
+	if err != nil {
 		return c, err
 	}
 	return c, raw.SetDeadline(time.Time{})
@@ -71,6 +80,7 @@ func (m *Mux) dialAnyone(ctx context.Context, r route, addr string) (net.Conn, e
 	return m.dialRoute(ctx, r, DialTCP, addr, "")
 }
 
+// dialRoute dials addr, and does the handshake for a route. node is the id that is expected there, or "" for any.
 func (m *Mux) dialRoute(ctx context.Context, r route, dial DialFunc, addr, node string) (net.Conn, error) {
 	if m.ln == nil {
 		return nil, ErrNoPort

@@ -35,13 +35,14 @@ type Identity struct {
 	Node        string
 }
 
-// hello has the fields of a connection's header.
+// hello holds the fields of a connection's header.
 type hello struct {
 	route route
 	from  Identity
 	to    string // the node that is called; empty when the caller asks who is there
 }
 
+// headerOf encodes a header.
 func headerOf(h *hello) []byte {
 	b := append([]byte(magic), version, h.route.kind)
 	b = binary.BigEndian.AppendUint16(b, h.route.group)

@@ -7,6 +7,9 @@ import (
 	"net"
 )
 
+// This file decides who may connect to this node's port. A member of the cluster may open any connection. Another node may only
+// make calls, and only to handlers that are open to all, such as the one for joining.
+
 // Security is TLS between nodes. Its methods may be called from any goroutine and must obey
 // their context.
 type Security interface {

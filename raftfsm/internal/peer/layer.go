@@ -10,6 +10,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
+// This file splits the node's one port into layers. Each connection names a route: one group's Raft, or the calls between nodes.
+// The Mux offers the connection to the Layer of that route, which looks to its user like a listener and a dialer of its own.
+
 // Layer returns the stream layer of a group's Raft. advertise is the address by which peers know this node;
 // nil means the listener's. A group has one layer at a time: if the first is still open, a second one accepts
 // nothing and its Accept returns an error.
@@ -33,8 +36,7 @@ func (m *Mux) layerOf(r route, advertise net.Addr) *Layer {
 	return l
 }
 
-// Layer is the part of a Mux that belongs to one route: a group's Raft or the calls. One goroutine calls
-// Accept, many call Dial.
+// Layer is the share of a Mux that belongs to one route: a group's Raft or the calls. One goroutine calls Accept, many call Dial.
 type Layer struct {
 	mux   *Mux
 	route route

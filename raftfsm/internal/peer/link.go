@@ -62,6 +62,8 @@ func (l *link) try() (*callConn, <-chan struct{}, error) {
 	case time.Now().Before(l.retry):
 		return nil, nil, l.err
 	}
+
+	// Start a dial, which all callers share.
 	done := make(chan struct{})
 	if !l.owner.Go(func() { l.dial(done) }) {
 		return nil, nil, ErrClosed
@@ -70,6 +72,7 @@ func (l *link) try() (*callConn, <-chan struct{}, error) {
 	return nil, done, nil
 }
 
+// dial connects to the node, records the connection or the backoff, and closes done.
 func (l *link) dial(done chan struct{}) {
 	ctx, cancel := context.WithTimeout(l.owner.ctx, dialTimeout)
 	defer cancel()

@@ -20,12 +20,12 @@ const (
 )
 
 var (
-	// ErrNoPort: this node has no peers and cannot dial any.
+	// ErrNoPort means that this node has no peers and cannot dial any.
 	ErrNoPort = errors.New("this node is standalone and does not connect to other nodes")
-	// ErrUnknownGroup: a peer asks for a group that this node does not have.
+	// ErrUnknownGroup means that a peer asks for a group that this node does not have.
 	ErrUnknownGroup = errors.New("the called node does not have this group")
 
-	// errNoCluster: this node belongs to no cluster yet. Callers try again.
+	// errNoCluster means that this node belongs to no cluster yet. Callers try again.
 	errNoCluster = fmt.Errorf("%w: the called node is in no cluster yet", ErrStranger)
 
 	errPortClosed     = fmt.Errorf("the peer listener is closed: %w", net.ErrClosed)
@@ -115,6 +115,7 @@ func (m *Mux) Close() error {
 	return err
 }
 
+// accept is the goroutine that accepts connections, until Close.
 func (m *Mux) accept() {
 	defer m.wg.Done()
 	var delay time.Duration

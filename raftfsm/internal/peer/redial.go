@@ -15,12 +15,16 @@ const redialEvery = 500 * time.Millisecond
 func redialing(dial DialFunc) DialFunc {
 	return func(ctx context.Context, addr string) (net.Conn, error) {
 		ctx, cancel := context.WithCancel(ctx)
+
+		// Make the additional attempts in the background. Their success cancels the first attempt.
 		additional := make(chan net.Conn)
 		go func() {
 			c := redial(ctx, dial, addr)
 			cancel()
 			additional <- c
 		}()
+
+		// Make the first attempt. However it ends, the additional attempts end too.
 		first, err := dial(ctx, addr)
 		cancel()
 		second := <-additional

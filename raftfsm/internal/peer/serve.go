@@ -60,6 +60,8 @@ func (s *servedConn) run() {
 	}
 	ctx, cancel := context.WithCancel(s.owner.ctx)
 	defer cancel()
+
+	// Introduce this node, and start the goroutine that writes the responses.
 	if err := s.sendHeader(); err != nil {
 		s.report(err)
 		return
@@ -70,6 +72,8 @@ func (s *servedConn) run() {
 		s.report(s.out.run())
 		s.conn.Close() // no more responses can be sent
 	}()
+
+	// Read calls until the connection ends. Then let the handlers finish, and send their responses.
 	s.report(s.read(ctx))
 	cancel()
 	s.handlers.Wait()
@@ -119,6 +123,7 @@ func (s *servedConn) drain() {
 	}
 }
 
+// report logs why the connection has ended, unless that is routine.
 func (s *servedConn) report(err error) {
 	if err == nil || s.owner.ctx.Err() != nil || errors.Is(err, io.EOF) || errors.Is(err, errConnEnded) {
 		return
@@ -126,6 +131,7 @@ func (s *servedConn) report(err error) {
 	s.owner.logger.Debug("usher: the connection with a peer's calls has ended", "peer", s.conn.hello.from.Node, "remote", s.conn.RemoteAddr().String(), "err", err)
 }
 
+// read handles the incoming frames, until the first error.
 func (s *servedConn) read(ctx context.Context) error {
 	in := bufio.NewReaderSize(s.conn, 64<<10)
 	for {

@@ -18,15 +18,16 @@ const (
 	keptSilence = time.Minute
 )
 
-// CatchUps has the followers that are behind a leader. The zero value is ready, and safe for concurrent use.
+// CatchUps tracks the followers that are behind a leader. The zero value is ready, and safe for concurrent use.
 type CatchUps struct {
-	appended atomic.Int64 // bytes, since the log was last deleted as far as Raft wanted
+	appended atomic.Int64 // bytes appended since the log was last deleted as far as Raft wanted
 	behind   atomic.Bool  // followers is not empty
 
 	mu        sync.Mutex
 	followers map[raft.ServerID]*catchUp
 }
 
+// catchUp is the progress of one follower.
 type catchUp struct {
 	has        uint64 // the last entry that it has, or will have after its install
 	installing bool
@@ -50,8 +51,8 @@ func (c *CatchUps) note(id raft.ServerID, has uint64, installing bool) {
 	c.behind.Store(true)
 }
 
-// notePipelined is note for entries that are sent without waiting for responses. That is how a follower gets all entries once it has
-// caught up, so this adds no follower.
+// notePipelined records a follower's progress from entries that are sent without waiting for responses. That is how a follower
+// gets all entries once it has caught up, so this adds no follower.
 func (c *CatchUps) notePipelined(id raft.ServerID, req *raft.AppendEntriesRequest) {
 	if !c.behind.Load() {
 		return
@@ -95,6 +96,7 @@ func (c *CatchUps) Keep(log raft.LogStore, mayKeep func() bool) raft.LogStore {
 	return &keptLog{log, c, mayKeep}
 }
 
+// keptLog is the log store that Keep returns.
 type keptLog struct {
 	raft.LogStore
 	catchUps *CatchUps

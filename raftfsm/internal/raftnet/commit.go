@@ -31,7 +31,8 @@ func (s *lastSent) set(req *raft.AppendEntriesRequest, lostHeartbeats uint64) {
 	s.lostHeartbeats = lostHeartbeats
 	s.empty.Entries = nil
 	if n := len(req.Entries); n > 0 {
-		s.empty.PrevLogEntry, s.empty.PrevLogTerm = req.Entries[n-1].Index, req.Entries[n-1].Term
+		s.empty.PrevLogEntry = req.Entries[n-1].Index
+		s.empty.PrevLogTerm = req.Entries[n-1].Term
 	}
 }
 
@@ -51,12 +52,16 @@ func (t *Transport) AnnounceCommit(id raft.ServerID) {
 		return
 	}
 	p := found.(*safePipeline)
+
+	// Take the pipeline's lock, unless a send is in progress.
 	select {
 	case p.sending <- struct{}{}:
 		defer func() { <-p.sending }()
 	default:
 		return
 	}
+
+	// Repeat the last request without its entries, with the new commit index.
 	req := p.last.empty
 	committed := min(r.CommitIndex(), req.PrevLogEntry)
 	// The term is read after the index. If it is still that of the pipeline, no other leader has replaced the entries that were sent.

@@ -9,13 +9,16 @@ import (
 	"github.com/usherhq/usher/raftfsm/store"
 )
 
+// This file validates the Raft messages that arrive from other nodes, before hashicorp/raft sees them. That library trusts its
+// input: a malformed message could make it panic, or store something that it cannot read at its next start.
+
 // maxAppendEntries is the most that raft.ValidateConfig lets a leader send at once.
 const maxAppendEntries = 1024
 
 var (
 	errMalformed = errors.New("the Raft message is malformed")
-	// errOvertaken: after an election the old leader may still send entries from its log under its own, older term. By
-	// then the log may already contain entries of the new leader.
+	// errOvertaken is the harmless case of a malformed request. After an election the old leader may still send entries from its
+	// log under its own, older term. By then the log may already contain entries of the new leader.
 	errOvertaken = errors.New("its leader has been replaced")
 )
 
@@ -33,6 +36,8 @@ func checkAppend(req *raft.AppendEntriesRequest, maxBytes int, check func([]byte
 	if req.PrevLogEntry == 0 && req.PrevLogTerm != 0 {
 		return malformed("entry 0 of term %d", req.PrevLogTerm)
 	}
+
+	// Indexes must be consecutive, and terms must neither fall nor exceed the leader's.
 	index := req.PrevLogEntry
 	term := max(req.PrevLogTerm, 1)
 	for i, l := range req.Entries {
@@ -57,6 +62,7 @@ func checkAppend(req *raft.AppendEntriesRequest, maxBytes int, check func([]byte
 	return nil
 }
 
+// checkEntry verifies an entry's size, its checksum if it has one, and its data. check verifies a command, and may be nil.
 func checkEntry(l *raft.Log, maxBytes int, check func([]byte) error) error {
 	if len(l.Data) > maxBytes {
 		return fmt.Errorf("%d bytes of data, at most %d", len(l.Data), maxBytes)
@@ -82,6 +88,7 @@ func checkEntry(l *raft.Log, maxBytes int, check func([]byte) error) error {
 	return nil
 }
 
+// checkInstall returns an error if the description of a snapshot is inconsistent.
 func checkInstall(req *raft.InstallSnapshotRequest) error {
 	switch {
 	case req.SnapshotVersion != raft.SnapshotVersionMax:

@@ -51,6 +51,7 @@ func AppliedIndex(r *raft.Raft) uint64 {
 	return r.AppliedIndex()
 }
 
+// installSeen is one install of a snapshot.
 type installSeen struct {
 	index       uint64    // the last entry in the snapshot
 	completedAt time.Time // when all its bytes had arrived; zero: not yet
@@ -72,13 +73,18 @@ func (w *InstallWatch) begin(index uint64) *installSeen {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if l := w.last; l != nil && !l.completedAt.IsZero() {
-		if appliedIndex := w.applied(); appliedIndex < l.index || appliedIndex == l.index && index <= l.index {
+		appliedIndex := w.applied()
+		wasRefused := appliedIndex < l.index
+		isStuck := appliedIndex == l.index && index <= l.index
+		if wasRefused || isStuck {
 			w.fruitless = append(w.fruitless, l.completedAt)
 		} else {
 			w.fruitless = nil
 		}
 	}
 	w.last = &installSeen{index: index}
+
+	// Forget old failures, and report if too many are left.
 	for len(w.fruitless) > 0 && w.now().Sub(w.fruitless[0]) > installWindow {
 		w.fruitless = w.fruitless[1:]
 	}

@@ -21,7 +21,7 @@ const (
 	replicationPoll = 100 * time.Millisecond
 )
 
-// outages has the peers to which replication fails. The zero value is ready, and safe for concurrent use.
+// outages tracks the peers to which replication fails. The zero value is ready, and safe for concurrent use.
 type outages struct {
 	mu    sync.Mutex
 	peers map[raft.ServerID]*outage

@@ -7,6 +7,10 @@ import (
 	"github.com/hashicorp/raft"
 )
 
+// This file wraps Raft's pipeline, the connection over which a leader sends entries to one follower without waiting for each
+// response. The wrapper avoids a deadlock in Raft, drops requests that say nothing new, and holds a response back until the
+// leader's own disk has the entries too.
+
 // maxBufferedResponses bounds the responses that a pipeline buffers while Raft is not reading them, or while they wait for this
 // replica's own disk. Only a leadership transfer, in which Raft sends without a break, makes that many. The pipeline then
 // ends, and Raft falls back to one request at a time.
@@ -85,6 +89,7 @@ func (p *safePipeline) Close() error {
 	return err
 }
 
+// relay is the goroutine that queues the peer's responses, and hands each to Raft once this replica has stored its entries.
 func (p *safePipeline) relay() {
 	defer close(p.done)
 	var queue []raft.AppendFuture
@@ -103,8 +108,10 @@ func (p *safePipeline) relay() {
 			_ = p.AppendPipeline.Close() // Raft's next send fails, and it calls Close
 			return
 		}
+
+		// Offer the oldest response to Raft, if it is ready. A nil channel is never chosen.
 		out := p.responses
-		next := raft.AppendFuture(nil)
+		var next raft.AppendFuture
 		if len(queue) > 0 {
 			next = queue[0]
 		}

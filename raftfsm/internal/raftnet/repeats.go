@@ -30,6 +30,8 @@ func (t *Transport) skipApplied(req *raft.AppendEntriesRequest) {
 			return // Raft still counts entries that an install has deleted. InstallWatch must see the snapshots that follow
 		}
 	}
+
+	// Drop the applied entries from the request.
 	end := req.PrevLogEntry + uint64(len(req.Entries))
 	req.Entries = req.Entries[min(applied, end)-req.PrevLogEntry:]
 	// With these fields zero, Raft compares no previous entry.
@@ -44,11 +46,14 @@ func (t *Transport) hasSnapshot(req *raft.InstallSnapshotRequest) bool {
 	if r == nil || req.Term != r.CurrentTerm() {
 		return false
 	}
+	if req.LastLogIndex <= r.AppliedIndex() {
+		return true
+	}
 	var last raft.Log
-	return req.LastLogIndex <= r.AppliedIndex() || t.cfg.Log.GetLog(req.LastLogIndex, &last) == nil && last.Term == req.LastLogTerm
+	return t.cfg.Log.GetLog(req.LastLogIndex, &last) == nil && last.Term == req.LastLogTerm
 }
 
-// handleSnapshot passes a snapshot on to Raft, or acknowledges it if the replica does not need it.
+// handleSnapshot forwards a snapshot to Raft, or acknowledges it if the replica does not need it.
 func (t *Transport) handleSnapshot(rpc raft.RPC, req *raft.InstallSnapshotRequest) {
 	needed := !t.hasSnapshot(req)
 	if needed {

@@ -14,7 +14,7 @@ import (
 // or for the peer's disk, so only the fastest ones tell about the network. An estimate doubles in about seven seconds.
 const riseDivisor = 64
 
-// roundTrips has the estimated round-trip time to each peer. The zero value is ready, and safe for concurrent use.
+// roundTrips holds the estimated round-trip time to each peer. The zero value is ready, and safe for concurrent use.
 type roundTrips struct {
 	mu    sync.Mutex
 	peers map[raft.ServerID]time.Duration
@@ -32,7 +32,7 @@ func (r *roundTrips) note(id raft.ServerID, took time.Duration) {
 	r.peers[id] = took
 }
 
-// forget drops the estimate of a peer that has not responded. It may come back at another place.
+// forget drops the estimate of a peer that has not responded. It may come back at another location.
 func (r *roundTrips) forget(id raft.ServerID) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

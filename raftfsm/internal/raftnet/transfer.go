@@ -9,6 +9,10 @@ import (
 	"github.com/hashicorp/raft"
 )
 
+// This file sends the last message of a leadership transfer, TimeoutNow, which tells a follower to stand for election at once.
+// Voters normally withhold their votes while the leader may hold a lease, a short time in which it serves from memory. A transfer
+// is exempt from that rule, so the message says for which log the exemption is valid.
+
 var errNoResponse = errors.New("the node has not responded in time")
 
 // TimeoutNow asks a node to stand for election, to transfer leadership to it. Raft refuses all writes until the call

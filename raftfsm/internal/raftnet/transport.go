@@ -239,7 +239,7 @@ func (t *Transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress,
 	})
 }
 
-// filter forwards on the RPCs that Raft may see, and refuses the others.
+// filter is the goroutine that receives all incoming RPCs, until Close.
 func (t *Transport) filter() {
 	defer close(t.done)
 	for {
@@ -252,6 +252,7 @@ func (t *Transport) filter() {
 	}
 }
 
+// handle refuses an RPC that Raft must not see, and forwards any other.
 func (t *Transport) handle(rpc raft.RPC) {
 	if err := t.admit(rpc.Command); err != nil {
 		t.refuse(rpc, err)
@@ -278,6 +279,7 @@ func (t *Transport) forward(rpc raft.RPC) {
 	}
 }
 
+// admit returns an error if Raft must not see a request. It also tells the vote gate of each contact from a leader.
 func (t *Transport) admit(cmd any) error {
 	if err := t.fenced(); err != nil {
 		return err

@@ -8,6 +8,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
+// This file withholds a replica's vote while the leader may hold a lease. A lease is a short time in which the leader serves from
+// memory without asking anybody. That is safe only if no other leader can be elected meanwhile.
+
 // errVoteHeld must not contain "unexpected command": if a pre-vote fails with these words, Raft counts it
 // as granted (raft.go, preElectSelf).
 var errVoteHeld = errors.New("this node has just started or heard from a leader, and does not vote yet")
@@ -19,7 +22,7 @@ type Contact struct {
 	At     time.Time
 }
 
-// Stance is a replica's position on replacing the leader of its last Contact. The next message from a leader makes it Loyal.
+// Stance is a replica's attitude to replacing the leader of its last Contact. The next message from a leader makes it Loyal.
 type Stance uint8
 
 const (
@@ -66,6 +69,7 @@ func (g *voteGate) heard(leader []byte, term uint64) {
 // heldFor returns for how much longer the last contact withholds the vote. The caller must hold mu.
 func (g *voteGate) heldFor() time.Duration { return time.Until(g.contact.At.Add(g.hold)) }
 
+// admitPreVote returns an error if the replica has just started, and so must not vote.
 func (g *voteGate) admitPreVote() error {
 	if time.Now().Before(g.opens) {
 		return errVoteHeld
@@ -78,7 +82,8 @@ func (g *voteGate) admitPreVote() error {
 func (g *voteGate) admitVote(req *raft.RequestVoteRequest) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if time.Now().Before(g.opens) || !req.LeadershipTransfer && g.heldFor() > 0 {
+	justStarted := time.Now().Before(g.opens)
+	if justStarted || (!req.LeadershipTransfer && g.heldFor() > 0) {
 		return errVoteHeld
 	}
 	if req.Term > g.contact.Term {

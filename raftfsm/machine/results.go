@@ -1,0 +1,50 @@
+package machine
+
+import (
+	"sync"
+
+	"github.com/usherhq/usher/raftfsm/command"
+)
+
+// ResultTable tells the FSM where to write the results of commands that this process has proposed. For each entry, the proposer
+// registers slices of results, which the FSM fills in order: first all of the first slice, then the next.
+//
+// The proposer drops an entry that failed: if it commits anyway, nobody reads its results. The table does not refer to the
+// proposer's entry, because the proposer may reuse a failed entry while the FSM applies its commands, which the next leader
+// committed.
+type ResultTable struct {
+	Origin uint64 // identifies this process's proposer; chosen at random at start
+	mu     sync.Mutex
+	open   map[uint64][][]command.Result // by sequence number
+}
+
+// NewResultTable returns the table for a proposer whose entries have this origin.
+func NewResultTable(origin uint64) *ResultTable {
+	return &ResultTable{Origin: origin, open: make(map[uint64][][]command.Result)}
+}
+
+// Put registers the slices for the results of the entry with this sequence number. The table keeps the list.
+func (t *ResultTable) Put(sequence uint64, results [][]command.Result) {
+	t.mu.Lock()
+	t.open[sequence] = results
+	t.mu.Unlock()
+}
+
+// Drop removes an entry that failed, whose results nobody reads.
+func (t *ResultTable) Drop(sequence uint64) {
+	t.mu.Lock()
+	delete(t.open, sequence)
+	t.mu.Unlock()
+}
+
+// take removes and returns the slices for an entry's results. It returns nil if nobody waits for them.
+func (t *ResultTable) take(h command.Head) [][]command.Result {
+	if h.Origin != t.Origin {
+		return nil
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	results := t.open[h.Sequence]
+	delete(t.open, h.Sequence)
+	return results
+}
