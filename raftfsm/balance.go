@@ -18,35 +18,35 @@ import (
 func (n *Node) leads(v *view) []directory.GroupLead {
 	out := make([]directory.GroupLead, v.groups)
 	for g := range out {
-		leader, r := reportedLeader(v.statuses, g)
-		if r == nil {
+		leader, leaderStatus := reportedLeader(v.statuses, g)
+		if leaderStatus == nil {
 			continue
 		}
-		l := &out[g]
-		l.Leader = leader
-		l.Selling = n.cfg.Cluster != nil && n.isSelling(g)
+		lead := &out[g]
+		lead.Leader = leader
+		lead.Selling = n.cfg.Cluster != nil && n.isSelling(g)
 
 		// Find the voters that could lead. A voter that is short of disk space is only a last resort.
 		var lowOnDisk []string
-		for _, id := range r.Voters {
+		for _, id := range leaderStatus.Voters {
 			why, _ := v.whyNotLead(id, g)
 			switch {
 			case why != "": // this voter cannot lead
 			case v.diskWarning(id) != "":
 				lowOnDisk = append(lowOnDisk, id)
 			default:
-				l.Able = append(l.Able, id)
+				lead.Able = append(lead.Able, id)
 			}
 		}
 
 		// Leadership does not normally move during a sale. Clearing Selling lifts that protection.
-		if len(l.Able) == 0 {
-			l.Able = lowOnDisk // all are short of disk space, but one has to lead
+		if len(lead.Able) == 0 {
+			lead.Able = lowOnDisk // all are short of disk space, but one has to lead
 		} else if slices.Contains(lowOnDisk, leader) {
-			l.Selling = false // a short pause in sales is better than a leader whose disk fills up
+			lead.Selling = false // a short pause in sales is better than a leader whose disk fills up
 		}
 		if m := v.member(leader); m != nil && m.State == directory.MemberDraining && m.Urgent {
-			l.Selling = false // the operator has allowed transfers during a sale
+			lead.Selling = false // the operator has allowed transfers during a sale
 		}
 	}
 	return out
@@ -76,13 +76,13 @@ func (v *view) whyNotLead(id string, g int) (why string, soon bool) {
 	}
 
 	// The node itself is fit. Its replica of the group must be healthy and up to date too.
-	switch r := &s.Groups[g]; {
-	case r.Problem != "":
-		return r.Problem, false
-	case r.Leader != leader:
+	switch replica := &s.Groups[g]; {
+	case replica.Problem != "":
+		return replica.Problem, false
+	case replica.Leader != leader:
 		return fmt.Sprintf("it does not follow the leader of group %d yet", g), true
-	case r.Applied+caughtUpWithin < leaderStatus.Commit:
-		return fmt.Sprintf("it is %d entries behind in group %d", leaderStatus.Commit-r.Applied, g), true
+	case replica.Applied+caughtUpWithin < leaderStatus.Commit:
+		return fmt.Sprintf("it is %d entries behind in group %d", leaderStatus.Commit-replica.Applied, g), true
 	}
 	return "", false
 }

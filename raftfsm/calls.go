@@ -54,15 +54,15 @@ func (n *Node) ask(ctx context.Context, id string, kind uint8, request, response
 // nil response is sent as an empty body.
 func jsonHandler[Q any](h func(ctx context.Context, from string, request Q) (any, error)) peer.Handler {
 	return func(ctx context.Context, from string, body []byte) ([]byte, error) {
-		var q Q
-		if err := json.Unmarshal(body, &q); err != nil {
+		var request Q
+		if err := json.Unmarshal(body, &request); err != nil {
 			return nil, fmt.Errorf("usher: node %q sent a malformed request: %w", from, err)
 		}
-		a, err := h(ctx, from, q)
-		if err != nil || a == nil {
+		response, err := h(ctx, from, request)
+		if err != nil || response == nil {
 			return nil, err
 		}
-		return json.Marshal(a)
+		return json.Marshal(response)
 	}
 }
 

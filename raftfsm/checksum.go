@@ -82,20 +82,20 @@ func (g *Group) compare(ctx context.Context) (uint64, error) {
 		}
 		return 0, err
 	}
-	at, ok := g.fsm.Notes.Newest()
+	own, ok := g.fsm.Notes.Newest()
 	if !ok {
 		return 0, errors.New("this replica has recorded no digest")
 	}
 
 	// Collect the digests, and halt the replicas that are wrong.
 	all := replicas.all()
-	digests := g.askDigests(ctx, at.Index, all)
-	digests[g.node.cfg.NodeID] = at.Digest
+	digests := g.askDigests(ctx, own.Index, all)
+	digests[g.node.cfg.NodeID] = own.Digest
 	v := judge(replicas.voters, digests)
 	g.metrics.checksum(v.result)
-	g.node.cfg.Logger.Debug("usher: replicas compared", "group", g.no, "index", at.Index, "digest", at.Digest, "result", v.result,
+	g.node.cfg.Logger.Debug("usher: replicas compared", "group", g.no, "index", own.Index, "digest", own.Digest, "result", v.result,
 		"not_asked", missing(all, digests))
-	return at.Index, g.haltDiverged(ctx, at.Index, v, digests)
+	return own.Index, g.haltDiverged(ctx, own.Index, v, digests)
 }
 
 // missing returns the ids in all for which there is no digest.
@@ -137,15 +137,15 @@ func (g *Group) askDigest(ctx context.Context, id string, index uint64) (machine
 		if round > 0 && !clock.Sleep(ctx, digestBackoff) {
 			return 0, false
 		}
-		a, err := g.digestOf(ctx, id, index)
+		response, err := g.digestOf(ctx, id, index)
 		switch {
 		case errors.Is(err, outcome.ErrHalted):
 			return 0, false // a halted replica's state may be wrong
 		case err != nil:
 			continue
-		case a.Known:
-			return a.Digest, true
-		case a.Applied >= index:
+		case response.Known:
+			return response.Digest, true
+		case response.Applied >= index:
 			return 0, false // it skipped the entry by a snapshot, or has dropped the digest since
 		}
 	}
@@ -153,11 +153,11 @@ func (g *Group) askDigest(ctx context.Context, id string, index uint64) (machine
 }
 
 // digestOf makes one call for a replica's digest at an entry.
-func (g *Group) digestOf(ctx context.Context, id string, index uint64) (a digestResponse, err error) {
+func (g *Group) digestOf(ctx context.Context, id string, index uint64) (response digestResponse, err error) {
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
-	err = g.node.ask(ctx, id, callDigest, digestCall{Group: g.no, Index: index}, &a)
-	return a, err
+	err = g.node.ask(ctx, id, callDigest, digestCall{Group: g.no, Index: index}, &response)
+	return response, err
 }
 
 // haltDiverged halts the replicas that the verdict calls wrong. If this replica is one of them it halts first, because
@@ -253,9 +253,9 @@ func (n *Node) serveDigest(_ context.Context, _ string, c digestCall) (any, erro
 	if err := g.fsm.HaltedErr(); err != nil {
 		return nil, err
 	}
-	a := digestResponse{Applied: g.Applied()} // read before the digest: every entry applied by now has its digest noted
-	a.Digest, a.Known = g.fsm.Notes.At(c.Index)
-	return a, nil
+	response := digestResponse{Applied: g.Applied()} // read before the digest: every entry applied by now has its digest noted
+	response.Digest, response.Known = g.fsm.Notes.At(c.Index)
+	return response, nil
 }
 
 // serveQuarantine halts this replica if another node says that it has diverged. It does not trust the caller: it

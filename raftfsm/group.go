@@ -183,27 +183,27 @@ func (g *Group) open(dir string) error {
 
 	// Create the state machine. The node's callbacks get the group's number as an extra argument.
 	results := machine.NewResultTable(g.node.origin)
-	fc := machine.FSMConfig{Group: g.no, Clock: g.clock, Results: results, Machine: g.newMachine(dir), OnHalt: g.fail, OnSnapshot: g.metrics.snapshot}
+	fsmConfig := machine.FSMConfig{Group: g.no, Clock: g.clock, Results: results, Machine: g.newMachine(dir), OnHalt: g.fail, OnSnapshot: g.metrics.snapshot}
 	if cfg.OnSeatsChanged != nil {
-		fc.OnSeatsChanged = func(events []uint32) { cfg.OnSeatsChanged(g.no, events) }
+		fsmConfig.OnSeatsChanged = func(events []uint32) { cfg.OnSeatsChanged(g.no, events) }
 	}
 	if cfg.OnEvicted != nil {
-		fc.OnEvicted = func(events []uint32) { cfg.OnEvicted(g.no, events) }
+		fsmConfig.OnEvicted = func(events []uint32) { cfg.OnEvicted(g.no, events) }
 	}
 	if cfg.OnSettingsChanged != nil {
-		fc.OnSettingsChanged = func(events []uint32) { cfg.OnSettingsChanged(g.no, events) }
+		fsmConfig.OnSettingsChanged = func(events []uint32) { cfg.OnSettingsChanged(g.no, events) }
 	}
 	if cfg.OnCheckoutsChanged != nil {
-		fc.OnCheckoutsChanged = func() { cfg.OnCheckoutsChanged(g.no) }
+		fsmConfig.OnCheckoutsChanged = func() { cfg.OnCheckoutsChanged(g.no) }
 	}
 	if cfg.OnApplied != nil {
-		fc.OnApplied = func(index uint64, m machine.Machine) { cfg.OnApplied(g.no, index, m) }
+		fsmConfig.OnApplied = func(index uint64, m machine.Machine) { cfg.OnApplied(g.no, index, m) }
 	}
-	fc.Recovery, err = g.openRecovery(dir, snaps)
+	fsmConfig.Recovery, err = g.openRecovery(dir, snaps)
 	if err != nil {
 		return err
 	}
-	g.fsm = machine.NewFSM(fc)
+	g.fsm = machine.NewFSM(fsmConfig)
 
 	// Create the transport that carries raft's messages to the other replicas.
 	installs := raftnet.NewInstallWatch(func() uint64 { return raftnet.AppliedIndex(running.Load()) }, g.failInstalls)
@@ -263,15 +263,15 @@ func (g *Group) checkLength(timePath string) error {
 	}
 
 	// The time file records the last applied entry. The log or the snapshot must reach that far.
-	tf, err := clock.ReadFile(timePath)
+	timeFile, err := clock.ReadFile(timePath)
 	if errors.Is(err, os.ErrNotExist) || errors.Is(err, disk.ErrDamaged) {
 		return nil // a power loss may tear the file, and the last applied entry is then unknown
 	}
 	if err != nil {
 		return err
 	}
-	if end := max(last, snapshot); end < tf.Index {
-		return disk.Damaged(g.stores.LogPath, fmt.Errorf("log and snapshots end at entry %d, but entry %d had been applied", end, tf.Index))
+	if end := max(last, snapshot); end < timeFile.Index {
+		return disk.Damaged(g.stores.LogPath, fmt.Errorf("log and snapshots end at entry %d, but entry %d had been applied", end, timeFile.Index))
 	}
 	return nil
 }

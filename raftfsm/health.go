@@ -91,20 +91,20 @@ func (n *Node) askHealth(ctx context.Context) map[string]healthResponse {
 			continue
 		}
 		wg.Go(func() {
-			var a healthResponse
-			a.Err = n.ask(ctx, id, callHealth, nil, &a.Report)
-			if errors.Is(a.Err, directory.ErrNodeRemoved) { // from serveHealth, or from allow
+			var response healthResponse
+			response.Err = n.ask(ctx, id, callHealth, nil, &response.Report)
+			if errors.Is(response.Err, directory.ErrNodeRemoved) { // from serveHealth, or from allow
 				n.stopRemoved()
 			}
 			if !slices.Contains(members, id) {
 				return
 			}
-			if errors.Is(a.Err, peer.ErrUnknownCall) || errors.Is(a.Err, outcome.ErrOverload) {
-				a.Err = nil // it is there, but busy or an older release
+			if errors.Is(response.Err, peer.ErrUnknownCall) || errors.Is(response.Err, outcome.ErrOverload) {
+				response.Err = nil // it is there, but busy or an older release
 			}
 			mu.Lock()
 			defer mu.Unlock()
-			out[id] = a
+			out[id] = response
 		})
 	}
 	wg.Wait()

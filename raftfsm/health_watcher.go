@@ -99,14 +99,14 @@ func (w *healthWatcher) Update(now time.Time, responses map[string]healthRespons
 }
 
 // updateNode records one node's response, and logs when the node becomes unreachable or reachable again.
-func (w *healthWatcher) updateNode(now time.Time, n *watchedNode, a healthResponse) {
-	if a.Err != nil {
+func (w *healthWatcher) updateNode(now time.Time, n *watchedNode, response healthResponse) {
+	if response.Err != nil {
 		n.missed++
 		if n.missed == confirmRounds {
 			n.Answers = false
 			n.Since = now
-			n.Problem = a.Err.Error()
-			w.log.Warn("usher: a node is unreachable", "peer", n.NodeID, "since", stamp(now), "err", a.Err)
+			n.Problem = response.Err.Error()
+			w.log.Warn("usher: a node is unreachable", "peer", n.NodeID, "since", stamp(now), "err", response.Err)
 		}
 		return
 	}
@@ -117,7 +117,7 @@ func (w *healthWatcher) updateNode(now time.Time, n *watchedNode, a healthRespon
 		n.Problem = ""
 	}
 	n.missed = 0
-	n.Certificate = a.Report.Certificate
+	n.Certificate = response.Report.Certificate
 }
 
 // stamp formats a time for a log attribute. telemetry.Throttle then treats each occurrence as a new fault, and does not

@@ -79,19 +79,19 @@ type groupMetrics struct {
 
 // group returns the metrics that are labelled with one group's number.
 func (m *Metrics) group(no int) *groupMetrics {
-	l := strconv.Itoa(no)
+	label := strconv.Itoa(no)
 	g := &groupMetrics{
-		commands: m.commands.WithLabelValues(l), entries: m.entries.WithLabelValues(l),
-		refusals: m.refusals.WithLabelValues(l), bytes: m.bytes.WithLabelValues(l),
-		failures: m.failures.WithLabelValues(l), commit: m.commit.WithLabelValues(l),
-		store: m.store.WithLabelValues(l), leads: m.leader.WithLabelValues(l),
-		changes: m.changes.WithLabelValues(l), earlyElections: m.earlyElections.WithLabelValues(l), installs: m.installs.WithLabelValues(l), size: m.size.WithLabelValues(l),
-		snapshots: m.snapshots.WithLabelValues(l), snapshotBytes: m.snapshotBytes.WithLabelValues(l),
-		loadsUnlocked: m.loads.WithLabelValues(l, "free"), loadsLocked: m.loads.WithLabelValues(l, "held"),
+		commands: m.commands.WithLabelValues(label), entries: m.entries.WithLabelValues(label),
+		refusals: m.refusals.WithLabelValues(label), bytes: m.bytes.WithLabelValues(label),
+		failures: m.failures.WithLabelValues(label), commit: m.commit.WithLabelValues(label),
+		store: m.store.WithLabelValues(label), leads: m.leader.WithLabelValues(label),
+		changes: m.changes.WithLabelValues(label), earlyElections: m.earlyElections.WithLabelValues(label), installs: m.installs.WithLabelValues(label), size: m.size.WithLabelValues(label),
+		snapshots: m.snapshots.WithLabelValues(label), snapshotBytes: m.snapshotBytes.WithLabelValues(label),
+		loadsUnlocked: m.loads.WithLabelValues(label, "free"), loadsLocked: m.loads.WithLabelValues(label, "held"),
 		checksums: make(map[string]prometheus.Counter),
 	}
 	for _, result := range checksumResults {
-		g.checksums[result] = m.checksums.WithLabelValues(l, result)
+		g.checksums[result] = m.checksums.WithLabelValues(label, result)
 	}
 	return g
 }

@@ -103,21 +103,21 @@ func (f *replicaCollector) Collect(out chan<- prometheus.Metric) {
 		out <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, labels...)
 	}
 	for no, s := range seen {
-		l := strconv.Itoa(no)
-		gauge(f.lag, float64(s.lag), l)
-		gauge(f.term, float64(s.term), l)
-		gauge(f.halted, float64(s.halted), l)
+		label := strconv.Itoa(no)
+		gauge(f.lag, float64(s.lag), label)
+		gauge(f.term, float64(s.term), label)
+		gauge(f.halted, float64(s.halted), label)
 		if p := s.panicked; p != nil {
-			gauge(f.panicked, float64(p.Index), l, strconv.Itoa(int(p.Position)), p.Command)
+			gauge(f.panicked, float64(p.Index), label, strconv.Itoa(int(p.Position)), p.Command)
 		}
 		if s.voters >= 0 {
-			gauge(f.voters, float64(s.voters), l)
-			gauge(f.votersWanted, float64(s.votersWanted), l)
+			gauge(f.voters, float64(s.voters), label)
+			gauge(f.votersWanted, float64(s.votersWanted), label)
 		}
 		if s.checkouts >= 0 {
-			gauge(f.checkouts, float64(s.checkouts), l)
+			gauge(f.checkouts, float64(s.checkouts), label)
 		}
-		f.rooms.collect(out, l, &s.rooms)
+		f.rooms.collect(out, label, &s.rooms)
 	}
 
 	// Report the disk, which the replicas of one process share, and the certificates of all nodes.

@@ -77,7 +77,7 @@ func (p *Pause) Freeze(ctx context.Context) (*machine.Frozen, error) {
 	if err != nil {
 		return nil, fmt.Errorf("group %d: %w", g.no, err)
 	}
-	z, err := g.fsm.FreezeAt(index)
+	frozen, err := g.fsm.FreezeAt(index)
 	// Checked after the freeze: if the pause still lasts now, it lasted throughout.
 	if err == nil && (!p.Lasts() || g.Term() != p.term) {
 		err = outcome.ErrPauseEnded
@@ -85,9 +85,9 @@ func (p *Pause) Freeze(ctx context.Context) (*machine.Frozen, error) {
 	if err != nil {
 		return nil, fmt.Errorf("group %d: %w", g.no, err)
 	}
-	z.Group = g.no
-	z.Term = p.term
-	return z, nil
+	frozen.Group = g.no
+	frozen.Term = p.term
+	return frozen, nil
 }
 
 // proposeTick proposes an entry that changes nothing, bypassing the paused queue, and waits until it is applied
@@ -223,11 +223,11 @@ func (c *localGroup) Pause(ctx context.Context, lease time.Duration) (err error)
 }
 
 func (c *localGroup) Open(ctx context.Context) (io.ReadCloser, machine.GroupManifest, error) {
-	z, err := c.p.Freeze(ctx)
+	frozen, err := c.p.Freeze(ctx)
 	if err != nil {
 		return nil, machine.GroupManifest{}, err
 	}
-	return z.Stream(), z.GroupManifest, nil
+	return frozen.Stream(), frozen.GroupManifest, nil
 }
 
 func (c *localGroup) Resume() {
@@ -260,11 +260,11 @@ func (c *remoteGroup) Pause(ctx context.Context, lease time.Duration) error {
 // Open freezes this node's replica once it has the leader's last entry. Then it asks the leader whether the pause
 // still lasts: if so, nothing was committed after that entry.
 func (c *remoteGroup) Open(ctx context.Context) (io.ReadCloser, machine.GroupManifest, error) {
-	z, err := c.freeze(ctx)
+	frozen, err := c.freeze(ctx)
 	if err != nil {
 		return nil, machine.GroupManifest{}, err
 	}
-	return z.Stream(), z.GroupManifest, nil
+	return frozen.Stream(), frozen.GroupManifest, nil
 }
 
 func (c *remoteGroup) freeze(ctx context.Context) (*machine.Frozen, error) {
@@ -275,16 +275,16 @@ func (c *remoteGroup) freeze(ctx context.Context) (*machine.Frozen, error) {
 	if err := c.g.WaitApplied(ctx, r.Index); err != nil {
 		return nil, err
 	}
-	z, err := c.g.fsm.FreezeAt(r.Index)
+	frozen, err := c.g.fsm.FreezeAt(r.Index)
 	if err != nil {
 		return nil, fmt.Errorf("group %d: %w", c.g.no, err)
 	}
 	if _, err := c.ask(ctx, "held", 0); err != nil {
 		return nil, err
 	}
-	z.Group = c.g.no
-	z.Term = c.term
-	return z, nil
+	frozen.Group = c.g.no
+	frozen.Term = c.term
+	return frozen, nil
 }
 
 // resumeTimeout limits the call that ends a pause. The leader may be gone; then the pause ends with its lease.

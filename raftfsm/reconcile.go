@@ -227,15 +227,15 @@ func (g *Group) nextLeader(ctx context.Context, w *wanted) string {
 // hasCaughtUp reports whether a node follows this leader and has nearly all committed entries, and whether it is
 // reachable.
 func (g *Group) hasCaughtUp(ctx context.Context, w *wanted, id string) (follows, reachable bool) {
-	a, ok := w.asked[id]
+	asked, ok := w.asked[id]
 	if !ok {
-		a.status, a.err = g.node.statusOf(ctx, id)
-		w.asked[id] = a
+		asked.status, asked.err = g.node.statusOf(ctx, id)
+		w.asked[id] = asked
 	}
-	if a.err != nil || g.no >= len(a.status.Groups) {
-		return false, a.err == nil
+	if asked.err != nil || g.no >= len(asked.status.Groups) {
+		return false, asked.err == nil
 	}
-	return a.status.Groups[g.no].follows(g.node.cfg.NodeID, g.raft.CommitIndex()), true
+	return asked.status.Groups[g.no].follows(g.node.cfg.NodeID, g.raft.CommitIndex()), true
 }
 
 // follows reports whether the replica can vote, knows this leader, and has nearly all entries up to commit.

@@ -52,13 +52,13 @@ func TestForwardedRoom(t *testing.T) {
 	eventually(t, "two are admitted", func() bool {
 		return ticketOf(t, c.nodes[leader].Group(1), 2).State == waitroom.Admitted
 	})
-	if res, err := c.forward(at, 1, commandtest.PassedHold(2, 0, 5)); err != nil || res.Err != nil || res.Number != 1 {
+	if res, err := c.forward(at, 1, commandtest.AdmittedHold(2, 0, 5)); err != nil || res.Err != nil || res.Number != 1 {
 		t.Errorf("a claim with an admission: %+v, %v", res, err)
 	}
-	if res, err := c.forward(at, 1, commandtest.PassedHold(3, 0, 6)); err != nil || !errors.Is(res.Err, waitroom.ErrNotAdmitted) {
+	if res, err := c.forward(at, 1, commandtest.AdmittedHold(3, 0, 6)); err != nil || !errors.Is(res.Err, waitroom.ErrNotAdmitted) {
 		t.Errorf("a claim of who waits: %+v, %v", res, err)
 	}
-	if res, err := c.forward(at, 1, commandtest.PassedClaim(1, inventory.Item{Event: 0, Seats: []uint32{7}})); err != nil || res.Err != nil || len(res.Granted) != 1 {
+	if res, err := c.forward(at, 1, commandtest.AdmittedClaim(1, inventory.Item{Event: 0, Seats: []uint32{7}})); err != nil || res.Err != nil || len(res.Granted) != 1 {
 		t.Errorf("a claim of another kind: %+v, %v", res, err)
 	}
 	if res, err := c.forward(at, 1, command.Envelope{Cmd: &waitroom.Leave{Ticket: 1}}); err != nil || res.Err != nil {
@@ -111,7 +111,7 @@ func TestRoomOutlivesItsLeader(t *testing.T) {
 	old := c.leader(1)
 	eventually(t, "five are admitted", func() bool { return ticketOf(t, old, 5).State == waitroom.Admitted })
 	for n := uint32(1); n <= 3; n++ {
-		c.apply(commandtest.PassedHold(n, 0, n))
+		c.apply(commandtest.AdmittedHold(n, 0, n))
 	}
 	c.apply(command.Envelope{Cmd: &waitroom.Leave{Ticket: 50}})
 	before := standing(t, old, people)
@@ -146,7 +146,7 @@ func TestInspectRooms(t *testing.T) {
 	g := c.leader(1)
 	eventually(t, "two are admitted", func() bool { return ticketOf(t, g, 2).State == waitroom.Admitted })
 	noError(t, g.Snapshot())
-	c.apply(commandtest.PassedHold(1, 0, 1))
+	c.apply(commandtest.AdmittedHold(1, 0, 1))
 	if got := c.inspected(t, g); got.Rooms != 1 || got.Tickets != 4 || got.Waiting != 2 || got.Admitted != 2 {
 		t.Errorf("%+v", got.Totals)
 	}

@@ -105,12 +105,12 @@ func (s *LeadSpread) conclude(v *view) (soon bool) {
 
 	// Count the groups that each voter leads, and note the first reason why a voter cannot lead.
 	for g := range v.groups {
-		leader, r := reportedLeader(v.statuses, g)
-		if r == nil {
+		leader, leaderStatus := reportedLeader(v.statuses, g)
+		if leaderStatus == nil {
 			soon = true // an election is in progress
 			continue
 		}
-		for _, id := range r.Voters {
+		for _, id := range leaderStatus.Voters {
 			s.Leads[id] += 0 // so that nodes without leads are listed too
 			reason, isTransient := v.whyNotLead(id, g)
 			why[id] = cmp.Or(why[id], reason)

@@ -192,7 +192,7 @@ func (d *Directory) Venues() iter.Seq[string] { return maps.Keys(d.byVenue) }
 // EventsAt returns the ids of a venue's events in order of creation. The slice must not be written to, and is valid until the next change.
 func (d *Directory) EventsAt(venue string) []string { return d.byVenue[venue] }
 
-// apply places the event, and returns its group in out.Number. If the id is taken, the epoch distinguishes a retry (by its
+// apply adds the event, and returns its group in out.Number. If the id is taken, the epoch distinguishes a retry (by its
 // idempotency key, or after an unknown outcome) from another creation. Errors: shard.ErrEventExists, shard.ErrEventDeleted,
 // ErrUnknownChart, ErrGroupFull, ErrQuotaExceeded.
 func (c *PlaceEvent) apply(d *Directory, now int64, out *shard.Result) {

@@ -83,17 +83,17 @@ func (d *Directory) Check() error {
 	load := make([]int, d.groups+1)
 	firstOfSeries := make(map[series]*Listed)
 	totals := make(map[string]Amounts)
-	for i, p := range d.events {
-		count(totals, p, 1)
-		if d.byID[p.ID] != i {
-			return fmt.Errorf("event %s is placement %d, its id leads to %d", p.ID, i, d.byID[p.ID])
+	for i, event := range d.events {
+		count(totals, event, 1)
+		if d.byID[event.ID] != i {
+			return fmt.Errorf("event %s is placement %d, its id leads to %d", event.ID, i, d.byID[event.ID])
 		}
-		first := cmp.Or(firstOfSeries[series{p.Series, p.SeriesNo}], p)
-		firstOfSeries[series{p.Series, p.SeriesNo}] = first
-		if p.Series != "" && first.Group != p.Group {
-			return fmt.Errorf("event %s of series %s is in group %d, the series in %d", p.ID, p.Series, p.Group, first.Group)
+		first := cmp.Or(firstOfSeries[series{event.Series, event.SeriesNo}], event)
+		firstOfSeries[series{event.Series, event.SeriesNo}] = first
+		if event.Series != "" && first.Group != event.Group {
+			return fmt.Errorf("event %s of series %s is in group %d, the series in %d", event.ID, event.Series, event.Group, first.Group)
 		}
-		load[p.Group]++
+		load[event.Group]++
 	}
 
 	// The stored counts must match the recounted ones.

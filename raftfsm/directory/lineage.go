@@ -12,7 +12,7 @@ import (
 //
 // No single ID names a cluster in all of its backups: a single node has no cluster ID, and older backups have no backup ID. So a
 // cluster has several [ClusterNames], and any one of them identifies it. A restore records these names in the new cluster's [Ancestry].
-// Nodes and gateways exchange the public part of both, the [Lineage].
+// Nodes and gateways exchange the public side of both, the [Lineage].
 
 // MaxAncestors bounds each list of an Ancestry. A restore adds a few names to a list.
 const MaxAncestors = 64

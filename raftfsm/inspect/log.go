@@ -134,12 +134,12 @@ func (g *storedGroup) checkEnds() {
 	}
 
 	// The clock file records the last applied entry, which the log must reach.
-	tf, err := clock.ReadFile(filepath.Join(g.dir, clock.FileName))
+	timeFile, err := clock.ReadFile(filepath.Join(g.dir, clock.FileName))
 	switch {
 	case err == nil:
-		g.report.Known = max(g.report.Known, tf.Index)
-		if tf.Index > g.report.Last {
-			g.problem("log and snapshots end at entry %d, but entry %d had been applied: acknowledged entries are lost", g.report.Last, tf.Index)
+		g.report.Known = max(g.report.Known, timeFile.Index)
+		if timeFile.Index > g.report.Last {
+			g.problem("log and snapshots end at entry %d, but entry %d had been applied: acknowledged entries are lost", g.report.Last, timeFile.Index)
 		}
 	case !errors.Is(err, os.ErrNotExist):
 		g.problem("%v", err)

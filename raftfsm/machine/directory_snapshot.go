@@ -65,102 +65,102 @@ func (z frozenDirectory) WriteTo(w io.Writer) (int64, error) {
 }
 
 // writeDirectory writes the head and all entries of a snapshot. The order matters: a record follows what it refers to.
-func writeDirectory(z *directory.Frozen, e *entryWriter) {
+func writeDirectory(frozen *directory.Frozen, out *entryWriter) {
 	// The head, and what is known of restores and backups.
-	e.raw([]byte(magicOf(&z.Era)))
-	e.raw(binary.LittleEndian.AppendUint32(nil, uint32(z.Groups)))
-	writeEra(&z.Era, e)
-	if id := z.Era.BackupID; !id.IsZero() {
-		e.entry(0, 0, &directory.SetBackupID{ID: id})
+	out.raw([]byte(magicOf(&frozen.Era)))
+	out.raw(binary.LittleEndian.AppendUint32(nil, uint32(frozen.Groups)))
+	writeEra(&frozen.Era, out)
+	if id := frozen.Era.BackupID; !id.IsZero() {
+		out.entry(0, 0, &directory.SetBackupID{ID: id})
 	}
-	if !z.Era.Ancestry.IsZero() {
-		e.entry(0, 0, (*directory.SetAncestry)(&z.Era.Ancestry))
+	if !frozen.Era.Ancestry.IsZero() {
+		out.entry(0, 0, (*directory.SetAncestry)(&frozen.Era.Ancestry))
 	}
-	if z.Era.Isolated {
-		e.entry(0, 0, &directory.Isolate{})
+	if frozen.Era.Isolated {
+		out.entry(0, 0, &directory.Isolate{})
 	}
 
 	// Charts: the documents in chunks, then their ids and the drafts.
-	for _, ch := range z.Charts {
+	for _, ch := range frozen.Charts {
 		for off := 0; off == 0 || off < len(ch.Data); off += shard.ChunkBytes {
-			e.entry(z.Time, 0, &shard.ChartChunk{
+			out.entry(frozen.Time, 0, &shard.ChartChunk{
 				Sum: ch.Sum, Blob: ch.Blob, Seats: ch.Seats, Size: ch.Size, Offset: uint32(off),
 				Data: ch.Data[off:min(off+shard.ChunkBytes, len(ch.Data))],
 			})
 		}
 	}
-	for i := range z.Names {
-		e.entry(z.Time, 0, z.Names[i].Command())
+	for i := range frozen.Names {
+		out.entry(frozen.Time, 0, frozen.Names[i].Command())
 	}
-	for _, r := range z.Drafts {
-		e.entry(z.Time, 0, r)
+	for _, r := range frozen.Drafts {
+		out.entry(frozen.Time, 0, r)
 	}
 
 	// Events.
-	for _, l := range z.Listed {
+	for _, l := range frozen.Listed {
 		p, err := l.Placement()
 		if err != nil {
-			e.err = err
+			out.err = err
 			return
 		}
 		// The origin field holds the event's group, which was chosen by the load at that time and cannot be recomputed.
-		e.entry(p.PlacedAt, uint64(p.Group), &p.PlaceEvent)
+		out.entry(p.PlacedAt, uint64(p.Group), &p.PlaceEvent)
 		if p.Active {
-			e.entry(p.PlacedAt, 0, &directory.ActivateEvent{EventID: p.Create.ID})
+			out.entry(p.PlacedAt, 0, &directory.ActivateEvent{EventID: p.Create.ID})
 		}
 		if r := l.StoredFootprint(); r != nil {
-			e.entry(p.PlacedAt, 0, r)
+			out.entry(p.PlacedAt, 0, r)
 		}
 	}
 
 	// Quotas, deletions and nodes.
-	for i := range z.Quotas {
-		e.entry(z.Time, 0, &z.Quotas[i])
+	for i := range frozen.Quotas {
+		out.entry(frozen.Time, 0, &frozen.Quotas[i])
 	}
-	for i := range z.Deletions {
-		e.entry(z.Time, 0, &z.Deletions[i])
+	for i := range frozen.Deletions {
+		out.entry(frozen.Time, 0, &frozen.Deletions[i])
 	}
-	for i := range z.Tombstones {
-		e.entry(z.Time, 0, &z.Tombstones[i])
+	for i := range frozen.Tombstones {
+		out.entry(frozen.Time, 0, &frozen.Tombstones[i])
 	}
-	if !z.Nodes.Cluster.IsZero() || z.Nodes.Version != 0 {
-		e.entry(z.Time, 0, &z.Nodes)
+	if !frozen.Nodes.Cluster.IsZero() || frozen.Nodes.Version != 0 {
+		out.entry(frozen.Time, 0, &frozen.Nodes)
 	}
 
 	// Credentials, and the profiles of venues.
-	for _, k := range z.Keys {
-		e.entry(z.Time, 0, (*directory.PutKey)(k))
+	for _, k := range frozen.Keys {
+		out.entry(frozen.Time, 0, (*directory.PutKey)(k))
 	}
-	if z.GuestSecret != nil {
-		e.entry(z.Time, 0, &directory.PutGuestSecret{GuestSecret: *z.GuestSecret})
+	if frozen.GuestSecret != nil {
+		out.entry(frozen.Time, 0, &directory.PutGuestSecret{GuestSecret: *frozen.GuestSecret})
 	}
-	for _, p := range z.Profiles {
-		e.entry(z.Time, 0, &directory.SetProfile{Profile: *p, SetDetails: true, SetLogo: true})
+	for _, p := range frozen.Profiles {
+		out.entry(frozen.Time, 0, &directory.SetProfile{Profile: *p, SetDetails: true, SetLogo: true})
 	}
-	for _, id := range z.FormerStaff {
-		e.entry(z.Time, 0, &directory.RemoveStaff{ID: id})
+	for _, id := range frozen.FormerStaff {
+		out.entry(frozen.Time, 0, &directory.RemoveStaff{ID: id})
 	}
-	for _, s := range z.Staff {
-		e.entry(z.Time, 0, &directory.PutStaff{Staff: *s})
+	for _, s := range frozen.Staff {
+		out.entry(frozen.Time, 0, &directory.PutStaff{Staff: *s})
 	}
-	for _, s := range z.Sessions {
-		e.entry(z.Time, 0, (*directory.PutSession)(s))
+	for _, s := range frozen.Sessions {
+		out.entry(frozen.Time, 0, (*directory.PutSession)(s))
 	}
-	if z.Keyless != 0 {
-		e.entry(z.Time, 0, &directory.NoteKeyless{At: z.Keyless})
+	if frozen.Keyless != 0 {
+		out.entry(frozen.Time, 0, &directory.NoteKeyless{At: frozen.Keyless})
 	}
 
 	// The audit log, webhooks and origins, and erasures. The last entry only sets the directory's time.
-	for _, c := range z.Audit.Commands() {
-		e.entry(z.Time, 0, c)
+	for _, c := range frozen.Audit.Commands() {
+		out.entry(frozen.Time, 0, c)
 	}
-	for c := range z.Integrations.Commands {
-		e.entry(z.Time, 0, c)
+	for c := range frozen.Integrations.Commands {
+		out.entry(frozen.Time, 0, c)
 	}
-	for _, c := range z.ErasureCommands() {
-		e.entry(z.Time, 0, c)
+	for _, c := range frozen.ErasureCommands() {
+		out.entry(frozen.Time, 0, c)
 	}
-	e.entry(z.Time, 0, &shard.Tick{})
+	out.entry(frozen.Time, 0, &shard.Tick{})
 }
 
 // entryWriter writes a snapshot. After the first error it writes nothing more.

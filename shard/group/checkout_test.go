@@ -18,7 +18,7 @@ func shopping(t *testing.T) (*world, group.Result) {
 	m := newWorld(t, commandtest.TightRoom())
 	m.ok(commandtest.Join(1, 2, 3))
 	m.admit()
-	return m, m.ok(commandtest.PassedHold(1, 0, 1))
+	return m, m.ok(commandtest.AdmittedHold(1, 0, 1))
 }
 
 // pays begins the checkout of a hold, and returns the checkout's number.
@@ -44,7 +44,7 @@ func (m *world) says(checkout uint32, w shard.Report, want shard.CheckoutState) 
 func TestSessionEndsWithTheMoney(t *testing.T) {
 	for _, inOne := range []bool{false, true} {
 		m, first := shopping(t)
-		second := m.ok(commandtest.PassedHold(1, 1, 5))
+		second := m.ok(commandtest.AdmittedHold(1, 1, 5))
 		one, two := m.pays(0, first.Number), m.pays(1, second.Number)
 		if !m.held(0, first.Number) || !m.held(1, second.Number) {
 			t.Error("what is being paid is not held")
@@ -81,7 +81,7 @@ func TestSessionEndsWithLateMoney(t *testing.T) {
 	m := newWorld(t, commandtest.TightRoom())
 	m.ok(commandtest.Join(1))
 	m.admit()
-	short := commandtest.PassedHold(1, 0, 1)
+	short := commandtest.AdmittedHold(1, 0, 1)
 	short.Cmd.(*shard.Hold).TTL = inventory.MinTTL
 	hold := m.ok(short)
 	n := m.pays(0, hold.Number)
@@ -115,7 +115,7 @@ func TestSessionEndsWithABundlesMoney(t *testing.T) {
 	m := newWorld(t, commandtest.TightRoom())
 	m.ok(commandtest.Join(1))
 	m.admit()
-	res := m.ok(commandtest.PassedClaim(1, inventory.Item{Event: 0, Seats: []uint32{1}}, inventory.Item{Event: 1, Seats: []uint32{1}}))
+	res := m.ok(commandtest.AdmittedClaim(1, inventory.Item{Event: 0, Seats: []uint32{1}}, inventory.Item{Event: 1, Seats: []uint32{1}}))
 	c := commandtest.Pay(0, res.Number)
 	c.Cmd.(*shard.Pay).Parts = []int64{4000, 5000}
 	n := m.ok(c).Number

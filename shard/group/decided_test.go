@@ -34,9 +34,9 @@ func TestDecidedAgreesWithApply(t *testing.T) {
 			case 2:
 				m.do(group.Envelope{Cmd: &shard.Book{Event: event, Hold: 1 + seat}})
 			}
-			c := commandtest.PassedHold(ticket, event, seat)
+			c := commandtest.AdmittedHold(ticket, event, seat)
 			if rng.IntN(2) == 0 {
-				c = commandtest.PassedClaim(ticket, inventory.Item{Event: event, Seats: []uint32{seat}})
+				c = commandtest.AdmittedClaim(ticket, inventory.Item{Event: event, Seats: []uint32{seat}})
 			}
 			if _, key := c.RequestKey(); rng.IntN(2) == 0 {
 				*key = inventory.Key{Hash: [16]byte{byte(ticket)}, Print: [32]byte{byte(seat)}}

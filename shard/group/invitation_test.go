@@ -36,7 +36,7 @@ func newInvitedMachine(t *testing.T) *world {
 }
 
 func invitedHold(seats ...uint32) group.Envelope {
-	c := commandtest.PassedHold(1, 3, seats...)
+	c := commandtest.AdmittedHold(1, 3, seats...)
 	c.Admission.Room = 1
 	c.Cmd.(*shard.Hold).TTL = inventory.MinTTL
 	return c

@@ -42,7 +42,7 @@ func TestRoomOfASaleThatEnds(t *testing.T) {
 	if got := join(2, 4); got[0].Ticket != 2 || got[1] != (waitroom.Joined{}) {
 		t.Errorf("joined after the sale: %+v", got)
 	}
-	claim := commandtest.PassedHold(2, event, 5)
+	claim := commandtest.AdmittedHold(2, event, 5)
 	claim.Admission.Room = room
 	if out := m.do(claim); !errors.Is(out.Err, inventory.ErrSaleOver) {
 		t.Errorf("who was admitted claims after the sale: %v", out.Err)

@@ -106,9 +106,9 @@ func (m *world) stands(ticket uint32, want waitroom.TicketState) {
 	}
 }
 
-// TestPassedClaim checks that admitted people can claim, and that a booking ends the session, so that the next person
+// TestAdmittedClaim checks that admitted people can claim, and that a booking ends the session, so that the next person
 // is admitted.
-func TestPassedClaim(t *testing.T) {
+func TestAdmittedClaim(t *testing.T) {
 	m := newWorld(t, commandtest.TightRoom())
 	m.refused(inventory.ErrAdmissionRequired, group.Envelope{Cmd: &shard.Hold{Seats: []uint32{1}, TTL: inventory.MaxTTL, Holder: []byte("h")}})
 	res := m.ok(commandtest.Join(1, 2, 3))
@@ -121,27 +121,27 @@ func TestPassedClaim(t *testing.T) {
 	m.admit()
 	m.stands(1, waitroom.Admitted)
 	m.stands(3, waitroom.Waiting)
-	m.refused(waitroom.ErrNotAdmitted, commandtest.PassedHold(3, 0, 1))
-	m.refused(waitroom.ErrUnknownTicket, commandtest.PassedHold(4, 0, 1))
-	m.refused(waitroom.ErrOtherEvent, commandtest.PassedHold(1, 2, 1))
-	m.refused(waitroom.ErrUnknownRoom, group.Envelope{Cmd: commandtest.PassedHold(1, 0, 1).Cmd, Admission: waitroom.TicketRef{Room: 1, Ticket: 1}})
+	m.refused(waitroom.ErrNotAdmitted, commandtest.AdmittedHold(3, 0, 1))
+	m.refused(waitroom.ErrUnknownTicket, commandtest.AdmittedHold(4, 0, 1))
+	m.refused(waitroom.ErrOtherEvent, commandtest.AdmittedHold(1, 2, 1))
+	m.refused(waitroom.ErrUnknownRoom, group.Envelope{Cmd: commandtest.AdmittedHold(1, 0, 1).Cmd, Admission: waitroom.TicketRef{Room: 1, Ticket: 1}})
 
-	hold := m.ok(commandtest.PassedHold(1, 0, 1))
+	hold := m.ok(commandtest.AdmittedHold(1, 0, 1))
 	m.stands(1, waitroom.InShop)
-	m.refused(inventory.ErrSeatsUnavailable, commandtest.PassedHold(2, 0, 1))
+	m.refused(inventory.ErrSeatsUnavailable, commandtest.AdmittedHold(2, 0, 1))
 	m.stands(2, waitroom.InShop) // the refused claim has begun the session
-	more := m.ok(commandtest.PassedHold(1, 1, 5, 6))
+	more := m.ok(commandtest.AdmittedHold(1, 1, 5, 6))
 	m.ok(group.Envelope{Cmd: &shard.Book{Event: 0, Hold: hold.Number}})
 	m.stands(1, waitroom.InShop)
 	m.ok(group.Envelope{Cmd: &shard.Book{Event: 1, Hold: more.Number}})
 	m.stands(1, waitroom.Finished)
-	m.refused(waitroom.ErrSessionOver, commandtest.PassedHold(1, 0, 7))
+	m.refused(waitroom.ErrSessionOver, commandtest.AdmittedHold(1, 0, 7))
 	m.admit()
 	m.stands(3, waitroom.Admitted)
 }
 
-// TestPassedClaimAfterTheSession checks that a claim after the end of its session is refused.
-func TestPassedClaimAfterTheSession(t *testing.T) {
+// TestAdmittedClaimAfterTheSession checks that a claim after the end of its session is refused.
+func TestAdmittedClaimAfterTheSession(t *testing.T) {
 	cfg := commandtest.TightRoom()
 	m := newWorld(t, cfg)
 	m.ok(commandtest.Join(1, 2))
@@ -151,22 +151,22 @@ func TestPassedClaimAfterTheSession(t *testing.T) {
 		t.Errorf("the session ends at %d, it began at %d", res.Expires, m.at)
 	}
 	m.at = res.Expires - 2
-	m.ok(commandtest.PassedHold(1, 0, 1))
-	m.refused(waitroom.ErrSessionOver, commandtest.PassedHold(1, 0, 2))
-	m.refused(waitroom.ErrLapsed, commandtest.PassedClaim(2, inventory.Item{Event: 0, Seats: []uint32{2}}))
+	m.ok(commandtest.AdmittedHold(1, 0, 1))
+	m.refused(waitroom.ErrSessionOver, commandtest.AdmittedHold(1, 0, 2))
+	m.refused(waitroom.ErrLapsed, commandtest.AdmittedClaim(2, inventory.Item{Event: 0, Seats: []uint32{2}}))
 	m.refused(waitroom.ErrSessionOver, group.Envelope{Cmd: &waitroom.Enter{TicketRef: waitroom.TicketRef{Ticket: 1}, Event: 0}})
 	if st := m.State.Event(0).Status(1); st != inventory.Held {
 		t.Errorf("the seat that was taken in time is %v", st)
 	}
 }
 
-// TestPassedClaimAgain checks that a claim with the same idempotency key gets its first result again, even after the
+// TestAdmittedClaimAgain checks that a claim with the same idempotency key gets its first result again, even after the
 // session has ended, and that a claim with a new key is refused then.
-func TestPassedClaimAgain(t *testing.T) {
+func TestAdmittedClaimAgain(t *testing.T) {
 	m := newWorld(t, commandtest.TightRoom())
 	m.ok(commandtest.Join(1))
 	m.admit()
-	claim := commandtest.PassedHold(1, 0, 1)
+	claim := commandtest.AdmittedHold(1, 0, 1)
 	claim.Cmd.(*shard.Hold).Key = inventory.Key{Hash: [16]byte{1}, Print: [32]byte{1}}
 	first := m.ok(claim)
 	m.ok(group.Envelope{Cmd: &shard.Book{Event: 0, Hold: first.Number}})
@@ -185,13 +185,13 @@ func TestPassedBundle(t *testing.T) {
 	m.ok(commandtest.Join(1, 2))
 	m.admit()
 	seat := func(event uint32, seats ...uint32) inventory.Item { return inventory.Item{Event: event, Seats: seats} }
-	m.refused(waitroom.ErrOtherEvent, commandtest.PassedClaim(1, seat(0, 1), seat(2, 1)))
-	res := m.ok(commandtest.PassedClaim(1, seat(0, 1), seat(1, 1)))
+	m.refused(waitroom.ErrOtherEvent, commandtest.AdmittedClaim(1, seat(0, 1), seat(2, 1)))
+	res := m.ok(commandtest.AdmittedClaim(1, seat(0, 1), seat(1, 1)))
 	m.ok(group.Envelope{Cmd: &shard.Book{Event: 0, Hold: res.Number, Parts: []int64{1, 2}}})
 	m.stands(1, waitroom.Finished)
 
 	txn := shard.Txn{Home: 2, Bundle: 1}
-	guest := commandtest.PassedClaim(2, seat(1, 3))
+	guest := commandtest.AdmittedClaim(2, seat(1, 3))
 	guest.Cmd.(*shard.Claim).Txn = txn
 	m.ok(guest)
 	m.ok(group.Envelope{Cmd: &shard.Resolve{Txn: txn, State: shard.BundleHeld}})
@@ -256,7 +256,7 @@ func TestSnapshotWithRooms(t *testing.T) {
 	m := newWorld(t, commandtest.TightRoom())
 	m.ok(commandtest.Join(1, 2, 3, 4))
 	m.admit()
-	m.ok(commandtest.PassedHold(1, 0, 1))
+	m.ok(commandtest.AdmittedHold(1, 0, 1))
 	frozen := m.Freeze()
 	raw := machineBytes(t, m.Freeze())
 	back := &world{Group: new(group.New()), TB: t, at: m.at}

@@ -136,15 +136,15 @@ func (a *auditor) audit(ctx context.Context, all []checkpointName, seq uint64) e
 
 // auditLatest asks for a new checkpoint unless a restore from the latest checkpoint reaches the segment seq.
 func (a *auditor) auditLatest(ctx context.Context, all []checkpointName, seq uint64) error {
-	r, err := a.examine(ctx, all, nil)
+	reach, err := a.examine(ctx, all, nil)
 	a.state.Lock()
 	defer a.state.Unlock()
 	switch {
 	case err != nil || a.checkpoints[len(a.checkpoints)-1] != all[len(all)-1]:
 		return err
-	case r.end.run != a.run || r.end.seq < seq:
-		a.openGap(r.until, cmp.Or(r.fault, errLogEnds))
-	case !r.bypassed:
+	case reach.end.run != a.run || reach.end.seq < seq:
+		a.openGap(reach.until, cmp.Or(reach.fault, errLogEnds))
+	case !reach.bypassed:
 		return nil
 	}
 	a.needsRepair = true
@@ -161,11 +161,11 @@ func (a *auditor) auditOlder(ctx context.Context, checkpoints []checkpointName, 
 	if err != nil && !isBad(err) {
 		return err
 	}
-	r, err := a.examine(ctx, checkpoints, m)
-	if err != nil || !r.until.Before(next.at) {
+	reach, err := a.examine(ctx, checkpoints, m)
+	if err != nil || !reach.until.Before(next.at) {
 		return err
 	}
-	return a.reportGap(ctx, Gap{r.until, next.at}, cmp.Or(r.fault, errLogEnds))
+	return a.reportGap(ctx, Gap{reach.until, next.at}, cmp.Or(reach.fault, errLogEnds))
 }
 
 // coverage says how far a restore gets from a checkpoint.
@@ -179,31 +179,31 @@ type coverage struct {
 // examine returns how far a restore would get beyond the last of the checkpoints. Like a real restore, it falls back to an earlier
 // checkpoint if that checkpoint is corrupt. next is the manifest of the checkpoint after them, or nil.
 func (a *auditor) examine(ctx context.Context, checkpoints []checkpointName, next *manifest) (coverage, error) {
-	r := coverage{until: checkpoints[len(checkpoints)-1].at}
+	reach := coverage{until: checkpoints[len(checkpoints)-1].at}
 	for _, c := range slices.Backward(checkpoints) {
 		switch p, err := a.verifiedPlan(ctx, c, next); {
 		case errors.Is(err, errAbandoned):
 		case isBad(err):
-			r.bypassed = true
-			r.fault = err
+			reach.bypassed = true
+			reach.fault = err
 			if !a.span(c).warned {
 				a.span(c).warned = true
 				_ = a.ignoreBadObject(err)
 			}
 		case err != nil:
-			return r, err
+			return reach, err
 		default:
 			for _, s := range p.segments {
-				r.until = later(r.until, s.at)
-				r.end = s.segmentName
+				reach.until = later(reach.until, s.at)
+				reach.end = s.segmentName
 			}
 			if p.broken != nil {
-				r.fault = p.broken
+				reach.fault = p.broken
 			}
-			return r, nil
+			return reach, nil
 		}
 	}
-	return r, nil
+	return reach, nil
 }
 
 // verifiedPlan returns a checkpoint's plan, up to the first segment that is corrupt. If the checkpoint itself cannot be restored, the
@@ -216,7 +216,7 @@ func (a *auditor) verifiedPlan(ctx context.Context, c checkpointName, next *mani
 	}
 	p, err := newPlan(ctx, &a.store, c, upTo)
 	if err == nil {
-		err = a.verifyParts(ctx, p)
+		err = a.verifyChunks(ctx, p)
 	}
 	if err != nil {
 		return nil, err
@@ -239,9 +239,9 @@ func (a *auditor) verifiedPlan(ctx context.Context, c checkpointName, next *mani
 	return p, err
 }
 
-// verifyParts checks that the objects with a checkpoint's states exist, and has their checksums verified.
-func (a *auditor) verifyParts(ctx context.Context, p *plan) error {
-	var parts []listed
+// verifyChunks checks that the objects with a checkpoint's states exist, and has their checksums verified.
+func (a *auditor) verifyChunks(ctx context.Context, p *plan) error {
+	var chunks []listed
 	found := make(map[string]time.Time)
 	if err := a.store.scan(ctx, baseDir+string(p.name.id)+"/", "", func(o listed) bool {
 		found[o.name] = cmp.Or(o.modified, p.name.at)
@@ -250,15 +250,15 @@ func (a *auditor) verifyParts(ctx context.Context, p *plan) error {
 		return err
 	}
 	for group, b := range p.Groups {
-		for part := range b.Entries + b.Snapshot {
-			name := partName(p.name.id, group, part)
+		for chunk := range b.Entries + b.Snapshot {
+			name := chunkName(p.name.id, group, chunk)
 			if found[name].IsZero() {
 				return &badObject{name, "it is missing"}
 			}
-			parts = append(parts, listed{name, found[name]})
+			chunks = append(chunks, listed{name, found[name]})
 		}
 	}
-	_, err := a.span(p.name).base.verify(ctx, &a.store, parts)
+	_, err := a.span(p.name).base.verify(ctx, &a.store, chunks)
 	return err
 }
 

@@ -201,19 +201,19 @@ func (w *baseWriter) write(ctx context.Context, upTo uint64) error {
 
 // writeEntries uploads the log entries after the snapshot, up to the index upTo.
 func (w *baseWriter) writeEntries(ctx context.Context, upTo uint64) error {
-	var part []byte
+	var chunk []byte
 	for index := w.Index + 1; index <= upTo; index++ {
 		var l raft.Log
 		if err := w.logs[w.group].ReadEntry(index, &l); err != nil {
 			return fmt.Errorf("entry %d: %w", index, err)
 		}
-		part = appendEntry(part, w.group, &l)
-		if len(part) >= payloadBytes || index == upTo {
-			if err := w.putPart(ctx, part, true); err != nil {
+		chunk = appendEntry(chunk, w.group, &l)
+		if len(chunk) >= payloadBytes || index == upTo {
+			if err := w.putChunk(ctx, chunk, true); err != nil {
 				return err
 			}
 			w.Entries++
-			part = part[:0]
+			chunk = chunk[:0]
 		}
 	}
 	return nil
@@ -222,18 +222,18 @@ func (w *baseWriter) writeEntries(ctx context.Context, upTo uint64) error {
 // writeSnapshot uploads a snapshot file in chunks of payloadBytes.
 func (w *baseWriter) writeSnapshot(ctx context.Context, in io.Reader) error {
 	for {
-		part, err := io.ReadAll(io.LimitReader(in, payloadBytes))
-		if err != nil || len(part) == 0 {
+		chunk, err := io.ReadAll(io.LimitReader(in, payloadBytes))
+		if err != nil || len(chunk) == 0 {
 			return err
 		}
-		if err := w.putPart(ctx, part, false); err != nil { // raft's snapshots are compressed
+		if err := w.putChunk(ctx, chunk, false); err != nil { // raft's snapshots are compressed
 			return err
 		}
 		w.Snapshot++
 	}
 }
 
-func (w *baseWriter) putPart(ctx context.Context, part []byte, compress bool) error {
-	w.bytes += int64(len(part))
-	return w.put(ctx, partName(w.id, w.group, w.Entries+w.Snapshot), nil, part, compress)
+func (w *baseWriter) putChunk(ctx context.Context, chunk []byte, compress bool) error {
+	w.bytes += int64(len(chunk))
+	return w.put(ctx, chunkName(w.id, w.group, w.Entries+w.Snapshot), nil, chunk, compress)
 }

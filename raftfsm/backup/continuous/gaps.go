@@ -67,8 +67,8 @@ func later(a, b time.Time) time.Time {
 }
 
 // gaps returns the gaps that are recorded in the store.
-func (p *location) gaps(ctx context.Context) (gaps, error) {
-	all, err := listParsed(ctx, p, gapDir, parseGapName)
+func (loc *location) gaps(ctx context.Context) (gaps, error) {
+	all, err := listParsed(ctx, loc, gapDir, parseGapName)
 	return gaps(all).with(), err
 }
 

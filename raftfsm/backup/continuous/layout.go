@@ -75,9 +75,9 @@ func parseCheckpointName(name string) (c checkpointName, ok bool) {
 	return c, err == nil && c.id.number() > 0 && c.String() == name
 }
 
-// partName returns the name of one chunk of a group's state in a checkpoint.
-func partName(id checkpointID, group, part int) string {
-	return fmt.Sprintf("%s%s/%02d-%06d", baseDir, id, group, part)
+// chunkName returns the name of one chunk of a group's state in a checkpoint.
+func chunkName(id checkpointID, group, chunk int) string {
+	return fmt.Sprintf("%s%s/%02d-%06d", baseDir, id, group, chunk)
 }
 
 // segmentName is the name of a segment. Each links to the segment before it, so a list shows which belong together after

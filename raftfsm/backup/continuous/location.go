@@ -53,8 +53,8 @@ type location struct {
 }
 
 // do calls f until it succeeds. size is the number of bytes that f may transfer.
-func (p *location) do(ctx context.Context, method, name string, size int, f func(context.Context) error) error {
-	return p.retry(ctx, method, name, size, func(timeout time.Duration) error {
+func (loc *location) do(ctx context.Context, method, name string, size int, f func(context.Context) error) error {
+	return loc.retry(ctx, method, name, size, func(timeout time.Duration) error {
 		ctx, cancel := context.WithTimeout(ctx, timeout)
 		defer cancel()
 		return f(ctx)
@@ -62,7 +62,7 @@ func (p *location) do(ctx context.Context, method, name string, size int, f func
 }
 
 // retry calls f until it succeeds, with a backoff between the attempts. f must apply the timeout that it is given.
-func (p *location) retry(ctx context.Context, method, name string, size int, f func(timeout time.Duration) error) error {
+func (loc *location) retry(ctx context.Context, method, name string, size int, f func(timeout time.Duration) error) error {
 	timeout := callTimeout + time.Duration(size)*time.Second/bytesPerSecond
 	backoff := firstBackoff
 	for try := 0; ; try++ {
@@ -73,38 +73,38 @@ func (p *location) retry(ctx context.Context, method, name string, size int, f f
 			return nil
 		}
 		var err error
-		if p.attempt == nil {
+		if loc.attempt == nil {
 			err = call()
 		} else {
-			err = p.attempt(ctx, method, call)
+			err = loc.attempt(ctx, method, call)
 		}
 		switch {
 		case err == nil:
 			return nil
-		case try+1 == p.attempts:
+		case try+1 == loc.attempts:
 			return fmt.Errorf("usher: backup store: %w", err)
 		case !clock.Sleep(ctx, backoff):
 			return fmt.Errorf("usher: backup store: %w (%v)", ctx.Err(), err)
 		}
-		backoff = min(2*backoff, p.maxBackoff)
+		backoff = min(2*backoff, loc.maxBackoff)
 	}
 }
 
-func (p *location) put(ctx context.Context, name string, data []byte) error {
-	return p.do(ctx, "Put", name, len(data), func(ctx context.Context) error { return p.store.Put(ctx, name, data) })
+func (loc *location) put(ctx context.Context, name string, data []byte) error {
+	return loc.do(ctx, "Put", name, len(data), func(ctx context.Context) error { return loc.store.Put(ctx, name, data) })
 }
 
-func (p *location) delete(ctx context.Context, name string) error {
-	return p.do(ctx, "Delete", name, 0, func(ctx context.Context) error { return p.store.Delete(ctx, name) })
+func (loc *location) delete(ctx context.Context, name string) error {
+	return loc.do(ctx, "Delete", name, 0, func(ctx context.Context) error { return loc.store.Delete(ctx, name) })
 }
 
 // get returns an object. If that is missing or corrupt, the error is a *badObject.
-func (p *location) get(ctx context.Context, name string) (o *object, err error) {
+func (loc *location) get(ctx context.Context, name string) (o *object, err error) {
 	for range 2 { // the bytes may have been corrupted on the way
 		var data []byte
 		missing := false
-		err = p.do(ctx, "Get", name, payloadBytes/4, func(ctx context.Context) (err error) {
-			data, err = p.store.Get(ctx, name)
+		err = loc.do(ctx, "Get", name, payloadBytes/4, func(ctx context.Context) (err error) {
+			data, err = loc.store.Get(ctx, name)
 			missing = errors.Is(err, fs.ErrNotExist)
 			if missing {
 				return nil
@@ -128,8 +128,8 @@ func (p *location) get(ctx context.Context, name string) (o *object, err error) 
 // scan calls visit with the objects below dir whose names are greater than after, in order and once each, until it returns false.
 // visit must not block. A list can have thousands of pages, so the timeout is for each name, and a retry continues where the list
 // broke off if the store can do that.
-func (p *location) scan(ctx context.Context, dir, after string, visit func(listed) bool) error {
-	return p.retry(ctx, "List", dir, payloadBytes, func(timeout time.Duration) (err error) {
+func (loc *location) scan(ctx context.Context, dir, after string, visit func(listed) bool) error {
+	return loc.retry(ctx, "List", dir, payloadBytes, func(timeout time.Duration) (err error) {
 		ctx, cancel := context.WithCancelCause(ctx)
 		defer cancel(nil)
 		idleTimer := time.AfterFunc(timeout, func() { cancel(context.DeadlineExceeded) })
@@ -142,10 +142,10 @@ func (p *location) scan(ctx context.Context, dir, after string, visit func(liste
 			after = name
 			return visit(listed{name, modified})
 		}
-		if s, ok := p.store.(scanner); ok {
+		if s, ok := loc.store.(scanner); ok {
 			err = s.Scan(ctx, dir, after, next)
 		} else {
-			for name, listErr := range p.store.List(ctx, dir) {
+			for name, listErr := range loc.store.List(ctx, dir) {
 				err = listErr
 				if err != nil || !next(name, time.Time{}) {
 					break
@@ -160,8 +160,8 @@ func (p *location) scan(ctx context.Context, dir, after string, visit func(liste
 }
 
 // listParsed returns the results of parse for the names below dir that it accepts, in order.
-func listParsed[T any](ctx context.Context, p *location, dir string, parse func(name string) (T, bool)) (all []T, err error) {
-	err = p.scan(ctx, dir, "", func(o listed) bool {
+func listParsed[T any](ctx context.Context, loc *location, dir string, parse func(name string) (T, bool)) (all []T, err error) {
+	err = loc.scan(ctx, dir, "", func(o listed) bool {
 		if v, ok := parse(o.name); ok {
 			all = append(all, v)
 		}
@@ -170,18 +170,18 @@ func listParsed[T any](ctx context.Context, p *location, dir string, parse func(
 	return all, err
 }
 
-func (p *location) names(ctx context.Context, dir string) ([]string, error) {
-	return listParsed(ctx, p, dir, func(name string) (string, bool) { return name, true })
+func (loc *location) names(ctx context.Context, dir string) ([]string, error) {
+	return listParsed(ctx, loc, dir, func(name string) (string, bool) { return name, true })
 }
 
 // checkpoints returns the location's checkpoints, the oldest first.
-func (p *location) checkpoints(ctx context.Context) ([]checkpointName, error) {
-	return listParsed(ctx, p, checkpointDir, parseCheckpointName)
+func (loc *location) checkpoints(ctx context.Context) ([]checkpointName, error) {
+	return listParsed(ctx, loc, checkpointDir, parseCheckpointName)
 }
 
 // manifest reads a checkpoint's manifest. If that is missing or corrupt, the error is a *badObject.
-func (p *location) manifest(ctx context.Context, c checkpointName) (*manifest, error) {
-	o, err := p.get(ctx, c.String())
+func (loc *location) manifest(ctx context.Context, c checkpointName) (*manifest, error) {
+	o, err := loc.get(ctx, c.String())
 	if err != nil {
 		return nil, err
 	}
@@ -204,14 +204,14 @@ type listedSegment struct {
 // chain returns a run's segments from the number upTo back to the number from, or only the newest if both are maxSeq. If two nodes
 // wrote a segment with the same number, it takes the one that the following segment names as its predecessor. Numbers of missing
 // segments are left out.
-func (p *location) chain(ctx context.Context, run checkpointID, from, upTo uint64) (chain []listedSegment, err error) {
+func (loc *location) chain(ctx context.Context, run checkpointID, from, upTo uint64) (chain []listedSegment, err error) {
 	after := ""
 	if upTo < maxSeq {
 		after = segmentPrefix(run, upTo)
 	}
 
 	// The names list the newest segment first.
-	err = p.scan(ctx, runDir(run), after, func(o listed) bool {
+	err = loc.scan(ctx, runDir(run), after, func(o listed) bool {
 		name, ok := parseSegmentName(o.name)
 		s := listedSegment{name, o.modified}
 		n := len(chain)

@@ -16,9 +16,9 @@ type Record struct {
 }
 
 // records lists the records in the store.
-func (p *location) records(ctx context.Context) (all []listed, err error) {
+func (loc *location) records(ctx context.Context) (all []listed, err error) {
 	for _, dir := range []string{ErasureDir, RecordDir} {
-		if err := p.scan(ctx, dir, "", func(o listed) bool {
+		if err := loc.scan(ctx, dir, "", func(o listed) bool {
 			all = append(all, o)
 			return true
 		}); err != nil {
@@ -64,8 +64,8 @@ func (l *recordList) all() map[string]bool {
 }
 
 // load lists the store. It is called before the session runs.
-func (l *recordList) load(ctx context.Context, p *location) error {
-	all, err := p.records(ctx)
+func (l *recordList) load(ctx context.Context, loc *location) error {
+	all, err := loc.records(ctx)
 	l.stored = make(map[string]bool, len(all))
 	for _, o := range all {
 		l.stored[o.name] = true

@@ -245,8 +245,8 @@ func (r *restorer) findSkips(ctx context.Context, p *plan) error {
 func (r *restorer) loadBase(ctx context.Context, rp *replayer, group int) error {
 	b := rp.Groups[group]
 	var names []string
-	for part := range b.Entries + b.Snapshot {
-		names = append(names, partName(rp.name.id, group, part))
+	for chunk := range b.Entries + b.Snapshot {
+		names = append(names, chunkName(rp.name.id, group, chunk))
 	}
 	m := machine.NewOffline(group, len(rp.Groups)-1)
 	fsm := machine.NewReplayFSM(group, m, rp.skips[group])
@@ -258,7 +258,7 @@ func (r *restorer) loadBase(ctx context.Context, rp *replayer, group int) error 
 	if b.Snapshot > 0 {
 		next, stop := iter.Pull(r.fetch(ctx, names[b.Entries:]))
 		defer stop()
-		in := &partReader{next: next}
+		in := &chunkReader{next: next}
 		err := machine.CatchPanic(func() error { return fsm.Restore(io.NopCloser(in)) })
 		switch {
 		case ctx.Err() != nil:
@@ -286,14 +286,14 @@ func (r *restorer) loadBase(ctx context.Context, rp *replayer, group int) error 
 	return err
 }
 
-// partReader reads the chunks of a snapshot as one stream.
-type partReader struct {
+// chunkReader reads the chunks of a snapshot as one stream.
+type chunkReader struct {
 	next func() (fetched, bool)
 	data []byte
 	err  error
 }
 
-func (p *partReader) Read(b []byte) (int, error) {
+func (p *chunkReader) Read(b []byte) (int, error) {
 	for len(p.data) == 0 && p.err == nil {
 		f, ok := p.next()
 		if !ok {

@@ -188,12 +188,12 @@ func (s *Shipper) probe(ctx context.Context) access {
 	if err != nil {
 		return noAccess
 	}
-	p := s.quietLocation(1)
+	loc := s.quietLocation(1)
 	ownerObject := object{name: ownerDir + id.String()}
-	switch owners, err := p.names(ctx, ownerDir); {
+	switch owners, err := loc.names(ctx, ownerDir); {
 	case err == nil && len(owners) == 0 && s.ownProgress().Stored == nil:
 		return isEmpty
-	case slices.Contains(owners, ownerObject.name) && p.put(ctx, ownerObject.name, ownerObject.encode(nil)) == nil:
+	case slices.Contains(owners, ownerObject.name) && loc.put(ctx, ownerObject.name, ownerObject.encode(nil)) == nil:
 		return hasBackup
 	}
 	return noAccess

@@ -23,12 +23,12 @@ type scrubber struct {
 }
 
 // verify returns the index and the *badObject of the first object that is known to be corrupt, or an error of the store, or nil.
-func (s *scrubber) verify(ctx context.Context, p *location, all []listed) (first int, _ error) {
+func (s *scrubber) verify(ctx context.Context, loc *location, all []listed) (first int, _ error) {
 	// Read the objects that were written since the last call.
 	modified := slices.DeleteFunc(slices.Clone(all), func(o listed) bool { return !o.modified.After(s.readUpTo) })
 	slices.SortStableFunc(modified, func(a, b listed) int { return a.modified.Compare(b.modified) })
 	for _, o := range modified[max(0, len(modified)-maxModified):] {
-		if _, err := s.read(ctx, p, o.name); err != nil {
+		if _, err := s.read(ctx, loc, o.name); err != nil {
 			return 0, err
 		}
 		s.readUpTo = o.modified
@@ -40,7 +40,7 @@ func (s *scrubber) verify(ctx context.Context, p *location, all []listed) (first
 		if s.left <= 0 || s.left > len(all) {
 			s.left = len(all)
 		}
-		size, err := s.read(ctx, p, all[s.left-1].name)
+		size, err := s.read(ctx, loc, all[s.left-1].name)
 		if err != nil {
 			return 0, err
 		}
@@ -56,8 +56,8 @@ func (s *scrubber) verify(ctx context.Context, p *location, all []listed) (first
 }
 
 // read notes whether an object is intact, and returns its size as far as that is known.
-func (s *scrubber) read(ctx context.Context, p *location, name string) (size int, _ error) {
-	switch o, err := p.get(ctx, name); {
+func (s *scrubber) read(ctx context.Context, loc *location, name string) (size int, _ error) {
+	switch o, err := loc.get(ctx, name); {
 	case err == nil:
 		delete(s.bad, name)
 		return len(o.payload), nil

@@ -145,10 +145,10 @@ func (s *Shipper) attempt(ctx context.Context, method string, call func() error)
 
 // quietLocation returns the store for calls that shipping does not depend on.
 func (s *Shipper) quietLocation(attempts int) location {
-	p := s.location
-	p.attempts = attempts
-	p.attempt = func(_ context.Context, method string, call func() error) error { return s.cfg.Guard(method, call) }
-	return p
+	loc := s.location
+	loc.attempts = attempts
+	loc.attempt = func(_ context.Context, method string, call func() error) error { return s.cfg.Guard(method, call) }
+	return loc
 }
 
 // warn keeps the node's warning about the backup up to date.

@@ -30,13 +30,13 @@ func Join(people ...byte) command.Envelope {
 	return command.Envelope{Cmd: j}
 }
 
-// PassedHold returns a hold that presents an admission.
-func PassedHold(ticket, event uint32, seats ...uint32) command.Envelope {
+// AdmittedHold returns a hold that presents an admission.
+func AdmittedHold(ticket, event uint32, seats ...uint32) command.Envelope {
 	return command.Envelope{Cmd: &shard.Hold{Event: event, Seats: seats, TTL: inventory.MaxTTL, Holder: []byte("ann"), Admitted: true}, Admission: waitroom.TicketRef{Ticket: ticket}}
 }
 
-// PassedClaim returns a claim that presents an admission.
-func PassedClaim(ticket uint32, items ...inventory.Item) command.Envelope {
+// AdmittedClaim returns a claim that presents an admission.
+func AdmittedClaim(ticket uint32, items ...inventory.Item) command.Envelope {
 	return command.Envelope{Cmd: &shard.Claim{Items: items, TTL: inventory.MaxTTL, Holder: []byte("ann"), Admitted: true}, Admission: waitroom.TicketRef{Ticket: ticket}}
 }
 

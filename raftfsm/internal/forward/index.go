@@ -42,13 +42,13 @@ func newIndexRequests(calls *peer.Calls) *indexRequests {
 
 // readIndex returns the response to an index request that is sent after this call.
 func (s *indexRequests) readIndex(ctx context.Context, k indexKey) (uint64, error) {
-	a, err := s.join(k)
+	request, err := s.join(k)
 	if err != nil {
 		return 0, err
 	}
 	select {
-	case <-a.done:
-		return a.index, a.err
+	case <-request.done:
+		return request.index, request.err
 	case <-ctx.Done():
 		return 0, ctx.Err()
 	}
@@ -58,8 +58,8 @@ func (s *indexRequests) readIndex(ctx context.Context, k indexKey) (uint64, erro
 func (s *indexRequests) join(k indexKey) (*indexRequest, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if a := s.next[k]; a != nil {
-		return a, nil
+	if request := s.next[k]; request != nil {
+		return request, nil
 	}
 	if !s.busy[k] {
 		if !s.calls.Go(func() { s.run(k) }) {
@@ -67,27 +67,27 @@ func (s *indexRequests) join(k indexKey) (*indexRequest, error) {
 		}
 		s.busy[k] = true
 	}
-	a := &indexRequest{done: make(chan struct{})}
-	s.next[k] = a
-	return a, nil
+	request := &indexRequest{done: make(chan struct{})}
+	s.next[k] = request
+	return request, nil
 }
 
 // run sends one index request after the other until no reader waits.
 func (s *indexRequests) run(k indexKey) {
 	for {
 		s.mu.Lock()
-		a := s.next[k]
+		request := s.next[k]
 		delete(s.next, k)
-		if a == nil {
+		if request == nil {
 			delete(s.busy, k)
 			s.mu.Unlock()
 			return
 		}
 		s.mu.Unlock()
 		ctx, cancel := context.WithTimeout(s.calls.Context(), indexTimeout)
-		a.index, a.err = s.send(ctx, k)
+		request.index, request.err = s.send(ctx, k)
 		cancel()
-		close(a.done)
+		close(request.done)
 	}
 }
 

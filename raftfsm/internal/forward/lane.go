@@ -238,7 +238,7 @@ func (l *lane) send(b *outBatch) {
 
 // deliver completes each request with its result. It returns how many it completed.
 func (l *lane) deliver(b *outBatch, reply []byte) (answered int, err error) {
-	var a responseReader
+	var responses responseReader
 	var term uint64
 
 	// Record how far the leader's log has come, before any caller sees its result.
@@ -246,15 +246,15 @@ func (l *lane) deliver(b *outBatch, reply []byte) (answered int, err error) {
 		term = binary.LittleEndian.Uint64(reply[end:])
 		reply = reply[:end]
 	}
-	if err := a.open(reply, len(b.requests)); err != nil {
+	if err := responses.open(reply, len(b.requests)); err != nil {
 		return 0, err
 	}
-	l.forwarder.raiseFloor(l.group, a.index) // before a caller reads from this node again
-	l.forwarder.vectorClock.Learn(l.group, command.Position{Index: a.index, Term: term})
+	l.forwarder.raiseFloor(l.group, responses.index) // before a caller reads from this node again
+	l.forwarder.vectorClock.Learn(l.group, command.Position{Index: responses.index, Term: term})
 
 	// Hand each caller its result.
 	for i, r := range b.requests {
-		callErr, decodeErr := a.next(&r.Result)
+		callErr, decodeErr := responses.next(&r.Result)
 		if decodeErr != nil {
 			return i, decodeErr
 		}
@@ -263,7 +263,7 @@ func (l *lane) deliver(b *outBatch, reply []byte) (answered int, err error) {
 		}
 		r.Finish(callErr)
 	}
-	return len(b.requests), a.end()
+	return len(b.requests), responses.end()
 }
 
 // fail completes the requests from the index from on with err.

@@ -29,17 +29,17 @@ func (cs *Calls) connect(ctx context.Context, node, addr string) (*callConn, err
 	}
 
 	// Start the connection's three goroutines.
-	pc := &callConn{
+	conn := &callConn{
 		owner: cs, conn: c, self: self, to: to, out: newFrameWriter(c, 2*maxCallsInFlight, MaxReply),
 		calls: make(map[uint64]*pendingCall), done: make(chan struct{}),
 	}
-	for _, f := range []func(){pc.write, pc.read, pc.watch} {
+	for _, f := range []func(){conn.write, conn.read, conn.watch} {
 		if !cs.Go(f) {
-			pc.close(ErrClosed)
+			conn.close(ErrClosed)
 			return nil, ErrClosed
 		}
 	}
-	return pc, nil
+	return conn, nil
 }
 
 // receiveHeader reads the other node's header and checks that it is the right node. A node that refuses the

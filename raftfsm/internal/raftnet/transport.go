@@ -316,7 +316,7 @@ func (t *Transport) refuse(rpc raft.RPC, err error) {
 	t.respond(rpc, nil, err)
 }
 
-// respond responds in Raft's place. A snapshot's bytes follow its request on the same connection. They must be drained first,
+// respond responds instead of Raft. A snapshot's bytes follow its request on the same connection. They must be drained first,
 // or they would be parsed as the next request (hashicorp/raft #212). That can take long, so a separate goroutine does
 // it and other peers need not wait.
 func (t *Transport) respond(rpc raft.RPC, response any, err error) {
